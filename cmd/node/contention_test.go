@@ -132,7 +132,7 @@ func TestContention(t *testing.T) {
 		for _, part := range []func(*testing.T, *Demo){foreignKeysShareRowsWithUpdates, rowLocksConflictAsInPostgreSQL, errorsNameTheBlocker,
 			locksAreShownOnEveryNode, savepointsReleaseLocks, deadlocksAreFound, deadlockOfThree, timeoutsWhileWaiting,
 			advisoryLocksHoldOnAllNodes, advisoryDeadlocksAreFound,
-			manyWaitForOneRow, longLockingReadsAreRepeated, tableLocksConflictAsInPostgreSQL, aDeadlockOfTableLocksEndsOne, whoWaitedForATableSeesIt, nobodySlipsPastALock, schemaChangesFollowEachOther,
+			manyWaitForOneRow, longLockingReadsAreRepeated, limitedReadsWaitForWhatTheyReturn, tableLocksConflictAsInPostgreSQL, aDeadlockOfTableLocksEndsOne, whoWaitedForATableSeesIt, nobodySlipsPastALock, schemaChangesFollowEachOther,
 			deadlocksThroughTablesAreFound, schemaChangesKeepToTheLockTimeout,
 			schemaChangesQueue, indexBuildsDontDeadlock} {
 			name := runtime.FuncForPC(reflect.ValueOf(part).Pointer()).Name()
@@ -455,6 +455,32 @@ func longLockingReadsAreRepeated(t *testing.T, d *Demo) {
 		t.Errorf("%d rows, ending in %s", n, got[max(0, len(got)-500):])
 	}
 	b.run("COMMIT")
+}
+
+// limitedReadsWaitForWhatTheyReturn has readers who want one row of a queue, beside
+// others who hold the rows after it.
+func limitedReadsWaitForWhatTheyReturn(t *testing.T, d *Demo) {
+	a, b, c, o := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b"), connect(t, d.Nodes[2], "c"), connect(t, d.Nodes[2], "observer")
+	a.run("CREATE TABLE jobs (id INT PRIMARY KEY); INSERT INTO jobs SELECT generate_series(1, 4)")
+	for _, level := range []string{"READ COMMITTED", "SERIALIZABLE"} {
+		first := func(order string) string {
+			return "BEGIN ISOLATION LEVEL " + level + "; SELECT id FROM jobs ORDER BY id " + order + " LIMIT 1 FOR UPDATE"
+		}
+		a.run("BEGIN; SELECT * FROM jobs WHERE id IN (2, 3) FOR UPDATE")
+		if got := b.text(first("ASC")) + b.text(first("DESC")); got != "14" {
+			t.Errorf("%s: read %s beside locks on 2 and 3", level, got)
+		}
+		a.run("ROLLBACK")
+		a.run("BEGIN; SELECT * FROM jobs WHERE id = 2 FOR UPDATE")
+		done := c.begin(first("ASC"))
+		awaitBlocked(t, o, c)
+		b.run("ROLLBACK")
+		if err := wait(t, "who waited for the first row only", done); err != nil {
+			t.Errorf("%s: %v", level, err)
+		}
+		a.run("ROLLBACK")
+		c.run("ROLLBACK")
+	}
 }
 
 // schemaChangesQueue: several sessions change one table's schema, and each waits for the

@@ -105,6 +105,21 @@ func (g *Guard) SkipsLocked(key []byte) bool {
 	return g.manager.table.skips(g, key)
 }
 
+// Meets returns a key in what a locking read has come to that it must wait for, nil for
+// none. It is for reads that may end before their span does: they declare only the
+// locks that they have met, so as not to wait for rows that they won't return. Call it
+// under the request's latches.
+func (g *Guard) Meets(a LockAccess) []byte {
+	g.manager.mu.Lock()
+	defer g.manager.mu.Unlock()
+	for _, l := range g.manager.table.in(a.Span) {
+		if _, blocked := l.blocks(g, a.Strength); blocked {
+			return l.key
+		}
+	}
+	return nil
+}
+
 // Pusher resolves conflicts on the other side: at the range that holds the
 // blocking transaction's record, and at the range that holds its intents.
 // kv/server implements it over the router.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/cairndb/cairn/kv/concurrency"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/kv/rule"
@@ -133,7 +134,11 @@ func (x *execution) readOnly() (err error) {
 	}
 	x.keysLeft, x.bytesLeft = x.batch.MaxKeys, x.batch.TargetBytes
 	for i := range x.batch.Requests {
-		if err := x.read(i); err != nil {
+		err := x.read(i)
+		if x.bounded() && x.meetsLock(i, err) {
+			return errMetLock
+		}
+		if err != nil {
 			x.lockRefused(i, err)
 			return &requestError{i, err}
 		}
@@ -141,6 +146,40 @@ func (x *execution) readOnly() (err error) {
 	x.noteReads()
 	x.takeLocks()
 	return nil
+}
+
+// errMetLock: a bounded read has come to a key that another transaction has locked.
+var errMetLock = errors.New("a key that was read is locked")
+
+// bounded reports whether the batch's scans may end before their spans do. Such ones
+// wait for locks on the keys that they come to, others for all in their spans at once.
+func (x *execution) bounded() bool { return x.batch.MaxKeys > 0 && !x.shape.writes }
+
+// meetsLock reports whether a locking read of a bounded batch has come to a key that it
+// must wait for. Intents it finds by itself.
+func (x *execution) meetsLock(i int, err error) bool {
+	r, a := &x.batch.Requests[i], &x.answers[i]
+	if len(r.EndKey) == 0 || r.Lock == kvpb.LockNone || x.batch.Wait == kvpb.WaitSkip {
+		return false
+	}
+	span := spanOf(r)
+	if old, ok := errors.AsType[*kvpb.WriteTooOldError](err); ok {
+		span = kvpb.Span{Key: old.Key}
+	} else if err != nil {
+		return false
+	} else if a.Resume != nil && r.Kind == kvpb.ReverseScan {
+		span.Key = a.Resume.EndKey
+	} else if a.Resume != nil {
+		span.EndKey = a.Resume.Key
+	}
+	if string(span.Key) == string(span.EndKey) {
+		return false // it has read nothing
+	}
+	key := x.guard.Meets(concurrency.LockAccess{Span: span, Strength: r.Lock})
+	if key != nil {
+		x.met = append(x.met[:0], key)
+	}
+	return key != nil
 }
 
 // lockRefused gives a transaction the lock on a row whose newest version it could not

@@ -157,6 +157,8 @@ type execution struct {
 	since           hlc.Timestamp // see replica.since
 	guard           *concurrency.Guard
 	request         concurrency.Request
+	// met are the locked keys that a bounded read has come to, see bounded.
+	met [][]byte
 
 	// resolvesAtEnd: there may be intents that EndTxn resolves; the latches for
 	// that are taken.
@@ -258,7 +260,14 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 			x.finish()
 			return response, nil
 		}
+		if errors.Is(err, errMetLock) {
+			continue // the guard keeps its places in the queues
+		}
 		if conflict, ok := errors.AsType[*kvpb.LockConflictError](err); ok {
+			x.met = x.met[:0]
+			for i := range conflict.Locks {
+				x.met = append(x.met, conflict.Locks[i].Key)
+			}
 			x.guard, err = x.replica.locks.HandleConflict(ctx, x.guard, conflict)
 			if err != nil {
 				return nil, err

@@ -246,10 +246,14 @@ func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span
 		if rule.Broken(rule.ReadsWaitForIntents) && r.Lock == kvpb.LockNone {
 			return
 		}
-		q.Locks = append(q.Locks, concurrency.LockAccess{Span: span, Strength: r.Lock})
-		if r.Lock == kvpb.LockKeyShare && !r.ReturnKeys {
-			// It shares the row with one who updates it, but must see the update.
-			q.Locks = append(q.Locks, concurrency.LockAccess{Span: span})
+		if !x.bounded() || len(span.EndKey) == 0 {
+			q.Locks = appendReadLocks(q.Locks, r, span)
+			return
+		}
+		for _, key := range x.met {
+			if s := (kvpb.Span{Key: key}); touch(s, span) {
+				q.Locks = appendReadLocks(q.Locks, r, s)
+			}
 		}
 	case isWrite(k):
 		latch(span, true, x.writeAt)
@@ -291,6 +295,16 @@ func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span
 		latch(span, true, r.RefreshFrom)
 		q.Locks = append(q.Locks, concurrency.LockAccess{Span: span})
 	}
+}
+
+// appendReadLocks adds what a read of the span waits for.
+func appendReadLocks(locks []concurrency.LockAccess, r *kvpb.Request, span kvpb.Span) []concurrency.LockAccess {
+	locks = append(locks, concurrency.LockAccess{Span: span, Strength: r.Lock})
+	if r.Lock == kvpb.LockKeyShare && !r.ReturnKeys {
+		// It shares the row with one who updates it, but must see the update.
+		locks = append(locks, concurrency.LockAccess{Span: span})
+	}
+	return locks
 }
 
 // recordSpan returns the latch key of a transaction's record.
