@@ -64,17 +64,24 @@ func (c *certificates) forClients() *tls.Config {
 // dialFunc returns how to connect to other nodes over plain, TCP if nil: with
 // TLS where certs is set, which is TCP always.
 func dialFunc(certs *certificates, plain rpc.DialFunc) rpc.DialFunc {
-	tcp := &net.Dialer{}
 	if certs == nil {
 		if plain != nil {
 			return plain
 		}
-		return func(ctx context.Context, address string) (net.Conn, error) {
-			return tcp.DialContext(ctx, "tcp", address)
-		}
+		return dialTCP
 	}
-	secure := &tls.Dialer{NetDialer: tcp, Config: certs.forNodes()}
 	return func(ctx context.Context, address string) (net.Conn, error) {
-		return secure.DialContext(ctx, "tcp", address)
+		conn, err := dialTCP(ctx, address)
+		if err != nil {
+			return nil, err
+		}
+		config := certs.forNodes()
+		config.ServerName, _, _ = net.SplitHostPort(address) // it was good for dialing
+		secure := tls.Client(conn, config)
+		if err := secure.HandshakeContext(ctx); err != nil {
+			_ = conn.Close()
+			return nil, err
+		}
+		return secure, nil
 	}
 }
