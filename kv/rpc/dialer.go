@@ -24,8 +24,9 @@ const dialTimeout = 3 * time.Second
 // Dialer keeps connections to other nodes. A connection carries one call at a
 // time; idle ones are kept for the next call.
 type Dialer struct {
-	dial DialFunc
-	pool *drpcpool.Pool[string, caller]
+	dial  DialFunc
+	pool  *drpcpool.Pool[string, caller]
+	lines *drpcpool.Pool[string, *line]
 
 	mu     sync.Mutex
 	open   map[string]map[*trackedConn]struct{} // guarded by mu; by address
@@ -38,6 +39,7 @@ func NewDialer(dial DialFunc) *Dialer {
 	return &Dialer{
 		dial:   dial,
 		pool:   drpcpool.New[string, caller](drpcpool.Options{Expiration: time.Minute, KeyCapacity: 64}),
+		lines:  drpcpool.New[string, *line](drpcpool.Options{Expiration: time.Minute, KeyCapacity: 64}),
 		open:   map[string]map[*trackedConn]struct{}{},
 		silent: map[string]bool{},
 	}
@@ -183,7 +185,7 @@ func (d *Dialer) Close() error {
 	for _, a := range addresses {
 		d.disconnect(a)
 	}
-	return d.pool.Close()
+	return errors.Join(d.pool.Close(), d.lines.Close())
 }
 
 // Call makes a JSON call to the handler that Handle registered under name. An

@@ -36,7 +36,7 @@ const (
 func managerOptions(calls bool) drpcmanager.Options {
 	return drpcmanager.Options{
 		Reader: drpcwire.ReaderOptions{MaximumBufferSize: maxMessageBytes},
-		Stream: drpcstream.Options{ManualFlush: calls},
+		Stream: drpcstream.Options{ManualFlush: calls, SplitSize: chunkBytes, MaximumBufferSize: chunkBytes},
 	}
 }
 
@@ -48,6 +48,10 @@ type frame struct{ bytes []byte }
 type frames struct{}
 
 func (frames) Marshal(m drpc.Message) ([]byte, error) { return m.(*frame).bytes, nil }
+
+// MarshalAppend spares drpc a copy. It passes an empty buffer, which is what this has returned
+// the last time, and only reads the result.
+func (frames) MarshalAppend(_ []byte, m drpc.Message) ([]byte, error) { return m.(*frame).bytes, nil }
 
 func (frames) Unmarshal(b []byte, m drpc.Message) error {
 	f := m.(*frame)

@@ -2,7 +2,6 @@ package rpc
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/cairndb/cairn/kv"
@@ -24,18 +23,14 @@ func (n nodeSender) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.Batch
 	if n.dialer.isSilent(n.address) {
 		return nil, &ConnectError{Address: n.address, Cause: errSilent}
 	}
-	var out frame
-	request := b.Append(nil)
+	request := b.Append(make([]byte, 0, usualBatchBytes))
 	kvpb.CountTraffic(ctx, len(request))
-	if err := n.dialer.to(ctx, n.address).Invoke(ctx, methodBatch, frames{}, &frame{request}, &out); err != nil {
+	tag, body, err := n.dialer.exchange(ctx, n.address, request)
+	if err != nil {
 		return nil, err
 	}
-	kvpb.CountTraffic(ctx, len(out.bytes))
-	if len(out.bytes) == 0 {
-		return nil, errors.New("rpc: empty answer to a batch")
-	}
-	body := out.bytes[1:]
-	switch out.bytes[0] {
+	kvpb.CountTraffic(ctx, 1+len(body))
+	switch tag {
 	case tagResponse:
 		r := new(kvpb.BatchResponse)
 		if err := r.Unmarshal(body); err != nil {
@@ -52,6 +47,6 @@ func (n nodeSender) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.Batch
 		}
 		return nil, e
 	default:
-		return nil, fmt.Errorf("rpc: unknown kind of answer %d", out.bytes[0])
+		return nil, fmt.Errorf("rpc: unknown kind of answer %d", tag)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"storj.io/drpc"
+	"storj.io/drpc/drpcmetadata"
 	"storj.io/drpc/drpcserver"
 
 	"github.com/cairndb/cairn/kv"
@@ -66,7 +67,7 @@ func (s *Server) HandleRPC(stream drpc.Stream, name string) error {
 	r := s.ranges.Load()
 	switch {
 	case name == methodBatch && r != nil:
-		return r.batch(stream)
+		return r.batches(stream)
 	case name == methodRaft && r != nil:
 		return r.raftMessages(stream)
 	case name == methodSnapshot && r != nil:
@@ -103,9 +104,27 @@ func (s *Server) call(stream drpc.Stream, handler func(context.Context, []byte) 
 const (
 	tagResponse = 0
 	tagError    = 1
+	// staysOpen is added to either where the stream takes another batch; see line.
+	staysOpen = 0x80
 )
 
-func (r *ranges) batch(stream drpc.Stream) error {
+// usualBatchBytes is room for most batches and answers.
+const usualBatchBytes = 384
+
+// batches answers the batches of a stream.
+func (r *ranges) batches(stream drpc.Stream) error {
+	metadata, _ := drpcmetadata.Get(stream.Context())
+	if _, asked := metadata[keepOpen]; !asked {
+		return r.batch(stream, 0)
+	}
+	for {
+		if err := r.batch(stream, staysOpen); err != nil {
+			return err
+		}
+	}
+}
+
+func (r *ranges) batch(stream drpc.Stream, flags byte) error {
 	var in frame
 	if err := stream.MsgRecv(&in, frames{}); err != nil {
 		return err
@@ -120,7 +139,7 @@ func (r *ranges) batch(stream drpc.Stream) error {
 		if !ok {
 			return err
 		}
-		return stream.MsgSend(&frame{detail.Append([]byte{tagError})}, frames{})
+		return stream.MsgSend(&frame{detail.Append([]byte{tagError | flags})}, frames{})
 	}
-	return stream.MsgSend(&frame{response.Append([]byte{tagResponse})}, frames{})
+	return stream.MsgSend(&frame{response.Append(append(make([]byte, 0, usualBatchBytes), tagResponse|flags))}, frames{})
 }

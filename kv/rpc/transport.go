@@ -25,7 +25,7 @@ type RaftHandler interface {
 // which Raft repairs.
 const (
 	queueMessages = 8192
-	chunkBytes    = 512 << 10
+	chunkBytes    = 128 << 10
 	// redial is how long a peer that could not be reached is left alone.
 	redial = 200 * time.Millisecond
 	// farewell is how long Close lets what is queued be sent.
