@@ -1,6 +1,7 @@
 package server
 
 import (
+	"hash/maphash"
 	"sync"
 
 	"github.com/tidwall/btree"
@@ -50,10 +51,11 @@ func (r read) later(s read) read {
 	return r
 }
 
-// readGeneration holds point reads by key, and span reads as the bounds of
+// readGeneration holds point reads by the hashes of their keys (keys with one hash count as
+// read together, which is safe; the collector has nothing to follow), and span reads as the bounds of
 // adjoining intervals: a bound's read holds from its key to the next bound's.
 type readGeneration struct {
-	points map[string]*read
+	points map[uint64]read
 	bounds btree.Map[string, read]
 	latest read
 }
@@ -87,7 +89,8 @@ func (c *timestampCache) handOn() hlc.Timestamp {
 // rotateLocked makes room.
 func (c *timestampCache) rotateLocked() {
 	c.lowWater = c.lowWater.later(c.old.latest)
-	c.old, c.young = c.young, readGeneration{}
+	clear(c.old.points)
+	c.old, c.young = c.young, readGeneration{points: c.old.points}
 }
 
 // add notes a read of span at ts by a transaction, a zero id for none.
@@ -110,15 +113,14 @@ func (c *timestampCache) add(span kvpb.Span, ts hlc.Timestamp, id kvpb.TxnID) {
 	}
 }
 
+var keySeed = maphash.MakeSeed()
+
 func (g *readGeneration) addPoint(key []byte, r read) {
-	if p := g.points[string(key)]; p != nil {
-		*p = p.later(r)
-		return
-	}
 	if g.points == nil {
-		g.points = map[string]*read{}
+		g.points = map[uint64]read{}
 	}
-	g.points[string(key)] = &r
+	hash := maphash.Bytes(keySeed, key)
+	g.points[hash] = g.points[hash].later(r)
 }
 
 // boundAt returns what holds at key: the last bound at or before it.
@@ -164,9 +166,7 @@ func (g *readGeneration) addSpan(start, end string, r read) {
 
 // pointRead returns the latest read of key.
 func (g *readGeneration) pointRead(key []byte) (r read) {
-	if p := g.points[string(key)]; p != nil {
-		r = *p
-	}
+	r = g.points[maphash.Bytes(keySeed, key)]
 	if g.bounds.Len() > 0 {
 		r = r.later(g.boundAt(string(key)))
 	}
