@@ -23,13 +23,16 @@ type Garbage struct {
 	Resume []byte
 	// Remaining counts versions that are superseded but too young.
 	Remaining int64
+	// Due is the lowest threshold by which more of what was looked at is garbage;
+	// hlc.MaxTimestamp: none.
+	Due hlc.Timestamp
 }
 
 // CollectGarbage removes the versions in span that no read at or above
-// threshold sees, up to about limit of them, and counts them. Without a Batch
+// threshold sees, and counts them. It looks at about limit versions. Without a Batch
 // it only counts.
 func (w *Writer) CollectGarbage(span kvpb.Span, threshold hlc.Timestamp, limit int64) (Garbage, error) {
-	var g Garbage
+	g := Garbage{Due: hlc.MaxTimestamp}
 	iter, err := w.from.NewIter(&pebble.IterOptions{
 		KeyTypes:   pebble.IterKeyTypePointsOnly,
 		LowerBound: engine.AppendKey(nil, span.Key), UpperBound: engine.AppendKey(nil, span.EndKey)})
@@ -38,7 +41,7 @@ func (w *Writer) CollectGarbage(span kvpb.Span, threshold hlc.Timestamp, limit i
 	}
 	defer iter.Close()
 	var run garbageRun
-	for valid := iter.First(); valid; {
+	for valid := iter.First(); valid; limit-- {
 		key, ts, err := engine.DecodeKey(iter.Key())
 		if err != nil {
 			return g, err
@@ -47,7 +50,7 @@ func (w *Writer) CollectGarbage(span kvpb.Span, threshold hlc.Timestamp, limit i
 			if err := w.finishRun(&run, &g); err != nil {
 				return g, err
 			}
-			if g.Versions >= limit {
+			if limit <= 0 {
 				g.Resume = bytes.Clone(key)
 				return g, nil
 			}
@@ -57,7 +60,13 @@ func (w *Writer) CollectGarbage(span kvpb.Span, threshold hlc.Timestamp, limit i
 		if err != nil {
 			return g, err
 		}
-		run.versions++
+		if threshold.Less(run.newer) {
+			g.Due = g.Due.Min(run.newer)
+		}
+		if threshold.Less(ts) && !isLive(raw) {
+			g.Due = g.Due.Min(ts)
+		}
+		run.versions, run.newer = run.versions+1, ts
 		switch {
 		case threshold.Less(ts):
 			if run.versions > 1 {
@@ -95,9 +104,10 @@ type garbageRun struct {
 	key                  []byte
 	versions, garbage    int64
 	keyBytes, valueBytes int64
-	passed               bool     // the newest version at or below the threshold
-	engineKeys           [][]byte // of the garbage, unless from is set
-	from                 []byte   // the garbage goes from here to the key's end
+	newer                hlc.Timestamp // of the version before
+	passed               bool          // the newest version at or below the threshold
+	engineKeys           [][]byte      // of the garbage, unless from is set
+	from                 []byte        // the garbage goes from here to the key's end
 }
 
 func (w *Writer) finishRun(run *garbageRun, g *Garbage) error {

@@ -25,6 +25,8 @@ type gcState struct {
 	index atomic.Uint64
 	// remaining is how much garbage was too young then.
 	remaining atomic.Int64
+	// due is the wall time that the threshold must reach for a pass to find something.
+	due atomic.Int64
 }
 
 // Intervals of cleaning.

@@ -100,11 +100,11 @@ const (
 	fewVersions  = 1000
 )
 
-// gcChunk is how many garbage versions one request removes, and chunkPause the
-// time between two requests: clients' writes wait behind them.
+// gcChunk is how many versions are looked at in one go, and chunkPause the time
+// between two: clients want the processor, and their writes wait behind what is removed.
 const (
 	gcChunk    = 2000
-	chunkPause = 5 * time.Millisecond
+	chunkPause = 10 * time.Millisecond
 )
 
 // cleanVersions removes the versions that are older than is asked for. It finds
@@ -123,6 +123,11 @@ func (s *Server) cleanVersions(ctx context.Context, r *replica, now hlc.Timestam
 	if threshold.IsEmpty() {
 		return nil
 	}
+	if threshold.WallTime < r.gc.due.Load() {
+		r.gc.remaining.Store(max(r.gc.remaining.Load(), 1)) // or nobody had asked
+		return nil
+	}
+	due, remaining := now, int64(0)
 	for {
 		w := mvcc.Writer{Reader: mvcc.NewReader(s.Engines.State, false)}
 		g, err := w.CollectGarbage(span, threshold, gcChunk)
@@ -141,8 +146,10 @@ func (s *Server) cleanVersions(ctx context.Context, r *replica, now hlc.Timestam
 				return err
 			}
 		}
+		due, remaining = due.Min(g.Due), remaining+g.Remaining
 		if g.Resume == nil {
-			r.gc.remaining.Store(g.Remaining)
+			r.gc.due.Store(due.WallTime)
+			r.gc.remaining.Store(remaining)
 			return nil
 		}
 		span.Key = g.Resume
@@ -152,7 +159,7 @@ func (s *Server) cleanVersions(ctx context.Context, r *replica, now hlc.Timestam
 	}
 }
 
-// maxGarbage bounds the versions that one GarbageCollect removes.
+// maxGarbage bounds the versions that one GarbageCollect looks at.
 const maxGarbage = 10_000
 
 func (x *execution) collectGarbage(r *kvpb.Request, a *kvpb.Response) error {
