@@ -56,15 +56,18 @@ func (t *tallies) add(changes []catalog.Changes) {
 			t.pending[c.Table] = known
 		}
 		known.Add(c)
-		left, counted := t.left[c.Table]
-		due = due || known.Rows() > left && (counted || known.Rows() > firstCount)
+		left := max(t.left[c.Table], leastCount)
+		// Small transactions make a small table due all the time, and seldom change what it is like.
+		due = due || c.Rows() > left || known.Inserted > hastyGrowth*left
 	}
 	t.schedule(due)
 }
 
-// firstCount is after how many changes a table is counted early that the node has not
-// counted yet.
-const firstCount = 50
+// leastCount is how many changes it takes at least for a table to be counted early.
+const leastCount = 50
+
+// hastyGrowth is by how many times what makes it due a table must grow to be counted early.
+const hastyGrowth = 5
 
 // schedule has what is pending stored after a while.
 func (t *tallies) schedule(due bool) {

@@ -23,8 +23,10 @@ import (
 const (
 	pageRows  = 4096
 	pageBytes = 1 << 20
-	// smallTable is up to how many rows a table is read as a whole.
-	smallTable = 100_000
+	// smallTable and smallTableBytes are up to how many rows, and bytes of them, a table is read as
+	// a whole.
+	smallTable      = 100_000
+	smallTableBytes = 32 << 20
 	// sampledParts are read of a larger one.
 	sampledParts = 300
 	// maxGroups bounds for how many sets of columns combinations are counted.
@@ -64,13 +66,9 @@ func Run(ctx context.Context, r *Request) (*statistics.Table, error) {
 	}
 	a.row = make([]types.Datum, len(wanted))
 	span := kvpb.Span{Key: layout.Prefix(), EndKey: keys.PrefixEnd(layout.Prefix())}
-	limit := int64(smallTable)
-	if !r.DB.CanSample() {
-		limit = math.MaxInt64
-	}
-	if r.Live <= 2*limit {
+	if samples := r.DB.CanSample(); r.Live <= 2*smallTable || !samples {
 		a.collector = statistics.NewCollector(options)
-		if end, err := a.read(ctx, span, limit); err != nil || end {
+		if end, err := a.read(ctx, span, samples); err != nil || end {
 			return a.collector.Finish(float64(a.collector.Rows()), 1), err
 		}
 	}
@@ -93,7 +91,7 @@ func (a *analysis) readParts(ctx context.Context, parts []txn.Part, size int64) 
 	for _, p := range parts {
 		a.collector.BeginPart(p.Weight)
 		before := a.collector.Rows()
-		if _, err := a.read(ctx, p.Span, math.MaxInt64); err != nil {
+		if _, err := a.read(ctx, p.Span, false); err != nil {
 			return nil, err
 		}
 		rows += p.Weight * float64(a.collector.Rows()-before)
@@ -110,10 +108,10 @@ type analysis struct {
 	row       []types.Datum
 }
 
-// read shows the collector the rows of a span, but not many more than limit. It reports
-// whether those were all.
-func (a *analysis) read(ctx context.Context, span kvpb.Span, limit int64) (end bool, err error) {
-	for {
+// read shows the collector the rows of a span, with onlySmall no more than a small table has.
+// It reports whether those were all.
+func (a *analysis) read(ctx context.Context, span kvpb.Span, onlySmall bool) (end bool, err error) {
+	for readBytes := 0; ; {
 		responses, err := a.request.Read(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}},
 			MaxKeys: pageRows, TargetBytes: pageBytes})
 		if err != nil {
@@ -128,11 +126,12 @@ func (a *analysis) read(ctx context.Context, span kvpb.Span, limit int64) (end b
 				return false, err
 			}
 			a.collector.Add(a.row, len(kv.Key)+len(kv.Value))
+			readBytes += len(kv.Key) + len(kv.Value)
 		}
 		if responses[0].Resume == nil {
 			return true, nil
 		}
-		if a.collector.Rows() >= limit {
+		if onlySmall && (a.collector.Rows() >= smallTable || readBytes >= smallTableBytes) {
 			return false, nil
 		}
 		span.Key = responses[0].Resume.Key

@@ -342,7 +342,9 @@ func (m *Manager) CountChanges(ctx context.Context, changes []*Changes, ask func
 					return err
 				}
 			}
-			left[c.Table] = max(0, tally.left())
+			if left[c.Table] = tally.left(); tally.Job != 0 {
+				left[c.Table] = (&Tally{Rows: float64(tally.Live)}).left() // as the job will leave it
+			}
 			value, err := json.Marshal(tally)
 			if err != nil {
 				return err
