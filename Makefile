@@ -11,10 +11,10 @@ RACE     := ./txn/... ./kv/... ./raftstore/... ./pgwire/... ./sql/catalog/... ./
 RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFindsWhatWasChanged|TestCrashWhileASnapshotComesIn|TestWritersBesideManySplits|TestJoins|TestSpill$$
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
-.PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-idle bench-splits clean allocator-sim
+.PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-idle bench-splits bench-fourth-node clean allocator-sim
 
 help: ## show this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 build: ## build bin/cairn
 	@mkdir -p bin
@@ -114,6 +114,9 @@ bench-idle: ## what idle ranges cost: CAIRN_IDLE_RANGES of them (10,000), on thr
 
 bench-splits: ## what clients notice of CAIRN_BENCH_SPLITS splits (10,000) of the table that they write to
 	$(GO) test -run '^$$' -bench Splits -benchtime 1x -timeout 2h ./test/cluster
+
+bench-fourth-node: ## how fast CAIRN_BENCH_MIB of data (1,024) go to a node that joins, and what clients notice
+	$(GO) test -run '^$$' -bench FourthNode -benchtime 1x -timeout 2h ./test/cluster
 
 clean: ## remove bin/; never touches data
 	rm -rf bin

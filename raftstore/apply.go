@@ -74,7 +74,7 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 		rejection := r.applyCommand(batch, c)
 		if c.Table != nil && rejection == nil {
 			// Before the batch, which says that it is there.
-			if err := r.store.ingest(c.Table); err != nil {
+			if err := r.store.ingest(r.id, c.Table); err != nil {
 				return 0, err
 			}
 		}
@@ -96,6 +96,7 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 	if err := setReplica(batch, r.id, kindApplied, r.applied.append(nil)); err != nil {
 		return 0, err
 	}
+	r.store.Engines.NoteWritten(batch.Len())
 	if err := batch.Commit(pebble.NoSync); err != nil {
 		return 0, err
 	}
@@ -355,6 +356,7 @@ func (r *Replica) remove() error {
 	r.store.mu.Lock()
 	r.store.forgetLocked(r)
 	r.store.mu.Unlock()
+	large := r.store.isLarge(d)
 	batch := r.store.Engines.State.NewBatch()
 	defer batch.Close()
 	if err := clearRange(batch, d); err != nil {
@@ -371,6 +373,12 @@ func (r *Replica) remove() error {
 	}
 	if err := r.store.flusher.flush(); err != nil {
 		return err
+	}
+	if data := spansOf(d)[dataSpan]; large {
+		// It is deleted already, but compactions would read it all to find that out.
+		if err := r.store.Engines.State.Excise(r.store.ctx, pebble.KeyRange{Start: data.from, End: data.to}); err != nil {
+			r.store.Logger.Warn("a removed replica's tables are left to compactions", "range", r.id, "error", err)
+		}
 	}
 	if err := r.deleteLog(); err != nil {
 		return err

@@ -24,7 +24,8 @@ const (
 
 var errStalled = errors.New("the disk does not answer")
 
-// watchDisk notices when the disk stalls, and when it is back.
+// watchDisk notices when the disk stalls, and when it is back; and when there is time for
+// a flush.
 func (s *Store) watchDisk() {
 	timer := time.NewTimer(stallInterval)
 	defer timer.Stop()
@@ -40,6 +41,9 @@ func (s *Store) watchDisk() {
 			timer.Reset(max(stallAfter-time.Since(operation.Began), stallInterval))
 		} else {
 			timer.Reset(stallAfter) // what begins now is no stall before
+			if s.Engines.BurstIsOver() {
+				s.spawn(s.beginFlush)
+			}
 		}
 		if s.stalled.Swap(stalled) == stalled {
 			continue
@@ -49,6 +53,13 @@ func (s *Store) watchDisk() {
 		} else {
 			s.Logger.Info("the disk answers again; the store goes on", "store", s.Config.Store)
 		}
+	}
+}
+
+// beginFlush has State flushed, and does not wait for that.
+func (s *Store) beginFlush() {
+	if _, err := s.Engines.State.AsyncFlush(); err != nil {
+		s.Logger.Warn("can't flush", "error", err)
 	}
 }
 

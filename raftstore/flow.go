@@ -232,9 +232,7 @@ func (r *Replica) truncate(to uint64) {
 		r.mu.Unlock()
 		if stuck {
 			// State's memtable has not filled up for long: flush it.
-			if _, err := r.store.Engines.State.AsyncFlush(); err != nil {
-				r.store.Logger.Warn("can't flush", "error", err)
-			}
+			r.store.beginFlush()
 		}
 		return
 	}

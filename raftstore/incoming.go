@@ -56,6 +56,11 @@ func (s *Store) incomingDir() string {
 	return s.Engines.FS.PathJoin(s.Engines.Dir, "incoming")
 }
 
+// scratchPath returns a new path for something of a range that no later life of the store needs.
+func (s *Store) scratchPath(id kvpb.RangeID, extension string) string {
+	return s.Engines.FS.PathJoin(s.incomingDir(), fmt.Sprintf("%d-%d.%s", id, incomingNumber.Add(1), extension))
+}
+
 // clearIncoming removes what snapshots of an earlier life have left.
 func (s *Store) clearIncoming() error {
 	if err := s.Engines.FS.RemoveAll(s.incomingDir()); err != nil {
@@ -94,6 +99,9 @@ func (i *incomingState) add(key, value []byte) error {
 	}
 	return i.write(part, changes, key, value)
 }
+
+// isLarge reports whether more than smallSnapshot has come.
+func (i *incomingState) isLarge() bool { return i.batch == nil }
 
 // spill moves the batch into files.
 func (i *incomingState) spill() error {
@@ -142,7 +150,7 @@ func (i *incomingState) write(part int, changes bool, key, value []byte) error {
 }
 
 func (i *incomingState) beginFile() error {
-	path := i.store.Engines.FS.PathJoin(i.store.incomingDir(), fmt.Sprintf("%d-%d.sst", i.descriptor.Range, incomingNumber.Add(1)))
+	path := i.store.scratchPath(i.descriptor.Range, "sst")
 	w, err := i.store.Engines.NewTable(path)
 	if err != nil {
 		return err

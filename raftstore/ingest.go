@@ -3,18 +3,19 @@ package raftstore
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"syscall"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/cairndb/cairn/kv/kvpb"
 )
 
 // ingest puts a command's table into State, durably. Where the disk has no room it
 // goes through a memtable, whose flush waits for some.
-func (s *Store) ingest(table []byte) error {
-	path := s.Engines.FS.PathJoin(s.incomingDir(), fmt.Sprintf("table-%d.sst", incomingNumber.Add(1)))
+func (s *Store) ingest(id kvpb.RangeID, table []byte) error {
+	path := s.scratchPath(id, "sst")
 	err := s.writeFile(path, table)
 	if err == nil {
 		err = s.Engines.State.Ingest(context.Background(), []string{path})

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"sync"
 	"syscall"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"go.etcd.io/raft/v3"
@@ -65,7 +64,6 @@ type logWriter struct {
 
 	mu      sync.Mutex
 	pending []appendRequest // guarded by mu; bounded by raft's own limits on what is in flight
-	since   time.Time       // guarded by mu; when the first of pending was asked for
 }
 
 func newLogWriter(s *Store) *logWriter {
@@ -74,9 +72,6 @@ func newLogWriter(s *Store) *logWriter {
 
 func (w *logWriter) enqueue(a appendRequest) {
 	w.mu.Lock()
-	if len(w.pending) == 0 {
-		w.since = time.Now()
-	}
 	w.pending = append(w.pending, a)
 	w.mu.Unlock()
 	select {
@@ -119,19 +114,13 @@ func (w *logWriter) run() {
 			continue
 		}
 		w.pending = spare[:0]
-		since := w.since
 		w.mu.Unlock()
-		wrote, err := w.write(requests)
-		if err != nil {
+		if err := w.write(requests); err != nil {
 			if errors.Is(err, syscall.ENOSPC) {
 				w.store.Engines.MarkFull()
 			}
 			w.store.fail(fmt.Errorf("writing the raft log: %w", err))
 			return
-		}
-		if wrote {
-			now := time.Now()
-			w.store.moving.appended(now, now.Sub(since))
 		}
 		for _, a := range requests {
 			if a.barrier != nil {
@@ -146,8 +135,8 @@ func (w *logWriter) run() {
 	}
 }
 
-// write makes durable what the requests want written; false if that is nothing.
-func (w *logWriter) write(requests []appendRequest) (wrote bool, err error) {
+// write makes durable what the requests want written.
+func (w *logWriter) write(requests []appendRequest) error {
 	batch := w.store.Engines.Log.NewBatch()
 	defer batch.Close()
 	for _, a := range requests {
@@ -159,14 +148,14 @@ func (w *logWriter) write(requests []appendRequest) (wrote bool, err error) {
 			state = &raftpb.HardState{Term: state.Term, Commit: state.Commit}
 		}
 		if err := writeLog(batch, a.replica.id, a.message.GetEntries(), state, a.previousLast); err != nil {
-			return false, err
+			return err
 		}
 	}
 	if batch.Empty() {
-		return false, nil
+		return nil
 	}
 	if rule.Broken(rule.SyncBeforeAcknowledging) {
-		return true, w.store.Engines.Log.Commit(batch, pebble.NoSync)
+		return w.store.Engines.Log.Commit(batch, pebble.NoSync)
 	}
-	return true, w.store.Engines.Log.Commit(batch, pebble.Sync)
+	return w.store.Engines.Log.Commit(batch, pebble.Sync)
 }

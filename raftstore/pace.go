@@ -12,10 +12,7 @@ import (
 // pacer bounds how many bytes a second go through it, all users together. Short
 // bursts go through at once.
 type pacer struct {
-	bytesPerSecond float64 // 0: no bound
-	// regulator may ask for less, but not for less than least; nil: it doesn't.
-	regulator *regulator
-	least     float64
+	bytesPerSecond func() int64 // nil: no bound
 
 	passed atomic.Int64 // bytes that have asked to go through
 
@@ -29,14 +26,11 @@ const pacerBurst = 10 * time.Millisecond
 // wait waits until bytes may go through, or ctx ends.
 func (p *pacer) wait(ctx context.Context, bytes int) error {
 	p.passed.Add(int64(bytes))
-	if p.bytesPerSecond <= 0 {
+	if p.bytesPerSecond == nil {
 		return ctx.Err()
 	}
 	now := time.Now()
-	rate := p.bytesPerSecond
-	if p.regulator != nil {
-		rate = min(rate, max(p.regulator.bytesPerSecond(now), p.least))
-	}
+	rate := float64(p.bytesPerSecond())
 	p.mu.Lock()
 	if earliest := now.Add(-pacerBurst); p.next.Before(earliest) {
 		p.next = earliest

@@ -36,6 +36,10 @@ import (
 // time, the others wait in line, and all of them share the bytes a second that
 // Config.SnapshotBytesPerSecond allows, so that clients are not starved by ranges
 // that move. One that fails leaves nothing behind.
+//
+// Of large ones a store takes in one at a time. Then the sender's pace holds all the way, and
+// each piece is done with before the next comes. Senders that the receiver holds back fill the
+// network's buffers instead, megabytes at a time, and clients wait for the processors meanwhile.
 
 // Bounds of the snapshots of a store at a time, and how long one waits in line.
 const (
@@ -44,12 +48,12 @@ const (
 	snapshotPatience  = time.Minute
 )
 
-// DefaultSnapshotBytesPerSecond is how fast a store sends, and receives.
-const DefaultSnapshotBytesPerSecond = 64 << 20
+// DefaultSnapshotBytesPerSecond is how fast a store sends ranges.
+const DefaultSnapshotBytesPerSecond = 52 << 20
 
 // pacedBytes is how much of a snapshot is sent or taken in between two questions to
 // the pacer: a fraction of a millisecond's work.
-const pacedBytes = 64 << 10
+const pacedBytes = 128 << 10
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
@@ -174,10 +178,11 @@ func (r *Replica) sendSnapshot(ctx context.Context, to kvpb.ReplicaDescriptor, m
 	if _, leads := r.Leader(); !leads {
 		return 0, nil, errNoLeader
 	}
-	// Unlike an ordinary one, this kind of Pebble snapshot keeps what is excised:
-	// this replica may lose its leadership and take a snapshot in itself.
 	d := r.Descriptor()
-	pinned := r.store.Engines.State.NewEventuallyFileOnlySnapshot(r.pinnedRanges(d))
+	pinned, err := r.pinState(d)
+	if err != nil {
+		return 0, nil, err
+	}
 	defer pinned.Close()
 	var applied appliedState
 	if err := r.readState(pinned, kindApplied, applied.decode); err != nil {
@@ -202,7 +207,7 @@ func (r *Replica) sendSnapshot(ctx context.Context, to kvpb.ReplicaDescriptor, m
 	written := make(chan struct{})
 	go func() {
 		defer close(written)
-		w := &snapshotWriter{ctx: ctx, pacer: &r.store.sending, out: bufio.NewWriterSize(in, 256<<10), sum: crc32.New(castagnoli)}
+		w := &snapshotWriter{ctx: ctx, pacer: &r.store.sending, out: bufio.NewWriterSize(in, pacedBytes), sum: crc32.New(castagnoli)}
 		err := w.write(applied.append(nil))
 		if err == nil {
 			err = w.writeContent(pinned, &header.Descriptor)
@@ -222,6 +227,30 @@ func (r *Replica) sendSnapshot(ctx context.Context, to kvpb.ReplicaDescriptor, m
 		return 0, nil, err
 	}
 	return applied.index, unpin, nil
+}
+
+// largeRangeBytes is from which size on disk a range is dealt with table by table.
+const largeRangeBytes = 4 << 20
+
+// isLarge reports whether a range is known to take largeRangeBytes here.
+func (s *Store) isLarge(d *kvpb.RangeDescriptor) bool {
+	data := spansOf(d)[dataSpan]
+	size, err := s.Engines.State.EstimateDiskUsage(data.from, data.to)
+	return err == nil && size >= largeRangeBytes
+}
+
+// pinState returns the replica's present state, to be read once and closed. It keeps what is
+// excised meanwhile: this replica may lose its leadership and take a snapshot in itself.
+func (r *Replica) pinState(d *kvpb.RangeDescriptor) (engine.Reader, error) {
+	s := r.store
+	if !s.isLarge(d) || s.Engines.Full() {
+		return s.Engines.State.NewEventuallyFileOnlySnapshot(r.pinnedRanges(d)), nil
+	}
+	// A checkpoint costs a flush and some files, and leaves the caches to clients.
+	if err := s.flusher.flush(); err != nil {
+		return nil, err
+	}
+	return s.Engines.Checkpoint(s.scratchPath(r.id, "checkpoint"), r.pinnedRanges(d))
 }
 
 // pinLog keeps the log behind a snapshot's position until unpin.
@@ -432,7 +461,7 @@ func (r *Replica) Outdated(now *kvpb.RangeDescriptor) error {
 
 // readSnapshot takes the stream in, and checks it.
 func (s *Store) readSnapshot(ctx context.Context, received *receivedSnapshot, content io.Reader) error {
-	in := snapshotReader{ctx: ctx, pacer: &s.takingIn, in: bufio.NewReaderSize(content, 256<<10), sum: crc32.New(castagnoli)}
+	in := snapshotReader{ctx: ctx, pacer: &s.takingIn, in: bufio.NewReader(content), sum: crc32.New(castagnoli)}
 	raw, err := in.next(nil)
 	if err != nil {
 		return err
@@ -442,7 +471,14 @@ func (s *Store) readSnapshot(ctx context.Context, received *receivedSnapshot, co
 		return err
 	}
 	var key, value []byte
-	for {
+	for hasTurn := false; ; {
+		if !hasTurn && received.content.isLarge() {
+			if err := s.incomingLarge.acquire(ctx, snapshotPatience); err != nil {
+				return fmt.Errorf("store %d takes no large snapshot now: %w", s.Config.Store, err)
+			}
+			defer s.incomingLarge.release()
+			hasTurn = true
+		}
 		sum := in.sum.Sum32() // before the pair, which may be the checksum's
 		if key, err = in.next(key); errors.Is(err, io.EOF) && !received.header.Checksummed {
 			break

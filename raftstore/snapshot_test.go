@@ -438,7 +438,7 @@ func (failing) Read([]byte) (int, error) { return 0, errors.New("the connection 
 
 func TestPacerSharesTheRate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &pacer{bytesPerSecond: 1 << 20}
+		p := &pacer{bytesPerSecond: func() int64 { return 1 << 20 }}
 		begin := time.Now()
 		done := make(chan error)
 		for range 4 {

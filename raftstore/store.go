@@ -102,11 +102,9 @@ type Config struct {
 	Logger    *slog.Logger
 	// Version is what all nodes understand; nil: all that this binary does.
 	Version *version.Cluster
-	// SnapshotBytesPerSecond bounds what snapshots send, and what they take in: of
-	// all ranges together, each way. Where clients feel them it is less; see
-	// regulator. 0: DefaultSnapshotBytesPerSecond; negative: no
-	// bound.
-	SnapshotBytesPerSecond int64
+	// SnapshotBytesPerSecond bounds what snapshots send, of all ranges together; it is asked
+	// again and again. nil: DefaultSnapshotBytesPerSecond.
+	SnapshotBytesPerSecond func() int64
 	// ClosedLag is how far behind the clock timestamps are closed; nil:
 	// closing.DefaultLag. It is called for each proposal.
 	ClosedLag func() time.Duration
@@ -138,10 +136,9 @@ type Store struct {
 	opened     hlc.Timestamp // when this life began
 	missing    missingReplicas
 	// Snapshots: how many at a time, and how fast.
-	outgoing, incoming slots
-	sending, takingIn  pacer
-	moving             regulator
-	arriving           atomic.Int64 // see Arriving
+	outgoing, incoming, incomingLarge slots
+	sending, takingIn                 pacer
+	arriving                          atomic.Int64 // see Arriving
 	// checks and hashing bound the checks of consistency.
 	checks   slots
 	hashing  pacer
@@ -180,16 +177,17 @@ type Store struct {
 func Open(c Config) (*Store, error) {
 	s := &Store{Config: c, stop: make(chan struct{}), roused: make(chan struct{}, 1), replicas: map[kvpb.RangeID]*Replica{}}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
-	if c.SnapshotBytesPerSecond == 0 {
-		c.SnapshotBytesPerSecond = DefaultSnapshotBytesPerSecond
+	if c.SnapshotBytesPerSecond == nil {
+		c.SnapshotBytesPerSecond = func() int64 { return DefaultSnapshotBytesPerSecond }
 	}
-	s.moving.init(float64(c.SnapshotBytesPerSecond))
-	s.sending.bytesPerSecond, s.sending.regulator = s.moving.most, &s.moving
-	s.takingIn.bytesPerSecond, s.takingIn.regulator, s.takingIn.least = s.moving.most, &s.moving, leastIncomingRate
+	s.sending.bytesPerSecond = c.SnapshotBytesPerSecond
+	// A little more, so that only several senders together are held back.
+	s.takingIn.bytesPerSecond = func() int64 { return c.SnapshotBytesPerSecond() * 5 / 4 }
 	s.outgoing, s.incoming = make(slots, outgoingSnapshots), make(slots, incomingSnapshots)
+	s.incomingLarge = make(slots, 1)
 	s.receiving = map[kvpb.RangeID]bool{}
 	s.Transport = silentWhileStalled{Transport: c.Transport, store: s}
-	s.checks, s.hashing.bytesPerSecond = make(slots, checksAtOnce), checkBytesPerSecond
+	s.checks, s.hashing.bytesPerSecond = make(slots, checksAtOnce), func() int64 { return checkBytesPerSecond }
 	s.flusher.now = c.Engines.State.Flush
 	if err := s.clearIncoming(); err != nil {
 		return nil, err

@@ -18,6 +18,8 @@ func settingCommand() *cobra.Command {
   replication_factor  how many nodes keep each piece of data: 3, 5, …
   time_until_dead     how long a node is silent before its replicas are made anew
   hold_version        on: an upgrade does not become final by itself
+  snapshot_rate       how fast a node sends ranges that move (52MiB/s): more repairs
+                      sooner, less leaves more to clients
   follower_read_lag   how old a moment must be for any replica to answer reads of it
 
   cairn setting ls --host=127.0.0.1:26357

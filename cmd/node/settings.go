@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/closing"
 )
 
@@ -56,7 +57,8 @@ func (n *Node) handleSettings(ctx context.Context, r *settingsRequest) (*setting
 	if r.Name != "" {
 		n.config.Logger.Info("a setting of the cluster", "name", r.Name, "value", r.Value)
 	}
-	defaults := cluster.Settings{ReplicationFactor: allocator.DefaultReplicationFactor, TimeUntilDead: allocator.DefaultTimeUntilDead, FollowerReadLag: closing.DefaultLag}
+	defaults := cluster.Settings{ReplicationFactor: allocator.DefaultReplicationFactor, TimeUntilDead: allocator.DefaultTimeUntilDead, FollowerReadLag: closing.DefaultLag,
+		SnapshotRate: raftstore.DefaultSnapshotBytesPerSecond}
 	var all []Setting
 	for _, name := range cluster.SettingNames {
 		all = append(all, Setting{name, s.Settings.Get(name, &defaults)})

@@ -2,6 +2,7 @@ package allocator
 
 import (
 	"fmt"
+	"slices"
 	"sort"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -439,7 +440,11 @@ func (x *plan) evenCounts() (Action, bool) {
 	leaving := -1
 	var to *store
 	widest := 0
-	for i := range x.voters {
+	// Leaseholders decide at the same time. Among equals each takes from the voter behind its
+	// own, or all would empty one store, and have to fill it again.
+	holder := slices.IndexFunc(x.voters, func(m member) bool { return m.Store == x.r.Leaseholder })
+	for step := range x.voters {
+		i := (holder + 1 + step) % len(x.voters)
 		from := x.voters[i].store
 		if from.Ranges-x.fewestRanges < gap || x.voters[i].Store == x.r.Leaseholder {
 			continue

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -44,6 +46,8 @@ type Settings struct {
 	// FollowerReadLag is how old a moment must be for all replicas to answer reads of it;
 	// 0: 3 s.
 	FollowerReadLag time.Duration `json:"followerReadLag,omitempty"`
+	// SnapshotRate is how many bytes a second a store sends of ranges that move; 0: 52 MiB.
+	SnapshotRate int64 `json:"snapshotRate,omitempty"`
 	// HoldVersion keeps the cluster's version from rising by itself.
 	HoldVersion bool `json:"holdVersion,omitempty"`
 }
@@ -217,10 +221,11 @@ const (
 	minTimeUntilDead     = 10 * time.Second
 	minFollowerReadLag   = 100 * time.Millisecond
 	maxFollowerReadLag   = time.Hour
+	maxSnapshotMiB       = 10_000
 )
 
 // SettingNames are the names that Settings.Set and Get take.
-var SettingNames = []string{"follower_read_lag", "hold_version", "replication_factor", "time_until_dead"}
+var SettingNames = []string{"follower_read_lag", "hold_version", "replication_factor", "snapshot_rate", "time_until_dead"}
 
 // Set changes one setting, by its name.
 func (s *Settings) Set(name, value string) error {
@@ -244,6 +249,13 @@ func (s *Settings) Set(name, value string) error {
 				fmt.Sprintf("it is a time from %s to %s, as in 3s: transactions that take longer check at their end what they have read", minFollowerReadLag, maxFollowerReadLag))
 		}
 		s.FollowerReadLag = d
+	case "snapshot_rate":
+		number, hasUnit := strings.CutSuffix(strings.TrimSuffix(value, "/s"), "MiB")
+		n, err := strconv.ParseInt(number, 10, 64)
+		if !hasUnit || err != nil || n < 1 || n > maxSnapshotMiB {
+			return refused(fmt.Sprintf("snapshot_rate can't be %q", value), fmt.Sprintf("it is a rate from 1MiB/s to %dMiB/s, as in 100MiB/s", maxSnapshotMiB))
+		}
+		s.SnapshotRate = n << 20
 	case "hold_version":
 		switch value {
 		case "on", "true":
@@ -268,6 +280,8 @@ func (s *Settings) Get(name string, defaults *Settings) string {
 		return cmp.Or(s.TimeUntilDead, defaults.TimeUntilDead).String()
 	case "follower_read_lag":
 		return cmp.Or(s.FollowerReadLag, defaults.FollowerReadLag).String()
+	case "snapshot_rate":
+		return fmt.Sprintf("%dMiB/s", cmp.Or(s.SnapshotRate, defaults.SnapshotRate)>>20)
 	case "hold_version":
 		if s.HoldVersion {
 			return "on"

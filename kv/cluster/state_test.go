@@ -136,7 +136,7 @@ func TestSettings(t *testing.T) {
 	var s Settings
 	for _, bad := range [][2]string{{"replication_factor", "4"}, {"replication_factor", "0"}, {"replication_factor", "9"}, {"replication_factor", "3x"}, {"replication_factor", ""},
 		{"time_until_dead", "1s"}, {"time_until_dead", "5"}, {"time_until_dead", "-5m"}, {"hold_version", "maybe"},
-		{"follower_read_lag", "0s"}, {"follower_read_lag", "2h"}, {"follower_read_lag", "3"}, {"factor", "3"}, {"", ""}} {
+		{"follower_read_lag", "0s"}, {"follower_read_lag", "2h"}, {"follower_read_lag", "3"}, {"snapshot_rate", "0MiB/s"}, {"snapshot_rate", "100"}, {"factor", "3"}, {"", ""}} {
 		if err := s.Set(bad[0], bad[1]); err == nil {
 			t.Errorf("%s = %q is taken", bad[0], bad[1])
 		}
@@ -144,13 +144,13 @@ func TestSettings(t *testing.T) {
 	if s != (Settings{}) {
 		t.Errorf("refused settings are kept: %+v", s)
 	}
-	for _, c := range [][2]string{{"replication_factor", "5"}, {"time_until_dead", "1m30s"}, {"hold_version", "on"}, {"follower_read_lag", "500ms"}} {
+	for _, c := range [][2]string{{"replication_factor", "5"}, {"time_until_dead", "1m30s"}, {"hold_version", "on"}, {"follower_read_lag", "500ms"}, {"snapshot_rate", "100MiB/s"}} {
 		if err := s.Set(c[0], c[1]); err != nil || s.Get(c[0], &Settings{}) != c[1] {
 			t.Errorf("%s = %s: %v, %s", c[0], c[1], err, s.Get(c[0], &Settings{}))
 		}
 	}
-	for i, want := range []string{"3s", "off", "3", "5m0s"} {
-		if got := (&Settings{}).Get(SettingNames[i], &Settings{ReplicationFactor: 3, TimeUntilDead: 5 * time.Minute, FollowerReadLag: 3 * time.Second}); got != want {
+	for i, want := range []string{"3s", "off", "3", "8MiB/s", "5m0s"} {
+		if got := (&Settings{}).Get(SettingNames[i], &Settings{ReplicationFactor: 3, SnapshotRate: 8 << 20, TimeUntilDead: 5 * time.Minute, FollowerReadLag: 3 * time.Second}); got != want {
 			t.Errorf("%s is %s by default", SettingNames[i], got)
 		}
 	}

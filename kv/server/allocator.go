@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -156,6 +157,14 @@ func (s *Server) options(round uint64) allocator.Options {
 		}
 	}
 	return o
+}
+
+// snapshotRate returns how many bytes of ranges a store sends in a second.
+func (s *Server) snapshotRate() int64 {
+	if s.Directory == nil {
+		return raftstore.DefaultSnapshotBytesPerSecond
+	}
+	return cmp.Or(s.Directory.State().Settings.SnapshotRate, raftstore.DefaultSnapshotBytesPerSecond)
 }
 
 // stores returns the stores of all known nodes.

@@ -40,8 +40,12 @@ const (
 	calmChunk  = 200
 )
 
-// queueTimeout bounds one piece of work on one range.
-const queueTimeout = time.Minute
+// queueTimeout bounds one piece of work on one range, but for copying it. That may take
+// slowestCopy times as long as by itself: others come first, and share the pace.
+const (
+	queueTimeout = time.Minute
+	slowestCopy  = 10
+)
 
 // queues is what waits to be done for the store's ranges.
 type queues struct {
@@ -300,7 +304,9 @@ func (s *Server) led(work func(context.Context, *raftstore.Replica) error) func(
 		if l := raft.Lease(s.Clock.Now()); l.State != raftstore.LeaseExpired && !l.Mine {
 			return 0, nil
 		}
-		ctx, cancel := context.WithTimeout(ctx, queueTimeout)
+		stats := raft.Statistics()
+		copying := time.Duration((stats.KeyBytes+stats.ValueBytes)/s.snapshotRate()) * time.Second
+		ctx, cancel := context.WithTimeout(ctx, queueTimeout+slowestCopy*copying)
 		defer cancel()
 		err := work(ctx, raft)
 		if err != nil && s.ctx.Err() == nil {

@@ -154,6 +154,7 @@ func Open(c Config) (*Server, error) {
 	store, err := raftstore.Open(raftstore.Config{
 		Node: c.Node, Store: c.Store, Engines: c.Engines, Clock: c.Clock, Transport: c.Transport,
 		Observer: s, Logger: c.Logger, Failed: c.Failed, Version: c.Version, Measure: measure, PassOn: s.passOn, ClosedLag: c.ClosedLag,
+		SnapshotBytesPerSecond: s.snapshotRate,
 	})
 	if err != nil {
 		s.cancel()

@@ -32,7 +32,6 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/cockroachkvs"
-	"github.com/cockroachdb/pebble/v2/objstorage/objstorageprovider"
 	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -132,10 +131,6 @@ const stateTables = 4
 // are of this size, and what it keeps to each block costs little at it.
 const stateBlock = 32 << 10
 
-// tableBytesPerSync is after how many bytes of a new table the disk is asked to
-// write them.
-const tableBytesPerSync = 512 << 10
-
 // MemoryFor returns the bounds for a store with a cache of that size: the largest
 // from 512 MiB on, smaller ones where memory is short.
 func MemoryFor(cacheBytes int64) Memory {
@@ -160,10 +155,13 @@ type Engines struct {
 	// Memory bounds what the store buffers.
 	Memory Memory
 
-	cache *pebble.Cache
+	options Options
+	cache   *pebble.Cache
 	// tables are the options of tables that are made outside State, for it.
-	tables sstable.WriterOptions
-	watch  diskWatch
+	tables    sstable.WriterOptions
+	watch     diskWatch
+	backlog   backlog
+	reclaimer *reclaimer
 	// corrupted is told of data on the disk that is not what was written; found
 	// is what was found before it was set.
 	corruption struct {
@@ -203,21 +201,25 @@ func Open(o Options) (*Engines, error) {
 		o.Fatal = func(err error) { panic(err) }
 	}
 	e.FS = &watchedFS{FS: o.FS, watch: &e.watch, fatal: o.Fatal}
-	o.FS = e.FS
+	e.reclaimer = newReclaimer(e.FS, e.Full)
+	o.FS = e.reclaimer
+	e.options = o
 	logDB, err := pebble.Open(logDir, e.logOptions(o))
 	if err != nil {
-		e.cache.Unref()
+		e.release()
 		return nil, openError(o.Dir, err)
 	}
 	stateOptions := e.stateOptions(o)
 	stateDB, err := pebble.Open(stateDir, stateOptions)
 	if err != nil {
 		logDB.Close()
-		e.cache.Unref()
+		e.release()
 		return nil, openError(o.Dir, err)
 	}
 	e.Log, e.State = &Log{DB: logDB}, &State{stateDB}
 	e.tables = stateOptions.MakeWriterOptions(len(stateOptions.Levels)-1, stateDB.TableFormat())
+	// They would wait in memory until the table's end, and be written in one burst.
+	e.tables.DisableValueBlocks = true
 	return e, nil
 }
 
@@ -280,6 +282,7 @@ func (e *Engines) stateOptions(o Options) *pebble.Options {
 	p.Experimental.IngestSplit = func() bool { return true }
 	p.Experimental.CompactionScheduler = newCompactions()
 	p.EventListener = e.listener(o.Logger)
+	p.EventListener.FlushBegin = func(pebble.FlushInfo) { e.backlog.reset() }
 	for i := range p.Levels {
 		// Point reads seek within one key: filters spare them tables without it.
 		p.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
@@ -327,9 +330,7 @@ func (e *Engines) NewTable(path string) (*sstable.Writer, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Written out as it comes: one large sync would keep the log's waiting.
-	file = vfs.NewSyncingFile(file, vfs.SyncingFileOptions{BytesPerSync: tableBytesPerSync})
-	return sstable.NewWriter(objstorageprovider.NewFileWritable(file), e.tables), nil
+	return sstable.NewWriter(&uncachedWriter{file: file}, e.tables), nil
 }
 
 // Compare orders State's keys.
@@ -393,8 +394,14 @@ func (e *Engines) Close() error {
 	if closeErr := e.Log.Close(); err == nil {
 		err = closeErr
 	}
-	e.cache.Unref()
+	e.release()
 	return err
+}
+
+// release ends what the databases share, once none is open.
+func (e *Engines) release() {
+	e.reclaimer.close()
+	e.cache.Unref()
 }
 
 // pebbleLogger keeps Pebble's chatter at the debug level.

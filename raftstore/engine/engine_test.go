@@ -122,3 +122,15 @@ func TestLogThatCantBeSyncedEndsTheProcess(t *testing.T) {
 		_ = e.Close()
 	}
 }
+
+func TestBurstIsOverOnce(t *testing.T) {
+	var e Engines
+	for i, look := range []struct {
+		bytes int
+		over  bool
+	}{{1 << 20, false}, {0, false}, {20 << 20, false}, {5 << 20, false}, {1000, true}, {0, false}} {
+		if e.NoteWritten(look.bytes); e.BurstIsOver() != look.over {
+			t.Errorf("look %d: %+v is wanted", i, look)
+		}
+	}
+}

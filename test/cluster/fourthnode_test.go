@@ -24,7 +24,7 @@ import (
 // fast data moves to it, from its first byte to its last, and what that does to the
 // clients' latencies meanwhile:
 //
-//	go test ./test/cluster -run '^$' -bench FourthNode -benchtime 1x -timeout 30m
+//	make bench-fourth-node
 //
 // CAIRN_BENCH_PROFILES names a directory for profiles of the nodes' processor time
 // while data moves, node1.pprof to node4.pprof.
@@ -41,8 +41,12 @@ func BenchmarkFourthNode(b *testing.B) {
 	}
 }
 
-// Data has come to a new node when none has followed for movingPause.
-const movingPause = 10 * time.Second
+// Data has come to a new node when none has followed for movingPause. It is asked every
+// lookPause: an answer takes as much processor time as several updates.
+const (
+	movingPause = 10 * time.Second
+	lookPause   = time.Second
+)
 
 func joinFourth(b *testing.B, sizeMiB int) {
 	c := StartCluster(b, 3)
@@ -68,8 +72,8 @@ func joinFourth(b *testing.B, sizeMiB int) {
 		bytes float64
 		used  []time.Duration // processor time of each node
 	}
-	var first, last moment
-	for begin := time.Now(); time.Since(begin) < 10*time.Minute; time.Sleep(200 * time.Millisecond) {
+	var first, beforeLast, last moment
+	for begin := time.Now(); time.Since(begin) < 10*time.Minute; time.Sleep(lookPause) {
 		received, _ := fourth.Metric("cairn_snapshot_received_bytes_total")
 		if received <= last.bytes {
 			if last.bytes > 0 && time.Since(last.at) > movingPause {
@@ -77,7 +81,7 @@ func joinFourth(b *testing.B, sizeMiB int) {
 			}
 			continue
 		}
-		last = moment{at: time.Now(), bytes: received}
+		beforeLast, last = last, moment{at: time.Now(), bytes: received}
 		for _, n := range nodes {
 			last.used = append(last.used, n.cpuTime(b))
 		}
@@ -88,11 +92,12 @@ func joinFourth(b *testing.B, sizeMiB int) {
 	}
 	load.end()
 	took := last.at.Sub(first.at)
-	if took <= 0 {
-		b.Fatalf("nothing moved to the fourth node: %.0f bytes", last.bytes)
+	if !beforeLast.at.After(first.at) {
+		b.Fatalf("next to nothing moved to the fourth node: %.0f bytes", last.bytes)
 	}
-	before, during := load.between(rested, joined), load.between(first.at, last.at)
-	rate := (last.bytes - first.bytes) / 1e6 / took.Seconds()
+	before, during := load.between(rested, joined), load.between(first.at.Add(-lookPause), last.at)
+	// The last byte came at some time before the last look.
+	rate := (beforeLast.bytes - first.bytes) / 1e6 / beforeLast.at.Sub(first.at).Seconds()
 	b.Logf("%.0f MB moved in %s: %.1f MB/s", last.bytes/1e6, took.Round(100*time.Millisecond), rate)
 	for i := range nodes {
 		b.Logf("node %d: %.2f of a core", i+1, (last.used[i]-first.used[i]).Seconds()/took.Seconds())
@@ -100,7 +105,13 @@ func joinFourth(b *testing.B, sizeMiB int) {
 	b.Logf("updates: p50 %s, p99 %s, %d before; p50 %s, p99 %s, %d during; %d failed", before.quantile(0.5), before.quantile(0.99), len(before),
 		during.quantile(0.5), during.quantile(0.99), len(during), load.failed)
 	b.Logf("the longest one took %s before, %s since the node joined", before.quantile(1), load.between(joined, last.at).quantile(1))
+	var course []int64
+	for at := joined; at.Before(last.at); at = at.Add(time.Second) {
+		course = append(course, load.between(at, at.Add(time.Second)).quantile(0.99).Milliseconds())
+	}
+	b.Logf("p99 second by second since then, ms: %v", course)
 	b.ReportMetric(rate, "MB/s")
+	b.ReportMetric(float64(during.quantile(0.99))/float64(before.quantile(0.99)), "p99-times")
 	b.ReportMetric(float64(before.quantile(0.99).Microseconds())/1e3, "p99before-ms")
 	b.ReportMetric(float64(during.quantile(0.99).Microseconds())/1e3, "p99during-ms")
 }

@@ -1,0 +1,39 @@
+package engine
+
+import "sync/atomic"
+
+// backlog counts what State has in memory only. What a burst of writes leaves there would stay
+// until the memtable is full or somebody needs it flushed, who then pays for it; till then the logs
+// are kept for it, and applied again after a crash.
+type backlog struct {
+	bytes  atomic.Int64 // since a flush began
+	before atomic.Int64 // bytes at the last look
+}
+
+// A burst has left at least burstBytes, and is over when less than a calmShare of that has come
+// between two looks.
+const (
+	burstBytes = 8 << 20
+	calmShare  = 32
+)
+
+// NoteWritten counts bytes that were written to State, for BurstIsOver.
+func (e *Engines) NoteWritten(bytes int) { e.backlog.bytes.Add(int64(bytes)) }
+
+// BurstIsOver reports, once, that State should be flushed: it has much in memory, and little
+// of that has come since the last call, which was a second or two ago.
+func (e *Engines) BurstIsOver() bool {
+	b := &e.backlog
+	now := b.bytes.Load()
+	came := now - b.before.Swap(now)
+	if now < burstBytes || came > now/calmShare {
+		return false
+	}
+	b.reset()
+	return true
+}
+
+func (b *backlog) reset() {
+	b.bytes.Store(0)
+	b.before.Store(0)
+}

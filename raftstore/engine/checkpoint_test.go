@@ -1,0 +1,65 @@
+package engine
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
+)
+
+// TestCheckpointKeepsWhatWasThere reads a table of many windows back that State has lost since,
+// on a real disk too, which minds how direct reads are aligned.
+func TestCheckpointKeepsWhatWasThere(t *testing.T) {
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	key := func(i int) []byte { return AppendKey(nil, fmt.Appendf(nil, "k%03d", i)) }
+	value := func(i int) []byte {
+		b := make([]byte, i*7001) // up to more than a window
+		rand.NewChaCha8([32]byte{byte(i)}).Read(b)
+		return b
+	}
+	const pairs = 50
+	all := pebble.KeyRange{Start: key(0), End: key(pairs)}
+	for dir, fs := range map[string]vfs.FS{"s": vfs.NewMem(), t.TempDir(): vfs.Default} {
+		e := open(t, fs, dir)
+		table, kept := fs.PathJoin(dir, "new.sst"), fs.PathJoin(dir, "kept")
+		w, err := e.NewTable(table)
+		must(err)
+		for i := range pairs {
+			must(w.Set(key(i), value(i)))
+		}
+		must(w.Close())
+		must(e.State.Ingest(context.Background(), []string{table}))
+		c, err := e.Checkpoint(kept, []pebble.KeyRange{all})
+		must(err)
+		must(e.State.DeleteRange(all.Start, all.End, pebble.NoSync))
+		must(e.State.Compact(context.Background(), all.Start, all.End, false))
+
+		iter, err := c.NewIter(nil)
+		must(err)
+		read := 0
+		for iter.First(); iter.Valid() && bytes.Equal(iter.Key(), key(read)) && bytes.Equal(iter.Value(), value(read)); iter.Next() {
+			read++
+		}
+		must(errors.Join(iter.Close(), c.Close()))
+		if read != pairs {
+			t.Errorf("%s: %d of %d pairs came back", dir, read, pairs)
+		}
+		if cached := e.cache.Size(); cached > 1<<20 {
+			t.Errorf("%s: State's cache has %d bytes", dir, cached)
+		}
+		if _, err := fs.Stat(kept); err == nil {
+			t.Errorf("%s stays behind", kept)
+		}
+		must(e.Close())
+	}
+}

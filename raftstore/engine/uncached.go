@@ -1,0 +1,141 @@
+package engine
+
+import (
+	"errors"
+	"io"
+	"slices"
+	"strings"
+	"unsafe"
+
+	"github.com/cockroachdb/pebble/v2/objstorage"
+	"github.com/cockroachdb/pebble/v2/vfs"
+)
+
+// A range that moves is read once and written once. In the system's cache it would take
+// the place of what clients use, and finding memory for it costs more than all else that
+// is done with it. So its tables are read directly, and dropped from the cache as soon as
+// they are written, a window at a time.
+
+const (
+	// directAlignment is what memory, offsets and lengths of direct operations are multiples
+	// of, in bytes: the largest block of disks.
+	directAlignment = 4 << 10
+	// windowBytes is the size of one operation. A sync of the log may have to wait for one.
+	windowBytes = 256 << 10
+)
+
+// newWindow returns an empty buffer for direct operations.
+func newWindow() []byte {
+	b := make([]byte, windowBytes+directAlignment)
+	skip := int(-uintptr(unsafe.Pointer(&b[0])) % directAlignment)
+	return b[skip : skip : skip+windowBytes]
+}
+
+// uncachedWriter writes a new table.
+type uncachedWriter struct {
+	file      vfs.File
+	sizeBytes int64  // of file
+	window    []byte // what is not written yet
+}
+
+var _ objstorage.Writable = (*uncachedWriter)(nil)
+
+// Write implements objstorage.Writable.
+func (w *uncachedWriter) Write(p []byte) error {
+	for len(p) > 0 {
+		n := min(len(p), windowBytes-len(w.window))
+		w.window, p = append(w.window, p[:n]...), p[n:]
+		if len(w.window) == windowBytes {
+			if _, err := w.file.Write(w.window); err != nil {
+				return err
+			}
+			w.sizeBytes += windowBytes
+			writeBehind(w.file, w.sizeBytes)
+			w.window = w.window[:0]
+		}
+	}
+	return nil
+}
+
+// Finish implements objstorage.Writable.
+func (w *uncachedWriter) Finish() error {
+	_, err := w.file.Write(w.window)
+	if err == nil {
+		err = w.file.Sync()
+	}
+	return errors.Join(err, w.file.Close())
+}
+
+// Abort implements objstorage.Writable.
+func (w *uncachedWriter) Abort() { _ = w.file.Close() }
+
+// directFS opens tables for being read from their beginning to their end. All of them share
+// a few windows: as many as places are read from by turns.
+type directFS struct {
+	vfs.FS
+
+	mu      Mutex
+	windows [16]window // guarded by mu, also while one is filled; the last used comes first
+}
+
+// window is a part of a file.
+type window struct {
+	file    *directFile
+	offset  int64
+	content []byte
+}
+
+func (fs *directFS) Open(name string, options ...vfs.OpenOption) (vfs.File, error) {
+	f, err := fs.FS.Open(name, options...)
+	if err != nil || !strings.HasSuffix(name, ".sst") {
+		return f, err
+	}
+	setDirect(f)
+	return &directFile{File: f, fs: fs}, nil
+}
+
+// windowLocked returns a file's content from a multiple of windowBytes on.
+func (fs *directFS) windowLocked(f *directFile, offset int64) ([]byte, error) {
+	at := slices.IndexFunc(fs.windows[:], func(w window) bool { return w.file == f && w.offset == offset })
+	if at < 0 {
+		at = len(fs.windows) - 1
+		w := &fs.windows[at]
+		if w.file = nil; w.content == nil {
+			w.content = newWindow()
+		}
+		n, err := f.File.ReadAt(w.content[:windowBytes], offset)
+		// Behind the end of a file a second read follows the first, and is not aligned.
+		if err != nil && !errors.Is(err, io.EOF) && n%directAlignment == 0 {
+			return nil, err
+		}
+		*w = window{f, offset, w.content[:n]}
+	}
+	w := fs.windows[at]
+	copy(fs.windows[1:], fs.windows[:at])
+	fs.windows[0] = w
+	return w.content, nil
+}
+
+// directFile is a table of a directFS.
+type directFile struct {
+	vfs.File
+	fs *directFS
+}
+
+func (f *directFile) ReadAt(p []byte, offset int64) (n int, err error) {
+	f.fs.mu.Lock()
+	defer f.fs.mu.Unlock()
+	for n < len(p) {
+		at := offset + int64(n)
+		within := at % windowBytes
+		content, err := f.fs.windowLocked(f, at-within)
+		if err != nil {
+			return n, err
+		}
+		if within >= int64(len(content)) {
+			return n, io.EOF
+		}
+		n += copy(p[n:], content[within:])
+	}
+	return n, nil
+}
