@@ -2,6 +2,7 @@ package txn
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/tidwall/btree"
 
@@ -141,6 +142,7 @@ func (b *writeBuffer) appendRequests(requests []kvpb.Request) []kvpb.Request {
 	if b.empty() {
 		return requests
 	}
+	requests = slices.Grow(requests, b.keys.Len()+1) // EndTxn follows
 	b.keys.Scan(func(k *bufferedKey) bool {
 		requests = k.appendWrites(requests, k.versions[len(k.versions)-1:])
 		return true

@@ -138,7 +138,7 @@ func (q *Query) Next(ctx context.Context) (*vector.Batch, error) {
 // emit returns rows that were kept, from next on.
 func (q *Query) emit(rows *spool, next *int) (*vector.Batch, error) {
 	if q.out == nil {
-		q.out = vector.NewBatch(q.prepared.types)
+		q.out = &vector.Batch{Columns: newVectors(q.prepared.types)}
 	}
 	n, err := rows.emit(q.out, *next)
 	*next += n

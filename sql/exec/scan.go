@@ -27,7 +27,8 @@ type scan struct {
 	fetcher  fetcher
 	locker   *rowLocker // of a locking scan of a secondary index
 	page     []kvpb.KeyValue
-	left     int64 // rows that may still be returned, -1: no limit
+	left     int64  // rows that may still be returned, -1: no limit
+	limit    *limit // that counts its rows, and is opened before; nil: none
 	types    []*types.T
 	scratch  []types.Datum
 	ranges   []keySpan
@@ -140,6 +141,8 @@ func (s *scan) Open(ctx context.Context) error {
 	first := s.node.Expected
 	if s.left > 0 && len(s.filter) == 0 {
 		first = s.left
+	} else if l := s.limit; l != nil && l.left > 0 && len(s.filter) == 0 {
+		first = min(l.skip, lastPageRows) + min(l.left, lastPageRows) // parameters, which the plan does not know
 	}
 	s.asksOthers = s.worthAsking(ctx)
 	s.fetcher.program = s.program()

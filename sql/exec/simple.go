@@ -217,8 +217,11 @@ func (b *builder) limit(n *opt.Limit) (Operator, schema, error) {
 			return nil, nil, err
 		}
 	}
-	if locking := lockingInput(op); locking != nil {
-		locking.limit = l
+	switch counted := countedInput(op).(type) {
+	case *lockRows:
+		counted.limit = l
+	case *scan:
+		counted.limit = l
 	}
 	if n.WithTies {
 		if l.keys, err = sortKeys(n.Keys, s); err != nil {
@@ -229,19 +232,16 @@ func (b *builder) limit(n *opt.Limit) (Operator, schema, error) {
 	return l, s, nil
 }
 
-// lockingInput returns the lockRows whose rows a limit counts, nil if there is
-// none.
-func lockingInput(op Operator) *lockRows {
+// countedInput returns the operator whose rows a limit counts, one for one.
+func countedInput(op Operator) Operator {
 	for {
 		switch o := op.(type) {
 		case *measured:
 			op = o.op
 		case *project:
 			op = o.Operator
-		case *lockRows:
-			return o
 		default:
-			return nil
+			return op
 		}
 	}
 }
