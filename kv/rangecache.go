@@ -2,6 +2,7 @@ package kv
 
 import (
 	"bytes"
+	"encoding/binary"
 	"sync"
 
 	"github.com/tidwall/btree"
@@ -21,12 +22,38 @@ type cachedRange struct {
 // for concurrent use.
 type rangeCache struct {
 	mu     sync.RWMutex
-	ranges *btree.BTreeG[*cachedRange] // guarded by mu; by end key
+	ranges *btree.BTreeG[cacheEntry] // guarded by mu; by end key
+}
+
+// cacheEntry is a range in the tree. Most comparisons are decided by head, the first bytes of end,
+// without a look at other memory.
+type cacheEntry struct {
+	head  [2]uint64
+	end   []byte
+	known *cachedRange
+}
+
+// endingAt returns an entry to search by.
+func endingAt(key []byte) cacheEntry {
+	var head [16]byte
+	copy(head[:], key)
+	return cacheEntry{head: [2]uint64{binary.BigEndian.Uint64(head[:]), binary.BigEndian.Uint64(head[8:])}, end: key}
+}
+
+func (r *cachedRange) entry() cacheEntry {
+	e := endingAt(r.descriptor.End)
+	e.known = r
+	return e
 }
 
 func newRangeCache() *rangeCache {
-	return &rangeCache{ranges: btree.NewBTreeGOptions(func(a, b *cachedRange) bool {
-		return bytes.Compare(a.descriptor.End, b.descriptor.End) < 0
+	return &rangeCache{ranges: btree.NewBTreeGOptions(func(a, b cacheEntry) bool {
+		for i := range a.head {
+			if a.head[i] != b.head[i] {
+				return a.head[i] < b.head[i]
+			}
+		}
+		return bytes.Compare(a.end, b.end) < 0
 	}, btree.Options{NoLocks: true})}
 }
 
@@ -39,12 +66,11 @@ func (c *rangeCache) lookup(key []byte) *cachedRange {
 
 func (c *rangeCache) lookupLocked(key []byte) *cachedRange {
 	var found *cachedRange
-	pivot := cachedRange{descriptor: kvpb.RangeDescriptor{End: key}}
-	c.ranges.Ascend(&pivot, func(r *cachedRange) bool {
-		if bytes.Equal(r.descriptor.End, key) {
+	c.ranges.Ascend(endingAt(key), func(e cacheEntry) bool {
+		if bytes.Equal(e.end, key) {
 			return true // ends before key
 		}
-		found = r
+		found = e.known
 		return false
 	})
 	if found == nil || !found.descriptor.Contains(key) {
@@ -66,8 +92,8 @@ func (c *rangeCache) insert(info kvpb.RangeInfo) *cachedRange {
 	fresh := &cachedRange{descriptor: *d, leaseholder: info.Leaseholder}
 	var overlapping []*cachedRange
 	obsolete := false
-	pivot := cachedRange{descriptor: kvpb.RangeDescriptor{End: d.Start}}
-	c.ranges.Ascend(&pivot, func(r *cachedRange) bool {
+	c.ranges.Ascend(endingAt(d.Start), func(e cacheEntry) bool {
+		r := e.known
 		if bytes.Equal(r.descriptor.End, d.Start) {
 			return true
 		}
@@ -88,9 +114,9 @@ func (c *rangeCache) insert(info kvpb.RangeInfo) *cachedRange {
 		return nil
 	}
 	for _, r := range overlapping {
-		c.ranges.Delete(r)
+		c.ranges.Delete(r.entry())
 	}
-	c.ranges.Set(fresh)
+	c.ranges.Set(fresh.entry())
 	return fresh
 }
 
@@ -98,8 +124,8 @@ func (c *rangeCache) insert(info kvpb.RangeInfo) *cachedRange {
 func (c *rangeCache) evict(r *cachedRange) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if now, ok := c.ranges.Get(r); ok && now == r {
-		c.ranges.Delete(r)
+	if now, ok := c.ranges.Get(r.entry()); ok && now.known == r {
+		c.ranges.Delete(r.entry())
 	}
 }
 
@@ -108,7 +134,8 @@ func (c *rangeCache) evict(r *cachedRange) {
 func (c *rangeCache) setLeaseholder(r *cachedRange, leaseholder kvpb.ReplicaDescriptor) *cachedRange {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	now, ok := c.ranges.Get(r)
+	e, ok := c.ranges.Get(r.entry())
+	now := e.known
 	if !ok || now.descriptor.Range != r.descriptor.Range || now.descriptor.Generation != r.descriptor.Generation {
 		return r
 	}
@@ -116,6 +143,6 @@ func (c *rangeCache) setLeaseholder(r *cachedRange, leaseholder kvpb.ReplicaDesc
 		return now
 	}
 	fresh := &cachedRange{descriptor: now.descriptor, leaseholder: leaseholder}
-	c.ranges.Set(fresh)
+	c.ranges.Set(fresh.entry())
 	return fresh
 }

@@ -206,7 +206,8 @@ func (r *Replica) isIdleLocked() bool {
 		return false
 	}
 	r.quiet++
-	return r.quiet >= quietTicks && r.store.leaderLeases()
+	// One that is alone wakes nobody else when it is wanted again.
+	return (r.quiet >= quietTicks || r.isAlone()) && r.store.leaderLeases()
 }
 
 // maySleepLocked reports whether nobody whom an idle replica can reach lacks

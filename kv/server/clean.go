@@ -31,8 +31,9 @@ type gcState struct {
 
 // Intervals of cleaning.
 const (
-	gcPause      = time.Minute      // between two turns on one range
-	recordsPause = 10 * time.Second // between two looks at a range's records
+	gcPause        = time.Minute      // between two turns on one range
+	recordsPause   = 10 * time.Second // between two looks at a range's records
+	noRecordsPause = time.Minute      // where it has none
 	// recordAge is how long a transaction's record outlives its end, and
 	// markerAge an abort marker its abort: for whoever still asks.
 	recordAge = 20 * time.Second
@@ -145,6 +146,9 @@ func (s *Server) cleanRecords(ctx context.Context, r *replica, now hlc.Timestamp
 			}
 		}
 		if next == nil {
+			if !old.met {
+				r.gc.nextRecords.Store(now.WallTime + int64(noRecordsPause))
+			}
 			return nil
 		}
 		from = next
@@ -155,6 +159,7 @@ func (s *Server) cleanRecords(ctx context.Context, r *replica, now hlc.Timestamp
 type oldEntries struct {
 	ended, pending []*kvpb.Transaction
 	markers        [][]byte
+	met            bool // there are records, old or not
 }
 
 // oldRecords finds records and markers that have had their time, and where to
@@ -176,6 +181,7 @@ func (s *Server) oldRecords(from, end []byte, now hlc.Timestamp) (old oldEntries
 		}
 		switch localKind(key) {
 		case 't':
+			old.met = true
 			t := new(kvpb.Transaction)
 			if err := t.Unmarshal(bytes.Clone(iter.Value())); err != nil {
 				return old, nil, err

@@ -150,7 +150,7 @@ func (s *Server) cleanVersions(ctx context.Context, r *replica, now hlc.Timestam
 		if g.Resume == nil {
 			r.gc.due.Store(due.WallTime)
 			r.gc.remaining.Store(remaining)
-			return nil
+			return sleep(ctx, chunkPause) // the next range follows
 		}
 		span.Key = g.Resume
 		if err := sleep(ctx, chunkPause); err != nil {

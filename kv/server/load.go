@@ -105,7 +105,10 @@ func (r *replica) noteRequest(b *kvpb.BatchRequest, writes bool) {
 // replica here.
 const activeFor = 2 * readsAge
 
-// pulse looks once a second at the ranges that have requests: their load, and
+// slowestPulse is by how many times less often very many ranges are looked at.
+const slowestPulse = 10
+
+// pulse looks once a second, if they are few, at the ranges that have requests: their load, and
 // what those leave behind. It lets go of those that have none any more.
 func (s *Server) pulse(ctx context.Context) {
 	ticker := time.NewTicker(queueInterval)
@@ -118,7 +121,9 @@ func (s *Server) pulse(ctx context.Context) {
 		}
 		now, helps := s.Clock.Now(), s.loadCanMove()
 		var served requestRates
-		for _, r := range s.used() {
+		used := s.used()
+		ticker.Reset(queueInterval * time.Duration(min(1+len(used)/sweepChunk, slowestPulse)))
+		for _, r := range used {
 			reads, writes := r.load.turn(now.Time())
 			served.reads, served.writes = served.reads+reads, served.writes+writes
 			if r.load.unused(now.Time()) > activeFor {
