@@ -18,7 +18,7 @@ var errEmptyBatch = &kvpb.Error{Detail: &kvpb.RequestError{Message: "a batch wit
 // Send implements Sender: it divides the batch by ranges and brings each part
 // to its range. A batch that ends a transaction and spans ranges is cut: first
 // everything else, in parallel, then EndTxn. Batches with a bound on keys or
-// bytes visit their ranges one after the other.
+// bytes visit their ranges one after the other, but for look-ups (areLookUps).
 func (r *Router) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
 	if len(b.Requests) == 0 {
 		return nil, errEmptyBatch
@@ -79,6 +79,9 @@ func spanEnd(q *kvpb.Request) []byte {
 func (r *Router) sendDivided(ctx context.Context, b *kvpb.BatchRequest, pauses *backoff) (*kvpb.BatchResponse, error) {
 	last := len(b.Requests) - 1
 	if b.Requests[last].Kind == kvpb.EndTxn && last > 0 {
+		if response, err := r.commitTogether(ctx, b); response != nil || err != nil {
+			return response, err
+		}
 		return r.sendThenEnd(ctx, b, pauses)
 	}
 	// One moment for all ranges: none may move the reads by itself.
@@ -88,7 +91,8 @@ func (r *Router) sendDivided(ctx context.Context, b *kvpb.BatchRequest, pauses *
 		stamped.Timestamp = r.config.Clock.Now()
 	}
 	b = &stamped
-	if b.MaxKeys > 0 || b.TargetBytes > 0 {
+	limited := b.MaxKeys > 0 || b.TargetBytes > 0
+	if limited && !r.areLookUps(b) {
 		return r.sendBounded(ctx, b, pauses)
 	}
 	parts, err := r.divide(ctx, b)
@@ -102,7 +106,55 @@ func (r *Router) sendDivided(ctx context.Context, b *kvpb.BatchRequest, pauses *
 		}
 		return nil, errDivideAgain
 	}
+	if limited {
+		return r.sendLookUps(ctx, b, parts, pauses)
+	}
 	return r.sendParts(ctx, b, parts, pauses)
+}
+
+// areLookUps reports whether a batch with bounds is several reads without locks, each on one range,
+// as joins and lists of keys send them. With a bound on bytes it may end early anyway.
+func (r *Router) areLookUps(b *kvpb.BatchRequest) bool {
+	if len(b.Requests) < 2 || b.TargetBytes == 0 {
+		return false
+	}
+	for i := range b.Requests {
+		q := &b.Requests[i]
+		if q.Kind != kvpb.Get && q.Kind != kvpb.Scan || q.Lock != kvpb.LockNone || q.Program != nil {
+			return false
+		}
+		if known := r.cache.lookup(q.Key); known == nil || !within(b.Requests[i:i+1], &known.descriptor) {
+			return false
+		}
+	}
+	return true
+}
+
+// sendLookUps asks all ranges at once, each within its share of the bounds. What was found behind
+// the first scan that has not ended is dropped, and left to be resumed.
+func (r *Router) sendLookUps(ctx context.Context, b *kvpb.BatchRequest, parts []*part, pauses *backoff) (*kvpb.BatchResponse, error) {
+	requests, n := 0, int64(len(parts))
+	for _, p := range parts {
+		requests += len(p.requests)
+	}
+	if requests > len(b.Requests) || b.MaxKeys > 0 && b.MaxKeys < n { // the first: a range was just split
+		return r.sendBounded(ctx, b, pauses)
+	}
+	shared := *b
+	shared.MaxKeys, shared.TargetBytes = b.MaxKeys/n, max(b.TargetBytes/n, 1)
+	response, err := r.sendParts(ctx, &shared, parts, pauses)
+	if err != nil {
+		return nil, err
+	}
+	ended := false
+	for i := range b.Requests {
+		q, a := &b.Requests[i], &response.Responses[i]
+		if ended && bounded(q) {
+			*a = kvpb.Response{Resume: &kvpb.Span{Key: q.Key, EndKey: q.EndKey}}
+		}
+		ended = ended || a.Resume != nil
+	}
+	return response, nil
 }
 
 // sendThenEnd sends the writes of a transaction on other ranges than its

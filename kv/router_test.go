@@ -525,3 +525,34 @@ func TestDirectoryIsReadInThePastFirst(t *testing.T) {
 		t.Errorf("the directory was read as of %v ago", looks)
 	}
 }
+
+// TestLookUpsVisitEachRangeOnce, and whatever their bound they yield all rows, in the order asked.
+func TestLookUpsVisitEachRangeOnce(t *testing.T) {
+	c, r := table(t)
+	for _, bound := range []int64{100, 6, 3, 2, 1} {
+		var requests []kvpb.Request
+		for _, span := range []string{"gi", "ac", "df", "bd", "hj"} {
+			requests = append(requests, kvpb.Request{Kind: kvpb.Scan, Key: []byte{4, span[0]}, EndKey: []byte{4, span[1]}})
+		}
+		got := ""
+		for len(requests) > 0 {
+			response, err := r.Send(t.Context(), &kvpb.BatchRequest{Header: kvpb.Header{MaxKeys: bound, TargetBytes: 1 << 20}, Requests: requests})
+			if err != nil {
+				t.Fatal(err)
+			}
+			page := ""
+			requests = nil
+			for _, a := range response.Responses {
+				if page += rowKeys(&a); a.Resume != nil {
+					requests = append(requests, kvpb.Request{Kind: kvpb.Scan, Key: a.Resume.Key, EndKey: a.Resume.EndKey})
+				}
+			}
+			if got += page; page == "" || int64(len(page)) > bound {
+				t.Fatalf("a page %q for at most %d", page, bound)
+			}
+		}
+		if log := c.takeLog(); got != "ghabdebchi" || bound == 100 && strings.Count(log, ":") != 3 {
+			t.Errorf("at most %d: %s by %s", bound, got, log)
+		}
+	}
+}

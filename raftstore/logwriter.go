@@ -70,9 +70,10 @@ func newLogWriter(s *Store) *logWriter {
 	return &logWriter{store: s, wake: make(chan struct{}, 1), stop: make(chan struct{})}
 }
 
-func (w *logWriter) enqueue(a appendRequest) {
+// enqueue has requests written, in one batch.
+func (w *logWriter) enqueue(requests ...appendRequest) {
 	w.mu.Lock()
-	w.pending = append(w.pending, a)
+	w.pending = append(w.pending, requests...)
 	w.mu.Unlock()
 	select {
 	case w.wake <- struct{}{}:

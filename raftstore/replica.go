@@ -146,6 +146,9 @@ type Proposal struct {
 	lease int64
 	// sizeBytes is what it takes of the store's room for proposals.
 	sizeBytes int64
+	id        uint64 // the command's
+	// onlyWrites: the command has a batch at most.
+	onlyWrites bool
 }
 
 // Decided reports whether Wait would return at once: the command's fate is
@@ -238,6 +241,9 @@ func readReplica(s *Store, id kvpb.RangeID) (*Replica, error) {
 	return r, nil
 }
 
+// maxUncommittedBytes is how much of a range's proposals Raft takes until some are committed.
+const maxUncommittedBytes = 64 << 20
+
 // makeNode gives the replica its part in its group, as of what is applied.
 func (r *Replica) makeNode() (err error) {
 	r.log.reached(r.applied.index, r.applied.term)
@@ -251,7 +257,7 @@ func (r *Replica) makeNode() (err error) {
 		AsyncStorageWrites:        true,
 		MaxSizePerMsg:             1 << 20,
 		MaxCommittedSizePerReady:  8 << 20,
-		MaxUncommittedEntriesSize: 64 << 20,
+		MaxUncommittedEntriesSize: maxUncommittedBytes,
 		MaxInflightMsgs:           256,
 		MaxInflightBytes:          16 << 20,
 		CheckQuorum:               true,
@@ -408,9 +414,7 @@ func (r *Replica) Propose(ctx context.Context, c *Command) (*Proposal, error) {
 
 func (r *Replica) propose(c *Command, change *raftpb.ConfChangeV2) (*Proposal, error) {
 	defer r.store.failOnPanic()
-	c.id, c.proposer, c.Closed = r.store.nextID.Add(1), r.replicaID, r.closeWith(c)
-	data := c.append(make([]byte, 0, len(c.Batch)+len(c.Table)+256))
-	p := &Proposal{replica: r, done: make(chan struct{}), lease: c.LeaseSequence, sizeBytes: int64(len(data))}
+	p, data := r.newProposal(c)
 	r.mu.Lock()
 	if r.removed || r.store.isStopped() {
 		r.mu.Unlock()
@@ -425,6 +429,27 @@ func (r *Replica) propose(c *Command, change *raftpb.ConfChangeV2) (*Proposal, e
 		r.leadership.End()
 		r.relyLocked()
 	}
+	err := r.proposeLocked(p, data, change)
+	r.mu.Unlock()
+	if err != nil {
+		return nil, &RejectedError{Cause: err.Error()}
+	}
+	// The proposer drives the replica itself when nobody else does: one
+	// hand-off less.
+	r.tryDrive()
+	return p, nil
+}
+
+// newProposal names a command, and returns it as it goes into the log.
+func (r *Replica) newProposal(c *Command) (p *Proposal, data []byte) {
+	c.id, c.proposer, c.Closed = r.store.nextID.Add(1), r.replicaID, r.closeWith(c)
+	data = c.append(make([]byte, 0, len(c.Batch)+len(c.Table)+256))
+	return &Proposal{replica: r, done: make(chan struct{}), lease: c.LeaseSequence, sizeBytes: int64(len(data)), id: c.id,
+		onlyWrites: !c.stands() && c.lease == nil && c.change == nil && c.Freeze == nil && c.Thaw == 0 && c.Table == nil}, data
+}
+
+// proposeLocked gives Raft a command.
+func (r *Replica) proposeLocked(p *Proposal, data []byte, change *raftpb.ConfChangeV2) error {
 	r.wakeLocked()
 	if r.proposals == nil {
 		r.proposals = map[uint64]*Proposal{}
@@ -433,7 +458,7 @@ func (r *Replica) propose(c *Command, change *raftpb.ConfChangeV2) (*Proposal, e
 		r.turn = make(chan struct{}, 1)
 	}
 	r.stir()
-	r.proposals[c.id] = p
+	r.proposals[p.id] = p
 	p.term = r.term
 	var err error
 	if change != nil {
@@ -443,18 +468,11 @@ func (r *Replica) propose(c *Command, change *raftpb.ConfChangeV2) (*Proposal, e
 		err = r.node.Propose(data)
 	}
 	if err != nil {
-		delete(r.proposals, c.id)
+		delete(r.proposals, p.id)
 	} else {
 		r.store.inFlight.Add(p.sizeBytes)
 	}
-	r.mu.Unlock()
-	if err != nil {
-		return nil, &RejectedError{Cause: err.Error()}
-	}
-	// The proposer drives the replica itself when nobody else does: one
-	// hand-off less.
-	r.tryDrive()
-	return p, nil
+	return err
 }
 
 // receive takes in a message of another replica.
@@ -645,6 +663,11 @@ func (r *Replica) stopWaiting() {
 
 // driveOnce handles one Ready; driving is held. It reports whether there is more to do.
 func (r *Replica) driveOnce() bool {
+	return r.driveInto(func(a appendRequest) { r.store.log.enqueue(a) })
+}
+
+// driveInto is driveOnce that leaves it to write to pass on what is for the log's writer.
+func (r *Replica) driveInto(write func(appendRequest)) bool {
 	r.wanted.Store(false)
 	if r.store.isStopped() {
 		return false
@@ -714,7 +737,7 @@ func (r *Replica) driveOnce() bool {
 			}
 			continue
 		}
-		r.store.log.enqueue(a)
+		write(a)
 	}
 	if toApply != nil {
 		if err := r.apply(toApply.GetEntries()); err != nil {

@@ -2,6 +2,7 @@ package concurrency
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"slices"
 	"sync"
@@ -31,7 +32,12 @@ type Request struct {
 	// NoLockTable: it takes latches only. For what ends, pushes, resolves and
 	// refreshes transactions.
 	NoLockTable bool
+	// AtOnce: it waits for neither latches nor locks, but fails with ErrInTheWay.
+	AtOnce bool
 }
+
+// ErrInTheWay: a request that wants to go on at once can't.
+var ErrInTheWay = errors.New("another request is in the way")
 
 // Guard is a request's hold on its latches and its places in queues, from
 // Sequence to Finish. It must not be used after Finish.
@@ -194,6 +200,8 @@ func (m *Manager) Sequence(ctx context.Context, g *Guard, r Request) (*Guard, er
 		case err != nil:
 		case decided == proceed:
 			return g, nil
+		case r.AtOnce:
+			err = ErrInTheWay
 		case decided == resolve:
 			err = m.resolveFinished(ctx, g)
 		default:
@@ -222,6 +230,11 @@ func (m *Manager) latchAndScan(ctx context.Context, g *Guard) (decision, error) 
 	}
 	g.waits = m.latches.insert(g, g.waits[:0])
 	g.latched = true
+	if len(g.waits) > 0 && g.request.AtOnce {
+		clear(g.waits)
+		m.mu.Unlock()
+		return proceed, ErrInTheWay // Finish drops the latches
+	}
 	if len(g.waits) > 0 {
 		ends := make([]chan struct{}, len(g.waits))
 		for i, other := range g.waits {

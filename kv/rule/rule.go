@@ -118,6 +118,9 @@ const (
 	// TransferEndsSupport: who gives its leadership away relies on its followers no
 	// more. Broken: it does.
 	TransferEndsSupport
+	// TogetherIsOneWrite: commands that are proposed together go into the log in one batch.
+	// Broken: one after the other.
+	TogetherIsOneWrite
 	count
 )
 
@@ -159,6 +162,7 @@ var names = [count]string{
 	PledgesBind:               "pledges bind",
 	TransferEndsSupport:       "a transfer ends support",
 	IndexesFollow:             "indexes follow while they are built",
+	TogetherIsOneWrite:        "what is proposed together is written together",
 }
 
 // String returns the rule in a few words.

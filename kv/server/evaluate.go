@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/raftstore"
+	"github.com/cairndb/cairn/raftstore/closing"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -50,6 +51,12 @@ func (x *execution) attempt(ctx context.Context) (*kvpb.BatchResponse, error) {
 	if err != nil {
 		return nil, err
 	}
+	x.complete(response)
+	return response, nil
+}
+
+// complete adds to the requests' answers what is to be said of the whole batch.
+func (x *execution) complete(response *kvpb.BatchResponse) {
 	response.Txn = x.txn
 	if x.txn == nil {
 		response.Timestamp = x.writeAt
@@ -62,7 +69,6 @@ func (x *execution) attempt(ctx context.Context) (*kvpb.BatchResponse, error) {
 	if d := x.replica.raft.Descriptor(); x.batch.Generation != 0 && x.batch.Generation < d.Generation {
 		response.Ranges = []kvpb.RangeInfo{{Descriptor: *d, Leaseholder: x.replica.raft.Self()}}
 	}
-	return response, nil
 }
 
 // open fixes the view that the batch reads, and checks that the replica still
@@ -333,13 +339,7 @@ func (x *execution) takeLocks() {
 // none.
 func (x *execution) propose(ctx context.Context) (*raftstore.Proposal, error) {
 	if x.shape.txnWrites {
-		from, write := x.replica.raft.BeginWrite(x.writeAt)
-		defer x.replica.raft.EndWrite(write)
-		if x.writeAt.Less(from) {
-			// To the present, not just above what is closed by now: a transaction that has
-			// to look at its reads again shall not have to with its next write.
-			x.writeAt = x.server.Clock.Now()
-		}
+		defer x.replica.raft.EndWrite(x.beginWrite())
 	}
 	if err := x.raiseAboveReads(); err != nil {
 		return nil, err
@@ -355,13 +355,28 @@ func (x *execution) propose(ctx context.Context) (*raftstore.Proposal, error) {
 	if len(command.Batch) == 0 && len(command.Table) == 0 {
 		return nil, nil
 	}
-	x.server.Clock.Update(x.writeAt) // what is served lies below the clock
-	if err := x.checkLease(); err != nil {
-		// The timestamp has moved up beyond the lease's end.
+	if err := x.underLease(&command); err != nil {
 		return nil, err
 	}
-	command.LeaseSequence = x.lease.Sequence
 	return x.replica.raft.Propose(ctx, &command)
+}
+
+// beginWrite moves the writes above what is closed, and keeps it so until EndWrite.
+func (x *execution) beginWrite() closing.Write {
+	from, write := x.replica.raft.BeginWrite(x.writeAt)
+	if x.writeAt.Less(from) {
+		// To the present, not just above what is closed by now: a transaction that has
+		// to look at its reads again shall not have to with its next write.
+		x.writeAt = x.server.Clock.Now()
+	}
+	return write
+}
+
+// underLease ties a command to the lease, unless its timestamp has moved up beyond that's end.
+func (x *execution) underLease(c *raftstore.Command) error {
+	x.server.Clock.Update(x.writeAt) // what is served lies below the clock
+	c.LeaseSequence = x.lease.Sequence
+	return x.checkLease()
 }
 
 // write evaluates a batch with writes and replicates it.
@@ -381,7 +396,12 @@ func (x *execution) write(ctx context.Context) error {
 	if rule.Broken(rule.LatchesUntilApplied) {
 		x.finish()
 	}
-	err = proposal.Wait(ctx)
+	return x.await(ctx, proposal)
+}
+
+// await waits until the batch's command is applied, and tells its effects.
+func (x *execution) await(ctx context.Context, proposal *raftstore.Proposal) error {
+	err := proposal.Wait(ctx)
 	if err != nil && ctx.Err() != nil {
 		if !proposal.Decided() {
 			// Nobody may evaluate on top of what may still be applied.
@@ -574,6 +594,7 @@ func (x *execution) closeWriter(err error) error {
 // evaluateOnce evaluates all requests at the present timestamps.
 func (x *execution) evaluateOnce() error {
 	x.keysLeft, x.bytesLeft, x.intentsLeft = x.batch.MaxKeys, x.batch.TargetBytes, maxResolveRange
+	x.writer.Direct = x.together
 	if x.shape.end != nil {
 		if err := x.prepareEnd(); err != nil {
 			return err

@@ -46,14 +46,20 @@ func (s *Server) send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRes
 	x := newExecution(s, r, b)
 	defer x.release()
 	response, err := x.run(ctx)
-	if err != nil && x.copied {
-		// Where it was moved to before it failed.
-		e := *s.wrap(b, err)
-		e.Txn = x.txn.Clone()
-		e.Txn.Status = b.Txn.Status
-		return nil, &e
+	if err != nil {
+		return nil, x.refusal(err)
 	}
-	return response, err
+	return response, nil
+}
+
+// refusal is what the batch fails with, and where its transaction was moved to before.
+func (x *execution) refusal(err error) *kvpb.Error {
+	e := *x.server.wrap(x.batch, err)
+	if x.copied {
+		e.Txn = x.txn.Clone()
+		e.Txn.Status = x.batch.Txn.Status
+	}
+	return &e
 }
 
 var errStopping = &kvpb.UnavailableError{Cause: "the node is stopping"}
@@ -141,6 +147,8 @@ type execution struct {
 	replica *replica
 	batch   *kvpb.BatchRequest
 	shape   batchShape
+	// together: the batch is a part of a commit; see CommitTogether.
+	together bool
 
 	// txn is the transaction as it stands: the batch's own until it must change,
 	// then a copy. nil for a non-transactional batch.

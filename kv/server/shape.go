@@ -233,7 +233,7 @@ func (x *execution) declare() {
 		r := &x.batch.Requests[i]
 		x.declareRequest(q, r, spanOf(r))
 	}
-	q.NoLockTable = len(q.Locks) == 0
+	q.NoLockTable, q.AtOnce = len(q.Locks) == 0, x.together
 }
 
 func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span kvpb.Span) {

@@ -60,6 +60,12 @@ func hard(w func() workload.Workload, faults ...nemesis.Fault) Scenario {
 		Plan: nemesis.Plan{Faults: faults, Pause: 1500 * time.Millisecond, Last: 5 * time.Second, Operate: 500 * time.Millisecond}}
 }
 
+// alone has one node, whose clients keep it busy.
+func alone(s Scenario) Scenario {
+	s.Nodes, s.Think, s.For, s.Plan.Last = 1, 3*time.Millisecond, 15*time.Second, 200*time.Millisecond
+	return s
+}
+
 // crowded has more clients, for longer.
 func crowded(s Scenario) Scenario {
 	s.Clients, s.For, s.Plan.Operate = 30, max(s.For, 20*time.Second), min(s.Plan.Operate, 150*time.Millisecond)
@@ -126,6 +132,7 @@ var brokenRules = []brokenRule{
 	{rule.IndexesFollow, busy(3, schema)},
 	{rule.SyncErrorsEnd, hard(set, nemesis.SyncError, nemesis.KillAll)},
 	{rule.VotesPersist, elections(registers)},
+	{rule.TogetherIsOneWrite, alone(hard(bank, nemesis.Split, nemesis.KillAll))},
 }
 
 // breakVariable names the rule that a child process breaks.
