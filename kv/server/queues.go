@@ -38,6 +38,9 @@ const (
 	// sweepChunk and calmChunk bound the ranges that one sweep looks at.
 	sweepChunk = 1000
 	calmChunk  = 200
+	// Moves that only even stores out begin in one of balanceTurns turns, balanceTurn apart.
+	balanceTurns = 7
+	balanceTurn  = 300 * time.Millisecond
 )
 
 // queueTimeout bounds one piece of work on one range, but for copying it. That may take
@@ -273,7 +276,8 @@ func (s *Server) consider(raft *raftstore.Replica) (restless bool) {
 	switch {
 	case a.None():
 	case a.Urgency == allocator.Balance:
-		q.replicate.addAfter(d.Range, 0) // behind all repairs
+		// Behind all repairs, and not all at the moment when a node is heard to have joined.
+		q.replicate.addAfter(d.Range, time.Duration(d.Range%balanceTurns)*balanceTurn)
 	default:
 		q.replicate.add(d.Range)
 	}

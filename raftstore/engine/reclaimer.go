@@ -25,7 +25,7 @@ type reclaimer struct {
 // So many tables may wait, and so much of one goes after each pause.
 const (
 	reclaimQueue = 32
-	reclaimBytes = 512 << 10
+	reclaimBytes = 256 << 10
 	reclaimPause = 10 * time.Millisecond
 )
 

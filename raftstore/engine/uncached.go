@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 	"unsafe"
 
 	"github.com/cockroachdb/pebble/v2/objstorage"
@@ -31,11 +32,13 @@ func newWindow() []byte {
 	return b[skip : skip : skip+windowBytes]
 }
 
-// uncachedWriter writes a new table.
+// uncachedWriter writes a new table. It syncs as it goes: a disk makes durable all that it was
+// given or nothing, so what gathers there the log's next sync would have to wait for.
 type uncachedWriter struct {
-	file      vfs.File
-	sizeBytes int64  // of file
-	window    []byte // what is not written yet
+	file   vfs.File
+	window []byte // what is not written yet
+	// nextSync is as long after the last one as that took: a slow disk gets more at a time.
+	nextSync time.Time
 }
 
 var _ objstorage.Writable = (*uncachedWriter)(nil)
@@ -46,15 +49,23 @@ func (w *uncachedWriter) Write(p []byte) error {
 		n := min(len(p), windowBytes-len(w.window))
 		w.window, p = append(w.window, p[:n]...), p[n:]
 		if len(w.window) == windowBytes {
-			if _, err := w.file.Write(w.window); err != nil {
+			if err := w.writeWindow(); err != nil {
 				return err
 			}
-			w.sizeBytes += windowBytes
-			writeBehind(w.file, w.sizeBytes)
-			w.window = w.window[:0]
 		}
 	}
 	return nil
+}
+
+func (w *uncachedWriter) writeWindow() error {
+	_, err := w.file.Write(w.window)
+	w.window = w.window[:0]
+	if began := time.Now(); err == nil && began.After(w.nextSync) {
+		err = w.file.SyncData()
+		w.nextSync = began.Add(2 * time.Since(began))
+		dropCached(w.file)
+	}
+	return err
 }
 
 // Finish implements objstorage.Writable.

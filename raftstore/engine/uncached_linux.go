@@ -14,14 +14,9 @@ func setDirect(f vfs.File) {
 	}
 }
 
-// writeBehind has the disk begin to write the last window of a file of some size, and the
-// system's cache forget the one that was written a while before.
-func writeBehind(f vfs.File, sizeBytes int64) {
-	const underWay = 8 * windowBytes
+// dropCached has the system's cache forget a file that is synced.
+func dropCached(f vfs.File) {
 	if fd := f.Fd(); fd != vfs.InvalidFd {
-		_ = unix.SyncFileRange(int(fd), sizeBytes-windowBytes, windowBytes, unix.SYNC_FILE_RANGE_WRITE)
-		if sizeBytes >= underWay {
-			_ = unix.Fadvise(int(fd), sizeBytes-underWay, windowBytes, unix.FADV_DONTNEED)
-		}
+		_ = unix.Fadvise(int(fd), 0, 0, unix.FADV_DONTNEED)
 	}
 }

@@ -6,5 +6,5 @@ import "github.com/cockroachdb/pebble/v2/vfs"
 
 // Only Linux is asked to spare its cache.
 
-func setDirect(vfs.File)          {}
-func writeBehind(vfs.File, int64) {}
+func setDirect(vfs.File)  {}
+func dropCached(vfs.File) {}

@@ -17,12 +17,15 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/cairndb/cairn/raftstore"
 )
 
 // BenchmarkFourthNode has a cluster of three hold some data (CAIRN_BENCH_MIB, 1024
 // by default), lets a fourth node join while clients update rows, and reports how
 // fast data moves to it, from its first byte to its last, and what that does to the
-// clients' latencies meanwhile:
+// clients' latencies meanwhile. Six clients think between two updates for long, shortly,
+// or not at all; after each of these the node leaves again:
 //
 //	make bench-fourth-node
 //
@@ -36,36 +39,47 @@ func BenchmarkFourthNode(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
-	for range b.N {
-		joinFourth(b, sizeMiB)
+	c := StartCluster(b, 3)
+	c.WaitReplicated(b)
+	loadRandom(b, c, sizeMiB)
+	c.WaitReplicated(b)
+	for _, think := range []time.Duration{30 * time.Millisecond, 10 * time.Millisecond, 0} {
+		b.Run(fmt.Sprint("think=", think), func(b *testing.B) {
+			for range b.N {
+				joinFourth(b, c, think)
+				dismissFourth(b, c)
+			}
+		})
 	}
 }
 
 // Data has come to a new node when none has followed for movingPause. It is asked every
 // lookPause: an answer takes as much processor time as several updates.
 const (
-	movingPause = 10 * time.Second
+	movingPause = 5 * time.Second
 	lookPause   = time.Second
 )
 
-func joinFourth(b *testing.B, sizeMiB int) {
-	c := StartCluster(b, 3)
-	c.WaitReplicated(b)
-	loadRandom(b, c, sizeMiB)
-	c.WaitReplicated(b)
-	load := startUpdates(b, c.Nodes)
-	time.Sleep(15 * time.Second) // warm
+// dismissFourth has the node that joined last give its replicas back, in a hurry.
+func dismissFourth(b *testing.B, c *Cluster) {
+	first, fourth := c.Nodes[0], c.Nodes[3]
+	first.expect(b, true, nil, "setting", "set", "snapshot_rate", "500MiB/s")
+	first.expect(b, true, nil, "node", "decommission", fmt.Sprint(first.status(b, fourth).ID))
+	first.expect(b, true, nil, "setting", "set", "snapshot_rate", fmt.Sprintf("%dMiB/s", raftstore.DefaultSnapshotBytesPerSecond>>20))
+	<-fourth.Exited()
+	c.Nodes = c.Nodes[:3]
+}
+
+func joinFourth(b *testing.B, c *Cluster, think time.Duration) {
+	load := startUpdates(b, c.Nodes, think)
+	time.Sleep(10 * time.Second) // warm
 	rested := time.Now()
 	time.Sleep(20 * time.Second)
 	joined := time.Now()
 
-	fourth := newNode(b, filepath.Join(b.TempDir(), "store"))
-	fourth.arguments = append([]string{"start", "--insecure", "--store=" + fourth.Store, "--listen=" + fourth.SQL,
-		"--rpc=" + fourth.RPC, "--http=" + fourth.HTTP}, "--join="+c.Nodes[0].RPC)
-	fourth.Start(b)
-	b.Cleanup(func() { fourth.cleanUp(b) })
+	fourth := c.add(b, c.Nodes[0].RPC)
 	fourth.WaitReady(b)
-	nodes := append(slices.Clone(c.Nodes), fourth)
+	nodes := c.Nodes
 
 	type moment struct {
 		at    time.Time
@@ -198,7 +212,7 @@ func (l latencies) quantile(q float64) time.Duration {
 	return l[min(int(q*float64(len(l))), len(l)-1)]
 }
 
-func startUpdates(b *testing.B, nodes []*Node) *updates {
+func startUpdates(b *testing.B, nodes []*Node, think time.Duration) *updates {
 	u := &updates{stop: make(chan struct{})}
 	for i := range 6 {
 		conn := nodes[i%len(nodes)].Connect(b)
@@ -216,8 +230,7 @@ func startUpdates(b *testing.B, nodes []*Node) *updates {
 					u.failed++
 				}
 				u.mu.Unlock()
-				// A client that thinks, so that the machine is not saturated.
-				time.Sleep(10 * time.Millisecond)
+				time.Sleep(think)
 			}
 		})
 	}

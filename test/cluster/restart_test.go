@@ -96,7 +96,7 @@ func TestFourthNode(t *testing.T) {
 }
 
 // add starts another node that is told of the given addresses.
-func (c *Cluster) add(t *testing.T, join ...string) *Node {
+func (c *Cluster) add(t testing.TB, join ...string) *Node {
 	t.Helper()
 	n := newNode(t, filepath.Join(t.TempDir(), "store"))
 	n.arguments = []string{"start", "--insecure", "--store=" + n.Store, "--listen=" + n.SQL,
