@@ -44,6 +44,7 @@ func copyRows(more string) func(context.Context, *server, int, time.Duration) (s
 		if _, dropErr := conn.Exec(ctx, "DROP TABLE copied"); err == nil {
 			err = dropErr
 		}
+		s.settle(ctx) // what was dropped is not cleared in the other's turn
 		return sample{value: accounts / took.Seconds(), count: accounts}, err
 	}
 }
@@ -61,5 +62,6 @@ func createIndex(ctx context.Context, s *server, _ int, _ time.Duration) (sample
 	}
 	took := time.Since(began)
 	_, err = conn.Exec(ctx, "DROP INDEX measured")
+	s.settle(ctx)
 	return sample{value: accounts / took.Seconds(), count: accounts}, err
 }

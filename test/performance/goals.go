@@ -1,6 +1,9 @@
 package main
 
-import "fmt"
+import (
+	"fmt"
+	"math"
+)
 
 // goal is a promise about speed, and what it is measured by.
 type goal struct {
@@ -27,6 +30,12 @@ var goals = []goal{
 	{"start to first answered query, one node", 1, 1, true, "%.2f s", value(on(1, "start", 0))},
 	{"memory of a node in an hour of TPC-B with `--cache=256MiB`", 1024, 1024, true, "%.0f MiB", value(Key{1, "an hour", "memory after TPC-B", 0})},
 	{"processor time of three nodes at rest, together", 2, 2, true, "%.1f%% of a core", value(on(3, "at rest", 0))},
+	{"1 to 64 clients, the lowest rate behind the peak : the peak; the lowest of `-S`, `-N` and TPC-B", 0.9, 0.9, false, "%.2f",
+		value(scaled("1 to 64 clients", selectOnly), scaled("1 to 64 clients", simpleUpdate), scaled("1 to 64 clients", tpcb))},
+	{"10,000 ranges : one, `-S`", 0.95, 0.95, false, "%.2f", value(scaled("10,000 ranges", selectOnly))},
+	{"… one UPDATE", 0.95, 0.95, false, "%.2f", value(scaled("10,000 ranges", oneUpdate))},
+	{"… `-N`, which then commits on two ranges", 0.95, 0.95, false, "%.2f", value(scaled("10,000 ranges", simpleUpdate))},
+	{"10M rows : 1M, `-S`", 0.8, 0.8, false, "%.2f", value(scaled("10M rows", selectOnly))},
 }
 
 // on is the key of one of pgbench's workloads.
@@ -49,13 +58,18 @@ func lowestRatio(keys ...Key) func(*Results) (float64, bool) {
 	}
 }
 
-func value(k Key) func(*Results) (float64, bool) {
+// value returns Cairn's lowest figure of several rows, if all are measured.
+func value(keys ...Key) func(*Results) (float64, bool) {
 	return func(r *Results) (float64, bool) {
-		row := r.find(k)
-		if row == nil || row.Cairn.Error != "" {
-			return 0, false
+		lowest := math.Inf(1)
+		for _, k := range keys {
+			row := r.find(k)
+			if row == nil || row.Cairn.Error != "" {
+				return 0, false
+			}
+			lowest = min(lowest, row.Cairn.Value)
 		}
-		return row.Cairn.Value, true
+		return lowest, true
 	}
 }
 

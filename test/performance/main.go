@@ -48,7 +48,7 @@ type measurement struct {
 }
 
 func main() {
-	m := measurement{families: families, page: page, chart: chart, log: os.Stdout}
+	m := measurement{families: slices.Concat(families, scalingFamilies), page: page, chart: chart, log: os.Stdout}
 	nodes := flag.String("nodes", "1,3", "clusters to measure, by their numbers of nodes")
 	clients := flag.String("clients", "1,8,32", "numbers of clients, for workloads that have none of their own")
 	workloads := flag.String("workloads", "", "regular expression of family/workload; -list shows them")
@@ -348,8 +348,7 @@ func medians(samples []timed, err error) Figures {
 		for i, s := range samples {
 			values[i] = of(s)
 		}
-		slices.Sort(values)
-		return digits((values[len(values)/2] + values[(len(values)-1)/2]) / 2)
+		return digits(middle(values))
 	}
 	quantile := func(share float64) float64 {
 		return median(func(s timed) float64 {
@@ -366,6 +365,12 @@ func medians(samples []timed, err error) Figures {
 		f.Failed += s.failed
 	}
 	return f
+}
+
+// middle sorts values and returns their median.
+func middle(values []float64) float64 {
+	slices.Sort(values)
+	return (values[len(values)/2] + values[(len(values)-1)/2]) / 2
 }
 
 // digits rounds a figure to as many digits as measurements are good for.

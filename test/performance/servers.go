@@ -87,6 +87,9 @@ type server struct {
 	start func() error                       // it again; it need not serve yet
 	heap  func() (bytes float64, known bool) // what the first node has allocated
 	turn  int
+	owner *owner
+	// plain is one with less of something, that this one is measured against; nil: none.
+	plain *server
 	// ask runs a statement in a server that does not speak Postgres' protocol, and
 	// says how long it took.
 	ask func(ctx context.Context, text string) (time.Duration, error)
@@ -156,7 +159,7 @@ func startCairn(o *owner, count int, flags ...string) *server {
 		c.WaitReplicated(o)
 		nodes = c.Nodes
 	}
-	s := &server{name: "Cairn", heap: func() (float64, bool) { return nodes[0].Metric("go_memstats_heap_alloc_bytes") }}
+	s := &server{name: "Cairn", owner: o, heap: func() (float64, bool) { return nodes[0].Metric("go_memstats_heap_alloc_bytes") }}
 	for _, n := range nodes {
 		s.urls = append(s.urls, n.URL())
 	}

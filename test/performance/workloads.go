@@ -56,7 +56,7 @@ const (
 	coreShare     = "% of a core"
 )
 
-// families are all that can be measured, in the order in which it is.
+// families and then scalingFamilies are all that can be measured, in that order.
 var families = []family{
 	{name: "pgbench", needs: "pgbench", from: "Debian's postgresql-15", load: loadPgbench, workloads: pgbenchJobs()},
 	{name: "bulk", nodes: 1, needs: "pgbench", from: "Debian's postgresql-15", load: loadPgbench, workloads: []job{
