@@ -158,6 +158,7 @@ func TestSlowSnapshotIsSentOnce(t *testing.T) {
 		var snapshots, asked atomic.Int64
 		net.onSnapshot = func(SnapshotHeader) {
 			if snapshots.Add(1) == 1 {
+				time.Sleep(2 * missingPatience) // raft asks only as long as it has the log
 				fill(t, machines, "m", truncateBytes+truncateBytes/2)
 				time.Sleep(2 * missingPatience)
 			}

@@ -159,13 +159,16 @@ var errMetLock = errors.New("a key that was read is locked")
 
 // bounded reports whether the batch's scans may end before their spans do. Such ones
 // wait for locks on the keys that they come to, others for all in their spans at once.
-func (x *execution) bounded() bool { return x.batch.MaxKeys > 0 && !x.shape.writes }
+// Those that skip what is locked wait for nothing, and must say what they would lock.
+func (x *execution) bounded() bool {
+	return x.batch.MaxKeys > 0 && !x.shape.writes && x.batch.Wait != kvpb.WaitSkip
+}
 
 // meetsLock reports whether a locking read of a bounded batch has come to a key that it
 // must wait for. Intents it finds by itself.
 func (x *execution) meetsLock(i int, err error) bool {
 	r, a := &x.batch.Requests[i], &x.answers[i]
-	if len(r.EndKey) == 0 || r.Lock == kvpb.LockNone || x.batch.Wait == kvpb.WaitSkip {
+	if len(r.EndKey) == 0 || r.Lock == kvpb.LockNone {
 		return false
 	}
 	span := spanOf(r)
