@@ -132,7 +132,7 @@ var brokenRules = []brokenRule{
 	{rule.IndexesFollow, busy(3, schema)},
 	{rule.SyncErrorsEnd, hard(set, nemesis.SyncError, nemesis.KillAll)},
 	{rule.VotesPersist, elections(registers)},
-	{rule.TogetherIsOneWrite, alone(hard(bank, nemesis.Split, nemesis.KillAll))},
+	{rule.TogetherIsOneWrite, alone(hard(bank, nemesis.Split, nemesis.KillSyncing))},
 }
 
 // breakVariable names the rule that a child process breaks.

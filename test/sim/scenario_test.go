@@ -32,7 +32,7 @@ var scenarios = []Scenario{
 	{Name: "one node, no faults", Nodes: 1, Workloads: keyValue, Clients: 8, For: 5 * time.Second, Think: 5 * time.Millisecond,
 		Plan: nemesis.Plan{Faults: []nemesis.Fault{nemesis.Split}, Operate: 500 * time.Millisecond}},
 	{Name: "one node, crashes", Nodes: 1, Workloads: mixedLevels, Clients: 8, For: 10 * time.Second, Think: 10 * time.Millisecond,
-		Plan: nemesis.Plan{Faults: []nemesis.Fault{nemesis.Split, nemesis.Merge, nemesis.KillAll, nemesis.SlowDisk}, Pause: time.Second, Last: 500 * time.Millisecond, Operate: 100 * time.Millisecond}},
+		Plan: nemesis.Plan{Faults: []nemesis.Fault{nemesis.Split, nemesis.Merge, nemesis.KillSyncing}, Pause: time.Second, Last: 500 * time.Millisecond, Operate: 100 * time.Millisecond}},
 	{Name: "three nodes, operator", Nodes: 3, Workloads: keyValue, Clients: 9, For: 10 * time.Second, Think: 10 * time.Millisecond,
 		Plan: nemesis.Plan{Faults: nemesis.Operator, Operate: 500 * time.Millisecond}},
 	{Name: "three nodes, everything", Nodes: 3, Workloads: keyValue, Clients: 9, For: 60 * time.Second, Think: 40 * time.Millisecond, Plan: everything},

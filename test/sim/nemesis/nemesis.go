@@ -20,8 +20,9 @@ type Fault string
 
 // Faults of hardware.
 const (
-	Kill        Fault = "kill one" // a crash of one node; unsynced writes are lost
-	KillAll     Fault = "kill all" // of all nodes at once
+	Kill        Fault = "kill one"                 // a crash of one node; unsynced writes are lost
+	KillAll     Fault = "kill all"                 // of all nodes at once
+	KillSyncing Fault = "kill all while they sync" // healthy disks take no time: no other kill falls between two syncs
 	KillAgain   Fault = "kill while it starts"
 	KillVoter   Fault = "kill who has voted" // at once, and its candidate is not heard from then on
 	Stop        Fault = "stop one"           // a node hears and says nothing, and keeps its connections
@@ -50,7 +51,7 @@ const (
 )
 
 // Hardware are the faults that every cluster must stand.
-var Hardware = []Fault{Kill, KillAll, KillAgain, KillVoter, Stop, Partition, OneWay, Bridge, SlowLinks, BadMessages, ClockJump, SlowDisk, StalledDisk,
+var Hardware = []Fault{Kill, KillAll, KillSyncing, KillAgain, KillVoter, Stop, Partition, OneWay, Bridge, SlowLinks, BadMessages, ClockJump, SlowDisk, StalledDisk,
 	SyncError, ScarceDisk, FullDisk, FlippedBit}
 
 // Operator is what goes on in any cluster.
@@ -154,15 +155,13 @@ func (n *Nemesis) inject(f Fault) {
 		n.last()
 		m.Start()
 	case KillAll:
+		n.killAll()
+	case KillSyncing:
 		for _, m := range c.Machines() {
-			m.Kill()
+			m.Disk().SetSyncTime(time.Duration(1+c.IntN(10)) * time.Millisecond)
 		}
-		n.last()
-		for _, m := range c.Machines() {
-			if !m.Removed() {
-				m.Start()
-			}
-		}
+		n.sleep(200 * time.Millisecond)
+		n.killAll()
 	case KillAgain:
 		m := n.victim()
 		for range 3 {
@@ -201,6 +200,20 @@ func (n *Nemesis) inject(f Fault) {
 		m.Disk().Heal()
 	case StalledDisk, SyncError, ScarceDisk, FullDisk, FlippedBit:
 		n.failDisk(f)
+	}
+}
+
+// killAll is a power failure, after which the disks are well.
+func (n *Nemesis) killAll() {
+	for _, m := range n.cluster.Machines() {
+		m.Kill()
+		m.Disk().Heal()
+	}
+	n.last()
+	for _, m := range n.cluster.Machines() {
+		if !m.Removed() {
+			m.Start()
+		}
 	}
 }
 
