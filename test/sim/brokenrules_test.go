@@ -66,6 +66,12 @@ func alone(s Scenario) Scenario {
 	return s
 }
 
+// brief ends after a few faults.
+func brief(s Scenario) Scenario {
+	s.For = 3 * s.Plan.Pause
+	return s
+}
+
 // crowded has more clients, for longer.
 func crowded(s Scenario) Scenario {
 	s.Clients, s.For, s.Plan.Operate = 30, max(s.For, 20*time.Second), min(s.Plan.Operate, 150*time.Millisecond)
@@ -108,7 +114,8 @@ func elections(w func() workload.Workload) Scenario {
 var brokenRules = []brokenRule{
 	{rule.WritesAboveReads, busy(1, lists)},
 	{rule.ReadsDoubt, leisurely(oneRegister)},
-	{rule.SyncBeforeAcknowledging, hard(set, nemesis.KillAll)},
+	// With several nodes, whose logs then contradict each other, a run may take many minutes to end.
+	{rule.SyncBeforeAcknowledging, brief(alone(hard(set, nemesis.KillAll)))},
 	{rule.LeaseEnds, hard(registers, nemesis.Stop, nemesis.Partition, nemesis.OneWay)},
 	{rule.NewLeaseAboveReads, busy(3, lists, nemesis.Transfer, nemesis.Split)},
 	{rule.LeaseCheckedTwice, restless(counter)},
