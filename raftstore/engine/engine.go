@@ -384,10 +384,16 @@ func (e *Engines) SetAvailable(availableBytes, reserveBytes int64, logger *slog.
 // MarkFull notes that a write found no room.
 func (e *Engines) MarkFull() { e.full.Store(true) }
 
-// Close flushes State, so that the next start has nothing to apply again, and
-// closes both.
+// quickReplayBytes is how much of Log's write-ahead log a start reads again in no time.
+const quickReplayBytes = 2 << 20
+
+// Close flushes both, so that the next start has nothing to apply and little to read
+// again, and closes them.
 func (e *Engines) Close() error {
 	err := e.State.Flush()
+	if err == nil && !e.Full() && e.Log.Metrics().WAL.Size > quickReplayBytes {
+		err = e.Log.Flush()
+	}
 	if closeErr := e.State.Close(); err == nil {
 		err = closeErr
 	}
