@@ -351,3 +351,25 @@ func TestChangeRightAfterLeadershipChanged(t *testing.T) {
 		stopMachines(machines, net)
 	})
 }
+
+// The last entry of the log ends a joint configuration in which nothing goes without the first
+// replica. The others must remember that it was committed.
+func TestNewReplicasDoWithoutTheFirstAfterACrashOfAll(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		net := newNetwork(1)
+		machines := newMachines(t, net, 3)
+		replicate(t, machines, 1)
+		awaitMembers(t, machines, 1, []kvpb.StoreID{1, 2, 3})
+		synctest.Wait()
+		for _, m := range machines {
+			m.crash()
+		}
+		for _, m := range machines[1:] {
+			m.start()
+		}
+		defer stopMachines(machines[1:], net)
+		if err := put(holder(t, machines[1:], 1), "key", "value"); err != nil {
+			t.Fatal(err)
+		}
+	})
+}

@@ -17,7 +17,7 @@ import (
 // once everything before it is there.
 type appendRequest struct {
 	replica      *Replica
-	message      *raftpb.Message // MsgStorageAppend
+	message      *raftpb.Message // MsgStorageAppend; nil: only the hard state
 	previousLast uint64
 	hardState    *raftpb.HardState // nil: it need not be written
 	barrier      chan struct{}
@@ -33,7 +33,8 @@ func (a *appendRequest) isEmpty() bool {
 // hardState is what Raft wants to be durable besides entries. A term and a vote are
 // promises, written at once. How far the log is committed is not: whoever leads finds it
 // out again. It goes along with the next entries, so that a commit costs one fsync, not a
-// second one for having happened.
+// second one for having happened. But that the replicas have changed is written at once: who
+// forgets it waits for the votes of the former ones, which may never come.
 type hardState struct {
 	last   *raftpb.HardState // as raft told it last; nil: not yet
 	unsaid bool              // last has not been handed to the log writer
@@ -51,6 +52,11 @@ func (h *hardState) toWrite(m *raftpb.Message) *raftpb.HardState {
 	if !h.unsaid || !promises && len(m.GetEntries()) == 0 {
 		return nil
 	}
+	return h.say()
+}
+
+// say returns the hard state, which is going to be written.
+func (h *hardState) say() *raftpb.HardState {
 	h.unsaid, h.term, h.vote = false, h.last.GetTerm(), h.last.GetVote()
 	return h.last
 }

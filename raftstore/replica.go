@@ -726,6 +726,9 @@ func (r *Replica) driveInto(write func(appendRequest)) bool {
 			}
 		}
 	}
+	if changes && r.hardState.unsaid {
+		toAppend = append(toAppend, appendRequest{replica: r, hardState: r.hardState.say()})
+	}
 	r.mu.Unlock()
 
 	r.send(out)

@@ -315,21 +315,20 @@ func (n *Node) status(t Owner, about *Node) cluster.Status {
 func (c *Cluster) WaitReplicated(t Owner) {
 	t.Helper()
 	c.Nodes[0].waitFor(t, "full replication", func() bool {
-		replicas := 0.0
-		for _, n := range c.Nodes {
-			under, ok := n.Metric("cairn_ranges_underreplicated")
-			if !ok || under > 0 {
-				return false
+		sum := func(metric string) (total float64) {
+			for _, n := range c.Nodes {
+				value, ok := n.Metric(metric)
+				if !ok {
+					return -1
+				}
+				total += value
 			}
-			r, _ := n.Metric("cairn_replicas")
-			replicas += r
+			return total
 		}
-		leaders := 0.0
-		for _, n := range c.Nodes {
-			l, _ := n.Metric("cairn_leaders")
-			leaders += l
-		}
-		return leaders > 0 && replicas == 3*leaders
+		// In this order: learners count as replicas, and a node that has not heard of the third
+		// yet misses no voters.
+		leaders := sum("cairn_leaders")
+		return leaders > 0 && sum("cairn_replicas") == 3*leaders && sum("cairn_ranges_underreplicated") == 0
 	})
 }
 

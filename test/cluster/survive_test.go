@@ -63,6 +63,7 @@ func (w *writers) run(index int, url string) {
 			c, err := pgx.Connect(attempt, url)
 			cancel()
 			if err != nil {
+				time.Sleep(10 * time.Millisecond) // the processors are for the nodes
 				continue
 			}
 			conn = c
