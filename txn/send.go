@@ -24,6 +24,9 @@ type Batch struct {
 	// Latest has the batch, of reads only, see what is committed by now, whatever
 	// the snapshot of a transaction below Serializable is: for constraints.
 	Latest bool
+	// Untracked: what the batch, of plain reads only, finds need not stay so when the
+	// transaction moves to a later timestamp. The caller reads again what he relies on.
+	Untracked bool
 	// MaxKeys and TargetBytes bound what scans return, as in kvpb.Header.
 	MaxKeys, TargetBytes int64
 	// Commit commits with the batch: in one round trip where it only writes.
@@ -315,14 +318,18 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 			return nil, t.fail(p.mapIndex(err))
 		}
 		got = response.Responses
+		tracked := p.requests
+		if b.Untracked {
+			tracked = nil
+		}
 		if !latest {
-			if err := t.record(ctx, readSpans(p.requests, got), readAt); err != nil {
+			if err := t.record(ctx, readSpans(tracked, got), readAt); err != nil {
 				return nil, t.fail(err)
 			}
 		}
 		if weak {
 			t.mu.Lock()
-			t.holdLocked(p.requests, got, b.Wait, readAt)
+			t.holdLocked(tracked, got, b.Wait, readAt)
 			t.mu.Unlock()
 		}
 	}

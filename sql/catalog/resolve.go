@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
 )
@@ -27,8 +28,31 @@ func (x *Transaction) readPrivate(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	x.private, x.path = s, nil
+	x.private, x.outdated, x.path = s, nil, nil
 	return nil
+}
+
+// getOutdated returns a descriptor of the private schema that the cache has no more. No lease
+// covers it; reading it again keeps x from moving past its change.
+func (x *Transaction) getOutdated(ctx context.Context, id ID) (Descriptor, error) {
+	if x.private.byID[id] == nil || slices.Contains(x.outdated, id) {
+		return x.private.byID[id], nil
+	}
+	responses, err := x.txn.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: descriptorKey(id)}}})
+	if err != nil {
+		return nil, err
+	}
+	if responses[0].Timestamp != x.private.byID[id].Head().ModificationTime { // x has moved already
+		if err := x.readPrivate(ctx); err != nil {
+			return nil, err
+		}
+	}
+	x.outdated = append(x.outdated, id)
+	return x.private.byID[id], nil
+}
+
+func sameVersion(a, b Descriptor) bool {
+	return a != nil && b != nil && a.Head().Version == b.Head().Version
 }
 
 // named returns the id that has a name, 0 for none.
@@ -81,7 +105,7 @@ func (x *Transaction) get(ctx context.Context, id ID) (Descriptor, error) {
 				return t, nil
 			}
 		}
-		if x.private != nil {
+		if x.private != nil && !x.txn.Options().AsOf.IsEmpty() {
 			return x.private.byID[id], nil
 		}
 		if err := x.ensureLease(ctx); err != nil {
@@ -89,6 +113,9 @@ func (x *Transaction) get(ctx context.Context, id ID) (Descriptor, error) {
 		}
 		s := x.manager.current.Load()
 		d := s.byID[id]
+		if x.private != nil && !sameVersion(d, x.private.byID[id]) {
+			return x.getOutdated(ctx, id)
+		}
 		if d == nil {
 			return nil, nil
 		}
@@ -109,7 +136,7 @@ func (x *Transaction) get(ctx context.Context, id ID) (Descriptor, error) {
 			}
 			continue
 		}
-		if x.txn.ReadTimestamp().Less(d.Head().ModificationTime) {
+		if x.private == nil && x.txn.ReadTimestamp().Less(d.Head().ModificationTime) {
 			if err := x.readPrivate(ctx); err != nil {
 				return nil, err
 			}

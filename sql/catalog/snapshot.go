@@ -31,13 +31,24 @@ type snapshot struct {
 	sorted []Descriptor
 }
 
-// readSnapshot reads the whole schema through t.
+// readSnapshot reads the whole schema through t, which is not bound by that: it may move
+// past later changes.
 func readSnapshot(ctx context.Context, t *txn.Txn) (*snapshot, error) {
+	for {
+		at := t.ReadTimestamp()
+		if s, err := scanSchema(ctx, t); err != nil || t.ReadTimestamp() == at {
+			return s, err
+		}
+	}
+}
+
+// scanSchema is readSnapshot, but for t's moving meanwhile.
+func scanSchema(ctx context.Context, t *txn.Txn) (*snapshot, error) {
 	s := &snapshot{byID: map[ID]Descriptor{}, names: map[nameKey]ID{}, functions: map[string][]*Function{}}
 	var later []kvpb.KeyValue // what uses types that come behind it
 	span := kvpb.Request{Kind: kvpb.Scan, Key: keys.DescriptorPrefix, EndKey: keys.PrefixEnd(keys.DescriptorPrefix)}
 	for {
-		responses, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{span}, TargetBytes: 4 << 20})
+		responses, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{span}, TargetBytes: 4 << 20, Untracked: true})
 		if err != nil {
 			return nil, err
 		}

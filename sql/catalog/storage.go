@@ -94,6 +94,14 @@ func namesOf(d Descriptor) []nameKey {
 	panic(fmt.Sprintf("catalog: descriptor of type %T", d))
 }
 
+// parentOf returns the schema or database that something is in, 0 for none.
+func parentOf(d Descriptor) ID {
+	if r, ok := d.(Relation); ok {
+		return r.SchemaOf()
+	}
+	return namesOf(d)[0].parent
+}
+
 // nameTaken is PostgreSQL's error for a name that something else has.
 func nameTaken(k nameKey) error {
 	switch k.space {

@@ -51,7 +51,8 @@ type Transaction struct {
 	lockTimeout time.Duration
 
 	// private is the schema as read through txn, nil where the cache will do.
-	private *snapshot
+	private  *snapshot
+	outdated []ID // of private, see getOutdated
 	// deadline is the end of the lease that txn knows of, term its term.
 	deadline, term int64
 	checked        *snapshot // known to be the newest when a name was missing
@@ -480,10 +481,42 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := x.checkParents(ctx, epoch); err != nil {
+		return err
+	}
 	if _, err := x.txn.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: epochKey, Value: encodeEpoch(epoch + 1)}}}); err != nil {
 		return err
 	}
 	x.epoch = epoch + 1
+	return nil
+}
+
+// checkParents fails where x and another transaction together would leave something in a schema or
+// database that is gone: neither has written what the other has. x has locked the given epoch.
+func (x *Transaction) checkParents(ctx context.Context, epoch uint64) (err error) {
+	latest := x.manager.current.Load()
+	if latest.epoch != epoch {
+		if latest, err = readSnapshot(ctx, x.txn); err != nil {
+			return err
+		}
+	}
+	changes, drops := x.changes.descriptors, false
+	for _, d := range changes {
+		if d == nil {
+			drops = true
+		} else if parent := parentOf(d); parent != 0 && virtualByID[parent] == nil && changes[parent] == nil && latest.byID[parent] == nil {
+			return x.stale(parent)
+		}
+	}
+	if !drops {
+		return nil
+	}
+	for id, d := range latest.byID {
+		_, changed := changes[id]
+		if parent, touched := changes[parentOf(d)]; touched && parent == nil && !changed {
+			return x.stale(id)
+		}
+	}
 	return nil
 }
 
