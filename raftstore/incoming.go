@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
+	"slices"
 	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -73,21 +75,54 @@ func (s *Store) newIncomingState(d *kvpb.RangeDescriptor) *incomingState {
 	return &incomingState{store: s, descriptor: d, spans: spansOf(d), batch: s.Engines.State.NewBatch(), part: -1}
 }
 
-// add takes in a pair; pairs come in the order of spans and keys.
-func (i *incomingState) add(key, value []byte) error {
+// advance notes the next key, and reports whether a part begins with it. Keys come in the order of
+// spans and keys.
+func (i *incomingState) advance(key []byte) (changes bool, err error) {
 	part := max(i.part, 0)
 	for part < len(i.spans) && bytes.Compare(i.spans[part].to, key) <= 0 {
 		part++
 	}
 	if part == len(i.spans) || bytes.Compare(key, i.spans[part].from) < 0 {
-		return fmt.Errorf("a snapshot of range %d has key %x, which is not its, or not in order", i.descriptor.Range, key)
+		return false, fmt.Errorf("a snapshot of range %d has key %x, which is not its, or not in order", i.descriptor.Range, key)
 	}
 	if part == i.part && i.store.Engines.State.Compare(i.last, key) >= 0 {
-		return fmt.Errorf("a snapshot of range %d has key %x out of order", i.descriptor.Range, key)
+		return false, fmt.Errorf("a snapshot of range %d has key %x out of order", i.descriptor.Range, key)
 	}
-	changes := part != i.part
+	changes = part != i.part
 	i.part, i.filled[part] = part, true
 	i.last = append(i.last[:0], key...)
+	return changes, nil
+}
+
+// addTable takes in a file that has all of the range's data from one key to another.
+func (i *incomingState) addTable(first, last []byte, content io.Reader) error {
+	for _, key := range slices.CompactFunc([][]byte{first, last}, bytes.Equal) {
+		if _, err := i.advance(key); err != nil {
+			return err
+		}
+		if i.part != dataSpan {
+			return fmt.Errorf("a snapshot of range %d has a table at key %x, which is not of its data", i.descriptor.Range, key)
+		}
+	}
+	if !i.inFiles() {
+		if err := i.spill(); err != nil {
+			return err
+		}
+	}
+	if err := i.endFile(); err != nil {
+		return err
+	}
+	path := i.store.scratchPath(i.descriptor.Range, "sst")
+	i.files = append(i.files, path)
+	return i.store.Engines.CopyTable(path, content)
+}
+
+// add takes in a pair.
+func (i *incomingState) add(key, value []byte) error {
+	changes, err := i.advance(key)
+	if err != nil {
+		return err
+	}
 	if i.batch != nil {
 		if err := i.batch.Set(key, value, nil); err != nil {
 			return err
@@ -97,11 +132,11 @@ func (i *incomingState) add(key, value []byte) error {
 		}
 		return nil
 	}
-	return i.write(part, changes, key, value)
+	return i.write(i.part, changes, key, value)
 }
 
-// isLarge reports whether more than smallSnapshot has come.
-func (i *incomingState) isLarge() bool { return i.batch == nil }
+// inFiles reports whether more has come than is kept as a batch.
+func (i *incomingState) inFiles() bool { return i.batch == nil }
 
 // spill moves the batch into files.
 func (i *incomingState) spill() error {
@@ -132,7 +167,7 @@ func (i *incomingState) write(part int, changes bool, key, value []byte) error {
 	// Files of the other parts begin with the deletion of all that was there, so
 	// there is one for each.
 	full := part == dataSpan && i.writer != nil && i.writer.Raw().EstimatedSize() >= incomingFileBytes
-	if changes || full {
+	if changes || full || i.writer == nil {
 		if err := i.endFile(); err != nil {
 			return err
 		}

@@ -3,6 +3,7 @@ package raftstore
 import (
 	"context"
 	"errors"
+	"io"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -51,6 +52,34 @@ func (p *pacer) wait(ctx context.Context, bytes int) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+}
+
+// pacedBytes is how much is read between two questions to the pacer: a fraction of a
+// millisecond's work.
+const pacedBytes = 128 << 10
+
+// reader returns what reads from another at the pacer's pace, until ctx ends.
+func (p *pacer) reader(ctx context.Context, from io.Reader) io.Reader {
+	return &pacedReader{ctx: ctx, pacer: p, from: from}
+}
+
+type pacedReader struct {
+	ctx    context.Context
+	pacer  *pacer
+	from   io.Reader
+	unpaid int // bytes that the pacer has not been asked for
+}
+
+func (r *pacedReader) Read(b []byte) (int, error) {
+	if r.unpaid >= pacedBytes {
+		if err := r.pacer.wait(r.ctx, r.unpaid); err != nil {
+			return 0, err
+		}
+		r.unpaid = 0
+	}
+	n, err := r.from.Read(b)
+	r.unpaid += n
+	return n, err
 }
 
 // poll looks every pause whether a condition holds, which it returns: until it does,

@@ -1,14 +1,10 @@
 package raftstore
 
 import (
-	"bufio"
 	"bytes"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"hash"
-	"hash/crc32"
 	"io"
 	"slices"
 	"time"
@@ -20,14 +16,11 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// A snapshot is a range's pairs of engine keys and values in the order of
-// their keys, each with its length before it, behind the range's applied state.
-// An empty key ends it, with a checksum of all bytes before as its value.
+// A snapshot is all that State has of a range; stream.go has its form.
 //
 //	State, pinned ─→ pacer ─→ Transport ─→ incomingState ─→ State
 //
@@ -50,12 +43,6 @@ const (
 
 // DefaultSnapshotBytesPerSecond is how fast a store sends ranges.
 const DefaultSnapshotBytesPerSecond = 52 << 20
-
-// pacedBytes is how much of a snapshot is sent or taken in between two questions to
-// the pacer: a fraction of a millisecond's work.
-const pacedBytes = 128 << 10
-
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // span is keys of State in [from, to).
 type span struct{ from, to []byte }
@@ -93,76 +80,11 @@ func clearReplica(w *pebble.Batch, id kvpb.RangeID) error {
 	return w.DeleteRange(engine.AppendKey(nil, from), engine.AppendKey(nil, to), nil)
 }
 
-// snapshotWriter writes pieces of a snapshot, each with its length before it.
-type snapshotWriter struct {
-	ctx   context.Context
-	pacer *pacer
-	out   *bufio.Writer
-	sum   hash.Hash32
-	// unpaid counts bytes that the pacer has not been asked for.
-	unpaid int
-	length [binary.MaxVarintLen64]byte
-}
-
-func (w *snapshotWriter) write(b []byte) error {
-	n := binary.PutUvarint(w.length[:], uint64(len(b)))
-	w.sum.Write(w.length[:n])
-	w.sum.Write(b)
-	if _, err := w.out.Write(w.length[:n]); err != nil {
-		return err
-	}
-	if _, err := w.out.Write(b); err != nil {
-		return err
-	}
-	if w.unpaid += n + len(b); w.unpaid < pacedBytes {
-		return nil
-	}
-	bytes := w.unpaid
-	w.unpaid = 0
-	return w.pacer.wait(w.ctx, bytes)
-}
-
-// end writes the checksum, where the receiver knows of it.
-func (w *snapshotWriter) end(checksummed bool) error {
-	if checksummed {
-		sum := binary.BigEndian.AppendUint32(nil, w.sum.Sum32())
-		if err := errors.Join(w.write(nil), w.write(sum)); err != nil {
-			return err
-		}
-	}
-	return w.out.Flush()
-}
-
-// writeContent writes a range's pairs as of the pinned state.
-func (w *snapshotWriter) writeContent(from engine.Reader, d *kvpb.RangeDescriptor) error {
-	for i, s := range spansOf(d) {
-		if rule.Broken(rule.SnapshotCarriesLocks) && i == locksSpan {
-			continue
-		}
-		iter, err := from.NewIter(&pebble.IterOptions{LowerBound: s.from, UpperBound: s.to})
-		if err != nil {
-			return err
-		}
-		for iter.First(); iter.Valid() && err == nil; iter.Next() {
-			if err = w.write(iter.Key()); err == nil {
-				err = w.write(iter.Value())
-			}
-		}
-		if err = errors.Join(err, iter.Error(), iter.Close()); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // receivedSnapshot is a snapshot that has arrived whole.
 type receivedSnapshot struct {
 	header  SnapshotHeader
 	content *incomingState
 }
-
-// maxPairBytes bounds a key or value in a snapshot.
-const maxPairBytes = 512 << 20
 
 // errNoLeader: a snapshot is a leader's to send.
 var errNoLeader = &RejectedError{Cause: "the replica does not lead any more"}
@@ -203,26 +125,9 @@ func (r *Replica) sendSnapshot(ctx context.Context, to kvpb.ReplicaDescriptor, m
 		header.Message.Snapshot = &raftpb.Snapshot{Metadata: &raftpb.SnapshotMetadata{
 			Index: proto.Uint64(applied.index), Term: proto.Uint64(applied.term), ConfState: confStateOf(&header.Descriptor)}}
 	}
-	content, in := io.Pipe()
-	written := make(chan struct{})
-	go func() {
-		defer close(written)
-		w := &snapshotWriter{ctx: ctx, pacer: &r.store.sending, out: bufio.NewWriterSize(in, pacedBytes), sum: crc32.New(castagnoli)}
-		err := w.write(applied.append(nil))
-		if err == nil {
-			err = w.writeContent(pinned, &header.Descriptor)
-		}
-		if err == nil {
-			err = w.end(header.Checksummed)
-		}
-		in.CloseWithError(err)
-	}()
-	err = r.store.Transport.Snapshot(ctx, header, content)
-	// Ends the writer where the transport did not read to the end, before the
-	// pinned state is let go.
-	content.CloseWithError(io.ErrClosedPipe)
-	<-written
-	if err != nil {
+	content := pull(func(out io.Writer) error { return writeSnapshot(out, pinned, &header, &applied) })
+	defer content.stop() // before the pinned state is let go
+	if err := r.store.Transport.Snapshot(ctx, header, r.store.sending.reader(ctx, content)); err != nil {
 		unpin()
 		return 0, nil, err
 	}
@@ -457,92 +362,6 @@ func (r *Replica) Outdated(now *kvpb.RangeDescriptor) error {
 		return nil
 	}
 	return r.discard()
-}
-
-// readSnapshot takes the stream in, and checks it.
-func (s *Store) readSnapshot(ctx context.Context, received *receivedSnapshot, content io.Reader) error {
-	in := snapshotReader{ctx: ctx, pacer: &s.takingIn, in: bufio.NewReader(content), sum: crc32.New(castagnoli)}
-	raw, err := in.next(nil)
-	if err != nil {
-		return err
-	}
-	var applied appliedState
-	if err := applied.decode(raw); err != nil {
-		return err
-	}
-	var key, value []byte
-	for hasTurn := false; ; {
-		if !hasTurn && received.content.isLarge() {
-			if err := s.incomingLarge.acquire(ctx, snapshotPatience); err != nil {
-				return fmt.Errorf("store %d takes no large snapshot now: %w", s.Config.Store, err)
-			}
-			defer s.incomingLarge.release()
-			hasTurn = true
-		}
-		sum := in.sum.Sum32() // before the pair, which may be the checksum's
-		if key, err = in.next(key); errors.Is(err, io.EOF) && !received.header.Checksummed {
-			break
-		} else if err != nil {
-			return unexpectedEnd(err)
-		}
-		if value, err = in.next(value); err != nil {
-			return unexpectedEnd(err)
-		}
-		if len(key) > 0 {
-			if err := received.content.add(key, value); err != nil {
-				return err
-			}
-			continue
-		}
-		if !received.header.Checksummed || len(value) != 4 || binary.BigEndian.Uint32(value) != sum {
-			return fmt.Errorf("a snapshot of range %d was corrupted on its way", received.header.Descriptor.Range)
-		}
-		break
-	}
-	return received.content.finish(received.header.To.Replica, &applied)
-}
-
-func unexpectedEnd(err error) error {
-	if errors.Is(err, io.EOF) {
-		return io.ErrUnexpectedEOF
-	}
-	return err
-}
-
-// snapshotReader reads what snapshotWriter writes.
-type snapshotReader struct {
-	ctx    context.Context
-	pacer  *pacer
-	in     *bufio.Reader
-	sum    hash.Hash32
-	unpaid int
-}
-
-// next reads a piece into b, or a larger buffer. It returns io.EOF at the end.
-func (r *snapshotReader) next(b []byte) ([]byte, error) {
-	n, err := binary.ReadUvarint(r.in)
-	if err != nil {
-		return nil, err
-	}
-	if n > maxPairBytes {
-		return nil, fmt.Errorf("a snapshot's pair of %d bytes", n)
-	}
-	if b = b[:0]; uint64(cap(b)) < n {
-		b = make([]byte, 0, n)
-	}
-	b = b[:n]
-	if _, err := io.ReadFull(r.in, b); err != nil {
-		return nil, unexpectedEnd(err)
-	}
-	var length [binary.MaxVarintLen64]byte
-	r.sum.Write(length[:binary.PutUvarint(length[:], n)])
-	r.sum.Write(b)
-	if r.unpaid += len(b); r.unpaid < pacedBytes {
-		return b, nil
-	}
-	bytes := r.unpaid
-	r.unpaid = 0
-	return b, r.pacer.wait(r.ctx, bytes)
 }
 
 // checkOverlap refuses a range that other replicas here are in the way of.

@@ -1,7 +1,6 @@
 package raftstore
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"errors"
@@ -144,6 +143,55 @@ func TestLargeSnapshotComesInFiles(t *testing.T) {
 			}
 		}
 		stopMachines(machines, net)
+	})
+}
+
+// tableKey is that of a row of loadTables.
+func tableKey(table, row int) []byte {
+	return engine.AppendKey(nil, fmt.Appendf(nil, "\x04t%03d-%03d", table, row))
+}
+
+// loadTables gives a store tables of 64 rows of 16 KiB, which compress to a quarter.
+func loadTables(t *testing.T, m *machine, tables int) {
+	t.Helper()
+	random, value := rand.NewChaCha8([32]byte{}), make([]byte, 16<<10)
+	for table := range tables {
+		w := m.store.Engines.NewMemoryTable()
+		for row := range 64 {
+			random.Read(value[:4<<10])
+			if err := w.Set(tableKey(table, 2*row), value); err != nil {
+				t.Fatal(err)
+			}
+		}
+		content, err := w.Finish()
+		if err = errors.Join(err, m.store.ingest(1, content)); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// Tables go as they are, compressed, but for those whose keys were written to since.
+func TestSnapshotSendsWholeTables(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		net := newNetwork(1)
+		machines := newMachines(t, net, 2)
+		defer stopMachines(machines, net)
+		loadTables(t, machines[0], 24)
+		r, changed := holder(t, machines, 1), []byte("changed")
+		err := write(r, func(b *pebble.Batch) error {
+			return errors.Join(b.Set(tableKey(1, 0), changed, nil), b.Set(tableKey(3, 7), changed, nil), b.Delete(tableKey(5, 126), nil),
+				b.DeleteRange(tableKey(7, 500), tableKey(8, 1), nil), b.Set(tableKey(10, 500), changed, nil), b.Set(tableKey(30, 0), changed, nil))
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		replicate(t, machines, 1)
+		machines[1].crash()
+		machines[1].start()
+		awaitSame(t, machines, r.Descriptor())
+		if sent, _ := machines[0].store.SnapshotBytes(); sent > 12<<20 {
+			t.Errorf("%d bytes were sent for 4 MiB of pairs and 6 MiB of tables", sent)
+		}
 	})
 }
 
@@ -370,8 +418,12 @@ func crashAtOperation(t *testing.T, lagging bool, at int64) (reached bool) {
 func stream(t *testing.T, r *Replica, checksummed bool) []byte {
 	t.Helper()
 	var out bytes.Buffer
-	w := &snapshotWriter{ctx: context.Background(), pacer: &pacer{}, out: bufio.NewWriter(&out), sum: crc32.New(castagnoli)}
-	if err := errors.Join(w.write(r.applied.append(nil)), w.writeContent(r.store.Engines.State, r.Descriptor()), w.end(checksummed)); err != nil {
+	pinned, err := r.pinState(r.Descriptor())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer pinned.Close()
+	if err := writeSnapshot(&out, pinned, &SnapshotHeader{Descriptor: *r.Descriptor(), Checksummed: checksummed}, &r.applied); err != nil {
 		t.Fatal(err)
 	}
 	return out.Bytes()
@@ -381,7 +433,8 @@ func TestBrokenSnapshotsAreRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(4)
 		machines := newMachines(t, net, 2)
-		fill(t, machines, "a", 3<<20)
+		fill(t, machines, "a", 2<<20)
+		loadTables(t, machines[0], 16)
 		r := holder(t, machines, 1)
 		whole := stream(t, r, true)
 		header := SnapshotHeader{Descriptor: *r.Descriptor(), From: r.Self(), Checksummed: true,

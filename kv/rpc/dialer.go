@@ -36,10 +36,11 @@ type Dialer struct {
 
 // NewDialer returns a Dialer that connects with dial.
 func NewDialer(dial DialFunc) *Dialer {
+	kept := drpcpool.Options{Expiration: time.Minute, KeyCapacity: 64}
 	return &Dialer{
 		dial:   dial,
-		pool:   drpcpool.New[string, caller](drpcpool.Options{Expiration: time.Minute, KeyCapacity: 64}),
-		lines:  drpcpool.New[string, *line](drpcpool.Options{Expiration: time.Minute, KeyCapacity: 64}),
+		pool:   drpcpool.New[string, caller](kept),
+		lines:  drpcpool.New[string, *line](kept),
 		open:   map[string]map[*trackedConn]struct{}{},
 		silent: map[string]bool{},
 	}

@@ -15,7 +15,7 @@ const checkpointCacheBytes = 1 << 20
 // or ingested. It is for reading much, once, which fills neither State's cache nor the
 // system's. It is made of links to State's tables in dir, which must not exist, and which its
 // Close removes.
-func (e *Engines) Checkpoint(dir string, spans []pebble.KeyRange) (Reader, error) {
+func (e *Engines) Checkpoint(dir string, spans []pebble.KeyRange) (*Checkpoint, error) {
 	restricted := make([]pebble.CheckpointSpan, len(spans))
 	for i, s := range spans {
 		restricted[i] = pebble.CheckpointSpan(s)
@@ -32,13 +32,16 @@ func (e *Engines) Checkpoint(dir string, spans []pebble.KeyRange) (Reader, error
 	if err != nil {
 		return nil, errors.Join(err, e.FS.RemoveAll(dir))
 	}
-	return &checkpoint{DB: db, fs: e.FS, dir: dir}, nil
+	return &Checkpoint{DB: db, engines: e, fs: o.FS, dir: dir}, nil
 }
 
-type checkpoint struct {
+// Checkpoint is a Reader of its own files; see Engines.Checkpoint.
+type Checkpoint struct {
 	*pebble.DB
-	fs  vfs.FS
-	dir string
+	engines *Engines
+	fs      vfs.FS
+	dir     string
 }
 
-func (c *checkpoint) Close() error { return errors.Join(c.DB.Close(), c.fs.RemoveAll(c.dir)) }
+// Close removes the checkpoint.
+func (c *Checkpoint) Close() error { return errors.Join(c.DB.Close(), c.fs.RemoveAll(c.dir)) }

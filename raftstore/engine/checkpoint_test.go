@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"testing"
 
@@ -61,5 +62,36 @@ func TestCheckpointKeepsWhatWasThere(t *testing.T) {
 			t.Errorf("%s stays behind", kept)
 		}
 		must(e.Close())
+	}
+}
+
+func TestWholeTableThatIsCorruptIsNotCopied(t *testing.T) {
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	e := open(t, vfs.NewMem(), "s")
+	defer e.Close()
+	key := func(i byte) []byte { return AppendKey(nil, []byte{'k', i}) }
+	table, value := e.NewMemoryTable(), make([]byte, stateBlock)
+	for i := range byte(10) {
+		rand.NewChaCha8([32]byte{i}).Read(value)
+		must(table.Set(key(i), value))
+	}
+	content, err := table.Finish()
+	must(err)
+	content[len(content)/2] ^= 0xff
+	must(e.CopyTable("s/new.sst", bytes.NewReader(content)))
+	must(e.State.Ingest(context.Background(), []string{"s/new.sst"}))
+	c, err := e.Checkpoint("s/kept", []pebble.KeyRange{{Start: key(0), End: key(10)}})
+	must(err)
+	defer c.Close()
+	var told error
+	e.OnCorruption(func(err error) { told = err })
+	err = c.EachWholeTable(key(0), key(10), func(t *WholeTable) error { return t.CopyTo(io.Discard) })
+	if err == nil || told == nil {
+		t.Errorf("the copy ends with %v, the store is told %v", err, told)
 	}
 }

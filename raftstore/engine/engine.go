@@ -23,6 +23,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"strings"
 	"sync"
@@ -311,9 +312,7 @@ func (e *Engines) listener(logger *slog.Logger) *pebble.EventListener {
 			logger.Error("storage works on after an error in the background", "store", e.Dir, "error", err)
 		},
 		DataCorruption: func(info pebble.DataCorruptionInfo) {
-			e.noteCorruption(fmt.Errorf("store %s: %s is corrupt, keys %s to %s: %w: the disk has not kept what was written; "+
-				"the other replicas of its ranges have it: replace the disk, and start the node anew with an empty store",
-				e.Dir, info.Path, info.Bounds.Start, info.Bounds.End.Key, info.Details))
+			e.noteCorruption(fmt.Sprintf("%s, keys %s to %s,", info.Path, info.Bounds.Start, info.Bounds.End.Key), info.Details)
 		},
 		FlushEnd: func(info pebble.FlushInfo) {
 			if info.Err == nil {
@@ -333,6 +332,20 @@ func (e *Engines) NewTable(path string) (*sstable.Writer, error) {
 	return sstable.NewWriter(&uncachedWriter{file: file}, e.tables), nil
 }
 
+// CopyTable makes a durable file of a table's content, to be ingested into State.
+func (e *Engines) CopyTable(path string, content io.Reader) error {
+	file, err := e.FS.Create(path, vfs.WriteCategoryUnspecified)
+	if err != nil {
+		return err
+	}
+	w := &uncachedWriter{file: file}
+	if err := w.readFrom(content); err != nil {
+		w.Abort()
+		return err
+	}
+	return w.Finish()
+}
+
 // Compare orders State's keys.
 func (*State) Compare(a, b []byte) int { return cockroachkvs.Compare(a, b) }
 
@@ -340,7 +353,9 @@ func (*State) Compare(a, b []byte) int { return cockroachkvs.Compare(a, b) }
 // longest, false where there is none.
 func (e *Engines) OldestOperation() (DiskOperation, bool) { return e.watch.oldest() }
 
-func (e *Engines) noteCorruption(err error) {
+func (e *Engines) noteCorruption(what string, cause error) {
+	err := fmt.Errorf("store %s: %s is corrupt: %w: the disk has not kept what was written; "+
+		"the other replicas of its ranges have it: replace the disk, and start the node anew with an empty store", e.Dir, what, cause)
 	c := &e.corruption
 	c.Lock()
 	defer c.Unlock()

@@ -42,10 +42,15 @@ func (t *MemoryTable) Finish() ([]byte, error) {
 	return t.content.Bytes(), nil
 }
 
+// readerOptions are for reading State's tables outside of it.
+func (e *Engines) readerOptions() sstable.ReaderOptions {
+	return sstable.ReaderOptions{Comparer: e.tables.Comparer, KeySchemas: sstable.MakeKeySchemas(e.tables.KeySchema)}
+}
+
 // EachInTable calls visit with the pairs of a table's content, in order. They are
 // valid during the call.
 func (e *Engines) EachInTable(content []byte, visit func(key, value []byte) error) error {
-	r, err := sstable.NewMemReader(content, sstable.ReaderOptions{Comparer: e.tables.Comparer, KeySchemas: sstable.MakeKeySchemas(e.tables.KeySchema)})
+	r, err := sstable.NewMemReader(content, e.readerOptions())
 	if err != nil {
 		return err
 	}

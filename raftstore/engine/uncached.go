@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 	"unsafe"
 
@@ -57,6 +58,27 @@ func (w *uncachedWriter) Write(p []byte) error {
 	return nil
 }
 
+// readFrom writes all that a reader has.
+func (w *uncachedWriter) readFrom(r io.Reader) error {
+	window := copyWindows.Get().(*[windowBytes]byte)
+	defer copyWindows.Put(window)
+	for w.window = window[:0]; ; {
+		n, err := r.Read(window[len(w.window):])
+		w.window = window[:len(w.window)+n]
+		if errors.Is(err, io.EOF) {
+			return w.writeWindow()
+		}
+		if err == nil && len(w.window) == windowBytes {
+			err = w.writeWindow()
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+var copyWindows = sync.Pool{New: func() any { return new([windowBytes]byte) }}
+
 func (w *uncachedWriter) writeWindow() error {
 	_, err := w.file.Write(w.window)
 	w.window = w.window[:0]
@@ -91,7 +113,7 @@ type directFS struct {
 
 // window is a part of a file.
 type window struct {
-	file    *directFile
+	file    string
 	offset  int64
 	content []byte
 }
@@ -102,16 +124,16 @@ func (fs *directFS) Open(name string, options ...vfs.OpenOption) (vfs.File, erro
 		return f, err
 	}
 	setDirect(f)
-	return &directFile{File: f, fs: fs}, nil
+	return &directFile{File: f, fs: fs, name: name}, nil
 }
 
 // windowLocked returns a file's content from a multiple of windowBytes on.
 func (fs *directFS) windowLocked(f *directFile, offset int64) ([]byte, error) {
-	at := slices.IndexFunc(fs.windows[:], func(w window) bool { return w.file == f && w.offset == offset })
+	at := slices.IndexFunc(fs.windows[:], func(w window) bool { return w.file == f.name && w.offset == offset })
 	if at < 0 {
 		at = len(fs.windows) - 1
 		w := &fs.windows[at]
-		if w.file = nil; w.content == nil {
+		if w.file = ""; w.content == nil {
 			w.content = newWindow()
 		}
 		n, err := f.File.ReadAt(w.content[:windowBytes], offset)
@@ -119,7 +141,7 @@ func (fs *directFS) windowLocked(f *directFile, offset int64) ([]byte, error) {
 		if err != nil && !errors.Is(err, io.EOF) && n%directAlignment == 0 {
 			return nil, err
 		}
-		*w = window{f, offset, w.content[:n]}
+		*w = window{f.name, offset, w.content[:n]}
 	}
 	w := fs.windows[at]
 	copy(fs.windows[1:], fs.windows[:at])
@@ -130,7 +152,8 @@ func (fs *directFS) windowLocked(f *directFile, offset int64) ([]byte, error) {
 // directFile is a table of a directFS.
 type directFile struct {
 	vfs.File
-	fs *directFS
+	fs   *directFS
+	name string
 }
 
 func (f *directFile) ReadAt(p []byte, offset int64) (n int, err error) {

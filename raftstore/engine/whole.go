@@ -1,0 +1,175 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/cockroachkvs"
+	"github.com/cockroachdb/pebble/v2/sstable"
+	"github.com/cockroachdb/pebble/v2/sstable/block"
+)
+
+// What nobody has written to for a while lies in tables that have all there is between their
+// first key and their last. Another store can ingest such a file as it is: nothing is
+// decompressed, parsed, built or compressed again. The idea is that of Cassandra's zero-copy
+// streaming (CASSANDRA-14556).
+
+// minWholeBytes is the size from which a table is worth a file of its own.
+const minWholeBytes = 128 << 10
+
+// WholeTable is a table of a Checkpoint that needs no other to be understood.
+type WholeTable struct {
+	First, Last []byte // keys
+	SizeBytes   int64
+
+	reader *sstable.Reader
+}
+
+// EachWholeTable calls visit with the whole tables within [from, to), in order. They are valid
+// during the call.
+func (c *Checkpoint) EachWholeTable(from, to []byte, visit func(*WholeTable) error) error {
+	levels, err := c.SSTables(pebble.WithKeyRangeFilter(from, to))
+	if err != nil {
+		return err
+	}
+	tables := slices.Concat(levels...)
+	slices.SortFunc(tables, func(a, b pebble.SSTableInfo) int { return cockroachkvs.Compare(a.Smallest.UserKey, b.Smallest.UserKey) })
+	for i := range tables {
+		t := &tables[i]
+		// With one sequence number for all, no key is there twice.
+		if t.Virtual || t.Size < minWholeBytes || t.SmallestSeqNum != t.LargestSeqNum || t.Largest.IsExclusiveSentinel() ||
+			cockroachkvs.Compare(t.Smallest.UserKey, from) < 0 || cockroachkvs.Compare(t.Largest.UserKey, to) >= 0 {
+			continue
+		}
+		alone, err := c.liesAlone(t, tables)
+		if err == nil && alone {
+			err = c.read(t, func(r *sstable.Reader) error {
+				if can, err := isIngestible(r); !can {
+					return err
+				}
+				return visit(&WholeTable{First: t.Smallest.UserKey, Last: t.Largest.UserKey, SizeBytes: int64(t.Size), reader: r})
+			})
+		}
+		if pebble.IsCorruptionError(err) {
+			c.engines.noteCorruption(fmt.Sprintf("%s or a table above it", fileOf(t)), err)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func fileOf(t *pebble.SSTableInfo) string { return t.BackingSSTNum.String() + ".sst" }
+
+// read opens a table's file for the time of a call.
+func (c *Checkpoint) read(t *pebble.SSTableInfo, use func(*sstable.Reader) error) error {
+	file, err := c.fs.Open(c.fs.PathJoin(c.dir, fileOf(t)))
+	if err != nil {
+		return err
+	}
+	readable, err := sstable.NewSimpleReadable(file)
+	if err != nil {
+		return errors.Join(err, file.Close())
+	}
+	r, err := sstable.NewReader(context.Background(), readable, c.engines.readerOptions())
+	if err != nil {
+		return errors.Join(err, file.Close())
+	}
+	defer r.Close()
+	return use(r)
+}
+
+// liesAlone reports whether no other table says anything about the keys that t spans. Their bounds
+// don't tell: a flush of two rows may span all.
+func (c *Checkpoint) liesAlone(t *pebble.SSTableInfo, tables []pebble.SSTableInfo) (bool, error) {
+	first, last := t.Smallest.UserKey, t.Largest.UserKey
+	for i := range tables {
+		other := &tables[i]
+		if other == t || cockroachkvs.Compare(other.Largest.UserKey, first) < 0 || cockroachkvs.Compare(last, other.Smallest.UserKey) < 0 {
+			continue
+		}
+		var found bool
+		err := c.read(other, func(r *sstable.Reader) (err error) {
+			found, err = touches(r, first, last)
+			return err
+		})
+		if found || err != nil {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// touches reports whether a table sets or deletes a key in [first, last].
+func touches(r *sstable.Reader, first, last []byte) (bool, error) {
+	points, err := r.NewIter(sstable.NoTransforms, nil, nil, sstable.AssertNoBlobHandles)
+	if err != nil {
+		return false, err
+	}
+	point := points.SeekGE(first, 0)
+	found := point != nil && cockroachkvs.Compare(point.K.UserKey, last) <= 0
+	if err := cmp.Or(points.Error(), points.Close()); found || err != nil {
+		return found, err
+	}
+	deletions, err := r.NewRawRangeDelIter(context.Background(), sstable.NoFragmentTransforms, sstable.NoReadEnv)
+	if deletions == nil || err != nil {
+		return false, err
+	}
+	defer deletions.Close()
+	deletion, err := deletions.SeekGE(first)
+	return deletion != nil && cockroachkvs.Compare(deletion.Start, last) <= 0, err
+}
+
+// isIngestible reports whether the one sequence number of a table's keys is 0 in the file.
+func isIngestible(r *sstable.Reader) (bool, error) {
+	points, err := r.NewIter(sstable.NoTransforms, nil, nil, sstable.AssertNoBlobHandles)
+	if err != nil {
+		return false, err
+	}
+	first := points.First()
+	return first != nil && first.K.SeqNum() == 0, cmp.Or(points.Error(), points.Close())
+}
+
+// CopyTo writes the table's file. Its blocks are checked on the way: what a disk has not kept
+// must not spread.
+func (t *WholeTable) CopyTo(w io.Writer) error {
+	layout, err := t.reader.Layout() // reads and checks the indexes
+	if err != nil {
+		return err
+	}
+	blocks := append(layout.ValueBlock, layout.Properties)
+	for _, data := range layout.Data {
+		blocks = append(blocks, data.Handle)
+	}
+	for _, filter := range layout.Filter {
+		blocks = append(blocks, filter.Handle)
+	}
+	slices.SortFunc(blocks, func(a, b block.Handle) int { return cmp.Compare(a.Offset, b.Offset) })
+	file, copied := t.reader.BlockReader(), uint64(0)
+	var content []byte
+	copyUpTo := func(end uint64) error {
+		content = slices.Grow(content[:0], int(end-copied))[:end-copied]
+		if err := file.Readable().ReadAt(context.Background(), content, int64(copied)); err != nil {
+			return err
+		}
+		copied = end
+		_, err := w.Write(content)
+		return err
+	}
+	for _, b := range blocks {
+		before := b.Offset - copied
+		if err := copyUpTo(b.Offset + b.Length + block.TrailerLen); err != nil {
+			return err
+		}
+		if err := block.ValidateChecksum(file.ChecksumType(), content[before:], b); err != nil {
+			return err
+		}
+	}
+	return copyUpTo(uint64(t.SizeBytes))
+}
