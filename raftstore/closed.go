@@ -83,7 +83,7 @@ func (c *atRest) turn() {
 		c.next = now.Add(TickInterval)
 		return
 	}
-	c.next = now.Add(closing.Interval)
+	c.next = now.Add(closing.Interval).Min(s.support.core.Next()) // in step with the beats: one waking for both
 	c.mu.Lock()
 	c.sender.Close(s.closable().Min(now))
 	messages := c.sender.Messages(func(id kvpb.StoreID) bool { return view.Given(id) != 0 })

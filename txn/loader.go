@@ -62,6 +62,9 @@ func (db *DB) CanLoad() bool { return db.config.Version.Active(version.SortedTab
 // CanDraw reports whether all nodes understand kvpb.Draw.
 func (db *DB) CanDraw() bool { return db.config.Version.Active(version.Draws) }
 
+// CanPurge reports whether all nodes understand kvpb.Purge.
+func (db *DB) CanPurge() bool { return db.config.Version.Active(version.Purges) }
+
 // NewLoader returns a Loader. Finish or Close must be called.
 func (db *DB) NewLoader() *Loader { return &Loader{db: db, ascending: true} }
 

@@ -172,6 +172,12 @@ const (
 	// written to Key holds. With a Count of 0 → Int, the value taken last, and
 	// NumKeys, how many are stored ahead. The batch has no transaction.
 	Draw
+
+	// Purge removes all versions of the first keys from Key to Value, which nobody has had a use
+	// for since RefreshFrom (empty: ever) → Value, the key to go on with. That is Key where these keys have
+	// intents, or where that moment must still be readable → Int, for about how many
+	// nanoseconds.
+	Purge
 )
 
 // LockStrength is how strongly a locking read locks, and a Put: its intent and

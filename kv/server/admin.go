@@ -44,6 +44,8 @@ func (s *Server) admin(ctx context.Context, r *replica, b *kvpb.BatchRequest) (*
 		a.Value, err = s.checksum(d)
 	case kvpb.Sample:
 		err = s.sample(ctx, r, q, a)
+	case kvpb.Purge:
+		err = s.purge(ctx, r, b, a)
 	case kvpb.AdminUnsplit:
 		err = s.adminUnsplit(ctx, r, q.Key)
 	case kvpb.AdminSplit, kvpb.AdminChangeReplicas, kvpb.AdminTransferLease, kvpb.AdminMerge, kvpb.AdminSettleMerge:

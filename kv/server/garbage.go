@@ -36,8 +36,9 @@ const policyAge = 20 * time.Second
 // policyLoad bounds a load.
 const policyLoad = 10 * time.Second
 
-// policyAfter returns a policy that was loaded at or after a timestamp.
-func (s *Server) policyAfter(ctx context.Context, at hlc.Timestamp) (*retention.Policy, error) {
+// policyFor returns a policy that is new enough for collecting a range's garbage.
+func (s *Server) policyFor(ctx context.Context, r *replica) (*retention.Policy, error) {
+	at := r.lastProtected().Max(r.raft.Lease(s.Clock.Now()).Start)
 	s.retention.loading.Lock()
 	defer s.retention.loading.Unlock()
 	now := s.Clock.Now()
@@ -111,10 +112,7 @@ const (
 // them without latches and then has each stretch of keys collected by a request,
 // so that writes wait for short stretches only.
 func (s *Server) cleanVersions(ctx context.Context, r *replica, now hlc.Timestamp) error {
-	r.mu.Lock()
-	after := r.protectedAt.Max(r.raft.Lease(now).Start)
-	r.mu.Unlock()
-	policy, err := s.policyAfter(ctx, after)
+	policy, err := s.policyFor(ctx, r)
 	if err != nil {
 		return err
 	}
@@ -170,7 +168,7 @@ func (x *execution) collectGarbage(r *kvpb.Request, a *kvpb.Response) error {
 	// Reads check the threshold after their view is fixed, so that none misses
 	// what is removed from now on.
 	if !x.replica.advanceGC(threshold, x.readAt, x.lease.Start) {
-		return &kvpb.UnavailableError{Cause: "what must be kept has to be read anew"}
+		return errPolicyOutdated
 	}
 	g, err := x.writer.CollectGarbage(spanOf(r), threshold, maxGarbage)
 	if err != nil || g.Versions == 0 {
@@ -180,8 +178,13 @@ func (x *execution) collectGarbage(r *kvpb.Request, a *kvpb.Response) error {
 	if g.Resume != nil {
 		a.Resume = &kvpb.Span{Key: g.Resume, EndKey: r.EndKey}
 	}
-	value := appendTimestamp(nil, *x.replica.gcThreshold.Load())
-	return x.writer.Batch.Set(engine.AppendKey(nil, keys.GCThreshold(x.replica.raft.Descriptor().Start)), value, nil)
+	return x.replica.writeGCThreshold(x.writer.Batch)
+}
+
+var errPolicyOutdated = &kvpb.UnavailableError{Cause: "what must be kept has to be read anew"}
+
+func (r *replica) writeGCThreshold(w engine.Writer) error {
+	return w.Set(engine.AppendKey(nil, keys.GCThreshold(r.raft.Descriptor().Start)), appendTimestamp(nil, *r.gcThreshold.Load()), nil)
 }
 
 // advanceGC raises the threshold for a collection by a policy that was loaded

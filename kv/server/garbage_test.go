@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -182,5 +183,47 @@ func TestIdleRangesAreCleaned(t *testing.T) {
 		if versions := raft.Statistics().VersionCount; versions > 100 {
 			c.t.Errorf("%d versions", versions)
 		}
+	})
+}
+
+func TestPurgeWaitsUntilThePastIsOver(t *testing.T) {
+	withRoutedStore(t, func(c *Config) { c.GCTTL = 2 * time.Minute }, func(c *testCluster, n *testNode, ctx context.Context) {
+		for _, key := range []string{"a", "b1", "b1", "b2", "b3", "b4", "b5", "c"} {
+			if err := c.put(ctx, "\x04"+key, strings.Repeat("v", purgeBytes/2)); err != nil {
+				c.t.Fatal(err)
+			}
+		}
+		if err := splitAt(ctx, n, []byte("\x04b5")); err != nil {
+			c.t.Fatal(err)
+		}
+		before, dropped := n.clock.Now(), n.clock.Now()
+		span := kvpb.Span{Key: []byte("\x04b"), EndKey: []byte("\x04c")}
+		purge := func() (wait time.Duration) {
+			a := must[*kvpb.BatchResponse](c.t)(n.router.Send(ctx, &kvpb.BatchRequest{
+				Requests: []kvpb.Request{{Kind: kvpb.Purge, Key: span.Key, Value: span.EndKey, RefreshFrom: dropped}}})).Responses[0]
+			span.Key = a.Value
+			return time.Duration(a.Int)
+		}
+		if wait := purge(); wait < time.Minute {
+			c.t.Fatalf("right after the drop the purge waits %s", wait)
+		}
+		id := must[retention.ID](c.t)(retention.Protect(ctx, n.router, []kvpb.Span{span}, before, "a test", time.Now().Add(time.Hour)))
+		time.Sleep(3 * time.Minute)
+		if purge() == 0 || must[string](c.t)(n.getAt(ctx, "\x04b1", before)) == "" {
+			c.t.Fatal("what is protected was purged")
+		}
+		if err := retention.Release(ctx, n.router, id); err != nil {
+			c.t.Fatal(err)
+		}
+		for string(span.Key) != string(span.EndKey) {
+			time.Sleep(purge())
+		}
+		for key, stays := range map[string]bool{"a": true, "b1": false, "b4": false, "b5": false, "c": true} {
+			if there := must[string](c.t)(n.getAt(ctx, "\x04"+key, n.clock.Now())) != ""; there != stays {
+				c.t.Errorf("%s is there: %v", key, there)
+			}
+		}
+		_, err := n.getAt(ctx, "\x04b5", before)
+		detail[*kvpb.BatchTimestampBeforeGCError](c.t, err)
 	})
 }

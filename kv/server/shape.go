@@ -33,7 +33,7 @@ func isWrite(k kvpb.Kind) bool { return k >= kvpb.Put && k <= kvpb.Increment || 
 func isResolution(k kvpb.Kind) bool { return k == kvpb.ResolveIntent || k == kvpb.ResolveIntentRange }
 
 func isAdmin(k kvpb.Kind) bool {
-	return k >= kvpb.AdminSplit && k <= kvpb.AdminUnsplit || k == kvpb.Sample
+	return k >= kvpb.AdminSplit && k <= kvpb.AdminUnsplit || k == kvpb.Sample || k == kvpb.Purge
 }
 
 func isRead(k kvpb.Kind) bool { return k >= kvpb.Get && k <= kvpb.ReverseScan }

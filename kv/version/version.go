@@ -82,6 +82,8 @@ const (
 	Functions = Second
 	// Draws: counters are stored ahead of the values taken from them.
 	Draws = Second
+	// Purges: what was dropped is removed span by span.
+	Purges = Second
 )
 
 // Binary is what a binary can live with.

@@ -29,6 +29,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"syscall"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
@@ -275,6 +276,8 @@ func (e *Engines) stateOptions(o Options) *pebble.Options {
 		L0CompactionThreshold:       2,
 		Logger:                      pebbleLogger{o.Logger, o.Fatal},
 	}
+	// Room comes free once a deletion is flushed.
+	p.FlushDelayDeleteRange = time.Minute
 	// What is ingested is durable when that returns. As a part of the queue of
 	// memtables, without a write-ahead log, it would not be.
 	p.Experimental.DisableIngestAsFlushable = func() bool { return true }

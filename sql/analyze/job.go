@@ -43,7 +43,7 @@ func Job(db *txn.DB, m *catalog.Manager) jobs.Kind {
 		if at.Less(t.ModificationTime) {
 			at = db.Clock().Now()
 		}
-		if err := rest(ctx, settled-time.Duration(db.Clock().PhysicalNow()-at.WallTime)); err != nil {
+		if err := jobs.Rest(ctx, settled-time.Duration(db.Clock().PhysicalNow()-at.WallTime)); err != nil {
 			return err
 		}
 		r := &Request{Table: t, Target: statistics.DefaultTarget, DB: db, Live: before.Live}
@@ -79,21 +79,10 @@ func find(ctx context.Context, m *catalog.Manager, id catalog.ID) (t *catalog.Ta
 func paced(read Reader) Reader {
 	worked := time.Now()
 	return func(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error) {
-		if err := rest(ctx, restShare*time.Since(worked)); err != nil {
+		if err := jobs.Rest(ctx, restShare*time.Since(worked)); err != nil {
 			return nil, err
 		}
 		worked = time.Now()
 		return read(ctx, b)
-	}
-}
-
-func rest(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
 	}
 }

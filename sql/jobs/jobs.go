@@ -49,11 +49,27 @@ type Job struct {
 }
 
 // Kind runs the jobs of one kind. An error makes the job be run again later,
-// unless it is Cancelled.
+// unless it is ErrGivenUp.
 type Kind func(ctx context.Context, job *Job) error
 
 // ErrGivenUp is for kinds to return when a job must not be run again.
 var ErrGivenUp = errors.New("the job was given up")
+
+// Later is for kinds to return when a job can go on after that long only. It takes no slot
+// meanwhile.
+type Later time.Duration
+
+func (l Later) Error() string { return "the job goes on after " + time.Duration(l).String() }
+
+// Rest lets a job pause, until ctx ends at most.
+func Rest(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
 
 // record is how a job is stored.
 type record struct {
@@ -362,7 +378,11 @@ func (r *Registry) run(kind Kind, j record) {
 		return
 	}
 	pause := min(time.Second<<min(j.Attempts, 6), time.Minute)
-	logger.Warn("a job failed and is tried again", "error", err, "pause", pause)
+	if later, ok := errors.AsType[Later](err); ok {
+		pause = max(pause, time.Duration(later))
+	} else {
+		logger.Warn("a job failed and is tried again", "error", err, "pause", pause)
+	}
 	err = r.update(r.ctx, j.ID, func(stored *record) bool {
 		stored.Error, stored.Claimant = err.Error(), ""
 		stored.Expiration = r.config.DB.Clock().PhysicalNow() + int64(pause)
@@ -371,7 +391,9 @@ func (r *Registry) run(kind Kind, j record) {
 	if err != nil {
 		logger.Warn("storing a job's failure failed", "error", err)
 	}
-	time.AfterFunc(pause, r.Wake)
+	if pause < r.config.ScanInterval {
+		time.AfterFunc(pause, r.Wake)
+	}
 }
 
 // update changes a stored job; change returns whether to store it. It is not

@@ -468,7 +468,7 @@ func (env *Env) reserve(ctx context.Context, t *catalog.Table, n int) (*reservat
 		if err := x.WriteBeside(ctx, now); err != nil {
 			return err
 		}
-		var p clearPayload
+		p := clearPayload{Unseen: true}
 		for i := range n {
 			p.addIndex(t.ID, r.first+catalog.IndexID(i))
 		}

@@ -1,8 +1,10 @@
 package schemachange
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
+	"time"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -11,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
+	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // The kinds of jobs. Their names are persisted.
@@ -23,6 +26,8 @@ const (
 // tables, indexes, and of builds that were given up.
 type clearPayload struct {
 	Spans []clearSpan `json:"spans"`
+	// Unseen: no committed descriptor has let anybody read the data, so no past needs it.
+	Unseen bool `json:"unseen,omitempty"`
 }
 
 type clearSpan struct {
@@ -69,46 +74,83 @@ func jobKinds(db *txn.DB, m *catalog.Manager) map[string]jobs.Kind {
 
 // clearProgress is how far a clear job is.
 type clearProgress struct {
-	Span int    `json:"span"`
-	Key  []byte `json:"key"` // where to go on in it; nil: at its beginning
+	// Since is when it began: no later moment needs the data.
+	Since hlc.Timestamp `json:"since"`
+	Span  int           `json:"span"`
+	Key   []byte        `json:"key"` // where to go on in it; nil: at its beginning
 }
 
-// clearRows is how many keys are deleted at once.
-const clearRows = 5000
+const (
+	// clearRows is how many keys are deleted at once.
+	clearRows = 2000
+	// clearPause is between two steps in one span: clients come first.
+	clearPause = 20 * time.Millisecond
+	// clearSteps is after how many steps progress is saved.
+	clearSteps = 100
+)
 
-// clearSpans deletes all data in spans, chunk by chunk.
+// clearSpans removes all data in spans. A few rows are deleted. Many stay as they are for as
+// long as the past can be read, and are purged then: a deletion for each would cost more than
+// loading them did.
 func clearSpans(ctx context.Context, db *txn.DB, j *jobs.Job, p clearPayload) error {
 	var progress clearProgress
+	if !p.Unseen {
+		progress.Since = db.Clock().Now()
+	}
 	if j.Progress != nil {
 		if err := json.Unmarshal(j.Progress, &progress); err != nil {
 			return err
 		}
 	}
-	sender := db.NonTransactional()
-	for chunks := 1; progress.Span < len(p.Spans); chunks++ {
-		s := p.Spans[progress.Span]
-		if progress.Key == nil {
-			progress.Key = s.Key
+	for steps := 1; progress.Span < len(p.Spans); steps++ {
+		rest := p.Spans[progress.Span]
+		if progress.Key != nil {
+			rest.Key = progress.Key
 		}
-		response, err := sender.Send(ctx, &kvpb.BatchRequest{
-			Header:   kvpb.Header{MaxKeys: clearRows},
-			Requests: []kvpb.Request{{Kind: kvpb.DeleteRange, Key: progress.Key, EndKey: s.EndKey}},
-		})
+		next, wait, err := clearSome(ctx, db, rest, progress.Since, progress.Key != nil && db.CanPurge())
 		if err != nil {
 			return err
 		}
-		if resume := response.Responses[0].Resume; resume != nil {
-			progress.Key = resume.Key
-		} else {
-			progress = clearProgress{Span: progress.Span + 1}
+		if progress.Key = next; bytes.Equal(next, rest.EndKey) {
+			progress.Span, progress.Key = progress.Span+1, nil
+			continue
 		}
-		if chunks%20 == 0 {
+		if wait > 0 || steps%clearSteps == 0 {
 			if err := j.Save(ctx, progress); err != nil {
 				return err
 			}
 		}
+		if wait > 0 {
+			return jobs.Later(wait)
+		}
+		if err := jobs.Rest(ctx, clearPause); err != nil {
+			return err
+		}
 	}
 	return nil
+}
+
+// clearSome purges or deletes the beginning of a span, and returns where and when to go on.
+func clearSome(ctx context.Context, db *txn.DB, s clearSpan, since hlc.Timestamp, purge bool) (next []byte, wait time.Duration, err error) {
+	sender := db.NonTransactional()
+	if purge {
+		response, err := sender.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Purge, Key: s.Key, Value: s.EndKey, RefreshFrom: since}}})
+		if err != nil {
+			return nil, 0, err
+		}
+		if a := &response.Responses[0]; a.Int > 0 || !bytes.Equal(a.Value, s.Key) {
+			return a.Value, time.Duration(a.Int), nil
+		}
+		// A deletion resolves the intents that are in the way.
+	}
+	response, err := sender.Send(ctx, &kvpb.BatchRequest{
+		Header:   kvpb.Header{MaxKeys: clearRows},
+		Requests: []kvpb.Request{{Kind: kvpb.DeleteRange, Key: s.Key, EndKey: s.EndKey}},
+	})
+	if err != nil || response.Responses[0].Resume == nil {
+		return s.EndKey, 0, err
+	}
+	return response.Responses[0].Resume.Key, 0, nil
 }
 
 // undoIndex removes an index whose build did not become part of a committed
@@ -123,7 +165,7 @@ func undoIndex(ctx context.Context, db *txn.DB, m *catalog.Manager, j *jobs.Job,
 			return err
 		}
 	}
-	var spans clearPayload
+	spans := clearPayload{Unseen: true}
 	spans.addIndex(p.Table, p.Index)
 	return clearSpans(ctx, db, j, spans)
 }

@@ -158,7 +158,7 @@ func (l *Load) copying(from, to *catalog.Table) *build {
 // under them is cleared when the transaction has ended, unless it commits after keep was
 // called, and not rolled back to a savepoint before that.
 func (env *Env) loadedIndexes(ctx context.Context, t *catalog.Table, count int) (ids []catalog.IndexID, keep func(), err error) {
-	var spans clearPayload
+	spans := clearPayload{Unseen: true}
 	for range count {
 		id, err := env.Catalog.NewID(ctx)
 		if err != nil {

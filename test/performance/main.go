@@ -261,7 +261,7 @@ func (m *measurement) measure(ctx context.Context, f family, nodes int, rows []t
 		loading, cancel := context.WithTimeoutCause(ctx, patience, errors.New("the load did not end"))
 		broken[i] = f.load(loading, servers[i])
 		cancel()
-		if broken[i] == nil {
+		if servers[i].used = time.Now(); broken[i] == nil {
 			fmt.Fprintf(m.log, "%s: %s loaded in %.1f s\n", f.name, servers[i].name, time.Since(began).Seconds())
 			servers[i].settle(ctx)
 		}
@@ -328,6 +328,7 @@ func measureOnce(ctx context.Context, s *server, t todo, d time.Duration) (timed
 	if err != nil || one.count == 0 {
 		return timed{sample: one}, err
 	}
+	s.used = time.Now()
 	after, err := s.cpu()
 	return timed{one, (after - before) / time.Duration(one.count)}, err
 }

@@ -23,9 +23,16 @@ func memory(_ context.Context, s *server, _ int, _ time.Duration) (sample, error
 	return sample{value: float64(most) / (1 << 20)}, nil
 }
 
-// rest tells what all nodes together use while nobody asks them anything.
+// aftermath is how long a server is given for what its clients have left to do: statistics,
+// flushes, vacuum.
+const aftermath = 45 * time.Second
+
+// rest tells what all nodes together use while nobody asks them anything, nor has for aftermath.
 func rest(ctx context.Context, s *server, _ int, d time.Duration) (sample, error) {
-	s.settle(ctx)
+	select {
+	case <-ctx.Done():
+	case <-time.After(aftermath - time.Since(s.used)):
+	}
 	before, err := s.cpu()
 	if err != nil {
 		return sample{}, err

@@ -80,6 +80,7 @@ func (o *owner) end() {
 
 // server is a database that is measured: one process or several.
 type server struct {
+	used  time.Time // when it last had work
 	name  string
 	urls  []string                           // one a node that takes writes
 	pids  func() []int                       // of the processes, without those that descend from them
