@@ -450,7 +450,11 @@ func (r *Replica) newProposal(c *Command) (p *Proposal, data []byte) {
 
 // proposeLocked gives Raft a command.
 func (r *Replica) proposeLocked(p *Proposal, data []byte, change *raftpb.ConfChangeV2) error {
-	r.wakeLocked()
+	if !r.awake && p.onlyWrites && r.leads() && r.isAlone() {
+		r.store.rouse() // for the cache of entries; the replica has nobody to keep up with
+	} else {
+		r.wakeLocked()
+	}
 	if r.proposals == nil {
 		r.proposals = map[uint64]*Proposal{}
 	}

@@ -93,8 +93,9 @@ const (
 // Server serves the ranges of one store. It is safe for concurrent use.
 type Server struct {
 	Config
-	store *raftstore.Store
-	ended endedTransactions
+	store    *raftstore.Store
+	ended    endedTransactions
+	recorded recordFilter
 	// finished is for meeting intents of ended transactions, on whatever range they
 	// were anchored.
 	finished *concurrency.Finished

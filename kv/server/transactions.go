@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"hash/maphash"
+	"sync/atomic"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -46,7 +48,33 @@ func (s *Server) loadRecord(t *kvpb.TxnMeta) (*kvpb.Transaction, error) {
 	return record, record.Unmarshal(append([]byte(nil), value...))
 }
 
+// recordFilter knows of most transactions that this store has written no record of them, which
+// spares their commits a look into State. For each hash of an id it has the wall time at which a
+// record was last written. It is safe for concurrent use.
+type recordFilter [1 << 12]atomic.Int64
+
+func (f *recordFilter) of(id kvpb.TxnID) *atomic.Int64 {
+	return &f[maphash.Comparable(keySeed, id)%uint64(len(f))]
+}
+
+func (f *recordFilter) add(id kvpb.TxnID, now hlc.Timestamp) {
+	last := f.of(id)
+	for old := last.Load(); old < now.WallTime && !last.CompareAndSwap(old, now.WallTime); old = last.Load() {
+	}
+}
+
+// ownRecord reads the record of the batch's transaction, nil where there is none. Whoever writes
+// one has his clock past the moment when the transaction was first heard of, and so is the start of
+// each lease that follows.
+func (x *execution) ownRecord() (*kvpb.Transaction, error) {
+	if heard := x.txn.Heard(); x.lease.Start.Less(heard) && x.server.recorded.of(x.id).Load() < heard.WallTime {
+		return nil, nil
+	}
+	return x.server.loadRecord(&x.txn.TxnMeta)
+}
+
 func (x *execution) putRecord(t *kvpb.Transaction) error {
+	x.server.recorded.add(t.ID, x.began.Max(t.Heard()))
 	if len(t.Companions) > 0 {
 		c := *t
 		c.Companions = nil
@@ -60,7 +88,7 @@ func (x *execution) putRecord(t *kvpb.Transaction) error {
 func (x *execution) prepareEnd() error {
 	end := x.shape.end
 	var err error
-	if x.record, err = x.server.loadRecord(&x.txn.TxnMeta); err != nil {
+	if x.record, err = x.ownRecord(); err != nil {
 		return err
 	}
 	if x.record != nil {
