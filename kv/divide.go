@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"runtime"
 	"slices"
 	"sync"
 
@@ -24,6 +25,13 @@ func (r *Router) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRes
 		return nil, errEmptyBatch
 	}
 	pauses := r.newBackoff()
+	if len(b.Requests) >= 2*fewLookUps && runtime.GOMAXPROCS(0) > 1 && r.areLookUps(b) {
+		// Also on one range, see spread.
+		response, err := r.sendDivided(ctx, b, &pauses)
+		if _, unsent := err.(*kvpb.UnavailableError); !unsent && !errors.Is(err, errDivideAgain) {
+			return response, err
+		}
+	}
 	return r.send(ctx, b, &pauses)
 }
 
@@ -99,6 +107,9 @@ func (r *Router) sendDivided(ctx context.Context, b *kvpb.BatchRequest, pauses *
 	if err != nil {
 		return nil, err
 	}
+	if limited {
+		parts = spread(parts, len(b.Requests))
+	}
 	if len(parts) == 1 {
 		// The ranges have changed between two looks.
 		if err := r.pauseAfterMove(ctx, pauses, errDivideAgain); err != nil {
@@ -118,16 +129,40 @@ func (r *Router) areLookUps(b *kvpb.BatchRequest) bool {
 	if len(b.Requests) < 2 || b.TargetBytes == 0 {
 		return false
 	}
+	var known *cachedRange
 	for i := range b.Requests {
 		q := &b.Requests[i]
 		if q.Kind != kvpb.Get && q.Kind != kvpb.Scan || q.Lock != kvpb.LockNone || q.Program != nil {
 			return false
 		}
-		if known := r.cache.lookup(q.Key); known == nil || !within(b.Requests[i:i+1], &known.descriptor) {
+		if known == nil || !known.descriptor.Contains(q.Key) {
+			known = r.cache.lookup(q.Key)
+		}
+		if known == nil || !within(b.Requests[i:i+1], &known.descriptor) {
 			return false
 		}
 	}
 	return true
+}
+
+// fewLookUps take about as long as handing them to another processor; maxSpread is how many
+// processors those of one batch get.
+const (
+	fewLookUps = 32
+	maxSpread  = 4
+)
+
+// spread cuts the parts that have more than one processor's share of a batch's look-ups.
+func spread(parts []*part, lookUps int) (cut []*part) {
+	share := max(fewLookUps, 1+lookUps/min(runtime.GOMAXPROCS(0), maxSpread))
+	for _, p := range parts {
+		for len(p.requests) >= share+fewLookUps/2 {
+			cut = append(cut, &part{known: p.known, requests: p.requests[:share], indexes: p.indexes[:share]})
+			p.requests, p.indexes = p.requests[share:], p.indexes[share:]
+		}
+		cut = append(cut, p)
+	}
+	return cut
 }
 
 // sendLookUps asks all ranges at once, each within its share of the bounds. What was found behind
@@ -387,8 +422,21 @@ func (p *part) mapIndex(err error) error {
 	return err
 }
 
-// divide cuts the batch's requests at the bounds of ranges. Within a part the
-// order of the requests is kept.
+// visitingOrder returns the places of requests as they come; but of many plain Gets in the order
+// of their keys, so that neighbours find their table and its index open.
+func visitingOrder(requests []kvpb.Request) []int {
+	order, gets := make([]int, len(requests)), len(requests) >= fewLookUps
+	for i := range requests {
+		order[i], gets = i, gets && requests[i].Kind == kvpb.Get && requests[i].Lock == kvpb.LockNone
+	}
+	if gets {
+		slices.SortFunc(order, func(a, b int) int { return bytes.Compare(requests[a].Key, requests[b].Key) })
+	}
+	return order
+}
+
+// divide cuts the batch's requests at the bounds of ranges. Within a part they are in
+// visitingOrder.
 func (r *Router) divide(ctx context.Context, b *kvpb.BatchRequest) ([]*part, error) {
 	// What an outdated descriptor says of a range is a part of its own: the
 	// replica that gets it will correct us.
@@ -398,21 +446,25 @@ func (r *Router) divide(ctx context.Context, b *kvpb.BatchRequest) ([]*part, err
 	}
 	var parts []*part
 	byRange := map[version]*part{}
-	for i := range b.Requests {
+	var p *part // of the last request
+	for done, i := range visitingOrder(b.Requests) {
 		q := b.Requests[i]
 		end := spanEnd(&q)
 		for {
-			known, err := r.find(ctx, q.Key)
-			if err != nil {
-				return nil, err
+			if p == nil || !p.known.descriptor.Contains(q.Key) {
+				known, err := r.find(ctx, q.Key)
+				if err != nil {
+					return nil, err
+				}
+				v := version{known.descriptor.Range, known.descriptor.Generation}
+				if p = byRange[v]; p == nil {
+					room := (len(b.Requests) - done) >> min(len(parts), 16)
+					p = &part{known: known, requests: make([]kvpb.Request, 0, room), indexes: make([]int, 0, room)}
+					byRange[v] = p
+					parts = append(parts, p)
+				}
 			}
-			v := version{known.descriptor.Range, known.descriptor.Generation}
-			p := byRange[v]
-			if p == nil {
-				p = &part{known: known}
-				byRange[v] = p
-				parts = append(parts, p)
-			}
+			known := p.known
 			cut := q
 			over := len(end) == 0 || bytes.Compare(end, known.descriptor.End) <= 0
 			if !over {
@@ -445,14 +497,21 @@ func (r *Router) sendParts(ctx context.Context, b *kvpb.BatchRequest, parts []*p
 	}
 	var running sync.WaitGroup
 	slots := make(chan struct{}, maxParallel)
+	own, few := []int{0}, len(b.Requests) < fewLookUps && b.TargetBytes > 0
 	for i := 1; i < len(parts); i++ {
+		if few && parts[i].known.leaseholder.Node == r.config.Node {
+			own = append(own, i)
+			continue
+		}
 		slots <- struct{}{}
 		running.Go(func() {
 			defer func() { <-slots }()
 			sendOne(i)
 		})
 	}
-	sendOne(0)
+	for _, i := range own {
+		sendOne(i)
+	}
 	running.Wait()
 	for i := range theirs {
 		pauses.lost = pauses.lost || theirs[i].lost

@@ -397,6 +397,9 @@ func (r *Router) sendToRange(ctx context.Context, b *kvpb.BatchRequest, known *c
 		if err == nil {
 			r.config.Clock.Update(response.Now)
 			r.Learn(response.Ranges...)
+			if response.Waited > 0 && kvpb.MeterOf(ctx) != nil {
+				kvpb.MeterOf(ctx).Waited.Add(int64(response.Waited))
+			}
 			if routed.AnyReplica {
 				return response, nil // it says nothing of the lease
 			}

@@ -29,7 +29,7 @@ func lines(from, to int) string {
 	return b.String()
 }
 
-func copyIn(t *testing.T, c *pgx.Conn, table, data string) string {
+func copyIn(t testing.TB, c *pgx.Conn, table, data string) string {
 	t.Helper()
 	tag, err := c.PgConn().CopyFrom(t.Context(), strings.NewReader(data), "copy "+table+" from stdin")
 	if e, ok := errors.AsType[*pgconn.PgError](err); ok {

@@ -40,6 +40,7 @@ type stack struct {
 	sql     *sql.Server
 	pgwire  *Server
 	db      *txn.DB
+	catalog *catalog.Manager
 }
 
 func testLogger() *slog.Logger {
@@ -75,7 +76,7 @@ func newStack(t testing.TB, configure func(*Config)) *stack {
 	services := schemachange.NewServices(db, 1, logger)
 	must(db.Run(ctx, txn.Options{Name: "bootstrap"}, catalog.Bootstrap))
 	must(services.Start(ctx))
-	s := &stack{db: db}
+	s := &stack{db: db, catalog: services.Catalog}
 	s.sql, err = sql.NewServer(sql.Config{DB: db, Catalog: services.Catalog, Jobs: services.Jobs, Clock: clock, Node: 1, ClusterID: "test", Version: "test", Logger: logger, MaxSQLMemory: 256 << 20})
 	must(err)
 	config := Config{SQL: s.sql, Insecure: true, Logger: logger}

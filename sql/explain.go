@@ -38,6 +38,8 @@ func explainOptions(list []parser.Option, text string) (o opt.ExplainOptions, er
 			o.Summary, summary = on, true
 		case "buffers":
 			o.Buffers = on
+		case "distsql":
+			o.DistSQL = on
 		case "wal", "settings":
 			// They add lines about things that Cairn has not.
 		case "format":
@@ -108,6 +110,15 @@ func (s *Session) runExplain(ctx context.Context, n *parser.Explain, p *prepared
 		if stats, err = s.measure(ctx, c.plan, parameters, &options); err != nil {
 			return err
 		}
+	}
+	if options.DistSQL {
+		env := &exec.Env{Parameters: parameters}
+		s.fillEnv(env)
+		q, err := exec.Build(ctx, env, c.plan)
+		if err != nil {
+			return err
+		}
+		options.Distribution = func(n opt.Node) [][2]string { return q.Distribution(ctx, n) }
 	}
 	var rows [][]types.Datum
 	for _, line := range opt.Explain(c.plan, options, stats) {

@@ -27,6 +27,9 @@ type Batch struct {
 	// Untracked: what the batch, of plain reads only, finds need not stay so when the
 	// transaction moves to a later timestamp. The caller reads again what he relies on.
 	Untracked bool
+	// Coarse: the batch is one of very many look-ups in one index. Until the transaction writes or
+	// locks, it counts as a scan of all between its keys: see kvpb.Header.
+	Coarse bool
 	// MaxKeys and TargetBytes bound what scans return, as in kvpb.Header.
 	MaxKeys, TargetBytes int64
 	// Commit commits with the batch: in one round trip where it only writes.
@@ -291,10 +294,12 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 	if locking {
 		t.lockBeforeLocked(p.requests)
 	}
+	coarse := b.Coarse && len(p.requests) > 1 && !locking && !kinds.writes() && t.buffer.empty() && t.locks.empty()
 	t.mu.Unlock()
 	var got []kvpb.Response
 	if len(p.requests) > 0 {
 		request := &kvpb.BatchRequest{Header: b.header(), Requests: p.requests}
+		request.Coarse = coarse
 		weak := t.options.Isolation.IsWeak()
 		latest := weak && (b.Latest || kinds.conditions && !kinds.reads)
 		var response *kvpb.BatchResponse
@@ -323,7 +328,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 			tracked = nil
 		}
 		if !latest {
-			if err := t.record(ctx, readSpans(tracked, got), readAt); err != nil {
+			if err := t.record(ctx, readSpans(tracked, got, coarse), readAt); err != nil {
 				return nil, t.fail(err)
 			}
 		}
@@ -363,8 +368,11 @@ func (p *plan) mapIndex(err error) error {
 	return err
 }
 
-// readSpans returns what the requests have read, as far as they came.
-func readSpans(requests []kvpb.Request, responses []kvpb.Response) []kvpb.Span {
+// readSpans returns what the requests have read, as far as they came; coarse: and what is between.
+func readSpans(requests []kvpb.Request, responses []kvpb.Response, coarse bool) []kvpb.Span {
+	if coarse && len(requests) > 0 {
+		return []kvpb.Span{kvpb.Cover(requests)}
+	}
 	spans := make([]kvpb.Span, 0, len(requests))
 	for i := range requests {
 		q, a := &requests[i], &responses[i]
@@ -570,7 +578,7 @@ func (t *Txn) deletePart(ctx context.Context, b *Batch) (*kvpb.Response, error) 
 	if err != nil {
 		return nil, err
 	}
-	if err := t.record(ctx, readSpans(b.Requests, response.Responses), readAt); err != nil {
+	if err := t.record(ctx, readSpans(b.Requests, response.Responses, false), readAt); err != nil {
 		return nil, err
 	}
 	return &response.Responses[0], nil

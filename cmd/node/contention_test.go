@@ -134,7 +134,7 @@ func TestContention(t *testing.T) {
 			advisoryLocksHoldOnAllNodes, advisoryDeadlocksAreFound,
 			manyWaitForOneRow, longLockingReadsAreRepeated, limitedReadsWaitForWhatTheyReturn, tableLocksConflictAsInPostgreSQL, aDeadlockOfTableLocksEndsOne, whoWaitedForATableSeesIt, nobodySlipsPastALock, schemaChangesFollowEachOther,
 			deadlocksThroughTablesAreFound, schemaChangesKeepToTheLockTimeout,
-			schemaChangesQueue, indexBuildsDontDeadlock} {
+			schemaChangesQueue, indexBuildsDontDeadlock, plansShowWaits} {
 			name := runtime.FuncForPC(reflect.ValueOf(part).Pointer()).Name()
 			t.Run(name[strings.LastIndexByte(name, '.')+1:], func(t *testing.T) { part(t, d) })
 		}
@@ -534,4 +534,24 @@ func indexBuildsDontDeadlock(t *testing.T, d *Demo) {
 		t.Errorf("%s indexes", got)
 	}
 	c.run("DROP TABLE built")
+}
+
+func plansShowWaits(t *testing.T, d *Demo) {
+	holder, observer := connect(t, d.Nodes[0], "holder"), connect(t, d.Nodes[0], "observer")
+	holder.run("CREATE TABLE explained (id INT PRIMARY KEY); INSERT INTO explained VALUES (1)")
+	const lock = "SELECT * FROM explained WHERE id = 1 FOR UPDATE"
+	for _, n := range d.Nodes { // the leaseholder, and others
+		waiter := connect(t, n, "waiter")
+		holder.run("BEGIN; " + lock)
+		results := waiter.conn.PgConn().Exec(t.Context(), "EXPLAIN ANALYZE "+lock)
+		awaitBlocked(t, observer, waiter)
+		holder.run("ROLLBACK")
+		plans, err := results.ReadAll()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if plan := fmt.Sprintf("%s", plans[0].Rows); !strings.Contains(plan, "Contention") {
+			t.Errorf("the statement has waited, and its plan is %s", plan)
+		}
+	}
 }

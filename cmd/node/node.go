@@ -306,11 +306,11 @@ func (n *Node) startKV(running context.Context) error {
 func (n *Node) parts(ctx context.Context, span kvpb.Span) []exec.Part {
 	ranges, err := n.router.Ranges(ctx, span)
 	if err != nil {
-		return []exec.Part{{Span: span, Here: true}}
+		return []exec.Part{{Span: span, Node: n.identity.Node, Here: true}}
 	}
 	parts := make([]exec.Part, len(ranges))
 	for i, r := range ranges {
-		parts[i] = exec.Part{Span: kvpb.Span{Key: r.Descriptor.Start, EndKey: r.Descriptor.End}, Here: r.Leaseholder.Node == n.identity.Node}
+		parts[i] = exec.Part{Span: kvpb.Span{Key: r.Descriptor.Start, EndKey: r.Descriptor.End}, Node: r.Leaseholder.Node, Here: r.Leaseholder.Node == n.identity.Node}
 		if bytes.Compare(parts[i].Key, span.Key) < 0 {
 			parts[i].Key = span.Key
 		}

@@ -2,7 +2,6 @@ package workload
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"math/rand/v2"
 	"slices"
@@ -17,8 +16,8 @@ import (
 	"github.com/cairndb/cairn/test/postgres"
 )
 
-// onBoth runs a test on Cairn and on PostgreSQL.
-func onBoth(t *testing.T, clients int, test func(*testing.T, *pgxpool.Pool)) {
+// onBoth runs a test on the last of so many nodes of Cairn, and on PostgreSQL.
+func onBoth(t *testing.T, nodes, clients int, test func(*testing.T, *pgxpool.Pool)) {
 	connect := func(t *testing.T, url string) *pgxpool.Pool {
 		pool, err := Connect(t.Context(), url, clients)
 		if err != nil {
@@ -28,12 +27,12 @@ func onBoth(t *testing.T, clients int, test func(*testing.T, *pgxpool.Pool)) {
 		return pool
 	}
 	t.Run("Cairn", func(t *testing.T) {
-		c, err := node.StartDemo(t.Context(), 1, slog.New(slog.DiscardHandler))
+		c, err := node.StartDemo(t.Context(), nodes, slog.New(slog.DiscardHandler))
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { c.Stop(context.Background()) })
-		test(t, connect(t, c.Nodes[0].URL()))
+		test(t, connect(t, c.Nodes[nodes-1].URL()))
 	})
 	t.Run("PostgreSQL", func(t *testing.T) {
 		p, err := postgres.Start("fsync=off")
@@ -46,7 +45,7 @@ func onBoth(t *testing.T, clients int, test func(*testing.T, *pgxpool.Pool)) {
 }
 
 func TestYCSB(t *testing.T) {
-	onBoth(t, 4, func(t *testing.T, pool *pgxpool.Pool) {
+	onBoth(t, 1, 4, func(t *testing.T, pool *pgxpool.Pool) {
 		y, err := NewYCSB("a")
 		if err != nil {
 			t.Fatal(err)
@@ -84,7 +83,7 @@ func TestYCSB(t *testing.T) {
 }
 
 func TestAnErrorEndsTheRun(t *testing.T) {
-	onBoth(t, 4, func(t *testing.T, pool *pgxpool.Pool) {
+	onBoth(t, 1, 4, func(t *testing.T, pool *pgxpool.Pool) {
 		if err := LoadYCSB(t.Context(), pool, 100); err != nil {
 			t.Fatal(err)
 		}
@@ -105,7 +104,7 @@ func TestAnErrorEndsTheRun(t *testing.T) {
 }
 
 func TestInterruptedRun(t *testing.T) {
-	onBoth(t, 2, func(t *testing.T, pool *pgxpool.Pool) {
+	onBoth(t, 1, 2, func(t *testing.T, pool *pgxpool.Pool) {
 		if err := LoadYCSB(t.Context(), pool, 100); err != nil {
 			t.Fatal(err)
 		}
@@ -134,7 +133,7 @@ func TestUnknownMix(t *testing.T) {
 
 func TestTPCC(t *testing.T) {
 	small := TPCCScale{Warehouses: 2, Customers: 30, Items: 200}
-	onBoth(t, 4, func(t *testing.T, pool *pgxpool.Pool) {
+	onBoth(t, 1, 4, func(t *testing.T, pool *pgxpool.Pool) {
 		ctx := t.Context()
 		if err := LoadTPCC(ctx, pool, small, func(string) {}); err != nil {
 			t.Fatal(err)
@@ -201,7 +200,7 @@ func TestTPCH(t *testing.T) {
 		texts = append(texts, TPCHQuery(number, scale), q.with(q.draw(rand.New(rand.NewPCG(1, uint64(number)))), scale))
 	}
 	var answers []string // of Cairn, which comes first
-	onBoth(t, 2, func(t *testing.T, pool *pgxpool.Pool) {
+	onBoth(t, 1, 2, func(t *testing.T, pool *pgxpool.Pool) {
 		ctx := t.Context()
 		if err := LoadTPCH(ctx, pool, scale, func(string) {}); err != nil {
 			t.Fatal(err)
@@ -209,28 +208,16 @@ func TestTPCH(t *testing.T) {
 		if s, err := Run(ctx, pool, &TPCH{Queries: []int{1, 6}, Drawn: true}, Options{Clients: 2, Transactions: 6}); err != nil || len(s.Kinds) != 2 {
 			t.Errorf("%v, %v", s, err)
 		}
-		conn, err := pool.Acquire(ctx)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer conn.Release()
 		first, empty := len(answers) == 0, 0
 		for i, text := range texts {
-			results, err := conn.Conn().PgConn().Exec(ctx, text).ReadAll()
-			if err != nil {
-				t.Fatalf("%v\n%s", err, text)
-			}
-			var b strings.Builder
-			for _, row := range results[0].Rows {
-				fmt.Fprintf(&b, "%q\n", row)
-			}
-			if b.Len() == 0 {
+			answer := answerOf(t, pool, text)
+			if answer == "" {
 				empty++
 			}
 			if first {
-				answers = append(answers, b.String())
-			} else if answers[i] != b.String() {
-				t.Errorf("query %d\n%s\nCairn:\n%s\nPostgreSQL:\n%s", i/2+1, text, answers[i], b.String())
+				answers = append(answers, answer)
+			} else if answers[i] != answer {
+				t.Errorf("query %d\n%s\nCairn:\n%s\nPostgreSQL:\n%s", i/2+1, text, answers[i], answer)
 			}
 		}
 		if empty > len(texts)/4 {

@@ -67,7 +67,16 @@ type Guard struct {
 	signal chan struct{} // capacity 1: something about the wait has changed
 	waits  []*Guard
 
-	known uint64 // Finished.count when evaluation began; not guarded
+	known  uint64        // Finished.count when evaluation began; not guarded
+	waited time.Duration // not guarded
+}
+
+// Waited returns how long the request has waited for locks. g may be nil.
+func (g *Guard) Waited() time.Duration {
+	if g == nil {
+		return 0
+	}
+	return g.waited
 }
 
 // Ended returns a transaction, other than the request's own, that is known to
@@ -205,7 +214,9 @@ func (m *Manager) Sequence(ctx context.Context, g *Guard, r Request) (*Guard, er
 		case decided == resolve:
 			err = m.resolveFinished(ctx, g)
 		default:
+			began := time.Now()
 			err = m.waitForLock(ctx, g, &patience)
+			g.waited += time.Since(began)
 		}
 		if err != nil {
 			patience.stop()

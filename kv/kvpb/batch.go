@@ -387,6 +387,9 @@ type Header struct {
 	// AnyReplica lets a replica without the lease answer, if it can. Filled in by the
 	// router, for batches that OnlyReads.
 	AnyReplica bool
+	// Coarse: the batch has only reads without locks, and may count as a read of all from its first
+	// key to its last (Cover): that is noted in less time than its many keys.
+	Coarse bool
 }
 
 // BatchRequest is what a Sender sends. Requests are carried out in order, as
@@ -440,6 +443,8 @@ type BatchResponse struct {
 	// Ranges tells the router of newer descriptors and leaseholders.
 	Ranges    []RangeInfo
 	Responses []Response
+	// Waited is how long the batch has waited at its range for others' locks.
+	Waited time.Duration
 }
 
 // RangeInfo is news about a range for range caches.
@@ -455,4 +460,24 @@ type RangeStatistics struct {
 	KeyCount, VersionCount int64
 	LockCount              int64
 	Reads, Writes          float64 // requests a second, smoothed; not replicated
+}
+
+// Cover returns the smallest span that has the keys of all requests, of which there is one at least.
+func Cover(requests []Request) Span {
+	first, last, end := requests[0].Key, requests[0].Key, []byte(nil)
+	for i := range requests {
+		q := &requests[i]
+		if string(q.Key) < string(first) {
+			first = q.Key
+		} else if string(last) < string(q.Key) {
+			last = q.Key
+		}
+		if string(end) < string(q.EndKey) {
+			end = q.EndKey
+		}
+	}
+	if string(end) <= string(last) {
+		end = append(last[:len(last):len(last)], 0)
+	}
+	return Span{Key: first, EndKey: end}
 }

@@ -642,6 +642,7 @@ func (m *Header) Append(b []byte) []byte {
 	b = putBool(b, 9, m.CanForwardReadTimestamp)
 	b = putInt(b, 10, m.Gateway)
 	b = putBool(b, 11, m.AnyReplica)
+	b = putBool(b, 12, m.Coarse)
 	return b
 }
 
@@ -672,6 +673,8 @@ func (m *Header) Unmarshal(b []byte) error {
 			m.Gateway = NodeID(f.int())
 		case 11:
 			m.AnyReplica = f.value != 0
+		case 12:
+			m.Coarse = f.value != 0
 		}
 		return err
 	})
@@ -822,7 +825,7 @@ func (m *BatchResponse) Append(b []byte) []byte {
 	for i := range m.Responses {
 		b = putMessage(b, 5, m.Responses[i].Append)
 	}
-	return b
+	return putInt(b, 6, m.Waited)
 }
 
 // Unmarshal reads the wire form into m, which must be zero.
@@ -842,6 +845,8 @@ func (m *BatchResponse) Unmarshal(b []byte) error {
 		case 5:
 			m.Responses = append(m.Responses, Response{})
 			err = m.Responses[len(m.Responses)-1].Unmarshal(f.bytes)
+		case 6:
+			m.Waited = time.Duration(f.int())
 		}
 		return err
 	})

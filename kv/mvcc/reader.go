@@ -71,6 +71,14 @@ type Reader struct {
 	scratch         []byte // an engine key
 	key             []byte // the key of a scan's current row
 	intent          Intent
+
+	// bounded: versions has the bounds of the last scan. If the next lies a little behind, Pebble
+	// goes on from where it is.
+	bounded bool
+	// block and rows are memory that earlier scans have left, for those of the same batch.
+	block    []byte
+	rows     []kvpb.KeyValue
+	rowsMade int
 }
 
 var readers = sync.Pool{New: func() any { return new(Reader) }}
@@ -101,6 +109,10 @@ func (r *Reader) lockedIn(span kvpb.Span) [][]byte {
 // Open opens the view. Reads open it by themselves; a caller that must check
 // something after the view is fixed calls it before.
 func (r *Reader) Open() error {
+	if r.bounded {
+		r.versions.SetBounds(nil, nil)
+		r.bounded = false
+	}
 	if r.versions != nil {
 		return nil
 	}
@@ -124,14 +136,14 @@ func (r *Reader) closeIterators() error {
 	if r.locks != nil {
 		err = errors.Join(err, r.locks.Close())
 	}
-	r.versions, r.locks = nil, nil
+	r.versions, r.locks, r.bounded = nil, nil, false
 	return err
 }
 
 // Close gives the reader back. It reports errors of the iterators.
 func (r *Reader) Close() error {
 	err := r.closeIterators()
-	r.from, r.intent = nil, Intent{}
+	r.from, r.intent, r.block, r.rows, r.rowsMade = nil, Intent{}, nil, nil, 0
 	r.narrowed, r.lockedKeys = false, nil
 	r.ended, r.asked, r.answer = nil, false, nil
 	if cap(r.scratch) > 4<<10 || cap(r.key) > 4<<10 {

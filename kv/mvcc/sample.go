@@ -50,13 +50,20 @@ type sampling struct {
 	parts     []Part
 }
 
+// A part that is up to maxOverSize times too large is left as it is after maxInVain tries to cut it:
+// it is probably one block.
+const (
+	maxOverSize = 4
+	maxInVain   = 12
+)
+
 // descend picks parts of [start, end), which lies from before to after, in bytes from the
 // origin. Sizes count whole blocks: only differences from one place are additive.
 func (s *sampling) descend(start, end []byte, before, after uint64) error {
 	low, high := start, end // the keys between which there may be a cut
-	for s.next < after {
+	for inVain := 0; s.next < after; inVain++ {
 		var middle []byte
-		if after-before > s.partBytes {
+		if after-before > s.partBytes && (inVain < maxInVain || after-before > maxOverSize*s.partBytes) {
 			middle = between(low, high)
 		}
 		if middle == nil {
@@ -80,7 +87,7 @@ func (s *sampling) descend(start, end []byte, before, after uint64) error {
 			if err := s.descend(start, middle, before, cut); err != nil {
 				return err
 			}
-			before, start, low, high = cut, middle, middle, end
+			before, start, low, high, inVain = cut, middle, middle, end, 0
 		}
 	}
 	return nil

@@ -3,6 +3,7 @@ package mvcc
 import (
 	"bytes"
 	"errors"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -92,15 +93,20 @@ func (r *Reader) Scan(span kvpb.Span, reverse bool, o *ReadOptions) (ScanResult,
 	if bytes.Compare(span.Key, span.EndKey) >= 0 {
 		return ScanResult{}, nil
 	}
-	if err := r.Open(); err != nil {
-		return ScanResult{}, err
+	if !r.bounded {
+		if err := r.Open(); err != nil {
+			return ScanResult{}, err
+		}
 	}
 	s := scan{r: r, o: o, span: span, reverse: reverse}
 	if o.Buffer != nil {
 		s.arena.buffer, s.result.Rows = o.Buffer, o.Buffer.Rows[:0]
+	} else {
+		s.arena.block = r.block
 	}
-	r.versions.SetBounds(engine.AppendKey(nil, span.Key), engine.AppendKey(nil, span.EndKey))
-	defer r.versions.SetBounds(nil, nil)
+	r.scratch, r.key = engine.AppendKey(r.scratch[:0], span.Key), engine.AppendKey(r.key[:0], span.EndKey)
+	r.versions.SetBounds(r.scratch, r.key) // copies them
+	r.bounded = true
 	if r.narrowed {
 		s.known = r.lockedIn(span)
 	} else if r.hasLocks {
@@ -112,6 +118,8 @@ func (r *Reader) Scan(span kvpb.Span, reverse bool, o *ReadOptions) (ScanResult,
 	}
 	if o.Buffer != nil {
 		o.Buffer.Rows = s.result.Rows
+	} else if found := s.result.Rows; found != nil {
+		r.block, r.rows, s.result.Rows = s.arena.block, found[len(found):], slices.Clip(found)
 	}
 	if len(s.conflicts) > 0 {
 		return ScanResult{}, &kvpb.LockConflictError{Locks: s.conflicts}
@@ -442,8 +450,20 @@ func (s *scan) visibleFromOldest() (value []byte, at hlc.Timestamp, err error) {
 	return s.r.visible(s.r.key, o)
 }
 
-// firstRows is how many rows there is room for at first.
-const firstRows = 8
+// firstRows is how many rows there is room for at first, lastRows after many scans.
+const (
+	firstRows = 8
+	lastRows  = 256
+)
+
+// takeRows returns room for a scan's first rows.
+func (r *Reader) takeRows() (room []kvpb.KeyValue) {
+	if room, r.rows = r.rows, nil; cap(room) >= firstRows {
+		return room
+	}
+	r.rowsMade = min(max(2*r.rowsMade, firstRows), lastRows)
+	return make([]kvpb.KeyValue, 0, r.rowsMade)
+}
 
 // emit adds the current key's row, unless its value is nil.
 func (s *scan) emit(value []byte, at hlc.Timestamp) { s.keep(s.r.key, value, at) }
@@ -459,7 +479,7 @@ func (s *scan) keep(key, value []byte, at hlc.Timestamp) {
 		return
 	}
 	if s.result.Rows == nil {
-		s.result.Rows = make([]kvpb.KeyValue, 0, firstRows)
+		s.result.Rows = s.r.takeRows()
 	}
 	s.result.Rows = append(s.result.Rows, kvpb.KeyValue{Key: s.arena.copy(key), Value: s.arena.copy(value), Timestamp: at})
 }

@@ -24,12 +24,13 @@ func (n nodeSender) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.Batch
 		return nil, &ConnectError{Address: n.address, Cause: errSilent}
 	}
 	request := b.Append(make([]byte, 0, usualBatchBytes))
-	kvpb.CountTraffic(ctx, len(request))
 	tag, body, err := n.dialer.exchange(ctx, n.address, request)
 	if err != nil {
 		return nil, err
 	}
-	kvpb.CountTraffic(ctx, 1+len(body))
+	if m := kvpb.MeterOf(ctx); m != nil {
+		m.Moved.Add(int64(len(request) + 1 + len(body)))
+	}
 	switch tag {
 	case tagResponse:
 		r := new(kvpb.BatchResponse)

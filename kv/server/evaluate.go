@@ -65,7 +65,7 @@ func (x *execution) complete(response *kvpb.BatchResponse) {
 		t.ReadTimestamp, t.WriteTimestamp = x.readAt, x.writeAt
 		response.Txn = t
 	}
-	response.Now = x.server.Clock.Now()
+	response.Now, response.Waited = x.server.Clock.Now(), x.guard.Waited()
 	if d := x.replica.raft.Descriptor(); x.batch.Generation != 0 && x.batch.Generation < d.Generation {
 		response.Ranges = []kvpb.RangeInfo{{Descriptor: *d, Leaseholder: x.replica.raft.Self()}}
 	}
@@ -302,6 +302,10 @@ func (x *execution) scan(r *kvpb.Request, a *kvpb.Response) error {
 // writes that succeed need no mark: they leave an intent or a version.
 func (x *execution) noteReads() {
 	if rule.Broken(rule.WritesAboveReads) {
+		return
+	}
+	if x.isCoarse() {
+		x.replica.reads.add(kvpb.Cover(x.batch.Requests), x.readAt, x.id)
 		return
 	}
 	for i := range x.batch.Requests {

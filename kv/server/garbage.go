@@ -88,17 +88,18 @@ func (s *Server) wantsGC(r *replica, now hlc.Timestamp) bool {
 		return false
 	case r.gc.index.Load() != 0 && r.gc.index.Load() == r.raft.AppliedIndex() && r.gc.remaining.Load() == 0:
 		return false // nothing has happened since the last pass
-	case dead < smallGarbage && versions < fewVersions:
-		return now.WallTime >= r.gc.next.Load()+int64(s.ttl(r))
+	case dead < smallGarbage && versions < fewVersions || dead < stats.LiveBytes/garbageShare:
+		return now.WallTime >= max(r.gc.next.Load(), s.queues.started)+int64(s.ttl(r))
 	default:
 		return true
 	}
 }
 
-// Garbage below both is left alone for longer.
+// Garbage below the first two, or that part of what lives, is left alone for longer.
 const (
 	smallGarbage = 1 << 20
 	fewVersions  = 1000
+	garbageShare = 100
 )
 
 // gcChunk is how many versions are looked at in one go, and chunkPause the time

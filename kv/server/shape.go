@@ -233,8 +233,14 @@ func (x *execution) declare() {
 		r := &x.batch.Requests[i]
 		x.declareRequest(q, r, spanOf(r))
 	}
+	if x.isCoarse() {
+		clear(q.Latches)
+		q.Latches = append(q.Latches[:0], concurrency.Latch{Span: kvpb.Cover(x.batch.Requests), Timestamp: x.readAt})
+	}
 	q.NoLockTable, q.AtOnce = len(q.Locks) == 0, x.together
 }
+
+func (x *execution) isCoarse() bool { return x.batch.Coarse && x.batch.OnlyReads() }
 
 func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span kvpb.Span) {
 	latch := func(span kvpb.Span, write bool, ts hlc.Timestamp) {

@@ -21,7 +21,7 @@ import (
 
 // A page is so many rows, or bytes of them, whichever is reached first.
 const (
-	pageRows  = 4096
+	pageRows  = 1024
 	pageBytes = 1 << 20
 	// smallTable and smallTableBytes are up to how many rows, and bytes of them, a table is read as
 	// a whole.
@@ -48,6 +48,8 @@ type Request struct {
 	DB *txn.DB
 	// Live is how many rows there probably are.
 	Live int64
+	// Yield is that of statistics.Options.
+	Yield func()
 }
 
 // Run reads a table, and returns what it found. Of a large one it reads some parts, so that
@@ -141,7 +143,7 @@ func (a *analysis) read(ctx context.Context, span kvpb.Span, onlySmall bool) (en
 // options say which columns and which sets of them are looked at.
 func (a *analysis) options() statistics.Options {
 	t := a.request.Table
-	o := statistics.Options{Seed: uint64(t.ID)}
+	o := statistics.Options{Seed: uint64(t.ID), Yield: a.request.Yield}
 	looked := func(id catalog.ColumnID) bool {
 		return slices.ContainsFunc(o.Columns, func(c statistics.ColumnOptions) bool { return c.ID == uint32(id) })
 	}

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"time"
 
-	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/statistics"
@@ -25,11 +24,14 @@ const (
 	// replica can answer.
 	settled = 5 * time.Second
 	// restShare is for how long a job rests after work, in parts of the time that it worked.
-	restShare = 3
+	restShare = 19
+	// workSlice is how long it works at a time, and so how long a client may have to wait for it.
+	workSlice = 250 * time.Microsecond
 )
 
 // Job returns what analyzes tables by itself, out of the way of everybody else.
 func Job(db *txn.DB, m *catalog.Manager) jobs.Kind {
+	turn := make(chan struct{}, 1) // one works at a time
 	return func(ctx context.Context, j *jobs.Job) error {
 		var p Payload
 		if err := json.Unmarshal(j.Payload, &p); err != nil {
@@ -46,10 +48,16 @@ func Job(db *txn.DB, m *catalog.Manager) jobs.Kind {
 		if err := jobs.Rest(ctx, settled-time.Duration(db.Clock().PhysicalNow()-at.WallTime)); err != nil {
 			return err
 		}
+		select {
+		case turn <- struct{}{}:
+			defer func() { <-turn }()
+		case <-ctx.Done():
+			return ctx.Err()
+		}
 		r := &Request{Table: t, Target: statistics.DefaultTarget, DB: db, Live: before.Live}
 		a := &catalog.Analysis{Before: before, Automatic: true}
 		err = db.Run(ctx, txn.Options{Name: "analyze", ReadOnly: true, AsOf: at}, func(ctx context.Context, x *txn.Txn) (err error) {
-			r.Read = paced(x.Send)
+			r.Read, r.Yield = x.Send, paced(ctx)
 			a.Content, err = Run(ctx, r)
 			return err
 		})
@@ -74,15 +82,14 @@ func find(ctx context.Context, m *catalog.Manager, id catalog.ID) (t *catalog.Ta
 	return t, tally, err
 }
 
-// paced returns a Reader that rests between its calls, the longer the more time went by
-// since it did.
-func paced(read Reader) Reader {
-	worked := time.Now()
-	return func(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error) {
-		if err := jobs.Rest(ctx, restShare*time.Since(worked)); err != nil {
-			return nil, err
+// paced returns a Yield that rests after each workSlice.
+func paced(ctx context.Context) func() {
+	rested := time.Now()
+	return func() {
+		if worked := time.Since(rested); worked >= workSlice {
+			// Much more than a slice was spent waiting. When ctx has ended, the next read says so.
+			_ = jobs.Rest(ctx, restShare*min(worked, 4*workSlice))
+			rested = time.Now()
 		}
-		worked = time.Now()
-		return read(ctx, b)
 	}
 }

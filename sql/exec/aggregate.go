@@ -112,6 +112,9 @@ func (b *builder) aggregate(n *opt.Aggregate) (Operator, schema, error) {
 	}
 	a.out = &vector.Batch{Columns: newVectors(out.types())}
 	a.groups = make([]int32, vector.Size)
+	if (!n.Ordered || len(n.GroupBy) == 0) && !slices.ContainsFunc(n.Aggregates, mindsOrder) {
+		b.inAnyOrder(n.Input)
+	}
 	a.others = b.delegation(n, a)
 	return a, out, nil
 }

@@ -111,6 +111,8 @@ func (b *builder) node(n opt.Node) (Operator, schema, error) {
 		return b.virtualScan(n)
 	case *opt.Values:
 		return b.values(n)
+	case *broadcastJoin:
+		return b.broadcastJoin(n)
 	case *opt.Input:
 		s := make(schema, len(n.Columns))
 		for i, id := range n.Columns {

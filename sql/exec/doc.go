@@ -33,7 +33,9 @@
 // calls a query does nothing.
 //
 // Of many rows, those that other nodes have are filtered there, and grouped for an
-// aggregate (Leaseholder, delegation).
+// aggregate (Leaseholder, delegation), with the joins between the two if their other sides
+// are small (stage). Hash joins tell scans which keys they have (sieve), and ranges are read
+// at the same time where the order doesn't show (inAnyOrder).
 //
 // # Memory
 //

@@ -2,13 +2,19 @@ package exec
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
+	"maps"
 	"slices"
+	"strings"
 	"sync"
 
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -38,10 +44,69 @@ func (s *scan) parts(ctx context.Context, span keySpan) []Part {
 // nothing, also where most columns of all rows are wanted.
 func (s *scan) program() []byte {
 	n := s.node
-	if !s.asksOthers || len(n.Filter) == 0 && 2*len(n.Columns) > len(n.Table.Columns) {
+	if !s.asksOthers || len(n.Filter)+len(s.sieves) == 0 && 2*len(n.Columns) > len(n.Table.Columns) {
 		return nil
 	}
-	return scanProgram(s.rt, n).marshal()
+	return newProgram(s, nil).marshal()
+}
+
+// elsewhere says, for EXPLAIN, what other nodes do with the rows; grouped: for an aggregate.
+func (s *scan) elsewhere(grouped bool) string {
+	var steps []string
+	if len(s.filter) > 0 {
+		steps = append(steps, "Filter")
+	}
+	if grouped {
+		steps = append(append(steps, slices.Repeat([]string{"Hash Join"}, len(s.above.joins))...), "Partial Aggregate")
+	} else if slices.ContainsFunc(s.sieves, func(s sieve) bool { return len(s.Words) <= maxBroadcastBytes }) {
+		steps = append(steps, "Join Keys")
+	}
+	return cmp.Or(strings.Join(steps, ", "), "Columns")
+}
+
+// Distribution says where the rows of a plan's node lie and what may be done with them there, as
+// names and values for EXPLAIN (DISTSQL). The query must not have been opened.
+func (q *Query) Distribution(ctx context.Context, n opt.Node) (lines [][2]string) {
+	m := q.prepared.stats[n]
+	if m == nil || m.rt.env.Parts == nil {
+		return nil
+	}
+	var layout *rowenc.Layout
+	switch op := m.op.(type) {
+	case *lookupJoin:
+		layout = op.layout
+	case *indexJoin:
+		layout = op.layout
+	case *scan:
+		layout = op.layout
+		if readsMany(op.node) && op.node.Lock.Strength == kvpb.LockNone && newProgram(op, nil) != nil {
+			groups := op.above != nil && op.above.isSmall() && newProgram(op, op.above) != nil
+			lines = append(lines, [2]string{"Planned at Leaseholders", op.elsewhere(groups)})
+		}
+	default:
+		return nil
+	}
+	ranges := map[kvpb.NodeID]int{}
+	for _, p := range m.rt.env.Parts(ctx, kvpb.Span{Key: layout.Prefix(), EndKey: keys.PrefixEnd(layout.Prefix())}) {
+		ranges[p.Node]++
+	}
+	var places []string
+	for _, node := range slices.Sorted(maps.Keys(ranges)) {
+		if node == 0 {
+			places = append(places, fmt.Sprintf("%d not asked yet", ranges[node]))
+		} else {
+			places = append(places, fmt.Sprintf("%d on node %d", ranges[node], node))
+		}
+	}
+	return slices.Insert(lines, 0, [2]string{"Ranges", strings.Join(places, ", ")})
+}
+
+// isSmall reports whether the joins' right sides are expected to be small enough to be sent.
+func (d *delegation) isSmall() bool {
+	return !slices.ContainsFunc(d.stages, func(n opt.Node) bool {
+		j, ok := n.(*opt.Join)
+		return ok && j.Right.Estimated().Rows > maxBroadcastRows
+	})
 }
 
 // marshal returns the program as it is sent; nil for none.
@@ -56,8 +121,8 @@ func (p *program) marshal() []byte {
 	return raw
 }
 
-// delegation has other nodes group the rows that they have for an aggregate, while this
-// one groups its own:
+// delegation has other nodes group the rows that they have for an aggregate, after joining them
+// with what is small enough to be sent there, while this one does so with its own:
 //
 //	parts elsewhere → askers → arrived → merge
 //	                              └ refused, or no memory for more groups → returned → scan
@@ -67,7 +132,8 @@ func (p *program) marshal() []byte {
 type delegation struct {
 	aggregate *aggregate
 	node      *opt.Aggregate
-	project   *opt.Project // between the two; nil: there is none
+	stages    []opt.Node  // between the scan and it, from below
+	joins     []*hashJoin // among them, from above
 	scan      *scan
 	below     []*measured      // the scan and what is above it
 	partials  [][]*types.Bound // of each of the aggregate's items
@@ -95,27 +161,28 @@ func (b *builder) delegation(n *opt.Aggregate, a *aggregate) *delegation {
 	if a.ordered || len(n.GroupingSets) > 0 {
 		return nil
 	}
-	input := n.Input
-	project, projects := input.(*opt.Project)
-	if projects {
-		input = project.Input
+	d, input := &delegation{aggregate: a, node: n}, n.Input
+	for ; isStage(input); input = input.Inputs()[0] {
+		d.stages, d.below = slices.Insert(d.stages, 0, input), slices.Insert(d.below, 0, b.stats[input])
+		switch op := b.stats[input].op.(type) {
+		case *hashJoin:
+			d.joins = append(d.joins, op)
+		case *lateralJoin:
+			return nil
+		}
 	}
 	leaf, ok := input.(*opt.Scan)
 	if !ok || !readsMany(leaf) || leaf.Limit > 0 || len(n.GroupBy) > 0 && 2*n.Rows > leaf.Rows {
 		return nil
 	}
-	d := &delegation{aggregate: a, node: n, project: project, below: []*measured{b.stats[leaf]}}
-	if projects {
-		d.below = append(d.below, b.stats[project])
-	}
-	d.scan, ok = b.stats[leaf].op.(*scan)
+	d.scan, d.below = b.stats[leaf].op.(*scan), slices.Insert(d.below, 0, b.stats[leaf])
 	var ts []*types.T
 	for i := range a.groupBy {
 		ts = append(ts, a.out.Columns[i].Type)
 	}
 	for i, item := range a.sets[0].items {
 		partials := partialsOf(n.Aggregates[i].Function)
-		if _, merges := item.aggregator.(partialAggregator); !ok || !merges || partials == nil || len(n.Aggregates[i].Direct) > 0 {
+		if _, merges := item.aggregator.(partialAggregator); !merges || partials == nil || len(n.Aggregates[i].Direct) > 0 {
 			return nil
 		}
 		d.partials = append(d.partials, partials)
@@ -124,6 +191,7 @@ func (b *builder) delegation(n *opt.Aggregate, a *aggregate) *delegation {
 		}
 	}
 	d.block.page, d.out = newRowStore(b.rt, ts), &vector.Batch{Columns: newVectors(ts)}
+	d.scan.above = d
 	return d
 }
 
@@ -134,7 +202,12 @@ func (d *delegation) begin(ctx context.Context) error {
 		return nil
 	}
 	d.begun = true
-	program := aggregateProgram(s.rt, s.node, d.project, d.node, d.partials).marshal()
+	for _, j := range d.joins {
+		if err := j.prepare(ctx); err != nil || j.spilled || j.drained {
+			return err
+		}
+	}
+	program := newProgram(s, d).marshal()
 	if program == nil {
 		return nil
 	}
@@ -151,11 +224,7 @@ func (d *delegation) begin(ctx context.Context) error {
 	s.fetcher.start(here, nil, lastPageRows)
 	s.fetcher.ofExecution() // the askers count there, too
 	ctx, d.cancel = context.WithCancel(ctx)
-	spans := make(chan keySpan, len(elsewhere))
-	for _, span := range elsewhere {
-		spans <- span
-	}
-	close(spans)
+	spans := queueOf(elsewhere)
 	d.arrived = make(chan delegated)
 	var askers sync.WaitGroup
 	for range min(maxAskers, len(elsewhere)) {
@@ -172,7 +241,7 @@ func (d *delegation) begin(ctx context.Context) error {
 // finds out what is the matter.
 func (d *delegation) ask(ctx context.Context, program []byte, spans <-chan keySpan) {
 	rt := d.scan.rt
-	f := fetcher{rt: rt, table: d.scan.node.Table, account: account{rt: rt}, program: program, unlimited: true, counts: d.scan.fetcher.ofExecution()}
+	f := fetcher{rt: rt, table: d.scan.node.Table, account: account{rt: rt}, program: program, counts: d.scan.fetcher.ofExecution()}
 	defer f.close()
 	send := func(a delegated) bool {
 		select {
@@ -184,7 +253,7 @@ func (d *delegation) ask(ctx context.Context, program []byte, spans <-chan keySp
 	}
 	refused := false
 	for span := range spans {
-		f.start([]keySpan{span}, nil, 0)
+		f.start([]keySpan{span}, nil, lastPageRows)
 		for len(f.spans) > 0 {
 			asked := f.spans[0]
 			if !refused {
@@ -241,10 +310,13 @@ func (d *delegation) merge(raw []byte) error {
 	if err := d.block.start(raw); err != nil {
 		return err
 	}
-	for _, m := range d.below {
-		m.Rows += d.block.scanned
+	if len(d.block.yielded) != len(d.below) {
+		return damagedBlock()
 	}
-	d.scan.grouped += d.block.scanned
+	for i, m := range d.below {
+		m.Rows += d.block.yielded[i]
+	}
+	d.scan.grouped = true
 	for len(d.block.chunks) > 0 {
 		if err := d.block.next(d.out); err != nil {
 			return err
@@ -264,6 +336,9 @@ func (d *delegation) readReturned() bool {
 	}
 	slices.SortFunc(d.returned, func(a, b keySpan) int { return bytes.Compare(a.start, b.start) })
 	d.scan.fetcher.start(d.returned, nil, lastPageRows)
+	for _, j := range d.joins {
+		j.drained = false
+	}
 	d.returned = nil
 	return true
 }

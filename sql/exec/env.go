@@ -63,9 +63,11 @@ type Env struct {
 	Parts func(context.Context, kvpb.Span) []Part
 }
 
-// Part is some neighbouring keys that lie in one range. Here: this node serves it.
+// Part is some neighbouring keys that lie in one range. Node serves it (0: not known); Here: that
+// is this one.
 type Part struct {
 	kvpb.Span
+	Node kvpb.NodeID
 	Here bool
 }
 

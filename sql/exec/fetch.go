@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync/atomic"
+	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -15,12 +16,14 @@ import (
 // Sizes of what is asked for at a time.
 const (
 	firstPageRows = 256
-	lastPageRows  = 16384
+	lastPageRows  = 8192
 	pageBytes     = 4 << 20
 	minPageBytes  = promisedBytes / 2 // a page may be longer by a row
 	maxGets       = 1024
-	maxScans      = 128
+	maxScans      = 256
 	maxKeptPage   = 256
+	// manyLookUps is from how many on they count as a scan, where others write: see txn.Batch.
+	manyLookUps = 4096
 )
 
 // fetcher reads spans of keys in pages, in order. The account holds the last
@@ -45,23 +48,23 @@ type fetcher struct {
 	// buffers are the pages' memory by turns: one is used while the next is filled.
 	buffers [2]kvpb.Buffer
 	turn    int
+	asked   int    // spans, since close
 	call    uint64 // of the query, in which the page was read
 	ahead   *ahead // the request for the next page that is under way
 	// program is what other nodes shall do with the rows (see Leaseholder); nil: nothing.
 	// One that does it answers with block instead of a page.
 	program []byte
-	// unlimited: pages are bounded by their bytes only.
-	unlimited bool
-	block     []byte
-	done      work
-	counts    *work // if set: counted there instead
+	block   []byte
+	done    work
+	counts  *work // if set: counted there instead
 }
 
 // work is what a fetcher has done in an execution, for EXPLAIN ANALYZE.
 type work struct {
 	execution            uint64
 	pairs, bytes, blocks atomic.Int64
-	moved                atomic.Int64 // bytes between nodes
+	sieved               atomic.Int64 // rows that were dropped here
+	kvpb.Meter
 }
 
 // ahead is a request that was sent before its answer was needed. Its fields are set
@@ -159,7 +162,7 @@ func (f *fetcher) measured(ctx context.Context) context.Context {
 	if !f.rt.env.Statistics {
 		return ctx
 	}
-	return kvpb.WithTraffic(ctx, &f.ofExecution().moved)
+	return kvpb.WithMeter(ctx, &f.ofExecution().Meter)
 }
 
 // ofExecution returns what was done in this execution.
@@ -170,7 +173,7 @@ func (f *fetcher) ofExecution() *work {
 	}
 	if w.execution != f.rt.execution {
 		w.execution = f.rt.execution
-		for _, count := range []*atomic.Int64{&w.pairs, &w.bytes, &w.blocks, &w.moved} {
+		for _, count := range []*atomic.Int64{&w.pairs, &w.bytes, &w.blocks, &w.sieved, &w.Moved, &w.Waited} {
 			count.Store(0)
 		}
 	}
@@ -179,7 +182,7 @@ func (f *fetcher) ofExecution() *work {
 
 func (f *fetcher) reads() *opt.Reads {
 	w := f.ofExecution()
-	return &opt.Reads{Pairs: w.pairs.Load(), Bytes: w.bytes.Load(), Moved: w.moved.Load()}
+	return &opt.Reads{Pairs: w.pairs.Load(), Bytes: w.bytes.Load(), Moved: w.Moved.Load(), Waited: time.Duration(w.Waited.Load())}
 }
 
 // prepare makes the batch for the first spans.
@@ -205,13 +208,15 @@ func (f *fetcher) prepare() {
 		f.batch.Requests = append(f.batch.Requests, r)
 	}
 	f.batch.Wait, f.batch.LockTimeout = f.lock.Wait, f.rt.env.LockTimeout
-	f.batch.Latest = f.latest
+	f.asked += len(f.batch.Requests)
+	f.batch.Latest, f.batch.Coarse = f.latest, f.asked > manyLookUps && !f.rt.writes
 	f.batch.MaxKeys, f.batch.TargetBytes = 0, 0
 	if !points || len(f.batch.Requests) > 1 {
 		f.batch.TargetBytes = max(f.rt.env.Memory.available(4*pageBytes)/4, minPageBytes)
 	}
 	if !points {
-		if !f.unlimited {
+		// What a program makes of a page is small, and each request takes the program along.
+		if f.program == nil || f.most < lastPageRows {
 			f.batch.MaxKeys = f.most
 		}
 		f.most = min(4*f.most, lastPageRows)
@@ -321,7 +326,7 @@ func (f *fetcher) close() {
 			*b = kvpb.Buffer{}
 		}
 	}
-	f.spans, f.origins = nil, nil
+	f.spans, f.origins, f.asked = nil, nil, 0
 	// Values are let go, small buffers are kept for the next time.
 	if f.borrowed || cap(f.page) > maxKeptPage {
 		f.borrowed = false

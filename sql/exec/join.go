@@ -69,8 +69,11 @@ func (b *builder) join(n *opt.Join) (Operator, schema, error) {
 	if len(n.EqualLeft) > 0 {
 		table = newHashTable(store, base.rightKeys)
 	}
-	return &hashJoin{storedJoin: base, rt: b.rt, store: store, table: table, rest: newPartitions(b.rt, rightSchema.types(), leftSchema.types()), blocks: blocks{account: account{rt: b.rt}},
-		firstDecides: (n.Kind == opt.Semi || n.Kind == opt.Anti) && len(n.On) == 0}, out, nil
+	j := &hashJoin{storedJoin: base, rt: b.rt, store: store, table: table, rest: newPartitions(b.rt, rightSchema.types(), leftSchema.types()), blocks: blocks{account: account{rt: b.rt}},
+		firstDecides: (n.Kind == opt.Semi || n.Kind == opt.Anti) && len(n.On) == 0, rightSchema: rightSchema}
+	j.sieved = b.sievedColumns(n, j)
+	b.inAnyOrder(n.Right)
+	return j, out, nil
 }
 
 // storedJoin is what joins share that keep rows of the right side.
@@ -111,6 +114,9 @@ type hashJoin struct {
 	rest         *partitions
 	blocks       blocks
 	peak         int64 // bytes
+	rightSchema  schema
+	sieved       []sievedColumn
+	spilled      bool // the right side has not fitted in memory
 }
 
 // blocks is the state of a join whose right side comes in blocks.
@@ -137,7 +143,7 @@ func (j *hashJoin) reset() {
 	j.rest.reset()
 	j.pairs.reset()
 	j.clear()
-	j.peak = 0
+	j.peak, j.spilled = 0, false
 }
 
 // clear forgets the right rows, so that others can be joined.
@@ -219,6 +225,7 @@ func (j *hashJoin) build(ctx context.Context) error {
 		if fits {
 			continue
 		}
+		j.spilled = true
 		if j.table == nil || j.nullAware || j.blocks.active || j.rest.current.skewed || j.rest.current.depth == maxDepth {
 			if err := j.endBlock(ctx); err != nil {
 				return err
@@ -351,19 +358,29 @@ func (j *hashJoin) advance() (bool, error) {
 	return more, err
 }
 
+// prepare makes the join ready for left rows, unless it is.
+func (j *hashJoin) prepare(ctx context.Context) error {
+	if j.built {
+		return nil
+	}
+	if err := j.build(ctx); err != nil {
+		return err
+	}
+	if j.blocks.active {
+		j.blocks.reader = newRunReader(j.rt, j.blocks.left, j.rest.typesOf(leftSide), j.blocks.ahead == nil)
+		j.blocks.batch.Length, j.pairs.leftBase, j.pairs.lastBlock = 0, 0, j.blocks.ahead == nil
+	}
+	if !j.spilled {
+		j.handDownSieves()
+	}
+	j.drained = j.store.length == 0 && (j.kind == opt.Inner || j.kind == opt.Right || j.kind == opt.Semi)
+	return nil
+}
+
 func (j *hashJoin) Next(ctx context.Context) (*vector.Batch, error) {
 	for {
-		if !j.built {
-			if err := j.build(ctx); err != nil {
-				return nil, err
-			}
-			if j.blocks.active {
-				j.blocks.reader = newRunReader(j.rt, j.blocks.left, j.rest.typesOf(leftSide), j.blocks.ahead == nil)
-				j.blocks.batch.Length, j.pairs.leftBase, j.pairs.lastBlock = 0, 0, j.blocks.ahead == nil
-			}
-			if j.store.length == 0 && (j.kind == opt.Inner || j.kind == opt.Right || j.kind == opt.Semi) {
-				j.drained = true
-			}
+		if err := j.prepare(ctx); err != nil {
+			return nil, err
 		}
 		for !j.drained {
 			if j.input == nil {

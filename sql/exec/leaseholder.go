@@ -90,14 +90,14 @@ func (f *foundRows) Send(context.Context, *txn.Batch) ([]kvpb.Response, error) {
 	return []kvpb.Response{{Rows: rows}}, nil
 }
 
-// runProgram returns what a program makes of rows, as a block: the number of rows that its
-// scan has yielded, and chunks.
+// runProgram returns what a program makes of rows, as a block: how many numbers follow, those of
+// the rows that its scan and each stage have yielded, and chunks.
 func runProgram(ctx context.Context, raw []byte, found foundRows) ([]byte, error) {
 	p, err := readProgram(raw)
 	if err != nil {
 		return nil, err
 	}
-	plan, scan, err := p.plan()
+	plan, below, err := p.plan()
 	if err != nil {
 		return nil, err
 	}
@@ -110,13 +110,9 @@ func runProgram(ctx context.Context, raw []byte, found foundRows) ([]byte, error
 	if err := q.Open(ctx); err != nil {
 		return nil, err
 	}
-	rt := q.prepared.rt
-	rows, file := newRowStore(rt, q.prepared.types), &tempFile{}
+	q.prepared.stats[below[0]].op.(*scan).sieves = p.Sieves
+	rows := newRowStore(q.prepared.rt, q.prepared.types)
 	defer rows.reset()
-	order := make([]int32, vector.Size)
-	for i := range order {
-		order[i] = int32(i)
-	}
 	chunks := []byte{}
 	for {
 		b, err := q.Next(ctx)
@@ -130,15 +126,19 @@ func runProgram(ctx context.Context, raw []byte, found foundRows) ([]byte, error
 		if err := rows.charge(); err != nil {
 			return nil, err
 		}
-		chunks = file.appendChunk(chunks, rows, order[:b.Length])
+		chunks = appendChunks(chunks, rows)
 		rows.reset()
 	}
-	return append(binary.AppendUvarint(nil, uint64(q.Actual(scan).Rows)), chunks...), nil
+	counts := binary.AppendUvarint(nil, uint64(len(below)))
+	for _, n := range below {
+		counts = binary.AppendUvarint(counts, uint64(q.Actual(n).Rows))
+	}
+	return append(counts, chunks...), nil
 }
 
 // block reads the answer to a program.
 type block struct {
-	scanned int64 // rows that the scan had that it was made of
+	yielded []int64 // rows of the scan and the stages that it was made by
 	chunks  []byte
 	page    *rowStore
 	file    tempFile
@@ -146,11 +146,17 @@ type block struct {
 
 // start takes a block.
 func (b *block) start(raw []byte) error {
-	rows, n := binary.Uvarint(raw)
+	counts, n := binary.Uvarint(raw)
+	for b.yielded = b.yielded[:0]; n > 0 && counts > 0; counts-- {
+		raw = raw[n:]
+		var rows uint64
+		rows, n = binary.Uvarint(raw)
+		b.yielded = append(b.yielded, int64(rows))
+	}
 	if n <= 0 {
 		return damagedBlock()
 	}
-	b.chunks, b.scanned = raw[n:], int64(rows)
+	b.chunks = raw[n:]
 	return nil
 }
 

@@ -250,7 +250,7 @@ func (j *lookupJoin) start(b *vector.Batch) error {
 		}
 		j.spans, j.origins = append(j.spans, span), append(j.origins, int32(n))
 	}
-	j.fetcher.start(j.spans, j.origins, 4*vector.Size)
+	j.fetcher.start(j.spans, j.origins, lastPageRows)
 	return nil
 }
 

@@ -15,7 +15,7 @@ import (
 // programVersion is that of a program's form and of the blocks that answer it. Who gets
 // another one returns rows, so that nodes of several versions go together. It rises with
 // every change, also with a new field: an older node would leave that out.
-const programVersion = 2
+const programVersion = 3
 
 // program is the part of a plan that other nodes carry out on the rows that they find for
 // a Scan, as it goes to them. It depends on nothing but the rows: no settings, no types
@@ -31,19 +31,12 @@ type program struct {
 	Index   catalog.Index     `json:"index"`
 	Reads   []opt.TableColumn `json:"reads"`
 	Filter  []*expression     `json:"filter,omitempty"`
-	// Keep, Computed, GroupBy and Partials are a Project and an Aggregate above the scan,
-	// with Aggregated.
-	Keep       []opt.ColumnID   `json:"keep,omitempty"`
-	Computed   []computedColumn `json:"computed,omitempty"`
-	Aggregated bool             `json:"aggregated,omitempty"`
-	GroupBy    []opt.ColumnID   `json:"groupBy,omitempty"`
-	Partials   []partial        `json:"partials,omitempty"`
-}
-
-// computedColumn is an opt.Item.
-type computedColumn struct {
-	ID    opt.ColumnID `json:"id"`
-	Value *expression  `json:"value"`
+	Sieves  []sieve           `json:"sieves,omitempty"`
+	// With Aggregated, GroupBy and Partials are an Aggregate above Stages, which are above the scan.
+	Stages     []stage        `json:"stages,omitempty"`
+	Aggregated bool           `json:"aggregated,omitempty"`
+	GroupBy    []opt.ColumnID `json:"groupBy,omitempty"`
+	Partials   []partial      `json:"partials,omitempty"`
 }
 
 // partial is an opt.AggregateItem. Its column's id is its place, counted down from -1: plans
@@ -101,15 +94,32 @@ type programmer struct {
 	b       builder
 	columns schema
 	// stays: something can't be carried out elsewhere, or would not be the same there.
-	stays bool
+	stays   bool
+	carried int // bytes, see takesAlong
 }
 
-// scanProgram returns the program of a scan, nil where it has to stay here. The filter's
-// conditions that stay would have to be checked on rows that others have dropped, and may
-// fail there: so all go or none.
-func scanProgram(rt *runtime, n *opt.Scan) *program {
-	s, _ := tableSchema(n.Table, n.Columns)
-	p := programmer{b: builder{rt: rt}, columns: s}
+// newProgram returns the program of a scan, and of what a delegation (nil: none) has above it; nil
+// where it has to stay here. The filter's conditions that stay would have to be checked on rows that
+// others have dropped, and may fail there: so all go or none.
+func newProgram(s *scan, d *delegation) *program {
+	p := programmer{b: builder{rt: s.rt}}
+	out := p.scan(s.node)
+	if d != nil {
+		p.aggregate(out, d)
+	}
+	for _, sieve := range s.sieves {
+		if p.takesAlong(len(sieve.Words)) {
+			out.Sieves = append(out.Sieves, sieve)
+		}
+	}
+	if p.stays {
+		return nil
+	}
+	return out
+}
+
+func (p *programmer) scan(n *opt.Scan) *program {
+	p.columns, _ = tableSchema(n.Table, n.Columns)
 	needed := map[catalog.ColumnID]bool{}
 	for _, c := range n.Columns {
 		needed[c.Column] = true
@@ -126,39 +136,20 @@ func scanProgram(rt *runtime, n *opt.Scan) *program {
 		}
 	}
 	out.Filter = p.expressions(n.Filter)
-	if p.stays {
-		return nil
-	}
 	return out
 }
 
-// aggregateProgram is scanProgram with a Project (nil: there is none) and an Aggregate
-// above the scan, whose items are computed as partials.
-func aggregateProgram(rt *runtime, scan *opt.Scan, project *opt.Project, n *opt.Aggregate, partials [][]*types.Bound) *program {
-	out := scanProgram(rt, scan)
-	if out == nil {
-		return nil
+// aggregate adds the stages and the aggregate, whose items are computed as partials.
+func (p *programmer) aggregate(out *program, d *delegation) {
+	for i, n := range d.stages {
+		out.Stages = append(out.Stages, p.stage(n, d.below[i+1].op))
 	}
-	s, _ := tableSchema(scan.Table, scan.Columns)
-	p := programmer{b: builder{rt: rt}, columns: s}
-	if project == nil {
-		out.Keep = scan.Output()
-	} else {
-		out.Keep = project.Keep
-		for _, item := range project.Items {
-			out.Computed = append(out.Computed, computedColumn{item.ID, p.expression(item.Value)})
+	out.Aggregated, out.GroupBy = true, d.node.GroupBy
+	for i, item := range d.node.Aggregates {
+		for _, f := range d.partials[i] {
+			out.Partials = append(out.Partials, partial{p.function(f), item.Arguments, item.Filter})
 		}
 	}
-	out.Aggregated, out.GroupBy = true, n.GroupBy
-	for i := range n.Aggregates {
-		for _, f := range partials[i] {
-			out.Partials = append(out.Partials, partial{p.function(f), n.Aggregates[i].Arguments, n.Aggregates[i].Filter})
-		}
-	}
-	if p.stays {
-		return nil
-	}
-	return out
 }
 
 // layoutOf returns what of an index rowenc.NewLayout looks at, for reading some columns.
@@ -273,8 +264,8 @@ func (p *programmer) expression(e opt.Scalar) *expression {
 	return x
 }
 
-// plan returns what a program says as a plan, and its scan of the rows.
-func (p *program) plan() (*opt.Plan, *opt.Scan, error) {
+// plan returns what a program says as a plan, and its scan and stages.
+func (p *program) plan() (*opt.Plan, []opt.Node, error) {
 	table := &catalog.Table{Primary: p.Primary}
 	table.ID = p.Table
 	for _, c := range p.Columns {
@@ -298,16 +289,27 @@ func (p *program) plan() (*opt.Plan, *opt.Scan, error) {
 		return nil, nil, err
 	}
 	scan := &opt.Scan{Table: table, Index: &p.Index, Columns: p.Reads, Filter: filter}
-	out := &opt.Plan{Root: scan, ReadOnly: true}
+	out, below := &opt.Plan{Root: scan, ReadOnly: true}, []opt.Node{scan}
+	for _, s := range p.Sieves {
+		if s.Column < 0 || s.Column >= len(p.Reads) || kindOf(table.Column(p.Reads[s.Column].Column).Type) != intKind || len(s.Words) < 8 {
+			return nil, nil, errMissingPart
+		}
+	}
+	for i := range p.Stages {
+		if out.Root, err = p.Stages[i].node(out.Root); err != nil {
+			return nil, nil, err
+		}
+		below = append(below, out.Root)
+	}
 	if p.Aggregated {
-		if out.Root, err = p.aggregate(scan); err != nil {
+		if out.Root, err = p.aggregate(out.Root); err != nil {
 			return nil, nil, err
 		}
 	}
 	for _, id := range out.Root.Output() {
 		out.Columns = append(out.Columns, opt.ResultColumn{ID: id})
 	}
-	return out, scan, nil
+	return out, below, nil
 }
 
 // maxColumnID bounds what a program can have a node allocate.
@@ -327,17 +329,9 @@ func (p *program) columnIDs() []catalog.ColumnID {
 	return ids
 }
 
-// aggregate returns what a program has above its scan.
-func (p *program) aggregate(scan *opt.Scan) (opt.Node, error) {
-	project := &opt.Project{Input: scan, Keep: p.Keep}
-	for _, c := range p.Computed {
-		value, err := c.Value.scalar()
-		if err != nil {
-			return nil, err
-		}
-		project.Items = append(project.Items, opt.Item{ID: c.ID, Value: value})
-	}
-	out := &opt.Aggregate{Input: project, GroupBy: p.GroupBy}
+// aggregate returns what a program has above its stages.
+func (p *program) aggregate(input opt.Node) (opt.Node, error) {
+	out := &opt.Aggregate{Input: input, GroupBy: p.GroupBy}
 	for i, item := range p.Partials {
 		f, err := item.Function.bound()
 		if err != nil {

@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/cairndb/cairn/kv/keys"
@@ -35,8 +36,14 @@ type scan struct {
 	block    block
 	// asksOthers: there are many rows to be read, and other nodes have some of them.
 	asksOthers bool
-	// grouped counts the rows that other nodes have grouped, for EXPLAIN ANALYZE.
-	grouped int64
+	anyOrder   bool    // see inAnyOrder
+	sieves     []sieve // of joins above; they come between Open and the first Next
+	begun      bool    // Next was called since Open
+	// For EXPLAIN: the aggregate that other nodes may group the rows for, whether they have, and how
+	// many have read at the same time.
+	above   *delegation
+	grouped bool
+	readers int
 	batch   *scanned // that Next returns while nobody reads ahead
 	ahead   scanAhead
 }
@@ -145,7 +152,7 @@ func (s *scan) Open(ctx context.Context) error {
 		first = min(l.skip, lastPageRows) + min(l.left, lastPageRows) // parameters, which the plan does not know
 	}
 	s.asksOthers = s.worthAsking(ctx)
-	s.fetcher.program = s.program()
+	s.sieves, s.begun = nil, false
 	s.fetcher.start(s.ranges, nil, first)
 	return nil
 }
@@ -199,6 +206,15 @@ func (s *scan) decodeSelected(out *scanned, r rows) (rows, error) {
 			return r, err
 		}
 	}
+	for k := range s.sieves {
+		sieve, before := &s.sieves[k], r.n
+		if err := column(sieve.Column); err != nil {
+			return r, err
+		}
+		if r, out.selected = sieve.sift(out.columns[sieve.Column], r, out.selected); s.rt.env.Statistics {
+			s.fetcher.ofExecution().sieved.Add(int64(before - r.n))
+		}
+	}
 	for i := range out.columns {
 		if err := column(i); err != nil {
 			return r, err
@@ -208,6 +224,12 @@ func (s *scan) decodeSelected(out *scanned, r rows) (rows, error) {
 }
 
 func (s *scan) Next(ctx context.Context) (*vector.Batch, error) {
+	if !s.begun {
+		s.begun, s.fetcher.program = true, s.program()
+		if err := s.share(ctx); err != nil {
+			return nil, err
+		}
+	}
 	out, err := s.next(ctx)
 	if out == nil || err != nil {
 		return nil, err
@@ -284,23 +306,26 @@ func (s *scan) readBlock(ctx context.Context, out *scanned) error {
 
 func (s *scan) reads() *opt.Reads {
 	r := s.fetcher.reads()
-	switch {
-	case s.fetcher.done.blocks.Load() == 0:
-	case s.grouped > 0 && len(s.filter) > 0:
-		r.Elsewhere = "Filter, Partial Aggregate"
-	case s.grouped > 0:
-		r.Elsewhere = "Partial Aggregate"
-	case len(s.filter) > 0:
-		r.Elsewhere = "Filter"
-	default:
-		r.Elsewhere = "Columns"
+	if s.fetcher.done.blocks.Load() > 0 {
+		r.Elsewhere = s.elsewhere(s.grouped)
 	}
 	return r
+}
+
+func (s *scan) details() (lines []string) {
+	if sieved := s.fetcher.ofExecution().sieved.Load(); sieved > 0 {
+		lines = append(lines, fmt.Sprint("Rows Removed by Join Keys: ", sieved))
+	}
+	if s.readers > 1 {
+		lines = append(lines, fmt.Sprint("Parallel Readers: ", s.readers))
+	}
+	return lines
 }
 
 func (s *scan) Close() error {
 	s.endAhead()
 	s.page, s.block.chunks = nil, nil
+	s.sieves = nil
 	s.block.page.reset()
 	s.entries.Release()
 	s.fetcher.close()

@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 )
 
 // scanAhead is how a long scan reads, decodes and filters in a goroutine of its own,
@@ -19,12 +20,14 @@ type scanAhead struct {
 	full   chan scanResult
 	lent   *scanned // that Next has returned last
 	cancel context.CancelFunc
-	done   chan struct{} // closed at the goroutine's end; nil: there is none
+	done   chan struct{} // closed at the goroutines' end; nil: there are none
+	// helpers read beside the scan, each in a goroutine, what nobody has taken of parts; see share.
+	helpers []*scan
+	parts   <-chan keySpan
 }
 
 type scanResult struct {
 	batch *scanned
-	more  bool
 	err   error
 }
 
@@ -64,14 +67,18 @@ func (s *scan) next(ctx context.Context) (*scanned, error) {
 	select {
 	case r := <-a.full:
 		return s.take(r)
-	case <-ctx.Done():
+	case <-a.done:
+		if len(a.full) > 0 {
+			return s.take(<-a.full)
+		}
+		s.pause()
 		return nil, ctx.Err()
 	}
 }
 
 // take returns what was read ahead.
 func (s *scan) take(r scanResult) (*scanned, error) {
-	if !r.more || r.err != nil {
+	if r.err != nil {
 		s.pause()
 		s.ahead.free <- r.batch
 		return nil, r.err
@@ -80,47 +87,62 @@ func (s *scan) take(r scanResult) (*scanned, error) {
 	return r.batch, nil
 }
 
-// beginAhead starts the goroutine if that is worth it and possible.
+// canReadAhead reports whether the scan may work beside the rest of its query.
+func (s *scan) canReadAhead() bool {
+	return s.left < 0 && s.locker == nil && s.fetcher.lock.Strength == 0 && !s.rt.writes &&
+		!slices.ContainsFunc(s.filter, func(condition scalar) bool { return !readyApart(condition) })
+}
+
+// beginAhead starts the goroutines if that is worth it and possible.
 func (s *scan) beginAhead(ctx context.Context) bool {
 	a := &s.ahead
-	if a.read <= aheadAfter || s.left >= 0 || s.locker != nil || s.fetcher.lock.Strength != 0 || s.rt.writes {
+	if a.parts == nil && a.read <= aheadAfter {
 		return false
 	}
-	for _, condition := range s.filter {
-		if !readyApart(condition) {
-			a.read = 0 // not to ask each time
-			return false
-		}
+	if a.parts == nil && !s.canReadAhead() {
+		a.read = 0 // not to ask each time
+		return false
 	}
+	readers := append([]*scan{s}, a.helpers...)
 	if a.free == nil {
-		a.free, a.full = make(chan *scanned, aheadBatches), make(chan scanResult, aheadBatches+1)
-		for range aheadBatches {
+		batches := aheadBatches * len(readers)
+		a.free, a.full = make(chan *scanned, batches), make(chan scanResult, batches)
+		for range batches {
 			a.free <- newScanned(s.types)
 		}
 	}
 	ctx, a.cancel = context.WithCancel(ctx)
 	done := make(chan struct{})
 	a.done = done
-	go func() {
-		defer close(done)
-		for {
-			select {
-			case <-ctx.Done():
+	var ended atomic.Int32
+	for _, reader := range readers {
+		go func() {
+			a.fill(ctx, reader)
+			if int(ended.Add(1)) == len(readers) {
+				close(done)
+			}
+		}()
+	}
+	return true
+}
+
+// fill has a reader fill batches until it has no more, or ctx ends: then it can go on from there.
+func (a *scanAhead) fill(ctx context.Context, reader *scan) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case batch := <-a.free:
+			more, err := reader.readParts(ctx, batch, a.parts)
+			if err == nil && !more || err != nil && ctx.Err() != nil {
+				a.free <- batch
 				return
-			case batch := <-a.free:
-				more, err := s.read(ctx, batch)
-				if err != nil && ctx.Err() != nil {
-					a.free <- batch // it was interrupted, and goes on from there
-					return
-				}
-				a.full <- scanResult{batch, more, err}
-				if !more || err != nil {
-					return
-				}
+			}
+			if a.full <- (scanResult{batch, err}); err != nil {
+				return
 			}
 		}
-	}()
-	return true
+	}
 }
 
 // pause ends what goes on beside the query's own work.
@@ -131,11 +153,17 @@ func (s *scan) pause() {
 		s.ahead.done = nil
 	}
 	s.fetcher.stopAhead()
+	for _, helper := range s.ahead.helpers {
+		helper.fetcher.stopAhead()
+	}
 }
 
 // endAhead is pause, and forgets what was read.
 func (s *scan) endAhead() {
 	s.pause()
+	for _, helper := range s.ahead.helpers {
+		_ = helper.Close() // a scan's has no errors
+	}
 	s.ahead = scanAhead{call: s.ahead.call}
 }
 

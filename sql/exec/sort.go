@@ -32,6 +32,9 @@ func (b *builder) sort(n *opt.Sort) (Operator, schema, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	if n.Presorted == 0 {
+		b.inAnyOrder(n.Input)
+	}
 	keys, err := sortKeys(n.Keys, s)
 	if err != nil {
 		return nil, nil, err

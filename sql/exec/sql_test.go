@@ -57,10 +57,11 @@ func parseExpression(text string) (parser.Expression, error) {
 
 // session runs statements as a session would, one transaction for all.
 type session struct {
-	catalog *fakeCatalog
-	txn     *fakeTxn
-	env     *Env
-	tables  catalog.ID
+	catalog  *fakeCatalog
+	txn      *fakeTxn
+	env      *Env
+	tables   catalog.ID
+	disabled opt.Methods
 }
 
 func newSession() *session {
@@ -83,7 +84,7 @@ func newSession() *session {
 
 func (s *session) planning(text string) *opt.Context {
 	return &opt.Context{Ctx: context.Background(), Resolver: s.catalog, Types: s.env.Types, ParseStatement: postgres.Parse,
-		ParseExpression: parseExpression, Text: text}
+		ParseExpression: parseExpression, Text: text, Disabled: s.disabled}
 }
 
 func (s *session) plan(text string) (*opt.Plan, error) {

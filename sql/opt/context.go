@@ -77,6 +77,9 @@ type ExplainOptions struct {
 	Format                                            ExplainFormat
 	// Planning and Execution are shown with Summary, where not zero.
 	Planning, Execution time.Duration
+	// DistSQL asks for Distribution: further names and values of a node.
+	DistSQL      bool
+	Distribution func(Node) [][2]string
 }
 
 // ExplainFormat is how a plan is printed. All but TextFormat yield one value
@@ -104,8 +107,9 @@ type ActualStats struct {
 
 // Reads is what a node of a plan has read of a table.
 type Reads struct {
-	Pairs, Bytes int64 // of keys and values, wherever they were read
-	Moved        int64 // bytes between nodes, in both directions
+	Pairs, Bytes int64         // of keys and values, wherever they were read
+	Moved        int64         // bytes between nodes, in both directions
+	Waited       time.Duration // for others' locks
 	// Elsewhere is what the nodes have done that have the rows; "" for nothing.
 	Elsewhere string
 }

@@ -30,6 +30,8 @@ const (
 	otherwise = 1.0 / 3
 	pattern   = 0.1
 	nullShare = 0.01
+	// leastPrefix: texts crowd behind the words that people ask for, which no histogram shows.
+	leastPrefix = 1e-4
 	// defaultRows is the size of a table that nobody counted.
 	defaultRows = 1000.0
 	// defaultDistinct is how many values a column has that nobody looked at.
@@ -129,6 +131,7 @@ type restriction struct {
 	listed    bool
 	null      bool
 	low, high []*Bound
+	prefix    bool // the bounds are those of LIKE
 }
 
 // restrict reads a condition as a restriction; nil if it is none or says more.
@@ -147,7 +150,7 @@ func (o *optimizer) restrict(c Scalar) *restriction {
 	if k == nil || isPattern(c) && !isPrefix(c) {
 		return nil
 	}
-	r := &restriction{column: k.column, equal: k.equal, null: k.null, listed: k.low == nil && k.high == nil && !k.null}
+	r := &restriction{column: k.column, equal: k.equal, null: k.null, prefix: isPattern(c), listed: k.low == nil && k.high == nil && !k.null}
 	if k.low != nil {
 		r.low = []*Bound{k.low}
 	}
@@ -424,6 +427,8 @@ func (o *optimizer) columnShare(r *restriction) float64 {
 		return known.NullShare
 	case r.null:
 		return nullShare
+	case !r.listed && r.prefix:
+		return math.Max(leastPrefix, o.rangeShare(known, r.low, r.high))
 	case !r.listed:
 		return o.rangeShare(known, r.low, r.high)
 	}

@@ -623,7 +623,7 @@ func (e *explainer) text(x *explained, depth int, lines *[]string) {
 	}
 	*lines = append(*lines, prefix+x.title+e.costs(x))
 	indent := strings.Repeat(" ", 6*depth+2)
-	for _, l := range x.lines {
+	for _, l := range e.properties(x) {
 		*lines = append(*lines, indent+l[0]+": "+l[1])
 	}
 	if e.o.Verbose {
@@ -656,11 +656,19 @@ func (e *explainer) text(x *explained, depth int, lines *[]string) {
 	}
 }
 
+// properties are the names and values that stand below a node's title.
+func (e *explainer) properties(x *explained) [][2]string {
+	if !e.o.DistSQL {
+		return x.lines
+	}
+	return append(e.o.Distribution(x.node), x.lines...)
+}
+
 // reads are the lines about reading a table. PostgreSQL has none: where all happens on one
-// node they come only with BUFFERS or VERBOSE.
+// node they come only with BUFFERS, VERBOSE or DISTSQL, or after a wait.
 func (e *explainer) reads(s *ActualStats) [][2]string {
 	r := s.Reads
-	if r == nil || r.Moved == 0 && !e.o.Buffers && !e.o.Verbose {
+	if r == nil || r.Moved == 0 && r.Waited == 0 && !e.o.DistSQL && !e.o.Buffers && !e.o.Verbose {
 		return nil
 	}
 	var lines [][2]string
@@ -670,6 +678,9 @@ func (e *explainer) reads(s *ActualStats) [][2]string {
 	lines = append(lines, [2]string{"KV Reads", fmt.Sprintf("pairs=%d bytes=%d", r.Pairs, r.Bytes)})
 	if r.Moved > 0 {
 		lines = append(lines, [2]string{"Between Nodes", fmt.Sprintf("bytes=%d", r.Moved)})
+	}
+	if r.Waited > 0 {
+		lines = append(lines, [2]string{"Contention", fmt.Sprintf("%.3f ms", r.Waited.Seconds()*1000)})
 	}
 	return lines
 }

@@ -77,7 +77,7 @@ func (e *explainer) object(x *explained) object {
 		o.number("Actual Rows", "%d", s.Rows/loops)
 		o.number("Actual Loops", "%d", s.Loops)
 	}
-	for _, l := range x.lines {
+	for _, l := range e.properties(x) {
 		o.text(l[0], l[1])
 	}
 	if measured {

@@ -238,9 +238,10 @@ func (o *optimizer) offerRestricted(c *choice, g *group, p *joinPair) {
 	}
 	left := o.best(p.left, required{fraction: c.fraction})
 	l := left.Estimated()
-	if c.hopeless(l.Startup, l.Cost+math.Max(1, l.Rows)*2*startCost) || !o.restrictable(p) {
+	if c.hopeless(l.Startup, l.Cost+math.Max(1, l.Rows)*lookupCost+2*startCost) || !o.restrictable(p) {
 		return
 	}
+	o.offerReduced(c, g, p, left)
 	matching := o.groupOf(o.push(p.right.node, p.on))
 	need := everything
 	if p.kind == Semi || p.kind == Anti {
@@ -258,7 +259,7 @@ func (o *optimizer) offerRestricted(c *choice, g *group, p *joinPair) {
 }
 
 // restrictable reports whether an index finds the right side's rows for a value of
-// the left side.
+// the left side, or there would be fewer of them to sort.
 func (o *optimizer) restrictable(p *joinPair) bool {
 	switch p.right.node.(type) {
 	case *Scan:
@@ -272,10 +273,18 @@ func (o *optimizer) restrictable(p *joinPair) bool {
 	if slices.ContainsFunc(p.on, hasSubquery) || !rerunnable(p.right.node) {
 		return false
 	}
-	return slices.ContainsFunc(p.equalRight, func(s Scalar) bool {
+	return sorts(p.right.node) || slices.ContainsFunc(p.equalRight, func(s Scalar) bool {
 		id := comparedColumn(s)
 		return id != 0 && indexBeginsWith(p.right.node, id)
 	})
+}
+
+func sorts(n Node) bool {
+	switch n.(type) {
+	case *Sort, *Window:
+		return true
+	}
+	return slices.ContainsFunc(n.Inputs(), sorts)
 }
 
 // rerunnable: conditions can be pushed into a tree that was planned before.

@@ -3,6 +3,7 @@ package opt
 import (
 	"slices"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -50,39 +51,90 @@ func (o *optimizer) pullUp(n Node, e exactness) (Node, []Scalar, bool) {
 		if e == anyRow || !x.Ordered && e == anyCopies {
 			return o.pullUp(x.Input, e)
 		}
-		if !x.Ordered {
-			inner, on, ok := o.pullUp(x.Input, e)
-			if !ok {
-				return nil, nil, false
-			}
-			grouped, on, ok := o.groupByCorrelation(inner, on)
-			if !ok {
-				return nil, nil, false
-			}
+		if x.Ordered {
+			break
+		}
+		if grouped, on, ok := o.pullUpEqualities(x.Input); ok {
 			return &DistinctRows{Input: grouped.Input, On: uniqueIDs(concat(x.On, grouped.GroupBy))}, on, true
 		}
 	case *Aggregate:
-		// Each group is of one value of what is compared.
 		if len(x.GroupBy) == 0 || len(x.GroupingSets) > 0 {
-			return nil, nil, false
+			break
 		}
-		inner, on, ok := o.pullUp(x.Input, allRows)
-		if !ok {
-			return nil, nil, false
+		if grouped, on, ok := o.pullUpEqualities(x.Input); ok {
+			return &Aggregate{Input: grouped.Input, GroupBy: uniqueIDs(concat(x.GroupBy, grouped.GroupBy)), Aggregates: x.Aggregates}, on, true
 		}
-		grouped, on, ok := o.groupByCorrelation(inner, on)
-		if !ok {
-			return nil, nil, false
+	case *Window:
+		if grouped, on, ok := o.pullUpEqualities(x.Input); ok {
+			w := &Window{Input: grouped.Input, PartitionBy: uniqueIDs(concat(grouped.GroupBy, x.PartitionBy)), OrderBy: x.OrderBy, Functions: x.Functions}
+			free := freeColumns(w)
+			return w, on, free.empty()
 		}
-		return &Aggregate{Input: grouped.Input, GroupBy: uniqueIDs(concat(x.GroupBy, grouped.GroupBy)), Aggregates: x.Aggregates}, on, true
 	case *Limit:
-		if count, ok := x.Count.(*Constant); e == anyRow && ok && !count.Value.Null && count.Value.I >= 1 && x.Offset == nil {
+		count, known := constantLimit(x)
+		if !known || count == 0 || x.Offset != nil {
+			break
+		}
+		if e == anyRow {
 			return o.pullUp(x.Input, e)
+		}
+		if sorted, ok := x.Input.(*Sort); ok && count == 1 && !x.WithTies {
+			return o.pullUpFirst(sorted)
 		}
 	case *Join:
 		return o.pullUpJoin(x, e)
 	}
 	return nil, nil, false
+}
+
+// pullUpEqualities is pullUp below a node that works on groups of rows: it may work on those of
+// all outer rows at once if each group is of one value of what is compared. See groupByCorrelation.
+func (o *optimizer) pullUpEqualities(n Node) (*Aggregate, []Scalar, bool) {
+	inner, on, ok := o.pullUp(n, allRows)
+	if !ok {
+		return nil, nil, false
+	}
+	return o.groupByCorrelation(inner, on)
+}
+
+// pullUpFirst is pullUp for ORDER BY … LIMIT 1, which becomes DISTINCT ON what is compared; not
+// where an index may find that one row without reading the others.
+func (o *optimizer) pullUpFirst(x *Sort) (Node, []Scalar, bool) {
+	grouped, on, ok := o.pullUpEqualities(x.Input)
+	if !ok || len(on) == 0 || len(x.Keys) == 0 {
+		return nil, nil, false
+	}
+	var keys []OrderKey
+	compared := columnSetOf(grouped.GroupBy...)
+	for _, id := range grouped.GroupBy {
+		keys = append(keys, OrderKey{ID: id})
+	}
+	if p, ok := grouped.Input.(*Project); ok {
+		for _, item := range p.Items {
+			if used := columnsOf(item.Value); compared.has(item.ID) {
+				compared.addAll(used.ids())
+			}
+		}
+	}
+	first := &DistinctRows{Input: &Sort{Input: grouped.Input, Keys: uniqueKeys(append(keys, x.Keys...))}, On: grouped.GroupBy, Ordered: true}
+	free := freeColumns(first)
+	return first, on, free.empty() && !isIndexed(x.Input, compared) && !indexBeginsWith(x.Input, x.Keys[0].ID)
+}
+
+// isIndexed reports whether one of some columns is among an index's.
+func isIndexed(n Node, columns columnSet) bool {
+	s, ok := n.(*Scan)
+	if !ok {
+		return slices.ContainsFunc(n.Inputs(), func(in Node) bool { return isIndexed(in, columns) })
+	}
+	for _, ix := range append([]*catalog.Index{&s.Table.Primary}, s.Table.PublicIndexes()...) {
+		for _, key := range ix.Columns {
+			if id := columnOf(s.Columns, key.Column); id != 0 && columns.has(id) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func (o *optimizer) pullUpFilter(x *Filter, e exactness) (Node, []Scalar, bool) {

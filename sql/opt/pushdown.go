@@ -61,6 +61,9 @@ func (o *optimizer) push(n Node, conditions []Scalar) Node {
 		return o.pushJoin(x, conditions)
 	case *Scan:
 		own, above := split(conditions, func(c Scalar) bool { return !hasSubquery(c) && !isVolatile(c) })
+		for i, c := range own {
+			own[i] = o.compareDates(c)
+		}
 		if len(own) > 0 {
 			c := *x
 			c.Filter = append(slices.Clone(x.Filter), own...)

@@ -174,8 +174,18 @@ func (o *optimizer) decorrelate(s Scalar, input Node) (Scalar, Node) {
 	available := columnSetOf(input.Output()...)
 	out := mapScalar(s, func(x Scalar) Scalar {
 		switch e := x.(type) {
-		case *Case, *Coalesce:
-			return x // within these an error may never happen
+		case *Case: // of these two only the first part is sure to be evaluated
+			if len(e.Whens) == 0 {
+				return x
+			}
+			c := *e
+			c.Whens = slices.Clone(e.Whens)
+			c.Whens[0].Condition, input = o.decorrelate(e.Whens[0].Condition, input)
+			return &c
+		case *Coalesce:
+			c := &Coalesce{Arguments: slices.Clone(e.Arguments), T: e.T}
+			c.Arguments[0], input = o.decorrelate(e.Arguments[0], input)
+			return c
 		case *Subquery:
 			if e.Kind != One && e.Kind != Exists || len(e.Outer) == 0 || !columnSetOf(e.Outer...).within(available) || nodeIsVolatile(e.Query) {
 				return x

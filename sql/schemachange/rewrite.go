@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"bytes"
 	"context"
 	"slices"
 
@@ -130,7 +131,7 @@ func (env *Env) containsNull(t *catalog.Table, c *catalog.Column) error {
 
 // checkNotNull proves that a column of a locked table has no NULLs.
 func (env *Env) checkNotNull(ctx context.Context, t *catalog.Table, own bool, columns ...*catalog.Column) error {
-	return env.eachRow(ctx, t, own, func(rows [][]types.Datum, _ *txn.Txn) error {
+	return env.eachRow(ctx, t, own, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
 		for _, row := range rows {
 			for _, c := range columns {
 				if row[c.ID-1].Null {
@@ -162,7 +163,7 @@ func (env *Env) checkRows(ctx context.Context, t *catalog.Table, own bool, check
 	if err != nil {
 		return err
 	}
-	return env.eachRow(ctx, t, own, func(rows [][]types.Datum, _ *txn.Txn) error {
+	return env.eachRow(ctx, t, own, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
 		for _, row := range rows {
 			out, err := e.Row(row)
 			if err != nil {
@@ -201,8 +202,9 @@ func (env *Env) checkForeignKey(ctx context.Context, t *catalog.Table, own bool,
 		e.Schema, e.Table, e.Constraint = env.schemaName(t.Schema), t.Name, f.Name
 		return e
 	}
-	return env.eachRow(ctx, t, own, func(rows [][]types.Datum, x *txn.Txn) error {
-		batch := &txn.Batch{}
+	found := foundKeys{}
+	return env.eachRow(ctx, t, own, f.Columns, func(rows [][]types.Datum, x *txn.Txn) error {
+		batch := &txn.Batch{TargetBytes: chunkBytes, Coarse: true}
 		var asking [][]types.Datum
 		values, inOrder := make([]types.Datum, len(f.Columns)), make([]types.Datum, len(f.Columns))
 		for _, row := range rows {
@@ -239,9 +241,12 @@ func (env *Env) checkForeignKey(ctx context.Context, t *catalog.Table, own bool,
 			for i, c := range ix.Columns {
 				inOrder[i] = values[slices.Index(f.ReferencedColumns, c.Column)]
 			}
-			key, _, err := layout.AppendPartialKey(nil, inOrder)
+			key, _, err := layout.AppendPartialKey(make([]byte, 0, 32), inOrder)
 			if err != nil {
 				return err
+			}
+			if n := len(asking); found.has(key[len(layout.Prefix()):]) || n > 0 && bytes.Equal(batch.Requests[n-1].Key, key) {
+				continue
 			}
 			asking = append(asking, row)
 			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Get, Key: key})
@@ -257,7 +262,31 @@ func (env *Env) checkForeignKey(ctx context.Context, t *catalog.Table, own bool,
 			if responses[i].Value == nil {
 				return violated(asking[i])
 			}
+			found.add(batch.Requests[i].Key[len(layout.Prefix()):])
 		}
 		return nil
 	})
+}
+
+// foundKeys are short keys that are known to be in a locked table: most are referred to many times.
+type foundKeys map[shortKey]struct{}
+
+// shortKey is a key with zeros behind it. No key of an index begins with another.
+type shortKey [20]byte
+
+// maxFoundKeys bounds foundKeys at about 40 MiB.
+const maxFoundKeys = 1 << 20
+
+func (f foundKeys) has(key []byte) bool {
+	var short shortKey
+	fits := copy(short[:], key) == len(key)
+	_, found := f[short]
+	return fits && found
+}
+
+func (f foundKeys) add(key []byte) {
+	var short shortKey
+	if copy(short[:], key) == len(key) && len(f) < maxFoundKeys {
+		f[short] = struct{}{}
+	}
 }

@@ -2,6 +2,7 @@ package schemachange
 
 import (
 	"context"
+	"slices"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -28,7 +29,8 @@ type rowScanner struct {
 	decoder *rowenc.Decoder
 	wanted  []catalog.ColumnID
 	out     []types.Datum
-	next    []byte // where the next chunk begins; nil at the end
+	values  []types.Datum // of the last chunk
+	next    []byte        // where the next chunk begins; nil at the end
 	end     []byte
 }
 
@@ -78,14 +80,15 @@ func (s *rowScanner) decode(kv *kvpb.KeyValue, row []types.Datum) error {
 	return nil
 }
 
-// chunk is fetch with the rows decoded.
+// chunk is fetch with the rows decoded. They are valid until the next call.
 func (s *rowScanner) chunk(ctx context.Context, t *txn.Txn) (rows [][]types.Datum, next []byte, err error) {
 	fetched, next, err := s.fetch(ctx, t, nil)
 	if err != nil {
 		return nil, nil, err
 	}
 	width := len(s.table.Columns)
-	all := make([]types.Datum, len(fetched)*width)
+	s.values = slices.Grow(s.values[:0], len(fetched)*width)
+	all := s.values[:len(fetched)*width]
 	for i := range all {
 		all[i] = types.DNull
 	}
@@ -112,9 +115,9 @@ func (env *Env) ownTransactions(t *catalog.Table) bool {
 
 // eachRow calls f for all rows of a table, which nobody changes meanwhile: the
 // transaction has locked or made it. own: through transactions beside the
-// statement's, which has written none of the rows.
-func (env *Env) eachRow(ctx context.Context, t *catalog.Table, own bool, f func(rows [][]types.Datum, t *txn.Txn) error) error {
-	s, err := newRowScanner(t, nil)
+// statement's, which has written none of the rows. They have the given columns; nil: all.
+func (env *Env) eachRow(ctx context.Context, t *catalog.Table, own bool, columns []catalog.ColumnID, f func(rows [][]types.Datum, t *txn.Txn) error) error {
+	s, err := newRowScanner(t, func(id catalog.ColumnID) bool { return columns == nil || slices.Contains(columns, id) })
 	if err != nil {
 		return err
 	}

@@ -515,7 +515,7 @@ func (env *Env) checkDomainColumns(ctx context.Context, t *catalog.Type, check f
 			if err != nil {
 				return err
 			}
-			if err := env.eachRow(ctx, table, own, func(rows [][]types.Datum, _ *txn.Txn) error {
+			if err := env.eachRow(ctx, table, own, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
 				for _, row := range rows {
 					for _, id := range columns {
 						if err := check(table, table.Column(id), row[id-1]); err != nil {

@@ -32,6 +32,8 @@ type Options struct {
 	// Seed decides which rows are looked at closely: the same rows and seed give the same
 	// statistics.
 	Seed uint64
+	// Yield, if set, is called after every few microseconds of work; it may take its time.
+	Yield func()
 }
 
 // ColumnOptions are a column's.
@@ -67,6 +69,7 @@ type Collector struct {
 	// sample are the rows with the lowest ranks, below limit, and some others.
 	sample []sampledRow
 	limit  float64
+	steps  int // see step
 }
 
 type columnCounter struct {
@@ -105,6 +108,13 @@ func NewCollector(o Options) *Collector {
 	return c
 }
 
+// step is called for each small piece of work.
+func (c *Collector) step() {
+	if c.steps++; c.steps%256 == 0 && c.options.Yield != nil {
+		c.options.Yield()
+	}
+}
+
 // BeginPart says that the next rows are those of another part of the table, each of which
 // stands for so many. Parts are shown in the order of their rows.
 func (c *Collector) BeginPart(weight float64) {
@@ -122,6 +132,7 @@ func (c *Collector) Add(values []types.Datum, bytes int) {
 	c.bytes += int64(bytes)
 	c.hashes = c.hashes[:0]
 	for i := range c.columns {
+		c.step()
 		t, column := c.options.Columns[i].Type, &c.columns[i]
 		h := types.HashTo(0, t, values[i])
 		c.hashes = append(c.hashes, h)
@@ -177,7 +188,7 @@ func (c *Collector) thin() {
 	if len(c.sample) <= c.capacity {
 		return
 	}
-	slices.SortFunc(c.sample, func(a, b sampledRow) int { return cmp.Compare(a.rank, b.rank) })
+	slices.SortFunc(c.sample, func(a, b sampledRow) int { c.step(); return cmp.Compare(a.rank, b.rank) })
 	clear(c.sample[c.capacity:])
 	c.sample = c.sample[:c.capacity]
 	c.limit = c.sample[c.capacity-1].rank
@@ -187,7 +198,7 @@ func (c *Collector) thin() {
 // share was shown. Nothing may be added afterwards.
 func (c *Collector) Finish(rows, share float64) *Table {
 	c.thin()
-	slices.SortFunc(c.sample, func(a, b sampledRow) int { return cmp.Compare(a.number, b.number) })
+	slices.SortFunc(c.sample, func(a, b sampledRow) int { c.step(); return cmp.Compare(a.number, b.number) })
 	t := &Table{Rows: rows}
 	if c.rows > 0 {
 		t.Width = float64(c.bytes) / float64(c.rows)
@@ -201,7 +212,7 @@ func (c *Collector) Finish(rows, share float64) *Table {
 	return t
 }
 
-// sampledValue is a value of a column with its row's place in the sample.
+// sampledValue is a value of a column with its row's place among those of the sample that have one.
 type sampledValue struct {
 	value types.Datum
 	row   int
@@ -226,17 +237,20 @@ func (c *Collector) column(i int, rows, share float64) *Column {
 	}
 	values := make([]sampledValue, 0, len(c.sample))
 	for n := range c.sample {
+		c.step()
 		if v := c.sample[n].values[i]; !v.Null {
-			values = append(values, sampledValue{v, n})
+			values = append(values, sampledValue{v, len(values)})
 		}
 	}
 	if len(values) == 0 {
 		return s
 	}
-	slices.SortStableFunc(values, orderOf(o.Type))
+	order := orderOf(o.Type)
+	slices.SortFunc(values, func(a, b sampledValue) int { c.step(); return cmp.Or(order(a, b), a.row-b.row) })
 	s.Correlation = correlation(values)
 	var runs []run
 	for n := range values {
+		c.step()
 		if n == 0 || types.Compare(o.Type, values[n-1].value, values[n].value) != 0 {
 			runs = append(runs, run{first: n})
 		}
@@ -307,16 +321,9 @@ func correlation(values []sampledValue) float64 {
 	if n < 2 {
 		return 0
 	}
-	// The rows' places among those with a value are 0, 1, …, like the values'.
-	places := make([]int, 0, len(values))
-	for _, v := range values {
-		places = append(places, v.row)
-	}
-	slices.Sort(places)
 	products := 0.0
 	for i, v := range values {
-		at, _ := slices.BinarySearch(places, v.row)
-		products += float64(i) * float64(at)
+		products += float64(i) * float64(v.row)
 	}
 	sum, squares := n*(n-1)/2, n*(n-1)*(2*n-1)/6
 	return (n*products - sum*sum) / (n*squares - sum*sum)

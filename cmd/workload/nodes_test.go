@@ -1,0 +1,81 @@
+package workload
+
+import (
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+)
+
+// TestTPCHOnThreeNodes: the answers are PostgreSQL's at scale 0.1, and what moves between the nodes
+// is much less than what they read.
+func TestTPCHOnThreeNodes(t *testing.T) {
+	const scale = 0.1
+	var answers [TPCHQueries + 1]string // of Cairn, which comes first
+	onBoth(t, 3, 2, func(t *testing.T, pool *pgxpool.Pool) {
+		if err := LoadTPCH(t.Context(), pool, scale, func(string) {}); err != nil {
+			t.Fatal(err)
+		}
+		cairn := answers[1] == ""
+		if cairn {
+			answerOf(t, pool, "ALTER TABLE lineitem SPLIT AT VALUES (100000), (200000), (300000), (400000), (500000)")
+			answerOf(t, pool, "ALTER TABLE orders SPLIT AT VALUES (200000), (400000)")
+		}
+		for number := 1; number <= TPCHQueries; number++ {
+			if answer := answerOf(t, pool, TPCHQuery(number, scale)); cairn {
+				answers[number] = answer
+			} else if answer != answers[number] {
+				t.Errorf("query %d\nCairn:\n%s\nPostgreSQL:\n%s", number, answers[number], answer)
+			}
+		}
+		if cairn {
+			checkMoved(t, pool, scale)
+		}
+	})
+}
+
+func checkMoved(t *testing.T, pool *pgxpool.Pool, scale float64) {
+	explain := func(query string) (plan string, read, moved int) {
+		plan = answerOf(t, pool, "EXPLAIN (ANALYZE, DISTSQL) "+query)
+		sum := func(pattern string) (bytes int) {
+			for _, found := range regexp.MustCompile(pattern+` bytes=(\d+)`).FindAllStringSubmatch(plan, -1) {
+				n, _ := strconv.Atoi(found[1])
+				bytes += n
+			}
+			return bytes
+		}
+		return plan, sum(`KV Reads: \S+`), sum(`Between Nodes:`)
+	}
+	for number := 1; number <= TPCHQueries && testing.Verbose(); number++ {
+		_, read, moved := explain(TPCHQuery(number, scale))
+		t.Logf("query %d reads %.1f MB, and moves %.2f MB", number, float64(read)/1e6, float64(moved)/1e6)
+	}
+	const joined = " FROM lineitem JOIN supplier ON l_suppkey = s_suppkey "
+	for there, query := range map[string]string{
+		"Filter, Partial Aggregate":    TPCHQuery(1, scale),
+		"Hash Join, Partial Aggregate": "SELECT s_nationkey, sum(l_quantity)" + joined + "GROUP BY 1",
+		"Join Keys":                    "SELECT s_name, l_comment" + joined + "WHERE s_nationkey = 1",
+	} {
+		if plan, read, moved := explain(query); moved > read/50 || !strings.Contains(plan, there) || !strings.Contains(plan, "Ranges: ") {
+			t.Errorf("%s\nreads %d bytes and moves %d; at leaseholders there should be %s:\n%s", query, read, moved, there, plan)
+		}
+	}
+}
+
+// answerOf returns a statement's rows as text.
+func answerOf(t *testing.T, pool *pgxpool.Pool, statement string) string {
+	t.Helper()
+	rows, _ := pool.Query(t.Context(), statement, pgx.QueryExecModeSimpleProtocol) // rows has the error
+	var b strings.Builder
+	for rows.Next() {
+		fmt.Fprintf(&b, "%q\n", rows.RawValues())
+	}
+	if err := rows.Err(); err != nil {
+		t.Fatalf("%v\n%s", err, statement)
+	}
+	return b.String()
+}
