@@ -11,12 +11,12 @@ RACE     := ./txn/... ./kv/... ./raftstore/... ./pgwire/... ./sql/catalog/... ./
 RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFindsWhatWasChanged|TestCrashWhileASnapshotComesIn|TestWritersBesideManySplits|TestJoins|TestSpill$$
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
-.PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-idle bench-splits bench-fourth-node clean allocator-sim
+.PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-idle bench-splits bench-fourth-node bench-analysis profile clean allocator-sim
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-build: ## build bin/cairn
+build: ## build bin/cairn, optimized by a profile
 	@mkdir -p bin
 	$(GO) build -ldflags '$(LDFLAGS)' -o bin/cairn ./cmd/cairn
 
@@ -40,6 +40,8 @@ deps:
 	  $$sudo apt-get update -q && $$sudo env DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends $$missing; \
 	fi
 
+# A build by the profile takes minutes longer, and shares nothing with those of tests.
+run demo test unit cluster-test lint: export GOFLAGS := $(shell $(GO) env GOFLAGS) -pgo=off
 test: deps lint unit race simulation cluster-test ## install what the tests need, then run all that CI runs
 
 unit:
@@ -82,10 +84,10 @@ BENCHSTAT := golang.org/x/perf/cmd/benchstat@v0.0.0-20260908200009-22c9c6c9d4da
 RECORDED  := test/performance/benchmarks.txt
 
 bench: ## benchmarks of the hot paths
-	$(GO) test -run '^$$' -bench . -benchmem $(HOT)
+	$(GO) test -run '^$$' -short -bench . -benchmem $(HOT)
 
 bench-record: ## run them several times and record that, for bench-check
-	$(GO) test -run '^$$' -bench . -benchmem -count 6 -benchtime 50ms $(HOT) | grep -E '^(goos|goarch|pkg|cpu|Benchmark)' > $(RECORDED)
+	$(GO) test -run '^$$' -short -bench . -benchmem -count 6 -benchtime 50ms $(HOT) | grep -E '^(goos|goarch|pkg|cpu|Benchmark)' > $(RECORDED)
 
 bench-check: ## run them several times and say what became slower since the record
 	@mkdir -p bin
@@ -117,6 +119,12 @@ bench-splits: ## what clients notice of CAIRN_BENCH_SPLITS splits (10,000) of th
 
 bench-fourth-node: ## how fast CAIRN_BENCH_MIB of data (1,024) go to a node that joins, and what clients notice
 	$(GO) test -run '^$$' -bench FourthNode -benchtime 1x -timeout 2h ./test/cluster
+
+bench-analysis: ## what clients notice of statistics being collected
+	$(GO) test -run '^$$' -bench BesideAnalysis -benchtime 1x -v ./pgwire
+
+profile: ## renew the profile that builds are optimized by: a minute of a node (HTTP=host:port) under pgbench and TPC-H
+	$(GO) tool pprof -proto -seconds 60 -output cmd/cairn/default.pgo http://$(HTTP)/debug/pprof/profile
 
 clean: ## remove bin/; never touches data
 	rm -rf bin
