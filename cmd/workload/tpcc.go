@@ -11,7 +11,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
-	"golang.org/x/sync/errgroup"
 )
 
 // TPCCScale is how large TPC-C's tables are. The specification fixes all but the
@@ -77,23 +76,30 @@ func LoadTPCC(ctx context.Context, pool *pgxpool.Pool, scale TPCCScale, say func
 			return err
 		}
 	}
-	g, loading := errgroup.WithContext(ctx)
-	g.SetLimit(int(pool.Config().MaxConns))
-	g.Go(func() error {
-		l := newTPCCLoader(scale, 0)
-		return copyTable(loading, pool, "item", scale.Items, l.item)
-	})
-	for w := 1; w <= scale.Warehouses; w++ {
-		g.Go(func() error {
-			if err := newTPCCLoader(scale, w).load(loading, pool); err != nil {
-				return err
-			}
-			say(fmt.Sprintf("warehouse %d of %d", w, scale.Warehouses))
-			return nil
-		})
-	}
-	if err := g.Wait(); err != nil {
+	if err := copyTable(ctx, pool, "item", scale.Items, newTPCCLoader(scale, 0).item); err != nil {
 		return err
+	}
+	var warehouses [][]tpccPart
+	for w := 1; w <= scale.Warehouses; w++ {
+		warehouses = append(warehouses, newTPCCLoader(scale, w).parts())
+	}
+	// One COPY a table, as in a dump: an empty table takes rows fastest.
+	for t, table := range warehouses[0] {
+		count := 0
+		for _, parts := range warehouses {
+			count += parts[t].count
+		}
+		w, first := 0, 0
+		err := copyTable(ctx, pool, table.name, count, func(b []byte, i int) []byte {
+			if i-first == warehouses[w][t].count {
+				w, first = w+1, i
+			}
+			return warehouses[w][t].row(b, i-first)
+		})
+		if err != nil {
+			return err
+		}
+		say(fmt.Sprintf("%s: %d rows", table.name, count))
 	}
 	finish := slices.Clone(tpccIndexes)
 	for _, table := range tpccTables {
@@ -117,7 +123,14 @@ func newTPCCLoader(scale TPCCScale, warehouse int) *tpccLoader {
 	return &tpccLoader{scale: scale, warehouse: warehouse, random: r, letters: newLetters(r)}
 }
 
-func (l *tpccLoader) load(ctx context.Context, pool *pgxpool.Pool) error {
+// tpccPart is the rows that a table has of one warehouse, to be made in order.
+type tpccPart struct {
+	name  string
+	count int
+	row   func(b []byte, i int) []byte
+}
+
+func (l *tpccLoader) parts() []tpccPart {
 	orders := tpccDistricts * l.scale.Customers
 	// Each customer has one order, in an order of chance (clause 4.3.3.1).
 	customers := make([][]int, tpccDistricts)
@@ -130,11 +143,7 @@ func (l *tpccLoader) load(ctx context.Context, pool *pgxpool.Pool) error {
 		lines += l.lines[len(l.lines)-1]
 	}
 	waiting := l.scale.Customers - l.scale.delivered()
-	for _, table := range []struct {
-		name  string
-		count int
-		row   func(b []byte, i int) []byte
-	}{
+	return []tpccPart{
 		{"warehouse", 1, l.warehouseRow},
 		{"district", tpccDistricts, l.district},
 		{"stock", l.scale.Items, l.stock},
@@ -152,12 +161,7 @@ func (l *tpccLoader) load(ctx context.Context, pool *pgxpool.Pool) error {
 			return fmt.Appendf(b, "%d\t%d\t%d", l.warehouse, i/waiting+1, l.scale.delivered()+i%waiting+1)
 		}},
 		{"order_line", lines, l.orderLine},
-	} {
-		if err := copyTable(ctx, pool, table.name, table.count, table.row); err != nil {
-			return err
-		}
 	}
-	return nil
 }
 
 // loadTime is when everything that is loaded happened.

@@ -92,7 +92,7 @@ func writeOthers(b *strings.Builder, r *Results) {
 		}
 		if !header {
 			header = true
-			b.WriteString("\n## Beside rates\n\nMemory is that of the largest node after the runs of pgbench, processor time that of all, the start that of one node whose data is there already, up to the first answer.\n\n")
+			b.WriteString("\n## Beside rates\n\nMemory is that of the largest node after the runs of pgbench, processor time at rest that of all in the half minute that begins 45 s after them, the start that of one node whose data is there already, up to the first answer.\n\n")
 			b.WriteString("| | nodes | Cairn | PostgreSQL | | run |\n|---|---|---|---|---|---|\n")
 		}
 		fmt.Fprintf(b, "| %s | %d | %s | %s | %s | %d |\n", row.Workload, row.Nodes, figure(row.Cairn), figure(row.Postgres), row.Unit, row.Run)

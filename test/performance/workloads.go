@@ -66,7 +66,7 @@ var families = []family{
 	}},
 	{name: "sysbench", needs: "sysbench", from: "Debian's sysbench", load: loadSysbench, workloads: sysbenchJobs()},
 	{name: "YCSB", load: loadYCSB, workloads: ycsbJobs()},
-	{name: "TPC-C", nodes: 1, load: loadTPCC, workloads: []job{
+	{name: "TPC-C", load: loadTPCC, workloads: []job{
 		{name: "10 warehouses", unit: perSecond, clients: []int{chartClients}, run: ours(func() (workload.Workload, error) { return &workload.TPCC{}, nil })},
 		{name: "conditions of consistency that hold", unit: "of 12", clients: []int{0}, run: checkTPCC},
 	}},
