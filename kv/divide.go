@@ -529,7 +529,8 @@ func (r *Router) sendParts(ctx context.Context, b *kvpb.BatchRequest, parts []*p
 		total.Now = total.Now.Max(responses[i].Now)
 	}
 	slices.SortStableFunc(order, func(a, b *part) int {
-		return bytes.Compare(a.known.descriptor.Start, b.known.descriptor.Start)
+		// Not by their starts: that of an outdated descriptor may lie anywhere before.
+		return bytes.Compare(a.known.descriptor.End, b.known.descriptor.End)
 	})
 	for _, p := range order {
 		for i, index := range p.indexes {

@@ -90,19 +90,28 @@ func (r *Router) Learn(infos ...kvpb.RangeInfo) {
 // nothing took effect.
 var errDivideAgain = errors.New("the range has changed")
 
-// Ranges returns what this node has heard of the ranges that hold a span's keys, in order:
-// for dividing work, as all of it may have changed.
-func (r *Router) Ranges(ctx context.Context, span kvpb.Span) ([]kvpb.RangeInfo, error) {
-	var infos []kvpb.RangeInfo
-	for key := span.Key; bytes.Compare(key, span.EndKey) < 0; {
-		known, err := r.find(ctx, key)
+// Place is the keys of a span that one range holds, and the node that serves it; 0: not known.
+type Place struct {
+	kvpb.Span
+	Node kvpb.NodeID
+}
+
+// Places divides a span by what this node has heard of its ranges. Each key is in exactly one place,
+// also where what was heard is of different times and overlaps; all else may have changed.
+func (r *Router) Places(ctx context.Context, span kvpb.Span) ([]Place, error) {
+	var places []Place
+	for bytes.Compare(span.Key, span.EndKey) < 0 {
+		known, err := r.find(ctx, span.Key)
 		if err != nil {
 			return nil, err
 		}
-		infos = append(infos, kvpb.RangeInfo{Descriptor: known.descriptor, Leaseholder: known.leaseholder})
-		key = known.descriptor.End
+		place := Place{span, known.leaseholder.Node}
+		if bytes.Compare(known.descriptor.End, span.EndKey) < 0 {
+			place.EndKey = known.descriptor.End
+		}
+		places, span.Key = append(places, place), place.EndKey
 	}
-	return infos, nil
+	return places, nil
 }
 
 // find returns the range that holds key.

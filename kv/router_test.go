@@ -556,3 +556,28 @@ func TestLookUpsVisitEachRangeOnce(t *testing.T) {
 		}
 	}
 }
+
+// TestNewsOfRangesOverlap: the router knows [e,f), and the directory still says [d,g).
+func TestNewsOfRangesOverlap(t *testing.T) {
+	c, r := table(t)
+	c.split("\x04e", false)
+	c.split("\x04f", false)
+	r.Learn(kvpb.RangeInfo{Descriptor: c.ranges[3].descriptor})
+	span := kvpb.Span{Key: []byte("\x04e"), EndKey: []byte("\x04i")}
+	places, err := r.Places(t.Context(), span)
+	var bounds []string
+	for _, p := range places {
+		bounds = append(bounds, string(p.Key[1:])+string(p.EndKey[1:]))
+	}
+	if !slices.Equal(bounds, []string{"ef", "fg", "gi"}) {
+		t.Errorf("places %v, %v", bounds, err)
+	}
+	response, err := r.Send(t.Context(), &kvpb.BatchRequest{Header: kvpb.Header{Txn: &kvpb.Transaction{}},
+		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := rowKeys(&response.Responses[0]); got != "efgh" {
+		t.Errorf("a scan finds %s", got)
+	}
+}

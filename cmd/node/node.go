@@ -8,7 +8,6 @@
 package node
 
 import (
-	"bytes"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -304,19 +303,13 @@ func (n *Node) startKV(running context.Context) error {
 // parts divides a span by the nodes that serve it. Where that can't be told now, this one
 // shall do the work.
 func (n *Node) parts(ctx context.Context, span kvpb.Span) []exec.Part {
-	ranges, err := n.router.Ranges(ctx, span)
+	places, err := n.router.Places(ctx, span)
 	if err != nil {
 		return []exec.Part{{Span: span, Node: n.identity.Node, Here: true}}
 	}
-	parts := make([]exec.Part, len(ranges))
-	for i, r := range ranges {
-		parts[i] = exec.Part{Span: kvpb.Span{Key: r.Descriptor.Start, EndKey: r.Descriptor.End}, Node: r.Leaseholder.Node, Here: r.Leaseholder.Node == n.identity.Node}
-		if bytes.Compare(parts[i].Key, span.Key) < 0 {
-			parts[i].Key = span.Key
-		}
-		if bytes.Compare(parts[i].EndKey, span.EndKey) > 0 {
-			parts[i].EndKey = span.EndKey
-		}
+	parts := make([]exec.Part, len(places))
+	for i, p := range places {
+		parts[i] = exec.Part{Span: p.Span, Node: p.Node, Here: p.Node == n.identity.Node}
 	}
 	return parts
 }
