@@ -3,6 +3,7 @@ package mvcc
 import (
 	"bytes"
 	"encoding/binary"
+	"hash/crc32"
 	"math/bits"
 	"math/rand/v2"
 
@@ -29,7 +30,9 @@ func DiskUsage(e *engine.State) Usage {
 // every space bytes on the disk one, at random but always the same. So a part's chance is
 // proportional to its size; one that was picked several times is there as often.
 func Sample(usage Usage, start, end []byte, partBytes, space uint64) ([]Part, error) {
-	s := sampling{usage: usage, origin: start, partBytes: partBytes, space: max(space, 1), random: rand.New(rand.NewPCG(1, 1))}
+	// Each span draws for itself: else of many that are smaller than space all would be picked, or none.
+	random := rand.New(rand.NewPCG(uint64(crc32.ChecksumIEEE(start)), 1))
+	s := sampling{usage: usage, origin: start, partBytes: partBytes, space: max(space, 1), random: random}
 	total, err := usage(start, end)
 	if err != nil {
 		return nil, err

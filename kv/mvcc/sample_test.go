@@ -54,3 +54,19 @@ func TestSample(t *testing.T) {
 		t.Errorf("%d looks at the disk", calls)
 	}
 }
+
+// TestSampleOfSmallSpans: of spans that take a tenth of the space between two picks, a tenth is picked.
+func TestSampleOfSmallSpans(t *testing.T) {
+	picked := 0
+	for i := range 3000 {
+		start := []byte{byte(i >> 8), byte(i)}
+		parts, err := Sample(func(_, _ []byte) (uint64, error) { return 100, nil }, start, append(start, 0xff), 100, 1000)
+		if err != nil {
+			t.Fatal(err)
+		}
+		picked += len(parts)
+	}
+	if picked < 250 || picked > 350 {
+		t.Errorf("%d of 3000 are picked", picked)
+	}
+}

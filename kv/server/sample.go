@@ -23,14 +23,8 @@ func (s *Server) sample(ctx context.Context, r *replica, q *kvpb.Request, a *kvp
 	}
 	if q.Delta > 0 {
 		// What is in memory only has no size yet.
-		flushed, err := s.Engines.State.AsyncFlush()
-		if err != nil {
+		if err := s.Engines.FlushMost(ctx); err != nil {
 			return err
-		}
-		select {
-		case <-flushed:
-		case <-ctx.Done():
-			return ctx.Err()
 		}
 	}
 	usage := mvcc.DiskUsage(s.Engines.State)

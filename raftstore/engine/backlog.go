@@ -1,6 +1,9 @@
 package engine
 
-import "sync/atomic"
+import (
+	"context"
+	"sync/atomic"
+)
 
 // backlog counts what State has in memory only. What a burst of writes leaves there would stay
 // until the memtable is full or somebody needs it flushed, who then pays for it; till then the logs
@@ -8,6 +11,9 @@ import "sync/atomic"
 type backlog struct {
 	bytes  atomic.Int64 // since a flush began
 	before atomic.Int64 // bytes at the last look
+
+	total   atomic.Int64 // bytes since State was opened
+	flushed atomic.Int64 // those of them that FlushMost knows to be in tables
 }
 
 // A burst has left at least burstBytes, and is over when less than a calmShare of that has come
@@ -17,8 +23,34 @@ const (
 	calmShare  = 32
 )
 
-// NoteWritten counts bytes that were written to State, for BurstIsOver.
-func (e *Engines) NoteWritten(bytes int) { e.backlog.bytes.Add(int64(bytes)) }
+// NoteWritten counts bytes that were written to State, for BurstIsOver and FlushMost.
+func (e *Engines) NoteWritten(bytes int) {
+	e.backlog.bytes.Add(int64(bytes))
+	e.backlog.total.Add(int64(bytes))
+}
+
+// negligibleBytes are not worth a flush, and the compaction that follows it.
+const negligibleBytes = 256 << 10
+
+// FlushMost returns when all but negligibleBytes of what was written to State is in its tables.
+// It may be called for one range after the other.
+func (e *Engines) FlushMost(ctx context.Context) error {
+	total := e.backlog.total.Load()
+	if total-e.backlog.flushed.Load() <= negligibleBytes {
+		return nil
+	}
+	flushed, err := e.State.AsyncFlush()
+	if err != nil {
+		return err
+	}
+	select {
+	case <-flushed:
+		e.backlog.flushed.Store(total)
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
 
 // BurstIsOver reports, once, that State should be flushed: it has much in memory, and little
 // of that has come since the last call, which was a second or two ago.
