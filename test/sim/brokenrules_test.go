@@ -24,8 +24,9 @@ type brokenRule struct {
 	scenario Scenario
 }
 
-// seedsTried is how many are tried before the rule counts as not missed.
-const seedsTried = 10
+// seedsTried is how many are tried before the rule counts as not missed. Runs are not
+// exactly repeatable, and some rules show in one of three only.
+const seedsTried = 40
 
 func only(w func() workload.Workload) func() []workload.Workload {
 	return func() []workload.Workload { return []workload.Workload{w()} }
@@ -159,6 +160,7 @@ func TestWithRuleBroken(t *testing.T) {
 	b := brokenRules[at]
 	b.scenario.Name = "broken: " + b.rule.String()
 	b.scenario.Prepared = func() { rule.Break(b.rule) }
+	go exitOnFailure(t)
 	for seed := range uint64(seedsTried) {
 		fmt.Printf("trying seed %d\n", seed+1)
 		Run(t, b.scenario, seed+1)
@@ -167,6 +169,19 @@ func TestWithRuleBroken(t *testing.T) {
 			return
 		}
 	}
+}
+
+// exitOnFailure ends the process at the first complaint. The rest of the run has nothing
+// to add, and a cluster whose logs contradict each other may never get to its end.
+func exitOnFailure(t *testing.T) {
+	for ticks := time.Tick(100 * time.Millisecond); !t.Failed(); {
+		select {
+		case <-ticks:
+		case <-t.Context().Done():
+			return
+		}
+	}
+	os.Exit(1)
 }
 
 // TestBrokenRulesAreNoticed breaks each rule and has the simulation notice it:
