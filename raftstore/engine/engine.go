@@ -202,7 +202,7 @@ func Open(o Options) (*Engines, error) {
 	if o.Fatal == nil {
 		o.Fatal = func(err error) { panic(err) }
 	}
-	e.FS = &watchedFS{FS: o.FS, watch: &e.watch, fatal: o.Fatal}
+	e.FS = &watchedFS{FS: &zeroingFS{o.FS}, watch: &e.watch, fatal: o.Fatal}
 	e.reclaimer = newReclaimer(e.FS, e.Full)
 	o.FS = e.reclaimer
 	e.options = o

@@ -3,7 +3,6 @@ package engine
 import (
 	"errors"
 	"fmt"
-	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -129,7 +128,7 @@ type watchedFile struct {
 // written ends the process for an error of a write-ahead log. Where that returns,
 // the process has ended for everybody else, and goes on for itself as if nothing were.
 func (f *watchedFile) written(err error) error {
-	if err == nil || !strings.HasSuffix(f.path, ".log") {
+	if err == nil || !isWriteAheadLog(f.path) {
 		return err
 	}
 	if errors.Is(err, syscall.ENOSPC) {
