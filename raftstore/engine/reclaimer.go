@@ -3,6 +3,7 @@ package engine
 import (
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -16,25 +17,34 @@ import (
 // A table loses its name at once and is kept open, so that a crash leaves nothing behind.
 type reclaimer struct {
 	vfs.FS
-	hurry   func() bool   // the room is needed now
-	removed chan vfs.File // when it is full, tables go at once
+	hurry   func() bool       // the room is needed now
+	removed chan removedTable // when it is full, tables go at once
+	owed    atomic.Int64      // bytes of the tables that wait or shrink
 	stop    chan struct{}
 	done    sync.WaitGroup
 }
 
-// So many tables may wait, and so much of one goes after each pause.
+// removedTable is a file that has lost a name.
+type removedTable struct {
+	vfs.File
+	sizeBytes int64
+}
+
+// So many tables may wait: those of a few ranges. They shrink by reclaimBytes at least every
+// reclaimPause, and so fast that all would be gone within reclaimTime.
 const (
-	reclaimQueue = 32
+	reclaimQueue = 512
 	reclaimBytes = 256 << 10
-	reclaimPause = 10 * time.Millisecond
+	reclaimPause = 50 * time.Millisecond
+	reclaimTime  = time.Minute
 )
 
 func newReclaimer(fs vfs.FS, hurry func() bool) *reclaimer {
-	r := &reclaimer{FS: fs, hurry: hurry, removed: make(chan vfs.File, reclaimQueue), stop: make(chan struct{})}
+	r := &reclaimer{FS: fs, hurry: hurry, removed: make(chan removedTable, reclaimQueue), stop: make(chan struct{})}
 	r.done.Go(func() {
-		for f := range r.removed {
-			r.shrink(f)
-			_ = f.Close() // nothing of it is wanted
+		for t := range r.removed {
+			r.shrink(t)
+			r.release(t)
 		}
 	})
 	return r
@@ -42,28 +52,34 @@ func newReclaimer(fs vfs.FS, hurry func() bool) *reclaimer {
 
 // Remove implements vfs.FS.
 func (r *reclaimer) Remove(name string) error {
-	if !strings.HasSuffix(name, ".sst") || !r.isLarge(name) {
+	if !strings.HasSuffix(name, ".sst") {
+		return r.FS.Remove(name)
+	}
+	info, err := r.Stat(name)
+	if err != nil || info.Sys() == nil || info.Size() <= 2*reclaimBytes { // on no real disk, or small
 		return r.FS.Remove(name)
 	}
 	f, err := r.OpenReadWrite(name, vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return r.FS.Remove(name)
 	}
+	t := removedTable{f, info.Size()}
+	r.owed.Add(t.sizeBytes)
 	if err = r.FS.Remove(name); err == nil {
 		select {
-		case r.removed <- f:
+		case r.removed <- t:
 			return nil
 		default:
 		}
 	}
-	_ = f.Close()
+	r.release(t)
 	return err
 }
 
-// isLarge reports whether a file is on a real disk and takes several steps.
-func (r *reclaimer) isLarge(name string) bool {
-	info, err := r.Stat(name)
-	return err == nil && info.Sys() != nil && info.Size() > 2*reclaimBytes
+// release gives back what is left of a table.
+func (r *reclaimer) release(t removedTable) {
+	_ = t.Close() // nothing of it is wanted
+	r.owed.Add(-t.sizeBytes)
 }
 
 // shrink cuts a file down, unless it has another name still: in a checkpoint, or a backup.
@@ -74,7 +90,7 @@ func (r *reclaimer) shrink(f vfs.File) {
 	}
 	for size := stat.Size - reclaimBytes; size > 0 && !r.hurry() && syscall.Ftruncate(int(f.Fd()), size) == nil; size -= reclaimBytes {
 		select {
-		case <-time.After(reclaimPause):
+		case <-time.After(min(reclaimPause, reclaimTime/time.Duration(r.owed.Load()/reclaimBytes))):
 		case <-r.stop:
 			return
 		}

@@ -42,3 +42,24 @@ func TestTablesShrinkOnceTheirLastNameIsGone(t *testing.T) {
 		}
 	})
 }
+
+func TestTablesShrinkFasterTheMoreWaits(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "1.sst")
+	synctest.Test(t, func(t *testing.T) {
+		watched, err := os.Create(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer watched.Close()
+		const size = 4 << 30 // of a hole
+		r := newReclaimer(vfs.Default, func() bool { return false })
+		defer r.close()
+		if err := errors.Join(watched.Truncate(size), r.Remove(name)); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(reclaimTime / 4)
+		if info, _ := watched.Stat(); info.Size() < size/10*7 || info.Size() > size/10*8 {
+			t.Errorf("%d of %d bytes are left after a quarter of the time", info.Size(), size)
+		}
+	})
+}
