@@ -39,6 +39,8 @@ const (
 	// watchBytes is the size of a log whose followers are looked at.
 	watchBytes   = 4 << 20
 	givenUpTicks = 50
+	// flushTicks is how long an idle replica waits for the flush that lets it drop its log and sleep.
+	flushTicks = 50
 	// roomPatience is how long a proposal waits for room. After it the proposal
 	// goes on where a follower is behind, and is rejected where the store is full
 	// of others.
@@ -228,7 +230,7 @@ func (r *Replica) truncate(to uint64) {
 		to = min(to, durable.index)
 	}
 	if to <= r.log.truncatedIndex {
-		stuck := r.log.bytes > 4*truncateBytes && durable.index <= r.log.truncatedIndex
+		stuck := (r.log.bytes > 4*truncateBytes || r.quiet >= flushTicks) && durable.index <= r.log.truncatedIndex
 		r.mu.Unlock()
 		if stuck {
 			// State's memtable has not filled up for long: flush it.

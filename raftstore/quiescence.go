@@ -104,13 +104,14 @@ func (r *Replica) tick() (awake, electing bool) {
 	}
 	r.tickRaftLocked()
 	leads, leaderless := r.leads(), r.leaderless
-	watched := r.log.bytes > watchBytes || r.backlogged.Load()
+	long := r.log.bytes > truncateBytes || r.backlogged.Load()
+	watched := long || r.log.bytes > watchBytes
 	if leaderless > unheardTicks && len(r.proposals) > 0 {
 		r.giveUpLocked()
 	}
 	r.commits.due = len(r.commits.messages) > 0
 	idle, ready := r.isIdleLocked(), r.commits.due || r.node.HasReady()
-	if !ready && idle && r.restLocked() && !watched && r.maySleepLocked() {
+	if !ready && idle && r.restLocked() && !long && r.maySleepLocked() {
 		r.awake = false
 		r.inbox, r.proposals = nil, nil // both are empty; very many replicas sleep
 		r.mu.Unlock()

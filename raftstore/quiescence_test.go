@@ -83,6 +83,21 @@ func TestIdleGroupsSleepAndKeepTheirLease(t *testing.T) {
 	})
 }
 
+func TestGroupsSleepWhateverTheirLogsHold(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		net := newNetwork(11)
+		machines := newMachines(t, net, 3)
+		defer stopMachines(machines, net)
+		replicate(t, machines, 1)
+		for range 5 {
+			if err := put(holder(t, machines, 1), "a", string(make([]byte, truncateBytes/3))); err != nil {
+				t.Fatal(err)
+			}
+			awaitSleep(t, machines, 1)
+		}
+	})
+}
+
 // TestFollowersOfASleepingLeaderTakeOver: it is cut off, or its store is
 // killed.
 func TestFollowersOfASleepingLeaderTakeOver(t *testing.T) {
