@@ -121,7 +121,7 @@ func TestRandomPartitions(t *testing.T) {
 // if it has something volatile.
 func TestRandomSubqueries(t *testing.T) {
 	d := newDrawing(t)
-	for range *randomQueries {
+	for range 2 * *randomQueries {
 		query := d.one(
 			"select a.id, (select b.id %s order by b.amount desc, b.id limit 1) from small a",
 			"select a.id, x.* from small a left join lateral (select b.id, b.k %s order by b.text nulls first, 1 limit 1) x on x.k > 200",
@@ -132,8 +132,18 @@ func TestRandomSubqueries(t *testing.T) {
 			"select a.id, case (select count(*) %s) when 0 then 'none' when 1 then 'one' end from small a",
 			"select a.id, case (select b.part %s order by b.amount, b.id limit 1) when 2 then 'two' when 1 then 'one' end from small a",
 			"select a.id, (select count(*) %s) from small a",
+			"select a.id, x.* from small a, lateral (select b.id %s order by b.amount, b.id limit "+d.one("0 offset 1", "3", "2 offset 1")+") x",
+			"select a.id, x.* from small a left join lateral (select b.part %s order by 1 offset "+d.one("0", "2")+" fetch first "+d.one("1", "2")+" rows with ties) x on true",
+			"select a.id, (select b.id %s order by b.day, b.id limit 1 offset 1), (select 1 %[1]s limit 1) from small a",
+			"select a.id from small a where exists (select %s limit 5 offset 1)",
+			"select a.id, x.* from small a, lateral (select b.part %s "+d.one("union", "intersect", "except")+d.one("", " all")+" select b.id %% 7 %[1]s) x",
+			"select a.id from small a where a.part "+d.one("", "not")+" in (select b.part %s "+d.one("union", "except")+" select c.id %% 7 from medium c where a.k = c.k)",
+			"select a.id, case when a.part > 2 then (select sum(b.k) %s) else coalesce(a.k, (select min(b.id) %[1]s)) end from small a",
+			"select a.id, case when (select count(*) %s) < 2 then (select b.id %[1]s) end from small a",
+			"select a.id, a.part "+d.one("in", "not in", "< any", ">= all")+" (select b.part %s) from small a",
+			"select a.id from small a where a.id < 9 or (a.part, a.k) "+d.one("in", "not in")+" (select b.part, b.k %s)",
 		)
-		rows := fmt.Sprintf("from medium b where %s and %s", d.one("b.k = a.k", "b.part = a.part", "b.text = a.text", "length(b.text) = a.part + 150", "b.k < a.k"), d.condition(0, "b", "b", "a"))
+		rows := fmt.Sprintf("from medium b where %s and %s", d.one("b.k = a.k", "b.part = a.part", "b.text = a.text", "b.amount = a.amount", "b.day = a.day", "length(b.text) = a.part + 150", "b.k < a.k"), d.condition(0, "b", "b", "a"))
 		if joined := fmt.Sprintf(query, rows); !slices.Equal(d.rowsOf(joined), d.rowsOf(fmt.Sprintf(query, rows+" and random() >= 0"))) {
 			t.Errorf("seed %d: %s\nhas other rows than row by row", *randomSeed, joined)
 		}
@@ -170,6 +180,7 @@ func TestRandomWays(t *testing.T) {
 		{name: "hash joins, no indexes", disabled: hashed | indexes},
 		{name: "merge joins, sorted groups", disabled: opt.HashJoins | opt.NestedLoops | opt.HashAggregates},
 		{name: "nested loops, indexes", disabled: opt.HashJoins | opt.MergeJoins | opt.SequentialScans},
+		{name: "nested loops, little memory", memory: 384 << 10, disabled: opt.HashJoins | opt.MergeJoins},
 		{name: "batches of 1", batchRows: 1},
 		{name: "batches of 3", batchRows: 3, disabled: hashed},
 		{name: "little memory", memory: 384 << 10, disabled: hashed},

@@ -72,15 +72,15 @@ func (o *optimizer) pullUp(n Node, e exactness) (Node, []Scalar, bool) {
 		}
 	case *Limit:
 		count, known := constantLimit(x)
-		if !known || count == 0 || x.Offset != nil {
+		if !known || count == 0 {
 			break
 		}
-		if e == anyRow {
+		if e == anyRow && x.Offset == nil {
 			return o.pullUp(x.Input, e)
 		}
-		if sorted, ok := x.Input.(*Sort); ok && count == 1 && !x.WithTies {
-			return o.pullUpFirst(sorted)
-		}
+		return o.pullUpLimit(x, count)
+	case *SetOperation:
+		return o.pullUpSetOperation(x)
 	case *Join:
 		return o.pullUpJoin(x, e)
 	}
@@ -97,18 +97,14 @@ func (o *optimizer) pullUpEqualities(n Node) (*Aggregate, []Scalar, bool) {
 	return o.groupByCorrelation(inner, on)
 }
 
-// pullUpFirst is pullUp for ORDER BY … LIMIT 1, which becomes DISTINCT ON what is compared; not
-// where an index may find that one row without reading the others.
-func (o *optimizer) pullUpFirst(x *Sort) (Node, []Scalar, bool) {
-	grouped, on, ok := o.pullUpEqualities(x.Input)
-	if !ok || len(on) == 0 || len(x.Keys) == 0 {
+// pullUpUnindexed is pullUpEqualities for rows that each outer row would have to search all of:
+// something is compared, and no index has it.
+func (o *optimizer) pullUpUnindexed(n Node) (*Aggregate, []Scalar, bool) {
+	grouped, on, ok := o.pullUpEqualities(n)
+	if !ok || len(on) == 0 || queryMayFail(n) { // for rows that nobody searches for
 		return nil, nil, false
 	}
-	var keys []OrderKey
 	compared := columnSetOf(grouped.GroupBy...)
-	for _, id := range grouped.GroupBy {
-		keys = append(keys, OrderKey{ID: id})
-	}
 	if p, ok := grouped.Input.(*Project); ok {
 		for _, item := range p.Items {
 			if used := columnsOf(item.Value); compared.has(item.ID) {
@@ -116,9 +112,94 @@ func (o *optimizer) pullUpFirst(x *Sort) (Node, []Scalar, bool) {
 			}
 		}
 	}
-	first := &DistinctRows{Input: &Sort{Input: grouped.Input, Keys: uniqueKeys(append(keys, x.Keys...))}, On: grouped.GroupBy, Ordered: true}
-	free := freeColumns(first)
-	return first, on, free.empty() && !isIndexed(x.Input, compared) && !indexBeginsWith(x.Input, x.Keys[0].ID)
+	return grouped, on, !isIndexed(n, compared)
+}
+
+// pullUpLimit is pullUp for a LIMIT that ends with a row's number. Rows are counted for each value of
+// what is compared; not where an index may find those few without reading the others.
+func (o *optimizer) pullUpLimit(x *Limit, last int64) (Node, []Scalar, bool) {
+	input, order := x.Input, []OrderKey(nil)
+	if sorted, ok := input.(*Sort); ok {
+		input, order = sorted.Input, sorted.Keys
+	}
+	grouped, on, ok := o.pullUpUnindexed(input)
+	if !ok || len(order) == 0 && x.WithTies || len(order) > 0 && indexBeginsWith(input, order[0].ID) {
+		return nil, nil, false
+	}
+	count, rows := x.Count.(*Constant).Value.I, grouped.Input
+	if count == 0 {
+		return nil, nil, false
+	}
+	if last > 1 || x.WithTies {
+		w := &Window{Input: rows, PartitionBy: grouped.GroupBy, OrderBy: order}
+		number := o.countIn(w, "row_number")
+		place := number
+		if x.WithTies {
+			place = o.countIn(w, "rank")
+		}
+		rows, order = &Filter{Input: w, Conditions: []Scalar{o.compareCount(number, ">", last-count), o.compareCount(place, "<=", last)}}, nil
+	}
+	if count == 1 && !x.WithTies {
+		rows = firstOfEach(rows, grouped.GroupBy, order)
+	}
+	free := freeColumns(rows)
+	return rows, on, free.empty()
+}
+
+// firstOfEach is DISTINCT ON some columns.
+func firstOfEach(n Node, on []ColumnID, order []OrderKey) Node {
+	var keys []OrderKey
+	for _, id := range on {
+		keys = append(keys, OrderKey{ID: id})
+	}
+	return &DistinctRows{Input: &Sort{Input: n, Keys: uniqueKeys(append(keys, order...))}, On: on, Ordered: true}
+}
+
+// countIn adds a built-in function that counts rows to a window, and returns its column.
+func (o *optimizer) countIn(w *Window, name string) ColumnID {
+	id := o.newColumn(name, types.Int8, columnLabel{})
+	w.Functions = append(w.Functions, WindowItem{ID: id, Function: builtIn(types.ResolveFunction(name, nil, nil, false)), Frame: Frame{End: FrameBound{Kind: CurrentRow}}})
+	return id
+}
+
+// compareCount compares a column of type bigint with a number.
+func (o *optimizer) compareCount(id ColumnID, operator string, n int64) Scalar {
+	return &Call{Function: builtIn(types.ResolveOperator(operator, types.Int8, types.Int8)), Operator: operator,
+		Arguments: []Scalar{o.variable(id), &Constant{Value: types.Int(n), T: types.Int8}}}
+}
+
+// builtIn returns a function that can't be missing, whatever the statement says.
+func builtIn(f *types.Bound, err error) *types.Bound {
+	if err != nil {
+		panic(err)
+	}
+	return f
+}
+
+// pullUpSetOperation is pullUp where both sides search for the same outer values: what they compare
+// these with becomes a part of their rows.
+func (o *optimizer) pullUpSetOperation(x *SetOperation) (Node, []Scalar, bool) {
+	left, leftOn, leftOK := o.pullUpUnindexed(x.Left)
+	right, rightOn, rightOK := o.pullUpUnindexed(x.Right)
+	if !leftOK || !rightOK || len(leftOn) != len(rightOn) {
+		return nil, nil, false
+	}
+	s := &SetOperation{Operator: x.Operator, All: x.All, Left: left.Input, Right: right.Input,
+		Columns: slices.Clone(x.Columns), LeftColumns: slices.Clone(x.LeftColumns), RightColumns: slices.Clone(x.RightColumns)}
+	var on []Scalar
+	for i, c := range leftOn {
+		l, leftOuter, _ := o.correlation(c, columnSetOf(left.GroupBy...))
+		r, rightOuter, _ := o.correlation(rightOn[i], columnSetOf(right.GroupBy...))
+		if !equalScalar(leftOuter, rightOuter) || !l.Type().Equal(r.Type()) || o.binder.comparable(l.Type(), 0) != nil {
+			return nil, nil, false
+		}
+		leftID, rightID := l.(*Variable).ID, r.(*Variable).ID
+		id := o.newColumn(o.metadata[leftID-1].Name, l.Type(), columnLabel{})
+		s.Columns, s.LeftColumns, s.RightColumns = append(s.Columns, id), append(s.LeftColumns, leftID), append(s.RightColumns, rightID)
+		on = append(on, substitute(c, map[ColumnID]Scalar{leftID: o.variable(id)}))
+	}
+	free := freeColumns(s)
+	return s, on, free.empty()
 }
 
 // isIndexed reports whether one of some columns is among an index's.

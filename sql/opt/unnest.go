@@ -1,6 +1,7 @@
 package opt
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/types"
@@ -171,60 +172,102 @@ func (o *optimizer) decorrelate(s Scalar, input Node) (Scalar, Node) {
 	if !hasSubquery(s) {
 		return s, input
 	}
-	available := columnSetOf(input.Output()...)
-	out := mapScalar(s, func(x Scalar) Scalar {
+	d := decorrelation{o: o, input: input, available: columnSetOf(input.Output()...)}
+	s = d.replace(s, false)
+	return s, d.input
+}
+
+// decorrelation is decorrelate under way.
+type decorrelation struct {
+	o         *optimizer
+	input     Node      // with the joins so far
+	available columnSet // before them
+}
+
+// replace replaces the subqueries of s; guarded: it may not be evaluated for all rows, or any.
+func (d *decorrelation) replace(s Scalar, guarded bool) Scalar {
+	return mapScalar(s, func(x Scalar) Scalar {
 		switch e := x.(type) {
-		case *Case: // of these two only the first part is sure to be evaluated
-			if len(e.Whens) == 0 {
-				return x
+		case *Case:
+			c := &Case{T: e.T}
+			for i, w := range e.Whens {
+				c.Whens = append(c.Whens, When{Condition: d.replace(w.Condition, guarded || i > 0), Result: d.replace(w.Result, true)})
 			}
-			c := *e
-			c.Whens = slices.Clone(e.Whens)
-			c.Whens[0].Condition, input = o.decorrelate(e.Whens[0].Condition, input)
-			return &c
+			if e.Else != nil {
+				c.Else = d.replace(e.Else, true)
+			}
+			return c
 		case *Coalesce:
-			c := &Coalesce{Arguments: slices.Clone(e.Arguments), T: e.T}
-			c.Arguments[0], input = o.decorrelate(e.Arguments[0], input)
+			c := &Coalesce{T: e.T}
+			for i, a := range e.Arguments {
+				c.Arguments = append(c.Arguments, d.replace(a, guarded || i > 0))
+			}
 			return c
 		case *Subquery:
-			if e.Kind != One && e.Kind != Exists || len(e.Outer) == 0 || !columnSetOf(e.Outer...).within(available) || nodeIsVolatile(e.Query) {
-				return x
-			}
-			if r, ok := o.joined[e]; ok {
-				if columnsOf(r).within(columnSetOf(input.Output()...)) {
-					return r
-				}
-				return x
-			}
-			if r, joined, ok := o.joinSubquery(e, input); ok {
-				input = joined
-				if o.joined == nil {
-					o.joined = map[*Subquery]Scalar{}
-				}
-				o.joined[e] = r
-				return r
-			}
-			return x
+			return d.subquery(e, guarded)
 		}
 		return nil
 	})
-	return out, input
+}
+
+func (d *decorrelation) subquery(e *Subquery, guarded bool) Scalar {
+	o := d.o
+	if e.Kind == Rows || len(e.Outer) == 0 || !columnSetOf(e.Outer...).within(d.available) || nodeIsVolatile(e.Query) {
+		return e
+	}
+	if r, ok := o.joined[e]; ok {
+		if columnsOf(r).within(columnSetOf(d.input.Output()...)) {
+			return r
+		}
+		return e
+	}
+	if guarded && !o.searchesAll(e) {
+		return e
+	}
+	r, joined, ok := o.joinSubquery(e, d.input)
+	if !ok {
+		return e
+	}
+	if o.joined == nil {
+		o.joined = map[*Subquery]Scalar{}
+	}
+	d.input, o.joined[e] = joined, r
+	return r
+}
+
+// searchesAll reports whether a subquery compares plain outer columns with what no index has. As a
+// join it then costs as much as for one row, and computes nothing of rows that don't ask for it.
+func (o *optimizer) searchesAll(e *Subquery) bool {
+	rows := o.normalizedQuery(e)
+	if p, ok := rows.(*Project); ok {
+		rows = p.Input
+	}
+	if agg, ok := rows.(*Aggregate); ok {
+		rows = agg.Input
+	}
+	grouped, on, ok := o.pullUpUnindexed(rows)
+	return ok && !slices.ContainsFunc(slices.Concat(on, e.Left), func(s Scalar) bool {
+		if mine, outer, _ := o.correlation(s, columnSetOf(grouped.GroupBy...)); mine != nil {
+			s = outer
+		}
+		return comparedColumn(stripText(s)) == 0
+	})
+}
+
+// countOf is count(*) of the rows for which a column is true; 0: of all.
+func (o *optimizer) countOf(filter ColumnID) AggregateItem {
+	return AggregateItem{ID: o.newColumn("count", types.Int8, columnLabel{}), Function: builtIn(types.ResolveFunction("count", nil, nil, false)), Filter: filter}
 }
 
 // joinSubquery is decorrelate for one subquery.
 func (o *optimizer) joinSubquery(e *Subquery, input Node) (Scalar, Node, bool) {
 	query := o.normalizedQuery(e)
-	if e.Kind == Exists {
-		count, err := types.ResolveFunction("count", nil, nil, false)
-		if err != nil {
-			return nil, nil, false
-		}
-		id := o.newColumn("count", types.Int8, columnLabel{})
-		found, err := o.operator(">", o.variable(id), &Constant{Value: types.Int(0), T: types.Int8}, -1)
-		if err != nil {
-			return nil, nil, false
-		}
-		return o.joinAggregate(&Aggregate{Input: query, Aggregates: []AggregateItem{{ID: id, Function: count}}}, found, input)
+	switch e.Kind {
+	case Exists:
+		count := o.countOf(0)
+		return o.joinAggregate(&Aggregate{Input: query, Aggregates: []AggregateItem{count}}, o.compareCount(count.ID, ">", 0), input)
+	case Any, All:
+		return o.joinQuantified(e, query, input)
 	}
 	var value Scalar = o.variable(e.Columns[0])
 	node := query
@@ -252,9 +295,54 @@ func (o *optimizer) joinSubquery(e *Subquery, input Node) (Scalar, Node, bool) {
 		}
 	}
 	if !o.isUnique(inner, key) {
-		return nil, nil, false
+		return o.joinOnlyRow(e, query, input)
 	}
 	return o.variable(e.Columns[0]), &Join{Kind: Left, Method: NestedLoop, Left: input, Right: inner, On: on}, true
+}
+
+// joinOnlyRow is joinSubquery for a value of which there may be several: that is an error for the
+// rows that ask for one of these, which a subquery of two rows raises.
+func (o *optimizer) joinOnlyRow(e *Subquery, query, input Node) (Scalar, Node, bool) {
+	grouped, on, ok := o.pullUpUnindexed(query)
+	if !ok {
+		return nil, nil, false
+	}
+	w := &Window{Input: grouped.Input, PartitionBy: grouped.GroupBy}
+	several := o.compareCount(o.countIn(w, "count"), ">", 1)
+	column, null := []ColumnID{o.newColumn("several", e.T, columnLabel{})}, []Scalar{&Constant{Value: types.DNull, T: e.T}}
+	failure := &Subquery{Kind: One, Query: &Values{Columns: column, Rows: [][]Scalar{null, null}}, Columns: column, T: e.T}
+	value := &Case{Whens: []When{{Condition: several, Result: failure}}, Else: o.variable(e.Columns[0]), T: e.T}
+	return value, &Join{Kind: Left, Method: NestedLoop, Left: input, Right: firstOfEach(w, grouped.GroupBy, nil), On: on}, true
+}
+
+// joinQuantified is joinSubquery for ANY and ALL: for each of the input's rows it counts the
+// comparisons that decide, and those that are unknown.
+func (o *optimizer) joinQuantified(e *Subquery, query, input Node) (Scalar, Node, bool) {
+	compared := e.comparison()
+	grouped, on, ok := o.pullUpUnindexed(query)
+	if !ok || mayFail(compared) || hasSubquery(compared) || !columnsOf(e.Left...).within(columnSetOf(input.Output()...)) {
+		return nil, nil, false
+	}
+	out, matched, ok := o.groupByRow(input, grouped.Input, on)
+	if !ok {
+		return nil, nil, false
+	}
+	decides := compared
+	if e.Kind == All {
+		decides = &Not{Argument: compared}
+	}
+	p := newProjector(o.binder, out.Input)
+	some := func(condition Scalar) Scalar {
+		count := o.countOf(p.column(&And{Arguments: []Scalar{o.variable(matched), condition}}))
+		out.Aggregates = append(out.Aggregates, count)
+		return o.compareCount(count.ID, ">", 0)
+	}
+	value := &Case{T: types.Boolean, Else: boolean(e.Kind == All), Whens: []When{
+		{Condition: some(decides), Result: boolean(e.Kind == Any)},
+		{Condition: some(&IsNull{Argument: compared}), Result: &Constant{Value: types.DNull, T: types.Boolean}},
+	}}
+	out.Input = p.finish()
+	return value, out, true
 }
 
 // joinAggregate replaces an aggregate without groups of rows that depend on the
@@ -272,25 +360,28 @@ func (o *optimizer) joinAggregate(agg *Aggregate, value Scalar, input Node) (Sca
 		join.Right = &Aggregate{Input: grouped.Input, GroupBy: grouped.GroupBy, Aggregates: agg.Aggregates}
 		return zeroCounts(value, agg.Aggregates), join, true
 	}
-	rows := uniqueIDs(input.Output())
-	for _, id := range rows {
-		if o.binder.comparable(o.typeOf(id), 0) != nil {
-			return nil, nil, false
-		}
-	}
-	if !o.isUnique(input, columnSetOf(rows...)) {
+	out, matched, ok := o.groupByRow(input, inner, on)
+	if !ok {
 		return nil, nil, false
 	}
-	// Rows without a match come once, with NULLs that no aggregate must see.
-	marker := o.newColumn("matched", types.Boolean, columnLabel{})
-	marked := &Project{Input: inner, Keep: uniqueIDs(inner.Output()), Items: []Item{{ID: marker, Value: boolean(true)}}}
-	out := &Aggregate{Input: &Join{Kind: Left, Method: NestedLoop, Left: input, Right: marked, On: on}, GroupBy: rows, Aggregates: slices.Clone(agg.Aggregates)}
-	for i := range out.Aggregates {
-		if out.Aggregates[i].Filter == 0 {
-			out.Aggregates[i].Filter = marker
-		}
+	for _, item := range agg.Aggregates {
+		item.Filter = cmp.Or(item.Filter, matched)
+		out.Aggregates = append(out.Aggregates, item)
 	}
 	return value, out, true
+}
+
+// groupByRow returns an Aggregate without aggregates whose groups are the matches of the input's rows,
+// if these can be told apart. A row without any comes once, with NULLs that no aggregate must see: for
+// all others matched is true.
+func (o *optimizer) groupByRow(input, inner Node, on []Scalar) (_ *Aggregate, matched ColumnID, ok bool) {
+	rows := uniqueIDs(input.Output())
+	if slices.ContainsFunc(rows, func(id ColumnID) bool { return o.binder.comparable(o.typeOf(id), 0) != nil }) || !o.isUnique(input, columnSetOf(rows...)) {
+		return nil, 0, false
+	}
+	matched = o.newColumn("matched", types.Boolean, columnLabel{})
+	marked := &Project{Input: inner, Keep: uniqueIDs(inner.Output()), Items: []Item{{ID: matched, Value: boolean(true)}}}
+	return &Aggregate{Input: &Join{Kind: Left, Method: NestedLoop, Left: input, Right: marked, On: on}, GroupBy: rows}, matched, true
 }
 
 // zeroCounts lets counts be 0 where a left join found no group.
