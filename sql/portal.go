@@ -127,7 +127,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.Deferred = &s.tx.deferred
 	e.Isolation, e.Changed = s.tx.kv.Options().Isolation, s.changed
 	e.Disk, e.DiskLimit = s.server.config.Disk, s.current.tempFileLimit
-	e.Parts = s.server.config.Parts
+	e.Parts, e.Cuts = s.server.config.Parts, s.server.config.Cuts
 }
 
 // boundExpression binds a default, check or generated column for the executor.

@@ -47,6 +47,8 @@ type Config struct {
 	Locks func(limit int) []LockedKey
 	// Parts divides a span of keys by the nodes that serve them; nil: this one serves all.
 	Parts func(context.Context, kvpb.Span) []exec.Part
+	// Cuts is that of exec.Env.
+	Cuts func(start, end []byte) [][]byte
 	// MaxSQLMemory bounds the memory of all queries, in bytes; 0: no bound.
 	MaxSQLMemory int64
 	// Disk takes what has no room there; nil: queries fail instead.

@@ -359,7 +359,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	close(n.serving)
 	var err error
 	if n.sql, err = sql.NewServer(sql.Config{DB: n.db, Catalog: n.services.Catalog, Jobs: n.services.Jobs, Clock: n.clock, Node: n.identity.Node, ClusterID: n.identity.ClusterID,
-		Version: Version, Logger: n.config.Logger, Peers: peers{n}, FollowerReadAge: n.followerReadAge, Locks: n.lockedKeys, Parts: n.parts, MaxSQLMemory: n.config.MaxSQLMemory.Resolve(), Disk: n.sqlDisk}); err != nil {
+		Version: Version, Logger: n.config.Logger, Peers: peers{n}, FollowerReadAge: n.followerReadAge, Locks: n.lockedKeys, Parts: n.parts, Cuts: n.engines.State.Cuts, MaxSQLMemory: n.config.MaxSQLMemory.Resolve(), Disk: n.sqlDisk}); err != nil {
 		return err
 	}
 	var clientTLS *tls.Config

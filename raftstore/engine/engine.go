@@ -291,6 +291,8 @@ func (e *Engines) stateOptions(o Options) *pebble.Options {
 		// Point reads seek within one key: filters spare them tables without it.
 		p.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
 		p.Levels[i].BlockSize = stateBlock
+		// An index of one block spares each seek a step.
+		p.Levels[i].IndexBlockSize = 8 * stateBlock
 	}
 	// The writer of a table keeps the values of overwritten versions in memory until
 	// its end.

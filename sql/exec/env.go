@@ -61,6 +61,9 @@ type Env struct {
 	// Parts divides a span of keys by the nodes that serve them, as far as this one has
 	// heard; nil: it serves all by itself.
 	Parts func(context.Context, kvpb.Span) []Part
+	// Cuts returns ascending keys between two others that divide what this node stores there into
+	// parts of some megabytes; nil: none are known.
+	Cuts func(start, end []byte) [][]byte
 }
 
 // Part is some neighbouring keys that lie in one range. Node serves it (0: not known); Here: that
@@ -95,7 +98,7 @@ type runtime struct {
 
 	writes    bool      // the plan writes
 	calls     uint64    // of the query for rows
-	reading   []*scan   // that were read in this call
+	reading   []pauser  // that were read in this call
 	memory    account   // what belongs to no operator
 	temporary *tempFile // of this execution; nil: nothing was written to disk
 	atEnd     []func()  // release what outlives Close until the query's end
@@ -118,6 +121,9 @@ func (rt *runtime) closeTemporary() {
 		rt.temporary = nil
 	}
 }
+
+// pauser is an operator that works beside the query's own goroutine.
+type pauser interface{ pause() }
 
 // endCall ends what was begun for later pages: between its calls a query does
 // nothing, since whoever has its rows may write.

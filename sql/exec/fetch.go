@@ -21,6 +21,7 @@ const (
 	minPageBytes  = promisedBytes / 2 // a page may be longer by a row
 	maxGets       = 1024
 	maxScans      = 256
+	maxDoublings  = 3
 	maxKeptPage   = 256
 	// manyLookUps is from how many on they count as a scan, where others write: see txn.Batch.
 	manyLookUps = 4096
@@ -36,12 +37,15 @@ type fetcher struct {
 	latest bool
 	lock   opt.Locking
 	// most is how many rows the next page may have; it grows from page to page.
-	most    int64
-	spans   []keySpan // what is left to read, in the order of reading
-	origins []int32   // if set: for each span who wants it
-	batch   txn.Batch
-	page    []kvpb.KeyValue
-	origin  []int32 // of the page's rows
+	most int64
+	// doublings of maxGets and maxScans: while look-ups find little, more go together, for
+	// waking other processors takes as long as dozens of them.
+	doublings int
+	spans     []keySpan // what is left to read, in the order of reading
+	origins   []int32   // if set: for each span who wants it
+	batch     txn.Batch
+	page      []kvpb.KeyValue
+	origin    []int32 // of the page's rows
 	// borrowed: the page is a response's own slice.
 	borrowed bool
 	account  account
@@ -132,7 +136,7 @@ func (f *fetcher) fetch(ctx context.Context) error {
 // likely to want it: many pages were read, and the rows don't leave the query. The
 // caller sees to it that stopAhead is called before the query's rows are returned.
 func (f *fetcher) readAhead(ctx context.Context) {
-	if f.ahead != nil || f.call != f.rt.calls || f.rt.writes || f.most < lastPageRows || f.lock.Strength != kvpb.LockNone || len(f.spans) == 0 || f.spans[0].end == nil {
+	if f.ahead != nil || f.call != f.rt.calls || f.rt.writes || f.most < lastPageRows || f.lock.Strength != kvpb.LockNone || len(f.spans) == 0 {
 		return
 	}
 	if f.account.resize(2*f.account.used) != nil {
@@ -189,10 +193,10 @@ func (f *fetcher) reads() *opt.Reads {
 func (f *fetcher) prepare() {
 	f.batch.Requests = f.batch.Requests[:0]
 	points := f.spans[0].end == nil
-	limit := maxScans
+	limit := maxScans << f.doublings
 	switch {
 	case points:
-		limit = maxGets
+		limit = maxGets << f.doublings
 	case f.program != nil:
 		limit = 1 // blocks and pages come one at a time
 	}
@@ -280,6 +284,12 @@ func (f *fetcher) take(responses []kvpb.Response) error {
 		copy(f.origins[sent-left:], f.origins[:left])
 		f.origins = f.origins[sent-left:]
 	}
+	switch small := 3*len(f.page) < lastPageRows && 4*f.account.used < f.batch.TargetBytes; {
+	case left > 0 || f.account.used > f.batch.TargetBytes:
+		f.doublings = 0
+	case small && sent >= maxScans && len(f.spans) > 0 && f.lock.Strength == kvpb.LockNone:
+		f.doublings = min(f.doublings+1, maxDoublings)
+	}
 	f.call = f.rt.calls
 	return nil
 }
@@ -326,7 +336,7 @@ func (f *fetcher) close() {
 			*b = kvpb.Buffer{}
 		}
 	}
-	f.spans, f.origins, f.asked = nil, nil, 0
+	f.spans, f.origins, f.asked, f.doublings = nil, nil, 0, 0
 	// Values are let go, small buffers are kept for the next time.
 	if f.borrowed || cap(f.page) > maxKeptPage {
 		f.borrowed = false

@@ -5,19 +5,27 @@ import (
 	goruntime "runtime"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/vector"
 )
 
-// A long scan of several ranges, whose rows may come in any order, reads them at the same time:
-// copies of it take one range after the other, and all fill the batches of its scanAhead.
+// A long scan whose rows may come in any order reads several ranges, or parts of them, at the same
+// time: copies of it take one after the other, and all fill the batches of its scanAhead.
 
-// inAnyOrder tells the scan that feeds a node, if one does, that all rows of the node are going to
+// inAnyOrder tells the scan and the look-ups that feed a node that all rows of the node are going to
 // be read, and that their order doesn't matter.
 func (b *builder) inAnyOrder(n opt.Node) {
 	switch n := n.(type) {
 	case *opt.Scan:
 		b.stats[n].op.(*scan).anyOrder = !b.volatile && n.Cost-n.Startup >= minSievedRows
-	case *opt.Project, *opt.Filter, *opt.LookupJoin, *opt.IndexJoin:
+	case *opt.LookupJoin:
+		b.stats[n].op.(*lookupJoin).anyOrder = !b.volatile && n.Lock.Strength == kvpb.LockNone
+		b.inAnyOrder(n.Input)
+	case *opt.IndexJoin:
+		b.stats[n].op.(*indexJoin).anyOrder = !b.volatile && n.Lock.Strength == kvpb.LockNone
+		b.inAnyOrder(n.Input)
+	case *opt.Project, *opt.Filter:
 		b.inAnyOrder(n.Inputs()[0])
 	case *opt.Join:
 		if n.Method != opt.Merge {
@@ -43,6 +51,9 @@ func (s *scan) share(ctx context.Context) error {
 			parts = append(parts, keySpan{p.Key, p.EndKey})
 		}
 	}
+	if !s.asksOthers {
+		parts = s.cut(parts)
+	}
 	readers := min(len(parts), int(s.rt.env.Memory.available(maxAskers*readerBytes)/readerBytes))
 	if !s.asksOthers {
 		readers = min(readers, goruntime.GOMAXPROCS(0))
@@ -67,6 +78,29 @@ func (s *scan) share(ctx context.Context) error {
 	s.ahead.parts, s.readers = queueOf(parts), 1+len(s.ahead.helpers)
 	s.fetcher.start(nil, nil, 0)
 	return nil
+}
+
+// A scan of minCutRows and more cuts ranges where it has fewer than partsAReader: else some readers
+// would be done long before the others.
+const (
+	minCutRows   = 100 * vector.Size
+	partsAReader = 4
+)
+
+// cut divides parts that this node serves further.
+func (s *scan) cut(parts []keySpan) (smaller []keySpan) {
+	if s.rt.env.Cuts == nil || s.node.Cost-s.node.Startup < minCutRows || len(parts) >= partsAReader*goruntime.GOMAXPROCS(0) {
+		return parts
+	}
+	for _, p := range parts {
+		if p.end != nil {
+			for _, at := range s.rt.env.Cuts(p.start, p.end) {
+				smaller, p.start = append(smaller, keySpan{p.start, at}), at
+			}
+		}
+		smaller = append(smaller, p)
+	}
+	return smaller
 }
 
 // queueOf returns a closed channel that has the spans.

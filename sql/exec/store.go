@@ -201,6 +201,13 @@ func (c *storedColumn) gather(v *vector.Vector, source []int32, r rows) {
 				v.Strings[i] = c.strings[row]
 			}
 			return
+		case decimalKind:
+			if len(c.refs) == 0 {
+				for i, row := range source {
+					v.Decimals[i] = c.decimals[row]
+				}
+				return
+			}
 		}
 	}
 	for n := range r.n {
@@ -426,9 +433,7 @@ func (s *rowStore) emitOrdered(b *vector.Batch, order []int32, first int) int {
 	for c := range s.columns {
 		v := b.Columns[c]
 		v.Prepare(s.columns[c].t, n)
-		for i := range n {
-			s.columns[c].copyTo(v, i, int(order[first+i]))
-		}
+		s.columns[c].gather(v, order[first:], rows{n: n})
 	}
 	b.Length = n
 	return n

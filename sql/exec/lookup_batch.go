@@ -1,0 +1,265 @@
+package exec
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"math/bits"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/rowenc"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/vector"
+)
+
+// lookUps finds the entries of an index that begin with what the rows of an input say:
+//
+//	nextBatch → peek, pass, peek, pass, … until the batch has no more entries → nextBatch
+//
+// Where there are many rows, and their order doesn't matter, it gathers tens of thousands and goes
+// through them in the order of the index: one look-up then finds the file and often the block where
+// the last one has left them (MySQL's Batched Key Access). The next entries are read while these are used.
+type lookUps struct {
+	input    Operator
+	rt       *runtime
+	layout   *rowenc.Layout
+	key      []scalar // a row with a NULL there finds nothing
+	fetcher  fetcher
+	locker   *rowLocker // of locking look-ups in a secondary index
+	anyOrder bool       // see inAnyOrder
+
+	taken int    // rows of the input since Open
+	ended bool   // it has no more
+	call  uint64 // of the query, that it is noted as reading for, + 1
+	// gathered rows are yielded as out, in order.
+	gathered *rowStore
+	order    []int32
+	out      vector.Batch
+	// first and end are the current batch's rows, as the fetcher's origins count them.
+	first, end int
+	page       []kvpb.KeyValue
+	at         int
+
+	wanted  []keySpan // by each row; without a start: nothing
+	spans   []keySpan
+	origins []int32
+	vectors []*vector.Vector
+	values  []types.Datum
+}
+
+const (
+	// gatherAfter is after how many rows gathering begins, gatherBytes how much is gathered at most.
+	gatherAfter = vector.Size / 4
+	gatherBytes = 16 << 20
+	// lookUpBytes is the memory of a look-up beside its key and row.
+	lookUpBytes = 112
+)
+
+func (b *builder) lookUps(input opt.Node, key []opt.Scalar, t *catalog.Table, ix *catalog.Index, lock opt.Locking) (*lookUps, schema, error) {
+	op, s, err := b.build(input)
+	if err != nil {
+		return nil, nil, err
+	}
+	l := &lookUps{input: op, rt: b.rt, layout: rowenc.NewLayout(t, ix), gathered: newRowStore(b.rt, s.types()), out: vector.Batch{Columns: newVectors(s.types())}}
+	l.fetcher = fetcher{rt: b.rt, table: t, lock: lock, account: account{rt: b.rt}}
+	if lock.Strength != kvpb.LockNone && ix.ID != t.Primary.ID {
+		l.locker, l.fetcher.lock = newRowLocker(b.rt, t, lock), opt.Locking{}
+	}
+	l.key, err = b.scalars(key, s)
+	return l, s, err
+}
+
+func (l *lookUps) Open(ctx context.Context) error {
+	l.pause()
+	l.taken, l.ended, l.order = 0, false, nil
+	return l.input.Open(ctx)
+}
+
+// nextBatch returns the next rows of the input, nil at the end.
+func (l *lookUps) nextBatch(ctx context.Context) (*vector.Batch, error) {
+	if !l.anyOrder || l.taken < gatherAfter {
+		l.wanted = l.wanted[:0]
+		b, _, err := l.take(ctx)
+		l.start()
+		l.end = len(l.wanted)
+		return b, err
+	}
+	if l.end >= len(l.order) {
+		if err := l.gather(ctx); err != nil || len(l.order) == 0 {
+			return nil, err
+		}
+	}
+	l.first, l.end = l.end, l.end+l.gathered.emitOrdered(&l.out, l.order, l.end)
+	return &l.out, nil
+}
+
+// gather takes in as many rows as it may keep.
+func (l *lookUps) gather(ctx context.Context) error {
+	rows := l.gathered
+	rows.reset()
+	l.wanted, l.order = l.wanted[:0], l.order[:0]
+	most := l.rt.env.Memory.available(8*gatherBytes) / 8
+	for room := true; room; {
+		b, keyBytes, err := l.take(ctx)
+		if err != nil {
+			return err
+		}
+		if b == nil {
+			break
+		}
+		rows.appendBatch(b)
+		room = rows.account.wish(rows.fresh+int64(keyBytes+b.Length*lookUpBytes)) && rows.account.used < most
+		rows.fresh = 0
+	}
+	l.sort()
+	l.start()
+	return nil
+}
+
+// sort sets order by the first bytes in which the wanted keys differ, which is close enough: they
+// fit into one number with the row's.
+func (l *lookUps) sort() {
+	var shared []byte
+	for _, w := range l.wanted {
+		if shared == nil {
+			shared = w.start
+		}
+		for w.start != nil && !bytes.HasPrefix(w.start, shared) {
+			shared = shared[:len(shared)-1]
+		}
+	}
+	rowMask := uint64(1)<<bits.Len(uint(len(l.wanted))) - 1
+	heads := make([]uint64, len(l.wanted))
+	for row, w := range l.wanted {
+		var head [8]byte
+		copy(head[:], bytes.TrimPrefix(w.start, shared))
+		heads[row] = binary.BigEndian.Uint64(head[:])&^rowMask | uint64(row)
+	}
+	slices.Sort(heads)
+	for _, head := range heads {
+		l.order = append(l.order, int32(head&rowMask))
+	}
+}
+
+// take returns the input's next batch, and adds what its rows look up to wanted.
+func (l *lookUps) take(ctx context.Context) (b *vector.Batch, keyBytes int, err error) {
+	if !l.ended {
+		b, err = l.input.Next(ctx)
+	}
+	if err != nil || b == nil {
+		l.ended = err == nil
+		return nil, 0, err
+	}
+	l.taken, l.vectors = l.taken+b.Length, l.vectors[:0]
+	for _, e := range l.key {
+		v, err := e.eval(b, rowsOf(b))
+		if err != nil {
+			return nil, 0, err
+		}
+		l.vectors = append(l.vectors, v)
+	}
+	if free := cap(l.wanted) - len(l.wanted); free < b.Length {
+		l.wanted = slices.Grow(l.wanted, max(b.Length, len(l.wanted)))
+	}
+	all := make([]byte, 0, 24*b.Length) // not used again: the transaction keeps keys
+	for n := range b.Length {
+		var w keySpan
+		if i := b.Row(n); !anyNull(l.vectors, i) {
+			l.values = l.values[:0]
+			for _, v := range l.vectors {
+				l.values = append(l.values, v.Datum(i))
+			}
+			key, exact, err := l.layout.AppendPartialKey(all, l.values)
+			if err != nil {
+				return nil, 0, err
+			}
+			if w.start, all = slices.Clip(key), key[len(key):]; !exact {
+				w.end = keys.PrefixEnd(key)
+			}
+		}
+		l.wanted, keyBytes = append(l.wanted, w), keyBytes+len(w.start)+len(w.end)
+	}
+	return b, keyBytes, nil
+}
+
+// start has what is wanted fetched.
+func (l *lookUps) start() {
+	l.spans, l.origins = slices.Grow(l.spans[:0], len(l.wanted)), slices.Grow(l.origins[:0], len(l.wanted))
+	for i, w := range l.wanted {
+		if len(l.order) > 0 {
+			w = l.wanted[l.order[i]]
+		}
+		if w.start != nil {
+			l.spans, l.origins = append(l.spans, w), append(l.origins, int32(i))
+		}
+	}
+	l.fetcher.start(l.spans, l.origins, lastPageRows)
+	l.first, l.end, l.page, l.at = 0, 0, nil, 0
+}
+
+// peek returns the next entry, and for which of the current batch's rows it is; nil and the number
+// of these where they have no more.
+func (l *lookUps) peek(ctx context.Context) (entry *kvpb.KeyValue, n int, err error) {
+	for l.at == len(l.page) && len(l.fetcher.spans) > 0 {
+		if err := l.nextPage(ctx); err != nil {
+			return nil, 0, err
+		}
+	}
+	if l.at == len(l.page) || int(l.fetcher.origin[l.at]) >= l.end {
+		return nil, l.end - l.first, nil
+	}
+	return &l.page[l.at], int(l.fetcher.origin[l.at]) - l.first, nil
+}
+
+// pass goes past the entry that peek has returned.
+func (l *lookUps) pass() { l.at++ }
+
+func (l *lookUps) nextPage(ctx context.Context) (err error) {
+	l.at = 0
+	if l.page, err = l.fetcher.next(ctx); err != nil {
+		return err
+	}
+	if l.locker != nil {
+		return l.lockPage(ctx)
+	}
+	if l.anyOrder {
+		if l.call != l.rt.calls+1 {
+			l.call, l.rt.reading = l.rt.calls+1, append(l.rt.reading, l)
+		}
+		l.fetcher.readAhead(ctx)
+	}
+	return nil
+}
+
+// lockPage locks the rows of the page and drops those that are skipped.
+func (l *lookUps) lockPage(ctx context.Context) error {
+	locked, origins := l.page[:0:0], l.fetcher.origin[:0:0]
+	for i := range l.page {
+		kept, err := l.locker.lockEntries(ctx, l.layout, []kvpb.KeyValue{l.page[i]})
+		if err != nil {
+			return err
+		}
+		if len(kept) > 0 {
+			locked, origins = append(locked, kept[0]), append(origins, l.fetcher.origin[i])
+		}
+	}
+	l.page, l.fetcher.origin = locked, origins
+	return nil
+}
+
+func (l *lookUps) pause() { l.fetcher.stopAhead() }
+
+func (l *lookUps) reads() *opt.Reads { return l.fetcher.reads() }
+
+func (l *lookUps) Close() error {
+	l.fetcher.close()
+	l.gathered.reset()
+	if l.page, l.order = nil, nil; cap(l.wanted) > vector.Size {
+		l.wanted, l.spans, l.origins = nil, nil, nil
+	}
+	return l.input.Close()
+}
