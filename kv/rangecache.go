@@ -54,7 +54,7 @@ func newRangeCache() *rangeCache {
 			}
 		}
 		return bytes.Compare(a.end, b.end) < 0
-	}, btree.Options{NoLocks: true})}
+	}, btree.Options{NoLocks: true, Degree: 8})}
 }
 
 // lookup returns the range that holds key, nil if none is known.
@@ -66,14 +66,15 @@ func (c *rangeCache) lookup(key []byte) *cachedRange {
 
 func (c *rangeCache) lookupLocked(key []byte) *cachedRange {
 	var found *cachedRange
-	c.ranges.Ascend(endingAt(key), func(e cacheEntry) bool {
-		if bytes.Equal(e.end, key) {
+	from := endingAt(key)
+	c.ranges.Ascend(from, func(e cacheEntry) bool {
+		if e.head == from.head && bytes.Equal(e.end, key) {
 			return true // ends before key
 		}
 		found = e.known
 		return false
 	})
-	if found == nil || !found.descriptor.Contains(key) {
+	if found == nil || bytes.Compare(key, found.descriptor.Start) < 0 {
 		return nil
 	}
 	return found

@@ -2,7 +2,9 @@ package node
 
 import (
 	"os"
+	"runtime"
 	"runtime/debug"
+	"runtime/metrics"
 )
 
 // shortCache is the size of the cache in bytes below which memory is taken to be
@@ -29,9 +31,35 @@ func (c *Config) TuneCollector() {
 	}
 	if percent == "" && cache < shortCache {
 		debug.SetGCPercent(50)
+	} else if reserve != nil {
+		followHeap(min(cache/8, maxSlack))
 	}
 	if limit == "" {
 		memory := machineMemory()
 		debug.SetMemoryLimit(max(memory-memory/10-cache, memory/4) + int64(len(reserve)))
 	}
+}
+
+// With thousands of ranges or sessions there is much to mark, each time the same. Then garbage may take
+// slackTimes as much as that on top, up to maxSlack bytes.
+const (
+	slackTimes = 8
+	maxSlack   = 512 << 20
+)
+
+// followHeap sets the collector's pace by what it has found, now and after each collection.
+func followHeap(slackBytes int64) {
+	found := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/gogc:percent"}}
+	metrics.Read(found)
+	percent := collectorPercent(int64(found[0].Value.Uint64()), int64(len(reserve)), slackBytes)
+	if uint64(percent) != found[1].Value.Uint64() { // it stops the world
+		debug.SetGCPercent(percent)
+	}
+	runtime.AddCleanup(new(*byte), followHeap, slackBytes)
+}
+
+// collectorPercent returns GOGC for what lives, the reserve among it, in steps of 100.
+func collectorPercent(liveBytes, reserveBytes, slackBytes int64) int {
+	liveBytes = max(liveBytes, reserveBytes)
+	return 100 * int(1+min(slackTimes*(liveBytes-reserveBytes), slackBytes)/liveBytes)
 }

@@ -23,7 +23,8 @@ type Latch struct {
 type heldLatch struct {
 	Latch
 	guard    *Guard
-	position int // in latches.spans, for spans
+	listed   bool // in latches.list, not in points
+	position int  // there, or in the guard's slice
 }
 
 func (a *heldLatch) conflictsWith(b *heldLatch) bool {
@@ -65,12 +66,16 @@ func contains(s kvpb.Span, key []byte) bool {
 // books when its request arrives, whether or not it must wait, so that arrival
 // decides. The Manager's mutex guards it.
 type latches struct {
-	points *btree.BTreeG[*heldLatch] // on single keys, by key and arrival
-	hint   btree.PathHint            // of points: a request's keys lie together, and in order
-	spans  []*heldLatch              // on spans; few at a time, in no order
+	list []*heldLatch // on spans, and the first few on single keys; in no order
+	// points are the others on single keys, by key and arrival; nil until there are any.
+	points *btree.BTreeG[*heldLatch]
+	hint   btree.PathHint // of points: a request's keys lie together, and in order
 }
 
-func (l *latches) init() {
+// fewLatches are looked through faster than a tree is.
+const fewLatches = 4
+
+func (l *latches) makePoints() {
 	l.points = btree.NewBTreeGOptions(func(a, b *heldLatch) bool {
 		if c := bytes.Compare(a.Span.Key, b.Span.Key); c != 0 {
 			return c < 0
@@ -94,24 +99,26 @@ func (l *latches) insert(g *Guard, waits []*Guard) []*Guard {
 	}
 	for i := range g.latches {
 		h := &g.latches[i]
-		if len(h.Span.EndKey) == 0 {
-			h.position = i
-			l.points.SetHint(h, &l.hint)
-		} else {
-			h.position = len(l.spans)
-			l.spans = append(l.spans, h)
+		if h.listed = len(h.Span.EndKey) > 0 || len(l.list)+len(g.latches)-i <= fewLatches; h.listed {
+			h.position, l.list = len(l.list), append(l.list, h)
+			continue
 		}
+		if l.points == nil {
+			l.makePoints()
+		}
+		h.position = i
+		l.points.SetHint(h, &l.hint)
 	}
 	return waits
 }
 
 func (l *latches) conflicts(h *heldLatch, waits []*Guard) []*Guard {
-	for _, other := range l.spans {
+	for _, other := range l.list {
 		if h.conflictsWith(other) && overlaps(h.Span, other.Span) {
 			waits = appendGuard(waits, other.guard)
 		}
 	}
-	if l.points.Len() == 1 {
+	if l.points == nil || l.points.Len() == 1 {
 		return waits
 	}
 	from := heldLatch{Latch: Latch{Span: kvpb.Span{Key: h.Span.Key}}, guard: &beforeAll}
@@ -140,14 +147,14 @@ func appendGuard(waits []*Guard, g *Guard) []*Guard {
 func (l *latches) remove(g *Guard) {
 	for i := range g.latches {
 		h := &g.latches[i]
-		if len(h.Span.EndKey) == 0 {
+		if !h.listed {
 			l.points.DeleteHint(h, &l.hint)
 			continue
 		}
-		last := len(l.spans) - 1
-		l.spans[h.position] = l.spans[last]
-		l.spans[h.position].position = h.position
-		l.spans[last] = nil
-		l.spans = l.spans[:last]
+		last := len(l.list) - 1
+		l.list[h.position] = l.list[last]
+		l.list[h.position].position = h.position
+		l.list[last] = nil
+		l.list = l.list[:last]
 	}
 }

@@ -180,7 +180,6 @@ func NewManager(c Config) *Manager {
 	if c.Finished == nil {
 		c.Finished = NewFinished()
 	}
-	m.latches.init()
 	m.table.init(c.Finished)
 	m.pushes.init()
 	return m

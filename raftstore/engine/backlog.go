@@ -6,28 +6,24 @@ import (
 )
 
 // backlog counts what State has in memory only. What a burst of writes leaves there would stay
-// until the memtable is full or somebody needs it flushed, who then pays for it; till then the logs
-// are kept for it, and applied again after a crash.
+// until the memtable is full or somebody needs it flushed, who then pays for it; till then each read
+// searches it, and the logs are kept for it, and applied again after a crash.
 type backlog struct {
-	bytes  atomic.Int64 // since a flush began
-	before atomic.Int64 // bytes at the last look
-
-	total   atomic.Int64 // bytes since State was opened
-	flushed atomic.Int64 // those of them that FlushMost knows to be in tables
+	total atomic.Int64 // bytes since State was opened
+	// What total was when the last flush began, at the last look for a burst, and before the last
+	// flush that FlushMost has waited for.
+	begun, looked, flushed atomic.Int64
 }
 
 // A burst has left at least burstBytes, and is over when less than a calmShare of that has come
 // between two looks.
 const (
-	burstBytes = 8 << 20
+	burstBytes = 2 << 20
 	calmShare  = 32
 )
 
 // NoteWritten counts bytes that were written to State, for BurstIsOver and FlushMost.
-func (e *Engines) NoteWritten(bytes int) {
-	e.backlog.bytes.Add(int64(bytes))
-	e.backlog.total.Add(int64(bytes))
-}
+func (e *Engines) NoteWritten(bytes int) { e.backlog.total.Add(int64(bytes)) }
 
 // negligibleBytes are not worth a flush, and the compaction that follows it.
 const negligibleBytes = 256 << 10
@@ -56,16 +52,13 @@ func (e *Engines) FlushMost(ctx context.Context) error {
 // of that has come since the last call, which was a second or two ago.
 func (e *Engines) BurstIsOver() bool {
 	b := &e.backlog
-	now := b.bytes.Load()
-	came := now - b.before.Swap(now)
-	if now < burstBytes || came > now/calmShare {
+	total := b.total.Load()
+	unflushed, came := total-b.begun.Load(), total-b.looked.Swap(total)
+	if unflushed < burstBytes || came > unflushed/calmShare {
 		return false
 	}
 	b.reset()
 	return true
 }
 
-func (b *backlog) reset() {
-	b.bytes.Store(0)
-	b.before.Store(0)
-}
+func (b *backlog) reset() { b.begun.Store(b.total.Load()) }

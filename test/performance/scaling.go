@@ -14,7 +14,7 @@ import (
 const (
 	turnTime     = time.Second
 	clientsTurns = 7
-	plainTurns   = 15
+	plainTurns   = 31
 )
 
 // scalingFamilies are those that have more of something.
@@ -97,10 +97,10 @@ func loadBesidePlain(scale, ranges int) func(context.Context, *server) error {
 // besidePlain returns the server's rate as a part of its plain one's.
 func besidePlain(ctx context.Context, s *server, script job) (float64, error) {
 	var ratios []float64
-	for range plainTurns {
+	for turn := range plainTurns {
 		var rates [2]float64
-		for i, each := range []*server{s, s.plain} {
-			one, err := script.run(ctx, each, chartClients, turnTime)
+		for _, i := range []int{turn % 2, 1 - turn%2} {
+			one, err := script.run(ctx, []*server{s, s.plain}[i], chartClients, turnTime)
 			if err != nil {
 				return 0, err
 			}
