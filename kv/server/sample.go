@@ -21,11 +21,9 @@ func (s *Server) sample(ctx context.Context, r *replica, q *kvpb.Request, a *kvp
 	if string(start) >= string(end) {
 		return malformed("a sample of an empty span")
 	}
-	if q.Delta > 0 {
-		// What is in memory only has no size yet.
-		if err := s.Engines.FlushMost(ctx); err != nil {
-			return err
-		}
+	// What is in memory only has no size yet.
+	if err := s.Engines.FlushMost(ctx); err != nil {
+		return err
 	}
 	usage := mvcc.DiskUsage(s.Engines.State)
 	size, err := usage(start, end)

@@ -21,7 +21,7 @@ import (
 
 // A page is so many rows, or bytes of them, whichever is reached first.
 const (
-	pageRows  = 1024
+	pageRows  = 256
 	pageBytes = 1 << 20
 	// smallTable and smallTableBytes are up to how many rows, and bytes of them, a table is read as
 	// a whole.
@@ -108,13 +108,14 @@ type analysis struct {
 	collector *statistics.Collector
 	decoder   *rowenc.Decoder
 	row       []types.Datum
+	buffer    kvpb.Buffer
 }
 
 // read shows the collector the rows of a span, with onlySmall no more than a small table has.
 // It reports whether those were all.
 func (a *analysis) read(ctx context.Context, span kvpb.Span, onlySmall bool) (end bool, err error) {
 	for readBytes := 0; ; {
-		responses, err := a.request.Read(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}},
+		responses, err := a.request.Read(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey, Buffer: &a.buffer}},
 			MaxKeys: pageRows, TargetBytes: pageBytes})
 		if err != nil {
 			return false, err

@@ -24,9 +24,9 @@ const (
 	// replica can answer.
 	settled = 5 * time.Second
 	// restShare is for how long a job rests after work, in parts of the time that it worked.
-	restShare = 19
+	restShare = 39
 	// workSlice is how long it works at a time, and so how long a client may have to wait for it.
-	workSlice = 250 * time.Microsecond
+	workSlice = 125 * time.Microsecond
 )
 
 // Job returns what analyzes tables by itself, out of the way of everybody else.
@@ -54,10 +54,13 @@ func Job(db *txn.DB, m *catalog.Manager) jobs.Kind {
 		case <-ctx.Done():
 			return ctx.Err()
 		}
+		if due, err := m.ConfirmDue(ctx, p.Table); err != nil || !due {
+			return err
+		}
 		r := &Request{Table: t, Target: statistics.DefaultTarget, DB: db, Live: before.Live}
 		a := &catalog.Analysis{Before: before, Automatic: true}
 		err = db.Run(ctx, txn.Options{Name: "analyze", ReadOnly: true, AsOf: at}, func(ctx context.Context, x *txn.Txn) (err error) {
-			r.Read, r.Yield = x.Send, paced(ctx)
+			r.Read, r.Yield = x.Send, Paced(ctx)
 			a.Content, err = Run(ctx, r)
 			return err
 		})
@@ -82,8 +85,8 @@ func find(ctx context.Context, m *catalog.Manager, id catalog.ID) (t *catalog.Ta
 	return t, tally, err
 }
 
-// paced returns a Yield that rests after each workSlice.
-func paced(ctx context.Context) func() {
+// Paced returns the Yield of a Job, which rests after each workSlice.
+func Paced(ctx context.Context) func() {
 	rested := time.Now()
 	return func() {
 		if worked := time.Since(rested); worked >= workSlice {

@@ -295,7 +295,14 @@ func (x *Transaction) ReadTally(ctx context.Context, id ID) (t Tally, err error)
 
 // Emptied counts all rows of a table as deleted.
 func (x *Transaction) Emptied(ctx context.Context, id ID) error {
-	responses, err := x.txn.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: tallyKey(id), Lock: kvpb.LockUpdate}}})
+	return changeTally(ctx, x.txn, id, func(t *Tally) {
+		t.Deleted, t.Modified, t.Live = t.Deleted+t.Live, t.Modified+t.Live, 0
+	})
+}
+
+// changeTally changes a table's tally, if it has one.
+func changeTally(ctx context.Context, x *txn.Txn, id ID, change func(*Tally)) error {
+	responses, err := x.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: tallyKey(id), Lock: kvpb.LockUpdate}}})
 	if err != nil || responses[0].Value == nil {
 		return err
 	}
@@ -303,12 +310,12 @@ func (x *Transaction) Emptied(ctx context.Context, id ID) error {
 	if err != nil {
 		return err
 	}
-	t.Deleted, t.Modified, t.Live = t.Deleted+t.Live, t.Modified+t.Live, 0
+	change(&t)
 	value, err := json.Marshal(t)
 	if err != nil {
 		return err
 	}
-	_, err = x.txn.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: tallyKey(id), Value: value}}})
+	_, err = x.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: tallyKey(id), Value: value}}})
 	return err
 }
 
@@ -358,6 +365,19 @@ func (m *Manager) CountChanges(ctx context.Context, changes []*Changes, ask func
 		return err
 	})
 	return left, err
+}
+
+// ConfirmDue reports whether a table is still due for the analysis that was asked for. If it is not,
+// as after an ANALYZE, that one counts as ended.
+func (m *Manager) ConfirmDue(ctx context.Context, id ID) (due bool, err error) {
+	err = m.config.DB.Run(ctx, txn.Options{Name: "confirm analysis"}, func(ctx context.Context, t *txn.Txn) error {
+		return changeTally(ctx, t, id, func(tally *Tally) {
+			if due = tally.left() < 0; !due {
+				tally.Job = 0
+			}
+		})
+	})
+	return due, err
 }
 
 // Analysis is what an analysis of a table came to.
