@@ -66,10 +66,7 @@ func TestLoads(t *testing.T) {
 	const rows = 5000
 	sum := fmt.Sprintf("(%d,%d,%d)", rows, rows*(rows-1)/2, rows)
 	script(t, c, `create table t(k int primary key, v text); create index on t(v); insert into t values (-1, 'old') -> INSERT 0 1`)
-	var id uint32
-	if _, err := fmt.Sscan(all(t, c, "select 't'::regclass::oid"), &id); err != nil {
-		t.Fatal(err)
-	}
+	id := uint32(tableOf(t, s, c, "t").ID)
 	for _, level := range []string{"serializable", "read committed", "repeatable read"} {
 		t.Run(level, func(t *testing.T) {
 			code(t, c, "begin isolation level "+level+"; select count(*) from pg_class; truncate t")
