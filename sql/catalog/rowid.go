@@ -12,27 +12,37 @@ import (
 // key.
 const RowIDDefault = "cairn_row_id()"
 
-// Row ids are 48 bits of time in units of 10 µs and 15 bits of node: rows of
-// one node sort by their age, and no two nodes give out the same.
+// A row id is a time and the node that gave it out: rows of one node sort by their age, and no two
+// nodes give out the same. The time must not run ahead of the clock, or a node that is started anew
+// would repeat itself; so the first 511 nodes count 3.2 million a second, more than a load needs:
+//
+//	48 bits of 10 µs | 1 | 5 bits within these | 9 bits of node
+//	48 bits of 10 µs | 0 | 14 bits of node
 var rowIDs struct {
 	node atomic.Int64
-	last atomic.Int64 // time part of the last id of this process
+	last atomic.Int64 // time of the last id of this process, in 32nds of 10 µs
 }
 
-const rowIDNodeBits = 15
+const rowIDLowBits, rowIDFineBits, rowIDShortNodeBits = 15, 5, 9
 
-func setRowIDNode(n kvpb.NodeID) { rowIDs.node.Store(int64(n) & (1<<rowIDNodeBits - 1)) }
+func setRowIDNode(n kvpb.NodeID) { rowIDs.node.Store(int64(n) & (1<<(rowIDLowBits-1) - 1)) }
 
 // NextRowID returns a new row id.
 func NextRowID() int64 {
+	low, step := rowIDs.node.Load(), int64(1)
+	if low >= 1<<rowIDShortNodeBits {
+		step <<= rowIDFineBits
+	}
 	for {
-		now, last := time.Now().UnixNano()/10_000, rowIDs.last.Load()
-		if now <= last {
-			now = last + 1
+		last := rowIDs.last.Load()
+		now := max(time.Now().UnixMicro()/10<<rowIDFineBits, last+step)
+		if !rowIDs.last.CompareAndSwap(last, now) {
+			continue
 		}
-		if rowIDs.last.CompareAndSwap(last, now) {
-			return now<<rowIDNodeBits | rowIDs.node.Load()
+		if step == 1 {
+			low |= (1<<rowIDFineBits | now%(1<<rowIDFineBits)) << rowIDShortNodeBits
 		}
+		return now>>rowIDFineBits<<rowIDLowBits | low
 	}
 }
 

@@ -1,0 +1,29 @@
+package catalog
+
+import (
+	"testing"
+	"time"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+)
+
+// TestRowIDs: they rise, tell their node, and a load's don't get ahead of the clock.
+func TestRowIDs(t *testing.T) {
+	defer rowIDs.node.Store(rowIDs.node.Load())
+	start, seen := time.Now().Add(time.Hour).UnixMicro()/10, map[int64]bool{}
+	for node, ticks := range map[kvpb.NodeID]int64{1: 10, 511: 10, 513: 320} {
+		setRowIDNode(node)
+		rowIDs.last.Store(start << rowIDFineBits)
+		var last int64
+		for range 320 {
+			id := NextRowID()
+			if id <= last || seen[id] {
+				t.Fatalf("node %d: %x after %x", node, id, last)
+			}
+			last, seen[id] = id, true
+		}
+		if took := last>>rowIDLowBits - start; took != ticks {
+			t.Errorf("node %d took %d times 10 µs, want %d", node, took, ticks)
+		}
+	}
+}
