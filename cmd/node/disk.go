@@ -51,7 +51,7 @@ func (n *Node) watchDisk(ctx context.Context) {
 			n.sqlDisk.SetAvailable(int64(usage.AvailBytes) - 2*reserve)
 			pause = diskPause(int64(usage.AvailBytes), int64(usage.TotalBytes))
 		}
-		timer.Reset(pause)
+		timer.Reset(n.clock.InStep(pause))
 		select {
 		case <-ctx.Done():
 			return

@@ -313,8 +313,6 @@ const exchangePeers = 3
 
 // exchange keeps the directory up to date until ctx ends.
 func (n *Node) exchange(ctx context.Context) {
-	ticker := time.NewTicker(exchangeInterval)
-	defer ticker.Stop()
 	for round := 0; ; round++ {
 		n.beat()
 		for _, address := range n.peers(round) {
@@ -324,7 +322,7 @@ func (n *Node) exchange(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-ticker.C:
+		case <-time.After(n.clock.InStep(exchangeInterval)):
 		}
 	}
 }

@@ -192,13 +192,11 @@ const refreshInterval = time.Minute
 // keepState adopts what the exchange brings, and moves an upgrade on, until ctx
 // ends.
 func (n *Node) keepState(ctx context.Context) {
-	ticker := time.NewTicker(exchangeInterval)
-	defer ticker.Stop()
 	for refresh := time.Now(); ; {
 		select {
 		case <-ctx.Done():
 			return
-		case <-ticker.C:
+		case <-time.After(n.clock.InStep(exchangeInterval)):
 		}
 		if time.Since(refresh) >= refreshInterval {
 			refresh = time.Now()

@@ -122,7 +122,7 @@ func (s *Server) pulse(ctx context.Context) {
 		now, helps := s.Clock.Now(), s.loadCanMove()
 		var served requestRates
 		used := s.used()
-		ticker.Reset(queueInterval * time.Duration(min(1+len(used)/sweepChunk, slowestPulse)))
+		ticker.Reset(s.Clock.InStep(queueInterval * time.Duration(min(1+len(used)/sweepChunk, slowestPulse))))
 		for _, r := range used {
 			reads, writes := r.load.turn(now.Time())
 			served.reads, served.writes = served.reads+reads, served.writes+writes

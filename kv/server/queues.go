@@ -225,6 +225,7 @@ func (s *Server) sweep(ctx context.Context) {
 				}
 			}
 		case <-ticker.C:
+			ticker.Reset(s.Clock.InStep(queueInterval))
 			chunk := calmChunk
 			if restless {
 				chunk = sweepChunk

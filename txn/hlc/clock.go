@@ -41,6 +41,12 @@ func (c *Clock) MaxOffset() time.Duration { return c.maxOffset }
 // PhysicalNow returns the physical clock's reading in nanoseconds.
 func (c *Clock) PhysicalNow() int64 { return c.physical() }
 
+// InStep returns a pause of about one period that ends at a multiple of it. Chores that pause so are done
+// at one waking, and waking is most of what a node at rest spends.
+func (c *Clock) InStep(period time.Duration) time.Duration {
+	return period + period/2 - (time.Duration(c.physical())+period/2)%period
+}
+
 // Now returns a timestamp later than every timestamp that the clock gave out
 // or was told of before.
 func (c *Clock) Now() Timestamp {

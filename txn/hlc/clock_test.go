@@ -48,3 +48,11 @@ func TestPrevAndNextAreInverse(t *testing.T) {
 		}
 	}
 }
+
+func TestInStep(t *testing.T) {
+	for now, want := range map[int64]time.Duration{1000: 100, 1001: 99, 1049: 51, 1050: 150, 1099: 101} {
+		if got := NewClock(func() int64 { return now }, 0).InStep(100); got != want {
+			t.Errorf("at %d: a pause of %d, want %d", now, got, want)
+		}
+	}
+}
