@@ -2,6 +2,8 @@ package exec
 
 import (
 	"cmp"
+	"encoding/binary"
+	"math"
 	"slices"
 	"strings"
 
@@ -108,24 +110,58 @@ func (s *rowStore) sorted(keys []sortKey, order []int32) []int32 {
 	for i := range s.length {
 		order = append(order, int32(i))
 	}
-	if len(keys) == 1 && s.columns[keys[0].position].hasPlainInts() {
-		ints := s.columns[keys[0].position].ints
-		switch {
-		case countingSort(ints, keys[0].descending, order):
-		case keys[0].descending:
-			slices.SortFunc(order, func(i, j int32) int { return cmp.Or(cmp.Compare(ints[j], ints[i]), cmp.Compare(i, j)) })
-		default:
-			slices.SortFunc(order, func(i, j int32) int { return cmp.Or(cmp.Compare(ints[i], ints[j]), cmp.Compare(i, j)) })
-		}
+	if len(keys) == 0 {
 		return order
 	}
-	slices.SortFunc(order, func(i, j int32) int {
-		if order := s.compare(keys, int(i), int(j)); order != 0 {
-			return order
+	first, descending := &s.columns[keys[0].position], keys[0].descending
+	if len(keys) == 1 && first.hasPlainInts() && countingSort(first.ints, descending, order) {
+		return order
+	}
+	entries := make([]sortEntry, s.length)
+	for i := range entries {
+		entries[i] = sortEntry{row: int32(i)}
+		flip := !keys[0].nullsFirst
+		if !first.null(i) {
+			entries[i].prefix, flip = first.prefix(i), descending
 		}
-		return cmp.Compare(i, j)
+		if flip {
+			entries[i].prefix ^= math.MaxUint64
+		}
+	}
+	slices.SortFunc(entries, func(a, b sortEntry) int {
+		if a.prefix != b.prefix {
+			return cmp.Compare(a.prefix, b.prefix)
+		}
+		return cmp.Or(s.compare(keys, int(a.row), int(b.row)), cmp.Compare(a.row, b.row))
 	})
+	for i, e := range entries {
+		order[i] = e.row
+	}
 	return order
+}
+
+// sortEntry is a row with the beginning of its first key, which decides most comparisons without a look at
+// the row (Nyberg et al., AlphaSort, SIGMOD 1994).
+type sortEntry struct {
+	prefix uint64
+	row    int32
+}
+
+// prefix returns a number for a value that is not NULL: a greater one for greater values only.
+func (c *storedColumn) prefix(i int) uint64 {
+	switch {
+	case c.kind == intKind && !c.t.IsUnsigned():
+		return uint64(c.ints[i]) ^ 1<<63
+	case c.kind == stringKind && (c.t.IsOrderedByBytes() || c.t.SortKey != nil):
+		var first [8]byte
+		if c.t.SortKey != nil {
+			copy(first[:], c.t.SortKey(c.strings[i]))
+		} else {
+			copy(first[:], c.strings[i])
+		}
+		return binary.BigEndian.Uint64(first[:])
+	}
+	return 0
 }
 
 // hasPlainInts reports whether a column's order is that of its ints.

@@ -34,7 +34,7 @@ const maxHeap = 1 << 16
 
 func newRowSorter(rt *runtime, ts []*types.T, keys []sortKey, limit int64) *rowSorter {
 	s := &rowSorter{rt: rt, types: ts, keys: keys, limit: limit, store: newRowStore(rt, ts), out: &vector.Batch{Columns: newVectors(ts)}}
-	s.store.slot += 4 // order
+	s.store.slot += 4 + 16 // order, and a sortEntry
 	return s
 }
 
