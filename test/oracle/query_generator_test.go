@@ -12,12 +12,12 @@ import (
 type generator struct {
 	*rand.Rand
 	aliases int
+	// columns are those of the tables r, s and u; a is a key of s.
+	columns map[string][]string
 }
 
 // column is a column in view that holds a number.
 type column struct{ table, name string }
-
-var tableColumns = map[string][]string{"r": {"a", "b", "c"}, "s": {"a", "b"}, "u": {"a", "e", "k"}}
 
 func (g *generator) pick(list ...string) string { return list[g.IntN(len(list))] }
 
@@ -26,20 +26,44 @@ func (g *generator) alias() string {
 	return fmt.Sprintf("t%d", g.aliases)
 }
 
+// tables draws a schema in the place of the last one: columns, their types, keys, indexes and rows.
 func (g *generator) tables() []string {
-	out := []string{
-		"CREATE TABLE r (a int, b int, c int)", "CREATE TABLE s (a int PRIMARY KEY, b int)", "CREATE TABLE u (a int, e numeric, k int NOT NULL UNIQUE)",
-		"CREATE INDEX ON r (a)", "CREATE INDEX ON r (b, c)", "CREATE INDEX ON s (b)",
-	}
-	value := func() string { return g.pick("NULL", "0", "1", "2", "3", "4", "5") }
-	for range 25 {
-		out = append(out, fmt.Sprintf("INSERT INTO r VALUES (%s, %s, %s)", value(), value(), value()))
-	}
-	for i := range 8 {
-		out = append(out, fmt.Sprintf("INSERT INTO s VALUES (%d, %s)", i, value()))
-	}
-	for i := range 10 {
-		out = append(out, fmt.Sprintf("INSERT INTO u VALUES (%s, %s, %d)", value(), g.pick("NULL", "1.5", "2.25", "3", "0.25"), i))
+	out := []string{"DROP TABLE IF EXISTS r, s, u"}
+	g.columns = map[string][]string{}
+	for _, name := range []string{"r", "s", "u"} {
+		columns := []string{"a", "b", "c", "d"}[:2+g.IntN(3)]
+		g.columns[name] = columns
+		some := func(directions ...string) string {
+			var list []string
+			for _, i := range g.Perm(len(columns))[:1+g.IntN(2)] {
+				list = append(list, columns[i]+g.pick(directions...))
+			}
+			return "(" + strings.Join(list, ", ") + ")"
+		}
+		kind, key := g.pick("PRIMARY KEY", "UNIQUE", ""), some("")
+		if name == "s" {
+			kind, key = g.pick("PRIMARY KEY", "UNIQUE"), "(a)"
+		}
+		var definitions []string
+		rows := make([]string, 1+g.IntN(20))
+		for _, c := range columns {
+			definition, values := c+" "+g.pick("int", "int", "bigint", "smallint", "numeric", "numeric(6, 2)"), []string{"NULL::int", "0", "1", "2", "3", "4", "5", "1.5"}
+			if g.IntN(5) == 0 || kind == "PRIMARY KEY" && strings.Contains(key, c) {
+				definition, values = definition+" NOT NULL", values[1:]
+			}
+			definitions = append(definitions, definition)
+			for i := range rows {
+				rows[i] = strings.TrimPrefix(rows[i]+", "+g.pick(values...), ", ")
+			}
+		}
+		if kind != "" {
+			definitions = append(definitions, kind+key)
+		}
+		out = append(out, fmt.Sprintf("CREATE TABLE %s (%s)", name, strings.Join(definitions, ", ")))
+		for range g.IntN(4) {
+			out = append(out, "CREATE INDEX ON "+name+g.pick(some("", " DESC"), some(""), "((a + 1))")+g.pick("", "", " INCLUDE "+some(""), " WHERE b > 1", " WHERE a IS NOT NULL"))
+		}
+		out = append(out, fmt.Sprintf("INSERT INTO %s VALUES (%s) ON CONFLICT DO NOTHING", name, strings.Join(rows, "), (")))
 	}
 	return out
 }
@@ -47,7 +71,7 @@ func (g *generator) tables() []string {
 // table returns a table with an alias and its columns.
 func (g *generator) table() (string, []column) {
 	name, alias := g.pick("r", "s", "u"), g.alias()
-	return name + " " + alias, columnsOf(alias, tableColumns[name])
+	return name + " " + alias, columnsOf(alias, g.columns[name])
 }
 
 func columnsOf(alias string, names []string) []column {

@@ -19,7 +19,7 @@ var (
 	randomQueries = flag.Int("queries", 400, "how many TestRandomQueries runs")
 )
 
-// TestRandomQueries runs random queries on both servers: they must have the same
+// TestRandomQueries runs random queries over random schemas on both servers: they must have the same
 // rows, or fail both.
 func TestRandomQueries(t *testing.T) {
 	ctx := context.Background()
@@ -52,13 +52,17 @@ func TestRandomQueries(t *testing.T) {
 		return out
 	}
 	g := &generator{Rand: rand.New(rand.NewPCG(*randomSeed, 0))}
-	for _, sql := range append(g.tables(), "ANALYZE", "SET statement_timeout = '20s'") {
-		if out := run(sql); out[0].SQLState != "" || out[1].SQLState != "" {
-			t.Fatalf("%s: %+v", sql, out)
+	const queriesASchema = 50
+	failed, schema := 0, ""
+	for n := range *randomQueries {
+		if n%queriesASchema == 0 {
+			schema = strings.Join(g.tables(), ";\n")
+			for _, sql := range []string{schema, "ANALYZE r, s, u", "SET statement_timeout = '20s'"} {
+				if out := run(sql); out[0].SQLState != "" || out[1].SQLState != "" {
+					t.Fatalf("%s: %+v", sql, out)
+				}
+			}
 		}
-	}
-	failed := 0
-	for range *randomQueries {
 		sql := g.query()
 		out := run(sql)
 		for i := range out {
@@ -68,7 +72,7 @@ func TestRandomQueries(t *testing.T) {
 			}
 		}
 		if d := oracle.Difference(out[0], out[1], false); d != "" {
-			t.Errorf("%s\nPostgreSQL against Cairn: %s", sql, d)
+			t.Errorf("%s;\n%s\nPostgreSQL against Cairn: %s", schema, sql, d)
 		}
 	}
 	if failed > *randomQueries/5 {
