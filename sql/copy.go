@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/functions"
 	"github.com/cairndb/cairn/sql/vector"
 )
 
@@ -68,9 +69,6 @@ func copyColumns(t *catalog.Table, names []string, from bool) ([]*catalog.Column
 
 // copyFrom is COPY table FROM STDIN.
 func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyFormat, p *prepared) (int64, error) {
-	if n.Where != nil {
-		return 0, pgerror.Unsupported("COPY FROM … WHERE")
-	}
 	if err := s.checkWritable("COPY FROM"); err != nil {
 		return 0, err
 	}
@@ -99,7 +97,7 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyForm
 	if err := s.tx.catalog.Use(ctx, []catalog.TableUse{{ID: table.ID, Mode: catalog.RowExclusive}}); err != nil {
 		return 0, err
 	}
-	plan, err := opt.BuildCopyFrom(s.planContext(ctx, s.tx.catalog, p.text, nil), table, ids)
+	plan, err := opt.BuildCopyFrom(s.planContext(ctx, s.tx.catalog, p.text, nil), table, ids, n.Where)
 	if err != nil {
 		return 0, err
 	}
@@ -110,7 +108,7 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyForm
 	in := &copyInput{session: s, format: format, table: table, columns: columns}
 	in.batch = vector.NewBatch(in.types())
 	rows, err := s.feed(ctx, plan, in, func(t *catalog.Table) (*opt.Plan, error) {
-		return opt.BuildCopyFrom(s.planContext(ctx, s.tx.catalog, p.text, nil), t, ids)
+		return opt.BuildCopyFrom(s.planContext(ctx, s.tx.catalog, p.text, nil), t, ids, n.Where)
 	})
 	if err == nil && s.tx.state == implicit && !s.tx.several {
 		// The client must not be told that it is done before the commit's checks.
@@ -212,6 +210,9 @@ func (in *copyInput) more() error {
 	}
 	if in.closed {
 		return nil
+	}
+	if piece, err = in.format.recode(functions.DecodeFrom, piece); err != nil {
+		return err
 	}
 	in.data = append(in.data, piece...)
 	if len(in.data) > maxCopyLine {
@@ -569,6 +570,13 @@ func (s *Session) sendCopy(ctx context.Context, q *exec.Query, columns []opt.Res
 	if format.binary {
 		return s.sendBinaryCopy(ctx, q, columns)
 	}
+	send := func(line []byte) error {
+		line, err := format.recode(functions.EncodeTo, line)
+		if err != nil {
+			return err
+		}
+		return s.client.CopyOutData(line)
+	}
 	var row, value []byte
 	if format.header != noHeader {
 		plain := *format
@@ -576,7 +584,7 @@ func (s *Session) sendCopy(ctx context.Context, q *exec.Query, columns []opt.Res
 		for i, name := range names {
 			row = plain.appendField(row, []byte(name), i, false, len(names))
 		}
-		if err := s.client.CopyOutData(append(row, '\n')); err != nil {
+		if err := send(append(row, '\n')); err != nil {
 			return 0, err
 		}
 	}
@@ -592,7 +600,7 @@ func (s *Session) sendCopy(ctx context.Context, q *exec.Query, columns []opt.Res
 			row = format.appendField(row, value, j, false, len(columns))
 		}
 		row = append(row, '\n')
-		return s.client.CopyOutData(row)
+		return send(row)
 	})
 	if err == nil {
 		s.client.CopyOutDone()

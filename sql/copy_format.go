@@ -8,6 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/functions"
 )
 
 // headerMode is COPY's HEADER.
@@ -28,6 +29,7 @@ type copyFormat struct {
 	header    headerMode
 	quote     byte
 	escape    byte
+	encoding  string // of one byte a character; "": the server's
 
 	forceQuote, forceNotNull, forceNull          []string
 	forceQuoteAll                                bool
@@ -126,12 +128,14 @@ func (f *copyFormat) option(o parser.Option, at int32) error {
 	case "force_null":
 		f.forceNull = o.List
 	case "encoding":
-		if _, err := readEncoding(o.Value); err != nil {
-			if clientError(err).Code == pgerror.FeatureNotSupported {
-				return pgerror.Unsupported("COPY in the encoding " + o.Value)
-			}
-			return pgerror.New(pgerror.InvalidParameterValue, "argument to option \"encoding\" must be a valid encoding name")
+		_, err := functions.EncodeTo("", o.Value)
+		if pgerror.Code(err) == pgerror.InvalidParameterValue {
+			return pgerror.New(pgerror.InvalidParameterValue, "argument to option \"encoding\" must be a valid encoding name").WithPosition(at)
 		}
+		if _, foreign := readEncoding(o.Value); foreign != nil {
+			f.encoding = o.Value
+		}
+		return err
 	default:
 		return pgerror.Newf(pgerror.Syntax, "option \"%s\" not recognized", o.Name).WithPosition(at)
 	}
@@ -213,6 +217,15 @@ func (f *copyFormat) resolveNames(names []string, t *catalog.Table) error {
 	}
 	f.nullIfColumns, err = find("FORCE_NULL", f.forceNull)
 	return err
+}
+
+// recode converts data from or to the format's encoding.
+func (f *copyFormat) recode(convert func(s, encoding string) (string, error), data []byte) ([]byte, error) {
+	if f.encoding == "" || f.binary {
+		return data, nil
+	}
+	s, err := convert(string(data), f.encoding)
+	return []byte(s), err
 }
 
 func marked(list []bool, i int) bool { return i < len(list) && list[i] }

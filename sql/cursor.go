@@ -3,8 +3,11 @@ package sql
 import (
 	"context"
 	"math"
+	"slices"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -20,8 +23,10 @@ type cursor struct {
 	// position is the row the cursor stands on, from 1; 0: before the first;
 	// one more than there are: after the last.
 	position int64
-	read     int64 // rows that came from the query
-	ended    bool  // the query has no more
+	current  []types.Datum // that row, with its keys behind it; nil: none
+	read     int64         // rows that came from the query
+	failed   bool          // the query has ended in an error
+	ended    bool          // the query has no more
 }
 
 // keeping says whether a cursor keeps the rows that were read, to go back to.
@@ -54,7 +59,7 @@ func (s *Session) runDeclare(ctx context.Context, n *parser.DeclareCursor, p *pr
 	if err := s.beginStatement(ctx); err != nil {
 		return err
 	}
-	c, err := s.buildPlan(ctx, n.Query, p.text, p.declared)
+	c, err := s.buildPlan(ctx, n, p.text, p.declared)
 	if err != nil {
 		return err
 	}
@@ -92,7 +97,7 @@ func (s *Session) runDeclare(ctx context.Context, n *parser.DeclareCursor, p *pr
 // holdCursors reads the cursors that outlive the transaction to their end.
 func (s *Session) holdCursors(ctx context.Context) error {
 	for _, p := range s.portals {
-		if p.cursor == nil || !p.cursor.hold || p.held {
+		if p.cursor == nil || !p.cursor.hold || p.cursor.failed || p.held {
 			continue
 		}
 		for !p.cursor.ended {
@@ -109,8 +114,12 @@ func (s *Session) holdCursors(ctx context.Context) error {
 }
 
 // readRow takes the next row of the query; nil at the end.
-func (s *Session) readRow(ctx context.Context, p *portal) ([]types.Datum, error) {
+func (s *Session) readRow(ctx context.Context, p *portal) (_ []types.Datum, err error) {
 	c := p.cursor
+	if c.failed {
+		return nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "portal \"%s\" cannot be run", p.name)
+	}
+	defer func() { c.failed = err != nil }()
 	if c.ended {
 		return nil, nil
 	}
@@ -126,7 +135,7 @@ func (s *Session) readRow(ctx context.Context, p *portal) ([]types.Datum, error)
 		p.batch, p.next = b, 0
 	}
 	i := p.batch.Row(p.next)
-	row := make([]types.Datum, len(p.columns))
+	row := make([]types.Datum, len(p.query.Columns))
 	for j, at := range p.query.Columns {
 		row[j] = p.batch.Columns[at].Datum(i)
 	}
@@ -138,9 +147,9 @@ func (s *Session) readRow(ctx context.Context, p *portal) ([]types.Datum, error)
 		return row, nil
 	}
 	if c.rows == nil {
-		kinds := make([]*types.T, len(p.columns))
+		kinds := make([]*types.T, len(row))
 		for j := range kinds {
-			kinds[j] = p.columns[j].Type
+			kinds[j] = p.prepared.cached.plan.Columns[j].Type
 		}
 		c.rows = exec.NewRowList(&exec.Env{Memory: s.memory, Disk: s.server.config.Disk, DiskLimit: s.current.tempFileLimit}, kinds)
 	}
@@ -199,20 +208,20 @@ func (s *Session) fetch(ctx context.Context, p *portal, n int64, emit func([]typ
 	for count < n {
 		next := c.position + step
 		if next < 1 {
-			c.position = 0
+			c.position, c.current = 0, nil
 			return count, nil
 		}
 		row, err := s.row(ctx, p, next)
 		if err != nil {
 			return count, err
 		}
-		if row == nil {
+		if c.current = row; row == nil {
 			c.position = c.read + 1
 			return count, nil
 		}
 		c.position = next
 		count++
-		if err := emit(row); err != nil {
+		if err := emit(row[:len(p.columns)]); err != nil {
 			return count, err
 		}
 	}
@@ -309,14 +318,35 @@ func (s *Session) fetchAt(ctx context.Context, p *portal, n int64, emit func([]t
 	if err != nil {
 		return 0, err
 	}
-	if row == nil {
+	if c.current = row; row == nil {
 		if c.position = 0; n > 0 {
 			c.position = c.read + 1
 		}
 		return 0, nil
 	}
 	c.position = n
-	return 1, emit(row)
+	return 1, emit(row[:len(p.columns)])
+}
+
+// currentKey is an opt.CurrentKey.
+func (s *Session) currentKey(name string, table *catalog.Table) ([]types.Datum, error) {
+	p := s.portals[name]
+	if p == nil || p.cursor == nil {
+		return nil, pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", name)
+	}
+	c := p.prepared.cached
+	at := slices.IndexFunc(c.plan.Columns[len(p.columns):], func(c opt.ResultColumn) bool { return c.Table == table.ID })
+	switch {
+	case p.held:
+		return nil, pgerror.Newf(pgerror.InvalidCursorState, "cursor \"%s\" is held from a previous transaction", name)
+	case at < 0 && !c.plan.ReadOnly:
+		return nil, pgerror.Newf(pgerror.InvalidCursorState, "cursor \"%s\" does not have a FOR UPDATE/SHARE reference to table \"%s\"", name, table.Name)
+	case at < 0, !slices.ContainsFunc(c.tables, func(t *catalog.Table) bool { return t.ID == table.ID && t.Primary.ID == table.Primary.ID }):
+		return nil, pgerror.Newf(pgerror.InvalidCursorState, "cursor \"%s\" is not a simply updatable scan of table \"%s\"", name, table.Name)
+	case p.cursor.current == nil:
+		return nil, pgerror.Newf(pgerror.InvalidCursorState, "cursor \"%s\" is not positioned on a row", name)
+	}
+	return p.cursor.current[len(p.columns)+at:], nil
 }
 
 // runCursor is Execute on a cursor's portal: it goes on from where it stands.

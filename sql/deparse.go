@@ -49,7 +49,11 @@ func (s *Session) deparsed(ctx context.Context, stored string, table *catalog.Ta
 	}, pretty), nil
 }
 
-func (s *Session) deparsedQuery(ctx context.Context, q parser.Query, columns []string) (string, error) {
-	text, err := opt.DeparseQuery(s.planContext(ctx, s.tx.catalog, "", nil), q, false, columns...)
+func (s *Session) deparsedQuery(ctx context.Context, q parser.Query, columns []string, pretty bool) (string, error) {
+	style := opt.PlainQuery
+	if pretty {
+		style = opt.PrettyQuery
+	}
+	text, err := opt.DeparseQuery(s.planContext(ctx, s.tx.catalog, "", nil), q, style, columns...)
 	return text + ";", err
 }

@@ -47,10 +47,7 @@ func (s *Session) ObjectByName(ctx context.Context, reg *types.T, name string) (
 		if err != nil {
 			return 0, false, err
 		}
-		if t.Domain != 0 {
-			return t.Domain, true, nil
-		}
-		return t.OID, true, nil
+		return t.DeclaredOID(), true, nil
 	case types.RegnamespaceOID:
 		d, err := x.SchemaNamed(ctx, parts[0])
 		if err != nil || d == nil || len(parts) > 1 {
@@ -592,7 +589,7 @@ func (s *Session) Definition(ctx context.Context, request types.DefinitionReques
 		if !isView {
 			return "", false, nil
 		}
-		text, err := s.viewDefinition(ctx, v)
+		text, err := s.viewDefinition(ctx, v, request.Pretty)
 		return text, err == nil, err
 	case types.ConstraintDefinition:
 		c, ok, err := s.constraint(ctx, request.Object)
@@ -813,7 +810,7 @@ func (s *Session) foreignKeyDefinition(ctx context.Context, c constraint) (strin
 	return text, nil
 }
 
-func (s *Session) viewDefinition(ctx context.Context, v *catalog.View) (string, error) {
+func (s *Session) viewDefinition(ctx context.Context, v *catalog.View, pretty bool) (string, error) {
 	list, err := postgres.Parse(v.Query)
 	if err != nil || len(list) != 1 {
 		return v.Query, nil
@@ -826,7 +823,7 @@ func (s *Session) viewDefinition(ctx context.Context, v *catalog.View) (string, 
 	for i := range v.Columns {
 		columns[i] = v.Columns[i].Name
 	}
-	text, err := s.deparsedQuery(ctx, q, columns)
+	text, err := s.deparsedQuery(ctx, q, columns, pretty)
 	if err != nil {
 		return v.Query, nil
 	}

@@ -130,10 +130,10 @@ func (p *prepared) cacheText() string {
 // planContext is what opt needs to plan a statement of this session.
 func (s *Session) planContext(ctx context.Context, resolver catalog.Resolver, text string, parameters []*types.T) *opt.Context {
 	return &opt.Context{Ctx: ctx, Resolver: resolver, Types: &s.types, ParseStatement: postgres.Parse, ParseExpression: s.server.texts.expression, ParameterTypes: parameters, Text: text,
-		Permit: s.permit, Disabled: s.current.disabled}
+		Permit: s.permit, Disabled: s.current.disabled, CurrentKey: s.currentKey}
 }
 
-// buildPlan plans a tree.
+// buildPlan plans a tree, or the query of a DECLARE CURSOR.
 func (s *Session) buildPlan(ctx context.Context, n parser.Node, text string, parameters []*types.T) (*cachedPlan, error) {
 	return s.buildOpenPlan(ctx, n, text, parameters, nil, nil)
 }
@@ -147,6 +147,9 @@ func (s *Session) buildOpenPlan(ctx context.Context, n parser.Node, text string,
 	r := &recorder{Resolver: s.tx.catalog}
 	planning := s.planContext(ctx, r, text, parameters)
 	planning.Open, planning.Values = open, values
+	if declared, ok := n.(*parser.DeclareCursor); ok {
+		n, planning.Cursor = declared.Query, true
+	}
 	analyzed := s.server.config.Catalog.StatisticsEpoch()
 	plan, err := opt.Build(planning, n)
 	if err != nil {
@@ -309,7 +312,7 @@ func resultColumns(p *opt.Plan) []opt.ResultColumn {
 	if p.Columns == nil {
 		return []opt.ResultColumn{}
 	}
-	return p.Columns
+	return p.Columns[:len(p.Columns)-p.RowKeys]
 }
 
 func sameColumns(a, b []opt.ResultColumn) bool {

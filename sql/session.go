@@ -322,7 +322,8 @@ func (s *Session) fail() {
 		s.rollback()
 	case inBlock:
 		s.tx.state = failedBlock
-		s.closePortals(func(p *portal) bool { return !p.held })
+		// ROLLBACK TO brings older cursors back.
+		s.closePortals(func(p *portal) bool { return !p.held && (p.cursor == nil || len(s.tx.savepoints) == 0) })
 		if len(s.tx.savepoints) == 0 {
 			// Nothing can bring it back: others needn't wait for its locks.
 			s.release()

@@ -84,6 +84,8 @@ const (
 	Draws = Second
 	// Purges: what was dropped is removed span by span.
 	Purges = Second
+	// Collations: keys of texts in a language's order.
+	Collations = Second
 )
 
 // Binary is what a binary can live with.

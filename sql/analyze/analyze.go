@@ -161,7 +161,7 @@ func (a *analysis) options() statistics.Options {
 				continue
 			}
 		}
-		if c.Type.OID == types.JSONOID {
+		if c.Type.OID == types.JSONOID || c.Type.OID == types.XMLOID {
 			target = 0 // it has no order
 		}
 		o.Columns = append(o.Columns, statistics.ColumnOptions{ID: uint32(c.ID), Type: c.Type, Target: target})

@@ -434,6 +434,9 @@ type StoredType struct {
 	OID    types.OID `json:"oid"`
 	Typmod int32     `json:"typmod"`
 	Domain types.OID `json:"domain,omitempty"`
+	// ElementDomain is the domain of an array's elements.
+	ElementDomain types.OID `json:"elementDomain,omitempty"`
+	Collation     string    `json:"collation,omitempty"`
 }
 
 // Kind returns DatabaseKind.

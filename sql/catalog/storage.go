@@ -155,7 +155,14 @@ func storeTypes(columns []Column) {
 
 // StoredTypeOf returns a type as it is persisted.
 func StoredTypeOf(t *types.T) StoredType {
-	return StoredType{OID: t.OID, Typmod: t.Typmod, Domain: t.Domain}
+	s := StoredType{OID: t.OID, Typmod: t.Typmod, Domain: t.Domain}
+	if t.Elem != nil {
+		s.ElementDomain = t.Elem.Domain
+	}
+	if t.Collation != nil {
+		s.Collation = t.Collation.Name
+	}
+	return s
 }
 
 // decode reads what encode wrote.
@@ -241,10 +248,11 @@ func loadType(s StoredType) (*types.T, error) {
 	if s.Typmod != t.Typmod {
 		t = t.WithTypmod(s.Typmod)
 	}
-	if s.Domain != 0 {
-		c := *t
-		c.Domain = s.Domain
-		t = &c
+	if s.ElementDomain != 0 && t.Elem != nil {
+		t = types.ArrayTypeOf(t.Elem.WithDomain(s.ElementDomain))
+	}
+	if t = t.WithDomain(s.Domain); s.Collation != "" {
+		return t.Collate([]string{s.Collation})
 	}
 	return t, nil
 }

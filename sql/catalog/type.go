@@ -58,9 +58,7 @@ var _ Relation = (*Type)(nil)
 // T returns the type as values and expressions have it.
 func (t *Type) T() *types.T {
 	if t.Form == DomainForm {
-		base := *t.Base
-		base.Domain = types.OID(t.ID)
-		return &base
+		return t.Base.WithDomain(types.OID(t.ID))
 	}
 	known, ok := types.ByOID(types.OID(t.ID))
 	if ok && !t.Uncommitted {
@@ -160,8 +158,8 @@ func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int3
 	if arrayDepth == 0 {
 		return t, nil
 	}
-	if found.Form == DomainForm {
-		return nil, pgerror.Unsupported("an array of a domain")
+	if t.Elem != nil {
+		return nil, pgerror.Unsupported("an array of a domain over an array")
 	}
 	return types.ArrayTypeOf(t), nil
 }

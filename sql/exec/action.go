@@ -168,15 +168,10 @@ func (k *keyChecks) newCascade(ctx context.Context, t *catalog.Table, fk *catalo
 	}
 	for _, id := range fk.Columns {
 		column := t.Columns[id-1]
-		if column.Type.Domain == 0 {
+		if !column.Type.HasDomain() {
 			continue
 		}
-		// The column as if its values weren't checked yet.
-		plain, base := *t, *column.Type
-		base.Domain = 0
-		plain.Columns = slices.Clone(t.Columns)
-		plain.Columns[id-1].Type = &base
-		e, err := k.bind(ctx, &plain, types.QuoteIdentifier(column.Name), column.Type)
+		e, err := k.bind(ctx, t, types.QuoteIdentifier(column.Name), column.Type)
 		if err != nil {
 			return nil, err
 		}

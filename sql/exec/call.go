@@ -1,6 +1,8 @@
 package exec
 
 import (
+	"slices"
+
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
@@ -17,10 +19,28 @@ type perRow struct {
 	// volatile: each call may have another value.
 	volatile bool
 	compute  types.EvalFunc
+	// sessionless: it needs nothing of the session but settings. Then apart may have a copy of these for the
+	// execution apartIn; see readyApart.
+	sessionless bool
+	apart       *types.Context
+	apartIn     uint64
 
 	vectors []*vector.Vector
 	datums  []types.Datum
 	out     vector.Vector
+}
+
+func (p *perRow) context() *types.Context {
+	if p.apart != nil && p.apartIn == p.rt.execution {
+		return p.apart
+	}
+	return p.rt.env.Types
+}
+
+// isSessionless is for perRow: what is stable and made for times or for to_char is so by zone and styles alone.
+func isSessionless(f *types.Bound) bool {
+	ofTimes := slices.ContainsFunc(f.Overload.Args, func(t *types.T) bool { return t.Category == 'D' })
+	return f.Volatility == 'i' && f.Return.OID != types.TSQueryOID || f.Volatility == 's' && (ofTimes || f.Name == "to_char") // queries bring notices
 }
 
 func (p *perRow) isSingle() bool {
@@ -47,8 +67,8 @@ func (p *perRow) value() (types.Datum, error) {
 		}
 		p.datums = append(p.datums, d)
 	}
-	p.rt.env.Types.Call = types.Call{First: true, Rows: 1}
-	return p.compute(p.rt.env.Types, p.datums)
+	p.context().Call = types.Call{First: true, Rows: 1}
+	return p.compute(p.context(), p.datums)
 }
 
 func (p *perRow) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
@@ -65,7 +85,7 @@ func (p *perRow) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 		p.datums = make([]types.Datum, len(p.vectors))
 	}
 	datums := p.datums[:len(p.vectors)]
-	env, first := p.rt.env.Types, true
+	env, first := p.context(), true
 next:
 	for n := range r.n {
 		i := r.at(n)
@@ -160,7 +180,7 @@ func (b *builder) call(f *types.Bound, arguments []opt.Scalar, s schema) (scalar
 func (b *builder) apply(f *types.Bound, compiled []scalar, arguments []opt.Scalar) scalar {
 	name := procedureName(f)
 	b.volatile = b.volatile || f.Volatility == 'v'
-	if len(compiled) == 2 {
+	if len(compiled) == 2 && !f.ComparesByCollation() {
 		if (name == "textlike" || name == "textnlike") && isSingle(compiled[1]) {
 			return &like{text: compiled[0], pattern: compiled[1].(single), negated: name == "textnlike"}
 		}
@@ -173,7 +193,7 @@ func (b *builder) apply(f *types.Bound, compiled []scalar, arguments []opt.Scala
 			return &unaryCall{argument: compiled[0], t: f.Return, kernel: k.run}
 		}
 	}
-	return &perRow{rt: b.rt, t: f.Return, arguments: compiled, strict: !f.CalledOnNull, volatile: f.Volatility == 'v', compute: f.Eval}
+	return &perRow{rt: b.rt, t: f.Return, arguments: compiled, strict: !f.CalledOnNull, volatile: f.Volatility == 'v', sessionless: isSessionless(f), compute: f.Eval}
 }
 
 // procedureName is the name of a function or of what is behind an operator.
@@ -197,7 +217,7 @@ func (b *builder) cast(e *opt.Cast, s schema) (scalar, error) {
 		return &unaryCall{argument: input, t: to, kernel: k.run}, nil
 	}
 	c := e.Cast
-	return &perRow{rt: b.rt, t: to, arguments: []scalar{input}, strict: true,
+	return &perRow{rt: b.rt, t: to, arguments: []scalar{input}, strict: true, sessionless: c.Volatility == 'i' || from.Category == 'D',
 		compute: func(ctx *types.Context, args []types.Datum) (types.Datum, error) { return c.Eval(ctx, args[0]) }}, nil
 }
 

@@ -1,6 +1,8 @@
 package exec
 
 import (
+	"slices"
+
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -14,7 +16,37 @@ type domainValue struct {
 	notNull bool
 	checks  []scalar // over a batch whose one column is the value
 	names   []string
+	parts   []domainPart
 	batch   vector.Batch
+}
+
+// domainPart checks the elements of arrays, or a field of rows.
+type domainPart struct {
+	field int // -1: elements
+	check scalar
+	batch *vector.Batch
+}
+
+func (p *domainPart) of(whole types.Datum) error {
+	var values []types.Datum
+	switch {
+	case whole.Null:
+	case p.field < 0:
+		values = whole.Array().Elems
+	default:
+		values = whole.Tuple().Elems[p.field:][:1]
+	}
+	for some := range slices.Chunk(values, vector.Size) {
+		p.batch.Reset()
+		for i, d := range some {
+			p.batch.Columns[0].Set(i, d)
+		}
+		p.batch.Length = len(some)
+		if _, err := p.check.eval(p.batch, rowsOf(p.batch)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (b *builder) domainValue(e *opt.DomainValue, s schema) (scalar, error) {
@@ -30,6 +62,16 @@ func (b *builder) domainValue(e *opt.DomainValue, s schema) (scalar, error) {
 		}
 		d.checks, d.names = append(d.checks, check), append(d.names, k.Name)
 	}
+	for i, part := range slices.Concat([]opt.Scalar{e.Elements}, e.Fields) {
+		if part == nil {
+			continue
+		}
+		check, err := b.scalar(part, schema{{opt.DomainColumn, part.Type()}})
+		if err != nil {
+			return nil, err
+		}
+		d.parts = append(d.parts, domainPart{i - 1, check, vector.NewBatch([]*types.T{part.Type()})})
+	}
 	return d, nil
 }
 
@@ -37,6 +79,13 @@ func (d *domainValue) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	v, err := d.input.eval(b, r)
 	if err != nil || r.n == 0 {
 		return v, err
+	}
+	for _, part := range d.parts {
+		for n := range r.n {
+			if err := part.of(v.Datum(r.at(n))); err != nil {
+				return nil, err
+			}
+		}
 	}
 	if d.notNull {
 		for n := range r.n {

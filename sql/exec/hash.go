@@ -79,7 +79,7 @@ func hashDatum(t *types.T, d types.Datum, scratch []byte) (uint64, []byte) {
 		switch {
 		case t.OID == oidBPChar:
 			return hashText(unpadded(d.S)), scratch
-		case t.IsOrderedByBytes():
+		case t.IsEqualByBytes():
 			return hashText(d.S), scratch
 		}
 	}
@@ -107,7 +107,7 @@ func hashColumn(v *vector.Vector, r rows, hashes []uint64, scratch []byte) []byt
 			}
 			hashes[n] = mix(hashes[n], h)
 		}
-	case k == stringKind && (v.Type.IsOrderedByBytes() || v.Type.OID == oidBPChar):
+	case k == stringKind && (v.Type.IsEqualByBytes() || v.Type.OID == oidBPChar):
 		padded := v.Type.OID == oidBPChar
 		for n := range r.n {
 			i := r.at(n)
@@ -155,7 +155,7 @@ func equalDatums(t *types.T, a, b types.Datum) bool {
 	case types.FloatFamily:
 		return floatBits(a.Float()) == floatBits(b.Float())
 	case types.BytesFamily, types.UnknownFamily, types.VoidFamily:
-		if t.IsOrderedByBytes() {
+		if t.IsEqualByBytes() {
 			return a.S == b.S
 		}
 	}
@@ -180,7 +180,7 @@ func equalStored(v *vector.Vector, i int, c *storedColumn, j int) bool {
 		if c.t.OID == oidBPChar {
 			return unpadded(v.Strings[i]) == unpadded(c.strings[j])
 		}
-		if c.t.IsOrderedByBytes() {
+		if c.t.IsEqualByBytes() {
 			return false
 		}
 	case decimalKind:

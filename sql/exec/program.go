@@ -162,6 +162,7 @@ func (p *programmer) storedType(t *types.T) catalog.StoredType {
 	for at := t; at != nil; at = at.Elem {
 		p.stays = p.stays || catalog.ID(at.OID) >= catalog.FirstUserID || at.Family == types.TupleFamily || at.IsPseudo()
 	}
+	p.stays = p.stays || t.Collation != nil
 	return catalog.StoredType{OID: t.OID, Typmod: t.Typmod}
 }
 

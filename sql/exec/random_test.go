@@ -132,6 +132,7 @@ func TestRandomSubqueries(t *testing.T) {
 			"select a.id, case (select count(*) %s) when 0 then 'none' when 1 then 'one' end from small a",
 			"select a.id, case (select b.part %s order by b.amount, b.id limit 1) when 2 then 'two' when 1 then 'one' end from small a",
 			"select a.id, (select count(*) %s) from small a",
+			"select a.id, array(select b.part + 1 %s order by b.amount desc, b.id "+d.one("", "limit 1", "limit 3 offset 1")+") from small a",
 			"select a.id, x.* from small a, lateral (select b.id %s order by b.amount, b.id limit "+d.one("0 offset 1", "3", "2 offset 1")+") x",
 			"select a.id, x.* from small a left join lateral (select b.part %s order by 1 offset "+d.one("0", "2")+" fetch first "+d.one("1", "2")+" rows with ties) x on true",
 			"select a.id, (select b.id %s order by b.day, b.id limit 1 offset 1), (select 1 %[1]s limit 1) from small a",

@@ -46,6 +46,8 @@ type scan struct {
 	readers int
 	batch   *scanned // that Next returns while nobody reads ahead
 	ahead   scanAhead
+	// projection is the node above, whose items those who read ahead compute as well; nil: none.
+	projection *opt.Project
 }
 
 // scanned is a batch that a scan has made, with its memory.
@@ -53,6 +55,9 @@ type scanned struct {
 	vector.Batch
 	columns  []*vector.Vector
 	selected []int32
+	// items are those of the scan's projection, compiled for this batch, and computed their values.
+	items    []scalar
+	computed []*vector.Vector
 }
 
 func newScanned(ts []*types.T) *scanned { return &scanned{columns: newVectors(ts)} }

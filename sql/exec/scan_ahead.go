@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 	"sync/atomic"
+
+	"github.com/cairndb/cairn/sql/opt"
 )
 
 // scanAhead is how a long scan reads, decodes and filters in a goroutine of its own,
@@ -108,7 +110,11 @@ func (s *scan) beginAhead(ctx context.Context) bool {
 		batches := aheadBatches * len(readers)
 		a.free, a.full = make(chan *scanned, batches), make(chan scanResult, batches)
 		for range batches {
-			a.free <- newScanned(s.types)
+			batch := newScanned(s.types)
+			if len(readers) > 1 {
+				batch.items = s.itemsApart()
+			}
+			a.free <- batch
 		}
 	}
 	ctx, a.cancel = context.WithCancel(ctx)
@@ -133,7 +139,7 @@ func (a *scanAhead) fill(ctx context.Context, reader *scan) {
 		case <-ctx.Done():
 			return
 		case batch := <-a.free:
-			more, err := reader.readParts(ctx, batch, a.parts)
+			more, err := a.readInto(ctx, reader, batch)
 			if err == nil && !more || err != nil && ctx.Err() != nil {
 				a.free <- batch
 				return
@@ -143,6 +149,38 @@ func (a *scanAhead) fill(ctx context.Context, reader *scan) {
 			}
 		}
 	}
+}
+
+// readInto makes one batch. A panic ends the statement, as in the session's goroutine, not the node.
+func (a *scanAhead) readInto(ctx context.Context, reader *scan, batch *scanned) (more bool, err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = internalf("%v", p)
+		}
+	}()
+	if more, err = reader.readParts(ctx, batch, a.parts); more && err == nil {
+		batch.computed, err = appendValues(batch.computed[:0], batch.items, &batch.Batch)
+	}
+	return more, err
+}
+
+// itemsApart compiles the items of the projection once more; nil: they can't be computed apart.
+func (s *scan) itemsApart() (items []scalar) {
+	if s.projection == nil {
+		return nil
+	}
+	columns, _ := tableSchema(s.node.Table, s.node.Columns)
+	for _, item := range s.projection.Items {
+		if opt.HasSubquery(item.Value) {
+			return nil
+		}
+		compiled, err := (&builder{rt: s.rt}).scalar(item.Value, columns)
+		if err != nil || !readyApart(compiled) {
+			return nil
+		}
+		items = append(items, compiled)
+	}
+	return items
 }
 
 // pause ends what goes on beside the query's own work.
@@ -177,6 +215,15 @@ func readyApart(s scalar) bool {
 	case *parameter, *once:
 		_, err := s.(single).value()
 		return err == nil
+	case *perRow:
+		if !s.sessionless {
+			return false
+		}
+		settings := *s.rt.env.Types
+		settings.Session = nil
+		s.apart, s.apartIn, parts = &settings, s.rt.execution, s.arguments
+	case *coalesce:
+		parts = s.arguments
 	case *binaryCall:
 		parts = []scalar{s.left, s.right}
 	case *unaryCall:

@@ -23,14 +23,19 @@ func TestScansReadAhead(t *testing.T) {
 		"select id, k from wide where not (k is null or part = 3)",
 		"select count(*) from wide where 100 / (id - 5500) < 3",
 		"select sum(100 / (id - 5500)) from wide",
+		"select max(upper(text) || id::text), count(*) from wide where text ~ '^[a-m]' and length(text) > part",
 		"select count(*) from wide where id > 0 or id = 1 / 0",
 		"select f.id, (select count(*) from wide w where w.k > f.k and w.id > 4000) from few f where f.id < 6",
 	} {
-		s.txn.pageRows = 0
+		s.txn.pageRows, s.env.Parts = 0, nil
 		want := s.run(t, query)
 		s.txn.pageRows = 100
 		if got := s.run(t, query); got != want {
 			t.Errorf("%s\ngot  %s\nwant %s", query, beginning(got), beginning(want))
+		}
+		s.env.Parts = inRanges(1)
+		if got := s.run(t, query); got != want {
+			t.Errorf("%s\nin several ranges %s\nwant %s", query, beginning(got), beginning(want))
 		}
 	}
 }

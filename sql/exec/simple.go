@@ -144,6 +144,7 @@ type project struct {
 	Operator
 	keep  []int
 	items []scalar
+	scan  *scan // the input, if it is one
 	out   vector.Batch
 }
 
@@ -168,6 +169,9 @@ func (b *builder) project(n *opt.Project) (Operator, schema, error) {
 		p.items = append(p.items, compiled)
 		out = append(out, column{item.ID, item.Value.Type()})
 	}
+	if below, ok := b.stats[n.Input].op.(*scan); ok && len(p.items) > 0 {
+		p.scan, below.projection = below, n
+	}
 	return p, out, nil
 }
 
@@ -177,15 +181,25 @@ func (p *project) Next(ctx context.Context) (*vector.Batch, error) {
 		return nil, err
 	}
 	p.out.Columns = pick(p.out.Columns, b, p.keep)
-	for _, item := range p.items {
+	if s := p.scan; s != nil && s.ahead.lent != nil && s.ahead.lent.items != nil {
+		p.out.Columns = append(p.out.Columns, s.ahead.lent.computed...)
+	} else if p.out.Columns, err = appendValues(p.out.Columns, p.items, b); err != nil {
+		return nil, err
+	}
+	p.out.Length, p.out.Selection = b.Length, b.Selection
+	return &p.out, nil
+}
+
+// appendValues appends those of some expressions for a batch.
+func appendValues(values []*vector.Vector, items []scalar, b *vector.Batch) ([]*vector.Vector, error) {
+	for _, item := range items {
 		v, err := item.eval(b, rowsOf(b))
 		if err != nil {
 			return nil, err
 		}
-		p.out.Columns = append(p.out.Columns, v)
+		values = append(values, v)
 	}
-	p.out.Length, p.out.Selection = b.Length, b.Selection
-	return &p.out, nil
+	return values, nil
 }
 
 // limit passes on count rows after skipping offset.

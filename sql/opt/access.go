@@ -69,7 +69,7 @@ func indexedColumn(s Scalar, own columnSet) *Variable {
 		if !ok || !own.has(v.ID) {
 			return nil
 		}
-		if isText(v.T) && isText(x.Cast.To) && x.Cast.To.Typmod == -1 || isInteger(v.T) && isInteger(x.Cast.To) && v.T.Size <= x.Cast.To.Size {
+		if sameTexts(v.T, x.Cast.To) && x.Cast.To.Typmod == -1 || isInteger(v.T) && isInteger(x.Cast.To) && v.T.Size <= x.Cast.To.Size {
 			return v
 		}
 		if v.T.OID == types.OIDTypeOID && x.Cast.Relabel || x.Cast.Relabel && x.Cast.To.OID == types.OIDTypeOID {
@@ -79,7 +79,9 @@ func indexedColumn(s Scalar, own columnSet) *Variable {
 	return nil
 }
 
-// isText: the types that sort as text by bytes.
+// sameTexts reports whether two types have the same texts in the same order.
+func sameTexts(a, b *types.T) bool { return isText(a) && isText(b) && a.CollatesLike(b) }
+
 func isText(t *types.T) bool { return t.OID == types.TextOID || t.OID == types.VarcharOID }
 
 func isInteger(t *types.T) bool {
@@ -135,7 +137,7 @@ func (o *optimizer) constrainCall(x *Call, own columnSet) *constraint {
 // likePrefix: LIKE 'abc%' holds values from 'abc' to before 'abd'.
 func likePrefix(x *Call, column *Variable, value Scalar) *constraint {
 	k, ok := value.(*Constant)
-	if !ok || k.Value.Null || !isText(column.T) || !isText(k.T) || indexedColumn(x.Arguments[0], columnSetOf(column.ID)) == nil {
+	if !ok || k.Value.Null || !sameTexts(column.T, types.Text) || !isText(k.T) || indexedColumn(x.Arguments[0], columnSetOf(column.ID)) == nil {
 		return nil
 	}
 	pattern := k.Value.S

@@ -108,7 +108,7 @@ func (b *binder) positioned(err error, p parser.Position) error {
 }
 
 func (b *binder) newColumn(name string, t *types.T, label columnLabel) ColumnID {
-	b.metadata = append(b.metadata, ColumnMetadata{Name: name, Type: t})
+	b.metadata = append(b.metadata, ColumnMetadata{Name: name, Type: t.WithCollation(t.Collation, false)})
 	b.labels = append(b.labels, label)
 	return ColumnID(len(b.metadata))
 }
@@ -173,6 +173,7 @@ func buildStatement(c *Context, statement parser.Node) (*Plan, error) {
 		}
 		plan.Columns = append(plan.Columns, column)
 	}
+	b.addRowKeys(plan, q.sources)
 	if err := b.finish(plan, q.node); err != nil {
 		return nil, err
 	}
@@ -219,7 +220,8 @@ type query struct {
 	// locked are tables whose rows the query around this one locks, as soon as it has
 	// found those that it wants. The keys are in node's output.
 	locked []LockedTable
-	// tables are those of WITH at this level, already in node.
+	// sources are, of a cursor's query, the scans whose rows WHERE CURRENT OF can mean.
+	sources []*Scan
 }
 
 // queryColumn is a result column of a query.

@@ -53,7 +53,9 @@ func (b *binder) tableExpression(s *space, e parser.TableExpression) (Node, []*r
 	var err error
 	switch x := e.(type) {
 	case *parser.TableReference:
-		node, relations, err = b.tableReference(s, x)
+		if node, relations, err = b.tableReference(s, x); err == nil && x.Sample != nil {
+			node, err = b.sample(s, x, node, relations[0])
+		}
 	case *parser.SubqueryReference:
 		node, relations, err = b.subqueryReference(s, x)
 	case *parser.FunctionReference:
@@ -68,9 +70,6 @@ func (b *binder) tableExpression(s *space, e parser.TableExpression) (Node, []*r
 }
 
 func (b *binder) tableReference(s *space, e *parser.TableReference) (Node, []*relation, error) {
-	if e.Sample != nil {
-		return nil, nil, b.unsupported(e.Position, "TABLESAMPLE")
-	}
 	name := e.Name
 	if e.Alias != nil {
 		name = e.Alias.Name

@@ -309,7 +309,7 @@ func (b *binder) defaultValue(t *catalog.Table, c *catalog.Column) (Scalar, erro
 		}
 	}
 	if written == "" {
-		return b.asDomain(&Constant{Value: types.DNull, T: withoutDomain(c.Type)}, c.Type)
+		return b.asDomain(&Constant{Value: types.DNull, T: c.Type.WithDomain(0)}, c.Type)
 	}
 	text := b.text
 	b.text = ""

@@ -50,9 +50,6 @@ func (b *binder) withPart(s *space, old Scalar, t *types.T, target parser.Insert
 		return nil, err
 	}
 	part := bound.(*Subscript)
-	if part.Slice && len(steps) > 1 {
-		return nil, b.unsupported(target.Position, "assignment to a slice of an array of several dimensions")
-	}
 	want := t
 	if !part.Slice {
 		want = t.Elem.WithTypmod(t.Typmod)
@@ -123,12 +120,9 @@ func (b *binder) withJSONPart(s *space, old Scalar, steps []parser.IndirectionSt
 
 // assignmentCall calls what changes a part of a value.
 func (b *binder) assignmentCall(arguments []Scalar, t *types.T, eval types.EvalFunc, at parser.Position) Scalar {
-	ts := make([]*types.T, len(arguments))
-	for i, a := range arguments {
-		ts[i] = a.Type()
-	}
-	function := &types.Overload{Name: "subscripted assignment", Args: ts, Return: t, Volatility: 'i', CalledOnNull: true, Eval: eval}
-	return &Call{Function: &types.Bound{Overload: function, Args: ts, Return: t, CalledOnNull: true, Eval: eval}, Arguments: arguments, Position: b.at(at)}
+	call := internalCall("subscripted assignment", 'i', t, arguments, eval)
+	call.Position = b.at(at)
+	return call
 }
 
 // withField returns a row with one field changed, or with a part of it.
@@ -166,22 +160,20 @@ func (b *binder) assignElements(old Scalar, t *types.T, part *Subscript, value S
 	elem := t.Elem
 	var eval types.EvalFunc
 	if part.Slice {
-		low, high := part.Indexes[0].Low, part.Indexes[0].High
-		for _, bound := range []Scalar{low, high} {
-			if bound != nil {
-				arguments = append(arguments, bound)
+		var given []int // places among the lower and upper bounds of all dimensions
+		for d, i := range part.Indexes {
+			for end, bound := range []Scalar{i.Low, i.High} {
+				if bound != nil {
+					arguments, given = append(arguments, bound), append(given, 2*d+end)
+				}
 			}
 		}
 		eval = func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			var from, to *types.Datum
-			rest := a[2:]
-			if low != nil {
-				from, rest = &rest[0], rest[1:]
+			bounds := make([][2]*types.Datum, len(part.Indexes))
+			for n, place := range given {
+				bounds[place/2][place%2] = &a[2+n]
 			}
-			if high != nil {
-				to = &rest[0]
-			}
-			return types.AssignSlice(a[0], elem, from, to, a[1])
+			return types.AssignSlice(a[0], elem, bounds, a[1])
 		}
 	} else {
 		for _, i := range part.Indexes {

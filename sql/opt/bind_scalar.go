@@ -660,12 +660,19 @@ func (b *binder) cast(s *space, e *parser.Cast) (Scalar, error) {
 	if at == parser.NoPosition {
 		at = e.Type.Position
 	}
+	if t.Collation == nil {
+		t = t.CollatedAs(x.Type())
+	}
 	r, ok, err := b.coerce(x, t, types.ExplicitCast, at)
 	if err != nil {
 		return nil, err
 	}
 	if !ok {
 		return nil, b.fail(at, pgerror.CannotCoerce, "cannot cast type %s to %s", x.Type().WithTypmod(-1).String(), t.WithTypmod(-1).String())
+	}
+	if r.Type().Domain != 0 && t.Domain == 0 {
+		cast, _ := types.FindCast(r.Type(), t, types.ExplicitCast)
+		r = &Cast{Input: r, Cast: cast}
 	}
 	return b.asDomain(r, t)
 }
@@ -675,19 +682,19 @@ func (b *binder) collate(s *space, e *parser.Collate) (Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	name := e.Names[len(e.Names)-1]
-	switch name {
-	case "C", "POSIX", "default", "ucs_basic":
-	default:
-		return nil, b.fail(e.Position, pgerror.UndefinedObject, "collation %q for encoding \"UTF8\" does not exist", strings.Join(e.Names, "."))
+	if x, err = b.textIfUnknown(x, leftmost(e.Argument)); err != nil {
+		return nil, err
 	}
-	if isUnknown(x) {
-		return b.textIfUnknown(x, leftmost(e.Argument))
+	t, err := x.Type().Collate(e.Names)
+	if err != nil {
+		return nil, b.positioned(err, e.Position)
 	}
-	if t := x.Type(); t.Category != 'S' && (t.Elem == nil || t.Elem.Category != 'S') {
-		return nil, b.fail(e.Position, pgerror.DatatypeMismatch, "collations are not supported by type %s", t.String())
+	t = t.WithCollation(t.Collation, true)
+	if v, ok := x.(*Variable); ok && !b.keep && t.CollatesLike(v.T) {
+		return &Variable{ID: v.ID, T: t, Position: v.Position}, nil // indexes have it
 	}
-	return x, nil
+	cast, _ := types.FindCast(x.Type(), t, types.ImplicitCast)
+	return b.fold(&Cast{Input: x, Cast: cast, Collate: true}), nil
 }
 
 func (b *binder) caseOf(s *space, e *parser.Case) (Scalar, error) {

@@ -275,6 +275,9 @@ func hasOrder(t *types.T) bool {
 
 // sortable refuses types without an order.
 func (b *binder) sortable(t *types.T, at parser.Position) error {
+	if err := t.Collation.Conflict(); err != nil {
+		return b.positioned(err, at)
+	}
 	if !hasOrder(t) {
 		return b.fail(at, pgerror.UndefinedFunction, "could not identify an ordering operator for type %s", t.String()).
 			WithHint("Use an explicit ordering operator or modify the query.")
@@ -327,6 +330,9 @@ func (q *selection) bindDistinct() error {
 
 // comparable refuses types without equality.
 func (b *binder) comparable(t *types.T, at parser.Position) error {
+	if err := t.Collation.Conflict(); err != nil {
+		return b.positioned(err, at)
+	}
 	if t.Family == types.TupleFamily || t.Family == types.ArrayFamily {
 		return nil
 	}
@@ -458,7 +464,7 @@ func (q *selection) finish() (*query, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &query{node: node, locked: locked}
+	out := &query{node: node, locked: locked, sources: q.sources()}
 	for i := range q.visible {
 		c := q.targets[i].queryColumn
 		c.id = ids[i]

@@ -61,9 +61,6 @@ func (b *binder) update(s *space, e *parser.Update) (*query, error) {
 	if s == nil {
 		s = &space{top: true}
 	}
-	if e.Cursor != "" {
-		return nil, pgerror.Unsupported("WHERE CURRENT OF")
-	}
 	b.writes = true
 	return b.withTables(s, e.With, func() (*query, error) {
 		reads := readsRow(e.Where) || returnsRow(e.Returning) || slices.ContainsFunc(e.Set, func(a parser.Assignment) bool {
@@ -75,6 +72,9 @@ func (b *binder) update(s *space, e *parser.Update) (*query, error) {
 			return nil, err
 		}
 		node, scan, err := b.changedRows(s, t, view, e.Table, e.Alias, e.From, e.Where)
+		if err == nil {
+			node, err = b.currentOf(e.Cursor, node, scan, view)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -291,9 +291,6 @@ func (b *binder) delete(s *space, e *parser.Delete) (*query, error) {
 	if s == nil {
 		s = &space{top: true}
 	}
-	if e.Cursor != "" {
-		return nil, pgerror.Unsupported("WHERE CURRENT OF")
-	}
 	b.writes = true
 	return b.withTables(s, e.With, func() (*query, error) {
 		t, view, err := b.target(s, e.Table, reading(catalog.MayDelete, readsRow(e.Where) || returnsRow(e.Returning)), TagDelete)
@@ -301,6 +298,9 @@ func (b *binder) delete(s *space, e *parser.Delete) (*query, error) {
 			return nil, err
 		}
 		node, scan, err := b.changedRows(s, t, view, e.Table, e.Alias, e.Using, e.Where)
+		if err == nil {
+			node, err = b.currentOf(e.Cursor, node, scan, view)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -312,7 +312,7 @@ func (b *binder) delete(s *space, e *parser.Delete) (*query, error) {
 	})
 }
 
-func buildCopyFrom(c *Context, table *catalog.Table, columns []catalog.ColumnID) (*Plan, error) {
+func buildCopyFrom(c *Context, table *catalog.Table, columns []catalog.ColumnID, where parser.Expression) (*Plan, error) {
 	b := newBinder(c)
 	b.text = ""
 	b.writes = true
@@ -338,7 +338,7 @@ func buildCopyFrom(c *Context, table *catalog.Table, columns []catalog.ColumnID)
 			return nil, pgerror.Newf(pgerror.InvalidColumnReference, "column %q is a generated column", column.Name).
 				WithDetail("Generated columns cannot be used in COPY.")
 		}
-		id := b.newColumn(column.Name, withoutDomain(column.Type), columnLabel{})
+		id := b.newColumn(column.Name, column.Type, columnLabel{})
 		input.Columns = append(input.Columns, id)
 		input.Types = append(input.Types, column.Type)
 	}
@@ -350,11 +350,30 @@ func buildCopyFrom(c *Context, table *catalog.Table, columns []catalog.ColumnID)
 	if err != nil {
 		return nil, err
 	}
+	if where != nil {
+		if err := b.copyWhere(q.node.(*Insert), where); err != nil {
+			return nil, err
+		}
+	}
 	plan := &Plan{Tag: TagInsert}
 	if err := b.finish(plan, q.node); err != nil {
 		return nil, err
 	}
 	return plan, nil
+}
+
+// copyWhere lets COPY insert only the rows for which a condition holds, defaults filled in.
+func (b *binder) copyWhere(insert *Insert, where parser.Expression) error {
+	condition, _, err := bindTableExpression(b.c, insert.Table, where, types.Boolean, "COPY FROM WHERE conditions")
+	if err != nil {
+		return err
+	}
+	row := map[ColumnID]Scalar{}
+	for _, c := range insert.Row {
+		row[ColumnID(c.Column)] = b.variable(c.ID)
+	}
+	insert.Input = &Filter{Input: insert.Input, Conditions: []Scalar{substitute(condition, row)}}
+	return nil
 }
 
 func bindTableExpression(c *Context, table *catalog.Table, e parser.Expression, want *types.T, what string) (Scalar, []catalog.ColumnID, error) {
@@ -381,7 +400,7 @@ func bindTableExpression(c *Context, table *catalog.Table, e parser.Expression, 
 	if err != nil {
 		return nil, nil, err
 	}
-	if hasSubquery(v) {
+	if HasSubquery(v) {
 		word := what
 		if what == "check constraints" {
 			word = "check constraint"
@@ -412,7 +431,7 @@ func (b *binder) coerceTableExpression(v Scalar, want *types.T, at parser.Positi
 	switch what {
 	case "check constraints":
 		return b.asBoolean(v, "CHECK", at)
-	case "index predicates":
+	case "index predicates", "COPY FROM WHERE conditions":
 		return b.asBoolean(v, "WHERE", at)
 	}
 	r, ok, err := b.coerce(v, want, types.AssignmentCast, at)

@@ -152,7 +152,7 @@ func (c *testCatalog) define(text string) error {
 			if err != nil {
 				return err
 			}
-			stored, err := DeparseQuery(c.context(text), x.Query, true)
+			stored, err := DeparseQuery(c.context(text), x.Query, StoredQuery)
 			if err != nil {
 				return err
 			}

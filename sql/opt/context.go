@@ -40,6 +40,9 @@ type Context struct {
 	Permit func(ctx context.Context, role string, d catalog.Descriptor, need catalog.Privileges) error
 	// Disabled are methods that plans should do without.
 	Disabled Methods
+	// Cursor: the query is a cursor's, see Plan.RowKeys. CurrentKey is for WHERE CURRENT OF.
+	Cursor     bool
+	CurrentKey CurrentKey
 }
 
 // Build plans a *parser.Select, *parser.SetOperation, *parser.Values,
@@ -50,9 +53,9 @@ func Build(c *Context, statement parser.Node) (*Plan, error) {
 }
 
 // BuildCopyFrom plans COPY table (columns) FROM: an Insert over an Input that
-// has the columns in the order given (all visible ones if there are none).
-func BuildCopyFrom(c *Context, table *catalog.Table, columns []catalog.ColumnID) (*Plan, error) {
-	return buildCopyFrom(c, table, columns)
+// has the columns in the order given (all visible ones if there are none). where may be nil.
+func BuildCopyFrom(c *Context, table *catalog.Table, columns []catalog.ColumnID, where parser.Expression) (*Plan, error) {
+	return buildCopyFrom(c, table, columns, where)
 }
 
 // BindTableExpression binds a default, a check or the expression of a generated

@@ -144,7 +144,7 @@ func (d *deparser) simple(s, parent Scalar, left bool) bool {
 		}
 		return loose(parent)
 	case *Cast:
-		return true
+		return !x.Collate
 	}
 	return true
 }
@@ -379,6 +379,13 @@ func keywordOf(s Scalar) (string, bool) {
 }
 
 func (d *deparser) cast(x *Cast, implicit bool) {
+	if x.Collate {
+		d.open()
+		d.operand(x.Input, x, implicit, true)
+		d.text(" COLLATE " + types.QuoteIdentifier(x.Cast.To.Collation.String()))
+		d.close()
+		return
+	}
 	if word, ok := keywordOf(x.Input); ok && x.Implicit {
 		d.text(word)
 		if t := x.Cast.To; t.Typmod >= 0 {
@@ -409,8 +416,8 @@ func (d *deparser) cast(x *Cast, implicit bool) {
 func (d *deparser) castInput(x *Cast) {
 	if d.pretty {
 		switch in := x.Input.(type) {
-		case *Call:
-			if isOperatorCall(in) {
+		case *Call, *Cast:
+			if !d.simple(in, x, true) {
 				d.text("(")
 				d.expression(in, false)
 				d.text(")")

@@ -33,6 +33,7 @@ func (p *queryPrinter) table(e parser.TableExpression) {
 	case *parser.TableReference:
 		p.text(p.relationName(p.trace.relations[x].relation, x.Name))
 		p.alias(x.Alias)
+		p.sample(x.Sample)
 	case *parser.SubqueryReference:
 		if x.Lateral {
 			p.text("LATERAL ")
@@ -48,6 +49,19 @@ func (p *queryPrinter) table(e parser.TableExpression) {
 	case *parser.Join:
 		p.join(x)
 	}
+}
+
+func (p *queryPrinter) sample(s *parser.TableSample) {
+	if s == nil {
+		return
+	}
+	p.text(" TABLESAMPLE " + s.Method[len(s.Method)-1] + " (")
+	p.expression(p.trace.scalars[s.Arguments[0]], false)
+	if s.Seed != nil {
+		p.text(") REPEATABLE (")
+		p.expression(p.trace.scalars[s.Seed], false)
+	}
+	p.text(")")
 }
 
 // relationName prints a relation's name, qualified where it must be.

@@ -87,12 +87,19 @@ func (t *trace) record(q *selection) error {
 	return nil
 }
 
-// DeparseQuery prints a query as pg_get_viewdef does, without the semicolon:
-// with few parentheses, and the names of relations outside the search path
-// qualified. With qualify all of them are, and parentheses are everywhere: this
-// is how a view's definition is stored. columns, if given, are the names of the
+// QueryStyle is how a query is printed.
+type QueryStyle uint8
+
+// The styles. Names of relations are qualified outside the search path, and all of them in what is stored.
+const (
+	PlainQuery  QueryStyle = iota
+	PrettyQuery            // with few parentheses
+	StoredQuery
+)
+
+// DeparseQuery prints a query as pg_get_viewdef does, without the semicolon. columns, if given, are the names of the
 // columns instead of those that the query gives them.
-func DeparseQuery(c *Context, query parser.Query, qualify bool, columns ...string) (string, error) {
+func DeparseQuery(c *Context, query parser.Query, style QueryStyle, columns ...string) (string, error) {
 	b := newBinder(c)
 	b.keep = true
 	b.trace = newTrace()
@@ -103,7 +110,7 @@ func DeparseQuery(c *Context, query parser.Query, qualify bool, columns ...strin
 		return "", pgerror.New(pgerror.UndefinedParameter, "there is no parameter $1")
 	}
 	b.trace.rename(query, columns)
-	d := &deparser{pretty: !qualify, lines: true, trace: b.trace, qualify: qualify}
+	d := &deparser{pretty: style == PrettyQuery, lines: true, trace: b.trace, qualify: style == StoredQuery}
 	d.names = func(id ColumnID) string {
 		l := b.labels[id-1]
 		if l.relation == "" {

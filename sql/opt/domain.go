@@ -9,16 +9,36 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// asDomain makes v, which has the type below a domain, a value of t, the domain; of
-// another type it is returned as it is.
+// asDomain makes v, which has the type below a domain, a value of t, the domain, and so its elements
+// and fields; without any domain it is returned as it is.
 func (b *binder) asDomain(v Scalar, t *types.T) (Scalar, error) {
-	if t.Domain == 0 {
+	if !t.HasDomain() {
 		return v, nil
 	}
-	if x, ok := v.(*Variable); ok && x.T.Domain == t.Domain {
+	if x, ok := v.(*Variable); ok && catalog.StoredTypeOf(x.T) == catalog.StoredTypeOf(t) && int(x.ID) <= len(b.metadata) && b.metadata[x.ID-1].Table != 0 {
 		return v, nil // it was checked when it was stored
 	}
-	d := &DomainValue{Input: v, T: t}
+	return b.domainValue(v, t)
+}
+
+// domainPart checks a part of a value; nil: there is nothing to check.
+func (b *binder) domainPart(t *types.T) (Scalar, error) {
+	if t == nil || !t.HasDomain() {
+		return nil, nil
+	}
+	return b.domainValue(&Variable{ID: DomainColumn, T: t}, t)
+}
+
+func (b *binder) domainValue(v Scalar, t *types.T) (_ Scalar, err error) {
+	d := &DomainValue{Input: v, T: t, Fields: make([]Scalar, len(t.Fields))}
+	if d.Elements, err = b.domainPart(t.Elem); err != nil {
+		return nil, err
+	}
+	for i, f := range t.Fields {
+		if d.Fields[i], err = b.domainPart(f.Type); err != nil {
+			return nil, err
+		}
+	}
 	stored := *b.c
 	stored.Text, stored.ParameterTypes, stored.Open = "", nil, nil
 	for id := t.Domain; id != 0; {
@@ -81,22 +101,12 @@ func ColumnDefault(c *Context, t *catalog.Table, column *catalog.Column) (Scalar
 	return newBinder(c).defaultValue(t, column)
 }
 
-// withoutDomain is the type that values of t have by themselves.
-func withoutDomain(t *types.T) *types.T {
-	if t.Domain == 0 {
-		return t
-	}
-	base := *t
-	base.Domain = 0
-	return &base
-}
-
 // inputOf returns the columns of COPY's input as values of the table's columns.
 func (b *binder) inputOf(input *Input, columns []*catalog.Column) (Node, []ColumnID, error) {
 	p := newProjector(b, input)
 	values := slices.Clone(input.Columns)
 	for i, c := range columns {
-		if c.Type.Domain == 0 {
+		if !c.Type.HasDomain() {
 			continue
 		}
 		v, err := b.assign(b.variable(input.Columns[i]), c, parser.NoPosition)

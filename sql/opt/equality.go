@@ -55,7 +55,7 @@ func readEquality(c Scalar) *equality {
 		if call.Arguments[0].Type().OID != call.Arguments[1].Type().OID {
 			return nil
 		}
-	case !isConstant(call.Arguments[1]) || hasSubquery(call.Arguments[1]):
+	case !isConstant(call.Arguments[1]) || HasSubquery(call.Arguments[1]):
 		return nil
 	}
 	return &equality{call: call, left: l, right: r}

@@ -201,7 +201,7 @@ func definitionOf(n Node, id ColumnID) Scalar {
 // triedDistinct counts the values that an expression of one column has for the column's
 // known values; false where nearly each gives another.
 func (o *optimizer) triedDistinct(s Scalar, columns []ColumnID) (float64, bool) {
-	if _, plain := s.(*Variable); plain || len(columns) != 1 || hasSubquery(s) || isVolatile(s) {
+	if _, plain := s.(*Variable); plain || len(columns) != 1 || HasSubquery(s) || isVolatile(s) {
 		return 0, len(columns) == 0
 	}
 	known := o.known(columns[0])

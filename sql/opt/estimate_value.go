@@ -78,7 +78,7 @@ func isClock(name string) bool {
 func (o *optimizer) triedShare(c Scalar) (float64, bool) {
 	used := columnsOf(c)
 	ids := used.ids()
-	if len(ids) != 1 || hasSubquery(c) || isVolatile(c) {
+	if len(ids) != 1 || HasSubquery(c) || isVolatile(c) {
 		return 0, false
 	}
 	known := o.known(ids[0])

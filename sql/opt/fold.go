@@ -160,7 +160,7 @@ func openConstants(n Node, found []Scalar) []Scalar {
 // isOpen reports whether s is made of constants and at least one open literal.
 func isOpen(s Scalar) bool {
 	open := anyScalar(s, func(x Scalar) bool { _, ok := x.(*Parameter); return ok })
-	return open && isConstant(s) && !hasSubquery(s)
+	return open && isConstant(s) && !HasSubquery(s)
 }
 
 func foldAnd(e *And) Scalar {

@@ -122,7 +122,7 @@ func (g *joinGraph) conditions(o *optimizer, on []Scalar) []joinCondition {
 	for i, c := range on {
 		list[i].value = o.planScalar(c)
 		call, ok := c.(*Call)
-		if !ok || len(call.Arguments) != 2 || call.Function.Name != "=" || !call.Function.IsOperator() || !call.Function.Hashable || isVolatile(c) || hasSubquery(c) {
+		if !ok || len(call.Arguments) != 2 || call.Function.Name != "=" || !call.Function.IsOperator() || !call.Function.Hashable || isVolatile(c) || HasSubquery(c) {
 			continue
 		}
 		ofA, ofB := g.relationsOf(call.Arguments[0]), g.relationsOf(call.Arguments[1])

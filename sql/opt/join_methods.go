@@ -55,7 +55,7 @@ func (o *optimizer) comparedForms(l, r Scalar) (a, b Scalar, ok bool) {
 // stripText takes the cast from varchar to text off: both hash and compare as
 // bytes.
 func stripText(s Scalar) Scalar {
-	if c, ok := s.(*Cast); ok && c.Implicit && isText(c.Input.Type()) && isText(c.Cast.To) && c.Cast.To.Typmod == -1 {
+	if c, ok := s.(*Cast); ok && c.Implicit && sameTexts(c.Input.Type(), c.Cast.To) && c.Cast.To.Typmod == -1 {
 		return c.Input
 	}
 	return s
@@ -270,7 +270,7 @@ func (o *optimizer) restrictable(p *joinPair) bool {
 	default:
 		return false
 	}
-	if slices.ContainsFunc(p.on, hasSubquery) || !rerunnable(p.right.node) {
+	if slices.ContainsFunc(p.on, HasSubquery) || !rerunnable(p.right.node) {
 		return false
 	}
 	return sorts(p.right.node) || slices.ContainsFunc(p.equalRight, func(s Scalar) bool {
@@ -294,6 +294,6 @@ func rerunnable(n Node) bool {
 		return false
 	}
 	found := false
-	nodeScalars(n, func(s Scalar) { found = found || hasSubquery(s) || isVolatile(s) })
+	nodeScalars(n, func(s Scalar) { found = found || HasSubquery(s) || isVolatile(s) })
 	return !found && !slices.ContainsFunc(n.Inputs(), func(in Node) bool { return !rerunnable(in) })
 }

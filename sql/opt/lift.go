@@ -67,7 +67,7 @@ func (o *optimizer) takeItems(j *Join, side *Node, top *Project, may func(Scalar
 	values := map[ColumnID]Scalar{}
 	var stay []Item
 	for _, i := range p.Items {
-		if needed.has(i.ID) || !may(i.Value) || used.has(i.ID) && hasSubquery(i.Value) {
+		if needed.has(i.ID) || !may(i.Value) || used.has(i.ID) && HasSubquery(i.Value) {
 			stay = append(stay, i)
 			continue
 		}
@@ -110,7 +110,7 @@ func (x *Project) translate(o *optimizer, conditions []Scalar) (below, above []S
 	values := map[ColumnID]Scalar{}
 	var opaque columnSet
 	for _, i := range x.Items {
-		if isVolatile(i.Value) || hasSubquery(i.Value) {
+		if isVolatile(i.Value) || HasSubquery(i.Value) {
 			opaque.add(i.ID)
 		} else {
 			values[i.ID] = i.Value

@@ -119,7 +119,7 @@ func (o *optimizer) normalizeJoin(x *Join) Node {
 	}
 	var on, above []Scalar
 	for _, c := range x.On {
-		if kind == Inner && hasSubquery(c) {
+		if kind == Inner && HasSubquery(c) {
 			above = append(above, c)
 		} else {
 			on = append(on, c)

@@ -132,7 +132,7 @@ func runCommand(c *testCatalog, d *datadriven.TestData) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		q, err := DeparseQuery(c.context(d.Input), statements[0].AST.(parser.Query), d.HasArg("qualify"))
+		q, err := DeparseQuery(c.context(d.Input), statements[0].AST.(parser.Query), map[bool]QueryStyle{true: StoredQuery, false: PrettyQuery}[d.HasArg("qualify")])
 		return q + "\n", err
 	case "expression":
 		return deparseExpression(c, d)

@@ -78,7 +78,7 @@ func (o *optimizer) planOther(g *group) Node {
 
 // planScalar plans the subqueries in an expression, each once.
 func (o *optimizer) planScalar(s Scalar) Scalar {
-	if !hasSubquery(s) {
+	if !HasSubquery(s) {
 		return s
 	}
 	e, ok := s.(*Subquery)

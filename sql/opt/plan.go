@@ -27,6 +27,8 @@ type Plan struct {
 	// Columns are what the client gets, in order; none for statements that
 	// return no rows.
 	Columns []ResultColumn
+	// RowKeys is how many of the last Columns of a cursor are not for the client: the primary keys of its rows.
+	RowKeys int
 	// Parameters are the types of $1, $2, ….
 	Parameters []*types.T
 	// Open says, for a plan with open literals, what each parameter is made of.

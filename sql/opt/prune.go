@@ -202,7 +202,7 @@ func (o *optimizer) mergeProjects(above, below *Project) Node {
 		uses[id]++
 	}
 	for _, i := range above.Items {
-		if hasSubquery(i.Value) {
+		if HasSubquery(i.Value) {
 			return nil
 		}
 		var walk func(Scalar)
@@ -217,7 +217,7 @@ func (o *optimizer) mergeProjects(above, below *Project) Node {
 	values := map[ColumnID]Scalar{}
 	merged := &Project{Input: below.Input}
 	for _, i := range below.Items {
-		if isVolatile(i.Value) || hasSubquery(i.Value) {
+		if isVolatile(i.Value) || HasSubquery(i.Value) {
 			return nil
 		}
 		if slices.Contains(above.Keep, i.ID) {

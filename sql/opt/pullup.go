@@ -225,7 +225,7 @@ func (o *optimizer) pullUpFilter(x *Filter, e exactness) (Node, []Scalar, bool) 
 	if j, ok := x.Input.(*Join); ok && (j.Kind == Semi || j.Kind == Anti || j.Kind == Left) && !j.Lateral {
 		// On the left side they may tell what an outer column equals.
 		right := columnSetOf(j.Right.Output()...)
-		below, above := split(x.Conditions, func(c Scalar) bool { return !hasSubquery(c) && !columnsOf(c).intersects(right) })
+		below, above := split(x.Conditions, func(c Scalar) bool { return !HasSubquery(c) && !columnsOf(c).intersects(right) })
 		if len(below) > 0 {
 			c := *j
 			c.Left = &Filter{Input: j.Left, Conditions: below}
@@ -245,7 +245,7 @@ func (o *optimizer) pullUpFilter(x *Filter, e exactness) (Node, []Scalar, bool) 
 		switch {
 		case columnsOf(c).within(own):
 			rest = append(rest, c)
-		case hasSubquery(c):
+		case HasSubquery(c):
 			return nil, nil, false
 		default:
 			on = append(on, c)
@@ -296,7 +296,7 @@ func (o *optimizer) pullUpJoin(x *Join, e exactness) (Node, []Scalar, bool) {
 		switch {
 		case columnsOf(c).within(own):
 			j.On = append(j.On, c)
-		case hasSubquery(c):
+		case HasSubquery(c):
 			return nil, nil, false
 		default:
 			outer = append(outer, c)

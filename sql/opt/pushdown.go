@@ -60,7 +60,7 @@ func (o *optimizer) push(n Node, conditions []Scalar) Node {
 	case *Join:
 		return o.pushJoin(x, conditions)
 	case *Scan:
-		own, above := split(conditions, func(c Scalar) bool { return !hasSubquery(c) && !isVolatile(c) })
+		own, above := split(conditions, func(c Scalar) bool { return !HasSubquery(c) && !isVolatile(c) })
 		for i, c := range own {
 			own[i] = o.compareDates(c)
 		}
@@ -71,7 +71,7 @@ func (o *optimizer) push(n Node, conditions []Scalar) Node {
 		}
 		return filtered(x, above)
 	case *VirtualScan:
-		own, above := split(conditions, func(c Scalar) bool { return !hasSubquery(c) && !isVolatile(c) })
+		own, above := split(conditions, func(c Scalar) bool { return !HasSubquery(c) && !isVolatile(c) })
 		if len(own) > 0 {
 			c := *x
 			c.Filter = append(slices.Clone(x.Filter), own...)
@@ -493,7 +493,7 @@ func (o *optimizer) impliedFor(or *Or, own columnSet) []Scalar {
 func aboutOnly(c Scalar, own columnSet) Scalar {
 	or, ok := c.(*Or)
 	if used := columnsOf(c); used.within(own) {
-		if used.empty() || isVolatile(c) || hasSubquery(c) || mayFail(c) {
+		if used.empty() || isVolatile(c) || HasSubquery(c) || mayFail(c) {
 			return nil
 		}
 		return c

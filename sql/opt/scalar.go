@@ -52,11 +52,22 @@ type Call struct {
 	Operator string
 }
 
+// internalCall calls what has no name in SQL. eval sees NULLs, too.
+func internalCall(name string, volatility byte, t *types.T, arguments []Scalar, eval types.EvalFunc) *Call {
+	ts := make([]*types.T, len(arguments))
+	for i, a := range arguments {
+		ts[i] = a.Type()
+	}
+	function := &types.Overload{Name: name, Args: ts, Return: t, Volatility: volatility, CalledOnNull: true, Eval: eval}
+	return &Call{Function: &types.Bound{Overload: function, Args: ts, Return: t, CalledOnNull: true, Eval: eval}, Arguments: arguments}
+}
+
 // Cast converts Input to another type, including its modifiers.
 type Cast struct {
 	Input    Scalar
 	Cast     *types.BoundCast
 	Implicit bool // not written by the user: deparsing may leave it out
+	Collate  bool // written as COLLATE
 	Position int32
 }
 
@@ -186,7 +197,10 @@ type DomainValue struct {
 	Input   Scalar
 	NotNull bool
 	Checks  []Check
-	T       *types.T // names the domain
+	// Elements and Fields, also over DomainColumn, check those of an array or a row; nil: they are no domain's.
+	Elements Scalar
+	Fields   []Scalar
+	T        *types.T // names the domain
 }
 
 // SubscriptIndex is an index, or a slice from Low to High.

@@ -306,7 +306,8 @@ func isVolatile(s Scalar) bool {
 	})
 }
 
-func hasSubquery(s Scalar) bool {
+// HasSubquery reports whether there is one within s.
+func HasSubquery(s Scalar) bool {
 	return anyScalar(s, func(x Scalar) bool { _, ok := x.(*Subquery); return ok })
 }
 
@@ -400,7 +401,7 @@ func equalScalar(a, b Scalar) bool {
 		return ok && x.Index == y.Index && equalScalar(x.Row, y.Row)
 	case *DomainValue:
 		y, ok := b.(*DomainValue)
-		return ok && x.T.Domain == y.T.Domain && equalScalar(x.Input, y.Input)
+		return ok && x.T.DeclaredOID() == y.T.DeclaredOID() && equalScalar(x.Input, y.Input)
 	case *Subscript:
 		return equalSubscript(x, b)
 	case *Subquery:

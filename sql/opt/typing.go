@@ -138,7 +138,7 @@ func (b *binder) coerceArray(x *ArrayOf, to *types.T, context types.CastContext,
 
 // sameType reports whether a value of type from is one of to as it is.
 func sameType(from, to *types.T) bool {
-	return from == to || from.OID == to.OID && (to.Typmod == -1 || from.Typmod == to.Typmod)
+	return from == to || from.OID == to.OID && (to.Typmod == -1 || from.Typmod == to.Typmod) && from.CollatesLike(to)
 }
 
 // literal gives an untyped literal its type: the type's input function reads it
@@ -204,6 +204,8 @@ func (b *binder) noteLiteral(t *types.T, text string) {
 		if base.OID == types.TimeTZOID {
 			b.uncacheable = true // its zone's offset is today's
 		}
+	case types.XMLOID:
+		b.sensitive("xmloption")
 	case types.IntervalOID:
 		b.sensitive("IntervalStyle")
 	case types.RegclassOID, types.RegprocOID, types.RegprocedureOID, types.RegtypeOID, types.RegroleOID, types.RegnamespaceOID:
@@ -213,7 +215,7 @@ func (b *binder) noteLiteral(t *types.T, text string) {
 
 // parameterAs gives a parameter the type of its context.
 func (b *binder) parameterAs(p *Parameter, to *types.T, at parser.Position) (Scalar, error) {
-	base := to.WithTypmod(-1)
+	base := to.WithTypmod(-1).WithCollation(nil, false)
 	known := b.parameters[p.Index-1]
 	if known == nil {
 		b.parameters[p.Index-1] = base

@@ -27,7 +27,7 @@ func (o *optimizer) unnest(c Scalar, input Node) (*Join, bool) {
 		}
 		return o.joinValue(c, input)
 	}
-	if slices.ContainsFunc(sub.Left, func(l Scalar) bool { return hasSubquery(l) || isVolatile(l) }) || nodeIsVolatile(sub.Query) {
+	if slices.ContainsFunc(sub.Left, func(l Scalar) bool { return HasSubquery(l) || isVolatile(l) }) || nodeIsVolatile(sub.Query) {
 		return nil, false
 	}
 	if sub.Kind != Exists && len(sub.Outer) > 0 && queryMayFail(sub.Query) {
@@ -158,7 +158,7 @@ func (o *optimizer) unnestLateral(j *Join) {
 		j.Lateral = false
 		return
 	}
-	if nodeIsVolatile(j.Right) || queryMayFail(j.Right) || slices.ContainsFunc(j.On, hasSubquery) {
+	if nodeIsVolatile(j.Right) || queryMayFail(j.Right) || slices.ContainsFunc(j.On, HasSubquery) {
 		return
 	}
 	if right, on, ok := o.pullUp(j.Right, allRows); ok {
@@ -169,7 +169,7 @@ func (o *optimizer) unnestLateral(j *Join) {
 // decorrelate replaces subqueries in s that depend on the row by joins of the
 // input, as far as there are any that yield the same.
 func (o *optimizer) decorrelate(s Scalar, input Node) (Scalar, Node) {
-	if !hasSubquery(s) {
+	if !HasSubquery(s) {
 		return s, input
 	}
 	d := decorrelation{o: o, input: input, available: columnSetOf(input.Output()...)}
@@ -212,7 +212,7 @@ func (d *decorrelation) replace(s Scalar, guarded bool) Scalar {
 
 func (d *decorrelation) subquery(e *Subquery, guarded bool) Scalar {
 	o := d.o
-	if e.Kind == Rows || len(e.Outer) == 0 || !columnSetOf(e.Outer...).within(d.available) || nodeIsVolatile(e.Query) {
+	if len(e.Outer) == 0 || !columnSetOf(e.Outer...).within(d.available) || nodeIsVolatile(e.Query) {
 		return e
 	}
 	if r, ok := o.joined[e]; ok {
@@ -268,6 +268,8 @@ func (o *optimizer) joinSubquery(e *Subquery, input Node) (Scalar, Node, bool) {
 		return o.joinAggregate(&Aggregate{Input: query, Aggregates: []AggregateItem{count}}, o.compareCount(count.ID, ">", 0), input)
 	case Any, All:
 		return o.joinQuantified(e, query, input)
+	case Rows:
+		return o.joinArray(e, query, input)
 	}
 	var value Scalar = o.variable(e.Columns[0])
 	node := query
@@ -277,7 +279,7 @@ func (o *optimizer) joinSubquery(e *Subquery, input Node) (Scalar, Node, bool) {
 		}
 		node = p.Input
 	}
-	if agg, ok := node.(*Aggregate); ok && len(agg.GroupBy) == 0 && len(agg.GroupingSets) == 0 && !hasSubquery(value) {
+	if agg, ok := node.(*Aggregate); ok && len(agg.GroupBy) == 0 && len(agg.GroupingSets) == 0 && !HasSubquery(value) {
 		return o.joinAggregate(agg, value, input)
 	}
 	// At most one row matches where its columns that are compared are a key.
@@ -300,6 +302,37 @@ func (o *optimizer) joinSubquery(e *Subquery, input Node) (Scalar, Node, bool) {
 	return o.variable(e.Columns[0]), &Join{Kind: Left, Method: NestedLoop, Left: input, Right: inner, On: on}, true
 }
 
+// joinArray is joinSubquery for ARRAY(SELECT …), which is array_agg but for no rows.
+func (o *optimizer) joinArray(e *Subquery, query, input Node) (Scalar, Node, bool) {
+	var order []OrderKey
+	switch n := query.(type) {
+	case *Sort:
+		query, order = n.Input, n.Keys
+	case *Limit:
+		if sorted, ok := n.Input.(*Sort); ok {
+			order = sorted.Keys
+		}
+	}
+	element := o.typeOf(e.Columns[0])
+	collect, err := types.ResolveFunction("array_agg", []*types.T{element}, nil, false)
+	if err != nil || element.Elem != nil || order == nil && hasSort(query) { // arrays may not fit together
+		return nil, nil, false
+	}
+	grouped, on, ok := o.pullUpUnindexed(query)
+	if !ok {
+		return nil, nil, false
+	}
+	id := o.newColumn("array", e.T, columnLabel{})
+	grouped.Aggregates = []AggregateItem{{ID: id, Function: collect, Arguments: e.Columns, OrderBy: order}}
+	value := &Coalesce{Arguments: []Scalar{o.variable(id), foldArray(&ArrayOf{T: e.T})}, T: e.T}
+	return value, &Join{Kind: Left, Method: NestedLoop, Left: input, Right: grouped, On: on}, true
+}
+
+func hasSort(n Node) bool {
+	_, ok := n.(*Sort)
+	return ok || slices.ContainsFunc(n.Inputs(), hasSort)
+}
+
 // joinOnlyRow is joinSubquery for a value of which there may be several: that is an error for the
 // rows that ask for one of these, which a subquery of two rows raises.
 func (o *optimizer) joinOnlyRow(e *Subquery, query, input Node) (Scalar, Node, bool) {
@@ -320,7 +353,7 @@ func (o *optimizer) joinOnlyRow(e *Subquery, query, input Node) (Scalar, Node, b
 func (o *optimizer) joinQuantified(e *Subquery, query, input Node) (Scalar, Node, bool) {
 	compared := e.comparison()
 	grouped, on, ok := o.pullUpUnindexed(query)
-	if !ok || mayFail(compared) || hasSubquery(compared) || !columnsOf(e.Left...).within(columnSetOf(input.Output()...)) {
+	if !ok || mayFail(compared) || HasSubquery(compared) || !columnsOf(e.Left...).within(columnSetOf(input.Output()...)) {
 		return nil, nil, false
 	}
 	out, matched, ok := o.groupByRow(input, grouped.Input, on)
@@ -404,7 +437,7 @@ func zeroCounts(value Scalar, aggregates []AggregateItem) Scalar {
 // columns with something of outer ones; mine is nil if it is none.
 func (o *optimizer) correlation(c Scalar, own columnSet) (mine, outer Scalar, swapped bool) {
 	call, ok := c.(*Call)
-	if !ok || call.Function.Name != "=" || len(call.Arguments) != 2 || !call.Function.IsOperator() || hasSubquery(c) {
+	if !ok || call.Function.Name != "=" || len(call.Arguments) != 2 || !call.Function.IsOperator() || HasSubquery(c) {
 		return nil, nil, false
 	}
 	mine, outer = call.Arguments[0], call.Arguments[1]

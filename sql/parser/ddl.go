@@ -31,12 +31,13 @@ type LikeTable struct {
 
 // ColumnDefinition is a column of CREATE TABLE and ADD COLUMN.
 type ColumnDefinition struct {
-	Position    Position
-	Name        string
-	Type        *TypeName
-	Collation   []string
-	Constraints []*Constraint
-	Options     []Option
+	Position          Position
+	Name              string
+	Type              *TypeName
+	Collation         []string
+	CollationPosition Position
+	Constraints       []*Constraint
+	Options           []Option
 }
 
 // ConstraintKind is the kind of a Constraint.
@@ -392,6 +393,7 @@ type AlterCommand struct {
 	Name       string // of the column or constraint
 	Column     *ColumnDefinition
 	Type       *TypeName
+	Collation  []string // of Type
 	Using      Expression
 	Default    Expression
 	Constraint *Constraint

@@ -214,6 +214,7 @@ type TableReference struct {
 
 // TableSample is TABLESAMPLE Method (Arguments) [REPEATABLE (Seed)].
 type TableSample struct {
+	Position  Position
 	Method    []string
 	Arguments []Expression
 	Seed      Expression

@@ -41,7 +41,7 @@ func looksLost(t *types.T, d types.Datum) bool {
 		text := v.Coeff.String()
 		return text[len(text)-1] == '0'
 	case types.BytesFamily:
-		if t.OID == oidBPChar {
+		if t.OID == oidBPChar && t.SortKey == nil {
 			return padded([]byte(strings.TrimRight(d.S, " ")), int(t.Typmod)-4) != d.S
 		}
 	}

@@ -58,7 +58,7 @@ func CanBeKey(t *types.T) error {
 				return err
 			}
 		}
-	case t.OID == oidJSON || t.OID == types.JSONPathOID || t.IsGeometric() || t.Family == types.TupleFamily || t.Family == types.VoidFamily:
+	case t.OID == oidJSON || t.OID == types.XMLOID || t.OID == types.JSONPathOID || t.IsGeometric() || t.Family == types.TupleFamily || t.Family == types.VoidFamily:
 		return pgerror.Newf(pgerror.UndefinedObject, "data type %s has no default operator class for access method \"btree\"", t.SQLName).
 			WithHint("You must specify an operator class for the index or define a default operator class for the data type.")
 	case t.Family == types.ArrayFamily:
@@ -111,7 +111,7 @@ func AppendKey(b []byte, t *types.T, d types.Datum, descending bool) ([]byte, er
 		case oidJSONB:
 			return complementIf(descending, b, func(b []byte) ([]byte, error) { return appendJSONKey(b, d.S) })
 		case oidBPChar:
-			return AppendTextKey(b, strings.TrimRight(d.S, " "), descending), nil
+			d.S = strings.TrimRight(d.S, " ")
 		}
 		if t.SortKey != nil {
 			return AppendTextKey(b, t.SortKey(d.S), descending), nil

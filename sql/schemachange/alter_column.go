@@ -349,7 +349,7 @@ func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) erro
 	if err != nil {
 		return err
 	}
-	to, err := env.columnType(ctx, c.Type, column.Name)
+	to, err := env.collatedType(ctx, c.Type, c.Collation, column.Name)
 	if err != nil {
 		return err
 	}
@@ -368,7 +368,7 @@ func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) erro
 			return err
 		}
 		value = b.scalar
-	} else if from.OID != to.OID || from.Typmod != to.Typmod {
+	} else if from.OID != to.OID || from.Typmod != to.Typmod || !from.CollatesLike(to) {
 		cast, ok := types.FindCast(from, to, types.AssignmentCast)
 		if !ok {
 			return pgerror.Newf(pgerror.DatatypeMismatch, "column %q cannot be cast automatically to type %s", column.Name, to.String()).
@@ -378,7 +378,7 @@ func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) erro
 			value = &opt.Cast{Input: &opt.Variable{ID: opt.ColumnID(column.ID), T: from}, Cast: cast}
 		}
 	}
-	if to.Domain != 0 && to.Domain != from.Domain {
+	if to.HasDomain() && catalog.StoredTypeOf(to) != catalog.StoredTypeOf(from) {
 		if value == nil {
 			value = &opt.Variable{ID: opt.ColumnID(column.ID), T: from}
 		}
@@ -434,6 +434,8 @@ func sameStored(from, to *types.T) bool {
 		return t.OID == types.Text.OID || t.OID == types.Varchar.OID
 	}
 	switch {
+	case !from.CollatesLike(to):
+		return false
 	case text(from) && text(to):
 		return to.Typmod < 0 || from.Typmod >= 0 && from.Typmod <= to.Typmod
 	case from.OID == to.OID && from.OID == types.Numeric.OID:

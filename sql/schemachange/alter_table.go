@@ -277,7 +277,7 @@ func (a *alteration) addNewColumn(ctx context.Context, c *parser.AlterCommand) e
 // beside the table, or by a rewrite.
 func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error {
 	column, env := a.table.Column(id), a.env
-	if column.Type.Domain != 0 && column.Generated == "" && column.OwnedSequence == 0 {
+	if column.Type.HasDomain() && column.Generated == "" && column.OwnedSequence == 0 {
 		// Whatever rows there are get a value that the domain has to allow.
 		value, err := opt.ColumnDefault(env.storedContext(ctx), a.table, column)
 		if err != nil {

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -30,6 +31,9 @@ func (c *tableChange) newColumn(name string, t *types.T, at parser.Position) (*c
 		} else {
 			return nil, pgerror.Newf(pgerror.DuplicateColumn, "column %q of relation %q already exists", name, table.Name)
 		}
+	}
+	if err := c.env.requireStorable(name, t); err != nil {
+		return nil, err
 	}
 	if len(table.VisibleColumns()) >= maxColumns {
 		return nil, pgerror.Newf(pgerror.TooManyColumns, "tables can have at most %d columns", maxColumns)
@@ -68,8 +72,9 @@ func (c *tableChange) addColumn(ctx context.Context, d *parser.ColumnDefinition)
 	} else if d.Type.ArrayDepth > 0 {
 		return env.at(pgerror.New(pgerror.FeatureNotSupported, "array of serial is not implemented"), d.Type.Position)
 	}
-	if err := env.checkCollation(d.Collation, t); err != nil {
-		return env.at(err, d.Position)
+	t, err := collated(t, d.Collation)
+	if err != nil {
+		return env.at(err, d.CollationPosition)
 	}
 	column, err := c.newColumn(d.Name, t, d.Position)
 	if err != nil {
@@ -219,20 +224,24 @@ func DefaultSequenceText(schema *catalog.Schema, q *catalog.Sequence) string {
 	return "nextval(" + quoteLiteral(quote(schema.Name)+"."+quote(q.Name)) + "::regclass)"
 }
 
-// checkCollation lets the collations pass that Cairn's own equals.
-func (env *Env) checkCollation(names []string, t *types.T) error {
+// collated returns t COLLATE names; t itself without any.
+func collated(t *types.T, names []string) (*types.T, error) {
 	if len(names) == 0 {
-		return nil
+		return t, nil
 	}
-	if t.Category != 'S' && (t.Elem == nil || t.Elem.Category != 'S') {
-		return pgerror.Newf(pgerror.DatatypeMismatch, "collations are not supported by type %s", t.String())
+	return t.Collate(names)
+}
+
+// requireStorable fails for a column with a collation that can't be kept.
+func (env *Env) requireStorable(column string, t *types.T) error {
+	switch {
+	case t.Collation.Conflict() != nil:
+		return pgerror.Newf(pgerror.IndeterminateCollation, "no collation was derived for column %q with collatable type %s", column, t).
+			WithHint("Use the COLLATE clause to set the collation explicitly.")
+	case t.Collation.IsLinguistic() && !env.DB.Version().Active(version.Collations):
+		return pgerror.Unsupported("a language's collation before the cluster's upgrade is final")
 	}
-	switch name := names[len(names)-1]; name {
-	case "C", "POSIX", "default", "ucs_basic":
-		return nil
-	default:
-		return pgerror.Unsupported("collation \"" + name + "\"")
-	}
+	return nil
 }
 
 // requireIndexable fails for a column whose type has no order.

@@ -127,18 +127,14 @@ func (env *Env) newIndex(ctx context.Context, t *catalog.Table, s *parser.Create
 		ix.Predicate = column.ID
 	}
 	for _, e := range s.Elements {
-		column := t.ColumnNamed(e.Column)
-		if e.Expression != nil {
-			if column, err = c.indexExpression(ctx, e.Expression); err != nil {
-				return ix, err
-			}
-		} else if column == nil || column.Hidden {
-			return ix, pgerror.Newf(pgerror.UndefinedColumn, "column %q does not exist", e.Column)
+		column, err := c.indexColumn(ctx, &e)
+		if err != nil {
+			return ix, err
 		}
 		if err := env.requireIndexable(column); err != nil {
 			return ix, err
 		}
-		if err := env.checkCollation(e.Collation, column.Type); err != nil {
+		if err := env.requireStorable(column.Name, column.Type); err != nil {
 			return ix, err
 		}
 		if err := env.checkOperatorClass(e, column); err != nil {
@@ -180,6 +176,25 @@ func unusedName(names []string, name string) string {
 		chosen = clip(name, catalog.MaxNameLengthBytes-len(number)) + number
 	}
 	return chosen
+}
+
+// indexColumn finds or makes the column of an index's element. In another order than its own a column is
+// an expression, which e then has.
+func (c *tableChange) indexColumn(ctx context.Context, e *parser.IndexElement) (*catalog.Column, error) {
+	if e.Expression == nil {
+		column := c.table.ColumnNamed(e.Column)
+		if column == nil || column.Hidden {
+			return nil, pgerror.Newf(pgerror.UndefinedColumn, "column %q does not exist", e.Column)
+		}
+		if t, err := collated(column.Type, e.Collation); err != nil || t.CollatesLike(column.Type) {
+			return column, err
+		}
+		e.Expression = &parser.ColumnReference{Position: parser.NoPosition, Names: []string{e.Column}}
+	}
+	if len(e.Collation) > 0 {
+		e.Expression = &parser.Collate{Position: parser.NoPosition, Argument: e.Expression, Names: e.Collation}
+	}
+	return c.indexExpression(ctx, e.Expression)
 }
 
 // indexExpression makes the column that an index has of an expression; a column in

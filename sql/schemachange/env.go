@@ -246,6 +246,18 @@ func (env *Env) columnType(ctx context.Context, t *parser.TypeName, column strin
 	return r, env.requireTypeUsage(ctx, r)
 }
 
+// collatedType is columnType with a COLLATE clause, which may be empty.
+func (env *Env) collatedType(ctx context.Context, name *parser.TypeName, collation []string, column string) (*types.T, error) {
+	t, err := env.columnType(ctx, name, column)
+	if err == nil {
+		t, err = collated(t, collation)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return t, env.requireStorable(column, t)
+}
+
 // requireTypeUsage fails with 42501 unless columns may have a type.
 func (env *Env) requireTypeUsage(ctx context.Context, t *types.T) error {
 	for t.Elem != nil {

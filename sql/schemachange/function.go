@@ -169,7 +169,7 @@ func (env *Env) functionType(ctx context.Context, n *parser.TypeName) (*types.T,
 	switch {
 	case err != nil:
 		return nil, env.at(err, n.Position)
-	case t.Domain != 0:
+	case t.HasDomain():
 		return nil, env.at(pgerror.Unsupported("a domain as a function's type"), n.Position)
 	case t.IsPseudo() && t.OID != types.RecordOID:
 		return nil, env.at(pgerror.Unsupported("a function written in SQL with the type "+t.String()), n.Position)

@@ -52,9 +52,7 @@ func (env *Env) newType(ctx context.Context, name parser.TableName, form catalog
 	if t.ID, err = env.Catalog.NewID(ctx); err != nil {
 		return nil, err
 	}
-	if form != catalog.DomainForm {
-		t.ArrayID, err = env.Catalog.NewID(ctx)
-	}
+	t.ArrayID, err = env.Catalog.NewID(ctx)
 	return t, err
 }
 
@@ -188,20 +186,12 @@ func (env *Env) addAttribute(ctx context.Context, t *catalog.Type, a *parser.Col
 	if t.Attribute(a.Name) != nil {
 		return pgerror.Newf(pgerror.DuplicateColumn, "column %q specified more than once", a.Name)
 	}
-	columnType, err := env.attributeType(ctx, a.Type, a.Name)
+	columnType, err := env.collatedType(ctx, a.Type, a.Collation, a.Name)
 	if err != nil {
 		return err
 	}
 	t.Columns = append(t.Columns, catalog.Column{ID: catalog.ColumnID(len(t.Columns) + 1), Name: a.Name, Type: columnType})
 	return nil
-}
-
-func (env *Env) attributeType(ctx context.Context, n *parser.TypeName, attribute string) (*types.T, error) {
-	t, err := env.columnType(ctx, n, attribute)
-	if err == nil && t.Domain != 0 {
-		err = env.at(pgerror.Unsupported("a domain in a composite type"), n.Position)
-	}
-	return t, err
 }
 
 // alterComposite is ALTER TYPE with subcommands about attributes.
@@ -235,7 +225,7 @@ func (env *Env) alterComposite(ctx context.Context, s *parser.AlterTable) error 
 			case c.Kind == parser.DropColumn:
 				a.Dropped = true
 			default:
-				a.Type, err = env.attributeType(ctx, c.Type, c.Name)
+				a.Type, err = env.collatedType(ctx, c.Type, c.Collation, c.Name)
 			}
 		case parser.ChangeOwner:
 			n.Owner, err = env.ownerOf(ctx, c.Owner)
@@ -267,12 +257,16 @@ func (env *Env) requireNoValues(ctx context.Context, t *catalog.Type, name strin
 		case *catalog.Table:
 			for _, c := range r.StoredColumns() {
 				if c.UsesType(t.ID) {
-					return pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter type %q because column \"%s.%s\" uses it", name, r.Name, c.Name)
+					return typeInUse(name, r, c)
 				}
 			}
 		}
 	}
 	return nil
+}
+
+func typeInUse(name string, t *catalog.Table, c *catalog.Column) error {
+	return pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter type %q because column \"%s.%s\" uses it", name, t.Name, c.Name)
 }
 
 func (env *Env) renameAttribute(ctx context.Context, s *parser.Rename) error {
@@ -342,7 +336,7 @@ func (env *Env) createDomain(ctx context.Context, s *parser.CreateDomain) error 
 	if t.Base.IsPseudo() {
 		return env.at(pgerror.Newf(pgerror.DatatypeMismatch, "%q is not a valid base type for a domain", t.Base.Name), s.Type.Position)
 	}
-	if err := env.checkCollation(s.Collation, t.Base); err != nil {
+	if t.Base, err = collated(t.Base, s.Collation); err != nil {
 		return err
 	}
 	said, hasDefault := false, false
@@ -497,14 +491,18 @@ func (env *Env) checkDomainColumns(ctx context.Context, t *catalog.Type, check f
 		}
 		switch r := r.(type) {
 		case *catalog.Type:
-			if r.Form == catalog.DomainForm {
+			if r.Form == catalog.DomainForm && r.Base.Domain == types.OID(t.ID) {
 				above = append(above, r)
+			} else if err := env.requireNoValues(ctx, r, t.Name); err != nil && usesType(r, t) {
+				return err
 			}
 		case *catalog.Table:
 			var columns []catalog.ColumnID
 			for _, c := range r.StoredColumns() {
 				if c.Type.Domain == types.OID(t.ID) {
 					columns = append(columns, c.ID)
+				} else if c.UsesType(t.ID) {
+					return typeInUse(t.Name, r, c)
 				}
 			}
 			if len(columns) == 0 {

@@ -104,7 +104,7 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 		}
 		v.Columns = append(v.Columns, catalog.Column{ID: catalog.ColumnID(i + 1), Name: name, Type: t})
 	}
-	if v.Query, err = opt.DeparseQuery(env.planContext(ctx), s.Query, true); err != nil {
+	if v.Query, err = opt.DeparseQuery(env.planContext(ctx), s.Query, opt.StoredQuery); err != nil {
 		return nil, err
 	}
 	v.Check = s.Check
@@ -325,7 +325,7 @@ func (env *Env) rewriteViews(ctx context.Context, r renamed) error {
 			return err
 		}
 		rewriteQuery(query, r)
-		text, err := opt.DeparseQuery(env.storedContext(ctx), query, true)
+		text, err := opt.DeparseQuery(env.storedContext(ctx), query, opt.StoredQuery)
 		if err != nil {
 			return pgerror.Newf(pgerror.FeatureNotSupported, "cannot rename %q because view %q, which uses it, can't be adapted: %v", r.from, v.Name, err)
 		}

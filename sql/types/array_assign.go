@@ -1,6 +1,10 @@
 package types
 
-import "github.com/cairndb/cairn/sql/pgerror"
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+)
 
 // AssignElement returns the array with the element at some subscripts changed,
 // as UPDATE … SET a[1] = … does. An array of one dimension grows to the
@@ -42,10 +46,10 @@ func AssignElement(array Datum, elem *T, subscripts []Datum, value Datum) (Datum
 	return ArrayOf(&out), nil
 }
 
-// AssignSlice returns the array with its elements from low to high, which may be
-// left out (nil), replaced by the first ones of source. Arrays of several
-// dimensions have no slices assigned.
-func AssignSlice(array Datum, elem *T, low, high *Datum, source Datum) (Datum, error) {
+// AssignSlice returns the array with its elements between a lower and an upper bound in each
+// dimension, which may be left out (nil), replaced by the first ones of source. Only arrays of one
+// dimension grow.
+func AssignSlice(array Datum, elem *T, bounds [][2]*Datum, source Datum) (Datum, error) {
 	if source.Null {
 		return array, nil
 	}
@@ -53,48 +57,62 @@ func AssignSlice(array Datum, elem *T, low, high *Datum, source Datum) (Datum, e
 	if !array.Null {
 		old = array.Array()
 	}
-	if len(old.Dims) > 1 {
-		return DNull, pgerror.Unsupported("assignment to a slice of an array of several dimensions")
+	slice, err := assignedSlice(old, bounds, source.Array().Elems)
+	if err != nil || len(old.Dims) == 0 {
+		return ArrayOf(slice), err
 	}
-	if len(old.Dims) == 0 && (low == nil || high == nil) {
-		return DNull, pgerror.New(pgerror.ArraySubscriptError, "array slice subscript must provide both boundaries").
-			WithDetail("When assigning to a slice of an empty array value, slice boundaries must be fully specified.")
-	}
-	var first, last int32
-	for _, b := range []struct {
-		given *Datum
-		to    *int32
-		dflt  func() int32
-	}{
-		{low, &first, func() int32 { return old.Bounds[0] }},
-		{high, &last, func() int32 { return old.Bounds[0] + old.Dims[0] - 1 }},
-	} {
-		if b.given == nil {
-			*b.to = b.dflt()
-			continue
-		}
-		at, err := assignedSubscripts([]Datum{*b.given})
-		if err != nil {
+	out := &Array{Elem: old.Elem, Dims: old.Dims, Bounds: old.Bounds, Elems: slices.Clone(old.Elems)}
+	if len(old.Dims) == 1 {
+		if out, err = grown(old, slice.Bounds[0], slice.Bounds[0]+slice.Dims[0]-1); err != nil {
 			return DNull, err
 		}
-		*b.to = at[0]
 	}
-	if first > last {
-		return DNull, pgerror.New(pgerror.ArraySubscriptError, "upper bound cannot be less than lower bound")
+	for n, value := range slice.Elems {
+		place, stride := 0, 1
+		for d, length := range slices.Backward(slice.Dims) {
+			place += stride * (int(slice.Bounds[d]-out.Bounds[d]) + n%int(length))
+			n, stride = n/int(length), stride*int(out.Dims[d])
+		}
+		out.Elems[place] = value
 	}
-	elements := source.Array().Elems
-	if int64(last)-int64(first) >= int64(len(elements)) {
-		return DNull, pgerror.New(pgerror.ArraySubscriptError, "source array too small")
-	}
-	if len(old.Dims) == 0 {
-		old = &Array{Elem: elem, Dims: []int32{0}, Bounds: []int32{first}}
-	}
-	out, err := grown(old, first, last)
-	if err != nil {
-		return DNull, err
-	}
-	copy(out.Elems[first-out.Bounds[0]:], elements[:last-first+1])
 	return ArrayOf(out), nil
+}
+
+// assignedSlice returns the first of some elements in the shape of a slice of old.
+func assignedSlice(old *Array, bounds [][2]*Datum, elements []Datum) (*Array, error) {
+	if len(old.Dims) > 0 && len(bounds) > len(old.Dims) {
+		return nil, pgerror.New(pgerror.ArraySubscriptError, "wrong number of array subscripts")
+	}
+	slice, count := &Array{Elem: old.Elem}, int64(1)
+	for d := range max(len(bounds), len(old.Dims)) {
+		var whole [2]Datum
+		if len(old.Dims) > 0 {
+			whole = [2]Datum{Int(int64(old.Bounds[d])), Int(int64(old.Bounds[d] + old.Dims[d] - 1))}
+		} else if slices.Contains(bounds[d][:], nil) {
+			return nil, pgerror.New(pgerror.ArraySubscriptError, "array slice subscript must provide both boundaries").
+				WithDetail("When assigning to a slice of an empty array value, slice boundaries must be fully specified.")
+		}
+		ends := whole
+		for end := range ends {
+			if d < len(bounds) && bounds[d][end] != nil {
+				ends[end] = *bounds[d][end]
+			}
+		}
+		at, err := assignedSubscripts(ends[:])
+		switch count *= ends[1].I - ends[0].I + 1; {
+		case err != nil:
+			return nil, err
+		case at[0] > at[1]:
+			return nil, pgerror.New(pgerror.ArraySubscriptError, "upper bound cannot be less than lower bound")
+		case len(old.Dims) > 1 && (ends[0].I < whole[0].I || ends[1].I > whole[1].I):
+			return nil, pgerror.New(pgerror.ArraySubscriptError, "array subscript out of range")
+		case count > int64(len(elements)):
+			return nil, pgerror.New(pgerror.ArraySubscriptError, "source array too small")
+		}
+		slice.Bounds, slice.Dims = append(slice.Bounds, at[0]), append(slice.Dims, at[1]-at[0]+1)
+	}
+	slice.Elems = elements[:count:count]
+	return slice, nil
 }
 
 // grown copies an array of one dimension so that it has elements from first to

@@ -20,6 +20,7 @@ const (
 	CidOID                   OID = 29
 	OIDVectorOID             OID = 30
 	JSONOID                  OID = 114
+	XMLOID                   OID = 142
 	PgNodeTreeOID            OID = 194
 	Float4OID                OID = 700
 	Float8OID                OID = 701
@@ -106,6 +107,7 @@ var (
 	Cid                   = builtin(CidOID, IntFamily)
 	OIDVector             = builtin(OIDVectorOID, ArrayFamily)
 	JSON                  = builtin(JSONOID, BytesFamily)
+	XML                   = builtin(XMLOID, BytesFamily)
 	PgNodeTree            = builtin(PgNodeTreeOID, BytesFamily)
 	Float4                = builtin(Float4OID, FloatFamily)
 	Float8                = builtin(Float8OID, FloatFamily)

@@ -144,9 +144,7 @@ var castCache sync.Map // castKey → *BoundCast
 // coercion to the modifiers of to; false if there is none. From Unknown it is
 // to's input function.
 func FindCast(from, to *T, context CastContext) (*BoundCast, bool) {
-	_, cacheableFrom := builtins[from.OID]
-	_, cacheableTo := builtins[to.OID]
-	cacheable := cacheableFrom && cacheableTo && from.Fields == nil && to.Fields == nil
+	cacheable := from.isPlain() && to.isPlain()
 	key := castKey{from.OID, to.OID, from.Typmod, to.Typmod, context}
 	if cacheable {
 		if c, ok := castCache.Load(key); ok {
@@ -192,8 +190,7 @@ func makeCast(from, to *T, context CastContext) *BoundCast {
 		c.Volatility = max(outputVolatility(from), inputVolatility(to))
 		base := to.WithTypmod(-1)
 		c.eval = func(ctx *Context, d Datum) (Datum, error) {
-			var buffer [64]byte
-			return parseFor(ctx, base, string(AppendText(buffer[:0], ctx, from, d)), explicit)
+			return parseFor(ctx, base, from.Text(ctx, d), explicit)
 		}
 	case arrayPathway:
 		return arrayCast(c, from, to, context)
@@ -208,7 +205,7 @@ func makeCast(from, to *T, context CastContext) *BoundCast {
 // of money: their results can't be stored in indexes, nor in plans that sessions share.
 var castsBySettings = map[string]bool{
 	"date_timestamptz": true, "time_timetz": true, "timestamp_timestamptz": true, "timestamptz_date": true, "timestamptz_time": true, "timestamptz_timestamp": true,
-	"timestamptz_timetz": true, "int4_cash": true, "int8_cash": true, "numeric_cash": true, "cash_numeric": true, "text_regclass": true,
+	"timestamptz_timetz": true, "int4_cash": true, "int8_cash": true, "numeric_cash": true, "cash_numeric": true, "text_regclass": true, "texttoxml": true,
 }
 
 // relabelEval is for binary coercible types that Cairn represents differently.

@@ -1,7 +1,9 @@
 package types
 
 import (
+	"cmp"
 	_ "embed"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -158,7 +160,7 @@ func ArrayTypeOf(t *T) *T {
 	}
 	if array.Elem != t {
 		c := *array
-		c.Elem, c.Typmod = t, t.Typmod
+		c.Elem, c.Typmod, c.Collation, c.ExplicitCollation = t, t.Typmod, t.Collation, t.ExplicitCollation
 		return &c
 	}
 	return array
@@ -171,7 +173,7 @@ func (t *T) WithTypmod(typmod int32) *T {
 	}
 	if typmod < 0 {
 		if base, ok := builtins[t.OID]; ok {
-			return base
+			return base.CollatedAs(t)
 		}
 	}
 	c := *t
@@ -182,9 +184,40 @@ func (t *T) WithTypmod(typmod int32) *T {
 	return &c
 }
 
-// Equal reports whether both are the same type with the same modifiers.
+// Equal reports whether both are the same type with the same modifiers and collation.
 func (t *T) Equal(u *T) bool {
-	return t == u || t != nil && u != nil && t.OID == u.OID && t.Typmod == u.Typmod
+	return t == u || t != nil && u != nil && t.OID == u.OID && t.Typmod == u.Typmod && t.Collation == u.Collation
+}
+
+// isPlain reports whether OID and modifier say all about a type.
+func (t *T) isPlain() bool {
+	return builtins[t.OID] != nil && t.Fields == nil && t.Domain == 0 && !t.hasCollation() && (t.Elem == nil || t.Elem.isPlain())
+}
+
+// HasDomain reports whether t, or a type that it is made of, is a domain.
+func (t *T) HasDomain() bool {
+	return t.Domain != 0 || t.Elem != nil && t.Elem.HasDomain() || slices.ContainsFunc(t.Fields, func(f Field) bool { return f.Type.HasDomain() })
+}
+
+// WithDomain returns t as a domain over it; 0: as none.
+func (t *T) WithDomain(domain OID) *T {
+	if t.Domain == domain {
+		return t
+	}
+	c := *t
+	c.Domain = domain
+	return &c
+}
+
+// DeclaredOID is the OID that catalogs have for t: a domain's, or that of a domain's arrays, where
+// values have that of the type below.
+func (t *T) DeclaredOID() OID {
+	if t.Domain == 0 && t.Elem != nil {
+		if d, ok := definedByOID(t.Elem.Domain); ok && d.ArrayOID != 0 {
+			return d.ArrayOID
+		}
+	}
+	return cmp.Or(t.Domain, t.OID)
 }
 
 // String is format_type: the type as SQL writes it, with its modifiers.
@@ -193,6 +226,9 @@ func (t *T) String() string {
 		if d, ok := definedByOID(t.Domain); ok {
 			return d.SQLName
 		}
+	}
+	if t.Elem != nil && t.Elem.Domain != 0 {
+		return t.Elem.String() + "[]"
 	}
 	if t.Typmod < 0 {
 		return t.SQLName

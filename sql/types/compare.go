@@ -10,7 +10,7 @@ import (
 
 // Compare is the order of a type's values as PostgreSQL's btree has it: less
 // than 0 if a comes before b. Neither is NULL. Texts are compared by their
-// bytes (collation "C"), NaN is greatest and equal to itself, NULLs within
+// collation, NaN is greatest and equal to itself, NULLs within
 // arrays and rows are greatest.
 func Compare(t *T, a, b Datum) int {
 	switch t.Family {
@@ -26,7 +26,7 @@ func Compare(t *T, a, b Datum) int {
 	case IntervalFamily:
 		return compareIntervals(*a.Ref.(*IntervalValue), *b.Ref.(*IntervalValue))
 	case ArrayFamily:
-		return compareArrays(a.Array(), b.Array(), t.OID == OIDVectorOID)
+		return compareArrays(t, a.Array(), b.Array())
 	case TupleFamily:
 		return compareRows(a.Tuple(), b.Tuple())
 	case RangeFamily:
@@ -37,11 +37,11 @@ func Compare(t *T, a, b Datum) int {
 		return 0
 	}
 	switch {
-	case t.OID == BPCharOID:
+	case t.OID == BPCharOID && t.SortKey == nil:
 		return strings.Compare(trimBPChar(a.S), trimBPChar(b.S))
 	case t.OID == JSONBOID:
 		return compareJSONTexts(a.S, b.S)
-	case t.SortKey != nil:
+	case t.SortKey != nil && a.S != b.S:
 		return strings.Compare(t.SortKey(a.S), t.SortKey(b.S))
 	}
 	return strings.Compare(a.S, b.S)
@@ -51,6 +51,11 @@ func Compare(t *T, a, b Datum) int {
 // their bytes are.
 func (t *T) IsOrderedByBytes() bool {
 	return t.OID != BPCharOID && t.OID != JSONBOID && t.SortKey == nil
+}
+
+// IsEqualByBytes reports whether values of the bytes family are equal where their bytes are.
+func (t *T) IsEqualByBytes() bool {
+	return t.OID == TextOID || t.OID == VarcharOID || t.OID == NameOID || t.IsOrderedByBytes()
 }
 
 // IsUnsigned reports whether Datum.I of t's values has the bits of a uint64, by which they
@@ -82,12 +87,16 @@ func compareNullable(t *T, a, b Datum) int {
 
 // compareArrays compares element by element, then by length, dimensions and
 // bounds. An oidvector is compared by length first.
-func compareArrays(a, b *Array, vector bool) int {
+func compareArrays(t *T, a, b *Array) int {
+	vector, element := t.OID == OIDVectorOID, a.Elem
+	if t.IsCollatable() {
+		element = t.Elem // casts leave the values' own as it was
+	}
 	if vector && len(a.Elems) != len(b.Elems) {
 		return len(a.Elems) - len(b.Elems)
 	}
 	for i := range min(len(a.Elems), len(b.Elems)) {
-		if c := compareNullable(a.Elem, a.Elems[i], b.Elems[i]); c != 0 {
+		if c := compareNullable(element, a.Elems[i], b.Elems[i]); c != 0 {
 			return c
 		}
 	}
@@ -198,7 +207,7 @@ func HashTo(h uint64, t *T, d Datum) uint64 {
 		return hashString(h, trimBPChar(d.S))
 	case t.OID == JSONBOID:
 		return hashJSON(h, d.S)
-	case t.SortKey != nil:
+	case !t.IsEqualByBytes():
 		return hashString(h, t.SortKey(d.S))
 	}
 	return hashString(h, d.S)
@@ -280,15 +289,15 @@ func (v *JSONValue) hash(h uint64) uint64 {
 
 // comparisons are the six operators by the endings of their functions' names.
 var comparisons = []struct {
-	suffix string
-	holds  func(c int) bool
+	suffix, operator string
+	holds            func(c int) bool
 }{
-	{"eq", func(c int) bool { return c == 0 }},
-	{"ne", func(c int) bool { return c != 0 }},
-	{"lt", func(c int) bool { return c < 0 }},
-	{"le", func(c int) bool { return c <= 0 }},
-	{"gt", func(c int) bool { return c > 0 }},
-	{"ge", func(c int) bool { return c >= 0 }},
+	{"eq", "=", func(c int) bool { return c == 0 }},
+	{"ne", "<>", func(c int) bool { return c != 0 }},
+	{"lt", "<", func(c int) bool { return c < 0 }},
+	{"le", "<=", func(c int) bool { return c <= 0 }},
+	{"gt", ">", func(c int) bool { return c > 0 }},
+	{"ge", ">=", func(c int) bool { return c >= 0 }},
 }
 
 // defineComparison implements the comparisons whose names are the pattern with
@@ -333,7 +342,7 @@ func defineComparisons() {
 	}
 	for _, c := range comparisons {
 		define("array_"+c.suffix, func(_ *Context, a []Datum) (Datum, error) {
-			return Bool(c.holds(compareArrays(a[0].Array(), a[1].Array(), false))), nil
+			return Bool(c.holds(compareArrays(AnyArray, a[0].Array(), a[1].Array()))), nil
 		})
 	}
 	defineMixedDateComparisons()

@@ -10,7 +10,15 @@ import (
 )
 
 // trimSpace removes what C's isspace takes for space.
-func trimSpace(s string) string { return strings.Trim(s, " \t\n\v\f\r") }
+func trimSpace(s string) string {
+	for s != "" && isSpace(s[0]) {
+		s = s[1:]
+	}
+	for s != "" && isSpace(s[len(s)-1]) {
+		s = s[:len(s)-1]
+	}
+	return s
+}
 
 func parseInteger(t *T, text string) (Datum, error) {
 	s := trimSpace(text)

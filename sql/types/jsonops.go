@@ -26,84 +26,29 @@ func (v *JSONValue) Field(key string) *JSONValue {
 	return nil
 }
 
-// Item returns an element of an array, from the end if i is negative.
-func (v *JSONValue) Item(i int64) *JSONValue {
-	if v.Kind != JSONArray {
-		return nil
-	}
-	if i < 0 {
-		i += int64(len(v.Items))
-	}
-	if i < 0 || i >= int64(len(v.Items)) {
-		return nil
-	}
-	return &v.Items[i]
-}
-
-// Path follows keys and indexes.
-func (v *JSONValue) Path(path []Datum) *JSONValue {
-	for _, step := range path {
-		if step.Null {
-			return nil
-		}
-		switch v.Kind {
-		case JSONObject:
-			v = v.Field(step.S)
-		case JSONArray:
-			i, err := strconv.ParseInt(trimSpace(step.S), 10, 32)
-			if err != nil {
-				return nil
-			}
-			v = v.Item(i)
-		default:
-			return nil
-		}
-		if v == nil {
-			return nil
-		}
-	}
-	return v
-}
-
-// AsText is what ->> returns: a string's value, the text of others, NULL for null.
-func (v *JSONValue) AsText() Datum {
-	switch {
-	case v == nil || v.Kind == JSONNull:
-		return DNull
-	case v.Kind == JSONString:
-		return String(v.String)
-	}
-	return String(v.Raw)
-}
-
 func defineJSON() {
 	for _, prefix := range []string{"json_", "jsonb_"} {
-		for name, find := range map[string]func(v *JSONValue, key Datum) *JSONValue{
-			"object_field": func(v *JSONValue, key Datum) *JSONValue { return v.Field(key.S) },
-			"array_element": func(v *JSONValue, key Datum) *JSONValue {
-				if prefix == "jsonb_" && v.isScalar() && (key.I == 0 || key.I == -1) {
-					return v // jsonb keeps a scalar as an array of one
+		binary := prefix == "jsonb_"
+		for name, find := range map[string]func(text string, key Datum) (string, error){
+			"object_field": func(text string, key Datum) (string, error) { return jsonField(text, key.S, binary) },
+			"array_element": func(text string, key Datum) (string, error) {
+				if binary && text[0] != '[' && text[0] != '{' && (key.I == 0 || key.I == -1) {
+					return text, nil // jsonb keeps a scalar as an array of one
 				}
-				return v.Item(key.I)
+				return jsonElement(text, key.I), nil
 			},
-			"extract_path": func(v *JSONValue, key Datum) *JSONValue { return v.Path(key.Array().Elems) },
+			"extract_path": func(text string, key Datum) (string, error) { return jsonAt(text, key.Array().Elems, binary) },
 		} {
 			define(prefix+name, func(_ *Context, a []Datum) (Datum, error) {
-				v, err := mustJSON(a[0].S)
-				if err != nil {
-					return DNull, err
-				}
-				if v = find(v, a[1]); v == nil {
-					return DNull, nil
-				}
-				return String(v.Raw), nil
+				part, err := find(trimSpace(a[0].S), a[1])
+				return Datum{S: part, Null: part == ""}, err
 			})
 			define(prefix+name+"_text", func(_ *Context, a []Datum) (Datum, error) {
-				v, err := mustJSON(a[0].S)
+				part, err := find(trimSpace(a[0].S), a[1])
 				if err != nil {
 					return DNull, err
 				}
-				return find(v, a[1]).AsText(), nil
+				return jsonAsText(part)
 			})
 		}
 	}
@@ -113,21 +58,15 @@ func defineJSON() {
 }
 
 func defineJSONBTests() {
-	pair := func(test func(a, b *JSONValue) bool) EvalFunc {
-		return func(_ *Context, args []Datum) (Datum, error) {
-			a, err := mustJSON(args[0].S)
-			if err != nil {
-				return DNull, err
+	for name, whole := range map[string]int{"jsonb_contains": 0, "jsonb_contained": 1} {
+		define(name, func(_ *Context, a []Datum) (Datum, error) {
+			s, part := a[whole].S, a[1-whole].S
+			if s[0] == '[' && part[0] != '[' && part[0] != '{' {
+				return Bool(jsonbHasElement(s, part)), nil
 			}
-			b, err := mustJSON(args[1].S)
-			if err != nil {
-				return DNull, err
-			}
-			return Bool(test(a, b)), nil
-		}
+			return Bool(jsonbContains(s, part)), nil
+		})
 	}
-	define("jsonb_contains", pair(func(a, b *JSONValue) bool { return a.contains(b, true) }))
-	define("jsonb_contained", pair(func(a, b *JSONValue) bool { return b.contains(a, true) }))
 	define("jsonb_exists", func(_ *Context, a []Datum) (Datum, error) {
 		v, err := mustJSON(a[0].S)
 		if err != nil {
@@ -169,41 +108,6 @@ func (v *JSONValue) hasKey(key string) bool {
 }
 
 func (v *JSONValue) isScalar() bool { return v.Kind < JSONArray }
-
-// contains is @>: at the top an array contains a scalar that is among its elements.
-func (v *JSONValue) contains(w *JSONValue, top bool) bool {
-	switch {
-	case v.Kind == JSONArray && w.isScalar() && top:
-		return v.containsItem(w)
-	case v.Kind != w.Kind:
-		return false
-	case v.Kind == JSONArray:
-		for i := range w.Items {
-			if !v.containsItem(&w.Items[i]) {
-				return false
-			}
-		}
-		return true
-	case v.Kind == JSONObject:
-		for i := range w.Fields {
-			mine := v.Field(w.Fields[i].Key)
-			if mine == nil || !mine.contains(&w.Fields[i].Value, false) {
-				return false
-			}
-		}
-		return true
-	}
-	return compareJSON(v, w) == 0
-}
-
-func (v *JSONValue) containsItem(w *JSONValue) bool {
-	for i := range v.Items {
-		if v.Items[i].contains(w, false) {
-			return true
-		}
-	}
-	return false
-}
 
 // compareJSONTexts is jsonb's order.
 func compareJSONTexts(a, b string) int {

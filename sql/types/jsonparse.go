@@ -33,6 +33,8 @@ type JSONValue struct {
 	Bool   bool
 	Items  []JSONValue  // of an array
 	Fields []JSONMember // of an object, as written: duplicates, any order
+	// moment is what a string stands for within a path that has read it; nil in all others.
+	moment *PathMoment
 }
 
 // JSONMember is a field of an object.

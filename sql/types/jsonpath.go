@@ -618,7 +618,11 @@ func (p *pathParser) member() *pathItem {
 			p.expect(")")
 			return i
 		case "datetime":
-			p.fail(pgerror.Unsupported("jsonpath item method .datetime()"))
+			if p.advance(); p.token.kind == 's' {
+				i.left = p.item(pathItem{kind: pathString, text: p.token.text})
+				p.advance()
+			}
+			p.expect(")")
 			return i
 		}
 	}
@@ -733,7 +737,11 @@ func (p *pathItem) append(b []byte, inKey, parentheses bool) []byte {
 	case pathFilter:
 		b = append(p.left.append(append(b, "?("...), false, false), ')')
 	case pathMethod:
-		b = append(append(append(b, '.'), p.text...), "()"...)
+		b = append(append(append(b, '.'), p.text...), '(')
+		if p.left != nil {
+			b = AppendJSONString(b, p.left.text)
+		}
+		b = append(b, ')')
 	case pathNot:
 		b = append(p.left.append(append(b, "!("...), false, false), ')')
 	case pathIsUnknown:

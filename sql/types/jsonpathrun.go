@@ -15,8 +15,9 @@ import (
 // QueryJSONPath returns the values that a path finds in a jsonb. vars is an
 // object with the path's variables. silent: what a path may fail of (members
 // that are missing in strict mode, operands that aren't numbers) ends the search
-// without an error; failed tells of it.
-func QueryJSONPath(target, path, vars string, silent bool) (found []*JSONValue, failed bool, err error) {
+// without an error; failed tells of it. zone is for comparing times that have one with others; nil: that
+// is 0A000.
+func QueryJSONPath(zone *Context, target, path, vars string, silent bool) (found []*JSONValue, failed bool, err error) {
 	p, err := compileJSONPath(path)
 	if err != nil {
 		return nil, false, err
@@ -25,7 +26,7 @@ func QueryJSONPath(target, path, vars string, silent bool) (found []*JSONValue, 
 	if err != nil {
 		return nil, false, err
 	}
-	r := &pathRun{path: p, root: root, current: root, lax: p.lax, size: -1}
+	r := &pathRun{zone: zone, path: p, root: root, current: root, lax: p.lax, size: -1}
 	if r.vars, err = mustJSON(vars); err != nil {
 		return nil, false, err
 	}
@@ -44,8 +45,8 @@ func QueryJSONPath(target, path, vars string, silent bool) (found []*JSONValue, 
 }
 
 // JSONPathExists reports whether a path finds anything; NULL where it fails.
-func JSONPathExists(target, path, vars string, silent bool) (Datum, error) {
-	found, failed, err := QueryJSONPath(target, path, vars, silent)
+func JSONPathExists(zone *Context, target, path, vars string, silent bool) (Datum, error) {
+	found, failed, err := QueryJSONPath(zone, target, path, vars, silent)
 	if err != nil || failed && len(found) == 0 {
 		return DNull, err
 	}
@@ -53,8 +54,8 @@ func JSONPathExists(target, path, vars string, silent bool) (Datum, error) {
 }
 
 // JSONPathMatch is the boolean that a path yields; NULL where that is unknown.
-func JSONPathMatch(target, path, vars string, silent bool) (Datum, error) {
-	found, _, err := QueryJSONPath(target, path, vars, silent)
+func JSONPathMatch(zone *Context, target, path, vars string, silent bool) (Datum, error) {
+	found, _, err := QueryJSONPath(zone, target, path, vars, silent)
 	if err != nil {
 		return DNull, err
 	}
@@ -100,6 +101,7 @@ func truthOf(b bool) truth {
 // pathRun is one evaluation of a path.
 type pathRun struct {
 	path                *jsonPath
+	zone                *Context
 	root, current, vars *JSONValue
 	// lax: structures that don't fit are no errors. It is true below ** in strict
 	// mode too; path.lax decides on wrapping and unwrapping of arrays.
@@ -387,6 +389,8 @@ func (r *pathRun) method(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 			return r.structural(pgerror.JSONArrayNotFound, "jsonpath item method .size() can only be applied to an array")
 		}
 		return r.follow(p, numberValue(NumericFromInt(int64(size))), found)
+	case "datetime":
+		return r.datetime(p, v, found)
 	case "keyvalue":
 		return r.keyValue(p, v, found)
 	case "double":
@@ -527,7 +531,7 @@ func (r *pathRun) compare(p *pathItem, v *JSONValue) (truth, error) {
 	result, unknown := isFalse, false
 	for _, x := range left {
 		for _, y := range right {
-			t, err := p.holds(x, y)
+			t, err := r.holds(p, x, y)
 			switch {
 			case err != nil:
 				return isUnknown, err
@@ -547,7 +551,7 @@ func (r *pathRun) compare(p *pathItem, v *JSONValue) (truth, error) {
 }
 
 // holds tests a pair of values.
-func (p *pathItem) holds(x, y *JSONValue) (truth, error) {
+func (r *pathRun) holds(p *pathItem, x, y *JSONValue) (truth, error) {
 	switch p.kind {
 	case pathStartsWith:
 		if x.Kind != JSONString || y.Kind != JSONString {
@@ -574,7 +578,13 @@ func (p *pathItem) holds(x, y *JSONValue) (truth, error) {
 	c := 0
 	switch x.Kind {
 	case JSONString:
-		c = strings.Compare(x.String, y.String)
+		if c = strings.Compare(x.String, y.String); x.moment != nil || y.moment != nil {
+			order, ok, err := r.compareMoments(x.moment, y.moment)
+			if !ok {
+				return isUnknown, err
+			}
+			c = order
+		}
 	case JSONBoolean:
 		c = int(bit(x.Bool)) - int(bit(y.Bool))
 	case JSONNumber:
@@ -622,10 +632,13 @@ func numberValue(d *apd.Decimal) *JSONValue {
 }
 
 func (v *JSONValue) typeName() string {
+	if v.moment != nil {
+		return v.moment.Type.SQLName
+	}
 	return [...]string{JSONNull: "null", JSONString: "string", JSONNumber: "number", JSONBoolean: "boolean", JSONArray: "array", JSONObject: "object"}[v.Kind]
 }
 
 func defineJSONPaths() {
-	define("jsonb_path_exists_opr", func(_ *Context, a []Datum) (Datum, error) { return JSONPathExists(a[0].S, a[1].S, "{}", true) })
-	define("jsonb_path_match_opr", func(_ *Context, a []Datum) (Datum, error) { return JSONPathMatch(a[0].S, a[1].S, "{}", true) })
+	define("jsonb_path_exists_opr", func(_ *Context, a []Datum) (Datum, error) { return JSONPathExists(nil, a[0].S, a[1].S, "{}", true) })
+	define("jsonb_path_match_opr", func(_ *Context, a []Datum) (Datum, error) { return JSONPathMatch(nil, a[0].S, a[1].S, "{}", true) })
 }

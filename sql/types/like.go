@@ -2,7 +2,6 @@ package types
 
 import (
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -14,7 +13,7 @@ var errLikeEscape = pgerror.New(pgerror.InvalidEscapeSequence, "LIKE pattern mus
 // bytewise: _ is one byte.
 func Like(s, pattern string, ignoreCase, bytewise bool) (bool, error) {
 	if ignoreCase {
-		s, pattern = strings.Map(unicode.ToLower, s), strings.Map(unicode.ToLower, pattern)
+		s, pattern = strings.ToLower(s), strings.ToLower(pattern)
 	}
 	return like(s, pattern, bytewise)
 }
@@ -65,6 +64,13 @@ func like(s, pattern string, bytewise bool) (bool, error) {
 			return false, nil
 		}
 		restString = restString[characterSize(restString, bytewise):]
+		if c := restPattern[0]; c != '_' && c != '\\' {
+			at := strings.IndexByte(restString, c)
+			if at < 0 {
+				return false, nil
+			}
+			restString = restString[at:]
+		}
 		s, pattern = restString, restPattern
 	}
 }

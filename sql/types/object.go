@@ -36,6 +36,13 @@ func parseReg(ctx *Context, t *T, text string) (Datum, error) {
 		return parseRegproc(t, text)
 	case RegoperOID, RegoperatorOID:
 		return parseRegoper(t, text)
+	case RegcollationOID:
+		names, _, err := splitQualifiedName(text)
+		if err != nil {
+			return DNull, err
+		}
+		c, err := CollationNamed(names...)
+		return Int(int64(Text.WithCollation(c, false).CollationOID())), err
 	case RegconfigOID, RegdictionaryOID:
 		return parseTextSearch(t, text)
 	}
@@ -65,8 +72,6 @@ func missingObject(t *T, text string) error {
 		return pgerror.Newf(pgerror.InvalidSchemaName, "schema \"%s\" does not exist", name)
 	case RegroleOID:
 		return pgerror.Newf(pgerror.UndefinedObject, "role \"%s\" does not exist", name)
-	case RegcollationOID:
-		return pgerror.Newf(pgerror.UndefinedObject, "collation \"%s\" for encoding \"UTF8\" does not exist", name)
 	case RegconfigOID:
 		return pgerror.Newf(pgerror.UndefinedObject, "text search configuration \"%s\" does not exist", name)
 	}
@@ -180,6 +185,12 @@ func appendReg(b []byte, ctx *Context, t *T, d Datum) []byte {
 		}
 		if name, ok := readInputOutput().names[oid]; ok && t.OID == RegprocOID {
 			return append(b, name...)
+		}
+	case RegcollationOID:
+		for _, c := range append([]*Collation{nil}, Collations()...) {
+			if Text.WithCollation(c, false).CollationOID() == oid {
+				return append(b, QuoteIdentifier(c.String())...)
+			}
 		}
 	case RegconfigOID, RegdictionaryOID:
 		if name, ok := textSearchNames(t)[d.I]; ok {

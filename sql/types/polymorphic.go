@@ -1,6 +1,8 @@
 package types
 
 import (
+	"slices"
+
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -267,6 +269,11 @@ func bind(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 		row.Fields = fields
 		b.Return = &row
 	}
+	if slices.ContainsFunc(args, (*T).hasCollation) {
+		if err := b.collate(args); err != nil {
+			return nil, err
+		}
+	}
 	addEvaluation(b, c)
 	return b, nil
 }
@@ -320,6 +327,10 @@ func addEvaluation(b *Bound, c *candidate) {
 	b.Eval, b.Rows = o.Eval, o.Rows
 	if o.Bind != nil {
 		b.Eval = o.Bind(args, b.Return)
+	}
+	if b.ComparesByCollation() {
+		holds := b.comparison()
+		b.Eval = func(_ *Context, a []Datum) (Datum, error) { return Bool(holds(Compare(args[0], a[0], a[1]))), nil }
 	}
 	if o.BindRows != nil {
 		b.Rows = o.BindRows(args, b.Return)
@@ -411,8 +422,23 @@ func NewArray(element *T, elements []Datum) *Array {
 // (chapter 10.5: UNION, CASE, VALUES, COALESCE, ARRAY, GREATEST, IN). context
 // begins the error messages: 42804 "UNION types integer and text cannot be
 // matched", 42846 "UNION could not convert type uuid to json". All unknown: text.
-// Modifiers remain where all agree. (CASE puts its ELSE first.)
+// Modifiers and a domain remain where all agree. (CASE puts its ELSE first.)
 func UnifyTypes(context string, ts []*T) (*T, error) {
+	t, err := commonType(context, ts)
+	if err != nil {
+		return nil, err
+	}
+	if slices.ContainsFunc(ts, func(u *T) bool { return u.Domain != t.Domain }) {
+		t = t.WithDomain(0)
+	}
+	collated, err := commonCollation(ts)
+	if err != nil {
+		return nil, err
+	}
+	return t.CollatedAs(collated), nil
+}
+
+func commonType(context string, ts []*T) (*T, error) {
 	if len(ts) == 0 {
 		return Text, nil
 	}

@@ -104,6 +104,7 @@ func init() {
 	defineCitext()
 	defineTrigrams()
 	defineVectors()
+	defineXML()
 	registerFacts()
 }
 

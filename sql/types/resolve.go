@@ -336,19 +336,15 @@ func ResolveOperator(name string, left, right *T) (*Bound, error) {
 	} else {
 		key.left = left.OID
 	}
-	if b, ok := operatorCache.Load(key); ok {
+	plain := right.isPlain() && args[0].isPlain()
+	if b, ok := operatorCache.Load(key); ok && plain {
 		return b.(*Bound), nil
 	}
 	b, err := resolveOperator(name, args)
 	if err != nil {
 		return nil, err
 	}
-	builtIn := true
-	for _, t := range args {
-		_, ok := builtins[t.OID]
-		builtIn = builtIn && ok && t.Family != TupleFamily && t.Typmod < 0
-	}
-	if builtIn {
+	if plain && !slices.ContainsFunc(args, func(t *T) bool { return t.Family == TupleFamily || t.Typmod >= 0 }) {
 		operatorCache.Store(key, b)
 	}
 	return b, nil

@@ -5,6 +5,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/textsearch"
+	"github.com/cairndb/cairn/sql/xml"
 )
 
 // Parse is the type's input function: it reads a value's text form, then
@@ -60,6 +61,8 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 		return parseInterval(ctx, text, t.Typmod)
 	case UUIDOID:
 		return parseUUID(text)
+	case XMLOID:
+		return parseXML(ctx, text)
 	case JSONOID:
 		return parseJSON(text)
 	case JSONBOID:
@@ -159,6 +162,8 @@ func AppendText(b []byte, ctx *Context, t *T, d Datum) []byte {
 		return appendTimestampTZ(b, ctx, d.I)
 	case IntervalOID:
 		return appendInterval(b, ctx, d.Interval())
+	case XMLOID:
+		return append(b, xml.Output(d.S)...)
 	case UUIDOID:
 		return appendUUID(b, d.S)
 	case TidOID:
@@ -206,7 +211,7 @@ func AppendText(b []byte, ctx *Context, t *T, d Datum) []byte {
 // keepsText reports whether values are kept in their text form.
 func (t *T) keepsText() bool {
 	switch t.OID {
-	case ByteaOID, UUIDOID, CharTypeOID, InetOID, CidrOID, MacaddrOID, Macaddr8OID, TSVectorOID, TSQueryOID, VectorOID, PgSnapshotOID, TxidSnapshotOID,
+	case ByteaOID, XMLOID, UUIDOID, CharTypeOID, InetOID, CidrOID, MacaddrOID, Macaddr8OID, TSVectorOID, TSQueryOID, VectorOID, PgSnapshotOID, TxidSnapshotOID,
 		PointOID, LsegOID, PathOID, BoxOID, PolygonOID, LineOID, CircleOID:
 		return false
 	}

@@ -79,6 +79,10 @@ type T struct {
 	// Domain is, for a column that was declared with one, the domain's OID. All else is
 	// that of the type below the domain: only who assigns values looks at it.
 	Domain OID
+	// Collation orders texts, also within an array; nil: the default. ExplicitCollation tells that it comes
+	// from a COLLATE in the expression, not from a column.
+	Collation         *Collation
+	ExplicitCollation bool
 }
 
 // Field is a column of a composite type.

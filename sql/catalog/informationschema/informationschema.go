@@ -24,6 +24,7 @@ func init() {
 		"columns": {
 			Columns: `table_catalog table_schema table_name column_name ordinal_position column_default is_nullable data_type
 				character_maximum_length character_octet_length numeric_precision numeric_precision_radix numeric_scale datetime_precision
+				collation_catalog collation_schema collation_name
 				domain_catalog domain_schema domain_name udt_catalog udt_schema udt_name dtd_identifier is_self_referencing is_identity identity_generation identity_start
 				identity_increment identity_maximum identity_minimum identity_cycle is_generated generation_expression is_updatable`,
 			Rows: columnsRows,
@@ -172,6 +173,10 @@ func (r *reader) column(schema catalog.ID, relation string, number int, c *catal
 	if t := r.made[c.Type.Domain]; t != nil {
 		domainCatalog, domainSchema, domainName = r.database, r.schemas[t.Schema], types.String(t.Name)
 	}
+	collation := [3]types.Datum{types.DNull, types.DNull, types.DNull}
+	if k := c.Type.Collation; k != nil {
+		collation = [3]types.Datum{r.database, types.String(catalog.PgCatalogSchemaName), types.String(k.Name)}
+	}
 	value, generated, expression := systemtable.TextOrNull(c.Default), "NEVER", types.DNull
 	if c.Generated != "" {
 		value, generated, expression = types.DNull, "ALWAYS", types.String(c.Generated)
@@ -196,7 +201,7 @@ func (r *reader) column(schema catalog.ID, relation string, number int, c *catal
 		}
 	}
 	r.Emit(r.database, r.schemas[schema], types.String(relation), types.String(c.Name), types.Int(int64(number)), value, yesOrNo(!c.NotNull), types.String(dataType),
-		length, octets, precision, radix, scale, datetimePrecision(c.Type), domainCatalog, domainSchema, domainName, r.database, typeSchema, types.String(c.Type.Name),
+		length, octets, precision, radix, scale, datetimePrecision(c.Type), collation[0], collation[1], collation[2], domainCatalog, domainSchema, domainName, r.database, typeSchema, types.String(c.Type.Name),
 		types.String(strconv.Itoa(number)), yesOrNo(false), yesOrNo(c.Identity != catalog.NoIdentity), identity[0], identity[1], identity[2], identity[3], identity[4],
 		yesOrNo(cycle), types.String(generated), expression, yesOrNo(updatable))
 	return nil

@@ -19,7 +19,6 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 //go:embed columns.tsv
@@ -49,14 +48,12 @@ const (
 	pgAuthidOID     catalog.ID = 1260
 )
 
-// Access methods, tablespaces and collations.
+// Access methods and tablespaces.
 const (
 	heapMethod        = 2
 	btreeMethod       = 403
 	defaultTablespace = 1663
 	globalTablespace  = 1664
-	defaultCollation  = 100
-	cCollation        = 950
 )
 
 // derivedOID returns the OID of something that has none of its own: part n, of
@@ -152,17 +149,4 @@ func indexesOf(t *catalog.Table) []*catalog.Index {
 		}
 	}
 	return all
-}
-
-func collationOf(t *types.T) int64 {
-	if t.Elem != nil {
-		t = t.Elem
-	}
-	switch t.OID {
-	case types.TextOID, types.VarcharOID, types.BPCharOID, types.CitextOID:
-		return defaultCollation
-	case types.NameOID:
-		return cCollation
-	}
-	return 0
 }

@@ -185,15 +185,15 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 	if c.Type.Elem != nil {
 		dimensions = 1
 	}
-	return s.Emit(systemtable.ID(relation), types.String(c.Name), systemtable.OID(declaredType(c.Type)), types.Int(int64(target)), types.Int(int64(c.Type.Size)), types.Int(int64(number)),
+	return s.Emit(systemtable.ID(relation), types.String(c.Name), systemtable.OID(c.Type.DeclaredOID()), types.Int(int64(target)), types.Int(int64(c.Type.Size)), types.Int(int64(number)),
 		types.Int(int64(dimensions)), types.Int(-1), types.Int(declaredTypmod(c.Type)), types.Bool(byValue(c.Type)), char(alignment(c.Type)), char(storage(c.Type)),
 		types.Bool(c.NotNull && !ofIndex), types.Bool(hasDefault), types.String(identity), types.String(generated), types.Bool(false), types.Bool(true),
-		types.Int(collationOf(c.Type)))
+		systemtable.OID(c.Type.CollationOID()))
 }
 
 // declaredTypmod is a column's type modifier; a domain has it for itself.
 func declaredTypmod(t *types.T) int64 {
-	if t.Domain != 0 {
+	if t.DeclaredOID() != t.OID {
 		return -1
 	}
 	return int64(t.Typmod)
@@ -299,7 +299,7 @@ func indexRows(s *systemtable.Scan) error {
 					option |= 2
 				}
 				options = append(options, option)
-				collations = append(collations, collationOf(c.Type))
+				collations = append(collations, int64(c.Type.CollationOID()))
 				classes = append(classes, operatorClassOf(c.Type))
 			}
 			attributes := indexColumns(ix)

@@ -32,7 +32,7 @@ var typeTables = map[string]systemtable.Definition{
 	"pg_cast":                 {Columns: "oid castsource casttarget castfunc castcontext castmethod", Rows: castRows},
 	"pg_range":                {Columns: "rngtypid rngsubtype rngmultitypid", Rows: rangeRows},
 	"pg_am":                   {Columns: "oid amname amhandler amtype", Rows: methodRows},
-	"pg_collation":            {Columns: "oid collname collnamespace collowner collprovider collisdeterministic collencoding collcollate collctype", Rows: collationRows},
+	"pg_collation":            {Columns: "oid collname collnamespace collowner collprovider collisdeterministic collencoding collcollate collctype colliculocale", Lookups: "oid", Rows: collationRows},
 	"pg_language":             {Columns: "oid lanname lanowner lanispl lanpltrusted", Rows: languageRows},
 }
 
@@ -90,7 +90,7 @@ func typeRows(s *systemtable.Scan) error {
 		io := inputOutput(t)
 		s.Emit(systemtable.OID(t.OID), types.String(t.Name), systemtable.ID(catalog.PgCatalogSchemaID), systemtable.ID(catalog.BootstrapSuperuserID), types.Int(int64(t.Size)),
 			types.Bool(byValue(t)), char(kind), char(t.Category), types.Bool(t.Preferred), types.Bool(true), char(t.Delimiter()), systemtable.OID(element), systemtable.OID(t.ArrayOID),
-			io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)), char(storage(t)), types.Int(-1), types.Int(collationOf(t)), types.Int(0), types.Bool(false), types.Int(0), types.DNull)
+			io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)), char(storage(t)), types.Int(-1), systemtable.OID(t.CollationOID()), types.Int(0), types.Bool(false), types.Int(0), types.DNull)
 	}
 	return definedTypeRows(s)
 }
@@ -115,17 +115,16 @@ func definedTypeRows(s *systemtable.Scan) error {
 	for _, d := range all {
 		t := d.T()
 		row := func(id catalog.ID, name string, t *types.T, kind, category byte, element, array, relation catalog.ID, notNull bool, base types.OID, dflt string) {
-			if s.WantsID(0, id) {
+			if id != 0 && s.WantsID(0, id) {
 				io := inputOutput(t)
 				s.Emit(systemtable.ID(id), types.String(name), systemtable.ID(d.Schema), systemtable.ID(owners[d.Owner]), types.Int(int64(t.Size)),
 					types.Bool(byValue(t)), char(kind), char(category), types.Bool(false), types.Bool(true), char(','), systemtable.ID(element), systemtable.ID(array),
-					io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)), char(storage(t)), types.Int(int64(t.Typmod)), types.Int(collationOf(t)), systemtable.ID(relation), types.Bool(notNull), systemtable.OID(base), systemtable.TextOrNull(dflt))
+					io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)), char(storage(t)), types.Int(int64(t.Typmod)), systemtable.OID(t.CollationOID()), systemtable.ID(relation), types.Bool(notNull), systemtable.OID(base), systemtable.TextOrNull(dflt))
 			}
 		}
 		switch d.Form {
 		case catalog.DomainForm:
-			row(d.ID, d.Name, t, 'd', t.Category, 0, 0, 0, d.NotNull, declaredType(d.Base), d.Default)
-			continue
+			row(d.ID, d.Name, t, 'd', t.Category, 0, d.ArrayID, 0, d.NotNull, d.Base.DeclaredOID(), d.Default)
 		case catalog.EnumForm:
 			row(d.ID, d.Name, t, 'e', 'E', 0, d.ArrayID, 0, false, 0, "")
 		default:
@@ -134,15 +133,6 @@ func definedTypeRows(s *systemtable.Scan) error {
 		row(d.ArrayID, "_"+d.Name, types.ArrayTypeOf(t), 'b', 'A', d.ID, 0, 0, false, 0, "")
 	}
 	return nil
-}
-
-// declaredType returns the OID of a column's type as it was declared: of its domain, if
-// it has one.
-func declaredType(t *types.T) types.OID {
-	if t.Domain != 0 {
-		return t.Domain
-	}
-	return t.OID
 }
 
 func enumRows(s *systemtable.Scan) error {
@@ -189,7 +179,11 @@ func procedureRows(s *systemtable.Scan) error {
 			char(f.Volatility), char('s'), types.Int(int64(len(f.Args))), types.Int(int64(len(f.Defaults))), systemtable.OID(f.Return.OID),
 			systemtable.Integers(types.OIDVector, arguments), names, types.String(f.Name))
 	}
+	missing := func(oid types.OID) bool { _, ok := types.ByOID(oid); return !ok }
 	for _, f := range types.InputOutputFunctions() {
+		if missing(f.Return) || slices.ContainsFunc(f.Arguments, missing) {
+			continue
+		}
 		s.Emit(systemtable.OID(f.OID), types.String(f.Name), systemtable.ID(catalog.PgCatalogSchemaID), systemtable.ID(catalog.BootstrapSuperuserID), types.Int(internalLanguage),
 			types.Float(1), types.Float(0), types.Int(0), char('f'), types.Bool(true), types.Bool(false), char(f.Volatility), char('s'), types.Int(int64(len(f.Arguments))), types.Int(0),
 			systemtable.OID(f.Return), systemtable.Integers(types.OIDVector, f.Arguments), types.DNull, types.String(f.Name))
@@ -273,14 +267,18 @@ func methodRows(s *systemtable.Scan) error {
 }
 
 func collationRows(s *systemtable.Scan) error {
-	for _, c := range []struct {
-		oid      int64
-		name     string
-		provider byte
-		locale   string
-	}{{defaultCollation, "default", 'd', ""}, {cCollation, "C", 'c', "C"}, {951, "POSIX", 'c', "POSIX"}} {
-		s.Emit(types.Int(c.oid), types.String(c.name), systemtable.ID(catalog.PgCatalogSchemaID), systemtable.ID(catalog.BootstrapSuperuserID), char(c.provider), types.Bool(true),
-			types.Int(-1), systemtable.TextOrNull(c.locale), systemtable.TextOrNull(c.locale))
+	for _, c := range slices.Concat([]*types.Collation{{OID: types.DefaultCollationOID, Name: "default", Provider: 'd'}}, types.Collations()) {
+		library, icu := types.DNull, types.DNull
+		switch c.Provider {
+		case 'c':
+			library = types.String(c.Name)
+		case 'i':
+			icu = types.String(strings.TrimSuffix(c.Name, "-x-icu"))
+		}
+		if s.WantsID(0, catalog.ID(c.OID)) {
+			s.Emit(systemtable.OID(c.OID), types.String(c.Name), systemtable.ID(catalog.PgCatalogSchemaID), systemtable.ID(catalog.BootstrapSuperuserID), char(c.Provider), types.Bool(true),
+				types.Int(-1), library, library, icu)
+		}
 	}
 	return nil
 }

@@ -209,7 +209,7 @@ func (c *converter) createTableAs(s *pg.CreateTableAsStmt) parser.Node {
 func (c *converter) columnDefinition(d *pg.ColumnDef) *parser.ColumnDefinition {
 	out := &parser.ColumnDefinition{Position: position(d.Location), Name: d.Colname, Type: c.typeName(d.TypeName)}
 	if d.CollClause != nil {
-		out.Collation = names(d.CollClause.Collname)
+		out.Collation, out.CollationPosition = names(d.CollClause.Collname), position(d.CollClause.Location)
 	}
 	if d.Compression != "" || d.StorageName != "" {
 		c.unsupported("storage or compression of a column", d.Location)
@@ -474,6 +474,7 @@ func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
 	case pg.AlterTableType_AT_AlterColumnType:
 		d := a.Def.GetColumnDef()
 		out.Kind, out.Type, out.Using = parser.AlterColumnType, c.typeName(d.GetTypeName()), c.expression(d.GetRawDefault())
+		out.Collation = names(d.GetCollClause().GetCollname())
 	case pg.AlterTableType_AT_ColumnDefault:
 		out.Kind = parser.DropColumnDefault
 		if a.Def != nil {

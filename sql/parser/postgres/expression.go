@@ -96,7 +96,9 @@ func (c *converter) expression(n *pg.Node) parser.Expression {
 	case *pg.Node_List:
 		return &parser.Row{Position: parser.NoPosition, Elements: c.expressions(v.List.Items)}
 	case *pg.Node_XmlExpr:
-		c.unsupported("XML", v.XmlExpr.Location)
+		return c.xmlExpression(v.XmlExpr)
+	case *pg.Node_XmlSerialize:
+		return c.xmlSerialize(v.XmlSerialize)
 	case *pg.Node_CurrentOfExpr:
 		c.unsupported("WHERE CURRENT OF", -1)
 	default:

@@ -109,7 +109,7 @@ func (c *converter) tableExpression(n *pg.Node) parser.TableExpression {
 			return nil
 		}
 		sampled := *t
-		sampled.Sample = &parser.TableSample{Method: names(v.RangeTableSample.Method), Arguments: c.expressions(v.RangeTableSample.Args), Seed: c.expression(v.RangeTableSample.Repeatable)}
+		sampled.Sample = &parser.TableSample{Position: position(v.RangeTableSample.Location), Method: names(v.RangeTableSample.Method), Arguments: c.expressions(v.RangeTableSample.Args), Seed: c.expression(v.RangeTableSample.Repeatable)}
 		return &sampled
 	case *pg.Node_RangeTableFunc:
 		c.unsupported("XMLTABLE", v.RangeTableFunc.Location)

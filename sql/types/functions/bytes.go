@@ -352,58 +352,65 @@ func encodingName(spelling string) string {
 	return ""
 }
 
-func defineEncodings(d definitions) {
-	decodeFrom := func(s, charset, what string) (string, error) {
-		name := encodingName(charset)
-		switch {
-		case name == "":
-			return "", pgerror.Newf(pgerror.InvalidParameterValue, "invalid %s encoding name \"%s\"", what, charset)
-		case name == "UTF8" || name == "SQL_ASCII":
-			return s, validUTF8(s)
-		}
-		c, known := charsets[name]
-		if !known {
-			return "", pgerror.Unsupported("encoding " + name)
-		}
-		out, err := c.NewDecoder().String(s)
-		return out, err
+// DecodeFrom returns bytes in an encoding as a text: 22023 for an unknown one, 0A000 for those with several
+// bytes a character but UTF8.
+func DecodeFrom(s, charset string) (string, error) { return decodeFrom(s, charset, "source") }
+
+func decodeFrom(s, charset, what string) (string, error) {
+	name := encodingName(charset)
+	switch {
+	case name == "":
+		return "", pgerror.Newf(pgerror.InvalidParameterValue, "invalid %s encoding name \"%s\"", what, charset)
+	case name == "UTF8" || name == "SQL_ASCII":
+		return s, validUTF8(s)
 	}
-	encodeTo := func(s, charset string) (string, error) {
-		name := encodingName(charset)
-		switch {
-		case name == "":
-			return "", pgerror.Newf(pgerror.InvalidParameterValue, "invalid destination encoding name \"%s\"", charset)
-		case name == "UTF8" || name == "SQL_ASCII":
-			return s, nil
-		}
-		c, known := charsets[name]
-		if !known {
-			return "", pgerror.Unsupported("encoding " + name)
-		}
-		var out []byte
-		for _, r := range s {
-			one, err := c.NewEncoder().String(string(r))
-			if err != nil {
-				var b strings.Builder
-				for i, c := range []byte(string(r)) {
-					if i > 0 {
-						b.WriteByte(' ')
-					}
-					b.WriteString("0x" + hex.EncodeToString([]byte{c}))
+	c, known := charsets[name]
+	if !known {
+		return "", pgerror.Unsupported("encoding " + name)
+	}
+	out, err := c.NewDecoder().String(s)
+	return out, err
+}
+
+// EncodeTo is the reverse of DecodeFrom: 22P05 for a character that the encoding lacks.
+func EncodeTo(s, charset string) (string, error) {
+	name := encodingName(charset)
+	switch {
+	case name == "":
+		return "", pgerror.Newf(pgerror.InvalidParameterValue, "invalid destination encoding name \"%s\"", charset)
+	case name == "UTF8" || name == "SQL_ASCII":
+		return s, nil
+	}
+	c, known := charsets[name]
+	if !known {
+		return "", pgerror.Unsupported("encoding " + name)
+	}
+	var out []byte
+	for _, r := range s {
+		one, err := c.NewEncoder().String(string(r))
+		if err != nil {
+			var b strings.Builder
+			for i, c := range []byte(string(r)) {
+				if i > 0 {
+					b.WriteByte(' ')
 				}
-				return "", pgerror.Newf(pgerror.UntranslatableCharacter,
-					"character with byte sequence %s in encoding \"UTF8\" has no equivalent in encoding \"%s\"", b.String(), name)
+				b.WriteString("0x" + hex.EncodeToString([]byte{c}))
 			}
-			out = append(out, one...)
+			return "", pgerror.Newf(pgerror.UntranslatableCharacter,
+				"character with byte sequence %s in encoding \"UTF8\" has no equivalent in encoding \"%s\"", b.String(), name)
 		}
-		return string(out), nil
+		out = append(out, one...)
 	}
+	return string(out), nil
+}
+
+func defineEncodings(d definitions) {
 	d.scalar("convert_from(bytea,name)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		s, err := decodeFrom(a[0].S, a[1].S, "source")
 		return types.String(s), err
 	})
 	d.scalar("convert_to(text,name)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		s, err := encodeTo(a[0].S, a[1].S)
+		s, err := EncodeTo(a[0].S, a[1].S)
 		return types.String(s), err
 	})
 	d.scalar("convert(bytea,name,name)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
@@ -411,7 +418,7 @@ func defineEncodings(d definitions) {
 		if err != nil {
 			return types.DNull, err
 		}
-		s, err = encodeTo(s, a[2].S)
+		s, err = EncodeTo(s, a[2].S)
 		return types.String(s), err
 	})
 	d.scalar("length(bytea,name)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {

@@ -39,7 +39,7 @@ func countNulls(a []types.Datum) int64 {
 
 func defineTypeFunctions(d definitions) {
 	d.bind("pg_typeof(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
-		oid := types.Int(int64(args[0].OID))
+		oid := types.Int(int64(args[0].DeclaredOID()))
 		return func(*types.Context, []types.Datum) (types.Datum, error) { return oid, nil }
 	})
 	d.scalar("format_type(oid,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
@@ -88,11 +88,11 @@ func defineTypeFunctions(d definitions) {
 	d.bind("pg_collation_for(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		t := args[0]
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			switch t.OID {
-			case types.NameOID:
-				return types.String(`"C"`), nil
-			case types.TextOID, types.VarcharOID, types.BPCharOID, types.UnknownOID:
-				return types.String(`"default"`), nil
+			switch {
+			case t.OID == types.UnknownOID || t.Collation.Conflict() != nil:
+				return types.DNull, nil
+			case t.IsCollatable():
+				return types.String(types.Regcollation.Text(nil, types.Int(int64(t.CollationOID())))), nil
 			}
 			return types.DNull, pgerror.Newf(pgerror.DatatypeMismatch, "collations are not supported by type %s", t.SQLName)
 		}

@@ -79,7 +79,7 @@ func define() definitions {
 		defineStrings, defineBytes, defineRegularExpressions, defineMath, defineNumeric, defineTime, defineTimeFormats,
 		defineJSONBuilding, defineJSON, defineJSONRecords, defineArrays, defineSets, defineSequences, defineSession, defineCatalog,
 		definePrivileges, defineEnums, defineAggregates, defineStatistics, defineOrderedSets, defineHypotheticalSets, defineWindows,
-		defineBitStrings, defineNetworks, defineMoney, defineRanges, defineJSONPaths, defineTextSearch, defineGeometry, defineVectors, defineCitext, defineUUIDs,
+		defineBitStrings, defineNetworks, defineMoney, defineRanges, defineJSONPaths, defineTextSearch, defineGeometry, defineVectors, defineCitext, defineUUIDs, defineXML,
 	} {
 		group(d)
 	}
@@ -142,7 +142,8 @@ func init() {
 			overloads = append(overloads, *o)
 		}
 	}
-	types.Register(overloads...)
+	types.Register(append(overloads, xmlSyntax()...)...)
+	types.RegisterPathMoments(readPathMoment)
 }
 
 // complete fills in what the table knows of an overload.

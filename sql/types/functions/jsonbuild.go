@@ -96,7 +96,7 @@ func appendJSONTime(b []byte, ctx *types.Context, t *types.T, v types.Datum) []b
 }
 
 func appendPadded(b []byte, n, width int) []byte {
-	digits := strconv.Itoa(n)
+	digits := strconv.AppendInt(make([]byte, 0, 20), int64(n), 10)
 	for i := len(digits); i < width; i++ {
 		b = append(b, '0')
 	}

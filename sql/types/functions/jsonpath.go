@@ -1,13 +1,23 @@
 package functions
 
-import "github.com/cairndb/cairn/sql/types"
+import (
+	"strings"
+	"time"
+
+	"github.com/cairndb/cairn/sql/types"
+)
 
 func defineJSONPaths(d definitions) {
-	// Those that end in _tz differ in methods that Cairn lacks only.
 	for _, suffix := range []string{"", "_tz"} {
 		signature := func(name string) string { return "jsonb_path_" + name + suffix + "(jsonb,jsonpath,jsonb,bool)" }
-		query := func(a []types.Datum) ([]types.Datum, error) {
-			found, failed, err := types.QueryJSONPath(a[0].S, a[1].S, a[2].S, a[3].Bool())
+		zone := func(ctx *types.Context) *types.Context {
+			if suffix == "" {
+				return nil
+			}
+			return ctx
+		}
+		query := func(ctx *types.Context, a []types.Datum) ([]types.Datum, error) {
+			found, failed, err := types.QueryJSONPath(zone(ctx), a[0].S, a[1].S, a[2].S, a[3].Bool())
 			if err != nil || failed {
 				return nil, err
 			}
@@ -21,25 +31,25 @@ func defineJSONPaths(d definitions) {
 			}
 			return values, nil
 		}
-		d.scalar(signature("exists"), func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			return types.JSONPathExists(a[0].S, a[1].S, a[2].S, a[3].Bool())
+		d.scalar(signature("exists"), func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			return types.JSONPathExists(zone(ctx), a[0].S, a[1].S, a[2].S, a[3].Bool())
 		})
-		d.scalar(signature("match"), func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			return types.JSONPathMatch(a[0].S, a[1].S, a[2].S, a[3].Bool())
+		d.scalar(signature("match"), func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			return types.JSONPathMatch(zone(ctx), a[0].S, a[1].S, a[2].S, a[3].Bool())
 		})
-		d.rows(signature("query"), func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
-			values, err := query(a)
+		d.rows(signature("query"), func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
+			values, err := query(ctx, a)
 			return &valueRows{values: values}, err
 		})
-		d.scalar(signature("query_first"), func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			values, err := query(a)
+		d.scalar(signature("query_first"), func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			values, err := query(ctx, a)
 			if err != nil || len(values) == 0 {
 				return types.DNull, err
 			}
 			return values[0], nil
 		})
-		d.scalar(signature("query_array"), func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			values, err := query(a)
+		d.scalar(signature("query_array"), func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			values, err := query(ctx, a)
 			if err != nil {
 				return types.DNull, err
 			}
@@ -53,4 +63,41 @@ func defineJSONPaths(d definitions) {
 			return types.String(string(append(b, ']'))), nil
 		})
 	}
+}
+
+// readPathMoment reads a text for datetime(): the fields of the format decide the type.
+func readPathMoment(text, format string) (*types.PathMoment, error) {
+	var dated, timed bool
+	for _, n := range timeFormatOf(format).nodes {
+		timed = timed || isClockPattern(n.upper)
+		dated = dated || n.pattern != "" && !isClockPattern(n.upper) && !strings.HasPrefix(n.upper, "TZ")
+		if n.pattern == "" && !n.quoted && !strings.Contains("-./,':; ", n.text) {
+			return nil, errFormat("invalid datetime format separator: \"%s\"", n.text)
+		}
+	}
+	days, micros, offset, zoned, err := readMoment(text, format, true)
+	switch {
+	case err != nil:
+		return nil, err
+	case zoned && !timed:
+		return nil, errFormat("datetime format is zoned but not timed")
+	case !dated && !timed:
+		return nil, errFormat("datetime format is not dated and not timed")
+	case days < minimumDate || days >= endTimestamp/microsPerDay:
+		return nil, errTimestampRange()
+	}
+	m := &types.PathMoment{Type: types.Timestamp, Value: types.Int(days*microsPerDay + micros - int64(offset)*microsPerSecond)}
+	if zoned {
+		m.Type = types.TimestampTZ
+	} else if !timed {
+		m.Type, m.Value = types.Date, types.Int(days)
+	}
+	m.Text = strings.Trim(string(appendJSONTime(nil, &types.Context{Location: time.FixedZone("", offset)}, m.Type, m.Value)), `"`)
+	if !dated {
+		_, m.Text, _ = strings.Cut(strings.TrimSuffix(m.Text, " BC"), "T")
+		if m.Type, m.Value = types.Time, types.Int(micros); zoned {
+			m.Type, m.Value = types.TimeTZ, types.TimeTZOf(micros, offset)
+		}
+	}
+	return m, nil
 }

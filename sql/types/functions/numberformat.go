@@ -32,8 +32,9 @@ type numberFormat struct {
 
 func errNumberFormat(message string) error { return pgerror.New(pgerror.Syntax, message) }
 
-func parseNumberFormat(format string) (*numberFormat, error) {
-	f := &numberFormat{}
+var numberFormats formatCache[numberFormat]
+
+func parseNumberFormat(format string) (f numberFormat, _ error) {
 	for s := format; s != ""; {
 		pattern := ""
 		for _, p := range numberPatterns {
@@ -48,9 +49,9 @@ func parseNumberFormat(format string) (*numberFormat, error) {
 		}
 		s = s[len(pattern):]
 		if err := f.take(strings.ToUpper(pattern)); err != nil {
-			return nil, err
+			return f, err
 		}
-		f.nodes = append(f.nodes, formatNode{pattern: pattern})
+		f.nodes = append(f.nodes, formatNode{pattern: pattern, upper: strings.ToUpper(pattern)})
 	}
 	return f, nil
 }
@@ -139,11 +140,11 @@ func defineNumberFormats(d definitions) {
 		if a[1].S == "" {
 			return types.DNull, nil
 		}
-		f, err := parseNumberFormat(a[1].S)
+		f, err := numberFormats.get(a[1].S, parseNumberFormat)
 		if err != nil {
 			return types.DNull, err
 		}
-		digits, scientific := value(f)
+		digits, scientific := value(&f)
 		return types.String(f.format(digits, scientific)), nil
 	}
 	for _, name := range []string{"int4", "int8"} {
@@ -160,7 +161,7 @@ func defineNumberFormats(d definitions) {
 		})
 	}
 	d.scalar("to_number(text,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		f, err := parseNumberFormat(a[1].S)
+		f, err := numberFormats.get(a[1].S, parseNumberFormat)
 		if err != nil || a[1].S == "" {
 			return types.DNull, err
 		}
@@ -190,7 +191,10 @@ func (f *numberFormat) decimalDigits(d *apd.Decimal) (digits, scientific string)
 		d = multiply(d, &apd.Decimal{Coeff: *powerOfTen(int32(f.multi))})
 		f.before += f.multi
 	}
-	return roundTo(d, int32(f.after), true).Text('f'), ""
+	if d.Exponent != -int32(f.after) {
+		d = roundTo(d, int32(f.after), true)
+	}
+	return d.Text('f'), ""
 }
 
 // scientificText is d.ddde±dd; 9.99 may become 10.0, as in PostgreSQL.
@@ -216,7 +220,7 @@ func (f *numberFormat) floatDigits(v float64, precision int) (digits, scientific
 		return "-Infinity", "-Infinity"
 	}
 	if f.exponent {
-		return "", strings.Replace(strconv.FormatFloat(v, 'e', f.after, 64), "e", "e", 1)
+		return "", strconv.FormatFloat(v, 'e', f.after, 64)
 	}
 	if f.roman {
 		return strconv.FormatFloat(math.RoundToEven(v), 'f', 0, 64), ""
@@ -366,12 +370,14 @@ func (w *numberWriter) put(c byte) { w.out = append(w.out, c) }
 
 func (w *numberWriter) write() string {
 	w.prepare()
-	for _, n := range w.nodes {
+	w.out = make([]byte, 0, len(w.nodes)+1)
+	for i := range w.nodes {
+		n := &w.nodes[i]
 		if n.pattern == "" {
 			w.out = append(w.out, n.text...)
 			continue
 		}
-		switch p := strings.ToUpper(n.pattern); p {
+		switch p := n.upper; p {
 		case "9", "0", ".", "D":
 			w.digit(p)
 		case ",", "G":
@@ -559,7 +565,7 @@ type numberReader struct {
 }
 
 func (r *numberReader) node(n formatNode) {
-	switch strings.ToUpper(n.pattern) {
+	switch n.upper {
 	case "":
 		if len(r.rest) > 0 {
 			size := len(n.text)

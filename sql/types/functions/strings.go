@@ -1,9 +1,13 @@
 package functions
 
 import (
+	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"golang.org/x/text/cases"
+	"golang.org/x/text/language"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -38,9 +42,9 @@ func defineStrings(d definitions) {
 	d.scalar("bit_length(text)", bits)
 	d.scalar("bit_length(bytea)", bits)
 
-	d.scalar("lower(text)", text1(func(s string) string { return strings.Map(unicode.ToLower, s) }))
-	d.scalar("upper(text)", text1(func(s string) string { return strings.Map(unicode.ToUpper, s) }))
-	d.scalar("initcap(text)", text1(capitalizeWords))
+	d.bind("lower(text)", changeCase(strings.ToLower, cases.Lower))
+	d.bind("upper(text)", changeCase(strings.ToUpper, cases.Upper))
+	d.bind("initcap(text)", changeCase(capitalizeWords, cases.Title))
 	d.scalar("reverse(text)", text1(reverse))
 
 	d.scalar("substring(text,int4)", substringFrom)
@@ -406,3 +410,20 @@ func hexValue(c byte) (byte, bool) {
 	}
 	return 0, false
 }
+
+// changeCase is a function that does so letter by letter, or as its argument's collation says: ICU's know
+// a language's rules, and "C" knows no letters but ASCII's.
+func changeCase(letters func(string) string, byLanguage func(language.Tag, ...cases.Option) cases.Caser) func([]*types.T, *types.T) types.EvalFunc {
+	return func(args []*types.T, _ *types.T) types.EvalFunc {
+		change := letters
+		switch c := args[0].Collation; {
+		case c.IsLinguistic() && c.Provider == 'i':
+			change = func(s string) string { return byLanguage(*c.Language).String(s) }
+		case c != nil && !c.IsLinguistic():
+			change = func(s string) string { return asciiRuns.ReplaceAllStringFunc(s, letters) }
+		}
+		return func(_ *types.Context, a []types.Datum) (types.Datum, error) { return types.String(change(a[0].S)), nil }
+	}
+}
+
+var asciiRuns = regexp.MustCompile(`[[:ascii:]]+`)

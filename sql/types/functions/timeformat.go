@@ -1,9 +1,11 @@
 package functions
 
 import (
+	"hash/maphash"
 	"math"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -16,6 +18,7 @@ import (
 // formatNode is a pattern of a format, or a character of the text between.
 type formatNode struct {
 	pattern string // as in the format ("Month"); "" for text
+	upper   string // it in upper case
 	text    string // one character
 	// quoted: the text stood in double quotes or behind a backslash.
 	quoted bool
@@ -49,6 +52,47 @@ func timePattern(s string) string {
 	return best
 }
 
+// formatCache keeps short formats that were parsed lately, by their hashes. It is safe for concurrent use.
+type formatCache[F any] [256]atomic.Pointer[parsedFormat[F]]
+
+type parsedFormat[F any] struct {
+	text   string
+	format F
+	err    error
+}
+
+var formatSeed = maphash.MakeSeed()
+
+const maxKeptFormatBytes = 128
+
+func (c *formatCache[F]) get(text string, parse func(string) (F, error)) (F, error) {
+	place := &c[uint8(maphash.String(formatSeed, text))]
+	p := place.Load()
+	if p == nil || p.text != text {
+		p = &parsedFormat[F]{text: strings.Clone(text)}
+		if p.format, p.err = parse(p.text); p.err == nil && len(text) <= maxKeptFormatBytes {
+			place.Store(p)
+		}
+	}
+	return p.format, p.err
+}
+
+// timeFormat is a divided format.
+type timeFormat struct {
+	nodes []formatNode
+	fixed bool
+}
+
+var timeFormats formatCache[timeFormat]
+
+func timeFormatOf(text string) timeFormat {
+	f, _ := timeFormats.get(text, func(text string) (f timeFormat, _ error) {
+		f.nodes, f.fixed = parseTimeFormat(text)
+		return f, nil
+	})
+	return f
+}
+
 // parseTimeFormat divides a format. fixed tells of FX.
 func parseTimeFormat(format string) (nodes []formatNode, fixed bool) {
 	for s := format; s != ""; {
@@ -68,7 +112,7 @@ func parseTimeFormat(format string) (nodes []formatNode, fixed bool) {
 				fixed = true
 				continue
 			}
-			node := formatNode{pattern: p, fill: fill}
+			node := formatNode{pattern: p, upper: strings.ToUpper(p), fill: fill}
 			if strings.HasPrefix(s, "TH") || strings.HasPrefix(s, "th") {
 				node.ordinal, s = s[:2], s[2:]
 			} else if strings.HasPrefix(s, "SP") || strings.HasPrefix(s, "sp") {
@@ -151,9 +195,8 @@ func defineTimeFormats(d definitions) {
 }
 
 func formatMoment(m moment, format string) (types.Datum, error) {
-	nodes, _ := parseTimeFormat(format)
-	var b []byte
-	for _, n := range nodes {
+	b := make([]byte, 0, 64)
+	for _, n := range timeFormatOf(format).nodes {
 		if n.pattern == "" {
 			b = append(b, n.text...)
 			continue
@@ -240,10 +283,19 @@ func (m moment) shownYear(year int) int {
 	return 1 - year
 }
 
-func (m moment) appendPattern(b []byte, n formatNode) ([]byte, error) {
-	switch p := strings.ToUpper(n.pattern); p {
+func isClockPattern(upper string) bool {
+	switch upper {
 	case "HH", "HH12", "HH24", "MI", "SS", "MS", "US", "FF1", "FF2", "FF3", "FF4", "FF5", "FF6", "SSSS", "SSSSS", "AM", "PM", "A.M.", "P.M.":
-		return m.appendClock(b, n, p), nil
+		return true
+	}
+	return false
+}
+
+func (m *moment) appendPattern(b []byte, n formatNode) ([]byte, error) {
+	if isClockPattern(n.upper) {
+		return m.appendClock(b, n, n.upper), nil
+	}
+	switch p := n.upper; p {
 	case "TZ", "TZH", "TZM", "OF":
 		if m.interval {
 			return nil, errIntervalPattern()
@@ -259,7 +311,7 @@ func (m moment) appendPattern(b []byte, n formatNode) ([]byte, error) {
 	}
 }
 
-func (m moment) appendClock(b []byte, n formatNode, p string) []byte {
+func (m *moment) appendClock(b []byte, n formatNode, p string) []byte {
 	// The sign of an interval's field takes a place of its own.
 	width := func(field int) int {
 		if field < 0 {
@@ -300,7 +352,7 @@ func (m moment) appendClock(b []byte, n formatNode, p string) []byte {
 	return appendNumber(b, m.micros/int(math.Pow10(6-digits)), digits, false)
 }
 
-func (m moment) appendZone(b []byte, n formatNode, p string) []byte {
+func (m *moment) appendZone(b []byte, n formatNode, p string) []byte {
 	if p == "TZ" {
 		if n.pattern == "tz" {
 			return append(b, strings.ToLower(m.zone)...)
@@ -328,7 +380,7 @@ func (m moment) appendZone(b []byte, n formatNode, p string) []byte {
 	return b
 }
 
-func (m moment) appendName(b []byte, n formatNode, p string) []byte {
+func (m *moment) appendName(b []byte, n formatNode, p string) []byte {
 	day := weekday(m.days())
 	switch p {
 	case "MONTH":
@@ -354,13 +406,13 @@ func (m moment) appendName(b []byte, n formatNode, p string) []byte {
 	return append(b, spelled(era, n.pattern)...)
 }
 
-func (m moment) appendDate(b []byte, n formatNode, p string) []byte {
+func (m *moment) appendDate(b []byte, n formatNode, p string) []byte {
 	year := m.shownYear(m.year)
 	isoYear, isoWeekNumber, dayOfYear := 0, 0, 0
 	if m.interval {
 		dayOfYear = (m.year*monthsPerYear+m.month)*daysPerMonth + m.day
 		isoYear, isoWeekNumber = m.year, 0
-	} else {
+	} else if p == "DDD" || p == "WW" || p[0] == 'I' {
 		dayOfYear = m.dayOfYear()
 		isoYear, isoWeekNumber = isoWeek(m.days(), m.year)
 	}

@@ -32,6 +32,7 @@ type timeReader struct {
 	input  string
 	rest   string
 	fixed  bool
+	strict bool // all of the format must be there, and nothing else
 	fields momentFields
 }
 
@@ -41,10 +42,10 @@ func errFormat(format string, args ...any) *pgerror.Error {
 
 // readMoment is what a text says by a format: days, the time of day in µs, and
 // the offset east from UTC in seconds, if the format has one.
-func readMoment(input, format string) (days, micros int64, offset int, hasZone bool, err error) {
-	nodes, fixed := parseTimeFormat(format)
-	r := &timeReader{input: input, rest: input, fixed: fixed, fields: momentFields{weekday: -1, julian: nothing, secondsOfDay: nothing}}
-	if err = r.read(nodes); err != nil {
+func readMoment(input, format string, strict bool) (days, micros int64, offset int, hasZone bool, err error) {
+	parsed := timeFormatOf(format)
+	r := &timeReader{input: input, rest: input, fixed: parsed.fixed || strict, strict: strict, fields: momentFields{weekday: -1, julian: nothing, secondsOfDay: nothing}}
+	if err = r.read(parsed.nodes); err != nil {
 		return 0, 0, 0, false, err
 	}
 	if days, err = r.date(); err != nil {
@@ -62,7 +63,7 @@ func readMoment(input, format string) (days, micros int64, offset int, hasZone b
 
 // toDate is to_date.
 func toDate(input, format string) (types.Datum, error) {
-	days, _, _, _, err := readMoment(input, format)
+	days, _, _, _, err := readMoment(input, format, false)
 	if err == nil && (days < minimumDate || days >= endDate) {
 		err = pgerror.Newf(pgerror.DatetimeFieldOverflow, "date out of range: \"%s\"", input)
 	}
@@ -71,7 +72,7 @@ func toDate(input, format string) (types.Datum, error) {
 
 // toTimestamp is to_timestamp of a text.
 func toTimestamp(ctx *types.Context, input, format string) (types.Datum, error) {
-	days, micros, offset, hasZone, err := readMoment(input, format)
+	days, micros, offset, hasZone, err := readMoment(input, format, false)
 	switch {
 	case err != nil:
 		return types.DNull, err
@@ -113,6 +114,9 @@ func (r *timeReader) skipBlanks() int {
 func (r *timeReader) read(nodes []formatNode) error {
 	skipped := 0
 	for i, n := range nodes {
+		if r.rest == "" && r.strict {
+			return errFormat("input string is too short for datetime format")
+		}
 		if r.rest == "" {
 			break
 		}
@@ -120,6 +124,10 @@ func (r *timeReader) read(nodes []formatNode) error {
 			skipped += r.skipBlanks()
 		}
 		switch {
+		case r.strict && !strings.HasPrefix(r.rest, n.text) && n.quoted:
+			return errFormat("unmatched format character \"%s\"", n.text)
+		case r.strict && !strings.HasPrefix(r.rest, n.text):
+			return errFormat("unmatched format separator \"%s\"", n.text)
 		case n.pattern == "" && !r.fixed && !n.quoted && (isBlank(n.text[0]) || isSeparator(n.text[0])):
 			skipped--
 			if r.rest != "" && (isBlank(r.rest[0]) || isSeparator(r.rest[0])) {
@@ -151,6 +159,9 @@ func (r *timeReader) read(nodes []formatNode) error {
 			}
 		}
 	}
+	if r.skipBlanks(); r.strict && r.rest != "" {
+		return errFormat("trailing characters remain in input string after datetime format")
+	}
 	return nil
 }
 
@@ -163,7 +174,7 @@ func endsNumber(n formatNode, next *formatNode) bool {
 	if next.pattern == "" {
 		return !(next.text[0] >= '0' && next.text[0] <= '9')
 	}
-	switch strings.ToUpper(next.pattern) {
+	switch next.upper {
 	case "A.D.", "A.M.", "AD", "AM", "B.C.", "BC", "DAY", "DY", "MONTH", "MON", "OF", "P.M.", "PM", "RM", "TZ", "TZH":
 		return true
 	}
@@ -239,7 +250,7 @@ func (r *timeReader) field(n formatNode, next *formatNode) error {
 		*target = v
 		return err
 	}
-	switch p := strings.ToUpper(n.pattern); p {
+	switch p := n.upper; p {
 	case "HH", "HH12":
 		f.twelveHours = true
 		return number(2, &f.hour)
@@ -330,7 +341,7 @@ func (r *timeReader) zoneField(n formatNode, next *formatNode, p string) error {
 
 func (r *timeReader) dateField(n formatNode, next *formatNode) error {
 	f := &r.fields
-	p := strings.ToUpper(n.pattern)
+	p := n.upper
 	iso := strings.HasPrefix(p, "I")
 	if iso || strings.HasPrefix(p, "Y") || p == "DDD" || p == "WW" || p == "W" || p == "MM" || p == "DD" || p == "MONTH" || p == "MON" || p == "RM" {
 		if f.isoSet && f.iso != iso {

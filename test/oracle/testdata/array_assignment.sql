@@ -29,3 +29,11 @@ UPDATE arr SET n[1] = 1;
 UPDATE arr SET i[1] = 1, i = '{}';
 UPDATE arr SET i = '{}', i[1] = 1;
 SELECT * FROM arr ORDER BY id;
+
+-- Slices of several dimensions.
+CREATE TABLE grid AS SELECT '{{1,2,3},{4,5,6}}'::int[] AS cells, NULL::int[] AS none;
+UPDATE grid SET cells[1:2][2:] = '{7,8,9,10,11}', none[0:1][3:3] = '{{1},{2}}' RETURNING *;
+UPDATE grid SET cells[2:2] = '{0,0,0}', none[:][3] = NULL RETURNING *;
+UPDATE grid SET cells[1:3][1:1] = '{1,2,3}';
+UPDATE grid SET cells[1:2][1:2] = '{1,2,3}';
+UPDATE grid SET cells[1:1][1:1][1:1] = '{1}';

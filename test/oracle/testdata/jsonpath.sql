@@ -47,3 +47,20 @@ CREATE TABLE paths (p jsonpath, j jsonb);
 INSERT INTO paths VALUES ('$.a', '{"a": 1}'), ('$.b', '{"a": 1}');
 SELECT p, j @? p AS found FROM paths;
 CREATE INDEX ON paths (p);
+
+-- datetime()
+SELECT '$.datetime("HH24").datetime()'::jsonpath;
+SELECT jsonb_path_query(j, '$.datetime()'), jsonb_path_query(j, '$.datetime().type()')
+    FROM CAST('["2024-02-29", "01:02:03", "01:02:03.5-04", "2024-02-29 23:00:00", "2024-02-29T23:00:00+05:30"]' AS jsonb) AS j;
+SELECT jsonb_path_query('"29.02.2024 7 -3"', '$.datetime("DD.MM.YYYY HH24 TZH")');
+SELECT jsonb_path_query('"29.02.2024 7"', '$.datetime("DD.MM.YYYY")');
+SELECT jsonb_path_query('"29.02"', '$.datetime("DD.MM.YYYY")');
+SELECT jsonb_path_query('"29/02"', '$.datetime("DD.MM")');
+SELECT jsonb_path_query('"29+02"', '$.datetime("DD+MM")');
+SELECT jsonb_path_query('"29 +02"', '$.datetime("DD TZH")');
+SELECT jsonb_path_query('"soon"', '$.datetime()');
+SELECT jsonb_path_query('1', '$.datetime()');
+SELECT jsonb_path_query_array('["2024-02-28", "2024-02-29 00:00:01", "12:00:00", "x"]', '$[*] ? (@.datetime() > "2024-02-29".datetime())');
+SELECT jsonb '"2024-02-29"' @@ '$.datetime() == "2024-02-29"';
+SELECT jsonb_path_match('"2024-02-29 01:00:00+02"', '$.datetime() < "2024-02-29".datetime()');
+SELECT jsonb_path_match_tz('"2024-02-29 01:00:00+02"', '$.datetime() < "2024-02-29".datetime()');

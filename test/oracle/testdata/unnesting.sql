@@ -33,6 +33,10 @@ SELECT id FROM shelf WHERE room NOT IN (SELECT pages FROM book WHERE shelf = id 
 SELECT id, (SELECT count(*) FROM (SELECT shelf FROM book WHERE shelf = id UNION SELECT pages FROM book WHERE pages = id) x) FROM shelf ORDER BY id;
 SELECT id FROM shelf WHERE id < 6 AND EXISTS (SELECT 30 / pages FROM book WHERE shelf = id EXCEPT SELECT 1 FROM book WHERE shelf = id) ORDER BY id;
 
+-- Arrays.
+SELECT id, ARRAY(SELECT title FROM book WHERE shelf = id), ARRAY(SELECT pages FROM book WHERE shelf = id ORDER BY title DESC) FROM shelf ORDER BY id;
+SELECT id, ARRAY(SELECT DISTINCT pages FROM book WHERE shelf = id ORDER BY 1 DESC LIMIT 2), ARRAY(SELECT ARRAY[pages] FROM book WHERE shelf = id) FROM shelf ORDER BY id;
+
 -- ANY and ALL as values.
 SELECT id, room IN (SELECT pages FROM book WHERE shelf = id), 6 > ALL (SELECT pages FROM book WHERE shelf = id), 5 <> ALL (SELECT pages FROM book WHERE shelf = id) FROM shelf ORDER BY room DESC;
 ALTER TABLE shelf DROP COLUMN extra;

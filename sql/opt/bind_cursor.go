@@ -1,0 +1,80 @@
+package opt
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// WHERE CURRENT OF: a cursor's rows have, behind what the client sees, the primary keys of the rows
+// that they are made of, and the condition compares with those.
+
+// primaryKeyOf returns the columns of a scan that are its table's primary key.
+func primaryKeyOf(scan *Scan) (key []ColumnID) {
+	for _, c := range scan.Table.Primary.Columns {
+		key = append(key, columnOf(scan.Columns, c.Column))
+	}
+	return key
+}
+
+// sources returns the scans of which each row of a cursor's SELECT has exactly one row.
+func (q *selection) sources() (scans []*Scan) {
+	if !q.b.c.Cursor || !q.s.top || q.grouped || len(q.s.aggregates)+len(q.s.windows)+len(q.on) > 0 || q.e.Distinct {
+		return nil
+	}
+	for _, r := range q.s.relations {
+		twice := slices.ContainsFunc(q.s.relations, func(other *relation) bool { return other != r && other.table == r.table })
+		if r.scan != nil && !twice && (len(q.s.relations) == 1 || len(locksOf(q.s.locks, r.name)) > 0) {
+			scans = append(scans, r.scan)
+		}
+	}
+	return scans
+}
+
+// addRowKeys lets a plan yield the keys of some scans' rows.
+func (b *binder) addRowKeys(plan *Plan, scans []*Scan) {
+	for _, scan := range scans {
+		for _, id := range primaryKeyOf(scan) {
+			plan.Columns = append(plan.Columns, ResultColumn{ID: id, Type: b.typeOf(id), Table: scan.Table.ID})
+			plan.RowKeys++
+		}
+	}
+}
+
+// currentOf keeps, of the rows that node has of a scan, the one that a cursor stands on when the
+// statement runs; "" is no cursor.
+func (b *binder) currentOf(cursor string, node Node, scan *Scan, view *targetView) (Node, error) {
+	if cursor == "" {
+		return node, nil
+	}
+	if view != nil {
+		return nil, pgerror.New(pgerror.FeatureNotSupported, "WHERE CURRENT OF on a view is not implemented")
+	}
+	current, f := b.c.CurrentKey, &Filter{Input: node}
+	if current == nil {
+		return nil, pgerror.Unsupported("WHERE CURRENT OF in this place")
+	}
+	b.uncacheable = true // it asks this session
+	for i, id := range primaryKeyOf(scan) {
+		value := internalCall("current_of", 's', b.typeOf(id), nil, func(*types.Context, []types.Datum) (types.Datum, error) {
+			key, err := current(cursor, scan.Table)
+			if err != nil {
+				return types.DNull, err
+			}
+			return key[i], nil
+		})
+		equal, err := b.operator("=", b.variable(id), value, parser.NoPosition)
+		if err != nil {
+			return nil, err
+		}
+		f.Conditions = append(f.Conditions, equal)
+	}
+	return f, nil
+}
+
+// CurrentKey returns the primary key of the row of a table that a cursor stands on: 34000 where there
+// is no such cursor, 24000 where there is no such row.
+type CurrentKey func(cursor string, table *catalog.Table) ([]types.Datum, error)

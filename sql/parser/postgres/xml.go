@@ -1,0 +1,74 @@
+package postgres
+
+import (
+	"slices"
+	"strconv"
+
+	pg "github.com/pganalyze/pg_query_go/v6"
+
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/xml"
+)
+
+// XMLELEMENT and its kin become calls; sql/types/functions says what their arguments are.
+
+func xmlCall(name string, at int32, arguments ...parser.Expression) *parser.Call {
+	return &parser.Call{Position: position(at), Names: []string{name}, Arguments: arguments}
+}
+
+func xmlName(identifier string, fully bool) *parser.Constant {
+	return &parser.Constant{Position: parser.NoPosition, Kind: parser.StringConstant, Text: xml.Name(identifier, fully)}
+}
+
+func isDocument(o pg.XmlOptionType) parser.Expression {
+	return &parser.Constant{Position: parser.NoPosition, Kind: parser.BoolConstant, Text: strconv.FormatBool(o == pg.XmlOptionType_XMLOPTION_DOCUMENT)}
+}
+
+func (c *converter) xmlExpression(e *pg.XmlExpr) parser.Expression {
+	arguments := c.expressions(e.Args)
+	switch e.Op {
+	case pg.XmlExprOp_IS_XMLCONCAT:
+		return xmlCall("xmlconcat", e.Location, arguments...)
+	case pg.XmlExprOp_IS_XMLELEMENT:
+		count := &parser.Constant{Position: parser.NoPosition, Kind: parser.IntegerConstant, Int: int32(len(e.NamedArgs))}
+		return xmlCall("xmlelement", e.Location, slices.Concat([]parser.Expression{count, xmlName(e.Name, false)}, c.xmlNamed(e.NamedArgs, "attribute"), arguments)...)
+	case pg.XmlExprOp_IS_XMLFOREST:
+		return xmlCall("xmlforest", e.Location, c.xmlNamed(e.NamedArgs, "element")...)
+	case pg.XmlExprOp_IS_XMLPARSE:
+		return xmlCall("xmlparse", e.Location, arguments[0], isDocument(e.Xmloption))
+	case pg.XmlExprOp_IS_XMLPI:
+		return xmlCall("xmlpi", e.Location, append([]parser.Expression{xmlName(e.Name, false)}, arguments...)...)
+	case pg.XmlExprOp_IS_XMLROOT:
+		return xmlCall("xmlroot", e.Location, arguments...)
+	}
+	// IS DOCUMENT is a condition, which gives its column no name.
+	return &parser.Logical{Position: position(e.Location), Operator: parser.And, Arguments: []parser.Expression{xmlCall("xml_is_document", e.Location, arguments...)}}
+}
+
+// xmlNamed returns the names and values of attributes or elements by turns.
+func (c *converter) xmlNamed(list []*pg.Node, what string) (out []parser.Expression) {
+	seen := map[string]bool{}
+	for _, n := range list {
+		target := n.GetResTarget()
+		name, value := xmlName(target.GetName(), false), c.expression(target.GetVal())
+		if column, ok := value.(*parser.ColumnReference); ok && name.Text == "" && len(column.Names) > 0 {
+			name = xmlName(column.Names[len(column.Names)-1], true)
+		}
+		switch at := parser.Character(c.text, position(target.GetLocation())); {
+		case name.Text == "":
+			c.fail(pgerror.Newf(pgerror.Syntax, "unnamed XML %s value must be a column reference", what).WithPosition(at))
+		case seen[name.Text] && what == "attribute":
+			c.fail(pgerror.Newf(pgerror.Syntax, "XML attribute name \"%s\" appears more than once", name.Text).WithPosition(at))
+		}
+		seen[name.Text], out = true, append(out, name, value)
+	}
+	return out
+}
+
+func (c *converter) xmlSerialize(e *pg.XmlSerialize) parser.Expression {
+	if e.Indent {
+		c.unsupported("XMLSERIALIZE … INDENT", e.Location)
+	}
+	return &parser.Cast{Position: position(e.Location), Argument: xmlCall("xmlserialize", e.Location, c.expression(e.Expr), isDocument(e.Xmloption)), Type: c.typeName(e.TypeName)}
+}

@@ -1,0 +1,158 @@
+package types
+
+import "strings"
+
+// Operators that want one part of a stored JSON text walk over it, and build nothing of the rest.
+
+var jsonStructure = [256]bool{'"': true, '{': true, '[': true, '}': true, ']': true, ',': true, ':': true}
+
+// skipJSON returns what follows the value that a valid text begins with.
+func skipJSON(s string) string {
+	depth := 0
+	for i := 0; i < len(s); i++ {
+		if !jsonStructure[s[i]] {
+			continue
+		}
+		switch s[i] {
+		case '"':
+			for i++; i < len(s) && s[i] != '"'; i++ {
+				if s[i] == '\\' {
+					i++
+				}
+			}
+		case '{', '[':
+			depth++
+		case '}', ']':
+			if depth--; depth < 0 {
+				return s[i:]
+			}
+		case ',', ':':
+			if depth == 0 {
+				return s[i:]
+			}
+		}
+	}
+	return ""
+}
+
+// nextJSON returns the value behind a bracket, a comma or a colon, and what follows it; "" at the end
+// of the array or object.
+func nextJSON(s string) (value, rest string) {
+	if s == "" || s[0] == '}' || s[0] == ']' {
+		return "", ""
+	}
+	rest = skipJSON(s[1:])
+	return trimSpace(s[1 : len(s)-len(rest)]), rest
+}
+
+// jsonField returns the text of an object's field; "" for none. Unless keys are unique it is the last one.
+func jsonField(s, key string, unique bool) (found string, err error) {
+	if !strings.HasPrefix(s, "{") {
+		return "", nil
+	}
+	for name, s := nextJSON(s); len(name) >= 2 && s != ""; name, s = nextJSON(s) {
+		text := name[1 : len(name)-1]
+		if len(text) >= len(key) && strings.IndexByte(text, '\\') >= 0 {
+			unescaped, err := jsonAsText(name)
+			if err != nil {
+				return "", err
+			}
+			text = unescaped.S
+		}
+		if text != key {
+			s = skipJSON(s[1:])
+		} else if found, s = nextJSON(s); unique {
+			break
+		}
+	}
+	return found, nil
+}
+
+// jsonElement returns the text of an array's element, from the end if i is negative; "" for none.
+func jsonElement(s string, i int64) string {
+	if !strings.HasPrefix(s, "[") {
+		return ""
+	}
+	if i < 0 {
+		for value, s := nextJSON(s); value != ""; value, s = nextJSON(s) {
+			i++
+		}
+	}
+	for value, s := nextJSON(s); value != ""; value, s = nextJSON(s) {
+		if i--; i == -1 {
+			return value
+		}
+	}
+	return ""
+}
+
+// jsonAt follows keys and indexes.
+func jsonAt(s string, path []Datum, unique bool) (_ string, err error) {
+	for _, step := range path {
+		if step.Null || s == "" {
+			return "", err
+		}
+		if s[0] != '[' {
+			s, err = jsonField(s, step.S, unique)
+		} else if i, invalid := parseInteger(Int4, step.S); invalid == nil {
+			s = jsonElement(s, i.I)
+		} else {
+			s = ""
+		}
+	}
+	return s, err
+}
+
+// jsonAsText is what ->> makes of a value's text: a string's value, NULL for null and for none.
+func jsonAsText(s string) (Datum, error) {
+	switch {
+	case s == "" || s == "null":
+		return DNull, nil
+	case s[0] != '"' || len(s) < 2:
+		return String(s), nil
+	case strings.IndexByte(s, '\\') < 0:
+		return String(s[1 : len(s)-1]), nil
+	}
+	v, err := mustJSON(s)
+	if err != nil {
+		return DNull, err
+	}
+	return String(v.String), nil
+}
+
+// jsonbContains is @> of two texts of jsonb, below the top.
+func jsonbContains(s, part string) bool {
+	switch {
+	case s == part:
+		return true
+	case isJSONNumber(s) && isJSONNumber(part):
+		return (strings.Contains(s, ".") || strings.Contains(part, ".")) && compareJSONTexts(s, part) == 0
+	case s[0] != part[0] || s[0] != '[' && s[0] != '{':
+		return false
+	}
+	for wanted, rest := nextJSON(part); wanted != ""; wanted, rest = nextJSON(rest) {
+		if part[0] == '[' {
+			if !jsonbHasElement(s, wanted) {
+				return false
+			}
+			continue
+		}
+		key, _ := jsonAsText(wanted) // jsonb's escapes are valid
+		mine, _ := jsonField(s, key.S, true)
+		if wanted, rest = nextJSON(rest); mine == "" || !jsonbContains(mine, wanted) {
+			return false
+		}
+	}
+	return true
+}
+
+func isJSONNumber(s string) bool { return s[0] == '-' || isDigit(s[0]) }
+
+func jsonbHasElement(array, part string) bool {
+	for value, rest := nextJSON(array); value != ""; value, rest = nextJSON(rest) {
+		if jsonbContains(value, part) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,228 @@
+// Package xml is what values of the type xml are (chapters 8.13 and 9.15 of PostgreSQL's manual): texts
+// that are well-formed, as a document or as content. It is for sql/types.
+//
+//	text ──Parse──▶ Node ──Query (XPath 1.0)──▶ texts
+//
+// Document type declarations are kept, but not read: the entities that they define are unknown, and
+// nothing outside of the text is ever looked at. Trees are immutable.
+package xml
+
+import (
+	"encoding/xml"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/antchfx/xpath"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// Node is a part of a value, or all of it.
+type Node struct {
+	kind                 xpath.NodeType
+	name                 xml.Name // Space is the prefix
+	text                 string
+	namespaces           []xml.Attr // that an element declares
+	attributes, children []*Node
+	parent               *Node
+	place                int // among the parent's attributes or children
+}
+
+// instructionNode is a processing instruction, which XPath's library doesn't know.
+const instructionNode xpath.NodeType = -1
+
+// maxDepth bounds elements within elements, as libxml2 does.
+const maxDepth = 256
+
+// Parse reads a document, which has one element at its top (else 2200M), or any content (2200N).
+func Parse(text string, document bool) (*Node, error) {
+	_, body := CutDeclaration(text)
+	root, err := parse(body)
+	if err == nil && document && !root.IsDocument() {
+		err = errors.New("a document has exactly one element at its top")
+	}
+	switch {
+	case err == nil:
+		return root, nil
+	case document:
+		return nil, pgerror.New(pgerror.InvalidXMLDocument, "invalid XML document").WithDetail("%v", err)
+	}
+	return nil, pgerror.New(pgerror.InvalidXMLContent, "invalid XML content").WithDetail("%v", err)
+}
+
+func parse(body string) (*Node, error) {
+	decoder, at, depth := xml.NewDecoder(strings.NewReader(body)), &Node{kind: xpath.RootNode}, 0
+	for {
+		token, err := decoder.RawToken()
+		switch t := token.(type) {
+		case xml.StartElement:
+			at = at.add(&at.children, &Node{kind: xpath.ElementNode, name: t.Name})
+			if depth++; depth > maxDepth {
+				return nil, fmt.Errorf("more than %d elements are within each other", maxDepth)
+			}
+			err = at.setAttributes(t.Attr)
+		case xml.EndElement:
+			if t.Name != at.name {
+				return nil, fmt.Errorf("</%s> doesn't end the innermost element", qualified(t.Name))
+			}
+			at, depth = at.parent, depth-1
+		case xml.CharData:
+			at.add(&at.children, &Node{kind: xpath.TextNode, text: string(t)})
+		case xml.Comment:
+			at.add(&at.children, &Node{kind: xpath.CommentNode, text: string(t)})
+		case xml.ProcInst:
+			if strings.EqualFold(t.Target, "xml") {
+				return nil, errors.New("the XML declaration is malformed, or not at the beginning")
+			}
+			at.add(&at.children, &Node{kind: instructionNode, name: xml.Name{Local: t.Target}, text: string(t.Inst)})
+		case xml.Directive:
+			if depth > 0 || !strings.HasPrefix(string(t), "DOCTYPE") || slices.ContainsFunc(at.children, (*Node).isContent) {
+				return nil, errors.New("only DOCTYPE may follow <!, and only before the content")
+			}
+		}
+		switch {
+		case errors.Is(err, io.EOF) && depth > 0:
+			return nil, fmt.Errorf("<%s> has no end", qualified(at.name))
+		case errors.Is(err, io.EOF):
+			return at, nil
+		case err != nil:
+			return nil, err
+		}
+	}
+}
+
+func (n *Node) add(list *[]*Node, part *Node) *Node {
+	part.parent, part.place = n, len(*list)
+	*list = append(*list, part)
+	return part
+}
+
+func (n *Node) setAttributes(attributes []xml.Attr) error {
+	seen := map[xml.Name]bool{}
+	for _, a := range attributes {
+		switch {
+		case seen[a.Name]:
+			return fmt.Errorf("the attribute %s comes twice", qualified(a.Name))
+		case a.Name.Space == "xmlns" || a.Name == declaring(""):
+			n.namespaces = append(n.namespaces, a)
+		default:
+			n.add(&n.attributes, &Node{kind: xpath.AttributeNode, name: a.Name, text: a.Value})
+		}
+		seen[a.Name] = true
+	}
+	return nil
+}
+
+// declaring is the attribute that declares the namespace of a prefix.
+func declaring(prefix string) xml.Name {
+	if prefix == "" {
+		return xml.Name{Local: "xmlns"}
+	}
+	return xml.Name{Space: "xmlns", Local: prefix}
+}
+
+func qualified(n xml.Name) string { return strings.TrimPrefix(n.Space+":"+n.Local, ":") }
+
+func (n *Node) isContent() bool {
+	return n.kind == xpath.ElementNode || n.kind == xpath.TextNode && strings.TrimSpace(n.text) != ""
+}
+
+// IsDocument reports whether a whole value has one element at its top, and no text beside it.
+func (n *Node) IsDocument() bool {
+	i := slices.IndexFunc(n.children, (*Node).isContent)
+	return i >= 0 && n.children[i].kind == xpath.ElementNode && !slices.ContainsFunc(n.children[i+1:], (*Node).isContent)
+}
+
+// Declaration is what <?xml … ?> says, but for the encoding; "" is nothing.
+type Declaration struct{ Version, Standalone string }
+
+var declaration = regexp.MustCompile(`^<\?xml\s+version\s*=\s*["']([^"']*)["'](?:\s+encoding\s*=\s*["'][^"']*["'])?(?:\s+standalone\s*=\s*["'](yes|no)["'])?\s*\?>`)
+
+// CutDeclaration divides a value into its declaration and the rest.
+func CutDeclaration(text string) (Declaration, string) {
+	if found := declaration.FindStringSubmatch(text); found != nil {
+		return Declaration{found[1], found[2]}, text[len(found[0]):]
+	}
+	return Declaration{}, text
+}
+
+// String is the declaration as it is written; "" where it says nothing but the defaults.
+func (d Declaration) String() string {
+	if d.Version == "" {
+		d.Version = "1.0"
+	}
+	switch {
+	case d.Standalone != "":
+		return `<?xml version="` + d.Version + `" standalone="` + d.Standalone + `"?>`
+	case d.Version != "1.0":
+		return `<?xml version="` + d.Version + `"?>`
+	}
+	return ""
+}
+
+// Output is a value as clients get it.
+func Output(text string) string {
+	d, body := CutDeclaration(text)
+	if d.String() == "" {
+		return strings.TrimPrefix(body, "\n")
+	}
+	return d.String() + body
+}
+
+// Concatenate joins values under one declaration, of what all agree in.
+func Concatenate(values []string) string {
+	var all Declaration
+	var b strings.Builder
+	for i, v := range values {
+		d, body := CutDeclaration(v)
+		if b.WriteString(body); i == 0 {
+			all = d
+		}
+		if d.Version != all.Version {
+			all.Version = ""
+		}
+		all.Standalone = min(all.Standalone, d.Standalone) // nothing, then no, then yes
+	}
+	return all.String() + b.String()
+}
+
+var (
+	textEscapes      = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", "\r", "&#x0d;")
+	attributeEscapes = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;", "\r", "&#13;", "\n", "&#10;", "\t", "&#9;")
+)
+
+// Escape returns a text as content.
+func Escape(text string) string { return textEscapes.Replace(text) }
+
+// Attribute returns an attribute as it follows an element's name.
+func Attribute(name, value string) string {
+	return " " + name + `="` + attributeEscapes.Replace(value) + `"`
+}
+
+// Element returns an element; without any content it has one tag.
+func Element(name, attributes string, content ...string) string {
+	if len(content) == 0 {
+		return "<" + name + attributes + "/>"
+	}
+	return "<" + name + attributes + ">" + strings.Join(content, "") + "</" + name + ">"
+}
+
+// Name makes a name of an SQL identifier (SQL/XML, section 9.1). fully is for those that were not
+// meant as one: they get no prefix, and don't begin with "xml".
+func Name(identifier string, fully bool) string {
+	var b strings.Builder
+	for i, r := range identifier {
+		valid := unicode.IsLetter(r) || r == '_' || i > 0 && (unicode.IsDigit(r) || unicode.IsMark(r) || r == '.' || r == '-' || r == ':' && !fully)
+		if !valid || strings.HasPrefix(identifier[i:], "_x") || fully && i == 0 && strings.HasPrefix(strings.ToLower(identifier), "xml") {
+			fmt.Fprintf(&b, "_x%04X_", r)
+		} else {
+			b.WriteRune(r)
+		}
+	}
+	return b.String()
+}
