@@ -11,7 +11,7 @@ RACE     := ./txn/... ./kv/... ./raftstore/... ./pgwire/... ./sql/catalog/... ./
 RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFindsWhatWasChanged|TestCrashWhileASnapshotComesIn|TestWritersBesideManySplits|TestJoins|TestSpill$$
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
-.PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-idle bench-splits bench-fourth-node bench-analysis profile clean allocator-sim
+.PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-analysis profile clean allocator-sim
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -68,8 +68,16 @@ reliability: ## simulate, then write docs/reliability.md and its chart
 	CAIRN_SIM_STATISTICS=$(CURDIR)/bin/simulation.jsonl CAIRN_CLUSTER_SECONDS=300 $(GO) test -count=1 -timeout 0 -run 'TestHistories' ./test/cluster
 	$(GO) run ./test/sim/report -statistics bin/simulation.jsonl
 
-slt: build ## run SQLite's whole corpus against a running server (DSN=...)
-	$(GO) run ./test/sqllogictest/slt --help
+slt: deps build ## SQLite's whole corpus on Cairn and on PostgreSQL 15 by turns, with their times
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestCorpus -v ./test/sqllogictest -whole
+
+smith: ALSO := sqlsmith
+smith: deps build ## sqlsmith's random statements: none may end in an internal error (DURATION=1h)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestSmith -v ./test/oracle -smith $(or $(DURATION),1h)
+
+fuzz: ## each fuzz target in turn (DURATION=1m); what fails is kept in its testdata
+	@git grep -o '^func Fuzz[A-Za-z]*' -- '*_test.go' | while read -r file target; do \
+	  $(GO) test -run '^$$' -fuzz "^$$target\$$" -fuzztime $(or $(DURATION),1m) ./$$(dirname $$file) || exit 1; done
 
 allocator-sim: ## simulate the allocator at full size (minutes) and write docs/allocator.md
 	CAIRN_ALLOCATOR_DOC=$(CURDIR)/docs $(GO) test ./kv/allocator/simulator -count=1 -timeout 60m -run TestDocument -v
@@ -110,6 +118,9 @@ bench-tpch: deps build ## TPC-H on Cairn beside PostgreSQL 15, into docs/tpch.md
 	@mkdir -p bin/duckdb && npm install --silent --no-fund --no-audit --prefix bin/duckdb $(DUCKDB) >/dev/null || echo "npm can't install $(DUCKDB): without DuckDB's figures"
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -tpch=$(or $(SCALE),1) -queries=$(or $(QUERIES),all) $(if $(RESUME),-resume) \
 	  $(if $(REPETITIONS),-repetitions=$(REPETITIONS)) $(if $(LIMIT),-limit=$(LIMIT))
+
+bench-expressions: deps build ## expressions over a million rows beside PostgreSQL 15, into docs/expressions.md
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -expressions
 
 bench-idle: ## what idle ranges cost: CAIRN_IDLE_RANGES of them (10,000), on three nodes
 	$(GO) test -run '^$$' -bench IdleRanges -benchtime 1x -timeout 2h ./cmd/node

@@ -28,9 +28,9 @@ import (
 //	make bench-analysis
 func BenchmarkBesideAnalysis(b *testing.B) {
 	if testing.Short() {
-		b.Skip("it takes a minute")
+		b.Skip("it takes minutes")
 	}
-	const rows, analyses, turn = 500_000, 3, 200 * time.Millisecond
+	const rows, analyses, turn = 500_000, 6, 100 * time.Millisecond
 	s := newStack(b, nil)
 	clients := []*pgx.Conn{s.connect(b, ""), s.connect(b, ""), s.connect(b, ""), s.connect(b, "")}
 	code(b, clients[0], "create table t (k int primary key, v text)")

@@ -61,6 +61,7 @@ func main() {
 	scale := flag.Float64("tpch", 0, "measure TPC-H at this scale instead, into docs/tpch.md")
 	queries := flag.String("queries", "all", "with -tpch: numbers from 1 to 22")
 	limit := flag.Duration("limit", time.Minute, "with -tpch: how long a query may take")
+	evaluate := flag.Bool("expressions", false, "measure expressions over a million rows instead, into docs/expressions.md")
 	flag.Parse()
 	if *scale > 0 {
 		numbers, err := workload.TPCHNumbers(*queries)
@@ -68,11 +69,11 @@ func main() {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(2)
 		}
-		m.families, m.page, m.chart, m.conclusion = []family{tpch(*scale, *limit)}, tpchPage, tpchChart, tpchConclusion
-		*nodes, *workloads = "1", tpchPattern(numbers)
-		if m.out == flag.Lookup("out").DefValue {
-			m.out = "docs/tpch.md"
-		}
+		m.ofQueries(tpch(*scale, *limit), tpchIntroduction, "docs/tpch.md")
+		*workloads = tpchPattern(numbers)
+	}
+	if *evaluate {
+		m.ofQueries(expressions(*limit), expressionsIntroduction(), "docs/expressions.md")
 	}
 	if *list {
 		for _, f := range m.families {
@@ -104,6 +105,15 @@ func main() {
 	if err := m.run(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
+	}
+}
+
+// ofQueries has single queries measured, for a page of their own.
+func (m *measurement) ofQueries(f family, introduction, out string) {
+	m.families, m.chart, m.conclusion = []family{f}, queriesChart, geometricMean
+	m.page = func(r *Results) string { return queriesPage(introduction, r) }
+	if m.out == flag.Lookup("out").DefValue {
+		m.out = out
 	}
 }
 

@@ -137,16 +137,16 @@ func TestTPCHPage(t *testing.T) {
 	}
 	r := &Results{Rows: []Row{row(1, 50, 100, 5), row(2, 800, 100, 0), {Key: Key{1, f.name, tpchName(3), 1}, Cairn: Figures{Error: "refused"}}}}
 	const conclusion = "geometric mean of the ratio to PostgreSQL: 2.00"
-	if got := tpchConclusion(r); got != conclusion {
+	if got := geometricMean(r); got != conclusion {
 		t.Error(got)
 	}
-	content := tpchPage(r)
+	content := queriesPage(tpchIntroduction, r)
 	for _, want := range []string{"G" + conclusion[1:], "| query 1 | 50.0 | 100 | 0.50 | 5.00 |", "| query 2 | 800 | 100 | 8.00 |  |", "**refused**"} {
 		if !strings.Contains(content, want) {
 			t.Errorf("the page has no %q:\n%s", want, content)
 		}
 	}
-	if drawn := tpchChart(r); !strings.Contains(drawn, ">query 2<") || !strings.Contains(drawn, ">8.00<") || !strings.Contains(drawn, ">0.05<") {
+	if drawn := queriesChart(r); !strings.Contains(drawn, ">query 2<") || !strings.Contains(drawn, ">8.00<") || !strings.Contains(drawn, ">0.05<") {
 		t.Errorf("%s", drawn)
 	}
 	chosen := regexp.MustCompile(tpchPattern([]int{1, 12}))

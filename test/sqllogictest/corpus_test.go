@@ -3,15 +3,18 @@ package sqllogictest_test
 import (
 	"bufio"
 	"context"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/postgres"
 	"github.com/cairndb/cairn/test/sqllogictest"
 )
 
@@ -34,6 +37,8 @@ func TestOwnFiles(t *testing.T) {
 // checkout; they are not part of it.
 const corpus = "../../../shared/corpus"
 
+var whole = flag.Bool("whole", false, "TestCorpus runs all files, on PostgreSQL 15 as well, and tells both times")
+
 // TestCorpus runs records of SQLite's sqllogictest project: all that
 // PostgreSQL 15 answers as they say, Cairn must.
 func TestCorpus(t *testing.T) {
@@ -47,29 +52,41 @@ func TestCorpus(t *testing.T) {
 	misses := readMisses(t, filepath.Join(corpus, "postgresql15-misses.txt"))
 	root := t.TempDir()
 	patterns := []string{"test/select1.test", "test/select2.test", "test/select3.test", "test/evidence"}
-	if out, err := exec.Command("tar", append([]string{"-xJf", archive, "-C", root}, patterns...)...).CombinedOutput(); err != nil {
-		t.Fatalf("tar: %v\n%s", err, out)
-	}
-	var names []string
-	for _, pattern := range []string{"test/*.test", "test/evidence/*.test"} {
-		found, err := filepath.Glob(filepath.Join(root, pattern))
-		if err != nil {
+	var other *postgres.Server
+	if *whole {
+		if other, err = postgres.Start(); err != nil {
 			t.Fatal(err)
 		}
-		names = append(names, found...)
+		defer other.Stop()
+		patterns = nil
 	}
+	out, err := exec.Command("tar", append([]string{"-xvJf", archive, "-C", root}, patterns...)...).CombinedOutput()
+	if err != nil {
+		t.Fatalf("tar: %v\n%s", err, out)
+	}
+	names := slices.DeleteFunc(strings.Fields(string(out)), func(name string) bool { return filepath.Ext(name) != ".test" })
 	if len(names) < 10 {
 		t.Fatalf("only %d files in the archive", len(names))
 	}
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
-	for _, name := range names {
-		short, err := filepath.Rel(root, name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Run(strings.TrimSuffix(filepath.Base(name), ".test"), func(t *testing.T) {
+	var ours, theirs time.Duration
+	for _, short := range names {
+		t.Run(strings.TrimSuffix(strings.TrimPrefix(short, "test/"), ".test"), func(t *testing.T) {
+			name, began := filepath.Join(root, short), time.Now()
 			runFile(t, node.URL(), name, misses, short)
+			if took := time.Since(began); other != nil {
+				result, err := sqllogictest.RunFile(t.Context(), other.URL, name, sqllogictest.Options{Timeout: time.Minute, Failed: func(sqllogictest.Failure) {}})
+				if err != nil {
+					t.Fatal(err)
+				}
+				there := time.Since(began) - took
+				ours, theirs = ours+took, theirs+there
+				t.Logf("%.1f s; PostgreSQL: %.1f s, %d passed", took.Seconds(), there.Seconds(), result.Passed)
+			}
 		})
+	}
+	if other != nil {
+		t.Logf("all files: %.0f s; PostgreSQL: %.0f s; ratio %.2f", ours.Seconds(), theirs.Seconds(), ours.Seconds()/theirs.Seconds())
 	}
 }
 
