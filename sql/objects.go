@@ -24,6 +24,10 @@ func (s *Session) ObjectByName(ctx context.Context, reg *types.T, name string) (
 	if strings.TrimSpace(name) == "-" {
 		return 0, true, nil
 	}
+	depth := 0
+	if element, ok := strings.CutSuffix(name, "[]"); ok && reg.OID == types.RegtypeOID {
+		name, depth = element, 1
+	}
 	parts, ok := splitQualified(name)
 	if !ok {
 		return 0, false, pgerror.New(pgerror.InvalidName, "invalid name syntax")
@@ -43,7 +47,7 @@ func (s *Session) ObjectByName(ctx context.Context, reg *types.T, name string) (
 		}
 		return s.relationOID(ctx, n)
 	case types.RegtypeOID:
-		t, err := catalog.TypeNamed(ctx, x, parts, nil, 0)
+		t, err := catalog.TypeNamed(ctx, x, parts, nil, depth)
 		if err != nil {
 			return 0, false, err
 		}

@@ -122,7 +122,11 @@ func (s *Session) assign(g *setting, text string, local bool) (string, error) {
 		}
 		return text, s.setRole(g, text, local)
 	case "seed":
-		return "", pgerror.Unsupported("SET SEED")
+		seed, err := types.Parse(&s.types, types.Float8, text)
+		if err == nil {
+			_, err = types.Functions("setseed")[0].Eval(&s.types, []types.Datum{seed})
+		}
+		return "unavailable", err
 	}
 	if err := g.settable(); err != nil {
 		return "", err

@@ -150,6 +150,9 @@ func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int3
 	}
 	switch {
 	case found == nil:
+		if relation, _ := r.Relation(ctx, name); relation != nil {
+			err = pgerror.Unsupported("the row type of a table in this place")
+		}
 		return nil, err
 	case len(modifiers) > 0:
 		return nil, pgerror.Newf(pgerror.Syntax, "type modifier is not allowed for type %q", found.Name)

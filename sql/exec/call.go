@@ -180,6 +180,9 @@ func (b *builder) call(f *types.Bound, arguments []opt.Scalar, s schema) (scalar
 func (b *builder) apply(f *types.Bound, compiled []scalar, arguments []opt.Scalar) scalar {
 	name := procedureName(f)
 	b.volatile = b.volatile || f.Volatility == 'v'
+	if name == opt.Switch {
+		return &switchOn{choice: compiled[0], arms: compiled[1:], t: f.Return}
+	}
 	if len(compiled) == 2 && !f.ComparesByCollation() {
 		if (name == "textlike" || name == "textnlike") && isSingle(compiled[1]) {
 			return &like{text: compiled[0], pattern: compiled[1].(single), negated: name == "textnlike"}

@@ -406,3 +406,39 @@ func (e *extremum) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	}
 	return &e.out, nil
 }
+
+// switchOn is opt.Switch.
+type switchOn struct {
+	choice scalar
+	arms   []scalar
+	t      *types.T
+	chosen []int32
+	out    vector.Vector
+}
+
+func (s *switchOn) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
+	choice, err := s.choice.eval(b, r)
+	if err != nil {
+		return nil, err
+	}
+	s.out.Prepare(s.t, r.end())
+	for k, arm := range s.arms {
+		s.chosen = s.chosen[:0]
+		for n := range r.n {
+			if i := r.at(n); choice.Ints[i] == int64(k) {
+				s.chosen = append(s.chosen, int32(i))
+			}
+		}
+		if len(s.chosen) == 0 {
+			continue
+		}
+		v, err := arm.eval(b, rows{s.chosen, len(s.chosen)})
+		if err != nil {
+			return nil, err
+		}
+		for _, i := range s.chosen {
+			s.out.Copy(int(i), v, int(i))
+		}
+	}
+	return &s.out, nil
+}

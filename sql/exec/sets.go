@@ -14,6 +14,7 @@ type setCall struct {
 	arguments []scalar
 	scalar    scalar // instead: one row of one value
 	columns   int
+	spreads   bool            // the columns are the fields of its value
 	source    types.RowSource // nil: at its end
 	one       []types.Datum   // the only row of a scalar; nil: at its end
 	datums    []types.Datum
@@ -36,8 +37,9 @@ func (b *builder) setCalls(items []opt.SetItem, s schema) ([]*setCall, schema, e
 			}
 			b.volatile = b.volatile || item.Function.Volatility == 'v'
 		}
-		calls = append(calls, c)
-		out = append(out, b.schemaOf(item.Columns)...)
+		columns := b.schemaOf(item.Columns)
+		c.spreads = len(columns) != 1 || columns[0].t.Family != types.TupleFamily || item.Scalar != nil && len(item.Scalar.Type().Fields) > 0
+		calls, out = append(calls, c), append(out, columns...)
 	}
 	return calls, out, nil
 }
@@ -98,7 +100,7 @@ func (c *setCall) next(columns []*vector.Vector, to int) (bool, error) {
 		}
 		return false, nil
 	}
-	if len(row) == 1 && c.columns > 1 {
+	if len(row) == 1 && c.spreads {
 		// A row type's fields, each in a column.
 		if row[0].Null {
 			row = nil

@@ -142,10 +142,12 @@ func (f *filter) Next(ctx context.Context) (*vector.Batch, error) {
 // project passes some columns on and adds computed ones.
 type project struct {
 	Operator
-	keep  []int
-	items []scalar
-	scan  *scan // the input, if it is one
-	out   vector.Batch
+	keep   []int
+	items  []scalar
+	limit  *limit // above, if one is: rows beyond it are not computed
+	scan   *scan  // the input, if it is one
+	wanted vector.Batch
+	out    vector.Batch
 }
 
 func (b *builder) project(n *opt.Project) (Operator, schema, error) {
@@ -179,6 +181,12 @@ func (p *project) Next(ctx context.Context) (*vector.Batch, error) {
 	b, err := p.Operator.Next(ctx)
 	if err != nil || b == nil {
 		return nil, err
+	}
+	if l := p.limit; l != nil && l.left >= 0 && l.left < int64(b.Length)-l.skip {
+		p.wanted = *b
+		if b, p.wanted.Length = &p.wanted, int(l.skip+l.left); b.Selection != nil {
+			b.Selection = b.Selection[:b.Length]
+		}
 	}
 	p.out.Columns = pick(p.out.Columns, b, p.keep)
 	if s := p.scan; s != nil && s.ahead.lent != nil && s.ahead.lent.items != nil {
@@ -220,6 +228,9 @@ func (b *builder) limit(n *opt.Limit) (Operator, schema, error) {
 		return nil, nil, err
 	}
 	l := &limit{Operator: op}
+	if p, ok := b.stats[n.Input].op.(*project); ok && !n.WithTies {
+		p.limit = l
+	}
 	for _, bound := range []struct {
 		e  opt.Scalar
 		to *scalar

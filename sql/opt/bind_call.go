@@ -75,8 +75,21 @@ func (b *binder) call(s *space, e *parser.Call) (Scalar, error) {
 	if e.Over != nil {
 		return b.window(s, name, e)
 	}
-	arguments, bound, err := b.bindCall(s, name, e)
+	values, at, err := b.scalars(s, e.Arguments)
 	if err != nil {
+		return nil, err
+	}
+	arguments, bound, err := b.resolveCall(name, e, values, at)
+	if err != nil {
+		if len(values) == 1 { // f(row) is row.f, and type('text') a cast
+			if field, missing := b.field(values[0], name, e.Position); missing == nil {
+				return field, nil
+			}
+			to := &parser.TypeName{Position: e.Position, Names: e.Names}
+			if t, missing := b.typeName(to); missing == nil && (isUnknown(values[0]) || t.OID == values[0].Type().OID) {
+				return b.cast(s, &parser.Cast{Position: e.Position, Argument: e.Arguments[0], Type: to})
+			}
+		}
 		return nil, err
 	}
 	switch {
@@ -145,6 +158,11 @@ func (b *binder) resolveCall(name string, e *parser.Call, values []Scalar, at []
 	ts := make([]*types.T, len(values))
 	for i, v := range values {
 		ts[i] = v.Type()
+	}
+	for i := 1; i < len(e.ArgumentNames); i++ {
+		if e.ArgumentNames[i] == "" && e.ArgumentNames[i-1] != "" {
+			return nil, nil, b.fail(at[i], pgerror.Syntax, "positional argument cannot follow named argument")
+		}
 	}
 	made, overloads, err := b.sqlFunctions(e)
 	if err != nil {
@@ -221,6 +239,9 @@ func (b *binder) aggregate(s *space, name string, e *parser.Call) (Scalar, error
 	// It belongs to the innermost level whose columns it uses.
 	used := columnsOf(agg.arguments...)
 	addColumns(&used, agg.filter)
+	for _, k := range agg.order {
+		addColumns(&used, k.value)
+	}
 	level := b.levelOf(s, used)
 	if level == nil {
 		level = s
@@ -317,16 +338,13 @@ func (b *binder) aggregateArguments(s *space, name string, e *parser.Call, agg *
 		if err != nil {
 			return err
 		}
-		if o.Using != "" {
-			if o.Descending, err = b.usingDirection(o); err != nil {
-				return err
-			}
-			o.NullsFirst = o.Descending
-		}
 		if !e.WithinGroup {
 			if v, err = b.textIfUnknown(v, leftmost(o.Expression)); err != nil {
 				return err
 			}
+		}
+		if err := b.sortable(v.Type(), o); err != nil {
+			return err
 		}
 		order = append(order, sortKey{value: v, descending: o.Descending, nullsFirst: o.NullsFirst})
 	}
@@ -377,25 +395,18 @@ func (b *binder) aggregateArguments(s *space, name string, e *parser.Call, agg *
 	}
 	agg.function, agg.arguments, agg.order = bound, arguments, order
 	if agg.distinct {
+		for i, v := range values {
+			if err := b.comparable(v.Type(), at[i]); err != nil {
+				return err
+			}
+		}
 		for i, k := range order {
-			if !slices.ContainsFunc(arguments, func(a Scalar) bool { return equalScalar(a, k.value) }) {
+			if !slices.ContainsFunc(slices.Concat(arguments, values), func(a Scalar) bool { return equalScalar(a, k.value) }) {
 				return b.fail(leftmost(e.OrderBy[i].Expression), pgerror.InvalidColumnReference, "in an aggregate with DISTINCT, ORDER BY expressions must appear in argument list")
 			}
 		}
 	}
 	return nil
-}
-
-// usingDirection turns ORDER BY … USING into a direction.
-func (b *binder) usingDirection(o parser.OrderItem) (bool, error) {
-	switch o.Using {
-	case "<":
-		return false, nil
-	case ">":
-		return true, nil
-	}
-	return false, b.fail(o.UsingPosition, pgerror.WrongObjectType, "operator %s is not a valid ordering operator", o.Using).
-		WithHint("Ordering operators must be \"<\" or \">\" members of btree operator families.")
 }
 
 // grouping binds GROUPING(…).
@@ -414,6 +425,9 @@ func (b *binder) grouping(s *space, e *parser.Grouping) (Scalar, error) {
 	}
 	if !level.place.aggregates {
 		return nil, b.fail(e.Position, pgerror.Grouping, "grouping operations are not allowed in %s", level.place.name)
+	}
+	if i := slices.IndexFunc(level.groupings, func(g *groupingCall) bool { return equalLists(g.arguments, list) }); i >= 0 {
+		return b.variable(level.groupings[i].id), nil
 	}
 	g := &groupingCall{arguments: list, positions: at}
 	g.id = b.newColumn("grouping", types.Int4, columnLabel{space: level, aggregate: true})
@@ -482,12 +496,21 @@ func (b *binder) window(s *space, name string, e *parser.Call) (Scalar, error) {
 	if err := b.windowDefinition(s, e.Over, w, map[string]bool{}); err != nil {
 		return nil, err
 	}
+	if i := slices.IndexFunc(s.windows, w.equals); i >= 0 {
+		return b.variable(s.windows[i].id), nil
+	}
 	w.id = b.newColumn(name, w.function.Return, columnLabel{space: s, window: true})
 	s.windows = append(s.windows, w)
 	if b.trace != nil {
 		b.trace.calls[w.id] = e
 	}
 	return b.variable(w.id), nil
+}
+
+func (w *windowCall) equals(o *windowCall) bool {
+	same := func(a, b FrameBound) bool { return a.Kind == b.Kind && equalScalar(a.Offset, b.Offset) }
+	return sameFunction(w.function, o.function) && equalLists(w.arguments, o.arguments) && !slices.ContainsFunc(w.arguments, isVolatile) && equalScalar(w.filter, o.filter) &&
+		sameWindow(w, o) && w.frame.Mode == o.frame.Mode && w.frame.Exclude == o.frame.Exclude && same(w.frame.Start, o.frame.Start) && same(w.frame.End, o.frame.End)
 }
 
 // windowDefinition fills in the window of a call: its own parts and those of
@@ -534,6 +557,9 @@ func (b *binder) windowDefinition(s *space, d *parser.Window, w *windowCall, see
 		if v, err = b.textIfUnknown(v, leftmost(e)); err != nil {
 			return err
 		}
+		if err := b.comparable(v.Type(), leftmost(e)); err != nil {
+			return err
+		}
 		w.partition = append(w.partition, v)
 	}
 	for _, o := range d.OrderBy {
@@ -544,11 +570,8 @@ func (b *binder) windowDefinition(s *space, d *parser.Window, w *windowCall, see
 		if v, err = b.textIfUnknown(v, leftmost(o.Expression)); err != nil {
 			return err
 		}
-		if o.Using != "" {
-			if o.Descending, err = b.usingDirection(o); err != nil {
-				return err
-			}
-			o.NullsFirst = o.Descending
+		if err := b.sortable(v.Type(), o); err != nil {
+			return err
 		}
 		w.order = append(w.order, sortKey{value: v, descending: o.Descending, nullsFirst: o.NullsFirst})
 	}
@@ -573,7 +596,7 @@ func (b *binder) frame(s *space, d *parser.Window, w *windowCall) error {
 		if err != nil {
 			return out, err
 		}
-		if !columnsOf(v).empty() {
+		if b.levelOf(s, columnsOf(v)) == s {
 			return out, b.fail(leftmost(p.Offset), pgerror.InvalidColumnReference, "argument of %s must not contain variables", names[f.Mode])
 		}
 		want := types.Int8
@@ -589,7 +612,7 @@ func (b *binder) frame(s *space, d *parser.Window, w *windowCall) error {
 				want = ordered
 			}
 			switch {
-			case want != nil:
+			case want != nil && types.CanCast(v.Type(), want, types.ImplicitCast):
 			case rangeOffsetType(ordered, types.Unknown) == nil:
 				return out, b.fail(leftmost(p.Offset), pgerror.FeatureNotSupported, "RANGE with offset PRECEDING/FOLLOWING is not supported for column type %s", ordered.String())
 			default:

@@ -62,36 +62,43 @@ func (b *binder) array(s *space, e *parser.Array, want *types.T) (Scalar, error)
 	return b.fold(&ArrayOf{Elements: elements, T: array}), nil
 }
 
-func (b *binder) row(s *space, e *parser.Row) (Scalar, error) {
-	var values []Scalar
-	for _, x := range e.Elements {
-		if r, ok := x.(*parser.ColumnReference); ok && r.Star {
-			columns, _, err := b.star(s, r)
-			if err != nil {
-				return nil, err
-			}
-			for _, c := range columns {
-				values = append(values, c.value)
-			}
-			continue
-		}
-		v, err := b.scalar(s, x)
+// isStar reports whether e is relation.* or (row).*.
+func isStar(e parser.Expression) bool {
+	if i, ok := e.(*parser.Indirection); ok {
+		return len(i.Steps) > 0 && i.Steps[len(i.Steps)-1].Star
+	}
+	r, ok := e.(*parser.ColumnReference)
+	return ok && r.Star
+}
+
+// expanded is scalars for a list in which a star stands for several values.
+func (b *binder) expanded(s *space, list []parser.Expression) (values []Scalar, at []parser.Position, _ error) {
+	if !slices.ContainsFunc(list, isStar) {
+		return b.scalars(s, list)
+	}
+	for _, e := range list {
+		columns, err := b.targetColumns(s, &parser.Target{Expression: e})
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		values = append(values, v)
+		for _, c := range columns {
+			values, at = append(values, c.value), append(at, c.position)
+		}
+	}
+	return values, at, nil
+}
+
+func (b *binder) row(s *space, e *parser.Row) (Scalar, error) {
+	values, _, err := b.expanded(s, e.Elements)
+	if err != nil {
+		return nil, err
 	}
 	fields := make([]types.Field, len(values))
-	for i := range values {
-		v, err := b.textIfUnknown(values[i], e.Position)
-		if err != nil {
-			return nil, err
+	for i, v := range values {
+		// What has no type keeps its lack of one: comparing or casting rows gives it one.
+		if fields[i] = (types.Field{Name: "f" + strconv.Itoa(i+1), Type: v.Type()}); isUnknown(v) {
+			fields[i].Type = types.Text
 		}
-		// An untyped literal keeps its lack of a type: comparing rows gives it one.
-		if _, literal := values[i].(*Constant); !literal {
-			values[i] = v
-		}
-		fields[i] = types.Field{Name: "f" + strconv.Itoa(i+1), Type: v.Type()}
 	}
 	return &RowOf{Fields: values, T: rowType(fields)}, nil
 }

@@ -3,6 +3,7 @@ package opt
 import (
 	"errors"
 	"slices"
+	"sync"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -223,7 +224,13 @@ func (b *binder) queryRelation(s *space, name string, q *query) *relation {
 		}
 		q.node = p
 	}
+	var seen columnSet
 	for _, c := range q.columns {
+		if first := b.variable(c.id); seen.has(c.id) { // one may be grouped by without the other
+			c.id = b.newColumn(c.name, first.T, columnLabel{})
+			q.node = &Project{Input: q.node, Keep: uniqueIDs(q.node.Output()), Items: []Item{{ID: c.id, Value: first}}}
+		}
+		seen.add(c.id)
 		b.labels[c.id-1] = columnLabel{space: s, relation: name, column: c.name}
 		r.columns = append(r.columns, relationColumn{name: c.name, value: b.variable(c.id)})
 	}
@@ -370,7 +377,6 @@ func (b *binder) join(s *space, e *parser.Join) (Node, []*relation, error) {
 	}
 	setLateral(inner.relations, false, true)
 	kind := [...]JoinKind{Inner, Left, Right, Full}[e.Kind]
-	markNullable(kind, leftRelations, rightRelations)
 	merged, on, err := b.joinUsing(inner, e, kind, leftRelations, rightRelations)
 	if err != nil {
 		return nil, nil, err
@@ -390,20 +396,36 @@ func (b *binder) join(s *space, e *parser.Join) (Node, []*relation, error) {
 	if node.Lateral && (kind == Right || kind == Full) {
 		return nil, nil, b.unsupported(e.Position, "LATERAL in a RIGHT or FULL JOIN")
 	}
+	if kind == Right || kind == Full {
+		b.markNullable(s, &node.Left, leftRelations)
+	}
+	if kind == Left || kind == Full {
+		b.markNullable(s, &node.Right, rightRelations)
+	}
 	relations, err := b.joinRelations(e, merged, leftRelations, rightRelations)
 	return node, relations, err
 }
 
-func markNullable(kind JoinKind, left, right []*relation) {
-	if kind == Right || kind == Full {
-		for _, r := range left {
-			r.nullable = true
+// markNullable tells the relations of one side of an outer join that they may have no row.
+func (b *binder) markNullable(s *space, side *Node, relations []*relation) {
+	nested := map[*relation]bool{}
+	for _, r := range relations {
+		if nested[r] = r.nullable; r.nullable {
+			continue
 		}
-	}
-	if kind == Left || kind == Full {
-		for _, r := range right {
-			r.nullable = true
-		}
+		r.nullable, r.witness = true, sync.OnceValue(func() ColumnID {
+			if r.scan != nil {
+				return primaryKeyOf(r.scan)[0]
+			}
+			id := b.newColumn("present", types.Boolean, columnLabel{space: s, relation: r.name, column: "*"})
+			for _, inner := range relations { // theirs must be there to be passed on
+				if nested[inner] {
+					inner.witness()
+				}
+			}
+			*side = &Project{Input: *side, Keep: uniqueIDs((*side).Output()), Items: []Item{{ID: id, Value: boolean(true)}}}
+			return id
+		})
 	}
 }
 

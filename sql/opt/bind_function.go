@@ -1,6 +1,7 @@
 package opt
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/cairndb/cairn/sql/parser"
@@ -105,7 +106,7 @@ func (b *binder) functionItem(s *space, e parser.Expression, definitions []parse
 	out := &boundSet{}
 	name := expressionName(e)
 	call, ok := e.(*parser.Call)
-	if !ok {
+	if !ok || call.Distinct || len(call.OrderBy) > 0 { // these are errors there
 		return b.scalarItem(s, e, name, out)
 	}
 	function := call.Names[len(call.Names)-1]
@@ -113,14 +114,18 @@ func (b *binder) functionItem(s *space, e parser.Expression, definitions []parse
 	if aggregate, other := functionKinds(call); aggregate && !other {
 		return nil, nil, "", b.fail(call.Position, pgerror.Grouping, "aggregate functions are not allowed in functions in FROM")
 	}
+	sets := len(s.sets)
 	arguments, bound, err := b.bindCall(s, function, call)
+	if err == nil {
+		err = b.refuseNestedSets(s, sets)
+	}
 	if err != nil {
 		return nil, nil, "", err
 	}
 	switch bound.Kind {
 	case types.SetFunction:
 	case types.ScalarFunction:
-		if bound.Return.OID == types.RecordOID && len(definitions) > 0 {
+		if len(definitions) > 0 {
 			break
 		}
 		if bound.Return.OID == types.RecordOID && len(bound.Return.Fields) == 0 {
@@ -164,6 +169,14 @@ func (b *binder) functionItem(s *space, e parser.Expression, definitions []parse
 	return out, names, name, nil
 }
 
+// refuseNestedSets refuses the set-returning functions that were bound since there were so many.
+func (b *binder) refuseNestedSets(s *space, before int) error {
+	if len(s.sets) == before {
+		return nil
+	}
+	return b.fail(s.sets[len(s.sets)-1].position, pgerror.FeatureNotSupported, "set-returning functions must appear at top level of FROM")
+}
+
 // defineColumns gives a function that returns record its row type.
 func (b *binder) defineColumns(out *boundSet, definitions []parser.ColumnDefinitionItem) (names []string, returned []*types.T, err error) {
 	var fields []types.Field
@@ -171,6 +184,12 @@ func (b *binder) defineColumns(out *boundSet, definitions []parser.ColumnDefinit
 		t, err := b.typeName(d.Type)
 		if err != nil {
 			return nil, nil, err
+		}
+		if slices.Contains(names, d.Name) {
+			return nil, nil, pgerror.Newf(pgerror.DuplicateColumn, "column name %q specified more than once", d.Name)
+		}
+		if t.HasDomain() {
+			return nil, nil, b.unsupported(d.Position, "a domain in a column definition list")
 		}
 		names, returned = append(names, d.Name), append(returned, t)
 		fields = append(fields, types.Field{Name: d.Name, Type: t})
@@ -198,8 +217,8 @@ func (b *binder) scalarItem(s *space, e parser.Expression, name string, out *bou
 	if err != nil {
 		return nil, nil, "", err
 	}
-	if len(s.sets) > sets {
-		return nil, nil, "", b.fail(e.At(), pgerror.FeatureNotSupported, "set-returning functions must appear at top level of FROM")
+	if err := b.refuseNestedSets(s, sets); err != nil {
+		return nil, nil, "", err
 	}
 	if value, err = b.textIfUnknown(value, e.At()); err != nil {
 		return nil, nil, "", err

@@ -274,8 +274,10 @@ func (q *selection) checkGrouped(node *Aggregate, ids []ColumnID) error {
 	replace := func(s Scalar) Scalar {
 		return mapScalar(s, func(x Scalar) Scalar {
 			for i, g := range q.groups {
-				if equalScalar(x, g) {
+				if _, constant := g.(*Constant); equalScalar(x, g) && (!constant || x == s) {
 					return b.variable(ids[i])
+				} else if !constant && g.Type().OID == types.BooleanOID && equalScalar(x, b.negate(g)) {
+					return &Not{Argument: b.variable(ids[i])}
 				}
 			}
 			v, ok := x.(*Variable)

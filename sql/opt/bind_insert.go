@@ -97,7 +97,7 @@ func (x *insertion) source() error {
 		x.node = emptyRow()
 		return nil
 	}
-	if v, ok := x.e.Source.(*parser.Values); ok && v.With == nil && len(v.OrderBy) == 0 && v.Limit == nil && v.Offset == nil {
+	if v, ok := x.e.Source.(*parser.Values); ok && v.With == nil && len(v.OrderBy) == 0 && v.Limit == nil && v.Offset == nil && !slices.ContainsFunc(v.Rows[0], isStar) {
 		return x.valuesSource(v)
 	}
 	return x.querySource()
@@ -120,8 +120,6 @@ func (x *insertion) countColumns(n int, at func(int) parser.Position) error {
 	return nil
 }
 
-// valuesSource binds VALUES: each value takes the type of its column, and
-// DEFAULT stands for the column's default.
 // mention is the target as hints see it: nothing can refer to it yet.
 func (x *insertion) mention() *relation {
 	r := &relation{name: x.table.Name, table: x.table}
@@ -136,6 +134,8 @@ func (x *insertion) mention() *relation {
 	return r
 }
 
+// valuesSource binds VALUES: each value takes the type of its column, and
+// DEFAULT stands for the column's default.
 func (x *insertion) valuesSource(v *parser.Values) error {
 	b := x.b
 	width := len(v.Rows[0])

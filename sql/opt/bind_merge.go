@@ -228,6 +228,9 @@ func (m *merging) insert(c *parser.MergeClause, node Node, here func(Scalar) Sca
 	}
 	p := newProjector(b, node)
 	for i, e := range c.Values {
+		if x.isPart(i) {
+			return nil, b.unsupported(c.Columns[i].Position, "a part of a column in MERGE's INSERT")
+		}
 		var dflt Scalar
 		v, err := x.value(x.columns[i], e, &dflt)
 		if err != nil {

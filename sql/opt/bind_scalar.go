@@ -200,9 +200,6 @@ func (b *binder) binary(s *space, e *parser.Binary) (Scalar, error) {
 		}
 		return b.fold(call), nil
 	}
-	if isRowExpression(e.Left) && isRowExpression(e.Right) {
-		return b.rowComparison(s, e.Operator, e.Left, e.Right, e.Position)
-	}
 	if q, ok := e.Right.(*parser.Subquery); ok && isRowExpression(e.Left) && q.Kind == parser.ScalarSubquery {
 		return b.rowSubquery(s, e, q)
 	}
@@ -218,8 +215,8 @@ func (b *binder) binary(s *space, e *parser.Binary) (Scalar, error) {
 }
 
 func (b *binder) binaryOf(operator string, left, right Scalar, e *parser.Binary) (Scalar, error) {
-	if l, ok := left.(*RowOf); ok {
-		if r, ok := right.(*RowOf); ok {
+	if l, ok := rowConstructor(left); ok {
+		if r, ok := rowConstructor(right); ok {
 			return b.compareRows(operator, l.Fields, r.Fields, e.Position)
 		}
 	}
@@ -233,19 +230,6 @@ func (b *binder) binaryOf(operator string, left, right Scalar, e *parser.Binary)
 func isRowExpression(e parser.Expression) bool {
 	_, ok := e.(*parser.Row)
 	return ok
-}
-
-// rowComparison binds (a, b) op (c, d).
-func (b *binder) rowComparison(s *space, operator string, left, right parser.Expression, at parser.Position) (Scalar, error) {
-	l, _, err := b.scalars(s, left.(*parser.Row).Elements)
-	if err != nil {
-		return nil, err
-	}
-	r, _, err := b.scalars(s, right.(*parser.Row).Elements)
-	if err != nil {
-		return nil, err
-	}
-	return b.compareRows(operator, l, r, at)
 }
 
 // compareRows compares two rows by their fields: = and <> by all of them, the
@@ -284,7 +268,7 @@ func (b *binder) compareRows(operator string, l, r []Scalar, at parser.Position)
 			return nil, err
 		}
 		return b.fold(&Or{Arguments: list}), nil
-	case "<", "<=", ">", ">=":
+	case "<", "<=", ">", ">=", "~<~", "~<=~", "~>~", "~>=~":
 	default:
 		list, err := each(operator)
 		if err != nil || len(list) == 1 {
@@ -293,7 +277,7 @@ func (b *binder) compareRows(operator string, l, r []Scalar, at parser.Position)
 		return nil, b.fail(at, pgerror.FeatureNotSupported, "could not determine interpretation of row comparison operator %s", operator).
 			WithHint("Row comparison operators must be associated with btree operator families.")
 	}
-	strict := strings.TrimSuffix(operator, "=")
+	strict := strings.Replace(operator, "=", "", 1)
 	less, err := each(strict)
 	if err != nil {
 		return nil, err
@@ -388,8 +372,11 @@ func (b *binder) distinct(s *space, e *parser.Distinct) (Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	if l, ok := left.(*RowOf); ok {
-		if r, ok := right.(*RowOf); ok && len(l.Fields) == len(r.Fields) {
+	if l, ok := rowConstructor(left); ok {
+		if r, ok := rowConstructor(right); ok {
+			if len(l.Fields) != len(r.Fields) {
+				return nil, b.fail(e.Position, pgerror.Syntax, "unequal number of entries in row expressions")
+			}
 			list := make([]Scalar, len(l.Fields))
 			for i := range l.Fields {
 				if list[i], err = b.distinctOf(l.Fields[i], r.Fields[i], e.Not, e); err != nil {
@@ -406,11 +393,11 @@ func (b *binder) distinct(s *space, e *parser.Distinct) (Scalar, error) {
 }
 
 func (b *binder) distinctOf(left, right Scalar, not bool, e *parser.Distinct) (Scalar, error) {
-	// IS DISTINCT FROM NULL is a test for NULL.
-	if k, ok := right.(*Constant); ok && k.Value.Null {
+	// IS DISTINCT FROM NULL is a test for NULL, but of a row that would look at the fields.
+	if k, ok := right.(*Constant); ok && k.Value.Null && left.Type().Family != types.TupleFamily {
 		return b.fold(&IsNull{Argument: left, Negated: !not}), nil
 	}
-	if k, ok := left.(*Constant); ok && k.Value.Null {
+	if k, ok := left.(*Constant); ok && k.Value.Null && right.Type().Family != types.TupleFamily {
 		return b.fold(&IsNull{Argument: right, Negated: !not}), nil
 	}
 	c, err := b.operator("=", left, right, e.Position, leftmost(e.Left), leftmost(e.Right))
@@ -447,8 +434,8 @@ func (b *binder) between(s *space, e *parser.Between) (Scalar, error) {
 			lower, upper, both = "<", ">", func(l []Scalar) Scalar { return b.fold(&Or{Arguments: l}) }
 		}
 		compare := func(operator string, bound Scalar, at parser.Expression) (Scalar, error) {
-			if l, ok := x.(*RowOf); ok {
-				if r, ok := bound.(*RowOf); ok {
+			if l, ok := rowConstructor(x); ok {
+				if r, ok := rowConstructor(bound); ok {
 					return b.compareRows(operator, l.Fields, r.Fields, e.Position)
 				}
 			}
@@ -503,7 +490,7 @@ func (b *binder) in(s *space, e *parser.In) (Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, ok := left.(*RowOf); !ok && len(items) > 1 {
+	if _, ok := rowConstructor(left); !ok && len(items) > 1 {
 		ts := []*types.T{left.Type()}
 		for _, x := range items {
 			ts = append(ts, x.Type())
@@ -644,7 +631,7 @@ func (b *binder) keyword(e *parser.Keyword) (Scalar, error) {
 }
 
 func (b *binder) cast(s *space, e *parser.Cast) (Scalar, error) {
-	t, err := b.typeName(e.Type)
+	t, err := b.castType(e.Type)
 	if err != nil {
 		return nil, err
 	}
@@ -709,6 +696,10 @@ func (b *binder) caseOf(s *space, e *parser.Case) (Scalar, error) {
 			return nil, err
 		}
 	}
+	subject := argument
+	if isVolatile(argument) && !b.keep {
+		argument = &Variable{T: argument.Type()} // stands in for it, see switchOf
+	}
 	whens := make([]When, len(e.Whens))
 	var results []Scalar
 	var at []parser.Position
@@ -746,6 +737,9 @@ func (b *binder) caseOf(s *space, e *parser.Case) (Scalar, error) {
 	for i := range whens {
 		whens[i].Result = all[i+1]
 	}
+	if subject != argument {
+		return switchOf(subject, whens, all[0], t), nil
+	}
 	out := &Case{Whens: whens, T: t}
 	if b.keep {
 		out.argument = argument
@@ -754,4 +748,31 @@ func (b *binder) caseOf(s *space, e *parser.Case) (Scalar, error) {
 		out.Else = all[0]
 	}
 	return b.fold(out), nil
+}
+
+// switchOf is CASE subject WHEN …, for a subject that must be evaluated once. The conditions compare a
+// stand-in for it, cast or not; or they are NULL.
+func switchOf(subject Scalar, whens []When, otherwise Scalar, t *types.T) Scalar {
+	values, arms := []Scalar{subject}, []Scalar{nil}
+	var tests []*Call
+	for _, w := range whens {
+		if equal, ok := w.Condition.(*Call); ok {
+			tests, values, arms = append(tests, equal), append(values, equal.Arguments[1]), append(arms, w.Result)
+		}
+	}
+	arms[0] = internalCall("WHEN", 'v', types.Int4, values, func(ctx *types.Context, a []types.Datum) (_ types.Datum, err error) {
+		for i, equal := range tests {
+			pair := []types.Datum{a[0], a[i+1]}
+			if c, ok := equal.Arguments[0].(*Cast); ok {
+				if pair[0], err = c.Cast.Eval(ctx, a[0]); err != nil {
+					return types.DNull, err
+				}
+			}
+			if is, err := equal.Function.Call(ctx, pair); err != nil || !is.Null && is.Bool() {
+				return types.Int(int64(i)), err
+			}
+		}
+		return types.Int(int64(len(tests))), nil
+	})
+	return internalCall(Switch, 'v', t, append(arms, otherwise), nil)
 }

@@ -123,6 +123,9 @@ func (b *binder) targetColumns(s *space, t *parser.Target) ([]queryColumn, error
 	name := t.Alias
 	if name == "" {
 		name = expressionName(t.Expression)
+		if q, ok := v.(*Subquery); ok && q.Kind == One && name == "?column?" && q.name != "" {
+			name = q.name
+		}
 	}
 	return []queryColumn{{name: name, value: v, position: leftmost(t.Expression)}}, nil
 }
@@ -250,13 +253,7 @@ func (q *selection) bindOrder() error {
 		if err := q.textTarget(i); err != nil {
 			return err
 		}
-		if o.Using != "" {
-			if o.Descending, err = q.b.usingDirection(o); err != nil {
-				return err
-			}
-			o.NullsFirst = o.Descending
-		}
-		if err := q.b.sortable(q.targets[i].value.Type(), leftmost(o.Expression)); err != nil {
+		if err := q.b.sortable(q.targets[i].value.Type(), o); err != nil {
 			return err
 		}
 		q.order = append(q.order, orderKey{target: i, descending: o.Descending, nullsFirst: o.NullsFirst})
@@ -273,8 +270,13 @@ func hasOrder(t *types.T) bool {
 	return err == nil && !t.IsGeometric()
 }
 
-// sortable refuses types without an order.
-func (b *binder) sortable(t *types.T, at parser.Position) error {
+// sortable refuses types without an order, and operators that are none.
+func (b *binder) sortable(t *types.T, o parser.OrderItem) error {
+	if o.Using != "" && o.Using != "<" && o.Using != ">" {
+		return b.fail(o.UsingPosition, pgerror.WrongObjectType, "operator %s is not a valid ordering operator", o.Using).
+			WithHint("Ordering operators must be \"<\" or \">\" members of btree operator families.")
+	}
+	at := leftmost(o.Expression)
 	if err := t.Collation.Conflict(); err != nil {
 		return b.positioned(err, at)
 	}
@@ -342,13 +344,16 @@ func (b *binder) comparable(t *types.T, at parser.Position) error {
 	return nil
 }
 
-// checkWindows reports duplicate names in the WINDOW clause.
+// checkWindows reports mistakes in the WINDOW clause, whether or not a call uses the window.
 func (q *selection) checkWindows() error {
 	for i, w := range q.e.Windows {
 		for _, o := range q.e.Windows[:i] {
 			if o.Name == w.Name {
 				return q.b.fail(w.Position, pgerror.WindowingError, "window %q is already defined", w.Name)
 			}
+		}
+		if err := q.b.windowDefinition(q.s, w, &windowCall{}, map[string]bool{w.Name: true}); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -511,7 +516,7 @@ func (q *selection) project() []ColumnID {
 
 // limit adds LIMIT and OFFSET.
 func (b *binder) limit(s *space, t *parser.Tail, node Node, keys []OrderKey) (Node, error) {
-	if t.Limit == nil && t.Offset == nil {
+	if t.Limit == nil && t.Offset == nil && !t.WithTies {
 		return node, nil
 	}
 	bound := func(e parser.Expression, p place) (Scalar, error) {
@@ -547,6 +552,9 @@ func (b *binder) limit(s *space, t *parser.Tail, node Node, keys []OrderKey) (No
 	count, err := bound(t.Limit, placeLimit)
 	if err != nil {
 		return nil, err
+	}
+	if count == nil && t.WithTies {
+		return nil, pgerror.New(pgerror.InvalidRowCountInLimit, "row count cannot be null in FETCH FIRST ... WITH TIES clause")
 	}
 	if count == nil && offset == nil {
 		return node, nil

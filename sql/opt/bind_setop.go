@@ -1,6 +1,7 @@
 package opt
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/cairndb/cairn/sql/parser"
@@ -33,13 +34,7 @@ func (b *binder) queryTail(s *space, t *parser.Tail, q *query) (*query, error) {
 		if err != nil {
 			return nil, err
 		}
-		if item.Using != "" {
-			if item.Descending, err = b.usingDirection(item); err != nil {
-				return nil, err
-			}
-			item.NullsFirst = item.Descending
-		}
-		if err := b.sortable(b.typeOf(q.columns[i].id), leftmost(item.Expression)); err != nil {
+		if err := b.sortable(b.typeOf(q.columns[i].id), item); err != nil {
 			return nil, err
 		}
 		keys = append(keys, OrderKey{ID: q.columns[i].id, Descending: item.Descending, NullsFirst: item.NullsFirst})
@@ -100,9 +95,20 @@ func (b *binder) operand(s *space, e parser.Query) (*query, error) {
 }
 
 func (b *binder) setOperands(s *space, e *parser.SetOperation, o queryOptions) (*query, error) {
+	around := b.around
+	defer func() { b.around = around }()
+	switch {
+	case e.All && e.Operator == parser.Intersect:
+		b.around.intersections++
+	case e.All && e.Operator == parser.Except:
+		b.around.differences++
+	}
 	left, err := b.operand(s, e.Left)
 	if err != nil {
 		return nil, err
+	}
+	if e.Operator == parser.Except {
+		b.around.differences++
 	}
 	right, err := b.operand(s, e.Right)
 	if err != nil {
@@ -189,6 +195,11 @@ func (b *binder) valuesQuery(s *space, e *parser.Values, o queryOptions) (*query
 	if len(e.Locks) > 0 {
 		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "%s cannot be applied to VALUES", lockName(e.Locks[0].Strength))
 	}
+	if b.trace == nil && len(e.OrderBy) > 0 { // which may have expressions
+		rows := &parser.SubqueryReference{Query: &parser.Values{Position: e.Position, Rows: e.Rows}}
+		all := parser.Target{Expression: &parser.ColumnReference{Position: e.Position, Star: true}}
+		return b.selectQuery(s, &parser.Select{Targets: []parser.Target{all}, From: []parser.TableExpression{rows}, Tail: e.Tail}, o)
+	}
 	rows, at, err := b.valueRows(s, e)
 	if err != nil {
 		return nil, err
@@ -234,12 +245,15 @@ func (b *binder) valueRows(s *space, e *parser.Values) ([][]Scalar, [][]parser.P
 	s.place = placeValues
 	defer func() { s.place = place }()
 	for i, r := range e.Rows {
-		if len(r) != len(e.Rows[0]) {
-			return nil, nil, b.fail(leftmost(r[0]), pgerror.Syntax, "VALUES lists must all be the same length")
+		if b.trace != nil && slices.ContainsFunc(r, isStar) {
+			return nil, nil, b.unsupported(e.Position, "* in VALUES in a view")
 		}
 		var err error
-		if rows[i], at[i], err = b.scalars(s, r); err != nil {
+		if rows[i], at[i], err = b.expanded(s, r); err != nil {
 			return nil, nil, err
+		}
+		if len(rows[i]) != len(rows[0]) {
+			return nil, nil, b.fail(leftmost(r[0]), pgerror.Syntax, "VALUES lists must all be the same length")
 		}
 		if len(s.sets) > 0 {
 			return nil, nil, b.fail(s.sets[0].position, pgerror.FeatureNotSupported, "set-returning functions are not allowed in VALUES")

@@ -32,7 +32,7 @@ func (b *binder) subquery(s *space, e *parser.Subquery) (Scalar, error) {
 		if len(q.columns) != 1 {
 			return nil, b.fail(e.Position, pgerror.Syntax, "subquery must return only one column")
 		}
-		out.T = b.typeOf(q.columns[0].id)
+		out.T, out.name = b.typeOf(q.columns[0].id), q.columns[0].name
 		if e.Kind == parser.ArraySubquery {
 			out.Kind = Rows
 			t := types.ArrayTypeOf(out.T)
@@ -64,7 +64,7 @@ func (b *binder) subquery(s *space, e *parser.Subquery) (Scalar, error) {
 // compareSubquery sets up the comparison of ANY and ALL.
 func (b *binder) compareSubquery(out *Subquery, left Scalar, operator string, at parser.Position) error {
 	list := []Scalar{left}
-	row, isRow := left.(*RowOf)
+	row, isRow := rowConstructor(left)
 	if isRow {
 		list = row.Fields
 	}

@@ -1,6 +1,7 @@
 package opt
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -106,7 +107,7 @@ func (b *binder) updateOf(t *catalog.Table, node Node, old []TableColumn, set []
 	if out.Computed, err = tableComputed(b.c, t); err != nil {
 		return nil, err
 	}
-	p := newProjector(b, node)
+	p := newProjector(b, b.drawOnce(node, set))
 	for _, v := range set {
 		i := slices.IndexFunc(out.New, func(c TableColumn) bool { return c.Column == v.Column })
 		id := b.newColumn(t.Column(v.Column).Name, v.Value.Type(), columnLabel{})
@@ -141,6 +142,28 @@ func (b *binder) updateOf(t *catalog.Table, node Node, old []TableColumn, set []
 		return true
 	})
 	return out, nil
+}
+
+// drawOnce computes the volatile subqueries of SET (a, b) = (SELECT …) beforehand, and changes set: all
+// columns must be of one run.
+func (b *binder) drawOnce(node Node, set []ColumnValue) Node {
+	p, drawn := newProjector(b, node), map[Scalar]ColumnID{}
+	for i := range set {
+		set[i].Value = mapScalar(set[i].Value, func(s Scalar) Scalar {
+			q, ok := s.(*Subquery)
+			if !ok {
+				return nil
+			}
+			if q.T.Family != types.TupleFamily || !isVolatile(q) {
+				return q
+			}
+			if drawn[q] == 0 {
+				drawn[q] = p.column(q)
+			}
+			return b.variable(drawn[q])
+		})
+	}
+	return p.finish()
 }
 
 // showNewRow makes the target's names mean the new values, for RETURNING.
@@ -210,22 +233,17 @@ func (b *binder) assignments(s *space, t *catalog.Table, list []parser.Assignmen
 			}
 			continue
 		}
-		switch v := a.Value.(type) {
-		case *parser.Row:
-			if len(v.Elements) != len(a.Columns) {
-				return nil, b.fail(leftmost(v), pgerror.Syntax, "number of columns does not match number of values")
-			}
-			for i, target := range a.Columns {
-				if err := one(target, v.Elements[i]); err != nil {
-					return nil, err
-				}
-			}
-		case *parser.Subquery:
-			if err := b.assignSubquery(s, t, &a, v, add); err != nil {
+		row, ok := a.Value.(*parser.Row)
+		if !ok || len(row.Elements) != len(a.Columns) || slices.ContainsFunc(row.Elements, isStar) {
+			if err := b.assignRow(s, t, &a, add); err != nil {
 				return nil, err
 			}
-		default:
-			return nil, b.fail(leftmost(a.Value), pgerror.FeatureNotSupported, "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression")
+			continue
+		}
+		for i, target := range a.Columns { // any may be DEFAULT
+			if err := one(target, row.Elements[i]); err != nil {
+				return nil, err
+			}
 		}
 	}
 	return out, nil
@@ -239,6 +257,14 @@ func (b *binder) assignedValue(s *space, t *catalog.Table, c *catalog.Column, e 
 		}
 		return b.defaultValue(t, c)
 	}
+	if err := mayBeUpdated(c); err != nil {
+		return nil, err
+	}
+	return b.scalar(s, e)
+}
+
+// mayBeUpdated refuses values for columns that compute theirs.
+func mayBeUpdated(c *catalog.Column) error {
 	detail := ""
 	switch {
 	case c.Generated != "":
@@ -247,9 +273,9 @@ func (b *binder) assignedValue(s *space, t *catalog.Table, c *catalog.Column, e 
 		detail = "Column %q is an identity column defined as GENERATED ALWAYS."
 	}
 	if detail != "" {
-		return nil, pgerror.Newf(pgerror.GeneratedAlways, "column %q can only be updated to DEFAULT", c.Name).WithDetail(detail, c.Name)
+		return pgerror.Newf(pgerror.GeneratedAlways, "column %q can only be updated to DEFAULT", c.Name).WithDetail(detail, c.Name)
 	}
-	return b.scalar(s, e)
+	return nil
 }
 
 // expressionOverTarget is a generated column set to DEFAULT: what it has.
@@ -264,22 +290,36 @@ func (b *binder) expressionOverTarget(s *space, t *catalog.Table, c *catalog.Col
 	return nil, pgerror.Unsupported("setting this generated column to DEFAULT")
 }
 
-// assignSubquery is (a, b) = (SELECT …).
-func (b *binder) assignSubquery(s *space, t *catalog.Table, a *parser.Assignment, e *parser.Subquery, add func(parser.InsertColumn, *catalog.Column, Scalar, parser.Position) error) error {
-	q, err := b.query(s.nested(), e.Query, queryOptions{})
-	if err != nil {
-		return err
+// assignRow is (a, b) = (SELECT …) and = ROW(x.*).
+func (b *binder) assignRow(s *space, t *catalog.Table, a *parser.Assignment, add func(parser.InsertColumn, *catalog.Column, Scalar, parser.Position) error) (err error) {
+	var values []Scalar
+	at := leftmost(a.Value)
+	switch e := a.Value.(type) {
+	case *parser.Row:
+		if values, _, err = b.expanded(s, e.Elements); err != nil {
+			return err
+		}
+	case *parser.Subquery:
+		q, err := b.query(s.nested(), e.Query, queryOptions{})
+		if err != nil {
+			return err
+		}
+		row := b.rowOfQuery(q)
+		for i, f := range row.T.Fields {
+			values = append(values, &Field{Row: row, Index: i, T: f.Type})
+		}
+	default:
+		return b.fail(at, pgerror.FeatureNotSupported, "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression")
 	}
-	if len(q.columns) != len(a.Columns) {
-		return b.fail(e.Position, pgerror.Syntax, "number of columns does not match number of values")
+	if len(values) != len(a.Columns) {
+		return b.fail(at, pgerror.Syntax, "number of columns does not match number of values")
 	}
-	value := b.rowOfQuery(q)
 	for i, target := range a.Columns {
 		c, err := b.assignable(t, target)
 		if err != nil {
 			return err
 		}
-		if err := add(target, c, &Field{Row: value, Index: i, T: value.T.Fields[i].Type}, e.Position); err != nil {
+		if err := cmp.Or(mayBeUpdated(c), add(target, c, values[i], at)); err != nil {
 			return err
 		}
 	}

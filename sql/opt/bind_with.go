@@ -40,7 +40,22 @@ type boundTable struct {
 }
 
 // surroundings are what a recursive reference must not stand in.
-type surroundings struct{ subqueries, nullableSides int }
+type surroundings struct{ subqueries, nullableSides, intersections, differences int }
+
+// since names one of them that was entered since before, if any.
+func (s surroundings) since(before surroundings) string {
+	switch {
+	case s.subqueries > before.subqueries:
+		return "a subquery"
+	case s.nullableSides > before.nullableSides:
+		return "an outer join"
+	case s.intersections > before.intersections:
+		return "INTERSECT"
+	case s.differences > before.differences:
+		return "EXCEPT"
+	}
+	return ""
+}
 
 // recursiveState says where in a recursive table's query the binder is.
 type recursiveState uint8
@@ -144,7 +159,7 @@ func (b *binder) bindCommon(t *boundTable) error {
 	case bindingDone:
 		return nil
 	case bindingUnderWay:
-		if b.common == t {
+		if b.common == t || b.common.with != t.with {
 			return nil
 		}
 		return b.fail(t.parsed.Position, pgerror.FeatureNotSupported, "mutual recursion between WITH items is not implemented")
@@ -237,13 +252,17 @@ func (b *binder) nameColumns(q *query, t *parser.CommonTable) error {
 
 // recursiveTable binds a table of WITH RECURSIVE, which may read itself.
 func (b *binder) recursiveTable(s *space, e parser.Query, bound *boundTable) (*query, error) {
-	t := bound.parsed
 	union, ok := e.(*parser.SetOperation)
-	if !ok || union.Operator != parser.Union || union.With != nil {
+	if !ok || union.Operator != parser.Union {
 		bound.recursive = outsideUnion
 		return b.query(s, e, queryOptions{})
 	}
 	bound.recursive = inInitial
+	return b.withTables(s, union.With, func() (*query, error) { return b.recursiveTerms(s, union, bound) })
+}
+
+func (b *binder) recursiveTerms(s *space, union *parser.SetOperation, bound *boundTable) (*query, error) {
+	t := bound.parsed
 	left, err := b.operand(s, union.Left)
 	if err != nil {
 		return nil, err
@@ -318,7 +337,7 @@ func (b *binder) recursiveUnion(union *parser.SetOperation, bound *boundTable, l
 		if err != nil {
 			return nil, b.positioned(err, r.position)
 		}
-		if t.OID != ts[i].OID {
+		if t.OID != ts[i].OID || t.Typmod != ts[i].Typmod {
 			return nil, b.fail(l.position, pgerror.DatatypeMismatch, "recursive query %q column %d has type %s in non-recursive term but type %s overall",
 				bound.parsed.Name, i+1, ts[i].String(), t.String()).WithHint("Cast the output of the non-recursive term to the correct type.")
 		}
@@ -365,11 +384,8 @@ func (b *binder) commonReference(s *space, t *boundTable, e *parser.TableReferen
 		if t.referenced && b.around.subqueries == t.around.subqueries {
 			return nil, nil, b.fail(e.Position, pgerror.InvalidRecursion, "recursive reference to query %q must not appear more than once", t.parsed.Name)
 		}
-		if b.around.subqueries > t.around.subqueries {
-			return nil, nil, b.fail(e.Position, pgerror.InvalidRecursion, "recursive reference to query %q must not appear within a subquery", t.parsed.Name)
-		}
-		if b.around.nullableSides > t.around.nullableSides {
-			return nil, nil, b.fail(e.Position, pgerror.InvalidRecursion, "recursive reference to query %q must not appear within an outer join", t.parsed.Name)
+		if within := b.around.since(t.around); within != "" {
+			return nil, nil, b.fail(e.Position, pgerror.InvalidRecursion, "recursive reference to query %q must not appear within %s", t.parsed.Name, within)
 		}
 		t.referenced = true
 		q = fresh()

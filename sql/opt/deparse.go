@@ -199,7 +199,9 @@ func (d *deparser) expression(s Scalar, implicit bool) {
 	case *Constant:
 		d.constant(x, true)
 	case *Variable:
-		if d.call == nil || !d.call(d, x.ID) {
+		if d.trace != nil && d.trace.names[x] != "" {
+			d.text(d.trace.names[x])
+		} else if d.call == nil || !d.call(d, x.ID) {
 			d.text(d.names(x.ID))
 		}
 	case *Parameter:
@@ -266,6 +268,10 @@ func (d *deparser) expression(s Scalar, implicit bool) {
 	case *ArrayOf:
 		d.array(x)
 	case *RowOf:
+		if x.whole != "" && d.trace != nil {
+			d.text(x.whole)
+			break
+		}
 		d.text("ROW(")
 		d.list(x.Fields, true)
 		d.text(")")
@@ -460,7 +466,15 @@ func (d *deparser) function(x *Call) {
 		}
 	}
 	d.text(types.QuoteIdentifier(x.Function.Name) + "(")
-	d.list(x.Arguments, true)
+	for i, a := range x.Arguments {
+		if i > 0 {
+			d.text(", ")
+		}
+		if x.Function.VariadicArray && i == len(x.Arguments)-1 {
+			d.text("VARIADIC ")
+		}
+		d.expression(a, true)
+	}
 	d.text(")")
 }
 

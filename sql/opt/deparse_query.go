@@ -24,6 +24,8 @@ type trace struct {
 	groupings  map[ColumnID]*groupingCall
 	sets       map[ColumnID]SetItem
 	relations  map[parser.TableExpression]tracedRelation
+	// names are those of references to columns whose own relations are hidden, by another or by a join's alias.
+	names map[*Variable]string
 }
 
 // tracedSelect is what a SELECT was bound to.
@@ -49,7 +51,7 @@ type tracedRelation struct {
 }
 
 func newTrace() *trace {
-	return &trace{scalars: map[parser.Expression]Scalar{}, calls: map[ColumnID]*parser.Call{}, subqueries: map[*Subquery]*parser.Subquery{},
+	return &trace{names: map[*Variable]string{}, scalars: map[parser.Expression]Scalar{}, calls: map[ColumnID]*parser.Call{}, subqueries: map[*Subquery]*parser.Subquery{},
 		selects: map[*parser.Select]*tracedSelect{}, aggregates: map[ColumnID]*aggregateCall{}, windows: map[ColumnID]*windowCall{}, groupings: map[ColumnID]*groupingCall{},
 		sets: map[ColumnID]SetItem{}, relations: map[parser.TableExpression]tracedRelation{}}
 }
@@ -393,7 +395,7 @@ func (p *queryPrinter) targets(s *tracedSelect, names []string, visible bool) {
 		if i < len(names) {
 			name = names[i]
 		}
-		if v, ok := value.(*Variable); ok && !p.isCall(v.ID) {
+		if v, ok := value.(*Variable); ok && !p.isCall(v.ID) && p.trace.names[v] == "" {
 			own = p.binder.labels[v.ID-1].column
 		} else if visible {
 			own = ""
@@ -630,6 +632,10 @@ func (d *deparser) traced(id ColumnID) bool {
 		return true
 	}
 	if s, ok := d.trace.sets[id]; ok {
+		if len(s.Columns) > 1 {
+			d.text("(")
+			defer d.text(")." + types.QuoteIdentifier(s.Function.ReturnNames[slices.Index(s.Columns, id)]))
+		}
 		d.function(&Call{Function: s.Function, Arguments: s.Arguments})
 		return true
 	}

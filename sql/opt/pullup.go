@@ -58,7 +58,7 @@ func (o *optimizer) pullUp(n Node, e exactness) (Node, []Scalar, bool) {
 			return &DistinctRows{Input: grouped.Input, On: uniqueIDs(concat(x.On, grouped.GroupBy))}, on, true
 		}
 	case *Aggregate:
-		if len(x.GroupBy) == 0 || len(x.GroupingSets) > 0 {
+		if len(x.GroupBy) == 0 || len(x.GroupingSets) > 0 || slices.ContainsFunc(x.Aggregates, needsOwnGroup) {
 			break
 		}
 		if grouped, on, ok := o.pullUpEqualities(x.Input); ok {

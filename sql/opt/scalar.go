@@ -52,6 +52,10 @@ type Call struct {
 	Operator string
 }
 
+// Switch names a function whose first argument says which of the others, from 0, is its value. Who runs
+// it evaluates only that one.
+const Switch = "CASE OF"
+
 // internalCall calls what has no name in SQL. eval sees NULLs, too.
 func internalCall(name string, volatility byte, t *types.T, arguments []Scalar, eval types.EvalFunc) *Call {
 	ts := make([]*types.T, len(arguments))
@@ -166,10 +170,17 @@ type ArrayOf struct {
 	Nested   bool // the elements are arrays to be joined into one with one more dimension
 }
 
-// RowOf is ROW(…).
+// RowOf is ROW(…), or a relation's whole row.
 type RowOf struct {
 	Fields []Scalar
 	T      *types.T
+	whole  string // how the relation was written
+}
+
+// rowConstructor returns s if it is ROW(…): these are compared field by field, other rows as values.
+func rowConstructor(s Scalar) (*RowOf, bool) {
+	r, ok := s.(*RowOf)
+	return r, ok && r.whole == ""
 }
 
 // Field selects a field of a row, from 0.
@@ -221,6 +232,7 @@ type Subquery struct {
 	// Outer are the columns of outer queries that Query uses; none: it is
 	// run once.
 	Outer []ColumnID
+	name  string // of the column of One, as it was bound
 	T     *types.T
 }
 

@@ -193,7 +193,7 @@ func mapChildren(s Scalar, f func(Scalar) Scalar, query func(Node) Node) Scalar 
 		}
 	case *RowOf:
 		if list, ok := mapList(e.Fields, f); ok {
-			return &RowOf{Fields: list, T: e.T}
+			return &RowOf{Fields: list, T: e.T, whole: e.whole}
 		}
 	case *Field:
 		if x := f(e.Row); x != e.Row {

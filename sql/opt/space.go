@@ -80,8 +80,10 @@ type relation struct {
 	lateralOnly, lateralAllowed bool
 	// scalar: a function that returns no row type: the whole row is its value.
 	scalar bool
-	// nullable: on the nullable side of an outer join.
+	// nullable: on the nullable side of an outer join. Then witness returns a column that is NULL where,
+	// and only where, the join has no row of it.
 	nullable bool
+	witness  func() ColumnID
 	// scan reads the table; nil for what has no rows of its own to lock.
 	scan *Scan
 	// query: a subquery or view; locked are its tables whose rows the query around
@@ -200,7 +202,7 @@ func (b *binder) columnReference(s *space, e *parser.ColumnReference) (Scalar, e
 			return nil, err
 		}
 		if v != nil {
-			return b.positionedVariable(v, r, e.Position), nil
+			return b.positionedVariable(s, v, r, names[0], e.Position), nil
 		}
 		// The name may be a relation: then it is the whole row.
 		r, err = b.relationNamed(s, "", names[0], e.Position)
@@ -208,9 +210,9 @@ func (b *binder) columnReference(s *space, e *parser.ColumnReference) (Scalar, e
 			return nil, err
 		}
 		if r != nil {
-			return b.wholeRow(r), nil
+			return b.wholeRow(r, ""), nil
 		}
-		if v := systemColumn(b, s, "", names[0]); v != nil {
+		if v := b.systemColumn(s, "", names[0]); v != nil {
 			return v, nil
 		}
 		return nil, b.unknownColumn(s, "", names[0], e.Position)
@@ -243,7 +245,7 @@ func (b *binder) starReference(s *space, e *parser.ColumnReference) (Scalar, err
 	if r == nil {
 		return nil, b.missingFrom(s, schema, name, e.Position)
 	}
-	return b.wholeRow(r), nil
+	return b.wholeRow(r, ".*"), nil
 }
 
 func (b *binder) qualifiedColumn(s *space, schema, table, column string, e *parser.ColumnReference) (Scalar, error) {
@@ -260,26 +262,30 @@ func (b *binder) qualifiedColumn(s *space, schema, table, column string, e *pars
 	case n > 1:
 		return nil, b.fail(e.Position, pgerror.AmbiguousColumn, "column reference %q is ambiguous", column)
 	case n == 1:
-		return b.positionedVariable(v, r, e.Position), nil
+		return b.positionedVariable(s, v, r, column, e.Position), nil
 	}
-	if v := systemColumn(b, s, table, column); v != nil {
+	if v := b.systemColumn(s, table, column); v != nil {
 		return v, nil
 	}
 	if column == table && r.scalar {
-		return b.wholeRow(r), nil
+		return b.wholeRow(r, ""), nil
+	}
+	// relation.f is f(relation).
+	if call, err := b.callNamed(column, b.wholeRow(r, ".*")); err == nil && call.(*Call).Function.Kind == types.ScalarFunction && call.(*Call).Function.Eval != nil {
+		return call, nil
 	}
 	return nil, b.unknownColumn(s, table, column, e.Position)
 }
 
 // systemColumn binds tableoid, the one system column there is.
-func systemColumn(_ *binder, s *space, table, name string) Scalar {
+func (b *binder) systemColumn(s *space, table, name string) Scalar {
 	if name != "tableoid" {
 		return nil
 	}
 	for level := s; level != nil; level = level.parent {
 		for _, r := range level.relations {
 			if r.table != nil && (table == "" || r.name == table) {
-				return &Constant{Value: types.Int(int64(r.table.ID)), T: types.OIDType}
+				return b.ifPresent(r, &Constant{Value: types.Int(int64(r.table.ID)), T: types.OIDType})
 			}
 		}
 	}
@@ -301,7 +307,7 @@ func (s *space) readsTable(name string) bool {
 }
 
 // positionedVariable gives a column's reference its place in the text.
-func (b *binder) positionedVariable(v Scalar, r *relation, at parser.Position) Scalar {
+func (b *binder) positionedVariable(s *space, v Scalar, r *relation, name string, at parser.Position) Scalar {
 	x, ok := v.(*Variable)
 	if !ok {
 		return v
@@ -309,11 +315,20 @@ func (b *binder) positionedVariable(v Scalar, r *relation, at parser.Position) S
 	if label := &b.labels[x.ID-1]; r != nil && label.relation == "" {
 		label.relation = r.name
 	}
-	return &Variable{ID: x.ID, T: x.T, Position: b.at(at)}
+	x = &Variable{ID: x.ID, T: x.T, Position: b.at(at)}
+	if b.trace == nil || r.name == "" {
+		return x
+	}
+	if nearest, _ := b.relationNamed(s, "", r.name, at); nearest != r {
+		b.trace.names[x] = types.QuoteIdentifier(name)
+	} else if b.labels[x.ID-1].relation != r.name {
+		b.trace.names[x] = types.QuoteIdentifier(r.name) + "." + types.QuoteIdentifier(name)
+	}
+	return x
 }
 
-// wholeRow is the row of a relation as one value.
-func (b *binder) wholeRow(r *relation) Scalar {
+// wholeRow is the row of a relation as one value; suffix is what was written behind its name.
+func (b *binder) wholeRow(r *relation, suffix string) Scalar {
 	var fields []types.Field
 	var values []Scalar
 	for _, c := range r.columns {
@@ -325,7 +340,15 @@ func (b *binder) wholeRow(r *relation) Scalar {
 	if r.scalar && len(values) == 1 {
 		return values[0]
 	}
-	return &RowOf{Fields: values, T: rowType(fields)}
+	return b.ifPresent(r, &RowOf{Fields: values, T: rowType(fields), whole: types.QuoteIdentifier(r.name) + suffix})
+}
+
+// ifPresent is a value that is NULL where an outer join has no row of a relation.
+func (b *binder) ifPresent(r *relation, value Scalar) Scalar {
+	if !r.nullable || b.keep {
+		return value
+	}
+	return &Case{Whens: []When{{Condition: &IsNull{Argument: b.variable(r.witness()), Negated: true}, Result: value}}, T: value.Type()}
 }
 
 // rowType is the anonymous row type with some fields.
@@ -471,7 +494,7 @@ func (b *binder) star(s *space, e *parser.ColumnReference) ([]queryColumn, []*re
 	add := func(r *relation) {
 		for _, c := range r.columns {
 			if !c.hidden {
-				columns = append(columns, queryColumn{name: c.name, value: b.positionedVariable(c.value, r, e.Position), position: e.Position})
+				columns = append(columns, queryColumn{name: c.name, value: b.positionedVariable(s, c.value, r, c.name, e.Position), position: e.Position})
 				from = append(from, r)
 			}
 		}

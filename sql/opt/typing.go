@@ -64,6 +64,11 @@ func leftmost(e parser.Expression) parser.Position {
 // doesn't. Errors are those of literals.
 func (b *binder) coerce(s Scalar, to *types.T, context types.CastContext, at parser.Position) (result Scalar, ok bool, err error) {
 	from := s.Type()
+	if row, ok := s.(*RowOf); ok && to.IsNamedRow() && from.Name != to.Name {
+		if s, err = b.typeFields(row, to, context, at); err != nil {
+			return nil, false, err
+		}
+	}
 	if sameType(from, to) {
 		return s, true, nil
 	}
@@ -95,10 +100,6 @@ func (b *binder) coerce(s Scalar, to *types.T, context types.CastContext, at par
 			}
 			return b.coerce(p, to, context, at)
 		}
-	case *RowOf:
-		if to.OID == types.RecordOID {
-			return s, true, nil
-		}
 	case *ArrayOf:
 		if to.Family == types.ArrayFamily && to.Elem != nil && to.OID != types.Int2VectorOID && to.OID != types.OIDVectorOID {
 			if r, ok, err := b.coerceArray(x, to, context, at); ok || err != nil {
@@ -106,7 +107,7 @@ func (b *binder) coerce(s Scalar, to *types.T, context types.CastContext, at par
 			}
 		}
 	}
-	if to.OID == types.RecordOID && from.Family == types.TupleFamily {
+	if to.OID == types.RecordOID && !to.IsNamedRow() && from.Family == types.TupleFamily {
 		return s, true, nil
 	}
 	cast, found := types.FindCast(from, to, context)
@@ -114,6 +115,20 @@ func (b *binder) coerce(s Scalar, to *types.T, context types.CastContext, at par
 		return nil, false, nil
 	}
 	return b.fold(&Cast{Input: s, Cast: cast, Implicit: context != types.ExplicitCast, Position: b.at(at)}), true, nil
+}
+
+// typeFields gives those of a row that have no type the one that they are going to be cast to.
+func (b *binder) typeFields(row *RowOf, to *types.T, context types.CastContext, at parser.Position) (_ Scalar, err error) {
+	typed := *row
+	typed.Fields = slices.Clone(row.Fields)
+	for i, f := range row.Fields[:min(len(row.Fields), len(to.Fields))] {
+		if isUnknown(f) {
+			if typed.Fields[i], err = b.mustCoerce(f, to.Fields[i].Type, context, at); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return &typed, nil
 }
 
 // coerceArray converts the elements of ARRAY[…], so that their literals get a type.
@@ -138,7 +153,7 @@ func (b *binder) coerceArray(x *ArrayOf, to *types.T, context types.CastContext,
 
 // sameType reports whether a value of type from is one of to as it is.
 func sameType(from, to *types.T) bool {
-	return from == to || from.OID == to.OID && (to.Typmod == -1 || from.Typmod == to.Typmod) && from.CollatesLike(to)
+	return from == to || from.OID == to.OID && (to.Typmod == -1 || from.Typmod == to.Typmod) && from.CollatesLike(to) && (from.Name == to.Name || !to.IsNamedRow())
 }
 
 // literal gives an untyped literal its type: the type's input function reads it
@@ -358,6 +373,33 @@ func (b *binder) typeName(t *parser.TypeName) (*types.T, error) {
 		return nil, b.positioned(err, t.Position)
 	}
 	return r, nil
+}
+
+// castType is typeName for a cast, which may also name the row type of a table or a view: a record with
+// its columns. What is stored can't have one.
+func (b *binder) castType(n *parser.TypeName) (*types.T, error) {
+	t, err := b.typeName(n)
+	if pgerror.Code(err) != pgerror.FeatureNotSupported || b.keep || n.ArrayDepth+len(n.Modifiers) > 0 {
+		return t, err
+	}
+	name := parser.TableName{Name: n.Names[len(n.Names)-1], Schema: strings.Join(n.Names[:len(n.Names)-1], ".")}
+	var columns []catalog.Column
+	switch r, _ := b.resolve(name); r := r.(type) {
+	case *catalog.Table:
+		columns = r.Columns
+	case *catalog.View:
+		columns = r.Columns
+	default:
+		return nil, err
+	}
+	t = rowType(nil)
+	t.Name, t.SQLName = name.Name, types.QuoteIdentifier(name.Name)
+	for _, c := range columns {
+		if !c.Dropped && !c.Hidden && c.State == catalog.Public {
+			t.Fields = append(t.Fields, types.Field{Name: c.Name, Type: c.Type})
+		}
+	}
+	return t, nil
 }
 
 // ambiguousParameter is SQLSTATE 42P08.

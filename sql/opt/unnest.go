@@ -385,7 +385,7 @@ func (o *optimizer) joinQuantified(e *Subquery, query, input Node) (Scalar, Node
 //	aggregate of (input left join rows), grouped by the input's rows
 func (o *optimizer) joinAggregate(agg *Aggregate, value Scalar, input Node) (Scalar, Node, bool) {
 	inner, on, ok := o.pullUp(agg.Input, allRows)
-	if !ok || len(on) == 0 || queryMayFail(agg.Input) {
+	if !ok || len(on) == 0 || queryMayFail(agg.Input) || slices.ContainsFunc(agg.Aggregates, needsOwnGroup) {
 		return nil, nil, false
 	}
 	if grouped, on, ok := o.groupByCorrelation(inner, on); ok {
@@ -402,6 +402,12 @@ func (o *optimizer) joinAggregate(agg *Aggregate, value Scalar, input Node) (Sca
 		out.Aggregates = append(out.Aggregates, item)
 	}
 	return value, out, true
+}
+
+// needsOwnGroup reports whether an aggregate can't be computed for all outer rows at once: its direct
+// arguments may be of those, or it has a value for no rows that zeroCounts doesn't know.
+func needsOwnGroup(a AggregateItem) bool {
+	return a.Function.Hypothetical != nil || !columnsOf(a.Direct...).empty()
 }
 
 // groupByRow returns an Aggregate without aggregates whose groups are the matches of the input's rows,

@@ -133,7 +133,7 @@ func AppendKey(b []byte, t *types.T, d types.Datum, descending bool) ([]byte, er
 			b = append(b, arrayMarker)
 			for i, e := range d.Tuple().Elems {
 				var err error
-				if b, err = AppendKey(b, t.Fields[i].Type, e, false); err != nil {
+				if b, err = AppendKey(b, t.FieldType(d.Tuple(), i), e, false); err != nil {
 					return nil, err
 				}
 			}

@@ -129,7 +129,7 @@ func appendPayload(b []byte, t *types.T, d types.Datum) []byte {
 			if e.Null {
 				b = append(b, 0)
 			} else {
-				b = appendColumn(b, 1, t.Fields[i].Type, e)
+				b = appendColumn(b, 1, t.FieldType(d.Tuple(), i), e)
 			}
 		}
 		return b

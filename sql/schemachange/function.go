@@ -161,11 +161,6 @@ func (env *Env) functionType(ctx context.Context, n *parser.TypeName) (*types.T,
 		return nil, env.at(pgerror.Unsupported("%TYPE"), n.Position)
 	}
 	t, err := catalog.TypeNamed(ctx, env.Catalog, n.Names, integersOf(n.Modifiers), n.ArrayDepth)
-	if pgerror.Code(err) == pgerror.UndefinedObject && len(n.Names) == 1 && n.ArrayDepth == 0 {
-		if r, failed := env.Catalog.Relation(ctx, catalog.Name{Object: n.Names[0]}); failed == nil && r != nil {
-			err = pgerror.Unsupported("the row type of a table as a function's")
-		}
-	}
 	switch {
 	case err != nil:
 		return nil, env.at(err, n.Position)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/opt"
@@ -105,6 +106,15 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 		v.Columns = append(v.Columns, catalog.Column{ID: catalog.ColumnID(i + 1), Name: name, Type: t})
 	}
 	if v.Query, err = opt.DeparseQuery(env.planContext(ctx), s.Query, opt.StoredQuery); err != nil {
+		return nil, err
+	}
+	stored, err := viewQuery(v)
+	if err == nil {
+		_, err = opt.DeparseQuery(env.storedContext(ctx), stored, opt.StoredQuery)
+	}
+	if strings.HasPrefix(pgerror.Code(err), "42") {
+		return nil, pgerror.Unsupported("this query in a view").WithDetail("As it would be stored it can't be read: %v.", err)
+	} else if err != nil {
 		return nil, err
 	}
 	v.Check = s.Check

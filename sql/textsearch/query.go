@@ -200,7 +200,7 @@ func DecodeQuery(s string) Query {
 }
 
 func malformedQuery(what string) error {
-	return pgerror.New(pgerror.Internal, "invalid tsquery: "+what)
+	return pgerror.New(pgerror.InvalidBinaryRepresentation, "invalid tsquery: "+what)
 }
 
 // ReadQuery checks and reads the binary form.
@@ -211,7 +211,7 @@ func ReadQuery(s string) (Query, error) {
 	count := binary.BigEndian.Uint32([]byte(s[:4]))
 	r := queryReader{rest: s[4:]}
 	if count > uint32(len(s)) {
-		return nil, pgerror.New(pgerror.Internal, "invalid size of tsquery")
+		return nil, pgerror.New(pgerror.InvalidBinaryRepresentation, "invalid size of tsquery")
 	}
 	if count == 0 && r.rest == "" {
 		return nil, nil
@@ -260,7 +260,7 @@ func (r *queryReader) node(depth int) (*Node, error) {
 	case operatorWire:
 		return r.operator(Operator(detail), depth)
 	}
-	return nil, pgerror.Newf(pgerror.Internal, "unrecognized tsquery node type: %d", kind)
+	return nil, pgerror.Newf(pgerror.InvalidBinaryRepresentation, "unrecognized tsquery node type: %d", kind)
 }
 
 func (r *queryReader) operator(operator Operator, depth int) (*Node, error) {

@@ -146,13 +146,13 @@ func ReadVector(b string) (Vector, error) {
 	for _, l := range v {
 		switch {
 		case len(l.Word) > maxWord:
-			return nil, pgerror.New(pgerror.Internal, "invalid tsvector: lexeme too long")
+			return nil, pgerror.New(pgerror.InvalidBinaryRepresentation, "invalid tsvector: lexeme too long")
 		case len(l.Positions) > maxPositions+1:
-			return nil, pgerror.New(pgerror.Internal, "unexpected number of tsvector positions")
+			return nil, pgerror.New(pgerror.InvalidBinaryRepresentation, "unexpected number of tsvector positions")
 		}
 		for i := range l.Positions[min(1, len(l.Positions)):] {
 			if l.Positions[i+1].At() <= l.Positions[i].At() {
-				return nil, pgerror.New(pgerror.Internal, "position information is misordered")
+				return nil, pgerror.New(pgerror.InvalidBinaryRepresentation, "position information is misordered")
 			}
 		}
 	}

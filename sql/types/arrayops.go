@@ -27,7 +27,7 @@ func addElement(element *T, array, e Datum, front bool) (Datum, error) {
 	}
 	a := array.Array()
 	if len(a.Dims) != 1 {
-		return DNull, pgerror.New(pgerror.DatatypeMismatch, "argument must be empty or one-dimensional array")
+		return DNull, pgerror.New(pgerror.DataException, "argument must be empty or one-dimensional array")
 	}
 	r := &Array{Elem: element, Dims: []int32{a.Dims[0] + 1}, Bounds: a.Bounds, Elems: make([]Datum, 0, len(a.Elems)+1)}
 	if front {

@@ -299,12 +299,12 @@ func parseBinaryBase(t *T, b []byte) (Datum, error) {
 		return String(string(b)), nil
 	case JSONBOID:
 		if len(b) == 0 || b[0] != 1 {
-			return DNull, pgerror.New(pgerror.Internal, "unsupported jsonb version number")
+			return DNull, pgerror.New(pgerror.InvalidBinaryRepresentation, "unsupported jsonb version number")
 		}
 		b = b[1:]
 	case JSONPathOID:
 		if len(b) == 0 || b[0] != 1 {
-			return DNull, pgerror.New(pgerror.Internal, "unsupported jsonpath version number")
+			return DNull, pgerror.New(pgerror.InvalidBinaryRepresentation, "unsupported jsonpath version number")
 		}
 		b = b[1:]
 	case PointOID, LsegOID, PathOID, BoxOID, PolygonOID, LineOID, CircleOID:

@@ -77,7 +77,7 @@ func isVector(t *T) bool { return t.OID == Int2VectorOID || t.OID == OIDVectorOI
 // findPathway returns how values of from become values of to in the context,
 // modifiers aside.
 func findPathway(from, to *T, context CastContext) (pathway, castFact) {
-	if from.OID == to.OID {
+	if from.OID == to.OID && (to.OID != RecordOID || !to.IsNamedRow()) {
 		return relabelPathway, castFact{}
 	}
 	if fact, ok := casts[typePair{from.OID, to.OID}]; ok {

@@ -125,6 +125,17 @@ func All() []*T { return typeOrder }
 // IsPseudo reports whether t is a pseudo-type, which no column can have.
 func (t *T) IsPseudo() bool { return t.Category == 'P' || t.OID == UnknownOID }
 
+// IsNamedRow reports whether t is a composite type, or the record of a relation that a cast names.
+func (t *T) IsNamedRow() bool { return t.Family == TupleFamily && t.Name != "record" }
+
+// FieldType is that of a field of a row of type t, which may not know its fields.
+func (t *T) FieldType(row *Tuple, i int) *T {
+	if t.OID == RecordOID {
+		return row.Types[i]
+	}
+	return t.Fields[i].Type
+}
+
 // Delimiter is what separates values of t in the text form of an array.
 func (t *T) Delimiter() byte {
 	if t.OID == BoxOID {

@@ -1,6 +1,8 @@
 package types
 
 import (
+	"bytes"
+	"cmp"
 	"math"
 	"math/bits"
 	"strings"
@@ -124,6 +126,9 @@ func compareArrays(t *T, a, b *Array) int {
 
 func compareRows(a, b *Tuple) int {
 	for i := range min(len(a.Elems), len(b.Elems)) {
+		if x, y := a.Types[i], b.Types[i]; x.OID != y.OID && !a.Elems[i].Null && !b.Elems[i].Null && (max(x.Family, y.Family) > BytesFamily || !x.IsEqualByBytes() || !y.IsEqualByBytes()) {
+			return cmp.Compare(x.OID, y.OID) // records of different shapes
+		}
 		if c := compareNullable(a.Types[i], a.Elems[i], b.Elems[i]); c != 0 {
 			return c
 		}
@@ -338,7 +343,13 @@ func defineComparisons() {
 			return Bool(c.holds(compareRows(a[0].Tuple(), a[1].Tuple()))), nil
 		}
 		define("record_"+c.suffix, compare)
-		define("record_image_"+c.suffix, compare)
+		define("record_image_"+c.suffix, func(_ *Context, a []Datum) (Datum, error) {
+			x, y := a[0].Tuple(), a[1].Tuple()
+			if err := comparableRows(x, y); err != nil {
+				return DNull, err
+			}
+			return Bool(c.holds(cmp.Or(compareRows(x, y), bytes.Compare(appendRow(nil, nil, x), appendRow(nil, nil, y))))), nil
+		})
 	}
 	for _, c := range comparisons {
 		define("array_"+c.suffix, func(_ *Context, a []Datum) (Datum, error) {

@@ -279,7 +279,10 @@ func clock(s string, minutesSeconds bool) (hour, minute, second int, micros int6
 	}
 	var values [3]int
 	for i, p := range parts {
-		if values[i], err = atoi(p); err != nil {
+		if values[i], err = atoi(p); err == errFieldOverflow && i == 0 && len(p) <= 10 {
+			values[i], err = strconv.Atoi(p) // an interval has up to 2,562,047,788 hours
+		}
+		if err != nil {
 			return 0, 0, 0, 0, err
 		}
 	}

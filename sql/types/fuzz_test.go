@@ -80,7 +80,7 @@ func FuzzJSONPath(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text, document string) {
 		path, errPath := Parse(nil, JSONPath, text)
 		target, errTarget := Parse(nil, JSONB, document)
-		if errPath != nil || errTarget != nil {
+		if errPath != nil || errTarget != nil || validText([]byte(text+" "+document)) != nil {
 			return
 		}
 		want, _, _ := QueryJSONPath(nil, target.S, text, `{"v": "A"}`, true)

@@ -2,17 +2,20 @@ package types
 
 import (
 	_ "embed"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
+
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 //go:embed facts/inputoutput.tsv
 var inputOutputFacts string
 
-// InputOutputFunction is a function by which PostgreSQL reads or writes values of a type.
-// Clients ask for them by name, to tell arrays from other types; nobody calls them.
-type InputOutputFunction struct {
+// inputOutputFunction is a function by which PostgreSQL reads or writes values of a type.
+// Clients ask for them by name, to tell arrays from other types.
+type inputOutputFunction struct {
 	OID        OID
 	Name       string
 	Arguments  []OID
@@ -26,25 +29,24 @@ type InputOutput struct {
 }
 
 type inputOutput struct {
-	functions []InputOutputFunction
+	functions []inputOutputFunction
 	byName    map[string]OID
-	names     map[OID]string
 	byType    map[OID]InputOutput
 }
 
 var readInputOutput = sync.OnceValue(func() *inputOutput {
-	x := &inputOutput{byName: map[string]OID{}, names: map[OID]string{}, byType: map[OID]InputOutput{}}
+	x := &inputOutput{byName: map[string]OID{}, byType: map[OID]InputOutput{}}
 	for line := range strings.Lines(inputOutputFacts) {
 		c := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
 		if c[0] == "type" {
 			x.byType[oidOf(c[1])] = InputOutput{oidOf(c[2]), oidOf(c[3]), oidOf(c[4]), oidOf(c[5]), oidOf(c[6]), oidOf(c[7])}
 			continue
 		}
-		f := InputOutputFunction{OID: oidOf(c[1]), Name: c[2], Return: oidOf(c[4]), Volatility: c[5][0]}
+		f := inputOutputFunction{OID: oidOf(c[1]), Name: c[2], Return: oidOf(c[4]), Volatility: c[5][0]}
 		for argument := range strings.FieldsSeq(c[3]) {
 			f.Arguments = append(f.Arguments, oidOf(argument))
 		}
-		x.functions, x.byName[f.Name], x.names[f.OID] = append(x.functions, f), f.OID, f.Name
+		x.functions, x.byName[f.Name] = append(x.functions, f), f.OID
 	}
 	return x
 })
@@ -58,8 +60,35 @@ func oidOf(text string) OID {
 	return OID(n)
 }
 
-// InputOutputFunctions returns the functions of all types.
-func InputOutputFunctions() []InputOutputFunction { return readInputOutput().functions }
+// registerInputOutput makes the functions of all types known that are there.
+func registerInputOutput() {
+	for _, f := range readInputOutput().functions {
+		o := Overload{OID: f.OID, Name: f.Name, Return: builtins[f.Return], Volatility: f.Volatility}
+		for _, oid := range f.Arguments {
+			o.Args = append(o.Args, builtins[oid])
+		}
+		if o.Return != nil && !slices.Contains(o.Args, nil) {
+			o.Bind = f.bind
+			Register(o)
+		}
+	}
+}
+
+// bind tells what the function does by the end of its name.
+func (f inputOutputFunction) bind(args []*T, ret *T) EvalFunc {
+	return func(ctx *Context, a []Datum) (Datum, error) {
+		switch {
+		case strings.Contains(f.Name, "typmod") || strings.HasSuffix(f.Name, "recv") || len(a) == 3 && a[2].I >= 0:
+			return DNull, pgerror.Unsupported("this call of " + f.Name)
+		case strings.HasSuffix(f.Name, "out"):
+			return String(args[0].Text(ctx, a[0])), nil
+		case strings.HasSuffix(f.Name, "send"):
+			b, err := AppendBinary(nil, args[0], a[0])
+			return String(string(b)), err
+		}
+		return Parse(ctx, ret, a[0].S)
+	}
+}
 
 // InputOutput returns the type's own functions.
 func (t *T) InputOutput() InputOutput {

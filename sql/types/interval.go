@@ -264,6 +264,9 @@ func (s *intervalSum) addClock(text string, rangeFields int32, negative bool) er
 		return err
 	}
 	total := int64(hour)*3600e6 + int64(minute)*60e6 + int64(second)*1e6 + micros
+	if hour > math.MaxInt64/3_600_000_000 || total < 0 {
+		return errFieldOverflow
+	}
 	if negative {
 		total = -total
 	}

@@ -133,9 +133,6 @@ func parseRegproc(t *T, text string) (Datum, error) {
 			}
 		}
 	}
-	if oid := readInputOutput().byName[plain]; len(found) == 0 && ok && t.OID == RegprocOID && oid != 0 {
-		return Int(int64(oid)), nil
-	}
 	switch {
 	case len(found) == 0:
 		return DNull, pgerror.Newf(pgerror.UndefinedFunction, "function \"%s\" does not exist", text)
@@ -182,9 +179,6 @@ func appendReg(b []byte, ctx *Context, t *T, d Datum) []byte {
 	case RegprocOID, RegprocedureOID:
 		if o, ok := functionsByOID[oid]; ok {
 			return appendSignature(append(b, QuoteIdentifier(o.Name)...), o, t.OID == RegprocedureOID, false)
-		}
-		if name, ok := readInputOutput().names[oid]; ok && t.OID == RegprocOID {
-			return append(b, name...)
 		}
 	case RegcollationOID:
 		for _, c := range append([]*Collation{nil}, Collations()...) {

@@ -431,11 +431,18 @@ func UnifyTypes(context string, ts []*T) (*T, error) {
 	if slices.ContainsFunc(ts, func(u *T) bool { return u.Domain != t.Domain }) {
 		t = t.WithDomain(0)
 	}
+	if t.OID == RecordOID && slices.ContainsFunc(ts, func(u *T) bool { return u.OID != UnknownOID && !sameShape(t, u) }) {
+		t = Record
+	}
 	collated, err := commonCollation(ts)
 	if err != nil {
 		return nil, err
 	}
 	return t.CollatedAs(collated), nil
+}
+
+func sameShape(t, u *T) bool {
+	return slices.EqualFunc(t.Fields, u.Fields, func(f, g Field) bool { return f.Type.OID == g.Type.OID && sameShape(f.Type, g.Type) })
 }
 
 func commonType(context string, ts []*T) (*T, error) {

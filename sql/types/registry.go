@@ -105,6 +105,7 @@ func init() {
 	defineTrigrams()
 	defineVectors()
 	defineXML()
+	registerInputOutput()
 	registerFacts()
 }
 

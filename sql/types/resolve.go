@@ -1,6 +1,7 @@
 package types
 
 import (
+	_ "embed"
 	"slices"
 	"strings"
 	"sync"
@@ -13,6 +14,11 @@ import (
 // candidates of the name → those whose types the arguments can become
 // implicitly → most exact matches → most preferred types → the category of
 // untyped literals → all of one type.
+
+// functionNames are those of all of PostgreSQL's functions, one a line.
+//
+//go:embed facts/functionnames.tsv
+var functionNames string
 
 // candidate is an overload with its parameters laid out for a call.
 type candidate struct {
@@ -28,7 +34,7 @@ type candidate struct {
 // argNames are their names in named notation, "" for those without (nil: none
 // has one); variadic tells of VARIADIC before the last. A call with one argument
 // whose name is a type's may be a cast. Errors: 42883 where there is no such
-// function, 42725 where several would do.
+// function, 0A000 where only PostgreSQL has it, 42725 where several would do.
 func ResolveFunction(name string, args []*T, argNames []string, variadic bool) (*Bound, error) {
 	return ResolveAmong(functionsByName[name], name, args, argNames, variadic)
 }
@@ -55,6 +61,9 @@ func ResolveAmong(functions []*Overload, name string, args []*T, argNames []stri
 	signature := func() string { return name + "(" + ArgumentList(args, argNames) + ")" }
 	switch len(matching) {
 	case 0:
+		if len(functions) == 0 && typesByName[name] == nil && strings.Contains(functionNames, "\n"+name+"\n") {
+			return nil, pgerror.Unsupported("function " + name)
+		}
 		return nil, pgerror.Newf(pgerror.UndefinedFunction, "function %s does not exist", signature()).
 			WithHint("No function matches the given name and argument types. You might need to add explicit type casts.")
 	case 1:

@@ -69,7 +69,7 @@ func TextSearchConfigurationOf(d Datum) (*textsearch.Configuration, error) {
 			return c, nil
 		}
 	}
-	return nil, pgerror.Newf(pgerror.Internal, "cache lookup failed for text search configuration %d", d.I)
+	return nil, pgerror.Newf(pgerror.UndefinedObject, "text search configuration %d does not exist", d.I)
 }
 
 // textSearchNames are the names of configurations or of dictionaries, by their OIDs.

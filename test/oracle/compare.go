@@ -10,6 +10,9 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
+// firstUserOID is where the types of users begin, which each server numbers in its own way.
+const firstUserOID = 16384
+
 // Outcome is what a server made of a statement, as a client sees it.
 type Outcome struct {
 	Columns []string // name and type
@@ -28,7 +31,7 @@ func Execute(ctx context.Context, conn *pgconn.PgConn, sql string) (Outcome, err
 		reader := results.ResultReader()
 		o = Outcome{}
 		for _, f := range reader.FieldDescriptions() {
-			o.Columns = append(o.Columns, fmt.Sprintf("%s:%d:%d", f.Name, f.DataTypeOID, f.TypeModifier))
+			o.Columns = append(o.Columns, fmt.Sprintf("%s:%d:%d", f.Name, min(f.DataTypeOID, firstUserOID), f.TypeModifier))
 		}
 		for reader.NextRow() {
 			row := make([]string, len(reader.Values()))

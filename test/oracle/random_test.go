@@ -1,14 +1,11 @@
 package oracle_test
 
 import (
-	"context"
 	"flag"
 	"math/rand/v2"
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/oracle"
@@ -22,24 +19,11 @@ var (
 // TestRandomQueries runs random queries over random schemas on both servers: they must have the same
 // rows, or fail both.
 func TestRandomQueries(t *testing.T) {
-	ctx := context.Background()
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
-	var servers []*pgconn.PgConn
-	for _, url := range []string{oracle.StartPostgres(t), node.URL()} {
-		conn, err := pgconn.Connect(ctx, inDatabase(t, url, "random"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer conn.Close(ctx)
-		servers = append(servers, conn)
-	}
+	both := onBoth(t, [2]string{oracle.StartPostgres(t), node.URL()}, "random")
 	run := func(sql string) [2]oracle.Outcome {
-		var out [2]oracle.Outcome
-		for i, conn := range servers {
-			var err error
-			if out[i], err = oracle.Execute(ctx, conn, sql); err != nil {
-				t.Fatalf("%s: %v", sql, err)
-			}
+		out := both(sql)
+		for i := range out {
 			for _, row := range out[i].Rows {
 				for j, v := range row {
 					// Which of the equal numerics 2 and 2.0 stands for both is open.

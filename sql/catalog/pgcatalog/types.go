@@ -179,15 +179,6 @@ func procedureRows(s *systemtable.Scan) error {
 			char(f.Volatility), char('s'), types.Int(int64(len(f.Args))), types.Int(int64(len(f.Defaults))), systemtable.OID(f.Return.OID),
 			systemtable.Integers(types.OIDVector, arguments), names, types.String(f.Name))
 	}
-	missing := func(oid types.OID) bool { _, ok := types.ByOID(oid); return !ok }
-	for _, f := range types.InputOutputFunctions() {
-		if missing(f.Return) || slices.ContainsFunc(f.Arguments, missing) {
-			continue
-		}
-		s.Emit(systemtable.OID(f.OID), types.String(f.Name), systemtable.ID(catalog.PgCatalogSchemaID), systemtable.ID(catalog.BootstrapSuperuserID), types.Int(internalLanguage),
-			types.Float(1), types.Float(0), types.Int(0), char('f'), types.Bool(true), types.Bool(false), char(f.Volatility), char('s'), types.Int(int64(len(f.Arguments))), types.Int(0),
-			systemtable.OID(f.Return), systemtable.Integers(types.OIDVector, f.Arguments), types.DNull, types.String(f.Name))
-	}
 	return sqlFunctionRows(s)
 }
 

@@ -72,7 +72,7 @@ func (c *arrayCollection) Add(_ *types.Context, a []types.Datum) error {
 	}
 	same := len(c.dims) == len(array.Dims)
 	for i := 0; same && i < len(c.dims); i++ {
-		same = c.dims[i] == array.Dims[i]
+		same = c.dims[i] == array.Dims[i] && c.bounds[i] == array.Bounds[i]
 	}
 	if !same {
 		return pgerror.New(pgerror.ArraySubscriptError, "cannot accumulate arrays of different dimensionality")

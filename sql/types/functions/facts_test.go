@@ -2,6 +2,7 @@ package functions
 
 import (
 	"flag"
+	"maps"
 	"os"
 	"sort"
 	"strings"
@@ -20,8 +21,10 @@ func TestFacts(t *testing.T) {
 			t.Fatal(err)
 		}
 		var kept strings.Builder
-		for _, f := range parseFacts(string(all)) {
-			if implementations[f.signature()] != nil {
+		wanted := maps.Clone(implementations)
+		for _, f := range parseFacts(string(all) + facts) { // those of extensions and Cairn's own stay
+			if wanted[f.signature()] != nil {
+				delete(wanted, f.signature())
 				kept.WriteString(f.line + "\n")
 			}
 		}

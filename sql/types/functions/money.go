@@ -11,7 +11,8 @@ func defineMoney(d definitions) {
 		return types.String(amountInWords(a[0].I)), nil
 	})
 	d.aggregate("sum(money)", always(func() types.Accumulator {
-		return &fold{combine: func(_ *types.Context, a, b types.Datum) (types.Datum, error) { return types.Int(a.I + b.I), nil }}
+		add := types.Functions("cash_pl")[0].Eval
+		return &fold{combine: func(ctx *types.Context, a, b types.Datum) (types.Datum, error) { return add(ctx, []types.Datum{a, b}) }}
 	}))
 }
 

@@ -13,7 +13,7 @@ import (
 )
 
 // numberPatterns are the patterns of numbers, the longer ones first.
-var numberPatterns = []string{"EEEE", "FM", "MI", "PL", "PR", "RN", "SG", "SP", "TH", ",", ".", "0", "9", "B", "C", "D", "E", "G", "L", "S", "V"}
+var numberPatterns = []string{"EEEE", "FM", "MI", "PL", "PR", "RN", "SG", "SP", "TH", ",", ".", "0", "9", "B", "C", "D", "G", "L", "S", "V"}
 
 // numberFormat is a parsed format with what its patterns say of the number.
 type numberFormat struct {

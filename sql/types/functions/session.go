@@ -1,6 +1,7 @@
 package functions
 
 import (
+	"net/netip"
 	"strconv"
 	"strings"
 
@@ -144,18 +145,21 @@ func defineConnection(d definitions) {
 	d.session("pg_backend_pid()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 		return types.Int(int64(s.BackendPID())), nil
 	})
-	port := func(p uint16, known bool) (types.Datum, error) {
-		if !known {
-			return types.DNull, nil
-		}
-		return types.Int(int64(p)), nil
+	for end, of := range map[string]func(types.SessionFunctions) netip.AddrPort{"client": types.SessionFunctions.ClientAddress, "server": types.SessionFunctions.ServerAddress} {
+		d.session("inet_"+end+"_port()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+			if !of(s).IsValid() {
+				return types.DNull, nil
+			}
+			return types.Int(int64(of(s).Port())), nil
+		})
+		d.session("inet_"+end+"_addr()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+			if !of(s).IsValid() {
+				return types.DNull, nil
+			}
+			address := of(s).Addr().Unmap()
+			return types.Network{Prefix: netip.PrefixFrom(address, address.BitLen())}.Datum(), nil
+		})
 	}
-	d.session("inet_client_port()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
-		return port(s.ClientAddress().Port(), s.ClientAddress().IsValid())
-	})
-	d.session("inet_server_port()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
-		return port(s.ServerAddress().Port(), s.ServerAddress().IsValid())
-	})
 	d.session("pg_cancel_backend(int4)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 		found, err := s.CancelBackend(ctx.Ctx, int32(a[0].I))
 		return backendAnswer(s, a[0].I, found, err)

@@ -176,7 +176,7 @@ func defineTSVectors(d definitions) {
 			if a[0].S != "" {
 				code = int(a[0].S[0])
 			}
-			return nil, pgerror.Newf(pgerror.Internal, "unrecognized weight: %d", code)
+			return nil, pgerror.Newf(pgerror.InvalidParameterValue, "unrecognized weight: %d", code)
 		}
 		if len(a) == 1 {
 			return v.WithWeight(weight, nil), nil
@@ -394,7 +394,7 @@ func defineTokens(d definitions) {
 		case a.S != "" && strings.TrimPrefix(a.S, "pg_catalog.") != "default":
 			return pgerror.Newf(pgerror.UndefinedObject, "text search parser \"%s\" does not exist", a.S)
 		case a.S == "" && a.I != defaultParser:
-			return pgerror.Newf(pgerror.Internal, "cache lookup failed for text search parser %d", a.I)
+			return pgerror.Newf(pgerror.UndefinedObject, "text search parser %d does not exist", a.I)
 		}
 		return nil
 	}
@@ -420,7 +420,7 @@ func defineTokens(d definitions) {
 				return lexemeArray(dictionary, a[1].S), nil
 			}
 		}
-		return types.DNull, pgerror.Newf(pgerror.Internal, "cache lookup failed for text search dictionary %d", a[0].I)
+		return types.DNull, pgerror.Newf(pgerror.UndefinedObject, "text search dictionary %d does not exist", a[0].I)
 	})
 	d.rows("ts_debug(regconfig,text)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
 		c, err := types.TextSearchConfigurationOf(a[0])

@@ -138,8 +138,12 @@ func defineTruncation(d definitions) {
 		if micros <= 0 {
 			return types.DNull, pgerror.New(pgerror.DatetimeFieldOverflow, "stride must be greater than zero")
 		}
+		if (a[1].I-a[2].I < 0) != (a[1].I < a[2].I) {
+			return types.DNull, pgerror.New(pgerror.DatetimeFieldOverflow, "interval out of range")
+		}
 		_, rest := floorDivide(a[1].I-a[2].I, micros)
-		return types.Int(a[1].I - rest), nil
+		binned, err := checkTimestamp(a[1].I - rest)
+		return types.Int(binned), err
 	}
 	d.scalar("date_bin(interval,timestamp,timestamp)", bin)
 	d.scalar("date_bin(interval,timestamptz,timestamptz)", bin)
