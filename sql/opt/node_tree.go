@@ -160,6 +160,16 @@ func mapNode(n Node, input func(Node) Node, f func(Scalar) Scalar) Node {
 			c.Left, c.Right, c.On = l, r, on
 			return &c
 		}
+	case *joinGroup:
+		inputs := make([]Node, len(x.inputs))
+		for i, in := range x.inputs {
+			inputs[i] = input(in)
+		}
+		if on, ok := mapList(x.on, f); ok || !slices.Equal(inputs, x.inputs) {
+			c := *x
+			c.inputs, c.on = inputs, on
+			return &c
+		}
 	case *Aggregate:
 		in := input(x.Input)
 		changed := false

@@ -23,13 +23,17 @@ func Parse(text string) ([]parser.Statement, error) {
 	if i := strings.IndexByte(text, 0); i >= 0 {
 		return nil, pgerror.New(pgerror.CharacterNotInRepertoire, `invalid byte sequence for encoding "UTF8": 0x00`)
 	}
+	statements, err := parseGrammar(text)
+	if pgerror.Code(err) != pgerror.Syntax { // as all of Cairn's own syntax is to the grammar
+		return statements, err
+	}
 	if s, ok, err := parseAsOf(text); ok || err != nil {
 		return s, err
 	}
 	if s, ok, err := parseExtension(text); ok || err != nil {
 		return s, err
 	}
-	return parseGrammar(text)
+	return nil, err
 }
 
 // parseGrammar parses a text of PostgreSQL's own statements.
