@@ -17,7 +17,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// TestPlans runs the scripts of testdata: SQL in, the plan out as EXPLAIN prints
+// TestPlans runs the scripts of testdata/plans: SQL in, the plan out as EXPLAIN prints
 // it, or the error with its position.
 //
 //	define                   CREATE TABLE, CREATE INDEX, CREATE VIEW
@@ -30,7 +30,7 @@ import (
 //	deparse [view]           a query as pg_get_viewdef prints it
 //	expression [table=t]     an expression as the catalog stores and psql shows it
 func TestPlans(t *testing.T) {
-	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
+	datadriven.Walk(t, "testdata/plans", func(t *testing.T, path string) {
 		c := newTestCatalog()
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			out, err := runCommand(c, d)
