@@ -298,7 +298,6 @@ func TestIndexBuiltBesideWriters(t *testing.T) {
 					return
 				default:
 				}
-				time.Sleep(time.Millisecond) // who never rests keeps the unique index from its end
 				k, v := random.IntN(rows)+1, random.IntN(10007)
 				statement := fmt.Sprintf("update t set v = %d where k = %d", v, k)
 				switch random.IntN(4) {

@@ -122,7 +122,11 @@ func TestAHeldJobRunsWhenItIsReleasedOrItsProcessDies(t *testing.T) {
 		t.Errorf("job %d was run, want %d", got.id, released)
 	}
 	first.Close()
-	if got := <-p.runs; got.id != kept || got.process != 2 {
+	got := <-p.runs
+	if got.id == released { // once more: its process died before it could note the end
+		got = <-p.runs
+	}
+	if got.id != kept || got.process != 2 {
 		t.Errorf("process %d ran job %d, want 2 and %d", got.process, got.id, kept)
 	}
 }

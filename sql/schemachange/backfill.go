@@ -76,7 +76,14 @@ func (b *build) run(ctx context.Context) error {
 	}
 	for !s.done() {
 		var next []byte
+		tried := false
 		work := func(ctx context.Context, t *txn.Txn) error {
+			// A chunk fails if any of its rows is written meanwhile, which beside busy
+			// writers happens to a large one every time.
+			if tried {
+				s.limit = max(s.limit/2, 1)
+			}
+			tried = true
 			rows, n, err := s.chunk(ctx, t)
 			if err != nil {
 				return err
@@ -95,6 +102,7 @@ func (b *build) run(ctx context.Context) error {
 			return err
 		}
 		s.advance(next)
+		s.limit = min(s.limit+s.limit/8+1, chunkRows)
 	}
 	return nil
 }

@@ -32,12 +32,13 @@ type rowScanner struct {
 	values  []types.Datum // of the last chunk
 	next    []byte        // where the next chunk begins; nil at the end
 	end     []byte
+	limit   int64 // of a chunk's rows
 }
 
 // newRowScanner returns a scanner whose rows have the columns for which wanted holds;
 // nil: all.
 func newRowScanner(t *catalog.Table, wanted func(catalog.ColumnID) bool) (*rowScanner, error) {
-	s := &rowScanner{table: t}
+	s := &rowScanner{table: t, limit: chunkRows}
 	for _, c := range t.StoredColumns() {
 		if wanted == nil || wanted(c.ID) {
 			s.wanted = append(s.wanted, c.ID)
@@ -58,7 +59,7 @@ func newRowScanner(t *catalog.Table, wanted func(catalog.ColumnID) bool) (*rowSc
 func (s *rowScanner) fetch(ctx context.Context, t *txn.Txn, buffer *kvpb.Buffer) (rows []kvpb.KeyValue, next []byte, err error) {
 	responses, err := t.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: s.next, EndKey: s.end, Buffer: buffer}},
-		MaxKeys:  chunkRows, TargetBytes: chunkBytes,
+		MaxKeys:  s.limit, TargetBytes: chunkBytes,
 	})
 	if err != nil {
 		return nil, nil, err
