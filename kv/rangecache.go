@@ -3,9 +3,8 @@ package kv
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 	"sync"
-
-	"github.com/tidwall/btree"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 )
@@ -13,71 +12,66 @@ import (
 // cachedRange is what the router knows of a range. It is immutable; news
 // replace it.
 type cachedRange struct {
+	start       keyHead // of descriptor.Start
 	descriptor  kvpb.RangeDescriptor
 	leaseholder kvpb.ReplicaDescriptor // zero: unknown
 }
 
+// keyHead is the first bytes of a key, filled up with zeroes. Where the heads of two keys
+// differ they are in the keys' order.
+type keyHead struct{ high, low uint64 }
+
+func headOf(key []byte) keyHead {
+	var head [16]byte
+	copy(head[:], key)
+	return keyHead{binary.BigEndian.Uint64(head[:]), binary.BigEndian.Uint64(head[8:])}
+}
+
+func (h keyHead) less(o keyHead) bool { return h.high < o.high || h.high == o.high && h.low < o.low }
+
 // rangeCache knows ranges by their keys, none overlapping another. All of it
 // is a hint: the replica that is asked knows better, and says so. It is safe
 // for concurrent use.
+//
+// With thousands of ranges a look-up costs what it reads of memory that no cache of the
+// processor has. So they lie in sorted arrays, which news have to move, and not in a tree.
 type rangeCache struct {
 	mu     sync.RWMutex
-	ranges *btree.BTreeG[cacheEntry] // guarded by mu; by end key
+	ranges []*cachedRange // guarded by mu; by their keys
+	ends   []keyHead      // guarded by mu; of the ranges' ends
 }
 
-// cacheEntry is a range in the tree. Most comparisons are decided by head, the first bytes of end,
-// without a look at other memory.
-type cacheEntry struct {
-	head  [2]uint64
-	end   []byte
-	known *cachedRange
-}
-
-// endingAt returns an entry to search by.
-func endingAt(key []byte) cacheEntry {
-	var head [16]byte
-	copy(head[:], key)
-	return cacheEntry{head: [2]uint64{binary.BigEndian.Uint64(head[:]), binary.BigEndian.Uint64(head[8:])}, end: key}
-}
-
-func (r *cachedRange) entry() cacheEntry {
-	e := endingAt(r.descriptor.End)
-	e.known = r
-	return e
-}
-
-func newRangeCache() *rangeCache {
-	return &rangeCache{ranges: btree.NewBTreeGOptions(func(a, b cacheEntry) bool {
-		for i := range a.head {
-			if a.head[i] != b.head[i] {
-				return a.head[i] < b.head[i]
-			}
+// afterLocked returns the place of the first range that ends after key.
+func (c *rangeCache) afterLocked(key []byte, head keyHead) int {
+	low, high := 0, len(c.ends)
+	for low < high {
+		middle := (low + high) / 2
+		if end := c.ends[middle]; head.less(end) || head == end && bytes.Compare(key, c.ranges[middle].descriptor.End) < 0 {
+			high = middle
+		} else {
+			low = middle + 1
 		}
-		return bytes.Compare(a.end, b.end) < 0
-	}, btree.Options{NoLocks: true, Degree: 8})}
+	}
+	return low
 }
 
 // lookup returns the range that holds key, nil if none is known.
 func (c *rangeCache) lookup(key []byte) *cachedRange {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	return c.lookupLocked(key)
+	_, found := c.lookupLocked(key)
+	return found
 }
 
-func (c *rangeCache) lookupLocked(key []byte) *cachedRange {
-	var found *cachedRange
-	from := endingAt(key)
-	c.ranges.Ascend(from, func(e cacheEntry) bool {
-		if e.head == from.head && bytes.Equal(e.end, key) {
-			return true // ends before key
-		}
-		found = e.known
-		return false
-	})
-	if found == nil || bytes.Compare(key, found.descriptor.Start) < 0 {
-		return nil
+func (c *rangeCache) lookupLocked(key []byte) (place int, found *cachedRange) {
+	head := headOf(key)
+	if place = c.afterLocked(key, head); place == len(c.ranges) {
+		return place, nil
 	}
-	return found
+	if r := c.ranges[place]; r.start.less(head) || bytes.Compare(r.descriptor.Start, key) <= 0 {
+		return place, r
+	}
+	return place, nil
 }
 
 // insert takes in news and returns what is known of the range afterwards; nil
@@ -90,34 +84,19 @@ func (c *rangeCache) insert(info kvpb.RangeInfo) *cachedRange {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	fresh := &cachedRange{descriptor: *d, leaseholder: info.Leaseholder}
-	var overlapping []*cachedRange
-	obsolete := false
-	c.ranges.Ascend(endingAt(d.Start), func(e cacheEntry) bool {
-		r := e.known
-		if bytes.Equal(r.descriptor.End, d.Start) {
-			return true
-		}
-		if bytes.Compare(r.descriptor.Start, d.End) >= 0 {
-			return false
-		}
-		overlapping = append(overlapping, r)
-		if r.descriptor.Range == d.Range && r.descriptor.Generation == d.Generation {
+	fresh := &cachedRange{start: headOf(d.Start), descriptor: *d, leaseholder: info.Leaseholder}
+	from := c.afterLocked(d.Start, fresh.start)
+	to := from
+	for ; to < len(c.ranges) && bytes.Compare(c.ranges[to].descriptor.Start, d.End) < 0; to++ {
+		if r := c.ranges[to]; r.descriptor.Range == d.Range && r.descriptor.Generation == d.Generation {
 			if fresh.leaseholder == (kvpb.ReplicaDescriptor{}) {
 				fresh.leaseholder = r.leaseholder
 			}
 		} else if r.descriptor.Generation >= d.Generation {
-			obsolete = true
+			return nil
 		}
-		return !obsolete
-	})
-	if obsolete {
-		return nil
 	}
-	for _, r := range overlapping {
-		c.ranges.Delete(r.entry())
-	}
-	c.ranges.Set(fresh.entry())
+	c.ranges, c.ends = slices.Replace(c.ranges, from, to, fresh), slices.Replace(c.ends, from, to, headOf(d.End))
 	return fresh
 }
 
@@ -125,8 +104,8 @@ func (c *rangeCache) insert(info kvpb.RangeInfo) *cachedRange {
 func (c *rangeCache) evict(r *cachedRange) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if now, ok := c.ranges.Get(r.entry()); ok && now.known == r {
-		c.ranges.Delete(r.entry())
+	if i, now := c.lookupLocked(r.descriptor.Start); now == r {
+		c.ranges, c.ends = slices.Delete(c.ranges, i, i+1), slices.Delete(c.ends, i, i+1)
 	}
 }
 
@@ -135,15 +114,12 @@ func (c *rangeCache) evict(r *cachedRange) {
 func (c *rangeCache) setLeaseholder(r *cachedRange, leaseholder kvpb.ReplicaDescriptor) *cachedRange {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	e, ok := c.ranges.Get(r.entry())
-	now := e.known
-	if !ok || now.descriptor.Range != r.descriptor.Range || now.descriptor.Generation != r.descriptor.Generation {
+	i, now := c.lookupLocked(r.descriptor.Start)
+	if now == nil || now.descriptor.Range != r.descriptor.Range || now.descriptor.Generation != r.descriptor.Generation {
 		return r
 	}
-	if now.leaseholder == leaseholder {
-		return now
+	if now.leaseholder != leaseholder {
+		c.ranges[i] = &cachedRange{start: now.start, descriptor: now.descriptor, leaseholder: leaseholder}
 	}
-	fresh := &cachedRange{descriptor: now.descriptor, leaseholder: leaseholder}
-	c.ranges.Set(fresh.entry())
-	return fresh
+	return c.ranges[i]
 }

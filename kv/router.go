@@ -65,7 +65,7 @@ func NewRouter(c RouterConfig) *Router {
 	if c.Patience == 0 {
 		c.Patience = 30 * time.Second
 	}
-	r := &Router{config: c, cache: newRangeCache()}
+	r := &Router{config: c, cache: &rangeCache{}}
 	if c.Local != nil {
 		r.SetLocal(c.Local)
 	}

@@ -407,7 +407,7 @@ func TestOutdatedNewsLeaveTime(t *testing.T) {
 }
 
 func TestCacheKeepsTheNewest(t *testing.T) {
-	c := newRangeCache()
+	c := &rangeCache{}
 	info := func(id kvpb.RangeID, start, end string, generation int64) kvpb.RangeInfo {
 		return kvpb.RangeInfo{Descriptor: kvpb.RangeDescriptor{Range: id, Start: []byte(start), End: []byte(end), Generation: generation, Replicas: make([]kvpb.ReplicaDescriptor, 1)}}
 	}

@@ -34,7 +34,9 @@ func (a *appendRequest) isEmpty() bool {
 // promises, written at once. How far the log is committed is not: whoever leads finds it
 // out again. It goes along with the next entries, so that a commit costs one fsync, not a
 // second one for having happened. But that the replicas have changed is written at once: who
-// forgets it waits for the votes of the former ones, which may never come.
+// forgets it waits for the votes of the former ones, which may never come. A range's only
+// replica has nobody to wait for, and commits its whole log when it starts: it writes
+// promises only.
 type hardState struct {
 	last   *raftpb.HardState // as raft told it last; nil: not yet
 	unsaid bool              // last has not been handed to the log writer
@@ -44,12 +46,12 @@ type hardState struct {
 
 // toWrite takes in a MsgStorageAppend and returns the hard state to be written with
 // it, nil for none.
-func (h *hardState) toWrite(m *raftpb.Message) *raftpb.HardState {
+func (h *hardState) toWrite(m *raftpb.Message, alone bool) *raftpb.HardState {
 	if m.Term != nil {
 		h.last, h.unsaid = &raftpb.HardState{Term: m.Term, Vote: m.Vote, Commit: m.Commit}, true
 	}
 	promises := h.unsaid && (h.last.GetTerm() != h.term || h.last.GetVote() != h.vote)
-	if !h.unsaid || !promises && len(m.GetEntries()) == 0 {
+	if !h.unsaid || !promises && (alone || len(m.GetEntries()) == 0) {
 		return nil
 	}
 	return h.say()

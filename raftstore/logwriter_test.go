@@ -28,12 +28,18 @@ func TestCommitIndexGoesWithEntries(t *testing.T) {
 		{said(7, 0, 13), 13},
 		{said(7, 2, 13), 13},
 	} {
-		written := h.toWrite(step.message)
+		written := h.toWrite(step.message, false)
 		if written.GetCommit() != step.commit {
 			t.Fatalf("step %d: wrote %v, want commit index %d", i, written, step.commit)
 		}
 		if written != nil && (written.Vote == nil || written.Term == nil) {
 			t.Fatalf("step %d: wrote %v, without its promises", i, written)
 		}
+	}
+	if written := h.toWrite(said(7, 2, 14, entry), true); written != nil {
+		t.Fatalf("a range's only replica wrote %v, which promises nothing", written)
+	}
+	if written := h.toWrite(said(8, 2, 14), true); written.GetTerm() != 8 {
+		t.Fatalf("a range's only replica wrote %v for a new term", written)
 	}
 }

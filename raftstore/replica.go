@@ -21,13 +21,20 @@ import (
 
 // Replica is this store's copy of a range. It is safe for concurrent use.
 type Replica struct {
-	store     *Store
-	id        kvpb.RangeID
+	// What each request reads comes first, within one line of the processor's cache.
+	store      *Store
+	id         kvpb.RangeID
+	descriptor atomic.Pointer[kvpb.RangeDescriptor]
+	view       atomic.Pointer[view]
+	relied     atomic.Pointer[hlc.Timestamp] // see leadership
+	// Serving belongs to the store's Observer, which guards it: its own part of the replica.
+	Serving   any
 	replicaID kvpb.ReplicaID
-	queued    atomic.Bool // stands in the scheduler's queue
-	recount   atomic.Bool // stands in tally.changed
-	counted   part        // guarded by tally.counting; what the totals have of it
-	indexed   string      // guarded by Store.mu; its key in Store.byStart
+
+	queued  atomic.Bool // stands in the scheduler's queue
+	recount atomic.Bool // stands in tally.changed
+	counted part        // guarded by tally.counting; what the totals have of it
+	indexed string      // guarded by Store.mu; its key in Store.byStart
 
 	// driving is held by the worker that drives the replica. What only it
 	// touches: applied, replayed, pendingSnapshots.
@@ -51,9 +58,7 @@ type Replica struct {
 	// absorbing is the replica whose range is being subsumed; its driving is held.
 	absorbing *Replica
 
-	descriptor atomic.Pointer[kvpb.RangeDescriptor]
-	view       atomic.Pointer[view]
-	passedOn   atomic.Pointer[passedOn] // with the present lease; nil: nothing, or it was taken
+	passedOn atomic.Pointer[passedOn] // with the present lease; nil: nothing, or it was taken
 
 	mu        sync.Mutex
 	node      *raft.RawNode        // guarded by mu
@@ -97,7 +102,6 @@ type Replica struct {
 	// the term that was last led, relied what it was relied on for.
 	pledge     liveness.Pledge     // guarded by mu
 	leadership liveness.Leadership // guarded by mu
-	relied     atomic.Pointer[hlc.Timestamp]
 
 	closing rangeClosing
 
@@ -715,7 +719,7 @@ func (r *Replica) driveInto(write func(appendRequest)) bool {
 	for _, m := range ready.Messages {
 		switch m.GetTo() {
 		case raft.LocalAppendThread:
-			a := appendRequest{replica: r, message: m, previousLast: r.written, hardState: r.hardState.toWrite(m)}
+			a := appendRequest{replica: r, message: m, previousLast: r.written, hardState: r.hardState.toWrite(m, r.isAlone())}
 			if n := len(m.GetEntries()); n > 0 {
 				r.written = m.GetEntries()[n-1].GetIndex()
 			}

@@ -34,10 +34,13 @@ func (s *Server) take(raft *raftstore.Replica) *replica {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	r := s.replicas[raft.Range()]
-	if r == nil || r.raft != raft {
+	r, _ := raft.Serving.(*replica)
+	if r == nil {
+		if old := s.replicas[raft.Range()]; old != nil {
+			s.dropLocked(old)
+		}
 		r = newReplica(s, raft, &s.letGo)
-		s.replicas[raft.Range()] = r
+		s.replicas[raft.Range()], raft.Serving = r, r
 	}
 	r.users.Add(1)
 	return r
@@ -47,12 +50,16 @@ func (s *Server) take(raft *raftstore.Replica) *replica {
 func (s *Server) present(raft *raftstore.Replica) *replica {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	r := s.replicas[raft.Range()]
-	if r == nil || r.raft != raft {
-		return nil
+	r, _ := raft.Serving.(*replica)
+	if r != nil {
+		r.users.Add(1)
 	}
-	r.users.Add(1)
 	return r
+}
+
+func (s *Server) dropLocked(r *replica) {
+	delete(s.replicas, r.raft.Range())
+	r.raft.Serving = nil
 }
 
 // leave ends a use.
@@ -82,7 +89,7 @@ func (s *Server) letGoOf(r *replica) (gone bool) {
 	if r.users.Load() != 0 || s.replicas[r.raft.Range()] != r || !r.locks.Empty() || !r.intents.canReload(r.ready.Load()) {
 		return false
 	}
-	delete(s.replicas, r.raft.Range())
+	s.dropLocked(r)
 	s.letGo.read = s.letGo.read.Max(r.reads.handOn())
 	s.letGo.protected = s.letGo.protected.Max(r.lastProtected())
 	s.letGo.decided = s.letGo.decided.Max(r.decisions.heard())
@@ -96,13 +103,13 @@ func (s *Server) letGoOf(r *replica) (gone bool) {
 // who waits there.
 func (s *Server) forgetReplica(raft *raftstore.Replica) {
 	s.mu.Lock()
-	r := s.replicas[raft.Range()]
-	if r != nil && r.raft == raft {
-		delete(s.replicas, raft.Range())
+	r, _ := raft.Serving.(*replica)
+	if r != nil {
+		s.dropLocked(r)
 	}
 	s.mu.Unlock()
 	s.queues.forget(raft.Range())
-	if r != nil && r.raft == raft {
+	if r != nil {
 		r.locks.LeaseLost()
 	}
 }
