@@ -29,6 +29,9 @@ func (c *Config) TuneCollector() {
 	if percent == "" && limit == "" {
 		reserve = make([]byte, min(cache/4, maxReserve))
 	}
+	if cache >= shortCache {
+		useHugePages(min(cache, maxSlack))
+	}
 	if percent == "" && cache < shortCache {
 		debug.SetGCPercent(50)
 	} else if reserve != nil {
@@ -38,6 +41,22 @@ func (c *Config) TuneCollector() {
 		memory := machineMemory()
 		debug.SetMemoryLimit(max(memory-memory/10-cache, memory/4) + int64(len(reserve)))
 	}
+}
+
+// useHugePages has memory come in huge pages from now on: much of what a request reads is in no
+// cache of the processor, and finding a small page takes longer than the read. The runtime is made
+// to map heapBytes beforehand, which nobody touches yet, and keeps them when they are freed.
+func useHugePages(heapBytes int64) {
+	room := make([]byte, heapBytes)
+	followMappings(struct{}{})
+	runtime.KeepAlive(room)
+	runtime.GC()
+}
+
+// followMappings asks for huge pages, now and after each collection.
+func followMappings(none struct{}) {
+	adviseHugePages()
+	runtime.AddCleanup(new(*byte), followMappings, none)
 }
 
 // With thousands of ranges or sessions there is much to mark, each time the same. Then garbage may take
