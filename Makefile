@@ -11,7 +11,7 @@ RACE     := ./txn/... ./kv/... ./raftstore/... ./pgwire/... ./sql/catalog/... ./
 RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFindsWhatWasChanged|TestCrashWhileASnapshotComesIn|TestWritersBesideManySplits|TestJoins|TestSpill$$
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
-.PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-analysis profile clean allocator-sim
+.PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-analysis bench-dialects profile clean allocator-sim
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -31,6 +31,7 @@ deps:
 	[ -x /usr/lib/postgresql/15/bin/postgres ] && command -v pgbench >/dev/null || missing="$$missing postgresql-15"; \
 	command -v psql >/dev/null || missing="$$missing postgresql-client-15"; \
 	/usr/bin/python3 -c 'import psycopg2' 2>/dev/null || missing="$$missing python3-psycopg2"; \
+	[ -x /usr/sbin/mariadbd ] && command -v mysqldump >/dev/null || missing="$$missing mariadb-server mariadb-client"; \
 	for also in $(ALSO); do command -v $$also >/dev/null || missing="$$missing $$also"; done; \
 	if [ -n "$$missing" ]; then \
 	  echo "This needs Debian's$$missing; installing."; \
@@ -68,7 +69,7 @@ reliability: ## simulate, then write docs/reliability.md and its chart
 	CAIRN_SIM_STATISTICS=$(CURDIR)/bin/simulation.jsonl CAIRN_CLUSTER_SECONDS=300 $(GO) test -count=1 -timeout 0 -run 'TestHistories' ./test/cluster
 	$(GO) run ./test/sim/report -statistics bin/simulation.jsonl
 
-slt: deps build ## SQLite's whole corpus on Cairn and on PostgreSQL 15 by turns, with their times
+slt: deps build ## SQLite's whole corpus on Cairn and on PostgreSQL 15 by turns, with their times; then in MySQL's dialect
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestCorpus -v ./test/sqllogictest -whole
 
 smith: ALSO := sqlsmith
@@ -133,6 +134,9 @@ bench-fourth-node: ## how fast CAIRN_BENCH_MIB of data (1,024) go to a node that
 
 bench-analysis: ## what clients notice of statistics being collected
 	$(GO) test -run '^$$' -bench BesideAnalysis -benchtime 1x -v ./pgwire
+
+bench-dialects: build ## the same statements in MySQL's dialect and in PostgreSQL's by turns
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run '^$$' -bench Dialects ./test/mysql
 
 profile: ## renew the profile that builds are optimized by: a minute of a node (HTTP=host:port) under pgbench and TPC-H
 	$(GO) tool pprof -proto -seconds 60 -output cmd/cairn/default.pgo http://$(HTTP)/debug/pprof/profile

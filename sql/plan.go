@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -47,6 +48,7 @@ type prepared struct {
 	name       string
 	text       string // the text that the statement's positions refer to
 	statement  parser.Statement
+	dialect    dialect    // that it was read in
 	made       int64      // when, a timestamptz
 	fromSQL    bool       // PREPARE made it
 	declared   []*types.T // parameter types as the client gave them
@@ -130,7 +132,7 @@ func (p *prepared) cacheText() string {
 // planContext is what opt needs to plan a statement of this session.
 func (s *Session) planContext(ctx context.Context, resolver catalog.Resolver, text string, parameters []*types.T) *opt.Context {
 	return &opt.Context{Ctx: ctx, Resolver: resolver, Types: &s.types, ParseStatement: postgres.Parse, ParseExpression: s.server.texts.expression, ParameterTypes: parameters, Text: text,
-		Permit: s.permit, Disabled: s.current.disabled, CurrentKey: s.currentKey}
+		Permit: s.permit, Disabled: s.current.disabled, CurrentKey: s.currentKey, Variable: s.variable, List: s.list, ParseMySQL: mysql.Parse}
 }
 
 // buildPlan plans a tree, or the query of a DECLARE CURSOR.
@@ -161,7 +163,7 @@ func (s *Session) buildOpenPlan(ctx context.Context, n parser.Node, text string,
 		return nil, err
 	}
 	// Whether a partial index has what is looked for depends on them.
-	c.literal = len(open) > 0 && plan.Tag != opt.TagInsert && slices.ContainsFunc(r.tables, func(t *catalog.Table) bool { return len(t.ComputedColumns()) > 0 })
+	c.literal = plan.Literal || len(open) > 0 && plan.Tag != opt.TagInsert && slices.ContainsFunc(r.tables, func(t *catalog.Table) bool { return len(t.ComputedColumns()) > 0 })
 	for _, name := range plan.Settings {
 		c.settings = append(c.settings, s.settingValue(name))
 	}
@@ -224,7 +226,7 @@ func (s *Session) currentPlan(ctx context.Context, p *prepared) error {
 			return err
 		}
 	}
-	key := planKey{text: p.cacheText(), names: s.appliedNames, types: typesKey(p.declared)}
+	key := planKey{text: p.cacheText(), dialect: p.dialect, names: s.appliedNames, types: typesKey(p.declared)}
 	if c := s.server.plans.get(key); c != nil && s.usable(c) {
 		if ok, err := s.usesCached(ctx, c); err != nil {
 			return err
@@ -335,9 +337,10 @@ func typesKey(list []*types.T) string {
 
 // planKey says for which statements a plan is.
 type planKey struct {
-	text  string
-	names planNames
-	types string
+	text    string
+	dialect dialect
+	names   planNames
+	types   string
 }
 
 const maxCachedPlans = 4096

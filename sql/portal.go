@@ -112,6 +112,7 @@ func (s *Session) refuseParameters(ctx context.Context, p *prepared) error {
 // runExecutable begins a statement of the transaction with p.executable.
 func (s *Session) runExecutable(ctx context.Context, p *portal) error {
 	s.tx.statements++
+	s.beginRun(p.prepared.cached.plan)
 	s.fillEnv(&p.env)
 	p.env.Parameters = p.parameters
 	query, err := p.executable.Start(ctx, &p.env)
@@ -122,9 +123,15 @@ func (s *Session) runExecutable(ctx context.Context, p *portal) error {
 	return query.Open(ctx)
 }
 
+// beginRun forgets what an attempt before has left.
+func (s *Session) beginRun(plan *opt.Plan) {
+	s.diagnostics.beginRun(plan.Strict)
+	s.inserts.drawn = s.inserts.drawn[:0]
+}
+
 func (s *Session) fillEnv(e *exec.Env) {
 	e.Txn, e.Types, e.Resolver, e.Session, e.Memory, e.LockTimeout, e.BindExpression = s.tx.kv, &s.types, s.tx.catalog, s, s.memory, s.current.lockTimeout, s.bindExpression
-	e.Deferred = &s.tx.deferred
+	e.Deferred, e.WaiveKeys, e.NotInserted = &s.tx.deferred, s.waivesKeys(), s.notInserted
 	e.Isolation, e.Changed = s.tx.kv.Options().Isolation, s.changed
 	e.Disk, e.DiskLimit = s.server.config.Disk, s.current.tempFileLimit
 	e.Parts, e.Cuts = s.server.config.Parts, s.server.config.Cuts
@@ -163,6 +170,9 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 			p.next = 0
 			if p.batch == nil {
 				p.done, p.affected = true, p.query.RowsAffected()
+				if err := s.ended(ctx, p); err != nil {
+					return false, err
+				}
 				if s.tx.state == implicit && !s.tx.several {
 					// The client must not be told that it is done before the commit's checks.
 					if err := s.checkDeferred(ctx, true); err != nil {
@@ -360,6 +370,7 @@ func (s *Session) internalQuery(ctx context.Context, n parser.Node) (rows [][]ty
 // collect runs a plan and returns its rows.
 func (s *Session) collect(ctx context.Context, plan *opt.Plan, parameters []types.Datum) (rows [][]types.Datum, affected int64, err error) {
 	s.tx.kv.Step()
+	s.diagnostics.strict.Store(plan.Strict)
 	env := &exec.Env{Parameters: parameters}
 	s.fillEnv(env)
 	q, err := exec.Build(ctx, env, plan)

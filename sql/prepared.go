@@ -19,9 +19,7 @@ func (s *Session) extended(text string, step func(ctx context.Context) error) er
 	if err == nil {
 		return nil
 	}
-	e := s.failure(ctx, err)
-	s.fail()
-	return e
+	return s.failed(s.failure(ctx, err))
 }
 
 // Parse prepares a statement under a name; "" is the unnamed one, which is
@@ -33,7 +31,7 @@ func (s *Session) Parse(name, text string, parameters []types.OID) error {
 		} else if s.prepared[name] != nil {
 			return duplicateStatement(name)
 		}
-		p := &prepared{name: name, text: text}
+		p := &prepared{name: name, text: text, dialect: s.dialect()}
 		for _, oid := range parameters {
 			if oid == 0 || oid == types.UnknownOID {
 				p.declared = append(p.declared, nil)
@@ -45,7 +43,7 @@ func (s *Session) Parse(name, text string, parameters []types.OID) error {
 			}
 			p.declared = append(p.declared, t)
 		}
-		list, err := s.server.texts.parse(text)
+		list, err := s.server.texts.parse(p.dialect.mark(), text, s.parse)
 		if err != nil {
 			return err
 		}
@@ -161,9 +159,7 @@ func (s *Session) DescribePortal(name []byte) (d Description, err error) {
 
 // refuse fails the transaction with an error.
 func (s *Session) refuse(err error) error {
-	e := clientError(err)
-	s.fail()
-	return e
+	return s.failed(clientError(err))
 }
 
 func (s *Session) statement(name []byte) (*prepared, error) {
@@ -326,6 +322,15 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 	if err := s.checkFailed(p.prepared.statement.AST); err != nil {
 		return err
 	}
+	mysql := s.current.mysql
+	if mysql && !p.started {
+		if err := s.admit(ctx, p.prepared); err != nil {
+			return err
+		}
+		if d, ok := p.prepared.statement.AST.(*parser.Definitions); ok && !d.Temporary {
+			last = true
+		}
+	}
 	if s.tx.state == idle {
 		s.tx.prepare(s)
 		s.tx.state = implicit
@@ -333,7 +338,7 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 	if !last && s.tx.state == implicit {
 		s.tx.several = true
 	}
-	mark := s.client.Mark()
+	mark, statement := s.client.Mark(), p.prepared
 	var suspended bool
 	run := func() (err error) {
 		mark = s.client.Mark()
@@ -353,6 +358,9 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 	if err == nil && !last && s.tx.state == implicit {
 		s.tx.pipeline.remember(s, p, mark, !suspended && limit == 0)
 	}
+	if err == nil && mysql {
+		s.conclude(statement)
+	}
 	return err
 }
 
@@ -361,6 +369,7 @@ func (s *Session) executeOnce(ctx context.Context, p *portal, limit int64) (susp
 		if err := s.statementAsOf(ctx, p.prepared); err != nil {
 			return false, err
 		}
+		s.markStatement(p.prepared)
 	}
 	if p.cursor == nil && !p.prepared.planned() {
 		return false, s.runUtility(ctx, p.prepared, p.parameters, &output{session: s, formats: p.formats})
@@ -409,7 +418,5 @@ func (s *Session) Sync() error {
 		s.mu.Unlock()
 		return nil
 	}
-	e := s.failure(ctx, err)
-	s.fail()
-	return e
+	return s.failed(s.failure(ctx, err))
 }

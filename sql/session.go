@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,9 +16,12 @@ import (
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -64,6 +68,13 @@ type Session struct {
 	textKey  []byte
 	rows     Rows // of the call to the client
 
+	// What MySQL's dialect has; notInserted is that of inserts, made once.
+	mysqlParser mysql.Parser
+	variables   variables
+	diagnostics diagnostics
+	inserts     inserts
+	notInserted func(int64)
+
 	// query is the text that the client sent.
 	query string
 	// openTxn is the transaction that is open, for others to see.
@@ -98,7 +109,8 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.backendStart = server.now()
 	s.stateChange, s.queryStart, s.xactStart = s.backendStart, s.backendStart, noTime
 	s.bindExpression, s.changed = s.boundExpression, s.countChanges
-	s.types.Session = s
+	s.notInserted = s.inserts.notInserted
+	s.types.Session, s.types.Warn = s, s.diagnostics.warn
 	s.types.Now = server.now
 	return s
 }
@@ -126,6 +138,9 @@ func (s *Session) establish() error {
 		}
 		if d == nil {
 			return pgerror.Newf(pgerror.InvalidCatalogName, "database \"%s\" does not exist", s.request.Database)
+		}
+		if dialect := cmp.Or(role.Dialect, d.Dialect); dialect != "" {
+			s.lasting = s.lasting.with(settingTable[schemachange.DialectSetting], dialect)
 		}
 		may, _, err := catalog.Allowed(ctx, x, s.request.User, d)
 		if err == nil && may&catalog.MayConnect == 0 {
@@ -312,8 +327,27 @@ func (s *Session) failure(ctx context.Context, err error) *pgerror.Error {
 	return e
 }
 
-// Fail tells of an error of the protocol: the transaction fails.
-func (s *Session) Fail() { s.fail() }
+// Fail tells of an error of the protocol: the transaction fails, but for a block in MySQL's dialect.
+func (s *Session) Fail() {
+	if !s.current.mysql || s.tx.state != inBlock {
+		s.fail()
+	}
+}
+
+// failed ends a statement with an error, and returns it as the client is to see it.
+func (s *Session) failed(e *pgerror.Error) error {
+	numbered := s.current.mysql
+	if !s.survives(e) {
+		s.fail()
+	}
+	if !numbered {
+		return e
+	}
+	s.diagnostics.clear()
+	s.diagnostics.add(condition{level: "Error", Error: e})
+	s.inserts.rowCount = -1
+	return mysqltypes.Numbered(e)
+}
 
 // fail puts the transaction into the state that follows from an error.
 func (s *Session) fail() {
@@ -341,9 +375,7 @@ func (s *Session) Query(text string) error {
 	if err == nil {
 		return nil
 	}
-	e := s.failure(ctx, err)
-	s.fail()
-	return e
+	return s.failed(s.failure(ctx, err))
 }
 
 // dropUnnamed forgets the unnamed statement and portal, as a simple query does.
@@ -355,6 +387,12 @@ func (s *Session) dropUnnamed() {
 }
 
 func (s *Session) runText(ctx context.Context, text string) error {
+	if n := dialectSwitch(text); n > 0 {
+		if err := s.runText(ctx, text[:n]); err != nil {
+			return err
+		}
+		return s.runRest(ctx, text, n)
+	}
 	list, err := s.statementsOf(text)
 	if err != nil {
 		return err
@@ -364,6 +402,14 @@ func (s *Session) runText(ctx context.Context, text string) error {
 		return nil
 	}
 	for begin := 0; begin < len(list); {
+		if begin > 0 && s.current.mysql {
+			if s.types.StatementTime = s.server.now(); s.tx.state == idle {
+				s.types.TransactionTime = s.types.StatementTime
+			}
+		}
+		if list[begin].dialect != s.dialect() {
+			return s.runRest(ctx, text, list[begin].statement.Offset)
+		}
 		n, err := s.runUnit(ctx, list[begin:])
 		if err != nil {
 			return err
@@ -377,9 +423,15 @@ func (s *Session) runText(ctx context.Context, text string) error {
 // the end of an implicit transaction, or one of a block. It returns how many
 // they were.
 func (s *Session) runUnit(ctx context.Context, list []*prepared) (n int, err error) {
+	if s.current.mysql {
+		list = list[:1]
+		if err := s.admit(ctx, list[0]); err != nil {
+			return 0, err
+		}
+	}
 	err = s.retrying(ctx, func() error {
 		n = 0
-		for n < len(list) {
+		for n < len(list) && !(n > 0 && s.current.mysql) {
 			p := list[n]
 			if n > 0 {
 				s.types.StatementTime = s.server.now()
@@ -398,6 +450,9 @@ func (s *Session) runUnit(ctx context.Context, list []*prepared) (n int, err err
 		}
 		return nil
 	})
+	if err == nil && list[0].dialect.mysql {
+		s.conclude(list[0])
+	}
 	return n, err
 }
 
@@ -416,6 +471,7 @@ func (s *Session) runSimple(ctx context.Context, p *prepared, several bool) erro
 	if err := s.statementAsOf(ctx, p); err != nil {
 		return err
 	}
+	s.markStatement(p)
 	if !p.planned() {
 		return s.runUtility(ctx, p, nil, &output{session: s, describe: true})
 	}

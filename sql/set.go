@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 var searchPathSetting = &setting{name: "search_path", standard: `"$user", public`}
@@ -78,6 +79,10 @@ func (s *Session) runSet(n *parser.Set) (tag string, err error) {
 
 func (s *Session) runSetModes(ctx context.Context, n *parser.Set) error {
 	if !n.Session {
+		if s.current.mysql && s.tx.state != inBlock {
+			s.variables.next = n.Modes
+			return nil
+		}
 		if s.tx.state != inBlock && !s.tx.several {
 			s.notice("WARNING", pgerror.New(pgerror.NoActiveSQLTransaction, "SET TRANSACTION can only be used in transaction blocks"))
 			return nil
@@ -121,6 +126,11 @@ func (s *Session) assign(g *setting, text string, local bool) (string, error) {
 			return "", pgerror.Newf(pgerror.InsufficientPrivilege, "cannot set parameter \"%s\" within security-restricted operation", g.name)
 		}
 		return text, s.setRole(g, text, local)
+	case "standard_conforming_strings":
+		if on, ok := parseBool(text); ok && !on && s.current.mysql {
+			s.put(g, "off", local)
+			return "off", nil
+		}
 	case "seed":
 		seed, err := types.Parse(&s.types, types.Float8, text)
 		if err == nil {
@@ -263,6 +273,8 @@ func (s *Session) show(g *setting) string {
 			return onOff(s.tx.deferrable)
 		}
 		return onOff(s.current.deferrable)
+	case "standard_conforming_strings":
+		return onOff(s.dialect().mode&mysqltypes.EscapesKnown == 0)
 	case "server_version":
 		return PostgresVersion
 	case "port":
@@ -335,6 +347,7 @@ func (s *Session) runDiscard(target string) (string, error) {
 		if err := s.resetAll(); err != nil {
 			return "", err
 		}
+		s.variables, s.inserts = variables{}, inserts{}
 		clear(s.prepared)
 		clear(s.texts)
 		s.sequences.Discard()

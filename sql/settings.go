@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -36,6 +37,8 @@ type settings struct {
 	extraFloatDigits              types.ExtraFloatDigits
 	byteaEscape                   bool
 	applicationName               string
+	// mysql: that is the dialect. backslashes: the client has asked to be told that they escape in it.
+	mysql, backslashes bool
 	// disabled are the planner's methods that are off.
 	disabled opt.Methods
 }
@@ -126,6 +129,8 @@ func installSettings() {
 		})
 	}
 	apply("application_name", func(v *settings, value string) { v.applicationName = value })
+	apply(schemachange.DialectSetting, func(v *settings, value string) { v.mysql = value == "mysql" })
+	apply("standard_conforming_strings", func(v *settings, value string) { v.backslashes = value == "off" })
 	apply("bytea_output", func(v *settings, value string) { v.byteaEscape = value == "escape" })
 	apply("extra_float_digits", func(v *settings, value string) {
 		n, _ := strconv.Atoi(value)

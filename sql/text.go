@@ -61,19 +61,22 @@ func newTextCache() *textCache {
 	return &textCache{statements: make(map[string]*textEntry), expressions: make(map[string]parser.Expression)}
 }
 
-// parse returns a text's statements.
-func (c *textCache) parse(text string) ([]parser.Statement, error) {
+// frontEnd reads a text in some dialect.
+type frontEnd func(text string) ([]parser.Statement, error)
+
+// parse returns a text's statements; mark is that of its dialect.
+func (c *textCache) parse(mark, text string, parse frontEnd) ([]parser.Statement, error) {
 	if len(text) > maxCachedText {
-		return postgres.Parse(text)
+		return parse(text)
 	}
-	if e := c.find(text); e != nil {
+	if e := c.find(mark + text); e != nil {
 		return e.list, nil
 	}
-	list, err := postgres.Parse(text)
+	list, err := parse(text)
 	if err != nil {
 		return nil, err
 	}
-	c.put(&textEntry{key: text, list: list})
+	c.put(&textEntry{key: mark + text, list: list})
 	return list, nil
 }
 
@@ -108,7 +111,7 @@ func (c *textCache) forget(e *textEntry) {
 
 // shaped returns what is known of texts like this one; again: one was asked for
 // before.
-func (c *textCache) shaped(text string, l *postgres.Literals) (e *textEntry, again bool, err error) {
+func (c *textCache) shaped(text string, l *postgres.Literals, parse frontEnd) (e *textEntry, again bool, err error) {
 	shape := string(l.Shape)
 	if e = c.find(shape); e != nil && e.list == nil {
 		e = c.find(string(appendFixed(l.Shape, text, l, e.fixed)))
@@ -116,7 +119,7 @@ func (c *textCache) shaped(text string, l *postgres.Literals) (e *textEntry, aga
 	if e != nil {
 		return e, true, nil
 	}
-	list, err := postgres.Parse(text)
+	list, err := parse(text)
 	if err != nil {
 		return nil, false, err
 	}
@@ -206,11 +209,11 @@ type sessionText struct {
 // before they are those of that time, with their plans.
 func (s *Session) statementsOf(text string) ([]*prepared, error) {
 	if len(text) > maxCachedText {
-		list, err := postgres.Parse(text)
-		return preparedOf(text, list, nil), err
+		list, err := s.parse(text)
+		return s.preparedOf(text, list, nil), err
 	}
 	l := &s.literals
-	l.Scan(text)
+	s.scan(text)
 	known, ok := s.texts[string(l.Shape)]
 	if ok && known.list == nil {
 		s.textKey = appendFixed(append(s.textKey[:0], l.Shape...), text, l, known.fixed)
@@ -219,14 +222,14 @@ func (s *Session) statementsOf(text string) ([]*prepared, error) {
 	if ok && !slices.ContainsFunc(known.list, func(p *prepared) bool { return p.busy }) {
 		return known.list, nil
 	}
-	e, again, err := s.server.texts.shaped(text, l)
+	e, again, err := s.server.texts.shaped(text, l, s.parse)
 	if err != nil {
 		return nil, err
 	}
 	if !again {
-		return preparedOf(text, e.list, nil), nil
+		return s.preparedOf(text, e.list, nil), nil
 	}
-	list := preparedOf(text, e.list, e)
+	list := s.preparedOf(text, e.list, e)
 	if len(s.texts) >= maxSessionTexts {
 		clear(s.texts)
 	}
@@ -238,13 +241,13 @@ func (s *Session) statementsOf(text string) ([]*prepared, error) {
 }
 
 // preparedOf makes statements of a text ready to be prepared.
-func preparedOf(text string, statements []parser.Statement, e *textEntry) []*prepared {
+func (s *Session) preparedOf(text string, statements []parser.Statement, e *textEntry) []*prepared {
 	list := make([]*prepared, 0, len(statements))
 	for _, st := range statements {
 		if st.AST == nil {
 			continue
 		}
-		p := &prepared{text: text, statement: st}
+		p := &prepared{text: text, statement: st, dialect: s.dialect()}
 		if e != nil && e.open != nil {
 			p.open = e
 		}
@@ -265,11 +268,11 @@ func (s *Session) planPortal(ctx context.Context, p *portal) error {
 		return nil
 	}
 	// What is wrong with this text is said in its own words, and with its own places.
-	list, wrong := postgres.Parse(s.query)
+	list, wrong := s.parse(s.query)
 	if wrong != nil {
 		return wrong
 	}
-	p.prepared, p.parameters = preparedOf(s.query, list, nil)[0], p.parameters[:0]
+	p.prepared, p.parameters = s.preparedOf(s.query, list, nil)[0], p.parameters[:0]
 	if wrong = s.currentPlan(ctx, p.prepared); wrong == nil && err != nil {
 		// The text that the shape is known by is a bad one.
 		s.server.texts.forget(shape)

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -55,6 +56,11 @@ type transaction struct {
 	changed []catalog.Changes
 	// deferred is what it owes to constraints at its end.
 	deferred exec.Deferred
+	// statement is what an error returns to, if marked: see markStatement.
+	statement savepoint
+	marked    bool
+	// lockedTables: LOCK TABLES began it.
+	lockedTables bool
 }
 
 // savepoint is what ROLLBACK TO returns to. They are in the order of their
@@ -74,6 +80,11 @@ type savepoint struct {
 func (t *transaction) prepare(s *Session) {
 	v := s.current
 	t.isolation, t.readOnly, t.deferrable = v.isolation, v.readOnly, v.deferrable
+	if m := s.variables.next; m != nil {
+		if t.isolation = cmp.Or(m.Isolation, t.isolation); m.ReadOnly != nil {
+			t.readOnly = *m.ReadOnly
+		}
+	}
 	t.beforeCurrent, t.beforeLasting = s.current, s.lasting
 	t.statements, t.consumed, t.defining, t.several, t.number = 0, false, false, false, 0
 	t.asOf, t.pipeline = hlc.Timestamp{}, pipeline{}
@@ -177,7 +188,10 @@ func (s *Session) settle() {
 	if s.tx.kv != nil {
 		s.showTransaction(nil)
 	}
-	s.tx.state, s.tx.kv, s.tx.catalog = idle, nil, nil
+	if s.tx.statements > 0 || s.tx.state == inBlock {
+		s.variables.next = nil
+	}
+	s.tx.state, s.tx.kv, s.tx.catalog, s.tx.marked, s.tx.lockedTables = idle, nil, nil, false, false
 	s.tx.savepoints = s.tx.savepoints[:0]
 	s.tx.statements = 0
 	s.releaseAdvisory(0, false)
@@ -345,7 +359,9 @@ func (s *Session) runEnd(ctx context.Context, t *parser.Transaction) (string, er
 		if t.Chain {
 			return "", pgerror.Newf(pgerror.NoActiveSQLTransaction, "%s AND CHAIN can only be used in transaction blocks", tag)
 		}
-		s.notice("WARNING", pgerror.New(pgerror.NoActiveSQLTransaction, "there is no transaction in progress"))
+		if !s.current.mysql {
+			s.notice("WARNING", pgerror.New(pgerror.NoActiveSQLTransaction, "there is no transaction in progress"))
+		}
 	}
 	isolation, readOnly, deferrable := s.tx.isolation, s.tx.readOnly, s.tx.deferrable
 	switch {
@@ -393,10 +409,14 @@ func (s *Session) runSavepoint(name string) error {
 	if s.tx.state != inBlock {
 		return pgerror.New(pgerror.NoActiveSQLTransaction, "SAVEPOINT can only be used in transaction blocks")
 	}
-	s.open()
-	s.tx.savepoints = append(s.tx.savepoints, savepoint{name: name, kv: s.tx.kv.Savepoint(), locks: s.tx.kv.MarkLocks(), catalog: s.tx.catalog.Savepoint(), current: s.current, lasting: s.lasting, portals: s.portalSerial,
-		advisory: s.advisory.serial, constraints: s.tx.deferred.Modes()})
+	s.tx.savepoints = append(s.tx.savepoints, s.savepoint(name))
 	return nil
+}
+
+func (s *Session) savepoint(name string) savepoint {
+	s.open()
+	return savepoint{name: name, kv: s.tx.kv.Savepoint(), locks: s.tx.kv.MarkLocks(), catalog: s.tx.catalog.Savepoint(), current: s.current, lasting: s.lasting, portals: s.portalSerial,
+		advisory: s.advisory.serial, constraints: s.tx.deferred.Modes()}
 }
 
 func (s *Session) findSavepoint(name string) (int, error) {
@@ -428,7 +448,15 @@ func (s *Session) runRollbackTo(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	to := s.tx.savepoints[i]
+	if err := s.returnTo(ctx, s.tx.savepoints[i]); err != nil {
+		return err
+	}
+	s.tx.savepoints = s.tx.savepoints[:i+1]
+	return nil
+}
+
+// returnTo undoes what the block has done since a savepoint.
+func (s *Session) returnTo(ctx context.Context, to savepoint) error {
 	s.closePortals(func(p *portal) bool { return !p.held && p.serial > to.portals })
 	if err := s.tx.kv.RollbackTo(ctx, to.kv); err != nil {
 		return err
@@ -437,7 +465,6 @@ func (s *Session) runRollbackTo(ctx context.Context, name string) error {
 	s.releaseAdvisory(to.advisory, false)
 	s.tx.catalog.RollbackTo(to.catalog)
 	s.tx.deferred.SetModes(to.constraints)
-	s.tx.savepoints = s.tx.savepoints[:i+1]
 	s.current, s.lasting = to.current, to.lasting
 	s.applySettings()
 	s.tx.state = inBlock

@@ -34,6 +34,12 @@ func (s *Session) utility(ctx context.Context, p *prepared, parameters []types.D
 		return named(s.runTransaction(ctx, n))
 	case *parser.Set:
 		return named(s.runSet(n))
+	case *parser.SetVariables:
+		return named("SET", s.runSetVariables(ctx, n, p, parameters))
+	case *parser.Use:
+		return named("USE", s.runUse(ctx, n))
+	case *parser.LockTables:
+		return named(s.runLockTables(ctx, n))
 	case *parser.Show:
 		return named("SHOW", s.runShow(n, out))
 	case *parser.Explain:
@@ -84,6 +90,9 @@ func (s *Session) utility(ctx context.Context, p *prepared, parameters []types.D
 
 // definitionName is about the command of a definition: "CREATE TABLE".
 func definitionName(n parser.Node) string {
+	if d, ok := n.(*parser.Definitions); ok {
+		return d.Tag
+	}
 	name := strings.TrimPrefix(fmt.Sprintf("%T", n), "*parser.")
 	var b strings.Builder
 	for i, c := range name {
@@ -130,12 +139,14 @@ func (s *Session) runDefinition(ctx context.Context, p *prepared) (string, error
 	if t, ok := n.(*parser.CreateTable); ok && (t.OnCommit == "delete" || t.OnCommit == "drop") {
 		s.temporary.onCommit = true
 	}
+	s.diagnostics.strict.Store(true)
 	return schemachange.Execute(ctx, s.schemaEnv(p.text), n)
 }
 
 func (s *Session) schemaEnv(text string) *schemachange.Env {
 	return &schemachange.Env{Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB, Jobs: s.server.config.Jobs, Types: &s.types, Text: text,
-		AutoCommit: s.tx.state == implicit && !s.tx.several, Internal: s.internalQuery, InternalAs: s.internalQueryAs, Notice: s.notice, User: s.CurrentUser(), BeginTemporary: s.beginTemporary}
+		AutoCommit: s.tx.state == implicit && !s.tx.several, Internal: s.internalQuery, InternalAs: s.internalQueryAs, Notice: s.notice, User: s.CurrentUser(), BeginTemporary: s.beginTemporary,
+		WaiveKeys: s.waivesKeys()}
 }
 
 // runPrepare is PREPARE.
@@ -143,10 +154,10 @@ func (s *Session) runPrepare(ctx context.Context, p *prepared, n *parser.Prepare
 	if !isPlanned(n.Query) {
 		return pgerror.Unsupported("PREPARE of this statement")
 	}
-	if s.prepared[n.Name] != nil {
+	if s.prepared[n.Name] != nil && !n.Replace {
 		return duplicateStatement(n.Name)
 	}
-	q := &prepared{name: n.Name, text: p.text, statement: parser.Statement{AST: n.Query, Text: p.statement.Text}}
+	q := &prepared{name: n.Name, text: p.text, dialect: p.dialect, statement: parser.Statement{AST: n.Query, Text: p.statement.Text}}
 	for _, name := range n.Types {
 		t, err := s.resolveType(ctx, name)
 		if err != nil {
@@ -214,6 +225,13 @@ func (s *Session) runExecute(ctx context.Context, n *parser.Execute, out *output
 
 // evaluate computes an expression without columns, as a value of type t.
 func (s *Session) evaluate(ctx context.Context, e parser.Expression, t *types.T) (types.Datum, error) {
+	if v, ok := e.(*parser.Variable); ok { // it has no type that binds
+		d, from, err := s.variable(v)
+		if err != nil || d.Null {
+			return d, err
+		}
+		return types.Parse(&s.types, t, from.Text(&s.types, d))
+	}
 	s.open()
 	scalar, _, err := opt.BindTableExpression(s.planContext(ctx, s.tx.catalog, s.query, nil), nil, e, t, "EXECUTE parameters")
 	if err != nil {

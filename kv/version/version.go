@@ -86,6 +86,8 @@ const (
 	Purges = Second
 	// Collations: keys of texts in a language's order.
 	Collations = Second
+	// MySQLDialect: descriptors say what was declared in that dialect.
+	MySQLDialect = Second
 )
 
 // Binary is what a binary can live with.

@@ -65,6 +65,7 @@ func cloneTable(t *Table) *Table {
 	for i := range n.Checks {
 		n.Checks[i].Columns = slices.Clone(n.Checks[i].Columns)
 	}
+	n.Awaited, n.Order = slices.Clone(t.Awaited), slices.Clone(t.Order)
 	n.Statistics = slices.Clone(t.Statistics)
 	n.ForeignKeys = cloneForeignKeys(t.ForeignKeys)
 	n.ReferencedBy = cloneForeignKeys(t.ReferencedBy)

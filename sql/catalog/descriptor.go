@@ -1,10 +1,12 @@
 package catalog
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -118,6 +120,8 @@ type Database struct {
 	GCTTL int64 `json:"gcTTL,omitempty"`
 	// Extensions are the names of those that were created in the database.
 	Extensions []string `json:"extensions,omitempty"`
+	// Dialect is that of sessions which ask for none; "": not said here.
+	Dialect string `json:"dialect,omitempty"`
 }
 
 // Schema is a namespace of relations within a database.
@@ -160,6 +164,8 @@ type Role struct {
 	Password   string   `json:"password,omitempty"` // a SCRAM-SHA-256 verifier as in pg_authid, never the password
 	MemberOf   []string `json:"memberOf,omitempty"`
 	ConnLimit  int32    `json:"connLimit,omitempty"`
+	// Dialect is that of sessions which ask for none; "": not said here.
+	Dialect string `json:"dialect,omitempty"`
 }
 
 // State is where an element of a table stands in its online life. Writers look
@@ -214,7 +220,7 @@ type Column struct {
 	OwnedSequence ID `json:"ownedSequence,omitempty"`
 	// Missing is the value that rows written before ADD COLUMN … DEFAULT have
 	// for it, as rowenc.AppendValue writes it; nil for NULL.
-	Missing []byte `json:"missing,omitempty"`
+	Missing []byte `json:"missing,omitzero"`
 	// Hidden columns (the row id of a table without a primary key) are not in
 	// SELECT * nor in pg_attribute.
 	Hidden  bool `json:"hidden,omitempty"`
@@ -235,6 +241,8 @@ type Column struct {
 	Comment string `json:"comment,omitempty"`
 	// StatisticsTarget is that of SET STATISTICS, nil for the default.
 	StatisticsTarget *int32 `json:"statisticsTarget,omitempty"`
+	// Declared is set for a column that was made in MySQL's dialect; it holds for all sessions.
+	Declared *mysqltypes.Declaration `json:"declared,omitempty"`
 }
 
 // IndexColumn is a key column of an index.
@@ -289,6 +297,8 @@ type Index struct {
 	// Comment is the index's, ConstraintComment that of its constraint.
 	Comment           string `json:"comment,omitempty"`
 	ConstraintComment string `json:"constraintComment,omitempty"`
+	// Label is the name that it has within its table, where that is not Name: see KeyNamed.
+	Label string `json:"label,omitempty"`
 }
 
 // Check is a check constraint.
@@ -301,6 +311,8 @@ type Check struct {
 	State    State      `json:"state,omitempty"`
 	NotValid bool       `json:"notValid,omitempty"` // NOT VALID: enforced, not proven
 	Comment  string     `json:"comment,omitempty"`
+	// Written is Expr in MySQL's dialect, if it was declared so.
+	Written string `json:"written,omitempty"`
 }
 
 // Action is what happens to referencing rows when a referenced one changes.
@@ -337,6 +349,20 @@ type ForeignKey struct {
 	State             State      `json:"state,omitempty"`
 	NotValid          bool       `json:"notValid,omitempty"`
 	Comment           string     `json:"comment,omitempty"`
+	// Waivable: a session may write without it being checked (foreign_key_checks), so that it
+	// is nothing to rely on.
+	Waivable bool `json:"waivable,omitempty"`
+}
+
+// AwaitedKey is a waivable foreign key to a table that is not there. It becomes one when that is made.
+type AwaitedKey struct {
+	Name              string   `json:"name,omitempty"`
+	Columns           []string `json:"columns"`
+	Schema            string   `json:"schema"`
+	Table             string   `json:"table"`
+	ReferencedColumns []string `json:"referencedColumns"`
+	OnDelete          Action   `json:"onDelete,omitempty"`
+	OnUpdate          Action   `json:"onUpdate,omitempty"`
 }
 
 // StatisticsKind is a kind of a statistics object, as in pg_statistic_ext.stxkind.
@@ -377,6 +403,9 @@ type Table struct {
 	NextColumn   ColumnID           `json:"nextColumn"`
 	NextIndex    IndexID            `json:"nextIndex"`
 	OnCommit     OnCommit           `json:"onCommit,omitempty"`
+	Awaited      []AwaitedKey       `json:"awaited,omitempty"`
+	// Order has columns in the order of *, if that is not the one of their ids; others come after them.
+	Order []ColumnID `json:"order,omitempty"`
 	// Query is, for a materialized view, the SQL of the query that its rows are of, and
 	// DependsOn what it reads, as in View. Unpopulated: it has no rows to be read yet.
 	Query       string `json:"query,omitempty"`
@@ -401,6 +430,8 @@ type View struct {
 	DependsOn []ID `json:"dependsOn,omitempty"`
 	// Check is the CHECK OPTION: "", local or cascaded.
 	Check string `json:"check,omitempty"`
+	// Orphaned: something that Query reads was dropped, and is not in DependsOn.
+	Orphaned bool `json:"orphaned,omitempty"`
 }
 
 // Sequence is a sequence. Its state is the counter at Key.
@@ -498,7 +529,74 @@ func (t *Table) VisibleColumns() []*Column {
 			visible = append(visible, c)
 		}
 	}
+	if t.Order != nil {
+		slices.SortFunc(visible, func(a, b *Column) int { return t.Place(a.ID) - t.Place(b.ID) })
+	}
 	return visible
+}
+
+// ColumnNames returns those of some columns.
+func (t *Table) ColumnNames(ids []ColumnID) (names []string) {
+	for _, id := range ids {
+		names = append(names, t.Column(id).Name)
+	}
+	return names
+}
+
+// Dialects are those that a session may have, the default first.
+var Dialects = []string{"postgres", "mysql"}
+
+// Place returns a number that tells where a column comes in *.
+func (t *Table) Place(id ColumnID) int {
+	if i := slices.Index(t.Order, id); i >= 0 {
+		return i
+	}
+	return len(t.Order) + int(id)
+}
+
+// PrimaryKeyName is what the primary key is called within its table.
+const PrimaryKeyName = "PRIMARY"
+
+// KeyName returns what an index is called within its table.
+func (ix *Index) KeyName() string {
+	if ix.Primary {
+		return PrimaryKeyName
+	}
+	return cmp.Or(ix.Label, ix.Name)
+}
+
+// Keys returns the primary key, if there is one, and the public indexes.
+func (t *Table) Keys() []*Index {
+	if t.HasPrimaryKey() {
+		return append([]*Index{&t.Primary}, t.PublicIndexes()...)
+	}
+	return t.PublicIndexes()
+}
+
+// KeyNamed finds one of Keys by its KeyName, in whatever case; nil: there is none.
+func (t *Table) KeyNamed(name string) *Index {
+	for _, ix := range t.Keys() {
+		if strings.EqualFold(ix.KeyName(), name) {
+			return ix
+		}
+	}
+	return nil
+}
+
+// Spelling returns the column's name with the capitals that it was declared with.
+func (c *Column) Spelling() string {
+	if c.Declared != nil && strings.EqualFold(c.Declared.Spelling, c.Name) {
+		return c.Declared.Spelling
+	}
+	return c.Name
+}
+
+// MySQLType returns the column's type in MySQL's dialect, nil if that has none like it.
+func (c *Column) MySQLType() *mysqltypes.ColumnType {
+	if c.Declared != nil && c.Declared.Type.Name != "" {
+		return &c.Declared.Type
+	}
+	return mysqltypes.ColumnTypeOf(c.Type)
 }
 
 // StoredColumns returns the columns that rows have, in order: the hidden and

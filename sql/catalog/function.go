@@ -25,6 +25,8 @@ type Function struct {
 	Volatility byte `json:"volatility"`
 	// Strict: without a call NULL where an argument is NULL.
 	Strict bool `json:"strict,omitempty"`
+	// MySQL: Body is in that dialect.
+	MySQL bool `json:"mysql,omitempty"`
 }
 
 // Parameter is a parameter of a function.

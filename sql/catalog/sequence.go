@@ -204,6 +204,19 @@ func (s *SequenceState) Set(ctx context.Context, q *Sequence, value int64, calle
 	return nil
 }
 
+// Skip has a rising sequence go on after a value, unless it is past that.
+func (s *SequenceState) Skip(ctx context.Context, q *Sequence, value int64) error {
+	if q.Increment < 0 || value < q.Min {
+		return nil
+	}
+	if r := s.cached[q.ID]; r != nil && r.left > 0 && r.next <= value {
+		passed := min((value-r.next)/q.Increment+1, r.left)
+		r.next, r.left = r.next+passed*q.Increment, r.left-passed
+	}
+	_, _, err := s.draw(ctx, q, &kvpb.DrawArgs{Count: math.MaxInt64, Step: q.Increment, Limit: q.counterOf(min(value, q.Max))})
+	return err
+}
+
 // Stored returns the value that was given out last by any session, false if
 // none was.
 func (s *SequenceState) Stored(ctx context.Context, q *Sequence) (value int64, called bool, err error) {

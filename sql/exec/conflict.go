@@ -71,8 +71,12 @@ func (b *builder) upsert(n *opt.Insert, i *insert, s schema) (Operator, schema, 
 	for _, ix := range arbiters {
 		u.arbiters = append(u.arbiters, rowenc.NewLayout(t, ix))
 	}
-	if !c.Update {
-		return u, s, nil
+	var op Operator = u
+	if c.InOrder {
+		op = &upsertInOrder{upsert: u, replace: c.Replace, tolerant: c.Tolerant}
+	}
+	if !c.Update && !c.Replace {
+		return op, s, nil
 	}
 	existing, wanted := tableSchema(t, c.Existing)
 	var err error
@@ -103,7 +107,7 @@ func (b *builder) upsert(n *opt.Insert, i *insert, s schema) (Operator, schema, 
 			u.final[o] = vector.New(s[p].t)
 		}
 	}
-	return u, s, nil
+	return op, s, nil
 }
 
 func (u *upsert) Open(ctx context.Context) error {

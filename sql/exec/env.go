@@ -64,6 +64,11 @@ type Env struct {
 	// Cuts returns ascending keys between two others that divide what this node stores there into
 	// parts of some megabytes; nil: none are known.
 	Cuts func(start, end []byte) [][]byte
+	// WaiveKeys: foreign keys that are Waivable are neither checked nor do they act.
+	WaiveKeys bool
+	// NotInserted is told of the value that a row has in a column with a sequence, where the row met
+	// another and so was not inserted; it may be nil.
+	NotInserted func(value int64)
 }
 
 // Part is some neighbouring keys that lie in one range. Node serves it (0: not known); Here: that

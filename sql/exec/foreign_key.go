@@ -55,8 +55,8 @@ func (k *keyChecks) reset() {
 	}
 }
 
-func enforced(fk *catalog.ForeignKey) bool {
-	return fk.State == catalog.Public || fk.State == catalog.WriteOnly
+func (k *keyChecks) enforced(fk *catalog.ForeignKey) bool {
+	return (fk.State == catalog.Public || fk.State == catalog.WriteOnly) && !(fk.Waivable && k.rt.env.WaiveKeys)
 }
 
 func (k *keyChecks) list(t *catalog.Table, fk *catalog.ForeignKey, gone bool) *keyList {
@@ -122,7 +122,7 @@ func sameIn(t *catalog.Table, a, b []types.Datum, columns []catalog.ColumnID) bo
 func (k *keyChecks) added(ctx context.Context, t *catalog.Table, old, row []types.Datum) error {
 	for i := range t.ForeignKeys {
 		fk := &t.ForeignKeys[i]
-		if !enforced(fk) || old != nil && sameIn(t, old, row, fk.Columns) {
+		if !k.enforced(fk) || old != nil && sameIn(t, old, row, fk.Columns) {
 			continue
 		}
 		nulls := 0
@@ -149,7 +149,7 @@ func (k *keyChecks) added(ctx context.Context, t *catalog.Table, old, row []type
 func (k *keyChecks) removed(_ context.Context, t *catalog.Table, old, row []types.Datum) error {
 	for i := range t.ReferencedBy {
 		fk := &t.ReferencedBy[i]
-		if !enforced(fk) || row != nil && sameIn(t, old, row, fk.ReferencedColumns) {
+		if !k.enforced(fk) || row != nil && sameIn(t, old, row, fk.ReferencedColumns) {
 			continue
 		}
 		if slices.ContainsFunc(fk.ReferencedColumns, func(c catalog.ColumnID) bool { return old[c-1].Null }) {

@@ -107,7 +107,7 @@ func hashColumn(v *vector.Vector, r rows, hashes []uint64, scratch []byte) []byt
 			}
 			hashes[n] = mix(hashes[n], h)
 		}
-	case k == stringKind && (v.Type.IsEqualByBytes() || v.Type.OID == oidBPChar):
+	case k == stringKind && (v.Type.IsEqualByBytes() || v.Type.OID == oidBPChar && v.Type.Collation != types.Insensitive):
 		padded := v.Type.OID == oidBPChar
 		for n := range r.n {
 			i := r.at(n)

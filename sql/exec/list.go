@@ -26,6 +26,9 @@ func hashable(e *types.Bound, t *types.T) bool {
 	if len(e.Args) != 2 || e.Args[0].OID != e.Args[1].OID {
 		return false
 	}
+	if e.ComparesByCollation() {
+		return hashedOnly(t)
+	}
 	switch procedureName(e) {
 	case "numeric_eq", "bpchareq":
 		return hashedOnly(t)
@@ -38,7 +41,9 @@ func hashable(e *types.Bound, t *types.T) bool {
 }
 
 // hashedOnly reports whether equal values of a type may look different: 1.0 and 1.00.
-func hashedOnly(t *types.T) bool { return kindOf(t) == decimalKind || t.OID == oidBPChar }
+func hashedOnly(t *types.T) bool {
+	return kindOf(t) == decimalKind || t.OID == oidBPChar || t.Collation == types.Insensitive
+}
 
 func (s *valueSet) reset(t *types.T) {
 	s.t, s.hasNull = t, false

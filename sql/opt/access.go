@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // maxSpans bounds what IN lists of several key columns multiply to.
@@ -94,6 +95,9 @@ func (o *optimizer) usableValue(s Scalar, own columnSet) bool {
 }
 
 func (o *optimizer) constrainCall(x *Call, own columnSet) *constraint {
+	if len(x.Arguments) == 2 && x.Function.Name == mysqltypes.Prefix+"like" {
+		return lenientLikePrefix(x, own)
+	}
 	if len(x.Arguments) != 2 || !x.Function.IsOperator() {
 		return nil
 	}
@@ -159,6 +163,22 @@ func likePrefix(x *Call, column *Variable, value Scalar) *constraint {
 		c.high = &Bound{Value: &Constant{Value: types.String(string(next)), T: column.T.WithTypmod(-1)}}
 	}
 	return c
+}
+
+// lenientLikePrefix is likePrefix for a LIKE that may ignore case.
+func lenientLikePrefix(x *Call, own columnSet) *constraint {
+	column, isColumn := x.Arguments[0].(*Variable)
+	k, isConstant := x.Arguments[1].(*Constant)
+	if !isColumn || !isConstant || indexedColumn(column, own) == nil || !isText(column.T) || k.Value.Null || classOf(k) != mysqltypes.String || k.T.ExplicitCollation ||
+		column.T.Collation != nil && column.T.Collation != types.Insensitive {
+		return nil
+	}
+	low, high, ok := mysqltypes.LikeBounds(k.Value.S)
+	if !ok {
+		return nil
+	}
+	t := column.T.WithTypmod(-1)
+	return &constraint{column: column.ID, low: &Bound{Value: &Constant{Value: types.String(low), T: t}, Inclusive: true}, high: &Bound{Value: &Constant{Value: types.String(high), T: t}}}
 }
 
 func (o *optimizer) constrainIn(x *InList, own columnSet) *constraint {

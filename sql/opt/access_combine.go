@@ -36,7 +36,7 @@ func (o *optimizer) keyScan(scan *Scan, conditions []Scalar) (Node, []ColumnID) 
 	}
 	used := columnsOf(conditions...)
 	columns := slices.DeleteFunc(slices.Clone(scan.Columns), func(c TableColumn) bool { return !used.has(c.ID) && !scan.Table.Primary.IsKeyColumn(c.Column) })
-	keys := &Scan{Table: scan.Table, Filter: conditions}
+	keys := &Scan{Table: scan.Table, Filter: conditions, Without: scan.Without}
 	var key []ColumnID
 	key, keys.Columns = o.primaryKey(scan.Table, columns)
 	return o.best(o.groupOf(keys), everything), key
@@ -90,7 +90,7 @@ func (o *optimizer) offerIntersection(c *choice, g *group, scan *Scan, constrain
 		if k == nil || len(k.equal) != 1 || k.null || !k.exact {
 			continue
 		}
-		for _, ix := range readableIndexes(scan.Table) {
+		for _, ix := range o.indexesFor(scan, nil) {
 			if !ix.Unique && len(ix.Columns) == 1 && ix.Encoding != catalog.PrimaryEncoding && columnOf(scan.Columns, ix.Columns[0].Column) == k.column {
 				all = append(all, found{ix, i, rows / o.distinctValues(scan.Table, ix.Columns[0].Column, rows)})
 				break

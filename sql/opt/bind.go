@@ -51,6 +51,10 @@ type binder struct {
 	failures map[Scalar]error
 	// trace, if set, keeps what DeparseQuery needs.
 	trace *trace
+	// written are the arguments of lenient calls that are being bound, before their conversion.
+	written map[*parser.Call][]Scalar
+	// dependsOnLiterals is for Plan.Literal.
+	dependsOnLiterals bool
 }
 
 // columnLabel is what error messages and the rules of grouping need of a column.
@@ -159,15 +163,19 @@ func buildStatement(c *Context, statement parser.Node) (*Plan, error) {
 		plan.Tag = TagMerge
 		q, err = b.merge(s)
 	case parser.Query:
-		q, err = b.query(&space{place: placeSelect, top: true}, s, queryOptions{})
+		if q, err = b.query(&space{place: placeSelect, top: true}, s, queryOptions{}); err == nil && isLenient(s) && !c.Definition {
+			err = b.present(q)
+		}
 	default:
 		return nil, pgerror.Unsupported("planning this kind of statement")
 	}
 	if err != nil {
 		return nil, err
 	}
+	insert, isInsert := statement.(*parser.Insert)
+	plan.Strict = plan.Tag != TagSelect && !(isInsert && insert.Tolerant)
 	for _, k := range q.columns {
-		column := ResultColumn{ID: k.id, Name: k.name, Type: b.typeOf(k.id)}
+		column := ResultColumn{ID: k.id, Name: k.name, Label: k.label, Type: b.typeOf(k.id)}
 		if m := b.metadata[k.id-1]; m.Table != 0 {
 			column.Table, column.Attribute = m.Table, m.Attribute
 		}
@@ -199,7 +207,7 @@ func (b *binder) finish(plan *Plan, root Node) error {
 	if plan.Root, err = o.optimize(root, wanted); err != nil {
 		return err
 	}
-	plan.Varies = o.varies
+	plan.Varies, plan.Literal = o.varies, b.dependsOnLiterals
 	plan.Parameters, plan.Open = b.parameters, b.open
 	if len(plan.Open) > 0 && plan.Tag != TagInsert { // INSERT comes to its constants
 		plan.Constants = openConstants(plan.Root, nil)
@@ -226,8 +234,9 @@ type query struct {
 
 // queryColumn is a result column of a query.
 type queryColumn struct {
-	name string
-	id   ColumnID
+	name  string
+	label string // see parser.Target
+	id    ColumnID
 	// value is the expression that was projected, if there is one: a literal of
 	// unknown type is taken from here by who gives it a type.
 	value Scalar

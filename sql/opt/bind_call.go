@@ -67,6 +67,14 @@ type sortKey struct {
 
 // call binds a call of any kind of function.
 func (b *binder) call(s *space, e *parser.Call) (Scalar, error) {
+	x, err := b.anyCall(s, e)
+	if err != nil || !e.Lenient {
+		return x, err
+	}
+	return b.lenientResult(e, x)
+}
+
+func (b *binder) anyCall(s *space, e *parser.Call) (Scalar, error) {
 	name := e.Names[len(e.Names)-1]
 	isAggregate, isWindow := functionKinds(e)
 	if e.Over == nil && isAggregate && !isWindow {
@@ -75,13 +83,13 @@ func (b *binder) call(s *space, e *parser.Call) (Scalar, error) {
 	if e.Over != nil {
 		return b.window(s, name, e)
 	}
-	values, at, err := b.scalars(s, e.Arguments)
+	values, at, err := b.callArguments(s, e)
 	if err != nil {
 		return nil, err
 	}
 	arguments, bound, err := b.resolveCall(name, e, values, at)
 	if err != nil {
-		if len(values) == 1 { // f(row) is row.f, and type('text') a cast
+		if len(values) == 1 && !e.Lenient { // f(row) is row.f, and type('text') a cast
 			if field, missing := b.field(values[0], name, e.Position); missing == nil {
 				return field, nil
 			}
@@ -147,7 +155,7 @@ func functionKinds(e *parser.Call) (aggregate, other bool) {
 
 // bindCall binds the arguments and finds the function.
 func (b *binder) bindCall(s *space, name string, e *parser.Call) ([]Scalar, *types.Bound, error) {
-	values, at, err := b.scalars(s, e.Arguments)
+	values, at, err := b.callArguments(s, e)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -328,13 +336,13 @@ func (b *binder) aggregateParts(s *space, name string, e *parser.Call, agg *aggr
 }
 
 func (b *binder) aggregateArguments(s *space, name string, e *parser.Call, agg *aggregateCall) error {
-	values, at, err := b.scalars(s, e.Arguments)
+	values, at, err := b.callArguments(s, e)
 	if err != nil {
 		return err
 	}
 	var order []sortKey
 	for _, o := range e.OrderBy {
-		v, err := b.scalar(s, o.Expression)
+		v, err := b.orderValue(s, o)
 		if err != nil {
 			return err
 		}
@@ -563,7 +571,7 @@ func (b *binder) windowDefinition(s *space, d *parser.Window, w *windowCall, see
 		w.partition = append(w.partition, v)
 	}
 	for _, o := range d.OrderBy {
-		v, err := b.scalar(s, o.Expression)
+		v, err := b.orderValue(s, o)
 		if err != nil {
 			return err
 		}

@@ -11,22 +11,25 @@ import (
 // onConflict binds ON CONFLICT.
 func (x *insertion) onConflict(node *Insert, name string) error {
 	b, e := x.b, x.e.OnConflict
-	out := &OnConflict{Update: e.Update}
+	out := &OnConflict{Update: e.Update, InOrder: e.InOrder, Replace: e.Replace, Tolerant: x.e.Tolerant}
 	arbiters, err := x.arbiters(e)
 	if err != nil {
 		return err
 	}
 	out.Arbiters = arbiters
 	node.OnConflict = out
-	if !e.Update {
+	if !e.Update && !e.Replace {
 		return nil
 	}
-	if len(arbiters) == 0 {
+	if len(arbiters) == 0 && !e.InOrder {
 		return b.fail(e.Position, pgerror.Syntax, "ON CONFLICT DO UPDATE requires inference specification or constraint name").
 			WithHint("For example, ON CONFLICT (column_name).")
 	}
 	for _, c := range x.table.StoredColumns() {
 		out.Existing = append(out.Existing, TableColumn{ID: b.newColumn(c.Name, c.Type, columnLabel{}), Column: c.ID})
+	}
+	if e.Replace {
+		return nil
 	}
 	s := &space{parent: x.s.parent, common: x.s.common, place: placeUpdate}
 	existing := b.rowRelation(s, x.table, name, out.Existing)
@@ -35,16 +38,18 @@ func (x *insertion) onConflict(node *Insert, name string) error {
 	if x.view != nil {
 		existing, excluded = x.view.relationOver(b, name, out.Existing), x.view.relationOver(b, "excluded", x.row)
 	}
-	s.relations = []*relation{existing, excluded}
+	s.relations, excluded.columnsVisible = []*relation{existing, excluded}, !e.InOrder
 	assigned, err := x.view.assignments(b, e.Set, TagInsert)
 	if err != nil {
 		return err
 	}
-	set, err := b.assignments(s, x.table, assigned)
+	set, err := b.assignments(s, x.table, out.Existing, assigned, x.storage())
 	if err != nil {
 		return err
 	}
-	out.Set = set
+	if out.Set, err = b.touched(x.table, out.Existing, set); err != nil {
+		return err
+	}
 	if e.Where != nil {
 		s.place = placeWhere
 		if out.Where, err = b.boolean(s, e.Where, "WHERE"); err != nil {

@@ -56,11 +56,15 @@ func (b *binder) tableExpression(s *space, e parser.TableExpression) (Node, []*r
 	case *parser.TableReference:
 		if node, relations, err = b.tableReference(s, x); err == nil && x.Sample != nil {
 			node, err = b.sample(s, x, node, relations[0])
+		} else if err == nil {
+			err = b.hint(relations[0].scan, x)
 		}
 	case *parser.SubqueryReference:
 		node, relations, err = b.subqueryReference(s, x)
 	case *parser.FunctionReference:
 		node, relations, err = b.functionReference(s, x)
+	case *parser.Listing:
+		node, relations, err = b.listing(s, x)
 	case *parser.Join:
 		return b.join(s, x)
 	default:
@@ -103,7 +107,7 @@ func (b *binder) tableReference(s *space, e *parser.TableReference) (Node, []*re
 			return nil, nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "materialized view %q has not been populated", d.Name).
 				WithHint("Use the REFRESH MATERIALIZED VIEW command.")
 		}
-		node, r := b.tableRelation(s, d, name, false)
+		node, r := b.tableRelation(s, d, name, s.writable)
 		if e.Alias == nil {
 			r.schema = b.schemaName(d, e.Schema)
 		}
@@ -197,9 +201,10 @@ func (b *binder) tableRelation(s *space, t *catalog.Table, name string, stored b
 		m.Table, m.Attribute, m.Relation = t.ID, c.ID, name
 		columns = append(columns, TableColumn{ID: id, Column: c.ID})
 		if c.State == catalog.Public {
-			r.columns = append(r.columns, relationColumn{name: c.Name, value: b.variable(id), hidden: c.Hidden})
+			r.columns = append(r.columns, relationColumn{name: c.Name, label: c.Spelling(), value: b.variable(id), hidden: c.Hidden})
 		}
 	}
+	r.arrange()
 	if b.estimates == nil {
 		b.estimates = map[catalog.ID]*catalog.Table{}
 	}
@@ -209,6 +214,15 @@ func (b *binder) tableRelation(s *space, t *catalog.Table, name string, stored b
 	}
 	r.scan = &Scan{Table: t, Index: &t.Primary, Columns: columns}
 	return r.scan, r
+}
+
+// arrange puts the columns of a table in the order of *.
+func (r *relation) arrange() {
+	if t := r.table; t.Order != nil {
+		slices.SortFunc(r.columns, func(a, b relationColumn) int {
+			return t.Place(t.ColumnNamed(a.name).ID) - t.Place(t.ColumnNamed(b.name).ID)
+		})
+	}
 }
 
 // queryRelation brings a query's columns into view.
@@ -232,7 +246,7 @@ func (b *binder) queryRelation(s *space, name string, q *query) *relation {
 		}
 		seen.add(c.id)
 		b.labels[c.id-1] = columnLabel{space: s, relation: name, column: c.name}
-		r.columns = append(r.columns, relationColumn{name: c.name, value: b.variable(c.id)})
+		r.columns = append(r.columns, relationColumn{name: c.name, label: c.label, value: b.variable(c.id)})
 	}
 	return r
 }
@@ -248,7 +262,7 @@ func (b *binder) aliasColumns(r *relation, alias *parser.Alias) error {
 			continue
 		}
 		if visible < len(alias.Columns) {
-			r.columns[i].name = alias.Columns[visible]
+			r.columns[i].name, r.columns[i].label = alias.Columns[visible], ""
 			if v, ok := r.columns[i].value.(*Variable); ok {
 				b.labels[v.ID-1].column = r.columns[i].name
 			}
@@ -288,7 +302,7 @@ func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
 	}
 	for i := range q.columns {
 		if i < len(v.Columns) {
-			q.columns[i].name = v.Columns[i].Name
+			q.columns[i].name, q.columns[i].label = v.Columns[i].Name, v.Columns[i].Spelling()
 		}
 	}
 	return q, nil
@@ -496,23 +510,16 @@ func (b *binder) joinUsing(inner *space, e *parser.Join, kind JoinKind, left, ri
 		if err != nil {
 			return nil, nil, err
 		}
-		t, err := types.UnifyTypes("JOIN/USING", []*types.T{l.Type(), r.Type()})
+		a, err := b.alternatives(e.Lenient, "JOIN/USING", []Scalar{l, r}, []parser.Position{parser.NoPosition, parser.NoPosition})
 		if err != nil {
 			return nil, nil, err
 		}
-		equal, err := b.operator("=", l, r, parser.NoPosition)
+		equal, err := b.binaryOf("=", l, r, &parser.Binary{Position: parser.NoPosition, Lenient: e.Lenient})
 		if err != nil {
 			return nil, nil, err
 		}
 		on = append(on, equal)
-		lc, err := b.mustCoerce(l, t, types.ImplicitCast, parser.NoPosition)
-		if err != nil {
-			return nil, nil, err
-		}
-		rc, err := b.mustCoerce(r, t, types.ImplicitCast, parser.NoPosition)
-		if err != nil {
-			return nil, nil, err
-		}
+		lc, rc, t := a.list[0], a.list[1], a.t
 		value := lc
 		switch kind {
 		case Right:

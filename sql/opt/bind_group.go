@@ -1,7 +1,9 @@
 package opt
 
 import (
+	"cmp"
 	"slices"
+	"sync"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -32,7 +34,10 @@ func (q *selection) bindGroups() error {
 		}
 		lists = append(lists, [][]int{set})
 	}
-	q.grouped = len(q.e.GroupBy) > 0 || q.having != nil || len(q.s.aggregates) > 0 || len(q.s.groupings) > 0
+	q.grouped = len(q.e.GroupBy) > 0 || q.having != nil && !q.e.Lenient || len(q.s.aggregates) > 0 || len(q.s.groupings) > 0
+	if !q.grouped && q.having != nil { // it is a WHERE that knows the select list
+		q.where, q.having = q.b.fold(&And{Arguments: conjuncts(q.having, conjuncts(cmp.Or(q.where, boolean(true)), nil))}), nil
+	}
 	if plain {
 		return nil
 	}
@@ -271,6 +276,7 @@ func (q *selection) checkGrouped(node *Aggregate, ids []ColumnID) error {
 	dependent := q.dependentRelations(node)
 	var failure error
 	detail := ""
+	determined := sync.OnceValue(func() columnSet { return q.determined(node.GroupBy) })
 	replace := func(s Scalar) Scalar {
 		return mapScalar(s, func(x Scalar) Scalar {
 			for i, g := range q.groups {
@@ -291,6 +297,10 @@ func (q *selection) checkGrouped(node *Aggregate, ids []ColumnID) error {
 			if r := q.relationOf(v.ID); r != nil && slices.Contains(dependent, r) {
 				node.GroupBy = append(node.GroupBy, v.ID)
 				return v
+			}
+			if q.e.Lenient && failure == nil && (q.e.AnyValues || determined().has(v.ID)) {
+				x, failure = q.anyValue(node, v)
+				return cmp.Or(x, Scalar(v))
 			}
 			if failure == nil {
 				failure = q.ungrouped(v, detail)

@@ -1,6 +1,7 @@
 package opt
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // insertion is an INSERT while it is being bound.
@@ -34,6 +36,9 @@ func (b *binder) insert(s *space, e *parser.Insert) (*query, error) {
 		need := reading(catalog.MayInsert, returnsRow(e.Returning) || e.OnConflict != nil && (len(e.OnConflict.Elements) > 0 || e.OnConflict.Update))
 		if e.OnConflict != nil && e.OnConflict.Update {
 			need |= catalog.MayUpdate
+		}
+		if e.OnConflict != nil && e.OnConflict.Replace {
+			need |= catalog.MayDelete
 		}
 		table, view, err := b.target(s, e.Table, need, TagInsert)
 		if err != nil {
@@ -110,6 +115,8 @@ func (x *insertion) countColumns(n int, at func(int) parser.Position) error {
 	case n > len(x.columns):
 		err := b.fail(at(len(x.columns)), pgerror.Syntax, "INSERT has more expressions than target columns")
 		return err
+	case n < len(x.columns) && x.e.Lenient && (n > 0 || len(x.e.Columns) > 0):
+		return b.fail(parser.NoPosition, pgerror.Syntax, "INSERT has more target columns than expressions")
 	case n < len(x.columns) && len(x.e.Columns) > 0:
 		return b.fail(x.e.Columns[n].Position, pgerror.Syntax, "INSERT has more target columns than expressions")
 	}
@@ -149,7 +156,7 @@ func (x *insertion) valuesSource(v *parser.Values) error {
 	rows := make([][]Scalar, len(v.Rows))
 	for i, r := range v.Rows {
 		if len(r) != width {
-			return b.fail(leftmost(r[0]), pgerror.Syntax, "VALUES lists must all be the same length")
+			return b.fail(leftmost(cmp.Or(r...)), pgerror.Syntax, "VALUES lists must all be the same length")
 		}
 		rows[i] = make([]Scalar, width)
 		for j, e := range r {
@@ -190,19 +197,19 @@ func (x *insertion) valuesSource(v *parser.Values) error {
 func (x *insertion) value(c *catalog.Column, e parser.Expression, dflt *Scalar) (Scalar, error) {
 	b := x.b
 	_, isDefault := e.(*parser.Default)
-	if !isDefault && x.ignoresValue(c) {
+	if !isDefault && (x.ignoresValue(c) || x.e.Recomputed && c.Generated != "") {
 		if _, err := b.scalar(x.s, e); err != nil {
 			return nil, err
 		}
 		isDefault = true
 	}
 	if isDefault {
-		if c.Generated != "" {
+		if c.Generated != "" || x.draws(c) {
 			return &Constant{Value: types.DNull, T: c.Type}, nil // computed later
 		}
 		if *dflt == nil {
 			var err error
-			if *dflt, err = b.defaultValue(x.table, c); err != nil {
+			if *dflt, err = x.defaultValue(c); err != nil {
 				return nil, err
 			}
 		}
@@ -215,7 +222,35 @@ func (x *insertion) value(c *catalog.Column, e parser.Expression, dflt *Scalar) 
 	if err != nil {
 		return nil, err
 	}
-	return b.assign(v, c, leftmost(e))
+	return b.store(x.storage(), v, c, leftmost(e))
+}
+
+func (x *insertion) storage() storage { return storage{x.e.Lenient, x.e.Tolerant} }
+
+// draws reports whether a column gets its values by autoIncrement.
+func (x *insertion) draws(c *catalog.Column) bool { return x.e.Lenient && c.OwnedSequence != 0 }
+
+// omitted is the value of a column that the statement doesn't give any.
+func (x *insertion) omitted(c *catalog.Column) (Scalar, error) {
+	null := &Constant{Value: types.DNull, T: c.Type}
+	switch {
+	case c.State != catalog.Public && c.State != catalog.WriteOnly:
+		return null, nil
+	case x.draws(c):
+		return x.b.autoIncrement(c, null)
+	}
+	return x.defaultValue(c)
+}
+
+func (x *insertion) defaultValue(c *catalog.Column) (Scalar, error) {
+	switch {
+	case c.Default != "" || c.Type.HasDomain():
+	case x.e.Tolerant:
+		return x.b.store(x.storage(), &Constant{Value: types.DNull, T: c.Type}, c, parser.NoPosition)
+	case x.e.Lenient && c.NotNull:
+		return nil, mysqltypes.Error(1364, pgerror.NotNullViolation, "Field '%s' doesn't have a default value", c.Name)
+	}
+	return x.b.defaultValue(x.table, c)
 }
 
 // ignoresValue: OVERRIDING USER VALUE takes identity columns' defaults.
@@ -270,17 +305,11 @@ func (x *insertion) querySource() error {
 		if err := x.mayBeGiven(c); err != nil {
 			return err
 		}
-		value := Scalar(b.variable(k.id))
-		if k.value != nil && isUnknown(value) {
-			switch k.value.(type) {
-			case *Constant, *Parameter:
-				value = k.value
-			}
-		}
+		value := b.valueOfColumn(&k)
 		if x.isPart(i) {
 			err = x.setPart(row, i, value, k.position)
 		} else {
-			row[i], err = b.assign(value, c, k.position)
+			row[i], err = b.store(x.storage(), value, c, k.position)
 		}
 		if err != nil {
 			return err
@@ -398,13 +427,17 @@ func (x *insertion) completeRow() error {
 	p := newProjector(b, x.node)
 	for _, c := range stored {
 		id, ok := given[c.ID]
+		if ok && x.draws(c) {
+			v, err := b.autoIncrement(c, b.variable(id))
+			if err != nil {
+				return err
+			}
+			id = p.named(v, c.Name)
+		}
 		if !ok && c.Generated == "" {
-			var v Scalar = &Constant{Value: types.DNull, T: c.Type}
-			if c.State == catalog.Public || c.State == catalog.WriteOnly {
-				var err error
-				if v, err = b.defaultValue(x.table, c); err != nil {
-					return err
-				}
+			v, err := x.omitted(c)
+			if err != nil {
+				return err
 			}
 			id = b.newColumn(c.Name, c.Type, columnLabel{})
 			if _, constant := v.(*Constant); values != nil && (constant || len(values.Rows) == 1) {
@@ -471,7 +504,7 @@ func (b *binder) checks(t *catalog.Table, row []TableColumn) ([]Check, error) {
 	}
 	// The first that fails is the error: PostgreSQL checks them by name.
 	slices.SortStableFunc(out, func(a, b Check) int { return strings.Compare(a.Name, b.Name) })
-	return out, nil
+	return append(b.declaredChecks(t, row), out...), nil
 }
 
 // rowRelation shows a row as a relation.
@@ -486,6 +519,7 @@ func (b *binder) rowRelation(s *space, t *catalog.Table, name string, row []Tabl
 		b.metadata[c.ID-1].Table, b.metadata[c.ID-1].Attribute = t.ID, c.Column
 		r.columns = append(r.columns, relationColumn{name: column.Name, value: b.variable(c.ID), hidden: column.Hidden})
 	}
+	r.arrange()
 	return r
 }
 

@@ -196,7 +196,7 @@ func (m *merging) clause(c *parser.MergeClause, number int) (Node, error) {
 		return &Delete{Input: node, Table: m.table, Old: old, Computed: computed, Once: m.once}, err
 	case parser.MergeUpdate:
 		m.whole.place = placeUpdate
-		set, err := b.assignments(m.whole, m.table, c.Set)
+		set, err := b.assignments(m.whole, m.table, nil, c.Set, storage{})
 		if err != nil {
 			return nil, err
 		}

@@ -1,6 +1,7 @@
 package opt
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -60,37 +61,12 @@ func (b *binder) scalarNode(s *space, e parser.Expression) (Scalar, error) {
 		return b.collate(s, x)
 	case *parser.Case:
 		return b.caseOf(s, x)
+	case *parser.Variable:
+		return b.sessionVariable(x)
 	case *parser.Coalesce:
-		sets := len(s.sets)
-		list, at, err := b.scalars(s, x.Arguments)
-		if err == nil {
-			err = b.refuseSets(s, sets, "COALESCE")
-		}
-		if err != nil {
-			return nil, err
-		}
-		list, t, err := b.unify("COALESCE", list, at)
-		if err != nil {
-			return nil, err
-		}
-		return b.fold(&Coalesce{Arguments: list, T: t}), nil
+		return b.coalesce(s, x)
 	case *parser.MinMax:
-		what := "GREATEST"
-		if x.Least {
-			what = "LEAST"
-		}
-		list, at, err := b.scalars(s, x.Arguments)
-		if err != nil {
-			return nil, err
-		}
-		list, t, err := b.unify(what, list, at)
-		if err != nil {
-			return nil, err
-		}
-		if !hasOrder(t) {
-			return nil, pgerror.Newf(pgerror.UndefinedFunction, "could not identify a comparison function for type %s", t.String())
-		}
-		return &Extremum{Arguments: list, Least: x.Least, T: t}, nil
+		return b.extremum(s, x)
 	case *parser.Array:
 		return b.array(s, x, nil)
 	case *parser.Row:
@@ -107,6 +83,45 @@ func (b *binder) scalarNode(s *space, e parser.Expression) (Scalar, error) {
 		return nil, pgerror.New(pgerror.Internal, "an expression is missing")
 	}
 	return nil, b.unsupported(e.At(), "this kind of expression")
+}
+
+func (b *binder) coalesce(s *space, e *parser.Coalesce) (Scalar, error) {
+	sets := len(s.sets)
+	list, at, err := b.scalars(s, e.Arguments)
+	if err == nil {
+		err = b.refuseSets(s, sets, "COALESCE")
+	}
+	if err != nil {
+		return nil, err
+	}
+	a, err := b.alternatives(e.Lenient, "COALESCE", list, at)
+	if err != nil {
+		return nil, err
+	}
+	return b.chosen(a, b.fold(&Coalesce{Arguments: a.list, T: a.t}))
+}
+
+func (b *binder) extremum(s *space, e *parser.MinMax) (Scalar, error) {
+	what := "GREATEST"
+	if e.Least {
+		what = "LEAST"
+	}
+	list, at, err := b.scalars(s, e.Arguments)
+	if err != nil {
+		return nil, err
+	}
+	a, err := b.alternatives(e.Lenient, what, list, at)
+	if err != nil {
+		return nil, err
+	}
+	if !hasOrder(a.t) {
+		return nil, pgerror.Newf(pgerror.UndefinedFunction, "could not identify a comparison function for type %s", a.t.String())
+	}
+	out := &Extremum{Arguments: a.list, Least: e.Least, T: a.t}
+	if e.Lenient {
+		return b.chosen(a, b.lenientExtremum(out))
+	}
+	return out, nil
 }
 
 // scalars binds a list, and says where each begins.
@@ -194,6 +209,9 @@ func (b *binder) binary(s *space, e *parser.Binary) (Scalar, error) {
 		if err != nil {
 			return nil, err
 		}
+		if e.Lenient {
+			return b.arithmetic(e.Operator, nil, right, e.Position)
+		}
 		call, err := b.operator(e.Operator, nil, right, e.Position, leftmost(e.Right))
 		if err != nil {
 			return nil, err
@@ -215,6 +233,17 @@ func (b *binder) binary(s *space, e *parser.Binary) (Scalar, error) {
 }
 
 func (b *binder) binaryOf(operator string, left, right Scalar, e *parser.Binary) (Scalar, error) {
+	if e.Lenient && strings.Contains("+-*/", operator) {
+		result, err := b.arithmetic(operator, left, right, e.Position)
+		if err != nil || e.Signed || !b.mayLeaveUnsigned(operator, left, right) {
+			return result, err
+		}
+		return b.callFolded(checkedUnsigned, result)
+	}
+	left, right, err := b.meet(e.Lenient, left, right)
+	if err != nil {
+		return nil, err
+	}
 	if l, ok := rowConstructor(left); ok {
 		if r, ok := rowConstructor(right); ok {
 			return b.compareRows(operator, l.Fields, r.Fields, e.Position)
@@ -339,10 +368,13 @@ func (b *binder) negate(x Scalar) Scalar {
 }
 
 func (b *binder) test(s *space, e *parser.Test) (Scalar, error) {
-	if e.Kind == parser.IsNull {
+	if e.Kind == parser.IsNull || e.Kind == parser.IsNonZero {
 		x, err := b.scalar(s, e.Argument)
 		if err != nil {
 			return nil, err
+		}
+		if e.Kind == parser.IsNonZero {
+			return b.nonZero(x, e.Position)
 		}
 		return b.fold(&IsNull{Argument: x, Negated: e.Not}), nil
 	}
@@ -369,6 +401,9 @@ func (b *binder) pair(s *space, l, r parser.Expression) (Scalar, Scalar, error) 
 
 func (b *binder) distinct(s *space, e *parser.Distinct) (Scalar, error) {
 	left, right, err := b.pair(s, e.Left, e.Right)
+	if err == nil {
+		left, right, err = b.meet(e.Lenient, left, right)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -408,13 +443,24 @@ func (b *binder) distinctOf(left, right Scalar, not bool, e *parser.Distinct) (S
 }
 
 func (b *binder) nullIf(s *space, e *parser.NullIf) (Scalar, error) {
-	left, right, err := b.pair(s, e.Left, e.Right)
+	value, right, err := b.pair(s, e.Left, e.Right)
+	if err != nil {
+		return nil, err
+	}
+	left, right, err := b.meet(e.Lenient, value, right)
 	if err != nil {
 		return nil, err
 	}
 	c, err := b.operator("=", left, right, e.Position, leftmost(e.Left), leftmost(e.Right))
 	if err != nil {
 		return nil, err
+	}
+	if e.Lenient && !isTypeless(value) && c.Arguments[0].Type() != value.Type() { // the value stays what it was
+		if value, err = b.insensitive(value); err != nil {
+			return nil, err
+		}
+		null := When{Condition: b.fold(c), Result: &Constant{Value: types.DNull, T: value.Type()}}
+		return b.fold(&Case{Whens: []When{null}, Else: value, T: value.Type()}), nil
 	}
 	return &NullIf{Left: c.Arguments[0], Right: c.Arguments[1], Equal: c.Function}, nil
 }
@@ -434,16 +480,7 @@ func (b *binder) between(s *space, e *parser.Between) (Scalar, error) {
 			lower, upper, both = "<", ">", func(l []Scalar) Scalar { return b.fold(&Or{Arguments: l}) }
 		}
 		compare := func(operator string, bound Scalar, at parser.Expression) (Scalar, error) {
-			if l, ok := rowConstructor(x); ok {
-				if r, ok := rowConstructor(bound); ok {
-					return b.compareRows(operator, l.Fields, r.Fields, e.Position)
-				}
-			}
-			c, err := b.operator(operator, x, bound, e.Position, leftmost(e.Argument), leftmost(at))
-			if err != nil {
-				return nil, err
-			}
-			return b.fold(c), nil
+			return b.binaryOf(operator, x, bound, &parser.Binary{Position: e.Position, Left: e.Argument, Right: at, Lenient: e.Lenient})
 		}
 		l, err := compare(lower, low, e.Low)
 		if err != nil {
@@ -490,7 +527,17 @@ func (b *binder) in(s *space, e *parser.In) (Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, ok := rowConstructor(left); !ok && len(items) > 1 {
+	alike := true
+	if e.Lenient {
+		lefts, converted, err := b.meetAll(slices.Repeat([]Scalar{left}, len(items)), items)
+		if err != nil {
+			return nil, err
+		}
+		if alike = !slices.ContainsFunc(lefts, func(x Scalar) bool { return !equalScalar(x, lefts[0]) }); alike {
+			left, items = lefts[0], converted
+		}
+	}
+	if _, ok := rowConstructor(left); !ok && len(items) > 1 && alike {
 		ts := []*types.T{left.Type()}
 		for _, x := range items {
 			ts = append(ts, x.Type())
@@ -506,7 +553,7 @@ func (b *binder) in(s *space, e *parser.In) (Scalar, error) {
 		operator = "<>"
 	}
 	for i, x := range items {
-		if list[i], err = b.binaryOf(operator, left, x, &parser.Binary{Position: e.Position, Left: e.Left, Right: e.List[i]}); err != nil {
+		if list[i], err = b.binaryOf(operator, left, x, &parser.Binary{Position: e.Position, Left: e.Left, Right: e.List[i], Lenient: !alike}); err != nil {
 			return nil, err
 		}
 	}
@@ -692,7 +739,12 @@ func (b *binder) caseOf(s *space, e *parser.Case) (Scalar, error) {
 		if argument, err = b.scalar(s, e.Argument); err != nil {
 			return nil, err
 		}
-		if argument, err = b.textIfUnknown(argument, leftmost(e.Argument)); err != nil {
+		if e.Lenient {
+			argument, err = b.insensitive(argument)
+		} else {
+			argument, err = b.textIfUnknown(argument, leftmost(e.Argument))
+		}
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -708,7 +760,7 @@ func (b *binder) caseOf(s *space, e *parser.Case) (Scalar, error) {
 		if argument == nil {
 			condition, err = b.boolean(s, w.Condition, "CASE/WHEN")
 		} else if condition, err = b.scalar(s, w.Condition); err == nil {
-			condition, err = b.binaryOf("=", argument, condition, &parser.Binary{Position: w.Position, Left: e.Argument, Right: w.Condition})
+			condition, err = b.binaryOf("=", argument, condition, &parser.Binary{Position: w.Position, Left: e.Argument, Right: w.Condition, Lenient: e.Lenient})
 		}
 		if err != nil {
 			return nil, err
@@ -730,24 +782,24 @@ func (b *binder) caseOf(s *space, e *parser.Case) (Scalar, error) {
 	if err := b.refuseSets(s, sets, "CASE"); err != nil {
 		return nil, err
 	}
-	all, t, err := b.unify("CASE", append([]Scalar{last}, results...), append([]parser.Position{leftmost(e.Else)}, at...))
+	a, err := b.alternatives(e.Lenient, "CASE", append([]Scalar{last}, results...), append([]parser.Position{leftmost(e.Else)}, at...))
 	if err != nil {
 		return nil, err
 	}
 	for i := range whens {
-		whens[i].Result = all[i+1]
+		whens[i].Result = a.list[i+1]
 	}
 	if subject != argument {
-		return switchOf(subject, whens, all[0], t), nil
+		return b.chosen(a, switchOf(subject, whens, a.list[0], a.t))
 	}
-	out := &Case{Whens: whens, T: t}
-	if b.keep {
+	out := &Case{Whens: whens, T: a.t}
+	if b.keep && !e.Lenient {
 		out.argument = argument
 	}
 	if e.Else != nil {
-		out.Else = all[0]
+		out.Else = a.list[0]
 	}
-	return b.fold(out), nil
+	return b.chosen(a, b.fold(out))
 }
 
 // switchOf is CASE subject WHEN …, for a subject that must be evaluated once. The conditions compare a
@@ -763,10 +815,8 @@ func switchOf(subject Scalar, whens []When, otherwise Scalar, t *types.T) Scalar
 	arms[0] = internalCall("WHEN", 'v', types.Int4, values, func(ctx *types.Context, a []types.Datum) (_ types.Datum, err error) {
 		for i, equal := range tests {
 			pair := []types.Datum{a[0], a[i+1]}
-			if c, ok := equal.Arguments[0].(*Cast); ok {
-				if pair[0], err = c.Cast.Eval(ctx, a[0]); err != nil {
-					return types.DNull, err
-				}
+			if pair[0], err = converted(ctx, equal.Arguments[0], a[0]); err != nil {
+				return types.DNull, err
 			}
 			if is, err := equal.Function.Call(ctx, pair); err != nil || !is.Null && is.Bool() {
 				return types.Int(int64(i)), err
@@ -775,4 +825,19 @@ func switchOf(subject Scalar, whens []When, otherwise Scalar, t *types.T) Scalar
 		return types.Int(int64(len(tests))), nil
 	})
 	return internalCall(Switch, 'v', t, append(arms, otherwise), nil)
+}
+
+// converted computes the conversions of a stand-in for a value.
+func converted(ctx *types.Context, s Scalar, value types.Datum) (_ types.Datum, err error) {
+	switch x := s.(type) {
+	case *Cast:
+		if value, err = converted(ctx, x.Input, value); err == nil {
+			return x.Cast.Eval(ctx, value)
+		}
+	case *Call:
+		if value, err = converted(ctx, x.Arguments[0], value); err == nil {
+			return x.Function.Call(ctx, []types.Datum{value})
+		}
+	}
+	return value, err
 }

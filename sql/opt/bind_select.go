@@ -103,6 +103,12 @@ func (q *selection) bindTargets() error {
 		}
 	}
 	q.visible = len(q.targets)
+	for i := 0; q.e.Lenient && !q.options.keepUnknown && i < q.visible; i++ {
+		var err error
+		if q.targets[i].value, err = q.b.insensitive(q.targets[i].value); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 
@@ -127,7 +133,7 @@ func (b *binder) targetColumns(s *space, t *parser.Target) ([]queryColumn, error
 			name = q.name
 		}
 	}
-	return []queryColumn{{name: name, value: v, position: leftmost(t.Expression)}}, nil
+	return []queryColumn{{name: name, label: t.Label, value: v, position: leftmost(t.Expression)}}, nil
 }
 
 // starOfRow expands (row).*.
@@ -166,11 +172,25 @@ func (q *selection) bindWhere() error {
 }
 
 func (q *selection) bindHaving() error {
+	if q.e.Lenient { // for the clauses after this one too
+		q.s.targets = q.targets[:q.visible:q.visible]
+	}
 	if q.e.Having == nil {
 		return nil
 	}
+	q.s.preferred = func(name string) bool {
+		return !slices.ContainsFunc(q.e.GroupBy, func(e parser.Expression) bool {
+			_, ok := e.(*parser.ColumnReference)
+			return ok && expressionName(e) == name
+		})
+	}
+	defer func() { q.s.preferred = nil }()
 	return q.s.within(placeHaving, func() (err error) {
 		q.having, err = q.b.boolean(q.s, q.e.Having, "HAVING")
+		isWindow := func(id ColumnID) bool { return q.b.labels[id-1].window && q.b.labels[id-1].space == q.s }
+		if err == nil && q.e.Lenient && slices.ContainsFunc(columnsOf(q.having).ids(), isWindow) { // by the name of a target
+			err = q.b.fail(leftmost(q.e.Having), pgerror.WindowingError, "window functions are not allowed in HAVING")
+		}
 		return err
 	})
 }
@@ -201,13 +221,18 @@ func (q *selection) targetOf(e parser.Expression, p place, preferInput bool) (in
 	if err != nil {
 		return 0, err
 	}
+	return q.targetWith(v, e), nil
+}
+
+// targetWith finds or adds the target that has the value of an expression.
+func (q *selection) targetWith(v Scalar, e parser.Expression) int {
 	for i := range q.targets {
 		if equalScalar(q.targets[i].value, v) {
-			return i, nil
+			return i
 		}
 	}
 	q.targets = append(q.targets, target{queryColumn: queryColumn{name: expressionName(e), value: v, position: leftmost(e)}, expression: e})
-	return len(q.targets) - 1, nil
+	return len(q.targets) - 1
 }
 
 // targetNamed finds an output column by name, -1 if there is none. In GROUP BY
@@ -250,6 +275,15 @@ func (q *selection) bindOrder() error {
 		if err != nil {
 			return err
 		}
+		if q.e.Lenient {
+			v, err := q.b.memberNumber(q.targets[i].value)
+			if err != nil {
+				return err
+			}
+			if v != q.targets[i].value {
+				i = q.targetWith(v, o.Expression)
+			}
+		}
 		if err := q.textTarget(i); err != nil {
 			return err
 		}
@@ -290,7 +324,7 @@ func (b *binder) sortable(t *types.T, o parser.OrderItem) error {
 func (q *selection) bindDistinct() error {
 	if q.e.Distinct {
 		for _, k := range q.order {
-			if k.target >= q.visible {
+			if k.target >= q.visible && !(q.e.Lenient && (q.e.AnyValues || q.isOfVisible(q.targets[k.target].value))) {
 				return q.b.fail(q.targets[k.target].position, pgerror.InvalidColumnReference, "for SELECT DISTINCT, ORDER BY expressions must appear in select list")
 			}
 		}
@@ -328,6 +362,17 @@ func (q *selection) bindDistinct() error {
 		break
 	}
 	return nil
+}
+
+// isOfVisible reports whether a value is made of those of the select list alone.
+func (q *selection) isOfVisible(v Scalar) bool {
+	rest := mapScalar(v, func(x Scalar) Scalar {
+		if slices.ContainsFunc(q.targets[:q.visible], func(t target) bool { return equalScalar(t.value, x) }) {
+			return &Constant{Value: types.DNull, T: x.Type()}
+		}
+		return nil
+	})
+	return len(columnsOf(rest).ids()) == 0
 }
 
 // comparable refuses types without equality.

@@ -127,6 +127,11 @@ func (b *binder) combine(e *parser.SetOperation, left, right *query) (*query, er
 		}
 		return nil, b.fail(at, pgerror.Syntax, "each %s query must have the same number of columns", what)
 	}
+	if e.Lenient {
+		if err := b.convertAlternatives(what, left, right); err != nil {
+			return nil, err
+		}
+	}
 	node := &SetOperation{Operator: SetOperator(e.Operator), All: e.All, Left: left.node, Right: right.node}
 	out := &query{node: node}
 	ts := make([]*types.T, len(left.columns))
@@ -159,7 +164,7 @@ func (b *binder) combine(e *parser.SetOperation, left, right *query) (*query, er
 		node.Columns = append(node.Columns, id)
 		node.LeftColumns = append(node.LeftColumns, l.id)
 		node.RightColumns = append(node.RightColumns, right.columns[i].id)
-		out.columns = append(out.columns, queryColumn{name: l.name, id: id, position: l.position})
+		out.columns = append(out.columns, queryColumn{name: l.name, label: l.label, id: id, position: l.position})
 	}
 	return out, nil
 }
@@ -172,15 +177,7 @@ func (b *binder) convertColumns(q *query, ts []*types.T) error {
 		if sameType(b.typeOf(c.id), ts[i]) {
 			continue
 		}
-		// A literal without a type gets it as if it had been written with it.
-		value := Scalar(b.variable(c.id))
-		if k, ok := c.value.(*Constant); ok && isUnknown(k) {
-			value = k
-		}
-		if k, ok := c.value.(*Parameter); ok && isUnknown(k) {
-			value = k
-		}
-		v, err := b.mustCoerce(value, ts[i], types.ImplicitCast, c.position)
+		v, err := b.mustCoerce(b.valueOfColumn(c), ts[i], types.ImplicitCast, c.position)
 		if err != nil {
 			return err
 		}
@@ -190,15 +187,56 @@ func (b *binder) convertColumns(q *query, ts []*types.T) error {
 	return nil
 }
 
+// valueOfColumn is a query's column for who converts it. A literal without a type gets it as if it had
+// been written with it.
+func (b *binder) valueOfColumn(c *queryColumn) Scalar {
+	switch c.value.(type) {
+	case *Constant, *Parameter:
+		if isUnknown(c.value) {
+			return c.value
+		}
+	}
+	return b.variable(c.id)
+}
+
+// convertAlternatives gives the columns of both sides of a lenient set operation common types.
+func (b *binder) convertAlternatives(what string, sides ...*query) error {
+	projectors := []*projector{newProjector(b, sides[0].node), newProjector(b, sides[1].node)}
+	value := func(c *queryColumn) Scalar {
+		if k, ok := c.value.(*Constant); ok && k.T.Family == types.DecimalFamily { // which tells its scale
+			return k
+		}
+		return b.valueOfColumn(c)
+	}
+	for i := range sides[0].columns {
+		l, r := &sides[0].columns[i], &sides[1].columns[i]
+		a, err := b.alternatives(true, what, []Scalar{value(l), value(r)}, []parser.Position{l.position, r.position})
+		if err != nil {
+			return err
+		}
+		for side, c := range []*queryColumn{l, r} {
+			v, err := b.chosen(a, a.list[side])
+			if err != nil {
+				return err
+			}
+			c.value, c.id = v, projectors[side].named(v, c.name)
+		}
+	}
+	for side, p := range projectors {
+		sides[side].node = p.finish()
+	}
+	return nil
+}
+
 // valuesQuery binds VALUES as a query.
 func (b *binder) valuesQuery(s *space, e *parser.Values, o queryOptions) (*query, error) {
 	if len(e.Locks) > 0 {
 		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "%s cannot be applied to VALUES", lockName(e.Locks[0].Strength))
 	}
 	if b.trace == nil && len(e.OrderBy) > 0 { // which may have expressions
-		rows := &parser.SubqueryReference{Query: &parser.Values{Position: e.Position, Rows: e.Rows}}
+		rows := &parser.SubqueryReference{Query: &parser.Values{Position: e.Position, Rows: e.Rows, Lenient: e.Lenient}}
 		all := parser.Target{Expression: &parser.ColumnReference{Position: e.Position, Star: true}}
-		return b.selectQuery(s, &parser.Select{Targets: []parser.Target{all}, From: []parser.TableExpression{rows}, Tail: e.Tail}, o)
+		return b.selectQuery(s, &parser.Select{Targets: []parser.Target{all}, From: []parser.TableExpression{rows}, Tail: e.Tail, Lenient: e.Lenient}, o)
 	}
 	rows, at, err := b.valueRows(s, e)
 	if err != nil {
@@ -215,15 +253,19 @@ func (b *binder) valuesQuery(s *space, e *parser.Values, o queryOptions) (*query
 		}
 		t := types.Unknown
 		if len(rows) > 1 || !o.keepUnknown || !isUnknown(column[0]) {
-			var err error
-			if column, t, err = b.unify("VALUES", column, places); err != nil {
+			a, err := b.alternatives(e.Lenient, "VALUES", column, places)
+			if err != nil {
 				return nil, err
 			}
+			column, t = a.list, a.t
 		}
 		for j := range rows {
 			rows[j][i] = column[j]
 		}
 		name := "column" + strconv.Itoa(i+1)
+		if e.Lenient {
+			name = "column_" + strconv.Itoa(i)
+		}
 		id := b.newColumn(name, t, columnLabel{space: s})
 		node.Columns = append(node.Columns, id)
 		c := queryColumn{name: name, id: id, position: places[0]}

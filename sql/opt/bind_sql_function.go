@@ -97,7 +97,7 @@ func (b *binder) body(c *sqlCall) (*query, error) {
 	if b.viewDepth >= maxViewDepth {
 		return nil, pgerror.New(pgerror.StatementTooComplex, "stack depth limit exceeded").WithDetail("Functions written in SQL are nested too deeply at function %q.", f.Name)
 	}
-	e, err := b.parseBody(f.Body)
+	e, err := b.parseBody(f)
 	if err != nil {
 		return nil, err
 	}
@@ -116,12 +116,19 @@ func (b *binder) body(c *sqlCall) (*query, error) {
 	if err != nil {
 		return nil, err
 	}
+	if f.MySQL {
+		return q, b.storeColumns(q, []*types.T{c.bound.Return})
+	}
 	return q, b.returnColumns(c, q)
 }
 
 // parseBody parses the body of a function: one query.
-func (b *binder) parseBody(text string) (parser.Query, error) {
-	statements, err := b.c.ParseStatement(text)
+func (b *binder) parseBody(f *catalog.Function) (parser.Query, error) {
+	parse := b.c.ParseStatement
+	if f.MySQL {
+		parse = b.c.ParseMySQL
+	}
+	statements, err := parse(f.Body)
 	if err != nil {
 		return nil, err
 	}

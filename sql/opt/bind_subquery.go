@@ -50,7 +50,7 @@ func (b *binder) subquery(s *space, e *parser.Subquery) (Scalar, error) {
 		if err != nil {
 			return nil, err
 		}
-		if err := b.compareSubquery(out, left, e.Operator, e.Position); err != nil {
+		if err := b.compareSubquery(out, left, e); err != nil {
 			return nil, err
 		}
 	}
@@ -62,7 +62,8 @@ func (b *binder) subquery(s *space, e *parser.Subquery) (Scalar, error) {
 }
 
 // compareSubquery sets up the comparison of ANY and ALL.
-func (b *binder) compareSubquery(out *Subquery, left Scalar, operator string, at parser.Position) error {
+func (b *binder) compareSubquery(out *Subquery, left Scalar, e *parser.Subquery) error {
+	operator, at := e.Operator, e.Position
 	list := []Scalar{left}
 	row, isRow := rowConstructor(left)
 	if isRow {
@@ -77,8 +78,14 @@ func (b *binder) compareSubquery(out *Subquery, left Scalar, operator string, at
 	right := make([]Scalar, len(list))
 	placeholders := make([]Scalar, len(list))
 	for i := range list {
-		right[i] = b.variable(out.Columns[i])
-		value := list[i]
+		column := b.variable(out.Columns[i])
+		value, converted, err := b.meet(e.Lenient, list[i], column)
+		if err != nil {
+			return err
+		}
+		if right[i] = converted; converted != column && b.trace != nil {
+			return b.unsupported(at, "in a view, a comparison with a subquery of another type")
+		}
 		if isUnknown(value) {
 			r, err := b.mustCoerce(value, right[i].Type().WithTypmod(-1), types.ImplicitCast, at)
 			if err != nil {
@@ -129,7 +136,7 @@ func (b *binder) rowSubquery(s *space, e *parser.Binary, sub *parser.Subquery) (
 	for i := range fields {
 		fields[i] = &Field{Row: value, Index: i, T: value.T.Fields[i].Type}
 	}
-	return b.compareRows(e.Operator, row.Fields, fields, e.Position)
+	return b.binaryOf(e.Operator, row, &RowOf{Fields: fields, T: value.T}, e)
 }
 
 // rowOfQuery is the one row of a query as a row value.

@@ -46,15 +46,21 @@ func (b *binder) changedRows(s *space, t *catalog.Table, view *targetView, name 
 	if other != nil {
 		node = joinNodes(Inner, node, other, nil)
 	}
-	if where != nil {
-		s.place = placeWhere
-		condition, err := b.boolean(s, where, "WHERE")
-		if err != nil {
-			return nil, nil, err
-		}
-		node = &Filter{Input: node, Conditions: conjuncts(condition, nil)}
+	node, err = b.where(s, node, where)
+	return node, r.scan, err
+}
+
+// where adds the condition of an UPDATE or a DELETE, which may be nil.
+func (b *binder) where(s *space, node Node, where parser.Expression) (Node, error) {
+	if where == nil {
+		return node, nil
 	}
-	return node, r.scan, nil
+	s.place = placeWhere
+	condition, err := b.boolean(s, where, "WHERE")
+	if err != nil {
+		return nil, err
+	}
+	return &Filter{Input: node, Conditions: conjuncts(condition, nil)}, nil
 }
 
 // update binds UPDATE. s is nil at the top of a statement.
@@ -64,7 +70,10 @@ func (b *binder) update(s *space, e *parser.Update) (*query, error) {
 	}
 	b.writes = true
 	return b.withTables(s, e.With, func() (*query, error) {
-		reads := readsRow(e.Where) || returnsRow(e.Returning) || slices.ContainsFunc(e.Set, func(a parser.Assignment) bool {
+		if e.Joined {
+			return b.updateJoined(s, e)
+		}
+		reads := readsRow(e.Where) || len(e.OrderBy) > 0 || returnsRow(e.Returning) || slices.ContainsFunc(e.Set, func(a parser.Assignment) bool {
 			_, query := a.Value.(*parser.Subquery) // needs rights of its own
 			return !query && readsRow(a.Value)
 		})
@@ -76,6 +85,9 @@ func (b *binder) update(s *space, e *parser.Update) (*query, error) {
 		if err == nil {
 			node, err = b.currentOf(e.Cursor, node, scan, view)
 		}
+		if err == nil {
+			node, err = b.firstRows(s, node, &e.Tail)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -84,7 +96,7 @@ func (b *binder) update(s *space, e *parser.Update) (*query, error) {
 		if err != nil {
 			return nil, err
 		}
-		set, err := b.assignments(s, t, assigned)
+		set, err := b.assignments(s, t, scan.Columns, assigned, storage{lenient: e.Lenient})
 		if err != nil {
 			return nil, err
 		}
@@ -105,6 +117,9 @@ func (b *binder) updateOf(t *catalog.Table, node Node, old []TableColumn, set []
 	out := &Update{Table: t, Old: old, New: slices.Clone(old)}
 	var err error
 	if out.Computed, err = tableComputed(b.c, t); err != nil {
+		return nil, err
+	}
+	if set, err = b.touched(t, old, set); err != nil {
 		return nil, err
 	}
 	p := newProjector(b, b.drawOnce(node, set))
@@ -188,7 +203,10 @@ func (b *binder) showNewRow(s *space, scan *Scan, row []TableColumn) {
 }
 
 // assignments binds SET of UPDATE and ON CONFLICT DO UPDATE.
-func (b *binder) assignments(s *space, t *catalog.Table, list []parser.Assignment) ([]ColumnValue, error) {
+func (b *binder) assignments(s *space, t *catalog.Table, old []TableColumn, list []parser.Assignment, how storage) ([]ColumnValue, error) {
+	if how.lenient {
+		return b.assignInOrder(s, t, old, list, how)
+	}
 	var out []ColumnValue
 	parts := map[catalog.ColumnID]bool{} // columns of which parts are assigned
 	add := func(target parser.InsertColumn, c *catalog.Column, v Scalar, at parser.Position) error {
@@ -333,13 +351,19 @@ func (b *binder) delete(s *space, e *parser.Delete) (*query, error) {
 	}
 	b.writes = true
 	return b.withTables(s, e.With, func() (*query, error) {
-		t, view, err := b.target(s, e.Table, reading(catalog.MayDelete, readsRow(e.Where) || returnsRow(e.Returning)), TagDelete)
+		if len(e.Targets) > 0 {
+			return b.deleteJoined(s, e)
+		}
+		t, view, err := b.target(s, e.Table, reading(catalog.MayDelete, readsRow(e.Where) || len(e.OrderBy) > 0 || returnsRow(e.Returning)), TagDelete)
 		if err != nil {
 			return nil, err
 		}
 		node, scan, err := b.changedRows(s, t, view, e.Table, e.Alias, e.Using, e.Where)
 		if err == nil {
 			node, err = b.currentOf(e.Cursor, node, scan, view)
+		}
+		if err == nil {
+			node, err = b.firstRows(s, node, &e.Tail)
 		}
 		if err != nil {
 			return nil, err

@@ -273,6 +273,9 @@ func (b *binder) recursiveTerms(s *space, union *parser.SetOperation, bound *bou
 		if ts[i].OID == types.UnknownOID {
 			ts[i] = types.Text
 		}
+		if union.Lenient { // the step's values are converted to these
+			ts[i] = widened(b.valueOfColumn(&left.columns[i]))
+		}
 	}
 	if err := b.convertColumns(left, ts); err != nil {
 		return nil, err
@@ -328,6 +331,11 @@ func (b *binder) recursiveUnion(union *parser.SetOperation, bound *boundTable, l
 	if len(left.columns) != len(right.columns) {
 		return nil, b.fail(parser.NoPosition, pgerror.Syntax, "each UNION query must have the same number of columns")
 	}
+	if union.Lenient {
+		if err := b.storeColumns(right, ts); err != nil {
+			return nil, err
+		}
+	}
 	for i := range ts {
 		l, r := &left.columns[i], &right.columns[i]
 		if b.typeOf(r.id).OID == types.UnknownOID {
@@ -352,7 +360,7 @@ func (b *binder) recursiveUnion(union *parser.SetOperation, bound *boundTable, l
 		node.Columns = append(node.Columns, id)
 		node.InitialColumns = append(node.InitialColumns, l.id)
 		node.StepColumns = append(node.StepColumns, right.columns[i].id)
-		out.columns = append(out.columns, queryColumn{name: l.name, id: id, position: l.position})
+		out.columns = append(out.columns, queryColumn{name: l.name, label: l.label, id: id, position: l.position})
 	}
 	return out, nil
 }

@@ -112,7 +112,7 @@ func (o *optimizer) indexesFor(scan *Scan, conditions []Scalar) []*catalog.Index
 			indexes = append(indexes, ix)
 		}
 	}
-	return indexes
+	return slices.DeleteFunc(indexes, func(ix *catalog.Index) bool { return slices.Contains(scan.Without, ix.ID) })
 }
 
 // implied reports whether a predicate surely is true where all conditions are.

@@ -43,6 +43,14 @@ type Context struct {
 	// Cursor: the query is a cursor's, see Plan.RowKeys. CurrentKey is for WHERE CURRENT OF.
 	Cursor     bool
 	CurrentKey CurrentKey
+	// Variable returns the value of one of the session's, List the columns and rows of a listing. Both are
+	// nil for definitions.
+	Variable func(*parser.Variable) (types.Datum, *types.T, error)
+	List     func(context.Context, *parser.Listing) ([]types.Field, [][]types.Datum, error)
+	// ParseMySQL is ParseStatement for the bodies of functions in that dialect.
+	ParseMySQL func(text string) ([]parser.Statement, error)
+	// Definition: the query is that of a view or a new table, so no client sees its results.
+	Definition bool
 }
 
 // Build plans a *parser.Select, *parser.SetOperation, *parser.Values,

@@ -312,13 +312,7 @@ func (d *deparser) test(argument, parent Scalar, words string) {
 }
 
 // quote prints a string literal.
-func quote(s string) string {
-	q := "'" + strings.ReplaceAll(s, "'", "''") + "'"
-	if strings.Contains(s, `\`) {
-		return "E" + strings.ReplaceAll(q, `\`, `\\`)
-	}
-	return q
-}
+func quote(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
 // deparseContext prints constants in a form that any settings read back.
 var deparseContext = &types.Context{}

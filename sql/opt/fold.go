@@ -1,6 +1,9 @@
 package opt
 
 import (
+	"errors"
+
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -91,13 +94,20 @@ func (b *binder) foldCall(e *Call) Scalar {
 	for i, a := range e.Arguments {
 		args[i] = a.(*Constant).Value
 	}
+	warn := b.types.Warn
+	b.types.Warn = func(*pgerror.Error) error { return errWarns }
 	d, err := f.Call(b.types, args)
-	if err != nil {
-		b.noteFailure(e, err)
+	if b.types.Warn = warn; err != nil {
+		if err != errWarns {
+			b.noteFailure(e, err)
+		}
 		return e
 	}
 	return &Constant{Value: d, T: f.Return}
 }
+
+// errWarns keeps a call from being folded that has something to say each time that it runs.
+var errWarns = errors.New("the call has a warning")
 
 func (b *binder) noteFailure(s Scalar, err error) {
 	if b.failures == nil {

@@ -50,6 +50,10 @@ type Plan struct {
 	// depends on settings (time zone, search path) was resolved at planning:
 	// Settings names them, so that a cached plan is dropped when they change.
 	Settings []string
+	// Literal: for other values of its open literals it is not the plan that binding them would give.
+	Literal bool
+	// Strict: a warning about a value is an error (types.Context.Warn).
+	Strict bool
 }
 
 // Tag is the kind of a command tag.
@@ -72,6 +76,8 @@ type ResultColumn struct {
 	// Table and Attribute are the column of a table it comes from unchanged, else 0.
 	Table     catalog.ID
 	Attribute catalog.ColumnID
+	// Label is as in parser.Target.
+	Label string
 }
 
 // ColumnMetadata describes a column of a plan, for EXPLAIN and RowDescription.
@@ -133,6 +139,8 @@ type Scan struct {
 	// the first fetch.
 	Expected int64
 	Lock     Locking
+	// Without are indexes that it must not be planned with.
+	Without []catalog.IndexID
 }
 
 // Locking says how rows that are read get locked.
@@ -573,6 +581,10 @@ type OnConflict struct {
 	Existing []TableColumn
 	Set      []ColumnValue
 	Where    Scalar // nil: always
+	// InOrder and Replace are as in parser.OnConflict. The node has no output then.
+	InOrder, Replace bool
+	// Tolerant, with InOrder: a new row that violates a check or a foreign key is left out, with a warning.
+	Tolerant bool
 }
 
 // ColumnValue is a new value of a column.

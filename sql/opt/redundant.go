@@ -97,7 +97,7 @@ func refersTo(from, to *Scan, on []Scalar) bool {
 		pairs[from.Columns[i].Column] = to.Columns[j].Column
 	}
 	return slices.ContainsFunc(from.Table.ForeignKeys, func(k catalog.ForeignKey) bool {
-		if k.ReferencedTable != to.Table.ID || k.NotValid || k.State != catalog.Public || k.Deferrable || len(k.Columns) != len(pairs) || len(on) != len(pairs) {
+		if k.ReferencedTable != to.Table.ID || k.NotValid || k.State != catalog.Public || k.Deferrable || k.Waivable || len(k.Columns) != len(pairs) || len(on) != len(pairs) {
 			return false
 		}
 		for i, c := range k.Columns {

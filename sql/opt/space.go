@@ -64,6 +64,12 @@ type space struct {
 	// lateralActive: what is being bound may refer to relations that are
 	// lateralOnly.
 	lateralActive bool
+	// writable: the tables of FROM may be changed.
+	writable bool
+	// targets are those of a lenient select list, while its other clauses are bound: names mean these
+	// where no column has them. Those of preferred go before columns.
+	targets   []target
+	preferred func(name string) bool
 }
 
 // relation is what an item of FROM brings into view.
@@ -100,7 +106,8 @@ type relation struct {
 type relationColumn struct {
 	name   string
 	value  Scalar
-	hidden bool // not in *
+	hidden bool   // not in *
+	label  string // see parser.Target
 }
 
 func (s *space) within(p place, f func() error) error {
@@ -198,11 +205,19 @@ func (b *binder) columnReference(s *space, e *parser.ColumnReference) (Scalar, e
 	switch len(names) {
 	case 1:
 		v, r, err := b.columnByName(s, names[0], e.Position)
+		if target := s.target(names[0], v != nil && s.hasRelation(r)); target != nil {
+			return target, nil
+		}
 		if err != nil {
 			return nil, err
 		}
 		if v != nil {
 			return b.positionedVariable(s, v, r, names[0], e.Position), nil
+		}
+		for level := s.parent; level != nil; level = level.parent {
+			if target := level.target(names[0], false); target != nil {
+				return target, nil
+			}
 		}
 		// The name may be a relation: then it is the whole row.
 		r, err = b.relationNamed(s, "", names[0], e.Position)
@@ -227,6 +242,18 @@ func (b *binder) columnReference(s *space, e *parser.ColumnReference) (Scalar, e
 		return b.qualifiedColumn(s, names[1], names[2], names[3], e)
 	}
 	return nil, b.fail(e.Position, pgerror.Syntax, "improper qualified name (too many dotted names): %s", strings.Join(names, "."))
+}
+
+func (s *space) hasRelation(r *relation) bool { return slices.Contains(s.relations, r) }
+
+// target returns the value of the select list that a name means, nil if it means none. isColumn: a
+// column of the level has the name too.
+func (s *space) target(name string, isColumn bool) Scalar {
+	i := slices.IndexFunc(s.targets, func(t target) bool { return t.name == name })
+	if i < 0 || isColumn && (s.insideAggregate || s.preferred == nil || !s.preferred(name)) {
+		return nil
+	}
+	return s.targets[i].value
 }
 
 // starReference is relation.* where one value is wanted: the whole row.
@@ -494,7 +521,7 @@ func (b *binder) star(s *space, e *parser.ColumnReference) ([]queryColumn, []*re
 	add := func(r *relation) {
 		for _, c := range r.columns {
 			if !c.hidden {
-				columns = append(columns, queryColumn{name: c.name, value: b.positionedVariable(s, c.value, r, c.name, e.Position), position: e.Position})
+				columns = append(columns, queryColumn{name: c.name, label: c.label, value: b.positionedVariable(s, c.value, r, c.name, e.Position), position: e.Position})
 				from = append(from, r)
 			}
 		}

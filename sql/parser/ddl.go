@@ -1,5 +1,16 @@
 package parser
 
+import "github.com/cairndb/cairn/sql/types/mysqltypes"
+
+// Definitions are statements of DDL that are one to the client, with one command tag. They have a
+// transaction of their own: one that is open is committed before.
+type Definitions struct {
+	Tag  string
+	List []Node
+	// Temporary: they are about temporary tables, and part of the transaction that is open.
+	Temporary bool
+}
+
 // CreateTable is CREATE TABLE, also AS query.
 type CreateTable struct {
 	Name        TableName
@@ -38,6 +49,11 @@ type ColumnDefinition struct {
 	CollationPosition Position
 	Constraints       []*Constraint
 	Options           []Option
+	// Declared is set where Type stands for one of MySQL's.
+	Declared *mysqltypes.Declaration
+	// AutoIncrement gives it a sequence, as a serial type does.
+	AutoIncrement bool
+	Comment       string
 }
 
 // ConstraintKind is the kind of a Constraint.
@@ -82,6 +98,10 @@ type Constraint struct {
 
 	Deferrable, InitiallyDeferred bool
 	NotValid, NoInherit           bool
+	// Waivable is of ForeignKey, see catalog.ForeignKey.
+	Waivable bool
+	// Written is of Check, see catalog.Check.
+	Written string
 }
 
 // MatchKind is MATCH SIMPLE, FULL or PARTIAL.
@@ -132,6 +152,10 @@ type CreateIndex struct {
 	Where            Expression
 	Options          []Option
 	Tablespace       string
+	// Local: Name must be unique within the table only, and is the first column's if there is none.
+	Local bool
+	// Implied: it is made only if no index begins with its columns.
+	Implied bool
 }
 
 // CreateSchema is CREATE SCHEMA.
@@ -177,6 +201,8 @@ type CreateView struct {
 	Materialized bool
 	IfNotExists  bool
 	WithNoData   bool
+	// AnyColumns: with Replace it may have other columns than before, if no view reads it.
+	AnyColumns bool
 }
 
 // RefreshView is REFRESH MATERIALIZED VIEW.
@@ -230,6 +256,8 @@ type CreateFunction struct {
 	Returns    *TypeName // nil: as the output parameters say
 	// Options are those of the statement by PostgreSQL's names, "as" among them.
 	Options []Option
+	// MySQL: the body is in that dialect.
+	MySQL bool
 }
 
 // FunctionParameter is a parameter of CREATE FUNCTION.
@@ -332,6 +360,9 @@ type Drop struct {
 	// Parameters are the types of functions' parameters, by place in Names; nil where the
 	// statement doesn't say them.
 	Parameters [][]*TypeName
+	// Orphan: views that read it stay, and fail until there is a relation of its name again. With
+	// IfExists a relation of another kind counts as none.
+	Orphan bool
 }
 
 // CreateStatistics is CREATE STATISTICS.
@@ -383,7 +414,12 @@ const (
 	SetStatistics
 	SetStorageOptions
 	ResetStorageOptions
-	OtherAlter // What names it
+	ModifyColumn         // Name becomes all that Column says, but for its name and its keys
+	MoveColumn           // Name comes after the one of NewName, or first
+	DropKey              // Name is as catalog.Table.KeyNamed takes it
+	RenameKey            // likewise, to NewName
+	RestartAutoIncrement // at Next, or above the largest value
+	OtherAlter           // What names it
 )
 
 // AlterCommand is one subcommand of ALTER TABLE.
@@ -404,6 +440,10 @@ type AlterCommand struct {
 	Sequence   []SequenceOption
 	Target     int32 // of SET STATISTICS; -1: the default
 	What       string
+	NewName    string
+	Next       int64
+	// Narrow is of DropColumn: indexes that have other columns too stay, with those, and views as with Drop.Orphan.
+	Narrow bool
 }
 
 // Rename is ALTER … RENAME.
@@ -456,6 +496,8 @@ type AlterRole struct {
 	DropMembers bool
 	Options     []Option
 	Set         *Set
+	// Database is that of IN DATABASE, with Set.
+	Database string
 }
 
 // DropRole is DROP ROLE.
@@ -501,6 +543,7 @@ type AlterDatabase struct {
 	Set     *Set
 }
 
+func (*Definitions) statement()      {}
 func (*CreateTable) statement()      {}
 func (*CreateIndex) statement()      {}
 func (*CreateSchema) statement()     {}

@@ -74,6 +74,9 @@ type Binary struct {
 	Operator string
 	Left     Expression
 	Right    Expression
+	Lenient  bool
+	// Signed: the result of a lenient one may be negative although an operand is unsigned.
+	Signed bool
 }
 
 // Logical is an AND or OR of two or more, or a NOT of one.
@@ -110,6 +113,8 @@ const (
 	IsTrue
 	IsFalse
 	IsUnknown
+	// IsNonZero takes a value of any type as a condition; of NULL it is NULL.
+	IsNonZero
 )
 
 // Distinct is Left IS [NOT] DISTINCT FROM Right.
@@ -117,12 +122,14 @@ type Distinct struct {
 	Position    Position
 	Left, Right Expression
 	Not         bool
+	Lenient     bool
 }
 
 // NullIf is NULLIF(Left, Right).
 type NullIf struct {
 	Position    Position
 	Left, Right Expression
+	Lenient     bool
 }
 
 // Between is Argument [NOT] BETWEEN [SYMMETRIC] Low AND High.
@@ -130,6 +137,7 @@ type Between struct {
 	Position            Position
 	Argument, Low, High Expression
 	Not, Symmetric      bool
+	Lenient             bool
 }
 
 // Like is Left [NOT] LIKE, ILIKE or SIMILAR TO Right. An ESCAPE stands in
@@ -157,6 +165,7 @@ type In struct {
 	Left     Expression
 	List     []Expression
 	Not      bool
+	Lenient  bool
 }
 
 // AnyAll is Left Operator ANY|ALL (Array).
@@ -176,6 +185,7 @@ type Subquery struct {
 	Left     Expression
 	Operator string
 	Query    Query
+	Lenient  bool
 }
 
 // SubqueryKind says what a subquery yields.
@@ -207,6 +217,7 @@ type Call struct {
 	Over          *Window // nil: not a window function
 	// SQLSyntax: written in SQL's special syntax, as EXTRACT(… FROM …).
 	SQLSyntax bool
+	Lenient   bool
 }
 
 // Window is a window's definition, or a reference to one by name.
@@ -293,6 +304,7 @@ type Case struct {
 	Argument Expression // nil: searched
 	Whens    []When
 	Else     Expression // nil: NULL
+	Lenient  bool
 }
 
 // When is one branch of a Case.
@@ -305,6 +317,7 @@ type When struct {
 type Coalesce struct {
 	Position  Position
 	Arguments []Expression
+	Lenient   bool
 }
 
 // MinMax is GREATEST or LEAST.
@@ -312,6 +325,7 @@ type MinMax struct {
 	Position  Position
 	Least     bool
 	Arguments []Expression
+	Lenient   bool
 }
 
 // Array is ARRAY[Elements…].
@@ -341,6 +355,13 @@ type IndirectionStep struct {
 	Slice bool
 	Lower Expression // nil: open
 	Upper Expression // nil: open; the index where Slice is false
+}
+
+// Variable is a value of the session's that has a name: @name, or with System @@name.
+type Variable struct {
+	Position Position
+	Name     string // in lower case
+	System   bool
 }
 
 // Default is DEFAULT in VALUES and SET.
@@ -394,6 +415,7 @@ func (e *MinMax) At() Position          { return e.Position }
 func (e *Array) At() Position           { return e.Position }
 func (e *Row) At() Position             { return e.Position }
 func (e *Indirection) At() Position     { return e.Position }
+func (e *Variable) At() Position        { return e.Position }
 func (e *Default) At() Position         { return e.Position }
 func (e *GroupingSet) At() Position     { return e.Position }
 func (e *Grouping) At() Position        { return e.Position }
@@ -421,6 +443,7 @@ func (*MinMax) expression()          {}
 func (*Array) expression()           {}
 func (*Row) expression()             {}
 func (*Indirection) expression()     {}
+func (*Variable) expression()        {}
 func (*Default) expression()         {}
 func (*GroupingSet) expression()     {}
 func (*Grouping) expression()        {}

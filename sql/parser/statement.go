@@ -1,10 +1,13 @@
 // Package parser holds Cairn's neutral syntax tree, which its front ends
-// produce (parser/postgres) and binding (sql/opt), DDL (sql/catalog) and the
+// produce (parser/postgres, parser/mysql) and binding (sql/opt), DDL (sql/catalog) and the
 // session (sql) consume. Nodes are immutable once made: plans and statements
 // are cached and shared between sessions.
 //
 // Where two dialects mean different things by the same text, their front ends
-// use different nodes; nothing in the tree depends on a dialect.
+// use different nodes; nothing in the tree depends on a dialect. Many nodes have a second
+// meaning, which their field Lenient chooses: values of unlike types that meet in them are
+// converted by the rules of sql/types/mysqltypes, where otherwise that is an error. Lenient
+// arithmetic is done in 64 bits, its quotients are decimal, and NULL where the divisor is zero.
 package parser
 
 import "unicode/utf8"
@@ -20,6 +23,10 @@ type Statement struct {
 	Parameters int
 	// AsOf is the operand of a query's AS OF SYSTEM TIME, an extension.
 	AsOf Expression
+	// Notices say what of it has no effect; the client gets them each time that it runs.
+	Notices []string
+	// Diagnostic: it lists the warnings of the statement before, which so must be kept.
+	Diagnostic bool
 }
 
 // Character turns a byte offset of the whole text into the position that error
@@ -116,6 +123,11 @@ type Select struct {
 	Having          Expression
 	Windows         []*Window
 	Tail
+	// Lenient: HAVING, GROUP BY and ORDER BY know the names of targets within expressions, columns
+	// need not be grouped by where they depend on those that are, and results have MySQL's types.
+	Lenient bool
+	// AnyValues: of other columns that are not grouped by, any row's value is taken.
+	AnyValues bool
 }
 
 // Tail is what may follow any query.
@@ -135,6 +147,7 @@ type SetOperation struct {
 	All         bool
 	Left, Right Query
 	Tail
+	Lenient bool
 }
 
 // SetOperator is the operator of a SetOperation.
@@ -153,6 +166,7 @@ type Values struct {
 	With     *With
 	Rows     [][]Expression
 	Tail
+	Lenient bool
 }
 
 // Target is an item of a select list or RETURNING list.
@@ -160,6 +174,8 @@ type Target struct {
 	Position   Position
 	Expression Expression
 	Alias      string // "" if none is written
+	// Label is what the client is told that it is called, where that is not the name that finds it.
+	Label string
 }
 
 // OrderItem is an item of ORDER BY.
@@ -171,6 +187,8 @@ type OrderItem struct {
 	Using      string // ORDER BY x USING op
 	// UsingPosition is where op stands.
 	UsingPosition Position
+	// Lenient: an ENUM is in the order of its members.
+	Lenient bool
 }
 
 // Lock is FOR UPDATE|NO KEY UPDATE|SHARE|KEY SHARE [OF …] [NOWAIT|SKIP LOCKED].
@@ -210,7 +228,28 @@ type TableReference struct {
 	Alias *Alias
 	// Sample is TABLESAMPLE, nil if none.
 	Sample *TableSample
+	Hints  []IndexHint
 }
+
+// IndexHint says which indexes a table may be read by.
+type IndexHint struct {
+	Keys []string // as catalog.Table.KeyNamed takes them
+	// Ignore: all but these. Force: one of these rather than none.
+	Ignore, Force bool
+}
+
+// Listing is rows that tell of the schema or the session: what SHOW shows.
+type Listing struct {
+	Position Position
+	What     string    // "columns", "create table"
+	Table    TableName // its Schema alone where tables are listed
+	Full     bool
+	// Subject is the place of the column that can also be called ListingSubject, or -1.
+	Subject int
+}
+
+// ListingSubject is a name for the column of a Listing that LIKE is about.
+const ListingSubject = "?subject?"
 
 // TableSample is TABLESAMPLE Method (Arguments) [REPEATABLE (Seed)].
 type TableSample struct {
@@ -262,6 +301,7 @@ type Join struct {
 	UsingAlias  string
 	On          Expression // nil for CROSS JOIN
 	Alias       *Alias
+	Lenient     bool
 }
 
 // JoinKind is the kind of a Join.
@@ -285,6 +325,12 @@ type Insert struct {
 	Overriding Overriding
 	OnConflict *OnConflict
 	Returning  []Target
+	// Lenient: also, a column with a sequence draws from it for NULL and 0.
+	Lenient bool
+	// Tolerant: a value that doesn't fit is a warning, and the nearest one that does is stored.
+	Tolerant bool
+	// Recomputed: VALUES may have some for generated columns, which count as DEFAULT; MariaDB's dumps do.
+	Recomputed bool
 }
 
 // InsertColumn is a target column.
@@ -292,6 +338,7 @@ type InsertColumn struct {
 	Position Position
 	Name     string
 	Steps    []IndirectionStep
+	Table    string // in a joined Update: whose it is, where that is written
 }
 
 // Overriding is OVERRIDING SYSTEM|USER VALUE.
@@ -314,6 +361,9 @@ type OnConflict struct {
 	Update     bool // DO UPDATE; else DO NOTHING
 	Set        []Assignment
 	Where      Expression
+	// InOrder: all unique indexes are arbiters, and each row meets the table as the rows before it have
+	// left it. With Replace the rows that it meets are deleted.
+	InOrder, Replace bool
 }
 
 // Assignment is column = value, or (columns) = row.
@@ -336,6 +386,11 @@ type Update struct {
 	Where     Expression
 	Cursor    string // WHERE CURRENT OF
 	Returning []Target
+	// Joined: From has all relations, and those are changed of which columns are assigned; Table is empty.
+	Joined bool
+	// Lenient: also, each assignment sees those before it.
+	Lenient bool
+	Tail    // without locks
 }
 
 // Delete is DELETE.
@@ -347,6 +402,9 @@ type Delete struct {
 	Where     Expression
 	Cursor    string
 	Returning []Target
+	// Targets name those relations of Using whose rows are deleted, in place of Table.
+	Targets []TableName
+	Tail    // without locks
 }
 
 // Merge is MERGE.
@@ -449,6 +507,22 @@ type Set struct {
 	Session bool // SESSION CHARACTERISTICS
 }
 
+// SetVariables gives values to variables, one after the other.
+type SetVariables struct{ List []VariableAssignment }
+
+// VariableAssignment is one of SetVariables; its value may be a *Default.
+type VariableAssignment struct {
+	Variable Variable
+	Value    Expression
+}
+
+// Use makes a schema the only one of the search path.
+type Use struct{ Schema string }
+
+// LockTables commits what is open, and begins a transaction with some locks. Without any it commits
+// the one that it has begun.
+type LockTables struct{ Locks []*LockTable }
+
 // Show is SHOW.
 type Show struct{ Name string }
 
@@ -457,6 +531,8 @@ type Prepare struct {
 	Name  string
 	Types []*TypeName
 	Query Node
+	// Replace: one of that name may be there.
+	Replace bool
 }
 
 // Execute is EXECUTE.
@@ -572,6 +648,9 @@ func (*Merge) statement()          {}
 func (*Explain) statement()        {}
 func (*Transaction) statement()    {}
 func (*Set) statement()            {}
+func (*SetVariables) statement()   {}
+func (*Use) statement()            {}
+func (*LockTables) statement()     {}
 func (*Show) statement()           {}
 func (*Prepare) statement()        {}
 func (*Execute) statement()        {}
@@ -596,4 +675,5 @@ func (*Values) query()       {}
 func (*TableReference) tableExpression()    {}
 func (*SubqueryReference) tableExpression() {}
 func (*FunctionReference) tableExpression() {}
+func (*Listing) tableExpression()           {}
 func (*Join) tableExpression()              {}

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -25,13 +26,14 @@ func decodeMissing(c *catalog.Column) (types.Datum, error) {
 type numbering struct {
 	column   catalog.ColumnID
 	sequence *catalog.Sequence
+	decimal  bool // the column is
 }
 
 // numbers returns the numberings of new serial and identity columns, and of a
 // new hidden row id.
 func (a *alteration) numbers(columns []catalog.ColumnID) (numbers []numbering) {
 	for _, id := range columns {
-		n := numbering{column: id}
+		n := numbering{column: id, decimal: a.table.Column(id).Type.Family == types.DecimalFamily}
 		if owned := a.table.Column(id).OwnedSequence; owned != 0 {
 			for _, q := range a.sequences {
 				if q.ID == owned {
@@ -59,7 +61,9 @@ func (n *numbering) next() (types.Datum, error) {
 		}
 		return types.Datum{}, pgerror.Newf(pgerror.SequenceLimitExceeded, "nextval: reached %s value of sequence %q (%d)", which, q.Name, limit)
 	}
-	q.Base = value
+	if q.Base = value; n.decimal {
+		return types.Decimal(types.NumericFromInt(value)), nil
+	}
 	return types.Int(value), nil
 }
 
@@ -77,6 +81,11 @@ func (a *alteration) dropColumn(ctx context.Context, c *parser.AlterCommand) err
 		return catalog.UndefinedColumn(t, c.Name)
 	}
 	id := column.ID
+	if c.Narrow {
+		if err := cmp.Or(a.orphanViews(ctx, column), a.narrowKeys(ctx, id)); err != nil {
+			return err
+		}
+	}
 	what := "column " + quote(column.Name) + " of " + env.describe(ctx, t)
 	d, err := a.columnDependents(ctx, column, what)
 	if err != nil {
@@ -292,6 +301,10 @@ func (a *alteration) dropConstraint(ctx context.Context, c *parser.AlterCommand)
 		a.dropOwnKey(t.ForeignKeys[i])
 		return a.settleUnreferenced(ctx)
 	}
+	if i := slices.IndexFunc(t.Awaited, func(k catalog.AwaitedKey) bool { return k.Name == c.Name }); i >= 0 {
+		t.Awaited = slices.Delete(t.Awaited, i, i+1)
+		return nil
+	}
 	var ix *catalog.Index
 	if t.HasPrimaryKey() && t.Primary.Name == c.Name {
 		ix = &t.Primary
@@ -317,7 +330,7 @@ func (a *alteration) dropConstraint(ctx context.Context, c *parser.AlterCommand)
 			return err
 		}
 	}
-	if ix.Primary {
+	if a.names.freed[ix.Name] = true; ix.Primary {
 		a.losePrimaryKey()
 		return nil
 	}
@@ -344,7 +357,7 @@ func (a *alteration) settleUnreferenced(ctx context.Context) error {
 // alterType changes a column's type, by a rewrite unless the values stay as
 // they are.
 func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) error {
-	t, env := a.table, a.env
+	env := a.env
 	column, err := a.existing(c.Name)
 	if err != nil {
 		return err
@@ -386,12 +399,19 @@ func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) erro
 			return err
 		}
 	}
+	column.Declared = nil
+	return a.retype(ctx, column, to, value, c.Type)
+}
+
+// retype gives a column a type, which was written as name. Its rows get a value, unless that is nil.
+func (a *alteration) retype(ctx context.Context, column *catalog.Column, to *types.T, value opt.Scalar, name *parser.TypeName) error {
+	t, env := a.table, a.env
 	if value != nil {
 		a.rewrite = true
 		a.set = append(a.set, columnValue{column.ID, value, false})
 	}
 	column.Type, column.StoredType = to, catalog.StoredTypeOf(to)
-	if err := a.retypeDefault(ctx, column, c); err != nil {
+	if err := a.retypeDefault(ctx, column, name); err != nil {
 		return err
 	}
 	for i := range t.Checks {
@@ -489,7 +509,7 @@ func (a *alteration) refuseAlterType(ctx context.Context, column *catalog.Column
 }
 
 // retypeDefault casts a column's default to its new type.
-func (a *alteration) retypeDefault(ctx context.Context, column *catalog.Column, c *parser.AlterCommand) error {
+func (a *alteration) retypeDefault(ctx context.Context, column *catalog.Column, name *parser.TypeName) error {
 	if column.Default == "" {
 		return nil
 	}
@@ -506,7 +526,7 @@ func (a *alteration) retypeDefault(ctx context.Context, column *catalog.Column, 
 		}
 		if q, ok := r.(*catalog.Sequence); ok {
 			n := catalog.Clone(q)
-			if err := a.env.changeSequence(ctx, n, []parser.SequenceOption{{Kind: parser.SequenceType, Type: c.Type}}, false); err != nil {
+			if err := a.env.changeSequence(ctx, n, []parser.SequenceOption{{Kind: parser.SequenceType, Type: name}}, false); err != nil {
 				return err
 			}
 			return a.env.Catalog.Write(ctx, n)
@@ -611,13 +631,9 @@ func (a *alteration) setIdentity(ctx context.Context, column *catalog.Column, c 
 	if len(c.Sequence) == 0 {
 		return nil
 	}
-	r, err := a.env.Catalog.RelationByID(ctx, column.OwnedSequence)
+	q, err := a.sequenceOf(ctx, column)
 	if err != nil {
 		return err
-	}
-	q, ok := r.(*catalog.Sequence)
-	if !ok {
-		return pgerror.Newf(pgerror.Internal, "column %q has no sequence", column.Name)
 	}
 	return a.env.alterSequenceOf(ctx, q, c.Sequence)
 }

@@ -44,9 +44,9 @@ type columnValue struct {
 // pass is the order in which PostgreSQL carries out subcommands.
 func pass(k parser.AlterCommandKind) int {
 	switch k {
-	case parser.DropColumn, parser.DropConstraint:
+	case parser.DropColumn, parser.DropConstraint, parser.DropKey:
 		return 0
-	case parser.AlterColumnType:
+	case parser.AlterColumnType, parser.ModifyColumn:
 		return 1
 	case parser.AddColumn:
 		return 2
@@ -110,6 +110,7 @@ var actionNames = map[parser.AlterCommandKind]string{
 	parser.SetColumnDefault: "ALTER COLUMN ... SET DEFAULT", parser.DropColumnDefault: "ALTER COLUMN ... SET DEFAULT",
 	parser.SetNotNull: "ALTER COLUMN ... SET NOT NULL", parser.DropNotNull: "ALTER COLUMN ... DROP NOT NULL",
 	parser.AddIdentity: "ALTER COLUMN ... ADD IDENTITY", parser.SetIdentity: "ALTER COLUMN ... SET", parser.DropIdentity: "ALTER COLUMN ... DROP IDENTITY",
+	parser.ModifyColumn: "MODIFY COLUMN", parser.DropKey: "DROP KEY", parser.RenameKey: "RENAME KEY", parser.RestartAutoIncrement: "AUTO_INCREMENT",
 	parser.AddConstraint: "ADD CONSTRAINT", parser.DropConstraint: "DROP CONSTRAINT", parser.ValidateConstraint: "VALIDATE CONSTRAINT", parser.AlterConstraint: "ALTER CONSTRAINT",
 }
 
@@ -142,7 +143,7 @@ func (env *Env) beginAlteration(ctx context.Context, t *catalog.Table, commands 
 	end := catalog.IndexID(0)
 	mayWrite := slices.ContainsFunc(commands, func(c parser.AlterCommand) bool {
 		switch c.Kind {
-		case parser.AddColumn, parser.AlterColumnType, parser.DropColumn, parser.DropConstraint:
+		case parser.AddColumn, parser.AlterColumnType, parser.ModifyColumn, parser.DropColumn, parser.DropConstraint, parser.DropKey:
 			return true
 		case parser.AddConstraint:
 			return c.Constraint.Kind == parser.PrimaryKey || c.Constraint.Kind == parser.Unique
@@ -208,6 +209,16 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 		return a.alterIdentity(ctx, c)
 	case parser.DropExpression:
 		return a.dropExpression(c)
+	case parser.ModifyColumn:
+		return a.modifyColumn(ctx, c)
+	case parser.MoveColumn:
+		return a.moveColumn(c)
+	case parser.DropKey:
+		return a.dropKey(ctx, c)
+	case parser.RenameKey:
+		return a.renameKey(c)
+	case parser.RestartAutoIncrement:
+		return a.restartAutoIncrement(ctx, c.Next)
 	case parser.AlterNothing:
 		return nil
 	case parser.SetStatistics:
@@ -320,6 +331,8 @@ func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error 
 			return nil
 		}
 		column.Missing = missingValue(column.Type, d)
+	case column.Declared != nil && column.NotNull && !column.Declared.Type.Zero(column.Type).Null:
+		column.Missing = missingValue(column.Type, column.Declared.Type.Zero(column.Type))
 	default:
 		a.requireNotNull(column)
 	}
@@ -351,11 +364,16 @@ func (a *alteration) takePending(ctx context.Context) error {
 	}
 	a.keys = nil
 	for _, k := range a.foreign {
+		if awaited, err := a.await(ctx, k); err != nil {
+			return err
+		} else if awaited {
+			continue
+		}
 		i, err := a.makeForeignKey(ctx, k)
 		if err != nil {
 			return err
 		}
-		if f := &t.ForeignKeys[i]; !f.NotValid {
+		if f := &t.ForeignKeys[i]; !f.NotValid && !(f.Waivable && a.env.WaiveKeys) {
 			a.provenKeys = append(a.provenKeys, f.OID)
 		}
 	}
@@ -435,6 +453,7 @@ func (a *alteration) addKey(ctx context.Context, k *keySpec) error {
 	for _, column := range t.Primary.Columns {
 		if c := t.Column(column.Column); c != nil && c.Hidden {
 			c.Dropped = true
+			a.set = slices.DeleteFunc(a.set, func(v columnValue) bool { return v.column == c.ID }) // where the same statement has made it
 		}
 	}
 	ix.ID = t.Primary.ID // renumbered with all others
@@ -461,6 +480,13 @@ func (a *alteration) setDefault(ctx context.Context, c *parser.AlterCommand) err
 			e = e.WithHint("Use ALTER TABLE ... ALTER COLUMN ... DROP EXPRESSION instead.")
 		}
 		return e
+	}
+	if column.Declared != nil {
+		declared := *column.Declared
+		if declared.Default = ""; c.Column != nil {
+			declared.Default = c.Column.Declared.Default
+		}
+		column.Declared = &declared
 	}
 	if c.Kind == parser.DropColumnDefault {
 		column.Default = ""

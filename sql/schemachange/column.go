@@ -81,7 +81,8 @@ func (c *tableChange) addColumn(ctx context.Context, d *parser.ColumnDefinition)
 		return err
 	}
 	id := column.ID
-	if serial != nil {
+	column.Declared, column.Comment = d.Declared, d.Comment
+	if serial != nil || d.AutoIncrement {
 		column.NotNull = true
 		if err := c.addSequence(ctx, column, nil, false); err != nil {
 			return err
@@ -196,6 +197,9 @@ func (c *tableChange) addSequence(ctx context.Context, column *catalog.Column, o
 	q := &catalog.Sequence{
 		Header: catalog.Header{ID: id, Owner: c.table.Owner}, Schema: c.table.Schema, Database: c.table.Database,
 		Type: column.Type, OwnerTable: c.table.ID, OwnerColumn: column.ID, Identity: identity,
+	}
+	if column.Declared != nil {
+		q.Type = types.Int8 // the column's type says where it ends
 	}
 	for _, o := range options {
 		if o.Kind == parser.SequenceName && len(o.Names) > 0 {

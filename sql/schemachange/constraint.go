@@ -57,10 +57,10 @@ func (c *tableChange) bindCheck(ctx context.Context, p pendingCheck) error {
 	var b bound
 	var err error
 	if p.copied != nil {
-		check.Name, check.Comment = p.copied.Name, p.copied.Comment
+		check.Name, check.Comment, check.Written = p.copied.Name, p.copied.Comment, p.copied.Written
 		b, err = env.bindStored(ctx, t, p.copied.Expr, types.Boolean, "check constraints")
 	} else {
-		check.Name, check.NotValid = p.constraint.Name, p.constraint.NotValid && !c.isNew
+		check.Name, check.Written, check.NotValid = p.constraint.Name, p.constraint.Written, p.constraint.NotValid && !c.isNew
 		b, err = env.bindExpression(ctx, t, p.constraint.Expression, types.Boolean, "check constraints")
 	}
 	if err != nil {
@@ -115,7 +115,7 @@ func (c *tableChange) makeForeignKey(ctx context.Context, k *parser.Constraint) 
 		return 0, err
 	}
 	f := catalog.ForeignKey{Name: k.Name, Table: t.ID, ReferencedTable: referenced.ID, OnDelete: actions[k.OnDelete], OnUpdate: actions[k.OnUpdate],
-		MatchFull: k.Match == parser.MatchFull, Deferrable: k.Deferrable, InitiallyDeferred: k.InitiallyDeferred, NotValid: k.NotValid && !c.isNew}
+		MatchFull: k.Match == parser.MatchFull, Deferrable: k.Deferrable, InitiallyDeferred: k.InitiallyDeferred, NotValid: k.NotValid && !c.isNew, Waivable: k.Waivable}
 	for i, name := range k.Columns {
 		column := t.ColumnNamed(name)
 		if column == nil || column.Hidden {

@@ -23,7 +23,11 @@ func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
 	if err != nil {
 		return err
 	}
-	if s.Name != "" && env.Catalog.NameTaken(t.Schema, s.Name) {
+	if s.Local {
+		if needless, err := env.isNeedless(t, s); needless || err != nil {
+			return err
+		}
+	} else if s.Name != "" && env.Catalog.NameTaken(t.Schema, s.Name) {
 		if s.IfNotExists {
 			env.notice(pgerror.DuplicateTable, "relation %q already exists, skipping", s.Name)
 			return nil
@@ -157,7 +161,11 @@ func (env *Env) newIndex(ctx context.Context, t *catalog.Table, s *parser.Create
 	if ix.Stored, err = c.includedColumns(s.Including); err != nil {
 		return ix, err
 	}
-	if ix.Name == "" {
+	if s.Local {
+		if err := c.label(ctx, &ix, s.Name); err != nil {
+			return ix, err
+		}
+	} else if ix.Name == "" {
 		if ix.Name, err = c.names.relation(ctx, t.Name, columnPart(append(names, s.Including...)), "idx", false); err != nil {
 			return ix, err
 		}

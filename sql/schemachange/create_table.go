@@ -417,9 +417,11 @@ func (env *Env) createTableAs(ctx context.Context, s *parser.CreateTable, schema
 		if t.IsPseudo() {
 			return "", pgerror.Newf(pgerror.InvalidTableDefinition, "column %q has pseudo-type %s", name, t.String())
 		}
-		if _, err := c.newColumn(name, t, parser.NoPosition); err != nil {
+		made, err := c.newColumn(name, t, parser.NoPosition)
+		if err != nil {
 			return "", err
 		}
+		made.Declared = spelled(name, column)
 	}
 	if err := c.finish(ctx); err != nil {
 		return "", err
@@ -467,7 +469,8 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 	case nil:
 		return c.env.at(catalog.UndefinedTable(nameOf(l.Table)), l.Table.Position)
 	case *catalog.Table:
-		columns = r.Columns
+		columns = slices.Clone(r.Columns)
+		slices.SortFunc(columns, func(a, b catalog.Column) int { return r.Place(a.ID) - r.Place(b.ID) })
 	case *catalog.View:
 		columns = r.Columns
 	default:
@@ -482,7 +485,7 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 		if err != nil {
 			return err
 		}
-		n.NotNull = old.NotNull
+		n.NotNull, n.Declared = old.NotNull, old.Declared
 		if l.Options&includeComments != 0 {
 			n.Comment = old.Comment
 		}
@@ -492,9 +495,9 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 		if old.Generated != "" && l.Options&includeGenerated != 0 {
 			n.Generated = old.Generated
 		}
-		if old.Identity != catalog.NoIdentity && l.Options&includeIdentity != 0 {
+		if autoIncrement := old.Declared != nil && old.OwnedSequence != 0; (old.Identity != catalog.NoIdentity || autoIncrement) && l.Options&includeIdentity != 0 {
 			n.Identity = old.Identity
-			if err := c.addSequence(ctx, n, nil, true); err != nil {
+			if err := c.addSequence(ctx, n, nil, old.Identity != catalog.NoIdentity); err != nil {
 				return err
 			}
 		}
@@ -515,12 +518,7 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 
 // likeIndexes copies another table's indexes, under names of their own.
 func (c *tableChange) likeIndexes(source *catalog.Table) {
-	names := func(ids []catalog.ColumnID) (out []string) {
-		for _, id := range ids {
-			out = append(out, source.Column(id).Name)
-		}
-		return out
-	}
+	names := source.ColumnNames
 	add := func(ix *catalog.Index) {
 		c.keys = append(c.keys, &keySpec{position: parser.NoPosition, primary: ix.Primary, nullsNotDistinct: ix.NullsNotDistinct, deferrable: ix.Deferrable, initiallyDeferred: ix.InitiallyDeferred,
 			columns: names(columnsOf(ix)), including: names(ix.Stored)})
@@ -563,7 +561,7 @@ func (c *tableChange) copiedColumn(ctx context.Context, source *catalog.Table, i
 // makeCopies makes the indexes that LIKE asks for.
 func (c *tableChange) makeCopies(ctx context.Context) error {
 	for _, o := range c.copied {
-		ix := catalog.Index{Unique: o.index.Unique, NullsNotDistinct: o.index.NullsNotDistinct}
+		ix := catalog.Index{Unique: o.index.Unique, NullsNotDistinct: o.index.NullsNotDistinct, Label: o.index.Label}
 		names := slices.Clone(o.columns)
 		for i, name := range o.columns {
 			column := o.index.Columns[i]

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -21,14 +22,14 @@ const (
 	maxGCTTL = int64(10 * 365 * 24 * time.Hour / time.Second)
 )
 
-// alterDatabase runs ALTER DATABASE … SET gc_ttl and RESET gc_ttl.
+// alterDatabase runs ALTER DATABASE … SET and RESET, of gc_ttl and dialect.
 func (env *Env) alterDatabase(ctx context.Context, s *parser.AlterDatabase) error {
 	switch {
 	case s.Set == nil:
 		return pgerror.Unsupported("ALTER DATABASE … WITH")
-	case s.Set.Name != GCTTLSetting:
+	case s.Set.Name != GCTTLSetting && s.Set.Name != DialectSetting:
 		return pgerror.Unsupported("ALTER DATABASE … SET " + strings.ToUpper(s.Set.Name)).
-			WithHint("Only gc_ttl is a setting of a database. A client can ask for others when it connects.")
+			WithHint("Only gc_ttl and dialect are settings of a database. A client can ask for others when it connects.")
 	}
 	d, err := env.Catalog.DatabaseNamed(ctx, s.Name)
 	if err != nil {
@@ -39,6 +40,13 @@ func (env *Env) alterDatabase(ctx context.Context, s *parser.AlterDatabase) erro
 	}
 	if err := env.requireOwner(ctx, d); err != nil {
 		return err
+	}
+	if s.Set.Name == DialectSetting {
+		n := catalog.Clone(d)
+		if n.Dialect, err = env.dialectOf(s.Set); err != nil {
+			return err
+		}
+		return env.Catalog.Write(ctx, n)
 	}
 	seconds := int64(0)
 	if !s.Set.ToDefault && !s.Set.Reset {

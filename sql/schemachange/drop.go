@@ -60,7 +60,7 @@ func wrongKind(wanted parser.ObjectKind, got parser.ObjectKind, name string) err
 
 func (env *Env) dropRelations(ctx context.Context, s *parser.Drop) error {
 	r := env.newRemoval()
-	r.cascade = s.Cascade
+	r.cascade, r.orphan = s.Cascade, s.Orphan
 	for _, name := range s.Names {
 		relation, err := env.Catalog.Relation(ctx, nameOf(name))
 		if err != nil {
@@ -75,7 +75,10 @@ func (env *Env) dropRelations(ctx context.Context, s *parser.Drop) error {
 		if relation.Head().ID < catalog.FirstUserID {
 			return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: %q is a system catalog", relation.Head().Name)
 		}
-		if got := kindOf(relation); got != s.Kind {
+		if got := kindOf(relation); got != s.Kind && s.Orphan && s.IfExists {
+			env.notice(pgerror.SuccessfulCompletion, "%q is a %s, skipping", name.Name, catalog.KindName(relation))
+			continue
+		} else if got != s.Kind {
 			return wrongKind(s.Kind, got, relation.Head().Name)
 		}
 		if err := env.requireOwner(ctx, relation); err != nil {
@@ -163,6 +166,7 @@ type removal struct {
 	followed map[catalog.ID]bool
 	schemas  []*catalog.Schema
 	cascade  bool
+	orphan   bool // as in parser.Drop
 	// what is dropped because something else is
 	dependents []string // "view v depends on table t"
 	cascaded   []string // "view v"
@@ -292,6 +296,10 @@ func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
 		}
 		switch d := d.(type) {
 		case *catalog.View:
+			if r.orphan {
+				err = env.orphan(ctx, d, o.Head().ID)
+				break
+			}
 			r.depends(env.describe(ctx, d), on)
 			r.add(d)
 			err = r.follow(ctx, d)
@@ -329,7 +337,9 @@ func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
 			if err != nil {
 				return err
 			}
-			r.depends("constraint "+quote(f.Name)+" on "+env.describe(ctx, t), on)
+			if !f.Waivable || !env.WaiveKeys {
+				r.depends("constraint "+quote(f.Name)+" on "+env.describe(ctx, t), on)
+			}
 			r.keys = append(r.keys, f)
 		}
 	case *catalog.Sequence:
@@ -440,6 +450,11 @@ func (r *removal) remove(ctx context.Context) error {
 		}
 	}
 	for _, f := range r.keys {
+		if f.Waivable && env.WaiveKeys && !r.in[f.Table] {
+			if err := env.awaitAgain(ctx, f); err != nil {
+				return err
+			}
+		}
 		if err := env.removeForeignKey(ctx, f); err != nil {
 			return err
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -47,6 +48,8 @@ func (env *Env) planContext(ctx context.Context) *opt.Context {
 		Ctx: ctx, Resolver: env.Catalog, Types: env.Types, Text: env.Text,
 		ParseStatement:  postgres.Parse,
 		ParseExpression: ParseExpression,
+		ParseMySQL:      mysql.Parse,
+		Definition:      true,
 	}
 }
 

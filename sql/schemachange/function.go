@@ -21,7 +21,7 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 	if err != nil {
 		return err
 	}
-	f := &catalog.Function{Header: catalog.Header{Name: s.Name.Name, Owner: env.User}, Schema: schema.ID, Database: env.Catalog.CurrentDatabase().ID, Volatility: 'v'}
+	f := &catalog.Function{Header: catalog.Header{Name: s.Name.Name, Owner: env.User}, Schema: schema.ID, Database: env.Catalog.CurrentDatabase().ID, Volatility: 'v', MySQL: s.MySQL}
 	if err := env.functionOptions(f, s.Options); err != nil {
 		return err
 	}
@@ -64,7 +64,7 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 		return err
 	}
 	n := catalog.Clone(old)
-	n.Parameters, n.Body, n.Volatility, n.Strict = f.Parameters, f.Body, f.Volatility, f.Strict
+	n.Parameters, n.Body, n.Volatility, n.Strict, n.MySQL = f.Parameters, f.Body, f.Volatility, f.Strict, f.MySQL
 	return env.Catalog.Write(ctx, n)
 }
 

@@ -56,15 +56,16 @@ type namer struct {
 	schema      catalog.ID
 	relations   map[string]bool
 	constraints map[string]bool
-	loaded      bool // constraints has those that are stored
+	freed       map[string]bool // of indexes that the statement has dropped
+	loaded      bool            // constraints has those that are stored
 }
 
 func (env *Env) newNamer(schema catalog.ID) *namer {
-	return &namer{env: env, schema: schema, relations: map[string]bool{}, constraints: map[string]bool{}}
+	return &namer{env: env, schema: schema, relations: map[string]bool{}, constraints: map[string]bool{}, freed: map[string]bool{}}
 }
 
 func (n *namer) relationTaken(name string) bool {
-	return n.relations[name] || n.env.Catalog.NameTaken(n.schema, name)
+	return n.relations[name] || !n.freed[name] && n.env.Catalog.NameTaken(n.schema, name)
 }
 
 func (n *namer) constraintTaken(ctx context.Context, name string) (bool, error) {
@@ -79,7 +80,7 @@ func (n *namer) constraintTaken(ctx context.Context, name string) (bool, error) 
 				continue
 			}
 			for c := range constraintNames(t) {
-				n.constraints[c] = true
+				n.constraints[c] = n.constraints[c] || !n.freed[c]
 			}
 		}
 		n.loaded = true

@@ -217,7 +217,9 @@ func (env *Env) redeparse(ctx context.Context, before, n *catalog.Table) error {
 		if err != nil {
 			return err
 		}
-		n.Checks[i].Expr = b
+		if b != n.Checks[i].Expr {
+			n.Checks[i].Expr, n.Checks[i].Written = b, ""
+		}
 	}
 	for i := range n.Columns {
 		if c := &n.Columns[i]; !c.Dropped && c.Generated != "" {

@@ -103,8 +103,8 @@ func (env *Env) createRole(ctx context.Context, s *parser.CreateRole) error {
 }
 
 func (env *Env) alterRole(ctx context.Context, s *parser.AlterRole) error {
-	if s.Set != nil {
-		return pgerror.Unsupported("ALTER ROLE … SET")
+	if s.Set != nil && (s.Set.Name != DialectSetting || s.Database != "" || s.Name == "") {
+		return pgerror.Unsupported("ALTER ROLE … SET").WithHint("Only dialect is a setting of a role, for all databases.")
 	}
 	r, err := env.roleNamed(ctx, s.Name)
 	if err != nil {
@@ -118,6 +118,11 @@ func (env *Env) alterRole(ctx context.Context, s *parser.AlterRole) error {
 		return pgerror.New(pgerror.InsufficientPrivilege, "permission denied")
 	}
 	n := catalog.Clone(r)
+	if s.Set != nil {
+		if n.Dialect, err = env.dialectOf(s.Set); err != nil {
+			return err
+		}
+	}
 	members, err := env.roleOptions(ctx, n, s.Options)
 	if err != nil {
 		return err

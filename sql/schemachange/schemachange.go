@@ -54,11 +54,16 @@ type Env struct {
 	InternalAs func(ctx context.Context, role string, statement parser.Node) (affected int64, err error)
 	// Notice sends a NOTICE (or WARNING) beside the result; it may be nil.
 	Notice func(severity string, e *pgerror.Error)
+	// WaiveKeys: foreign keys that are Waivable need not hold, nor their tables be there.
+	WaiveKeys bool
 	// User is the session's user, the owner of what it makes.
 	User string
 	// BeginTemporary tells the session which schema it has for temporary relations from now
 	// on, and the job that it must release at its end.
 	BeginTemporary func(schema string, job int64)
+
+	// orphans are the views that the statement has taken something from.
+	orphans []catalog.ID
 }
 
 // Services are what runs behind the statements on a node.
@@ -97,8 +102,8 @@ func Handles(statement parser.Node) bool { return run(statement) != nil }
 // Execute runs a DDL statement and returns its command tag. It is one of
 // CreateTable (also AS), CreateIndex, CreateSchema, CreateDatabase, CreateView,
 // CreateSequence, CreateRole, their Alter and Drop forms, AlterTable, Rename,
-// SetSchema, ChangeOwnerOf, Comment, Truncate, Grant, GrantRole, SplitAt of
-// sql/parser; 0A000 otherwise. Errors are *pgerror.Error, or retryable ones.
+// SetSchema, ChangeOwnerOf, Comment, Truncate, Grant, GrantRole, SplitAt and
+// Definitions of sql/parser; 0A000 otherwise. Errors are *pgerror.Error, or retryable ones.
 func Execute(ctx context.Context, env *Env, statement parser.Node) (tag string, err error) {
 	f := run(statement)
 	if f == nil {
@@ -170,6 +175,8 @@ func run(statement parser.Node) func(context.Context, *Env) (string, error) {
 		return func(ctx context.Context, env *Env) (string, error) { return tag, f(ctx, env) }
 	}
 	switch s := statement.(type) {
+	case *parser.Definitions:
+		return func(ctx context.Context, env *Env) (string, error) { return env.define(ctx, s) }
 	case *parser.CreateTable:
 		return func(ctx context.Context, env *Env) (string, error) { return env.createTable(ctx, s) }
 	case *parser.CreateIndex:

@@ -30,7 +30,7 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 	for i := 0; i < len(tables); i++ {
 		t := tables[i]
 		for _, f := range t.ReferencedBy {
-			if in[f.Table] {
+			if in[f.Table] || f.Waivable && env.WaiveKeys {
 				continue
 			}
 			other, err := env.Catalog.TableByID(ctx, f.Table)

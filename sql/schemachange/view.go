@@ -58,14 +58,14 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	if err := env.requireOwner(ctx, previous); err != nil {
 		return err
 	}
-	if err := replaceable(previous, v); err != nil {
+	if err := replaceable(previous, v); err != nil && (!s.AnyColumns || len(previous.Dependents) > 0) {
 		return err
 	}
 	if slices.Contains(v.DependsOn, previous.ID) {
 		return pgerror.Newf(pgerror.InvalidObjectDefinition, "infinite recursion detected in rules for relation %q", v.Name)
 	}
 	n := catalog.Clone(previous)
-	n.Query, n.Columns, n.DependsOn, n.Check = v.Query, v.Columns, v.DependsOn, v.Check
+	n.Query, n.Columns, n.DependsOn, n.Check, n.Orphaned = v.Query, v.Columns, v.DependsOn, v.Check, false
 	if err := env.Catalog.Write(ctx, n); err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 		if slices.ContainsFunc(v.Columns, func(c catalog.Column) bool { return c.Name == name }) {
 			return nil, pgerror.Newf(pgerror.DuplicateColumn, "column %q specified more than once", name)
 		}
-		v.Columns = append(v.Columns, catalog.Column{ID: catalog.ColumnID(i + 1), Name: name, Type: t})
+		v.Columns = append(v.Columns, catalog.Column{ID: catalog.ColumnID(i + 1), Name: name, Type: t, Declared: spelled(name, column)})
 	}
 	if v.Query, err = opt.DeparseQuery(env.planContext(ctx), s.Query, opt.StoredQuery); err != nil {
 		return nil, err

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode/utf8"
 
 	"golang.org/x/text/collate"
 	"golang.org/x/text/language"
@@ -12,7 +13,7 @@ import (
 )
 
 // Collation is an order of texts: by their bytes, or by the Unicode Collation Algorithm (UTS #10)
-// with a language's rules. All are deterministic: texts are equal only if their bytes are. It is a
+// with a language's rules. In all but Insensitive texts are equal only if their bytes are. It is a
 // part of a type (T.Collation), where nil is the database's default, which goes by bytes. Collations
 // are immutable, and compared as pointers.
 type Collation struct {
@@ -61,8 +62,12 @@ var Collations = sync.OnceValue(func() []*Collation {
 			add(base.String()+"_"+region.String()+".utf8", 'c', &tag)
 		}
 	}
-	return all
+	return append(all, Insensitive)
 })
+
+// Insensitive is MySQL's default collation: the first level of the Unicode Collation Algorithm, at
+// which neither case nor accents count. Spaces at the end do.
+var Insensitive = &Collation{OID: firstCollationOID - 1, Name: "utf8mb4_0900_ai_ci", Provider: 'i', Language: &language.Und}
 
 // CollationNamed finds a collation by its name, which may have a schema; "default" is nil. 42704
 // where there is none.
@@ -104,16 +109,41 @@ type collator struct {
 	buffer collate.Buffer
 }
 
-// sortKey returns what orders a text; its own bytes decide last. Indexes store these keys:
+// sortKey returns what orders a text; but in Insensitive its own bytes decide last.
+// Indexes store these keys:
 // TestSortKeysStay fails where a new version of the library has others.
 func (c *Collation) sortKey(text string) string {
+	if c != Insensitive {
+		return c.weights(text) + "\x00" + text
+	}
+	// The library takes some microseconds. Within ASCII no character changes its neighbour's weight.
+	key, ascii := make([]byte, 0, 128), asciiWeights()
+	for i := range len(text) {
+		if text[i] >= utf8.RuneSelf {
+			return c.weights(text)
+		}
+		key = append(key, ascii[text[i]]...)
+	}
+	return string(key)
+}
+
+var asciiWeights = sync.OnceValue(func() (all [utf8.RuneSelf]string) {
+	for c := range all {
+		all[c] = Insensitive.weights(string(rune(c)))
+	}
+	return all
+})
+
+func (c *Collation) weights(text string) string {
 	with, ok := c.collators.Get().(*collator)
-	if !ok {
+	if !ok && c == Insensitive {
+		with = &collator{Collator: collate.New(*c.Language, collate.Loose)}
+	} else if !ok {
 		with = &collator{Collator: collate.New(*c.Language)}
 	}
 	defer c.collators.Put(with)
 	with.buffer.Reset()
-	return string(with.KeyFromString(&with.buffer, text)) + "\x00" + text
+	return string(with.KeyFromString(&with.buffer, text))
 }
 
 // IsCollatable reports whether t is a type of texts, or of arrays of them.
@@ -221,7 +251,7 @@ func (b *Bound) comparison() func(order int) bool {
 	return nil
 }
 
-// ComparesByCollation reports whether a call is <, <=, > or >= of texts that have one.
+// ComparesByCollation reports whether a call is a comparison of texts that their collation decides.
 func (b *Bound) ComparesByCollation() bool {
-	return len(b.Args) == 2 && b.Args[0].hasCollation() && b.Name != "=" && b.Name != "<>" && b.comparison() != nil
+	return len(b.Args) == 2 && b.Args[0].hasCollation() && (b.Name != "=" && b.Name != "<>" || b.Args[0].Collation == Insensitive) && b.comparison() != nil
 }

@@ -23,7 +23,7 @@ func TestSortKeysStay(t *testing.T) {
 	for r := range unicode.MaxRune / 8 {
 		fmt.Fprint(sum, root.sortKey(string(r)))
 	}
-	if got, want := fmt.Sprintf("%.8x", sum.Sum(nil)), "783cb2091db8a8bb"; got != want {
+	if got, want := fmt.Sprintf("%.8x", sum.Sum(nil)), "3a46a3186a97c9a1"; got != want {
 		t.Errorf("the keys' hash is %s, and was %s", got, want)
 	}
 }

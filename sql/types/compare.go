@@ -57,7 +57,7 @@ func (t *T) IsOrderedByBytes() bool {
 
 // IsEqualByBytes reports whether values of the bytes family are equal where their bytes are.
 func (t *T) IsEqualByBytes() bool {
-	return t.OID == TextOID || t.OID == VarcharOID || t.OID == NameOID || t.IsOrderedByBytes()
+	return (t.OID == TextOID || t.OID == VarcharOID || t.OID == NameOID) && t.Collation != Insensitive || t.IsOrderedByBytes()
 }
 
 // IsUnsigned reports whether Datum.I of t's values has the bits of a uint64, by which they
@@ -208,7 +208,7 @@ func HashTo(h uint64, t *T, d Datum) uint64 {
 		return h
 	}
 	switch {
-	case t.OID == BPCharOID:
+	case t.OID == BPCharOID && t.Collation != Insensitive:
 		return hashString(h, trimBPChar(d.S))
 	case t.OID == JSONBOID:
 		return hashJSON(h, d.S)

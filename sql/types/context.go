@@ -4,6 +4,8 @@ import (
 	"context"
 	"math/rand/v2"
 	"time"
+
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // Context is what the value of an expression may depend on besides its
@@ -31,6 +33,10 @@ type Context struct {
 	Session SessionFunctions
 	// Call is set anew for each call of a function.
 	Call Call
+	// Warn takes what is wrong with a value where a function can go on with another. It returns the
+	// error if the statement must fail instead, as it does where Warn is nil. It must be safe for
+	// concurrent use: copies of the Context have it too.
+	Warn func(*pgerror.Error) error
 }
 
 // Call says where a function's call stands among those for other rows, so that

@@ -109,6 +109,10 @@ type Overload struct {
 	// ReturnType gives the type where polymorphism doesn't; nil: it does.
 	ReturnType func(args []*T) (*T, error)
 
+	// ParameterType gives the type that a statement's parameter gets as an argument that may have any;
+	// nil: text.
+	ParameterType func(argument int) *T
+
 	// OrderedSetArgs is how many direct arguments an ordered-set aggregate has
 	// before WITHIN GROUP, -1 in all that aren't one (Register sets it where
 	// WithinGroup is false).
@@ -192,6 +196,11 @@ type BoundCast struct {
 	// form, by elements, or no change.
 	Procedure string
 	eval      func(ctx *Context, d Datum) (Datum, error)
+}
+
+// NewCast returns an immutable cast that is none of the catalog's; eval sees no NULL.
+func NewCast(from, to *T, eval func(*Context, Datum) (Datum, error)) *BoundCast {
+	return &BoundCast{From: from, To: to, Volatility: 'i', eval: eval}
 }
 
 // Eval converts a value; NULL stays NULL.

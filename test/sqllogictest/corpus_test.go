@@ -2,9 +2,11 @@ package sqllogictest_test
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,6 +16,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/test/cluster"
+	"github.com/cairndb/cairn/test/mariadb"
 	"github.com/cairndb/cairn/test/postgres"
 	"github.com/cairndb/cairn/test/sqllogictest"
 )
@@ -42,31 +45,15 @@ var whole = flag.Bool("whole", false, "TestCorpus runs all files, on PostgreSQL 
 // TestCorpus runs records of SQLite's sqllogictest project: all that
 // PostgreSQL 15 answers as they say, Cairn must.
 func TestCorpus(t *testing.T) {
-	archive, err := filepath.Abs(filepath.Join(corpus, "sqlite-slt.tar.xz"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := os.Stat(archive); err != nil {
-		t.Skipf("the records of SQLite's project are not at %s", corpus)
-	}
+	root, names := unpack(t)
 	misses := readMisses(t, filepath.Join(corpus, "postgresql15-misses.txt"))
-	root := t.TempDir()
-	patterns := []string{"test/select1.test", "test/select2.test", "test/select3.test", "test/evidence"}
 	var other *postgres.Server
 	if *whole {
+		var err error
 		if other, err = postgres.Start(); err != nil {
 			t.Fatal(err)
 		}
 		defer other.Stop()
-		patterns = nil
-	}
-	out, err := exec.Command("tar", append([]string{"-xvJf", archive, "-C", root}, patterns...)...).CombinedOutput()
-	if err != nil {
-		t.Fatalf("tar: %v\n%s", err, out)
-	}
-	names := slices.DeleteFunc(strings.Fields(string(out)), func(name string) bool { return filepath.Ext(name) != ".test" })
-	if len(names) < 10 {
-		t.Fatalf("only %d files in the archive", len(names))
 	}
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	var ours, theirs time.Duration
@@ -88,6 +75,73 @@ func TestCorpus(t *testing.T) {
 	if other != nil {
 		t.Logf("all files: %.0f s; PostgreSQL: %.0f s; ratio %.2f", ours.Seconds(), theirs.Seconds(), ours.Seconds()/theirs.Seconds())
 	}
+}
+
+// unpack returns where the corpus' files are now, and their names there.
+func unpack(t *testing.T) (root string, names []string) {
+	archive, err := filepath.Abs(filepath.Join(corpus, "sqlite-slt.tar.xz"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := os.Stat(archive); err != nil {
+		t.Skipf("the records of SQLite's project are not at %s", corpus)
+	}
+	root = t.TempDir()
+	patterns := []string{"test/select1.test", "test/select2.test", "test/select3.test", "test/evidence"}
+	if *whole {
+		patterns = nil
+	}
+	out, err := exec.Command("tar", append([]string{"-xvJf", archive, "-C", root}, patterns...)...).CombinedOutput()
+	if err != nil {
+		t.Fatalf("tar: %v\n%s", err, out)
+	}
+	names = slices.DeleteFunc(strings.Fields(string(out)), func(name string) bool { return filepath.Ext(name) != ".test" })
+	if len(names) < 10 {
+		t.Fatalf("only %d files in the archive", len(names))
+	}
+	return root, names
+}
+
+// TestCorpusInMySQLDialect runs the records that are for the engine mysql: all that MariaDB answers as
+// they say, Cairn must. MariaDB runs the files in which Cairn misses any.
+func TestCorpusInMySQLDialect(t *testing.T) {
+	root, names := unpack(t)
+	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
+	oracle, err := mariadb.Start(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer oracle.Stop()
+	var total sqllogictest.Result
+	for i, name := range names {
+		misses := map[int]sqllogictest.Failure{}
+		o := sqllogictest.Options{Engine: "mysql", Timeout: time.Minute, Failed: func(f sqllogictest.Failure) { misses[f.Line] = f }}
+		result, err := sqllogictest.RunFile(t.Context(), node.URL(), filepath.Join(root, name), o)
+		if total.Add(result); err != nil || result.Passed == 0 {
+			t.Fatalf("%s: %+v, %v", name, result, err)
+		}
+		if len(misses) == 0 {
+			continue
+		}
+		conn, err := oracle.NewDatabase(t.Context(), fmt.Sprint("file_", i))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+		text, err := os.ReadFile(filepath.Join(root, name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		o.Failed = func(f sqllogictest.Failure) { delete(misses, f.Line) }
+		if _, err := sqllogictest.Run(t.Context(), conn, bytes.NewReader(text), o); err != nil {
+			t.Fatal(err)
+		}
+		t.Logf("%s: %d failed, %d of them not on MariaDB", name, result.Failed, len(misses))
+		for _, line := range slices.Sorted(maps.Keys(misses))[:min(len(misses), 10)] {
+			t.Errorf("%s:%d: %s\n%s", name, line, misses[line].Reason, misses[line].SQL)
+		}
+	}
+	t.Logf("%d files: %d passed, %d failed, %d skipped", len(names), total.Passed, total.Failed, total.Skipped)
 }
 
 func runFile(t *testing.T, dsn, name string, misses map[string]bool, short string) {

@@ -33,15 +33,34 @@ func RunFile(ctx context.Context, dsn, name string, o Options) (Result, error) {
 	if _, err := admin.Exec(ctx, "CREATE DATABASE "+database).ReadAll(); err != nil {
 		return Result{}, err
 	}
-	config.Database = database
+	if config.Database = database; o.Engine == "mysql" {
+		config.RuntimeParams["dialect"] = o.Engine
+	}
 	conn, err := pgconn.ConnectConfig(ctx, config)
 	if err != nil {
 		return Result{}, err
 	}
-	result, err := Run(ctx, conn, file, o)
+	result, err := Run(ctx, postgresConn{conn}, file, o)
 	conn.Close(ctx)
 	if _, dropErr := admin.Exec(ctx, "DROP DATABASE "+database).ReadAll(); err == nil {
 		err = dropErr
 	}
 	return result, err
+}
+
+type postgresConn struct{ *pgconn.PgConn }
+
+func (c postgresConn) Query(ctx context.Context, statement string, row func([][]byte)) (columns []string, err error) {
+	results := c.Exec(ctx, statement)
+	for results.NextResult() {
+		reader := results.ResultReader()
+		columns = columns[:0]
+		for _, f := range reader.FieldDescriptions() {
+			columns = append(columns, f.Name)
+		}
+		for reader.NextRow() {
+			row(reader.Values())
+		}
+	}
+	return columns, results.Close()
 }

@@ -19,7 +19,7 @@ import (
 // Options say how a file is run.
 type Options struct {
 	// Engine is the name that skipif and onlyif are compared with; "postgresql"
-	// if empty.
+	// if empty. With "mysql" RunFile asks for that dialect.
 	Engine string
 	// Timeout bounds each statement; no bound if zero.
 	Timeout time.Duration
@@ -44,10 +44,16 @@ func (r *Result) Add(o Result) {
 	r.Skipped += o.Skipped
 }
 
+// Conn is a session of some server's.
+type Conn interface {
+	// Query runs a statement and returns its columns. row gets values as text, nil for NULL.
+	Query(ctx context.Context, statement string, row func([][]byte)) (columns []string, err error)
+}
+
 // Run runs all records of a file, in order, on one connection. It returns an
 // error where the file is malformed or the connection is lost; a record that
 // fails is counted and reported, and the run goes on.
-func Run(ctx context.Context, conn *pgconn.PgConn, file io.Reader, o Options) (Result, error) {
+func Run(ctx context.Context, conn Conn, file io.Reader, o Options) (Result, error) {
 	if o.Engine == "" {
 		o.Engine = "postgresql"
 	}
@@ -75,14 +81,14 @@ func Run(ctx context.Context, conn *pgconn.PgConn, file io.Reader, o Options) (R
 		if o.Failed != nil {
 			o.Failed(Failure{Line: rec.line, SQL: rec.sql, Reason: reason})
 		}
-		if conn.IsClosed() {
+		if c, ok := conn.(postgresConn); ok && c.IsClosed() {
 			return result, fmt.Errorf("line %d: the connection is lost: %s", rec.line, reason)
 		}
 	}
 }
 
 // check runs a record and says what is wrong with its outcome, "" if nothing.
-func check(ctx context.Context, conn *pgconn.PgConn, rec *record, labels map[string]string, timeout time.Duration) string {
+func check(ctx context.Context, conn Conn, rec *record, labels map[string]string, timeout time.Duration) string {
 	if timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, timeout)
@@ -110,24 +116,18 @@ func check(ctx context.Context, conn *pgconn.PgConn, rec *record, labels map[str
 	return compare(rec, sorted(rows, columns, rec.sortMode), labels)
 }
 
-// execute returns the values of the statement's last result, formatted, row by row.
-func execute(ctx context.Context, conn *pgconn.PgConn, rec *record) (values []string, columns int, err error) {
-	results := conn.Exec(ctx, rec.sql)
-	for results.NextResult() {
-		reader := results.ResultReader()
-		columns = len(reader.FieldDescriptions())
-		values = values[:0]
-		for reader.NextRow() {
-			for i, v := range reader.Values() {
-				kind := byte('T')
-				if i < len(rec.types) {
-					kind = rec.types[i]
-				}
-				values = append(values, format(v, kind))
+// execute returns the values of the statement's result, formatted, row by row.
+func execute(ctx context.Context, conn Conn, rec *record) (values []string, columns int, err error) {
+	names, err := conn.Query(ctx, rec.sql, func(row [][]byte) {
+		for i, v := range row {
+			kind := byte('T')
+			if i < len(rec.types) {
+				kind = rec.types[i]
 			}
+			values = append(values, format(v, kind))
 		}
-	}
-	return values, columns, results.Close()
+	})
+	return values, len(names), err
 }
 
 // format writes a value as the reference program does (sqllogictest.c).

@@ -8,6 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // typeTables are about types, functions and operators.
@@ -152,6 +153,9 @@ var procedureKinds = map[types.Kind]byte{types.ScalarFunction: 'f', types.SetFun
 
 func procedureRows(s *systemtable.Scan) error {
 	for _, f := range types.AllFunctions() {
+		if strings.HasPrefix(f.Name, mysqltypes.Prefix) {
+			continue // they have neither OIDs nor declared types
+		}
 		arguments := make([]types.OID, len(f.Args))
 		for i, t := range f.Args {
 			arguments[i] = t.OID
@@ -267,7 +271,7 @@ func collationRows(s *systemtable.Scan) error {
 			icu = types.String(strings.TrimSuffix(c.Name, "-x-icu"))
 		}
 		if s.WantsID(0, catalog.ID(c.OID)) {
-			s.Emit(systemtable.OID(c.OID), types.String(c.Name), systemtable.ID(catalog.PgCatalogSchemaID), systemtable.ID(catalog.BootstrapSuperuserID), char(c.Provider), types.Bool(true),
+			s.Emit(systemtable.OID(c.OID), types.String(c.Name), systemtable.ID(catalog.PgCatalogSchemaID), systemtable.ID(catalog.BootstrapSuperuserID), char(c.Provider), types.Bool(c != types.Insensitive),
 				types.Int(-1), library, library, icu)
 		}
 	}

@@ -101,7 +101,7 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 	case *pg.Node_AlterRoleStmt:
 		return &parser.AlterRole{Name: roleName(v.AlterRoleStmt.Role), DropMembers: v.AlterRoleStmt.Action < 0, Options: c.options(v.AlterRoleStmt.Options)}
 	case *pg.Node_AlterRoleSetStmt:
-		return &parser.AlterRole{Name: roleName(v.AlterRoleSetStmt.Role), Set: c.set(v.AlterRoleSetStmt.Setstmt)}
+		return &parser.AlterRole{Name: roleName(v.AlterRoleSetStmt.Role), Set: c.set(v.AlterRoleSetStmt.Setstmt), Database: v.AlterRoleSetStmt.Database}
 	case *pg.Node_DropRoleStmt:
 		return &parser.DropRole{Names: roleNames(v.DropRoleStmt.Roles), IfExists: v.DropRoleStmt.MissingOk}
 	case *pg.Node_GrantStmt:

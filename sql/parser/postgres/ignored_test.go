@@ -14,7 +14,7 @@ import (
 
 // meaningless are the parts of PostgreSQL's tree that change nothing, and why.
 var meaningless = map[string]string{
-	"AccessPriv.cols": refusedAnyway, "AlterRoleSetStmt.database": refusedAnyway, "AlterTableCmd.num": refusedAnyway, "DoStmt.args": refusedAnyway, "ReplicaIdentityStmt.identity_type": refusedAnyway,
+	"AccessPriv.cols": refusedAnyway, "AlterTableCmd.num": refusedAnyway, "DoStmt.args": refusedAnyway, "ReplicaIdentityStmt.identity_type": refusedAnyway,
 	"Constraint.access_method": refusedAnyway, "Constraint.exclusions": refusedAnyway, "FunctionParameter.arg_type": refusedAnyway, "FunctionParameter.mode": refusedAnyway,
 	"ObjectWithArgs.args_unspecified": refusedAnyway, "ObjectWithArgs.objargs": refusedAnyway, "ObjectWithArgs.objfuncargs": refusedAnyway, "PartitionBoundSpec.listdatums": refusedAnyway,
 	"PartitionBoundSpec.strategy": refusedAnyway, "PartitionElem.name": refusedAnyway, "PartitionSpec.part_params": refusedAnyway, "TransactionStmt.gid": refusedAnyway,

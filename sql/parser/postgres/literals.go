@@ -20,6 +20,8 @@ import (
 type Literals struct {
 	Shape []byte
 	List  []Literal
+
+	copied int // how much of the text is in Shape
 }
 
 // Literal is a number without a sign, or a string with its quotes.
@@ -69,8 +71,7 @@ var begins = func() (table [256]uint8) {
 
 // Scan finds the literals of a text.
 func (l *Literals) Scan(text string) {
-	l.Shape, l.List = l.Shape[:0], l.List[:0]
-	copied := 0
+	l.Begin("")
 	for i := 0; i < len(text); {
 		begin, kind := i, LiteralKind(0)
 		switch begins[text[i]] {
@@ -111,12 +112,34 @@ func (l *Literals) Scan(text string) {
 			l.none(text)
 			return
 		}
-		l.Shape = append(append(l.Shape, text[copied:begin]...), 0, byte(kind))
-		l.List = append(l.List, Literal{Kind: kind, Begin: begin, End: i})
-		copied = i
+		l.add(text, Literal{Kind: kind, Begin: begin, End: i})
 	}
-	l.Shape = append(l.Shape, text[copied:]...)
+	l.End(text)
 }
+
+// Begin, Add and End are Scan for another dialect's scanner. The shape begins with mark.
+func (l *Literals) Begin(mark string) {
+	l.Shape, l.List, l.copied = append(l.Shape[:0], mark...), l.List[:0], 0
+}
+
+// Add takes the next number or '…' of the text for a literal, if it is a plain one.
+func (l *Literals) Add(text string, begin, end int) {
+	read := numberAt
+	if text[begin] == '\'' {
+		read = stringAt
+	}
+	if kind, own := read(text, begin); kind != 0 && own == end {
+		l.add(text, Literal{Kind: kind, Begin: begin, End: end})
+	}
+}
+
+func (l *Literals) add(text string, literal Literal) {
+	l.Shape = append(append(l.Shape, text[l.copied:literal.Begin]...), 0, byte(literal.Kind))
+	l.List, l.copied = append(l.List, literal), literal.End
+}
+
+// End completes the shape.
+func (l *Literals) End(text string) { l.Shape = append(l.Shape, text[l.copied:]...) }
 
 func (l *Literals) none(text string) { l.Shape, l.List = append(l.Shape[:0], text...), l.List[:0] }
 

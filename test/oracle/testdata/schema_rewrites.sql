@@ -42,3 +42,17 @@ drop table if exists fkp, fkc cascade; create table fkp(a int, b int, primary ke
 create table fkc(x int, y int, foreign key (y,x) references fkp(b,a)); \d fkc
 insert into fkc values (1,2); insert into fkc values (2,1); delete from fkp where a = 1; delete from fkp where a=3; update fkp set a = 7;
 create table fkd(x int, y bigint); insert into fkd values (2,1),(1,2); alter table fkd add foreign key (y,x) references fkp(b,a); delete from fkd where x=2; alter table fkd add foreign key (y,x) references fkp(b,a) on update cascade; update fkp set a = 7 where a = 1; alter table fkc drop constraint fkc_y_x_fkey; update fkp set a = 7 where a = 1; select * from fkd;
+
+-- An empty default of a new column is no NULL; a primary key is replaced in one statement.
+CREATE TABLE rekeyed (a int PRIMARY KEY, b int NOT NULL);
+INSERT INTO rekeyed VALUES (1, 2);
+ALTER TABLE rekeyed ADD s text NOT NULL DEFAULT '', ADD y bytea DEFAULT '';
+SELECT s IS NULL, y IS NULL FROM rekeyed;
+ALTER TABLE rekeyed DROP CONSTRAINT rekeyed_pkey, ADD PRIMARY KEY (b, a);
+INSERT INTO rekeyed VALUES (1, 3), (1, 2);
+SELECT *, s IS NULL FROM rekeyed;
+ALTER TABLE rekeyed ADD CONSTRAINT once UNIQUE (a);
+ALTER TABLE rekeyed DROP CONSTRAINT once, ADD CONSTRAINT once UNIQUE (b);
+INSERT INTO rekeyed VALUES (5, 2);
+CREATE TABLE once ();
+\d rekeyed

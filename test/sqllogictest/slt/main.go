@@ -27,6 +27,7 @@ func main() {
 	root := flag.String("root", ".", "`folder` that the names of files in --known begin at")
 	timeout := flag.Duration("timeout", 5*time.Minute, "bound for each statement")
 	failures := flag.Int("failures", 20, "how many failures of a file to show")
+	engine := flag.String("engine", "postgresql", "`name` for skipif and onlyif; mysql also asks for that dialect")
 	flag.Parse()
 	if flag.NArg() == 0 {
 		fmt.Fprintln(os.Stderr, "slt: name at least one file; see slt --help")
@@ -48,6 +49,7 @@ func main() {
 		}
 		begin := time.Now()
 		result, err := sqllogictest.RunFile(context.Background(), *dsn, name, sqllogictest.Options{
+			Engine:  *engine,
 			Timeout: *timeout,
 			Failed: func(f sqllogictest.Failure) {
 				if expected[fmt.Sprintf("%s:%d", short, f.Line)] {

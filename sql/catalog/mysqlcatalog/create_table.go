@@ -1,0 +1,126 @@
+package mysqlcatalog
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
+)
+
+func quoted(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
+
+// createTable writes the statement that makes a table like t.
+func createTable(ctx context.Context, x *catalog.Transaction, t *catalog.Table) (string, error) {
+	var lines []string
+	for _, c := range t.VisibleColumns() {
+		lines = append(lines, columnDefinition(c))
+	}
+	for _, ix := range orderedKeys(t) {
+		lines = append(lines, keyDefinition(t, ix))
+	}
+	for _, f := range t.ForeignKeys {
+		referenced, err := x.TableByID(ctx, f.ReferencedTable)
+		if err != nil {
+			return "", err
+		}
+		name := quoted(referenced.Name)
+		if referenced.Schema != t.Schema {
+			schema, err := x.SchemaByID(ctx, referenced.Schema)
+			if err != nil {
+				return "", err
+			}
+			name = quoted(schema.Name) + "." + name
+		}
+		lines = append(lines, foreignKeyDefinition(name, catalog.AwaitedKey{Name: f.Name, Columns: t.ColumnNames(f.Columns),
+			ReferencedColumns: referenced.ColumnNames(f.ReferencedColumns), OnDelete: f.OnDelete, OnUpdate: f.OnUpdate}))
+	}
+	for _, k := range t.Awaited {
+		lines = append(lines, foreignKeyDefinition(quoted(k.Schema)+"."+quoted(k.Table), k))
+	}
+	for _, k := range t.Checks {
+		lines = append(lines, "CONSTRAINT "+quoted(k.Name)+" CHECK ("+cmp.Or(k.Written, k.Expr)+")")
+	}
+	text := "CREATE TABLE " + quoted(t.Name) + " (\n  " + strings.Join(lines, ",\n  ") + "\n) DEFAULT CHARSET=utf8mb4 COLLATE=" + types.Insensitive.Name
+	if t.Comment != "" {
+		text += " COMMENT=" + mysqltypes.Quote(t.Comment)
+	}
+	return text, nil
+}
+
+func columnDefinition(c *catalog.Column) string {
+	d := declarationOf(c)
+	words := []string{quoted(c.Spelling()), typeOf(c)}
+	add := func(has bool, text string) {
+		if has {
+			words = append(words, text)
+		}
+	}
+	add(collationOf(c) == "utf8mb4_bin", "COLLATE utf8mb4_bin")
+	add(d.Generated != "", "GENERATED ALWAYS AS ("+d.Generated+") STORED")
+	add(c.NotNull, "NOT NULL")
+	add(d.Default != "" || !c.NotNull && d.Generated == "", "DEFAULT "+cmp.Or(d.Default, "NULL"))
+	if d.OnUpdate {
+		words = append(words, "ON UPDATE "+currentTimestamp(c))
+	}
+	add(c.OwnedSequence != 0, "AUTO_INCREMENT")
+	add(c.Comment != "", "COMMENT "+mysqltypes.Quote(c.Comment))
+	return strings.Join(words, " ")
+}
+
+func currentTimestamp(c *catalog.Column) string {
+	if digits := c.Declared.Type.Scale; digits > 0 {
+		return fmt.Sprintf("CURRENT_TIMESTAMP(%d)", digits)
+	}
+	return "CURRENT_TIMESTAMP"
+}
+
+func keyDefinition(t *catalog.Table, ix *catalog.Index) string {
+	parts := make([]string, len(ix.Columns))
+	for i, part := range ix.Columns {
+		c := t.Column(part.Column)
+		if parts[i] = quoted(c.Spelling()); c.Computed != "" {
+			parts[i] = "(" + c.Computed + ")"
+		}
+		if part.Descending {
+			parts[i] += " DESC"
+		}
+	}
+	text := "(" + strings.Join(parts, ",") + ")"
+	if ix.Predicate != 0 {
+		text += " WHERE " + t.Column(ix.Predicate).Computed
+	}
+	switch {
+	case ix.Primary:
+		return "PRIMARY KEY " + text
+	case ix.Unique:
+		return "UNIQUE KEY " + quoted(ix.KeyName()) + " " + text
+	}
+	return "KEY " + quoted(ix.KeyName()) + " " + text
+}
+
+var actions = map[catalog.Action]string{catalog.Cascade: "CASCADE", catalog.SetNull: "SET NULL", catalog.SetDefault: "SET DEFAULT"}
+
+func foreignKeyDefinition(table string, k catalog.AwaitedKey) string {
+	list := func(names []string) string {
+		parts := make([]string, len(names))
+		for i, name := range names {
+			parts[i] = quoted(name)
+		}
+		return "(" + strings.Join(parts, ", ") + ")"
+	}
+	text := "FOREIGN KEY " + list(k.Columns) + " REFERENCES " + table + " " + list(k.ReferencedColumns)
+	if k.Name != "" {
+		text = "CONSTRAINT " + quoted(k.Name) + " " + text
+	}
+	if action := actions[k.OnDelete]; action != "" {
+		text += " ON DELETE " + action
+	}
+	if action := actions[k.OnUpdate]; action != "" {
+		text += " ON UPDATE " + action
+	}
+	return text
+}

@@ -1,0 +1,249 @@
+// Package mysqlcatalog shows descriptors as MySQL's SHOW statements do (section 15.7.7 of its manual). A
+// database of MySQL's is a schema here. Like pg_catalog, it shows definitions to everyone.
+package mysqlcatalog
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
+)
+
+// Listing is the answer to a SHOW.
+type Listing struct {
+	Fields []types.Field
+	Rows   [][]types.Datum
+}
+
+// NewListing returns one without rows. Its columns are text, but for those whose names begin with #.
+func NewListing(names ...string) *Listing {
+	l := &Listing{}
+	for _, name := range names {
+		field := types.Field{Name: name, Type: mysqltypes.Text}
+		if rest, number := strings.CutPrefix(name, "#"); number {
+			field = types.Field{Name: rest, Type: types.Int8}
+		}
+		l.Fields = append(l.Fields, field)
+	}
+	return l
+}
+
+// Add adds a row of strings, ints and nils.
+func (l *Listing) Add(values ...any) {
+	row := make([]types.Datum, len(values))
+	for i, v := range values {
+		switch v := v.(type) {
+		case string:
+			row[i] = types.String(v)
+		case int:
+			row[i] = types.Int(int64(v))
+		default:
+			row[i] = types.DNull
+		}
+	}
+	l.Rows = append(l.Rows, row)
+}
+
+func (l *Listing) sorted() *Listing {
+	slices.SortFunc(l.Rows, func(a, b []types.Datum) int { return strings.Compare(a[0].S, b[0].S) })
+	return l
+}
+
+// List answers a SHOW about the schema. Errors: 3F000 and 42P01 for what isn't there, 42809 for a relation
+// of another kind.
+func List(ctx context.Context, x *catalog.Transaction, wanted *parser.Listing) (*Listing, error) {
+	switch wanted.What {
+	case "databases":
+		return databases(ctx, x)
+	case "tables":
+		return tables(ctx, x, wanted)
+	}
+	name := catalog.Name{Schema: wanted.Table.Schema, Object: wanted.Table.Name}
+	r, err := x.Relation(ctx, name)
+	if err != nil || r == nil {
+		return nil, cmp.Or(err, error(catalog.UndefinedTable(name)))
+	}
+	t, isTable := r.(*catalog.Table)
+	v, isView := r.(*catalog.View)
+	switch {
+	case isView && strings.HasPrefix(wanted.What, "create"):
+		l := NewListing("View", "Create View", "character_set_client", "collation_connection")
+		l.Add(v.Name, "/*postgres*/ CREATE VIEW "+types.QuoteIdentifier(v.Name)+" AS "+v.Query, "utf8mb4", types.Insensitive.Name)
+		return l, nil
+	case isView:
+		t = &catalog.Table{Header: v.Header, Columns: v.Columns}
+	case !isTable || wanted.What == "create view":
+		return nil, pgerror.Newf(pgerror.WrongObjectType, "SHOW %s is not for %s %q", strings.ToUpper(wanted.What), catalog.KindName(r), r.Head().Name)
+	}
+	switch wanted.What {
+	case "columns":
+		return columns(t, wanted.Full), nil
+	case "index":
+		return indexes(t), nil
+	}
+	l := NewListing("Table", "Create Table")
+	text, err := createTable(ctx, x, t)
+	l.Add(t.Name, text)
+	return l, err
+}
+
+func databases(ctx context.Context, x *catalog.Transaction) (*Listing, error) {
+	schemas, err := x.Schemas(ctx)
+	l := NewListing("Database")
+	for _, s := range schemas {
+		if !strings.HasPrefix(s.Name, "pg_") {
+			l.Add(s.Name)
+		}
+	}
+	return l.sorted(), err
+}
+
+func tables(ctx context.Context, x *catalog.Transaction, wanted *parser.Listing) (*Listing, error) {
+	schema, err := x.CreationSchema(ctx)
+	if name := wanted.Table.Schema; name != "" {
+		if schema, err = x.SchemaNamed(ctx, name); err == nil && schema == nil {
+			err = catalog.UndefinedSchema(name)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	names := []string{"Tables_in_" + schema.Name, "Table_type"}
+	if !wanted.Full {
+		names = names[:1]
+	}
+	l := NewListing(names...)
+	relations, err := x.Relations(ctx)
+	for _, r := range relations {
+		row := []any{r.Head().Name, "BASE TABLE"}
+		if _, isView := r.(*catalog.View); isView {
+			row[1] = "VIEW"
+		}
+		if _, isSequence := r.(*catalog.Sequence); !isSequence && r.SchemaOf() == schema.ID {
+			l.Add(row[:len(names)]...)
+		}
+	}
+	return l.sorted(), err
+}
+
+func typeOf(c *catalog.Column) string {
+	if t := c.MySQLType(); t != nil {
+		return t.String()
+	}
+	return c.Type.String()
+}
+
+// collationOf is nil for a column that has none.
+func collationOf(c *catalog.Column) any {
+	switch {
+	case !c.Type.IsCollatable():
+		return nil
+	case c.Type.CollatesLike(mysqltypes.Text):
+		return types.Insensitive.Name
+	}
+	return "utf8mb4_bin"
+}
+
+// declarationOf has PostgreSQL's text for the expressions that were written in that dialect.
+func declarationOf(c *catalog.Column) (d mysqltypes.Declaration) {
+	if c.Declared != nil {
+		d = *c.Declared
+	}
+	switch {
+	case c.Default == "" || c.OwnedSequence != 0:
+		d.Default = ""
+	case d.Default == "":
+		d.Default = "(" + c.Default + ")"
+	}
+	if c.Generated == "" || d.Generated == "" {
+		d.Generated = c.Generated
+	}
+	return d
+}
+
+func columns(t *catalog.Table, full bool) *Listing {
+	l := NewListing("Field", "Type", "Null", "Key", "Default", "Extra")
+	if full {
+		l = NewListing("Field", "Type", "Collation", "Null", "Key", "Default", "Extra", "Privileges", "Comment")
+	}
+	for _, c := range t.VisibleColumns() {
+		value, extra := defaultAndExtra(c)
+		null := map[bool]string{true: "NO", false: "YES"}[c.NotNull]
+		if full {
+			l.Add(c.Spelling(), typeOf(c), collationOf(c), null, keyOf(t, c), value, extra, nil, c.Comment)
+		} else {
+			l.Add(c.Spelling(), typeOf(c), null, keyOf(t, c), value, extra)
+		}
+	}
+	return l
+}
+
+func defaultAndExtra(c *catalog.Column) (value any, extra string) {
+	switch d := declarationOf(c); {
+	case c.OwnedSequence != 0:
+		return nil, "auto_increment"
+	case d.Generated != "":
+		return nil, "STORED GENERATED"
+	case strings.HasPrefix(d.Default, "'"):
+		value = mysqltypes.Unquote(d.Default)
+	case strings.HasPrefix(d.Default, "b'"):
+		value = d.Default
+	case strings.HasPrefix(d.Default, "("):
+		value, extra = d.Default[1:len(d.Default)-1], "DEFAULT_GENERATED"
+	case d.Default != "":
+		value, extra = d.Default, "DEFAULT_GENERATED"
+	}
+	if c.Declared != nil && c.Declared.OnUpdate {
+		extra = strings.TrimSpace(extra + " on update " + currentTimestamp(c))
+	}
+	return value, extra
+}
+
+func keyOf(t *catalog.Table, c *catalog.Column) (key string) {
+	for _, ix := range t.Keys() {
+		switch first := ix.Columns[0].Column == c.ID; {
+		case ix.Primary && ix.IsKeyColumn(c.ID):
+			return "PRI"
+		case first && ix.Unique && len(ix.Columns) == 1:
+			key = "UNI"
+		case first && key == "":
+			key = "MUL"
+		}
+	}
+	return key
+}
+
+// orderedKeys has the unique ones first.
+func orderedKeys(t *catalog.Table) (keys []*catalog.Index) {
+	for _, unique := range []bool{true, false} {
+		for _, ix := range t.Keys() {
+			if ix.Unique == unique {
+				keys = append(keys, ix)
+			}
+		}
+	}
+	return keys
+}
+
+func indexes(t *catalog.Table) *Listing {
+	l := NewListing("Table", "#Non_unique", "Key_name", "#Seq_in_index", "Column_name", "Collation", "#Cardinality", "#Sub_part", "Packed", "Null", "Index_type",
+		"Comment", "Index_comment", "Visible", "Expression")
+	for _, ix := range orderedKeys(t) {
+		for i, part := range ix.Columns {
+			c := t.Column(part.Column)
+			var name, expression any = c.Spelling(), nil
+			if c.Computed != "" {
+				name, expression = nil, c.Computed
+			}
+			l.Add(t.Name, map[bool]int{false: 1}[ix.Unique], ix.KeyName(), i+1, name, map[bool]string{false: "A", true: "D"}[part.Descending], nil, nil, nil,
+				map[bool]string{false: "YES"}[c.NotNull], "BTREE", "", ix.Comment, "YES", expression)
+		}
+	}
+	return l
+}

@@ -1,0 +1,296 @@
+package mysql
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/pingcap/tidb/pkg/parser/ast"
+	"github.com/pingcap/tidb/pkg/parser/format"
+	tidbmysql "github.com/pingcap/tidb/pkg/parser/mysql"
+	tidbtypes "github.com/pingcap/tidb/pkg/parser/types"
+
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
+)
+
+// typeNames are those of types, binaryNames of those whose character set is binary.
+var (
+	typeNames = map[byte]string{tidbmysql.TypeTiny: "tinyint", tidbmysql.TypeShort: "smallint", tidbmysql.TypeInt24: "mediumint", tidbmysql.TypeLong: "int",
+		tidbmysql.TypeLonglong: "bigint", tidbmysql.TypeNewDecimal: "decimal", tidbmysql.TypeFloat: "float", tidbmysql.TypeDouble: "double", tidbmysql.TypeBit: "bit",
+		tidbmysql.TypeYear: "year", tidbmysql.TypeDate: "date", tidbmysql.TypeDatetime: "datetime", tidbmysql.TypeTimestamp: "timestamp", tidbmysql.TypeDuration: "time",
+		tidbmysql.TypeString: "char", tidbmysql.TypeVarchar: "varchar", tidbmysql.TypeTinyBlob: "tinytext", tidbmysql.TypeBlob: "text",
+		tidbmysql.TypeMediumBlob: "mediumtext", tidbmysql.TypeLongBlob: "longtext", tidbmysql.TypeEnum: "enum", tidbmysql.TypeSet: "set", tidbmysql.TypeJSON: "json"}
+	binaryNames = strings.NewReplacer("char", "binary", "text", "blob")
+)
+
+// columnType lowers the type of a column.
+func (l *lowering) columnType(column string, t *tidbtypes.FieldType) mysqltypes.ColumnType {
+	out := mysqltypes.ColumnType{Name: typeNames[t.GetType()], Length: t.GetFlen(), Scale: max(t.GetDecimal(), 0), Unsigned: tidbmysql.HasUnsignedFlag(t.GetFlag())}
+	if out.Name == "" {
+		l.unsupported("the type " + t.String())
+		out.Name = "int"
+	}
+	if tidbmysql.HasZerofillFlag(t.GetFlag()) {
+		l.notice("ZEROFILL has no effect on column %q but to make it UNSIGNED", column)
+	}
+	switch out.Name {
+	case "text": // TEXT(n) is the smallest that holds so many characters
+		if size := out.Length; size > 0 {
+			if t.GetCharset() != "binary" {
+				size *= 4
+			}
+			out.Name = [...]string{"tinytext", "text", "mediumtext", "longtext"}[min(size>>8, 1)+min(size>>16, 1)+min(size>>24, 1)]
+		}
+		out.Length = 0
+	case "year", "date", "datetime", "timestamp", "time", "json", "tinytext", "mediumtext", "longtext":
+		out.Length, out.Unsigned = 0, false
+	case "enum", "set":
+		out.Length, out.Members = 0, t.GetElems()
+	case "char", "bit":
+		if out.Length < 0 {
+			out.Length = 1
+		}
+	case "float", "double":
+		if t.GetDecimal() < 0 {
+			out.Length = 0
+		}
+	}
+	if t.GetCharset() == "binary" {
+		out.Name = binaryNames.Replace(out.Name)
+	}
+	return l.checked(column, out)
+}
+
+// maxLengths are those that types may have.
+var maxLengths = map[string]int{"char": 255, "binary": 255, "varchar": 65535, "varbinary": 65535, "bit": 64, "decimal": mysqltypes.MaxPrecision, "float": 255, "double": 255}
+
+// checked returns a type with its defaults, and fails where it has numbers or members that it can't have.
+func (l *lowering) checked(column string, t mysqltypes.ColumnType) mysqltypes.ColumnType {
+	if t.Length = max(t.Length, 0); t.Name == "decimal" && t.Length == 0 {
+		t.Length = 10
+	}
+	wrong := func(number int, what string) mysqltypes.ColumnType {
+		l.fail(mysqltypes.Error(number, pgerror.InvalidColumnDefinition, "%s for %s", what, strings.TrimSpace(t.Name+" "+column)))
+		return mysqltypes.ColumnType{Name: "int"}
+	}
+	temporal := strings.Contains(t.Name, "time")
+	switch most, bounded := maxLengths[t.Name]; {
+	case temporal && t.Scale > 6, t.Name == "decimal" && t.Length > most:
+		return wrong(1426, "Too-big precision")
+	case t.Name == "bit" && (t.Length == 0 || t.Length > most):
+		return wrong(1439, "Invalid length")
+	case bounded && t.Length > most:
+		return wrong(1074, "Invalid length")
+	case t.Scale > mysqltypes.MaxScale:
+		return wrong(1425, "Too big scale")
+	case !temporal && t.Scale > t.Length:
+		return wrong(1427, "A scale above the precision")
+	case t.Name == "set" && (len(t.Members) > 63 || strings.Contains(strings.Join(t.Members, ""), ",")):
+		return wrong(1097, "Too many members, or one with a comma,")
+	case len(slices.Compact(slices.Sorted(slices.Values(t.Members)))) < len(t.Members):
+		return wrong(1291, "A duplicated member")
+	}
+	return t
+}
+
+// column lowers the definition of one; its keys go to the table.
+func (t *tableDefinition) column(c *ast.ColumnDef) *parser.ColumnDefinition {
+	own := name(c.Name.Name)
+	declared := &mysqltypes.Declaration{Type: t.columnType(own, c.Tp)}
+	if c.Name.Name.O != own {
+		declared.Spelling = c.Name.Name.O
+	}
+	storage := declared.Type.Storage()
+	out := &parser.ColumnDefinition{Position: nowhere, Name: own, Type: typeName(storage), Declared: declared, CollationPosition: nowhere}
+	collation := cmp.Or(c.Tp.GetCollate(), t.collationName)
+	if set := c.Tp.GetCharset(); storage.IsCollatable() && set != "" {
+		t.characterSet(set)
+		collation = cmp.Or(c.Tp.GetCollate(), insensitiveCollation)
+	}
+	if tidbmysql.HasBinaryFlag(c.Tp.GetFlag()) {
+		collation = "binary"
+	}
+	for _, o := range c.Options {
+		if o.Tp == ast.ColumnOptionCollate {
+			collation = o.StrValue
+		}
+	}
+	if storage.IsCollatable() {
+		out.Collation = t.collation(collation)
+		storage, _ = storage.Collate(out.Collation)
+	}
+	if t.err != nil {
+		return out
+	}
+	notNull := false
+	for _, o := range c.Options {
+		if o.Tp == ast.ColumnOptionNotNull || o.Tp == ast.ColumnOptionNull {
+			notNull = o.Tp == ast.ColumnOptionNotNull
+		} else {
+			t.columnOption(out, storage, o)
+		}
+	}
+	if notNull || out.AutoIncrement {
+		t.requireValue(out)
+	}
+	return out
+}
+
+// requireValue makes a column NOT NULL, which an ENUM's first member is the default of.
+func (t *tableDefinition) requireValue(c *parser.ColumnDefinition) {
+	given := slices.IndexFunc(c.Constraints, func(k *parser.Constraint) bool { return k.Kind == parser.DefaultValue || k.Kind == parser.Generated })
+	switch {
+	case given >= 0 && (c.AutoIncrement || c.Constraints[given].Expression == parser.Expression(null)):
+		t.fail(invalidDefault(c.Name))
+	case given < 0 && c.Declared.Type.Name == "enum":
+		c.Declared.Default = mysqltypes.Quote(c.Declared.Type.Members[0])
+		c.Constraints = append(c.Constraints, &parser.Constraint{Position: nowhere, Kind: parser.DefaultValue, Expression: stringConstant(c.Declared.Type.Members[0])})
+	}
+	c.Constraints = append(c.Constraints, &parser.Constraint{Position: nowhere, Kind: parser.NotNull})
+}
+
+func invalidDefault(column string) error {
+	return mysqltypes.Error(1067, pgerror.InvalidColumnDefinition, "Invalid default value for '%s'", column)
+}
+
+func (t *tableDefinition) columnOption(c *parser.ColumnDefinition, storage *types.T, o *ast.ColumnOption) {
+	part := []*ast.IndexPartSpecification{{Column: &ast.ColumnName{Name: ast.NewCIStr(c.Name)}, Length: -1}}
+	add := func(kind parser.ConstraintKind, e parser.Expression) {
+		c.Constraints = append(c.Constraints, &parser.Constraint{Position: nowhere, Kind: kind, Expression: e})
+	}
+	switch class := mysqltypes.ClassOf(storage); {
+	case o.Tp == ast.ColumnOptionCollate, o.Tp == ast.ColumnOptionNoOption:
+	case o.Tp == ast.ColumnOptionPrimaryKey:
+		t.constraint(&ast.Constraint{Tp: ast.ConstraintPrimaryKey, Keys: part})
+	case o.Tp == ast.ColumnOptionUniqKey:
+		t.constraint(&ast.Constraint{Tp: ast.ConstraintUniq, Keys: part})
+	case o.Tp == ast.ColumnOptionReference:
+		t.constraint(&ast.Constraint{Tp: ast.ConstraintForeignKey, Keys: part, Refer: o.Refer})
+	case o.Tp == ast.ColumnOptionAutoIncrement && strings.HasSuffix(c.Declared.Type.Name, "int"):
+		c.AutoIncrement = true
+	case o.Tp == ast.ColumnOptionComment:
+		c.Comment = o.Expr.(ast.ValueExpr).GetString()
+	case o.Tp == ast.ColumnOptionOnUpdate && class == mysqltypes.Datetime:
+		c.Declared.OnUpdate = true
+	case o.Tp == ast.ColumnOptionDefaultValue, o.Tp == ast.ColumnOptionCheck && t.isDefault(o.Expr):
+		add(parser.DefaultValue, t.defaultValue(c, storage, o.Expr))
+	case o.Tp == ast.ColumnOptionCheck:
+		t.constraint(&ast.Constraint{Tp: ast.ConstraintCheck, Name: o.ConstraintName, Expr: o.Expr, Enforced: o.Enforced})
+	case o.Tp == ast.ColumnOptionGenerated:
+		c.Declared.Generated = restored(o.Expr)
+		add(parser.Generated, t.generation(c.Name, generatedColumn{o.Expr, storage}))
+	case o.Tp == ast.ColumnOptionColumnFormat, o.Tp == ast.ColumnOptionStorage:
+		t.notice("%s has no effect", restored(o))
+	default:
+		t.unsupported(restored(o) + " for a column of type " + c.Declared.Type.Name)
+	}
+}
+
+type generatedColumn struct {
+	expression ast.ExprNode
+	storage    *types.T
+}
+
+// generation lowers the expression of a generated column.
+func (t *tableDefinition) generation(column string, g generatedColumn) parser.Expression {
+	t.lowering.generated = t.generated
+	e := converted(t.expression(g.expression), g.storage)
+	t.lowering.generated, t.generated[column] = nil, g
+	return e
+}
+
+// inline is a generated column within another's expression, where the engine takes none.
+func (l *lowering) inline(g generatedColumn) parser.Expression {
+	const most = 1000
+	if l.inlined++; l.inlined > most {
+		l.fail(tooComplex())
+	}
+	return castTo(g.storage, converted(l.expression(g.expression), g.storage))
+}
+
+// isDefault reports whether what the grammar takes for a check was written as a default.
+func (l *lowering) isDefault(e ast.ExprNode) bool {
+	at := int(l.at(e))
+	return slices.ContainsFunc(l.defaults, func(parentheses [2]int) bool { return parentheses[0] < at && at < parentheses[1] })
+}
+
+// restored writes a node as the grammar reads it.
+func restored(n interface {
+	Restore(*format.RestoreCtx) error
+}) string {
+	var b strings.Builder
+	flags := format.DefaultRestoreFlags | format.RestoreStringWithoutCharset | format.RestoreSpacesAroundBinaryOperation | format.RestoreStringEscapeBackslash
+	if err := n.Restore(format.NewRestoreCtx(flags, &b)); err != nil {
+		return "this"
+	}
+	return b.String()
+}
+
+// converted is a value that PostgreSQL's assignment makes one of a type of.
+func converted(e parser.Expression, to *types.T) parser.Expression {
+	class := mysqltypes.ClassOf(to)
+	switch class {
+	case mysqltypes.Integer:
+		class = mysqltypes.Decimal
+	case mysqltypes.JSON:
+		return call("as_json", e.At(), e)
+	case mysqltypes.Bits:
+		return castTo(to, call("as_signed", e.At(), e))
+	}
+	return call(strings.TrimPrefix(class.Converter(), mysqltypes.Prefix), e.At(), e)
+}
+
+// defaultValue lowers a default. A literal becomes one of the column's type here.
+func (l *lowering) defaultValue(c *parser.ColumnDefinition, storage *types.T, written ast.ExprNode) parser.Expression {
+	e := l.expression(written)
+	from, value, isLiteral := literalValue(e)
+	switch {
+	case !isLiteral:
+		c.Declared.Default = "(" + restored(written) + ")"
+		if f, ok := written.(*ast.FuncCallExpr); ok && f.FnName.L == ast.CurrentTimestamp {
+			c.Declared.Default = strings.TrimSuffix(restored(written), "()")
+		}
+		return converted(e, storage)
+	case value.Null:
+		return null
+	}
+	plain := &types.Context{}
+	if storage.OID == types.TimestampTZOID { // it is in the zone of the session that says it
+		storage = types.Timestamp
+	}
+	d, err := c.Declared.Type.Store(c.Name, from, storage)(plain, []types.Datum{value})
+	if err != nil {
+		l.fail(invalidDefault(c.Name))
+		return null
+	}
+	if c.Declared.Default = mysqltypes.Quote(strings.ToValidUTF8(mysqltypes.TextOf(plain, storage, d), "?")); storage.OID == types.BitOID {
+		c.Declared.Default = "b'" + cmp.Or(strings.TrimLeft(d.S, "0"), "0") + "'"
+	}
+	return stringConstant(storage.Text(plain, d))
+}
+
+// literalValue returns that of a literal; false: e is none.
+func literalValue(e parser.Expression) (*types.T, types.Datum, bool) {
+	k, ok := e.(*parser.Constant)
+	if !ok {
+		return nil, types.DNull, false
+	}
+	t := types.Text
+	switch k.Kind {
+	case parser.NullConstant:
+		return t, types.DNull, true
+	case parser.IntegerConstant:
+		return types.Int8, types.Int(int64(k.Int)), true
+	case parser.BoolConstant:
+		return types.Int8, types.Bool(k.Text == "true"), true
+	case parser.NumberConstant:
+		t = types.Numeric
+	case parser.BitConstant:
+		t = types.Varbit
+	}
+	d, err := types.Parse(&types.Context{}, t, k.Text)
+	return t, d, err == nil
+}

@@ -1,0 +1,375 @@
+package mysql
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/pingcap/tidb/pkg/parser/ast"
+
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
+)
+
+func definitions(tag string, list ...parser.Node) parser.Node {
+	return &parser.Definitions{Tag: tag, List: list}
+}
+
+func (l *lowering) definition(n ast.StmtNode) parser.Node {
+	switch x := n.(type) {
+	case *ast.CreateTableStmt:
+		return l.createTable(x)
+	case *ast.AlterTableStmt:
+		return l.alterTable(x)
+	case *ast.CreateIndexStmt:
+		l.refuseIf(x.KeyType != ast.IndexKeyTypeNone && x.KeyType != ast.IndexKeyTypeUnique, "CREATE "+l.word(1)+" INDEX")
+		t := l.tableDefinition(x.Table)
+		t.index(&ast.Constraint{Name: x.IndexName, Keys: x.IndexPartSpecifications, Option: x.IndexOption, IfNotExists: x.IfNotExists}, x.KeyType == ast.IndexKeyTypeUnique)
+		return definitions("CREATE INDEX", t.after()...)
+	case *ast.DropIndexStmt:
+		return definitions("DROP INDEX", l.tableDefinition(x.Table).alter(parser.AlterCommand{Kind: parser.DropKey, Name: x.IndexName, IfExists: x.IfExists}))
+	case *ast.CreateViewStmt:
+		return l.createView(x)
+	case *ast.DropTableStmt:
+		return l.dropTable(x)
+	case *ast.TruncateTableStmt:
+		return definitions("TRUNCATE TABLE", &parser.Truncate{Tables: []parser.TableName{l.tableName(x.Table)}, RestartIdentity: true})
+	case *ast.RenameTableStmt:
+		var list []parser.Node
+		for _, pair := range x.TableToTables {
+			list = append(list, renames(l.tableName(pair.OldTable), l.tableName(pair.NewTable))...)
+		}
+		return definitions("ALTER TABLE", list...)
+	case *ast.CreateDatabaseStmt:
+		for _, o := range x.Options {
+			l.notice("%s has no effect", restored(o))
+			l.refuseIf(o.Tp == ast.DatabaseOptionCollate && !strings.HasSuffix(o.Value, "_ci"), "a database whose collation doesn't end in _ci")
+		}
+		return definitions("CREATE SCHEMA", &parser.CreateSchema{Name: name(x.Name), IfNotExists: x.IfNotExists})
+	case *ast.ProcedureInfo, *ast.DropProcedureStmt:
+		l.unsupported("a stored procedure")
+		return nil
+	case *ast.CreateUserStmt, *ast.AlterUserStmt, *ast.DropUserStmt, *ast.GrantStmt, *ast.RevokeStmt:
+		l.fail(pgerror.Unsupported("an account or a right in MySQL's words").WithHint("PostgreSQL's work in both dialects: CREATE ROLE name LOGIN PASSWORD '…', GRANT … ON ALL TABLES IN SCHEMA …."))
+		return nil
+	case *ast.DropDatabaseStmt:
+		return definitions("DROP SCHEMA", &parser.Drop{Kind: parser.ObjectSchema, Names: []parser.TableName{{Position: nowhere, Name: name(x.Name)}}, IfExists: x.IfExists, Cascade: true})
+	}
+	l.unknownNode(n)
+	return nil
+}
+
+func renames(from, to parser.TableName) (list []parser.Node) {
+	if to.Schema != "" && to.Schema != from.Schema {
+		list = append(list, &parser.SetSchema{Table: from, Schema: to.Schema})
+		from.Schema = to.Schema
+	}
+	if to.Name != from.Name || len(list) == 0 {
+		list = append(list, &parser.Rename{Table: from, NewName: to.Name})
+	}
+	return list
+}
+
+func (l *lowering) dropTable(x *ast.DropTableStmt) parser.Node {
+	out := &parser.Drop{Names: l.tableNames(x.Tables), IfExists: x.IfExists, Orphan: x.TemporaryKeyword == ast.TemporaryNone}
+	if x.IsView {
+		out.Kind = parser.ObjectView
+		return definitions("DROP VIEW", out)
+	}
+	if x.TemporaryKeyword == ast.TemporaryNone {
+		return definitions("DROP TABLE", out)
+	}
+	for i := range out.Names {
+		out.Names[i].Schema = "pg_temp"
+	}
+	return &parser.Definitions{Tag: "DROP TABLE", List: []parser.Node{out}, Temporary: true}
+}
+
+func (l *lowering) createView(x *ast.CreateViewStmt) parser.Node {
+	l.refuseIf(x.Security == ast.SecurityInvoker, "SQL SECURITY INVOKER")
+	if x.Definer != nil && !x.Definer.CurrentUser {
+		l.notice("DEFINER has no effect: a view has the rights of who makes it")
+	}
+	out := &parser.CreateView{Name: l.tableName(x.ViewName), Columns: names(x.Cols), Query: l.query(x.Select), Text: x.Select.Text(), Replace: x.OrReplace, AnyColumns: x.OrReplace}
+	if last := len(l.tokens) - 1; l.is(last-1, "CHECK", "OPTION") {
+		out.Check = map[bool]string{true: "local", false: "cascaded"}[l.is(last-2, "LOCAL")]
+	}
+	return definitions("CREATE VIEW", out)
+}
+
+// tableDefinition gathers what CREATE TABLE and ALTER TABLE say of a table.
+type tableDefinition struct {
+	*lowering
+	name          parser.TableName
+	collationName string                     // of columns that name none
+	generated     map[string]generatedColumn // those so far
+	// constraints are the primary key and the checks. All else is done by statements of its own.
+	constraints                  []*parser.Constraint
+	indexes, foreignKeys, others []parser.Node
+}
+
+func (l *lowering) tableDefinition(t *ast.TableName) *tableDefinition {
+	return &tableDefinition{lowering: l, name: l.tableName(t), collationName: insensitiveCollation, generated: map[string]generatedColumn{}}
+}
+
+// after returns the statements that follow the one with the columns.
+func (t *tableDefinition) after() []parser.Node {
+	return slices.Concat(t.indexes, t.foreignKeys, t.others)
+}
+
+func (t *tableDefinition) alter(commands ...parser.AlterCommand) parser.Node {
+	for i := range commands {
+		commands[i].Position = nowhere
+	}
+	return &parser.AlterTable{Table: t.name, Commands: commands}
+}
+
+// likeAll is LIKE … INCLUDING ALL.
+const likeAll = math.MaxInt32
+
+func (l *lowering) createTable(x *ast.CreateTableStmt) parser.Node {
+	l.refuseIf(x.Partition != nil, "table partitioning")
+	l.refuseIf(x.TemporaryKeyword == ast.TemporaryGlobal || len(x.SplitIndex) > 0, "TiDB's own clauses of CREATE TABLE")
+	l.refuseIf(x.Select != nil && (len(x.Cols)+len(x.Constraints) > 0 || x.OnDuplicate != ast.OnDuplicateKeyHandlingError), "CREATE TABLE … SELECT with columns or keys of its own")
+	t := l.tableDefinition(x.Table)
+	t.options(x.Options)
+	out := &parser.CreateTable{Name: t.name, IfNotExists: x.IfNotExists, Temporary: x.TemporaryKeyword == ast.TemporaryLocal}
+	for _, c := range x.Cols {
+		out.Columns = append(out.Columns, t.column(c))
+	}
+	for _, k := range x.Constraints {
+		t.constraint(k)
+	}
+	switch out.Constraints = t.constraints; {
+	case x.ReferTable != nil:
+		out.Like = []parser.LikeTable{{Table: l.tableName(x.ReferTable), Options: likeAll}}
+	case x.Select != nil:
+		out.As = l.query(x.Select)
+	case len(x.Cols) == 0:
+		l.fail(mysqltypes.Error(1113, pgerror.InvalidTableDefinition, "A table must have at least 1 column"))
+	}
+	if first := slices.IndexFunc(out.Columns, hasAutoIncrement); first >= 0 && slices.ContainsFunc(out.Columns[first+1:], hasAutoIncrement) {
+		l.fail(mysqltypes.Error(1075, pgerror.InvalidTableDefinition, "Incorrect table definition; there can be only one auto column"))
+	}
+	return &parser.Definitions{Tag: "CREATE TABLE", List: append([]parser.Node{out}, t.after()...), Temporary: out.Temporary}
+}
+
+func hasAutoIncrement(c *parser.ColumnDefinition) bool { return c.AutoIncrement }
+
+func (t *tableDefinition) characterSet(set string) {
+	if notice := "CHARSET=" + set + " has no effect: all text is UTF-8"; !slices.Contains(t.notices, notice) {
+		t.notice("%s", notice)
+	}
+}
+
+func (t *tableDefinition) options(options []*ast.TableOption) {
+	for _, o := range options {
+		switch o.Tp {
+		case ast.TableOptionEngine:
+			t.notice("ENGINE=%s has no effect: all tables are transactional and replicated", o.StrValue)
+		case ast.TableOptionCharset:
+			t.refuseIf(o.StrValue == "binary" || o.UintValue == ast.TableOptionCharsetWithConvertTo, restored(o))
+			t.characterSet(o.StrValue)
+		case ast.TableOptionCollate:
+			t.collationName = o.StrValue
+		case ast.TableOptionComment:
+			t.others = append(t.others, &parser.Comment{Table: t.name, Text: o.StrValue, Null: o.StrValue == ""})
+		case ast.TableOptionAutoIncrement:
+			t.others = append(t.others, t.alter(parser.AlterCommand{Kind: parser.RestartAutoIncrement, Next: int64(min(o.UintValue, math.MaxInt64))}))
+		case ast.TableOptionRowFormat, ast.TableOptionAvgRowLength, ast.TableOptionCheckSum, ast.TableOptionCompression, ast.TableOptionKeyBlockSize, ast.TableOptionMaxRows,
+			ast.TableOptionMinRows, ast.TableOptionDelayKeyWrite, ast.TableOptionPackKeys, ast.TableOptionStatsPersistent, ast.TableOptionStatsAutoRecalc,
+			ast.TableOptionStatsSamplePages, ast.TableOptionTablespace, ast.TableOptionPageChecksum, ast.TableOptionTransactional:
+			t.notice("%s has no effect", restored(o))
+		default:
+			t.unsupported("the table option " + restored(o))
+		}
+	}
+}
+
+func (t *tableDefinition) constraint(k *ast.Constraint) {
+	switch k.Tp {
+	case ast.ConstraintPrimaryKey:
+		t.constraints = append(t.constraints, &parser.Constraint{Position: nowhere, Kind: parser.PrimaryKey, Columns: t.keyColumns(k.Keys)})
+	case ast.ConstraintCheck:
+		t.refuseIf(!k.Enforced, "CHECK … NOT ENFORCED")
+		t.constraints = append(t.constraints, &parser.Constraint{Position: nowhere, Kind: parser.Check, Name: folded(k.Name), Expression: t.condition(k.Expr), Written: restored(k.Expr)})
+	case ast.ConstraintKey, ast.ConstraintIndex:
+		t.index(k, false)
+	case ast.ConstraintUniq, ast.ConstraintUniqKey, ast.ConstraintUniqIndex:
+		t.index(k, true)
+	case ast.ConstraintForeignKey:
+		t.foreignKey(k)
+	case ast.ConstraintFulltext:
+		t.unsupported("a FULLTEXT index")
+	default:
+		t.unsupported(restored(k))
+	}
+}
+
+// keyColumns returns the parts of a primary or a foreign key, which must be whole columns.
+func (t *tableDefinition) keyColumns(parts []*ast.IndexPartSpecification) (columns []string) {
+	for _, p := range parts {
+		if p.Column == nil || p.Length > 0 {
+			t.unsupported("a primary or foreign key on an expression or on a prefix")
+			return nil
+		}
+		columns = append(columns, name(p.Column.Name))
+	}
+	return columns
+}
+
+func (t *tableDefinition) index(k *ast.Constraint, unique bool) {
+	out := &parser.CreateIndex{Position: nowhere, Name: k.Name, Table: t.name, Method: "btree", Unique: unique, IfNotExists: k.IfNotExists, Local: true}
+	if o := k.Option; o != nil {
+		t.refuseIf(o.Visibility == ast.IndexVisibilityInvisible || o.Condition != nil || o.ParserName.O != "", "the index option "+restored(o))
+		if o.Comment != "" {
+			t.notice("the COMMENT of an index is not kept")
+		}
+	}
+	for _, p := range k.Keys {
+		e := parser.IndexElement{Position: nowhere, Descending: p.Desc, NullsFirst: p.Desc}
+		switch {
+		case p.Expr != nil:
+			e.Expression = t.expression(p.Expr)
+		case p.Length > 0 && unique: // else the whole column serves as well
+			e.Expression = call("left", nowhere, t.lowering.column(p.Column, nowhere), integerConstant(p.Length))
+		default:
+			e.Column = name(p.Column.Name)
+		}
+		out.Elements = append(out.Elements, e)
+	}
+	t.indexes = append(t.indexes, out)
+}
+
+// referentialActions has RESTRICT for NO ACTION, and where none is written: they are one in MySQL.
+var referentialActions = map[ast.ReferOptionType]parser.ReferentialAction{ast.ReferOptionNoOption: parser.Restrict, ast.ReferOptionNoAction: parser.Restrict,
+	ast.ReferOptionRestrict: parser.Restrict, ast.ReferOptionCascade: parser.Cascade, ast.ReferOptionSetNull: parser.SetNull, ast.ReferOptionSetDefault: parser.SetDefault}
+
+func (t *tableDefinition) foreignKey(k *ast.Constraint) {
+	t.refuseIf(k.Refer.Match != ast.MatchNone && k.Refer.Match != ast.MatchSimple || k.IfNotExists, restored(k))
+	referenced := t.tableName(k.Refer.Table)
+	if referenced.Schema == "" {
+		referenced.Schema = t.name.Schema
+	}
+	key := &parser.Constraint{Position: nowhere, Kind: parser.ForeignKey, Name: folded(k.Name), Columns: t.keyColumns(k.Keys), References: &referenced,
+		ReferencedColumns: t.keyColumns(k.Refer.IndexPartSpecifications), OnDelete: referentialActions[k.Refer.OnDelete.ReferOpt],
+		OnUpdate: referentialActions[k.Refer.OnUpdate.ReferOpt], Waivable: true}
+	index := &parser.CreateIndex{Position: nowhere, Name: k.Name, Table: t.name, Method: "btree", Local: true, Implied: true}
+	for _, column := range key.Columns {
+		index.Elements = append(index.Elements, parser.IndexElement{Position: nowhere, Column: column})
+	}
+	t.foreignKeys = append(t.foreignKeys, index, t.alter(parser.AlterCommand{Kind: parser.AddConstraint, Constraint: key}))
+}
+
+// alterTable makes one statement of all that is about columns, so that rows are stored anew once. Columns
+// are renamed before that and the table after it.
+func (l *lowering) alterTable(x *ast.AlterTableStmt) parser.Node {
+	a := &alteration{tableDefinition: l.tableDefinition(x.Table)}
+	for _, s := range x.Specs {
+		a.specification(s)
+	}
+	for _, k := range a.constraints {
+		a.commands = append(a.commands, parser.AlterCommand{Kind: parser.AddConstraint, Constraint: k})
+	}
+	list := a.before
+	if len(a.commands) > 0 {
+		list = append(list, a.alter(a.commands...))
+	}
+	if list = slices.Concat(list, a.after(), a.last); len(list) == 0 {
+		return &parser.Maintenance{Tag: "ALTER TABLE", Tables: []parser.TableName{a.name}}
+	}
+	return definitions("ALTER TABLE", list...)
+}
+
+type alteration struct {
+	*tableDefinition
+	before   []parser.Node
+	commands []parser.AlterCommand
+	last     []parser.Node
+}
+
+func (a *alteration) add(c parser.AlterCommand) { a.commands = append(a.commands, c) }
+
+func (a *alteration) specification(s *ast.AlterTableSpec) {
+	switch s.Tp {
+	case ast.AlterTableOption:
+		a.refuseIf(slices.ContainsFunc(s.Options, func(o *ast.TableOption) bool {
+			return o.Tp == ast.TableOptionCollate && !strings.HasSuffix(o.StrValue, "_ci")
+		}), restored(s))
+		a.options(s.Options)
+	case ast.AlterTableAddColumns:
+		for _, c := range s.NewColumns {
+			a.add(parser.AlterCommand{Kind: parser.AddColumn, Column: a.column(c), IfExists: s.IfNotExists})
+			a.place(c, s.Position)
+		}
+		for _, k := range s.NewConstraints {
+			a.constraint(k)
+		}
+	case ast.AlterTableChangeColumn, ast.AlterTableModifyColumn:
+		a.refuseIf(s.IfExists, "IF EXISTS of a column that is changed")
+		c := a.column(s.NewColumns[0])
+		if s.Tp == ast.AlterTableChangeColumn {
+			a.renameColumn(name(s.OldColumnName.Name), c.Name)
+		}
+		a.add(parser.AlterCommand{Kind: parser.ModifyColumn, Name: c.Name, Column: c})
+		a.place(s.NewColumns[0], s.Position)
+	case ast.AlterTableRenameColumn:
+		a.renameColumn(name(s.OldColumnName.Name), name(s.NewColumnName.Name))
+	case ast.AlterTableDropColumn:
+		a.add(parser.AlterCommand{Kind: parser.DropColumn, Name: name(s.OldColumnName.Name), IfExists: s.IfExists, Narrow: true})
+	case ast.AlterTableAlterColumn:
+		a.alterDefault(s.NewColumns[0])
+	case ast.AlterTableAddConstraint:
+		a.constraint(s.Constraint)
+	case ast.AlterTableDropPrimaryKey:
+		a.add(parser.AlterCommand{Kind: parser.DropKey, Name: "PRIMARY"})
+	case ast.AlterTableDropIndex:
+		a.add(parser.AlterCommand{Kind: parser.DropKey, Name: s.Name, IfExists: s.IfExists})
+	case ast.AlterTableDropForeignKey:
+		a.add(parser.AlterCommand{Kind: parser.DropConstraint, Name: folded(s.Name), IfExists: s.IfExists})
+	case ast.AlterTableDropCheck:
+		a.add(parser.AlterCommand{Kind: parser.DropConstraint, Name: folded(s.Constraint.Name)})
+	case ast.AlterTableRenameIndex:
+		a.add(parser.AlterCommand{Kind: parser.RenameKey, Name: s.FromKey.O, NewName: s.ToKey.O})
+	case ast.AlterTableRenameTable:
+		a.last = renames(a.name, a.tableName(s.NewTable))
+	case ast.AlterTableAlgorithm, ast.AlterTableLock, ast.AlterTableForce, ast.AlterTableEnableKeys, ast.AlterTableDisableKeys:
+		a.notice("%s has no effect", restored(s))
+	default:
+		a.unsupported("ALTER TABLE … " + restored(s))
+	}
+}
+
+func (a *alteration) renameColumn(from, to string) {
+	if from != to {
+		a.before = append(a.before, &parser.Rename{Kind: parser.ObjectColumn, Table: a.name, Name: from, NewName: to})
+	}
+}
+
+func (a *alteration) place(c *ast.ColumnDef, p *ast.ColumnPosition) {
+	if p == nil || p.Tp == ast.ColumnPositionNone {
+		return
+	}
+	move := parser.AlterCommand{Kind: parser.MoveColumn, Name: name(c.Name.Name)}
+	if p.Tp == ast.ColumnPositionAfter {
+		move.NewName = name(p.RelativeColumn.Name)
+	}
+	a.add(move)
+}
+
+func (a *alteration) alterDefault(c *ast.ColumnDef) {
+	if len(c.Options) == 0 {
+		a.add(parser.AlterCommand{Kind: parser.DropColumnDefault, Name: name(c.Name.Name)})
+		return
+	}
+	e := a.expression(c.Options[0].Expr)
+	declared := &mysqltypes.Declaration{Default: "(" + restored(c.Options[0].Expr) + ")"}
+	if t, value, isLiteral := literalValue(e); isLiteral && !value.Null && mysqltypes.ClassOf(t).IsNumber() {
+		e = stringConstant(t.Text(nil, value)) // which any type reads
+	}
+	if k, ok := e.(*parser.Constant); ok && k.Kind == parser.StringConstant {
+		declared.Default = mysqltypes.Quote(k.Text)
+	}
+	a.add(parser.AlterCommand{Kind: parser.SetColumnDefault, Name: name(c.Name.Name), Default: e, Column: &parser.ColumnDefinition{Declared: declared}})
+}

@@ -1,0 +1,106 @@
+package mysql
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// rewritten returns the statement as the grammar can read it. Everything stays at its place:
+//
+//	$2                       → ?             the number is kept aside
+//	E'a\\b', '…'::date       → 'a\\b', '…'   as drivers put values into a text
+//	LIMIT '5'                → LIMIT 5       likewise
+//	VALUES (…) AS new ON …   → VALUES (…) ON …
+//	DEFAULT (a + 1)          → CHECK (a + 1)  the grammar takes few expressions for defaults
+//	… WITH CHECK OPTION      → …             the grammar wants LOCAL or CASCADED
+//	COLLATE unknown_to_it_ci → COLLATE utf8mb4_general_ci
+func (l *lowering) rewritten() string {
+	r := rewriter{l, []byte(l.text[l.begin:l.end])}
+	l.numbers = map[int]int{}
+	defining, marks := l.is(0, "CREATE|ALTER"), 0
+	for i, t := range l.tokens {
+		own := l.source(i, i)
+		switch n, err := 0, error(nil); {
+		case own == "?":
+			marks++
+			l.numbers[t.begin] = marks
+		case t.kind == word && own[0] == '$':
+			if n, err = strconv.Atoi(own[1:]); err == nil {
+				l.numbers[t.begin] = n
+				r.put(i, i, "?")
+			}
+		case t.kind == text:
+			r.driverLiteral(i)
+		case t.kind != word:
+		case defining && l.is(i, "DEFAULT", "(") && !l.is(i-1, "SET"):
+			l.defaults = append(l.defaults, [2]int{l.tokens[i+1].begin, l.tokens[l.closing(i+1)].end})
+			r.put(i, i, "CHECK")
+		case len(own) > len(insensitiveCollation) && (l.is(i-1, "COLLATE") || l.is(i-2, "COLLATE", "=")) && strings.HasSuffix(strings.ToLower(own), "_ci"):
+			r.put(i, i, insensitiveCollation)
+		case defining && i == len(l.tokens)-1 && l.is(i-2, "WITH", "CHECK", "OPTION"):
+			r.put(i-2, i, "")
+		case t.depth == 0 && l.is(i, "ON", "DUPLICATE"):
+			r.rowAlias(i - 1)
+		}
+	}
+	if marks > 0 && marks < len(l.numbers) {
+		l.fail(pgerror.New(pgerror.Syntax, "a statement has parameters either as ? or as $1, not both"))
+	}
+	return string(r.out)
+}
+
+// insensitiveCollation is one that the grammar knows; all that end so are the same here.
+const insensitiveCollation = "utf8mb4_general_ci"
+
+type rewriter struct {
+	*lowering
+	out []byte
+}
+
+// put writes something in the place of some tokens, and spaces in what is left of it.
+func (r rewriter) put(first, last int, with string) {
+	for _, t := range r.tokens[first : last+1] {
+		copy(r.out[t.begin-r.begin:], blanked(r.text[t.begin:t.end]))
+	}
+	copy(r.out[r.tokens[first].begin-r.begin:], with)
+}
+
+func (r rewriter) driverLiteral(i int) {
+	t := r.tokens[i]
+	if r.is(i-1, "E") && r.tokens[i-1].end == t.begin {
+		r.put(i-1, i-1, "")
+	}
+	switch digits := strings.TrimLeft(r.text[t.begin:t.end], `'\`); {
+	case r.is(i+1, ":", ":", "date|time|timestamp|timestamptz|uuid"):
+		r.put(i+1, i+3, "")
+	case (r.is(i-1, "LIMIT|OFFSET") || r.is(i-3, "LIMIT") && r.is(i-1, ",")) && len(digits) > 1 && strings.Trim(digits, "0123456789") == "'":
+		r.put(i, i, digits[:len(digits)-1])
+	case r.is(i+1, ":", ":", "bytea") && strings.HasPrefix(digits, "x"):
+		r.put(i, i+3, "x'"+digits[1:])
+	}
+}
+
+// rowAlias takes out AS name [(columns)] that ends at a place.
+func (r rewriter) rowAlias(last int) {
+	for i, t := range r.tokens[:last+1] {
+		if t.depth == 0 && r.is(i, "SELECT|TABLE") {
+			return // an alias is a relation's
+		}
+	}
+	alias, at := &parser.Alias{}, last
+	if r.is(at, ")") {
+		for at--; at > 0 && r.tokens[at].depth > 0; at-- {
+			if !r.is(at, ",") {
+				alias.Columns = append([]string{r.identifier(at)}, alias.Columns...)
+			}
+		}
+		at--
+	}
+	if r.is(at-1, "AS") {
+		alias.Name, r.newRow = r.identifier(at), alias
+		r.put(at-1, last, "")
+	}
+}

@@ -1,0 +1,105 @@
+package mysql
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
+)
+
+// Drivers, pools and psql keep their books in PostgreSQL's grammar, whatever the session's dialect. Which
+// grammar reads a statement is decided by its words alone; docs/mysql.md states the rule.
+
+// postgresMark is a comment that has the statement behind it read by PostgreSQL's grammar.
+const postgresMark = "/*postgres*/"
+
+const (
+	// postgresStatements are those that MySQL doesn't have, or has in the same words.
+	postgresStatements = "ABORT|BEGIN|CHECKPOINT|CLOSE|COPY|DEALLOCATE|DECLARE|DISCARD|END|FETCH|LISTEN|MOVE|NOTIFY|RESET|UNLISTEN|VACUUM"
+	// sharedStatements are the same in both but for how names are quoted.
+	sharedStatements = "SAVEPOINT|RELEASE|ROLLBACK|COMMIT"
+	// mysqlListings are what follows MySQL's SHOW.
+	mysqlListings = "BINARY|BINLOG|CHAR|CHARACTER|CHARSET|COLLATION|COLUMNS|COUNT|CREATE|DATABASES|ENGINE|ENGINES|ERRORS|EVENTS|EXTENDED|FIELDS|FULL|FUNCTION|GLOBAL|" +
+		"GRANTS|INDEX|INDEXES|KEYS|LOCAL|MASTER|OPEN|PLUGINS|PRIVILEGES|PROCEDURE|PROCESSLIST|PROFILE|PROFILES|REPLICA|SCHEMAS|SESSION|SLAVE|STATUS|STORAGE|TABLE|" +
+		"TABLES|TRIGGERS|VARIABLES|WARNINGS"
+	// postgresFunctions are those of the session, whose names don't begin with pg_.
+	postgresFunctions = "current_setting|set_config|current_database|current_schema|current_schemas"
+)
+
+func (l *lowering) isPostgres() bool {
+	switch {
+	case strings.HasPrefix(l.text[l.begin:l.end], postgresMark), l.is(0, postgresStatements):
+		return true
+	case l.is(0, "GRANT|REVOKE"), l.is(0, "CREATE|ALTER|DROP", "ROLE|USER|GROUP|EXTENSION"):
+		return !l.namesAccount()
+	case l.is(0, sharedStatements):
+		return !strings.Contains(l.text[l.begin:l.end], "`") && !l.is(len(l.tokens)-1, "RELEASE")
+	case l.is(0, "START", "TRANSACTION"):
+		return !l.is(2, "WITH")
+	case l.is(0, "SHOW"):
+		return !l.is(1, mysqlListings) || l.is(1, "SESSION", "AUTHORIZATION")
+	case l.is(0, "SET"):
+		return !l.setsVariable()
+	case l.is(0, "ALTER", "DATABASE") && l.is(3, "SET|RESET"):
+		return !l.is(2, "CHARACTER|CHAR")
+	case l.is(0, "PREPARE"):
+		return !l.is(2, "FROM")
+	case l.is(0, "EXECUTE"):
+		return l.is(2, "(")
+	}
+	for i, t := range l.tokens {
+		if t.kind != word {
+			continue
+		}
+		ofPostgres := t.end-t.begin > 3 && strings.EqualFold(l.text[t.begin:t.begin+3], "pg_")
+		if ofPostgres && (l.is(i-1, "FROM|JOIN") || l.is(i+1, "(") || l.is(i, "pg_catalog")) || l.is(i+1, "(") && l.is(i, postgresFunctions) {
+			return true
+		}
+	}
+	return false
+}
+
+// namesAccount reports whether a statement about roles or rights is in MySQL's words, which are refused.
+func (l *lowering) namesAccount() bool {
+	for i, t := range l.tokens {
+		if t.kind == variable || l.is(i, "IDENTIFIED|*") {
+			return true
+		}
+	}
+	return false
+}
+
+// setsVariable reports whether a SET is MySQL's.
+func (l *lowering) setsVariable() bool {
+	i := 1
+	if l.is(i, "SESSION|LOCAL") {
+		i++
+	}
+	switch {
+	case i >= len(l.tokens):
+		return true
+	case l.tokens[i].kind == variable, l.is(1, "NAMES|CHARACTER|CHAR|CHARSET|GLOBAL|PERSIST|PERSIST_ONLY|PASSWORD"), l.is(1, "SESSION", "TRANSACTION"):
+		return true
+	}
+	return mysqltypes.SystemVariable(l.identifier(i)) != nil && !l.is(i+1, "TO")
+}
+
+// lacking are features that the grammar doesn't know, by words that no other statement has.
+var lacking = [][]string{{"JSON_TABLE", "("}, {"SOUNDS", "LIKE"}, {"INTO", "DUMPFILE"}, {"AGAINST", "("}, {"SPATIAL", "KEY|INDEX"},
+	{"CREATE|DROP|ALTER", "TRIGGER|PROCEDURE|EVENT|TABLESPACE|SERVER"}, {"TRIGGER"}, {"GEOMETRY|LINESTRING|POLYGON|MULTIPOINT|GEOMETRYCOLLECTION"}}
+
+// lackingFeature names what a statement has that is MySQL's, though the grammar fails on it; "" for nothing.
+func (l *lowering) lackingFeature() string {
+	if l.is(0, "HANDLER|XA|SIGNAL|RESIGNAL|CHECK|CHECKSUM|REPAIR|INSTALL|UNINSTALL|CHANGE|PURGE|DELIMITER|GET") {
+		return l.word(0)
+	}
+	for i := range l.tokens {
+		if l.is(i, "INTO") && i+1 < len(l.tokens) && l.tokens[i+1].kind == variable {
+			return "SELECT … INTO a variable"
+		}
+		if at := slices.IndexFunc(lacking, func(words []string) bool { return l.is(i, words...) }); at >= 0 {
+			return strings.TrimSuffix(strings.ToUpper(l.source(i, i+len(lacking[at])-1)), "(")
+		}
+	}
+	return ""
+}

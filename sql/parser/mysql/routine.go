@@ -1,0 +1,98 @@
+package mysql
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/pingcap/tidb/pkg/parser/ast"
+
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
+)
+
+// The grammar knows no stored functions. Those that are one expression are read here from their tokens:
+//
+//	CREATE FUNCTION name (parameter type, …) RETURNS type [characteristics] RETURN expression
+//	DROP FUNCTION [IF EXISTS] name
+
+// tokenStatement returns nil for any other statement.
+func (l *lowering) tokenStatement() parser.Node {
+	switch {
+	case l.is(0, "CREATE", "FUNCTION"):
+		return l.createFunction()
+	case l.is(0, "DROP", "FUNCTION"):
+		at, ifExists := 2, l.is(2, "IF", "EXISTS")
+		if ifExists {
+			at += 2
+		}
+		function, end := l.functionName(at)
+		if end != len(l.tokens) {
+			l.fail(pgerror.New(pgerror.Syntax, "syntax error: DROP FUNCTION takes one name"))
+		}
+		return definitions("DROP FUNCTION", &parser.Drop{Kind: parser.ObjectFunction, Names: []parser.TableName{function}, IfExists: ifExists, Parameters: [][]*parser.TypeName{nil}})
+	}
+	return nil
+}
+
+// functionName reads the name that begins at a place, and returns the place behind it.
+func (l *lowering) functionName(at int) (parser.TableName, int) {
+	switch {
+	case at+2 < len(l.tokens) && l.is(at+1, "."):
+		return parser.TableName{Position: nowhere, Schema: l.identifier(at), Name: l.identifier(at + 2)}, at + 3
+	case at < len(l.tokens):
+		return parser.TableName{Position: nowhere, Name: l.identifier(at)}, at + 1
+	}
+	return parser.TableName{}, at + 1
+}
+
+// characteristics are the words that begin one, and the function's body.
+const characteristics = "DETERMINISTIC|NOT|NO|READS|MODIFIES|CONTAINS|LANGUAGE|SQL|COMMENT|RETURN|BEGIN"
+
+func (l *lowering) createFunction() parser.Node {
+	function, open := l.functionName(2)
+	if !l.is(open, "(") || !l.is(l.closing(open)+1, "RETURNS") {
+		l.fail(pgerror.New(pgerror.Syntax, "syntax error: CREATE FUNCTION name (parameters) RETURNS type RETURN expression is expected"))
+		return nil
+	}
+	closed := l.closing(open)
+	typeEnd := closed + 2
+	for typeEnd < len(l.tokens) && !l.is(typeEnd, characteristics) {
+		typeEnd++
+	}
+	body := typeEnd
+	for body < len(l.tokens) && !l.is(body, "RETURN|BEGIN") {
+		body++
+	}
+	if !l.is(body, "RETURN") || body == len(l.tokens)-1 {
+		l.unsupported("a stored function that is more than RETURN and an expression")
+		return nil
+	}
+	// Parameters and the result are read as the columns of a table.
+	columns := "`the result` " + l.text[l.tokens[closed+1].end:l.tokens[typeEnd].begin]
+	if closed > open+1 {
+		columns += ", " + l.source(open+1, closed-1)
+	}
+	table, _ := l.parse(l, "CREATE TABLE t ("+columns+"\n)").(*ast.CreateTableStmt)
+	if table == nil {
+		return nil
+	}
+	l.refuseIf(l.mode&^(mysqltypes.EscapesKnown|mysqltypes.AnyValues|mysqltypes.ZeroIsValue|mysqltypes.Lax) != 0, "a stored function in an sql_mode that changes how it is read")
+	out := &parser.CreateFunction{Name: function, MySQL: true, Options: []parser.Option{{Name: "language", Value: "sql"}, {Name: "volatility", Value: "volatile"},
+		{Name: "as", List: []string{"SELECT " + l.source(body+1, len(l.tokens)-1)}}}}
+	if said := strings.ToUpper(l.source(typeEnd, body)); strings.Contains(said, "DETERMINISTIC") && !strings.Contains(said, "NOT") {
+		out.Options[1].Value = "stable"
+	}
+	for i, c := range table.Cols {
+		t := l.columnType(c.Name.Name.L, c.Tp)
+		if i == 0 {
+			out.Returns = typeName(t.Storage())
+			if class := mysqltypes.ClassOf(t.Storage()); class == mysqltypes.Integer || class == mysqltypes.Decimal {
+				out.Options[2].List[0] = fmt.Sprintf("SELECT CAST(%s AS DECIMAL(%d, %d))", l.source(body+1, len(l.tokens)-1), mysqltypes.MaxPrecision, t.Scale)
+			}
+		} else { // any value of its class may be passed
+			out.Parameters = append(out.Parameters, parser.FunctionParameter{Name: name(c.Name.Name), Type: typeName(mysqltypes.ClassOf(t.Storage()).Type())})
+		}
+	}
+	return definitions("CREATE FUNCTION", out)
+}

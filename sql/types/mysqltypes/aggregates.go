@@ -1,0 +1,143 @@
+package mysqltypes
+
+import (
+	"math"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// aggregate is the definition of one that PostgreSQL has no like of (section 14.19.1); see function.
+type aggregate struct {
+	name, parameters string
+	result           func(arguments []*types.T) *types.T
+	begin            func() state
+	traits           traits
+}
+
+// state is that of an aggregate over one group.
+type state interface {
+	add(*call)
+	value(*call) types.Datum
+	sizeBytes() int64
+}
+
+var aggregates = []aggregate{
+	{"any_value", "s", func(a []*types.T) *types.T { return a[0] }, func() state { return &anyValue{types.DNull} }, plain},
+	{"bit_and", "i", anUnsigned, func() state { return &bitsState{math.MaxUint64, func(a, b uint64) uint64 { return a & b }} }, plain},
+	{"bit_or", "i", anUnsigned, func() state { return &bitsState{0, func(a, b uint64) uint64 { return a | b }} }, plain},
+	{"bit_xor", "i", anUnsigned, func() state { return &bitsState{0, func(a, b uint64) uint64 { return a ^ b }} }, plain},
+	{"group_concat", "ss*", aString, func() state { return &concatenation{} }, plain},
+	{"json_arrayagg", "s", aJSON, func() state { return &collection{all: document{Kind: types.JSONArray}} }, seesNulls},
+	{"json_objectagg", "ss", aJSON, func() state { return &collection{all: document{Kind: types.JSONObject}} }, seesNulls},
+}
+
+func (a aggregate) accumulate(arguments []*types.T, result *types.T) func() types.Accumulator {
+	return func() types.Accumulator { return &accumulator{a.begin(), call{types: arguments, result: result}} }
+}
+
+type accumulator struct {
+	state state
+	call  call
+}
+
+func (a *accumulator) Add(ctx *types.Context, values []types.Datum) error {
+	a.call.ctx, a.call.values = ctx, values
+	a.state.add(&a.call)
+	a.call.values = nil
+	return a.call.err
+}
+
+func (a *accumulator) Result(ctx *types.Context) (types.Datum, error) {
+	a.call.ctx = ctx
+	d := a.state.value(&a.call)
+	return d, a.call.err
+}
+
+func (a *accumulator) MemoryBytes() int64 { return 160 + a.state.sizeBytes() }
+
+type anyValue struct{ first types.Datum }
+
+func (s *anyValue) add(c *call) {
+	if s.first.Null {
+		s.first = c.values[0]
+		s.first.S = strings.Clone(s.first.S)
+	}
+}
+
+func (s *anyValue) value(*call) types.Datum { return s.first }
+func (s *anyValue) sizeBytes() int64        { return int64(len(s.first.S)) }
+
+type bitsState struct {
+	bits    uint64
+	combine func(a, b uint64) uint64
+}
+
+func (s *bitsState) add(c *call)             { s.bits = s.combine(s.bits, c.castInteger(0)) }
+func (s *bitsState) value(*call) types.Datum { return unsigned(s.bits) }
+func (s *bitsState) sizeBytes() int64        { return 0 }
+
+// concatenation is GROUP_CONCAT, whose last argument is the separator.
+type concatenation struct {
+	text        []byte
+	begun, full bool
+}
+
+func (s *concatenation) add(c *call) {
+	if s.full {
+		return
+	}
+	separator := len(c.values) - 1
+	if s.begun {
+		s.text = append(s.text, c.text(separator)...)
+	}
+	for i := range separator {
+		s.text = append(s.text, c.text(i)...)
+	}
+	s.begun = true
+	limit := MaxString
+	if session, err := SessionOf(c.ctx); err == nil {
+		limit = min(session.GroupConcatLimit(), limit)
+	}
+	if s.full = len(s.text) > limit; s.full {
+		s.text = s.text[:limit]
+		c.warn(Error(1260, pgerror.StringDataRightTruncation, "A row was cut by GROUP_CONCAT()"))
+	}
+}
+
+func (s *concatenation) value(c *call) types.Datum {
+	if c.result.OID == types.ByteaOID {
+		return types.Datum{S: string(s.text), Null: !s.begun}
+	}
+	return types.Datum{S: strings.ToValidUTF8(string(s.text), ""), Null: !s.begun}
+}
+
+func (s *concatenation) sizeBytes() int64 { return int64(cap(s.text)) }
+
+// collection is a JSON array of a group's values, or an object of its pairs.
+type collection struct {
+	all  document
+	size int64
+}
+
+func (s *collection) add(c *call) {
+	for i := range c.values {
+		c.values[i].S = strings.Clone(c.values[i].S)
+		s.size += 128 + 4*int64(len(c.values[i].S))
+	}
+	if s.all.Kind == types.JSONArray {
+		s.all.Items = append(s.all.Items, *c.jsonOf(0))
+	} else {
+		s.all.Fields = append(s.all.Fields, c.member(0))
+	}
+}
+
+func (s *collection) value(c *call) types.Datum {
+	if s.size == 0 {
+		return types.DNull
+	}
+	return c.jsonDatum(&s.all)
+}
+
+func (s *collection) sizeBytes() int64 { return s.size }

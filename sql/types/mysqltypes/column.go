@@ -1,0 +1,497 @@
+package mysqltypes
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/cockroachdb/apd/v3"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// ColumnType is the type of a column as MySQL's dialect declares it. Descriptors store it, and it is
+// immutable.
+type ColumnType struct {
+	// Name is in lower case, and not a synonym: "int", "mediumtext", "enum".
+	Name string `json:"name"`
+	// Length is the first number in parentheses and Scale the second, or the digits of a second's parts.
+	Length   int      `json:"length,omitempty"`
+	Scale    int      `json:"scale,omitempty"`
+	Unsigned bool     `json:"unsigned,omitempty"`
+	Members  []string `json:"members,omitempty"` // of ENUM and SET
+}
+
+// integerBits are the sizes of the integer types, largeBytes those of the TEXT and BLOB types.
+var (
+	integerBits = map[string]int{"tinyint": 8, "smallint": 16, "mediumint": 24, "int": 32, "bigint": 64}
+	largeBytes  = map[string]int{"tinytext": 1<<8 - 1, "text": 1<<16 - 1, "mediumtext": 1<<24 - 1, "longtext": math.MaxInt32,
+		"tinyblob": 1<<8 - 1, "blob": 1<<16 - 1, "mediumblob": 1<<24 - 1, "longblob": math.MaxInt32}
+)
+
+// The bounds of TIMESTAMP.
+var (
+	firstTimestamp = types.TimestampOf(time.Unix(1, 0))
+	lastTimestamp  = types.TimestampOf(time.Unix(math.MaxInt32, 999_999_000))
+)
+
+// Storage returns the type that the column has to the engine, without a collation.
+func (t *ColumnType) Storage() *types.T {
+	if bits, ok := integerBits[t.Name]; ok {
+		if t.Unsigned {
+			bits++
+		}
+		switch {
+		case bits <= 16:
+			return types.Int2
+		case bits <= 32:
+			return types.Int4
+		case bits <= 64:
+			return types.Int8
+		}
+		return Unsigned
+	}
+	switch t.Name {
+	case "decimal":
+		return DecimalOf(t.Length, t.Scale)
+	case "float":
+		return types.Float4
+	case "double":
+		return types.Float8
+	case "bit":
+		return types.Bit.WithTypmod(int32(t.Length))
+	case "year":
+		return types.Int2
+	case "date":
+		return types.Date
+	case "datetime":
+		return temporalOf(Datetime, t.Scale)
+	case "timestamp":
+		return types.TimestampTZ.WithTypmod(int32(t.Scale))
+	case "time":
+		return temporalOf(Time, t.Scale)
+	case "json":
+		return types.JSONB
+	case "char", "varchar":
+		return types.Varchar.WithTypmod(int32(max(t.Length, 1)) + 4)
+	case "binary", "varbinary", "tinyblob", "blob", "mediumblob", "longblob":
+		return types.Bytea
+	}
+	return types.Text
+}
+
+// ColumnTypeOf returns the type of MySQL's that is nearest to that of a column which a Postgres session
+// has made; nil: there is none.
+func ColumnTypeOf(t *types.T) *ColumnType {
+	length, digits := int(t.Typmod-4), fractionDigits(t)
+	if digits < 0 {
+		digits = 6
+	}
+	switch {
+	case t.OID == types.BooleanOID:
+		return &ColumnType{Name: "tinyint", Length: 1}
+	case t.OID == types.NumericOID && length >= 0:
+		return &ColumnType{Name: "decimal", Length: length >> 16, Scale: length & 0xffff}
+	case t.OID == types.VarcharOID && length > 0:
+		return &ColumnType{Name: "varchar", Length: length}
+	case t.OID == types.BPCharOID && length > 0:
+		return &ColumnType{Name: "char", Length: length}
+	case t.OID == types.BitOID && t.Typmod <= 64:
+		return &ColumnType{Name: "bit", Length: int(max(t.Typmod, 1))}
+	case ClassOf(t) == Datetime:
+		return &ColumnType{Name: "datetime", Scale: digits}
+	case ClassOf(t) == Time:
+		return &ColumnType{Name: "time", Scale: digits}
+	}
+	name := map[types.OID]string{types.Int2OID: "smallint", types.Int4OID: "int", types.Int8OID: "bigint", types.NumericOID: "decimal", types.Float4OID: "float",
+		types.Float8OID: "double", types.DateOID: "date", types.ByteaOID: "longblob", types.JSONOID: "json", types.JSONBOID: "json"}[t.OID]
+	if ClassOf(t) == String {
+		name = "longtext"
+	}
+	if name == "" {
+		return nil
+	}
+	return &ColumnType{Name: name}
+}
+
+// String writes the type as SHOW COLUMNS does.
+func (t *ColumnType) String() string {
+	s := t.Name
+	switch _, integer := integerBits[s]; {
+	case len(t.Members) > 0:
+		members := make([]string, len(t.Members))
+		for i, m := range t.Members {
+			members[i] = Quote(m)
+		}
+		s += "(" + strings.Join(members, ",") + ")"
+	case integer && (s != "tinyint" || t.Length != 1):
+	case t.Length > 0 && ClassOf(t.Storage()).IsNumber() && !integer:
+		s += fmt.Sprintf("(%d,%d)", t.Length, t.Scale)
+	case t.Length+t.Scale > 0:
+		s += fmt.Sprintf("(%d)", t.Length+t.Scale)
+	}
+	if t.Unsigned {
+		s += " unsigned"
+	}
+	return s
+}
+
+var quoting = strings.NewReplacer(`\`, `\\`, "'", "''", "\x00", `\0`, "\n", `\n`, "\r", `\r`)
+
+// Quote writes a string literal.
+func Quote(s string) string { return "'" + quoting.Replace(s) + "'" }
+
+var unquoting = strings.NewReplacer(`\\`, `\`, "''", "'", `\0`, "\x00", `\n`, "\n", `\r`, "\r")
+
+// Unquote undoes Quote.
+func Unquote(s string) string { return unquoting.Replace(s[1 : len(s)-1]) }
+
+// IsNarrower reports whether Storage has values that the column must not have.
+func (t *ColumnType) IsNarrower() bool {
+	switch t.Name {
+	case "smallint", "int", "bigint", "decimal":
+		return t.Unsigned
+	case "float", "double":
+		return t.Unsigned || t.Length > 0
+	case "", "bit", "json", "char", "varchar", "longtext", "longblob", "date", "datetime":
+		return false
+	}
+	return true
+}
+
+// TakesAsCast reports whether the assignment cast of a type to Storage gives what Store would, for the
+// values that the column may have.
+func (t *ColumnType) TakesAsCast(from, storage *types.T) bool {
+	class, to := ClassOf(from), ClassOf(storage)
+	switch {
+	case from.OID == types.BooleanOID || storage.OID == types.BooleanOID:
+		return from.OID == storage.OID
+	case t.Name == "year", t.Name == "char", t.Name == "binary", len(t.Members) > 0:
+		return false
+	case to.IsNumber():
+		return class.IsNumber() && (to != Double || t.Length == 0)
+	}
+	return class == to && to != Bits && from.OID != types.BPCharOID
+}
+
+// Zero returns the value that a column without a default gets where it can't have NULL (section 13.6);
+// NULL for dates, of which there is no such one here.
+func (t *ColumnType) Zero(storage *types.T) types.Datum {
+	switch ClassOf(storage) {
+	case Decimal:
+		return types.Decimal(apd.New(0, int32(-t.Scale)))
+	case Bits:
+		return types.String(strings.Repeat("0", t.Length))
+	case Time:
+		return types.IntervalOf(types.IntervalValue{})
+	case JSON:
+		return types.String("null")
+	case Date, Datetime:
+		return types.DNull
+	}
+	switch t.Name {
+	case "enum":
+		return types.String(t.Members[0])
+	case "binary":
+		return types.String(strings.Repeat("\x00", t.Length))
+	}
+	return types.Datum{}
+}
+
+// Store returns what makes a value of a column, which has the type storage, of one of another type.
+// Where it doesn't fit, that is a warning and the nearest value that does, or an error (see Warn).
+func (t *ColumnType) Store(column string, from, storage *types.T) types.EvalFunc {
+	s := &storing{ColumnType: t, column: column, storage: storage}
+	convert := evaluator([]*types.T{from}, storage, s.convert)
+	return func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
+		if values[0].Null {
+			return types.DNull, nil
+		}
+		return convert(ctx, values)
+	}
+}
+
+// Check returns a condition over a value of a column that is true, or fails with what is wrong with it.
+func (t *ColumnType) Check(column string, storage *types.T) types.EvalFunc {
+	store := t.Store(column, storage, storage)
+	return func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
+		if t.Name == "enum" && values[0].S == "" {
+			return types.Bool(true), nil // what IGNORE makes of a wrong one
+		}
+		_, err := store(&types.Context{Location: ctx.Location}, values)
+		return types.Bool(true), err
+	}
+}
+
+// storing converts values for one column.
+type storing struct {
+	*ColumnType
+	column  string
+	storage *types.T
+}
+
+func (s *storing) outOfRange(c *call) {
+	c.warn(Error(1264, pgerror.NumericValueOutOfRange, "Out of range value for column '%s'", s.column))
+}
+
+func (s *storing) truncated(c *call) {
+	c.warn(Error(1265, pgerror.InvalidTextRepresentation, "Data truncated for column '%s'", s.column))
+}
+
+func (s *storing) tooLong(c *call) {
+	c.warn(Error(1406, pgerror.StringDataRightTruncation, "Data too long for column '%s'", s.column))
+}
+
+func (s *storing) convert(c *call) types.Datum {
+	switch class := ClassOf(s.storage); {
+	case s.Name == "year":
+		year, ok := c.year(0)
+		if !ok {
+			s.outOfRange(c)
+			year = 0
+		}
+		return types.Int(year)
+	case len(s.Members) > 0:
+		return s.members(c)
+	case class == Integer || s.Name == "bigint":
+		return s.integer(c)
+	case class == Decimal:
+		return types.Decimal(s.decimal(c))
+	case class == Double:
+		return s.double(c)
+	case class == Bits:
+		return s.bits(c)
+	case class.IsTemporal():
+		return s.temporal(c)
+	case class == JSON:
+		return asJSON(c)
+	}
+	return s.string(c)
+}
+
+// number returns the value as one. Of a string all counts, also what comes after a point.
+func (s *storing) number(c *call) *apd.Decimal {
+	if class := c.class(0); class != String && class != Binary {
+		return c.decimal(0)
+	}
+	number, whole := numberPrefix(c.text(0), false)
+	if number == "" {
+		c.warn(Error(1366, pgerror.InvalidTextRepresentation, "Incorrect %s value: '%s' for column '%s'", s.Name, clipped(c.text(0)), s.column))
+	} else if !whole {
+		s.truncated(c)
+	}
+	return parseDecimal(number)
+}
+
+func (s *storing) integer(c *call) types.Datum {
+	bits := integerBits[s.Name]
+	low, high := int64(-1)<<(bits-1), uint64(1)<<(bits-1)-1
+	if s.Unsigned {
+		low, high = 0, high<<1|1
+	}
+	if s.storage.OID == types.BooleanOID {
+		return types.Bool(!s.number(c).IsZero())
+	}
+	if n := c.values[0].I; c.class(0) == Integer && s.storage.Family == types.IntFamily && n >= low && (n < 0 || uint64(n) <= high) {
+		return types.Int(n)
+	}
+	d := types.RoundNumeric(s.number(c), 0)
+	if least, most := types.NumericFromInt(low), unsigned(high).Decimal(); d.Cmp(least) < 0 {
+		s.outOfRange(c)
+		d = least
+	} else if d.Cmp(most) > 0 {
+		s.outOfRange(c)
+		d = most
+	}
+	if s.storage.Family == types.DecimalFamily {
+		return types.Decimal(d)
+	}
+	n, _ := d.Int64()
+	return types.Int(n)
+}
+
+func (s *storing) decimal(c *call) *apd.Decimal {
+	d, fits := s.number(c), true
+	if s.Length > 0 {
+		d, fits = fitDecimal(d, s.Length, s.Scale)
+	}
+	if s.Unsigned && d.Sign() < 0 {
+		d, fits = apd.New(0, d.Exponent), false
+	}
+	if !fits {
+		s.outOfRange(c)
+	}
+	return d
+}
+
+func (s *storing) double(c *call) types.Datum {
+	var f float64
+	if _, whole := numberPrefix(c.text(0), false); s.Length == 0 && whole {
+		f = c.double(0)
+	} else {
+		f, _ = s.decimal(c).Float64()
+	}
+	low, high := -math.MaxFloat64, math.MaxFloat64
+	if s.Name == "float" {
+		low, high = -math.MaxFloat32, math.MaxFloat32
+	}
+	if s.Unsigned {
+		low = 0
+	}
+	if f < low || f > high {
+		s.outOfRange(c)
+	}
+	if f = max(min(f, high), low); s.Name == "float" {
+		f = float64(float32(f))
+	}
+	return types.Float(f)
+}
+
+func (s *storing) bits(c *call) types.Datum {
+	digits := ""
+	if class := c.class(0); class == String || class == Binary {
+		for _, b := range []byte(c.text(0)) {
+			digits += fmt.Sprintf("%08b", b)
+		}
+	} else {
+		digits = strconv.FormatUint(c.castInteger(0), 2)
+	}
+	if digits = strings.TrimLeft(digits, "0"); len(digits) > s.Length {
+		s.tooLong(c)
+		digits = strings.Repeat("1", s.Length)
+	}
+	return types.String(strings.Repeat("0", s.Length-len(digits)) + digits)
+}
+
+func (s *storing) temporal(c *call) types.Datum {
+	unit := time.Second / time.Duration(math.Pow10(s.Scale))
+	if ClassOf(s.storage) == Time {
+		d := c.duration(0).Round(unit)
+		if c.null = false; s.storage.OID == types.TimeOID {
+			if d < 0 || d > day {
+				s.outOfRange(c)
+			}
+			return types.Int(max(min(d, day), 0).Microseconds())
+		}
+		return c.durationDatum(d)
+	}
+	// There is no zero date to take the place of a wrong one.
+	strict := call{ctx: &types.Context{Location: c.location(), StatementTime: c.ctx.StatementTime}, values: c.values, types: c.types}
+	m := strict.moment(0)
+	d := momentDatum(m.Round(unit))
+	switch s.storage.OID {
+	case types.DateOID:
+		d = dateDatum(m)
+	case types.TimestampTZOID:
+		d.I = types.ToUTC(c.location(), d.I)
+	}
+	if strict.null || s.Name == "timestamp" && (d.I < firstTimestamp || d.I > lastTimestamp) {
+		return c.fail(Error(1292, pgerror.InvalidDatetimeFormat, "Incorrect %s value: '%s' for column '%s'", s.Name, clipped(c.types[0].Text(c.ctx, c.values[0])), s.column))
+	}
+	return d
+}
+
+func (s *storing) string(c *call) types.Datum {
+	text := c.text(0)
+	binary := ClassOf(s.storage) == Binary
+	if !binary && (!utf8.ValidString(text) || strings.IndexByte(text, 0) >= 0) {
+		return c.fail(Error(1366, pgerror.CharacterNotInRepertoire, "Incorrect string value: '%s' for column '%s'", clipped(text), s.column))
+	}
+	if s.Name == "char" {
+		text = strings.TrimRight(text, " ")
+	}
+	kept := text
+	if most, large := largeBytes[s.Name]; !large {
+		kept = characters{bytes: binary}.first(text, int64(s.Length))
+	} else if kept = text[:min(len(text), most)]; !binary && len(kept) < len(text) {
+		kept = strings.ToValidUTF8(kept, "")
+	}
+	if lost := text[len(kept):]; lost != "" && (binary || strings.Trim(lost, " ") != "") {
+		s.tooLong(c)
+	}
+	if s.Name == "binary" {
+		kept += strings.Repeat("\x00", s.Length-len(kept))
+	}
+	return types.String(kept)
+}
+
+// members makes a value of an ENUM or a SET of its members' names or of its number.
+func (s *storing) members(c *call) types.Datum {
+	number, known := uint64(0), false
+	if !c.class(0).IsNumber() {
+		number, known = s.numberOf(s.storage, c.text(0))
+	}
+	if digits, whole := numberPrefix(c.text(0), true); !known && whole {
+		number, _ = strconv.ParseUint(digits, 10, 64)
+		known = s.Name == "set" && number>>len(s.Members) == 0 || s.Name == "enum" && number >= 1 && number <= uint64(len(s.Members))
+	}
+	if !known {
+		s.truncated(c)
+	}
+	var chosen []string
+	for i, m := range s.Members {
+		if s.Name == "enum" && number == uint64(i+1) || s.Name == "set" && number>>i&1 != 0 {
+			chosen = append(chosen, m)
+		}
+	}
+	return types.String(strings.Join(chosen, ","))
+}
+
+// numberOf returns the place of an ENUM's member from 1, or the bits of a SET's; false: one is unknown.
+func (t *ColumnType) numberOf(storage *types.T, names string) (number uint64, known bool) {
+	place := func(name string) int {
+		if i := slices.Index(t.Members, name); i >= 0 {
+			return i
+		}
+		sought := types.String(strings.TrimRight(name, " "))
+		return slices.IndexFunc(t.Members, func(m string) bool { return types.Compare(storage, types.String(m), sought) == 0 })
+	}
+	if t.Name == "enum" {
+		number = uint64(place(names) + 1)
+		return number, number > 0
+	}
+	known = true
+	for name := range strings.SplitSeq(names, ",") {
+		if i := place(name); i >= 0 {
+			number |= 1 << i
+		} else {
+			known = known && names == ""
+		}
+	}
+	return number, known
+}
+
+// memberNumber is what a value of an ENUM or SET column is as a number, and is sorted by. The
+// arguments are the value, the type's name and its members.
+func memberNumber(c *call) types.Datum {
+	t := &ColumnType{Name: c.text(1)}
+	for _, member := range c.values[2:] {
+		t.Members = append(t.Members, member.S)
+	}
+	number, _ := t.numberOf(c.types[0], c.text(0))
+	return types.Int(int64(number))
+}
+
+// Declaration is how a column was declared, as far as its type to the engine doesn't tell.
+type Declaration struct {
+	// Type has no name where the engine's tells all.
+	Type ColumnType `json:"type"`
+	// Spelling is the name with its capitals.
+	Spelling string `json:"spelling,omitempty"`
+	// Default and Generated are the expressions as written, for SHOW; a literal's is its value in quotes.
+	Default   string `json:"default,omitempty"`
+	Generated string `json:"generated,omitempty"`
+	// OnUpdate: it gets the statement's time when other columns of its row change.
+	OnUpdate bool `json:"onUpdate,omitempty"`
+}
+
+// TextOf returns a value as the string that it is in MySQL's dialect.
+func TextOf(ctx *types.Context, t *types.T, d types.Datum) string {
+	c := call{ctx: ctx, values: []types.Datum{d}, types: []*types.T{t}}
+	return c.text(0)
+}

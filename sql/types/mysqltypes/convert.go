@@ -1,0 +1,377 @@
+package mysqltypes
+
+import (
+	"math"
+	"math/big"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/cockroachdb/apd/v3"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// conversions are CAST's, and what binding puts where types meet (sections 14.3 and 14.10).
+var conversions = []function{
+	{"as_signed", "i", anInteger, func(c *call) types.Datum { return types.Int(int64(c.castInteger(0))) }, plain},
+	{"as_unsigned", "i", anUnsigned, func(c *call) types.Datum { return unsigned(c.castInteger(0)) }, plain},
+	{"as_double", "d", aDouble, func(c *call) types.Datum { return types.Float(c.double(0)) }, plain},
+	{"as_decimal", "n|ii", always(types.Numeric), asDecimal, plain},
+	{"as_char", "s|i", func(a []*types.T) *types.T { return textOf(a[0]) }, asChar, plain},
+	{"as_binary", "s|i", someBytes, asBinary, plain},
+	{"as_date", "m", aDate, func(c *call) types.Datum { return dateDatum(c.moment(0)) }, plain},
+	{"as_datetime", "m", momentLikeFirst, func(c *call) types.Datum { return momentDatum(c.moment(0)) }, plain},
+	{"as_time", "t", durationLikeFirst, func(c *call) types.Datum { return c.durationDatum(c.duration(0)) }, plain},
+	{"as_year", "i", anInteger, asYear, plain},
+	{"as_json", "j", aJSON, asJSON, plain},
+	{"json_of", "j", aJSON, func(c *call) types.Datum { return c.jsonDatum(c.jsonOf(0)) }, plain},
+}
+
+// Unsigned is the type that holds all of BIGINT UNSIGNED.
+var Unsigned = DecimalOf(20, 0)
+
+var anUnsigned = always(Unsigned)
+
+func unsigned(n uint64) types.Datum {
+	d := new(apd.Decimal)
+	d.Coeff.SetUint64(n)
+	return types.Decimal(d)
+}
+
+func textOf(t *types.T) *types.T {
+	if ClassOf(t) == String {
+		return aString([]*types.T{t})
+	}
+	return Text
+}
+
+// text returns an argument as a string, or as bytes.
+func (c *call) text(i int) string {
+	t, d := c.types[i], c.values[i]
+	switch class := c.class(i); class {
+	case String, Binary, JSON:
+		if t.OID == types.BPCharOID {
+			return strings.TrimRight(d.S, " ")
+		}
+		return d.S
+	case Integer:
+		return strconv.FormatInt(d.I, 10)
+	case Double:
+		return formatDouble(d.Float(), t.OID == types.Float4OID)
+	case Bits:
+		return string(bitsAsNumber(d.S).FillBytes(make([]byte, (len(d.S)+7)/8)))
+	case Date, Datetime:
+		return formatMoment(c.moment(i), class, fractionDigits(t))
+	case Time:
+		return formatDuration(c.duration(i), fractionDigits(t))
+	}
+	return t.Text(c.ctx, d)
+}
+
+// string returns the value of a function that makes a string; a text must be one.
+func (c *call) string(s string) types.Datum {
+	if c.result.OID != types.ByteaOID && (!utf8.ValidString(s) || strings.IndexByte(s, 0) >= 0) {
+		return c.refuse(Error(1300, pgerror.CharacterNotInRepertoire, "Invalid utf8mb4 character string: '%X'", s[:min(len(s), 32)]))
+	}
+	return types.String(s)
+}
+
+func bitsAsNumber(digits string) *big.Int {
+	n, _ := new(big.Int).SetString("0"+digits, 2)
+	return n
+}
+
+// formatDouble writes the shortest digits that are the same number, with an exponent where it is large.
+func formatDouble(f float64, single bool) string {
+	digits := -1
+	if single {
+		f, _ = strconv.ParseFloat(strconv.FormatFloat(f, 'e', 5, 32), 64) // a FLOAT shows six
+	}
+	if size := math.Abs(f); f == 0 || size >= 1e-15 && size < 1e15 || math.IsNaN(f) || math.IsInf(f, 0) {
+		return strconv.FormatFloat(f, 'f', digits, 64)
+	}
+	return strings.Replace(strconv.FormatFloat(f, 'e', digits, 64), "e+", "e", 1)
+}
+
+func digitsAt(s string, i int) int {
+	for i < len(s) && s[i] >= '0' && s[i] <= '9' {
+		i++
+	}
+	return i
+}
+
+// numberPrefix returns the number that a string begins with, "" for none, and whether that is all of it.
+func numberPrefix(s string, integer bool) (number string, whole bool) {
+	s = strings.TrimRight(strings.TrimLeft(s, " \t\n\r"), " ")
+	begin := 0
+	if s != "" && (s[0] == '-' || s[0] == '+') {
+		begin++
+	}
+	end := digitsAt(s, begin)
+	digits := end - begin
+	if !integer && end < len(s) && s[end] == '.' {
+		end = digitsAt(s, end+1)
+		digits = end - begin - 1
+	}
+	if digits == 0 {
+		return "", false
+	}
+	if exponent := end + 1; !integer && exponent < len(s) && s[end]|0x20 == 'e' {
+		if s[exponent] == '-' || s[exponent] == '+' {
+			exponent++
+		}
+		if after := digitsAt(s, exponent); after > exponent {
+			end = after
+		}
+	}
+	return s[:end], end == len(s)
+}
+
+func truncatedValue(kind, text string) *pgerror.Error {
+	return Error(1292, pgerror.InvalidTextRepresentation, "Truncated incorrect %s value: '%s'", kind, clipped(text))
+}
+
+// clipped returns as much of a value as a message has room for.
+func clipped(s string) string {
+	return strings.ToValidUTF8(strings.ReplaceAll(s[:min(len(s), 128)], "\x00", "?"), "?")
+}
+
+// numberText returns the number that an argument of a class of strings begins with.
+func (c *call) numberText(i int, kind string) string {
+	s := c.text(i)
+	if c.class(i) == JSON {
+		s = strings.Trim(s, `"`)
+		if truth, ok := map[string]string{"true": "1", "false": "0"}[s]; ok {
+			return truth
+		}
+	}
+	number, whole := numberPrefix(s, kind == "INTEGER")
+	if !whole && (s != "" || kind != "DOUBLE") {
+		c.warn(truncatedValue(kind, s))
+	}
+	if number == "" {
+		return "0"
+	}
+	return number
+}
+
+func (c *call) double(i int) float64 {
+	text := ""
+	switch class := c.class(i); {
+	case class == Integer:
+		return float64(c.values[i].I)
+	case class == Double:
+		return c.values[i].Float()
+	case class == Decimal || class == Bits || class.IsTemporal():
+		text = c.decimal(i).String()
+	default:
+		text = c.numberText(i, "DOUBLE")
+	}
+	f, _ := strconv.ParseFloat(text, 64)
+	return max(min(f, math.MaxFloat64), -math.MaxFloat64)
+}
+
+func (c *call) decimal(i int) *apd.Decimal {
+	d := c.values[i]
+	switch c.class(i) {
+	case Integer:
+		return types.NumericFromInt(d.I)
+	case Decimal:
+		if d.Decimal().Form == apd.Finite {
+			return d.Decimal()
+		}
+	case Double:
+		return parseDecimal(strconv.FormatFloat(d.Float(), 'f', -1, 64))
+	case Bits:
+		return parseDecimal(bitsAsNumber(d.S[max(len(d.S)-64, 0):]).String())
+	case Date, Datetime, Time:
+		text := c.text(i)
+		return parseDecimal(text[:1] + punctuation.Replace(text[1:]))
+	}
+	return parseDecimal(c.numberText(i, "DECIMAL"))
+}
+
+var punctuation = strings.NewReplacer("-", "", " ", "", ":", "")
+
+// parseDecimal reads what numberPrefix has found. What is beyond all that DECIMAL holds stays just beyond.
+func parseDecimal(number string) *apd.Decimal {
+	const farBeyond = 2 * MaxPrecision
+	f, _ := strconv.ParseFloat(number, 64)
+	d, _, err := apd.NewFromString(number)
+	switch {
+	case math.Abs(f) > math.Pow10(farBeyond):
+		return types.RoundNumeric(apd.New(int64(math.Copysign(1, f)), farBeyond), 0)
+	case err != nil || d.Form != apd.Finite:
+		return new(apd.Decimal)
+	}
+	return types.RoundNumeric(d, int64(min(max(-d.Exponent, 0), farBeyond)))
+}
+
+// integer returns an argument rounded, and within the bounds of BIGINT.
+func (c *call) integer(i int) int64 {
+	if c.class(i) == Integer {
+		return c.values[i].I
+	}
+	n := c.wholeNumber(i)
+	switch {
+	case n.IsInt64():
+		return n.Int64()
+	case n.Sign() < 0:
+		return math.MinInt64
+	}
+	return math.MaxInt64
+}
+
+// optionalInteger is integer for an argument that may be left out.
+func (c *call) optionalInteger(i int, standard int64) int64 {
+	if c.has(i) {
+		return c.integer(i)
+	}
+	return standard
+}
+
+// wholeNumber rounds a number, and cuts a string off at its point.
+func (c *call) wholeNumber(i int) *big.Int {
+	var d *apd.Decimal
+	switch c.class(i) {
+	case Double:
+		d = parseDecimal(strconv.FormatFloat(math.RoundToEven(c.values[i].Float()), 'f', 0, 64))
+	case String, Binary, Other:
+		d = parseDecimal(c.numberText(i, "INTEGER"))
+	default:
+		d = c.decimal(i)
+	}
+	n, _ := new(big.Int).SetString(types.RoundNumeric(d, 0).Text('f'), 10)
+	return n
+}
+
+// castInteger returns the 64 bits of an argument, which may be signed or not.
+func (c *call) castInteger(i int) uint64 {
+	if c.class(i) == Integer {
+		return uint64(c.values[i].I)
+	}
+	n := c.wholeNumber(i)
+	switch {
+	case n.IsUint64():
+		return n.Uint64()
+	case n.IsInt64():
+		return uint64(n.Int64())
+	}
+	c.warn(Error(1292, pgerror.NumericValueOutOfRange, "Truncated incorrect INTEGER value: '%s'", clipped(c.text(i))))
+	if n.Sign() < 0 {
+		return 1 << 63
+	}
+	return math.MaxUint64
+}
+
+// fitDecimal rounds to a scale; false: that has too many digits, and the nearest number is returned that hasn't.
+func fitDecimal(d *apd.Decimal, precision, scale int) (*apd.Decimal, bool) {
+	if d = types.RoundNumeric(d, int64(scale)); d.IsZero() || d.NumDigits() <= int64(precision) {
+		return d, true
+	}
+	most := parseDecimal(strings.Repeat("9", precision-scale) + "." + strings.Repeat("9", scale))
+	most.Negative = d.Negative
+	return most, false
+}
+
+func asDecimal(c *call) types.Datum {
+	d := c.decimal(0)
+	if c.has(2) {
+		precision := min(max(c.integer(1), 1), MaxPrecision)
+		fitted, ok := fitDecimal(d, int(precision), int(min(max(c.integer(2), 0), precision)))
+		if d = fitted; !ok {
+			c.warn(Error(1264, pgerror.NumericValueOutOfRange, "Out of range value for CAST of %s", clipped(c.text(0))))
+		}
+	}
+	return types.Decimal(d)
+}
+
+func asChar(c *call) types.Datum {
+	s := c.text(0)
+	if cut := (characters{}).first(s, c.optionalInteger(1, math.MaxInt64)); cut != s {
+		c.warn(Error(1292, pgerror.StringDataRightTruncation, "Truncated incorrect CHAR(%d) value: '%s'", c.integer(1), clipped(s)))
+		s = cut
+	}
+	return c.string(s)
+}
+
+func asBinary(c *call) types.Datum {
+	s := c.text(0)
+	n := max(c.optionalInteger(1, int64(len(s))), 0)
+	if n < int64(len(s)) {
+		c.warn(Error(1292, pgerror.StringDataRightTruncation, "Truncated incorrect BINARY(%d) value: '%s'", n, clipped(s)))
+		return types.String(s[:n])
+	}
+	if !c.hasRoom(n) {
+		return types.DNull
+	}
+	return types.String(s + strings.Repeat("\x00", int(n)-len(s)))
+}
+
+// MaxString is max_allowed_packet: the bytes of the longest string that a function makes.
+const MaxString = 64 << 20
+
+// hasRoom reports whether a string of so many bytes may be made; else the value is NULL.
+func (c *call) hasRoom(sizeBytes int64) bool {
+	if sizeBytes > MaxString {
+		c.refuse(Error(1301, pgerror.ProgramLimitExceeded, "Result of a function was larger than max_allowed_packet (%d)", MaxString))
+	}
+	return !c.null
+}
+
+// year returns an argument as a YEAR, of which two digits may be left out; false: it is none.
+func (c *call) year(i int) (int64, bool) {
+	if class := c.class(i); class == Date || class == Datetime {
+		return int64(c.moment(i).Year()), true
+	}
+	n := c.integer(i)
+	if n > 0 && n < 100 || n == 0 && c.class(i) == String && len(c.text(i)) < 4 {
+		n = int64(fullYear(int(n)))
+	}
+	return n, n == 0 || n >= 1901 && n <= 2155
+}
+
+func asYear(c *call) types.Datum {
+	year, ok := c.year(0)
+	if !ok {
+		return c.refuse(Error(1292, pgerror.NumericValueOutOfRange, "Incorrect YEAR value: '%s'", clipped(c.text(0))))
+	}
+	return types.Int(year)
+}
+
+// Exactly returns the cast of a string literal to the type of what it is compared with, which fails
+// unless that comparison is the one that MySQL would make; nil where it never is. With it an index
+// can be used.
+func Exactly(to *types.T) *types.BoundCast { return exactCasts[to.OID] }
+
+var exactCasts = map[types.OID]*types.BoundCast{
+	types.Int2OID: exactInteger, types.Int4OID: exactInteger, types.Int8OID: exactInteger,
+	types.NumericOID: exactCast(types.Numeric, func(_ *types.Context, s string) (types.Datum, bool) {
+		number, whole := numberPrefix(s, false)
+		return types.Decimal(parseDecimal(number)), whole
+	}),
+	types.DateOID: exactCast(types.Date, func(_ *types.Context, s string) (types.Datum, bool) {
+		m, _, ok := parseMoment(s)
+		return dateDatum(m), ok && m.Equal(midnight(m))
+	}),
+	types.TimestampOID: exactCast(types.Timestamp, func(_ *types.Context, s string) (types.Datum, bool) {
+		m, _, ok := parseMoment(s)
+		return momentDatum(m), ok
+	}),
+}
+
+var exactInteger = exactCast(types.Int8, func(_ *types.Context, s string) (types.Datum, bool) {
+	n, err := strconv.ParseInt(s, 10, 64)
+	return types.Int(n), err == nil
+})
+
+func exactCast(to *types.T, read func(*types.Context, string) (types.Datum, bool)) *types.BoundCast {
+	return types.NewCast(types.Unknown, to, func(ctx *types.Context, d types.Datum) (types.Datum, error) {
+		if value, ok := read(ctx, d.S); ok {
+			return value, nil
+		}
+		return types.DNull, truncatedValue(to.SQLName, d.S)
+	})
+}

@@ -1,0 +1,175 @@
+package mysqltypes
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// path leads to parts of a JSON value (section 13.5, "JSON Path Syntax").
+type path []step
+
+type step struct {
+	kind     stepKind
+	key      string
+	from, to cell
+}
+
+type stepKind uint8
+
+const (
+	memberStep      stepKind = iota // .key
+	elementStep                     // [n]
+	membersStep                     // .*
+	elementsStep                    // [*] and [m to n]
+	descendantsStep                 // **
+)
+
+// cell is a place in an array, from its beginning or its end.
+type cell struct {
+	n       int
+	fromEnd bool
+}
+
+func (c cell) in(length int) int {
+	if c.fromEnd {
+		return length - 1 - c.n
+	}
+	return c.n
+}
+
+const (
+	identifierSyntax = `[\pL_$][\pL\pN_$]*`
+	cellSyntax       = `\s*(\d{1,9}|last(?:\s*-\s*\d{1,9})?)\s*`
+)
+
+var (
+	identifier = regexp.MustCompile(`^` + identifierSyntax + `$`)
+	stepSyntax = regexp.MustCompile(`^\s*(?:\.\s*(\*|` + identifierSyntax + `|"(?:[^"\\]|\\.)*")|\[\s*(\*)\s*\]|\[` + cellSyntax + `(?:to` + cellSyntax + `)?\]|\*\*)\s*`)
+)
+
+// pathKey writes a key as a step has it.
+func pathKey(key string) string {
+	if identifier.MatchString(key) {
+		return key
+	}
+	return string(types.AppendJSONString(nil, key))
+}
+
+func parseCell(text string) cell {
+	n, _ := strconv.Atoi(strings.TrimLeft(text, "last- \t\n"))
+	return cell{n, strings.HasPrefix(text, "last")}
+}
+
+// parsePath reads a path; false: it is none.
+func parsePath(text string) (p path, ok bool) {
+	rest, ok := strings.CutPrefix(strings.TrimSpace(text), "$")
+	for ok && rest != "" {
+		m := stepSyntax.FindStringSubmatch(rest)
+		if m == nil {
+			return nil, false
+		}
+		s := step{kind: descendantsStep}
+		switch key := m[1]; {
+		case key == "*":
+			s.kind = membersStep
+		case strings.HasPrefix(key, `"`):
+			v, err := types.ParseJSON(types.JSONB, key)
+			if err != nil {
+				return nil, false
+			}
+			s = step{kind: memberStep, key: v.String}
+		case key != "":
+			s = step{kind: memberStep, key: key}
+		case m[2] != "":
+			s = step{kind: elementsStep, to: cell{fromEnd: true}}
+		case m[4] != "":
+			s = step{kind: elementsStep, from: parseCell(m[3]), to: parseCell(m[4])}
+		case m[3] != "":
+			s = step{kind: elementStep, from: parseCell(m[3]), to: parseCell(m[3])}
+		}
+		p, rest = append(p, s), rest[len(m[0]):]
+	}
+	return p, ok && (len(p) == 0 || p[len(p)-1].kind != descendantsStep)
+}
+
+func (c *call) path(i int) path {
+	p, ok := parsePath(c.text(i))
+	if !ok {
+		c.fail(Error(3143, pgerror.Syntax, "Invalid JSON path expression '%s'", clipped(c.text(i))))
+	}
+	return p
+}
+
+// exactPath is path for one that leads to one part at most.
+func (c *call) exactPath(i int) path {
+	p := c.path(i)
+	if !p.isExact() {
+		c.fail(Error(3149, pgerror.InvalidJSONSubscript, "In this situation, path expressions may not contain the * and ** tokens or an array range"))
+		return nil
+	}
+	return p
+}
+
+func (p path) isExact() bool {
+	return !slices.ContainsFunc(p, func(s step) bool { return s.kind > elementStep })
+}
+
+// find returns the parts that the path leads to, each once.
+func (p path) find(root *document) []*document {
+	found := []*document{root}
+	for _, s := range p {
+		var next []*document
+		seen := map[*document]bool{}
+		for _, v := range found {
+			s.follow(v, func(part *document) {
+				if !seen[part] {
+					next, seen[part] = append(next, part), true
+				}
+			})
+		}
+		found = next
+	}
+	return found
+}
+
+func (s step) follow(v *document, visit func(*document)) {
+	switch {
+	case s.kind == descendantsStep:
+		visit(v)
+		for _, part := range parts(v) {
+			s.follow(part, visit)
+		}
+	case s.kind == memberStep || s.kind == membersStep:
+		for i, f := range v.Fields {
+			if s.kind == membersStep || f.Key == s.key {
+				visit(&v.Fields[i].Value)
+			}
+		}
+	case v.Kind == types.JSONArray:
+		for i := max(s.from.in(len(v.Items)), 0); i <= s.to.in(len(v.Items)) && i < len(v.Items); i++ {
+			visit(&v.Items[i])
+		}
+	case s.kind == elementStep && s.from.n == 0:
+		visit(v) // anything is an array of itself
+	}
+}
+
+func (p path) first(root *document) *document {
+	if found := p.find(root); len(found) > 0 {
+		return found[0]
+	}
+	return nil
+}
+
+// parent returns what the last step begins at, nil if that is not there.
+func (p path) parent(root *document) (*document, step) {
+	if len(p) == 0 {
+		return nil, step{}
+	}
+	return p[:len(p)-1].first(root), p[len(p)-1]
+}

@@ -1,0 +1,232 @@
+package sql
+
+import (
+	"context"
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog/mysqlcatalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
+)
+
+// variables are those of MySQL's dialect. Unlike settings they are no part of transactions.
+type variables struct {
+	user map[string]typedValue
+	// system has those that were set, as mysqltypes.Variable.Canonical writes them.
+	system map[string]string
+
+	// What some of them mean.
+	mode                    mysqltypes.Mode
+	manualCommit, waiveKeys bool
+	// next are the modes of SET TRANSACTION outside of one, which are for the next.
+	next *parser.TransactionModes
+}
+
+type typedValue struct {
+	value types.Datum
+	t     *types.T
+}
+
+// maxUserVariables bounds how many a session has.
+const maxUserVariables = 10_000
+
+func systemVariable(name string) (*mysqltypes.Variable, error) {
+	if v := mysqltypes.SystemVariable(name); v != nil {
+		return v, nil
+	}
+	return nil, mysqltypes.Error(1193, pgerror.UndefinedObject, "Unknown system variable '%s'", name).WithHint("SHOW VARIABLES lists those that there are.")
+}
+
+// systemValue returns that of a system variable.
+func (s *Session) systemValue(v *mysqltypes.Variable) string {
+	switch v.Name {
+	case "transaction_isolation":
+		return strings.ToUpper(strings.ReplaceAll(s.current.isolation, " ", "-"))
+	case "transaction_read_only":
+		return map[bool]string{false: "0", true: "1"}[s.current.readOnly]
+	case "last_insert_id":
+		return strconv.FormatInt(s.inserts.lastID, 10)
+	}
+	if value, ok := s.variables.system[v.Name]; ok {
+		return value
+	}
+	return v.Default
+}
+
+// variable is opt.Context.Variable.
+func (s *Session) variable(e *parser.Variable) (types.Datum, *types.T, error) {
+	if !e.System {
+		if v, ok := s.variables.user[e.Name]; ok {
+			return v.value, v.t, nil
+		}
+		return types.DNull, mysqltypes.Text, nil
+	}
+	if e.Name == "warning_count" || e.Name == "error_count" {
+		return types.Int(int64(len(s.diagnostics.list(e.Name == "error_count", true).Rows))), types.Int8, nil
+	}
+	v, err := systemVariable(e.Name)
+	if err != nil {
+		return types.DNull, nil, err
+	}
+	if v.Kind == mysqltypes.SwitchVariable || v.Kind == mysqltypes.NumberVariable {
+		n, err := strconv.ParseInt(s.systemValue(v), 10, 64)
+		return types.Int(n), types.Int8, err
+	}
+	return types.String(s.systemValue(v)), mysqltypes.Text, nil
+}
+
+// list is opt.Context.List.
+func (s *Session) list(ctx context.Context, wanted *parser.Listing) (_ []types.Field, _ [][]types.Datum, err error) {
+	var l *mysqlcatalog.Listing
+	switch wanted.What {
+	case "warnings", "errors":
+		l = s.diagnostics.list(wanted.What == "errors", false)
+	case "variables":
+		l = mysqlcatalog.NewListing("Variable_name", "Value")
+		for _, v := range mysqltypes.Variables {
+			value := s.systemValue(&v)
+			if v.Kind == mysqltypes.SwitchVariable {
+				value = strings.ToUpper(onOff(value == "1"))
+			}
+			l.Add(v.Name, value)
+		}
+	default:
+		if l, err = mysqlcatalog.List(ctx, s.tx.catalog, wanted); err != nil {
+			return nil, nil, err
+		}
+	}
+	return l.Fields, l.Rows, nil
+}
+
+// runSetVariables is MySQL's SET.
+func (s *Session) runSetVariables(ctx context.Context, n *parser.SetVariables, p *prepared, parameters []types.Datum) error {
+	for _, a := range n.List {
+		value := typedValue{types.DNull, mysqltypes.Text}
+		_, toDefault := a.Value.(*parser.Default)
+		if !toDefault {
+			query := &parser.Select{Position: parser.NoPosition, Targets: []parser.Target{{Position: parser.NoPosition, Expression: a.Value}}, Lenient: true}
+			c, err := s.buildPlan(ctx, query, p.text, p.parameters)
+			if err != nil {
+				return err
+			}
+			if len(c.plan.Parameters) > len(parameters) {
+				return pgerror.New(pgerror.UndefinedParameter, "there is no parameter $1")
+			}
+			rows, _, err := s.collect(ctx, c.plan, parameters)
+			if err != nil {
+				return err
+			}
+			value = typedValue{rows[0][0], c.plan.Columns[0].Type}
+		}
+		if err := s.setVariable(ctx, a.Variable, value, toDefault); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Session) setVariable(ctx context.Context, which parser.Variable, to typedValue, toDefault bool) error {
+	if s.variables.user == nil {
+		s.variables.user, s.variables.system = map[string]typedValue{}, map[string]string{}
+	}
+	if !which.System {
+		if _, known := s.variables.user[which.Name]; !known && len(s.variables.user) == maxUserVariables {
+			return pgerror.Newf(pgerror.ProgramLimitExceeded, "a session can have at most %d variables", maxUserVariables)
+		}
+		s.variables.user[which.Name] = to
+		return nil
+	}
+	v, err := systemVariable(which.Name)
+	if err != nil {
+		return err
+	}
+	value := v.Default
+	switch {
+	case toDefault, to.value.Null && v.Name == "character_set_results":
+	case to.value.Null:
+		return mysqltypes.WrongValue(v.Name, "NULL")
+	default:
+		if value, err = v.Canonical(mysqltypes.TextOf(&s.types, to.t, to.value)); err != nil {
+			return err
+		}
+	}
+	if err := s.honour(ctx, v, value); err != nil {
+		return err
+	}
+	s.variables.system[v.Name] = value
+	return nil
+}
+
+// honour carries the new value of a system variable to where it works.
+func (s *Session) honour(ctx context.Context, v *mysqltypes.Variable, value string) error {
+	setting := func(name, text string) error {
+		g := settingTable[name]
+		canonical, err := g.canonical(text)
+		if err != nil {
+			return mysqltypes.WrongValue(v.Name, value)
+		}
+		s.putForGood(g, canonical)
+		return nil
+	}
+	switch v.Name {
+	case "autocommit":
+		was := s.variables.manualCommit
+		if s.variables.manualCommit = value == "0"; was && value == "1" && s.tx.state == inBlock {
+			return s.commitImplicitly(ctx)
+		}
+	case "foreign_key_checks":
+		s.variables.waiveKeys = value == "0"
+	case "sql_mode":
+		mode, err := mysqltypes.ParseMode(value)
+		if err != nil {
+			return err
+		}
+		if s.variables.mode, s.checked = mode, nil; mode&mysqltypes.Lax != 0 {
+			s.note(pgerror.New(pgerror.SuccessfulCompletion, "also without a strict sql_mode, zero dates and values that don't fit their columns are refused; those for generated columns are computed anew"))
+		}
+	case "time_zone":
+		if seconds, isOffset := clockOffset(value); isOffset {
+			return setting("timezone", strconv.FormatFloat(float64(seconds)/3600, 'f', -1, 64))
+		} else if strings.EqualFold(value, "SYSTEM") {
+			return setting("timezone", "UTC")
+		}
+		return setting("timezone", value)
+	case "transaction_isolation":
+		return setting("default_transaction_isolation", strings.ReplaceAll(value, "-", " "))
+	case "transaction_read_only":
+		return setting("default_transaction_read_only", value)
+	case "innodb_lock_wait_timeout":
+		return setting("lock_timeout", value+"s")
+	case "max_execution_time":
+		return setting("statement_timeout", value)
+	case "last_insert_id":
+		s.inserts.lastID, _ = strconv.ParseInt(value, 10, 64)
+	}
+	if v.Effect == mysqltypes.NoEffect && value != v.Default {
+		s.note(pgerror.Newf(pgerror.SuccessfulCompletion, "the variable %s has no effect", v.Name))
+	}
+	return nil
+}
+
+// putForGood is put that no rollback undoes.
+func (s *Session) putForGood(g *setting, value string) {
+	s.put(g, value, false)
+	s.tx.beforeCurrent, s.tx.beforeLasting = s.tx.beforeCurrent.with(g, value), s.tx.beforeLasting.with(g, value)
+	for i := range s.tx.savepoints {
+		p := &s.tx.savepoints[i]
+		p.current, p.lasting = p.current.with(g, value), p.lasting.with(g, value)
+	}
+}
+
+// waivesKeys is exec.Env.WaiveKeys.
+func (s *Session) waivesKeys() bool { return s.variables.waiveKeys && s.current.mysql }
+
+// GroupConcatLimit implements mysqltypes.Session.
+func (s *Session) GroupConcatLimit() int {
+	n, _ := strconv.ParseInt(s.systemValue(mysqltypes.SystemVariable("group_concat_max_len")), 10, 64)
+	return int(min(n, math.MaxInt32))
+}

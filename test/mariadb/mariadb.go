@@ -1,0 +1,138 @@
+// Package mariadb starts MariaDB servers of their own, each with its data in a temporary directory, as the
+// oracle for MySQL's dialect. MariaDB is Debian's package; it is set to MySQL 8's defaults where it has them.
+package mariadb
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"syscall"
+	"time"
+
+	_ "github.com/go-sql-driver/mysql" // the driver
+)
+
+const (
+	program = "/usr/sbin/mariadbd"
+	// collation is the nearest to MySQL's utf8mb4_0900_ai_ci.
+	collation = "utf8mb4_uca1400_nopad_ai_ci"
+	mode      = "ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION"
+	patience  = time.Minute
+)
+
+// Server is a running server.
+type Server struct {
+	port, dir string
+	process   *exec.Cmd
+}
+
+// Start returns when a new server accepts connections. It doesn't sync what it writes.
+func Start(ctx context.Context) (_ *Server, err error) {
+	if _, err := os.Stat(program); err != nil {
+		return nil, errors.New("MariaDB is missing; `make deps` installs it (Debian: mariadb-server)")
+	}
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return nil, err
+	}
+	s := &Server{port: strconv.Itoa(l.Addr().(*net.TCPAddr).Port)}
+	l.Close()
+	if s.dir, err = os.MkdirTemp("", "cairn-mariadb-*"); err != nil {
+		return nil, err
+	}
+	flags := []string{"--no-defaults", "--datadir=" + s.dir, "--tmpdir=" + s.dir, "--innodb-flush-log-at-trx-commit=0", "--innodb-log-file-size=16M", "--debug-no-sync"}
+	if os.Getuid() == 0 {
+		flags = append(flags, "--user=root")
+	}
+	if out, err := exec.Command("mariadb-install-db", append(flags, "--skip-test-db")...).CombinedOutput(); err != nil {
+		return nil, errors.Join(fmt.Errorf("mariadb-install-db: %w\n%s", err, out), os.RemoveAll(s.dir))
+	}
+	log := filepath.Join(s.dir, "log.err")
+	s.process = exec.Command(program, append(flags, "--bind-address=127.0.0.1", "--port="+s.port, "--socket="+filepath.Join(s.dir, "socket"), "--log-error="+log,
+		"--skip-grant-tables", "--character-set-server=utf8mb4", "--collation-server="+collation, "--sql-mode="+mode, "--default-time-zone=+00:00", "--lower-case-table-names=1")...)
+	s.process.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	if err := s.process.Start(); err != nil {
+		return nil, errors.Join(err, os.RemoveAll(s.dir))
+	}
+	for began := time.Now(); time.Since(began) < patience && ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
+		if conn, err := net.Dial("tcp", "127.0.0.1:"+s.port); err == nil {
+			return s, conn.Close()
+		}
+	}
+	text, _ := os.ReadFile(log)
+	s.Stop()
+	return nil, fmt.Errorf("MariaDB did not accept connections:\n%s", text)
+}
+
+// Stop ends the server at once and removes its data.
+func (s *Server) Stop() {
+	s.process.Process.Kill()
+	s.process.Wait()
+	os.RemoveAll(s.dir)
+}
+
+// Dump returns what mysqldump writes of a database.
+func (s *Server) Dump(ctx context.Context, database string, flags ...string) (string, error) {
+	flags = append([]string{"--no-defaults", "--host=127.0.0.1", "--port=" + s.port, "--user=root", "--default-character-set=utf8mb4"}, flags...)
+	out, err := exec.CommandContext(ctx, "mysqldump", append(flags, database)...).Output()
+	if e, ok := errors.AsType[*exec.ExitError](err); ok {
+		err = fmt.Errorf("mysqldump: %w\n%s", err, e.Stderr)
+	}
+	return string(out), err
+}
+
+// Conn is a session; it is not for concurrent use.
+type Conn struct {
+	*sql.Conn
+	pool *sql.DB
+}
+
+// NewDatabase makes one and connects to it. An UPDATE counts the rows that it finds, as Cairn's does.
+func (s *Server) NewDatabase(ctx context.Context, name string) (*Conn, error) {
+	pool, err := sql.Open("mysql", "root@tcp(127.0.0.1:"+s.port+")/?clientFoundRows=true")
+	if err != nil {
+		return nil, err
+	}
+	conn, err := pool.Conn(ctx)
+	for _, statement := range []string{"SET NAMES utf8mb4 COLLATE " + collation, "CREATE DATABASE " + name, "USE " + name} {
+		if err == nil {
+			_, err = conn.ExecContext(ctx, statement)
+		}
+	}
+	if err != nil {
+		return nil, errors.Join(err, pool.Close())
+	}
+	return &Conn{conn, pool}, nil
+}
+
+// Close ends the session.
+func (c *Conn) Close() error { return errors.Join(c.Conn.Close(), c.pool.Close()) }
+
+// Query runs a statement and returns its columns. row gets values as text, nil for NULL, valid during the call.
+func (c *Conn) Query(ctx context.Context, statement string, row func([][]byte)) (columns []string, err error) {
+	rows, err := c.QueryContext(ctx, statement)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	if columns, err = rows.Columns(); err != nil {
+		return nil, err
+	}
+	values, targets := make([][]byte, len(columns)), make([]any, len(columns))
+	for i := range values {
+		targets[i] = &values[i]
+	}
+	for rows.Next() {
+		if err := rows.Scan(targets...); err != nil {
+			return nil, err
+		}
+		row(values)
+	}
+	return columns, rows.Err()
+}

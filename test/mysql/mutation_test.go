@@ -1,0 +1,67 @@
+package mysql_test
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+var (
+	mutations = flag.Int("mutations", 3, "how many changed statements TestMutations makes of each")
+	seed      = flag.Uint64("seed", 1, "of TestMutations")
+
+	operand = regexp.MustCompile(`'[^']*'|-?\b\d+(\.\d+)?\b|\bNULL\b|\b[a-z_]+\b`)
+	hostile = []string{"NULL", "''", "-1", "0", "9223372036854775807", "-9223372036854775808", "18446744073709551616", "1e308", "1e-300", "0.000000000000000000000000000001", "TRUE",
+		"x'ff00'", "b'1'", "'ä'", "'%'", "'$[9999999999]'", "'9999-12-31 23:59:59.999999'", "'0000-00-00'", "NOW(6)", "CURTIME()", "CURDATE()", "JSON_ARRAY(1)", "(1, 2)", "(SELECT 1)",
+		"COUNT(*)", "ROW_NUMBER() OVER ()", "@a", "DEFAULT", "1 / 3", "CAST(1 AS FLOAT)", "'a' COLLATE utf8mb4_bin", "$1"}
+)
+
+// TestMutations puts other operands into the statements of the files. None may end in an internal error.
+func TestMutations(t *testing.T) {
+	names, err := filepath.Glob(*files)
+	if err != nil {
+		t.Fatal(err)
+	}
+	url, random, ran := startCairn(t), rand.New(rand.NewPCG(*seed, 0)), 0
+	for i, file := range names {
+		session := func() *pgconn.PgConn {
+			conn := connect(t, url, "dialect=mysql", "statement_timeout=500")
+			mustRun(t, conn, fmt.Sprintf("CREATE DATABASE IF NOT EXISTS mutated_%d_%d; USE mutated_%[1]d_%d", *seed, i))
+			return conn
+		}
+		conn := session()
+		for _, statement := range statementsOf(t, file) {
+			places := operand.FindAllStringIndex(statement, -1)
+			for n := 0; n <= *mutations && (n == 0 || len(places) > 0); n++ {
+				text := statement
+				if n > 0 {
+					at, other := places[random.IntN(len(places))], places[random.IntN(len(places))]
+					with := hostile[random.IntN(len(hostile))]
+					if random.IntN(4) == 0 {
+						with = statement[other[0]:other[1]]
+					}
+					text = statement[:at[0]] + with + statement[at[1]:]
+				}
+				if strings.Contains(text, "SLEEP") {
+					continue
+				}
+				ran++
+				_, err := conn.Exec(t.Context(), text).ReadAll()
+				if strings.Contains(text, "$1") && stateOf(err) == "42P02" {
+					err = conn.ExecParams(t.Context(), text, [][]byte{[]byte("1")}, nil, nil, nil).Read().Err
+				}
+				if strings.HasPrefix(stateOf(err), "XX") || conn.IsClosed() {
+					t.Errorf("%s: %v", text, err)
+					conn = session()
+				}
+			}
+		}
+	}
+	t.Logf("%d statements", ran)
+}
