@@ -40,6 +40,12 @@ func (s *Session) dialect() dialect {
 	return dialect{true, mode}
 }
 
+// asksForBackslashes reports whether a setting's value is one that only MySQL's dialect takes.
+func asksForBackslashes(g *setting, text string) bool {
+	on, ok := parseBool(text)
+	return g.name == "standard_conforming_strings" && ok && !on
+}
+
 // mark is what the keys of the dialect's texts begin with; neither a text nor a shape does.
 func (d dialect) mark() string {
 	if !d.mysql {

@@ -323,7 +323,11 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 		return err
 	}
 	mysql := s.current.mysql
-	if mysql && !p.started {
+	if mysql && !p.started && p.cursor == nil {
+		if !p.prepared.planned() { // it may commit, before it runs or as it does
+			p.held = true
+			defer func() { p.held = false }()
+		}
 		if err := s.admit(ctx, p.prepared); err != nil {
 			return err
 		}

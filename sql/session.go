@@ -159,6 +159,7 @@ const connectTimeout = 30 * time.Second
 // startupSettings applies what the client asked for when it connected; RESET
 // returns to these values.
 func (s *Session) startupSettings() error {
+	var refusal error // unless the dialect turns out to be MySQL's
 	for _, w := range s.request.Settings {
 		g, err := findSetting(w.Name)
 		if err != nil {
@@ -172,10 +173,16 @@ func (s *Session) startupSettings() error {
 			return err
 		}
 		value, err := g.canonical(w.Value)
+		if asksForBackslashes(g, w.Value) {
+			value, refusal, err = "off", err, nil
+		}
 		if err != nil {
 			return err
 		}
 		s.lasting = s.lasting.with(g, value)
+	}
+	if refusal != nil && !s.lasting.mysql {
+		return refusal
 	}
 	s.current, s.initial = s.lasting, s.lasting
 	s.applySettings()

@@ -127,7 +127,7 @@ func (s *Session) assign(g *setting, text string, local bool) (string, error) {
 		}
 		return text, s.setRole(g, text, local)
 	case "standard_conforming_strings":
-		if on, ok := parseBool(text); ok && !on && s.current.mysql {
+		if asksForBackslashes(g, text) && s.current.mysql {
 			s.put(g, "off", local)
 			return "off", nil
 		}

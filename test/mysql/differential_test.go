@@ -75,6 +75,8 @@ func mustRun(t testing.TB, conn *pgconn.PgConn, text string) {
 type pair struct {
 	cairn *pgconn.PgConn
 	maria *mariadb.Conn
+	// extended: Cairn is asked in that protocol.
+	extended bool
 }
 
 func newPair(t *testing.T, url string, oracle *mariadb.Server, database string) pair {
@@ -85,7 +87,7 @@ func newPair(t *testing.T, url string, oracle *mariadb.Server, database string) 
 	t.Cleanup(func() { maria.Close() })
 	cairn := connect(t, url, "dialect=mysql")
 	mustRun(t, cairn, fmt.Sprintf("DROP DATABASE IF EXISTS %s; CREATE DATABASE %[1]s; USE %[1]s; SET standard_conforming_strings = off", database))
-	return pair{cairn, maria}
+	return pair{cairn: cairn, maria: maria}
 }
 
 // outcome is what a statement answers.
@@ -123,7 +125,7 @@ var (
 // run returns the outcomes of a statement, with values written alike where they are the same.
 func (p pair) run(t *testing.T, statement string) (cairn, maria outcome) {
 	var kinds []uint32
-	results, err := p.cairn.Exec(t.Context(), statement).ReadAll()
+	results, err := p.onCairn(t, statement)
 	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		m := errorNumber.FindStringSubmatch(e.Detail)
 		if m == nil || strings.HasPrefix(e.Code, "XX") {
@@ -150,6 +152,14 @@ func (p pair) run(t *testing.T, statement string) (cairn, maria outcome) {
 		slices.SortFunc(maria.rows, slices.Compare)
 	}
 	return cairn, maria
+}
+
+func (p pair) onCairn(t *testing.T, statement string) ([]*pgconn.Result, error) {
+	if !p.extended {
+		return p.cairn.Exec(t.Context(), statement).ReadAll()
+	}
+	r := p.cairn.ExecParams(t.Context(), statement, nil, nil, nil, nil).Read()
+	return []*pgconn.Result{r}, r.Err
 }
 
 func (p pair) onMariaDB(t *testing.T, statement string, kinds []uint32) (o outcome) {
@@ -294,22 +304,27 @@ func (p pair) compare(t *testing.T, file string, ledger map[string]bool) (all, d
 	return len(statements), differing
 }
 
-// TestStatements runs files on both servers. Rows, the names of columns, the counts of changed rows and the
+// TestStatements runs files on both servers, in both protocols. Rows, the names of columns, the counts of changed rows and the
 // numbers of errors must be the same, or what Cairn answers must be in the ledger, under a reason.
 func TestStatements(t *testing.T) {
 	names, err := filepath.Glob(*files)
 	if err != nil || len(names) == 0 {
 		t.Fatalf("no files: %v", err)
 	}
-	url, oracle, ledger := startCairn(t), startMariaDB(t), readLedger(t)
-	total, inLedger := 0, 0
-	for _, file := range names {
-		name := strings.TrimSuffix(filepath.Base(file), ".sql")
-		t.Run(name, func(t *testing.T) {
-			all, differing := newPair(t, url, oracle, "of_"+name).compare(t, file, ledger[name])
-			total, inLedger = total+all, inLedger+differing
-			t.Logf("%d statements, %d differ", all, differing)
+	for _, protocol := range []string{"simple", "extended"} {
+		t.Run(protocol, func(t *testing.T) {
+			url, oracle, ledger := startCairn(t), startMariaDB(t), readLedger(t)
+			total, inLedger := 0, 0
+			for _, file := range names {
+				name := strings.TrimSuffix(filepath.Base(file), ".sql")
+				t.Run(name, func(t *testing.T) {
+					both := newPair(t, url, oracle, "of_"+name)
+					both.extended = protocol == "extended"
+					all, differing := both.compare(t, file, ledger[name])
+					total, inLedger = total+all, inLedger+differing
+				})
+			}
+			t.Logf("%d statements, %d differ", total, inLedger)
 		})
 	}
-	t.Logf("%d statements, %d differ", total, inLedger)
 }

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -22,7 +23,22 @@ var (
 		"COUNT(*)", "ROW_NUMBER() OVER ()", "@a", "DEFAULT", "1 / 3", "CAST(1 AS FLOAT)", "'a' COLLATE utf8mb4_bin", "$1"}
 )
 
-// TestMutations puts other operands into the statements of the files. None may end in an internal error.
+// mutated gives a statement another operand, or some words of another statement in place of its own.
+func mutated(random *rand.Rand, statement, other string) string {
+	if places := operand.FindAllStringIndex(statement, -1); len(places) > 0 && random.IntN(3) > 0 {
+		at, own := places[random.IntN(len(places))], places[random.IntN(len(places))]
+		with := hostile[random.IntN(len(hostile))]
+		if random.IntN(4) == 0 {
+			with = statement[own[0]:own[1]]
+		}
+		return statement[:at[0]] + with + statement[at[1]:]
+	}
+	words, others := strings.Fields(statement), strings.Fields(other)
+	at, from := random.IntN(len(words)+1), random.IntN(len(others))
+	return strings.Join(slices.Concat(words[:at], others[from:min(from+random.IntN(6), len(others))], words[min(at+random.IntN(3), len(words)):]), " ")
+}
+
+// TestMutations runs the statements of the files, and others like them. None may end in an internal error.
 func TestMutations(t *testing.T) {
 	names, err := filepath.Glob(*files)
 	if err != nil {
@@ -36,17 +52,12 @@ func TestMutations(t *testing.T) {
 			return conn
 		}
 		conn := session()
-		for _, statement := range statementsOf(t, file) {
-			places := operand.FindAllStringIndex(statement, -1)
-			for n := 0; n <= *mutations && (n == 0 || len(places) > 0); n++ {
+		statements := statementsOf(t, file)
+		for _, statement := range statements {
+			for n := 0; n <= *mutations; n++ {
 				text := statement
 				if n > 0 {
-					at, other := places[random.IntN(len(places))], places[random.IntN(len(places))]
-					with := hostile[random.IntN(len(hostile))]
-					if random.IntN(4) == 0 {
-						with = statement[other[0]:other[1]]
-					}
-					text = statement[:at[0]] + with + statement[at[1]:]
+					text = mutated(random, statement, statements[random.IntN(len(statements))])
 				}
 				if strings.Contains(text, "SLEEP") {
 					continue

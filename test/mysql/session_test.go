@@ -56,6 +56,9 @@ func expect(t *testing.T, conn *pgconn.PgConn, script ...string) {
 func TestChoosingTheDialect(t *testing.T) {
 	url := startCairn(t)
 	const postgres, mysql = "3", "3.5000"
+	if told := connect(t, url, "standard_conforming_strings=off", "dialect=mysql").ParameterStatus("standard_conforming_strings"); told != "off" {
+		t.Errorf("standard_conforming_strings is %s", told)
+	}
 	admin := connect(t, url)
 	expect(t, admin,
 		"SELECT 7 / 2", postgres,
@@ -169,6 +172,8 @@ func TestWhatMariaDBLacks(t *testing.T) {
 		"SELECT COUNT(*) FROM t", "4",
 		"SET TRANSACTION ISOLATION LEVEL READ COMMITTED; BEGIN; SHOW transaction_isolation", "read committed",
 		"COMMIT; BEGIN; SHOW transaction_isolation", "serializable",
+		"DECLARE c CURSOR FOR SELECT `id` / 2 FROM t ORDER BY id LIMIT 0, 1; FETCH c", "0.5000",
+		"PREPARE p (int) AS SELECT $1 / 2; EXECUTE p (7)", "3.5000",
 		`SELECT 'a\', 1 -- '`, "22P06")
 }
 

@@ -60,6 +60,9 @@ func (p *Parser) Parse(text string, mode mysqltypes.Mode) (statements []parser.S
 }
 
 func (p *Parser) statement(l *lowering) (parser.Statement, error) {
+	if at := l.wrappedQuery(); at > 0 {
+		return p.wrapping(l, at)
+	}
 	if l.isPostgres() {
 		// Spaces in the place of what comes before it keep positions right.
 		list, err := postgres.Parse(blanked(l.text[:l.begin]) + l.text[l.begin:l.end])
@@ -79,6 +82,30 @@ func (p *Parser) statement(l *lowering) (parser.Statement, error) {
 		}
 	}
 	return parser.Statement{AST: node, Parameters: l.parameters, Notices: l.notices, Diagnostic: l.diagnostic}, l.err
+}
+
+// wrapping reads a statement of PostgreSQL's that ends in one of the session's dialect, from a token on.
+func (p *Parser) wrapping(l *lowering, at int) (parser.Statement, error) {
+	begin := l.tokens[at].begin
+	outer, err := postgres.Parse(blanked(l.text[:l.begin]) + l.text[l.begin:begin] + " SELECT")
+	if err != nil {
+		return parser.Statement{}, err
+	}
+	out, err := p.statement(&lowering{text: l.text, mode: l.mode, tokens: l.tokens[at:], begin: begin, end: l.end})
+	if err != nil {
+		return out, err
+	}
+	query, isQuery := out.AST.(parser.Query)
+	switch n := outer[0].AST.(type) {
+	case *parser.Prepare:
+		n.Query, out.AST, out.Parameters = out.AST, n, 0
+		return out, nil
+	case *parser.DeclareCursor:
+		if n.Query, out.AST = query, n; isQuery {
+			return out, nil
+		}
+	}
+	return out, pgerror.New(pgerror.Syntax, "a cursor is declared for a query")
 }
 
 func blanked(text string) string { return strings.Repeat(" ", len(text)) }

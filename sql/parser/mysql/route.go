@@ -59,6 +59,22 @@ func (l *lowering) isPostgres() bool {
 	return false
 }
 
+// wrappedQuery returns the place of the statement within DECLARE … FOR and PREPARE … AS, 0 in others.
+func (l *lowering) wrappedQuery() int {
+	if !l.is(0, "DECLARE|PREPARE") || l.is(2, "FROM") || strings.HasPrefix(l.text[l.begin:l.end], postgresMark) {
+		return 0
+	}
+	for i := 2; i < len(l.tokens); i++ {
+		if l.tokens[i].depth == 0 && l.is(i, "FOR|AS") {
+			if l.is(i+1, "SELECT|WITH|VALUES|TABLE|INSERT|REPLACE|UPDATE|DELETE|(") {
+				return i + 1
+			}
+			break
+		}
+	}
+	return 0
+}
+
 // namesAccount reports whether a statement about roles or rights is in MySQL's words, which are refused.
 func (l *lowering) namesAccount() bool {
 	for i, t := range l.tokens {
