@@ -209,6 +209,9 @@ func (s *SequenceState) Skip(ctx context.Context, q *Sequence, value int64) erro
 	if q.Increment < 0 || value < q.Min {
 		return nil
 	}
+	if !s.canDraw() {
+		return pgerror.Unsupported("a value for an AUTO_INCREMENT column before all nodes are upgraded")
+	}
 	if r := s.cached[q.ID]; r != nil && r.left > 0 && r.next <= value {
 		passed := min((value-r.next)/q.Increment+1, r.left)
 		r.next, r.left = r.next+passed*q.Increment, r.left-passed

@@ -21,6 +21,10 @@ var (
 	hostile = []string{"NULL", "''", "-1", "0", "9223372036854775807", "-9223372036854775808", "18446744073709551616", "1e308", "1e-300", "0.000000000000000000000000000001", "TRUE",
 		"x'ff00'", "b'1'", "'ä'", "'%'", "'$[9999999999]'", "'9999-12-31 23:59:59.999999'", "'0000-00-00'", "NOW(6)", "CURTIME()", "CURDATE()", "JSON_ARRAY(1)", "(1, 2)", "(SELECT 1)",
 		"COUNT(*)", "ROW_NUMBER() OVER ()", "@a", "DEFAULT", "1 / 3", "CAST(1 AS FLOAT)", "'a' COLLATE utf8mb4_bin", "$1"}
+	// foreignValues are those that only PostgreSQL's dialect can make.
+	foreignValues = []string{"'NaN'::numeric", "'Infinity'::numeric", "1e1000", "'NaN'::float8", "'-Infinity'::float4", "'infinity'::timestamptz", "'-infinity'::date", "'4000-01-01 BC'::timestamp",
+		"'5000000-01-01'::date", "'100 years 1 day'::interval", "'24:00'::time", "'1:00+02'::timetz", "true", "ARRAY[1]", "gen_random_uuid()", "'::1'::inet", "'a'::char(3)", `'a'::"char"`, "'a'::name",
+		"repeat('1', 99)::varbit", `'{"a": 1e999}'::json`, "1::money", "1::oid", "point(1, 2)", `'a' COLLATE "de-x-icu"`, "int4range(1, 2)", "'t'::tsvector"}
 )
 
 // mutated gives a statement another operand, or some words of another statement in place of its own.
@@ -28,8 +32,11 @@ func mutated(random *rand.Rand, statement, other string) string {
 	if places := operand.FindAllStringIndex(statement, -1); len(places) > 0 && random.IntN(3) > 0 {
 		at, own := places[random.IntN(len(places))], places[random.IntN(len(places))]
 		with := hostile[random.IntN(len(hostile))]
-		if random.IntN(4) == 0 {
+		switch random.IntN(4) {
+		case 0:
 			with = statement[own[0]:own[1]]
+		case 1:
+			with = fmt.Sprintf("(SELECT c%d FROM public.foreign_values)", random.IntN(len(foreignValues)))
 		}
 		return statement[:at[0]] + with + statement[at[1]:]
 	}
@@ -45,6 +52,11 @@ func TestMutations(t *testing.T) {
 		t.Fatal(err)
 	}
 	url, random, ran := startCairn(t), rand.New(rand.NewPCG(*seed, 0)), 0
+	var columns []string
+	for i, v := range foreignValues {
+		columns = append(columns, fmt.Sprintf("%s AS c%d", v, i))
+	}
+	mustRun(t, connect(t, url), "CREATE TABLE IF NOT EXISTS foreign_values AS SELECT "+strings.Join(columns, ", "))
 	for i, file := range names {
 		session := func() *pgconn.PgConn {
 			conn := connect(t, url, "dialect=mysql", "statement_timeout=500")

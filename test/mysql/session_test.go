@@ -267,3 +267,20 @@ func TestCountersSideBySide(t *testing.T) {
 		expect(t, admin, "SELECT COUNT(*), SUM(n), (SELECT COUNT(*) FROM log), (SELECT COUNT(*) = COUNT(DISTINCT who) FROM last) FROM hits", fmt.Sprintf("%d|%d|%[2]d|1", rounds/3, clients*rounds))
 	}
 }
+
+func TestRights(t *testing.T) {
+	url := startCairn(t)
+	mustRun(t, connect(t, url, "dialect=mysql"), "CREATE TABLE own (id INT AUTO_INCREMENT PRIMARY KEY, a INT); CREATE TABLE seen LIKE own; CREATE TABLE hidden LIKE own;"+
+		"CREATE ROLE clerk LOGIN; GRANT SELECT, INSERT, UPDATE ON own TO clerk; GRANT SELECT ON seen TO clerk")
+	expect(t, connect(t, url, "dialect=mysql"), "SET ROLE clerk; INSERT INTO own (a) VALUES (1)", "INSERT 0 1",
+		"UPDATE own JOIN seen USING (id) SET own.a = seen.a", "UPDATE 0",
+		"UPDATE own JOIN seen USING (id) SET seen.a = own.a", "42501",
+		"UPDATE own JOIN hidden USING (id) SET own.a = hidden.a", "42501",
+		"DELETE own FROM own JOIN seen USING (id)", "42501",
+		"REPLACE INTO own VALUES (1, 2)", "42501",
+		"SET @a = (SELECT a FROM hidden)", "42501",
+		"ALTER TABLE own MODIFY a BIGINT", "42501",
+		"DROP INDEX `PRIMARY` ON own", "42501",
+		"LOCK TABLES hidden WRITE", "42501",
+		"ALTER DATABASE postgres SET dialect = mysql", "42501")
+}
