@@ -85,12 +85,6 @@ func dialectSwitch(text string) int {
 	return 0
 }
 
-// runRest runs what a text has from a place on, in the dialect that holds now.
-func (s *Session) runRest(ctx context.Context, text string, from int) error {
-	s.query = strings.Repeat(" ", len([]rune(text[:from]))) + text[from:]
-	return s.runText(ctx, s.query)
-}
-
 // admit begins a statement in MySQL's dialect, before its first attempt.
 func (s *Session) admit(ctx context.Context, p *prepared) error {
 	if !p.statement.Diagnostic {

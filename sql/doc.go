@@ -4,7 +4,8 @@
 // can't be noticed.
 //
 //	pgwire ── Session ─┬─ parser/postgres   text → syntax tree      (cached by text, or by its shape: text.go)
-//	   ▲                ├─ opt               syntax tree → plan      (cached by text, types, settings, catalog epoch)
+//	   ▲                ├─ parser/mysql      likewise, in that dialect (dialect.go)
+//	   │                ├─ opt               syntax tree → plan      (cached by text, types, settings, catalog epoch)
 //	   │ Client         ├─ exec              plan → rows
 //	   └────────────────┤  schemachange      CREATE, ALTER, DROP
 //	      rows, tags    └─ txn, catalog      the transaction and the schema that it sees

@@ -126,7 +126,7 @@ func (s *Session) runExecutable(ctx context.Context, p *portal) error {
 // beginRun forgets what an attempt before has left.
 func (s *Session) beginRun(plan *opt.Plan) {
 	s.diagnostics.beginRun(plan.Strict)
-	s.inserts.drawn = s.inserts.drawn[:0]
+	s.inserts.drawn, s.inserts.skipping, s.inserts.largest = s.inserts.drawn[:0], nil, 0
 }
 
 func (s *Session) fillEnv(e *exec.Env) {

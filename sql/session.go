@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
+	"unicode/utf8"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -393,20 +395,33 @@ func (s *Session) dropUnnamed() {
 	}
 }
 
+// runText runs a text, each part of it in the dialect that holds when it is reached.
 func (s *Session) runText(ctx context.Context, text string) error {
-	if n := dialectSwitch(text); n > 0 {
-		if err := s.runText(ctx, text[:n]); err != nil {
+	for {
+		part := text
+		if n := dialectSwitch(text); n > 0 {
+			part = text[:n]
+		}
+		end, err := s.runPart(ctx, part)
+		if err != nil || end == len(text) {
 			return err
 		}
-		return s.runRest(ctx, text, n)
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		text = strings.Repeat(" ", utf8.RuneCountInString(text[:end])) + text[end:] // so that positions stay
+		s.query = text
 	}
+}
+
+// runPart runs the statements of a text as long as the dialect stays, and returns where the others begin.
+func (s *Session) runPart(ctx context.Context, text string) (end int, _ error) {
 	list, err := s.statementsOf(text)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	if len(list) == 0 {
 		s.client.Empty()
-		return nil
 	}
 	for begin := 0; begin < len(list); {
 		if begin > 0 && s.current.mysql {
@@ -415,15 +430,15 @@ func (s *Session) runText(ctx context.Context, text string) error {
 			}
 		}
 		if list[begin].dialect != s.dialect() {
-			return s.runRest(ctx, text, list[begin].statement.Offset)
+			return list[begin].statement.Offset, nil
 		}
 		n, err := s.runUnit(ctx, list[begin:])
 		if err != nil {
-			return err
+			return 0, err
 		}
 		begin += n
 	}
-	return nil
+	return len(text), nil
 }
 
 // runUnit runs the statements that fail, and are repeated, together: all up to

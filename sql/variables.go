@@ -102,31 +102,28 @@ func (s *Session) list(ctx context.Context, wanted *parser.Listing) (_ []types.F
 	return l.Fields, l.Rows, nil
 }
 
-// runSetVariables is MySQL's SET.
+// runSetVariables is MySQL's SET, which computes all values before it assigns any.
 func (s *Session) runSetVariables(ctx context.Context, n *parser.SetVariables, p *prepared, parameters []types.Datum) error {
+	query := &parser.Select{Position: parser.NoPosition, Lenient: true}
 	for _, a := range n.List {
-		value := typedValue{types.DNull, mysqltypes.Text}
-		_, toDefault := a.Value.(*parser.Default)
-		if !toDefault {
-			query := &parser.Select{Position: parser.NoPosition, Targets: []parser.Target{{Position: parser.NoPosition, Expression: a.Value}}, Lenient: true}
-			c, err := s.buildPlan(ctx, query, p.text, p.parameters)
-			if err != nil {
-				return err
-			}
-			if len(c.plan.Parameters) > len(parameters) {
-				return pgerror.New(pgerror.UndefinedParameter, "there is no parameter $1")
-			}
-			rows, _, err := s.collect(ctx, c.plan, parameters)
-			if err != nil {
-				return err
-			}
-			value = typedValue{rows[0][0], c.plan.Columns[0].Type}
+		if _, toDefault := a.Value.(*parser.Default); toDefault {
+			a.Value = &parser.Constant{Position: parser.NoPosition, Kind: parser.NullConstant}
 		}
-		if err := s.setVariable(ctx, a.Variable, value, toDefault); err != nil {
-			return err
-		}
+		query.Targets = append(query.Targets, parser.Target{Position: parser.NoPosition, Expression: a.Value})
 	}
-	return nil
+	c, err := s.buildPlan(ctx, query, p.text, p.parameters)
+	if err != nil {
+		return err
+	}
+	if len(c.plan.Parameters) > len(parameters) {
+		return pgerror.New(pgerror.UndefinedParameter, "there is no parameter $1")
+	}
+	rows, _, err := s.collect(ctx, c.plan, parameters)
+	for i := 0; err == nil && i < len(n.List); i++ {
+		_, toDefault := n.List[i].Value.(*parser.Default)
+		err = s.setVariable(ctx, n.List[i].Variable, typedValue{rows[0][i], c.plan.Columns[i].Type}, toDefault)
+	}
+	return err
 }
 
 func (s *Session) setVariable(ctx context.Context, which parser.Variable, to typedValue, toDefault bool) error {

@@ -507,7 +507,7 @@ type Set struct {
 	Session bool // SESSION CHARACTERISTICS
 }
 
-// SetVariables gives values to variables, one after the other.
+// SetVariables gives values to variables, all computed before the first is assigned.
 type SetVariables struct{ List []VariableAssignment }
 
 // VariableAssignment is one of SetVariables; its value may be a *Default.

@@ -108,3 +108,6 @@ SELECT * FROM nulls
 SET group_concat_max_len = 5
 SELECT GROUP_CONCAT(id ORDER BY id) FROM w
 INSERT INTO c (id, name, n) VALUES (71, 'self', id + 1)
+SET @a = 1, @b = 2
+SET @a = @b, @b = @a
+SELECT @a, @b
