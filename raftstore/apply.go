@@ -100,6 +100,11 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 	if err := batch.Commit(pebble.NoSync); err != nil {
 		return 0, err
 	}
+	if special != nil && special.Split != nil {
+		// The view is about to be the left part's. The bounds follow, maybe after a long wait.
+		r.setReplacing(true)
+		defer r.setReplacing(false)
+	}
 	r.mu.Lock()
 	r.disownLocked(r.replayed)
 	r.publish()

@@ -253,9 +253,9 @@ func (r *Replica) closedAtRest() (closed hlc.Timestamp) {
 }
 
 // IsWhole reports whether State has what the replica has applied: it is neither being
-// removed nor replaced by a snapshot. Who reads without holding the lease asks, in this
-// order, what is closed, opens his view of State, asks this, and looks at the range's
-// bounds.
+// removed, nor split, nor replaced by a snapshot. Who reads without holding the lease takes, in
+// this order, the descriptor, what is closed, the statistics and his view of State; then he asks
+// this, and whether the descriptor is still the same.
 func (r *Replica) IsWhole() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

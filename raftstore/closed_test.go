@@ -1,6 +1,7 @@
 package raftstore
 
 import (
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -129,4 +130,33 @@ func TestASuccessorWritesAboveWhatIsClosed(t *testing.T) {
 			stopMachines(machines, net)
 		})
 	}
+}
+
+// TestAFollowerThatIsSplittingIsNotWhole: it has applied a split and waits to make the right replica, as
+// behind a removal on a slow disk. What is closed by then, and how many intents there are, is of the left
+// part, while its bounds still have the right one, where writes go on.
+func TestAFollowerThatIsSplittingIsNotWhole(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		net := newNetwork(23)
+		machines := newMachines(t, net, 3)
+		replicate(t, machines, 1)
+		slow := others(machines, holder(t, machines, 1))[0]
+		follower, _ := slow.store.Replica(1)
+		slow.store.creating.Lock()
+		release := sync.OnceFunc(slow.store.creating.Unlock)
+		defer release()
+		splitRange(t, machines)
+		for split := holder(t, machines, 1).view.Load().index; follower.view.Load().index < split; {
+			time.Sleep(TickInterval)
+		}
+		if follower.IsWhole() {
+			t.Errorf("it would answer for all up to %q by what it knows of the left part", follower.Descriptor().End)
+		}
+		release()
+		synctest.Wait()
+		if end := string(follower.Descriptor().End); !follower.IsWhole() || end != "\x04m" {
+			t.Errorf("after the split it ends at %q, and is whole: %t", end, follower.IsWhole())
+		}
+		stopMachines(machines, net)
+	})
 }

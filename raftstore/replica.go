@@ -79,7 +79,8 @@ type Replica struct {
 	check     *consistencyCheck         // guarded by mu; the one under way
 	leaseFor  *leaseAttempt             // guarded by mu; the request in flight
 	removed   bool                      // guarded by mu
-	// replacing: a snapshot takes the place of what State has of the range.
+	// replacing: a snapshot takes the place of what State has of the range, or a split has been
+	// published and its descriptor not yet.
 	replacing bool // guarded by mu
 	// askedUntil is the latest expiration of a lease that this replica asked for
 	// for itself.

@@ -30,6 +30,7 @@ func (x *execution) follow() (*kvpb.BatchResponse, error) {
 	if l := r.raft.Lease(x.began.Max(x.readAt)); l.Mine && l.State == raftstore.LeaseUsable {
 		return nil, nil
 	}
+	d := r.raft.Descriptor()
 	if r.raft.Closed().Less(limit) && !rule.Broken(rule.FollowersReadWhatIsClosed) {
 		return nil, nil
 	}
@@ -39,8 +40,7 @@ func (x *execution) follow() (*kvpb.BatchResponse, error) {
 	if err := x.reader.Open(); err != nil {
 		return nil, err
 	}
-	d := r.raft.Descriptor()
-	if !r.raft.IsWhole() || s.checkBounds(d, x.batch) != nil {
+	if !r.raft.IsWhole() || r.raft.Descriptor() != d || s.checkBounds(d, x.batch) != nil {
 		return nil, nil
 	}
 	// It rises with the command that removes what is below.
