@@ -41,7 +41,7 @@ func (r *Router) send(ctx context.Context, b *kvpb.BatchRequest, pauses *backoff
 		first, err := r.find(ctx, b.Requests[0].Key)
 		if err == nil {
 			var response *kvpb.BatchResponse
-			if within(b.Requests, &first.descriptor) {
+			if within(b.Requests, &first.descriptor.RangeDescriptor) {
 				response, err = r.sendToRange(ctx, b, first, pauses)
 			} else {
 				response, err = r.sendDivided(ctx, b, pauses)
@@ -138,7 +138,7 @@ func (r *Router) areLookUps(b *kvpb.BatchRequest) bool {
 		if known == nil || !known.descriptor.Contains(q.Key) {
 			known = r.cache.lookup(q.Key)
 		}
-		if known == nil || !within(b.Requests[i:i+1], &known.descriptor) {
+		if known == nil || !within(b.Requests[i:i+1], &known.descriptor.RangeDescriptor) {
 			return false
 		}
 	}
@@ -246,7 +246,7 @@ func (r *Router) splitEnd(ctx context.Context, b *kvpb.BatchRequest) (before, en
 	if end.known, err = r.find(ctx, b.Requests[last].Key); err != nil {
 		return before, end, err
 	}
-	d := &end.known.descriptor
+	d := &end.known.descriptor.RangeDescriptor
 	together := true
 	for i := range b.Requests[:last] {
 		// The order of what may overlap must stay.

@@ -12,9 +12,14 @@ import (
 // cachedRange is what the router knows of a range. It is immutable; news
 // replace it.
 type cachedRange struct {
-	start       keyHead // of descriptor.Start
-	descriptor  kvpb.RangeDescriptor
 	leaseholder kvpb.ReplicaDescriptor // zero: unknown
+	descriptor  kvpb.PackedDescriptor
+}
+
+func newCachedRange(d *kvpb.RangeDescriptor, leaseholder kvpb.ReplicaDescriptor) *cachedRange {
+	r := &cachedRange{leaseholder: leaseholder}
+	r.descriptor.Pack(d)
+	return r
 }
 
 // keyHead is the first bytes of a key, filled up with zeroes. Where the heads of two keys
@@ -34,19 +39,24 @@ func (h keyHead) less(o keyHead) bool { return h.high < o.high || h.high == o.hi
 // for concurrent use.
 //
 // With thousands of ranges a look-up costs what it reads of memory that no cache of the
-// processor has. So they lie in sorted arrays, which news have to move, and not in a tree.
+// processor has. So they lie in a sorted array, which news have to move, and not in a tree.
 type rangeCache struct {
 	mu     sync.RWMutex
-	ranges []*cachedRange // guarded by mu; by their keys
-	ends   []keyHead      // guarded by mu; of the ranges' ends
+	ranges []rangeEntry // guarded by mu; by their keys
+}
+
+type rangeEntry struct {
+	end keyHead // of descriptor.End
+	*cachedRange
 }
 
 // afterLocked returns the place of the first range that ends after key.
-func (c *rangeCache) afterLocked(key []byte, head keyHead) int {
-	low, high := 0, len(c.ends)
+func (c *rangeCache) afterLocked(key []byte) int {
+	head := headOf(key)
+	low, high := 0, len(c.ranges)
 	for low < high {
 		middle := (low + high) / 2
-		if end := c.ends[middle]; head.less(end) || head == end && bytes.Compare(key, c.ranges[middle].descriptor.End) < 0 {
+		if end := c.ranges[middle].end; head.less(end) || head == end && bytes.Compare(key, c.ranges[middle].descriptor.End) < 0 {
 			high = middle
 		} else {
 			low = middle + 1
@@ -64,11 +74,10 @@ func (c *rangeCache) lookup(key []byte) *cachedRange {
 }
 
 func (c *rangeCache) lookupLocked(key []byte) (place int, found *cachedRange) {
-	head := headOf(key)
-	if place = c.afterLocked(key, head); place == len(c.ranges) {
+	if place = c.afterLocked(key); place == len(c.ranges) {
 		return place, nil
 	}
-	if r := c.ranges[place]; r.start.less(head) || bytes.Compare(r.descriptor.Start, key) <= 0 {
+	if r := c.ranges[place].cachedRange; bytes.Compare(r.descriptor.Start, key) <= 0 {
 		return place, r
 	}
 	return place, nil
@@ -84,8 +93,8 @@ func (c *rangeCache) insert(info kvpb.RangeInfo) *cachedRange {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	fresh := &cachedRange{start: headOf(d.Start), descriptor: *d, leaseholder: info.Leaseholder}
-	from := c.afterLocked(d.Start, fresh.start)
+	fresh := newCachedRange(d, info.Leaseholder)
+	from := c.afterLocked(d.Start)
 	to := from
 	for ; to < len(c.ranges) && bytes.Compare(c.ranges[to].descriptor.Start, d.End) < 0; to++ {
 		if r := c.ranges[to]; r.descriptor.Range == d.Range && r.descriptor.Generation == d.Generation {
@@ -96,7 +105,7 @@ func (c *rangeCache) insert(info kvpb.RangeInfo) *cachedRange {
 			return nil
 		}
 	}
-	c.ranges, c.ends = slices.Replace(c.ranges, from, to, fresh), slices.Replace(c.ends, from, to, headOf(d.End))
+	c.ranges = slices.Replace(c.ranges, from, to, rangeEntry{headOf(d.End), fresh})
 	return fresh
 }
 
@@ -105,7 +114,7 @@ func (c *rangeCache) evict(r *cachedRange) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if i, now := c.lookupLocked(r.descriptor.Start); now == r {
-		c.ranges, c.ends = slices.Delete(c.ranges, i, i+1), slices.Delete(c.ends, i, i+1)
+		c.ranges = slices.Delete(c.ranges, i, i+1)
 	}
 }
 
@@ -119,7 +128,7 @@ func (c *rangeCache) setLeaseholder(r *cachedRange, leaseholder kvpb.ReplicaDesc
 		return r
 	}
 	if now.leaseholder != leaseholder {
-		c.ranges[i] = &cachedRange{start: now.start, descriptor: now.descriptor, leaseholder: leaseholder}
+		c.ranges[i].cachedRange = newCachedRange(&now.descriptor.RangeDescriptor, leaseholder)
 	}
-	return c.ranges[i]
+	return c.ranges[i].cachedRange
 }

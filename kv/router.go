@@ -128,7 +128,7 @@ func (r *Router) find(ctx context.Context, key []byte) (*cachedRange, error) {
 			return known, nil
 		}
 		if string(key) < string(keys.MetaMax) {
-			return &cachedRange{descriptor: first}, nil
+			return newCachedRange(&first, kvpb.ReplicaDescriptor{}), nil
 		}
 		// The descriptor is from before a split; the directory knows better.
 	}
@@ -173,7 +173,7 @@ func (r *Router) readDirectory(ctx context.Context, key []byte, at hlc.Timestamp
 			if found, current = known, known != nil; found == nil {
 				// Something newer is known of a part of it; whoever we ask there
 				// knows the rest.
-				found = &cachedRange{descriptor: d}
+				found = newCachedRange(&d, kvpb.ReplicaDescriptor{})
 			}
 		}
 		if next == nil {
@@ -207,7 +207,7 @@ func (r *Router) askBeside(ctx context.Context, key []byte, next *kvpb.RangeDesc
 		if known := r.cache.insert(info); known != nil {
 			return known
 		}
-		return &cachedRange{descriptor: info.Descriptor, leaseholder: info.Leaseholder}
+		return newCachedRange(&info.Descriptor, info.Leaseholder)
 	}
 	return nil
 }
@@ -379,7 +379,7 @@ func (r *Router) sendToRange(ctx context.Context, b *kvpb.BatchRequest, known *c
 	if routed.AnyReplica {
 		order = r.nearest(known)
 	} else {
-		if err := r.breakers.admit(&known.descriptor, time.Now()); err != nil {
+		if err := r.breakers.admit(&known.descriptor.RangeDescriptor, time.Now()); err != nil {
 			return nil, r.unavailable(err)
 		}
 		order = r.order(known)
@@ -394,7 +394,7 @@ func (r *Router) sendToRange(ctx context.Context, b *kvpb.BatchRequest, known *c
 		if !more {
 			// Everybody refused: the range may have moved away altogether.
 			r.cache.evict(known)
-			if err := r.breakers.failed(&known.descriptor, time.Now(), last); err != nil {
+			if err := r.breakers.failed(&known.descriptor.RangeDescriptor, time.Now(), last); err != nil {
 				return nil, r.unavailable(err)
 			}
 			if err := r.pause(ctx, pauses, last); err != nil {

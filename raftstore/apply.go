@@ -278,7 +278,7 @@ func (r *Replica) finishSpecial(c *Command, change *raftpb.ConfChangeV2) error {
 	case c.Merge != nil:
 		return r.finishMerge(c.Merge)
 	case c.Amend != nil:
-		r.descriptor.Store(c.Amend)
+		r.describe(c.Amend)
 		r.store.Observer.DescriptorChanged(r)
 		return nil
 	case c.Check != 0:
@@ -304,8 +304,7 @@ func (r *Replica) finishSplit(s *SplitTrigger) error {
 func (r *Replica) makeRight(s *SplitTrigger) (*Replica, error) {
 	r.store.creating.Lock()
 	defer r.store.creating.Unlock()
-	left := s.Left // alone: the trigger would stay with it
-	r.descriptor.Store(&left)
+	r.describe(&s.Left)
 	if right, ok := r.store.Replica(s.Right.Range); ok {
 		r.store.Observer.Split(r, right)
 		return right, nil

@@ -50,8 +50,8 @@ func (r *Replica) Lease(now hlc.Timestamp) LeaseStatus {
 // support of a quorum. It looks closer only where what was relied on last does not
 // reach beyond the moment asked for.
 func (r *Replica) supportedBeyond(moment hlc.Timestamp) hlc.Timestamp {
-	if p := r.relied.Load(); p != nil && moment.Less(*p) {
-		return *p
+	if relied := r.relied.Load(); moment.WallTime < relied {
+		return hlc.Timestamp{WallTime: relied}
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -66,9 +66,7 @@ func (r *Replica) relyLocked() hlc.Timestamp {
 		r.leadership.Rely(r.store.support.view.Load(), r.replicaID, r.Descriptor())
 	}
 	until := r.leadership.Relied()
-	if p := r.relied.Load(); p == nil || *p != until {
-		r.relied.Store(&until)
-	}
+	r.relied.Store(until.WallTime)
 	return until
 }
 

@@ -293,7 +293,7 @@ func (r *Replica) finishMerge(m *MergeTrigger) error {
 	r.store.creating.Lock()
 	r.store.mu.Lock()
 	r.store.forgetLocked(right)
-	r.descriptor.Store(&m.Left)
+	r.describe(&m.Left)
 	r.store.mu.Unlock()
 	r.store.creating.Unlock()
 	r.release()

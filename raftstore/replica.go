@@ -16,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/raftstore/liveness"
+	"github.com/cairndb/cairn/raftstore/prefetch"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -24,9 +25,9 @@ type Replica struct {
 	// What each request reads comes first, within one line of the processor's cache.
 	store      *Store
 	id         kvpb.RangeID
-	descriptor atomic.Pointer[kvpb.RangeDescriptor]
+	descriptor atomic.Pointer[kvpb.PackedDescriptor]
 	view       atomic.Pointer[view]
-	relied     atomic.Pointer[hlc.Timestamp] // see leadership
+	relied     atomic.Int64 // the wall time of leadership.Relied
 	// Serving belongs to the store's Observer, which guards it: its own part of the replica.
 	Serving   any
 	replicaID kvpb.ReplicaID
@@ -231,7 +232,7 @@ func readReplica(s *Store, id kvpb.RangeID) (*Replica, error) {
 	}); err != nil {
 		return nil, err
 	}
-	r.descriptor.Store(d)
+	r.describe(d)
 	if r.holds(&r.applied.lease) {
 		r.disownLocked(r.applied.lease.Sequence) // nobody else has the replica yet
 	}
@@ -362,9 +363,22 @@ func (r *Replica) startSplitOff(first bool) {
 
 // setDescriptor makes the range's descriptor known, once it is applied.
 func (r *Replica) setDescriptor(d *kvpb.RangeDescriptor) {
-	r.descriptor.Store(d)
+	r.describe(d)
 	r.store.support.meetAll(d)
 	r.noteChanged()
+}
+
+// describe has Descriptor return a copy of d.
+func (r *Replica) describe(d *kvpb.RangeDescriptor) {
+	packed := new(kvpb.PackedDescriptor)
+	packed.Pack(d)
+	r.descriptor.Store(packed)
+}
+
+// Prefetch asks for the memory that tells of the range's bounds and lease.
+func (r *Replica) Prefetch() {
+	prefetch.Object(r.view.Load())
+	prefetch.Object(r.descriptor.Load())
 }
 
 // Range returns the range's id.
@@ -372,7 +386,7 @@ func (r *Replica) Range() kvpb.RangeID { return r.id }
 
 // Descriptor returns the range's descriptor as applied here. It must not be
 // changed.
-func (r *Replica) Descriptor() *kvpb.RangeDescriptor { return r.descriptor.Load() }
+func (r *Replica) Descriptor() *kvpb.RangeDescriptor { return &r.descriptor.Load().RangeDescriptor }
 
 // Self returns how other replicas name this one.
 func (r *Replica) Self() kvpb.ReplicaDescriptor {

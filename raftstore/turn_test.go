@@ -22,7 +22,7 @@ func TestTurnsDiffer(t *testing.T) {
 			}
 			d.Replicas = append(d.Replicas, m)
 		}
-		r.descriptor.Store(d)
+		r.describe(d)
 		r.view.Store(&view{lease: Lease{Holder: kvpb.ReplicaDescriptor{Store: holder, Replica: kvpb.ReplicaID(holder)}}})
 		return r.turnLocked(alive)
 	}

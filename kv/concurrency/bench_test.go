@@ -23,7 +23,7 @@ func benchmarkRequest(i int) Request {
 func BenchmarkUncontended(b *testing.B) {
 	for _, held := range []int{0, 100, 10_000} {
 		b.Run(fmt.Sprintf("%d locks held", held), func(b *testing.B) {
-			m := NewManager(Config{})
+			m := newManager(Config{})
 			for i := range held {
 				r := benchmarkRequest(1_000_000 + i)
 				m.LockAcquired(&r.Txn.TxnMeta, r.Latches[0].Span.Key, kvpb.LockUpdate, 0, false)
@@ -43,7 +43,7 @@ func BenchmarkUncontended(b *testing.B) {
 }
 
 func BenchmarkUncontendedParallel(b *testing.B) {
-	m := NewManager(Config{})
+	m := newManager(Config{})
 	ctx := context.Background()
 	b.ReportAllocs()
 	b.RunParallel(func(pb *testing.PB) {
@@ -62,7 +62,7 @@ func BenchmarkUncontendedParallel(b *testing.B) {
 }
 
 func BenchmarkLockAndRelease(b *testing.B) {
-	m := NewManager(Config{})
+	m := newManager(Config{})
 	r := benchmarkRequest(1)
 	args := &kvpb.ResolveArgs{Txn: r.Txn.TxnMeta, Status: kvpb.Committed}
 	b.ReportAllocs()

@@ -66,7 +66,8 @@ func contains(s kvpb.Span, key []byte) bool {
 // books when its request arrives, whether or not it must wait, so that arrival
 // decides. The Manager's mutex guards it.
 type latches struct {
-	list []*heldLatch // on spans, and the first few on single keys; in no order
+	list []*heldLatch           // on spans, and the first few on single keys; in no order
+	few  [fewLatches]*heldLatch // room for list
 	// points are the others on single keys, by key and arrival; nil until there are any.
 	points *btree.BTreeG[*heldLatch]
 	hint   btree.PathHint // of points: a request's keys lie together, and in order

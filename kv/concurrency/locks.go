@@ -182,7 +182,7 @@ func (l *lock) holder(id kvpb.TxnID) *holder {
 // lockTable is the state machine of a range's locks: no I/O, no time. The
 // Manager's mutex guards it.
 type lockTable struct {
-	locks    *btree.BTreeG[*lock] // by key
+	locks    btree.BTreeG[*lock] // by key
 	finished *Finished
 	waiting  map[*Guard]struct{} // those who wait at a lock
 	probe    lock                // for look-ups
@@ -191,7 +191,7 @@ type lockTable struct {
 
 func (t *lockTable) init(finished *Finished) {
 	t.finished, t.waiting = finished, map[*Guard]struct{}{}
-	t.locks = btree.NewBTreeGOptions(func(a, b *lock) bool { return bytes.Compare(a.key, b.key) < 0 }, btree.Options{NoLocks: true})
+	t.locks = *btree.NewBTreeGOptions(func(a, b *lock) bool { return bytes.Compare(a.key, b.key) < 0 }, btree.Options{NoLocks: true})
 }
 
 func (t *lockTable) get(key []byte) *lock {

@@ -158,7 +158,8 @@ type Config struct {
 	Finished *Finished
 }
 
-// Manager isolates the requests of one range. It is safe for concurrent use.
+// Manager isolates the requests of one range. It is safe for concurrent use, after Init.
+// What a request needs that meets nobody lies within it, and so beside the rest of its range's state.
 type Manager struct {
 	pusher Pusher
 	logger *slog.Logger
@@ -171,9 +172,10 @@ type Manager struct {
 	pushes   pushQueue // guarded by mu
 }
 
-// NewManager returns a manager without locks.
-func NewManager(c Config) *Manager {
-	m := &Manager{pusher: c.Pusher, logger: c.Logger, clock: c.Clock}
+// Init makes a zero Manager one without locks. It must not be moved afterwards.
+func (m *Manager) Init(c Config) {
+	m.pusher, m.logger, m.clock = c.Pusher, c.Logger, c.Clock
+	m.latches.list = m.latches.few[:0]
 	if m.logger == nil {
 		m.logger = slog.New(slog.DiscardHandler)
 	}
@@ -182,7 +184,6 @@ func NewManager(c Config) *Manager {
 	}
 	m.table.init(c.Finished)
 	m.pushes.init()
-	return m
 }
 
 var guards = sync.Pool{New: func() any { return new(Guard) }}

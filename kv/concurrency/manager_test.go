@@ -289,14 +289,14 @@ func (s *script) run(d *datadriven.TestData) string {
 	case "lease-given-away": // the next leaseholder's manager takes the place of this one
 		held, _ := s.m.HandOver()
 		s.m.LeaseLost()
-		s.m = NewManager(Config{Pusher: s})
+		s.m = newManager(Config{Pusher: s})
 		if held == nil {
 			s.tell("nothing is handed over")
 		} else if err := s.m.TakeOver(held); err != nil {
 			s.t.Fatal(err)
 		}
 	case "split":
-		s.m.Split([]byte(key), NewManager(Config{Pusher: s}))
+		s.m.Split([]byte(key), newManager(Config{Pusher: s}))
 	case "table":
 		return s.table()
 	case "waiting": // transactions that wait for another one, elsewhere
@@ -385,7 +385,7 @@ func TestScripts(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s := &script{t: t, txns: map[string]*kvpb.Transaction{}, guards: map[string]*Guard{}, cancels: map[string]context.CancelFunc{},
 				pushes: map[string]*pushResult{}, waiting: map[string][]string{}}
-			s.m = NewManager(Config{Pusher: s})
+			s.m = newManager(Config{Pusher: s})
 			datadriven.RunTest(t, path, func(_ *testing.T, d *datadriven.TestData) string { return s.run(d) })
 			for _, cancel := range s.cancels {
 				cancel()
@@ -397,25 +397,31 @@ func TestScripts(t *testing.T) {
 }
 
 func TestMalformedLocksAreNotTakenOver(t *testing.T) {
-	m := NewManager(Config{})
+	m := newManager(Config{})
 	for id := range byte(3) {
 		m.LockAcquired(&kvpb.TxnMeta{ID: kvpb.TxnID{id + 1}, Key: []byte("anchor")}, []byte{'a', id}, kvpb.LockShare, 1, false)
 		m.LockAcquired(&kvpb.TxnMeta{ID: kvpb.TxnID{id + 1}, Key: []byte("anchor")}, []byte("shared"), kvpb.LockShare, 1, false)
 	}
 	held, _ := m.HandOver()
-	if err := NewManager(Config{}).TakeOver(held); err != nil {
+	if err := newManager(Config{}).TakeOver(held); err != nil {
 		t.Fatal(err)
 	}
 	for cut := range held {
 		// Cut between two locks it is well-formed; otherwise it must be refused. Never a panic.
-		next := NewManager(Config{})
+		next := newManager(Config{})
 		if err := next.TakeOver(held[:cut]); err == nil && len(next.Waiting(10)) >= 4 {
 			t.Errorf("%d of %d bytes are all locks", cut, len(held))
 		}
 		for _, flipped := range []byte{0, 0xff, held[cut] ^ 0x80} {
 			changed := bytes.Clone(held)
 			changed[cut] = flipped
-			_ = NewManager(Config{}).TakeOver(changed)
+			_ = newManager(Config{}).TakeOver(changed)
 		}
 	}
+}
+
+func newManager(c Config) *Manager {
+	m := new(Manager)
+	m.Init(c)
+	return m
 }

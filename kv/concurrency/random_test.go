@@ -90,7 +90,7 @@ type modelRequest struct {
 
 func newLockModel(t *testing.T, seed uint64) *lockModel {
 	m := &lockModel{t: t, seed: seed, random: rand.New(rand.NewPCG(seed, 7))}
-	m.m = NewManager(Config{Pusher: neverPushes{}})
+	m.m = newManager(Config{Pusher: neverPushes{}})
 	for i := range m.txns {
 		m.txns[i] = &modelTxn{}
 		m.renew(i)

@@ -163,6 +163,26 @@ type RangeDescriptor struct {
 	Sticky bool
 }
 
+// PackedDescriptor is a RangeDescriptor with room for what it usually points to, so that all of
+// it lies together in memory. It must not be copied after Pack.
+type PackedDescriptor struct {
+	RangeDescriptor
+	bounds   [40]byte
+	replicas [3]ReplicaDescriptor
+}
+
+// Pack makes p a copy of d. What it has no room for it shares with d.
+func (p *PackedDescriptor) Pack(d *RangeDescriptor) {
+	p.RangeDescriptor = *d
+	if start, end := len(d.Start), len(d.Start)+len(d.End); end <= len(p.bounds) {
+		copy(p.bounds[copy(p.bounds[:], d.Start):], d.End)
+		p.Start, p.End = p.bounds[:start:start], p.bounds[start:end:end]
+	}
+	if n := len(d.Replicas); n <= len(p.replicas) {
+		p.Replicas = p.replicas[:copy(p.replicas[:], d.Replicas):n]
+	}
+}
+
 // Contains reports whether key lies in the range.
 func (d *RangeDescriptor) Contains(key []byte) bool {
 	return string(key) >= string(d.Start) && string(key) < string(d.End)

@@ -312,7 +312,7 @@ func (s *Server) Merged(leftRaft, rightRaft *raftstore.Replica, m *raftstore.Mer
 		left.spare(right)
 		left.decisions.join(&right.decisions)
 		left.protect(s.Clock.Now()) // whatever the right one has promised is older
-		right.locks.Split(m.Right.Start, left.locks)
+		right.locks.Split(m.Right.Start, &left.locks)
 		left.intents.forget()
 		left.ready.Store(0)
 		if err := left.prepare(&l.Lease, &m.Left); err != nil {

@@ -152,7 +152,7 @@ func (x *execution) settleUnrecorded(meta *kvpb.TxnMeta, a *kvpb.Response) error
 	t := &kvpb.Transaction{TxnMeta: *meta, Status: kvpb.Aborted}
 	a.Txn = t
 	ended := &x.server.ended
-	if may, _ := x.replica.mayRecord(meta, x.since); may {
+	if may, _ := x.replica.mayRecord(meta, *x.since); may {
 		a.Found = true
 		x.effects.ended = t
 		return nil

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+	"unsafe"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -17,6 +18,7 @@ import (
 	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/raftstore/prefetch"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -25,24 +27,31 @@ import (
 // nobody has used the range for a while: see present.go for what that asks of
 // whatever is kept here.
 type replica struct {
+	// What each request uses comes first; see prefetch.
 	server *Server
 	raft   *raftstore.Replica
 	users  atomic.Int32 // from take to leave; raised under Server.mu, or by who uses it
-	locks  *concurrency.Manager
-	reads  timestampCache
-	// intents is what the range has of them.
-	intents intentKeys
-	load    loadMeter
-
-	// ready is the sequence of the lease for which the state below is loaded.
-	ready atomic.Int64
 	// transferring: the lease is being given away.
 	transferring atomic.Bool
-
-	mu          sync.Mutex
-	aborted     map[kvpb.TxnID]struct{} // guarded by mu; what the abort markers say
-	abortedSize atomic.Int64            // of aborted
+	// ready is the sequence of the lease for which what comes from State is loaded.
+	ready       atomic.Int64
+	abortedSize atomic.Int64 // of aborted
 	gcThreshold atomic.Pointer[hlc.Timestamp]
+	// inherited: see decidesSince; nil: nothing was merged in under this lease.
+	inherited atomic.Pointer[hlc.Timestamp]
+	// since: all that was decided about transactions heard of later, and without a
+	// record, is known to this store. Set for the lease decidedUnder, and the range as it
+	// ended at decidedUpTo.
+	since atomic.Pointer[hlc.Timestamp]
+	reads timestampCache
+	locks concurrency.Manager
+	load  loadMeter
+
+	// intents is what the range has of them.
+	intents intentKeys
+
+	mu      sync.Mutex
+	aborted map[kvpb.TxnID]struct{} // guarded by mu; what the abort markers say
 	// protectedAt is when the last protection was written that the range was
 	// asked about; guarded by mu. See garbage.go.
 	protectedAt hlc.Timestamp
@@ -50,15 +59,9 @@ type replica struct {
 	// What the queues know of the range; they run one at a time for each.
 	noticed atomic.Bool // the range was given to the queue because it is too large
 	gc      gcState
-	// inherited: see decidesSince; nil: nothing was merged in under this lease.
-	inherited atomic.Pointer[hlc.Timestamp]
 	// spared: see handover.go; nil: none.
-	spared    atomic.Pointer[spared]
-	decisions decisions
-	// since: all that was decided about transactions heard of later, and without a
-	// record, is known to this store. Set for the lease decidedUnder, and the range as it
-	// ended at decidedUpTo.
-	since        atomic.Pointer[hlc.Timestamp]
+	spared       atomic.Pointer[spared]
+	decisions    decisions
 	decidedUnder int64  // guarded by mu
 	decidedUpTo  []byte // guarded by mu
 	loadSplit    loadSplit
@@ -68,18 +71,27 @@ type replica struct {
 	splitAfter atomic.Int64
 }
 
+// noTime is shared by all that point to a zero timestamp.
+var noTime hlc.Timestamp
+
 func newReplica(s *Server, raft *raftstore.Replica, known *lettingGo) *replica {
 	r := &replica{server: s, raft: raft, protectedAt: known.protected}
-	r.locks = concurrency.NewManager(concurrency.Config{Pusher: pusher{s}, Clock: s.Clock, Logger: s.Logger, Finished: s.finished})
-	r.gcThreshold.Store(&hlc.Timestamp{})
+	r.reads.points = s.points
+	r.locks.Init(concurrency.Config{Pusher: pusher{s}, Clock: s.Clock, Logger: s.Logger, Finished: s.finished})
+	r.gcThreshold.Store(&noTime)
 	r.reads.raise(known.read)
 	r.decisions.since = known.decided
-	r.since.Store(&hlc.Timestamp{})
+	r.since.Store(&noTime)
 	if !known.inherited.IsEmpty() {
 		inherited := known.inherited
 		r.inherited.Store(&inherited)
 	}
 	return r
+}
+
+// prefetch asks for the memory that every request uses.
+func (r *replica) prefetch() {
+	prefetch.Bytes(r, unsafe.Offsetof(r.load)+unsafe.Offsetof(r.load.mu))
 }
 
 // Bounds of trying again while leadership or the lease moves.

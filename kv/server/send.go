@@ -35,6 +35,7 @@ func (s *Server) send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRes
 	if s.ctx.Err() != nil {
 		return nil, errStopping
 	}
+	s.points.expect(b.Requests[0].Key)
 	r, err := s.find(b)
 	if err != nil {
 		return nil, err
@@ -101,6 +102,7 @@ func (s *Server) find(b *kvpb.BatchRequest) (*replica, error) {
 		if !ok {
 			return nil, s.gone(b)
 		}
+		raft.Prefetch()
 		return s.take(raft), nil
 	}
 	if len(b.Requests[0].Key) == 0 {
@@ -162,7 +164,7 @@ type execution struct {
 	localLimit      hlc.Timestamp
 	began           hlc.Timestamp // the clock at the beginning
 	lease           raftstore.LeaseStatus
-	since           hlc.Timestamp // see replica.since
+	since           *hlc.Timestamp // see replica.since
 	guard           *concurrency.Guard
 	request         concurrency.Request
 	// met are the locked keys that a bounded read has come to, see bounded.
@@ -392,7 +394,7 @@ func (x *execution) sequence(ctx context.Context) error {
 			return err
 		}
 		lease.Start = x.replica.decidesSince(lease.Start)
-		x.lease, x.since = lease, *x.replica.since.Load()
+		x.lease, x.since = lease, x.replica.since.Load()
 		if err := x.server.checkBounds(d, x.batch); err != nil {
 			x.finish()
 			return err

@@ -99,6 +99,7 @@ type Server struct {
 	// finished is for meeting intents of ended transactions, on whatever range they
 	// were anchored.
 	finished *concurrency.Finished
+	points   *pointReads // of all replicas' timestamp caches
 
 	mu sync.RWMutex
 	// replicas are those of ranges that were used lately.
@@ -147,7 +148,7 @@ func Open(c Config) (*Server, error) {
 	if c.CheckInterval == 0 {
 		c.CheckInterval = DefaultCheckInterval
 	}
-	s := &Server{Config: c, finished: concurrency.NewFinished(), replicas: map[kvpb.RangeID]*replica{}}
+	s := &Server{Config: c, finished: concurrency.NewFinished(), points: new(pointReads), replicas: map[kvpb.RangeID]*replica{}}
 	s.rangeIDs.asking = make(chan struct{}, 1)
 	s.served.Store(&requestRates{})
 	s.ctx, s.cancel = context.WithCancel(context.Background())
@@ -255,7 +256,7 @@ func (s *Server) Split(leftRaft, rightRaft *raftstore.Replica) {
 	left.splitDecisions(start, right)
 	right.protect(left.lastProtected())
 	right.load.splitOff(&left.load, s.Clock.Now().Time())
-	left.locks.Split(start, right.locks)
+	left.locks.Split(start, &right.locks)
 }
 
 // Removed implements raftstore.Observer.

@@ -18,7 +18,7 @@ func TestTimestampCacheNeverForgetsDownwards(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	key := func() []byte { return fmt.Appendf(nil, "k%03d", random.IntN(60)) }
 	for range 50 {
-		var cache timestampCache
+		cache := timestampCache{points: new(pointReads)}
 		type entry struct {
 			span kvpb.Span
 			read read
@@ -32,8 +32,9 @@ func TestTimestampCacheNeverForgetsDownwards(t *testing.T) {
 					continue
 				}
 			}
-			r := read{at(int64(random.IntN(100) + 1)), kvpb.TxnID{byte(random.IntN(3))}}
-			cache.add(span, r.at, r.id)
+			by := kvpb.TxnID{byte(random.IntN(3))}
+			r := read{at(int64(random.IntN(100) + 1)), reader(shortID(by))}
+			cache.add(span, r.at, by)
 			all = append(all, entry{span, r})
 			if forgets && i%70 == 0 {
 				cache.mu.Lock()
@@ -58,19 +59,47 @@ func TestTimestampCacheNeverForgetsDownwards(t *testing.T) {
 	}
 }
 
-func TestTimestampCacheIsBounded(t *testing.T) {
-	var cache timestampCache
-	for i := range 3 * maxPointReads {
-		cache.add(kvpb.Span{Key: fmt.Appendf(nil, "%d", i)}, at(int64(i+1)), kvpb.TxnID{})
+// tooManyPoints leave no set of the table without a read that it has forgotten.
+const tooManyPoints = 10 * pointWays * pointSets
+
+func TestWhatIsForgottenOfSingleKeysIsRoundedUp(t *testing.T) {
+	points := new(pointReads)
+	busy, quiet := timestampCache{points: points}, timestampCache{points: points}
+	quiet.add(kvpb.Span{Key: []byte("quiet")}, at(1), kvpb.TxnID{})
+	key := func(i int64) []byte { return fmt.Appendf(nil, "%d", i) }
+	for i := int64(1); i <= tooManyPoints; i++ {
+		busy.add(kvpb.Span{Key: key(i)}, at(i), kvpb.TxnID{})
 	}
-	if n := len(cache.young.points) + len(cache.old.points); n > 2*maxPointReads {
-		t.Errorf("%d entries", n)
+	exact := 0
+	for i := int64(1); i <= tooManyPoints; i++ {
+		if floor := busy.floor(key(i), kvpb.TxnID{}); floor.LessEq(at(i)) {
+			t.Fatalf("the read at %d counts as %s", i, floor)
+		} else if floor == at(i).Next() {
+			exact++
+		}
 	}
-	if floor := cache.floor([]byte("0"), kvpb.TxnID{}); floor.LessEq(at(1)) {
+	if room := pointWays * pointSets; exact < room*99/100 {
+		t.Errorf("%d reads are known exactly, with room for %d", exact, room)
+	}
+	if floor := quiet.floor([]byte("quiet"), kvpb.TxnID{}); floor != at(1).Next() {
+		t.Errorf("another range's reads move writes to %s", floor)
+	}
+}
+
+func TestReadsOfSpansAreBounded(t *testing.T) {
+	cache := timestampCache{points: new(pointReads)}
+	const reads = 3 * maxSpanBounds
+	for i := range int64(reads) {
+		cache.add(kvpb.Span{Key: fmt.Appendf(nil, "%06d", i), EndKey: fmt.Appendf(nil, "%06dz", i)}, at(i+1), kvpb.TxnID{})
+	}
+	if n := cache.spans[0].bounds.Len() + cache.spans[1].bounds.Len(); n > 2*maxSpanBounds {
+		t.Errorf("%d bounds", n)
+	}
+	if floor := cache.floor([]byte("000000"), kvpb.TxnID{}); floor.LessEq(at(1)) {
 		t.Errorf("a forgotten read counts as %s", floor)
 	}
 	cache.trim(at(1 << 40))
-	if len(cache.young.points)+len(cache.old.points) > 0 || cache.handOn() != at(3*maxPointReads) {
+	if cache.spans != [2]*readGeneration{} || cache.floor([]byte("x"), kvpb.TxnID{}) != at(reads).Next() {
 		t.Error("trimming loses reads")
 	}
 }
@@ -78,13 +107,13 @@ func TestTimestampCacheIsBounded(t *testing.T) {
 // TestALargeTransactionDoesNotPushItself: what is forgotten of its reads still
 // counts as its own, until another's read at that time is forgotten too.
 func TestALargeTransactionDoesNotPushItself(t *testing.T) {
-	var cache timestampCache
+	cache := timestampCache{points: new(pointReads)}
 	mine, other := kvpb.TxnID{1}, kvpb.TxnID{2}
-	for i := range 3 * maxPointReads {
+	for i := range tooManyPoints {
 		cache.add(kvpb.Span{Key: fmt.Appendf(nil, "%d", i)}, at(5), mine)
 	}
-	if cache.lowWater.at != at(5) {
-		t.Fatalf("nothing was forgotten: %s", cache.lowWater.at)
+	if set, _ := cache.points.place([]byte("0")); set.forgotten.read().at != at(5) {
+		t.Fatal("nothing was forgotten")
 	}
 	if got := cache.floor([]byte("0"), mine); got != at(5) {
 		t.Errorf("it must write at %s", got)

@@ -109,7 +109,7 @@ func (x *execution) prepareEnd() error {
 			x.writeAt = x.writeAt.Max(x.record.WriteTimestamp)
 		}
 	} else {
-		may, least := x.replica.mayRecord(&x.txn.TxnMeta, x.since)
+		may, least := x.replica.mayRecord(&x.txn.TxnMeta, *x.since)
 		if !may && x.server.ended.committed(x.id) {
 			return &kvpb.TransactionStatusError{Status: kvpb.Committed}
 		}
@@ -203,7 +203,7 @@ func (x *execution) heartbeat(a *kvpb.Response) error {
 		return err
 	}
 	if record == nil {
-		may, least := x.replica.mayRecord(&x.txn.TxnMeta, x.since)
+		may, least := x.replica.mayRecord(&x.txn.TxnMeta, *x.since)
 		record = x.txn.Clone()
 		record.LockSpans, record.InFlightWrites, record.ObservedTimestamps = nil, nil, nil
 		if !may {
@@ -246,7 +246,7 @@ func (x *execution) pushee(meta *kvpb.TxnMeta) (t *kvpb.Transaction, recorded bo
 		return record, true, nil
 	}
 	t = &kvpb.Transaction{TxnMeta: *meta}
-	may, least := x.replica.mayRecord(meta, x.since)
+	may, least := x.replica.mayRecord(meta, *x.since)
 	if !may {
 		// Whatever it was, no intent of it is needed any more.
 		t.Status = kvpb.Aborted

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"hash/maphash"
 	"sync"
 
 	"github.com/tidwall/btree"
@@ -14,27 +13,28 @@ import (
 // keys were read, so that no write lands below a read. It forgets by rounding
 // up: what it has forgotten counts as read at its low water.
 //
-// Reads go into the younger of two generations. When that is full the older
-// one is dropped, and the low water rises to the latest read in it: so a large
-// transaction that reads what it writes does not push itself.
+// Reads of single keys are with the store. Those of spans go into the younger of two
+// generations. When that is full the older one is dropped, and the low water rises to the latest
+// read in it: so a large transaction that reads what it writes does not push itself.
 type timestampCache struct {
+	points *pointReads
+
 	mu       sync.Mutex
-	lowWater read           // guarded by mu
-	young    readGeneration // guarded by mu
-	old      readGeneration // guarded by mu
+	latest   hlc.Timestamp      // guarded by mu; of all reads, and the low water
+	lowWater read               // guarded by mu
+	spans    [2]*readGeneration // guarded by mu; the younger first; nil: empty
 }
 
-// Bounds of a generation.
-const (
-	maxPointReads = 32 << 10
-	maxSpanBounds = 8 << 10
-)
+// maxSpanBounds bounds a generation.
+const maxSpanBounds = 8 << 10
 
-// read is the latest read of something. id is zero where several transactions
-// read at that timestamp.
+// reader is the shortID of a transaction; zero for none, or several.
+type reader uint64
+
+// read is the latest read of something.
 type read struct {
 	at hlc.Timestamp
-	id kvpb.TxnID
+	by reader
 }
 
 // later returns the later of two reads.
@@ -45,17 +45,15 @@ func (r read) later(s read) read {
 	case 1:
 		return r
 	}
-	if r.id != s.id {
-		r.id = kvpb.TxnID{}
+	if r.by != s.by {
+		r.by = 0
 	}
 	return r
 }
 
-// readGeneration holds point reads by the hashes of their keys (keys with one hash count as
-// read together, which is safe; the collector has nothing to follow), and span reads as the bounds of
-// adjoining intervals: a bound's read holds from its key to the next bound's.
+// readGeneration holds reads of spans as the bounds of adjoining intervals: a bound's read holds
+// from its key to the next bound's.
 type readGeneration struct {
-	points map[uint64]read
 	bounds btree.Map[string, read]
 	latest read
 }
@@ -63,7 +61,7 @@ type readGeneration struct {
 // raise makes everything count as read at ts.
 func (c *timestampCache) raise(ts hlc.Timestamp) {
 	c.mu.Lock()
-	c.lowWater = c.lowWater.later(read{at: ts})
+	c.lowWater, c.latest = c.lowWater.later(read{at: ts}), c.latest.Max(ts)
 	c.mu.Unlock()
 }
 
@@ -71,10 +69,9 @@ func (c *timestampCache) raise(ts hlc.Timestamp) {
 func (c *timestampCache) trim(ts hlc.Timestamp) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, g := range []*readGeneration{&c.old, &c.young} {
-		if g.latest.at.Less(ts) {
-			c.lowWater = c.lowWater.later(g.latest)
-			*g = readGeneration{}
+	for i, g := range c.spans {
+		if g != nil && g.latest.at.Less(ts) {
+			c.lowWater, c.spans[i] = c.lowWater.later(g.latest), nil
 		}
 	}
 }
@@ -83,44 +80,37 @@ func (c *timestampCache) trim(ts hlc.Timestamp) {
 func (c *timestampCache) handOn() hlc.Timestamp {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.lowWater.later(c.young.latest).later(c.old.latest).at
+	return c.latest
 }
 
 // rotateLocked makes room.
 func (c *timestampCache) rotateLocked() {
-	c.lowWater = c.lowWater.later(c.old.latest)
-	clear(c.old.points)
-	c.old, c.young = c.young, readGeneration{points: c.old.points}
+	if old := c.spans[1]; old != nil {
+		c.lowWater = c.lowWater.later(old.latest)
+	}
+	c.spans[0], c.spans[1] = nil, c.spans[0]
 }
 
 // add notes a read of span at ts by a transaction, a zero id for none.
 func (c *timestampCache) add(span kvpb.Span, ts hlc.Timestamp, id kvpb.TxnID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	r := read{ts, id}
+	r := read{ts, reader(shortID(id))}
 	if c.lowWater.later(r) == c.lowWater {
 		return
 	}
-	g := &c.young
-	if len(g.points) >= maxPointReads || g.bounds.Len() >= maxSpanBounds {
+	c.latest = c.latest.Max(ts)
+	if len(span.EndKey) == 0 {
+		c.points.add(span.Key, r)
+		return
+	}
+	if young := c.spans[0]; young != nil && young.bounds.Len() >= maxSpanBounds {
 		c.rotateLocked()
 	}
-	g.latest = g.latest.later(r)
-	if len(span.EndKey) == 0 {
-		g.addPoint(span.Key, r)
-	} else {
-		g.addSpan(string(span.Key), string(span.EndKey), r)
+	if c.spans[0] == nil {
+		c.spans[0] = &readGeneration{}
 	}
-}
-
-var keySeed = maphash.MakeSeed()
-
-func (g *readGeneration) addPoint(key []byte, r read) {
-	if g.points == nil {
-		g.points = map[uint64]read{}
-	}
-	hash := maphash.Bytes(keySeed, key)
-	g.points[hash] = g.points[hash].later(r)
+	c.spans[0].add(string(span.Key), string(span.EndKey), r)
 }
 
 // boundAt returns what holds at key: the last bound at or before it.
@@ -132,7 +122,8 @@ func (g *readGeneration) boundAt(key string) (r read) {
 	return r
 }
 
-func (g *readGeneration) addSpan(start, end string, r read) {
+func (g *readGeneration) add(start, end string, r read) {
+	g.latest = g.latest.later(r)
 	if _, ok := g.bounds.Get(end); !ok {
 		g.bounds.Set(end, g.boundAt(end))
 	}
@@ -164,26 +155,26 @@ func (g *readGeneration) addSpan(start, end string, r read) {
 	}
 }
 
-// pointRead returns the latest read of key.
-func (g *readGeneration) pointRead(key []byte) (r read) {
-	r = g.points[maphash.Bytes(keySeed, key)]
-	if g.bounds.Len() > 0 {
-		r = r.later(g.boundAt(string(key)))
-	}
-	return r
-}
-
 // floor returns the timestamp that a write of key must be at or above, as far
 // as reads go. A transaction may write at the timestamp of its own read.
 func (c *timestampCache) floor(key []byte, id kvpb.TxnID) hlc.Timestamp {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	r := c.lowWater.later(c.young.pointRead(key)).later(c.old.pointRead(key))
+	r := c.points.latest(key)
+	if c.latest.Less(r.at) {
+		r = read{at: c.latest} // what the store has forgotten was another range's
+	}
+	r = r.later(c.lowWater)
+	for _, g := range c.spans {
+		if g != nil {
+			r = r.later(g.boundAt(string(key)))
+		}
+	}
 	return r.floor(id)
 }
 
 func (r read) floor(id kvpb.TxnID) hlc.Timestamp {
-	if r.at.IsEmpty() || !id.IsZero() && r.id == id {
+	if r.at.IsEmpty() || r.by != 0 && r.by == reader(shortID(id)) {
 		return r.at
 	}
 	return r.at.Next()
