@@ -39,6 +39,7 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 	defer batch.Close()
 	defer r.release() // where a merge fails half-way
 	var results []finished
+	onlyWrites := true
 	var special *Command
 	var change *raftpb.ConfChangeV2
 	before, beforeTerm, beforeFrozen := r.applied.lease, r.applied.term, r.applied.frozen
@@ -65,6 +66,7 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 		}
 		n++
 		r.applied.index, r.applied.term = e.GetIndex(), e.GetTerm()
+		onlyWrites = onlyWrites && c != nil && c.onlyWrites()
 		if c == nil {
 			if change != nil {
 				special = &Command{} // raft's own leaving of a joint configuration
@@ -93,7 +95,7 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 			return 0, err
 		}
 	}
-	if err := setReplica(batch, r.id, kindApplied, r.applied.append(nil)); err != nil {
+	if err := r.recordApplied(batch, n, onlyWrites); err != nil {
 		return 0, err
 	}
 	r.store.Engines.NoteWritten(batch.Len())
@@ -124,9 +126,7 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 	if len(results) > 0 || outdated {
 		r.mu.Lock()
 		for _, f := range results {
-			if p := r.proposals[f.id]; p != nil {
-				r.endProposalLocked(f.id, p, f.err)
-			}
+			r.endProposalLocked(f.id, f.err)
 		}
 		if outdated {
 			r.rejectOutdatedLocked()
@@ -134,6 +134,29 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 		r.mu.Unlock()
 	}
 	return n, nil
+}
+
+// Bounds of what a sole replica applies without telling State how far it has come.
+const (
+	maxUnrecordedEntries = 16
+	maxUnrecordedBytes   = 64 << 10
+)
+
+// recordApplied adds the applied state to a batch that has the effects of so many entries.
+//
+// That is a second search in the memtable, at a place that each range has for itself, and a sole
+// replica mostly does without. It applies some entries again then when the store opens, over what
+// they and later ones have written. They only set and delete, so that it comes to the same in the
+// end; before that the replica has no lease, nothing is closed (Closed), and nobody is there to be
+// sent a snapshot.
+func (r *Replica) recordApplied(batch *pebble.Batch, entries int, onlyWrites bool) error {
+	entries, bytes := entries+int(r.unrecorded.entries), batch.Len()+int(r.unrecorded.bytes)
+	if r.sole && onlyWrites && entries < maxUnrecordedEntries && bytes < maxUnrecordedBytes {
+		r.unrecorded.entries, r.unrecorded.bytes = int32(entries), int32(bytes)
+		return nil
+	}
+	r.unrecorded.entries, r.unrecorded.bytes = 0, 0
+	return setReplica(batch, r.id, kindApplied, r.applied.append(nil))
 }
 
 func decodeConfChange(e *raftpb.Entry) (*raftpb.ConfChangeV2, error) {
@@ -309,7 +332,7 @@ func (r *Replica) makeRight(s *SplitTrigger) (*Replica, error) {
 		r.store.Observer.Split(r, right)
 		return right, nil
 	}
-	if r.node == nil { // the store is being opened
+	if r.node == nil && !r.sole { // the store is being opened
 		right, err := readReplica(r.store, s.Right.Range)
 		if err == nil {
 			r.store.add(right)

@@ -326,13 +326,12 @@ func (r *Replica) handOver(ctx context.Context) error {
 // one that comes before one that stays, and the one with most of the log.
 func (r *Replica) successor() (kvpb.StoreID, error) {
 	r.mu.Lock()
-	progress := r.node.Status().Progress
-	r.mu.Unlock()
+	defer r.mu.Unlock()
 	support := r.store.support.view.Load()
 	var best kvpb.ReplicaDescriptor
 	var bestMatch uint64
 	for _, m := range r.Descriptor().Replicas {
-		p, ok := progress[uint64(m.Replica)]
+		p, ok := r.progressLocked(m.Replica)
 		// Raft forgets who was active at each election timeout; whoever asks then, turn
 		// after turn, must not find nobody.
 		heard := p.RecentActive || support.Given(m.Store) != 0
@@ -460,6 +459,11 @@ func (r *Replica) changeJointly(ctx context.Context, next *kvpb.RangeDescriptor,
 
 func (r *Replica) proposeChange(ctx context.Context, next *kvpb.RangeDescriptor, change *raftpb.ConfChangeV2) error {
 	next.Generation++
+	release, err := r.wantNode(ctx)
+	defer release()
+	if err != nil {
+		return err
+	}
 	if err := r.awaitChangeable(ctx); err != nil {
 		return err
 	}
@@ -476,7 +480,7 @@ func (r *Replica) proposeChange(ctx context.Context, next *kvpb.RangeDescriptor,
 func (r *Replica) isCaughtUp(id kvpb.ReplicaID, index uint64) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	progress, ok := r.node.Status().Progress[uint64(id)]
+	progress, ok := r.progressLocked(id)
 	return ok && progress.Match > 0 && progress.Match >= index
 }
 

@@ -230,6 +230,9 @@ func (r *Replica) restLocked() bool {
 // intents that the range will ever have there (package closing).
 func (r *Replica) Closed() hlc.Timestamp {
 	v, c := r.view.Load(), r.store.atRest
+	if v.index < r.replayTo && r.isAlone() {
+		return hlc.Timestamp{} // State may be ahead, see recordApplied
+	}
 	if r.holds(&v.lease) {
 		return v.closed.Max(r.closedAtRest())
 	}

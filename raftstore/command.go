@@ -72,6 +72,11 @@ func (c *Command) reshapes() bool { return c.Split != nil || c.Merge != nil || c
 // those of the next: it reshapes, or looks at State there.
 func (c *Command) stands() bool { return c.reshapes() || c.Check != 0 }
 
+// onlyWrites reports whether the command has a batch at most.
+func (c *Command) onlyWrites() bool {
+	return !c.stands() && c.lease == nil && c.change == nil && c.Freeze == nil && c.Thaw == 0 && c.Table == nil
+}
+
 var errMalformed = errors.New("raftstore: malformed record")
 
 const commandVersion = 1

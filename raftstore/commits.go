@@ -3,9 +3,10 @@ package raftstore
 import (
 	"slices"
 
-	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
+
+	"github.com/cairndb/cairn/kv/kvpb"
 )
 
 // heldCommits are a leader's messages that only say how far the log is committed. Raft
@@ -30,10 +31,8 @@ func (r *Replica) holdLocked(m *raftpb.Message) bool {
 		return false
 	}
 	// To a follower that does not replicate it is a question.
-	replicates := false
-	r.node.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
-		replicates = replicates || id == m.GetTo() && p.State == tracker.StateReplicate
-	})
+	progress, _ := r.progressLocked(kvpb.ReplicaID(m.GetTo()))
+	replicates := progress.State == tracker.StateReplicate
 	if replicates {
 		c.messages = append(c.messages, m)
 	}

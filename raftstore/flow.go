@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
-	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/tracker"
 
 	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/raftstore/engine"
 )
@@ -86,14 +86,6 @@ func (r *Replica) waitForRoom(ctx context.Context) error {
 // many undecided ones. One alone may be larger than the bound.
 func (s *Store) tooMuchInFlight() bool { return s.inFlight.Load() > s.Engines.Memory.InFlight }
 
-// endProposalLocked tells a proposal's fate.
-func (r *Replica) endProposalLocked(id uint64, p *Proposal, err error) {
-	p.err = err
-	close(p.done)
-	delete(r.proposals, id)
-	r.store.inFlight.Add(-p.sizeBytes)
-}
-
 // watchFollowersLocked is called each tick at the leader of a log that is not
 // small. It says up to where followers need the log no more, and notes whether
 // proposals must wait for them.
@@ -101,16 +93,16 @@ func (r *Replica) watchFollowersLocked() (needed uint64) {
 	last := r.log.last
 	needed = last
 	slowest := last
-	seen := make([]uint64, 0, 8)
-	r.node.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
+	seen := make([]kvpb.ReplicaID, 0, 8)
+	r.eachProgressLocked(func(id kvpb.ReplicaID, p tracker.Progress) {
 		w := r.followers[id]
-		if id == uint64(r.replicaID) || w == nil && !p.RecentActive {
+		if id == r.replicaID || w == nil && !p.RecentActive {
 			return
 		}
 		if w == nil {
 			w = &followerWatch{match: p.Match}
 			if r.followers == nil {
-				r.followers = map[uint64]*followerWatch{}
+				r.followers = map[kvpb.ReplicaID]*followerWatch{}
 			}
 			r.followers[id] = w
 		}

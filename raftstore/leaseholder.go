@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
 
@@ -186,7 +185,7 @@ func (r *Replica) awaitSupport(ctx context.Context) error {
 func (r *Replica) askForPledges() {
 	r.mu.Lock()
 	r.wakeLocked()
-	if r.leads() && !r.removed {
+	if r.leads() && !r.removed && !r.sole {
 		r.node.ReadIndex(binary.BigEndian.AppendUint64(nil, r.store.nextID.Add(1)))
 	}
 	r.mu.Unlock()
@@ -327,13 +326,8 @@ func (r *Replica) awaitSuccessor(ctx context.Context, m *kvpb.ReplicaDescriptor)
 func (r *Replica) takesOver(m *kvpb.ReplicaDescriptor) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	current := false
-	if r.leads() {
-		r.node.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
-			current = current || id == uint64(m.Replica) && p.State == tracker.StateReplicate
-		})
-	}
-	return current && !r.store.Silent(m.Store)
+	progress, _ := r.progressLocked(m.Replica)
+	return progress.State == tracker.StateReplicate && !r.store.Silent(m.Store)
 }
 
 // Silent reports whether a store that this one shares ranges with can't lead: it is
@@ -348,7 +342,7 @@ func (s *Store) Silent(id kvpb.StoreID) bool {
 func (r *Replica) transferLeadership(to kvpb.ReplicaID) {
 	r.mu.Lock()
 	r.wakeLocked()
-	if r.leads() {
+	if r.leads() && !r.sole {
 		r.stir()
 		r.leadership.End()
 		r.relyLocked()

@@ -59,8 +59,8 @@ type raftLog struct {
 	last, lastTerm                uint64
 	cache                         []*raftpb.Entry // the newest entries, without gaps, up to last
 	cachedBytes                   int
-	// caches counts what all caches have; owner is the replica, for it. usedAt is
-	// when the cache last grew, by its clock.
+	// caches counts what all caches have, nil while the replica is sole; owner is the
+	// replica, for it. usedAt is when the cache last grew, by its clock.
 	caches *entryCaches
 	owner  *Replica
 	usedAt int64
@@ -337,14 +337,14 @@ func (l *raftLog) appended(entries []*raftpb.Entry) {
 	}
 	wasEmpty := len(l.cache) == 0
 	l.cache = append(l.cache, entries...)
-	grown := 0
+	grown, before := 0, l.appendedBytes
 	for _, e := range entries {
 		grown += len(e.Data) + entryOverhead
 		l.bytes += int64(len(e.Data)) + 32
 		l.appendedBytes += int64(len(e.Data)) + 32
 	}
 	l.last, l.lastTerm = entries[len(entries)-1].GetIndex(), entries[len(entries)-1].GetTerm()
-	if len(l.marks) == 0 || l.appendedBytes-l.marks[len(l.marks)-1].bytes > markBytes {
+	if l.appendedBytes/markBytes != before/markBytes {
 		l.marks = append(l.marks, logMark{index: l.last, bytes: l.appendedBytes})
 	}
 	l.cachedBytes += grown
@@ -393,6 +393,19 @@ func (l *raftLog) dropCache() {
 	l.cache = nil
 }
 
+// uncache is dropCache for the entries up to an index.
+func (l *raftLog) uncache(index uint64) {
+	drop := 0
+	for drop < len(l.cache) && l.cache[drop].GetIndex() <= index {
+		drop++
+	}
+	l.shrinkCache(0, drop)
+	clear(l.cache[:drop])
+	if l.cache = l.cache[drop:]; len(l.cache) == 0 {
+		l.cache = nil
+	}
+}
+
 // bytesBehind estimates how many bytes of the log come after index.
 func (l *raftLog) bytesBehind(index uint64) int64 {
 	at, _ := slices.BinarySearchFunc(l.marks, index, func(m logMark, index uint64) int { return cmp.Compare(m.index, index) })
@@ -412,13 +425,7 @@ func (l *raftLog) truncate(index, term uint64) {
 	total := float64(l.last - l.truncatedIndex)
 	l.bytes = int64(float64(l.bytes) * float64(l.last-index) / total)
 	l.truncatedIndex, l.truncatedTerm = index, term
-	drop := 0
-	for drop < len(l.cache) && l.cache[drop].GetIndex() <= index {
-		drop++
-	}
-	l.shrinkCache(0, drop)
-	clear(l.cache[:drop])
-	l.cache = l.cache[drop:]
+	l.uncache(index)
 	below, _ := slices.BinarySearchFunc(l.marks, index, func(m logMark, index uint64) int { return cmp.Compare(m.index, index) })
 	l.marks = slices.Delete(l.marks, 0, below)
 }

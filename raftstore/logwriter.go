@@ -17,7 +17,8 @@ import (
 // once everything before it is there.
 type appendRequest struct {
 	replica      *Replica
-	message      *raftpb.Message // MsgStorageAppend; nil: only the hard state
+	message      *raftpb.Message // MsgStorageAppend; nil: nothing is to be answered
+	entries      []*raftpb.Entry
 	previousLast uint64
 	hardState    *raftpb.HardState // nil: it need not be written
 	barrier      chan struct{}
@@ -27,7 +28,7 @@ type appendRequest struct {
 // that came before is written.
 func (a *appendRequest) isEmpty() bool {
 	m := a.message
-	return len(m.GetEntries()) == 0 && a.hardState == nil && raft.IsEmptySnap(m.GetSnapshot()) && len(m.GetResponses()) == 0
+	return len(a.entries) == 0 && a.hardState == nil && raft.IsEmptySnap(m.GetSnapshot()) && len(m.GetResponses()) == 0
 }
 
 // hardState is what Raft wants to be durable besides entries. A term and a vote are
@@ -136,7 +137,7 @@ func (w *logWriter) run() {
 				close(a.barrier)
 				continue
 			}
-			a.replica.persisted(a.message)
+			a.replica.persisted(a.entries, a.message.GetResponses())
 		}
 		w.store.entries.trim(w.store.Engines.Memory.Entries)
 		clear(requests)
@@ -146,6 +147,9 @@ func (w *logWriter) run() {
 
 // write makes durable what the requests want written.
 func (w *logWriter) write(requests []appendRequest) error {
+	if rule.Broken(rule.TogetherIsOneWrite) && len(requests) > 1 {
+		return errors.Join(w.write(requests[:1]), w.write(requests[1:]))
+	}
 	batch := w.store.Engines.Log.NewBatch()
 	defer batch.Close()
 	for _, a := range requests {
@@ -156,7 +160,7 @@ func (w *logWriter) write(requests []appendRequest) error {
 		if state != nil && rule.Broken(rule.VotesPersist) {
 			state = &raftpb.HardState{Term: state.Term, Commit: state.Commit}
 		}
-		if err := writeLog(batch, a.replica.id, a.message.GetEntries(), state, a.previousLast); err != nil {
+		if err := writeLog(batch, a.replica.id, a.entries, state, a.previousLast); err != nil {
 			return err
 		}
 	}

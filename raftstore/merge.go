@@ -167,9 +167,11 @@ func (r *Replica) HaveAll(index uint64) bool {
 	if r.removed || r.leader != r.replicaID {
 		return false
 	}
-	progress := r.node.Status().Progress
+	if r.sole {
+		return r.log.last >= index
+	}
 	for _, m := range d.Replicas {
-		if p, ok := progress[uint64(m.Replica)]; !ok || p.Match < index {
+		if p, ok := r.progressLocked(m.Replica); !ok || p.Match < index {
 			return false
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
 
@@ -106,14 +105,14 @@ func (r *Replica) tick() (awake, electing bool) {
 	leads, leaderless := r.leads(), r.leaderless
 	long := r.log.bytes > truncateBytes || r.backlogged.Load()
 	watched := long || r.log.bytes > watchBytes
-	if leaderless > unheardTicks && len(r.proposals) > 0 {
+	if leaderless > unheardTicks && !r.proposals.empty() {
 		r.giveUpLocked()
 	}
 	r.commits.due = len(r.commits.messages) > 0
-	idle, ready := r.isIdleLocked(), r.commits.due || r.node.HasReady()
+	idle, ready := r.isIdleLocked(), r.commits.due || r.hasReadyLocked()
 	if !ready && idle && r.restLocked() && !long && r.maySleepLocked() {
 		r.awake = false
-		r.inbox, r.proposals = nil, nil // both are empty; very many replicas sleep
+		r.inbox = nil // it is empty; very many replicas sleep
 		r.mu.Unlock()
 		return false, false
 	}
@@ -141,6 +140,9 @@ func (r *Replica) tickRaftLocked() {
 		r.leaderless = 0
 	} else {
 		r.leaderless++
+	}
+	if r.sole {
+		return
 	}
 	if r.leads() {
 		r.node.Tick()
@@ -179,7 +181,7 @@ func (r *Replica) tickRaftLocked() {
 // campaignLocked stands for election, unless the store's earlier life or a
 // pledge forbids it.
 func (r *Replica) campaignLocked() {
-	if r.pledgeHoldsLocked() || r.store.isQuiet() && !r.isAlone() {
+	if r.sole || r.pledgeHoldsLocked() || r.store.isQuiet() && !r.isAlone() {
 		return
 	}
 	// An error says that it campaigns or leads already.
@@ -201,7 +203,7 @@ func (s *Store) isQuiet() bool {
 // isIdleLocked reports whether the replica has had nothing to do for a while. It is
 // called once a tick.
 func (r *Replica) isIdleLocked() bool {
-	if len(r.proposals) > 0 || len(r.inbox) > 0 || r.leaseFor != nil || len(r.pins) > 0 ||
+	if !r.proposals.empty() || len(r.inbox) > 0 || r.leaseFor != nil || len(r.pins) > 0 ||
 		r.written != r.log.last || r.view.Load().index != r.log.last {
 		r.quiet = 0
 		return false
@@ -235,8 +237,8 @@ func (r *Replica) leaderMaySleepLocked() bool {
 		return false
 	}
 	incomplete, caughtUp := false, true
-	r.node.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
-		m, ok := replicaByID(d, kvpb.ReplicaID(id))
+	r.eachProgressLocked(func(id kvpb.ReplicaID, p tracker.Progress) {
+		m, ok := replicaByID(d, id)
 		switch {
 		case !ok:
 			caughtUp = false

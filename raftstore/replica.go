@@ -1,7 +1,6 @@
 package raftstore
 
 import (
-	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -18,6 +17,7 @@ import (
 	"github.com/cairndb/cairn/raftstore/liveness"
 	"github.com/cairndb/cairn/raftstore/prefetch"
 	"github.com/cairndb/cairn/txn/hlc"
+	"go.etcd.io/raft/v3/tracker"
 )
 
 // Replica is this store's copy of a range. It is safe for concurrent use.
@@ -38,7 +38,7 @@ type Replica struct {
 	indexed string      // guarded by Store.mu; its key in Store.byStart
 
 	// driving is held by the worker that drives the replica. What only it
-	// touches: applied, replayed, pendingSnapshots.
+	// touches: applied, unrecorded, replayed, pendingSnapshots.
 	driving engine.Mutex
 	// turn has a token where one of those who wait for a proposal shall drive, which
 	// are waiting. It is made for the first proposal.
@@ -48,6 +48,8 @@ type Replica struct {
 	// whoever held it; see endDriving.
 	wanted  atomic.Bool
 	applied appliedState
+	// unrecorded is what was applied since State was last told how far.
+	unrecorded struct{ entries, bytes int32 }
 	// replayed is the last lease of ours that was applied from an entry of an
 	// earlier life: those up to replayTo, and those that ofEarlierLife tells. State
 	// may have lost it in a crash, yet it was in use.
@@ -62,24 +64,27 @@ type Replica struct {
 	passedOn atomic.Pointer[passedOn] // with the present lease; nil: nothing, or it was taken
 
 	mu        sync.Mutex
-	node      *raft.RawNode        // guarded by mu
-	log       *raftLog             // guarded by mu
-	inbox     []Message            // guarded by mu
-	written   uint64               // guarded by mu; last index handed to the log writer
-	hardState hardState            // guarded by mu
-	commits   heldCommits          // guarded by mu
-	leader    kvpb.ReplicaID       // guarded by mu; 0: unknown
-	proposals map[uint64]*Proposal // guarded by mu; by command id; nil: none
+	node      *raft.RawNode  // guarded by mu; nil while the store is opened, and while it is sole
+	log       *raftLog       // its content is guarded by mu
+	inbox     []Message      // guarded by mu
+	written   uint64         // guarded by mu; last index handed to the log writer
+	hardState hardState      // guarded by mu
+	commits   heldCommits    // guarded by mu
+	leader    kvpb.ReplicaID // guarded by mu; 0: unknown
+	proposals proposalList   // guarded by mu
+	// sole: see sole.go. It is changed under both driving and mu.
+	sole       bool
+	nodeWanted int32 // guarded by mu; see wantNode
 	// pins are the positions of snapshots that are being sent: the log behind them is
 	// kept for those who get them.
 	pins []uint64 // guarded by mu
 	// introductions are of learners that have not caught up yet.
 	introductions map[kvpb.ReplicaID]*introduction // guarded by mu
 	// followers are watched while the log is not small; see watchFollowersLocked.
-	followers map[uint64]*followerWatch // guarded by mu
-	check     *consistencyCheck         // guarded by mu; the one under way
-	leaseFor  *leaseAttempt             // guarded by mu; the request in flight
-	removed   bool                      // guarded by mu
+	followers map[kvpb.ReplicaID]*followerWatch // guarded by mu
+	check     *consistencyCheck                 // guarded by mu; the one under way
+	leaseFor  *leaseAttempt                     // guarded by mu; the request in flight
+	removed   bool                              // guarded by mu
 	// replacing: a snapshot takes the place of what State has of the range, or a split has been
 	// published and its descriptor not yet.
 	replacing bool // guarded by mu
@@ -139,69 +144,6 @@ type view struct {
 	// revoked is Replica.revoked.
 	revoked int64
 }
-
-// Proposal is a command on its way.
-type Proposal struct {
-	replica *Replica
-	done    chan struct{}
-	err     error // valid once done is closed
-	// term and lease are those that it was proposed under: once an entry of a
-	// later term is applied, or a later lease is in force, it takes effect no
-	// more.
-	term  uint64
-	lease int64
-	// sizeBytes is what it takes of the store's room for proposals.
-	sizeBytes int64
-	id        uint64 // the command's
-	// onlyWrites: the command has a batch at most.
-	onlyWrites bool
-}
-
-// Decided reports whether Wait would return at once: the command's fate is
-// known.
-func (p *Proposal) Decided() bool {
-	select {
-	case <-p.done:
-		return true
-	default:
-		return false
-	}
-}
-
-// Wait returns when the command was applied here, or is known not to be. It
-// returns nil, *RejectedError (not applied, and never will be), or
-// *kvpb.AmbiguousResultError where the replica will not learn it: it was
-// removed, the store stopped, or a snapshot took the place of the log. When ctx
-// ends first the outcome is ambiguous too, and may still be waited for.
-//
-// Whoever waits drives the replica when there is something to do: no worker has to be
-// woken that would wake him in turn.
-func (p *Proposal) Wait(ctx context.Context) error {
-	if p.Decided() {
-		return p.err
-	}
-	r := p.replica
-	defer r.store.failOnPanic()
-	r.waiting.Add(1)
-	defer r.stopWaiting()
-	for {
-		select {
-		case <-p.done:
-			return p.err
-		case <-r.turn:
-			r.tryDrive()
-		case <-ctx.Done():
-			return &kvpb.AmbiguousResultError{Cause: "the wait for replication ended: " + ctx.Err().Error()}
-		}
-	}
-}
-
-// RejectedError: the command was not applied because the lease that it was
-// evaluated under is not the current one any more, or the replica does not
-// lead its group. It may be evaluated again by the leaseholder.
-type RejectedError struct{ Cause string }
-
-func (e *RejectedError) Error() string { return "rejected: " + e.Cause }
 
 // loadReplica makes a replica of what State and Log have of it.
 func loadReplica(s *Store, id kvpb.RangeID) (*Replica, error) {
@@ -375,8 +317,13 @@ func (r *Replica) describe(d *kvpb.RangeDescriptor) {
 	r.descriptor.Store(packed)
 }
 
-// Prefetch asks for the memory that tells of the range's bounds and lease.
-func (r *Replica) Prefetch() {
+// Prefetch asks for the memory that tells of the range's bounds and lease, and for that which a
+// proposal needs if one may follow.
+func (r *Replica) Prefetch(proposal bool) {
+	if proposal {
+		prefetch.Object(r)
+		prefetch.Object(r.log)
+	}
 	prefetch.Object(r.view.Load())
 	prefetch.Object(r.descriptor.Load())
 }
@@ -417,87 +364,6 @@ func (r *Replica) Leader() (leader kvpb.ReplicaDescriptor, mine bool) {
 	return kvpb.ReplicaDescriptor{}, false
 }
 
-// Propose sends a command through the log. LeaseSequence must be that of the
-// lease under which it was evaluated. It fails with *RejectedError where the
-// replica does not lead.
-//
-// It waits while too much is under way: see waitForRoom.
-func (r *Replica) Propose(ctx context.Context, c *Command) (*Proposal, error) {
-	if r.backlogged.Load() || r.store.tooMuchInFlight() {
-		if err := r.waitForRoom(ctx); err != nil {
-			return nil, err
-		}
-	}
-	return r.propose(c, nil)
-}
-
-func (r *Replica) propose(c *Command, change *raftpb.ConfChangeV2) (*Proposal, error) {
-	defer r.store.failOnPanic()
-	p, data := r.newProposal(c)
-	r.mu.Lock()
-	if r.removed || r.store.isStopped() {
-		r.mu.Unlock()
-		return nil, &RejectedError{Cause: "the replica is stopped"}
-	}
-	if change != nil && !r.mayChangeLocked() {
-		r.mu.Unlock()
-		return nil, &RejectedError{Cause: "the range's replicas do not support its leader long enough yet"}
-	}
-	if change != nil && !votesIn(c.change, r.replicaID) {
-		// Followers that have applied the change are not bound any more.
-		r.leadership.End()
-		r.relyLocked()
-	}
-	err := r.proposeLocked(p, data, change)
-	r.mu.Unlock()
-	if err != nil {
-		return nil, &RejectedError{Cause: err.Error()}
-	}
-	// The proposer drives the replica itself when nobody else does: one
-	// hand-off less.
-	r.tryDrive()
-	return p, nil
-}
-
-// newProposal names a command, and returns it as it goes into the log.
-func (r *Replica) newProposal(c *Command) (p *Proposal, data []byte) {
-	c.id, c.proposer, c.Closed = r.store.nextID.Add(1), r.replicaID, r.closeWith(c)
-	data = c.append(make([]byte, 0, len(c.Batch)+len(c.Table)+256))
-	return &Proposal{replica: r, done: make(chan struct{}), lease: c.LeaseSequence, sizeBytes: int64(len(data)), id: c.id,
-		onlyWrites: !c.stands() && c.lease == nil && c.change == nil && c.Freeze == nil && c.Thaw == 0 && c.Table == nil}, data
-}
-
-// proposeLocked gives Raft a command.
-func (r *Replica) proposeLocked(p *Proposal, data []byte, change *raftpb.ConfChangeV2) error {
-	if !r.awake && p.onlyWrites && r.leads() && r.isAlone() {
-		r.store.rouse() // for the cache of entries; the replica has nobody to keep up with
-	} else {
-		r.wakeLocked()
-	}
-	if r.proposals == nil {
-		r.proposals = map[uint64]*Proposal{}
-	}
-	if r.turn == nil {
-		r.turn = make(chan struct{}, 1)
-	}
-	r.stir()
-	r.proposals[p.id] = p
-	p.term = r.term
-	var err error
-	if change != nil {
-		change.Context = data
-		err = r.node.ProposeConfChange(change)
-	} else {
-		err = r.node.Propose(data)
-	}
-	if err != nil {
-		delete(r.proposals, p.id)
-	} else {
-		r.store.inFlight.Add(p.sizeBytes)
-	}
-	return err
-}
-
 // receive takes in a message of another replica.
 func (r *Replica) receive(m Message) {
 	r.mu.Lock()
@@ -513,21 +379,21 @@ func (r *Replica) receive(m Message) {
 
 // persisted is called by the log writer when what raft wanted written is
 // durable: its answers may go out.
-func (r *Replica) persisted(m *raftpb.Message) {
+func (r *Replica) persisted(entries []*raftpb.Entry, answers []*raftpb.Message) {
 	var out []Message
 	r.mu.Lock()
-	r.log.appended(m.GetEntries())
+	r.log.appended(entries)
 	if r.log.bytes > watchBytes {
 		r.wakeLocked()
 	}
-	for _, answer := range m.GetResponses() {
+	for _, answer := range answers {
 		if answer.GetTo() == uint64(r.replicaID) {
 			r.step(answer)
 		} else {
 			out = r.appendOutgoingLocked(out, answer)
 		}
 	}
-	ready := r.node.HasReady()
+	ready := r.hasReadyLocked()
 	r.mu.Unlock()
 	r.send(out)
 	if ready {
@@ -535,9 +401,38 @@ func (r *Replica) persisted(m *raftpb.Message) {
 	}
 }
 
+// hasReadyLocked reports whether there is something to write, to send or to apply.
+func (r *Replica) hasReadyLocked() bool {
+	if r.sole {
+		return r.view.Load().index < r.log.last
+	}
+	return r.node.HasReady()
+}
+
+// eachProgressLocked calls visit with what a leader knows of each replica's log; a sole one
+// knows nothing.
+func (r *Replica) eachProgressLocked(visit func(kvpb.ReplicaID, tracker.Progress)) {
+	if !r.sole && r.leads() {
+		r.node.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) { visit(kvpb.ReplicaID(id), p) })
+	}
+}
+
+// progressLocked is eachProgressLocked for one replica.
+func (r *Replica) progressLocked(of kvpb.ReplicaID) (progress tracker.Progress, known bool) {
+	r.eachProgressLocked(func(id kvpb.ReplicaID, p tracker.Progress) {
+		if id == of {
+			progress, known = p, true
+		}
+	})
+	return progress, known
+}
+
 // step gives raft a message; mu is held. Errors are about messages that raft
 // has no use for.
 func (r *Replica) step(m *raftpb.Message) {
+	if r.sole {
+		return
+	}
 	if err := r.node.Step(m); err != nil && !errors.Is(err, raft.ErrProposalDropped) && !errors.Is(err, raft.ErrStepPeerNotFound) {
 		r.store.Logger.Debug("raft message not taken", "range", r.id, "type", m.GetType(), "error", err)
 	}
@@ -599,7 +494,9 @@ func (r *Replica) send(messages []Message) {
 		m.From, m.Clock = self, now
 		if !r.store.Transport.Send(m.To.Store, messages[i:i+1:i+1]) {
 			r.mu.Lock()
-			r.node.ReportUnreachable(m.Raft.GetTo())
+			if !r.sole {
+				r.node.ReportUnreachable(m.Raft.GetTo())
+			}
 			r.mu.Unlock()
 		}
 	}
@@ -686,11 +583,6 @@ func (r *Replica) stopWaiting() {
 
 // driveOnce handles one Ready; driving is held. It reports whether there is more to do.
 func (r *Replica) driveOnce() bool {
-	return r.driveInto(func(a appendRequest) { r.store.log.enqueue(a) })
-}
-
-// driveInto is driveOnce that leaves it to write to pass on what is for the log's writer.
-func (r *Replica) driveInto(write func(appendRequest)) bool {
 	r.wanted.Store(false)
 	if r.store.isStopped() {
 		return false
@@ -698,10 +590,23 @@ func (r *Replica) driveInto(write func(appendRequest)) bool {
 	// Raft decides now about the snapshots that are here: what it takes is
 	// installed below.
 	defer r.dropSnapshots()
+	drive := r.driveNode
+	if r.sole {
+		drive = r.driveSole
+	}
+	more, err := drive()
+	if err != nil {
+		r.store.fail(fmt.Errorf("range %d: %w", r.id, err))
+	}
+	return more
+}
+
+// driveNode is driveOnce for a replica that is not sole.
+func (r *Replica) driveNode() (more bool, err error) {
 	r.mu.Lock()
 	if r.removed {
 		r.mu.Unlock()
-		return false
+		return false, nil
 	}
 	for i := range r.inbox {
 		if m := &r.inbox[i]; r.takeInLocked(m) {
@@ -712,9 +617,10 @@ func (r *Replica) driveInto(write func(appendRequest)) bool {
 	r.inbox = r.inbox[:0]
 	out := r.releaseLocked()
 	if !r.node.HasReady() {
+		r.becomeSoleLocked()
 		r.mu.Unlock()
 		r.send(out)
-		return false
+		return false, nil
 	}
 	ready := r.node.Ready()
 	if !raft.IsEmptyHardState(ready.HardState) {
@@ -734,7 +640,7 @@ func (r *Replica) driveInto(write func(appendRequest)) bool {
 	for _, m := range ready.Messages {
 		switch m.GetTo() {
 		case raft.LocalAppendThread:
-			a := appendRequest{replica: r, message: m, previousLast: r.written, hardState: r.hardState.toWrite(m, r.isAlone())}
+			a := appendRequest{replica: r, message: m, entries: m.GetEntries(), previousLast: r.written, hardState: r.hardState.toWrite(m, r.isAlone())}
 			if n := len(m.GetEntries()); n > 0 {
 				r.written = m.GetEntries()[n-1].GetIndex()
 			}
@@ -758,17 +664,15 @@ func (r *Replica) driveInto(write func(appendRequest)) bool {
 	for _, a := range toAppend {
 		if a.message.GetSnapshot() != nil && !raft.IsEmptySnap(a.message.GetSnapshot()) {
 			if err := r.installSnapshot(a.message); err != nil {
-				r.store.fail(fmt.Errorf("range %d: taking in a snapshot: %w", r.id, err))
-				return false
+				return false, fmt.Errorf("taking in a snapshot: %w", err)
 			}
 			continue
 		}
-		write(a)
+		r.store.log.enqueue(a)
 	}
 	if toApply != nil {
 		if err := r.apply(toApply.GetEntries()); err != nil {
-			r.store.fail(fmt.Errorf("range %d: applying: %w", r.id, err))
-			return false
+			return false, fmt.Errorf("applying: %w", err)
 		}
 	}
 	r.mu.Lock()
@@ -778,28 +682,8 @@ func (r *Replica) driveInto(write func(appendRequest)) bool {
 			r.step(answer)
 		}
 	}
-	return len(r.inbox) > 0 || r.commits.due || r.node.HasReady()
-}
-
-// rejectOutdatedLocked ends the proposals that can't take effect any more: what
-// their leader appended is either applied by now or was replaced by a later
-// leader's entries, or it finds another lease in force. They are not ambiguous.
-func (r *Replica) rejectOutdatedLocked() {
-	for id, p := range r.proposals {
-		if p.term < r.applied.term || p.lease < r.applied.lease.Sequence {
-			r.endProposalLocked(id, p, &RejectedError{Cause: "the range's leader or leaseholder changed"})
-		}
+	if more = len(r.inbox) > 0 || r.commits.due || r.node.HasReady(); !more {
+		r.becomeSoleLocked()
 	}
-}
-
-func (r *Replica) failProposals(cause string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.failProposalsLocked(cause)
-}
-
-func (r *Replica) failProposalsLocked(cause string) {
-	for id, p := range r.proposals {
-		r.endProposalLocked(id, p, &kvpb.AmbiguousResultError{Cause: cause})
-	}
+	return more, nil
 }

@@ -184,7 +184,9 @@ func (r *Replica) sendRaftSnapshot(to kvpb.ReplicaDescriptor, m *raftpb.Message)
 		}
 	}
 	r.mu.Lock()
-	r.node.ReportSnapshot(m.GetTo(), status)
+	if !r.sole {
+		r.node.ReportSnapshot(m.GetTo(), status)
+	}
 	r.mu.Unlock()
 	r.store.sched.enqueue(r)
 }
@@ -458,7 +460,7 @@ func (r *Replica) installSnapshot(m *raftpb.Message) error {
 		r.written = m.GetEntries()[n-1].GetIndex()
 		r.mu.Unlock()
 	}
-	r.persisted(m)
+	r.persisted(m.GetEntries(), m.GetResponses())
 	if r.applied.lease.Sequence != before.Sequence {
 		r.store.Observer.LeaseChanged(r, before, r.applied.lease)
 	}

@@ -10,13 +10,14 @@
 // A few workers drive all replicas; a replica is driven by one of them at a
 // time. Raft's writes go through the log writer asynchronously
 // (AsyncStorageWrites); committed commands are applied by the worker, into a
-// database without a write-ahead log, so that a command costs one fsync.
+// database without a write-ahead log, so that a command costs one fsync. A leader that has no
+// other replica to agree with writes its log without a RawNode (sole.go).
 //
 // # Crashes
 //
 // State comes back as of its last flush, Log with all that was synced. Each
 // replica then applies again what its log has beyond State's applied index,
-// which is written in the same batch as the commands' effects. So a log may be
+// which is written in the same batch as the commands' effects (but see recordApplied). So a log may be
 // truncated only below the applied index that is flushed. Creating,
 // receiving and removing replicas make State durable before they
 // return: by a flush, which many share (flusher), or, for a large snapshot, by

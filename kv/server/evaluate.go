@@ -442,7 +442,7 @@ func (x *execution) failed(err error) {
 // that waits for the proposal's fate.
 func (x *execution) handOver(proposal *raftstore.Proposal) {
 	s := x.server
-	rest := &execution{server: x.server, replica: x.replica, batch: x.batch, txn: x.txn, id: x.id,
+	rest := &execution{server: x.server, replica: x.replica, txn: x.txn, id: x.id,
 		readAt: x.readAt, writeAt: x.writeAt, lease: x.lease, guard: x.guard, effects: x.effects}
 	rest.writer.Laid, rest.writer.Gone, rest.writer.Strong = x.writer.Laid, x.writer.Gone, x.writer.Strong
 	x.guard, x.effects, x.writer.Laid, x.writer.Gone, x.writer.Strong = nil, effects{}, nil, nil, nil
@@ -601,7 +601,7 @@ func (x *execution) closeWriter(err error) error {
 // evaluateOnce evaluates all requests at the present timestamps.
 func (x *execution) evaluateOnce() error {
 	x.keysLeft, x.bytesLeft, x.intentsLeft = x.batch.MaxKeys, x.batch.TargetBytes, maxResolveRange
-	x.writer.Direct = x.together
+	x.writer.Direct = x.commit != nil
 	if x.shape.end != nil {
 		if err := x.prepareEnd(); err != nil {
 			return err

@@ -35,7 +35,6 @@ func (s *Server) send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRes
 	if s.ctx.Err() != nil {
 		return nil, errStopping
 	}
-	s.points.expect(b.Requests[0].Key)
 	r, err := s.find(b)
 	if err != nil {
 		return nil, err
@@ -97,12 +96,13 @@ func (s *Server) wrap(b *kvpb.BatchRequest, err error) *kvpb.Error {
 
 // find returns the replica that a batch is for, taken.
 func (s *Server) find(b *kvpb.BatchRequest) (*replica, error) {
+	s.points.expect(b.Requests[0].Key)
 	if b.Range != 0 {
 		raft, ok := s.store.Replica(b.Range)
 		if !ok {
 			return nil, s.gone(b)
 		}
-		raft.Prefetch()
+		raft.Prefetch(!isRead(b.Requests[0].Kind))
 		return s.take(raft), nil
 	}
 	if len(b.Requests[0].Key) == 0 {
@@ -149,8 +149,8 @@ type execution struct {
 	replica *replica
 	batch   *kvpb.BatchRequest
 	shape   batchShape
-	// together: the batch is a part of a commit; see CommitTogether.
-	together bool
+	// commit is what the batch is a share of; nil: it stands alone.
+	commit *commit
 
 	// txn is the transaction as it stands: the batch's own until it must change,
 	// then a copy. nil for a non-transactional batch.

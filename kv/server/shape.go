@@ -237,7 +237,7 @@ func (x *execution) declare() {
 		clear(q.Latches)
 		q.Latches = append(q.Latches[:0], concurrency.Latch{Span: kvpb.Cover(x.batch.Requests), Timestamp: x.readAt})
 	}
-	q.NoLockTable, q.AtOnce = len(q.Locks) == 0, x.together
+	q.NoLockTable, q.AtOnce = len(q.Locks) == 0, x.commit != nil
 }
 
 func (x *execution) isCoarse() bool { return x.batch.Coarse && x.batch.OnlyReads() }

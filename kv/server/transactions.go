@@ -172,6 +172,8 @@ func (x *execution) endTxn(r *kvpb.Request, a *kvpb.Response) error {
 			if _, err := x.writer.Resolve(span.Key, args); err != nil {
 				return err
 			}
+		case !here && len(span.EndKey) == 0 && x.commit.writes(span.Key):
+			continue // it becomes a version on its range
 		default:
 			rest = append(rest, span)
 			continue
