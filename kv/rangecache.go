@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"slices"
+	"sort"
 	"sync"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -39,11 +40,15 @@ func (h keyHead) less(o keyHead) bool { return h.high < o.high || h.high == o.hi
 // for concurrent use.
 //
 // With thousands of ranges a look-up costs what it reads of memory that no cache of the
-// processor has. So they lie in a sorted array, which news have to move, and not in a tree.
+// processor has. So they lie in a sorted array, which news have to move, and not in a tree;
+// and a search begins in an index that is small enough to stay in a cache.
 type rangeCache struct {
 	mu     sync.RWMutex
 	ranges []rangeEntry // guarded by mu; by their keys
+	index  []keyHead    // guarded by mu; the end of each indexStep'th range
 }
+
+const indexStep = 16
 
 type rangeEntry struct {
 	end keyHead // of descriptor.End
@@ -53,7 +58,11 @@ type rangeEntry struct {
 // afterLocked returns the place of the first range that ends after key.
 func (c *rangeCache) afterLocked(key []byte) int {
 	head := headOf(key)
-	low, high := 0, len(c.ranges)
+	step := sort.Search(len(c.index), func(i int) bool { return !c.index[i].less(head) })
+	low, high := step*indexStep, len(c.ranges)
+	if step < len(c.index) && c.index[step] != head {
+		high = low + indexStep - 1
+	}
 	for low < high {
 		middle := (low + high) / 2
 		if end := c.ranges[middle].end; head.less(end) || head == end && bytes.Compare(key, c.ranges[middle].descriptor.End) < 0 {
@@ -105,8 +114,21 @@ func (c *rangeCache) insert(info kvpb.RangeInfo) *cachedRange {
 			return nil
 		}
 	}
-	c.ranges = slices.Replace(c.ranges, from, to, rangeEntry{headOf(d.End), fresh})
+	c.replaceLocked(from, to, rangeEntry{headOf(d.End), fresh})
 	return fresh
+}
+
+// replaceLocked is slices.Replace for ranges.
+func (c *rangeCache) replaceLocked(from, to int, with ...rangeEntry) {
+	moved := len(with) != to-from
+	c.ranges = slices.Replace(c.ranges, from, to, with...)
+	if to = from + len(with); moved {
+		to = len(c.ranges)
+		c.index = slices.Grow(c.index, 1)[:to/indexStep]
+	}
+	for step := from / indexStep; step < to/indexStep; step++ {
+		c.index[step] = c.ranges[(step+1)*indexStep-1].end
+	}
 }
 
 // evict forgets what is known of a range, if it still is that.
@@ -114,7 +136,7 @@ func (c *rangeCache) evict(r *cachedRange) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if i, now := c.lookupLocked(r.descriptor.Start); now == r {
-		c.ranges = slices.Delete(c.ranges, i, i+1)
+		c.replaceLocked(i, i+1)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"unsafe"
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
@@ -317,15 +318,17 @@ func (r *Replica) describe(d *kvpb.RangeDescriptor) {
 	r.descriptor.Store(packed)
 }
 
-// Prefetch asks for the memory that tells of the range's bounds and lease, and for that which a
-// proposal needs if one may follow.
-func (r *Replica) Prefetch(proposal bool) {
-	if proposal {
-		prefetch.Object(r)
-		prefetch.Object(r.log)
-	}
-	prefetch.Object(r.view.Load())
-	prefetch.Object(r.descriptor.Load())
+// NoteHint has the first three places of a hint tell of the range's bounds and lease.
+func (r *Replica) NoteHint(h *prefetch.Hint) {
+	prefetch.Note(h, 0, r, unsafe.Offsetof(r.queued))
+	prefetch.Note(h, 1, r.view.Load(), unsafe.Sizeof(view{}))
+	prefetch.Note(h, 2, r.descriptor.Load(), unsafe.Sizeof(kvpb.PackedDescriptor{}))
+}
+
+// ExpectProposal asks for the memory that a proposal needs.
+func (r *Replica) ExpectProposal() {
+	prefetch.Object(r)
+	prefetch.Object(r.log)
 }
 
 // Range returns the range's id.

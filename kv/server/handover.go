@@ -41,24 +41,36 @@ type decision struct {
 // the store: endedTransactions.)
 type decisions struct {
 	mu     sync.Mutex
-	latest []decision    // guarded by mu
+	latest []decision    // guarded by mu; only appended to, since the parts of a split share it
 	since  hlc.Timestamp // guarded by mu; those on transactions heard of later are all in latest
 }
 
 // maxDecisions bounds those of a range. A transaction can't go on under the next lease
-// if it has no locks, and as many that were heard of later have ended before it.
+// if it has no locks, and as many that were heard of later have ended before it, or one that
+// was heard of recordAge later.
 const maxDecisions = 128
 
 func (d *decisions) add(t *kvpb.TxnMeta, how endKind) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if len(d.latest) == maxDecisions {
-		for _, dropped := range d.latest[:maxDecisions/2] {
-			d.since = d.since.Max(dropped.heard)
+	if len(d.latest) == cap(d.latest) {
+		if len(d.latest) >= maxDecisions {
+			d.dropLocked(len(d.latest) - maxDecisions/2)
 		}
-		d.latest = append(d.latest[:0], d.latest[maxDecisions/2:]...)
+		for len(d.latest) > 0 && d.latest[0].heard.Add(recordAge).Less(t.Heard()) {
+			d.dropLocked(1)
+		}
+		d.latest = append(make([]decision, 0, min(2*len(d.latest)+4, maxDecisions)), d.latest...)
 	}
 	d.latest = append(d.latest, decision{t.ID, t.Heard(), how})
+}
+
+// dropLocked forgets the first n.
+func (d *decisions) dropLocked(n int) {
+	for _, dropped := range d.latest[:n] {
+		d.since = d.since.Max(dropped.heard)
+	}
+	d.latest = d.latest[n:]
 }
 
 // restart forgets all, for a lease about whose transactions somebody else has decided up
@@ -81,10 +93,7 @@ func (d *decisions) join(other *decisions) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.latest, d.since = append(latest, d.latest...), d.since.Max(since)
-	for len(d.latest) > maxDecisions {
-		d.since = d.since.Max(d.latest[0].heard)
-		d.latest = d.latest[1:]
-	}
+	d.dropLocked(max(len(d.latest)-maxDecisions, 0))
 }
 
 // heard returns when the last transaction was heard of that there is a decision on.
@@ -96,10 +105,11 @@ func (d *decisions) heard() hlc.Timestamp {
 	return heard
 }
 
+// all returns what must not be changed.
 func (d *decisions) all() (latest []decision, since hlc.Timestamp) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return slices.Clone(d.latest), d.since
+	return slices.Clip(d.latest), d.since
 }
 
 // splitDecisions gives the right part of a split, which begins at start, what the left one

@@ -52,7 +52,6 @@ func (s *Server) present(raft *raftstore.Replica) *replica {
 	defer s.mu.RUnlock()
 	r, _ := raft.Serving.(*replica)
 	if r != nil {
-		r.prefetch()
 		r.users.Add(1)
 	}
 	return r

@@ -27,7 +27,7 @@ import (
 // nobody has used the range for a while: see present.go for what that asks of
 // whatever is kept here.
 type replica struct {
-	// What each request uses comes first; see prefetch.
+	// What each request uses comes first; see noteHint.
 	server *Server
 	raft   *raftstore.Replica
 	users  atomic.Int32 // from take to leave; raised under Server.mu, or by who uses it
@@ -89,9 +89,10 @@ func newReplica(s *Server, raft *raftstore.Replica, known *lettingGo) *replica {
 	return r
 }
 
-// prefetch asks for the memory that every request uses.
-func (r *replica) prefetch() {
-	prefetch.Bytes(r, unsafe.Offsetof(r.load)+unsafe.Offsetof(r.load.mu))
+// noteHint has a hint tell of the memory that every request uses.
+func (r *replica) noteHint(h *prefetch.Hint) {
+	r.raft.NoteHint(h)
+	prefetch.Note(h, 3, r, unsafe.Offsetof(r.load)+unsafe.Offsetof(r.load.mu))
 }
 
 // Bounds of trying again while leadership or the lease moves.

@@ -98,12 +98,17 @@ func (s *Server) wrap(b *kvpb.BatchRequest, err error) *kvpb.Error {
 func (s *Server) find(b *kvpb.BatchRequest) (*replica, error) {
 	s.points.expect(b.Requests[0].Key)
 	if b.Range != 0 {
+		hint := s.hints.Follow(uint64(b.Range))
 		raft, ok := s.store.Replica(b.Range)
 		if !ok {
 			return nil, s.gone(b)
 		}
-		raft.Prefetch(!isRead(b.Requests[0].Kind))
-		return s.take(raft), nil
+		if !isRead(b.Requests[0].Kind) {
+			raft.ExpectProposal()
+		}
+		r := s.take(raft)
+		r.noteHint(hint)
+		return r, nil
 	}
 	if len(b.Requests[0].Key) == 0 {
 		return nil, &requestError{0, malformed("a request without a key")}

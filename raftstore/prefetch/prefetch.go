@@ -13,12 +13,7 @@ import "unsafe"
 // lineBytes is the size of a line of the caches, or a part of it.
 const lineBytes = 64
 
-// Object asks for all of *p; p may be nil.
-func Object[T any](p *T) { Bytes(p, unsafe.Sizeof(*p)) }
+// Object asks for all of *p.
+func Object[T any](p *T) { ask(uintptr(unsafe.Pointer(p)), unsafe.Sizeof(*p)) }
 
-// Bytes asks for so many bytes from p on, which need not be a part of *p; p may be nil.
-func Bytes[T any](p *T, size uintptr) {
-	if from := uintptr(unsafe.Pointer(p)); from != 0 {
-		lines(from&^(lineBytes-1), from+size)
-	}
-}
+func ask(address, size uintptr) { lines(address&^(lineBytes-1), address+size) }
