@@ -95,7 +95,7 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 			return 0, err
 		}
 	}
-	if err := r.recordApplied(batch, n, onlyWrites); err != nil {
+	if err := r.recordApplied(batch, onlyWrites); err != nil {
 		return 0, err
 	}
 	r.store.Engines.NoteWritten(batch.Len())
@@ -136,26 +136,17 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 	return n, nil
 }
 
-// Bounds of what a sole replica applies without telling State how far it has come.
-const (
-	maxUnrecordedEntries = 16
-	maxUnrecordedBytes   = 64 << 10
-)
-
-// recordApplied adds the applied state to a batch that has the effects of so many entries.
+// recordApplied adds the applied state to a batch that has the effects of entries.
 //
 // That is a second search in the memtable, at a place that each range has for itself, and a sole
-// replica mostly does without. It applies some entries again then when the store opens, over what
-// they and later ones have written. They only set and delete, so that it comes to the same in the
-// end; before that the replica has no lease, nothing is closed (Closed), and nobody is there to be
-// sent a snapshot.
-func (r *Replica) recordApplied(batch *pebble.Batch, entries int, onlyWrites bool) error {
-	entries, bytes := entries+int(r.unrecorded.entries), batch.Len()+int(r.unrecorded.bytes)
-	if r.sole && onlyWrites && entries < maxUnrecordedEntries && bytes < maxUnrecordedBytes {
-		r.unrecorded.entries, r.unrecorded.bytes = int32(entries), int32(bytes)
+// replica leaves it to the journal's next checkpoint where the entries only write. After a crash it
+// applies them again then, over what they and later ones have written. They only set and delete, so
+// that it comes to the same in the end; before that the replica has no lease, nothing is closed
+// (Closed), and nobody is there to be sent a snapshot.
+func (r *Replica) recordApplied(batch *pebble.Batch, onlyWrites bool) error {
+	if r.unrecorded = r.sole && onlyWrites; r.unrecorded {
 		return nil
 	}
-	r.unrecorded.entries, r.unrecorded.bytes = 0, 0
 	return setReplica(batch, r.id, kindApplied, r.applied.append(nil))
 }
 

@@ -235,14 +235,13 @@ func (r *Replica) truncate(to uint64) {
 		r.mu.Unlock()
 		return
 	}
-	from := r.log.truncatedIndex + 1
 	r.log.truncate(to, term)
-	value := r.log.truncatedValue()
+	value := r.log.begin().encode()
 	r.mu.Unlock()
 	batch := r.store.Engines.Log.NewBatch()
 	defer batch.Close()
 	_ = batch.Set(logKey(r.id, logTruncated), value, nil)
-	_ = batch.DeleteRange(logEntryKey(r.id, from), logEntryKey(r.id, to+1), nil)
+	_ = batch.DeleteRange(logEntryKey(r.id, 0), logEntryKey(r.id, to+1), nil)
 	// Not synced: a truncation that is lost is done again. The marker and the
 	// deletion are lost together or not at all.
 	if err := r.store.Engines.Log.Commit(batch, pebble.NoSync); err != nil {
@@ -315,7 +314,9 @@ func (c *entryCaches) drop(which func(used int64) bool) {
 	for _, r := range all {
 		r.mu.Lock()
 		if which(r.log.usedAt) {
-			r.log.dropCache()
+			if !r.sole { // it became so since it was held, and has dropped what counted
+				r.log.dropCache()
+			}
 			c.mu.Lock()
 			delete(c.holders, r)
 			c.mu.Unlock()

@@ -1,6 +1,7 @@
 package raftstore
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/binary"
 	"errors"
@@ -59,8 +60,8 @@ type raftLog struct {
 	last, lastTerm                uint64
 	cache                         []*raftpb.Entry // the newest entries, without gaps, up to last
 	cachedBytes                   int
-	// caches counts what all caches have, nil while the replica is sole; owner is the
-	// replica, for it. usedAt is when the cache last grew, by its clock.
+	// caches counts what all caches have; owner is the replica, for it. usedAt is
+	// when the cache last grew, by its clock.
 	caches *entryCaches
 	owner  *Replica
 	usedAt int64
@@ -82,24 +83,50 @@ const markBytes = 512 << 10
 
 var _ raft.Storage = (*raftLog)(nil)
 
-// loadLog reads a replica's log. applied is the position that State has
-// reached; where a crash came between taking a snapshot in and noting it here,
-// the log is behind it and starts over from there.
+// logBegin is the position before a log's first entry, as Log has it.
+type logBegin struct {
+	index, term uint64
+	// atMost: the log begins where State is if that is earlier. Entries up to index were in
+	// the journal, and those that State has may be missing.
+	atMost bool
+}
+
+func (b logBegin) encode() []byte {
+	value := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, b.index), b.term)
+	if b.atMost {
+		return append(value, 1)
+	}
+	return value
+}
+
+func readLogBegin(db *engine.Log, id kvpb.RangeID) (logBegin, error) {
+	begin := logBegin{index: initialIndex, term: initialTerm}
+	err := get(db, logKey(id, logTruncated), func(b []byte) error {
+		if len(b) != 16 && len(b) != 17 {
+			return errMalformed
+		}
+		begin = logBegin{index: binary.BigEndian.Uint64(b), term: binary.BigEndian.Uint64(b[8:]), atMost: len(b) == 17}
+		return nil
+	})
+	return begin, err
+}
+
+// loadLog reads a replica's log. applied is the position that State has reached. The log may
+// be behind it, and starts over from there: where its entries were in the journal, or a crash came
+// between taking a snapshot in and noting it here.
 func loadLog(db *engine.Log, id kvpb.RangeID, appliedIndex, appliedTerm uint64) (*raftLog, error) {
-	l := &raftLog{id: id, db: db, hardState: &raftpb.HardState{}, truncatedIndex: initialIndex, truncatedTerm: initialTerm}
+	l := &raftLog{id: id, db: db, hardState: &raftpb.HardState{}}
 	if err := get(db, logKey(id, logHardState), func(b []byte) error { return proto.Unmarshal(b, l.hardState) }); err != nil {
 		return nil, err
 	}
-	err := get(db, logKey(id, logTruncated), func(b []byte) error {
-		if len(b) != 16 {
-			return errMalformed
-		}
-		l.truncatedIndex, l.truncatedTerm = binary.BigEndian.Uint64(b), binary.BigEndian.Uint64(b[8:])
-		return nil
-	})
+	begin, err := readLogBegin(db, id)
 	if err != nil {
 		return nil, err
 	}
+	if begin.atMost && appliedIndex < begin.index {
+		begin.index, begin.term = appliedIndex, appliedTerm
+	}
+	l.truncatedIndex, l.truncatedTerm = begin.index, begin.term
 	iter, err := db.NewIter(&pebble.IterOptions{LowerBound: logKey(id, logEntry), UpperBound: logKey(id, logEntry+1)})
 	if err != nil {
 		return nil, err
@@ -117,6 +144,15 @@ func loadLog(db *engine.Log, id kvpb.RangeID, appliedIndex, appliedTerm uint64) 
 	}
 	if err := iter.Error(); err != nil {
 		return nil, err
+	}
+	behind := l.last < appliedIndex
+	if behind {
+		l.truncatedIndex, l.truncatedTerm, l.last, l.lastTerm = appliedIndex, appliedTerm, appliedIndex, appliedTerm
+	}
+	if behind || begin.atMost {
+		if err := l.deleteTruncated(iter); err != nil {
+			return nil, err
+		}
 	}
 	if l.last-l.truncatedIndex > smallLogEntries {
 		size, err := db.EstimateDiskUsage(logEntryKey(id, l.truncatedIndex), logEntryKey(id, l.last+1))
@@ -139,6 +175,23 @@ func loadLog(db *engine.Log, id kvpb.RangeID, appliedIndex, appliedTerm uint64) 
 	return l, nil
 }
 
+// deleteTruncated has Log agree with where the log begins; entries iterates over those that it has.
+// That is not synced: if it is lost it is done again.
+func (l *raftLog) deleteTruncated(entries *pebble.Iterator) error {
+	batch, end := l.db.NewBatch(), logEntryKey(l.id, l.truncatedIndex+1)
+	defer batch.Close()
+	// A few go one by one: with each span that is deleted Pebble sorts all of a memtable's anew.
+	for entries.First(); entries.Valid() && bytes.Compare(entries.Key(), end) < 0; entries.Next() {
+		if batch.Count() == smallLogEntries {
+			_ = batch.DeleteRange(entries.Key(), end, nil)
+			break
+		}
+		_ = batch.Delete(entries.Key(), nil)
+	}
+	_ = batch.Set(logKey(l.id, logTruncated), l.begin().encode(), nil)
+	return errors.Join(entries.Error(), l.db.Commit(batch, pebble.NoSync))
+}
+
 // reached has the hard state agree with what is applied, which Log may have been told of
 // too late.
 func (l *raftLog) reached(appliedIndex, appliedTerm uint64) {
@@ -154,10 +207,7 @@ func (l *raftLog) reached(appliedIndex, appliedTerm uint64) {
 // another one where a crash came before a snapshot that replaced the log was
 // noted here.
 func (l *raftLog) agrees(index, term uint64) (bool, error) {
-	switch {
-	case l.last < index:
-		return false, nil
-	case index < l.truncatedIndex:
+	if index < l.truncatedIndex {
 		return false, fmt.Errorf("range %d: its state is at %d, its log begins behind %d", l.id, index, l.truncatedIndex)
 	}
 	have, err := l.Term(index)
@@ -183,12 +233,10 @@ func (l *raftLog) reset(w *pebble.Batch, index, term uint64) {
 	l.bytes, l.marks = 0, nil
 	// Errors of a batch in memory come back from its Commit.
 	_ = w.DeleteRange(logKey(l.id, logEntry), logKey(l.id, logEntry+1), nil)
-	_ = w.Set(logKey(l.id, logTruncated), l.truncatedValue(), nil)
+	_ = w.Set(logKey(l.id, logTruncated), l.begin().encode(), nil)
 }
 
-func (l *raftLog) truncatedValue() []byte {
-	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, l.truncatedIndex), l.truncatedTerm)
-}
+func (l *raftLog) begin() logBegin { return logBegin{index: l.truncatedIndex, term: l.truncatedTerm} }
 
 // InitialState implements raft.Storage.
 func (l *raftLog) InitialState() (*raftpb.HardState, *raftpb.ConfState, error) {
@@ -367,6 +415,27 @@ func (l *raftLog) appended(entries []*raftpb.Entry) {
 	}
 }
 
+// journaled is appended for a sole replica's entries. They can't be read from Log, so they stay in
+// the cache until they are passed; they count as proposals that are under way.
+func (l *raftLog) journaled(entries []*raftpb.Entry) {
+	if len(l.cache) == 0 {
+		l.cache = entries
+	} else {
+		l.cache = append(l.cache, entries...)
+	}
+	l.last += uint64(len(entries))
+}
+
+// pass has a sole replica's log begin behind an index that is applied, in memory.
+func (l *raftLog) pass(index uint64) {
+	l.truncatedIndex, l.truncatedTerm, l.bytes, l.marks = index, l.lastTerm, 0, nil
+	if left := int(l.last - index); left == 0 {
+		l.cache = nil
+	} else {
+		l.cache = slices.Delete(l.cache, 0, len(l.cache)-left)
+	}
+}
+
 // Estimates: of an entry in memory besides its data, of the smallest entry as
 // Entries counts it, and how many entries are too few to matter.
 const (
@@ -393,19 +462,6 @@ func (l *raftLog) dropCache() {
 	l.cache = nil
 }
 
-// uncache is dropCache for the entries up to an index.
-func (l *raftLog) uncache(index uint64) {
-	drop := 0
-	for drop < len(l.cache) && l.cache[drop].GetIndex() <= index {
-		drop++
-	}
-	l.shrinkCache(0, drop)
-	clear(l.cache[:drop])
-	if l.cache = l.cache[drop:]; len(l.cache) == 0 {
-		l.cache = nil
-	}
-}
-
 // bytesBehind estimates how many bytes of the log come after index.
 func (l *raftLog) bytesBehind(index uint64) int64 {
 	at, _ := slices.BinarySearchFunc(l.marks, index, func(m logMark, index uint64) int { return cmp.Compare(m.index, index) })
@@ -425,7 +481,13 @@ func (l *raftLog) truncate(index, term uint64) {
 	total := float64(l.last - l.truncatedIndex)
 	l.bytes = int64(float64(l.bytes) * float64(l.last-index) / total)
 	l.truncatedIndex, l.truncatedTerm = index, term
-	l.uncache(index)
+	drop := 0
+	for drop < len(l.cache) && l.cache[drop].GetIndex() <= index {
+		drop++
+	}
+	l.shrinkCache(0, drop)
+	clear(l.cache[:drop])
+	l.cache = l.cache[drop:]
 	below, _ := slices.BinarySearchFunc(l.marks, index, func(m logMark, index uint64) int { return cmp.Compare(m.index, index) })
 	l.marks = slices.Delete(l.marks, 0, below)
 }

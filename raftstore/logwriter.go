@@ -21,6 +21,7 @@ type appendRequest struct {
 	entries      []*raftpb.Entry
 	previousLast uint64
 	hardState    *raftpb.HardState // nil: it need not be written
+	sole         bool              // the entries go into the journal
 	barrier      chan struct{}
 }
 
@@ -67,9 +68,10 @@ func (h *hardState) say() *raftpb.HardState {
 // logWriter writes what all replicas append: whatever has gathered while the
 // last fsync ran goes into one batch with one fsync.
 type logWriter struct {
-	store *Store
-	wake  chan struct{} // holds at most one token
-	stop  chan struct{}
+	store   *Store
+	wake    chan struct{} // holds at most one token
+	stop    chan struct{}
+	journal journal
 
 	mu      sync.Mutex
 	pending []appendRequest // guarded by mu; bounded by raft's own limits on what is in flight
@@ -139,6 +141,7 @@ func (w *logWriter) run() {
 			}
 			a.replica.persisted(a.entries, a.message.GetResponses())
 		}
+		w.journal.keepShort(w.store)
 		w.store.entries.trim(w.store.Engines.Memory.Entries)
 		clear(requests)
 		spare = requests
@@ -156,6 +159,10 @@ func (w *logWriter) write(requests []appendRequest) error {
 		if a.barrier != nil {
 			continue
 		}
+		if a.sole {
+			w.journal.add(a.replica, a.entries)
+			continue
+		}
 		state := a.hardState
 		if state != nil && rule.Broken(rule.VotesPersist) {
 			state = &raftpb.HardState{Term: state.Term, Commit: state.Commit}
@@ -164,8 +171,8 @@ func (w *logWriter) write(requests []appendRequest) error {
 			return err
 		}
 	}
-	if batch.Empty() {
-		return nil
+	if err := w.journal.write(batch); err != nil || batch.Empty() {
+		return err
 	}
 	if rule.Broken(rule.SyncBeforeAcknowledging) {
 		return w.store.Engines.Log.Commit(batch, pebble.NoSync)

@@ -49,8 +49,8 @@ type Replica struct {
 	// whoever held it; see endDriving.
 	wanted  atomic.Bool
 	applied appliedState
-	// unrecorded is what was applied since State was last told how far.
-	unrecorded struct{ entries, bytes int32 }
+	// unrecorded: State has effects that it does not count as applied; see recordApplied.
+	unrecorded bool
 	// replayed is the last lease of ours that was applied from an entry of an
 	// earlier life: those up to replayTo, and those that ofEarlierLife tells. State
 	// may have lost it in a crash, yet it was in use.
@@ -76,6 +76,9 @@ type Replica struct {
 	// sole: see sole.go. It is changed under both driving and mu.
 	sole       bool
 	nodeWanted int32 // guarded by mu; see wantNode
+	// journaledUpTo is the number after that of the last record of the journal with an entry of
+	// the replica. It belongs to the log's writer.
+	journaledUpTo uint64
 	// pins are the positions of snapshots that are being sent: the log behind them is
 	// kept for those who get them.
 	pins []uint64 // guarded by mu
@@ -136,12 +139,7 @@ type Replica struct {
 
 // view is what readers need of the applied state without a lock.
 type view struct {
-	index  uint64
-	term   uint64
-	lease  Lease
-	stats  kvpb.RangeStatistics
-	closed hlc.Timestamp
-	frozen *Freeze // nil: it isn't
+	appliedState
 	// revoked is Replica.revoked.
 	revoked int64
 }
@@ -160,13 +158,13 @@ func loadReplica(s *Store, id kvpb.RangeID) (*Replica, error) {
 func readReplica(s *Store, id kvpb.RangeID) (*Replica, error) {
 	r := &Replica{store: s, id: id}
 	d := &kvpb.RangeDescriptor{}
-	if err := r.readState(s.Engines.State, kindDescriptor, d.Unmarshal); err != nil {
+	if err := readState(s.Engines.State, r.id, kindDescriptor, d.Unmarshal); err != nil {
 		return nil, err
 	}
-	if err := r.readState(s.Engines.State, kindApplied, r.applied.decode); err != nil {
+	if err := readState(s.Engines.State, r.id, kindApplied, r.applied.decode); err != nil {
 		return nil, err
 	}
-	if err := r.readState(s.Engines.State, kindReplica, func(b []byte) error {
+	if err := readState(s.Engines.State, r.id, kindReplica, func(b []byte) error {
 		if len(b) != 4 {
 			return errMalformed
 		}
@@ -223,8 +221,8 @@ func (r *Replica) makeNode() (err error) {
 	return err
 }
 
-func (r *Replica) readState(from engine.Reader, kind byte, decode func([]byte) error) error {
-	value, closer, err := from.Get(engine.AppendKey(nil, keys.Replica(int64(r.id), kind)))
+func readState(from engine.Reader, id kvpb.RangeID, kind byte, decode func([]byte) error) error {
+	value, closer, err := from.Get(engine.AppendKey(nil, keys.Replica(int64(id), kind)))
 	if err != nil {
 		return fmt.Errorf("state %q: %w", kind, err)
 	}
@@ -257,9 +255,7 @@ func confStateOf(d *kvpb.RangeDescriptor) *raftpb.ConfState {
 // publish makes the applied state visible. Called by whoever drives the
 // replica, or before anyone does.
 func (r *Replica) publish() {
-	v := &view{index: r.applied.index, term: r.applied.term, lease: r.applied.lease, stats: r.applied.stats, closed: r.applied.closed, revoked: r.revoked,
-		frozen: r.applied.frozen}
-	r.view.Store(v)
+	r.view.Store(&view{r.applied, r.revoked})
 	r.noteChanged()
 }
 
@@ -385,7 +381,11 @@ func (r *Replica) receive(m Message) {
 func (r *Replica) persisted(entries []*raftpb.Entry, answers []*raftpb.Message) {
 	var out []Message
 	r.mu.Lock()
-	r.log.appended(entries)
+	if r.sole && len(entries) > 0 {
+		r.log.journaled(entries)
+	} else {
+		r.log.appended(entries)
+	}
 	if r.log.bytes > watchBytes {
 		r.wakeLocked()
 	}

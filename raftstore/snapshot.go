@@ -107,12 +107,12 @@ func (r *Replica) sendSnapshot(ctx context.Context, to kvpb.ReplicaDescriptor, m
 	}
 	defer pinned.Close()
 	var applied appliedState
-	if err := r.readState(pinned, kindApplied, applied.decode); err != nil {
+	if err := readState(pinned, r.id, kindApplied, applied.decode); err != nil {
 		return 0, nil, err
 	}
 	header := SnapshotHeader{From: r.Self(), To: to, Index: applied.index, Term: applied.term,
 		Checksummed: r.store.Version.Active(version.SnapshotFiles)}
-	if err := r.readState(pinned, kindDescriptor, header.Descriptor.Unmarshal); err != nil {
+	if err := readState(pinned, r.id, kindDescriptor, header.Descriptor.Unmarshal); err != nil {
 		return 0, nil, err
 	}
 	if bytes.Compare(header.Descriptor.Start, d.Start) < 0 || bytes.Compare(d.End, header.Descriptor.End) < 0 {
@@ -447,7 +447,7 @@ func (r *Replica) installSnapshot(m *raftpb.Message) error {
 	}
 	taken = nil
 	before := r.applied.lease
-	if err := r.readState(r.store.Engines.State, kindApplied, r.applied.decode); err != nil {
+	if err := readState(r.store.Engines.State, r.id, kindApplied, r.applied.decode); err != nil {
 		return err
 	}
 	if err := r.replaceLog(m, received); err != nil {

@@ -6,7 +6,10 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/cockroachdb/pebble/v2"
 	"go.etcd.io/raft/v3/raftpb"
+
+	"github.com/cairndb/cairn/kv/version"
 )
 
 // A leader that is its range's only replica is a quorum by itself: what is durable in its log is
@@ -18,7 +21,8 @@ import (
 //	with a node                                     sole
 //	     └←─ a new node, elected in the next term ───┘   for a change of replicas
 //
-// The log is what the node would have written, and a store that opens begins with a node.
+// Its entries are those that the node would have made, and go into the journal. A store that opens
+// begins with nodes.
 //
 // Sole replicas of one store can take commands together, all or none:
 //
@@ -30,11 +34,12 @@ import (
 // node has nothing ready.
 func (r *Replica) becomeSoleLocked() {
 	settled := r.applied.term == r.term && r.applied.index == r.written && r.proposals.empty()
-	if !r.isAlone() || !r.leads() || !settled || r.nodeWanted > 0 || r.leadership.Ended() {
+	if !r.isAlone() || !r.leads() || !settled || r.nodeWanted > 0 || r.leadership.Ended() || !r.store.Version.Active(version.Journal) {
 		return
 	}
 	r.log.dropCache()
-	r.sole, r.node, r.log.caches, r.commits = true, nil, nil, heldCommits{}
+	r.log.pass(r.applied.index)
+	r.sole, r.node, r.commits = true, nil, heldCommits{}
 }
 
 // soleEntry is an entry and what it points to.
@@ -51,7 +56,7 @@ func (r *Replica) appendSoleLocked(p *Proposal, data []byte) appendRequest {
 	r.written++
 	e := &soleEntry{index: r.written, term: r.term}
 	e.Index, e.Term, e.Data, e.alone[0] = &e.index, &e.term, data, &e.Entry
-	return appendRequest{replica: r, entries: e.alone[:]}
+	return appendRequest{replica: r, entries: e.alone[:], sole: true}
 }
 
 // driveSole is driveOnce for a sole replica: it applies what is durable.
@@ -70,22 +75,36 @@ func (r *Replica) driveSole() (more bool, err error) {
 		return false, fmt.Errorf("applying: %w", err)
 	}
 	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.removed {
-		return false, nil
+	r.log.pass(r.applied.index)
+	more = !r.removed && r.applied.index < r.log.last
+	ends := !r.removed && r.nodeWanted > 0 && r.applied.index == r.written
+	r.mu.Unlock()
+	if ends {
+		return true, r.endSole()
 	}
-	r.log.uncache(r.applied.index) // no follower will ask
-	if r.nodeWanted == 0 || r.applied.index < r.written {
-		return r.applied.index < r.log.last, nil
+	return more, nil
+}
+
+// endSole gives the replica a node again; driving is held.
+func (r *Replica) endSole() error {
+	// Before any entry that follows is written. It need not be durable sooner.
+	begin := logBegin{index: r.applied.index, term: r.applied.term, atMost: true}
+	r.rewriting.Lock()
+	err := r.store.Engines.Log.Set(logKey(r.id, logTruncated), begin.encode(), pebble.NoSync)
+	r.rewriting.Unlock()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if err != nil || r.written != begin.index { // the node was not wanted for a moment
+		return err
 	}
 	r.log.hardState = &raftpb.HardState{Term: pointer(r.term), Vote: pointer(uint64(r.replicaID))}
 	if err := r.makeNode(); err != nil {
-		return false, err
+		return err
 	}
-	r.sole, r.leader, r.log.caches = false, 0, &r.store.entries
+	r.sole, r.leader = false, 0
 	r.campaignLocked()
 	r.wakeLocked()
-	return true, nil
+	return nil
 }
 
 // wantNode keeps the replica from being sole until release is called. Where it is, this waits

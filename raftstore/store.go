@@ -11,7 +11,8 @@
 // time. Raft's writes go through the log writer asynchronously
 // (AsyncStorageWrites); committed commands are applied by the worker, into a
 // database without a write-ahead log, so that a command costs one fsync. A leader that has no
-// other replica to agree with writes its log without a RawNode (sole.go).
+// other replica to agree with writes its log without a RawNode (sole.go), into
+// a journal that all such replicas share (journal.go).
 //
 // # Crashes
 //
@@ -203,6 +204,9 @@ func Open(c Config) (*Store, error) {
 	}
 	s.Observer = unheard{}
 	s.atRest = newAtRest(s)
+	if err := s.unpackJournal(); err != nil {
+		return nil, fmt.Errorf("the journal: %w", err)
+	}
 	if err := s.load(); err != nil {
 		return nil, err
 	}
@@ -547,6 +551,9 @@ func (s *Store) Close() {
 		r.failProposals("the node stopped")
 	}
 	s.background.Wait()
+	if !s.failed.Load() {
+		s.recordAll()
+	}
 	s.support.close()
 }
 

@@ -21,11 +21,16 @@ func (s *Server) sample(ctx context.Context, r *replica, q *kvpb.Request, a *kvp
 	if string(start) >= string(end) {
 		return malformed("a sample of an empty span")
 	}
-	// What is in memory only has no size yet.
-	if err := s.Engines.FlushMost(ctx); err != nil {
+	stats := r.raft.Statistics()
+	rangeBytes := uint64(max(stats.KeyBytes+stats.ValueBytes, 0))
+	whole := string(start) == string(d.Start) && string(end) == string(d.End)
+	usage := mvcc.DiskUsage(s.Engines.State)
+	if whole && rangeBytes <= samplePart {
+		// It is one part, and the disk would take long to say the size of the block that it is in.
+		usage = func(_, _ []byte) (uint64, error) { return rangeBytes, nil }
+	} else if err := s.Engines.FlushMost(ctx); err != nil { // what is in memory only has no size yet
 		return err
 	}
-	usage := mvcc.DiskUsage(s.Engines.State)
 	size, err := usage(start, end)
 	if err != nil {
 		return err
@@ -34,12 +39,12 @@ func (s *Server) sample(ctx context.Context, r *replica, q *kvpb.Request, a *kvp
 	if q.Delta <= 0 {
 		return nil
 	}
-	whole, err := usage(d.Start, d.End)
-	if err != nil {
-		return err
+	if !whole {
+		if size, err = usage(d.Start, d.End); err != nil {
+			return err
+		}
 	}
-	stats := r.raft.Statistics()
-	compressed := float64(whole) / float64(max(stats.KeyBytes+stats.ValueBytes, 1))
+	compressed := float64(size) / float64(max(rangeBytes, 1))
 	part := max(1024, uint64(samplePart*min(compressed, 1)))
 	if uint64(q.Delta) < 2*part {
 		a.Found = true

@@ -45,6 +45,8 @@ const (
 	// Second has the complete store: leader leases, joint configurations,
 	// snapshots as files, merges, parallel commits, memberships that end.
 	Second Version = 2
+	// Third has the journal.
+	Third Version = 3
 )
 
 // The features, each the version that it came with.
@@ -88,6 +90,8 @@ const (
 	Collations = Second
 	// MySQLDialect: descriptors say what was declared in that dialect.
 	MySQLDialect = Second
+	// Journal: the entries of ranges with one replica are kept together in Raft's log.
+	Journal = Third
 )
 
 // Binary is what a binary can live with.
@@ -99,7 +103,7 @@ type Binary struct {
 }
 
 // This is this binary.
-var This = Binary{Own: Second, Oldest: First}
+var This = Binary{Own: Third, Oldest: First}
 
 // OrFirst returns b, and the first product for a binary that said nothing.
 func (b Binary) OrFirst() Binary {
