@@ -46,9 +46,17 @@ const (
 	endedSomehow
 )
 
+// ending is how a transaction ended and, without padding, its timestamp then. A commit may have
+// moved that up, and its coordinator may not have heard the answer.
+type ending struct {
+	wallTime int64
+	logical  int32
+	how      endKind
+}
+
 type endedGeneration struct {
 	// ended has the first 8 bytes of ids, which are random.
-	ended  map[uint64]endKind
+	ended  map[uint64]ending
 	heard  hlc.Timestamp // the latest time of TxnMeta.Heard in ended
 	pushed map[kvpb.TxnID]hlc.Timestamp
 	push   hlc.Timestamp // the latest in pushed
@@ -64,7 +72,7 @@ func (e *endedTransactions) roomLocked() *endedGeneration {
 		e.old, e.young = e.young, endedGeneration{}
 	}
 	if g.ended == nil {
-		g.ended, g.pushed = map[uint64]endKind{}, map[kvpb.TxnID]hlc.Timestamp{}
+		g.ended, g.pushed = map[uint64]ending{}, map[kvpb.TxnID]hlc.Timestamp{}
 	}
 	return g
 }
@@ -74,8 +82,8 @@ func (e *endedTransactions) end(t *kvpb.TxnMeta, how endKind) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	g := e.roomLocked()
-	if g.ended[shortID(t.ID)] == 0 {
-		g.ended[shortID(t.ID)] = how
+	if g.ended[shortID(t.ID)].how == 0 {
+		g.ended[shortID(t.ID)] = ending{t.WriteTimestamp.WallTime, t.WriteTimestamp.Logical, how}
 	}
 	g.heard = g.heard.Max(t.Heard())
 	delete(e.waited, t.ID)
@@ -90,27 +98,16 @@ func (e *endedTransactions) push(t *kvpb.TxnMeta, ts hlc.Timestamp) {
 	g.push = g.push.Max(ts)
 }
 
-// committed reports whether the transaction is known to have committed without
-// leaving a record.
-func (e *endedTransactions) committed(id kvpb.TxnID) bool {
+// fate returns how a transaction has ended that left no record, 0 where it is not known to have,
+// and where it has committed, when.
+func (e *endedTransactions) fate(id kvpb.TxnID) (endKind, hlc.Timestamp) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.howLocked(id) == endedCommitted
-}
-
-// aborted reports whether the transaction is known to have been aborted.
-func (e *endedTransactions) aborted(id kvpb.TxnID) bool {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	return e.howLocked(id) == endedAborted
-}
-
-// howLocked returns how the transaction ended; 0: it is not known to have.
-func (e *endedTransactions) howLocked(id kvpb.TxnID) endKind {
-	if how := e.young.ended[shortID(id)]; how != 0 {
-		return how
+	end := e.young.ended[shortID(id)]
+	if end.how == 0 {
+		end = e.old.ended[shortID(id)]
 	}
-	return e.old.ended[shortID(id)]
+	return end.how, hlc.Timestamp{WallTime: end.wallTime, Logical: end.logical}
 }
 
 // mayRecord reports whether a transaction that has no record may still get one,

@@ -26,8 +26,8 @@ import (
 //	locks (concurrency.HandOver), since, then a kvpb.Transaction for each that is known
 //
 // All that was decided about transactions heard of after since is among them. A Pending
-// one may still commit, at or above its WriteTimestamp, whenever it was heard of; of a
-// Staging one it is not known whether it has committed.
+// one may still commit, at or above its WriteTimestamp, whenever it was heard of; a Committed
+// one has, at its WriteTimestamp; of a Staging one it is not known whether it has.
 
 // decision is what a leaseholder has decided about a transaction without leaving a
 // record; how is 0 where it was only pushed.
@@ -183,8 +183,8 @@ func (s *Server) passOn(ctx context.Context, raft *raftstore.Replica) (state []b
 	since = since.Max(s.ended.forgets())
 	state = protowire.AppendBytes(nil, held)
 	state = protowire.AppendBytes(state, appendTimestamp(nil, since))
-	tell := func(t kvpb.TxnMeta, status kvpb.TxnStatus, least hlc.Timestamp) {
-		known := kvpb.Transaction{Status: status, TxnMeta: kvpb.TxnMeta{ID: t.ID, Anchored: t.Heard(), WriteTimestamp: least}}
+	tell := func(t kvpb.TxnMeta, status kvpb.TxnStatus, at hlc.Timestamp) {
+		known := kvpb.Transaction{Status: status, TxnMeta: kvpb.TxnMeta{ID: t.ID, Anchored: t.Heard(), WriteTimestamp: at}}
 		state = protowire.AppendBytes(state, known.Append(nil))
 	}
 	for _, known := range latest {
@@ -193,7 +193,8 @@ func (s *Server) passOn(ctx context.Context, raft *raftstore.Replica) (state []b
 		case endedAborted:
 			tell(t, kvpb.Aborted, hlc.Timestamp{})
 		case endedCommitted:
-			tell(t, kvpb.Committed, hlc.Timestamp{})
+			_, at := s.ended.fate(t.ID) // zero where it is forgotten: then it was heard of before since
+			tell(t, kvpb.Committed, at)
 		case endedSomehow:
 			tell(t, kvpb.Staging, hlc.Timestamp{})
 		default:

@@ -89,6 +89,36 @@ func (c *testCluster) leaseholder(key string) kvpb.StoreID {
 	return 0
 }
 
+// TestASettledCommitSaysWhen: a commit has moved up, and its answer was lost. Its coordinator
+// learns when it took effect, also from the next leaseholder.
+func TestASettledCommitSaysWhen(t *testing.T) {
+	withRoutedCluster(t, func(t *testing.T, ctx context.Context, c *testCluster) {
+		const key = "\x04k"
+		if err := c.put(ctx, key, "0"); err != nil {
+			t.Fatal(err)
+		}
+		c.transferLease(ctx, key, 1)
+		x := newTxn(c.running()[0], 'x', key)
+		if err := c.put(ctx, key, "1"); err != nil {
+			t.Fatal(err)
+		}
+		commit := commitBatch(x, key, "2")
+		commit.CanForwardReadTimestamp = true
+		at := must[*kvpb.BatchResponse](t)(c.Send(ctx, commit)).Txn.WriteTimestamp
+		if !x.WriteTimestamp.Less(at) {
+			t.Fatalf("it has not moved from %s", at)
+		}
+		for _, store := range []kvpb.StoreID{1, 2, 3} {
+			c.transferLease(ctx, key, store)
+			settled := must[*kvpb.BatchResponse](t)(c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{
+				{Kind: kvpb.RecoverTxn, Key: x.Key, Push: &kvpb.PushArgs{Pushee: x.TxnMeta, Recover: kvpb.RecoverSettle}}}})).Responses[0].Txn
+			if settled.Status != kvpb.Committed || settled.WriteTimestamp != at {
+				t.Errorf("store %d says %v at %s; it has committed at %s", store, settled.Status, settled.WriteTimestamp, at)
+			}
+		}
+	})
+}
+
 // TestDecisionsFollowTheLease: what was decided about a transaction that has no record
 // is the same whoever serves the range, and nothing is decided by that it has moved.
 func TestDecisionsFollowTheLease(t *testing.T) {

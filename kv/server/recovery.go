@@ -151,16 +151,15 @@ func (x *execution) recoverTxn(r *kvpb.Request, a *kvpb.Response) error {
 func (x *execution) settleUnrecorded(meta *kvpb.TxnMeta, a *kvpb.Response) error {
 	t := &kvpb.Transaction{TxnMeta: *meta, Status: kvpb.Aborted}
 	a.Txn = t
-	ended := &x.server.ended
 	if may, _ := x.replica.mayRecord(meta, *x.since); may {
 		a.Found = true
 		x.effects.ended = t
 		return nil
 	}
-	switch {
-	case ended.committed(meta.ID):
-		t.Status, a.Found = kvpb.Committed, true
-	case ended.aborted(meta.ID):
+	switch how, at := x.server.ended.fate(meta.ID); how {
+	case endedCommitted:
+		t.Status, t.WriteTimestamp, a.Found = kvpb.Committed, t.WriteTimestamp.Max(at), true
+	case endedAborted:
 		a.Found = true
 	}
 	return nil

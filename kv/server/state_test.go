@@ -158,7 +158,11 @@ func TestEndedTransactionsStayEnded(t *testing.T) {
 			t.Errorf("transaction %d comes back", i)
 		}
 	}
-	if e.committed(meta(total-1).ID) == e.committed(meta(total-2).ID) {
+	how := func(t *kvpb.TxnMeta) endKind {
+		how, _ := e.fate(t.ID)
+		return how
+	}
+	if how(meta(total-1)) != endedAborted || how(meta(total-2)) != endedCommitted {
 		t.Error("how they ended is lost")
 	}
 	if may, least := e.mayRecord(meta(total), at(50)); !may || !least.IsEmpty() {
@@ -166,7 +170,7 @@ func TestEndedTransactionsStayEnded(t *testing.T) {
 	}
 	unknown := meta(total + 1)
 	e.end(unknown, endedSomehow)
-	if may, _ := e.mayRecord(unknown, at(50)); may || e.committed(unknown.ID) || e.aborted(unknown.ID) {
+	if may, _ := e.mayRecord(unknown, at(50)); may || how(unknown) != endedSomehow {
 		t.Error("a transaction of unknown end counts as one that has not ended, or whose end is known")
 	}
 }

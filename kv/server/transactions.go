@@ -110,8 +110,10 @@ func (x *execution) prepareEnd() error {
 		}
 	} else {
 		may, least := x.replica.mayRecord(&x.txn.TxnMeta, *x.since)
-		if !may && x.server.ended.committed(x.id) {
-			return &kvpb.TransactionStatusError{Status: kvpb.Committed}
+		if !may {
+			if how, _ := x.server.ended.fate(x.id); how == endedCommitted {
+				return &kvpb.TransactionStatusError{Status: kvpb.Committed}
+			}
 		}
 		if !may && end.Commit && !rule.Broken(rule.AbortedStaysAborted) {
 			return &kvpb.TransactionAbortedError{Reason: kvpb.AbortPushed}
@@ -210,8 +212,8 @@ func (x *execution) heartbeat(a *kvpb.Response) error {
 		record.LockSpans, record.InFlightWrites, record.ObservedTimestamps = nil, nil, nil
 		if !may {
 			record.Status = kvpb.Aborted
-			if x.server.ended.committed(x.id) {
-				record.Status = kvpb.Committed
+			if how, at := x.server.ended.fate(x.id); how == endedCommitted {
+				record.Status, record.WriteTimestamp = kvpb.Committed, record.WriteTimestamp.Max(at)
 			}
 			a.Txn = record
 			return nil

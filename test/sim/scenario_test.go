@@ -37,6 +37,9 @@ var scenarios = []Scenario{
 		Plan: nemesis.Plan{Faults: nemesis.Operator, Operate: 500 * time.Millisecond}},
 	{Name: "three nodes, everything", Nodes: 3, Workloads: keyValue, Clients: 9, For: 60 * time.Second, Think: 40 * time.Millisecond, Plan: everything},
 	{Name: "five nodes, everything", Nodes: 5, Workloads: keyValue, Clients: 10, For: 60 * time.Second, Think: 50 * time.Millisecond, Plan: everything},
+	// Commits whose answers are lost, which takes leases that move beside faults, and what is read between two timestamps.
+	{Name: "the past, everything", Nodes: 5, Workloads: thePast, Clients: 10, For: 40 * time.Second, Think: 40 * time.Millisecond,
+		Plan: nemesis.Plan{Faults: everything.Faults, Pause: 2 * time.Second, Last: 5 * time.Second, Operate: 700 * time.Millisecond}},
 	{Name: "nodes come and go", Nodes: 4, Workloads: keyValue, Clients: 8, For: 60 * time.Second, Think: 60 * time.Millisecond,
 		Plan: nemesis.Plan{Faults: []nemesis.Fault{nemesis.Split, nemesis.Transfer, nemesis.Merge, nemesis.Replace}, Operate: 2 * time.Second}},
 	{Name: "clocks out of bound", Nodes: 3, Workloads: keyValue, Clients: 6, For: 40 * time.Second, Think: 60 * time.Millisecond, MayStop: true, Unjudged: true,
@@ -52,6 +55,8 @@ var scenarios = []Scenario{
 func mixedLevels() []workload.Workload {
 	return append(keyValue(), &workload.SQLBank{Level: "READ COMMITTED"})
 }
+
+func thePast() []workload.Workload { return []workload.Workload{&workload.Past{}} }
 
 func schemaChanges() []workload.Workload { return []workload.Workload{&workload.Schema{}} }
 
