@@ -96,8 +96,9 @@ type machine struct {
 	id  kvpb.StoreID
 	fs  *vfs.MemFS
 	// wrap stands between the store and its disk; nil for nothing.
-	wrap  func(vfs.FS) vfs.FS
-	store *Store
+	wrap       func(vfs.FS) vfs.FS
+	cacheBytes int64 // 0: buffers are as for a large one
+	store      *Store
 	// failed is told why the store has stopped; nil: the test fails.
 	failed func(error)
 }
@@ -108,7 +109,7 @@ func (m *machine) start() {
 	if m.wrap != nil {
 		fs = m.wrap(fs)
 	}
-	engines, err := engine.Open(engine.Options{FS: fs, Dir: "store", Logger: slog.New(slog.DiscardHandler)})
+	engines, err := engine.Open(engine.Options{FS: fs, Dir: "store", CacheBytes: m.cacheBytes, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		m.t.Fatal(err)
 	}
