@@ -82,10 +82,10 @@ func (j *journal) write(batch *pebble.Batch) error {
 	return err
 }
 
-// keepShort begins a checkpoint when there is as much as fills about one of State's memtables.
+// keepShort begins a checkpoint when there is as much as fills most of a memtable of State.
 // All replicas must have been told that their entries are durable.
 func (j *journal) keepShort(s *Store) {
-	if j.bytes < s.Engines.Memory.StateTable/2 || j.checkpointing.Swap(true) {
+	if j.bytes < s.Engines.Memory.StateTable*3/4 || j.checkpointing.Swap(true) {
 		return
 	}
 	from, to, replicas := j.first, j.next, j.replicas

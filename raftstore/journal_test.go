@@ -1,6 +1,7 @@
 package raftstore
 
 import (
+	"math"
 	"fmt"
 	"math/rand/v2"
 	"strconv"
@@ -35,8 +36,8 @@ func TestSoleReplicasLoseNothing(t *testing.T) {
 				s.machine = s.machines[0]
 				s.cacheBytes = 1 // for small memtables, and so many checkpoints
 				s.restart()
-				steps := []func(){s.writeSome, s.writeSome, s.writeSome, s.split, s.split, s.merge, s.flush, s.share, s.restart, s.crash, s.failPower, s.failPower}
-				for range 60 {
+				steps := []func(){s.writeSome, s.writeSome, s.writeMuch, s.split, s.split, s.merge, s.flush, s.share, s.restart, s.crash, s.failPower, s.failPower}
+				for range 40 {
 					steps[s.random.IntN(len(steps))]()
 					s.check()
 				}
@@ -85,6 +86,15 @@ func (s *soleStore) writeSome() {
 	}
 }
 
+// writeMuch takes several checkpoints, after which the journal has nothing of other ranges.
+func (s *soleStore) writeMuch() {
+	key := s.key()
+	for range 250 {
+		s.write(key)
+		synctest.Wait()
+	}
+}
+
 func (s *soleStore) split() {
 	key := s.key()
 	if d := holderAt(s.t, s.machines[:1], key).Descriptor(); string(d.Start) != "\x04"+key {
@@ -115,7 +125,17 @@ func (s *soleStore) share() {
 	}
 	s.write(key)
 	if s.random.IntN(2) == 0 {
+		s.writeMuch()
+	}
+	if s.random.IntN(2) == 0 {
 		s.crash()
+	}
+	shared, _ := s.store.ReplicaFor([]byte("\x04" + key))
+	shared.mu.Lock()
+	_, err := shared.log.Entries(shared.log.truncatedIndex+1, shared.log.last+1, math.MaxUint64)
+	shared.mu.Unlock()
+	if err != nil {
+		s.t.Fatalf("what a follower may ask for: %v", err)
 	}
 	waitEqual(s.t, s.machines, key, read(s.machine, key))
 	for r := holderAt(s.t, s.machines, key); r.store != s.store; r = holderAt(s.t, s.machines, key) {

@@ -22,6 +22,8 @@ takes the place of its old rows.
 - sysbench gives up transactions that met others and begins new ones: these are counted as failed.
 - YCSB's table has 100,000 rows of 1 kB, sysbench's one 100,000 rows; TPC-C has 10 warehouses and none of its waiting times, and its tables are checked afterwards.
 - pgbench has scale 10 and one thread. Clients of three nodes are all on one of them, another one in each repetition.
+- 10,000 ranges and 10M rows are measured beside a second node that has one range and 1M rows, with 8 prepared clients. Each stands still with its clients while the other has its turn of 0.1 s, for one minute
+  (reads) to six (writes), and all transactions are counted: compactions and whatever else a node does in the background are at its own expense.
 `
 
 // page returns docs/performance.md.

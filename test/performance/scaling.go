@@ -1,11 +1,15 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -14,7 +18,8 @@ import (
 const (
 	turnTime     = time.Second
 	clientsTurns = 7
-	plainTurns   = 31
+	// plainTurn is the turn of a server that is measured beside its plain one.
+	plainTurn = 100 * time.Millisecond
 )
 
 // scalingFamilies are those that have more of something.
@@ -24,16 +29,24 @@ var scalingFamilies = []family{
 	scaling("10M rows", loadBesidePlain(10*pgbenchScale, 1), "of the rate with 1M", besidePlain, selectOnly),
 }
 
+// script is one of pgbench's, or the text of one.
+type script struct {
+	name, builtin, text string
+	// lasts is how long it runs beside a plain server, on both together. What writes needs time
+	// for a dozen compactions, of which one takes as long as thousands of transactions.
+	lasts time.Duration
+}
+
 var (
-	selectOnly   = job{name: "-S", run: pgbench("-S", "-M", "prepared")}
-	simpleUpdate = job{name: "-N", run: pgbench("-N", "-M", "prepared")}
-	tpcb         = job{name: "TPC-B", run: pgbench("-M", "prepared")}
-	oneUpdate    = job{name: "one UPDATE", run: pgbenchScript(fmt.Sprintf(
-		"\\set aid random(1, %d)\nUPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = :aid;", accounts))}
+	selectOnly   = script{name: "-S", builtin: "select-only", lasts: time.Minute}
+	simpleUpdate = script{name: "-N", builtin: "simple-update", lasts: 6 * time.Minute}
+	tpcb         = script{name: "TPC-B", builtin: "tpcb-like"}
+	oneUpdate    = script{name: "one UPDATE", lasts: 3 * time.Minute, text: fmt.Sprintf(
+		"\\set aid random(1, %d)\nUPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = :aid;\n", accounts)}
 )
 
 // scaling returns a family that has a figure for each of some scripts.
-func scaling(name string, load func(context.Context, *server) error, unit string, figure func(context.Context, *server, job) (float64, error), scripts ...job) family {
+func scaling(name string, load func(context.Context, *server) error, unit string, figure func(context.Context, *server, script) (float64, error), scripts ...script) family {
 	f := family{name: name, nodes: 1, alone: true, needs: "pgbench", from: "Debian's postgresql-15", load: load}
 	for _, script := range scripts {
 		f.workloads = append(f.workloads, job{name: scaled(name, script).Workload, unit: unit, clients: []int{0},
@@ -46,15 +59,15 @@ func scaling(name string, load func(context.Context, *server) error, unit string
 }
 
 // scaled is the key of a script's figure in one of scalingFamilies.
-func scaled(family string, script job) Key { return Key{1, family, script.name + ", " + family, 0} }
+func scaled(family string, script script) Key { return Key{1, family, script.name + ", " + family, 0} }
 
 // behindPeak returns the lowest rate with more clients than the highest has, as a part of that.
-func behindPeak(ctx context.Context, s *server, script job) (float64, error) {
+func behindPeak(ctx context.Context, s *server, script script) (float64, error) {
 	clients := []int{1, 4, 8, 16, 32, 64}
 	turns := make([][]float64, len(clients))
 	for range clientsTurns {
 		for i, n := range clients {
-			one, err := script.run(ctx, s, n, turnTime)
+			one, err := pgbench("-b", script.builtin, "-M", "prepared")(ctx, s, n, turnTime)
 			if err != nil {
 				return 0, err
 			}
@@ -70,6 +83,11 @@ func behindPeak(ctx context.Context, s *server, script job) (float64, error) {
 	return slices.Min(rates[slices.Index(rates, peak):]) / peak, nil
 }
 
+// growMemtables takes a node past its first writes. Pebble begins with small memtables, and
+// keeps several of them for reads to search; splits would end that on one of two servers only.
+var growMemtables = slices.Concat([]string{"CREATE TABLE filler (value TEXT)"},
+	slices.Repeat([]string{"INSERT INTO filler VALUES (repeat('x', 1000000))"}, 130), []string{"DROP TABLE filler"})
+
 // loadBesidePlain returns a load of pgbench's tables at a scale, the accounts in so many ranges,
 // which also starts the server's plain one.
 func loadBesidePlain(scale, ranges int) func(context.Context, *server) error {
@@ -78,6 +96,9 @@ func loadBesidePlain(scale, ranges int) func(context.Context, *server) error {
 			return err
 		}
 		for each, scale := range map[*server]int{s.plain: pgbenchScale, s: scale} {
+			if err := each.execute(ctx, growMemtables...); err != nil {
+				return err
+			}
 			// Keys come first, so that no rows are left to be cleared meanwhile.
 			if _, err := runProgram(ctx, "pgbench", "-i", "-q", "-I", "dtpgv", "-s", strconv.Itoa(scale), each.url()); err != nil {
 				return err
@@ -94,19 +115,60 @@ func loadBesidePlain(scale, ranges int) func(context.Context, *server) error {
 	}
 }
 
-// besidePlain returns the server's rate as a part of its plain one's.
-func besidePlain(ctx context.Context, s *server, script job) (float64, error) {
-	var ratios []float64
-	for turn := range plainTurns {
-		var rates [2]float64
-		for _, i := range []int{turn % 2, 1 - turn%2} {
-			one, err := script.run(ctx, []*server{s, s.plain}[i], chartClients, turnTime)
-			if err != nil {
-				return 0, err
-			}
-			rates[i] = one.value
+// besidePlain returns the server's transactions as a part of its plain one's. Each has a pgbench,
+// and stands still with it during the other's turns: so what it does in the background is at its own
+// expense, and what it does by the clock twice as much as it would be.
+func besidePlain(ctx context.Context, s *server, script script) (float64, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	end := time.Now().Add(script.lasts)
+	var clients [2]*exec.Cmd
+	var said [2]strings.Builder
+	var pids [2][]int
+	for i, each := range []*server{s, s.plain} {
+		source := []string{"-b", script.builtin}
+		if script.text != "" {
+			source = []string{"-f", "-"}
 		}
-		ratios = append(ratios, rates[0]/rates[1])
+		clients[i] = exec.CommandContext(ctx, "pgbench", append(source, "-n", "-M", "prepared", "-c", strconv.Itoa(chartClients),
+			"-T", strconv.Itoa(int(script.lasts.Seconds())), each.url())...)
+		clients[i].Stdin, clients[i].Stdout, clients[i].Stderr = strings.NewReader(script.text), &said[i], &said[i]
+		if err := clients[i].Start(); err != nil {
+			return 0, err
+		}
+		pids[i] = append(each.pids(), clients[i].Process.Pid)
 	}
-	return middle(ratios), nil
+	time.Sleep(plainTurn) // both connect
+	err := signalAll(slices.Concat(pids[:]...), syscall.SIGSTOP)
+	for err == nil && time.Until(end) > 2*plainTurn {
+		for _, turn := range pids {
+			err = errors.Join(err, signalAll(turn, syscall.SIGCONT))
+			time.Sleep(plainTurn)
+			err = errors.Join(err, signalAll(turn, syscall.SIGSTOP), context.Cause(ctx))
+		}
+	}
+	if err == nil {
+		time.Sleep(time.Until(end) + plainTurn) // then both find that their time is over
+	}
+	if err = errors.Join(err, signalAll(slices.Concat(pids[:]...), syscall.SIGCONT)); err != nil {
+		cancel()
+	}
+	var results [2]sample
+	for i, client := range clients {
+		waited := client.Wait()
+		result, failed := pgbenchResult(said[i].String())
+		results[i], err = result, cmp.Or(err, failed, waited)
+	}
+	if err != nil {
+		return 0, err
+	}
+	s.owner.Logf("%s: %d and %d transactions", script.name, results[0].count, results[1].count)
+	return float64(results[0].count) / float64(results[1].count), nil
+}
+
+func signalAll(pids []int, signal syscall.Signal) (err error) {
+	for _, pid := range pids {
+		err = errors.Join(err, syscall.Kill(pid, signal))
+	}
+	return err
 }
