@@ -43,16 +43,24 @@ func (h keyHead) less(o keyHead) bool { return h.high < o.high || h.high == o.hi
 // processor has. So they lie in a sorted array, which news have to move, and not in a tree;
 // and a search begins in an index that is small enough to stay in a cache.
 type rangeCache struct {
-	mu     sync.RWMutex
-	ranges []rangeEntry // guarded by mu; by their keys
-	index  []keyHead    // guarded by mu; the end of each indexStep'th range
+	mu       sync.RWMutex
+	ranges   []rangeEntry // guarded by mu; by their keys
+	index    []keyHead    // guarded by mu; the end of each indexStep'th range
+	expecter Expecter     // guarded by mu; is told of what look-ups find; nil: nobody
 }
 
 const indexStep = 16
 
 type rangeEntry struct {
 	end keyHead // of descriptor.End
+	id  kvpb.RangeID
 	*cachedRange
+}
+
+// Expecter is a node's own Sender where it gains by hearing of a batch a moment before it comes.
+type Expecter interface {
+	// Expect says that a batch for a range may follow. It must not block.
+	Expect(kvpb.RangeID)
 }
 
 // afterLocked returns the place of the first range that ends after key.
@@ -61,7 +69,14 @@ func (c *rangeCache) afterLocked(key []byte) int {
 	step := sort.Search(len(c.index), func(i int) bool { return !c.index[i].less(head) })
 	low, high := step*indexStep, len(c.ranges)
 	if step < len(c.index) && c.index[step] != head {
+		// From left to right: reads that don't depend on each other are made at once.
 		high = low + indexStep - 1
+		for low < high && c.ranges[low].end.less(head) {
+			low++
+		}
+		if c.ranges[low].end != head {
+			return low
+		}
 	}
 	for low < high {
 		middle := (low + high) / 2
@@ -86,8 +101,13 @@ func (c *rangeCache) lookupLocked(key []byte) (place int, found *cachedRange) {
 	if place = c.afterLocked(key); place == len(c.ranges) {
 		return place, nil
 	}
-	if r := c.ranges[place].cachedRange; bytes.Compare(r.descriptor.Start, key) <= 0 {
-		return place, r
+	r := &c.ranges[place]
+	start := r.descriptor.Start
+	if c.expecter != nil {
+		c.expecter.Expect(r.id) // while start is on its way
+	}
+	if bytes.Compare(start, key) <= 0 {
+		return place, r.cachedRange
 	}
 	return place, nil
 }
@@ -114,7 +134,7 @@ func (c *rangeCache) insert(info kvpb.RangeInfo) *cachedRange {
 			return nil
 		}
 	}
-	c.replaceLocked(from, to, rangeEntry{headOf(d.End), fresh})
+	c.replaceLocked(from, to, rangeEntry{headOf(d.End), d.Range, fresh})
 	return fresh
 }
 

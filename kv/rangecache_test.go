@@ -45,3 +45,19 @@ func TestRangeCacheFindsWhatItHas(t *testing.T) {
 		t.Errorf("there were %d ranges at most", most)
 	}
 }
+
+func BenchmarkRangeCacheLookup(b *testing.B) {
+	c, keys := &rangeCache{}, make([][]byte, 10_001)
+	for i := range keys {
+		keys[i] = fmt.Appendf(nil, "\x04%05d", i)
+	}
+	for i := range len(keys) - 1 {
+		c.insert(kvpb.RangeInfo{Descriptor: kvpb.RangeDescriptor{Start: keys[i], End: keys[i+1], Replicas: make([]kvpb.ReplicaDescriptor, 1)}})
+	}
+	b.ReportAllocs()
+	for i := 0; b.Loop(); i += 7919 {
+		if c.lookup(keys[i%(len(keys)-1)]) == nil {
+			b.Fatal("no range")
+		}
+	}
+}

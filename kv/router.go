@@ -73,7 +73,12 @@ func NewRouter(c RouterConfig) *Router {
 }
 
 // SetLocal says who serves the ranges of this node.
-func (r *Router) SetLocal(s Sender) { r.local.Store(&s) }
+func (r *Router) SetLocal(s Sender) {
+	r.local.Store(&s)
+	r.cache.mu.Lock()
+	defer r.cache.mu.Unlock()
+	r.cache.expecter, _ = s.(Expecter)
+}
 
 // Unserved returns how many ranges were not served for so long that requests to
 // them fail at once.

@@ -1,8 +1,8 @@
 package raftstore
 
 import (
-	"math"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"strconv"
 	"strings"

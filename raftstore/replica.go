@@ -32,6 +32,7 @@ type Replica struct {
 	// Serving belongs to the store's Observer, which guards it: its own part of the replica.
 	Serving   any
 	replicaID kvpb.ReplicaID
+	forgotten atomic.Bool
 
 	queued  atomic.Bool // stands in the scheduler's queue
 	recount atomic.Bool // stands in tally.changed
@@ -314,12 +315,18 @@ func (r *Replica) describe(d *kvpb.RangeDescriptor) {
 	r.descriptor.Store(packed)
 }
 
-// NoteHint has the first three places of a hint tell of the range's bounds and lease.
-func (r *Replica) NoteHint(h *prefetch.Hint) {
-	prefetch.Note(h, 0, r, unsafe.Offsetof(r.queued))
-	prefetch.Note(h, 1, r.view.Load(), unsafe.Sizeof(view{}))
-	prefetch.Note(h, 2, r.descriptor.Load(), unsafe.Sizeof(kvpb.PackedDescriptor{}))
+// Hints tell of the memory that has a replica's bounds and lease.
+type Hints [3]prefetch.Hint
+
+// Note brings hints up to date.
+func (r *Replica) Note(h *Hints) {
+	prefetch.Note(&h[0], r, unsafe.Offsetof(r.queued))
+	prefetch.Note(&h[1], r.view.Load(), unsafe.Sizeof(view{}))
+	prefetch.Note(&h[2], r.descriptor.Load(), unsafe.Sizeof(kvpb.PackedDescriptor{}))
 }
+
+// Forgotten reports whether Store.Replica returns it no more.
+func (r *Replica) Forgotten() bool { return r.forgotten.Load() }
 
 // ExpectProposal asks for the memory that a proposal needs.
 func (r *Replica) ExpectProposal() {

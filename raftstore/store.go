@@ -389,6 +389,7 @@ func (s *Store) reindex(r *Replica) {
 // forgetLocked takes a replica out of the store.
 func (s *Store) forgetLocked(r *Replica) {
 	delete(s.replicas, r.id)
+	r.forgotten.Store(true)
 	s.unindexLocked(r)
 	r.noteChanged()
 }

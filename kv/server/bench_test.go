@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"encoding/binary"
 	"fmt"
 	"testing"
 
@@ -100,4 +101,13 @@ func BenchmarkCommitParallel(b *testing.B) {
 			_, _ = n.server.Send(context.Background(), commitBatch(x, key, value))
 		}
 	})
+}
+
+func BenchmarkNotePointRead(b *testing.B) {
+	cache, key := timestampCache{points: new(pointReads)}, make([]byte, 8)
+	b.ReportAllocs()
+	for i := int64(1); b.Loop(); i++ {
+		binary.BigEndian.PutUint64(key, uint64(i))
+		cache.add(kvpb.Span{Key: key}, at(i), kvpb.TxnID{1})
+	}
 }

@@ -8,7 +8,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-	"unsafe"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -18,7 +17,6 @@ import (
 	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
-	"github.com/cairndb/cairn/raftstore/prefetch"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -27,7 +25,7 @@ import (
 // nobody has used the range for a while: see present.go for what that asks of
 // whatever is kept here.
 type replica struct {
-	// What each request uses comes first; see noteHint.
+	// What each request uses comes first; see Expect.
 	server *Server
 	raft   *raftstore.Replica
 	users  atomic.Int32 // from take to leave; raised under Server.mu, or by who uses it
@@ -87,12 +85,6 @@ func newReplica(s *Server, raft *raftstore.Replica, known *lettingGo) *replica {
 		r.inherited.Store(&inherited)
 	}
 	return r
-}
-
-// noteHint has a hint tell of the memory that every request uses.
-func (r *replica) noteHint(h *prefetch.Hint) {
-	r.raft.NoteHint(h)
-	prefetch.Note(h, 3, r, unsafe.Offsetof(r.load)+unsafe.Offsetof(r.load.mu))
 }
 
 // Bounds of trying again while leadership or the lease moves.

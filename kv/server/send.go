@@ -98,16 +98,16 @@ func (s *Server) wrap(b *kvpb.BatchRequest, err error) *kvpb.Error {
 func (s *Server) find(b *kvpb.BatchRequest) (*replica, error) {
 	s.points.expect(b.Requests[0].Key)
 	if b.Range != 0 {
-		hint := s.hints.Follow(uint64(b.Range))
-		raft, ok := s.store.Replica(b.Range)
-		if !ok {
+		if b.Gateway != s.Node {
+			s.Expect(b.Range) // otherwise the router has
+		}
+		r := s.takeByID(b.Range)
+		if r == nil {
 			return nil, s.gone(b)
 		}
 		if !isRead(b.Requests[0].Kind) {
-			raft.ExpectProposal()
+			r.raft.ExpectProposal()
 		}
-		r := s.take(raft)
-		r.noteHint(hint)
 		return r, nil
 	}
 	if len(b.Requests[0].Key) == 0 {

@@ -36,7 +36,6 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
-	"github.com/cairndb/cairn/raftstore/prefetch"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -100,8 +99,8 @@ type Server struct {
 	// finished is for meeting intents of ended transactions, on whatever range they
 	// were anchored.
 	finished *concurrency.Finished
-	points   *pointReads     // of all replicas' timestamp caches
-	hints    *prefetch.Hints // by ranges' ids
+	points   *pointReads // of all replicas' timestamp caches
+	recent   *[recentRanges]recentRange
 
 	mu sync.RWMutex
 	// replicas are those of ranges that were used lately.
@@ -150,7 +149,7 @@ func Open(c Config) (*Server, error) {
 	if c.CheckInterval == 0 {
 		c.CheckInterval = DefaultCheckInterval
 	}
-	s := &Server{Config: c, finished: concurrency.NewFinished(), points: new(pointReads), hints: new(prefetch.Hints), replicas: map[kvpb.RangeID]*replica{}}
+	s := &Server{Config: c, finished: concurrency.NewFinished(), points: new(pointReads), recent: new([recentRanges]recentRange), replicas: map[kvpb.RangeID]*replica{}}
 	s.rangeIDs.asking = make(chan struct{}, 1)
 	s.served.Store(&requestRates{})
 	s.ctx, s.cancel = context.WithCancel(context.Background())
