@@ -13,7 +13,7 @@ const largeMapping = 16 << 20
 
 // adviseHugePages asks that what is not yet touched of the process's large anonymous mappings
 // come in huge pages, which most distributions give on request only. These are the heap and
-// Pebble's memtables and cache; neither the runtime nor Pebble has a setting for it.
+// Pebble's memtables; neither the runtime nor Pebble has a setting for it.
 func adviseHugePages() {
 	mappings, err := os.ReadFile("/proc/self/maps")
 	if err != nil {

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"fmt"
 	"context"
 	"os"
 	"os/exec"
@@ -10,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/cairndb/cairn/kv/version"
 )
 
 // firstRelease is the last commit of the first release: version.First.
@@ -108,7 +111,7 @@ func TestRollingUpgrade(t *testing.T) {
 		n.WaitReady(t)
 		w.waitFor(t, 100)
 		if i < len(c.Nodes)-1 {
-			n.expect(t, true, []string{"The cluster has version 1, the node's binary 2", "The upgrade waits: node"}, "upgrade", "status")
+			n.expect(t, true, []string{fmt.Sprint("The cluster has version 1, the node's binary ", version.This.Own), "The upgrade waits: node"}, "upgrade", "status")
 			n.expect(t, false, []string{"the cluster's upgrade is not final yet"}, "node", "decommission", "2")
 			n.expect(t, false, []string{"the cluster's upgrade is not final yet"}, "setting", "set", "replication_factor", "5")
 		}
@@ -116,7 +119,7 @@ func TestRollingUpgrade(t *testing.T) {
 	for _, n := range c.Nodes {
 		n.waitFor(t, "the end of the upgrade", func() bool { return strings.Contains(n.Log(), "the cluster is upgraded") })
 	}
-	c.Nodes[0].expect(t, true, []string{"The cluster has version 2", "nothing to finish"}, "upgrade", "status")
+	c.Nodes[0].expect(t, true, []string{fmt.Sprint("The cluster has version ", version.This.Own), "nothing to finish"}, "upgrade", "status")
 	w.waitFor(t, 100)
 
 	// No way back: the store refuses the old binary.
