@@ -107,11 +107,7 @@ func (s *Store) checkpoint(from, to uint64, replicas []*Replica) error {
 		}
 	}
 	if !rule.Broken(rule.LogKeepsUnflushed) {
-		flushed, err := s.Engines.State.AsyncFlush()
-		if err != nil {
-			return err
-		}
-		if err := waitContext(s.ctx, flushed); err != nil {
+		if err := s.Engines.Flush(s.ctx); err != nil {
 			return err
 		}
 	}
@@ -127,14 +123,8 @@ func (r *Replica) applyAndRecord() error {
 		return errStopped
 	}
 	if r.sole { // otherwise it has applied them
-		r.mu.Lock()
-		last, removed := r.log.last, r.removed
-		r.mu.Unlock()
-		if removed {
-			return nil // into another, by a batch that State has
-		}
-		if err := r.catchUp(last); err != nil {
-			r.store.fail(fmt.Errorf("range %d: applying: %w", r.id, err)) // before anybody else drives
+		if err := r.applyDurable(); err != nil {
+			r.store.fail(fmt.Errorf("range %d: %w", r.id, err)) // before anybody else drives
 			return err
 		}
 	}

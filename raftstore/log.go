@@ -385,14 +385,14 @@ func (l *raftLog) appended(entries []*raftpb.Entry) {
 	}
 	wasEmpty := len(l.cache) == 0
 	l.cache = append(l.cache, entries...)
-	grown, before := 0, l.appendedBytes
+	grown := 0
 	for _, e := range entries {
 		grown += len(e.Data) + entryOverhead
 		l.bytes += int64(len(e.Data)) + 32
 		l.appendedBytes += int64(len(e.Data)) + 32
 	}
 	l.last, l.lastTerm = entries[len(entries)-1].GetIndex(), entries[len(entries)-1].GetTerm()
-	if l.appendedBytes/markBytes != before/markBytes {
+	if len(l.marks) == 0 || l.appendedBytes-l.marks[len(l.marks)-1].bytes > markBytes {
 		l.marks = append(l.marks, logMark{index: l.last, bytes: l.appendedBytes})
 	}
 	l.cachedBytes += grown

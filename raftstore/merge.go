@@ -271,7 +271,7 @@ func (r *Replica) catchUp(to uint64) error {
 			return err
 		}
 		if len(entries) == 0 {
-			return errors.New("its log ends before it was frozen")
+			return fmt.Errorf("its log ends before %d", to)
 		}
 		if err := r.apply(entries); err != nil {
 			return err

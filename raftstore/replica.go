@@ -11,6 +11,7 @@ import (
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
+	"go.etcd.io/raft/v3/tracker"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -18,7 +19,6 @@ import (
 	"github.com/cairndb/cairn/raftstore/liveness"
 	"github.com/cairndb/cairn/raftstore/prefetch"
 	"github.com/cairndb/cairn/txn/hlc"
-	"go.etcd.io/raft/v3/tracker"
 )
 
 // Replica is this store's copy of a range. It is safe for concurrent use.
@@ -318,8 +318,8 @@ func (r *Replica) describe(d *kvpb.RangeDescriptor) {
 // Hints tell of the memory that has a replica's bounds and lease.
 type Hints [3]prefetch.Hint
 
-// Note brings hints up to date.
-func (r *Replica) Note(h *Hints) {
+// NoteHints brings hints up to date.
+func (r *Replica) NoteHints(h *Hints) {
 	prefetch.Note(&h[0], r, unsafe.Offsetof(r.queued))
 	prefetch.Note(&h[1], r.view.Load(), unsafe.Sizeof(view{}))
 	prefetch.Note(&h[2], r.descriptor.Load(), unsafe.Sizeof(kvpb.PackedDescriptor{}))

@@ -59,22 +59,28 @@ func (r *Replica) appendSoleLocked(p *Proposal, data []byte) appendRequest {
 	return appendRequest{replica: r, entries: e.alone[:], sole: true}
 }
 
-// driveSole is driveOnce for a sole replica: it applies what is durable.
+// applyDurable applies all that a sole replica has in the journal; driving is held. One that is
+// removed was merged into another, by a batch that State has.
+func (r *Replica) applyDurable() error {
+	r.mu.Lock()
+	last, removed := r.log.last, r.removed
+	r.mu.Unlock()
+	if removed {
+		return nil
+	}
+	if err := r.catchUp(last); err != nil {
+		return fmt.Errorf("applying: %w", err)
+	}
+	return nil
+}
+
+// driveSole is driveOnce for a sole replica.
 func (r *Replica) driveSole() (more bool, err error) {
+	if err := r.applyDurable(); err != nil {
+		return false, err
+	}
 	r.mu.Lock()
 	r.inbox = nil // of replicas that are none any more
-	var entries []*raftpb.Entry
-	if !r.removed && r.applied.index < r.log.last {
-		entries, err = r.log.Entries(r.applied.index+1, r.log.last+1, catchUpBytes)
-	}
-	r.mu.Unlock()
-	if err == nil {
-		err = r.apply(entries)
-	}
-	if err != nil {
-		return false, fmt.Errorf("applying: %w", err)
-	}
-	r.mu.Lock()
 	r.log.pass(r.applied.index)
 	more = !r.removed && r.applied.index < r.log.last
 	ends := !r.removed && r.nodeWanted > 0 && r.applied.index == r.written

@@ -80,7 +80,7 @@ var _ kv.Expecter = (*Server)(nil)
 func (s *Server) Expect(id kvpb.RangeID) {
 	recent := s.recentOf(id)
 	if r := recent.replica.Load(); r != nil {
-		prefetch.Part(r, unsafe.Offsetof(r.load)+unsafe.Offsetof(r.load.mu))
+		prefetch.Front(r, unsafe.Offsetof(r.load)+unsafe.Offsetof(r.load.mu))
 		for i := range recent.hints {
 			recent.hints[i].Follow()
 		}
@@ -99,7 +99,7 @@ func (s *Server) takeByID(id kvpb.RangeID) *replica {
 	} else {
 		return nil
 	}
-	r.raft.Note(&recent.hints)
+	r.raft.NoteHints(&recent.hints)
 	return r
 }
 

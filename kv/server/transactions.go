@@ -114,9 +114,9 @@ func (x *execution) prepareEnd() error {
 			if how, _ := x.server.ended.fate(x.id); how == endedCommitted {
 				return &kvpb.TransactionStatusError{Status: kvpb.Committed}
 			}
-		}
-		if !may && end.Commit && !rule.Broken(rule.AbortedStaysAborted) {
-			return &kvpb.TransactionAbortedError{Reason: kvpb.AbortPushed}
+			if end.Commit && !rule.Broken(rule.AbortedStaysAborted) {
+				return &kvpb.TransactionAbortedError{Reason: kvpb.AbortPushed}
+			}
 		}
 		x.writeAt = x.writeAt.Max(least)
 	}

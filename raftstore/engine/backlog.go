@@ -35,13 +35,21 @@ func (e *Engines) FlushMost(ctx context.Context) error {
 	if total-e.backlog.flushed.Load() <= negligibleBytes {
 		return nil
 	}
+	if err := e.Flush(ctx); err != nil {
+		return err
+	}
+	e.backlog.flushed.Store(total)
+	return nil
+}
+
+// Flush returns when all that was written to State before is durable, or with ctx's error.
+func (e *Engines) Flush(ctx context.Context) error {
 	flushed, err := e.State.AsyncFlush()
 	if err != nil {
 		return err
 	}
 	select {
 	case <-flushed:
-		e.backlog.flushed.Store(total)
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()

@@ -14,9 +14,9 @@ import "unsafe"
 const lineBytes = 64
 
 // Object asks for all of *p.
-func Object[T any](p *T) { Part(p, unsafe.Sizeof(*p)) }
+func Object[T any](p *T) { Front(p, unsafe.Sizeof(*p)) }
 
-// Part asks for the first bytes of *p.
-func Part[T any](p *T, size uintptr) { ask(uintptr(unsafe.Pointer(p)), size) }
+// Front asks for the first bytes of *p.
+func Front[T any](p *T, size uintptr) { ask(uintptr(unsafe.Pointer(p)), size) }
 
 func ask(address, size uintptr) { lines(address&^(lineBytes-1), address+size) }
