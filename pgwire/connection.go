@@ -1,6 +1,7 @@
 package pgwire
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -48,6 +49,8 @@ type session interface {
 	IdleTimeout() (time.Duration, *pgerror.Error)
 	// ResultsBuffer is how many bytes of output to hold back; 0: as many as usual.
 	ResultsBuffer() int
+	// StatementContext ends when the running statement is canceled, times out or is terminated.
+	StatementContext() context.Context
 	// Terminated is why the session must end, nil while it needn't.
 	Terminated() *pgerror.Error
 	Terminate(reason *pgerror.Error)
@@ -71,57 +74,80 @@ type connection struct {
 	hasLimit bool // a read deadline is set
 	// atRest: the last message either way was ReadyForQuery.
 	atRest bool
+	// idleUntil is when the session's idle timeout expires, or zero if none is running.
+	idleUntil time.Time
+	// aborted is set when a request failed in a terminated session. The FATAL error is then the request's only answer:
+	// clients would take a ReadyForQuery without a preceding error for success.
+	aborted bool
 }
 
 // run serves the connection to its end.
 func (c *connection) run() {
+	defer func() { _ = c.conn.Close() }()
+	var reason *pgerror.Error
+	if e := c.recovering(func() {
+		if c.start() {
+			reason = c.serve()
+		}
+	}); e != nil {
+		reason = e
+	}
+	// The session releases its locks first, because the client may be slow to accept the last message.
+	if c.session != nil {
+		_ = c.recovering(c.session.Close)
+	}
+	if reason != nil {
+		c.fatal(reason)
+	}
+}
+
+// recovering calls fn and returns an internal error if it panics.
+func (c *connection) recovering(fn func()) (e *pgerror.Error) {
 	defer func() {
 		if r := recover(); r != nil {
 			c.logger.Error("a connection failed", "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
-			c.fatal(pgerror.Newf(pgerror.Internal, "internal error: %v", r).WithHint("Please report this, with the statement that led to it."))
+			e = pgerror.Newf(pgerror.Internal, "internal error: %v", r).
+				WithHint("Please report this, with the statement that led to it.")
 		}
-		if c.session != nil {
-			c.session.Close()
-		}
-		_ = c.conn.Close()
 	}()
-	if !c.start() {
-		return
-	}
-	c.serve()
+	fn()
+	return nil
 }
 
 // fatal sends the last message.
 func (c *connection) fatal(e *pgerror.Error) {
 	_ = c.conn.SetWriteDeadline(time.Now().Add(lastWriteTimeout))
+	c.writer.dropUnfinished()
 	c.writer.failure("FATAL", e)
 	_ = c.writer.flush()
 }
 
-const lastWriteTimeout = 5 * time.Second
+const (
+	// lastWriteTimeout is how long the client may take to accept a FATAL error.
+	lastWriteTimeout = 5 * time.Second
+	// terminationGrace is how long a terminated session keeps its locks for a client that is slow to accept the answer
+	// to a finished statement.
+	terminationGrace = 250 * time.Millisecond
+)
 
-// serve answers messages until the client leaves, or has to.
-func (c *connection) serve() {
+// serve answers messages until the connection ends. It returns the FATAL error to send, if there is one.
+func (c *connection) serve() *pgerror.Error {
 	c.ready()
-	for {
-		if err := c.writer.err; err != nil {
-			return
-		}
-		if e := c.session.Terminated(); e != nil {
-			c.fatal(e)
-			return
+	for c.writer.err == nil {
+		// A Sync that has already arrived is still answered, so that the client learns of a commit that succeeded.
+		if e := c.session.Terminated(); e != nil && (c.aborted || !c.SyncFollows()) {
+			return e
 		}
 		kind, body, err := c.read()
 		if err != nil {
-			if !c.readFailed(err) {
-				return
+			if ends, reason := c.readFailed(err); ends {
+				return reason
 			}
-			continue
-		}
-		if !c.dispatch(kind, body) {
-			return
+		} else if !c.dispatch(kind, body) {
+			break
 		}
 	}
+	return nil
 }
 
 // read waits for a message, no longer than the session's settings allow.
@@ -131,8 +157,10 @@ func (c *connection) read() (byte, []byte, error) {
 		if c.atRest {
 			limit, _ = c.session.IdleTimeout()
 		}
+		c.idleUntil = time.Time{}
 		if limit > 0 {
-			_ = c.conn.SetReadDeadline(time.Now().Add(limit))
+			c.idleUntil = time.Now().Add(limit)
+			_ = c.conn.SetReadDeadline(c.idleUntil)
 			c.hasLimit = true
 		} else if c.hasLimit {
 			_ = c.conn.SetReadDeadline(time.Time{})
@@ -157,54 +185,48 @@ func shuttingDown() *pgerror.Error {
 	return pgerror.New(pgerror.AdminShutdown, "terminating connection due to administrator command")
 }
 
-// readFailed says what becomes of a connection whose next message failed:
-// whether it goes on.
-func (c *connection) readFailed(err error) bool {
+// readFailed handles an error in reading the next message. It reports whether the connection ends, and with which
+// FATAL error, if any.
+func (c *connection) readFailed(err error) (ends bool, reason *pgerror.Error) {
 	if large, ok := errors.AsType[*tooLarge](err); ok {
-		c.failed(large.kind != 'Q', large.response())
-		if large.kind == 'Q' {
-			c.ready()
+		if !c.skipping {
+			c.failed(large.kind != 'Q', large.response())
+			if large.kind == 'Q' {
+				c.ready()
+			}
 		}
-		return true
+		return false, nil
 	}
 	if broken, ok := errors.AsType[*pgerror.Error](err); ok {
-		c.fatal(broken)
-		return false
+		return true, broken
 	}
 	switch {
 	case errors.Is(err, errDraining):
-		c.fatal(shuttingDown())
-		return false
+		return true, shuttingDown()
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		if e := c.session.Terminated(); e != nil {
-			c.fatal(e)
-			return false
+			return true, e
 		}
-		if c.server.draining.Load() {
-			// Within a transaction the client may finish it.
-			if c.idle() {
-				c.fatal(shuttingDown())
-				return false
-			}
-			c.hasLimit = true
-			return true
+		if !c.idleUntil.IsZero() && !time.Now().Before(c.idleUntil) {
+			_, reason = c.session.IdleTimeout()
+			return true, reason
 		}
-		if limit, reason := c.session.IdleTimeout(); limit > 0 && c.atRest {
-			c.fatal(reason)
-			return false
-		}
+		// Drain has woken the connection. The next read decides whether it may go on.
 		c.hasLimit = true
-		return true
+		return false, nil
 	case errors.Is(err, io.EOF) && c.session.Status() == 'I':
 		c.logger.Debug("client left without a farewell")
 	default:
 		c.logger.Info("connection lost", "error", err)
 	}
-	return false
+	return true, nil
 }
 
 // ready tells the client that it may send the next statement.
 func (c *connection) ready() {
+	if c.aborted {
+		return
+	}
 	c.session.Changed(c.writer.parameterStatus)
 	c.writer.ready(c.session.Status())
 	_ = c.writer.flush()
@@ -212,8 +234,8 @@ func (c *connection) ready() {
 	c.atRest = true
 }
 
-// failed answers with an error; in the extended protocol the messages up to
-// the next Sync are then skipped.
+// failed answers with an error. In the extended protocol the error is sent at once, because the messages up to the
+// next Sync are skipped, including a Flush for whose answer the client waits.
 func (c *connection) failed(extended bool, err error) {
 	c.skipping = extended
 	e, ok := errors.AsType[*pgerror.Error](err)
@@ -221,8 +243,14 @@ func (c *connection) failed(extended bool, err error) {
 		e = pgerror.New(pgerror.Internal, err.Error())
 	}
 	c.session.Fail()
-	if c.session.Terminated() == nil {
+	c.writer.dropUnfinished()
+	c.aborted = c.session.Terminated() != nil
+	// The FATAL error takes the place of the statement's own, unless it would hide that a commit may have succeeded.
+	if !c.aborted || e.Code == pgerror.StatementCompletionUnknown {
 		c.writer.failure("ERROR", e)
+	}
+	if extended && !c.aborted {
+		_ = c.writer.flush()
 	}
 }
 
@@ -243,10 +271,9 @@ func (c *connection) dispatch(kind byte, body []byte) bool {
 		// Left over from a COPY that failed.
 		return true
 	}
-	if c.skipping && kind != 'Q' {
+	if c.skipping {
 		return true
 	}
-	c.skipping = false
 	switch kind {
 	case 'Q':
 		f := fields{body: body}
@@ -407,7 +434,7 @@ func (c *connection) Columns(columns []opt.ResultColumn, formats []int16) {
 }
 
 // Rows implements sql.Client.
-func (c *connection) Rows(r *sql.Rows) error { return c.writer.rows(r) }
+func (c *connection) Rows(r *sql.Rows) error { return c.writer.rows(c.session.StatementContext(), r) }
 
 // Complete implements sql.Client.
 func (c *connection) Complete(tag sql.CommandTag) { c.writer.complete(tag) }
@@ -433,16 +460,12 @@ func (c *connection) Output(from, to int64) ([]byte, bool) { return c.writer.out
 // Put implements sql.Client.
 func (c *connection) Put(output []byte) { c.writer.out = append(c.writer.out, output...) }
 
-// SyncFollows implements sql.Client. It waits: whoever sends Execute sends
-// Sync or Flush next, or does not expect an answer.
-func (c *connection) SyncFollows() bool {
-	kind, err := c.reader.peek()
-	return err == nil && kind == 'S'
-}
+// SyncFollows implements sql.Client.
+func (c *connection) SyncFollows() bool { return c.reader.peek() == 'S' }
 
-// Interrupt implements sql.Client.
+// Interrupt implements sql.Client. It needs no lock, because c.conn does not change once there is a session.
 func (c *connection) Interrupt() {
-	c.server.mu.Lock()
-	defer c.server.mu.Unlock()
-	_ = c.conn.SetReadDeadline(time.Now())
+	now := time.Now()
+	_ = c.conn.SetReadDeadline(now)
+	_ = c.conn.SetWriteDeadline(now.Add(terminationGrace))
 }

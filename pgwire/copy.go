@@ -1,8 +1,11 @@
 package pgwire
 
 import (
+	"context"
 	"errors"
 	"io"
+	"os"
+	"time"
 
 	"github.com/jackc/pgproto3/v2"
 
@@ -13,7 +16,7 @@ import (
 func (c *connection) CopyIn(columns int, binary bool) error {
 	overall, codes := copyFormats(columns, binary)
 	c.writer.send(&pgproto3.CopyInResponse{OverallFormat: overall, ColumnFormatCodes: codes})
-	return c.writer.flush()
+	return c.writer.flushDuring(c.session.StatementContext())
 }
 
 // copyFormats are the format codes of COPY's data.
@@ -32,12 +35,9 @@ func copyFormats(columns int, binary bool) (overall byte, codes []uint16) {
 // ignored while data is expected.
 func (c *connection) CopyInData() ([]byte, error) {
 	for {
-		kind, body, err := c.reader.next()
+		kind, body, err := c.readDuring(c.session.StatementContext())
 		if err != nil {
-			if large, ok := errors.AsType[*tooLarge](err); ok {
-				return nil, large.response()
-			}
-			return nil, c.lostInCopy(err)
+			return nil, err
 		}
 		switch kind {
 		case 'd':
@@ -49,9 +49,36 @@ func (c *connection) CopyInData() ([]byte, error) {
 			return nil, pgerror.Newf(pgerror.QueryCanceled, "COPY from stdin failed: %s", f.text())
 		case 'H', 'S':
 		default:
-			return nil, pgerror.Newf(pgerror.ProtocolViolation, "unexpected message type 0x%02X during COPY from stdin", kind)
+			// The client believes that it is in another state, so none of its later messages can be trusted.
+			e := pgerror.Newf(pgerror.ProtocolViolation, "unexpected message type 0x%02X during COPY from stdin", kind)
+			c.writer.failure("ERROR", e)
+			c.session.Terminate(outOfStep("terminating connection because protocol synchronization was lost"))
+			return nil, e
 		}
 	}
+}
+
+// readDuring reads a message on behalf of a running statement, and returns ctx's error if the statement ends first.
+func (c *connection) readDuring(ctx context.Context) (kind byte, body []byte, err error) {
+	if !c.reader.buffered() {
+		c.hasLimit = true
+		defer context.AfterFunc(ctx, func() { _ = c.conn.SetReadDeadline(time.Now()) })()
+	}
+	for ctx.Err() == nil {
+		kind, body, err = c.reader.next()
+		if err == nil {
+			return kind, body, nil
+		}
+		if large, ok := errors.AsType[*tooLarge](err); ok {
+			return 0, nil, large.response()
+		}
+		if !errors.Is(err, os.ErrDeadlineExceeded) {
+			return 0, nil, c.lostInCopy(err)
+		}
+		// The deadline may be that of an idle timeout or of Drain, neither of which ends a statement.
+		_ = c.conn.SetReadDeadline(time.Time{})
+	}
+	return 0, nil, ctx.Err()
 }
 
 // lostInCopy ends a session whose client vanished amid its data.
@@ -75,7 +102,7 @@ func (c *connection) CopyOutData(row []byte) error {
 	at := c.writer.begin('d')
 	c.writer.out = append(c.writer.out, row...)
 	c.writer.end(at)
-	return c.writer.flushIfFull()
+	return c.writer.flushIfFull(c.session.StatementContext())
 }
 
 // CopyOutDone implements sql.Client.

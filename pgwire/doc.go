@@ -9,6 +9,9 @@
 // is idle. Messages are bounded; a broken one ends the connection, a too
 // large one is skipped and answered with an error.
 //
+// A statement that waits for its client, to send rows or to receive COPY data, stops waiting when it is canceled,
+// times out or is terminated. When a request fails in a terminated session, the FATAL error is its only answer.
+//
 // A connection's Drain and Close come from other goroutines: they only set
 // deadlines, cancel the session's statement and close the socket.
 package pgwire

@@ -205,9 +205,10 @@ func (s *fakeSession) ResultsBuffer() int { return 0 }
 func (s *fakeSession) IdleTimeout() (time.Duration, *pgerror.Error) {
 	return s.idle, pgerror.New(pgerror.IdleSessionTimeout, "terminating connection due to idle-session timeout")
 }
-func (s *fakeSession) Terminated() *pgerror.Error { return s.terminated.Load() }
-func (s *fakeSession) Terminate(e *pgerror.Error) { s.terminated.CompareAndSwap(nil, e) }
-func (s *fakeSession) Close()                     { s.log = append(s.log, "closed") }
+func (s *fakeSession) StatementContext() context.Context { return context.Background() }
+func (s *fakeSession) Terminated() *pgerror.Error        { return s.terminated.Load() }
+func (s *fakeSession) Terminate(e *pgerror.Error)        { s.terminated.CompareAndSwap(nil, e) }
+func (s *fakeSession) Close()                            { s.log = append(s.log, "closed") }
 
 // countingConn counts the writes of the server.
 type countingConn struct {
@@ -441,7 +442,8 @@ func TestCopy(t *testing.T) {
 	p.send(&pgproto3.Query{String: "in"}, &pgproto3.CopyData{Data: []byte("bad")}, &pgproto3.CopyData{Data: []byte("more")}, &pgproto3.CopyDone{}, &pgproto3.Query{String: "rows 1"})
 	p.expect("CopyInResponse; ERROR 22P04; ready I; columns 1 format 0; row 1; SELECT 1; ready I")
 	p.send(&pgproto3.Query{String: "in"}, &pgproto3.Query{String: "rows 1"})
-	p.expect("CopyInResponse; ERROR 08P01; ready I")
+	p.expect("CopyInResponse; ERROR 08P01; FATAL 08P01")
+	p.closed()
 }
 
 func TestBrokenMessages(t *testing.T) {

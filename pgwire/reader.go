@@ -24,6 +24,10 @@ type reader struct {
 	source     io.Reader
 	buffer     []byte
 	begin, end int // what was read and not yet handed out
+	// skipped is a message that is too large, of which unread bytes remain to be discarded. A deadline may interrupt
+	// the discarding, and the next call continues it.
+	skipped *tooLarge
+	unread  int
 }
 
 func newReader(source io.Reader) *reader {
@@ -85,12 +89,12 @@ func (r *reader) fill(n int) error {
 	return nil
 }
 
-// peek returns the type of the next message, waiting for it.
-func (r *reader) peek() (byte, error) {
-	if err := r.fill(1); err != nil {
-		return 0, err
+// peek returns the type of the next message, or 0 if it has not arrived yet.
+func (r *reader) peek() byte {
+	if r.begin == r.end {
+		return 0
 	}
-	return r.buffer[r.begin], nil
+	return r.buffer[r.begin]
 }
 
 // buffered reports whether a whole message is there already.
@@ -104,6 +108,9 @@ func (r *reader) buffered() bool {
 // next returns a message. *tooLarge: it was skipped, the stream goes on. A
 // *pgerror.Error: the stream is out of step.
 func (r *reader) next() (kind byte, body []byte, err error) {
+	if r.skipped != nil {
+		return 0, nil, r.skip()
+	}
 	if err := r.fill(5); err != nil {
 		return 0, nil, err
 	}
@@ -117,10 +124,8 @@ func (r *reader) next() (kind byte, body []byte, err error) {
 	}
 	if length > MaxBodyLen {
 		r.begin += 5
-		if err := r.skip(length); err != nil {
-			return 0, nil, err
-		}
-		return 0, nil, &tooLarge{kind: kind, length: length}
+		r.skipped, r.unread = &tooLarge{kind: kind, length: length}, length
+		return 0, nil, r.skip()
 	}
 	if err := r.fill(5 + length); err != nil {
 		return 0, nil, err
@@ -130,19 +135,19 @@ func (r *reader) next() (kind byte, body []byte, err error) {
 	return kind, body, nil
 }
 
-func (r *reader) skip(n int) error {
-	for n > 0 {
-		if r.begin == r.end {
-			r.begin, r.end = 0, 0
-			if err := r.fill(1); err != nil {
-				return err
-			}
+// skip discards the rest of r.skipped and returns it as an error.
+func (r *reader) skip() error {
+	for r.unread > 0 {
+		if err := r.fill(1); err != nil {
+			return err
 		}
-		got := min(n, r.end-r.begin)
+		got := min(r.unread, r.end-r.begin)
 		r.begin += got
-		n -= got
+		r.unread -= got
 	}
-	return nil
+	skipped := r.skipped
+	r.skipped = nil
+	return skipped
 }
 
 // startup returns the body of a message without a type, as connections begin

@@ -1,6 +1,7 @@
 package pgwire
 
 import (
+	"context"
 	"encoding/binary"
 	"strconv"
 
@@ -22,7 +23,7 @@ const (
 
 // rows appends a DataRow for each row. Output leaves between rows when there
 // is much of it.
-func (w *writer) rows(r *sql.Rows) error {
+func (w *writer) rows(ctx context.Context, r *sql.Rows) error {
 	for n := r.Begin; n < r.End; n++ {
 		row := r.Batch.Row(n)
 		at := w.begin('D')
@@ -34,19 +35,19 @@ func (w *writer) rows(r *sql.Rows) error {
 				continue
 			}
 			if err := w.value(r, i, v, row); err != nil {
-				w.out = w.out[:at-1]
+				w.dropUnfinished()
 				return err
 			}
 		}
 		w.end(at)
-		if err := w.flushIfFull(); err != nil {
+		if err := w.flushIfFull(ctx); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (w *writer) value(r *sql.Rows, column int, v *vector.Vector, row int) (err error) {
+func (w *writer) value(r *sql.Rows, column int, v *vector.Vector, row int) error {
 	t := r.Columns[column].Type
 	at := len(w.out)
 	w.out = append(w.out, 0, 0, 0, 0)
@@ -58,9 +59,13 @@ func (w *writer) value(r *sql.Rows, column int, v *vector.Vector, row int) (err 
 	default:
 		if r.Format(column) == 0 {
 			w.out = types.AppendText(w.out, r.Types, t, v.Datum(row))
-		} else if w.out, err = types.AppendBinary(w.out, t, v.Datum(row)); err != nil {
+			break
+		}
+		out, err := types.AppendBinary(w.out, t, v.Datum(row))
+		if err != nil {
 			return err
 		}
+		w.out = out
 	}
 	binary.BigEndian.PutUint32(w.out[at:], uint32(len(w.out)-at-4))
 	return nil

@@ -1,6 +1,7 @@
 package pgwire
 
 import (
+	"context"
 	"encoding/binary"
 	"io"
 	"strconv"
@@ -29,29 +30,84 @@ type writer struct {
 	err  error
 	// heldBytes is the session's word for flushBytes; 0: it has not spoken.
 	heldBytes int
+	// unfinished is the offset in out just after the type of a message that is still being written, or 0.
+	unfinished int
+	// pending delivers the result of a write that a canceled statement stopped waiting for, or is nil. The next flush
+	// waits for it, so that the stream stays in order.
+	pending chan error
 	// description is reused for RowDescriptions.
 	description []pgproto3.FieldDescription
 }
 
+// flush sends the buffer, however long the client takes to accept it.
 func (w *writer) flush() error {
+	if w.pending != nil {
+		w.finishPending(<-w.pending)
+	}
 	if len(w.out) > 0 && w.err == nil {
 		_, w.err = w.sink.Write(w.out)
 	}
 	w.left += int64(len(w.out))
-	if cap(w.out) > keptWriteBytes {
-		w.out = nil
-	}
-	w.out = w.out[:0]
+	w.reuse(w.out)
 	return w.err
 }
 
-func (w *writer) flushIfFull() error {
+func (w *writer) finishPending(err error) {
+	w.pending = nil
+	if w.err == nil {
+		w.err = err
+	}
+}
+
+// reuse makes a buffer that was sent the current one, unless it is too large to keep.
+func (w *writer) reuse(buffer []byte) {
+	if cap(buffer) > keptWriteBytes {
+		buffer = nil
+	}
+	w.out = buffer[:0]
+}
+
+// flushDuring sends the buffer on behalf of a running statement, and returns ctx's error if the statement ends before
+// the client accepts the data. The write then continues in its own goroutine until the connection is closed. A write
+// deadline cannot be used instead, because it leaves a TLS connection unusable.
+func (w *writer) flushDuring(ctx context.Context) error {
+	if err := w.awaitPending(ctx); err != nil {
+		return err
+	}
+	sink, out, result := w.sink, w.out, make(chan error, 1)
+	w.out, w.pending = nil, result
+	w.left += int64(len(out))
+	go func() {
+		_, err := sink.Write(out)
+		result <- err
+	}()
+	if err := w.awaitPending(ctx); err != nil {
+		return err
+	}
+	w.reuse(out)
+	return nil
+}
+
+func (w *writer) awaitPending(ctx context.Context) error {
+	if w.pending != nil {
+		select {
+		case err := <-w.pending:
+			w.finishPending(err)
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	return w.err
+}
+
+// flushIfFull calls flushDuring if the buffer has reached the size that may be held back.
+func (w *writer) flushIfFull(ctx context.Context) error {
 	held := w.heldBytes
 	if held == 0 {
 		held = flushBytes
 	}
 	if len(w.out) >= held {
-		return w.flush()
+		return w.flushDuring(ctx)
 	}
 	return w.err
 }
@@ -89,11 +145,20 @@ func (w *writer) send(m pgproto3.BackendMessage) {
 // begin starts a message; end sets its length.
 func (w *writer) begin(kind byte) int {
 	w.out = append(w.out, kind, 0, 0, 0, 0)
-	return len(w.out) - 4
+	w.unfinished = len(w.out) - 4
+	return w.unfinished
 }
 
 func (w *writer) end(at int) {
 	binary.BigEndian.PutUint32(w.out[at:], uint32(len(w.out)-at))
+	w.unfinished = 0
+}
+
+// dropUnfinished removes a message that an error or a panic left half written.
+func (w *writer) dropUnfinished() {
+	if w.unfinished > 0 {
+		w.out, w.unfinished = w.out[:w.unfinished-1], 0
+	}
 }
 
 // bare is a message without a body.
@@ -130,8 +195,15 @@ func (w *writer) notice(severity string, e *pgerror.Error) {
 }
 
 func response(severity string, e *pgerror.Error) *pgproto3.ErrorResponse {
-	return &pgproto3.ErrorResponse{Severity: severity, SeverityUnlocalized: severity, Code: e.Code, Message: e.Message, Detail: e.Detail, Hint: e.Hint, Position: e.Position,
-		Where: e.Where, SchemaName: e.Schema, TableName: e.Table, ColumnName: e.Column, DataTypeName: e.DataType, ConstraintName: e.Constraint}
+	r := &pgproto3.ErrorResponse{
+		Severity: severity, SeverityUnlocalized: severity, Code: e.Code, Message: e.Message, Detail: e.Detail,
+		Hint: e.Hint, Position: e.Position, Where: e.Where, SchemaName: e.Schema, TableName: e.Table,
+		ColumnName: e.Column, DataTypeName: e.DataType, ConstraintName: e.Constraint,
+	}
+	if e.Origin != nil {
+		r.Routine, r.File, r.Line = e.Origin.Routine, e.Origin.File, e.Origin.Line
+	}
+	return r
 }
 
 func (w *writer) columns(columns []opt.ResultColumn, formats []int16) {

@@ -126,7 +126,7 @@ func (s *Session) analyze(ctx context.Context, r *analyze.Request) error {
 	}
 	r.Live = before.Live
 	a := &catalog.Analysis{Before: before}
-	if s.tx.state == implicit && !s.tx.several {
+	if s.tx.autoCommits() {
 		err = c.DB.Run(ctx, txn.Options{Name: "analyze", ReadOnly: true, AsOf: c.Clock.Now()}, func(ctx context.Context, t *txn.Txn) error {
 			r.Read = t.Send
 			a.Content, err = analyze.Run(ctx, r)

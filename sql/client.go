@@ -34,11 +34,11 @@ type Client interface {
 	Output(from, to int64) ([]byte, bool)
 	Put(output []byte)
 	// SyncFollows reports whether the client's next message is a Sync, so that
-	// the statement about to run may commit; it may wait for the message.
+	// the statement about to run may commit. It does not wait for the message.
 	SyncFollows() bool
 
-	// Interrupt wakes the connection if it waits for its client, so that it looks
-	// at Terminated. It is safe for concurrent use.
+	// Interrupt wakes the connection if it waits to read from or write to its client, so that it looks at Terminated.
+	// It is safe for concurrent use.
 	Interrupt()
 
 	// CopyIn asks the client for the data of COPY FROM STDIN; CopyInData returns

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"strconv"
 	"unicode/utf8"
 
@@ -110,11 +111,6 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyForm
 	rows, err := s.feed(ctx, plan, in, func(t *catalog.Table) (*opt.Plan, error) {
 		return opt.BuildCopyFrom(s.planContext(ctx, s.tx.catalog, p.text, nil), t, ids, n.Where)
 	})
-	if err == nil && s.tx.state == implicit && !s.tx.several {
-		// The client must not be told that it is done before the commit's checks.
-		in.located = true
-		err = s.checkDeferred(ctx, true)
-	}
 	if err != nil {
 		return 0, in.locate(s.failure(ctx, err))
 	}
@@ -611,8 +607,13 @@ func (s *Session) sendCopy(ctx context.Context, q *exec.Query, columns []opt.Res
 // sendBinaryCopy is sendCopy for the binary format.
 func (s *Session) sendBinaryCopy(ctx context.Context, q *exec.Query, columns []opt.ResultColumn) (int64, error) {
 	var out binaryOutput
-	if err := s.client.CopyOutData(out.header()); err != nil {
-		return 0, err
+	// As in PostgreSQL, the header shares a message with the first row, because clients count one row per message.
+	header := slices.Clone(out.header())
+	send := func(data []byte) error {
+		if header != nil {
+			data, header = append(header, data...), nil
+		}
+		return s.client.CopyOutData(data)
 	}
 	count, err := eachRow(ctx, q, func(b *vector.Batch, at int) error {
 		out.begin(len(columns))
@@ -624,12 +625,12 @@ func (s *Session) sendBinaryCopy(ctx context.Context, q *exec.Query, columns []o
 				return err
 			}
 		}
-		return s.client.CopyOutData(out.row)
+		return send(out.row)
 	})
 	if err != nil {
 		return count, err
 	}
-	if err := s.client.CopyOutData(out.trailer()); err != nil {
+	if err := send(out.trailer()); err != nil {
 		return count, err
 	}
 	s.client.CopyOutDone()

@@ -17,6 +17,8 @@ import (
 // where it may go back or outlive its transaction.
 type cursor struct {
 	hold     bool
+	binary   bool
+	declared bool // DECLARE made the portal, not Bind
 	noScroll bool // declared so: it never goes back
 	keep     keeping
 	rows     *exec.RowList // kept ones, from the first; nil: none
@@ -78,7 +80,7 @@ func (s *Session) runDeclare(ctx context.Context, n *parser.DeclareCursor, p *pr
 	if n.Binary {
 		portal.formats = append(portal.formats, 1)
 	}
-	portal.cursor, portal.created = &cursor{hold: n.Hold, noScroll: n.NoScroll}, s.queryStart
+	portal.cursor, portal.created = &cursor{declared: true, hold: n.Hold, binary: n.Binary, noScroll: n.NoScroll}, s.queryStart
 	switch {
 	case n.Scroll || n.Hold:
 		portal.cursor.keep = keepAll
@@ -91,6 +93,28 @@ func (s *Session) runDeclare(ctx context.Context, n *parser.DeclareCursor, p *pr
 		return err
 	}
 	s.portals[n.Name] = portal
+	return nil
+}
+
+// makeCursor lets FETCH and MOVE continue a portal that Bind made, from the row at which Execute left it.
+func (s *Session) makeCursor(ctx context.Context, p *portal) error {
+	if err := p.checkRunnable(); err != nil || p.cursor != nil {
+		return err
+	}
+	switch {
+	case p.columns == nil:
+		return pgerror.Newf(pgerror.InvalidCursorState, "portal \"%s\" does not return rows", p.name)
+	case p.started:
+	case !p.prepared.planned():
+		_, err := s.runUtilityPortal(ctx, p, true)
+		return err
+	default:
+		if err := s.startPortal(ctx, p); err != nil {
+			p.failed = true
+			return err
+		}
+	}
+	p.cursor = &cursor{noScroll: true, keep: keepNone, position: p.sent, read: p.sent, ended: p.done}
 	return nil
 }
 
@@ -238,16 +262,15 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 	if p == nil {
 		return tag, pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", n.Cursor)
 	}
-	if p.cursor == nil {
-		return tag, pgerror.Unsupported("FETCH from a portal of the extended protocol")
+	if err := s.makeCursor(ctx, p); err != nil {
+		return tag, err
 	}
-	if !n.Move {
-		if out.formats == nil {
+	// In the extended protocol the Bind of the FETCH chooses the formats, even for a BINARY cursor.
+	if !n.Move && out.describe {
+		if p.cursor.binary {
 			out.formats = p.formats
 		}
-		if out.describe {
-			s.client.Columns(p.columns, out.formats)
-		}
+		s.client.Columns(p.columns, out.formats)
 	}
 	var rows [][]types.Datum
 	emit := func(row []types.Datum) error {
@@ -331,7 +354,7 @@ func (s *Session) fetchAt(ctx context.Context, p *portal, n int64, emit func([]t
 // currentKey is an opt.CurrentKey.
 func (s *Session) currentKey(name string, table *catalog.Table) ([]types.Datum, error) {
 	p := s.portals[name]
-	if p == nil || p.cursor == nil {
+	if p == nil || p.cursor == nil || !p.cursor.declared {
 		return nil, pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", name)
 	}
 	c := p.prepared.cached
@@ -362,7 +385,7 @@ func (s *Session) runCursor(ctx context.Context, p *portal, limit int64) (suspen
 // runCloseCursor is CLOSE.
 func (s *Session) runCloseCursor(n *parser.CloseCursor) (string, error) {
 	if n.Name == "" {
-		s.closePortals(func(p *portal) bool { return p.cursor != nil })
+		s.closePortals(func(p *portal) bool { return !p.running })
 		return "CLOSE CURSOR ALL", nil
 	}
 	p := s.portals[n.Name]

@@ -11,7 +11,24 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-var explainColumns = []opt.ResultColumn{textColumn("QUERY PLAN")}
+// explainColumns returns the one result column of EXPLAIN, whose type depends on the FORMAT option.
+func explainColumns(n *parser.Explain) []opt.ResultColumn {
+	column := textColumn("QUERY PLAN")
+	for _, o := range n.Options {
+		if o.Name != "format" {
+			continue
+		}
+		switch lower(o.Value) {
+		case "json":
+			column.Type = types.JSON
+		case "xml":
+			column.Type = types.XML
+		default:
+			column.Type = types.Text
+		}
+	}
+	return []opt.ResultColumn{column}
+}
 
 // explainOptions reads EXPLAIN's options.
 func explainOptions(list []parser.Option, text string) (o opt.ExplainOptions, err error) {
@@ -124,10 +141,7 @@ func (s *Session) runExplain(ctx context.Context, n *parser.Explain, p *prepared
 	for _, line := range opt.Explain(c.plan, options, stats) {
 		rows = append(rows, []types.Datum{types.String(line)})
 	}
-	columns := explainColumns
-	if options.Format == opt.JSONFormat {
-		columns = []opt.ResultColumn{{Name: "QUERY PLAN", Type: types.JSON}}
-	}
+	columns := explainColumns(n)
 	out.columns(columns)
 	return out.rows(columns, rows)
 }

@@ -139,7 +139,6 @@ func (s *Server) signal(r *PeerRequest, a *PeerAnswer) {
 	}
 	if r.Signal == signalTerminate {
 		session.Terminate(pgerror.New(pgerror.AdminShutdown, "terminating connection due to administrator command"))
-		session.client.Interrupt()
 		return
 	}
 	session.Cancel()

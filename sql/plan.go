@@ -188,18 +188,51 @@ func (s *Session) planNames() planNames {
 }
 
 // usable reports whether a plan holds for the session as it is.
-func (s *Session) usable(c *cachedPlan) bool {
-	if c == nil || c.plan.Epoch == 0 || c.plan.Epoch != s.tx.catalog.Epoch() {
+func (s *Session) usable(c *cachedPlan) bool { return s.boundAlike(c) && s.stillAnalyzed(c) }
+
+// boundAlike reports whether the schema and the settings under which a plan was bound are still the session's.
+func (s *Session) boundAlike(c *cachedPlan) bool {
+	epoch := s.server.config.Catalog.Epoch()
+	if s.tx.catalog != nil {
+		epoch = s.tx.catalog.Epoch()
+	}
+	if c == nil || c.plan.Epoch == 0 || c.plan.Epoch != epoch {
 		return false
 	}
-	if len(c.plan.Settings) > 0 {
-		for i, name := range c.plan.Settings {
-			if s.settingValue(name) != c.settings[i] {
-				return false
-			}
+	for i, name := range c.plan.Settings {
+		if s.settingValue(name) != c.settings[i] {
+			return false
 		}
 	}
-	return s.appliedNames == c.names && s.stillAnalyzed(c)
+	return s.appliedNames == c.names
+}
+
+// describe binds a statement without planning it, and returns its result columns and parameter types. As in
+// PostgreSQL, it neither evaluates constant expressions nor checks privileges on relations.
+func (s *Session) describe(
+	ctx context.Context, n parser.Node, text string, parameters []*types.T,
+) ([]opt.ResultColumn, []*types.T, error) {
+	if err := s.openSchema(ctx); err != nil {
+		return nil, nil, err
+	}
+	c := s.planContext(ctx, s.tx.catalog, text, parameters)
+	c.DescribeOnly = true
+	c.Permit = func(ctx context.Context, role string, d catalog.Descriptor, need catalog.Privileges) error {
+		if d.Kind() != catalog.SchemaKind {
+			return nil
+		}
+		return s.permit(ctx, role, d, need)
+	}
+	plan, err := opt.Build(c, n)
+	if err != nil {
+		return nil, nil, err
+	}
+	return resultColumns(plan), plan.Parameters, nil
+}
+
+func errResultTypeChanged() error {
+	return pgerror.New(pgerror.FeatureNotSupported, "cached plan must not change result type").
+		WithOrigin(pgerror.StaleResultType)
 }
 
 // stillAnalyzed reports whether what is known of a plan's tables is what it was made by.
@@ -295,7 +328,7 @@ func (s *Session) usesCached(ctx context.Context, c *cachedPlan) (bool, error) {
 func (s *Session) adopt(p *prepared, c *cachedPlan) error {
 	columns := resultColumns(c.plan)
 	if p.checked && !sameColumns(p.columns, columns) {
-		return pgerror.New(pgerror.FeatureNotSupported, "cached plan must not change result type")
+		return errResultTypeChanged()
 	}
 	p.parameters, p.columns, p.checked = c.plan.Parameters, columns, true
 	if p.cached == nil || p.cached.plan != c.plan {

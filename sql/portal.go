@@ -33,7 +33,11 @@ type portal struct {
 	batch      *vector.Batch // rows from next on are still to be sent
 	next       int
 	count      int64 // rows of the last run
+	sent       int64 // rows of all runs
 	affected   int64
+	command    CommandTag // without its row count
+	// running is set while the portal's utility statement runs, and failed once a run has ended in an error.
+	running, failed bool
 
 	simple bool    // of the simple protocol, which has no parameters
 	cursor *cursor // of DECLARE CURSOR
@@ -113,6 +117,10 @@ func (s *Session) refuseParameters(ctx context.Context, p *prepared) error {
 func (s *Session) runExecutable(ctx context.Context, p *portal) error {
 	s.tx.statements++
 	s.beginRun(p.prepared.cached.plan)
+	p.command = CommandTag{Name: tagNames[p.prepared.cached.plan.Tag], Counted: true}
+	if p.prepared.cached.plan.Tag == opt.TagInsert {
+		p.command.Name = "INSERT 0"
+	}
 	s.fillEnv(&p.env)
 	p.env.Parameters = p.parameters
 	query, err := p.executable.Start(ctx, &p.env)
@@ -173,11 +181,9 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 				if err := s.ended(ctx, p); err != nil {
 					return false, err
 				}
-				if s.tx.state == implicit && !s.tx.several {
-					// The client must not be told that it is done before the commit's checks.
-					if err := s.checkDeferred(ctx, true); err != nil {
-						return false, err
-					}
+				// The statement may have canceled or terminated itself in its last row.
+				if err := ctx.Err(); err != nil {
+					return false, err
 				}
 				return false, s.stopPortal(p)
 			}
@@ -195,6 +201,7 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 		}
 		p.next += n
 		p.count += int64(n)
+		p.sent += int64(n)
 		if p.next == p.batch.Length {
 			p.batch = nil
 		}
@@ -234,7 +241,11 @@ func (s *Session) stopPortal(p *portal) error {
 // resetPortal makes the portal as Bind left it.
 func (s *Session) resetPortal(p *portal) {
 	_ = s.stopPortal(p)
-	p.started, p.done, p.count, p.affected = false, false, 0, 0
+	if p.cursor != nil {
+		p.cursor.forget()
+		p.cursor = nil
+	}
+	p.started, p.done, p.count, p.sent, p.affected = false, false, 0, 0, 0
 }
 
 // closePortal ends a portal.
@@ -284,23 +295,42 @@ func writingName(n parser.Node, plan *opt.Plan) string {
 	return tagNames[plan.Tag]
 }
 
-// tag is the command tag of the last run.
+// tag is the command tag of the last run. It counts the rows that this run returned, if the statement returns any.
 func (p *portal) tag() CommandTag {
-	if p.cursor != nil {
-		return CommandTag{Name: "SELECT", Rows: p.count, Counted: true}
+	tag := p.command
+	if tag.Rows = p.affected; p.columns != nil {
+		tag.Rows = p.count
 	}
-	switch p.prepared.cached.plan.Tag {
-	case opt.TagInsert:
-		return CommandTag{Name: "INSERT 0", Rows: p.affected, Counted: true}
-	case opt.TagUpdate:
-		return CommandTag{Name: "UPDATE", Rows: p.affected, Counted: true}
-	case opt.TagDelete:
-		return CommandTag{Name: "DELETE", Rows: p.affected, Counted: true}
-	case opt.TagMerge:
-		return CommandTag{Name: "MERGE", Rows: p.affected, Counted: true}
-	default:
-		return CommandTag{Name: "SELECT", Rows: p.count, Counted: true}
+	return tag
+}
+
+// checkRunnable refuses a portal that has failed, is running, or has finished a statement that returns no rows.
+func (p *portal) checkRunnable() error {
+	if p.failed || p.running || p.done && p.columns == nil {
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "portal \"%s\" cannot be run", p.name)
 	}
+	return nil
+}
+
+// runUtilityPortal runs the utility statement of a portal. If store is set, the statement's rows are not sent, and the
+// portal becomes a cursor over them. The statement may close its own portal, as COMMIT does.
+func (s *Session) runUtilityPortal(ctx context.Context, p *portal, store bool) (CommandTag, error) {
+	out := &output{session: s, formats: p.formats, stores: store}
+	p.running = true
+	tag, err := s.runUtility(ctx, p.prepared, p.parameters, out)
+	p.running = false
+	if err != nil || s.portals[p.name] != p {
+		out.reset()
+		return tag, err
+	}
+	p.started, p.done, p.command = true, true, tag
+	if store {
+		p.cursor = &cursor{noScroll: true, keep: keepAll, rows: out.stored, read: out.count, ended: true}
+		if out.stored != nil {
+			p.columns = out.storedColumns
+		}
+	}
+	return tag, nil
 }
 
 // output is where a utility statement's rows go.
@@ -308,6 +338,19 @@ type output struct {
 	session  *Session
 	describe bool // the simple protocol: columns come first
 	formats  []int16
+	// If stores is set, the rows are kept in stored instead of being sent. It is nil until there is a row.
+	stores        bool
+	stored        *exec.RowList
+	storedColumns []opt.ResultColumn
+	count         int64
+}
+
+// reset discards the stored rows.
+func (o *output) reset() {
+	if o.stored != nil {
+		o.stored.Close()
+	}
+	o.stored, o.count = nil, 0
 }
 
 // columns announces columns, in the simple protocol.
@@ -327,6 +370,12 @@ func (o *output) rows(columns []opt.ResultColumn, rows [][]types.Datum) error {
 	for i, c := range columns {
 		kinds[i], positions[i] = c.Type, i
 	}
+	if err := checkResultFormats(o.formats, columns); err != nil {
+		return err
+	}
+	if o.stores {
+		return o.store(columns, kinds, rows)
+	}
 	batch := vector.NewBatch(kinds)
 	for len(rows) > 0 {
 		n := min(len(rows), vector.Size)
@@ -341,6 +390,20 @@ func (o *output) rows(columns []opt.ResultColumn, rows [][]types.Datum) error {
 			return err
 		}
 		rows = rows[n:]
+	}
+	return nil
+}
+
+func (o *output) store(columns []opt.ResultColumn, kinds []*types.T, rows [][]types.Datum) error {
+	if s := o.session; o.stored == nil {
+		env := &exec.Env{Memory: s.memory, Disk: s.server.config.Disk, DiskLimit: s.current.tempFileLimit}
+		o.stored, o.storedColumns = exec.NewRowList(env, kinds), columns
+	}
+	for _, row := range rows {
+		if err := o.stored.Append(row); err != nil {
+			return err
+		}
+		o.count++
 	}
 	return nil
 }

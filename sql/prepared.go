@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"strconv"
 
@@ -13,8 +14,8 @@ import (
 // extended runs a step of the extended protocol; an error fails the
 // transaction.
 func (s *Session) extended(text string, step func(ctx context.Context) error) error {
-	ctx, cancel := s.begin(text)
-	defer func() { s.end(cancel) }()
+	ctx := s.begin(text)
+	defer s.end()
 	err := s.guard(func() error { return step(ctx) })
 	if err == nil {
 		return nil
@@ -73,62 +74,63 @@ func duplicateStatement(name string) error {
 }
 
 // check finds out a statement's parameters and columns.
-func (s *Session) check(ctx context.Context, p *prepared) error {
+func (s *Session) check(ctx context.Context, p *prepared) (err error) {
 	if p.statement.AST == nil || p.checked {
 		return nil
 	}
-	if p.planned() {
-		return s.currentPlan(ctx, p)
+	if !p.planned() {
+		p.columns, p.parameters, err = s.describeUtility(ctx, p)
+	} else if err = s.currentPlan(ctx, p); err != nil && isAboutText(err) {
+		// An error of planning, such as that of 1/0, belongs to Bind, which plans the statement again.
+		p.columns, p.parameters, err = s.describe(ctx, p.statement.AST, p.text, p.declared)
 	}
-	columns, parameters, err := s.utilityColumns(ctx, p)
-	if err != nil {
-		return err
-	}
-	p.columns, p.parameters, p.checked = columns, parameters, true
-	return nil
+	p.checked = err == nil
+	return err
 }
 
-// utilityColumns are the columns and parameters of a statement that opt does
-// not plan.
-func (s *Session) utilityColumns(ctx context.Context, p *prepared) ([]opt.ResultColumn, []*types.T, error) {
-	parameters := p.declared
-	if p.statement.Parameters > len(parameters) {
-		parameters = append(append([]*types.T(nil), parameters...), make([]*types.T, p.statement.Parameters-len(parameters))...)
-	}
-	for i, t := range parameters {
-		if t == nil {
-			parameters[i] = types.Text
-		}
-	}
+// describeUtility returns the columns and parameters of a statement that opt does not plan.
+func (s *Session) describeUtility(
+	ctx context.Context, p *prepared,
+) (columns []opt.ResultColumn, parameters []*types.T, err error) {
+	var query parser.Node // the part of the statement that gives its parameters their types
 	switch n := p.statement.AST.(type) {
 	case *parser.Show:
-		columns, err := s.showColumns(n.Name)
-		return columns, parameters, err
+		columns, err = s.showColumns(n.Name)
 	case *parser.Explain:
-		if isPlanned(n.Statement) {
-			c, err := s.buildPlan(ctx, n.Statement, p.text, p.declared)
-			if err != nil {
-				return nil, nil, err
-			}
-			parameters = c.plan.Parameters
-		}
-		return explainColumns, parameters, nil
+		columns, query = explainColumns(n), n.Statement
+	case *parser.DeclareCursor:
+		query = n.Query
+	default:
+		columns = s.indirectColumns(p)
+	}
+	if isPlanned(query) {
+		_, parameters, err = s.describe(ctx, query, p.text, p.declared)
+		return columns, parameters, err
+	}
+	parameters = make([]*types.T, max(p.statement.Parameters, len(p.declared)))
+	copy(parameters, p.declared)
+	for i, t := range parameters {
+		parameters[i] = cmp.Or(t, types.Text)
+	}
+	return columns, parameters, err
+}
+
+// indirectColumns returns the present columns of the statement or cursor that an EXECUTE or FETCH names, or nil if it
+// does not exist. For other statements it returns their own columns.
+func (s *Session) indirectColumns(p *prepared) []opt.ResultColumn {
+	switch n := p.statement.AST.(type) {
 	case *parser.Execute:
 		if q := s.prepared[n.Name]; q != nil && q.name != "" {
-			return q.columns, parameters, nil
+			return q.columns
 		}
 	case *parser.Fetch:
 		if c := s.portals[n.Cursor]; c != nil && !n.Move {
-			return c.columns, parameters, nil
+			return c.columns
 		}
-	case *parser.DeclareCursor:
-		c, err := s.buildPlan(ctx, n.Query, p.text, p.declared)
-		if err != nil {
-			return nil, nil, err
-		}
-		return nil, c.plan.Parameters, nil
+	default:
+		return p.columns
 	}
-	return nil, parameters, nil
+	return nil
 }
 
 func textColumn(name string) opt.ResultColumn { return opt.ResultColumn{Name: name, Type: types.Text} }
@@ -142,7 +144,16 @@ func (s *Session) DescribeStatement(name []byte) (d Description, err error) {
 	if e := s.checkFailed(p.statement.AST); e != nil && p.columns != nil {
 		return d, s.refuse(e)
 	}
-	return Description{Parameters: p.parameters, Columns: p.columns}, nil
+	if p.planned() && p.columns != nil && !s.boundAlike(p.cached) {
+		err = s.extended(p.text, func(ctx context.Context) error {
+			columns, _, err := s.describe(ctx, p.statement.AST, p.text, p.parameters)
+			if err == nil && !sameColumns(p.columns, columns) {
+				err = errResultTypeChanged()
+			}
+			return err
+		})
+	}
+	return Description{Parameters: p.parameters, Columns: p.columns}, err
 }
 
 // DescribePortal answers Describe of a portal.
@@ -173,7 +184,8 @@ func (s *Session) statement(name []byte) (*prepared, error) {
 }
 
 func undefinedStatement(name string) error {
-	return pgerror.Newf(pgerror.InvalidSQLStatementName, "prepared statement \"%s\" does not exist", name)
+	return pgerror.Newf(pgerror.InvalidSQLStatementName, "prepared statement \"%s\" does not exist", name).
+		WithOrigin(pgerror.MissingStatement)
 }
 
 func (s *Session) portal(name []byte) (*portal, error) {
@@ -193,30 +205,45 @@ func (s *Session) ClosePortal(name []byte) {
 	}
 }
 
-// Bind makes a portal of a statement and its parameters.
+// Bind makes a portal of a statement and its parameters. It plans the statement again if the schema has changed.
 func (s *Session) Bind(portalName, statementName []byte, a *BindArguments) error {
-	if err := s.guard(func() error { return s.bind(portalName, statementName, a) }); err != nil {
+	p, err := s.statement(statementName)
+	if err == nil {
+		err = s.guard(func() error { return s.bind(portalName, p, a) })
+	}
+	if err != nil {
 		return s.refuse(err)
+	}
+	if !p.planned() || p.statement.AsOf != nil || s.boundAlike(p.cached) {
+		return nil
+	}
+	return s.extended(p.text, func(ctx context.Context) error {
+		err := s.retrying(ctx, func() error { return s.currentPlan(ctx, p) })
+		if err != nil {
+			s.ClosePortal(portalName)
+		}
+		return err
+	})
+}
+
+// checkResultFormats refuses a list of formats that does not fit the columns.
+func checkResultFormats(formats []int16, columns []opt.ResultColumn) error {
+	if n := len(formats); n > 1 && columns != nil && n != len(columns) {
+		return pgerror.Newf(pgerror.ProtocolViolation,
+			"bind message has %d result formats but query has %d columns", n, len(columns))
 	}
 	return nil
 }
 
-func (s *Session) bind(portalName, statementName []byte, a *BindArguments) error {
-	p, err := s.statement(statementName)
-	if err != nil {
-		return err
-	}
-	if err := s.checkFailed(p.statement.AST); err != nil {
-		return err
-	}
+func (s *Session) bind(portalName []byte, p *prepared, a *BindArguments) error {
 	if n := len(a.ParameterFormats); n > 1 && n != len(a.Parameters) {
 		return pgerror.Newf(pgerror.ProtocolViolation, "bind message has %d parameter formats but %d parameters", n, len(a.Parameters))
 	}
 	if len(a.Parameters) != len(p.parameters) {
 		return pgerror.Newf(pgerror.ProtocolViolation, "bind message supplies %d parameters, but prepared statement \"%s\" requires %d", len(a.Parameters), p.name, len(p.parameters))
 	}
-	if n := len(a.ResultFormats); n > 1 && n != len(p.columns) {
-		return pgerror.Newf(pgerror.ProtocolViolation, "bind message has %d result formats but query has %d columns", n, len(p.columns))
+	if err := s.checkFailed(p.statement.AST); err != nil {
+		return err
 	}
 	for _, f := range a.ResultFormats {
 		if f != 0 && f != 1 {
@@ -234,15 +261,16 @@ func (s *Session) bind(portalName, statementName []byte, a *BindArguments) error
 		s.types.StatementTime = s.types.TransactionTime
 	}
 	portal := s.newPortal("", p, nil, a.ResultFormats)
-	if len(portalName) > 0 {
-		portal.name = string(portalName)
-	}
+	portal.name, portal.columns = string(portalName), s.indirectColumns(p)
 	for i, text := range a.Parameters {
 		d, err := s.parameter(p.parameters[i], text, formatOf(a.ParameterFormats, i))
 		if err != nil {
 			return parameterError(err, portal.name, i)
 		}
 		portal.parameters = append(portal.parameters, d)
+	}
+	if err := checkResultFormats(a.ResultFormats, portal.columns); err != nil {
+		return err
 	}
 	s.portals[portal.name] = portal
 	return nil
@@ -315,11 +343,20 @@ func (s *Session) Execute(name []byte, limit int64) error {
 	}
 	_, copying := p.prepared.statement.AST.(*parser.Copy)
 	last := s.tx.state != inBlock && s.tx.state != failedBlock && !copying && s.client.SyncFollows()
-	return s.extended(p.prepared.text, func(ctx context.Context) error { return s.execute(ctx, p, limit, last) })
+	return s.extended(p.prepared.text, func(ctx context.Context) error {
+		if err := s.checkFailed(p.prepared.statement.AST); err != nil {
+			return err
+		}
+		err := s.execute(ctx, p, limit, last)
+		if err != nil && s.portals[p.name] == p && !p.held {
+			p.failed = true
+		}
+		return err
+	})
 }
 
 func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool) error {
-	if err := s.checkFailed(p.prepared.statement.AST); err != nil {
+	if err := p.checkRunnable(); err != nil {
 		return err
 	}
 	mysql := s.current.mysql
@@ -339,15 +376,24 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 		s.tx.prepare(s)
 		s.tx.state = implicit
 	}
-	if !last && s.tx.state == implicit {
-		s.tx.several = true
-	}
+	s.tx.followed = !last
 	mark, statement := s.client.Mark(), p.prepared
 	var suspended bool
+	fresh := !p.started
 	run := func() (err error) {
+		if fresh && p.started {
+			s.resetPortal(p)
+		}
 		mark = s.client.Mark()
-		if suspended, err = s.executeOnce(ctx, p, limit); err != nil || !last || suspended || s.tx.state != implicit {
+		if suspended, err = s.executeOnce(ctx, p, limit); err != nil || s.tx.followed || suspended || s.tx.state != implicit {
 			return err
+		}
+		// As in PostgreSQL, a deferred constraint fails after CommandComplete. If the commit itself fails, the answer
+		// is withdrawn, because some drivers report success as soon as they read CommandComplete.
+		if s.tx.kv != nil {
+			if err := s.checkDeferred(ctx, true); err != nil {
+				return err
+			}
 		}
 		if err := s.commit(ctx); err != nil {
 			s.client.Rewind(mark)
@@ -359,7 +405,8 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 	if err != nil {
 		err = s.replaying(ctx, err, mark, run)
 	}
-	if err == nil && !last && s.tx.state == implicit {
+	if err == nil && s.tx.state == implicit {
+		s.tx.pipelined = s.tx.pipelined || !suspended
 		s.tx.pipeline.remember(s, p, mark, !suspended && limit == 0)
 	}
 	if err == nil && mysql {
@@ -375,8 +422,16 @@ func (s *Session) executeOnce(ctx context.Context, p *portal, limit int64) (susp
 		}
 		s.markStatement(p.prepared)
 	}
-	if p.cursor == nil && !p.prepared.planned() {
-		return false, s.runUtility(ctx, p.prepared, p.parameters, &output{session: s, formats: p.formats})
+	if !p.done && !p.prepared.planned() {
+		limited := limit > 0 && p.columns != nil
+		tag, err := s.runUtilityPortal(ctx, p, limited)
+		if err != nil {
+			return false, err
+		}
+		if !limited {
+			s.client.Complete(tag)
+			return false, nil
+		}
 	}
 	if !p.started {
 		err = s.repeating(ctx, func() { s.resetPortal(p) }, func() (err error) {
@@ -386,8 +441,6 @@ func (s *Session) executeOnce(ctx context.Context, p *portal, limit int64) (susp
 			suspended, err = s.runPortal(ctx, p, limit)
 			return err
 		})
-	} else if p.done && p.columns == nil {
-		return false, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "portal \"%s\" cannot be run", p.name)
 	} else {
 		suspended, err = s.runPortal(ctx, p, limit)
 	}
@@ -403,24 +456,34 @@ func (s *Session) executeOnce(ctx context.Context, p *portal, limit int64) (susp
 	return suspended, err
 }
 
-// Sync ends the implicit transaction.
+// Sync ends the implicit transaction. Its commit can be canceled and is subject to statement_timeout.
 func (s *Session) Sync() error {
+	if s.tx.state != implicit {
+		return s.endImplicit(s.ctx)
+	}
+	s.mu.Lock()
+	ctx := s.ctx
+	s.running = true
+	s.setTimeoutLocked(s.current.statementTimeout)
+	s.mu.Unlock()
+	defer s.end()
+	if err := s.guard(func() error { return s.endImplicit(ctx) }); err != nil {
+		return s.failed(s.failure(ctx, err))
+	}
+	return nil
+}
+
+// endImplicit commits the implicit transaction of the extended protocol, if there is one, and closes its portals.
+func (s *Session) endImplicit(ctx context.Context) error {
+	if s.tx.state == idle && len(s.portals) > 0 {
+		s.closePortals(func(p *portal) bool { return !p.held })
+	}
 	if s.tx.state != implicit {
 		return nil
 	}
-	ctx := s.ctx
-	err := s.guard(func() error {
-		err := s.commit(ctx)
-		if err != nil {
-			err = s.replaying(ctx, err, s.client.Mark(), func() error { return s.commit(ctx) })
-		}
-		return err
-	})
-	if err == nil {
-		s.mu.Lock()
-		s.state, s.xactStart = "idle", noTime
-		s.mu.Unlock()
-		return nil
+	err := s.commit(ctx)
+	if err != nil {
+		err = s.replaying(ctx, err, s.client.Mark(), func() error { return s.commit(ctx) })
 	}
-	return s.failed(s.failure(ctx, err))
+	return err
 }

@@ -91,7 +91,8 @@ type Session struct {
 	ctx        context.Context
 	cancel     context.CancelCauseFunc
 	running    bool
-	state      string // of pg_stat_activity
+	timeout    *time.Timer // enforces statement_timeout; nil if none is running
+	state      string      // of pg_stat_activity
 	shownQuery string
 	shownName  string // application_name
 	lastTxn    kvpb.TxnID
@@ -113,7 +114,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.bindExpression, s.changed = s.boundExpression, s.countChanges
 	s.notInserted = s.inserts.notInserted
 	s.types.Session, s.types.Warn = s, s.diagnostics.warn
-	s.types.Now = server.now
+	s.types.Now, s.types.Ctx = server.now, s.ctx
 	return s
 }
 
@@ -228,9 +229,14 @@ func (s *Session) Cancel() {
 func (s *Session) Terminate(reason *pgerror.Error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.terminated.CompareAndSwap(nil, reason)
-	s.cancel(s.terminated.Load())
+	if s.terminated.CompareAndSwap(nil, reason) {
+		s.cancel(reason)
+		s.client.Interrupt()
+	}
 }
+
+// StatementContext returns a context that ends when the running statement is canceled, times out or is terminated.
+func (s *Session) StatementContext() context.Context { return s.types.Ctx }
 
 // Terminated returns why the session must end, nil while it needn't.
 func (s *Session) Terminated() *pgerror.Error { return s.terminated.Load() }
@@ -258,7 +264,7 @@ func (s *Session) IdleTimeout() (time.Duration, *pgerror.Error) {
 
 // begin marks the beginning of a statement: its time, what pg_stat_activity
 // shows, and a context that cancel requests end.
-func (s *Session) begin(text string) (ctx context.Context, end context.CancelFunc) {
+func (s *Session) begin(text string) context.Context {
 	s.server.statements.Add(1)
 	now := s.server.now()
 	s.query = text
@@ -268,27 +274,50 @@ func (s *Session) begin(text string) (ctx context.Context, end context.CancelFun
 		s.tx.prepare(s)
 	}
 	s.mu.Lock()
+	defer s.mu.Unlock()
 	s.running = true
 	s.state, s.shownQuery, s.queryStart, s.stateChange = "active", text, now, now
 	if s.xactStart == noTime {
 		s.xactStart = now
 	}
-	ctx = s.ctx
-	s.mu.Unlock()
-	if timeout := s.current.statementTimeout; timeout > 0 {
-		ctx, end = context.WithTimeoutCause(ctx, timeout, statementTimeout)
+	s.setTimeoutLocked(s.current.statementTimeout)
+	s.types.Ctx = s.ctx
+	return s.ctx
+}
+
+// restartTimeout gives the next statement of a query string its own statement_timeout, which an earlier statement of
+// the string may have changed.
+func (s *Session) restartTimeout() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.setTimeoutLocked(s.current.statementTimeout)
+}
+
+// setTimeoutLocked cancels the running statement after the given time, or never if that is 0.
+func (s *Session) setTimeoutLocked(after time.Duration) {
+	if s.timeout != nil {
+		s.timeout.Stop()
+		s.timeout = nil
 	}
-	s.types.Ctx = ctx
-	return ctx, end
+	if after == 0 {
+		return
+	}
+	var timer *time.Timer
+	timer = time.AfterFunc(after, func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if s.timeout == timer { // Stop does not wait for a timer that has already fired.
+			s.cancel(statementTimeout)
+		}
+	})
+	s.timeout = timer
 }
 
 // end marks the end of a statement.
-func (s *Session) end(cancel context.CancelFunc) {
-	if cancel != nil {
-		cancel()
-	}
+func (s *Session) end() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.setTimeoutLocked(0)
 	s.running = false
 	s.stateChange = s.types.StatementTime
 	switch s.tx.state {
@@ -365,9 +394,13 @@ func (s *Session) fail() {
 		s.rollback()
 	case inBlock:
 		s.tx.state = failedBlock
-		// ROLLBACK TO brings older cursors back.
-		s.closePortals(func(p *portal) bool { return !p.held && (p.cursor == nil || len(s.tx.savepoints) == 0) })
+		// Portals exist until the block ends, and ROLLBACK TO makes those from before its savepoint usable again.
 		if len(s.tx.savepoints) == 0 {
+			for _, p := range s.portals {
+				if !p.held {
+					_ = s.stopPortal(p)
+				}
+			}
 			// Nothing can bring it back: others needn't wait for its locks.
 			s.release()
 		}
@@ -377,8 +410,8 @@ func (s *Session) fail() {
 // Query runs a text of the simple protocol: statements without a block are
 // one implicit transaction.
 func (s *Session) Query(text string) error {
-	ctx, cancel := s.begin(text)
-	defer func() { s.end(cancel) }()
+	ctx := s.begin(text)
+	defer s.end()
 	s.dropUnnamed()
 	err := s.guard(func() error { return s.runText(ctx, text) })
 	if err == nil {
@@ -411,6 +444,7 @@ func (s *Session) runText(ctx context.Context, text string) error {
 		}
 		text = strings.Repeat(" ", utf8.RuneCountInString(text[:end])) + text[end:] // so that positions stay
 		s.query = text
+		s.restartTimeout()
 	}
 }
 
@@ -421,9 +455,15 @@ func (s *Session) runPart(ctx context.Context, text string) (end int, _ error) {
 		return 0, err
 	}
 	if len(list) == 0 {
+		if err := s.endImplicit(ctx); err != nil {
+			return 0, err
+		}
 		s.client.Empty()
 	}
 	for begin := 0; begin < len(list); {
+		if begin > 0 {
+			s.restartTimeout()
+		}
 		if begin > 0 && s.current.mysql {
 			if s.types.StatementTime = s.server.now(); s.tx.state == idle {
 				s.types.TransactionTime = s.types.StatementTime
@@ -432,7 +472,7 @@ func (s *Session) runPart(ctx context.Context, text string) (end int, _ error) {
 		if list[begin].dialect != s.dialect() {
 			return list[begin].statement.Offset, nil
 		}
-		n, err := s.runUnit(ctx, list[begin:])
+		n, err := s.runUnit(ctx, list[begin:], len(list) > 1 && !s.current.mysql)
 		if err != nil {
 			return 0, err
 		}
@@ -443,34 +483,41 @@ func (s *Session) runPart(ctx context.Context, text string) (end int, _ error) {
 
 // runUnit runs the statements that fail, and are repeated, together: all up to
 // the end of an implicit transaction, or one of a block. It returns how many
-// they were.
-func (s *Session) runUnit(ctx context.Context, list []*prepared) (n int, err error) {
+// they were. several says whether their query string has more than one statement.
+func (s *Session) runUnit(ctx context.Context, list []*prepared, several bool) (n int, err error) {
 	if s.current.mysql {
 		list = list[:1]
 		if err := s.admit(ctx, list[0]); err != nil {
 			return 0, err
 		}
 	}
+	timed := 0 // the statement whose timeout is running; retrying that statement does not restart it
 	err = s.retrying(ctx, func() error {
-		n = 0
-		for n < len(list) && !(n > 0 && s.current.mysql) {
-			p := list[n]
+		for n = 0; ; {
 			if n > 0 {
 				s.types.StatementTime = s.server.now()
 			}
-			if err := s.runSimple(ctx, p, len(list) > 1); err != nil {
+			if n != timed {
+				timed = n
+				s.restartTimeout()
+			}
+			tag, err := s.runSimple(ctx, list[n], several)
+			if err != nil {
 				return err
 			}
 			n++
+			// The last statement is complete only when its transaction has committed.
+			if s.tx.state == implicit && (n == len(list) || s.current.mysql) {
+				if err := s.commit(ctx); err != nil {
+					return err
+				}
+			}
+			s.client.Complete(tag)
 			if s.tx.state != implicit {
 				// A block began or ended: what came before it stands.
 				return nil
 			}
 		}
-		if s.tx.state == implicit {
-			return s.commit(ctx)
-		}
-		return nil
 	})
 	if err == nil && list[0].dialect.mysql {
 		s.conclude(list[0])
@@ -478,20 +525,18 @@ func (s *Session) runUnit(ctx context.Context, list []*prepared) (n int, err err
 	return n, err
 }
 
-// runSimple runs one statement of a text.
-func (s *Session) runSimple(ctx context.Context, p *prepared, several bool) error {
-	if err := s.checkFailed(p.statement.AST); err != nil {
-		return err
+// runSimple runs one statement of a query string and returns its command tag.
+func (s *Session) runSimple(ctx context.Context, p *prepared, several bool) (CommandTag, error) {
+	if err := cmp.Or(ctx.Err(), s.checkFailed(p.statement.AST)); err != nil {
+		return CommandTag{}, err
 	}
 	if s.tx.state == idle {
 		s.tx.prepare(s) // the text's transaction before may have had other modes
 		s.tx.state = implicit
 	}
-	if several && s.tx.state == implicit {
-		s.tx.several = true
-	}
+	s.tx.several, s.tx.followed = several && s.tx.state == implicit, false
 	if err := s.statementAsOf(ctx, p); err != nil {
-		return err
+		return CommandTag{}, err
 	}
 	s.markStatement(p)
 	if !p.planned() {
@@ -512,10 +557,9 @@ func (s *Session) runSimple(ctx context.Context, p *prepared, several bool) erro
 		return err
 	})
 	if err != nil {
-		return err
+		return CommandTag{}, err
 	}
-	s.client.Complete(portal.tag())
-	return s.endAsOf(ctx, p)
+	return portal.tag(), s.endAsOf(ctx, p)
 }
 
 // checkFailed refuses all but the ends of a failed block.

@@ -49,9 +49,12 @@ type transaction struct {
 	consumed bool
 	// defining: it ran DDL.
 	defining bool
-	// several: an implicit transaction of more than one statement.
+	// several is set in the implicit transaction of a query string with more than one statement, which counts as a block.
 	several bool
-	number  uint64
+	// pipelined is set once an Execute message has completed in an implicit transaction, and followed while one runs
+	// that further statements may follow before the Sync.
+	pipelined, followed bool
+	number              uint64
 	// changed is what it did to tables' rows.
 	changed []catalog.Changes
 	// deferred is what it owes to constraints at its end.
@@ -87,8 +90,13 @@ func (t *transaction) prepare(s *Session) {
 	}
 	t.beforeCurrent, t.beforeLasting = s.current, s.lasting
 	t.statements, t.consumed, t.defining, t.several, t.number = 0, false, false, false, 0
-	t.asOf, t.pipeline = hlc.Timestamp{}, pipeline{}
+	t.asOf, t.pipeline, t.pipelined, t.followed = hlc.Timestamp{}, pipeline{}, false, false
 	t.changed = t.changed[:0]
+}
+
+// autoCommits reports whether the running statement is the only one of an implicit transaction.
+func (t *transaction) autoCommits() bool {
+	return t.state == implicit && !t.several && !t.pipelined && !t.followed
 }
 
 // open makes sure that the transaction has begun below.
@@ -140,6 +148,9 @@ func (s *Session) commit(ctx context.Context) error {
 			}
 		}
 		if err := s.tx.catalog.BeforeCommit(ctx); err != nil {
+			return err
+		}
+		if err := ctx.Err(); err != nil {
 			return err
 		}
 		// A cancel request now would only make the outcome uncertain.
@@ -208,7 +219,8 @@ const (
 // an error that this mends: as long as it is all that the transaction did and
 // nothing of it was sent.
 func (s *Session) retrying(ctx context.Context, fn func() error) error {
-	alone := s.tx.statements == 0 && s.tx.state != failedBlock && len(s.tx.savepoints) == 0
+	alone := s.tx.statements == 0 && s.tx.state != failedBlock && len(s.tx.savepoints) == 0 &&
+		!(s.tx.state == implicit && s.tx.pipelined)
 	state := s.tx.state
 	mark, advisory, constraints := s.client.Mark(), s.advisory.serial, s.tx.deferred.Modes()
 	var began time.Time
@@ -259,7 +271,11 @@ func pause(ctx context.Context, attempt int) error {
 // restart makes the transaction as it was before its first statement.
 func (s *Session) restart(state transactionState) {
 	for _, p := range s.portals {
-		if !p.held && p.started {
+		switch {
+		case p.held || !p.started:
+		case p.cursor != nil && p.cursor.declared:
+			s.closePortal(p)
+		default:
 			s.resetPortal(p)
 		}
 	}
@@ -397,11 +413,16 @@ func (s *Session) requireBlock(what string) error {
 	return nil
 }
 
-// forbidBlock refuses what can't be part of a transaction.
+// forbidBlock refuses a statement that cannot share its transaction with others. If the statement may run, it commits
+// as soon as it ends, even if no Sync follows it.
 func (s *Session) forbidBlock(what string) error {
-	if s.tx.state == inBlock || s.tx.several {
+	switch {
+	case s.tx.state == inBlock || s.tx.several:
 		return pgerror.Newf(pgerror.ActiveSQLTransaction, "%s cannot run inside a transaction block", what)
+	case s.tx.pipelined:
+		return pgerror.Newf(pgerror.ActiveSQLTransaction, "%s cannot be executed within a pipeline", what)
 	}
+	s.tx.followed = false
 	return nil
 }
 

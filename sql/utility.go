@@ -3,6 +3,7 @@ package sql
 import (
 	"context"
 	"fmt"
+	"math"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -14,21 +15,10 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// runUtility runs a statement that opt does not plan, and sends its answer.
-func (s *Session) runUtility(ctx context.Context, p *prepared, parameters []types.Datum, out *output) error {
-	tag, err := s.utility(ctx, p, parameters, out)
-	if err != nil {
-		return err
-	}
-	if tag.Name != "" {
-		s.client.Complete(tag)
-	}
-	return nil
-}
-
 func named(name string, err error) (CommandTag, error) { return CommandTag{Name: name}, err }
 
-func (s *Session) utility(ctx context.Context, p *prepared, parameters []types.Datum, out *output) (CommandTag, error) {
+// runUtility runs a statement that opt does not plan, and returns its command tag.
+func (s *Session) runUtility(ctx context.Context, p *prepared, parameters []types.Datum, out *output) (CommandTag, error) {
 	switch n := p.statement.AST.(type) {
 	case *parser.Transaction:
 		return named(s.runTransaction(ctx, n))
@@ -48,7 +38,7 @@ func (s *Session) utility(ctx context.Context, p *prepared, parameters []types.D
 		return named("PREPARE", s.runPrepare(ctx, p, n))
 	case *parser.Execute:
 		var tag CommandTag
-		err := s.repeating(ctx, func() {}, func() (err error) {
+		err := s.repeating(ctx, out.reset, func() (err error) {
 			tag, err = s.runExecute(ctx, n, out)
 			return err
 		})
@@ -145,7 +135,7 @@ func (s *Session) runDefinition(ctx context.Context, p *prepared) (string, error
 
 func (s *Session) schemaEnv(text string) *schemachange.Env {
 	return &schemachange.Env{Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB, Jobs: s.server.config.Jobs, Types: &s.types, Text: text,
-		AutoCommit: s.tx.state == implicit && !s.tx.several, Internal: s.internalQuery, InternalAs: s.internalQueryAs, Notice: s.notice, User: s.CurrentUser(), BeginTemporary: s.beginTemporary,
+		AutoCommit: s.tx.autoCommits(), Internal: s.internalQuery, InternalAs: s.internalQueryAs, Notice: s.notice, User: s.CurrentUser(), BeginTemporary: s.beginTemporary,
 		WaiveKeys: s.waivesKeys()}
 }
 
@@ -217,10 +207,17 @@ func (s *Session) runExecute(ctx context.Context, n *parser.Execute, out *output
 	if portal.columns != nil {
 		out.columns(portal.columns)
 	}
-	if _, err := s.runPortal(ctx, portal, 0); err != nil {
-		return CommandTag{}, err
+	var err error
+	if out.stores && portal.columns != nil {
+		if err = s.makeCursor(ctx, portal); err == nil {
+			portal.count, err = s.fetch(ctx, portal, math.MaxInt64, func(row []types.Datum) error {
+				return out.rows(portal.columns, [][]types.Datum{row})
+			})
+		}
+	} else {
+		_, err = s.runPortal(ctx, portal, 0)
 	}
-	return portal.tag(), nil
+	return portal.tag(), err
 }
 
 // evaluate computes an expression without columns, as a value of type t.

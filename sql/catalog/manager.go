@@ -157,6 +157,9 @@ func (m *Manager) Table(id ID) *Table {
 	return t
 }
 
+// Epoch returns the epoch of the newest schema that this node knows.
+func (m *Manager) Epoch() uint64 { return m.current.Load().epoch }
+
 // OnWaiting has remind called when this node waits for others to know of a change. It
 // is to call their Hurry, and must not block.
 func (m *Manager) OnWaiting(remind func()) { m.remind.Store(&remind) }

@@ -195,6 +195,10 @@ func (b *binder) finish(plan *Plan, root Node) error {
 			return pgerror.Newf(pgerror.IndeterminateDatatype, "could not determine data type of parameter $%d", i+1)
 		}
 	}
+	if b.c.DescribeOnly {
+		plan.Parameters = b.parameters
+		return nil
+	}
 	wanted := make([]ColumnID, len(plan.Columns))
 	for i, k := range plan.Columns {
 		wanted[i] = k.ID

@@ -280,7 +280,7 @@ func (b *binder) assign(v Scalar, c *catalog.Column, at parser.Position) (Scalar
 	}
 	if !ok {
 		return nil, b.fail(at, pgerror.DatatypeMismatch, "column %q is of type %s but expression is of type %s", c.Name, c.Type.WithTypmod(-1).String(), v.Type().WithTypmod(-1).String()).
-			WithHint("You will need to rewrite or cast the expression.")
+			WithHint("You will need to rewrite or cast the expression.").WithOrigin(pgerror.AssignedType)
 	}
 	return b.asDomain(r, c.Type)
 }

@@ -30,6 +30,9 @@ type Context struct {
 	// Values are what the parameters will be, if that is known: estimates go by them. The
 	// plan holds for all others, too.
 	Values []types.Datum
+	// DescribeOnly stops after binding, so that constant expressions cannot fail. The plan then has only its Tag,
+	// Columns and Parameters.
+	DescribeOnly bool
 	// NoParameters: any parameter is an error.
 	NoParameters bool
 	// Text is the text that the tree's positions refer to. Empty: errors have no

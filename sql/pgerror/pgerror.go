@@ -19,7 +19,34 @@ type Error struct {
 
 	Schema, Table, Column, DataType, Constraint string
 
+	// Origin is set for the errors that drivers recognize by their routine field, and is nil for all others.
+	Origin *Origin
+
 	cause error
+}
+
+// Origin is the place in PostgreSQL's source code that raises an error. Some errors share their SQLSTATE with
+// unrelated ones, so drivers recognize them by the name of the routine, which does not depend on the message language.
+type Origin struct {
+	Routine, File string
+	Line          int32
+}
+
+// The origins that drivers look for. On each of them a driver discards its prepared statement and prepares it again.
+var (
+	// StaleResultType marks a prepared statement whose result columns have changed (asyncpg, pgjdbc, postgres.js,
+	// Rails).
+	StaleResultType = &Origin{"RevalidateCachedQuery", "plancache.c", 730}
+	// MissingStatement marks a prepared statement that does not exist, as after DISCARD ALL (postgres.js).
+	MissingStatement = &Origin{"FetchPreparedStatement", "prepare.c", 451}
+	// AssignedType marks a value that cannot be assigned to its column, as after ALTER COLUMN TYPE (postgres.js).
+	AssignedType = &Origin{"transformAssignedExpr", "parse_target.c", 587}
+)
+
+// WithOrigin sets the origin and returns e.
+func (e *Error) WithOrigin(o *Origin) *Error {
+	e.Origin = o
+	return e
 }
 
 // WithCause remembers the error of the layers below that e tells of.
