@@ -225,7 +225,7 @@ func (in *copyInput) next(ctx context.Context) (*vector.Batch, error) {
 	in.batch.Reset()
 	rows := 0
 	var first, last int64
-	for rows < vector.Size {
+	for bytes := 0; rows < vector.Size && bytes < vector.MaxBytes; {
 		ok, err := in.rowInto(rows)
 		if err != nil {
 			return nil, err
@@ -236,6 +236,7 @@ func (in *copyInput) next(ctx context.Context) (*vector.Batch, error) {
 		if last = in.line; rows == 0 {
 			first = last
 		}
+		bytes += int(exec.ValueBytes(in.batch.Columns, rows))
 		rows++
 		if len(in.data) == 0 && ctx.Err() != nil {
 			return nil, ctx.Err()
@@ -639,6 +640,7 @@ func (s *Session) sendBinaryCopy(ctx context.Context, q *exec.Query, columns []o
 
 // eachRow calls send for each row of a query and counts them.
 func eachRow(ctx context.Context, q *exec.Query, send func(b *vector.Batch, at int) error) (count int64, err error) {
+	q.Expect(0)
 	for {
 		b, err := q.Next(ctx)
 		if err != nil || b == nil {

@@ -165,6 +165,9 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 		return s.runCursor(ctx, p, limit)
 	}
 	p.count = 0
+	if !p.done {
+		p.query.Expect(limit)
+	}
 	if limit == 0 && !p.done && p.batch == nil && s.mayRepeat(p) {
 		if err := p.query.ReadAhead(ctx, maxReadAhead); err != nil {
 			return false, err
@@ -207,6 +210,9 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 		}
 		if limit > 0 && p.count == limit && p.columns != nil {
 			return true, nil
+		}
+		if limit > p.count {
+			p.query.Expect(limit - p.count)
 		}
 	}
 	return false, nil
@@ -444,6 +450,7 @@ func (s *Session) collect(ctx context.Context, plan *opt.Plan, parameters []type
 		return nil, 0, err
 	}
 	defer func() { _ = q.Close() }()
+	q.Expect(0)
 	for {
 		b, err := q.Next(ctx)
 		if err != nil {

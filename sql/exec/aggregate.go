@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -21,6 +22,7 @@ type aggregate struct {
 	groupBy []int
 	sets    []*grouping
 	ordered bool
+	demand  demand
 	hasID   bool
 	done    bool // the input is read
 	set     int  // being emitted
@@ -63,7 +65,7 @@ func (b *builder) aggregate(n *opt.Aggregate) (Operator, schema, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	a := &aggregate{rt: b.rt, input: op, hasID: n.GroupingID != 0}
+	a := &aggregate{rt: b.rt, input: op, demand: b.demand, hasID: n.GroupingID != 0}
 	if a.groupBy, err = s.positions(n.GroupBy); err != nil {
 		return nil, nil, err
 	}
@@ -212,6 +214,10 @@ func (a *aggregate) Next(ctx context.Context) (*vector.Batch, error) {
 		b, err := a.nextInput(ctx)
 		if err != nil {
 			a.others.stop()
+			if g := a.sets[0]; a.ordered && g.store.length > 1 && dependsOnRows(err) {
+				out, failure := a.emit(g, 0, g.store.length-1) // the complete groups
+				return rowsThenError(out, cmp.Or(failure, err))
+			}
 			return nil, err
 		}
 		if b == nil {
@@ -231,7 +237,7 @@ func (a *aggregate) Next(ctx context.Context) (*vector.Batch, error) {
 			}
 			roomy = roomy && fits
 		}
-		if g := a.sets[0]; a.ordered && (g.store.length > vector.Size || !roomy && g.store.length > 1) {
+		if g := a.sets[0]; a.ordered && (g.store.length > min(a.demand.rows(), vector.Size) || !roomy && g.store.length > 1) {
 			// All groups but the last are complete.
 			a.complete = g.store.length - 1
 			return a.emitComplete(g)

@@ -26,6 +26,11 @@ type builder struct {
 	writes, volatile bool
 	// depth counts the With queries around: their rows are not "affected".
 	depth int
+	// demand is the demand on the node that is built next.
+	demand  demand
+	effects effects
+	// bounded is set while expressions are compiled that may fail with errBatchTooLarge.
+	bounded bool
 }
 
 // noteOuter records the use of a column that the input doesn't have.
@@ -87,7 +92,10 @@ func (b *builder) schemaOf(ids []opt.ColumnID) schema {
 
 // build turns a node and what is below it into operators.
 func (b *builder) build(n opt.Node) (Operator, schema, error) {
+	demand, bounded := b.demand, b.bounded
+	b.demand, b.bounded = demandOnInputs(n, demand), false
 	op, s, err := b.node(n)
+	b.demand, b.bounded = demand, bounded
 	if err != nil {
 		return nil, nil, err
 	}
@@ -161,7 +169,8 @@ func (b *builder) node(n opt.Node) (Operator, schema, error) {
 	return nil, nil, internalf("unknown node %T", n)
 }
 
-// measured counts what an operator yields, where the execution asks for it.
+// measured wraps each operator. It holds back a laterError, and counts the operator's rows if the execution asks
+// for statistics.
 type measured struct {
 	opt.ActualStats
 	rt        *runtime
@@ -169,9 +178,11 @@ type measured struct {
 	execution uint64
 	opened    time.Time
 	started   bool
+	failure   error // follows the rows that were returned last
 }
 
 func (m *measured) Open(ctx context.Context) error {
+	m.failure = nil
 	if !m.rt.env.Statistics {
 		return m.op.Open(ctx)
 	}
@@ -187,6 +198,17 @@ func (m *measured) Open(ctx context.Context) error {
 }
 
 func (m *measured) Next(ctx context.Context) (*vector.Batch, error) {
+	if m.failure != nil {
+		return nil, m.failure
+	}
+	b, err := m.next(ctx)
+	if later, ok := err.(laterError); ok {
+		m.failure, err = later.error, nil
+	}
+	return b, err
+}
+
+func (m *measured) next(ctx context.Context) (*vector.Batch, error) {
 	if !m.rt.env.Statistics {
 		return m.op.Next(ctx)
 	}

@@ -18,7 +18,9 @@ type perRow struct {
 	strict bool
 	// volatile: each call may have another value.
 	volatile bool
-	compute  types.EvalFunc
+	// bounded: the evaluation of several rows may end with errBatchTooLarge.
+	bounded bool
+	compute types.EvalFunc
 	// sessionless: it needs nothing of the session but settings. Then apart may have a copy of these for the
 	// execution apartIn; see readyApart.
 	sessionless bool
@@ -85,7 +87,7 @@ func (p *perRow) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 		p.datums = make([]types.Datum, len(p.vectors))
 	}
 	datums := p.datums[:len(p.vectors)]
-	env, first := p.context(), true
+	env, first, bytes := p.context(), true, int64(0)
 next:
 	for n := range r.n {
 		i := r.at(n)
@@ -100,6 +102,11 @@ next:
 		d, err := p.compute(env, datums)
 		if err != nil {
 			return nil, err
+		}
+		if p.bounded && r.n > 1 {
+			if bytes += datumBytes(d); bytes > vector.MaxBytes {
+				return nil, errBatchTooLarge
+			}
 		}
 		first = false
 		p.out.Set(i, d)
@@ -180,9 +187,7 @@ func (b *builder) call(f *types.Bound, arguments []opt.Scalar, s schema) (scalar
 func (b *builder) apply(f *types.Bound, compiled []scalar, arguments []opt.Scalar) scalar {
 	name := procedureName(f)
 	b.volatile = b.volatile || f.Volatility == 'v'
-	if name == opt.Switch {
-		return &switchOn{choice: compiled[0], arms: compiled[1:], t: f.Return}
-	}
+	b.effects.noteCall(f, arguments)
 	if len(compiled) == 2 && !f.ComparesByCollation() {
 		if (name == "textlike" || name == "textnlike") && isSingle(compiled[1]) {
 			return &like{text: compiled[0], pattern: compiled[1].(single), negated: name == "textnlike"}
@@ -196,7 +201,8 @@ func (b *builder) apply(f *types.Bound, compiled []scalar, arguments []opt.Scala
 			return &unaryCall{argument: compiled[0], t: f.Return, kernel: k.run}
 		}
 	}
-	return &perRow{rt: b.rt, t: f.Return, arguments: compiled, strict: !f.CalledOnNull, volatile: f.Volatility == 'v', sessionless: isSessionless(f), compute: f.Eval}
+	return &perRow{rt: b.rt, t: f.Return, arguments: compiled, strict: !f.CalledOnNull, volatile: f.Volatility == 'v',
+		bounded: b.bounded, sessionless: isSessionless(f), compute: f.Eval}
 }
 
 // procedureName is the name of a function or of what is behind an operator.
@@ -220,8 +226,9 @@ func (b *builder) cast(e *opt.Cast, s schema) (scalar, error) {
 		return &unaryCall{argument: input, t: to, kernel: k.run}, nil
 	}
 	c := e.Cast
-	return &perRow{rt: b.rt, t: to, arguments: []scalar{input}, strict: true, sessionless: c.Volatility == 'i' || from.Category == 'D',
-		compute: func(ctx *types.Context, args []types.Datum) (types.Datum, error) { return c.Eval(ctx, args[0]) }}, nil
+	return &perRow{rt: b.rt, t: to, arguments: []scalar{input}, strict: true, bounded: b.bounded,
+		sessionless: c.Volatility == 'i' || from.Category == 'D',
+		compute:     func(ctx *types.Context, args []types.Datum) (types.Datum, error) { return c.Eval(ctx, args[0]) }}, nil
 }
 
 const (

@@ -71,9 +71,14 @@ func (d *Derivation) Row(row []types.Datum) error {
 // storedRow is Row for a row that is there already. What fails to be computed of it is in
 // no index: one may be about to be built in vain.
 func (d *Derivation) storedRow(row []types.Datum) {
-	if d.Row(row) != nil {
-		for _, id := range d.columns {
-			row[id-1] = types.DNull
+	if d.Row(row) == nil {
+		return
+	}
+	// The other indexes still have entries for the row.
+	for i, id := range d.columns {
+		row[id-1] = types.DNull
+		if v, err := d.evaluator.values[i].eval(d.evaluator.batch, rows{n: 1}); err == nil {
+			row[id-1] = v.Datum(0)
 		}
 	}
 }

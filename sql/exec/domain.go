@@ -66,7 +66,10 @@ func (b *builder) domainValue(e *opt.DomainValue, s schema) (scalar, error) {
 		if part == nil {
 			continue
 		}
+		bounded := b.bounded
+		b.bounded = false // The elements of one array cannot be retried separately.
 		check, err := b.scalar(part, schema{{opt.DomainColumn, part.Type()}})
+		b.bounded = bounded
 		if err != nil {
 			return nil, err
 		}

@@ -101,6 +101,11 @@ type runtime struct {
 	outer        []types.Datum
 	outerVersion uint64
 
+	// rowByRow is set if the plan's volatile calls can observe each other, see effects.
+	rowByRow bool
+	// expected is the demand of the query's caller, see Query.Expect.
+	expected int
+
 	writes    bool      // the plan writes
 	calls     uint64    // of the query for rows
 	reading   []pauser  // that were read in this call

@@ -36,6 +36,8 @@ type fetcher struct {
 	// latest: what is committed by now, whatever the snapshot is.
 	latest bool
 	lock   opt.Locking
+	// pace bounds the rows of a page if they are going to be locked.
+	pace pace
 	// most is how many rows the next page may have; it grows from page to page.
 	most int64
 	// doublings of maxGets and maxScans: while look-ups find little, more go together, for
@@ -200,6 +202,10 @@ func (f *fetcher) prepare() {
 	case f.program != nil:
 		limit = 1 // blocks and pages come one at a time
 	}
+	wanted := f.pace.rows()
+	if points {
+		limit = min(limit, wanted)
+	}
 	for i := 0; i < len(f.spans) && i < limit && (f.spans[i].end == nil) == points; i++ {
 		s := f.spans[i]
 		r := kvpb.Request{Kind: kvpb.Scan, Lock: f.lock.Strength, Key: s.start, EndKey: s.end, Program: f.program}
@@ -221,7 +227,7 @@ func (f *fetcher) prepare() {
 	if !points {
 		// What a program makes of a page is small, and each request takes the program along.
 		if f.program == nil || f.most < lastPageRows {
-			f.batch.MaxKeys = f.most
+			f.batch.MaxKeys = min(f.most, int64(wanted))
 		}
 		f.most = min(4*f.most, lastPageRows)
 		if len(f.batch.Requests) == 1 && f.lock.Strength == kvpb.LockNone {

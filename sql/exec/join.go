@@ -14,8 +14,9 @@ func (b *builder) join(n *opt.Join) (Operator, schema, error) {
 	}
 	var right Operator
 	var rightSchema schema
+	before := b.effects
 	uses, err := b.inner(func() (err error) {
-		right, rightSchema, err = b.build(n.Right)
+		right, rightSchema, err = b.buildFor(demandOnRight(n, b.demand), n.Right)
 		return err
 	})
 	if err != nil {
@@ -37,6 +38,9 @@ func (b *builder) join(n *opt.Join) (Operator, schema, error) {
 	if lateral || n.Lateral {
 		if n.Kind == opt.Right || n.Kind == opt.Full {
 			return nil, nil, internalf("a lateral right or full join")
+		}
+		if p.pace = b.paceSince(before); p.pace.lasting && (n.Kind == opt.Semi || n.Kind == opt.Anti) {
+			p.pace.demand = nextRowOnly
 		}
 		return &lateralJoin{rt: b.rt, left: left, right: right, pairs: p, outer: outer}, out, nil
 	}
@@ -74,6 +78,17 @@ func (b *builder) join(n *opt.Join) (Operator, schema, error) {
 	j.sieved = b.sievedColumns(n, j)
 	b.inAnyOrder(n.Right)
 	return j, out, nil
+}
+
+// demandOnRight returns the demand on the right side of a join, given the demand on its left side.
+func demandOnRight(n *opt.Join, left demand) demand {
+	switch {
+	case n.Lateral && (n.Kind == opt.Semi || n.Kind == opt.Anti):
+		return nextRowOnly
+	case n.Lateral || n.Method == opt.Merge:
+		return left
+	}
+	return nil // It is stored before the first row is joined.
 }
 
 // storedJoin is what joins share that keep rows of the right side.
@@ -400,7 +415,7 @@ func (j *hashJoin) Next(ctx context.Context) (*vector.Batch, error) {
 			done := j.addCandidates()
 			out, err := j.pairs.flush()
 			if err != nil {
-				return nil, err
+				return rowsThenError(out, err)
 			}
 			if done {
 				j.input = nil
@@ -524,6 +539,7 @@ type lateralJoin struct {
 	input       *vector.Batch
 	row         int
 	open        bool // the right side is being read
+	enough      bool // further right rows cannot change the result for this left row
 	batch       *vector.Batch
 	at          int
 }
@@ -550,12 +566,12 @@ func (j *lateralJoin) Next(ctx context.Context) (*vector.Batch, error) {
 			return nil, err
 		}
 		done, err := j.add(ctx)
-		if err != nil {
-			return nil, err
+		out, err := j.pairs.flushBefore(err)
+		if j.open && j.pairs.decided() && (err == nil || dependsOnRows(err)) {
+			j.enough, err = true, nil
 		}
-		out, err := j.pairs.flush()
 		if err != nil {
-			return nil, err
+			return rowsThenError(out, err)
 		}
 		if done {
 			j.input = nil
@@ -570,16 +586,22 @@ func (j *lateralJoin) add(ctx context.Context) (done bool, err error) {
 	for ; j.row < j.input.Length; j.row++ {
 		i := j.input.Row(j.row)
 		if !j.open {
+			if j.pairs.full() {
+				return false, nil
+			}
 			for _, u := range j.outer {
 				j.rt.setOuter(u.id, j.input.Columns[u.position].Datum(i))
 			}
 			if err := j.right.Open(ctx); err != nil {
 				return false, err
 			}
-			j.open, j.batch = true, nil
+			j.open, j.enough, j.batch = true, false, nil
 		}
-		for j.open {
+		for !j.enough {
 			if j.batch == nil {
+				if j.pairs.full() {
+					return false, nil
+				}
 				if j.batch, err = j.right.Next(ctx); err != nil {
 					return false, err
 				}

@@ -156,12 +156,9 @@ func (j *mergeJoin) Next(ctx context.Context) (*vector.Batch, error) {
 			return nil, err
 		}
 		done, err := j.add(ctx)
+		out, err := j.pairs.flushBefore(err)
 		if err != nil {
-			return nil, err
-		}
-		out, err := j.pairs.flush()
-		if err != nil {
-			return nil, err
+			return rowsThenError(out, err)
 		}
 		if done {
 			j.input = nil

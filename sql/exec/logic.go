@@ -230,6 +230,7 @@ func (d *distinctFrom) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 
 type nullIf struct {
 	left, equal scalar
+	value       fixedVector // of left, for equal
 	out         vector.Vector
 	t           *types.T
 }
@@ -239,8 +240,13 @@ func (b *builder) nullIf(e *opt.NullIf, s schema) (scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	equal, err := b.call(e.Equal, []opt.Scalar{e.Left, e.Right}, s)
-	return &nullIf{left: left, equal: equal, t: e.Left.Type()}, err
+	right, err := b.scalar(e.Right, s)
+	if err != nil {
+		return nil, err
+	}
+	n := &nullIf{left: left, t: e.Left.Type()}
+	n.equal = b.apply(e.Equal, []scalar{&n.value, right}, []opt.Scalar{e.Left, e.Right})
+	return n, nil
 }
 
 func (e *nullIf) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
@@ -248,6 +254,7 @@ func (e *nullIf) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	if err != nil {
 		return nil, err
 	}
+	e.value.v = left
 	equal, err := e.equal.eval(b, r)
 	if err != nil {
 		return nil, err
@@ -407,38 +414,31 @@ func (e *extremum) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	return &e.out, nil
 }
 
-// switchOn is opt.Switch.
-type switchOn struct {
-	choice scalar
-	arms   []scalar
-	t      *types.T
-	chosen []int32
-	out    vector.Vector
+// let is opt.Let: it evaluates body over the batch with one more column.
+type let struct {
+	value, body scalar
+	position    int
+	batch       vector.Batch
 }
 
-func (s *switchOn) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
-	choice, err := s.choice.eval(b, r)
+func (b *builder) let(e *opt.Let, s schema) (scalar, error) {
+	value, err := b.scalar(e.Value, s)
 	if err != nil {
 		return nil, err
 	}
-	s.out.Prepare(s.t, r.end())
-	for k, arm := range s.arms {
-		s.chosen = s.chosen[:0]
-		for n := range r.n {
-			if i := r.at(n); choice.Ints[i] == int64(k) {
-				s.chosen = append(s.chosen, int32(i))
-			}
-		}
-		if len(s.chosen) == 0 {
-			continue
-		}
-		v, err := arm.eval(b, rows{s.chosen, len(s.chosen)})
-		if err != nil {
-			return nil, err
-		}
-		for _, i := range s.chosen {
-			s.out.Copy(int(i), v, int(i))
-		}
+	inner := s.plus(schema{{e.ID, e.Value.Type()}})
+	if hidden := s.find(e.ID); hidden >= 0 { // A column default is bound without its table's column IDs.
+		inner[hidden].id = 0
 	}
-	return &s.out, nil
+	body, err := b.scalar(e.Body, inner)
+	return &let{value: value, body: body, position: len(s), batch: vector.Batch{Columns: make([]*vector.Vector, len(inner))}}, err
+}
+
+func (l *let) eval(b *vector.Batch, r rows) (_ *vector.Vector, err error) {
+	copy(l.batch.Columns, b.Columns)
+	l.batch.Length, l.batch.Selection = b.Length, b.Selection
+	if l.batch.Columns[l.position], err = l.value.eval(b, r); err != nil {
+		return nil, err
+	}
+	return l.body.eval(&l.batch, r)
 }

@@ -19,7 +19,10 @@ type indexJoin struct {
 	keep      []int
 	filter    []scalar
 	columns   []*vector.Vector
+	batch     *vector.Batch // of the input, while some of its rows are still to be read
+	found     int           // rows of batch
 	selection []int32
+	passed    []int32
 	out       vector.Batch
 }
 
@@ -43,58 +46,67 @@ func (b *builder) indexJoin(n *opt.IndexJoin) (Operator, schema, error) {
 	for _, p := range j.keep {
 		out = append(out, s[p])
 	}
-	if j.filter, err = b.scalars(n.Filter, out); err != nil {
+	if j.filter, err = b.conditions(n.Filter, out); err != nil {
 		return nil, nil, err
 	}
 	return j, out, nil
 }
 
+func (j *indexJoin) Open(ctx context.Context) error {
+	j.batch = nil
+	return j.lookUps.Open(ctx)
+}
+
 func (j *indexJoin) Next(ctx context.Context) (*vector.Batch, error) {
 	for {
-		b, err := j.nextBatch(ctx)
-		if err != nil || b == nil {
-			return nil, err
-		}
-		if err := j.read(ctx, b); err != nil {
-			return nil, err
+		if j.batch == nil {
+			b, err := j.nextBatch(ctx)
+			if err != nil || b == nil {
+				return nil, err
+			}
+			j.batch, j.found = b, 0
 		}
 		j.out.Columns = append(j.out.Columns[:0], j.columns...)
 		for _, p := range j.keep {
-			j.out.Columns = append(j.out.Columns, b.Columns[p])
+			j.out.Columns = append(j.out.Columns, j.batch.Columns[p])
 		}
-		j.out.Selection, j.out.Length = j.selection, len(j.selection)
-		if len(j.filter) > 0 {
-			r, selection, err := selectTrue(j.filter, &j.out, rowsOf(&j.out), j.selection)
-			if err != nil {
-				return nil, err
-			}
-			j.selection = selection
-			j.out.Selection, j.out.Length = r.selection, r.n
+		if err := j.read(ctx); err != nil {
+			return nil, err
 		}
-		if j.out.Length > 0 {
-			return &j.out, nil
+		r, passed, err := selectUntilError(j.filter, &j.out, rows{j.selection, len(j.selection)}, j.passed)
+		j.passed, j.out.Selection, j.out.Length = passed, r.selection, r.n
+		if r.n > 0 || err != nil {
+			return rowsThenError(&j.out, err)
 		}
 	}
 }
 
-// read fetches the rows of a batch and decodes them at the places of its rows.
-func (j *indexJoin) read(ctx context.Context, b *vector.Batch) error {
+// read fetches the next rows of the batch, up to vector.MaxBytes, and decodes them at the places of its rows.
+func (j *indexJoin) read(ctx context.Context) error {
+	b := j.batch
 	j.selection = j.selection[:0]
+	if j.found > 0 { // Release the values of earlier parts of the batch.
+		for _, v := range j.columns {
+			*v = vector.Vector{Type: v.Type}
+		}
+	}
 	prepareVectors(j.columns, b.End())
-	for ; ; j.pass() {
+	for bytes := 0; bytes < vector.MaxBytes; j.pass() {
 		entry, n, err := j.peek(ctx)
 		if err != nil {
 			return err
 		}
 		if entry == nil {
+			j.batch = nil
 			break
 		}
 		if err := j.decoder.DecodeTo(entry.Key, entry.Value, j.columns, b.Row(n)); err != nil {
 			return err
 		}
 		j.selection = append(j.selection, int32(b.Row(n)))
+		j.found, bytes = j.found+1, bytes+len(entry.Value)
 	}
-	if len(j.selection) < b.Length && j.node.Lock.Strength == kvpb.LockNone {
+	if j.batch == nil && j.found < b.Length && j.node.Lock.Strength == kvpb.LockNone {
 		return pgerror.Newf(pgerror.DataCorrupted, "index entries of table %q point to rows that do not exist", j.node.Table.Name)
 	}
 	return nil
@@ -140,12 +152,9 @@ func (j *lookupJoin) Next(ctx context.Context) (*vector.Batch, error) {
 			j.batch, j.next = b, 0
 		}
 		done, err := j.add(ctx)
+		out, err := j.pairs.flushBefore(err)
 		if err != nil {
-			return nil, err
-		}
-		out, err := j.pairs.flush()
-		if err != nil {
-			return nil, err
+			return rowsThenError(out, err)
 		}
 		if done {
 			j.batch = nil
@@ -159,7 +168,7 @@ func (j *lookupJoin) Next(ctx context.Context) (*vector.Batch, error) {
 // add adds candidates until there is no room for more, or reports that all of
 // the batch's are added.
 func (j *lookupJoin) add(ctx context.Context) (done bool, err error) {
-	for ; ; j.pass() {
+	for bytes := 0; ; j.pass() {
 		entry, upTo, err := j.peek(ctx)
 		if err != nil {
 			return false, err
@@ -170,9 +179,10 @@ func (j *lookupJoin) add(ctx context.Context) (done bool, err error) {
 			}
 			j.pairs.end(j.batch, j.batch.Row(j.next), j.next)
 		}
-		if entry == nil || j.pairs.full() {
+		if entry == nil || j.pairs.full() || bytes >= vector.MaxBytes {
 			return entry == nil, nil
 		}
+		bytes += len(entry.Value)
 		to := j.pairs.add(j.batch, j.batch.Row(upTo))
 		if err := j.decoder.DecodeTo(entry.Key, entry.Value, j.pairs.right, to); err != nil {
 			return false, err

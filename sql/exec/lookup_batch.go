@@ -24,7 +24,7 @@ import (
 // through them in the order of the index: one look-up then finds the file and often the block where
 // the last one has left them (MySQL's Batched Key Access). The next entries are read while these are used.
 type lookUps struct {
-	input    Operator
+	input    paced
 	rt       *runtime
 	layout   *rowenc.Layout
 	key      []scalar // a row with a NULL there finds nothing
@@ -64,8 +64,11 @@ func (b *builder) lookUps(input opt.Node, key []opt.Scalar, t *catalog.Table, ix
 	if err != nil {
 		return nil, nil, err
 	}
-	l := &lookUps{input: op, rt: b.rt, layout: rowenc.NewLayout(t, ix), gathered: newRowStore(b.rt, s.types()), out: vector.Batch{Columns: newVectors(s.types())}}
+	l := &lookUps{input: paced{Operator: op}, rt: b.rt, layout: rowenc.NewLayout(t, ix), gathered: newRowStore(b.rt, s.types()), out: vector.Batch{Columns: newVectors(s.types())}}
 	l.fetcher = fetcher{rt: b.rt, table: t, lock: lock, account: account{rt: b.rt}}
+	if lock.Strength != kvpb.LockNone {
+		l.input.pace = b.lockingPace()
+	}
 	if lock.Strength != kvpb.LockNone && ix.ID != t.Primary.ID {
 		l.locker, l.fetcher.lock = newRowLocker(b.rt, t, lock), opt.Locking{}
 	}
@@ -154,14 +157,13 @@ func (l *lookUps) take(ctx context.Context) (b *vector.Batch, keyBytes int, err 
 		l.ended = err == nil
 		return nil, 0, err
 	}
-	l.taken, l.vectors = l.taken+b.Length, l.vectors[:0]
-	for _, e := range l.key {
-		v, err := e.eval(b, rowsOf(b))
-		if err != nil {
-			return nil, 0, err
+	if l.vectors, err = appendValues(l.vectors[:0], l.key, b); err != nil {
+		if l.input.retrySingly(err) {
+			return l.take(ctx)
 		}
-		l.vectors = append(l.vectors, v)
+		return nil, 0, err
 	}
+	l.taken += b.Length
 	if free := cap(l.wanted) - len(l.wanted); free < b.Length {
 		l.wanted = slices.Grow(l.wanted, max(b.Length, len(l.wanted)))
 	}

@@ -1,6 +1,8 @@
 package exec
 
 import (
+	"cmp"
+
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -29,7 +31,11 @@ type pairs struct {
 	compared      []bool       // columns of candidate that on uses
 	candidate     vector.Batch // left, right
 	out           vector.Batch
+	row           vector.Batch // one candidate, see testInTurn
 	n, room       int
+	// pace decides capacity, the number of places before the next flush.
+	pace     pace
+	capacity int
 	// source has the left rows of all places. store, if set, has the right ones: without
 	// it who adds a candidate sets the right columns.
 	source *vector.Batch
@@ -58,11 +64,13 @@ type pairs struct {
 // pairs makes the join of two schemas and returns the schema of its batches.
 func (b *builder) pairs(kind opt.JoinKind, left, right schema, on []opt.Scalar) (*pairs, schema, error) {
 	both := left.plus(right)
-	compiled, err := b.scalars(on, both)
+	before := b.effects
+	compiled, err := b.conditions(on, both)
 	if err != nil {
 		return nil, nil, err
 	}
 	p := &pairs{kind: kind, on: compiled, left: newVectors(left.types()), right: newVectors(right.types()), compared: make([]bool, len(both))}
+	p.pace = b.paceSince(before)
 	for _, condition := range on {
 		for _, id := range opt.ColumnsOf(condition) {
 			if i := both.find(id); i >= 0 {
@@ -85,12 +93,18 @@ func (p *pairs) reset() {
 
 // empty forgets all places.
 func (p *pairs) empty() {
-	p.n, p.source = 0, nil
+	p.n, p.source, p.capacity = 0, nil, vector.Size
+	if p.pace.rows() < vector.Size {
+		p.capacity = 1
+	}
 	p.leftRow, p.isEnd, p.rightRow = p.leftRow[:0], p.isEnd[:0], p.rightRow[:0]
 }
 
 // full reports whether there is no room for another candidate or end.
-func (p *pairs) full() bool { return p.n == vector.Size }
+func (p *pairs) full() bool { return p.n == p.capacity }
+
+// decided reports, after a flush, whether the current left row of a semi or anti join needs no more candidates.
+func (p *pairs) decided() bool { return p.matched && !p.yieldsRight() }
 
 // ensure makes room for another place in columns.
 func (p *pairs) ensure(columns []*vector.Vector) {
@@ -205,8 +219,17 @@ func (p *pairs) hasMatched(n int) bool {
 	return p.leftMarks[row>>6]&(1<<(row&63)) != 0
 }
 
+// flushBefore is flush for candidates whose collection has ended with an error, which may be nil.
+func (p *pairs) flushBefore(failure error) (*vector.Batch, error) {
+	if failure != nil && !dependsOnRows(failure) {
+		return nil, failure
+	}
+	out, err := p.flush()
+	return out, cmp.Or(err, failure)
+}
+
 // flush tests the candidates and returns the rows that the join yields for
-// them, nil if there are none.
+// them, nil if there are none. With an error it returns the rows before the failing candidate.
 func (p *pairs) flush() (*vector.Batch, error) {
 	if p.n == 0 {
 		return nil, nil
@@ -222,18 +245,18 @@ func (p *pairs) flush() (*vector.Batch, error) {
 		return &p.out, nil
 	}
 	passed, err := p.test()
-	if err != nil {
+	if err != nil && !dependsOnRows(err) {
 		return nil, err
 	}
 	p.choose(passed)
 	if len(p.selection) == 0 {
 		p.empty()
-		return nil, nil
+		return nil, err
 	}
 	p.complete()
 	p.empty()
 	p.out.Length, p.out.Selection = len(p.selection), p.selection
-	return &p.out, nil
+	return &p.out, err
 }
 
 // test returns the candidates that meet the condition.
@@ -250,6 +273,47 @@ func (p *pairs) test() (rows, error) {
 		return passed, nil
 	}
 	p.fill(passed, true)
+	if p.capacity > 1 {
+		if passed, err := p.testTogether(passed); err == nil || !dependsOnRows(err) {
+			return passed, err
+		}
+	}
+	return p.testInTurn()
+}
+
+// testInTurn is test for one candidate after the other. It skips the candidates that cannot change the result of a
+// semi or anti join, and drops the places from the first failing candidate on.
+func (p *pairs) testInTurn() (_ rows, err error) {
+	p.passed = p.passed[:0]
+	matched := p.matched
+	for i, end := range p.isEnd {
+		if end {
+			matched = false
+		}
+		if end || matched && !p.yieldsRight() {
+			continue
+		}
+		var passes bool
+		if passes, err = p.passes(isolateRow(&p.row, &p.candidate, i)); err != nil {
+			p.isEnd = p.isEnd[:i]
+			break
+		}
+		if passes {
+			p.passed, matched = append(p.passed, int32(i)), true
+		}
+	}
+	return rows{p.passed, len(p.passed)}, err
+}
+
+func (p *pairs) passes(row *vector.Batch) (bool, error) {
+	if !p.unknownPasses {
+		return allTrue(p.on, row)
+	}
+	v, err := p.on[0].eval(row, rows{n: 1})
+	return err == nil && (v.Null(0) || v.Ints[0] != 0), err
+}
+
+func (p *pairs) testTogether(passed rows) (rows, error) {
 	if !p.unknownPasses {
 		var err error
 		passed, p.passed, err = selectTrue(p.on, &p.candidate, passed, p.passed)

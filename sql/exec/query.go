@@ -27,7 +27,7 @@ type Prepared struct {
 func Prepare(p *opt.Plan) (*Prepared, error) {
 	rt := &runtime{}
 	rt.memory.rt = rt
-	b := &builder{rt: rt, plan: p}
+	b := &builder{rt: rt, plan: p, demand: func() int { return rt.expected }}
 	root, s, err := b.build(p.Root)
 	if err != nil {
 		return nil, err
@@ -36,7 +36,7 @@ func Prepare(p *opt.Plan) (*Prepared, error) {
 	if err := b.allKnown(); err != nil {
 		return nil, err
 	}
-	rt.keyChecks.rt, rt.writes = rt, b.writes
+	rt.keyChecks.rt, rt.writes, rt.rowByRow = rt, b.writes, b.effects.ordered
 	for _, c := range p.Columns {
 		i := s.find(c.ID)
 		if i < 0 {
@@ -70,7 +70,10 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 	rt.env, rt.ctx = env, ctx
 	rt.execution++
 	rt.outerVersion++
-	rt.affected = 0
+	rt.affected, rt.expected = 0, 1
+	if p.writes {
+		rt.expected = allRows
+	}
 	rt.keyChecks.reset()
 	p.query = Query{prepared: p, Columns: p.positions}
 	return &p.query, nil
@@ -112,6 +115,15 @@ func (q *Query) Open(ctx context.Context) error {
 	q.prepared.rt.ctx = ctx
 	q.opened = true
 	return q.prepared.root.Open(ctx)
+}
+
+// Expect promises that the caller will read the given number of further rows, or all rows if it is 0. The query
+// locks rows and calls volatile functions only for rows that are certain to be read: without a promise it does so
+// for one row in each call of Next. The promise holds until it is replaced.
+func (q *Query) Expect(rows int64) {
+	if q.prepared.rt.expected = int(rows); rows == 0 || q.prepared.writes {
+		q.prepared.rt.expected = allRows
+	}
 }
 
 // Next returns the next batch of rows, nil at the end. Rows of a plan that
@@ -290,6 +302,7 @@ func (q *Query) Close() error {
 // Run reads the query to its end, for statements whose rows nobody wants, and
 // returns how many rows were affected.
 func (q *Query) Run(ctx context.Context) (int64, error) {
+	q.Expect(0)
 	if err := q.Open(ctx); err != nil {
 		return 0, err
 	}

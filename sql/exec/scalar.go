@@ -179,7 +179,8 @@ type once struct {
 func (o *once) isSingle() bool { return true }
 
 func (o *once) value() (types.Datum, error) {
-	if o.execution != o.rt.execution {
+	// A volatile call can change the value of a stable one, as set_config changes current_setting.
+	if o.execution != o.rt.execution || o.rt.rowByRow {
 		d, err := evalOne(o.s)
 		if err != nil {
 			return types.Datum{}, err
@@ -268,6 +269,8 @@ func (b *builder) operation(e opt.Scalar, s schema) (scalar, error) {
 		return b.distinct(e, s)
 	case *opt.NullIf:
 		return b.nullIf(e, s)
+	case *opt.Let:
+		return b.let(e, s)
 	case *opt.Case:
 		return b.caseOf(e, s)
 	case *opt.Coalesce:

@@ -39,6 +39,7 @@ type scan struct {
 	anyOrder   bool    // see inAnyOrder
 	sieves     []sieve // of joins above; they come between Open and the first Next
 	begun      bool    // Next was called since Open
+	failure    error   // of the filter, for the row after those that were returned
 	// For EXPLAIN: the aggregate that other nodes may group the rows for, whether they have, and how
 	// many have read at the same time.
 	above   *delegation
@@ -83,7 +84,7 @@ func (b *builder) scan(n *opt.Scan) (Operator, schema, error) {
 	if op.spans, err = b.spans(n.Spans); err != nil {
 		return nil, nil, err
 	}
-	if op.filter, err = b.scalars(n.Filter, s); err != nil {
+	if op.filter, err = b.conditions(n.Filter, s); err != nil {
 		return nil, nil, err
 	}
 	for _, condition := range n.Filter {
@@ -99,6 +100,9 @@ func (b *builder) scan(n *opt.Scan) (Operator, schema, error) {
 	op.batch = newScanned(op.types)
 	op.block.page = newRowStore(b.rt, op.types)
 	op.fetcher = fetcher{rt: b.rt, table: n.Table, reverse: n.Reverse, lock: n.Lock, account: account{rt: b.rt}}
+	if n.Lock.Strength != kvpb.LockNone {
+		op.fetcher.pace = b.lockingPace()
+	}
 	if n.Lock.Strength != kvpb.LockNone && n.Index.ID != n.Table.Primary.ID {
 		// The row is locked, not the index's entry.
 		op.locker = newRowLocker(b.rt, n.Table, n.Lock)
@@ -126,7 +130,7 @@ func prepareVectors(vectors []*vector.Vector, n int) {
 
 func (s *scan) Open(ctx context.Context) error {
 	s.endAhead()
-	s.page, s.block.chunks = nil, nil
+	s.page, s.block.chunks, s.failure = nil, nil, nil
 	s.left = -1
 	if s.node.Limit > 0 {
 		s.left = s.node.Limit
@@ -167,23 +171,27 @@ func (s *scan) Open(ctx context.Context) error {
 const fewEntries = 8
 
 // decode makes the next n entries of the page a batch, without those that the
-// filter doesn't let through.
-func (s *scan) decode(out *scanned, n int) (err error) {
+// filter doesn't let through. If the filter fails, the batch ends before the failing entry and s.failure is set.
+func (s *scan) decode(out *scanned, n int) error {
 	prepareVectors(out.columns, n)
 	out.Batch = vector.Batch{Columns: out.columns, Length: n}
-	r := rows{n: n}
-	if n <= fewEntries {
-		for i := range n {
-			if err := s.decoder.DecodeTo(s.page[i].Key, s.page[i].Value, out.columns, i); err != nil {
-				return err
-			}
+	if n > fewEntries {
+		r, err := s.decodeSelected(out, rows{n: n})
+		if err == nil || !dependsOnRows(err) {
+			out.Length, out.Selection = r.n, r.selection
+			return err
 		}
-		r, out.selected, err = selectTrue(s.filter, &out.Batch, r, out.selected)
-	} else {
-		r, err = s.decodeSelected(out, r)
+		prepareVectors(out.columns, n)
 	}
+	for i := range n {
+		if err := s.decoder.DecodeTo(s.page[i].Key, s.page[i].Value, out.columns, i); err != nil {
+			return err
+		}
+	}
+	var r rows
+	r, out.selected, s.failure = selectUntilError(s.filter, &out.Batch, rows{n: n}, out.selected)
 	out.Length, out.Selection = r.n, r.selection
-	return err
+	return nil
 }
 
 // decodeSelected decodes columns only where the conditions before let an entry
@@ -245,6 +253,9 @@ func (s *scan) Next(ctx context.Context) (*vector.Batch, error) {
 // read makes the next batch out; false: there are no more.
 func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 	for s.left != 0 {
+		if s.failure != nil {
+			return false, s.failure
+		}
 		if len(s.block.chunks) > 0 {
 			return true, s.readBlock(ctx, out)
 		}

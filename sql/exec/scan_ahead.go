@@ -91,7 +91,7 @@ func (s *scan) take(r scanResult) (*scanned, error) {
 
 // canReadAhead reports whether the scan may work beside the rest of its query.
 func (s *scan) canReadAhead() bool {
-	return s.left < 0 && s.locker == nil && s.fetcher.lock.Strength == 0 && !s.rt.writes &&
+	return s.left < 0 && s.locker == nil && s.fetcher.lock.Strength == 0 && !s.rt.writes && !s.rt.rowByRow &&
 		!slices.ContainsFunc(s.filter, func(condition scalar) bool { return !readyApart(condition) })
 }
 
@@ -159,7 +159,8 @@ func (a *scanAhead) readInto(ctx context.Context, reader *scan, batch *scanned) 
 		}
 	}()
 	if more, err = reader.readParts(ctx, batch, a.parts); more && err == nil {
-		batch.computed, err = appendValues(batch.computed[:0], batch.items, &batch.Batch)
+		// After a failure computed is empty, and the projection evaluates the batch itself.
+		batch.computed, _ = appendValues(batch.computed[:0], batch.items, &batch.Batch)
 	}
 	return more, err
 }
@@ -174,7 +175,7 @@ func (s *scan) itemsApart() (items []scalar) {
 		if opt.HasSubquery(item.Value) {
 			return nil
 		}
-		compiled, err := (&builder{rt: s.rt}).scalar(item.Value, columns)
+		compiled, err := (&builder{rt: s.rt, bounded: true}).scalar(item.Value, columns)
 		if err != nil || !readyApart(compiled) {
 			return nil
 		}

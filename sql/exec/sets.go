@@ -36,9 +36,14 @@ func (b *builder) setCalls(items []opt.SetItem, s schema) ([]*setCall, schema, e
 				return nil, nil, err
 			}
 			b.volatile = b.volatile || item.Function.Volatility == 'v'
+			b.effects.noteCall(item.Function, item.Arguments)
 		}
 		columns := b.schemaOf(item.Columns)
 		c.spreads = len(columns) != 1 || columns[0].t.Family != types.TupleFamily || item.Scalar != nil && len(item.Scalar.Type().Fields) > 0
+		if f := item.Function; f != nil && len(columns) == 1 && len(f.Return.Fields) == 1 {
+			// The only field of the result is itself a row.
+			c.spreads = c.spreads || f.Return.OID != columns[0].t.OID
+		}
 		calls, out = append(calls, c), append(out, columns...)
 	}
 	return calls, out, nil
@@ -123,6 +128,7 @@ type projectSet struct {
 	Operator
 	rt    *runtime
 	calls []*setCall
+	pace  pace
 	width int // columns of the input
 	input *vector.Batch
 	row   int
@@ -135,12 +141,14 @@ func (b *builder) projectSet(n *opt.ProjectSet) (Operator, schema, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	before := b.effects
 	calls, more, err := b.setCalls(n.Sets, s)
 	if err != nil {
 		return nil, nil, err
 	}
 	out := s.plus(more)
-	return &projectSet{Operator: op, rt: b.rt, calls: calls, width: len(s), out: &vector.Batch{Columns: newVectors(out.types())}}, out, nil
+	return &projectSet{Operator: op, rt: b.rt, calls: calls, pace: b.paceSince(before), width: len(s),
+		out: &vector.Batch{Columns: newVectors(out.types())}}, out, nil
 }
 
 func (p *projectSet) Open(ctx context.Context) error {
@@ -150,8 +158,9 @@ func (p *projectSet) Open(ctx context.Context) error {
 
 func (p *projectSet) Next(ctx context.Context) (*vector.Batch, error) {
 	prepareVectors(p.out.Columns, vector.Size)
-	n := 0
-	for n < vector.Size {
+	p.out.Length = 0
+	for most, bytes := min(p.pace.rows(), vector.Size), int64(0); p.out.Length < most && bytes < vector.MaxBytes; {
+		n := p.out.Length
 		if p.input == nil {
 			if n > 0 {
 				break // what is there first: the input may reuse its memory
@@ -176,14 +185,14 @@ func (p *projectSet) Next(ctx context.Context) (*vector.Batch, error) {
 		if !p.inRow {
 			for _, c := range p.calls {
 				if err := c.start(p.rt, p.input, i); err != nil {
-					return nil, err
+					return rowsThenError(p.out, err)
 				}
 			}
 			p.inRow = true
 		}
 		any, err := nextOfAll(p.calls, p.out.Columns[p.width:], n)
 		if err != nil {
-			return nil, err
+			return rowsThenError(p.out, err)
 		}
 		if !any {
 			p.row, p.inRow = p.row+1, false
@@ -192,9 +201,9 @@ func (p *projectSet) Next(ctx context.Context) (*vector.Batch, error) {
 		for c := range p.width {
 			p.out.Columns[c].Copy(n, p.input.Columns[c], i)
 		}
-		n++
+		bytes += ValueBytes(p.out.Columns[p.width:], n)
+		p.out.Length++
 	}
-	p.out.Length = n
 	return p.out, nil
 }
 
@@ -214,12 +223,12 @@ func nextOfAll(calls []*setCall, columns []*vector.Vector, to int) (bool, error)
 
 // functionScan is FunctionScan.
 type functionScan struct {
-	rt         *runtime
-	calls      []*setCall
-	ordinality bool
-	ordinal    int64
-	done       bool
-	out        *vector.Batch
+	rt          *runtime
+	calls       []*setCall
+	ordinality  bool
+	ordinal     int64
+	begun, done bool
+	out         *vector.Batch
 }
 
 func (b *builder) functionScan(n *opt.FunctionScan) (Operator, schema, error) {
@@ -234,12 +243,7 @@ func (b *builder) functionScan(n *opt.FunctionScan) (Operator, schema, error) {
 }
 
 func (f *functionScan) Open(context.Context) error {
-	f.ordinal, f.done = 0, false
-	for _, c := range f.calls {
-		if err := c.start(f.rt, oneRow, 0); err != nil {
-			return err
-		}
-	}
+	f.ordinal, f.begun, f.done = 0, false, false
 	return nil
 }
 
@@ -250,9 +254,17 @@ func (f *functionScan) Next(ctx context.Context) (*vector.Batch, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+	if !f.begun { // The arguments are not evaluated unless a row is needed.
+		f.begun = true
+		for _, c := range f.calls {
+			if err := c.start(f.rt, oneRow, 0); err != nil {
+				return nil, err
+			}
+		}
+	}
 	prepareVectors(f.out.Columns, vector.Size)
 	n := 0
-	for ; n < vector.Size; n++ {
+	for bytes := int64(0); n < vector.Size && bytes < vector.MaxBytes; n++ {
 		any, err := nextOfAll(f.calls, f.out.Columns, n)
 		if err != nil {
 			return nil, err
@@ -265,6 +277,7 @@ func (f *functionScan) Next(ctx context.Context) (*vector.Batch, error) {
 			f.ordinal++
 			f.out.Columns[len(f.out.Columns)-1].Set(n, types.Int(f.ordinal))
 		}
+		bytes += ValueBytes(f.out.Columns, n)
 	}
 	if n == 0 {
 		return nil, nil

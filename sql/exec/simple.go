@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -20,6 +21,7 @@ type cell struct {
 type values struct {
 	rt   *runtime
 	rows [][]cell
+	pace pace
 	next int
 	out  *vector.Batch
 }
@@ -27,6 +29,7 @@ type values struct {
 func (b *builder) values(n *opt.Values) (Operator, schema, error) {
 	s := b.schemaOf(n.Columns)
 	v := &values{rt: b.rt, rows: make([][]cell, len(n.Rows)), out: &vector.Batch{}}
+	before := b.effects
 	slab := make([]cell, len(n.Rows)*len(n.Columns))
 	for i, row := range n.Rows {
 		cells := slab[i*len(n.Columns) : (i+1)*len(n.Columns)]
@@ -42,6 +45,7 @@ func (b *builder) values(n *opt.Values) (Operator, schema, error) {
 		}
 		v.rows[i] = cells
 	}
+	v.pace = b.paceSince(before)
 	for _, c := range s {
 		v.out.Columns = append(v.out.Columns, &vector.Vector{Type: c.t})
 	}
@@ -60,25 +64,24 @@ func (v *values) Next(ctx context.Context) (*vector.Batch, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	n := min(len(v.rows)-v.next, vector.Size)
-	for _, c := range v.out.Columns {
-		c.Prepare(c.Type, n)
-	}
-	for i := range n {
-		row := v.rows[v.next+i]
+	n := min(len(v.rows)-v.next, v.pace.rows(), vector.Size)
+	prepareVectors(v.out.Columns, n)
+	v.out.Length = 0
+	for bytes := int64(0); v.out.Length < n && bytes < vector.MaxBytes; v.out.Length++ {
+		row := v.rows[v.next]
 		for c := range row {
 			d := row[c].d
 			if row[c].s != nil {
 				var err error
 				if d, err = evalOne(row[c].s); err != nil {
-					return nil, err
+					return rowsThenError(v.out, err)
 				}
+				bytes += datumBytes(d)
 			}
-			v.out.Columns[c].Set(i, d)
+			v.out.Columns[c].Set(v.out.Length, d)
 		}
+		v.next++
 	}
-	v.next += n
-	v.out.Length = n
 	return v.out, nil
 }
 
@@ -118,8 +121,9 @@ func (b *builder) filter(n *opt.Filter) (Operator, schema, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	conditions, err := b.scalars(n.Conditions, s)
-	return &filter{Operator: op, conditions: conditions}, s, err
+	before := b.effects
+	conditions, err := b.conditions(n.Conditions, s)
+	return &filter{Operator: &paced{Operator: op, pace: b.paceSince(before)}, conditions: conditions}, s, err
 }
 
 func (f *filter) Next(ctx context.Context) (*vector.Batch, error) {
@@ -129,19 +133,17 @@ func (f *filter) Next(ctx context.Context) (*vector.Batch, error) {
 			return nil, err
 		}
 		var r rows
-		if r, f.selection, err = selectTrue(f.conditions, b, rowsOf(b), f.selection); err != nil {
-			return nil, err
-		}
-		if r.n > 0 {
+		r, f.selection, err = selectUntilError(f.conditions, b, rowsOf(b), f.selection)
+		if r.n > 0 || err != nil {
 			f.out = vector.Batch{Columns: b.Columns, Length: r.n, Selection: r.selection}
-			return &f.out, nil
+			return rowsThenError(&f.out, err)
 		}
 	}
 }
 
 // project passes some columns on and adds computed ones.
 type project struct {
-	Operator
+	paced
 	keep   []int
 	items  []scalar
 	limit  *limit // above, if one is: rows beyond it are not computed
@@ -155,7 +157,7 @@ func (b *builder) project(n *opt.Project) (Operator, schema, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	p := &project{Operator: op}
+	p := &project{paced: paced{Operator: op}}
 	if p.keep, err = s.positions(n.Keep); err != nil {
 		return nil, nil, err
 	}
@@ -163,14 +165,19 @@ func (b *builder) project(n *opt.Project) (Operator, schema, error) {
 	for _, i := range p.keep {
 		out = append(out, s[i])
 	}
-	for _, item := range n.Items {
-		compiled, err := b.scalar(item.Value, s)
-		if err != nil {
-			return nil, nil, err
-		}
-		p.items = append(p.items, compiled)
-		out = append(out, column{item.ID, item.Value.Type()})
+	values := make([]opt.Scalar, len(n.Items))
+	for i, item := range n.Items {
+		values[i], out = item.Value, append(out, column{item.ID, item.Value.Type()})
 	}
+	before := b.effects
+	compile := b.retryable
+	if p.unrepeatable = slices.ContainsFunc(values, hasEffects); p.unrepeatable {
+		compile = b.scalars
+	}
+	if p.items, err = compile(values, s); err != nil {
+		return nil, nil, err
+	}
+	p.pace = b.paceSince(before)
 	if below, ok := b.stats[n.Input].op.(*scan); ok && len(p.items) > 0 {
 		p.scan, below.projection = below, n
 	}
@@ -178,10 +185,18 @@ func (b *builder) project(n *opt.Project) (Operator, schema, error) {
 }
 
 func (p *project) Next(ctx context.Context) (*vector.Batch, error) {
-	b, err := p.Operator.Next(ctx)
-	if err != nil || b == nil {
-		return nil, err
+	for {
+		b, err := p.paced.Next(ctx)
+		if err != nil || b == nil {
+			return nil, err
+		}
+		if b, err = p.compute(b); err == nil || !p.retrySingly(err) {
+			return b, err
+		}
 	}
+}
+
+func (p *project) compute(b *vector.Batch) (_ *vector.Batch, err error) {
 	if l := p.limit; l != nil && l.left >= 0 && l.left < int64(b.Length)-l.skip {
 		p.wanted = *b
 		if b, p.wanted.Length = &p.wanted, int(l.skip+l.left); b.Selection != nil {
@@ -189,7 +204,7 @@ func (p *project) Next(ctx context.Context) (*vector.Batch, error) {
 		}
 	}
 	p.out.Columns = pick(p.out.Columns, b, p.keep)
-	if s := p.scan; s != nil && s.ahead.lent != nil && s.ahead.lent.items != nil {
+	if s := p.scan; s != nil && s.ahead.lent != nil && len(s.ahead.lent.computed) > 0 {
 		p.out.Columns = append(p.out.Columns, s.ahead.lent.computed...)
 	} else if p.out.Columns, err = appendValues(p.out.Columns, p.items, b); err != nil {
 		return nil, err
@@ -213,6 +228,7 @@ func appendValues(values []*vector.Vector, items []scalar, b *vector.Batch) ([]*
 // limit passes on count rows after skipping offset.
 type limit struct {
 	Operator
+	demand        demand
 	count, offset scalar
 	keys          []sortKey // of WITH TIES
 	ties          *rowStore // the last row
@@ -223,11 +239,12 @@ type limit struct {
 }
 
 func (b *builder) limit(n *opt.Limit) (Operator, schema, error) {
-	op, s, err := b.build(n.Input)
+	l := &limit{demand: b.demand}
+	op, s, err := b.buildFor(l.demandOnInput, n.Input)
 	if err != nil {
 		return nil, nil, err
 	}
-	l := &limit{Operator: op}
+	l.Operator = op
 	if p, ok := b.stats[n.Input].op.(*project); ok && !n.WithTies {
 		p.limit = l
 	}
@@ -242,10 +259,7 @@ func (b *builder) limit(n *opt.Limit) (Operator, schema, error) {
 			return nil, nil, err
 		}
 	}
-	switch counted := countedInput(op).(type) {
-	case *lockRows:
-		counted.limit = l
-	case *scan:
+	if counted, ok := countedInput(op).(*scan); ok {
 		counted.limit = l
 	}
 	if n.WithTies {
@@ -255,6 +269,15 @@ func (b *builder) limit(n *opt.Limit) (Operator, schema, error) {
 		l.ties = newRowStore(b.rt, s.types())
 	}
 	return l, s, nil
+}
+
+// demandOnInput implements demand.
+func (l *limit) demandOnInput() int {
+	rows := int64(l.demand.rows())
+	if l.left >= 0 {
+		rows = min(rows, l.left)
+	}
+	return int(max(min(rows, allRows-l.skip)+l.skip, 1))
 }
 
 // countedInput returns the operator whose rows a limit counts, one for one.

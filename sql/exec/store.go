@@ -288,6 +288,9 @@ func (c *storedColumn) keep(rows []int32, texts *vector.Texts) (bytes int64) {
 	return bytes
 }
 
+// datumBytes estimates the memory of a value beside its slot in a vector.
+func datumBytes(d types.Datum) int64 { return int64(len(d.S)) + refBytes(d.Ref) }
+
 // refBytes is about what a numeric, interval, array or record takes.
 func refBytes(ref any) int64 {
 	const fixed, datum = 64, 48

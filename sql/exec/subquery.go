@@ -48,6 +48,10 @@ type subquery struct {
 	result    types.Datum
 	cache     map[string]types.Datum
 	key       []byte
+	// failure is the error of the last run, for the outer values failedKey. Without it, retrying a failed batch
+	// row by row would take exponential time in nested subqueries.
+	failure   error
+	failedKey string
 	out       vector.Vector
 	leftRows  []*vector.Vector
 }
@@ -59,11 +63,18 @@ func (b *builder) subquery(e *opt.Subquery, s schema) (scalar, error) {
 	outside := b.volatile
 	b.volatile = false
 	uses, err := b.inner(func() error {
-		if q.query, inner, err = b.build(e.Query); err != nil {
+		var d demand
+		if e.Kind == opt.Exists || e.Kind == opt.All || e.Kind == opt.Any && len(e.Outer) > 0 {
+			d = nextRowOnly
+		}
+		if q.query, inner, err = b.buildFor(d, e.Query); err != nil {
 			return err
 		}
 		if e.Comparison != nil {
+			bounded := b.bounded
+			b.bounded = false
 			q.comparison, err = b.scalar(e.Comparison, inner)
+			b.bounded = bounded
 		}
 		return err
 	})
@@ -120,7 +131,7 @@ func (q *subquery) setUpHash(e *opt.Subquery, inner schema) {
 
 func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	if q.execution != q.rt.execution {
-		q.execution, q.ready = q.rt.execution, false
+		q.execution, q.ready, q.failure = q.rt.execution, false, nil
 		clear(q.cache)
 	}
 	q.out.Prepare(q.t, r.end())
@@ -136,8 +147,11 @@ func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 		q.leftRows = append(q.leftRows, v)
 	}
 	if q.hashed && !q.ready {
-		if err := q.fillSet(); err != nil {
-			return nil, err
+		if q.failure == nil {
+			q.failure = q.fillSet()
+		}
+		if q.failure != nil {
+			return nil, q.failure
 		}
 	}
 	if q.hashed && q.inSet {
@@ -179,8 +193,14 @@ func (q *subquery) forRow(b *vector.Batch, i int) (types.Datum, error) {
 		return d, nil
 	}
 	key := string(q.key) // running the query may come back here
+	if q.failure != nil && key == q.failedKey {
+		return types.DNull, q.failure
+	}
 	d, err := q.run()
 	if err != nil {
+		if dependsOnRows(err) && !q.volatile {
+			q.failure, q.failedKey = err, key
+		}
 		return d, err
 	}
 	if plain {

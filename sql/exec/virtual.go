@@ -48,7 +48,7 @@ func (b *builder) virtualScan(n *opt.VirtualScan) (Operator, schema, error) {
 		v.constraints = append(v.constraints, virtualConstraint{c.Column, values})
 	}
 	var err error
-	v.filter, err = b.scalars(n.Filter, s)
+	v.filter, err = b.conditions(n.Filter, s)
 	b.rt.atEnd = append(b.rt.atEnd, func() {
 		v.store.reset()
 		v.execution = 0
@@ -105,14 +105,11 @@ func (v *virtualScan) Next(ctx context.Context) (*vector.Batch, error) {
 		if len(v.filter) == 0 {
 			return v.out, nil
 		}
-		r, selection, err := selectTrue(v.filter, v.out, rowsOf(v.out), v.selection)
+		r, selection, err := selectUntilError(v.filter, v.out, rowsOf(v.out), v.selection)
 		v.selection = selection
-		if err != nil {
-			return nil, err
-		}
-		if r.n > 0 {
+		if r.n > 0 || err != nil {
 			v.filtered = vector.Batch{Columns: v.out.Columns, Length: r.n, Selection: r.selection}
-			return &v.filtered, nil
+			return rowsThenError(&v.filtered, err)
 		}
 	}
 	return nil, nil

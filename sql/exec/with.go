@@ -16,7 +16,8 @@ type commonTable struct {
 	rows    *spool
 	opened  bool
 	done    bool
-	writes  bool // it is run to its end in any case
+	writes  bool   // it is run to its end in any case
+	demand  demand // of the reader that is asking for rows
 }
 
 // more reads another batch.
@@ -56,14 +57,15 @@ func (b *builder) with(n *opt.With) (Operator, schema, error) {
 		if !t.Counts {
 			b.depth++
 		}
-		query, s, err := b.build(t.Query)
+		c := &commonTable{}
+		query, s, err := b.buildFor(func() int { return c.demand.rows() }, t.Query)
 		if !t.Counts {
 			b.depth--
 		}
 		if err != nil {
 			return nil, nil, err
 		}
-		c := &commonTable{query: query, writes: b.writes}
+		c.query, c.writes = query, b.writes
 		b.writes = b.writes || outside
 		if c.columns, err = s.positions(t.Columns); err != nil {
 			return nil, nil, err
@@ -84,7 +86,7 @@ func (b *builder) with(n *opt.With) (Operator, schema, error) {
 
 func (w *with) Open(ctx context.Context) error {
 	for _, t := range w.tables {
-		t.opened, t.done = false, false
+		t.opened, t.done, t.demand = false, false, nil
 		t.rows.reset()
 	}
 	for _, t := range w.tables {
@@ -113,9 +115,10 @@ func (w *with) Close() error {
 
 // commonScan reads a commonTable.
 type commonScan struct {
-	table *commonTable
-	next  int
-	out   *vector.Batch
+	table  *commonTable
+	demand demand
+	next   int
+	out    *vector.Batch
 }
 
 func (b *builder) commonScan(n *opt.CommonScan) (Operator, schema, error) {
@@ -127,7 +130,7 @@ func (b *builder) commonScan(n *opt.CommonScan) (Operator, schema, error) {
 	for i, id := range n.Columns {
 		s[i] = column{id, t.rows.types[i]}
 	}
-	return &commonScan{table: t, out: &vector.Batch{Columns: newVectors(s.types())}}, s, nil
+	return &commonScan{table: t, demand: b.demand, out: &vector.Batch{Columns: newVectors(s.types())}}, s, nil
 }
 
 func (c *commonScan) Open(context.Context) error {
@@ -140,6 +143,7 @@ func (c *commonScan) Next(ctx context.Context) (*vector.Batch, error) {
 		if c.table.done {
 			return nil, nil
 		}
+		c.table.demand = c.demand
 		if err := c.table.more(ctx); err != nil {
 			return nil, err
 		}

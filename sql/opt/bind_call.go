@@ -95,7 +95,7 @@ func (b *binder) anyCall(s *space, e *parser.Call) (Scalar, error) {
 			}
 			to := &parser.TypeName{Position: e.Position, Names: e.Names}
 			if t, missing := b.typeName(to); missing == nil && (isUnknown(values[0]) || t.OID == values[0].Type().OID) {
-				return b.cast(s, &parser.Cast{Position: e.Position, Argument: e.Arguments[0], Type: to})
+				return b.explicitCast(values[0], t, e.Position)
 			}
 		}
 		return nil, err

@@ -97,7 +97,7 @@ func (b *binder) autoIncrement(c *catalog.Column, given Scalar) (_ Scalar, err e
 	if given, err = b.mustCoerce(given, types.Int8, types.AssignmentCast, parser.NoPosition); err != nil {
 		return nil, err
 	}
-	return b.assign(internalCall("auto_increment", 'v', types.Int8, []Scalar{given}, func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
+	return b.assign(internalCall(AutoIncrement, 'v', types.Int8, []Scalar{given}, func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
 		session, err := mysqltypes.SessionOf(ctx)
 		if err != nil {
 			return types.DNull, err

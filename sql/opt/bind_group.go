@@ -190,6 +190,11 @@ func (q *selection) group() error {
 		return nil
 	}
 	q.projectGroupedSets()
+	filters := make([]Scalar, len(q.s.aggregates))
+	for i, a := range q.s.aggregates {
+		filters[i] = a.filter
+	}
+	guards := q.projectFilters(filters)
 	p := newProjector(b, q.node)
 	node := &Aggregate{}
 	ids := make([]ColumnID, len(q.groups))
@@ -200,13 +205,19 @@ func (q *selection) group() error {
 		}
 	}
 	node.GroupBy = uniqueIDs(ids)
-	for _, a := range q.s.aggregates {
-		item := AggregateItem{ID: a.id, Function: a.function, Distinct: a.distinct, Direct: a.direct, OrderBy: p.orderKeys(a.order)}
+	for i, a := range q.s.aggregates {
+		item := AggregateItem{ID: a.id, Function: a.function, Distinct: a.distinct, Direct: a.direct, Filter: guards[i]}
 		for _, x := range a.arguments {
-			item.Arguments = append(item.Arguments, p.column(x))
+			item.Arguments = append(item.Arguments, p.guarded(x, guards[i]))
 		}
-		if a.filter != nil {
-			item.Filter = p.column(a.filter)
+		for _, k := range a.order {
+			key := OrderKey{Descending: k.descending, NullsFirst: k.nullsFirst}
+			if j := slices.IndexFunc(a.arguments, func(x Scalar) bool { return equalScalar(x, k.value) }); j >= 0 {
+				key.ID = item.Arguments[j] // A volatile argument is evaluated once.
+			} else {
+				key.ID = p.guarded(k.value, guards[i])
+			}
+			item.OrderBy = uniqueKeys(append(item.OrderBy, key))
 		}
 		node.Aggregates = append(node.Aggregates, item)
 	}
@@ -229,6 +240,20 @@ func (q *selection) group() error {
 		return err
 	}
 	return q.checkGrouped(node, ids)
+}
+
+// projectFilters computes the FILTER conditions of aggregates, ahead of the arguments that they guard. It returns
+// a column for each condition, or 0 where the condition is nil.
+func (q *selection) projectFilters(filters []Scalar) []ColumnID {
+	p := newProjector(q.b, q.node)
+	guards := make([]ColumnID, len(filters))
+	for i, filter := range filters {
+		if filter != nil {
+			guards[i] = p.column(filter)
+		}
+	}
+	q.node = p.finish()
+	return guards
 }
 
 // projectGroupedSets adds the set-returning functions that GROUP BY names, which

@@ -454,8 +454,26 @@ func (x *insertion) completeRow() error {
 		}
 		x.row = append(x.row, TableColumn{ID: id, Column: c.ID})
 	}
+	if values != nil && len(values.Rows) == 1 && !x.e.Lenient {
+		x.inColumnOrder(values)
+	}
 	x.node = p.finish()
 	return x.b.generate(x.table, x.row, &x.node, nil)
+}
+
+// inColumnOrder sorts a single row of VALUES by the table's columns, which is the order in which PostgreSQL evaluates
+// it. For example, currval sees the value that the default of an earlier column has generated.
+func (x *insertion) inColumnOrder(values *Values) {
+	var columns []ColumnID
+	var row []Scalar
+	for _, c := range x.row {
+		if i := slices.Index(values.Columns, c.ID); i >= 0 {
+			columns, row = append(columns, c.ID), append(row, values.Rows[0][i])
+		}
+	}
+	if len(columns) == len(values.Columns) {
+		values.Columns, values.Rows[0] = columns, row
+	}
 }
 
 // generate computes generated columns of a row above node; changed, if set,

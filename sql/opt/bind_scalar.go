@@ -306,6 +306,11 @@ func (b *binder) compareRows(operator string, l, r []Scalar, at parser.Position)
 		return nil, b.fail(at, pgerror.FeatureNotSupported, "could not determine interpretation of row comparison operator %s", operator).
 			WithHint("Row comparison operators must be associated with btree operator families.")
 	}
+	shared := sharing{b: b}
+	l, r = slices.Clone(l), slices.Clone(r)
+	for i := range len(l) - 1 {
+		l[i], r[i] = shared.operand(l[i]), shared.operand(r[i])
+	}
 	strict := strings.Replace(operator, "=", "", 1)
 	less, err := each(strict)
 	if err != nil {
@@ -324,7 +329,7 @@ func (b *binder) compareRows(operator string, l, r []Scalar, at parser.Position)
 	for i := len(l) - 2; i >= 0; i-- {
 		result = b.fold(&Or{Arguments: []Scalar{less[i], b.fold(&And{Arguments: []Scalar{equal[i], result}})}})
 	}
-	return result, nil
+	return shared.finish(result, nil)
 }
 
 func (b *binder) logical(s *space, e *parser.Logical) (Scalar, error) {
@@ -447,6 +452,15 @@ func (b *binder) nullIf(s *space, e *parser.NullIf) (Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
+	if !e.Lenient {
+		return b.nullIfOf(value, right, e)
+	}
+	shared := sharing{b: b}
+	return shared.finish(b.nullIfOf(shared.operand(value), right, e))
+}
+
+// nullIfOf binds NULLIF. In MySQL's dialect it may use value twice.
+func (b *binder) nullIfOf(value, right Scalar, e *parser.NullIf) (Scalar, error) {
 	left, right, err := b.meet(e.Lenient, value, right)
 	if err != nil {
 		return nil, err
@@ -474,6 +488,17 @@ func (b *binder) between(s *space, e *parser.Between) (Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
+	shared := sharing{b: b}
+	// PostgreSQL defines BETWEEN by its expansion, and calls a volatile operand once for each comparison.
+	reused := func(x Scalar) Scalar {
+		if isVolatile(x) {
+			return shared.repeated(x)
+		}
+		return shared.operand(x)
+	}
+	if x = reused(x); e.Symmetric {
+		low, high = reused(low), reused(high)
+	}
 	within := func(low, high Scalar) (Scalar, error) {
 		lower, upper, both := ">=", "<=", func(l []Scalar) Scalar { return b.fold(&And{Arguments: l}) }
 		if e.Not {
@@ -494,16 +519,16 @@ func (b *binder) between(s *space, e *parser.Between) (Scalar, error) {
 	}
 	one, err := within(low, high)
 	if err != nil || !e.Symmetric {
-		return one, err
+		return shared.finish(one, err)
 	}
 	two, err := within(high, low)
 	if err != nil {
 		return nil, err
 	}
 	if e.Not {
-		return b.fold(&And{Arguments: []Scalar{one, two}}), nil
+		return shared.finish(b.fold(&And{Arguments: []Scalar{one, two}}), nil)
 	}
-	return b.fold(&Or{Arguments: []Scalar{one, two}}), nil
+	return shared.finish(b.fold(&Or{Arguments: []Scalar{one, two}}), nil)
 }
 
 func (b *binder) like(s *space, e *parser.Like) (Scalar, error) {
@@ -527,6 +552,12 @@ func (b *binder) in(s *space, e *parser.In) (Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
+	shared := sharing{b: b}
+	return shared.finish(b.inValues(shared.operand(left), items, e, at))
+}
+
+// inValues binds IN over a list. It may use left several times.
+func (b *binder) inValues(left Scalar, items []Scalar, e *parser.In, at []parser.Position) (_ Scalar, err error) {
 	alike := true
 	if e.Lenient {
 		lefts, converted, err := b.meetAll(slices.Repeat([]Scalar{left}, len(items)), items)
@@ -694,6 +725,10 @@ func (b *binder) cast(s *space, e *parser.Cast) (Scalar, error) {
 	if at == parser.NoPosition {
 		at = e.Type.Position
 	}
+	return b.explicitCast(x, t, at)
+}
+
+func (b *binder) explicitCast(x Scalar, t *types.T, at parser.Position) (Scalar, error) {
 	if t.Collation == nil {
 		t = t.CollatedAs(x.Type())
 	}
@@ -748,9 +783,11 @@ func (b *binder) caseOf(s *space, e *parser.Case) (Scalar, error) {
 			return nil, err
 		}
 	}
-	subject := argument
-	if isVolatile(argument) && !b.keep {
-		argument = &Variable{T: argument.Type()} // stands in for it, see switchOf
+	shared := sharing{b: b}
+	if _, isRow := rowConstructor(argument); isRow || e.Lenient && argument != nil {
+		argument = shared.operand(argument)
+	} else if argument != nil {
+		argument = shared.value(argument)
 	}
 	whens := make([]When, len(e.Whens))
 	var results []Scalar
@@ -789,9 +826,6 @@ func (b *binder) caseOf(s *space, e *parser.Case) (Scalar, error) {
 	for i := range whens {
 		whens[i].Result = a.list[i+1]
 	}
-	if subject != argument {
-		return b.chosen(a, switchOf(subject, whens, a.list[0], a.t))
-	}
 	out := &Case{Whens: whens, T: a.t}
 	if b.keep && !e.Lenient {
 		out.argument = argument
@@ -799,45 +833,5 @@ func (b *binder) caseOf(s *space, e *parser.Case) (Scalar, error) {
 	if e.Else != nil {
 		out.Else = a.list[0]
 	}
-	return b.chosen(a, b.fold(out))
-}
-
-// switchOf is CASE subject WHEN …, for a subject that must be evaluated once. The conditions compare a
-// stand-in for it, cast or not; or they are NULL.
-func switchOf(subject Scalar, whens []When, otherwise Scalar, t *types.T) Scalar {
-	values, arms := []Scalar{subject}, []Scalar{nil}
-	var tests []*Call
-	for _, w := range whens {
-		if equal, ok := w.Condition.(*Call); ok {
-			tests, values, arms = append(tests, equal), append(values, equal.Arguments[1]), append(arms, w.Result)
-		}
-	}
-	arms[0] = internalCall("WHEN", 'v', types.Int4, values, func(ctx *types.Context, a []types.Datum) (_ types.Datum, err error) {
-		for i, equal := range tests {
-			pair := []types.Datum{a[0], a[i+1]}
-			if pair[0], err = converted(ctx, equal.Arguments[0], a[0]); err != nil {
-				return types.DNull, err
-			}
-			if is, err := equal.Function.Call(ctx, pair); err != nil || !is.Null && is.Bool() {
-				return types.Int(int64(i)), err
-			}
-		}
-		return types.Int(int64(len(tests))), nil
-	})
-	return internalCall(Switch, 'v', t, append(arms, otherwise), nil)
-}
-
-// converted computes the conversions of a stand-in for a value.
-func converted(ctx *types.Context, s Scalar, value types.Datum) (_ types.Datum, err error) {
-	switch x := s.(type) {
-	case *Cast:
-		if value, err = converted(ctx, x.Input, value); err == nil {
-			return x.Cast.Eval(ctx, value)
-		}
-	case *Call:
-		if value, err = converted(ctx, x.Arguments[0], value); err == nil {
-			return x.Function.Call(ctx, []types.Datum{value})
-		}
-	}
-	return value, err
+	return shared.finish(b.chosen(a, b.fold(out)))
 }

@@ -418,19 +418,21 @@ func (q *selection) windows() {
 			}
 		}
 		rest = other
+		filters := make([]Scalar, len(same))
+		for i, w := range same {
+			filters[i] = w.filter
+		}
+		guards := q.projectFilters(filters)
 		p := newProjector(q.b, q.node)
 		node := &Window{}
 		for _, v := range first.partition {
 			node.PartitionBy = append(node.PartitionBy, p.column(v))
 		}
 		node.OrderBy = p.orderKeys(first.order)
-		for _, w := range same {
-			item := WindowItem{ID: w.id, Function: w.function, Frame: w.frame}
+		for i, w := range same {
+			item := WindowItem{ID: w.id, Function: w.function, Frame: w.frame, Filter: guards[i]}
 			for _, a := range w.arguments {
-				item.Arguments = append(item.Arguments, p.column(a))
-			}
-			if w.filter != nil {
-				item.Filter = p.column(w.filter)
+				item.Arguments = append(item.Arguments, p.guarded(a, guards[i]))
 			}
 			node.Functions = append(node.Functions, item)
 		}
@@ -481,7 +483,9 @@ func (q *selection) finish() (*query, error) {
 			return nil, err
 		}
 	}
-	ids := q.project()
+	ids := make([]ColumnID, len(q.targets))
+	late := q.postponedTargets()
+	q.project(ids, func(i int) bool { return !late[i] })
 	keys := make([]OrderKey, len(q.order))
 	for i, k := range q.order {
 		keys[i] = OrderKey{ID: ids[k.target], Descending: k.descending, NullsFirst: k.nullsFirst}
@@ -505,6 +509,10 @@ func (q *selection) finish() (*query, error) {
 		q.node = &DistinctRows{Input: &Sort{Input: q.node, Keys: uniqueKeys(sorted)}, On: on, Ordered: true}
 	} else if len(keys) > 0 {
 		q.node = &Sort{Input: q.node, Keys: uniqueKeys(keys)}
+	}
+	if slices.Contains(late, true) {
+		q.project(ids, func(i int) bool { return late[i] })
+		q.node.(*Project).afterSort = true
 	}
 	locked, err := q.lock()
 	if err != nil {
@@ -546,17 +554,31 @@ func uniqueKeys(keys []OrderKey) []OrderKey {
 	return out
 }
 
-// project computes the targets and returns their columns.
-func (q *selection) project() []ColumnID {
-	p := newProjector(q.b, q.node)
-	ids := make([]ColumnID, len(q.targets))
+// postponedTargets reports for each target whether it is computed after ORDER BY, as in PostgreSQL: volatile
+// functions then run in the order of the result, and neither they nor subqueries run for rows beyond a LIMIT.
+func (q *selection) postponedTargets() []bool {
+	late := make([]bool, len(q.targets))
+	if len(q.order) == 0 || q.e.Distinct || q.e.Lenient || q.b.trace != nil {
+		return late
+	}
 	for i, t := range q.targets {
-		ids[i] = p.named(t.value, t.name)
+		isKey := slices.Contains(q.on, i) || slices.ContainsFunc(q.order, func(k orderKey) bool { return k.target == i })
+		late[i] = !isKey && (isVolatile(t.value) || q.e.Limit != nil && HasSubquery(t.value))
+	}
+	return late
+}
+
+// project computes some of the targets and stores their columns in ids.
+func (q *selection) project(ids []ColumnID, wanted func(target int) bool) {
+	p := newProjector(q.b, q.node)
+	for i, t := range q.targets {
+		if wanted(i) {
+			ids[i] = p.named(t.value, t.name)
+		}
 	}
 	if len(p.items) > 0 {
 		q.node = p.finish()
 	}
-	return ids
 }
 
 // limit adds LIMIT and OFFSET.
@@ -628,6 +650,19 @@ func newProjector(b *binder, input Node) *projector {
 
 // column returns the column that holds the value of s.
 func (p *projector) column(s Scalar) ColumnID { return p.named(s, "") }
+
+// guarded is column for a value that must be evaluated only where the boolean column guard is true; elsewhere it
+// is unspecified. A guard of 0 is always true.
+func (p *projector) guarded(s Scalar, guard ColumnID) ColumnID {
+	switch s.(type) {
+	case *Variable, *Constant, *Parameter:
+	default:
+		if guard != 0 {
+			s = &Case{Whens: []When{{Condition: p.b.variable(guard), Result: s}}, T: s.Type()}
+		}
+	}
+	return p.column(s)
+}
 
 func (p *projector) named(s Scalar, name string) ColumnID {
 	if v, ok := s.(*Variable); ok && p.has.has(v.ID) {

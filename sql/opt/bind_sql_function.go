@@ -94,6 +94,9 @@ func (b *binder) defaultArgument(f *catalog.Function, i int, t *types.T) (Scalar
 // body binds a function's query over its arguments. The columns are of the declared types.
 func (b *binder) body(c *sqlCall) (*query, error) {
 	f := c.function
+	if err := b.ctx.Err(); err != nil { // Functions that call each other several times expand exponentially.
+		return nil, err
+	}
 	if b.viewDepth >= maxViewDepth {
 		return nil, pgerror.New(pgerror.StatementTooComplex, "stack depth limit exceeded").WithDetail("Functions written in SQL are nested too deeply at function %q.", f.Name)
 	}
@@ -201,9 +204,8 @@ func (b *binder) inline(e *parser.Call, c *sqlCall) (Scalar, error) {
 	around := b.around
 	b.around.subqueries++
 	defer func() { b.around = around }()
-	if slices.ContainsFunc(c.arguments, isVolatile) {
-		return nil, b.unsupported(e.Position, "a volatile argument of a function written in SQL")
-	}
+	shared := sharing{b: b}
+	replaceEach(c.arguments, shared.value)
 	q, err := b.body(c)
 	if err != nil {
 		return nil, err
@@ -236,7 +238,7 @@ func (b *binder) inline(e *parser.Call, c *sqlCall) (Scalar, error) {
 		}
 		value = &Case{Whens: []When{{Condition: &Or{Arguments: missing}, Result: &Constant{Value: types.DNull, T: value.Type()}}}, Else: value, T: value.Type()}
 	}
-	return b.fold(value), nil
+	return shared.finish(b.fold(value), nil)
 }
 
 // valueOfQuery returns the value of a query that is nothing but SELECT expression.
@@ -250,14 +252,11 @@ func valueOfQuery(b *binder, q *query) (Scalar, bool) {
 		if !ok {
 			break
 		}
-		value = mapScalar(value, func(s Scalar) Scalar {
-			if v, ok := s.(*Variable); ok {
-				if i := slices.IndexFunc(p.Items, func(item Item) bool { return item.ID == v.ID }); i >= 0 {
-					return p.Items[i].Value
-				}
-			}
-			return nil
-		})
+		shared, values := sharing{b: b}, map[ColumnID]Scalar{}
+		for _, item := range p.Items {
+			values[item.ID] = shared.value(item.Value)
+		}
+		value, _ = shared.finish(substitute(value, values), nil) // Only repeated operands can fail.
 		node = p.Input
 	}
 	row, ok := node.(*Values)

@@ -132,11 +132,13 @@ func (b *binder) rowSubquery(s *space, e *parser.Binary, sub *parser.Subquery) (
 		return nil, b.fail(e.Position, pgerror.Syntax, "subquery has too few columns")
 	}
 	value := b.rowOfQuery(q)
+	shared := sharing{b: b}
+	result := shared.operand(value)
 	fields := make([]Scalar, len(row.Fields))
 	for i := range fields {
-		fields[i] = &Field{Row: value, Index: i, T: value.T.Fields[i].Type}
+		fields[i] = &Field{Row: result, Index: i, T: value.T.Fields[i].Type}
 	}
-	return b.binaryOf(e.Operator, row, &RowOf{Fields: fields, T: value.T}, e)
+	return shared.finish(b.binaryOf(e.Operator, row, &RowOf{Fields: fields, T: value.T}, e))
 }
 
 // rowOfQuery is the one row of a query as a row value.

@@ -123,6 +123,8 @@ func (b *binder) updateOf(t *catalog.Table, node Node, old []TableColumn, set []
 		return nil, err
 	}
 	p := newProjector(b, b.drawOnce(node, set))
+	// Volatile functions are called in the order of the table's columns, as in PostgreSQL.
+	slices.SortStableFunc(set, func(a, c ColumnValue) int { return int(a.Column) - int(c.Column) })
 	for _, v := range set {
 		i := slices.IndexFunc(out.New, func(c TableColumn) bool { return c.Column == v.Column })
 		id := b.newColumn(t.Column(v.Column).Name, v.Value.Type(), columnLabel{})
@@ -428,15 +430,18 @@ func buildCopyFrom(c *Context, table *catalog.Table, columns []catalog.ColumnID,
 
 // copyWhere lets COPY insert only the rows for which a condition holds, defaults filled in.
 func (b *binder) copyWhere(insert *Insert, where parser.Expression) error {
-	condition, _, err := bindTableExpression(b.c, insert.Table, where, types.Boolean, "COPY FROM WHERE conditions")
+	const what = "COPY FROM WHERE conditions"
+	// The condition has the restrictions of a table's expressions.
+	if _, _, err := bindTableExpression(b.c, insert.Table, where, types.Boolean, what); err != nil {
+		return err
+	}
+	s := &space{place: place{name: what}}
+	s.relations = []*relation{b.rowRelation(s, insert.Table, insert.Table.Name, insert.Row)}
+	condition, err := b.boolean(s, where, "WHERE")
 	if err != nil {
 		return err
 	}
-	row := map[ColumnID]Scalar{}
-	for _, c := range insert.Row {
-		row[ColumnID(c.Column)] = b.variable(c.ID)
-	}
-	insert.Input = &Filter{Input: insert.Input, Conditions: []Scalar{substitute(condition, row)}}
+	insert.Input = &Filter{Input: insert.Input, Conditions: []Scalar{condition}}
 	return nil
 }
 

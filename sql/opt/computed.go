@@ -32,7 +32,23 @@ func tableComputed(c *Context, t *catalog.Table) ([]ColumnValue, error) {
 		}
 		out[i] = ColumnValue{Column: column.ID, Value: v}
 	}
+	guardByPredicates(t, out)
 	return out, nil
+}
+
+// guardByPredicates makes the key expressions of a partial index NULL for rows that are not in the index, because
+// they may fail for those rows. Each computed column belongs to one index.
+func guardByPredicates(t *catalog.Table, computed []ColumnValue) {
+	for i := range t.Indexes {
+		ix := &t.Indexes[i]
+		predicate := slices.IndexFunc(computed, func(c ColumnValue) bool { return c.Column == ix.Predicate })
+		for k, c := range computed {
+			if predicate >= 0 && ix.IsKeyColumn(c.Column) {
+				guard := When{Condition: computed[predicate].Value, Result: c.Value}
+				computed[k].Value = &Case{Whens: []When{guard}, T: c.Value.Type()}
+			}
+		}
+	}
 }
 
 // IndexExpressionName is the name that a key of an index gets from its expression; ""

@@ -167,7 +167,7 @@ func loose(parent Scalar) bool {
 	switch x := parent.(type) {
 	case *Call:
 		return !isOperatorCall(x)
-	case *And, *Or, *Not, *Subscript, *ArrayOf, *RowOf, *Coalesce, *Extremum, *NullIf, *Case:
+	case *And, *Or, *Not, *Subscript, *ArrayOf, *RowOf, *Coalesce, *Extremum, *NullIf, *Case, *Let:
 		return true
 	}
 	return false
@@ -248,6 +248,8 @@ func (d *deparser) expression(s Scalar, implicit bool) {
 		d.text(")")
 	case *Case:
 		d.caseOf(x)
+	case *Let:
+		d.let(x)
 	case *Coalesce:
 		d.text("COALESCE(")
 		d.list(x.Arguments, true)
@@ -469,6 +471,20 @@ func (d *deparser) function(x *Call) {
 		}
 		d.expression(a, true)
 	}
+	d.text(")")
+}
+
+// let prints a Let. In stored expressions it is always the operand of a simple CASE; the other form appears only
+// in EXPLAIN.
+func (d *deparser) let(x *Let) {
+	if c, ok := x.Body.(*Case); ok && c.argument != nil {
+		d.caseOf(&Case{Whens: c.Whens, Else: c.Else, T: c.T, argument: x.Value})
+		return
+	}
+	d.text("(LET " + d.names(x.ID) + " = ")
+	d.expression(x.Value, false)
+	d.text(" IN ")
+	d.expression(x.Body, false)
 	d.text(")")
 }
 

@@ -145,7 +145,7 @@ func openConstants(n Node, found []Scalar) []Scalar {
 	var visit func(Scalar)
 	visit = func(s Scalar) {
 		switch e := s.(type) {
-		case *Case, *Coalesce, *Subquery:
+		case *Case, *Coalesce, *Subquery, *Let:
 			return // they may not come to their parts
 		case *Cast:
 			if !e.Cast.Relabel && e.Cast.Volatility != 's' && e.Cast.Volatility != 'v' && isOpen(e.Input) {

@@ -74,8 +74,10 @@ func (o *optimizer) takeItems(j *Join, side *Node, top *Project, may func(Scalar
 		values[i.ID] = i.Value
 		rest.remove(i.ID)
 	}
-	if len(values) == 0 {
-		return rest
+	grows := func(s Scalar) bool { return growsTooMuch(s, values) }
+	if len(values) == 0 || slices.ContainsFunc(j.On, grows) ||
+		slices.ContainsFunc(top.Items, func(i Item) bool { return grows(i.Value) }) {
+		return columnSetOf((*side).Output()...)
 	}
 	if *side = p.Input; len(stay) > 0 {
 		*side = &Project{Input: p.Input, Keep: uniqueIDs(p.Input.Output()), Items: stay}
@@ -116,7 +118,9 @@ func (x *Project) translate(o *optimizer, conditions []Scalar) (below, above []S
 			values[i.ID] = i.Value
 		}
 	}
-	translatable, above := split(conditions, func(c Scalar) bool { return notVolatile(c) && !columnsOf(c).intersects(opaque) })
+	translatable, above := split(conditions, func(c Scalar) bool {
+		return notVolatile(c) && !columnsOf(c).intersects(opaque) && !growsTooMuch(c, values)
+	})
 	for _, c := range translatable {
 		below = conjuncts(o.refold(substitute(c, values)), below)
 	}

@@ -103,6 +103,9 @@ func (o *optimizer) normalizeFilter(x *Filter) Node {
 }
 
 func (o *optimizer) normalizeProject(x *Project) Node {
+	if x.afterSort {
+		return mapNode(x, o.normalize, keepScalar)
+	}
 	input := x.Input
 	items := slices.Clone(x.Items)
 	for i := range items {

@@ -248,6 +248,8 @@ type Project struct {
 	Input Node
 	Keep  []ColumnID
 	Items []Item
+	// afterSort keeps subqueries in Items from becoming joins, which would lose the order of Input.
+	afterSort bool
 }
 
 // Item is a computed column.

@@ -52,9 +52,8 @@ type Call struct {
 	Operator string
 }
 
-// Switch names a function whose first argument says which of the others, from 0, is its value. Who runs
-// it evaluates only that one.
-const Switch = "CASE OF"
+// AutoIncrement names the internal function that generates the values of an AUTO_INCREMENT column.
+const AutoIncrement = "auto_increment"
 
 // internalCall calls what has no name in SQL. eval sees NULLs, too.
 func internalCall(name string, volatility byte, t *types.T, arguments []Scalar, eval types.EvalFunc) *Call {
@@ -128,6 +127,12 @@ type Case struct {
 	T     *types.T
 	// argument is that of the simple form, where the expression is deparsed.
 	argument Scalar
+}
+
+// Let evaluates Value once, then Body, which refers to the value as the column ID.
+type Let struct {
+	ID          ColumnID
+	Value, Body Scalar
 }
 
 // When is an arm of Case.
@@ -288,6 +293,9 @@ func (e *NullIf) Type() *types.T { return e.Left.Type() }
 // Type returns the expression's type.
 func (e *Case) Type() *types.T { return e.T }
 
+// Type returns the type of the body.
+func (e *Let) Type() *types.T { return e.Body.Type() }
+
 // Type returns the expression's type.
 func (e *Coalesce) Type() *types.T { return e.T }
 
@@ -332,6 +340,7 @@ func (*IsTruth) scalar()     {}
 func (*Distinct) scalar()    {}
 func (*NullIf) scalar()      {}
 func (*Case) scalar()        {}
+func (*Let) scalar()         {}
 func (*Coalesce) scalar()    {}
 func (*Extremum) scalar()    {}
 func (*InList) scalar()      {}

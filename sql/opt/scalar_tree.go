@@ -42,6 +42,9 @@ func scalarChildren(s Scalar, visit func(Scalar)) {
 			visit(w.Result)
 		}
 		maybe(e.Else)
+	case *Let:
+		visit(e.Value)
+		visit(e.Body)
 	case *Coalesce:
 		each(e.Arguments)
 	case *Extremum:
@@ -165,6 +168,10 @@ func mapChildren(s Scalar, f func(Scalar) Scalar, query func(Node) Node) Scalar 
 		if changed || last != e.Else {
 			return &Case{Whens: whens, Else: last, T: e.T}
 		}
+	case *Let:
+		if value, body := f(e.Value), f(e.Body); value != e.Value || body != e.Body {
+			return &Let{ID: e.ID, Value: value, Body: body}
+		}
 	case *Coalesce:
 		if list, ok := mapList(e.Arguments, f); ok {
 			return &Coalesce{Arguments: list, T: e.T}
@@ -248,6 +255,10 @@ func addColumns(set *columnSet, s Scalar) {
 	case nil:
 	case *Variable:
 		set.add(e.ID)
+	case *Let:
+		addColumns(set, e.Body)
+		set.remove(e.ID)
+		addColumns(set, e.Value)
 	case *Subquery:
 		for _, x := range e.Left {
 			addColumns(set, x)
@@ -300,9 +311,14 @@ func anyNodeScalar(n Node, f func(Scalar) bool) bool {
 
 // isVolatile reports whether evaluating s once more or less may be noticed.
 func isVolatile(s Scalar) bool {
+	return AnyCall(s, func(f *types.Bound) bool { return f.Volatility == 'v' })
+}
+
+// AnyCall reports whether s, or a subquery in it, calls a function for which test is true.
+func AnyCall(s Scalar, test func(*types.Bound) bool) bool {
 	return anyScalar(s, func(x Scalar) bool {
 		c, ok := x.(*Call)
-		return ok && c.Function.Volatility == 'v'
+		return ok && test(c.Function)
 	})
 }
 
@@ -378,6 +394,10 @@ func equalScalar(a, b Scalar) bool {
 		return ok && sameFunction(x.Equal, y.Equal) && equalScalar(x.Left, y.Left) && equalScalar(x.Right, y.Right)
 	case *Case:
 		return equalCase(x, b)
+	case *Let:
+		y, ok := b.(*Let)
+		return ok && equalScalar(x.Value, y.Value) &&
+			equalScalar(x.Body, substitute(y.Body, map[ColumnID]Scalar{y.ID: &Variable{ID: x.ID, T: x.Value.Type()}}))
 	case *Coalesce:
 		y, ok := b.(*Coalesce)
 		return ok && equalLists(x.Arguments, y.Arguments)

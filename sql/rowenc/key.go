@@ -397,6 +397,9 @@ func decimalOf(negative bool, digits []byte, exponent int64) *apd.Decimal {
 func appendArrayKey(b []byte, t *types.T, a *types.Array) ([]byte, error) {
 	b = append(b, arrayMarker)
 	var err error
+	if t.OID == types.OIDVectorOID { // It is compared by length first, and without its bounds.
+		a = types.NewArray(t.Elem, append([]types.Datum{types.Int(int64(len(a.Elems)))}, a.Elems...))
+	}
 	for _, e := range a.Elems {
 		if b, err = AppendKey(append(b, arrayElem), t.Elem, e, false); err != nil {
 			return nil, err

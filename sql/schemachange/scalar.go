@@ -41,6 +41,8 @@ func walk(s opt.Scalar, visit func(opt.Scalar)) {
 			all(w.Condition, w.Result)
 		}
 		all(e.Else)
+	case *opt.Let:
+		all(e.Value, e.Body)
 	case *opt.Coalesce:
 		all(e.Arguments...)
 	case *opt.Extremum:

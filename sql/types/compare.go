@@ -111,14 +111,11 @@ func compareArrays(t *T, a, b *Array) int {
 	if len(a.Dims) != len(b.Dims) {
 		return len(a.Dims) - len(b.Dims)
 	}
+	// Dimension by dimension, as stored keys have it. PostgreSQL compares all lengths before any bound, which gives
+	// another order only for arrays of three or more dimensions with equal elements.
 	for i := range a.Dims {
-		if a.Dims[i] != b.Dims[i] {
-			return compareInts(int64(a.Dims[i]), int64(b.Dims[i]))
-		}
-	}
-	for i := range a.Bounds {
-		if a.Bounds[i] != b.Bounds[i] {
-			return compareInts(int64(a.Bounds[i]), int64(b.Bounds[i]))
+		if c := cmp.Or(cmp.Compare(a.Dims[i], b.Dims[i]), cmp.Compare(a.Bounds[i], b.Bounds[i])); c != 0 {
+			return c
 		}
 	}
 	return 0

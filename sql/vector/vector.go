@@ -19,6 +19,9 @@ import (
 // Size is how many rows a batch holds at most.
 const Size = 1024
 
+// MaxBytes is the size of variable-length values at which the producer of a batch stops adding rows.
+const MaxBytes = 8 << 20
+
 // Vector is one column of a batch. Which slice holds its values depends on the
 // family of its type; the others are nil. Values at NULL positions have no
 // meaning, but Refs that are read there may be nil.
@@ -76,19 +79,15 @@ func (v *Vector) Prepare(t *types.T, n int) {
 	}
 }
 
-// Grow makes room for at least n values, at most Size, and keeps those there are.
+// Grow makes room for at least n values, at most Size, and keeps those there are. It never shrinks the vector.
 func (v *Vector) Grow(n int) {
 	old := *v
-	*v = Vector{}
-	v.Prepare(old.Type, n)
+	v.Prepare(v.Type, n)
 	v.CopyNulls(&old)
 	copy(v.Ints, old.Ints)
 	copy(v.Floats, old.Floats)
 	copy(v.Strings, old.Strings)
 	copy(v.Decimals, old.Decimals)
-	if len(v.Refs) < len(old.Refs) { // of Large numerics
-		v.Refs = make([]any, len(v.Decimals))
-	}
 	copy(v.Refs, old.Refs)
 }
 

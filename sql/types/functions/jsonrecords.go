@@ -72,6 +72,10 @@ func recordOf(ctx *types.Context, function string, t *types.T, base types.Datum,
 	case v.kind != jsonObject:
 		return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue, "cannot call %s on a scalar", function)
 	}
+	return rowOfObject(ctx, t, base, v)
+}
+
+func rowOfObject(ctx *types.Context, t *types.T, base types.Datum, v *jsonValue) (types.Datum, error) {
 	fields, err := fieldsOf(ctx, t, base, v)
 	if err != nil {
 		return types.DNull, err
@@ -106,8 +110,8 @@ func recordsOf(ctx *types.Context, function string, t *types.T, base types.Datum
 		if item.kind != jsonObject {
 			return nil, false, pgerror.Newf(pgerror.InvalidParameterValue, "argument of %s must be an array of objects", function)
 		}
-		fields, err := fieldsOf(ctx, t, base, item)
-		return fields, err == nil, err
+		row, err := rowOfObject(ctx, t, base, item)
+		return []types.Datum{row}, err == nil, err
 	}), nil
 }
 

@@ -1,0 +1,232 @@
+package exec
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/vector"
+)
+
+// This file keeps volatile functions and row locks from running ahead of the consumer of a query. An operator that
+// has such effects processes only as many rows as its consumer is certain to read (demand), and one row at a time
+// if one call could observe another (effects). All other operators work on whole batches.
+
+// demand returns the number of further rows that the consumer of an operator is certain to ask for, at least 1.
+// A nil demand stands for all rows.
+type demand func() int
+
+// allRows is the demand of a consumer that reads its input to the end.
+const allRows = math.MaxInt
+
+func (d demand) rows() int {
+	if d == nil {
+		return allRows
+	}
+	return d()
+}
+
+// nextRowOnly is the demand of a consumer that can stop after any row, such as EXISTS.
+func nextRowOnly() int { return 1 }
+
+// allOrNext is the demand on the input of an operator that can produce many rows from one input row.
+func (d demand) allOrNext() demand {
+	if d == nil {
+		return nil
+	}
+	return func() int {
+		if d() == allRows {
+			return allRows
+		}
+		return 1
+	}
+}
+
+// demandOnInputs derives the demand on the inputs of a node from the demand on the node. Limit, With and the right
+// side of a Join refine it when they are built.
+func demandOnInputs(n opt.Node, d demand) demand {
+	switch n := n.(type) {
+	case *opt.Insert, *opt.Update, *opt.Delete, *opt.Window:
+		return nil
+	case *opt.Sort:
+		if n.Presorted == 0 {
+			return nil
+		}
+		return d.allOrNext()
+	case *opt.Aggregate:
+		if !n.Ordered {
+			return nil
+		}
+		return d.allOrNext()
+	case *opt.Join, *opt.LookupJoin, *opt.ProjectSet, *opt.RecursiveUnion:
+		return d.allOrNext()
+	}
+	return d // Each input row produces at most one output row.
+}
+
+// buildFor builds a node whose consumer has the given demand.
+func (b *builder) buildFor(d demand, n opt.Node) (Operator, schema, error) {
+	outer := b.demand
+	defer func() { b.demand = outer }()
+	b.demand = d
+	return b.build(n)
+}
+
+// effects summarizes the volatile calls and row locks that a builder has compiled so far.
+type effects struct {
+	// calls counts the volatile calls. lasting counts the row locks and the calls that change state.
+	calls, lasting int
+	// sequences are the sequences that the calls advance. Zero stands for one that is not known before execution.
+	sequences []types.OID
+	// ordered is set if one call could observe another, as currval observes nextval.
+	ordered bool
+}
+
+// statelessFunctions are volatile, but no other call can tell when or how often they were called.
+var statelessFunctions = []string{
+	"random", "gen_random_uuid", "gen_random_bytes", "uuid_generate_v1", "uuid_generate_v1mc", "uuid_generate_v4",
+	"clock_timestamp", "timeofday", "cairn_row_id", "mysql_rand", "mysql_uuid", "mysql_sysdate",
+}
+
+// hasEffects reports whether an expression advances a sequence or changes other state, so that it must not be
+// evaluated twice for a row.
+func hasEffects(e opt.Scalar) bool {
+	return opt.AnyCall(e, func(f *types.Bound) bool {
+		return f.Volatility == 'v' && !slices.Contains(statelessFunctions, f.Name)
+	})
+}
+
+// noteCall records a call of a function. Calls that advance different sequences do not observe each other, so that
+// a bulk INSERT can allocate the values of its serial columns for a whole batch.
+func (e *effects) noteCall(f *types.Bound, arguments []opt.Scalar) {
+	if f.Volatility != 'v' {
+		return
+	}
+	e.calls++
+	if slices.Contains(statelessFunctions, f.Name) {
+		return
+	}
+	e.lasting++
+	if e.ordered || f.Name != "nextval" && f.Name != opt.AutoIncrement {
+		e.ordered = true
+		return
+	}
+	var sequence types.OID
+	if k, ok := arguments[0].(*opt.Constant); ok && f.Name == "nextval" {
+		sequence = types.OID(k.Value.I)
+	}
+	e.ordered = slices.ContainsFunc(e.sequences, func(other types.OID) bool {
+		return other == sequence || other == 0 || sequence == 0
+	})
+	e.sequences = append(e.sequences, sequence)
+}
+
+// pace decides how many rows an operator processes in one step.
+type pace struct {
+	rt     *runtime
+	demand demand
+	// volatile is set if the operator calls a volatile function, lasting if it locks rows or changes state.
+	volatile, lasting bool
+}
+
+// paceSince returns the pace of an operator whose expressions were compiled after b.effects was copied to before.
+func (b *builder) paceSince(before effects) pace {
+	return pace{
+		rt:       b.rt,
+		demand:   b.demand,
+		volatile: b.effects.calls > before.calls,
+		lasting:  b.effects.lasting > before.lasting,
+	}
+}
+
+// lockingPace records that an operator locks rows, and returns its pace.
+func (b *builder) lockingPace() pace {
+	b.effects.lasting++
+	return pace{rt: b.rt, demand: b.demand, lasting: true}
+}
+
+// rows returns the largest number of rows that the next step may process. It can exceed vector.Size.
+func (p *pace) rows() int {
+	switch {
+	case p.volatile && p.rt.rowByRow:
+		return 1
+	case p.lasting:
+		return p.demand.rows()
+	}
+	return allRows
+}
+
+// paced passes on the rows of an operator in batches that are no longer than a pace allows.
+type paced struct {
+	Operator
+	pace pace
+	// unrepeatable is set if the consumer must not see a row twice, see retrySingly.
+	unrepeatable bool
+	// batch is the input's last batch. Next has returned its rows up to end, and last time those from begin on.
+	batch      *vector.Batch
+	begin, end int
+	singly     bool // The rest of batch is returned one row at a time.
+	selection  []int32
+	part, row  vector.Batch
+}
+
+func (p *paced) Open(ctx context.Context) error {
+	p.batch = nil
+	return p.Operator.Open(ctx)
+}
+
+func (p *paced) Next(ctx context.Context) (*vector.Batch, error) {
+	if p.batch == nil || p.end == p.batch.Length {
+		p.batch = nil
+		b, err := p.Operator.Next(ctx)
+		if err != nil || b == nil {
+			return nil, err
+		}
+		p.batch, p.end, p.singly = b, 0, false
+	} else if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	n := 1
+	if !p.singly {
+		n = min(p.pace.rows(), p.batch.Length-p.end)
+	}
+	p.begin, p.end = p.end, p.end+n
+	switch n {
+	case p.batch.Length:
+		return p.batch, nil
+	case 1:
+		return isolateRow(&p.row, p.batch, p.batch.Row(p.begin)), nil
+	}
+	p.selection = p.selection[:0]
+	for i := p.begin; i < p.end; i++ {
+		p.selection = append(p.selection, int32(p.batch.Row(i)))
+	}
+	p.part = vector.Batch{Columns: p.batch.Columns, Length: n, Selection: p.selection}
+	return &p.part, nil
+}
+
+// retrySingly is called when expressions have failed on the last batch. It reports whether the rows before the
+// failing one can be recovered; if so, Next returns the rows of that batch again, one at a time.
+func (p *paced) retrySingly(err error) bool {
+	if p.end-p.begin == 1 || p.unrepeatable || !dependsOnRows(err) {
+		return false
+	}
+	p.end, p.singly = p.begin, true
+	return true
+}
+
+// isolateRow makes dst a batch of the row at position i of b. Because the row moves to position 0, each value that
+// is computed for it replaces the previous row's, and large values do not accumulate in the result vectors.
+func isolateRow(dst, b *vector.Batch, i int) *vector.Batch {
+	for len(dst.Columns) < len(b.Columns) {
+		dst.Columns = append(dst.Columns, &vector.Vector{})
+	}
+	for c, v := range b.Columns {
+		dst.Columns[c].Prepare(v.Type, 1)
+		dst.Columns[c].Copy(0, v, i)
+	}
+	dst.Length = 1
+	return dst
+}
