@@ -448,6 +448,9 @@ func (c *connection) Suspended() { c.writer.bare('s') }
 // Notice implements sql.Client.
 func (c *connection) Notice(severity string, e *pgerror.Error) { c.writer.notice(severity, e) }
 
+// Flush implements sql.Client.
+func (c *connection) Flush() error { return c.writer.flushDuring(c.session.StatementContext()) }
+
 // Mark implements sql.Client.
 func (c *connection) Mark() int64 { return c.writer.mark() }
 

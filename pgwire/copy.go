@@ -16,7 +16,7 @@ import (
 func (c *connection) CopyIn(columns int, binary bool) error {
 	overall, codes := copyFormats(columns, binary)
 	c.writer.send(&pgproto3.CopyInResponse{OverallFormat: overall, ColumnFormatCodes: codes})
-	return c.writer.flushDuring(c.session.StatementContext())
+	return c.Flush()
 }
 
 // copyFormats are the format codes of COPY's data.

@@ -25,6 +25,9 @@ type Client interface {
 	// INFO, LOG or DEBUG.
 	Notice(severity string, e *pgerror.Error)
 
+	// Flush sends what was written so far, during a statement. The statement cannot be retried afterwards.
+	Flush() error
+
 	// Mark is where the output stands; Rewind takes back what was written since,
 	// unless some of it has left, and reports whether it could.
 	Mark() int64

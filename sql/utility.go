@@ -111,6 +111,10 @@ func (s *Session) runDefinition(ctx context.Context, p *prepared) (string, error
 				return "", err
 			}
 		}
+	case *parser.Reindex:
+		if err := s.forbidReindexInBlock(n); err != nil {
+			return "", err
+		}
 	case *parser.Drop:
 		if n.Concurrently {
 			if err := s.forbidBlock("DROP INDEX CONCURRENTLY"); err != nil {
@@ -281,24 +285,27 @@ func (s *Session) relationOf(ctx context.Context, n *parser.TableName) (catalog.
 
 // checkRelations says whether what a statement of maintenance is about exists.
 func (s *Session) checkRelations(ctx context.Context, n *parser.Maintenance) error {
-	for i, t := range n.Tables {
-		if n.Indexes {
-			s.open()
-			name := catalog.Name{Database: t.Database, Schema: t.Schema, Object: t.Name}
-			if table, _, err := s.tx.catalog.Index(ctx, name); err != nil || table != nil {
-				if err != nil {
-					return err
-				}
-				continue
-			}
-		}
-		r, err := s.relationOf(ctx, &n.Tables[i])
-		if err != nil {
+	for i := range n.Tables {
+		if _, err := s.relationOf(ctx, &n.Tables[i]); err != nil {
 			return err
 		}
-		if n.Indexes {
-			return pgerror.Newf(pgerror.WrongObjectType, "%q is not an index", r.Head().Name)
-		}
+	}
+	return nil
+}
+
+// forbidReindexInBlock refuses the forms of REINDEX that cannot run in a transaction block.
+func (s *Session) forbidReindexInBlock(n *parser.Reindex) error {
+	switch {
+	case n.Concurrently && n.System:
+		return pgerror.New(pgerror.FeatureNotSupported, "cannot reindex system catalogs concurrently")
+	case n.Concurrently:
+		return s.forbidBlock("REINDEX CONCURRENTLY")
+	case n.System:
+		return s.forbidBlock("REINDEX SYSTEM")
+	case n.Kind == parser.ObjectSchema:
+		return s.forbidBlock("REINDEX SCHEMA")
+	case n.Kind == parser.ObjectDatabase:
+		return s.forbidBlock("REINDEX DATABASE")
 	}
 	return nil
 }

@@ -623,20 +623,15 @@ func (t *Table) ComputedColumns() []*Column {
 	return computed
 }
 
-// RemoveIndexes takes secondary indexes out of the table, with the columns that they
-// alone have.
+// RemoveIndexes takes secondary indexes out of the table, with the computed columns that no other index has. An index
+// shares these columns with the copy that REINDEX CONCURRENTLY builds.
 func (t *Table) RemoveIndexes(remove func(*Index) bool) {
-	t.Indexes = slices.DeleteFunc(t.Indexes, func(ix Index) bool {
-		if !remove(&ix) {
-			return false
+	t.Indexes = slices.DeleteFunc(t.Indexes, func(ix Index) bool { return remove(&ix) })
+	for _, c := range t.ComputedColumns() {
+		if !slices.ContainsFunc(t.Indexes, func(ix Index) bool { return ix.IsKeyColumn(c.ID) || ix.Predicate == c.ID }) {
+			c.Dropped, c.Computed, c.Uses = true, "", nil
 		}
-		for i := range t.Columns {
-			if c := &t.Columns[i]; c.Computed != "" && (ix.IsKeyColumn(c.ID) || ix.Predicate == c.ID) {
-				c.Dropped, c.Computed, c.Uses = true, "", nil
-			}
-		}
-		return true
-	})
+	}
 }
 
 // UsesColumn reports whether the index's entries depend on a column of the table.

@@ -519,6 +519,19 @@ func (x *Transaction) Types(ctx context.Context) ([]*Type, error) {
 	})
 }
 
+// StoredTables returns the database's tables and materialized views, without the temporary tables of other sessions.
+func (x *Transaction) StoredTables(ctx context.Context) (tables []*Table, err error) {
+	relations, err := x.Relations(ctx)
+	for _, r := range relations {
+		if t, ok := r.(*Table); ok && !t.IsVirtual() {
+			if s, ok := x.peek(t.Schema).(*Schema); ok && (!s.IsTemporary() || s.Name == x.names.Temporary) {
+				tables = append(tables, t)
+			}
+		}
+	}
+	return tables, err
+}
+
 // Schemas implements Resolver.
 func (x *Transaction) Schemas(ctx context.Context) ([]*Schema, error) {
 	database := x.databaseID()

@@ -12,6 +12,9 @@ import (
 
 // binder resolves the names and types of one statement.
 type binder struct {
+	// validatedOnly omits the domain constraints that are NOT VALID.
+	validatedOnly bool
+
 	c     *Context
 	ctx   context.Context
 	types *types.Context

@@ -25,6 +25,9 @@ func (b *binder) sqlFunctions(e *parser.Call) ([]*catalog.Function, []*types.Ove
 			return nil, nil, nil
 		}
 		name.Schema = e.Names[len(e.Names)-2]
+		if own := types.CairnFunctions(name.Object); own != nil && name.Schema == types.CairnSchema {
+			return nil, own, nil
+		}
 	}
 	found, err := b.c.Resolver.Functions(b.ctx, name)
 	if err != nil {

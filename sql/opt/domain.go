@@ -52,8 +52,12 @@ func (b *binder) domainValue(v Scalar, t *types.T) (_ Scalar, err error) {
 		}
 		b.used(domain)
 		d.NotNull = d.NotNull || domain.NotNull
-		own := make([]Check, len(domain.Checks))
-		for i, k := range domain.Checks {
+		checks := domain.Checks
+		if b.validatedOnly {
+			checks = slices.DeleteFunc(slices.Clone(checks), func(k catalog.Check) bool { return k.NotValid })
+		}
+		own := make([]Check, len(checks))
+		for i, k := range checks {
 			e, err := b.c.ParseExpression(k.Expr)
 			if err != nil {
 				return nil, err
@@ -94,6 +98,13 @@ func (b *binder) domainDefault(t *types.T) (string, error) {
 // schema changes.
 func DomainOf(c *Context, s Scalar, domain *types.T) (Scalar, error) {
 	return newBinder(c).asDomain(s, domain)
+}
+
+// ValidatedDomainOf checks a stored value against those constraints of its type's domains that are not NOT VALID.
+func ValidatedDomainOf(c *Context, s Scalar) (Scalar, error) {
+	b := newBinder(c)
+	b.validatedOnly = true
+	return b.domainValue(s, s.Type())
 }
 
 // ColumnDefault binds the value that a column of a table gets where none is given.

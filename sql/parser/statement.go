@@ -604,12 +604,21 @@ type VacuumTable struct {
 }
 
 // Maintenance is a statement of maintenance that needs nothing done here:
-// CHECKPOINT, CLUSTER, REINDEX, LOAD …; Tag is its command tag.
+// CHECKPOINT, CLUSTER, LOAD …; Tag is its command tag.
 type Maintenance struct {
 	Tag    string
 	Tables []TableName
-	// Indexes: Tables names indexes.
-	Indexes bool
+}
+
+// Reindex is REINDEX.
+type Reindex struct {
+	// Kind is ObjectIndex, ObjectTable, ObjectSchema or ObjectDatabase. Of the last two, Name has only its Name.
+	Kind ObjectKind
+	Name TableName
+	// System restricts ObjectDatabase to the system catalogs.
+	System                bool
+	Concurrently, Verbose bool
+	Tablespace            string
 }
 
 // Listen is LISTEN, NOTIFY and UNLISTEN.
@@ -662,6 +671,7 @@ func (*CloseCursor) statement()    {}
 func (*Copy) statement()           {}
 func (*Vacuum) statement()         {}
 func (*Maintenance) statement()    {}
+func (*Reindex) statement()        {}
 func (*Listen) statement()         {}
 func (*LockTable) statement()      {}
 func (*Do) statement()             {}

@@ -18,8 +18,9 @@ import (
 
 // The kinds of jobs. Their names are persisted.
 const (
-	clearJob = "clear"
-	undoJob  = "undo index"
+	clearJob  = "clear"
+	undoJob   = "undo index"
+	retireJob = "retire index"
 )
 
 // clearPayload is the spans of keys whose data is to be deleted: of dropped
@@ -45,7 +46,7 @@ func (p *clearPayload) addTable(table catalog.ID) {
 	p.Spans = append(p.Spans, clearSpan{k, keys.PrefixEnd(k)})
 }
 
-// undoPayload is an index that is being built online.
+// undoPayload is an index that is being built or removed online.
 type undoPayload struct {
 	Table catalog.ID      `json:"table"`
 	Index catalog.IndexID `json:"index"`
@@ -67,6 +68,17 @@ func jobKinds(db *txn.DB, m *catalog.Manager) map[string]jobs.Kind {
 				return jobs.ErrGivenUp
 			}
 			return undoIndex(ctx, db, m, j, p)
+		},
+		retireJob: func(ctx context.Context, j *jobs.Job) error {
+			var p undoPayload
+			if err := json.Unmarshal(j.Payload, &p); err != nil {
+				return jobs.ErrGivenUp
+			}
+			version, public, err := retireIndex(ctx, m, p, m.WaitForVersion)
+			if err != nil || public {
+				return err
+			}
+			return clearIndex(ctx, db, m, j, p, version, false)
 		},
 		analyze.JobKind: analyze.Job(db, m),
 	}
@@ -160,12 +172,20 @@ func undoIndex(ctx context.Context, db *txn.DB, m *catalog.Manager, j *jobs.Job,
 	if err != nil || public {
 		return err
 	}
+	return clearIndex(ctx, db, m, j, p, version, true)
+}
+
+// clearIndex deletes the entries of an index that the given version of its table no longer has. For unseen, see
+// clearPayload.
+func clearIndex(
+	ctx context.Context, db *txn.DB, m *catalog.Manager, j *jobs.Job, p undoPayload, version catalog.Version, unseen bool,
+) error {
 	if version != 0 {
 		if err := m.WaitForVersion(ctx, p.Table, version); err != nil {
 			return err
 		}
 	}
-	spans := clearPayload{Unseen: true}
+	spans := clearPayload{Unseen: unseen}
 	spans.addIndex(p.Table, p.Index)
 	return clearSpans(ctx, db, j, spans)
 }

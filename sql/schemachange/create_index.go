@@ -54,15 +54,27 @@ func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
 	if err != nil {
 		return err
 	}
-	source := catalog.Clone(n)
-	past := false
+	n.Indexes = append(n.Indexes, ix)
+	if err := env.buildLocked(ctx, n, &n.Indexes[len(n.Indexes)-1]); err != nil {
+		return err
+	}
+	if err := env.Catalog.Write(ctx, n); err != nil {
+		return err
+	}
+	return env.registerUses(ctx, n)
+}
+
+// buildLocked writes the entries of ix, which is an index of the locked table t with an unused ID. If there are many
+// rows, it changes the ID to one that can be bulk-loaded.
+func (env *Env) buildLocked(ctx context.Context, t *catalog.Table, ix *catalog.Index) error {
+	b := build{env: env, source: t, target: t, indexes: []*catalog.Index{ix}}
 	if env.canLoad() {
-		few, err := hasFewRows(ctx, env.Txn, n)
+		few, err := hasFewRows(ctx, env.Txn, t)
 		if err != nil {
 			return err
 		}
-		if past = !few; past {
-			ids, keep, err := env.loadedIndexes(ctx, n, 1)
+		if b.past = !few; b.past {
+			ids, keep, err := env.loadedIndexes(ctx, t, 1)
 			if err != nil {
 				return err
 			}
@@ -70,15 +82,10 @@ func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
 			ix.ID = ids[0]
 		}
 	}
-	n.Indexes = append(n.Indexes, ix)
-	b := build{env: env, source: source, target: n, indexes: []*catalog.Index{&n.Indexes[len(n.Indexes)-1]}, past: past}
 	if err := b.run(ctx); err != nil {
 		return err
 	}
-	if err := env.Catalog.Write(ctx, n); err != nil {
-		return err
-	}
-	return env.registerUses(ctx, n)
+	return b.proveDeferrable(ctx)
 }
 
 func (env *Env) refuseIndexClauses(s *parser.CreateIndex) error {
@@ -307,33 +314,7 @@ func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t 
 	if err != nil {
 		return err
 	}
-	if err := env.Catalog.WaitForVersion(ctx, id, version); err != nil {
-		return err
-	}
-	version, err = env.stepIndex(ctx, id, func(_ context.Context, _ *catalog.Transaction, n *catalog.Table) error {
-		return changeBuilt(n, ix.ID, job, func(ix *catalog.Index) { ix.State = catalog.WriteOnly })
-	})
-	if err != nil {
-		return err
-	}
-	if err := env.Catalog.WaitForVersion(ctx, id, version); err != nil {
-		return err
-	}
-	source, err := env.committedTable(ctx, id)
-	if err != nil {
-		return err
-	}
-	target := source.Index(ix.ID)
-	if target == nil {
-		return indexGone(ix.Name)
-	}
-	small, err := env.isSmall(ctx, source)
-	if err != nil {
-		return err
-	}
-	b := build{env: env, source: source, target: source, indexes: []*catalog.Index{target}, beside: true, own: true,
-		past: !small && !target.Unique && env.canLoad()}
-	if err := b.run(ctx); err != nil {
+	if err := env.backfillOnline(ctx, id, &ix, version); err != nil {
 		return err
 	}
 	// What it reads through the index from now on must not be older than the entries.
@@ -355,6 +336,38 @@ func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t 
 	}
 	env.Catalog.OnCommit(release)
 	return env.Jobs.Finish(ctx, env.Txn, job)
+}
+
+// backfillOnline takes an index that the given version of its table has added as DeleteOnly to WriteOnly, and writes
+// the entries of the existing rows.
+func (env *Env) backfillOnline(ctx context.Context, id catalog.ID, ix *catalog.Index, version catalog.Version) error {
+	if err := env.Catalog.WaitForVersion(ctx, id, version); err != nil {
+		return err
+	}
+	version, err := env.stepIndex(ctx, id, func(_ context.Context, _ *catalog.Transaction, n *catalog.Table) error {
+		return changeBuilt(n, ix.ID, ix.Job, func(ix *catalog.Index) { ix.State = catalog.WriteOnly })
+	})
+	if err != nil {
+		return err
+	}
+	if err := env.Catalog.WaitForVersion(ctx, id, version); err != nil {
+		return err
+	}
+	source, err := env.committedTable(ctx, id)
+	if err != nil {
+		return err
+	}
+	target := source.Index(ix.ID)
+	if target == nil {
+		return indexGone(ix.Name)
+	}
+	small, err := env.isSmall(ctx, source)
+	if err != nil {
+		return err
+	}
+	b := build{env: env, source: source, target: source, indexes: []*catalog.Index{target}, beside: true, own: true,
+		past: !small && !target.Unique && env.canLoad()}
+	return b.run(ctx)
 }
 
 // stepIndex changes a table in a transaction of its own and returns the new

@@ -141,6 +141,11 @@ func changedTables(statement parser.Node) (names []catalog.Name, related bool) {
 		}
 	case *parser.CreateIndex:
 		add(s.Table)
+	case *parser.Reindex:
+		if s.Kind == parser.ObjectTable || s.Kind == parser.ObjectIndex {
+			add(s.Name)
+			related = true
+		}
 	case *parser.Drop:
 		for _, name := range s.Names {
 			add(name)
@@ -181,6 +186,8 @@ func run(statement parser.Node) func(context.Context, *Env) (string, error) {
 		return func(ctx context.Context, env *Env) (string, error) { return env.createTable(ctx, s) }
 	case *parser.CreateIndex:
 		return with("CREATE INDEX", func(ctx context.Context, env *Env) error { return env.createIndex(ctx, s) })
+	case *parser.Reindex:
+		return with("REINDEX", func(ctx context.Context, env *Env) error { return env.reindex(ctx, s) })
 	case *parser.CreateStatistics:
 		return with("CREATE STATISTICS", func(ctx context.Context, env *Env) error { return env.createStatistics(ctx, s) })
 	case *parser.CreateSchema:

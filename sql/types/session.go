@@ -90,6 +90,9 @@ type ConnectionFunctions interface {
 	// warns).
 	CancelBackend(ctx context.Context, pid int32) (bool, error)
 	TerminateBackend(ctx context.Context, pid int32) (bool, error)
+	// CheckConsistency returns the rows of cairn.check for a table, or for all tables if relation is 0. If progress is
+	// set, it sends notices while it runs.
+	CheckConsistency(ctx context.Context, relation OID, progress bool) (RowSource, error)
 	// BlockingPIDs are the sessions, on whichever node, that are in the way of the
 	// session with the process id: holders of a lock, then those before it in
 	// the lock's queue. None where it doesn't wait.

@@ -24,6 +24,7 @@ var allowed = map[string][]string{
 	"sql":                   {"sql/...", "txn"},
 	"sql/jobs":              {"sql/pgerror", "txn"},
 	"sql/schemachange":      {"sql/analyze", "sql/catalog/...", "sql/rowenc", "sql/parser/...", "sql/jobs", "sql/opt", "sql/exec", "sql/types/...", "sql/pgerror", "txn"},
+	"sql/consistency":       {"sql/catalog", "sql/exec", "sql/opt", "sql/pgerror", "sql/rowenc", "sql/types", "txn"},
 	"sql/analyze":           {"sql/catalog", "sql/jobs", "sql/rowenc", "sql/statistics", "sql/types", "txn"},
 	"sql/exec":              {"sql/opt", "sql/rowenc", "sql/catalog", "sql/vector", "sql/types", "sql/pgerror", "sql/parser", "txn"},
 	"sql/statistics":        {"sql/types"},

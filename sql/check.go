@@ -1,0 +1,143 @@
+package sql
+
+import (
+	"context"
+	"time"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/consistency"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// progressInterval is how often cairn.check reports its progress within one table.
+const progressInterval = 2 * time.Second
+
+// CheckConsistency implements types.SessionFunctions. The whole check runs before the first row is returned, so that it
+// sees one snapshot even under a cursor. The problems spill to disk if there are many.
+func (s *Session) CheckConsistency(ctx context.Context, relation types.OID, progress bool) (types.RowSource, error) {
+	tables, err := s.tablesToCheck(ctx, catalog.ID(relation))
+	if err != nil {
+		return nil, err
+	}
+	env := &exec.Env{}
+	s.fillEnv(env)
+	problems := &problemRows{rows: exec.NewRowList(env, types.CheckColumnTypes)}
+	s.tx.catalog.OnEnd(func(context.Context) { problems.close() })
+	for i, t := range tables {
+		schema, err := s.tx.catalog.SchemaByID(ctx, t.Schema)
+		if err != nil {
+			return nil, err
+		}
+		name := types.QuoteIdentifier(schema.Name) + "." + types.QuoteIdentifier(t.Name)
+		read, reported := 0, time.Now()
+		announce := func(verb string) error {
+			if !progress {
+				return nil
+			}
+			reported = time.Now()
+			s.notice("INFO", pgerror.Newf(pgerror.SuccessfulCompletion,
+				"%s %s (table %d of %d): %d rows and index entries read", verb, name, i+1, len(tables), read))
+			return s.client.Flush()
+		}
+		checker := consistency.Checker{
+			Binding: s.planContext(ctx, s.tx.catalog, "", nil),
+			Env:     env,
+			Report:  func(p consistency.Problem) error { return problems.add(name, p) },
+			Progress: func(pairs int) error {
+				if read += pairs; time.Since(reported) < progressInterval {
+					return nil
+				}
+				return announce("checking")
+			},
+		}
+		if err := checker.Table(ctx, t); err != nil {
+			return nil, err
+		}
+		if err := announce("checked"); err != nil {
+			return nil, err
+		}
+	}
+	return problems, nil
+}
+
+// tablesToCheck returns the table with the given ID, or all tables of the database if it is 0. The user must be allowed
+// to read each of them, because problems show their values and a skipped table would look consistent.
+func (s *Session) tablesToCheck(ctx context.Context, id catalog.ID) (tables []*catalog.Table, err error) {
+	ids := []catalog.ID{id}
+	if id == 0 {
+		all, err := s.tx.catalog.StoredTables(ctx)
+		if err != nil {
+			return nil, err
+		}
+		ids = nil
+		for _, t := range all {
+			ids = append(ids, t.ID)
+		}
+	}
+	for _, each := range ids {
+		r, err := s.tx.catalog.RelationByID(ctx, each)
+		switch {
+		case err != nil:
+			return nil, err
+		case r == nil && id == 0:
+			continue // It was dropped while the statement waited for a schema change.
+		case r == nil:
+			return nil, pgerror.Newf(pgerror.UndefinedTable, "relation with OID %d does not exist", id)
+		}
+		t, ok := r.(*catalog.Table)
+		if !ok || t.IsVirtual() {
+			return nil, pgerror.Newf(pgerror.WrongObjectType, "%q is not a table or materialized view", r.Head().Name)
+		}
+		schema, err := s.tx.catalog.SchemaByID(ctx, t.Schema)
+		if err != nil {
+			return nil, err
+		}
+		if schema.Name != s.temporary.schema {
+			if schema.IsTemporary() {
+				return nil, pgerror.New(pgerror.FeatureNotSupported, "cannot access temporary tables of other sessions")
+			}
+			if err := s.permit(ctx, "", schema, catalog.MayUse); err != nil {
+				return nil, err
+			}
+		}
+		if err := s.permit(ctx, "", t, catalog.MaySelect); err != nil {
+			return nil, err
+		}
+		tables = append(tables, t)
+	}
+	return tables, nil
+}
+
+// problemRows is the result of cairn.check. It is closed when it has been read, or else when the transaction ends.
+type problemRows struct {
+	rows        *exec.RowList
+	count, next int
+}
+
+func (r *problemRows) add(table string, p consistency.Problem) error {
+	r.count++
+	return r.rows.Append([]types.Datum{
+		types.String(table), types.String(p.Object), types.String(string(p.Kind)), types.String(p.Key),
+		types.String(p.Detail),
+	})
+}
+
+// Next implements types.RowSource.
+func (r *problemRows) Next() ([]types.Datum, bool, error) {
+	if r.next == r.count {
+		r.close()
+		return nil, false, nil
+	}
+	r.next++
+	row, err := r.rows.Row(r.next - 1)
+	return row, err == nil, err
+}
+
+func (r *problemRows) close() {
+	if r.rows != nil {
+		r.rows.Close()
+		r.rows = nil
+	}
+}

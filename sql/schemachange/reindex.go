@@ -1,0 +1,361 @@
+package schemachange
+
+import (
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// REINDEX writes an index again from the rows of its table, under a new index ID, and has the old entries deleted
+// afterwards. The index keeps its OID, name, comment and constraint. The primary index is not rebuilt, because it is
+// where the rows are stored.
+
+// reindexTarget is a table and the OIDs of its indexes to rebuild. OIDs are used because index IDs change.
+type reindexTarget struct {
+	table   *catalog.Table
+	indexes []catalog.ID
+}
+
+func (env *Env) reindex(ctx context.Context, s *parser.Reindex) error {
+	if err := checkTablespace(s.Tablespace); err != nil {
+		return err
+	}
+	targets, err := env.reindexTargets(ctx, s)
+	if err != nil {
+		return err
+	}
+	for _, target := range targets {
+		schema, err := env.Catalog.SchemaByID(ctx, target.table.Schema)
+		if err != nil {
+			return err
+		}
+		for _, oid := range target.indexes {
+			rebuild := env.rebuildLocked
+			if s.Concurrently && !schema.IsTemporary() {
+				rebuild = env.rebuildOnline
+			}
+			name, err := rebuild(ctx, target.table.ID, oid)
+			if err != nil {
+				return err
+			}
+			if s.Verbose && env.Notice != nil {
+				env.Notice("INFO", pgerror.Newf(pgerror.SuccessfulCompletion, "index %q was reindexed", name))
+			}
+		}
+	}
+	return nil
+}
+
+// reindexTargets finds the indexes that a statement names and checks that the user may rebuild them.
+func (env *Env) reindexTargets(ctx context.Context, s *parser.Reindex) ([]reindexTarget, error) {
+	switch s.Kind {
+	case parser.ObjectIndex:
+		return env.namedIndex(ctx, s.Name)
+	case parser.ObjectTable:
+		return env.indexesOfTable(ctx, s)
+	case parser.ObjectSchema:
+		schema, err := env.Catalog.SchemaNamed(ctx, s.Name.Name)
+		if err != nil {
+			return nil, err
+		}
+		if schema == nil {
+			return nil, catalog.UndefinedSchema(s.Name.Name)
+		}
+		return env.indexesIn(ctx, schema, func(t *catalog.Table) bool { return t.Schema == schema.ID })
+	default:
+		database := env.Catalog.CurrentDatabase()
+		if database == nil || s.Name.Name != "" && s.Name.Name != database.Name {
+			return nil, pgerror.New(pgerror.FeatureNotSupported, "can only reindex the currently open database")
+		}
+		// The system catalogs are computed when they are read, so they have no indexes.
+		return env.indexesIn(ctx, database, func(*catalog.Table) bool { return !s.System })
+	}
+}
+
+func (env *Env) namedIndex(ctx context.Context, name parser.TableName) ([]reindexTarget, error) {
+	t, ix, err := env.Catalog.Index(ctx, nameOf(name))
+	if err != nil {
+		return nil, err
+	}
+	if t == nil {
+		r, err := env.Catalog.Relation(ctx, nameOf(name))
+		if err != nil {
+			return nil, err
+		}
+		if r == nil {
+			return nil, catalog.UndefinedTable(nameOf(name))
+		}
+		return nil, pgerror.Newf(pgerror.WrongObjectType, "%q is not an index", name.Name)
+	}
+	if err := env.requireOwner(ctx, t); pgerror.Code(err) == pgerror.InsufficientPrivilege {
+		return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of index %s", ix.Name)
+	} else if err != nil || ix.ID == t.Primary.ID {
+		return nil, err
+	}
+	return []reindexTarget{{t, []catalog.ID{ix.OID}}}, nil
+}
+
+func (env *Env) indexesOfTable(ctx context.Context, s *parser.Reindex) ([]reindexTarget, error) {
+	r, err := env.Catalog.Relation(ctx, nameOf(s.Name))
+	if err != nil {
+		return nil, err
+	}
+	t, ok := r.(*catalog.Table)
+	if !ok {
+		if owner, _, err := env.Catalog.Index(ctx, nameOf(s.Name)); err != nil {
+			return nil, err
+		} else if r == nil && owner == nil {
+			return nil, catalog.UndefinedTable(nameOf(s.Name))
+		}
+		return nil, pgerror.Newf(pgerror.WrongObjectType, "%q is not a table or materialized view", s.Name.Name)
+	}
+	if err := env.requireOwner(ctx, t); err != nil || t.IsVirtual() {
+		return nil, err
+	}
+	if len(t.Keys()) == 0 {
+		message := "table %q has no indexes to reindex"
+		if s.Concurrently {
+			message = "table %q has no indexes that can be reindexed concurrently"
+		}
+		env.notice(pgerror.SuccessfulCompletion, message, t.Name)
+	}
+	return []reindexTarget{allIndexes(t)}, nil
+}
+
+// indexesIn returns the indexes of the chosen tables of a schema or database, which the user must own.
+func (env *Env) indexesIn(
+	ctx context.Context, container catalog.Descriptor, chosen func(*catalog.Table) bool,
+) (targets []reindexTarget, err error) {
+	if err := env.requireOwner(ctx, container); err != nil {
+		return nil, err
+	}
+	tables, err := env.Catalog.StoredTables(ctx)
+	for _, t := range tables {
+		if chosen(t) {
+			targets = append(targets, allIndexes(t))
+		}
+	}
+	return targets, err
+}
+
+func allIndexes(t *catalog.Table) reindexTarget {
+	target := reindexTarget{table: t}
+	for _, ix := range t.PublicIndexes() {
+		target.indexes = append(target.indexes, ix.OID)
+	}
+	return target
+}
+
+// publicIndex returns the secondary index with an OID, or an error if it was dropped since the statement found it.
+func publicIndex(t *catalog.Table, oid catalog.ID) (*catalog.Index, error) {
+	i := slices.IndexFunc(t.Indexes, func(ix catalog.Index) bool { return ix.OID == oid && ix.State == catalog.Public })
+	if i < 0 {
+		return nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+			"an index of table %q cannot be rebuilt because it is being created or was dropped", t.Name)
+	}
+	return &t.Indexes[i], nil
+}
+
+// rebuildLocked rebuilds an index in the statement's transaction, under a lock on its table. It returns the name.
+func (env *Env) rebuildLocked(ctx context.Context, table, oid catalog.ID) (string, error) {
+	t, err := env.Catalog.TableByID(ctx, table)
+	if err != nil {
+		return "", err
+	}
+	if t, err = env.lockTable(ctx, t); err != nil {
+		return "", err
+	}
+	ix, err := publicIndex(t, oid)
+	if err != nil {
+		return "", err
+	}
+	old := ix.ID
+	ix.ID = t.NextIndex
+	t.NextIndex++
+	if err := env.buildLocked(ctx, t, ix); err != nil {
+		return "", err
+	}
+	if err := env.moveReferences(ctx, t, map[catalog.IndexID]catalog.IndexID{old: ix.ID}); err != nil {
+		return "", err
+	}
+	if err := env.Catalog.Write(ctx, t); err != nil {
+		return "", err
+	}
+	var entries clearPayload
+	entries.addIndex(table, old)
+	return ix.Name, env.clearLater(ctx, entries)
+}
+
+// rebuildOnline rebuilds an index while other transactions read and write its table. It returns the name. Each step
+// commits by itself:
+//
+//  1. A copy of the index is added and backfilled, as by CREATE INDEX CONCURRENTLY.
+//  2. The two exchange their identities. The old index is still maintained, for transactions that still read it.
+//  3. The old index is retired.
+//
+// At each moment a job stands ready to remove whichever of the two is not public, should the statement fail.
+func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (string, error) {
+	var added catalog.Index
+	version, err := env.stepIndex(ctx, table, func(ctx context.Context, x *catalog.Transaction, t *catalog.Table) error {
+		ix, err := publicIndex(t, oid)
+		if err != nil {
+			return err
+		}
+		added = withoutIdentity(*ix)
+		added.ID, added.State = t.NextIndex, catalog.DeleteOnly
+		t.NextIndex++
+		if added.Name, err = env.newNamer(t.Schema).relation(ctx, ix.Name, "", "ccnew", false); err != nil {
+			return err
+		}
+		if added.OID, err = x.NewID(ctx); err != nil {
+			return err
+		}
+		added.Job, err = env.holdRetirement(ctx, x, undoPayload{table, added.ID})
+		t.Indexes = append(t.Indexes, added)
+		return err
+	})
+	if err != nil {
+		return "", err
+	}
+	env.Catalog.OnRollback(func(ctx context.Context) {
+		// Writers stop maintaining the copy at once. If this fails, the job removes it.
+		_, _, _ = forgetIndex(ctx, env.Manager, undoPayload{table, added.ID})
+	})
+	if err := env.backfillOnline(ctx, table, &added, version); err != nil {
+		return "", err
+	}
+	var old catalog.Index
+	_, err = env.stepIndex(ctx, table, func(ctx context.Context, x *catalog.Transaction, t *catalog.Table) error {
+		ix, err := publicIndex(t, oid)
+		if err != nil {
+			return err
+		}
+		built := t.Index(added.ID)
+		if built == nil || built.State != catalog.WriteOnly {
+			return indexGone(ix.Name)
+		}
+		old = *ix
+		*built = withoutIdentity(old)
+		built.OID, built.Name, built.State = added.OID, added.Name, catalog.WriteOnly
+		ix.ID = added.ID
+		if built.Job, err = env.holdRetirement(ctx, x, undoPayload{table, old.ID}); err != nil {
+			return err
+		}
+		if err := env.Jobs.Finish(ctx, x.Txn(), added.Job); err != nil {
+			return err
+		}
+		return moveReferencesBeside(ctx, x, t, old.ID, added.ID)
+	})
+	if err != nil {
+		return "", err
+	}
+	_, _, err = retireIndex(ctx, env.Manager, undoPayload{table, old.ID}, env.Catalog.WaitForVersion)
+	return old.Name, err
+}
+
+// withoutIdentity returns an index with the same entries as ix that is no constraint and has no name or comment.
+func withoutIdentity(ix catalog.Index) catalog.Index {
+	ix.Name, ix.Label, ix.Comment, ix.ConstraintComment = "", "", "", ""
+	ix.Constraint, ix.ConstraintOID, ix.Deferrable, ix.InitiallyDeferred = false, 0, false, false
+	return ix
+}
+
+// holdRetirement stores, in x, the job that retires an index unless it is public. The job runs when the statement's
+// transaction has ended.
+func (env *Env) holdRetirement(ctx context.Context, x *catalog.Transaction, p undoPayload) (int64, error) {
+	job, err := env.Jobs.CreateHeld(ctx, x.Txn(), retireJob, p)
+	if err == nil {
+		env.Catalog.OnEnd(func(ctx context.Context) { env.Jobs.Release(ctx, job) })
+	}
+	return job, err
+}
+
+// moveReferencesBeside makes the foreign keys that reference one index of t reference another, without locking their
+// tables.
+func moveReferencesBeside(ctx context.Context, x *catalog.Transaction, t *catalog.Table, from, to catalog.IndexID) error {
+	move := func(keys []catalog.ForeignKey) {
+		for i := range keys {
+			if keys[i].ReferencedTable == t.ID && keys[i].ReferencedIndex == from {
+				keys[i].ReferencedIndex = to
+			}
+		}
+	}
+	moved := map[catalog.ID]bool{t.ID: true}
+	for _, key := range t.ReferencedBy {
+		if key.ReferencedIndex != from || moved[key.Table] {
+			continue
+		}
+		moved[key.Table] = true
+		child, err := x.Reload(ctx, key.Table)
+		if err != nil {
+			return err
+		}
+		if child == nil {
+			return indexGone("")
+		}
+		child = catalog.Clone(child)
+		move(child.ForeignKeys)
+		if err := x.WriteBeside(ctx, child); err != nil {
+			return err
+		}
+	}
+	move(t.ReferencedBy)
+	move(t.ForeignKeys)
+	return nil
+}
+
+// retireIndex removes an index that is not public from its table, without blocking the table's users. It first waits
+// until no transaction reads the index, and then until none adds entries to it. Its results are those of forgetIndex.
+func retireIndex(
+	ctx context.Context, m *catalog.Manager, p undoPayload,
+	waitForVersion func(context.Context, catalog.ID, catalog.Version) error,
+) (version catalog.Version, public bool, err error) {
+	versions := map[catalog.ID]catalog.Version{}
+	err = m.Run(ctx, "retire index", catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
+		clear(versions)
+		t, err := x.Peek(ctx, p.Table)
+		if err != nil || t == nil || t.Index(p.Index) == nil || t.Index(p.Index).State == catalog.Public {
+			return err
+		}
+		versions[t.ID] = t.Version
+		// Writers of a referencing table read the index when they check their foreign key.
+		for _, key := range t.ReferencedBy {
+			child, err := x.Peek(ctx, key.Table)
+			if err != nil {
+				return err
+			}
+			if child != nil {
+				versions[child.ID] = child.Version
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return 0, false, err
+	}
+	for id, version := range versions {
+		if err := waitForVersion(ctx, id, version); err != nil {
+			return 0, false, err
+		}
+	}
+	err = m.Run(ctx, "retire index", catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
+		version = 0
+		t, err := x.Reload(ctx, p.Table)
+		if err != nil || t == nil || t.Index(p.Index) == nil || t.Index(p.Index).State == catalog.Public {
+			return err
+		}
+		t = catalog.Clone(t)
+		t.Index(p.Index).State, version = catalog.DeleteOnly, t.Version+1
+		return x.WriteBeside(ctx, t)
+	})
+	if err == nil && version != 0 {
+		err = waitForVersion(ctx, p.Table, version)
+	}
+	if err != nil {
+		return 0, false, err
+	}
+	return forgetIndex(ctx, m, p)
+}

@@ -1,0 +1,39 @@
+package types
+
+import "github.com/cairndb/cairn/sql/pgerror"
+
+// CairnSchema qualifies the names of Cairn's own functions, which PostgreSQL does not have. It is not a schema of the
+// catalog, so users may create a schema of the same name.
+const CairnSchema = "cairn"
+
+// CheckColumnTypes are the types of the columns that cairn.check returns.
+var CheckColumnTypes = []*T{Text, Text, Text, Text, Text}
+
+var checkFunction = &Overload{
+	OID: 9100, Name: "check", Kind: SetFunction, Volatility: 'v', OrderedSetArgs: -1,
+	Args:        []*T{Regclass, Boolean},
+	ArgNames:    []string{"relation", "progress"},
+	Defaults:    []Datum{Int(0), Bool(false)},
+	Return:      Record,
+	ReturnNames: []string{"relation", "object", "kind", "key", "detail"},
+	ReturnTypes: CheckColumnTypes,
+	// A strict function would return no rows for NULL, which would read as "consistent".
+	CalledOnNull: true,
+	Rows: func(ctx *Context, args []Datum) (RowSource, error) {
+		if args[0].Null {
+			return nil, pgerror.New(pgerror.NullValueNotAllowed, "the relation to check must not be null")
+		}
+		if ctx.Session == nil {
+			return nil, pgerror.Unsupported("cairn.check outside a session")
+		}
+		return ctx.Session.CheckConsistency(ctx.Ctx, OID(args[0].I), !args[1].Null && args[1].Bool())
+	},
+}
+
+// CairnFunctions returns the overloads of the function with a name in CairnSchema, or nil if there is none.
+func CairnFunctions(name string) []*Overload {
+	if name == checkFunction.Name {
+		return []*Overload{checkFunction}
+	}
+	return nil
+}
