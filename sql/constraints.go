@@ -103,10 +103,18 @@ func (s *Session) deferrable(ctx context.Context, name parser.TableName) ([]cata
 	return nil, pgerror.Newf(pgerror.UndefinedObject, "constraint %q does not exist", name.Name)
 }
 
-// refuseOwing refuses changes of tables that the transaction owes checks to.
-func (s *Session) refuseOwing(ctx context.Context, n parser.Node) error {
-	if s.tx.deferred.IsEmpty() {
-		return nil // and doesn't use the tables: it has to queue for them first
+// refuseTablesInUse returns error 55006 if a schema change would alter a table that an open cursor or portal of the
+// session reads, or that has pending constraint checks.
+func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
+	var read []*catalog.Table
+	for _, p := range s.portals {
+		if p.query != nil && p.prepared.cached != nil {
+			read = append(read, p.prepared.cached.tables...)
+		}
+	}
+	if s.tx.deferred.IsEmpty() && len(read) == 0 {
+		// Resolving the names would count as a use of the tables before the schema change has queued for them.
+		return nil
 	}
 	var tables []parser.TableName
 	what := ""
@@ -127,7 +135,14 @@ func (s *Session) refuseOwing(ctx context.Context, n parser.Node) error {
 		if err != nil {
 			return err
 		}
-		if r != nil && s.tx.deferred.Owes(r.Head().ID) {
+		if r == nil {
+			continue
+		}
+		if slices.ContainsFunc(read, func(t *catalog.Table) bool { return t.ID == r.Head().ID }) {
+			return pgerror.Newf(pgerror.ObjectInUse,
+				"cannot %s %q because it is being used by active queries in this session", what, r.Head().Name)
+		}
+		if s.tx.deferred.Owes(r.Head().ID) {
 			return pgerror.Newf(pgerror.ObjectInUse, "cannot %s %q because it has pending trigger events", what, r.Head().Name)
 		}
 	}

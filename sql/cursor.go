@@ -92,6 +92,7 @@ func (s *Session) runDeclare(ctx context.Context, n *parser.DeclareCursor, p *pr
 		_ = s.stopPortal(portal)
 		return err
 	}
+	s.tx.kv.PinSnapshot()
 	s.portals[n.Name] = portal
 	return nil
 }

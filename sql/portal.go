@@ -209,6 +209,7 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 			p.batch = nil
 		}
 		if limit > 0 && p.count == limit && p.columns != nil {
+			s.tx.kv.PinSnapshot()
 			return true, nil
 		}
 		if limit > p.count {

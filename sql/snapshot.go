@@ -46,22 +46,12 @@ func (s *Session) openSchema(ctx context.Context) error {
 }
 
 // beginStatement begins a statement of the transaction, which is opened. At READ
-// COMMITTED it gets a new snapshot, of the schema too; other portals keep the
-// rows of theirs.
+// COMMITTED it gets a new snapshot, of the schema too. Open portals keep their own read views.
 func (s *Session) beginStatement(ctx context.Context) error {
 	if err := s.openSchema(ctx); err != nil {
 		return err
 	}
 	if s.tx.kv.Options().Isolation == kvpb.ReadCommitted {
-		for _, p := range s.portals {
-			if p.query == nil || p.done {
-				continue
-			}
-			if err := p.query.Keep(ctx, p.batch, p.next); err != nil {
-				return err
-			}
-			p.batch = nil
-		}
 		s.tx.catalog.NewSnapshot()
 	}
 	s.tx.kv.BeginStatement()
@@ -82,7 +72,7 @@ func (s *Session) repeating(ctx context.Context, stop func(), run func() error) 
 	s.open()
 	mark, statements, advisory := s.client.Mark(), s.tx.statements, s.advisory.serial
 	before := s.tx.kv.Savepoint()
-	schema := s.tx.catalog.Savepoint()
+	schema, constraints := s.tx.catalog.Savepoint(), s.tx.deferred.Savepoint()
 	for attempt := 0; ; attempt++ {
 		err := run()
 		if err == nil || ctx.Err() != nil || attempt == maxStatementRepeats || s.tx.consumed || s.tx.kv == nil ||
@@ -97,6 +87,7 @@ func (s *Session) repeating(ctx context.Context, stop func(), run func() error) 
 		s.tx.statements = statements
 		s.tx.kv.RestartStatement(before)
 		s.tx.catalog.RollbackTo(schema)
+		s.tx.deferred.RollbackTo(constraints)
 	}
 }
 

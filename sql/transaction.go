@@ -76,7 +76,7 @@ type savepoint struct {
 	current, lasting *settings
 	portals          int64 // serial of the last portal before it
 	advisory         int64 // serial of the last advisory lock before it
-	constraints      exec.Modes
+	constraints      exec.DeferredSavepoint
 }
 
 // prepare notes what holds before a transaction begins.
@@ -222,7 +222,7 @@ func (s *Session) retrying(ctx context.Context, fn func() error) error {
 	alone := s.tx.statements == 0 && s.tx.state != failedBlock && len(s.tx.savepoints) == 0 &&
 		!(s.tx.state == implicit && s.tx.pipelined)
 	state := s.tx.state
-	mark, advisory, constraints := s.client.Mark(), s.advisory.serial, s.tx.deferred.Modes()
+	mark, advisory, constraints := s.client.Mark(), s.advisory.serial, s.tx.deferred.Savepoint()
 	var began time.Time
 	for attempt := 0; ; attempt++ {
 		err := fn()
@@ -240,7 +240,7 @@ func (s *Session) retrying(ctx context.Context, fn func() error) error {
 		}
 		s.releaseAdvisory(advisory, true)
 		s.restart(state)
-		s.tx.deferred.SetModes(constraints)
+		s.tx.deferred.RollbackTo(constraints)
 	}
 }
 
@@ -437,7 +437,7 @@ func (s *Session) runSavepoint(name string) error {
 func (s *Session) savepoint(name string) savepoint {
 	s.open()
 	return savepoint{name: name, kv: s.tx.kv.Savepoint(), locks: s.tx.kv.MarkLocks(), catalog: s.tx.catalog.Savepoint(), current: s.current, lasting: s.lasting, portals: s.portalSerial,
-		advisory: s.advisory.serial, constraints: s.tx.deferred.Modes()}
+		advisory: s.advisory.serial, constraints: s.tx.deferred.Savepoint()}
 }
 
 func (s *Session) findSavepoint(name string) (int, error) {
@@ -485,7 +485,7 @@ func (s *Session) returnTo(ctx context.Context, to savepoint) error {
 	s.tx.kv.ReleaseLocks(ctx, to.locks)
 	s.releaseAdvisory(to.advisory, false)
 	s.tx.catalog.RollbackTo(to.catalog)
-	s.tx.deferred.SetModes(to.constraints)
+	s.tx.deferred.RollbackTo(to.constraints)
 	s.current, s.lasting = to.current, to.lasting
 	s.applySettings()
 	s.tx.state = inBlock

@@ -125,7 +125,7 @@ func (s *Session) runDefinition(ctx context.Context, p *prepared) (string, error
 	if err := s.beginStatement(ctx); err != nil {
 		return "", err
 	}
-	if err := s.refuseOwing(ctx, n); err != nil {
+	if err := s.refuseTablesInUse(ctx, n); err != nil {
 		return "", err
 	}
 	s.tx.statements++

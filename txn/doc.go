@@ -22,8 +22,8 @@
 // so that their condition still holds at the end. A buffer that grows beyond
 // its bound is laid down as intents in the background (pipeline.go).
 //
-// Statements: reads see what was written up to the last Step; before the first
-// Step they see everything.
+// Each statement has a read view (view.go), which it passes with its reads. Reads without one see the writes up to the
+// last Step, and all writes before the first Step.
 //
 // A Txn may be used by several goroutines for reading at the same time. Whoever
 // writes, commits, steps or restarts must be alone.

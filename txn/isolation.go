@@ -326,7 +326,9 @@ func (t *Txn) BeginStatement() {
 		return
 	}
 	t.begun++
-	if t.options.Isolation == kvpb.ReadCommitted || !t.sent {
+	if t.options.Isolation == kvpb.ReadCommitted {
+		t.nextSnapshotLocked(hlc.Timestamp{})
+	} else if !t.sent && !t.pinned {
 		t.renewLocked(hlc.Timestamp{})
 	}
 }
@@ -355,6 +357,9 @@ func (t *Txn) renewLocked(least hlc.Timestamp) {
 func (t *Txn) Renew() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if t.pinned {
+		return
+	}
 	if t.usableLocked() == nil && t.options.AsOf.IsEmpty() && t.reads.empty() && t.buffer.empty() && !t.laid && t.inFlight == 0 && len(t.held.reads) == 0 {
 		t.renewLocked(hlc.Timestamp{})
 	}
@@ -380,6 +385,6 @@ func (t *Txn) RestartStatement(s Savepoint) {
 	t.undoLocked(s.sequence)
 	t.held.rollback(s.mark)
 	t.readSequence = t.sequence
-	t.renewLocked(t.restartAt)
+	t.nextSnapshotLocked(t.restartAt)
 	t.restartAt = hlc.Timestamp{}
 }

@@ -2,6 +2,7 @@ package txn
 
 import (
 	"context"
+	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 )
@@ -57,16 +58,14 @@ func (t *Txn) ReleaseLocks(ctx context.Context, m LockMark) {
 		t.mu.Unlock()
 		return
 	}
-	log := t.lockLog.entries
-	first := len(log)
-	for first > 0 && log[first-1].sequence >= m.sequence {
-		first--
-	}
-	t.lockLog.entries = log[:first:first]
+	// The log is not ordered by sequence number, because a cursor locks rows under the view of its DECLARE.
 	var spans []kvpb.Span
-	for _, l := range log[first:] {
-		spans = append(spans, l.span)
-	}
+	t.lockLog.entries = slices.DeleteFunc(t.lockLog.entries, func(l loggedLock) bool {
+		if l.sequence >= m.sequence {
+			spans = append(spans, l.span)
+		}
+		return l.sequence >= m.sequence
+	})
 	released := kvpb.SequenceRange{Start: m.sequence, End: t.sequence}
 	t.sequence++ // what is locked from now on has a higher number
 	if t.stepping {

@@ -21,6 +21,10 @@ type Batch struct {
 	Requests    []kvpb.Request
 	Wait        kvpb.WaitPolicy
 	LockTimeout time.Duration
+	// View is the read view of the batch's reads. If it is nil, they use the view of the current statement.
+	View *View
+	// AllWrites makes the batch's reads see all of the transaction's writes so far, including those after the view.
+	AllWrites bool
 	// Latest has the batch, of reads only, see what is committed by now, whatever
 	// the snapshot of a transaction below Serializable is: for constraints.
 	Latest bool
@@ -178,6 +182,12 @@ type plan struct {
 // become locking reads, checked in apply.
 func (t *Txn) planLocked(b *Batch, kinds requestKinds) plan {
 	p := plan{visible: t.visibleLocked()}
+	switch {
+	case b.AllWrites:
+		p.visible = t.sequence
+	case b.View != nil:
+		p.visible = b.View.Sequence
+	}
 	if !kinds.writes() && t.buffer.empty() {
 		for i := range b.Requests {
 			b.Requests[i].Sequence = p.visible
@@ -295,6 +305,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		t.lockBeforeLocked(p.requests)
 	}
 	coarse := b.Coarse && len(p.requests) > 1 && !locking && !kinds.writes() && t.buffer.empty() && t.locks.empty()
+	earlier := t.earlierSnapshotLocked(b)
 	t.mu.Unlock()
 	var got []kvpb.Response
 	if len(p.requests) > 0 {
@@ -305,9 +316,12 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		var response *kvpb.BatchResponse
 		var readAt hlc.Timestamp
 		var err error
-		if latest {
+		switch {
+		case latest:
 			response, readAt, err = t.exchangeLatest(ctx, request)
-		} else {
+		case earlier != nil:
+			response, readAt, err = t.exchangeAt(ctx, request, earlier)
+		default:
 			response, readAt, err = t.exchange(ctx, request, maxRefreshes)
 		}
 		if locking {
@@ -327,7 +341,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		if b.Untracked {
 			tracked = nil
 		}
-		if !latest {
+		if !latest && earlier == nil {
 			if err := t.record(ctx, readSpans(tracked, got, coarse), readAt); err != nil {
 				return nil, t.fail(err)
 			}

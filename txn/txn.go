@@ -43,6 +43,9 @@ type Txn struct {
 	stepping     bool
 	readSequence int32 // reads see writes up to here, once stepping
 	savepoint    int32 // the last savepoint taken
+	// snapshot is shared by the views of the current ReadCommitted statement; nil if none has been taken.
+	snapshot *snapshot
+	pinned   bool // see PinSnapshot
 
 	buffer writeBuffer
 	// reads is what was read at txn.ReadTimestamp.
@@ -152,7 +155,7 @@ func (t *Txn) Step() {
 	defer t.mu.Unlock()
 	t.stepping, t.readSequence = true, t.sequence
 	if t.options.Isolation == kvpb.ReadCommitted {
-		t.renewLocked(hlc.Timestamp{})
+		t.nextSnapshotLocked(hlc.Timestamp{})
 	}
 }
 
@@ -222,6 +225,7 @@ func (t *Txn) Restart() {
 	aborted := t.status == kvpb.Aborted || errors.As(t.failed, new(*kvpb.TransactionAbortedError))
 	t.failed, t.ended, t.committing, t.status = nil, false, false, kvpb.Pending
 	t.sequence, t.readSequence, t.savepoint, t.laidUpTo = 0, 0, 0, 0
+	t.snapshot, t.pinned = nil, false
 	t.buffer.reset()
 	t.lockLog = lockLog{}
 	t.reads.reset()

@@ -52,7 +52,8 @@ const (
 	// where there is no value) until the transaction ends, and reads the newest
 	// version: one above the read timestamp is a WriteTooOldError. With
 	// LockKeyShare and ReturnKeys only the key's existence matters to the caller:
-	// others' updates that leave keys alone are not waited for.
+	// others' updates that leave keys alone are not waited for. With ReturnKeys and no lock, Int is the sequence
+	// number of the transaction's last own write to Key, or 0 if it has no intent there.
 	Get
 	// Scan reads [Key, EndKey) in ascending order → Rows, Resume. ReverseScan
 	// in descending order. With Lock set each returned key is locked. With a Program

@@ -178,6 +178,19 @@ func (r *Reader) IntentAt(key []byte) (*Intent, error) {
 	return &r.intent, r.intent.decode(value)
 }
 
+// OwnSequence returns the sequence number of txn's last write to key that has not been rolled back, or 0 if there is
+// none. txn may be nil.
+func (r *Reader) OwnSequence(key []byte, txn *kvpb.Transaction) (int64, error) {
+	i, err := r.IntentAt(key)
+	if err != nil || i == nil || txn == nil || i.Txn.ID != txn.ID || i.Txn.Epoch != txn.Epoch {
+		return 0, err
+	}
+	if kept := i.keep(txn.IgnoredSeqNums); len(kept) > 0 {
+		return int64(kept[len(kept)-1].sequence), nil
+	}
+	return 0, nil
+}
+
 // sees says what an intent is to a read: its own (then the value, if it wrote
 // one up to the sequence), a conflict, or nothing.
 func (o *ReadOptions) sees(i *Intent) (value []byte, own, conflict bool, err error) {

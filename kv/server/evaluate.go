@@ -227,6 +227,9 @@ func (x *execution) read(i int) error {
 		o := x.readOptions(r)
 		a.Value, a.Timestamp, err = x.reader.Get(r.Key, o)
 		a.Found = a.Value != nil
+		if err == nil && r.ReturnKeys && r.Lock == kvpb.LockNone {
+			a.Int, err = x.reader.OwnSequence(r.Key, o.Txn)
+		}
 		if err == nil && r.Lock != kvpb.LockNone && (o.Skip == nil || !o.Skip(r.Key)) {
 			x.effects.locked = append(x.effects.locked, lockTaken{r.Key, r.Lock, r.Sequence})
 		}

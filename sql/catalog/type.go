@@ -120,6 +120,21 @@ func (t *Type) ValueTable() *Table {
 	return &Table{Columns: []Column{{ID: 1, Name: "value", Type: t.Base}}}
 }
 
+// DefaultOf returns the SQL text of a column's default: its own, or else that of the nearest domain that has one. It
+// returns "" if there is none.
+func DefaultOf(ctx context.Context, r Resolver, c *Column) (string, error) {
+	text := c.Default
+	for id := c.Type.Domain; text == "" && id != 0; {
+		found, err := r.RelationByID(ctx, ID(id))
+		domain, ok := found.(*Type)
+		if err != nil || !ok {
+			return "", err
+		}
+		text, id = domain.Default, domain.Base.Domain
+	}
+	return text, nil
+}
+
 // TypeNamed resolves the name of a type as types.FromName does, those that users made
 // included.
 func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int32, arrayDepth int) (*types.T, error) {

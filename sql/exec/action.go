@@ -1,12 +1,14 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -35,17 +37,17 @@ func (k *keyChecks) act(ctx context.Context, l *keyList) (*keyList, error) {
 			rest.keys = append(rest.keys, part.list.keys...)
 			continue
 		}
-		t, err := k.rt.env.Resolver.TableByID(ctx, l.fk.Table)
+		m, err := k.mapper(ctx, l.fk)
 		if err != nil {
 			return nil, err
 		}
 		if part.action == catalog.Restrict {
-			err = k.refuse(ctx, part.list, t, part.list.keys)
+			err = k.refuse(ctx, m, part.list.keys)
 		} else {
-			err = k.propagate(ctx, part.list, t, part.action)
+			err = k.propagate(ctx, part.list, m, part.action)
 		}
-		if part.action == catalog.SetDefault {
-			// The default may be the very key that is gone.
+		if part.action == catalog.SetDefault || part.action == catalog.Cascade && part.list == &changed && !sameTypes(m) {
+			// The default, or the new key once it is rounded to the referencing type, may be the key that is gone.
 			rest.keys = append(rest.keys, part.list.keys...)
 		}
 		if err != nil {
@@ -58,17 +60,17 @@ func (k *keyChecks) act(ctx context.Context, l *keyList) (*keyList, error) {
 	return &rest, nil
 }
 
-// propagate deletes or changes the rows of t that refer to the list's keys.
-func (k *keyChecks) propagate(ctx context.Context, l *keyList, t *catalog.Table, action catalog.Action) error {
-	r, err := newReferencing(k.rt, t, l.fk)
-	if err != nil {
-		return err
-	}
-	keys, err := convertKeys(k.rt, l.table, t, l.fk, l.keys)
-	if err != nil {
-		return err
-	}
-	replacements, err := convertKeys(k.rt, l.table, t, l.fk, l.replacements)
+// sameTypes reports whether both sides of a foreign key have the same types and type modifiers.
+func sameTypes(m *KeyMapper) bool {
+	return !slices.ContainsFunc(m.columns, func(c keyConversion) bool {
+		return c.referencing.OID != c.referenced.OID || c.referencing.Typmod != c.referenced.Typmod
+	})
+}
+
+// propagate deletes or changes the rows that reference the list's keys.
+func (k *keyChecks) propagate(ctx context.Context, l *keyList, m *KeyMapper, action catalog.Action) error {
+	t, replacements := m.referencing, l.replacements
+	r, err := newReferencing(k.rt, m)
 	if err != nil {
 		return err
 	}
@@ -81,7 +83,11 @@ func (k *keyChecks) propagate(ctx context.Context, l *keyList, t *catalog.Table,
 		return err
 	}
 	var c *cascade
-	err = r.find(ctx, keys, kvpb.LockUpdate, func(key int, old []types.Datum) error {
+	lock := kvpb.LockNoKeyUpdate
+	if action == catalog.Cascade && replacements[0] == nil || assignsKey(t, l.fk.Columns) {
+		lock = kvpb.LockUpdate
+	}
+	err = r.findReferencing(ctx, l.keys, lock, func(key int, old []types.Datum) error {
 		if action == catalog.Cascade && replacements[key] == nil {
 			if err := k.removed(ctx, t, old, nil); err != nil {
 				return err
@@ -89,7 +95,7 @@ func (k *keyChecks) propagate(ctx context.Context, l *keyList, t *catalog.Table,
 			return w.delete(ctx, old)
 		}
 		if c == nil {
-			if c, err = k.newCascade(ctx, t, l.fk, action); err != nil {
+			if c, err = k.newCascade(ctx, m, action); err != nil {
 				return err
 			}
 		}
@@ -108,18 +114,20 @@ func (k *keyChecks) propagate(ctx context.Context, l *keyList, t *catalog.Table,
 	if err := w.send(ctx); err != nil {
 		return err
 	}
-	k.rt.env.Txn.Step()
+	k.rt.step()
 	return nil
 }
 
 // cascade makes the rows that an action writes: the constraint's columns
 // changed, generated columns computed anew, checks tested.
 type cascade struct {
-	rt        *runtime
-	table     *catalog.Table
-	fk        *catalog.ForeignKey
-	action    catalog.Action
-	defaults  []types.Datum
+	rt     *runtime
+	table  *catalog.Table
+	fk     *catalog.ForeignKey
+	action catalog.Action
+	// casts assign the referenced values to the referencing columns; defaults are evaluated anew for each row.
+	casts     []*types.BoundCast
+	defaults  *Evaluator
 	generated []catalog.ColumnID
 	checks    []string
 	domains   int        // how many of the constraint's columns have one
@@ -127,21 +135,11 @@ type cascade struct {
 	row       []types.Datum
 }
 
-func (k *keyChecks) newCascade(ctx context.Context, t *catalog.Table, fk *catalog.ForeignKey, action catalog.Action) (*cascade, error) {
-	c := &cascade{rt: k.rt, table: t, fk: fk, action: action, row: make([]types.Datum, len(t.Columns)), defaults: make([]types.Datum, len(fk.Columns))}
-	for i, id := range fk.Columns {
-		c.defaults[i] = types.DNull
-		column := &t.Columns[id-1]
-		if action != catalog.SetDefault || column.Default == "" {
-			continue
-		}
-		e, err := k.bind(ctx, t, column.Default, column.Type)
-		if err != nil {
-			return nil, err
-		}
-		if c.defaults[i], err = EvalScalar(ctx, k.rt.env, e); err != nil {
-			return nil, err
-		}
+func (k *keyChecks) newCascade(ctx context.Context, m *KeyMapper, action catalog.Action) (*cascade, error) {
+	t, fk := m.referencing, m.fk
+	c := &cascade{rt: k.rt, table: t, fk: fk, action: action, row: make([]types.Datum, len(t.Columns))}
+	if err := k.prepareValues(ctx, c, m); err != nil {
+		return nil, err
 	}
 	var expressions []opt.Scalar
 	for i := range t.Columns {
@@ -191,6 +189,38 @@ func (k *keyChecks) newCascade(ctx context.Context, t *catalog.Table, fk *catalo
 	return c, err
 }
 
+// prepareValues sets up how a cascade computes the new values of the constraint's columns.
+func (k *keyChecks) prepareValues(ctx context.Context, c *cascade, m *KeyMapper) (err error) {
+	var defaults []opt.Scalar
+	for i, id := range c.fk.Columns {
+		column := &c.table.Columns[id-1]
+		switch c.action {
+		case catalog.Cascade:
+			from := m.columns[i].referenced
+			cast, ok := types.FindCast(from, column.Type, types.AssignmentCast)
+			if !ok {
+				return pgerror.Newf(pgerror.DatatypeMismatch, "column %q is of type %s but expression is of type %s",
+					column.Name, column.Type, from)
+			}
+			c.casts = append(c.casts, cast)
+		case catalog.SetDefault:
+			text, err := catalog.DefaultOf(ctx, k.rt.env.Resolver, column)
+			if err != nil {
+				return err
+			}
+			e, err := k.bind(ctx, c.table, cmp.Or(text, "NULL"), column.Type)
+			if err != nil {
+				return err
+			}
+			defaults = append(defaults, e)
+		}
+	}
+	if defaults != nil {
+		c.defaults, err = NewEvaluator(ctx, k.rt.env, nil, nil, defaults)
+	}
+	return err
+}
+
 func (k *keyChecks) bind(ctx context.Context, t *catalog.Table, text string, want *types.T) (opt.Scalar, error) {
 	if k.rt.env.BindExpression == nil {
 		return nil, internalf("a referential action needs %q to be bound", text)
@@ -215,13 +245,8 @@ func (k *keyChecks) computedColumns(ctx context.Context, t *catalog.Table) ([]op
 // gone). It is valid until the next call.
 func (c *cascade) change(ctx context.Context, old, replacement []types.Datum) ([]types.Datum, error) {
 	copy(c.row, old)
-	for i, id := range c.fk.Columns {
-		switch c.action {
-		case catalog.Cascade:
-			c.row[id-1] = replacement[i]
-		default:
-			c.row[id-1] = c.defaults[i]
-		}
+	if err := c.assign(replacement); err != nil {
+		return nil, err
 	}
 	if c.evaluator != nil {
 		// Generated columns don't refer to each other.
@@ -249,4 +274,27 @@ func (c *cascade) change(ctx context.Context, old, replacement []types.Datum) ([
 		}
 	}
 	return c.row, nil
+}
+
+// assign sets the constraint's columns of the new row.
+func (c *cascade) assign(replacement []types.Datum) (err error) {
+	var defaults []types.Datum
+	if c.defaults != nil {
+		if defaults, err = c.defaults.Row(nil); err != nil {
+			return err
+		}
+	}
+	for i, id := range c.fk.Columns {
+		switch {
+		case c.action == catalog.SetDefault:
+			c.row[id-1] = defaults[i]
+		case c.action == catalog.SetNull || replacement[i].Null:
+			c.row[id-1] = types.DNull
+		default:
+			if c.row[id-1], err = c.casts[i].Eval(c.rt.env.Types, replacement[i]); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }

@@ -21,6 +21,10 @@ type instantTxn struct {
 
 func (f *instantTxn) Step() {}
 
+func (*instantTxn) View() txn.View { return txn.View{} }
+
+func (*instantTxn) Modified(context.Context, txn.View, [][]byte) ([]bool, error) { return nil, nil }
+
 func (f *instantTxn) Send(_ context.Context, b *txn.Batch) ([]kvpb.Response, error) {
 	f.responses = f.responses[:0]
 	for i := range b.Requests {

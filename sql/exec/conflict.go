@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -13,40 +14,54 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// upsert is INSERT … ON CONFLICT. For each batch it looks up, and locks, the
-// entries that its rows would have in the arbiter indexes:
+// upsert executes INSERT … ON CONFLICT, and MySQL's variants of it (conflict_mysql.go).
 //
-//	entry not there       → the row is inserted
-//	there, DO NOTHING     → the row is left out
-//	there, DO UPDATE      → the row that it belongs to is locked and updated
-//	written by this statement: left out, or 21000
+// Each proposed row meets the table as the rows before it have left it. To avoid a round trip per row, upsert first
+// reads the arbiter index entries of a whole batch, and the rows that they lead to, into a cache. It then handles the
+// rows one at a time and applies every write to the cache as well.
+//
+// The locks are those that PostgreSQL takes. DO NOTHING does not lock a conflicting row. DO UPDATE locks it FOR NO KEY
+// UPDATE, or FOR UPDATE if it assigns to a key column. Both lock the keys that they are about to insert, so that
+// concurrent inserters of one key wait for each other.
 type upsert struct {
 	*insert
+	conflict *opt.OnConflict
 	arbiters []*rowenc.Layout
-	primary  *rowenc.Layout
-	locker   *rowLocker
-	decoder  *rowenc.Decoder
-	update   bool
-	// views are the checks of views, which hold for the rows that were written only.
-	views    *constraints
-	set      []setColumn
-	where    []scalar
-	existing []*vector.Vector
-	ordinals []int // of existing's columns
-	// written has the arbiters' keys of rows inserted, touched the primary keys
-	// of rows inserted or updated, by this statement.
-	written, touched map[string]struct{}
+	strength kvpb.LockStrength
+	// views are the check options of views, which apply only to the rows that are written.
+	views  *constraints
+	update *conflictUpdate // nil if conflicting rows are only skipped
 
-	batch     txn.Batch
-	keys      [][]byte // of the batch's rows: len(arbiters) each, nil where NULLs make it unique
-	combined  vector.Batch
-	out       vector.Batch
-	final     []*vector.Vector // of the table's columns, by ordinal
-	selection []int32
-	filtered  []int32
-	oldRow    []types.Datum
-	newRow    []types.Datum
-	found     map[string][]byte
+	// keys has len(arbiters) keys for each row of the batch; a key is nil if the row cannot conflict in that index.
+	keys [][]byte
+	// entries caches the batch's keys, their rows' primary keys, and everything written since the batch was read.
+	entries map[string]conflictEntry
+	cached  account
+	batch   txn.Batch
+	out     vector.Batch
+}
+
+// conflictEntry is the current state of one key.
+type conflictEntry struct {
+	value []byte // nil if there is no entry
+	// modified is set if this statement has written the key. For keys that were read it is known only of primary keys.
+	modified bool
+}
+
+// conflictUpdate evaluates DO UPDATE for one conflicting row.
+type conflictUpdate struct {
+	decoder  *rowenc.Decoder
+	ordinals []int // of the existing row's columns in the table
+	existing []*vector.Vector
+	// combined has the proposed row's columns followed by existing; visible, where and set are evaluated over it.
+	combined vector.Batch
+	visible  []scalar
+	where    scalar // nil: always true
+	set      []setColumn
+	// final has, by ordinal, the values of the rows that the statement returns.
+	final  []*vector.Vector
+	values []types.Datum // decoded by decoder
+	old    []types.Datum
 }
 
 type setColumn struct {
@@ -56,14 +71,14 @@ type setColumn struct {
 
 func (b *builder) upsert(n *opt.Insert, i *insert, s schema) (Operator, schema, error) {
 	t, c := n.Table, n.OnConflict
-	u := &upsert{insert: i, update: c.Update, primary: i.writer.primary, locker: newRowLocker(b.rt, t, opt.Locking{Strength: kvpb.LockUpdate}),
-		final: make([]*vector.Vector, len(t.Columns)), oldRow: make([]types.Datum, len(t.Columns)), newRow: make([]types.Datum, len(t.Columns))}
-	u.views = i.constraints.takeViews()
+	u := &upsert{insert: i, conflict: c, views: i.constraints.takeViews(), strength: conflictLock(t, c),
+		entries: map[string]conflictEntry{}, cached: account{rt: b.rt}}
+	i.writer.observe = u.noteWrite
 	arbiters := c.Arbiters
 	if arbiters == nil {
 		arbiters = append(arbiters, &t.Primary)
-		for k := range t.Indexes {
-			if ix := &t.Indexes[k]; ix.Unique && ix.State == catalog.Public {
+		for _, ix := range t.PublicIndexes() {
+			if ix.Unique {
 				arbiters = append(arbiters, ix)
 			}
 		}
@@ -71,48 +86,71 @@ func (b *builder) upsert(n *opt.Insert, i *insert, s schema) (Operator, schema, 
 	for _, ix := range arbiters {
 		u.arbiters = append(u.arbiters, rowenc.NewLayout(t, ix))
 	}
-	var op Operator = u
-	if c.InOrder {
-		op = &upsertInOrder{upsert: u, replace: c.Replace, tolerant: c.Tolerant}
-	}
-	if !c.Update && !c.Replace {
-		return op, s, nil
-	}
-	existing, wanted := tableSchema(t, c.Existing)
 	var err error
-	if u.decoder, err = rowenc.NewDecoder(u.primary, wanted); err != nil {
-		return nil, nil, err
+	if c.Update || c.Replace {
+		u.update, err = b.conflictUpdate(n, i, s)
 	}
-	u.existing = newVectors(existing.types())
+	return u, s, err
+}
+
+// conflictLock returns the strength with which a conflicting row is locked before it is updated or replaced.
+func conflictLock(t *catalog.Table, c *opt.OnConflict) kvpb.LockStrength {
+	var assigned []catalog.ColumnID
+	for _, v := range c.Set {
+		assigned = append(assigned, v.Column)
+	}
+	if c.Replace || assignsKey(t, assigned) {
+		return kvpb.LockUpdate
+	}
+	return kvpb.LockNoKeyUpdate
+}
+
+// assignsKey reports whether one of the columns is part of a key that a foreign key could reference.
+func assignsKey(t *catalog.Table, columns []catalog.ColumnID) bool {
+	return slices.ContainsFunc(t.Keys(), func(ix *catalog.Index) bool {
+		return ix.Unique && ix.Predicate == 0 && slices.ContainsFunc(columns, ix.IsKeyColumn)
+	})
+}
+
+func (b *builder) conflictUpdate(n *opt.Insert, i *insert, s schema) (*conflictUpdate, error) {
+	t, c := n.Table, n.OnConflict
+	existing, wanted := tableSchema(t, c.Existing)
+	u := &conflictUpdate{existing: newVectors(existing.types()), final: make([]*vector.Vector, len(t.Columns)),
+		values: make([]types.Datum, len(wanted)), old: make([]types.Datum, len(t.Columns))}
+	var err error
+	if u.decoder, err = rowenc.NewDecoder(i.writer.primary, wanted); err != nil {
+		return nil, err
+	}
 	for _, id := range wanted {
 		u.ordinals = append(u.ordinals, int(id)-1)
 	}
+	for o, p := range i.reader.positions {
+		if p >= 0 {
+			u.final[o] = &vector.Vector{Type: s[p].t}
+		}
+	}
 	both := s.plus(existing)
+	for _, check := range c.Visible {
+		visible, err := b.scalar(check.Expr, both)
+		if err != nil {
+			return nil, err
+		}
+		u.visible = append(u.visible, visible)
+	}
 	for _, set := range c.Set {
 		value, err := b.scalar(set.Value, both)
 		if err != nil {
-			return nil, nil, err
+			return nil, err
+		}
+		if u.final[set.Column-1] == nil {
+			return nil, internalf("column %d of %s is set but not stored", set.Column, t.Name)
 		}
 		u.set = append(u.set, setColumn{int(set.Column) - 1, value})
 	}
 	if c.Where != nil {
-		where, err := b.scalar(c.Where, both)
-		if err != nil {
-			return nil, nil, err
-		}
-		u.where = []scalar{where}
+		u.where, err = b.scalar(c.Where, both)
 	}
-	for o, p := range i.reader.positions {
-		if p >= 0 {
-			u.final[o] = vector.New(s[p].t)
-		}
-	}
-	return op, s, nil
-}
-
-func (u *upsert) Open(ctx context.Context) error {
-	u.written, u.touched = map[string]struct{}{}, map[string]struct{}{}
-	return u.insert.Open(ctx)
+	return u, err
 }
 
 func (u *upsert) Next(ctx context.Context) (*vector.Batch, error) {
@@ -124,239 +162,309 @@ func (u *upsert) Next(ctx context.Context) (*vector.Batch, error) {
 		if b == nil {
 			return nil, u.writer.send(ctx)
 		}
-		if err := u.constraints.test(ctx, b); err != nil {
+		if err := u.readConflicts(ctx, b); err != nil {
 			return nil, err
 		}
-		if err := u.lookUp(ctx, b); err != nil {
-			return nil, err
-		}
-		conflicts, owners, err := u.insertNew(ctx, b)
-		if err != nil {
-			return nil, err
-		}
-		u.out = vector.Batch{Columns: b.Columns, Length: len(u.selection), Selection: u.selection}
-		if u.update && len(conflicts) > 0 {
-			if err := u.updateExisting(ctx, b, conflicts, owners); err != nil {
+		u.beginOutput(b)
+		width := len(u.arbiters)
+		for n := range b.Length {
+			i := b.Row(n)
+			written, err := u.place(ctx, b, i, u.keys[n*width:(n+1)*width])
+			if err != nil {
+				err = u.tolerate(err, u.reader.read(b.Columns, i))
+			}
+			if err != nil {
 				return nil, err
 			}
+			if written {
+				u.out.Selection = append(u.out.Selection, int32(i))
+			}
 		}
-		if err := u.views.test(ctx, &u.out); err != nil {
-			return nil, err
-		}
-		if u.counts {
-			u.rt.affected += int64(u.out.Length)
-		}
-		if u.out.Length > 0 {
+		if u.out.Length = len(u.out.Selection); u.out.Length > 0 && !u.conflict.InOrder {
 			return &u.out, nil
 		}
 	}
 }
 
-// lookUp reads and locks the arbiters' entries of all rows.
-func (u *upsert) lookUp(ctx context.Context, b *vector.Batch) error {
-	u.keys, u.batch.Requests = u.keys[:0], u.batch.Requests[:0]
-	u.found = map[string][]byte{}
+func (u *upsert) Close() error {
+	clear(u.entries)
+	u.cached.release()
+	return u.insert.Close()
+}
+
+// beginOutput makes out an empty selection of b's rows. If rows can be updated, their columns are copies, which the
+// updates overwrite.
+func (u *upsert) beginOutput(b *vector.Batch) {
+	u.out = vector.Batch{Columns: append(u.out.Columns[:0], b.Columns...), Selection: u.out.Selection[:0]}
+	up := u.update
+	if up == nil {
+		return
+	}
+	prepareVectors(up.existing, b.End())
+	up.combined.Columns = append(append(up.combined.Columns[:0], b.Columns...), up.existing...)
+	for o, p := range u.reader.positions {
+		if p < 0 {
+			continue
+		}
+		v := up.final[o]
+		v.Prepare(v.Type, b.End())
+		for n := range b.Length {
+			v.Copy(b.Row(n), b.Columns[p], b.Row(n))
+		}
+		u.out.Columns[p] = v
+	}
+}
+
+// readConflicts fills keys and entries for a batch of proposed rows.
+func (u *upsert) readConflicts(ctx context.Context, b *vector.Batch) error {
+	if err := u.writer.flush(ctx); err != nil {
+		return err
+	}
+	clear(u.entries)
+	u.cached.release()
+	u.keys = u.keys[:0]
 	for n := range b.Length {
 		row := u.reader.read(b.Columns, b.Row(n))
 		if err := u.writer.derived.Row(row); err != nil {
 			return err
 		}
 		for _, l := range u.arbiters {
-			if !l.MustBeUnique(row) {
-				u.keys = append(u.keys, nil)
-				continue
-			}
-			key, err := l.AppendKey(nil, row)
-			if err != nil {
-				return err
+			var key []byte
+			if l.MustBeUnique(row) {
+				var err error
+				if key, err = l.AppendKey(nil, row); err != nil {
+					return err
+				}
 			}
 			u.keys = append(u.keys, key)
-			u.batch.Requests = append(u.batch.Requests, kvpb.Request{Kind: kvpb.Get, Lock: kvpb.LockUpdate, Key: key})
+		}
+	}
+	if u.update != nil {
+		if err := u.read(ctx, u.keys, u.strength); err != nil {
+			return err
+		}
+		return u.readOwners(ctx)
+	}
+	if err := u.read(ctx, u.keys, kvpb.LockNone); err != nil {
+		return err
+	}
+	var free [][]byte
+	for keys := range slices.Chunk(u.keys, len(u.arbiters)) {
+		if !slices.ContainsFunc(keys, func(key []byte) bool { return u.entries[string(key)].value != nil }) {
+			free = append(free, keys...)
+		}
+	}
+	return u.read(ctx, free, u.strength)
+}
+
+// read reads keys into entries, ignoring nil ones. It sees the statement's own writes, and at READ COMMITTED also rows
+// that were committed after the statement's snapshot.
+func (u *upsert) read(ctx context.Context, keys [][]byte, lock kvpb.LockStrength) error {
+	u.batch = txn.Batch{Requests: u.batch.Requests[:0], LockTimeout: u.rt.env.LockTimeout, AllWrites: true,
+		Latest: u.rt.env.Isolation == kvpb.ReadCommitted}
+	for _, key := range keys {
+		if key != nil {
+			u.batch.Requests = append(u.batch.Requests, kvpb.Request{Kind: kvpb.Get, Lock: lock, Key: key})
 		}
 	}
 	if len(u.batch.Requests) == 0 {
 		return nil
 	}
-	u.batch.LockTimeout = u.rt.env.LockTimeout
-	// ReadCommitted goes on with rows that its snapshot lacks.
-	u.batch.Latest = u.rt.env.Isolation == kvpb.ReadCommitted
-	u.locker.batch.Latest = u.batch.Latest
-	responses, err := u.rt.env.Txn.Send(ctx, &u.batch)
+	responses, err := u.rt.send(ctx, &u.batch)
 	if err != nil {
 		return lockError(err, u.table)
 	}
+	sizeBytes := 0
 	for i := range responses {
-		if responses[i].Value != nil {
-			u.found[string(u.batch.Requests[i].Key)] = responses[i].Value
-		}
+		key := u.batch.Requests[i].Key
+		u.entries[string(key)] = conflictEntry{value: responses[i].Value}
+		sizeBytes += len(key) + len(responses[i].Value) + 64
 	}
-	return nil
+	return u.cached.grow(int64(sizeBytes))
 }
 
-func secondTime() error {
-	return pgerror.New(pgerror.CardinalityViolation, "ON CONFLICT DO UPDATE command cannot affect row a second time").
-		WithHint("Ensure that no rows proposed for insertion within the same command have duplicate constrained values.")
-}
-
-// insertNew inserts the rows without a conflict, which selection then names.
-// It returns the rows with one and the primary keys of the rows they met.
-func (u *upsert) insertNew(ctx context.Context, b *vector.Batch) (conflicts []int32, owners [][]byte, err error) {
-	u.selection = u.selection[:0]
-	width := len(u.arbiters)
-rows:
-	for n := range b.Length {
-		i := b.Row(n)
-		keys := u.keys[n*width : (n+1)*width]
-		for k, key := range keys {
-			if key == nil {
-				continue
-			}
-			if _, ok := u.written[string(key)]; ok {
-				if u.update {
-					return nil, nil, secondTime()
-				}
-				continue rows
-			}
-			value, ok := u.found[string(key)]
-			if !ok {
-				continue
-			}
-			if u.update {
-				owner := key
-				if u.arbiters[k].Index.ID != u.table.Primary.ID {
-					if owner, err = u.locker.primaryKeyOf(u.arbiters[k], key, value); err != nil {
-						return nil, nil, err
-					}
-				}
-				if _, ok := u.touched[string(owner)]; ok {
-					return nil, nil, secondTime()
-				}
-				u.touched[string(owner)] = struct{}{}
-				conflicts, owners = append(conflicts, int32(i)), append(owners, owner)
-			}
-			continue rows
-		}
-		row := u.reader.read(b.Columns, i)
-		for _, key := range keys {
-			if key == nil {
-				continue
-			}
-			if err := u.rt.memory.grow(int64(len(key)) + 48); err != nil {
-				return nil, nil, err
-			}
-			u.written[string(key)] = struct{}{}
-		}
-		if err := u.rt.keyChecks.added(ctx, u.table, nil, row); err != nil {
-			return nil, nil, err
-		}
-		if err := u.writer.insert(ctx, row); err != nil {
-			return nil, nil, err
-		}
-		u.selection = append(u.selection, int32(i))
-	}
-	return conflicts, owners, nil
-}
-
-// updateExisting updates the rows that were met and adds theirs to out.
-func (u *upsert) updateExisting(ctx context.Context, b *vector.Batch, conflicts []int32, owners [][]byte) error {
-	responses, err := u.locker.send(ctx, owners)
-	if err != nil {
-		return err
-	}
-	prepareVectors(u.existing, b.End())
-	kept := conflicts[:0]
-	for k := range responses {
-		if responses[k].Value == nil {
-			continue // deleted by this transaction's own statement in between
-		}
-		if err := u.decoder.DecodeTo(owners[k], responses[k].Value, u.existing, int(conflicts[k])); err != nil {
-			return err
-		}
-		kept = append(kept, conflicts[k])
-	}
-	u.combined.Columns = append(append(u.combined.Columns[:0], b.Columns...), u.existing...)
-	u.combined.Length, u.combined.Selection = len(kept), kept
-	r, filtered, err := selectTrue(u.where, &u.combined, rowsOf(&u.combined), u.filtered)
-	u.filtered = filtered
-	if err != nil || r.n == 0 {
-		return err
-	}
-	u.combined.Length, u.combined.Selection = r.n, r.selection
-	if err := u.finalRows(b, r); err != nil {
-		return err
-	}
-	u.out.Length, u.out.Selection = r.n, r.selection
-	if err := u.constraints.test(ctx, &u.out); err != nil {
-		return err
-	}
-	for n := range r.n {
-		i := r.at(n)
-		for o := range u.oldRow {
-			u.oldRow[o] = types.DNull
-		}
-		for k, o := range u.ordinals {
-			u.oldRow[o] = u.existing[k].Datum(i)
-		}
-		copy(u.newRow, u.reader.read(u.out.Columns, i))
-		if err := u.rt.keyChecks.replaced(ctx, u.table, u.oldRow, u.newRow); err != nil {
-			return err
-		}
-		if err := u.writer.update(ctx, u.oldRow, u.newRow); err != nil {
-			return err
-		}
-	}
-	u.selection = mergeRising(u.selection, r)
-	u.out.Length, u.out.Selection = len(u.selection), u.selection
-	return nil
-}
-
-// finalRows makes out's columns those of b with the updated rows' final values.
-func (u *upsert) finalRows(b *vector.Batch, r rows) error {
-	columns := append([]*vector.Vector(nil), b.Columns...)
-	for o, p := range u.reader.positions {
-		if p < 0 {
-			continue
-		}
-		v := u.final[o]
-		v.ClearNulls()
-		for _, i := range u.selection {
-			v.Copy(int(i), b.Columns[p], int(i))
-		}
-		columns[p] = v
-	}
-	for k, o := range u.ordinals {
-		if p := u.reader.positions[o]; p >= 0 {
-			for n := range r.n {
-				u.final[o].Copy(r.at(n), u.existing[k], r.at(n))
-			}
-		}
-	}
-	for _, set := range u.set {
-		v, err := set.value.eval(&u.combined, r)
+// readOwners locks and reads the rows that the arbiters' entries belong to, and finds out which of them the statement
+// has modified.
+func (u *upsert) readOwners(ctx context.Context) error {
+	var owners, unread [][]byte
+	for i, key := range u.keys {
+		owner, err := u.owner(u.arbiters[i%len(u.arbiters)], key)
 		if err != nil {
 			return err
 		}
-		if u.final[set.ordinal] == nil {
-			return internalf("column %d of %s is set but not stored", set.ordinal+1, u.table.Name)
+		if owner == nil {
+			continue
 		}
-		for n := range r.n {
-			u.final[set.ordinal].Copy(r.at(n), v, r.at(n))
+		owners = append(owners, owner)
+		if _, known := u.entries[string(owner)]; !known {
+			unread = append(unread, owner)
 		}
 	}
-	u.out.Columns = columns
-	return nil
+	if err := u.read(ctx, unread, u.strength); err != nil {
+		return err
+	}
+	if u.conflict.InOrder || len(owners) == 0 {
+		return nil // MySQL updates a row any number of times.
+	}
+	modified, err := u.rt.env.Txn.Modified(ctx, u.rt.view, owners)
+	for i := range modified {
+		u.entries[string(owners[i])] = conflictEntry{u.entries[string(owners[i])].value, modified[i]}
+	}
+	return err
 }
 
-// mergeRising merges the rows of r into a rising list.
-func mergeRising(list []int32, r rows) []int32 {
-	out := make([]int32, 0, len(list)+r.n)
-	k := 0
-	for n := range r.n {
-		i := int32(r.at(n))
-		for ; k < len(list) && list[k] < i; k++ {
-			out = append(out, list[k])
-		}
-		out = append(out, i)
+// owner returns the primary key of the row that has a key in an arbiter index, or nil if no row has it.
+func (u *upsert) owner(arbiter *rowenc.Layout, key []byte) ([]byte, error) {
+	value := u.entries[string(key)].value
+	switch {
+	case value == nil:
+		return nil, nil
+	case arbiter.Index.ID == u.table.Primary.ID:
+		return key, nil
 	}
-	return append(out, list[k:]...)
+	return arbiter.PrimaryKey(nil, u.writer.primary, value)
+}
+
+// noteWrite applies a write to the cache. A key that is cached as absent has been locked, so its uniqueness need not
+// be checked again.
+func (u *upsert) noteWrite(r *kvpb.Request) {
+	if e, known := u.entries[string(r.Key)]; r.Kind == kvpb.ConditionalPut && known && e.value == nil {
+		r.Kind = kvpb.Put
+	}
+	u.entries[string(r.Key)] = conflictEntry{value: r.Value, modified: true}
+}
+
+// place handles the proposed row at position i of b, whose arbiter keys are keys. It reports whether a row was inserted
+// or updated.
+func (u *upsert) place(ctx context.Context, b *vector.Batch, i int, keys [][]byte) (bool, error) {
+	proposed := vector.Batch{Columns: b.Columns, Length: 1, Selection: []int32{int32(i)}}
+	if err := u.constraints.test(ctx, &proposed); err != nil {
+		return false, err
+	}
+	for k, key := range keys {
+		owner, err := u.owner(u.arbiters[k], key)
+		switch {
+		case err != nil:
+			return false, err
+		case owner == nil:
+		case u.conflict.Replace:
+			if err := u.removeConflicting(ctx, owner); err != nil {
+				return false, err
+			}
+		case u.update != nil:
+			u.notInserted(u.reader.read(b.Columns, i))
+			return u.updateConflicting(ctx, owner, proposed.Selection)
+		default:
+			return false, u.skipped(ctx, u.arbiters[k].Index, u.reader.read(b.Columns, i))
+		}
+	}
+	if err := u.views.test(ctx, &proposed); err != nil {
+		return false, err
+	}
+	row := u.reader.read(b.Columns, i)
+	if err := u.checkReferencesNow(ctx, row, keys); err != nil {
+		return false, err
+	}
+	if err := u.rt.keyChecks.added(ctx, u.table, nil, row); err != nil {
+		return false, err
+	}
+	u.count(1)
+	return true, u.writer.insert(ctx, row)
+}
+
+func (u *upsert) count(rows int64) {
+	if u.counts {
+		u.rt.affected += rows
+	}
+}
+
+// existingRow decodes the row with a primary key. The result is valid until the next call.
+func (u *upsert) existingRow(key []byte) ([]types.Datum, error) {
+	up, value := u.update, u.entries[string(key)].value
+	if value == nil {
+		return nil, pgerror.Newf(pgerror.DataCorrupted, "a unique index of table %q has an entry without a row", u.table.Name).
+			WithHint("Run REINDEX on the table.")
+	}
+	if err := up.decoder.Decode(key, value, up.values); err != nil {
+		return nil, err
+	}
+	for o := range up.old {
+		up.old[o] = types.DNull
+	}
+	for k, o := range up.ordinals {
+		up.old[o] = up.values[k]
+	}
+	return up.old, nil
+}
+
+// updateConflicting runs DO UPDATE on the row with the primary key owner, for the one proposed row that at selects. It
+// reports whether the row was updated.
+func (u *upsert) updateConflicting(ctx context.Context, owner []byte, at []int32) (bool, error) {
+	if u.entries[string(owner)].modified && !u.conflict.InOrder {
+		return false, pgerror.New(pgerror.CardinalityViolation, "ON CONFLICT DO UPDATE command cannot affect row a second time").
+			WithHint("Ensure that no rows proposed for insertion within the same command have duplicate constrained values.")
+	}
+	old, err := u.existingRow(owner)
+	if err != nil {
+		return false, err
+	}
+	if wanted, err := u.evaluateUpdate(old, at); err != nil || !wanted {
+		return false, err
+	}
+	updated := vector.Batch{Columns: u.out.Columns, Length: 1, Selection: at}
+	affected := int64(1)
+	if u.conflict.InOrder {
+		if affected = u.mysqlAffected(old, u.reader.read(updated.Columns, int(at[0]))); affected == 0 {
+			return false, nil
+		}
+	}
+	for _, c := range []*constraints{u.constraints, u.views} {
+		if err := c.test(ctx, &updated); err != nil {
+			return false, err
+		}
+	}
+	row := u.reader.read(updated.Columns, int(at[0]))
+	if err := u.rt.keyChecks.replaced(ctx, u.table, old, row); err != nil {
+		return false, err
+	}
+	u.count(affected)
+	return true, u.writer.update(ctx, old, row)
+}
+
+// evaluateUpdate computes the new version of the row old into the output. It returns false if the WHERE clause rejects
+// the row.
+func (u *upsert) evaluateUpdate(old []types.Datum, at []int32) (bool, error) {
+	up, i, r := u.update, int(at[0]), rows{at, 1}
+	up.combined.Length, up.combined.Selection = 1, at
+	for k, o := range up.ordinals {
+		up.existing[k].Set(i, old[o])
+		if up.final[o] != nil {
+			up.final[o].Set(i, old[o])
+		}
+	}
+	holds := func(condition scalar) (bool, error) {
+		v, err := condition.eval(&up.combined, r)
+		return err == nil && !v.Null(i) && v.Ints[i] != 0, err
+	}
+	for k, visible := range up.visible {
+		if ok, err := holds(visible); err != nil {
+			return false, err
+		} else if !ok {
+			return false, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+				"conflicting row is not visible through view %q", u.conflict.Visible[k].Name)
+		}
+	}
+	if up.where != nil {
+		if ok, err := holds(up.where); !ok {
+			return false, err
+		}
+	}
+	for _, set := range up.set {
+		v, err := set.value.eval(&up.combined, r)
+		if err != nil {
+			return false, err
+		}
+		up.final[set.ordinal].Copy(i, v, i)
+	}
+	return true, nil
 }

@@ -18,14 +18,14 @@ import (
 // matter what became of the rows since. The zero value owes nothing. It belongs to one
 // session.
 type Deferred struct {
-	modes  Modes
+	modes  modes
 	lists  []*keyList
 	bytes  int64 // taken from memory
 	memory *Memory
 }
 
-// Modes are what SET CONSTRAINTS said: of all constraints, and later of single ones.
-type Modes struct {
+// modes are the settings of SET CONSTRAINTS: one for all constraints, and later ones for single constraints.
+type modes struct {
 	all    mode
 	single map[catalog.ID]mode
 }
@@ -38,11 +38,24 @@ const (
 	deferred
 )
 
-// Modes returns what SET CONSTRAINTS said so far, for SetModes to return to.
-func (d *Deferred) Modes() Modes { return d.modes }
+// DeferredSavepoint is the state of a Deferred at some point of the transaction.
+type DeferredSavepoint struct {
+	modes modes
+	lists []*keyList
+	bytes int64
+}
 
-// SetModes returns to what held earlier in the transaction.
-func (d *Deferred) SetModes(m Modes) { d.modes = m }
+// Savepoint returns the current state, for RollbackTo.
+func (d *Deferred) Savepoint() DeferredSavepoint {
+	return DeferredSavepoint{d.modes, slices.Clip(d.lists), d.bytes}
+}
+
+// RollbackTo restores an earlier state. Checks that were queued since then are dropped. Checks that SET CONSTRAINTS has
+// run since then are pending again, because they may have passed only thanks to writes that are now rolled back.
+func (d *Deferred) RollbackTo(s DeferredSavepoint) {
+	d.memory.Shrink(d.bytes - s.bytes)
+	d.modes, d.lists, d.bytes = s.modes, s.lists, s.bytes
+}
 
 // Set is SET CONSTRAINTS for constraints with some OIDs; nil: all.
 func (d *Deferred) Set(constraints []catalog.ID, isDeferred bool) {
@@ -51,7 +64,7 @@ func (d *Deferred) Set(constraints []catalog.ID, isDeferred bool) {
 		m = deferred
 	}
 	if constraints == nil {
-		d.modes = Modes{all: m}
+		d.modes = modes{all: m}
 		return
 	}
 	d.modes.single = maps.Clone(d.modes.single)
@@ -112,7 +125,7 @@ func (d *Deferred) Check(ctx context.Context, env *Env, all bool) error {
 	rt.memory.rt = rt
 	defer rt.memory.release()
 	k := &keyChecks{rt: rt}
-	env.Txn.Step()
+	rt.step()
 	var rest []*keyList
 	for _, l := range d.lists {
 		if !all && d.defers(l) {
@@ -228,7 +241,7 @@ func (k *keyChecks) claimed(t *catalog.Table, l *rowenc.Layout, row []types.Datu
 		k.index[id] = list
 		k.unique = append(k.unique, list)
 	}
-	return k.add(list, row, nil, list.columns())
+	return k.add(list, row, list.columns())
 }
 
 // checkUnique fails where an index has two entries of a key. The key's name without the
@@ -247,13 +260,13 @@ func (k *keyChecks) checkUnique(ctx context.Context, l *keyList) error {
 		if err := k.get(ctx, l.table, prefixes, kvpb.LockUpdate, func(int, bool) error { return nil }); err != nil {
 			return err
 		}
-		k.rt.env.Txn.Step()
+		k.rt.step()
 	}
 	batch := txn.Batch{LockTimeout: k.rt.env.LockTimeout, Latest: true}
 	for i, prefix := range prefixes {
 		batch.Requests = append(batch.Requests[:0], kvpb.Request{Kind: kvpb.Scan, Key: prefix, EndKey: keys.PrefixEnd(prefix)})
 		batch.MaxKeys = 2
-		responses, err := k.rt.env.Txn.Send(ctx, &batch)
+		responses, err := k.rt.send(ctx, &batch)
 		if err != nil {
 			return lockError(err, l.table)
 		}

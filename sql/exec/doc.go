@@ -56,8 +56,8 @@
 //
 // # Writing
 //
-// Rows are written through txn.Transaction as they come; reads of the same
-// statement don't see them (the transaction's Step decides what reads see).
+// Rows are written through the transaction as they come. Each execution reads under its own read view (read_view.go),
+// so it sees neither its own writes nor those of later statements, and it modifies each row at most once.
 // Constraints of single rows and unique indexes are checked as rows are
 // written, foreign keys at the end of the statement, after a Step. A plan that
 // writes is run to its end before its first row is returned, as in PostgreSQL.

@@ -16,6 +16,8 @@ import (
 type Transaction interface {
 	Send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error)
 	Step()
+	View() txn.View
+	Modified(ctx context.Context, since txn.View, keys [][]byte) ([]bool, error)
 }
 
 var _ Transaction = (*txn.Txn)(nil)
@@ -93,6 +95,8 @@ type Operator interface {
 type runtime struct {
 	env *Env
 	ctx context.Context
+	// view is the read view of the execution. See read_view.go.
+	view txn.View
 	// execution counts the executions: what depends on parameters only is
 	// computed once in each.
 	execution uint64

@@ -40,6 +40,17 @@ func newFakeTxn() *fakeTxn { return &fakeTxn{versions: map[string][]fakeVersion{
 
 func (f *fakeTxn) Step() { f.step = f.sequence }
 
+func (f *fakeTxn) View() txn.View { return txn.View{Sequence: f.step} }
+
+func (f *fakeTxn) Modified(_ context.Context, since txn.View, keys [][]byte) ([]bool, error) {
+	modified := make([]bool, len(keys))
+	for i, key := range keys {
+		v := f.versions[string(key)]
+		modified[i] = len(v) > 0 && v[len(v)-1].sequence > since.Sequence
+	}
+	return modified, nil
+}
+
 func (f *fakeTxn) get(key string, upTo int32) []byte {
 	v := f.versions[key]
 	for i := len(v) - 1; i >= 0; i-- {
@@ -67,6 +78,13 @@ func (f *fakeTxn) Send(_ context.Context, b *txn.Batch) ([]kvpb.Response, error)
 	f.sent++
 	f.requests += len(b.Requests)
 	out := make([]kvpb.Response, len(b.Requests))
+	visible := f.step
+	switch {
+	case b.AllWrites:
+		visible = f.sequence
+	case b.View != nil:
+		visible = b.View.Sequence
+	}
 	left := int64(1 << 60)
 	if b.MaxKeys > 0 {
 		left = b.MaxKeys
@@ -83,7 +101,7 @@ func (f *fakeTxn) Send(_ context.Context, b *txn.Batch) ([]kvpb.Response, error)
 		key := string(r.Key)
 		switch r.Kind {
 		case kvpb.Get:
-			out[i].Value = f.get(key, f.step)
+			out[i].Value = f.get(key, visible)
 		case kvpb.Scan, kvpb.ReverseScan:
 			from, to := sort.SearchStrings(f.keys, key), sort.SearchStrings(f.keys, string(r.EndKey))
 			for n := range to - from {
@@ -91,7 +109,7 @@ func (f *fakeTxn) Send(_ context.Context, b *txn.Batch) ([]kvpb.Response, error)
 				if r.Kind == kvpb.ReverseScan {
 					k = f.keys[to-1-n]
 				}
-				value := f.get(k, f.step)
+				value := f.get(k, visible)
 				if value == nil {
 					continue
 				}

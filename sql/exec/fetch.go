@@ -127,7 +127,7 @@ func (f *fetcher) fetch(ctx context.Context) error {
 		// It is sent again, for an error that belongs to this moment.
 	}
 	f.prepare()
-	responses, err := f.rt.env.Txn.Send(f.measured(ctx), &f.batch)
+	responses, err := f.rt.send(f.measured(ctx), &f.batch)
 	if err != nil {
 		return lockError(err, f.table)
 	}
@@ -150,7 +150,7 @@ func (f *fetcher) readAhead(ctx context.Context) {
 	f.ahead = a
 	go func() {
 		defer close(a.done)
-		a.responses, a.err = f.rt.env.Txn.Send(ctx, &f.batch)
+		a.responses, a.err = f.rt.send(ctx, &f.batch)
 	}()
 }
 

@@ -1,13 +1,13 @@
 package exec
 
 import (
+	"bytes"
 	"context"
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -77,25 +77,48 @@ func (k *keyChecks) list(t *catalog.Table, fk *catalog.ForeignKey, gone bool) *k
 	return l
 }
 
-// add puts a row's values of columns on the list, unless they are there.
-func (k *keyChecks) add(l *keyList, row, replacement []types.Datum, columns []catalog.ColumnID) error {
+// image returns a byte string that identifies a row's values of columns. It is valid until the next call.
+func (k *keyChecks) image(t *catalog.Table, row []types.Datum, columns []catalog.ColumnID) []byte {
 	k.scratch = k.scratch[:0]
 	for _, c := range columns {
-		k.scratch = appendImage(k.scratch, l.table.Columns[c-1].Type, row[c-1])
+		k.scratch = appendImage(k.scratch, t.Columns[c-1].Type, row[c-1])
 	}
-	if _, ok := l.seen[string(k.scratch)]; ok {
+	return k.scratch
+}
+
+// add puts a row's values of columns on the list, unless they are there.
+func (k *keyChecks) add(l *keyList, row []types.Datum, columns []catalog.ColumnID) error {
+	image := k.image(l.table, row, columns)
+	if _, ok := l.seen[string(image)]; ok {
 		return nil
 	}
-	if err := k.rt.memory.grow(int64(len(k.scratch)) + int64(len(columns))*64 + 64); err != nil {
+	if err := k.rt.memory.grow(int64(len(image)) + int64(len(columns))*64 + 64); err != nil {
 		return err
 	}
-	l.seen[string(k.scratch)] = struct{}{}
+	l.seen[string(image)] = struct{}{}
 	l.keys = append(l.keys, valuesOf(row, columns))
-	if replacement != nil {
-		replacement = valuesOf(replacement, columns)
-	}
-	l.replacements = append(l.replacements, replacement)
 	return nil
+}
+
+// addGone records that the referenced key of old is removed, or replaced by that of row if row is not nil.
+func (k *keyChecks) addGone(t *catalog.Table, fk *catalog.ForeignKey, old, row []types.Datum) error {
+	l := k.list(t, fk, true)
+	if _, ok := l.seen[string(k.image(t, old, fk.ReferencedColumns))]; ok {
+		// The actions for the keys of one list run together, but this one must see the effect of an earlier one.
+		delete(k.index, keyListID{fk: fk, gone: true})
+		l = k.list(t, fk, true)
+	}
+	if err := k.add(l, old, fk.ReferencedColumns); err != nil {
+		return err
+	}
+	if row == nil {
+		l.replacements = append(l.replacements, nil)
+		return nil
+	}
+	image := k.image(t, row, fk.ReferencedColumns)
+	l.seen[string(image)] = struct{}{}
+	l.replacements = append(l.replacements, valuesOf(row, fk.ReferencedColumns))
+	return k.rt.memory.grow(int64(len(image)) + int64(len(fk.ReferencedColumns))*64 + 64)
 }
 
 func valuesOf(row []types.Datum, columns []catalog.ColumnID) []types.Datum {
@@ -115,6 +138,23 @@ func sameIn(t *catalog.Table, a, b []types.Datum, columns []catalog.ColumnID) bo
 		}
 	}
 	return true
+}
+
+// identicalIn is sameIn, except that values must also have the same representation: 1.0 differs from 1.00. PostgreSQL
+// cascades such a change of a referenced key.
+func identicalIn(t *catalog.Table, a, b []types.Datum, columns []catalog.ColumnID) bool {
+	return !slices.ContainsFunc(columns, func(c catalog.ColumnID) bool { return !identical(t.Columns[c-1].Type, a[c-1], b[c-1]) })
+}
+
+// identical reports whether two values are both NULL or have the same representation.
+func identical(t *types.T, a, b types.Datum) bool {
+	switch {
+	case a.Null || b.Null:
+		return a.Null == b.Null
+	case a.Ref == nil && b.Ref == nil:
+		return a.I == b.I && a.S == b.S
+	}
+	return bytes.Equal(appendImage(nil, t, a), appendImage(nil, t, b))
 }
 
 // added notes what a new row of t refers to; old, if not nil, is the row that
@@ -137,7 +177,7 @@ func (k *keyChecks) added(ctx context.Context, t *catalog.Table, old, row []type
 			}
 			continue
 		}
-		if err := k.add(k.list(t, fk, false), row, nil, fk.Columns); err != nil {
+		if err := k.add(k.list(t, fk, false), row, fk.Columns); err != nil {
 			return err
 		}
 	}
@@ -149,13 +189,13 @@ func (k *keyChecks) added(ctx context.Context, t *catalog.Table, old, row []type
 func (k *keyChecks) removed(_ context.Context, t *catalog.Table, old, row []types.Datum) error {
 	for i := range t.ReferencedBy {
 		fk := &t.ReferencedBy[i]
-		if !k.enforced(fk) || row != nil && sameIn(t, old, row, fk.ReferencedColumns) {
+		if !k.enforced(fk) || row != nil && identicalIn(t, old, row, fk.ReferencedColumns) {
 			continue
 		}
 		if slices.ContainsFunc(fk.ReferencedColumns, func(c catalog.ColumnID) bool { return old[c-1].Null }) {
 			continue
 		}
-		if err := k.add(k.list(t, fk, true), old, row, fk.ReferencedColumns); err != nil {
+		if err := k.addGone(t, fk, old, row); err != nil {
 			return err
 		}
 	}
@@ -184,13 +224,15 @@ func (k *keyChecks) run(ctx context.Context) error {
 		k.reset()
 		return nil
 	}
-	k.rt.env.Txn.Step()
+	k.rt.step()
 	var checks []*keyList
 	for len(k.gone) > 0 {
 		l := k.gone[0]
 		k.gone = k.gone[1:]
 		// Keys that come up while this list is worked off start another one.
-		delete(k.index, keyListID{fk: l.fk, gone: true})
+		if id := (keyListID{fk: l.fk, gone: true}); k.index[id] == l {
+			delete(k.index, id)
+		}
 		if k.rt.env.Isolation.IsWeak() {
 			if err := k.lockGone(ctx, l); err != nil {
 				return err
@@ -213,64 +255,40 @@ func (k *keyChecks) run(ctx context.Context) error {
 	return nil
 }
 
-// referencedKeys makes the keys of the index that a constraint refers to, from
-// values of its columns in the table with the types ts.
-func referencedKeys(rt *runtime, referenced *catalog.Table, fk *catalog.ForeignKey, from *catalog.Table, fromColumns []catalog.ColumnID, values [][]types.Datum) ([][]byte, error) {
-	ix := referenced.Index(fk.ReferencedIndex)
-	if ix == nil {
-		return nil, internalf("the index behind foreign key %s is missing", fk.Name)
+// mapper returns the KeyMapper of a foreign key.
+func (k *keyChecks) mapper(ctx context.Context, fk *catalog.ForeignKey) (*KeyMapper, error) {
+	referencing, err := k.rt.env.Resolver.TableByID(ctx, fk.Table)
+	if err != nil {
+		return nil, err
 	}
-	layout := rowenc.NewLayout(referenced, ix)
-	order := make([]int, len(ix.Columns)) // of the index's columns in the constraint's
-	for i, c := range ix.Columns {
-		if order[i] = slices.Index(fk.ReferencedColumns, c.Column); order[i] < 0 {
-			return nil, internalf("the index behind foreign key %s has other columns", fk.Name)
-		}
+	referenced, err := k.rt.env.Resolver.TableByID(ctx, fk.ReferencedTable)
+	if err != nil {
+		return nil, err
 	}
-	keys := make([][]byte, len(values))
-	inOrder := make([]types.Datum, len(order))
-	for n, v := range values {
-		for i, o := range order {
-			var err error
-			t := referenced.Columns[fk.ReferencedColumns[o]-1].Type
-			if inOrder[i], err = convertKey(rt, from.Columns[fromColumns[o]-1].Type, t, v[o]); err != nil {
-				return nil, err
+	return NewKeyMapper(k.rt.env.Types, referencing, referenced, fk)
+}
+
+// get looks up keys of a table's index and tells each whether they exist, in order. A nil key does not exist.
+func (k *keyChecks) get(ctx context.Context, t *catalog.Table, keys [][]byte, lock kvpb.LockStrength, each func(i int, found bool) error) error {
+	batch := txn.Batch{LockTimeout: k.rt.env.LockTimeout, Latest: true, AllWrites: true}
+	for first := 0; first < len(keys); first += maxGets {
+		part := keys[first:min(first+maxGets, len(keys))]
+		batch.Requests = batch.Requests[:0]
+		for _, key := range part {
+			if key != nil {
+				batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Get, Lock: lock, Key: key, ReturnKeys: true})
 			}
 		}
-		var err error
-		if keys[n], _, err = layout.AppendPartialKey(nil, inOrder); err != nil {
-			return nil, err
-		}
-	}
-	return keys, nil
-}
-
-// convertKey makes a value of one side's type one of the other's.
-func convertKey(rt *runtime, from, to *types.T, d types.Datum) (types.Datum, error) {
-	if from.OID == to.OID || d.Null || from.Family == to.Family && kindOf(from) == intKind {
-		return d, nil
-	}
-	c, ok := types.FindCast(from, to, types.ExplicitCast)
-	if !ok {
-		return d, internalf("a foreign key from %s to %s", from, to)
-	}
-	return c.Eval(rt.env.Types, d)
-}
-
-// get looks for keys, in pieces, and calls each with what was found.
-func (k *keyChecks) get(ctx context.Context, t *catalog.Table, keys [][]byte, lock kvpb.LockStrength, each func(i int, found bool) error) error {
-	batch := txn.Batch{LockTimeout: k.rt.env.LockTimeout, Latest: true}
-	for first := 0; first < len(keys); first += maxGets {
-		batch.Requests = batch.Requests[:0]
-		for _, key := range keys[first:min(first+maxGets, len(keys))] {
-			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Get, Lock: lock, Key: key, ReturnKeys: true})
-		}
-		responses, err := k.rt.env.Txn.Send(ctx, &batch)
+		responses, err := k.rt.send(ctx, &batch)
 		if err != nil {
 			return lockError(err, t)
 		}
-		for i := range responses {
-			if err := each(first+i, responses[i].Value != nil); err != nil {
+		for i, key := range part {
+			found := false
+			if key != nil {
+				found, responses = responses[0].Value != nil, responses[1:]
+			}
+			if err := each(first+i, found); err != nil {
 				return err
 			}
 		}
@@ -278,54 +296,63 @@ func (k *keyChecks) get(ctx context.Context, t *catalog.Table, keys [][]byte, lo
 	return nil
 }
 
-// lockGone locks the keys that go, so that no new row refers to them after the
-// last look at those that do, and has that look see what is committed by then.
+// lockGone locks the keys that are removed, so that no new row can reference them after the search for referencing
+// rows, and makes that search see everything committed by then.
 func (k *keyChecks) lockGone(ctx context.Context, l *keyList) error {
-	keys, err := referencedKeys(k.rt, l.table, l.fk, l.table, l.fk.ReferencedColumns, l.keys)
+	m, err := k.mapper(ctx, l.fk)
+	if err != nil {
+		return err
+	}
+	keys, err := mapKeys(m.ownKey, l.keys)
 	if err != nil {
 		return err
 	}
 	if err := k.get(ctx, l.table, keys, kvpb.LockUpdate, func(int, bool) error { return nil }); err != nil {
 		return err
 	}
-	k.rt.env.Txn.Step()
+	k.rt.step()
 	return nil
 }
 
 // checkPresent looks for the referenced keys and locks them against removal.
 func (k *keyChecks) checkPresent(ctx context.Context, l *keyList) error {
-	referenced, err := k.rt.env.Resolver.TableByID(ctx, l.fk.ReferencedTable)
+	m, err := k.mapper(ctx, l.fk)
 	if err != nil {
 		return err
 	}
-	keys, err := referencedKeys(k.rt, referenced, l.fk, l.table, l.fk.Columns, l.keys)
+	keys, err := mapKeys(m.ReferencedKey, l.keys)
 	if err != nil {
 		return err
 	}
-	return k.get(ctx, referenced, keys, kvpb.LockKeyShare, func(i int, found bool) error {
-		if found {
-			return nil
+	// A missing key is no violation if the rows that referenced it have been deleted or changed again.
+	var missing [][]types.Datum
+	err = k.get(ctx, m.referenced, keys, kvpb.LockKeyShare, func(i int, found bool) error {
+		if !found {
+			missing = append(missing, l.keys[i])
 		}
-		// The row that refers to it may be gone again.
-		r, err := newReferencing(k.rt, l.table, l.fk)
-		if err != nil {
-			return err
-		}
-		still, err := r.exists(ctx, l.keys[i])
-		if err != nil || !still {
-			return err
-		}
-		return missingKey(ctx, k.rt, l.table, referenced, l.fk, l.keys[i])
+		return nil
 	})
+	if err != nil || len(missing) == 0 {
+		return err
+	}
+	r, err := newReferencing(k.rt, m)
+	if err != nil {
+		return err
+	}
+	first, err := firstFound(func(each foundRow) error { return r.findEqual(ctx, missing, kvpb.LockNone, each) })
+	if err != nil || first < 0 {
+		return err
+	}
+	return missingKey(ctx, k.rt, l.table, m.referenced, l.fk, missing[first])
 }
 
-// checkGone fails if rows still refer to keys that are not there any more.
+// checkGone fails if rows still reference keys that no longer exist.
 func (k *keyChecks) checkGone(ctx context.Context, l *keyList) error {
-	t, err := k.rt.env.Resolver.TableByID(ctx, l.fk.Table)
+	m, err := k.mapper(ctx, l.fk)
 	if err != nil {
 		return err
 	}
-	keys, err := referencedKeys(k.rt, l.table, l.fk, l.table, l.fk.ReferencedColumns, l.keys)
+	keys, err := mapKeys(m.ownKey, l.keys)
 	if err != nil {
 		return err
 	}
@@ -338,39 +365,18 @@ func (k *keyChecks) checkGone(ctx context.Context, l *keyList) error {
 	}); err != nil || len(gone) == 0 {
 		return err
 	}
-	return k.refuse(ctx, l, t, gone)
+	return k.refuse(ctx, m, gone)
 }
 
-// refuse fails if rows of t refer to one of the keys.
-func (k *keyChecks) refuse(ctx context.Context, l *keyList, t *catalog.Table, keys [][]types.Datum) error {
-	r, err := newReferencing(k.rt, t, l.fk)
+// refuse fails if a row references one of the keys, which are values of the referenced columns.
+func (k *keyChecks) refuse(ctx context.Context, m *KeyMapper, keys [][]types.Datum) error {
+	r, err := newReferencing(k.rt, m)
 	if err != nil {
 		return err
 	}
-	converted, err := convertKeys(k.rt, l.table, t, l.fk, keys)
-	if err != nil {
+	first, err := firstFound(func(each foundRow) error { return r.findReferencing(ctx, keys, kvpb.LockNone, each) })
+	if err != nil || first < 0 {
 		return err
 	}
-	return r.find(ctx, converted, kvpb.LockNone, func(key int, _ []types.Datum) error {
-		return stillReferenced(ctx, k.rt, l.table, t, l.fk, keys[key])
-	})
-}
-
-// convertKeys makes values of the referenced columns ones of the referencing
-// columns.
-func convertKeys(rt *runtime, referenced, t *catalog.Table, fk *catalog.ForeignKey, keys [][]types.Datum) ([][]types.Datum, error) {
-	out := make([][]types.Datum, len(keys))
-	for n, key := range keys {
-		if key == nil {
-			continue
-		}
-		out[n] = make([]types.Datum, len(key))
-		for i, d := range key {
-			var err error
-			if out[n][i], err = convertKey(rt, referenced.Columns[fk.ReferencedColumns[i]-1].Type, t.Columns[fk.Columns[i]-1].Type, d); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return out, nil
+	return stillReferenced(ctx, k.rt, m.referenced, m.referencing, m.fk, keys[first])
 }

@@ -84,6 +84,10 @@ type foundRows []kvpb.KeyValue
 
 func (f *foundRows) Step() {}
 
+func (f *foundRows) View() txn.View { return txn.View{} }
+
+func (f *foundRows) Modified(context.Context, txn.View, [][]byte) ([]bool, error) { return nil, nil }
+
 func (f *foundRows) Send(context.Context, *txn.Batch) ([]kvpb.Response, error) {
 	rows := *f
 	*f = nil

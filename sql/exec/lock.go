@@ -36,7 +36,7 @@ func (k *rowLocker) send(ctx context.Context, keys [][]byte) ([]kvpb.Response, e
 		k.batch.Requests = append(k.batch.Requests, kvpb.Request{Kind: kvpb.Get, Lock: k.lock.Strength, Key: key})
 	}
 	k.batch.Wait, k.batch.LockTimeout = k.lock.Wait, k.rt.env.LockTimeout
-	responses, err := k.rt.env.Txn.Send(ctx, &k.batch)
+	responses, err := k.rt.send(ctx, &k.batch)
 	if err != nil {
 		return nil, lockError(err, k.table)
 	}

@@ -21,6 +21,7 @@ type Prepared struct {
 	positions []int
 	types     []*types.T
 	writes    bool // it has a node that writes
+	writers   []*tableWriter
 }
 
 // Prepare compiles a plan. The plan is not changed and may be shared.
@@ -32,7 +33,7 @@ func Prepare(p *opt.Plan) (*Prepared, error) {
 	if err != nil {
 		return nil, err
 	}
-	prepared := &Prepared{plan: p, rt: rt, root: root, writes: b.writes, stats: b.stats}
+	prepared := &Prepared{plan: p, rt: rt, root: root, writes: b.writes, writers: b.writers, stats: b.stats}
 	if err := b.allKnown(); err != nil {
 		return nil, err
 	}
@@ -54,7 +55,7 @@ func (p *Prepared) Plan() *opt.Plan { return p.plan }
 // Start returns the query of one execution, to be opened, read and closed; the
 // last one should be closed. The Query is valid until the next Start. While a
 // query is open, as a suspended portal is, another one gets operators of its
-// own.
+// own. The query reads under the transaction's current view, whatever runs before it is finished.
 func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 	if env.Types == nil {
 		return nil, internalf("an execution without a types.Context")
@@ -67,7 +68,7 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 		return another.Start(ctx, env)
 	}
 	rt := p.rt
-	rt.env, rt.ctx = env, ctx
+	rt.env, rt.ctx, rt.view = env, ctx, env.Txn.View()
 	rt.execution++
 	rt.outerVersion++
 	rt.affected, rt.expected = 0, 1
@@ -75,6 +76,10 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 		rt.expected = allRows
 	}
 	rt.keyChecks.reset()
+	for _, w := range p.writers {
+		// A writer that this execution has not opened yet must not hold writes of a failed one, or a peer would send them.
+		w.discard()
+	}
 	p.query = Query{prepared: p, Columns: p.positions}
 	return &p.query, nil
 }
@@ -96,7 +101,6 @@ type Query struct {
 	prepared *Prepared
 	opened   bool
 	finished bool
-	kept     bool // it was read to its end by Keep
 	// buffered holds the rows of a plan that writes and returns.
 	buffered *spool
 	out      *vector.Batch
@@ -132,7 +136,7 @@ func (q *Query) Expect(rows int64) {
 func (q *Query) Next(ctx context.Context) (*vector.Batch, error) {
 	p := q.prepared
 	p.rt.ctx = ctx
-	if !p.writes && !q.kept {
+	if !p.writes {
 		return q.next(ctx)
 	}
 	if !q.finished {
@@ -179,7 +183,7 @@ func (q *Query) next(ctx context.Context) (*vector.Batch, error) {
 // the client has seen anything.
 func (q *Query) ReadAhead(ctx context.Context, bytes int64) error {
 	p := q.prepared
-	if q.kept || p.writes || q.ahead != nil {
+	if p.writes || q.ahead != nil {
 		return nil
 	}
 	p.rt.ctx = ctx
@@ -216,40 +220,6 @@ func lockedRowGone(err error) error {
 		return &updated
 	}
 	return err
-}
-
-// Keep reads the rest of the query, so that what the transaction
-// does next, and the snapshot it takes for it, is of no consequence to the rows
-// to come. These begin with those of rest, a batch of Next, from row on; rest may
-// be nil.
-func (q *Query) Keep(ctx context.Context, rest *vector.Batch, row int) error {
-	p := q.prepared
-	if q.kept || p.writes {
-		return nil
-	}
-	p.rt.ctx = ctx
-	q.buffered = newSpool(p.rt, p.types)
-	for b := rest; ; row = 0 {
-		if b != nil {
-			r := rowsOf(b)
-			left := make([]int32, 0, r.n)
-			for n := row; n < r.n; n++ {
-				left = append(left, int32(r.at(n)))
-			}
-			if err := q.buffered.add(b.Columns, rows{left, len(left)}); err != nil {
-				return err
-			}
-		}
-		var err error
-		if b, err = q.next(ctx); err != nil {
-			return err
-		}
-		if b == nil {
-			break
-		}
-	}
-	q.kept, q.finished, q.emitted = true, true, 0
-	return nil
 }
 
 func (q *Query) runToEnd(ctx context.Context) error {

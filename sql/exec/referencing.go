@@ -1,7 +1,9 @@
 package exec
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/cairndb/cairn/kv/keys"
@@ -18,6 +20,7 @@ type referencing struct {
 	rt      *runtime
 	table   *catalog.Table
 	fk      *catalog.ForeignKey
+	mapper  *KeyMapper
 	layout  *rowenc.Layout // of the index that is read
 	order   []int          // of the index's first columns in the constraint's; nil: all is read
 	decoder *rowenc.Decoder
@@ -25,8 +28,9 @@ type referencing struct {
 	ids     []catalog.ColumnID
 }
 
-func newReferencing(rt *runtime, t *catalog.Table, fk *catalog.ForeignKey) (*referencing, error) {
-	r := &referencing{rt: rt, table: t, fk: fk, row: make([]types.Datum, len(t.Columns))}
+func newReferencing(rt *runtime, m *KeyMapper) (*referencing, error) {
+	t, fk := m.referencing, m.fk
+	r := &referencing{rt: rt, table: t, fk: fk, mapper: m, row: make([]types.Datum, len(t.Columns))}
 	for i := range r.row {
 		r.row[i] = types.DNull
 	}
@@ -64,26 +68,53 @@ func keyOrder(ix *catalog.Index, columns []catalog.ColumnID) []int {
 	return order
 }
 
-// exists reports whether a row refers to the key.
-func (r *referencing) exists(ctx context.Context, key []types.Datum) (found bool, err error) {
-	stop := errFound{}
-	err = r.find(ctx, [][]types.Datum{key}, kvpb.LockNone, func(int, []types.Datum) error { return stop })
-	if err == stop {
-		return true, nil
+// foundRow is called with a row and the position of the values that it was found by. The row is valid during the call.
+type foundRow func(key int, row []types.Datum) error
+
+var errFirstFound = errors.New("a row was found for the first key")
+
+// firstFound runs a search and returns the lowest position for which it finds a row, or -1. Errors name that key, as in
+// PostgreSQL, which checks keys in the order in which the statement has written them.
+func firstFound(search func(foundRow) error) (int, error) {
+	first := -1
+	err := search(func(key int, _ []types.Datum) error {
+		if first < 0 || key < first {
+			first = key
+		}
+		if first == 0 {
+			return errFirstFound
+		}
+		return nil
+	})
+	if errors.Is(err, errFirstFound) {
+		err = nil
 	}
-	return false, err
+	return first, err
 }
 
-type errFound struct{}
+// findReferencing finds and locks the rows that reference one of wanted, which are values of the referenced columns.
+func (r *referencing) findReferencing(ctx context.Context, wanted [][]types.Datum, lock kvpb.LockStrength, each foundRow) error {
+	m := r.mapper
+	if !m.invertible() {
+		return r.findInAll(ctx, wanted, m.ownKey, m.ReferencedKey, lock, each)
+	}
+	var values [][]types.Datum
+	var positions []int
+	for i, key := range wanted {
+		if v := m.referencingValues(key); v != nil {
+			values, positions = append(values, v), append(positions, i)
+		}
+	}
+	if len(values) == 0 {
+		return nil
+	}
+	return r.findEqual(ctx, values, lock, func(i int, row []types.Datum) error { return each(positions[i], row) })
+}
 
-func (errFound) Error() string { return "found" }
-
-// find calls each with the rows that refer to one of keys, which have the
-// types of the constraint's columns, and which key it is. The row is valid
-// during the call.
-func (r *referencing) find(ctx context.Context, wanted [][]types.Datum, lock kvpb.LockStrength, each func(key int, row []types.Datum) error) error {
+// findEqual finds and locks the rows whose values of the constraint's columns equal one of wanted.
+func (r *referencing) findEqual(ctx context.Context, wanted [][]types.Datum, lock kvpb.LockStrength, each foundRow) error {
 	if r.order == nil {
-		return r.findInAll(ctx, wanted, lock, each)
+		return r.findInAll(ctx, wanted, r.encode, r.encode, lock, each)
 	}
 	isPrimary := r.layout.Index.ID == r.table.Primary.ID
 	// Rows that came after the snapshot count, too. Where they are to be changed,
@@ -129,9 +160,8 @@ func (r *referencing) find(ctx context.Context, wanted [][]types.Datum, lock kvp
 }
 
 // throughIndex reads the rows of a secondary index's entries.
-func (r *referencing) throughIndex(ctx context.Context, page []kvpb.KeyValue, origin []int32, lock kvpb.LockStrength, each func(int, []types.Datum) error) error {
+func (r *referencing) throughIndex(ctx context.Context, page []kvpb.KeyValue, origin []int32, lock kvpb.LockStrength, each foundRow) error {
 	locker := newRowLocker(r.rt, r.table, opt.Locking{Strength: lock})
-	locker.batch.Latest = lock == kvpb.LockNone
 	primary := make([][]byte, len(page))
 	for i := range page {
 		var err error
@@ -139,6 +169,12 @@ func (r *referencing) throughIndex(ctx context.Context, page []kvpb.KeyValue, or
 			return err
 		}
 	}
+	return r.readRows(ctx, locker, primary, origin, each)
+}
+
+// readRows reads, and possibly locks, the rows with some primary keys.
+func (r *referencing) readRows(ctx context.Context, locker *rowLocker, primary [][]byte, origin []int32, each foundRow) error {
+	locker.batch.Latest = locker.lock.Strength == kvpb.LockNone
 	responses, err := locker.send(ctx, primary)
 	if err != nil {
 		return err
@@ -154,7 +190,7 @@ func (r *referencing) throughIndex(ctx context.Context, page []kvpb.KeyValue, or
 	return nil
 }
 
-func (r *referencing) call(kv kvpb.KeyValue, key int, each func(int, []types.Datum) error) error {
+func (r *referencing) call(kv kvpb.KeyValue, key int, each foundRow) error {
 	out := make([]types.Datum, len(r.ids))
 	if err := r.decoder.Decode(kv.Key, kv.Value, out); err != nil {
 		return err
@@ -165,45 +201,63 @@ func (r *referencing) call(kv kvpb.KeyValue, key int, each func(int, []types.Dat
 	return each(key, r.row)
 }
 
-// findInAll reads the whole table.
-func (r *referencing) findInAll(ctx context.Context, wanted [][]types.Datum, lock kvpb.LockStrength, each func(int, []types.Datum) error) error {
-	index := make(map[string]int, len(wanted))
-	image := func(values func(i int) types.Datum) (string, error) {
-		var b []byte
-		var err error
-		for i, c := range r.fk.Columns {
-			if b, err = rowenc.AppendKey(b, r.table.Columns[c-1].Type, values(i), false); err != nil {
-				return "", err
-			}
+// encode returns a byte string that is the same for equal values of the referencing columns.
+func (r *referencing) encode(values []types.Datum) (key []byte, err error) {
+	for i, c := range r.fk.Columns {
+		if key, err = rowenc.AppendKey(key, r.table.Columns[c-1].Type, values[i], false); err != nil {
+			return nil, err
 		}
-		return string(b), nil
 	}
-	for n, key := range wanted {
-		k, err := image(func(i int) types.Datum { return key[i] })
-		if err != nil {
-			return err
-		}
-		index[k] = n
+	return key, nil
+}
+
+// findInAll searches the whole table. A row matches if rowKey of its values equals wantedKey of one of wanted. Only the
+// matching rows are locked.
+func (r *referencing) findInAll(ctx context.Context, wanted [][]types.Datum, wantedKey, rowKey func([]types.Datum) ([]byte, error),
+	lock kvpb.LockStrength, each foundRow) error {
+	encoded, err := mapKeys(wantedKey, wanted)
+	if err != nil {
+		return err
 	}
-	f := fetcher{rt: r.rt, table: r.table, account: account{rt: r.rt}, lock: opt.Locking{Strength: lock}, latest: lock == kvpb.LockNone}
+	positions := make(map[string]int, len(wanted))
+	for n, key := range slices.Backward(encoded) {
+		positions[string(key)] = n
+	}
+	locker := newRowLocker(r.rt, r.table, opt.Locking{Strength: lock})
+	prefix := locker.primary.Prefix()
+	f := fetcher{rt: r.rt, table: r.table, account: account{rt: r.rt}, latest: true}
 	defer f.close()
-	f.start([]keySpan{{r.layout.Prefix(), keys.PrefixEnd(r.layout.Prefix())}}, nil, 0)
+	f.start([]keySpan{{prefix, keys.PrefixEnd(prefix)}}, nil, 0)
 	for {
 		page, err := f.next(ctx)
 		if err != nil || len(page) == 0 {
 			return err
 		}
-		for i := range page {
-			if err := r.call(page[i], 0, func(_ int, row []types.Datum) error {
-				k, err := image(func(i int) types.Datum { return row[r.fk.Columns[i]-1] })
-				if err != nil {
-					return err
+		var matches [][]byte
+		var origins []int32
+		for _, kv := range page {
+			err := r.call(kv, 0, func(_ int, row []types.Datum) error {
+				values := valuesOf(row, r.fk.Columns)
+				if slices.ContainsFunc(values, func(d types.Datum) bool { return d.Null }) {
+					return nil
 				}
-				if n, ok := index[k]; ok {
+				key, err := rowKey(values)
+				n, ok := positions[string(key)]
+				switch {
+				case err != nil || !ok:
+					return err
+				case lock == kvpb.LockNone:
 					return each(n, row)
 				}
+				matches, origins = append(matches, bytes.Clone(kv.Key)), append(origins, int32(n))
 				return nil
-			}); err != nil {
+			})
+			if err != nil {
+				return err
+			}
+		}
+		if len(matches) > 0 {
+			if err := r.readRows(ctx, locker, matches, origins, each); err != nil {
 				return err
 			}
 		}

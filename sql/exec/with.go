@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/types"
@@ -18,6 +19,8 @@ type commonTable struct {
 	done    bool
 	writes  bool   // it is run to its end in any case
 	demand  demand // of the reader that is asking for rows
+	// eager is set for the parts of a MERGE or a multi-table statement, which run in order before the main query.
+	eager bool
 }
 
 // more reads another batch.
@@ -40,7 +43,19 @@ func (t *commonTable) more(ctx context.Context) error {
 	return t.rows.add(t.picked, rowsOf(b))
 }
 
-// with is With: it begins its tables anew and runs those that write.
+// finish runs a data-modifying query to its end.
+func (t *commonTable) finish(ctx context.Context) error {
+	for t.writes && !t.done {
+		if err := t.more(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// with executes a WITH clause. As in PostgreSQL, a data-modifying CTE runs as far as the main query reads it, and the
+// remainder runs after the main query, last CTE first. The order decides which part of the statement modifies a row
+// that several parts select.
 type with struct {
 	Operator
 	tables []*commonTable
@@ -65,7 +80,7 @@ func (b *builder) with(n *opt.With) (Operator, schema, error) {
 		if err != nil {
 			return nil, nil, err
 		}
-		c.query, c.writes = query, b.writes
+		c.query, c.writes, c.eager = query, b.writes, t.Counts
 		b.writes = b.writes || outside
 		if c.columns, err = s.positions(t.Columns); err != nil {
 			return nil, nil, err
@@ -90,13 +105,26 @@ func (w *with) Open(ctx context.Context) error {
 		t.rows.reset()
 	}
 	for _, t := range w.tables {
-		for t.writes && !t.done {
-			if err := t.more(ctx); err != nil {
+		if t.eager {
+			if err := t.finish(ctx); err != nil {
 				return err
 			}
 		}
 	}
 	return w.Operator.Open(ctx)
+}
+
+func (w *with) Next(ctx context.Context) (*vector.Batch, error) {
+	b, err := w.Operator.Next(ctx)
+	if b != nil || err != nil {
+		return b, err
+	}
+	for _, t := range slices.Backward(w.tables) {
+		if err := t.finish(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return nil, nil
 }
 
 func (w *with) Close() error {

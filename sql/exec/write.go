@@ -177,7 +177,7 @@ func (b *builder) insert(n *opt.Insert) (Operator, schema, error) {
 	}
 	b.writes = true
 	i := &insert{Operator: op, rt: b.rt, table: n.Table, counts: b.depth == 0}
-	if i.writer, err = newTableWriter(b.rt, n.Table, n.Computed); err != nil {
+	if i.writer, err = b.tableWriter(n.Table, n.Computed, n.OnConflict != nil && n.OnConflict.Update); err != nil {
 		return nil, nil, err
 	}
 	if i.reader, err = newRowReader(n.Table, n.Row, s); err != nil {
@@ -205,6 +205,9 @@ func (i *insert) Next(ctx context.Context) (*vector.Batch, error) {
 	if b == nil {
 		return nil, i.writer.send(ctx)
 	}
+	if err := i.writer.flushPeers(ctx); err != nil {
+		return nil, err
+	}
 	if err := i.constraints.test(ctx, b); err != nil {
 		return nil, err
 	}
@@ -223,70 +226,6 @@ func (i *insert) Next(ctx context.Context) (*vector.Batch, error) {
 	return b, nil
 }
 
-// onlyOnce keeps rows that come a second time out, by their primary keys.
-type onlyOnce struct {
-	rt        *runtime
-	merge     bool // a second time is an error, whichever node has the row
-	execution uint64
-	seen      map[string]struct{}
-	key       []byte
-	selection []int32
-	out       vector.Batch
-}
-
-func (o *onlyOnce) reset() {
-	if !o.merge || o.execution != o.rt.execution {
-		o.seen, o.execution = nil, o.rt.execution
-	}
-}
-
-// onlyOnceOf returns what a node that changes rows needs to know of those before; nil:
-// nothing.
-func (b *builder) onlyOnceOf(dedupe bool, once *opt.Once) *onlyOnce {
-	if once == nil {
-		if dedupe {
-			return &onlyOnce{rt: b.rt}
-		}
-		return nil
-	}
-	if b.merges == nil {
-		b.merges = map[*opt.Once]*onlyOnce{}
-	}
-	if b.merges[once] == nil {
-		b.merges[once] = &onlyOnce{rt: b.rt, merge: true}
-	}
-	return b.merges[once]
-}
-
-// filter returns the batch without the rows that were seen before.
-func (o *onlyOnce) filter(w *tableWriter, r *rowReader, b *vector.Batch) (*vector.Batch, error) {
-	if o.seen == nil {
-		o.seen = map[string]struct{}{}
-	}
-	o.selection = o.selection[:0]
-	for n := range b.Length {
-		i := b.Row(n)
-		var err error
-		if o.key, err = w.primary.AppendKey(o.key[:0], r.read(b.Columns, i)); err != nil {
-			return nil, err
-		}
-		if _, ok := o.seen[string(o.key)]; ok {
-			if o.merge {
-				return nil, pgerror.New(pgerror.CardinalityViolation, "MERGE command cannot affect row a second time").
-					WithHint("Ensure that not more than one source row matches any one target row.")
-			}
-			continue
-		}
-		if err := o.rt.memory.grow(int64(len(o.key)) + 48); err != nil {
-			return nil, err
-		}
-		o.seen[string(o.key)] = struct{}{}
-		o.selection = append(o.selection, int32(i))
-	}
-	o.out = vector.Batch{Columns: b.Columns, Length: len(o.selection), Selection: o.selection}
-	return &o.out, nil
-}
-
 // update replaces rows.
 type update struct {
 	Operator
@@ -295,7 +234,7 @@ type update struct {
 	writer      *tableWriter
 	old, new    *rowReader
 	constraints *constraints
-	once        *onlyOnce    // nil: rows come once
+	unmodified  unmodifiedRows
 	locks       *targetLocks // nil: they come locked
 	counts      bool
 }
@@ -307,7 +246,7 @@ func (b *builder) update(n *opt.Update) (Operator, schema, error) {
 	}
 	b.writes = true
 	u := &update{Operator: op, rt: b.rt, table: n.Table, counts: b.depth == 0}
-	if u.writer, err = newTableWriter(b.rt, n.Table, n.Computed); err != nil {
+	if u.writer, err = b.tableWriter(n.Table, n.Computed, true); err != nil {
 		return nil, nil, err
 	}
 	if u.old, err = newRowReader(n.Table, n.Old, s); err != nil {
@@ -330,15 +269,12 @@ func (b *builder) update(n *opt.Update) (Operator, schema, error) {
 	if !comesLocked(n.Input) {
 		u.locks = &targetLocks{locker: newRowLocker(b.rt, n.Table, opt.Locking{Strength: n.LockStrength()})}
 	}
-	u.once = b.onlyOnceOf(n.Dedupe, n.Once)
+	u.unmodified = unmodifiedRows{writer: u.writer, reader: u.old, repeats: n.Dedupe || n.Merge, merge: n.Merge}
 	return u, s, nil
 }
 
 func (u *update) Open(ctx context.Context) error {
 	u.writer.reset()
-	if u.once != nil {
-		u.once.reset()
-	}
 	return u.Operator.Open(ctx)
 }
 
@@ -351,13 +287,11 @@ func (u *update) Next(ctx context.Context) (*vector.Batch, error) {
 		if b == nil {
 			return nil, u.writer.send(ctx)
 		}
-		if u.once != nil {
-			if b, err = u.once.filter(u.writer, u.old, b); err != nil {
-				return nil, err
-			}
-			if b.Length == 0 {
-				continue
-			}
+		if b, err = u.unmodified.filter(ctx, b); err != nil {
+			return nil, err
+		}
+		if b.Length == 0 {
+			continue
 		}
 		if u.locks != nil {
 			if err := u.locks.take(ctx, u.old, b); err != nil {
@@ -387,13 +321,13 @@ func (u *update) Next(ctx context.Context) (*vector.Batch, error) {
 // remove is Delete.
 type remove struct {
 	Operator
-	rt     *runtime
-	table  *catalog.Table
-	writer *tableWriter
-	old    *rowReader
-	once   *onlyOnce
-	locks  *targetLocks // nil: they come locked
-	counts bool
+	rt         *runtime
+	table      *catalog.Table
+	writer     *tableWriter
+	old        *rowReader
+	unmodified unmodifiedRows
+	locks      *targetLocks // nil: they come locked
+	counts     bool
 }
 
 func (b *builder) delete(n *opt.Delete) (Operator, schema, error) {
@@ -403,7 +337,7 @@ func (b *builder) delete(n *opt.Delete) (Operator, schema, error) {
 	}
 	b.writes = true
 	d := &remove{Operator: op, rt: b.rt, table: n.Table, counts: b.depth == 0}
-	if d.writer, err = newTableWriter(b.rt, n.Table, n.Computed); err != nil {
+	if d.writer, err = b.tableWriter(n.Table, n.Computed, true); err != nil {
 		return nil, nil, err
 	}
 	if d.old, err = newRowReader(n.Table, n.Old, s); err != nil {
@@ -412,15 +346,12 @@ func (b *builder) delete(n *opt.Delete) (Operator, schema, error) {
 	if !comesLocked(n.Input) {
 		d.locks = &targetLocks{locker: newRowLocker(b.rt, n.Table, opt.Locking{Strength: kvpb.LockUpdate})}
 	}
-	d.once = b.onlyOnceOf(n.Dedupe, n.Once)
+	d.unmodified = unmodifiedRows{writer: d.writer, reader: d.old, repeats: n.Dedupe || n.Merge, merge: n.Merge}
 	return d, s, nil
 }
 
 func (d *remove) Open(ctx context.Context) error {
 	d.writer.reset()
-	if d.once != nil {
-		d.once.reset()
-	}
 	return d.Operator.Open(ctx)
 }
 
@@ -433,13 +364,11 @@ func (d *remove) Next(ctx context.Context) (*vector.Batch, error) {
 		if b == nil {
 			return nil, d.writer.send(ctx)
 		}
-		if d.once != nil {
-			if b, err = d.once.filter(d.writer, d.old, b); err != nil {
-				return nil, err
-			}
-			if b.Length == 0 {
-				continue
-			}
+		if b, err = d.unmodified.filter(ctx, b); err != nil {
+			return nil, err
+		}
+		if b.Length == 0 {
+			continue
 		}
 		if d.locks != nil {
 			if err := d.locks.take(ctx, d.old, b); err != nil {

@@ -45,6 +45,13 @@ type tableWriter struct {
 	loaders []*txn.Loader
 	// changes are those of rows that Env.Changed has not been told of.
 	changes catalog.Changes
+	// peers are the statement's other writers of the same table. contested is set if one of them updates or deletes
+	// rows.
+	peers     []*tableWriter
+	modifies  bool
+	contested bool
+	// observe, if set, is called with each write before it is queued, and may change it.
+	observe func(*kvpb.Request)
 }
 
 // uniqueCheck is a write that must not meet an existing entry.
@@ -66,11 +73,45 @@ func newTableWriter(rt *runtime, t *catalog.Table, computed []opt.ColumnValue) (
 	return w, err
 }
 
+// tableWriter returns the writer for one node of the plan. modifies says that the node updates or deletes rows.
+func (b *builder) tableWriter(t *catalog.Table, computed []opt.ColumnValue, modifies bool) (*tableWriter, error) {
+	w, err := newTableWriter(b.rt, t, computed)
+	if err != nil {
+		return nil, err
+	}
+	w.modifies = modifies
+	for _, peer := range b.writers {
+		if peer.table.ID == t.ID {
+			w.peers, peer.peers = append(w.peers, peer), append(peer.peers, w)
+			w.contested, peer.contested = w.contested || peer.modifies, peer.contested || modifies
+		}
+	}
+	b.writers = append(b.writers, w)
+	return w, nil
+}
+
+// flushPeers sends the pending writes of the statement's other writers of the table. A node calls it before it writes
+// a batch of rows, so that the writes to one table take effect in the order in which they were made.
+func (w *tableWriter) flushPeers(ctx context.Context) error {
+	for _, peer := range w.peers {
+		if err := peer.send(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// flush sends all of the statement's pending writes to the table.
+func (w *tableWriter) flush(ctx context.Context) error {
+	if err := w.flushPeers(ctx); err != nil {
+		return err
+	}
+	return w.send(ctx)
+}
+
 // reset forgets what a failed execution may have left.
 func (w *tableWriter) reset() {
-	w.batch.Requests, w.checks, w.values, w.bytes = w.batch.Requests[:0], w.checks[:0], w.values[:0], 0
-	w.changes = catalog.Changes{Table: w.table.ID}
-	w.account.used, w.account.held = 0, 0
+	w.discard()
 	if w.derived != nil {
 		w.derived.renew(w.rt)
 	}
@@ -81,6 +122,13 @@ func (w *tableWriter) reset() {
 		}
 		w.rt.atEnd = append(w.rt.atEnd, w.closeLoaders)
 	}
+}
+
+// discard drops the pending writes.
+func (w *tableWriter) discard() {
+	w.batch.Requests, w.checks, w.values, w.bytes = w.batch.Requests[:0], w.checks[:0], w.values[:0], 0
+	w.changes = catalog.Changes{Table: w.table.ID}
+	w.account.used, w.account.held = 0, 0
 }
 
 func (w *tableWriter) closeLoaders() {
@@ -152,6 +200,9 @@ func (w *tableWriter) explainLoad(ctx context.Context, l *rowenc.Layout, err err
 func (w *tableWriter) request(kind kvpb.Kind, key, value []byte) {
 	w.batch.Requests = append(w.batch.Requests, kvpb.Request{Kind: kind, Key: key, Value: value})
 	w.bytes += len(key) + len(value) + 64
+	if w.observe != nil {
+		w.observe(&w.batch.Requests[len(w.batch.Requests)-1])
+	}
 }
 
 // replace adds a write of another value for an entry that is there: foreign
@@ -347,7 +398,7 @@ func (w *tableWriter) send(ctx context.Context) error {
 		return err
 	}
 	w.batch.LockTimeout = w.rt.env.LockTimeout
-	_, err := w.rt.env.Txn.Send(ctx, &w.batch)
+	_, err := w.rt.send(ctx, &w.batch)
 	if err != nil {
 		err = w.explain(ctx, err)
 	}

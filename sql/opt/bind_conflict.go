@@ -8,8 +8,8 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// onConflict binds ON CONFLICT.
-func (x *insertion) onConflict(node *Insert, name string) error {
+// onConflict binds ON CONFLICT. Expressions refer to the existing row by name, optionally qualified with schema.
+func (x *insertion) onConflict(node *Insert, schema, name string) error {
 	b, e := x.b, x.e.OnConflict
 	out := &OnConflict{Update: e.Update, InOrder: e.InOrder, Replace: e.Replace, Tolerant: x.e.Tolerant}
 	arbiters, err := x.arbiters(e)
@@ -37,7 +37,12 @@ func (x *insertion) onConflict(node *Insert, name string) error {
 	excluded.columns = b.rowRelation(s, x.table, "excluded", x.row).columns
 	if x.view != nil {
 		existing, excluded = x.view.relationOver(b, name, out.Existing), x.view.relationOver(b, "excluded", x.row)
+		for _, k := range x.view.conditions {
+			visible := &IsTruth{Argument: x.view.over(b, k.Expr, out.Existing), Value: True}
+			out.Visible = append(out.Visible, Check{Name: k.Name, View: true, Expr: visible})
+		}
 	}
+	existing.schema = schema
 	s.relations, excluded.columnsVisible = []*relation{existing, excluded}, !e.InOrder
 	assigned, err := x.view.assignments(b, e.Set, TagInsert)
 	if err != nil {

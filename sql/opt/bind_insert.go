@@ -330,12 +330,9 @@ func (x *insertion) querySource() error {
 
 // defaultValue binds a column's default.
 func (b *binder) defaultValue(t *catalog.Table, c *catalog.Column) (Scalar, error) {
-	written := c.Default
-	if written == "" {
-		var err error
-		if written, err = b.domainDefault(c.Type); err != nil {
-			return nil, err
-		}
+	written, err := catalog.DefaultOf(b.ctx, b.c.Resolver, c)
+	if err != nil {
+		return nil, err
 	}
 	if written == "" {
 		return b.asDomain(&Constant{Value: types.DNull, T: c.Type.WithDomain(0)}, c.Type)
@@ -404,7 +401,7 @@ func (x *insertion) finish() (*query, error) {
 		r.schema = b.schemaName(x.table, x.e.Table.Schema)
 	}
 	if x.e.OnConflict != nil {
-		if err := x.onConflict(node, name); err != nil {
+		if err := x.onConflict(node, r.schema, name); err != nil {
 			return nil, err
 		}
 	}

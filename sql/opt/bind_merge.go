@@ -25,7 +25,6 @@ type merging struct {
 	source *space
 	joined *CommonTable
 	action ColumnID
-	once   *Once
 }
 
 // merge binds MERGE.
@@ -41,21 +40,24 @@ func (b *binder) merge(e *parser.Merge) (*query, error) {
 		if err != nil {
 			return nil, err
 		}
-		m := &merging{b: b, e: e, table: t, once: &Once{}}
+		m := &merging{b: b, e: e, table: t}
 		if err := m.join(s); err != nil {
 			return nil, err
 		}
 		out := &With{Tables: []*CommonTable{m.joined}, Input: &Values{}}
-		for i := range e.Clauses {
-			if e.Clauses[i].Kind == parser.MergeNothing {
+		byKind := map[parser.MergeKind][]*CommonTable{}
+		for i, c := range e.Clauses {
+			if c.Kind == parser.MergeNothing {
 				continue
 			}
 			node, err := m.clause(&e.Clauses[i], i+1)
 			if err != nil {
 				return nil, err
 			}
-			out.Tables = append(out.Tables, &CommonTable{Name: "merge", Query: node, Counts: true})
+			byKind[c.Kind] = append(byKind[c.Kind], &CommonTable{Name: "merge", Query: node, Counts: true})
 		}
+		// Deletions and updates run first, because they may free unique keys that later rows of the source take.
+		out.Tables = slices.Concat(out.Tables, byKind[parser.MergeDelete], byKind[parser.MergeUpdate], byKind[parser.MergeInsert])
 		return &query{node: out}, nil
 	})
 }
@@ -193,7 +195,7 @@ func (m *merging) clause(c *parser.MergeClause, number int) (Node, error) {
 	switch c.Kind {
 	case parser.MergeDelete:
 		computed, err := tableComputed(b.c, m.table)
-		return &Delete{Input: node, Table: m.table, Old: old, Computed: computed, Once: m.once}, err
+		return &Delete{Input: node, Table: m.table, Old: old, Computed: computed, Merge: true}, err
 	case parser.MergeUpdate:
 		m.whole.place = placeUpdate
 		set, err := b.assignments(m.whole, m.table, nil, c.Set, storage{})
@@ -207,7 +209,7 @@ func (m *merging) clause(c *parser.MergeClause, number int) (Node, error) {
 		if err != nil {
 			return nil, err
 		}
-		out.Once = m.once
+		out.Merge = true
 		return out, nil
 	}
 	return m.insert(c, node, here)

@@ -74,26 +74,6 @@ func (b *binder) domainValue(v Scalar, t *types.T) (_ Scalar, err error) {
 	return d, nil
 }
 
-// domainDefault is the default of a column that has none of its own: its domain's, or that
-// of a domain below it; "" for none.
-func (b *binder) domainDefault(t *types.T) (string, error) {
-	for id := t.Domain; id != 0; {
-		r, err := b.c.Resolver.RelationByID(b.ctx, catalog.ID(id))
-		if err != nil {
-			return "", err
-		}
-		domain, ok := r.(*catalog.Type)
-		if !ok {
-			break
-		}
-		if domain.Default != "" {
-			return domain.Default, nil
-		}
-		id = domain.Base.Domain
-	}
-	return "", nil
-}
-
 // DomainOf makes an expression of the type below a domain a value of the domain, for
 // schema changes.
 func DomainOf(c *Context, s Scalar, domain *types.T) (Scalar, error) {

@@ -312,7 +312,8 @@ func mapInsert(x *Insert, input func(Node) Node, f func(Scalar) Scalar) Node {
 	conflict := x.OnConflict
 	if conflict != nil {
 		c := *conflict
-		ok := false
+		var ok bool
+		c.Visible, ok = mapChecks(conflict.Visible, f)
 		c.Set = make([]ColumnValue, len(conflict.Set))
 		for i, v := range conflict.Set {
 			c.Set[i] = ColumnValue{Column: v.Column, Value: f(v.Value)}

@@ -583,6 +583,9 @@ type OnConflict struct {
 	Existing []TableColumn
 	Set      []ColumnValue
 	Where    Scalar // nil: always
+	// Visible are the conditions of the views that the statement names, innermost first, over Existing. A conflicting
+	// row that fails one is error 55000.
+	Visible []Check
 	// InOrder and Replace are as in parser.OnConflict. The node has no output then.
 	InOrder, Replace bool
 	// Tolerant, with InOrder: a new row that violates a check or a foreign key is left out, with a warning.
@@ -607,12 +610,9 @@ type Update struct {
 	Checks   []Check
 	// Dedupe: a join may yield a row several times; only the first counts.
 	Dedupe bool
-	Once   *Once // nil: nothing else changes the rows
+	// Merge is set for a WHEN clause of MERGE, where modifying a row a second time is error 21000.
+	Merge bool
 }
-
-// Once is shared by the nodes of a MERGE: a row that two of them change, or one twice, is
-// 21000.
-type Once struct{ _ byte }
 
 // Delete removes rows. Its output is its input's.
 type Delete struct {
@@ -622,5 +622,5 @@ type Delete struct {
 	Old      []TableColumn
 	Computed []ColumnValue // see TableComputed
 	Dedupe   bool
-	Once     *Once // as in Update
+	Merge    bool // as in Update
 }

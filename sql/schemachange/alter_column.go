@@ -444,7 +444,8 @@ func (a *alteration) retype(ctx context.Context, column *catalog.Column, to *typ
 		k.Type = b.scalar.Type()
 		env.describeComputed(t, k, b)
 	}
-	return a.retypeKeys(ctx, column, value != nil)
+	a.noteRetypedKeys(column.ID, value != nil)
+	return nil
 }
 
 // sameStored reports whether values of one type are stored just as those of
@@ -541,41 +542,18 @@ func (a *alteration) retypeDefault(ctx context.Context, column *catalog.Column, 
 	return nil
 }
 
-// retypeKeys checks that foreign keys can still be compared.
-func (a *alteration) retypeKeys(ctx context.Context, column *catalog.Column, rewritten bool) error {
+// noteRetypedKeys records the foreign keys that have a column on either side. Their types are checked when all
+// subcommands have run, because one statement may change both sides. If the column's values change, so are their rows.
+func (a *alteration) noteRetypedKeys(column catalog.ColumnID, rewritten bool) {
 	t := a.table
-	for i := range t.ForeignKeys {
-		f := &t.ForeignKeys[i]
-		at := slices.Index(f.Columns, column.ID)
-		if at < 0 {
-			continue
-		}
-		referenced, err := a.referencedBy(ctx, f)
-		if err != nil {
-			return err
-		}
-		if err := comparableColumns(f.Name, column, referenced.Column(f.ReferencedColumns[at])); err != nil {
-			return err
-		}
-		if rewritten && !f.NotValid {
-			a.provenKeys = append(a.provenKeys, f.OID)
+	for _, f := range slices.Concat(t.ForeignKeys, t.ReferencedBy) {
+		if f.Table == t.ID && slices.Contains(f.Columns, column) || f.ReferencedTable == t.ID && slices.Contains(f.ReferencedColumns, column) {
+			a.retypedKeys = append(a.retypedKeys, f.OID)
+			if rewritten && !f.NotValid {
+				a.provenKeys = append(a.provenKeys, f.OID)
+			}
 		}
 	}
-	for i := range t.ReferencedBy {
-		f := &t.ReferencedBy[i]
-		at := slices.Index(f.ReferencedColumns, column.ID)
-		if at < 0 || f.Table == t.ID {
-			continue
-		}
-		other, err := a.env.Catalog.TableByID(ctx, f.Table)
-		if err != nil {
-			return err
-		}
-		if err := comparableColumns(f.Name, other.Column(f.Columns[at]), column); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 func (a *alteration) alterIdentity(ctx context.Context, c *parser.AlterCommand) error {

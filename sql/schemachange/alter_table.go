@@ -28,6 +28,7 @@ type alteration struct {
 	provenKeys    []catalog.ID // OIDs of foreign keys
 	clear         clearPayload
 	dropped       []*catalog.Sequence
+	retypedKeys   []catalog.ID         // foreign keys with a column whose type has changed
 	unreferenced  []catalog.ForeignKey // dropped, and still in ReferencedBy
 	reserved      *reservation
 	reservedEnd   catalog.IndexID
@@ -601,6 +602,7 @@ func (a *alteration) finishAlteration(ctx context.Context) error {
 		if err := env.renumber(ctx, t, a.reserved); err != nil {
 			return err
 		}
+		a.followRenumbering()
 		own = a.withinReservation()
 		if err := a.rewriteRows(ctx, own); err != nil {
 			return err
@@ -638,6 +640,18 @@ func (a *alteration) finishAlteration(ctx context.Context) error {
 		return err
 	}
 	return env.clearLater(ctx, a.clear)
+}
+
+// followRenumbering updates the statement's copies of other tables, which are written last, with the new IDs of the
+// indexes that their foreign keys reference.
+func (a *alteration) followRenumbering() {
+	for _, f := range a.table.ReferencedBy {
+		if other := a.referenced[f.Table]; other != nil {
+			if i := slices.IndexFunc(other.ForeignKeys, func(o catalog.ForeignKey) bool { return o.OID == f.OID }); i >= 0 {
+				other.ForeignKeys[i].ReferencedIndex = f.ReferencedIndex
+			}
+		}
+	}
 }
 
 // useReservation gives the new indexes reserved ids.
@@ -809,39 +823,65 @@ func (a *alteration) prove(ctx context.Context, own bool) error {
 			}
 		}
 	}
-	for _, oid := range a.provenKeys {
-		for i := range t.ForeignKeys {
-			f := &t.ForeignKeys[i]
-			if f.OID != oid {
-				continue
-			}
-			referenced, err := a.referencedBy(ctx, f)
-			if err != nil {
-				return err
-			}
-			// The referenced rows may be uncommitted where these aren't.
-			both := own && (referenced.ID == t.ID || env.ownTransactions(referenced))
-			if err := env.checkForeignKey(ctx, t, both, referenced, f); err != nil {
-				return err
-			}
+	for _, f := range t.ForeignKeys {
+		if err := a.proveKey(ctx, &f, own); err != nil {
+			return err
+		}
+	}
+	for _, f := range t.ReferencedBy {
+		if f.Table == t.ID {
+			continue
+		}
+		if err := a.proveKey(ctx, &f, own); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-func (a *alteration) referencedBy(ctx context.Context, f *catalog.ForeignKey) (*catalog.Table, error) {
-	if f.ReferencedTable == a.table.ID {
+// proveKey checks the types and the rows of a foreign key from or to the table, as far as the statement requires it.
+func (a *alteration) proveKey(ctx context.Context, f *catalog.ForeignKey, own bool) error {
+	checkRows := slices.Contains(a.provenKeys, f.OID)
+	if !checkRows && !slices.Contains(a.retypedKeys, f.OID) {
+		return nil
+	}
+	referencing, err := a.keyTable(ctx, f.Table)
+	if err != nil {
+		return err
+	}
+	referenced, err := a.keyTable(ctx, f.ReferencedTable)
+	if err != nil {
+		return err
+	}
+	for i, id := range f.Columns {
+		if err := comparableColumns(f.Name, referencing.Column(id), referenced.Column(f.ReferencedColumns[i])); err != nil {
+			return err
+		}
+	}
+	if !checkRows {
+		return nil
+	}
+	for _, other := range []*catalog.Table{referencing, referenced} {
+		// The other table's rows may be uncommitted even if this one's are not.
+		own = own && (other.ID == a.table.ID || a.env.ownTransactions(other))
+	}
+	return a.env.checkForeignKey(ctx, referencing, own, referenced, f)
+}
+
+// keyTable returns one of the two tables of a foreign key, locked, as the statement has left it.
+func (a *alteration) keyTable(ctx context.Context, id catalog.ID) (*catalog.Table, error) {
+	if id == a.table.ID {
 		return a.table, nil
 	}
-	if t := a.referenced[f.ReferencedTable]; t != nil {
+	if t := a.referenced[id]; t != nil {
 		return t, nil
 	}
-	t, err := a.env.Catalog.TableByID(ctx, f.ReferencedTable)
+	t, err := a.env.Catalog.TableByID(ctx, id)
 	if err != nil {
 		return nil, err
 	}
 	if err := a.env.Catalog.Lock(ctx, t); err != nil {
 		return nil, err
 	}
-	return a.env.Catalog.TableByID(ctx, f.ReferencedTable)
+	return a.env.Catalog.TableByID(ctx, id)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -272,18 +273,9 @@ func uniqueIndexOver(t *catalog.Table, columns []catalog.ColumnID) *catalog.Inde
 
 // comparableColumns checks that a foreign key's columns can be compared.
 func comparableColumns(constraint string, from, to *catalog.Column) error {
-	if from.Type.OID == to.Type.OID {
+	if exec.CanReference(from.Type, to.Type) {
 		return nil
 	}
-	incompatible := pgerror.Newf(pgerror.DatatypeMismatch, "foreign key constraint %q cannot be implemented", constraint).
+	return pgerror.Newf(pgerror.DatatypeMismatch, "foreign key constraint %q cannot be implemented", constraint).
 		WithDetail("Key columns %q and %q are of incompatible types: %s and %s.", from.Name, to.Name, from.Type.String(), to.Type.String())
-	if _, err := types.ResolveOperator("=", to.Type, from.Type); err != nil {
-		return incompatible
-	}
-	// The referencing value is looked up in the referenced index: it must turn
-	// into that type by itself.
-	if types.CanCast(from.Type, to.Type, types.ImplicitCast) || from.Type.Category == to.Type.Category && types.CanCast(from.Type, to.Type, types.AssignmentCast) {
-		return nil
-	}
-	return incompatible
 }

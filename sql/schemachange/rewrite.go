@@ -3,14 +3,12 @@ package schemachange
 import (
 	"bytes"
 	"context"
-	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -182,20 +180,11 @@ func (env *Env) checkRows(ctx context.Context, t *catalog.Table, own bool, check
 // checkForeignKey proves that each row of a locked table has its referenced
 // row; the referenced table is locked, too.
 func (env *Env) checkForeignKey(ctx context.Context, t *catalog.Table, own bool, referenced *catalog.Table, f *catalog.ForeignKey) error {
-	ix := referenced.Index(f.ReferencedIndex)
-	layout := rowenc.NewLayout(referenced, ix)
-	casts := make([]*types.BoundCast, len(f.Columns))
-	for i := range f.Columns {
-		from, to := t.Column(f.Columns[i]).Type, referenced.Column(f.ReferencedColumns[i]).Type
-		if from.OID == to.OID {
-			continue
-		}
-		cast, ok := types.FindCast(from, to.WithTypmod(-1), types.AssignmentCast)
-		if !ok {
-			return pgerror.Newf(pgerror.DatatypeMismatch, "foreign key constraint %q cannot be implemented", f.Name)
-		}
-		casts[i] = cast
+	mapper, err := exec.NewKeyMapper(env.Types, t, referenced, f)
+	if err != nil {
+		return err
 	}
+	prefix := len(prefixOf(referenced.ID, f.ReferencedIndex).Key)
 	violated := func(row []types.Datum) error {
 		e := pgerror.Newf(pgerror.ForeignKeyViolation, "insert or update on table %q violates foreign key constraint %q", t.Name, f.Name).
 			WithDetail("Key %s is not present in table %q.", env.keyText(t, f.Columns, row, false), referenced.Name)
@@ -206,7 +195,7 @@ func (env *Env) checkForeignKey(ctx context.Context, t *catalog.Table, own bool,
 	return env.eachRow(ctx, t, own, f.Columns, func(rows [][]types.Datum, x *txn.Txn) error {
 		batch := &txn.Batch{TargetBytes: chunkBytes, Coarse: true}
 		var asking [][]types.Datum
-		values, inOrder := make([]types.Datum, len(f.Columns)), make([]types.Datum, len(f.Columns))
+		values := make([]types.Datum, len(f.Columns))
 		for _, row := range rows {
 			nulls := 0
 			for i, id := range f.Columns {
@@ -223,29 +212,14 @@ func (env *Env) checkForeignKey(ctx context.Context, t *catalog.Table, own bool,
 				}
 				continue
 			}
-			fits := true
-			for i, cast := range casts {
-				if cast == nil {
-					continue
-				}
-				d, err := cast.Eval(env.Types, values[i])
-				if err != nil {
-					fits = false // out of the referenced type's range: there is no such row
-					break
-				}
-				values[i] = d
-			}
-			if !fits {
-				return violated(row)
-			}
-			for i, c := range ix.Columns {
-				inOrder[i] = values[slices.Index(f.ReferencedColumns, c.Column)]
-			}
-			key, _, err := layout.AppendPartialKey(make([]byte, 0, 32), inOrder)
+			key, err := mapper.ReferencedKey(values)
 			if err != nil {
 				return err
 			}
-			if n := len(asking); found.has(key[len(layout.Prefix()):]) || n > 0 && bytes.Equal(batch.Requests[n-1].Key, key) {
+			if key == nil {
+				return violated(row)
+			}
+			if n := len(asking); found.has(key[prefix:]) || n > 0 && bytes.Equal(batch.Requests[n-1].Key, key) {
 				continue
 			}
 			asking = append(asking, row)
@@ -262,7 +236,7 @@ func (env *Env) checkForeignKey(ctx context.Context, t *catalog.Table, own bool,
 			if responses[i].Value == nil {
 				return violated(asking[i])
 			}
-			found.add(batch.Requests[i].Key[len(layout.Prefix()):])
+			found.add(batch.Requests[i].Key[prefix:])
 		}
 		return nil
 	})

@@ -172,11 +172,7 @@ func defineTSVectors(d definitions) {
 	setWeight := func(v textsearch.Vector, a []types.Datum) (textsearch.Vector, error) {
 		weight := weightOf(a[0].S)
 		if weight < 0 {
-			code := 0
-			if a[0].S != "" {
-				code = int(a[0].S[0])
-			}
-			return nil, pgerror.Newf(pgerror.InvalidParameterValue, "unrecognized weight: %d", code)
+			return nil, pgerror.Newf(pgerror.InvalidParameterValue, "unrecognized weight: \"%s\"", a[0].S)
 		}
 		if len(a) == 1 {
 			return v.WithWeight(weight, nil), nil

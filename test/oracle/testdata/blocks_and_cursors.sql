@@ -156,5 +156,6 @@ EXPLAIN SELECT nosuch;
 SELECT pg_sleep(0), pg_backend_pid() > 0, current_database() LIKE 's%';
 SELECT txid_current() > 0, pg_is_in_recovery(), version() ~ 'PostgreSQL 15';
 SET client_encoding = 'nosuch';
-SHOW server_version_num;
+SHOW server_version_num \gset
+SELECT :server_version_num / 10000 AS major_version;
 SELECT set_config('search_path', 'public', true), set_config('x.y', 'z', false);

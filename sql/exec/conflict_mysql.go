@@ -1,0 +1,117 @@
+package exec
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// This file has the parts of upsert that only MySQL's ON DUPLICATE KEY UPDATE, REPLACE and INSERT IGNORE use.
+
+// tolerate turns a proposed row's violation of a check or foreign key into a warning under INSERT IGNORE. It returns
+// any other error unchanged.
+func (u *upsert) tolerate(err error, row []types.Datum) error {
+	e, ok := errors.AsType[*pgerror.Error](err)
+	if !ok || !u.conflict.Tolerant || e.Code != pgerror.CheckViolation && e.Code != pgerror.ForeignKeyViolation {
+		return err
+	}
+	u.notInserted(row)
+	return u.rt.env.Types.Warn(e)
+}
+
+// skipped warns, under INSERT IGNORE, that a proposed row was left out because it conflicts in an index.
+func (u *upsert) skipped(ctx context.Context, ix *catalog.Index, row []types.Datum) error {
+	if !u.conflict.InOrder {
+		return nil
+	}
+	u.notInserted(row)
+	if err := u.writer.derived.Row(row); err != nil {
+		return err
+	}
+	values := make([]types.Datum, len(ix.Columns))
+	for j, c := range ix.Columns {
+		values[j] = row[c.Column-1]
+	}
+	return u.rt.env.Types.Warn(uniqueViolation(ctx, u.rt, u.table, ix, values).(*pgerror.Error))
+}
+
+// notInserted reports the auto-increment value of a proposed row that was not inserted.
+func (u *upsert) notInserted(row []types.Datum) {
+	if !u.conflict.InOrder || u.rt.env.NotInserted == nil {
+		return
+	}
+	for o := range u.table.Columns {
+		if u.table.Columns[o].OwnedSequence == 0 {
+			continue
+		}
+		n := row[o].I
+		if row[o].Ref != nil {
+			n, _ = row[o].Decimal().Int64()
+		}
+		u.rt.env.NotInserted(n)
+	}
+}
+
+// checkReferencesNow checks the foreign keys of a new row at once under INSERT IGNORE, which leaves out a row that
+// violates one. own are the row's own arbiter keys, to which it may refer.
+func (u *upsert) checkReferencesNow(ctx context.Context, row []types.Datum, own [][]byte) error {
+	k := &u.rt.keyChecks
+	for i := 0; u.conflict.Tolerant && i < len(u.table.ForeignKeys); i++ {
+		fk := &u.table.ForeignKeys[i]
+		values := valuesOf(row, fk.Columns)
+		if !k.enforced(fk) || slices.ContainsFunc(values, func(d types.Datum) bool { return d.Null }) {
+			continue
+		}
+		m, err := k.mapper(ctx, fk)
+		if err != nil {
+			return err
+		}
+		key, err := m.ReferencedKey(values)
+		if err != nil {
+			return err
+		}
+		isKey := func(other []byte) bool { return key != nil && bytes.Equal(other, key) }
+		if u.entries[string(key)].value != nil || slices.ContainsFunc(own, isKey) {
+			continue
+		}
+		err = k.get(ctx, m.referenced, [][]byte{key}, kvpb.LockKeyShare, func(_ int, found bool) error {
+			if found {
+				return nil
+			}
+			return missingKey(ctx, u.rt, u.table, m.referenced, fk, values)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// removeConflicting deletes the row with a primary key, for REPLACE.
+func (u *upsert) removeConflicting(ctx context.Context, key []byte) error {
+	row, err := u.existingRow(key)
+	if err != nil {
+		return err
+	}
+	if err := u.rt.keyChecks.removed(ctx, u.table, row, nil); err != nil {
+		return err
+	}
+	u.count(1)
+	return u.writer.delete(ctx, row)
+}
+
+// mysqlAffected returns how many affected rows MySQL counts for replacing old with row: 2, or 0 if nothing changes.
+func (u *upsert) mysqlAffected(old, row []types.Datum) int64 {
+	for _, o := range u.update.ordinals {
+		if !identical(u.table.Columns[o].Type, old[o], row[o]) {
+			return 2
+		}
+	}
+	return 0
+}

@@ -1,0 +1,117 @@
+package exec
+
+import (
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/txn"
+)
+
+// A runtime is the frame of one running statement or cursor. It has its own read view, memory account and queue of
+// constraint checks, so several can be open in one transaction without affecting each other.
+
+// send sends a batch under the execution's read view. Every request of the executor goes through it.
+func (rt *runtime) send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error) {
+	b.View = &rt.view
+	responses, err := rt.env.Txn.Send(ctx, b)
+	if err != nil || rt.writes || b.AllWrites || len(b.Requests) == 0 || b.Requests[0].Lock == kvpb.LockNone {
+		return responses, err
+	}
+	return responses, rt.dropModified(ctx, b.Requests, responses)
+}
+
+// step advances the execution's read view past its own writes. Constraint checks and referential actions use it after
+// the statement's plan has finished.
+func (rt *runtime) step() {
+	rt.env.Txn.Step()
+	rt.view = rt.env.Txn.View()
+}
+
+// dropModified removes the rows that a later statement of the transaction has modified from the responses to locking
+// reads. As in PostgreSQL, a cursor declared FOR UPDATE skips such rows.
+func (rt *runtime) dropModified(ctx context.Context, requests []kvpb.Request, responses []kvpb.Response) error {
+	var keys [][]byte
+	for i := range responses {
+		if responses[i].Value != nil {
+			keys = append(keys, requests[i].Key)
+		}
+		for _, row := range responses[i].Rows {
+			keys = append(keys, row.Key)
+		}
+	}
+	modified, err := rt.env.Txn.Modified(ctx, rt.view, keys)
+	if err != nil || modified == nil {
+		return err
+	}
+	next := func(kvpb.KeyValue) bool {
+		first := modified[0]
+		modified = modified[1:]
+		return first
+	}
+	for i := range responses {
+		r := &responses[i]
+		if r.Value != nil && next(kvpb.KeyValue{}) {
+			r.Value, r.Found = nil, false
+		}
+		r.Rows = slices.DeleteFunc(r.Rows, next)
+	}
+	return nil
+}
+
+// unmodifiedRows keeps UPDATE and DELETE from modifying a row that the statement has already modified, either in
+// another CTE or because a join yields the row several times. The input's copy of such a row is stale, and index
+// changes computed from it would corrupt the indexes.
+type unmodifiedRows struct {
+	writer *tableWriter
+	reader *rowReader // of the rows as they were read
+	// repeats is set if the node's own input can yield a row more than once.
+	repeats bool
+	// merge makes a second modification an error instead of skipping it.
+	merge bool
+
+	keys      [][]byte
+	selection []int32
+	out       vector.Batch
+}
+
+// filter returns the rows of b that may be modified, which can be none. For MERGE it returns error 21000 instead of
+// removing a row.
+func (u *unmodifiedRows) filter(ctx context.Context, b *vector.Batch) (*vector.Batch, error) {
+	w := u.writer
+	if !u.repeats && !w.contested {
+		return b, w.flushPeers(ctx)
+	}
+	if err := w.flush(ctx); err != nil {
+		return nil, err
+	}
+	u.keys = u.keys[:0]
+	for n := range b.Length {
+		key, err := w.primary.AppendKey(nil, u.reader.read(b.Columns, b.Row(n)))
+		if err != nil {
+			return nil, err
+		}
+		u.keys = append(u.keys, key)
+	}
+	modified, err := w.rt.env.Txn.Modified(ctx, w.rt.view, u.keys)
+	if err != nil {
+		return nil, lockError(err, w.table)
+	}
+	inBatch := make(map[string]struct{}, b.Length)
+	u.selection = u.selection[:0]
+	for n, key := range u.keys {
+		if _, again := inBatch[string(key)]; again || modified != nil && modified[n] {
+			if u.merge {
+				return nil, pgerror.New(pgerror.CardinalityViolation, "MERGE command cannot affect row a second time").
+					WithHint("Ensure that not more than one source row matches any one target row.")
+			}
+			continue
+		}
+		inBatch[string(key)] = struct{}{}
+		u.selection = append(u.selection, int32(b.Row(n)))
+	}
+	u.out = vector.Batch{Columns: b.Columns, Length: len(u.selection), Selection: u.selection}
+	return &u.out, nil
+}

@@ -1,0 +1,181 @@
+package txn
+
+import (
+	"context"
+	"errors"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/txn/hlc"
+)
+
+// View is a read view: the snapshot of committed data and the transaction's own writes that one statement sees. A
+// batch that carries a View reads the same data however many statements have run since the View was taken, so
+// statements can nest and cursors can be suspended. It corresponds to a PostgreSQL snapshot with its command ID.
+//
+// A View stays valid until the transaction ends, restarts, or rolls back to a savepoint that precedes the View. It
+// need not be released.
+type View struct {
+	// Sequence is the sequence number of the last own write that is visible.
+	Sequence int32
+	// snapshot is nil except at ReadCommitted, because the other levels have one snapshot for all statements.
+	snapshot *snapshot
+}
+
+// snapshot is the snapshot of a ReadCommitted statement. While it is the transaction's current snapshot its fields are
+// unused, because the transaction holds them. They are filled in when the next statement takes a new snapshot.
+// Txn.mu guards them.
+type snapshot struct {
+	timestamp        hlc.Timestamp
+	uncertaintyLimit hlc.Timestamp
+	observed         []kvpb.ObservedTimestamp
+	reads            spanSet
+}
+
+// View returns the read view of the current statement, as established by the last Step or BeginStatement.
+func (t *Txn) View() View {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	// The write buffer keeps the versions up to readSequence, also before the first Step.
+	t.readSequence = t.visibleLocked()
+	if t.options.Isolation == kvpb.ReadCommitted && t.snapshot == nil {
+		t.snapshot = &snapshot{}
+	}
+	return View{Sequence: t.readSequence, snapshot: t.snapshot}
+}
+
+// PinSnapshot records that a statement will go on reading after later statements have begun, as a cursor does. From
+// then on the transaction does not replace its snapshot merely because nothing has been read yet (see Renew).
+func (t *Txn) PinSnapshot() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.pinned = true
+}
+
+// nextSnapshotLocked gives a ReadCommitted transaction a new snapshot at or above least. Existing views keep the
+// previous one.
+func (t *Txn) nextSnapshotLocked(least hlc.Timestamp) {
+	if s := t.snapshot; s != nil {
+		*s = snapshot{t.txn.ReadTimestamp, t.txn.UncertaintyLimit, t.txn.ObservedTimestamps, t.reads}
+		t.snapshot = nil
+		t.sent = true // so that renewLocked does not modify the observed timestamps in place
+	}
+	t.pinned = false
+	t.renewLocked(least)
+}
+
+// earlierSnapshotLocked returns the snapshot that a batch reads at, or nil if that is the current one.
+func (t *Txn) earlierSnapshotLocked(b *Batch) *snapshot {
+	if b.View == nil || b.View.snapshot == t.snapshot {
+		return nil
+	}
+	return b.View.snapshot
+}
+
+// exchangeAt is exchange for a batch of reads at an earlier statement's snapshot. If the batch meets an uncertain or
+// newer value, that snapshot is refreshed, and the transaction's current snapshot is not affected.
+func (t *Txn) exchangeAt(ctx context.Context, b *kvpb.BatchRequest, s *snapshot) (*kvpb.BatchResponse, hlc.Timestamp, error) {
+	for refreshes := 0; ; {
+		t.mu.Lock()
+		c := *t.txn
+		c.ReadTimestamp, c.UncertaintyLimit, c.ObservedTimestamps = s.timestamp, s.uncertaintyLimit, s.observed
+		t.mu.Unlock()
+		b.Txn, b.Gateway = &c, t.db.config.Node
+		response, err := t.db.config.Sender.Send(ctx, b)
+		if err == nil {
+			if t.recordAt(s, &c, b, response) {
+				return response, c.ReadTimestamp, nil
+			}
+			continue
+		}
+		e, ok := errors.AsType[*kvpb.Error](err)
+		if !ok {
+			return nil, hlc.Timestamp{}, err
+		}
+		to, movable := movesTo(e)
+		if !movable || refreshes == maxRefreshes {
+			return nil, hlc.Timestamp{}, err
+		}
+		refreshes++
+		if err := t.refreshSnapshot(ctx, s, to); err != nil {
+			if old, ok := e.Detail.(*kvpb.WriteTooOldError); ok && IsRetryable(err) {
+				err = tooOldRetry(old)
+			}
+			return nil, hlc.Timestamp{}, err
+		}
+	}
+}
+
+// recordAt adds the spans that a batch has read as c to the snapshot. It returns false if another goroutine has moved
+// the snapshot in the meantime, in which case the batch must be sent again.
+func (t *Txn) recordAt(s *snapshot, c *kvpb.Transaction, b *kvpb.BatchRequest, response *kvpb.BatchResponse) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if s.timestamp != c.ReadTimestamp {
+		return false
+	}
+	if now := response.Txn; now != nil && len(now.ObservedTimestamps) > len(s.observed) {
+		s.observed = now.ObservedTimestamps
+	}
+	for _, span := range readSpans(b.Requests, response.Responses, b.Coarse) {
+		s.reads.add(span)
+	}
+	return true
+}
+
+// refreshSnapshot moves an earlier snapshot forward, provided that nothing read at it has changed.
+func (t *Txn) refreshSnapshot(ctx context.Context, s *snapshot, to hlc.Timestamp) error {
+	for {
+		t.mu.Lock()
+		from, version := s.timestamp, s.reads.version
+		spans := s.reads.spans[:len(s.reads.spans):len(s.reads.spans)]
+		t.mu.Unlock()
+		if to.LessEq(from) {
+			return nil
+		}
+		if err := t.refreshSpans(ctx, spans, from, to); err != nil {
+			return err
+		}
+		t.mu.Lock()
+		if s.timestamp == from && s.reads.version == version {
+			s.timestamp = to
+			if t.txn.WriteTimestamp.Less(to) {
+				t.changeLocked().WriteTimestamp = to
+			}
+		}
+		t.mu.Unlock()
+	}
+}
+
+// Modified reports, for each key, whether the transaction has written or deleted it since the view was taken. Writes
+// that a savepoint has rolled back do not count. The result is nil if nothing at all has been written since. This is
+// the equivalent of PostgreSQL's TM_SelfModified.
+//
+// The write buffer normally has the answer. Only if writes after the view have been flushed as intents does Modified
+// ask the ranges, and then it can fail as Send does.
+func (t *Txn) Modified(ctx context.Context, since View, keys [][]byte) ([]bool, error) {
+	t.mu.Lock()
+	if t.sequence <= since.Sequence {
+		t.mu.Unlock()
+		return nil, nil
+	}
+	modified := make([]bool, len(keys))
+	ask := Batch{AllWrites: true, Latest: true, Untracked: true}
+	var asked []int
+	for i, key := range keys {
+		if k := t.buffer.get(key); k != nil {
+			modified[i] = k.versions[len(k.versions)-1].sequence > since.Sequence
+		} else if t.laidUpTo > since.Sequence {
+			ask.Requests = append(ask.Requests, kvpb.Request{Kind: kvpb.Get, Key: key, ReturnKeys: true})
+			asked = append(asked, i)
+		}
+	}
+	t.mu.Unlock()
+	responses, err := t.Send(ctx, &ask)
+	if err != nil {
+		return nil, err
+	}
+	for n, i := range asked {
+		modified[i] = responses[n].Int > int64(since.Sequence)
+	}
+	return modified, nil
+}
