@@ -73,32 +73,28 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyForm
 	if err := s.checkWritable("COPY FROM"); err != nil {
 		return 0, err
 	}
-	relation, err := s.relationOf(ctx, n.Table)
-	if err != nil {
+	if err := s.beginStatement(ctx); err != nil {
 		return 0, err
 	}
-	table, ok := relation.(*catalog.Table)
-	if !ok || table.Query != "" {
-		return 0, pgerror.Newf(pgerror.WrongObjectType, "cannot copy to %s \"%s\"", catalog.KindName(relation), relation.Head().Name)
-	}
-	if table.IsVirtual() {
-		return 0, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", table.Name)
-	}
-	columns, err := copyColumns(table, n.Columns, true)
-	if err != nil {
-		return 0, err
-	}
-	if err := format.resolve(table, columns); err != nil {
-		return 0, err
-	}
-	ids := make([]catalog.ColumnID, len(columns))
-	for i, c := range columns {
-		ids[i] = c.ID
-	}
-	if err := s.tx.catalog.Use(ctx, []catalog.TableUse{{ID: table.ID, Mode: catalog.RowExclusive}}); err != nil {
-		return 0, err
-	}
-	plan, err := opt.BuildCopyFrom(s.planContext(ctx, s.tx.catalog, p.text, nil), table, ids, n.Where)
+	var table *catalog.Table
+	var columns []*catalog.Column
+	var ids []catalog.ColumnID
+	plan, _, _, err := s.planAndLock(ctx, func(r catalog.Resolver) (_ *opt.Plan, err error) {
+		if table, err = s.copyTarget(ctx, n.Table, r); err != nil {
+			return nil, err
+		}
+		if columns, err = copyColumns(table, n.Columns, true); err != nil {
+			return nil, err
+		}
+		if err := format.resolve(table, columns); err != nil {
+			return nil, err
+		}
+		ids = make([]catalog.ColumnID, len(columns))
+		for i, c := range columns {
+			ids[i] = c.ID
+		}
+		return opt.BuildCopyFrom(s.planContext(ctx, r, p.text, nil), table, ids, n.Where)
+	})
 	if err != nil {
 		return 0, err
 	}
@@ -117,15 +113,28 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyForm
 	return rows, nil
 }
 
+// copyTarget finds the table of COPY FROM.
+func (s *Session) copyTarget(ctx context.Context, name *parser.TableName, r catalog.Resolver) (*catalog.Table, error) {
+	relation, err := s.resolveRelation(ctx, name, r.Relation)
+	if err != nil {
+		return nil, err
+	}
+	table, ok := relation.(*catalog.Table)
+	if !ok || table.Query != "" {
+		return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot copy to %s \"%s\"", catalog.KindName(relation), relation.Head().Name)
+	}
+	if table.IsVirtual() {
+		return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", table.Name)
+	}
+	return table, nil
+}
+
 // copyLoadBytes is how much data is worth a load past the transaction.
 const copyLoadBytes = 256 << 10
 
 // feed runs the insertion. Much data for a table with few rows goes past the transaction,
 // by the plan that replan makes for the table as that wants it.
 func (s *Session) feed(ctx context.Context, plan *opt.Plan, in *copyInput, replan func(*catalog.Table) (*opt.Plan, error)) (int64, error) {
-	if err := s.beginStatement(ctx); err != nil {
-		return 0, err
-	}
 	s.tx.statements++
 	env := &exec.Env{Input: in.next}
 	s.fillEnv(env)

@@ -17,7 +17,7 @@ import (
 
 func (s *Session) sequence(ctx context.Context, id types.OID) (*catalog.Sequence, error) {
 	s.open()
-	r, err := s.tx.catalog.RelationByID(ctx, catalog.ID(id))
+	r, err := s.tx.catalog.Unlocked().RelationByID(ctx, catalog.ID(id))
 	if err != nil {
 		return nil, err
 	}

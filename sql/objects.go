@@ -66,7 +66,7 @@ func (s *Session) ObjectByName(ctx context.Context, reg *types.T, name string) (
 
 // relationOID finds a relation or an index.
 func (s *Session) relationOID(ctx context.Context, n catalog.Name) (types.OID, bool, error) {
-	r, err := s.tx.catalog.Relation(ctx, n)
+	r, err := s.tx.catalog.Unlocked().Relation(ctx, n)
 	if err != nil {
 		if pgerror.Code(err) == pgerror.InvalidSchemaName {
 			return 0, false, nil
@@ -76,7 +76,7 @@ func (s *Session) relationOID(ctx context.Context, n catalog.Name) (types.OID, b
 	if r != nil {
 		return types.OID(r.Head().ID), true, nil
 	}
-	_, index, err := s.tx.catalog.Index(ctx, n)
+	_, index, err := s.tx.catalog.Unlocked().Index(ctx, n)
 	if err != nil || index == nil {
 		return 0, false, err
 	}
@@ -99,7 +99,7 @@ func (f found) name() string {
 // object finds a relation, or an index, by its OID.
 func (s *Session) object(ctx context.Context, oid types.OID) (f found, ok bool, err error) {
 	s.open()
-	r, err := s.tx.catalog.RelationByID(ctx, catalog.ID(oid))
+	r, err := s.tx.catalog.Unlocked().RelationByID(ctx, catalog.ID(oid))
 	if err != nil || r != nil {
 		return found{relation: r}, r != nil, err
 	}
@@ -183,10 +183,10 @@ func (s *Session) qualifiedName(ctx context.Context, f found) (string, error) {
 func (s *Session) visible(ctx context.Context, f found) (bool, error) {
 	n := catalog.Name{Object: f.name()}
 	if f.index != nil {
-		_, index, err := s.tx.catalog.Index(ctx, n)
+		_, index, err := s.tx.catalog.Unlocked().Index(ctx, n)
 		return index != nil && index.OID == f.index.OID, err
 	}
-	r, err := s.tx.catalog.Relation(ctx, n)
+	r, err := s.tx.catalog.Unlocked().Relation(ctx, n)
 	return r != nil && r.Head().ID == f.relation.Head().ID, err
 }
 
@@ -230,7 +230,7 @@ func (s *Session) ObjectVisible(ctx context.Context, system string, object types
 // functionMade returns the function that a user made with an OID, nil if there is none.
 func (s *Session) functionMade(ctx context.Context, oid types.OID) (*catalog.Function, error) {
 	s.open()
-	r, err := s.tx.catalog.RelationByID(ctx, catalog.ID(oid))
+	r, err := s.tx.catalog.Unlocked().RelationByID(ctx, catalog.ID(oid))
 	f, _ := r.(*catalog.Function)
 	return f, err
 }
@@ -300,7 +300,7 @@ func (s *Session) Comment(ctx context.Context, system string, object types.OID, 
 		}
 		text = c.comment()
 	case "pg_type":
-		r, err := x.RelationByID(ctx, catalog.ID(object))
+		r, err := x.Unlocked().RelationByID(ctx, catalog.ID(object))
 		if err != nil {
 			return "", false, err
 		}
@@ -464,7 +464,7 @@ func (s *Session) SerialSequence(ctx context.Context, table, column string) (str
 	}
 	var r catalog.Relation
 	if ok {
-		if r, err = s.tx.catalog.RelationByID(ctx, catalog.ID(oid)); err != nil {
+		if r, err = s.tx.catalog.Unlocked().RelationByID(ctx, catalog.ID(oid)); err != nil {
 			return "", false, err
 		}
 	}
@@ -482,7 +482,7 @@ func (s *Session) SerialSequence(ctx context.Context, table, column string) (str
 	if c.OwnedSequence == 0 {
 		return "", false, nil
 	}
-	q, err := s.tx.catalog.RelationByID(ctx, c.OwnedSequence)
+	q, err := s.tx.catalog.Unlocked().RelationByID(ctx, c.OwnedSequence)
 	if err != nil || q == nil {
 		return "", false, err
 	}

@@ -146,22 +146,21 @@ func (s *Session) buildOpenPlan(ctx context.Context, n parser.Node, text string,
 	if err := s.openSchema(ctx); err != nil {
 		return nil, err
 	}
-	r := &recorder{Resolver: s.tx.catalog}
-	planning := s.planContext(ctx, r, text, parameters)
-	planning.Open, planning.Values = open, values
-	if declared, ok := n.(*parser.DeclareCursor); ok {
-		n, planning.Cursor = declared.Query, true
+	declared, cursor := n.(*parser.DeclareCursor)
+	if cursor {
+		n = declared.Query
 	}
 	analyzed := s.server.config.Catalog.StatisticsEpoch()
-	plan, err := opt.Build(planning, n)
+	plan, r, uses, err := s.planAndLock(ctx, func(r catalog.Resolver) (*opt.Plan, error) {
+		planning := s.planContext(ctx, r, text, parameters)
+		planning.Open, planning.Values, planning.Cursor = open, values, cursor
+		return opt.Build(planning, n)
+	})
 	if err != nil {
 		return nil, err
 	}
-	c := &cachedPlan{plan: plan, tables: r.tables, uses: tableUses(plan.Root), names: s.planNames()}
+	c := &cachedPlan{plan: plan, tables: r.tables, uses: uses, names: s.planNames()}
 	c.analyzed.Store(analyzed)
-	if err := s.tx.catalog.Use(ctx, c.uses); err != nil {
-		return nil, err
-	}
 	// Whether a partial index has what is looked for depends on them.
 	c.literal = plan.Literal || len(open) > 0 && plan.Tag != opt.TagInsert && slices.ContainsFunc(r.tables, func(t *catalog.Table) bool { return len(t.ComputedColumns()) > 0 })
 	for _, name := range plan.Settings {
@@ -255,13 +254,13 @@ func (s *Session) currentPlan(ctx context.Context, p *prepared) error {
 		return err
 	}
 	if s.usable(p.cached) {
-		if ok, err := s.usesCached(ctx, p.cached); ok || err != nil {
+		if ok, err := s.tx.catalog.Use(ctx, p.cached.tables, p.cached.uses); ok || err != nil {
 			return err
 		}
 	}
 	key := planKey{text: p.cacheText(), dialect: p.dialect, names: s.appliedNames, types: typesKey(p.declared)}
 	if c := s.server.plans.get(key); c != nil && s.usable(c) {
-		if ok, err := s.usesCached(ctx, c); err != nil {
+		if ok, err := s.tx.catalog.Use(ctx, c.tables, c.uses); err != nil {
 			return err
 		} else if ok {
 			return s.adopt(p, c)
@@ -311,17 +310,6 @@ func (s *Session) planForValues(ctx context.Context, p *portal) (*exec.Prepared,
 	}
 	c.agreed.Store(0)
 	return exec.Prepare(custom.plan)
-}
-
-// usesCached tells the catalog that a plan is about to run; false: it must be made
-// anew.
-func (s *Session) usesCached(ctx context.Context, c *cachedPlan) (bool, error) {
-	if len(c.uses) > 0 {
-		if err := s.tx.catalog.Use(ctx, c.uses); err != nil {
-			return false, err
-		}
-	}
-	return s.tx.catalog.UsesCached(ctx, c.tables)
 }
 
 // adopt makes c the plan of p.

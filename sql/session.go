@@ -393,9 +393,10 @@ func (s *Session) fail() {
 	case implicit, idle:
 		s.rollback()
 	case inBlock:
+		recoverable := s.abortSubtransaction()
 		s.tx.state = failedBlock
 		// Portals exist until the block ends, and ROLLBACK TO makes those from before its savepoint usable again.
-		if len(s.tx.savepoints) == 0 {
+		if !recoverable {
 			for _, p := range s.portals {
 				if !p.held {
 					_ = s.stopPortal(p)

@@ -12,59 +12,135 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// tableUses returns the tables that a plan does more with than to read them, with
-// the locks that PostgreSQL takes for that.
-func tableUses(root opt.Node) []catalog.TableUse {
-	var uses []catalog.TableUse
-	add := func(id catalog.ID, mode catalog.TableMode) {
-		i := slices.IndexFunc(uses, func(u catalog.TableUse) bool { return u.ID == id })
-		if i < 0 {
-			uses = append(uses, catalog.TableUse{ID: id, Mode: mode})
-		} else {
-			uses[i].Mode = max(uses[i].Mode, mode)
+// planAndLock builds a plan and takes the table locks that it needs. If a schema change commits while it waits for one
+// of them, it builds the plan again.
+func (s *Session) planAndLock(
+	ctx context.Context, build func(catalog.Resolver) (*opt.Plan, error),
+) (*opt.Plan, *recorder, []catalog.TableUse, error) {
+	for {
+		r := &recorder{Resolver: s.tx.catalog}
+		plan, err := build(r)
+		if err != nil {
+			return nil, nil, nil, err
+		}
+		u := tableUses{ctx: ctx, resolver: r}
+		if err := u.visit(plan.Root); err != nil {
+			return nil, nil, nil, err
+		}
+		if current, err := s.tx.catalog.Use(ctx, r.tables, u.uses); err != nil || current {
+			return plan, r, u.uses, err
 		}
 	}
-	// Foreign keys look at the rows on the other side, or change them.
-	writes := func(t *catalog.Table, deletes bool) {
-		add(t.ID, catalog.RowExclusive)
-		for i := range t.ForeignKeys {
-			add(t.ForeignKeys[i].ReferencedTable, catalog.RowShare)
-		}
-		for i := range t.ReferencedBy {
-			if deletes {
-				add(t.ReferencedBy[i].Table, catalog.RowExclusive)
-			}
-		}
+}
+
+// tableUses collects the tables that a plan writes or locks rows of, with PostgreSQL's lock modes. That includes the
+// tables that its foreign keys check, and those that their actions change.
+type tableUses struct {
+	ctx      context.Context
+	resolver catalog.Resolver
+	uses     []catalog.TableUse
+	followed []followedKey
+}
+
+// followedKey is a foreign key whose ON DELETE or ON UPDATE action was followed. Actions can form cycles.
+type followedKey struct {
+	oid     catalog.ID
+	deletes bool
+}
+
+func (u *tableUses) add(id catalog.ID, mode catalog.TableMode) {
+	i := slices.IndexFunc(u.uses, func(u catalog.TableUse) bool { return u.ID == id })
+	if i < 0 {
+		u.uses = append(u.uses, catalog.TableUse{ID: id, Mode: mode})
+	} else {
+		u.uses[i].Mode = max(u.uses[i].Mode, mode)
 	}
+}
+
+func (u *tableUses) visit(n opt.Node) (err error) {
 	locks := func(t *catalog.Table, l opt.Locking) {
 		if l.Strength != kvpb.LockNone {
-			add(t.ID, catalog.RowShare)
+			u.add(t.ID, catalog.RowShare)
 		}
 	}
-	var visit func(opt.Node)
-	visit = func(n opt.Node) {
-		switch n := n.(type) {
-		case *opt.Insert:
-			writes(n.Table, false)
-		case *opt.Update:
-			writes(n.Table, true)
-		case *opt.Delete:
-			writes(n.Table, true)
-		case *opt.Scan:
-			locks(n.Table, n.Lock)
-		case *opt.IndexJoin:
-			locks(n.Table, n.Lock)
-		case *opt.LockRows:
-			for _, t := range n.Tables {
-				locks(t.Table, t.Lock)
+	switch n := n.(type) {
+	case *opt.Insert:
+		u.writes(n.Table, anyColumn)
+		if n.OnConflict != nil && len(n.OnConflict.Set) > 0 {
+			err = u.removesKeys(n.Table, false, func(id catalog.ColumnID) bool {
+				return slices.ContainsFunc(n.OnConflict.Set, func(v opt.ColumnValue) bool { return v.Column == id })
+			})
+		}
+	case *opt.Update:
+		u.writes(n.Table, n.Assigns)
+		err = u.removesKeys(n.Table, false, n.Assigns)
+	case *opt.Delete:
+		u.add(n.Table.ID, catalog.RowExclusive)
+		err = u.removesKeys(n.Table, true, anyColumn)
+	case *opt.Scan:
+		locks(n.Table, n.Lock)
+	case *opt.IndexJoin:
+		locks(n.Table, n.Lock)
+	case *opt.LockRows:
+		for _, t := range n.Tables {
+			locks(t.Table, t.Lock)
+		}
+	}
+	for _, input := range n.Inputs() {
+		if err == nil {
+			err = u.visit(input)
+		}
+	}
+	return err
+}
+
+func anyColumn(catalog.ColumnID) bool { return true }
+
+// writes adds a table in which the assigned columns get new values, and the tables that these columns reference.
+func (u *tableUses) writes(t *catalog.Table, assigned func(catalog.ColumnID) bool) {
+	u.add(t.ID, catalog.RowExclusive)
+	for i := range t.ForeignKeys {
+		if f := &t.ForeignKeys[i]; slices.ContainsFunc(f.Columns, assigned) {
+			u.add(f.ReferencedTable, catalog.RowShare)
+		}
+	}
+}
+
+// removesKeys adds the tables that reference the assigned columns of t, whose rows are deleted or updated.
+func (u *tableUses) removesKeys(t *catalog.Table, deletes bool, assigned func(catalog.ColumnID) bool) error {
+	for i := range t.ReferencedBy {
+		f := &t.ReferencedBy[i]
+		if !slices.ContainsFunc(f.ReferencedColumns, assigned) || slices.Contains(u.followed, followedKey{f.OID, deletes}) {
+			continue
+		}
+		u.followed = append(u.followed, followedKey{f.OID, deletes})
+		action := f.OnUpdate
+		if deletes {
+			action = f.OnDelete
+		}
+		if action == catalog.NoAction || action == catalog.Restrict {
+			u.add(f.Table, catalog.RowShare)
+			continue
+		}
+		referencing, err := u.resolver.TableByID(u.ctx, f.Table)
+		if err != nil {
+			return err
+		}
+		if deletes && action == catalog.Cascade {
+			u.add(f.Table, catalog.RowExclusive)
+			err = u.removesKeys(referencing, true, anyColumn)
+		} else {
+			changed := func(id catalog.ColumnID) bool {
+				return slices.Contains(f.Columns, id) || referencing.Column(id).Generated != ""
 			}
+			u.writes(referencing, changed)
+			err = u.removesKeys(referencing, false, changed)
 		}
-		for _, input := range n.Inputs() {
-			visit(input)
+		if err != nil {
+			return err
 		}
 	}
-	visit(root)
-	return uses
+	return nil
 }
 
 // runLock is LOCK TABLE.
@@ -94,10 +170,23 @@ func (s *Session) runLock(ctx context.Context, n *parser.LockTable) error {
 }
 
 func (s *Session) lockTable(ctx context.Context, name *parser.TableName, mode catalog.TableMode) error {
-	r, err := s.relationOf(ctx, name)
-	if err != nil {
-		return err
+	for {
+		// The table is resolved without a lock, because two sessions that used it first would wait for each other.
+		r, err := s.resolveRelation(ctx, name, s.tx.catalog.Unlocked().Relation)
+		if err != nil {
+			return err
+		}
+		if err := s.lockRelation(ctx, r, name, mode); err != nil {
+			return err
+		}
+		// The name may lead to another relation after a wait.
+		if now, err := s.relationOf(ctx, name); err != nil || now.Head().ID == r.Head().ID {
+			return err
+		}
 	}
+}
+
+func (s *Session) lockRelation(ctx context.Context, r catalog.Relation, name *parser.TableName, mode catalog.TableMode) error {
 	oneOf := catalog.MayUpdate | catalog.MayDelete | catalog.MayTruncate
 	switch mode {
 	case catalog.AccessShare:

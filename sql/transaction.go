@@ -3,7 +3,6 @@ package sql
 import (
 	"cmp"
 	"context"
-	"errors"
 	"math/rand/v2"
 	"strings"
 	"time"
@@ -55,6 +54,8 @@ type transaction struct {
 	// that further statements may follow before the Sync.
 	pipelined, followed bool
 	number              uint64
+	// lost is the error after which a failed block cannot return to its savepoints.
+	lost error
 	// changed is what it did to tables' rows.
 	changed []catalog.Changes
 	// deferred is what it owes to constraints at its end.
@@ -73,6 +74,7 @@ type savepoint struct {
 	kv               txn.Savepoint
 	locks            txn.LockMark
 	catalog          catalog.Savepoint
+	tableLocks       catalog.LockMark
 	current, lasting *settings
 	portals          int64 // serial of the last portal before it
 	advisory         int64 // serial of the last advisory lock before it
@@ -153,8 +155,9 @@ func (s *Session) commit(ctx context.Context) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		// A cancel request now would only make the outcome uncertain.
-		if err := s.tx.kv.Commit(context.Background()); err != nil {
+		// The commit may wait for locks, so it must be interruptible. Commit then finds out whether it took effect.
+		s.tx.kv.SetLockTimeout(s.current.lockTimeout)
+		if err := s.tx.kv.Commit(ctx); err != nil {
 			return err
 		}
 		s.tx.catalog.Committed(ctx)
@@ -204,7 +207,7 @@ func (s *Session) settle() {
 	}
 	s.tx.state, s.tx.kv, s.tx.catalog, s.tx.marked, s.tx.lockedTables = idle, nil, nil, false, false
 	s.tx.savepoints = s.tx.savepoints[:0]
-	s.tx.statements = 0
+	s.tx.statements, s.tx.lost = 0, nil
 	s.releaseAdvisory(0, false)
 	s.applySettings()
 }
@@ -247,8 +250,7 @@ func (s *Session) retrying(ctx context.Context, fn func() error) error {
 // deadlocked reports whether err is a deadlock that the next attempt would run into
 // as well: the session holds locks that outlast its transaction.
 func (s *Session) deadlocked(err error) bool {
-	aborted, ok := errors.AsType[*kvpb.TransactionAbortedError](err)
-	return ok && aborted.Reason == kvpb.AbortDeadlock && len(s.advisory.taken) > 0
+	return txn.IsDeadlock(err) && len(s.advisory.taken) > 0
 }
 
 // pause waits a while before attempt is repeated, longer from time to time and
@@ -437,7 +439,7 @@ func (s *Session) runSavepoint(name string) error {
 func (s *Session) savepoint(name string) savepoint {
 	s.open()
 	return savepoint{name: name, kv: s.tx.kv.Savepoint(), locks: s.tx.kv.MarkLocks(), catalog: s.tx.catalog.Savepoint(), current: s.current, lasting: s.lasting, portals: s.portalSerial,
-		advisory: s.advisory.serial, constraints: s.tx.deferred.Savepoint()}
+		tableLocks: s.tx.catalog.MarkLocks(), advisory: s.advisory.serial, constraints: s.tx.deferred.Savepoint()}
 }
 
 func (s *Session) findSavepoint(name string) (int, error) {
@@ -469,11 +471,25 @@ func (s *Session) runRollbackTo(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
+	if s.tx.lost != nil {
+		return s.tx.lost
+	}
 	if err := s.returnTo(ctx, s.tx.savepoints[i]); err != nil {
 		return err
 	}
 	s.tx.savepoints = s.tx.savepoints[:i+1]
 	return nil
+}
+
+// abortSubtransaction undoes what a block has done since its last savepoint, because a statement has failed. As in
+// PostgreSQL, other sessions then need not wait for the client's ROLLBACK TO. It returns false if the transaction has
+// no savepoint or cannot return to it.
+func (s *Session) abortSubtransaction() bool {
+	if len(s.tx.savepoints) == 0 {
+		return false
+	}
+	s.tx.lost = s.returnTo(context.Background(), s.tx.savepoints[len(s.tx.savepoints)-1])
+	return s.tx.lost == nil
 }
 
 // returnTo undoes what the block has done since a savepoint.
@@ -486,6 +502,9 @@ func (s *Session) returnTo(ctx context.Context, to savepoint) error {
 	s.releaseAdvisory(to.advisory, false)
 	s.tx.catalog.RollbackTo(to.catalog)
 	s.tx.deferred.RollbackTo(to.constraints)
+	if err := s.tx.catalog.ReleaseLocks(ctx, to.tableLocks); err != nil {
+		return err
+	}
 	s.current, s.lasting = to.current, to.lasting
 	s.applySettings()
 	s.tx.state = inBlock

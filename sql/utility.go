@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
 )
 
 func named(name string, err error) (CommandTag, error) { return CommandTag{Name: name}, err }
@@ -134,7 +135,7 @@ func (s *Session) runDefinition(ctx context.Context, p *prepared) (string, error
 		s.temporary.onCommit = true
 	}
 	s.diagnostics.strict.Store(true)
-	return schemachange.Execute(ctx, s.schemaEnv(p.text), n)
+	return schemachange.Execute(txn.OnBehalfOf(ctx, s.tx.kv), s.schemaEnv(p.text), n)
 }
 
 func (s *Session) schemaEnv(text string) *schemachange.Env {
@@ -264,7 +265,16 @@ func (s *Session) runDeallocate(n *parser.Deallocate) (string, error) {
 
 // relationOf finds a relation that must exist.
 func (s *Session) relationOf(ctx context.Context, n *parser.TableName) (catalog.Relation, error) {
-	s.open()
+	if err := s.openSchema(ctx); err != nil {
+		return nil, err
+	}
+	return s.resolveRelation(ctx, n, s.tx.catalog.Relation)
+}
+
+// resolveRelation is relationOf with the given way to look the name up.
+func (s *Session) resolveRelation(
+	ctx context.Context, n *parser.TableName, lookUp func(context.Context, catalog.Name) (catalog.Relation, error),
+) (catalog.Relation, error) {
 	if n.Schema != "" {
 		if schema, err := s.tx.catalog.SchemaNamed(ctx, n.Schema); err == nil && schema != nil {
 			if err := s.permit(ctx, "", schema, catalog.MayUse); err != nil {
@@ -273,7 +283,7 @@ func (s *Session) relationOf(ctx context.Context, n *parser.TableName) (catalog.
 		}
 	}
 	name := catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name}
-	r, err := s.tx.catalog.Relation(ctx, name)
+	r, err := lookUp(ctx, name)
 	if err != nil {
 		return nil, err
 	}

@@ -75,6 +75,7 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	t.mu.Unlock()
 
 	got, ended, err := t.finish(ctx, header, requests, end)
+	defer t.releaseLateNames()
 	t.mu.Lock()
 	if err != nil {
 		t.laid = true

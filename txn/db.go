@@ -3,8 +3,10 @@ package txn
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"log/slog"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
@@ -85,11 +87,15 @@ const maxRetryWait = 100 * time.Millisecond
 // Run calls fn with a new transaction and commits it. Errors for which
 // IsRetryable holds make it start again, for as long as ctx lasts, so fn must
 // be idempotent in what it does besides. fn may commit by itself. Any other
-// error rolls back and is returned.
+// error rolls back and is returned. If ctx comes from OnBehalfOf, so is a deadlock.
 func (db *DB) Run(ctx context.Context, o Options, fn func(context.Context, *Txn) error) error {
 	t := db.Begin(o)
 	wait := time.Millisecond
+	parent, _ := ctx.Value(parentKey{}).(*Txn)
 	for {
+		if parent != nil {
+			t.follow(parent)
+		}
 		err := fn(ctx, t)
 		if err == nil && !t.isEnded() {
 			err = t.Commit(ctx)
@@ -97,7 +103,7 @@ func (db *DB) Run(ctx context.Context, o Options, fn func(context.Context, *Txn)
 		if err == nil {
 			return nil
 		}
-		if !IsRetryable(err) || ctx.Err() != nil || t.isEnded() {
+		if !IsRetryable(err) || ctx.Err() != nil || t.isEnded() || parent != nil && IsDeadlock(err) {
 			// The caller's context may have ended; the locks must go all the same.
 			if rollbackErr := t.Rollback(context.WithoutCancel(ctx)); rollbackErr != nil {
 				db.config.Logger.Debug("a transaction could not be rolled back", "error", rollbackErr)
@@ -113,6 +119,35 @@ func (db *DB) Run(ctx context.Context, o Options, fn func(context.Context, *Txn)
 		wait = min(2*wait, maxRetryWait)
 		t.Restart()
 	}
+}
+
+type parentKey struct{}
+
+// OnBehalfOf returns a context in which Run works for parent, which waits for the result while it holds its locks. The
+// new transaction obeys the parent's lock timeout, and its waits count as the parent's in the deadlock graph. For
+// example, a schema change marks a table in a transaction of its own, which may have to wait for a session that in
+// turn waits for the schema change.
+func OnBehalfOf(ctx context.Context, parent *Txn) context.Context {
+	return context.WithValue(ctx, parentKey{}, parent)
+}
+
+// follow gives t the lock timeout of parent, and makes parent and its companions the companions of t.
+func (t *Txn) follow(parent *Txn) {
+	parent.mu.Lock()
+	timeout, companions := parent.lockTimeout, parent.txn.Companions
+	if len(parent.txn.Key) > 0 && !parent.ended {
+		companions = append(slices.Clip(companions), parent.txn.TxnMeta)
+	}
+	parent.mu.Unlock()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.lockTimeout, t.changeLocked().Companions = timeout, companions
+}
+
+// IsDeadlock reports whether a transaction failed with err because it was chosen to break a deadlock.
+func IsDeadlock(err error) bool {
+	aborted, ok := errors.AsType[*kvpb.TransactionAbortedError](err)
+	return ok && aborted.Reason == kvpb.AbortDeadlock
 }
 
 func (t *Txn) isEnded() bool {

@@ -58,19 +58,50 @@ func (t *Txn) extendDeadline(ctx context.Context, at hlc.Timestamp) (deadline hl
 // end sends the end of a transaction whose writes are laid down. It is tried again
 // with a later deadline where the last one was missed.
 func (t *Txn) end(ctx context.Context, end *kvpb.Request) (*kvpb.Transaction, error) {
-	for extensions := 0; ; extensions++ {
+	refreshes := 0
+	if t.options.Isolation.IsWeak() {
+		refreshes = maxRefreshes
+	}
+	for extensions := 0; ; {
 		if err := t.refreshWrites(ctx); err != nil {
 			return nil, err
 		}
-		response, _, err := t.exchange(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{*end}}, maxRefreshes)
+		response, _, err := t.exchange(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{*end}}, refreshes)
 		if err == nil {
 			return endedTxn(response), nil
 		}
+		if e, ok := errors.AsType[*kvpb.Error](err); ok && refreshes == 0 {
+			if _, pushed := movesTo(e); pushed {
+				if err := t.resistPushes(ctx); err != nil {
+					return nil, err
+				}
+				refreshes = maxRefreshes
+				continue
+			}
+		}
 		at, missed := missedDeadline(err)
-		if !missed || extensions == maxExtensions || !t.putOff(ctx, end, at) {
+		if extensions++; !missed || extensions > maxExtensions || !t.putOff(ctx, end, at) {
 			return nil, err
 		}
 	}
+}
+
+// resistPushes raises the priority in the transaction's record, so that readers wait for the commit instead of pushing
+// it again. Otherwise a steady stream of readers could starve a transaction whose refresh takes long. The transaction
+// takes no more locks, so the higher priority aborts nobody.
+func (t *Txn) resistPushes(ctx context.Context) error {
+	t.mu.Lock()
+	t.changeLocked().Priority = t.options.Priority + 1
+	t.mu.Unlock()
+	record, err := t.beat(ctx)
+	if err != nil || record == nil {
+		return err
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	c := t.changeLocked()
+	c.WriteTimestamp = c.WriteTimestamp.Max(record.WriteTimestamp)
+	return nil
 }
 
 // putOff is extendDeadline for the request that ends the transaction.

@@ -2,6 +2,7 @@ package txn
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -156,8 +157,9 @@ func (h *held) unwritten(written *writeBuffer) (requests []kvpb.Request, least h
 	return requests, least
 }
 
-// holdLocked notes what the locking reads among requests have found at readAt.
-func (t *Txn) holdLocked(requests []kvpb.Request, responses []kvpb.Response, wait kvpb.WaitPolicy, readAt hlc.Timestamp) {
+// holdLocked notes what the locking reads among requests have found at readAt. locksAbsent says that a key
+// without a value was locked as well.
+func (t *Txn) holdLocked(requests []kvpb.Request, responses []kvpb.Response, locksAbsent bool, readAt hlc.Timestamp) {
 	for i := range requests {
 		q, a := &requests[i], &responses[i]
 		switch {
@@ -167,7 +169,7 @@ func (t *Txn) holdLocked(requests []kvpb.Request, responses []kvpb.Response, wai
 			}
 		case q.Kind == kvpb.Get:
 			shared := q.Lock == kvpb.LockKeyShare
-			if a.Value != nil || !shared && wait != kvpb.WaitSkip {
+			if a.Value != nil || !shared && locksAbsent {
 				t.held.add(heldRead{span: kvpb.Span{Key: q.Key}, at: readAt, existence: shared})
 			}
 		default:
@@ -275,6 +277,7 @@ func (t *Txn) exchangeLatest(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.B
 		c.ReadTimestamp = c.ReadTimestamp.Max(now).Max(to)
 		c.WriteTimestamp = c.WriteTimestamp.Max(c.ReadTimestamp)
 		t.sees(&c, now)
+		b.LockTimeout = cmp.Or(b.LockTimeout, t.lockTimeout)
 		t.sent = true
 		t.inFlight++
 		t.mu.Unlock()
@@ -328,7 +331,7 @@ func (t *Txn) BeginStatement() {
 	t.begun++
 	if t.options.Isolation == kvpb.ReadCommitted {
 		t.nextSnapshotLocked(hlc.Timestamp{})
-	} else if !t.sent && !t.pinned {
+	} else if t.begun == 1 && !t.sent && !t.pinned {
 		t.renewLocked(hlc.Timestamp{})
 	}
 }
@@ -352,15 +355,17 @@ func (t *Txn) renewLocked(least hlc.Timestamp) {
 	t.reads.reset()
 }
 
-// Renew has the transaction see what is committed by now, if it has read and
-// written nothing yet.
+// Renew moves the snapshot to the present if that cannot be observed: the transaction has read and written nothing
+// yet or, at ReadCommitted, its current statement has read nothing yet. The first statement of a Snapshot transaction
+// fixes the snapshot even if it reads nothing.
 func (t *Txn) Renew() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.pinned {
+	if t.usableLocked() != nil || t.pinned || !t.options.AsOf.IsEmpty() || !t.reads.empty() || t.inFlight > len(t.flights) {
 		return
 	}
-	if t.usableLocked() == nil && t.options.AsOf.IsEmpty() && t.reads.empty() && t.buffer.empty() && !t.laid && t.inFlight == 0 && len(t.held.reads) == 0 {
+	untouched := t.buffer.empty() && !t.laid && len(t.held.reads) == 0 && t.begun <= 1
+	if untouched || t.options.Isolation == kvpb.ReadCommitted {
 		t.renewLocked(hlc.Timestamp{})
 	}
 }

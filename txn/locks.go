@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"bytes"
 	"context"
 	"slices"
 
@@ -73,6 +74,11 @@ func (t *Txn) ReleaseLocks(ctx context.Context, m LockMark) {
 	}
 	present := t.txn
 	t.mu.Unlock()
+	t.sendRelease(ctx, present, released, spans)
+}
+
+// sendRelease releases the locks in spans that were taken by reads with the given sequence numbers.
+func (t *Txn) sendRelease(ctx context.Context, present *kvpb.Transaction, released kvpb.SequenceRange, spans []kvpb.Span) {
 	if len(spans) == 0 {
 		return
 	}
@@ -97,4 +103,16 @@ func (t *Txn) ReleaseLocks(ctx context.Context, m LockMark) {
 		}
 		requests = requests[n:]
 	}
+}
+
+// ForgetRead removes the point reads of a key from what a refresh checks. The caller must have undone everything that
+// depended on the value.
+func (t *Txn) ForgetRead(key []byte) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	// A refresh in progress may share the slice.
+	t.reads.spans = slices.DeleteFunc(slices.Clone(t.reads.spans), func(s kvpb.Span) bool {
+		return len(s.EndKey) == 0 && bytes.Equal(s.Key, key)
+	})
+	t.reads.version++
 }

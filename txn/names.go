@@ -21,44 +21,35 @@ type NameLock struct {
 type NameOptions struct {
 	Wait    kvpb.WaitPolicy // WaitBlock or WaitError
 	Timeout time.Duration   // 0: none
-	// Lasting locks stay to the transaction's end; others go with a savepoint.
-	Lasting bool
 	// Await only waits until the locks could be had.
 	Await bool
 }
 
-// LockNames locks names, all or none, apart from what the transaction reads and
-// writes. Unlike other calls it may come from anybody at any time: locks for a
-// transaction that ends meanwhile are released at once, without an error. Errors:
-// *kvpb.LockNotAvailableError, *kvpb.TransactionAbortedError.
+// LockNames locks names, all or none, independently of what the transaction reads and writes. The locks last until
+// the transaction ends or DowngradeNames releases them.
+//
+// Any goroutine may call it at any time. That includes the commit, because a commit can wait for locks and must then be
+// able to take part in a deadlock. Locks for a transaction that ends meanwhile are released at once, without an error.
+// Errors: *kvpb.LockNotAvailableError, *kvpb.TransactionAbortedError.
 func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) error {
 	t.mu.Lock()
-	if err := t.usableLocked(); err != nil {
+	if err := t.usableLocked(); err != nil && !errors.Is(err, errCommitting) {
 		t.mu.Unlock()
-		if errors.Is(err, errEnded) || errors.Is(err, errCommitting) {
+		if errors.Is(err, errEnded) {
 			return nil
 		}
 		return err
 	}
-	if !o.Await {
-		t.anchorLocked(locks[0].Key)
-	}
-	sequence := int32(0)
-	if !o.Lasting {
-		sequence = t.sequence
-	}
 	requests := make([]kvpb.Request, len(locks))
 	spans := make([]kvpb.Span, len(locks))
 	for i, l := range locks {
-		requests[i] = kvpb.Request{Kind: kvpb.Get, Key: l.Key, Lock: l.Strength, Sequence: sequence}
+		// A range releases locks by sequence number. With the strength as the number, it releases them by strength.
+		requests[i] = kvpb.Request{Kind: kvpb.Get, Key: l.Key, Lock: l.Strength, Sequence: int32(l.Strength)}
 		spans[i] = kvpb.Span{Key: l.Key}
 		if o.Await {
 			requests[i].Kind, requests[i].EndKey = kvpb.Scan, keys.Next(l.Key)
-			continue
-		}
-		t.locks.add(spans[i])
-		if !o.Lasting {
-			t.lockLog.add(spans[i], sequence)
+		} else {
+			t.noteNameLocked(l)
 		}
 	}
 	present := *t.txn
@@ -66,17 +57,67 @@ func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) er
 	// There is nothing to read. At the present time nothing is in the way of that.
 	present.ReadTimestamp = present.ReadTimestamp.Max(t.db.config.Clock.Now())
 	present.WriteTimestamp, present.UncertaintyLimit = present.WriteTimestamp.Max(present.ReadTimestamp), hlc.Timestamp{}
-	_, err := t.db.config.Sender.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: &present, Gateway: t.db.config.Node, Wait: o.Wait, LockTimeout: o.Timeout}, Requests: requests})
+	header := kvpb.Header{Txn: &present, Gateway: t.db.config.Node, Wait: o.Wait, LockTimeout: o.Timeout}
+	_, err := t.db.config.Sender.Send(ctx, &kvpb.BatchRequest{Header: header, Requests: requests})
 	t.mu.Lock()
-	over := t.ended || t.txn.ID != present.ID
+	over, committing := t.ended || t.txn.ID != present.ID, t.committing
 	t.mu.Unlock()
-	if over {
+	switch {
+	case over:
 		present.Status = kvpb.Aborted
 		awaitRelease(ctx, t.db.release(&present, spans))
 		return nil
-	}
-	if err != nil {
+	case err == nil || committing: // only the commit may decide the transaction's outcome
+		return err
+	default:
 		return t.fail(err)
 	}
-	return nil
+}
+
+// noteNameLocked records a lock that is about to be requested.
+func (t *Txn) noteNameLocked(l NameLock) {
+	t.anchorLocked(l.Key)
+	if t.names == nil {
+		t.names = map[string]kvpb.LockStrength{}
+	}
+	strongest, known := t.names[string(l.Key)]
+	t.names[string(l.Key)] = max(strongest, l.Strength)
+	if !known {
+		t.locks.add(kvpb.Span{Key: l.Key})
+	}
+	if t.committing {
+		t.lateNames = append(t.lateNames, kvpb.Span{Key: l.Key})
+	}
+}
+
+// DowngradeNames releases the transaction's locks on each name that are stronger than the given strength, which may be
+// LockNone. A weaker lock stays only if LockNames has taken it in that strength. Names that were never locked more
+// strongly cost nothing.
+func (t *Txn) DowngradeNames(ctx context.Context, kept []NameLock) {
+	var spans [kvpb.LockUpdate][]kvpb.Span // by the strength that stays
+	t.mu.Lock()
+	for _, l := range kept {
+		if t.names[string(l.Key)] > l.Strength {
+			spans[l.Strength] = append(spans[l.Strength], kvpb.Span{Key: l.Key})
+		}
+	}
+	present := t.txn
+	t.mu.Unlock()
+	for strength := range spans {
+		t.sendRelease(ctx, present, kvpb.SequenceRange{Start: int32(strength) + 1, End: int32(kvpb.LockUpdate)}, spans[strength])
+	}
+}
+
+// releaseLateNames releases, once the transaction has ended, the names that its commit request did not list.
+func (t *Txn) releaseLateNames() {
+	t.mu.Lock()
+	spans := t.lateNames
+	if t.lateNames = nil; !t.ended || len(spans) == 0 {
+		t.mu.Unlock()
+		return
+	}
+	c := *t.txn
+	t.mu.Unlock()
+	c.Status = kvpb.Aborted // names have no intents, so the status only says that the locks go
+	t.db.release(&c, spans)
 }

@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -42,7 +43,7 @@ func (t *Txn) exchange(ctx context.Context, b *kvpb.BatchRequest, refreshes int)
 	for {
 		t.mu.Lock()
 		b.Txn = t.txn
-		b.Gateway = t.db.config.Node
+		b.Gateway, b.LockTimeout = t.db.config.Node, cmp.Or(b.LockTimeout, t.lockTimeout)
 		b.CanForwardReadTimestamp = t.reads.empty() && t.inFlight == 0 && !t.laid && t.options.AsOf.IsEmpty()
 		if t.options.Isolation.IsWeak() {
 			// A statement of ReadCommitted may move its snapshot while it has read

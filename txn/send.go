@@ -34,6 +34,8 @@ type Batch struct {
 	// Coarse: the batch is one of very many look-ups in one index. Until the transaction writes or
 	// locks, it counts as a scan of all between its keys: see kvpb.Header.
 	Coarse bool
+	// VisibleOnly restricts locking reads to the keys that the snapshot shows: see kvpb.Header.
+	VisibleOnly bool
 	// MaxKeys and TargetBytes bound what scans return, as in kvpb.Header.
 	MaxKeys, TargetBytes int64
 	// Commit commits with the batch: in one round trip where it only writes.
@@ -168,7 +170,8 @@ func classify(requests []kvpb.Request) requestKinds {
 
 // header is what a batch's requests to the ranges have in common.
 func (b *Batch) header() kvpb.Header {
-	return kvpb.Header{Wait: b.Wait, LockTimeout: b.LockTimeout, MaxKeys: b.MaxKeys, TargetBytes: b.TargetBytes}
+	return kvpb.Header{Wait: b.Wait, LockTimeout: b.LockTimeout, MaxKeys: b.MaxKeys, TargetBytes: b.TargetBytes,
+		VisibleOnly: b.VisibleOnly}
 }
 
 // plan is which requests of a batch go to the ranges.
@@ -348,7 +351,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		}
 		if weak {
 			t.mu.Lock()
-			t.holdLocked(tracked, got, b.Wait, readAt)
+			t.holdLocked(tracked, got, b.Wait != kvpb.WaitSkip && !b.VisibleOnly, readAt)
 			t.mu.Unlock()
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -58,6 +59,12 @@ type Txn struct {
 	laidUpTo int32
 	inFlight int // batches under way
 	flights  []*flight
+
+	// names has the strongest lock that LockNames has requested on each name. lateNames are the names that it has
+	// requested during the commit.
+	names       map[string]kvpb.LockStrength
+	lateNames   []kvpb.Span
+	lockTimeout time.Duration
 
 	deadline hlc.Timestamp
 	keeper   DeadlineKeeper // of the deadline; may be nil
@@ -234,14 +241,14 @@ func (t *Txn) Restart() {
 		// The old one's locks were given up when the error came.
 		t.txn = new(kvpb.Transaction)
 		t.locks.reset()
-		t.laid = false
+		t.laid, t.names = false, nil
 		t.start(make([]kvpb.ObservedTimestamp, 1))
 		return
 	}
 	now := t.db.config.Clock.Now()
 	c := t.changeLocked()
 	c.Epoch++
-	c.Sequence, c.IgnoredSeqNums = 0, nil
+	c.Sequence, c.IgnoredSeqNums, c.Priority = 0, nil, t.options.Priority
 	c.ReadTimestamp = c.WriteTimestamp.Max(now)
 	c.WriteTimestamp = c.ReadTimestamp
 	c.UncertaintyLimit = c.ReadTimestamp.Add(t.db.config.Clock.MaxOffset())
@@ -256,6 +263,14 @@ func (t *Txn) SetDeadline(deadline hlc.Timestamp, keeper DeadlineKeeper) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.deadline, t.keeper = deadline, keeper
+}
+
+// SetLockTimeout bounds each wait for a lock from now on, unless a batch has a bound of its own. It also covers the
+// waits of buffered writes, which happen in the background or during the commit. Zero removes the bound.
+func (t *Txn) SetLockTimeout(timeout time.Duration) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.lockTimeout = timeout
 }
 
 // ReadTimestamp returns the timestamp at which the transaction reads. It may

@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -77,6 +78,7 @@ func (t *Txn) exchangeAt(ctx context.Context, b *kvpb.BatchRequest, s *snapshot)
 	for refreshes := 0; ; {
 		t.mu.Lock()
 		c := *t.txn
+		b.LockTimeout = cmp.Or(b.LockTimeout, t.lockTimeout)
 		c.ReadTimestamp, c.UncertaintyLimit, c.ObservedTimestamps = s.timestamp, s.uncertaintyLimit, s.observed
 		t.mu.Unlock()
 		b.Txn, b.Gateway = &c, t.db.config.Node

@@ -259,6 +259,10 @@ func findCycle(ctx context.Context, push *kvpb.PushArgs, query QueryTxn) (verdic
 		holder kvpb.TxnMeta // that one, or its companion
 	}
 	path := []step{{Waiter: Waiter{push.Pusher, push.Wait}, from: -1}}
+	if path[0].is(push.Pushee.ID) {
+		// The pusher waits for its own companion, which cannot end before the pusher does.
+		return pusherGivesWay, []kvpb.WaitEdge{{Waiter: push.Pusher, Holder: push.Pushee, Wait: push.Wait}}, nil
+	}
 	seen := map[kvpb.TxnID]bool{push.Pusher.ID: true}
 	for i := 0; i < len(path) && i < maxSearch; i++ {
 		for n, holder := range path[i].holders() {

@@ -96,7 +96,7 @@ func (l *lock) blocks(g *Guard, strength kvpb.LockStrength) (blocker, bool) {
 	if strength == kvpb.LockNone {
 		for i := range l.holders {
 			h := &l.holders[i]
-			if h.durable && (own.IsZero() || h.txn.ID != own) && l.concerns(h, g) {
+			if h.durable && (own.IsZero() || h.txn.ID != own) && h.concerns(g) {
 				return blocker{h.txn, true, true}, true
 			}
 		}
@@ -127,17 +127,10 @@ func (l *lock) blocks(g *Guard, strength kvpb.LockStrength) (blocker, bool) {
 	return blocker{}, false
 }
 
-// certainLock is a transaction's lock on a key.
-type certainLock struct {
-	lock *lock
-	txn  kvpb.TxnID
-}
-
 // concerns reports whether a durable lock is on what a read may have to see.
-func (l *lock) concerns(h *holder, g *Guard) bool {
+func (h *holder) concerns(g *Guard) bool {
 	r := &g.request
-	return h.txn.WriteTimestamp.LessEq(r.Timestamp) ||
-		h.txn.WriteTimestamp.LessEq(r.UncertaintyLimit) && !slices.Contains(g.certain, certainLock{l, h.txn.ID})
+	return h.txn.WriteTimestamp.LessEq(r.Timestamp.Max(r.UncertaintyLimit)) && !g.Pushed(h.txn.ID)
 }
 
 // allBlocking returns everyone who is in the way of a waiting request: who
@@ -155,7 +148,7 @@ func (l *lock) allBlocking(g *Guard, strength kvpb.LockStrength) []kvpb.TxnMeta 
 	for i := range l.holders {
 		h := &l.holders[i]
 		mine = mine || h.txn.ID == own
-		if strength == kvpb.LockNone && h.durable && l.concerns(h, g) || lockConflicts[strength][h.strength] {
+		if strength == kvpb.LockNone && h.durable && h.concerns(g) || lockConflicts[strength][h.strength] {
 			add(h.txn)
 		}
 	}

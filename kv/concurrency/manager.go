@@ -24,7 +24,7 @@ type Request struct {
 	// UncertaintyLimit is empty, or above Timestamp: what lies between may have been
 	// committed before the transaction began.
 	UncertaintyLimit hlc.Timestamp
-	// Wait applies to locking accesses; non-locking reads always wait.
+	// Wait and LockTimeout apply to locking accesses. A non-locking read waits only for a commit in progress.
 	Wait        kvpb.WaitPolicy
 	LockTimeout time.Duration // 0: none
 	Latches     []Latch
@@ -59,9 +59,9 @@ type Guard struct {
 	pushing         kvpb.TxnID // whom it is pushing right now
 	pushingHeld     bool
 	failed          error
-	// certain are the transactions whose locks above its timestamp are no concern of
-	// a read's, by lock: they were pending after it had begun.
-	certain []certainLock
+	// pushed are the transactions that the request has pushed above its timestamp. Only the request's own goroutine
+	// changes it.
+	pushed []kvpb.TxnMeta
 
 	since  time.Time     // when the wait for the present lock began
 	signal chan struct{} // capacity 1: something about the wait has changed
@@ -85,6 +85,18 @@ func (g *Guard) Waited() time.Duration {
 // State that were fixed under the request's latches.
 func (g *Guard) Ended(id kvpb.TxnID) *kvpb.Transaction {
 	return g.manager.table.finished.getBefore(id, g.known)
+}
+
+// Pushed reports whether the request has pushed a transaction above its read timestamp. That transaction was still
+// pending after the reader began, so the request's non-locking reads ignore all of its intents. This spares a reader
+// one push and one resolution for each row of a large uncommitted write.
+func (g *Guard) Pushed(id kvpb.TxnID) bool {
+	for i := range g.pushed {
+		if g.pushed[i].ID == id && g.request.Timestamp.Less(g.pushed[i].WriteTimestamp) {
+			return true
+		}
+	}
+	return false
 }
 
 func (g *Guard) txnID() kvpb.TxnID {
@@ -299,10 +311,11 @@ func (m *Manager) HandleConflict(ctx context.Context, g *Guard, e *kvpb.LockConf
 	}
 	m.mu.Lock()
 	for i := range e.Locks {
-		m.table.discover(&e.Locks[i])
+		found := &e.Locks[i]
+		m.table.discover(found)
+		// Evaluation could not ignore this intent, so the request must push again and resolve it.
+		g.pushed = slices.DeleteFunc(g.pushed, func(t kvpb.TxnMeta) bool { return t.ID == found.Txn.ID })
 	}
-	// Evaluation found otherwise: the leaseholder has changed. Pushed again.
-	g.certain = nil
 	m.unlatchLocked(g)
 	m.mu.Unlock()
 	return g, nil

@@ -422,6 +422,7 @@ func TestMalformedLocksAreNotTakenOver(t *testing.T) {
 
 func newManager(c Config) *Manager {
 	m := new(Manager)
+	c.Clock = hlc.NewClock(func() int64 { return 0 }, 0)
 	m.Init(c)
 	return m
 }

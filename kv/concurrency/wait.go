@@ -3,6 +3,7 @@ package concurrency
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -14,8 +15,8 @@ type waitLimits struct {
 	timeout *time.Timer
 }
 
-func (l *waitLimits) start(g *Guard) <-chan time.Time {
-	if g.request.LockTimeout <= 0 {
+func (l *waitLimits) start(g *Guard, strength kvpb.LockStrength) <-chan time.Time {
+	if g.request.LockTimeout <= 0 || strength == kvpb.LockNone {
 		return nil
 	}
 	if l.timeout == nil {
@@ -75,7 +76,7 @@ func (m *Manager) waitForLock(ctx context.Context, g *Guard, limits *waitLimits)
 	if err != nil || state.over {
 		return err
 	}
-	timeout := limits.start(g)
+	timeout := limits.start(g, state.strength)
 	delay := time.NewTimer(m.pushDelay(g, state))
 	defer delay.Stop()
 	pushed := 0 // how often we have pushed this blocker in vain
@@ -125,6 +126,11 @@ func (m *Manager) pushDelay(g *Guard, s waitState) time.Duration {
 	}
 	if s.strength == kvpb.LockNone && s.blocker.txn.Isolation.IsWeak() {
 		return 0 // it lets itself be pushed
+	}
+	if s.strength == kvpb.LockNone {
+		// The delay lets a short transaction commit without a refresh. An old intent has had that time already.
+		age := time.Duration(m.clock.PhysicalNow() - s.blocker.txn.WriteTimestamp.WallTime)
+		return PushDelay - min(max(age, 0), PushDelay)
 	}
 	return PushDelay
 }
@@ -181,12 +187,10 @@ func (m *Manager) push(ctx context.Context, g *Guard, s waitState, timeout <-cha
 	if err := m.resolveSpans(ctx, []kvpb.Span{{Key: s.key}}, pushee, s.blocker.durable, now); err != nil {
 		return err
 	}
-	if uncertain && pushee.Status == kvpb.Pending {
+	if kind == kvpb.PushTimestamp && pushee.Status == kvpb.Pending {
 		m.mu.Lock()
 		defer m.mu.Unlock()
-		if l := m.table.get(s.key); l != nil {
-			g.certain = append(g.certain, certainLock{l, pushee.ID})
-		}
+		g.pushed = append(g.pushed, pushee.TxnMeta)
 	}
 	return nil
 }
@@ -198,6 +202,7 @@ func (m *Manager) pushInterruptibly(ctx context.Context, g *Guard, s waitState, 
 	g.pushing, g.pushingHeld = s.blocker.txn.ID, s.blocker.held
 	m.mu.Unlock()
 	pushContext, cancel := context.WithCancel(ctx)
+	others := m.pushOtherBlockers(pushContext, g, *args)
 	type result struct {
 		pushee *kvpb.Transaction
 		err    error
@@ -223,8 +228,13 @@ func (m *Manager) pushInterruptibly(ctx context.Context, g *Guard, s waitState, 
 		cancel()
 		<-results
 		interrupted = &kvpb.LockNotAvailableError{Key: s.key, Holder: s.blocker.txn, Timeout: g.request.LockTimeout}
+	case interrupted = <-others:
+		cancel()
+		r = <-results
 	}
 	cancel()
+	for range others { // until its goroutines have ended
+	}
 	m.mu.Lock()
 	g.pushing = kvpb.TxnID{}
 	m.mu.Unlock()
@@ -232,6 +242,68 @@ func (m *Manager) pushInterruptibly(ctx context.Context, g *Guard, s waitState, 
 		return nil, interrupted
 	}
 	return r.pushee, r.err
+}
+
+const (
+	// otherBlockersDelay is how long a request pushes its first blocker before it pushes the others as well.
+	otherBlockersDelay = 250 * time.Millisecond
+	// maxOtherBlockers bounds the pushes that one request has under way.
+	maxOtherBlockers = 32
+)
+
+// pushOtherBlockers makes the request an edge in the deadlock graph for every transaction in its way, not only for
+// first.Pushee. A shared lock can have several holders, and a cycle through the second one must not go unnoticed for
+// as long as the first one stays open. The channel yields an error if the request must give way. It is closed once ctx
+// has ended and all pushes have returned.
+func (m *Manager) pushOtherBlockers(ctx context.Context, g *Guard, first kvpb.PushArgs) <-chan error {
+	deadlock := make(chan error, 1)
+	go func() {
+		defer close(deadlock)
+		var pushes sync.WaitGroup
+		defer pushes.Wait()
+		ticker := time.NewTicker(otherBlockersDelay)
+		defer ticker.Stop()
+		pushed := map[kvpb.TxnID]bool{first.Pushee.ID: true}
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-ticker.C:
+			}
+			for _, blocker := range m.blockersOf(g) {
+				if first.Type != kvpb.PushAbort || pushed[blocker.ID] || len(pushed) > maxOtherBlockers {
+					continue
+				}
+				pushed[blocker.ID] = true
+				args := first
+				args.Pushee = blocker
+				pushes.Go(func() {
+					if _, err := m.pusher.Push(ctx, &args); errors.As(err, new(*kvpb.TransactionAbortedError)) {
+						select {
+						case deadlock <- err:
+						default:
+						}
+					}
+				})
+			}
+		}
+	}()
+	return deadlock
+}
+
+// blockersOf returns the transactions that hold, in a conflicting strength, the lock that a request waits for.
+func (m *Manager) blockersOf(g *Guard) (holders []kvpb.TxnMeta) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if g.blocked == nil {
+		return nil
+	}
+	for _, h := range g.blocked.holders {
+		if h.txn.ID != g.txnID() && lockConflicts[g.blockedStrength][h.strength] {
+			holders = append(holders, h.txn)
+		}
+	}
+	return holders
 }
 
 // resolveFinished resolves what scan found of ended transactions.

@@ -391,6 +391,10 @@ type Header struct {
 	// Coarse: the batch has only reads without locks, and may count as a read of all from its first
 	// key to its last (Cover): that is noted in less time than its many keys.
 	Coarse bool
+	// VisibleOnly restricts the locking reads of a batch without writes to the keys that have a value at the read
+	// timestamp. Other keys are neither locked nor waited for, and their newer versions are no conflict. A node that
+	// does not know the field locks more than necessary, which is safe.
+	VisibleOnly bool
 }
 
 // BatchRequest is what a Sender sends. Requests are carried out in order, as

@@ -643,6 +643,7 @@ func (m *Header) Append(b []byte) []byte {
 	b = putInt(b, 10, m.Gateway)
 	b = putBool(b, 11, m.AnyReplica)
 	b = putBool(b, 12, m.Coarse)
+	b = putBool(b, 13, m.VisibleOnly)
 	return b
 }
 
@@ -675,6 +676,8 @@ func (m *Header) Unmarshal(b []byte) error {
 			m.AnyReplica = f.value != 0
 		case 12:
 			m.Coarse = f.value != 0
+		case 13:
+			m.VisibleOnly = f.value != 0
 		}
 		return err
 	})

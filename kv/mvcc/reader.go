@@ -23,6 +23,8 @@ type ReadOptions struct {
 	// were written after LocalLimit, the serving node's clock as the transaction
 	// first saw it. Zero: nothing is uncertain.
 	UncertaintyLimit, LocalLimit hlc.Timestamp
+	// Pusher, unless nil, knows the transactions that were pushed above Timestamp. The read ignores their intents.
+	Pusher interface{ Pushed(kvpb.TxnID) bool }
 	// Txn sees its own intents up to Sequence; nil for none.
 	Txn      *kvpb.Transaction
 	Sequence int32
@@ -212,6 +214,9 @@ func (o *ReadOptions) sees(i *Intent) (value []byte, own, conflict bool, err err
 		}
 	case o.Newest:
 		return nil, false, true, nil
+	}
+	if o.Pusher != nil && o.Pusher.Pushed(i.Txn.ID) {
+		return nil, false, false, nil
 	}
 	if i.Txn.WriteTimestamp.LessEq(o.Timestamp) {
 		return nil, false, !rule.Broken(rule.ReadsWaitForIntents), nil

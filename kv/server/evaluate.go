@@ -140,9 +140,14 @@ func (x *execution) readOnly() (err error) {
 	}
 	x.keysLeft, x.bytesLeft = x.batch.MaxKeys, x.batch.TargetBytes
 	for i := range x.batch.Requests {
-		err := x.read(i)
-		if x.bounded() && x.meetsLock(i, err) {
-			return errMetLock
+		var err error
+		if r := &x.batch.Requests[i]; x.visibleOnly(r) {
+			err = x.lockVisible(i)
+		} else if err = x.read(i); x.bounded() && x.meetsLock(i, err) {
+			err = errMetLock
+		}
+		if errors.Is(err, errMetLock) {
+			return err
 		}
 		if err != nil {
 			x.lockRefused(i, err)
@@ -162,6 +167,15 @@ var errMetLock = errors.New("a key that was read is locked")
 // Those that skip what is locked wait for nothing, and must say what they would lock.
 func (x *execution) bounded() bool {
 	return x.batch.MaxKeys > 0 && !x.shape.writes && x.batch.Wait != kvpb.WaitSkip
+}
+
+// meetsLocksLate reports whether a read declares only the locks that an earlier evaluation has met (x.met), instead
+// of all the locks in its span.
+func (x *execution) meetsLocksLate(r *kvpb.Request) bool {
+	if x.visibleOnly(r) {
+		return x.batch.Wait != kvpb.WaitSkip
+	}
+	return x.bounded() && len(r.EndKey) > 0
 }
 
 // meetsLock reports whether a locking read of a bounded batch has come to a key that it
@@ -200,7 +214,7 @@ func (x *execution) lockRefused(i int, err error) {
 	if x.txn == nil || x.txn.Isolation == kvpb.Snapshot || r.Lock == kvpb.LockNone || x.batch.Wait == kvpb.WaitSkip {
 		return
 	}
-	if old, ok := errors.AsType[*kvpb.WriteTooOldError](err); ok {
+	if old, ok := errors.AsType[*kvpb.WriteTooOldError](err); ok && !(old.Deleted && x.batch.VisibleOnly) {
 		x.effects.locked = append(x.effects.locked, lockTaken{old.Key, r.Lock, r.Sequence})
 		x.takeLocks()
 	}
@@ -212,7 +226,10 @@ func (x *execution) readOptions(r *kvpb.Request) *mvcc.ReadOptions {
 		Txn: x.txn, Sequence: r.Sequence,
 		Newest: r.Lock != kvpb.LockNone, KeyShare: r.Lock == kvpb.LockKeyShare, Existence: r.ReturnKeys,
 	}
-	if r.Lock != kvpb.LockNone && x.batch.Wait == kvpb.WaitSkip {
+	if x.guard != nil { // a follower read has none
+		x.reads.Pusher = x.guard
+	}
+	if (r.Lock != kvpb.LockNone || x.batch.VisibleOnly) && x.batch.Wait == kvpb.WaitSkip {
 		x.reads.Skip = x.guard.SkipsLocked
 	}
 	return &x.reads

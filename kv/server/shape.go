@@ -252,7 +252,7 @@ func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span
 		if rule.Broken(rule.ReadsWaitForIntents) && r.Lock == kvpb.LockNone {
 			return
 		}
-		if !x.bounded() || len(span.EndKey) == 0 {
+		if !x.meetsLocksLate(r) {
 			q.Locks = appendReadLocks(q.Locks, r, span)
 			return
 		}

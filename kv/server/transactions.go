@@ -231,7 +231,7 @@ func (x *execution) heartbeat(a *kvpb.Response) error {
 		record.Epoch, record.ReadTimestamp = x.txn.Epoch, x.txn.ReadTimestamp
 		record.WriteTimestamp = record.WriteTimestamp.Max(x.txn.WriteTimestamp)
 	}
-	record.LastHeartbeat = record.LastHeartbeat.Max(x.began)
+	record.LastHeartbeat, record.Priority = record.LastHeartbeat.Max(x.began), x.txn.Priority
 	return x.putRecord(record)
 }
 
@@ -322,6 +322,9 @@ func (x *execution) pushTxn(r *kvpb.Request, a *kvpb.Response) error {
 	case p.Force, p.Type != kvpb.PushTouch && p.Pusher.Priority > t.Priority:
 	case !abort && !staging && t.Isolation.IsWeak():
 		// It reads elsewhere: a later commit costs it nothing.
+	case !abort && !staging && t.Priority <= p.Pusher.Priority:
+		// Readers do not wait for an open transaction. The writer refreshes its reads when it commits, as it would
+		// if its writes were still buffered. It raises its priority if readers keep it from committing.
 	default:
 		return &kvpb.TransactionPushError{Pushee: *t}
 	}

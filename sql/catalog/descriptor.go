@@ -107,7 +107,20 @@ type Fence struct {
 	Node        int32  `json:"node"`
 	Incarnation string `json:"incarnation"` // of the node's process
 	Transaction uint64 `json:"transaction"` // numbers those of the process
+	// Shared says that the fence excludes only writers. Readers lock the table's names, as for a Guarded table, so
+	// that the owner can exclude them later without storing another fence. A node that does not know the field
+	// excludes readers as well.
+	Shared bool `json:"shared,omitempty"`
 }
+
+// sameOwner reports whether two fences, either of which may be nil, belong to one transaction.
+func (f *Fence) sameOwner(other *Fence) bool {
+	return f != nil && other != nil &&
+		f.Node == other.Node && f.Incarnation == other.Incarnation && f.Transaction == other.Transaction
+}
+
+// excludes reports whether the fence, which may be nil, keeps out a statement with a weak lock mode.
+func (f *Fence) excludes(mode TableMode) bool { return f != nil && (!f.Shared || mode == RowExclusive) }
 
 // Head returns h itself: it makes every type that embeds Header a Descriptor.
 func (h *Header) Head() *Header { return h }
@@ -292,6 +305,9 @@ type Index struct {
 	// Predicate is, for a partial index, the computed column that is true for the rows
 	// that the index has; 0: it has all.
 	Predicate ColumnID `json:"predicate,omitempty"`
+	// AfterSnapshot says that the index was built after the snapshot of the transaction that got this descriptor. The
+	// transaction maintains the index and checks constraints with it, but its queries must not read it.
+	AfterSnapshot bool `json:"-"`
 	// Job is the job that carries the index to Public or out, 0 if there is none.
 	Job int64 `json:"job,omitempty"`
 	// Comment is the index's, ConstraintComment that of its constraint.

@@ -31,12 +31,15 @@
 // Tables are locked as in PostgreSQL, without a call for those that nobody locks
 // strongly: see TableMode.
 //
-// A change that running transactions can't bear locks the table
-// (Transaction.Lock): a transaction of its own stores a Fence in the
-// descriptor, all nodes are drained of the versions before, and whoever
-// resolves the table waits until the fence is gone. The changing transaction
-// stores the new version without it, so that commit and unlock are one. The
-// fence of a node whose lease ran out is taken away by whoever meets it.
+// A change that running transactions can't bear locks the table (Transaction.LockIn): a transaction of its own stores
+// a Fence in the descriptor, all nodes are drained of the versions before, and a statement that the fence excludes
+// waits until it is gone. A shared fence excludes only writers. The changing transaction stores the new version
+// without the fence, so that commit and unlock are one. Any node removes the fence of a node whose lease has expired.
+//
+// # Snapshots
+//
+// A statement uses the newest version of a table even if its snapshot is older, so that it cannot violate a newer
+// constraint. Transaction.atSnapshot adapts that version to the rows of the snapshot.
 //
 // # Ids
 //

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"encoding/json"
@@ -30,6 +31,8 @@ type lease struct {
 type use struct {
 	ID      ID      `json:"id"`
 	Version Version `json:"version"`
+	// Reads says that the transaction only reads the table in that version.
+	Reads bool `json:"reads,omitempty"`
 }
 
 func leaseKey(node kvpb.NodeID) []byte {
@@ -87,54 +90,55 @@ func (m *Manager) renew(ctx context.Context, force bool) error {
 func (m *Manager) using() []use {
 	current := m.current.Load()
 	var using []use
-	m.activeMu.Lock()
-	defer m.activeMu.Unlock()
-	for x := m.active; x != nil; x = x.next {
-		x.mu.Lock()
-		for _, t := range x.uses {
-			if d := current.byID[t.ID]; d == nil || d.Head().Version != t.Version {
-				using = append(using, use{t.ID, t.Version})
-			}
+	m.eachHold(func(_ *Transaction, h *tableHold) {
+		older := func(v Version) bool {
+			d := current.byID[h.id]
+			return v != 0 && (d == nil || d.Head().Version != v)
 		}
-		x.mu.Unlock()
-	}
-	slices.SortFunc(using, func(a, b use) int {
-		if a.ID != b.ID {
-			return int(int64(a.ID) - int64(b.ID))
+		if older(h.written) {
+			using = append(using, use{ID: h.id, Version: h.written})
 		}
-		return int(int64(a.Version) - int64(b.Version))
+		if older(h.first) && h.first != h.written {
+			using = append(using, use{ID: h.id, Version: h.first, Reads: true})
+		}
 	})
-	return slices.Compact(using)
+	// Of two uses of one version the writer's sorts first, and stays.
+	slices.SortFunc(using, func(a, b use) int {
+		if c := cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Version, b.Version)); c != 0 || a.Reads == b.Reads {
+			return c
+		} else if a.Reads {
+			return 1
+		}
+		return -1
+	})
+	return slices.CompactFunc(using, func(a, b use) bool { return a.ID == b.ID && a.Version == b.Version })
 }
 
-// usesOlder reports whether a running transaction of this node, other than
-// exclude, uses the table in a version below v.
-func (m *Manager) usesOlder(id ID, v Version, exclude *Transaction) bool {
-	m.activeMu.Lock()
-	defer m.activeMu.Unlock()
-	for x := m.active; x != nil; x = x.next {
-		if x == exclude {
-			continue
-		}
-		x.mu.Lock()
-		found := slices.ContainsFunc(x.uses, func(t *Table) bool { return t.ID == id && t.Version < v })
-		x.mu.Unlock()
-		if found {
-			return true
-		}
-	}
-	return false
+// inUse reports whether a running transaction of this node uses a table.
+func (m *Manager) inUse() (used bool) {
+	m.eachHold(func(_ *Transaction, h *tableHold) { used = used || h.first != 0 })
+	return used
 }
 
-// WaitForVersion returns when no node can use a version of the table below v
+// usesOlder reports whether a running transaction of this node, other than exclude, uses the table in a version below
+// v. If writers is set, only writing counts.
+func (m *Manager) usesOlder(id ID, v Version, writers bool, exclude *Transaction) (found bool) {
+	m.eachHold(func(x *Transaction, h *tableHold) {
+		found = found || x != exclude && h.id == id && h.usesOlder(v, writers)
+	})
+	return found
+}
+
+// WaitForVersion returns when no node can write a version of the table below v
 // any more, whether by a plan, a running transaction or its lease. v must have
 // been committed; for a dropped table it is the one after its last.
 func (m *Manager) WaitForVersion(ctx context.Context, id ID, v Version) error {
-	return m.drain(ctx, id, v, nil)
+	return m.drain(ctx, id, v, true, nil)
 }
 
-// drain is WaitForVersion, except for the uses of one transaction.
-func (m *Manager) drain(ctx context.Context, id ID, v Version, exclude *Transaction) error {
+// drain returns when no transaction other than exclude uses the table in a version below v. If writers is set, only
+// writing counts.
+func (m *Manager) drain(ctx context.Context, id ID, v Version, writers bool, exclude *Transaction) error {
 	if s := m.current.Load(); s.byID != nil {
 		if d := s.byID[id]; d != nil && d.Head().Version < v {
 			if err := m.refresh(ctx); err != nil {
@@ -148,7 +152,7 @@ func (m *Manager) drain(ctx context.Context, id ID, v Version, exclude *Transact
 		m.activeMu.Lock()
 		ended := m.ended
 		m.activeMu.Unlock()
-		if !m.usesOlder(id, v, exclude) {
+		if !m.usesOlder(id, v, writers, exclude) {
 			break
 		}
 		select {
@@ -166,9 +170,9 @@ func (m *Manager) drain(ctx context.Context, id ID, v Version, exclude *Transact
 		if err != nil {
 			return err
 		}
+		older := func(u use) bool { return u.ID == id && u.Version < v && !(writers && u.Reads) }
 		blocked := slices.ContainsFunc(rows, func(l lease) bool {
-			return l.Node != int32(m.config.Node) && m.valid(l) &&
-				(l.Epoch < epoch || slices.ContainsFunc(l.Using, func(u use) bool { return u.ID == id && u.Version < v }))
+			return l.Node != int32(m.config.Node) && m.valid(l) && (l.Epoch < epoch || slices.ContainsFunc(l.Using, older))
 		})
 		if !blocked {
 			return nil

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -10,15 +11,29 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// suspectedDeadlock is how long a schema change that holds locks waits for the
-// users of a table before it gives up, while there are nodes that don't know of
-// locks on tables: a cycle through row locks and fences is not found then.
+// suspectedDeadlock bounds a wait for another transaction that is not an edge in the deadlock graph. Such a wait is
+// rare: it takes a lock that was lost with its range's lease, or a node that does not know locks on tables.
 const suspectedDeadlock = 15 * time.Second
 
-// Lock makes existing relations x's own until the transaction ends, as
-// PostgreSQL's ACCESS EXCLUSIVE lock does: it waits for the transactions that
-// use them, on all nodes, and makes those that want to use them wait. What x
-// created or locked already takes nothing; nor do relations that aren't tables.
+// minNodeWait is the least time that a lock request waits for the other nodes to answer, however small its lock
+// timeout is. That wait happens even if no other transaction uses the table.
+const minNodeWait = time.Second
+
+var (
+	errDeadlock = pgerror.New(pgerror.DeadlockDetected, "deadlock detected").
+			WithDetail("The transaction waited %s for another one whose table lock is not registered.", suspectedDeadlock)
+	errLockTimeout = &kvpb.LockNotAvailableError{Timeout: minNodeWait}
+)
+
+// Lock is LockIn for PostgreSQL's ACCESS EXCLUSIVE mode.
+func (x *Transaction) Lock(ctx context.Context, relations ...Relation) error {
+	return x.LockIn(ctx, AccessExclusive, relations...)
+}
+
+// LockIn locks existing tables for a schema change until the transaction ends, in Share mode or a stronger one. It
+// waits for the transactions that use them in a conflicting mode, on all nodes, and makes later ones wait. Every such
+// mode excludes writers; only AccessExclusive excludes readers. Relations that x has created, or that are not tables,
+// need no lock.
 //
 //	x.txn:            locks the table's names (table_lock.go)
 //	own transaction:  descriptor v+1 with Fence → all nodes drained of ≤ v
@@ -28,130 +43,93 @@ const suspectedDeadlock = 15 * time.Second
 // holds. The fence is what keeps others away whatever becomes of those locks.
 //
 // Afterwards the relations must be read from x again before they are cloned.
-func (x *Transaction) Lock(ctx context.Context, relations ...Relation) error {
+func (x *Transaction) LockIn(ctx context.Context, mode TableMode, relations ...Relation) error {
 	if x.txn.Options().ReadOnly {
 		return errReadOnly
 	}
-	var ids []ID
+	named := x.manager.locksTables()
+	if !named {
+		mode = AccessExclusive
+	}
+	var ids, unfenced []ID
 	for _, r := range relations {
-		id := r.Head().ID
-		_, fenced := x.fenced[id]
-		if t, ok := r.(*Table); ok && !t.IsVirtual() && !fenced && !x.Created(id) {
-			ids = append(ids, id)
+		if t, ok := r.(*Table); ok && !t.IsVirtual() && !x.Created(t.ID) {
+			ids = append(ids, t.ID)
 		}
 	}
 	slices.Sort(ids)
-	ids = slices.Compact(ids)
+	ids = slices.DeleteFunc(slices.Compact(ids), func(id ID) bool {
+		_, fenced := x.fenced[id]
+		if !fenced {
+			unfenced = append(unfenced, id)
+		}
+		return fenced && (x.holdsIn(id, mode) || x.holdsIn(id, AccessExclusive))
+	})
+	ctx = txn.OnBehalfOf(ctx, x.txn)
+	for i := 0; named && i < len(ids); i++ {
+		if err := x.lockNames(ctx, TableUse{ids[i], mode}, mode.changeLocks(ids[i])...); err != nil {
+			return err
+		}
+	}
+	shared := mode != AccessExclusive
+	if err := x.putFences(ctx, unfenced, shared); err != nil {
+		return err
+	}
+	for _, id := range ids {
+		if !named {
+			x.granted(TableUse{id, mode})
+		} else if err := x.lockMarked(ctx, TableUse{id, mode}); err != nil {
+			return err
+		}
+	}
+	return x.takeFenced(ctx, unfenced, shared)
+}
+
+// putFences stores x's fence in the tables, and returns when all nodes have seen it.
+func (x *Transaction) putFences(ctx context.Context, ids []ID, shared bool) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	if x.number == 0 {
-		x.number = x.manager.numbers.Add(1)
-	}
-	if x.manager.locksTables() {
-		return x.lockInTime(ctx, ids)
-	}
-	if x.txn.HasWrites() || len(x.fenced) > 0 {
-		bounded, cancel := context.WithTimeoutCause(ctx, suspectedDeadlock, errDeadlock)
-		defer cancel()
-		if err := x.lock(bounded, ids); err != nil {
-			if context.Cause(bounded) == errDeadlock {
-				return errDeadlock
-			}
-			return err
-		}
-		return nil
-	}
-	return x.lock(ctx, ids)
-}
-
-var errDeadlock = pgerror.New(pgerror.DeadlockDetected, "deadlock detected")
-
-// lockInTime locks tables within the lock timeout.
-func (x *Transaction) lockInTime(ctx context.Context, ids []ID) error {
-	timeout := x.lockTimeout
-	if timeout == 0 {
-		return x.lock(ctx, ids)
-	}
-	// What waits for a lock ends by itself, a little earlier, and knows whom it waited
-	// for.
-	bounded, cancel := context.WithTimeoutCause(ctx, timeout+lockTimeoutGrace, errLockTimeout)
-	defer cancel()
-	err := x.lock(bounded, ids)
-	if err != nil && ctx.Err() == nil && context.Cause(bounded) == errLockTimeout {
-		return errLockTimeout
-	}
-	return err
-}
-
-const lockTimeoutGrace = 50 * time.Millisecond
-
-var errLockTimeout = pgerror.New(pgerror.LockNotAvailable, "canceling statement due to lock timeout")
-
-// GiveUpLocks lets others use what Lock has failed to lock, if that was not the end of x.
-// x must not have locked anything else.
-func (x *Transaction) GiveUpLocks(ctx context.Context) {
-	if len(x.fenced) > 0 {
-		x.manager.unfence(context.WithoutCancel(ctx), x)
-		x.fenced = nil
-	}
-}
-
-// lockOptions are for locks on names that are part of a longer wait.
-func (x *Transaction) lockOptions(ctx context.Context) txn.NameOptions {
-	o := txn.NameOptions{Lasting: true}
-	if end, bounded := ctx.Deadline(); bounded && x.lockTimeout > 0 {
-		o.Timeout = max(time.Until(end)-lockTimeoutGrace, time.Millisecond)
-	}
-	return o
-}
-
-func (x *Transaction) lock(ctx context.Context, ids []ID) error {
 	m := x.manager
-	named := m.locksTables()
-	if named {
-		for _, id := range ids {
-			x.wants(TableUse{id, AccessExclusive})
-			if err := x.txn.LockNames(ctx, AccessExclusive.queueLocks(id), x.lockOptions(ctx)); err != nil {
-				return err
-			}
-		}
+	if x.number == 0 {
+		x.number = m.numbers.Add(1)
 	}
 	for {
-		blocker, fence, err := x.fence(ctx, ids)
+		blocker, fence, err := x.fence(ctx, ids, shared)
 		if err != nil {
 			return err
 		}
 		if fence == nil {
 			break
 		}
-		if !named && slices.ContainsFunc(x.uses, func(t *Table) bool { return t.ID == blocker }) {
-			// The other waits for x to end.
-			return errDeadlock
+		if !m.locksTables() && x.copyHold(blocker).first != 0 {
+			return errDeadlock // the other waits for x to end
 		}
-		if err := m.waitForFence(ctx, blocker, fence, nil); err != nil {
+		// The owner has released its locks and is about to remove the fence, or its node is dead.
+		if err := x.pollFence(ctx, blocker, fence); err != nil {
 			return err
 		}
 	}
-	if named {
-		if err := m.settleMarks(ctx); err != nil {
-			return err
-		}
-		for _, id := range ids {
-			x.wants(TableUse{id, AccessExclusive})
-			if err := x.lockMarked(ctx, TableUse{id, AccessExclusive}, x.lockOptions(ctx)); err != nil {
-				return err
-			}
-		}
+	if !m.locksTables() {
+		return nil
+	}
+	return x.awaitNodes(ctx, m.settleMarks)
+}
+
+// takeFenced waits until the transactions that x's new fences exclude have ended, and makes the tables x's own.
+func (x *Transaction) takeFenced(ctx context.Context, ids []ID, shared bool) error {
+	if len(ids) == 0 {
+		return nil
 	}
 	for _, id := range ids {
-		if err := m.drain(ctx, id, x.fenced[id], x); err != nil {
+		err := x.awaitNodes(ctx, func(ctx context.Context) error { return x.manager.drain(ctx, id, x.fenced[id], shared, x) })
+		if err != nil {
 			return err
 		}
 	}
 	// Those that used the tables may have written after the fence was: x must read
 	// later than they wrote.
-	if _, _, err := x.fence(ctx, ids); err != nil {
+	if _, _, err := x.fence(ctx, ids, shared); err != nil {
 		return err
 	}
 	for _, id := range ids {
@@ -173,9 +151,40 @@ func (x *Transaction) lock(ctx context.Context, ids []ID) error {
 	return nil
 }
 
+// awaitNodes runs a wait for the schema leases of the nodes. It is normally short, because the transactions that the
+// leases cover were waited for through their locks, and because the lease of a dead node expires. The lock timeout
+// applies, and suspectedDeadlock bounds it in any case.
+func (x *Transaction) awaitNodes(ctx context.Context, wait func(context.Context) error) error {
+	limit, cause := suspectedDeadlock, error(errDeadlock)
+	if x.lockTimeout > 0 && x.lockTimeout < limit {
+		limit, cause = max(x.lockTimeout, minNodeWait), errLockTimeout
+	}
+	bounded, cancel := context.WithTimeoutCause(ctx, limit, cause)
+	defer cancel()
+	err := wait(bounded)
+	if err != nil && ctx.Err() == nil && bounded.Err() != nil {
+		return cause
+	}
+	return err
+}
+
+// TryLock is Lock for one table that x has not changed. It returns false, and leaves the table to its users, if they
+// do not end within the given time.
+func (x *Transaction) TryLock(ctx context.Context, t *Table, patience time.Duration) (bool, error) {
+	mark := x.MarkLocks()
+	wait, timeout := x.wait, x.lockTimeout
+	x.SetLockWait(kvpb.WaitBlock, patience)
+	err := x.Lock(ctx, t)
+	x.SetLockWait(wait, timeout)
+	if !isRefusal(err) {
+		return err == nil, err
+	}
+	return false, x.ReleaseLocks(ctx, mark)
+}
+
 // fence puts x's fence around tables in a transaction of its own. If another
 // has one of them fenced, it returns that and does nothing.
-func (x *Transaction) fence(ctx context.Context, ids []ID) (blocker ID, other *Fence, err error) {
+func (x *Transaction) fence(ctx context.Context, ids []ID, shared bool) (blocker ID, other *Fence, err error) {
 	m := x.manager
 	versions := map[ID]Version{}
 	err = m.Run(ctx, "lock tables", x.names, func(ctx context.Context, side *Transaction) error {
@@ -192,7 +201,7 @@ func (x *Transaction) fence(ctx context.Context, ids []ID) (blocker ID, other *F
 				blocker, other = id, f
 				return errFenced
 			}
-			if err := side.storeFence(ctx, d, &Fence{Node: int32(m.config.Node), Incarnation: m.incarnation, Transaction: x.number}); err != nil {
+			if err := side.storeFence(ctx, d, x.ownFence(shared)); err != nil {
 				return err
 			}
 			versions[id] = d.Head().Version + 1
@@ -202,7 +211,8 @@ func (x *Transaction) fence(ctx context.Context, ids []ID) (blocker ID, other *F
 	if other != nil {
 		return blocker, other, nil
 	}
-	if err != nil {
+	// If the outcome is unknown, the fences may be there, and x must remove them when it is rolled back.
+	if err != nil && !errors.As(err, new(*kvpb.AmbiguousResultError)) {
 		return 0, nil, err
 	}
 	if x.fenced == nil {
@@ -214,7 +224,7 @@ func (x *Transaction) fence(ctx context.Context, ids []ID) (blocker ID, other *F
 		}
 		x.fenced[id] = v
 	}
-	return 0, nil, nil
+	return 0, nil, err
 }
 
 var errFenced = pgerror.New(pgerror.ObjectInUse, "the table is being changed")
@@ -227,6 +237,11 @@ func (x *Transaction) storeFence(ctx context.Context, d Descriptor, f *Fence) er
 	n := Clone(d)
 	n.Head().Version++
 	return x.store(ctx, n, d, f)
+}
+
+func (x *Transaction) ownFence(shared bool) *Fence {
+	m := x.manager
+	return &Fence{Node: int32(m.config.Node), Incarnation: m.incarnation, Transaction: x.number, Shared: shared}
 }
 
 func (x *Transaction) owns(f *Fence) bool {
@@ -244,54 +259,86 @@ func (m *Manager) countFences(n int) {
 	m.resumePoll()
 }
 
-// waitForFence returns when the table is no longer behind the fence. The fence
-// of a dead node it takes away. lock, unless nil, waits for the locks of whoever
-// made the fence, as soon as he has them.
-func (m *Manager) waitForFence(ctx context.Context, id ID, f *Fence, lock func(context.Context) error) error {
-	for pause := 10 * time.Millisecond; ; pause = min(2*pause, 200*time.Millisecond) {
-		if lock != nil {
-			if err := lock(ctx); err != nil {
-				return err
-			}
-			pause = 10 * time.Millisecond
+// waitForFence returns when a table is no longer behind another transaction's fence, which excludes u.Mode. It leaves x
+// with a lock on the table's "fence" name.
+func (x *Transaction) waitForFence(ctx context.Context, u TableUse, f *Fence) error {
+	if x.manager.locksTables() {
+		if err := x.lockNames(ctx, u, u.Mode.fenceLock(u.ID)); err != nil {
+			return err
 		}
-		m.mu.Lock()
-		changed := m.changed
-		m.mu.Unlock()
-		d := m.current.Load().byID[id]
-		if d == nil || d.Head().Fence == nil || *d.Head().Fence != *f {
+	}
+	return x.pollFence(ctx, u.ID, f)
+}
+
+// pollFence waits until the node's cache no longer has a fence whose owner holds no lock to wait for. It removes the
+// fence of a dead node.
+func (x *Transaction) pollFence(ctx context.Context, id ID, f *Fence) error {
+	m := x.manager
+	began := time.Now()
+	for pause := 2 * time.Millisecond; ; pause = min(2*pause, 100*time.Millisecond) {
+		if err := m.refresh(ctx); err != nil {
+			return err
+		}
+		if d := m.current.Load().byID[id]; d == nil || !f.sameOwner(d.Head().Fence) {
 			return nil
 		}
-		if !m.isOwn(f) {
-			if err := m.refresh(ctx); err != nil {
+		if dead, err := m.ownerIsDead(ctx, f); err != nil {
+			return err
+		} else if dead {
+			if err := m.dropFences(ctx, []ID{id}, f); err != nil {
 				return err
 			}
-			rows, err := m.leases(ctx)
-			if err != nil {
-				return err
-			}
-			alive := slices.ContainsFunc(rows, func(l lease) bool {
-				return l.Node == f.Node && l.Incarnation == f.Incarnation && m.valid(l)
-			})
-			if !alive {
-				if err := m.dropFences(ctx, []ID{id}, f); err != nil {
-					return err
-				}
-				continue
-			}
-		} else if lock == nil {
-			pause = time.Second
+			continue
 		}
-		timer := time.NewTimer(pause)
-		select {
-		case <-changed:
-		case <-timer.C:
-		case <-ctx.Done():
-			timer.Stop()
-			return ctx.Err()
+		switch waited := time.Since(began); {
+		case x.wait == kvpb.WaitError && waited > minNodeWait:
+			return &kvpb.LockNotAvailableError{}
+		case x.lockTimeout > 0 && waited > max(x.lockTimeout, minNodeWait):
+			return errLockTimeout
+		case waited > suspectedDeadlock && x.mayBlockOthers():
+			return errDeadlock
 		}
-		timer.Stop()
+		if err := pauseFor(ctx, pause); err != nil {
+			return err
+		}
 	}
+}
+
+// mayBlockOthers reports whether another transaction may be waiting for x.
+func (x *Transaction) mayBlockOthers() bool {
+	return x.txn.HasWrites() || slices.ContainsFunc(x.copyHolds(), func(h tableHold) bool { return h.modes != 0 })
+}
+
+// ownerIsDead reports whether the schema lease of the node that stored a fence has expired.
+func (m *Manager) ownerIsDead(ctx context.Context, f *Fence) (bool, error) {
+	if m.isOwn(f) {
+		return false, nil
+	}
+	rows, err := m.leases(ctx)
+	return !slices.ContainsFunc(rows, func(l lease) bool {
+		return l.Node == f.Node && l.Incarnation == f.Incarnation && m.valid(l)
+	}), err
+}
+
+// liftFence removes x's fence from a table while x goes on. It returns false if x still has the descriptor locked,
+// which happens if its write has become an intent. The fence then stays until x ends.
+func (x *Transaction) liftFence(ctx context.Context, id ID) (bool, error) {
+	x.txn.SetLockTimeout(0)
+	err := x.awaitNodes(txn.OnBehalfOf(ctx, x.txn), func(ctx context.Context) error {
+		return x.manager.dropFences(ctx, []ID{id}, x.ownFence(false))
+	})
+	x.txn.SetLockTimeout(x.lockTimeout)
+	if txn.IsDeadlock(err) {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	x.txn.ForgetRead(descriptorKey(id))
+	delete(x.fenced, id)
+	delete(x.stored, id)
+	x.manager.countFences(-1)
+	return true, nil
 }
 
 // unfence takes x's fences away after x has ended without commit. Where that
@@ -302,7 +349,7 @@ func (m *Manager) unfence(ctx context.Context, x *Transaction) {
 		ids = append(ids, id)
 	}
 	slices.Sort(ids)
-	f := &Fence{Node: int32(m.config.Node), Incarnation: m.incarnation, Transaction: x.number}
+	f := x.ownFence(false)
 	bounded, cancel := context.WithTimeout(ctx, 5*time.Second)
 	err := m.dropFences(bounded, ids, f)
 	cancel()
@@ -328,7 +375,7 @@ func (m *Manager) dropFences(ctx context.Context, ids []ID, f *Fence) error {
 			if err != nil {
 				return err
 			}
-			if d == nil || d.Head().Fence == nil || *d.Head().Fence != *f {
+			if d == nil || !f.sameOwner(d.Head().Fence) {
 				continue
 			}
 			if err := side.storeFence(ctx, d, nil); err != nil {
@@ -359,36 +406,41 @@ func (x *Transaction) Reload(ctx context.Context, id ID) (*Table, error) {
 func (x *Transaction) adopt(d Descriptor) {
 	d.Head().Uncommitted = true
 	x.changes.descriptors[d.Head().ID] = d
-	x.mu.Lock()
-	x.uses = slices.DeleteFunc(x.uses, func(t *Table) bool { return t.ID == d.Head().ID })
-	x.mu.Unlock()
 }
 
-// WaitForVersion is Manager.WaitForVersion while x builds an index of the table, except
-// for what x itself uses. It waits for locks as far as possible: so a deadlock ends it.
+// WaitForVersion returns when no other transaction writes a table in a version below v, for a step of an online index
+// change. It waits for their locks, so that a deadlock ends the wait.
 func (x *Transaction) WaitForVersion(ctx context.Context, id ID, v Version) error {
-	if m := x.manager; m.locksTables() {
+	return x.waitForUsers(ctx, id, v, true)
+}
+
+// WaitForReaders is WaitForVersion for the transactions that read the table as well.
+func (x *Transaction) WaitForReaders(ctx context.Context, id ID, v Version) error {
+	return x.waitForUsers(ctx, id, v, false)
+}
+
+func (x *Transaction) waitForUsers(ctx context.Context, id ID, v Version, writers bool) error {
+	m := x.manager
+	if m.locksTables() {
 		if err := m.refresh(ctx); err != nil {
 			return err
 		}
-		if err := m.settleMarks(ctx); err != nil {
+		if err := x.awaitNodes(ctx, m.settleMarks); err != nil {
 			return err
 		}
-		if err := x.txn.LockNames(ctx, outdatedLock(id, kvpb.LockUpdate), txn.NameOptions{Await: true}); err != nil {
+		lock := nameLock(id, outdatedPart, kvpb.LockUpdate)
+		if writers {
+			lock.Strength = kvpb.LockNoKeyUpdate
+		}
+		if err := x.txn.LockNames(ctx, []txn.NameLock{lock}, txn.NameOptions{Await: true, Timeout: x.lockTimeout}); err != nil {
 			return err
 		}
 	}
-	return x.manager.drain(ctx, id, v, x)
+	return x.awaitNodes(ctx, func(ctx context.Context) error { return m.drain(ctx, id, v, writers, x) })
 }
 
 // Peek reads a table through x's transaction as it is stored, whoever has it
 // locked; nil if there is none.
 func (x *Transaction) Peek(ctx context.Context, id ID) (*Table, error) {
-	responses, err := x.txn.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: descriptorKey(id)}}})
-	if err != nil || responses[0].Value == nil {
-		return nil, err
-	}
-	d, err := decode(kvpb.KeyValue{Key: descriptorKey(id), Value: responses[0].Value, Timestamp: responses[0].Timestamp})
-	t, _ := d.(*Table)
-	return t, err
+	return x.readTable(ctx, id, true)
 }

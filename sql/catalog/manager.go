@@ -62,7 +62,6 @@ type Manager struct {
 	refreshing chan struct{} // a mutex whose waiters have a context
 
 	mu      sync.Mutex
-	changed chan struct{} // guarded by mu; closed when current is replaced
 	fences  int           // guarded by mu; fences that this node holds
 	nextID  ID            // guarded by mu; ids in [nextID, endID) are reserved
 	endID   ID            // guarded by mu
@@ -108,7 +107,6 @@ func NewManager(c Config) *Manager {
 		resume:     make(chan struct{}, 1),
 		refreshing: make(chan struct{}, 1),
 		reading:    make(chan struct{}, 1),
-		changed:    make(chan struct{}),
 		ended:      make(chan struct{}),
 	}
 	var random [8]byte
@@ -205,6 +203,17 @@ func (m *Manager) end(x *Transaction) {
 		x.next.previous = x.previous
 	}
 	x.next, x.previous = nil, nil
+	m.wakeDrainsLocked()
+}
+
+// wakeDrains tells the goroutines in drain that a transaction has given up tables.
+func (m *Manager) wakeDrains() {
+	m.activeMu.Lock()
+	defer m.activeMu.Unlock()
+	m.wakeDrainsLocked()
+}
+
+func (m *Manager) wakeDrainsLocked() {
 	if m.waiters.Load() > 0 {
 		close(m.ended)
 		m.ended = make(chan struct{})
@@ -219,8 +228,6 @@ func (m *Manager) publish(s *snapshot) {
 		return
 	}
 	m.current.Store(s)
-	close(m.changed)
-	m.changed = make(chan struct{})
 }
 
 // committed adds the changes of a transaction of this node, or reads them all
@@ -300,7 +307,7 @@ func (m *Manager) poll() {
 		m.mu.Lock()
 		fencing := m.fences > 0
 		m.mu.Unlock()
-		if m.used.Swap(false) || fencing || len(published) > 0 {
+		if m.used.Swap(false) || fencing || m.inUse() || len(published) > 0 {
 			idle = 0
 		} else {
 			idle++

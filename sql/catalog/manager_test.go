@@ -369,7 +369,7 @@ func TestCachedPlansAreDroppedWhenTheirTableChanges(t *testing.T) {
 	valid := func() (ok bool) {
 		n.run(func(x *catalog.Transaction) {
 			var err error
-			if ok, err = x.UsesCached(t.Context(), plan); err != nil {
+			if ok, err = x.Use(t.Context(), plan, nil); err != nil {
 				t.Fatal(err)
 			}
 		})
@@ -392,7 +392,7 @@ func TestCachedPlansAreDroppedWhenTheirTableChanges(t *testing.T) {
 	}
 }
 
-func TestATransactionOlderThanAChangeSeesTheOldSchema(t *testing.T) {
+func TestAnOlderSnapshotResolvesNewNamesAndListsOldOnes(t *testing.T) {
 	n := cluster(t, 1)[0]
 	x := n.begin()
 	// It must have a timestamp: by reading.
@@ -400,8 +400,17 @@ func TestATransactionOlderThanAChangeSeesTheOldSchema(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.create("t")
-	if d := n.table(x, "t"); d != nil {
-		t.Errorf("it sees %+v", d)
+	if n.table(x, "t") == nil {
+		t.Error("the name of the new table is not resolved")
+	}
+	relations, err := x.Relations(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, r := range relations {
+		if r.Head().Name == "t" {
+			t.Error("the list has a table that is newer than the snapshot")
+		}
 	}
 	n.rollback(x)
 }

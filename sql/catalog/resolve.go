@@ -6,9 +6,7 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/txn"
 )
 
 func encodeID(id ID) []byte { return binary.BigEndian.AppendUint32(nil, uint32(id)) }
@@ -19,40 +17,6 @@ func (x *Transaction) base() *snapshot {
 		return x.private
 	}
 	return x.manager.current.Load()
-}
-
-// readPrivate makes x read the schema through its transaction: the cache is
-// newer than what x reads.
-func (x *Transaction) readPrivate(ctx context.Context) error {
-	s, err := readSnapshot(ctx, x.txn)
-	if err != nil {
-		return err
-	}
-	x.private, x.outdated, x.path = s, nil, nil
-	return nil
-}
-
-// getOutdated returns a descriptor of the private schema that the cache has no more. No lease
-// covers it; reading it again keeps x from moving past its change.
-func (x *Transaction) getOutdated(ctx context.Context, id ID) (Descriptor, error) {
-	if x.private.byID[id] == nil || slices.Contains(x.outdated, id) {
-		return x.private.byID[id], nil
-	}
-	responses, err := x.txn.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: descriptorKey(id)}}})
-	if err != nil {
-		return nil, err
-	}
-	if responses[0].Timestamp != x.private.byID[id].Head().ModificationTime { // x has moved already
-		if err := x.readPrivate(ctx); err != nil {
-			return nil, err
-		}
-	}
-	x.outdated = append(x.outdated, id)
-	return x.private.byID[id], nil
-}
-
-func sameVersion(a, b Descriptor) bool {
-	return a != nil && b != nil && a.Head().Version == b.Head().Version
 }
 
 // named returns the id that has a name, 0 for none.
@@ -83,140 +47,78 @@ func (x *Transaction) missed(ctx context.Context) (again bool, err error) {
 		return false, err
 	}
 	current := x.manager.current.Load()
-	if x.txn.ReadTimestamp().Less(current.asOf) {
-		return true, x.readPrivate(ctx)
-	}
 	x.checked = current
 	return current != before, nil
 }
 
-// get returns the descriptor with an id as x sees it, nil if there is none,
-// and notes that x uses it.
+// get returns the descriptor with an id as x sees it, nil if there is none. A table is locked in AccessShare mode.
 func (x *Transaction) get(ctx context.Context, id ID) (Descriptor, error) {
-	for {
-		if d, own := x.changes.descriptors[id]; own {
-			return d, nil
-		}
-		if d := virtualByID[id]; d != nil {
-			return d, nil
-		}
-		for _, t := range x.uses {
-			if t.ID == id {
-				return t, nil
-			}
-		}
-		if x.private != nil && !x.txn.Options().AsOf.IsEmpty() {
-			return x.private.byID[id], nil
-		}
+	if x.private != nil || x.changed(id) || virtualByID[id] != nil {
+		return x.peek(id), nil
+	}
+	if d := x.manager.current.Load().byID[id]; d == nil || d.Kind() != TableKind {
 		if err := x.ensureLease(ctx); err != nil {
 			return nil, err
 		}
-		s := x.manager.current.Load()
-		d := s.byID[id]
-		if x.private != nil && !sameVersion(d, x.private.byID[id]) {
-			return x.getOutdated(ctx, id)
+		if d = x.manager.current.Load().byID[id]; d == nil || d.Kind() != TableKind {
+			return x.peek(id), nil
 		}
-		if d == nil {
-			return nil, nil
-		}
-		if t, ok := d.(*Table); ok && t.Fence != nil && !x.owns(t.Fence) {
-			if err := x.waitForChange(ctx, t); err != nil {
-				return nil, err
-			}
-			if d := x.manager.current.Load().byID[id]; d != nil && x.txn.ReadTimestamp().Less(d.Head().ModificationTime) {
-				// What x waited for came later than what it reads.
-				return nil, x.stale(id)
-			}
-			continue
-		}
-		if t, ok := d.(*Table); ok && t.Guarded && !x.locked(id) {
-			// Before it uses the table: others may wait for its users.
-			if err := x.lockWeakly(ctx, TableUse{id, AccessShare}); err != nil {
-				return nil, err
-			}
-			continue
-		}
-		if x.private == nil && x.txn.ReadTimestamp().Less(d.Head().ModificationTime) {
-			if err := x.readPrivate(ctx); err != nil {
-				return nil, err
-			}
-			continue
-		}
-		if t, ok := d.(*Table); ok && !x.use(s, t) {
-			continue
-		}
-		return d, nil
 	}
+	t, err := x.holdTable(ctx, TableUse{id, AccessShare})
+	if err != nil || t == nil {
+		return nil, err
+	}
+	if t, err = x.atSnapshot(ctx, t); err != nil {
+		return nil, err
+	}
+	if !x.amends(id) {
+		return t, nil
+	}
+	if own := x.changes.descriptors[id]; own.Head().Version > t.Version || own.Head().Version == t.Version && !t.Uncommitted {
+		return own, nil
+	}
+	// Another transaction has changed the table since x amended it, or since x took its snapshot.
+	if t, err = amended(t, x.changes.amendments); err != nil {
+		return nil, err
+	}
+	t.Uncommitted = true
+	return t, nil
 }
 
-// waitForChange waits for the schema change that has a table for itself. If x has
-// read nothing yet it then sees what came of it.
-func (x *Transaction) waitForChange(ctx context.Context, t *Table) error {
-	var lock func(context.Context) error
-	if x.manager.locksTables() {
-		u := TableUse{t.ID, AccessShare}
-		x.wants(u)
-		lock = func(ctx context.Context) error {
-			return x.txn.LockNames(ctx, u.Mode.locks(u.ID, 0), txn.NameOptions{Wait: x.wait, Timeout: x.lockTimeout, Await: true})
+// Unlocked resolves relations without locking them and without waiting for schema changes. It is for functions that
+// only describe a relation, such as the casts of regclass: a query on pg_locks must not queue behind the locks that it
+// shows.
+type Unlocked struct{ x *Transaction }
+
+// Unlocked returns a view of x that takes no locks.
+func (x *Transaction) Unlocked() Unlocked { return Unlocked{x} }
+
+func (u Unlocked) get(ctx context.Context, id ID) (Descriptor, error) {
+	if u.x.private == nil {
+		if err := u.x.ensureLease(ctx); err != nil {
+			return nil, err
 		}
 	}
-	err := x.manager.waitForFence(ctx, t.ID, t.Fence, lock)
-	x.txn.Renew()
-	return err
+	return u.x.peek(id), nil
 }
 
-// locked reports whether x has a lock on the names of a table.
-func (x *Transaction) locked(id ID) bool {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	return x.hold(id).locked > 0
+// Relation is Resolver.Relation without a lock.
+func (u Unlocked) Relation(ctx context.Context, name Name) (Relation, error) {
+	return u.x.relation(ctx, name, u.get)
 }
 
-// use notes that x uses a table of the cache; false if the cache has another
-// version of it meanwhile.
-func (x *Transaction) use(s *snapshot, t *Table) bool {
-	x.mu.Lock()
-	if x.uses == nil {
-		x.uses = x.inline[:0]
-	}
-	x.uses = append(x.uses, t)
-	x.mu.Unlock()
-	// The order matters: a schema change publishes first and looks at uses then.
-	if current := x.manager.current.Load(); current != s && current.byID[t.ID] != Descriptor(t) {
-		x.mu.Lock()
-		x.uses = x.uses[:len(x.uses)-1]
-		x.mu.Unlock()
-		return false
-	}
-	return true
+// Index is Resolver.Index without a lock.
+func (u Unlocked) Index(ctx context.Context, name Name) (*Table, *Index, error) {
+	return u.x.index(ctx, name, u.get)
 }
 
-// UsesCached says that the transaction uses tables by a plan that was made
-// earlier under the same Epoch. False: the plan must be made anew.
-func (x *Transaction) UsesCached(ctx context.Context, tables []*Table) (bool, error) {
-	if len(x.changes.descriptors) > 0 || x.private != nil {
-		return false, nil
-	}
-	if err := x.ensureLease(ctx); err != nil {
-		return false, err
-	}
-	s := x.manager.current.Load()
-	for _, t := range tables {
-		if t.IsVirtual() || slices.Contains(x.uses, t) {
-			continue
-		}
-		if t.Guarded && !x.locked(t.ID) {
-			if err := x.lockWeakly(ctx, TableUse{t.ID, AccessShare}); err != nil {
-				return false, err
-			}
-			s = x.manager.current.Load()
-		}
-		if s.byID[t.ID] != Descriptor(t) || t.Fence != nil || x.txn.ReadTimestamp().Less(t.ModificationTime) || !x.use(s, t) {
-			return false, nil
-		}
-	}
-	return true, nil
+// RelationByID is Resolver.RelationByID without a lock.
+func (u Unlocked) RelationByID(ctx context.Context, id ID) (Relation, error) {
+	return u.x.relationByID(ctx, id, u.get)
 }
+
+// getter is Transaction.get or Unlocked.get.
+type getter func(context.Context, ID) (Descriptor, error)
 
 // Epoch implements Resolver.
 func (x *Transaction) Epoch() uint64 {
@@ -326,7 +228,11 @@ func (x *Transaction) CreationSchema(ctx context.Context) (*Schema, error) {
 
 // Relation implements Resolver.
 func (x *Transaction) Relation(ctx context.Context, name Name) (Relation, error) {
-	d, _, err := x.inSchema(ctx, name, func(d Descriptor, object string) bool {
+	return x.relation(ctx, name, x.get)
+}
+
+func (x *Transaction) relation(ctx context.Context, name Name, get getter) (Relation, error) {
+	d, _, err := x.inSpace(ctx, relationNames, name, get, func(d Descriptor, object string) bool {
 		return d.Head().Name == object
 	})
 	if err != nil || d == nil {
@@ -337,8 +243,12 @@ func (x *Transaction) Relation(ctx context.Context, name Name) (Relation, error)
 
 // Index implements Resolver.
 func (x *Transaction) Index(ctx context.Context, name Name) (*Table, *Index, error) {
+	return x.index(ctx, name, x.get)
+}
+
+func (x *Transaction) index(ctx context.Context, name Name, get getter) (*Table, *Index, error) {
 	var index *Index
-	d, _, err := x.inSchema(ctx, name, func(d Descriptor, object string) bool {
+	d, _, err := x.inSpace(ctx, relationNames, name, get, func(d Descriptor, object string) bool {
 		t, ok := d.(*Table)
 		if !ok {
 			return false
@@ -354,37 +264,37 @@ func (x *Transaction) Index(ctx context.Context, name Name) (*Table, *Index, err
 
 // Type implements Resolver.
 func (x *Transaction) Type(ctx context.Context, name Name) (*Type, error) {
-	d, _, err := x.inSpace(ctx, typeNames, name, func(Descriptor, string) bool { return true })
+	d, _, err := x.inSpace(ctx, typeNames, name, x.get, func(Descriptor, string) bool { return true })
 	if err != nil || d == nil {
 		return nil, err
 	}
 	return d.(*Type), nil
 }
 
-// inSchema finds the descriptor that owns a relation's name and is accepted.
-func (x *Transaction) inSchema(ctx context.Context, name Name, accept func(d Descriptor, object string) bool) (Descriptor, *Schema, error) {
-	return x.inSpace(ctx, relationNames, name, accept)
-}
-
 // inSpace finds the descriptor that owns a name and is accepted, in the schema of the name
 // or along the search path.
-func (x *Transaction) inSpace(ctx context.Context, space nameSpace, name Name, accept func(d Descriptor, object string) bool) (Descriptor, *Schema, error) {
+func (x *Transaction) inSpace(ctx context.Context, space nameSpace, name Name, get getter, accept func(d Descriptor, object string) bool) (Descriptor, *Schema, error) {
 	if name.Database != "" && name.Database != x.names.Database {
 		return nil, nil, pgerror.Newf(pgerror.FeatureNotSupported, "cross-database references are not implemented: %q", name.String())
 	}
+search:
 	for {
 		schemas, err := x.schemasFor(ctx, name)
 		if err != nil {
 			return nil, nil, err
 		}
 		for _, s := range schemas {
-			id := x.named(nameKey{s.ID, space, name.Object})
+			key := nameKey{s.ID, space, name.Object}
+			id := x.named(key)
 			if id == 0 {
 				continue
 			}
-			d, err := x.get(ctx, id)
+			d, err := get(ctx, id)
 			if err != nil {
 				return nil, nil, err
+			}
+			if x.named(key) != id {
+				continue search // the schema change that get waited for has dropped or renamed the relation
 			}
 			if d != nil && accept(d, name.Object) {
 				return d, s, nil
@@ -415,8 +325,12 @@ func (x *Transaction) schemasFor(ctx context.Context, name Name) ([]*Schema, err
 
 // RelationByID implements Resolver.
 func (x *Transaction) RelationByID(ctx context.Context, id ID) (Relation, error) {
+	return x.relationByID(ctx, id, x.get)
+}
+
+func (x *Transaction) relationByID(ctx context.Context, id ID, get getter) (Relation, error) {
 	for {
-		d, err := x.get(ctx, id)
+		d, err := get(ctx, id)
 		if err != nil {
 			return nil, err
 		}
@@ -565,18 +479,12 @@ func (x *Transaction) Roles(ctx context.Context) ([]*Role, error) {
 // list returns the accepted descriptors in order of their ids. Tables in it
 // are not noted as used: they are for looking at.
 func list[D Descriptor](ctx context.Context, x *Transaction, accept func(Descriptor) (D, bool)) ([]D, error) {
-	if x.private == nil {
-		if err := x.ensureLease(ctx); err != nil {
-			return nil, err
-		}
-		if x.txn.ReadTimestamp().Less(x.manager.current.Load().asOf) {
-			if err := x.readPrivate(ctx); err != nil {
-				return nil, err
-			}
-		}
+	s, err := x.schemaAtSnapshot(ctx)
+	if err != nil {
+		return nil, err
 	}
 	var found []D
-	for _, d := range x.base().all() {
+	for _, d := range s.all() {
 		if _, own := x.changes.descriptors[d.Head().ID]; own {
 			continue
 		}
@@ -597,6 +505,28 @@ func list[D Descriptor](ctx context.Context, x *Transaction, accept func(Descrip
 		slices.SortFunc(found, func(a, b D) int { return cmp.Compare(a.Head().ID, b.Head().ID) })
 	}
 	return found, nil
+}
+
+// schemaAtSnapshot returns the committed schema at the transaction's read timestamp.
+func (x *Transaction) schemaAtSnapshot(ctx context.Context) (*snapshot, error) {
+	if x.private != nil {
+		return x.private, nil
+	}
+	if err := x.ensureLease(ctx); err != nil {
+		return nil, err
+	}
+	at := x.txn.ReadTimestamp()
+	if current := x.manager.current.Load(); !at.Less(current.asOf) {
+		return current, nil
+	}
+	if x.listed == nil || x.listedAt != at {
+		s, err := readSnapshot(ctx, x.txn)
+		if err != nil {
+			return nil, err
+		}
+		x.listed, x.listedAt = s, x.txn.ReadTimestamp()
+	}
+	return x.listed, nil
 }
 
 // IndexNamed returns the index with a name, the primary key's included, nil if

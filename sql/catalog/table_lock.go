@@ -51,7 +51,7 @@ func (m TableMode) String() string { return tableModeNames[min(int(m), len(table
 //	AccessExclusive         Update     Update
 //
 // Statements don't pay for that as long as nobody locks the table strongly: what
-// their transactions use is known to their node (Transaction.uses). Whoever wants a
+// their transactions use is known to their node (Transaction.holds). Whoever wants a
 // strong lock first marks the table, in a transaction of its own, and waits until
 // all nodes have seen the mark. A node that sees it takes the locks that its running
 // transactions should have (Manager.lockUses); later ones take theirs by
@@ -63,9 +63,12 @@ func (m TableMode) String() string { return tableModeNames[min(int(m), len(table
 //
 // The lock on strong comes before the mark: who holds it keeps the mark.
 //
-// An index that is built beside running transactions waits for those that use the table
-// as it was before, and for no others. They get a lock of their own kind, on outdated,
-// for the same reason: that deadlocks are found.
+// Two more names exist so that every wait for a descriptor version is an edge in the deadlock graph:
+//
+//   - The owner of a fence locks "fence" before it stores the fence. A statement that the fence excludes queues there,
+//     and keeps its lock until it uses the table, so that the next schema change cannot overtake it.
+//   - A transaction that uses an older version of a table while an index is built or dropped online gets a lock on
+//     "outdated". The index change waits for those transactions and for no others.
 const (
 	strongPart  = 0
 	usersPart   = 1
@@ -73,49 +76,84 @@ const (
 	// writerParts is how many transactions can hold Share at once.
 	writerParts  = 8
 	outdatedPart = writersPart + writerParts
+	fencePart    = outdatedPart + 1
 )
 
-func outdatedLock(id ID, s kvpb.LockStrength) []txn.NameLock {
-	return []txn.NameLock{{Key: keys.TableLock(uint32(id), outdatedPart), Strength: s}}
+func nameLock(id ID, part byte, s kvpb.LockStrength) txn.NameLock {
+	return txn.NameLock{Key: keys.TableLock(uint32(id), part), Strength: s}
 }
 
-// queueLocks are taken before a table is marked.
-func (m TableMode) queueLocks(id ID) []txn.NameLock {
-	strength := kvpb.LockUpdate
+// fenceLock is the lock on the table's "fence" name: of the fence's owner for a strong mode, and of a statement that
+// waits for the fence for a weak one.
+func (m TableMode) fenceLock(id ID) txn.NameLock {
+	switch {
+	case m == AccessExclusive:
+		return nameLock(id, fencePart, kvpb.LockUpdate)
+	case m >= Share:
+		return nameLock(id, fencePart, kvpb.LockNoKeyUpdate)
+	case m == RowExclusive:
+		return nameLock(id, fencePart, kvpb.LockShare)
+	default:
+		return nameLock(id, fencePart, kvpb.LockKeyShare)
+	}
+}
+
+// queueLock is taken in a strong mode before the table is marked.
+func (m TableMode) queueLock(id ID) txn.NameLock {
 	if m == Share {
-		strength = kvpb.LockShare
+		return nameLock(id, strongPart, kvpb.LockShare)
 	}
-	return []txn.NameLock{{Key: keys.TableLock(uint32(id), strongPart), Strength: strength}}
+	return nameLock(id, strongPart, kvpb.LockUpdate)
 }
 
-// locks are taken once the table is marked. part chooses among the writers' names.
+// changeLocks are taken by a schema change before it fences the table. Two changes in Share mode exclude each other,
+// unlike in PostgreSQL, because each of them writes the table's descriptor.
+func (m TableMode) changeLocks(id ID) []txn.NameLock {
+	if m < Share {
+		return []txn.NameLock{m.queueLock(id)}
+	}
+	return []txn.NameLock{m.queueLock(id), m.fenceLock(id)}
+}
+
+// locks are taken once the table is marked. part chooses among the writers' names. A weak mode includes the weaker
+// ones, so that it can be downgraded to them.
 func (m TableMode) locks(id ID, part int) []txn.NameLock {
-	users := func(s kvpb.LockStrength) txn.NameLock {
-		return txn.NameLock{Key: keys.TableLock(uint32(id), usersPart), Strength: s}
-	}
-	writers := func(part int, s kvpb.LockStrength) txn.NameLock {
-		return txn.NameLock{Key: keys.TableLock(uint32(id), writersPart+byte(part%writerParts)), Strength: s}
-	}
 	switch m {
 	case AccessShare:
-		return []txn.NameLock{users(kvpb.LockKeyShare)}
+		return []txn.NameLock{nameLock(id, usersPart, kvpb.LockKeyShare)}
 	case RowShare:
-		return []txn.NameLock{users(kvpb.LockShare)}
+		return append(AccessShare.locks(id, 0), nameLock(id, usersPart, kvpb.LockShare))
 	case RowExclusive:
-		all := []txn.NameLock{users(kvpb.LockShare)}
-		for i := range writerParts {
-			all = append(all, writers(i, kvpb.LockShare))
+		all := RowShare.locks(id, 0)
+		for i := range byte(writerParts) {
+			all = append(all, nameLock(id, writersPart+i, kvpb.LockShare))
 		}
 		return all
 	case Share, ShareRowExclusive:
-		return []txn.NameLock{writers(part, kvpb.LockUpdate)}
+		return []txn.NameLock{nameLock(id, writersPart+byte(part), kvpb.LockUpdate)}
 	case Exclusive:
-		return []txn.NameLock{users(kvpb.LockNoKeyUpdate)}
+		return []txn.NameLock{nameLock(id, usersPart, kvpb.LockNoKeyUpdate)}
 	case AccessExclusive:
-		return []txn.NameLock{users(kvpb.LockUpdate)}
+		return []txn.NameLock{nameLock(id, usersPart, kvpb.LockUpdate)}
 	default:
 		return nil
 	}
+}
+
+// modeSet is a set of lock modes.
+type modeSet uint16
+
+func (s modeSet) has(m TableMode) bool     { return s&(1<<m) != 0 }
+func (s modeSet) with(m TableMode) modeSet { return s | 1<<m }
+
+// weak returns the strongest weak mode in the set, or 0.
+func (s modeSet) weak() TableMode {
+	for m := RowExclusive; m > 0; m-- {
+		if s.has(m) {
+			return m
+		}
+	}
+	return 0
 }
 
 // TableUse is a table and how strongly it is locked.
@@ -124,134 +162,29 @@ type TableUse struct {
 	Mode TableMode
 }
 
-// tableHold is what a transaction has of a table beyond using it. Its mode is weak.
-type tableHold struct {
-	TableUse
-	locked TableMode // taken as a lock on the table's names; 0: none
-	strong TableMode // taken by LockTable; 0: none
-	// outdated: it has the lock of those that use the table as it was.
-	outdated bool
-}
-
-// hold returns the hold on a table; x.mu is held.
-func (x *Transaction) hold(id ID) *tableHold {
-	for i := range x.holds {
-		if x.holds[i].ID == id {
-			return &x.holds[i]
-		}
-	}
-	if x.holds == nil {
-		x.holds = x.inlineHolds[:0]
-	}
-	x.holds = append(x.holds, tableHold{TableUse: TableUse{ID: id}})
-	return &x.holds[len(x.holds)-1]
-}
-
-// SetLockWait says how x waits for locks on tables from now on, and for how long; 0:
-// without a bound.
+// SetLockWait says how x waits for locks from now on, and for how long; 0: without a bound.
 func (x *Transaction) SetLockWait(wait kvpb.WaitPolicy, timeout time.Duration) {
+	if timeout != x.lockTimeout {
+		x.txn.SetLockTimeout(timeout)
+	}
 	x.wait, x.lockTimeout = wait, timeout
 }
 
-// Use locks tables weakly, for a statement that is about to run.
-func (x *Transaction) Use(ctx context.Context, uses []TableUse) error {
-	for _, u := range uses {
-		if err := x.useTable(ctx, u); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (x *Transaction) useTable(ctx context.Context, u TableUse) error {
-	if _, own := x.changes.descriptors[u.ID]; own && !x.amends(u.ID) {
-		return nil
-	}
+// lockNames takes locks on a table's names under the transaction's wait policy. u is what pg_locks shows meanwhile.
+func (x *Transaction) lockNames(ctx context.Context, u TableUse, locks ...txn.NameLock) error {
 	x.mu.Lock()
-	h := x.hold(u.ID)
-	locked := h.locked >= u.Mode
-	// In this order: who marks the table publishes first and looks at this then.
-	h.Mode = max(h.Mode, u.Mode)
+	x.wanted = u
+	x.hold(u.ID).named = true
 	x.mu.Unlock()
-	if x.private != nil && virtualByID[u.ID] == nil && x.txn.Options().Isolation.IsWeak() {
-		if err := x.useOld(ctx, u); err != nil {
-			return err
-		}
-	}
-	if t, ok := x.manager.current.Load().byID[u.ID].(*Table); !ok || !t.Guarded || locked {
-		return nil
-	}
-	return x.lockWeakly(ctx, u)
+	return x.txn.LockNames(ctx, locks, txn.NameOptions{Wait: x.wait, Timeout: x.lockTimeout})
 }
 
-// useOld makes x a user of a table that it knows as an older snapshot has it, if the
-// table is still like that: below SERIALIZABLE no commit looks at the schema again, and
-// what is written must not go to indexes that the table has no more.
-func (x *Transaction) useOld(ctx context.Context, u TableUse) error {
-	if slices.ContainsFunc(x.uses, func(t *Table) bool { return t.ID == u.ID }) {
-		return nil
-	}
-	if err := x.ensureLease(ctx); err != nil {
-		return err
-	}
-	for {
-		s := x.manager.current.Load()
-		t, ok := s.byID[u.ID].(*Table)
-		var err error
-		switch {
-		case ok && t.Fence != nil && !x.owns(t.Fence):
-			err = x.waitForChange(ctx, t)
-		case ok && t.Guarded && !x.locked(u.ID):
-			err = x.lockWeakly(ctx, u)
-		case !ok || !sameTable(x.private.byID[u.ID], t):
-			return x.stale(u.ID)
-		case x.use(s, t):
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-	}
-}
-
-// sameTable reports whether two versions of a table differ at most in who has it locked.
-func sameTable(a, b Descriptor) bool {
-	if a == nil || b == nil {
-		return a == b
-	}
-	plain := func(d Descriptor) string {
-		d = Clone(d)
-		h := d.Head()
-		h.Version, h.Fence, h.Guarded = 0, nil, false
-		value, err := encode(d)
-		if err != nil {
-			return err.Error()
-		}
-		return string(value)
-	}
-	return plain(a) == plain(b)
-}
-
-// lockWeakly takes a weak lock on the names of a table that is marked. Who had to
-// wait sees what was committed meanwhile, if he has seen nothing yet.
-func (x *Transaction) lockWeakly(ctx context.Context, u TableUse) error {
-	x.wants(u)
-	if err := x.txn.LockNames(ctx, u.Mode.locks(u.ID, 0), txn.NameOptions{Wait: x.wait, Timeout: x.lockTimeout, Lasting: true}); err != nil {
-		return err
-	}
-	x.mu.Lock()
-	h := x.hold(u.ID)
-	h.locked = max(h.locked, u.Mode)
-	x.mu.Unlock()
-	x.txn.Renew()
-	return nil
-}
-
-// wants notes which lock the transaction is about to wait for, for others to see.
-func (x *Transaction) wants(u TableUse) {
+// granted records that x holds a table in a strong mode.
+func (x *Transaction) granted(u TableUse) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.wanted = u
+	h := x.hold(u.ID)
+	h.modes = h.modes.with(u.Mode)
 }
 
 // Locks returns the transaction's locks on tables, and the one that it asked for
@@ -259,97 +192,156 @@ func (x *Transaction) wants(u TableUse) {
 func (x *Transaction) Locks() (held []TableUse, wanted TableUse) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	for _, t := range x.uses {
-		held = append(held, TableUse{t.ID, AccessShare})
-	}
 	for _, h := range x.holds {
-		if h.Mode > AccessShare {
-			held = append(held, h.TableUse)
-		}
-		if h.strong > 0 {
-			held = append(held, TableUse{h.ID, h.strong})
+		for m := AccessShare; m <= AccessExclusive; m++ {
+			if h.modes.has(m) {
+				held = append(held, TableUse{h.id, m})
+			}
 		}
 	}
 	return held, x.wanted
 }
 
-// strongLocks returns what LockTable has taken.
-func (x *Transaction) strongLocks() (taken []TableUse) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	for _, h := range x.holds {
-		if h.strong > 0 {
-			taken = append(taken, TableUse{h.ID, h.strong})
-		}
-	}
-	return taken
+// LockMark records a transaction's locks on tables for ReleaseLocks.
+type LockMark struct {
+	modes  map[ID]modeSet
+	fenced []ID
 }
 
-// keepStrong forgets the others: their locks were released.
-func (x *Transaction) keepStrong(kept []TableUse) {
+// MarkLocks returns the locks that x has now.
+func (x *Transaction) MarkLocks() LockMark {
+	var mark LockMark
+	for id := range x.fenced {
+		mark.fenced = append(mark.fenced, id)
+	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	for i := range x.holds {
-		x.holds[i].strong = 0
+	if len(x.holds) > 0 {
+		mark.modes = make(map[ID]modeSet, len(x.holds))
 	}
-	for _, u := range kept {
-		x.hold(u.ID).strong = u.Mode
+	for _, h := range x.holds {
+		mark.modes[h.id] = h.modes
 	}
+	return mark
+}
+
+// ReleaseLocks gives up the table locks and fences that x has taken since a mark, as ROLLBACK TO does in PostgreSQL.
+// The caller must first undo the transaction's writes and release its row locks since then.
+func (x *Transaction) ReleaseLocks(ctx context.Context, mark LockMark) error {
+	for _, h := range x.copyHolds() {
+		kept := mark.modes[h.id]
+		if _, fenced := x.fenced[h.id]; fenced && !slices.Contains(mark.fenced, h.id) {
+			if lifted, err := x.liftFence(ctx, h.id); err != nil {
+				return err
+			} else if !lifted {
+				continue
+			}
+		}
+		x.mu.Lock()
+		x.hold(h.id).restrict(kept)
+		x.mu.Unlock()
+		if h.named {
+			x.trimNames(ctx, h.id)
+		}
+	}
+	x.manager.wakeDrains()
+	return nil
+}
+
+// trimNames releases the locks on a table's names that none of the modes in which x holds the table needs.
+func (x *Transaction) trimNames(ctx context.Context, id ID) {
+	x.mu.Lock()
+	h := x.hold(id)
+	h.locked = min(h.locked, h.modes.weak())
+	modes, outdated := h.modes, h.outdated
+	x.mu.Unlock()
+	kept := make([]txn.NameLock, fencePart+1)
+	for part := range kept {
+		kept[part] = nameLock(id, byte(part), kvpb.LockNone)
+	}
+	kept[outdatedPart].Strength = outdated
+	keep := func(locks ...txn.NameLock) {
+		for _, l := range locks {
+			k := &kept[l.Key[len(l.Key)-1]]
+			k.Strength = max(k.Strength, l.Strength)
+		}
+	}
+	_, fenced := x.fenced[id]
+	for m := AccessShare; m <= AccessExclusive; m++ {
+		if !modes.has(m) {
+			continue
+		}
+		for part := range writerParts {
+			keep(m.locks(id, part)...)
+		}
+		if m > RowExclusive {
+			keep(m.queueLock(id))
+		}
+		if m >= Share && fenced {
+			keep(m.fenceLock(id))
+		}
+	}
+	x.txn.DowngradeNames(ctx, kept)
 }
 
 // LockTable locks an existing table in any mode, to the transaction's end or to
 // ROLLBACK TO.
 func (x *Transaction) LockTable(ctx context.Context, u TableUse) error {
-	if _, fenced := x.fenced[u.ID]; fenced || x.Created(u.ID) {
+	if x.Created(u.ID) {
 		return nil
 	}
 	if u.Mode <= RowExclusive {
-		return x.useTable(ctx, u)
+		return x.lockForStatement(ctx, u)
 	}
 	if !x.manager.locksTables() {
+		if u.Mode == ShareUpdateExclusive {
+			return nil // it conflicts with schema changes only, whose fences do not need it
+		}
 		return pgerror.Unsupported("LOCK TABLE in a strong mode before the cluster's upgrade is final")
 	}
-	o := txn.NameOptions{Wait: x.wait, Timeout: x.lockTimeout}
-	x.wants(u)
-	if err := x.txn.LockNames(ctx, u.Mode.queueLocks(u.ID), o); err != nil {
+	if err := x.lockNames(ctx, u, u.Mode.queueLock(u.ID)); err != nil {
 		return err
 	}
-	if err := x.manager.guard(ctx, u.ID); err != nil {
+	if _, fenced := x.fenced[u.ID]; !fenced && u.Mode >= Share {
+		if err := x.manager.guard(txn.OnBehalfOf(ctx, x.txn), u.ID); err != nil {
+			return err
+		}
+		if err := x.awaitNodes(ctx, x.manager.settleMarks); err != nil {
+			return err
+		}
+	}
+	if err := x.lockMarked(ctx, u); err != nil {
 		return err
 	}
-	if err := x.manager.settleMarks(ctx); err != nil {
-		return err
-	}
-	if err := x.lockMarked(ctx, u, o); err != nil {
-		return err
-	}
-	x.mu.Lock()
-	h := x.hold(u.ID)
-	h.strong = max(h.strong, u.Mode)
-	x.mu.Unlock()
 	x.txn.Renew()
 	return nil
 }
 
 // lockMarked takes the second part of a strong lock, once all nodes have seen the
 // table's mark.
-func (x *Transaction) lockMarked(ctx context.Context, u TableUse, o txn.NameOptions) error {
+func (x *Transaction) lockMarked(ctx context.Context, u TableUse) error {
 	if u.Mode == Share {
 		// Any of the writers' names will do.
 		for part := range writerParts {
-			once := o
-			once.Wait = kvpb.WaitError
-			err := x.txn.LockNames(ctx, u.Mode.locks(u.ID, part), once)
-			if _, refused := errors.AsType[*kvpb.LockNotAvailableError](err); !refused {
+			err := x.txn.LockNames(ctx, u.Mode.locks(u.ID, part), txn.NameOptions{Wait: kvpb.WaitError})
+			if err == nil {
+				x.granted(u)
+			}
+			if !isRefusal(err) {
 				return err
 			}
 		}
 	}
 	if locks := u.Mode.locks(u.ID, rand.IntN(writerParts)); len(locks) > 0 {
-		return x.txn.LockNames(ctx, locks, o)
+		if err := x.lockNames(ctx, u, locks...); err != nil {
+			return err
+		}
 	}
+	x.granted(u)
 	return nil
 }
+
+func isRefusal(err error) bool { return errors.As(err, new(*kvpb.LockNotAvailableError)) }
 
 // locksTables reports whether all nodes know of locks on tables.
 func (m *Manager) locksTables() bool { return m.config.DB.Version().Active(version.TableLocks) }
@@ -408,11 +400,11 @@ func (m *Manager) settleMarks(ctx context.Context) error {
 	}
 }
 
-// QueueForChange waits until no other transaction changes tables or has them locked
-// strongly, and keeps others from it until x ends. A statement that is going to lock them
-// does that first: who waits while he uses a table is waited for himself. Names that
-// nobody has are passed over. related adds what foreign keys connect them with.
-func (x *Transaction) QueueForChange(ctx context.Context, related bool, names ...Name) error {
+// QueueForChange waits until no other transaction changes the named tables or has them locked in conflict with a
+// strong mode, and keeps others from doing so until x ends. A statement that is going to lock tables calls it before it
+// resolves them, because a transaction that uses a table while it waits is waited for itself. A name may be that of
+// an index; unknown names are ignored. If related is set, it includes the tables that foreign keys connect them with.
+func (x *Transaction) QueueForChange(ctx context.Context, mode TableMode, related bool, names ...Name) error {
 	if !x.manager.locksTables() || x.txn.Options().ReadOnly {
 		return nil
 	}
@@ -438,30 +430,45 @@ func (x *Transaction) QueueForChange(ctx context.Context, related bool, names ..
 	slices.Sort(ids)
 	waited := false
 	for _, id := range slices.Compact(ids) {
-		if _, fenced := x.fenced[id]; fenced || x.Created(id) {
+		if x.Created(id) || x.holdsIn(id, mode) {
 			continue
 		}
 		waited = true
-		x.wants(TableUse{id, AccessExclusive})
-		if err := x.txn.LockNames(ctx, AccessExclusive.queueLocks(id), txn.NameOptions{Wait: x.wait, Timeout: x.lockTimeout, Lasting: true}); err != nil {
+		if err := x.lockNames(ctx, TableUse{id, mode}, mode.changeLocks(id)...); err != nil {
 			return err
+		}
+		if mode == ShareUpdateExclusive {
+			x.granted(TableUse{id, mode})
 		}
 	}
 	if !waited {
 		return nil
 	}
+	err := x.manager.refresh(ctx)
 	x.txn.Renew()
-	return x.manager.refresh(ctx)
+	return err
 }
 
-// KeepChangesAway is QueueForChange for one table, without waiting. False: another
+// ChangeOnline reduces the lock that QueueForChange took in Share mode to what a change needs that never fences the
+// table: it keeps other schema changes away, and no statement.
+func (x *Transaction) ChangeOnline(ctx context.Context, id ID) error {
+	if err := x.LockTable(ctx, TableUse{id, ShareUpdateExclusive}); err != nil {
+		return err
+	}
+	x.trimNames(ctx, id)
+	return nil
+}
+
+// KeepChangesAway takes ShareUpdateExclusive on a table without waiting. False: another
 // transaction changes it or has it locked strongly.
 func (x *Transaction) KeepChangesAway(ctx context.Context, id ID) (bool, error) {
 	if !x.manager.locksTables() {
 		return false, nil
 	}
-	err := x.txn.LockNames(ctx, AccessExclusive.queueLocks(id), txn.NameOptions{Wait: kvpb.WaitError, Lasting: true})
-	if _, refused := errors.AsType[*kvpb.LockNotAvailableError](err); refused {
+	defer x.SetLockWait(x.wait, x.lockTimeout)
+	x.SetLockWait(kvpb.WaitError, x.lockTimeout)
+	err := x.LockTable(ctx, TableUse{id, ShareUpdateExclusive})
+	if isRefusal(err) {
 		return false, nil
 	}
 	return err == nil, err
@@ -486,71 +493,65 @@ func (x *Transaction) glance(ctx context.Context, name Name) (*Table, error) {
 // lockingAtOnce is how many transactions lockUses locks for at the same time.
 const lockingAtOnce = 16
 
-// lockUses takes the weak locks that the node's running transactions should have on
-// tables that are marked. Nobody has a lock that is in the way of them: he would
-// have waited for this.
+// lockUses takes the locks that the node's running transactions should have on tables that are marked, or that they
+// use in an outdated version. No other lock is in the way, because its holder would have waited for this call.
 func (m *Manager) lockUses(ctx context.Context) {
 	current := m.current.Load()
 	type missing struct {
-		x *Transaction
-		u TableUse // Mode 0: the lock on outdated
+		x        *Transaction
+		id       ID
+		mode     TableMode
+		outdated kvpb.LockStrength
 	}
 	var all []missing
-	m.activeMu.Lock()
-	for x := m.active; x != nil; x = x.next {
-		x.mu.Lock()
-		for _, t := range x.uses {
-			if m.marked(current, t.ID) {
-				h := x.hold(t.ID)
-				h.Mode = max(h.Mode, AccessShare)
-			}
-			if d, ok := current.byID[t.ID].(*Table); ok && t.Version < d.Version && d.isBuilding() && !x.hold(t.ID).outdated {
-				all = append(all, missing{x, TableUse{ID: t.ID}})
-			}
+	m.eachHold(func(x *Transaction, h *tableHold) {
+		t, ok := current.byID[h.id].(*Table)
+		if !ok {
+			return
 		}
-		for _, h := range x.holds {
-			if h.locked < h.Mode && m.marked(current, h.ID) {
-				all = append(all, missing{x, h.TableUse})
-			}
+		l := missing{x: x, id: h.id}
+		if mode := h.modes.weak(); h.locked < mode && m.marked(t) {
+			l.mode = mode
 		}
-		x.mu.Unlock()
-	}
-	m.activeMu.Unlock()
+		if s := h.outdatedLock(t.Version); h.outdated < s && t.isBuilding() {
+			l.outdated = s
+		}
+		if l.mode != 0 || l.outdated != kvpb.LockNone {
+			h.named = true
+			all = append(all, l)
+		}
+	})
 	slots := make(chan struct{}, lockingAtOnce)
 	var done sync.WaitGroup
 	for _, l := range all {
 		slots <- struct{}{}
 		done.Go(func() {
 			defer func() { <-slots }()
-			locks := l.u.Mode.locks(l.u.ID, 0)
-			if l.u.Mode == 0 {
-				locks = outdatedLock(l.u.ID, kvpb.LockKeyShare)
+			locks := l.mode.locks(l.id, 0)
+			if l.outdated != kvpb.LockNone {
+				locks = append(locks, nameLock(l.id, outdatedPart, l.outdated))
 			}
-			if err := l.x.txn.LockNames(ctx, locks, txn.NameOptions{Wait: kvpb.WaitError, Lasting: true}); err != nil {
-				m.config.Logger.Debug("a running transaction got no lock on its table", "table", l.u.ID, "error", err)
+			if err := l.x.txn.LockNames(ctx, locks, txn.NameOptions{Wait: kvpb.WaitError}); err != nil {
+				m.config.Logger.Debug("a running transaction got no lock on its table", "table", l.id, "error", err)
 				return
 			}
 			l.x.mu.Lock()
 			defer l.x.mu.Unlock()
-			h := l.x.hold(l.u.ID)
-			h.locked = max(h.locked, l.u.Mode)
-			h.outdated = h.outdated || l.u.Mode == 0
+			h := l.x.hold(l.id)
+			h.locked, h.outdated = max(h.locked, l.mode), max(h.outdated, l.outdated)
 		})
 	}
 	done.Wait()
 }
 
-// isBuilding reports whether an index is being built beside the table's users.
+// isBuilding reports whether an index is being built or dropped beside the table's users.
 func (t *Table) isBuilding() bool {
-	return slices.ContainsFunc(t.Indexes, func(ix Index) bool { return ix.Job != 0 })
+	return slices.ContainsFunc(t.Indexes, func(ix Index) bool { return ix.State != Public })
 }
 
 // marked reports whether users of a table must lock its names. Who has guarded it
 // knows that all nodes understand that, even if this one has not heard of it yet.
-func (m *Manager) marked(s *snapshot, id ID) bool {
-	t, ok := s.byID[id].(*Table)
-	return ok && (t.Guarded || t.Fence != nil && m.locksTables())
-}
+func (m *Manager) marked(t *Table) bool { return t.Guarded || t.Fence != nil && m.locksTables() }
 
 // unguard takes away the marks of tables some time after they were made, unless
 // somebody has one locked strongly, so that their users no longer pay for them.
@@ -566,9 +567,9 @@ func (m *Manager) unguard(ctx context.Context) {
 			continue
 		}
 		err := m.setGuarded(ctx, t.ID, false, func(ctx context.Context, side *Transaction) error {
-			return side.txn.LockNames(ctx, AccessExclusive.queueLocks(t.ID), txn.NameOptions{Wait: kvpb.WaitError})
+			return side.txn.LockNames(ctx, []txn.NameLock{AccessExclusive.queueLock(t.ID)}, txn.NameOptions{Wait: kvpb.WaitError})
 		})
-		if _, refused := errors.AsType[*kvpb.LockNotAvailableError](err); err != nil && !refused {
+		if err != nil && !isRefusal(err) {
 			m.config.Logger.Debug("a table stays marked", "table", t.Name, "error", err)
 		}
 	}

@@ -15,19 +15,17 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Transaction is the schema as one transaction sees it. It implements
-// Resolver: what the transaction did not change itself comes from the node's
-// cache, by look-ups in maps. Where the cache is newer than the transaction, it
-// reads the schema for itself.
+// Transaction is the schema as one transaction sees it. It implements Resolver. Names and IDs lead to the newest
+// committed descriptors, from the node's cache, unless the transaction has changed them itself. Lists, from which the
+// catalog tables are made, show the schema of the transaction's snapshot. Both are as in PostgreSQL.
 //
 // What the session owes it:
 //
 //   - before each commit: BeforeCommit;
 //   - afterwards Committed, or RolledBack, exactly once; also for a transaction
 //     that is going to be restarted, which then begins a new one;
-//   - at SAVEPOINT and ROLLBACK TO: Savepoint and RollbackTo;
-//   - for each plan that it takes from its cache: UsesCached with the plan's
-//     tables.
+//   - at SAVEPOINT and ROLLBACK TO: Savepoint and RollbackTo, MarkLocks and ReleaseLocks;
+//   - before it runs a plan: Use with the plan's tables.
 //
 // It belongs to one session and is not safe for concurrent use.
 type Transaction struct {
@@ -38,21 +36,19 @@ type Transaction struct {
 	next, previous *Transaction // guarded by Manager.activeMu
 
 	mu sync.Mutex
-	// uses are the tables of the cache that the transaction uses; only it adds
-	// to them. Guarded by mu.
-	uses   []*Table
-	inline [4]*Table // the first of uses
-	// holds are the tables that it does more with than to read them, and those that
-	// it has locks on. Guarded by mu.
+	// holds are the tables that the transaction uses or locks. Guarded by mu, as is adapted.
 	holds       []tableHold
 	inlineHolds [4]tableHold // the first of holds
-	wanted      TableUse     // the lock that it asked for last; guarded by mu
+	adapted     map[ID]adaptedTable
+	wanted      TableUse // the lock that it asked for last; guarded by mu
 	wait        kvpb.WaitPolicy
 	lockTimeout time.Duration
 
-	// private is the schema as read through txn, nil where the cache will do.
-	private  *snapshot
-	outdated []ID // of private, see getOutdated
+	// private is the schema of a transaction that reads the past, and nil in others.
+	private *snapshot
+	// listed is the schema at listedAt, for lists, if the cache is newer than that.
+	listed   *snapshot
+	listedAt hlc.Timestamp
 	// deadline is the end of the lease that txn knows of, term its term.
 	deadline, term int64
 	checked        *snapshot // known to be the newest when a name was missing
@@ -82,13 +78,18 @@ type Transaction struct {
 	pathOf *snapshot
 }
 
+// adaptedTable is a result of atSnapshot, and the read timestamp that it is for.
+type adaptedTable struct {
+	table *Table
+	at    hlc.Timestamp
+}
+
 // Savepoint marks what a transaction did to the schema so far.
 type Savepoint struct {
 	// descriptors as changed, nil where dropped; names as taken, 0 where freed.
 	descriptors map[ID]Descriptor
 	names       map[nameKey]ID
 	hooks, last int
-	strong      []TableUse // taken by LockTable
 	amendments  []amendment
 }
 
@@ -137,11 +138,22 @@ func (x *Transaction) Created(id ID) bool {
 	return ok && v == 0
 }
 
-// Owns reports whether the transaction is alone with an existing or new relation until
-// it ends: it made it, or has locked it (Lock).
+// Owns reports whether no other transaction writes an existing or new relation until this one ends: it made the
+// relation, or has locked it (LockIn).
 func (x *Transaction) Owns(id ID) bool {
 	_, fenced := x.fenced[id]
 	return fenced || x.Created(id)
+}
+
+// Exclusive reports whether no other transaction reads a relation either.
+func (x *Transaction) Exclusive(id ID) bool {
+	return x.Created(id) || x.Owns(id) && x.holdsIn(id, AccessExclusive)
+}
+
+// changed reports whether the transaction has stored its own version of a descriptor.
+func (x *Transaction) changed(id ID) bool {
+	_, own := x.changes.descriptors[id]
+	return own && !x.amends(id)
 }
 
 // Create stores a new descriptor, with Version 1, under its name: 42P07 and
@@ -398,7 +410,7 @@ func (x *Transaction) requireFree(ctx context.Context, names []nameKey) error {
 
 // Savepoint returns a mark for RollbackTo.
 func (x *Transaction) Savepoint() Savepoint {
-	return Savepoint{descriptors: maps.Clone(x.changes.descriptors), names: maps.Clone(x.changes.names), hooks: x.changes.hooks, last: x.changes.last, strong: x.strongLocks(), amendments: x.changes.amendments}
+	return Savepoint{descriptors: maps.Clone(x.changes.descriptors), names: maps.Clone(x.changes.names), hooks: x.changes.hooks, last: x.changes.last, amendments: x.changes.amendments}
 }
 
 // RollbackTo forgets what was done to the schema since the mark; the mark
@@ -406,12 +418,11 @@ func (x *Transaction) Savepoint() Savepoint {
 func (x *Transaction) RollbackTo(s Savepoint) {
 	touched := len(x.changes.descriptors) > 0
 	x.changes = Savepoint{descriptors: maps.Clone(s.descriptors), names: maps.Clone(s.names), hooks: s.hooks, last: s.last, amendments: s.amendments}
-	x.lastDone = min(x.lastDone, s.last)
+	x.lastDone, x.listed = min(x.lastDone, s.last), nil
 	if touched && x.changes.descriptors == nil {
 		x.changes.descriptors, x.changes.names = map[ID]Descriptor{}, map[nameKey]ID{}
 	}
 	x.path = nil
-	x.keepStrong(s.strong)
 }
 
 // BeforeCommit prepares the commit: it sets the transaction's deadline, and
@@ -432,7 +443,7 @@ func (x *Transaction) BeforeCommit(ctx context.Context) error {
 			return err
 		}
 	}
-	if len(x.uses) == 0 && x.deadline == 0 {
+	if x.deadline == 0 {
 		return nil
 	}
 	if err := x.ensureLease(ctx); err != nil {
@@ -441,18 +452,21 @@ func (x *Transaction) BeforeCommit(ctx context.Context) error {
 	return x.checkTerm()
 }
 
-// checkTerm checks what the transaction uses after a gap between two leases: the
-// older versions were no longer promised to this node, so it must be current.
+// checkTerm checks the tables that the transaction uses after a gap between two leases. Schema changes did not wait
+// for this node during the gap, so a writer can commit only if none has happened. What a read-only transaction has
+// read stays valid.
 func (x *Transaction) checkTerm() error {
-	if term := x.manager.term.Load(); term != x.term {
-		current := x.manager.current.Load()
-		for _, t := range x.uses {
-			if d := current.byID[t.ID]; d == nil || d.Head().Version != t.Version {
-				return x.stale(t.ID)
-			}
-		}
-		x.term = term
+	term := x.manager.term.Load()
+	if term == x.term || !x.txn.HasWrites() {
+		return nil
 	}
+	current := x.manager.current.Load()
+	for _, h := range x.copyHolds() {
+		if d := current.byID[h.id]; h.first != 0 && !x.Owns(h.id) && (d == nil || d.Head().Version != h.first) {
+			return x.stale(h.id)
+		}
+	}
+	x.term = term
 	return nil
 }
 
@@ -547,17 +561,16 @@ func (x *Transaction) ReadPast(ctx context.Context) error {
 	if x.private != nil {
 		return nil
 	}
-	return x.readPrivate(ctx)
+	s, err := readSnapshot(ctx, x.txn)
+	if err == nil {
+		x.private, x.path = s, nil
+	}
+	return err
 }
 
 // NewSnapshot tells that the transaction reads at a later time from now on, as
 // READ COMMITTED does with each statement.
-func (x *Transaction) NewSnapshot() {
-	x.checked = nil
-	if x.private != nil {
-		x.private, x.path = nil, nil
-	}
-}
+func (x *Transaction) NewSnapshot() { x.checked = nil }
 
 // RolledBack tells that the transaction ended otherwise. Where it had tables
 // locked it is rolled back here, if it isn't yet.

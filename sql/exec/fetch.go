@@ -36,6 +36,10 @@ type fetcher struct {
 	// latest: what is committed by now, whatever the snapshot is.
 	latest bool
 	lock   opt.Locking
+	// Below SERIALIZABLE a statement locks only the rows that it returns or changes. If statementRows is set, the
+	// fetcher therefore ignores the keys that are not in the snapshot. If filtered is set as well, a filter may still
+	// reject rows, so the fetcher locks none and leaves that to targetLocks.
+	statementRows, filtered bool
 	// pace bounds the rows of a page if they are going to be locked.
 	pace pace
 	// most is how many rows the next page may have; it grows from page to page.
@@ -202,13 +206,18 @@ func (f *fetcher) prepare() {
 	case f.program != nil:
 		limit = 1 // blocks and pages come one at a time
 	}
+	strength := f.lock.Strength
+	f.batch.VisibleOnly = strength != kvpb.LockNone && f.statementRows && f.rt.env.Isolation.IsWeak()
+	if f.batch.VisibleOnly && f.filtered {
+		strength, f.batch.VisibleOnly = kvpb.LockNone, false
+	}
 	wanted := f.pace.rows()
 	if points {
 		limit = min(limit, wanted)
 	}
 	for i := 0; i < len(f.spans) && i < limit && (f.spans[i].end == nil) == points; i++ {
 		s := f.spans[i]
-		r := kvpb.Request{Kind: kvpb.Scan, Lock: f.lock.Strength, Key: s.start, EndKey: s.end, Program: f.program}
+		r := kvpb.Request{Kind: kvpb.Scan, Lock: strength, Key: s.start, EndKey: s.end, Program: f.program}
 		switch {
 		case points:
 			r.Kind, r.Program = kvpb.Get, nil

@@ -90,22 +90,45 @@ func (k *rowLocker) primaryKeyOf(l *rowenc.Layout, key, value []byte) ([]byte, e
 	return primary, err
 }
 
-// targetLocks lock the rows that a statement is about to change. A serializable
-// transaction needn't: if they change before it commits, so has what it read.
+// targetLocks lock the rows that a statement is about to change, unless its scan has locked them already. The
+// statement thus waits for other writers itself, as in PostgreSQL, and does not leave that to the commit.
 type targetLocks struct {
 	locker *rowLocker
-	keys   [][]byte
+	// scanned and filtered describe the input: its scan has a lock, and that scan has a filter. See fetcher.filtered.
+	scanned, filtered bool
+	// keyColumns are the key columns that an UPDATE assigns, and changed reads its new rows. A row in which one of
+	// them changes is locked FOR UPDATE, and any other row as strongly as strength says.
+	keyColumns []catalog.ColumnID
+	changed    *rowReader
+	strength   kvpb.LockStrength
+	keys       [][]byte
+}
+
+func newTargetLocks(rt *runtime, t *catalog.Table, input opt.Node, strength kvpb.LockStrength) *targetLocks {
+	l := &targetLocks{locker: newRowLocker(rt, t, opt.Locking{}), strength: strength}
+	l.scanned, l.filtered = comesLocked(input)
+	return l
 }
 
 // take locks the rows of a batch; one that was changed since the snapshot fails
 // the statement.
 func (l *targetLocks) take(ctx context.Context, r *rowReader, b *vector.Batch) error {
-	if !l.locker.rt.env.Isolation.IsWeak() {
+	if l.scanned && !(l.filtered && l.locker.rt.env.Isolation.IsWeak()) {
 		return nil
 	}
 	l.keys = l.keys[:0]
 	for n := range b.Length {
-		key, err := l.locker.primary.AppendKey(nil, r.read(b.Columns, b.Row(n)))
+		row, strength := r.read(b.Columns, b.Row(n)), l.strength
+		if len(l.keyColumns) > 0 && !sameIn(l.locker.table, row, l.changed.read(b.Columns, b.Row(n)), l.keyColumns) {
+			strength = kvpb.LockUpdate
+		}
+		if strength != l.locker.lock.Strength {
+			if _, err := l.locker.send(ctx, l.keys); err != nil {
+				return err
+			}
+			l.keys, l.locker.lock.Strength = l.keys[:0], strength
+		}
+		key, err := l.locker.primary.AppendKey(nil, row)
 		if err != nil {
 			return err
 		}
@@ -115,18 +138,17 @@ func (l *targetLocks) take(ctx context.Context, r *rowReader, b *vector.Batch) e
 	return err
 }
 
-// comesLocked reports whether the rows that a plan yields for being changed are
-// locked when they are read.
-func comesLocked(n opt.Node) bool {
+// comesLocked reports whether the scan that yields the rows of a plan has a lock, and whether it has a filter.
+func comesLocked(n opt.Node) (locked, filtered bool) {
 	switch x := n.(type) {
 	case *opt.Scan:
-		return x.Lock.Strength != kvpb.LockNone
+		return x.Lock.Strength != kvpb.LockNone, len(x.Filter) > 0
 	case *opt.IndexJoin:
-		return x.Lock.Strength != kvpb.LockNone
+		return x.Lock.Strength != kvpb.LockNone, len(x.Filter) > 0
 	case *opt.Project:
 		return comesLocked(x.Input)
 	default:
-		return false
+		return false, false
 	}
 }
 

@@ -35,6 +35,7 @@ func (b *builder) indexJoin(n *opt.IndexJoin) (Operator, schema, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	l.fetcher.statementRows, l.fetcher.filtered = true, len(n.Filter) > 0
 	out, wanted := tableSchema(n.Table, n.Columns)
 	j := &indexJoin{lookUps: l, node: n, columns: newVectors(out.types())}
 	if j.decoder, err = rowenc.NewDecoder(j.layout, wanted); err != nil {

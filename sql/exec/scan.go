@@ -103,6 +103,7 @@ func (b *builder) scan(n *opt.Scan) (Operator, schema, error) {
 	if n.Lock.Strength != kvpb.LockNone {
 		op.fetcher.pace = b.lockingPace()
 	}
+	op.fetcher.statementRows, op.fetcher.filtered = true, len(n.Filter) > 0
 	if n.Lock.Strength != kvpb.LockNone && n.Index.ID != n.Table.Primary.ID {
 		// The row is locked, not the index's entry.
 		op.locker = newRowLocker(b.rt, n.Table, n.Lock)

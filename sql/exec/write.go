@@ -235,7 +235,7 @@ type update struct {
 	old, new    *rowReader
 	constraints *constraints
 	unmodified  unmodifiedRows
-	locks       *targetLocks // nil: they come locked
+	locks       *targetLocks
 	counts      bool
 }
 
@@ -266,9 +266,8 @@ func (b *builder) update(n *opt.Update) (Operator, schema, error) {
 		}
 	}
 	u.constraints.notNull = changed
-	if !comesLocked(n.Input) {
-		u.locks = &targetLocks{locker: newRowLocker(b.rt, n.Table, opt.Locking{Strength: n.LockStrength()})}
-	}
+	u.locks = newTargetLocks(b.rt, n.Table, n.Input, kvpb.LockNoKeyUpdate)
+	u.locks.keyColumns, u.locks.changed = n.AssignedKeys(), u.new
 	u.unmodified = unmodifiedRows{writer: u.writer, reader: u.old, repeats: n.Dedupe || n.Merge, merge: n.Merge}
 	return u, s, nil
 }
@@ -293,10 +292,8 @@ func (u *update) Next(ctx context.Context) (*vector.Batch, error) {
 		if b.Length == 0 {
 			continue
 		}
-		if u.locks != nil {
-			if err := u.locks.take(ctx, u.old, b); err != nil {
-				return nil, err
-			}
+		if err := u.locks.take(ctx, u.old, b); err != nil {
+			return nil, err
 		}
 		if err := u.constraints.test(ctx, b); err != nil {
 			return nil, err
@@ -326,7 +323,7 @@ type remove struct {
 	writer     *tableWriter
 	old        *rowReader
 	unmodified unmodifiedRows
-	locks      *targetLocks // nil: they come locked
+	locks      *targetLocks
 	counts     bool
 }
 
@@ -343,9 +340,7 @@ func (b *builder) delete(n *opt.Delete) (Operator, schema, error) {
 	if d.old, err = newRowReader(n.Table, n.Old, s); err != nil {
 		return nil, nil, err
 	}
-	if !comesLocked(n.Input) {
-		d.locks = &targetLocks{locker: newRowLocker(b.rt, n.Table, opt.Locking{Strength: kvpb.LockUpdate})}
-	}
+	d.locks = newTargetLocks(b.rt, n.Table, n.Input, kvpb.LockUpdate)
 	d.unmodified = unmodifiedRows{writer: d.writer, reader: d.old, repeats: n.Dedupe || n.Merge, merge: n.Merge}
 	return d, s, nil
 }
@@ -370,10 +365,8 @@ func (d *remove) Next(ctx context.Context) (*vector.Batch, error) {
 		if b.Length == 0 {
 			continue
 		}
-		if d.locks != nil {
-			if err := d.locks.take(ctx, d.old, b); err != nil {
-				return nil, err
-			}
+		if err := d.locks.take(ctx, d.old, b); err != nil {
+			return nil, err
 		}
 		for n := range b.Length {
 			row := d.old.read(b.Columns, b.Row(n))

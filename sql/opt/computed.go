@@ -121,7 +121,7 @@ func (o *optimizer) throughIndex(scan *Scan, ix *catalog.Index, conditions []Sca
 func (o *optimizer) indexesFor(scan *Scan, conditions []Scalar) []*catalog.Index {
 	indexes := readableIndexes(scan.Table)
 	for _, ix := range scan.Table.PublicIndexes() {
-		if ix.Predicate == 0 {
+		if ix.Predicate == 0 || ix.AfterSnapshot {
 			continue
 		}
 		if p := o.computedColumn(scan, ix.Predicate); p != nil && o.implied(p, conditions) {

@@ -224,7 +224,7 @@ func indexBeginsWith(n Node, id ColumnID) bool {
 func readableIndexes(t *catalog.Table) []*catalog.Index {
 	indexes := []*catalog.Index{&t.Primary}
 	for _, ix := range t.PublicIndexes() {
-		if ix.Predicate == 0 {
+		if ix.Predicate == 0 && !ix.AfterSnapshot {
 			indexes = append(indexes, ix)
 		}
 	}

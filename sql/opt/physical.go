@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -34,7 +35,7 @@ func (o *optimizer) offerNode(c *choice, g *group) {
 	case *LockRows:
 		c.offer(o.planLock(c, g, x))
 	case *Update:
-		c.offer(o.planChange(g, x.Old, x.LockStrength()))
+		c.offer(o.planChange(g, x.Old, x.scanLock()))
 	case *Delete:
 		c.offer(o.planChange(g, x.Old, kvpb.LockUpdate))
 	case *Window:
@@ -462,17 +463,34 @@ func (x *IndexJoin) fetchesAny(ids []ColumnID) bool {
 	})
 }
 
-// LockStrength is how the statement locks the rows that it changes.
-func (x *Update) LockStrength() kvpb.LockStrength {
+// Assigns reports whether the statement may give a column another value.
+func (x *Update) Assigns(column catalog.ColumnID) bool {
 	for i, c := range x.New {
-		if c.ID == x.Old[i].ID {
-			continue
+		if c.Column == column {
+			return c.ID != x.Old[i].ID
 		}
-		for _, ix := range readableIndexes(x.Table) {
-			if ix.Unique && ix.IsKeyColumn(c.Column) {
-				return kvpb.LockUpdate
+	}
+	return false
+}
+
+// AssignedKeys returns the assigned columns that a foreign key could reference. As in PostgreSQL, a row is locked FOR
+// UPDATE if one of them changes, and FOR NO KEY UPDATE otherwise.
+func (x *Update) AssignedKeys() (columns []catalog.ColumnID) {
+	for _, ix := range append(x.Table.PublicIndexes(), &x.Table.Primary) {
+		for _, c := range ix.Columns {
+			if ix.Unique && ix.Predicate == 0 && x.Assigns(c.Column) && !slices.Contains(columns, c.Column) {
+				columns = append(columns, c.Column)
 			}
 		}
+	}
+	return columns
+}
+
+// scanLock returns the lock that the statement can take while it reads its rows. There is none if the strength depends
+// on the row.
+func (x *Update) scanLock() kvpb.LockStrength {
+	if len(x.AssignedKeys()) > 0 {
+		return kvpb.LockNone
 	}
 	return kvpb.LockNoKeyUpdate
 }

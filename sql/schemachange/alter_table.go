@@ -4,11 +4,13 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
 )
 
 // alteration is an ALTER TABLE under way. Its commands change the descriptor
@@ -16,6 +18,8 @@ import (
 type alteration struct {
 	*tableChange
 	old *catalog.Table // as it was when it was locked
+	// online is set for VALIDATE CONSTRAINT by itself, which keeps no writers away.
+	online bool
 
 	// rewrite: all rows are stored anew, with values that set computes from the
 	// old ones.
@@ -83,15 +87,13 @@ func (env *Env) alterTable(ctx context.Context, s *parser.AlterTable) error {
 	}
 	commands := slices.Clone(s.Commands)
 	slices.SortStableFunc(commands, func(a, b parser.AlterCommand) int { return pass(a.Kind) - pass(b.Kind) })
-	if !slices.ContainsFunc(commands, func(c parser.AlterCommand) bool {
-		return c.Kind != parser.SetStorageOptions && c.Kind != parser.ResetStorageOptions && c.Kind != parser.SetStatistics
-	}) {
-		return env.storageCommands(ctx, t, commands)
-	}
 	if t.Query != "" {
 		if i := slices.IndexFunc(commands, func(c parser.AlterCommand) bool { return actionNames[c.Kind] != "" }); i >= 0 {
 			return cannotPerform(&commands[i], t)
 		}
+	}
+	if alterMode(commands) == catalog.ShareUpdateExclusive {
+		return env.alterOnline(ctx, t, commands)
 	}
 	a, err := env.beginAlteration(ctx, t, commands)
 	if err != nil {
@@ -120,21 +122,66 @@ func cannotPerform(c *parser.AlterCommand, r catalog.Relation) error {
 		WithDetail("This operation is not supported for %ss.", catalog.KindName(r))
 }
 
-// storageCommands are those that tune PostgreSQL's own storage or statistics.
-func (env *Env) storageCommands(ctx context.Context, t *catalog.Table, commands []parser.AlterCommand) error {
+// alterOnline runs the subcommands that keep neither readers nor writers away.
+func (env *Env) alterOnline(ctx context.Context, t *catalog.Table, commands []parser.AlterCommand) (err error) {
 	for _, c := range commands {
-		if c.Kind == parser.SetStatistics {
-			err := env.commentRelation(ctx, t, func(d catalog.Descriptor) error { return env.setTarget(d.(*catalog.Table), &c) })
-			if err != nil {
-				return err
-			}
-			continue
+		switch c.Kind {
+		case parser.ValidateConstraint:
+			err = env.validateOnline(ctx, t.ID, c.Name)
+		case parser.SetStatistics:
+			err = env.commentRelation(ctx, t, func(d catalog.Descriptor) error { return env.setTarget(d.(*catalog.Table), &c) })
+		default:
+			err = env.checkStorage(c.Options)
 		}
-		if err := env.checkStorage(c.Options); err != nil {
+		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// validateOnline is VALIDATE CONSTRAINT. Writers have enforced the constraint since it was added, so it is enough to
+// check the rows of any later snapshot.
+func (env *Env) validateOnline(ctx context.Context, id catalog.ID, name string) error {
+	if _, err := env.Catalog.Use(ctx, nil, []catalog.TableUse{{ID: id, Mode: catalog.RowShare}}); err != nil {
+		return err
+	}
+	t, err := env.cloneTable(ctx, id)
+	if err != nil {
+		return err
+	}
+	a := &alteration{tableChange: &tableChange{env: env, table: t}, online: true}
+	if err := a.validateConstraint(name); err != nil || len(a.provenChecks)+len(a.provenKeys) == 0 {
+		return err
+	}
+	wrote := env.Catalog.Wrote(id)
+	for _, f := range t.ForeignKeys {
+		if f.Name == name {
+			wrote = wrote || env.Catalog.Wrote(f.ReferencedTable)
+		}
+	}
+	switch {
+	case !wrote:
+		// In a transaction of its own the check reads the present, and later writes cannot make the commit fail.
+		err = env.DB.Run(ctx, txn.Options{Name: "validate constraint", ReadOnly: true}, func(ctx context.Context, x *txn.Txn) error {
+			beside := *env
+			beside.Txn, a.env = x, &beside
+			return a.prove(ctx, false)
+		})
+	case env.Txn.Options().Isolation == kvpb.ReadCommitted:
+		err = a.prove(ctx, false)
+	default:
+		// The check must see both the transaction's own writes and the present, which takes a lock against writers.
+		if err = env.Catalog.LockIn(ctx, catalog.Share, t); err == nil {
+			err = a.prove(ctx, false)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return env.Catalog.Amend(ctx, id, func(n *catalog.Table) error {
+		return (&alteration{tableChange: &tableChange{table: n}}).validateConstraint(name)
+	})
 }
 
 // beginAlteration locks the table. Where rows of a large table may have to be
@@ -164,7 +211,7 @@ func (env *Env) beginAlteration(ctx context.Context, t *catalog.Table, commands 
 			end = reserved.first + catalog.IndexID(n)
 		}
 	}
-	n, err := env.lockTable(ctx, t)
+	n, err := env.lockTableIn(ctx, alterMode(commands), t)
 	if err != nil {
 		return nil, err
 	}
@@ -880,7 +927,12 @@ func (a *alteration) keyTable(ctx context.Context, id catalog.ID) (*catalog.Tabl
 	if err != nil {
 		return nil, err
 	}
-	if err := a.env.Catalog.Lock(ctx, t); err != nil {
+	if a.online {
+		_, err = a.env.Catalog.Use(ctx, nil, []catalog.TableUse{{ID: id, Mode: catalog.RowShare}})
+	} else {
+		err = a.env.Catalog.Lock(ctx, t)
+	}
+	if err != nil {
 		return nil, err
 	}
 	return a.env.Catalog.TableByID(ctx, id)

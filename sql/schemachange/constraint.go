@@ -193,7 +193,7 @@ func (c *tableChange) referencedTable(ctx context.Context, k *parser.Constraint)
 	if err := env.requireReferences(ctx, t); err != nil {
 		return nil, err
 	}
-	n, err := env.lockTable(ctx, t)
+	n, err := env.lockTableIn(ctx, catalog.ShareRowExclusive, t)
 	if err != nil {
 		return nil, err
 	}

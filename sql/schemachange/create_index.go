@@ -46,7 +46,7 @@ func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
 		return env.createIndexOnline(ctx, s, t)
 	}
 	// Behind a lock, all at once.
-	n, err := env.lockTable(ctx, t)
+	n, err := env.lockTableIn(ctx, catalog.Share, t)
 	if err != nil {
 		return err
 	}
@@ -282,6 +282,9 @@ func (env *Env) checkOperatorClass(e parser.IndexElement, column *catalog.Column
 //	env.Txn:           index Public, job deleted
 func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t *catalog.Table) error {
 	id := t.ID
+	if err := env.Catalog.ChangeOnline(ctx, id); err != nil {
+		return err
+	}
 	var ix catalog.Index
 	job := int64(0)
 	release := func(ctx context.Context) {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -618,6 +619,12 @@ func (env *Env) dropIndexes(ctx context.Context, s *parser.Drop) error {
 	if s.Concurrently && !env.AutoCommit {
 		return pgerror.New(pgerror.ActiveSQLTransaction, "DROP INDEX CONCURRENTLY cannot run inside a transaction block")
 	}
+	if s.Concurrently && len(s.Names) > 1 {
+		return pgerror.New(pgerror.FeatureNotSupported, "DROP INDEX CONCURRENTLY does not support dropping multiple objects")
+	}
+	if s.Concurrently && s.Cascade {
+		return pgerror.New(pgerror.FeatureNotSupported, "DROP INDEX CONCURRENTLY does not support CASCADE")
+	}
 	for _, name := range s.Names {
 		t, ix, err := env.Catalog.Index(ctx, nameOf(name))
 		if err != nil {
@@ -641,12 +648,60 @@ func (env *Env) dropIndexes(ctx context.Context, s *parser.Drop) error {
 			return pgerror.Newf(pgerror.DependentObjectsStillExist, "cannot drop index %s because constraint %s on %s requires it", quote(ix.Name), quote(ix.Name), env.describe(ctx, t)).
 				WithHint("You can drop constraint %s on %s instead.", quote(ix.Name), env.describe(ctx, t))
 		}
-		if err := env.dropIndex(ctx, t, ix.ID, s.Cascade); err != nil {
+		if s.Concurrently {
+			err = env.dropIndexOnline(ctx, t, ix)
+		} else {
+			err = env.dropIndex(ctx, t, ix.ID, s.Cascade)
+		}
+		if err != nil {
 			return err
 		}
 	}
 	return nil
 }
+
+// dropIndexOnline is DROP INDEX CONCURRENTLY. It hides the index from new queries, waits for the transactions that may
+// still read it, and then removes it. Writers maintain the index until then, so a failed statement can restore it.
+func (env *Env) dropIndexOnline(ctx context.Context, t *catalog.Table, ix *catalog.Index) error {
+	if _, err := env.keysOver(ctx, t, ix, "index "+quote(ix.Name), false); err != nil {
+		return err
+	}
+	setState := func(ctx context.Context, state catalog.State) (catalog.Version, error) {
+		return env.stepIndex(ctx, t.ID, func(_ context.Context, _ *catalog.Transaction, n *catalog.Table) error {
+			return changeBuilt(n, ix.ID, ix.Job, func(ix *catalog.Index) { ix.State = state })
+		})
+	}
+	if ix.State == catalog.Public {
+		version, err := setState(ctx, catalog.WriteOnly)
+		if err == nil {
+			err = env.Catalog.WaitForReaders(ctx, t.ID, version)
+		}
+		if err != nil {
+			restore, cancel := context.WithTimeout(context.WithoutCancel(ctx), restoreIndexTimeout)
+			defer cancel()
+			if _, failed := setState(restore, catalog.Public); failed != nil {
+				env.warning(pgerror.Warning, "index %q is left invalid; drop it again: %v", ix.Name, failed)
+			}
+			return err
+		}
+	}
+	if err := env.Txn.MoveToPresent(ctx); err != nil {
+		return err
+	}
+	err := env.Catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
+		n.RemoveIndexes(func(o *catalog.Index) bool { return o.ID == ix.ID })
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	var clear clearPayload
+	clear.addIndex(t.ID, ix.ID)
+	return env.clearLater(ctx, clear)
+}
+
+// restoreIndexTimeout bounds how long a failed DROP INDEX CONCURRENTLY tries to make its index readable again.
+const restoreIndexTimeout = 5 * time.Second
 
 // dropIndex drops a secondary index and, with cascade, the foreign keys that
 // need it.

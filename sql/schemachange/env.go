@@ -208,7 +208,13 @@ func (env *Env) findRelation(ctx context.Context, name parser.TableName, missing
 
 // lockTable makes a table the transaction's own and returns a clone to change.
 func (env *Env) lockTable(ctx context.Context, t *catalog.Table) (*catalog.Table, error) {
-	if err := env.Catalog.Lock(ctx, t); err != nil {
+	return env.lockTableIn(ctx, catalog.AccessExclusive, t)
+}
+
+// lockTableIn is lockTable in a given mode. A mode below AccessExclusive lets readers go on with the version before, so
+// the change must leave everything in place that they may read.
+func (env *Env) lockTableIn(ctx context.Context, mode catalog.TableMode, t *catalog.Table) (*catalog.Table, error) {
+	if err := env.Catalog.LockIn(ctx, mode, t); err != nil {
 		return nil, err
 	}
 	return env.cloneTable(ctx, t.ID)

@@ -2,7 +2,6 @@ package schemachange
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -40,15 +39,15 @@ type Load struct {
 }
 
 // loadLockPatience is how long a load waits for those that use its table. Then its rows
-// go through the transaction after all, which needs nobody to wait.
-const loadLockPatience = time.Second
+// go through the transaction after all. It is short because new readers queue behind the load meanwhile.
+const loadLockPatience = 50 * time.Millisecond
 
 // BeginLoad begins a load of a table that has few rows, none if it is the transaction's
 // own. nil: rows must go through the transaction.
 func (env *Env) BeginLoad(ctx context.Context, t *catalog.Table) (*Load, error) {
 	// Loaders tell of equal keys, which entries of a deferrable constraint never have.
 	loadable := func(ix catalog.Index) bool { return ix.State == catalog.Public && !ix.Deferrable }
-	own := env.Catalog.Owns(t.ID)
+	own := env.Catalog.Exclusive(t.ID)
 	// Below SERIALIZABLE the transaction can't read what others write meanwhile.
 	alone := env.AutoCommit && !env.Txn.Options().Isolation.IsWeak()
 	if !own && !alone || !env.canLoad() || len(t.ReferencedBy) > 0 || slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return !loadable(ix) }) {
@@ -115,16 +114,10 @@ func (l *Load) Finish(ctx context.Context) error {
 	if err := env.Txn.MoveToPresent(ctx); err != nil || !l.beside {
 		return err
 	}
-	env.Catalog.SetLockWait(kvpb.WaitBlock, loadLockPatience)
-	err := env.Catalog.Lock(ctx, l.before)
-	e, _ := errors.AsType[*pgerror.Error](err)
-	if e != nil && e.Code == pgerror.LockNotAvailable || errors.As(err, new(*kvpb.LockNotAvailableError)) {
-		env.Catalog.GiveUpLocks(ctx)
-		b := l.copying(l.Table, l.before)
-		return b.run(ctx)
-	}
-	if err != nil {
+	if locked, err := env.Catalog.TryLock(ctx, l.before, loadLockPatience); err != nil {
 		return err
+	} else if !locked {
+		return l.copying(l.Table, l.before).run(ctx)
 	}
 	now, err := env.Catalog.TableByID(ctx, l.before.ID)
 	if err != nil {

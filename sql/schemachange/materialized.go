@@ -117,17 +117,26 @@ func (env *Env) refresh(ctx context.Context, s *parser.RefreshView) error {
 				WithHint("Create a unique index with no WHERE clause on one or more columns of the materialized view.")
 		}
 	}
-	n, err := env.lockTable(ctx, t)
+	n, err := env.lockTableIn(ctx, refreshMode(s), t)
 	if err != nil {
 		return err
 	}
 	query, dependsOn := n.Query, n.DependsOn
 	n.Query = ""
-	if err := env.renumber(ctx, n, nil); err != nil {
-		return err
+	if !s.Concurrently {
+		if err := env.renumber(ctx, n, nil); err != nil {
+			return err
+		}
 	}
 	if err := env.Catalog.Write(ctx, n); err != nil {
 		return err
+	}
+	if s.Concurrently {
+		// Readers go on with the old rows, so these are replaced in place.
+		view := parser.TableName{Position: parser.NoPosition, Schema: env.schemaName(n.Schema), Name: n.Name}
+		if _, err := env.InternalAs(ctx, n.Owner, &parser.Delete{Table: view}); err != nil {
+			return err
+		}
 	}
 	_, err = env.fill(ctx, n.ID, query, dependsOn, !s.WithNoData)
 	return err

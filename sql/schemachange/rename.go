@@ -132,7 +132,7 @@ func (env *Env) renameIndex(ctx context.Context, t *catalog.Table, id catalog.In
 	if env.Catalog.NameTaken(t.Schema, name) {
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", name)
 	}
-	n, err := env.lockTable(ctx, t)
+	n, err := env.lockTableIn(ctx, catalog.ShareRowExclusive, t)
 	if err != nil {
 		return err
 	}

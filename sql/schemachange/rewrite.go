@@ -66,7 +66,7 @@ func (env *Env) moveReferences(ctx context.Context, t *catalog.Table, moved map[
 		if err != nil {
 			return err
 		}
-		other, err := env.lockTable(ctx, r)
+		other, err := env.lockTableIn(ctx, catalog.ShareRowExclusive, r)
 		if err != nil {
 			return err
 		}

@@ -9,10 +9,9 @@
 //
 // # How DDL stays transactional and safe beside DML
 //
-// Who changes a table that others may use locks it first (catalog's
-// Transaction.Lock): running transactions that use it are waited for, new ones
-// wait for the change, as in PostgreSQL. Behind the lock everything can happen
-// in one step, and be rolled back.
+// A statement that changes a table locks it first, in PostgreSQL's mode (lock_mode.go). It waits for the running
+// transactions that conflict with that mode, and new ones wait for the change. Behind the lock everything can happen in
+// one step, and be rolled back.
 //
 // CREATE INDEX by itself does not lock: transactions of its own take the index
 // to DeleteOnly and WriteOnly, waiting in between until nobody uses the version
@@ -115,63 +114,10 @@ func Execute(ctx context.Context, env *Env, statement parser.Node) (tag string, 
 	if err := env.requireUsage(ctx, statement); err != nil {
 		return "", err
 	}
-	names, related := changedTables(statement)
-	if err := env.Catalog.QueueForChange(ctx, related, names...); err != nil {
+	if err := env.queue(ctx, statement); err != nil {
 		return "", err
 	}
 	return f(ctx, env)
-}
-
-// changedTables returns the tables, by their names or those of their indexes, that a
-// statement is going to lock; related: and those that foreign keys connect them with.
-func changedTables(statement parser.Node) (names []catalog.Name, related bool) {
-	add := func(t parser.TableName) { names = append(names, nameOf(t)) }
-	constraints := func(all []*parser.Constraint) {
-		for _, c := range all {
-			if c.References != nil {
-				add(*c.References)
-			}
-		}
-	}
-	switch s := statement.(type) {
-	case *parser.CreateTable:
-		constraints(s.Constraints)
-		for _, c := range s.Columns {
-			constraints(c.Constraints)
-		}
-	case *parser.CreateIndex:
-		add(s.Table)
-	case *parser.Reindex:
-		if s.Kind == parser.ObjectTable || s.Kind == parser.ObjectIndex {
-			add(s.Name)
-			related = true
-		}
-	case *parser.Drop:
-		for _, name := range s.Names {
-			add(name)
-		}
-		related = true
-	case *parser.Truncate:
-		for _, name := range s.Tables {
-			add(name)
-		}
-		related = s.Cascade
-	case *parser.AlterTable:
-		add(s.Table)
-		for _, c := range s.Commands {
-			if c.Constraint != nil {
-				constraints([]*parser.Constraint{c.Constraint})
-			}
-			if c.Column != nil {
-				constraints(c.Column.Constraints)
-			}
-		}
-	case *parser.Rename:
-		add(s.Table)
-	case *parser.SetSchema:
-		add(s.Table)
-	}
-	return names, related
 }
 
 // run returns what runs a statement, nil for what is no DDL.

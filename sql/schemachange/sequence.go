@@ -273,7 +273,7 @@ func (env *Env) setOwnedSequence(ctx context.Context, table catalog.ID, column c
 	if err != nil || !ok || t.Column(column) == nil || t.Column(column).OwnedSequence != from {
 		return err
 	}
-	n, err := env.lockTable(ctx, t)
+	n, err := env.lockTableIn(ctx, catalog.ShareRowExclusive, t)
 	if err != nil {
 		return err
 	}

@@ -509,7 +509,7 @@ func (env *Env) checkDomainColumns(ctx context.Context, t *catalog.Type, check f
 				continue
 			}
 			own := env.ownTransactions(r)
-			table, err := env.lockTable(ctx, r)
+			table, err := env.lockTableIn(ctx, catalog.Share, r)
 			if err != nil {
 				return err
 			}

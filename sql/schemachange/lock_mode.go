@@ -1,0 +1,135 @@
+package schemachange
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+)
+
+// The lock modes of schema changes follow section 13.3.1 of PostgreSQL's manual. docs/isolation.md lists them.
+
+// queue takes the statement's place in the lock queues of the tables that it names, before it resolves them.
+func (env *Env) queue(ctx context.Context, statement parser.Node) error {
+	in := func(mode catalog.TableMode, related bool, tables ...parser.TableName) error {
+		names := make([]catalog.Name, len(tables))
+		for i, t := range tables {
+			names[i] = nameOf(t)
+		}
+		return env.Catalog.QueueForChange(ctx, mode, related, names...)
+	}
+	switch s := statement.(type) {
+	case *parser.CreateTable:
+		return in(catalog.ShareRowExclusive, false, referencedTables(s.Constraints, s.Columns)...)
+	case *parser.CreateIndex:
+		if s.Concurrently {
+			return in(catalog.ShareUpdateExclusive, false, s.Table)
+		}
+		return in(catalog.Share, false, s.Table)
+	case *parser.Reindex:
+		if isRelationKind(s.Kind) {
+			return in(reindexMode(s), false, s.Name)
+		}
+	case *parser.CreateStatistics:
+		return in(catalog.ShareUpdateExclusive, false, s.Table)
+	case *parser.Comment:
+		if isRelationKind(s.Kind) && s.Kind != parser.ObjectIndex {
+			return in(catalog.ShareUpdateExclusive, false, s.Table)
+		}
+	case *parser.RefreshView:
+		return in(refreshMode(s), false, s.Name)
+	case *parser.Drop:
+		if s.Concurrently {
+			return in(catalog.ShareUpdateExclusive, false, s.Names...)
+		}
+		if isRelationKind(s.Kind) {
+			return in(catalog.AccessExclusive, s.Kind == parser.ObjectTable, s.Names...)
+		}
+	case *parser.Truncate:
+		return in(catalog.AccessExclusive, s.Cascade, s.Tables...)
+	case *parser.AlterTable:
+		if err := in(alterMode(s.Commands), false, s.Table); err != nil {
+			return err
+		}
+		var constraints []*parser.Constraint
+		var columns []*parser.ColumnDefinition
+		for _, c := range s.Commands {
+			if c.Constraint != nil {
+				constraints = append(constraints, c.Constraint)
+			}
+			if c.Column != nil {
+				columns = append(columns, c.Column)
+			}
+		}
+		return in(catalog.ShareRowExclusive, false, referencedTables(constraints, columns)...)
+	case *parser.Rename:
+		if s.Kind == parser.ObjectIndex {
+			return in(catalog.ShareRowExclusive, false, s.Table)
+		}
+		if isRelationKind(s.Kind) {
+			return in(catalog.AccessExclusive, false, s.Table)
+		}
+	case *parser.SetSchema:
+		if isRelationKind(s.Kind) {
+			return in(catalog.AccessExclusive, false, s.Table)
+		}
+	}
+	return nil
+}
+
+// isRelationKind reports whether the name of an object of this kind is that of a table or an index.
+func isRelationKind(k parser.ObjectKind) bool {
+	switch k {
+	case parser.ObjectTable, parser.ObjectIndex, parser.ObjectMaterializedView, parser.ObjectColumn, parser.ObjectConstraint:
+		return true
+	}
+	return false
+}
+
+// referencedTables returns the tables that new foreign keys reference.
+func referencedTables(constraints []*parser.Constraint, columns []*parser.ColumnDefinition) (tables []parser.TableName) {
+	add := func(all []*parser.Constraint) {
+		for _, c := range all {
+			if c.References != nil {
+				tables = append(tables, *c.References)
+			}
+		}
+	}
+	add(constraints)
+	for _, c := range columns {
+		add(c.Constraints)
+	}
+	return tables
+}
+
+// alterMode returns the strongest mode that the subcommands of ALTER TABLE need.
+func alterMode(commands []parser.AlterCommand) catalog.TableMode {
+	mode := catalog.ShareUpdateExclusive
+	for _, c := range commands {
+		switch {
+		case c.Kind == parser.ValidateConstraint, c.Kind == parser.SetStatistics:
+		case c.Kind == parser.SetStorageOptions, c.Kind == parser.ResetStorageOptions:
+		case c.Kind == parser.AddConstraint && c.Constraint.Kind == parser.ForeignKey:
+			mode = catalog.ShareRowExclusive
+		default:
+			return catalog.AccessExclusive
+		}
+	}
+	return mode
+}
+
+func refreshMode(s *parser.RefreshView) catalog.TableMode {
+	if s.Concurrently {
+		return catalog.Exclusive
+	}
+	return catalog.AccessExclusive
+}
+
+// reindexMode is the mode of REINDEX. PostgreSQL locks the table in Share mode and the index in AccessExclusive mode,
+// which keeps away every query that the planner considers the index for.
+func reindexMode(s *parser.Reindex) catalog.TableMode {
+	if s.Concurrently {
+		return catalog.ShareUpdateExclusive
+	}
+	return catalog.AccessExclusive
+}
