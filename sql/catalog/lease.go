@@ -129,11 +129,11 @@ func (m *Manager) usesOlder(id ID, v Version, writers bool, exclude *Transaction
 	return found
 }
 
-// WaitForVersion returns when no node can write a version of the table below v
+// WaitForVersion returns when no node can use a version of the table below v
 // any more, whether by a plan, a running transaction or its lease. v must have
 // been committed; for a dropped table it is the one after its last.
 func (m *Manager) WaitForVersion(ctx context.Context, id ID, v Version) error {
-	return m.drain(ctx, id, v, true, nil)
+	return m.drain(ctx, id, v, false, nil)
 }
 
 // drain returns when no transaction other than exclude uses the table in a version below v. If writers is set, only

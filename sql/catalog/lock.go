@@ -408,14 +408,14 @@ func (x *Transaction) adopt(d Descriptor) {
 	x.changes.descriptors[d.Head().ID] = d
 }
 
-// WaitForVersion returns when no other transaction writes a table in a version below v, for a step of an online index
+// WaitForWriters returns when no other transaction writes a table in a version below v, for a step of an online index
 // change. It waits for their locks, so that a deadlock ends the wait.
-func (x *Transaction) WaitForVersion(ctx context.Context, id ID, v Version) error {
+func (x *Transaction) WaitForWriters(ctx context.Context, id ID, v Version) error {
 	return x.waitForUsers(ctx, id, v, true)
 }
 
-// WaitForReaders is WaitForVersion for the transactions that read the table as well.
-func (x *Transaction) WaitForReaders(ctx context.Context, id ID, v Version) error {
+// WaitForVersion is WaitForWriters for the transactions that read the table as well.
+func (x *Transaction) WaitForVersion(ctx context.Context, id ID, v Version) error {
 	return x.waitForUsers(ctx, id, v, false)
 }
 

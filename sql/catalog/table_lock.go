@@ -513,7 +513,7 @@ func (m *Manager) lockUses(ctx context.Context) {
 		if mode := h.modes.weak(); h.locked < mode && m.marked(t) {
 			l.mode = mode
 		}
-		if s := h.outdatedLock(t.Version); h.outdated < s && t.isBuilding() {
+		if s := h.outdatedLock(t.Version); h.outdated < s && current.changesIndexes(t) {
 			l.outdated = s
 		}
 		if l.mode != 0 || l.outdated != kvpb.LockNone {
@@ -544,9 +544,15 @@ func (m *Manager) lockUses(ctx context.Context) {
 	done.Wait()
 }
 
-// isBuilding reports whether an index is being built or dropped beside the table's users.
-func (t *Table) isBuilding() bool {
-	return slices.ContainsFunc(t.Indexes, func(ix Index) bool { return ix.State != Public })
+// changesIndexes reports whether an index is being built or dropped online on t, or on a table that t references.
+func (s *snapshot) changesIndexes(t *Table) bool {
+	changing := func(t *Table) bool {
+		return slices.ContainsFunc(t.Indexes, func(ix Index) bool { return ix.State != Public })
+	}
+	return changing(t) || slices.ContainsFunc(t.ForeignKeys, func(f ForeignKey) bool {
+		referenced, ok := s.byID[f.ReferencedTable].(*Table)
+		return ok && changing(referenced)
+	})
 }
 
 // marked reports whether users of a table must lock its names. Who has guarded it

@@ -344,7 +344,7 @@ func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t 
 // backfillOnline takes an index that the given version of its table has added as DeleteOnly to WriteOnly, and writes
 // the entries of the existing rows.
 func (env *Env) backfillOnline(ctx context.Context, id catalog.ID, ix *catalog.Index, version catalog.Version) error {
-	if err := env.Catalog.WaitForVersion(ctx, id, version); err != nil {
+	if err := env.Catalog.WaitForWriters(ctx, id, version); err != nil {
 		return err
 	}
 	version, err := env.stepIndex(ctx, id, func(_ context.Context, _ *catalog.Transaction, n *catalog.Table) error {
@@ -353,7 +353,7 @@ func (env *Env) backfillOnline(ctx context.Context, id catalog.ID, ix *catalog.I
 	if err != nil {
 		return err
 	}
-	if err := env.Catalog.WaitForVersion(ctx, id, version); err != nil {
+	if err := env.Catalog.WaitForWriters(ctx, id, version); err != nil {
 		return err
 	}
 	source, err := env.committedTable(ctx, id)

@@ -674,7 +674,7 @@ func (env *Env) dropIndexOnline(ctx context.Context, t *catalog.Table, ix *catal
 	if ix.State == catalog.Public {
 		version, err := setState(ctx, catalog.WriteOnly)
 		if err == nil {
-			err = env.Catalog.WaitForReaders(ctx, t.ID, version)
+			err = env.Catalog.WaitForVersion(ctx, t.ID, version)
 		}
 		if err != nil {
 			restore, cancel := context.WithTimeout(context.WithoutCancel(ctx), restoreIndexTimeout)

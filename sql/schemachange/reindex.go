@@ -198,6 +198,9 @@ func (env *Env) rebuildLocked(ctx context.Context, table, oid catalog.ID) (strin
 //
 // At each moment a job stands ready to remove whichever of the two is not public, should the statement fail.
 func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (string, error) {
+	if err := env.Catalog.ChangeOnline(ctx, table); err != nil {
+		return "", err
+	}
 	var added catalog.Index
 	version, err := env.stepIndex(ctx, table, func(ctx context.Context, x *catalog.Transaction, t *catalog.Table) error {
 		ix, err := publicIndex(t, oid)
