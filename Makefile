@@ -11,6 +11,7 @@ RACE     := ./txn/... ./kv/... ./raftstore/... ./pgwire/... ./sql/catalog/... ./
 RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFindsWhatWasChanged|TestCrashWhileASnapshotComesIn|TestWritersBesideManySplits|TestJoins|TestSpill$$
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
+.PHONY: random-protocol
 .PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-analysis bench-dialects profile clean allocator-sim
 
 help: ## show this list
@@ -75,6 +76,9 @@ slt: deps build ## SQLite's whole corpus on Cairn and on PostgreSQL 15 by turns,
 smith: ALSO := sqlsmith
 smith: deps build ## sqlsmith's random statements: none may end in an internal error (DURATION=1h)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestSmith -v ./test/oracle -smith $(or $(DURATION),1h)
+
+random-protocol: deps build ## random protocol messages, compared with PostgreSQL (DURATION=20m on one node, then on three)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/protocol -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
 
 fuzz: ## each fuzz target in turn (DURATION=1m); what fails is kept in its testdata
 	@git grep -o '^func Fuzz[A-Za-z]*' -- '*_test.go' | while read -r file target; do \
