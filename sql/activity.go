@@ -35,9 +35,9 @@ func (s *Session) Settings() []catalog.Setting {
 func (s *Session) Cursors() []catalog.Cursor {
 	var list []catalog.Cursor
 	for _, p := range s.portals {
-		c := catalog.Cursor{Name: p.name, Statement: p.prepared.text, Binary: slices.Contains(p.formats, 1), Created: p.created}
+		c := catalog.Cursor{Name: p.name, Statement: p.prepared.text, Created: p.created}
 		if p.cursor != nil {
-			c.Hold, c.Scrollable = p.cursor.hold, !p.cursor.noScroll
+			c.Hold, c.Binary, c.Scrollable = p.cursor.hold, p.cursor.binary, !p.cursor.noScroll
 		}
 		list = append(list, c)
 	}

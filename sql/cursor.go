@@ -77,9 +77,6 @@ func (s *Session) runDeclare(ctx context.Context, n *parser.DeclareCursor, p *pr
 		return err
 	}
 	portal := s.newPortal(n.Name, q, parameters, nil)
-	if n.Binary {
-		portal.formats = append(portal.formats, 1)
-	}
 	portal.cursor, portal.created = &cursor{declared: true, hold: n.Hold, binary: n.Binary, noScroll: n.NoScroll}, s.queryStart
 	switch {
 	case n.Scroll || n.Hold:
@@ -147,6 +144,9 @@ func (s *Session) readRow(ctx context.Context, p *portal) (_ []types.Datum, err 
 	defer func() { c.failed = err != nil }()
 	if c.ended {
 		return nil, nil
+	}
+	if err := p.open(ctx); err != nil {
+		return nil, err
 	}
 	if p.batch == nil {
 		b, err := p.query.Next(ctx)
@@ -269,7 +269,7 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 	// In the extended protocol the Bind of the FETCH chooses the formats, even for a BINARY cursor.
 	if !n.Move && out.describe {
 		if p.cursor.binary {
-			out.formats = p.formats
+			out.formats = []int16{1}
 		}
 		s.client.Columns(p.columns, out.formats)
 	}
@@ -392,6 +392,9 @@ func (s *Session) runCloseCursor(n *parser.CloseCursor) (string, error) {
 	p := s.portals[n.Name]
 	if p == nil {
 		return "", pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", n.Name)
+	}
+	if p.running {
+		return "", pgerror.Newf(pgerror.InvalidCursorState, "cannot drop active portal \"%s\"", n.Name)
 	}
 	s.closePortal(p)
 	return "CLOSE CURSOR", nil

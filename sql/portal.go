@@ -28,7 +28,8 @@ type portal struct {
 	shared     bool // executable is that of prepared
 	env        exec.Env
 	query      *exec.Query
-	started    bool
+	started    bool // it has its snapshot
+	opened     bool // query.Open was called
 	done       bool
 	batch      *vector.Batch // rows from next on are still to be sent
 	next       int
@@ -127,8 +128,59 @@ func (s *Session) runExecutable(ctx context.Context, p *portal) error {
 	if err != nil {
 		return err
 	}
-	p.query, p.started = query, true
-	return query.Open(ctx)
+	p.query, p.started, p.opened = query, true, false
+	return nil
+}
+
+// open opens the query of a started portal, unless that has been done.
+func (p *portal) open(ctx context.Context) error {
+	if p.opened || p.done {
+		return nil
+	}
+	p.opened = true
+	return p.query.Open(ctx)
+}
+
+// startBoundQueries fixes the snapshots of the queries that were bound but not executed yet, except for one portal that
+// is about to run. PostgreSQL does so in Bind. Cairn waits until something else happens in the transaction, because a
+// query that starts in Execute can still be retried.
+func (s *Session) startBoundQueries(ctx context.Context, except *portal) {
+	if s.tx.state == failedBlock {
+		return
+	}
+	for _, p := range s.portals {
+		if p == except || p.started || p.failed || p.prepared.cached == nil || p.prepared.statement.AsOf != nil {
+			continue
+		}
+		query, isSelect := p.prepared.statement.AST.(*parser.Select)
+		if !p.prepared.cached.plan.ReadOnly && !(isSelect && query.With == nil) {
+			continue
+		}
+		if err := s.startPortal(ctx, p); err != nil {
+			s.resetPortal(p) // Its Execute meets the error again and reports it.
+			continue
+		}
+		s.tx.kv.PinSnapshot()
+	}
+}
+
+// startAnnounced starts a portal of the simple protocol, and passes its columns to announce. As in PostgreSQL, a
+// statement that writes announces them only when it has succeeded.
+func (s *Session) startAnnounced(ctx context.Context, p *portal, announce func([]opt.ResultColumn)) (err error) {
+	if err := s.startPortal(ctx, p); err != nil || p.columns == nil {
+		return err
+	}
+	if p.query.Writes() {
+		if err := p.open(ctx); err != nil {
+			return err
+		}
+		if p.batch, err = p.query.Next(ctx); err != nil {
+			return err
+		}
+		p.next = 0
+	}
+	announce(p.columns)
+	return nil
 }
 
 // beginRun forgets what an attempt before has left.
@@ -167,6 +219,9 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 	p.count = 0
 	if !p.done {
 		p.query.Expect(limit)
+	}
+	if err := p.open(ctx); err != nil {
+		return false, err
 	}
 	if limit == 0 && !p.done && p.batch == nil && s.mayRepeat(p) {
 		if err := p.query.ReadAhead(ctx, maxReadAhead); err != nil {

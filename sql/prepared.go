@@ -29,8 +29,6 @@ func (s *Session) Parse(name, text string, parameters []types.OID) error {
 	return s.extended(text, func(ctx context.Context) error {
 		if name == "" {
 			delete(s.prepared, "")
-		} else if s.prepared[name] != nil {
-			return duplicateStatement(name)
 		}
 		p := &prepared{name: name, text: text, dialect: s.dialect()}
 		for _, oid := range parameters {
@@ -54,7 +52,7 @@ func (s *Session) Parse(name, text string, parameters []types.OID) error {
 		if len(list) == 1 {
 			p.statement = list[0]
 		}
-		if err := s.checkFailed(p.statement.AST); err != nil {
+		if err := s.checkFailed(p.statement.AST); err != nil && p.statement.AST != nil {
 			return err
 		}
 		if err := s.statementAsOf(ctx, p); err != nil {
@@ -62,6 +60,9 @@ func (s *Session) Parse(name, text string, parameters []types.OID) error {
 		}
 		if err := s.check(ctx, p); err != nil {
 			return err
+		}
+		if s.prepared[name] != nil {
+			return duplicateStatement(name)
 		}
 		p.made = s.queryStart
 		s.prepared[name] = p
@@ -214,16 +215,20 @@ func (s *Session) Bind(portalName, statementName []byte, a *BindArguments) error
 	if err != nil {
 		return s.refuse(err)
 	}
-	if !p.planned() || p.statement.AsOf != nil || s.boundAlike(p.cached) {
-		return nil
+	if p.planned() && p.statement.AsOf == nil && !s.boundAlike(p.cached) {
+		err = s.extended(p.text, func(ctx context.Context) error {
+			return s.retrying(ctx, func() error { return s.currentPlan(ctx, p) })
+		})
 	}
-	return s.extended(p.text, func(ctx context.Context) error {
-		err := s.retrying(ctx, func() error { return s.currentPlan(ctx, p) })
-		if err != nil {
-			s.ClosePortal(portalName)
+	if err == nil {
+		if err = checkResultFormats(a.ResultFormats, s.indirectColumns(p)); err != nil {
+			err = s.refuse(err)
 		}
-		return err
-	})
+	}
+	if err != nil {
+		s.ClosePortal(portalName)
+	}
+	return err
 }
 
 // checkResultFormats refuses a list of formats that does not fit the columns.
@@ -268,9 +273,6 @@ func (s *Session) bind(portalName []byte, p *prepared, a *BindArguments) error {
 			return parameterError(err, portal.name, i)
 		}
 		portal.parameters = append(portal.parameters, d)
-	}
-	if err := checkResultFormats(a.ResultFormats, portal.columns); err != nil {
-		return err
 	}
 	s.portals[portal.name] = portal
 	return nil
@@ -346,6 +348,9 @@ func (s *Session) Execute(name []byte, limit int64) error {
 	return s.extended(p.prepared.text, func(ctx context.Context) error {
 		if err := s.checkFailed(p.prepared.statement.AST); err != nil {
 			return err
+		}
+		if len(s.portals) > 1 {
+			s.startBoundQueries(ctx, p)
 		}
 		err := s.execute(ctx, p, limit, last)
 		if err != nil && s.portals[p.name] == p && !p.held {

@@ -395,6 +395,12 @@ func (s *Session) fail() {
 	case inBlock:
 		recoverable := s.abortSubtransaction()
 		s.tx.state = failedBlock
+		// Settings return at once, so that ROLLBACK is not subject to a statement_timeout that it would undo.
+		s.current, s.lasting = s.tx.beforeCurrent, s.tx.beforeLasting
+		if n := len(s.tx.savepoints); n > 0 {
+			s.current, s.lasting = s.tx.savepoints[n-1].current, s.tx.savepoints[n-1].lasting
+		}
+		s.applySettings()
 		// Portals exist until the block ends, and ROLLBACK TO makes those from before its savepoint usable again.
 		if !recoverable {
 			for _, p := range s.portals {
@@ -414,7 +420,10 @@ func (s *Session) Query(text string) error {
 	ctx := s.begin(text)
 	defer s.end()
 	s.dropUnnamed()
-	err := s.guard(func() error { return s.runText(ctx, text) })
+	err := s.guard(func() error {
+		s.startBoundQueries(ctx, nil)
+		return s.runText(ctx, text)
+	})
 	if err == nil {
 		return nil
 	}
@@ -548,11 +557,8 @@ func (s *Session) runSimple(ctx context.Context, p *prepared, several bool) (Com
 	portal.simple = true
 	defer s.closePortal(portal)
 	err := s.repeating(ctx, func() { s.resetPortal(portal) }, func() error {
-		if err := s.startPortal(ctx, portal); err != nil {
+		if err := s.startAnnounced(ctx, portal, func(c []opt.ResultColumn) { s.client.Columns(c, nil) }); err != nil {
 			return err
-		}
-		if portal.columns != nil {
-			s.client.Columns(portal.columns, nil)
 		}
 		_, err := s.runPortal(ctx, portal, 0)
 		return err

@@ -206,11 +206,8 @@ func (s *Session) runExecute(ctx context.Context, n *parser.Execute, out *output
 		}
 		portal.parameters = append(portal.parameters, d)
 	}
-	if err := s.startPortal(ctx, portal); err != nil {
+	if err := s.startAnnounced(ctx, portal, out.columns); err != nil {
 		return CommandTag{}, err
-	}
-	if portal.columns != nil {
-		out.columns(portal.columns)
 	}
 	var err error
 	if out.stores && portal.columns != nil {

@@ -114,6 +114,9 @@ type Query struct {
 
 var _ Operator = (*Query)(nil)
 
+// Writes reports whether the plan modifies rows. The first call of Next then does all of its work.
+func (q *Query) Writes() bool { return q.prepared.writes }
+
 // Open begins the execution.
 func (q *Query) Open(ctx context.Context) error {
 	q.prepared.rt.ctx = ctx

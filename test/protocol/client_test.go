@@ -72,6 +72,7 @@ func (s *server) run(script session, node int) []string {
 		c.note("step %d", i+1)
 		c.perform(script.steps[i])
 	}
+	c.send(&pgproto3.Terminate{})
 	_ = conn.Conn().Close()
 	c.note("committed %s", s.observe(contents))
 	if strings.Contains(script.String(), "ALTER TABLE") {
@@ -88,6 +89,8 @@ type client struct {
 	transcript []string
 	skipping   bool // the server discards messages until the next Sync
 	ended      bool
+	// remains are the portals that a failed Bind or Query may have left half made.
+	remains []string
 }
 
 func (c *client) note(format string, args ...any) {
@@ -119,6 +122,7 @@ func (c *client) perform(s step) {
 			return
 		}
 	}
+	c.closeRemains()
 	messages := slices.Clip(s.messages)
 	_, flushes := s.end.(*pgproto3.Flush)
 	_, syncs := s.end.(*pgproto3.Sync)
@@ -131,6 +135,12 @@ func (c *client) perform(s step) {
 		return
 	}
 	closes := count[*pgproto3.Close](messages)
+	var unbound []string // the portals whose Bind has not been answered
+	for _, m := range messages {
+		if bind, ok := m.(*pgproto3.Bind); ok {
+			unbound = append(unbound, bind.DestinationPortal)
+		}
+	}
 	for interrupt := s.whenBlocked; !c.ended; {
 		switch m := c.receive(&interrupt, isTimedOut(s)).(type) {
 		case *pgproto3.ReadyForQuery:
@@ -140,7 +150,14 @@ func (c *client) perform(s step) {
 			if closes--; flushes && closes == 0 {
 				return
 			}
+		case *pgproto3.BindComplete:
+			unbound = unbound[1:]
 		case *pgproto3.ErrorResponse:
+			if len(unbound) > 0 {
+				c.remains = append(c.remains, unbound[0])
+			} else if !flushes && !syncs {
+				c.remains = append(c.remains, "")
+			}
 			// A protocol violation during COPY is followed by a FATAL error.
 			if m.Severity == "FATAL" || strings.Contains(m.Message, "during COPY") {
 				c.readToEnd()
@@ -151,6 +168,15 @@ func (c *client) perform(s step) {
 		case *pgproto3.CopyInResponse:
 			c.copyIn(s, syncs)
 		}
+	}
+}
+
+// closeRemains closes the portals of failed messages. PostgreSQL keeps them until a failed block ends, and its answers
+// about them depend on how far the message had come.
+func (c *client) closeRemains() {
+	for none := noSignal; len(c.remains) > 0 && !c.skipping; c.remains = c.remains[1:] {
+		c.send(&pgproto3.Close{ObjectType: 'P', Name: c.remains[0]}, &pgproto3.Flush{})
+		c.receive(&none, false)
 	}
 }
 

@@ -55,8 +55,8 @@ var statementGroups = []struct {
 	}},
 	{12, []string{
 		"", "-- nothing", "SHOW application_name", "SET application_name = 'n#'", "SET LOCAL application_name = 'l#'",
-		"RESET application_name", "PREPARE % AS SELECT k FROM t ORDER BY k", "PREPARE % AS SELECT * FROM shape", "EXECUTE %",
-		"DEALLOCATE %", "DEALLOCATE ALL", "DISCARD ALL", "DISCARD PLANS", "EXPLAIN (COSTS OFF) SELECT $1 + 1", "VACUUM t",
+		"RESET application_name", "PREPARE c AS SELECT k FROM t ORDER BY k", "PREPARE c AS SELECT * FROM shape", "EXECUTE c",
+		"DEALLOCATE %", "DEALLOCATE ALL", "DISCARD ALL", "DISCARD PLANS", "EXPLAIN (COSTS OFF) SELECT $1 + 1",
 		"DROP TABLE IF EXISTS nothing",
 	}},
 	{2, []string{
@@ -165,7 +165,7 @@ func (g *generator) statement() string {
 	n := g.IntN(total)
 	for _, group := range statementGroups {
 		if n -= group.weight; n < 0 {
-			return strings.NewReplacer("#", strconv.Itoa(1+g.IntN(6)), "@", pick(g, "p", "q"), "%", pick(g, "a", "b")).
+			return strings.NewReplacer("#", strconv.Itoa(1+g.IntN(6)), "@", pick(g, "p", "q"), "%", pick(g, "a", "c")).
 				Replace(pick(g, group.statements...))
 		}
 	}
@@ -175,7 +175,7 @@ func (g *generator) statement() string {
 func (g *generator) queryString() string {
 	switch {
 	case g.chance(2):
-		return timedOut
+		return pick(g, timedOut, timedOut, "VACUUM t")
 	case g.chance(20):
 		return pick(g, "ROLLBACK", "ROLLBACK TO s", "ROLLBACK; BEGIN") // so that failed blocks do not last
 	}
@@ -210,6 +210,8 @@ func (g *generator) messages() []pgproto3.FrontendMessage {
 		}
 	}
 	switch n := g.IntN(100); {
+	case n < 2: // a statement of PREPARE
+		out = append(out, g.bind(portal, "c"), g.execute(portal))
 	case n < 70:
 		if _, exists := g.prepared[statement]; !exists || statement == "" || g.chance(25) {
 			if exists && statement != "" {

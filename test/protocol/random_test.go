@@ -87,6 +87,9 @@ func (c *comparison) compare(script session) *difference {
 	for d.want[d.at] == d.got[d.at] {
 		d.at++
 	}
+	if d.want[d.at] == "ErrorResponse ERROR XX000" && strings.HasPrefix(d.got[d.at], "ErrorResponse ERROR") {
+		return nil // An internal error of PostgreSQL, as for FETCH from a portal without rows, may be any error.
+	}
 	return d
 }
 
