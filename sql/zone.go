@@ -21,10 +21,6 @@ func loadZone(text string) (string, *time.Location, error) {
 	if hours, err := strconv.ParseFloat(t, 64); err == nil && hours >= -167 && hours <= 167 {
 		return offsetZone(int(hours * 3600))
 	}
-	if seconds, ok := clockOffset(t); ok {
-		// A description as in POSIX, which counts to the west, without a name.
-		return t, time.FixedZone(clock(-seconds), -seconds), nil
-	}
 	l, err := types.LoadLocation(t)
 	if err != nil {
 		return "", nil, pgerror.Newf(pgerror.InvalidParameterValue, `invalid value for parameter "TimeZone": "%s"`, text)
@@ -32,7 +28,7 @@ func loadZone(text string) (string, *time.Location, error) {
 	if name := l.String(); strings.EqualFold(name, t) {
 		return name, l, nil
 	}
-	return t, l, nil
+	return strings.ToUpper(t), l, nil
 }
 
 // clockOffset reads +05:30, as an interval would be.

@@ -1,7 +1,11 @@
 package types
 
 import (
+	"cmp"
 	_ "embed"
+	"encoding/binary"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -64,9 +68,17 @@ func unknownZone(name string) *pgerror.Error {
 	return pgerror.Newf(pgerror.InvalidParameterValue, "time zone \"%s\" not recognized", name)
 }
 
-// LoadLocation finds a time zone by its name, in upper or lower case, by an
-// abbreviation, or by a POSIX description with a fixed offset ("UTC+3", which
-// is west of Greenwich). 22023 if there is none.
+// LookupZone finds the time zone of AT TIME ZONE and of functions that take one. As in PostgreSQL, an abbreviation
+// comes before a zone of the same name, so CET is a fixed offset here and observes summer time in SET TIME ZONE.
+func LookupZone(name string) (*time.Location, error) {
+	if offset, ok := zoneAbbreviation(name); ok {
+		return time.FixedZone(strings.ToUpper(name), offset), nil
+	}
+	return LoadLocation(name)
+}
+
+// LoadLocation finds a time zone by its name, in upper or lower case, or by a POSIX specification such as "UTC+3",
+// which is west of Greenwich. It returns 22023 if there is none.
 func LoadLocation(name string) (*time.Location, error) {
 	_, names := zoneTables()
 	if canonical, ok := names[strings.TrimPrefix(strings.ToLower(name), "posix/")]; ok {
@@ -77,46 +89,62 @@ func LoadLocation(name string) (*time.Location, error) {
 			return location, nil
 		}
 	}
-	if offset, ok := zoneAbbreviation(name); ok {
-		return time.FixedZone(strings.ToUpper(name), offset), nil
-	}
 	if location, ok := posixZone(name); ok {
 		return location, nil
 	}
 	return nil, unknownZone(name)
 }
 
-// posixZone reads a name of at least three letters, or one in <>, and an offset
+// The parts of a POSIX time zone specification: a name and offset for standard time, optionally a name and offset for
+// summer time, and optionally the rules for when summer time begins and ends.
+const (
+	posixName   = `(<[^>]*>|[^-+,0-9<][^-+,0-9]*)`
+	posixClock  = `[-+]?\d{1,3}(?::\d{1,2}){0,2}`
+	posixChange = `,(?:J?\d{1,3}|M(?:0?[1-9]|1[0-2])\.[1-5]\.[0-6])(?:/` + posixClock + `)?`
+)
+
+var posixSpecification = regexp.MustCompile(
+	`^` + posixName + `?(` + posixClock + `)(?:` + posixName + `(` + posixClock + `)?((?:` + posixChange + `){2})?)?$`)
+
+// posixZone reads a POSIX time zone specification, such as "+02:00" or "CET-1CEST,M3.5.0,M10.5.0/3". Its offsets count
 // west of Greenwich.
 func posixZone(s string) (*time.Location, bool) {
-	label, rest := "", ""
-	if strings.HasPrefix(s, "<") {
-		end := strings.IndexByte(s, '>')
-		if end < 0 {
-			return nil, false
-		}
-		label, rest = s[1:end], s[end+1:]
-	} else {
-		n := 0
-		for n < len(s) && (s[n]|0x20 >= 'a' && s[n]|0x20 <= 'z') {
-			n++
-		}
-		if n < 3 {
-			return nil, false
-		}
-		label, rest = strings.ToUpper(s[:n]), s[n:]
-	}
-	if rest == "" {
+	m := posixSpecification.FindStringSubmatch(strings.ToUpper(s))
+	if m == nil {
 		return nil, false
 	}
-	if rest[0] != '+' && rest[0] != '-' {
-		rest = "+" + rest
-	}
-	offset, err := decodeZone(rest)
-	if err != nil {
+	standard, offset, summer, summerOffset, rules := strings.Trim(m[1], "<>"), m[2], m[3], m[4], m[5]
+	west, ok := posixOffset(offset)
+	if _, valid := posixOffset(cmp.Or(summerOffset, "0")); !ok || !valid {
 		return nil, false
 	}
-	return time.FixedZone(label, -offset), true
+	if summer == "" {
+		return time.FixedZone(standard, -west), true
+	}
+	// Package time evaluates such rules only as the footer of a TZif file (RFC 8536). This one has no transitions.
+	footer := "<" + standard + ">" + offset + "<" + strings.Trim(summer, "<>") + ">" + summerOffset + rules
+	block := append([]byte("TZif2"), make([]byte, 15+4*4)...)
+	block = binary.BigEndian.AppendUint32(block, 1) // one type of local time
+	block = binary.BigEndian.AppendUint32(block, 1) // one byte of names
+	block = append(binary.BigEndian.AppendUint32(block, uint32(int32(-west))), 0, 0, 0)
+	location, err := time.LoadLocationFromTZData(m[0], slices.Concat(block, block, []byte("\n"+footer+"\n")))
+	return location, err == nil
+}
+
+// posixOffset returns the seconds of an offset that matches posixClock, and whether its fields are within range.
+func posixOffset(text string) (seconds int, ok bool) {
+	units, limits := []int{3600, 60, 1}, []int{167, 59, 60}
+	for i, field := range strings.Split(strings.TrimLeft(text, "+-"), ":") {
+		n, err := strconv.Atoi(field)
+		if err != nil || n > limits[i] {
+			return 0, false
+		}
+		seconds += n * units[i]
+	}
+	if text[0] == '-' {
+		return -seconds, true
+	}
+	return seconds, true
 }
 
 // LocationOfOffset reads what make_timestamptz takes for a time zone: besides a
@@ -132,7 +160,7 @@ func LocationOfOffset(text string) (*time.Location, error) {
 	case errZoneDisplacement:
 		return nil, pgerror.Newf(pgerror.InvalidParameterValue, "numeric time zone \"%s\" out of range", text)
 	}
-	return LoadLocation(text)
+	return LookupZone(text)
 }
 
 var errZoneDisplacement = pgerror.New(pgerror.InvalidTimeZoneDisplacement, "time zone displacement out of range")

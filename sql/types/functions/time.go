@@ -117,7 +117,7 @@ func defineTruncation(d definitions) {
 		return truncateTimestamp(a[0].S, a[1].I, types.TimestampTZ, locationOf(ctx))
 	})
 	d.scalar("date_trunc(text,timestamptz,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		location, err := types.LoadLocation(a[2].S)
+		location, err := types.LookupZone(a[2].S)
 		if err != nil {
 			return types.DNull, err
 		}
@@ -473,7 +473,7 @@ func periodsOverlap(t *types.T, start1, end1, start2, end2 types.Datum) types.Da
 }
 
 func defineTimeZones(d definitions) {
-	byName := func(a []types.Datum) (*time.Location, error) { return types.LoadLocation(a[0].S) }
+	byName := func(a []types.Datum) (*time.Location, error) { return types.LookupZone(a[0].S) }
 	byOffset := func(a []types.Datum) (*time.Location, error) {
 		v := a[0].Interval()
 		if v.Months != 0 || v.Days != 0 {

@@ -406,6 +406,9 @@ func Zone(name string) (*time.Location, bool) {
 	if strings.EqualFold(name, "SYSTEM") {
 		return time.UTC, true
 	}
+	if strings.IndexAny(name, "+-0123456789") == 0 {
+		return nil, false // LoadLocation would read it as an offset to the west.
+	}
 	zone, err := types.LoadLocation(name)
 	return zone, err == nil
 }
