@@ -94,6 +94,19 @@ func (s *Session) LastSequenceValue(ctx context.Context, sequence types.OID) (in
 	return s.sequences.Stored(ctx, q)
 }
 
+// ShownSequenceValue implements catalog.SessionState.
+func (s *Session) ShownSequenceValue(ctx context.Context, q *catalog.Sequence) (types.Datum, error) {
+	may, _, err := catalog.Allowed(ctx, s.tx.catalog, s.CurrentUser(), q)
+	if err != nil || may&(catalog.MayUse|catalog.MaySelect) == 0 {
+		return types.DNull, err
+	}
+	value, called, err := s.sequences.Stored(ctx, q)
+	if err != nil || !called {
+		return types.DNull, err
+	}
+	return types.Int(value), nil
+}
+
 // Setting implements types.SessionFunctions.
 func (s *Session) Setting(_ context.Context, name string) (string, bool) {
 	g, err := s.showSetting(name)

@@ -411,7 +411,7 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 		err = s.replaying(ctx, err, mark, run)
 	}
 	if err == nil && s.tx.state == implicit {
-		s.tx.pipelined = s.tx.pipelined || !suspended
+		s.tx.pipelined = true
 		s.tx.pipeline.remember(s, p, mark, !suspended && limit == 0)
 	}
 	if err == nil && mysql {

@@ -50,7 +50,7 @@ type transaction struct {
 	defining bool
 	// several is set in the implicit transaction of a query string with more than one statement, which counts as a block.
 	several bool
-	// pipelined is set once an Execute message has completed in an implicit transaction, and followed while one runs
+	// pipelined is set once an Execute message has run in an implicit transaction, and followed while one runs
 	// that further statements may follow before the Sync.
 	pipelined, followed bool
 	number              uint64
@@ -76,6 +76,7 @@ type savepoint struct {
 	catalog          catalog.Savepoint
 	tableLocks       catalog.LockMark
 	current, lasting *settings
+	readOnly         bool
 	portals          int64 // serial of the last portal before it
 	advisory         int64 // serial of the last advisory lock before it
 	constraints      exec.DeferredSavepoint
@@ -439,7 +440,7 @@ func (s *Session) runSavepoint(name string) error {
 func (s *Session) savepoint(name string) savepoint {
 	s.open()
 	return savepoint{name: name, kv: s.tx.kv.Savepoint(), locks: s.tx.kv.MarkLocks(), catalog: s.tx.catalog.Savepoint(), current: s.current, lasting: s.lasting, portals: s.portalSerial,
-		tableLocks: s.tx.catalog.MarkLocks(), advisory: s.advisory.serial, constraints: s.tx.deferred.Savepoint()}
+		readOnly: s.tx.readOnly, tableLocks: s.tx.catalog.MarkLocks(), advisory: s.advisory.serial, constraints: s.tx.deferred.Savepoint()}
 }
 
 func (s *Session) findSavepoint(name string) (int, error) {
@@ -459,6 +460,7 @@ func (s *Session) runRelease(name string) error {
 	if err != nil {
 		return err
 	}
+	s.tx.readOnly = s.tx.savepoints[i].readOnly
 	s.tx.savepoints = s.tx.savepoints[:i]
 	return nil
 }
@@ -505,7 +507,7 @@ func (s *Session) returnTo(ctx context.Context, to savepoint) error {
 	if err := s.tx.catalog.ReleaseLocks(ctx, to.tableLocks); err != nil {
 		return err
 	}
-	s.current, s.lasting = to.current, to.lasting
+	s.current, s.lasting, s.tx.readOnly = to.current, to.lasting, to.readOnly
 	s.applySettings()
 	s.tx.state = inBlock
 	return nil

@@ -474,6 +474,9 @@ type Sequence struct {
 	// Identity says that it belongs to an identity column: pg_depend tells it
 	// apart from OWNED BY, and it can't be dropped by itself.
 	Identity bool `json:"identity,omitempty"`
+
+	// draft is set only within the transaction that has altered the sequence.
+	draft *sequenceDraft
 }
 
 // StoredType is how a type is persisted.

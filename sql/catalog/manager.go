@@ -239,6 +239,9 @@ func (m *Manager) committed(ctx context.Context, changes map[ID]Descriptor, epoc
 		}
 		d = Clone(d)
 		d.Head().ModificationTime = at
+		if q, ok := d.(*Sequence); ok {
+			q.draft = nil
+		}
 		changes[id] = d
 	}
 	if s := m.current.Load(); s.epoch+1 == epoch {

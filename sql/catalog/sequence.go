@@ -1,10 +1,12 @@
 package catalog
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
 	"math"
+	"math/rand/v2"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -15,11 +17,21 @@ import (
 // Key returns the key of the sequence's counter.
 func (q *Sequence) Key() []byte { return keys.Index(uint32(q.ID), q.Counter) }
 
-// RestartAt makes the next value of the sequence be value, once q is stored:
-// it moves to a counter that nobody used.
+// markKey returns the key that holds the counter at which is_called is false. If it is absent, that counter is 0. If
+// its value is no counter, there is none.
+func (q *Sequence) markKey() []byte { return append(q.Key(), 'm') }
+
+// RestartAt makes value the next value of the sequence, once q is stored. It moves to an unused counter, which is
+// chosen at random because a restart that was rolled back may have used any predictable one.
 func (q *Sequence) RestartAt(value int64) {
-	q.Counter++
-	q.Base = value - q.Increment
+	q.Counter, q.Base, q.draft = rand.Uint32()|1<<31, value-q.Increment, nil
+}
+
+// position is where a sequence stands. The next value is always Base + counter + Increment. If called is false,
+// PostgreSQL shows that value as last_value, and otherwise Base + counter.
+type position struct {
+	counter int64
+	called  bool
 }
 
 // counters carries out what counters need: the database's non-transactional sender.
@@ -95,8 +107,11 @@ func (s *SequenceState) reserve(ctx context.Context, q *Sequence, r *reserved, r
 	if !s.canDraw() {
 		draw = s.drawByComparison
 	}
-	last, taken, err := draw(ctx, q, &args)
-	if err != nil {
+	var last, taken int64
+	var err error
+	if q.draft != nil {
+		last, taken = q.draft.take(&args)
+	} else if last, taken, err = draw(ctx, q, &args); err != nil {
 		return err
 	}
 	if taken == 0 {
@@ -189,7 +204,9 @@ func (s *SequenceState) Set(ctx context.Context, q *Sequence, value int64, calle
 	if !called {
 		counter -= q.Increment
 	}
-	if _, err := s.send(ctx, kvpb.Request{Kind: kvpb.Put, Key: q.Key(), Value: encodeCounter(counter)}); err != nil {
+	if q.draft != nil {
+		q.draft.position, q.draft.set = position{counter, called}, true
+	} else if err := s.store(ctx, q, position{counter, called}); err != nil {
 		return err
 	}
 	r := s.cached[q.ID]
@@ -216,23 +233,65 @@ func (s *SequenceState) Skip(ctx context.Context, q *Sequence, value int64) erro
 		passed := min((value-r.next)/q.Increment+1, r.left)
 		r.next, r.left = r.next+passed*q.Increment, r.left-passed
 	}
-	_, _, err := s.draw(ctx, q, &kvpb.DrawArgs{Count: math.MaxInt64, Step: q.Increment, Limit: q.counterOf(min(value, q.Max))})
+	limit := q.counterOf(min(value, q.Max))
+	if d := q.draft; d != nil {
+		if steps := subtract(limit, d.counter) / q.Increment; steps > 0 {
+			d.position = position{d.counter + steps*q.Increment, true}
+		}
+		return nil
+	}
+	_, _, err := s.draw(ctx, q, &kvpb.DrawArgs{Count: math.MaxInt64, Step: q.Increment, Limit: limit})
 	return err
 }
 
-// Stored returns the value that was given out last by any session, false if
-// none was.
+// Stored returns the sequence's last_value and is_called: the value that any session has taken last and true, or else
+// the next value and false.
 func (s *SequenceState) Stored(ctx context.Context, q *Sequence) (value int64, called bool, err error) {
-	if s.canDraw() {
-		last, _, err := s.draw(ctx, q, &kvpb.DrawArgs{Step: q.Increment})
-		return q.Base + last, last != 0, err
+	at, err := s.position(ctx, q)
+	if value = q.Base + at.counter; !at.called {
+		value += q.Increment
 	}
-	response, err := s.send(ctx, kvpb.Request{Kind: kvpb.Get, Key: q.Key()})
+	return value, at.called, err
+}
+
+func (s *SequenceState) position(ctx context.Context, q *Sequence) (position, error) {
+	if q.draft != nil {
+		return q.draft.position, nil
+	}
+	mark, err := s.send(ctx, kvpb.Request{Kind: kvpb.Get, Key: q.markKey()})
 	if err != nil {
-		return 0, false, err
+		return position{}, err
 	}
-	counter := decodeCounter(response.Value)
-	return q.Base + counter, counter != 0, nil
+	var counter int64
+	if s.canDraw() {
+		counter, _, err = s.draw(ctx, q, &kvpb.DrawArgs{Step: q.Increment})
+	} else if stored, failed := s.send(ctx, kvpb.Request{Kind: kvpb.Get, Key: q.Key()}); failed == nil {
+		counter = decodeCounter(stored.Value)
+	} else {
+		err = failed
+	}
+	return position{counter, bytes.Equal(mark.Value, alwaysCalled) || counter != decodeCounter(mark.Value)}, err
+}
+
+// alwaysCalled is the mark of a sequence whose is_called is true at every counter.
+var alwaysCalled = []byte{0}
+
+// store sets the shared position of a sequence.
+func (s *SequenceState) store(ctx context.Context, q *Sequence, at position) error {
+	if err := s.storeMark(ctx, q, at); err != nil {
+		return err
+	}
+	_, err := s.send(ctx, kvpb.Request{Kind: kvpb.Put, Key: q.Key(), Value: encodeCounter(at.counter)})
+	return err
+}
+
+func (s *SequenceState) storeMark(ctx context.Context, q *Sequence, at position) error {
+	mark := alwaysCalled
+	if !at.called {
+		mark = encodeCounter(at.counter)
+	}
+	_, err := s.send(ctx, kvpb.Request{Kind: kvpb.Put, Key: q.markKey(), Value: mark})
+	return err
 }
 
 // Discard is DISCARD SEQUENCES.

@@ -45,6 +45,9 @@ type SessionState interface {
 	// pg_prepared_statements.
 	Cursors() []Cursor
 	PreparedStatements() []PreparedStatement
+	// ShownSequenceValue is pg_sequences.last_value. It is NULL if no value has been taken, or if the user may neither
+	// read nor use the sequence.
+	ShownSequenceValue(context.Context, *Sequence) (types.Datum, error)
 }
 
 // Cursor is an open cursor or a portal that the client has bound.

@@ -315,9 +315,12 @@ func (b *binder) sequence(d *catalog.Sequence) (*query, error) {
 	if err != nil {
 		return nil, err
 	}
-	start := &Constant{Value: types.Int(d.Start), T: types.Int8}
+	stored := internalCall("last_value", 'v', types.Int8, nil, func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
+		value, _, err := ctx.Session.LastSequenceValue(ctx.Ctx, types.OID(d.ID))
+		return types.Int(value), err
+	})
 	zero := &Constant{Value: types.Int(0), T: types.Int8}
-	values := []Scalar{&Coalesce{Arguments: []Scalar{last, start}, T: types.Int8}, zero, &IsNull{Argument: last, Negated: true}}
+	values := []Scalar{stored, zero, &IsNull{Argument: last, Negated: true}}
 	q := &query{}
 	p := &Project{Input: emptyRow()}
 	for i, name := range []string{"last_value", "log_cnt", "is_called"} {

@@ -2,6 +2,7 @@ package schemachange
 
 import (
 	"context"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -307,7 +308,8 @@ func (env *Env) alterSequenceOf(ctx context.Context, q *catalog.Sequence, option
 	if err := env.changeSequence(ctx, q, options, false); err != nil {
 		return err
 	}
-	value, called, err := catalog.NewSequenceState(env.DB.NonTransactional(), env.DB.CanDraw).Stored(ctx, old)
+	state := catalog.NewSequenceState(env.DB.NonTransactional(), env.DB.CanDraw)
+	value, called, err := state.Stored(ctx, old)
 	if err != nil {
 		return err
 	}
@@ -315,13 +317,17 @@ func (env *Env) alterSequenceOf(ctx context.Context, q *catalog.Sequence, option
 		if !called {
 			// The next value is still the first one.
 			q.Base = old.Base + old.Increment - q.Increment
-			value = q.Base + q.Increment
 		}
 		if value > q.Max {
 			return pgerror.Newf(pgerror.InvalidParameterValue, "RESTART value (%d) cannot be greater than MAXVALUE (%d)", value, q.Max)
 		}
 		if value < q.Min {
 			return pgerror.Newf(pgerror.InvalidParameterValue, "RESTART value (%d) cannot be less than MINVALUE (%d)", value, q.Min)
+		}
+		if slices.ContainsFunc(options, func(o parser.SequenceOption) bool { return o.Kind != parser.SequenceOwnedBy }) {
+			if err := env.Catalog.DraftSequence(ctx, state, old, q); err != nil {
+				return err
+			}
 		}
 	}
 	if err := env.ownSequence(ctx, q, options); err != nil {

@@ -264,6 +264,9 @@ func (c *client) noteMessage(m pgproto3.BackendMessage) {
 			body = fmt.Sprint(body, " ", m.Routine)
 		}
 	case *pgproto3.NoticeResponse:
+		if m.Code == "01000" {
+			return // PostgreSQL warns of its own resource leak if ROLLBACK TO finds a portal of the failed block.
+		}
 		body = m.Severity + " " + m.Code
 	case *pgproto3.RowDescription:
 		var columns []string

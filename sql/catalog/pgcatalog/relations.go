@@ -42,7 +42,7 @@ var relationTables = map[string]systemtable.Definition{
 	"pg_views":       {Columns: "schemaname viewname viewowner definition", Rows: viewsRows},
 	"pg_matviews":    {Columns: "schemaname matviewname matviewowner hasindexes ispopulated definition", Rows: materializedRows},
 	"pg_indexes":     {Columns: "schemaname tablename indexname indexdef", Rows: indexesRows},
-	"pg_sequences": {Columns: "schemaname sequencename sequenceowner data_type start_value min_value max_value increment_by cycle cache_size",
+	"pg_sequences": {Columns: "schemaname sequencename sequenceowner data_type start_value min_value max_value increment_by cycle cache_size last_value",
 		Rows: sequencesRows},
 	"pg_rewrite": {Columns: "oid rulename ev_class ev_type ev_enabled is_instead", Lookups: "ev_class", Rows: rewriteRows},
 }
@@ -721,8 +721,14 @@ func sequencesRows(s *systemtable.Scan) error {
 	}
 	for _, r := range all {
 		if q, ok := r.(*catalog.Sequence); ok {
+			last := types.DNull
+			if s.Session != nil {
+				if last, err = s.Session.ShownSequenceValue(s.Ctx, q); err != nil {
+					return err
+				}
+			}
 			s.Emit(types.String(names[q.Schema]), types.String(q.Name), types.String(q.Owner), systemtable.OID(q.StoredType.OID), types.Int(q.Start), types.Int(q.Min), types.Int(q.Max),
-				types.Int(q.Increment), types.Bool(q.Cycle), types.Int(q.Cache))
+				types.Int(q.Increment), types.Bool(q.Cycle), types.Int(q.Cache), last)
 		}
 	}
 	return nil
