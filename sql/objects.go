@@ -143,11 +143,11 @@ func (s *Session) ObjectName(ctx context.Context, reg *types.T, object types.OID
 		name, err := s.relationName(ctx, f)
 		return name, err == nil, err
 	case types.RegtypeOID:
-		t, ok := types.ByOID(object)
-		if !ok {
-			return "", false, nil
+		t, ok, err := s.tx.catalog.TypeByOID(ctx, object)
+		if err != nil || !ok {
+			return "", false, err
 		}
-		return t.SQLName, true, nil
+		return t.String(), true, nil
 	case types.RegnamespaceOID:
 		d, err := s.tx.catalog.SchemaByID(ctx, catalog.ID(object))
 		if err != nil || d == nil {

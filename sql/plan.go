@@ -3,6 +3,7 @@ package sql
 import (
 	"context"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -129,8 +130,22 @@ func (p *prepared) cacheText() string {
 	return p.statement.Text
 }
 
+// currentType returns a type that a prepared statement has kept as the catalog defines it now: an enum may have other
+// labels than when the statement was prepared. t may be nil.
+func (s *Session) currentType(t *types.T) *types.T {
+	if t == nil || !catalog.IsUserDefined(t) {
+		return t
+	}
+	s.open()
+	return s.tx.catalog.TypeSet().Current(t)
+}
+
 // planContext is what opt needs to plan a statement of this session.
 func (s *Session) planContext(ctx context.Context, resolver catalog.Resolver, text string, parameters []*types.T) *opt.Context {
+	parameters = slices.Clone(parameters)
+	for i, t := range parameters {
+		parameters[i] = s.currentType(t)
+	}
 	return &opt.Context{Ctx: ctx, Resolver: resolver, Types: &s.types, ParseStatement: postgres.Parse, ParseExpression: s.server.texts.expression, ParameterTypes: parameters, Text: text,
 		Permit: s.permit, Disabled: s.current.disabled, CurrentKey: s.currentKey, Variable: s.variable, List: s.list, ParseMySQL: mysql.Parse}
 }
@@ -349,7 +364,7 @@ func typesKey(list []*types.T) string {
 	var b strings.Builder
 	for _, t := range list {
 		if t != nil {
-			b.WriteString(t.Name)
+			b.WriteString(strconv.FormatUint(uint64(t.DeclaredOID()), 10))
 		}
 		b.WriteByte(',')
 	}

@@ -38,6 +38,15 @@ func (s *Session) Parse(name, text string, parameters []types.OID) error {
 			}
 			t, ok := types.ByOID(oid)
 			if !ok {
+				err := s.openSchema(ctx)
+				if err == nil {
+					t, ok, err = s.tx.catalog.TypeByOID(ctx, oid)
+				}
+				if err != nil {
+					return err
+				}
+			}
+			if !ok {
 				return pgerror.Newf(pgerror.UndefinedObject, "type with OID %d does not exist", oid)
 			}
 			p.declared = append(p.declared, t)
@@ -268,7 +277,7 @@ func (s *Session) bind(portalName []byte, p *prepared, a *BindArguments) error {
 	portal := s.newPortal("", p, nil, a.ResultFormats)
 	portal.name, portal.columns = string(portalName), s.indirectColumns(p)
 	for i, text := range a.Parameters {
-		d, err := s.parameter(p.parameters[i], text, formatOf(a.ParameterFormats, i))
+		d, err := s.parameter(s.currentType(p.parameters[i]), text, formatOf(a.ParameterFormats, i))
 		if err != nil {
 			return parameterError(err, portal.name, i)
 		}

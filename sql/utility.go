@@ -200,7 +200,7 @@ func (s *Session) runExecute(ctx context.Context, n *parser.Execute, out *output
 	portal := s.newPortal("", p, nil, out.formats)
 	defer s.closePortal(portal)
 	for i, a := range n.Arguments {
-		d, err := s.evaluate(ctx, a, p.parameters[i])
+		d, err := s.evaluate(ctx, a, s.currentType(p.parameters[i]))
 		if err != nil {
 			return CommandTag{}, err
 		}

@@ -99,6 +99,9 @@ type Header struct {
 	// Guarded tables are locked by LOCK TABLE now and then: whoever uses them takes a
 	// lock on their names, see TableMode.
 	Guarded bool `json:"guarded,omitempty"`
+
+	// types is the set that the descriptor's user-defined types were resolved in, or nil if it has none.
+	types *TypeSet
 }
 
 // Fence keeps transactions away from a relation that a schema change has for

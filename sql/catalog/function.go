@@ -96,7 +96,7 @@ func (f *Function) Overload() (*types.Overload, error) {
 	}
 	var err error
 	for _, p := range f.Inputs() {
-		t, err := loadType(p.Type)
+		t, err := f.types.Load(p.Type)
 		if err != nil {
 			return nil, err
 		}
@@ -105,7 +105,7 @@ func (f *Function) Overload() (*types.Overload, error) {
 			o.Defaults = append(o.Defaults, types.DNull) // bound anew for each call
 		}
 	}
-	if o.Return, err = loadType(f.Return); err != nil {
+	if o.Return, err = f.types.Load(f.Return); err != nil {
 		return nil, err
 	}
 	outputs := f.Outputs()
@@ -116,7 +116,7 @@ func (f *Function) Overload() (*types.Overload, error) {
 		return o, nil
 	}
 	for _, p := range outputs {
-		t, err := loadType(p.Type)
+		t, err := f.types.Load(p.Type)
 		if err != nil {
 			return nil, err
 		}
@@ -163,12 +163,12 @@ func (x *Transaction) functionsNamed(name string) []*Function {
 	var found []*Function
 	for _, f := range x.base().functions[name] {
 		if _, own := x.changes.descriptors[f.ID]; !own {
-			found = append(found, f)
+			found = append(found, withCurrentTypes(x, f))
 		}
 	}
 	for _, d := range x.changes.descriptors {
 		if f, ok := d.(*Function); ok && f.Name == name {
-			found = append(found, f)
+			found = append(found, withCurrentTypes(x, f))
 		}
 	}
 	return found
@@ -186,7 +186,7 @@ func (x *Transaction) AllFunctions(ctx context.Context) ([]*Function, error) {
 // UsesType reports whether a parameter or the result is of the type with an id.
 func (f *Function) UsesType(id ID) bool {
 	for _, s := range append(f.parameters(func(Mode) bool { return true }), Parameter{Type: f.Return}) {
-		if t, err := loadType(s.Type); err == nil && usesType(t, types.OID(id)) {
+		if t, err := f.types.Load(s.Type); err == nil && usesType(t, types.OID(id)) {
 			return true
 		}
 	}
@@ -200,7 +200,7 @@ func (f *Function) Display() string { return f.Name + "(" + f.Signature() + ")" 
 func (f *Function) Signature() string {
 	var parts []string
 	for _, p := range f.Inputs() {
-		parts = append(parts, typeName(p.Type))
+		parts = append(parts, f.TypeName(p.Type))
 	}
 	return strings.Join(parts, ", ")
 }
@@ -217,9 +217,9 @@ func (f *Function) Arguments(identity bool) string {
 		if p.Name != "" {
 			text += types.QuoteIdentifier(p.Name) + " "
 		}
-		text += typeName(p.Type)
+		text += f.TypeName(p.Type)
 		if p.Default != "" && !identity {
-			text += " DEFAULT " + p.Default
+			text += " DEFAULT " + ReadableSQL(p.Default)
 		}
 		parts = append(parts, text)
 	}
@@ -231,20 +231,24 @@ func (f *Function) Result() string {
 	var columns []string
 	for _, p := range f.Parameters {
 		if p.Mode == TableColumn {
-			columns = append(columns, types.QuoteIdentifier(p.Name)+" "+typeName(p.Type))
+			columns = append(columns, types.QuoteIdentifier(p.Name)+" "+f.TypeName(p.Type))
 		}
 	}
 	switch {
 	case columns != nil:
 		return "TABLE(" + strings.Join(columns, ", ") + ")"
 	case f.ReturnsSet:
-		return "SETOF " + typeName(f.Return)
+		return "SETOF " + f.TypeName(f.Return)
 	}
-	return typeName(f.Return)
+	return f.TypeName(f.Return)
 }
 
-func typeName(s StoredType) string {
-	t, err := loadType(s)
+// ResolveTypesIn makes a function that has not been stored yet resolve its types in a set.
+func (f *Function) ResolveTypesIn(s *TypeSet) { f.types = s }
+
+// TypeName returns the name of the type of a parameter or of the result.
+func (f *Function) TypeName(s StoredType) string {
+	t, err := f.types.Load(s)
 	if err != nil {
 		return "???"
 	}

@@ -2,7 +2,6 @@ package catalog
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -263,9 +262,6 @@ func (x *Transaction) atSnapshot(ctx context.Context, t *Table) (*Table, error) 
 		// This read keeps the transaction from moving past the change while it reads the old rows.
 		old, err = x.readTable(ctx, t.ID, true)
 	}
-	if errors.As(err, new(unknownType)) {
-		err = x.stale(t.ID)
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -318,7 +314,7 @@ func (x *Transaction) readTable(ctx context.Context, id ID, tracked bool) (*Tabl
 	if err != nil || responses[0].Value == nil {
 		return nil, err
 	}
-	d, err := decode(kvpb.KeyValue{Key: key, Value: responses[0].Value, Timestamp: responses[0].Timestamp})
+	d, err := x.decode(id, responses[0].Value, responses[0].Timestamp)
 	t, _ := d.(*Table)
 	return t, err
 }

@@ -114,7 +114,7 @@ func NewManager(c Config) *Manager {
 		random[i] = byte(rand.Uint32())
 	}
 	m.incarnation = hex.EncodeToString(random[:])
-	m.current.Store(&snapshot{})
+	m.current.Store(&snapshot{types: newTypeSet(nil, m.lateLabel)})
 	setRowIDNode(c.Node)
 	m.ctx, m.cancel = context.WithCancel(context.Background())
 	return m
@@ -242,6 +242,11 @@ func (m *Manager) committed(ctx context.Context, changes map[ID]Descriptor, epoc
 		if q, ok := d.(*Sequence); ok {
 			q.draft = nil
 		}
+		if t, ok := d.(*Type); ok {
+			for i := range t.Labels {
+				t.Labels[i].Uncommitted = false
+			}
+		}
 		changes[id] = d
 	}
 	if s := m.current.Load(); s.epoch+1 == epoch {
@@ -285,7 +290,7 @@ func (m *Manager) refreshThrough(ctx context.Context, t *txn.Txn) (uint64, error
 	if s := m.current.Load(); s.byID != nil && s.epoch == epoch {
 		return epoch, nil
 	}
-	s, err := readSnapshot(ctx, t)
+	s, err := m.readSnapshot(ctx, t)
 	if err != nil {
 		return 0, err
 	}

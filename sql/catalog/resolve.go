@@ -53,6 +53,12 @@ func (x *Transaction) missed(ctx context.Context) (again bool, err error) {
 
 // get returns the descriptor with an id as x sees it, nil if there is none. A table is locked in AccessShare mode.
 func (x *Transaction) get(ctx context.Context, id ID) (Descriptor, error) {
+	d, err := x.getVersion(ctx, id)
+	return withCurrentTypes(x, d), err
+}
+
+// getVersion is get, except that the descriptor's types may be those of an older version of the catalog.
+func (x *Transaction) getVersion(ctx context.Context, id ID) (Descriptor, error) {
 	if x.private != nil || x.changed(id) || virtualByID[id] != nil {
 		return x.peek(id), nil
 	}
@@ -99,7 +105,7 @@ func (u Unlocked) get(ctx context.Context, id ID) (Descriptor, error) {
 			return nil, err
 		}
 	}
-	return u.x.peek(id), nil
+	return withCurrentTypes(u.x, u.x.peek(id)), nil
 }
 
 // Relation is Resolver.Relation without a lock.
@@ -489,7 +495,7 @@ func list[D Descriptor](ctx context.Context, x *Transaction, accept func(Descrip
 			continue
 		}
 		if v, ok := accept(d); ok {
-			found = append(found, v)
+			found = append(found, withCurrentTypes(x, v))
 		}
 	}
 	before := len(found)
@@ -498,7 +504,7 @@ func list[D Descriptor](ctx context.Context, x *Transaction, accept func(Descrip
 			continue
 		}
 		if v, ok := accept(d); ok {
-			found = append(found, v)
+			found = append(found, withCurrentTypes(x, v))
 		}
 	}
 	if len(found) > before {
@@ -520,7 +526,7 @@ func (x *Transaction) schemaAtSnapshot(ctx context.Context) (*snapshot, error) {
 		return current, nil
 	}
 	if x.listed == nil || x.listedAt != at {
-		s, err := readSnapshot(ctx, x.txn)
+		s, err := x.manager.readSnapshot(ctx, x.txn)
 		if err != nil {
 			return nil, err
 		}

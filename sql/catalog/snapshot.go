@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
-	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -25,6 +25,7 @@ type snapshot struct {
 	names map[nameKey]ID
 	// functions by their names: several may have one.
 	functions map[string][]*Function
+	types     *TypeSet
 
 	lists sync.Once
 	// all descriptors in order of their ids; guarded by lists.
@@ -33,19 +34,19 @@ type snapshot struct {
 
 // readSnapshot reads the whole schema through t, which is not bound by that: it may move
 // past later changes.
-func readSnapshot(ctx context.Context, t *txn.Txn) (*snapshot, error) {
+func (m *Manager) readSnapshot(ctx context.Context, t *txn.Txn) (*snapshot, error) {
 	for {
 		at := t.ReadTimestamp()
-		if s, err := scanSchema(ctx, t); err != nil || t.ReadTimestamp() == at {
+		if s, err := m.scanSchema(ctx, t); err != nil || t.ReadTimestamp() == at {
 			return s, err
 		}
 	}
 }
 
 // scanSchema is readSnapshot, but for t's moving meanwhile.
-func scanSchema(ctx context.Context, t *txn.Txn) (*snapshot, error) {
+func (m *Manager) scanSchema(ctx context.Context, t *txn.Txn) (*snapshot, error) {
 	s := &snapshot{byID: map[ID]Descriptor{}, names: map[nameKey]ID{}, functions: map[string][]*Function{}}
-	var later []kvpb.KeyValue // what uses types that come behind it
+	var descriptors []Descriptor
 	span := kvpb.Request{Kind: kvpb.Scan, Key: keys.DescriptorPrefix, EndKey: keys.PrefixEnd(keys.DescriptorPrefix)}
 	for {
 		responses, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{span}, TargetBytes: 4 << 20, Untracked: true})
@@ -61,41 +62,32 @@ func scanSchema(ctx context.Context, t *txn.Txn) (*snapshot, error) {
 				continue
 			}
 			d, err := decode(row)
-			if errors.As(err, new(unknownType)) {
-				later = append(later, row)
-				continue
-			}
 			if err != nil {
 				return nil, err
 			}
-			s.put(d)
+			descriptors = append(descriptors, d)
 		}
 		if responses[0].Resume == nil {
-			return s, s.putLater(later)
+			return s, s.fill(descriptors, m.lateLabel)
 		}
 		span.Key = responses[0].Resume.Key
 	}
 }
 
-// putLater adds descriptors that use types of each other.
-func (s *snapshot) putLater(rows []kvpb.KeyValue) error {
-	for len(rows) > 0 {
-		var rest []kvpb.KeyValue
-		for _, row := range rows {
-			d, err := decode(row)
-			if errors.As(err, new(unknownType)) {
-				rest = append(rest, row)
-				continue
-			}
-			if err != nil {
-				return err
-			}
-			s.put(d)
+// fill adds freshly decoded descriptors to an empty snapshot.
+func (s *snapshot) fill(descriptors []Descriptor, lateLabel lateLabelFunc) error {
+	userTypes := map[ID]*Type{}
+	for _, d := range descriptors {
+		if t, ok := d.(*Type); ok {
+			userTypes[t.ID] = t
 		}
-		if len(rest) == len(rows) {
-			return pgerror.Newf(pgerror.DataCorrupted, "the descriptor at %x is of a type that doesn't exist", rows[0].Key)
+	}
+	s.types = newTypeSet(userTypes, lateLabel)
+	for _, d := range descriptors {
+		if err := s.types.attachInPlace(d); err != nil {
+			return fmt.Errorf("%s %q: %w", KindName(d), d.Head().Name, err)
 		}
-		rows = rest
+		s.put(d)
 	}
 	return nil
 }
@@ -104,9 +96,6 @@ func (s *snapshot) putLater(rows []kvpb.KeyValue) error {
 func (s *snapshot) put(d Descriptor) {
 	h := d.Head()
 	s.byID[h.ID] = d
-	if t, ok := d.(*Type); ok {
-		t.define()
-	}
 	for _, n := range namesOf(d) {
 		s.names[n] = h.ID
 	}
@@ -120,6 +109,17 @@ func (s *snapshot) put(d Descriptor) {
 // committed at a time as the given epoch.
 func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestamp) *snapshot {
 	n := &snapshot{epoch: epoch, asOf: s.asOf, byID: maps.Clone(s.byID), names: maps.Clone(s.names), functions: maps.Clone(s.functions)}
+	if n.types = s.types.With(changes); n.types != s.types {
+		// Every descriptor with a user-defined type is replaced by a copy that has the new types.
+		all := make(map[ID]Descriptor, len(changes))
+		for id, d := range s.byID {
+			if d.Head().types != nil {
+				all[id] = d
+			}
+		}
+		maps.Copy(all, changes)
+		changes = all
+	}
 	for id := range changes {
 		if old := n.byID[id]; old != nil {
 			for _, name := range namesOf(old) {
@@ -132,6 +132,9 @@ func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestam
 		}
 	}
 	for _, d := range changes {
+		if !n.types.isAttached(d) {
+			d, _ = n.types.attach(d) // This cannot fail, because d keeps any type that the set lacks.
+		}
 		if d != nil {
 			n.put(d)
 		}

@@ -3,7 +3,6 @@ package catalog
 import (
 	"encoding/binary"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -165,7 +164,7 @@ func StoredTypeOf(t *types.T) StoredType {
 	return s
 }
 
-// decode reads what encode wrote.
+// decode reads what encode wrote. The result has no types until it is attached to a TypeSet.
 func decode(kv kvpb.KeyValue) (Descriptor, error) {
 	damaged := func(err error) error {
 		return pgerror.Newf(pgerror.DataCorrupted, "the stored descriptor at %x is damaged: %v", kv.Key, err)
@@ -201,64 +200,6 @@ func decode(kv kvpb.KeyValue) (Descriptor, error) {
 	if err := json.Unmarshal(doc.Descriptor, d); err != nil {
 		return nil, damaged(err)
 	}
-	var err error
-	switch d := d.(type) {
-	case *Table:
-		err = loadTypes(d.Columns)
-	case *View:
-		err = loadTypes(d.Columns)
-	case *Sequence:
-		d.Type, err = loadType(d.StoredType)
-	case *Type:
-		if err = loadTypes(d.Columns); err == nil && d.Form == DomainForm {
-			d.Base, err = loadType(d.StoredBase)
-		}
-	}
-	if err != nil {
-		if errors.As(err, new(unknownType)) {
-			return nil, err
-		}
-		return nil, damaged(err)
-	}
 	d.Head().ModificationTime = kv.Timestamp
-	if t, ok := d.(*Type); ok {
-		t.define()
-	}
 	return d, nil
 }
-
-func loadTypes(columns []Column) (err error) {
-	for i := range columns {
-		c := &columns[i]
-		if c.Type, err = loadType(c.StoredType); err != nil && c.Dropped {
-			c.Type, err = types.Text, nil // its type may be gone, too
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func loadType(s StoredType) (*types.T, error) {
-	t, ok := types.ByOID(s.OID)
-	if !ok {
-		return nil, unknownType(s.OID)
-	}
-	if s.Typmod != t.Typmod {
-		t = t.WithTypmod(s.Typmod)
-	}
-	if s.ElementDomain != 0 && t.Elem != nil {
-		t = types.ArrayTypeOf(t.Elem.WithDomain(s.ElementDomain))
-	}
-	if t = t.WithDomain(s.Domain); s.Collation != "" {
-		return t.Collate([]string{s.Collation})
-	}
-	return t, nil
-}
-
-// unknownType is the error for a descriptor that uses a type whose own descriptor was not
-// read yet.
-type unknownType types.OID
-
-func (t unknownType) Error() string { return fmt.Sprintf("unknown type %d", types.OID(t)) }

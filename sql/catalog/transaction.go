@@ -2,7 +2,6 @@ package catalog
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"sync"
@@ -76,6 +75,7 @@ type Transaction struct {
 
 	path   []*Schema // SearchPath for pathOf; nil after any change
 	pathOf *snapshot
+	types  transactionTypes
 }
 
 // adaptedTable is a result of atSnapshot, and the read timestamp that it is for.
@@ -230,6 +230,9 @@ func (x *Transaction) Drop(ctx context.Context, d Descriptor) error {
 		x.changes.names[n] = 0
 	}
 	x.changes.descriptors[d.Head().ID] = nil
+	if d.Kind() == TypeKind {
+		x.types = transactionTypes{}
+	}
 	x.path = nil
 	return nil
 }
@@ -310,11 +313,7 @@ func (x *Transaction) readLocked(ctx context.Context, id ID) (Descriptor, error)
 	if err != nil || responses[0].Value == nil {
 		return nil, err
 	}
-	d, err := decode(kvpb.KeyValue{Key: descriptorKey(id), Value: responses[0].Value, Timestamp: responses[0].Timestamp})
-	if errors.As(err, new(unknownType)) {
-		return nil, x.stale(id) // its type is newer than what this node knows
-	}
-	return d, err
+	return x.decode(id, responses[0].Value, responses[0].Timestamp)
 }
 
 // store writes d, with a fence or none, and its names; old is what it replaces,
@@ -371,12 +370,13 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 		x.changes.names[n] = h.ID
 	}
 	h.Uncommitted = true
-	if t, ok := d.(*Type); ok && x.Created(h.ID) {
-		t.define() // nobody else knows of it
-	}
+	err = x.TypeSet().attachInPlace(d)
 	x.changes.descriptors[h.ID] = d
 	x.path = nil
-	return nil
+	if d.Kind() == TypeKind {
+		x.types = transactionTypes{}
+	}
+	return err
 }
 
 // requireFree fails if one of the names is taken, and locks them.
@@ -422,7 +422,7 @@ func (x *Transaction) RollbackTo(s Savepoint) {
 	if touched && x.changes.descriptors == nil {
 		x.changes.descriptors, x.changes.names = map[ID]Descriptor{}, map[nameKey]ID{}
 	}
-	x.path = nil
+	x.path, x.types = nil, transactionTypes{}
 }
 
 // BeforeCommit prepares the commit: it sets the transaction's deadline, and
@@ -510,7 +510,7 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 func (x *Transaction) checkParents(ctx context.Context, epoch uint64) (err error) {
 	latest := x.manager.current.Load()
 	if latest.epoch != epoch {
-		if latest, err = readSnapshot(ctx, x.txn); err != nil {
+		if latest, err = x.manager.readSnapshot(ctx, x.txn); err != nil {
 			return err
 		}
 	}
@@ -561,7 +561,7 @@ func (x *Transaction) ReadPast(ctx context.Context) error {
 	if x.private != nil {
 		return nil
 	}
-	s, err := readSnapshot(ctx, x.txn)
+	s, err := x.manager.readSnapshot(ctx, x.txn)
 	if err == nil {
 		x.private, x.path = s, nil
 	}

@@ -58,13 +58,23 @@ var _ Relation = (*Type)(nil)
 // T returns the type as values and expressions have it.
 func (t *Type) T() *types.T {
 	if t.Form == DomainForm {
-		return t.Base.WithDomain(types.OID(t.ID))
+		return t.Base.AsDomain(&types.DomainName{OID: types.OID(t.ID), ArrayOID: types.OID(t.ArrayID), Schema: t.SchemaName, SQLName: t.SQLName()})
 	}
-	known, ok := types.ByOID(types.OID(t.ID))
-	if ok && !t.Uncommitted {
-		return known
+	d := &types.T{OID: types.OID(t.ID), Name: t.Name, SQLName: t.SQLName(), Schema: t.SchemaName, Typmod: -1, ArrayOID: types.OID(t.ArrayID)}
+	if t.Form == EnumForm {
+		d.Family, d.Category, d.Size, d.Enum = types.IntFamily, 'E', 4, &types.Enum{Labels: t.Labels}
+		if s := t.types; s != nil && s.lateLabel != nil {
+			d.Enum.LateLabel = func(rank int64) (string, bool) { return s.lateLabel(t.ID, rank) }
+		}
+		return d
 	}
-	return t.describe()
+	d.Family, d.Category, d.Size = types.TupleFamily, 'C', -1
+	for i := range t.Columns {
+		if c := &t.Columns[i]; !c.Dropped {
+			d.Fields = append(d.Fields, types.Field{Name: c.Name, Type: c.Type})
+		}
+	}
+	return d
 }
 
 // SQLName is the type's name as SQL text has it: with its schema, unless that is public.
@@ -84,29 +94,6 @@ func (t *Type) Attribute(name string) *Column {
 	}
 	return nil
 }
-
-// describe makes the type's description for sql/types.
-func (t *Type) describe() *types.T {
-	d := &types.T{OID: types.OID(t.ID), Name: t.Name, SQLName: t.SQLName(), Typmod: -1, ArrayOID: types.OID(t.ArrayID)}
-	switch t.Form {
-	case EnumForm:
-		d.Family, d.Category, d.Size = types.IntFamily, 'E', 4
-	case CompositeForm:
-		d.Family, d.Category, d.Size = types.TupleFamily, 'C', -1
-		for i := range t.Columns {
-			if c := &t.Columns[i]; !c.Dropped {
-				d.Fields = append(d.Fields, types.Field{Name: c.Name, Type: c.Type})
-			}
-		}
-	default:
-		// Values never are of a domain itself: this is for its name.
-		d.Family, d.Category, d.Size = t.Base.Family, t.Base.Category, t.Base.Size
-	}
-	return d
-}
-
-// define tells sql/types how the type is printed and read.
-func (t *Type) define() { types.Define(t.describe(), uint64(t.Version), t.Labels) }
 
 // UsesType reports whether a column's values are of the type with an id, or arrays of it.
 func (c *Column) UsesType(id ID) bool { return usesType(c.Type, types.OID(id)) }
@@ -151,7 +138,7 @@ func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int3
 		return nil, failed
 	}
 	if found == nil && name.Schema == "" {
-		// Stored expressions name types of this schema without it.
+		// Expressions that earlier versions have stored name the types of this schema without it.
 		if found, failed = r.Type(ctx, Name{Schema: PublicSchemaName, Object: name.Object}); failed != nil {
 			return nil, failed
 		}
@@ -180,4 +167,30 @@ func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int3
 		return nil, pgerror.Unsupported("an array of a domain over an array")
 	}
 	return types.ArrayTypeOf(t), nil
+}
+
+// ReadableSQL returns stored SQL as the system catalogs show it, without the schema public in casts. The stored text has
+// that schema so that no other type on the search path can take the name.
+func ReadableSQL(stored string) string {
+	const qualifier = "::" + PublicSchemaName + "."
+	if !strings.Contains(stored, qualifier) {
+		return stored
+	}
+	var b strings.Builder
+	var quote byte // of the literal or identifier that the scan is in
+	for i := 0; i < len(stored); i++ {
+		c := stored[i]
+		switch {
+		case c == quote:
+			quote = 0
+		case quote != 0:
+		case c == '\'' || c == '"':
+			quote = c
+		case strings.HasPrefix(stored[i:], qualifier):
+			b.WriteByte(':')
+			i += len(qualifier) - 1
+		}
+		b.WriteByte(c)
+	}
+	return b.String()
 }

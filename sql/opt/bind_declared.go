@@ -61,7 +61,7 @@ func (b *binder) store(how storage, v Scalar, c *catalog.Column, at parser.Posit
 // storeCall converts a value for a column that has a MySQLType. Where tolerant, a NULL that the column
 // must not have is a warning too.
 func storeCall(v Scalar, c *catalog.Column, tolerant bool) *Call {
-	t, to := c.MySQLType(), c.Type.WithDomain(0)
+	t, to := c.MySQLType(), c.Type.AsDomain(nil)
 	store := t.Store(c.Name, v.Type(), to)
 	eval := store
 	if zero := t.Zero(to); tolerant && c.NotNull && c.OwnedSequence == 0 && !zero.Null {

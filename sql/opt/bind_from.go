@@ -103,11 +103,12 @@ func (b *binder) tableReference(s *space, e *parser.TableReference) (Node, []*re
 	}
 	switch d := found.(type) {
 	case *catalog.Table:
-		if d.Unpopulated {
+		if d.Unpopulated && b.trace == nil {
 			return nil, nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "materialized view %q has not been populated", d.Name).
 				WithHint("Use the REFRESH MATERIALIZED VIEW command.")
 		}
 		node, r := b.tableRelation(s, d, name, s.writable)
+		b.trace.recordColumns(e, r)
 		if e.Alias == nil {
 			r.schema = b.schemaName(d, e.Schema)
 		}
@@ -121,6 +122,7 @@ func (b *binder) tableReference(s *space, e *parser.TableReference) (Node, []*re
 			return nil, nil, err
 		}
 		r := b.queryRelation(s, name, q)
+		b.trace.recordColumns(e, r)
 		if e.Alias == nil {
 			r.schema = b.schemaName(d, e.Schema)
 		}
@@ -363,6 +365,9 @@ func (b *binder) subqueryReference(s *space, e *parser.SubqueryReference) (Node,
 }
 
 func (b *binder) join(s *space, e *parser.Join) (Node, []*relation, error) {
+	if b.trace != nil {
+		b.trace.joins = append(b.trace.joins, e)
+	}
 	side := func(e parser.TableExpression, nullable bool) (Node, []*relation, error) {
 		before := b.around.nullableSides
 		defer func() { b.around.nullableSides = before }()

@@ -335,7 +335,7 @@ func (b *binder) defaultValue(t *catalog.Table, c *catalog.Column) (Scalar, erro
 		return nil, err
 	}
 	if written == "" {
-		return b.asDomain(&Constant{Value: types.DNull, T: c.Type.WithDomain(0)}, c.Type)
+		return b.asDomain(&Constant{Value: types.DNull, T: c.Type.AsDomain(nil)}, c.Type)
 	}
 	text := b.text
 	b.text = ""

@@ -46,7 +46,7 @@ func (x *insertion) setPart(row []Scalar, i int, v Scalar, at parser.Position) e
 	c, first := x.columns[i], x.firstPart(i)
 	old := row[first]
 	if old == nil {
-		old = &Constant{Value: types.DNull, T: c.Type.WithDomain(0)}
+		old = &Constant{Value: types.DNull, T: c.Type.AsDomain(nil)}
 	}
 	whole, err := x.b.assignPart(x.s, old, x.e.Columns[i], c, v, at)
 	row[first] = whole

@@ -51,7 +51,11 @@ type deparser struct {
 	// trace is what was bound, for queries.
 	trace   *trace
 	printer *queryPrinter
-	qualify bool
+	// qualify prints every relation and user-defined type with its schema.
+	qualify  bool
+	renaming Renaming
+	// printed collects the columns that have been printed.
+	printed columnSet
 }
 
 func (d *deparser) text(s string) { d.b = append(d.b, s...) }
@@ -199,6 +203,9 @@ func (d *deparser) expression(s Scalar, implicit bool) {
 	case *Constant:
 		d.constant(x, true)
 	case *Variable:
+		if d.trace != nil {
+			d.printed.add(x.ID)
+		}
 		if d.trace != nil && d.trace.names[x] != "" {
 			d.text(d.trace.names[x])
 		} else if d.call == nil || !d.call(d, x.ID) {
@@ -280,13 +287,13 @@ func (d *deparser) expression(s Scalar, implicit bool) {
 	case *Field:
 		d.text("(")
 		d.expression(x.Row, false)
-		d.text(")." + fieldName(x))
+		d.text(")." + d.fieldName(x))
 	case *Subscript:
 		d.subscript(x)
 	case *DomainValue:
 		d.text("(")
 		d.expression(x.Input, false)
-		d.text(")::" + x.T.String())
+		d.text(")::" + d.typeName(x.T))
 	case *Subquery:
 		d.subquery(x)
 	}
@@ -299,8 +306,8 @@ func not(negated bool) string {
 	return ""
 }
 
-func fieldName(x *Field) string {
-	if t := x.Row.Type(); x.Index < len(t.Fields) {
+func (d *deparser) fieldName(x *Field) string {
+	if t := d.current(x.Row.Type()); x.Index < len(t.Fields) {
 		return types.QuoteIdentifier(t.Fields[x.Index].Name)
 	}
 	return "f" + strconv.Itoa(x.Index+1)
@@ -330,7 +337,7 @@ func isObjectName(t *types.T) bool {
 
 // constant prints a literal; typed: with its type where that isn't plain.
 func (d *deparser) constant(k *Constant, typed bool) {
-	name := k.T.Declared()
+	name := d.typeName(k.T)
 	if k.T.OID == types.UnknownOID {
 		typed = false
 	}
@@ -345,7 +352,7 @@ func (d *deparser) constant(k *Constant, typed bool) {
 	if d.session != nil && isObjectName(k.T) {
 		context = d.session
 	}
-	text := string(types.AppendText(nil, context, k.T, k.Value))
+	text := string(types.AppendText(nil, context, d.current(k.T), d.currentValue(k.Value)))
 	label := true
 	switch k.T.OID {
 	case types.Int4OID:
@@ -410,7 +417,7 @@ func (d *deparser) cast(x *Cast, implicit bool) {
 		d.castInput(x)
 		d.close()
 	}
-	d.text("::" + t.Declared())
+	d.text("::" + d.typeName(t))
 }
 
 // castInput prints what is cast; in the pretty style anything with operators is
@@ -515,7 +522,7 @@ func (d *deparser) caseOf(x *Case) {
 	if x.Else != nil {
 		d.expression(x.Else, true)
 	} else {
-		d.text("NULL::" + x.T.Declared())
+		d.text("NULL::" + d.typeName(x.T))
 	}
 	space()
 	d.keyword("END", -indentColumn, 0, 0)
@@ -537,7 +544,7 @@ func (d *deparser) inList(x *InList) {
 
 func (d *deparser) array(x *ArrayOf) {
 	if len(x.Elements) == 0 {
-		d.text("ARRAY[]::" + x.T.Declared())
+		d.text("ARRAY[]::" + d.typeName(x.T))
 		return
 	}
 	// A cast of all elements is printed as one of the array.
@@ -547,7 +554,7 @@ func (d *deparser) array(x *ArrayOf) {
 		d.list(inner, true)
 		d.text("]")
 		d.close()
-		d.text("::" + x.T.WithTypmod(-1).Declared())
+		d.text("::" + d.typeName(x.T.WithTypmod(-1)))
 		return
 	}
 	d.text("ARRAY[")

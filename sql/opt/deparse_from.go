@@ -31,8 +31,14 @@ func (p *queryPrinter) alias(a *parser.Alias) {
 func (p *queryPrinter) table(e parser.TableExpression) {
 	switch x := e.(type) {
 	case *parser.TableReference:
-		p.text(p.relationName(p.trace.relations[x].relation, x.Name))
-		p.alias(x.Alias)
+		r, alias := p.trace.relations[x].relation, x.Alias
+		p.text(p.relationName(r, x.Name))
+		if r != nil && alias == nil {
+			if to, ok := p.renaming.Relations[r.Head().ID]; ok && to.Object != x.Name {
+				alias = &parser.Alias{Name: x.Name} // The column references keep their qualifier.
+			}
+		}
+		p.alias(alias)
 		p.sample(x.Sample)
 	case *parser.SubqueryReference:
 		if x.Lateral {
@@ -68,6 +74,9 @@ func (p *queryPrinter) sample(s *parser.TableSample) {
 func (p *queryPrinter) relationName(r catalog.Relation, name string) string {
 	if r == nil {
 		return types.QuoteIdentifier(name)
+	}
+	if to, ok := p.renaming.Relations[r.Head().ID]; ok {
+		return types.QuoteIdentifier(to.Schema) + "." + types.QuoteIdentifier(to.Object)
 	}
 	name = types.QuoteIdentifier(r.Head().Name)
 	schema := p.binder.schemaName(r, "")
@@ -133,7 +142,7 @@ func (p *queryPrinter) definitions(before string, list []parser.ColumnDefinition
 			p.err = err
 			return
 		}
-		p.text(types.QuoteIdentifier(c.Name) + " " + t.Declared())
+		p.text(types.QuoteIdentifier(c.Name) + " " + p.typeName(t))
 	}
 	p.text(")")
 }

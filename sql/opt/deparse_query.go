@@ -26,6 +26,8 @@ type trace struct {
 	relations  map[parser.TableExpression]tracedRelation
 	// names are those of references to columns whose own relations are hidden, by another or by a join's alias.
 	names map[*Variable]string
+	// joins are all joins of the query.
+	joins []*parser.Join
 }
 
 // tracedSelect is what a SELECT was bound to.
@@ -40,11 +42,12 @@ type tracedSelect struct {
 	out *query
 }
 
-// tracedRelation is what a table's name means; nil for one of WITH. columns are
-// a function's.
+// tracedRelation is what an item of FROM was bound to. relation is nil for a CTE. columns are those of a relation before
+// aliases apply, with their IDs in variables; those that a NATURAL join compares; or a function's.
 type tracedRelation struct {
-	relation catalog.Relation
-	columns  []string
+	relation  catalog.Relation
+	columns   []string
+	variables []ColumnID
 	// functions are those of FROM, sets what they were bound to.
 	functions []parser.FunctionItem
 	sets      []SetItem
@@ -54,6 +57,20 @@ func newTrace() *trace {
 	return &trace{names: map[*Variable]string{}, scalars: map[parser.Expression]Scalar{}, calls: map[ColumnID]*parser.Call{}, subqueries: map[*Subquery]*parser.Subquery{},
 		selects: map[*parser.Select]*tracedSelect{}, aggregates: map[ColumnID]*aggregateCall{}, windows: map[ColumnID]*windowCall{}, groupings: map[ColumnID]*groupingCall{},
 		sets: map[ColumnID]SetItem{}, relations: map[parser.TableExpression]tracedRelation{}}
+}
+
+// recordColumns keeps the visible columns of a relation in FROM. t may be nil.
+func (t *trace) recordColumns(e *parser.TableReference, r *relation) {
+	if t == nil {
+		return
+	}
+	traced := t.relations[e]
+	for _, c := range r.columns {
+		if v, ok := c.value.(*Variable); ok && !c.hidden {
+			traced.columns, traced.variables = append(traced.columns, c.name), append(traced.variables, v.ID)
+		}
+	}
+	t.relations[e] = traced
 }
 
 // record keeps a SELECT before it is rewritten for grouping.
@@ -102,6 +119,11 @@ const (
 // DeparseQuery prints a query as pg_get_viewdef does, without the semicolon. columns, if given, are the names of the
 // columns instead of those that the query gives them.
 func DeparseQuery(c *Context, query parser.Query, style QueryStyle, columns ...string) (string, error) {
+	return deparseQuery(c, query, &deparser{pretty: style == PrettyQuery, qualify: style == StoredQuery}, columns)
+}
+
+// deparseQuery binds a query and prints it with d. It may change the aliases in the query.
+func deparseQuery(c *Context, query parser.Query, d *deparser, columns []string) (string, error) {
 	b := newBinder(c)
 	b.keep = true
 	b.trace = newTrace()
@@ -112,7 +134,7 @@ func DeparseQuery(c *Context, query parser.Query, style QueryStyle, columns ...s
 		return "", pgerror.New(pgerror.UndefinedParameter, "there is no parameter $1")
 	}
 	b.trace.rename(query, columns)
-	d := &deparser{pretty: style == PrettyQuery, lines: true, trace: b.trace, qualify: style == StoredQuery}
+	d.lines, d.trace = true, b.trace
 	d.names = func(id ColumnID) string {
 		l := b.labels[id-1]
 		if l.relation == "" {
@@ -124,6 +146,7 @@ func DeparseQuery(c *Context, query parser.Query, style QueryStyle, columns ...s
 	d.query = (*deparser).sublink
 	p := &queryPrinter{deparser: d, binder: b}
 	d.printer = p
+	p.followColumns()
 	var names []string
 	if _, ok := query.(*parser.SetOperation); ok {
 		names = p.outputNames(query)
@@ -339,7 +362,7 @@ func (p *queryPrinter) sortExpression(s Scalar) {
 	if k, ok := s.(*Constant); ok {
 		// A bare number would be a position.
 		p.constant(k, false)
-		p.text("::" + k.T.Declared())
+		p.text("::" + p.typeName(k.T))
 		return
 	}
 	call, isCall := s.(*Call)

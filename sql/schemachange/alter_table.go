@@ -643,6 +643,10 @@ func (a *alteration) finishAlteration(ctx context.Context) error {
 	if err := a.settleUnreferenced(ctx); err != nil {
 		return err
 	}
+	views, err := a.rewriteViews(ctx)
+	if err != nil {
+		return err
+	}
 	own := false
 	switch {
 	case a.rewrite:
@@ -686,7 +690,24 @@ func (a *alteration) finishAlteration(ctx context.Context) error {
 	if err := a.writeReferenced(ctx); err != nil {
 		return err
 	}
+	if err := env.storeRewritten(ctx, views); err != nil {
+		return err
+	}
 	return env.clearLater(ctx, a.clear)
+}
+
+// rewriteViews computes the new texts of the views that give the table's columns aliases, if columns are dropped.
+func (a *alteration) rewriteViews(ctx context.Context) ([]rewrittenSQL, error) {
+	r := opt.Renaming{ColumnOf: a.table.ID}
+	for _, c := range a.old.VisibleColumns() {
+		if a.table.Column(c.ID) == nil {
+			r.Dropped = append(r.Dropped, c.Name)
+		}
+	}
+	if r.Dropped == nil {
+		return nil, nil
+	}
+	return a.env.rewriteDependents(ctx, r, []catalog.Relation{a.table})
 }
 
 // followRenumbering updates the statement's copies of other tables, which are written last, with the new IDs of the

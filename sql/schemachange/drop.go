@@ -176,6 +176,8 @@ type removal struct {
 	// changes and indexes are what tables lose with a type.
 	changes map[catalog.ID][]parser.AlterCommand
 	indexes []indexName
+	// attributes are those of composite types whose own type is dropped.
+	attributes []columnName
 }
 
 type indexName struct {
@@ -318,7 +320,10 @@ func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
 				r.addTyped(ctx, t, d)
 			}
 		case *catalog.Type, *catalog.Function:
-			if t, ok := o.(*catalog.Type); ok && usesType(d, t) {
+			t, ok := o.(*catalog.Type)
+			if composite, isType := d.(*catalog.Type); ok && isType && composite.Form == catalog.CompositeForm {
+				r.addAttributes(t, composite, on)
+			} else if ok && usesType(d, t) {
 				r.depends(env.describe(ctx, d), on)
 				r.add(d)
 				err = r.follow(ctx, d)
@@ -483,6 +488,9 @@ func (r *removal) remove(ctx context.Context) error {
 		if err := env.Catalog.Drop(ctx, now); err != nil {
 			return err
 		}
+	}
+	if err := r.dropAttributes(ctx); err != nil {
+		return err
 	}
 	for _, s := range r.schemas {
 		if err := env.Catalog.Drop(ctx, s); err != nil {

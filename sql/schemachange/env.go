@@ -319,7 +319,7 @@ func (env *Env) bindWith(c *opt.Context, table *catalog.Table, e parser.Expressi
 	if err != nil {
 		return bound{}, err
 	}
-	text := opt.Deparse(s, func(id opt.ColumnID) string {
+	text := opt.DeparseStored(s, func(id opt.ColumnID) string {
 		if table == nil {
 			return ""
 		}
@@ -327,7 +327,7 @@ func (env *Env) bindWith(c *opt.Context, table *catalog.Table, e parser.Expressi
 			return quote(column.Name)
 		}
 		return ""
-	})
+	}, opt.Renaming{})
 	slices.Sort(columns)
 	return bound{s, slices.Compact(columns), text}, nil
 }
@@ -339,25 +339,6 @@ func (env *Env) bindStored(ctx context.Context, table *catalog.Table, text strin
 		return bound{}, err
 	}
 	return env.bindWith(env.storedContext(ctx), table, e, want, what)
-}
-
-// rebind binds stored text over one version of a table and writes it with the
-// column names of another.
-func (env *Env) rebind(ctx context.Context, before, after *catalog.Table, text, what string) (string, error) {
-	e, err := ParseExpression(text)
-	if err != nil {
-		return "", err
-	}
-	s, _, err := opt.BindTableExpression(env.storedContext(ctx), before, e, nil, what)
-	if err != nil {
-		return "", err
-	}
-	return opt.Deparse(s, func(id opt.ColumnID) string {
-		if c := after.Column(catalog.ColumnID(id)); c != nil {
-			return quote(c.Name)
-		}
-		return ""
-	}), nil
 }
 
 // quote writes an identifier as PostgreSQL's quote_identifier does.

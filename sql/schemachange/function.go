@@ -22,6 +22,7 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 		return err
 	}
 	f := &catalog.Function{Header: catalog.Header{Name: s.Name.Name, Owner: env.User}, Schema: schema.ID, Database: env.Catalog.CurrentDatabase().ID, Volatility: 'v', MySQL: s.MySQL}
+	f.ResolveTypesIn(env.Catalog.TypeSet())
 	if err := env.functionOptions(f, s.Options); err != nil {
 		return err
 	}
@@ -33,6 +34,7 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 	if err := env.returnType(ctx, f, s.Returns); err != nil {
 		return err
 	}
+	f.ResolveTypesIn(env.Catalog.TypeSet()) // Resolving the names may have read a newer schema.
 	old, err := env.functionLike(ctx, f)
 	if err != nil {
 		return err
@@ -198,16 +200,11 @@ func (env *Env) returnType(ctx context.Context, f *catalog.Function, n *parser.T
 	f.Return = catalog.StoredTypeOf(t.WithTypmod(-1))
 	switch {
 	case len(outputs) > 0 && f.Return != implied:
-		return pgerror.Newf(pgerror.InvalidFunctionDefinition, "function result type must be %s because of OUT parameters", typeText(implied))
+		return pgerror.Newf(pgerror.InvalidFunctionDefinition, "function result type must be %s because of OUT parameters", f.TypeName(implied))
 	case len(outputs) == 0 && t.OID == types.RecordOID:
 		return env.at(pgerror.Unsupported("a function written in SQL that returns record"), n.Position)
 	}
 	return nil
-}
-
-func typeText(s catalog.StoredType) string {
-	t, _ := types.ByOID(s.OID)
-	return t.String()
 }
 
 func (env *Env) dropFunctions(ctx context.Context, s *parser.Drop) error {

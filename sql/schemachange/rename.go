@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -83,17 +84,17 @@ func (env *Env) move(ctx context.Context, r catalog.Relation, name string, schem
 			return err
 		}
 	}
-	n := catalog.Clone[catalog.Descriptor](r)
-	if err := env.Catalog.Rename(ctx, n, name, schema); err != nil {
-		return err
-	}
-	if q, ok := r.(*catalog.Sequence); ok {
-		moved := n.(*catalog.Sequence)
-		if err := env.moveDefaults(ctx, q, DefaultSequenceText(from, q), DefaultSequenceText(to, moved)); err != nil {
+	renaming := opt.Renaming{Relations: map[catalog.ID]catalog.Name{r.Head().ID: {Schema: to.Name, Object: name}}}
+	return env.withRenaming(ctx, renaming, []catalog.Relation{r}, func() error {
+		n := catalog.Clone[catalog.Descriptor](r)
+		if err := env.Catalog.Rename(ctx, n, name, schema); err != nil {
 			return err
 		}
-	}
-	return env.rewriteViews(ctx, renamed{relation: r, fromSchema: from.Name, from: r.Head().Name, toSchema: to.Name, to: name})
+		if q, ok := r.(*catalog.Sequence); ok {
+			return env.moveDefaults(ctx, q, DefaultSequenceText(from, q), DefaultSequenceText(to, n.(*catalog.Sequence)))
+		}
+		return nil
+	})
 }
 
 // moveDefaults makes the defaults that name a sequence follow its renaming.
@@ -164,10 +165,7 @@ func (env *Env) renameColumn(ctx context.Context, s *parser.Rename) error {
 			return exists
 		}
 		n.Columns[i].Name = s.NewName
-		if err := env.Catalog.Write(ctx, n); err != nil {
-			return err
-		}
-		return env.columnRenamed(ctx, v, s)
+		return env.storeRenamedColumn(ctx, n, s)
 	}
 	t, ok := r.(*catalog.Table)
 	if !ok {
@@ -189,58 +187,14 @@ func (env *Env) renameColumn(ctx context.Context, s *parser.Rename) error {
 	} else if other != nil {
 		(&tableChange{env: env, table: n}).renameRowID(other)
 	}
-	// Checks and generated columns name the column: they are bound with the old
-	// name and deparsed with the new one.
-	before := catalog.Clone(n)
 	column.Name = s.NewName
-	if err := env.redeparse(ctx, before, n); err != nil {
-		return err
-	}
-	if err := env.Catalog.Write(ctx, n); err != nil {
-		return err
-	}
-	return env.columnRenamed(ctx, t, s)
+	return env.storeRenamedColumn(ctx, n, s)
 }
 
-func (env *Env) columnRenamed(ctx context.Context, r catalog.Relation, s *parser.Rename) error {
-	schema, err := env.Catalog.SchemaByID(ctx, r.SchemaOf())
-	if err != nil {
-		return err
-	}
-	return env.rewriteViews(ctx, renamed{relation: r, fromSchema: schema.Name, from: s.Name, to: s.NewName, column: true})
-}
-
-// redeparse writes the expressions of a table with the column names of n.
-func (env *Env) redeparse(ctx context.Context, before, n *catalog.Table) error {
-	for i := range n.Checks {
-		b, err := env.rebind(ctx, before, n, n.Checks[i].Expr, "check constraints")
-		if err != nil {
-			return err
-		}
-		if b != n.Checks[i].Expr {
-			n.Checks[i].Expr, n.Checks[i].Written = b, ""
-		}
-	}
-	for i := range n.Columns {
-		if c := &n.Columns[i]; !c.Dropped && c.Generated != "" {
-			b, err := env.rebind(ctx, before, n, c.Generated, "column generation expressions")
-			if err != nil {
-				return err
-			}
-			c.Generated = b
-		}
-	}
-	for _, c := range before.ComputedColumns() {
-		b, err := env.bindStored(ctx, before, c.Computed, nil, "index expressions")
-		if err != nil {
-			return err
-		}
-		if b.text, err = env.rebind(ctx, before, n, c.Computed, "index expressions"); err != nil {
-			return err
-		}
-		env.describeComputed(n, n.Column(c.ID), b)
-	}
-	return nil
+// storeRenamedColumn stores a clone of a table or view with a renamed column, and makes stored SQL follow.
+func (env *Env) storeRenamedColumn(ctx context.Context, n catalog.Relation, s *parser.Rename) error {
+	r := opt.Renaming{ColumnOf: n.Head().ID, Column: s.Name, NewColumn: s.NewName}
+	return env.withRenaming(ctx, r, []catalog.Relation{n}, func() error { return env.Catalog.Write(ctx, n) })
 }
 
 func (env *Env) renameConstraint(ctx context.Context, s *parser.Rename) error {
@@ -322,25 +276,44 @@ func (env *Env) renameSchema(ctx context.Context, s *parser.Rename) error {
 	if err != nil {
 		return err
 	}
-	n := catalog.Clone(schema)
-	if err := env.Catalog.Rename(ctx, n, s.NewName, 0); err != nil {
+	relations = slices.DeleteFunc(relations, func(r catalog.Relation) bool { return r.SchemaOf() != schema.ID })
+	allTypes, err := env.Catalog.Types(ctx)
+	if err != nil {
 		return err
 	}
+	renaming := opt.Renaming{Relations: map[catalog.ID]catalog.Name{}}
 	for _, r := range relations {
-		if r.SchemaOf() != schema.ID {
-			continue
-		}
-		if q, ok := r.(*catalog.Sequence); ok {
-			if err := env.moveDefaults(ctx, q, DefaultSequenceText(schema, q), DefaultSequenceText(n, q)); err != nil {
-				return err
-			}
-		}
-		err := env.rewriteViews(ctx, renamed{relation: r, fromSchema: schema.Name, from: r.Head().Name, toSchema: n.Name, to: r.Head().Name})
-		if err != nil {
-			return err
+		renaming.Relations[r.Head().ID] = catalog.Name{Schema: s.NewName, Object: r.Head().Name}
+	}
+	moved := map[catalog.ID]catalog.Descriptor{}
+	for _, t := range allTypes {
+		if t.Schema == schema.ID {
+			n := catalog.Clone(t)
+			n.SchemaName = s.NewName
+			moved[n.ID], relations = n, append(relations, n)
 		}
 	}
-	return nil
+	if len(moved) > 0 {
+		renaming.Types = env.Catalog.TypeSet().With(moved)
+	}
+	return env.withRenaming(ctx, renaming, relations, func() error {
+		return env.storeRenamedSchema(ctx, schema, s.NewName, relations)
+	})
+}
+
+// storeRenamedSchema renames a schema. contents are its relations, and clones of its types that have the new name.
+func (env *Env) storeRenamedSchema(ctx context.Context, schema *catalog.Schema, name string, contents []catalog.Relation) error {
+	n := catalog.Clone(schema)
+	err := env.Catalog.Rename(ctx, n, name, 0)
+	for i := 0; err == nil && i < len(contents); i++ {
+		switch r := contents[i].(type) {
+		case *catalog.Sequence:
+			err = env.moveDefaults(ctx, r, DefaultSequenceText(schema, r), DefaultSequenceText(n, r))
+		case *catalog.Type:
+			err = env.Catalog.Write(ctx, r)
+		}
+	}
+	return err
 }
 
 func (env *Env) renameDatabase(ctx context.Context, s *parser.Rename) error {

@@ -117,11 +117,7 @@ func (env *Env) alterEnum(ctx context.Context, s *parser.AlterEnum) error {
 			return pgerror.Newf(pgerror.DuplicateObject, "enum label %q already exists", s.New)
 		}
 		n.Labels[i].Name = s.New
-		if err := env.Catalog.Write(ctx, n); err != nil {
-			return err
-		}
-		of := "::" + t.SQLName()
-		return env.rewriteTexts(ctx, t, quoteLiteral(s.Old)+of, quoteLiteral(s.New)+of)
+		return env.renameInType(ctx, n)
 	}
 	if at(s.New) >= 0 {
 		if s.IfNotExists {
@@ -147,7 +143,7 @@ func (env *Env) alterEnum(ctx context.Context, s *parser.AlterEnum) error {
 	if err != nil {
 		return err
 	}
-	n.Labels = slices.Insert(n.Labels, place, types.EnumLabel{OID: types.OID(oid), Name: s.New, Rank: rank})
+	n.Labels = slices.Insert(n.Labels, place, types.EnumLabel{OID: types.OID(oid), Name: s.New, Rank: rank, Uncommitted: true})
 	return env.Catalog.Write(ctx, n)
 }
 
@@ -283,7 +279,7 @@ func (env *Env) renameAttribute(ctx context.Context, s *parser.Rename) error {
 		return pgerror.Newf(pgerror.DuplicateColumn, "column %q of relation %q already exists", s.NewName, t.Name)
 	}
 	a.Name = s.NewName
-	return env.Catalog.Write(ctx, n)
+	return env.renameInType(ctx, n)
 }
 
 func (env *Env) renameDomainCheck(ctx context.Context, s *parser.Rename) error {
@@ -396,7 +392,7 @@ func (env *Env) addDomainCheck(ctx context.Context, t *catalog.Type, k *parser.C
 	taken := func(name string) bool {
 		return slices.ContainsFunc(t.Checks, func(c catalog.Check) bool { return c.Name == name })
 	}
-	check := catalog.Check{Name: k.Name, NotValid: k.NotValid, Expr: opt.Deparse(scalar, func(opt.ColumnID) string { return "VALUE" })}
+	check := catalog.Check{Name: k.Name, NotValid: k.NotValid, Expr: opt.DeparseStored(scalar, func(opt.ColumnID) string { return "VALUE" }, opt.Renaming{})}
 	if check.Name != "" && taken(check.Name) {
 		return pgerror.Newf(pgerror.DuplicateObject, "constraint %q for domain %q already exists", check.Name, t.Name)
 	}
@@ -584,64 +580,18 @@ func (env *Env) dropTypes(ctx context.Context, s *parser.Drop) error {
 // follow.
 func (env *Env) moveType(ctx context.Context, t *catalog.Type, name string, schema *catalog.Schema) error {
 	n := catalog.Clone(t)
-	id := catalog.ID(0)
+	n.Name = name
 	if schema != nil {
-		n.SchemaName, id = schema.Name, schema.ID
+		n.SchemaName, n.Schema = schema.Name, schema.ID
 	}
-	if err := env.Catalog.Rename(ctx, n, name, id); err != nil {
-		return err
-	}
-	return env.rewriteTexts(ctx, t, "::"+t.SQLName(), "::"+n.SQLName())
+	return env.renameInType(ctx, n)
 }
 
-// rewriteTexts changes what stands in the expressions of all that depends on a type.
-func (env *Env) rewriteTexts(ctx context.Context, t *catalog.Type, from, to string) error {
-	for _, id := range t.Dependents {
-		r, err := env.Catalog.RelationByID(ctx, id)
-		if err != nil {
-			return err
-		}
-		if r == nil || !slices.ContainsFunc(textsOf(r), func(text *string) bool { return textAt(*text, from, 0) >= 0 }) {
-			continue
-		}
-		var o catalog.Descriptor = catalog.Clone[catalog.Descriptor](r)
-		if table, ok := r.(*catalog.Table); ok {
-			if o, err = env.lockTable(ctx, table); err != nil {
-				return err
-			}
-		}
-		for _, text := range textsOf(o.(catalog.Relation)) {
-			*text = replaceText(*text, from, to)
-		}
-		if err := env.Catalog.Write(ctx, o); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// textsOf returns the SQL texts of a relation, to be read or, of a clone, changed.
-func textsOf(r catalog.Relation) (texts []*string) {
-	switch r := r.(type) {
-	case *catalog.Table:
-		texts = append(texts, &r.Query)
-		for i := range r.Columns {
-			if c := &r.Columns[i]; !c.Dropped {
-				texts = append(texts, &c.Default, &c.Generated, &c.Computed)
-			}
-		}
-		for i := range r.Checks {
-			texts = append(texts, &r.Checks[i].Expr)
-		}
-	case *catalog.View:
-		texts = append(texts, &r.Query)
-	case *catalog.Type:
-		texts = append(texts, &r.Default)
-		for i := range r.Checks {
-			texts = append(texts, &r.Checks[i].Expr)
-		}
-	}
-	return texts
+// renameInType stores a clone of a type that has another name, schema, label or attribute name, and makes the stored
+// SQL that uses the type follow.
+func (env *Env) renameInType(ctx context.Context, t *catalog.Type) error {
+	r := opt.Renaming{Types: env.Catalog.TypeSet().With(map[catalog.ID]catalog.Descriptor{t.ID: t})}
+	return env.withRenaming(ctx, r, []catalog.Relation{t}, func() error { return env.Catalog.Write(ctx, t) })
 }
 
 // textAt returns where something that ends with a name stands in a text, from a place on; -1
@@ -664,13 +614,11 @@ func isNamePart(c byte) bool {
 	return c == '_' || c == '.' || c == '"' || c == '$' || c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
 }
 
-func mentionsType(text, name string) bool { return textAt(text, "::"+name, 0) >= 0 }
-
-func replaceText(text, from, to string) string {
-	for at := textAt(text, from, 0); at >= 0; at = textAt(text, from, at+len(to)) {
-		text = text[:at] + to + text[at+len(from):]
-	}
-	return text
+// mentionsType reports whether stored SQL has a cast to a type. Earlier versions stored types of the schema public
+// without it.
+func mentionsType(text string, t *catalog.Type) bool {
+	return textAt(text, "::"+types.QuoteIdentifier(t.SchemaName)+"."+types.QuoteIdentifier(t.Name), 0) >= 0 ||
+		textAt(text, "::"+t.SQLName(), 0) >= 0
 }
 
 // usesType reports whether a relation has values of a type or names it.
@@ -690,7 +638,7 @@ func usesType(r catalog.Relation, t *catalog.Type) bool {
 		return r.UsesType(t.ID)
 	}
 	return slices.ContainsFunc(columns, func(c catalog.Column) bool { return !c.Dropped && c.UsesType(t.ID) }) ||
-		slices.ContainsFunc(textsOf(r), func(text *string) bool { return mentionsType(*text, t.SQLName()) })
+		slices.ContainsFunc(storedSQLOf(r), func(s storedSQL) bool { return mentionsType(*s.text, t) })
 }
 
 // registerUses has the types that a relation uses, and the relations that a table's
@@ -713,8 +661,8 @@ func (env *Env) registerUses(ctx context.Context, r catalog.Relation) error {
 	if r.Kind() != catalog.TableKind {
 		return nil // views know what they depend on
 	}
-	for _, text := range textsOf(r) {
-		ids, names := relationsIn(*text)
+	for _, s := range storedSQLOf(r) {
+		ids, names := relationsIn(*s.text)
 		for _, name := range names {
 			if d, err := env.Catalog.Relation(ctx, name); err != nil {
 				return err
@@ -762,6 +710,9 @@ func (r *removal) addTyped(ctx context.Context, t *catalog.Type, table *catalog.
 	env := r.env
 	on, of := env.describe(ctx, t), " of "+env.describe(ctx, table)
 	change := func(c parser.AlterCommand, what string) {
+		if slices.ContainsFunc(r.changes[table.ID], func(o parser.AlterCommand) bool { return o.Kind == c.Kind && o.Name == c.Name }) {
+			return // It also depends on another dropped type, such as a domain's base type.
+		}
 		r.depends(what, on)
 		c.Position, c.Cascade = parser.NoPosition, true
 		r.changes[table.ID] = append(r.changes[table.ID], c)
@@ -770,29 +721,63 @@ func (r *removal) addTyped(ctx context.Context, t *catalog.Type, table *catalog.
 		c := &table.Columns[i]
 		switch {
 		case c.Dropped || c.Hidden:
-		case c.UsesType(t.ID), mentionsType(c.Generated, t.SQLName()):
+		case c.UsesType(t.ID), mentionsType(c.Generated, t):
 			change(parser.AlterCommand{Kind: parser.DropColumn, Name: c.Name}, "column "+quote(c.Name)+of)
 		}
 	}
 	for i := range table.Columns {
-		if c := &table.Columns[i]; !c.Dropped && !c.UsesType(t.ID) && mentionsType(c.Default, t.SQLName()) {
+		if c := &table.Columns[i]; !c.Dropped && !c.UsesType(t.ID) && mentionsType(c.Default, t) {
 			change(parser.AlterCommand{Kind: parser.DropColumnDefault, Name: c.Name}, "default value for column "+quote(c.Name)+of)
 		}
 	}
 	for i := range table.Indexes {
 		ix := &table.Indexes[i]
 		if slices.ContainsFunc(table.ComputedColumns(), func(c *catalog.Column) bool {
-			return (ix.Predicate == c.ID || ix.IsKeyColumn(c.ID)) && mentionsType(c.Computed, t.SQLName())
+			return (ix.Predicate == c.ID || ix.IsKeyColumn(c.ID)) && mentionsType(c.Computed, t)
 		}) {
 			r.depends("index "+quote(ix.Name), on)
 			r.indexes = append(r.indexes, indexName{table.ID, ix.Name})
 		}
 	}
 	for _, k := range table.Checks {
-		if mentionsType(k.Expr, t.SQLName()) {
+		if mentionsType(k.Expr, t) {
 			change(parser.AlterCommand{Kind: parser.DropConstraint, Name: k.Name}, "constraint "+quote(k.Name)+" on "+env.describe(ctx, table))
 		}
 	}
+}
+
+// addAttributes notes the attributes of a composite type that have a dropped type.
+func (r *removal) addAttributes(dropped, composite *catalog.Type, on string) {
+	for _, c := range composite.Columns {
+		if name := (columnName{composite.ID, c.ID}); !c.Dropped && c.UsesType(dropped.ID) && !slices.Contains(r.attributes, name) {
+			r.depends("column "+quote(c.Name)+" of composite type "+composite.SQLName(), on)
+			r.attributes = append(r.attributes, name)
+		}
+	}
+}
+
+// dropAttributes drops the attributes that addAttributes has noted. It is error 0A000 if a remaining table stores values
+// of their composite type.
+func (r *removal) dropAttributes(ctx context.Context) error {
+	for _, a := range r.attributes {
+		d, err := r.env.Catalog.RelationByID(ctx, a.table)
+		if err != nil {
+			return err
+		}
+		t, ok := d.(*catalog.Type)
+		if !ok {
+			continue
+		}
+		if err := r.env.requireNoValues(ctx, t, t.Name); err != nil {
+			return err
+		}
+		t = catalog.Clone(t)
+		t.Columns[a.column-1].Dropped = true
+		if err := r.env.Catalog.Write(ctx, t); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // changeTyped takes out of tables what needs a type that is dropped.

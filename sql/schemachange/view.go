@@ -251,8 +251,7 @@ func viewQuery(v *catalog.View) (parser.Query, error) {
 	return nil, pgerror.Newf(pgerror.DataCorrupted, "the stored query of view %q is damaged", v.Name)
 }
 
-// viewsUsing returns the views that use a column of a table, by binding them
-// as if it were not there.
+// viewsUsing returns the views that use a column of a table.
 func (env *Env) viewsUsing(ctx context.Context, t *catalog.Table, column catalog.ColumnID) (views []*catalog.View, err error) {
 	for _, id := range t.Dependents {
 		r, err := env.Catalog.RelationByID(ctx, id)
@@ -267,142 +266,15 @@ func (env *Env) viewsUsing(ctx context.Context, t *catalog.Table, column catalog
 		if err != nil {
 			return nil, err
 		}
-		without := catalog.Clone(t)
-		without.Column(column).Dropped = true
 		c := env.storedContext(ctx)
-		c.Resolver = &substitute{Resolver: env.Catalog, table: without}
-		if _, err := opt.Build(c, query); err != nil {
+		c.Permit = nil // The view may belong to another role.
+		uses, err := opt.QueryUsesColumn(c, query, t.ID, t.Column(column).Name)
+		if err != nil && !v.Orphaned {
+			return nil, err
+		}
+		if uses {
 			views = append(views, v)
 		}
 	}
 	return views, nil
-}
-
-// substitute resolves one table to another version of it.
-type substitute struct {
-	catalog.Resolver
-	table *catalog.Table
-}
-
-func (s *substitute) Relation(ctx context.Context, name catalog.Name) (catalog.Relation, error) {
-	r, err := s.Resolver.Relation(ctx, name)
-	if err == nil && r != nil && r.Head().ID == s.table.ID {
-		return s.table, nil
-	}
-	return r, err
-}
-
-func (s *substitute) RelationByID(ctx context.Context, id catalog.ID) (catalog.Relation, error) {
-	if id == s.table.ID {
-		return s.table, nil
-	}
-	return s.Resolver.RelationByID(ctx, id)
-}
-
-func (s *substitute) TableByID(ctx context.Context, id catalog.ID) (*catalog.Table, error) {
-	if id == s.table.ID {
-		return s.table, nil
-	}
-	return s.Resolver.TableByID(ctx, id)
-}
-
-func (s *substitute) Epoch() uint64 { return 0 }
-
-// renamed is a rename that dependent views must follow.
-type renamed struct {
-	relation catalog.Relation
-	// from and to of the relation (schema and name), or of its column where
-	// column is set.
-	fromSchema, from string
-	toSchema, to     string
-	column           bool
-}
-
-// rewriteViews makes the stored queries of the views that read a relation
-// follow its renaming; it runs after the renaming is stored.
-func (env *Env) rewriteViews(ctx context.Context, r renamed) error {
-	for _, id := range r.relation.Head().Dependents {
-		d, err := env.Catalog.RelationByID(ctx, id)
-		if err != nil {
-			return err
-		}
-		v := asView(d)
-		if v == nil {
-			continue
-		}
-		query, err := viewQuery(v)
-		if err != nil {
-			return err
-		}
-		rewriteQuery(query, r)
-		text, err := opt.DeparseQuery(env.storedContext(ctx), query, opt.StoredQuery)
-		if err != nil {
-			return pgerror.Newf(pgerror.FeatureNotSupported, "cannot rename %q because view %q, which uses it, can't be adapted: %v", r.from, v.Name, err)
-		}
-		if t, ok := d.(*catalog.Table); ok {
-			n, err := env.lockTable(ctx, t)
-			if err != nil {
-				return err
-			}
-			n.Query = text
-			if err := env.Catalog.Write(ctx, n); err != nil {
-				return err
-			}
-			continue
-		}
-		n := catalog.Clone(v)
-		n.Query = text
-		if err := env.Catalog.Write(ctx, n); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// rewriteQuery changes the names in a query, which is qualified throughout.
-func rewriteQuery(query parser.Query, r renamed) {
-	aliases := map[string]bool{}
-	visit(reflect.ValueOf(query), func(n any) {
-		t, ok := n.(*parser.TableReference)
-		if !ok || t.Schema != r.fromSchema || !r.column && t.Name != r.from || r.column && t.Name != r.relation.Head().Name {
-			return
-		}
-		name := t.Name
-		if t.Alias != nil && t.Alias.Name != "" {
-			name = t.Alias.Name
-		}
-		aliases[name] = true
-		if r.column {
-			return
-		}
-		if t.Alias == nil && r.from != r.to {
-			t.Alias = &parser.Alias{Name: t.Name}
-		}
-		t.Schema, t.Name = r.toSchema, r.to
-	})
-	if !r.column {
-		return
-	}
-	rename := func(c *parser.ColumnReference) bool {
-		last := len(c.Names) - 1
-		if c.Star || c.Names[last] != r.from || last > 0 && !aliases[c.Names[last-1]] {
-			return false
-		}
-		c.Names = slices.Clone(c.Names)
-		c.Names[last] = r.to
-		return true
-	}
-	visit(reflect.ValueOf(query), func(n any) {
-		switch n := n.(type) {
-		case *parser.Select:
-			// Output columns keep their names.
-			for i := range n.Targets {
-				if c, ok := n.Targets[i].Expression.(*parser.ColumnReference); ok && n.Targets[i].Alias == "" && rename(c) {
-					n.Targets[i].Alias = r.from
-				}
-			}
-		case *parser.ColumnReference:
-			rename(n)
-		}
-	})
 }

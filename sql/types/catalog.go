@@ -103,12 +103,10 @@ func init() { // types that refer to each other
 	Int2Vector.Elem, OIDVector.Elem = Int2, OIDType
 }
 
-// ByOID returns the type with the OID, also one that a user has made (Define).
+// ByOID returns the built-in type with the OID. The catalog resolves user-defined types.
 func ByOID(oid OID) (*T, bool) {
-	if t, ok := builtins[oid]; ok {
-		return t, true
-	}
-	return definedByOID(oid)
+	t, ok := builtins[oid]
+	return t, ok
 }
 
 // ByName returns the built-in type with PostgreSQL's internal name: "int4",
@@ -210,23 +208,34 @@ func (t *T) HasDomain() bool {
 	return t.Domain != 0 || t.Elem != nil && t.Elem.HasDomain() || slices.ContainsFunc(t.Fields, func(f Field) bool { return f.Type.HasDomain() })
 }
 
-// WithDomain returns t as a domain over it; 0: as none.
-func (t *T) WithDomain(domain OID) *T {
-	if t.Domain == domain {
+// AsDomain returns t as the base type of a domain, or of none if domain is nil.
+func (t *T) AsDomain(domain *DomainName) *T {
+	if t.DomainName == domain {
 		return t
 	}
 	c := *t
-	c.Domain = domain
+	if c.Domain, c.DomainName = 0, domain; domain != nil {
+		c.Domain = domain.OID
+	}
 	return &c
+}
+
+// UserSchema returns the schema of a user-defined type or of an array of one, and "" for a built-in type.
+func (t *T) UserSchema() string {
+	switch {
+	case t.DomainName != nil:
+		return t.DomainName.Schema
+	case t.Elem != nil:
+		return t.Elem.UserSchema()
+	}
+	return t.Schema
 }
 
 // DeclaredOID is the OID that catalogs have for t: a domain's, or that of a domain's arrays, where
 // values have that of the type below.
 func (t *T) DeclaredOID() OID {
-	if t.Domain == 0 && t.Elem != nil {
-		if d, ok := definedByOID(t.Elem.Domain); ok && d.ArrayOID != 0 {
-			return d.ArrayOID
-		}
+	if t.Domain == 0 && t.Elem != nil && t.Elem.Domain != 0 && t.Elem.DomainName.ArrayOID != 0 {
+		return t.Elem.DomainName.ArrayOID
 	}
 	return cmp.Or(t.Domain, t.OID)
 }
@@ -234,9 +243,7 @@ func (t *T) DeclaredOID() OID {
 // String is format_type: the type as SQL writes it, with its modifiers.
 func (t *T) String() string {
 	if t.Domain != 0 {
-		if d, ok := definedByOID(t.Domain); ok {
-			return d.SQLName
-		}
+		return t.DomainName.SQLName
 	}
 	if t.Elem != nil && t.Elem.Domain != 0 {
 		return t.Elem.String() + "[]"
@@ -263,7 +270,7 @@ func (t *T) String() string {
 // Declared is how a declaration or a cast writes the type. Without a modifier
 // "character" and "bit" would have the length 1.
 func (t *T) Declared() string {
-	if t.Typmod < 0 {
+	if t.Typmod < 0 && t.Domain == 0 {
 		switch t.OID {
 		case BPCharOID:
 			return "bpchar"

@@ -429,7 +429,7 @@ func UnifyTypes(context string, ts []*T) (*T, error) {
 		return nil, err
 	}
 	if slices.ContainsFunc(ts, func(u *T) bool { return u.Domain != t.Domain }) {
-		t = t.WithDomain(0)
+		t = t.AsDomain(nil)
 	}
 	if t.OID == RecordOID && slices.ContainsFunc(ts, func(u *T) bool { return u.OID != UnknownOID && !sameShape(t, u) }) {
 		t = Record

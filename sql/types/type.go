@@ -79,6 +79,12 @@ type T struct {
 	// Domain is, for a column that was declared with one, the domain's OID. All else is
 	// that of the type below the domain: only who assigns values looks at it.
 	Domain OID
+	// DomainName names that domain. It is nil if Domain is 0.
+	DomainName *DomainName
+	// Schema is the schema of an enum or composite type, and empty for other types.
+	Schema string
+	// Enum has the labels of an enum type, and is nil for other types.
+	Enum *Enum
 	// Collation orders texts, also within an array; nil: the default. ExplicitCollation tells that it comes
 	// from a COLLATE in the expression, not from a column.
 	Collation         *Collation
@@ -89,4 +95,10 @@ type T struct {
 type Field struct {
 	Name string
 	Type *T
+}
+
+// DomainName identifies a domain. Values never have a domain as their type, only its base type.
+type DomainName struct {
+	OID, ArrayOID   OID
+	Schema, SQLName string
 }

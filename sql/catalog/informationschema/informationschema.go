@@ -177,9 +177,9 @@ func (r *reader) column(schema catalog.ID, relation string, number int, c *catal
 	if k := c.Type.Collation; k != nil {
 		collation = [3]types.Datum{r.database, types.String(catalog.PgCatalogSchemaName), types.String(k.Name)}
 	}
-	value, generated, expression := systemtable.TextOrNull(c.Default), "NEVER", types.DNull
+	value, generated, expression := systemtable.TextOrNull(catalog.ReadableSQL(c.Default)), "NEVER", types.DNull
 	if c.Generated != "" {
-		value, generated, expression = types.DNull, "ALWAYS", types.String(c.Generated)
+		value, generated, expression = types.DNull, "ALWAYS", types.String(catalog.ReadableSQL(c.Generated))
 	}
 	identity := []types.Datum{types.DNull, types.DNull, types.DNull, types.DNull, types.DNull}
 	cycle := false
@@ -268,7 +268,7 @@ func viewsRows(s *systemtable.Scan) error {
 	for _, x := range r.all {
 		if v, ok := x.(*catalog.View); ok {
 			no := yesOrNo(false)
-			s.Emit(r.database, r.schemas[v.Schema], types.String(v.Name), types.String(v.Query), types.String("NONE"), no, no, no, no, no)
+			s.Emit(r.database, r.schemas[v.Schema], types.String(v.Name), types.String(catalog.ReadableSQL(v.Query)), types.String("NONE"), no, no, no, no, no)
 		}
 	}
 	return nil
@@ -461,7 +461,7 @@ func checkConstraintsRows(s *systemtable.Scan) error {
 	}
 	for _, t := range r.baseTables() {
 		for _, c := range t.Checks {
-			s.Emit(r.database, r.schemas[t.Schema], types.String(c.Name), types.String("("+c.Expr+")"))
+			s.Emit(r.database, r.schemas[t.Schema], types.String(c.Name), types.String("("+catalog.ReadableSQL(c.Expr)+")"))
 		}
 		for _, c := range t.VisibleColumns() {
 			if c.NotNull {

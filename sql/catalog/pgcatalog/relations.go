@@ -613,7 +613,7 @@ func viewsRows(s *systemtable.Scan) error {
 	}
 	for _, r := range all {
 		if v, ok := r.(*catalog.View); ok {
-			s.Emit(types.String(names[v.Schema]), types.String(v.Name), types.String(v.Owner), types.String(v.Query))
+			s.Emit(types.String(names[v.Schema]), types.String(v.Name), types.String(v.Owner), types.String(catalog.ReadableSQL(v.Query)))
 		}
 	}
 	return nil
@@ -630,7 +630,7 @@ func materializedRows(s *systemtable.Scan) error {
 	}
 	for _, t := range all {
 		if t.Query != "" {
-			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(t.Owner), types.Bool(len(indexesOf(t)) > 0), types.Bool(!t.Unpopulated), types.String(t.Query))
+			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(t.Owner), types.Bool(len(indexesOf(t)) > 0), types.Bool(!t.Unpopulated), types.String(catalog.ReadableSQL(t.Query)))
 		}
 	}
 	return nil
@@ -684,7 +684,7 @@ func IndexDefinition(t *catalog.Table, ix *catalog.Index, schema string) string 
 		b.WriteString(" NULLS NOT DISTINCT")
 	}
 	if ix.Predicate != 0 {
-		b.WriteString(" WHERE " + t.Column(ix.Predicate).Computed)
+		b.WriteString(" WHERE " + catalog.ReadableSQL(t.Column(ix.Predicate).Computed))
 	}
 	return b.String()
 }
@@ -695,9 +695,9 @@ func IndexColumnDefinition(t *catalog.Table, k catalog.IndexColumn) string {
 	text := types.QuoteIdentifier(c.Name)
 	switch {
 	case c.Bare:
-		text = c.Computed
+		text = catalog.ReadableSQL(c.Computed)
 	case c.Computed != "":
-		text = "(" + c.Computed + ")"
+		text = "(" + catalog.ReadableSQL(c.Computed) + ")"
 	}
 	switch {
 	case k.Descending && k.NullsFirst:

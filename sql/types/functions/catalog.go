@@ -37,12 +37,24 @@ func countNulls(a []types.Datum) int64 {
 	return n
 }
 
+// userTypeName returns the name of a user-defined type in the session's catalog, or "???" if there is no such type.
+func userTypeName(c *types.Context, oid types.OID) (string, error) {
+	if c.Session == nil {
+		return "???", nil
+	}
+	name, ok, err := c.Session.ObjectName(c.Ctx, types.Regtype, oid)
+	if !ok {
+		name = "???"
+	}
+	return name, err
+}
+
 func defineTypeFunctions(d definitions) {
 	d.bind("pg_typeof(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		oid := types.Int(int64(args[0].DeclaredOID()))
 		return func(*types.Context, []types.Datum) (types.Datum, error) { return oid, nil }
 	})
-	d.scalar("format_type(oid,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.scalar("format_type(oid,int4)", func(c *types.Context, a []types.Datum) (types.Datum, error) {
 		if a[0].Null {
 			return types.DNull, nil
 		}
@@ -51,19 +63,24 @@ func defineTypeFunctions(d definitions) {
 		}
 		t, ok := types.ByOID(types.OID(a[0].I))
 		if !ok {
-			return types.String("???"), nil
+			name, err := userTypeName(c, types.OID(a[0].I))
+			return types.String(name), err
 		}
 		if a[1].Null {
 			return types.String(t.SQLName), nil
 		}
 		return types.String(t.WithTypmod(int32(max(a[1].I, -1))).Declared()), nil
 	})
-	d.scalar("oidvectortypes(oidvector)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.scalar("oidvectortypes(oidvector)", func(c *types.Context, a []types.Datum) (types.Datum, error) {
 		var names []string
 		for _, e := range a[0].Array().Elems {
-			name := "???"
 			if t, ok := types.ByOID(types.OID(e.I)); ok {
-				name = t.SQLName
+				names = append(names, t.SQLName)
+				continue
+			}
+			name, err := userTypeName(c, types.OID(e.I))
+			if err != nil {
+				return types.DNull, err
 			}
 			names = append(names, name)
 		}

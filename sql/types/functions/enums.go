@@ -19,12 +19,12 @@ func defineEnums(d definitions) {
 	d.bind("enum_last(anyenum)", func(args []*types.T, _ *types.T) types.EvalFunc { return enumEnd(args[0], true) })
 	d.bind("enum_range(anyenum)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(*types.Context, []types.Datum) (types.Datum, error) {
-			return enumRange(args[0], types.DNull, types.DNull), nil
+			return enumRange(args[0], types.DNull, types.DNull)
 		}
 	})
 	d.bind("enum_range(anyenum,anyenum)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			return enumRange(args[0], a[0], a[1]), nil
+			return enumRange(args[0], a[0], a[1])
 		}
 	})
 	for aggregate, sign := range map[string]int{"min": -1, "max": 1} {
@@ -36,24 +36,28 @@ func defineEnums(d definitions) {
 
 func enumEnd(t *types.T, last bool) types.EvalFunc {
 	return func(*types.Context, []types.Datum) (types.Datum, error) {
-		labels := types.EnumLabels(t)
+		labels := t.Enum.Labels
 		if len(labels) == 0 {
 			return types.DNull, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "enum %s contains no values", t.SQLName)
 		}
 		if last {
-			return types.Int(labels[len(labels)-1].Rank), nil
+			return types.EnumValue(t, labels[len(labels)-1])
 		}
-		return types.Int(labels[0].Rank), nil
+		return types.EnumValue(t, labels[0])
 	}
 }
 
 // enumRange is the array of the labels between two, NULL for no limit.
-func enumRange(t *types.T, low, high types.Datum) types.Datum {
+func enumRange(t *types.T, low, high types.Datum) (types.Datum, error) {
 	var elements []types.Datum
-	for _, l := range types.EnumLabels(t) {
+	for _, l := range t.Enum.Labels {
 		if (low.Null || l.Rank >= low.I) && (high.Null || l.Rank <= high.I) {
-			elements = append(elements, types.Int(l.Rank))
+			d, err := types.EnumValue(t, l)
+			if err != nil {
+				return d, err
+			}
+			elements = append(elements, d)
 		}
 	}
-	return types.ArrayOf(types.NewArray(t, elements))
+	return types.ArrayOf(types.NewArray(t, elements)), nil
 }

@@ -1,0 +1,314 @@
+package catalog
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn/hlc"
+)
+
+// TypeSet holds the user-defined types of one version of the catalog, with their names, labels and attributes. Each
+// schema snapshot has one, and so does a transaction that has changed a type. A descriptor stores only the OIDs of its
+// types; attach resolves them before anyone sees the descriptor.
+//
+// A TypeSet is immutable. ByOID and Load treat a nil *TypeSet as having only the built-in types.
+type TypeSet struct {
+	descriptors map[ID]*Type
+	// byOID has the types and their array types. A domain's entry is its base type, marked as the domain.
+	byOID     map[types.OID]*types.T
+	lateLabel lateLabelFunc
+}
+
+// lateLabelFunc is types.Enum.LateLabel for any enum.
+type lateLabelFunc func(enum ID, rank int64) (string, bool)
+
+func newTypeSet(descriptors map[ID]*Type, lateLabel lateLabelFunc) *TypeSet {
+	s := &TypeSet{descriptors: descriptors, byOID: make(map[types.OID]*types.T, 2*len(descriptors)), lateLabel: lateLabel}
+	owners := make(map[types.OID]*Type, 2*len(descriptors))
+	for _, d := range descriptors {
+		owners[types.OID(d.ID)], owners[types.OID(d.ArrayID)] = d, d
+	}
+	delete(owners, 0)
+	for _, d := range descriptors {
+		s.define(types.OID(d.ID), owners)
+	}
+	return s
+}
+
+// define adds the type with an OID to a set under construction, after the types that it is made of. pending has the
+// descriptors of the types that have not been added yet.
+func (s *TypeSet) define(oid types.OID, pending map[types.OID]*Type) {
+	d := pending[oid]
+	if d == nil {
+		return
+	}
+	delete(pending, types.OID(d.ID))
+	delete(pending, types.OID(d.ArrayID))
+	for _, part := range storedTypesOf(d) {
+		for _, oid := range []types.OID{part.OID, part.Domain, part.ElementDomain} {
+			s.define(oid, pending)
+		}
+	}
+	attached, err := s.attach(d)
+	if err != nil {
+		return // Whatever uses the type reports that it is missing.
+	}
+	t := attached.(*Type).T()
+	s.byOID[types.OID(d.ID)] = t
+	if array := types.ArrayTypeOf(t); array != nil && d.ArrayID != 0 {
+		s.byOID[types.OID(d.ArrayID)] = array
+	}
+}
+
+// With returns the set that results from changing some descriptors. A nil descriptor is a dropped one, and descriptors
+// other than types are ignored. If no type changes, With returns s itself.
+func (s *TypeSet) With(changes map[ID]Descriptor) *TypeSet {
+	var descriptors map[ID]*Type
+	for id, d := range changes {
+		t, isType := d.(*Type)
+		if !isType && s.descriptors[id] == nil {
+			continue
+		}
+		if descriptors == nil {
+			descriptors = make(map[ID]*Type, len(s.descriptors)+1)
+			maps.Copy(descriptors, s.descriptors)
+		}
+		if delete(descriptors, id); isType {
+			descriptors[id] = t
+		}
+	}
+	if descriptors == nil {
+		return s
+	}
+	return newTypeSet(descriptors, s.lateLabel)
+}
+
+// ByOID returns a built-in or user-defined type.
+func (s *TypeSet) ByOID(oid types.OID) (*types.T, bool) {
+	t, ok := types.ByOID(oid)
+	if !ok && s != nil {
+		t, ok = s.byOID[oid]
+	}
+	return t, ok
+}
+
+// Load returns the type that a descriptor has stored. It is error XX001 if the set does not have it.
+func (s *TypeSet) Load(stored StoredType) (*types.T, error) {
+	missing := func(oid types.OID) error {
+		return pgerror.Newf(pgerror.DataCorrupted, "the catalog refers to a type with OID %d, which does not exist", oid)
+	}
+	t, ok := s.ByOID(stored.OID)
+	if !ok {
+		return nil, missing(stored.OID)
+	}
+	t = t.WithTypmod(stored.Typmod)
+	if stored.ElementDomain != 0 && t.Elem != nil {
+		domain, ok := s.ByOID(stored.ElementDomain)
+		if !ok {
+			return nil, missing(stored.ElementDomain)
+		}
+		t = types.ArrayTypeOf(t.Elem.AsDomain(domain.DomainName))
+	}
+	if stored.Domain != 0 {
+		domain, ok := s.ByOID(stored.Domain)
+		if !ok {
+			return nil, missing(stored.Domain)
+		}
+		t = t.AsDomain(domain.DomainName)
+	}
+	if stored.Collation != "" {
+		return t.Collate([]string{stored.Collation})
+	}
+	return t, nil
+}
+
+// Current returns a type from another version of the catalog as this version defines it. It returns t itself if t is
+// nil, built in, or no longer exists.
+func (s *TypeSet) Current(t *types.T) *types.T {
+	if t == nil || !IsUserDefined(t) {
+		return t
+	}
+	current, err := s.Load(StoredTypeOf(t))
+	if err != nil {
+		return t
+	}
+	return current
+}
+
+// IsUserDefined reports whether t is an enum, a composite type, a domain, or an array of one of them.
+func IsUserDefined(t *types.T) bool {
+	return ID(t.OID) >= FirstUserID || t.Domain != 0 || t.Elem != nil && t.Elem.Domain != 0
+}
+
+func (s StoredType) isUserDefined() bool {
+	return ID(s.OID) >= FirstUserID || s.Domain != 0 || s.ElementDomain != 0
+}
+
+// storedTypesOf returns the types of a descriptor's columns, base type or parameters.
+func storedTypesOf(d Descriptor) (stored []StoredType) {
+	for _, c := range columnsOf(d) {
+		stored = append(stored, c.StoredType)
+	}
+	switch d := d.(type) {
+	case *Type:
+		if d.Form == DomainForm {
+			stored = append(stored, d.StoredBase)
+		}
+	case *Function:
+		for _, p := range d.Parameters {
+			stored = append(stored, p.Type)
+		}
+		stored = append(stored, d.Return)
+	}
+	return stored
+}
+
+func columnsOf(d Descriptor) []Column {
+	switch d := d.(type) {
+	case *Table:
+		return d.Columns
+	case *View:
+		return d.Columns
+	case *Type:
+		return d.Columns
+	}
+	return nil
+}
+
+// attach returns a copy of d whose types are those of the set.
+func (s *TypeSet) attach(d Descriptor) (_ Descriptor, err error) {
+	uncommitted := d.Head().Uncommitted
+	d = Clone(d)
+	d.Head().Uncommitted = uncommitted
+	return d, s.attachInPlace(d)
+}
+
+// attachInPlace is attach for a descriptor that is not shared yet.
+func (s *TypeSet) attachInPlace(d Descriptor) error {
+	d.Head().types = nil
+	if d.Kind() == TypeKind || slices.ContainsFunc(storedTypesOf(d), StoredType.isUserDefined) {
+		d.Head().types = s
+	}
+	// A type that the set lacks stays as it was resolved before. That happens while DROP TYPE … CASCADE removes its uses.
+	load := func(t **types.T, stored StoredType) error {
+		loaded, err := s.Load(stored)
+		if err == nil {
+			*t = loaded
+		} else if *t != nil {
+			return nil
+		}
+		return err
+	}
+	columns := columnsOf(d)
+	for i := range columns {
+		c := &columns[i]
+		if err := load(&c.Type, c.StoredType); err != nil && c.Dropped {
+			c.Type = types.Text
+		} else if err != nil {
+			return err
+		}
+	}
+	switch d := d.(type) {
+	case *Sequence:
+		return load(&d.Type, d.StoredType)
+	case *Type:
+		if d.Form == DomainForm {
+			return load(&d.Base, d.StoredBase)
+		}
+	}
+	return nil
+}
+
+// isAttached reports whether d can be used as it is with the set. d may be nil.
+func (s *TypeSet) isAttached(d Descriptor) bool {
+	return d == nil || d.Head().types == nil || d.Head().types == s
+}
+
+// transactionTypes caches what a transaction derives from the types of its base snapshot and its own changes.
+type transactionTypes struct {
+	base, set *TypeSet
+	// attached maps descriptors of other sets to their copies for set.
+	attached map[Descriptor]Descriptor
+}
+
+// TypeSet returns the user-defined types as the transaction sees them now, including its own changes.
+func (x *Transaction) TypeSet() *TypeSet {
+	if base := x.base().types; x.types.set == nil || x.types.base != base {
+		x.types = transactionTypes{base: base, set: base.With(x.changes.descriptors)}
+	}
+	return x.types.set
+}
+
+// withCurrentTypes returns d, or a copy of it if its types have changed since it was read. d may be nil.
+func withCurrentTypes[D Descriptor](x *Transaction, d D) D {
+	if Descriptor(d) == nil || d.Head().types == nil || x.TypeSet().isAttached(d) {
+		return d
+	}
+	attached := x.types.attached[d]
+	if attached == nil {
+		// This cannot fail, because d keeps any type that the set lacks.
+		attached, _ = x.types.set.attach(d)
+		if x.types.attached == nil {
+			x.types.attached = map[Descriptor]Descriptor{}
+		}
+		x.types.attached[d] = attached
+	}
+	return attached.(D)
+}
+
+// decode reads a descriptor that the transaction has fetched from storage.
+func (x *Transaction) decode(id ID, value []byte, at hlc.Timestamp) (Descriptor, error) {
+	d, err := decode(kvpb.KeyValue{Key: descriptorKey(id), Value: value, Timestamp: at})
+	if err != nil {
+		return nil, err
+	}
+	if x.TypeSet().attachInPlace(d) == nil {
+		return d, nil
+	}
+	// The descriptor uses a type that is newer than the transaction's view of the schema.
+	if err := x.manager.refresh(x.manager.ctx); err != nil {
+		return nil, err
+	}
+	if x.manager.current.Load().types.attachInPlace(d) != nil {
+		return nil, x.stale(id)
+	}
+	return d, nil
+}
+
+// lateLabelTimeout bounds the schema read of lateLabel.
+const lateLabelTimeout = 10 * time.Second
+
+// lateLabel finds an enum label in the newest version of the catalog, which it reads if necessary.
+func (m *Manager) lateLabel(enum ID, rank int64) (string, bool) {
+	find := func() (string, bool) {
+		if t, ok := m.current.Load().byID[enum].(*Type); ok {
+			if i := slices.IndexFunc(t.Labels, func(l types.EnumLabel) bool { return l.Rank == rank }); i >= 0 {
+				return t.Labels[i].Name, true
+			}
+		}
+		return "", false
+	}
+	if name, ok := find(); ok {
+		return name, true
+	}
+	ctx, cancel := context.WithTimeout(m.ctx, lateLabelTimeout)
+	defer cancel()
+	if err := m.refresh(ctx); err != nil {
+		m.config.Logger.Warn("failed to read the schema for a new enum label", "type", enum, "error", err)
+	}
+	return find()
+}
+
+// TypeByOID returns a built-in or user-defined type. It looks for a newer schema before it reports that there is none.
+func (x *Transaction) TypeByOID(ctx context.Context, oid types.OID) (*types.T, bool, error) {
+	t, err := find(ctx, x, func() *types.T {
+		t, _ := x.TypeSet().ByOID(oid)
+		return t
+	})
+	return t, t != nil, err
+}

@@ -1,0 +1,173 @@
+package opt
+
+import (
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// Renaming describes the names that objects are about to get. Stored SQL follows a rename by being bound under the
+// catalog as it is before the rename, and printed with the names of a Renaming. The zero value renames nothing.
+type Renaming struct {
+	// Types has the user-defined types after the rename, with their labels and attributes; nil if they do not change.
+	Types *catalog.TypeSet
+	// Relations maps relations to their new schema and name.
+	Relations map[catalog.ID]catalog.Name
+	// ColumnOf is a relation whose column Column becomes NewColumn, or whose unused columns Dropped are dropped.
+	ColumnOf          catalog.ID
+	Column, NewColumn string
+	Dropped           []string
+}
+
+// DeparseStored prints an expression in the form that the catalog stores. It is Deparse, except that user-defined types
+// are always qualified, so that the text means the same under every search path.
+func DeparseStored(s Scalar, names func(ColumnID) string, r Renaming) string {
+	d := &deparser{names: names, qualify: true, renaming: r}
+	d.expression(s, false)
+	return string(d.b)
+}
+
+// DeparseRenamedQuery is DeparseQuery in the style StoredQuery, with new names.
+func DeparseRenamedQuery(c *Context, query parser.Query, r Renaming) (string, error) {
+	return deparseQuery(c, query, &deparser{qualify: true, renaming: r}, nil)
+}
+
+// current returns t as it is after the renaming.
+func (d *deparser) current(t *types.T) *types.T {
+	if d.renaming.Types == nil {
+		return t
+	}
+	return d.renaming.Types.Current(t)
+}
+
+// typeName returns the name of a type in a cast or a declaration.
+func (d *deparser) typeName(t *types.T) string {
+	t = d.current(t)
+	if name := t.Declared(); !d.qualify || t.UserSchema() != catalog.PublicSchemaName {
+		return name
+	}
+	return catalog.PublicSchemaName + "." + t.Declared()
+}
+
+// currentValue returns a constant whose arrays and rows, which carry their types, have the types after the renaming.
+func (d *deparser) currentValue(v types.Datum) types.Datum {
+	if d.renaming.Types == nil {
+		return v
+	}
+	elements := func(list []types.Datum) []types.Datum {
+		list = slices.Clone(list)
+		for i := range list {
+			list[i] = d.currentValue(list[i])
+		}
+		return list
+	}
+	switch x := v.Ref.(type) {
+	case *types.Array:
+		a := *x
+		a.Elem, a.Elems = d.current(x.Elem), elements(x.Elems)
+		return types.ArrayOf(&a)
+	case *types.Tuple:
+		row := *x
+		row.Types, row.Elems = slices.Clone(x.Types), elements(x.Elems)
+		for i, t := range row.Types {
+			row.Types[i] = d.current(t)
+		}
+		return types.TupleOf(&row)
+	}
+	return v
+}
+
+// QueryUsesColumn reports whether a query refers to a column of a relation, other than as part of its whole row.
+func QueryUsesColumn(c *Context, query parser.Query, relation catalog.ID, column string) (bool, error) {
+	d := &deparser{}
+	if _, err := deparseQuery(c, query, d, nil); err != nil {
+		return false, err
+	}
+	for reference, traced := range d.trace.referencesTo(relation) {
+		at := slices.Index(traced.columns, column)
+		if at < 0 {
+			continue
+		}
+		name := column
+		if a := reference.Alias; a != nil && at < len(a.Columns) {
+			name = a.Columns[at]
+		}
+		if d.printed.has(traced.variables[at]) || d.trace.joinsOn(reference, name) {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// referencesTo yields the items of FROM that name a relation.
+func (t *trace) referencesTo(relation catalog.ID) iter.Seq2[*parser.TableReference, tracedRelation] {
+	return func(yield func(*parser.TableReference, tracedRelation) bool) {
+		for e, traced := range t.relations {
+			reference, ok := e.(*parser.TableReference)
+			if ok && traced.relation != nil && traced.relation.Head().ID == relation && !yield(reference, traced) {
+				return
+			}
+		}
+	}
+}
+
+// joinsOn reports whether an item of FROM is part of a NATURAL or USING join on a column name.
+func (t *trace) joinsOn(item parser.TableExpression, name string) bool {
+	return slices.ContainsFunc(t.joins, func(j *parser.Join) bool {
+		return (slices.Contains(j.Using, name) || slices.Contains(t.relations[j].columns, name)) && joinContains(j, item)
+	})
+}
+
+func joinContains(e, item parser.TableExpression) bool {
+	j, isJoin := e.(*parser.Join)
+	return e == item || isJoin && (joinContains(j.Left, item) || joinContains(j.Right, item))
+}
+
+// followColumns makes a traced query follow the renaming or dropping of columns.
+//
+// Normally the references to a renamed column get the new name. That is not possible if the query depends on the name
+// in other ways, as with JOIN … USING. Then the relation gets a list of column aliases that keeps the old name, which
+// is also what PostgreSQL prints. Such a list goes by position, so a dropped column is removed from it.
+func (p *queryPrinter) followColumns() {
+	r := p.renaming
+	for reference, traced := range p.trace.referencesTo(r.ColumnOf) {
+		alias := parser.Alias{Name: reference.Name}
+		if reference.Alias != nil {
+			alias = *reference.Alias
+		}
+		before := len(alias.Columns)
+		switch at := slices.Index(traced.columns, r.Column); {
+		case at < before: // The column is not there, or the query calls it by an alias.
+		case p.dependsOnColumnNames(reference) || slices.Contains(alias.Columns, r.NewColumn):
+			alias.Columns = slices.Concat(alias.Columns, traced.columns[before:at+1])
+		default:
+			p.binder.labels[traced.variables[at]-1].column = r.NewColumn
+		}
+		var kept []string
+		for i, name := range alias.Columns {
+			if !slices.Contains(r.Dropped, traced.columns[i]) {
+				kept = append(kept, name)
+			}
+		}
+		if alias.Columns = kept; len(kept) != before {
+			reference.Alias = &alias
+		}
+	}
+}
+
+// dependsOnColumnNames reports whether the query may reach the renamed column, or come to reach it, other than by a
+// qualified reference.
+func (p *queryPrinter) dependsOnColumnNames(item parser.TableExpression) bool {
+	r := p.renaming
+	for _, name := range p.trace.names {
+		if strings.HasSuffix(name, types.QuoteIdentifier(r.Column)) || strings.HasSuffix(name, types.QuoteIdentifier(r.NewColumn)) {
+			return true
+		}
+	}
+	return p.trace.joinsOn(item, r.Column) || p.trace.joinsOn(item, r.NewColumn) ||
+		slices.ContainsFunc(p.trace.joins, func(j *parser.Join) bool { return j.Alias != nil && joinContains(j, item) })
+}

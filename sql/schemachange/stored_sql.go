@@ -1,0 +1,236 @@
+package schemachange
+
+import (
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// The catalog stores defaults, checks, generated columns, index expressions and views as SQL text with qualified names.
+// A rename therefore rewrites the texts of all dependent objects in its own transaction. It binds each text before the
+// rename, which resolves the names to objects, and prints it with the new names. No text is matched as a string.
+
+// storedSQL is one SQL text of a descriptor.
+type storedSQL struct {
+	text *string
+	// over is the table whose columns an expression may use, if any.
+	over    *catalog.Table
+	isQuery bool
+}
+
+// storedSQLOf returns the SQL texts of a descriptor. They may be changed if it is a clone.
+func storedSQLOf(r catalog.Relation) []storedSQL {
+	var all []storedSQL
+	switch r := r.(type) {
+	case *catalog.Table:
+		all = append(all, storedSQL{text: &r.Query, isQuery: true})
+		for i := range r.Columns {
+			if c := &r.Columns[i]; !c.Dropped {
+				all = append(all, storedSQL{text: &c.Default}, storedSQL{text: &c.Generated, over: r}, storedSQL{text: &c.Computed, over: r})
+			}
+		}
+		for i := range r.Checks {
+			all = append(all, storedSQL{text: &r.Checks[i].Expr, over: r})
+		}
+	case *catalog.View:
+		all = append(all, storedSQL{text: &r.Query, isQuery: true})
+	case *catalog.Type:
+		all = append(all, storedSQL{text: &r.Default})
+		for i := range r.Checks {
+			all = append(all, storedSQL{text: &r.Checks[i].Expr, over: r.ValueTable()})
+		}
+	case *catalog.Function:
+		for i := range r.Parameters {
+			all = append(all, storedSQL{text: &r.Parameters[i].Default})
+		}
+	}
+	return slices.DeleteFunc(all, func(s storedSQL) bool { return *s.text == "" })
+}
+
+// withRenaming runs change, which renames the given objects as r describes, and makes the stored SQL of the objects and
+// of everything that depends on them follow.
+func (env *Env) withRenaming(ctx context.Context, r opt.Renaming, objects []catalog.Relation, change func() error) error {
+	rewritten, err := env.rewriteDependents(ctx, r, objects)
+	if err != nil {
+		return err
+	}
+	if err := change(); err != nil {
+		return err
+	}
+	return env.storeRewritten(ctx, rewritten)
+}
+
+// rewrittenSQL maps the old texts of one descriptor to their new forms.
+type rewrittenSQL struct {
+	id    catalog.ID
+	texts map[string]string
+}
+
+// rewriteDependents computes the new texts of the objects and their direct and indirect dependents, and locks the
+// tables among them whose texts change.
+func (env *Env) rewriteDependents(ctx context.Context, r opt.Renaming, objects []catalog.Relation) ([]rewrittenSQL, error) {
+	var ids []catalog.ID
+	seen := map[catalog.ID]bool{}
+	visit := func(more ...catalog.ID) {
+		for _, id := range more {
+			if !seen[id] {
+				seen[id], ids = true, append(ids, id)
+			}
+		}
+	}
+	for _, o := range objects {
+		visit(o.Head().ID)
+		visit(o.Head().Dependents...)
+	}
+	var rewritten []rewrittenSQL
+	for i := 0; i < len(ids); i++ {
+		d, err := env.Catalog.RelationByID(ctx, ids[i])
+		if err != nil {
+			return nil, err
+		}
+		if d == nil {
+			continue
+		}
+		if r.Types != nil {
+			// A view can name a label or an attribute without naming the type, through a column of a table.
+			visit(d.Head().Dependents...)
+		}
+		texts, err := env.rewriteSQL(ctx, d, r)
+		if t, ok := d.(*catalog.Table); ok && err == nil && len(texts) > 0 {
+			if t, err = env.lockTable(ctx, t); err == nil {
+				texts, err = env.rewriteSQL(ctx, t, r) // It may have changed before it was locked.
+			}
+		}
+		if err != nil {
+			return nil, err
+		}
+		if len(texts) > 0 {
+			rewritten = append(rewritten, rewrittenSQL{ids[i], texts})
+		}
+	}
+	return rewritten, nil
+}
+
+// rewriteSQL returns the texts of d that a renaming changes, with their new forms.
+func (env *Env) rewriteSQL(ctx context.Context, d catalog.Relation, r opt.Renaming) (map[string]string, error) {
+	if v, ok := d.(*catalog.View); ok && v.Orphaned {
+		return nil, nil // It cannot be bound.
+	}
+	texts := map[string]string{}
+	for _, s := range storedSQLOf(d) {
+		if s.isQuery && d.Head().ID == r.ColumnOf {
+			continue // The names of a view's columns are not part of its query.
+		}
+		if !s.isQuery && r.Types == nil && (s.over == nil || s.over.ID != r.ColumnOf || r.NewColumn == "") {
+			continue
+		}
+		before, err := env.printSQL(ctx, d, s, opt.Renaming{})
+		if err != nil {
+			return nil, err
+		}
+		after, err := env.printSQL(ctx, d, s, r)
+		if err != nil {
+			return nil, err
+		}
+		if after != before {
+			texts[*s.text] = after
+		}
+	}
+	return texts, nil
+}
+
+// printSQL binds a stored text of d and prints it with new names.
+func (env *Env) printSQL(ctx context.Context, d catalog.Relation, s storedSQL, r opt.Renaming) (string, error) {
+	c := env.storedContext(ctx)
+	c.Permit = nil // The dependents may belong to other roles.
+	if s.isQuery {
+		query, err := viewQuery(asView(d))
+		if err != nil {
+			return "", err
+		}
+		return opt.DeparseRenamedQuery(c, query, r)
+	}
+	e, err := ParseExpression(*s.text)
+	if err != nil {
+		return "", err
+	}
+	scalar, _, err := opt.BindTableExpression(c, s.over, e, nil, "expressions")
+	if err != nil {
+		return "", err
+	}
+	return opt.DeparseStored(scalar, func(id opt.ColumnID) string {
+		name := s.over.Columns[id-1].Name
+		switch {
+		case d.Kind() == catalog.TypeKind:
+			return "VALUE"
+		case s.over.ID == r.ColumnOf && name == r.Column:
+			return quote(r.NewColumn)
+		}
+		return quote(name)
+	}, r), nil
+}
+
+// storeRewritten writes the new texts after the rename, and verifies that they can be bound.
+func (env *Env) storeRewritten(ctx context.Context, rewritten []rewrittenSQL) error {
+	var written []catalog.Relation
+	for _, r := range rewritten {
+		d, err := env.Catalog.RelationByID(ctx, r.id)
+		if err != nil {
+			return err
+		}
+		if d == nil {
+			continue
+		}
+		d = catalog.Clone(d)
+		if t, ok := d.(*catalog.Table); ok {
+			for i := range t.Checks {
+				if _, changes := r.texts[t.Checks[i].Expr]; changes {
+					t.Checks[i].Written = ""
+				}
+			}
+		}
+		for _, s := range storedSQLOf(d) {
+			if text, changes := r.texts[*s.text]; changes {
+				*s.text = text
+			}
+		}
+		if err := env.describeIndexExpressions(ctx, d); err != nil {
+			return err
+		}
+		if err := env.Catalog.Write(ctx, d); err != nil {
+			return err
+		}
+		written = append(written, d)
+	}
+	for _, d := range written {
+		for _, s := range storedSQLOf(d) {
+			if _, err := env.printSQL(ctx, d, s, opt.Renaming{}); err != nil && pgerror.Code(err)[:2] == "42" {
+				return pgerror.Newf(pgerror.FeatureNotSupported, "cannot adapt %s to the new name", env.describe(ctx, d)).
+					WithDetail("Its definition could no longer be read: %v.", err).
+					WithHint("Drop it, and create it again after the change.")
+			} else if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// describeIndexExpressions updates the readable form of a table's index expressions from their stored text.
+func (env *Env) describeIndexExpressions(ctx context.Context, d catalog.Relation) error {
+	t, ok := d.(*catalog.Table)
+	if !ok {
+		return nil
+	}
+	for _, c := range t.ComputedColumns() {
+		b, err := env.bindStored(ctx, t, c.Computed, nil, "index expressions")
+		if err != nil {
+			return err
+		}
+		env.describeComputed(t, c, b)
+	}
+	return nil
+}
