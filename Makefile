@@ -80,6 +80,9 @@ smith: deps build ## sqlsmith's random statements: none may end in an internal e
 random-protocol: deps build ## random protocol messages, compared with PostgreSQL (DURATION=20m on one node, then on three)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/protocol -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
 
+random-transactions: deps build ## random transaction scripts, compared with PostgreSQL (DURATION=20m, SEED=...)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/transactions -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
+
 fuzz: ## each fuzz target in turn (DURATION=1m); what fails is kept in its testdata
 	@git grep -o '^func Fuzz[A-Za-z]*' -- '*_test.go' | while read -r file target; do \
 	  $(GO) test -run '^$$' -fuzz "^$$target\$$" -fuzztime $(or $(DURATION),1m) ./$$(dirname $$file) || exit 1; done

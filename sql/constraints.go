@@ -29,9 +29,12 @@ func (s *Session) runSetConstraints(ctx context.Context, n *parser.SetConstraint
 	if err := s.openSchema(ctx); err != nil {
 		return err
 	}
-	var constraints []catalog.ID
+	var constraints []catalog.ID // nil stands for ALL
+	if len(n.Names) > 0 {
+		constraints = []catalog.ID{}
+	}
 	for _, name := range n.Names {
-		found, err := s.deferrable(ctx, name)
+		found, err := s.deferrable(ctx, name, n.Deferred)
 		if err != nil {
 			return err
 		}
@@ -44,8 +47,9 @@ func (s *Session) runSetConstraints(ctx context.Context, n *parser.SetConstraint
 	return s.checkDeferred(ctx, false)
 }
 
-// deferrable finds the constraints of a name: all those in the first schema that has one.
-func (s *Session) deferrable(ctx context.Context, name parser.TableName) ([]catalog.ID, error) {
+// deferrable finds the deferrable constraints of a name in the first schema that has a constraint of that name. If they
+// are to be deferred, one that is not deferrable is error 42809.
+func (s *Session) deferrable(ctx context.Context, name parser.TableName, deferred bool) ([]catalog.ID, error) {
 	x := s.tx.catalog
 	schemas, err := x.SearchPath(ctx)
 	if err != nil {
@@ -66,11 +70,11 @@ func (s *Session) deferrable(ctx context.Context, name parser.TableName) ([]cata
 		return nil, err
 	}
 	for _, schema := range schemas {
-		exists := false
+		exists, fixed := false, false
 		var found []catalog.ID
 		note := func(constraint string, id catalog.ID, deferrable bool) {
 			if constraint == name.Name {
-				exists = true
+				exists, fixed = true, fixed || !deferrable
 				if deferrable {
 					found = append(found, id)
 				}
@@ -93,11 +97,11 @@ func (s *Session) deferrable(ctx context.Context, name parser.TableName) ([]cata
 				note(k.Name, k.OID, false)
 			}
 		}
-		if len(found) > 0 {
-			return found, nil
+		if fixed && deferred {
+			return nil, pgerror.Newf(pgerror.WrongObjectType, "constraint %q is not deferrable", name.Name)
 		}
 		if exists {
-			return nil, pgerror.Newf(pgerror.WrongObjectType, "constraint %q is not deferrable", name.Name)
+			return found, nil
 		}
 	}
 	return nil, pgerror.Newf(pgerror.UndefinedObject, "constraint %q does not exist", name.Name)

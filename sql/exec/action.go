@@ -1,7 +1,6 @@
 package exec
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -208,9 +207,11 @@ func (k *keyChecks) prepareValues(ctx context.Context, c *cascade, m *KeyMapper)
 			if err != nil {
 				return err
 			}
-			e, err := k.bind(ctx, c.table, cmp.Or(text, "NULL"), column.Type)
-			if err != nil {
-				return err
+			var e opt.Scalar = &opt.Constant{Value: types.DNull, T: column.Type}
+			if text != "" {
+				if e, err = k.bind(ctx, c.table, text, column.Type); err != nil {
+					return err
+				}
 			}
 			defaults = append(defaults, e)
 		}

@@ -177,3 +177,20 @@ func (x *insertion) arbiters(e *parser.OnConflict) (found []*catalog.Index, err 
 	}
 	return found, nil
 }
+
+// separateColumns gives each column of the proposed row an ID of its own. In INSERT … SELECT g, g two columns start out
+// with one, but DO UPDATE can give them different values.
+func (x *insertion) separateColumns() {
+	b := x.b
+	p := newProjector(b, x.node)
+	var seen columnSet
+	for i, c := range x.row {
+		if seen.has(c.ID) {
+			column := x.table.Column(c.Column)
+			x.row[i].ID = b.newColumn(column.Name, b.typeOf(c.ID), columnLabel{})
+			p.items = append(p.items, Item{ID: x.row[i].ID, Value: b.variable(c.ID)})
+		}
+		seen.add(c.ID)
+	}
+	x.node = p.finish()
+}

@@ -377,6 +377,9 @@ func (x *insertion) finish() (*query, error) {
 	if err := x.completeRow(); err != nil {
 		return nil, err
 	}
+	if x.e.OnConflict != nil {
+		x.separateColumns()
+	}
 	node := &Insert{Input: x.node, Table: x.table, Row: x.row}
 	checks, err := b.checks(x.table, x.row)
 	if err != nil {

@@ -715,6 +715,7 @@ func (r *removal) addTyped(ctx context.Context, t *catalog.Type, table *catalog.
 		}
 		r.depends(what, on)
 		c.Position, c.Cascade = parser.NoPosition, true
+		c.IfExists = true // A constraint may go with its column.
 		r.changes[table.ID] = append(r.changes[table.ID], c)
 	}
 	for i := len(table.Columns) - 1; i >= 0; i-- {
