@@ -46,7 +46,7 @@ func TestPageWithoutMemory(t *testing.T) {
 	s := newSpilling(t)
 	wide := s.catalog.named["wide"]
 	prefix := rowenc.NewLayout(wide, &wide.Primary).Prefix()
-	rt := &runtime{env: s.env}
+	rt := &runtime{env: s.env, view: s.txn.View()}
 	f := fetcher{rt: rt, table: wide, account: account{rt: rt}}
 	f.start([]keySpan{{prefix, keys.PrefixEnd(prefix)}}, nil, 1000)
 	s.env.Memory = NewMemory(1<<20, nil)

@@ -281,7 +281,7 @@ var writes = []string{
 
 var schemaChanges = []string{
 	"CREATE {|UNIQUE} INDEX {name} ON {t} ({v, id|(v * id)|mood, code}) {|WHERE v > {v}}",
-	"REINDEX TABLE {t}",
+	"CLOSE ALL; REINDEX TABLE {t}",
 	"ALTER TABLE {t} ADD CONSTRAINT {name} CHECK (v + id <> {id} * 2) {|NOT VALID}",
 	"ALTER TABLE {t} ADD CONSTRAINT {name} CHECK (id <> {id}) NOT VALID; ALTER TABLE {t} VALIDATE CONSTRAINT {name};" +
 		"ALTER TABLE {t} DROP CONSTRAINT {name}",
@@ -291,7 +291,8 @@ var schemaChanges = []string{
 	"ALTER TABLE tree ALTER {id|up} TYPE int USING {id|id + 1|id * 1}",
 	"ALTER TABLE parent ALTER k TYPE {parent type} USING {k|CASE WHEN id <> {id} THEN k END}",
 	"ALTER TABLE child ALTER k TYPE {child type} USING {k|CASE WHEN id <> {id} THEN k ELSE {child key} END}",
-	"ALTER TABLE child ADD CONSTRAINT {name} FOREIGN KEY (code) REFERENCES tree; ALTER TABLE child DROP CONSTRAINT {name}",
+	"CLOSE ALL; ALTER TABLE child ADD CONSTRAINT {name} FOREIGN KEY (code) REFERENCES tree;" +
+		"ALTER TABLE child DROP CONSTRAINT {name}",
 	"ALTER TABLE child ALTER k SET DEFAULT {child key}",
 	"ALTER DOMAIN amount ADD CONSTRAINT {name} CHECK (VALUE <> {id} + 3) {|NOT VALID}",
 	"ALTER TABLE {t} RENAME v TO w; UPDATE {t} SET w = {v} WHERE id = {id}; ALTER TABLE {t} RENAME w TO v",

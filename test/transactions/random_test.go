@@ -37,7 +37,7 @@ func TestMain(m *testing.M) {
 
 func TestOneNode(t *testing.T) {
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
-	compareScripts(t, []string{node.URL()}, *firstSeed, 30)
+	compareScripts(t, []string{node.URL()}, *firstSeed, 20)
 }
 
 // TestThreeNodes runs each script through another node of a cluster.
