@@ -12,7 +12,7 @@ RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFin
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol
-.PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-analysis bench-dialects profile clean allocator-sim
+.PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith random-queries fuzz bench-idle bench-splits bench-fourth-node bench-analysis bench-dialects profile clean allocator-sim
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -82,6 +82,10 @@ random-protocol: deps build ## random protocol messages, compared with PostgreSQ
 
 random-transactions: deps build ## random transaction scripts, compared with PostgreSQL (DURATION=20m, SEED=...)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/transactions -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
+
+random-queries: deps build ## random queries of every type and operator, compared with PostgreSQL (DURATION=20m, SEED=...)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestRandomQueries -v ./test/oracle \
+	  -queries-for $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
 
 fuzz: ## each fuzz target in turn (DURATION=1m); what fails is kept in its testdata
 	@git grep -o '^func Fuzz[A-Za-z]*' -- '*_test.go' | while read -r file target; do \

@@ -1,7 +1,12 @@
 package exec
 
 import (
+	"cmp"
+	"math"
 	"sort"
+	"time"
+
+	"github.com/cockroachdb/apd/v3"
 
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -22,6 +27,7 @@ type frame struct {
 type frameBound struct {
 	kind   opt.BoundKind
 	offset scalar
+	t      *types.T // of offset
 	value  types.Datum
 }
 
@@ -35,6 +41,7 @@ func (b *builder) frame(f *opt.Frame, order []sortKey, s schema) (*frame, error)
 		if bound.from.Offset == nil {
 			continue
 		}
+		bound.to.t = bound.from.Offset.Type()
 		var err error
 		if bound.to.offset, err = b.scalar(bound.from.Offset, nil); err != nil {
 			return nil, err
@@ -73,7 +80,7 @@ func (f *frame) open() error {
 		if d.Null {
 			return pgerror.Newf(pgerror.NullValueNotAllowed, "frame %s offset must not be null", bound.name)
 		}
-		if negative(d) {
+		if negative(d) || isNaN(bound.b.t, d) {
 			if f.mode == opt.RangeFrame {
 				return pgerror.New("22013", "invalid preceding or following size in window function")
 			}
@@ -94,6 +101,11 @@ func negative(d types.Datum) bool {
 		_ = v
 		return d.Decimal().Negative && !d.Decimal().IsZero()
 	}
+}
+
+func isNaN(t *types.T, d types.Datum) bool {
+	return t.Family == types.FloatFamily && math.IsNaN(d.Float()) ||
+		t.Family == types.DecimalFamily && d.Decimal().Form == apd.NaN
 }
 
 // bounds returns the frame of a row, without the exclusion: [start, end).
@@ -191,12 +203,24 @@ func (f *frame) rangeEdge(p *partitionRows, row int, b *frameBound, first bool) 
 	}
 	valued := p.valued(key.position)
 	low, high := valued.start, valued.end
-	if outOfRange {
-		// The limit lies beyond all values of the type.
-		if b.kind == opt.Preceding {
-			return low, nil
+	// position compares a value with the limit, in ascending order.
+	position := func(v types.Datum) int { return types.Compare(f.sumType, v, limit) }
+	beyond := 1
+	if operator == f.minus {
+		beyond = -1
+	}
+	switch {
+	case outOfRange || f.wrapsAround(value, b.value, limit, beyond):
+		// The limit lies beyond all finite values of the type.
+		position = func(v types.Datum) int { return cmp.Or(infiniteSign(f.sumType, v), -beyond) }
+	case isNaN(f.sumType, limit) && !isNaN(f.sumType, value):
+		// The difference of two infinities admits every value but NaN.
+		position = func(v types.Datum) int {
+			if isNaN(f.sumType, v) {
+				return 1
+			}
+			return 0
 		}
-		return high, nil
 	}
 	convert, err := f.sumConverter(p.window.rows.types[key.position])
 	if err != nil {
@@ -209,7 +233,7 @@ func (f *frame) rangeEdge(p *partitionRows, row int, b *frameBound, first bool) 
 			failed = err
 			return true
 		}
-		order := types.Compare(f.sumType, v, limit)
+		order := position(v)
 		if key.descending {
 			order = -order
 		}
@@ -219,6 +243,28 @@ func (f *frame) rangeEdge(p *partitionRows, row int, b *frameBound, first bool) 
 		return order > 0
 	})
 	return edge, failed
+}
+
+// wrapsAround reports whether adding (direction 1) or subtracting (direction -1) an offset has moved a time of day
+// past midnight.
+func (f *frame) wrapsAround(value, offset, limit types.Datum, direction int) bool {
+	if f.sumType.OID != types.TimeOID && f.sumType.OID != types.TimeTZOID {
+		return false
+	}
+	const day = int64(24 * time.Hour / time.Microsecond)
+	return offset.Interval().Micros >= day || types.Compare(f.sumType, limit, value)*direction < 0
+}
+
+// infiniteSign returns 1 for NaN and infinity, -1 for minus infinity, and 0 for other values.
+func infiniteSign(t *types.T, d types.Datum) int {
+	isTimestamp := t.OID == types.TimestampOID || t.OID == types.TimestampTZOID
+	switch isFloat := t.Family == types.FloatFamily; {
+	case isNaN(t, d), isFloat && math.IsInf(d.Float(), 1), isTimestamp && d.I == types.InfiniteTime:
+		return 1
+	case isFloat && math.IsInf(d.Float(), -1), isTimestamp && d.I == types.NegativeInfiniteTime:
+		return -1
+	}
+	return 0
 }
 
 // sumConverter makes the order column's values comparable to its sums: a date

@@ -2,6 +2,7 @@ package exec
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -27,7 +28,8 @@ type subquery struct {
 	kind   opt.SubqueryKind
 	t      *types.T
 	query  Operator
-	column int // of One and Rows
+	column int  // of One and Rows
+	nested bool // that column has the array type t itself
 	outer  []outerUse
 	// volatile: it is run for each row whatever was found before.
 	volatile bool
@@ -98,6 +100,7 @@ func (b *builder) subquery(e *opt.Subquery, s schema) (scalar, error) {
 		if q.column = inner.find(e.Columns[0]); q.column < 0 {
 			return nil, internalf("subquery column %d is missing", e.Columns[0])
 		}
+		q.nested = inner[q.column].t.OID == e.T.OID
 	}
 	if e.Kind == opt.Any && len(q.outer) == 0 {
 		q.setUpHash(e, inner)
@@ -291,7 +294,7 @@ func (q *subquery) run() (types.Datum, error) {
 	case opt.One:
 		return result, nil
 	case opt.Rows:
-		return rowsArray(q.t, elems)
+		return rowsArray(q.t, q.nested, elems)
 	}
 	if null {
 		return types.DNull, nil
@@ -299,21 +302,21 @@ func (q *subquery) run() (types.Datum, error) {
 	return types.Bool(q.kind == opt.All), nil
 }
 
-// rowsArray makes ARRAY(SELECT …) of the rows; arrays become one array with
+// rowsArray makes ARRAY(SELECT …) of the rows. If nested is set, they are arrays, and become one array with
 // one more dimension.
-func rowsArray(t *types.T, elems []types.Datum) (types.Datum, error) {
+func rowsArray(t *types.T, nested bool, elems []types.Datum) (types.Datum, error) {
 	array := &types.Array{Elem: t.Elem}
 	if len(elems) == 0 {
 		return types.ArrayOf(array), nil
 	}
-	for _, e := range elems {
-		if e.Null {
-			continue
+	if nested {
+		if slices.ContainsFunc(elems, func(e types.Datum) bool { return e.Null }) {
+			return types.DNull, pgerror.New(pgerror.NullValueNotAllowed, "cannot accumulate null arrays")
 		}
-		if _, ok := e.Ref.(*types.Array); ok {
-			return arrayOf(&opt.ArrayOf{T: t, Nested: true})(nil, elems)
+		if len(elems[0].Array().Elems) == 0 {
+			return types.DNull, pgerror.New(pgerror.ArraySubscriptError, "cannot accumulate empty arrays")
 		}
-		break
+		return arrayOf(&opt.ArrayOf{T: t, Nested: true})(nil, elems)
 	}
 	array.Dims, array.Bounds, array.Elems = []int32{int32(len(elems))}, []int32{1}, elems
 	return types.ArrayOf(array), nil

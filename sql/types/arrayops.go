@@ -1,6 +1,8 @@
 package types
 
 import (
+	"math"
+
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -35,7 +37,15 @@ func addElement(element *T, array, e Datum, front bool) (Datum, error) {
 	} else {
 		r.Elems = append(append(r.Elems, a.Elems...), e)
 	}
-	return ArrayOf(r), nil
+	return lengthened(r)
+}
+
+// lengthened returns an array whose first dimension has grown, or 54000 if its upper bound no longer fits.
+func lengthened(a *Array) (Datum, error) {
+	if int64(a.Bounds[0])+int64(a.Dims[0]) > math.MaxInt32 {
+		return DNull, pgerror.Newf(pgerror.ProgramLimitExceeded, "array lower bound is too large: %d", a.Bounds[0])
+	}
+	return ArrayOf(a), nil
 }
 
 // ConcatenateArrays joins two arrays along their first dimension; one may have
@@ -76,7 +86,7 @@ func ConcatenateArrays(element *T, a, b Datum) (Datum, error) {
 		e := incompatibleArrays("").(*pgerror.Error)
 		return DNull, e.WithDetail("Arrays of %d and %d dimensions are not compatible for concatenation.", len(x.Dims), len(y.Dims))
 	}
-	return ArrayOf(r), nil
+	return lengthened(r)
 }
 
 func sameInts(a, b []int32) bool {

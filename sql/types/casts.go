@@ -229,6 +229,9 @@ func functionCast(c *BoundCast, from, to *T, fact castFact, explicit bool) *Boun
 	if eval == nil {
 		eval = impl.bind([]*T{from}, to)
 	}
+	if from.OID == Int2OID && fact.procedure == "i2toi4" && to.OID != Int4OID { // to oid or a reg* type
+		eval = func(_ *Context, a []Datum) (Datum, error) { return Int(int64(uint32(a[0].I))), nil }
+	}
 	c.eval = func(ctx *Context, d Datum) (Datum, error) {
 		args := [1]Datum{d}
 		return eval(ctx, args[:])

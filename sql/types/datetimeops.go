@@ -23,9 +23,15 @@ func AddInterval(timestamp int64, v IntervalValue) (int64, error) {
 	days, micros := floorDivide(timestamp, microsPerDay)
 	if v.Months != 0 {
 		days = AddMonths(days, v.Months)
+		if _, err := momentOf(days, micros, 0); err != nil {
+			return 0, err
+		}
 	}
-	days += int64(v.Days)
-	return momentOf(days, micros, v.Micros)
+	timestamp, err := momentOf(days+int64(v.Days), micros, 0)
+	if err != nil {
+		return 0, err
+	}
+	return momentOf(0, timestamp, v.Micros)
 }
 
 func momentOf(days, micros, more int64) (int64, error) {
@@ -68,10 +74,26 @@ func NegateInterval(v IntervalValue) (IntervalValue, error) {
 
 // AddIntervals returns a + b.
 func AddIntervals(a, b IntervalValue) (IntervalValue, error) {
-	months, days := int64(a.Months)+int64(b.Months), int64(a.Days)+int64(b.Days)
 	micros, ok := addInt64(a.Micros, b.Micros)
-	if !ok || months != int64(int32(months)) || days != int64(int32(days)) {
+	if !ok {
 		return a, intervalOutOfRange()
+	}
+	return NewInterval(int64(a.Months)+int64(b.Months), int64(a.Days)+int64(b.Days), micros)
+}
+
+// SubtractIntervals returns a - b.
+func SubtractIntervals(a, b IntervalValue) (IntervalValue, error) {
+	micros, ok := subInt64(a.Micros, b.Micros)
+	if !ok {
+		return a, intervalOutOfRange()
+	}
+	return NewInterval(int64(a.Months)-int64(b.Months), int64(a.Days)-int64(b.Days), micros)
+}
+
+// NewInterval returns the interval with the given fields, or 22008 if the months or days do not fit.
+func NewInterval(months, days, micros int64) (IntervalValue, error) {
+	if months != int64(int32(months)) || days != int64(int32(days)) {
+		return IntervalValue{}, intervalOutOfRange()
 	}
 	return IntervalValue{Months: int32(months), Days: int32(days), Micros: micros}, nil
 }
@@ -93,24 +115,20 @@ func DivideInterval(v IntervalValue, divisor float64) (IntervalValue, error) {
 func scaleInterval(v IntervalValue, scale func(float64) float64) (IntervalValue, error) {
 	toMicros := func(x float64) float64 { return math.RoundToEven(x*1e6) / 1e6 }
 	months, days := scale(float64(v.Months)), scale(float64(v.Days))
-	fits := func(x float64) bool { return !math.IsNaN(x) && x >= math.MinInt32 && x <= math.MaxInt32 }
+	fits := func(x float64) bool { return !math.IsNaN(x) && x >= math.MinInt32 && x < math.MaxInt32+1 }
 	if !fits(months) || !fits(days) {
 		return v, intervalOutOfRange()
 	}
 	r := IntervalValue{Months: int32(months), Days: int32(days)}
 	monthDays := toMicros((months - float64(r.Months)) * 30)
 	seconds := toMicros((days - float64(r.Days) + monthDays - math.Trunc(monthDays)) * 86400)
-	if math.Abs(seconds) >= 86400 {
-		r.Days += int32(seconds / 86400)
-		seconds -= float64(int64(seconds/86400) * 86400)
-	}
-	r.Days += int32(monthDays)
+	carried := int64(seconds / 86400)
+	seconds -= float64(carried * 86400)
 	micros := math.RoundToEven(scale(float64(v.Micros)) + seconds*1e6)
 	if math.IsNaN(micros) || micros < math.MinInt64 || micros >= math.MaxInt64 {
 		return v, intervalOutOfRange()
 	}
-	r.Micros = int64(micros)
-	return r, nil
+	return NewInterval(int64(r.Months), int64(r.Days)+carried+int64(monthDays), int64(micros))
 }
 
 // SubtractTimestamps returns a - b in days and time.
@@ -118,22 +136,11 @@ func SubtractTimestamps(a, b int64) (IntervalValue, error) {
 	if isInfiniteTime(a) || isInfiniteTime(b) {
 		return IntervalValue{}, pgerror.New(pgerror.DatetimeFieldOverflow, "cannot subtract infinite timestamps")
 	}
-	return JustifyHours(IntervalValue{Micros: a - b}), nil
-}
-
-// JustifyHours turns every 24 hours into a day.
-func JustifyHours(v IntervalValue) IntervalValue {
-	days := v.Micros / microsPerDay
-	v.Micros -= days * microsPerDay
-	v.Days += int32(days)
-	if v.Days > 0 && v.Micros < 0 {
-		v.Micros += microsPerDay
-		v.Days--
-	} else if v.Days < 0 && v.Micros > 0 {
-		v.Micros -= microsPerDay
-		v.Days++
+	micros, ok := subInt64(a, b)
+	if !ok {
+		return IntervalValue{}, intervalOutOfRange()
 	}
-	return v
+	return NewInterval(0, micros/microsPerDay, micros%microsPerDay)
 }
 
 // compareIntervals compares by days of 24 hours and months of 30 days.
@@ -276,7 +283,7 @@ func defineDates() {
 		if err != nil || isInfiniteTime(t) {
 			return Int(t), err
 		}
-		return Int(t + micros), nil
+		return intResult(momentOf(0, t, micros))
 	}
 	define("datetime_timestamp", func(_ *Context, a []Datum) (Datum, error) { return dateTime(a[0].I, a[1].I) })
 	define("timedate_pl", func(_ *Context, a []Datum) (Datum, error) { return dateTime(a[1].I, a[0].I) })
@@ -286,7 +293,7 @@ func defineDates() {
 			return Int(t), err
 		}
 		micros, offset := unpackTimeTZ(packed)
-		return Int(t + micros - int64(offset)*1e6), nil
+		return intResult(momentOf(0, t, micros-int64(offset)*1e6))
 	}
 	define("datetimetz_timestamptz", func(_ *Context, a []Datum) (Datum, error) { return dateTimeTZ(a[0].I, a[1].I) })
 	define("timetzdate_pl", func(_ *Context, a []Datum) (Datum, error) { return dateTimeTZ(a[1].I, a[0].I) })
@@ -324,11 +331,7 @@ func defineIntervals() {
 		return intervalResult(AddIntervals(a[0].Interval(), a[1].Interval()))
 	})
 	define("interval_mi", func(_ *Context, a []Datum) (Datum, error) {
-		v, err := NegateInterval(a[1].Interval())
-		if err != nil {
-			return DNull, err
-		}
-		return intervalResult(AddIntervals(a[0].Interval(), v))
+		return intervalResult(SubtractIntervals(a[0].Interval(), a[1].Interval()))
 	})
 	define("interval_mul", func(_ *Context, a []Datum) (Datum, error) {
 		return intervalResult(MultiplyInterval(a[0].Interval(), a[1].Float()))
@@ -346,21 +349,23 @@ func defineTimes() {
 		return IntervalOf(IntervalValue{Micros: a[0].I - a[1].I}), nil
 	})
 	define("time_pl_interval", func(_ *Context, a []Datum) (Datum, error) {
-		return Int(timeOfDay(a[0].I + a[1].Interval().Micros)), nil
+		return Int(timeOfDay(a[0].I + a[1].Interval().Micros%microsPerDay)), nil
 	})
 	define("interval_pl_time", func(_ *Context, a []Datum) (Datum, error) {
-		return Int(timeOfDay(a[1].I + a[0].Interval().Micros)), nil
+		return Int(timeOfDay(a[1].I + a[0].Interval().Micros%microsPerDay)), nil
 	})
 	define("time_mi_interval", func(_ *Context, a []Datum) (Datum, error) {
-		return Int(timeOfDay(a[0].I - a[1].Interval().Micros)), nil
+		return Int(timeOfDay(a[0].I - a[1].Interval().Micros%microsPerDay)), nil
 	})
 	addTZ := func(packed, more int64) (Datum, error) {
 		micros, offset := unpackTimeTZ(packed)
-		return packTimeTZ(timeOfDay(micros+more), offset), nil
+		return packTimeTZ(timeOfDay(micros+more%microsPerDay), offset), nil
 	}
 	define("timetz_pl_interval", func(_ *Context, a []Datum) (Datum, error) { return addTZ(a[0].I, a[1].Interval().Micros) })
 	define("interval_pl_timetz", func(_ *Context, a []Datum) (Datum, error) { return addTZ(a[1].I, a[0].Interval().Micros) })
-	define("timetz_mi_interval", func(_ *Context, a []Datum) (Datum, error) { return addTZ(a[0].I, -a[1].Interval().Micros) })
+	define("timetz_mi_interval", func(_ *Context, a []Datum) (Datum, error) {
+		return addTZ(a[0].I, -(a[1].Interval().Micros % microsPerDay))
+	})
 }
 
 func defineDatetimeCasts() {
@@ -371,7 +376,12 @@ func defineDatetimeCasts() {
 		return Int(timestampToDate(timestampFromTZ(ctx, a[0].I))), nil
 	})
 	define("timestamp_timestamptz", func(ctx *Context, a []Datum) (Datum, error) { return intResult(timestampToTZ(ctx, a[0].I)) })
-	define("timestamptz_timestamp", func(ctx *Context, a []Datum) (Datum, error) { return Int(timestampFromTZ(ctx, a[0].I)), nil })
+	define("timestamptz_timestamp", func(ctx *Context, a []Datum) (Datum, error) {
+		if isInfiniteTime(a[0].I) {
+			return a[0], nil
+		}
+		return intResult(momentOf(0, timestampFromTZ(ctx, a[0].I), 0))
+	})
 	define("timestamp_time", func(_ *Context, a []Datum) (Datum, error) {
 		if isInfiniteTime(a[0].I) {
 			return DNull, nil

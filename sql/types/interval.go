@@ -1,6 +1,7 @@
 package types
 
 import (
+	"cmp"
 	"math"
 	"strconv"
 	"strings"
@@ -200,13 +201,14 @@ func decodeInterval(ctx *Context, text string, rangeFields int32) (IntervalValue
 				ago = true
 			}
 		case f.kind == timeField || f.kind == signedField && strings.Contains(f.text, ":"):
-			if seen[hourUnit] || seen[minuteUnit] || seen[secondUnit] {
+			if seen[hourUnit] || seen[minuteUnit] || seen[secondUnit] || seen[millisecondUnit] || seen[microsecondUnit] {
 				return IntervalValue{}, errBadFormat
 			}
 			if err := sum.addClock(f.text, rangeFields, negative); err != nil {
 				return IntervalValue{}, err
 			}
 			seen[hourUnit], seen[minuteUnit], seen[secondUnit] = true, true, true
+			seen[millisecondUnit], seen[microsecondUnit] = true, true
 			unit = dayUnit
 		default:
 			if unit == agoUnit {
@@ -222,6 +224,12 @@ func decodeInterval(ctx *Context, text string, rangeFields int32) (IntervalValue
 			if err := claim(u); err != nil {
 				return IntervalValue{}, err
 			}
+			if u == secondUnit && strings.Contains(strings.TrimRight(f.text, "0."), ".") {
+				// A fraction of a second includes the smaller units.
+				if err := cmp.Or(claim(millisecondUnit), claim(microsecondUnit)); err != nil {
+					return IntervalValue{}, err
+				}
+			}
 			if unit = u; u == hourUnit {
 				unit = dayUnit // of a number to its left
 			}
@@ -235,7 +243,9 @@ func decodeInterval(ctx *Context, text string, rangeFields int32) (IntervalValue
 	}
 	v, err := sum.value()
 	if err == nil && ago {
-		v = IntervalValue{Months: -v.Months, Days: -v.Days, Micros: -v.Micros}
+		if v, err = NegateInterval(v); err != nil {
+			err = errIntervalOverflow
+		}
 	}
 	return v, err
 }
@@ -306,6 +316,9 @@ func (s *intervalSum) addNumber(text string, unit intervalUnit, negative bool) (
 	v := int64(0)
 	if whole != "" {
 		var err error
+		if negative {
+			whole = "-" + whole
+		}
 		if v, err = strconv.ParseInt(whole, 10, 64); err != nil {
 			return 0, errIntervalOverflow
 		}
@@ -314,7 +327,7 @@ func (s *intervalSum) addNumber(text string, unit intervalUnit, negative bool) (
 	if fractionDigits != "" {
 		fraction, _ = strconv.ParseFloat("0."+fractionDigits, 64)
 	}
-	return unit, s.add(unit, sign*v, float64(sign)*fraction)
+	return unit, s.add(unit, v, float64(sign)*fraction)
 }
 
 func intervalFieldError(err error) error {

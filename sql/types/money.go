@@ -132,7 +132,7 @@ func defineMoney() {
 			if a[1].I == 0 {
 				return DNull, errDivision()
 			}
-			return Int(a[0].I / a[1].I), nil
+			return cents(a[0].I/a[1].I, a[0].I != math.MinInt64 || a[1].I != -1)
 		})
 	}
 	define("cash_numeric", func(_ *Context, a []Datum) (Datum, error) { return Decimal(apd.New(a[0].I, -centDigits)), nil })

@@ -72,7 +72,13 @@ func Difference(a, b Outcome, ordered bool) string {
 	}
 	left, right := lines(a.Rows, ordered), lines(b.Rows, ordered)
 	if !slices.Equal(left, right) {
-		return fmt.Sprintf("rows\n  %s\nagainst\n  %s", strings.Join(left, "\n  "), strings.Join(right, "\n  "))
+		same := 0
+		for same < min(len(left), len(right)) && left[same] == right[same] {
+			same++
+		}
+		const maxShown = 10
+		shown := func(rows []string) string { return strings.Join(rows[same:min(len(rows), same+maxShown)], "\n  ") }
+		return fmt.Sprintf("after %d equal rows\n  %s\nagainst\n  %s", same, shown(left), shown(right))
 	}
 	return ""
 }

@@ -14,6 +14,10 @@ type generator struct {
 	aliases int
 	// columns are those of the tables r, s and u; a is a key of s.
 	columns map[string][]string
+	// key and payload are the types of the columns k and p of typedTables. largeJoin is set if a join of those tables
+	// on k alone could have too many rows.
+	key, payload sampleType
+	largeJoin    bool
 }
 
 // column is a column in view that holds a number.

@@ -2,64 +2,211 @@ package oracle_test
 
 import (
 	"flag"
+	"fmt"
 	"math/rand/v2"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/test/cluster"
 	"github.com/cairndb/cairn/test/oracle"
 )
 
 var (
-	randomSeed    = flag.Uint64("seed", 1, "of TestRandomQueries")
-	randomQueries = flag.Int("queries", 400, "how many TestRandomQueries runs")
+	randomSeed  = flag.Uint64("seed", 1, "of the random tests")
+	queriesTime = flag.Duration("queries-for", 0, "for how long TestRandomQueries runs; by default it runs a few rounds")
 )
 
-// TestRandomQueries runs random queries over random schemas on both servers: they must have the same
-// rows, or fail both.
+// queryEnvironments are the kinds of Cairn cluster on which TestRandomQueries runs, each for an equal share of time.
+var queryEnvironments = []struct {
+	name  string
+	start func(*testing.T) *cluster.Node
+}{
+	{"one_node", func(t *testing.T) *cluster.Node { return cluster.StartSingle(t, filepath.Join(t.TempDir(), "store")) }},
+	{"little_memory", func(t *testing.T) *cluster.Node {
+		return cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"), "--max-sql-memory=2MiB")
+	}},
+	{"three_nodes", func(t *testing.T) *cluster.Node {
+		c := cluster.StartCluster(t, 3)
+		c.WaitReplicated(t)
+		return c.Nodes[2]
+	}},
+}
+
+// forcedMethods are sets of planner methods to turn off, so that the planner must choose the remaining one.
+var forcedMethods = []string{
+	"", "", "hashjoin nestloop", "mergejoin nestloop", "mergejoin hashjoin", "indexscan indexonlyscan bitmapscan",
+	"seqscan sort", "hashagg hashjoin incremental_sort", "seqscan indexscan indexonlyscan",
+}
+
+const (
+	briefRounds = 4
+	// Each round runs this many queries of each of the generator's two parts.
+	queriesPerRound = 50
+	maxFindings     = 20
+)
+
+// TestRandomQueries compares random queries with PostgreSQL. Each round draws new tables, with or without
+// statistics, and runs queries with nested joins and subqueries (query_generator_test.go) and queries that send one
+// type through each operator (query_operators_test.go). A finding is reported with a script that reproduces it.
 func TestRandomQueries(t *testing.T) {
-	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
-	both := onBoth(t, [2]string{oracle.StartPostgres(t), node.URL()}, "random")
-	run := func(sql string) [2]oracle.Outcome {
-		out := both(sql)
-		for i := range out {
-			for _, row := range out[i].Rows {
-				for j, v := range row {
-					// Which of the equal numerics 2 and 2.0 stands for both is open.
-					if strings.Contains(v, ".") {
-						row[j] = strings.TrimSuffix(strings.TrimRight(v, "0"), ".")
-					}
-				}
+	t.Logf("seed %d", *randomSeed)
+	for n, environment := range queryEnvironments {
+		t.Run(environment.name, func(t *testing.T) {
+			node := environment.start(t)
+			r := &queryRunner{
+				t:         t,
+				generator: &generator{Rand: rand.New(rand.NewPCG(*randomSeed, uint64(n)))},
+				servers:   [2]string{inDatabase(t, oracle.StartPostgres(t), environment.name), inDatabase(t, node.URL(), environment.name)},
 			}
-		}
-		return out
+			defer r.disconnect()
+			r.prepare(sampleDefinitions + "; CREATE SEQUENCE calls")
+			end := time.Now().Add(*queriesTime / time.Duration(len(queryEnvironments)))
+			types := r.Perm(len(orderedTypes))
+			for round := 0; (round < briefRounds || time.Now().Before(end)) && r.findings < maxFindings; round++ {
+				r.round(orderedTypes[types[round%len(types)]])
+			}
+			t.Logf("%d queries, of which PostgreSQL rejected %d", r.queries, r.rejected)
+			if r.rejected > r.queries/5 {
+				t.Error("the generator writes too many invalid queries")
+			}
+		})
 	}
-	g := &generator{Rand: rand.New(rand.NewPCG(*randomSeed, 0))}
-	const queriesASchema = 50
-	failed, schema := 0, ""
-	for n := range *randomQueries {
-		if n%queriesASchema == 0 {
-			schema = strings.Join(g.tables(), ";\n")
-			for _, sql := range []string{schema, "ANALYZE r, s, u", "SET statement_timeout = '20s'"} {
-				if out := run(sql); out[0].SQLState != "" || out[1].SQLState != "" {
-					t.Fatalf("%s: %+v", sql, out)
-				}
-			}
+}
+
+// queryRunner runs generated queries on PostgreSQL and on Cairn.
+type queryRunner struct {
+	*generator
+	t       *testing.T
+	servers [2]string
+	conns   [2]*pgconn.PgConn
+	// script holds the statements that made the current tables.
+	script                      []string
+	queries, rejected, findings int
+}
+
+const (
+	onPostgres = iota
+	onCairn
+)
+
+// execute runs statements on one server. A lost connection is an outcome like any other error.
+func (r *queryRunner) execute(server int, sql string) oracle.Outcome {
+	if r.conns[server] == nil || r.conns[server].IsClosed() {
+		conn, err := pgconn.Connect(r.t.Context(), r.servers[server]+"&statement_timeout=60s&TimeZone=UTC")
+		if err != nil {
+			r.t.Fatal(err)
 		}
-		sql := g.query()
-		out := run(sql)
-		for i := range out {
-			out[i].Message, out[i].Detail = "", "" // two errors of a query may come in another order
-			if out[i].SQLState != "" {
-				failed++
-			}
-		}
-		if d := oracle.Difference(out[0], out[1], false); d != "" {
-			t.Errorf("%s;\n%s\nPostgreSQL against Cairn: %s", schema, sql, d)
+		r.conns[server] = conn
+	}
+	out, err := oracle.Execute(r.t.Context(), r.conns[server], sql)
+	if err != nil {
+		return oracle.Outcome{SQLState: "08006", Message: err.Error()}
+	}
+	return out
+}
+
+func (r *queryRunner) disconnect() {
+	for _, conn := range r.conns {
+		if conn != nil {
+			conn.Close(r.t.Context())
 		}
 	}
-	if failed > *randomQueries/5 {
-		t.Errorf("%d of %d queries fail: the generator writes nonsense", failed, 2**randomQueries)
+}
+
+// prepare runs statements that must succeed on both servers, and reports whether they did.
+func (r *queryRunner) prepare(statements ...string) bool {
+	for _, sql := range statements {
+		if want := r.execute(onPostgres, sql); want.SQLState != "" {
+			r.t.Fatalf("PostgreSQL rejects %s: %s", sql, want.Message)
+		}
+		if !r.prepareCairn(sql) {
+			return false
+		}
+	}
+	return true
+}
+
+func (r *queryRunner) prepareCairn(statements ...string) bool {
+	for _, sql := range statements {
+		if got := r.execute(onCairn, sql); got.SQLState != "" {
+			r.report(sql, got.SQLState+" "+got.Message)
+			return false
+		}
+		r.script = append(r.script, sql)
+	}
+	return true
+}
+
+func (r *queryRunner) report(sql, difference string) {
+	const maxShown = 2000
+	r.findings++
+	r.t.Errorf("seed %d:\n%s;\n%s;\nPostgreSQL against Cairn: %.*s",
+		*randomSeed, strings.Join(r.script, ";\n"), sql, maxShown, difference)
+}
+
+func (r *queryRunner) round(key sampleType) {
+	common := len(r.script)
+	if r.prepare(r.tables()...) && r.analyze("r, s, u") {
+		for range queriesPerRound {
+			r.compare(generatedQuery{sql: r.query()}, trimNumerics)
+		}
+	}
+	r.script = r.script[:common]
+	definitions, splits, rows := r.typedTables(key)
+	if r.prepare(definitions...) && r.prepareCairn(splits...) && r.prepare(rows...) && r.analyze("lhs, rhs") {
+		for range queriesPerRound {
+			r.compare(r.typedQuery(), func(oracle.Outcome) {})
+		}
+	}
+	r.script = r.script[:common]
+}
+
+// analyze collects statistics on Cairn in two rounds of three.
+func (r *queryRunner) analyze(tables string) bool {
+	r.execute(onPostgres, "ANALYZE "+tables)
+	return r.IntN(3) == 0 || r.prepareCairn("ANALYZE "+tables)
+}
+
+// compare runs a query on both servers, on Cairn with some planner methods turned off. The servers must return the
+// same rows or the same SQLSTATE, and must have called nextval equally often.
+func (r *queryRunner) compare(q generatedQuery, normalize func(oracle.Outcome)) {
+	const reset = "SELECT setval('calls', 1); "
+	statements := [2]string{reset + q.sql, withoutMethods(r.pick(forcedMethods...)) + reset + q.sql}
+	var out, calls [2]oracle.Outcome
+	for server, sql := range statements {
+		out[server] = r.execute(server, sql)
+		calls[server] = r.execute(server, "SELECT currval('calls')")
+		normalize(out[server])
+	}
+	if r.queries++; out[onPostgres].SQLState != "" {
+		r.rejected++
+	}
+	// PostgreSQL cannot run a FULL JOIN on some types.
+	if state := out[onPostgres].SQLState; state == "0A000" || state != "" && state == out[onCairn].SQLState {
+		return
+	}
+	if d := oracle.Difference(out[onPostgres], out[onCairn], q.ordered); d != "" {
+		r.report(statements[onCairn], d)
+	} else if d := oracle.Difference(calls[onPostgres], calls[onCairn], true); d != "" {
+		r.report(statements[onCairn], fmt.Sprint("calls of nextval: ", d))
+	}
+}
+
+// trimNumerics removes trailing zeros, because either of the equal values 2 and 2.0 may represent a group. It also
+// removes the modifiers of column types, which in PostgreSQL depend on how far its planner simplifies a CASE.
+func trimNumerics(o oracle.Outcome) {
+	for i, column := range o.Columns {
+		o.Columns[i] = column[:strings.LastIndexByte(column, ':')]
+	}
+	for _, row := range o.Rows {
+		for i, v := range row {
+			if strings.Contains(v, ".") {
+				row[i] = strings.TrimSuffix(strings.TrimRight(v, "0"), ".")
+			}
+		}
 	}
 }

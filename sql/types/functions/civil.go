@@ -42,6 +42,12 @@ func checkTimestamp(v int64) (int64, error) {
 	return v, nil
 }
 
+// timestampDatum returns a finite timestamp as a datum, or 22008 if it is out of range.
+func timestampDatum(v int64) (types.Datum, error) {
+	v, err := checkTimestamp(v)
+	return types.Int(v), err
+}
+
 // civil is a date and time of day in the proleptic Gregorian calendar; year 0
 // is 1 BC.
 type civil struct {

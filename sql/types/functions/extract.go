@@ -90,13 +90,22 @@ func defineExtract(d definitions) {
 			subject = types.Timestamp
 		}
 		d.scalar("date_part(text,"+t.Name+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			if t == types.Date {
+				if _, err := types.DateToTimestamp(a[1].I); err != nil {
+					return types.DNull, err
+				}
+			}
 			v, err := part(ctx, a, subject)
 			if err != nil {
 				return types.DNull, err
 			}
 			if (t == types.Timestamp || t == types.TimestampTZ) && v.Form == apd.Finite && timeUnits[unitSpelling(a[0].S)] == "epoch" {
 				// In floats all along: µs are rounded first.
-				return types.Float(float64(a[1].I+postgresEpoch*microsPerSecond) / microsPerSecond), nil
+				const epoch = postgresEpoch * microsPerSecond
+				if a[1].I > math.MaxInt64-epoch {
+					return types.Float((float64(a[1].I) + epoch) / microsPerSecond), nil
+				}
+				return types.Float(float64(a[1].I+epoch) / microsPerSecond), nil
 			}
 			switch {
 			case v == partIsNull:
@@ -265,7 +274,9 @@ func partOfDate(unit string, days int64, subject *types.T) *apd.Decimal {
 	case "julian":
 		return integerPart(days + epochJulian)
 	}
-	return partOfCalendar(unit, civilOf(days*microsPerDay))
+	var c civil
+	c.year, c.month, c.day = types.DateOf(days)
+	return partOfCalendar(unit, c)
 }
 
 func partOfTimestamp(unit string, timestamp int64, ctx *types.Context, withZone bool) *apd.Decimal {

@@ -131,17 +131,18 @@ func fieldsOf(ctx *types.Context, t *types.T, base types.Datum, v *jsonValue) ([
 			continue
 		}
 		var err error
-		if out[i], err = fromJSON(ctx, f.Type, item, f.Name); err != nil {
+		if out[i], err = fromJSON(ctx, f.Type, out[i], item, f.Name); err != nil {
 			return nil, err
 		}
 	}
 	return out, nil
 }
 
-// fromJSON turns a JSON value into one of a type; key names where it stands.
-func fromJSON(ctx *types.Context, t *types.T, v *jsonValue, key string) (types.Datum, error) {
+// fromJSON turns a JSON value into one of a type; key names where it stands. A row takes the
+// fields that v lacks from base.
+func fromJSON(ctx *types.Context, t *types.T, base types.Datum, v *jsonValue, key string) (types.Datum, error) {
 	switch {
-	case v.kind == jsonNull && t.OID != types.JSONOID && t.OID != types.JSONBOID:
+	case v.kind == jsonNull:
 		return types.DNull, nil
 	case t.OID == types.JSONOID:
 		return types.String(v.raw), nil
@@ -155,7 +156,7 @@ func fromJSON(ctx *types.Context, t *types.T, v *jsonValue, key string) (types.D
 		}
 		return arrayFromJSON(ctx, t, v, key)
 	case t.Family == types.TupleFamily && v.kind == jsonObject:
-		return recordOf(ctx, key, t, types.DNull, v.raw)
+		return rowOfObject(ctx, t, base, v)
 	}
 	return types.Parse(ctx, t, v.raw)
 }
@@ -171,7 +172,7 @@ func arrayFromJSON(ctx *types.Context, t *types.T, v *jsonValue, key string) (ty
 	var collect func(v *jsonValue, dimension int) error
 	collect = func(v *jsonValue, dimension int) error {
 		if dimension == len(out.Dims) {
-			item, err := fromJSON(ctx, t.Elem, v, key)
+			item, err := fromJSON(ctx, t.Elem, types.DNull, v, key)
 			out.Elems = append(out.Elems, item)
 			return err
 		}

@@ -313,8 +313,13 @@ func defineNumeric(d definitions) {
 	d.scalar("trunc(numeric)", decimal1(func(x *apd.Decimal) (*apd.Decimal, error) { return roundTo(x, 0, false), nil }))
 	for name, round := range map[string]bool{"round": true, "trunc": false} {
 		d.scalar(name+"(numeric,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			scale := min(max(a[1].I, -numericMaximumResult), numericMaximumResult)
-			return types.Decimal(roundTo(a[0].Decimal(), int32(scale), round)), nil
+			// A numeric has at most this many digits before and after its decimal point.
+			const maxWholeDigits, maxScale = 131072, 16383
+			rounded := roundTo(a[0].Decimal(), int32(min(max(a[1].I, -maxWholeDigits-1), maxScale)), round)
+			if a[1].I < 0 && rounded.NumDigits() > maxWholeDigits {
+				return types.DNull, pgerror.New(pgerror.NumericValueOutOfRange, "value overflows numeric format")
+			}
+			return types.Decimal(rounded), nil
 		})
 	}
 	d.scalar("scale(numeric)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {

@@ -119,12 +119,12 @@ func numericSeries(_ *types.Context, a []types.Datum) (types.RowSource, error) {
 
 func timeSeries(a []types.Datum, location *time.Location) (types.RowSource, error) {
 	next, end, step := a[0].I, a[1].I, a[2].Interval()
-	length := int64(step.Months)*daysPerMonth*microsPerDay + int64(step.Days)*microsPerDay + step.Micros
-	if length == 0 {
+	sign := types.Compare(types.Interval, a[2], types.IntervalOf(types.IntervalValue{}))
+	if sign == 0 {
 		return nil, errStepZero()
 	}
 	return funcRows(func() ([]types.Datum, bool, error) {
-		if length > 0 && next > end || length < 0 && next < end {
+		if sign > 0 && next > end || sign < 0 && next < end {
 			return nil, false, nil
 		}
 		v := next

@@ -1,6 +1,7 @@
 package functions
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"time"
@@ -134,7 +135,10 @@ func defineTruncation(d definitions) {
 		case stride.Months != 0:
 			return types.DNull, pgerror.New(pgerror.FeatureNotSupported, "timestamps cannot be binned into intervals containing months or years")
 		}
-		micros := int64(stride.Days)*microsPerDay + stride.Micros
+		micros, err := sumOfMicros(int64(stride.Days), microsPerDay, stride.Micros)
+		if err != nil {
+			return types.DNull, err
+		}
 		if micros <= 0 {
 			return types.DNull, pgerror.New(pgerror.DatetimeFieldOverflow, "stride must be greater than zero")
 		}
@@ -313,7 +317,10 @@ func defineMaking(d definitions) {
 	})
 	d.scalar("make_timestamptz(int4,int4,int4,int4,int4,float8)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		v, err := timestamp(a)
-		return types.Int(fromLocal(locationOf(ctx), v)), err
+		if err != nil {
+			return types.DNull, err
+		}
+		return timestampDatum(fromLocal(locationOf(ctx), v))
 	})
 	d.scalar("make_timestamptz(int4,int4,int4,int4,int4,float8,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		v, err := timestamp(a)
@@ -324,7 +331,7 @@ func defineMaking(d definitions) {
 		if err != nil {
 			return types.DNull, err
 		}
-		return types.Int(fromLocal(location, v)), nil
+		return timestampDatum(fromLocal(location, v))
 	})
 	d.scalar("make_interval(int4,int4,int4,int4,int4,int4,float8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		seconds := a[6].Float()
@@ -332,56 +339,63 @@ func defineMaking(d definitions) {
 		if math.IsInf(seconds, 0) || seconds != seconds || int64(int32(months)) != months || int64(int32(days)) != days || math.Abs(seconds) > 9e12 {
 			return types.DNull, pgerror.New(pgerror.DatetimeFieldOverflow, "interval out of range")
 		}
-		micros := a[4].I*microsPerHour + a[5].I*microsPerMinute + int64(math.RoundToEven(seconds*microsPerSecond))
-		return types.IntervalOf(types.IntervalValue{Months: int32(months), Days: int32(days), Micros: micros}), nil
+		micros, err := sumOfMicros(a[4].I*60+a[5].I, microsPerMinute, int64(math.RoundToEven(seconds*microsPerSecond)))
+		return types.IntervalOf(types.IntervalValue{Months: int32(months), Days: int32(days), Micros: micros}), err
 	})
 }
 
+// carry moves whole multiples of size from low to high, such that the two do not have opposite signs.
+func carry(high, low, size int64) (int64, int64) {
+	high, low = high+low/size, low%size
+	if sign := int64(cmp.Compare(high, 0)); sign*low < 0 {
+		return high - sign, low + sign*size
+	}
+	return high, low
+}
+
+// sumOfMicros returns units * size + micros, or 22008 if that overflows.
+func sumOfMicros(units, size, micros int64) (int64, error) {
+	product := units * size
+	sum := product + micros
+	if product/size != units || (sum < product) != (micros < 0) {
+		return 0, pgerror.New(pgerror.DatetimeFieldOverflow, "interval out of range")
+	}
+	return sum, nil
+}
+
 func defineJustification(d definitions) {
-	interval1 := func(f func(types.IntervalValue) types.IntervalValue) types.EvalFunc {
+	// justify carries whole days out of the time, or whole months out of the days, or both, and gives the remainders
+	// the sign of the larger unit.
+	justify := func(toDays, toMonths bool) types.EvalFunc {
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			return types.IntervalOf(f(a[0].Interval())), nil
+			v := a[0].Interval()
+			months, days, micros := int64(v.Months), int64(v.Days), v.Micros
+			if toDays {
+				days, micros = carry(days, micros, microsPerDay)
+			}
+			if toMonths {
+				months, days = months+days/daysPerMonth, days%daysPerMonth
+				if _, err := types.NewInterval(months, 0, 0); err != nil {
+					return types.DNull, err
+				}
+				rest := days
+				if rest == 0 && toDays {
+					rest = micros
+				}
+				if sign := int64(cmp.Compare(months, 0)); sign*rest < 0 {
+					months, days = months-sign, days+sign*daysPerMonth
+				}
+				if toDays {
+					days, micros = carry(days, micros, microsPerDay)
+				}
+			}
+			v, err := types.NewInterval(months, days, micros)
+			return types.IntervalOf(v), err
 		}
 	}
-	hours := func(v types.IntervalValue) types.IntervalValue {
-		v.Days += int32(v.Micros / microsPerDay)
-		v.Micros %= microsPerDay
-		if v.Days > 0 && v.Micros < 0 {
-			v.Micros, v.Days = v.Micros+microsPerDay, v.Days-1
-		} else if v.Days < 0 && v.Micros > 0 {
-			v.Micros, v.Days = v.Micros-microsPerDay, v.Days+1
-		}
-		return v
-	}
-	days := func(v types.IntervalValue) types.IntervalValue {
-		v.Months += v.Days / daysPerMonth
-		v.Days %= daysPerMonth
-		if v.Months > 0 && v.Days < 0 {
-			v.Days, v.Months = v.Days+daysPerMonth, v.Months-1
-		} else if v.Months < 0 && v.Days > 0 {
-			v.Days, v.Months = v.Days-daysPerMonth, v.Months+1
-		}
-		return v
-	}
-	d.scalar("justify_hours(interval)", interval1(hours))
-	d.scalar("justify_days(interval)", interval1(days))
-	d.scalar("justify_interval(interval)", interval1(func(v types.IntervalValue) types.IntervalValue {
-		v.Days += int32(v.Micros / microsPerDay)
-		v.Micros %= microsPerDay
-		v.Months += v.Days / daysPerMonth
-		v.Days %= daysPerMonth
-		if v.Months > 0 && (v.Days < 0 || v.Days == 0 && v.Micros < 0) {
-			v.Days, v.Months = v.Days+daysPerMonth, v.Months-1
-		} else if v.Months < 0 && (v.Days > 0 || v.Days == 0 && v.Micros > 0) {
-			v.Days, v.Months = v.Days-daysPerMonth, v.Months+1
-		}
-		if v.Days > 0 && v.Micros < 0 {
-			v.Micros, v.Days = v.Micros+microsPerDay, v.Days-1
-		} else if v.Days < 0 && v.Micros > 0 {
-			v.Micros, v.Days = v.Micros-microsPerDay, v.Days+1
-		}
-		return v
-	}))
+	d.scalar("justify_hours(interval)", justify(true, false))
+	d.scalar("justify_days(interval)", justify(false, true))
+	d.scalar("justify_interval(interval)", justify(true, true))
 	d.scalar("isfinite(interval)", func(*types.Context, []types.Datum) (types.Datum, error) { return types.Bool(true), nil })
 	for _, t := range []*types.T{types.Date, types.Timestamp, types.TimestampTZ} {
 		d.scalar("isfinite("+t.Name+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
@@ -399,7 +413,7 @@ func defineOverlaps(d definitions) {
 				return types.DNull, nil
 			}
 			if t == types.Time {
-				_, v := floorDivide(start.I+length.Interval().Micros, microsPerDay)
+				_, v := floorDivide(start.I+length.Interval().Micros%microsPerDay, microsPerDay)
 				return types.Int(v), nil
 			}
 			var location *time.Location
@@ -472,6 +486,9 @@ func periodsOverlap(t *types.T, start1, end1, start2, end2 types.Datum) types.Da
 	return types.Bool(false)
 }
 
+// maxZoneOffset bounds an interval that is used as a time zone, in µs.
+const maxZoneOffset = 7 * microsPerDay
+
 func defineTimeZones(d definitions) {
 	byName := func(a []types.Datum) (*time.Location, error) { return types.LookupZone(a[0].S) }
 	byOffset := func(a []types.Datum) (*time.Location, error) {
@@ -479,6 +496,9 @@ func defineTimeZones(d definitions) {
 		if v.Months != 0 || v.Days != 0 {
 			return nil, pgerror.Newf(pgerror.InvalidParameterValue, "interval time zone \"%s\" must not include months or days",
 				types.AppendText(nil, &types.Context{}, types.Interval, a[0]))
+		}
+		if v.Micros < -maxZoneOffset || v.Micros > maxZoneOffset {
+			return nil, pgerror.New(pgerror.InvalidTimeZoneDisplacement, "time zone displacement out of range")
 		}
 		return time.FixedZone("", int(v.Micros/microsPerSecond)), nil
 	}
@@ -491,7 +511,7 @@ func defineTimeZones(d definitions) {
 			if err != nil {
 				return types.DNull, err
 			}
-			return types.Int(toLocal(location, a[1].I)), nil
+			return timestampDatum(toLocal(location, a[1].I))
 		})
 		d.scalar("timezone("+first+",timestamp)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			if isInfiniteTimestamp(a[1].I) {
@@ -501,7 +521,7 @@ func defineTimeZones(d definitions) {
 			if err != nil {
 				return types.DNull, err
 			}
-			return types.Int(fromLocal(location, a[1].I)), nil
+			return timestampDatum(fromLocal(location, a[1].I))
 		})
 		d.scalar("timezone("+first+",timetz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			location, err := zone(a)
@@ -510,6 +530,9 @@ func defineTimeZones(d definitions) {
 			}
 			micros, old := types.TimeTZParts(a[1].I)
 			offset := offsetAt(location, ctx.TransactionTime)
+			if max(offset, -offset) >= secondsPerDay { // A timetz could not represent it.
+				return types.DNull, pgerror.New(pgerror.InvalidTimeZoneDisplacement, "time zone displacement out of range")
+			}
 			_, micros = floorDivide(micros+int64(offset-old)*microsPerSecond, microsPerDay)
 			return types.TimeTZOf(micros, offset), nil
 		})

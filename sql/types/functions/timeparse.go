@@ -23,17 +23,19 @@ type momentFields struct {
 	julian                                     int
 	offsetSign, offsetHours, offsetMinutes     int
 	hasZone                                    bool
+	precision                                  int // of FF1 to FF6
 }
 
 const nothing = math.MinInt32
 
 // timeReader reads a text by a format.
 type timeReader struct {
-	input  string
-	rest   string
-	fixed  bool
-	strict bool // all of the format must be there, and nothing else
-	fields momentFields
+	input   string
+	rest    string
+	fixed   bool
+	skipped int  // characters that were skipped beyond those of the format
+	strict  bool // all of the format must be there, and nothing else
+	fields  momentFields
 }
 
 func errFormat(format string, args ...any) *pgerror.Error {
@@ -55,6 +57,10 @@ func readMoment(input, format string, strict bool) (days, micros int64, offset i
 		return 0, 0, 0, false, err
 	}
 	f := &r.fields
+	if f.precision > 0 {
+		unit := int64(math.Pow10(6 - f.precision))
+		micros = (micros + unit/2) / unit * unit
+	}
 	if f.hasZone && (f.offsetHours > 15 || f.offsetMinutes > 59) {
 		return 0, 0, 0, false, pgerror.Newf(pgerror.InvalidTimeZoneDisplacement, "time zone displacement out of range: \"%s\"", input)
 	}
@@ -112,7 +118,6 @@ func (r *timeReader) skipBlanks() int {
 // read follows the format. skipped counts what was skipped beyond what the
 // format has: text of the format then takes no more of the input.
 func (r *timeReader) read(nodes []formatNode) error {
-	skipped := 0
 	for i, n := range nodes {
 		if r.rest == "" && r.strict {
 			return errFormat("input string is too short for datetime format")
@@ -121,7 +126,7 @@ func (r *timeReader) read(nodes []formatNode) error {
 			break
 		}
 		if !r.fixed && (n.pattern != "" || i == 0) {
-			skipped += r.skipBlanks()
+			r.skipped += r.skipBlanks()
 		}
 		switch {
 		case r.strict && !strings.HasPrefix(r.rest, n.text) && n.quoted:
@@ -129,14 +134,14 @@ func (r *timeReader) read(nodes []formatNode) error {
 		case r.strict && !strings.HasPrefix(r.rest, n.text):
 			return errFormat("unmatched format separator \"%s\"", n.text)
 		case n.pattern == "" && !r.fixed && !n.quoted && (isBlank(n.text[0]) || isSeparator(n.text[0])):
-			skipped--
+			r.skipped--
 			if r.rest != "" && (isBlank(r.rest[0]) || isSeparator(r.rest[0])) {
 				r.rest = r.rest[1:]
-				skipped++
+				r.skipped++
 			}
 		case n.pattern == "":
-			if !r.fixed && skipped > 0 {
-				skipped--
+			if !r.fixed && r.skipped > 0 {
+				r.skipped--
 				continue
 			}
 			if r.rest != "" {
@@ -155,7 +160,7 @@ func (r *timeReader) read(nodes []formatNode) error {
 				r.rest = r.rest[2:]
 			}
 			if !r.fixed {
-				skipped = r.skipBlanks()
+				r.skipped = r.skipBlanks()
 			}
 		}
 	}
@@ -290,6 +295,7 @@ func (r *timeReader) fraction(n formatNode, next *formatNode, p string) error {
 	width := map[string]int{"MS": 3, "US": 6}[p]
 	if width == 0 {
 		width = int(p[2] - '0')
+		r.fields.precision = width
 	}
 	v, used, err := r.integer(n, next, width)
 	if err != nil {
@@ -332,6 +338,8 @@ func (r *timeReader) zoneField(n formatNode, next *formatNode, p string) error {
 			f.offsetSign = -1
 		}
 		r.rest = r.rest[1:]
+	} else if read := r.input[:len(r.input)-len(r.rest)]; r.skipped > 0 && strings.HasSuffix(read, "-") {
+		f.offsetSign = -1 // The minus sign was taken for a separator.
 	}
 	f.hasZone = true
 	v, _, err := r.integer(n, next, 2)
@@ -423,7 +431,7 @@ func (r *timeReader) yearField(n formatNode, next *formatNode, p string) error {
 	f := &r.fields
 	if p == "Y,YYY" {
 		head, rest, found := strings.Cut(r.rest, ",")
-		millennium, err := strconv.Atoi(head)
+		millennium, err := strconv.ParseInt(head, 10, 32)
 		if !found || err != nil || len(rest) < 3 {
 			return errFormat("invalid input string for \"Y,YYY\"")
 		}
@@ -431,7 +439,7 @@ func (r *timeReader) yearField(n formatNode, next *formatNode, p string) error {
 		if err != nil {
 			return errFormat("invalid input string for \"Y,YYY\"")
 		}
-		f.year, f.yearDigits, r.rest = millennium*1000+year, 4, rest[3:]
+		f.year, f.yearDigits, r.rest = int(millennium)*1000+year, 4, rest[3:]
 		return nil
 	}
 	width := len(p)
