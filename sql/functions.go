@@ -74,7 +74,17 @@ func (s *Session) SetValue(ctx context.Context, sequence types.OID, value int64,
 }
 
 // LastValue implements types.SessionFunctions.
-func (s *Session) LastValue(context.Context) (int64, error) { return s.sequences.Last() }
+func (s *Session) LastValue(ctx context.Context) (int64, error) {
+	id, err := s.sequences.Last()
+	if err != nil {
+		return 0, err
+	}
+	value, err := s.CurrentValue(ctx, types.OID(id))
+	if pgerror.Code(err) == pgerror.UndefinedTable {
+		return 0, catalog.NoLastValue()
+	}
+	return value, err
+}
 
 // SequenceParameters implements types.SessionFunctions.
 func (s *Session) SequenceParameters(ctx context.Context, sequence types.OID) (types.SequenceParameters, error) {

@@ -35,7 +35,7 @@ func denied(d catalog.Descriptor) error {
 // permitSequence refuses a sequence unless the user has one of some privileges. Identity
 // columns need none: who may insert may have their numbers.
 func (s *Session) permitSequence(ctx context.Context, q *catalog.Sequence, oneOf catalog.Privileges) error {
-	if q.Identity || q.Owner == s.CurrentUser() {
+	if q.Identity || q.Owner == s.CurrentUser() && !q.Granted {
 		return nil
 	}
 	return s.permitAny(ctx, q, oneOf)

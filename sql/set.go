@@ -131,6 +131,11 @@ func (s *Session) assign(g *setting, text string, local bool) (string, error) {
 			s.put(g, "off", local)
 			return "off", nil
 		}
+	case "DateStyle":
+		var err error
+		if text, err = readDateStyle(text, s.show(g)); err != nil {
+			return "", err
+		}
 	case "seed":
 		seed, err := types.Parse(&s.types, types.Float8, text)
 		if err == nil {

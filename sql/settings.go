@@ -152,7 +152,7 @@ func installSettings() {
 		return levels.readChoice(text)
 	}
 	read("default_text_search_config", readTextSearchConfiguration)
-	read("DateStyle", readDateStyle)
+	read("DateStyle", func(text string) (string, error) { return readDateStyle(text, "ISO, MDY") })
 	apply("DateStyle", applyDateStyle)
 	apply("IntervalStyle", func(v *settings, value string) {
 		v.intervalStyle = types.IntervalStyle(max(0, slices.Index([]string{"postgres", "postgres_verbose", "sql_standard", "iso_8601"}, value)))
@@ -219,8 +219,11 @@ func readTextSearchConfiguration(text string) (string, error) {
 	return "pg_catalog." + types.Regconfig.Text(nil, d), nil
 }
 
-func readDateStyle(text string) (string, error) {
-	style, order := "ISO", ""
+// readDateStyle reads a value of DateStyle. If text names only the style or only the order, the other is taken from
+// current.
+func readDateStyle(text, current string) (string, error) {
+	style, unchangedOrder, _ := strings.Cut(current, ", ")
+	order := ""
 	seenStyle := ""
 	for word := range strings.SplitSeq(text, ",") {
 		w := strings.ToLower(strings.TrimSpace(word))
@@ -244,6 +247,9 @@ func readDateStyle(text string) (string, error) {
 		case w == "mdy" || w == "us" || strings.HasPrefix(w, "noneuro"):
 			newOrder = "MDY"
 		case w == "default":
+			if unchangedOrder = "MDY"; seenStyle == "" {
+				style = "ISO"
+			}
 		default:
 			return "", settingTable["datestyle"].invalid(text).WithDetail("Unrecognized key word: \"%s\".", strings.TrimSpace(word))
 		}
@@ -258,7 +264,7 @@ func readDateStyle(text string) (string, error) {
 		}
 	}
 	if order == "" {
-		order = "MDY"
+		order = unchangedOrder
 	}
 	return style + ", " + order, nil
 }

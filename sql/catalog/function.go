@@ -134,6 +134,9 @@ func (x *Transaction) Functions(ctx context.Context, name Name) ([]*Function, er
 		}
 		var found []*Function
 		for _, s := range schemas {
+			if name.Schema == "" && s.IsTemporary() {
+				continue // A temporary function must not take the place of one that a query means.
+			}
 			for _, f := range x.functionsNamed(name.Object) {
 				if f.Schema == s.ID && !hasSignature(found, f) {
 					found = append(found, f)

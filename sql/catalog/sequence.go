@@ -187,12 +187,17 @@ func (s *SequenceState) Current(q *Sequence) (int64, error) {
 	return 0, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "currval of sequence %q is not yet defined in this session", q.Name)
 }
 
-// Last is lastval: 55000 before the first Next.
-func (s *SequenceState) Last() (int64, error) {
+// Last returns the sequence that the session has advanced last, or 55000 before the first Next.
+func (s *SequenceState) Last() (ID, error) {
 	if r := s.cached[s.last]; r != nil && r.defined {
-		return r.current, nil
+		return s.last, nil
 	}
-	return 0, pgerror.New(pgerror.ObjectNotInPrerequisiteState, "lastval is not yet defined in this session")
+	return 0, NoLastValue()
+}
+
+// NoLastValue returns the error of lastval when there is no sequence to report on.
+func NoLastValue() error {
+	return pgerror.New(pgerror.ObjectNotInPrerequisiteState, "lastval is not yet defined in this session")
 }
 
 // Set is setval: 22003 out of bounds.

@@ -99,7 +99,7 @@ func (b *builder) aggregate(n *opt.Aggregate) (Operator, schema, error) {
 		}
 		g.table = newHashTable(g.store, g.columns)
 		for i := range n.Aggregates {
-			item, err := b.aggregateItem(&n.Aggregates[i], s, g.store, !a.ordered && len(g.columns) > 0)
+			item, err := b.aggregateItem(withAbsentKeys(n.Aggregates[i], out, g.absent), s, g.store, !a.ordered && len(g.columns) > 0)
 			if err != nil {
 				return nil, nil, err
 			}
@@ -119,6 +119,18 @@ func (b *builder) aggregate(n *opt.Aggregate) (Operator, schema, error) {
 	}
 	a.others = b.delegation(n, a)
 	return a, out, nil
+}
+
+// withAbsentKeys returns an aggregate whose direct arguments see NULL for the keys that a grouping set leaves out.
+func withAbsentKeys(item opt.AggregateItem, keys schema, absent []int) *opt.AggregateItem {
+	item.Direct = slices.Clone(item.Direct)
+	for i := range item.Direct {
+		for _, k := range absent {
+			null := &opt.Constant{Value: types.DNull, T: keys[k].t}
+			item.Direct[i] = &opt.Let{ID: keys[k].id, Value: null, Body: item.Direct[i]}
+		}
+	}
+	return &item
 }
 
 // sortsRows reports whether an aggregate needs its rows in an order, or different.

@@ -37,6 +37,11 @@
 // are small (stage). Hash joins tell scans which keys they have (sieve), and ranges are read
 // at the same time where the order doesn't show (inAnyOrder).
 //
+// # Order of evaluation
+//
+// A query must behave as if its rows were computed one at a time and on demand. demand.go paces the operators that
+// have side effects, and row_errors.go delays an error until its row is asked for.
+//
 // # Memory
 //
 // What an operator keeps beyond a batch is accounted in Env.Memory, once a batch.

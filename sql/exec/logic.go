@@ -427,7 +427,7 @@ func (b *builder) let(e *opt.Let, s schema) (scalar, error) {
 		return nil, err
 	}
 	inner := s.plus(schema{{e.ID, e.Value.Type()}})
-	if hidden := s.find(e.ID); hidden >= 0 { // A column default is bound without its table's column IDs.
+	if hidden := s.find(e.ID); hidden >= 0 { // The Let shadows a column.
 		inner[hidden].id = 0
 	}
 	body, err := b.scalar(e.Body, inner)

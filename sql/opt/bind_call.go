@@ -124,9 +124,22 @@ func (b *binder) anyCall(s *space, e *parser.Call) (Scalar, error) {
 		return b.inline(e, &sqlCall{f, bound, arguments})
 	}
 	if bound.Kind == types.SetFunction {
-		return b.setInList(s, name, e, bound, arguments)
+		value, err := b.setInList(s, name, e, bound, arguments)
+		if err != nil {
+			return nil, err
+		}
+		return b.checkPopulated(bound, value)
 	}
-	return b.fold(&Call{Function: bound, Arguments: arguments, Position: b.at(e.Position)}), nil
+	return b.checkPopulated(bound, b.fold(&Call{Function: bound, Arguments: arguments, Position: b.at(e.Position)}))
+}
+
+// checkPopulated checks the domains in a value that json_populate_record or one of its kin has made. Other functions
+// only pass on values that have been checked.
+func (b *binder) checkPopulated(f *types.Bound, value Scalar) (Scalar, error) {
+	if f == nil || b.keep || !strings.Contains(f.Name, "_populate_record") || !value.Type().HasDomain() {
+		return value, nil
+	}
+	return b.domainValue(value, value.Type())
 }
 
 // ofUsers reports whether a call names a schema of users: no built-in function is there.
@@ -253,6 +266,9 @@ func (b *binder) aggregate(s *space, name string, e *parser.Call) (Scalar, error
 	level := b.levelOf(s, used)
 	if level == nil {
 		level = s
+	}
+	if level != s && level.lateralActive {
+		return nil, b.fail(e.Position, pgerror.Grouping, "aggregate functions are not allowed in FROM clause of their own query level")
 	}
 	if !level.place.aggregates {
 		return nil, b.fail(e.Position, pgerror.Grouping, "aggregate functions are not allowed in %s", level.place.name)

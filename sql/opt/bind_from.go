@@ -103,6 +103,9 @@ func (b *binder) tableReference(s *space, e *parser.TableReference) (Node, []*re
 	}
 	switch d := found.(type) {
 	case *catalog.Table:
+		if d.Query != "" && len(locksOf(s.locks, name)) > 0 {
+			return nil, nil, pgerror.Newf(pgerror.WrongObjectType, "cannot lock rows in materialized view %q", d.Name)
+		}
 		if d.Unpopulated && b.trace == nil {
 			return nil, nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "materialized view %q has not been populated", d.Name).
 				WithHint("Use the REFRESH MATERIALIZED VIEW command.")
@@ -490,6 +493,9 @@ func (b *binder) joinRelations(e *parser.Join, merged []relationColumn, left, ri
 	}
 	all = append(all, whole)
 	if e.UsingAlias != "" {
+		if slices.ContainsFunc(all, func(r *relation) bool { return r.nameVisible && r.name == e.UsingAlias }) {
+			return nil, pgerror.Newf(pgerror.DuplicateAlias, "table name %q specified more than once", e.UsingAlias)
+		}
 		all = append(all, &relation{name: e.UsingAlias, nameVisible: true, columns: merged})
 	}
 	return all, nil
@@ -530,6 +536,10 @@ func (b *binder) joinUsing(inner *space, e *parser.Join, kind JoinKind, left, ri
 		lc, rc, t := a.list[0], a.list[1], a.t
 		value := lc
 		switch kind {
+		case Inner:
+			if lc != l && rc == r && !e.Lenient { // The side that needs no conversion keeps its looks: 1.0, not 1.
+				value = rc
+			}
 		case Right:
 			value = rc
 		case Full:

@@ -42,7 +42,11 @@ func (b *binder) functionReference(s *space, e *parser.FunctionReference) (Node,
 		}
 		for j, id := range set.Columns {
 			b.labels[id-1] = columnLabel{space: s, relation: r.name, column: columns[j]}
-			r.columns = append(r.columns, relationColumn{name: columns[j], value: b.variable(id)})
+			value, err := b.checkPopulated(set.SetItem.Function, b.variable(id))
+			if err != nil {
+				return nil, nil, err
+			}
+			r.columns = append(r.columns, relationColumn{name: columns[j], value: value})
 		}
 		node.Sets = append(node.Sets, set.SetItem)
 	}
@@ -114,6 +118,9 @@ func (b *binder) functionItem(s *space, e parser.Expression, definitions []parse
 	if aggregate, other := functionKinds(call); aggregate && !other {
 		return nil, nil, "", b.fail(call.Position, pgerror.Grouping, "aggregate functions are not allowed in functions in FROM")
 	}
+	if len(definitions) == 0 && !b.mayReturnRows(call) {
+		return b.scalarItem(s, e, name, out) // without binding the arguments twice
+	}
 	sets := len(s.sets)
 	arguments, bound, err := b.bindCall(s, function, call)
 	if err == nil {
@@ -169,6 +176,15 @@ func (b *binder) functionItem(s *space, e parser.Expression, definitions []parse
 	return out, names, name, nil
 }
 
+// mayReturnRows reports whether a function with the name of a call returns a set or a record of unknown columns.
+func (b *binder) mayReturnRows(call *parser.Call) bool {
+	_, defined, err := b.sqlFunctions(call)
+	overloads := slices.Concat(types.Functions(call.Names[len(call.Names)-1]), defined)
+	return err != nil || len(overloads) == 0 || slices.ContainsFunc(overloads, func(o *types.Overload) bool {
+		return o.Kind != types.ScalarFunction || o.Return.OID == types.RecordOID || o.Return.IsPolymorphic()
+	})
+}
+
 // refuseNestedSets refuses the set-returning functions that were bound since there were so many.
 func (b *binder) refuseNestedSets(s *space, before int) error {
 	if len(s.sets) == before {
@@ -193,6 +209,13 @@ func (b *binder) defineColumns(out *boundSet, definitions []parser.ColumnDefinit
 		}
 		names, returned = append(names, d.Name), append(returned, t)
 		fields = append(fields, types.Field{Name: d.Name, Type: t})
+	}
+	if len(out.Arguments) > 0 {
+		// The first argument of json_populate_record provides the missing fields, so it must have the same types.
+		if base := out.Arguments[0].Type().Fields; len(base) > 0 && !slices.EqualFunc(base, fields,
+			func(x, y types.Field) bool { return x.Type.OID == y.Type.OID }) {
+			return nil, nil, pgerror.New(pgerror.DatatypeMismatch, "function return row and query-specified return row do not match")
+		}
 	}
 	bound := *out.SetItem.Function
 	bound.Return = rowType(fields)

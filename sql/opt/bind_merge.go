@@ -29,6 +29,9 @@ type merging struct {
 
 // merge binds MERGE.
 func (b *binder) merge(e *parser.Merge) (*query, error) {
+	if e.With != nil && e.With.Recursive {
+		return nil, pgerror.New(pgerror.Syntax, "WITH RECURSIVE is not supported for MERGE statement")
+	}
 	b.writes = true
 	s := &space{top: true}
 	return b.withTables(s, e.With, func() (*query, error) {

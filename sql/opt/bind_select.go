@@ -10,6 +10,10 @@ import (
 
 // query binds any query in a fresh space.
 func (b *binder) query(s *space, e parser.Node, o queryOptions) (*query, error) {
+	// Views and functions that each use the next one several times expand exponentially.
+	if err := b.ctx.Err(); err != nil {
+		return nil, err
+	}
 	switch x := e.(type) {
 	case *parser.Select:
 		return b.withTables(s, x.With, func() (*query, error) { return b.selectQuery(s, x, o) })

@@ -97,9 +97,6 @@ func (b *binder) defaultArgument(f *catalog.Function, i int, t *types.T) (Scalar
 // body binds a function's query over its arguments. The columns are of the declared types.
 func (b *binder) body(c *sqlCall) (*query, error) {
 	f := c.function
-	if err := b.ctx.Err(); err != nil { // Functions that call each other several times expand exponentially.
-		return nil, err
-	}
 	if b.viewDepth >= maxViewDepth {
 		return nil, pgerror.New(pgerror.StatementTooComplex, "stack depth limit exceeded").WithDetail("Functions written in SQL are nested too deeply at function %q.", f.Name)
 	}
@@ -272,7 +269,7 @@ func (b *binder) sqlFunctionReference(s *space, e *parser.FunctionReference) (No
 	if !ok {
 		return nil, nil, nil
 	}
-	if made, _, err := b.sqlFunctions(call); err != nil || len(made) == 0 {
+	if made, _, err := b.sqlFunctions(call); err != nil || len(made) == 0 || len(e.Columns)+len(e.Functions[0].Columns) == 0 && !b.mayReturnRows(call) {
 		return nil, nil, err
 	}
 	lateral, place := s.lateralActive, s.place
@@ -297,6 +294,10 @@ func (b *binder) sqlFunctionReference(s *space, e *parser.FunctionReference) (No
 		return nil, nil, b.unsupported(e.Position, "WITH ORDINALITY of a function written in SQL")
 	case slices.ContainsFunc(arguments, isVolatile):
 		return nil, nil, b.unsupported(e.Position, "a volatile argument of a function written in SQL")
+	}
+	shared := sharing{b: b}
+	if replaceEach(arguments, shared.repeated); shared.err != nil {
+		return nil, nil, shared.err
 	}
 	c := &sqlCall{f, bound, arguments}
 	q, err := b.body(c)

@@ -324,6 +324,9 @@ func (b *binder) recursiveTerms(s *space, union *parser.SetOperation, bound *bou
 	if union.Limit != nil {
 		return nil, b.fail(leftmost(union.Limit), pgerror.FeatureNotSupported, "LIMIT in a recursive query is not implemented")
 	}
+	if len(union.Locks) > 0 {
+		return nil, pgerror.New(pgerror.FeatureNotSupported, "FOR UPDATE/SHARE in a recursive query is not implemented")
+	}
 	return b.recursiveUnion(union, bound, left, right, ts)
 }
 

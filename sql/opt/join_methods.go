@@ -241,6 +241,11 @@ func (o *optimizer) offerRestricted(c *choice, g *group, p *joinPair) {
 	if c.hopeless(l.Startup, l.Cost+math.Max(1, l.Rows)*lookupCost+2*startCost) || !o.restrictable(p) {
 		return
 	}
+	if o.replanning == maxReplanning {
+		return
+	}
+	o.replanning++
+	defer func() { o.replanning-- }()
 	o.offerReduced(c, g, p, left)
 	matching := o.groupOf(o.push(p.right.node, p.on))
 	need := everything
@@ -257,6 +262,10 @@ func (o *optimizer) offerRestricted(c *choice, g *group, p *joinPair) {
 	j := &Join{Kind: p.kind, Method: NestedLoop, Left: left, Right: right, Lateral: true}
 	c.offer(costed(j, g.rows, off+l.Startup+r.Startup, off+l.Cost+math.Max(1, l.Rows)*r.Cost+g.rows*0.1))
 }
+
+// maxReplanning bounds how deeply offerRestricted plans a right side again within another. Each level multiplies the
+// planning time of the levels below it.
+const maxReplanning = 2
 
 // restrictable reports whether an index finds the right side's rows for a value of
 // the left side, or there would be fewer of them to sort.

@@ -29,6 +29,7 @@ type optimizer struct {
 	// statistics are of the tables that the statement reads, where there are any.
 	statistics map[catalog.ID]*statistics.Table
 	varies     bool // see Plan.Varies
+	replanning int  // see maxReplanning
 	// impliedShares are the shares of pairs of rows that are left for an OR by what was
 	// derived from it for single tables.
 	impliedShares map[*Or]float64
@@ -115,6 +116,9 @@ func (o *optimizer) normalizeProject(x *Project) Node {
 }
 
 func (o *optimizer) normalizeJoin(x *Join) Node {
+	if regrouped, ok := regroupLateral(x); ok {
+		return o.normalizeJoin(regrouped)
+	}
 	left, right := x.Left, x.Right
 	kind := x.Kind
 	if kind == Right {
@@ -122,9 +126,14 @@ func (o *optimizer) normalizeJoin(x *Join) Node {
 	}
 	var on, above []Scalar
 	for _, c := range x.On {
-		if kind == Inner && HasSubquery(c) {
+		switch {
+		case !HasSubquery(c):
+			on = append(on, c)
+		case kind == Inner:
 			above = append(above, c)
-		} else {
+		case kind == Left && notVolatile(c) && !columnsOf(c).intersects(columnSetOf(left.Output()...)):
+			right = &Filter{Input: right, Conditions: []Scalar{c}} // There the subquery can become a join.
+		default:
 			on = append(on, c)
 		}
 	}
@@ -138,6 +147,20 @@ func (o *optimizer) normalizeJoin(x *Join) Node {
 		o.unnestLateral(j)
 	}
 	return n
+}
+
+// regroupLateral turns a, (b JOIN LATERAL c) into (a, LATERAL c) JOIN b if c depends only on a, so that b is read
+// once instead of once for each row of a.
+func regroupLateral(x *Join) (*Join, bool) {
+	inner, ok := x.Right.(*Join)
+	if !ok || x.Kind != Inner || !x.Lateral || inner.Kind != Inner || inner.Lateral {
+		return nil, false
+	}
+	if free := freeColumns(inner.Left); free.intersects(columnSetOf(x.Left.Output()...)) ||
+		nodeIsVolatile(inner) || queryMayFail(inner.Right) {
+		return nil, false
+	}
+	return joinNodes(Inner, joinNodes(Inner, x.Left, inner.Right, nil), inner.Left, slices.Concat(inner.On, x.On)), true
 }
 
 // neverNull reports whether an expression over a node's columns can't be NULL.

@@ -609,6 +609,16 @@ func (a *alteration) setIdentity(ctx context.Context, column *catalog.Column, c 
 	if len(c.Sequence) == 0 {
 		return nil
 	}
+	// The sequence is not stored yet if an earlier subcommand has added the identity.
+	if i := slices.IndexFunc(a.sequences, func(q *catalog.Sequence) bool { return q.ID == column.OwnedSequence }); i >= 0 {
+		q := a.sequences[i]
+		first, counter := q.Base+q.Increment, q.Counter
+		err := a.env.changeSequence(ctx, q, c.Sequence, false)
+		if q.Counter == counter { // It was not restarted.
+			q.Base = first - q.Increment
+		}
+		return err
+	}
 	q, err := a.sequenceOf(ctx, column)
 	if err != nil {
 		return err

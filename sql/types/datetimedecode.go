@@ -338,7 +338,7 @@ func (d *datetimeDecoder) word(text string) error {
 			if err := d.claim(haveZone); err != nil {
 				return err
 			}
-			d.offset = offset
+			d.offset, d.location = offset, changingAbbreviation(text)
 			return nil
 		}
 		if _, names := zoneTables(); names[text] != "" {

@@ -22,11 +22,16 @@ func QueryJSONPath(zone *Context, target, path, vars string, silent bool) (found
 	if err != nil {
 		return nil, false, err
 	}
+	return runJSONPath(&pathRun{zone: zone, path: p}, target, vars, silent)
+}
+
+func runJSONPath(r *pathRun, target, vars string, silent bool) (found []*JSONValue, failed bool, err error) {
+	p := r.path
 	root, err := mustJSON(target)
 	if err != nil {
 		return nil, false, err
 	}
-	r := &pathRun{zone: zone, path: p, root: root, current: root, lax: p.lax, size: -1}
+	r.root, r.current, r.lax, r.size = root, root, p.lax, -1
 	if r.vars, err = mustJSON(vars); err != nil {
 		return nil, false, err
 	}
@@ -36,6 +41,9 @@ func QueryJSONPath(zone *Context, target, path, vars string, silent bool) (found
 	}
 	err = r.run(p.root, root, p.lax, &found)
 	if soft, ok := errors.AsType[pathError](err); ok {
+		if r.onlyExistence && len(found) > 0 {
+			return found, false, nil
+		}
 		if silent {
 			return found, true, nil
 		}
@@ -46,8 +54,14 @@ func QueryJSONPath(zone *Context, target, path, vars string, silent bool) (found
 
 // JSONPathExists reports whether a path finds anything; NULL where it fails.
 func JSONPathExists(zone *Context, target, path, vars string, silent bool) (Datum, error) {
-	found, failed, err := QueryJSONPath(zone, target, path, vars, silent)
-	if err != nil || failed && len(found) == 0 {
+	p, err := compileJSONPath(path)
+	if err != nil {
+		return DNull, err
+	}
+	// In lax mode the first value decides, and later failures do not count.
+	r := &pathRun{zone: zone, path: p, onlyExistence: p.lax}
+	found, failed, err := runJSONPath(r, target, vars, silent)
+	if err != nil || failed {
 		return DNull, err
 	}
 	return Bool(len(found) > 0), nil
@@ -105,9 +119,11 @@ type pathRun struct {
 	root, current, vars *JSONValue
 	// lax: structures that don't fit are no errors. It is true below ** in strict
 	// mode too; path.lax decides on wrapping and unwrapping of arrays.
-	lax     bool
-	size    int64 // of the innermost array that is subscripted
-	objects int64 // how many keyvalue() has numbered
+	lax bool
+	// onlyExistence is set if the caller only asks whether there is a value.
+	onlyExistence bool
+	size          int64 // of the innermost array that is subscripted
+	objects       int64 // how many keyvalue() has numbered
 }
 
 // follow goes on with what comes after p, or finds v.
@@ -361,6 +377,9 @@ func (r *pathRun) sign(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 	}
 	for _, e := range operand {
 		if e.Kind != JSONNumber {
+			if r.onlyExistence && p == r.path.root && p.next == nil {
+				continue
+			}
 			return pathFailure(pgerror.JSONNumberNotFound, "operand of unary jsonpath operator %s is not a numeric value", p.text)
 		}
 		if p.text == "-" {

@@ -3,9 +3,7 @@ package types
 import (
 	"cmp"
 	_ "embed"
-	"encoding/binary"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -71,6 +69,9 @@ func unknownZone(name string) *pgerror.Error {
 // LookupZone finds the time zone of AT TIME ZONE and of functions that take one. As in PostgreSQL, an abbreviation
 // comes before a zone of the same name, so CET is a fixed offset here and observes summer time in SET TIME ZONE.
 func LookupZone(name string) (*time.Location, error) {
+	if history := changingAbbreviation(name); history != nil {
+		return history, nil
+	}
 	if offset, ok := zoneAbbreviation(name); ok {
 		return time.FixedZone(strings.ToUpper(name), offset), nil
 	}
@@ -121,13 +122,8 @@ func posixZone(s string) (*time.Location, bool) {
 	if summer == "" {
 		return time.FixedZone(standard, -west), true
 	}
-	// Package time evaluates such rules only as the footer of a TZif file (RFC 8536). This one has no transitions.
-	footer := "<" + standard + ">" + offset + "<" + strings.Trim(summer, "<>") + ">" + summerOffset + rules
-	block := append([]byte("TZif2"), make([]byte, 15+4*4)...)
-	block = binary.BigEndian.AppendUint32(block, 1) // one type of local time
-	block = binary.BigEndian.AppendUint32(block, 1) // one byte of names
-	block = append(binary.BigEndian.AppendUint32(block, uint32(int32(-west))), 0, 0, 0)
-	location, err := time.LoadLocationFromTZData(m[0], slices.Concat(block, block, []byte("\n"+footer+"\n")))
+	rule := "<" + standard + ">" + offset + "<" + strings.Trim(summer, "<>") + ">" + summerOffset + rules
+	location, err := makeLocation(m[0], standard, []zonePeriod{{dawnOfTime, -west}}, rule)
 	return location, err == nil
 }
 

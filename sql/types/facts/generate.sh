@@ -21,5 +21,9 @@ dump procedures.tsv "select p.oid, proname, case when prolang = 14 then proname 
   where prokind = 'f' and (p.oid in (select oprcode from pg_operator) or p.oid in (select castfunc from pg_cast)) order by p.oid"
 dump functionnames.tsv "select distinct proname from pg_proc where pronamespace = 'pg_catalog'::regnamespace order by 1"
 dump zones.tsv "select abbrev, extract(epoch from utc_offset)::int, is_dst from pg_timezone_abbrevs order by 1"
+# The abbreviations that stand for a zone and not for a fixed offset.
+dump changingzones.tsv "select m[1], m[2] from pg_config,
+    regexp_matches(pg_read_file(setting || '/timezonesets/Default'), '^([A-Z]+)\s+(\w+/\S+)', 'gn') m
+  where name = 'SHAREDIR' order by 1"
 dump zonenames.tsv "select name from pg_timezone_names where name not like 'posix%' and name not in ('localtime', 'Factory') order by 1"
 psql -X -d template1 -A -t -F "$(printf '\t')" -f inputoutput.sql >inputoutput.tsv

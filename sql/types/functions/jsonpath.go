@@ -17,8 +17,8 @@ func defineJSONPaths(d definitions) {
 			return ctx
 		}
 		query := func(ctx *types.Context, a []types.Datum) ([]types.Datum, error) {
-			found, failed, err := types.QueryJSONPath(zone(ctx), a[0].S, a[1].S, a[2].S, a[3].Bool())
-			if err != nil || failed {
+			found, _, err := types.QueryJSONPath(zone(ctx), a[0].S, a[1].S, a[2].S, a[3].Bool())
+			if err != nil {
 				return nil, err
 			}
 			values := make([]types.Datum, len(found))

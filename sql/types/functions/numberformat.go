@@ -138,7 +138,7 @@ func (f *numberFormat) take(pattern string) error {
 func defineNumberFormats(d definitions) {
 	format := func(a []types.Datum, value func(f *numberFormat) (digits string, scientific string)) (types.Datum, error) {
 		if a[1].S == "" {
-			return types.DNull, nil
+			return a[1], nil
 		}
 		f, err := numberFormats.get(a[1].S, parseNumberFormat)
 		if err != nil {

@@ -120,7 +120,7 @@ func TestJSONRecords(t *testing.T) {
 		if !ok {
 			break
 		}
-		for i, v := range columns {
+		for i, v := range columns[0].Tuple().Elems {
 			text := "NULL"
 			if !v.Null {
 				text = string(types.AppendText(nil, newContext(), row.Fields[i].Type, v))

@@ -1,0 +1,32 @@
+-- Functions and subqueries that return rows, vectors and arrays.
+CREATE DOMAIN positive AS int CHECK (VALUE > 0);
+CREATE TYPE inner_row AS (a int, b positive);
+CREATE TYPE outer_row AS (r inner_row, j jsonb);
+CREATE TYPE wrapped AS (r inner_row);
+SELECT n, json_populate_recordset(ROW(n, 1)::inner_row, '[{"b": 2}, {"a": 0}]') FROM generate_series(1, 2) n;
+SELECT * FROM jsonb_populate_recordset(NULL::wrapped, '[{"r": {"a": 1}}]');
+SELECT * FROM json_to_recordset('[{"a": 1}]') AS t (a int);
+SELECT *, j IS NULL FROM json_populate_record(ROW(ROW(1, 2), '1')::outer_row, '{"r": {"a": 5}, "j": null}');
+SELECT json_populate_record(NULL::inner_row, '{"b": -1}');
+SELECT json_populate_recordset(NULL::inner_row, '[{"b": -1}]');
+SELECT * FROM json_populate_recordset(NULL::inner_row, '[{"b": -1}]');
+SELECT ARRAY(SELECT '1 2'::int2vector FROM generate_series(1, 2)), ARRAY(SELECT ARRAY[g] FROM generate_series(1, 2) g);
+SELECT ARRAY(SELECT NULL::int[]);
+SELECT count(*) FROM (VALUES ('25'::oidvector)) a (v) JOIN (VALUES (25::oid), (26)) b (t) ON v = ARRAY[t]::oidvector;
+SELECT jsonb_path_query_array('[{"a": 1}, 2]', 'strict $[*].a', silent => true), '[{"a": 1}, 2]' @? 'strict $[*].a',
+  '["x", 2]' @? '-$[*]';
+
+-- An outer join with more matches than unmatched rows, over columns that are held by reference.
+CREATE TABLE owners (id int PRIMARY KEY, tags int[], age interval);
+CREATE TABLE pets (owner int);
+INSERT INTO owners SELECT g, ARRAY[g], g * interval '1 day' FROM generate_series(1, 110) g;
+INSERT INTO pets SELECT g % 100 + 1 FROM generate_series(1, 2000) g;
+ANALYZE owners, pets;
+SELECT count(*), count(owner), max(tags), max(age) FROM owners LEFT JOIN pets ON owner = id;
+
+SELECT a, rank(a) WITHIN GROUP (ORDER BY b) FROM (VALUES (1, 1), (1, 2), (2, 1)) v (a, b) GROUP BY ROLLUP (a) ORDER BY a;
+SELECT x FROM (VALUES (1)) a (x) JOIN (VALUES (1.0)) b (x) USING (x);
+SELECT count(*) FROM owners a, pets JOIN LATERAL (VALUES (a.id), (1)) v (x) ON owner = x;
+SELECT count(b.id) FROM owners a LEFT JOIN owners b ON a.id = b.id AND EXISTS (SELECT FROM pets WHERE owner = b.id);
+SELECT FROM owners a, LATERAL (SELECT max(a.id)) m;
+WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r FOR UPDATE) SELECT * FROM r;
