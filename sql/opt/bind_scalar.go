@@ -553,7 +553,26 @@ func (b *binder) in(s *space, e *parser.In) (Scalar, error) {
 		return nil, err
 	}
 	shared := sharing{b: b}
-	return shared.finish(b.inValues(shared.operand(left), items, e, at))
+	if !isVolatile(left) || e.Lenient || b.keep {
+		return shared.finish(b.inValues(shared.operand(left), items, e, at))
+	}
+	// PostgreSQL calls a volatile operand once for all items without columns, and again for each other item.
+	_, isRow := rowConstructor(shared.repeated(left))
+	together, apart := split(items, func(x Scalar) bool { return !isRow && columnsOf(x).empty() })
+	groups := slices.Collect(slices.Chunk(items, 1))
+	if len(together) > 1 {
+		groups = slices.AppendSeq([][]Scalar{together}, slices.Chunk(apart, 1))
+	}
+	tests := make([]Scalar, len(groups))
+	for i, group := range groups {
+		if tests[i], err = b.inValues(left, group, e, at); err != nil {
+			return nil, err
+		}
+	}
+	if e.Not {
+		return shared.finish(b.fold(&And{Arguments: tests}), nil)
+	}
+	return shared.finish(b.fold(&Or{Arguments: tests}), nil)
 }
 
 // inValues binds IN over a list. It may use left several times.

@@ -220,7 +220,8 @@ func (g *generator) countedQuery() generatedQuery {
 	for range g.IntN(4) {
 		call = strings.ReplaceAll(g.pick(
 			"nullif(@, 3)", "coalesce(@, nextval('calls'))", "CASE @ % 3 WHEN 0 THEN 5 WHEN 1 THEN id END",
-			"CASE WHEN n > 2 THEN @ ELSE 1 END", "(@ IN (1, 2, 4))::int", "((@, id) < (4, 2))::int",
+			"CASE WHEN n > 2 THEN @ ELSE 1 END", "(@ IN (1, 2, 4))::int", "(@ NOT IN (1, id, 3))::int",
+			"((@, id) < (4, 2))::int",
 			"(@ BETWEEN 2 AND 9)::int", "(@)::amount::bigint", "greatest(@, 2)", "(@ + currval('calls'))",
 		), "@", call)
 	}

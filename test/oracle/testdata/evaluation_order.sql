@@ -24,7 +24,7 @@ WHEN MATCHED AND v.k = 0 THEN DO NOTHING
 WHEN MATCHED AND 1 / v.k = 1 THEN DELETE
 WHEN NOT MATCHED AND v.k <> 0 THEN INSERT VALUES (v.id, 1 / v.k);
 
--- Operands are evaluated once, except by BETWEEN.
+-- Operands are evaluated once, except by BETWEEN and by IN with columns in its list.
 SELECT setval('s', 100);
 SELECT nullif(nextval('s'), 0), nullif(nextval('s'), 102);
 SELECT CASE nextval('s') WHEN 1 THEN 'a' WHEN 2 THEN 'b' WHEN 103 THEN 'c' WHEN nextval('s') THEN 'd' END;

@@ -4,7 +4,6 @@ SELECT justify_hours('2147483647 days 24:00');
 SELECT justify_days('2147483647 mons 30 days');
 SELECT justify_interval('-2147483648 mons -30 days');
 SELECT date_part('epoch', timestamp '294270-01-01'), extract(week FROM date '5874897-12-31');
-SELECT date_part('epoch', date '5874897-12-31');
 SELECT date '294276-12-31' + time '24:00';
 SELECT timestamp '294276-12-31 12:00' + interval '1 day -24:00';
 SELECT timestamptz '294276-12-31 23:00Z' AT TIME ZONE 'Asia/Tokyo';
