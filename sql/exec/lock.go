@@ -178,6 +178,9 @@ func (b *builder) lockRows(n *opt.LockRows) (Operator, schema, error) {
 		}
 		l.tables = append(l.tables, lockedTable{newRowLocker(b.rt, t.Table, t.Lock), positions})
 	}
+	if n.Recheck != nil {
+		return b.recheckingLock(n, l, s)
+	}
 	return l, s, nil
 }
 

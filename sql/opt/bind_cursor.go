@@ -34,6 +34,33 @@ func (q *selection) sources() (scans []*Scan) {
 	return scans
 }
 
+// addRecheck sets LockRows.Recheck for a cursor that locks the rows of one table. targets are the query's columns.
+func (q *selection) addRecheck(targets []ColumnID) error {
+	b := q.b
+	node, locks := q.node.(*LockRows)
+	if !locks || len(q.s.relations) != 1 || len(q.sources()) != 1 {
+		return nil
+	}
+	single := *q.e
+	single.With, single.Tail = nil, parser.Tail{}
+	s := &space{common: q.s.common, place: placeSelect}
+	again, err := b.selectQuery(s, &single, queryOptions{})
+	if err != nil {
+		return err
+	}
+	sameRow := &Filter{Input: again.node}
+	for i, id := range primaryKeyOf(s.relations[0].scan) {
+		equal, err := b.operator("=", b.variable(id), b.variable(node.Tables[0].Keys[i]), parser.NoPosition)
+		if err != nil {
+			return err
+		}
+		sameRow.Conditions = append(sameRow.Conditions, equal)
+	}
+	again.node = sameRow
+	node.Recheck, node.Rechecked = b.rowOfQuery(again), targets
+	return nil
+}
+
 // addRowKeys lets a plan yield the keys of some scans' rows.
 func (b *binder) addRowKeys(plan *Plan, scans []*Scan) {
 	for _, scan := range scans {

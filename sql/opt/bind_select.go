@@ -519,6 +519,9 @@ func (q *selection) finish() (*query, error) {
 		q.node.(*Project).afterSort = true
 	}
 	locked, err := q.lock()
+	if err == nil {
+		err = q.addRecheck(ids[:q.visible])
+	}
 	if err != nil {
 		return nil, err
 	}

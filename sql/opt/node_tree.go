@@ -206,6 +206,12 @@ func mapNode(n Node, input func(Node) Node, f func(Scalar) Scalar) Node {
 			c.Input, c.Functions = in, items
 			return &c
 		}
+	case *LockRows:
+		if in, recheck := input(x.Input), maybe(x.Recheck); in != x.Input || recheck != x.Recheck {
+			c := *x
+			c.Input, c.Recheck = in, recheck
+			return &c
+		}
 	case *ProjectSet:
 		in := input(x.Input)
 		sets, ok := mapSets(x.Sets, f)
@@ -269,12 +275,6 @@ func mapInputs(n Node, input func(Node) Node) Node {
 		for _, t := range x.Tables {
 			t.Query = input(t.Query)
 		}
-		if in := input(x.Input); in != x.Input {
-			c := *x
-			c.Input = in
-			return &c
-		}
-	case *LockRows:
 		if in := input(x.Input); in != x.Input {
 			c := *x
 			c.Input = in

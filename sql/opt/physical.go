@@ -394,7 +394,7 @@ func limitScan(n Node, limit int64) Node {
 // planLock lets a scan lock the rows itself where that locks no others.
 func (o *optimizer) planLock(c *choice, g *group, x *LockRows) Node {
 	in := o.best(g.inputs[0], c.required)
-	if len(x.Tables) == 1 {
+	if len(x.Tables) == 1 && x.Recheck == nil {
 		if locked, ok := lockScan(in, x.Tables[0]); ok {
 			return locked
 		}

@@ -539,6 +539,10 @@ type LockRows struct {
 	Estimate
 	Input  Node
 	Tables []LockedTable
+	// Recheck, if set, is a subquery that evaluates the query again for the row of the one locked table. It returns the
+	// new values of the columns Rechecked as a record, or NULL if the row no longer qualifies.
+	Recheck   Scalar
+	Rechecked []ColumnID
 }
 
 // LockedTable is a table whose rows LockRows locks.

@@ -96,6 +96,7 @@ func (o *optimizer) prune(n Node, needed columnSet) Node {
 		for _, t := range x.Tables {
 			need.addAll(t.Keys)
 		}
+		need.addAll(x.Rechecked)
 		c := *x
 		c.Input = o.prune(x.Input, need)
 		return &c

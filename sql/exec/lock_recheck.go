@@ -1,0 +1,131 @@
+package exec
+
+import (
+	"bytes"
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/vector"
+)
+
+// recheckingLock is LockRows for a cursor. At READ COMMITTED an ordinary statement that meets a concurrently updated row
+// starts again with a new snapshot, but a cursor cannot, because the client already has some of its rows. It locks the
+// newest version of the row instead and evaluates the query for that one row again, like PostgreSQL's EvalPlanQual.
+type recheckingLock struct {
+	*lockRows
+	rt *runtime
+	// reader reads the rows as of the cursor's view, to tell which have changed.
+	reader    *rowLocker
+	recheck   scalar
+	positions []int            // of the recheck's fields in the batch
+	columns   []*vector.Vector // replace those at positions if a row has changed
+}
+
+func (b *builder) recheckingLock(n *opt.LockRows, l *lockRows, s schema) (Operator, schema, error) {
+	r := &recheckingLock{lockRows: l, rt: b.rt, reader: newRowLocker(b.rt, n.Tables[0].Table, opt.Locking{})}
+	var err error
+	if r.positions, err = s.positions(n.Rechecked); err != nil {
+		return nil, nil, err
+	}
+	for _, p := range r.positions {
+		r.columns = append(r.columns, &vector.Vector{Type: s[p].t})
+	}
+	r.recheck, err = b.scalar(n.Recheck, s)
+	return r, s, err
+}
+
+func (r *recheckingLock) Next(ctx context.Context) (*vector.Batch, error) {
+	r.tables[0].locker.batch.Latest = r.rt.env.Isolation == kvpb.ReadCommitted
+	if !r.tables[0].locker.batch.Latest {
+		return r.lockRows.Next(ctx)
+	}
+	for {
+		b, err := r.Operator.Next(ctx)
+		if err != nil || b == nil {
+			return nil, err
+		}
+		changed, err := r.lock(ctx, b)
+		if err != nil {
+			return nil, err
+		}
+		r.out = vector.Batch{Columns: b.Columns}
+		if len(changed) > 0 {
+			if err := r.replace(b, changed); err != nil {
+				return nil, err
+			}
+		}
+		if r.out.Length, r.out.Selection = len(r.selection), r.selection; r.out.Length > 0 {
+			return &r.out, nil
+		}
+	}
+}
+
+// lock locks the newest versions of a batch's rows and selects those that still exist. It returns those among them that
+// have changed since the cursor's snapshot.
+func (r *recheckingLock) lock(ctx context.Context, b *vector.Batch) (changed []int32, err error) {
+	t := &r.tables[0]
+	keys, values := make([][]byte, b.Length), make([]types.Datum, len(t.keys))
+	for n := range keys {
+		for k, p := range t.keys {
+			values[k] = b.Columns[p].Datum(b.Row(n))
+		}
+		if keys[n], _, err = t.locker.primary.AppendPartialKey(nil, values); err != nil {
+			return nil, err
+		}
+	}
+	newest, err := t.locker.send(ctx, keys)
+	if err != nil {
+		return nil, err
+	}
+	seen, err := r.reader.send(ctx, keys)
+	if err != nil {
+		return nil, err
+	}
+	r.selection = r.selection[:0]
+	for n := range keys {
+		if newest[n].Value == nil {
+			continue
+		}
+		r.selection = append(r.selection, int32(b.Row(n)))
+		if !bytes.Equal(newest[n].Value, seen[n].Value) {
+			changed = append(changed, int32(b.Row(n)))
+		}
+	}
+	return changed, nil
+}
+
+// replace evaluates the query again for the changed rows. It puts their new values into out, and deselects those that no
+// longer meet the query's condition.
+func (r *recheckingLock) replace(b *vector.Batch, changed []int32) error {
+	r.rt.endCall() // Nothing may read in the background while the view is exchanged.
+	view := r.rt.view
+	r.rt.step()
+	r.rt.view.Sequence = view.Sequence
+	rechecked, err := r.recheck.eval(b, rows{changed, len(changed)})
+	r.rt.endCall()
+	r.rt.view = view
+	if err != nil {
+		return err
+	}
+	r.out.Columns = slices.Clone(b.Columns)
+	for k, p := range r.positions {
+		v := r.columns[k]
+		v.Prepare(v.Type, b.End())
+		for _, i := range r.selection {
+			v.Copy(int(i), b.Columns[p], int(i))
+		}
+		for _, i := range changed {
+			if !rechecked.Null(int(i)) {
+				v.Set(int(i), rechecked.Datum(int(i)).Tuple().Elems[k])
+			}
+		}
+		r.out.Columns[p] = v
+	}
+	r.selection = slices.DeleteFunc(r.selection, func(i int32) bool {
+		return slices.Contains(changed, i) && rechecked.Null(int(i))
+	})
+	return nil
+}
