@@ -85,7 +85,10 @@ func (s *Session) runDeclare(ctx context.Context, n *parser.DeclareCursor, p *pr
 		portal.cursor.keep = keepNone
 	}
 	portal.executable = executable
-	if err := s.runExecutable(ctx, portal); err != nil {
+	if err = s.runExecutable(ctx, portal); err == nil {
+		portal.env.Resolver, err = s.tx.catalog.Freeze(ctx)
+	}
+	if err != nil {
 		_ = s.stopPortal(portal)
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"maps"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -511,6 +512,17 @@ func list[D Descriptor](ctx context.Context, x *Transaction, accept func(Descrip
 		slices.SortFunc(found, func(a, b D) int { return cmp.Compare(a.Head().ID, b.Head().ID) })
 	}
 	return found, nil
+}
+
+// Freeze returns the schema as x lists it now, unaffected by what x or other transactions change later. A cursor reads
+// the system catalogs through it. It takes no locks and is valid until x ends.
+func (x *Transaction) Freeze(ctx context.Context) (Resolver, error) {
+	s, err := x.schemaAtSnapshot(ctx)
+	if err != nil {
+		return nil, err
+	}
+	changes := Savepoint{descriptors: maps.Clone(x.changes.descriptors), names: maps.Clone(x.changes.names)}
+	return &Transaction{manager: x.manager, txn: x.txn, names: x.names, private: s, changes: changes, analyzed: x.analyzed}, nil
 }
 
 // schemaAtSnapshot returns the committed schema at the transaction's read timestamp.

@@ -21,8 +21,6 @@ type builder struct {
 	common map[*opt.CommonTable]*commonTable
 	work   map[*opt.WorkTable]*workTable
 	stats  map[opt.Node]*measured
-	// writers are the table writers built so far.
-	writers []*tableWriter
 	// writes: a node that writes was built; volatile: a volatile function was.
 	writes, volatile bool
 	// depth counts the With queries around: their rows are not "affected".

@@ -97,6 +97,9 @@ type runtime struct {
 	ctx context.Context
 	// view is the read view of the execution. See read_view.go.
 	view txn.View
+	// writers are those of the plan's nodes. modifyingCTEs is set if one of these is in a CTE.
+	writers       []*tableWriter
+	modifyingCTEs bool
 	// execution counts the executions: what depends on parameters only is
 	// computed once in each.
 	execution uint64

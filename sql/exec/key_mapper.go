@@ -100,6 +100,15 @@ var operatorFamilies = [][]*types.T{
 
 // CanReference reports whether a foreign key column of type from can reference a column of type to.
 func CanReference(from, to *types.T) bool {
+	if from.OID == to.OID {
+		return true
+	}
+	switch to.OID { // These have no operator class of their own.
+	case types.Varchar.OID:
+		to = types.Text
+	case types.CidrOID:
+		to, _ = types.ByOID(types.InetOID)
+	}
 	return from.OID == to.OID || inOneGroup(operatorFamilies, from, to) ||
 		from.Elem == nil && types.CanCast(from, to, types.ImplicitCast)
 }

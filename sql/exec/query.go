@@ -21,7 +21,6 @@ type Prepared struct {
 	positions []int
 	types     []*types.T
 	writes    bool // it has a node that writes
-	writers   []*tableWriter
 }
 
 // Prepare compiles a plan. The plan is not changed and may be shared.
@@ -33,7 +32,7 @@ func Prepare(p *opt.Plan) (*Prepared, error) {
 	if err != nil {
 		return nil, err
 	}
-	prepared := &Prepared{plan: p, rt: rt, root: root, writes: b.writes, writers: b.writers, stats: b.stats}
+	prepared := &Prepared{plan: p, rt: rt, root: root, writes: b.writes, stats: b.stats}
 	if err := b.allKnown(); err != nil {
 		return nil, err
 	}
@@ -76,7 +75,7 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 		rt.expected = allRows
 	}
 	rt.keyChecks.reset()
-	for _, w := range p.writers {
+	for _, w := range rt.writers {
 		// A writer that this execution has not opened yet must not hold writes of a failed one, or a peer would send them.
 		w.discard()
 	}

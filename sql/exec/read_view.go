@@ -17,10 +17,15 @@ import (
 func (rt *runtime) send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error) {
 	b.View = &rt.view
 	responses, err := rt.env.Txn.Send(ctx, b)
-	if err != nil || rt.writes || b.AllWrites || len(b.Requests) == 0 || b.Requests[0].Lock == kvpb.LockNone {
+	// A statement with a single writer does not come back to the rows that it has modified.
+	if err != nil || rt.writes && !rt.modifyingCTEs || b.AllWrites || len(b.Requests) == 0 || !isLockingRead(&b.Requests[0]) {
 		return responses, err
 	}
 	return responses, rt.dropModified(ctx, b.Requests, responses)
+}
+
+func isLockingRead(r *kvpb.Request) bool {
+	return r.Lock != kvpb.LockNone && (r.Kind == kvpb.Get || r.Kind == kvpb.Scan || r.Kind == kvpb.ReverseScan)
 }
 
 // step advances the execution's read view past its own writes. Constraint checks and referential actions use it after
@@ -30,9 +35,14 @@ func (rt *runtime) step() {
 	rt.view = rt.env.Txn.View()
 }
 
-// dropModified removes the rows that a later statement of the transaction has modified from the responses to locking
-// reads. As in PostgreSQL, a cursor declared FOR UPDATE skips such rows.
+// dropModified removes the rows that the transaction has modified since the view from the responses to locking reads. As
+// in PostgreSQL, FOR UPDATE skips a row that a CTE of the statement, or a statement after a cursor's DECLARE, has modified.
 func (rt *runtime) dropModified(ctx context.Context, requests []kvpb.Request, responses []kvpb.Response) error {
+	for _, w := range rt.writers {
+		if err := w.send(ctx); err != nil {
+			return err
+		}
+	}
 	var keys [][]byte
 	for i := range responses {
 		if responses[i].Value != nil {

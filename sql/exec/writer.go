@@ -80,13 +80,14 @@ func (b *builder) tableWriter(t *catalog.Table, computed []opt.ColumnValue, modi
 		return nil, err
 	}
 	w.modifies = modifies
-	for _, peer := range b.writers {
+	b.rt.modifyingCTEs = b.rt.modifyingCTEs || modifies && b.depth > 0
+	for _, peer := range b.rt.writers {
 		if peer.table.ID == t.ID {
 			w.peers, peer.peers = append(w.peers, peer), append(peer.peers, w)
 			w.contested, peer.contested = w.contested || peer.modifies, peer.contested || modifies
 		}
 	}
-	b.writers = append(b.writers, w)
+	b.rt.writers = append(b.rt.writers, w)
 	return w, nil
 }
 

@@ -432,14 +432,26 @@ func (env *Env) createTableAs(ctx context.Context, s *parser.CreateTable, schema
 	if s.WithNoData {
 		return "CREATE TABLE AS", nil
 	}
-	_, affected, err := env.Internal(ctx, &parser.Insert{
-		Table:  parser.TableName{Position: parser.NoPosition, Schema: schema.Name, Name: s.Name.Name},
-		Source: query,
-	})
+	insert := &parser.Insert{Table: parser.TableName{Position: parser.NoPosition, Schema: schema.Name, Name: s.Name.Name}}
+	insert.With, insert.Source = splitWith(query)
+	_, affected, err := env.Internal(ctx, insert)
 	if err != nil {
 		return "", err
 	}
 	return fmt.Sprintf("SELECT %d", affected), nil
+}
+
+// splitWith separates a query from its WITH clause, which must be at the top of a statement if it modifies data.
+func splitWith(query parser.Query) (with *parser.With, rest parser.Query) {
+	switch q := query.(type) {
+	case *parser.Select:
+		c := *q
+		with, c.With, query = q.With, nil, &c
+	case *parser.SetOperation:
+		c := *q
+		with, c.With, query = q.With, nil, &c
+	}
+	return with, query
 }
 
 // The bits of LIKE … INCLUDING that Cairn has something for.
