@@ -562,3 +562,22 @@ func BenchmarkSession(b *testing.B) {
 		})
 	}
 }
+
+func TestDropDatabaseForce(t *testing.T) {
+	s := newStack(t, nil)
+	c := s.connect(t, "")
+	code(t, c, "create database used")
+	user := s.connect(t, "&dbname=used")
+	script(t, c, `
+		set statement_timeout = '100ms' -> SET
+		drop database used -> 57014
+		reset statement_timeout -> RESET
+		drop database used with (force) -> DROP DATABASE`)
+	if _, err := user.Exec(t.Context(), "select 1"); err == nil {
+		t.Error("a session of the dropped database goes on")
+	}
+	other := s.connect(t, "").PgConn().PID()
+	script(t, c, fmt.Sprintf(`
+		select pg_terminate_backend(%d, 60000) -> (t)
+		select count(*) from pg_stat_activity -> (1)`, other))
+}

@@ -14,16 +14,11 @@ import (
 // runVacuum is VACUUM, which needs nothing done, and ANALYZE.
 func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, error) {
 	tag := "VACUUM"
-	wanted := n.Analyze
+	wanted := n.Analyze || n.AlsoAnalyze
 	if n.Analyze {
 		tag = "ANALYZE"
 	} else if err := s.forbidBlock("VACUUM"); err != nil {
 		return "", err
-	}
-	for _, o := range n.Options {
-		if o.Name == "analyze" && o.Value != "false" && o.Value != "off" && o.Value != "0" {
-			wanted = true
-		}
 	}
 	requests, err := s.analyzed(ctx, n)
 	if err != nil || !wanted {
@@ -48,7 +43,8 @@ func (s *Session) analyzed(ctx context.Context, n *parser.Vacuum) ([]analyze.Req
 		}
 		t, ok := r.(*catalog.Table)
 		if !ok || t.IsVirtual() {
-			s.notice("WARNING", pgerror.Newf(pgerror.Warning, "skipping \"%s\" --- cannot vacuum non-tables or special system tables", r.Head().Name))
+			s.notice("WARNING", pgerror.Newf(pgerror.Warning, "skipping \"%s\" --- cannot %s non-tables or special system tables",
+				r.Head().Name, maintenanceVerb(n)))
 			continue
 		}
 		if owns, err := s.maintains(ctx, t, n); err != nil {
@@ -98,12 +94,15 @@ func (s *Session) maintains(ctx context.Context, t *catalog.Table, n *parser.Vac
 			return owns, err
 		}
 	}
-	verb := "vacuum"
-	if n.Analyze {
-		verb = "analyze"
-	}
-	s.notice("WARNING", pgerror.Newf(pgerror.Warning, "skipping \"%s\" --- only table or database owner can %s it", t.Name, verb))
+	s.notice("WARNING", pgerror.Newf(pgerror.Warning, "skipping \"%s\" --- only table or database owner can %s it", t.Name, maintenanceVerb(n)))
 	return false, nil
+}
+
+func maintenanceVerb(n *parser.Vacuum) string {
+	if n.Analyze {
+		return "analyze"
+	}
+	return "vacuum"
 }
 
 // analyze looks at a table for the planner. A statement by itself reads a snapshot that

@@ -77,6 +77,9 @@ func readCopyOptions(n *parser.Copy, text string) (*copyFormat, error) {
 			return nil, pgerror.New(pgerror.FeatureNotSupported, "cannot specify HEADER in BINARY mode")
 		}
 	}
+	if f.header == matchHeader && !n.From {
+		return nil, pgerror.New(pgerror.FeatureNotSupported, `cannot use "match" with HEADER in COPY TO`)
+	}
 	return f, f.check(n.From, hasQuote, hasEscape)
 }
 
@@ -87,6 +90,13 @@ func (f *copyFormat) option(o parser.Option, at int32) error {
 		}
 		*to = o.Value[0]
 		return nil
+	}
+	switch isList := strings.HasPrefix(o.Name, "force_"); {
+	case isList && o.List == nil && !(o.Star && o.Name == "force_quote"):
+		return pgerror.Newf(pgerror.InvalidParameterValue, "argument to option %q must be a list of column names", o.Name).
+			WithPosition(at)
+	case !o.HasValue && slices.Contains([]string{"format", "delimiter", "null", "quote", "escape", "encoding"}, o.Name):
+		return pgerror.Newf(pgerror.Syntax, "%s requires a parameter", o.Name)
 	}
 	switch o.Name {
 	case "format":
@@ -100,8 +110,10 @@ func (f *copyFormat) option(o parser.Option, at int32) error {
 			return pgerror.Newf(pgerror.InvalidParameterValue, "COPY format \"%s\" not recognized", o.Value).WithPosition(at)
 		}
 	case "freeze":
-		// A matter of PostgreSQL's storage.
-		return nil
+		// Cairn's rows need no freezing.
+		if _, ok := parseBool(o.Value); o.HasValue && !ok {
+			return pgerror.New(pgerror.Syntax, "freeze requires a Boolean value")
+		}
 	case "delimiter":
 		return oneByte("delimiter", &f.delimiter)
 	case "null":

@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
@@ -52,8 +53,8 @@ func (s *Session) runDeclare(ctx context.Context, n *parser.DeclareCursor, p *pr
 			return err
 		}
 	}
-	if n.Scroll && n.NoScroll {
-		return pgerror.New(pgerror.InvalidCursorDefinition, "cannot specify both SCROLL and NO SCROLL")
+	if err := checkCursorOptions(n); err != nil {
+		return err
 	}
 	if s.portals[n.Name] != nil {
 		return pgerror.Newf(pgerror.DuplicateCursor, "cursor \"%s\" already exists", n.Name)
@@ -94,6 +95,30 @@ func (s *Session) runDeclare(ctx context.Context, n *parser.DeclareCursor, p *pr
 	}
 	s.tx.kv.PinSnapshot()
 	s.portals[n.Name] = portal
+	return nil
+}
+
+// checkCursorOptions refuses options that contradict each other or the query's locking clause.
+func checkCursorOptions(n *parser.DeclareCursor) error {
+	locking := ""
+	if query, ok := n.Query.(*parser.Select); ok && len(query.Locks) > 0 {
+		locking = strings.TrimPrefix(writingName(query, &opt.Plan{Tag: opt.TagSelect}), "SELECT ")
+	}
+	switch {
+	case n.Scroll && n.NoScroll:
+		return pgerror.New(pgerror.InvalidCursorDefinition, "cannot specify both SCROLL and NO SCROLL")
+	case n.Asensitive && n.Insensitive:
+		return pgerror.New(pgerror.InvalidCursorDefinition, "cannot specify both ASENSITIVE and INSENSITIVE")
+	case locking != "" && n.Hold:
+		return pgerror.Newf(pgerror.FeatureNotSupported, "DECLARE CURSOR WITH HOLD ... %s is not supported", locking).
+			WithDetail("Holdable cursors must be READ ONLY.")
+	case locking != "" && n.Scroll:
+		return pgerror.Newf(pgerror.FeatureNotSupported, "DECLARE SCROLL CURSOR ... %s is not supported", locking).
+			WithDetail("Scrollable cursors must be READ ONLY.")
+	case locking != "" && n.Insensitive:
+		return pgerror.Newf(pgerror.InvalidCursorDefinition, "DECLARE INSENSITIVE CURSOR ... %s is not valid", locking).
+			WithDetail("Insensitive cursors must be READ ONLY.")
+	}
 	return nil
 }
 

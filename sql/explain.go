@@ -2,6 +2,7 @@ package sql
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"github.com/cairndb/cairn/sql/exec"
@@ -33,7 +34,7 @@ func explainColumns(n *parser.Explain) []opt.ResultColumn {
 // explainOptions reads EXPLAIN's options.
 func explainOptions(list []parser.Option, text string) (o opt.ExplainOptions, err error) {
 	o.Costs, o.Timing = true, true
-	summary := false
+	summary, measured := false, ""
 	for _, w := range list {
 		on := true
 		if w.HasValue && w.Name != "format" {
@@ -41,6 +42,9 @@ func explainOptions(list []parser.Option, text string) (o opt.ExplainOptions, er
 			if on, ok = parseBool(w.Value); !ok {
 				return o, pgerror.Newf(pgerror.Syntax, "%s requires a Boolean value", w.Name)
 			}
+		}
+		if on && (w.Name == "wal" || w.Name == "timing") {
+			measured = strings.ToUpper(w.Name)
 		}
 		switch w.Name {
 		case "analyze":
@@ -75,6 +79,9 @@ func explainOptions(list []parser.Option, text string) (o opt.ExplainOptions, er
 		default:
 			return o, pgerror.Newf(pgerror.Syntax, "unrecognized EXPLAIN option \"%s\"", w.Name).WithPosition(parser.Character(text, w.Position))
 		}
+	}
+	if measured != "" && !o.Analyze {
+		return o, pgerror.Newf(pgerror.InvalidParameterValue, "EXPLAIN option %s requires ANALYZE", measured)
 	}
 	if !summary {
 		o.Summary = o.Analyze

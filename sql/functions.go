@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -127,7 +128,7 @@ func (s *Session) Setting(_ context.Context, name string) (string, bool) {
 }
 
 // SetSetting implements types.SessionFunctions.
-func (s *Session) SetSetting(_ context.Context, name, value string, local bool) (string, error) {
+func (s *Session) SetSetting(_ context.Context, name string, value types.Datum, local bool) (string, error) {
 	g, err := findSetting(name)
 	if err != nil {
 		if !isCustomSetting(name) {
@@ -135,7 +136,11 @@ func (s *Session) SetSetting(_ context.Context, name, value string, local bool) 
 		}
 		g = &setting{name: name, kind: "string", context: "user"}
 	}
-	return s.assign(g, value, local)
+	if value.Null {
+		err := s.resetSetting(g, local)
+		return s.show(g), err
+	}
+	return s.assign(g, value.S, local)
 }
 
 // CurrentUser implements types.SessionFunctions.
@@ -233,6 +238,19 @@ func (s *Session) CancelBackend(ctx context.Context, pid int32) (bool, error) {
 // TerminateBackend implements types.SessionFunctions.
 func (s *Session) TerminateBackend(ctx context.Context, pid int32) (bool, error) {
 	return s.signalBackend(ctx, pid, signalTerminate, "must be a member of the role whose process is being terminated or member of pg_signal_backend")
+}
+
+// AwaitTermination implements types.SessionFunctions.
+func (s *Session) AwaitTermination(ctx context.Context, pid int32, timeout time.Duration) (bool, error) {
+	ended, err := poll(ctx, timeout, func() (bool, error) {
+		found, err := s.TerminateBackend(ctx, pid)
+		return !found, err
+	})
+	if err == nil && !ended {
+		s.notice("WARNING", pgerror.Newf(pgerror.Warning,
+			"backend with PID %d did not terminate within %d milliseconds", pid, timeout.Milliseconds()))
+	}
+	return ended, err
 }
 
 // signalBackend sends a signal to a session on whichever node.

@@ -720,6 +720,17 @@ func (s *Session) indexDefinition(ctx context.Context, f found, column int, pret
 	if x.NullsNotDistinct {
 		b.WriteString(" NULLS NOT DISTINCT")
 	}
+	if len(x.Parameters) > 0 {
+		settings := make([]string, len(x.Parameters))
+		for i, setting := range x.Parameters {
+			name, value, _ := strings.Cut(setting, "=")
+			if types.QuoteIdentifier(value) != value {
+				value = "'" + value + "'" // Validation has left no quotes in it.
+			}
+			settings[i] = name + "=" + value
+		}
+		b.WriteString(" WITH (" + strings.Join(settings, ", ") + ")")
+	}
 	if x.Predicate != 0 {
 		text, err := s.deparsed(ctx, t.Column(x.Predicate).Computed, t, pretty)
 		if err != nil {

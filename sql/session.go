@@ -39,6 +39,9 @@ type Session struct {
 	// current are the settings in force; lasting are those without SET LOCAL.
 	current, lasting *settings
 	initial          *settings // what RESET returns to
+	// customSettings are the names, such as "app.user", that the session has ever set. As in PostgreSQL they stay
+	// defined, with an empty value, after a rollback or RESET ALL.
+	customSettings map[string]bool
 	// appliedTo is what types was last filled from; reported what the client knows.
 	appliedTo *settings
 	reported  map[string]string
@@ -112,6 +115,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.backendStart = server.now()
 	s.stateChange, s.queryStart, s.xactStart = s.backendStart, s.backendStart, noTime
 	s.bindExpression, s.changed = s.boundExpression, s.countChanges
+	s.customSettings = make(map[string]bool)
 	s.notInserted = s.inserts.notInserted
 	s.types.Session, s.types.Warn = s, s.diagnostics.warn
 	s.types.Now, s.types.Ctx = server.now, s.ctx

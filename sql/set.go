@@ -198,6 +198,9 @@ func (s *Session) setRole(g *setting, name string, local bool) error {
 
 // put stores a value that is canonical.
 func (s *Session) put(g *setting, value string, local bool) {
+	if isCustomSetting(g.name) {
+		s.customSettings[lower(g.name)] = true
+	}
 	if local {
 		s.current = s.current.with(g, value)
 	} else if s.current == s.lasting {
@@ -296,7 +299,7 @@ func (s *Session) showSetting(name string) (*setting, error) {
 	if err == nil {
 		return g, nil
 	}
-	if _, ok := s.current.values[lower(name)]; ok {
+	if _, ok := s.current.values[lower(name)]; ok || s.customSettings[lower(name)] {
 		return &setting{name: name, kind: "string", context: "user"}, nil
 	}
 	return nil, err

@@ -58,7 +58,7 @@ var methodSettings = map[string]opt.Methods{
 }
 
 // messageLevels are the levels of client_min_messages, rising.
-var messageLevels = []string{"debug5", "debug4", "debug3", "debug2", "debug1", "log", "notice", "warning", "error"}
+var messageLevels = []string{"debug5", "debug4", "debug3", "debug2", "debug1", "log", "info", "notice", "warning", "error"}
 
 // standardSettings are the defaults.
 func standardSettings() *settings {
@@ -148,6 +148,9 @@ func installSettings() {
 	levels.read = func(text string) (string, error) {
 		if lower(text) == "debug" {
 			return "debug2", nil
+		}
+		if lower(text) == "info" {
+			return "info", nil
 		}
 		return levels.readChoice(text)
 	}
@@ -364,10 +367,22 @@ func constantText(g *setting, e parser.Expression) (string, error) {
 	case *parser.Cast:
 		// SET TIME ZONE INTERVAL '…'
 		text, err := constantText(g, k.Argument)
-		if seconds, ok := clockOffset(text); ok {
-			text = strconv.FormatFloat(float64(seconds)/3600, 'f', -1, 64)
+		if err != nil {
+			return "", err
 		}
-		return text, err
+		if fields := k.Type.Modifiers; len(fields) > 0 && !strings.Contains(text, ":") {
+			if _, err := strconv.ParseFloat(text, 64); err == nil {
+				return text, nil // INTERVAL '2' HOUR
+			}
+		}
+		d, err := types.Parse(&types.Context{}, types.Interval, text)
+		if err != nil {
+			return "", err
+		}
+		if d.Interval().Months != 0 || d.Interval().Days != 0 {
+			return "", g.invalid(text).WithDetail("Cannot specify months or days in time zone interval.")
+		}
+		return strconv.FormatFloat(float64(d.Interval().Micros)/3600e6, 'f', -1, 64), nil
 	}
 	return "", pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for parameter \"%s\"", g.name)
 }

@@ -57,6 +57,10 @@ var reportedSettings = []string{"application_name", "client_encoding", "DateStyl
 // onlyValues lists settings whose other values would change what statements
 // mean, in ways that Cairn does not have.
 var onlyValues = map[string][]string{
+	"backslash_quote":             {"safe_encoding", "on"},
+	"default_with_oids":           {"off"},
+	"track_activities":            {"on"},
+	"track_counts":                {"on"},
 	"array_nulls":                 {"on"},
 	"transform_null_equals":       {"off"},
 	"standard_conforming_strings": {"on"},
@@ -92,6 +96,7 @@ func init() {
 	}
 	settingList = append(settingList, user("is_superuser", "off", "bool"), user("session_authorization", "", "string"), user("role", "none", "string"), user("seed", "", "real"))
 	settingList[len(settingList)-4].context = "internal"
+	settingList = append(settingList, user("default_with_oids", "off", "bool"))
 	settingList = append(settingList, &setting{name: "results_buffer_size", standard: "64", unit: "kB", category: "Client Connection Defaults / Statement Behavior",
 		description: "Sets how much of a statement's result is held back, so that the server can repeat the statement unnoticed.",
 		context:     "user", kind: "integer", minimum: "16", maximum: "1024", hidden: true})

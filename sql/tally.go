@@ -2,6 +2,7 @@ package sql
 
 import (
 	"context"
+	"math"
 	"sync"
 	"time"
 
@@ -112,8 +113,12 @@ func (t *tallies) store(ctx context.Context, analyzed catalog.ID) error {
 	}
 	c := t.server.config
 	asked := false
+	manual := func(id catalog.ID) bool {
+		table := c.Catalog.Table(id)
+		return table != nil && !table.AnalyzesAutomatically()
+	}
 	left, err := c.Catalog.CountChanges(ctx, pending, func(ctx context.Context, x *txn.Txn, id catalog.ID) (int64, error) {
-		if c.Jobs == nil || id == analyzed {
+		if c.Jobs == nil || id == analyzed || manual(id) {
 			return 0, nil
 		}
 		asked = true
@@ -131,7 +136,9 @@ func (t *tallies) store(ctx context.Context, analyzed catalog.ID) error {
 		t.left = map[catalog.ID]int64{}
 	}
 	for id, n := range left {
-		t.left[id] = n
+		if t.left[id] = n; manual(id) {
+			t.left[id] = math.MaxInt32 // It is never due, so its changes need not be stored early.
+		}
 	}
 	return nil
 }

@@ -112,6 +112,12 @@ func (s *Session) runDefinition(ctx context.Context, p *prepared) (string, error
 				return "", err
 			}
 		}
+	case *parser.Cluster:
+		if n.Table == nil {
+			if err := s.forbidBlock("CLUSTER"); err != nil {
+				return "", err
+			}
+		}
 	case *parser.Reindex:
 		if err := s.forbidReindexInBlock(n); err != nil {
 			return "", err
@@ -141,6 +147,7 @@ func (s *Session) runDefinition(ctx context.Context, p *prepared) (string, error
 func (s *Session) schemaEnv(text string) *schemachange.Env {
 	return &schemachange.Env{Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB, Jobs: s.server.config.Jobs, Types: &s.types, Text: text,
 		AutoCommit: s.tx.autoCommits(), Internal: s.internalQuery, InternalAs: s.internalQueryAs, Notice: s.notice, User: s.CurrentUser(), BeginTemporary: s.beginTemporary,
+		VacateDatabase: s.vacateDatabase, SkipFunctionBodies: s.current.get(settingTable["check_function_bodies"]) == "off",
 		WaiveKeys: s.waivesKeys()}
 }
 

@@ -2,6 +2,7 @@ package sql
 
 import (
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 	"time"
@@ -19,7 +20,7 @@ func loadZone(text string) (string, *time.Location, error) {
 		return "UTC", time.UTC, nil
 	}
 	if hours, err := strconv.ParseFloat(t, 64); err == nil && hours >= -167 && hours <= 167 {
-		return offsetZone(int(hours * 3600))
+		return offsetZone(int(math.Round(hours * 3600)))
 	}
 	l, err := types.LoadLocation(t)
 	if err != nil {

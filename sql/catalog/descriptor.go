@@ -318,6 +318,9 @@ type Index struct {
 	ConstraintComment string `json:"constraintComment,omitempty"`
 	// Label is the name that it has within its table, where that is not Name: see KeyNamed.
 	Label string `json:"label,omitempty"`
+	// Parameters are the storage parameters, as in Table. Clustered marks the index that CLUSTER uses by default.
+	Parameters []string `json:"parameters,omitempty"`
+	Clustered  bool     `json:"clustered,omitempty"`
 }
 
 // Check is a check constraint.
@@ -430,6 +433,11 @@ type Table struct {
 	Query       string `json:"query,omitempty"`
 	DependsOn   []ID   `json:"dependsOn,omitempty"`
 	Unpopulated bool   `json:"unpopulated,omitempty"`
+
+	// Parameters are the storage parameters, each as "name=value". The slice is replaced, never changed in place.
+	Parameters []string `json:"parameters,omitempty"`
+	// Unlogged is only recorded: such a table is stored as durably as any other.
+	Unlogged bool `json:"unlogged,omitempty"`
 
 	// Virtual makes the rows of a virtual table; nil for a base table.
 	Virtual *VirtualTable `json:"-"`
@@ -689,6 +697,15 @@ func (t *Table) PublicIndexes() []*Index {
 		}
 	}
 	return public
+}
+
+// AnalyzesAutomatically reports whether the storage parameter autovacuum_enabled is on, as it is by default.
+func (t *Table) AnalyzesAutomatically() bool {
+	return !slices.ContainsFunc(t.Parameters, func(setting string) bool {
+		value, found := strings.CutPrefix(setting, "autovacuum_enabled=")
+		on, err := types.Parse(nil, types.Boolean, value)
+		return found && err == nil && !on.Bool()
+	})
 }
 
 // HasPrimaryKey reports whether the table has a PRIMARY KEY constraint.

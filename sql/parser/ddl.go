@@ -84,6 +84,9 @@ type Constraint struct {
 	UsingIndex string
 	// NullsNotDistinct is of Unique.
 	NullsNotDistinct bool
+	// IndexOptions and IndexTablespace are of PrimaryKey and Unique.
+	IndexOptions    []Option
+	IndexTablespace string
 
 	References        *TableName
 	ReferencedColumns []string
@@ -199,6 +202,7 @@ type CreateView struct {
 	Check     string // "", local, cascaded
 	// Materialized view: a feature of its own.
 	Materialized bool
+	Tablespace   string
 	IfNotExists  bool
 	WithNoData   bool
 	// AnyColumns: with Replace it may have other columns than before, if no view reads it.
@@ -414,6 +418,9 @@ const (
 	SetStatistics
 	SetStorageOptions
 	ResetStorageOptions
+	SetLogged
+	SetUnlogged
+	ClusterOn            // the index Name, or none
 	ModifyColumn         // Name becomes all that Column says, but for its name and its keys
 	MoveColumn           // Name comes after the one of NewName, or first
 	DropKey              // Name is as catalog.Table.KeyNamed takes it

@@ -593,8 +593,9 @@ type Copy struct {
 // Vacuum is VACUUM or ANALYZE.
 type Vacuum struct {
 	Analyze bool // ANALYZE rather than VACUUM
-	Options []Option
-	Tables  []VacuumTable
+	// AlsoAnalyze is the option ANALYZE of VACUUM.
+	AlsoAnalyze bool
+	Tables      []VacuumTable
 }
 
 // VacuumTable is a table of a Vacuum.
@@ -604,10 +605,16 @@ type VacuumTable struct {
 }
 
 // Maintenance is a statement of maintenance that needs nothing done here:
-// CHECKPOINT, CLUSTER, LOAD …; Tag is its command tag.
+// CHECKPOINT, or an ALTER TABLE without effect. Tag is its command tag.
 type Maintenance struct {
 	Tag    string
 	Tables []TableName
+}
+
+// Cluster is CLUSTER.
+type Cluster struct {
+	Table *TableName // nil for all tables
+	Index string     // "" for the index that was used before
 }
 
 // Reindex is REINDEX.
@@ -671,6 +678,7 @@ func (*CloseCursor) statement()    {}
 func (*Copy) statement()           {}
 func (*Vacuum) statement()         {}
 func (*Maintenance) statement()    {}
+func (*Cluster) statement()        {}
 func (*Reindex) statement()        {}
 func (*Listen) statement()         {}
 func (*LockTable) statement()      {}

@@ -131,7 +131,7 @@ func (env *Env) alterOnline(ctx context.Context, t *catalog.Table, commands []pa
 		case parser.SetStatistics:
 			err = env.commentRelation(ctx, t, func(d catalog.Descriptor) error { return env.setTarget(d.(*catalog.Table), &c) })
 		default:
-			err = env.checkStorage(c.Options)
+			err = env.Catalog.Amend(ctx, t.ID, func(n *catalog.Table) error { return alterStorage(n, &c) })
 		}
 		if err != nil {
 			return err
@@ -271,8 +271,11 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 		return nil
 	case parser.SetStatistics:
 		return env.setTarget(a.table, c)
-	case parser.SetStorageOptions, parser.ResetStorageOptions:
-		return env.checkStorage(c.Options)
+	case parser.SetStorageOptions, parser.ResetStorageOptions, parser.ClusterOn:
+		return alterStorage(a.table, c)
+	case parser.SetLogged, parser.SetUnlogged:
+		a.table.Unlogged = c.Kind == parser.SetUnlogged
+		return nil
 	}
 	return pgerror.Unsupported("ALTER TABLE … " + c.What)
 }

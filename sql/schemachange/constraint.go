@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -26,8 +27,12 @@ func (c *tableChange) addConstraint(k *parser.Constraint) error {
 		if primary && (c.table.HasPrimaryKey() || slices.ContainsFunc(c.keys, func(o *keySpec) bool { return o.primary })) {
 			return env.at(pgerror.Newf(pgerror.InvalidTableDefinition, "multiple primary keys for table %q are not allowed", c.table.Name), k.Position)
 		}
+		parameters, err := setParameters(nil, k.IndexOptions, indexParameters)
+		if err = cmp.Or(err, checkTablespace(k.IndexTablespace)); err != nil {
+			return err
+		}
 		c.keys = append(c.keys, &keySpec{position: k.Position, name: k.Name, columns: k.Columns, including: k.Including, primary: primary, nullsNotDistinct: k.NullsNotDistinct,
-			deferrable: k.Deferrable, initiallyDeferred: k.InitiallyDeferred})
+			deferrable: k.Deferrable, initiallyDeferred: k.InitiallyDeferred, parameters: parameters})
 	case parser.Check:
 		c.checks = append(c.checks, pendingCheck{constraint: k})
 		return refuseCheckClauses(env, k)

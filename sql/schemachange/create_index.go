@@ -96,10 +96,7 @@ func (env *Env) refuseIndexClauses(s *parser.CreateIndex) error {
 	default:
 		return pgerror.Newf(pgerror.UndefinedObject, "access method %q does not exist", s.Method)
 	}
-	if err := checkTablespace(s.Tablespace); err != nil {
-		return err
-	}
-	return env.checkStorage(s.Options)
+	return checkTablespace(s.Tablespace)
 }
 
 // findIndexedTable finds the table of CREATE INDEX.
@@ -129,6 +126,9 @@ func (env *Env) newIndex(ctx context.Context, t *catalog.Table, s *parser.Create
 		return catalog.Index{}, err
 	}
 	ix := catalog.Index{Name: s.Name, Unique: s.Unique, NullsNotDistinct: s.NullsNotDistinct}
+	if ix.Parameters, err = setParameters(nil, s.Options, indexParameters); err != nil {
+		return ix, err
+	}
 	var names []string
 	if s.Where != nil {
 		column, err := c.predicate(ctx, s.Where)
@@ -267,7 +267,12 @@ func (env *Env) checkOperatorClass(e parser.IndexElement, column *catalog.Column
 		return nil
 	}
 	switch name := e.Class[len(e.Class)-1]; name {
-	case column.Type.Name + "_ops", "text_pattern_ops", "varchar_pattern_ops", "bpchar_pattern_ops", "varchar_ops", "text_ops":
+	case column.Type.Name + "_ops":
+		return nil
+	case "text_pattern_ops", "varchar_pattern_ops", "bpchar_pattern_ops", "varchar_ops", "text_ops":
+		if !types.CanCast(column.Type, types.Text, types.ImplicitCast) && column.Type.OID != types.Citext.OID {
+			return pgerror.Newf(pgerror.DatatypeMismatch, "operator class %q does not accept data type %s", name, column.Type)
+		}
 		return nil
 	default:
 		return env.at(pgerror.Unsupported("operator class \""+name+"\""), e.Position)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/opt"
@@ -50,7 +49,9 @@ func (env *Env) createTable(ctx context.Context, s *parser.CreateTable) (string,
 	if err != nil {
 		return "", err
 	}
-	c.table.OnCommit = onCommits[s.OnCommit]
+	if err := c.setStorage(s); err != nil {
+		return "", err
+	}
 	likes := s.Like
 	for _, d := range s.Columns {
 		for ; len(likes) > 0 && likes[0].Table.Position < d.Position; likes = likes[1:] {
@@ -90,13 +91,7 @@ func (env *Env) refuseTableClauses(s *parser.CreateTable) error {
 	case s.OfType != nil:
 		return env.at(pgerror.Unsupported("CREATE TABLE OF type"), s.Name.Position)
 	}
-	if s.Unlogged {
-		env.notice(pgerror.SuccessfulCompletion, "unlogged tables are stored as safely as others")
-	}
-	if err := checkTablespace(s.Tablespace); err != nil {
-		return err
-	}
-	return env.checkStorage(s.Options)
+	return checkTablespace(s.Tablespace)
 }
 
 func checkTablespace(name string) error {
@@ -106,22 +101,11 @@ func checkTablespace(name string) error {
 	return pgerror.Newf(pgerror.UndefinedObject, "tablespace %q does not exist", name)
 }
 
-// checkStorage lets storage parameters pass that only tune PostgreSQL's own
-// storage.
-func (env *Env) checkStorage(options []parser.Option) error {
-	for _, o := range options {
-		switch {
-		case o.Namespace == "toast", o.Name == "fillfactor", strings.HasPrefix(o.Name, "autovacuum_"), strings.HasPrefix(o.Name, "toast"),
-			o.Name == "parallel_workers", o.Name == "deduplicate_items", o.Name == "vacuum_index_cleanup", o.Name == "vacuum_truncate", o.Name == "user_catalog_table":
-		case o.Name == "oids":
-			if o.Value == "true" {
-				return pgerror.New(pgerror.FeatureNotSupported, "tables declared WITH OIDS are not supported")
-			}
-		default:
-			return env.at(pgerror.Newf(pgerror.InvalidParameterValue, "unrecognized parameter %q", o.Name), o.Position)
-		}
-	}
-	return nil
+// setStorage applies the clauses of CREATE TABLE that say how the new table is stored.
+func (c *tableChange) setStorage(s *parser.CreateTable) (err error) {
+	c.table.OnCommit, c.table.Unlogged = onCommits[s.OnCommit], s.Unlogged
+	c.table.Parameters, err = setTableParameters(nil, s.Options)
+	return err
 }
 
 // relationExists reports whether a schema has a relation or index of a name.
@@ -176,6 +160,9 @@ type keySpec struct {
 	nullsNotDistinct  bool
 	deferrable        bool
 	initiallyDeferred bool
+	parameters        []string
+	// comment and constraintComment are those that LIKE copies.
+	comment, constraintComment string
 }
 
 // newTable begins a table.
@@ -318,6 +305,7 @@ func (c *tableChange) keyIndex(ctx context.Context, k *keySpec) (catalog.Index, 
 		what = "primary key"
 	}
 	ix := catalog.Index{Unique: !k.deferrable, Deferrable: k.deferrable, InitiallyDeferred: k.initiallyDeferred, Constraint: true, Primary: k.primary, NullsNotDistinct: k.nullsNotDistinct, Name: k.name}
+	ix.Parameters, ix.Comment, ix.ConstraintComment = k.parameters, k.comment, k.constraintComment
 	if k.primary {
 		ix.Encoding = catalog.PrimaryEncoding
 	}
@@ -405,7 +393,9 @@ func (env *Env) createTableAs(ctx context.Context, s *parser.CreateTable, schema
 	if err != nil {
 		return "", err
 	}
-	c.table.OnCommit = onCommits[s.OnCommit]
+	if err := c.setStorage(s); err != nil {
+		return "", err
+	}
 	for i, column := range plan.Columns {
 		name, t := column.Name, column.Type
 		if i < len(s.AsColumns) {
@@ -462,6 +452,7 @@ const (
 	includeGenerated   = 1 << 4
 	includeIdentity    = 1 << 5
 	includeIndexes     = 1 << 6
+	includeStatistics  = 1 << 7
 )
 
 // like copies another table's columns.
@@ -509,7 +500,7 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 		}
 		if autoIncrement := old.Declared != nil && old.OwnedSequence != 0; (old.Identity != catalog.NoIdentity || autoIncrement) && l.Options&includeIdentity != 0 {
 			n.Identity = old.Identity
-			if err := c.addSequence(ctx, n, nil, old.Identity != catalog.NoIdentity); err != nil {
+			if err := c.likeSequence(ctx, n, old); err != nil {
 				return err
 			}
 		}
@@ -519,21 +510,79 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 	}
 	if l.Options&includeConstraints != 0 {
 		for i := range source.Checks {
-			c.checks = append(c.checks, pendingCheck{copied: &source.Checks[i]})
+			check := source.Checks[i]
+			if l.Options&includeComments == 0 {
+				check.Comment = ""
+			}
+			c.checks = append(c.checks, pendingCheck{copied: &check})
 		}
 	}
 	if l.Options&includeIndexes != 0 {
-		c.likeIndexes(source)
+		c.likeIndexes(source, l.Options&includeComments != 0)
+	}
+	if l.Options&includeStatistics != 0 {
+		return c.likeStatistics(ctx, source)
+	}
+	return nil
+}
+
+// likeSequence gives a column a sequence with the parameters of another column's.
+func (c *tableChange) likeSequence(ctx context.Context, column, old *catalog.Column) error {
+	var options []parser.SequenceOption
+	r, err := c.env.Catalog.RelationByID(ctx, old.OwnedSequence)
+	if err != nil {
+		return err
+	}
+	if q, ok := r.(*catalog.Sequence); ok && old.Declared == nil {
+		options = []parser.SequenceOption{
+			{Kind: parser.SequenceStart, Value: q.Start}, {Kind: parser.SequenceIncrement, Value: q.Increment},
+			{Kind: parser.SequenceMinValue, Value: q.Min}, {Kind: parser.SequenceMaxValue, Value: q.Max},
+			{Kind: parser.SequenceCache, Value: q.Cache}, {Kind: parser.SequenceCycle, None: !q.Cycle},
+		}
+	}
+	return c.addSequence(ctx, column, options, old.Identity != catalog.NoIdentity)
+}
+
+// likeStatistics copies another table's statistics objects, under names of their own.
+func (c *tableChange) likeStatistics(ctx context.Context, source *catalog.Table) error {
+	for _, o := range source.Statistics {
+		columns := source.ColumnNames(o.Columns)
+		copied := catalog.StatisticsObject{Kinds: o.Kinds}
+		for _, name := range columns {
+			copied.Columns = append(copied.Columns, c.table.ColumnNamed(name).ID)
+		}
+		slices.Sort(copied.Columns)
+		for pass, taken := 0, true; taken; pass++ {
+			copied.Name = objectName(c.table.Name, columnPart(columns), numbered("stat", pass))
+			other, _, err := c.env.statisticsNamed(ctx, parser.TableName{Schema: c.schema.Name, Name: copied.Name})
+			if err != nil {
+				return err
+			}
+			taken = other != nil ||
+				slices.ContainsFunc(c.table.Statistics, func(s catalog.StatisticsObject) bool { return s.Name == copied.Name })
+		}
+		var err error
+		if copied.OID, err = c.env.Catalog.NewID(ctx); err != nil {
+			return err
+		}
+		c.table.Statistics = append(c.table.Statistics, copied)
 	}
 	return nil
 }
 
 // likeIndexes copies another table's indexes, under names of their own.
-func (c *tableChange) likeIndexes(source *catalog.Table) {
+func (c *tableChange) likeIndexes(source *catalog.Table, withComments bool) {
+	if !withComments {
+		source = catalog.Clone(source)
+		for _, ix := range source.Keys() {
+			ix.Comment, ix.ConstraintComment = "", ""
+		}
+	}
 	names := source.ColumnNames
 	add := func(ix *catalog.Index) {
 		c.keys = append(c.keys, &keySpec{position: parser.NoPosition, primary: ix.Primary, nullsNotDistinct: ix.NullsNotDistinct, deferrable: ix.Deferrable, initiallyDeferred: ix.InitiallyDeferred,
-			columns: names(columnsOf(ix)), including: names(ix.Stored)})
+			columns: names(columnsOf(ix)), including: names(ix.Stored), parameters: ix.Parameters,
+			comment: ix.Comment, constraintComment: ix.ConstraintComment})
 	}
 	if source.Primary.Primary {
 		add(&source.Primary)
@@ -573,7 +622,8 @@ func (c *tableChange) copiedColumn(ctx context.Context, source *catalog.Table, i
 // makeCopies makes the indexes that LIKE asks for.
 func (c *tableChange) makeCopies(ctx context.Context) error {
 	for _, o := range c.copied {
-		ix := catalog.Index{Unique: o.index.Unique, NullsNotDistinct: o.index.NullsNotDistinct, Label: o.index.Label}
+		ix := catalog.Index{Unique: o.index.Unique, NullsNotDistinct: o.index.NullsNotDistinct, Label: o.index.Label,
+			Parameters: o.index.Parameters, Comment: o.index.Comment}
 		names := slices.Clone(o.columns)
 		for i, name := range o.columns {
 			column := o.index.Columns[i]

@@ -2,6 +2,7 @@ package schemachange
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/kv/version"
@@ -40,7 +41,7 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 		return err
 	}
 	if old == nil {
-		if err := opt.CheckFunction(env.storedContext(ctx), f); err != nil {
+		if err := env.checkBody(ctx, f); err != nil {
 			return err
 		}
 		if err := env.Catalog.Create(ctx, f); err != nil {
@@ -62,12 +63,21 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 			return pgerror.Newf(pgerror.InvalidFunctionDefinition, "cannot change name of input parameter %q", p.Name).WithHint("Use DROP FUNCTION %s first.", old.Display())
 		}
 	}
-	if err := opt.CheckFunction(env.storedContext(ctx), f); err != nil {
+	if err := env.checkBody(ctx, f); err != nil {
 		return err
 	}
 	n := catalog.Clone(old)
 	n.Parameters, n.Body, n.Volatility, n.Strict, n.MySQL = f.Parameters, f.Body, f.Volatility, f.Strict, f.MySQL
 	return env.Catalog.Write(ctx, n)
+}
+
+// checkBody binds a new function's query, unless that is left to its calls. Dumps create functions before the tables
+// that they read.
+func (env *Env) checkBody(ctx context.Context, f *catalog.Function) error {
+	if env.SkipFunctionBodies {
+		return nil
+	}
+	return opt.CheckFunction(env.storedContext(ctx), f)
 }
 
 // functionLike finds the function with the name, schema and parameters of f.
@@ -83,7 +93,10 @@ func (env *Env) functionLike(ctx context.Context, f *catalog.Function) (*catalog
 
 func (env *Env) functionOptions(f *catalog.Function, options []parser.Option) error {
 	language, body := "", false
-	for _, o := range options {
+	for i, o := range options {
+		if slices.ContainsFunc(options[:i], func(earlier parser.Option) bool { return earlier.Name == o.Name }) {
+			return env.at(pgerror.New(pgerror.Syntax, "conflicting or redundant options"), o.Position)
+		}
 		switch o.Name {
 		case "language":
 			language = strings.ToLower(o.Value)

@@ -108,7 +108,7 @@ func alterMode(commands []parser.AlterCommand) catalog.TableMode {
 	for _, c := range commands {
 		switch {
 		case c.Kind == parser.ValidateConstraint, c.Kind == parser.SetStatistics:
-		case c.Kind == parser.SetStorageOptions, c.Kind == parser.ResetStorageOptions:
+		case c.Kind == parser.SetStorageOptions, c.Kind == parser.ResetStorageOptions, c.Kind == parser.ClusterOn:
 		case c.Kind == parser.AddConstraint && c.Constraint.Kind == parser.ForeignKey:
 			mode = catalog.ShareRowExclusive
 		default:

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -42,6 +43,10 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 	}
 	c, err := env.newTable(ctx, schema, s.Name.Name)
 	if err != nil {
+		return "", err
+	}
+	c.table.Parameters, err = setTableParameters(nil, s.Options)
+	if err = cmp.Or(err, checkTablespace(s.Tablespace)); err != nil {
 		return "", err
 	}
 	for _, column := range v.Columns {

@@ -262,7 +262,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 // withoutIdentity returns an index with the same entries as ix that is no constraint and has no name or comment.
 func withoutIdentity(ix catalog.Index) catalog.Index {
 	ix.Name, ix.Label, ix.Comment, ix.ConstraintComment = "", "", "", ""
-	ix.Constraint, ix.ConstraintOID, ix.Deferrable, ix.InitiallyDeferred = false, 0, false, false
+	ix.Constraint, ix.ConstraintOID, ix.Deferrable, ix.InitiallyDeferred, ix.Clustered = false, 0, false, false, false
 	return ix
 }
 

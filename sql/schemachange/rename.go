@@ -333,6 +333,9 @@ func (env *Env) renameDatabase(ctx context.Context, s *parser.Rename) error {
 	if d.Name == env.Catalog.Names().Database {
 		return pgerror.New(pgerror.FeatureNotSupported, "current database cannot be renamed")
 	}
+	if err := env.VacateDatabase(ctx, d.Name, false); err != nil {
+		return err
+	}
 	return env.Catalog.Rename(ctx, catalog.Clone(d), s.NewName, 0)
 }
 
@@ -480,7 +483,19 @@ func (env *Env) alterIndex(ctx context.Context, s *parser.AlterTable) error {
 		c := &s.Commands[i]
 		switch c.Kind {
 		case parser.SetStorageOptions, parser.ResetStorageOptions:
-			if err := env.checkStorage(c.Options); err != nil {
+			err := env.Catalog.Amend(ctx, t.ID, func(n *catalog.Table) (err error) {
+				changed := n.IndexNamed(ix.Name)
+				switch {
+				case changed == nil:
+					err = catalog.UndefinedTable(nameOf(s.Table))
+				case c.Kind == parser.SetStorageOptions:
+					changed.Parameters, err = setParameters(changed.Parameters, c.Options, indexParameters)
+				default:
+					changed.Parameters = resetParameters(changed.Parameters, c.Options)
+				}
+				return err
+			})
+			if err != nil {
 				return err
 			}
 		default:

@@ -10,8 +10,12 @@ import (
 )
 
 func (env *Env) createSchema(ctx context.Context, s *parser.CreateSchema) error {
+	owner, err := env.ownerOf(ctx, s.Authorization)
+	if err != nil {
+		return err
+	}
 	if s.Name == "" {
-		s = &parser.CreateSchema{Name: s.Authorization, IfNotExists: s.IfNotExists, Authorization: s.Authorization, Elements: s.Elements}
+		s = &parser.CreateSchema{Name: owner, IfNotExists: s.IfNotExists, Authorization: s.Authorization, Elements: s.Elements}
 	}
 	database := env.Catalog.CurrentDatabase()
 	if err := env.requirePrivilege(ctx, database, catalog.MayCreate); err != nil {
@@ -19,10 +23,6 @@ func (env *Env) createSchema(ctx context.Context, s *parser.CreateSchema) error 
 	}
 	if reservedSchema(s.Name) {
 		return pgerror.Newf(pgerror.ReservedName, "unacceptable schema name %q", s.Name).WithDetail("The prefix \"pg_\" is reserved for system schemas.")
-	}
-	owner, err := env.ownerOf(ctx, s.Authorization)
-	if err != nil {
-		return err
 	}
 	old, err := env.Catalog.SchemaNamed(ctx, s.Name)
 	if err != nil {
@@ -155,6 +155,9 @@ func (env *Env) dropDatabase(ctx context.Context, s *parser.DropDatabase) error 
 	}
 	if d.Name == env.Catalog.Names().Database {
 		return pgerror.New(pgerror.ObjectInUse, "cannot drop the currently open database")
+	}
+	if err := env.VacateDatabase(ctx, d.Name, s.Force); err != nil {
+		return err
 	}
 	all, err := env.Catalog.EveryDescriptor(ctx)
 	if err != nil {

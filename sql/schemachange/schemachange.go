@@ -61,6 +61,12 @@ type Env struct {
 	// on, and the job that it must release at its end.
 	BeginTemporary func(schema string, job int64)
 
+	// VacateDatabase waits for the other sessions of a database to end, and returns 55006 if they do not. If force is
+	// set, it terminates them.
+	VacateDatabase func(ctx context.Context, name string, force bool) error
+	// SkipFunctionBodies is set if check_function_bodies is off.
+	SkipFunctionBodies bool
+
 	// orphans are the views that the statement has taken something from.
 	orphans []catalog.ID
 }
@@ -132,6 +138,8 @@ func run(statement parser.Node) func(context.Context, *Env) (string, error) {
 		return func(ctx context.Context, env *Env) (string, error) { return env.createTable(ctx, s) }
 	case *parser.CreateIndex:
 		return with("CREATE INDEX", func(ctx context.Context, env *Env) error { return env.createIndex(ctx, s) })
+	case *parser.Cluster:
+		return with("CLUSTER", func(ctx context.Context, env *Env) error { return env.cluster(ctx, s) })
 	case *parser.Reindex:
 		return with("REINDEX", func(ctx context.Context, env *Env) error { return env.reindex(ctx, s) })
 	case *parser.CreateStatistics:

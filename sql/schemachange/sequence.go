@@ -96,6 +96,9 @@ func (env *Env) changeSequence(ctx context.Context, q *catalog.Sequence, options
 	if err != nil {
 		return err
 	}
+	if c.seen[parser.SequenceName] && !(isNew && q.Identity) {
+		return pgerror.New(pgerror.Syntax, "invalid sequence option SEQUENCE NAME")
+	}
 	resetMin, resetMax, err := env.changeSequenceType(ctx, q, c.t, isNew)
 	if err != nil {
 		return err
@@ -134,7 +137,6 @@ func (env *Env) changeSequence(ctx context.Context, q *catalog.Sequence, options
 	}
 	if isNew {
 		q.Base = q.Start - q.Increment
-		return nil
 	}
 	if c.restart != nil {
 		value := q.Start

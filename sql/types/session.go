@@ -3,6 +3,7 @@ package types
 import (
 	"context"
 	"net/netip"
+	"time"
 )
 
 // SessionFunctions is what only the running session knows, as functions and
@@ -52,8 +53,8 @@ type SettingFunctions interface {
 	// of that name. Names are not case-sensitive.
 	Setting(ctx context.Context, name string) (string, bool)
 	// SetSetting sets it, until the transaction's end if local, and returns the
-	// value as SHOW prints it.
-	SetSetting(ctx context.Context, name, value string, local bool) (string, error)
+	// value as SHOW prints it. A NULL value resets it.
+	SetSetting(ctx context.Context, name string, value Datum, local bool) (string, error)
 }
 
 // ConnectionFunctions tell about the session, its server and its transaction.
@@ -90,6 +91,8 @@ type ConnectionFunctions interface {
 	// warns).
 	CancelBackend(ctx context.Context, pid int32) (bool, error)
 	TerminateBackend(ctx context.Context, pid int32) (bool, error)
+	// AwaitTermination waits for a terminated session to end. If it does not in time, it warns and returns false.
+	AwaitTermination(ctx context.Context, pid int32, timeout time.Duration) (bool, error)
 	// CheckConsistency returns the rows of cairn.check for a table, or for all tables if relation is 0. If progress is
 	// set, it sends notices while it runs.
 	CheckConsistency(ctx context.Context, relation OID, progress bool) (RowSource, error)

@@ -14,7 +14,7 @@ import (
 var relationTables = map[string]systemtable.Definition{
 	"pg_class": {
 		Columns: `oid relname relnamespace relowner relam relfilenode relpages reltuples relhasindex relpersistence relkind relnatts
-			relchecks relhasrules relhastriggers relispopulated relreplident relacl`,
+			relchecks relhasrules relhastriggers relispopulated relreplident relacl reloptions`,
 		Lookups: "oid", Rows: classRows,
 	},
 	"pg_attribute": {
@@ -24,7 +24,7 @@ var relationTables = map[string]systemtable.Definition{
 	},
 	"pg_index": {
 		Columns: `indexrelid indrelid indnatts indnkeyatts indisunique indnullsnotdistinct indisprimary indimmediate indisvalid indisready indislive
-			indkey indcollation indclass indoption indexprs indpred`,
+			indkey indcollation indclass indoption indexprs indpred indisclustered`,
 		Lookups: "indrelid", Rows: indexRows,
 	},
 	"pg_constraint": {
@@ -55,6 +55,8 @@ func classRows(s *systemtable.Scan) error {
 		return err
 	}
 	temporary, populated, acl := map[catalog.ID]bool{}, true, types.DNull
+	var parameters []string
+	unlogged := false
 	schemas, err := s.Resolver.Schemas(s.Ctx)
 	if err != nil {
 		return err
@@ -66,6 +68,8 @@ func classRows(s *systemtable.Scan) error {
 		persistence := byte('p')
 		if temporary[namespace] {
 			persistence = 't'
+		} else if unlogged {
+			persistence = 'u'
 		}
 		file := id
 		if kind == 'v' {
@@ -77,7 +81,7 @@ func classRows(s *systemtable.Scan) error {
 		}
 		return s.Emit(systemtable.ID(id), types.String(name), systemtable.ID(namespace), systemtable.ID(owners[owner]), types.Int(method), systemtable.ID(file),
 			types.Int(int64(pages)), types.Float(tuples), types.Bool(hasIndex), char(persistence), char(kind), types.Int(int64(attributes)), types.Int(int64(checks)),
-			types.Bool(hasRules), types.Bool(hasTriggers), types.Bool(populated), char(identity), acl)
+			types.Bool(hasRules), types.Bool(hasTriggers), types.Bool(populated), char(identity), acl, textsOrNull(parameters))
 	}
 	// An index is looked up by its own OID, which its table doesn't have.
 	all, err := s.Resolver.Relations(s.Ctx)
@@ -99,17 +103,19 @@ func classRows(s *systemtable.Scan) error {
 			if r.Query != "" {
 				kind = 'm'
 			}
-			populated = !r.Unpopulated
+			populated, parameters, unlogged = !r.Unpopulated, r.Parameters, r.Unlogged
 			if s.WantsID(0, h.ID) && !row(h.ID, h.Name, r.Schema, h.Owner, heapMethod, pages, rows, len(indexes) > 0, kind, len(r.Columns),
 				len(r.Checks), false, len(r.ForeignKeys)+len(r.ReferencedBy) > 0) {
 				return nil
 			}
 			populated, acl = true, types.DNull
 			for _, ix := range indexes {
+				parameters = ix.Parameters
 				if s.WantsID(0, ix.OID) && !row(ix.OID, ix.Name, r.Schema, h.Owner, btreeMethod, pages, rows, false, 'i', len(ix.Columns)+len(ix.Stored), 0, false, false) {
 					return nil
 				}
 			}
+			parameters, unlogged = nil, false
 		case *catalog.View:
 			if s.WantsID(0, h.ID) && !row(h.ID, h.Name, r.Schema, h.Owner, 0, 0, 0, false, 'v', len(r.Columns), 0, true, false) {
 				return nil
@@ -146,6 +152,18 @@ func grantsOf(d catalog.Descriptor) types.Datum {
 		items[i] = types.String(g.String())
 	}
 	return types.ArrayOf(types.NewArray(types.ACLItem, items))
+}
+
+// textsOrNull returns an array of texts, or NULL if there are none.
+func textsOrNull(texts []string) types.Datum {
+	if len(texts) == 0 {
+		return types.DNull
+	}
+	items := make([]types.Datum, len(texts))
+	for i, text := range texts {
+		items[i] = types.String(text)
+	}
+	return types.ArrayOf(types.NewArray(types.Text, items))
 }
 
 // pageBytes is the size of PostgreSQL's pages.
@@ -319,7 +337,7 @@ func indexRows(s *systemtable.Scan) error {
 				types.Bool(ix.NullsNotDistinct), types.Bool(ix.Primary), types.Bool(!ix.Deferrable), types.Bool(public), types.Bool(public), types.Bool(true),
 				systemtable.Integers(types.Int2Vector, attributes), systemtable.Integers(types.OIDVector, collations),
 				systemtable.Integers(types.OIDVector, classes), systemtable.Integers(types.Int2Vector, options),
-				systemtable.TextOrNull(strings.Join(expressions, ", ")), systemtable.TextOrNull(predicate)) {
+				systemtable.TextOrNull(strings.Join(expressions, ", ")), systemtable.TextOrNull(predicate), types.Bool(ix.Clustered)) {
 				return nil
 			}
 		}

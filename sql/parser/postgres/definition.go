@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -155,9 +156,7 @@ func roleNames(list []*pg.Node) []string {
 func (c *converter) createTable(s *pg.CreateStmt) parser.Node {
 	out := &parser.CreateTable{Name: c.tableName(s.Relation), IfNotExists: s.IfNotExists, Temporary: s.Relation.GetRelpersistence() == "t",
 		Unlogged: s.Relation.GetRelpersistence() == "u", Inherits: c.tableNames(s.InhRelations), Options: c.options(s.Options), Tablespace: s.Tablespacename, OfType: c.typeName(s.OfTypename)}
-	if s.AccessMethod != "" && s.AccessMethod != "heap" {
-		c.fail(pgerror.Newf(pgerror.UndefinedObject, "access method %q does not exist", s.AccessMethod))
-	}
+	c.checkAccessMethod(s.AccessMethod)
 	for _, n := range s.TableElts {
 		switch v := n.Node.(type) {
 		case *pg.Node_ColumnDef:
@@ -194,16 +193,40 @@ func onCommit(a pg.OnCommitAction) string {
 	}
 }
 
-func (c *converter) createTableAs(s *pg.CreateTableAsStmt) parser.Node {
-	name := c.tableName(s.Into.GetRel())
-	if s.Objtype == pg.ObjectType_OBJECT_MATVIEW {
-		return &parser.CreateView{Name: name, Columns: names(s.Into.GetColNames()), Query: c.query(s.Query), Materialized: true, IfNotExists: s.IfNotExists, WithNoData: s.Into.GetSkipData()}
+func (c *converter) checkAccessMethod(name string) {
+	if name != "" && name != "heap" {
+		c.fail(pgerror.Newf(pgerror.UndefinedObject, "access method %q does not exist", name))
 	}
+}
+
+func (c *converter) createTableAs(s *pg.CreateTableAsStmt) parser.Node {
 	if s.IsSelectInto {
 		c.unsupported("SELECT INTO", -1)
 	}
-	return &parser.CreateTable{Name: name, IfNotExists: s.IfNotExists, Temporary: s.Into.GetRel().GetRelpersistence() == "t", As: c.statement(s.Query),
-		AsColumns: names(s.Into.GetColNames()), WithNoData: s.Into.GetSkipData(), Options: c.options(s.Into.GetOptions()), OnCommit: onCommit(s.Into.GetOnCommit())}
+	if s.Objtype != pg.ObjectType_OBJECT_MATVIEW {
+		t := c.tableOfQuery(s.Into, c.statement(s.Query))
+		t.IfNotExists = s.IfNotExists
+		return t
+	}
+	t := c.tableOfQuery(s.Into, nil)
+	if t.Unlogged {
+		c.fail(pgerror.New(pgerror.FeatureNotSupported, "materialized views cannot be unlogged"))
+	}
+	return &parser.CreateView{
+		Name: t.Name, Columns: t.AsColumns, Query: c.query(s.Query), Materialized: true, IfNotExists: s.IfNotExists,
+		WithNoData: t.WithNoData, Options: t.Options, Tablespace: t.Tablespace,
+	}
+}
+
+// tableOfQuery converts the target of CREATE TABLE AS or SELECT INTO.
+func (c *converter) tableOfQuery(into *pg.IntoClause, query parser.Node) *parser.CreateTable {
+	c.checkAccessMethod(into.GetAccessMethod())
+	persistence := into.GetRel().GetRelpersistence()
+	return &parser.CreateTable{
+		Name: c.tableName(into.GetRel()), Temporary: persistence == "t", Unlogged: persistence == "u", As: query,
+		AsColumns: names(into.GetColNames()), WithNoData: into.GetSkipData(), Options: c.options(into.GetOptions()),
+		OnCommit: onCommit(into.GetOnCommit()), Tablespace: into.GetTableSpaceName(),
+	}
 }
 
 func (c *converter) columnDefinition(d *pg.ColumnDef) *parser.ColumnDefinition {
@@ -217,23 +240,53 @@ func (c *converter) columnDefinition(d *pg.ColumnDef) *parser.ColumnDefinition {
 	if d.RawDefault != nil {
 		out.Constraints = append(out.Constraints, &parser.Constraint{Position: out.Position, Kind: parser.DefaultValue, Expression: c.expression(d.RawDefault)})
 	}
+	if len(d.Fdwoptions) > 0 {
+		c.unsupported("OPTIONS of a column", d.Location)
+	}
 	var previous *parser.Constraint
+	var attributes []pg.ConstrType // of previous
 	for _, n := range d.Constraints {
-		k := n.GetConstraint()
-		switch k.GetContype() {
-		case pg.ConstrType_CONSTR_ATTR_DEFERRABLE, pg.ConstrType_CONSTR_ATTR_DEFERRED:
-			if previous != nil {
-				previous.Deferrable = true
-				previous.InitiallyDeferred = previous.InitiallyDeferred || k.Contype == pg.ConstrType_CONSTR_ATTR_DEFERRED
-			}
-			continue
-		case pg.ConstrType_CONSTR_ATTR_NOT_DEFERRABLE, pg.ConstrType_CONSTR_ATTR_IMMEDIATE:
+		if k := n.GetConstraint(); attributeNames[k.GetContype()] != "" {
+			c.constraintAttribute(previous, attributes, k)
+			attributes = append(attributes, k.Contype)
 			continue
 		}
-		previous = c.constraint(k)
+		previous, attributes = c.constraint(n.GetConstraint()), nil
 		out.Constraints = append(out.Constraints, previous)
 	}
 	return out
+}
+
+const (
+	deferrable    = pg.ConstrType_CONSTR_ATTR_DEFERRABLE
+	notDeferrable = pg.ConstrType_CONSTR_ATTR_NOT_DEFERRABLE
+	deferred      = pg.ConstrType_CONSTR_ATTR_DEFERRED
+	immediate     = pg.ConstrType_CONSTR_ATTR_IMMEDIATE
+)
+
+var attributeNames = map[pg.ConstrType]string{
+	deferrable: "DEFERRABLE", notDeferrable: "NOT DEFERRABLE", deferred: "INITIALLY DEFERRED", immediate: "INITIALLY IMMEDIATE",
+}
+
+// constraintAttribute applies a clause such as DEFERRABLE to the column constraint that it follows, which has had the
+// earlier clauses already.
+func (c *converter) constraintAttribute(to *parser.Constraint, earlier []pg.ConstrType, clause *pg.Constraint) {
+	fail := func(message string) {
+		c.fail(pgerror.New(pgerror.Syntax, message).WithPosition(parser.Character(c.text, position(clause.Location))))
+	}
+	had := func(a, b pg.ConstrType) bool { return slices.Contains(earlier, a) || slices.Contains(earlier, b) }
+	switch kind := clause.Contype; {
+	case to == nil || to.Kind != parser.PrimaryKey && to.Kind != parser.Unique && to.Kind != parser.ForeignKey:
+		fail("misplaced " + attributeNames[kind] + " clause")
+	case (kind == deferrable || kind == notDeferrable) && had(deferrable, notDeferrable):
+		fail("multiple DEFERRABLE/NOT DEFERRABLE clauses not allowed")
+	case (kind == deferred || kind == immediate) && had(deferred, immediate):
+		fail("multiple INITIALLY IMMEDIATE/DEFERRED clauses not allowed")
+	case kind == deferred && slices.Contains(earlier, notDeferrable), kind == notDeferrable && to.InitiallyDeferred:
+		fail("constraint declared INITIALLY DEFERRED must be DEFERRABLE")
+	case kind == deferrable || kind == deferred:
+		to.Deferrable, to.InitiallyDeferred = true, to.InitiallyDeferred || kind == deferred
+	}
 }
 
 var referentialActions = map[string]parser.ReferentialAction{"a": parser.NoAction, "r": parser.Restrict, "c": parser.Cascade, "n": parser.SetNull, "d": parser.SetDefault}
@@ -259,9 +312,9 @@ func (c *converter) constraint(k *pg.Constraint) *parser.Constraint {
 	case pg.ConstrType_CONSTR_CHECK:
 		out.Kind = parser.Check
 	case pg.ConstrType_CONSTR_PRIMARY:
-		out.Kind = parser.PrimaryKey
+		out.Kind, out.IndexOptions, out.IndexTablespace = parser.PrimaryKey, c.options(k.Options), k.Indexspace
 	case pg.ConstrType_CONSTR_UNIQUE:
-		out.Kind = parser.Unique
+		out.Kind, out.IndexOptions, out.IndexTablespace = parser.Unique, c.options(k.Options), k.Indexspace
 	case pg.ConstrType_CONSTR_EXCLUSION:
 		out.Kind = parser.Exclusion
 	case pg.ConstrType_CONSTR_FOREIGN:
@@ -324,17 +377,43 @@ func (c *converter) indexElements(list []*pg.Node) []parser.IndexElement {
 		e := n.GetIndexElem()
 		item := parser.IndexElement{Position: parser.NoPosition, Column: e.GetName(), Expression: c.expression(e.GetExpr()), Descending: e.GetOrdering() == pg.SortByDir_SORTBY_DESC,
 			Collation: names(e.GetCollation()), Class: names(e.GetOpclass())}
+		if len(e.GetOpclassopts()) > 0 {
+			c.fail(pgerror.Newf(pgerror.InvalidParameterValue, "operator class %s has no options", strings.Join(item.Class, ".")))
+		}
 		item.NullsFirst = nullsFirst(e.GetNullsOrdering(), item.Descending)
 		out = append(out, item)
 	}
 	return out
 }
 
+// orderClause names the kind of ordering clause that an index element has, or returns "".
+func orderClause(e *pg.IndexElem) string {
+	switch {
+	case e.GetOrdering() > pg.SortByDir_SORTBY_DEFAULT:
+		return "ASC/DESC"
+	case e.GetNullsOrdering() > pg.SortByNulls_SORTBY_NULLS_DEFAULT:
+		return "NULLS FIRST/LAST"
+	}
+	return ""
+}
+
 func (c *converter) createIndex(s *pg.IndexStmt) parser.Node {
 	out := &parser.CreateIndex{Position: parser.NoPosition, Name: s.Idxname, Table: c.tableName(s.Relation), Method: s.AccessMethod, Unique: s.Unique, NullsNotDistinct: s.NullsNotDistinct,
 		Concurrently: s.Concurrent, IfNotExists: s.IfNotExists, Elements: c.indexElements(s.IndexParams), Where: c.expression(s.WhereClause), Options: c.options(s.Options), Tablespace: s.TableSpace}
-	for _, e := range c.indexElements(s.IndexIncludingParams) {
-		out.Including = append(out.Including, e.Column)
+	for _, n := range s.IndexIncludingParams {
+		e := n.GetIndexElem()
+		clause := orderClause(e)
+		switch {
+		case e.GetExpr() != nil:
+			c.fail(pgerror.New(pgerror.FeatureNotSupported, "expressions are not supported in included columns"))
+		case len(e.GetCollation()) > 0:
+			c.fail(pgerror.New(pgerror.InvalidObjectDefinition, "including column does not support a collation"))
+		case len(e.GetOpclass()) > 0:
+			c.fail(pgerror.New(pgerror.InvalidObjectDefinition, "including column does not support an operator class"))
+		case clause != "":
+			c.fail(pgerror.Newf(pgerror.InvalidObjectDefinition, "including column does not support %s options", clause))
+		}
+		out.Including = append(out.Including, e.GetName())
 	}
 	if out.Method == "" {
 		out.Method = "btree"
@@ -362,6 +441,9 @@ func (c *converter) createStatistics(s *pg.CreateStatsStmt) parser.Node {
 
 func (c *converter) createView(s *pg.ViewStmt) parser.Node {
 	out := &parser.CreateView{Name: c.tableName(s.View), Columns: names(s.Aliases), Query: c.query(s.Query), Replace: s.Replace, Temporary: s.View.GetRelpersistence() == "t", Options: c.options(s.Options)}
+	if s.View.GetRelpersistence() == "u" {
+		c.fail(pgerror.New(pgerror.Syntax, "views cannot be unlogged because they do not have storage"))
+	}
 	switch s.WithCheckOption {
 	case pg.ViewCheckOption_LOCAL_CHECK_OPTION:
 		out.Check = "local"
@@ -512,8 +594,14 @@ func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
 		out.Kind = parser.DropIdentity
 	case pg.AlterTableType_AT_DropExpression:
 		out.Kind = parser.DropExpression
-	case pg.AlterTableType_AT_DropOids, pg.AlterTableType_AT_DropCluster, pg.AlterTableType_AT_DisableRowSecurity, pg.AlterTableType_AT_NoForceRowSecurity, pg.AlterTableType_AT_SetLogged:
+	case pg.AlterTableType_AT_DropOids, pg.AlterTableType_AT_DisableRowSecurity, pg.AlterTableType_AT_NoForceRowSecurity:
 		out.Kind = parser.AlterNothing
+	case pg.AlterTableType_AT_ClusterOn, pg.AlterTableType_AT_DropCluster:
+		out.Kind = parser.ClusterOn
+	case pg.AlterTableType_AT_SetLogged:
+		out.Kind = parser.SetLogged
+	case pg.AlterTableType_AT_SetUnLogged:
+		out.Kind = parser.SetUnlogged
 	case pg.AlterTableType_AT_SetStatistics:
 		out.Kind, out.Target = parser.SetStatistics, a.Def.GetInteger().GetIval()
 	case pg.AlterTableType_AT_SetRelOptions:

@@ -20,7 +20,7 @@ var meaningless = map[string]string{
 	"PartitionBoundSpec.strategy": refusedAnyway, "PartitionElem.name": refusedAnyway, "PartitionSpec.part_params": refusedAnyway, "TransactionStmt.gid": refusedAnyway,
 
 	"AlterDomainStmt.behavior": "RESTRICT and CASCADE are the same where nothing can depend", "GrantRoleStmt.behavior": "so they are here", "RenameStmt.behavior": "and here",
-	"ClusterStmt.indexname": "the order of rows is always that of the primary key", "CreateStmt.access_method": "heap, others are an error", "ColumnDef.is_local": "without inheritance all are",
+	"CreateStmt.access_method": "heap, others are an error", "ColumnDef.is_local": "without inheritance all are",
 	"Constraint.initially_valid": "skip_validation says it", "CreateRoleStmt.stmt_type": "a GROUP is a ROLE, and a USER's LOGIN is tested elsewhere", "IntoClause.on_commit": "its default",
 	"DefElem.arg_location": "for errors", "NotifyStmt.payload_location": "for errors", "DefElem.defaction": "its default", "MultiAssignRef.ncolumns": "the columns are there themselves",
 	"NamedArgExpr.argnumber": "always -1 from the parser", "TypeName.typemod": "always -1 from the parser",

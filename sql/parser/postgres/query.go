@@ -239,6 +239,12 @@ func (c *converter) insert(s *pg.InsertStmt) parser.Node {
 		conflict := &parser.OnConflict{Position: position(o.Location), Update: o.Action == pg.OnConflictAction_ONCONFLICT_UPDATE, Set: c.assignments(o.TargetList), Where: c.expression(o.WhereClause)}
 		if o.Infer != nil {
 			conflict.Elements = c.indexElements(o.Infer.IndexElems)
+			for _, n := range o.Infer.IndexElems {
+				if clause := orderClause(n.GetIndexElem()); clause != "" {
+					c.fail(pgerror.Newf(pgerror.InvalidColumnReference, "%s is not allowed in ON CONFLICT clause", clause).
+						WithPosition(parser.Character(c.text, position(o.Infer.Location))))
+				}
+			}
 			conflict.Predicate = c.expression(o.Infer.WhereClause)
 			conflict.Constraint = o.Infer.Conname
 		}

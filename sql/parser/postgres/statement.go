@@ -7,7 +7,6 @@ import (
 	pg "github.com/pganalyze/pg_query_go/v6"
 
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // statement converts a statement, or refuses it by its name.
@@ -18,8 +17,7 @@ func (c *converter) statement(n *pg.Node) parser.Node {
 	switch v := n.Node.(type) {
 	case *pg.Node_SelectStmt:
 		if into := takeInto(v.SelectStmt); into != nil {
-			return &parser.CreateTable{Name: c.tableName(into.GetRel()), Temporary: into.GetRel().GetRelpersistence() == "t", As: c.selectStatement(v.SelectStmt),
-				Options: c.options(into.GetOptions()), OnCommit: onCommit(into.GetOnCommit())}
+			return c.tableOfQuery(into, c.selectStatement(v.SelectStmt))
 		}
 		return c.selectStatement(v.SelectStmt)
 	case *pg.Node_InsertStmt:
@@ -63,11 +61,7 @@ func (c *converter) statement(n *pg.Node) parser.Node {
 	case *pg.Node_ReindexStmt:
 		return c.reindex(v.ReindexStmt)
 	case *pg.Node_ClusterStmt:
-		out := &parser.Maintenance{Tag: "CLUSTER"}
-		if r := v.ClusterStmt.Relation; r != nil {
-			out.Tables = []parser.TableName{c.tableName(r)}
-		}
-		return out
+		return c.cluster(v.ClusterStmt)
 	case *pg.Node_ListenStmt:
 		return &parser.Listen{Kind: "listen", Channel: v.ListenStmt.Conditionname}
 	case *pg.Node_UnlistenStmt:
@@ -292,52 +286,4 @@ func (c *converter) copy(s *pg.CopyStmt) parser.Node {
 		out.Query = c.statement(s.Query)
 	}
 	return out
-}
-
-func (c *converter) vacuum(s *pg.VacuumStmt) parser.Node {
-	out := &parser.Vacuum{Analyze: !s.IsVacuumcmd, Options: c.options(s.Options)}
-	for _, n := range s.Rels {
-		r := n.GetVacuumRelation()
-		out.Tables = append(out.Tables, parser.VacuumTable{Table: c.tableName(r.GetRelation()), Columns: names(r.GetVaCols())})
-	}
-	return out
-}
-
-func (c *converter) reindex(s *pg.ReindexStmt) parser.Node {
-	out := &parser.Reindex{Kind: parser.ObjectDatabase, Name: parser.TableName{Position: parser.NoPosition, Name: s.Name}}
-	switch s.Kind {
-	case pg.ReindexObjectType_REINDEX_OBJECT_INDEX:
-		out.Kind, out.Name = parser.ObjectIndex, c.tableName(s.Relation)
-	case pg.ReindexObjectType_REINDEX_OBJECT_TABLE:
-		out.Kind, out.Name = parser.ObjectTable, c.tableName(s.Relation)
-	case pg.ReindexObjectType_REINDEX_OBJECT_SCHEMA:
-		out.Kind = parser.ObjectSchema
-	case pg.ReindexObjectType_REINDEX_OBJECT_SYSTEM:
-		out.System = true
-	}
-	for _, o := range c.options(s.Params) {
-		switch o.Name {
-		case "concurrently":
-			out.Concurrently = c.booleanOption(o)
-		case "verbose":
-			out.Verbose = c.booleanOption(o)
-		case "tablespace":
-			out.Tablespace = o.Value
-		default:
-			c.fail(pgerror.Newf(pgerror.Syntax, "unrecognized REINDEX option %q", o.Name).
-				WithPosition(parser.Character(c.text, o.Position)))
-		}
-	}
-	return out
-}
-
-// booleanOption returns the value of an option that is true when it is given without one.
-func (c *converter) booleanOption(o parser.Option) bool {
-	switch value := strings.ToLower(o.Value); {
-	case !o.HasValue || value == "true" || value == "on" || value == "1":
-		return true
-	case value != "false" && value != "off" && value != "0":
-		c.fail(pgerror.Newf(pgerror.Syntax, "%s requires a Boolean value", o.Name))
-	}
-	return false
 }

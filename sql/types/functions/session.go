@@ -1,9 +1,11 @@
 package functions
 
 import (
+	"math"
 	"net/netip"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -136,7 +138,7 @@ func defineSettings(d definitions) {
 		if a[0].Null {
 			return types.DNull, pgerror.New(pgerror.NullValueNotAllowed, "SET requires parameter name")
 		}
-		value, err := s.SetSetting(ctx.Ctx, a[0].S, a[1].S, !a[2].Null && a[2].Bool())
+		value, err := s.SetSetting(ctx.Ctx, a[0].S, a[1], !a[2].Null && a[2].Bool())
 		return types.String(value), err
 	})
 }
@@ -169,6 +171,11 @@ func defineConnection(d definitions) {
 			return types.DNull, pgerror.New(pgerror.NumericValueOutOfRange, "\"timeout\" must not be negative")
 		}
 		found, err := s.TerminateBackend(ctx.Ctx, int32(a[0].I))
+		if found && err == nil && a[1].I > 0 {
+			timeout := time.Duration(min(a[1].I, math.MaxInt32)) * time.Millisecond
+			ended, err := s.AwaitTermination(ctx.Ctx, int32(a[0].I), timeout)
+			return types.Bool(ended), err
+		}
 		return backendAnswer(s, a[0].I, found, err)
 	})
 	none := func(*types.Context, []types.Datum) (types.Datum, error) {

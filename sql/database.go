@@ -1,0 +1,54 @@
+package sql
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+const (
+	// vacateTimeout is how long DROP DATABASE waits for other sessions to leave, as in PostgreSQL.
+	vacateTimeout = 5 * time.Second
+	// sessionPollInterval is how often a statement that waits for sessions to end asks whether they have.
+	sessionPollInterval = 20 * time.Millisecond
+)
+
+// vacateDatabase is schemachange.Env.VacateDatabase.
+func (s *Session) vacateDatabase(ctx context.Context, name string, force bool) error {
+	var sessions []catalog.Activity
+	vacant, err := poll(ctx, vacateTimeout, func() (bool, error) {
+		all := s.server.askAll(ctx, &PeerRequest{Sessions: true}).Sessions
+		sessions = slices.DeleteFunc(all, func(a catalog.Activity) bool { return a.Database != name })
+		for i := 0; force && i < len(sessions); i++ {
+			if _, err := s.TerminateBackend(ctx, sessions[i].PID); err != nil {
+				return false, err
+			}
+		}
+		return len(sessions) == 0, nil
+	})
+	if err != nil || vacant {
+		return err
+	}
+	e := pgerror.Newf(pgerror.ObjectInUse, "database %q is being accessed by other users", name)
+	if len(sessions) == 1 {
+		return e.WithDetail("There is 1 other session using the database.")
+	}
+	return e.WithDetail("There are %d other sessions using the database.", len(sessions))
+}
+
+// poll calls done until it returns true or an error, or until the timeout has passed, and returns its last result.
+func poll(ctx context.Context, timeout time.Duration, done func() (bool, error)) (bool, error) {
+	for deadline := time.Now().Add(timeout); ; {
+		if ok, err := done(); ok || err != nil || time.Now().After(deadline) {
+			return ok, err
+		}
+		select {
+		case <-time.After(sessionPollInterval):
+		case <-ctx.Done():
+			return false, ctx.Err()
+		}
+	}
+}

@@ -1,0 +1,42 @@
+package sql
+
+import (
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// readWhenUsed are the settings that take effect without an apply function, because their users look them up.
+var readWhenUsed = []string{
+	"check_function_bodies", "client_encoding", "default_statistics_target", "default_text_search_config", "pg_trgm.*",
+	"role", "seed", "session_authorization", "transaction_*", "xmlbinary", "xmloption",
+}
+
+// TestNoSettingIsIgnored requires that each setting that a session can change takes effect, refuses the values that
+// would need one, or is listed in the documentation as having none.
+func TestNoSettingIsIgnored(t *testing.T) {
+	page, err := os.ReadFile("../docs/sql.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, section, _ := strings.Cut(string(page), "\n### Settings without effect\n")
+	section, _, _ = strings.Cut(section, "\n#")
+	var documented []string
+	for _, m := range regexp.MustCompile("(?m)^\\| ([^|]*)").FindAllStringSubmatch(section, -1) {
+		documented = append(documented, strings.FieldsFunc(m[1], func(r rune) bool { return strings.ContainsRune("`, ", r) })...)
+	}
+	for _, g := range settingList {
+		matches := func(pattern string) bool {
+			ok, _ := path.Match(pattern, g.name)
+			return ok
+		}
+		handled := g.apply != nil || g.only != nil || slices.ContainsFunc(readWhenUsed, matches)
+		listed := slices.ContainsFunc(documented, matches)
+		if g.settable() == nil && handled == listed {
+			t.Errorf("%s: takes effect or is restricted: %t; documented as having no effect: %t", g.name, handled, listed)
+		}
+	}
+}
