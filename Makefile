@@ -11,7 +11,7 @@ RACE     := ./txn/... ./kv/... ./raftstore/... ./pgwire/... ./sql/catalog/... ./
 RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFindsWhatWasChanged|TestCrashWhileASnapshotComesIn|TestWritersBesideManySplits|TestJoins|TestSpill$$
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
-.PHONY: random-protocol
+.PHONY: random-protocol random-concurrency
 .PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith random-queries fuzz bench-idle bench-splits bench-fourth-node bench-analysis bench-dialects profile clean allocator-sim
 
 help: ## show this list
@@ -86,6 +86,10 @@ random-transactions: deps build ## random transaction scripts, compared with Pos
 random-queries: deps build ## random queries of every type and operator, compared with PostgreSQL (DURATION=20m, SEED=...)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestRandomQueries -v ./test/oracle \
 	  -queries-for $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
+
+random-concurrency: build ## writers and readers beside schema changes on three nodes, under a watchdog (DURATION=20m, SEED=...)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestRandomConcurrency -v ./test/cluster \
+	  -concurrency $(or $(DURATION),20m) -concurrency-seed $(or $(SEED),0)
 
 fuzz: ## each fuzz target in turn (DURATION=1m); what fails is kept in its testdata
 	@git grep -o '^func Fuzz[A-Za-z]*' -- '*_test.go' | while read -r file target; do \

@@ -40,6 +40,11 @@ func (w *writer) rows(ctx context.Context, r *sql.Rows) error {
 			}
 		}
 		w.end(at)
+		if w.full() {
+			if err := r.Release(); err != nil {
+				return err
+			}
+		}
 		if err := w.flushIfFull(ctx); err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package pgwire
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"io"
@@ -100,13 +101,12 @@ func (w *writer) awaitPending(ctx context.Context) error {
 	return w.err
 }
 
-// flushIfFull calls flushDuring if the buffer has reached the size that may be held back.
+// full reports whether the buffer has reached the size that may be held back.
+func (w *writer) full() bool { return len(w.out) >= cmp.Or(w.heldBytes, flushBytes) }
+
+// flushIfFull calls flushDuring if the buffer is full.
 func (w *writer) flushIfFull(ctx context.Context) error {
-	held := w.heldBytes
-	if held == 0 {
-		held = flushBytes
-	}
-	if len(w.out) >= held {
+	if w.full() {
 		return w.flushDuring(ctx)
 	}
 	return w.err

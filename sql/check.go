@@ -21,6 +21,9 @@ func (s *Session) CheckConsistency(ctx context.Context, relation types.OID, prog
 	if err != nil {
 		return nil, err
 	}
+	if err := s.takeCertainSnapshot(ctx); err != nil {
+		return nil, err
+	}
 	env := &exec.Env{}
 	s.fillEnv(env)
 	problems := &problemRows{rows: exec.NewRowList(env, types.CheckColumnTypes)}

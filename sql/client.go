@@ -64,6 +64,10 @@ type Rows struct {
 	Batch     *vector.Batch
 
 	Begin, End int
+
+	// session and portal are set for the rows of a query. See Release.
+	session *Session
+	portal  *portal
 }
 
 // Format returns the format of column i: 0 is text, 1 binary.

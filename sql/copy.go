@@ -499,6 +499,9 @@ func (s *Session) copyTo(ctx context.Context, n *parser.Copy, format *copyFormat
 	if err := s.beginStatement(ctx); err != nil {
 		return 0, err
 	}
+	if err := s.takeCertainSnapshot(ctx); err != nil {
+		return 0, err
+	}
 	s.tx.statements++
 	env := &exec.Env{}
 	s.fillEnv(env)

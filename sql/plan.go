@@ -32,6 +32,8 @@ type cachedPlan struct {
 	agreed atomic.Int32
 	// analyzed is up to which Manager.StatisticsEpoch nothing new was learned of tables.
 	analyzed atomic.Uint64
+	// streams says that a result has outgrown the connection's buffer. See secureSnapshot.
+	streams atomic.Bool
 	// literal: another plan may be better for the values of the text's own literals.
 	literal bool
 }

@@ -40,6 +40,9 @@ type portal struct {
 	// running is set while the portal's utility statement runs, and failed once a run has ended in an error.
 	running, failed bool
 
+	// limited is set if the client fetches the rows in parts. For optimistic, see secureSnapshot.
+	limited, optimistic bool
+
 	simple bool    // of the simple protocol, which has no parameters
 	cursor *cursor // of DECLARE CURSOR
 	held   bool    // it outlived its transaction
@@ -116,6 +119,9 @@ func (s *Session) refuseParameters(ctx context.Context, p *prepared) error {
 
 // runExecutable begins a statement of the transaction with p.executable.
 func (s *Session) runExecutable(ctx context.Context, p *portal) error {
+	if err := s.secureSnapshot(ctx, p); err != nil {
+		return err
+	}
 	s.tx.statements++
 	s.beginRun(p.prepared.cached.plan)
 	p.command = CommandTag{Name: tagNames[p.prepared.cached.plan.Tag], Counted: true}
@@ -239,6 +245,11 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 				if err := s.ended(ctx, p); err != nil {
 					return false, err
 				}
+				if !p.prepared.cached.plan.ReadOnly {
+					if err := s.keepReadOnlySafe(ctx, p); err != nil {
+						return false, err
+					}
+				}
 				// The statement may have canceled or terminated itself in its last row.
 				if err := ctx.Err(); err != nil {
 					return false, err
@@ -253,6 +264,7 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 		if p.columns != nil {
 			r := &s.rows
 			r.Types, r.Columns, r.Positions, r.Formats, r.Batch, r.Begin, r.End = &s.types, p.columns, p.query.Columns, p.formats, p.batch, p.next, p.next+n
+			r.session, r.portal = s, p
 			if err := s.client.Rows(r); err != nil {
 				return false, err
 			}

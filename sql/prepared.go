@@ -448,6 +448,7 @@ func (s *Session) executeOnce(ctx context.Context, p *portal, limit int64) (susp
 		}
 	}
 	if !p.started {
+		p.limited = limit > 0
 		err = s.repeating(ctx, func() { s.resetPortal(p) }, func() (err error) {
 			if err := s.startPortal(ctx, p); err != nil {
 				return err

@@ -84,7 +84,7 @@ func (s *Session) repeating(ctx context.Context, stop func(), run func() error) 
 			return err
 		}
 		s.releaseAdvisory(advisory, true)
-		s.tx.statements = statements
+		s.tx.statements, s.tx.retried = statements, true
 		s.tx.kv.RestartStatement(before)
 		s.tx.catalog.RollbackTo(schema)
 		s.tx.deferred.RollbackTo(constraints)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/opt"
@@ -143,6 +144,35 @@ func (u *tableUses) removesKeys(t *catalog.Table, deletes bool, assigned func(ca
 	return nil
 }
 
+// yielding runs a statement that takes strong table locks. Other sessions queue behind such a request while it waits,
+// which can close a cycle of waits. The statement is then undone and run again behind them, so that, as in PostgreSQL,
+// no transaction fails merely because of the order of a queue.
+func (s *Session) yielding(ctx context.Context, run func() error) error {
+	before, output := s.savepoint(""), s.client.Mark()
+	for attempt := 0; ; attempt++ {
+		err := run()
+		deadlock, ok := errors.AsType[*kvpb.TransactionAbortedError](err)
+		if !ok || len(deadlock.Cycle) == 0 || !kvpb.CanYield(deadlock.Cycle, 0) {
+			return err
+		}
+		state := s.tx.state
+		failed := s.returnTo(ctx, before)
+		if s.tx.state = state; failed != nil {
+			return err
+		}
+		// If the transaction held the table before, the cycle may be a real one, which its youngest member must break.
+		table, _, _, _ := keys.DecodeIndex(deadlock.Cycle[0].Wait.Key)
+		younger := func(e kvpb.WaitEdge) bool { return deadlock.Cycle[0].Waiter.MinTimestamp.Less(e.Waiter.MinTimestamp) }
+		if s.tx.catalog.Holds(catalog.ID(table)) && (attempt > 0 || !slices.ContainsFunc(deadlock.Cycle, younger)) {
+			return err
+		}
+		s.client.Rewind(output) // its notices, if they have not left
+		if err := pause(ctx, attempt); err != nil {
+			return err
+		}
+	}
+}
+
 // runLock is LOCK TABLE.
 func (s *Session) runLock(ctx context.Context, n *parser.LockTable) error {
 	if err := s.requireBlock("LOCK TABLE"); err != nil {
@@ -158,7 +188,7 @@ func (s *Session) runLock(ctx context.Context, n *parser.LockTable) error {
 		defer s.tx.catalog.SetLockWait(kvpb.WaitBlock, s.current.lockTimeout)
 	}
 	for i := range n.Tables {
-		err := s.lockTable(ctx, &n.Tables[i], mode)
+		err := s.yielding(ctx, func() error { return s.lockTable(ctx, &n.Tables[i], mode) })
 		if refused, ok := errors.AsType[*kvpb.LockNotAvailableError](err); ok && refused.Timeout == 0 {
 			return pgerror.Newf(pgerror.LockNotAvailable, "could not obtain lock on relation \"%s\"", n.Tables[i].Name).WithCause(err)
 		}

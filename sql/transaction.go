@@ -46,6 +46,8 @@ type transaction struct {
 	statements int
 	// consumed: it took data from the client, which can't be asked for again.
 	consumed bool
+	// retried says that it, or one of its statements, has been retried.
+	retried bool
 	// defining: it ran DDL.
 	defining bool
 	// several is set in the implicit transaction of a query string with more than one statement, which counts as a block.
@@ -94,7 +96,7 @@ func (t *transaction) prepare(s *Session) {
 	t.beforeCurrent, t.beforeLasting = s.current, s.lasting
 	t.statements, t.consumed, t.defining, t.several, t.number = 0, false, false, false, 0
 	t.asOf, t.pipeline, t.pipelined, t.followed = hlc.Timestamp{}, pipeline{}, false, false
-	t.changed = t.changed[:0]
+	t.changed, t.retried = t.changed[:0], false
 }
 
 // autoCommits reports whether the running statement is the only one of an implicit transaction.
@@ -282,7 +284,7 @@ func (s *Session) restart(state transactionState) {
 			s.resetPortal(p)
 		}
 	}
-	s.tx.state = state
+	s.tx.state, s.tx.retried = state, true
 	s.tx.savepoints = s.tx.savepoints[:0]
 	s.tx.statements, s.tx.changed = 0, s.tx.changed[:0]
 	s.tx.deferred.Forget()

@@ -141,7 +141,12 @@ func (s *Session) runDefinition(ctx context.Context, p *prepared) (string, error
 		s.temporary.onCommit = true
 	}
 	s.diagnostics.strict.Store(true)
-	return schemachange.Execute(txn.OnBehalfOf(ctx, s.tx.kv), s.schemaEnv(p.text), n)
+	var tag string
+	err := s.yielding(ctx, func() (err error) {
+		tag, err = schemachange.Execute(txn.OnBehalfOf(ctx, s.tx.kv), s.schemaEnv(p.text), n)
+		return err
+	})
+	return tag, err
 }
 
 func (s *Session) schemaEnv(text string) *schemachange.Env {

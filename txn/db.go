@@ -24,6 +24,8 @@ type Config struct {
 	Logger *slog.Logger // nil: none
 	// Version says what all nodes understand; nil: all that this one does.
 	Version *version.Cluster
+	// ClockPeers are asked by the clock barrier. If it is nil, the barrier always waits.
+	ClockPeers ClockPeers
 	// BufferBytes bounds the writes that a transaction keeps before it lays them
 	// down; 0: 4 MiB.
 	BufferBytes int
@@ -35,6 +37,7 @@ type DB struct {
 	config     Config
 	heartbeats heartbeats
 	resolver   resolver
+	barrier    barrier
 	flights    sync.WaitGroup // of all transactions
 }
 
@@ -59,6 +62,7 @@ func (db *DB) Close() {
 	db.heartbeats.stop()
 	db.resolver.stop()
 	db.flights.Wait()
+	db.barrier.rounds.Wait()
 }
 
 // Clock returns the node's clock.

@@ -14,7 +14,7 @@
 // timestamp useless (a value within clock uncertainty) is repaired here by a
 // refresh: if nothing that was read has changed up to the later timestamp, the
 // transaction might as well have begun there. Otherwise it must be retried:
-// IsRetryable, Restart.
+// IsRetryable, Restart. A transaction that must not fail removes its uncertainty first (barrier.go).
 //
 // Writes stay in the coordinator until the commit. A transaction whose writes
 // lie on one range thus costs one replicated command, and leaves neither record

@@ -23,6 +23,8 @@ type NameOptions struct {
 	Timeout time.Duration   // 0: none
 	// Await only waits until the locks could be had.
 	Await bool
+	// Yields says that the caller can ask again after a deadlock. See kvpb.Header.
+	Yields bool
 }
 
 // LockNames locks names, all or none, independently of what the transaction reads and writes. The locks last until
@@ -57,7 +59,7 @@ func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) er
 	// There is nothing to read. At the present time nothing is in the way of that.
 	present.ReadTimestamp = present.ReadTimestamp.Max(t.db.config.Clock.Now())
 	present.WriteTimestamp, present.UncertaintyLimit = present.WriteTimestamp.Max(present.ReadTimestamp), hlc.Timestamp{}
-	header := kvpb.Header{Txn: &present, Gateway: t.db.config.Node, Wait: o.Wait, LockTimeout: o.Timeout}
+	header := kvpb.Header{Txn: &present, Gateway: t.db.config.Node, Wait: o.Wait, LockTimeout: o.Timeout, Yields: o.Yields}
 	_, err := t.db.config.Sender.Send(ctx, &kvpb.BatchRequest{Header: header, Requests: requests})
 	t.mu.Lock()
 	over, committing := t.ended || t.txn.ID != present.ID, t.committing

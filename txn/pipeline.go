@@ -104,6 +104,11 @@ func (t *Txn) crash(id kvpb.TxnID, epoch int32, err error) {
 	if t.failed == nil && !t.ended {
 		t.failed = err
 	}
+	if t.victim { // the lost writes may be older than any savepoint
+		t.victim = false
+		t.abandon()
+		t.mu.Lock()
+	}
 }
 
 // land waits until the flights are no longer as stated, the oldest first. It

@@ -212,7 +212,11 @@ func (t *Txn) fail(err error) error {
 	case *kvpb.TransactionAbortedError:
 		t.mu.Lock()
 		t.failed = err
-		t.abandon()
+		if t.victim = d.Reason == kvpb.AbortDeadlock && t.lockLog.on; t.victim {
+			t.mu.Unlock()
+		} else {
+			t.abandon()
+		}
 		return err
 	case *kvpb.TransactionRetryError:
 	case *kvpb.UncertaintyError:

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"errors"
 	"math"
 	"time"
 
@@ -34,8 +35,8 @@ type Batch struct {
 	// Coarse: the batch is one of very many look-ups in one index. Until the transaction writes or
 	// locks, it counts as a scan of all between its keys: see kvpb.Header.
 	Coarse bool
-	// VisibleOnly restricts locking reads to the keys that the snapshot shows: see kvpb.Header.
-	VisibleOnly bool
+	// VisibleOnly restricts locking reads to the keys that the snapshot shows. For both, see kvpb.Header.
+	VisibleOnly, PassUpdates bool
 	// MaxKeys and TargetBytes bound what scans return, as in kvpb.Header.
 	MaxKeys, TargetBytes int64
 	// Commit commits with the batch: in one round trip where it only writes.
@@ -171,7 +172,7 @@ func classify(requests []kvpb.Request) requestKinds {
 // header is what a batch's requests to the ranges have in common.
 func (b *Batch) header() kvpb.Header {
 	return kvpb.Header{Wait: b.Wait, LockTimeout: b.LockTimeout, MaxKeys: b.MaxKeys, TargetBytes: b.TargetBytes,
-		VisibleOnly: b.VisibleOnly}
+		VisibleOnly: b.VisibleOnly, PassUpdates: b.PassUpdates}
 }
 
 // plan is which requests of a batch go to the ranges.
@@ -337,6 +338,9 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 			t.mu.Unlock()
 		}
 		if err != nil {
+			if retry, ok := errors.AsType[*kvpb.TransactionRetryError](err); ok && !weak && !kinds.locks && retry.Reason == kvpb.RetryUpdated {
+				retry.Reason = kvpb.RetryRefreshFailed // no row was updated: a key that was read as free has been taken
+			}
 			return nil, t.fail(p.mapIndex(err))
 		}
 		got = response.Responses

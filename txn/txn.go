@@ -36,6 +36,9 @@ type Txn struct {
 	txn    *kvpb.Transaction
 	status kvpb.TxnStatus
 	failed error // why only Restart and Rollback are left
+	// victim says that failed is a deadlock in which the transaction gave up its wait, but not its locks. It has a
+	// savepoint, and RollbackTo recovers from the error.
+	victim bool
 	ended  bool
 	// committing: the commit is under way or its outcome is unknown.
 	committing bool
@@ -186,10 +189,13 @@ func (t *Txn) Savepoint() Savepoint {
 
 // RollbackTo undoes all writes made since s, and begins a statement. What was
 // read stays read, what was locked stays locked. It fails with the error of a
-// transaction that must be restarted.
+// transaction that must be restarted. A deadlock is no such error if MarkLocks was called before it.
 func (t *Txn) RollbackTo(_ context.Context, s Savepoint) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if t.victim {
+		t.failed, t.victim = nil, false
+	}
 	if err := t.usableLocked(); err != nil {
 		return err
 	}
@@ -228,6 +234,11 @@ func ignore(ranges []kvpb.SequenceRange, r kvpb.SequenceRange) []kvpb.SequenceRa
 func (t *Txn) Restart() {
 	t.callOff()
 	t.mu.Lock()
+	if t.victim {
+		t.victim = false
+		t.abandon()
+		t.mu.Lock()
+	}
 	defer t.mu.Unlock()
 	aborted := t.status == kvpb.Aborted || errors.As(t.failed, new(*kvpb.TransactionAbortedError))
 	t.failed, t.ended, t.committing, t.status = nil, false, false, kvpb.Pending

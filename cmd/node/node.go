@@ -330,6 +330,15 @@ func (n *Node) senderOf(node kvpb.NodeID) (kv.Sender, bool) {
 	return n.dialer.Sender(address), true
 }
 
+// clockPeers implements txn.ClockPeers.
+func (n *Node) clockPeers() (peers []kv.Sender, complete bool) {
+	addresses, complete := n.directory.ClockPeers()
+	for _, address := range addresses {
+		peers = append(peers, n.dialer.Sender(address))
+	}
+	return peers, complete
+}
+
 // startSQL starts what serves clients, once the cluster's ranges can be
 // reached.
 func (n *Node) startSQL(ctx, running context.Context) error {
@@ -338,7 +347,8 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 			return err
 		}
 	}
-	n.db = txn.NewDB(txn.Config{Sender: n.router, Clock: n.clock, Node: n.identity.Node, Logger: n.config.Logger, Version: n.version})
+	n.db = txn.NewDB(txn.Config{Sender: n.router, Clock: n.clock, Node: n.identity.Node, Logger: n.config.Logger, Version: n.version,
+		ClockPeers: n.clockPeers})
 	n.services = schemachange.NewServices(n.db, n.identity.Node, n.config.Logger)
 	if n.identity.Bootstrapping {
 		if err := n.db.Run(ctx, txn.Options{Name: "bootstrap"}, catalog.Bootstrap); err != nil {

@@ -303,6 +303,33 @@ func (d *Directory) Nodes() []Status {
 	return all
 }
 
+// ClockPeers returns the RPC addresses of the other nodes that are alive. complete reports whether their clocks,
+// together with this node's, bound the timestamps of all acknowledged commits.
+//
+// That holds if no member is missing. It also holds if one is missing and ranges have at least three replicas: a commit
+// is acknowledged only after a second replica has received it, and Raft messages carry the sender's clock.
+func (d *Directory) ClockPeers() (addresses []string, complete bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	now, missing := d.now(), 0
+	for id, e := range d.peers {
+		switch {
+		case d.state.Membership(id) == Decommissioned:
+		case d.statusLocked(e, now).Live:
+			addresses = append(addresses, e.node.RPCAddress)
+		default:
+			missing++
+		}
+	}
+	for id, m := range d.state.Members {
+		if d.peers[id] == nil && id != d.self.ID && m.Membership != Decommissioned {
+			missing++
+		}
+	}
+	replicated := len(addresses) > 0 && d.state.Settings.ReplicationFactor != 1
+	return addresses, missing == 0 || missing == 1 && replicated
+}
+
 // Status returns what is known of one node; false if it was never heard of.
 func (d *Directory) Status(id kvpb.NodeID) (Status, bool) {
 	d.mu.Lock()

@@ -23,6 +23,9 @@ import (
 // with a push, and whoever makes it looks at once; the others look often at
 // first, later at longer intervals, in case they were not told.
 //
+// A waiter that can yield (kvpb.CanYield) is chosen before the youngest. Its client retries the request behind those
+// that queued after it, so no transaction fails. PostgreSQL reorders the lock's queue in this situation.
+//
 // A client may hold locks by several transactions (kvpb.Transaction.Companions),
 // only one of which waits at a time: whoever waits for another of them waits for
 // that one. Companions are never made to give way: the locks that outlast a
@@ -36,8 +39,11 @@ const (
 	oftenSearches  = 10 // at searchInterval
 	maxInterval    = 400 * time.Millisecond
 	forceAfter     = 120 * time.Millisecond
-	pushAgain      = time.Second
-	maxSearch      = 200 // transactions asked in one search
+	// giveWayAfter bounds how long a pusher relies on another one to break a cycle. Nodes of different releases may
+	// disagree on which one that is.
+	giveWayAfter = 900 * time.Millisecond
+	pushAgain    = time.Second
+	maxSearch    = 200 // transactions asked in one search
 )
 
 // waitingPush is a push that waits.
@@ -171,7 +177,7 @@ func (m *Manager) WaitForPush(ctx context.Context, push *kvpb.PushArgs, query Qu
 	again := time.NewTimer(pushAgain)
 	defer again.Stop()
 	search := time.NewTimer(firstSearch)
-	var found time.Time // a cycle in which the pushee should give way
+	var found time.Time // a cycle in which another transaction should give way
 	defer search.Stop()
 	if push.Pusher.ID.IsZero() || len(push.Pusher.Key) == 0 && len(push.Wait.Companions) == 0 {
 		search.Stop() // nobody can be waiting for it
@@ -197,11 +203,16 @@ func (m *Manager) WaitForPush(ctx context.Context, push *kvpb.PushArgs, query Qu
 			m.logger.Debug("a search for deadlocks could not be finished", "error", err)
 		case verdict == pusherAborted || verdict == pusherGivesWay:
 			return nil, gaveWay(p, cycle)
-		case verdict == pusheeGivesWay && found.IsZero():
+		case verdict != noCycle && found.IsZero():
 			found = time.Now()
+		case verdict == cycleElsewhereBroken && time.Since(found) >= giveWayAfter:
+			return nil, gaveWay(p, nil)
 		case verdict == pusheeGivesWay && time.Since(found) >= forceAfter:
 			push.Force, push.Type = true, kvpb.PushAbort
 			return nil, nil
+		}
+		if verdict == noCycle && err == nil {
+			found = time.Time{}
 		}
 		interval := searchInterval
 		if searches++; searches > oftenSearches && verdict == noCycle {
@@ -318,7 +329,8 @@ func (w *Waiter) is(id kvpb.TxnID) bool {
 func judge(cycle []kvpb.WaitEdge, push *kvpb.PushArgs) (verdict, []kvpb.WaitEdge) {
 	youngest := 0
 	for i := range cycle {
-		if younger(&cycle[i], &cycle[youngest]) {
+		yields, chosenYields := kvpb.CanYield(cycle, i), kvpb.CanYield(cycle, youngest)
+		if yields && !chosenYields || yields == chosenYields && younger(&cycle[i], &cycle[youngest]) {
 			youngest = i
 		}
 	}
@@ -326,7 +338,7 @@ func judge(cycle []kvpb.WaitEdge, push *kvpb.PushArgs) (verdict, []kvpb.WaitEdge
 	switch {
 	case cycle[0].Waiter.ID == push.Pusher.ID:
 		return pusherGivesWay, cycle
-	case cycle[0].Waiter.ID == push.Pushee.ID && len(cycle[0].Wait.Companions) == 0:
+	case cycle[0].Waiter.ID == push.Pushee.ID && len(cycle[0].Wait.Companions) == 0 && !kvpb.CanYield(cycle, 0):
 		return pusheeGivesWay, cycle
 	default:
 		return cycleElsewhereBroken, cycle

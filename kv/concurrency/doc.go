@@ -23,7 +23,8 @@
 // Waiting is first come, first served: each lock has a queue in the order of
 // the requests' arrival, and a request keeps its places in all queues until it
 // finishes, so that nobody who came later overtakes it between the release of
-// a lock and its taking. Compatible waiters at the head go on together.
+// a lock and its taking. Compatible waiters at the head go on together. The one exception is a request
+// for a row that is compatible with the row's present holders: it joins them at once.
 //
 // Whoever waits longer than PushDelay pushes who blocks him. A push that can't
 // succeed waits in the transaction wait queue of the range that holds the

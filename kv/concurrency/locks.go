@@ -7,6 +7,7 @@ import (
 
 	"github.com/tidwall/btree"
 
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -116,6 +117,9 @@ func (l *lock) blocks(g *Guard, strength kvpb.LockStrength) (blocker, bool) {
 		// deadlock.
 		return blocker{}, false
 	}
+	if len(l.queue) > 0 && l.isHeldRow() {
+		return blocker{}, false
+	}
 	for _, w := range l.queue {
 		if w.guard.arrival >= g.arrival {
 			break
@@ -125,6 +129,14 @@ func (l *lock) blocks(g *Guard, strength kvpb.LockStrength) (blocker, bool) {
 		}
 	}
 	return blocker{}, false
+}
+
+// isHeldRow reports whether the lock is on a row and has holders. As in PostgreSQL, a request that is compatible with
+// all of them then joins them without queueing. For example, a foreign key check does not wait behind a DELETE that
+// waits for another foreign key check. Locks on tables and advisory locks are strictly first come, first served.
+func (l *lock) isHeldRow() bool {
+	_, index, _, ok := keys.DecodeIndex(l.key)
+	return ok && index != 0 && len(l.holders) > 0
 }
 
 // concerns reports whether a durable lock is on what a read may have to see.

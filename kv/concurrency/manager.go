@@ -27,6 +27,7 @@ type Request struct {
 	// Wait and LockTimeout apply to locking accesses. A non-locking read waits only for a commit in progress.
 	Wait        kvpb.WaitPolicy
 	LockTimeout time.Duration // 0: none
+	Yields      bool          // see kvpb.Header
 	Latches     []Latch
 	Locks       []LockAccess
 	// NoLockTable: it takes latches only. For what ends, pushes, resolves and

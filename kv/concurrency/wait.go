@@ -163,7 +163,7 @@ func (m *Manager) push(ctx context.Context, g *Guard, s waitState, timeout <-cha
 		return nil
 	}
 	args := &kvpb.PushArgs{Pusher: g.txnMeta(), Pushee: s.blocker.txn, PushTo: timestamp, Type: kind, Uncertain: uncertain,
-		Wait: kvpb.LockWait{Key: s.key, Strength: s.strength}}
+		Wait: kvpb.LockWait{Key: s.key, Strength: s.strength, Yields: g.request.Yields}}
 	if g.request.Txn != nil {
 		args.Wait.Companions = g.request.Txn.Companions
 	}

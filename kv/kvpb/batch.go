@@ -317,6 +317,8 @@ type LockWait struct {
 	Strength LockStrength
 	// Companions are those of the transaction that waits.
 	Companions []TxnMeta
+	// Yields is Header.Yields of the request.
+	Yields bool
 }
 
 // WaitEdge is a transaction that waits for a lock which another one holds, or
@@ -324,6 +326,14 @@ type LockWait struct {
 type WaitEdge struct {
 	Waiter, Holder TxnMeta
 	Wait           LockWait
+}
+
+// CanYield reports whether the waiter of cycle[i] can end the deadlock by going to the back of its queue: its request
+// has Header.Yields, and the transaction that waits for it is queued for the same object.
+func CanYield(cycle []WaitEdge, i int) bool {
+	own, behind := cycle[i].Wait.Key, cycle[(i+len(cycle)-1)%len(cycle)].Wait.Key
+	return cycle[i].Wait.Yields && len(own) > 0 && len(own) == len(behind) &&
+		string(own[:len(own)-1]) == string(behind[:len(own)-1])
 }
 
 // ResolveArgs completes ResolveIntent and ResolveIntentRange.
@@ -395,6 +405,12 @@ type Header struct {
 	// timestamp. Other keys are neither locked nor waited for, and their newer versions are no conflict. A node that
 	// does not know the field locks more than necessary, which is safe.
 	VisibleOnly bool
+	// PassUpdates, with VisibleOnly, says that a row's key cannot have changed unless the row was deleted. A newer version
+	// is then no conflict for a read with LockKeyShare, which returns the version of its snapshot.
+	PassUpdates bool
+	// Yields marks a request for a lock on an object, such as a table, whose names differ only in their last byte. The
+	// requester can give up its place and ask again, so it is the first choice to break a deadlock. See CanYield.
+	Yields bool
 }
 
 // BatchRequest is what a Sender sends. Requests are carried out in order, as

@@ -409,7 +409,7 @@ func (m *LockWait) Append(b []byte) []byte {
 	for i := range m.Companions {
 		b = putMessage(b, 3, m.Companions[i].Append)
 	}
-	return b
+	return putBool(b, 4, m.Yields)
 }
 
 // Unmarshal reads the wire form into m, which must be zero.
@@ -423,6 +423,8 @@ func (m *LockWait) Unmarshal(b []byte) error {
 		case 3:
 			m.Companions = append(m.Companions, TxnMeta{})
 			err = m.Companions[len(m.Companions)-1].Unmarshal(f.bytes)
+		case 4:
+			m.Yields = f.value != 0
 		}
 		return err
 	})
@@ -644,6 +646,8 @@ func (m *Header) Append(b []byte) []byte {
 	b = putBool(b, 11, m.AnyReplica)
 	b = putBool(b, 12, m.Coarse)
 	b = putBool(b, 13, m.VisibleOnly)
+	b = putBool(b, 14, m.PassUpdates)
+	b = putBool(b, 15, m.Yields)
 	return b
 }
 
@@ -678,6 +682,10 @@ func (m *Header) Unmarshal(b []byte) error {
 			m.Coarse = f.value != 0
 		case 13:
 			m.VisibleOnly = f.value != 0
+		case 14:
+			m.PassUpdates = f.value != 0
+		case 15:
+			m.Yields = f.value != 0
 		}
 		return err
 	})

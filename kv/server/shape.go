@@ -226,7 +226,7 @@ func (x *execution) declare() {
 	clear(q.Latches)
 	clear(q.Locks)
 	q.Latches, q.Locks = q.Latches[:0], q.Locks[:0]
-	q.Txn, q.Wait, q.LockTimeout = x.txn, x.batch.Wait, x.batch.LockTimeout
+	q.Txn, q.Wait, q.LockTimeout, q.Yields = x.txn, x.batch.Wait, x.batch.LockTimeout, x.batch.Yields
 	// A pushee must move out of the uncertainty interval too.
 	q.Timestamp, q.UncertaintyLimit = x.readAt, x.limit
 	for i := range x.batch.Requests {

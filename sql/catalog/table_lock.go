@@ -176,7 +176,10 @@ func (x *Transaction) lockNames(ctx context.Context, u TableUse, locks ...txn.Na
 	x.wanted = u
 	x.hold(u.ID).named = true
 	x.mu.Unlock()
-	return x.txn.LockNames(ctx, locks, txn.NameOptions{Wait: x.wait, Timeout: x.lockTimeout})
+	// A strong request that is past the table's queue waits for its users, and keeps others queued meanwhile.
+	part := locks[0].Key[len(locks[0].Key)-1]
+	yields := u.Mode >= Share && part != strongPart
+	return x.txn.LockNames(ctx, locks, txn.NameOptions{Wait: x.wait, Timeout: x.lockTimeout, Yields: yields})
 }
 
 // granted records that x holds a table in a strong mode.
@@ -201,6 +204,9 @@ func (x *Transaction) Locks() (held []TableUse, wanted TableUse) {
 	}
 	return held, x.wanted
 }
+
+// Holds reports whether x has a table locked in any mode.
+func (x *Transaction) Holds(id ID) bool { return x.copyHold(id).modes != 0 }
 
 // LockMark records a transaction's locks on tables for ReleaseLocks.
 type LockMark struct {

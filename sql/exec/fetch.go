@@ -207,7 +207,8 @@ func (f *fetcher) prepare() {
 		limit = 1 // blocks and pages come one at a time
 	}
 	strength := f.lock.Strength
-	f.batch.VisibleOnly = strength != kvpb.LockNone && f.statementRows && f.rt.env.Isolation.IsWeak()
+	f.batch.PassUpdates = f.statementRows && passesUpdates(f.table, strength)
+	f.batch.VisibleOnly = f.batch.PassUpdates || strength != kvpb.LockNone && f.statementRows && f.rt.env.Isolation.IsWeak()
 	if f.batch.VisibleOnly && f.filtered {
 		strength, f.batch.VisibleOnly = kvpb.LockNone, false
 	}

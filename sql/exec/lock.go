@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -36,11 +37,19 @@ func (k *rowLocker) send(ctx context.Context, keys [][]byte) ([]kvpb.Response, e
 		k.batch.Requests = append(k.batch.Requests, kvpb.Request{Kind: kvpb.Get, Lock: k.lock.Strength, Key: key})
 	}
 	k.batch.Wait, k.batch.LockTimeout = k.lock.Wait, k.rt.env.LockTimeout
+	k.batch.PassUpdates = passesUpdates(k.table, k.lock.Strength)
+	k.batch.VisibleOnly = k.batch.PassUpdates
 	responses, err := k.rt.send(ctx, &k.batch)
 	if err != nil {
 		return nil, lockError(err, k.table)
 	}
 	return responses, nil
+}
+
+// passesUpdates reports whether a lock is compatible with every update that was committed after the snapshot. That is
+// so for FOR KEY SHARE if the only key is the primary key, whose change deletes the stored row.
+func passesUpdates(t *catalog.Table, strength kvpb.LockStrength) bool {
+	return strength == kvpb.LockKeyShare && !slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return ix.Unique })
 }
 
 // lockEntries locks the rows that entries of a secondary index belong to, and

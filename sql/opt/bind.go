@@ -220,7 +220,7 @@ func (b *binder) finish(plan *Plan, root Node) error {
 		plan.Constants = openConstants(plan.Root, nil)
 	}
 	plan.Metadata = b.metadata
-	plan.ReadOnly = !b.writes
+	plan.ReadOnly, plan.Volatile = !b.writes, anyNodeScalar(plan.Root, isVolatile)
 	plan.Settings = b.settings
 	if !b.uncacheable {
 		plan.Epoch = b.c.Resolver.Epoch()

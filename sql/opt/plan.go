@@ -41,6 +41,8 @@ type Plan struct {
 	Tag      Tag
 	// ReadOnly: it writes nothing and takes no locks.
 	ReadOnly bool
+	// Volatile: it calls a volatile function, so running it again could be observed.
+	Volatile bool
 	// Varies: for some values of the parameters another plan may be much better, see
 	// Context.Values.
 	Varies bool

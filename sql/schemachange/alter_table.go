@@ -164,6 +164,9 @@ func (env *Env) validateOnline(ctx context.Context, id catalog.ID, name string) 
 	case !wrote:
 		// In a transaction of its own the check reads the present, and later writes cannot make the commit fail.
 		err = env.DB.Run(ctx, txn.Options{Name: "validate constraint", ReadOnly: true}, func(ctx context.Context, x *txn.Txn) error {
+			if err := x.RemoveUncertainty(ctx); err != nil {
+				return err
+			}
 			beside := *env
 			beside.Txn, a.env = x, &beside
 			return a.prove(ctx, false)

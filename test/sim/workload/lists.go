@@ -85,6 +85,11 @@ func (l *Lists) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) 
 		}
 		attempt = &check.Transaction{Client: id}
 		t.Step()
+		if random.IntN(4) == 0 { // the history shows whether such a snapshot misses an earlier commit
+			if err := t.RemoveUncertainty(ctx); err != nil {
+				return err
+			}
+		}
 		for range steps {
 			if err := l.step(ctx, t, attempt, random); err != nil {
 				return err

@@ -1,0 +1,77 @@
+package sql
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+)
+
+// A read-only transaction must not fail because of clock uncertainty. There are two ways to ensure that:
+//
+//   - The snapshot is taken behind the clock barrier (txn.Txn.RemoveUncertainty), which costs a round trip to the other
+//     nodes.
+//   - The statement runs optimistically and its output is held back, so that the session can retry it unnoticed. The
+//     retry takes the barrier.
+//
+// The second way is free, so a statement uses it if it has a snapshot of its own and a small result. If the result
+// outgrows the connection's buffer after all, the statement is retried before any of it is sent.
+
+// maxOptimisticRows is the largest estimated result for which a statement runs optimistically.
+const maxOptimisticRows = 1000
+
+// secureSnapshot chooses between the two ways for a portal that is about to start.
+func (s *Session) secureSnapshot(ctx context.Context, p *portal) error {
+	c := p.prepared.cached
+	p.optimistic = false
+	if !c.plan.ReadOnly {
+		return nil
+	}
+	ownSnapshot := s.tx.kv.Options().Isolation == kvpb.ReadCommitted || s.tx.autoCommits()
+	if ownSnapshot && len(c.tables) == 0 {
+		return nil
+	}
+	retryable := ownSnapshot && p.cursor == nil && !p.limited && !c.plan.Volatile && !s.tx.consumed
+	if retryable && !s.tx.retried && !c.streams.Load() && c.plan.Root.Estimated().Rows <= maxOptimisticRows {
+		p.optimistic = true
+		return nil
+	}
+	return s.takeCertainSnapshot(ctx)
+}
+
+// takeCertainSnapshot takes the snapshot behind the clock barrier, unless an earlier statement has used it.
+func (s *Session) takeCertainSnapshot(ctx context.Context) error {
+	if !s.tx.kv.CanTakeSnapshot() {
+		return nil
+	}
+	return s.tx.kv.RemoveUncertainty(ctx)
+}
+
+// keepReadOnlySafe is called when a statement that could have written has ended. If it was the first one of a
+// transaction that goes on, and has changed nothing, the transaction may still turn out to be read-only. This is the
+// last moment at which it can move behind the barrier, because the statement can still be retried.
+func (s *Session) keepReadOnlySafe(ctx context.Context, p *portal) error {
+	if p.affected > 0 || p.sent > 0 || s.tx.statements > 1 || s.tx.autoCommits() || len(s.tx.savepoints) > 0 ||
+		s.tx.kv.Options().Isolation == kvpb.ReadCommitted || s.tx.kv.HasWrites() {
+		return nil
+	}
+	return s.tx.kv.RemoveUncertainty(ctx)
+}
+
+// releaseOutput is called before the client gets rows of the running statement while more may follow. It returns a
+// retryable error if the statement runs optimistically and could still fail.
+func (s *Session) releaseOutput(p *portal) error {
+	if p.optimistic = p.optimistic && !s.tx.kv.Certain() && !s.tx.kv.RemoveUncertaintyIfAlone(); !p.optimistic {
+		return nil
+	}
+	p.prepared.cached.streams.Store(true)
+	return &kvpb.TransactionRetryError{Reason: kvpb.RetrySerializable}
+}
+
+// Release must be called before rows leave the connection's buffer during Client.Rows. If it returns an error, they
+// must stay there, and Client.Rows returns the error.
+func (r *Rows) Release() error {
+	if r.session == nil {
+		return nil
+	}
+	return r.session.releaseOutput(r.portal)
+}

@@ -1,0 +1,309 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+var (
+	concurrencyFor  = flag.Duration("concurrency", 3*time.Second, "how long TestRandomConcurrency runs")
+	concurrencySeed = flag.Uint64("concurrency-seed", 1, "the seed of TestRandomConcurrency; 0 picks one")
+	concurrencyAll  = flag.Bool("concurrency-all", false, "TestRandomConcurrency goes on after its first finding")
+)
+
+const (
+	// hangLimit is how long any statement may take. No session of the workload holds a lock for more than a moment.
+	hangLimit = 40 * time.Second
+	// timeoutSlack is how long a statement may outlive its timeout or its cancellation on a busy machine.
+	timeoutSlack = 8 * time.Second
+	// historyLength is how many statements of a session a finding shows.
+	historyLength = 12
+)
+
+// TestRandomConcurrency runs writers, read-only transactions and schema changes on three nodes with different clocks,
+// at all isolation levels. It fails if:
+//
+//   - a statement hangs, or outlives its timeout or its cancellation;
+//   - a statement waits for a lock that would not block it in PostgreSQL;
+//   - a read-only transaction fails, sees an inconsistent snapshot, or misses an acknowledged commit;
+//   - a row violates a constraint that was added successfully;
+//   - a statement fails with an error that the workload cannot cause;
+//   - the consistency check at the end finds a problem.
+//
+// The seed fixes each session's choices, but not how the sessions interleave. A finding therefore comes with the recent
+// statements of its session.
+func TestRandomConcurrency(t *testing.T) {
+	seed := *concurrencySeed
+	if seed == 0 {
+		seed = rand.Uint64()
+	}
+	t.Logf("to repeat: make random-concurrency SEED=%d DURATION=%s", seed, *concurrencyFor)
+	offsets := []string{"0s", "150ms", "-150ms"}
+	c := startCluster(t, len(offsets), func(*Node) []string {
+		offset := offsets[0]
+		offsets = offsets[1:]
+		return []string{"--clock-offset=" + offset}
+	})
+	c.WaitReplicated(t)
+	w := &concurrentRun{t: t, cluster: c, seed: seed, counts: map[string]int{}, findings: map[string]int{}}
+	w.ctx, w.stop = context.WithCancel(t.Context())
+	defer w.stop()
+	admin := w.session("setup", 0)
+	defer admin.close()
+	for _, statement := range concurrencySchema {
+		if _, err := admin.exec(statement); err != nil {
+			t.Fatalf("%s: %v", statement, err)
+		}
+	}
+	roles := []func(*randomSession){
+		(*randomSession).changeConstraints, (*randomSession).changeStructure, (*randomSession).probeLocks,
+		(*randomSession).probeTimeouts, (*randomSession).read, (*randomSession).read, (*randomSession).read,
+	}
+	for range concurrentWriters {
+		roles = append(roles, (*randomSession).write)
+	}
+	end := time.Now().Add(*concurrencyFor)
+	var sessions sync.WaitGroup
+	for i, role := range roles {
+		sessions.Go(func() {
+			s := w.session(fmt.Sprintf("session %d", i), i)
+			defer s.close()
+			for first := true; w.ctx.Err() == nil && (first || time.Now().Before(end)); first = false {
+				role(s)
+			}
+		})
+	}
+	sessions.Wait()
+	t.Logf("outcomes: %v", w.counts)
+	if len(w.findings) > 0 {
+		t.Fatalf("findings: %v", w.findings)
+	}
+	if problems, err := admin.exec("SELECT * FROM cairn.check()"); err != nil || len(problems) > 0 {
+		t.Errorf("the consistency check reports %v, %v", problems, err)
+	}
+	admin.expect("SELECT sum(balance) FROM account", accountTotal, "the accounts' total has changed")
+}
+
+// concurrentRun is the state that the sessions of TestRandomConcurrency share.
+type concurrentRun struct {
+	t       *testing.T
+	cluster *Cluster
+	seed    uint64
+	ctx     context.Context // ends with the first finding
+	stop    context.CancelFunc
+	// acknowledged is the highest value of the table "counter" whose commit a client has been told of.
+	acknowledged atomic.Int64
+
+	mu       sync.Mutex
+	counts   map[string]int // guarded by mu; outcomes by role
+	findings map[string]int // guarded by mu; by kind
+}
+
+func (w *concurrentRun) count(outcome string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.counts[outcome]++
+}
+
+// randomSession is a connection with its own source of random choices. It belongs to one goroutine.
+type randomSession struct {
+	run     *concurrentRun
+	name    string
+	number  int
+	random  *rand.Rand
+	conn    *pgconn.PgConn // nil until it is needed, and after it was lost
+	limit   time.Duration  // of the watchdog
+	history []string
+	partner *randomSession // see other
+}
+
+func (w *concurrentRun) session(name string, number int) *randomSession {
+	return &randomSession{run: w, name: name, number: number, limit: hangLimit,
+		random: rand.New(rand.NewPCG(w.seed, uint64(number)))}
+}
+
+// other returns a second session on the next node.
+func (s *randomSession) other() *randomSession {
+	if s.partner == nil {
+		s.partner = s.run.session(s.name+"'s partner", s.number+100)
+	}
+	return s.partner
+}
+
+func (s *randomSession) close() {
+	if s.conn != nil {
+		_ = s.conn.Conn().Close()
+		s.conn = nil
+	}
+	if s.partner != nil {
+		s.partner.close()
+	}
+}
+
+// report records a finding. Only the first of each kind is shown.
+func (s *randomSession) report(kind, format string, args ...any) {
+	w := s.run
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.ctx.Err() != nil {
+		return // the run is being stopped, which fails statements
+	}
+	if w.findings[kind]++; w.findings[kind] == 1 {
+		w.t.Errorf("%s: %s: %s\nits last statements:\n\t%s", s.name, kind, fmt.Sprintf(format, args...),
+			strings.Join(s.history, "\n\t"))
+	}
+	if !*concurrencyAll {
+		w.stop()
+	}
+}
+
+// exec runs a statement under the watchdog and returns its rows.
+func (s *randomSession) exec(statement string) (rows [][]string, err error) {
+	ctx, cancel := context.WithTimeout(s.run.ctx, s.limit)
+	defer cancel()
+	if s.conn == nil {
+		nodes := s.run.cluster.Nodes
+		if s.conn, err = pgconn.Connect(ctx, nodes[s.number%len(nodes)].URL()); err != nil {
+			s.report("no connection", "%v", err)
+			return nil, err
+		}
+	}
+	began := time.Now()
+	results, err := s.conn.Exec(ctx, statement).ReadAll()
+	entry := fmt.Sprintf("%s %s; -- %s", began.Format("15:04:05.000"), statement, time.Since(began).Round(time.Millisecond))
+	if err != nil {
+		entry += ", " + err.Error()
+	}
+	s.history = append(s.history[max(0, len(s.history)+1-historyLength):], entry)
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		kind := "a statement hangs"
+		if s.limit < hangLimit {
+			kind = "a statement outlives its timeout"
+		}
+		s.report(kind, "no answer within %s\n%s", s.limit, s.run.waits())
+	}
+	if s.conn.IsClosed() {
+		s.conn = nil
+	}
+	for _, result := range results {
+		for _, row := range result.Rows {
+			values := make([]string, len(row))
+			for i := range row {
+				values[i] = string(row[i])
+			}
+			rows = append(rows, values)
+		}
+	}
+	return rows, err
+}
+
+// waits describes what the cluster's sessions are waiting for.
+func (w *concurrentRun) waits() string {
+	ctx, cancel := context.WithTimeout(w.ctx, timeoutSlack)
+	defer cancel()
+	conn, err := pgconn.Connect(ctx, w.cluster.Nodes[0].URL())
+	if err != nil {
+		return err.Error()
+	}
+	defer conn.Close(ctx)
+	results, err := conn.Exec(ctx, `SELECT format('%s blocked by %s, %s since %s: %s', pid, pg_blocking_pids(pid), state,
+		query_start, left(query, 100)) FROM pg_stat_activity WHERE state <> 'idle'`).ReadAll()
+	if err != nil {
+		return err.Error()
+	}
+	var lines []string
+	for _, row := range results[0].Rows {
+		lines = append(lines, "\t"+string(row[0]))
+	}
+	return strings.Join(lines, "\n")
+}
+
+// sqlState returns the SQLSTATE of an error: "" for nil, and "lost" if the server has sent none.
+func sqlState(err error) string {
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
+		return e.Code
+	} else if err != nil {
+		return "lost"
+	}
+	return ""
+}
+
+// try runs statements until one fails, and returns its SQLSTATE. An error that is not among the allowed ones is a
+// finding, as is a deadlock that the server could only suspect because a wait was missing from its graph.
+func (s *randomSession) try(allowed []string, statements ...string) string {
+	for _, statement := range statements {
+		if _, err := s.exec(statement); err != nil {
+			e, _ := errors.AsType[*pgconn.PgError](err)
+			if e != nil && (!slices.Contains(allowed, e.Code) || strings.Contains(e.Detail, "not registered")) {
+				s.report("unexpected error "+e.Code, "%v %s", err, e.Detail)
+			}
+			return sqlState(err)
+		}
+	}
+	return ""
+}
+
+// must runs statements that cannot fail, and reports whether they did not.
+func (s *randomSession) must(statements ...string) bool { return s.try(nil, statements...) == "" }
+
+// rollback ends the open transaction, if there is one.
+func (s *randomSession) rollback() {
+	if s.conn != nil && s.conn.TxStatus() != 'I' {
+		s.must("ROLLBACK")
+	}
+}
+
+// numbers runs a statement of a read-only transaction, and returns its first column. Any error is a finding.
+func (s *randomSession) numbers(query string) (all []int64, ok bool) {
+	rows, err := s.exec(query)
+	if err != nil {
+		if code := sqlState(err); code != "lost" {
+			s.report("a read-only transaction fails with "+code, "%v", err)
+		}
+		return nil, false
+	}
+	for _, row := range rows {
+		n, _ := strconv.ParseInt(row[0], 10, 64)
+		all = append(all, n)
+	}
+	return all, true
+}
+
+// sum is numbers for the sum of the first column.
+func (s *randomSession) sum(query string) (sum int64, ok bool) {
+	all, ok := s.numbers(query)
+	for _, n := range all {
+		sum += n
+	}
+	return sum, ok
+}
+
+// expect reports a finding of the given kind unless the query's first column has the wanted sum.
+func (s *randomSession) expect(query string, want int64, kind string) {
+	if got, ok := s.sum(query); ok && got != want {
+		s.report(kind, "%s yields %d, want %d", query, got, want)
+	}
+}
+
+func (s *randomSession) oneOf(choices ...string) string { return choices[s.random.IntN(len(choices))] }
+
+func (s *randomSession) level() string {
+	return s.oneOf("READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE")
+}
+
+// linger lets other sessions run, for up to the given time.
+func (s *randomSession) linger(limit time.Duration) {
+	time.Sleep(time.Duration(s.random.Int64N(int64(limit))))
+}
