@@ -179,9 +179,12 @@ func (g *generator) next(status byte) []string {
 		return []string{fmt.Sprintf("SAVEPOINT s%d", g.savepoints)}
 	case status == 'T' && n < 31:
 		return g.statements("SET CONSTRAINTS {ALL|ALL|child_k_fkey|child_place_key} {IMMEDIATE|DEFERRED}")
-	case status == 'T' && n < 50:
+	case status == 'T' && n < 36:
+		// Writes that are checked and then undone.
+		return g.statements("SAVEPOINT attempt;" + g.pick(writes...) + "; SET CONSTRAINTS ALL IMMEDIATE; ROLLBACK TO attempt")
+	case status == 'T' && n < 52:
 		return g.cursor()
-	case n < 55:
+	case n < 57:
 		return g.schemaChange(status)
 	case n < 65:
 		return g.statements(g.pick(reads...))
@@ -241,6 +244,7 @@ var writes = []string{
 	"UPDATE parent SET k = {parent key} WHERE id = {id}",
 	"UPDATE child SET k = {child key} WHERE {few}",
 	"UPDATE child SET place = {{id}|place + 1|17 - place} WHERE {where}",
+	"UPDATE child SET k = NULL, place = NULL WHERE {{where}|true}",
 	"UPDATE tree SET up = {{id}|NULL} WHERE {few}",
 	"UPDATE {t} t SET v = {v} FROM child c WHERE c.v = t.v AND c.id < 20 RETURNING t.id",
 	"DELETE FROM {t} WHERE {few} RETURNING id",
