@@ -285,7 +285,8 @@ func (o *setOperation) forget() {
 func (o *setOperation) Open(ctx context.Context) error {
 	o.reset()
 	o.onRight, o.built = false, false
-	if err := o.left.Open(ctx); err != nil {
+	// UNION opens its right side when it gets there, because opening evaluates expressions.
+	if err := o.left.Open(ctx); err != nil || o.operator == opt.Union {
 		return err
 	}
 	return o.right.Open(ctx)
@@ -310,6 +311,9 @@ func (o *setOperation) both(ctx context.Context) (*vector.Batch, error) {
 			return b, err
 		}
 		o.onRight = true
+		if err := o.right.Open(ctx); err != nil {
+			return nil, err
+		}
 	}
 	return o.pick(ctx, o.right, o.rightCols)
 }

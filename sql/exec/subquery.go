@@ -62,15 +62,18 @@ func (b *builder) subquery(e *opt.Subquery, s schema) (scalar, error) {
 	q := &subquery{rt: b.rt, kind: e.Kind, t: e.T, placeholders: e.Placeholders}
 	var inner schema
 	var err error
-	outside := b.volatile
+	outside, calls := b.volatile, b.effects.calls
 	b.volatile = false
 	uses, err := b.inner(func() error {
 		var d demand
-		if e.Kind == opt.Exists || e.Kind == opt.All || e.Kind == opt.Any && len(e.Outer) > 0 {
+		if e.Kind == opt.Exists || e.Kind == opt.All || e.Kind == opt.Any && (len(e.Outer) > 0 || !isEquality(e.Comparison)) {
 			d = nextRowOnly
 		}
 		if q.query, inner, err = b.buildFor(d, e.Query); err != nil {
 			return err
+		}
+		if e.Comparison != nil && len(e.Outer) == 0 && b.effects.calls > calls {
+			q.query = b.materialized(q.query, inner)
 		}
 		if e.Comparison != nil {
 			bounded := b.bounded
@@ -106,6 +109,12 @@ func (b *builder) subquery(e *opt.Subquery, s schema) (scalar, error) {
 		q.setUpHash(e, inner)
 	}
 	return q, nil
+}
+
+// isEquality reports whether the comparison of ANY is "=", for which PostgreSQL reads all rows into a hash table.
+func isEquality(comparison opt.Scalar) bool {
+	call, ok := comparison.(*opt.Call)
+	return ok && call.Function.Name == "="
 }
 
 func containsID(ids []opt.ColumnID, id opt.ColumnID) bool {

@@ -183,6 +183,18 @@ func (c *commonScan) Next(ctx context.Context) (*vector.Batch, error) {
 
 func (c *commonScan) Close() error { return nil }
 
+// materialized keeps the rows of an uncorrelated subquery, so that its volatile functions are not called again for
+// each outer row.
+func (b *builder) materialized(query Operator, s schema) Operator {
+	t := &commonTable{query: query, columns: firstNumbers(len(s)), rows: newSpool(b.rt, s.types())}
+	b.rt.atEnd = append(b.rt.atEnd, func() {
+		_ = t.query.Close() // The execution is over.
+		t.opened, t.done = false, false
+		t.rows.reset()
+	})
+	return &commonScan{table: t, out: &vector.Batch{Columns: newVectors(s.types())}}
+}
+
 // workTable is the rows that a recursive query's last round found.
 type workTable struct{ rows *spool }
 

@@ -28,6 +28,9 @@ func (b *binder) subquery(s *space, e *parser.Subquery) (Scalar, error) {
 	switch e.Kind {
 	case parser.ExistsSubquery:
 		out.Kind, out.Columns = Exists, nil
+		if p, ok := q.node.(*Project); ok && !b.keep {
+			out.Query = p.Input // The select list is not evaluated, even if it is volatile.
+		}
 	case parser.ScalarSubquery, parser.ArraySubquery:
 		if len(q.columns) != 1 {
 			return nil, b.fail(e.Position, pgerror.Syntax, "subquery must return only one column")

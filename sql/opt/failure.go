@@ -55,6 +55,17 @@ func isZero(k *Constant) bool {
 // queryMayFail is mayFail for all that a query computes.
 func queryMayFail(n Node) bool { return anyNodeScalar(n, mayFail) }
 
+// guardedKey returns a join key that is computed only for rows that meet the join's conditions on the key's own side,
+// if it can fail. For other rows it is NULL, which matches nothing. For example, d <> 0 guards the key 10 / d in
+// a LEFT JOIN b ON a.d <> 0 AND b.id = 10 / a.d.
+func guardedKey(key Scalar, conditions []Scalar, side columnSet) Scalar {
+	guards, _ := split(conditions, func(c Scalar) bool { return columnsOf(c).within(side) && notVolatile(c) })
+	if len(guards) == 0 || !mayFail(key) {
+		return key
+	}
+	return &Case{Whens: []When{{Condition: conjunction(cheapestFirst(guards)), Result: key}}, T: key.Type()}
+}
+
 // cheapestFirst puts conditions into the order in which they are checked: those with the
 // fewest calls first, otherwise as they are written. People rely on it, for PostgreSQL
 // does so: d <> 0 guards 1/d > 0 wherever it stands.

@@ -80,6 +80,9 @@ func (o *optimizer) lookupBy(kind JoinKind, left Node, scan *Scan, ix *catalog.I
 			rest = append(rest, c)
 		}
 	}
+	for i, key := range j.Equal {
+		j.Equal[i] = guardedKey(key, rest, outer)
+	}
 	return o.finishLookup(j, scan, cheapestFirst(rest), rows)
 }
 

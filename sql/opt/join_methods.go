@@ -77,8 +77,8 @@ func (o *optimizer) offerHash(c *choice, g *group, p *joinPair, kind JoinKind) {
 	j := &Join{Kind: kind, Method: Hash, On: p.rest, NullAware: p.nullAware}
 	lp, rp := newProjector(o.binder, left), newProjector(o.binder, right)
 	for i := range p.equalLeft {
-		j.EqualLeft = append(j.EqualLeft, lp.column(p.equalLeft[i]))
-		j.EqualRight = append(j.EqualRight, rp.column(p.equalRight[i]))
+		j.EqualLeft = append(j.EqualLeft, lp.column(guardedKey(p.equalLeft[i], p.rest, lp.has)))
+		j.EqualRight = append(j.EqualRight, rp.column(guardedKey(p.equalRight[i], p.rest, rp.has)))
 	}
 	j.Left, j.Right = o.projected(lp), o.projected(rp)
 	c.offer(costed(j, g.rows, startup, total))

@@ -264,7 +264,7 @@ func storeValues(t *types.T, values []types.Datum) [][]byte {
 		case types.BytesFamily:
 			stored[i] = []byte(v.S)
 		default:
-			stored[i] = types.AppendText(nil, nil, t, v)
+			stored[i] = types.AppendText([]byte{}, nil, t, v) // An empty text, as of an oidvector, is not NULL.
 		}
 	}
 	return stored

@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// firstUserOID is where the types of users begin, which each server numbers in its own way.
-const firstUserOID = 16384
+// firstUserOID is where the types of extensions and users begin, which each server numbers in its own way.
+const firstUserOID = 9000
 
 // Outcome is what a server made of a statement, as a client sees it.
 type Outcome struct {

@@ -13,6 +13,9 @@ SELECT * FROM json_populate_recordset(NULL::inner_row, '[{"b": -1}]');
 SELECT ARRAY(SELECT '1 2'::int2vector FROM generate_series(1, 2)), ARRAY(SELECT ARRAY[g] FROM generate_series(1, 2) g);
 SELECT ARRAY(SELECT NULL::int[]);
 SELECT count(*) FROM (VALUES ('25'::oidvector)) a (v) JOIN (VALUES (25::oid), (26)) b (t) ON v = ARRAY[t]::oidvector;
+CREATE TABLE signatures AS SELECT (ARRAY['', '1', '1 2'])[g % 3 + 1]::oidvector AS v FROM generate_series(1, 30) g;
+ANALYZE signatures;
+SELECT count(*) FROM signatures a JOIN signatures b USING (v) WHERE a.v < '2';
 SELECT jsonb_path_query_array('[{"a": 1}, 2]', 'strict $[*].a', silent => true), '[{"a": 1}, 2]' @? 'strict $[*].a',
   '["x", 2]' @? '-$[*]';
 

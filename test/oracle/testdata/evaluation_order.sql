@@ -76,7 +76,11 @@ SELECT nextval('s');
 FETCH 1 FROM c;
 COMMIT;
 
+SELECT EXISTS (SELECT nextval('s') FROM t), count(*) FROM u WHERE id < ANY (SELECT nextval('s') - 325 FROM u);
+SELECT currval('s');
+
 -- An error in a row that is never read does not surface.
+SELECT 1 UNION ALL (SELECT 2 LIMIT (SELECT 1 / d FROM t WHERE id = 1500)) LIMIT 1;
 SELECT count(*) FROM (SELECT FROM t WHERE 1 / d < 5 LIMIT 1499) x;
 SELECT count(*) FROM (SELECT FROM t WHERE 1 / d < 5 LIMIT 1500) x;
 SELECT * FROM (SELECT s::int AS n FROM t OFFSET 0) x WHERE n > 1497 LIMIT 2;
