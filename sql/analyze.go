@@ -2,6 +2,7 @@ package sql
 
 import (
 	"context"
+	"slices"
 	"strconv"
 
 	"github.com/cairndb/cairn/sql/analyze"
@@ -20,16 +21,55 @@ func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, erro
 	} else if err := s.forbidBlock("VACUUM"); err != nil {
 		return "", err
 	}
+	if err := s.openSchema(ctx); err != nil {
+		return "", err
+	}
 	requests, err := s.analyzed(ctx, n)
-	if err != nil || !wanted {
-		return tag, err
+	if err != nil {
+		return "", err
 	}
 	for i := range requests {
-		if err := s.analyze(ctx, &requests[i]); err != nil {
+		before := s.tx.catalog.MarkLocks()
+		locked, err := s.lockForMaintenance(ctx, n, &requests[i])
+		if err == nil && locked && wanted {
+			err = s.analyze(ctx, &requests[i])
+		}
+		if err == nil && s.tx.autoCommits() { // one table is locked at a time, as in PostgreSQL
+			err = s.tx.catalog.ReleaseLocks(ctx, before)
+		}
+		if err != nil {
 			return "", err
 		}
 	}
 	return tag, nil
+}
+
+// lockForMaintenance takes ShareUpdateExclusive on the table of a request, and gives the request the table as it is
+// then. It returns false if the table is to be skipped.
+func (s *Session) lockForMaintenance(ctx context.Context, n *parser.Vacuum, r *analyze.Request) (bool, error) {
+	x := s.tx.catalog
+	if n.SkipLocked {
+		if locked, err := x.KeepChangesAway(ctx, r.Table.ID); err != nil {
+			return false, err
+		} else if !locked {
+			if len(n.Tables) > 0 {
+				s.notice("WARNING", pgerror.Newf(pgerror.LockNotAvailable, "skipping %s of \"%s\" --- lock not available",
+					maintenanceVerb(n), r.Table.Name))
+			}
+			return false, nil
+		}
+	} else if err := x.LockTable(ctx, catalog.TableUse{ID: r.Table.ID, Mode: catalog.ShareUpdateExclusive}); err != nil {
+		return false, err
+	}
+	now, err := x.RelationByID(ctx, r.Table.ID)
+	t, exists := now.(*catalog.Table)
+	if !exists {
+		return false, err
+	}
+	r.Table, r.Columns = t, slices.DeleteFunc(r.Columns, func(id catalog.ColumnID) bool {
+		return t.Column(id) == nil || t.Column(id).Dropped
+	})
+	return true, nil
 }
 
 // analyzed returns the tables, and their columns, that a statement names; all tables
@@ -37,7 +77,7 @@ func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, erro
 func (s *Session) analyzed(ctx context.Context, n *parser.Vacuum) ([]analyze.Request, error) {
 	var requests []analyze.Request
 	for i := range n.Tables {
-		r, err := s.relationOf(ctx, &n.Tables[i].Table)
+		r, err := s.resolveRelation(ctx, &n.Tables[i].Table, s.tx.catalog.Unlocked().Relation)
 		if err != nil {
 			return nil, err
 		}
@@ -65,7 +105,6 @@ func (s *Session) analyzed(ctx context.Context, n *parser.Vacuum) ([]analyze.Req
 	if len(n.Tables) > 0 {
 		return requests, nil
 	}
-	s.open()
 	relations, err := s.tx.catalog.Relations(ctx)
 	if err != nil {
 		return nil, err

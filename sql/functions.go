@@ -32,9 +32,21 @@ func (s *Session) sequence(ctx context.Context, id types.OID) (*catalog.Sequence
 	return q, nil
 }
 
+// lockSequence is sequence for a function that changes the sequence's value.
+func (s *Session) lockSequence(ctx context.Context, id types.OID) (*catalog.Sequence, error) {
+	q, err := s.sequence(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	if q, err = s.tx.catalog.UseSequence(ctx, q); err == nil && q == nil {
+		return s.sequence(ctx, id) // which fails
+	}
+	return q, err
+}
+
 // NextValue implements types.SessionFunctions.
 func (s *Session) NextValue(ctx context.Context, sequence types.OID, call types.Call) (int64, error) {
-	q, err := s.sequence(ctx, sequence)
+	q, err := s.lockSequence(ctx, sequence)
 	if err != nil {
 		return 0, err
 	}
@@ -61,7 +73,7 @@ func (s *Session) CurrentValue(ctx context.Context, sequence types.OID) (int64, 
 
 // SetValue implements types.SessionFunctions.
 func (s *Session) SetValue(ctx context.Context, sequence types.OID, value int64, called bool) error {
-	q, err := s.sequence(ctx, sequence)
+	q, err := s.lockSequence(ctx, sequence)
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// tableHold is a transaction's use of one table. Transaction.mu guards it.
+// tableHold is a transaction's use of one table or sequence. Transaction.mu guards it.
 //
 // Registering a weak mode here is the lock: a schema change publishes its fence first and looks at the holds
 // afterwards, while a statement registers its mode first and looks for a fence afterwards. One of them therefore sees
@@ -20,7 +20,7 @@ type tableHold struct {
 	// write it. They are 0 before that. A schema change waits for the holds that are older than its step.
 	first, written Version
 	// table is the version in the node's cache that the transaction saw last.
-	table *Table
+	table Descriptor
 
 	// named says that the transaction may have locks on the table's names. locked is the weak mode that these
 	// locks cover, and outdated the strength of the one on the "outdated" name.
@@ -125,8 +125,9 @@ func (x *Transaction) lockForStatement(ctx context.Context, u TableUse) error {
 	if virtualByID[u.ID] != nil || x.Created(u.ID) || x.private != nil {
 		return nil
 	}
-	t, err := x.holdTable(ctx, u)
-	if err != nil || t == nil || u.Mode == AccessShare || x.changed(u.ID) {
+	d, err := x.holdRelation(ctx, u)
+	t, ok := d.(*Table)
+	if err != nil || !ok || u.Mode == AccessShare || x.changed(u.ID) {
 		return err
 	}
 	seen, err := x.atSnapshot(ctx, t)
@@ -145,9 +146,20 @@ func (x *Transaction) lockForStatement(ctx context.Context, u TableUse) error {
 	return nil
 }
 
-// holdTable takes a weak lock on a table and returns the newest version in the node's cache, or nil if the table does
-// not exist. It waits for schema changes and strong locks that conflict with the mode.
-func (x *Transaction) holdTable(ctx context.Context, u TableUse) (*Table, error) {
+// UseSequence locks a sequence for nextval or setval, which conflict with ALTER SEQUENCE. It returns the sequence as it
+// is once the lock is held, or nil if it was dropped meanwhile.
+func (x *Transaction) UseSequence(ctx context.Context, q *Sequence) (*Sequence, error) {
+	if x.changed(q.ID) {
+		return q, nil
+	}
+	d, err := x.holdRelation(ctx, TableUse{q.ID, RowExclusive})
+	q, _ = d.(*Sequence)
+	return q, err
+}
+
+// holdRelation takes a weak lock on a table or sequence and returns its newest version in the node's cache, or nil if
+// it does not exist. It waits for schema changes and strong locks that conflict with the mode.
+func (x *Transaction) holdRelation(ctx context.Context, u TableUse) (Descriptor, error) {
 	queued := false // x has its place on the table's "fence" name
 	leaveQueue := func() {
 		if _, own := x.fenced[u.ID]; queued && !own {
@@ -158,7 +170,7 @@ func (x *Transaction) holdTable(ctx context.Context, u TableUse) (*Table, error)
 	defer leaveQueue()
 	for {
 		s := x.manager.current.Load()
-		t, ok := s.byID[u.ID].(*Table)
+		t, ok := s.byID[u.ID]
 		h := x.copyHold(u.ID)
 		if ok && h.table == t && h.modes.has(u.Mode) {
 			return t, nil
@@ -184,7 +196,7 @@ func (x *Transaction) holdTable(ctx context.Context, u TableUse) (*Table, error)
 			}
 			x.txn.Renew()
 			continue
-		case h.locked < u.Mode && (t.Guarded || fence != nil):
+		case h.locked < u.Mode && (t.Head().Guarded || fence != nil):
 			leaveQueue()
 			if err := x.lockWeakly(ctx, u, fence != nil); err != nil {
 				return nil, err
@@ -198,15 +210,16 @@ func (x *Transaction) holdTable(ctx context.Context, u TableUse) (*Table, error)
 }
 
 // register records that x uses a table in a weak mode. It returns false if the cache has another version meanwhile.
-func (x *Transaction) register(t *Table, mode TableMode) bool {
+func (x *Transaction) register(d Descriptor, mode TableMode) bool {
+	t := d.Head()
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	// lockUses and drain take x.mu after a new version is published, so they see the hold if the check passes.
-	if x.manager.current.Load().byID[t.ID] != Descriptor(t) {
+	if x.manager.current.Load().byID[t.ID] != d {
 		return false
 	}
 	h := x.hold(t.ID)
-	h.table, h.modes = t, h.modes.with(mode)
+	h.table, h.modes = d, h.modes.with(mode)
 	if h.first == 0 {
 		h.first = t.Version
 	}

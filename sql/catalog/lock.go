@@ -32,8 +32,8 @@ func (x *Transaction) Lock(ctx context.Context, relations ...Relation) error {
 
 // LockIn locks existing tables for a schema change until the transaction ends, in Share mode or a stronger one. It
 // waits for the transactions that use them in a conflicting mode, on all nodes, and makes later ones wait. Every such
-// mode excludes writers; only AccessExclusive excludes readers. Relations that x has created, or that are not tables,
-// need no lock.
+// mode excludes writers; only AccessExclusive excludes readers. A sequence can be locked in the weaker modes,
+// against nextval and setval. Other relations, and those that x has created, are not locked.
 //
 //	x.txn:            locks the table's names (table_lock.go)
 //	own transaction:  descriptor v+1 with Fence → all nodes drained of ≤ v
@@ -53,8 +53,11 @@ func (x *Transaction) LockIn(ctx context.Context, mode TableMode, relations ...R
 	}
 	var ids, unfenced []ID
 	for _, r := range relations {
-		if t, ok := r.(*Table); ok && !t.IsVirtual() && !x.Created(t.ID) {
-			ids = append(ids, t.ID)
+		id := r.Head().ID
+		// A sequence whose descriptor x has written is locked by that write.
+		lockable := r.Kind() == TableKind || r.Kind() == SequenceKind && mode != AccessExclusive && !x.changed(id)
+		if lockable && virtualByID[id] == nil && !x.Created(id) {
+			ids = append(ids, id)
 		}
 	}
 	slices.Sort(ids)

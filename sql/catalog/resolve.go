@@ -71,8 +71,9 @@ func (x *Transaction) getVersion(ctx context.Context, id ID) (Descriptor, error)
 			return x.peek(id), nil
 		}
 	}
-	t, err := x.holdTable(ctx, TableUse{id, AccessShare})
-	if err != nil || t == nil {
+	d, err := x.holdRelation(ctx, TableUse{id, AccessShare})
+	t, ok := d.(*Table)
+	if err != nil || !ok {
 		return nil, err
 	}
 	if t, err = x.atSnapshot(ctx, t); err != nil {

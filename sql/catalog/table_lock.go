@@ -511,15 +511,16 @@ func (m *Manager) lockUses(ctx context.Context) {
 	}
 	var all []missing
 	m.eachHold(func(x *Transaction, h *tableHold) {
-		t, ok := current.byID[h.id].(*Table)
+		d, ok := current.byID[h.id]
 		if !ok {
 			return
 		}
+		t, isTable := d.(*Table)
 		l := missing{x: x, id: h.id}
-		if mode := h.modes.weak(); h.locked < mode && m.marked(t) {
+		if mode := h.modes.weak(); h.locked < mode && m.marked(d.Head()) {
 			l.mode = mode
 		}
-		if s := h.outdatedLock(t.Version); h.outdated < s && current.changesIndexes(t) {
+		if s := h.outdatedLock(d.Head().Version); h.outdated < s && isTable && current.changesIndexes(t) {
 			l.outdated = s
 		}
 		if l.mode != 0 || l.outdated != kvpb.LockNone {
@@ -563,7 +564,7 @@ func (s *snapshot) changesIndexes(t *Table) bool {
 
 // marked reports whether users of a table must lock its names. Who has guarded it
 // knows that all nodes understand that, even if this one has not heard of it yet.
-func (m *Manager) marked(t *Table) bool { return t.Guarded || t.Fence != nil && m.locksTables() }
+func (m *Manager) marked(h *Header) bool { return h.Guarded || h.Fence != nil && m.locksTables() }
 
 // unguard takes away the marks of tables some time after they were made, unless
 // somebody has one locked strongly, so that their users no longer pay for them.

@@ -595,6 +595,7 @@ type Vacuum struct {
 	Analyze bool // ANALYZE rather than VACUUM
 	// AlsoAnalyze is the option ANALYZE of VACUUM.
 	AlsoAnalyze bool
+	SkipLocked  bool
 	Tables      []VacuumTable
 }
 

@@ -30,6 +30,10 @@ func (env *Env) queue(ctx context.Context, statement parser.Node) error {
 		if isRelationKind(s.Kind) {
 			return in(reindexMode(s), false, s.Name)
 		}
+	case *parser.Cluster:
+		if s.Table != nil { // it moves no rows, so it need not exclude readers or writers
+			return in(catalog.ShareUpdateExclusive, false, *s.Table)
+		}
 	case *parser.CreateStatistics:
 		return in(catalog.ShareUpdateExclusive, false, s.Table)
 	case *parser.Comment:

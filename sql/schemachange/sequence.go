@@ -301,6 +301,15 @@ func (env *Env) alterSequence(ctx context.Context, s *parser.AlterSequence) erro
 	if !ok {
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is not a sequence", r.Head().Name)
 	}
+	if err := env.Catalog.LockIn(ctx, catalog.ShareRowExclusive, q); err != nil {
+		return err
+	}
+	if r, err = env.Catalog.RelationByID(ctx, q.ID); err != nil {
+		return err
+	}
+	if q, ok = r.(*catalog.Sequence); !ok {
+		return catalog.UndefinedTable(nameOf(s.Name))
+	}
 	return env.alterSequenceOf(ctx, q, s.Options)
 }
 

@@ -19,8 +19,10 @@ func (c *converter) vacuum(s *pg.VacuumStmt) parser.Node {
 	full, workers := false, 0
 	for _, o := range c.options(s.Options) {
 		switch {
-		case o.Name == "verbose" || o.Name == "skip_locked":
+		case o.Name == "verbose":
 			c.booleanOption(o)
+		case o.Name == "skip_locked":
+			out.SkipLocked = c.booleanOption(o)
 		case out.Analyze:
 			c.unrecognizedOption("ANALYZE", o)
 		case o.Name == "analyze":
