@@ -244,8 +244,9 @@ func PowerNumeric(a, b *apd.Decimal) (*apd.Decimal, error) {
 	if signA == 0 {
 		return &apd.Decimal{Exponent: -numericMinSignificant}, nil
 	}
-	logarithm := math.Log(math.Abs(numericToFloat(a))) * numericToFloat(b)
-	if math.Abs(logarithm) > 2*numericMaxIntegral*3.01 {
+	const maxLogarithm = 2000 * 3.01 // as in PostgreSQL, whose results have up to about 2,600 digits
+	logarithm := estimateLogarithm(a, b)
+	if math.Abs(logarithm) > maxLogarithm {
 		if logarithm > 0 {
 			return nil, numericOverflow()
 		}
@@ -253,12 +254,7 @@ func PowerNumeric(a, b *apd.Decimal) (*apd.Decimal, error) {
 	}
 	weight := logarithm * 0.434294481903252
 	scale := min(max(numericMinSignificant-int64(weight), scaleOf(a), scaleOf(b), 0), numericMaxDisplayScale)
-	context := apd.BaseContext.WithPrecision(uint32(max(scale+int64(math.Abs(weight))+10, 20)))
-	r := new(apd.Decimal)
-	if _, err := context.Pow(r, a, b); err != nil {
-		return nil, numericOverflow()
-	}
-	return checkedNumeric(rescale(r, scale))
+	return checkedNumeric(powerToScale(a, b, scale, int64(weight)))
 }
 
 func powerOfInteger(a *apd.Decimal, exponent, scale int64) (*apd.Decimal, error) {

@@ -1,0 +1,94 @@
+package types
+
+import (
+	"math"
+	"math/big"
+
+	"github.com/cockroachdb/apd/v3"
+)
+
+// Powers with a fractional exponent are computed in binary floating point, because decimal arithmetic takes seconds
+// for results with thousands of digits.
+
+// estimateLogarithm returns b * ln|a| with a relative error of about 1e-9. Neither a nor b need fit in a float64.
+func estimateLogarithm(a, b *apd.Decimal) float64 {
+	const precision = 64
+	logarithm := binaryOf(new(apd.Decimal).Abs(a), uint(4*a.NumDigits())+precision)
+	distance := new(big.Float).Sub(logarithm, big.NewFloat(1))
+	if small, _ := distance.Float64(); math.Abs(small) < 1e-9 {
+		logarithm = distance
+	} else if math.Abs(small) < 0.5 {
+		logarithm = big.NewFloat(math.Log1p(small))
+	} else {
+		logarithm = big.NewFloat(roughLogarithm(logarithm))
+	}
+	estimate, _ := logarithm.Mul(logarithm, binaryOf(b, precision)).Float64()
+	return estimate
+}
+
+// powerToScale returns a^b rounded to a scale. The result has about weight digits before its decimal point. If a is
+// negative, b must be an integer.
+func powerToScale(a, b *apd.Decimal, scale, weight int64) *apd.Decimal {
+	// An error in the logarithm is multiplied by b.
+	const guardDigits = 30
+	digits := max(scale+weight, 0) + max(b.NumDigits()+int64(b.Exponent), 0) + guardDigits
+	precision := uint(float64(digits) * math.Log2(10))
+	x := binaryLogarithm(binaryOf(new(apd.Decimal).Abs(a), precision))
+	x = binaryExponential(x.Mul(x, binaryOf(b, precision)))
+	x.Mul(x, binaryOf(apd.New(1, int32(scale)), precision))
+	coefficient, _ := x.Add(x, big.NewFloat(0.5)).Int(nil)
+	result := &apd.Decimal{Exponent: int32(-scale)}
+	result.Coeff.SetMathBigInt(coefficient)
+	result.Negative = a.Negative && coefficient.Sign() != 0 && RoundNumeric(b, 0).Coeff.Bit(0) == 1
+	return result
+}
+
+// binaryOf converts a finite numeric to a float with a precision in bits.
+func binaryOf(d *apd.Decimal, precision uint) *big.Float {
+	x := new(big.Float).SetPrec(precision).SetInt(d.Coeff.MathBigInt())
+	power := new(big.Float).SetInt(powerOfTen(int64(max(d.Exponent, -d.Exponent))).MathBigInt())
+	if d.Exponent < 0 {
+		x.Quo(x, power)
+	} else {
+		x.Mul(x, power)
+	}
+	if d.Negative {
+		x.Neg(x)
+	}
+	return x
+}
+
+// roughLogarithm returns ln x for a positive x of any magnitude.
+func roughLogarithm(x *big.Float) float64 {
+	mantissa := new(big.Float)
+	exponent := x.MantExp(mantissa)
+	fraction, _ := mantissa.Float64()
+	return math.Log(fraction) + float64(exponent)*math.Ln2
+}
+
+// binaryLogarithm returns ln x by Newton's method, each step of which doubles the number of correct bits.
+func binaryLogarithm(x *big.Float) *big.Float {
+	y := big.NewFloat(roughLogarithm(x))
+	for correct := uint(24); correct < x.Prec(); correct *= 2 {
+		y.SetPrec(min(2*correct, x.Prec()) + 64)
+		step := binaryExponential(new(big.Float).Neg(y))
+		y.Add(y, step.Sub(step.Mul(step, x), big.NewFloat(1)))
+	}
+	return y
+}
+
+// binaryExponential returns e^x with the precision of x. It halves x until the Taylor series converges quickly, and
+// squares the sum as often.
+func binaryExponential(x *big.Float) *big.Float {
+	halvings := max(x.MantExp(nil)+int(math.Sqrt(float64(x.Prec()))), 0)
+	precision := x.Prec() + uint(halvings) + 32
+	small := new(big.Float).SetMantExp(x, -halvings)
+	sum, term := big.NewFloat(1).SetPrec(precision), big.NewFloat(1).SetPrec(precision)
+	for n := 1.0; term.Sign() != 0 && term.MantExp(nil) > -int(precision); n++ {
+		sum.Add(sum, term.Quo(term.Mul(term, small), big.NewFloat(n)))
+	}
+	for range halvings {
+		sum.Mul(sum, sum)
+	}
+	return sum.SetPrec(x.Prec())
+}
