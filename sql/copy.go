@@ -121,7 +121,8 @@ func (s *Session) copyTarget(ctx context.Context, name *parser.TableName, r cata
 	}
 	table, ok := relation.(*catalog.Table)
 	if !ok || table.Query != "" {
-		return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot copy to %s \"%s\"", catalog.KindName(relation), relation.Head().Name)
+		return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot copy to %s \"%s\"",
+			catalog.KindName(relation), relation.Head().Name)
 	}
 	if table.IsVirtual() {
 		return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", table.Name)

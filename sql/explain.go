@@ -161,6 +161,11 @@ func (s *Session) measure(ctx context.Context, plan *opt.Plan, parameters []type
 	if err := s.beginStatement(ctx); err != nil {
 		return nil, err
 	}
+	if plan.ReadOnly {
+		if err := s.takeCertainSnapshot(ctx); err != nil {
+			return nil, err
+		}
+	}
 	s.tx.statements++
 	env := &exec.Env{Parameters: parameters, Statistics: true}
 	s.fillEnv(env)

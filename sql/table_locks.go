@@ -216,7 +216,9 @@ func (s *Session) lockTable(ctx context.Context, name *parser.TableName, mode ca
 	}
 }
 
-func (s *Session) lockRelation(ctx context.Context, r catalog.Relation, name *parser.TableName, mode catalog.TableMode) error {
+func (s *Session) lockRelation(
+	ctx context.Context, r catalog.Relation, name *parser.TableName, mode catalog.TableMode,
+) error {
 	oneOf := catalog.MayUpdate | catalog.MayDelete | catalog.MayTruncate
 	switch mode {
 	case catalog.AccessShare:

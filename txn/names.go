@@ -106,7 +106,8 @@ func (t *Txn) DowngradeNames(ctx context.Context, kept []NameLock) {
 	present := t.txn
 	t.mu.Unlock()
 	for strength := range spans {
-		t.sendRelease(ctx, present, kvpb.SequenceRange{Start: int32(strength) + 1, End: int32(kvpb.LockUpdate)}, spans[strength])
+		stronger := kvpb.SequenceRange{Start: int32(strength) + 1, End: int32(kvpb.LockUpdate)}
+		t.sendRelease(ctx, present, stronger, spans[strength])
 	}
 }
 

@@ -338,7 +338,8 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 			t.mu.Unlock()
 		}
 		if err != nil {
-			if retry, ok := errors.AsType[*kvpb.TransactionRetryError](err); ok && !weak && !kinds.locks && retry.Reason == kvpb.RetryUpdated {
+			retry, ok := errors.AsType[*kvpb.TransactionRetryError](err)
+			if ok && !weak && !kinds.locks && retry.Reason == kvpb.RetryUpdated {
 				retry.Reason = kvpb.RetryRefreshFailed // no row was updated: a key that was read as free has been taken
 			}
 			return nil, t.fail(p.mapIndex(err))

@@ -472,7 +472,8 @@ func (m *Manager) waiting(limit int, contended bool) []WaitingLock {
 		for _, queue := range [][]*waiter{l.queue, l.readers} {
 			for _, q := range queue {
 				waiter := LockWaiter{Txn: q.guard.txnMeta(), Strength: q.strength}
-				if q.waiting {
+				// A NOWAIT request is in the queue only while it checks whether the holder is alive.
+				if q.waiting && (q.guard.request.Wait != kvpb.WaitError || q.strength == kvpb.LockNone) {
 					waiter.Since, waiter.BlockedBy = q.guard.since, l.allBlocking(q.guard, q.strength)
 				}
 				w.Waiters = append(w.Waiters, waiter)

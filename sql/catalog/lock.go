@@ -125,7 +125,9 @@ func (x *Transaction) takeFenced(ctx context.Context, ids []ID, shared bool) err
 		return nil
 	}
 	for _, id := range ids {
-		err := x.awaitNodes(ctx, func(ctx context.Context) error { return x.manager.drain(ctx, id, x.fenced[id], shared, x) })
+		err := x.awaitNodes(ctx, func(ctx context.Context) error {
+			return x.manager.drain(ctx, id, x.fenced[id], shared, x)
+		})
 		if err != nil {
 			return err
 		}
@@ -435,7 +437,8 @@ func (x *Transaction) waitForUsers(ctx context.Context, id ID, v Version, writer
 		if writers {
 			lock.Strength = kvpb.LockNoKeyUpdate
 		}
-		if err := x.txn.LockNames(ctx, []txn.NameLock{lock}, txn.NameOptions{Await: true, Timeout: x.lockTimeout}); err != nil {
+		o := txn.NameOptions{Await: true, Timeout: x.lockTimeout}
+		if err := x.txn.LockNames(ctx, []txn.NameLock{lock}, o); err != nil {
 			return err
 		}
 	}

@@ -82,7 +82,8 @@ func (x *Transaction) getVersion(ctx context.Context, id ID) (Descriptor, error)
 	if !x.amends(id) {
 		return t, nil
 	}
-	if own := x.changes.descriptors[id]; own.Head().Version > t.Version || own.Head().Version == t.Version && !t.Uncommitted {
+	own := x.changes.descriptors[id]
+	if v := own.Head().Version; v > t.Version || v == t.Version && !t.Uncommitted {
 		return own, nil
 	}
 	// Another transaction has changed the table since x amended it, or since x took its snapshot.
@@ -281,7 +282,9 @@ func (x *Transaction) Type(ctx context.Context, name Name) (*Type, error) {
 
 // inSpace finds the descriptor that owns a name and is accepted, in the schema of the name
 // or along the search path.
-func (x *Transaction) inSpace(ctx context.Context, space nameSpace, name Name, get getter, accept func(d Descriptor, object string) bool) (Descriptor, *Schema, error) {
+func (x *Transaction) inSpace(
+	ctx context.Context, space nameSpace, name Name, get getter, accept func(d Descriptor, object string) bool,
+) (Descriptor, *Schema, error) {
 	if name.Database != "" && name.Database != x.names.Database {
 		return nil, nil, pgerror.Newf(pgerror.FeatureNotSupported, "cross-database references are not implemented: %q", name.String())
 	}

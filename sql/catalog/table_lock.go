@@ -580,7 +580,8 @@ func (m *Manager) unguard(ctx context.Context) {
 			continue
 		}
 		err := m.setGuarded(ctx, t.ID, false, func(ctx context.Context, side *Transaction) error {
-			return side.txn.LockNames(ctx, []txn.NameLock{AccessExclusive.queueLock(t.ID)}, txn.NameOptions{Wait: kvpb.WaitError})
+			queue := []txn.NameLock{AccessExclusive.queueLock(t.ID)}
+			return side.txn.LockNames(ctx, queue, txn.NameOptions{Wait: kvpb.WaitError})
 		})
 		if err != nil && !isRefusal(err) {
 			m.config.Logger.Debug("a table stays marked", "table", t.Name, "error", err)

@@ -49,7 +49,8 @@ func (k *rowLocker) send(ctx context.Context, keys [][]byte) ([]kvpb.Response, e
 // passesUpdates reports whether a lock is compatible with every update that was committed after the snapshot. That is
 // so for FOR KEY SHARE if the only key is the primary key, whose change deletes the stored row.
 func passesUpdates(t *catalog.Table, strength kvpb.LockStrength) bool {
-	return strength == kvpb.LockKeyShare && !slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return ix.Unique })
+	return strength == kvpb.LockKeyShare &&
+		!slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return ix.Unique })
 }
 
 // lockEntries locks the rows that entries of a secondary index belong to, and

@@ -129,7 +129,9 @@ func (env *Env) alterOnline(ctx context.Context, t *catalog.Table, commands []pa
 		case parser.ValidateConstraint:
 			err = env.validateOnline(ctx, t.ID, c.Name)
 		case parser.SetStatistics:
-			err = env.commentRelation(ctx, t, func(d catalog.Descriptor) error { return env.setTarget(d.(*catalog.Table), &c) })
+			err = env.commentRelation(ctx, t, func(d catalog.Descriptor) error {
+				return env.setTarget(d.(*catalog.Table), &c)
+			})
 		default:
 			err = env.Catalog.Amend(ctx, t.ID, func(n *catalog.Table) error { return alterStorage(n, &c) })
 		}
@@ -163,7 +165,8 @@ func (env *Env) validateOnline(ctx context.Context, id catalog.ID, name string) 
 	switch {
 	case !wrote:
 		// In a transaction of its own the check reads the present, and later writes cannot make the commit fail.
-		err = env.DB.Run(ctx, txn.Options{Name: "validate constraint", ReadOnly: true}, func(ctx context.Context, x *txn.Txn) error {
+		o := txn.Options{Name: "validate constraint", ReadOnly: true}
+		err = env.DB.Run(ctx, o, func(ctx context.Context, x *txn.Txn) error {
 			if err := x.RemoveUncertainty(ctx); err != nil {
 				return err
 			}

@@ -628,7 +628,8 @@ func (env *Env) dropIndexes(ctx context.Context, s *parser.Drop) error {
 		return pgerror.New(pgerror.ActiveSQLTransaction, "DROP INDEX CONCURRENTLY cannot run inside a transaction block")
 	}
 	if s.Concurrently && len(s.Names) > 1 {
-		return pgerror.New(pgerror.FeatureNotSupported, "DROP INDEX CONCURRENTLY does not support dropping multiple objects")
+		return pgerror.New(pgerror.FeatureNotSupported,
+			"DROP INDEX CONCURRENTLY does not support dropping multiple objects")
 	}
 	if s.Concurrently && s.Cascade {
 		return pgerror.New(pgerror.FeatureNotSupported, "DROP INDEX CONCURRENTLY does not support CASCADE")

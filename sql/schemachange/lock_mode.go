@@ -84,7 +84,8 @@ func (env *Env) queue(ctx context.Context, statement parser.Node) error {
 // isRelationKind reports whether the name of an object of this kind is that of a table or an index.
 func isRelationKind(k parser.ObjectKind) bool {
 	switch k {
-	case parser.ObjectTable, parser.ObjectIndex, parser.ObjectMaterializedView, parser.ObjectColumn, parser.ObjectConstraint:
+	case parser.ObjectTable, parser.ObjectIndex, parser.ObjectMaterializedView,
+		parser.ObjectColumn, parser.ObjectConstraint:
 		return true
 	}
 	return false

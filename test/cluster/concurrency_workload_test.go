@@ -134,15 +134,17 @@ func (s *randomSession) change() string {
 	from := r.IntN(busyAccounts)
 	to := (from + 1 + r.IntN(busyAccounts-1)) % busyAccounts
 	from, to = from*accounts/busyAccounts, to*accounts/busyAccounts
-	transfer := fmt.Sprintf("UPDATE account SET balance = balance + CASE id WHEN %d THEN -1 ELSE 1 END WHERE id IN (%d, %d)",
-		from, from, to)
+	transfer := fmt.Sprintf(
+		"UPDATE account SET balance = balance + CASE id WHEN %d THEN -1 ELSE 1 END WHERE id IN (%d, %d)", from, from, to)
 	return s.oneOf(
 		transfer, transfer, transfer,
 		insert,
 		insert+" ON CONFLICT DO NOTHING",
 		insert+" ON CONFLICT (id) DO UPDATE SET quantity = excluded.quantity, price = excluded.price, tag = excluded.tag",
-		fmt.Sprintf("UPDATE child SET quantity = %v, label = %v WHERE parent = %d", rarely(-1, 2), rarely("NULL", "'b'"), parent),
-		fmt.Sprintf("UPDATE child SET parent = %v, price = %v WHERE id = %d", rarely(parents, parent), rarely(-1, 2), child),
+		fmt.Sprintf("UPDATE child SET quantity = %v, label = %v WHERE parent = %d",
+			rarely(-1, 2), rarely("NULL", "'b'"), parent),
+		fmt.Sprintf("UPDATE child SET parent = %v, price = %v WHERE id = %d",
+			rarely(parents, parent), rarely(-1, 2), child),
 		fmt.Sprintf("DELETE FROM child WHERE id = %d", child),
 		fmt.Sprintf("INSERT INTO grandchild (id, child) VALUES (%d, %d) ON CONFLICT DO NOTHING", r.IntN(children), child),
 		fmt.Sprintf("UPDATE parent SET n = n + 1, code = %d WHERE id = %d", parent, parent),
@@ -214,7 +216,8 @@ var changingConstraints = []changingConstraint{
 	{[]string{"ALTER TABLE child ALTER label SET NOT NULL"}, "label IS NOT DISTINCT FROM NULL",
 		"ALTER TABLE child ALTER label DROP NOT NULL"},
 	{[]string{"ALTER TABLE child ADD CONSTRAINT k UNIQUE (tag)"},
-		"tag + 0 IN (SELECT tag + 0 FROM child GROUP BY 1 HAVING count(*) > 1)", "ALTER TABLE child DROP CONSTRAINT IF EXISTS k"},
+		"tag + 0 IN (SELECT tag + 0 FROM child GROUP BY 1 HAVING count(*) > 1)",
+		"ALTER TABLE child DROP CONSTRAINT IF EXISTS k"},
 	{[]string{"CREATE UNIQUE INDEX k ON child (tag)", "CREATE UNIQUE INDEX CONCURRENTLY k ON child (tag)"},
 		"tag + 0 IN (SELECT tag + 0 FROM child GROUP BY 1 HAVING count(*) > 1)", "DROP INDEX IF EXISTS k"},
 	{[]string{
@@ -311,7 +314,8 @@ func (s *randomSession) probeLocks() {
 	defer s.rollback()
 	defer other.rollback()
 	const begin = "BEGIN ISOLATION LEVEL READ COMMITTED"
-	if !s.must(begin, pair[0]) || !other.must(begin, fmt.Sprintf("SET LOCAL statement_timeout = %d", timeoutSlack.Milliseconds())) {
+	timeout := fmt.Sprintf("SET LOCAL statement_timeout = %d", timeoutSlack.Milliseconds())
+	if !s.must(begin, pair[0]) || !other.must(begin, timeout) {
 		return
 	}
 	if other.try([]string{"57014"}, pair[1]) != "" {
@@ -326,7 +330,8 @@ func (s *randomSession) probeTimeouts() {
 	defer s.linger(300 * time.Millisecond)
 	waiter := s.other()
 	pairs := [][2]string{
-		{"SELECT FROM held FOR UPDATE", s.oneOf("UPDATE held SET n = n + 1", "UPDATE held SET n = 1 WHERE id = 1", "DELETE FROM held")},
+		{"SELECT FROM held FOR UPDATE",
+			s.oneOf("UPDATE held SET n = n + 1", "UPDATE held SET n = 1 WHERE id = 1", "DELETE FROM held")},
 		{"INSERT INTO held VALUES (3, 0)", "INSERT INTO held VALUES (3, 1)"},
 		{"SELECT FROM held", s.oneOf("ALTER TABLE held ADD extra int", "TRUNCATE held", "DROP TABLE held")},
 		{"UPDATE held SET n = 0", s.oneOf("CREATE INDEX ON held (n)", "CREATE INDEX CONCURRENTLY ON held (n)")},
@@ -358,7 +363,8 @@ func (s *randomSession) probeTimeouts() {
 			waiting = false
 		case <-time.After(100 * time.Millisecond):
 			if interrupts {
-				rows, _ := s.exec(fmt.Sprintf("SELECT %s(pid) FROM pg_stat_activity WHERE pid = %d AND state = 'active'", way[0], pid))
+				rows, _ := s.exec(fmt.Sprintf(
+					"SELECT %s(pid) FROM pg_stat_activity WHERE pid = %d AND state = 'active'", way[0], pid))
 				interrupts = len(rows) == 0
 			}
 		}

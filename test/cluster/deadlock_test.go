@@ -93,7 +93,8 @@ func runLockSteps(t *testing.T, node *Node, schema string, steps []lockStep) {
 		}
 		return conn
 	}
-	control := connect("CREATE SCHEMA " + schema + `; CREATE TABLE a (id int PRIMARY KEY, n int); INSERT INTO a VALUES (1, 0);
+	control := connect("CREATE SCHEMA " + schema + `;
+		CREATE TABLE a (id int PRIMARY KEY, n int); INSERT INTO a VALUES (1, 0);
 		CREATE TABLE b (id int PRIMARY KEY, n int); INSERT INTO b VALUES (1, 0), (2, 0)`)
 	conns, running := map[int]*pgconn.PgConn{}, map[int]chan error{}
 	finish := func(session int) {
