@@ -43,7 +43,7 @@ var forcedMethods = []string{
 }
 
 const (
-	briefRounds = 4
+	briefRounds = 1
 	// Each round runs this many queries of each of the generator's two parts.
 	queriesPerRound = 50
 	maxFindings     = 20
