@@ -108,6 +108,19 @@ func (s *fakeSession) Query(text string) error {
 		s.client.Complete(sql.CommandTag{Name: "BEGIN"})
 	case "panic":
 		panic("as asked for")
+	case "terminate":
+		// A statement that ends with its session, after it has sent a row.
+		s.client.Columns(fakeColumns, nil)
+		_ = s.rows(0, 1, nil)
+		s.Terminate(shuttingDown())
+		if argument == "committing" {
+			return pgerror.New(pgerror.StatementCompletionUnknown, "it is not known whether the transaction was committed")
+		}
+		return s.Terminated()
+	case "unprintable":
+		// The row's value panics when it is formatted, because the column's type is not that of its vector.
+		b := vector.NewBatch([]*types.T{types.Text})
+		return s.client.Rows(&sql.Rows{Columns: fakeColumns, Positions: []int{0}, Batch: b, End: 1})
 	case "in":
 		return s.copyIn()
 	case "out":
@@ -553,5 +566,20 @@ func TestScram(t *testing.T) {
 	}
 	if _, err := s.final("c=biws,r=rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0,p=eHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ="); !errors.Is(err, errWrongPassword) {
 		t.Fatal(err)
+	}
+}
+
+// TestFatalErrorsEndTheAnswer checks that no ReadyForQuery, and no half-written message, precedes a FATAL error.
+func TestFatalErrorsEndTheAnswer(t *testing.T) {
+	for query, want := range map[string]string{
+		"terminate":            "columns 1 format 0; row 1; FATAL 57P01",
+		"terminate committing": "columns 1 format 0; row 1; ERROR 40003; FATAL 57P01",
+		"unprintable":          "FATAL XX000",
+	} {
+		p := newPeer(t)
+		p.start()
+		p.send(&pgproto3.Query{String: query})
+		p.expect(want)
+		p.closed()
 	}
 }

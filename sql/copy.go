@@ -70,9 +70,6 @@ func copyColumns(t *catalog.Table, names []string, from bool) ([]*catalog.Column
 
 // copyFrom is COPY table FROM STDIN.
 func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyFormat, p *prepared) (int64, error) {
-	if err := s.checkWritable("COPY FROM"); err != nil {
-		return 0, err
-	}
 	if err := s.beginStatement(ctx); err != nil {
 		return 0, err
 	}

@@ -349,6 +349,17 @@ func (s *Session) closePortals(which func(*portal) bool) {
 	}
 }
 
+// failPortals stops the transaction's portals whose serial number is greater than after. As in PostgreSQL they keep
+// their names until the client rolls back.
+func (s *Session) failPortals(after int64) {
+	for _, p := range s.portals {
+		if !p.held && p.serial > after {
+			_ = s.stopPortal(p)
+			p.failed = true
+		}
+	}
+}
+
 var tagNames = [...]string{opt.TagSelect: "SELECT", opt.TagInsert: "INSERT", opt.TagUpdate: "UPDATE", opt.TagDelete: "DELETE", opt.TagMerge: "MERGE"}
 
 // writingName is how PostgreSQL calls a statement that a read-only transaction

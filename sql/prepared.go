@@ -358,6 +358,9 @@ func (s *Session) Execute(name []byte, limit int64) error {
 		if err := s.checkFailed(p.prepared.statement.AST); err != nil {
 			return err
 		}
+		if p.failed && s.tx.state == failedBlock && p.serial <= s.tx.failedAt {
+			return errInFailedBlock()
+		}
 		if len(s.portals) > 1 {
 			s.startBoundQueries(ctx, p)
 		}

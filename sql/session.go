@@ -398,20 +398,12 @@ func (s *Session) fail() {
 		s.rollback()
 	case inBlock:
 		recoverable := s.abortSubtransaction()
-		s.tx.state = failedBlock
-		// Settings return at once, so that ROLLBACK is not subject to a statement_timeout that it would undo.
-		s.current, s.lasting = s.tx.beforeCurrent, s.tx.beforeLasting
-		if n := len(s.tx.savepoints); n > 0 {
-			s.current, s.lasting = s.tx.savepoints[n-1].current, s.tx.savepoints[n-1].lasting
-		}
-		s.applySettings()
-		// Portals exist until the block ends, and ROLLBACK TO makes those from before its savepoint usable again.
+		s.tx.state, s.tx.failedAt = failedBlock, s.portalSerial
 		if !recoverable {
-			for _, p := range s.portals {
-				if !p.held {
-					_ = s.stopPortal(p)
-				}
-			}
+			// Settings return at once, so that ROLLBACK is not subject to a statement_timeout that it would undo.
+			s.current, s.lasting = s.tx.beforeCurrent, s.tx.beforeLasting
+			s.applySettings()
+			s.failPortals(0)
 			// Nothing can bring it back: others needn't wait for its locks.
 			s.release()
 		}
@@ -423,9 +415,9 @@ func (s *Session) fail() {
 func (s *Session) Query(text string) error {
 	ctx := s.begin(text)
 	defer s.end()
-	s.dropUnnamed()
+	delete(s.prepared, "")
 	err := s.guard(func() error {
-		s.startBoundQueries(ctx, nil)
+		s.startBoundQueries(ctx, s.portals[""])
 		return s.runText(ctx, text)
 	})
 	if err == nil {
@@ -434,13 +426,6 @@ func (s *Session) Query(text string) error {
 	return s.failed(s.failure(ctx, err))
 }
 
-// dropUnnamed forgets the unnamed statement and portal, as a simple query does.
-func (s *Session) dropUnnamed() {
-	delete(s.prepared, "")
-	if p := s.portals[""]; p != nil {
-		s.closePortal(p)
-	}
-}
 
 // runText runs a text, each part of it in the dialect that holds when it is reached.
 func (s *Session) runText(ctx context.Context, text string) error {
@@ -473,6 +458,8 @@ func (s *Session) runPart(ctx context.Context, text string) (end int, _ error) {
 			return 0, err
 		}
 		s.client.Empty()
+	} else {
+		s.ClosePortal(nil) // The statements take the place of the unnamed portal.
 	}
 	for begin := 0; begin < len(list); {
 		if begin > 0 {
@@ -584,7 +571,12 @@ func (s *Session) checkFailed(ast parser.Node) error {
 			return nil
 		}
 	}
-	return pgerror.New(pgerror.InFailedSQLTransaction, "current transaction is aborted, commands ignored until end of transaction block")
+	return errInFailedBlock()
+}
+
+func errInFailedBlock() error {
+	return pgerror.New(pgerror.InFailedSQLTransaction,
+		"current transaction is aborted, commands ignored until end of transaction block")
 }
 
 // ResultsBuffer is how many bytes of output are to be held back until they are

@@ -356,7 +356,7 @@ func (s *Session) runDiscard(target string) (string, error) {
 			return "", err
 		}
 		s.variables, s.inserts = variables{}, inserts{}
-		clear(s.prepared)
+		s.deallocateAll()
 		clear(s.texts)
 		s.sequences.Discard()
 		s.AdvisoryUnlockAll(context.Background())

@@ -55,6 +55,8 @@ type transaction struct {
 	// pipelined is set once an Execute message has run in an implicit transaction, and followed while one runs
 	// that further statements may follow before the Sync.
 	pipelined, followed bool
+	// failedAt is the serial number of the last portal that was made before the block failed.
+	failedAt int64
 	number              uint64
 	// lost is the error after which a failed block cannot return to its savepoints.
 	lost error
@@ -492,13 +494,20 @@ func (s *Session) abortSubtransaction() bool {
 	if len(s.tx.savepoints) == 0 {
 		return false
 	}
-	s.tx.lost = s.returnTo(context.Background(), s.tx.savepoints[len(s.tx.savepoints)-1])
+	last := s.tx.savepoints[len(s.tx.savepoints)-1]
+	s.failPortals(last.portals)
+	s.tx.lost = s.undoTo(context.Background(), last)
 	return s.tx.lost == nil
 }
 
-// returnTo undoes what the block has done since a savepoint.
+// returnTo undoes what the block has done since a savepoint, and closes the portals that it has made since.
 func (s *Session) returnTo(ctx context.Context, to savepoint) error {
 	s.closePortals(func(p *portal) bool { return !p.held && p.serial > to.portals })
+	return s.undoTo(ctx, to)
+}
+
+// undoTo undoes the writes, locks and settings since a savepoint. No portal made after it may still be running.
+func (s *Session) undoTo(ctx context.Context, to savepoint) error {
 	if err := s.tx.kv.RollbackTo(ctx, to.kv); err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package sql
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math"
 	"strings"
 
@@ -258,11 +259,7 @@ func (s *Session) evaluate(ctx context.Context, e parser.Expression, t *types.T)
 
 func (s *Session) runDeallocate(n *parser.Deallocate) (string, error) {
 	if n.Name == "" {
-		for name := range s.prepared {
-			if name != "" {
-				delete(s.prepared, name)
-			}
-		}
+		s.deallocateAll()
 		return "DEALLOCATE ALL", nil
 	}
 	if s.prepared[n.Name] == nil {
@@ -270,6 +267,11 @@ func (s *Session) runDeallocate(n *parser.Deallocate) (string, error) {
 	}
 	delete(s.prepared, n.Name)
 	return "DEALLOCATE", nil
+}
+
+// deallocateAll forgets all prepared statements except the unnamed one, which SQL cannot refer to.
+func (s *Session) deallocateAll() {
+	maps.DeleteFunc(s.prepared, func(name string, _ *prepared) bool { return name != "" })
 }
 
 // relationOf finds a relation that must exist.

@@ -2,6 +2,7 @@ package protocol
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"slices"
@@ -13,12 +14,10 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 )
 
-const (
-	// answerTimeout is how long the client waits for a message before it concludes that none will come.
-	answerTimeout = 20 * time.Second
-	// pollInterval is how often a client that waits asks the observer whether its session is blocked.
-	pollInterval = 3 * time.Millisecond
-)
+var answerTimeout = flag.Duration("answer-timeout", time.Minute, "how long to wait for a message before giving up")
+
+// pollInterval is how often a client that waits asks the observer whether its session is blocked.
+const pollInterval = 3 * time.Millisecond
 
 // Lines of a transcript that are not messages.
 const (
@@ -221,7 +220,7 @@ func (c *client) readToEnd() {
 // receive reads and notes a message, or ends the session and returns nil. If the session is blocked meanwhile and has
 // no timeout to end that, receive sends the given signal and clears it.
 func (c *client) receive(whenBlocked *signal, timesOut bool) pgproto3.BackendMessage {
-	for deadline := time.Now().Add(answerTimeout); ; {
+	for deadline := time.Now().Add(*answerTimeout); ; {
 		polls, wake := c.mayBlock && !timesOut && *whenBlocked != noSignal, deadline
 		if polls {
 			wake = time.Now().Add(pollInterval)

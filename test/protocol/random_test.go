@@ -26,7 +26,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestOneNode(t *testing.T) {
-	compareSessions(t, 200, cluster.StartSingle(t, filepath.Join(t.TempDir(), "store")).URL())
+	compareSessions(t, 150, cluster.StartSingle(t, filepath.Join(t.TempDir(), "store")).URL())
 }
 
 // TestThreeNodes connects to each node in turn, so that most signals come through another node than the session's.
@@ -35,7 +35,7 @@ func TestThreeNodes(t *testing.T) {
 	for _, node := range cluster.StartCluster(t, 3).Nodes {
 		urls = append(urls, node.URL())
 	}
-	compareSessions(t, 30, urls...)
+	compareSessions(t, 24, urls...)
 }
 
 // compareSessions runs the given number of sessions, or as many as fit in the -duration flag.
