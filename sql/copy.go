@@ -95,6 +95,9 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyForm
 	if err != nil {
 		return 0, err
 	}
+	if err := s.checkWritable("COPY FROM"); err != nil {
+		return 0, err
+	}
 	s.tx.consumed = true
 	if err := s.client.CopyIn(len(columns), format.binary); err != nil {
 		return 0, err

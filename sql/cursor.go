@@ -147,7 +147,7 @@ func (s *Session) makeCursor(ctx context.Context, p *portal) error {
 // holdCursors reads the cursors that outlive the transaction to their end.
 func (s *Session) holdCursors(ctx context.Context) error {
 	for _, p := range s.portals {
-		if p.cursor == nil || !p.cursor.hold || p.cursor.failed || p.held {
+		if !p.holdable() || p.held {
 			continue
 		}
 		for !p.cursor.ended {
@@ -158,10 +158,12 @@ func (s *Session) holdCursors(ctx context.Context) error {
 		if err := s.stopPortal(p); err != nil {
 			return err
 		}
-		p.held = true
 	}
 	return nil
 }
+
+// holdable reports whether the portal is a cursor that outlives its transaction if that commits.
+func (p *portal) holdable() bool { return p.cursor != nil && p.cursor.hold && !p.cursor.failed }
 
 // readRow takes the next row of the query; nil at the end.
 func (s *Session) readRow(ctx context.Context, p *portal) (_ []types.Datum, err error) {

@@ -57,7 +57,7 @@ type transaction struct {
 	pipelined, followed bool
 	// failedAt is the serial number of the last portal that was made before the block failed.
 	failedAt int64
-	number              uint64
+	number   uint64
 	// lost is the error after which a failed block cannot return to its savepoints.
 	lost error
 	// changed is what it did to tables' rows.
@@ -140,7 +140,7 @@ func (s *Session) commit(ctx context.Context) error {
 	if err := s.holdCursors(ctx); err != nil {
 		return err
 	}
-	ended := func(p *portal) bool { return !p.held }
+	ended := func(p *portal) bool { return !p.held && !p.holdable() }
 	if s.tx.kv != nil {
 		if err := s.checkDeferred(ctx, true); err != nil {
 			return err
@@ -171,6 +171,9 @@ func (s *Session) commit(ctx context.Context) error {
 		}
 	}
 	s.closePortals(ended)
+	for _, p := range s.portals {
+		p.held = true
+	}
 	s.current = s.lasting
 	s.settle()
 	return nil
