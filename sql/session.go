@@ -426,7 +426,6 @@ func (s *Session) Query(text string) error {
 	return s.failed(s.failure(ctx, err))
 }
 
-
 // runText runs a text, each part of it in the dialect that holds when it is reached.
 func (s *Session) runText(ctx context.Context, text string) error {
 	for {
