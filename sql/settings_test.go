@@ -25,7 +25,7 @@ func TestNoSettingIsIgnored(t *testing.T) {
 	_, section, _ := strings.Cut(string(page), "\n### Settings without effect\n")
 	section, _, _ = strings.Cut(section, "\n#")
 	var documented []string
-	for _, m := range regexp.MustCompile("(?m)^\\| ([^|]*)").FindAllStringSubmatch(section, -1) {
+	for _, m := range regexp.MustCompile(`(?m)^\| ([^|]*)`).FindAllStringSubmatch(section, -1) {
 		documented = append(documented, strings.FieldsFunc(m[1], func(r rune) bool { return strings.ContainsRune("`, ", r) })...)
 	}
 	for _, g := range settingList {
