@@ -69,7 +69,8 @@ func TestRandomConcurrency(t *testing.T) {
 	}
 	roles := []func(*randomSession){
 		(*randomSession).changeConstraints, (*randomSession).changeStructure, (*randomSession).probeLocks,
-		(*randomSession).probeTimeouts, (*randomSession).read, (*randomSession).read, (*randomSession).read,
+		(*randomSession).probeTimeouts, (*randomSession).probeOldSnapshots,
+		(*randomSession).read, (*randomSession).read, (*randomSession).read,
 	}
 	for range concurrentWriters {
 		roles = append(roles, (*randomSession).write)

@@ -38,6 +38,12 @@ var concurrencySchema = []string{
 	"CREATE TABLE quiet_child (quiet int REFERENCES quiet)",
 	"CREATE MATERIALIZED VIEW quiet_view AS SELECT id FROM quiet",
 	"CREATE UNIQUE INDEX ON quiet_view (id)",
+	// Only probeOldSnapshots uses these.
+	"CREATE DOMAIN late_amount AS int",
+	"CREATE TABLE late_parent (id int PRIMARY KEY)",
+	"CREATE TABLE late (id int PRIMARY KEY, parent int, price late_amount)",
+	"INSERT INTO late_parent VALUES (1)",
+	"INSERT INTO late VALUES (1, 1, 1)",
 	// Only probeTimeouts uses this.
 	"CREATE TABLE held (id int PRIMARY KEY, n int)",
 	"INSERT INTO held VALUES (1, 0), (2, 0)",
@@ -322,6 +328,38 @@ func (s *randomSession) probeLocks() {
 		other.report("a lock is too strong: "+pair[0], "it blocks %s", pair[1])
 	}
 	s.run.count("lock probe")
+}
+
+// probeOldSnapshots adds a constraint after a transaction has begun, and checks that the transaction cannot commit a
+// violation of it.
+func (s *randomSession) probeOldSnapshots() {
+	defer s.linger(100 * time.Millisecond)
+	const (
+		add, drop  = "ALTER TABLE late ADD CONSTRAINT late_k ", "ALTER TABLE late DROP CONSTRAINT late_k"
+		insert     = "INSERT INTO late VALUES "
+		foreignKey = add + "FOREIGN KEY (parent) REFERENCES late_parent"
+	)
+	constraints := []struct{ add, violate, drop string }{
+		{add + "CHECK (parent > 0)", insert + "(2, -1, 1)", drop},
+		{add + "UNIQUE (parent)", insert + "(2, 1, 1)", drop},
+		{foreignKey, insert + "(2, 2, 1)", drop},
+		{foreignKey, "DELETE FROM late_parent", drop},
+		{"ALTER TABLE late ALTER parent SET NOT NULL", insert + "(2, NULL, 1)", "ALTER TABLE late ALTER parent DROP NOT NULL"},
+		{"ALTER DOMAIN late_amount ADD CONSTRAINT k CHECK (VALUE > 0)" + s.oneOf("", " NOT VALID"), insert + "(2, 1, -1)",
+			"ALTER DOMAIN late_amount DROP CONSTRAINT k"},
+		{"ALTER DOMAIN late_amount SET NOT NULL", insert + "(2, 1, NULL)", "ALTER DOMAIN late_amount DROP NOT NULL"},
+	}
+	k, other := constraints[s.random.IntN(len(constraints))], s.other()
+	defer s.rollback()
+	if !s.must("BEGIN ISOLATION LEVEL "+s.level(), "SELECT count(*) FROM counter") || !other.must(k.add) {
+		return
+	}
+	if s.try(violations, k.violate, "COMMIT") == "" {
+		s.report("a constraint is violated", "%s was committed after %s", k.violate, k.add)
+	}
+	s.rollback()
+	other.must(k.drop, "DELETE FROM late WHERE id = 2", "INSERT INTO late_parent VALUES (1) ON CONFLICT DO NOTHING")
+	s.run.count("snapshot probe")
 }
 
 // probeTimeouts checks that a statement which waits for an open transaction obeys lock_timeout, statement_timeout,
