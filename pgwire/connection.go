@@ -408,7 +408,7 @@ func (c *connection) describe(f *fields) error {
 	default:
 		err = pgerror.Newf(pgerror.ProtocolViolation, "invalid DESCRIBE message subtype %d", what)
 	}
-	if err != nil {
+	if err != nil && !d.ColumnsFailed {
 		return err
 	}
 	if what == 'S' {
@@ -417,6 +417,9 @@ func (c *connection) describe(f *fields) error {
 			oids[i] = uint32(t.OID)
 		}
 		c.writer.send(&pgproto3.ParameterDescription{ParameterOIDs: oids})
+	}
+	if err != nil {
+		return err
 	}
 	if d.Columns == nil {
 		c.writer.bare('n')

@@ -105,4 +105,6 @@ type Description struct {
 	// Columns are nil for what returns no rows.
 	Columns []opt.ResultColumn
 	Formats []int16 // of a portal
+	// ColumnsFailed is set beside an error that concerns only the columns, so that the parameters are still sent.
+	ColumnsFailed bool
 }

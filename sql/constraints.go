@@ -112,7 +112,8 @@ func (s *Session) deferrable(ctx context.Context, name parser.TableName, deferre
 func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 	var read []*catalog.Table
 	for _, p := range s.portals {
-		if p.query != nil && p.prepared.cached != nil {
+		// As in PostgreSQL, a query's portal uses its tables until it is closed, even after its last row.
+		if c := p.prepared.cached; c != nil && (p.query != nil || p.done && !p.held && !p.failed && c.plan.ReadOnly) {
 			read = append(read, p.prepared.cached.tables...)
 		}
 	}

@@ -163,7 +163,15 @@ func (s *Session) DescribeStatement(name []byte) (d Description, err error) {
 			return err
 		})
 	}
-	return Description{Parameters: p.parameters, Columns: p.columns}, err
+	if p.columns != nil && s.indirectColumns(p) == nil {
+		switch n := p.statement.AST.(type) {
+		case *parser.Execute:
+			err = s.refuse(undefinedStatement(n.Name))
+		case *parser.Fetch:
+			err = s.refuse(pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", n.Cursor))
+		}
+	}
+	return Description{Parameters: p.parameters, Columns: p.columns, ColumnsFailed: err != nil}, err
 }
 
 // DescribePortal answers Describe of a portal.
@@ -230,7 +238,7 @@ func (s *Session) Bind(portalName, statementName []byte, a *BindArguments) error
 		})
 	}
 	if err == nil {
-		if err = checkResultFormats(a.ResultFormats, s.indirectColumns(p)); err != nil {
+		if err = cmp.Or(s.checkLockingQuery(p), checkResultFormats(a.ResultFormats, s.indirectColumns(p))); err != nil {
 			err = s.refuse(err)
 		}
 	}
@@ -238,6 +246,16 @@ func (s *Session) Bind(portalName, statementName []byte, a *BindArguments) error
 		s.ClosePortal(portalName)
 	}
 	return err
+}
+
+// checkLockingQuery refuses a query that locks rows in a read-only block. PostgreSQL starts queries in Bind, so it
+// reports this error there, and that of other statements in Execute.
+func (s *Session) checkLockingQuery(p *prepared) error {
+	query, ok := p.statement.AST.(*parser.Select)
+	if !ok || s.tx.state != inBlock || query.With != nil || p.cached == nil || p.cached.plan.ReadOnly {
+		return nil
+	}
+	return s.checkWritable(writingName(query, p.cached.plan))
 }
 
 // checkResultFormats refuses a list of formats that does not fit the columns.
