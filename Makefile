@@ -12,6 +12,7 @@ RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFin
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol random-concurrency
+.PHONY: checks-without-processes checks-with-processes
 .PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith random-queries fuzz bench-idle bench-splits bench-fourth-node bench-analysis bench-dialects profile clean allocator-sim
 
 help: ## show this list
@@ -42,22 +43,39 @@ deps:
 	  $$sudo apt-get update -q && $$sudo env DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends $$missing; \
 	fi
 
-# A build by the profile takes minutes longer, and shares nothing with those of tests.
-run demo test unit cluster-test lint: export GOFLAGS := $(shell $(GO) env GOFLAGS) -pgo=off
-test: deps lint unit race simulation cluster-test ## install what the tests need, then run all that CI runs
+# These targets compile quickly and share one build cache. Profile-guided optimization, debug information and the full
+# optimization of PostgreSQL's grammar, which is C, would add minutes to a first build.
+QUICK_BUILDS := run demo test unit race simulation cluster-test lint
+$(QUICK_BUILDS): export GOFLAGS := $(shell $(GO) env GOFLAGS) -pgo=off -gcflags=all=-dwarf=false
+$(QUICK_BUILDS): export CGO_CFLAGS := -O1
+
+# Many tests wait for clocks and disks, so they run beside the checks that only need a processor. The build comes first,
+# or both would compile the same packages.
+test: deps build ## install what the tests need, then run all that CI runs
+	@$(MAKE) --no-print-directory -j2 checks-without-processes checks-with-processes
+
+checks-without-processes:
+	@$(MAKE) --no-print-directory -j1 lint race simulation
+
+checks-with-processes:
+	@$(MAKE) --no-print-directory -j1 unit cluster-test
 
 unit:
-	$(GO) test $$($(GO) list ./... | grep -v /test/)
+	$(GO) test -vet=off $$($(GO) list ./... | grep -v /test/)
 
+# The race detector needs a build of its own. The two SQL grammars take most of that time and share no memory between
+# goroutines, so they are neither optimized nor instrumented.
+race: export CGO_CFLAGS := -O0
 race:
-	$(GO) test -race -short -timeout 30m -skip '$(RACE_SKIP)' $(RACE)
+	$(GO) test -vet=off -race -gcflags='github.com/pingcap/...=-dwarf=false -race=false -N -l' \
+	  -short -timeout 30m -skip '$(RACE_SKIP)' $(RACE)
 
 cluster-test: build
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 20m $$($(GO) list ./test/... | grep -v /test/sim)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -vet=off -count=1 -timeout 20m $$($(GO) list ./test/... | grep -v /test/sim)
 
 simulation: ## clusters under virtual time, and rules broken one at a time
-	$(GO) test -count=1 -timeout 20m ./test/sim/...
-	$(GO) test -count=1 -timeout 20m -tags brokenrules -run 'BrokenRules' ./test/sim
+	$(GO) test -vet=off -count=1 -timeout 20m ./test/sim/...
+	$(GO) test -vet=off -count=1 -timeout 20m -tags brokenrules -run 'BrokenRules' ./test/sim
 
 HOURS ?= 1
 sim: ## simulate with random seeds until the first failure (HOURS=...)
