@@ -236,7 +236,7 @@ func (s *Session) row(ctx context.Context, p *portal, n int64) ([]types.Datum, e
 		return nil, nil
 	}
 	if n <= c.read {
-		if c.keep == keepNone {
+		if c.keep == keepNone || c.noScroll && n <= c.position {
 			return nil, errForwardOnly()
 		}
 		return c.rows.Row(int(n - 1))

@@ -342,7 +342,7 @@ func (s *Session) runShow(n *parser.Show, out *output) error {
 }
 
 // runDiscard is DISCARD.
-func (s *Session) runDiscard(target string) (string, error) {
+func (s *Session) runDiscard(ctx context.Context, target string) (string, error) {
 	switch target {
 	case "all":
 		if err := s.forbidBlock("DISCARD ALL"); err != nil {
@@ -360,8 +360,7 @@ func (s *Session) runDiscard(target string) (string, error) {
 		clear(s.texts)
 		s.sequences.Discard()
 		s.AdvisoryUnlockAll(context.Background())
-		s.endTemporary()
-		return "DISCARD ALL", nil
+		return "DISCARD ALL", s.discardTemporary(ctx)
 	case "plans":
 		for _, p := range s.prepared {
 			if !p.busy {
@@ -374,7 +373,6 @@ func (s *Session) runDiscard(target string) (string, error) {
 		s.sequences.Discard()
 		return "DISCARD SEQUENCES", nil
 	default:
-		s.endTemporary()
-		return "DISCARD TEMP", nil
+		return "DISCARD TEMP", s.discardTemporary(ctx)
 	}
 }

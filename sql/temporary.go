@@ -1,6 +1,10 @@
 package sql
 
-import "context"
+import (
+	"context"
+
+	"github.com/cairndb/cairn/txn"
+)
 
 // temporary is what a session has for its temporary relations: a schema that the first one
 // makes, and the jobs that drop such schemas once they are released.
@@ -22,6 +26,24 @@ func (s *Session) commitTemporary(ctx context.Context) error {
 		return nil
 	}
 	return s.schemaEnv("").EndTemporary(ctx)
+}
+
+// discardTemporary is DISCARD TEMP. Like DROP TABLE, it is undone by a rollback.
+func (s *Session) discardTemporary(ctx context.Context) error {
+	if s.temporary.schema == "" {
+		return nil
+	}
+	if s.tx.readOnly {
+		// A read-only transaction cannot write descriptors, so a job drops the relations.
+		s.endTemporary()
+		return nil
+	}
+	if err := s.beginStatement(ctx); err != nil {
+		return err
+	}
+	s.tx.statements++
+	s.tx.defining = true
+	return s.schemaEnv("").DiscardTemporary(txn.OnBehalfOf(ctx, s.tx.kv))
 }
 
 // endTemporary gives up the temporary relations, which a job drops.

@@ -48,7 +48,7 @@ func (s *Session) runUtility(ctx context.Context, p *prepared, parameters []type
 	case *parser.Deallocate:
 		return named(s.runDeallocate(n))
 	case *parser.Discard:
-		return named(s.runDiscard(n.Target))
+		return named(s.runDiscard(ctx, n.Target))
 	case *parser.DeclareCursor:
 		return named("DECLARE CURSOR", s.runDeclare(ctx, n, p, parameters))
 	case *parser.Fetch:

@@ -320,6 +320,9 @@ func (q *selection) checkGrouped(node *Aggregate, ids []ColumnID) error {
 				return v
 			}
 			if r := q.relationOf(v.ID); r != nil && slices.Contains(dependent, r) {
+				if b.trace != nil {
+					b.trace.groupedByKey = append(b.trace.groupedByKey, r.table.ID)
+				}
 				node.GroupBy = append(node.GroupBy, v.ID)
 				return v
 			}

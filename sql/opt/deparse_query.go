@@ -28,6 +28,8 @@ type trace struct {
 	names map[*Variable]string
 	// joins are all joins of the query.
 	joins []*parser.Join
+	// groupedByKey are the tables with a column that may be selected only because their primary key is in GROUP BY.
+	groupedByKey []catalog.ID
 }
 
 // tracedSelect is what a SELECT was bound to.

@@ -103,6 +103,15 @@ func QueryUsesColumn(c *Context, query parser.Query, relation catalog.ID, column
 	return false, nil
 }
 
+// QueryUsesPrimaryKey reports whether a query is valid only because it groups by the primary key of a table.
+func QueryUsesPrimaryKey(c *Context, query parser.Query, table catalog.ID) (bool, error) {
+	d := &deparser{}
+	if _, err := deparseQuery(c, query, d, nil); err != nil {
+		return false, err
+	}
+	return slices.Contains(d.trace.groupedByKey, table), nil
+}
+
 // referencesTo yields the items of FROM that name a relation.
 func (t *trace) referencesTo(relation catalog.ID) iter.Seq2[*parser.TableReference, tracedRelation] {
 	return func(yield func(*parser.TableReference, tracedRelation) bool) {

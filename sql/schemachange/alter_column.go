@@ -166,17 +166,21 @@ func (a *alteration) columnDependents(ctx context.Context, column *catalog.Colum
 	if err != nil {
 		return d, err
 	}
+	return d, d.addViews(ctx, env, views, what)
+}
+
+// addViews adds views that depend on an object, and the views that depend on those.
+func (d *dependents) addViews(ctx context.Context, env *Env, views []*catalog.View, on string) error {
 	for _, v := range views {
-		d.add(env.describe(ctx, v), what)
+		d.add(env.describe(ctx, v), on)
 		d.views = append(d.views, v)
 	}
-	// What hangs on those views.
 	for i := 0; i < len(d.views); i++ {
 		v := d.views[i]
 		for _, id := range v.Dependents {
 			r, err := env.Catalog.RelationByID(ctx, id)
 			if err != nil {
-				return d, err
+				return err
 			}
 			if o, ok := r.(*catalog.View); ok && !slices.ContainsFunc(d.views, func(e *catalog.View) bool { return e.ID == o.ID }) {
 				d.add(env.describe(ctx, o), env.describe(ctx, v))
@@ -184,7 +188,28 @@ func (a *alteration) columnDependents(ctx context.Context, column *catalog.Colum
 			}
 		}
 	}
-	return d, nil
+	return nil
+}
+
+// dropGroupedViews drops the views that group by the table's primary key and select other columns, because they are
+// invalid without that key. It is error 2BP01 if there are any and cascade is not set. what describes the key.
+func (a *alteration) dropGroupedViews(ctx context.Context, what string, cascade bool) error {
+	views, err := a.env.viewsWhere(ctx, a.table, func(c *opt.Context, query parser.Query) (bool, error) {
+		return opt.QueryUsesPrimaryKey(c, query, a.table.ID)
+	})
+	if err != nil || len(views) == 0 {
+		return err
+	}
+	var d dependents
+	if err := d.addViews(ctx, a.env, views, what); err != nil {
+		return err
+	}
+	if !cascade {
+		return pgerror.Newf(pgerror.DependentObjectsStillExist, "cannot drop %s because other objects depend on it", what).
+			WithDetail("%s", limited(d.described)).WithHint("Use DROP ... CASCADE to drop the dependent objects too.")
+	}
+	a.env.cascadeNotice(d.cascaded)
+	return a.dropDependents(ctx, d)
 }
 
 // dropDependents carries out CASCADE.
@@ -321,7 +346,13 @@ func (a *alteration) dropConstraint(ctx context.Context, c *parser.AlterCommand)
 		}
 		return pgerror.Newf(pgerror.UndefinedObject, "constraint %q of relation %q does not exist", c.Name, t.Name)
 	}
-	keys, err := env.keysOver(ctx, t, ix, "constraint "+quote(c.Name)+" on "+env.describe(ctx, t), c.Cascade)
+	what := "constraint " + quote(c.Name) + " on " + env.describe(ctx, t)
+	if ix.Primary {
+		if err := a.dropGroupedViews(ctx, what, c.Cascade); err != nil {
+			return err
+		}
+	}
+	keys, err := env.keysOver(ctx, t, ix, what, c.Cascade)
 	if err != nil {
 		return err
 	}

@@ -117,7 +117,10 @@ func (env *Env) refresh(ctx context.Context, s *parser.RefreshView) error {
 			return pgerror.New(pgerror.Syntax, "CONCURRENTLY and WITH NO DATA options cannot be used together")
 		case t.Unpopulated:
 			return pgerror.New(pgerror.FeatureNotSupported, "CONCURRENTLY cannot be used when the materialized view is not populated")
-		case !slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return ix.Unique && ix.Predicate == 0 && ix.State == catalog.Public }):
+		case !slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool {
+			onColumns := !slices.ContainsFunc(ix.Columns, func(c catalog.IndexColumn) bool { return t.Column(c.Column).Computed != "" })
+			return ix.Unique && ix.Predicate == 0 && ix.State == catalog.Public && onColumns
+		}):
 			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot refresh materialized view \"%s.%s\" concurrently", env.schemaName(t.Schema), t.Name).
 				WithHint("Create a unique index with no WHERE clause on one or more columns of the materialized view.")
 		}

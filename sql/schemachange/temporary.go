@@ -95,6 +95,28 @@ func (env *Env) placeOf(ctx context.Context, name parser.TableName, temporary bo
 	return env.creationSchema(ctx, name)
 }
 
+// DiscardTemporary drops the session's temporary tables, views and sequences in the statement's transaction.
+func (env *Env) DiscardTemporary(ctx context.Context) error {
+	schema, err := env.Catalog.SchemaNamed(ctx, env.Catalog.Names().Temporary)
+	if err != nil || schema == nil {
+		return err
+	}
+	all, err := env.Catalog.EveryDescriptor(ctx)
+	if err != nil {
+		return err
+	}
+	quiet := *env
+	quiet.Notice = nil
+	dropped := quiet.newRemoval()
+	dropped.cascade = true
+	for _, d := range all {
+		if r, ok := d.(catalog.Relation); ok && r.SchemaOf() == schema.ID {
+			dropped.add(r)
+		}
+	}
+	return dropped.check(ctx, false)
+}
+
 // EndTemporary does what ON COMMIT says to the session's temporary tables, as the last thing
 // before the transaction commits.
 func (env *Env) EndTemporary(ctx context.Context) error {

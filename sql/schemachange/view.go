@@ -252,7 +252,16 @@ func viewQuery(v *catalog.View) (parser.Query, error) {
 }
 
 // viewsUsing returns the views that use a column of a table.
-func (env *Env) viewsUsing(ctx context.Context, t *catalog.Table, column catalog.ColumnID) (views []*catalog.View, err error) {
+func (env *Env) viewsUsing(ctx context.Context, t *catalog.Table, column catalog.ColumnID) ([]*catalog.View, error) {
+	return env.viewsWhere(ctx, t, func(c *opt.Context, query parser.Query) (bool, error) {
+		return opt.QueryUsesColumn(c, query, t.ID, t.Column(column).Name)
+	})
+}
+
+// viewsWhere returns the views that read a table and whose queries pass a test.
+func (env *Env) viewsWhere(
+	ctx context.Context, t *catalog.Table, test func(*opt.Context, parser.Query) (bool, error),
+) (views []*catalog.View, err error) {
 	for _, id := range t.Dependents {
 		r, err := env.Catalog.RelationByID(ctx, id)
 		if err != nil {
@@ -268,7 +277,7 @@ func (env *Env) viewsUsing(ctx context.Context, t *catalog.Table, column catalog
 		}
 		c := env.storedContext(ctx)
 		c.Permit = nil // The view may belong to another role.
-		uses, err := opt.QueryUsesColumn(c, query, t.ID, t.Column(column).Name)
+		uses, err := test(c, query)
 		if err != nil && !v.Orphaned {
 			return nil, err
 		}

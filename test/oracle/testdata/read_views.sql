@@ -69,3 +69,9 @@ WITH a AS (DELETE FROM t WHERE id = 9 RETURNING id) INSERT INTO t SELECT id, 11,
 INSERT INTO t SELECT g, g, g FROM generate_series(1, 3) g
   ON CONFLICT (id) DO UPDATE SET v = public.t.v + 100 WHERE public.t.id > 1 RETURNING *;
 SELECT * FROM t ORDER BY id;
+
+-- A NO SCROLL cursor does not go back, even if it holds its rows.
+DECLARE held NO SCROLL CURSOR WITH HOLD FOR SELECT generate_series(1, 5);
+FETCH 2 held;
+FETCH ABSOLUTE 4 held;
+FETCH ABSOLUTE 4 held;

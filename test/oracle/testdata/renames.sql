@@ -119,3 +119,13 @@ SET client_min_messages = warning;
 DROP TYPE status CASCADE;
 SELECT ROW(3)::live.pair;
 \d live.ticket
+
+-- A view that groups by a primary key depends on it.
+RESET client_min_messages;
+CREATE TABLE keyed (id int PRIMARY KEY, name text);
+CREATE VIEW by_key AS SELECT id, name, count(*) FROM keyed GROUP BY id;
+CREATE VIEW by_both AS SELECT id, name, count(*) FROM keyed GROUP BY id, name;
+ALTER TABLE keyed DROP CONSTRAINT keyed_pkey;
+ALTER TABLE keyed DROP CONSTRAINT keyed_pkey CASCADE;
+TABLE by_key;
+TABLE by_both;

@@ -58,3 +58,13 @@ SELECT * FROM t;
 SELECT * FROM t;
 SELECT * FROM kept;
 SELECT * FROM v;
+
+-- DISCARD TEMP takes effect at once, and a rollback undoes it.
+CREATE TEMP TABLE discarded AS SELECT 1 AS n;
+BEGIN;
+DISCARD TEMP;
+SELECT count(*) FROM pg_class WHERE relname = 'discarded';
+ROLLBACK;
+TABLE discarded;
+DISCARD ALL;
+SELECT count(*) FROM pg_class WHERE relname = 'discarded';
