@@ -516,7 +516,7 @@ func schemaChangesQueue(t *testing.T, d *Demo) {
 func indexBuildsDontDeadlock(t *testing.T, d *Demo) {
 	a, b := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b")
 	a.run("CREATE TABLE built (id INT PRIMARY KEY, a INT); INSERT INTO built SELECT n, n FROM generate_series(1, 1200) n")
-	b.run("BEGIN; SELECT count(*) FROM built")
+	b.run("BEGIN; UPDATE built SET a = 0 WHERE id = 1")
 	building := a.begin("CREATE INDEX CONCURRENTLY built_a ON built (a)")
 	c := connect(t, d.Nodes[2], "c")
 	for c.text("SELECT count(*) FROM pg_locks WHERE pid = "+fmt.Sprint(a.pid)+" AND NOT granted") == "0" {

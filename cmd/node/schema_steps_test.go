@@ -27,12 +27,12 @@ func schemaChangesFollowEachOther(t *testing.T, d *Demo) {
 		(SELECT count(*) FROM pg_index WHERE indrelid = 'moved'::regclass AND indisvalid), (SELECT id FROM moved WHERE n = 3)`); got != "a|c|3|2" {
 		t.Errorf("afterwards: %s", got)
 	}
-	// Others changed the same table's comments meanwhile.
+	// Another session changes the table's privileges meanwhile, which takes no lock.
 	c.run("BEGIN; COMMENT ON TABLE moved IS 'd'")
-	o.run("COMMENT ON COLUMN moved.id IS 'e'")
+	o.run("GRANT SELECT ON moved TO PUBLIC")
 	c.run("COMMIT")
-	if got := o.text("SELECT obj_description('moved'::regclass), col_description('moved'::regclass, 1)"); got != "d|e" {
-		t.Errorf("after comments at the same time: %s", got)
+	if got := o.text("SELECT obj_description('moved'::regclass), relacl IS NOT NULL FROM pg_class WHERE relname = 'moved'"); got != "d|t" {
+		t.Errorf("after a comment and a grant at the same time: %s", got)
 	}
 	c.run("DROP TABLE moved CASCADE")
 }
