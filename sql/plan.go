@@ -329,6 +329,20 @@ func (s *Session) planForValues(ctx context.Context, p *portal) (*exec.Prepared,
 	return exec.Prepare(custom.plan)
 }
 
+// planAsCursor returns operators for a portal that locks rows and is fetched in parts. Like a cursor, it cannot start
+// again when it meets a concurrently updated row, so it needs a cursor's plan, which rechecks such a row.
+func (s *Session) planAsCursor(ctx context.Context, p *portal) (*exec.Prepared, error) {
+	query, ok := p.prepared.statement.AST.(*parser.Select)
+	if !ok || len(query.Locks) == 0 || p.prepared.open != nil {
+		return s.planForValues(ctx, p)
+	}
+	c, err := s.buildOpenPlan(ctx, &parser.DeclareCursor{Query: query}, p.prepared.text, p.prepared.parameters, nil, p.parameters)
+	if err != nil {
+		return nil, err
+	}
+	return exec.Prepare(c.plan)
+}
+
 // adopt makes c the plan of p.
 func (s *Session) adopt(p *prepared, c *cachedPlan) error {
 	columns := resultColumns(c.plan)

@@ -79,7 +79,11 @@ func (s *Session) startPortal(ctx context.Context, p *portal) error {
 		return s.checkWritable(writingName(p.prepared.statement.AST, plan))
 	}
 	p.columns = p.prepared.columns
-	custom, err := s.planForValues(ctx, p)
+	plannedFor := s.planForValues
+	if p.limited && s.mayRepeat(p) {
+		plannedFor = s.planAsCursor
+	}
+	custom, err := plannedFor(ctx, p)
 	if err != nil {
 		return err
 	}

@@ -83,7 +83,9 @@ func (o *optimizer) push(n Node, conditions []Scalar) Node {
 		return filtered(&Sort{Input: o.push(x.Input, below), Keys: x.Keys}, above)
 	case *LockRows: // Rows that the query drops are not locked.
 		below, above := split(conditions, notVolatile)
-		return filtered(&LockRows{Input: o.push(x.Input, below), Tables: x.Tables}, above)
+		lock := *x
+		lock.Input = o.push(x.Input, below)
+		return filtered(&lock, above)
 	case *Aggregate:
 		groups := columnSetOf(x.GroupBy...)
 		below, above := split(conditions, func(c Scalar) bool {
