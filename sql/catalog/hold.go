@@ -141,7 +141,7 @@ func (x *Transaction) lockForStatement(ctx context.Context, u TableUse) error {
 		return x.txn.MoveToPresent(ctx)
 	}
 	if moved {
-		return x.stale(u.ID)
+		return x.Stale(u.ID)
 	}
 	return nil
 }

@@ -143,7 +143,7 @@ func (x *Transaction) takeFenced(ctx context.Context, ids []ID, shared bool) err
 			return err
 		}
 		if d == nil || d.Head().Fence == nil || !x.owns(d.Head().Fence) {
-			return x.stale(id)
+			return x.Stale(id)
 		}
 		if err := x.touch(id, d.Head().Version); err != nil {
 			return err
@@ -200,7 +200,7 @@ func (x *Transaction) fence(ctx context.Context, ids []ID, shared bool) (blocker
 				return err
 			}
 			if d == nil {
-				return x.stale(id)
+				return x.Stale(id)
 			}
 			if f := d.Head().Fence; f != nil && !x.owns(f) {
 				blocker, other = id, f

@@ -84,7 +84,12 @@ func (s *snapshot) fill(descriptors []Descriptor, lateLabel lateLabelFunc) error
 	}
 	s.types = newTypeSet(userTypes, lateLabel)
 	for _, d := range descriptors {
-		if err := s.types.attachInPlace(d); err != nil {
+		err := s.types.attachInPlace(d)
+		if err != nil {
+			s.types.substituteMissing(d)
+			err = s.types.attachInPlace(d)
+		}
+		if err != nil {
 			return fmt.Errorf("%s %q: %w", KindName(d), d.Head().Name, err)
 		}
 		s.put(d)

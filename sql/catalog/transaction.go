@@ -296,13 +296,13 @@ func (x *Transaction) acquire(ctx context.Context, d Descriptor) (Descriptor, er
 		return nil, err
 	}
 	if v, ok := x.stored[id]; old == nil || old.Head().Version != d.Head().Version && (!ok || v != old.Head().Version) {
-		return nil, x.stale(id)
+		return nil, x.Stale(id)
 	}
 	return old, x.touch(id, old.Head().Version)
 }
 
-// stale is the retryable error of a transaction that knows an old schema.
-func (x *Transaction) stale(id ID) error {
+// Stale returns the retryable error of a transaction that has relied on an outdated version of a descriptor.
+func (x *Transaction) Stale(id ID) error {
 	return &kvpb.TransactionRetryError{Reason: kvpb.RetryDeadline, Key: descriptorKey(id), At: x.manager.config.DB.Clock().Now()}
 }
 
@@ -463,7 +463,7 @@ func (x *Transaction) checkTerm() error {
 	current := x.manager.current.Load()
 	for _, h := range x.copyHolds() {
 		if d := current.byID[h.id]; h.first != 0 && !x.Owns(h.id) && (d == nil || d.Head().Version != h.first) {
-			return x.stale(h.id)
+			return x.Stale(h.id)
 		}
 	}
 	x.term = term
@@ -481,7 +481,7 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 			return err
 		}
 		if d == nil || d.Head().Fence == nil || !x.owns(d.Head().Fence) {
-			return x.stale(id)
+			return x.Stale(id)
 		}
 		if err := x.Write(ctx, Clone(d)); err != nil {
 			return err
@@ -519,7 +519,7 @@ func (x *Transaction) checkParents(ctx context.Context, epoch uint64) (err error
 		if d == nil {
 			drops = true
 		} else if parent := parentOf(d); parent != 0 && virtualByID[parent] == nil && changes[parent] == nil && latest.byID[parent] == nil {
-			return x.stale(parent)
+			return x.Stale(parent)
 		}
 	}
 	if !drops {
@@ -528,7 +528,7 @@ func (x *Transaction) checkParents(ctx context.Context, epoch uint64) (err error
 	for id, d := range latest.byID {
 		_, changed := changes[id]
 		if parent, touched := changes[parentOf(d)]; touched && parent == nil && !changed {
-			return x.stale(id)
+			return x.Stale(id)
 		}
 	}
 	return nil

@@ -224,6 +224,22 @@ func (s *TypeSet) attachInPlace(d Descriptor) error {
 	return nil
 }
 
+// substituteMissing gives a freshly decoded descriptor's columns a type where the set lacks theirs and no stored value
+// can be misread: the base type for a missing domain, and text in a view. Earlier versions could leave such a descriptor
+// behind when DROP TYPE raced with CREATE. It must not make the rest of the catalog unreadable.
+func (s *TypeSet) substituteMissing(d Descriptor) {
+	columns := columnsOf(d)
+	for i := range columns {
+		base := columns[i].StoredType
+		base.Domain, base.ElementDomain = 0, 0
+		if t, err := s.Load(base); err == nil {
+			columns[i].Type = t
+		} else if d.Kind() == ViewKind {
+			columns[i].Type = types.Text
+		}
+	}
+}
+
 // isAttached reports whether d can be used as it is with the set. d may be nil.
 func (s *TypeSet) isAttached(d Descriptor) bool {
 	return d == nil || d.Head().types == nil || d.Head().types == s
@@ -275,9 +291,41 @@ func (x *Transaction) decode(id ID, value []byte, at hlc.Timestamp) (Descriptor,
 		return nil, err
 	}
 	if x.manager.current.Load().types.attachInPlace(d) != nil {
-		return nil, x.stale(id)
+		return nil, x.Stale(id)
 	}
 	return d, nil
+}
+
+// LockTypeNames keeps other transactions from renaming or dropping the types that a statement names in SQL that it is
+// about to store. seen is the set from before the statement resolved any name, and named selects among its types. The
+// error is retryable if one of them has been dropped since, or it or one of its labels or attributes has been renamed.
+func (x *Transaction) LockTypeNames(ctx context.Context, seen *TypeSet, named func(*Type) bool) error {
+	for _, id := range slices.Sorted(maps.Keys(seen.descriptors)) {
+		old := seen.descriptors[id]
+		if _, own := x.changes.descriptors[id]; own || old.Database != x.databaseID() || !named(old) {
+			continue
+		}
+		d, err := x.readLocked(ctx, id)
+		if err != nil {
+			return err
+		}
+		if t, exists := d.(*Type); !exists || !t.keepsNamesOf(old) {
+			return x.Stale(id)
+		}
+	}
+	return nil
+}
+
+// keepsNamesOf reports whether every name in an older version of the type still has the same meaning.
+func (t *Type) keepsNamesOf(old *Type) bool {
+	lostLabel := func(l types.EnumLabel) bool {
+		return !slices.ContainsFunc(t.Labels, func(n types.EnumLabel) bool { return n.Rank == l.Rank && n.Name == l.Name })
+	}
+	lostAttribute := func(c Column) bool {
+		return !slices.ContainsFunc(t.Columns, func(n Column) bool { return n.ID == c.ID && n.Name == c.Name })
+	}
+	return t.Name == old.Name && t.SchemaName == old.SchemaName &&
+		!slices.ContainsFunc(old.Labels, lostLabel) && !slices.ContainsFunc(old.Columns, lostAttribute)
 }
 
 // lateLabelTimeout bounds the schema read of lateLabel.

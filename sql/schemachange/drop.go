@@ -580,6 +580,17 @@ func (r *removal) removeDependent(ctx context.Context, of, dependent catalog.ID)
 	})
 }
 
+// addDependent records that one object depends on another. The error is retryable if that has been dropped meanwhile.
+func (env *Env) addDependent(ctx context.Context, of, dependent catalog.ID) error {
+	if d, err := env.Catalog.RelationByID(ctx, of); err != nil {
+		return err
+	} else if d == nil && of >= catalog.FirstUserID {
+		return env.Catalog.Stale(of)
+	}
+	return env.changeDependents(ctx, of, func(ids []catalog.ID) []catalog.ID { return append(ids, dependent) })
+}
+
+// changeDependents changes the list of the objects that depend on another, unless that is built in or has been dropped.
 func (env *Env) changeDependents(ctx context.Context, of catalog.ID, change func([]catalog.ID) []catalog.ID) error {
 	d, err := env.Catalog.RelationByID(ctx, of)
 	if err != nil || d == nil || d.Head().ID < catalog.FirstUserID {

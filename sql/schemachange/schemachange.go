@@ -69,6 +69,8 @@ type Env struct {
 
 	// orphans are the views that the statement has taken something from.
 	orphans []catalog.ID
+	// typesAtStart are the types from before the statement resolved any name or waited for any lock.
+	typesAtStart *catalog.TypeSet
 }
 
 // Services are what runs behind the statements on a node.
@@ -117,6 +119,7 @@ func Execute(ctx context.Context, env *Env, statement parser.Node) (tag string, 
 	if env.Txn.Options().ReadOnly {
 		return "", pgerror.Newf(pgerror.ReadOnlySQLTransaction, "cannot execute %s in a read-only transaction", readOnlyName(statement))
 	}
+	env.typesAtStart = env.Catalog.TypeSet()
 	if err := env.requireUsage(ctx, statement); err != nil {
 		return "", err
 	}

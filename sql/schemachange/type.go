@@ -645,6 +645,9 @@ func usesType(r catalog.Relation, t *catalog.Type) bool {
 // expressions name, know of it. So none can be dropped while another transaction begins to
 // use it: both write its descriptor.
 func (env *Env) registerUses(ctx context.Context, r catalog.Relation) error {
+	if err := env.lockTypeNames(ctx, r); err != nil {
+		return err
+	}
 	all, err := env.Catalog.Types(ctx)
 	if err != nil {
 		return err
@@ -654,7 +657,7 @@ func (env *Env) registerUses(ctx context.Context, r catalog.Relation) error {
 		if t.ID == id || slices.Contains(t.Dependents, id) || !usesType(r, t) {
 			continue
 		}
-		if err := env.changeDependents(ctx, t.ID, func(ids []catalog.ID) []catalog.ID { return append(ids, id) }); err != nil {
+		if err := env.addDependent(ctx, t.ID, id); err != nil {
 			return err
 		}
 	}
@@ -679,12 +682,27 @@ func (env *Env) registerUses(ctx context.Context, r catalog.Relation) error {
 			if !ok || q.OwnerTable == id || slices.Contains(q.Dependents, id) {
 				continue
 			}
-			if err := env.changeDependents(ctx, named, func(ids []catalog.ID) []catalog.ID { return append(ids, id) }); err != nil {
+			if err := env.addDependent(ctx, named, id); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+// lockTypeNames makes sure that the names of types, labels and attributes in a relation's stored SQL are valid until the
+// transaction ends. A statement that has waited for a concurrent rename may have printed the old names; it is retried.
+func (env *Env) lockTypeNames(ctx context.Context, r catalog.Relation) error {
+	texts := storedSQLOf(r)
+	if len(texts) == 0 || env.typesAtStart == nil {
+		return nil
+	}
+	return env.Catalog.LockTypeNames(ctx, env.typesAtStart, func(t *catalog.Type) bool {
+		if len(t.Columns) > 0 { // An expression can select an attribute without naming the type.
+			return usesType(r, t)
+		}
+		return slices.ContainsFunc(texts, func(s storedSQL) bool { return mentionsType(*s.text, t) })
+	})
 }
 
 // relationConstant is how stored texts have a relation as a value.

@@ -177,8 +177,7 @@ func (env *Env) addDependentsOf(ctx context.Context, view catalog.ID, dependsOn,
 		if slices.Contains(before, id) {
 			continue
 		}
-		err := env.changeDependents(ctx, id, func(ids []catalog.ID) []catalog.ID { return append(ids, view) })
-		if err != nil {
+		if err := env.addDependent(ctx, id, view); err != nil {
 			return err
 		}
 	}
