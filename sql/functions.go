@@ -105,6 +105,9 @@ func (s *Session) SequenceParameters(ctx context.Context, sequence types.OID) (t
 	if err != nil {
 		return types.SequenceParameters{}, err
 	}
+	if err := s.permitSequence(ctx, q, catalog.MayUse|catalog.MaySelect|catalog.MayUpdate); err != nil {
+		return types.SequenceParameters{}, err
+	}
 	return types.SequenceParameters{Start: q.Start, Minimum: q.Min, Maximum: q.Max, Increment: q.Increment, Cache: q.Cache, Cycle: q.Cycle, Type: q.Type.OID}, nil
 }
 
@@ -115,6 +118,15 @@ func (s *Session) LastSequenceValue(ctx context.Context, sequence types.OID) (in
 		return 0, false, err
 	}
 	return s.sequences.Stored(ctx, q)
+}
+
+// RequireSequenceAccess implements types.SessionFunctions.
+func (s *Session) RequireSequenceAccess(ctx context.Context, sequence types.OID) error {
+	q, err := s.sequence(ctx, sequence)
+	if err != nil {
+		return err
+	}
+	return s.permitSequence(ctx, q, catalog.MayUse|catalog.MaySelect)
 }
 
 // ShownSequenceValue implements catalog.SessionState.

@@ -315,17 +315,16 @@ func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
 
 // sequence makes the row that a sequence has as a relation.
 func (b *binder) sequence(d *catalog.Sequence) (*query, error) {
-	oid := &Constant{Value: types.Int(int64(d.ID)), T: types.OIDType}
-	last, err := b.callNamed("pg_sequence_last_value", &Constant{Value: oid.Value, T: types.Regclass})
-	if err != nil {
-		return nil, err
-	}
+	called := internalCall("is_called", 'v', types.Boolean, nil, func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
+		_, called, err := ctx.Session.LastSequenceValue(ctx.Ctx, types.OID(d.ID))
+		return types.Bool(called), err
+	})
 	stored := internalCall("last_value", 'v', types.Int8, nil, func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 		value, _, err := ctx.Session.LastSequenceValue(ctx.Ctx, types.OID(d.ID))
 		return types.Int(value), err
 	})
 	zero := &Constant{Value: types.Int(0), T: types.Int8}
-	values := []Scalar{stored, zero, &IsNull{Argument: last, Negated: true}}
+	values := []Scalar{stored, zero, called}
 	q := &query{}
 	p := &Project{Input: emptyRow()}
 	for i, name := range []string{"last_value", "log_cnt", "is_called"} {

@@ -38,6 +38,8 @@ type SequenceFunctions interface {
 	// shows it: false where it has not been called yet.
 	SequenceParameters(ctx context.Context, sequence OID) (SequenceParameters, error)
 	LastSequenceValue(ctx context.Context, sequence OID) (int64, bool, error)
+	// RequireSequenceAccess returns 42501 unless the current user has USAGE or SELECT on a sequence.
+	RequireSequenceAccess(ctx context.Context, sequence OID) error
 }
 
 // SequenceParameters are the options of a sequence.

@@ -53,6 +53,9 @@ func defineSequences(d definitions) {
 	d.session("setval(regclass,int8)", set)
 	d.session("setval(regclass,int8,bool)", set)
 	d.session("pg_sequence_last_value(regclass)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+		if err := s.RequireSequenceAccess(ctx.Ctx, types.OID(a[0].I)); err != nil {
+			return types.DNull, err
+		}
 		v, called, err := s.LastSequenceValue(ctx.Ctx, types.OID(a[0].I))
 		if err != nil || !called {
 			return types.DNull, err

@@ -16,6 +16,8 @@ TABLE state;
 CREATE ROLE sequence_guest;
 SET ROLE sequence_guest;
 SELECT last_value FROM pg_sequences;
+SELECT pg_sequence_last_value('s');
+SELECT pg_sequence_parameters('s'::regclass);
 RESET ROLE;
 DROP ROLE sequence_guest;
 
