@@ -29,8 +29,8 @@ type Batch struct {
 	// Latest has the batch, of reads only, see what is committed by now, whatever
 	// the snapshot of a transaction below Serializable is: for constraints.
 	Latest bool
-	// Untracked: what the batch, of plain reads only, finds need not stay so when the
-	// transaction moves to a later timestamp. The caller reads again what he relies on.
+	// Untracked keeps the batch's reads from being validated when the transaction moves to a later timestamp. The
+	// caller must read again what it relies on, or be able to tolerate a stale value. The batch must not write.
 	Untracked bool
 	// Coarse: the batch is one of very many look-ups in one index. Until the transaction writes or
 	// locks, it counts as a scan of all between its keys: see kvpb.Header.
