@@ -63,11 +63,12 @@ checks-with-processes:
 unit:
 	$(GO) test -vet=off $$($(GO) list ./... | grep -v /test/)
 
-# The race detector needs a build of its own. The two SQL grammars take most of that time and share no memory between
-# goroutines, so they are neither optimized nor instrumented.
+# The race detector needs a build of its own. The two SQL grammars take most of that time, so they are not optimized.
+# They must still be instrumented: the linker may use their copies of generic code such as sync.Map in the whole program,
+# and the detector would then miss its synchronization and report false races.
 race: export CGO_CFLAGS := -O0
 race:
-	$(GO) test -vet=off -race -gcflags='github.com/pingcap/...=-dwarf=false -race=false -N -l' \
+	$(GO) test -vet=off -race -gcflags='github.com/pingcap/...=-dwarf=false -N -l' \
 	  -short -timeout 30m -skip '$(RACE_SKIP)' $(RACE)
 
 cluster-test: build
