@@ -191,7 +191,15 @@ func (r *queryRunner) compare(q generatedQuery, normalize func(oracle.Outcome)) 
 	}
 	if d := oracle.Difference(out[onPostgres], out[onCairn], q.ordered); d != "" {
 		r.report(statements[onCairn], d)
-	} else if d := oracle.Difference(calls[onPostgres], calls[onCairn], true); d != "" {
+		return
+	}
+	// Cairn may restart a statement, and a restart does not return the sequence values that the first attempt took. An
+	// expression that is evaluated too often gives the wrong count every time.
+	if oracle.Difference(calls[onPostgres], calls[onCairn], true) != "" {
+		r.execute(onCairn, statements[onCairn])
+		calls[onCairn] = r.execute(onCairn, "SELECT currval('calls')")
+	}
+	if d := oracle.Difference(calls[onPostgres], calls[onCairn], true); d != "" {
 		r.report(statements[onCairn], fmt.Sprint("calls of nextval: ", d))
 	}
 }
