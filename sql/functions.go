@@ -61,11 +61,8 @@ func (s *Session) NextValue(ctx context.Context, sequence types.OID, call types.
 
 // CurrentValue implements types.SessionFunctions.
 func (s *Session) CurrentValue(ctx context.Context, sequence types.OID) (int64, error) {
-	q, err := s.sequence(ctx, sequence)
+	q, err := s.permittedSequence(ctx, sequence, catalog.MayUse|catalog.MaySelect)
 	if err != nil {
-		return 0, err
-	}
-	if err := s.permitSequence(ctx, q, catalog.MayUse|catalog.MaySelect); err != nil {
 		return 0, err
 	}
 	return s.sequences.Current(q)
@@ -101,11 +98,8 @@ func (s *Session) LastValue(ctx context.Context) (int64, error) {
 
 // SequenceParameters implements types.SessionFunctions.
 func (s *Session) SequenceParameters(ctx context.Context, sequence types.OID) (types.SequenceParameters, error) {
-	q, err := s.sequence(ctx, sequence)
+	q, err := s.permittedSequence(ctx, sequence, catalog.MayUse|catalog.MaySelect|catalog.MayUpdate)
 	if err != nil {
-		return types.SequenceParameters{}, err
-	}
-	if err := s.permitSequence(ctx, q, catalog.MayUse|catalog.MaySelect|catalog.MayUpdate); err != nil {
 		return types.SequenceParameters{}, err
 	}
 	return types.SequenceParameters{Start: q.Start, Minimum: q.Min, Maximum: q.Max, Increment: q.Increment, Cache: q.Cache, Cycle: q.Cycle, Type: q.Type.OID}, nil
@@ -122,11 +116,17 @@ func (s *Session) LastSequenceValue(ctx context.Context, sequence types.OID) (in
 
 // RequireSequenceAccess implements types.SessionFunctions.
 func (s *Session) RequireSequenceAccess(ctx context.Context, sequence types.OID) error {
-	q, err := s.sequence(ctx, sequence)
+	_, err := s.permittedSequence(ctx, sequence, catalog.MayUse|catalog.MaySelect)
+	return err
+}
+
+// permittedSequence returns a sequence, or error 42501 if the current user has none of the given privileges on it.
+func (s *Session) permittedSequence(ctx context.Context, id types.OID, anyOf catalog.Privileges) (*catalog.Sequence, error) {
+	q, err := s.sequence(ctx, id)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return s.permitSequence(ctx, q, catalog.MayUse|catalog.MaySelect)
+	return q, s.permitSequence(ctx, q, anyOf)
 }
 
 // ShownSequenceValue implements catalog.SessionState.
