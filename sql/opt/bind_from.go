@@ -71,6 +71,7 @@ func (b *binder) tableExpression(s *space, e parser.TableExpression) (Node, []*r
 		err = pgerror.Unsupported("this kind of item in FROM")
 	}
 	s.mentioned = append(s.mentioned, relations...)
+	b.trace.recordOutputs(e, relations)
 	return node, relations, err
 }
 

@@ -28,6 +28,10 @@ type trace struct {
 	names map[*Variable]string
 	// joins are all joins of the query.
 	joins []*parser.Join
+	// outputs are the column names of each item of FROM that is not a join, after its aliases.
+	outputs map[parser.TableExpression][]string
+	// unqualified are the names that were looked up without a relation's name.
+	unqualified []string
 	// groupedByKey are the tables with a column that may be selected only because their primary key is in GROUP BY.
 	groupedByKey []catalog.ID
 }
@@ -58,7 +62,24 @@ type tracedRelation struct {
 func newTrace() *trace {
 	return &trace{names: map[*Variable]string{}, scalars: map[parser.Expression]Scalar{}, calls: map[ColumnID]*parser.Call{}, subqueries: map[*Subquery]*parser.Subquery{},
 		selects: map[*parser.Select]*tracedSelect{}, aggregates: map[ColumnID]*aggregateCall{}, windows: map[ColumnID]*windowCall{}, groupings: map[ColumnID]*groupingCall{},
-		sets: map[ColumnID]SetItem{}, relations: map[parser.TableExpression]tracedRelation{}}
+		sets: map[ColumnID]SetItem{}, relations: map[parser.TableExpression]tracedRelation{},
+		outputs: map[parser.TableExpression][]string{}}
+}
+
+// recordOutputs keeps the column names of an item of FROM. t may be nil.
+func (t *trace) recordOutputs(e parser.TableExpression, relations []*relation) {
+	if t == nil {
+		return
+	}
+	var names []string
+	for _, r := range relations {
+		for _, c := range r.columns {
+			if !c.hidden {
+				names = append(names, c.name)
+			}
+		}
+	}
+	t.outputs[e] = names
 }
 
 // recordColumns keeps the visible columns of a relation in FROM. t may be nil.
@@ -148,7 +169,11 @@ func deparseQuery(c *Context, query parser.Query, d *deparser, columns []string)
 	d.query = (*deparser).sublink
 	p := &queryPrinter{deparser: d, binder: b}
 	d.printer = p
-	p.followColumns()
+	if d.renaming.Layout != nil {
+		p.followLayout()
+	} else {
+		p.followRenamedColumn()
+	}
 	var names []string
 	if _, ok := query.(*parser.SetOperation); ok {
 		names = p.outputNames(query)
@@ -422,6 +447,8 @@ func (p *queryPrinter) targets(s *tracedSelect, names []string, visible bool) {
 		}
 		if v, ok := value.(*Variable); ok && !p.isCall(v.ID) && p.trace.names[v] == "" {
 			own = p.binder.labels[v.ID-1].column
+		} else if ok && strings.HasSuffix(p.trace.names[v], "."+types.QuoteIdentifier(name)) {
+			own = name
 		} else if visible {
 			own = ""
 		}

@@ -17,10 +17,11 @@ type Renaming struct {
 	Types *catalog.TypeSet
 	// Relations maps relations to their new schema and name.
 	Relations map[catalog.ID]catalog.Name
-	// ColumnOf is a relation whose column Column becomes NewColumn, or whose unused columns Dropped are dropped.
+	// ColumnOf is a relation whose column Column becomes NewColumn, or whose list of columns becomes Layout because
+	// columns are added, moved or dropped. The query must not use the dropped ones.
 	ColumnOf          catalog.ID
 	Column, NewColumn string
-	Dropped           []string
+	Layout            []LayoutColumn
 }
 
 // DeparseStored prints an expression in the form that the catalog stores. It is Deparse, except that user-defined types
@@ -136,34 +137,21 @@ func joinContains(e, item parser.TableExpression) bool {
 	return e == item || isJoin && (joinContains(j.Left, item) || joinContains(j.Right, item))
 }
 
-// followColumns makes a traced query follow the renaming or dropping of columns.
+// followRenamedColumn makes a traced query follow the renaming of a column.
 //
 // Normally the references to a renamed column get the new name. That is not possible if the query depends on the name
 // in other ways, as with JOIN … USING. Then the relation gets a list of column aliases that keeps the old name, which
-// is also what PostgreSQL prints. Such a list goes by position, so a dropped column is removed from it.
-func (p *queryPrinter) followColumns() {
+// is also what PostgreSQL prints.
+func (p *queryPrinter) followRenamedColumn() {
 	r := p.renaming
 	for reference, traced := range p.trace.referencesTo(r.ColumnOf) {
-		alias := parser.Alias{Name: reference.Name}
-		if reference.Alias != nil {
-			alias = *reference.Alias
-		}
-		before := len(alias.Columns)
+		aliases := columnAliases(reference.Alias)
 		switch at := slices.Index(traced.columns, r.Column); {
-		case at < before: // The column is not there, or the query calls it by an alias.
-		case p.dependsOnColumnNames(reference) || slices.Contains(alias.Columns, r.NewColumn):
-			alias.Columns = slices.Concat(alias.Columns, traced.columns[before:at+1])
+		case at < len(aliases): // The column is not there, or the query calls it by an alias.
+		case p.dependsOnColumnNames(reference) || slices.Contains(aliases, r.NewColumn):
+			setColumnAliases(reference, slices.Concat(aliases, traced.columns[len(aliases):at+1]))
 		default:
 			p.binder.labels[traced.variables[at]-1].column = r.NewColumn
-		}
-		var kept []string
-		for i, name := range alias.Columns {
-			if !slices.Contains(r.Dropped, traced.columns[i]) {
-				kept = append(kept, name)
-			}
-		}
-		if alias.Columns = kept; len(kept) != before {
-			reference.Alias = &alias
 		}
 	}
 }
@@ -177,6 +165,10 @@ func (p *queryPrinter) dependsOnColumnNames(item parser.TableExpression) bool {
 			return true
 		}
 	}
-	return p.trace.joinsOn(item, r.Column) || p.trace.joinsOn(item, r.NewColumn) ||
-		slices.ContainsFunc(p.trace.joins, func(j *parser.Join) bool { return j.Alias != nil && joinContains(j, item) })
+	return p.trace.joinsOn(item, r.Column) || p.trace.joinsOn(item, r.NewColumn) || p.trace.inAliasedJoin(item)
+}
+
+// inAliasedJoin reports whether an item of FROM is part of a join that has an alias, which hides the item's own name.
+func (t *trace) inAliasedJoin(item parser.TableExpression) bool {
+	return slices.ContainsFunc(t.joins, func(j *parser.Join) bool { return j.Alias != nil && joinContains(j, item) })
 }

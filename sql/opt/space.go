@@ -120,6 +120,9 @@ func (s *space) within(p place, f func() error) error {
 
 // columnByName finds a column by its name alone, in s or an outer level.
 func (b *binder) columnByName(s *space, name string, at parser.Position) (Scalar, *relation, error) {
+	if b.trace != nil {
+		b.trace.unqualified = append(b.trace.unqualified, name)
+	}
 	for level := s; level != nil; level = level.parent {
 		var found Scalar
 		var from *relation

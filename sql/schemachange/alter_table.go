@@ -705,18 +705,17 @@ func (a *alteration) finishAlteration(ctx context.Context) error {
 	return env.clearLater(ctx, a.clear)
 }
 
-// rewriteViews computes the new texts of the views that give the table's columns aliases, if columns are dropped.
+// rewriteViews computes the new texts of the views that read the table, if columns are added, moved or dropped.
 func (a *alteration) rewriteViews(ctx context.Context) ([]rewrittenSQL, error) {
-	r := opt.Renaming{ColumnOf: a.table.ID}
-	for _, c := range a.old.VisibleColumns() {
-		if a.table.Column(c.ID) == nil {
-			r.Dropped = append(r.Dropped, c.Name)
-		}
-	}
-	if r.Dropped == nil {
+	before, after := a.old.VisibleColumns(), a.table.VisibleColumns()
+	if slices.EqualFunc(before, after, func(b, c *catalog.Column) bool { return b.ID == c.ID }) {
 		return nil, nil
 	}
-	return a.env.rewriteDependents(ctx, r, []catalog.Relation{a.table})
+	layout := make([]opt.LayoutColumn, len(after))
+	for i, c := range after {
+		layout[i] = opt.LayoutColumn{Name: c.Name, Added: a.old.Column(c.ID) == nil}
+	}
+	return a.env.rewriteDependents(ctx, opt.Renaming{ColumnOf: a.table.ID, Layout: layout}, []catalog.Relation{a.table})
 }
 
 // followRenumbering updates the statement's copies of other tables, which are written last, with the new IDs of the

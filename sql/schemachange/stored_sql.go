@@ -2,10 +2,12 @@ package schemachange
 
 import (
 	"context"
+	"reflect"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -119,6 +121,11 @@ func (env *Env) rewriteSQL(ctx context.Context, d catalog.Relation, r opt.Renami
 	if v, ok := d.(*catalog.View); ok && v.Orphaned {
 		return nil, nil // It cannot be bound.
 	}
+	if r.Layout != nil {
+		if depends, err := dependsOnLayout(d); err != nil || !depends {
+			return nil, err
+		}
+	}
 	texts := map[string]string{}
 	for _, s := range storedSQLOf(d) {
 		if s.isQuery && d.Head().ID == r.ColumnOf {
@@ -140,6 +147,27 @@ func (env *Env) rewriteSQL(ctx context.Context, d catalog.Relation, r opt.Renami
 		}
 	}
 	return texts, nil
+}
+
+// dependsOnLayout reports whether d has a query whose meaning can change when its relations gain or lose columns that
+// it does not use. Most do not, and then ALTER TABLE need not bind them, which would lock the other tables they read.
+func dependsOnLayout(d catalog.Relation) (depends bool, _ error) {
+	v := asView(d)
+	if v == nil {
+		return false, nil
+	}
+	query, err := viewQuery(v)
+	visit(reflect.ValueOf(query), func(n any) {
+		switch n := n.(type) {
+		case *parser.Join:
+			depends = depends || n.Alias != nil || len(n.Using) > 0
+		case *parser.TableReference:
+			depends = depends || n.Alias != nil && len(n.Alias.Columns) > 0
+		case *parser.ColumnReference:
+			depends = depends || len(n.Names) == 1
+		}
+	})
+	return depends, err
 }
 
 // printSQL binds a stored text of d and prints it with new names.

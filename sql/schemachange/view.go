@@ -66,13 +66,26 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	}
 	n := catalog.Clone(previous)
 	n.Query, n.Columns, n.DependsOn, n.Check, n.Orphaned = v.Query, v.Columns, v.DependsOn, v.Check, false
-	if err := env.Catalog.Write(ctx, n); err != nil {
+	if err := env.storeReplaced(ctx, previous, n); err != nil {
 		return err
 	}
 	if err := env.registerUses(ctx, n); err != nil {
 		return err
 	}
 	return env.addDependents(ctx, n, previous.DependsOn)
+}
+
+// storeReplaced stores the new version of a view. If it has more columns, the views that read it are adjusted.
+func (env *Env) storeReplaced(ctx context.Context, old, v *catalog.View) error {
+	write := func() error { return env.Catalog.Write(ctx, v) }
+	if len(v.Columns) == len(old.Columns) {
+		return write()
+	}
+	layout := make([]opt.LayoutColumn, len(v.Columns))
+	for i, c := range v.Columns {
+		layout[i] = opt.LayoutColumn{Name: c.Name, Added: i >= len(old.Columns)}
+	}
+	return env.withRenaming(ctx, opt.Renaming{ColumnOf: v.ID, Layout: layout}, []catalog.Relation{v}, write)
 }
 
 // bindView plans a view's query and returns its columns, text and dependencies.

@@ -1,0 +1,36 @@
+-- Views keep their meaning when the relations that they read gain or lose columns.
+\set VERBOSITY terse
+CREATE TABLE town (id int, name text);
+CREATE TABLE street (town int, label text);
+CREATE TABLE house (label text, floors int);
+INSERT INTO town VALUES (1, 'Ely');
+INSERT INTO street VALUES (1, 'Fore Hill');
+INSERT INTO house VALUES ('Fore Hill', 3);
+CREATE VIEW by_position AS SELECT * FROM (town CROSS JOIN street) AS j (a, b, c, d);
+CREATE VIEW by_name AS SELECT j.name, j.label FROM (town JOIN street ON id = town) AS j;
+CREATE VIEW chained AS SELECT name, floors FROM town JOIN street ON id = town JOIN house USING (label);
+CREATE VIEW aliased AS SELECT t.label FROM town AS t (n, label);
+CREATE VIEW twice AS SELECT p, r FROM ((town a CROSS JOIN town b) AS i (p, q, r) CROSS JOIN (SELECT 7 AS z) s) AS o;
+CREATE VIEW last_only AS SELECT e FROM (town CROSS JOIN (street JOIN house USING (label))) AS j (a, b, c, d, e);
+CREATE VIEW whole AS SELECT place IS NULL AS missing FROM town AS place;
+CREATE MATERIALIZED VIEW kept AS SELECT c, d FROM (town CROSS JOIN street) AS j (a, b, c, d);
+CREATE VIEW everything AS SELECT by_position.*, by_name.label AS l, floors, aliased.label AS m, p, r, e, missing
+  FROM by_position, by_name, chained, aliased, twice, last_only, whole;
+TABLE everything;
+ALTER TABLE town ADD COLUMN spare int DEFAULT 40;
+TABLE everything;
+SELECT pg_get_viewdef('by_position', true);
+ALTER TABLE town ADD COLUMN label text DEFAULT 'new', ADD COLUMN c int DEFAULT 41, ADD COLUMN place int;
+ALTER TABLE street ADD COLUMN name text DEFAULT 'other';
+TABLE everything;
+SELECT pg_get_viewdef('chained', true);
+ALTER TABLE town DROP COLUMN spare;
+ALTER TABLE town DROP COLUMN c, ADD COLUMN c text DEFAULT 'again';
+TABLE everything;
+REFRESH MATERIALIZED VIEW kept;
+TABLE kept;
+
+CREATE VIEW narrow AS SELECT 1 AS x;
+CREATE VIEW above AS SELECT * FROM (narrow CROSS JOIN house) AS j (a, b, c);
+CREATE OR REPLACE VIEW narrow AS SELECT 1 AS x, 'wider' AS y;
+TABLE above;
