@@ -270,16 +270,13 @@ func (s *Session) Comment(ctx context.Context, system string, object types.OID, 
 		if err != nil || !ok {
 			return "", false, err
 		}
-		t, isTable := f.relation.(*catalog.Table)
-		switch {
+		switch columns := attributesOf(f.relation); {
 		case f.index != nil:
 			text = f.index.Comment
 		case column == 0:
 			text = f.relation.Head().Comment
-		case isTable:
-			if c := t.Column(catalog.ColumnID(column)); c != nil {
-				text = c.Comment
-			}
+		case column > 0 && int(column) <= len(columns) && !columns[column-1].Dropped:
+			text = columns[column-1].Comment
 		}
 	case "pg_namespace":
 		d, err := x.SchemaByID(ctx, catalog.ID(object))
@@ -317,6 +314,19 @@ func (s *Session) Comment(ctx context.Context, system string, object types.OID, 
 		}
 	}
 	return text, text != "", nil
+}
+
+// attributesOf returns the columns of a table or view in the order of their attribute numbers.
+func attributesOf(r catalog.Relation) (columns []*catalog.Column) {
+	switch r := r.(type) {
+	case *catalog.Table:
+		return r.Attributes()
+	case *catalog.View:
+		for i := range r.Columns {
+			columns = append(columns, &r.Columns[i])
+		}
+	}
+	return columns
 }
 
 // shared finds a database or role by its OID.

@@ -13,8 +13,8 @@ import (
 // ID names a descriptor; it is also the object's OID.
 type ID uint32
 
-// ColumnID numbers the columns of a table from 1; it is pg_attribute.attnum
-// and is never reused.
+// ColumnID numbers the columns of a table from 1, including the hidden ones, and is never reused. Clients see
+// Table.AttributeNumber instead.
 type ColumnID uint32
 
 // IndexID numbers the indexes of a table from 1; it is part of their keys and

@@ -180,7 +180,7 @@ func buildStatement(c *Context, statement parser.Node) (*Plan, error) {
 	for _, k := range q.columns {
 		column := ResultColumn{ID: k.id, Name: k.name, Label: k.label, Type: b.typeOf(k.id)}
 		if m := b.metadata[k.id-1]; m.Table != 0 {
-			column.Table, column.Attribute = m.Table, m.Attribute
+			column.Table, column.Attribute = m.Table, m.source.AttributeNumber(m.Attribute)
 		}
 		plan.Columns = append(plan.Columns, column)
 	}

@@ -204,7 +204,8 @@ func (b *binder) tableRelation(s *space, t *catalog.Table, name string, stored b
 		}
 		id := b.newColumn(c.Name, c.Type, columnLabel{space: s, relation: name, column: c.Name})
 		m := &b.metadata[id-1]
-		m.Table, m.Attribute, m.Relation = t.ID, c.ID, name
+		m.setSource(t, c.ID)
+		m.Relation = name
 		columns = append(columns, TableColumn{ID: id, Column: c.ID})
 		if c.State == catalog.Public {
 			r.columns = append(r.columns, relationColumn{name: c.Name, label: c.Spelling(), value: b.variable(id), hidden: c.Hidden})

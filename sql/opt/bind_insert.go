@@ -534,7 +534,7 @@ func (b *binder) rowRelation(s *space, t *catalog.Table, name string, row []Tabl
 			continue
 		}
 		b.labels[c.ID-1] = columnLabel{space: s, relation: name, column: column.Name}
-		b.metadata[c.ID-1].Table, b.metadata[c.ID-1].Attribute = t.ID, c.Column
+		b.metadata[c.ID-1].setSource(t, c.Column)
 		r.columns = append(r.columns, relationColumn{name: column.Name, value: b.variable(c.ID), hidden: column.Hidden})
 	}
 	r.arrange()

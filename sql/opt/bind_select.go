@@ -685,7 +685,9 @@ func (p *projector) named(s Scalar, name string) ColumnID {
 	}
 	id := p.b.newColumn(name, s.Type(), columnLabel{})
 	if v, ok := s.(*Variable); ok {
-		p.b.metadata[id-1].Table, p.b.metadata[id-1].Attribute = p.b.metadata[v.ID-1].Table, p.b.metadata[v.ID-1].Attribute
+		if m := p.b.metadata[v.ID-1]; m.source != nil {
+			p.b.metadata[id-1].setSource(m.source, m.Attribute)
+		}
 	}
 	p.items = append(p.items, Item{ID: id, Value: s})
 	return id

@@ -189,7 +189,7 @@ func (b *binder) showNewRow(s *space, scan *Scan, row []TableColumn) {
 	for i, c := range scan.Columns {
 		fresh[c.ID] = row[i].ID
 		if m := &b.metadata[row[i].ID-1]; m.Table == 0 {
-			m.Table, m.Attribute = scan.Table.ID, c.Column
+			m.setSource(scan.Table, c.Column)
 		}
 	}
 	for _, r := range s.relations {

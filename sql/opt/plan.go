@@ -75,9 +75,9 @@ type ResultColumn struct {
 	ID   ColumnID
 	Name string
 	Type *types.T
-	// Table and Attribute are the column of a table it comes from unchanged, else 0.
+	// Table and Attribute are the table and the attribute number of the column that it comes from unchanged, else 0.
 	Table     catalog.ID
-	Attribute catalog.ColumnID
+	Attribute int
 	// Label is as in parser.Target.
 	Label string
 }
@@ -91,6 +91,13 @@ type ColumnMetadata struct {
 	Relation  string
 	Table     catalog.ID
 	Attribute catalog.ColumnID
+
+	source *catalog.Table // the descriptor of Table
+}
+
+// setSource records that the column is a column of a table.
+func (m *ColumnMetadata) setSource(t *catalog.Table, column catalog.ColumnID) {
+	m.Table, m.Attribute, m.source = t.ID, column, t
 }
 
 // Node is an operator of a plan. The concrete types are the pointers of this

@@ -5,6 +5,7 @@ package informationschema
 
 import (
 	_ "embed"
+	"fmt"
 	"strconv"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -141,8 +142,8 @@ func columnsRows(s *systemtable.Scan) error {
 	for _, x := range r.all {
 		switch t := x.(type) {
 		case *catalog.Table:
-			for i := range t.Columns {
-				if c := &t.Columns[i]; !c.Hidden && !c.Dropped && c.State == catalog.Public {
+			for i, c := range t.Attributes() {
+				if !c.Dropped && c.State == catalog.Public {
 					if err := r.column(t.Schema, t.Name, i+1, c, !t.IsVirtual()); err != nil {
 						return err
 					}
@@ -331,7 +332,7 @@ func constraintsOf(t *catalog.Table) []constraint {
 
 // notNullName is the name that these views give to a NOT NULL of a column.
 func notNullName(t *catalog.Table, c *catalog.Column) string {
-	return strconv.Itoa(int(t.Schema)) + "_" + strconv.Itoa(int(t.ID)) + "_" + strconv.Itoa(int(c.ID)) + "_not_null"
+	return fmt.Sprintf("%d_%d_%d_not_null", t.Schema, t.ID, t.AttributeNumber(c.ID))
 }
 
 func tableConstraintsRows(s *systemtable.Scan) error {

@@ -104,7 +104,7 @@ func classRows(s *systemtable.Scan) error {
 				kind = 'm'
 			}
 			populated, parameters, unlogged = !r.Unpopulated, r.Parameters, r.Unlogged
-			if s.WantsID(0, h.ID) && !row(h.ID, h.Name, r.Schema, h.Owner, heapMethod, pages, rows, len(indexes) > 0, kind, len(r.Columns),
+			if s.WantsID(0, h.ID) && !row(h.ID, h.Name, r.Schema, h.Owner, heapMethod, pages, rows, len(indexes) > 0, kind, len(r.Attributes()),
 				len(r.Checks), false, len(r.ForeignKeys)+len(r.ReferencedBy) > 0) {
 				return nil
 			}
@@ -227,8 +227,8 @@ func attributeRows(s *systemtable.Scan) error {
 		switch r := r.(type) {
 		case *catalog.Table:
 			if s.WantsID(0, id) {
-				for i := range r.Columns {
-					if c := &r.Columns[i]; !c.Hidden && (c.State == catalog.Public || c.Dropped) && !attribute(s, id, i+1, c, false) {
+				for i, c := range r.Attributes() {
+					if (c.State == catalog.Public || c.Dropped) && !attribute(s, id, i+1, c, false) {
 						return nil
 					}
 				}
@@ -320,11 +320,10 @@ func indexRows(s *systemtable.Scan) error {
 				collations = append(collations, int64(c.Type.CollationOID()))
 				classes = append(classes, operatorClassOf(c.Type))
 			}
-			attributes := indexColumns(ix)
+			attributes := t.AttributeNumbers(indexColumns(ix))
 			var expressions []string
-			for i, id := range attributes {
+			for _, id := range indexColumns(ix) {
 				if c := t.Column(id); c.Computed != "" {
-					attributes[i] = 0
 					expressions = append(expressions, c.Computed)
 				}
 			}
@@ -371,14 +370,14 @@ func constraintRows(s *systemtable.Scan) error {
 	}
 	smallints := types.ArrayTypeOf(types.Int2)
 	for _, t := range all {
-		row := func(oid catalog.ID, name string, kind byte, deferrable, deferred, valid bool, index, other catalog.ID, update, remove, match byte, key, otherKey []catalog.ColumnID, expression string) bool {
+		row := func(oid catalog.ID, name string, kind byte, deferrable, deferred, valid bool, index, other catalog.ID, update, remove, match byte, key []catalog.ColumnID, otherKey []int, expression string) bool {
 			from := types.DNull
 			if otherKey != nil {
 				from = systemtable.Integers(smallints, otherKey)
 			}
 			return s.Emit(systemtable.ID(oid), types.String(name), systemtable.ID(t.Schema), char(kind), types.Bool(deferrable), types.Bool(deferred), types.Bool(valid), systemtable.ID(t.ID),
 				systemtable.ID(index), systemtable.ID(other), char(update), char(remove), char(match), types.Bool(true), types.Bool(kind != 'c'),
-				systemtable.Integers(smallints, key), from, systemtable.TextOrNull(expression), types.Int(0))
+				systemtable.Integers(smallints, t.AttributeNumbers(key)), from, systemtable.TextOrNull(expression), types.Int(0))
 		}
 		for _, ix := range indexesOf(t) {
 			kind := byte('u')
@@ -401,11 +400,17 @@ func constraintRows(s *systemtable.Scan) error {
 			if f.MatchFull {
 				match = 'f'
 			}
-			index, err := referencedIndex(s, f)
+			referenced, err := s.Resolver.TableByID(s.Ctx, f.ReferencedTable)
 			if err != nil {
 				return err
 			}
-			if !row(f.OID, f.Name, 'f', f.Deferrable, f.InitiallyDeferred, !f.NotValid, index, f.ReferencedTable, actionCodes[f.OnUpdate], actionCodes[f.OnDelete], match, f.Columns, f.ReferencedColumns, "") {
+			var index catalog.ID
+			if ix := referenced.Index(f.ReferencedIndex); ix != nil {
+				index = ix.OID
+			}
+			if !row(f.OID, f.Name, 'f', f.Deferrable, f.InitiallyDeferred, !f.NotValid, index, f.ReferencedTable,
+				actionCodes[f.OnUpdate], actionCodes[f.OnDelete], match, f.Columns,
+				referenced.AttributeNumbers(f.ReferencedColumns), "") {
 				return nil
 			}
 		}
@@ -428,26 +433,14 @@ func domainConstraintRows(s *systemtable.Scan) error {
 	return nil
 }
 
-// referencedIndex returns the OID of the index behind a foreign key.
-func referencedIndex(s *systemtable.Scan, f *catalog.ForeignKey) (catalog.ID, error) {
-	referenced, err := s.Resolver.TableByID(s.Ctx, f.ReferencedTable)
-	if err != nil {
-		return 0, err
-	}
-	if ix := referenced.Index(f.ReferencedIndex); ix != nil {
-		return ix.OID, nil
-	}
-	return 0, nil
-}
-
 func defaultRows(s *systemtable.Scan) error {
 	all, err := tables(s, 0)
 	if err != nil {
 		return err
 	}
 	for _, t := range all {
-		for i, c := range t.Columns {
-			if !hasDefault(&c) {
+		for i, c := range t.Attributes() {
+			if !hasDefault(c) {
 				continue
 			}
 			expression := cmp.Or(c.Generated, c.Default)
@@ -510,7 +503,13 @@ func dependRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
-	row := func(class, object catalog.ID, refObject catalog.ID, column catalog.ColumnID, kind byte) {
+	owners := map[catalog.ID]*catalog.Table{}
+	for _, r := range all {
+		if t, ok := r.(*catalog.Table); ok {
+			owners[t.ID] = t
+		}
+	}
+	row := func(class, object catalog.ID, refObject catalog.ID, column int, kind byte) {
 		s.Emit(systemtable.ID(class), systemtable.ID(object), types.Int(0), systemtable.ID(pgClassOID), systemtable.ID(refObject), types.Int(int64(column)), char(kind))
 	}
 	for _, r := range all {
@@ -521,15 +520,17 @@ func dependRows(s *systemtable.Scan) error {
 				if r.Identity {
 					kind = 'i'
 				}
-				row(pgClassOID, r.ID, r.OwnerTable, r.OwnerColumn, kind)
+				if t := owners[r.OwnerTable]; t != nil {
+					row(pgClassOID, r.ID, t.ID, t.AttributeNumber(r.OwnerColumn), kind)
+				}
 			}
 		case *catalog.View:
 			for _, id := range r.DependsOn {
 				row(pgClassOID, r.ID, id, 0, 'n')
 			}
 		case *catalog.Table:
-			for i, c := range r.Columns {
-				if !hasDefault(&c) {
+			for i, c := range r.Attributes() {
+				if !hasDefault(c) {
 					continue
 				}
 				of := systemtable.ID(derivedOID('d', r.ID, int64(c.ID)))
@@ -585,7 +586,7 @@ func descriptionRows(s *systemtable.Scan) error {
 		if !ok {
 			continue
 		}
-		for i, c := range t.Columns {
+		for i, c := range t.Attributes() {
 			row(t.ID, pgClassOID, i+1, c.Comment)
 		}
 		for _, ix := range indexesOf(t) {

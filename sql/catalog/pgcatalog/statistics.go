@@ -98,7 +98,8 @@ func statisticRows(s *systemtable.Scan) error {
 		return err
 	}
 	return eachColumn(s, all, func(t *catalog.Table, c *catalog.Column, known *statistics.Table, k *statistics.Column) bool {
-		return s.Emit(systemtable.ID(t.ID), types.Int(int64(c.ID)), types.Bool(false), types.Float(k.NullShare), types.Int(int64(math.Round(k.Width))), distinctShown(known, k),
+		return s.Emit(systemtable.ID(t.ID), types.Int(int64(t.AttributeNumber(c.ID))), types.Bool(false),
+			types.Float(k.NullShare), types.Int(int64(math.Round(k.Width))), distinctShown(known, k),
 			types.Int(commonKind), numbersOf(k.Shares), textsOf(k.Type, k.Common), types.Int(histogramKind), textsOf(k.Type, k.Bounds),
 			types.Int(correlationKind), numbersOf([]float64{k.Correlation}))
 	})
@@ -153,7 +154,8 @@ func objectRows(s *systemtable.Scan) error {
 				kinds[i] = types.String(string(k))
 			}
 			s.Emit(systemtable.ID(o.OID), systemtable.ID(t.ID), types.String(o.Name), systemtable.ID(t.Schema), systemtable.ID(owners[t.Owner]), types.Int(-1),
-				systemtable.Integers(types.Int2Vector, o.Columns), types.ArrayOf(types.NewArray(types.CharType, kinds)))
+				systemtable.Integers(types.Int2Vector, t.AttributeNumbers(o.Columns)),
+				types.ArrayOf(types.NewArray(types.CharType, kinds)))
 		}
 	}
 	return nil

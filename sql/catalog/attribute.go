@@ -1,0 +1,36 @@
+package catalog
+
+// AttributeNumber returns the number by which clients know a column: pg_attribute.attnum. Dropped columns keep their
+// numbers. Hidden columns have none, so the result is 0 for them and they leave no gaps.
+func (t *Table) AttributeNumber(id ColumnID) int {
+	if t.Columns[id-1].Hidden {
+		return 0
+	}
+	number := 0
+	for i := range t.Columns[:id] {
+		if !t.Columns[i].Hidden {
+			number++
+		}
+	}
+	return number
+}
+
+// AttributeNumbers is AttributeNumber for several columns.
+func (t *Table) AttributeNumbers(ids []ColumnID) []int {
+	numbers := make([]int, len(ids))
+	for i, id := range ids {
+		numbers[i] = t.AttributeNumber(id)
+	}
+	return numbers
+}
+
+// Attributes returns the columns that have attribute numbers, in their order. Dropped columns are included.
+func (t *Table) Attributes() []*Column {
+	columns := make([]*Column, 0, len(t.Columns))
+	for i := range t.Columns {
+		if c := &t.Columns[i]; !c.Hidden {
+			columns = append(columns, c)
+		}
+	}
+	return columns
+}
