@@ -524,6 +524,7 @@ type Grant struct {
 	Roles       []string
 	GrantOption bool
 	Cascade     bool
+	Grantor     string // of GRANTED BY, or ""
 }
 
 // GrantRole is GRANT role TO role.
@@ -531,7 +532,8 @@ type GrantRole struct {
 	Revoke  bool
 	Granted []string
 	Roles   []string
-	Admin   bool
+	Admin   bool   // the statement grants or revokes the admin option
+	Grantor string // of GRANTED BY, or ""
 }
 
 // SplitAt is ALTER TABLE|INDEX … SPLIT AT VALUES, an extension, or with Undo

@@ -407,6 +407,9 @@ func (env *Env) createTableAs(ctx context.Context, s *parser.CreateTable, schema
 		if t.IsPseudo() {
 			return "", pgerror.Newf(pgerror.InvalidTableDefinition, "column %q has pseudo-type %s", name, t.String())
 		}
+		if err := env.requireTypeUsage(ctx, t); err != nil {
+			return "", err
+		}
 		made, err := c.newColumn(name, t, parser.NoPosition)
 		if err != nil {
 			return "", err
@@ -483,6 +486,9 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 		old := &columns[i]
 		if old.Dropped || old.Hidden || old.State != catalog.Public {
 			continue
+		}
+		if err := c.env.requireTypeUsage(ctx, old.Type); err != nil {
+			return err
 		}
 		n, err := c.newColumn(old.Name, old.Type, l.Table.Position)
 		if err != nil {

@@ -140,7 +140,7 @@ func (env *Env) addParameter(ctx context.Context, f *catalog.Function, p parser.
 	if !ok {
 		return pgerror.Unsupported("a VARIADIC parameter")
 	}
-	t, err := env.functionType(ctx, p.Type)
+	t, err := env.usableFunctionType(ctx, p.Type)
 	if err != nil {
 		return err
 	}
@@ -187,6 +187,15 @@ func (env *Env) functionType(ctx context.Context, n *parser.TypeName) (*types.T,
 	return t, nil
 }
 
+// usableFunctionType is functionType for a new function, whose owner needs the USAGE privilege on the type.
+func (env *Env) usableFunctionType(ctx context.Context, n *parser.TypeName) (*types.T, error) {
+	t, err := env.functionType(ctx, n)
+	if err != nil {
+		return nil, err
+	}
+	return t, env.requireTypeUsage(ctx, t)
+}
+
 // returnType sets what a function returns, which its output parameters say as well.
 func (env *Env) returnType(ctx context.Context, f *catalog.Function, n *parser.TypeName) error {
 	outputs := f.Outputs()
@@ -206,7 +215,7 @@ func (env *Env) returnType(ctx context.Context, f *catalog.Function, n *parser.T
 		f.Return = implied // RETURNS TABLE: what the grammar says for it is of no use
 		return nil
 	}
-	t, err := env.functionType(ctx, n)
+	t, err := env.usableFunctionType(ctx, n)
 	if err != nil {
 		return err
 	}

@@ -20,6 +20,14 @@ func (env *Env) grant(ctx context.Context, s *parser.Grant) (string, error) {
 	if s.Columns {
 		return "", pgerror.Unsupported(tag + " of privileges on columns")
 	}
+	if s.Kind == parser.ObjectFunction {
+		return "", pgerror.Unsupported(tag + " ON FUNCTION")
+	}
+	if other, err := env.isOtherGrantor(ctx, s.Grantor); err != nil {
+		return "", err
+	} else if other {
+		return "", pgerror.New(pgerror.FeatureNotSupported, "grantor must be current user")
+	}
 	objects, err := env.grantedObjects(ctx, s)
 	if err != nil {
 		return "", err
@@ -45,6 +53,15 @@ func (env *Env) grant(ctx context.Context, s *parser.Grant) (string, error) {
 		}
 	}
 	return tag, nil
+}
+
+// isOtherGrantor reports whether a GRANTED BY clause, which may be empty, names a role other than the current user.
+func (env *Env) isOtherGrantor(ctx context.Context, name string) (bool, error) {
+	if name == "" {
+		return false, nil
+	}
+	r, err := env.roleNamed(ctx, name)
+	return err == nil && r.Name != env.User, err
 }
 
 // grantedObjects finds what a GRANT is about.
@@ -102,6 +119,9 @@ func (env *Env) grantedObjects(ctx context.Context, s *parser.Grant) (objects []
 			t, err := env.Catalog.Type(ctx, nameOf(name))
 			if err != nil {
 				return nil, err
+			}
+			if t != nil && s.Kind == parser.ObjectDomain && t.Form != catalog.DomainForm {
+				return nil, pgerror.Newf(pgerror.WrongObjectType, "%q is not a domain", t.Name)
 			}
 			if err := add(t, t == nil, pgerror.Newf(pgerror.UndefinedObject, "type %q does not exist", display(name))); err != nil {
 				return nil, err

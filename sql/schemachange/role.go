@@ -178,7 +178,9 @@ func (env *Env) roleOptions(ctx context.Context, r *catalog.Role, options []pars
 			if r.Password, err = passwordVerifier(o.Value); err != nil {
 				return nil, err
 			}
-		case "rolemembers", "adminmembers":
+		case "adminmembers":
+			return nil, env.at(pgerror.Unsupported("WITH ADMIN OPTION"), o.Position)
+		case "rolemembers":
 			members = append(members, o.List...)
 		case "addroleto":
 			for _, name := range o.List {
@@ -358,6 +360,9 @@ func (env *Env) changeMembership(ctx context.Context, member, of string, revoke 
 		n.MemberOf = slices.Delete(n.MemberOf, at, at+1)
 		return true, env.Catalog.Write(ctx, n)
 	}
+	if member == catalog.DatabaseOwnerRoleName {
+		return false, pgerror.Newf(pgerror.InvalidGrantOperation, "role %q cannot be a member of any role", member)
+	}
 	if member == of {
 		return false, pgerror.Newf(pgerror.InvalidGrantOperation, "role %q is a member of role %q", of, member)
 	}
@@ -390,6 +395,11 @@ func (env *Env) grantRole(ctx context.Context, s *parser.GrantRole) (string, err
 	}
 	if s.Admin {
 		return "", pgerror.Unsupported("WITH ADMIN OPTION")
+	}
+	if other, err := env.isOtherGrantor(ctx, s.Grantor); err != nil {
+		return "", err
+	} else if other && !s.Revoke {
+		return "", pgerror.Unsupported("GRANTED BY another role")
 	}
 	for _, granted := range s.Granted {
 		of, err := env.roleToGrant(ctx, granted)

@@ -332,6 +332,9 @@ func (env *Env) createDomain(ctx context.Context, s *parser.CreateDomain) error 
 	if t.Base.IsPseudo() {
 		return env.at(pgerror.Newf(pgerror.DatatypeMismatch, "%q is not a valid base type for a domain", t.Base.Name), s.Type.Position)
 	}
+	if err := env.requireTypeUsage(ctx, t.Base); err != nil {
+		return err
+	}
 	if t.Base, err = collated(t.Base, s.Collation); err != nil {
 		return err
 	}

@@ -116,6 +116,9 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 		if slices.ContainsFunc(v.Columns, func(c catalog.Column) bool { return c.Name == name }) {
 			return nil, pgerror.Newf(pgerror.DuplicateColumn, "column %q specified more than once", name)
 		}
+		if err := env.requireTypeUsage(ctx, t); err != nil {
+			return nil, err
+		}
 		v.Columns = append(v.Columns, catalog.Column{ID: catalog.ColumnID(i + 1), Name: name, Type: t, Declared: spelled(name, column)})
 	}
 	if v.Query, err = opt.DeparseQuery(env.planContext(ctx), s.Query, opt.StoredQuery); err != nil {

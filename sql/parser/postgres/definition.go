@@ -109,12 +109,14 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 		return c.grant(v.GrantStmt)
 	case *pg.Node_GrantRoleStmt:
 		s := v.GrantRoleStmt
-		out := &parser.GrantRole{Revoke: !s.IsGrant, Roles: roleNames(s.GranteeRoles)}
+		out := &parser.GrantRole{Revoke: !s.IsGrant, Roles: roleNames(s.GranteeRoles), Grantor: roleName(s.Grantor)}
 		for _, g := range s.GrantedRoles {
 			out.Granted = append(out.Granted, g.GetAccessPriv().GetPrivName())
 		}
 		for _, o := range c.options(s.Opt) {
-			out.Admin = out.Admin || o.Name == "admin" && o.Value == "true"
+			if out.Admin = true; o.Name != "admin" {
+				c.unsupported("the option "+strings.ToUpper(o.Name)+" of a role membership", -1)
+			}
 		}
 		return out
 	default:
@@ -645,7 +647,7 @@ func (c *converter) comment(s *pg.CommentStmt) parser.Node {
 
 func (c *converter) grant(s *pg.GrantStmt) parser.Node {
 	out := &parser.Grant{Revoke: !s.IsGrant, AllInSchema: s.Targtype == pg.GrantTargetType_ACL_TARGET_ALL_IN_SCHEMA, Roles: roleNames(s.Grantees), GrantOption: s.GrantOption,
-		Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE}
+		Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE, Grantor: roleName(s.Grantor)}
 	if s.Targtype == pg.GrantTargetType_ACL_TARGET_DEFAULTS {
 		c.unsupported("ALTER DEFAULT PRIVILEGES", -1)
 	}
