@@ -364,11 +364,20 @@ func (s *Session) HasPrivilege(ctx context.Context, check types.PrivilegeCheck) 
 			return false, false, err
 		}
 		object = f.relation
-		if check.Column > 0 {
-			t, isTable := f.relation.(*catalog.Table)
-			if isTable && t.Column(catalog.ColumnID(check.Column)) == nil {
-				return false, false, nil
-			}
+		if _, ok := object.(*catalog.Sequence); check.Sequence && !ok {
+			return false, false, pgerror.Newf(pgerror.WrongObjectType, "%q is not a sequence", f.name())
+		}
+		if exists, err := hasCheckedColumn(f.relation, check); err != nil || !exists {
+			return false, false, err
+		}
+	case "pg_type":
+		all, err := s.tx.catalog.Types(ctx)
+		if err != nil {
+			return false, false, err
+		}
+		id := catalog.ID(check.Object)
+		if i := slices.IndexFunc(all, func(t *catalog.Type) bool { return t.ID == id || t.ArrayID == id }); i >= 0 {
+			object = all[i]
 		}
 	case "pg_namespace":
 		d, err := s.tx.catalog.SchemaByID(ctx, catalog.ID(check.Object))
@@ -402,10 +411,12 @@ func (s *Session) HasPrivilege(ctx context.Context, check types.PrivilegeCheck) 
 	role := ""
 	if check.Role != 0 {
 		d, err := s.shared(ctx, check.Role)
-		if err != nil || d == nil {
+		if err != nil {
 			return false, false, err
 		}
-		role = d.Head().Name
+		if d != nil { // A role that does not exist has the privileges of PUBLIC.
+			role = d.Head().Name
+		}
 	}
 	may, mayGrant, err := catalog.Allowed(ctx, s.tx.catalog, role, object)
 	if err != nil {
@@ -420,6 +431,27 @@ func (s *Session) HasPrivilege(ctx context.Context, check types.PrivilegeCheck) 
 		}
 	}
 	return has, true, nil
+}
+
+// hasCheckedColumn reports whether a relation has the column that a privilege check asks about, if it asks about one.
+// An unknown name is error 42703.
+func hasCheckedColumn(r catalog.Relation, check types.PrivilegeCheck) (bool, error) {
+	columns := attributesOf(r)
+	switch name := check.ColumnName; {
+	case r.Kind() == catalog.SequenceKind || schemachange.IsSystemColumn(name):
+		return true, nil
+	case name == "":
+		return check.Column <= 0 || int(check.Column) <= len(columns) && !columns[check.Column-1].Dropped, nil
+	case slices.ContainsFunc(columns, func(c *catalog.Column) bool { return c.Name == name && !c.Dropped }):
+		return true, nil
+	}
+	for i, c := range columns {
+		if c.Dropped && check.ColumnName == catalog.DroppedColumnName(i+1) {
+			return false, nil
+		}
+	}
+	return false, pgerror.Newf(pgerror.UndefinedColumn, "column %q of relation %q does not exist",
+		check.ColumnName, r.Head().Name)
 }
 
 // RoleName implements types.SessionFunctions.

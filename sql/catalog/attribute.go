@@ -1,5 +1,7 @@
 package catalog
 
+import "strconv"
+
 // AttributeNumber returns the number by which clients know a column: pg_attribute.attnum. Dropped columns keep their
 // numbers. Hidden columns have none, so the result is 0 for them and they leave no gaps.
 func (t *Table) AttributeNumber(id ColumnID) int {
@@ -33,4 +35,9 @@ func (t *Table) Attributes() []*Column {
 		}
 	}
 	return columns
+}
+
+// DroppedColumnName returns the name that pg_attribute shows for a dropped column.
+func DroppedColumnName(number int) string {
+	return "........pg.dropped." + strconv.Itoa(number) + "........"
 }

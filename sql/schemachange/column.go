@@ -16,6 +16,9 @@ import (
 // systemColumns are PostgreSQL's, which no column may be named like.
 var systemColumns = []string{"tableoid", "ctid", "xmin", "xmax", "cmin", "cmax"}
 
+// IsSystemColumn reports whether a name is that of one of PostgreSQL's system columns.
+func IsSystemColumn(name string) bool { return slices.Contains(systemColumns, name) }
+
 // newColumn appends a column to the table. The pointer is valid until the next
 // column is added.
 func (c *tableChange) newColumn(name string, t *types.T, at parser.Position) (*catalog.Column, error) {

@@ -184,6 +184,8 @@ type PrivilegeCheck struct {
 	// ColumnName names it instead; a column that doesn't exist is 42703.
 	Column     int32
 	ColumnName string
+	// Sequence says that the object must be a sequence; any other relation is 42809.
+	Sequence bool
 	// Privileges are in upper case ("SELECT"); one of them suffices.
 	// WithGrant[i] asks for the right to grant Privileges[i] too.
 	Privileges []string

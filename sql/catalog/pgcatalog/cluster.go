@@ -70,9 +70,14 @@ func authidRows(s *systemtable.Scan) error {
 	}
 	for _, r := range roles {
 		s.Emit(systemtable.ID(r.ID), types.String(r.Name), types.Bool(r.Superuser), types.Bool(r.Inherit), types.Bool(r.CreateRole), types.Bool(r.CreateDB), types.Bool(r.Login),
-			types.Bool(r.Superuser), types.Bool(r.Superuser), types.Int(connectionLimit(r)), systemtable.TextOrNull(r.Password))
+			isBootstrap(r), isBootstrap(r), types.Int(connectionLimit(r)), systemtable.TextOrNull(r.Password))
 	}
 	return nil
+}
+
+// isBootstrap is the value of a role's REPLICATION and BYPASSRLS attributes, which only the first superuser has.
+func isBootstrap(r *catalog.Role) types.Datum {
+	return types.Bool(r.ID == catalog.BootstrapSuperuserID)
 }
 
 // connectionLimit returns rolconnlimit: -1 for none.
@@ -89,8 +94,8 @@ func rolesRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, r := range roles {
-		s.Emit(types.String(r.Name), types.Bool(r.Superuser), types.Bool(r.Inherit), types.Bool(r.CreateRole), types.Bool(r.CreateDB), types.Bool(r.Login), types.Bool(r.Superuser),
-			types.Int(connectionLimit(r)), types.String("********"), types.Bool(r.Superuser), systemtable.ID(r.ID))
+		s.Emit(types.String(r.Name), types.Bool(r.Superuser), types.Bool(r.Inherit), types.Bool(r.CreateRole), types.Bool(r.CreateDB), types.Bool(r.Login), isBootstrap(r),
+			types.Int(connectionLimit(r)), types.String("********"), isBootstrap(r), systemtable.ID(r.ID))
 	}
 	return nil
 }
@@ -102,7 +107,8 @@ func userRows(s *systemtable.Scan, password func(*catalog.Role) string) error {
 	}
 	for _, r := range roles {
 		if r.Login {
-			s.Emit(types.String(r.Name), systemtable.ID(r.ID), types.Bool(r.CreateDB), types.Bool(r.Superuser), types.Bool(r.Superuser), types.Bool(r.Superuser), systemtable.TextOrNull(password(r)))
+			s.Emit(types.String(r.Name), systemtable.ID(r.ID), types.Bool(r.CreateDB), types.Bool(r.Superuser),
+				isBootstrap(r), isBootstrap(r), systemtable.TextOrNull(password(r)))
 		}
 	}
 	return nil

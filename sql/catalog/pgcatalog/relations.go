@@ -180,7 +180,7 @@ func sizeOf(t *catalog.Tally) (pages, rows float64) {
 // attribute emits one row of pg_attribute.
 func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.Column, ofIndex bool) bool {
 	if c.Dropped {
-		return s.Emit(systemtable.ID(relation), types.String("........pg.dropped."+itoa(number)+"........"), types.Int(0), types.Int(0), types.Int(int64(c.Type.Size)),
+		return s.Emit(systemtable.ID(relation), types.String(catalog.DroppedColumnName(number)), types.Int(0), types.Int(0), types.Int(int64(c.Type.Size)),
 			types.Int(int64(number)), types.Int(0), types.Int(-1), types.Int(-1), types.Bool(byValue(c.Type)), char(alignment(c.Type)), char(storage(c.Type)),
 			types.Bool(false), types.Bool(false), types.String(""), types.String(""), types.Bool(true), types.Bool(true), types.Int(0))
 	}

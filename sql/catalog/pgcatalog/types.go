@@ -2,7 +2,6 @@ package pgcatalog
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -36,8 +35,6 @@ var typeTables = map[string]systemtable.Definition{
 	"pg_collation":            {Columns: "oid collname collnamespace collowner collprovider collisdeterministic collencoding collcollate collctype colliculocale", Lookups: "oid", Rows: collationRows},
 	"pg_language":             {Columns: "oid lanname lanowner lanispl lanpltrusted", Rows: languageRows},
 }
-
-func itoa(n int) string { return strconv.Itoa(n) }
 
 // byValue, alignment and storage are pg_type's typbyval, typalign, typstorage.
 func byValue(t *types.T) bool { return t.Size == 1 || t.Size == 2 || t.Size == 4 || t.Size == 8 }
