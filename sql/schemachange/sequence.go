@@ -112,7 +112,7 @@ func (env *Env) changeSequence(ctx context.Context, q *catalog.Sequence, options
 	if c.cycle != nil {
 		q.Cycle = !c.cycle.None
 	}
-	if err := changeSequenceBounds(q, c, isNew || resetMin, isNew || resetMax); err != nil {
+	if err := changeSequenceBounds(q, c, isNew, resetMin, resetMax); err != nil {
 		return err
 	}
 	switch {
@@ -178,12 +178,15 @@ func (env *Env) changeSequenceType(ctx context.Context, q *catalog.Sequence, o *
 	return resetMin, resetMax, nil
 }
 
-func changeSequenceBounds(q *catalog.Sequence, c sequenceChange, defaultMin, defaultMax bool) error {
+// changeSequenceBounds sets MINVALUE and MAXVALUE. A bound that is reset becomes the limit of the sequence's type.
+func changeSequenceBounds(q *catalog.Sequence, c sequenceChange, isNew, resetMin, resetMax bool) error {
 	low, high := bounds(q.Type)
 	switch {
 	case c.maximum != nil && !c.maximum.None:
 		q.Max = c.maximum.Value
-	case defaultMax || c.maximum != nil:
+	case resetMax:
+		q.Max = high
+	case isNew || c.maximum != nil:
 		if q.Max = high; q.Increment < 0 {
 			q.Max = -1
 		}
@@ -191,7 +194,9 @@ func changeSequenceBounds(q *catalog.Sequence, c sequenceChange, defaultMin, def
 	switch {
 	case c.minimum != nil && !c.minimum.None:
 		q.Min = c.minimum.Value
-	case defaultMin || c.minimum != nil:
+	case resetMin:
+		q.Min = low
+	case isNew || c.minimum != nil:
 		if q.Min = 1; q.Increment < 0 {
 			q.Min = low
 		}

@@ -1,0 +1,9 @@
+-- Rules that schema changes must enforce.
+\set VERBOSITY terse
+
+-- A bound at the limit of a sequence's type follows the type, whichever way the sequence counts.
+CREATE SEQUENCE rising AS int MINVALUE -2147483648 START -5;
+CREATE SEQUENCE falling AS int INCREMENT -2 MAXVALUE 2147483647 START 5;
+ALTER SEQUENCE rising AS bigint;
+ALTER SEQUENCE falling AS smallint;
+SELECT sequencename, min_value, max_value FROM pg_sequences ORDER BY 1;
