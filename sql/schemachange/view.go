@@ -164,11 +164,22 @@ func replaceable(old, v *catalog.View) error {
 			return pgerror.Newf(pgerror.InvalidTableDefinition, "cannot change name of view column %q to %q", o.Name, n.Name).
 				WithHint("Use ALTER VIEW ... RENAME COLUMN ... to change name of view column instead.")
 		}
+		if o.Type.String() == n.Type.String() && o.Type.CollationOID() != n.Type.CollationOID() {
+			return pgerror.Newf(pgerror.InvalidTableDefinition, "cannot change collation of view column %q from %q to %q",
+				o.Name, collationName(o.Type), collationName(n.Type))
+		}
 		if !o.Type.Equal(n.Type) {
 			return pgerror.Newf(pgerror.InvalidTableDefinition, "cannot change data type of view column %q from %s to %s", o.Name, o.Type.String(), n.Type.String())
 		}
 	}
 	return nil
+}
+
+func collationName(t *types.T) string {
+	if t.Collation == nil {
+		return "default"
+	}
+	return t.Collation.Name
 }
 
 // addDependents makes what a view reads know of it; before is what an earlier

@@ -7,3 +7,8 @@ CREATE SEQUENCE falling AS int INCREMENT -2 MAXVALUE 2147483647 START 5;
 ALTER SEQUENCE rising AS bigint;
 ALTER SEQUENCE falling AS smallint;
 SELECT sequencename, min_value, max_value FROM pg_sequences ORDER BY 1;
+
+-- A view's columns keep their collations.
+CREATE VIEW greeting AS SELECT 'hello'::text AS word;
+CREATE OR REPLACE VIEW greeting AS SELECT 'hello'::text COLLATE "C" AS word;
+CREATE OR REPLACE VIEW greeting AS SELECT 'hello'::text COLLATE "default" AS word;
