@@ -467,12 +467,14 @@ func (a *alteration) constraintUsingIndex(k *parser.Constraint) error {
 		if ix.Constraint {
 			return a.env.at(pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "index %q is already associated with a constraint", ix.Name), k.Position)
 		}
-		if !ix.Unique {
-			return a.env.at(pgerror.Newf(pgerror.WrongObjectType, "%q is not a unique index", ix.Name).
-				WithDetail("Cannot create a primary key or unique constraint using such an index."), k.Position)
+		if err := canBackConstraint(a.table, ix); err != nil {
+			return a.env.at(err, k.Position)
 		}
 		if k.Name != "" && k.Name != ix.Name {
 			a.env.notice(pgerror.SuccessfulCompletion, "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index %q to %q", ix.Name, k.Name)
+			if a.names.relationTaken(k.Name) {
+				return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", k.Name)
+			}
 			ix.Name = k.Name
 		}
 		ix.Constraint = true
@@ -481,6 +483,29 @@ func (a *alteration) constraintUsingIndex(k *parser.Constraint) error {
 		return err
 	}
 	return a.env.at(pgerror.Newf(pgerror.UndefinedObject, "index %q does not exist", k.UsingIndex), k.Position)
+}
+
+// canBackConstraint fails unless an index is one that a UNIQUE constraint could have created.
+func canBackConstraint(t *catalog.Table, ix *catalog.Index) error {
+	unfit := func(format string, args ...any) error {
+		return pgerror.Newf(pgerror.WrongObjectType, format, args...).
+			WithDetail("Cannot create a primary key or unique constraint using such an index.")
+	}
+	isComputed := func(c catalog.IndexColumn) bool { return t.Column(c.Column).Computed != "" }
+	descending := slices.IndexFunc(ix.Columns, func(c catalog.IndexColumn) bool { return c.Descending })
+	switch {
+	case ix.State != catalog.Public:
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "index %q is not valid", ix.Name)
+	case !ix.Unique:
+		return unfit("%q is not a unique index", ix.Name)
+	case slices.ContainsFunc(ix.Columns, isComputed): // A column with another collation is an expression too.
+		return unfit("index %q contains expressions", ix.Name)
+	case ix.Predicate != 0:
+		return unfit("%q is a partial index", ix.Name)
+	case descending >= 0:
+		return unfit("index %q column number %d does not have default sorting behavior", ix.Name, descending+1)
+	}
+	return nil
 }
 
 // addKey adds a PRIMARY KEY or UNIQUE constraint.

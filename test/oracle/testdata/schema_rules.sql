@@ -12,3 +12,15 @@ SELECT sequencename, min_value, max_value FROM pg_sequences ORDER BY 1;
 CREATE VIEW greeting AS SELECT 'hello'::text AS word;
 CREATE OR REPLACE VIEW greeting AS SELECT 'hello'::text COLLATE "C" AS word;
 CREATE OR REPLACE VIEW greeting AS SELECT 'hello'::text COLLATE "default" AS word;
+
+-- Only a plain unique index can become a constraint.
+CREATE TABLE part (id int, code text);
+CREATE UNIQUE INDEX part_down ON part (code, id DESC);
+CREATE UNIQUE INDEX part_some ON part (id) WHERE id > 0;
+CREATE UNIQUE INDEX part_lower ON part (lower(code));
+CREATE UNIQUE INDEX part_plain ON part (id);
+ALTER TABLE part ADD UNIQUE USING INDEX part_down;
+ALTER TABLE part ADD UNIQUE USING INDEX part_some;
+ALTER TABLE part ADD UNIQUE USING INDEX part_lower;
+ALTER TABLE part ADD CONSTRAINT greeting UNIQUE USING INDEX part_plain;
+ALTER TABLE part ADD UNIQUE USING INDEX part_plain;
