@@ -135,6 +135,7 @@ func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 			tables, what = n.Names, "DROP TABLE"
 		}
 	}
+	var changed []catalog.Relation
 	for _, name := range tables {
 		r, err := s.tx.catalog.Relation(ctx, catalog.Name{Database: name.Database, Schema: name.Schema, Object: name.Name})
 		if err != nil {
@@ -143,6 +144,13 @@ func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 		if r == nil {
 			continue
 		}
+		referenced, err := s.referencedByDroppedKeys(ctx, r, n)
+		if err != nil {
+			return err
+		}
+		changed = append(append(changed, r), referenced...)
+	}
+	for _, r := range changed {
 		if slices.ContainsFunc(read, func(t *catalog.Table) bool { return t.ID == r.Head().ID }) {
 			return pgerror.Newf(pgerror.ObjectInUse,
 				"cannot %s %q because it is being used by active queries in this session", what, r.Head().Name)
@@ -152,4 +160,26 @@ func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 		}
 	}
 	return nil
+}
+
+// referencedByDroppedKeys returns the tables referenced by those foreign keys of r that a statement drops by name.
+func (s *Session) referencedByDroppedKeys(
+	ctx context.Context, r catalog.Relation, n parser.Node,
+) (referenced []catalog.Relation, _ error) {
+	alter, isAlter := n.(*parser.AlterTable)
+	t, isTable := r.(*catalog.Table)
+	if !isAlter || !isTable {
+		return nil, nil
+	}
+	for _, f := range t.ForeignKeys {
+		drops := func(c parser.AlterCommand) bool { return c.Kind == parser.DropConstraint && c.Name == f.Name }
+		if slices.ContainsFunc(alter.Commands, drops) {
+			other, err := s.tx.catalog.TableByID(ctx, f.ReferencedTable)
+			if err != nil {
+				return nil, err
+			}
+			referenced = append(referenced, other)
+		}
+	}
+	return referenced, nil
 }

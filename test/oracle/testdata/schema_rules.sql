@@ -24,3 +24,13 @@ ALTER TABLE part ADD UNIQUE USING INDEX part_some;
 ALTER TABLE part ADD UNIQUE USING INDEX part_lower;
 ALTER TABLE part ADD CONSTRAINT greeting UNIQUE USING INDEX part_plain;
 ALTER TABLE part ADD UNIQUE USING INDEX part_plain;
+
+-- A foreign key cannot be dropped while the referenced table has pending checks.
+CREATE TABLE usage (part int CONSTRAINT uses_part REFERENCES part (id) INITIALLY DEFERRED);
+INSERT INTO part VALUES (1, 'bolt');
+INSERT INTO usage VALUES (1);
+BEGIN;
+DELETE FROM part;
+ALTER TABLE usage DROP CONSTRAINT uses_part;
+COMMIT;
+TABLE part;
