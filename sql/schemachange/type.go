@@ -253,7 +253,14 @@ func (env *Env) requireNoValues(ctx context.Context, t *catalog.Type, name strin
 		case *catalog.Table:
 			for _, c := range r.StoredColumns() {
 				if c.UsesType(t.ID) {
-					return typeInUse(name, r, c)
+					return typeInUse(name, r.Name, c.Name)
+				}
+			}
+			for _, ix := range r.Indexes {
+				for _, key := range ix.Columns {
+					if r.Column(key.Column).UsesType(t.ID) {
+						return typeInUse(name, ix.Name, key.Name)
+					}
 				}
 			}
 		}
@@ -261,8 +268,9 @@ func (env *Env) requireNoValues(ctx context.Context, t *catalog.Type, name strin
 	return nil
 }
 
-func typeInUse(name string, t *catalog.Table, c *catalog.Column) error {
-	return pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter type %q because column \"%s.%s\" uses it", name, t.Name, c.Name)
+func typeInUse(name, relation, column string) error {
+	return pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter type %q because column \"%s.%s\" uses it",
+		name, relation, column)
 }
 
 func (env *Env) renameAttribute(ctx context.Context, s *parser.Rename) error {
@@ -501,7 +509,7 @@ func (env *Env) checkDomainColumns(ctx context.Context, t *catalog.Type, check f
 				if c.Type.Domain == types.OID(t.ID) {
 					columns = append(columns, c.ID)
 				} else if c.UsesType(t.ID) {
-					return typeInUse(t.Name, r, c)
+					return typeInUse(t.Name, r.Name, c.Name)
 				}
 			}
 			if len(columns) == 0 {

@@ -34,3 +34,10 @@ DELETE FROM part;
 ALTER TABLE usage DROP CONSTRAINT uses_part;
 COMMIT;
 TABLE part;
+
+-- An index stores values of a composite type just as a table does.
+CREATE TYPE tag AS (n int, s text);
+CREATE INDEX part_tag ON part ((ROW(id, code)::tag));
+ALTER TYPE tag ALTER ATTRIBUTE n TYPE numeric;
+DROP INDEX part_tag;
+ALTER TYPE tag ALTER ATTRIBUTE n TYPE numeric;
