@@ -485,6 +485,8 @@ type Sequence struct {
 	// Identity says that it belongs to an identity column: pg_depend tells it
 	// apart from OWNED BY, and it can't be dropped by itself.
 	Identity bool `json:"identity,omitempty"`
+	// Unlogged is only recorded, as in Table.
+	Unlogged bool `json:"unlogged,omitempty"`
 
 	// draft is set only within the transaction that has altered the sequence.
 	draft *sequenceDraft

@@ -317,6 +317,7 @@ type CreateSequence struct {
 	Name        TableName
 	IfNotExists bool
 	Temporary   bool
+	Unlogged    bool
 	Options     []SequenceOption
 }
 

@@ -280,8 +280,7 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 	case parser.SetStorageOptions, parser.ResetStorageOptions, parser.ClusterOn:
 		return alterStorage(a.table, c)
 	case parser.SetLogged, parser.SetUnlogged:
-		a.table.Unlogged = c.Kind == parser.SetUnlogged
-		return nil
+		return a.setUnlogged(ctx, c.Kind == parser.SetUnlogged)
 	}
 	return pgerror.Unsupported("ALTER TABLE … " + c.What)
 }

@@ -117,7 +117,7 @@ func (c *tableChange) makeForeignKey(ctx context.Context, k *parser.Constraint) 
 	if err != nil {
 		return 0, err
 	}
-	if err := env.mixesTemporary(ctx, t, referenced); err != nil {
+	if err := env.checkKeyPersistence(ctx, t, referenced); err != nil {
 		return 0, err
 	}
 	f := catalog.ForeignKey{Name: k.Name, Table: t.ID, ReferencedTable: referenced.ID, OnDelete: actions[k.OnDelete], OnUpdate: actions[k.OnUpdate],

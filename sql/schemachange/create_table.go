@@ -24,6 +24,9 @@ func (env *Env) createTable(ctx context.Context, s *parser.CreateTable) (string,
 	if err != nil {
 		return "", err
 	}
+	if err := checkUnloggedPlace(schema, s.Unlogged); err != nil {
+		return "", env.at(err, s.Name.Position)
+	}
 	if s.OnCommit != "" && !schema.IsTemporary() {
 		return "", pgerror.New(pgerror.InvalidTableDefinition, "ON COMMIT can only be used on temporary tables")
 	}

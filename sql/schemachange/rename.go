@@ -455,6 +455,12 @@ func (env *Env) alterOther(ctx context.Context, s *parser.AlterTable, r catalog.
 			}
 			continue
 		}
+		if q, ok := r.(*catalog.Sequence); ok && (c.Kind == parser.SetLogged || c.Kind == parser.SetUnlogged) {
+			if err := env.setSequenceUnlogged(ctx, q, c.Kind == parser.SetUnlogged); err != nil {
+				return err
+			}
+			continue
+		}
 		if actionNames[c.Kind] == "" || got == parser.ObjectView && (c.Kind == parser.SetColumnDefault || c.Kind == parser.DropColumnDefault) {
 			return env.at(pgerror.Unsupported("this subcommand of ALTER "+kindName(got)), c.Position)
 		}

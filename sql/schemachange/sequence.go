@@ -15,6 +15,9 @@ func (env *Env) createSequence(ctx context.Context, s *parser.CreateSequence) er
 	if err != nil {
 		return err
 	}
+	if err := checkUnloggedPlace(schema, s.Unlogged); err != nil {
+		return err
+	}
 	exists, err := env.relationExists(ctx, schema, s.Name.Name)
 	if err != nil {
 		return err
@@ -27,6 +30,7 @@ func (env *Env) createSequence(ctx context.Context, s *parser.CreateSequence) er
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", s.Name.Name)
 	}
 	q := &catalog.Sequence{Header: catalog.Header{Name: s.Name.Name, Owner: env.User}, Schema: schema.ID, Database: env.Catalog.CurrentDatabase().ID, Type: types.Int8}
+	q.Unlogged = s.Unlogged
 	if err := env.sequenceOptions(ctx, q, s.Options, false); err != nil {
 		return err
 	}

@@ -148,25 +148,6 @@ func (env *Env) EndTemporary(ctx context.Context) error {
 	return dropped.check(ctx, false)
 }
 
-// mixesTemporary refuses a foreign key between a temporary and a permanent table.
-func (env *Env) mixesTemporary(ctx context.Context, t, referenced *catalog.Table) error {
-	schemas := [2]bool{}
-	for i, id := range []catalog.ID{t.Schema, referenced.Schema} {
-		s, err := env.Catalog.SchemaByID(ctx, id)
-		if err != nil {
-			return err
-		}
-		schemas[i] = s != nil && s.IsTemporary()
-	}
-	switch {
-	case schemas[0] && !schemas[1]:
-		return pgerror.New(pgerror.InvalidTableDefinition, "constraints on temporary tables may reference only temporary tables")
-	case schemas[1] && !schemas[0]:
-		return pgerror.New(pgerror.InvalidTableDefinition, "constraints on permanent tables may reference only permanent tables")
-	}
-	return nil
-}
-
 // readsTemporary reports whether one of some relations is temporary.
 func (env *Env) readsTemporary(ctx context.Context, ids []catalog.ID) (bool, error) {
 	schema, err := env.Catalog.SchemaNamed(ctx, env.Catalog.Names().Temporary)

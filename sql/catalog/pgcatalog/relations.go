@@ -121,9 +121,11 @@ func classRows(s *systemtable.Scan) error {
 				return nil
 			}
 		case *catalog.Sequence:
+			unlogged = r.Unlogged
 			if s.WantsID(0, h.ID) && !row(h.ID, h.Name, r.Schema, h.Owner, 0, 1, 1, false, 'S', 3, 0, false, false) {
 				return nil
 			}
+			unlogged = false
 		}
 	}
 	composites, err := s.Resolver.Types(s.Ctx)

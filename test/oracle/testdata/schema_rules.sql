@@ -41,3 +41,20 @@ CREATE INDEX part_tag ON part ((ROW(id, code)::tag));
 ALTER TYPE tag ALTER ATTRIBUTE n TYPE numeric;
 DROP INDEX part_tag;
 ALTER TYPE tag ALTER ATTRIBUTE n TYPE numeric;
+
+-- Unlogged tables and sequences.
+CREATE UNLOGGED TABLE scratch (id serial PRIMARY KEY);
+CREATE UNLOGGED TABLE scratch_note (id int REFERENCES scratch);
+CREATE UNLOGGED SEQUENCE scratch_counter;
+CREATE TABLE lasting (id int REFERENCES scratch);
+ALTER TABLE scratch_note SET LOGGED;
+ALTER TABLE part SET UNLOGGED;
+SELECT relname, relpersistence FROM pg_class WHERE relname LIKE 'scratch%' ORDER BY 1;
+ALTER TABLE scratch SET LOGGED;
+ALTER TABLE scratch_note SET LOGGED;
+ALTER SEQUENCE scratch_counter SET LOGGED;
+SELECT relname, relpersistence FROM pg_class WHERE relname LIKE 'scratch%' ORDER BY 1;
+CREATE TEMP TABLE fleeting (id int);
+ALTER TABLE fleeting SET UNLOGGED;
+CREATE UNLOGGED SEQUENCE pg_temp.misplaced;
+CREATE UNLOGGED TABLE pg_temp.misplaced ();
