@@ -130,6 +130,7 @@ func (env *Env) EndTemporary(ctx context.Context) error {
 	}
 	dropped := env.newRemoval()
 	dropped.cascade = true
+	var emptied []*catalog.Table
 	for _, r := range relations {
 		t, ok := r.(*catalog.Table)
 		if !ok || t.Schema != schema.ID {
@@ -139,13 +140,38 @@ func (env *Env) EndTemporary(ctx context.Context) error {
 		case catalog.DropOnCommit:
 			dropped.add(t)
 		case catalog.DeleteOnCommit:
-			name := parser.TableName{Position: parser.NoPosition, Schema: schema.Name, Name: t.Name}
-			if _, _, err := env.Internal(ctx, &parser.Delete{Table: name}); err != nil {
-				return err
-			}
+			emptied = append(emptied, t)
 		}
 	}
+	if err := env.emptyOnCommit(ctx, schema, emptied); err != nil {
+		return err
+	}
 	return dropped.check(ctx, false)
+}
+
+// emptyOnCommit deletes the rows of the tables with ON COMMIT DELETE ROWS. It uses a single statement, because the
+// tables may reference each other.
+func (env *Env) emptyOnCommit(ctx context.Context, schema *catalog.Schema, tables []*catalog.Table) error {
+	var deletes []*parser.CommonTable
+	for _, t := range tables {
+		for _, f := range t.ReferencedBy {
+			other, err := env.Catalog.TableByID(ctx, f.Table)
+			if err != nil {
+				return err
+			}
+			if other.OnCommit != catalog.DeleteOnCommit {
+				return pgerror.New(pgerror.FeatureNotSupported, "unsupported ON COMMIT and foreign key combination").
+					WithDetail("Table %q references %q, but they do not have the same ON COMMIT setting.", other.Name, t.Name)
+			}
+		}
+		name := parser.TableName{Position: parser.NoPosition, Schema: schema.Name, Name: t.Name}
+		deletes = append(deletes, &parser.CommonTable{Name: t.Name, Query: &parser.Delete{Table: name}})
+	}
+	if len(deletes) == 0 {
+		return nil
+	}
+	_, _, err := env.Internal(ctx, &parser.Select{With: &parser.With{Tables: deletes}})
+	return err
 }
 
 // readsTemporary reports whether one of some relations is temporary.
