@@ -197,6 +197,11 @@ func (s *Session) SearchPath(ctx context.Context, withImplicit bool) ([]string, 
 		return nil, err
 	}
 	list := make([]string, 0, len(schemas))
+	if awaited, err := s.tx.catalog.AwaitsTemporarySchema(ctx); err != nil {
+		return nil, err
+	} else if awaited {
+		list = append(list, catalog.TemporarySchemaAlias)
+	}
 	for _, schema := range schemas {
 		if !withImplicit && (schema.Name == catalog.PgCatalogSchemaName && !slices.Contains(s.current.searchPath, catalog.PgCatalogSchemaName) ||
 			schema.IsTemporary() && !slices.Contains(s.current.searchPath, catalog.TemporarySchemaAlias)) {

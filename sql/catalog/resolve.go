@@ -235,6 +235,21 @@ func (x *Transaction) CreationSchema(ctx context.Context) (*Schema, error) {
 	return nil, pgerror.New(pgerror.InvalidSchemaName, "no schema has been selected to create in")
 }
 
+// AwaitsTemporarySchema reports whether new objects belong in a temporary schema that the session does not have yet,
+// because no schema that exists precedes pg_temp in the search path.
+func (x *Transaction) AwaitsTemporarySchema(ctx context.Context) (bool, error) {
+	at := slices.Index(x.names.SearchPath, TemporarySchemaAlias)
+	if at < 0 {
+		return false, nil
+	}
+	path, err := x.SearchPath(ctx)
+	earlier := x.names.SearchPath[:at]
+	return err == nil && !slices.ContainsFunc(path, func(s *Schema) bool {
+		return s.IsTemporary() || slices.Contains(earlier, s.Name) ||
+			s.Name == x.names.User && slices.Contains(earlier, "$user")
+	}), err
+}
+
 // Relation implements Resolver.
 func (x *Transaction) Relation(ctx context.Context, name Name) (Relation, error) {
 	return x.relation(ctx, name, x.get)

@@ -140,8 +140,14 @@ func (env *Env) creationSchema(ctx context.Context, name parser.TableName) (*cat
 	if name.Database != "" && (env.Catalog.CurrentDatabase() == nil || name.Database != env.Catalog.CurrentDatabase().Name) {
 		return nil, env.at(pgerror.Newf(pgerror.FeatureNotSupported, "cross-database references are not implemented: %q", display(name)), name.Position)
 	}
+	awaited, err := env.Catalog.AwaitsTemporarySchema(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if name.Schema == catalog.TemporarySchemaAlias || name.Schema == "" && awaited {
+		return env.temporarySchema(ctx)
+	}
 	var s *catalog.Schema
-	var err error
 	if name.Schema == "" {
 		s, err = env.Catalog.CreationSchema(ctx)
 	} else if s, err = env.Catalog.SchemaNamed(ctx, name.Schema); err == nil && s == nil {

@@ -361,6 +361,11 @@ func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 	if err := env.requireCreate(ctx, schema); err != nil {
 		return err
 	}
+	if temporary, err := env.isTemporary(ctx, r); err != nil {
+		return err
+	} else if temporary || schema.IsTemporary() {
+		return pgerror.New(pgerror.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
+	}
 	if r.SchemaOf() == schema.ID {
 		return nil
 	}

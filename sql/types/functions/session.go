@@ -300,14 +300,29 @@ func defineAdvisoryLocks(d definitions) {
 	})
 }
 
+// ownTemporarySchema returns the OID of the session's temporary schema, or 0 if it has none.
+func ownTemporarySchema(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+	oid, _, err := s.ObjectByName(ctx.Ctx, types.Regnamespace, "pg_temp")
+	return types.Int(int64(oid)), err
+}
+
+func isOtherTemporarySchema(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+	own, err := ownTemporarySchema(ctx, s, nil)
+	if err != nil {
+		return types.DNull, err
+	}
+	name, _, err := s.ObjectName(ctx.Ctx, types.Regnamespace, types.OID(a[0].I))
+	return types.Bool(a[0].I != own.I && strings.HasPrefix(name, "pg_temp_")), err
+}
+
 func defineServer(d definitions) {
 	no := func(*types.Context, []types.Datum) (types.Datum, error) { return types.Bool(false), nil }
 	null := func(*types.Context, []types.Datum) (types.Datum, error) { return types.DNull, nil }
 	zero := func(*types.Context, []types.Datum) (types.Datum, error) { return types.Int(0), nil }
 	d.scalar("pg_is_in_recovery()", no)
 	d.scalar("pg_jit_available()", no)
-	d.scalar("pg_is_other_temp_schema(oid)", no)
-	d.scalar("pg_my_temp_schema()", zero)
+	d.session("pg_is_other_temp_schema(oid)", isOtherTemporarySchema)
+	d.session("pg_my_temp_schema()", ownTemporarySchema)
 	d.scalar("pg_trigger_depth()", zero)
 	d.scalar("pg_last_xact_replay_timestamp()", null)
 	d.scalar("pg_current_logfile()", null)
