@@ -106,6 +106,7 @@ const (
 	AmbiguousAlias               = "42P09"
 	InvalidColumnReference       = "42P10"
 	InvalidColumnDefinition      = "42611"
+	InvalidSchemaDefinition      = "42P15"
 	InvalidTableDefinition       = "42P16"
 	InvalidObjectDefinition      = "42P17"
 	InvalidFunctionDefinition    = "42P13"

@@ -2,6 +2,7 @@ package schemachange
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -41,13 +42,47 @@ func (env *Env) createSchema(ctx context.Context, s *parser.CreateSchema) error 
 	if len(s.Elements) == 0 {
 		return nil
 	}
+	return env.createSchemaElements(ctx, s, owner)
+}
+
+// createSchemaElements runs the statements within CREATE SCHEMA, as the owner of the new schema. They run in the order
+// sequences, tables, views, indexes and grants, so that they can be written in any order.
+func (env *Env) createSchemaElements(ctx context.Context, s *parser.CreateSchema, owner string) error {
+	var sequences, tables, views, indexes, others []parser.Node
+	for _, element := range s.Elements {
+		var name *parser.TableName
+		switch e := element.(type) {
+		case *parser.CreateSequence:
+			n := *e
+			sequences, name = append(sequences, &n), &n.Name
+		case *parser.CreateTable:
+			n := *e
+			tables, name = append(tables, &n), &n.Name
+		case *parser.CreateView:
+			n := *e
+			views, name = append(views, &n), &n.Name
+		case *parser.CreateIndex:
+			n := *e
+			indexes, name = append(indexes, &n), &n.Table
+		default:
+			others = append(others, e)
+			continue
+		}
+		if name.Schema != "" && name.Schema != s.Name {
+			return pgerror.Newf(pgerror.InvalidSchemaDefinition,
+				"CREATE specifies a schema (%s) different from the one being created (%s)", name.Schema, s.Name)
+		}
+		name.Schema = s.Name
+	}
 	names := env.Catalog.Names()
 	inner := names
 	inner.SearchPath = append([]string{s.Name}, names.SearchPath...)
 	env.Catalog.SetNames(inner)
 	defer env.Catalog.SetNames(names)
-	for _, e := range s.Elements {
-		if _, err := Execute(ctx, env, e); err != nil {
+	asOwner := *env
+	asOwner.User = owner
+	for _, e := range slices.Concat(sequences, tables, views, indexes, others) {
+		if _, err := Execute(ctx, &asOwner, e); err != nil {
 			return err
 		}
 	}

@@ -58,3 +58,14 @@ CREATE TEMP TABLE fleeting (id int);
 ALTER TABLE fleeting SET UNLOGGED;
 CREATE UNLOGGED SEQUENCE pg_temp.misplaced;
 CREATE UNLOGGED TABLE pg_temp.misplaced ();
+
+-- The elements of CREATE SCHEMA belong to the new schema and to its owner.
+CREATE ROLE depot_keeper;
+CREATE SCHEMA depot CREATE TABLE public.shelf (id int);
+CREATE SCHEMA depot CREATE TEMP TABLE shelf (id int);
+CREATE SCHEMA depot AUTHORIZATION depot_keeper
+  CREATE INDEX ON shelf (id) CREATE VIEW shelves AS SELECT * FROM shelf CREATE TABLE shelf (id int);
+SELECT relname, pg_get_userbyid(relowner) FROM pg_class WHERE relnamespace = 'depot'::regnamespace ORDER BY 1;
+DROP VIEW depot.shelves;
+DROP SCHEMA depot CASCADE;
+DROP ROLE depot_keeper;
