@@ -107,7 +107,7 @@ func (b *binder) tableReference(s *space, e *parser.TableReference) (Node, []*re
 		if d.Query != "" && len(locksOf(s.locks, name)) > 0 {
 			return nil, nil, pgerror.Newf(pgerror.WrongObjectType, "cannot lock rows in materialized view %q", d.Name)
 		}
-		if d.Unpopulated && b.trace == nil {
+		if d.Unpopulated && !b.keep && !b.c.DescribeOnly {
 			return nil, nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "materialized view %q has not been populated", d.Name).
 				WithHint("Use the REFRESH MATERIALIZED VIEW command.")
 		}

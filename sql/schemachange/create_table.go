@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -385,7 +384,7 @@ func (env *Env) createTableAs(ctx context.Context, s *parser.CreateTable, schema
 	if !ok {
 		return "", env.at(pgerror.Unsupported("CREATE TABLE AS EXECUTE"), s.Name.Position)
 	}
-	plan, err := opt.Build(env.planContext(ctx), query)
+	plan, err := env.describeQuery(ctx, query)
 	if err != nil {
 		return "", err
 	}

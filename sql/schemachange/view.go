@@ -88,10 +88,17 @@ func (env *Env) storeReplaced(ctx context.Context, old, v *catalog.View) error {
 	return env.withRenaming(ctx, opt.Renaming{ColumnOf: v.ID, Layout: layout}, []catalog.Relation{v}, write)
 }
 
-// bindView plans a view's query and returns its columns, text and dependencies.
-func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.View, error) {
+// describeQuery returns the columns of a query. It evaluates nothing and does not require the query's materialized
+// views to be populated, because the query may never run.
+func (env *Env) describeQuery(ctx context.Context, query parser.Query) (*opt.Plan, error) {
 	c := env.planContext(ctx)
-	plan, err := opt.Build(c, s.Query)
+	c.DescribeOnly = true
+	return opt.Build(c, query)
+}
+
+// bindView binds a view's query and returns its columns, text and dependencies.
+func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.View, error) {
+	plan, err := env.describeQuery(ctx, s.Query)
 	if err != nil {
 		return nil, err
 	}

@@ -69,3 +69,13 @@ SELECT relname, pg_get_userbyid(relowner) FROM pg_class WHERE relnamespace = 'de
 DROP VIEW depot.shelves;
 DROP SCHEMA depot CASCADE;
 DROP ROLE depot_keeper;
+
+-- A definition does not run its query. Dumps create materialized views over unpopulated ones.
+CREATE MATERIALIZED VIEW first_step AS SELECT 1 AS n WITH NO DATA;
+CREATE VIEW second_step AS SELECT n FROM first_step;
+CREATE MATERIALIZED VIEW third_step AS SELECT n, 2 % 0 AS never FROM second_step WITH NO DATA;
+CREATE TABLE fourth_step AS SELECT * FROM third_step WITH NO DATA;
+CREATE TABLE fifth_step AS SELECT * FROM third_step;
+TABLE second_step;
+REFRESH MATERIALIZED VIEW first_step;
+REFRESH MATERIALIZED VIEW third_step;
