@@ -112,8 +112,14 @@ func (env *Env) indexesOfTable(ctx context.Context, s *parser.Reindex) ([]reinde
 		}
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "%q is not a table or materialized view", s.Name.Name)
 	}
-	if err := env.requireOwner(ctx, t); err != nil || t.IsVirtual() {
+	if err := env.requireOwner(ctx, t); err != nil {
 		return nil, err
+	}
+	if t.IsVirtual() && s.Concurrently {
+		return nil, pgerror.New(pgerror.FeatureNotSupported, "cannot reindex system catalogs concurrently")
+	}
+	if t.IsVirtual() {
+		return nil, nil
 	}
 	if len(t.Keys()) == 0 {
 		message := "table %q has no indexes to reindex"

@@ -57,8 +57,8 @@ func (env *Env) renameRelation(ctx context.Context, s *parser.Rename) error {
 		return err
 	}
 	got := kindOf(r)
-	if s.Kind == parser.ObjectIndex || s.Kind == parser.ObjectMaterializedView && got != s.Kind || s.Kind == parser.ObjectView && got != parser.ObjectView || s.Kind == parser.ObjectSequence && got != parser.ObjectSequence {
-		article := map[parser.ObjectKind]string{parser.ObjectView: "a view", parser.ObjectSequence: "a sequence", parser.ObjectIndex: "an index", parser.ObjectMaterializedView: "a materialized view"}
+	if s.Kind != got && s.Kind != parser.ObjectTable && s.Kind != parser.ObjectIndex {
+		article := map[parser.ObjectKind]string{parser.ObjectView: "a view", parser.ObjectSequence: "a sequence", parser.ObjectMaterializedView: "a materialized view"}
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is not %s", r.Head().Name, article[s.Kind])
 	}
 	if s.NewName == r.Head().Name || env.Catalog.NameTaken(r.SchemaOf(), s.NewName) {

@@ -527,7 +527,9 @@ func (c *converter) rename(s *pg.RenameStmt) parser.Node {
 	if out.Kind, what = c.objectKind(s.RenameType); what != "" {
 		c.unsupported("ALTER "+what+" RENAME", -1)
 	}
-	out.RelationKind, _ = c.objectKind(s.RelationType)
+	if out.RelationKind, what = c.objectKind(s.RelationType); what != "" && out.Kind == parser.ObjectColumn {
+		c.unsupported("ALTER "+what, -1)
+	}
 	switch out.Kind {
 	case parser.ObjectSchema, parser.ObjectDatabase, parser.ObjectRole:
 		if out.Table.Name == "" {

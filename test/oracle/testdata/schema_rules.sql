@@ -79,3 +79,7 @@ CREATE TABLE fifth_step AS SELECT * FROM third_step;
 TABLE second_step;
 REFRESH MATERIALIZED VIEW first_step;
 REFRESH MATERIALIZED VIEW third_step;
+
+-- Statements that name another kind of relation.
+REINDEX TABLE CONCURRENTLY pg_type;
+ALTER INDEX fourth_step RENAME TO last_step;
