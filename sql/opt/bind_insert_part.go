@@ -49,6 +49,9 @@ func (x *insertion) setPart(row []Scalar, i int, v Scalar, at parser.Position) e
 		old = &Constant{Value: types.DNull, T: c.Type.AsDomain(nil)}
 	}
 	whole, err := x.b.assignPart(x.s, old, x.e.Columns[i], c, v, at)
+	if err == nil && !slices.Contains(x.columns[i+1:], c) {
+		whole, err = x.b.asDomain(whole, c.Type)
+	}
 	row[first] = whole
 	return err
 }

@@ -10,13 +10,10 @@ import (
 )
 
 // assignPart is column[…].field = value: the column's whole new value, made of the
-// value before and of the part. at is where the value stands.
+// value before and of the part. at is where the value stands. The caller checks the column's domain, after the last of
+// its parts has been assigned.
 func (b *binder) assignPart(s *space, old Scalar, target parser.InsertColumn, c *catalog.Column, value Scalar, at parser.Position) (Scalar, error) {
-	whole, err := b.withPart(s, old, c.Type, target, target.Steps, c.Name, value, at)
-	if err != nil {
-		return nil, err
-	}
-	return b.asDomain(whole, c.Type)
+	return b.withPart(s, old, c.Type, target, target.Steps, c.Name, value, at)
 }
 
 // withPart returns a value of type t with the part that steps lead to changed; name is

@@ -266,6 +266,14 @@ func (b *binder) assignments(s *space, t *catalog.Table, old []TableColumn, list
 			}
 		}
 	}
+	for i, o := range out {
+		if parts[o.Column] {
+			var err error
+			if out[i].Value, err = b.asDomain(o.Value, t.Column(o.Column).Type); err != nil {
+				return nil, err
+			}
+		}
+	}
 	return out, nil
 }
 
