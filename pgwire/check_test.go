@@ -106,6 +106,27 @@ func TestReindexRepairsWhatCheckFinds(t *testing.T) {
 	}
 }
 
+func TestCheckGoesOnAfterInvalidDefinitions(t *testing.T) {
+	s := newStack(t, nil)
+	c := s.connect(t, "")
+	script(t, c, `
+		create table t(k int primary key, v int check (v > 0)) -> CREATE TABLE
+		create index broken on t((v + 1)); create index doubled on t((v * 2)) -> CREATE INDEX
+		insert into t values (1, 1) -> INSERT 0 1`)
+	d := newDamager(t, s, c, "t")
+	d.remove("doubled", 1, 1, 2, 2)
+	err := s.catalog.Run(t.Context(), "damage", catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
+		return x.Amend(ctx, d.table.ID, func(n *catalog.Table) error {
+			n.ComputedColumns()[0].Computed, n.Checks[0].Expr = "gone + 1", "gone > 0"
+			return nil
+		})
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	script(t, c, problems+` -> (broken,unreadable,;doubled,missing_entry,(k)=(1);t_v_check,unreadable,)`)
+}
+
 func TestCheckFindsViolatedConstraints(t *testing.T) {
 	s := newStack(t, nil)
 	c := s.connect(t, "")

@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
@@ -25,7 +26,7 @@ const (
 	MissingEntry  Kind = "missing_entry"  // a row has no entry in an index
 	DanglingEntry Kind = "dangling_entry" // an index entry belongs to no row
 	WrongEntry    Kind = "wrong_entry"    // an index entry has the row's key but not its other values
-	Unreadable    Kind = "unreadable"     // a row or entry cannot be decoded, or an index expression fails
+	Unreadable    Kind = "unreadable"     // a row or entry cannot be decoded, or a stored expression fails
 	NotNull       Kind = "not_null"
 	Check         Kind = "check"
 	Domain        Kind = "domain"
@@ -39,6 +40,7 @@ type Problem struct {
 	Object string
 	Kind   Kind
 	// Key is the primary key of the row, as in "(id)=(7)", or the stored key in hexadecimal if it cannot be decoded.
+	// It is empty for a problem of the object's definition.
 	Key    string
 	Detail string
 }
@@ -82,11 +84,11 @@ func (c *Checker) Table(ctx context.Context, t *catalog.Table) (err error) {
 	}
 	var indexes []*indexCheck
 	for _, ix := range t.PublicIndexes() {
-		index, err := tc.newIndexCheck(ctx, ix)
-		if err != nil {
+		if index, err := tc.newIndexCheck(ctx, ix); err == nil {
+			indexes = append(indexes, index)
+		} else if err := tc.reportDefinition(ix.Name, err); err != nil {
 			return err
 		}
-		indexes = append(indexes, index)
 	}
 	err = tc.scan(ctx, tc.primary, func(pairs []kvpb.KeyValue) error {
 		rows, err := tc.decodeRows(pairs)
@@ -177,6 +179,18 @@ func (c *tableCheck) reportRow(object string, kind Kind, row []types.Datum, form
 
 func (c *tableCheck) reportUnreadable(l *rowenc.Layout, key []byte, cause error) error {
 	return c.Report(Problem{Object: l.Index.Name, Kind: Unreadable, Key: fmt.Sprintf("%x", key), Detail: cause.Error()})
+}
+
+// definitionErrors are the SQLSTATE classes of errors that the text of a stored expression can cause.
+var definitionErrors = []string{"0A", "22", "3F", "42"}
+
+// reportDefinition reports an index or constraint whose stored expression cannot be bound, so that the check can go on
+// without it. Any other error, such as a canceled statement, is returned.
+func (c *tableCheck) reportDefinition(object string, cause error) error {
+	if code := pgerror.Code(cause); code != pgerror.DataCorrupted && !slices.Contains(definitionErrors, code[:2]) {
+		return cause
+	}
+	return c.Report(Problem{Object: object, Kind: Unreadable, Detail: fmt.Sprintf("Its definition is invalid: %v.", cause)})
 }
 
 // maxShownBytes is how much of a value a problem shows.

@@ -40,14 +40,18 @@ func (c *tableCheck) newConstraintCheck(ctx context.Context) (*constraintCheck, 
 		}
 		if column.Type.HasDomain() {
 			if err := x.addDomain(ctx, column); err != nil {
-				return nil, err
+				if err := c.reportDefinition(column.Name, err); err != nil {
+					return nil, err
+				}
 			}
 		}
 	}
 	for _, check := range c.table.Checks {
 		if check.State == catalog.Public && !check.NotValid {
 			if err := x.addCheck(ctx, &check); err != nil {
-				return nil, err
+				if err := c.reportDefinition(check.Name, err); err != nil {
+					return nil, err
+				}
 			}
 		}
 	}
@@ -90,8 +94,9 @@ func (x *constraintCheck) addCondition(ctx context.Context, c condition, scalar 
 	for i, id := range c.columns {
 		ids[i], columnTypes[i] = opt.ColumnID(id), x.table.Column(id).Type
 	}
-	c.evaluator, err = exec.NewEvaluator(ctx, x.Env, ids, columnTypes, []opt.Scalar{scalar})
-	x.conditions = append(x.conditions, c)
+	if c.evaluator, err = exec.NewEvaluator(ctx, x.Env, ids, columnTypes, []opt.Scalar{scalar}); err == nil {
+		x.conditions = append(x.conditions, c)
+	}
 	return err
 }
 

@@ -25,13 +25,13 @@ type indexCheck struct {
 }
 
 func (c *tableCheck) newIndexCheck(ctx context.Context, ix *catalog.Index) (*indexCheck, error) {
-	computed, err := opt.TableComputed(c.Binding, c.table)
+	// Only this index's expressions are bound, because those of another may be damaged.
+	alone := catalog.Clone(c.table)
+	alone.RemoveIndexes(func(other *catalog.Index) bool { return other.ID != ix.ID })
+	computed, err := opt.TableComputed(c.Binding, alone)
 	if err != nil {
 		return nil, err
 	}
-	computed = slices.DeleteFunc(computed, func(v opt.ColumnValue) bool {
-		return v.Column != ix.Predicate && !ix.IsKeyColumn(v.Column)
-	})
 	x := &indexCheck{tableCheck: c, index: ix, layout: rowenc.NewLayout(c.table, ix)}
 	if x.derived, err = exec.NewDerivation(ctx, c.Env, c.table, computed); err != nil {
 		return nil, err
