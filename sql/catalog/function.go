@@ -249,6 +249,9 @@ func (f *Function) Result() string {
 // ResolveTypesIn makes a function that has not been stored yet resolve its types in a set.
 func (f *Function) ResolveTypesIn(s *TypeSet) { f.types = s }
 
+// Type resolves the type of a parameter or of the result.
+func (f *Function) Type(s StoredType) (*types.T, error) { return f.types.Load(s) }
+
 // TypeName returns the name of the type of a parameter or of the result.
 func (f *Function) TypeName(s StoredType) string {
 	t, err := f.types.Load(s)

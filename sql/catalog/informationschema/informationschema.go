@@ -7,6 +7,7 @@ import (
 	_ "embed"
 	"fmt"
 	"strconv"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
@@ -44,6 +45,8 @@ func init() {
 			unique_constraint_schema unique_constraint_name match_option update_rule delete_rule`, Rows: referentialConstraintsRows},
 		"check_constraints": {Columns: "constraint_catalog constraint_schema constraint_name check_clause", Rows: checkConstraintsRows},
 		"enabled_roles":     {Columns: "role_name", Rows: enabledRolesRows},
+		"routines":          {Columns: routineColumns, Rows: routinesRows},
+		"parameters":        {Columns: parameterColumns, Rows: parametersRows},
 	})
 }
 
@@ -122,8 +125,13 @@ func tablesRows(s *systemtable.Scan) error {
 	for _, x := range r.all {
 		switch t := x.(type) {
 		case *catalog.Table:
+			if t.Query != "" {
+				continue // The standard has no materialized views.
+			}
 			kind := "BASE TABLE"
-			if t.IsVirtual() && t.Schema == catalog.InformationSchemaID {
+			if strings.HasPrefix(r.schemas[t.Schema].S, catalog.TemporarySchemaPrefix) {
+				kind = "LOCAL TEMPORARY"
+			} else if t.IsVirtual() && t.Schema == catalog.InformationSchemaID {
 				kind = "VIEW"
 			}
 			s.Emit(r.database, r.schemas[t.Schema], types.String(t.Name), types.String(kind), yesOrNo(!t.IsVirtual()), yesOrNo(false))
@@ -143,7 +151,7 @@ func columnsRows(s *systemtable.Scan) error {
 		switch t := x.(type) {
 		case *catalog.Table:
 			for i, c := range t.Attributes() {
-				if !c.Dropped && c.State == catalog.Public {
+				if t.Query == "" && !c.Dropped && c.State == catalog.Public {
 					if err := r.column(t.Schema, t.Name, i+1, c, !t.IsVirtual()); err != nil {
 						return err
 					}
@@ -163,13 +171,7 @@ func columnsRows(s *systemtable.Scan) error {
 func (r *reader) column(schema catalog.ID, relation string, number int, c *catalog.Column, updatable bool) error {
 	length, octets := characterLengths(c.Type)
 	precision, radix, scale := numericPrecision(c.Type)
-	dataType, typeSchema := c.Type.SQLName, types.String(catalog.PgCatalogSchemaName)
-	if t := r.made[c.Type.OID]; t != nil {
-		dataType, typeSchema = "USER-DEFINED", r.schemas[t.Schema]
-	}
-	if c.Type.Elem != nil && c.Type.Category == 'A' {
-		dataType = "ARRAY"
-	}
+	dataType, typeSchema := r.dataType(c.Type)
 	domainCatalog, domainSchema, domainName := types.DNull, types.DNull, types.DNull
 	if t := r.made[c.Type.Domain]; t != nil {
 		domainCatalog, domainSchema, domainName = r.database, r.schemas[t.Schema], types.String(t.Name)
@@ -206,6 +208,18 @@ func (r *reader) column(schema catalog.ID, relation string, number int, c *catal
 		types.String(strconv.Itoa(number)), yesOrNo(false), yesOrNo(c.Identity != catalog.NoIdentity), identity[0], identity[1], identity[2], identity[3], identity[4],
 		yesOrNo(cycle), types.String(generated), expression, yesOrNo(updatable))
 	return nil
+}
+
+// dataType returns the value of data_type for a type, and the name of the type's schema.
+func (r *reader) dataType(t *types.T) (name string, schema types.Datum) {
+	name, schema = t.SQLName, types.String(catalog.PgCatalogSchemaName)
+	if made := r.made[t.OID]; made != nil {
+		name, schema = "USER-DEFINED", r.schemas[made.Schema]
+	}
+	if t.Elem != nil && t.Category == 'A' {
+		name = "ARRAY"
+	}
+	return name, schema
 }
 
 // maxOctets is what a UTF-8 character may take.
@@ -350,7 +364,9 @@ func tableConstraintsRows(s *systemtable.Scan) error {
 			if c.kind == "UNIQUE" {
 				distinct = yesOrNo(!c.index.NullsNotDistinct)
 			}
-			row(c.name, c.kind, c.foreign != nil && c.foreign.Deferrable, c.foreign != nil && c.foreign.InitiallyDeferred, distinct)
+			deferrable := c.foreign != nil && c.foreign.Deferrable || c.index != nil && c.index.Deferrable
+			deferred := c.foreign != nil && c.foreign.InitiallyDeferred || c.index != nil && c.index.InitiallyDeferred
+			row(c.name, c.kind, deferrable, deferred, distinct)
 		}
 		for _, c := range t.VisibleColumns() {
 			if c.NotNull {
