@@ -778,7 +778,7 @@ func (b *binder) collate(s *space, e *parser.Collate) (Scalar, error) {
 		return nil, b.positioned(err, e.Position)
 	}
 	t = t.WithCollation(t.Collation, true)
-	if v, ok := x.(*Variable); ok && !b.keep && t.CollatesLike(v.T) {
+	if v, ok := x.(*Variable); ok && !b.keep && !b.c.Definition && t.CollatesLike(v.T) {
 		return &Variable{ID: v.ID, T: t, Position: v.Position}, nil // indexes have it
 	}
 	cast, _ := types.FindCast(x.Type(), t, types.ImplicitCast)

@@ -12,6 +12,8 @@ SELECT sequencename, min_value, max_value FROM pg_sequences ORDER BY 1;
 CREATE VIEW greeting AS SELECT 'hello'::text AS word;
 CREATE OR REPLACE VIEW greeting AS SELECT 'hello'::text COLLATE "C" AS word;
 CREATE OR REPLACE VIEW greeting AS SELECT 'hello'::text COLLATE "default" AS word;
+CREATE VIEW bytewise AS SELECT word COLLATE "C" AS word FROM greeting;
+CREATE OR REPLACE VIEW bytewise AS SELECT word COLLATE "POSIX" AS word FROM greeting;
 
 -- Only a plain unique index can become a constraint.
 CREATE TABLE part (id int, code text);
