@@ -115,13 +115,13 @@ func TestCheckGoesOnAfterInvalidDefinitions(t *testing.T) {
 		insert into t values (1, 1) -> INSERT 0 1`)
 	d := newDamager(t, s, c, "t")
 	d.remove("doubled", 1, 1, 2, 2)
-	err := s.catalog.Run(t.Context(), "damage", catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
+	damage := func(ctx context.Context, x *catalog.Transaction) error {
 		return x.Amend(ctx, d.table.ID, func(n *catalog.Table) error {
 			n.ComputedColumns()[0].Computed, n.Checks[0].Expr = "gone + 1", "gone > 0"
 			return nil
 		})
-	})
-	if err != nil {
+	}
+	if err := s.catalog.Run(t.Context(), "damage", catalog.Names{}, damage); err != nil {
 		t.Fatal(err)
 	}
 	script(t, c, problems+` -> (broken,unreadable,;doubled,missing_entry,(k)=(1);t_v_check,unreadable,)`)

@@ -190,7 +190,8 @@ func (c *tableCheck) reportDefinition(object string, cause error) error {
 	if code := pgerror.Code(cause); code != pgerror.DataCorrupted && !slices.Contains(definitionErrors, code[:2]) {
 		return cause
 	}
-	return c.Report(Problem{Object: object, Kind: Unreadable, Detail: fmt.Sprintf("Its definition is invalid: %v.", cause)})
+	detail := fmt.Sprintf("Its definition is invalid: %v.", cause)
+	return c.Report(Problem{Object: object, Kind: Unreadable, Detail: detail})
 }
 
 // maxShownBytes is how much of a value a problem shows.

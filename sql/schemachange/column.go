@@ -199,7 +199,8 @@ func (c *tableChange) addSequence(ctx context.Context, column *catalog.Column, o
 	}
 	q := &catalog.Sequence{
 		Header: catalog.Header{ID: id, Owner: c.table.Owner}, Schema: c.table.Schema, Database: c.table.Database,
-		Type: column.Type, OwnerTable: c.table.ID, OwnerColumn: column.ID, Identity: identity, Unlogged: c.table.Unlogged,
+		Type: column.Type, OwnerTable: c.table.ID, OwnerColumn: column.ID, Identity: identity,
+		Unlogged: c.table.Unlogged,
 	}
 	if column.Declared != nil {
 		q.Type = types.Int8 // the column's type says where it ends

@@ -45,7 +45,8 @@ func (env *Env) checkKeyPersistence(ctx context.Context, t, referenced *catalog.
 	default:
 		return nil
 	}
-	return pgerror.Newf(pgerror.InvalidTableDefinition, "constraints on %s tables may reference only %s tables", from, to)
+	return pgerror.Newf(pgerror.InvalidTableDefinition,
+		"constraints on %s tables may reference only %s tables", from, to)
 }
 
 // setUnlogged is SET LOGGED and SET UNLOGGED of a table. The sequences that it owns change with it.
@@ -105,6 +106,6 @@ func (env *Env) checkLoggedChange(ctx context.Context, r catalog.Relation) error
 	if err != nil || !temporary {
 		return err
 	}
-	return pgerror.Newf(pgerror.InvalidTableDefinition, "cannot change logged status of table %q because it is temporary",
-		r.Head().Name)
+	return pgerror.Newf(pgerror.InvalidTableDefinition,
+		"cannot change logged status of table %q because it is temporary", r.Head().Name)
 }

@@ -58,7 +58,8 @@ func (env *Env) renameRelation(ctx context.Context, s *parser.Rename) error {
 	}
 	got := kindOf(r)
 	if s.Kind != got && s.Kind != parser.ObjectTable && s.Kind != parser.ObjectIndex {
-		article := map[parser.ObjectKind]string{parser.ObjectView: "a view", parser.ObjectSequence: "a sequence", parser.ObjectMaterializedView: "a materialized view"}
+		article := map[parser.ObjectKind]string{parser.ObjectView: "a view", parser.ObjectSequence: "a sequence",
+			parser.ObjectMaterializedView: "a materialized view"}
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is not %s", r.Head().Name, article[s.Kind])
 	}
 	if s.NewName == r.Head().Name || env.Catalog.NameTaken(r.SchemaOf(), s.NewName) {

@@ -161,7 +161,8 @@ func (env *Env) emptyOnCommit(ctx context.Context, schema *catalog.Schema, table
 			}
 			if other.OnCommit != catalog.DeleteOnCommit {
 				return pgerror.New(pgerror.FeatureNotSupported, "unsupported ON COMMIT and foreign key combination").
-					WithDetail("Table %q references %q, but they do not have the same ON COMMIT setting.", other.Name, t.Name)
+					WithDetail("Table %q references %q, but they do not have the same ON COMMIT setting.",
+						other.Name, t.Name)
 			}
 		}
 		name := parser.TableName{Position: parser.NoPosition, Schema: schema.Name, Name: t.Name}

@@ -172,7 +172,8 @@ func replaceable(old, v *catalog.View) error {
 				WithHint("Use ALTER VIEW ... RENAME COLUMN ... to change name of view column instead.")
 		}
 		if o.Type.String() == n.Type.String() && o.Type.CollationOID() != n.Type.CollationOID() {
-			return pgerror.Newf(pgerror.InvalidTableDefinition, "cannot change collation of view column %q from %q to %q",
+			return pgerror.Newf(pgerror.InvalidTableDefinition,
+				"cannot change collation of view column %q from %q to %q",
 				o.Name, collationName(o.Type), collationName(n.Type))
 		}
 		if !o.Type.Equal(n.Type) {

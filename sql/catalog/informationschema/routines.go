@@ -49,10 +49,10 @@ func routinesRows(s *systemtable.Scan) error {
 		}
 		dataType, typeSchema := r.dataType(t)
 		schema := r.schemas[f.Schema]
-		s.Emit(r.database, schema, specificName(f), r.database, schema, text(f.Name),
-			text("FUNCTION"), text(dataType), r.database, typeSchema, text(t.Name), text("0"), text("SQL"), text(f.Body),
-			text("SQL"), text("GENERAL"), yesOrNo(f.Volatility == 'i'), text("MODIFIES"), yesOrNo(f.Strict), yes,
-			types.Int(0), text("INVOKER"), no, no)
+		s.Emit(r.database, schema, specificName(f), r.database, schema, text(f.Name), text("FUNCTION"),
+			text(dataType), r.database, typeSchema, text(t.Name), text("0"), text("SQL"), text(f.Body), text("SQL"),
+			text("GENERAL"), yesOrNo(f.Volatility == 'i'), text("MODIFIES"), yesOrNo(f.Strict), yes, types.Int(0),
+			text("INVOKER"), no, no)
 	}
 	return nil
 }
@@ -71,9 +71,9 @@ func parametersRows(s *systemtable.Scan) error {
 			}
 			dataType, typeSchema := r.dataType(t)
 			position := int64(i + 1)
-			s.Emit(r.database, r.schemas[f.Schema], specificName(f), types.Int(position), text(parameterModes[p.Mode]), no,
-				no, systemtable.TextOrNull(p.Name), text(dataType), r.database, typeSchema, text(t.Name), number(position),
-				systemtable.TextOrNull(catalog.ReadableSQL(p.Default)))
+			s.Emit(r.database, r.schemas[f.Schema], specificName(f), types.Int(position), text(parameterModes[p.Mode]),
+				no, no, systemtable.TextOrNull(p.Name), text(dataType), r.database, typeSchema, text(t.Name),
+				number(position), systemtable.TextOrNull(catalog.ReadableSQL(p.Default)))
 		}
 	}
 	return nil

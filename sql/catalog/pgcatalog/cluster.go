@@ -94,7 +94,8 @@ func rolesRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, r := range roles {
-		s.Emit(types.String(r.Name), types.Bool(r.Superuser), types.Bool(r.Inherit), types.Bool(r.CreateRole), types.Bool(r.CreateDB), types.Bool(r.Login), isBootstrap(r),
+		s.Emit(types.String(r.Name), types.Bool(r.Superuser), types.Bool(r.Inherit), types.Bool(r.CreateRole),
+			types.Bool(r.CreateDB), types.Bool(r.Login), isBootstrap(r),
 			types.Int(connectionLimit(r)), types.String("********"), isBootstrap(r), systemtable.ID(r.ID))
 	}
 	return nil

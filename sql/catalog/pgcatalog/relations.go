@@ -104,7 +104,8 @@ func classRows(s *systemtable.Scan) error {
 				kind = 'm'
 			}
 			populated, parameters, unlogged = !r.Unpopulated, r.Parameters, r.Unlogged
-			if s.WantsID(0, h.ID) && !row(h.ID, h.Name, r.Schema, h.Owner, heapMethod, pages, rows, len(indexes) > 0, kind, len(r.Attributes()),
+			if s.WantsID(0, h.ID) && !row(h.ID, h.Name, r.Schema, h.Owner, heapMethod, pages, rows, len(indexes) > 0,
+				kind, len(r.Attributes()),
 				len(r.Checks), false, len(r.ForeignKeys)+len(r.ReferencedBy) > 0) {
 				return nil
 			}
@@ -182,7 +183,8 @@ func sizeOf(t *catalog.Tally) (pages, rows float64) {
 // attribute emits one row of pg_attribute.
 func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.Column, ofIndex bool) bool {
 	if c.Dropped {
-		return s.Emit(systemtable.ID(relation), types.String(catalog.DroppedColumnName(number)), types.Int(0), types.Int(0), types.Int(int64(c.Type.Size)),
+		return s.Emit(systemtable.ID(relation), types.String(catalog.DroppedColumnName(number)), types.Int(0),
+			types.Int(0), types.Int(int64(c.Type.Size)),
 			types.Int(int64(number)), types.Int(0), types.Int(-1), types.Int(-1), types.Bool(byValue(c.Type)), char(alignment(c.Type)), char(storage(c.Type)),
 			types.Bool(false), types.Bool(false), types.String(""), types.String(""), types.Bool(true), types.Bool(true), types.Int(0))
 	}
@@ -372,14 +374,16 @@ func constraintRows(s *systemtable.Scan) error {
 	}
 	smallints := types.ArrayTypeOf(types.Int2)
 	for _, t := range all {
-		row := func(oid catalog.ID, name string, kind byte, deferrable, deferred, valid bool, index, other catalog.ID, update, remove, match byte, key []catalog.ColumnID, otherKey []int, expression string) bool {
+		row := func(oid catalog.ID, name string, kind byte, deferrable, deferred, valid bool, index, other catalog.ID,
+			update, remove, match byte, key []catalog.ColumnID, otherKey []int, expression string) bool {
 			from := types.DNull
 			if otherKey != nil {
 				from = systemtable.Integers(smallints, otherKey)
 			}
 			return s.Emit(systemtable.ID(oid), types.String(name), systemtable.ID(t.Schema), char(kind), types.Bool(deferrable), types.Bool(deferred), types.Bool(valid), systemtable.ID(t.ID),
 				systemtable.ID(index), systemtable.ID(other), char(update), char(remove), char(match), types.Bool(true), types.Bool(kind != 'c'),
-				systemtable.Integers(smallints, t.AttributeNumbers(key)), from, systemtable.TextOrNull(expression), types.Int(0))
+				systemtable.Integers(smallints, t.AttributeNumbers(key)), from, systemtable.TextOrNull(expression),
+				types.Int(0))
 		}
 		for _, ix := range indexesOf(t) {
 			kind := byte('u')

@@ -50,7 +50,8 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 	case *pg.Node_CreateSeqStmt:
 		return &parser.CreateSequence{Name: c.tableName(v.CreateSeqStmt.Sequence), IfNotExists: v.CreateSeqStmt.IfNotExists,
 			Temporary: v.CreateSeqStmt.Sequence.GetRelpersistence() == "t",
-			Unlogged:  v.CreateSeqStmt.Sequence.GetRelpersistence() == "u", Options: c.sequenceOptions(v.CreateSeqStmt.Options)}
+			Unlogged:  v.CreateSeqStmt.Sequence.GetRelpersistence() == "u",
+			Options:   c.sequenceOptions(v.CreateSeqStmt.Options)}
 	case *pg.Node_AlterSeqStmt:
 		return &parser.AlterSequence{Name: c.tableName(v.AlterSeqStmt.Sequence), IfExists: v.AlterSeqStmt.MissingOk, Options: c.sequenceOptions(v.AlterSeqStmt.Options)}
 	case *pg.Node_CreateSchemaStmt:

@@ -117,7 +117,8 @@ func (f privilegeFamily) check(role, object string) sessionFunc {
 		if err != nil {
 			return types.DNull, err
 		}
-		check := types.PrivilegeCheck{Role: roleOID, Catalog: f.catalog, Sequence: f.function == "has_sequence_privilege"}
+		check := types.PrivilegeCheck{Role: roleOID, Catalog: f.catalog,
+			Sequence: f.function == "has_sequence_privilege"}
 		if f.function == "has_any_column_privilege" {
 			check.Column = types.AnyColumn
 		}

@@ -13,7 +13,8 @@ GRANT SELECT ON vault TO inquiry_user;
 REVOKE USAGE ON DOMAIN secret FROM PUBLIC;
 REVOKE USAGE ON TYPE secret FROM PUBLIC;
 SET ROLE inquiry_user;
-SELECT has_type_privilege('secret', 'USAGE'), has_type_privilege('secret[]', 'USAGE'), has_type_privilege('int4', 'USAGE');
+SELECT has_type_privilege('secret', 'USAGE'), has_type_privilege('secret[]', 'USAGE'),
+  has_type_privilege('int4', 'USAGE');
 CREATE DOMAIN leak AS secret;
 CREATE TABLE leak AS SELECT s FROM vault;
 CREATE TABLE leak (LIKE vault);
