@@ -21,7 +21,9 @@ func (env *Env) grant(ctx context.Context, s *parser.Grant) (string, error) {
 		return "", pgerror.Unsupported(tag + " of privileges on columns")
 	}
 	if s.Kind == parser.ObjectFunction {
-		return "", pgerror.Unsupported(tag + " ON FUNCTION")
+		if err := checkFunctionGrant(s, tag); err != nil {
+			return "", err
+		}
 	}
 	if other, err := env.isOtherGrantor(ctx, s.Grantor); err != nil {
 		return "", err
@@ -55,6 +57,21 @@ func (env *Env) grant(ctx context.Context, s *parser.Grant) (string, error) {
 	return tag, nil
 }
 
+// checkFunctionGrant refuses all privilege changes on functions but GRANT ON ALL FUNCTIONS IN SCHEMA. Setup scripts use
+// that one, and it changes nothing because every role may execute every function.
+func checkFunctionGrant(s *parser.Grant, tag string) error {
+	if s.Revoke || s.GrantOption || !s.AllInSchema {
+		return pgerror.Unsupported(tag + " ON FUNCTION")
+	}
+	for _, name := range s.Privileges {
+		if name != "execute" {
+			return pgerror.Newf(pgerror.InvalidGrantOperation, "invalid privilege type %s for function",
+				strings.ToUpper(name))
+		}
+	}
+	return nil
+}
+
 // isOtherGrantor reports whether a GRANTED BY clause, which may be empty, names a role other than the current user.
 func (env *Env) isOtherGrantor(ctx context.Context, name string) (bool, error) {
 	if name == "" {
@@ -86,6 +103,9 @@ func (env *Env) grantedObjects(ctx context.Context, s *parser.Grant) (objects []
 			if !s.AllInSchema {
 				objects = append(objects, schema)
 				continue
+			}
+			if s.Kind == parser.ObjectFunction {
+				continue // See checkFunctionGrant.
 			}
 			relations, err := env.Catalog.Relations(ctx)
 			if err != nil {

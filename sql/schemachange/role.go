@@ -388,6 +388,19 @@ func (env *Env) changeMembership(ctx context.Context, member, of string, revoke 
 	return true, env.Catalog.Write(ctx, n)
 }
 
+// checkRoleGrantor checks GRANTED BY of a role membership, in which only a superuser may name another role.
+func (env *Env) checkRoleGrantor(ctx context.Context, name string) error {
+	other, err := env.isOtherGrantor(ctx, name)
+	if err != nil || !other {
+		return err
+	}
+	superuser, err := env.isSuperuser(ctx)
+	if err == nil && !superuser {
+		err = pgerror.New(pgerror.InsufficientPrivilege, "must be superuser to set grantor")
+	}
+	return err
+}
+
 func (env *Env) grantRole(ctx context.Context, s *parser.GrantRole) (string, error) {
 	tag := "GRANT ROLE"
 	if s.Revoke {
@@ -396,10 +409,10 @@ func (env *Env) grantRole(ctx context.Context, s *parser.GrantRole) (string, err
 	if s.Admin {
 		return "", pgerror.Unsupported("WITH ADMIN OPTION")
 	}
-	if other, err := env.isOtherGrantor(ctx, s.Grantor); err != nil {
-		return "", err
-	} else if other && !s.Revoke {
-		return "", pgerror.Unsupported("GRANTED BY another role")
+	if !s.Revoke {
+		if err := env.checkRoleGrantor(ctx, s.Grantor); err != nil {
+			return "", err
+		}
 	}
 	for _, granted := range s.Granted {
 		of, err := env.roleToGrant(ctx, granted)
