@@ -67,6 +67,7 @@ type prepared struct {
 	cached     *cachedPlan
 	executable *exec.Prepared // of cached
 	busy       bool           // a portal runs executable
+	cursorPlan *cachedPlan    // see planAsCursor
 }
 
 // planned reports whether the statement is one that opt plans.
@@ -336,9 +337,21 @@ func (s *Session) planAsCursor(ctx context.Context, p *portal) (*exec.Prepared, 
 	if !ok || len(query.Locks) == 0 || p.prepared.open != nil {
 		return s.planForValues(ctx, p)
 	}
-	c, err := s.buildOpenPlan(ctx, &parser.DeclareCursor{Query: query}, p.prepared.text, p.prepared.parameters, nil, p.parameters)
-	if err != nil {
-		return nil, err
+	c := p.prepared.cursorPlan
+	if !s.usable(c) {
+		// Drivers set a row limit to fetch a single row too, so the plan is kept unless it depends on the parameters.
+		var values []types.Datum
+		if p.prepared.cached.plan.Varies {
+			values = p.parameters
+		}
+		var err error
+		declare := &parser.DeclareCursor{Query: query}
+		if c, err = s.buildOpenPlan(ctx, declare, p.prepared.text, p.prepared.parameters, nil, values); err != nil {
+			return nil, err
+		}
+		if values == nil {
+			p.prepared.cursorPlan = c
+		}
 	}
 	return exec.Prepare(c.plan)
 }

@@ -52,11 +52,16 @@ func TestLockingPortal(t *testing.T) {
 					}
 				}
 			}
-			exchange(&pgproto3.Parse{Query: "SELECT id, priority FROM job WHERE priority < $1 ORDER BY priority FOR UPDATE"},
-				&pgproto3.Bind{DestinationPortal: "p", Parameters: [][]byte{[]byte("9")}}, &pgproto3.Execute{Portal: "p", MaxRows: 1})
+			const query = "SELECT id, priority FROM job WHERE priority < $1 ORDER BY priority FOR UPDATE"
+			bind := &pgproto3.Bind{PreparedStatement: "s", DestinationPortal: "p", Parameters: [][]byte{[]byte("9")}}
+			exchange(&pgproto3.Parse{Name: "s", Query: query}, bind, &pgproto3.Execute{Portal: "p", MaxRows: 1})
 			connect("UPDATE job SET priority = 7 WHERE id = 2; UPDATE job SET priority = 9 WHERE id = 3")
 			exchange(&pgproto3.Execute{Portal: "p"})
-			if want := []string{"11", "27", "44"}; !slices.Equal(rows, want) {
+			// The statement's plan must not outlive a rewrite of the table.
+			exchange(&pgproto3.Close{ObjectType: 'P', Name: "p"},
+				&pgproto3.Parse{Query: "ALTER TABLE job ALTER priority TYPE int USING 9 - priority"},
+				&pgproto3.Bind{}, &pgproto3.Execute{}, bind, &pgproto3.Execute{Portal: "p", MaxRows: 1})
+			if want := []string{"11", "27", "44", "30"}; !slices.Equal(rows, want) {
 				t.Errorf("got rows %q, want %q", rows, want)
 			}
 		})
