@@ -1,4 +1,4 @@
--- INSERT … ON CONFLICT into views. Conflicts with rows that a view hides are in TestConflictHiddenByView.
+-- INSERT … ON CONFLICT into views. Conflicts with rows that a view hides are in TestFixesOfMinorVersions.
 CREATE TABLE base (a int PRIMARY KEY, b text, c int CHECK (c < 100));
 CREATE VIEW renamed AS SELECT b AS vb, a AS va FROM base WHERE a < 10 WITH CHECK OPTION;
 CREATE VIEW small AS SELECT a, c, a + 1 AS e FROM base WHERE a < 10;

@@ -13,7 +13,6 @@ SELECT interval '-1 day' - interval '-2147483648 days', interval '-9223372036854
 SELECT interval '-2147483648 days ago';
 SELECT interval '1.5 s 2 ms';
 SELECT count(*) FROM generate_series(timestamp '2000-01-01', '2001-01-01', '-200000000 days');
-SELECT '-92233720368547758.08'::money / -1;
 SELECT '[2147483645:2147483646]={1,2}'::int[] || 3;
 SELECT (-1)::int2::oid, round(15e3000, -3001) = 2e3001, trunc(1e-3000, 3000) > 0;
 SELECT md5((0.12 ^ -2000.5)::text), round((1 - 2e-500) ^ 3e501 * 1e40), (-1.0) ^ 3000000001, 4 ^ 0.5, 1e400 ^ 0.25, 1 ^ 0.5;

@@ -17,10 +17,6 @@ SELECT to_tsvector('klingon', 'x');
 SELECT to_tsquery('Fat & !Rats:A'), to_tsquery('english', 'the <-> cats'), plainto_tsquery('The Fat Rats'), phraseto_tsquery('cat in the hat'), websearch_to_tsquery('"supernovae stars" -crab or the pulsar');
 SELECT to_tsquery('the & of');
 SELECT length('a b c:1'::tsvector), strip('a:1 b:2A'), setweight('a:1 b:2,3A', 'B'), setweight('a:1 b:2', 'c', '{b,x}'), ts_delete('a b c', 'b'), ts_delete('a b c', '{a,c}'::text[]), ts_filter('a:1A b:2 c:3B', '{a,b}');
--- The wording of this error differs between minor versions.
-\set VERBOSITY sqlstate
-SELECT setweight('a:1', 'x');
-\set VERBOSITY default
 SELECT ts_filter('a:1', '{x}');
 SELECT tsvector_to_array('b a:1'), array_to_tsvector('{b,a,b}'), numnode('a & !b'), querytree('a & !b'), querytree('!a'), ts_rewrite('a & b', 'a', 'c|d'), ts_rewrite('a & b & c', 'c & a', 'x');
 SELECT array_to_tsvector('{a,NULL}');

@@ -11,10 +11,9 @@ import (
 	"github.com/cairndb/cairn/test/oracle"
 )
 
-// TestConflictHiddenByView checks that ON CONFLICT DO UPDATE through a view refuses a conflicting row that the view
-// hides. The expected results are those of PostgreSQL 15.20. They are written down rather than compared with the
-// installed server, because earlier minor versions update the row.
-func TestConflictHiddenByView(t *testing.T) {
+// TestFixesOfMinorVersions checks behavior that changed between PostgreSQL 15.18 and 15.20. The expected results are
+// those of 15.20. They are written down rather than compared with the installed server, which may be either version.
+func TestFixesOfMinorVersions(t *testing.T) {
 	ctx := context.Background()
 	conn, err := pgconn.Connect(ctx, cluster.StartSingle(t, filepath.Join(t.TempDir(), "store")).URL())
 	if err != nil {
@@ -23,6 +22,10 @@ func TestConflictHiddenByView(t *testing.T) {
 	defer conn.Close(ctx)
 	hiddenBy := func(view string) string { return `55000 conflicting row is not visible through view "` + view + `"` }
 	for _, c := range []struct{ sql, want string }{
+		{"SELECT '-92233720368547758.08'::money / -1", "22003 money out of range"},
+		{"SELECT setweight('a:1', 'x')", `22023 unrecognized weight: "x"`},
+
+		// ON CONFLICT DO UPDATE through a view refuses a conflicting row that the view hides.
 		{`CREATE TABLE base (a int PRIMARY KEY, c int);
 		  CREATE VIEW below AS SELECT * FROM base WHERE a < 10;
 		  CREATE VIEW above AS SELECT * FROM below WHERE c < 10;
