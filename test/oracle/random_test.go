@@ -22,14 +22,19 @@ var (
 
 // queryEnvironments are the kinds of Cairn cluster on which TestRandomQueries runs, each for an equal share of time.
 var queryEnvironments = []struct {
-	name  string
+	name string
+	// cache is the CACHE of the sequence that counts calls. A sequence skips up to 32 values when its range's lease
+	// moves, so on a cluster the session must reserve all values of a query at once.
+	cache int
 	start func(*testing.T) *cluster.Node
 }{
-	{"one_node", func(t *testing.T) *cluster.Node { return cluster.StartSingle(t, filepath.Join(t.TempDir(), "store")) }},
-	{"little_memory", func(t *testing.T) *cluster.Node {
+	{"one_node", 1, func(t *testing.T) *cluster.Node {
+		return cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
+	}},
+	{"little_memory", 1, func(t *testing.T) *cluster.Node {
 		return cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"), "--max-sql-memory=2MiB")
 	}},
-	{"three_nodes", func(t *testing.T) *cluster.Node {
+	{"three_nodes", 1_000_000, func(t *testing.T) *cluster.Node {
 		c := cluster.StartCluster(t, 3)
 		c.WaitReplicated(t)
 		return c.Nodes[2]
@@ -57,13 +62,12 @@ func TestRandomQueries(t *testing.T) {
 	for n, environment := range queryEnvironments {
 		t.Run(environment.name, func(t *testing.T) {
 			node := environment.start(t)
-			r := &queryRunner{
-				t:         t,
-				generator: &generator{Rand: rand.New(rand.NewPCG(*randomSeed, uint64(n)))},
-				servers:   [2]string{inDatabase(t, oracle.StartPostgres(t), environment.name), inDatabase(t, node.URL(), environment.name)},
+			r := &queryRunner{t: t, generator: &generator{Rand: rand.New(rand.NewPCG(*randomSeed, uint64(n)))}}
+			for i, server := range []string{onPostgres: oracle.StartPostgres(t), onCairn: node.URL()} {
+				r.servers[i] = inDatabase(t, server, environment.name)
 			}
 			defer r.disconnect()
-			r.prepare(sampleDefinitions + "; CREATE SEQUENCE calls")
+			r.prepare(fmt.Sprint(sampleDefinitions, "; CREATE SEQUENCE calls CACHE ", environment.cache))
 			end := time.Now().Add(*queriesTime / time.Duration(len(queryEnvironments)))
 			types := r.Perm(len(orderedTypes))
 			for round := 0; (round < briefRounds || time.Now().Before(end)) && r.findings < maxFindings; round++ {
@@ -191,15 +195,7 @@ func (r *queryRunner) compare(q generatedQuery, normalize func(oracle.Outcome)) 
 	}
 	if d := oracle.Difference(out[onPostgres], out[onCairn], q.ordered); d != "" {
 		r.report(statements[onCairn], d)
-		return
-	}
-	// Cairn may restart a statement, and a restart does not return the sequence values that the first attempt took. An
-	// expression that is evaluated too often gives the wrong count every time.
-	if oracle.Difference(calls[onPostgres], calls[onCairn], true) != "" {
-		r.execute(onCairn, statements[onCairn])
-		calls[onCairn] = r.execute(onCairn, "SELECT currval('calls')")
-	}
-	if d := oracle.Difference(calls[onPostgres], calls[onCairn], true); d != "" {
+	} else if d := oracle.Difference(calls[onPostgres], calls[onCairn], true); d != "" {
 		r.report(statements[onCairn], fmt.Sprint("calls of nextval: ", d))
 	}
 }
