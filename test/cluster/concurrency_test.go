@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -57,7 +58,8 @@ func TestRandomConcurrency(t *testing.T) {
 		return []string{"--clock-offset=" + offset}
 	})
 	c.WaitReplicated(t)
-	w := &concurrentRun{t: t, cluster: c, seed: seed, counts: map[string]int{}, findings: map[string]int{}}
+	w := &concurrentRun{t: t, cluster: c, seed: seed, counts: map[string]int{}, findings: map[string]int{},
+		writing: map[*randomSession]chan struct{}{}}
 	w.ctx, w.stop = context.WithCancel(t.Context())
 	defer w.stop()
 	admin := w.session("setup", 0)
@@ -110,6 +112,28 @@ type concurrentRun struct {
 	mu       sync.Mutex
 	counts   map[string]int // guarded by mu; outcomes by role
 	findings map[string]int // guarded by mu; by kind
+	// writing has a channel for the latest transaction of each writer, which is closed when that transaction has ended.
+	// It is guarded by mu.
+	writing map[*randomSession]chan struct{}
+}
+
+// beginWriting registers a writer's transaction. The writer calls the returned function when the transaction has ended.
+func (s *randomSession) beginWriting() (end func()) {
+	ended := make(chan struct{})
+	s.run.mu.Lock()
+	defer s.run.mu.Unlock()
+	s.run.writing[s] = ended
+	return func() { close(ended) }
+}
+
+// awaitWriters waits until the writers' open transactions have ended. The watchdog bounds each of their statements.
+func (w *concurrentRun) awaitWriters() {
+	w.mu.Lock()
+	open := slices.Collect(maps.Values(w.writing))
+	w.mu.Unlock()
+	for _, ended := range open {
+		<-ended
+	}
 }
 
 func (w *concurrentRun) count(outcome string) {

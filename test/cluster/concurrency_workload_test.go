@@ -86,6 +86,7 @@ func (s *randomSession) abort() {
 // write runs a writing transaction.
 func (s *randomSession) write() {
 	defer s.linger(20 * time.Millisecond)
+	defer s.beginWriting()()
 	if s.random.IntN(6) == 0 {
 		rows, err := s.exec("UPDATE counter SET n = n + 1 WHERE id = 1 RETURNING n")
 		if n := int64(0); err == nil {
@@ -247,7 +248,7 @@ func (s *randomSession) changeConstraints() {
 	outcome := s.try(violations, steps...)
 	s.run.count("add constraint " + outcome)
 	if outcome == "" {
-		time.Sleep(400 * time.Millisecond) // for the writers that have an older snapshot
+		s.run.awaitWriters() // Their snapshots may be older than the constraint.
 		s.expect("SELECT count(*) FROM child WHERE "+k.violated, 0, "a constraint is violated")
 	}
 	for s.try(conflicts, k.drop) != "" && s.run.ctx.Err() == nil {
