@@ -3,16 +3,18 @@
 GO       ?= go
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
 LDFLAGS  := -X github.com/cairndb/cairn/cmd/node.Version=$(VERSION)
-# The packages whose tests run with the race detector: those that share memory
-# between goroutines.
-RACE     := ./txn/... ./kv/... ./raftstore/... ./pgwire/... ./sql/catalog/... ./sql/exec/... ./sql/jobs/...
-# Tests that move much data by few goroutines: the detector makes them take minutes,
-# and sees the same code in others.
-RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFindsWhatWasChanged|TestCrashWhileASnapshotComesIn|TestWritersBesideManySplits|TestJoins|TestSpill$$
+# The packages that `make test` runs with the race detector. They share memory between goroutines and do not import the
+# two SQL grammars, which take minutes to build with the detector. `make long-test` adds the packages that do.
+RACE     := ./raftstore ./raftstore/closing ./raftstore/engine ./kv/server ./kv ./kv/cluster ./kv/concurrency ./kv/rpc \
+            ./txn ./txn/hlc ./sql/catalog ./sql/jobs
+RACE_SQL := ./txn/retry ./pgwire ./sql/exec
+# These tests move much data with few goroutines. The detector makes them take minutes, and sees their code in others.
+RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFindsWhatWasChanged|TestJoins|TestSpill$$
+RACE_SKIP := $(RACE_SKIP)|TestCrashWhileASnapshotComesIn|TestWritersBesideManySplits
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol random-transactions random-queries random-concurrency
-.PHONY: checks-without-processes checks-with-processes
+.PHONY: background-checks long-test broken-rules
 .PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-analysis bench-dialects profile clean allocator-sim
 
 help: ## show this list
@@ -20,7 +22,7 @@ help: ## show this list
 
 build: ## build bin/cairn, optimized by a profile
 	@mkdir -p bin
-	$(GO) build -ldflags '$(LDFLAGS)' -o bin/cairn ./cmd/cairn
+	$(TOOL) build -ldflags '$(LDFLAGS)' -o bin/cairn ./cmd/cairn
 
 run: build ## build, then run a one-node cluster with its data in ./cairn-data
 	@exec ./bin/cairn start-single-node --insecure --store=./cairn-data
@@ -45,38 +47,46 @@ deps:
 
 # These targets compile quickly and share one build cache. Profile-guided optimization, debug information and the full
 # optimization of PostgreSQL's grammar, which is C, would add minutes to a first build.
-QUICK_BUILDS := run demo test unit race simulation cluster-test lint
+QUICK_BUILDS := run demo test long-test unit race simulation broken-rules cluster-test lint
 $(QUICK_BUILDS): export GOFLAGS := $(shell $(GO) env GOFLAGS) -pgo=off -gcflags=all=-dwarf=false
 $(QUICK_BUILDS): export CGO_CFLAGS := -O1
 
-# Many tests wait for clocks and disks, so they run beside the checks that only need a processor. The build comes first,
-# or both would compile the same packages.
-test: deps build ## install what the tests need, then run all that CI runs
-	@$(MAKE) --no-print-directory -j2 checks-without-processes checks-with-processes
+# The compiler and the linters are faster if they collect garbage less often. Nodes tune their own collector unless GOGC
+# is set, so tests of real nodes run without it.
+TOOL      := GOGC=300 $(GO)
+TEST      := $(TOOL) test -vet=off -timeout 20m
+NODE_TEST := $(TEST) -exec 'env -u GOGC'
 
-checks-without-processes:
-	@$(MAKE) --no-print-directory -j1 lint race simulation
+# Tests of real nodes mostly wait for clocks and disks, so the checks that need only a processor run beside them at a
+# lower priority. The build comes first, or each part would compile the same packages.
+test: ## install what the tests need, then run all that CI runs
+	@$(MAKE) --no-print-directory -j2 deps build
+	@$(MAKE) --no-print-directory -j3 cluster-test unit background-checks
 
-checks-with-processes:
-	@$(MAKE) --no-print-directory -j1 unit cluster-test
+background-checks:
+	@MAKEFLAGS= nice $(MAKE) --no-print-directory lint simulation race
+
+long-test: RACE += $(RACE_SQL)
+long-test: race broken-rules ## what is too slow for CI: the race detector on the SQL layer too, and broken-rules
 
 unit:
-	$(GO) test -vet=off $$($(GO) list ./... | grep -v /test/)
+	$(NODE_TEST) $$($(GO) list ./... | grep -v /test/)
 
-# The race detector needs a build of its own. The two SQL grammars take most of that time, so they are not optimized.
-# They must still be instrumented: the linker may use their copies of generic code such as sync.Map in the whole program,
-# and the detector would then miss its synchronization and report false races.
+# The two SQL grammars are not optimized, which saves much of their build time. They must still be instrumented: the
+# linker may use their copies of generic code such as sync.Map in the whole program, and the detector would then miss
+# its synchronization and report false races.
 race: export CGO_CFLAGS := -O0
 race:
-	$(GO) test -vet=off -race -gcflags='github.com/pingcap/...=-dwarf=false -N -l' \
-	  -short -timeout 30m -skip '$(RACE_SKIP)' $(RACE)
+	$(TEST) -race -gcflags='github.com/pingcap/...=-dwarf=false -N -l' -short -skip '$(RACE_SKIP)' $(RACE)
 
 cluster-test: build
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -vet=off -count=1 -timeout 20m $$($(GO) list ./test/... | grep -v /test/sim)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 $$($(GO) list ./test/... | grep -v /test/sim)
 
-simulation: ## clusters under virtual time, and rules broken one at a time
-	$(GO) test -vet=off -count=1 -timeout 20m ./test/sim/...
-	$(GO) test -vet=off -count=1 -timeout 20m -tags brokenrules -run 'BrokenRules' ./test/sim
+simulation: ## whole clusters under virtual time, with faults
+	$(TEST) -count=1 ./test/sim/...
+
+broken-rules: ## break the store's rules one at a time; the simulation must notice each
+	$(TEST) -count=1 -tags brokenrules -run 'BrokenRules' ./test/sim
 
 HOURS ?= 1
 sim: ## simulate with random seeds until the first failure (HOURS=...)
@@ -119,8 +129,8 @@ allocator-sim: ## simulate the allocator at full size (minutes) and write docs/a
 
 lint: ## gofmt, go vet, staticcheck
 	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); [ -z "$$unformatted" ] || { echo "not gofmt'ed: $$unformatted"; exit 1; }
-	$(GO) vet ./...
-	$(GO) run $(STATICCHECK) ./...
+	$(TOOL) vet ./...
+	$(TOOL) run $(STATICCHECK) ./...
 
 HOT       := ./txn/... ./kv/... ./raftstore/... ./sql/... ./pgwire/...
 BENCHSTAT := golang.org/x/perf/cmd/benchstat@v0.0.0-20260908200009-22c9c6c9d4da

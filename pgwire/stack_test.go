@@ -72,7 +72,8 @@ func newStack(t testing.TB, configure func(*Config)) *stack {
 	must(err)
 	router.SetLocal(store)
 	must(store.Bootstrap(ctx))
-	db := txn.NewDB(txn.Config{Sender: router, Clock: clock, Node: 1, Logger: logger})
+	noPeers := func() (peers []kv.Sender, complete bool) { return nil, true }
+	db := txn.NewDB(txn.Config{Sender: router, Clock: clock, Node: 1, Logger: logger, ClockPeers: noPeers})
 	services := schemachange.NewServices(db, 1, logger)
 	must(db.Run(ctx, txn.Options{Name: "bootstrap"}, catalog.Bootstrap))
 	must(services.Start(ctx))

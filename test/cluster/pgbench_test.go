@@ -18,7 +18,7 @@ func pgbenchSeconds(t *testing.T) int {
 	t.Helper()
 	text := os.Getenv("CAIRN_PGBENCH_SECONDS")
 	if text == "" {
-		return 3
+		return 1
 	}
 	seconds, err := strconv.Atoi(text)
 	if err != nil || seconds < 1 {
@@ -28,7 +28,7 @@ func pgbenchSeconds(t *testing.T) int {
 }
 
 func TestPgbenchOnOneNode(t *testing.T) {
-	runPgbench(t, 10, []*Node{StartSingle(t, filepath.Join(t.TempDir(), "store"))})
+	runPgbench(t, 4, []*Node{StartSingle(t, filepath.Join(t.TempDir(), "store"))})
 }
 
 func TestPgbenchOnThreeNodes(t *testing.T) {

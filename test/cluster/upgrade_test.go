@@ -39,7 +39,8 @@ var buildFirst = sync.OnceValues(func() (binary, missing string) {
 		return "", "the first release is not in the history here"
 	}
 	binary = filepath.Join(dir, "cairn-first")
-	build := exec.Command("go", "build", "-o", binary, "./cmd/cairn")
+	// The old binary has little to do, so it is not worth optimizing. Its dependencies come from the build cache.
+	build := exec.Command("go", "build", "-gcflags=./...=-N -l -dwarf=false", "-o", binary, "./cmd/cairn")
 	build.Dir = dir
 	if out, err := build.CombinedOutput(); err != nil {
 		return "", "the first release can't be built: " + string(out)
