@@ -37,8 +37,10 @@ type upsert struct {
 	// entries caches the batch's keys, their rows' primary keys, and everything written since the batch was read.
 	entries map[string]conflictEntry
 	cached  account
-	batch   txn.Batch
-	out     vector.Batch
+	// peerRequests is the writer's count of that name when entries was read.
+	peerRequests int
+	batch        txn.Batch
+	out          vector.Batch
 }
 
 // conflictEntry is the current state of one key.
@@ -168,6 +170,11 @@ func (u *upsert) Next(ctx context.Context) (*vector.Batch, error) {
 		u.beginOutput(b)
 		width := len(u.arbiters)
 		for n := range b.Length {
+			if u.peersHaveWritten() {
+				if err := u.readConflicts(ctx, b); err != nil {
+					return nil, err
+				}
+			}
 			i := b.Row(n)
 			written, err := u.place(ctx, b, i, u.keys[n*width:(n+1)*width])
 			if err != nil {
@@ -222,7 +229,7 @@ func (u *upsert) readConflicts(ctx context.Context, b *vector.Batch) error {
 	}
 	clear(u.entries)
 	u.cached.release()
-	u.keys = u.keys[:0]
+	u.keys, u.peerRequests = u.keys[:0], u.writer.peerRequests()
 	for n := range b.Length {
 		row := u.reader.read(b.Columns, b.Row(n))
 		if err := u.writer.derived.Row(row); err != nil {
@@ -255,6 +262,22 @@ func (u *upsert) readConflicts(ctx context.Context, b *vector.Batch) error {
 		}
 	}
 	return u.read(ctx, free, u.strength)
+}
+
+// peersHaveWritten reports whether entries is stale. That happens if a subquery of DO UPDATE reads, and thereby runs, a
+// CTE that modifies the same table.
+func (u *upsert) peersHaveWritten() bool { return u.writer.peerRequests() != u.peerRequests }
+
+// modifiedByPeer reports whether such a CTE has modified the row with a primary key since entries was read.
+func (u *upsert) modifiedByPeer(ctx context.Context, key []byte) (bool, error) {
+	if !u.peersHaveWritten() {
+		return false, nil
+	}
+	if err := u.writer.flush(ctx); err != nil {
+		return false, err
+	}
+	modified, err := u.rt.env.Txn.Modified(ctx, u.rt.view, [][]byte{key})
+	return slices.Contains(modified, true), err
 }
 
 // read reads keys into entries, ignoring nil ones. It sees the statement's own writes, and at READ COMMITTED also rows
@@ -410,6 +433,9 @@ func (u *upsert) updateConflicting(ctx context.Context, owner []byte, at []int32
 	}
 	if wanted, err := u.evaluateUpdate(old, at); err != nil || !wanted {
 		return false, err
+	}
+	if modified, err := u.modifiedByPeer(ctx, owner); err != nil || modified {
+		return false, err // The first modification wins.
 	}
 	updated := vector.Batch{Columns: u.out.Columns, Length: 1, Selection: at}
 	affected := int64(1)

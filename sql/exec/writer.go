@@ -50,6 +50,8 @@ type tableWriter struct {
 	peers     []*tableWriter
 	modifies  bool
 	contested bool
+	// requests counts the writes that have been queued.
+	requests int
 	// observe, if set, is called with each write before it is queued, and may change it.
 	observe func(*kvpb.Request)
 }
@@ -100,6 +102,14 @@ func (w *tableWriter) flushPeers(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// peerRequests returns the number of writes that the statement's other writers of the table have queued so far.
+func (w *tableWriter) peerRequests() (count int) {
+	for _, peer := range w.peers {
+		count += peer.requests
+	}
+	return count
 }
 
 // flush sends all of the statement's pending writes to the table.
@@ -201,6 +211,7 @@ func (w *tableWriter) explainLoad(ctx context.Context, l *rowenc.Layout, err err
 func (w *tableWriter) request(kind kvpb.Kind, key, value []byte) {
 	w.batch.Requests = append(w.batch.Requests, kvpb.Request{Kind: kind, Key: key, Value: value})
 	w.bytes += len(key) + len(value) + 64
+	w.requests++
 	if w.observe != nil {
 		w.observe(&w.batch.Requests[len(w.batch.Requests)-1])
 	}
