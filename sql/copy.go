@@ -95,7 +95,7 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyForm
 	if err != nil {
 		return 0, err
 	}
-	if err := s.checkWritable("COPY FROM"); err != nil {
+	if err := s.checkPlanWritable(ctx, plan, "COPY FROM"); err != nil {
 		return 0, err
 	}
 	s.tx.consumed = true
@@ -145,7 +145,7 @@ func (s *Session) feed(ctx context.Context, plan *opt.Plan, in *copyInput, repla
 		}
 	}
 	var load *schemachange.Load
-	if !in.ended {
+	if !in.ended && !s.tx.readOnly {
 		var err error
 		if load, err = s.schemaEnv("").BeginLoad(ctx, in.table); err != nil {
 			return 0, err
@@ -494,10 +494,10 @@ func (s *Session) copyTo(ctx context.Context, n *parser.Copy, format *copyFormat
 			return 0, err
 		}
 	}
-	if s.tx.readOnly && !c.plan.ReadOnly {
-		return 0, s.checkWritable(tagNames[c.plan.Tag])
-	}
 	if err := s.beginStatement(ctx); err != nil {
+		return 0, err
+	}
+	if err := s.checkPlanWritable(ctx, c.plan, tagNames[c.plan.Tag]); err != nil {
 		return 0, err
 	}
 	if err := s.takeCertainSnapshot(ctx); err != nil {

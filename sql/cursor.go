@@ -66,8 +66,8 @@ func (s *Session) runDeclare(ctx context.Context, n *parser.DeclareCursor, p *pr
 	if err != nil {
 		return err
 	}
-	if s.tx.readOnly && !c.plan.ReadOnly {
-		return s.checkWritable("SELECT FOR UPDATE")
+	if err := s.checkPlanWritable(ctx, c.plan, "SELECT FOR UPDATE"); err != nil {
+		return err
 	}
 	executable, err := exec.Prepare(c.plan)
 	if err != nil {

@@ -155,13 +155,13 @@ func (s *Session) runExplain(ctx context.Context, n *parser.Explain, p *prepared
 
 // measure runs a plan and keeps what its nodes did.
 func (s *Session) measure(ctx context.Context, plan *opt.Plan, parameters []types.Datum, o *opt.ExplainOptions) (func(opt.Node) *opt.ActualStats, error) {
-	if s.tx.readOnly && !plan.ReadOnly {
-		return nil, s.checkWritable(tagNames[plan.Tag])
-	}
 	if err := s.beginStatement(ctx); err != nil {
 		return nil, err
 	}
-	if plan.ReadOnly {
+	if err := s.checkPlanWritable(ctx, plan, tagNames[plan.Tag]); err != nil {
+		return nil, err
+	}
+	if plan.ReadOnly || s.tx.readOnly {
 		if err := s.takeCertainSnapshot(ctx); err != nil {
 			return nil, err
 		}

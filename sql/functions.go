@@ -53,7 +53,7 @@ func (s *Session) NextValue(ctx context.Context, sequence types.OID, call types.
 	if err := s.permitSequence(ctx, q, catalog.MayUse|catalog.MayUpdate); err != nil {
 		return 0, err
 	}
-	if err := s.checkWritable("nextval()"); err != nil {
+	if err := s.checkWritableIn(ctx, q.Schema, "nextval()"); err != nil {
 		return 0, err
 	}
 	return s.sequences.Next(ctx, q, call)
@@ -77,7 +77,7 @@ func (s *Session) SetValue(ctx context.Context, sequence types.OID, value int64,
 	if err := s.permitSequence(ctx, q, catalog.MayUpdate); err != nil {
 		return err
 	}
-	if err := s.checkWritable("setval()"); err != nil {
+	if err := s.checkWritableIn(ctx, q.Schema, "setval()"); err != nil {
 		return err
 	}
 	return s.sequences.Set(ctx, q, value, called)

@@ -76,7 +76,9 @@ func (s *Session) startPortal(ctx context.Context, p *portal) error {
 		return s.refuseParameters(ctx, p.prepared)
 	}
 	if s.tx.readOnly && !plan.ReadOnly {
-		return s.checkWritable(writingName(p.prepared.statement.AST, plan))
+		if err := s.checkPlanWritable(ctx, plan, writingName(p.prepared.statement.AST, plan)); err != nil {
+			return err
+		}
 	}
 	p.columns = p.prepared.columns
 	plannedFor := s.planForValues

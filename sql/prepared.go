@@ -255,6 +255,9 @@ func (s *Session) checkLockingQuery(p *prepared) error {
 	if !ok || s.tx.state != inBlock || query.With != nil || p.cached == nil || p.cached.plan.ReadOnly {
 		return nil
 	}
+	if s.temporary.schema != "" {
+		return nil // The rows may be those of temporary tables, which Execute finds out.
+	}
 	return s.checkWritable(writingName(query, p.cached.plan))
 }
 

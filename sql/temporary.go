@@ -22,7 +22,7 @@ func (s *Session) beginTemporary(schema string, job int64) {
 
 // commitTemporary does what ON COMMIT says.
 func (s *Session) commitTemporary(ctx context.Context) error {
-	if !s.temporary.onCommit || s.tx.readOnly || !s.tx.kv.HasWrites() {
+	if !s.temporary.onCommit || !s.tx.kv.HasWrites() {
 		return nil
 	}
 	return s.schemaEnv("").EndTemporary(ctx)

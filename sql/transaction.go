@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
@@ -115,7 +116,8 @@ func (s *Session) open() {
 		s.tx.prepare(s)
 		s.tx.state = implicit
 	}
-	o := txn.Options{Name: "sql", ReadOnly: s.tx.readOnly, Isolation: levelOf(s.tx.isolation), AsOf: s.tx.asOf}
+	o := txn.Options{Name: "sql", Isolation: levelOf(s.tx.isolation), AsOf: s.tx.asOf}
+	o.ReadOnly = s.tx.readOnly && s.temporary.schema == "" // READ ONLY does not apply to temporary relations.
 	if s.tx.deferrable && s.tx.readOnly && o.Isolation == kvpb.Serializable && o.AsOf.IsEmpty() {
 		o.AsOf = s.settleDeferrable(s.server.config.Clock.Now())
 	}
@@ -531,6 +533,27 @@ func (s *Session) undoTo(ctx context.Context, to savepoint) error {
 func (s *Session) checkWritable(what string) error {
 	if s.tx.readOnly {
 		return pgerror.Newf(pgerror.ReadOnlySQLTransaction, "cannot execute %s in a read-only transaction", what)
+	}
+	return nil
+}
+
+// checkWritableIn is checkWritable for a write to a relation in a schema. Temporary relations may be written, except by
+// a transaction that reads at a fixed timestamp.
+func (s *Session) checkWritableIn(ctx context.Context, schema catalog.ID, what string) error {
+	if s.tx.readOnly && !s.tx.kv.Options().ReadOnly {
+		if d, err := s.tx.catalog.SchemaByID(ctx, schema); err != nil || d != nil && d.IsTemporary() {
+			return err
+		}
+	}
+	return s.checkWritable(what)
+}
+
+// checkPlanWritable is checkWritableIn for each table that a plan changes or locks.
+func (s *Session) checkPlanWritable(ctx context.Context, plan *opt.Plan, what string) error {
+	for _, t := range plan.Written {
+		if err := s.checkWritableIn(ctx, t.Schema, what); err != nil {
+			return err
+		}
 	}
 	return nil
 }

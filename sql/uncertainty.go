@@ -24,6 +24,9 @@ func (s *Session) secureSnapshot(ctx context.Context, p *portal) error {
 	c := p.prepared.cached
 	p.optimistic = false
 	if !c.plan.ReadOnly {
+		if s.tx.readOnly { // The statement writes only temporary tables.
+			return s.takeCertainSnapshot(ctx)
+		}
 		return nil
 	}
 	ownSnapshot := s.tx.kv.Options().Isolation == kvpb.ReadCommitted || s.tx.autoCommits()

@@ -32,6 +32,8 @@ type binder struct {
 	uncacheable bool
 	// writes: the statement changes or locks rows.
 	writes bool
+	// changed and locked are the tables whose rows it changes or only locks.
+	changed, locked []*catalog.Table
 	// keep leaves expressions as they are written: for deparsing.
 	keep bool
 	// around is what stands around what is being bound.
@@ -221,6 +223,7 @@ func (b *binder) finish(plan *Plan, root Node) error {
 	}
 	plan.Metadata = b.metadata
 	plan.ReadOnly, plan.Volatile = !b.writes, anyNodeScalar(plan.Root, isVolatile)
+	plan.Written = slices.Concat(b.changed, b.locked)
 	plan.Settings = b.settings
 	if !b.uncacheable {
 		plan.Epoch = b.c.Resolver.Epoch()

@@ -81,6 +81,7 @@ func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error)
 		if err := b.permit(r.table, need); err != nil {
 			return nil, err
 		}
+		b.changed = append(b.changed, r.table)
 		if changed = append(changed, r.table.ID); r.nullable {
 			j.node = &Filter{Input: j.node, Conditions: []Scalar{&IsNull{Argument: b.variable(r.witness()), Negated: true}}}
 		}

@@ -77,6 +77,9 @@ func (q *selection) lock() ([]LockedTable, error) {
 		return nil, nil
 	}
 	b.writes = true
+	for _, t := range node.Tables {
+		b.locked = append(b.locked, t.Table)
+	}
 	if len(q.e.Locks) == 0 && q.e.Limit == nil && q.e.Offset == nil && b.trace == nil {
 		return node.Tables, nil
 	}

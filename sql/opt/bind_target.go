@@ -60,12 +60,14 @@ func (b *binder) target(s *space, n parser.TableName, need catalog.Privileges, t
 		if d.Query != "" {
 			return nil, nil, pgerror.Newf(pgerror.WrongObjectType, "cannot change materialized view %q", d.Name)
 		}
+		b.changed = append(b.changed, d)
 		return d, nil, nil
 	case *catalog.View:
 		v, err := b.updatable(s, d, need, tag)
 		if err != nil {
 			return nil, nil, err
 		}
+		b.changed = append(b.changed, v.table)
 		return v.table, v, nil
 	case *catalog.Sequence:
 		return nil, nil, pgerror.Newf(pgerror.WrongObjectType, "cannot change sequence %q", d.Name)

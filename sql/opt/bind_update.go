@@ -389,7 +389,7 @@ func (b *binder) delete(s *space, e *parser.Delete) (*query, error) {
 func buildCopyFrom(c *Context, table *catalog.Table, columns []catalog.ColumnID, where parser.Expression) (*Plan, error) {
 	b := newBinder(c)
 	b.text = ""
-	b.writes = true
+	b.writes, b.changed = true, []*catalog.Table{table}
 	b.used(table)
 	if err := b.permit(table, catalog.MayInsert); err != nil {
 		return nil, err

@@ -41,6 +41,8 @@ type Plan struct {
 	Tag      Tag
 	// ReadOnly: it writes nothing and takes no locks.
 	ReadOnly bool
+	// Written are the tables whose rows it changes or locks, without those that referential actions reach.
+	Written []*catalog.Table
 	// Volatile: it calls a volatile function, so running it again could be observed.
 	Volatile bool
 	// Varies: for some values of the parameters another plan may be much better, see

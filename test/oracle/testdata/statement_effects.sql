@@ -9,3 +9,25 @@ INSERT INTO stock VALUES (2, 'x'), (3, 'y') ON CONFLICT (id) DO UPDATE SET label
 WITH first AS (DELETE FROM stock WHERE id = 2 RETURNING label)
 INSERT INTO stock VALUES (1, 'x'), (2, 'y') ON CONFLICT (id) DO UPDATE SET label = (SELECT label || '!' FROM first);
 SELECT * FROM stock ORDER BY id;
+-- READ ONLY does not apply to temporary tables and sequences.
+CREATE TEMPORARY TABLE scratch (id serial PRIMARY KEY, label text);
+CREATE TEMPORARY TABLE per_transaction (id int) ON COMMIT DELETE ROWS;
+CREATE TEMPORARY VIEW stock_alias AS SELECT * FROM stock;
+BEGIN READ ONLY;
+INSERT INTO scratch (label) SELECT label FROM stock ORDER BY id;
+UPDATE scratch SET label = upper(stock.label) FROM stock WHERE stock.id = scratch.id;
+COPY scratch (label) FROM STDIN;
+copied
+\.
+DELETE FROM scratch WHERE id = 1;
+SELECT * FROM scratch ORDER BY id FOR UPDATE;
+INSERT INTO per_transaction VALUES (1);
+COMMIT;
+SELECT count(*) FROM per_transaction;
+SET default_transaction_read_only = on;
+INSERT INTO scratch (label) VALUES ('alone') RETURNING *;
+DELETE FROM stock_alias;
+WITH gone AS (DELETE FROM scratch RETURNING id) DELETE FROM stock WHERE id IN (SELECT id FROM gone);
+SELECT * FROM scratch, stock FOR UPDATE;
+CREATE TEMPORARY TABLE another (id int);
+RESET default_transaction_read_only;
