@@ -34,6 +34,7 @@ type binder struct {
 	writes bool
 	// changed and locked are the tables whose rows it changes or only locks.
 	changed, locked []*catalog.Table
+	volatile        volatileReads
 	// keep leaves expressions as they are written: for deparsing.
 	keep bool
 	// around is what stands around what is being bound.
@@ -173,6 +174,9 @@ func buildStatement(c *Context, statement parser.Node) (*Plan, error) {
 		}
 	default:
 		return nil, pgerror.Unsupported("planning this kind of statement")
+	}
+	if err == nil {
+		err = b.checkVolatileReads(plan.Tag)
 	}
 	if err != nil {
 		return nil, err

@@ -216,6 +216,7 @@ func (b *binder) tableRelation(s *space, t *catalog.Table, name string, stored b
 		b.estimates = map[catalog.ID]*catalog.Table{}
 	}
 	b.estimates[t.ID] = t
+	b.volatile.note(t)
 	if t.IsVirtual() {
 		return &VirtualScan{Table: t, Columns: columns}, r
 	}

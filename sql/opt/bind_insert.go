@@ -544,6 +544,7 @@ func (b *binder) rowRelation(s *space, t *catalog.Table, name string, row []Tabl
 // returning adds RETURNING above a node that changes rows.
 func (b *binder) returning(s *space, node Node, targets []parser.Target) (*query, error) {
 	out := &query{node: node}
+	b.volatile.input, b.volatile.beforeWrite = node.Inputs()[0], len(b.volatile.reads)
 	if len(targets) == 0 {
 		return out, nil
 	}

@@ -112,10 +112,14 @@ func (b *binder) body(c *sqlCall) (*query, error) {
 	}
 	text, arguments := b.text, b.arguments
 	b.text, b.arguments = "", append([]Scalar{}, c.arguments...)
+	caller := b.volatile.function
+	if f.Volatility == 'v' && !f.MySQL {
+		b.volatile.function = f
+	}
 	b.viewDepth++
 	q, err := b.query((&space{place: placeSelect, relations: []*relation{parameters}}).nested(), e, queryOptions{})
 	b.viewDepth--
-	b.text, b.arguments = text, arguments
+	b.text, b.arguments, b.volatile.function = text, arguments, caller
 	if err != nil {
 		return nil, err
 	}
@@ -123,6 +127,47 @@ func (b *binder) body(c *sqlCall) (*query, error) {
 		return q, b.storeColumns(q, []*types.T{c.bound.Return})
 	}
 	return q, b.returnColumns(c, q)
+}
+
+// volatileReads records the tables that VOLATILE functions read. In PostgreSQL each call of such a function sees what
+// the statement has written so far, but an inlined function reads the statement's snapshot.
+type volatileReads struct {
+	// function is the VOLATILE function whose body is being bound, if any.
+	function *catalog.Function
+	reads    []volatileRead
+	// input produces the rows of the last INSERT, UPDATE or DELETE that was bound. beforeWrite is the number of reads
+	// that precede its RETURNING clause.
+	input       Node
+	beforeWrite int
+}
+
+type volatileRead struct {
+	function *catalog.Function
+	table    catalog.ID
+}
+
+func (v *volatileReads) note(t *catalog.Table) {
+	if v.function != nil {
+		v.reads = append(v.reads, volatileRead{v.function, t.ID})
+	}
+}
+
+// checkVolatileReads refuses a statement in which a VOLATILE function could have seen the statement's own changes. That
+// is not the case for the values of a single row, as in INSERT INTO t VALUES (next_free_id()).
+func (b *binder) checkVolatileReads(tag Tag) error {
+	reads := b.volatile.reads
+	if len(reads) > 0 && tag != TagSelect && len(b.changed) == 1 && b.volatile.input != nil &&
+		(&optimizer{binder: b}).isUnique(b.volatile.input, columnSet{}) {
+		reads = reads[b.volatile.beforeWrite:]
+	}
+	for _, read := range reads {
+		if i := slices.IndexFunc(b.changed, func(t *catalog.Table) bool { return t.ID == read.table }); i >= 0 {
+			return pgerror.Unsupported("a VOLATILE function that reads a table which the statement changes").
+				WithDetail("Function %q reads table %q.", read.function.Name, b.changed[i].Name).
+				WithHint("Declare the function STABLE if it need not see the statement's own changes.")
+		}
+	}
+	return nil
 }
 
 // parseBody parses the body of a function: one query.

@@ -31,3 +31,11 @@ WITH gone AS (DELETE FROM scratch RETURNING id) DELETE FROM stock WHERE id IN (S
 SELECT * FROM scratch, stock FOR UPDATE;
 CREATE TEMPORARY TABLE another (id int);
 RESET default_transaction_read_only;
+-- A VOLATILE function may compute the values of a single row from the table that the row is written to.
+CREATE FUNCTION next_stock_id() RETURNS int LANGUAGE sql AS 'SELECT max(id) + 1 FROM stock';
+CREATE FUNCTION last_stock_id() RETURNS int LANGUAGE sql STABLE AS 'SELECT max(id) FROM stock';
+INSERT INTO stock VALUES (next_stock_id(), 'next') RETURNING *, last_stock_id();
+UPDATE stock SET label = next_stock_id() WHERE id = 1;
+UPDATE stock SET id = id + last_stock_id();
+INSERT INTO scratch (label) SELECT next_stock_id() FROM generate_series(1, 2) RETURNING label;
+SELECT * FROM stock ORDER BY id;
