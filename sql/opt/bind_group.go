@@ -107,13 +107,25 @@ func (q *selection) groupItems(e parser.Expression) ([]int, error) {
 			return nil, q.b.fail(t.position, pgerror.WindowingError, "window functions are not allowed in GROUP BY")
 		}
 	}
-	for j, g := range q.groups {
-		if equalScalar(g, t.value) {
+	if j := slices.Index(q.groupTargets, i); j >= 0 {
+		return []int{j}, nil
+	}
+	if j := slices.IndexFunc(q.groups, func(g Scalar) bool { return equalScalar(g, t.value) }); j >= 0 {
+		// Two output columns with one value are separate keys where a grouping set can have one without the other.
+		if !slices.ContainsFunc(q.e.GroupBy, isGroupingSet) {
 			return []int{j}, nil
 		}
+		if q.b.trace != nil {
+			return nil, q.b.unsupported(leftmost(e), "one expression under two names in the grouping sets of a view")
+		}
 	}
-	q.groups = append(q.groups, t.value)
+	q.groups, q.groupTargets = append(q.groups, t.value), append(q.groupTargets, i)
 	return []int{len(q.groups) - 1}, nil
+}
+
+func isGroupingSet(e parser.Expression) bool {
+	_, ok := e.(*parser.GroupingSet)
+	return ok
 }
 
 // groupingSets expands GROUPING SETS, ROLLUP, CUBE and ().
@@ -276,18 +288,18 @@ func (q *selection) projectGroupedSets() {
 }
 
 // separateGroups gives grouping columns ids of their own where sets may make
-// them NULL: the same column as an argument of an aggregate keeps its value.
+// them NULL: the same column as an argument of an aggregate keeps its value. A key that repeats an earlier key's
+// expression gets its own column too, which only its own target refers to.
 func (q *selection) separateGroups(p *projector, node *Aggregate, ids []ColumnID) {
 	for i, id := range ids {
-		if !p.has.has(id) {
+		repeated := slices.ContainsFunc(q.groups[:i], func(g Scalar) bool { return equalScalar(g, q.groups[i]) })
+		if !repeated && !p.has.has(id) {
 			continue
 		}
 		fresh := q.b.newColumn(q.b.metadata[id-1].Name, q.b.typeOf(id), columnLabel{space: q.s, aggregate: true})
-		p.items = append(p.items, Item{ID: fresh, Value: q.b.variable(id)})
-		for j := range ids {
-			if j != i && ids[j] == id {
-				ids[j] = fresh
-			}
+		p.items = append(p.items, Item{ID: fresh, Value: q.groups[i]})
+		if repeated {
+			q.targets[q.groupTargets[i]].value = q.b.variable(fresh)
 		}
 		ids[i] = fresh
 	}

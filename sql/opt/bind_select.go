@@ -39,10 +39,12 @@ type selection struct {
 	where   Scalar
 	having  Scalar
 	groups  []Scalar
-	sets    [][]int // grouping sets, by index in groups; nil: none
-	grouped bool
-	order   []orderKey
-	on      []int // DISTINCT ON, by target
+	// groupTargets has, for each of groups, its index in targets.
+	groupTargets []int
+	sets         [][]int // grouping sets, by index in groups; nil: none
+	grouped      bool
+	order        []orderKey
+	on           []int // DISTINCT ON, by target
 }
 
 // target is an item of a select list.
