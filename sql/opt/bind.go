@@ -55,6 +55,8 @@ type binder struct {
 	estimates map[catalog.ID]*catalog.Table
 	// failures are expressions of constants that can't be worked out, with why.
 	failures map[Scalar]error
+	// discarded are the expressions of which constant folding has dropped operands. See checkDiscarded.
+	discarded []Scalar
 	// trace, if set, keeps what DeparseQuery needs.
 	trace *trace
 	// written are the arguments of lenient calls that are being bound, before their conversion.

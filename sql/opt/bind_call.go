@@ -319,7 +319,8 @@ func (b *binder) aggregateParts(s *space, name string, e *parser.Call, agg *aggr
 	sets := len(s.sets)
 	outer := s.insideAggregate
 	s.insideAggregate = true
-	defer func() { s.insideAggregate = outer }()
+	discarded := len(b.discarded) // The arguments of an aggregate may use any column.
+	defer func() { s.insideAggregate, b.discarded = outer, b.discarded[:discarded] }()
 	if e.Star && len(e.Arguments) == 0 {
 		bound, err := types.ResolveFunction(name, nil, nil, false)
 		if err != nil {

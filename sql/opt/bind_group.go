@@ -107,6 +107,7 @@ func (q *selection) groupItems(e parser.Expression) ([]int, error) {
 			return nil, q.b.fail(t.position, pgerror.WindowingError, "window functions are not allowed in GROUP BY")
 		}
 	}
+	q.discardedInKeys = append(q.discardedInKeys, t.discarded...)
 	if j := slices.Index(q.groupTargets, i); j >= 0 {
 		return []int{j}, nil
 	}
@@ -356,8 +357,36 @@ func (q *selection) checkGrouped(node *Aggregate, ids []ColumnID) error {
 	if failure != nil {
 		return failure
 	}
+	if err := q.checkDiscarded(dependent); err != nil {
+		return err
+	}
 	if q.having != nil {
 		q.node = &Filter{Input: q.node, Conditions: conjuncts(q.having, nil)}
+	}
+	return nil
+}
+
+// checkDiscarded applies the rules of grouping to the columns that constant folding has removed, such as x in
+// coalesce(0, x). The expressions around them are gone, so it accepts every column that a grouping key mentions.
+func (q *selection) checkDiscarded(dependent []*relation) error {
+	if q.e.Lenient || len(q.discardedAbove) == 0 {
+		return nil
+	}
+	grouped := columnsOf(slices.Concat(q.groups, q.discardedInKeys)...)
+	var found *Variable
+	isUngrouped := func(x Scalar) bool {
+		v, ok := x.(*Variable)
+		if !ok || grouped.has(v.ID) {
+			return false
+		}
+		found = v
+		l := q.b.labels[v.ID-1]
+		return l.space == q.s && !l.aggregate && !l.window && !slices.Contains(dependent, q.relationOf(v.ID))
+	}
+	for _, s := range q.discardedAbove {
+		if anyScalar(s, isUngrouped) {
+			return q.notGrouped(found).WithPosition(found.Position)
+		}
 	}
 	return nil
 }
@@ -387,21 +416,27 @@ func replaceEach(list []Scalar, replace func(Scalar) Scalar) {
 	}
 }
 
-func (q *selection) ungrouped(v *Variable, detail string) error {
-	b := q.b
-	l := b.labels[v.ID-1]
-	name := l.column
-	if name == "" {
-		name = b.metadata[v.ID-1].Name
-	}
+// nameOf returns a column's name for error messages.
+func (q *selection) nameOf(v *Variable) string {
+	l := q.b.labels[v.ID-1]
+	name := cmp.Or(l.column, q.b.metadata[v.ID-1].Name)
 	if l.relation != "" {
-		name = l.relation + "." + name
+		return l.relation + "." + name
 	}
-	err := pgerror.Newf(pgerror.Grouping, "column %q must appear in the GROUP BY clause or be used in an aggregate function", name)
+	return name
+}
+
+func (q *selection) notGrouped(v *Variable) *pgerror.Error {
+	return pgerror.Newf(pgerror.Grouping,
+		"column %q must appear in the GROUP BY clause or be used in an aggregate function", q.nameOf(v))
+}
+
+func (q *selection) ungrouped(v *Variable, detail string) error {
+	err := q.notGrouped(v)
 	if detail != "" {
 		err = err.WithDetail("%s", detail)
 	} else if q.withinSubquery(v) {
-		err = pgerror.Newf(pgerror.Grouping, "subquery uses ungrouped column %q from outer query", name)
+		err = pgerror.Newf(pgerror.Grouping, "subquery uses ungrouped column %q from outer query", q.nameOf(v))
 	}
 	return err.WithPosition(v.Position)
 }

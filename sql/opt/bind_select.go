@@ -45,12 +45,16 @@ type selection struct {
 	grouped      bool
 	order        []orderKey
 	on           []int // DISTINCT ON, by target
+	// discardedAbove and discardedInKeys are the parts of binder.discarded that belong to the clauses which are
+	// evaluated after grouping, and to GROUP BY.
+	discardedAbove, discardedInKeys []Scalar
 }
 
 // target is an item of a select list.
 type target struct {
 	queryColumn
 	expression parser.Expression
+	discarded  []Scalar // its part of binder.discarded
 }
 
 // orderKey is a key of ORDER BY, by target.
@@ -61,9 +65,19 @@ type orderKey struct {
 
 func (b *binder) selectQuery(s *space, e *parser.Select, o queryOptions) (*query, error) {
 	q := &selection{b: b, s: s, e: e, options: o}
-	for _, step := range []func() error{q.bindFrom, q.bindTargets, q.bindWhere, q.bindHaving, q.bindOrder, q.bindGroups, q.bindDistinct} {
-		if err := step(); err != nil {
+	for _, step := range []struct {
+		bind      func() error
+		discarded *[]Scalar
+	}{
+		{q.bindFrom, nil}, {q.bindTargets, &q.discardedAbove}, {q.bindWhere, nil}, {q.bindHaving, &q.discardedAbove},
+		{q.bindOrder, &q.discardedAbove}, {q.bindGroups, &q.discardedInKeys}, {q.bindDistinct, &q.discardedAbove},
+	} {
+		before := len(b.discarded)
+		if err := step.bind(); err != nil {
 			return nil, err
+		}
+		if step.discarded != nil {
+			*step.discarded = append(*step.discarded, b.discarded[before:]...)
 		}
 	}
 	if err := q.checkWindows(); err != nil {
@@ -100,12 +114,14 @@ func (q *selection) bindTargets() error {
 	q.s.place = placeSelect
 	for i := range q.e.Targets {
 		t := &q.e.Targets[i]
+		before := len(q.b.discarded)
 		columns, err := q.b.targetColumns(q.s, t)
 		if err != nil {
 			return err
 		}
+		discarded := slices.Clone(q.b.discarded[before:])
 		for _, c := range columns {
-			q.targets = append(q.targets, target{queryColumn: c, expression: t.Expression})
+			q.targets = append(q.targets, target{queryColumn: c, expression: t.Expression, discarded: discarded})
 		}
 	}
 	q.visible = len(q.targets)

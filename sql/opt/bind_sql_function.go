@@ -249,6 +249,7 @@ func (b *binder) inline(e *parser.Call, c *sqlCall) (Scalar, error) {
 	around := b.around
 	b.around.subqueries++
 	defer func() { b.around = around }()
+	b.discarded = append(b.discarded, c.arguments...) // The body need not use them.
 	shared := sharing{b: b}
 	replaceEach(c.arguments, shared.value)
 	q, err := b.body(c)

@@ -32,6 +32,28 @@ func (b *binder) fold(s Scalar) Scalar {
 	if b.keep {
 		return s
 	}
+	folded := b.foldNode(s)
+	if folded != s && dropsOperands(s, folded) {
+		b.discarded = append(b.discarded, s)
+	}
+	return folded
+}
+
+// dropsOperands reports whether folding s may have dropped an operand that is not a constant.
+func dropsOperands(s, folded Scalar) bool {
+	switch e := s.(type) {
+	case *Case, *Coalesce:
+		return true
+	case *Call:
+		return !allConstant(e.Arguments)
+	case *And, *Or:
+		_, constant := folded.(*Constant)
+		return constant
+	}
+	return false
+}
+
+func (b *binder) foldNode(s Scalar) Scalar {
 	switch e := s.(type) {
 	case *Call:
 		return b.foldCall(e)

@@ -8,3 +8,14 @@ SELECT s::text FROM (
 SELECT s::text FROM (SELECT region / 10 AS a, region / 10 AS b, count(*) FROM sales GROUP BY CUBE (a, b)) s ORDER BY 1;
 SELECT region, region FROM sales GROUP BY ROLLUP (region) ORDER BY 1;
 SELECT region AS a, region AS b FROM sales GROUP BY a, b ORDER BY 1;
+-- A column must be grouped even if constants make it irrelevant.
+SELECT coalesce(0, amount), count(*) FROM sales;
+SELECT CASE WHEN true THEN 1 ELSE amount END FROM sales GROUP BY region;
+SELECT count(*) FROM sales HAVING true OR amount > 1;
+SELECT count(*) FROM sales ORDER BY amount + NULL;
+SELECT coalesce(0, amount) + region FROM sales GROUP BY coalesce(0, amount) + region ORDER BY 1;
+SELECT coalesce(0, amount) + region AS key FROM sales GROUP BY key ORDER BY 1;
+SELECT coalesce(0, amount + 1), count(*) FROM sales GROUP BY amount + 1;
+SELECT coalesce(0, amount), coalesce(1, sum(region)) FROM sales GROUP BY id;
+SELECT sum(coalesce(1, amount)), count(*) FILTER (WHERE true OR amount > 1) FROM sales WHERE true OR region = 1;
+SELECT (SELECT coalesce(0, s.amount) FROM sales s LIMIT 1), (SELECT coalesce(1, sum(amount))) FROM sales;
