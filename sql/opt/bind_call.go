@@ -538,6 +538,23 @@ func (w *windowCall) equals(o *windowCall) bool {
 		sameWindow(w, o) && w.frame.Mode == o.frame.Mode && w.frame.Exclude == o.frame.Exclude && same(w.frame.Start, o.frame.Start) && same(w.frame.End, o.frame.End)
 }
 
+// namedWindow is windowDefinition for an entry of the WINDOW clause.
+func (b *binder) namedWindow(s *space, d *parser.Window, w *windowCall, seen map[string]bool) error {
+	bound := s.boundWindows[d]
+	if bound == nil {
+		bound = &windowCall{}
+		if err := b.windowDefinition(s, d, bound, seen); err != nil {
+			return err
+		}
+		if s.boundWindows == nil {
+			s.boundWindows = map[*parser.Window]*windowCall{}
+		}
+		s.boundWindows[d] = bound
+	}
+	w.partition, w.order, w.frame = slices.Clone(bound.partition), slices.Clone(bound.order), bound.frame
+	return nil
+}
+
 // windowDefinition fills in the window of a call: its own parts and those of
 // the window that it refers to.
 func (b *binder) windowDefinition(s *space, d *parser.Window, w *windowCall, seen map[string]bool) error {
@@ -552,7 +569,7 @@ func (b *binder) windowDefinition(s *space, d *parser.Window, w *windowCall, see
 			return b.fail(d.Position, pgerror.UndefinedObject, "window %q does not exist", reference)
 		}
 		seen[reference] = true
-		if err := b.windowDefinition(s, s.named[i], w, seen); err != nil {
+		if err := b.namedWindow(s, s.named[i], w, seen); err != nil {
 			return err
 		}
 		if whole {

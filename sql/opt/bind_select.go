@@ -419,7 +419,7 @@ func (q *selection) checkWindows() error {
 				return q.b.fail(w.Position, pgerror.WindowingError, "window %q is already defined", w.Name)
 			}
 		}
-		if err := q.b.windowDefinition(q.s, w, &windowCall{}, map[string]bool{w.Name: true}); err != nil {
+		if err := q.b.namedWindow(q.s, w, &windowCall{}, map[string]bool{w.Name: true}); err != nil {
 			return err
 		}
 	}

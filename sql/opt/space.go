@@ -53,6 +53,9 @@ type space struct {
 	sets       []*setCall
 	// named are the windows of the WINDOW clause.
 	named []*parser.Window
+	// boundWindows are those of them that have been bound. Binding one again for each use would take exponential time
+	// in nested subqueries.
+	boundWindows map[*parser.Window]*windowCall
 	// insideAggregate and insideWindow: within such a call's arguments.
 	insideAggregate, insideWindow bool
 	// groupings are GROUPING(…) calls, which need the grouping sets.
