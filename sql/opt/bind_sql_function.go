@@ -341,9 +341,12 @@ func (b *binder) sqlFunctionReference(s *space, e *parser.FunctionReference) (No
 	case slices.ContainsFunc(arguments, isVolatile):
 		return nil, nil, b.unsupported(e.Position, "a volatile argument of a function written in SQL")
 	}
-	shared := sharing{b: b}
-	if replaceEach(arguments, shared.repeated); shared.err != nil {
-		return nil, nil, shared.err
+	// The body may mention a parameter many times, so large arguments are computed once, in a row of their own.
+	computed := newProjector(b, emptyRow())
+	for i, a := range arguments {
+		if sizeOf(a, maxCopiedNodes) > maxCopiedNodes {
+			arguments[i] = &Variable{ID: computed.column(a), T: a.Type()}
+		}
 	}
 	c := &sqlCall{f, bound, arguments}
 	q, err := b.body(c)
@@ -356,6 +359,9 @@ func (b *binder) sqlFunctionReference(s *space, e *parser.FunctionReference) (No
 			given[i] = &IsNull{Argument: a, Negated: true}
 		}
 		q.node = &Filter{Input: q.node, Conditions: given}
+	}
+	if row := computed.finish(); !isEmptyRow(row) {
+		q.node = joinNodes(Inner, row, q.node, nil)
 	}
 	name := f.Name
 	if e.Alias != nil {
