@@ -42,7 +42,12 @@ func (b *builder) join(n *opt.Join) (Operator, schema, error) {
 		if p.pace = b.paceSince(before); p.pace.lasting && (n.Kind == opt.Semi || n.Kind == opt.Anti) {
 			p.pace.demand = nextRowOnly
 		}
-		return &lateralJoin{rt: b.rt, left: left, right: right, pairs: p, outer: outer}, out, nil
+		j := &lateralJoin{rt: b.rt, left: left, right: right, pairs: p, outer: outer}
+		if !p.pace.volatile && !p.pace.lasting {
+			j.memo = b.memoized(right, rightSchema, outer)
+			j.right = j.memo
+		}
+		return j, out, nil
 	}
 	if (n.Kind == opt.Semi || n.Kind == opt.Anti) && len(n.On) == 0 {
 		p.right = nil // nobody looks at them
@@ -536,6 +541,7 @@ type lateralJoin struct {
 	left, right Operator
 	pairs       *pairs
 	outer       []outerUse
+	memo        *memoized // the same as right, or nil if its results cannot be reused
 	input       *vector.Batch
 	row         int
 	open        bool // the right side is being read
@@ -546,6 +552,7 @@ type lateralJoin struct {
 
 func (j *lateralJoin) Open(ctx context.Context) error {
 	j.input, j.batch, j.open = nil, nil, false
+	j.forgetResults()
 	j.pairs.reset()
 	return j.left.Open(ctx)
 }
@@ -634,8 +641,15 @@ func (j *lateralJoin) add(ctx context.Context) (done bool, err error) {
 	return true, nil
 }
 
+func (j *lateralJoin) forgetResults() {
+	if j.memo != nil {
+		j.memo.forget()
+	}
+}
+
 func (j *lateralJoin) Close() error {
 	j.input, j.batch = nil, nil
+	j.forgetResults()
 	err := j.left.Close()
 	if e := j.right.Close(); err == nil {
 		err = e

@@ -10,3 +10,11 @@ SELECT repeat('SELECT * FROM positive((', 25) || 'SELECT 1' || repeat('))', 25) 
 SELECT 'SELECT * FROM generate_series(-1, 1) g LEFT JOIN positive(g' || repeat(' + g', 40) || ') p ON true ORDER BY g'
     AS query \gset
 :query;
+-- A lateral subquery's result is reused only for the very same outer values.
+SELECT n, s.* FROM (VALUES (1, 1.0), (2, 1.00), (3, NULL), (4, 1.0), (5, NULL)) v (i, n),
+    LATERAL (SELECT n::text, h FROM generate_series(1, 2) h WHERE h > n OR n IS NULL OFFSET 0) s ORDER BY i, h;
+SELECT g, (SELECT sum(s.x) FROM (VALUES (1), (1), (2)) v (n), LATERAL (SELECT n * g AS x OFFSET 0) s)
+FROM generate_series(1, 3) g;
+SELECT count(*), sum(h) FROM generate_series(1, 6) g, LATERAL (SELECT generate_series(1, g % 3 * 700) h OFFSET 0) s;
+CREATE SEQUENCE calls;
+SELECT s.* FROM (VALUES (1), (1)) v (n), LATERAL (SELECT n + nextval('calls') OFFSET 0) s;
