@@ -103,7 +103,6 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyForm
 		return 0, err
 	}
 	in := &copyInput{session: s, format: format, table: table, columns: columns}
-	in.batch = vector.NewBatch(in.types())
 	rows, err := s.feed(ctx, plan, in, func(t *catalog.Table) (*opt.Plan, error) {
 		return opt.BuildCopyFrom(s.planContext(ctx, s.tx.catalog, p.text, nil), t, ids, n.Where)
 	})
@@ -139,13 +138,8 @@ func (s *Session) feed(ctx context.Context, plan *opt.Plan, in *copyInput, repla
 	s.tx.statements++
 	env := &exec.Env{Input: in.next}
 	s.fillEnv(env)
-	for len(in.data) < copyLoadBytes && !in.ended {
-		if err := in.more(); err != nil {
-			return 0, in.at(err, 1, "", nil)
-		}
-	}
 	var load *schemachange.Load
-	if !in.ended && !s.tx.readOnly {
+	if in.readAhead(ctx) && !s.tx.readOnly {
 		var err error
 		if load, err = s.schemaEnv("").BeginLoad(ctx, in.table); err != nil {
 			return 0, err
@@ -182,7 +176,11 @@ type copyInput struct {
 	format  *copyFormat
 	table   *catalog.Table
 	columns []*catalog.Column
-	batch   *vector.Batch
+	batch   *vector.Batch // being filled
+	// ahead are the batches that readAhead has parsed, and failure is the error that follows them.
+	ahead    []copyBatch
+	failure  error
+	received int64 // bytes
 
 	data   []byte // what came and was not yet read
 	ended  bool   // the client sent all
@@ -191,8 +189,13 @@ type copyInput struct {
 	// first and last are the lines of the last batch's rows.
 	first, last int64
 	scanner     copyScanner
-	located     bool // the error says already where it is
 	started     bool // the binary format's header was read
+}
+
+// copyBatch is a batch of parsed rows with the numbers of its first and last line.
+type copyBatch struct {
+	rows        *vector.Batch
+	first, last int64
 }
 
 func (in *copyInput) types() []*types.T {
@@ -221,6 +224,7 @@ func (in *copyInput) more() error {
 		return err
 	}
 	in.data = append(in.data, piece...)
+	in.received += int64(len(piece))
 	if len(in.data) > maxCopyLine {
 		return pgerror.Newf(pgerror.ProgramLimitExceeded, "a line of COPY data is longer than %d bytes", maxCopyLine)
 	}
@@ -230,15 +234,50 @@ func (in *copyInput) more() error {
 // maxCopyLine bounds a line of data.
 const maxCopyLine = 256 << 20
 
+// readAhead reports whether the client has at least copyLoadBytes of data. It parses the rows while it waits for them,
+// so that a malformed row is reported without further data from the client.
+func (in *copyInput) readAhead(ctx context.Context) bool {
+	for in.received < copyLoadBytes {
+		var b copyBatch
+		if b, in.failure = in.parse(ctx); b.rows == nil {
+			return false
+		}
+		in.ahead, in.batch = append(in.ahead, b), nil
+		if in.closed || in.ended && len(in.data) == 0 {
+			break
+		}
+	}
+	return in.received >= copyLoadBytes
+}
+
 // next is exec.Env.Input.
 func (in *copyInput) next(ctx context.Context) (*vector.Batch, error) {
+	var b copyBatch
+	if len(in.ahead) > 0 {
+		b = in.ahead[0]
+		in.ahead = slices.Delete(in.ahead, 0, 1)
+	} else if in.failure == nil {
+		b, in.failure = in.parse(ctx)
+	}
+	if b.rows == nil {
+		return nil, in.failure
+	}
+	in.batch, in.first, in.last = b.rows, b.first, b.last // The next call may reuse the batch.
+	return b.rows, nil
+}
+
+// parse reads the next batch, which has no rows at the end of the data or after an error.
+func (in *copyInput) parse(ctx context.Context) (copyBatch, error) {
+	if in.batch == nil {
+		in.batch = vector.NewBatch(in.types())
+	}
 	in.batch.Reset()
 	rows := 0
 	var first, last int64
 	for bytes := 0; rows < vector.Size && bytes < vector.MaxBytes; {
 		ok, err := in.rowInto(rows)
 		if err != nil {
-			return nil, err
+			return copyBatch{}, err
 		}
 		if !ok {
 			break
@@ -249,14 +288,14 @@ func (in *copyInput) next(ctx context.Context) (*vector.Batch, error) {
 		bytes += int(exec.ValueBytes(in.batch.Columns, rows))
 		rows++
 		if len(in.data) == 0 && ctx.Err() != nil {
-			return nil, ctx.Err()
+			return copyBatch{}, ctx.Err()
 		}
 	}
 	if rows == 0 {
-		return nil, nil
+		return copyBatch{}, nil
 	}
-	in.batch.Length, in.first, in.last = rows, first, last
-	return in.batch, nil
+	in.batch.Length = rows
+	return copyBatch{in.batch, first, last}, nil
 }
 
 // rowInto puts the next row into the batch; false at the end.
@@ -384,7 +423,6 @@ func (in *copyInput) fill(row int, fields []copyField) error {
 
 // at tells where in the data an error is, as PostgreSQL's CONTEXT does.
 func (in *copyInput) at(err error, line int64, column string, text []byte) error {
-	in.located = true
 	e := *clientError(err)
 	if e.Where != "" {
 		return &e
@@ -401,7 +439,7 @@ func (in *copyInput) at(err error, line int64, column string, text []byte) error
 
 // locate tells of an error of the insertion, in which rows it arose.
 func (in *copyInput) locate(e *pgerror.Error) error {
-	if in.located || e.Where != "" || in.first == 0 {
+	if e.Where != "" || in.first == 0 {
 		return e
 	}
 	copied := *e
