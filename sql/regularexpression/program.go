@@ -28,6 +28,9 @@ type compiler struct {
 	// copies counts within how many copies for repetitions and references a part
 	// lies: a node keeps the place of its first.
 	copies int
+	// references counts the back references that the part is being copied for. Such a copy omits the group's
+	// constraints, because they apply where the group matched and not where its text is repeated.
+	references int
 }
 
 func (c *compiler) add(i instruction) int {
@@ -43,6 +46,9 @@ func (c *compiler) emit(n *node) bool {
 	}
 	if len(c.program) > maximumProgram {
 		return false
+	}
+	if c.references > 0 && (n.kind == constraint || n.kind == lookAround) {
+		return true
 	}
 	switch n.kind {
 	case characters:
@@ -75,8 +81,8 @@ func (c *compiler) emit(n *node) bool {
 		return c.repeat(n)
 	case reference:
 		// Any text that the group could match: dividing the match compares it.
-		c.copies++
-		defer func() { c.copies-- }()
+		c.copies, c.references = c.copies+1, c.references+1
+		defer func() { c.copies, c.references = c.copies-1, c.references-1 }()
 		return c.emit(c.groups[n.number-1].parts[0])
 	case constraint:
 		c.add(instruction{operation: hold, node: n})
