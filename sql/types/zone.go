@@ -161,7 +161,7 @@ func LocationOfOffset(text string) (*time.Location, error) {
 
 var errZoneDisplacement = pgerror.New(pgerror.InvalidTimeZoneDisplacement, "time zone displacement out of range")
 
-// decodeZone reads ±hh[:mm[:ss]] or ±hhmm into seconds east.
+// decodeZone reads ±hh[:mm[:ss]] or ±hhmm into seconds east. Minutes and seconds may be empty.
 func decodeZone(s string) (int, error) {
 	if s == "" || s[0] != '+' && s[0] != '-' {
 		return 0, errBadFormat
@@ -180,6 +180,9 @@ func decodeZone(s string) (int, error) {
 	}
 	n := 0
 	for part := range strings.SplitSeq(body, ":") {
+		if part == "" && n > 0 {
+			part = "0"
+		}
 		v, err := strconv.Atoi(part)
 		if err != nil || n == len(parts) || part[0] == '-' || part[0] == '+' {
 			return 0, errBadFormat

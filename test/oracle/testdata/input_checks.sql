@@ -1,2 +1,5 @@
 -- A back reference repeats the text of its group, not the group's constraints.
 SELECT 'xx' ~ '(^x)\1', 'xxy' ~ '(x(?=x))\1y', 'go gogo' ~ '(\mgo\M) \1\1', 'xy' ~ '(^x)\1';
+-- Time zones.
+SELECT make_timestamptz(2020, 5, 1, 12, 0, 0, '+3:'), make_timestamptz(2020, 5, 1, 12, 0, 0, '-04:30:');
+SELECT '2020-05-01 12:00 +3:'::timestamptz;
