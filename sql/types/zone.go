@@ -212,7 +212,8 @@ func offsetAt(location *time.Location, timestamp int64) int {
 
 // offsetOfLocal returns the offset that a zone's clocks have when they show a
 // local time, in µs. In the hour that is left out in spring it is the one
-// before the change, in the hour that comes twice the one after it.
+// before the change, in the hour that comes twice the one after it. An abbreviation
+// such as MSK has its new meaning in both cases.
 func offsetOfLocal(location *time.Location, local int64) int {
 	if location == time.UTC {
 		return 0
@@ -238,7 +239,7 @@ func offsetOfLocal(location *time.Location, local int64) int {
 		return first
 	case asBefore >= boundary && asAfter >= boundary:
 		return second
-	case asBefore > asAfter:
+	case asBefore > asAfter && changingAbbreviation(location.String()) != location:
 		return first
 	}
 	return second

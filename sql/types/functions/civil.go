@@ -159,32 +159,10 @@ func toLocal(location *time.Location, timestamp int64) int64 {
 // it takes what PostgreSQL does: in a gap the offset before it, in an overlap
 // the one after it.
 func fromLocal(location *time.Location, local int64) int64 {
-	if isInfiniteTimestamp(local) || location == time.UTC {
+	if isInfiniteTimestamp(local) {
 		return local
 	}
-	seconds, _ := floorDivide(local, microsPerSecond)
-	dayBefore := time.Unix(seconds+postgresEpoch-secondsPerDay, 0).In(location)
-	_, before := dayBefore.Zone()
-	_, end := dayBefore.ZoneBounds()
-	offset := before
-	if !end.IsZero() {
-		_, after := end.Zone()
-		boundary := end.Unix() - postgresEpoch
-		ifBefore, ifAfter := seconds-int64(before), seconds-int64(after)
-		switch {
-		case ifBefore < boundary && ifAfter < boundary:
-		case ifBefore >= boundary && ifAfter >= boundary:
-			offset = after
-			// A second transition within the two days is looked for from there.
-			if _, next := end.ZoneBounds(); !next.IsZero() && next.Unix()-postgresEpoch <= ifAfter {
-				_, offset = next.Zone()
-			}
-		case ifBefore > ifAfter: // before < after: a gap
-		default:
-			offset = after
-		}
-	}
-	return local - int64(offset)*microsPerSecond
+	return types.ToUTC(location, local)
 }
 
 // addInterval adds an interval to a timestamp, or to a timestamptz if location

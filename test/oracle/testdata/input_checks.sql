@@ -3,3 +3,5 @@ SELECT 'xx' ~ '(^x)\1', 'xxy' ~ '(x(?=x))\1y', 'go gogo' ~ '(\mgo\M) \1\1', 'xy'
 -- Time zones.
 SELECT make_timestamptz(2020, 5, 1, 12, 0, 0, '+3:'), make_timestamptz(2020, 5, 1, 12, 0, 0, '-04:30:');
 SELECT '2020-05-01 12:00 +3:'::timestamptz;
+SELECT '2011-03-27 02:30 MSK'::timestamptz, '2011-03-27 02:30 Europe/Moscow'::timestamptz,
+    '2011-03-27 02:30'::timestamp AT TIME ZONE 'MSK', '2014-10-26 01:30 MSK'::timestamptz;
