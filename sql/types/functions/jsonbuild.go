@@ -56,15 +56,16 @@ func appendJSONTime(b []byte, ctx *types.Context, t *types.T, v types.Datum) []b
 	if v.I == types.NegativeInfiniteTime {
 		return append(b, `-infinity"`...)
 	}
-	micros, offset := v.I, 0
-	switch t.OID {
-	case types.DateOID:
-		micros = v.I * microsPerDay
-	case types.TimestampTZOID:
-		offset = zoneOffset(ctx, micros)
-		micros += int64(offset) * microsPerSecond
+	offset := 0
+	if t.OID == types.TimestampTZOID {
+		offset = zoneOffset(ctx, v.I)
 	}
-	c := civilOf(micros)
+	var c civil
+	if t.OID == types.DateOID { // Dates go beyond the range of timestamps.
+		c.year, c.month, c.day = types.DateOf(v.I)
+	} else {
+		c = civilOf(v.I + int64(offset)*microsPerSecond)
+	}
 	year, era := c.year, ""
 	if year <= 0 {
 		year, era = 1-year, " BC"

@@ -83,7 +83,7 @@ func readPathMoment(text, format string) (*types.PathMoment, error) {
 		return nil, errFormat("datetime format is zoned but not timed")
 	case !dated && !timed:
 		return nil, errFormat("datetime format is not dated and not timed")
-	case days < minimumDate || days >= endTimestamp/microsPerDay:
+	case days < minimumDate || days >= endDate || timed && days >= endTimestamp/microsPerDay:
 		return nil, errTimestampRange()
 	}
 	m := &types.PathMoment{Type: types.Timestamp, Value: types.Int(days*microsPerDay + micros - int64(offset)*microsPerSecond)}

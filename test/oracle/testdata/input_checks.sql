@@ -5,3 +5,5 @@ SELECT make_timestamptz(2020, 5, 1, 12, 0, 0, '+3:'), make_timestamptz(2020, 5, 
 SELECT '2020-05-01 12:00 +3:'::timestamptz;
 SELECT '2011-03-27 02:30 MSK'::timestamptz, '2011-03-27 02:30 Europe/Moscow'::timestamptz,
     '2011-03-27 02:30'::timestamp AT TIME ZONE 'MSK', '2014-10-26 01:30 MSK'::timestamptz;
+SELECT to_json('400000-02-03'::date), jsonb_path_query('"400000-02-03"', '$.datetime()'),
+    jsonb_path_query('"400000-02-03"', '$.datetime() < "2001-01-01 01:00:00".datetime()');
