@@ -211,32 +211,35 @@ func scientificText(d *apd.Decimal, after int) string {
 
 // floatDigits rounds a float; precision is how many digits the type has.
 func (f *numberFormat) floatDigits(v float64, precision int) (digits, scientific string) {
-	switch {
-	case v != v:
-		return "NaN", "NaN"
-	case math.IsInf(v, 1):
-		return "Infinity", "Infinity"
-	case math.IsInf(v, -1):
-		return "-Infinity", "-Infinity"
-	}
 	if f.exponent {
-		return "", strconv.FormatFloat(v, 'e', f.after, 64)
+		return "", floatText(v, 'e', f.after)
 	}
 	if f.roman {
-		return strconv.FormatFloat(math.RoundToEven(v), 'f', 0, 64), ""
+		return floatText(math.RoundToEven(v), 'f', 0), ""
 	}
 	if f.multiply {
 		v *= math.Pow10(f.multi)
 		f.before += f.multi
 	}
-	whole := len(strconv.FormatFloat(math.Abs(v), 'f', 0, 64))
+	whole := len(floatText(math.Abs(v), 'f', 0))
 	switch {
 	case whole >= precision:
 		f.after = 0
 	case whole+f.after > precision:
 		f.after = precision - whole
 	}
-	return strconv.FormatFloat(v, 'f', f.after, 64), ""
+	return floatText(v, 'f', f.after), ""
+}
+
+// floatText is strconv.FormatFloat with PostgreSQL's names for the infinities.
+func floatText(v float64, format byte, digits int) string {
+	switch {
+	case math.IsInf(v, 1):
+		return "Infinity"
+	case math.IsInf(v, -1):
+		return "-Infinity"
+	}
+	return strconv.FormatFloat(v, format, digits, 64)
 }
 
 func (f *numberFormat) format(digits, scientific string) string {

@@ -7,3 +7,7 @@ SELECT '2011-03-27 02:30 MSK'::timestamptz, '2011-03-27 02:30 Europe/Moscow'::ti
     '2011-03-27 02:30'::timestamp AT TIME ZONE 'MSK', '2014-10-26 01:30 MSK'::timestamptz;
 SELECT to_json('400000-02-03'::date), jsonb_path_query('"400000-02-03"', '$.datetime()'),
     jsonb_path_query('"400000-02-03"', '$.datetime() < "2001-01-01 01:00:00".datetime()');
+-- to_char counts the letters of Infinity and NaN against the digits of a float.
+SELECT v, to_char(v::float4, '999.9999'), to_char(v::float8, '9.999999999'), to_char(v::float4, '99V9'),
+    to_char(v::float8, '9.9EEEE'), to_char(v::float8, 'RN')
+FROM (VALUES ('Infinity'), ('-Infinity'), ('NaN')) AS t (v);
