@@ -93,6 +93,9 @@ func (b *binder) tracksOf(t *parser.CommonTable, names []string) ([]track, error
 		if err == nil {
 			marks, _, err = b.unify("CYCLE", marks, at)
 		}
+		if err == nil {
+			err = b.comparable(marks[0].Type(), parser.NoPosition)
+		}
 		if err != nil {
 			return nil, err
 		}

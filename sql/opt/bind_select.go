@@ -320,7 +320,7 @@ func (q *selection) bindOrder() error {
 // hasOrder reports whether values of the type have an order.
 func hasOrder(t *types.T) bool {
 	if t.Family == types.TupleFamily || t.Family == types.ArrayFamily {
-		return true
+		return t.HasOrder()
 	}
 	_, err := types.ResolveOperator("<", t, t)
 	return err == nil && !t.IsGeometric()
@@ -403,7 +403,7 @@ func (b *binder) comparable(t *types.T, at parser.Position) error {
 		return b.positioned(err, at)
 	}
 	if t.Family == types.TupleFamily || t.Family == types.ArrayFamily {
-		return nil
+		return b.positioned(t.RequireEquality(), at)
 	}
 	if _, err := types.ResolveOperator("=", t, t); err != nil || t.IsGeometric() {
 		return b.fail(at, pgerror.UndefinedFunction, "could not identify an equality operator for type %s", t.String())

@@ -353,6 +353,11 @@ func (b *binder) recursiveUnion(union *parser.SetOperation, bound *boundTable, l
 				bound.parsed.Name, i+1, ts[i].String(), t.String()).WithHint("Cast the output of the non-recursive term to the correct type.")
 		}
 	}
+	for i := 0; i < len(ts) && !union.All; i++ {
+		if err := b.comparable(ts[i], left.columns[i].position); err != nil {
+			return nil, err
+		}
+	}
 	if err := b.convertColumns(right, ts); err != nil {
 		return nil, err
 	}

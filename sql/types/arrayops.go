@@ -120,6 +120,15 @@ func containsAll(a, b *Array) bool {
 	return true
 }
 
+func overlap(a, b *Array) bool {
+	for _, e := range b.Elems {
+		if !e.Null && containsElement(a, e) {
+			return true
+		}
+	}
+	return false
+}
+
 func defineArrays() {
 	defineBind("array_append", func(args []*T, _ *T) EvalFunc {
 		element := args[0].Elem
@@ -133,14 +142,16 @@ func defineArrays() {
 		element := args[0].Elem
 		return func(_ *Context, a []Datum) (Datum, error) { return ConcatenateArrays(element, a[0], a[1]) }
 	})
-	define("arraycontains", func(_ *Context, a []Datum) (Datum, error) { return Bool(containsAll(a[0].Array(), a[1].Array())), nil })
-	define("arraycontained", func(_ *Context, a []Datum) (Datum, error) { return Bool(containsAll(a[1].Array(), a[0].Array())), nil })
-	define("arrayoverlap", func(_ *Context, a []Datum) (Datum, error) {
-		for _, e := range a[1].Array().Elems {
-			if !e.Null && containsElement(a[0].Array(), e) {
-				return Bool(true), nil
+	for name, test := range map[string]func(a, b *Array) bool{
+		"arraycontains":  containsAll,
+		"arraycontained": func(a, b *Array) bool { return containsAll(b, a) },
+		"arrayoverlap":   overlap,
+	} {
+		define(name, func(_ *Context, a []Datum) (Datum, error) {
+			if x := a[0].Array(); len(x.Elems) > 0 && !x.Elem.HasEquality() {
+				return DNull, x.Elem.RequireEquality()
 			}
-		}
-		return Bool(false), nil
-	})
+			return Bool(test(a[0].Array(), a[1].Array())), nil
+		})
+	}
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/cockroachdb/apd/v3"
+
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // Compare is the order of a type's values as PostgreSQL's btree has it: less
@@ -289,11 +291,16 @@ func (v *JSONValue) hash(h uint64) uint64 {
 	return h
 }
 
-// comparisons are the six operators by the endings of their functions' names.
-var comparisons = []struct {
+type comparison struct {
 	suffix, operator string
 	holds            func(c int) bool
-}{
+}
+
+// ordered reports whether the operator needs more than equality.
+func (c comparison) ordered() bool { return c.holds(-1) != c.holds(1) }
+
+// comparisons are the six operators by the endings of their functions' names.
+var comparisons = []comparison{
 	{"eq", "=", func(c int) bool { return c == 0 }},
 	{"ne", "<>", func(c int) bool { return c != 0 }},
 	{"lt", "<", func(c int) bool { return c < 0 }},
@@ -334,7 +341,7 @@ func defineComparisons() {
 	}
 	for _, c := range comparisons {
 		compare := func(_ *Context, a []Datum) (Datum, error) {
-			if err := comparableRows(a[0].Tuple(), a[1].Tuple()); err != nil {
+			if err := checkComparable(Record, a[0], a[1], c.ordered()); err != nil {
 				return DNull, err
 			}
 			return Bool(c.holds(compareRows(a[0].Tuple(), a[1].Tuple()))), nil
@@ -350,10 +357,93 @@ func defineComparisons() {
 	}
 	for _, c := range comparisons {
 		define("array_"+c.suffix, func(_ *Context, a []Datum) (Datum, error) {
+			if err := checkComparableArrays(a[0].Array(), a[1].Array(), c.ordered()); err != nil {
+				return DNull, err
+			}
 			return Bool(c.holds(compareArrays(AnyArray, a[0].Array(), a[1].Array()))), nil
 		})
 	}
 	defineMixedDateComparisons()
+}
+
+// HasEquality reports whether values of the type can be grouped. Compare works for every type, but SQL must refuse
+// those for which PostgreSQL has no operator class. The fields of an anonymous record are checked with its values.
+func (t *T) HasEquality() bool { return t.hasOperators(false) }
+
+// HasOrder reports whether values of the type can be sorted. See HasEquality.
+func (t *T) HasOrder() bool { return t.hasOperators(true) }
+
+func (t *T) hasOperators(ordered bool) bool {
+	switch t.OID {
+	case JSONOID, JSONPathOID, XMLOID, RefcursorOID, PgSnapshotOID, TxidSnapshotOID:
+		return false
+	case XidOID, CidOID, ACLItemOID:
+		return !ordered
+	case RecordOID:
+		return true
+	}
+	if isTrueArray(t) {
+		return t.Elem.hasOperators(ordered)
+	}
+	for _, f := range t.Fields {
+		if !f.Type.hasOperators(ordered) {
+			return false
+		}
+	}
+	return !t.IsGeometric()
+}
+
+// RequireEquality returns 42883 unless the type has equality.
+func (t *T) RequireEquality() error { return t.requireOperators(false) }
+
+func (t *T) requireOperators(ordered bool) error {
+	if t.hasOperators(ordered) {
+		return nil
+	}
+	missing := "an equality operator"
+	if ordered {
+		missing = "a comparison function"
+	}
+	return pgerror.Newf(pgerror.UndefinedFunction, "could not identify %s for type %s", missing, t.WithTypmod(-1))
+}
+
+// checkComparable returns the error, if any, that comparing two arrays or rows meets before it finds a difference.
+func checkComparable(t *T, a, b Datum, ordered bool) error {
+	switch {
+	case a.Null || b.Null:
+		return nil
+	case t.Family == ArrayFamily:
+		return checkComparableArrays(a.Array(), b.Array(), ordered)
+	case t.Family != TupleFamily:
+		return nil
+	}
+	x, y := a.Tuple(), b.Tuple()
+	if err := comparableRows(x, y); err != nil {
+		return err
+	}
+	for i, field := range x.Types {
+		err := cmp.Or(field.requireOperators(ordered), checkComparable(field, x.Elems[i], y.Elems[i], ordered))
+		if err != nil || compareNullable(field, x.Elems[i], y.Elems[i]) != 0 {
+			return err
+		}
+	}
+	return nil
+}
+
+func checkComparableArrays(a, b *Array, ordered bool) error {
+	if a.Elem == nil || !ordered && len(a.Elems) != len(b.Elems) {
+		return nil
+	}
+	if err := a.Elem.requireOperators(ordered); err != nil || a.Elem.OID != RecordOID {
+		return err
+	}
+	for i := range min(len(a.Elems), len(b.Elems)) {
+		err := checkComparable(a.Elem, a.Elems[i], b.Elems[i], ordered)
+		if err != nil || compareNullable(a.Elem, a.Elems[i], b.Elems[i]) != 0 {
+			return err
+		}
+	}
+	return nil
 }
 
 // comparableRows reports why two rows can't be compared: PostgreSQL does not cast

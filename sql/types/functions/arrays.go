@@ -83,7 +83,7 @@ func defineArrayEdits(d definitions) {
 		out.Elems = array.Elems[:int64(len(array.Elems))/length*(length-n)]
 		return types.ArrayOf(out), nil
 	})
-	d.bind("array_remove(anycompatiblearray,anycompatible)", func(args []*types.T, _ *types.T) types.EvalFunc {
+	d.search("array_remove(anycompatiblearray,anycompatible)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		t := elementType(args[0])
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			if a[0].Null {
@@ -109,7 +109,7 @@ func defineArrayEdits(d definitions) {
 			return types.ArrayOf(out), nil
 		}
 	})
-	d.bind("array_replace(anycompatiblearray,anycompatible,anycompatible)", func(args []*types.T, _ *types.T) types.EvalFunc {
+	d.search("array_replace(anycompatiblearray,anycompatible,anycompatible)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		t := elementType(args[0])
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			if a[0].Null {
@@ -189,6 +189,19 @@ func defineArrayEdits(d definitions) {
 	})
 }
 
+// search is bind for a function that compares the elements of its first argument with a value.
+func (d definitions) search(signature string, bind func(args []*types.T, ret *types.T) types.EvalFunc) {
+	d.bind(signature, func(args []*types.T, ret *types.T) types.EvalFunc {
+		eval, missing := bind(args, ret), elementType(args[0]).RequireEquality()
+		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			if missing != nil && !a[0].Null && len(a[0].Array().Elems) > 0 {
+				return types.DNull, missing
+			}
+			return eval(ctx, a)
+		}
+	})
+}
+
 // notDistinct is IS NOT DISTINCT FROM.
 func notDistinct(t *types.T, a, b types.Datum) bool {
 	if a.Null || b.Null {
@@ -224,9 +237,9 @@ func defineArraySearch(d definitions) {
 			return types.DNull, nil
 		}
 	}
-	d.bind("array_position(anycompatiblearray,anycompatible)", position)
-	d.bind("array_position(anycompatiblearray,anycompatible,int4)", position)
-	d.bind("array_positions(anycompatiblearray,anycompatible)", func(args []*types.T, _ *types.T) types.EvalFunc {
+	d.search("array_position(anycompatiblearray,anycompatible)", position)
+	d.search("array_position(anycompatiblearray,anycompatible,int4)", position)
+	d.search("array_positions(anycompatiblearray,anycompatible)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		t := elementType(args[0])
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			if a[0].Null {
