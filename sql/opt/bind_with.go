@@ -352,6 +352,12 @@ func (b *binder) recursiveUnion(union *parser.SetOperation, bound *boundTable, l
 			return nil, b.fail(l.position, pgerror.DatatypeMismatch, "recursive query %q column %d has type %s in non-recursive term but type %s overall",
 				bound.parsed.Name, i+1, ts[i].String(), t.String()).WithHint("Cast the output of the non-recursive term to the correct type.")
 		}
+		if overall := b.overridingCollation(ts[i], r); overall != nil && !union.Lenient {
+			return nil, b.fail(l.position, pgerror.CollationMismatch,
+				"recursive query %q column %d has collation %q in non-recursive term but collation %q overall",
+				bound.parsed.Name, i+1, ts[i].Collation, overall).
+				WithHint("Use the COLLATE clause to set the collation of the non-recursive term.")
+		}
 	}
 	for i := 0; i < len(ts) && !union.All; i++ {
 		if err := b.comparable(ts[i], left.columns[i].position); err != nil {
@@ -371,6 +377,17 @@ func (b *binder) recursiveUnion(union *parser.SetOperation, bound *boundTable, l
 		out.columns = append(out.columns, queryColumn{name: l.name, label: l.label, id: id, position: l.position})
 	}
 	return out, nil
+}
+
+// overridingCollation returns the collation that a column of a recursive term has in place of that of the
+// non-recursive term's type, or nil if they agree.
+func (b *binder) overridingCollation(initial *types.T, step *queryColumn) *types.Collation {
+	c := b.typeOf(step.id).Collation
+	explicit := step.value != nil && step.value.Type().ExplicitCollation
+	if c != initial.Collation && (initial.Collation == nil && c.IsLinguistic() || initial.Collation != nil && explicit) {
+		return c
+	}
+	return nil
 }
 
 // commonReference reads a table of WITH.

@@ -22,3 +22,9 @@ SELECT ARRAY[ROW(1, 'x'::text)] < ARRAY[ROW(1, 'y'::text)];
 WITH RECURSIVE r (j) AS (SELECT '1'::json UNION SELECT j FROM r) SELECT * FROM r;
 WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL SELECT n FROM r) CYCLE n SET seen TO json '1' DEFAULT json '0' USING path
 SELECT n FROM r;
+-- The terms of a recursive query must agree on the collation.
+WITH RECURSIVE r (s) AS (
+    SELECT s FROM (SELECT 'a' COLLATE "POSIX") AS t (s) UNION ALL SELECT (s || 'b') COLLATE "C" FROM r WHERE s = 'a')
+SELECT * FROM r;
+WITH RECURSIVE r (s) AS (SELECT 'a' COLLATE "POSIX" UNION ALL SELECT s || 'b' FROM r WHERE length(s) < 2)
+SELECT * FROM r;
