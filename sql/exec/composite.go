@@ -14,7 +14,11 @@ const maxArrayElements = 1<<27 - 1
 func arrayOf(e *opt.ArrayOf) types.EvalFunc {
 	elem := e.T.Elem
 	if !e.Nested {
+		isNull := func(d types.Datum) bool { return d.Null }
 		return func(_ *types.Context, args []types.Datum) (types.Datum, error) {
+			if e.T.IsVector() && (len(args) == 0 || slices.ContainsFunc(args, isNull)) {
+				return types.DNull, types.InvalidVector(e.T)
+			}
 			if len(args) == 0 {
 				return types.ArrayOf(&types.Array{Elem: elem}), nil
 			}

@@ -247,7 +247,7 @@ func foldOr(e *Or) Scalar {
 
 // foldArray makes ARRAY[…] of constants a constant.
 func foldArray(e *ArrayOf) Scalar {
-	if e.Nested || !allConstant(e.Elements) || e.T.Elem == nil {
+	if e.Nested || !allConstant(e.Elements) || e.T.Elem == nil || e.T.IsVector() {
 		return e
 	}
 	elements := make([]types.Datum, len(e.Elements))

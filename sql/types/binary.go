@@ -524,7 +524,7 @@ func parseArrayBinary(t *T, b []byte) (Datum, error) {
 		}
 	}
 	if dimensions == 0 || count == 0 {
-		if isVector(t) {
+		if t.IsVector() {
 			return ArrayOf(VectorOf(t, nil)), nil
 		}
 		return ArrayOf(&Array{Elem: t.Elem}), nil

@@ -72,7 +72,11 @@ const (
 
 func isTrueArray(t *T) bool { return t.Family == ArrayFamily && t.Elem != nil }
 
-func isVector(t *T) bool { return t.OID == Int2VectorOID || t.OID == OIDVectorOID }
+// IsVector reports whether the type is int2vector or oidvector, whose values have one dimension and no NULLs.
+func (t *T) IsVector() bool { return t.OID == Int2VectorOID || t.OID == OIDVectorOID }
+
+// InvalidVector is the error for an array of another shape that is to be a value of such a type.
+func InvalidVector(t *T) error { return mismatch("array is not a valid %s", t.Name) }
 
 // findPathway returns how values of from become values of to in the context,
 // modifiers aside.
@@ -98,7 +102,7 @@ func findPathway(from, to *T, context CastContext) (pathway, castFact) {
 	if from.OID == RecordOID && to.Family == TupleFamily || to.OID == RecordOID && from.Family == TupleFamily {
 		return rowPathway, castFact{}
 	}
-	if isTrueArray(from) && isTrueArray(to) && !isVector(to) {
+	if isTrueArray(from) && isTrueArray(to) && !to.IsVector() {
 		if path, _ := findPathway(from.Elem, to.Elem, context); path != noPathway {
 			return arrayPathway, castFact{}
 		}

@@ -63,7 +63,7 @@ func (p polymorphism) resolve(declared *T) *T {
 // arrayOfElement returns the array type whose elements are of the type; unlike
 // ArrayTypeOf it doesn't take arrays for elements.
 func arrayOfElement(element *T) *T {
-	if element.Family == ArrayFamily && !isVector(element) {
+	if element.Family == ArrayFamily && !element.IsVector() {
 		return nil
 	}
 	return ArrayTypeOf(element.WithTypmod(-1))

@@ -23,7 +23,7 @@ func defineCollections(d definitions) {
 	})
 	d.aggregateNulls("array_agg(anyarray)", func(args []*types.T, _ *types.T) func() types.Accumulator {
 		t := elementType(args[0])
-		return func() types.Accumulator { return &arrayCollection{element: t, nested: true} }
+		return func() types.Accumulator { return &arrayCollection{element: t, nested: args[0]} }
 	})
 	for _, binary := range []bool{false, true} {
 		prefix := "json"
@@ -41,10 +41,10 @@ func defineCollections(d definitions) {
 	}
 }
 
-// arrayCollection is array_agg; nested: of arrays, which must have like dimensions.
+// arrayCollection is array_agg. If it collects arrays, which must have like dimensions, nested is their type.
 type arrayCollection struct {
 	element *types.T
-	nested  bool
+	nested  *types.T
 	some    bool
 	dims    []int32
 	bounds  []int32
@@ -55,13 +55,16 @@ type arrayCollection struct {
 
 func (c *arrayCollection) Add(_ *types.Context, a []types.Datum) error {
 	c.some = true
-	if !c.nested {
+	if c.nested == nil {
 		c.items = append(c.items, a[0])
 		c.bytes += datumBytes + int64(len(a[0].S))
 		return nil
 	}
 	if a[0].Null {
 		return pgerror.New(pgerror.NullValueNotAllowed, "cannot accumulate null arrays")
+	}
+	if c.nested.IsVector() { // The result has the same type, which cannot have a second dimension.
+		return types.InvalidVector(c.nested)
 	}
 	array := a[0].Array()
 	if len(array.Dims) == 0 {
@@ -88,7 +91,7 @@ func (c *arrayCollection) Result(*types.Context) (types.Datum, error) {
 		return types.DNull, nil
 	}
 	items := append([]types.Datum(nil), c.items...)
-	if !c.nested {
+	if c.nested == nil {
 		return arrayOf(c.element, items), nil
 	}
 	return types.ArrayOf(&types.Array{

@@ -11,3 +11,8 @@ SELECT to_json('400000-02-03'::date), jsonb_path_query('"400000-02-03"', '$.date
 SELECT v, to_char(v::float4, '999.9999'), to_char(v::float8, '9.999999999'), to_char(v::float4, '99V9'),
     to_char(v::float8, '9.9EEEE'), to_char(v::float8, 'RN')
 FROM (VALUES ('Infinity'), ('-Infinity'), ('NaN')) AS t (v);
+-- A vector has one dimension and no NULLs.
+SELECT ARRAY[3, 4]::oidvector;
+SELECT ARRAY[]::int2vector;
+SELECT ARRAY[3, NULL]::oidvector;
+SELECT array_agg(v) FROM (VALUES ('3 4'::oidvector), ('5 6')) AS t (v);
