@@ -13,6 +13,16 @@ func mustJSON(text string) (*JSONValue, error) {
 	return p.document()
 }
 
+// CheckJSONEscapes returns an error if a json value has a Unicode escape that cannot be converted to text. The input
+// function accepts such escapes, but the functions that decode strings refuse the whole value.
+func CheckJSONEscapes(text string) error {
+	if !strings.Contains(text, `\u`) {
+		return nil
+	}
+	_, err := mustJSON(text)
+	return err
+}
+
 // Field returns a field of an object, the last of that name.
 func (v *JSONValue) Field(key string) *JSONValue {
 	if v.Kind != JSONObject {
@@ -39,12 +49,20 @@ func defineJSON() {
 			},
 			"extract_path": func(text string, key Datum) (string, error) { return jsonAt(text, key.Array().Elems, binary) },
 		} {
+			extract := func(a []Datum) (string, error) {
+				if !binary {
+					if err := CheckJSONEscapes(a[0].S); err != nil {
+						return "", err
+					}
+				}
+				return find(trimSpace(a[0].S), a[1])
+			}
 			define(prefix+name, func(_ *Context, a []Datum) (Datum, error) {
-				part, err := find(trimSpace(a[0].S), a[1])
+				part, err := extract(a)
 				return Datum{S: part, Null: part == ""}, err
 			})
 			define(prefix+name+"_text", func(_ *Context, a []Datum) (Datum, error) {
-				part, err := find(trimSpace(a[0].S), a[1])
+				part, err := extract(a)
 				if err != nil {
 					return DNull, err
 				}

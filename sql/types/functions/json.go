@@ -35,7 +35,7 @@ func defineJSON(d definitions) {
 		defineJSONSets(d, prefix)
 	}
 	d.scalar("json_strip_nulls(json)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		v, err := parseJSON(a[0].S)
+		v, err := decodeJSON(a[0].S)
 		if err != nil {
 			return types.DNull, err
 		}
@@ -85,7 +85,7 @@ func extractPath(form func(*jsonValue) types.Datum) types.EvalFunc {
 func defineJSONSets(d definitions, prefix string) {
 	each := func(name string, form func(*jsonValue) types.Datum) types.RowsFunc {
 		return func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
-			v, err := parseJSON(a[0].S)
+			v, err := decodeJSON(a[0].S)
 			if err != nil {
 				return nil, err
 			}
@@ -107,9 +107,10 @@ func defineJSONSets(d definitions, prefix string) {
 	}
 	d.rows(prefix+"_each("+prefix+")", each(prefix+"_each", (*jsonValue).asJSON))
 	d.rows(prefix+"_each_text("+prefix+")", each(prefix+"_each_text", (*jsonValue).asText))
-	elements := func(name string, form func(*jsonValue) types.Datum) types.RowsFunc {
+	type parser = func(string) (*jsonValue, error)
+	elements := func(name string, parse parser, form func(*jsonValue) types.Datum) types.RowsFunc {
 		return func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
-			v, err := parseJSON(a[0].S)
+			v, err := parse(a[0].S)
 			switch {
 			case err != nil:
 				return nil, err
@@ -129,10 +130,11 @@ func defineJSONSets(d definitions, prefix string) {
 			return rows, nil
 		}
 	}
-	d.rows(prefix+"_array_elements("+prefix+")", elements(prefix+"_array_elements", (*jsonValue).asJSON))
-	d.rows(prefix+"_array_elements_text("+prefix+")", elements(prefix+"_array_elements_text", (*jsonValue).asText))
+	d.rows(prefix+"_array_elements("+prefix+")", elements(prefix+"_array_elements", parseJSON, (*jsonValue).asJSON))
+	d.rows(prefix+"_array_elements_text("+prefix+")",
+		elements(prefix+"_array_elements_text", decodeJSON, (*jsonValue).asText))
 	d.rows(prefix+"_object_keys("+prefix+")", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
-		v, err := parseJSON(a[0].S)
+		v, err := decodeJSON(a[0].S)
 		switch {
 		case err != nil:
 			return nil, err

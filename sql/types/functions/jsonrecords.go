@@ -61,7 +61,7 @@ func recordOf(ctx *types.Context, function string, t *types.T, base types.Datum,
 	if err := checkRecordType(function, t); err != nil {
 		return types.DNull, err
 	}
-	v, err := parseJSON(text)
+	v, err := decodeJSON(text)
 	switch {
 	case err != nil:
 		return types.DNull, err
@@ -91,7 +91,7 @@ func recordsOf(ctx *types.Context, function string, t *types.T, base types.Datum
 	if err := checkRecordType(function, t); err != nil {
 		return nil, err
 	}
-	v, err := parseJSON(text)
+	v, err := decodeJSON(text)
 	switch {
 	case err != nil:
 		return nil, err

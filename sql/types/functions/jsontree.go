@@ -60,6 +60,14 @@ func parseJSON(text string) (*jsonValue, error) {
 	return v, nil
 }
 
+// decodeJSON is parseJSON for the functions that convert the value's strings to text.
+func decodeJSON(text string) (*jsonValue, error) {
+	if err := types.CheckJSONEscapes(text); err != nil {
+		return nil, err
+	}
+	return parseJSON(text)
+}
+
 func (p *jsonParser) bad() error {
 	return pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid input syntax for type %s", "json")
 }

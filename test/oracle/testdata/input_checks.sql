@@ -16,3 +16,14 @@ SELECT ARRAY[3, 4]::oidvector;
 SELECT ARRAY[]::int2vector;
 SELECT ARRAY[3, NULL]::oidvector;
 SELECT array_agg(v) FROM (VALUES ('3 4'::oidvector), ('5 6')) AS t (v);
+-- json stores any Unicode escape, but the functions that decode strings refuse invalid ones.
+\set VERBOSITY terse
+SELECT '["\udbff", 1]'::json, json_array_length('["\udbff", 1]'), json_array_elements('["\udbff"]');
+SELECT '["\udbff", 1]'::json -> 1;
+SELECT '{"a": 1, "b": "\u0000"}'::json #>> '{a}';
+SELECT '{"a": "\ud83d\ude00", "b": "\\u0000"}'::json ->> 'b';
+SELECT json_each('{"a": "\udc00"}');
+SELECT json_object_keys('{"a": "\udc00"}');
+SELECT json_array_elements_text('["\udc00"]');
+SELECT json_strip_nulls('["\udc00"]');
+SELECT * FROM json_to_record('{"a": "\udc00"}') AS t (a text);
