@@ -79,6 +79,20 @@ func (n *Node) namespace(below *Node) (xml.Attr, bool) {
 	return xml.Attr{}, false
 }
 
+// HasValidNamespaces reports whether all prefixes in and below a node are declared, and all namespace names consist of
+// the characters of a URI.
+func (n *Node) HasValidNamespaces() bool {
+	if _, declared := n.namespace(nil); !declared && n.name.Space != "" && n.name.Space != "xml" {
+		return false
+	}
+	notInURI := func(r rune) bool { return r <= ' ' || r > '~' || strings.ContainsRune("\"<>\\^`{|}", r) }
+	if slices.ContainsFunc(n.namespaces, func(a xml.Attr) bool { return strings.ContainsFunc(a.Value, notInURI) }) {
+		return false
+	}
+	invalid := func(part *Node) bool { return !part.HasValidNamespaces() }
+	return !slices.ContainsFunc(n.attributes, invalid) && !slices.ContainsFunc(n.children, invalid)
+}
+
 // inherited appends the namespaces that n and its parts use, and that are declared above top.
 func (n *Node) inherited(top *Node, list []xml.Attr) []xml.Attr {
 	_, within := n.namespace(top.parent)

@@ -30,7 +30,8 @@ type Node struct {
 	namespaces           []xml.Attr // that an element declares
 	attributes, children []*Node
 	parent               *Node
-	place                int // among the parent's attributes or children
+	place                int  // among the parent's attributes or children
+	hasDoctype           bool // of the root: it has a document type declaration, which only a document may have
 }
 
 // instructionNode is a processing instruction, which XPath's library doesn't know.
@@ -43,7 +44,7 @@ const maxDepth = 256
 func Parse(text string, document bool) (*Node, error) {
 	_, body := CutDeclaration(text)
 	root, err := parse(body)
-	if err == nil && document && !root.IsDocument() {
+	if err == nil && (document || root.hasDoctype) && !root.IsDocument() {
 		err = errors.New("a document has exactly one element at its top")
 	}
 	switch {
@@ -84,6 +85,7 @@ func parse(body string) (*Node, error) {
 			if depth > 0 || !strings.HasPrefix(string(t), "DOCTYPE") || slices.ContainsFunc(at.children, (*Node).isContent) {
 				return nil, errors.New("only DOCTYPE may follow <!, and only before the content")
 			}
+			at.hasDoctype = true
 		}
 		switch {
 		case errors.Is(err, io.EOF) && depth > 0:

@@ -56,7 +56,7 @@ func queryXML(a []types.Datum) ([]string, error) {
 		}
 	}
 	document, err := xml.Parse(a[1].S, true)
-	if err != nil {
+	if err != nil || !document.HasValidNamespaces() {
 		return nil, pgerror.New(pgerror.InvalidXMLDocument, "could not parse XML document")
 	}
 	return document.Query(a[0].S, namespaces)
@@ -93,7 +93,7 @@ func xmlSyntax() []types.Overload {
 		{Name: "xmlelement", Args: []*types.T{types.Int4, types.Any}, Variadic: true, CalledOnNull: true, Volatility: 's', Bind: xmlElement},
 		{Name: "xmlforest", Args: []*types.T{types.Any}, Variadic: true, CalledOnNull: true, Volatility: 's', Bind: xmlForest},
 		{Name: "xmlpi", Args: []*types.T{types.Text}, Eval: xmlInstruction},
-		{Name: "xmlpi", Args: []*types.T{types.Text, types.Text}, Eval: xmlInstruction},
+		{Name: "xmlpi", Args: []*types.T{types.Text, types.Text}, CalledOnNull: true, Eval: xmlInstruction},
 		{Name: "xmlroot", Args: []*types.T{types.XML, types.Text, types.Int4}, CalledOnNull: true, Eval: xmlRoot},
 		{Name: "xmlparse", Args: []*types.T{types.Text, types.Boolean}, Eval: func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			_, err := xml.Parse(a[0].S, a[1].Bool())
@@ -127,6 +127,9 @@ func concatenateXML(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 // xmlElement takes how many attributes there are, the name, names and values of these, and the content.
 func xmlElement(ts []*types.T, _ *types.T) types.EvalFunc {
 	return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		if err := checkFinite(ts, a); err != nil {
+			return types.DNull, err
+		}
 		var name, attributes string
 		var content []string
 		for i, v := range a {
@@ -147,6 +150,9 @@ func xmlElement(ts []*types.T, _ *types.T) types.EvalFunc {
 // xmlForest takes names and contents by turns.
 func xmlForest(ts []*types.T, _ *types.T) types.EvalFunc {
 	return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		if err := checkFinite(ts, a); err != nil {
+			return types.DNull, err
+		}
 		forest := types.DNull
 		for i := 1; i < len(a); i += 2 {
 			if !a[i].Null {
@@ -155,6 +161,29 @@ func xmlForest(ts []*types.T, _ *types.T) types.EvalFunc {
 		}
 		return forest, nil
 	}
+}
+
+// checkFinite refuses infinite dates and timestamps, which XML Schema cannot represent.
+func checkFinite(ts []*types.T, values []types.Datum) error {
+	for i, v := range values {
+		t, elements := ts[i], values[i:i+1]
+		if t.Elem != nil && !v.Null {
+			t, elements = t.Elem, v.Array().Elems
+		}
+		kind := "timestamp"
+		if t.OID == types.DateOID {
+			kind = "date"
+		} else if t.OID != types.TimestampOID && t.OID != types.TimestampTZOID {
+			continue
+		}
+		for _, e := range elements {
+			if !e.Null && strings.HasSuffix(t.Text(nil, e), "infinity") {
+				return pgerror.Newf(pgerror.DatetimeFieldOverflow, "%s out of range", kind).
+					WithDetail("XML does not support infinite %s values.", kind)
+			}
+		}
+	}
+	return nil
 }
 
 // xmlText writes a value as XML Schema has it.
@@ -192,6 +221,9 @@ func xmlInstruction(_ *types.Context, a []types.Datum) (types.Datum, error) {
 	text := a[0].S
 	if strings.EqualFold(text, "xml") {
 		return types.DNull, pgerror.New(pgerror.Syntax, invalid).WithDetail("XML processing instruction target name cannot be \"%s\".", text)
+	}
+	if a[0].Null || a[len(a)-1].Null {
+		return types.DNull, nil
 	}
 	if len(a) > 1 {
 		text += " " + strings.TrimLeft(a[1].S, " ")

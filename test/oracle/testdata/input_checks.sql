@@ -27,3 +27,12 @@ SELECT json_object_keys('{"a": "\udc00"}');
 SELECT json_array_elements_text('["\udc00"]');
 SELECT json_strip_nulls('["\udc00"]');
 SELECT * FROM json_to_record('{"a": "\udc00"}') AS t (a text);
+-- XML.
+SELECT xml '<!DOCTYPE note><note/>', xmlpi(NAME target, NULL);
+SELECT xml_is_well_formed_content('<!DOCTYPE note>'), xml_is_well_formed_content('<!DOCTYPE note><note/>text');
+SELECT xpath('/*', '<note xmlns:n="urn:n" n:a="1" xml:lang="en"/>');
+SELECT xpath('/*', '<note n:a="1"/>');
+SELECT xpath_exists('/*', '<note xmlns:n="two words"/>');
+SELECT xmlelement(NAME due, '-infinity'::date);
+SELECT xmlforest(ARRAY['infinity'::timestamptz] AS due);
+SELECT xmlpi(NAME "XML", NULL);
