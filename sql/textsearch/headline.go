@@ -53,6 +53,11 @@ func parseHeadlineOptions(text string) (*headlineOptions, error) {
 	case o.maxFragments < 0:
 		problem = "MaxFragments should be >= 0"
 	}
+	for _, name := range []string{"StartSel", "StopSel", "FragmentDelimiter"} {
+		if problem == "" && len(*texts[strings.ToLower(name)]) > math.MaxInt16 {
+			problem = `value for "` + name + `" is too long`
+		}
+	}
 	if problem != "" {
 		return nil, pgerror.New(pgerror.InvalidParameterValue, problem)
 	}
