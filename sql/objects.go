@@ -29,7 +29,7 @@ func (s *Session) ObjectByName(ctx context.Context, reg *types.T, name string) (
 		name, depth = element, 1
 	}
 	parts, ok := splitQualified(name)
-	if !ok {
+	if !ok || len(parts) > 1 && (reg.OID == types.RegnamespaceOID || reg.OID == types.RegroleOID) {
 		return 0, false, pgerror.New(pgerror.InvalidName, "invalid name syntax")
 	}
 	x := s.tx.catalog
@@ -54,7 +54,7 @@ func (s *Session) ObjectByName(ctx context.Context, reg *types.T, name string) (
 		return t.DeclaredOID(), true, nil
 	case types.RegnamespaceOID:
 		d, err := x.SchemaNamed(ctx, parts[0])
-		if err != nil || d == nil || len(parts) > 1 {
+		if err != nil || d == nil {
 			return 0, false, err
 		}
 		return types.OID(d.ID), true, nil

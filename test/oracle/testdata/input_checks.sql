@@ -36,3 +36,6 @@ SELECT xpath_exists('/*', '<note xmlns:n="two words"/>');
 SELECT xmlelement(NAME due, '-infinity'::date);
 SELECT xmlforest(ARRAY['infinity'::timestamptz] AS due);
 SELECT xmlpi(NAME "XML", NULL);
+-- Names and options.
+SELECT to_regrole('postgres.extra');
+SELECT 'public.extra'::regnamespace;
