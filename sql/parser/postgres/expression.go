@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"regexp"
 	"strings"
 
 	pg "github.com/pganalyze/pg_query_go/v6"
@@ -31,8 +32,7 @@ func (c *converter) expression(n *pg.Node) parser.Expression {
 	case *pg.Node_ColumnRef:
 		return columnReference(v.ColumnRef)
 	case *pg.Node_ParamRef:
-		c.parameters = max(c.parameters, int(v.ParamRef.Number))
-		return &parser.Parameter{Position: position(v.ParamRef.Location), Number: int(v.ParamRef.Number)}
+		return c.parameter(v.ParamRef)
 	case *pg.Node_AExpr:
 		return c.operator(v.AExpr)
 	case *pg.Node_BoolExpr:
@@ -378,4 +378,18 @@ func (c *converter) subLink(s *pg.SubLink) parser.Expression {
 		c.unsupported("subquery "+s.SubLinkType.String(), s.Location)
 	}
 	return out
+}
+
+// parameterWithJunk matches a parameter that runs into a name, such as $1a. The library's scanner takes it for two
+// tokens, but PostgreSQL refuses it.
+var parameterWithJunk = regexp.MustCompile(`^\$\d+[A-Za-z_[:^ascii:]][\w$[:^ascii:]]*`)
+
+func (c *converter) parameter(p *pg.ParamRef) parser.Expression {
+	at := position(p.Location)
+	if junk := parameterWithJunk.FindString(c.text[p.Location:]); junk != "" {
+		c.fail(pgerror.Newf(pgerror.Syntax, "trailing junk after parameter at or near \"%s\"", junk).
+			WithPosition(parser.Character(c.text, at)))
+	}
+	c.parameters = max(c.parameters, int(p.Number))
+	return &parser.Parameter{Position: at, Number: int(p.Number)}
 }

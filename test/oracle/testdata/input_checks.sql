@@ -39,3 +39,4 @@ SELECT xmlpi(NAME "XML", NULL);
 -- Names and options.
 SELECT to_regrole('postgres.extra');
 SELECT 'public.extra'::regnamespace;
+PREPARE junk AS SELECT $1x;
