@@ -12,11 +12,11 @@ import (
 )
 
 // vacuumFlags are the Boolean options of VACUUM that ask for work which Cairn's storage does not need.
-var vacuumFlags = []string{"freeze", "disable_page_skipping", "process_toast", "truncate"}
+var vacuumFlags = []string{"full", "freeze", "disable_page_skipping", "process_toast", "truncate"}
 
 func (c *converter) vacuum(s *pg.VacuumStmt) parser.Node {
 	out := &parser.Vacuum{Analyze: !s.IsVacuumcmd}
-	full, workers := false, 0
+	flags, workers := map[string]bool{"process_toast": true}, 0
 	for _, o := range c.options(s.Options) {
 		switch {
 		case o.Name == "verbose":
@@ -27,11 +27,9 @@ func (c *converter) vacuum(s *pg.VacuumStmt) parser.Node {
 			c.unrecognizedOption("ANALYZE", o)
 		case o.Name == "analyze":
 			out.AlsoAnalyze = c.booleanOption(o)
-		case o.Name == "full":
-			full = c.booleanOption(o)
 		case o.Name == "index_cleanup" && strings.EqualFold(o.Value, "auto"):
 		case o.Name == "index_cleanup" || slices.Contains(vacuumFlags, o.Name):
-			c.booleanOption(o)
+			flags[o.Name] = c.booleanOption(o)
 		case o.Name == "parallel":
 			var err error
 			if workers, err = strconv.Atoi(o.Value); err != nil || workers < 0 || workers > 1024 {
@@ -42,8 +40,14 @@ func (c *converter) vacuum(s *pg.VacuumStmt) parser.Node {
 			c.unrecognizedOption("VACUUM", o)
 		}
 	}
-	if full && workers > 0 {
+	switch {
+	case !flags["full"]:
+	case workers > 0:
 		c.fail(pgerror.New(pgerror.FeatureNotSupported, "VACUUM FULL cannot be performed in parallel"))
+	case flags["disable_page_skipping"]:
+		c.fail(pgerror.New(pgerror.FeatureNotSupported, "VACUUM option DISABLE_PAGE_SKIPPING cannot be used with FULL"))
+	case !flags["process_toast"]:
+		c.fail(pgerror.New(pgerror.FeatureNotSupported, "PROCESS_TOAST required with VACUUM FULL"))
 	}
 	for _, n := range s.Rels {
 		r := n.GetVacuumRelation()

@@ -40,3 +40,8 @@ SELECT xmlpi(NAME "XML", NULL);
 SELECT to_regrole('postgres.extra');
 SELECT 'public.extra'::regnamespace;
 PREPARE junk AS SELECT $1x;
+CREATE TABLE plain (n int);
+VACUUM (FULL, DISABLE_PAGE_SKIPPING) plain;
+VACUUM (FULL, PROCESS_TOAST off) plain;
+VACUUM (FULL off, PROCESS_TOAST off) plain;
+COPY plain TO STDOUT (HEADER MATCH);
