@@ -153,12 +153,9 @@ func (s *Session) Setting(_ context.Context, name string) (string, bool) {
 
 // SetSetting implements types.SessionFunctions.
 func (s *Session) SetSetting(_ context.Context, name string, value types.Datum, local bool) (string, error) {
-	g, err := findSetting(name)
+	g, err := settingToAssign(name)
 	if err != nil {
-		if !isCustomSetting(name) {
-			return "", err
-		}
-		g = &setting{name: name, kind: "string", context: "user"}
+		return "", err
 	}
 	if value.Null {
 		err := s.resetSetting(g, local)

@@ -168,13 +168,9 @@ const connectTimeout = 30 * time.Second
 func (s *Session) startupSettings() error {
 	var refusal error // unless the dialect turns out to be MySQL's
 	for _, w := range s.request.Settings {
-		g, err := findSetting(w.Name)
+		g, err := settingToAssign(w.Name)
 		if err != nil {
-			if isCustomSetting(w.Name) {
-				g = &setting{name: w.Name, kind: "string", context: "user"}
-			} else {
-				return err
-			}
+			return err
 		}
 		if err := g.settable(); err != nil {
 			return err

@@ -2,6 +2,7 @@ package sql
 
 import (
 	"context"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -14,19 +15,23 @@ import (
 
 var searchPathSetting = &setting{name: "search_path", standard: `"$user", public`}
 
-// isCustomSetting reports whether a name is one of an extension or an
-// application: two or more parts.
-func isCustomSetting(name string) bool {
-	parts := strings.Split(name, ".")
-	if len(parts) < 2 {
-		return false
+// isCustomSetting reports whether a name is one of an extension or an application, which have two or more parts.
+func isCustomSetting(name string) bool { return strings.Contains(name, ".") }
+
+var customSettingName = regexp.MustCompile(
+	`^([A-Za-z_[:^ascii:]][\w$[:^ascii:]]*\.)+[A-Za-z_[:^ascii:]][\w$[:^ascii:]]*$`)
+
+// settingToAssign is findSetting for a name that is about to get a value, which creates a custom setting.
+func settingToAssign(name string) (*setting, error) {
+	g, err := findSetting(name)
+	switch {
+	case err == nil || !isCustomSetting(name):
+		return g, err
+	case !customSettingName.MatchString(name):
+		return nil, pgerror.Newf(pgerror.InvalidName, "invalid configuration parameter name \"%s\"", name).
+			WithDetail("Custom parameter names must be two or more simple identifiers separated by dots.")
 	}
-	for _, p := range parts {
-		if p == "" {
-			return false
-		}
-	}
-	return true
+	return &setting{name: name, kind: "string", context: "user"}, nil
 }
 
 // settable refuses settings that sessions can't change.
@@ -56,12 +61,9 @@ func (s *Session) runSet(n *parser.Set) (tag string, err error) {
 	if n.All {
 		return tag, s.resetAll()
 	}
-	g, err := findSetting(n.Name)
+	g, err := settingToAssign(n.Name)
 	if err != nil {
-		if !isCustomSetting(n.Name) {
-			return "", err
-		}
-		g = &setting{name: n.Name, kind: "string", context: "user"}
+		return "", err
 	}
 	if n.Local && s.tx.state != inBlock && !s.tx.several {
 		s.notice("WARNING", pgerror.New(pgerror.NoActiveSQLTransaction, "SET LOCAL can only be used in transaction blocks"))

@@ -45,3 +45,7 @@ VACUUM (FULL, DISABLE_PAGE_SKIPPING) plain;
 VACUUM (FULL, PROCESS_TOAST off) plain;
 VACUUM (FULL off, PROCESS_TOAST off) plain;
 COPY plain TO STDOUT (HEADER MATCH);
+SET app."user-id" = 1;
+SELECT set_config('app.1st', 'x', false);
+SELECT set_config('app..id', 'x', false);
+SELECT set_config('app.user.id$2', 'x', false);
