@@ -64,12 +64,15 @@ func (s *Session) PreparedStatements() []catalog.PreparedStatement {
 
 // plain is a value without its unit, as pg_settings shows it.
 func (g *setting) plain(value string) string {
-	if g.unit == "" || g.kind != "integer" {
+	if g.unit == "" {
 		return value
 	}
 	n, err := g.readNumber(value)
 	if err != nil {
 		return value
+	}
+	if g.kind == "real" {
+		return formatReal(n, "")
 	}
 	return formatUnits(roundToEven(n), "")
 }

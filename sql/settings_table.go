@@ -2,6 +2,7 @@ package sql
 
 import (
 	_ "embed"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -117,6 +118,11 @@ func init() {
 		if g.kind == "integer" && g.unit != "" {
 			if n, err := strconv.ParseInt(g.standard, 10, 64); err == nil {
 				g.standard = formatUnits(n, g.unit)
+			}
+		}
+		if g.kind == "real" && g.unit != "" {
+			if v, err := g.readNumber(g.standard); err == nil {
+				g.standard = formatReal(v, g.unit)
 			}
 		}
 	}
@@ -305,7 +311,21 @@ func (g *setting) readReal(text string) (string, error) {
 	if lowErr == nil && v < low || highErr == nil && v > high {
 		return "", pgerror.Newf(pgerror.InvalidParameterValue, "%s is outside the valid range for parameter \"%s\" (%s .. %s)", strconv.FormatFloat(v, 'g', -1, 64), g.name, g.minimum, g.maximum)
 	}
-	return strconv.FormatFloat(v, 'g', -1, 64) + g.unit, nil
+	return formatReal(v, g.unit), nil
+}
+
+// formatReal prints six significant digits, in the largest unit that makes the number whole or else in the smallest.
+func formatReal(v float64, unit string) string {
+	scaled, name := v, ""
+	for _, u := range unitFactors[unit] {
+		if v <= 0 {
+			break
+		}
+		if scaled, name = v/u.size, u.name; math.Abs(math.Round(scaled)/scaled-1) <= 1e-8 {
+			break
+		}
+	}
+	return strconv.FormatFloat(scaled, 'g', 6, 64) + name
 }
 
 // formatUnits prints a number in the largest unit that leaves it whole.

@@ -49,3 +49,6 @@ SET app."user-id" = 1;
 SELECT set_config('app.1st', 'x', false);
 SELECT set_config('app..id', 'x', false);
 SELECT set_config('app.user.id$2', 'x', false);
+SELECT v, set_config('vacuum_cost_delay', v, false) FROM unnest('{0,2,0.25,1500us,0.0001}'::text[]) AS v;
+SELECT setting, unit FROM pg_settings WHERE name = 'vacuum_cost_delay';
+SELECT set_config('seq_page_cost', '1.23456789', false);
