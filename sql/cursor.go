@@ -78,11 +78,13 @@ func (s *Session) runDeclare(ctx context.Context, n *parser.DeclareCursor, p *pr
 		return err
 	}
 	portal := s.newPortal(n.Name, q, parameters, nil)
-	portal.cursor, portal.created = &cursor{declared: true, hold: n.Hold, binary: n.Binary, noScroll: n.NoScroll}, s.queryStart
+	noScroll := n.NoScroll || !n.Scroll && !c.plan.ReadOnly // A cursor that locks rows cannot go back.
+	portal.cursor = &cursor{declared: true, hold: n.Hold, binary: n.Binary, noScroll: noScroll}
+	portal.created = s.queryStart
 	switch {
 	case n.Scroll || n.Hold:
 		portal.cursor.keep = keepAll
-	case n.NoScroll:
+	case noScroll:
 		portal.cursor.keep = keepNone
 	}
 	portal.executable = executable

@@ -39,3 +39,10 @@ UPDATE stock SET label = next_stock_id() WHERE id = 1;
 UPDATE stock SET id = id + last_stock_id();
 INSERT INTO scratch (label) SELECT next_stock_id() FROM generate_series(1, 2) RETURNING label;
 SELECT * FROM stock ORDER BY id;
+-- A cursor that locks rows only goes forward.
+BEGIN;
+DECLARE locking CURSOR FOR SELECT id FROM stock ORDER BY id FOR UPDATE;
+FETCH 2 FROM locking;
+SELECT is_scrollable FROM pg_cursors WHERE name = 'locking';
+FETCH PRIOR FROM locking;
+ROLLBACK;
