@@ -52,7 +52,8 @@ func (s *Session) PreparedStatements() []catalog.PreparedStatement {
 		if name == "" {
 			continue
 		}
-		one := catalog.PreparedStatement{Name: name, Statement: p.text, Prepared: p.made, FromSQL: p.fromSQL}
+		one := catalog.PreparedStatement{Name: name, Statement: p.text, Prepared: p.made, FromSQL: p.fromSQL,
+			GenericPlans: p.genericRuns, CustomPlans: p.customRuns}
 		for _, t := range p.parameters {
 			one.Parameters = append(one.Parameters, t.OID)
 		}

@@ -59,6 +59,8 @@ type prepared struct {
 	columns    []opt.ResultColumn // nil: returns no rows
 	// checked: parameters and columns are known.
 	checked bool
+	// genericRuns and customRuns count the executions with the cached plan and with a plan of their own.
+	genericRuns, customRuns int64
 
 	// open is set for a text that stands for all of its shape: the values of its open
 	// literals are those of the text that runs.

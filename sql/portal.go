@@ -90,9 +90,11 @@ func (s *Session) startPortal(ctx context.Context, p *portal) error {
 		return err
 	}
 	if custom != nil {
+		p.prepared.customRuns++
 		p.executable = custom
 		return s.runExecutable(ctx, p)
 	}
+	p.prepared.genericRuns++
 	if p.prepared.executable == nil {
 		e, err := exec.Prepare(plan)
 		if err != nil {

@@ -63,6 +63,8 @@ type PreparedStatement struct {
 	Prepared        int64 // a timestamptz
 	Parameters      []types.OID
 	FromSQL         bool
+	// GenericPlans and CustomPlans count the executions with the cached plan and with one for the parameters' values.
+	GenericPlans, CustomPlans int64
 }
 
 // Setting is a run-time parameter.

@@ -38,8 +38,11 @@ var clusterTables = map[string]systemtable.Definition{
 			wait_event_type wait_event state backend_xid query backend_type`,
 		Rows: activityRows,
 	},
-	"pg_cursors":             {Columns: "name statement is_holdable is_binary is_scrollable creation_time", Rows: cursorRows},
-	"pg_prepared_statements": {Columns: "name statement prepare_time parameter_types from_sql", Rows: preparedStatementRows},
+	"pg_cursors": {Columns: "name statement is_holdable is_binary is_scrollable creation_time", Rows: cursorRows},
+	"pg_prepared_statements": {
+		Columns: "name statement prepare_time parameter_types from_sql generic_plans custom_plans",
+		Rows:    preparedStatementRows,
+	},
 	"pg_locks": {
 		Columns: `locktype database relation page tuple virtualxid transactionid classid objid objsubid virtualtransaction pid mode granted fastpath waitstart`,
 		Rows:    lockRows,
@@ -242,7 +245,9 @@ func preparedStatementRows(s *systemtable.Scan) error {
 		return nil
 	}
 	for _, p := range s.Session.PreparedStatements() {
-		s.Emit(types.String(p.Name), types.String(p.Statement), types.Int(p.Prepared), systemtable.Integers(types.ArrayTypeOf(types.Regtype), p.Parameters), types.Bool(p.FromSQL))
+		s.Emit(types.String(p.Name), types.String(p.Statement), types.Int(p.Prepared),
+			systemtable.Integers(types.ArrayTypeOf(types.Regtype), p.Parameters), types.Bool(p.FromSQL),
+			types.Int(p.GenericPlans), types.Int(p.CustomPlans))
 	}
 	return nil
 }

@@ -46,3 +46,7 @@ FETCH 2 FROM locking;
 SELECT is_scrollable FROM pg_cursors WHERE name = 'locking';
 FETCH PRIOR FROM locking;
 ROLLBACK;
+PREPARE counted (int) AS SELECT label FROM stock WHERE id = $1;
+EXECUTE counted (0);
+EXECUTE counted (-1);
+SELECT generic_plans + custom_plans FROM pg_prepared_statements WHERE name = 'counted';
