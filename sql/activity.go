@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -61,6 +62,17 @@ func (s *Session) PreparedStatements() []catalog.PreparedStatement {
 	}
 	slices.SortFunc(list, func(a, b catalog.PreparedStatement) int { return strings.Compare(a.Name, b.Name) })
 	return list
+}
+
+// IsUpdatable implements catalog.SessionState.
+func (s *Session) IsUpdatable(ctx context.Context, v *catalog.View) (bool, error) {
+	frozen, err := s.tx.catalog.Freeze(ctx) // It takes no locks, so listing views does not wait for schema changes.
+	if err != nil {
+		return false, err
+	}
+	c := s.planContext(ctx, frozen, "", nil)
+	c.Permit = nil
+	return opt.NotUpdatable(c, v) == "", nil
 }
 
 // plain is a value without its unit, as pg_settings shows it.

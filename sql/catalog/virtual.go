@@ -48,6 +48,8 @@ type SessionState interface {
 	// ShownSequenceValue is pg_sequences.last_value. It is NULL if no value has been taken, or if the user may neither
 	// read nor use the sequence.
 	ShownSequenceValue(context.Context, *Sequence) (types.Datum, error)
+	// IsUpdatable reports whether a view is automatically updatable.
+	IsUpdatable(context.Context, *View) (bool, error)
 }
 
 // Cursor is an open cursor or a portal that the client has bound.

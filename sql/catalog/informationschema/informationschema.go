@@ -4,6 +4,7 @@
 package informationschema
 
 import (
+	"cmp"
 	_ "embed"
 	"fmt"
 	"strconv"
@@ -283,7 +284,16 @@ func viewsRows(s *systemtable.Scan) error {
 	for _, x := range r.all {
 		if v, ok := x.(*catalog.View); ok {
 			no := yesOrNo(false)
-			s.Emit(r.database, r.schemas[v.Schema], types.String(v.Name), types.String(catalog.ReadableSQL(v.Query)), types.String("NONE"), no, no, no, no, no)
+			updatable := no
+			if s.Session != nil {
+				is, err := s.Session.IsUpdatable(s.Ctx, v)
+				if err != nil {
+					return err
+				}
+				updatable = yesOrNo(is)
+			}
+			s.Emit(r.database, r.schemas[v.Schema], types.String(v.Name), types.String(catalog.ReadableSQL(v.Query)+";"),
+				types.String(strings.ToUpper(cmp.Or(v.Check, "none"))), updatable, updatable, no, no, no)
 		}
 	}
 	return nil

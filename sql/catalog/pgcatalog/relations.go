@@ -638,7 +638,8 @@ func viewsRows(s *systemtable.Scan) error {
 	}
 	for _, r := range all {
 		if v, ok := r.(*catalog.View); ok {
-			s.Emit(types.String(names[v.Schema]), types.String(v.Name), types.String(v.Owner), types.String(catalog.ReadableSQL(v.Query)))
+			s.Emit(types.String(names[v.Schema]), types.String(v.Name), types.String(v.Owner),
+				types.String(catalog.ReadableSQL(v.Query)+";"))
 		}
 	}
 	return nil
@@ -655,7 +656,8 @@ func materializedRows(s *systemtable.Scan) error {
 	}
 	for _, t := range all {
 		if t.Query != "" {
-			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(t.Owner), types.Bool(len(indexesOf(t)) > 0), types.Bool(!t.Unpopulated), types.String(catalog.ReadableSQL(t.Query)))
+			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(t.Owner),
+				types.Bool(len(indexesOf(t)) > 0), types.Bool(!t.Unpopulated), types.String(catalog.ReadableSQL(t.Query)+";"))
 		}
 	}
 	return nil

@@ -19,3 +19,8 @@ SELECT coalesce(0, amount + 1), count(*) FROM sales GROUP BY amount + 1;
 SELECT coalesce(0, amount), coalesce(1, sum(region)) FROM sales GROUP BY id;
 SELECT sum(coalesce(1, amount)), count(*) FILTER (WHERE true OR amount > 1) FROM sales WHERE true OR region = 1;
 SELECT (SELECT coalesce(0, s.amount) FROM sales s LIMIT 1), (SELECT coalesce(1, sum(amount))) FROM sales;
+-- A view that groups is not updatable, and the information schema says so.
+CREATE VIEW by_region AS SELECT region FROM sales GROUP BY region;
+CREATE VIEW large_sales AS SELECT * FROM sales WHERE amount > 5 WITH LOCAL CHECK OPTION;
+SELECT table_name, right(view_definition, 1), check_option, is_updatable, is_insertable_into
+FROM information_schema.views WHERE table_schema = 'public' ORDER BY 1;
