@@ -364,7 +364,12 @@ func (b *build) proveUnique(ctx context.Context, ix *catalog.Index) error {
 	var last []byte
 	row, values := make([]types.Datum, len(b.target.Columns)), make([]types.Datum, len(columns))
 	for span.Key != nil {
-		responses, err := b.env.Txn.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}, MaxKeys: chunkRows, TargetBytes: chunkBytes})
+		// Entries that were written outside the transaction are newer than its snapshot, which does not move below
+		// SERIALIZABLE.
+		responses, err := b.env.Txn.Send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}},
+			MaxKeys:  chunkRows, TargetBytes: chunkBytes, Latest: true,
+		})
 		if err != nil {
 			return err
 		}
