@@ -36,7 +36,7 @@ const (
 // TestRandomConcurrency runs writers, read-only transactions and schema changes on three nodes with different clocks,
 // at all isolation levels. It fails if:
 //
-//   - a statement hangs, or outlives its timeout or its cancellation;
+//   - a statement hangs, or outlives its timeout or its cancellation, even if its client has stopped reading;
 //   - a statement waits for a lock that would not block it in PostgreSQL;
 //   - a read-only transaction fails, sees an inconsistent snapshot, or misses an acknowledged commit;
 //   - a row violates a constraint that was added successfully;
@@ -71,7 +71,7 @@ func TestRandomConcurrency(t *testing.T) {
 	}
 	roles := []func(*randomSession){
 		(*randomSession).changeConstraints, (*randomSession).changeStructure, (*randomSession).probeLocks,
-		(*randomSession).probeTimeouts, (*randomSession).probeOldSnapshots,
+		(*randomSession).probeTimeouts, (*randomSession).probeOldSnapshots, (*randomSession).probeStalledClients,
 		(*randomSession).read, (*randomSession).read, (*randomSession).read,
 	}
 	for range concurrentWriters {

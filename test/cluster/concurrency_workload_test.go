@@ -1,9 +1,12 @@
 package cluster
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/jackc/pgx/v5/pgproto3"
 )
 
 // The roles of the sessions in TestRandomConcurrency. Each method does one transaction or one round of schema changes.
@@ -47,6 +50,9 @@ var concurrencySchema = []string{
 	// Only probeTimeouts uses this.
 	"CREATE TABLE held (id int PRIMARY KEY, n int)",
 	"INSERT INTO held VALUES (1, 0), (2, 0)",
+	// Only probeStalledClients uses this.
+	"CREATE TABLE stalled (id int PRIMARY KEY)",
+	"INSERT INTO stalled VALUES (1)",
 }
 
 var (
@@ -416,4 +422,53 @@ func (s *randomSession) probeTimeouts() {
 	s.rollback()
 	s.expect("SELECT 1 + 10 * n FROM held", 2, "an interrupted statement took effect")
 	s.run.count("timeout probe")
+}
+
+// probeStalledClients checks that a statement whose client has stopped reading or sending obeys statement_timeout,
+// cancellation and termination, and that it gives up its locks then.
+func (s *randomSession) probeStalledClients() {
+	defer s.linger(500 * time.Millisecond)
+	const endless = "SELECT repeat('x', 10000) FROM stalled, generate_series(1, 1000000)"
+	statement := s.oneOf(endless, "COPY ("+endless+") TO STDOUT", "COPY stalled FROM STDIN",
+		"DECLARE c CURSOR FOR "+endless+"; FETCH ALL FROM c")
+	way := s.oneOf("statement_timeout", "pg_cancel_backend", "pg_terminate_backend")
+	client := s.other()
+	defer client.close()
+	if !client.must("SET default_transaction_isolation = '"+s.level()+"'", s.oneOf("BEGIN", "SELECT")) {
+		return
+	}
+	if way == "statement_timeout" {
+		statement = "SET statement_timeout = 300; " + statement
+	}
+	if err := client.stall(statement); err != nil {
+		client.report("a statement does not start", "%s: %v", statement, err)
+		return
+	}
+	s.linger(400 * time.Millisecond) // The socket's buffers fill up meanwhile.
+	if way != "statement_timeout" {
+		s.must(fmt.Sprintf("SELECT %s(%d)", way, client.conn.PID()))
+	}
+	defer s.rollback()
+	timeout := fmt.Sprintf("SET LOCAL lock_timeout = %d", timeoutSlack.Milliseconds())
+	if s.try([]string{"55P03"}, "BEGIN", timeout, s.oneOf("LOCK TABLE stalled", "ALTER TABLE stalled ADD n int")) != "" {
+		s.report("a stalled client keeps its locks", "%s did not end %s", way, statement)
+	}
+	s.run.count("stall probe")
+}
+
+// stall sends a statement and reads its answer only until data begins to flow or the statement fails. The session must
+// be closed afterwards.
+func (s *randomSession) stall(statement string) error {
+	ctx, cancel := context.WithTimeout(s.run.ctx, s.limit)
+	defer cancel()
+	s.conn.Frontend().Send(&pgproto3.Query{String: statement})
+	if err := s.conn.Frontend().Flush(); err != nil {
+		return err
+	}
+	for {
+		switch m, err := s.conn.ReceiveMessage(ctx); m.(type) {
+		case nil, *pgproto3.DataRow, *pgproto3.CopyData, *pgproto3.CopyInResponse, *pgproto3.ErrorResponse:
+			return err
+		}
+	}
 }
