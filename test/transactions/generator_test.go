@@ -67,9 +67,10 @@ func (g *generator) key(keyType, n string, odd bool) string {
 var placeholder = regexp.MustCompile(`\{([^{}]*)\}`)
 
 // expand fills in a template. {t} and {name} have one value throughout it; the others are drawn anew each time.
+// {near} is one of two adjacent ids, so that the rows of one statement often collide, and {fresh} is probably unused.
 func (g *generator) expand(template string) string {
 	g.names++
-	table := g.pick("parent", "child", "tree")
+	table, near := g.pick("parent", "child", "tree"), 1+g.IntN(15)
 	for placeholder.MatchString(template) {
 		template = placeholder.ReplaceAllStringFunc(template, func(match string) string {
 			id := strconv.Itoa(1 + g.IntN(16))
@@ -80,6 +81,10 @@ func (g *generator) expand(template string) string {
 				return "n" + strconv.Itoa(g.names)
 			case "id":
 				return id
+			case "near":
+				return strconv.Itoa(near + g.IntN(2))
+			case "fresh":
+				return strconv.Itoa(5000 + g.IntN(5000))
 			case "v":
 				return strconv.Itoa(g.IntN(6))
 			case "rows":
@@ -182,6 +187,11 @@ func (g *generator) next(status byte) []string {
 	case status == 'T' && n < 36:
 		// Writes that are checked and then undone.
 		return g.statements("SAVEPOINT attempt;" + g.pick(writes...) + "; SET CONSTRAINTS ALL IMMEDIATE; ROLLBACK TO attempt")
+	case status == 'T' && n < 39:
+		// A violation that is pending while a savepoint repairs it. It may return with ROLLBACK TO.
+		return g.statements("SET CONSTRAINTS ALL DEFERRED;" + g.pick(deferrableViolations...) + "; SAVEPOINT attempt;" +
+			g.pick(repairs...) + "; {SET CONSTRAINTS ALL IMMEDIATE|}; {ROLLBACK TO|ROLLBACK TO|RELEASE} attempt;" +
+			"{SET CONSTRAINTS ALL IMMEDIATE|COMMIT|}")
 	case status == 'T' && n < 52:
 		return g.cursor()
 	case n < 57:
@@ -227,6 +237,20 @@ var cursors = []string{
 	"DECLARE {name} CURSOR WITH HOLD FOR SELECT id, v FROM {t} ORDER BY id",
 }
 
+// deferrableViolations are writes that often violate a deferrable constraint.
+var deferrableViolations = []string{
+	"UPDATE child SET place = {id} WHERE {few}",
+	"UPDATE child SET k = {child key} WHERE {few}",
+	"UPDATE tree SET up = {fresh} WHERE {few}",
+	"DELETE FROM {parent|tree} WHERE id = {id}",
+}
+
+// repairs are writes that remove such violations.
+var repairs = []string{
+	"UPDATE child SET k = NULL, place = NULL; UPDATE tree SET up = NULL",
+	"DELETE FROM child WHERE id <= 16; UPDATE tree SET up = NULL WHERE up NOT IN (SELECT id FROM tree)",
+}
+
 const (
 	columns  = "(id, code, v)"
 	proposed = "({id}, {id}, {v}), ({id}, {{id}|NULL}, {v}){|, ({id}, {id}, {v})}"
@@ -257,6 +281,10 @@ var writes = []string{
 	"INSERT INTO {t} AS t " + columns + " VALUES " + proposed + ` ON CONFLICT ({id|code})
 		DO UPDATE SET {v = excluded.v|code = excluded.code|v = t.v + 1, code = NULL|id = excluded.id}
 		{|WHERE t.v < excluded.v|WHERE t.v > 3} RETURNING id, code, v`,
+	`INSERT INTO {t} AS t (id, code) VALUES ({fresh}, {near}), ({fresh}, {near}){|, ({fresh}, {near})}
+		ON CONFLICT (code) DO UPDATE SET code = {NULL|excluded.id|t.code + 1} RETURNING id, code`,
+	`INSERT INTO {t} AS t (id, v) VALUES ({near}, {v}), ({near}, {v}){|, ({near}, {v})}
+		ON CONFLICT (id) DO UPDATE SET id = {t.id + {fresh}|{near}} RETURNING id, v`,
 	`INSERT INTO {t} AS t (id, code, v) SELECT g, g, g FROM generate_series(1, {rows}) g
 		ON CONFLICT (id) DO UPDATE SET v = (t.v + excluded.v) % 6 RETURNING id, code, v`,
 

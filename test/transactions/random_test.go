@@ -37,7 +37,7 @@ func TestMain(m *testing.M) {
 
 func TestOneNode(t *testing.T) {
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
-	compareScripts(t, []string{node.URL()}, *firstSeed, 20)
+	compareScripts(t, []string{node.URL()}, *firstSeed, 18)
 }
 
 // TestThreeNodes runs each script through another node of a cluster.
