@@ -242,6 +242,17 @@ func (g *generator) countedQuery() generatedQuery {
 	return ordered("SELECT id, %s, nextval('calls') %s%s", call, from, limit)
 }
 
+// samplesQuery hashes, sorts or compares the sample values of a type. It needs no table.
+func (g *generator) samplesQuery(t sampleType) generatedQuery {
+	return unordered("WITH v AS MATERIALIZED (SELECT i, %s AS k FROM generate_series(0, 24) i) %s", t.valueOf(), g.pick(
+		"SELECT a.i, b.i FROM v a JOIN v b ON a.k = b.k",
+		"SELECT a.i, b.i FROM v a LEFT JOIN v b ON a.k = b.k AND a.i <> b.i",
+		"SELECT min(i), count(*) FROM v GROUP BY k",
+		"SELECT i, k IN (SELECT k FROM v WHERE i % 2 = 0) FROM v",
+		"SELECT i, rank() OVER (ORDER BY k"+g.direction()+") FROM v",
+	))
+}
+
 // arithmetic lists expressions that can overflow, with the types of their operands in braces.
 var arithmetic = []string{
 	"{smallint} + {smallint}", "{integer} * {integer}", "{integer} / {integer}", "{bigint} - {bigint}",
@@ -254,8 +265,11 @@ var arithmetic = []string{
 	"date_trunc('week', {timestamp})", "{timestamp} AT TIME ZONE 'Asia/Tokyo'", "{pg_lsn} - {pg_lsn}", "{inet} + {bigint}",
 }
 
-func (g *generator) arithmeticQuery() generatedQuery {
-	sql := "SELECT " + g.pick(arithmetic...)
+func (g *generator) arithmeticQuery() generatedQuery { return g.onEdges(g.pick(arithmetic...)) }
+
+// onEdges evaluates an expression of arithmetic for some edge values.
+func (g *generator) onEdges(expression string) generatedQuery {
+	sql := "SELECT " + expression
 	for _, t := range orderedTypes {
 		for operand := "{" + t.name + "}"; strings.Contains(sql, operand); {
 			sql = strings.Replace(sql, operand, g.pick(t.edgeValues()...), 1)

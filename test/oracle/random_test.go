@@ -72,6 +72,9 @@ func TestRandomQueries(t *testing.T) {
 			types := r.Perm(len(orderedTypes))
 			for round := 0; (round < briefRounds || time.Now().Before(end)) && r.findings < maxFindings; round++ {
 				r.round(orderedTypes[types[round%len(types)]])
+				if time.Now().Before(end) {
+					r.sweep()
+				}
 			}
 			t.Logf("%d queries, of which PostgreSQL rejected %d", r.queries, r.rejected)
 			if r.rejected > r.queries/5 {
@@ -169,6 +172,17 @@ func (r *queryRunner) round(key sampleType) {
 	r.script = r.script[:common]
 }
 
+// sweep runs one cheap query for every type and every arithmetic expression. A round has only one key type, so rounds
+// alone would take many minutes to reach a fault of a single type or function.
+func (r *queryRunner) sweep() {
+	for _, t := range orderedTypes {
+		r.compare(r.samplesQuery(t), func(oracle.Outcome) {})
+	}
+	for _, expression := range arithmetic {
+		r.compare(r.onEdges(expression), func(oracle.Outcome) {})
+	}
+}
+
 // analyze collects statistics on Cairn in two rounds of three.
 func (r *queryRunner) analyze(tables string) bool {
 	r.execute(onPostgres, "ANALYZE "+tables)
@@ -188,6 +202,10 @@ func (r *queryRunner) compare(q generatedQuery, normalize func(oracle.Outcome)) 
 	}
 	if r.queries++; out[onPostgres].SQLState != "" {
 		r.rejected++
+	}
+	// PostgreSQL does not check money division for overflow, and reports the processor's exception instead.
+	if out[onPostgres].SQLState == "22P01" {
+		out[onPostgres].SQLState = "22003"
 	}
 	// PostgreSQL cannot run a FULL JOIN on some types.
 	if state := out[onPostgres].SQLState; state == "0A000" || state != "" && state == out[onCairn].SQLState {
