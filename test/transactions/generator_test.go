@@ -329,6 +329,8 @@ var schemaChanges = []string{
 	"ALTER DOMAIN amount ADD CONSTRAINT {name} CHECK (VALUE <> {id} + 3) {|NOT VALID}",
 	"ALTER TABLE {t} RENAME v TO w; UPDATE {t} SET w = {v} WHERE id = {id}; ALTER TABLE {t} RENAME w TO v",
 	"ALTER TYPE mood RENAME VALUE '{low|high|deep}' TO '{low|high|deep}'",
+	`ALTER TYPE mood RENAME VALUE '{low|high}' TO '{name}'; SELECT DISTINCT mood FROM {t};
+		INSERT INTO {t} (id, mood) VALUES ({fresh}, {DEFAULT|'{name}'}) RETURNING mood`,
 	"ALTER SCHEMA {script RENAME TO renamed|renamed RENAME TO script}",
 	"TRUNCATE child",
 }
