@@ -399,12 +399,12 @@ func (m *Manager) newID(ctx context.Context) (ID, error) {
 	empty := m.nextID == m.endID
 	m.mu.Unlock()
 	if empty {
-		response, err := m.config.DB.NonTransactional().Send(ctx, &kvpb.BatchRequest{
-			Requests: []kvpb.Request{{Kind: kvpb.Increment, Key: keys.DescriptorIDAllocator, Delta: block}}})
+		response, err := advanceCounter(ctx, m.config.DB.NonTransactional(),
+			kvpb.Request{Kind: kvpb.Increment, Key: keys.DescriptorIDAllocator, Delta: block})
 		if err != nil {
 			return 0, err
 		}
-		end := FirstUserID + ID(response.Responses[0].Int)
+		end := FirstUserID + ID(response.Int)
 		m.mu.Lock()
 		m.nextID, m.endID = end-block, end
 		m.mu.Unlock()

@@ -39,6 +39,29 @@ type counters interface {
 	Send(context.Context, *kvpb.BatchRequest) (*kvpb.BatchResponse, error)
 }
 
+// counterAttempts is how often advanceCounter sends a request whose answer is lost.
+const counterAttempts = 3
+
+// advanceCounter takes values from a counter, outside any transaction. If the answer is lost, because the statement is
+// canceled or the leaseholder dies, the counter may have skipped some values, but the caller's transaction has
+// certainly not committed. So the request is sent again, and the error is never a *kvpb.AmbiguousResultError.
+func advanceCounter(ctx context.Context, sender counters, r kvpb.Request) (*kvpb.Response, error) {
+	for attempt := 1; ; attempt++ {
+		response, err := sender.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{r}})
+		if err == nil {
+			return &response.Responses[0], nil
+		}
+		switch lost, ok := errors.AsType[*kvpb.AmbiguousResultError](err); {
+		case !ok:
+			return nil, err
+		case ctx.Err() != nil:
+			return nil, ctx.Err()
+		case attempt == counterAttempts:
+			return nil, &kvpb.UnavailableError{Cause: lost.Cause}
+		}
+	}
+}
+
 // SequenceState is what one session knows of sequences: values that it has
 // reserved (CACHE), what it gave out last. Its functions are those of
 // PostgreSQL's nextval, currval, lastval and setval; they are not
@@ -122,7 +145,7 @@ func (s *SequenceState) reserve(ctx context.Context, q *Sequence, r *reserved, r
 }
 
 func (s *SequenceState) draw(ctx context.Context, q *Sequence, a *kvpb.DrawArgs) (last, taken int64, err error) {
-	response, err := s.send(ctx, kvpb.Request{Kind: kvpb.Draw, Key: q.Key(), Draw: a})
+	response, err := advanceCounter(ctx, s.sender, kvpb.Request{Kind: kvpb.Draw, Key: q.Key(), Draw: a})
 	if err != nil {
 		return 0, 0, err
 	}
