@@ -6,7 +6,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -80,8 +79,8 @@ func (u *upsert) checkReferencesNow(ctx context.Context, row []types.Datum, own 
 		if u.entries[string(key)].value != nil || slices.ContainsFunc(own, isKey) {
 			continue
 		}
-		err = k.get(ctx, m.referenced, [][]byte{key}, kvpb.LockKeyShare, func(_ int, found bool) error {
-			if found {
+		err = k.lockReferenced(ctx, m, [][]byte{key}, func(_ int, value []byte) error {
+			if value != nil {
 				return nil
 			}
 			return missingKey(ctx, u.rt, u.table, m.referenced, fk, values)

@@ -257,7 +257,7 @@ func (k *keyChecks) checkUnique(ctx context.Context, l *keyList) error {
 		}
 	}
 	if k.rt.env.Isolation.IsWeak() {
-		if err := k.get(ctx, l.table, prefixes, kvpb.LockUpdate, func(int, bool) error { return nil }); err != nil {
+		if err := k.get(ctx, l.table, prefixes, kvpb.LockUpdate, ignoreKey); err != nil {
 			return err
 		}
 		k.rt.step()

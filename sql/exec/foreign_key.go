@@ -8,6 +8,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -268,8 +269,15 @@ func (k *keyChecks) mapper(ctx context.Context, fk *catalog.ForeignKey) (*KeyMap
 	return NewKeyMapper(k.rt.env.Types, referencing, referenced, fk)
 }
 
-// get looks up keys of a table's index and tells each whether they exist, in order. A nil key does not exist.
-func (k *keyChecks) get(ctx context.Context, t *catalog.Table, keys [][]byte, lock kvpb.LockStrength, each func(i int, found bool) error) error {
+// foundKey receives the position and the value of a key. The value is nil if the key does not exist.
+type foundKey func(i int, value []byte) error
+
+func ignoreKey(int, []byte) error { return nil }
+
+// get looks up keys of a table's index and passes them to each, in order. A nil key does not exist.
+func (k *keyChecks) get(
+	ctx context.Context, t *catalog.Table, keys [][]byte, lock kvpb.LockStrength, each foundKey,
+) error {
 	batch := txn.Batch{LockTimeout: k.rt.env.LockTimeout, Latest: true, AllWrites: true}
 	for first := 0; first < len(keys); first += maxGets {
 		part := keys[first:min(first+maxGets, len(keys))]
@@ -284,11 +292,11 @@ func (k *keyChecks) get(ctx context.Context, t *catalog.Table, keys [][]byte, lo
 			return lockError(err, t)
 		}
 		for i, key := range part {
-			found := false
+			var value []byte
 			if key != nil {
-				found, responses = responses[0].Value != nil, responses[1:]
+				value, responses = responses[0].Value, responses[1:]
 			}
-			if err := each(first+i, found); err != nil {
+			if err := each(first+i, value); err != nil {
 				return err
 			}
 		}
@@ -307,11 +315,32 @@ func (k *keyChecks) lockGone(ctx context.Context, l *keyList) error {
 	if err != nil {
 		return err
 	}
-	if err := k.get(ctx, l.table, keys, kvpb.LockUpdate, func(int, bool) error { return nil }); err != nil {
+	if err := k.get(ctx, l.table, keys, kvpb.LockUpdate, ignoreKey); err != nil {
 		return err
 	}
 	k.rt.step()
 	return nil
+}
+
+// lockReferenced is get for keys of the referenced index, and locks their rows FOR KEY SHARE. If that index is a
+// secondary one, it locks the rows before the entries, because a writer takes them in that order too.
+func (k *keyChecks) lockReferenced(ctx context.Context, m *KeyMapper, keys [][]byte, each foundKey) error {
+	if t := m.referenced; m.layout.Index.ID != t.Primary.ID {
+		primary, rows := rowenc.NewLayout(t, &t.Primary), make([][]byte, len(keys))
+		err := k.get(ctx, t, keys, kvpb.LockNone, func(i int, entry []byte) (err error) {
+			if entry != nil {
+				rows[i], err = m.layout.PrimaryKey(nil, primary, entry)
+			}
+			return err
+		})
+		if err == nil {
+			err = k.get(ctx, t, rows, kvpb.LockKeyShare, ignoreKey)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return k.get(ctx, m.referenced, keys, kvpb.LockKeyShare, each)
 }
 
 // checkPresent looks for the referenced keys and locks them against removal.
@@ -326,8 +355,8 @@ func (k *keyChecks) checkPresent(ctx context.Context, l *keyList) error {
 	}
 	// A missing key is no violation if the rows that referenced it have been deleted or changed again.
 	var missing [][]types.Datum
-	err = k.get(ctx, m.referenced, keys, kvpb.LockKeyShare, func(i int, found bool) error {
-		if !found {
+	err = k.lockReferenced(ctx, m, keys, func(i int, value []byte) error {
+		if value == nil {
 			missing = append(missing, l.keys[i])
 		}
 		return nil
@@ -357,8 +386,8 @@ func (k *keyChecks) checkGone(ctx context.Context, l *keyList) error {
 		return err
 	}
 	var gone [][]types.Datum
-	if err := k.get(ctx, l.table, keys, kvpb.LockNone, func(i int, found bool) error {
-		if !found {
+	if err := k.get(ctx, l.table, keys, kvpb.LockNone, func(i int, value []byte) error {
+		if value == nil {
 			gone = append(gone, l.keys[i])
 		}
 		return nil
