@@ -250,17 +250,21 @@ func (a *alteration) dropKeyOf(ctx context.Context, f catalog.ForeignKey) error 
 		a.table.ForeignKeys = slices.DeleteFunc(a.table.ForeignKeys, same)
 		return nil
 	}
-	return a.changeOther(ctx, f.Table, func(o *catalog.Table) { o.ForeignKeys = slices.DeleteFunc(o.ForeignKeys, same) })
+	return a.changeOther(ctx, catalog.AccessExclusive, f.Table, func(o *catalog.Table) {
+		o.ForeignKeys = slices.DeleteFunc(o.ForeignKeys, same)
+	})
 }
 
-// changeOther locks and changes another table, which is stored at the end.
-func (a *alteration) changeOther(ctx context.Context, id catalog.ID, change func(*catalog.Table)) error {
+// changeOther locks the table at the other end of a foreign key and changes it. The table is stored at the end.
+func (a *alteration) changeOther(
+	ctx context.Context, mode catalog.TableMode, id catalog.ID, change func(*catalog.Table),
+) error {
 	if a.referenced[id] == nil {
 		t, err := a.env.Catalog.TableByID(ctx, id)
 		if err != nil {
 			return err
 		}
-		n, err := a.env.lockTable(ctx, t)
+		n, err := a.env.lockTableIn(ctx, mode, t)
 		if err != nil {
 			return err
 		}
@@ -374,7 +378,7 @@ func (a *alteration) dropConstraint(ctx context.Context, c *parser.AlterCommand)
 // settleUnreferenced takes dropped foreign keys out of what they referenced.
 func (a *alteration) settleUnreferenced(ctx context.Context) error {
 	for _, f := range a.unreferenced {
-		err := a.changeOther(ctx, f.ReferencedTable, func(o *catalog.Table) {
+		err := a.changeOther(ctx, catalog.AccessExclusive, f.ReferencedTable, func(o *catalog.Table) {
 			o.ReferencedBy = slices.DeleteFunc(o.ReferencedBy, func(r catalog.ForeignKey) bool { return r.OID == f.OID })
 		})
 		if err != nil {

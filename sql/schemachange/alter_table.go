@@ -639,7 +639,10 @@ func (a *alteration) alterConstraint(ctx context.Context, k *parser.Constraint) 
 			change(t.ReferencedBy, f.OID)
 			return nil
 		}
-		return a.changeOther(ctx, f.ReferencedTable, func(o *catalog.Table) { change(o.ReferencedBy, f.OID) })
+		// Only the writers of the referenced table depend on when the key is checked.
+		return a.changeOther(ctx, catalog.ShareRowExclusive, f.ReferencedTable, func(o *catalog.Table) {
+			change(o.ReferencedBy, f.OID)
+		})
 	}
 	if constraintNames(t)[k.Name] {
 		return pgerror.Newf(pgerror.WrongObjectType, "constraint %q of relation %q is not a foreign key constraint", k.Name, t.Name)

@@ -242,7 +242,7 @@ func (env *Env) renameKeyElsewhere(ctx context.Context, n *catalog.Table, f cata
 		if err != nil {
 			return err
 		}
-		if other, err = env.lockTable(ctx, r); err != nil {
+		if other, err = env.lockTableIn(ctx, catalog.ShareRowExclusive, r); err != nil {
 			return err
 		}
 	}
