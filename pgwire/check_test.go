@@ -127,6 +127,25 @@ func TestCheckGoesOnAfterInvalidDefinitions(t *testing.T) {
 	script(t, c, problems+` -> (broken,unreadable,;doubled,missing_entry,(k)=(1);t_v_check,unreadable,)`)
 }
 
+// TestCheckOnAnOlderSnapshot checks that an index which is newer than the snapshot is not reported as damaged.
+func TestCheckOnAnOlderSnapshot(t *testing.T) {
+	s := newStack(t, nil)
+	c, other := s.connect(t, ""), s.connect(t, "")
+	script(t, c, `
+		create table unrelated(); create table parent(k int primary key, u int unique, v int) -> CREATE TABLE
+		create table child(u int references parent(u)) -> CREATE TABLE
+		insert into parent values (1, 1, 1); insert into child values (1) -> INSERT 0 1`)
+	for _, change := range []string{
+		"reindex table parent -> REINDEX", "alter table parent alter v type int using v + 1 -> ALTER TABLE",
+	} {
+		for _, table := range []string{"parent", "child"} {
+			script(t, c, "begin isolation level repeatable read; select count(*) from unrelated -> (0)")
+			script(t, other, change)
+			script(t, c, "select * from cairn.check('"+table+"') -> 40001\nrollback -> ROLLBACK\n"+problems+" -> ()")
+		}
+	}
+}
+
 func TestCheckFindsViolatedConstraints(t *testing.T) {
 	s := newStack(t, nil)
 	c := s.connect(t, "")

@@ -108,9 +108,23 @@ func (s *Session) tablesToCheck(ctx context.Context, id catalog.ID) (tables []*c
 		if err := s.permit(ctx, "", t, catalog.MaySelect); err != nil {
 			return nil, err
 		}
+		if err := s.requireCurrentStorage(ctx, t); err != nil {
+			return nil, err
+		}
 		tables = append(tables, t)
 	}
 	return tables, nil
+}
+
+// requireCurrentStorage fails with 40001 if the snapshot is older than an index of t or of a table that t references.
+// Such an index would look damaged, and skipping it would hide real damage.
+func (s *Session) requireCurrentStorage(ctx context.Context, t *catalog.Table) error {
+	for _, key := range t.ForeignKeys {
+		if err := s.tx.catalog.RequireCurrentStorage(ctx, key.ReferencedTable); err != nil {
+			return err
+		}
+	}
+	return s.tx.catalog.RequireCurrentStorage(ctx, t.ID)
 }
 
 // problemRows is the result of cairn.check. It is closed when it has been read, or else when the transaction ends.

@@ -135,8 +135,7 @@ func (x *Transaction) lockForStatement(ctx context.Context, u TableUse) error {
 		return err
 	}
 	moved := seen.Primary.ID != t.Primary.ID
-	if x.txn.Options().Isolation == kvpb.Serializable &&
-		(moved || slices.ContainsFunc(seen.Indexes, func(ix Index) bool { return ix.AfterSnapshot })) {
+	if x.txn.Options().Isolation == kvpb.Serializable && (moved || seen.hasIndexAfterSnapshot()) {
 		// Its constraint checks read at the snapshot, where the new indexes are empty.
 		return x.txn.MoveToPresent(ctx)
 	}
@@ -144,6 +143,28 @@ func (x *Transaction) lockForStatement(ctx context.Context, u TableUse) error {
 		return x.Stale(u.ID)
 	}
 	return nil
+}
+
+func (t *Table) hasIndexAfterSnapshot() bool {
+	return slices.ContainsFunc(t.Indexes, func(ix Index) bool { return ix.AfterSnapshot })
+}
+
+// RequireCurrentStorage returns a retryable error if a table was rewritten, or one of its indexes was built, after x's
+// snapshot. The snapshot then lacks data that the newest descriptors of the table and its foreign keys describe.
+func (x *Transaction) RequireCurrentStorage(ctx context.Context, id ID) error {
+	if x.private != nil || x.changed(id) {
+		return nil
+	}
+	d, err := x.holdRelation(ctx, TableUse{id, AccessShare})
+	t, ok := d.(*Table)
+	if err != nil || !ok {
+		return err
+	}
+	seen, err := x.atSnapshot(ctx, t)
+	if err == nil && (seen.Primary.ID != t.Primary.ID || seen.hasIndexAfterSnapshot()) {
+		return x.Stale(id)
+	}
+	return err
 }
 
 // UseSequence locks a sequence for nextval or setval, which conflict with ALTER SEQUENCE. It returns the sequence as it
