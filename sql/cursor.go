@@ -387,8 +387,11 @@ func (s *Session) fetchAt(ctx context.Context, p *portal, n int64, emit func([]t
 // currentKey is an opt.CurrentKey.
 func (s *Session) currentKey(name string, table *catalog.Table) ([]types.Datum, error) {
 	p := s.portals[name]
-	if p == nil || p.cursor == nil || !p.cursor.declared {
+	if p == nil {
 		return nil, pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", name)
+	}
+	if p.cursor == nil || !p.cursor.declared {
+		return nil, pgerror.Unsupported("WHERE CURRENT OF a portal that was not made by DECLARE CURSOR")
 	}
 	c := p.prepared.cached
 	at := slices.IndexFunc(c.plan.Columns[len(p.columns):], func(c opt.ResultColumn) bool { return c.Table == table.ID })
