@@ -31,23 +31,41 @@ type server struct {
 	urls []string // of each node
 	// observer holds the lock that blocks sessions, sends them signals and reads what they have committed.
 	observer *pgconn.PgConn
+	// mayCrash is set for PostgreSQL, whose backends rarely crash in a random session. That ends all its connections.
+	mayCrash bool
 }
 
 func newServer(t *testing.T, urls ...string) *server {
-	observer, err := pgconn.Connect(t.Context(), urls[0])
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = observer.Conn().Close() })
-	s := &server{T: t, urls: urls, observer: observer}
-	s.observe("SET default_transaction_isolation = 'read committed'; SELECT pg_advisory_lock(1); " + schema)
+	s := &server{T: t, urls: urls}
+	s.connectObserver()
 	return s
 }
+
+// connectObserver waits until the server accepts connections, and creates the tables anew.
+func (s *server) connectObserver() {
+	deadline := time.Now().Add(*answerTimeout)
+	observer, err := pgconn.Connect(s.Context(), s.urls[0])
+	for ; err != nil; observer, err = pgconn.Connect(s.Context(), s.urls[0]) {
+		if time.Now().After(deadline) {
+			s.Fatal(err)
+		}
+		time.Sleep(pollInterval)
+	}
+	s.Cleanup(func() { _ = observer.Conn().Close() })
+	s.observer = observer
+	s.observe("SET default_transaction_isolation = 'read committed'; SELECT pg_advisory_lock(1)")
+	s.observe("DROP TABLE IF EXISTS other; " + schema)
+}
+
+// crashed reports whether a server that may crash has done so since the observer connected.
+func (s *server) crashed() bool { return s.mayCrash && s.observer.IsClosed() }
 
 // observe runs a query string as the observer and returns the rows of its last statement.
 func (s *server) observe(query string) string {
 	results, err := s.observer.Exec(s.Context(), query).ReadAll()
-	if err != nil {
+	if s.crashed() {
+		return ""
+	} else if err != nil {
 		s.Fatalf("%s: %v", query, err)
 	}
 	return fmt.Sprintf("%s", results[len(results)-1].Rows)

@@ -41,6 +41,7 @@ func TestThreeNodes(t *testing.T) {
 // compareSessions runs the given number of sessions, or as many as fit in the -duration flag.
 func compareSessions(t *testing.T, sessions int, urls ...string) {
 	c := comparison{postgres: newServer(t, oracle.StartPostgres(t)), cairn: newServer(t, urls...)}
+	c.postgres.mayCrash = true
 	seed := *firstSeed
 	if seed == 0 {
 		seed = uint64(time.Now().UnixMicro())
@@ -77,6 +78,11 @@ type difference struct {
 // compare returns nil if both servers answer a session alike.
 func (c *comparison) compare(script session) *difference {
 	d := &difference{want: c.postgres.run(script, 0), got: c.cairn.run(script, c.node)}
+	if c.postgres.crashed() {
+		c.postgres.Logf("PostgreSQL crashed, so this session is not compared: %s", script)
+		c.postgres.connectObserver()
+		return nil
+	}
 	if slices.Contains(d.want, noAnswer) {
 		c.postgres.Fatalf("the client waits for an answer that PostgreSQL does not send, %s%q", script, d.want)
 	}

@@ -303,8 +303,10 @@ var writes = []string{
 	`WITH p AS (INSERT INTO parent (id, k) VALUES ({id} + 3000, {parent key}) RETURNING k)
 		INSERT INTO child (id, k) SELECT {id} + 3000, k FROM p`,
 
+	// If a MERGE updates a row of the tree and deletes its parent, PostgreSQL's outcome depends on the physical order of
+	// the two rows, so this one deletes no rows of the tree.
 	`MERGE INTO {t} t USING (SELECT g AS id, g % 6 AS v FROM generate_series({v} + 1, {{id}|{rows}}) g) s ON t.id = s.id
-		WHEN MATCHED AND t.id % 7 = {v} THEN {DELETE|DO NOTHING}
+		WHEN MATCHED AND t.id % 7 = {v} AND '{t}' <> 'tree' THEN {DELETE|DO NOTHING}
 		WHEN MATCHED THEN UPDATE SET v = s.v
 		WHEN NOT MATCHED THEN INSERT (id, v) VALUES (s.id, s.v)`,
 	`MERGE INTO {t} t USING (VALUES ({id}), ({id}), ({id}), ({id})) s (id) ON t.id = s.id
