@@ -10,7 +10,10 @@ RACE     := ./raftstore ./raftstore/closing ./raftstore/engine ./kv/server ./kv 
 RACE_SQL := ./txn/retry ./pgwire ./sql/exec
 # These tests move much data with few goroutines. The detector makes them take minutes, and sees their code in others.
 RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFindsWhatWasChanged|TestJoins|TestSpill$$
-RACE_SKIP := $(RACE_SKIP)|TestCrashWhileASnapshotComesIn|TestWritersBesideManySplits
+RACE_SKIP := $(RACE_SKIP)|TestCrashWhileASnapshotComesIn|TestWritersBesideManySplits|TestNobodyWaitsForAFirstSnapshot
+RACE_SKIP := $(RACE_SKIP)|TestRangeCacheFindsWhatItHas|TestBreakersAreBounded|TestLoader
+# These take over a minute each with the detector, so only `make long-test` runs them with it.
+RACE_LONG := |TestBank|TestSoleReplicasLoseNothing
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol random-transactions random-queries random-concurrency
@@ -67,6 +70,7 @@ background-checks:
 	@MAKEFLAGS= nice $(MAKE) --no-print-directory lint simulation race
 
 long-test: RACE += $(RACE_SQL)
+long-test: RACE_LONG :=
 long-test: race broken-rules ## what is too slow for CI: the race detector on the SQL layer too, and broken-rules
 
 unit:
@@ -77,7 +81,7 @@ unit:
 # its synchronization and report false races.
 race: export CGO_CFLAGS := -O0
 race:
-	$(TEST) -race -gcflags='github.com/pingcap/...=-dwarf=false -N -l' -short -skip '$(RACE_SKIP)' $(RACE)
+	$(TEST) -race -gcflags='github.com/pingcap/...=-dwarf=false -N -l' -short -skip '$(RACE_SKIP)$(RACE_LONG)' $(RACE)
 
 cluster-test: build
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 $$($(GO) list ./test/... | grep -v /test/sim)
