@@ -544,6 +544,22 @@ func (x *Transaction) Freeze(ctx context.Context) (Resolver, error) {
 	return &Transaction{manager: x.manager, txn: x.txn, names: x.names, private: s, changes: changes, analyzed: x.analyzed}, nil
 }
 
+// Lister lists the objects of the schema.
+type Lister interface {
+	Relations(context.Context) ([]Relation, error)
+	Types(context.Context) ([]*Type, error)
+	AllFunctions(context.Context) ([]*Function, error)
+	EveryDescriptor(context.Context) ([]Descriptor, error)
+}
+
+// Newest returns lists that show the newest committed schema with x's changes, however old x's snapshot is. A schema
+// change needs them, because it must not overlook an object that was created after the snapshot. The result is valid
+// until x's next change.
+func (x *Transaction) Newest() Lister {
+	x.TypeSet() // The lists share x's types.
+	return &Transaction{manager: x.manager, txn: x.txn, names: x.names, private: x.base(), changes: x.changes, types: x.types}
+}
+
 // schemaAtSnapshot returns the committed schema at the transaction's read timestamp.
 func (x *Transaction) schemaAtSnapshot(ctx context.Context) (*snapshot, error) {
 	if x.private != nil {

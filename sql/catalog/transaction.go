@@ -53,6 +53,8 @@ type Transaction struct {
 	checked        *snapshot // known to be the newest when a name was missing
 
 	changes Savepoint // what was done to the schema so far
+	// changeBegan is the committed schema at the start of the running call of RunChange, and nil outside of one.
+	changeBegan *snapshot
 	// stored are the versions that the touched descriptors had before, 0 for
 	// those that are new.
 	stored map[ID]Version
@@ -91,6 +93,7 @@ type Savepoint struct {
 	names       map[nameKey]ID
 	hooks, last int
 	amendments  []amendment
+	nameChanges []nameChange
 }
 
 var _ Resolver = (*Transaction)(nil)
@@ -369,6 +372,7 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 	for _, n := range taken {
 		x.changes.names[n] = h.ID
 	}
+	x.noteNames(old, d)
 	h.Uncommitted = true
 	err = x.TypeSet().attachInPlace(d)
 	x.changes.descriptors[h.ID] = d
@@ -410,14 +414,19 @@ func (x *Transaction) requireFree(ctx context.Context, names []nameKey) error {
 
 // Savepoint returns a mark for RollbackTo.
 func (x *Transaction) Savepoint() Savepoint {
-	return Savepoint{descriptors: maps.Clone(x.changes.descriptors), names: maps.Clone(x.changes.names), hooks: x.changes.hooks, last: x.changes.last, amendments: x.changes.amendments}
+	return x.changes.clone()
+}
+
+func (s Savepoint) clone() Savepoint {
+	s.descriptors, s.names, s.nameChanges = maps.Clone(s.descriptors), maps.Clone(s.names), slices.Clip(s.nameChanges)
+	return s
 }
 
 // RollbackTo forgets what was done to the schema since the mark; the mark
 // stays valid.
 func (x *Transaction) RollbackTo(s Savepoint) {
 	touched := len(x.changes.descriptors) > 0
-	x.changes = Savepoint{descriptors: maps.Clone(s.descriptors), names: maps.Clone(s.names), hooks: s.hooks, last: s.last, amendments: s.amendments}
+	x.changes = s.clone()
 	x.lastDone, x.listed = min(x.lastDone, s.last), nil
 	if touched && x.changes.descriptors == nil {
 		x.changes.descriptors, x.changes.names = map[ID]Descriptor{}, map[nameKey]ID{}
@@ -495,7 +504,16 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := x.checkParents(ctx, epoch); err != nil {
+	latest := x.manager.current.Load()
+	if latest.epoch != epoch {
+		if latest, err = x.manager.readSnapshot(ctx, x.txn); err != nil {
+			return err
+		}
+	}
+	if err := x.checkParents(latest); err != nil {
+		return err
+	}
+	if err := x.checkNames(latest); err != nil {
 		return err
 	}
 	if _, err := x.txn.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: epochKey, Value: encodeEpoch(epoch + 1)}}}); err != nil {
@@ -506,14 +524,8 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 }
 
 // checkParents fails where x and another transaction together would leave something in a schema or
-// database that is gone: neither has written what the other has. x has locked the given epoch.
-func (x *Transaction) checkParents(ctx context.Context, epoch uint64) (err error) {
-	latest := x.manager.current.Load()
-	if latest.epoch != epoch {
-		if latest, err = x.manager.readSnapshot(ctx, x.txn); err != nil {
-			return err
-		}
-	}
+// database that is gone: neither has written what the other has. x has locked the epoch of latest.
+func (x *Transaction) checkParents(latest *snapshot) error {
 	changes, drops := x.changes.descriptors, false
 	for _, d := range changes {
 		if d == nil {

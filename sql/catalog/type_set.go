@@ -318,14 +318,18 @@ func (x *Transaction) LockTypeNames(ctx context.Context, seen *TypeSet, named fu
 
 // keepsNamesOf reports whether every name in an older version of the type still has the same meaning.
 func (t *Type) keepsNamesOf(old *Type) bool {
-	lostLabel := func(l types.EnumLabel) bool {
+	return t.Name == old.Name && t.SchemaName == old.SchemaName && t.keepsLabelsOf(old) &&
+		!slices.ContainsFunc(old.Columns, func(c Column) bool { return !t.keepsAttribute(c) })
+}
+
+func (t *Type) keepsLabelsOf(old *Type) bool {
+	return !slices.ContainsFunc(old.Labels, func(l types.EnumLabel) bool {
 		return !slices.ContainsFunc(t.Labels, func(n types.EnumLabel) bool { return n.Rank == l.Rank && n.Name == l.Name })
-	}
-	lostAttribute := func(c Column) bool {
-		return !slices.ContainsFunc(t.Columns, func(n Column) bool { return n.ID == c.ID && n.Name == c.Name })
-	}
-	return t.Name == old.Name && t.SchemaName == old.SchemaName &&
-		!slices.ContainsFunc(old.Labels, lostLabel) && !slices.ContainsFunc(old.Columns, lostAttribute)
+	})
+}
+
+func (t *Type) keepsAttribute(old Column) bool {
+	return slices.ContainsFunc(t.Columns, func(n Column) bool { return n.ID == old.ID && n.Name == old.Name })
 }
 
 // lateLabelTimeout bounds the schema read of lateLabel.

@@ -656,7 +656,7 @@ func (a *alteration) changeOwner(ctx context.Context, owner string) error {
 		return err
 	}
 	a.table.ChangeOwner(owner)
-	relations, err := a.env.Catalog.Relations(ctx)
+	relations, err := a.env.Catalog.Newest().Relations(ctx)
 	if err != nil {
 		return err
 	}

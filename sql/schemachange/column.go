@@ -349,12 +349,13 @@ func (env *Env) sequenceDefault(ctx context.Context, table *catalog.Table, colum
 	if err != nil {
 		return "", false, err
 	}
+	// The sequence is written even if it knows the table already, so that a concurrent rename or drop conflicts.
+	n := catalog.Clone(q)
 	if q.OwnerTable != table.ID && !slices.Contains(q.Dependents, table.ID) {
-		n := catalog.Clone(q)
 		n.Dependents = append(n.Dependents, table.ID)
-		if err := env.Catalog.Write(ctx, n); err != nil {
-			return "", false, err
-		}
+	}
+	if err := env.Catalog.Write(ctx, n); err != nil {
+		return "", false, err
 	}
 	text := DefaultSequenceText(schema, q)
 	if column.Type.OID == types.Int8.OID || column.Type.OID == types.Int4.OID || column.Type.OID == types.Int2.OID {

@@ -381,7 +381,7 @@ func (r *removal) addOwned(ctx context.Context, t *catalog.Table) error {
 	}
 	// OWNED BY links sequences that the column doesn't know of, where it has
 	// another already.
-	relations, err := r.env.Catalog.Relations(ctx)
+	relations, err := r.env.Catalog.Newest().Relations(ctx)
 	if err != nil {
 		return err
 	}
@@ -485,6 +485,9 @@ func (r *removal) remove(ctx context.Context) error {
 		if now == nil {
 			continue
 		}
+		if r.followed[o.Head().ID] && gainedDependents(o, now) {
+			return env.Catalog.Stale(o.Head().ID)
+		}
 		if err := env.Catalog.Drop(ctx, now); err != nil {
 			return err
 		}
@@ -498,6 +501,20 @@ func (r *removal) remove(ctx context.Context) error {
 		}
 	}
 	return env.clearLater(ctx, clear)
+}
+
+// gainedDependents reports whether an object has dependents that it did not have in the version whose dependents were
+// followed. A concurrent transaction can add them until the object is locked.
+func gainedDependents(followed, now catalog.Relation) bool {
+	isNew := func(id catalog.ID) bool { return !slices.Contains(followed.Head().Dependents, id) }
+	if slices.ContainsFunc(now.Head().Dependents, isNew) {
+		return true
+	}
+	t, ok := now.(*catalog.Table)
+	return ok && slices.ContainsFunc(t.ReferencedBy, func(f catalog.ForeignKey) bool {
+		isSame := func(old catalog.ForeignKey) bool { return old.OID == f.OID }
+		return !slices.ContainsFunc(followed.(*catalog.Table).ReferencedBy, isSame)
+	})
 }
 
 // lock locks all tables that are dropped or changed, at once.
@@ -555,7 +572,7 @@ func (r *removal) detachTable(ctx context.Context, t *catalog.Table) error {
 	if !slices.ContainsFunc(t.Columns, func(c catalog.Column) bool { return strings.Contains(c.Default, "nextval(") && c.OwnedSequence == 0 }) {
 		return nil
 	}
-	relations, err := env.Catalog.Relations(ctx)
+	relations, err := env.Catalog.Newest().Relations(ctx)
 	if err != nil {
 		return err
 	}
@@ -587,7 +604,12 @@ func (env *Env) addDependent(ctx context.Context, of, dependent catalog.ID) erro
 	} else if d == nil && of >= catalog.FirstUserID {
 		return env.Catalog.Stale(of)
 	}
-	return env.changeDependents(ctx, of, func(ids []catalog.ID) []catalog.ID { return append(ids, dependent) })
+	return env.changeDependents(ctx, of, func(ids []catalog.ID) []catalog.ID {
+		if slices.Contains(ids, dependent) {
+			return ids
+		}
+		return append(ids, dependent)
+	})
 }
 
 // changeDependents changes the list of the objects that depend on another, unless that is built in or has been dropped.
@@ -813,18 +835,18 @@ func (env *Env) dropSchemas(ctx context.Context, s *parser.Drop) error {
 			return err
 		}
 		r.schemas = append(r.schemas, schema)
-		relations, err := env.Catalog.Relations(ctx)
+		relations, err := env.Catalog.Newest().Relations(ctx)
 		if err != nil {
 			return err
 		}
-		all, err := env.Catalog.Types(ctx)
+		all, err := env.Catalog.Newest().Types(ctx)
 		if err != nil {
 			return err
 		}
 		for _, t := range all {
 			relations = append(relations, t)
 		}
-		functions, err := env.Catalog.AllFunctions(ctx)
+		functions, err := env.Catalog.Newest().AllFunctions(ctx)
 		if err != nil {
 			return err
 		}

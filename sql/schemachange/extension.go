@@ -72,7 +72,7 @@ func (env *Env) checkExtensionUnused(ctx context.Context, name string, cascade b
 	if t == nil {
 		return nil
 	}
-	relations, err := env.Catalog.Relations(ctx)
+	relations, err := env.Catalog.Newest().Relations(ctx)
 	if err != nil {
 		return err
 	}

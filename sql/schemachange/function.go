@@ -68,7 +68,10 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 	}
 	n := catalog.Clone(old)
 	n.Parameters, n.Body, n.Volatility, n.Strict, n.MySQL = f.Parameters, f.Body, f.Volatility, f.Strict, f.MySQL
-	return env.Catalog.Write(ctx, n)
+	if err := env.Catalog.Write(ctx, n); err != nil {
+		return err
+	}
+	return env.registerUses(ctx, n)
 }
 
 // checkBody binds a new function's query, unless that is left to its calls. Dumps create functions before the tables
@@ -82,7 +85,7 @@ func (env *Env) checkBody(ctx context.Context, f *catalog.Function) error {
 
 // functionLike finds the function with the name, schema and parameters of f.
 func (env *Env) functionLike(ctx context.Context, f *catalog.Function) (*catalog.Function, error) {
-	all, err := env.Catalog.AllFunctions(ctx)
+	all, err := env.Catalog.Newest().AllFunctions(ctx)
 	for _, o := range all {
 		if o.Schema == f.Schema && o.Display() == f.Display() {
 			return o, err

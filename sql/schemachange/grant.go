@@ -107,7 +107,7 @@ func (env *Env) grantedObjects(ctx context.Context, s *parser.Grant) (objects []
 			if s.Kind == parser.ObjectFunction {
 				continue // See checkFunctionGrant.
 			}
-			relations, err := env.Catalog.Relations(ctx)
+			relations, err := env.Catalog.Newest().Relations(ctx)
 			if err != nil {
 				return nil, err
 			}

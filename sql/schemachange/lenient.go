@@ -141,7 +141,7 @@ func (env *Env) adoptView(ctx context.Context, id catalog.ID) error {
 
 // adoptAwaited connects the user's foreign keys and views with the relations that they have waited for.
 func (env *Env) adoptAwaited(ctx context.Context) error {
-	relations, err := env.Catalog.Relations(ctx)
+	relations, err := env.Catalog.Newest().Relations(ctx)
 	if err != nil {
 		return err
 	}

@@ -70,7 +70,7 @@ func (n *namer) relationTaken(name string) bool {
 
 func (n *namer) constraintTaken(ctx context.Context, name string) (bool, error) {
 	if !n.loaded {
-		relations, err := n.env.Catalog.Relations(ctx)
+		relations, err := n.env.Catalog.Newest().Relations(ctx)
 		if err != nil {
 			return false, err
 		}

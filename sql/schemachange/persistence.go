@@ -77,7 +77,7 @@ func (a *alteration) setUnlogged(ctx context.Context, unlogged bool) error {
 	for _, q := range a.sequences {
 		q.Unlogged = unlogged
 	}
-	relations, err := env.Catalog.Relations(ctx)
+	relations, err := env.Catalog.Newest().Relations(ctx)
 	if err != nil {
 		return err
 	}

@@ -273,12 +273,12 @@ func (env *Env) renameSchema(ctx context.Context, s *parser.Rename) error {
 	if schema.Virtual || reservedSchema(s.NewName) {
 		return pgerror.Newf(pgerror.ReservedName, "unacceptable schema name %q", s.NewName).WithDetail("The prefix \"pg_\" is reserved for system schemas.")
 	}
-	relations, err := env.Catalog.Relations(ctx)
+	relations, err := env.Catalog.Newest().Relations(ctx)
 	if err != nil {
 		return err
 	}
 	relations = slices.DeleteFunc(relations, func(r catalog.Relation) bool { return r.SchemaOf() != schema.ID })
-	allTypes, err := env.Catalog.Types(ctx)
+	allTypes, err := env.Catalog.Newest().Types(ctx)
 	if err != nil {
 		return err
 	}
@@ -385,7 +385,7 @@ func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 		return nil
 	}
 	// Its sequences go with it.
-	relations, err := env.Catalog.Relations(ctx)
+	relations, err := env.Catalog.Newest().Relations(ctx)
 	if err != nil {
 		return err
 	}

@@ -256,7 +256,7 @@ func (env *Env) dropRole(ctx context.Context, s *parser.DropRole) error {
 		} else if r.Superuser && !superuser {
 			return pgerror.New(pgerror.InsufficientPrivilege, "must be superuser to drop superusers")
 		}
-		all, err := env.Catalog.EveryDescriptor(ctx)
+		all, err := env.Catalog.Newest().EveryDescriptor(ctx)
 		if err != nil {
 			return err
 		}
@@ -316,7 +316,7 @@ func (env *Env) renameRole(ctx context.Context, s *parser.Rename) error {
 	if r.ID == catalog.BootstrapSuperuserID || strings.HasPrefix(s.NewName, "pg_") {
 		return pgerror.Newf(pgerror.ReservedName, "role name %q is reserved", s.NewName)
 	}
-	all, err := env.Catalog.EveryDescriptor(ctx)
+	all, err := env.Catalog.Newest().EveryDescriptor(ctx)
 	if err != nil {
 		return err
 	}

@@ -194,7 +194,7 @@ func (env *Env) dropDatabase(ctx context.Context, s *parser.DropDatabase) error 
 	if err := env.VacateDatabase(ctx, d.Name, s.Force); err != nil {
 		return err
 	}
-	all, err := env.Catalog.EveryDescriptor(ctx)
+	all, err := env.Catalog.Newest().EveryDescriptor(ctx)
 	if err != nil {
 		return err
 	}

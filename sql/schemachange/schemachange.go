@@ -126,7 +126,11 @@ func Execute(ctx context.Context, env *Env, statement parser.Node) (tag string, 
 	if err := env.queue(ctx, statement); err != nil {
 		return "", err
 	}
-	return f(ctx, env)
+	err = env.Catalog.RunChange(ctx, func() (err error) {
+		tag, err = f(ctx, env)
+		return err
+	})
+	return tag, err
 }
 
 // run returns what runs a statement, nil for what is no DDL.

@@ -81,7 +81,7 @@ func (env *Env) createStatistics(ctx context.Context, s *parser.CreateStatistics
 
 // statisticsNamed finds a statistics object and its table, nil for none.
 func (env *Env) statisticsNamed(ctx context.Context, name parser.TableName) (*catalog.Table, *catalog.StatisticsObject, error) {
-	relations, err := env.Catalog.Relations(ctx)
+	relations, err := env.Catalog.Newest().Relations(ctx)
 	if err != nil {
 		return nil, nil, err
 	}

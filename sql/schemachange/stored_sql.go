@@ -3,7 +3,6 @@ package schemachange
 import (
 	"context"
 	"reflect"
-	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/opt"
@@ -14,43 +13,6 @@ import (
 // The catalog stores defaults, checks, generated columns, index expressions and views as SQL text with qualified names.
 // A rename therefore rewrites the texts of all dependent objects in its own transaction. It binds each text before the
 // rename, which resolves the names to objects, and prints it with the new names. No text is matched as a string.
-
-// storedSQL is one SQL text of a descriptor.
-type storedSQL struct {
-	text *string
-	// over is the table whose columns an expression may use, if any.
-	over    *catalog.Table
-	isQuery bool
-}
-
-// storedSQLOf returns the SQL texts of a descriptor. They may be changed if it is a clone.
-func storedSQLOf(r catalog.Relation) []storedSQL {
-	var all []storedSQL
-	switch r := r.(type) {
-	case *catalog.Table:
-		all = append(all, storedSQL{text: &r.Query, isQuery: true})
-		for i := range r.Columns {
-			if c := &r.Columns[i]; !c.Dropped {
-				all = append(all, storedSQL{text: &c.Default}, storedSQL{text: &c.Generated, over: r}, storedSQL{text: &c.Computed, over: r})
-			}
-		}
-		for i := range r.Checks {
-			all = append(all, storedSQL{text: &r.Checks[i].Expr, over: r})
-		}
-	case *catalog.View:
-		all = append(all, storedSQL{text: &r.Query, isQuery: true})
-	case *catalog.Type:
-		all = append(all, storedSQL{text: &r.Default})
-		for i := range r.Checks {
-			all = append(all, storedSQL{text: &r.Checks[i].Expr, over: r.ValueTable()})
-		}
-	case *catalog.Function:
-		for i := range r.Parameters {
-			all = append(all, storedSQL{text: &r.Parameters[i].Default})
-		}
-	}
-	return slices.DeleteFunc(all, func(s storedSQL) bool { return *s.text == "" })
-}
 
 // withRenaming runs change, which renames the given objects as r describes, and makes the stored SQL of the objects and
 // of everything that depends on them follow.
@@ -127,11 +89,11 @@ func (env *Env) rewriteSQL(ctx context.Context, d catalog.Relation, r opt.Renami
 		}
 	}
 	texts := map[string]string{}
-	for _, s := range storedSQLOf(d) {
-		if s.isQuery && d.Head().ID == r.ColumnOf {
+	for _, s := range catalog.StoredSQLOf(d) {
+		if s.IsQuery && d.Head().ID == r.ColumnOf {
 			continue // The names of a view's columns are not part of its query.
 		}
-		if !s.isQuery && r.Types == nil && (s.over == nil || s.over.ID != r.ColumnOf || r.NewColumn == "") {
+		if !s.IsQuery && r.Types == nil && (s.Over == nil || s.Over.ID != r.ColumnOf || r.NewColumn == "") {
 			continue
 		}
 		before, err := env.printSQL(ctx, d, s, opt.Renaming{})
@@ -143,7 +105,7 @@ func (env *Env) rewriteSQL(ctx context.Context, d catalog.Relation, r opt.Renami
 			return nil, err
 		}
 		if after != before {
-			texts[*s.text] = after
+			texts[*s.Text] = after
 		}
 	}
 	return texts, nil
@@ -171,30 +133,30 @@ func dependsOnLayout(d catalog.Relation) (depends bool, _ error) {
 }
 
 // printSQL binds a stored text of d and prints it with new names.
-func (env *Env) printSQL(ctx context.Context, d catalog.Relation, s storedSQL, r opt.Renaming) (string, error) {
+func (env *Env) printSQL(ctx context.Context, d catalog.Relation, s catalog.StoredSQL, r opt.Renaming) (string, error) {
 	c := env.storedContext(ctx)
 	c.Permit = nil // The dependents may belong to other roles.
-	if s.isQuery {
+	if s.IsQuery {
 		query, err := viewQuery(asView(d))
 		if err != nil {
 			return "", err
 		}
 		return opt.DeparseRenamedQuery(c, query, r)
 	}
-	e, err := ParseExpression(*s.text)
+	e, err := ParseExpression(*s.Text)
 	if err != nil {
 		return "", err
 	}
-	scalar, _, err := opt.BindTableExpression(c, s.over, e, nil, "expressions")
+	scalar, _, err := opt.BindTableExpression(c, s.Over, e, nil, "expressions")
 	if err != nil {
 		return "", err
 	}
 	return opt.DeparseStored(scalar, func(id opt.ColumnID) string {
-		name := s.over.Columns[id-1].Name
+		name := s.Over.Columns[id-1].Name
 		switch {
 		case d.Kind() == catalog.TypeKind:
 			return "VALUE"
-		case s.over.ID == r.ColumnOf && name == r.Column:
+		case s.Over.ID == r.ColumnOf && name == r.Column:
 			return quote(r.NewColumn)
 		}
 		return quote(name)
@@ -220,9 +182,9 @@ func (env *Env) storeRewritten(ctx context.Context, rewritten []rewrittenSQL) er
 				}
 			}
 		}
-		for _, s := range storedSQLOf(d) {
-			if text, changes := r.texts[*s.text]; changes {
-				*s.text = text
+		for _, s := range catalog.StoredSQLOf(d) {
+			if text, changes := r.texts[*s.Text]; changes {
+				*s.Text = text
 			}
 		}
 		if err := env.describeIndexExpressions(ctx, d); err != nil {
@@ -234,7 +196,7 @@ func (env *Env) storeRewritten(ctx context.Context, rewritten []rewrittenSQL) er
 		written = append(written, d)
 	}
 	for _, d := range written {
-		for _, s := range storedSQLOf(d) {
+		for _, s := range catalog.StoredSQLOf(d) {
 			if _, err := env.printSQL(ctx, d, s, opt.Renaming{}); err != nil && pgerror.Code(err)[:2] == "42" {
 				return pgerror.Newf(pgerror.FeatureNotSupported, "cannot adapt %s to the new name", env.describe(ctx, d)).
 					WithDetail("Its definition could no longer be read: %v.", err).

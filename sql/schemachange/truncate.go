@@ -97,7 +97,7 @@ func (env *Env) tableToTruncate(ctx context.Context, name parser.TableName) (*ca
 
 // restartSequences makes the sequences of a table's columns begin anew.
 func (env *Env) restartSequences(ctx context.Context, t *catalog.Table) error {
-	relations, err := env.Catalog.Relations(ctx)
+	relations, err := env.Catalog.Newest().Relations(ctx)
 	if err != nil {
 		return err
 	}

@@ -646,10 +646,12 @@ func usesType(r catalog.Relation, t *catalog.Type) bool {
 			columns = []catalog.Column{{Type: r.Base}}
 		}
 	case *catalog.Function:
-		return r.UsesType(t.ID)
+		if r.UsesType(t.ID) {
+			return true
+		}
 	}
 	return slices.ContainsFunc(columns, func(c catalog.Column) bool { return !c.Dropped && c.UsesType(t.ID) }) ||
-		slices.ContainsFunc(storedSQLOf(r), func(s storedSQL) bool { return mentionsType(*s.text, t) })
+		slices.ContainsFunc(catalog.StoredSQLOf(r), func(s catalog.StoredSQL) bool { return mentionsType(*s.Text, t) })
 }
 
 // registerUses has the types that a relation uses, and the relations that a table's
@@ -659,7 +661,7 @@ func (env *Env) registerUses(ctx context.Context, r catalog.Relation) error {
 	if err := env.lockTypeNames(ctx, r); err != nil {
 		return err
 	}
-	all, err := env.Catalog.Types(ctx)
+	all, err := env.Catalog.Newest().Types(ctx)
 	if err != nil {
 		return err
 	}
@@ -675,8 +677,8 @@ func (env *Env) registerUses(ctx context.Context, r catalog.Relation) error {
 	if r.Kind() != catalog.TableKind {
 		return nil // views know what they depend on
 	}
-	for _, s := range storedSQLOf(r) {
-		ids, names := relationsIn(*s.text)
+	for _, s := range catalog.StoredSQLOf(r) {
+		ids, names := relationsIn(*s.Text)
 		for _, name := range names {
 			if d, err := env.Catalog.Relation(ctx, name); err != nil {
 				return err
@@ -704,7 +706,7 @@ func (env *Env) registerUses(ctx context.Context, r catalog.Relation) error {
 // lockTypeNames makes sure that the names of types, labels and attributes in a relation's stored SQL are valid until the
 // transaction ends. A statement that has waited for a concurrent rename may have printed the old names; it is retried.
 func (env *Env) lockTypeNames(ctx context.Context, r catalog.Relation) error {
-	texts := storedSQLOf(r)
+	texts := catalog.StoredSQLOf(r)
 	if len(texts) == 0 || env.typesAtStart == nil {
 		return nil
 	}
@@ -712,7 +714,7 @@ func (env *Env) lockTypeNames(ctx context.Context, r catalog.Relation) error {
 		if len(t.Columns) > 0 { // An expression can select an attribute without naming the type.
 			return usesType(r, t)
 		}
-		return slices.ContainsFunc(texts, func(s storedSQL) bool { return mentionsType(*s.text, t) })
+		return slices.ContainsFunc(texts, func(s catalog.StoredSQL) bool { return mentionsType(*s.Text, t) })
 	})
 }
 

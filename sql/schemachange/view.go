@@ -209,9 +209,7 @@ func (env *Env) addDependentsOf(ctx context.Context, view catalog.ID, dependsOn,
 		}
 	}
 	for _, id := range dependsOn {
-		if slices.Contains(before, id) {
-			continue
-		}
+		// A relation is written even if it knows the view already, so that a concurrent rename of a column conflicts.
 		if err := env.addDependent(ctx, id, view); err != nil {
 			return err
 		}
