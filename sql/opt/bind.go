@@ -21,6 +21,8 @@ type binder struct {
 	// text is what positions refer to; empty while text of the catalog is bound.
 	text     string
 	metadata []ColumnMetadata
+	// aliasedRows maps the whole row of a relation with column aliases to the same row under those aliases.
+	aliasedRows map[Scalar]Scalar
 	// labels say, for each of metadata, where the column belongs.
 	labels []columnLabel
 	// parameters are the types of $1, $2, …, nil as long as they are not known.

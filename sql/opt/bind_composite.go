@@ -104,7 +104,7 @@ func (b *binder) row(s *space, e *parser.Row) (Scalar, error) {
 }
 
 func (b *binder) indirection(s *space, e *parser.Indirection) (Scalar, error) {
-	x, err := b.scalar(s, e.Argument)
+	x, err := b.rowOperand(s, e.Argument)
 	if err != nil {
 		return nil, err
 	}

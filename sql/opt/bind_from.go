@@ -116,7 +116,7 @@ func (b *binder) tableReference(s *space, e *parser.TableReference) (Node, []*re
 		if e.Alias == nil {
 			r.schema = b.schemaName(d, e.Schema)
 		}
-		if err := b.aliasColumns(r, e.Alias); err != nil {
+		if err := b.aliasStoredColumns(r, e.Alias); err != nil {
 			return nil, nil, err
 		}
 		return node, []*relation{r}, nil
@@ -130,7 +130,7 @@ func (b *binder) tableReference(s *space, e *parser.TableReference) (Node, []*re
 		if e.Alias == nil {
 			r.schema = b.schemaName(d, e.Schema)
 		}
-		return q.node, []*relation{r}, b.aliasColumns(r, e.Alias)
+		return q.node, []*relation{r}, b.aliasStoredColumns(r, e.Alias)
 	case *catalog.Sequence:
 		q, err := b.sequence(d)
 		if err != nil {
@@ -138,7 +138,7 @@ func (b *binder) tableReference(s *space, e *parser.TableReference) (Node, []*re
 		}
 		r := b.queryRelation(s, name, q)
 		r.sequence = true
-		return q.node, []*relation{r}, b.aliasColumns(r, e.Alias)
+		return q.node, []*relation{r}, b.aliasStoredColumns(r, e.Alias)
 	}
 	return nil, nil, b.fail(e.Position, pgerror.WrongObjectType, "cannot open relation %q", e.Name)
 }
@@ -257,6 +257,18 @@ func (b *binder) queryRelation(s *space, name string, q *query) *relation {
 		r.columns = append(r.columns, relationColumn{name: c.name, label: c.label, value: b.variable(c.id)})
 	}
 	return r
+}
+
+// aliasStoredColumns is aliasColumns for a table, view or sequence, whose whole row keeps the original names.
+func (b *binder) aliasStoredColumns(r *relation, alias *parser.Alias) error {
+	if len(columnAliases(alias)) > 0 {
+		for _, c := range r.columns {
+			if !c.hidden {
+				r.fields = append(r.fields, c.name)
+			}
+		}
+	}
+	return b.aliasColumns(r, alias)
 }
 
 // aliasColumns renames a relation's columns.

@@ -164,7 +164,7 @@ func (b *binder) starOfRow(s *space, e *parser.Indirection) ([]queryColumn, erro
 	if len(e.Steps) > 1 {
 		inner = &parser.Indirection{Position: e.Position, Argument: e.Argument, Steps: e.Steps[:len(e.Steps)-1]}
 	}
-	v, err := b.scalar(s, inner)
+	v, err := b.rowOperand(s, inner)
 	if err != nil {
 		return nil, err
 	}

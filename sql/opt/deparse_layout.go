@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // A stored query must keep its meaning when a relation that it reads gains or loses columns. Two things can change it.
@@ -102,6 +103,11 @@ func (p *queryPrinter) outputsOf(e parser.TableExpression, done map[parser.Table
 	}
 	o := outputs{join(left.before, right.before), join(left.after, right.after)}
 	if j.Alias != nil {
+		if len(o.after) > len(o.before) && slices.Contains(p.trace.wholeRows, j.Alias.Name) {
+			// PostgreSQL keeps the row's fields as they were, which no list of aliases can express.
+			p.err = pgerror.Unsupported("adding a column to a join whose whole row a view uses").
+				WithHint("Drop the view that uses the row %q, and create it again afterwards.", j.Alias.Name)
+		}
 		j.Alias = &parser.Alias{Name: j.Alias.Name, Columns: o.applyAliases(j.Alias.Columns, outputNamesOf(o.after))}
 	}
 	done[j] = o

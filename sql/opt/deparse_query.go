@@ -32,6 +32,8 @@ type trace struct {
 	outputs map[parser.TableExpression][]string
 	// unqualified are the names that were looked up without a relation's name.
 	unqualified []string
+	// wholeRows are the names of the items of FROM whose whole row is used.
+	wholeRows []string
 	// groupedByKey are the tables with a column that may be selected only because their primary key is in GROUP BY.
 	groupedByKey []catalog.ID
 }
@@ -173,6 +175,9 @@ func deparseQuery(c *Context, query parser.Query, d *deparser, columns []string)
 		p.followLayout()
 	} else {
 		p.followRenamedColumn()
+	}
+	if p.err != nil {
+		return "", p.err
 	}
 	var names []string
 	if _, ok := query.(*parser.SetOperation); ok {

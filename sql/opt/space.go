@@ -101,6 +101,8 @@ type relation struct {
 	locked []LockedTable
 	// common: a table of WITH. sequence: a sequence.
 	common, sequence bool
+	// fields are the names of a stored relation's visible columns, if FROM gives them aliases.
+	fields []string
 	// recursive: what a recursive query reads of itself.
 	recursive bool
 }
@@ -360,7 +362,8 @@ func (b *binder) positionedVariable(s *space, v Scalar, r *relation, name string
 	return x
 }
 
-// wholeRow is the row of a relation as one value; suffix is what was written behind its name.
+// wholeRow is the row of a relation as one value; suffix is what was written behind its name. As in PostgreSQL, the
+// fields of a table's or view's row have the names of its columns, whatever aliases FROM gives them.
 func (b *binder) wholeRow(r *relation, suffix string) Scalar {
 	var fields []types.Field
 	var values []Scalar
@@ -373,7 +376,33 @@ func (b *binder) wholeRow(r *relation, suffix string) Scalar {
 	if r.scalar && len(values) == 1 {
 		return values[0]
 	}
-	return b.ifPresent(r, &RowOf{Fields: values, T: rowType(fields), whole: types.QuoteIdentifier(r.name) + suffix})
+	if b.trace != nil {
+		b.trace.wholeRows = append(b.trace.wholeRows, r.name)
+	}
+	written := types.QuoteIdentifier(r.name) + suffix
+	aliased := b.ifPresent(r, &RowOf{Fields: values, T: rowType(fields), whole: written})
+	if r.fields == nil {
+		return aliased
+	}
+	fields = slices.Clone(fields)
+	for i, name := range r.fields {
+		fields[i].Name = name
+	}
+	row := b.ifPresent(r, &RowOf{Fields: slices.Clone(values), T: rowType(fields), whole: written})
+	if b.aliasedRows == nil {
+		b.aliasedRows = map[Scalar]Scalar{}
+	}
+	b.aliasedRows[row] = aliased
+	return row
+}
+
+// rowOperand binds the operand of (e).field or (e).*. If it names an item of FROM, its fields go by their aliases.
+func (b *binder) rowOperand(s *space, e parser.Expression) (Scalar, error) {
+	x, err := b.scalar(s, e)
+	if _, named := e.(*parser.ColumnReference); named && err == nil && b.aliasedRows[x] != nil {
+		return b.aliasedRows[x], nil
+	}
+	return x, err
 }
 
 // ifPresent is a value that is NULL where an outer join has no row of a relation.

@@ -34,3 +34,18 @@ CREATE VIEW narrow AS SELECT 1 AS x;
 CREATE VIEW above AS SELECT * FROM (narrow CROSS JOIN house) AS j (a, b, c);
 CREATE OR REPLACE VIEW narrow AS SELECT 1 AS x, 'wider' AS y;
 TABLE above;
+
+-- The fields of a whole row keep the names of the columns, whatever aliases the query has or is given.
+CREATE TABLE wr (id int, x int);
+INSERT INTO wr VALUES (1, 10);
+SELECT row_to_json(w), to_jsonb(w.*), (w).p, (w).* FROM wr w(p);
+SELECT (w).id FROM wr w(p);
+SELECT row_to_json(w), (w).q FROM (VALUES (1), (2)) v(n) LEFT JOIN wr w(p, q) ON p = n ORDER BY n;
+SELECT row_to_json(s) FROM (SELECT * FROM wr) s(p);
+CREATE VIEW wr_plain AS SELECT row_to_json(wr) FROM wr;
+CREATE VIEW wr_using AS SELECT row_to_json(wr), (wr).x FROM wr JOIN (VALUES (10)) v(x) USING (x);
+SELECT row_to_json(v) FROM wr_using v(a, b);
+ALTER TABLE wr RENAME x TO y;
+ALTER TABLE wr ADD wr int DEFAULT 8;
+SELECT * FROM wr_plain;
+SELECT * FROM wr_using;
