@@ -6,6 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -111,10 +112,11 @@ func (s *Session) deferrable(ctx context.Context, name parser.TableName, deferre
 // session reads, or that has pending constraint checks.
 func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 	var read []*catalog.Table
+	var plans []*opt.Plan
 	for _, p := range s.portals {
 		// As in PostgreSQL, a query's portal uses its tables until it is closed, even after its last row.
 		if c := p.prepared.cached; c != nil && (p.query != nil || p.done && !p.held && !p.failed && c.plan.ReadOnly) {
-			read = append(read, p.prepared.cached.tables...)
+			read, plans = append(read, c.tables...), append(plans, c.plan)
 		}
 	}
 	if s.tx.deferred.IsEmpty() && len(read) == 0 {
@@ -130,9 +132,22 @@ func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 		tables, what = []parser.TableName{n.Table}, "CREATE INDEX"
 	case *parser.Truncate:
 		tables, what = n.Tables, "TRUNCATE"
+	case *parser.RefreshView:
+		tables, what = []parser.TableName{n.Name}, "REFRESH MATERIALIZED VIEW"
+	case *parser.Cluster:
+		if n.Table != nil {
+			tables, what = []parser.TableName{*n.Table}, "CLUSTER"
+		}
+	case *parser.Reindex:
+		if n.Kind == parser.ObjectIndex {
+			return s.refuseIndexesInUse(ctx, plans, "REINDEX INDEX", n.Name)
+		}
 	case *parser.Drop:
-		if n.Kind == parser.ObjectTable {
+		switch n.Kind {
+		case parser.ObjectTable, parser.ObjectMaterializedView:
 			tables, what = n.Names, "DROP TABLE"
+		case parser.ObjectIndex:
+			return s.refuseIndexesInUse(ctx, plans, "DROP INDEX", n.Names...)
 		}
 	}
 	var changed []catalog.Relation
@@ -160,6 +175,37 @@ func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 		}
 	}
 	return nil
+}
+
+// refuseIndexesInUse returns error 55006 if one of the plans of the session's open portals reads one of the indexes.
+func (s *Session) refuseIndexesInUse(
+	ctx context.Context, plans []*opt.Plan, what string, names ...parser.TableName,
+) error {
+	for _, n := range names {
+		name := catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name}
+		t, ix, err := s.tx.catalog.Unlocked().Index(ctx, name)
+		if err != nil {
+			return err
+		}
+		if t != nil && slices.ContainsFunc(plans, func(p *opt.Plan) bool { return readsIndex(p.Root, t, ix) }) {
+			return pgerror.Newf(pgerror.ObjectInUse,
+				"cannot %s %q because it is being used by active queries in this session", what, ix.Name)
+		}
+	}
+	return nil
+}
+
+// readsIndex reports whether a plan reads a secondary index.
+func readsIndex(n opt.Node, t *catalog.Table, ix *catalog.Index) bool {
+	reads := false
+	switch n := n.(type) {
+	case *opt.Scan:
+		reads = n.Table.ID == t.ID && n.Index.ID == ix.ID
+	case *opt.LookupJoin:
+		reads = n.Table.ID == t.ID && n.Index.ID == ix.ID
+	}
+	return reads && ix.ID != t.Primary.ID ||
+		slices.ContainsFunc(n.Inputs(), func(input opt.Node) bool { return readsIndex(input, t, ix) })
 }
 
 // referencedByDroppedKeys returns the tables referenced by those foreign keys of r that a statement drops by name.

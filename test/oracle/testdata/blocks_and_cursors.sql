@@ -159,3 +159,35 @@ SET client_encoding = 'nosuch';
 SHOW server_version_num \gset
 SELECT :server_version_num / 10000 AS major_version;
 SELECT set_config('search_path', 'public', true), set_config('x.y', 'z', false);
+
+-- An open cursor protects the materialized views and indexes that it reads.
+CREATE TABLE busy (id int PRIMARY KEY, v int, w int);
+CREATE INDEX busy_v ON busy (v);
+CREATE INDEX busy_w ON busy (w);
+CREATE MATERIALIZED VIEW busy_copy AS SELECT * FROM busy;
+BEGIN;
+SET LOCAL enable_seqscan = off;
+DECLARE c CURSOR FOR SELECT * FROM busy_copy;
+REFRESH MATERIALIZED VIEW busy_copy;
+ROLLBACK;
+BEGIN;
+SET LOCAL enable_seqscan = off;
+DECLARE c CURSOR FOR SELECT * FROM busy_copy;
+DROP MATERIALIZED VIEW busy_copy;
+ROLLBACK;
+BEGIN;
+SET LOCAL enable_seqscan = off;
+DECLARE c CURSOR FOR SELECT v FROM busy WHERE v = 1;
+DROP INDEX busy_w;
+DROP INDEX busy_v;
+ROLLBACK;
+BEGIN;
+SET LOCAL enable_seqscan = off;
+DECLARE c CURSOR FOR SELECT v FROM busy WHERE v = 1;
+REINDEX INDEX busy_v;
+ROLLBACK;
+BEGIN;
+SET LOCAL enable_seqscan = off;
+DECLARE c CURSOR FOR SELECT v FROM busy;
+CLUSTER busy USING busy_v;
+ROLLBACK;
