@@ -1,6 +1,7 @@
 package types
 
 import (
+	"math"
 	"strconv"
 	"strings"
 
@@ -106,6 +107,9 @@ func (p *arrayParser) header() (bounds, lengths []int32, err error) {
 		}
 		if upper < lower {
 			return nil, nil, pgerror.New(pgerror.ArraySubscriptError, "upper bound cannot be less than lower bound")
+		}
+		if upper == math.MaxInt32 {
+			return nil, nil, LowerBoundTooLarge(int32(lower))
 		}
 		if len(bounds) == MaxDimensions {
 			return nil, nil, TooManyDimensions(len(bounds) + 1)

@@ -40,10 +40,15 @@ func addElement(element *T, array, e Datum, front bool) (Datum, error) {
 	return lengthened(r)
 }
 
+// LowerBoundTooLarge is the error for a dimension whose lower bound plus its length does not fit in an integer.
+func LowerBoundTooLarge(bound int32) error {
+	return pgerror.Newf(pgerror.ProgramLimitExceeded, "array lower bound is too large: %d", bound)
+}
+
 // lengthened returns an array whose first dimension has grown, or 54000 if its upper bound no longer fits.
 func lengthened(a *Array) (Datum, error) {
 	if int64(a.Bounds[0])+int64(a.Dims[0]) > math.MaxInt32 {
-		return DNull, pgerror.Newf(pgerror.ProgramLimitExceeded, "array lower bound is too large: %d", a.Bounds[0])
+		return DNull, LowerBoundTooLarge(a.Bounds[0])
 	}
 	return ArrayOf(a), nil
 }

@@ -518,6 +518,9 @@ func parseArrayBinary(t *T, b []byte) (Datum, error) {
 		if length < 0 || r.short {
 			return DNull, badBinary("invalid array dimensions")
 		}
+		if int64(bound)+int64(length) > math.MaxInt32 {
+			return DNull, LowerBoundTooLarge(bound)
+		}
 		a.Dims, a.Bounds = append(a.Dims, length), append(a.Bounds, bound)
 		if count *= int64(length); count > maxArrayElements {
 			return DNull, pgerror.Newf(pgerror.ProgramLimitExceeded, "array size exceeds the maximum allowed (%d)", maxArrayElements)

@@ -1,6 +1,7 @@
 package functions
 
 import (
+	"math"
 	"strconv"
 	"strings"
 
@@ -159,6 +160,9 @@ func defineArrayEdits(d definitions) {
 			bound := int32(1)
 			if bounds != nil {
 				bound = int32(bounds.Elems[i].I)
+			}
+			if int64(bound)+e.I > math.MaxInt32 {
+				return types.DNull, types.LowerBoundTooLarge(bound)
 			}
 			out.Bounds = append(out.Bounds, bound)
 		}

@@ -146,3 +146,9 @@ SELECT (ARRAY[1, 2, 3])[1][2][3][4][5][6][7];
 SELECT array_ndims(5);
 SELECT array_length('a', 1);
 SELECT array_agg(1, 2);
+
+-- The upper bound must fit in an integer.
+SELECT array_fill(1, ARRAY[2], ARRAY[2147483645]);
+SELECT array_fill(1, ARRAY[2], ARRAY[2147483646]);
+SELECT array_fill(1, ARRAY[1, 2], ARRAY[1, 2147483647]);
+SELECT '[2147483646:2147483647]={1,2}'::int[];
