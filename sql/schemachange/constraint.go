@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -72,7 +73,7 @@ func (c *tableChange) bindCheck(ctx context.Context, p pendingCheck) error {
 	if err != nil {
 		return err
 	}
-	check.Expr, check.Columns = b.text, b.columns
+	check.Expr, check.Columns = b.text, inOrderOfUse(b)
 	if check.Name == "" {
 		column := ""
 		if len(b.columns) == 1 {
@@ -89,6 +90,24 @@ func (c *tableChange) bindCheck(ctx context.Context, p pendingCheck) error {
 	}
 	t.Checks = append(t.Checks, check)
 	return nil
+}
+
+// inOrderOfUse returns an expression's columns in the order of their first mention, as pg_constraint lists them.
+func inOrderOfUse(b bound) (columns []catalog.ColumnID) {
+	add := func(id catalog.ColumnID) {
+		if !slices.Contains(columns, id) {
+			columns = append(columns, id)
+		}
+	}
+	walk(b.scalar, func(s opt.Scalar) {
+		if v, ok := s.(*opt.Variable); ok && slices.Contains(b.columns, catalog.ColumnID(v.ID)) {
+			add(catalog.ColumnID(v.ID))
+		}
+	})
+	for _, id := range b.columns {
+		add(id)
+	}
+	return columns
 }
 
 // claimConstraintName takes a name that the user gave to a check or foreign

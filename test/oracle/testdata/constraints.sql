@@ -70,3 +70,7 @@ INSERT INTO cpk (a) VALUES (1);
 SELECT * FROM cpk WHERE (a, b) = (1, 'y');
 SELECT * FROM cpk WHERE a = 1 AND b > 'x';
 UPDATE cpk SET b = 'z' WHERE c = 1 RETURNING *;
+
+-- conkey lists the columns of a check in the order of their first mention.
+CREATE TABLE mentions (a int, b int, c int, CHECK (c > a AND b + c > 0));
+SELECT conkey FROM pg_constraint WHERE conrelid = 'mentions'::regclass;
