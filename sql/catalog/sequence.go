@@ -126,15 +126,19 @@ func (s *SequenceState) reserve(ctx context.Context, q *Sequence, r *reserved, r
 		first, end = end, first
 	}
 	args := kvpb.DrawArgs{Count: count, Step: q.Increment, Limit: q.counterOf(end), Cycle: q.Cycle, First: q.counterOf(first)}
-	draw := s.draw
-	if !s.canDraw() {
-		draw = s.drawByComparison
+	// If the counter cannot represent an end of the sequence, cycling would happen too early or at the wrong value.
+	exact := q.Base+args.Limit == end && q.Base+args.First == first
+	args.Cycle = q.Cycle && exact
+	last, taken, err := s.take(ctx, q, &args)
+	if err == nil && taken == 0 && !exact {
+		if q.hasValueAfter(q.Base+last) || q.Cycle && q.Base+args.First != first {
+			return counterOverflow(q)
+		}
+		if args.Cycle = q.Cycle; q.Cycle {
+			last, taken, err = s.take(ctx, q, &args)
+		}
 	}
-	var last, taken int64
-	var err error
-	if q.draft != nil {
-		last, taken = q.draft.take(&args)
-	} else if last, taken, err = draw(ctx, q, &args); err != nil {
+	if err != nil {
 		return err
 	}
 	if taken == 0 {
@@ -142,6 +146,31 @@ func (s *SequenceState) reserve(ctx context.Context, q *Sequence, r *reserved, r
 	}
 	r.next, r.left = q.Base+last-q.Increment*(taken-1), taken
 	return nil
+}
+
+// take draws values from the sequence's private or shared counter.
+func (s *SequenceState) take(ctx context.Context, q *Sequence, a *kvpb.DrawArgs) (last, taken int64, err error) {
+	switch {
+	case q.draft != nil:
+		last, taken = q.draft.take(a)
+		return last, taken, nil
+	case s.canDraw():
+		return s.draw(ctx, q, a)
+	}
+	return s.drawByComparison(ctx, q, a)
+}
+
+// hasValueAfter reports whether the sequence can go on from a value without cycling.
+func (q *Sequence) hasValueAfter(value int64) bool {
+	next := value + q.Increment
+	return next > value == (q.Increment > 0) && !outOfBounds(q, next)
+}
+
+// counterOverflow is the error for a value whose distance from Base does not fit in the counter.
+func counterOverflow(q *Sequence) error {
+	return pgerror.Newf(pgerror.FeatureNotSupported, "sequence %q cannot move this far from its start", q.Name).
+		WithDetail("The distance from the start, plus one increment, must fit in a bigint.").
+		WithHint("Use ALTER SEQUENCE ... RESTART WITH to continue from a closer value.")
 }
 
 func (s *SequenceState) draw(ctx context.Context, q *Sequence, a *kvpb.DrawArgs) (last, taken int64, err error) {
@@ -163,7 +192,7 @@ func (s *SequenceState) drawByComparison(ctx context.Context, q *Sequence, a *kv
 		next := decodeCounter(response.Value) + a.Step
 		if outOfBounds(q, q.Base+next) {
 			if next = a.First; !a.Cycle {
-				return 0, 0, nil
+				return decodeCounter(response.Value), 0, nil
 			}
 		}
 		_, err = s.send(ctx, kvpb.Request{Kind: kvpb.ConditionalPut, Key: q.Key(), Expected: response.Value, Value: encodeCounter(next)})
@@ -229,6 +258,9 @@ func (s *SequenceState) Set(ctx context.Context, q *Sequence, value int64, calle
 		return pgerror.Newf(pgerror.NumericValueOutOfRange, "setval: value %d is out of bounds for sequence %q (%d..%d)", value, q.Name, q.Min, q.Max)
 	}
 	counter := value - q.Base
+	if counter != q.counterOf(value) {
+		return counterOverflow(q)
+	}
 	if !called {
 		counter -= q.Increment
 	}

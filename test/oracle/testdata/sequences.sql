@@ -39,3 +39,11 @@ SELECT nextval('highest');
 CREATE SEQUENCE falling INCREMENT -4 MINVALUE -10 MAXVALUE 3 CYCLE;
 SELECT nextval('falling') FROM generate_series(1, 7);
 DROP SEQUENCE numbers, few, lowest, highest, falling;
+
+-- Steps that are as large as the range of bigint allows.
+CREATE SEQUENCE leaps INCREMENT 4000000000000000000 CYCLE;
+SELECT nextval('leaps'), nextval('leaps');
+CREATE SEQUENCE strides INCREMENT 3000000000000000000 START 3000000000000000001 CYCLE;
+SELECT nextval('strides') FROM generate_series(1, 6);
+CREATE SEQUENCE tens INCREMENT 10 CYCLE;
+SELECT setval('tens', 9223372036854775798), nextval('tens');
