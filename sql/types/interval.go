@@ -137,7 +137,7 @@ func parseInterval(ctx *Context, text string, typmod int32) (Datum, error) {
 	}
 	v, err := decodeInterval(ctx, text, fields)
 	if err == errBadFormat {
-		if iso, ok := strings.CutPrefix(strings.ToUpper(trimSpace(text)), "P"); ok {
+		if iso, ok := strings.CutPrefix(text, "P"); ok {
 			v, err = decodeISOInterval(iso)
 		}
 	}
@@ -335,102 +335,6 @@ func intervalFieldError(err error) error {
 		return errIntervalOverflow
 	}
 	return err
-}
-
-// decodeISOInterval reads what follows the P: 1Y2M10DT2H30M, or
-// 0001-02-10T02:30:00.
-func decodeISOInterval(s string) (IntervalValue, error) {
-	var sum intervalSum
-	if s == "" {
-		return IntervalValue{}, errBadFormat
-	}
-	date, clockText, ok := strings.Cut(s, "T")
-	if len(date) == 8 && spanOf(date, isDigit) == 8 {
-		date = date[:4] + "-" + date[4:6] + "-" + date[6:]
-	}
-	if len(clockText) == 6 && spanOf(clockText, isDigit) == 6 {
-		clockText = clockText[:2] + ":" + clockText[2:4] + ":" + clockText[4:]
-	}
-	if ok && strings.Contains(clockText, ":") || strings.Count(strings.TrimPrefix(date, "-"), "-") == 2 {
-		return decodeAlternativeISO(date, clockText)
-	}
-	inTime, any := false, false
-	for s != "" {
-		if s[0] == 'T' {
-			if inTime || len(s) == 1 {
-				return IntervalValue{}, errBadFormat
-			}
-			inTime, s = true, s[1:]
-			continue
-		}
-		n := 0
-		if s[0] == '-' || s[0] == '+' {
-			n++
-		}
-		n += spanOf(s[n:], func(c byte) bool { return isDigit(c) || c == '.' })
-		if n == len(s) {
-			return IntervalValue{}, errBadFormat
-		}
-		unit, ok := isoUnit(s[n], inTime)
-		if !ok || n == 0 {
-			return IntervalValue{}, errBadFormat
-		}
-		if _, err := sum.addNumber(s[:n], unit, false); err != nil {
-			return IntervalValue{}, err
-		}
-		any = true
-		s = s[n+1:]
-	}
-	if !any {
-		return IntervalValue{}, errBadFormat
-	}
-	return sum.value()
-}
-
-func isoUnit(c byte, inTime bool) (intervalUnit, bool) {
-	switch {
-	case inTime && c == 'H':
-		return hourUnit, true
-	case inTime && c == 'M':
-		return minuteUnit, true
-	case inTime && c == 'S':
-		return secondUnit, true
-	case !inTime && c == 'Y':
-		return yearUnit, true
-	case !inTime && c == 'M':
-		return monthUnit, true
-	case !inTime && c == 'W':
-		return weekUnit, true
-	case !inTime && c == 'D':
-		return dayUnit, true
-	}
-	return noUnit, false
-}
-
-func decodeAlternativeISO(date, clockText string) (IntervalValue, error) {
-	var sum intervalSum
-	units := []intervalUnit{yearUnit, monthUnit, dayUnit}
-	if date != "" {
-		parts := strings.Split(date, "-")
-		if len(parts) > len(units) {
-			return IntervalValue{}, errBadFormat
-		}
-		for i, p := range parts {
-			v, err := atoi(p)
-			if err != nil {
-				return IntervalValue{}, intervalFieldError(err)
-			}
-			if err := sum.add(units[i], int64(v), 0); err != nil {
-				return IntervalValue{}, err
-			}
-		}
-	}
-	if clockText != "" {
-		if err := sum.addClock(clockText, intervalFullRange, false); err != nil {
-			return IntervalValue{}, err
-		}
-	}
-	return sum.value()
 }
 
 // adjustInterval cuts an interval to the fields and the precision of its type.

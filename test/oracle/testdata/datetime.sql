@@ -88,3 +88,16 @@ SELECT now() - 'x';
 SELECT now() = current_timestamp, transaction_timestamp() = now(), clock_timestamp() >= now(), localtimestamp::date = current_date, pg_typeof(localtime), pg_typeof(current_time), pg_typeof(current_timestamp(2)), pg_typeof(now() - now());
 SELECT '2024-01-01'::timestamp::date, '10:00'::interval::time, '2024-01-01 10:00'::timestamp::time, 1::date;
 SELECT timeofday() IS NOT NULL, pg_typeof(age(now())), to_char(1::numeric, 'x9');
+
+-- The forms of ISO 8601 durations.
+SELECT v, v::interval FROM unnest(ARRAY['P0002', 'P0002-10', 'P1.5-2-3', 'P-1Y-2M-3DT-4H-5M-6.7S', 'P00021015T103020',
+  'P-00021015', 'PT10', 'PT10:30', 'PT1:-2:3.25', 'P1YT4:5', 'P0001-02T3H', 'P1e1D', 'PT', 'P1DT', 'P.5W', 'PT103020.9']) v;
+SELECT 'P'::interval;
+SELECT 'P1Y2'::interval;
+SELECT 'P1-2-3-4'::interval;
+SELECT 'P1-'::interval;
+SELECT 'PT1H2:3'::interval;
+SELECT 'P+1D'::interval;
+SELECT 'p1d'::interval;
+SELECT 'P1e16D'::interval;
+SELECT 'P3000000000D'::interval;
