@@ -137,10 +137,11 @@ func (b *binder) combine(e *parser.SetOperation, left, right *query) (*query, er
 	ts := make([]*types.T, len(left.columns))
 	for i := range left.columns {
 		l, r := &left.columns[i], &right.columns[i]
-		t, err := types.UnifyTypes(what, []*types.T{b.typeOf(l.id), b.typeOf(r.id)})
+		t, err := types.UnifyTypes(what, []*types.T{b.operandType(l), b.operandType(r)})
 		if err != nil {
 			return nil, b.positioned(err, r.position)
 		}
+		t = t.WithCollation(t.Collation, false)
 		if !e.All || e.Operator != parser.Union {
 			at := r.position
 			if sameType(b.typeOf(l.id), t) {
@@ -167,6 +168,15 @@ func (b *binder) combine(e *parser.SetOperation, left, right *query) (*query, er
 		out.columns = append(out.columns, queryColumn{name: l.name, label: l.label, id: id, position: l.position})
 	}
 	return out, nil
+}
+
+// operandType is the type of a column in a branch of a set operation, in which a COLLATE clause is still explicit.
+func (b *binder) operandType(c *queryColumn) *types.T {
+	t := b.typeOf(c.id)
+	if c.value != nil && c.value.Type().ExplicitCollation {
+		return t.WithCollation(c.value.Type().Collation, true)
+	}
+	return t
 }
 
 // convertColumns casts a query's columns to types where they differ.

@@ -72,3 +72,13 @@ SELECT sv FROM words WHERE sv > 'o' ORDER BY sv DESC;
 CREATE DOMAIN german AS text COLLATE "de-x-icu";
 CREATE TYPE entry AS (word text COLLATE "de-x-icu");
 SELECT 'ä'::german < 'b', (ROW('ä')::entry).word < 'b', ROW('ä')::entry < ROW('b')::entry;
+
+-- An explicit collation in one branch of a set operation overrides the implicit one of the other.
+CREATE TABLE branches (c text COLLATE "C", p text COLLATE "POSIX");
+INSERT INTO branches VALUES ('a', 'B'), ('b', 'a');
+SELECT c FROM branches UNION SELECT p COLLATE "C" FROM branches ORDER BY 1;
+SELECT c COLLATE "POSIX" FROM branches EXCEPT SELECT c FROM branches;
+SELECT collation for (c) FROM (SELECT c FROM branches INTERSECT SELECT p COLLATE "POSIX" FROM branches) s;
+\set VERBOSITY sqlstate
+SELECT c COLLATE "C" FROM branches UNION ALL SELECT p COLLATE "POSIX" FROM branches;
+\set VERBOSITY default
