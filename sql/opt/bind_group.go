@@ -311,7 +311,7 @@ func (q *selection) separateGroups(p *projector, node *Aggregate, ids []ColumnID
 // columns that are neither grouped nor aggregated.
 func (q *selection) checkGrouped(node *Aggregate, ids []ColumnID) error {
 	b := q.b
-	dependent := q.dependentRelations(node)
+	dependent := q.dependentRelations(node, ids)
 	var failure error
 	detail := ""
 	determined := sync.OnceValue(func() columnSet { return q.determined(node.GroupBy) })
@@ -337,6 +337,9 @@ func (q *selection) checkGrouped(node *Aggregate, ids []ColumnID) error {
 					b.trace.groupedByKey = append(b.trace.groupedByKey, r.table.ID)
 				}
 				node.GroupBy = append(node.GroupBy, v.ID)
+				for i, set := range node.GroupingSets {
+					node.GroupingSets[i] = append(set, v.ID)
+				}
 				return v
 			}
 			if q.e.Lenient && failure == nil && (q.e.AnyValues || determined().has(v.ID)) {
@@ -495,9 +498,13 @@ func (q *selection) relationOf(id ColumnID) *relation {
 
 // dependentRelations are the tables whose primary keys are grouped by: their
 // other columns depend on these.
-func (q *selection) dependentRelations(node *Aggregate) []*relation {
-	if len(node.GroupingSets) > 0 {
-		return nil
+func (q *selection) dependentRelations(node *Aggregate, ids []ColumnID) []*relation {
+	var always []ColumnID // the columns that every grouping set has
+	for i, g := range q.groups {
+		lacks := func(set []ColumnID) bool { return !slices.Contains(set, ids[i]) }
+		if v, ok := g.(*Variable); ok && !slices.ContainsFunc(node.GroupingSets, lacks) {
+			always = append(always, v.ID)
+		}
 	}
 	var out []*relation
 	for _, r := range q.s.relations {
@@ -507,7 +514,7 @@ func (q *selection) dependentRelations(node *Aggregate) []*relation {
 		all := true
 		for _, k := range r.table.Primary.Columns {
 			id := columnOf(r.scan.Columns, k.Column)
-			all = all && slices.Contains(node.GroupBy, id)
+			all = all && slices.Contains(always, id)
 		}
 		if all {
 			out = append(out, r)

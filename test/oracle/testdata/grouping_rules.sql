@@ -24,3 +24,11 @@ CREATE VIEW by_region AS SELECT region FROM sales GROUP BY region;
 CREATE VIEW large_sales AS SELECT * FROM sales WHERE amount > 5 WITH LOCAL CHECK OPTION;
 SELECT table_name, right(view_definition, 1), check_option, is_updatable, is_insertable_into
 FROM information_schema.views WHERE table_schema = 'public' ORDER BY 1;
+
+-- A primary key determines its table's columns if every grouping set has it.
+CREATE TABLE keyed (id int PRIMARY KEY, a int, b int);
+INSERT INTO keyed VALUES (1, 10, 100), (2, 20, NULL);
+SELECT id, a, b, sum(b), grouping(a) FROM keyed GROUP BY id, ROLLUP (a) ORDER BY 1, 2;
+SELECT b + 1, count(*) FROM keyed GROUP BY GROUPING SETS ((id), (a, id)) HAVING b > 0 ORDER BY b;
+SELECT b FROM keyed GROUP BY ROLLUP (id);
+SELECT b FROM keyed GROUP BY GROUPING SETS ((id), (a));
