@@ -186,7 +186,7 @@ func retiredNames(old, d Descriptor, byID func(ID) Descriptor) (fragments []stri
 				fragments = append(fragments, ")."+types.QuoteIdentifier(c.Name))
 			}
 		}
-		if !t.keepsLabelsOf(old) {
+		if !t.keepsLabelsOf(old) || !t.keepsShapeOf(old) {
 			fragments = append(fragments, castsToContainers(t, byID)...)
 		}
 	}

@@ -318,13 +318,19 @@ func (x *Transaction) LockTypeNames(ctx context.Context, seen *TypeSet, named fu
 
 // keepsNamesOf reports whether every name in an older version of the type still has the same meaning.
 func (t *Type) keepsNamesOf(old *Type) bool {
-	return t.Name == old.Name && t.SchemaName == old.SchemaName && t.keepsLabelsOf(old) &&
+	return t.Name == old.Name && t.SchemaName == old.SchemaName && t.keepsLabelsOf(old) && t.keepsShapeOf(old) &&
 		!slices.ContainsFunc(old.Columns, func(c Column) bool { return !t.keepsAttribute(c) })
 }
 
 func (t *Type) keepsLabelsOf(old *Type) bool {
 	return !slices.ContainsFunc(old.Labels, func(l types.EnumLabel) bool {
 		return !slices.ContainsFunc(t.Labels, func(n types.EnumLabel) bool { return n.Rank == l.Rank && n.Name == l.Name })
+	})
+}
+
+func (t *Type) keepsShapeOf(old *Type) bool {
+	return slices.EqualFunc(t.Columns, old.Columns, func(a, b Column) bool {
+		return a.Dropped == b.Dropped && (a.Dropped || a.Type.OID == b.Type.OID)
 	})
 }
 

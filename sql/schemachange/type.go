@@ -231,11 +231,45 @@ func (env *Env) alterComposite(ctx context.Context, s *parser.AlterTable) error 
 		if err != nil {
 			return err
 		}
+		if c.Kind != parser.ChangeOwner && (c.Kind == parser.AddColumn || t.Attribute(c.Name) != nil) {
+			if err := env.requireNoStoredUse(ctx, t, t, t.Attribute(c.Name)); err != nil {
+				return err
+			}
+		}
 	}
 	if err := env.Catalog.Write(ctx, n); err != nil {
 		return err
 	}
 	return env.registerUses(ctx, n)
+}
+
+// requireNoStoredUse is error 0A000 if stored SQL would lose its meaning when a composite type gains an attribute, or
+// when the given attribute is dropped or changed. Stored SQL lists the fields of a value by position, so only a NULL of
+// the type can stay, and only if the attribute is new. within is the composite type itself or a type that contains it.
+func (env *Env) requireNoStoredUse(ctx context.Context, composite, within *catalog.Type, attribute *catalog.Column) error {
+	breaks := func(s catalog.StoredSQL) bool {
+		if attribute == nil {
+			return mentionsType(strings.ReplaceAll(*s.Text, "NULL::", "NULL "), within)
+		}
+		return mentionsType(*s.Text, within) || textAt(*s.Text, ")."+types.QuoteIdentifier(attribute.Name), 0) >= 0
+	}
+	for _, id := range within.Dependents {
+		d, err := env.Catalog.RelationByID(ctx, id)
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(catalog.StoredSQLOf(d), breaks) {
+			return pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter type %q because the definition of %s uses it",
+				composite.Name, env.describe(ctx, d)).
+				WithHint("Drop the view, default or constraint, and create it again after the change.")
+		}
+		if outer, ok := d.(*catalog.Type); ok {
+			if err := env.requireNoStoredUse(ctx, composite, outer, attribute); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // requireNoValues refuses to change a type that columns have, by itself or in another.
@@ -801,6 +835,9 @@ func (r *removal) dropAttributes(ctx context.Context) error {
 			continue
 		}
 		if err := r.env.requireNoValues(ctx, t, t.Name); err != nil {
+			return err
+		}
+		if err := r.env.requireNoStoredUse(ctx, t, t, &t.Columns[a.column-1]); err != nil {
 			return err
 		}
 		t = catalog.Clone(t)
