@@ -182,6 +182,14 @@ type RowOf struct {
 	whole  string // how the relation was written
 }
 
+// UsesWholeRow reports whether an expression refers to the whole row of a relation.
+func UsesWholeRow(s Scalar) bool {
+	return anyScalar(s, func(x Scalar) bool {
+		r, ok := x.(*RowOf)
+		return ok && r.whole != ""
+	})
+}
+
 // rowConstructor returns s if it is ROW(…): these are compared field by field, other rows as values.
 func rowConstructor(s Scalar) (*RowOf, bool) {
 	r, ok := s.(*RowOf)
