@@ -38,6 +38,9 @@ type Type struct {
 	StoredBase StoredType `json:"base"`
 	NotNull    bool       `json:"notNull,omitempty"`
 	Default    string     `json:"default,omitempty"` // SQL text, "" for none
+	// OwnDefault says that Default is all there is, because the default of Base was copied when the domain was created.
+	// Domains from earlier releases use the current default of Base if they have none.
+	OwnDefault bool `json:"ownDefault,omitempty"`
 	// Checks are over one column, called value.
 	Checks []Check `json:"checks,omitempty"`
 
@@ -107,8 +110,8 @@ func (t *Type) ValueTable() *Table {
 	return &Table{Columns: []Column{{ID: 1, Name: "value", Type: t.Base}}}
 }
 
-// DefaultOf returns the SQL text of a column's default: its own, or else that of the nearest domain that has one. It
-// returns "" if there is none.
+// DefaultOf returns the SQL text of a column's default: its own, or else that of its domain. It returns "" if there is
+// none.
 func DefaultOf(ctx context.Context, r Resolver, c *Column) (string, error) {
 	text := c.Default
 	for id := c.Type.Domain; text == "" && id != 0; {
@@ -116,6 +119,9 @@ func DefaultOf(ctx context.Context, r Resolver, c *Column) (string, error) {
 		domain, ok := found.(*Type)
 		if err != nil || !ok {
 			return "", err
+		}
+		if domain.OwnDefault {
+			return domain.Default, nil
 		}
 		text, id = domain.Default, domain.Base.Domain
 	}

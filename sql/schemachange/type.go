@@ -380,6 +380,10 @@ func (env *Env) createDomain(ctx context.Context, s *parser.CreateDomain) error 
 	if t.Base, err = collated(t.Base, s.Collation); err != nil {
 		return err
 	}
+	t.OwnDefault = true
+	if t.Default, err = catalog.DefaultOf(ctx, env.Catalog, &catalog.Column{Type: t.Base}); err != nil {
+		return err
+	}
 	said, hasDefault := false, false
 	for _, k := range s.Constraints {
 		switch k.Kind {

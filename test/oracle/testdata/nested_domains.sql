@@ -28,3 +28,14 @@ COPY stock (several) FROM STDIN;
 \.
 DROP DOMAIN code;
 ALTER DOMAIN positive ADD CHECK (VALUE < 5);
+
+-- A domain copies the default of its base domain when it is created.
+CREATE DOMAIN first_d AS int DEFAULT 1;
+CREATE DOMAIN copied_d AS first_d;
+CREATE DOMAIN null_d AS first_d DEFAULT NULL;
+CREATE DOMAIN dropped_d AS first_d;
+ALTER DOMAIN dropped_d DROP DEFAULT;
+ALTER DOMAIN first_d SET DEFAULT 2;
+CREATE TABLE copied_defaults (a first_d, b copied_d, c null_d, d dropped_d);
+INSERT INTO copied_defaults DEFAULT VALUES RETURNING *;
+SELECT typdefault FROM pg_type WHERE typname = 'copied_d';
