@@ -44,7 +44,7 @@ func (x *insertion) onConflict(node *Insert, schema, name string) error {
 	}
 	existing.schema = schema
 	s.relations, excluded.columnsVisible = []*relation{existing, excluded}, !e.InOrder
-	assigned, err := x.view.assignments(b, e.Set, TagInsert)
+	assigned, err := x.view.assignments(b, e.Set, TagInsert, x.storage().lenient)
 	if err != nil {
 		return err
 	}

@@ -243,6 +243,17 @@ func (x *insertion) omitted(c *catalog.Column) (Scalar, error) {
 }
 
 func (x *insertion) defaultValue(c *catalog.Column) (Scalar, error) {
+	isShown := func(base *catalog.Column) bool { return base != nil && base.ID == c.ID }
+	if x.view != nil && !x.e.Lenient && c.Type.Domain != 0 && slices.ContainsFunc(x.view.base, isShown) {
+		// The default of the view's column, which is its domain's, goes before the table's.
+		ofView := *c
+		ofView.Default = ""
+		if text, err := catalog.DefaultOf(x.b.ctx, x.b.c.Resolver, &ofView); err != nil {
+			return nil, err
+		} else if text != "" {
+			c = &ofView
+		}
+	}
 	switch {
 	case c.Default != "" || c.Type.HasDomain():
 	case x.e.Tolerant:

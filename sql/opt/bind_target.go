@@ -1,11 +1,13 @@
 package opt
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // targetView is an automatically updatable view that a statement changes: the rows are
@@ -254,8 +256,9 @@ func (v *targetView) fixed(column string, tag Tag) error {
 		WithDetail("View columns that are not columns of their base relation are not updatable.")
 }
 
-// assignments returns SET with the names of the table's columns.
-func (v *targetView) assignments(b *binder, list []parser.Assignment, tag Tag) ([]parser.Assignment, error) {
+// assignments returns SET with the names of the table's columns. DEFAULT means the default of the view's column, as
+// in PostgreSQL, unless lenient is set.
+func (v *targetView) assignments(b *binder, list []parser.Assignment, tag Tag, lenient bool) ([]parser.Assignment, error) {
 	if v == nil {
 		return list, nil
 	}
@@ -271,9 +274,36 @@ func (v *targetView) assignments(b *binder, list []parser.Assignment, tag Tag) (
 				return nil, b.unsupported(c.Position, "assignment to a part of a view's column")
 			}
 			out[i].Columns[k].Name = column.Name
+			if lenient {
+				continue
+			}
+			if err := b.useViewDefault(&out[i], k, column.Type); err != nil {
+				return nil, err
+			}
 		}
 	}
 	return out, nil
+}
+
+// useViewDefault replaces DEFAULT as the value of an assignment's k-th column, which is a view's column of type t. Such
+// a column has no default but that of its domain.
+func (b *binder) useViewDefault(a *parser.Assignment, k int, t *types.T) error {
+	value := &a.Value
+	if row, ok := a.Value.(*parser.Row); ok && a.Multiple && len(row.Elements) == len(a.Columns) {
+		own := *row
+		own.Elements = slices.Clone(row.Elements)
+		a.Value, value = &own, &own.Elements[k]
+	} else if a.Multiple {
+		return nil
+	}
+	if _, isDefault := (*value).(*parser.Default); !isDefault {
+		return nil
+	}
+	text, err := catalog.DefaultOf(b.ctx, b.c.Resolver, &catalog.Column{Type: t})
+	if err == nil {
+		*value, err = b.c.ParseExpression(cmp.Or(text, "NULL"))
+	}
+	return err
 }
 
 // over returns an expression over the scan's columns as one over a row's.

@@ -92,7 +92,7 @@ func (b *binder) update(s *space, e *parser.Update) (*query, error) {
 			return nil, err
 		}
 		s.place = placeUpdate
-		assigned, err := view.assignments(b, e.Set, TagUpdate)
+		assigned, err := view.assignments(b, e.Set, TagUpdate, e.Lenient)
 		if err != nil {
 			return nil, err
 		}

@@ -62,3 +62,12 @@ CREATE VIEW bad AS SELECT count(*) FROM base WITH CHECK OPTION;
 PREPARE p AS UPDATE positive SET b = $1 WHERE a = $2;
 EXECUTE p ('prepared', 7);
 SELECT * FROM positive WHERE a = 7;
+
+-- SET … = DEFAULT uses the default of the view's column, which is its domain's or NULL.
+CREATE DOMAIN five AS int DEFAULT 5;
+CREATE TABLE with_defaults (id int PRIMARY KEY, a int DEFAULT 7, b five DEFAULT 8);
+CREATE VIEW without_defaults AS SELECT * FROM with_defaults;
+INSERT INTO without_defaults VALUES (1, DEFAULT, DEFAULT) RETURNING *;
+UPDATE without_defaults SET a = DEFAULT, b = DEFAULT RETURNING *;
+UPDATE without_defaults SET (a, b) = (1, DEFAULT) RETURNING *;
+INSERT INTO without_defaults VALUES (1) ON CONFLICT (id) DO UPDATE SET a = DEFAULT RETURNING *;
