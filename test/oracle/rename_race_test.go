@@ -1,0 +1,70 @@
+package oracle_test
+
+import (
+	"errors"
+	"path/filepath"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/cairndb/cairn/test/cluster"
+)
+
+// TestChangeBesideOpenTransaction checks that stored SQL stays valid when an object that it names is renamed or dropped
+// beside an open transaction. It is not an isolation script because PostgreSQL's waits depend on its minor version.
+func TestChangeBesideOpenTransaction(t *testing.T) {
+	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
+	var first, second *pgx.Conn
+	for _, c := range []**pgx.Conn{&first, &second} {
+		conn, err := pgx.Connect(t.Context(), node.URL())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close(t.Context())
+		*c = conn
+	}
+	expect := func(conn *pgx.Conn, statement, want string) {
+		t.Helper()
+		_, err := conn.Exec(t.Context(), statement)
+		failure, failed := errors.AsType[*pgconn.PgError](err)
+		if failed && failure.Code != want || !failed && (err != nil || want != "") {
+			t.Fatalf("%s returned %v, want SQLSTATE %q", statement, err, want)
+		}
+	}
+	const (
+		setup = `DROP SCHEMA IF EXISTS old, new CASCADE; CREATE SCHEMA old;
+			CREATE TYPE old.pair AS (l int, n int); CREATE TABLE old.base (p old.pair, v int);
+			CREATE SEQUENCE old.q OWNED BY old.base.v`
+		rename     = "ALTER SCHEMA old RENAME TO new"
+		useDefault = "ALTER TABLE old.base ALTER v SET DEFAULT nextval('old.q')"
+	)
+	for _, c := range []struct {
+		open, beside string
+		// waits says that the statement beside the open transaction waits for it, and commit is the SQLSTATE of the
+		// transaction's COMMIT.
+		waits  bool
+		commit string
+	}{
+		{open: "CREATE TABLE old.t (id serial)", beside: rename, commit: "40001"},
+		{open: rename, beside: "CREATE TABLE old.t (id serial)", commit: "40001"},
+		{open: rename, beside: "CREATE TYPE old.e AS ENUM ('x')", commit: "40001"},
+		{open: "CREATE TABLE old.t (v int DEFAULT 1)", beside: rename},
+		{open: "SAVEPOINT s; CREATE TABLE old.t (id serial); ROLLBACK TO s; CREATE TABLE old.t ()", beside: rename},
+		{
+			open:   "CREATE VIEW old.v AS SELECT (p).n FROM old.base",
+			beside: "ALTER TYPE old.pair RENAME ATTRIBUTE n TO m", commit: "40001",
+		},
+		{open: useDefault, beside: "ALTER SEQUENCE old.q RENAME TO r", waits: true},
+		{open: "CREATE TABLE old.t (v int DEFAULT nextval('old.q'))", beside: "DROP SEQUENCE old.q", waits: true},
+	} {
+		expect(first, setup, "")
+		expect(first, "BEGIN ISOLATION LEVEL READ COMMITTED; "+c.open, "")
+		if c.waits {
+			expect(second, "SET LOCAL lock_timeout = '20ms'; "+c.beside, "55P03")
+		} else {
+			expect(second, c.beside, "")
+		}
+		expect(first, "COMMIT", c.commit)
+	}
+}
