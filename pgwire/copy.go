@@ -16,6 +16,13 @@ import (
 func (c *connection) CopyIn(columns int, binary bool) error {
 	overall, codes := copyFormats(columns, binary)
 	c.writer.send(&pgproto3.CopyInResponse{OverallFormat: overall, ColumnFormatCodes: codes})
+	// A client that has sent Sync together with Execute sends another after the data. The first one is discarded now,
+	// because it would get a ReadyForQuery of its own if the statement were canceled before it reads any data.
+	for c.reader.buffered() && (c.reader.peek() == 'S' || c.reader.peek() == 'H') {
+		if _, _, err := c.reader.next(); err != nil {
+			return c.lostInCopy(err)
+		}
+	}
 	return c.Flush()
 }
 
