@@ -25,6 +25,10 @@ const (
 	closed   = "connection closed"
 )
 
+// refusedCheck stands for PostgreSQL's error when a deferred foreign key is checked after the transaction has become
+// read-only. Cairn performs the check.
+const refusedCheck = "of a deferred check in a read-only transaction"
+
 // server is PostgreSQL, or a cluster of Cairn.
 type server struct {
 	*testing.T
@@ -279,6 +283,8 @@ func (c *client) noteMessage(m pgproto3.BackendMessage) {
 	case *pgproto3.ErrorResponse:
 		if body = m.Severity + " " + m.Code; slices.Contains(driverRoutines, m.Routine) {
 			body = fmt.Sprint(body, " ", m.Routine)
+		} else if strings.Contains(m.Message, "SELECT FOR KEY SHARE in a read-only transaction") {
+			body = refusedCheck
 		}
 	case *pgproto3.NoticeResponse:
 		if m.Code == "01000" {

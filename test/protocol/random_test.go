@@ -96,6 +96,9 @@ func (c *comparison) compare(script session) *difference {
 	if d.want[d.at] == "ErrorResponse ERROR XX000" && strings.HasPrefix(d.got[d.at], "ErrorResponse ERROR") {
 		return nil // An internal error of PostgreSQL, as for FETCH from a portal without rows, may be any error.
 	}
+	if strings.HasSuffix(d.want[d.at], refusedCheck) {
+		return nil
+	}
 	return d
 }
 
