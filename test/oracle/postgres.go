@@ -13,7 +13,8 @@ import (
 var running *postgres.Server
 
 var start = sync.OnceValue(func() (err error) {
-	running, err = postgres.Start("fsync=off") // an oracle's data need not survive
+	// An oracle's data need not survive. The cost of a disabled planner method would make it compile every query.
+	running, err = postgres.Start("fsync=off", "jit=off")
 	return err
 })
 

@@ -259,7 +259,9 @@ func (c *client) receive(whenBlocked *signal, timesOut bool) pgproto3.BackendMes
 			c.note(noAnswer)
 			c.observe(fmt.Sprintf("SELECT %s(%d)", terminate, c.conn.PID()))
 		default:
-			waits := fmt.Sprintf("SELECT %d = ANY (pg_blocking_pids(%d))", c.observer.PID(), c.conn.PID())
+			// A session may also wait a moment for rows that the observer is committing, which does not count.
+			waits := fmt.Sprintf("SELECT true FROM pg_locks WHERE pid = %d AND locktype = 'advisory' AND NOT granted",
+				c.conn.PID())
 			if polls && c.observe(waits) == "[[t]]" {
 				// The signal is not noted, because the servers may have sent different parts of their buffers by now.
 				noted := len(c.transcript)
