@@ -239,6 +239,7 @@ func (k *keyChecks) computedColumns(ctx context.Context, t *catalog.Table) ([]op
 		}
 		computed = append(computed, opt.ColumnValue{Column: c.ID, Value: e})
 	}
+	opt.GuardByPredicates(t, computed)
 	return computed, nil
 }
 

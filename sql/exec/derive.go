@@ -2,9 +2,12 @@ package exec
 
 import (
 	"context"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -13,8 +16,14 @@ import (
 type Derivation struct {
 	columns   []catalog.ColumnID // computed
 	used      []catalog.ColumnID
-	values    []types.Datum // of used
 	evaluator *Evaluator
+	table     *catalog.Table
+	// session holds the settings of the statement. The evaluator runs in env, whose Types is settings.
+	session  *types.Context
+	env      Env
+	settings types.Context
+	// absent lists the indexes that cannot have an entry for the row that was last passed to StoredRow.
+	absent []*catalog.Index
 }
 
 // NewDerivation compiles what opt.TableComputed bound; nil where there is nothing to
@@ -23,7 +32,8 @@ func NewDerivation(ctx context.Context, env *Env, t *catalog.Table, computed []o
 	if len(computed) == 0 {
 		return nil, nil
 	}
-	d := &Derivation{}
+	d := &Derivation{table: t}
+	d.use(env)
 	var ids []opt.ColumnID
 	var columnTypes []*types.T
 	var expressions []opt.Scalar
@@ -37,48 +47,102 @@ func NewDerivation(ctx context.Context, env *Env, t *catalog.Table, computed []o
 			}
 		}
 	}
-	d.values = make([]types.Datum, len(d.used))
 	var err error
-	d.evaluator, err = NewEvaluator(ctx, env, ids, columnTypes, expressions)
+	d.evaluator, err = NewEvaluator(ctx, &d.env, ids, columnTypes, expressions)
 	return d, err
+}
+
+// use adopts the environment of an execution. It is nil while a plan is prepared.
+func (d *Derivation) use(env *Env) {
+	if env == nil {
+		return
+	}
+	d.session, d.env = env.Types, *env
+	d.env.Types = &d.settings
 }
 
 // renew makes it part of an execution, which may differ from the last in all settings.
 func (d *Derivation) renew(rt *runtime) {
 	own := d.evaluator.rt
-	own.env, own.ctx = rt.env, rt.ctx
+	d.use(rt.env)
+	own.ctx = rt.ctx
 	own.execution++
 }
 
-// Row sets the computed columns of a row, which has that of id n at n-1.
+// load makes a row the evaluator's input. PostgreSQL calls the output of floats and bytea immutable although it depends
+// on settings. An index uses their defaults, because a row's entry is found by computing it again in another session.
+func (d *Derivation) load(row []types.Datum, stored bool) {
+	d.settings = *d.session
+	d.settings.ExtraFloatDigits, d.settings.ByteaEscape = 0, false
+	if stored {
+		d.settings.Warn = func(*pgerror.Error) error { return nil }
+	}
+	d.evaluator.rt.skipDomainChecks = stored
+	for i, id := range d.used {
+		d.evaluator.batch.Columns[i].Set(0, row[id-1])
+	}
+}
+
+// compute sets computed column number i of the loaded row.
+func (d *Derivation) compute(row []types.Datum, i int) error {
+	v, err := d.evaluator.values[i].eval(d.evaluator.batch, rows{n: 1})
+	if err == nil {
+		row[d.columns[i]-1] = v.Datum(0)
+	}
+	return err
+}
+
+// Row sets the computed columns of a new row, which has that of id n at n-1.
 func (d *Derivation) Row(row []types.Datum) error {
 	if d == nil {
 		return nil
 	}
-	for i, id := range d.used {
-		d.values[i] = row[id-1]
-	}
-	out, err := d.evaluator.Row(d.values)
-	if err != nil {
-		return err
-	}
-	for i, id := range d.columns {
-		row[id-1] = out[i]
+	d.load(row, false)
+	for i := range d.columns {
+		if err := d.compute(row, i); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-// storedRow is Row for a row that is there already. What fails to be computed of it is in
-// no index: one may be about to be built in vain.
-func (d *Derivation) storedRow(row []types.Datum) {
-	if d.Row(row) == nil {
-		return
+// StoredRow sets the computed columns of an existing row to the values that its index entries have. It does not check
+// domain constraints, because they may have changed since the row was written.
+//
+// If an expression fails for an index that is being built or dropped, the row has no entry there. If it fails for any
+// other index, the entry cannot be found, and StoredRow returns the error.
+func (d *Derivation) StoredRow(row []types.Datum) error {
+	if d == nil {
+		return nil
 	}
-	// The other indexes still have entries for the row.
+	d.load(row, true)
+	d.absent = d.absent[:0]
 	for i, id := range d.columns {
+		err := d.compute(row, i)
+		if err == nil {
+			continue
+		}
+		if !dependsOnRows(err) {
+			return err
+		}
 		row[id-1] = types.DNull
-		if v, err := d.evaluator.values[i].eval(d.evaluator.batch, rows{n: 1}); err == nil {
-			row[id-1] = v.Datum(0)
+		for n := range d.table.Indexes {
+			ix := &d.table.Indexes[n]
+			if ix.Predicate != id && !ix.IsKeyColumn(id) {
+				continue
+			}
+			if ix.State == catalog.Public {
+				return pgerror.Newf(pgerror.Code(err), "could not compute an existing row's entry in index %q", ix.Name).
+					WithDetail("%v", err).WithHint("Drop the index to change or delete the row.")
+			}
+			d.absent = append(d.absent, ix)
 		}
 	}
+	return nil
+}
+
+// hasEntry reports whether an index can have an entry for the row that was last passed to StoredRow.
+func (d *Derivation) hasEntry(l *rowenc.Layout, row []types.Datum) bool {
+	isIndex := func(ix *catalog.Index) bool { return ix.ID == l.Index.ID }
+	return l.Holds(row) && (d == nil || !slices.ContainsFunc(d.absent, isIndex))
 }

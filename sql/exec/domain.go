@@ -11,6 +11,7 @@ import (
 
 // domainValue checks that values are ones of a domain.
 type domainValue struct {
+	rt      *runtime
 	input   scalar
 	t       *types.T
 	notNull bool
@@ -54,7 +55,7 @@ func (b *builder) domainValue(e *opt.DomainValue, s schema) (scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &domainValue{input: input, t: e.T, notNull: e.NotNull}
+	d := &domainValue{rt: b.rt, input: input, t: e.T, notNull: e.NotNull}
 	for _, k := range e.Checks {
 		check, err := b.scalar(k.Expr, schema{{opt.DomainColumn, e.T}})
 		if err != nil {
@@ -80,7 +81,7 @@ func (b *builder) domainValue(e *opt.DomainValue, s schema) (scalar, error) {
 
 func (d *domainValue) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	v, err := d.input.eval(b, r)
-	if err != nil || r.n == 0 {
+	if err != nil || r.n == 0 || d.rt.skipDomainChecks {
 		return v, err
 	}
 	for _, part := range d.parts {

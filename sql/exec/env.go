@@ -110,6 +110,8 @@ type runtime struct {
 
 	// rowByRow is set if the plan's volatile calls can observe each other, see effects.
 	rowByRow bool
+	// skipDomainChecks is set while index entries are computed for an existing row.
+	skipDomainChecks bool
 	// expected is the demand of the query's caller, see Query.Expect.
 	expected int
 

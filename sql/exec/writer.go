@@ -285,8 +285,8 @@ func (w *tableWriter) insert(ctx context.Context, row []types.Datum) error {
 // delete removes a row.
 func (w *tableWriter) delete(ctx context.Context, row []types.Datum) error {
 	w.changes.Deleted++
-	if w.derived != nil {
-		w.derived.storedRow(row)
+	if err := w.derived.StoredRow(row); err != nil {
+		return err
 	}
 	key, err := w.primary.AppendKey(make([]byte, 0, 32), row)
 	if err != nil {
@@ -294,7 +294,7 @@ func (w *tableWriter) delete(ctx context.Context, row []types.Datum) error {
 	}
 	w.request(kvpb.Delete, key, nil)
 	for _, l := range w.secondary {
-		if !l.Holds(row) {
+		if !w.derived.hasEntry(l, row) {
 			continue
 		}
 		if key, err = l.AppendKey(make([]byte, 0, 48), row); err != nil {
@@ -309,7 +309,9 @@ func (w *tableWriter) delete(ctx context.Context, row []types.Datum) error {
 func (w *tableWriter) update(ctx context.Context, old, row []types.Datum) error {
 	w.changes.Updated++
 	if w.derived != nil {
-		w.derived.storedRow(old)
+		if err := w.derived.StoredRow(old); err != nil {
+			return err
+		}
 		if err := w.derived.Row(row); err != nil {
 			return err
 		}
@@ -327,7 +329,7 @@ func (w *tableWriter) update(ctx context.Context, old, row []types.Datum) error 
 
 func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) error {
 	var err error
-	if was, is := l.Holds(old), l.Holds(row); !was || !is {
+	if was, is := w.derived.hasEntry(l, old), l.Holds(row); !was || !is {
 		return w.changeHeld(l, old, row, was, is)
 	}
 	if w.oldKey, err = l.AppendKey(w.oldKey[:0], old); err != nil {

@@ -32,13 +32,13 @@ func tableComputed(c *Context, t *catalog.Table) ([]ColumnValue, error) {
 		}
 		out[i] = ColumnValue{Column: column.ID, Value: v}
 	}
-	guardByPredicates(t, out)
+	GuardByPredicates(t, out)
 	return out, nil
 }
 
-// guardByPredicates makes the key expressions of a partial index NULL for rows that are not in the index, because
+// GuardByPredicates makes the key expressions of a partial index NULL for rows that are not in the index, because
 // they may fail for those rows. Each computed column belongs to one index.
-func guardByPredicates(t *catalog.Table, computed []ColumnValue) {
+func GuardByPredicates(t *catalog.Table, computed []ColumnValue) {
 	for i := range t.Indexes {
 		ix := &t.Indexes[i]
 		predicate := slices.IndexFunc(computed, func(c ColumnValue) bool { return c.Column == ix.Predicate })
