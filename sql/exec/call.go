@@ -227,7 +227,7 @@ func (b *builder) cast(e *opt.Cast, s schema) (scalar, error) {
 	}
 	c := e.Cast
 	return &perRow{rt: b.rt, t: to, arguments: []scalar{input}, strict: true, bounded: b.bounded,
-		sessionless: c.Volatility == 'i' || from.Category == 'D',
+		sessionless: c.Volatility == 'i' || from.Category == 'D' || from.Category == 'T',
 		compute:     func(ctx *types.Context, args []types.Datum) (types.Datum, error) { return c.Eval(ctx, args[0]) }}, nil
 }
 

@@ -212,6 +212,15 @@ func (p *programmer) expression(e opt.Scalar) *expression {
 	if fixed(e) {
 		return p.value(e)
 	}
+	// The leaseholder has the default settings, on which the immutable output of floats and bytea depends.
+	if settings := p.b.rt.env.Types; settings.ExtraFloatDigits < 0 || settings.ByteaEscape {
+		switch e.(type) {
+		case *opt.Cast, *opt.Call:
+			if p.stays = e.Type().Category == 'S' || e.Type().Family == types.ArrayFamily; p.stays {
+				return nil
+			}
+		}
+	}
 	x := &expression{}
 	switch e := e.(type) {
 	case *opt.Variable:

@@ -67,6 +67,7 @@ func (b *binder) foldNode(s Scalar) Scalar {
 			b.noteFailure(s, err)
 			return s
 		}
+		b.noteOutputSettings(k.T, e.Cast.To)
 		return &Constant{Value: d, T: e.Cast.To, Position: k.Position}
 	case *And:
 		return foldAnd(e)
@@ -125,7 +126,25 @@ func (b *binder) foldCall(e *Call) Scalar {
 		}
 		return e
 	}
+	if f.Return.OID == types.CstringOID && len(e.Arguments) == 1 {
+		b.noteOutputSettings(e.Arguments[0].Type(), types.Text)
+	}
 	return &Constant{Value: d, T: f.Return}
+}
+
+// noteOutputSettings records the setting on which a folded conversion depends although it is declared immutable,
+// because sessions share plans.
+func (b *binder) noteOutputSettings(from, to *types.T) {
+	if from.Family == types.ArrayFamily && to.Family == types.ArrayFamily {
+		from, to = from.Elem, to.Elem
+	}
+	switch {
+	case to.Category != 'S':
+	case from.Family == types.FloatFamily, from.Category == 'G':
+		b.sensitive("extra_float_digits")
+	case from.OID == types.ByteaOID:
+		b.sensitive("bytea_output")
+	}
 }
 
 // errWarns keeps a call from being folded that has something to say each time that it runs.

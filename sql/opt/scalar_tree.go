@@ -1,6 +1,10 @@
 package opt
 
-import "github.com/cairndb/cairn/sql/types"
+import (
+	"cmp"
+
+	"github.com/cairndb/cairn/sql/types"
+)
 
 // scalarChildren calls visit for the expressions directly below s. Those inside
 // the query of a Subquery are not among them.
@@ -73,6 +77,12 @@ func scalarChildren(s Scalar, visit func(Scalar)) {
 		each(e.Left)
 		maybe(e.Comparison)
 	}
+}
+
+// Walk calls visit for s and then for each expression in it, from left to right, except in the queries of subqueries.
+func Walk(s Scalar, visit func(Scalar)) {
+	visit(s)
+	scalarChildren(s, func(x Scalar) { Walk(x, visit) })
 }
 
 // mapScalar rebuilds s with f applied from the top: where f returns something,
@@ -307,6 +317,51 @@ func anyNodeScalar(n Node, f func(Scalar) bool) bool {
 		found = found || anyNodeScalar(in, f)
 	}
 	return found
+}
+
+// Volatility returns the highest volatility of the functions, operators and casts in s: 'i', 's' or 'v'. As in
+// PostgreSQL, the constraints of a domain and the comparisons of GREATEST and LEAST count as immutable.
+func Volatility(s Scalar) byte {
+	highest := byte('i')
+	anyScalar(s, func(x Scalar) bool {
+		highest = max(highest, ownVolatility(x))
+		return highest == 'v'
+	})
+	return highest
+}
+
+// ownVolatility returns the volatility of one node without its operands.
+func ownVolatility(s Scalar) byte {
+	switch e := s.(type) {
+	case *Call:
+		return callVolatility(e)
+	case *Cast:
+		return e.Cast.Volatility
+	case *Distinct:
+		return e.Equal.Volatility
+	case *NullIf:
+		return e.Equal.Volatility
+	case *InList:
+		return e.Equal.Volatility
+	case *AnyAll:
+		return e.Operator.Volatility
+	}
+	return 'i'
+}
+
+// callVolatility returns the volatility of a called function. Some are declared stable only because they cast arguments
+// of any type to text. PostgreSQL inlines these, so that name || id is immutable for an integer id.
+func callVolatility(e *Call) byte {
+	switch cmp.Or(e.Function.Procedure, e.Function.Name) {
+	case "textanycat", "anytextcat", "quote_literal", "quote_nullable":
+		for _, a := range e.Arguments {
+			if cast, ok := types.FindCast(a.Type(), types.Text, types.ExplicitCast); !ok || cast.Volatility != 'i' {
+				return e.Function.Volatility
+			}
+		}
+		return 'i'
+	}
+	return e.Function.Volatility
 }
 
 // isVolatile reports whether evaluating s once more or less may be noticed.

@@ -471,6 +471,13 @@ func (a *alteration) retype(ctx context.Context, column *catalog.Column, to *typ
 		if err != nil {
 			return err
 		}
+		part := "expression"
+		if slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return ix.Predicate == k.ID }) {
+			part = "predicate"
+		}
+		if err := requireImmutable(b, part); err != nil {
+			return err
+		}
 		if err := rowenc.CanBeKey(b.scalar.Type()); err != nil {
 			return err
 		}

@@ -373,7 +373,7 @@ func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error 
 		if err != nil {
 			return err
 		}
-		if volatility(b.scalar) == 'v' {
+		if opt.Volatility(b.scalar) == 'v' {
 			a.rewrite = true
 			a.set = append(a.set, columnValue{id, b.scalar, false})
 			return nil

@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/rowenc"
@@ -277,13 +278,22 @@ func (c *tableChange) bindDefaults(ctx context.Context) error {
 					WithDetail("A generated column cannot reference another generated column."), p.expression.At())
 			}
 		}
-		if v := volatility(b.scalar); v != 'i' {
+		if opt.Volatility(withoutAssignmentCast(b.scalar)) != 'i' {
 			return pgerror.New(pgerror.InvalidObjectDefinition, "generation expression is not immutable")
 		}
 		column.Generated = b.text
 	}
 	c.defaults, c.generated = nil, nil
 	return nil
+}
+
+// withoutAssignmentCast removes the conversion of an expression to its column's type, which PostgreSQL does not require
+// to be immutable.
+func withoutAssignmentCast(s opt.Scalar) opt.Scalar {
+	if cast, ok := s.(*opt.Cast); ok && cast.Implicit {
+		return cast.Input
+	}
+	return s
 }
 
 // bindDefault returns the text to store of a column's default; "" for NULL.

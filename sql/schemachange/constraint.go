@@ -99,7 +99,7 @@ func inOrderOfUse(b bound) (columns []catalog.ColumnID) {
 			columns = append(columns, id)
 		}
 	}
-	walk(b.scalar, func(s opt.Scalar) {
+	opt.Walk(b.scalar, func(s opt.Scalar) {
 		if v, ok := s.(*opt.Variable); ok && slices.Contains(b.columns, catalog.ColumnID(v.ID)) {
 			add(catalog.ColumnID(v.ID))
 		}

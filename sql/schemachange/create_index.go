@@ -2,6 +2,7 @@ package schemachange
 
 import (
 	"context"
+	"reflect"
 	"slices"
 	"strconv"
 
@@ -222,8 +223,8 @@ func (c *tableChange) indexExpression(ctx context.Context, e parser.Expression) 
 	if v, ok := b.scalar.(*opt.Variable); ok {
 		return c.table.Column(catalog.ColumnID(v.ID)), nil
 	}
-	if volatility(b.scalar) != 'i' {
-		return nil, pgerror.New(pgerror.InvalidObjectDefinition, "functions in index expression must be marked IMMUTABLE")
+	if err := requireIndexExpression(e, b, "expression"); err != nil {
+		return nil, err
 	}
 	return c.computedColumn(b), nil
 }
@@ -234,10 +235,29 @@ func (c *tableChange) predicate(ctx context.Context, e parser.Expression) (*cata
 	if err != nil {
 		return nil, err
 	}
-	if volatility(b.scalar) != 'i' {
-		return nil, pgerror.New(pgerror.InvalidObjectDefinition, "functions in index predicate must be marked IMMUTABLE")
+	if err := requireIndexExpression(e, b, "predicate"); err != nil {
+		return nil, err
 	}
 	return c.computedColumn(b), nil
+}
+
+// requireIndexExpression verifies that e, which is bound as b, can be an index's "expression" or "predicate".
+func requireIndexExpression(e parser.Expression, b bound, part string) error {
+	err := requireImmutable(b, part)
+	visit(reflect.ValueOf(e), func(n any) {
+		if r, ok := n.(*parser.ColumnReference); ok && err == nil && len(r.Names) > 0 &&
+			slices.Contains(systemColumns, r.Names[len(r.Names)-1]) {
+			err = pgerror.New(pgerror.FeatureNotSupported, "index creation on system columns is not supported")
+		}
+	})
+	return err
+}
+
+func requireImmutable(b bound, part string) error {
+	if opt.Volatility(b.scalar) != 'i' {
+		return pgerror.Newf(pgerror.InvalidObjectDefinition, "functions in index %s must be marked IMMUTABLE", part)
+	}
+	return nil
 }
 
 // computedColumn adds a column that only an index has.

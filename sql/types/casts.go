@@ -15,10 +15,11 @@ var extensionCasts string
 
 // castFact is a row of pg_cast.
 type castFact struct {
-	context   CastContext
-	method    byte // 'f'unction, 'b'inary coercible, 'i'nput and output
-	procedure string
-	function  OID // of pg_proc, 0 for none
+	context    CastContext
+	method     byte // 'f'unction, 'b'inary coercible, 'i'nput and output
+	procedure  string
+	function   OID // of pg_proc, 0 for none
+	volatility byte
 }
 
 type typePair struct{ from, to OID }
@@ -27,9 +28,14 @@ var casts = loadCasts()
 
 func loadCasts() map[typePair]castFact {
 	contexts := map[string]CastContext{"i": ImplicitCast, "a": AssignmentCast, "e": ExplicitCast}
+	volatility := make(map[string]byte)
+	for _, r := range factLines(procedureFacts + extensionProcedures) {
+		volatility[r[0]] = r[5][0]
+	}
 	table := make(map[typePair]castFact)
 	for _, r := range factLines(castFacts + extensionCasts) {
-		table[typePair{factOID(r[0]), factOID(r[1])}] = castFact{contexts[r[2]], r[3][0], r[5], factOID(r[4])}
+		fact := castFact{contexts[r[2]], r[3][0], r[5], factOID(r[4]), cmp.Or(volatility[r[4]], 'i')}
+		table[typePair{factOID(r[0]), factOID(r[1])}] = fact
 	}
 	return table
 }
@@ -170,7 +176,7 @@ func makeCast(from, to *T, context CastContext) *BoundCast {
 	c := &BoundCast{From: from, To: to, Context: context, Volatility: 'i'}
 	if from.OID == UnknownOID && to.OID != UnknownOID {
 		c.eval = func(ctx *Context, d Datum) (Datum, error) { return parseFor(ctx, to, d.S, explicit) }
-		c.Volatility = inputVolatility(to)
+		c.Volatility, _ = textVolatility(to)
 		return c
 	}
 	path, fact := findPathway(from, to, context)
@@ -182,16 +188,16 @@ func makeCast(from, to *T, context CastContext) *BoundCast {
 		c.eval = relabelEval(from, to)
 	case functionPathway:
 		c.Procedure = fact.procedure
-		if castsBySettings[fact.procedure] {
-			c.Volatility = 's'
-		}
+		c.Volatility = max(c.Volatility, fact.volatility)
 		return functionCast(c, from, to, fact, explicit)
 	case textPathway:
 		c.Context = AssignmentCast
 		if to.Category != 'S' {
 			c.Context = ExplicitCast
 		}
-		c.Volatility = max(outputVolatility(from), inputVolatility(to))
+		_, output := textVolatility(from)
+		input, _ := textVolatility(to)
+		c.Volatility = max(output, input)
 		base := to.WithTypmod(-1)
 		c.eval = func(ctx *Context, d Datum) (Datum, error) {
 			return parseFor(ctx, base, from.Text(ctx, d), explicit)
@@ -199,17 +205,10 @@ func makeCast(from, to *T, context CastContext) *BoundCast {
 	case arrayPathway:
 		return arrayCast(c, from, to, context)
 	case rowPathway:
-		c.eval = rowCast(from, to, context)
+		c.eval, c.Volatility = rowCast(from, to, context), rowCastVolatility(from, to, context)
 	}
 	addTypmodCoercion(c, from, to, explicit)
 	return c
-}
-
-// castsBySettings are the functions of casts that depend on the time zone, or on the locale
-// of money: their results can't be stored in indexes, nor in plans that sessions share.
-var castsBySettings = map[string]bool{
-	"date_timestamptz": true, "time_timetz": true, "timestamp_timestamptz": true, "timestamptz_date": true, "timestamptz_time": true, "timestamptz_timestamp": true,
-	"timestamptz_timetz": true, "int4_cash": true, "int8_cash": true, "numeric_cash": true, "cash_numeric": true, "text_regclass": true, "texttoxml": true,
 }
 
 // relabelEval is for binary coercible types that Cairn represents differently.
@@ -313,6 +312,20 @@ func rowCast(from, to *T, context CastContext) func(*Context, Datum) (Datum, err
 		}
 		return TupleOf(r), nil
 	}
+}
+
+// rowCastVolatility is the highest volatility of the casts of a row's fields. It is stable if their types are unknown.
+func rowCastVolatility(from, to *T, context CastContext) byte {
+	if len(from.Fields) < len(to.Fields) {
+		return 's'
+	}
+	volatility := byte('i')
+	for i, f := range to.Fields {
+		if cast, ok := FindCast(from.Fields[i].Type, f.Type, context); ok {
+			volatility = max(volatility, cast.Volatility)
+		}
+	}
+	return volatility
 }
 
 func tooManyOrFew(many bool) string {

@@ -32,10 +32,12 @@ type inputOutput struct {
 	functions []inputOutputFunction
 	byName    map[string]OID
 	byType    map[OID]InputOutput
+	// volatility is that of the functions, by their OIDs.
+	volatility map[OID]byte
 }
 
 var readInputOutput = sync.OnceValue(func() *inputOutput {
-	x := &inputOutput{byName: map[string]OID{}, byType: map[OID]InputOutput{}}
+	x := &inputOutput{byName: map[string]OID{}, byType: map[OID]InputOutput{}, volatility: map[OID]byte{}}
 	for line := range strings.Lines(inputOutputFacts) {
 		c := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
 		if c[0] == "type" {
@@ -47,6 +49,7 @@ var readInputOutput = sync.OnceValue(func() *inputOutput {
 			f.Arguments = append(f.Arguments, oidOf(argument))
 		}
 		x.functions, x.byName[f.Name] = append(x.functions, f), f.OID
+		x.volatility[f.OID] = f.Volatility
 	}
 	return x
 })
@@ -111,4 +114,20 @@ func (t *T) InputOutput() InputOutput {
 		own.Input, own.Receive, own.ModifierInput, own.ModifierOutput = x.byName["domain_in"], x.byName["domain_recv"], 0, 0
 	}
 	return own
+}
+
+// textVolatility returns the volatility of the input and output functions of a type, or of a domain's base type.
+func textVolatility(t *T) (input, output byte) {
+	x := readInputOutput()
+	if own, ok := x.byType[t.OID]; ok {
+		return x.volatility[own.Input], x.volatility[own.Output]
+	}
+	switch t.Family {
+	case ArrayFamily, TupleFamily, RangeFamily, MultirangeFamily:
+		return 's', 's'
+	}
+	if t.IsEnum() {
+		return 's', 's'
+	}
+	return 'i', 'i'
 }

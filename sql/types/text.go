@@ -242,35 +242,3 @@ func typeOutOfRange(t *T) *pgerror.Error {
 func cannotCast(from, to *T) *pgerror.Error {
 	return pgerror.Newf(pgerror.CannotCoerce, "cannot cast type %s to %s", from.SQLName, to.SQLName)
 }
-
-// inputVolatility and outputVolatility are those of the type's input and
-// output functions.
-func inputVolatility(t *T) byte {
-	switch t.OID {
-	case DateOID, TimestampOID, TimestampTZOID, TimeTZOID, TimeOID, RegclassOID, RegtypeOID, RegprocOID, RegprocedureOID, RegoperOID, RegoperatorOID, RegroleOID, RegnamespaceOID, RegcollationOID, RegconfigOID, RegdictionaryOID:
-		return 's'
-	}
-	switch t.Family {
-	case ArrayFamily, TupleFamily, RangeFamily, MultirangeFamily:
-		return 's'
-	}
-	if t.IsEnum() {
-		return 's'
-	}
-	return 'i'
-}
-
-func outputVolatility(t *T) byte {
-	switch t.OID {
-	case DateOID, TimestampOID, TimestampTZOID, RegclassOID, RegtypeOID, RegprocOID, RegprocedureOID, RegoperOID, RegoperatorOID, RegroleOID, RegnamespaceOID, RegcollationOID, RegconfigOID, RegdictionaryOID:
-		return 's'
-	}
-	switch t.Family {
-	case ArrayFamily, TupleFamily, RangeFamily, MultirangeFamily:
-		return 's'
-	}
-	if t.IsEnum() {
-		return 's'
-	}
-	return 'i'
-}
