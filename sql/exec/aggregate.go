@@ -235,6 +235,9 @@ func (a *aggregate) Next(ctx context.Context) (*vector.Batch, error) {
 		if b == nil {
 			a.done = true
 			for _, g := range a.sets {
+				if err := ctx.Err(); err != nil {
+					return nil, err
+				}
 				if err := g.finish(); err != nil {
 					return nil, err
 				}
@@ -243,6 +246,9 @@ func (a *aggregate) Next(ctx context.Context) (*vector.Batch, error) {
 		}
 		roomy := true
 		for _, g := range a.sets {
+			if err := ctx.Err(); err != nil { // CUBE has up to 4,096 sets.
+				return nil, err
+			}
 			fits, err := a.add(g, b)
 			if err != nil {
 				return nil, err

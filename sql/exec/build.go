@@ -200,6 +200,9 @@ func (m *measured) Next(ctx context.Context) (*vector.Batch, error) {
 	if m.failure != nil {
 		return nil, m.failure
 	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	b, err := m.next(ctx)
 	if later, ok := err.(laterError); ok {
 		m.failure, err = later.error, nil

@@ -34,6 +34,7 @@ type perRow struct {
 
 func (p *perRow) context() *types.Context {
 	if p.apart != nil && p.apartIn == p.rt.execution {
+		p.apart.Ctx = p.rt.ctx // A cursor outlives the statement that made the copy.
 		return p.apart
 	}
 	return p.rt.env.Types
@@ -97,6 +98,9 @@ next:
 				p.out.SetNull(i)
 				continue next
 			}
+		}
+		if err := env.Interrupted(); err != nil {
+			return nil, err
 		}
 		env.Call = types.Call{First: first, Rows: r.n - n}
 		d, err := p.compute(env, datums)
@@ -190,7 +194,7 @@ func (b *builder) apply(f *types.Bound, compiled []scalar, arguments []opt.Scala
 	b.effects.noteCall(f, arguments)
 	if len(compiled) == 2 && !f.ComparesByCollation() {
 		if (name == "textlike" || name == "textnlike") && isSingle(compiled[1]) {
-			return &like{text: compiled[0], pattern: compiled[1].(single), negated: name == "textnlike"}
+			return &like{rt: b.rt, text: compiled[0], pattern: compiled[1].(single), negated: name == "textnlike"}
 		}
 		if k := binaryKernels[name]; k.run != nil && kindOf(arguments[0].Type()) == k.kind && kindOf(arguments[1].Type()) == k.kind {
 			return &binaryCall{left: compiled[0], right: compiled[1], t: f.Return, kernel: k.run}

@@ -536,10 +536,10 @@ func TestNumericsAlike(t *testing.T) {
 func TestLikeInParts(t *testing.T) {
 	for _, pattern := range []string{"", "%", "a", "a%", "%a", "%a%", "%ab%ba%", "a%a", "%%", "a_%", `a\%%`, "ab%ab%ab"} {
 		for _, text := range []string{"", "a", "ab", "aba", "abba", "abab", "ababab", "a%b", "baab", "xabyybaz"} {
-			l := &like{}
+			l := &like{rt: &runtime{ctx: t.Context()}}
 			l.divide(pattern)
 			got, err := l.matches(text)
-			want, wantErr := types.Like(text, pattern, false, false)
+			want, wantErr := types.Like(t.Context(), text, pattern, false, false)
 			if got != want || err != nil || wantErr != nil {
 				t.Errorf("%q LIKE %q is %v instead of %v (%v, %v)", text, pattern, got, want, err, wantErr)
 			}

@@ -9,6 +9,7 @@ import (
 
 // like is LIKE with a pattern that is the same for all rows of a batch.
 type like struct {
+	rt      *runtime
 	text    scalar
 	pattern single
 	negated bool
@@ -33,7 +34,7 @@ func (l *like) divide(pattern string) {
 // matches is types.Like for a pattern that was divided.
 func (l *like) matches(s string) (bool, error) {
 	if l.parts == nil {
-		return types.Like(s, l.last, false, false)
+		return types.Like(l.rt.ctx, s, l.last, false, false)
 	}
 	last := len(l.parts) - 1
 	s, found := strings.CutPrefix(s, l.parts[0])

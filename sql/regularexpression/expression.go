@@ -12,6 +12,7 @@
 package regularexpression
 
 import (
+	"context"
 	"regexp"
 	"sync"
 
@@ -44,24 +45,28 @@ type Expression struct {
 // Groups returns how many subexpressions capture.
 func (e *Expression) Groups() int { return e.groups }
 
-// Matches reports whether the text has a match.
-func (e *Expression) Matches(text string) (bool, error) {
-	if e.plain != nil {
+// Matches reports whether the text has a match. It fails if ctx ends during a long search.
+func (e *Expression) Matches(ctx context.Context, text string) (bool, error) {
+	if e.plain == nil {
+		found, err := e.Match(ctx, text, 0)
+		return found != nil, err
+	}
+	if len(text)*len(e.program) <= uninterruptedSteps {
 		return e.plain.MatchString(text), nil
 	}
-	found, err := e.Match(text, 0)
-	return found != nil, err
+	found := e.plain.MatchReader(&interruptibleReader{ctx, text})
+	return found, ctx.Err()
 }
 
 // Match returns the first match that begins at the byte offset from or later: its
 // bounds and those of each group, -1 for one that took no part. nil: there is none.
-// It fails where the search would take too long.
-func (e *Expression) Match(text string, from int) ([]int, error) {
-	m := &matcher{expression: e, text: text}
+// It fails where the search would take too long, or if ctx ends.
+func (e *Expression) Match(ctx context.Context, text string, from int) ([]int, error) {
+	m := &matcher{ctx: ctx, expression: e, text: text}
 	for {
 		begin, shortest, longest := m.search(e.root, from)
-		if m.steps > maximumSteps {
-			return nil, errTooLong()
+		if m.err != nil {
+			return nil, m.err
 		}
 		if begin < 0 {
 			return nil, nil
@@ -70,11 +75,15 @@ func (e *Expression) Match(text string, from int) ([]int, error) {
 		if e.root.prefers == shorter {
 			end = shortest
 		}
-		if found := m.captures(begin, end); found != nil {
+		found := m.captures(begin, end)
+		if m.err != nil {
+			return nil, m.err
+		}
+		if found != nil {
 			return found, nil
 		}
 		// With back references it may not be the one that the program tells.
-		if begin >= len(text) && m.steps <= maximumSteps {
+		if begin >= len(text) {
 			return nil, nil
 		}
 		from = min(begin+runeLength(text[begin:]), len(text))

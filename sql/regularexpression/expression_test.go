@@ -42,7 +42,7 @@ func TestMatch(t *testing.T) {
 			t.Errorf("%s: %v", c.pattern, err)
 			continue
 		}
-		found, err := e.Match(c.text, 0)
+		found, err := e.Match(t.Context(), c.text, 0)
 		got := fmt.Sprint(found)
 		if found == nil {
 			got = ""
@@ -50,7 +50,7 @@ func TestMatch(t *testing.T) {
 		if err != nil || got != c.want {
 			t.Errorf("%q in %q: got %s, %v, want %s", c.pattern, c.text, got, err, c.want)
 		}
-		if matches, err := e.Matches(c.text); err != nil || matches != (c.want != "") {
+		if matches, err := e.Matches(t.Context(), c.text); err != nil || matches != (c.want != "") {
 			t.Errorf("%q in %q: Matches is %t, %v", c.pattern, c.text, matches, err)
 		}
 	}
@@ -83,7 +83,7 @@ func FuzzMatch(f *testing.F) {
 		if err != nil {
 			return
 		}
-		found, err := e.Match(text, 0)
+		found, err := e.Match(t.Context(), text, 0)
 		if err != nil {
 			return
 		}

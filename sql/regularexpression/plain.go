@@ -1,10 +1,32 @@
 package regularexpression
 
 import (
+	"context"
 	"fmt"
+	"io"
 	"regexp"
 	"strings"
+	"unicode/utf8"
 )
+
+// uninterruptedSteps bounds the product of the lengths of a text and a program that Go's package matches without
+// checks for cancellation: a few tenths of a second at worst. Its search in a string is faster than that in a reader.
+const uninterruptedSteps = 1 << 25
+
+// interruptibleReader reads a text, which ends early if the context does.
+type interruptibleReader struct {
+	ctx  context.Context
+	rest string
+}
+
+func (r *interruptibleReader) ReadRune() (rune, int, error) {
+	if r.rest == "" || r.ctx.Err() != nil {
+		return 0, 0, io.EOF
+	}
+	c, size := utf8.DecodeRuneInString(r.rest)
+	r.rest = r.rest[size:]
+	return c, size, nil
+}
 
 // plain translates an expression for Go's package, which has the same texts match;
 // nil where it can't: it knows no references and no look-around.

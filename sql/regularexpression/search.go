@@ -1,9 +1,13 @@
 package regularexpression
 
-import "unicode/utf8"
+import (
+	"context"
+	"unicode/utf8"
+)
 
 // matcher applies an expression to a text.
 type matcher struct {
+	ctx        context.Context
 	expression *Expression
 	text       string
 	// behind remembers for each look-behind the places where its part ends.
@@ -14,11 +18,29 @@ type matcher struct {
 	barren map[division]struct{}
 	// steps counts the work; with maximumSteps it is given up.
 	steps int
+	// nextCheck is the number of steps at which the context and maximumSteps are checked again.
+	nextCheck int
+	// err says why the search was given up. Its results are then meaningless.
+	err error
 }
 
 // maximumSteps bounds how long the search for a back reference's text may take: some
 // seconds.
 const maximumSteps = 300_000_000
+
+// stepsPerCheck is the work between two checks for cancellation, about a millisecond.
+const stepsPerCheck = 100_000
+
+// givesUp reports whether the search must end.
+func (m *matcher) givesUp() bool {
+	if m.err = m.ctx.Err(); m.err == nil && m.steps > maximumSteps {
+		m.err = errTooLong()
+	}
+	if m.err == nil {
+		m.nextCheck = m.steps + stepsPerCheck
+	}
+	return m.err != nil
+}
 
 // thread is a place in the program that the text read so far leads to; begin is
 // where its match began.
@@ -80,6 +102,9 @@ func (m *matcher) fits(n *node, begin, end int) bool {
 // matched at each place where it may end, in their order, until that is false.
 // anywhere: a match may begin at any place, until the first is found.
 func (m *matcher) run(n *node, from, limit int, anywhere bool, matched func(t thread, at int) bool) {
+	if m.err != nil {
+		return
+	}
 	current, next := newThreads(n.end-n.begin+1), newThreads(n.end-n.begin+1)
 	m.follow(n, current, thread{n.begin, from}, from)
 	found := false
@@ -96,7 +121,7 @@ func (m *matcher) run(n *node, from, limit int, anywhere bool, matched func(t th
 		if at >= limit || len(current.list) == 0 && (found || !anywhere) {
 			return
 		}
-		if m.steps += len(current.list) + 1; m.steps > maximumSteps {
+		if m.steps += len(current.list) + 1; m.steps > m.nextCheck && m.givesUp() {
 			return
 		}
 		r, size := utf8.DecodeRuneInString(m.text[at:])

@@ -83,7 +83,17 @@ const (
 // digits are rounded away.
 type ExtraFloatDigits int8
 
-func (c *Context) context() context.Context {
+// Interrupted returns an error once the statement has been canceled or has timed out. It costs an atomic load, so a
+// computation that can take long calls it at each step.
+func (c *Context) Interrupted() error {
+	if c == nil || c.Ctx == nil {
+		return nil
+	}
+	return c.Ctx.Err()
+}
+
+// Statement returns the context of the running statement. It is never nil.
+func (c *Context) Statement() context.Context {
 	if c == nil || c.Ctx == nil {
 		return context.Background()
 	}

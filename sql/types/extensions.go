@@ -60,7 +60,7 @@ var similarityThresholds = map[string]float64{"similarity": 0.3, "word_similarit
 
 func similarityThreshold(ctx *Context, name string) float64 {
 	if ctx != nil && ctx.Session != nil {
-		if text, ok := ctx.Session.Setting(ctx.context(), "pg_trgm."+name+"_threshold"); ok {
+		if text, ok := ctx.Session.Setting(ctx.Statement(), "pg_trgm."+name+"_threshold"); ok {
 			if v, err := strconv.ParseFloat(text, 64); err == nil {
 				return v
 			}
@@ -104,7 +104,7 @@ func defineTrigrams() {
 		if ctx.Session == nil {
 			return a[0], nil
 		}
-		_, err := ctx.Session.SetSetting(ctx.context(), "pg_trgm.similarity_threshold", String(Float4.Text(nil, a[0])), false)
+		_, err := ctx.Session.SetSetting(ctx.Statement(), "pg_trgm.similarity_threshold", String(Float4.Text(nil, a[0])), false)
 		return a[0], err
 	})
 }

@@ -15,14 +15,16 @@ import (
 // QueryJSONPath returns the values that a path finds in a jsonb. vars is an
 // object with the path's variables. silent: what a path may fail of (members
 // that are missing in strict mode, operands that aren't numbers) ends the search
-// without an error; failed tells of it. zone is for comparing times that have one with others; nil: that
-// is 0A000.
-func QueryJSONPath(zone *Context, target, path, vars string, silent bool) (found []*JSONValue, failed bool, err error) {
+// without an error; failed tells of it. useZone permits comparing times that have a zone with others,
+// which otherwise is 0A000.
+func QueryJSONPath(ctx *Context, useZone bool, target, path, vars string, silent bool) (
+	found []*JSONValue, failed bool, err error,
+) {
 	p, err := compileJSONPath(path)
 	if err != nil {
 		return nil, false, err
 	}
-	return runJSONPath(&pathRun{zone: zone, path: p}, target, vars, silent)
+	return runJSONPath(&pathRun{ctx: ctx, useZone: useZone, path: p}, target, vars, silent)
 }
 
 func runJSONPath(r *pathRun, target, vars string, silent bool) (found []*JSONValue, failed bool, err error) {
@@ -53,13 +55,13 @@ func runJSONPath(r *pathRun, target, vars string, silent bool) (found []*JSONVal
 }
 
 // JSONPathExists reports whether a path finds anything; NULL where it fails.
-func JSONPathExists(zone *Context, target, path, vars string, silent bool) (Datum, error) {
+func JSONPathExists(ctx *Context, useZone bool, target, path, vars string, silent bool) (Datum, error) {
 	p, err := compileJSONPath(path)
 	if err != nil {
 		return DNull, err
 	}
 	// In lax mode the first value decides, and later failures do not count.
-	r := &pathRun{zone: zone, path: p, onlyExistence: p.lax}
+	r := &pathRun{ctx: ctx, useZone: useZone, path: p, onlyExistence: p.lax}
 	found, failed, err := runJSONPath(r, target, vars, silent)
 	if err != nil || failed {
 		return DNull, err
@@ -68,8 +70,8 @@ func JSONPathExists(zone *Context, target, path, vars string, silent bool) (Datu
 }
 
 // JSONPathMatch is the boolean that a path yields; NULL where that is unknown.
-func JSONPathMatch(zone *Context, target, path, vars string, silent bool) (Datum, error) {
-	found, _, err := QueryJSONPath(zone, target, path, vars, silent)
+func JSONPathMatch(ctx *Context, useZone bool, target, path, vars string, silent bool) (Datum, error) {
+	found, _, err := QueryJSONPath(ctx, useZone, target, path, vars, silent)
 	if err != nil {
 		return DNull, err
 	}
@@ -115,7 +117,8 @@ func truthOf(b bool) truth {
 // pathRun is one evaluation of a path.
 type pathRun struct {
 	path                *jsonPath
-	zone                *Context
+	ctx                 *Context
+	useZone             bool
 	root, current, vars *JSONValue
 	// lax: structures that don't fit are no errors. It is true below ** in strict
 	// mode too; path.lax decides on wrapping and unwrapping of arrays.
@@ -150,6 +153,9 @@ func (r *pathRun) structural(code, format string, args ...any) error {
 // run evaluates p on v. unwrap: what can't be applied to an array is applied to
 // its elements.
 func (r *pathRun) run(p *pathItem, v *JSONValue, unwrap bool, found *[]*JSONValue) error {
+	if err := r.ctx.Interrupted(); err != nil {
+		return err
+	}
 	if p.kind >= pathComparison {
 		t, err := r.test(p, v)
 		if err != nil {
@@ -549,6 +555,9 @@ func (r *pathRun) compare(p *pathItem, v *JSONValue) (truth, error) {
 	}
 	result, unknown := isFalse, false
 	for _, x := range left {
+		if err := r.ctx.Interrupted(); err != nil {
+			return isUnknown, err
+		}
 		for _, y := range right {
 			t, err := r.holds(p, x, y)
 			switch {
@@ -585,7 +594,7 @@ func (r *pathRun) holds(p *pathItem, x, y *JSONValue) (truth, error) {
 		if err != nil {
 			return isUnknown, err
 		}
-		found, err := expression.Matches(x.String)
+		found, err := expression.Matches(r.ctx.Statement(), x.String)
 		return truthOf(found), err
 	}
 	switch {
@@ -658,6 +667,10 @@ func (v *JSONValue) typeName() string {
 }
 
 func defineJSONPaths() {
-	define("jsonb_path_exists_opr", func(_ *Context, a []Datum) (Datum, error) { return JSONPathExists(nil, a[0].S, a[1].S, "{}", true) })
-	define("jsonb_path_match_opr", func(_ *Context, a []Datum) (Datum, error) { return JSONPathMatch(nil, a[0].S, a[1].S, "{}", true) })
+	define("jsonb_path_exists_opr", func(ctx *Context, a []Datum) (Datum, error) {
+		return JSONPathExists(ctx, false, a[0].S, a[1].S, "{}", true)
+	})
+	define("jsonb_path_match_opr", func(ctx *Context, a []Datum) (Datum, error) {
+		return JSONPathMatch(ctx, false, a[0].S, a[1].S, "{}", true)
+	})
 }

@@ -71,11 +71,11 @@ func (r *pathRun) compareMoments(x, y *PathMoment) (order int, ok bool, err erro
 	if !ok {
 		return 0, false, nil
 	}
-	if cast.Volatility != 'i' && r.zone == nil {
+	if cast.Volatility != 'i' && !r.useZone {
 		return 0, false, pgerror.Newf(pgerror.FeatureNotSupported, "cannot convert value from %s to %s without time zone usage", x.Type.Name, y.Type.Name).
 			WithHint("Use *_tz() function for time zone support.")
 	}
-	converted, overflow := cast.Eval(r.zone, x.Value)
+	converted, overflow := cast.Eval(r.ctx, x.Value)
 	if overflow != nil {
 		return sign * compareInts(x.Value.I, 0), true, nil
 	}

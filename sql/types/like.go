@@ -1,6 +1,7 @@
 package types
 
 import (
+	"context"
 	"strings"
 	"unicode/utf8"
 
@@ -9,19 +10,22 @@ import (
 
 var errLikeEscape = pgerror.New(pgerror.InvalidEscapeSequence, "LIKE pattern must not end with escape character")
 
+// longText is the length in bytes above which a match, whose time can be quadratic, checks for cancellation.
+const longText = 256
+
 // Like matches a string against a LIKE pattern with the escape character \.
 // bytewise: _ is one byte.
-func Like(s, pattern string, ignoreCase, bytewise bool) (bool, error) {
+func Like(ctx context.Context, s, pattern string, ignoreCase, bytewise bool) (bool, error) {
 	if ignoreCase {
 		s, pattern = strings.ToLower(s), strings.ToLower(pattern)
 	}
-	return like(s, pattern, bytewise)
+	return like(ctx, s, pattern, bytewise)
 }
 
 // like goes through both from the left. After a % it tries the rest of the
 // pattern at every place, going back to the last % only: an earlier one need
 // not be tried again.
-func like(s, pattern string, bytewise bool) (bool, error) {
+func like(ctx context.Context, s, pattern string, bytewise bool) (bool, error) {
 	restPattern, restString, back := "", "", false
 	for {
 		if pattern == "" {
@@ -62,6 +66,11 @@ func like(s, pattern string, bytewise bool) (bool, error) {
 		}
 		if !back || restString == "" {
 			return false, nil
+		}
+		if len(restString) > longText {
+			if err := ctx.Err(); err != nil {
+				return false, err
+			}
 		}
 		restString = restString[characterSize(restString, bytewise):]
 		if c := restPattern[0]; c != '_' && c != '\\' {

@@ -24,7 +24,7 @@ func parseReg(ctx *Context, t *T, text string) (Datum, error) {
 	case RegtypeOID:
 		named, err := ParseTypeName(text)
 		if pgerror.Code(err) == pgerror.UndefinedObject && ctx != nil && ctx.Session != nil {
-			if oid, ok, failed := ctx.Session.ObjectByName(ctx.context(), t, text); ok || failed != nil {
+			if oid, ok, failed := ctx.Session.ObjectByName(ctx.Statement(), t, text); ok || failed != nil {
 				return Int(int64(oid)), failed
 			}
 		}
@@ -49,7 +49,7 @@ func parseReg(ctx *Context, t *T, text string) (Datum, error) {
 	if ctx == nil || ctx.Session == nil {
 		return DNull, pgerror.Newf(pgerror.FeatureNotSupported, "a name of type %s can only be read in a session", t.SQLName)
 	}
-	oid, ok, err := ctx.Session.ObjectByName(ctx.context(), t, text)
+	oid, ok, err := ctx.Session.ObjectByName(ctx.Statement(), t, text)
 	if err != nil {
 		return DNull, err
 	}
@@ -196,7 +196,7 @@ func appendReg(b []byte, ctx *Context, t *T, d Datum) []byte {
 		}
 	}
 	if ctx != nil && ctx.Session != nil {
-		if name, ok, err := ctx.Session.ObjectName(ctx.context(), t, oid); err == nil && ok {
+		if name, ok, err := ctx.Session.ObjectName(ctx.Statement(), t, oid); err == nil && ok {
 			return append(b, name...)
 		}
 	}

@@ -10,16 +10,16 @@ func defineRegularExpressions() {
 				infix = "icregex"
 			}
 			options := regularexpression.Options{IgnoreCase: ignoreCase}
-			match := func(a []Datum, negated bool) (Datum, error) {
+			match := func(ctx *Context, a []Datum, negated bool) (Datum, error) {
 				expression, err := regularexpression.Compile(a[1].S, options)
 				if err != nil {
 					return DNull, err
 				}
-				found, err := expression.Matches(a[0].S)
+				found, err := expression.Matches(ctx.Statement(), a[0].S)
 				return Bool(found != negated), err
 			}
-			define(prefix+infix+"eq", func(_ *Context, a []Datum) (Datum, error) { return match(a, false) })
-			define(prefix+infix+"ne", func(_ *Context, a []Datum) (Datum, error) { return match(a, true) })
+			define(prefix+infix+"eq", func(ctx *Context, a []Datum) (Datum, error) { return match(ctx, a, false) })
+			define(prefix+infix+"ne", func(ctx *Context, a []Datum) (Datum, error) { return match(ctx, a, true) })
 		}
 	}
 }

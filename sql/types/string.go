@@ -316,8 +316,8 @@ func defineLikes() {
 				if negated {
 					suffix = "nlike"
 				}
-				define(prefix+infix+suffix, func(_ *Context, a []Datum) (Datum, error) {
-					matched, err := Like(a[0].S, a[1].S, ignoreCase, bytewise)
+				define(prefix+infix+suffix, func(ctx *Context, a []Datum) (Datum, error) {
+					matched, err := Like(ctx.Statement(), a[0].S, a[1].S, ignoreCase, bytewise)
 					return Bool(matched != negated), err
 				})
 			}

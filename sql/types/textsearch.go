@@ -53,7 +53,7 @@ func DocumentVector(ctx *Context, d *textsearch.Document) (Datum, error) {
 func (c *Context) TextSearchConfiguration() (*textsearch.Configuration, error) {
 	name := "pg_catalog.english"
 	if c != nil && c.Session != nil {
-		name, _ = c.Session.Setting(c.context(), "default_text_search_config")
+		name, _ = c.Session.Setting(c.Statement(), "default_text_search_config")
 	}
 	d, err := parseTextSearch(Regconfig, name)
 	if err != nil {

@@ -7,7 +7,7 @@ func (c *Context) IsSet(name, value string) bool {
 	if c == nil || c.Session == nil {
 		return false
 	}
-	actual, _ := c.Session.Setting(c.context(), name)
+	actual, _ := c.Session.Setting(c.Statement(), name)
 	return actual == value
 }
 

@@ -10,14 +10,9 @@ import (
 func defineJSONPaths(d definitions) {
 	for _, suffix := range []string{"", "_tz"} {
 		signature := func(name string) string { return "jsonb_path_" + name + suffix + "(jsonb,jsonpath,jsonb,bool)" }
-		zone := func(ctx *types.Context) *types.Context {
-			if suffix == "" {
-				return nil
-			}
-			return ctx
-		}
+		useZone := suffix != ""
 		query := func(ctx *types.Context, a []types.Datum) ([]types.Datum, error) {
-			found, _, err := types.QueryJSONPath(zone(ctx), a[0].S, a[1].S, a[2].S, a[3].Bool())
+			found, _, err := types.QueryJSONPath(ctx, useZone, a[0].S, a[1].S, a[2].S, a[3].Bool())
 			if err != nil {
 				return nil, err
 			}
@@ -32,10 +27,10 @@ func defineJSONPaths(d definitions) {
 			return values, nil
 		}
 		d.scalar(signature("exists"), func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			return types.JSONPathExists(zone(ctx), a[0].S, a[1].S, a[2].S, a[3].Bool())
+			return types.JSONPathExists(ctx, useZone, a[0].S, a[1].S, a[2].S, a[3].Bool())
 		})
 		d.scalar(signature("match"), func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			return types.JSONPathMatch(zone(ctx), a[0].S, a[1].S, a[2].S, a[3].Bool())
+			return types.JSONPathMatch(ctx, useZone, a[0].S, a[1].S, a[2].S, a[3].Bool())
 		})
 		d.rows(signature("query"), func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
 			values, err := query(ctx, a)

@@ -49,10 +49,10 @@ func compileSingle(function, text, flags string) (*pattern, error) {
 
 // all returns the positions of up to limit matches (0: all) and their groups from
 // byte offset from on.
-func (p *pattern) all(s string, from, limit int) ([][]int, error) {
+func (p *pattern) all(ctx *types.Context, s string, from, limit int) ([][]int, error) {
 	var found [][]int
 	for from <= len(s) && (limit == 0 || len(found) < limit) {
-		m, err := p.Match(s, from)
+		m, err := p.Match(ctx.Statement(), s, from)
 		if err != nil {
 			return nil, err
 		}
@@ -118,18 +118,18 @@ func byteOffset(s string, n int) int {
 
 func defineRegularExpressions(d definitions) {
 	for _, flags := range []string{"", ",text"} {
-		d.scalar("regexp_match(text,text"+flags+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.scalar("regexp_match(text,text"+flags+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			p, err := compileSingle("regexp_match()", a[1].S, optional(a, 2, ""))
 			if err != nil {
 				return types.DNull, err
 			}
-			m, err := p.Match(a[0].S, 0)
+			m, err := p.Match(ctx.Statement(), a[0].S, 0)
 			if err != nil || m == nil {
 				return types.DNull, err
 			}
 			return groups(a[0].S, m), nil
 		})
-		d.rows("regexp_matches(text,text"+flags+")", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
+		d.rows("regexp_matches(text,text"+flags+")", func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
 			p, err := compilePattern(a[1].S, optional(a, 2, ""))
 			if err != nil {
 				return nil, err
@@ -138,7 +138,7 @@ func defineRegularExpressions(d definitions) {
 			if p.global {
 				limit = 0
 			}
-			found, err := p.all(a[0].S, 0, limit)
+			found, err := p.all(ctx, a[0].S, 0, limit)
 			if err != nil {
 				return nil, err
 			}
@@ -148,20 +148,20 @@ func defineRegularExpressions(d definitions) {
 			}
 			return rows, nil
 		})
-		d.scalar("regexp_split_to_array(text,text"+flags+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			parts, err := splitByPattern("regexp_split_to_array()", a)
+		d.scalar("regexp_split_to_array(text,text"+flags+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			parts, err := splitByPattern(ctx, "regexp_split_to_array()", a)
 			return arrayOf(types.Text, parts), err
 		})
-		d.rows("regexp_split_to_table(text,text"+flags+")", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
-			parts, err := splitByPattern("regexp_split_to_table()", a)
+		d.rows("regexp_split_to_table(text,text"+flags+")", func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
+			parts, err := splitByPattern(ctx, "regexp_split_to_table()", a)
 			return &valueRows{values: parts}, err
 		})
-		d.scalar("regexp_like(text,text"+flags+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		d.scalar("regexp_like(text,text"+flags+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			p, err := compileSingle("regexp_like()", a[1].S, optional(a, 2, ""))
 			if err != nil {
 				return types.DNull, err
 			}
-			found, err := p.Matches(a[0].S)
+			found, err := p.Matches(ctx.Statement(), a[0].S)
 			return types.Bool(found), err
 		})
 	}
@@ -171,13 +171,13 @@ func defineRegularExpressions(d definitions) {
 }
 
 // splitByPattern leaves out empty matches at the ends and right behind another.
-func splitByPattern(function string, a []types.Datum) ([]types.Datum, error) {
+func splitByPattern(ctx *types.Context, function string, a []types.Datum) ([]types.Datum, error) {
 	p, err := compileSingle(function, a[1].S, optional(a, 2, ""))
 	if err != nil {
 		return nil, err
 	}
 	s := a[0].S
-	found, err := p.all(s, 0, 0)
+	found, err := p.all(ctx, s, 0, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -194,10 +194,10 @@ func splitByPattern(function string, a []types.Datum) ([]types.Datum, error) {
 }
 
 func defineReplacement(d definitions) {
-	d.scalar("regexp_replace(text,text,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		return replacePattern(a[0].S, a[1].S, a[2].S, "", 1, 1)
+	d.scalar("regexp_replace(text,text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		return replacePattern(ctx, a[0].S, a[1].S, a[2].S, "", 1, 1)
 	})
-	d.scalar("regexp_replace(text,text,text,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.scalar("regexp_replace(text,text,text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		if flags := a[3].S; flags != "" && flags[0] >= '0' && flags[0] <= '9' {
 			return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue, "invalid regular expression option: \"%c\"", flags[0]).
 				WithHint("If you meant to use regexp_replace() with a start parameter, cast the fourth argument to integer explicitly.")
@@ -206,9 +206,9 @@ func defineReplacement(d definitions) {
 		if strings.Contains(a[3].S, "g") {
 			n = 0
 		}
-		return replacePattern(a[0].S, a[1].S, a[2].S, a[3].S, 1, n)
+		return replacePattern(ctx, a[0].S, a[1].S, a[2].S, a[3].S, 1, n)
 	})
-	extended := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	extended := func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		start, err := parameter(a, 3, "start", 1, 1)
 		if err != nil {
 			return types.DNull, err
@@ -217,7 +217,7 @@ func defineReplacement(d definitions) {
 		if err != nil {
 			return types.DNull, err
 		}
-		return replacePattern(a[0].S, a[1].S, a[2].S, optional(a, 5, ""), start, n)
+		return replacePattern(ctx, a[0].S, a[1].S, a[2].S, optional(a, 5, ""), start, n)
 	}
 	d.scalar("regexp_replace(text,text,text,int4)", extended)
 	d.scalar("regexp_replace(text,text,text,int4,int4)", extended)
@@ -225,7 +225,7 @@ func defineReplacement(d definitions) {
 }
 
 // replacePattern replaces the nth match from the character start on; 0: all.
-func replacePattern(s, text, replacement, flags string, start, n int) (types.Datum, error) {
+func replacePattern(ctx *types.Context, s, text, replacement, flags string, start, n int) (types.Datum, error) {
 	p, err := compilePattern(text, flags)
 	if err != nil {
 		return types.DNull, err
@@ -234,7 +234,7 @@ func replacePattern(s, text, replacement, flags string, start, n int) (types.Dat
 	if from > len(s) {
 		return types.String(s), nil
 	}
-	found, err := p.all(s, from, n)
+	found, err := p.all(ctx, s, from, n)
 	if err != nil {
 		return types.DNull, err
 	}
@@ -285,7 +285,7 @@ func appendReplacement(out *strings.Builder, s, replacement string, m []int) {
 }
 
 func definePositions(d definitions) {
-	count := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	count := func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		start, err := parameter(a, 2, "start", 1, 1)
 		if err != nil {
 			return types.DNull, err
@@ -298,13 +298,13 @@ func definePositions(d definitions) {
 		if from > len(a[0].S) {
 			return types.Int(0), nil
 		}
-		found, err := p.all(a[0].S, from, 0)
+		found, err := p.all(ctx, a[0].S, from, 0)
 		return types.Int(int64(len(found))), err
 	}
 	d.scalar("regexp_count(text,text)", count)
 	d.scalar("regexp_count(text,text,int4)", count)
 	d.scalar("regexp_count(text,text,int4,text)", count)
-	instr := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	instr := func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		endOption := false
 		if len(a) > 4 {
 			if a[4].I != 0 && a[4].I != 1 {
@@ -312,7 +312,7 @@ func definePositions(d definitions) {
 			}
 			endOption = a[4].I == 1
 		}
-		m, err := nthMatch("regexp_instr()", a, optional(a, 5, ""), 6)
+		m, err := nthMatch(ctx, "regexp_instr()", a, optional(a, 5, ""), 6)
 		if err != nil || m == nil {
 			return types.Int(0), err
 		}
@@ -322,8 +322,8 @@ func definePositions(d definitions) {
 		}
 		return types.Int(int64(utf8.RuneCountInString(a[0].S[:at])) + 1), nil
 	}
-	substr := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		m, err := nthMatch("regexp_substr()", a, optional(a, 4, ""), 5)
+	substr := func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		m, err := nthMatch(ctx, "regexp_substr()", a, optional(a, 4, ""), 5)
 		if err != nil || m == nil {
 			return types.DNull, err
 		}
@@ -335,21 +335,21 @@ func definePositions(d definitions) {
 	for _, more := range []string{"", ",int4", ",int4,int4", ",int4,int4,text", ",int4,int4,text,int4"} {
 		d.scalar("regexp_substr(text,text"+more+")", substr)
 	}
-	d.scalar("substring(text,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		return substringByPattern(a[0].S, a[1].S)
+	d.scalar("substring(text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		return substringByPattern(ctx, a[0].S, a[1].S)
 	})
-	d.scalar("substring(text,text,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.scalar("substring(text,text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		similar, err := similarPattern(a[1].S, a[2].S)
 		if err != nil {
 			return types.DNull, err
 		}
-		return substringByPattern(a[0].S, similar)
+		return substringByPattern(ctx, a[0].S, similar)
 	})
 }
 
 // nthMatch returns the span of the nth match, or of a group of it; nil: there
 // is none. Arguments 2 and 3 are start and n, subexpression is the index of its.
-func nthMatch(function string, a []types.Datum, flags string, subexpression int) ([]int, error) {
+func nthMatch(ctx *types.Context, function string, a []types.Datum, flags string, subexpression int) ([]int, error) {
 	start, err := parameter(a, 2, "start", 1, 1)
 	if err != nil {
 		return nil, err
@@ -370,7 +370,7 @@ func nthMatch(function string, a []types.Datum, flags string, subexpression int)
 	if from > len(a[0].S) {
 		return nil, nil
 	}
-	found, err := p.all(a[0].S, from, n)
+	found, err := p.all(ctx, a[0].S, from, n)
 	if err != nil || len(found) < n || 2*group >= len(found[n-1]) || found[n-1][2*group] < 0 {
 		return nil, err
 	}
@@ -378,12 +378,12 @@ func nthMatch(function string, a []types.Datum, flags string, subexpression int)
 }
 
 // substringByPattern is the first group of the match, or all of it.
-func substringByPattern(s, text string) (types.Datum, error) {
+func substringByPattern(ctx *types.Context, s, text string) (types.Datum, error) {
 	p, err := compilePattern(text, "")
 	if err != nil {
 		return types.DNull, err
 	}
-	m, err := p.Match(s, 0)
+	m, err := p.Match(ctx.Statement(), s, 0)
 	if err != nil || m == nil {
 		return types.DNull, err
 	}
