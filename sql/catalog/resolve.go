@@ -557,7 +557,9 @@ type Lister interface {
 // until x's next change.
 func (x *Transaction) Newest() Lister {
 	x.TypeSet() // The lists share x's types.
-	return &Transaction{manager: x.manager, txn: x.txn, names: x.names, private: x.base(), changes: x.changes, types: x.types}
+	return &Transaction{
+		manager: x.manager, txn: x.txn, names: x.names, private: x.base(), changes: x.changes, types: x.types,
+	}
 }
 
 // schemaAtSnapshot returns the committed schema at the transaction's read timestamp.

@@ -258,7 +258,9 @@ func (v *targetView) fixed(column string, tag Tag) error {
 
 // assignments returns SET with the names of the table's columns. DEFAULT means the default of the view's column, as
 // in PostgreSQL, unless lenient is set.
-func (v *targetView) assignments(b *binder, list []parser.Assignment, tag Tag, lenient bool) ([]parser.Assignment, error) {
+func (v *targetView) assignments(
+	b *binder, list []parser.Assignment, tag Tag, lenient bool,
+) ([]parser.Assignment, error) {
 	if v == nil {
 		return list, nil
 	}

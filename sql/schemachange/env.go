@@ -327,7 +327,8 @@ func (env *Env) bindWith(c *opt.Context, table *catalog.Table, e parser.Expressi
 	}
 	if (what == "check constraints" || strings.HasPrefix(what, "index ")) && opt.UsesWholeRow(s) {
 		// The stored text would list today's columns, without their names.
-		return bound{}, pgerror.Unsupported("a reference to the whole row in " + what).WithHint("Name the columns instead.")
+		return bound{}, pgerror.Unsupported("a reference to the whole row in " + what).
+			WithHint("Name the columns instead.")
 	}
 	text := opt.DeparseStored(s, func(id opt.ColumnID) string {
 		if table == nil {

@@ -246,7 +246,9 @@ func (env *Env) alterComposite(ctx context.Context, s *parser.AlterTable) error 
 // requireNoStoredUse is error 0A000 if stored SQL would lose its meaning when a composite type gains an attribute, or
 // when the given attribute is dropped or changed. Stored SQL lists the fields of a value by position, so only a NULL of
 // the type can stay, and only if the attribute is new. within is the composite type itself or a type that contains it.
-func (env *Env) requireNoStoredUse(ctx context.Context, composite, within *catalog.Type, attribute *catalog.Column) error {
+func (env *Env) requireNoStoredUse(
+	ctx context.Context, composite, within *catalog.Type, attribute *catalog.Column,
+) error {
 	breaks := func(s catalog.StoredSQL) bool {
 		if attribute == nil {
 			return mentionsType(strings.ReplaceAll(*s.Text, "NULL::", "NULL "), within)
