@@ -64,6 +64,14 @@ func (s *server) connectObserver() {
 // crashed reports whether a server that may crash has done so since the observer connected.
 func (s *server) crashed() bool { return s.mayCrash && s.observer.IsClosed() }
 
+// lost handles a connection that has failed. That ends the test unless the server may crash.
+func (s *server) lost(err error) {
+	if !s.mayCrash {
+		s.Fatal(err)
+	}
+	_ = s.observer.Close(s.Context())
+}
+
 // observe runs a query string as the observer and returns the rows of its last statement.
 func (s *server) observe(query string) string {
 	results, err := s.observer.Exec(s.Context(), query).ReadAll()
@@ -86,7 +94,8 @@ func (s *server) run(script session, node int) []string {
 	config.RuntimeParams["default_transaction_isolation"] = script.isolation
 	conn, err := pgconn.ConnectConfig(s.Context(), config)
 	if err != nil {
-		s.Fatal(err)
+		s.lost(err)
+		return nil
 	}
 	c := &client{server: s, conn: conn, mayBlock: strings.Contains(script.String(), blocked)}
 	for i := 0; i < len(script.steps) && !c.ended; i++ {
@@ -131,7 +140,7 @@ func (c *client) interrupt(how signal) {
 	if how != cancelRequest {
 		c.observe(fmt.Sprintf("SELECT %s(%d)", how, c.conn.PID()))
 	} else if err := c.conn.CancelRequest(c.Context()); err != nil {
-		c.Fatal(err)
+		c.lost(err)
 	}
 }
 
@@ -254,6 +263,10 @@ func (c *client) receive(whenBlocked *signal, timesOut bool) pgproto3.BackendMes
 			c.noteMessage(m)
 			return m
 		case !errors.Is(err, os.ErrDeadlineExceeded):
+			// A crashed backend ends without a FATAL error, and before the other connections do.
+			if c.mayCrash && !strings.Contains(c.transcript[len(c.transcript)-1], "FATAL") {
+				c.lost(err)
+			}
 			c.note(closed)
 		case time.Now().After(deadline):
 			c.note(noAnswer)
