@@ -2,8 +2,8 @@ package pgwire
 
 import "testing"
 
-// TestAlteredSequenceBesideOthers checks that no value is committed twice when a session takes values of a sequence that
-// another one has altered through its identity column, which does not lock the sequence.
+// TestAlteredSequenceBesideOthers checks that no value is committed twice when a session takes values of a sequence
+// that another one has altered through its identity column, which does not lock the sequence.
 func TestAlteredSequenceBesideOthers(t *testing.T) {
 	s := newStack(t, nil)
 	altering, other := s.connect(t, ""), s.connect(t, "")

@@ -336,7 +336,8 @@ func TestCopyBothWays(t *testing.T) {
 		code(t, c, "insert into t values (1, E'tab\\tnew\\nline\\\\back', null), (2, 'quo\"te', ''), (3, '\\N', 'nil'), (4, ';''!,', E'\\r\\b')")
 		before := all(t, c, "select * from t order by k")
 		var data strings.Builder
-		if _, err := c.PgConn().CopyTo(t.Context(), &data, "copy t to stdout"+strings.Replace(format, " match", "", 1)); err != nil {
+		if _, err := c.PgConn().CopyTo(t.Context(), &data,
+			"copy t to stdout"+strings.Replace(format, " match", "", 1)); err != nil {
 			t.Fatal(err)
 		}
 		code(t, c, "truncate t")

@@ -83,7 +83,8 @@ func (s *Session) analyzed(ctx context.Context, n *parser.Vacuum) ([]analyze.Req
 		}
 		t, ok := r.(*catalog.Table)
 		if !ok || t.IsVirtual() {
-			s.notice("WARNING", pgerror.Newf(pgerror.Warning, "skipping \"%s\" --- cannot %s non-tables or special system tables",
+			s.notice("WARNING", pgerror.Newf(pgerror.Warning,
+				"skipping \"%s\" --- cannot %s non-tables or special system tables",
 				r.Head().Name, maintenanceVerb(n)))
 			continue
 		}
@@ -133,7 +134,8 @@ func (s *Session) maintains(ctx context.Context, t *catalog.Table, n *parser.Vac
 			return owns, err
 		}
 	}
-	s.notice("WARNING", pgerror.Newf(pgerror.Warning, "skipping \"%s\" --- only table or database owner can %s it", t.Name, maintenanceVerb(n)))
+	s.notice("WARNING", pgerror.Newf(pgerror.Warning, "skipping \"%s\" --- only table or database owner can %s it",
+		t.Name, maintenanceVerb(n)))
 	return false, nil
 }
 

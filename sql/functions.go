@@ -121,7 +121,9 @@ func (s *Session) RequireSequenceAccess(ctx context.Context, sequence types.OID)
 }
 
 // permittedSequence returns a sequence, or error 42501 if the current user has none of the given privileges on it.
-func (s *Session) permittedSequence(ctx context.Context, id types.OID, anyOf catalog.Privileges) (*catalog.Sequence, error) {
+func (s *Session) permittedSequence(
+	ctx context.Context, id types.OID, anyOf catalog.Privileges,
+) (*catalog.Sequence, error) {
 	q, err := s.sequence(ctx, id)
 	if err != nil {
 		return nil, err

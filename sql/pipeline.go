@@ -44,7 +44,8 @@ func (l *pipeline) remember(s *Session, p *portal, begin int64, whole bool) {
 	if l.broken {
 		return
 	}
-	if !whole || p.cursor != nil || p.prepared == nil || !p.prepared.planned() || p.prepared.statement.AsOf != nil || len(l.steps) == maxPipelineSteps {
+	if !whole || p.cursor != nil || p.prepared == nil || !p.prepared.planned() || p.prepared.statement.AsOf != nil ||
+		len(l.steps) == maxPipelineSteps {
 		*l = pipeline{broken: true}
 		return
 	}

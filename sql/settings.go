@@ -58,7 +58,8 @@ var methodSettings = map[string]opt.Methods{
 }
 
 // messageLevels are the levels of client_min_messages, rising.
-var messageLevels = []string{"debug5", "debug4", "debug3", "debug2", "debug1", "log", "info", "notice", "warning", "error"}
+var messageLevels = []string{"debug5", "debug4", "debug3", "debug2", "debug1", "log", "info", "notice", "warning",
+	"error"}
 
 // standardSettings are the defaults.
 func standardSettings() *settings {

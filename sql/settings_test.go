@@ -26,7 +26,8 @@ func TestNoSettingIsIgnored(t *testing.T) {
 	section, _, _ = strings.Cut(section, "\n#")
 	var documented []string
 	for _, m := range regexp.MustCompile(`(?m)^\| ([^|]*)`).FindAllStringSubmatch(section, -1) {
-		documented = append(documented, strings.FieldsFunc(m[1], func(r rune) bool { return strings.ContainsRune("`, ", r) })...)
+		documented = append(documented, strings.FieldsFunc(m[1],
+			func(r rune) bool { return strings.ContainsRune("`, ", r) })...)
 	}
 	for _, g := range settingList {
 		matches := func(pattern string) bool {

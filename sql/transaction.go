@@ -449,7 +449,8 @@ func (s *Session) runSavepoint(name string) error {
 func (s *Session) savepoint(name string) savepoint {
 	s.open()
 	return savepoint{name: name, kv: s.tx.kv.Savepoint(), locks: s.tx.kv.MarkLocks(), catalog: s.tx.catalog.Savepoint(), current: s.current, lasting: s.lasting, portals: s.portalSerial,
-		readOnly: s.tx.readOnly, tableLocks: s.tx.catalog.MarkLocks(), advisory: s.advisory.serial, constraints: s.tx.deferred.Savepoint()}
+		readOnly: s.tx.readOnly, tableLocks: s.tx.catalog.MarkLocks(), advisory: s.advisory.serial,
+		constraints: s.tx.deferred.Savepoint()}
 }
 
 func (s *Session) findSavepoint(name string) (int, error) {

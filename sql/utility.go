@@ -20,7 +20,9 @@ import (
 func named(name string, err error) (CommandTag, error) { return CommandTag{Name: name}, err }
 
 // runUtility runs a statement that opt does not plan, and returns its command tag.
-func (s *Session) runUtility(ctx context.Context, p *prepared, parameters []types.Datum, out *output) (CommandTag, error) {
+func (s *Session) runUtility(
+	ctx context.Context, p *prepared, parameters []types.Datum, out *output,
+) (CommandTag, error) {
 	switch n := p.statement.AST.(type) {
 	case *parser.Transaction:
 		return named(s.runTransaction(ctx, n))
@@ -152,7 +154,8 @@ func (s *Session) runDefinition(ctx context.Context, p *prepared) (string, error
 
 func (s *Session) schemaEnv(text string) *schemachange.Env {
 	return &schemachange.Env{Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB, Jobs: s.server.config.Jobs, Types: &s.types, Text: text,
-		AutoCommit: s.tx.autoCommits(), Internal: s.internalQuery, InternalAs: s.internalQueryAs, Notice: s.notice, User: s.CurrentUser(), BeginTemporary: s.beginTemporary,
+		AutoCommit: s.tx.autoCommits(), Internal: s.internalQuery, InternalAs: s.internalQueryAs, Notice: s.notice,
+		User: s.CurrentUser(), BeginTemporary: s.beginTemporary,
 		VacateDatabase: s.vacateDatabase, SkipFunctionBodies: s.current.get(settingTable["check_function_bodies"]) == "off",
 		WaiveKeys: s.waivesKeys()}
 }

@@ -361,7 +361,8 @@ func (t *Txn) renewLocked(least hlc.Timestamp) {
 func (t *Txn) Renew() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.usableLocked() != nil || t.pinned || !t.options.AsOf.IsEmpty() || !t.reads.empty() || t.inFlight > len(t.flights) {
+	if t.usableLocked() != nil || t.pinned || !t.options.AsOf.IsEmpty() || !t.reads.empty() ||
+		t.inFlight > len(t.flights) {
 		return
 	}
 	untouched := t.buffer.empty() && !t.laid && len(t.held.reads) == 0 && t.begun <= 1

@@ -78,7 +78,9 @@ func (t *Txn) ReleaseLocks(ctx context.Context, m LockMark) {
 }
 
 // sendRelease releases the locks in spans that were taken by reads with the given sequence numbers.
-func (t *Txn) sendRelease(ctx context.Context, present *kvpb.Transaction, released kvpb.SequenceRange, spans []kvpb.Span) {
+func (t *Txn) sendRelease(
+	ctx context.Context, present *kvpb.Transaction, released kvpb.SequenceRange, spans []kvpb.Span,
+) {
 	if len(spans) == 0 {
 		return
 	}

@@ -74,7 +74,9 @@ func (t *Txn) earlierSnapshotLocked(b *Batch) *snapshot {
 
 // exchangeAt is exchange for a batch of reads at an earlier statement's snapshot. If the batch meets an uncertain or
 // newer value, that snapshot is refreshed, and the transaction's current snapshot is not affected.
-func (t *Txn) exchangeAt(ctx context.Context, b *kvpb.BatchRequest, s *snapshot) (*kvpb.BatchResponse, hlc.Timestamp, error) {
+func (t *Txn) exchangeAt(
+	ctx context.Context, b *kvpb.BatchRequest, s *snapshot,
+) (*kvpb.BatchResponse, hlc.Timestamp, error) {
 	for refreshes := 0; ; {
 		t.mu.Lock()
 		c := *t.txn

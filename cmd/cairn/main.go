@@ -32,8 +32,8 @@ A cluster of three: see "cairn start --help".`,
 		SilenceErrors: true,
 		Version:       node.Version,
 	}
-	root.AddCommand(startCommand(), startSingleNodeCommand(), initCommand(), demoCommand(), nodeCommand(), settingCommand(),
-		checkCommand(), workloadCommand(), upgradeCommand(), versionCommand())
+	root.AddCommand(startCommand(), startSingleNodeCommand(), initCommand(), demoCommand(), nodeCommand(),
+		settingCommand(), checkCommand(), workloadCommand(), upgradeCommand(), versionCommand())
 	if err := root.Execute(); err != nil {
 		fmt.Fprintln(os.Stderr, "cairn: "+err.Error())
 		var hinted *node.HintError

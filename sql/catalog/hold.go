@@ -344,7 +344,8 @@ func adaptTable(newest, old *Table) *Table {
 // refresh checks the read.
 func (x *Transaction) readTable(ctx context.Context, id ID, tracked bool) (*Table, error) {
 	key := descriptorKey(id)
-	responses, err := x.txn.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key}}, Untracked: !tracked})
+	responses, err := x.txn.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key}},
+		Untracked: !tracked})
 	if err != nil || responses[0].Value == nil {
 		return nil, err
 	}

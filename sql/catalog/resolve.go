@@ -541,7 +541,8 @@ func (x *Transaction) Freeze(ctx context.Context) (Resolver, error) {
 		return nil, err
 	}
 	changes := Savepoint{descriptors: maps.Clone(x.changes.descriptors), names: maps.Clone(x.changes.names)}
-	return &Transaction{manager: x.manager, txn: x.txn, names: x.names, private: s, changes: changes, analyzed: x.analyzed}, nil
+	return &Transaction{manager: x.manager, txn: x.txn, names: x.names, private: s, changes: changes,
+		analyzed: x.analyzed}, nil
 }
 
 // Lister lists the objects of the schema.

@@ -284,7 +284,8 @@ func (x *Transaction) ReadTally(ctx context.Context, id ID) (t Tally, err error)
 	if !x.Owns(id) {
 		return x.manager.ReadTally(ctx, id)
 	}
-	responses, err := x.txn.Send(ctx, &txn.Batch{Untracked: true, Requests: []kvpb.Request{{Kind: kvpb.Get, Key: tallyKey(id)}}})
+	responses, err := x.txn.Send(ctx, &txn.Batch{Untracked: true,
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: tallyKey(id)}}})
 	if err != nil {
 		return t, err
 	}
@@ -300,10 +301,11 @@ func (x *Transaction) Emptied(ctx context.Context, id ID) error {
 	})
 }
 
-// changeTally changes a table's tally, if it has one. The lock protects the read, which is not tracked: once ROLLBACK TO
-// has undone the change, a background update of the tally must not make the user's transaction fail.
+// changeTally changes a table's tally, if it has one. The lock protects the read, which is not tracked: once ROLLBACK
+// TO has undone the change, a background update of the tally must not make the user's transaction fail.
 func changeTally(ctx context.Context, x *txn.Txn, id ID, change func(*Tally)) error {
-	responses, err := x.Send(ctx, &txn.Batch{Untracked: true, Requests: []kvpb.Request{{Kind: kvpb.Get, Key: tallyKey(id), Lock: kvpb.LockUpdate}}})
+	responses, err := x.Send(ctx, &txn.Batch{Untracked: true,
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: tallyKey(id), Lock: kvpb.LockUpdate}}})
 	if err != nil || responses[0].Value == nil {
 		return err
 	}
@@ -453,7 +455,9 @@ func (m *Manager) announce(ctx context.Context, id ID, store func(context.Contex
 
 // storeAnalysis writes the content and the tally of a table, and returns the former.
 func storeAnalysis(ctx context.Context, t *txn.Txn, id ID, a *Analysis, now int64) (*statistics.Table, error) {
-	responses, err := t.Send(ctx, &txn.Batch{Untracked: true, Requests: []kvpb.Request{{Kind: kvpb.Get, Key: contentKey(id)}, {Kind: kvpb.Get, Key: tallyKey(id), Lock: kvpb.LockUpdate}}})
+	responses, err := t.Send(ctx, &txn.Batch{Untracked: true, Requests: []kvpb.Request{
+		{Kind: kvpb.Get, Key: contentKey(id)}, {Kind: kvpb.Get, Key: tallyKey(id), Lock: kvpb.LockUpdate},
+	}})
 	if err != nil {
 		return nil, err
 	}

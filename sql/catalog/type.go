@@ -61,9 +61,11 @@ var _ Relation = (*Type)(nil)
 // T returns the type as values and expressions have it.
 func (t *Type) T() *types.T {
 	if t.Form == DomainForm {
-		return t.Base.AsDomain(&types.DomainName{OID: types.OID(t.ID), ArrayOID: types.OID(t.ArrayID), Schema: t.SchemaName, SQLName: t.SQLName()})
+		return t.Base.AsDomain(&types.DomainName{OID: types.OID(t.ID), ArrayOID: types.OID(t.ArrayID),
+			Schema: t.SchemaName, SQLName: t.SQLName()})
 	}
-	d := &types.T{OID: types.OID(t.ID), Name: t.Name, SQLName: t.SQLName(), Schema: t.SchemaName, Typmod: -1, ArrayOID: types.OID(t.ArrayID)}
+	d := &types.T{OID: types.OID(t.ID), Name: t.Name, SQLName: t.SQLName(), Schema: t.SchemaName, Typmod: -1,
+		ArrayOID: types.OID(t.ArrayID)}
 	if t.Form == EnumForm {
 		d.Family, d.Category, d.Size, d.Enum = types.IntFamily, 'E', 4, &types.Enum{Labels: t.Labels}
 		if s := t.types; s != nil && s.lateLabel != nil {
@@ -175,8 +177,8 @@ func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int3
 	return types.ArrayTypeOf(t), nil
 }
 
-// ReadableSQL returns stored SQL as the system catalogs show it, without the schema public in casts. The stored text has
-// that schema so that no other type on the search path can take the name.
+// ReadableSQL returns stored SQL as the system catalogs show it, without the schema public in casts. The stored text
+// has that schema so that no other type on the search path can take the name.
 func ReadableSQL(stored string) string {
 	const qualifier = "::" + PublicSchemaName + "."
 	if !strings.Contains(stored, qualifier) {

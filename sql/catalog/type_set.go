@@ -225,8 +225,8 @@ func (s *TypeSet) attachInPlace(d Descriptor) error {
 }
 
 // substituteMissing gives a freshly decoded descriptor's columns a type where the set lacks theirs and no stored value
-// can be misread: the base type for a missing domain, and text in a view. Earlier versions could leave such a descriptor
-// behind when DROP TYPE raced with CREATE. It must not make the rest of the catalog unreadable.
+// can be misread: the base type for a missing domain, and text in a view. Earlier versions could leave such a
+// descriptor behind when DROP TYPE raced with CREATE. It must not make the rest of the catalog unreadable.
 func (s *TypeSet) substituteMissing(d Descriptor) {
 	columns := columnsOf(d)
 	for i := range columns {

@@ -86,7 +86,8 @@ func (x *constraintCheck) addDomain(ctx context.Context, column *catalog.Column)
 	if err != nil {
 		return err
 	}
-	return x.addCondition(ctx, condition{object: column.Name, kind: Domain, columns: []catalog.ColumnID{column.ID}}, scalar)
+	return x.addCondition(ctx, condition{object: column.Name, kind: Domain, columns: []catalog.ColumnID{column.ID}},
+		scalar)
 }
 
 func (x *constraintCheck) addCondition(ctx context.Context, c condition, scalar opt.Scalar) (err error) {

@@ -99,7 +99,8 @@ func (b *builder) aggregate(n *opt.Aggregate) (Operator, schema, error) {
 		}
 		g.table = newHashTable(g.store, g.columns)
 		for i := range n.Aggregates {
-			item, err := b.aggregateItem(withAbsentKeys(n.Aggregates[i], out, g.absent), s, g.store, !a.ordered && len(g.columns) > 0)
+			item, err := b.aggregateItem(withAbsentKeys(n.Aggregates[i], out, g.absent), s, g.store,
+				!a.ordered && len(g.columns) > 0)
 			if err != nil {
 				return nil, nil, err
 			}

@@ -405,7 +405,8 @@ func (u *upsert) count(rows int64) {
 func (u *upsert) existingRow(key []byte) ([]types.Datum, error) {
 	up, value := u.update, u.entries[string(key)].value
 	if value == nil {
-		return nil, pgerror.Newf(pgerror.DataCorrupted, "a unique index of table %q has an entry without a row", u.table.Name).
+		return nil, pgerror.Newf(pgerror.DataCorrupted, "a unique index of table %q has an entry without a row",
+			u.table.Name).
 			WithHint("Run REINDEX on the table.")
 	}
 	if err := up.decoder.Decode(key, value, up.values); err != nil {
@@ -424,7 +425,8 @@ func (u *upsert) existingRow(key []byte) ([]types.Datum, error) {
 // reports whether the row was updated.
 func (u *upsert) updateConflicting(ctx context.Context, owner []byte, at []int32) (bool, error) {
 	if u.entries[string(owner)].modified && !u.conflict.InOrder {
-		return false, pgerror.New(pgerror.CardinalityViolation, "ON CONFLICT DO UPDATE command cannot affect row a second time").
+		return false, pgerror.New(pgerror.CardinalityViolation,
+			"ON CONFLICT DO UPDATE command cannot affect row a second time").
 			WithHint("Ensure that no rows proposed for insertion within the same command have duplicate constrained values.")
 	}
 	old, err := u.existingRow(owner)

@@ -208,7 +208,8 @@ func (f *fetcher) prepare() {
 	}
 	strength := f.lock.Strength
 	f.batch.PassUpdates = f.statementRows && passesUpdates(f.table, strength)
-	f.batch.VisibleOnly = f.batch.PassUpdates || strength != kvpb.LockNone && f.statementRows && f.rt.env.Isolation.IsWeak()
+	f.batch.VisibleOnly = f.batch.PassUpdates ||
+		strength != kvpb.LockNone && f.statementRows && f.rt.env.Isolation.IsWeak()
 	if f.batch.VisibleOnly && f.filtered {
 		strength, f.batch.VisibleOnly = kvpb.LockNone, false
 	}

@@ -144,7 +144,9 @@ func sameIn(t *catalog.Table, a, b []types.Datum, columns []catalog.ColumnID) bo
 // identicalIn is sameIn, except that values must also have the same representation: 1.0 differs from 1.00. PostgreSQL
 // cascades such a change of a referenced key.
 func identicalIn(t *catalog.Table, a, b []types.Datum, columns []catalog.ColumnID) bool {
-	return !slices.ContainsFunc(columns, func(c catalog.ColumnID) bool { return !identical(t.Columns[c-1].Type, a[c-1], b[c-1]) })
+	return !slices.ContainsFunc(columns, func(c catalog.ColumnID) bool {
+		return !identical(t.Columns[c-1].Type, a[c-1], b[c-1])
+	})
 }
 
 // identical reports whether two values are both NULL or have the same representation.

@@ -39,7 +39,9 @@ type keyConversion struct {
 
 // NewKeyMapper returns the mapper for a foreign key between two tables. ctx supplies the time zone for keys between
 // timestamp types.
-func NewKeyMapper(ctx *types.Context, referencing, referenced *catalog.Table, fk *catalog.ForeignKey) (*KeyMapper, error) {
+func NewKeyMapper(
+	ctx *types.Context, referencing, referenced *catalog.Table, fk *catalog.ForeignKey,
+) (*KeyMapper, error) {
 	ix := referenced.Index(fk.ReferencedIndex)
 	if ix == nil {
 		return nil, internalf("the index behind foreign key %s is missing", fk.Name)
@@ -152,8 +154,8 @@ func (c *keyConversion) toReferencing(ctx *types.Context, key types.Datum) (type
 }
 
 // ReferencedKey returns the key of the referenced index entry that values refer to. The values are those of the
-// referencing columns, in the constraint's order, and none is NULL. The key is nil if no row can match them, for example
-// because a bigint is out of range for an integer key.
+// referencing columns, in the constraint's order, and none is NULL. The key is nil if no row can match them, for
+// example because a bigint is out of range for an integer key.
 func (m *KeyMapper) ReferencedKey(values []types.Datum) ([]byte, error) {
 	for i, at := range m.order {
 		var ok bool

@@ -11,9 +11,9 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// recheckingLock is LockRows for a cursor. At READ COMMITTED an ordinary statement that meets a concurrently updated row
-// starts again with a new snapshot, but a cursor cannot, because the client already has some of its rows. It locks the
-// newest version of the row instead and evaluates the query for that one row again, like PostgreSQL's EvalPlanQual.
+// recheckingLock is LockRows for a cursor. At READ COMMITTED an ordinary statement that meets a concurrently updated
+// row starts again with a new snapshot, but a cursor cannot, because the client already has some of its rows. It locks
+// the newest version of the row instead and evaluates the query for that one row again, like PostgreSQL's EvalPlanQual.
 type recheckingLock struct {
 	*lockRows
 	rt *runtime
@@ -97,8 +97,8 @@ func (r *recheckingLock) lock(ctx context.Context, b *vector.Batch) (changed []i
 	return changed, nil
 }
 
-// replace evaluates the query again for the changed rows. It puts their new values into out, and deselects those that no
-// longer meet the query's condition.
+// replace evaluates the query again for the changed rows. It puts their new values into out, and deselects those that
+// no longer meet the query's condition.
 func (r *recheckingLock) replace(b *vector.Batch, changed []int32) error {
 	r.rt.endCall() // Nothing may read in the background while the view is exchanged.
 	view := r.rt.view

@@ -431,7 +431,8 @@ func (b *builder) let(e *opt.Let, s schema) (scalar, error) {
 		inner[hidden].id = 0
 	}
 	body, err := b.scalar(e.Body, inner)
-	return &let{value: value, body: body, position: len(s), batch: vector.Batch{Columns: make([]*vector.Vector, len(inner))}}, err
+	return &let{value: value, body: body, position: len(s),
+		batch: vector.Batch{Columns: make([]*vector.Vector, len(inner))}}, err
 }
 
 func (l *let) eval(b *vector.Batch, r rows) (_ *vector.Vector, err error) {

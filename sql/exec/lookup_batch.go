@@ -64,7 +64,8 @@ func (b *builder) lookUps(input opt.Node, key []opt.Scalar, t *catalog.Table, ix
 	if err != nil {
 		return nil, nil, err
 	}
-	l := &lookUps{input: paced{Operator: op}, rt: b.rt, layout: rowenc.NewLayout(t, ix), gathered: newRowStore(b.rt, s.types()), out: vector.Batch{Columns: newVectors(s.types())}}
+	l := &lookUps{input: paced{Operator: op}, rt: b.rt, layout: rowenc.NewLayout(t, ix),
+		gathered: newRowStore(b.rt, s.types()), out: vector.Batch{Columns: newVectors(s.types())}}
 	l.fetcher = fetcher{rt: b.rt, table: t, lock: lock, account: account{rt: b.rt}}
 	if lock.Strength != kvpb.LockNone {
 		l.input.pace = b.lockingPace()

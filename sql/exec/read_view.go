@@ -18,7 +18,8 @@ func (rt *runtime) send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, err
 	b.View = &rt.view
 	responses, err := rt.env.Txn.Send(ctx, b)
 	// A statement with a single writer does not come back to the rows that it has modified.
-	if err != nil || rt.writes && !rt.modifyingCTEs || b.AllWrites || len(b.Requests) == 0 || !isLockingRead(&b.Requests[0]) {
+	if err != nil || rt.writes && !rt.modifyingCTEs || b.AllWrites || len(b.Requests) == 0 ||
+		!isLockingRead(&b.Requests[0]) {
 		return responses, err
 	}
 	return responses, rt.dropModified(ctx, b.Requests, responses)
@@ -35,8 +36,9 @@ func (rt *runtime) step() {
 	rt.view = rt.env.Txn.View()
 }
 
-// dropModified removes the rows that the transaction has modified since the view from the responses to locking reads. As
-// in PostgreSQL, FOR UPDATE skips a row that a CTE of the statement, or a statement after a cursor's DECLARE, has modified.
+// dropModified removes the rows that the transaction has modified since the view from the responses to locking reads.
+// As in PostgreSQL, FOR UPDATE skips a row that a CTE of the statement, or a statement after a cursor's DECLARE, has
+// modified.
 func (rt *runtime) dropModified(ctx context.Context, requests []kvpb.Request, responses []kvpb.Response) error {
 	for _, w := range rt.writers {
 		if err := w.send(ctx); err != nil {

@@ -93,7 +93,9 @@ func firstFound(search func(foundRow) error) (int, error) {
 }
 
 // findReferencing finds and locks the rows that reference one of wanted, which are values of the referenced columns.
-func (r *referencing) findReferencing(ctx context.Context, wanted [][]types.Datum, lock kvpb.LockStrength, each foundRow) error {
+func (r *referencing) findReferencing(
+	ctx context.Context, wanted [][]types.Datum, lock kvpb.LockStrength, each foundRow,
+) error {
 	m := r.mapper
 	if !m.invertible() {
 		return r.findInAll(ctx, wanted, m.ownKey, m.ReferencedKey, lock, each)
@@ -112,7 +114,9 @@ func (r *referencing) findReferencing(ctx context.Context, wanted [][]types.Datu
 }
 
 // findEqual finds and locks the rows whose values of the constraint's columns equal one of wanted.
-func (r *referencing) findEqual(ctx context.Context, wanted [][]types.Datum, lock kvpb.LockStrength, each foundRow) error {
+func (r *referencing) findEqual(
+	ctx context.Context, wanted [][]types.Datum, lock kvpb.LockStrength, each foundRow,
+) error {
 	if r.order == nil {
 		return r.findInAll(ctx, wanted, r.encode, r.encode, lock, each)
 	}
@@ -160,7 +164,9 @@ func (r *referencing) findEqual(ctx context.Context, wanted [][]types.Datum, loc
 }
 
 // throughIndex reads the rows of a secondary index's entries.
-func (r *referencing) throughIndex(ctx context.Context, page []kvpb.KeyValue, origin []int32, lock kvpb.LockStrength, each foundRow) error {
+func (r *referencing) throughIndex(
+	ctx context.Context, page []kvpb.KeyValue, origin []int32, lock kvpb.LockStrength, each foundRow,
+) error {
 	locker := newRowLocker(r.rt, r.table, opt.Locking{Strength: lock})
 	primary := make([][]byte, len(page))
 	for i := range page {
@@ -173,7 +179,9 @@ func (r *referencing) throughIndex(ctx context.Context, page []kvpb.KeyValue, or
 }
 
 // readRows reads, and possibly locks, the rows with some primary keys.
-func (r *referencing) readRows(ctx context.Context, locker *rowLocker, primary [][]byte, origin []int32, each foundRow) error {
+func (r *referencing) readRows(
+	ctx context.Context, locker *rowLocker, primary [][]byte, origin []int32, each foundRow,
+) error {
 	locker.batch.Latest = locker.lock.Strength == kvpb.LockNone
 	responses, err := locker.send(ctx, primary)
 	if err != nil {
@@ -213,7 +221,8 @@ func (r *referencing) encode(values []types.Datum) (key []byte, err error) {
 
 // findInAll searches the whole table. A row matches if rowKey of its values equals wantedKey of one of wanted. Only the
 // matching rows are locked.
-func (r *referencing) findInAll(ctx context.Context, wanted [][]types.Datum, wantedKey, rowKey func([]types.Datum) ([]byte, error),
+func (r *referencing) findInAll(ctx context.Context, wanted [][]types.Datum,
+	wantedKey, rowKey func([]types.Datum) ([]byte, error),
 	lock kvpb.LockStrength, each foundRow) error {
 	encoded, err := mapKeys(wantedKey, wanted)
 	if err != nil {

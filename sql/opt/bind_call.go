@@ -268,7 +268,8 @@ func (b *binder) aggregate(s *space, name string, e *parser.Call) (Scalar, error
 		level = s
 	}
 	if level != s && level.lateralActive {
-		return nil, b.fail(e.Position, pgerror.Grouping, "aggregate functions are not allowed in FROM clause of their own query level")
+		return nil, b.fail(e.Position, pgerror.Grouping,
+			"aggregate functions are not allowed in FROM clause of their own query level")
 	}
 	if !level.place.aggregates {
 		return nil, b.fail(e.Position, pgerror.Grouping, "aggregate functions are not allowed in %s", level.place.name)

@@ -214,7 +214,8 @@ func (b *binder) defineColumns(out *boundSet, definitions []parser.ColumnDefinit
 		// The first argument of json_populate_record provides the missing fields, so it must have the same types.
 		if base := out.Arguments[0].Type().Fields; len(base) > 0 && !slices.EqualFunc(base, fields,
 			func(x, y types.Field) bool { return x.Type.OID == y.Type.OID }) {
-			return nil, nil, pgerror.New(pgerror.DatatypeMismatch, "function return row and query-specified return row do not match")
+			return nil, nil, pgerror.New(pgerror.DatatypeMismatch,
+				"function return row and query-specified return row do not match")
 		}
 	}
 	bound := *out.SetItem.Function

@@ -60,7 +60,8 @@ func (b *binder) merge(e *parser.Merge) (*query, error) {
 			byKind[c.Kind] = append(byKind[c.Kind], &CommonTable{Name: "merge", Query: node, Counts: true})
 		}
 		// Deletions and updates run first, because they may free unique keys that later rows of the source take.
-		out.Tables = slices.Concat(out.Tables, byKind[parser.MergeDelete], byKind[parser.MergeUpdate], byKind[parser.MergeInsert])
+		out.Tables = slices.Concat(out.Tables, byKind[parser.MergeDelete], byKind[parser.MergeUpdate],
+			byKind[parser.MergeInsert])
 		return &query{node: out}, nil
 	})
 }

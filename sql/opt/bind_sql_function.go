@@ -315,7 +315,8 @@ func (b *binder) sqlFunctionReference(s *space, e *parser.FunctionReference) (No
 	if !ok {
 		return nil, nil, nil
 	}
-	if made, _, err := b.sqlFunctions(call); err != nil || len(made) == 0 || len(e.Columns)+len(e.Functions[0].Columns) == 0 && !b.mayReturnRows(call) {
+	if made, _, err := b.sqlFunctions(call); err != nil || len(made) == 0 ||
+		len(e.Columns)+len(e.Functions[0].Columns) == 0 && !b.mayReturnRows(call) {
 		return nil, nil, err
 	}
 	lateral, place := s.lateralActive, s.place

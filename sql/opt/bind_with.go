@@ -428,7 +428,8 @@ func (b *binder) commonReference(s *space, t *boundTable, e *parser.TableReferen
 			return nil, nil, b.fail(e.Position, pgerror.FeatureNotSupported, "WITH query %q does not have a RETURNING clause", t.parsed.Name)
 		}
 		t.references++
-		if body, ok := t.parsed.Query.(parser.Query); ok && t.parsed.Materialized == parser.MaterializeNever && t.references > 1 && !isRecursive(t.table.Query) &&
+		if body, ok := t.parsed.Query.(parser.Query); ok && t.parsed.Materialized == parser.MaterializeNever &&
+			t.references > 1 && !isRecursive(t.table.Query) &&
 			!nodeIsVolatile(t.table.Query) {
 			var err error
 			if q, err = b.query(&space{parent: t.space.parent, common: t.scope, place: placeSelect}, body, queryOptions{}); err != nil {

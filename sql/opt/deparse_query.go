@@ -50,8 +50,8 @@ type tracedSelect struct {
 	out *query
 }
 
-// tracedRelation is what an item of FROM was bound to. relation is nil for a CTE. columns are those of a relation before
-// aliases apply, with their IDs in variables; those that a NATURAL join compares; or a function's.
+// tracedRelation is what an item of FROM was bound to. relation is nil for a CTE. columns are those of a relation
+// before aliases apply, with their IDs in variables; those that a NATURAL join compares; or a function's.
 type tracedRelation struct {
 	relation  catalog.Relation
 	columns   []string

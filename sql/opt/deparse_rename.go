@@ -161,7 +161,8 @@ func (p *queryPrinter) followRenamedColumn() {
 func (p *queryPrinter) dependsOnColumnNames(item parser.TableExpression) bool {
 	r := p.renaming
 	for _, name := range p.trace.names {
-		if strings.HasSuffix(name, types.QuoteIdentifier(r.Column)) || strings.HasSuffix(name, types.QuoteIdentifier(r.NewColumn)) {
+		if strings.HasSuffix(name, types.QuoteIdentifier(r.Column)) ||
+			strings.HasSuffix(name, types.QuoteIdentifier(r.NewColumn)) {
 			return true
 		}
 	}

@@ -589,7 +589,8 @@ func (a *alteration) retypeDefault(ctx context.Context, column *catalog.Column, 
 func (a *alteration) noteRetypedKeys(column catalog.ColumnID, rewritten bool) {
 	t := a.table
 	for _, f := range slices.Concat(t.ForeignKeys, t.ReferencedBy) {
-		if f.Table == t.ID && slices.Contains(f.Columns, column) || f.ReferencedTable == t.ID && slices.Contains(f.ReferencedColumns, column) {
+		if f.Table == t.ID && slices.Contains(f.Columns, column) ||
+			f.ReferencedTable == t.ID && slices.Contains(f.ReferencedColumns, column) {
 			a.retypedKeys = append(a.retypedKeys, f.OID)
 			if rewritten && !f.NotValid {
 				a.provenKeys = append(a.provenKeys, f.OID)

@@ -225,7 +225,8 @@ func (env *Env) returnType(ctx context.Context, f *catalog.Function, n *parser.T
 	f.Return = catalog.StoredTypeOf(t.WithTypmod(-1))
 	switch {
 	case len(outputs) > 0 && f.Return != implied:
-		return pgerror.Newf(pgerror.InvalidFunctionDefinition, "function result type must be %s because of OUT parameters", f.TypeName(implied))
+		return pgerror.Newf(pgerror.InvalidFunctionDefinition, "function result type must be %s because of OUT parameters",
+			f.TypeName(implied))
 	case len(outputs) == 0 && t.OID == types.RecordOID:
 		return env.at(pgerror.Unsupported("a function written in SQL that returns record"), n.Position)
 	}

@@ -92,7 +92,9 @@ func isRelationKind(k parser.ObjectKind) bool {
 }
 
 // referencedTables returns the tables that new foreign keys reference.
-func referencedTables(constraints []*parser.Constraint, columns []*parser.ColumnDefinition) (tables []parser.TableName) {
+func referencedTables(
+	constraints []*parser.Constraint, columns []*parser.ColumnDefinition,
+) (tables []parser.TableName) {
 	add := func(all []*parser.Constraint) {
 		for _, c := range all {
 			if c.References != nil {

@@ -118,7 +118,8 @@ func (env *Env) refresh(ctx context.Context, s *parser.RefreshView) error {
 		case t.Unpopulated:
 			return pgerror.New(pgerror.FeatureNotSupported, "CONCURRENTLY cannot be used when the materialized view is not populated")
 		case !slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool {
-			onColumns := !slices.ContainsFunc(ix.Columns, func(c catalog.IndexColumn) bool { return t.Column(c.Column).Computed != "" })
+			onColumns := !slices.ContainsFunc(ix.Columns,
+				func(c catalog.IndexColumn) bool { return t.Column(c.Column).Computed != "" })
 			return ix.Unique && ix.Predicate == 0 && ix.State == catalog.Public && onColumns
 		}):
 			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot refresh materialized view \"%s.%s\" concurrently", env.schemaName(t.Schema), t.Name).

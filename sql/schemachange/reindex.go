@@ -284,7 +284,9 @@ func (env *Env) holdRetirement(ctx context.Context, x *catalog.Transaction, p un
 
 // moveReferencesBeside makes the foreign keys that reference one index of t reference another, without locking their
 // tables.
-func moveReferencesBeside(ctx context.Context, x *catalog.Transaction, t *catalog.Table, from, to catalog.IndexID) error {
+func moveReferencesBeside(
+	ctx context.Context, x *catalog.Transaction, t *catalog.Table, from, to catalog.IndexID,
+) error {
 	move := func(keys []catalog.ForeignKey) {
 		for i := range keys {
 			if keys[i].ReferencedTable == t.ID && keys[i].ReferencedIndex == from {

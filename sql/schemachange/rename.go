@@ -303,7 +303,9 @@ func (env *Env) renameSchema(ctx context.Context, s *parser.Rename) error {
 }
 
 // storeRenamedSchema renames a schema. contents are its relations, and clones of its types that have the new name.
-func (env *Env) storeRenamedSchema(ctx context.Context, schema *catalog.Schema, name string, contents []catalog.Relation) error {
+func (env *Env) storeRenamedSchema(
+	ctx context.Context, schema *catalog.Schema, name string, contents []catalog.Relation,
+) error {
 	n := catalog.Clone(schema)
 	err := env.Catalog.Rename(ctx, n, name, 0)
 	for i := 0; err == nil && i < len(contents); i++ {

@@ -16,7 +16,8 @@ func (env *Env) createSchema(ctx context.Context, s *parser.CreateSchema) error 
 		return err
 	}
 	if s.Name == "" {
-		s = &parser.CreateSchema{Name: owner, IfNotExists: s.IfNotExists, Authorization: s.Authorization, Elements: s.Elements}
+		s = &parser.CreateSchema{Name: owner, IfNotExists: s.IfNotExists, Authorization: s.Authorization,
+			Elements: s.Elements}
 	}
 	database := env.Catalog.CurrentDatabase()
 	if err := env.requirePrivilege(ctx, database, catalog.MayCreate); err != nil {

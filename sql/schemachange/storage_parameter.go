@@ -68,7 +68,8 @@ var (
 func (p storageParameter) check(name, text string) error {
 	invalid := pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for %s option %q: %s", p.kind, name, text)
 	if p.kind == "boolean" || p.kind == "enum" {
-		if _, err := types.Parse(nil, types.Boolean, text); err != nil && (p.kind != "enum" || !strings.EqualFold(text, "auto")) {
+		if _, err := types.Parse(nil, types.Boolean, text); err != nil &&
+			(p.kind != "enum" || !strings.EqualFold(text, "auto")) {
 			return invalid
 		}
 		return nil
@@ -84,7 +85,8 @@ func (p storageParameter) check(name, text string) error {
 	return nil
 }
 
-// setTableParameters returns a table's recorded parameters after WITH or SET. Those of the TOAST table are not recorded.
+// setTableParameters returns a table's recorded parameters after WITH or SET. Those of the TOAST table are not
+// recorded.
 func setTableParameters(recorded []string, options []parser.Option) ([]string, error) {
 	var own []parser.Option
 	for _, o := range options {

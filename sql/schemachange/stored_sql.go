@@ -16,7 +16,9 @@ import (
 
 // withRenaming runs change, which renames the given objects as r describes, and makes the stored SQL of the objects and
 // of everything that depends on them follow.
-func (env *Env) withRenaming(ctx context.Context, r opt.Renaming, objects []catalog.Relation, change func() error) error {
+func (env *Env) withRenaming(
+	ctx context.Context, r opt.Renaming, objects []catalog.Relation, change func() error,
+) error {
 	rewritten, err := env.rewriteDependents(ctx, r, objects)
 	if err != nil {
 		return err
@@ -35,7 +37,9 @@ type rewrittenSQL struct {
 
 // rewriteDependents computes the new texts of the objects and their direct and indirect dependents, and locks the
 // tables among them whose texts change.
-func (env *Env) rewriteDependents(ctx context.Context, r opt.Renaming, objects []catalog.Relation) ([]rewrittenSQL, error) {
+func (env *Env) rewriteDependents(
+	ctx context.Context, r opt.Renaming, objects []catalog.Relation,
+) ([]rewrittenSQL, error) {
 	var ids []catalog.ID
 	seen := map[catalog.ID]bool{}
 	visit := func(more ...catalog.ID) {

@@ -104,7 +104,8 @@ func defineTrigrams() {
 		if ctx.Session == nil {
 			return a[0], nil
 		}
-		_, err := ctx.Session.SetSetting(ctx.Statement(), "pg_trgm.similarity_threshold", String(Float4.Text(nil, a[0])), false)
+		_, err := ctx.Session.SetSetting(ctx.Statement(), "pg_trgm.similarity_threshold", String(Float4.Text(nil, a[0])),
+			false)
 		return a[0], err
 	})
 }

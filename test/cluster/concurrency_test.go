@@ -207,7 +207,8 @@ func (s *randomSession) exec(statement string) (rows [][]string, err error) {
 	}
 	began := time.Now()
 	results, err := s.conn.Exec(ctx, statement).ReadAll()
-	entry := fmt.Sprintf("%s %s; -- %s", began.Format("15:04:05.000"), statement, time.Since(began).Round(time.Millisecond))
+	entry := fmt.Sprintf("%s %s; -- %s", began.Format("15:04:05.000"), statement,
+		time.Since(began).Round(time.Millisecond))
 	if err != nil {
 		entry += ", " + err.Error()
 	}

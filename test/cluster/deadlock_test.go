@@ -20,8 +20,8 @@ type lockStep struct {
 	state string // the expected SQLSTATE
 }
 
-// TestDeadlocks checks cycles of waits whose outcome is that of PostgreSQL, but whose timing is not, so that they cannot
-// be among the interleavings of test/oracle.
+// TestDeadlocks checks cycles of waits whose outcome is that of PostgreSQL, but whose timing is not, so that they
+// cannot be among the interleavings of test/oracle.
 func TestDeadlocks(t *testing.T) {
 	node := StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	tests := map[string][]lockStep{

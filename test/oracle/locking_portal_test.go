@@ -12,8 +12,8 @@ import (
 	"github.com/cairndb/cairn/test/oracle"
 )
 
-// TestLockingPortal checks that a suspended FOR UPDATE portal at READ COMMITTED returns the newest versions of rows that
-// another session changes between two Execute messages. This is how asyncpg and JDBC implement cursors.
+// TestLockingPortal checks that a suspended FOR UPDATE portal at READ COMMITTED returns the newest versions of rows
+// that another session changes between two Execute messages. This is how asyncpg and JDBC implement cursors.
 func TestLockingPortal(t *testing.T) {
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	for name, url := range map[string]string{"PostgreSQL": oracle.StartPostgres(t), "Cairn": node.URL()} {

@@ -116,7 +116,8 @@ func (g *generator) subqueryQuery() generatedQuery {
 	case 0:
 		return unordered("SELECT id, k, p FROM lhs a WHERE %sEXISTS (SELECT %s)", not, correlated)
 	case 1:
-		return unordered("SELECT id, p FROM lhs WHERE id < 300 AND k %sIN (SELECT k FROM rhs WHERE %s)", not, g.restriction("rhs"))
+		return unordered("SELECT id, p FROM lhs WHERE id < 300 AND k %sIN (SELECT k FROM rhs WHERE %s)", not,
+			g.restriction("rhs"))
 	case 2:
 		return unordered("SELECT id, k %s (SELECT k FROM rhs WHERE %s) FROM lhs WHERE id < 70",
 			g.pick("= ANY", "< ANY", ">= ALL", "<> ALL"), g.restriction("rhs"))
@@ -198,7 +199,8 @@ func (g *generator) guardedQuery() generatedQuery {
 	table := g.side()
 	inOrder := "(SELECT * FROM " + table + " ORDER BY id OFFSET 0) x"
 	limit := fmt.Sprintf("(SELECT count(*) FROM %s WHERE d < 0)", table)
-	replacer := strings.NewReplacer("@failing", failing, "@guard", guard, "@table", table, "@sorted", inOrder, "@limit", limit)
+	replacer := strings.NewReplacer("@failing", failing, "@guard", guard, "@table", table, "@sorted", inOrder, "@limit",
+		limit)
 	return unordered("%s", replacer.Replace(g.pick(
 		"SELECT sum(@failing) FILTER (WHERE @guard), count(*) FROM @table",
 		"SELECT min(id), count(DISTINCT @failing) FILTER (WHERE @guard) FROM @table GROUP BY k",

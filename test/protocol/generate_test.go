@@ -42,7 +42,8 @@ var statementGroups = []struct {
 		"INSERT INTO t VALUES (#, 'new')", "INSERT INTO t VALUES ($1, 'bound') ON CONFLICT DO NOTHING",
 		"INSERT INTO t VALUES (1#, 'x'), (2#, 'y') RETURNING k", "UPDATE t SET v = 'changed' WHERE k >= #",
 		"DELETE FROM t WHERE k = # RETURNING v", "INSERT INTO child VALUES (#)", "INSERT INTO child VALUES (#) RETURNING k",
-		"WITH d AS (DELETE FROM t WHERE k > # RETURNING k) SELECT k FROM d ORDER BY k", "INSERT INTO shape (a) SELECT 2 LIMIT 0",
+		"WITH d AS (DELETE FROM t WHERE k > # RETURNING k) SELECT k FROM d ORDER BY k",
+		"INSERT INTO shape (a) SELECT 2 LIMIT 0",
 	}},
 	{18, []string{
 		"BEGIN", "BEGIN", "BEGIN", "BEGIN READ ONLY", "COMMIT", "COMMIT", "ROLLBACK", "SAVEPOINT s",

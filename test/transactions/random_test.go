@@ -65,7 +65,8 @@ func compareScripts(t *testing.T, nodes []string, seed uint64, count int) {
 		r := &run{t: t, totals: &total, servers: [2]*pgconn.PgConn{connect(t, postgres), connect(t, nodes[n%len(nodes)])}}
 		if difference := r.script(seed + uint64(n)); difference != "" {
 			findings++
-			t.Errorf("seed %d: PostgreSQL against Cairn: %.2000s\n%s", seed+uint64(n), difference, r.reproduction(seed+uint64(n)))
+			t.Errorf("seed %d: PostgreSQL against Cairn: %.2000s\n%s", seed+uint64(n), difference,
+				r.reproduction(seed+uint64(n)))
 		}
 		for _, conn := range r.servers {
 			conn.Close(t.Context())

@@ -340,7 +340,8 @@ func indexRows(s *systemtable.Scan) error {
 				types.Bool(ix.NullsNotDistinct), types.Bool(ix.Primary), types.Bool(!ix.Deferrable), types.Bool(public), types.Bool(public), types.Bool(true),
 				systemtable.Integers(types.Int2Vector, attributes), systemtable.Integers(types.OIDVector, collations),
 				systemtable.Integers(types.OIDVector, classes), systemtable.Integers(types.Int2Vector, options),
-				systemtable.TextOrNull(strings.Join(expressions, ", ")), systemtable.TextOrNull(predicate), types.Bool(ix.Clustered)) {
+				systemtable.TextOrNull(strings.Join(expressions, ", ")), systemtable.TextOrNull(predicate),
+				types.Bool(ix.Clustered)) {
 				return nil
 			}
 		}

@@ -122,7 +122,8 @@ func definedTypeRows(s *systemtable.Scan) error {
 		}
 		switch d.Form {
 		case catalog.DomainForm:
-			row(d.ID, d.Name, t, 'd', t.Category, 0, d.ArrayID, 0, d.NotNull, d.Base.DeclaredOID(), catalog.ReadableSQL(d.Default))
+			row(d.ID, d.Name, t, 'd', t.Category, 0, d.ArrayID, 0, d.NotNull, d.Base.DeclaredOID(),
+				catalog.ReadableSQL(d.Default))
 		case catalog.EnumForm:
 			row(d.ID, d.Name, t, 'e', 'E', 0, d.ArrayID, 0, false, 0, "")
 		default:

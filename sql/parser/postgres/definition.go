@@ -269,7 +269,8 @@ const (
 )
 
 var attributeNames = map[pg.ConstrType]string{
-	deferrable: "DEFERRABLE", notDeferrable: "NOT DEFERRABLE", deferred: "INITIALLY DEFERRED", immediate: "INITIALLY IMMEDIATE",
+	deferrable: "DEFERRABLE", notDeferrable: "NOT DEFERRABLE", deferred: "INITIALLY DEFERRED",
+	immediate: "INITIALLY IMMEDIATE",
 }
 
 // constraintAttribute applies a clause such as DEFERRABLE to the column constraint that it follows, which has had the
@@ -382,7 +383,8 @@ func (c *converter) indexElements(list []*pg.Node) []parser.IndexElement {
 		item := parser.IndexElement{Position: parser.NoPosition, Column: e.GetName(), Expression: c.expression(e.GetExpr()), Descending: e.GetOrdering() == pg.SortByDir_SORTBY_DESC,
 			Collation: names(e.GetCollation()), Class: names(e.GetOpclass())}
 		if len(e.GetOpclassopts()) > 0 {
-			c.fail(pgerror.Newf(pgerror.InvalidParameterValue, "operator class %s has no options", strings.Join(item.Class, ".")))
+			c.fail(pgerror.Newf(pgerror.InvalidParameterValue, "operator class %s has no options",
+				strings.Join(item.Class, ".")))
 		}
 		item.NullsFirst = nullsFirst(e.GetNullsOrdering(), item.Descending)
 		out = append(out, item)

@@ -31,7 +31,8 @@ func defineCitext(d definitions) {
 		return replacePattern(ctx, a[0].S, literalPattern(a[1].S), a[2].S, "gi", 1, 0)
 	})
 	d.scalar("split_part(citext,citext,int4)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-		parts, err := splitByPattern(ctx, "regexp_split_to_array()", []types.Datum{a[0], types.String(literalPattern(a[1].S)), types.String("i")})
+		parts, err := splitByPattern(ctx, "regexp_split_to_array()",
+			[]types.Datum{a[0], types.String(literalPattern(a[1].S)), types.String("i")})
 		if n := a[2].I; err == nil && n >= 1 && n <= int64(len(parts)) {
 			return parts[n-1], nil
 		}
