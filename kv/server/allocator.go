@@ -225,6 +225,9 @@ func (s *Server) carryOut(ctx context.Context, r *replica, a allocator.Action) e
 			return err
 		}
 	default:
+		if err := s.refuseLeavingTargets(ctx, a.Add); err != nil {
+			return err
+		}
 		d := s.begin(moved, a)
 		err := r.raft.ChangeReplicas(ctx, a.Add, a.Remove)
 		if s.end(d, err); err != nil {
@@ -237,6 +240,34 @@ func (s *Server) carryOut(ctx context.Context, r *replica, a allocator.Action) e
 		s.Logger.Info("moved replicas", "range", moved.ID, "to", added, "from", a.Remove, "reason", a.Reason)
 	}
 	return s.publish(ctx, r.raft)
+}
+
+// membershipTimeout bounds the read of the cluster's state before a replica is added.
+const membershipTimeout = time.Second
+
+// refuseLeavingTargets returns an error if one of the nodes that are to get a replica is being decommissioned. The
+// allocator learns of that by gossip, which can take longer than the decommissioning of an empty node, so this reads
+// the stored state. If that is unavailable the change goes ahead, because repairs must not depend on another range.
+func (s *Server) refuseLeavingTargets(ctx context.Context, targets []kvpb.ReplicaTarget) error {
+	if len(targets) == 0 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, membershipTimeout)
+	defer cancel()
+	r, err := s.Router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: keys.ClusterState}}})
+	if err != nil {
+		return nil
+	}
+	state, err := cluster.DecodeState(r.Responses[0].Value)
+	if err != nil {
+		return err
+	}
+	for _, t := range targets {
+		if m := state.Membership(t.Node); m != cluster.Active {
+			return fmt.Errorf("node %d cannot get a replica because it is %s", t.Node, m)
+		}
+	}
+	return nil
 }
 
 // leasePacing is how long other stores' counts need to follow leases that were

@@ -3,11 +3,46 @@ package server
 import (
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cairndb/cairn/kv/allocator"
+	"github.com/cairndb/cairn/kv/cluster"
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
+
+// TestLeavingNodeGetsNoReplica checks that the stored state counts even if gossip has not brought it yet.
+func TestLeavingNodeGetsNoReplica(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, ctx := newTestCluster(t, nil), t.Context()
+		if err := c.start(1, nil).server.Bootstrap(ctx); err != nil {
+			t.Fatal(err)
+		}
+		store := func(m cluster.Membership) {
+			state := cluster.State{Members: map[kvpb.NodeID]cluster.Member{2: {Membership: m}, 3: {Membership: m}}}
+			encoded, err := state.Encode()
+			if err == nil {
+				err = c.put(ctx, string(keys.ClusterState), string(encoded))
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		store(cluster.Decommissioning)
+		c.start(2, nil)
+		c.start(3, nil)
+		stop := c.gossip()
+		time.Sleep(20 * time.Second) // of virtual time
+		if !c.replicated(ctx, 1) {
+			t.Errorf("a leaving node has got a replica: %v", c.ranges(ctx))
+		}
+		store(cluster.Active)
+		c.await("the nodes that stay have replicas", time.Minute, func() bool { return c.replicated(ctx, 3) })
+		stop()
+		c.stopAll()
+	})
+}
 
 // TestActionsAreNotCountedTwice: what was done is added to the stores' figures until
 // those show it, and no longer.
