@@ -59,6 +59,8 @@ $(QUICK_BUILDS): export CGO_CFLAGS := -O1
 TOOL      := GOGC=300 $(GO)
 TEST      := $(TOOL) test -vet=off -timeout 20m
 NODE_TEST := $(TEST) -exec 'env -u GOGC'
+# Short tests use fewer seeds and less data. `make long-test` runs them in full.
+SHORT     := -short
 
 # Tests of real nodes mostly wait for clocks and disks, so the checks that need only a processor run beside them at a
 # lower priority. The build comes first, or each part would compile the same packages.
@@ -71,10 +73,11 @@ background-checks:
 
 long-test: RACE += $(RACE_SQL)
 long-test: RACE_LONG :=
-long-test: race broken-rules ## what is too slow for CI: the race detector on the SQL layer too, and broken-rules
+long-test: SHORT :=
+long-test: deps unit simulation race broken-rules ## what is too slow for CI: all seeds, more race detection, broken-rules
 
 unit:
-	$(NODE_TEST) $$($(GO) list ./... | grep -v /test/)
+	$(NODE_TEST) $(SHORT) $$($(GO) list ./... | grep -v /test/)
 
 # The two SQL grammars are not optimized, which saves much of their build time. They must still be instrumented: the
 # linker may use their copies of generic code such as sync.Map in the whole program, and the detector would then miss
@@ -87,7 +90,7 @@ cluster-test: build
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 $$($(GO) list ./test/... | grep -v /test/sim)
 
 simulation: ## whole clusters under virtual time, with faults
-	$(TEST) -count=1 ./test/sim/...
+	$(TEST) $(SHORT) -count=1 ./test/sim/...
 
 broken-rules: ## break the store's rules one at a time; the simulation must notice each
 	$(TEST) -count=1 -tags brokenrules -run 'BrokenRules' ./test/sim

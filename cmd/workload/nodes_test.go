@@ -11,10 +11,14 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// TestTPCHOnThreeNodes: the answers are PostgreSQL's at scale 0.1, and what moves between the nodes
-// is much less than what they read.
+// TestTPCHOnThreeNodes: the answers are PostgreSQL's at scale 0.1 (0.02 with -short), and what moves between the
+// nodes is much less than what they read.
 func TestTPCHOnThreeNodes(t *testing.T) {
-	const scale = 0.1
+	scale := 0.1
+	if testing.Short() {
+		scale = 0.02
+	}
+	orderKeys := int(scale * 6_000_000)
 	var answers [TPCHQueries + 1]string // of Cairn, which comes first
 	onBoth(t, 3, 2, func(t *testing.T, pool *pgxpool.Pool) {
 		if err := LoadTPCH(t.Context(), pool, scale, func(string) {}); err != nil {
@@ -22,8 +26,11 @@ func TestTPCHOnThreeNodes(t *testing.T) {
 		}
 		cairn := answers[1] == ""
 		if cairn {
-			answerOf(t, pool, "ALTER TABLE lineitem SPLIT AT VALUES (100000), (200000), (300000), (400000), (500000)")
-			answerOf(t, pool, "ALTER TABLE orders SPLIT AT VALUES (200000), (400000)")
+			for table, ranges := range map[string]int{"lineitem": 6, "orders": 3} {
+				for i := 1; i < ranges; i++ {
+					answerOf(t, pool, fmt.Sprintf("ALTER TABLE %s SPLIT AT VALUES (%d)", table, orderKeys*i/ranges))
+				}
+			}
 		}
 		for number := 1; number <= TPCHQueries; number++ {
 			if answer := answerOf(t, pool, TPCHQuery(number, scale)); cairn {

@@ -85,6 +85,9 @@ func TestEndless(t *testing.T) {
 func TestScenarios(t *testing.T) {
 	for _, s := range scenarios {
 		t.Run(s.Name, func(t *testing.T) {
+			if testing.Short() && s.Nodes > 4 {
+				t.Skip("scenarios with five nodes are left to make long-test")
+			}
 			Seeds(t, 1, func(t *testing.T, seed uint64) { Run(t, s, seed) })
 		})
 	}
