@@ -299,13 +299,21 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 		return tag, err
 	}
 	// In the extended protocol the Bind of the FETCH chooses the formats, even for a BINARY cursor.
-	if !n.Move && out.describe {
-		if p.cursor.binary {
-			out.formats = []int16{1}
-		}
-		s.client.Columns(p.columns, out.formats)
+	describe := !n.Move && out.describe
+	if describe && p.cursor.binary {
+		out.formats = []int16{1}
 	}
 	var rows [][]types.Datum
+	// As in PostgreSQL, the columns are not described if the fetch fails before any rows are sent.
+	send := func() error {
+		if describe {
+			s.client.Columns(p.columns, out.formats)
+			describe = false
+		}
+		err := out.rows(p.columns, rows)
+		rows = rows[:0]
+		return err
+	}
 	emit := func(row []types.Datum) error {
 		if n.Move {
 			return nil
@@ -314,9 +322,7 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 		if len(rows) < 1024 {
 			return nil
 		}
-		err := out.rows(p.columns, rows)
-		rows = rows[:0]
-		return err
+		return send()
 	}
 	var err error
 	switch n.Direction {
@@ -343,7 +349,7 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 	if err != nil {
 		return tag, err
 	}
-	return tag, out.rows(p.columns, rows)
+	return tag, send()
 }
 
 // fetchRelative is FORWARD and BACKWARD; a count of 0 fetches the present row
