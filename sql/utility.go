@@ -165,9 +165,6 @@ func (s *Session) runPrepare(ctx context.Context, p *prepared, n *parser.Prepare
 	if !isPlanned(n.Query) {
 		return pgerror.Unsupported("PREPARE of this statement")
 	}
-	if s.prepared[n.Name] != nil && !n.Replace {
-		return duplicateStatement(n.Name)
-	}
 	q := &prepared{name: n.Name, text: p.text, dialect: p.dialect, statement: parser.Statement{AST: n.Query, Text: p.statement.Text}}
 	for _, name := range n.Types {
 		t, err := s.resolveType(ctx, name)
@@ -178,6 +175,9 @@ func (s *Session) runPrepare(ctx context.Context, p *prepared, n *parser.Prepare
 	}
 	if err := s.check(ctx, q); err != nil {
 		return err
+	}
+	if s.prepared[n.Name] != nil && !n.Replace {
+		return duplicateStatement(n.Name)
 	}
 	q.made, q.fromSQL = s.queryStart, true
 	s.prepared[n.Name] = q
