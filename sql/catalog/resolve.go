@@ -31,14 +31,14 @@ func (x *Transaction) named(k nameKey) ID {
 	return x.base().names[k]
 }
 
-// missed is called where a name or id was not found: it reports whether to
-// look again, because the schema has changed.
+// missed is called where a name or id was not found. It brings the node's cache up to date, and reports whether to look
+// again. That is needed even if the refresh has found nothing new, because another goroutine may have published a
+// version between the caller's lookup and this call.
 func (x *Transaction) missed(ctx context.Context) (again bool, err error) {
 	if x.private != nil {
 		return false, nil
 	}
-	before := x.manager.current.Load()
-	if before == x.checked {
+	if x.manager.current.Load() == x.checked {
 		return false, nil
 	}
 	if err := x.ensureLease(ctx); err != nil {
@@ -47,9 +47,8 @@ func (x *Transaction) missed(ctx context.Context) (again bool, err error) {
 	if err := x.manager.refresh(ctx); err != nil {
 		return false, err
 	}
-	current := x.manager.current.Load()
-	x.checked = current
-	return current != before, nil
+	x.checked = x.manager.current.Load()
+	return true, nil
 }
 
 // get returns the descriptor with an id as x sees it, nil if there is none. A table is locked in AccessShare mode.
