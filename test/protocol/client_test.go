@@ -101,6 +101,12 @@ func (s *server) run(script session, node int) []string {
 	for i := 0; i < len(script.steps) && !c.ended; i++ {
 		c.note("step %d", i+1)
 		c.perform(script.steps[i])
+		// On a cluster an interrupted wait may be shown a moment longer, which must not interrupt the next step.
+		for deadline := time.Now().Add(*answerTimeout); c.mayBlock && !c.ended && c.isBlocked(); {
+			if time.Now().After(deadline) {
+				s.Fatalf("a session still waits after step %d: %s", i+1, script)
+			}
+		}
 	}
 	c.send(&pgproto3.Terminate{})
 	_ = conn.Conn().Close()
@@ -272,10 +278,7 @@ func (c *client) receive(whenBlocked *signal, timesOut bool) pgproto3.BackendMes
 			c.note(noAnswer)
 			c.observe(fmt.Sprintf("SELECT %s(%d)", terminate, c.conn.PID()))
 		default:
-			// A session may also wait a moment for rows that the observer is committing, which does not count.
-			waits := fmt.Sprintf("SELECT true FROM pg_locks WHERE pid = %d AND locktype = 'advisory' AND NOT granted",
-				c.conn.PID())
-			if polls && c.observe(waits) == "[[t]]" {
+			if polls && c.isBlocked() {
 				// The signal is not noted, because the servers may have sent different parts of their buffers by now.
 				noted := len(c.transcript)
 				c.interrupt(*whenBlocked)
@@ -286,6 +289,12 @@ func (c *client) receive(whenBlocked *signal, timesOut bool) pgproto3.BackendMes
 		c.ended = true
 		return nil
 	}
+}
+
+// isBlocked reports whether the session waits for the observer's advisory lock.
+func (c *client) isBlocked() bool {
+	const waits = "SELECT true FROM pg_locks WHERE pid = %d AND locktype = 'advisory' AND NOT granted"
+	return c.observe(fmt.Sprintf(waits, c.conn.PID())) == "[[t]]"
 }
 
 // driverRoutines are the values of an error's routine field that drivers act on.
