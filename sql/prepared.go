@@ -168,7 +168,9 @@ func (s *Session) DescribeStatement(name []byte) (d Description, err error) {
 		case *parser.Execute:
 			err = s.refuse(undefinedStatement(n.Name))
 		case *parser.Fetch:
-			err = s.refuse(pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", n.Cursor))
+			if s.portals[n.Cursor] == nil {
+				err = s.refuse(pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", n.Cursor))
+			}
 		}
 	}
 	return Description{Parameters: p.parameters, Columns: p.columns, ColumnsFailed: err != nil}, err
