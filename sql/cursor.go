@@ -66,6 +66,9 @@ func (s *Session) runDeclare(ctx context.Context, n *parser.DeclareCursor, p *pr
 	if err != nil {
 		return err
 	}
+	if len(c.plan.Parameters) > len(parameters) {
+		return s.refuseParameters(ctx, n.Query, p.text)
+	}
 	if err := s.checkPlanWritable(ctx, c.plan, "SELECT FOR UPDATE"); err != nil {
 		return err
 	}

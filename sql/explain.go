@@ -128,6 +128,9 @@ func (s *Session) runExplain(ctx context.Context, n *parser.Explain, p *prepared
 	if err != nil {
 		return err
 	}
+	if len(c.plan.Parameters) > len(parameters) {
+		return s.refuseParameters(ctx, statement, p.text)
+	}
 	options.Planning = time.Since(began)
 	var stats func(opt.Node) *opt.ActualStats
 	if options.Analyze {

@@ -73,7 +73,7 @@ func (s *Session) startPortal(ctx context.Context, p *portal) error {
 	}
 	plan := p.prepared.cached.plan
 	if p.simple && p.prepared.open == nil && len(plan.Parameters) > 0 {
-		return s.refuseParameters(ctx, p.prepared)
+		return s.refuseParameters(ctx, p.prepared.statement.AST, p.prepared.text)
 	}
 	if s.tx.readOnly && !plan.ReadOnly {
 		if err := s.checkPlanWritable(ctx, plan, writingName(p.prepared.statement.AST, plan)); err != nil {
@@ -116,10 +116,10 @@ func (s *Session) startPortal(ctx context.Context, p *portal) error {
 }
 
 // refuseParameters returns the error of a parameter where there are none.
-func (s *Session) refuseParameters(ctx context.Context, p *prepared) error {
-	c := s.planContext(ctx, s.tx.catalog, p.text, nil)
+func (s *Session) refuseParameters(ctx context.Context, query parser.Node, text string) error {
+	c := s.planContext(ctx, s.tx.catalog, text, nil)
 	c.NoParameters = true
-	if _, err := opt.Build(c, p.statement.AST); err != nil {
+	if _, err := opt.Build(c, query); err != nil {
 		return err
 	}
 	return pgerror.New(pgerror.UndefinedParameter, "there is no parameter $1")

@@ -35,3 +35,8 @@ SELECT origin(), pg_temp.origin();
 CREATE TABLE numbered (id int NOT NULL);
 ALTER TABLE numbered ALTER id ADD GENERATED ALWAYS AS IDENTITY, ALTER id SET INCREMENT 10;
 INSERT INTO numbered VALUES (DEFAULT), (DEFAULT) RETURNING id;
+-- The simple protocol has no parameters, not even inside a utility statement.
+EXPLAIN SELECT $1 + 1;
+BEGIN;
+DECLARE with_parameter CURSOR FOR SELECT $1 + 1;
+ROLLBACK;
