@@ -12,8 +12,9 @@ RACE_SQL := ./txn/retry ./pgwire ./sql/exec
 RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFindsWhatWasChanged|TestJoins|TestSpill$$
 RACE_SKIP := $(RACE_SKIP)|TestCrashWhileASnapshotComesIn|TestWritersBesideManySplits|TestNobodyWaitsForAFirstSnapshot
 RACE_SKIP := $(RACE_SKIP)|TestRangeCacheFindsWhatItHas|TestBreakersAreBounded|TestLoader
-# These take over a minute each with the detector, so only `make long-test` runs them with it.
-RACE_LONG := |TestBank|TestSoleReplicasLoseNothing
+# These are the slowest of the others with the detector, so only `make long-test` runs them with it.
+RACE_LONG := |TestBank|TestNothingAcknowledgedIsLost|TestSoleReplicasLoseNothing|TestBrokenSnapshotsAreRefused
+RACE_LONG := $(RACE_LONG)|TestTotalsAreThoseOfAFullCount|TestMergeSurvivesCrashes|TestFaults
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol random-transactions random-queries random-concurrency
