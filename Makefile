@@ -14,7 +14,9 @@ RACE_SKIP := $(RACE_SKIP)|TestCrashWhileASnapshotComesIn|TestWritersBesideManySp
 RACE_SKIP := $(RACE_SKIP)|TestRangeCacheFindsWhatItHas|TestBreakersAreBounded|TestLoader
 # These are the slowest of the others with the detector, so only `make long-test` runs them with it.
 RACE_LONG := |TestBank|TestNothingAcknowledgedIsLost|TestSoleReplicasLoseNothing|TestBrokenSnapshotsAreRefused
-RACE_LONG := $(RACE_LONG)|TestTotalsAreThoseOfAFullCount|TestMergeSurvivesCrashes|TestFaults
+RACE_LONG := $(RACE_LONG)|TestTotalsAreThoseOfAFullCount|TestMergeSurvivesCrashes|TestFaults|TestInterruptedChange
+RACE_LONG := $(RACE_LONG)|TestMergeOfAnAbsentStore|TestSlowSnapshotIsSentOnce|TestLaggingReplicaTakesASnapshot
+RACE_LONG := $(RACE_LONG)|TestIdleGroupsSleep|TestPowerFailureWhileRanges|TestThreeStoresReplicateSplitAndSpread
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol random-transactions random-queries random-concurrency
