@@ -88,8 +88,9 @@ func corruptAndAwait(t *testing.T, leaseholder bool) {
 	c.stopAll()
 }
 
-// TestDriftedStatisticsArePutRight: a check counts what is there.
-func TestDriftedStatisticsArePutRight(t *testing.T) {
+// TestDriftedStatisticsAreCorrected checks that the periodic consistency check corrects statistics that differ from the
+// content of the range. The test compares them with a fresh count, because the node also writes keys in the background.
+func TestDriftedStatisticsAreCorrected(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, func(c *Config) { c.CheckInterval = 5 * time.Second })
 		n := c.start(1, nil)
@@ -102,20 +103,30 @@ func TestDriftedStatisticsArePutRight(t *testing.T) {
 			t.Fatal(err)
 		}
 		raft, _ := n.server.store.ReplicaFor([]byte("\x04a"))
-		right := raft.Statistics()
-		// Written past the statistics.
-		batch := n.engines.State.NewBatch()
-		if err := batch.Set(engine.AppendVersion(nil, []byte("\x04b"), n.clock.Now()), []byte("12345"), nil); err != nil {
+		uncounted := func() int64 {
+			synctest.Wait() // No write is being applied while the two figures are taken.
+			measured, err := measure(n.engines.State, raft.Descriptor())
+			if err != nil {
+				t.Fatal(err)
+			}
+			return measured.LiveCount - raft.Statistics().LiveCount
+		}
+		if got := uncounted(); got != 0 {
+			t.Fatalf("%d rows are not counted before the drift", got)
+		}
+		// A direct write to the engine bypasses the statistics.
+		key := engine.AppendVersion(nil, []byte("\x04b"), n.clock.Now())
+		if err := n.engines.State.Set(key, []byte("12345"), pebble.NoSync); err != nil {
 			t.Fatal(err)
 		}
-		if err := batch.Commit(pebble.NoSync); err != nil {
-			t.Fatal(err)
+		if got := uncounted(); got != 1 {
+			t.Fatalf("%d rows are not counted after the drift, want 1", got)
 		}
 		c.await("the row is counted", time.Minute, func() bool {
-			if err := c.put(ctx, "\x04a", "1"); err != nil {
+			if err := c.put(ctx, "\x04a", "1"); err != nil { // keeps the lease in use
 				t.Error(err)
 			}
-			return raft.Statistics().LiveCount == right.LiveCount+1
+			return uncounted() == 0
 		})
 		c.stopAll()
 	})
