@@ -143,6 +143,25 @@ func TestEachNodeSeesWhatWasCommitted(t *testing.T) {
 	})
 }
 
+// A refresh that finds nothing new does not prove that a name is missing, because the node may have learned of it just
+// after the lookup.
+func TestALookupIsRepeatedIfTheSchemaChangesDuringIt(t *testing.T) {
+	n := cluster(t, 1)[0]
+	n.run(func(x *catalog.Transaction) {
+		var created *catalog.Table
+		found, err := catalog.FindTable(t.Context(), x, func() *catalog.Table {
+			if created == nil {
+				created = n.create("t")
+				return nil
+			}
+			return created
+		})
+		if err != nil || found == nil {
+			t.Errorf("got %v and error %v, want the table", found, err)
+		}
+	})
+}
+
 func TestUncommittedChangesAreSeenByTheirTransactionOnly(t *testing.T) {
 	n := cluster(t, 1)[0]
 	x := n.begin()
