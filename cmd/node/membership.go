@@ -66,7 +66,7 @@ func (n *Node) handleJoin(ctx context.Context, r *joinRequest) (*joinResponse, e
 	default:
 		return nil, errNotInitialized
 	}
-	s, _, err := n.readState(ctx)
+	s, _, err := cluster.ReadState(ctx, n.router)
 	if err != nil {
 		return nil, err
 	}

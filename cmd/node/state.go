@@ -26,22 +26,12 @@ import (
 // the state's Target rises and each node notes in its identity that older
 // binaries are refused (Accepted in its record says so), then the Version does.
 
-// readState returns the cluster's state, and its bytes; nil if there is none.
-func (n *Node) readState(ctx context.Context) (*cluster.State, []byte, error) {
-	r, err := n.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: keys.ClusterState}}})
-	if err != nil {
-		return nil, nil, err
-	}
-	s, err := cluster.DecodeState(r.Responses[0].Value)
-	return s, r.Responses[0].Value, err
-}
-
 // changeState replaces the cluster's state by what change makes of it, which
 // must be repeatable; the same state is no change. It returns the state
 // afterwards.
 func (n *Node) changeState(ctx context.Context, change func(*cluster.State) (*cluster.State, error)) (*cluster.State, error) {
 	for {
-		s, encoded, err := n.readState(ctx)
+		s, encoded, err := cluster.ReadState(ctx, n.router)
 		if err != nil {
 			return nil, err
 		}
@@ -201,7 +191,7 @@ func (n *Node) keepState(ctx context.Context) {
 		if time.Since(refresh) >= refreshInterval {
 			refresh = time.Now()
 			attempt, cancel := context.WithTimeout(ctx, exchangeInterval)
-			if s, _, err := n.readState(attempt); err == nil {
+			if s, _, err := cluster.ReadState(attempt, n.router); err == nil {
 				n.directory.LearnState(s)
 			}
 			cancel()

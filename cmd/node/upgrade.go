@@ -111,7 +111,7 @@ func (n *Node) handleUpgrade(ctx context.Context, _ *upgradeRequest) (*UpgradeSt
 	if err := n.waitServing(); err != nil {
 		return nil, err
 	}
-	s, _, err := n.readState(ctx)
+	s, _, err := cluster.ReadState(ctx, n.router)
 	if err != nil {
 		return nil, err
 	}

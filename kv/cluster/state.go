@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -10,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/cairndb/cairn/kv"
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
 )
@@ -68,8 +71,20 @@ type State struct {
 	Settings Settings               `json:"settings"`
 }
 
-// DecodeState reads a state; no bytes are the state of a cluster that has none.
-func DecodeState(encoded []byte) (*State, error) {
+// ReadState reads the cluster's state from the key space. It also returns the stored bytes, which a conditional write
+// of a changed state expects. They are nil if no state has been stored yet.
+func ReadState(ctx context.Context, sender kv.Sender) (*State, []byte, error) {
+	get := kvpb.Request{Kind: kvpb.Get, Key: keys.ClusterState}
+	r, err := sender.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{get}})
+	if err != nil {
+		return nil, nil, err
+	}
+	s, err := decodeState(r.Responses[0].Value)
+	return s, r.Responses[0].Value, err
+}
+
+// decodeState reads a state; no bytes are the state of a cluster that has none.
+func decodeState(encoded []byte) (*State, error) {
 	s := &State{}
 	if len(encoded) > 0 {
 		if err := json.Unmarshal(encoded, s); err != nil {
@@ -80,7 +95,7 @@ func DecodeState(encoded []byte) (*State, error) {
 	return s, nil
 }
 
-// Encode writes the state as DecodeState reads it.
+// Encode writes the state as decodeState reads it.
 func (s *State) Encode() ([]byte, error) { return json.Marshal(s) }
 
 // Next returns a copy of the state that may be changed, of the next generation.

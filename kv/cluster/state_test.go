@@ -120,14 +120,14 @@ func TestStatesAreReadBack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	read, err := DecodeState(encoded)
+	read, err := decodeState(encoded)
 	if err != nil || read.Generation != 1 || read.Version != 2 || read.Target != 3 || read.Settings != s.Settings || read.Members[7] != s.Members[7] {
 		t.Errorf("%+v, %v", read, err)
 	}
-	if none, err := DecodeState(nil); err != nil || none.Version != version.First || none.Generation != 0 {
+	if none, err := decodeState(nil); err != nil || none.Version != version.First || none.Generation != 0 {
 		t.Errorf("%+v, %v", none, err)
 	}
-	if _, err := DecodeState([]byte("{")); err == nil {
+	if _, err := decodeState([]byte("{")); err == nil {
 		t.Error("a damaged state is read")
 	}
 }

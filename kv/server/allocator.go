@@ -254,13 +254,10 @@ func (s *Server) refuseLeavingTargets(ctx context.Context, targets []kvpb.Replic
 	}
 	ctx, cancel := context.WithTimeout(ctx, membershipTimeout)
 	defer cancel()
-	r, err := s.Router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: keys.ClusterState}}})
+	state, _, err := cluster.ReadState(ctx, s.Router)
 	if err != nil {
+		s.Logger.Debug("the membership of the nodes that get a replica is unknown", "error", err)
 		return nil
-	}
-	state, err := cluster.DecodeState(r.Responses[0].Value)
-	if err != nil {
-		return err
 	}
 	for _, t := range targets {
 		if m := state.Membership(t.Node); m != cluster.Active {

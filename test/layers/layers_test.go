@@ -47,7 +47,7 @@ var allowed = map[string][]string{
 	"kv/concurrency":        {},
 	"kv/mvcc":               {"raftstore/engine"},
 	"kv/rpc":                {"kv", "raftstore"},
-	"kv/cluster":            {"raftstore"},
+	"kv/cluster":            {"kv", "raftstore"},
 	"kv/allocator/...":      {"kv/allocator"},
 	"raftstore":             {"raftstore/closing", "raftstore/engine", "raftstore/liveness", "raftstore/prefetch"},
 	"raftstore/prefetch":    {},
