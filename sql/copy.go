@@ -519,7 +519,7 @@ func (s *Session) copyTo(ctx context.Context, n *parser.Copy, format *copyFormat
 	if err != nil {
 		return 0, err
 	}
-	c, err := s.buildPlan(ctx, query, p.text, nil)
+	c, err := s.buildPlan(ctx, query, p.text, nil, nil)
 	if err != nil {
 		return 0, err
 	}

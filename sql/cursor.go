@@ -62,12 +62,9 @@ func (s *Session) runDeclare(ctx context.Context, n *parser.DeclareCursor, p *pr
 	if err := s.beginStatement(ctx); err != nil {
 		return err
 	}
-	c, err := s.buildPlan(ctx, n, p.text, p.declared)
+	c, err := s.buildPlan(ctx, n, p.text, p.declared, parameters)
 	if err != nil {
 		return err
-	}
-	if len(c.plan.Parameters) > len(parameters) {
-		return s.refuseParameters(ctx, n.Query, p.text)
 	}
 	if err := s.checkPlanWritable(ctx, c.plan, "SELECT FOR UPDATE"); err != nil {
 		return err

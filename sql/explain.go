@@ -124,12 +124,9 @@ func (s *Session) runExplain(ctx context.Context, n *parser.Explain, p *prepared
 		return pgerror.Unsupported("EXPLAIN of this statement")
 	}
 	began := time.Now()
-	c, err := s.buildOpenPlan(ctx, statement, p.text, declared, nil, parameters)
+	c, err := s.buildPlan(ctx, statement, p.text, declared, parameters)
 	if err != nil {
 		return err
-	}
-	if len(c.plan.Parameters) > len(parameters) {
-		return s.refuseParameters(ctx, statement, p.text)
 	}
 	options.Planning = time.Since(began)
 	var stats func(opt.Node) *opt.ActualStats

@@ -155,9 +155,29 @@ func (s *Session) planContext(ctx context.Context, resolver catalog.Resolver, te
 		Permit: s.permit, Disabled: s.current.disabled, CurrentKey: s.currentKey, Variable: s.variable, List: s.list, ParseMySQL: mysql.Parse}
 }
 
-// buildPlan plans a tree, or the query of a DECLARE CURSOR.
-func (s *Session) buildPlan(ctx context.Context, n parser.Node, text string, parameters []*types.T) (*cachedPlan, error) {
-	return s.buildOpenPlan(ctx, n, text, parameters, nil, nil)
+// buildPlan plans a tree, or the query of a DECLARE CURSOR, for one execution with the given parameter values. It
+// returns error 42P02 if the tree refers to a parameter that has no value.
+func (s *Session) buildPlan(
+	ctx context.Context, n parser.Node, text string, declared []*types.T, values []types.Datum,
+) (*cachedPlan, error) {
+	c, err := s.buildOpenPlan(ctx, n, text, declared, nil, values)
+	if err == nil && len(c.plan.Parameters) > len(values) {
+		return nil, s.refuseParameters(ctx, n, text)
+	}
+	return c, err
+}
+
+// refuseParameters returns error 42P02 with the position of the first parameter in a tree.
+func (s *Session) refuseParameters(ctx context.Context, n parser.Node, text string) error {
+	if cursor, ok := n.(*parser.DeclareCursor); ok {
+		n = cursor.Query
+	}
+	c := s.planContext(ctx, s.tx.catalog, text, nil)
+	c.NoParameters = true
+	if _, err := opt.Build(c, n); err != nil {
+		return err
+	}
+	return pgerror.New(pgerror.UndefinedParameter, "there is no parameter $1")
 }
 
 // buildOpenPlan plans a tree some of whose constants are open. values are those that the

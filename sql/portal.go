@@ -115,16 +115,6 @@ func (s *Session) startPortal(ctx context.Context, p *portal) error {
 	return s.runExecutable(ctx, p)
 }
 
-// refuseParameters returns the error of a parameter where there are none.
-func (s *Session) refuseParameters(ctx context.Context, query parser.Node, text string) error {
-	c := s.planContext(ctx, s.tx.catalog, text, nil)
-	c.NoParameters = true
-	if _, err := opt.Build(c, query); err != nil {
-		return err
-	}
-	return pgerror.New(pgerror.UndefinedParameter, "there is no parameter $1")
-}
-
 // runExecutable begins a statement of the transaction with p.executable.
 func (s *Session) runExecutable(ctx context.Context, p *portal) error {
 	if err := s.secureSnapshot(ctx, p); err != nil {
@@ -516,7 +506,7 @@ func (s *Session) internalQuery(ctx context.Context, n parser.Node) (rows [][]ty
 	if !isPlanned(n) {
 		return nil, 0, pgerror.New(pgerror.Internal, "an internal statement that is not a query")
 	}
-	c, err := s.buildPlan(ctx, n, "", nil)
+	c, err := s.buildPlan(ctx, n, "", nil, nil)
 	if err != nil {
 		return nil, 0, err
 	}

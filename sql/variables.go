@@ -111,12 +111,9 @@ func (s *Session) runSetVariables(ctx context.Context, n *parser.SetVariables, p
 		}
 		query.Targets = append(query.Targets, parser.Target{Position: parser.NoPosition, Expression: a.Value})
 	}
-	c, err := s.buildPlan(ctx, query, p.text, p.parameters)
+	c, err := s.buildPlan(ctx, query, p.text, p.parameters, parameters)
 	if err != nil {
 		return err
-	}
-	if len(c.plan.Parameters) > len(parameters) {
-		return pgerror.New(pgerror.UndefinedParameter, "there is no parameter $1")
 	}
 	rows, _, err := s.collect(ctx, c.plan, parameters)
 	for i := 0; err == nil && i < len(n.List); i++ {

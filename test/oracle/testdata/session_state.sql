@@ -37,6 +37,7 @@ ALTER TABLE numbered ALTER id ADD GENERATED ALWAYS AS IDENTITY, ALTER id SET INC
 INSERT INTO numbered VALUES (DEFAULT), (DEFAULT) RETURNING id;
 -- The simple protocol has no parameters, not even inside a utility statement.
 EXPLAIN SELECT $1 + 1;
+COPY (SELECT $1 + 1) TO STDOUT;
 BEGIN;
 DECLARE with_parameter CURSOR FOR SELECT $1 + 1;
 ROLLBACK;
