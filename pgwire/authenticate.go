@@ -44,14 +44,14 @@ func checkLogin(role *catalog.Role, name string) error {
 	if role == nil {
 		return pgerror.Newf(pgerror.InvalidAuthorization, "role \"%s\" does not exist", name)
 	}
-	if !role.Login && !role.Superuser {
+	if !role.Login {
 		return pgerror.Newf(pgerror.InvalidAuthorization, "role \"%s\" is not permitted to log in", name)
 	}
 	return nil
 }
 
-// password runs SCRAM-SHA-256 (RFC 7677). A role that is not there, or has no
-// password, fails as a wrong password does, after the same exchange.
+// password runs SCRAM-SHA-256 (RFC 7677). A role that does not exist, or has no password or an expired one, fails as a
+// wrong password does, after the same exchange.
 func (c *connection) password(role *catalog.Role, user string) error {
 	wrong := pgerror.Newf(pgerror.InvalidPassword, "password authentication failed for user \"%s\"", user)
 	stored := ""

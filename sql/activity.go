@@ -71,7 +71,7 @@ func (s *Session) IsUpdatable(ctx context.Context, v *catalog.View) (bool, error
 		return false, err
 	}
 	c := s.planContext(ctx, frozen, "", nil)
-	c.Permit = nil
+	c.Rights = nil
 	return opt.NotUpdatable(c, v) == "", nil
 }
 
@@ -90,14 +90,12 @@ func (g *setting) plain(value string) string {
 	return formatUnits(roundToEven(n), "")
 }
 
-// Activity implements catalog.SessionState: the rows of pg_stat_activity, of
-// all nodes.
+// Activity implements catalog.SessionState: the rows of pg_stat_activity, of all nodes.
 func (s *Session) Activity(ctx context.Context) []catalog.Activity {
 	sessions := s.server.picture(ctx).sessions
+	rights := s.observerRights(ctx)
 	for i := range sessions {
-		if !s.maySee(&sessions[i]) {
-			sessions[i].Query = hiddenQuery
-		}
+		hideActivity(rights, &sessions[i])
 	}
 	return sessions
 }
@@ -105,9 +103,27 @@ func (s *Session) Activity(ctx context.Context) []catalog.Activity {
 // hiddenQuery stands for statements of others.
 const hiddenQuery = "<insufficient privilege>"
 
-// maySee reports whether the session may see what another one runs.
-func (s *Session) maySee(other *catalog.Activity) bool {
-	return s.current.values["is_superuser"] == "on" || other.User == s.request.User
+// hideActivity removes what the current user may not know about a session: all but its identity, unless the user has
+// the privileges of the session's role or of pg_read_all_stats.
+func hideActivity(rights *catalog.Rights, a *catalog.Activity) {
+	if rights != nil && (rights.Has(a.User) || rights.Has(catalog.ReadAllStats)) {
+		return
+	}
+	*a = catalog.Activity{
+		PID: a.PID, Database: a.Database, User: a.User, ApplicationName: a.ApplicationName, Query: hiddenQuery,
+		Transaction: a.Transaction, Ended: a.Ended,
+		BackendStart: noTime, QueryStart: noTime, XactStart: noTime, StateChange: noTime,
+	}
+}
+
+// observerRights returns the current user's rights, or nil if they are not known. It does not use the session's
+// transaction, which may have failed.
+func (s *Session) observerRights(ctx context.Context) (rights *catalog.Rights) {
+	_ = s.server.read(ctx, s.names(), func(x *catalog.Transaction) (err error) {
+		rights, err = x.Rights(ctx, s.CurrentUser())
+		return err
+	})
+	return rights
 }
 
 // Locks implements catalog.SessionState: the rows of pg_locks, of all nodes.

@@ -129,10 +129,9 @@ func (s *Session) analyzed(ctx context.Context, n *parser.Vacuum) ([]analyze.Req
 // maintains reports whether the user may analyze a table: as the owner of it or of the
 // database. Others are warned.
 func (s *Session) maintains(ctx context.Context, t *catalog.Table, n *parser.Vacuum) (bool, error) {
-	for _, d := range []catalog.Descriptor{t, s.tx.catalog.CurrentDatabase()} {
-		if owns, err := catalog.Owns(ctx, s.tx.catalog, s.CurrentUser(), d); err != nil || owns {
-			return owns, err
-		}
+	rights, err := s.Rights(ctx)
+	if err != nil || rights.Owns(t) || rights.Owns(s.tx.catalog.CurrentDatabase()) {
+		return err == nil, err
 	}
 	s.notice("WARNING", pgerror.Newf(pgerror.Warning, "skipping \"%s\" --- only table or database owner can %s it",
 		t.Name, maintenanceVerb(n)))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/kv/keys"
@@ -46,7 +47,7 @@ func (s *Session) nameBlockers(ctx context.Context, err error, e *pgerror.Error)
 		lines = s.describeCycle(ctx, cycle)
 		e.Detail = "" // what it says otherwise is in them
 	} else {
-		if text := s.describeKey(key); text != "" {
+		if text := s.describeKey(ctx, key); text != "" {
 			lines = append(lines, "Key: "+text+".")
 		}
 		if !blocker.ID.IsZero() {
@@ -70,9 +71,7 @@ func (s *Session) findTransaction(ctx context.Context, t kvpb.TxnMeta) (catalog.
 		return catalog.Activity{}, false
 	}
 	found := a.Sessions[0]
-	if !s.maySee(&found) {
-		found.Query = hiddenQuery
-	}
+	hideActivity(s.observerRights(ctx), &found)
 	return found, true
 }
 
@@ -85,15 +84,15 @@ func describeProcess(a *catalog.Activity, node kvpb.NodeID) string {
 	state := ""
 	if a.Ended {
 		state = ", ended"
-	} else if a.State != "active" {
+	} else if a.State != "active" && a.State != "" {
 		state = ", " + a.State
 	}
 	return fmt.Sprintf("process %d (application %q, user %q, node %d%s): %s", a.PID, a.ApplicationName, a.User, node, state, statement)
 }
 
 // describeKey is `table "t", index "t_pkey", (id)=(5)`, and "" for what belongs
-// to no table that still exists.
-func (s *Session) describeKey(key []byte) string {
+// to no table that still exists. The values are left out unless the user may see them.
+func (s *Session) describeKey(ctx context.Context, key []byte) string {
 	if text := describeAdvisory(key); text != "" {
 		return text
 	}
@@ -111,6 +110,13 @@ func (s *Session) describeKey(key []byte) string {
 		return text
 	}
 	text += fmt.Sprintf(", index %q", index.Name)
+	var columns []catalog.ColumnID
+	for _, c := range slices.Concat(index.Columns, table.Primary.Columns) {
+		columns = append(columns, c.Column)
+	}
+	if rights := s.observerRights(ctx); rights == nil || !rights.MaySee(table, columns...) {
+		return text
+	}
 	if described, err := rowenc.Describe(&s.types, rowenc.NewLayout(table, index), key); err == nil {
 		text += ", " + described
 	}
@@ -154,7 +160,7 @@ func (s *Session) describeCycle(ctx context.Context, cycle []kvpb.WaitEdge) []st
 		waiter, holder := find(edge.Waiter), find(edge.Holder)
 		waits = append(waits, fmt.Sprintf("Process %d waits for %s; blocked by process %d.", waiter.PID, s.describeWait(&edge, &waiter), holder.PID))
 		line := "Process " + strings.TrimPrefix(describeProcess(&waiter, edge.Waiter.Gateway), "process ")
-		if text := s.describeKey(edge.Wait.Key); text != "" {
+		if text := s.describeKey(ctx, edge.Wait.Key); text != "" {
 			line += "\nIt waits for " + text + "."
 		}
 		processes = append(processes, line)

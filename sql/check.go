@@ -101,11 +101,11 @@ func (s *Session) tablesToCheck(ctx context.Context, id catalog.ID) (tables []*c
 			if schema.IsTemporary() {
 				return nil, pgerror.New(pgerror.FeatureNotSupported, "cannot access temporary tables of other sessions")
 			}
-			if err := s.permit(ctx, "", schema, catalog.MayUse); err != nil {
+			if err := s.require(ctx, schema, catalog.MayUse); err != nil {
 				return nil, err
 			}
 		}
-		if err := s.permit(ctx, "", t, catalog.MaySelect); err != nil {
+		if err := s.require(ctx, t, catalog.MaySelect); err != nil {
 			return nil, err
 		}
 		if err := s.requireCurrentStorage(ctx, t); err != nil {

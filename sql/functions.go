@@ -50,9 +50,22 @@ func (s *Session) NextValue(ctx context.Context, sequence types.OID, call types.
 	if err != nil {
 		return 0, err
 	}
-	if err := s.permitSequence(ctx, q, catalog.MayUse|catalog.MayUpdate); err != nil {
+	if err := s.require(ctx, q, catalog.MayUse|catalog.MayUpdate); err != nil {
 		return 0, err
 	}
+	return s.next(ctx, q, call)
+}
+
+// NextIdentity implements types.SessionFunctions.
+func (s *Session) NextIdentity(ctx context.Context, sequence types.OID, call types.Call) (int64, error) {
+	q, err := s.lockSequence(ctx, sequence)
+	if err != nil {
+		return 0, err
+	}
+	return s.next(ctx, q, call)
+}
+
+func (s *Session) next(ctx context.Context, q *catalog.Sequence, call types.Call) (int64, error) {
 	if err := s.checkWritableIn(ctx, q.Schema, "nextval()"); err != nil {
 		return 0, err
 	}
@@ -74,7 +87,7 @@ func (s *Session) SetValue(ctx context.Context, sequence types.OID, value int64,
 	if err != nil {
 		return err
 	}
-	if err := s.permitSequence(ctx, q, catalog.MayUpdate); err != nil {
+	if err := s.require(ctx, q, catalog.MayUpdate); err != nil {
 		return err
 	}
 	if err := s.checkWritableIn(ctx, q.Schema, "setval()"); err != nil {
@@ -128,13 +141,13 @@ func (s *Session) permittedSequence(
 	if err != nil {
 		return nil, err
 	}
-	return q, s.permitSequence(ctx, q, anyOf)
+	return q, s.require(ctx, q, anyOf)
 }
 
 // ShownSequenceValue implements catalog.SessionState.
 func (s *Session) ShownSequenceValue(ctx context.Context, q *catalog.Sequence) (types.Datum, error) {
-	may, _, err := catalog.Allowed(ctx, s.tx.catalog, s.CurrentUser(), q)
-	if err != nil || may&(catalog.MayUse|catalog.MaySelect) == 0 {
+	rights, err := s.Rights(ctx)
+	if err != nil || !rights.May(q, catalog.MayUse|catalog.MaySelect) {
 		return types.DNull, err
 	}
 	value, called, err := s.sequences.Stored(ctx, q)
@@ -260,12 +273,12 @@ func (s *Session) TransactionIDIfAssigned(context.Context) (uint64, bool, error)
 
 // CancelBackend implements types.SessionFunctions.
 func (s *Session) CancelBackend(ctx context.Context, pid int32) (bool, error) {
-	return s.signalBackend(ctx, pid, signalCancel, "must be a member of the role whose query is being canceled or member of pg_signal_backend")
+	return s.signalBackend(ctx, pid, signalCancel, "cancel superuser query", "query is being canceled")
 }
 
 // TerminateBackend implements types.SessionFunctions.
 func (s *Session) TerminateBackend(ctx context.Context, pid int32) (bool, error) {
-	return s.signalBackend(ctx, pid, signalTerminate, "must be a member of the role whose process is being terminated or member of pg_signal_backend")
+	return s.signalBackend(ctx, pid, signalTerminate, "terminate superuser process", "process is being terminated")
 }
 
 // AwaitTermination implements types.SessionFunctions.
@@ -281,53 +294,52 @@ func (s *Session) AwaitTermination(ctx context.Context, pid int32, timeout time.
 	return ended, err
 }
 
-// signalBackend sends a signal to a session on whichever node.
-func (s *Session) signalBackend(ctx context.Context, pid int32, signal, refusal string) (bool, error) {
+// signalBackend sends a signal to a session on any node, and reports whether the session exists. The two phrases
+// complete the messages that refuse it.
+func (s *Session) signalBackend(ctx context.Context, pid int32, signal, superuserAction, whose string) (bool, error) {
 	if pid <= 0 {
 		return false, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
+	asking, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
-	a, err := s.server.ask(ctx, nodeOf(pid), &PeerRequest{Signal: signal, PID: pid, By: s.request.User, Superuser: s.current.values["is_superuser"] == "on"})
+	ask := func(r *PeerRequest) *PeerAnswer {
+		a, err := s.server.ask(asking, nodeOf(pid), r)
+		if err != nil { // A node that is gone has no sessions.
+			s.server.config.Logger.Debug("a signal could not be passed on", "node", nodeOf(pid), "error", err)
+			return &PeerAnswer{}
+		}
+		return a
+	}
+	rights, err := s.Rights(ctx)
 	if err != nil {
-		// A node that is gone has no sessions.
-		s.server.config.Logger.Debug("a signal could not be passed on", "node", nodeOf(pid), "error", err)
-		return false, nil
+		return false, err
 	}
-	if a.Refused {
-		return false, pgerror.New(pgerror.InsufficientPrivilege, refusal)
+	request := &PeerRequest{Signal: signal, PID: pid, By: rights.Name(), Superuser: rights.Superuser()}
+	if !rights.Superuser() {
+		sessions := ask(&PeerRequest{Sessions: true}).Sessions
+		i := slices.IndexFunc(sessions, func(a catalog.Activity) bool { return a.PID == pid })
+		if i < 0 {
+			return false, nil
+		}
+		target, err := s.rightsOf(ctx, sessions[i].User)
+		switch {
+		case err != nil:
+			return false, err
+		case target.Superuser():
+			return false, pgerror.Newf(pgerror.InsufficientPrivilege, "must be a superuser to %s", superuserAction)
+		case !rights.Has(target.Name()) && !rights.Has(catalog.SignalBackend):
+			return false, pgerror.Newf(pgerror.InsufficientPrivilege,
+				"must be a member of the role whose %s or member of pg_signal_backend", whose)
+		}
+		request.By = target.Name()
 	}
-	return a.Found, nil
+	a := ask(request)
+	return a.Found && !a.Refused, nil
 }
 
 // Notice implements types.SessionFunctions.
 func (s *Session) Notice(severity, code, message string) {
 	s.notice(severity, pgerror.New(code, message))
-}
-
-// isMember reports whether a role is, directly or not, a member of another.
-func (s *Session) isMember(ctx context.Context, role *catalog.Role, of string) (bool, error) {
-	seen := map[string]bool{}
-	queue := []*catalog.Role{role}
-	for len(queue) > 0 {
-		r := queue[0]
-		queue = queue[1:]
-		if r == nil || seen[r.Name] {
-			continue
-		}
-		if r.Name == of {
-			return true, nil
-		}
-		seen[r.Name] = true
-		for _, name := range r.MemberOf {
-			next, err := s.tx.catalog.RoleNamed(ctx, name)
-			if err != nil {
-				return false, err
-			}
-			queue = append(queue, next)
-		}
-	}
-	return false, nil
 }
 
 // splitQualified reads a name as the reg* types do: parts with dots between,

@@ -399,11 +399,14 @@ func (s *Session) HasPrivilege(ctx context.Context, check types.PrivilegeCheck) 
 		if !ok || !alsoRole {
 			return false, false, nil
 		}
-		if r.Superuser {
-			return true, true, nil
-		}
-		has, err = s.isMember(ctx, r, o.Name)
+		has, err = s.hasRole(ctx, r, o.Name, check)
 		return has, true, err
+	case "pg_proc":
+		if d, err := s.tx.catalog.Unlocked().RelationByID(ctx, catalog.ID(check.Object)); err != nil {
+			return false, false, err
+		} else if f, ok := d.(*catalog.Function); ok {
+			object = f
+		}
 	}
 	if object == nil {
 		return true, true, nil
@@ -418,10 +421,11 @@ func (s *Session) HasPrivilege(ctx context.Context, check types.PrivilegeCheck) 
 			role = d.Head().Name
 		}
 	}
-	may, mayGrant, err := catalog.Allowed(ctx, s.tx.catalog, role, object)
+	rights, err := s.tx.catalog.Rights(ctx, role)
 	if err != nil {
 		return false, false, err
 	}
+	may, mayGrant := checkedPrivileges(rights, object, check)
 	for i, name := range check.Privileges {
 		p := catalog.PrivilegeNamed(name)
 		if i < len(check.WithGrant) && check.WithGrant[i] {
@@ -431,6 +435,40 @@ func (s *Session) HasPrivilege(ctx context.Context, check types.PrivilegeCheck) 
 		}
 	}
 	return has, true, nil
+}
+
+// checkedPrivileges returns the privileges on the object or the columns that a privilege check asks about.
+func checkedPrivileges(
+	rights *catalog.Rights, object catalog.Descriptor, check types.PrivilegeCheck,
+) (may, mayGrant catalog.Privileges) {
+	if check.Column == types.AnyColumn {
+		return rights.OnAnyColumn(object)
+	}
+	if r, ok := object.(catalog.Relation); ok {
+		for i, c := range attributesOf(r) {
+			if !c.Dropped && (c.Name == check.ColumnName || i+1 == int(check.Column)) {
+				return rights.OnColumn(object, c.ID)
+			}
+		}
+	}
+	return rights.On(object)
+}
+
+// hasRole is pg_has_role. MEMBER asks whether a role may become the other, USAGE whether it has its privileges.
+func (s *Session) hasRole(ctx context.Context, r *catalog.Role, of string, check types.PrivilegeCheck) (bool, error) {
+	rights, err := s.tx.catalog.Rights(ctx, r.Name)
+	has := r.Superuser
+	for i := 0; i < len(check.Privileges) && !has && err == nil; i++ {
+		switch {
+		case i < len(check.WithGrant) && check.WithGrant[i]:
+			has, err = catalog.IsAdmin(ctx, s.tx.catalog, r.Name, of)
+		case check.Privileges[i] == "USAGE":
+			has = rights.Has(of)
+		default:
+			has, err = catalog.IsMember(ctx, s.tx.catalog, r.Name, of)
+		}
+	}
+	return has, err
 }
 
 // hasCheckedColumn reports whether a relation has the column that a privilege check asks about, if it asks about one.

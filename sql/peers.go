@@ -35,7 +35,7 @@ type PeerRequest struct {
 	Signal    string `json:"signal,omitempty"`
 	PID       int32  `json:"pid,omitempty"`
 	Secret    int32  `json:"secret,omitempty"`
-	By        string `json:"by,omitempty"` // a role, already authenticated
+	By        string `json:"by,omitempty"` // a role that the sender may act for
 	Superuser bool   `json:"superuser,omitempty"`
 }
 

@@ -152,7 +152,7 @@ func (s *Session) planContext(ctx context.Context, resolver catalog.Resolver, te
 		parameters[i] = s.currentType(t)
 	}
 	return &opt.Context{Ctx: ctx, Resolver: resolver, Types: &s.types, ParseStatement: postgres.Parse, ParseExpression: s.server.texts.expression, ParameterTypes: parameters, Text: text,
-		Permit: s.permit, Disabled: s.current.disabled, CurrentKey: s.currentKey, Variable: s.variable, List: s.list, ParseMySQL: mysql.Parse}
+		Rights: s.rightsOf, Disabled: s.current.disabled, CurrentKey: s.currentKey, Variable: s.variable, List: s.list, ParseMySQL: mysql.Parse}
 }
 
 // buildPlan plans a tree, or the query of a DECLARE CURSOR, for one execution with the given parameter values. It
@@ -256,12 +256,6 @@ func (s *Session) describe(
 	}
 	c := s.planContext(ctx, s.tx.catalog, text, parameters)
 	c.DescribeOnly = true
-	c.Permit = func(ctx context.Context, role string, d catalog.Descriptor, need catalog.Privileges) error {
-		if d.Kind() != catalog.SchemaKind {
-			return nil
-		}
-		return s.permit(ctx, role, d, need)
-	}
 	plan, err := opt.Build(c, n)
 	if err != nil {
 		return nil, nil, err

@@ -1,51 +1,84 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// permit is opt.Context.Permit: it fails with 42501 unless a role, "" for the session's
-// user, may do all that is needed with an object.
-func (s *Session) permit(ctx context.Context, role string, d catalog.Descriptor, need catalog.Privileges) error {
-	if role == "" {
-		role = s.CurrentUser()
-	}
-	may, _, err := catalog.Allowed(ctx, s.tx.catalog, role, d)
-	if err != nil || may&need == need {
+// Rights returns the rights of the current user. It implements catalog.SessionState.
+func (s *Session) Rights(ctx context.Context) (*catalog.Rights, error) { return s.rightsOf(ctx, "") }
+
+// rightsOf returns the rights of a role, or of the current user if role is empty.
+func (s *Session) rightsOf(ctx context.Context, role string) (*catalog.Rights, error) {
+	s.open()
+	return s.tx.catalog.Rights(ctx, cmp.Or(role, s.CurrentUser()))
+}
+
+// require returns error 42501 unless the current user has at least one of some privileges on an object.
+func (s *Session) require(ctx context.Context, d catalog.Descriptor, anyOf catalog.Privileges) error {
+	rights, err := s.Rights(ctx)
+	if err != nil {
 		return err
 	}
-	// What is temporary is the session's, whichever role it takes.
-	if r, ok := d.(catalog.Relation); ok && s.temporary.schema != "" {
-		own, err := s.tx.catalog.SchemaNamed(ctx, s.temporary.schema)
-		if err != nil || own != nil && own.ID == r.SchemaOf() {
-			return err
-		}
-	}
-	return denied(d)
+	return rights.Require(d, anyOf)
 }
 
-// denied is PostgreSQL's refusal.
-func denied(d catalog.Descriptor) error {
-	return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied for %s %s", catalog.KindName(d), d.Head().Name)
-}
-
-// permitSequence refuses a sequence unless the user has one of some privileges. Identity
-// columns need none: who may insert may have their numbers.
-func (s *Session) permitSequence(ctx context.Context, q *catalog.Sequence, oneOf catalog.Privileges) error {
-	if q.Identity || q.Owner == s.CurrentUser() && !q.Granted {
+// requireSchema returns error 42501 if a schema of the name exists and the current user may not use it.
+func (s *Session) requireSchema(ctx context.Context, name string) error {
+	if name == "" {
 		return nil
 	}
-	return s.permitAny(ctx, q, oneOf)
-}
-
-// permitAny refuses an object unless the user has one of some privileges.
-func (s *Session) permitAny(ctx context.Context, d catalog.Descriptor, oneOf catalog.Privileges) error {
-	may, _, err := catalog.Allowed(ctx, s.tx.catalog, s.CurrentUser(), d)
-	if err != nil || may&oneOf != 0 {
+	schema, err := s.tx.catalog.SchemaNamed(ctx, name)
+	if err != nil || schema == nil {
 		return err
 	}
-	return denied(d)
+	return s.require(ctx, schema, catalog.MayUse)
+}
+
+// requireRole returns error 42501 with a message unless the current user has the privileges of a role.
+func (s *Session) requireRole(ctx context.Context, role, message string) error {
+	rights, err := s.Rights(ctx)
+	if err == nil && !rights.Has(role) {
+		err = pgerror.New(pgerror.InsufficientPrivilege, message)
+	}
+	return err
+}
+
+// identities are the roles that a session has logged in as or has switched to.
+//
+// Sessions, grants and cached plans refer to roles by name. If a role is dropped or renamed and another one takes its
+// name, a session that is still open would get the new role's privileges, so it is terminated instead.
+type identities struct {
+	ids map[string]catalog.ID
+	// epoch is the schema epoch at which the names were last found to be valid.
+	epoch uint64
+}
+
+// checkIdentity terminates the session if the name of one of its current roles has passed to another role.
+func (s *Session) checkIdentity(ctx context.Context) error {
+	epoch := s.server.config.Catalog.Epoch()
+	if epoch == s.identities.epoch {
+		return nil
+	}
+	now, err := s.tx.catalog.Present(ctx)
+	if err != nil {
+		return err
+	}
+	for _, name := range []string{s.request.User, s.SessionUser(), s.CurrentUser()} {
+		role, err := now.RoleNamed(ctx, name)
+		if err != nil {
+			return err
+		}
+		if id, known := s.identities.ids[name]; known && role != nil && role.ID != id {
+			e := pgerror.Newf(pgerror.InvalidAuthorization,
+				"terminating connection because role %q has been replaced by another role of that name", name)
+			s.Terminate(e)
+			return e
+		}
+	}
+	s.identities.epoch = epoch
+	return nil
 }

@@ -124,12 +124,16 @@ func (s *Server) Close() {
 	s.tallies.close()
 }
 
-// Role returns a role as it is now, nil if there is none: for authentication.
+// Role returns a role for authentication, or nil if there is none. The result has no password if that has expired.
 func (s *Server) Role(ctx context.Context, name string) (role *catalog.Role, err error) {
 	err = s.read(ctx, catalog.Names{Database: catalog.DefaultDatabaseName}, func(x *catalog.Transaction) error {
 		role, err = x.RoleNamed(ctx, name)
 		return err
 	})
+	if role != nil && role.ValidUntil != nil && *role.ValidUntil < s.now() {
+		role = catalog.Clone(role)
+		role.Password = ""
+	}
 	return role, err
 }
 
@@ -161,18 +165,27 @@ type ConnectRequest struct {
 // Close.
 func (s *Server) Connect(r ConnectRequest, client Client) (*Session, error) {
 	session := newSession(s, r, client)
-	if err := session.establish(); err != nil {
+	if err := s.register(session); err != nil {
 		return nil, err
 	}
+	if err := session.login(); err != nil {
+		s.remove(session)
+		return nil, err
+	}
+	return session, nil
+}
+
+// register gives a session its process ID and secret key, and makes it visible to others.
+func (s *Server) register(session *Session) error {
 	var secret [4]byte
 	if _, err := rand.Read(secret[:]); err != nil {
-		return nil, err
+		return err
 	}
 	session.secret = int32(binary.BigEndian.Uint32(secret[:]))
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
-		return nil, pgerror.New(pgerror.CannotConnectNow, "the database system is shutting down")
+		return pgerror.New(pgerror.CannotConnectNow, "the database system is shutting down")
 	}
 	for {
 		// Process ids are unique in the cluster as long as there are fewer than
@@ -184,7 +197,7 @@ func (s *Server) Connect(r ConnectRequest, client Client) (*Session, error) {
 		}
 	}
 	s.sessions[session.pid] = session
-	return session, nil
+	return nil
 }
 
 func (s *Server) session(pid int32) *Session {

@@ -21,7 +21,6 @@ import (
 	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 	"github.com/cairndb/cairn/txn"
@@ -53,7 +52,8 @@ type Session struct {
 	tx       transaction
 	advisory advisoryLocks
 	// acting is whose rights a statement has that runs within another one, "" for the user's.
-	acting string
+	acting     string
+	identities identities
 	// temporary is where its temporary relations are.
 	temporary temporary
 	prepared  map[string]*prepared // "" is the unnamed one
@@ -115,7 +115,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.backendStart = server.now()
 	s.stateChange, s.queryStart, s.xactStart = s.backendStart, s.backendStart, noTime
 	s.bindExpression, s.changed = s.boundExpression, s.countChanges
-	s.customSettings = make(map[string]bool)
+	s.customSettings, s.identities.ids = make(map[string]bool), make(map[string]catalog.ID)
 	s.notInserted = s.inserts.notInserted
 	s.types.Session, s.types.Warn = s, s.diagnostics.warn
 	s.types.Now, s.types.Ctx = server.now, s.ctx
@@ -124,73 +124,6 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 
 // noTime is a timestamp that isn't known.
 const noTime = -1 << 63
-
-// establish checks that the session can begin.
-func (s *Session) establish() error {
-	ctx, cancel := context.WithTimeout(s.ctx, connectTimeout)
-	defer cancel()
-	err := s.server.read(ctx, s.names(), func(x *catalog.Transaction) error {
-		role, err := x.RoleNamed(ctx, s.request.User)
-		if err != nil {
-			return err
-		}
-		if role == nil {
-			return pgerror.Newf(pgerror.InvalidAuthorization, "role \"%s\" does not exist", s.request.User)
-		}
-		superuser := onOff(role.Superuser)
-		s.lasting = s.lasting.with(settingTable["is_superuser"], superuser).with(settingTable["session_authorization"], s.request.User)
-		d, err := x.DatabaseNamed(ctx, s.request.Database)
-		if err != nil {
-			return err
-		}
-		if d == nil {
-			return pgerror.Newf(pgerror.InvalidCatalogName, "database \"%s\" does not exist", s.request.Database)
-		}
-		if dialect := cmp.Or(role.Dialect, d.Dialect); dialect != "" {
-			s.lasting = s.lasting.with(settingTable[schemachange.DialectSetting], dialect)
-		}
-		may, _, err := catalog.Allowed(ctx, x, s.request.User, d)
-		if err == nil && may&catalog.MayConnect == 0 {
-			err = pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied for database \"%s\"", d.Name).WithDetail("User does not have CONNECT privilege.")
-		}
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	return s.startupSettings()
-}
-
-const connectTimeout = 30 * time.Second
-
-// startupSettings applies what the client asked for when it connected; RESET
-// returns to these values.
-func (s *Session) startupSettings() error {
-	var refusal error // unless the dialect turns out to be MySQL's
-	for _, w := range s.request.Settings {
-		g, err := settingToAssign(w.Name)
-		if err != nil {
-			return err
-		}
-		if err := g.settable(); err != nil {
-			return err
-		}
-		value, err := g.canonical(w.Value)
-		if asksForBackslashes(g, w.Value) {
-			value, refusal, err = "off", err, nil
-		}
-		if err != nil {
-			return err
-		}
-		s.lasting = s.lasting.with(g, value)
-	}
-	if refusal != nil && !s.lasting.mysql {
-		return refusal
-	}
-	s.current, s.initial = s.lasting, s.lasting
-	s.applySettings()
-	return nil
-}
 
 func (s *Session) names() catalog.Names {
 	return catalog.Names{Database: s.request.Database, SearchPath: s.current.searchPath, User: s.CurrentUser(), Temporary: s.temporary.schema}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -47,6 +48,30 @@ func (g *setting) settable() error {
 		return pgerror.Newf(pgerror.CantChangeRuntimeParam, "parameter \"%s\" cannot be set after connection start", g.name)
 	}
 	return nil
+}
+
+// namesRole reports whether the setting is that of SET ROLE or SET SESSION AUTHORIZATION, which setRole must assign.
+func (g *setting) namesRole() bool { return g.name == "role" || g.name == "session_authorization" }
+
+// authorizeSetting returns an error unless the current user may change a setting. Every way to change one calls it: SET,
+// RESET, set_config, the startup packet, and the defaults of roles and databases.
+func (s *Session) authorizeSetting(ctx context.Context, x *catalog.Transaction, g *setting) error {
+	if g.context != "superuser" {
+		return g.settable()
+	}
+	rights, err := x.Rights(ctx, s.CurrentUser())
+	if err == nil && !rights.Superuser() {
+		err = pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied to set parameter \"%s\"", g.name)
+	}
+	return err
+}
+
+// authorizeSet is authorizeSetting in the session's transaction, which it opens only if it has to read the catalog.
+func (s *Session) authorizeSet(g *setting) error {
+	if g.context == "superuser" {
+		s.open()
+	}
+	return s.authorizeSetting(s.types.Ctx, s.tx.catalog, g)
 }
 
 // runSet runs SET and RESET.
@@ -124,10 +149,8 @@ func (s *Session) assign(g *setting, text string, local bool) (string, error) {
 		}
 		return onOff(on), s.setModes(s.types.Ctx, &parser.TransactionModes{Deferrable: &on})
 	case "session_authorization", "role":
-		if s.acting != "" {
-			return "", pgerror.Newf(pgerror.InsufficientPrivilege, "cannot set parameter \"%s\" within security-restricted operation", g.name)
-		}
-		return text, s.setRole(g, text, local)
+		s.open()
+		return text, s.setRole(s.types.Ctx, s.tx.catalog, g, text, local)
 	case "standard_conforming_strings":
 		if asksForBackslashes(g, text) && s.current.mysql {
 			s.put(g, "off", local)
@@ -145,7 +168,7 @@ func (s *Session) assign(g *setting, text string, local bool) (string, error) {
 		}
 		return "unavailable", err
 	}
-	if err := g.settable(); err != nil {
+	if err := s.authorizeSet(g); err != nil {
 		return "", err
 	}
 	value, err := g.canonical(text)
@@ -156,46 +179,62 @@ func (s *Session) assign(g *setting, text string, local bool) (string, error) {
 	return value, nil
 }
 
-// setRole is SET ROLE and SET SESSION AUTHORIZATION.
-func (s *Session) setRole(g *setting, name string, local bool) error {
+// setRole runs SET ROLE and SET SESSION AUTHORIZATION. The session user decides which roles are allowed for the first,
+// and the user that logged in for the second.
+func (s *Session) setRole(ctx context.Context, x *catalog.Transaction, g *setting, name string, local bool) error {
+	if s.acting != "" {
+		return pgerror.Newf(pgerror.InsufficientPrivilege,
+			"cannot set parameter \"%s\" within security-restricted operation", g.name)
+	}
+	x, err := x.Present(ctx)
+	if err != nil {
+		return err
+	}
+	user := s.request.User
+	if g.name == "role" {
+		user = s.SessionUser()
+	}
+	rights, err := x.Rights(ctx, user)
+	if err != nil {
+		return err
+	}
 	if name == "none" && g.name == "role" {
-		s.put(g, "none", local)
+		s.put(g, name, local)
+		s.put(settingTable["is_superuser"], onOff(rights.Superuser()), local)
 		return nil
 	}
-	s.open()
-	role, err := s.tx.catalog.RoleNamed(s.types.Ctx, name)
+	role, err := x.RoleNamed(ctx, name)
 	if err != nil {
 		return err
 	}
 	if role == nil {
 		return pgerror.Newf(pgerror.InvalidParameterValue, "role \"%s\" does not exist", name)
 	}
-	// Who has taken on another one's authorization has no more roles than that one.
-	user := s.request.User
-	if g.name == "role" {
-		user = s.SessionUser()
-	}
-	own, err := s.tx.catalog.RoleNamed(s.types.Ctx, user)
-	if err != nil {
-		return err
-	}
-	if name != user && (own == nil || !own.Superuser) {
-		member := false
-		if own != nil && g.name == "role" {
-			if member, err = s.isMember(s.types.Ctx, own, name); err != nil {
-				return err
-			}
-		}
-		if !member {
-			return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied to set %s \"%s\"", strings.ReplaceAll(g.name, "_", " "), name)
+	allowed := name == user || rights.Superuser()
+	if !allowed && g.name == "role" {
+		if allowed, err = catalog.IsMember(ctx, x, user, name); err != nil {
+			return err
 		}
 	}
-	s.put(g, name, local)
+	if !allowed {
+		return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied to set %s \"%s\"",
+			strings.ReplaceAll(g.name, "_", " "), name)
+	}
+	s.become(g, role, local)
+	return nil
+}
+
+// become makes a role the current user, and the session user too if g is session_authorization.
+func (s *Session) become(g *setting, role *catalog.Role, local bool) {
+	if _, known := s.identities.ids[role.Name]; !known || role.Name != s.request.User {
+		s.identities.ids[role.Name] = role.ID
+	}
+	s.identities.epoch = 0
+	s.put(g, role.Name, local)
 	if g.name == "session_authorization" {
 		s.put(settingTable["role"], "none", local)
 	}
 	s.put(settingTable["is_superuser"], onOff(role.Superuser), local)
-	return nil
 }
 
 // put stores a value that is canonical.
@@ -220,10 +259,11 @@ func (s *Session) resetSetting(g *setting, local bool) error {
 	switch g.name {
 	case "transaction_isolation", "transaction_read_only", "transaction_deferrable":
 		return pgerror.Newf(pgerror.FeatureNotSupported, "parameter \"%s\" cannot be reset", g.name)
-	case "session_authorization":
-		s.put(settingTable["role"], "none", local)
+	case "session_authorization", "role":
+		_, err := s.assign(g, s.initial.get(g), local)
+		return err
 	}
-	if err := g.settable(); err != nil {
+	if err := s.authorizeSet(g); err != nil {
 		return err
 	}
 	s.put(g, s.initial.get(g), local)
@@ -351,9 +391,11 @@ func (s *Session) runDiscard(ctx context.Context, target string) (string, error)
 			return "", err
 		}
 		s.closePortals(func(*portal) bool { return true })
-		s.put(settingTable["session_authorization"], s.request.User, false)
-		s.put(settingTable["role"], "none", false)
-		s.put(settingTable["is_superuser"], s.initial.get(settingTable["is_superuser"]), false)
+		for _, name := range []string{"session_authorization", "role"} {
+			if err := s.resetSetting(settingTable[name], false); err != nil {
+				return "", err
+			}
+		}
 		if err := s.resetAll(); err != nil {
 			return "", err
 		}

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -130,7 +130,7 @@ func installSettings() {
 		})
 	}
 	apply("application_name", func(v *settings, value string) { v.applicationName = value })
-	apply(schemachange.DialectSetting, func(v *settings, value string) { v.mysql = value == "mysql" })
+	apply(catalog.DialectSetting, func(v *settings, value string) { v.mysql = value == "mysql" })
 	apply("standard_conforming_strings", func(v *settings, value string) { v.backslashes = value == "off" })
 	apply("bytea_output", func(v *settings, value string) { v.byteaEscape = value == "escape" })
 	apply("extra_float_digits", func(v *settings, value string) {

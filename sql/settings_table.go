@@ -101,7 +101,7 @@ func init() {
 	settingList = append(settingList, &setting{name: "results_buffer_size", standard: "64", unit: "kB", category: "Client Connection Defaults / Statement Behavior",
 		description: "Sets how much of a statement's result is held back, so that the server can repeat the statement unnoticed.",
 		context:     "user", kind: "integer", minimum: "16", maximum: "1024", hidden: true})
-	settingList = append(settingList, &setting{name: schemachange.DialectSetting, standard: catalog.Dialects[0], category: "Client Connection Defaults / Statement Behavior",
+	settingList = append(settingList, &setting{name: catalog.DialectSetting, standard: catalog.Dialects[0], category: "Client Connection Defaults / Statement Behavior",
 		description: "Sets the dialect of SQL that statements are in.", context: "user", kind: "enum", choices: catalog.Dialects, hidden: true})
 	for _, threshold := range [][3]string{{"similarity", "0.3", "%"}, {"word_similarity", "0.6", "<%"}, {"strict_word_similarity", "0.5", "<<%"}} {
 		settingList = append(settingList, &setting{name: "pg_trgm." + threshold[0] + "_threshold", standard: threshold[1], category: "Customized Options",

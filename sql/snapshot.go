@@ -39,10 +39,12 @@ func (s *Session) openSchema(ctx context.Context) error {
 	}
 	s.open()
 	s.tx.catalog.SetLockWait(kvpb.WaitBlock, s.current.lockTimeout)
-	if s.tx.asOf.IsEmpty() {
-		return nil
+	if !s.tx.asOf.IsEmpty() {
+		if err := s.tx.catalog.ReadPast(ctx); err != nil {
+			return err
+		}
 	}
-	return s.tx.catalog.ReadPast(ctx)
+	return s.checkIdentity(ctx)
 }
 
 // beginStatement begins a statement of the transaction, which is opened. At READ
@@ -177,7 +179,7 @@ func (s *Session) pastTime(ctx context.Context, e parser.Expression) (at hlc.Tim
 	// A transaction of its own: that of the session begins at the time to be found.
 	err = s.server.read(ctx, s.names(), func(x *catalog.Transaction) error {
 		planning := s.planContext(ctx, x, s.query, nil)
-		planning.Permit = nil // it reads no relations, and there is no transaction yet that knows of rights
+		planning.Rights = nil // it reads no relations, and there is no transaction yet that knows of rights
 		scalar, _, err := opt.BindTableExpression(planning, nil, e, nil, "AS OF SYSTEM TIME")
 		if err != nil {
 			return err

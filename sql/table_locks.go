@@ -227,11 +227,11 @@ func (s *Session) lockRelation(
 		oneOf |= catalog.MayInsert
 	}
 	if r.Kind() != catalog.SequenceKind {
-		if err := s.permitAny(ctx, r, oneOf); err != nil {
+		if err := s.require(ctx, r, oneOf); err != nil {
 			return err
 		}
 	}
-	tables, err := s.lockedBy(ctx, r, name)
+	tables, err := s.lockedBy(ctx, r, name, oneOf)
 	if err != nil {
 		return err
 	}
@@ -244,8 +244,10 @@ func (s *Session) lockRelation(
 }
 
 // lockedBy returns the tables that LOCK TABLE of a relation is about: those below a
-// view.
-func (s *Session) lockedBy(ctx context.Context, r catalog.Relation, name *parser.TableName) ([]*catalog.Table, error) {
+// view, on each of which its owner needs one of the given privileges.
+func (s *Session) lockedBy(
+	ctx context.Context, r catalog.Relation, name *parser.TableName, oneOf catalog.Privileges,
+) ([]*catalog.Table, error) {
 	switch r := r.(type) {
 	case *catalog.Table:
 		if r.IsVirtual() {
@@ -256,7 +258,9 @@ func (s *Session) lockedBy(ctx context.Context, r catalog.Relation, name *parser
 		below := &recorder{Resolver: s.tx.catalog}
 		query := &parser.Select{Targets: []parser.Target{{Expression: &parser.Constant{Position: parser.NoPosition, Kind: parser.NullConstant}}},
 			From: []parser.TableExpression{&parser.TableReference{TableName: *name}}}
-		_, err := opt.Build(s.planContext(ctx, below, "", nil), query)
+		c := s.planContext(ctx, below, "", nil)
+		c.LockPrivileges = oneOf
+		_, err := opt.Build(c, query)
 		return below.tables, err
 	default:
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot lock relation %q", r.Head().Name).WithDetail("This operation is not supported for sequences.")

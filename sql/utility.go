@@ -155,7 +155,7 @@ func (s *Session) runDefinition(ctx context.Context, p *prepared) (string, error
 func (s *Session) schemaEnv(text string) *schemachange.Env {
 	return &schemachange.Env{Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB, Jobs: s.server.config.Jobs, Types: &s.types, Text: text,
 		AutoCommit: s.tx.autoCommits(), Internal: s.internalQuery, InternalAs: s.internalQueryAs, Notice: s.notice,
-		User: s.CurrentUser(), BeginTemporary: s.beginTemporary,
+		User: s.CurrentUser(), SessionUser: s.SessionUser(), ChangeSettings: s.changeDefaults, BeginTemporary: s.beginTemporary,
 		VacateDatabase: s.vacateDatabase, SkipFunctionBodies: s.current.get(settingTable["check_function_bodies"]) == "off",
 		WaiveKeys: s.waivesKeys()}
 }
@@ -289,12 +289,8 @@ func (s *Session) relationOf(ctx context.Context, n *parser.TableName) (catalog.
 func (s *Session) resolveRelation(
 	ctx context.Context, n *parser.TableName, lookUp func(context.Context, catalog.Name) (catalog.Relation, error),
 ) (catalog.Relation, error) {
-	if n.Schema != "" {
-		if schema, err := s.tx.catalog.SchemaNamed(ctx, n.Schema); err == nil && schema != nil {
-			if err := s.permit(ctx, "", schema, catalog.MayUse); err != nil {
-				return nil, err
-			}
-		}
+	if err := s.requireSchema(ctx, n.Schema); err != nil {
+		return nil, err
 	}
 	name := catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name}
 	r, err := lookUp(ctx, name)
@@ -309,6 +305,9 @@ func (s *Session) resolveRelation(
 
 // checkRelations says whether what a statement of maintenance is about exists.
 func (s *Session) checkRelations(ctx context.Context, n *parser.Maintenance) error {
+	if n.Tag == "CHECKPOINT" {
+		return s.requireRole(ctx, catalog.Checkpoint, "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT")
+	}
 	for i := range n.Tables {
 		if _, err := s.relationOf(ctx, &n.Tables[i]); err != nil {
 			return err

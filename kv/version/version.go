@@ -47,6 +47,8 @@ const (
 	Second Version = 2
 	// Third has the journal.
 	Third Version = 3
+	// Fourth has finer access control.
+	Fourth Version = 4
 )
 
 // The features, each the version that it came with.
@@ -92,6 +94,9 @@ const (
 	MySQLDialect = Second
 	// Journal: the entries of ranges with one replica are kept together in Raft's log.
 	Journal = Third
+	// AccessControl: descriptors have column and default privileges, row security, and the limits and settings of
+	// roles. An older node would not enforce them, and would lose them when it writes the descriptor.
+	AccessControl = Fourth
 )
 
 // Binary is what a binary can live with.
@@ -103,7 +108,7 @@ type Binary struct {
 }
 
 // This is this binary.
-var This = Binary{Own: Third, Oldest: First}
+var This = Binary{Own: Fourth, Oldest: First}
 
 // OrFirst returns b, and the first product for a binary that said nothing.
 func (b Binary) OrFirst() Binary {

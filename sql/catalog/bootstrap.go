@@ -21,7 +21,8 @@ func Bootstrap(ctx context.Context, t *txn.Txn) error {
 	}
 	born := []Descriptor{
 		&Role{Header: Header{ID: BootstrapSuperuserID, Name: DefaultSuperuserName, Version: 1},
-			Superuser: true, CreateDB: true, CreateRole: true, Login: true, Inherit: true, ConnLimit: -1},
+			Superuser: true, CreateDB: true, CreateRole: true, Login: true, Inherit: true, Replication: true,
+			BypassRLS: true, ConnLimit: -1},
 		&Role{Header: Header{ID: DatabaseOwnerRoleID, Name: DatabaseOwnerRoleName, Version: 1}, Inherit: true, ConnLimit: -1},
 		&Database{Header: Header{ID: PostgresDatabaseID, Name: DefaultDatabaseName, Version: 1, Owner: DefaultSuperuserName,
 			Comment: "default administrative connection database"}},

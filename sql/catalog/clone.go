@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 )
 
@@ -12,14 +13,14 @@ func Clone[D Descriptor](d D) D {
 	switch d := Descriptor(d).(type) {
 	case *Database:
 		n := *d
-		n.Extensions = slices.Clone(d.Extensions)
+		n.Extensions, n.DefaultPrivileges = slices.Clone(d.Extensions), slices.Clone(d.DefaultPrivileges)
 		c = &n
 	case *Schema:
 		n := *d
 		c = &n
 	case *Role:
 		n := *d
-		n.MemberOf = slices.Clone(d.MemberOf)
+		n.MemberOf, n.AdminOf, n.Settings = slices.Clone(d.MemberOf), slices.Clone(d.AdminOf), maps.Clone(d.Settings)
 		c = &n
 	case *View:
 		n := *d
@@ -44,7 +45,9 @@ func Clone[D Descriptor](d D) D {
 	}
 	h := c.Head()
 	h.Dependents = slices.Clone(h.Dependents)
-	h.Grants = slices.Clone(h.Grants)
+	for _, acl := range ACLsOf(c) {
+		*acl = slices.Clone(*acl)
+	}
 	h.Uncommitted = false
 	return c.(D)
 }

@@ -91,8 +91,8 @@ type Header struct {
 	// this one.
 	Dependents []ID `json:"dependents,omitempty"`
 	// Grants are who may do what with it, where Granted; else the defaults hold (GrantsOf).
-	Grants  []Grant `json:"grants,omitempty"`
-	Granted bool    `json:"granted,omitempty"`
+	Grants  ACL  `json:"grants,omitempty"`
+	Granted bool `json:"granted,omitempty"`
 	// Fence is the schema change that has the relation for itself, see
 	// Transaction.Lock; nil for none.
 	Fence *Fence `json:"fence,omitempty"`
@@ -136,8 +136,11 @@ type Database struct {
 	GCTTL int64 `json:"gcTTL,omitempty"`
 	// Extensions are the names of those that were created in the database.
 	Extensions []string `json:"extensions,omitempty"`
-	// Dialect is that of sessions which ask for none; "": not said here.
-	Dialect string `json:"dialect,omitempty"`
+	// Settings are the defaults of the database's sessions.
+	Settings Settings `json:"settings,omitempty"`
+	// ConnLimit is how many sessions the database may have in the whole cluster, or nil for any number.
+	ConnLimit         *int32              `json:"connLimit,omitempty"`
+	DefaultPrivileges []DefaultPrivileges `json:"defaultPrivileges,omitempty"`
 }
 
 // Schema is a namespace of relations within a database.
@@ -168,21 +171,6 @@ const (
 	DeleteOnCommit
 	DropOnCommit
 )
-
-// Role is a user or group; roles belong to the cluster.
-type Role struct {
-	Header
-	Superuser  bool     `json:"superuser,omitempty"`
-	CreateDB   bool     `json:"createdb,omitempty"`
-	CreateRole bool     `json:"createrole,omitempty"`
-	Login      bool     `json:"login,omitempty"`
-	Inherit    bool     `json:"inherit,omitempty"`
-	Password   string   `json:"password,omitempty"` // a SCRAM-SHA-256 verifier as in pg_authid, never the password
-	MemberOf   []string `json:"memberOf,omitempty"`
-	ConnLimit  int32    `json:"connLimit,omitempty"`
-	// Dialect is that of sessions which ask for none; "": not said here.
-	Dialect string `json:"dialect,omitempty"`
-}
 
 // State is where an element of a table stands in its online life. Writers look
 // at it; readers use Public elements only.
@@ -255,6 +243,8 @@ type Column struct {
 	// last version of the table sees it.
 	State   State  `json:"state,omitempty"`
 	Comment string `json:"comment,omitempty"`
+	// Grants are the privileges on this column alone, which add to those on the relation.
+	Grants ACL `json:"grants,omitempty"`
 	// StatisticsTarget is that of SET STATISTICS, nil for the default.
 	StatisticsTarget *int32 `json:"statisticsTarget,omitempty"`
 	// Declared is set for a column that was made in MySQL's dialect; it holds for all sessions.
@@ -457,6 +447,8 @@ type View struct {
 	DependsOn []ID `json:"dependsOn,omitempty"`
 	// Check is the CHECK OPTION: "", local or cascaded.
 	Check string `json:"check,omitempty"`
+	// Parameters are the options of WITH other than check_option, as in Table.
+	Parameters []string `json:"parameters,omitempty"`
 	// Orphaned: something that Query reads was dropped, and is not in DependsOn.
 	Orphaned bool `json:"orphaned,omitempty"`
 }
@@ -574,6 +566,9 @@ func (t *Table) ColumnNames(ids []ColumnID) (names []string) {
 	}
 	return names
 }
+
+// DialectSetting is the run-time parameter that chooses one of Dialects.
+const DialectSetting = "dialect"
 
 // Dialects are those that a session may have, the default first.
 var Dialects = []string{"postgres", "mysql"}
@@ -702,13 +697,7 @@ func (t *Table) PublicIndexes() []*Index {
 }
 
 // AnalyzesAutomatically reports whether the storage parameter autovacuum_enabled is on, as it is by default.
-func (t *Table) AnalyzesAutomatically() bool {
-	return !slices.ContainsFunc(t.Parameters, func(setting string) bool {
-		value, found := strings.CutPrefix(setting, "autovacuum_enabled=")
-		on, err := types.Parse(nil, types.Boolean, value)
-		return found && err == nil && !on.Bool()
-	})
-}
+func (t *Table) AnalyzesAutomatically() bool { return isOn(t.Parameters, "autovacuum_enabled", true) }
 
 // HasPrimaryKey reports whether the table has a PRIMARY KEY constraint.
 func (t *Table) HasPrimaryKey() bool { return t.Primary.Primary }
@@ -730,3 +719,39 @@ var (
 	_ Relation   = (*View)(nil)
 	_ Relation   = (*Sequence)(nil)
 )
+
+// DatabaseOf returns the ID of the database that an object is in, or 0 for a database or a role.
+func DatabaseOf(d Descriptor) ID {
+	switch d := d.(type) {
+	case *Schema:
+		return d.Database
+	case *Table:
+		return d.Database
+	case *View:
+		return d.Database
+	case *Sequence:
+		return d.Database
+	case *Type:
+		return d.Database
+	case *Function:
+		return d.Database
+	}
+	return 0
+}
+
+// SecurityBarrier reports whether the view has the option security_barrier.
+func (v *View) SecurityBarrier() bool { return isOn(v.Parameters, "security_barrier", false) }
+
+// SecurityInvoker reports whether the view has the option security_invoker.
+func (v *View) SecurityInvoker() bool { return isOn(v.Parameters, "security_invoker", false) }
+
+// isOn returns the value of a boolean storage parameter, or standard if it is not set.
+func isOn(parameters []string, name string, standard bool) bool {
+	for _, setting := range parameters {
+		if value, found := strings.CutPrefix(setting, name+"="); found {
+			on, err := types.Parse(nil, types.Boolean, value)
+			return err == nil && on.Bool()
+		}
+	}
+	return standard
+}

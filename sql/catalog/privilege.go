@@ -1,9 +1,10 @@
 package catalog
 
 import (
-	"context"
 	"slices"
 	"strings"
+
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // Privileges is a set of what may be done with an object. Persisted: never renumber.
@@ -86,17 +87,29 @@ func AllPrivileges(d Descriptor) Privileges {
 		return MayCreate | MayMakeTemporary | MayConnect
 	case *Type:
 		return MayUse
+	case *Function:
+		return MayExecute
 	}
 	return 0
 }
 
-// GrantsOf returns who may do what with an object: as was granted, or by default.
-func GrantsOf(d Descriptor) []Grant {
+// ColumnPrivileges are the privileges that can be granted on a column.
+const ColumnPrivileges = MayInsert | MaySelect | MayUpdate | MayReference
+
+// restrictedCatalogs are the system catalogs that PUBLIC may not read.
+var restrictedCatalogs = []string{
+	"pg_authid", "pg_backend_memory_contexts", "pg_config", "pg_file_settings", "pg_hba_file_rules",
+	"pg_ident_file_mappings", "pg_largeobject", "pg_replication_origin_status", "pg_shadow", "pg_shmem_allocations",
+	"pg_statistic", "pg_statistic_ext_data", "pg_user_mapping",
+}
+
+// GrantsOf returns the ACL of an object, which is the built-in default until something is granted or revoked.
+func GrantsOf(d Descriptor) ACL {
 	h := d.Head()
 	if h.Granted {
 		return h.Grants
 	}
-	grants := []Grant{{Grantee: h.Owner, Grantor: h.Owner, Privileges: AllPrivileges(d)}}
+	grants := ACL{{Grantee: h.Owner, Grantor: h.Owner, Privileges: AllPrivileges(d)}}
 	everybody := Privileges(0)
 	switch d := d.(type) {
 	case *Schema:
@@ -105,14 +118,14 @@ func GrantsOf(d Descriptor) []Grant {
 		}
 	case *Database:
 		everybody = MayMakeTemporary | MayConnect
-	case *Type:
-		everybody = MayUse
+	case *Type, *Function:
+		everybody = AllPrivileges(d)
 	case *Table:
-		if d.IsVirtual() && d.Name != "pg_authid" && d.Name != "pg_shadow" {
+		if d.IsVirtual() && !slices.Contains(restrictedCatalogs, d.Name) {
 			everybody = MaySelect
 		}
 	case *View:
-		if d.ID < FirstUserID {
+		if isVirtualSchema(d.Schema) {
 			everybody = MaySelect
 		}
 	}
@@ -121,8 +134,8 @@ func GrantsOf(d Descriptor) []Grant {
 	}
 	all := Grant{Grantor: h.Owner, Privileges: everybody}
 	switch d.(type) {
-	case *Database, *Type: // in PostgreSQL's order
-		return []Grant{all, grants[0]}
+	case *Database, *Type, *Function: // in PostgreSQL's order
+		return ACL{all, grants[0]}
 	}
 	return append(grants, all)
 }
@@ -151,94 +164,142 @@ func KindName(d Descriptor) string {
 	return "role"
 }
 
-// ChangeOwner gives an object another owner, who takes the place of the last in its grants.
-func (h *Header) ChangeOwner(owner string) {
-	h.renameGrants(h.Owner, owner)
+// ACL is an access control list. It has at most one entry for each pair of grantee and grantor.
+type ACL []Grant
+
+// Add returns a new list that also has the privileges of g.
+func (a ACL) Add(g Grant) ACL {
+	a = slices.Clone(a)
+	if i := a.find(g.Grantee, g.Grantor); i >= 0 {
+		a[i].Privileges, a[i].Grantable = a[i].Privileges|g.Privileges, a[i].Grantable|g.Grantable
+		return a
+	}
+	return append(a, g)
+}
+
+func (a ACL) find(grantee, grantor string) int {
+	return slices.IndexFunc(a, func(g Grant) bool { return g.Grantee == grantee && g.Grantor == grantor })
+}
+
+// Revoke returns a new list without the privileges and the grant options of g. If the grantee loses a grant option that
+// it has used, those grants are revoked as well if cascade is set, and the result is error 2BP01 otherwise. The owner
+// of the object never loses its grant options.
+func (a ACL) Revoke(g Grant, owner string, cascade bool) (ACL, error) {
+	i := a.find(g.Grantee, g.Grantor)
+	if i < 0 {
+		return a, nil
+	}
+	a = slices.Clone(a)
+	lost := a[i].Grantable & (g.Privileges | g.Grantable)
+	a[i].Privileges, a[i].Grantable = a[i].Privileges&^g.Privileges, a[i].Grantable&^lost
+	if a[i].Privileges == 0 {
+		a = slices.Delete(a, i, i+1)
+	}
+	for _, other := range a {
+		if other.Grantee == g.Grantee {
+			lost &^= other.Grantable
+		}
+	}
+	if lost == 0 || g.Grantee == owner {
+		return a, nil
+	}
+	for _, dependent := range a {
+		if dependent.Grantor != g.Grantee || dependent.Privileges&lost == 0 {
+			continue
+		}
+		if !cascade {
+			return nil, pgerror.New(pgerror.DependentObjectsStillExist, "dependent privileges exist").
+				WithHint("Use CASCADE to revoke them too.")
+		}
+		var err error
+		if a, err = a.Revoke(Grant{Grantee: dependent.Grantee, Grantor: g.Grantee, Privileges: lost}, owner, true); err != nil {
+			return nil, err
+		}
+	}
+	return a, nil
+}
+
+// Mentions reports whether a role is a grantee or a grantor in the list.
+func (a ACL) Mentions(role string) bool {
+	return slices.ContainsFunc(a, func(g Grant) bool { return g.Grantee == role || g.Grantor == role })
+}
+
+// Names returns the names of the privileges in upper case.
+func (p Privileges) Names() (names []string) {
+	for _, n := range privilegeNames {
+		if p&n.is != 0 {
+			names = append(names, n.name)
+		}
+	}
+	return names
+}
+
+// ColumnsOf returns the columns of a table or view, including the dropped and hidden ones, so that the column with ID n
+// is at index n-1. It returns nil for other descriptors.
+func ColumnsOf(d Descriptor) []Column {
+	switch d := d.(type) {
+	case *Table:
+		return d.Columns
+	case *View:
+		return d.Columns
+	}
+	return nil
+}
+
+// ACLsOf returns the ACLs that a descriptor stores: its own, those of its columns, and a database's default privileges.
+// They may be changed if the descriptor is a clone.
+func ACLsOf(d Descriptor) []*ACL {
+	all := []*ACL{&d.Head().Grants}
+	columns := ColumnsOf(d)
+	for i := range columns {
+		if !columns[i].Dropped && columns[i].Grants != nil {
+			all = append(all, &columns[i].Grants)
+		}
+	}
+	if database, ok := d.(*Database); ok {
+		for i := range database.DefaultPrivileges {
+			all = append(all, &database.DefaultPrivileges[i].Grants)
+		}
+	}
+	return all
+}
+
+// ChangeOwner gives a descriptor, which must be a clone, a new owner, which replaces the old one in its ACLs.
+func ChangeOwner(d Descriptor, owner string) {
+	h := d.Head()
+	acls := ACLsOf(d)
+	if d.Kind() == DatabaseKind {
+		acls = acls[:1] // Default privileges are not about the database itself.
+	}
+	for _, acl := range acls {
+		var merged ACL
+		for _, g := range *acl {
+			if g.Grantee == h.Owner {
+				g.Grantee = owner
+			}
+			if g.Grantor == h.Owner {
+				g.Grantor = owner
+			}
+			merged = merged.Add(g)
+		}
+		*acl = merged
+	}
 	h.Owner = owner
 }
 
-// renameGrants makes another role stand for one in all grants; it reports whether one did.
-func (h *Header) renameGrants(from, to string) bool {
-	found := false
-	h.Grants = slices.Clone(h.Grants)
-	for i := range h.Grants {
-		g := &h.Grants[i]
-		found = found || g.Grantee == from || g.Grantor == from
-		if g.Grantee == from {
-			g.Grantee = to
-		}
-		if g.Grantor == from {
-			g.Grantor = to
-		}
-	}
-	return found
+// DefaultPrivileges is the ACL that new objects of one role and class get (ALTER DEFAULT PRIVILEGES).
+type DefaultPrivileges struct {
+	OID  ID     `json:"oid"`
+	Role string `json:"role"`
+	// Schema is 0 for an entry that applies in the whole database and replaces the built-in default. An entry for one
+	// schema adds to that.
+	Schema ID `json:"schema,omitempty"`
+	// Class is the result of ClassOf.
+	Class  byte `json:"class"`
+	Grants ACL  `json:"grants"`
 }
 
-// RenameRole makes an object follow the renaming of a role; it reports whether there was
-// anything to do.
-func (h *Header) RenameRole(from, to string) bool {
-	owned := h.Owner == from
-	if owned {
-		h.Owner = to
-	}
-	return h.renameGrants(from, to) || owned
-}
-
-// Allowed returns what a role may do with an object, and what of that it may grant: by
-// itself, through the roles that it is a member of, or as a superuser. user "" is everybody.
-func Allowed(ctx context.Context, r Resolver, user string, d Descriptor) (may, mayGrant Privileges, err error) {
-	all := AllPrivileges(d)
-	roles, superuser, err := rolesOf(ctx, r, user)
-	if err != nil {
-		return 0, 0, err
-	}
-	if superuser {
-		return all, all, nil
-	}
-	for _, g := range GrantsOf(d) {
-		if roles[g.Grantee] {
-			may |= g.Privileges
-			mayGrant |= g.Grantable
-		}
-	}
-	if owner := d.Head().Owner; owner != "" && roles[owner] {
-		mayGrant = all
-	}
-	return may, mayGrant, nil
-}
-
-// Owns reports whether a role has the rights of an object's owner.
-func Owns(ctx context.Context, r Resolver, user string, d Descriptor) (bool, error) {
-	roles, superuser, err := rolesOf(ctx, r, user)
-	return superuser || d.Head().Owner != "" && roles[d.Head().Owner], err
-}
-
-// rolesOf returns the roles whose rights a role has: its own, everybody's ("") and those that
-// it inherits. A superuser needs none.
-func rolesOf(ctx context.Context, r Resolver, user string) (roles map[string]bool, superuser bool, err error) {
-	roles = map[string]bool{"": true}
-	for pending := []string{user}; len(pending) > 0; pending = pending[1:] {
-		name := pending[0]
-		if roles[name] {
-			continue
-		}
-		role, err := r.RoleNamed(ctx, name)
-		if err != nil {
-			return nil, false, err
-		}
-		if role == nil {
-			continue
-		}
-		if role.Superuser && name == user {
-			return nil, true, nil
-		}
-		roles[name] = true
-		if role.Inherit {
-			pending = append(pending, role.MemberOf...)
-		}
-		if database := r.CurrentDatabase(); database != nil && database.Owner == name {
-			pending = append(pending, DatabaseOwnerRoleName)
-		}
-	}
-	return roles, false, nil
+// ClassOf returns the class of an object as pg_default_acl.defaclobjtype has it, or 0 if it has no default privileges.
+func ClassOf(d Descriptor) byte {
+	return map[Kind]byte{TableKind: 'r', ViewKind: 'r', SequenceKind: 'S', FunctionKind: 'f', TypeKind: 'T', SchemaKind: 'n'}[d.Kind()]
 }

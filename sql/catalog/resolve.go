@@ -196,11 +196,11 @@ func (x *Transaction) SearchPath(ctx context.Context) ([]*Schema, error) {
 
 // mayLookInto reports whether unqualified names may lead the user into a schema.
 func (x *Transaction) mayLookInto(ctx context.Context, s *Schema) (bool, error) {
-	if x.names.User == "" || s.Owner == x.names.User || !s.Granted && s.Name == PublicSchemaName {
+	if x.names.User == "" || !x.past && !s.Granted && (s.Owner == x.names.User || s.Name == PublicSchemaName) {
 		return true, nil
 	}
-	may, _, err := Allowed(ctx, x, x.names.User, s)
-	return may&MayUse != 0, err
+	rights, err := x.Rights(ctx, x.names.User)
+	return err == nil && rights.May(s, MayUse), err
 }
 
 func (x *Transaction) schemaNamed(database ID, name string) *Schema {
@@ -403,6 +403,9 @@ func (x *Transaction) DatabaseNamed(ctx context.Context, name string) (*Database
 
 // RoleNamed implements Resolver.
 func (x *Transaction) RoleNamed(ctx context.Context, name string) (*Role, error) {
+	if r := predefinedRoles[name]; r != nil {
+		return r, nil
+	}
 	return find(ctx, x, func() *Role {
 		r, _ := x.peek(x.named(nameKey{0, roleNames, name})).(*Role)
 		return r
@@ -495,10 +498,13 @@ func (x *Transaction) Databases(ctx context.Context) ([]*Database, error) {
 
 // Roles implements Resolver.
 func (x *Transaction) Roles(ctx context.Context) ([]*Role, error) {
-	return list(ctx, x, func(d Descriptor) (*Role, bool) {
+	roles, err := list(ctx, x, func(d Descriptor) (*Role, bool) {
 		v, ok := d.(*Role)
 		return v, ok
 	})
+	roles = slices.AppendSeq(roles, maps.Values(predefinedRoles))
+	slices.SortFunc(roles, func(a, b *Role) int { return cmp.Compare(a.ID, b.ID) })
+	return roles, err
 }
 
 // list returns the accepted descriptors in order of their ids. Tables in it

@@ -200,6 +200,30 @@ func decode(kv kvpb.KeyValue) (Descriptor, error) {
 	if err := json.Unmarshal(doc.Descriptor, d); err != nil {
 		return nil, damaged(err)
 	}
+	if err := decodeDialect(d, doc.Descriptor); err != nil {
+		return nil, damaged(err)
+	}
 	d.Head().ModificationTime = kv.Timestamp
 	return d, nil
+}
+
+// decodeDialect reads the default dialect of a role or database that was stored before version.AccessControl, when it
+// was their only setting and had a field of its own.
+func decodeDialect(d Descriptor, encoded []byte) error {
+	if d.Kind() != RoleKind && d.Kind() != DatabaseKind {
+		return nil
+	}
+	var old struct {
+		Dialect string `json:"dialect"`
+	}
+	if err := json.Unmarshal(encoded, &old); err != nil || old.Dialect == "" {
+		return err
+	}
+	switch settings := (Settings{}).With(DialectSetting, old.Dialect); d := d.(type) {
+	case *Role:
+		d.Settings = map[ID]Settings{0: settings}
+	case *Database:
+		d.Settings = settings
+	}
+	return nil
 }

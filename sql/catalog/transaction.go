@@ -43,8 +43,12 @@ type Transaction struct {
 	wait        kvpb.WaitPolicy
 	lockTimeout time.Duration
 
-	// private is the schema of a transaction that reads the past, and nil in others.
+	// private, if set, is the schema that the transaction sees in place of the node's cache. past says that it is the
+	// schema of AS OF SYSTEM TIME.
 	private *snapshot
+	past    bool
+	// rights is the last result of Rights.
+	rights *Rights
 	// listed is the schema at listedAt, for lists, if the cache is newer than that.
 	listed   *snapshot
 	listedAt hlc.Timestamp
@@ -575,7 +579,7 @@ func (x *Transaction) ReadPast(ctx context.Context) error {
 	}
 	s, err := x.manager.readSnapshot(ctx, x.txn)
 	if err == nil {
-		x.private, x.path = s, nil
+		x.private, x.past, x.path = s, true, nil
 	}
 	return err
 }

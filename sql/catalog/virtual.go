@@ -35,6 +35,8 @@ type VirtualEnv struct {
 // SessionState is what virtual tables show of the running server. The session
 // layer implements it.
 type SessionState interface {
+	// Rights returns the rights of the current user.
+	Rights(context.Context) (*Rights, error)
 	// Settings are the rows of pg_settings.
 	Settings() []Setting
 	// Activity are the rows of pg_stat_activity, of all nodes that answer.

@@ -266,13 +266,13 @@ func (c *cascade) change(ctx context.Context, old, replacement []types.Datum) ([
 		}
 		for i, name := range c.checks {
 			if d := out[len(c.generated)+i]; !d.Null && !d.Bool() {
-				return nil, checkViolation(ctx, c.rt, c.table, name, slices.Clone(c.row))
+				return nil, checkViolation(ctx, c.rt, c.table, name, failingRow(ctx, c.rt, c.table, c.row, nil))
 			}
 		}
 	}
 	for i := range c.table.Columns {
 		if column := &c.table.Columns[i]; refusesNull(column) && c.row[i].Null && !old[i].Null {
-			return nil, notNullViolation(ctx, c.rt, c.table, column, c.row)
+			return nil, notNullViolation(ctx, c.rt, c.table, column, failingRow(ctx, c.rt, c.table, c.row, nil))
 		}
 	}
 	return c.row, nil

@@ -2,6 +2,8 @@ package exec
 
 import (
 	"context"
+	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -31,8 +33,11 @@ func uniqueViolation(ctx context.Context, rt *runtime, t *catalog.Table, ix *cat
 	for _, c := range ix.Columns {
 		columns = append(columns, c.Column)
 	}
-	e := pgerror.Newf(pgerror.UniqueViolation, "duplicate key value violates unique constraint %q", ix.Name).
-		WithDetail("Key (%s)=(%s) already exists.", columnNames(t, columns, true), valueTexts(rt, t, columns, values))
+	e := pgerror.Newf(pgerror.UniqueViolation, "duplicate key value violates unique constraint %q", ix.Name)
+	if rt.maySee(ctx, t, columns...) {
+		e.Detail = fmt.Sprintf("Key (%s)=(%s) already exists.", columnNames(t, columns, true),
+			valueTexts(rt, t, columns, values))
+	}
 	return about(ctx, rt, e, t, ix.Name)
 }
 
@@ -73,55 +78,90 @@ func valueTexts(rt *runtime, t *catalog.Table, columns []catalog.ColumnID, value
 	return string(b)
 }
 
-// failingRow is the detail that shows a row.
-func failingRow(rt *runtime, t *catalog.Table, row []types.Datum) string {
-	var b []byte
-	first := true
+// maySee reports whether an error may show the user the values of some columns. Work that has no session, such as a
+// schema change, is done for the table's owner.
+func (rt *runtime) maySee(ctx context.Context, t *catalog.Table, columns ...catalog.ColumnID) bool {
+	if rt.env.Session == nil {
+		return true
+	}
+	rights, err := rt.env.Session.Rights(ctx)
+	return err == nil && rights.MaySee(t, columns...)
+}
+
+// failingRow is the detail that shows a row. As in PostgreSQL, a user who may not read the whole table sees the columns
+// that it may read and those whose values the statement has given.
+func failingRow(
+	ctx context.Context, rt *runtime, t *catalog.Table, row []types.Datum, given []catalog.ColumnID,
+) string {
+	var rights *catalog.Rights
+	if rt.env.Session != nil {
+		var err error
+		if rights, err = rt.env.Session.Rights(ctx); err != nil {
+			return ""
+		}
+	}
+	whole := rights == nil || rights.May(t, catalog.MaySelect)
+	var names, values []string
 	for i := range t.Columns {
 		c := &t.Columns[i]
 		if c.Dropped || c.Hidden || c.State != catalog.Public {
 			continue
 		}
-		if !first {
-			b = append(b, ", "...)
-		}
-		first = false
-		if row[i].Null {
-			b = append(b, "null"...)
-			continue
-		}
-		start := len(b)
-		b = types.AppendText(b, rt.env.Types, c.Type, row[i])
-		if len(b)-start > maxShownValueBytes {
-			end := start + maxShownValueBytes
-			for end > start && !utf8.RuneStart(b[end]) {
-				end--
-			}
-			b = append(b[:end], "..."...)
+		if whole || slices.Contains(given, c.ID) || rights.MaySee(t, c.ID) {
+			names, values = append(names, c.Name), append(values, shownValue(rt, c.Type, row[i]))
 		}
 	}
-	return "Failing row contains (" + string(b) + ")."
+	switch {
+	case whole:
+		return "Failing row contains (" + strings.Join(values, ", ") + ")."
+	case len(names) > 0:
+		return "Failing row contains (" + strings.Join(names, ", ") + ") = (" + strings.Join(values, ", ") + ")."
+	}
+	return ""
+}
+
+func shownValue(rt *runtime, t *types.T, d types.Datum) string {
+	if d.Null {
+		return "null"
+	}
+	text := types.AppendText(nil, rt.env.Types, t, d)
+	if len(text) <= maxShownValueBytes {
+		return string(text)
+	}
+	end := maxShownValueBytes
+	for end > 0 && !utf8.RuneStart(text[end]) {
+		end--
+	}
+	return string(text[:end]) + "..."
+}
+
+// keyOf is "Key (a, b)=(1, 2)" for a detail, or "Key" if the user may not see the columns.
+func keyOf(ctx context.Context, rt *runtime, t *catalog.Table, columns []catalog.ColumnID, values []types.Datum) string {
+	if !rt.maySee(ctx, t, columns...) {
+		return "Key"
+	}
+	return fmt.Sprintf("Key (%s)=(%s)", columnNames(t, columns, false), valueTexts(rt, t, columns, values))
 }
 
 // notNullViolation is 23502.
-func notNullViolation(ctx context.Context, rt *runtime, t *catalog.Table, c *catalog.Column, row []types.Datum) error {
+func notNullViolation(ctx context.Context, rt *runtime, t *catalog.Table, c *catalog.Column, detail string) error {
 	e := pgerror.Newf(pgerror.NotNullViolation, "null value in column %q of relation %q violates not-null constraint", c.Name, t.Name)
-	e.Detail = failingRow(rt, t, row)
+	e.Detail = detail
 	e.Column = c.Name
 	return about(ctx, rt, e, t, "")
 }
 
 // checkViolation is 23514.
-func checkViolation(ctx context.Context, rt *runtime, t *catalog.Table, constraint string, row []types.Datum) error {
+func checkViolation(ctx context.Context, rt *runtime, t *catalog.Table, constraint, detail string) error {
 	e := pgerror.Newf(pgerror.CheckViolation, "new row for relation %q violates check constraint %q", t.Name, constraint)
-	e.Detail = failingRow(rt, t, row)
+	e.Detail = detail
 	return about(ctx, rt, e, t, constraint)
 }
 
 // missingKey is 23503 of a referencing row.
 func missingKey(ctx context.Context, rt *runtime, t, referenced *catalog.Table, fk *catalog.ForeignKey, values []types.Datum) error {
 	e := pgerror.Newf(pgerror.ForeignKeyViolation, "insert or update on table %q violates foreign key constraint %q", t.Name, fk.Name).
-		WithDetail("Key (%s)=(%s) is not present in table %q.", columnNames(t, fk.Columns, false), valueTexts(rt, t, fk.Columns, values), referenced.Name)
+		WithDetail("%s is not present in table %q.", keyOf(ctx, rt, t, fk.Columns, values), referenced.Name)
 	return about(ctx, rt, e, t, fk.Name)
 }
 
@@ -135,7 +175,6 @@ func mixedNulls(ctx context.Context, rt *runtime, t *catalog.Table, fk *catalog.
 // stillReferenced is 23503 of a referenced row.
 func stillReferenced(ctx context.Context, rt *runtime, referenced, t *catalog.Table, fk *catalog.ForeignKey, values []types.Datum) error {
 	e := pgerror.Newf(pgerror.ForeignKeyViolation, "update or delete on table %q violates foreign key constraint %q on table %q", referenced.Name, fk.Name, t.Name).
-		WithDetail("Key (%s)=(%s) is still referenced from table %q.", columnNames(referenced, fk.ReferencedColumns, false),
-			valueTexts(rt, referenced, fk.ReferencedColumns, values), t.Name)
+		WithDetail("%s is still referenced from table %q.", keyOf(ctx, rt, referenced, fk.ReferencedColumns, values), t.Name)
 	return about(ctx, rt, e, t, fk.Name)
 }

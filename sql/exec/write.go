@@ -50,11 +50,14 @@ type constraints struct {
 	reader  *rowReader
 	notNull []int // ordinals
 	checks  []scalar
-	sources []opt.Check // of checks
+	sources []opt.Check        // of checks
+	given   []catalog.ColumnID // see opt.Insert
 }
 
-func (b *builder) constraints(t *catalog.Table, reader *rowReader, checks []opt.Check, s schema) (*constraints, error) {
-	c := &constraints{rt: b.rt, table: t, reader: reader}
+func (b *builder) constraints(
+	t *catalog.Table, reader *rowReader, checks []opt.Check, given []catalog.ColumnID, s schema,
+) (*constraints, error) {
+	c := &constraints{rt: b.rt, table: t, reader: reader, given: given}
 	for i := range t.Columns {
 		if refusesNull(&t.Columns[i]) {
 			c.notNull = append(c.notNull, i)
@@ -72,7 +75,7 @@ func (b *builder) constraints(t *catalog.Table, reader *rowReader, checks []opt.
 
 // takeViews takes the checks of views out of c.
 func (c *constraints) takeViews() *constraints {
-	views := &constraints{rt: c.rt, table: c.table, reader: c.reader}
+	views := &constraints{rt: c.rt, table: c.table, reader: c.reader, given: c.given}
 	own := *c
 	own.checks, own.sources = nil, nil
 	for i, source := range c.sources {
@@ -127,18 +130,20 @@ func (c *constraints) test(ctx context.Context, b *vector.Batch) error {
 		}
 	}
 	if failed < b.Length {
-		return notNullViolation(ctx, c.rt, c.table, &c.table.Columns[column], c.reader.read(b.Columns, b.Row(failed)))
+		detail := failingRow(ctx, c.rt, c.table, c.reader.read(b.Columns, b.Row(failed)), c.given)
+		return notNullViolation(ctx, c.rt, c.table, &c.table.Columns[column], detail)
 	}
 	return nil
 }
 
 // violation is the error for a row that doesn't meet a check.
 func (c *constraints) violation(ctx context.Context, k *opt.Check, row []types.Datum) error {
+	detail := failingRow(ctx, c.rt, c.table, row, c.given)
 	if !k.View {
-		return checkViolation(ctx, c.rt, c.table, k.Name, row)
+		return checkViolation(ctx, c.rt, c.table, k.Name, detail)
 	}
 	e := pgerror.Newf(pgerror.WithCheckOptionViolation, "new row violates check option for view %q", k.Name)
-	e.Detail = failingRow(c.rt, c.table, row)
+	e.Detail = detail
 	return e
 }
 
@@ -183,7 +188,7 @@ func (b *builder) insert(n *opt.Insert) (Operator, schema, error) {
 	if i.reader, err = newRowReader(n.Table, n.Row, s); err != nil {
 		return nil, nil, err
 	}
-	if i.constraints, err = b.constraints(n.Table, i.reader, n.Checks, s); err != nil {
+	if i.constraints, err = b.constraints(n.Table, i.reader, n.Checks, n.Given, s); err != nil {
 		return nil, nil, err
 	}
 	if n.OnConflict != nil {
@@ -255,7 +260,7 @@ func (b *builder) update(n *opt.Update) (Operator, schema, error) {
 	if u.new, err = newRowReader(n.Table, n.New, s); err != nil {
 		return nil, nil, err
 	}
-	if u.constraints, err = b.constraints(n.Table, u.new, n.Checks, s); err != nil {
+	if u.constraints, err = b.constraints(n.Table, u.new, n.Checks, n.Given, s); err != nil {
 		return nil, nil, err
 	}
 	// What stays as it is has been checked when it came, or is not proven yet.

@@ -49,9 +49,13 @@ type binder struct {
 	arguments []Scalar
 	// later are the tables of WITH clauses that are still to come.
 	later []*parser.CommonTable
-	// viewDepth counts the views being expanded; as is the owner of the innermost.
+	// viewDepth counts the views being expanded.
 	viewDepth int
-	as        string
+	// stored is set while SQL from the catalog is bound, and as is the role that its references are checked for.
+	stored bool
+	as     string
+	// uses are the statement's references to relations.
+	uses []*relationUse
 	// estimates are the tables that the statement reads, for what is known of
 	// their sizes.
 	estimates map[catalog.ID]*catalog.Table
@@ -138,14 +142,6 @@ func (b *binder) sensitive(setting string) {
 	}
 }
 
-// permit checks that who reads or changes a relation may do so.
-func (b *binder) permit(d catalog.Descriptor, need catalog.Privileges) error {
-	if b.c.Permit == nil || need == 0 {
-		return nil
-	}
-	return b.c.Permit(b.ctx, b.as, d, need)
-}
-
 // used notes that the plan depends on a descriptor.
 func (b *binder) used(d catalog.Descriptor) {
 	if d.Head().Uncommitted {
@@ -211,6 +207,9 @@ func (b *binder) finish(plan *Plan, root Node) error {
 	if b.c.DescribeOnly {
 		plan.Parameters = b.parameters
 		return nil
+	}
+	if err := b.checkPrivileges(); err != nil {
+		return err
 	}
 	wanted := make([]ColumnID, len(plan.Columns))
 	for i, k := range plan.Columns {

@@ -17,6 +17,7 @@ func (x *insertion) onConflict(node *Insert, schema, name string) error {
 		return err
 	}
 	out.Arbiters = arbiters
+	x.readArbiters(arbiters)
 	node.OnConflict = out
 	if !e.Update && !e.Replace {
 		return nil
@@ -32,11 +33,9 @@ func (x *insertion) onConflict(node *Insert, schema, name string) error {
 		return nil
 	}
 	s := &space{parent: x.s.parent, common: x.s.common, place: placeUpdate}
-	existing := b.rowRelation(s, x.table, name, out.Existing)
-	excluded := &relation{name: "excluded", nameVisible: true, columnsVisible: true}
-	excluded.columns = b.rowRelation(s, x.table, "excluded", x.row).columns
+	existing := x.relationOver(s, name, out.Existing)
+	excluded := &relation{name: "excluded", nameVisible: true, columns: x.relationOver(s, "excluded", x.row).columns}
 	if x.view != nil {
-		existing, excluded = x.view.relationOver(b, name, out.Existing), x.view.relationOver(b, "excluded", x.row)
 		for _, k := range x.view.conditions {
 			visible := &IsTruth{Argument: x.view.over(b, k.Expr, out.Existing), Value: True}
 			out.Visible = append(out.Visible, Check{Name: k.Name, View: true, Expr: visible})
@@ -52,6 +51,7 @@ func (x *insertion) onConflict(node *Insert, schema, name string) error {
 	if err != nil {
 		return err
 	}
+	x.use.assign(set)
 	if out.Set, err = b.touched(x.table, out.Existing, set); err != nil {
 		return err
 	}
@@ -62,6 +62,18 @@ func (x *insertion) onConflict(node *Insert, schema, name string) error {
 		}
 	}
 	return x.conflictGenerated(out)
+}
+
+// readArbiters records the key columns of the arbiters as read, because the statement reveals whether a key exists.
+func (x *insertion) readArbiters(arbiters []*catalog.Index) {
+	for _, ix := range arbiters {
+		x.use.need |= catalog.MaySelect
+		for _, c := range x.table.VisibleColumns() {
+			if ix.IsKeyColumn(c.ID) || x.table.UsesColumn(ix, c.ID) && !slices.Contains(ix.Stored, c.ID) {
+				x.use.add(catalog.MaySelect, c.ID)
+			}
+		}
+	}
 }
 
 // conflictGenerated adds the generated columns that depend on what is set.

@@ -96,9 +96,7 @@ func (b *binder) tableReference(s *space, e *parser.TableReference) (Node, []*re
 	if len(locksOf(s.locks, name)) > 0 {
 		need |= catalog.MayUpdate
 	}
-	if err := b.permit(found, need); err != nil {
-		return nil, nil, err
-	}
+	use := b.use(found, need)
 	if b.trace != nil {
 		b.trace.relations[e] = tracedRelation{relation: found}
 	}
@@ -112,6 +110,7 @@ func (b *binder) tableReference(s *space, e *parser.TableReference) (Node, []*re
 				WithHint("Use the REFRESH MATERIALIZED VIEW command.")
 		}
 		node, r := b.tableRelation(s, d, name, s.writable)
+		use.attach(r)
 		b.trace.recordColumns(e, r)
 		if e.Alias == nil {
 			r.schema = b.schemaName(d, e.Schema)
@@ -126,6 +125,7 @@ func (b *binder) tableReference(s *space, e *parser.TableReference) (Node, []*re
 			return nil, nil, err
 		}
 		r := b.queryRelation(s, name, q)
+		use.attach(r)
 		b.trace.recordColumns(e, r)
 		if e.Alias == nil {
 			r.schema = b.schemaName(d, e.Schema)
@@ -147,7 +147,7 @@ func (b *binder) tableReference(s *space, e *parser.TableReference) (Node, []*re
 func (b *binder) resolve(n parser.TableName) (catalog.Relation, error) {
 	name := catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name}
 	if n.Schema != "" {
-		if err := b.permitSchema(n.Schema, n.Position); err != nil {
+		if err := b.requireSchema(n.Schema, n.Position); err != nil {
 			return nil, err
 		}
 	}
@@ -165,21 +165,6 @@ func (b *binder) resolve(n parser.TableName) (catalog.Relation, error) {
 	}
 	b.used(found)
 	return found, nil
-}
-
-// permitSchema checks that names may be looked up in a schema, if there is one of that name.
-func (b *binder) permitSchema(name string, at parser.Position) error {
-	if b.c.Permit == nil {
-		return nil
-	}
-	schema, err := b.c.Resolver.SchemaNamed(b.ctx, name)
-	if err != nil || schema == nil {
-		return nil // looking there will tell
-	}
-	if err := b.permit(schema, catalog.MayUse); err != nil {
-		return b.positioned(err, at)
-	}
-	return nil
 }
 
 func (b *binder) schemaName(r catalog.Relation, written string) string {
@@ -311,14 +296,16 @@ func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
 	if !ok {
 		return nil, pgerror.Newf(pgerror.DataCorrupted, "view %q has no query", v.Name)
 	}
-	text, trace, as := b.text, b.trace, b.as
-	b.text, b.trace, b.as = "", nil, v.Owner
+	leave := b.enterStored(roleOf(v))
 	b.viewDepth++
 	q, err := b.query(&space{place: placeSelect}, body, queryOptions{locks: locks})
-	b.text, b.trace, b.as = text, trace, as
+	leave()
 	b.viewDepth--
 	if err != nil {
 		return nil, err
+	}
+	if v.SecurityBarrier() {
+		q.node = barrier(q.node)
 	}
 	for i := range q.columns {
 		if i < len(v.Columns) {

@@ -18,6 +18,7 @@ type insertion struct {
 	s       *space
 	e       *parser.Insert
 	table   *catalog.Table
+	use     *relationUse
 	view    *targetView       // that the statement names; nil: it names table
 	columns []*catalog.Column // the target columns, in the order given
 	// values are what the target columns get; defaulted ones are nil.
@@ -33,18 +34,18 @@ func (b *binder) insert(s *space, e *parser.Insert) (*query, error) {
 	}
 	b.writes = true
 	return b.withTables(s, e.With, func() (*query, error) {
-		need := reading(catalog.MayInsert, returnsRow(e.Returning) || e.OnConflict != nil && (len(e.OnConflict.Elements) > 0 || e.OnConflict.Update))
+		need := catalog.MayInsert
 		if e.OnConflict != nil && e.OnConflict.Update {
 			need |= catalog.MayUpdate
 		}
 		if e.OnConflict != nil && e.OnConflict.Replace {
 			need |= catalog.MayDelete
 		}
-		table, view, err := b.target(s, e.Table, need, TagInsert)
+		target, err := b.target(s, e.Table, need, TagInsert)
 		if err != nil {
 			return nil, err
 		}
-		x := &insertion{b: b, s: s, e: e, table: table, view: view}
+		x := &insertion{b: b, s: s, e: e, table: target.table, view: target.view, use: target.use}
 		if err := x.targetColumns(); err != nil {
 			return nil, err
 		}
@@ -348,9 +349,10 @@ func (b *binder) defaultValue(t *catalog.Table, c *catalog.Column) (Scalar, erro
 	if written == "" {
 		return b.asDomain(&Constant{Value: types.DNull, T: c.Type.AsDomain(nil)}, c.Type)
 	}
-	text := b.text
-	b.text = ""
-	defer func() { b.text = text }()
+	if c.Identity != catalog.NoIdentity {
+		return b.assign(identityValue(c), c, parser.NoPosition)
+	}
+	defer b.enterStored(b.as)()
 	e, err := b.c.ParseExpression(written)
 	if err != nil {
 		return nil, err
@@ -362,11 +364,19 @@ func (b *binder) defaultValue(t *catalog.Table, c *catalog.Column) (Scalar, erro
 	return b.assign(v, c, parser.NoPosition)
 }
 
+// identityValue is the default of an identity column. Unlike nextval, it needs no privilege on the sequence.
+func identityValue(c *catalog.Column) Scalar {
+	sequence := &Constant{Value: types.Int(int64(c.OwnedSequence)), T: types.Regclass}
+	next := func(ctx *types.Context, arguments []types.Datum) (types.Datum, error) {
+		n, err := ctx.Session.NextIdentity(ctx.Ctx, types.OID(arguments[0].I), ctx.Call)
+		return types.Int(n), err
+	}
+	return internalCall("nextval", 'v', types.Int8, []Scalar{sequence}, next)
+}
+
 // expressionOver binds an expression of the catalog over a row's columns.
 func (b *binder) expressionOver(t *catalog.Table, expr string, row []TableColumn, what string) (Scalar, error) {
-	text, trace := b.text, b.trace
-	b.text, b.trace = "", nil
-	defer func() { b.text, b.trace = text, trace }()
+	defer b.enterStored(b.as)()
 	e, err := b.c.ParseExpression(expr)
 	if err != nil {
 		return nil, err
@@ -388,6 +398,9 @@ func (x *insertion) finish() (*query, error) {
 	if err := x.completeRow(); err != nil {
 		return nil, err
 	}
+	for _, c := range x.columns {
+		x.use.add(catalog.MayInsert, c.ID)
+	}
 	if x.e.OnConflict != nil {
 		x.separateColumns()
 	}
@@ -407,10 +420,7 @@ func (x *insertion) finish() (*query, error) {
 	if x.e.Alias != "" {
 		name = x.e.Alias
 	}
-	r := b.rowRelation(x.s, x.table, name, x.row)
-	if x.view != nil {
-		r = x.view.relationOver(b, name, x.row)
-	}
+	r := x.relationOver(x.s, name, x.row)
 	if x.e.Alias == "" {
 		r.schema = b.schemaName(x.table, x.e.Table.Schema)
 	}
@@ -419,8 +429,19 @@ func (x *insertion) finish() (*query, error) {
 			return nil, err
 		}
 	}
+	node.Given = slices.Concat(x.use.bottom().inserted, x.use.bottom().updated)
 	x.s.relations = []*relation{r}
 	return b.returning(x.s, node, x.e.Returning)
+}
+
+// relationOver shows a row of the table as the relation that the statement names.
+func (x *insertion) relationOver(s *space, name string, row []TableColumn) *relation {
+	r := x.b.rowRelation(s, x.table, name, row)
+	if x.view != nil {
+		return x.view.relationOver(x.b, name, row)
+	}
+	x.use.attach(r)
+	return r
 }
 
 // completeRow adds defaults of the columns that were not given, and computes

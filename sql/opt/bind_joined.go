@@ -78,9 +78,7 @@ func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error)
 		case slices.Contains(changed, r.table.ID):
 			return nil, b.unsupported(name.Position, "changing one table under two names")
 		}
-		if err := b.permit(r.table, need); err != nil {
-			return nil, err
-		}
+		r.use.need |= need
 		b.changed = append(b.changed, r.table)
 		if changed = append(changed, r.table.ID); r.nullable {
 			j.node = &Filter{Input: j.node, Conditions: []Scalar{&IsNull{Argument: b.variable(r.witness()), Negated: true}}}
@@ -118,7 +116,7 @@ func (b *binder) updateJoined(s *space, e *parser.Update) (*query, error) {
 		if err != nil {
 			return nil, err
 		}
-		out, err := b.updateOf(r.table, j.node, r.scan.Columns, set)
+		out, err := b.updateOf(r.use, j.node, r.scan.Columns, set)
 		if err != nil {
 			return nil, err
 		}

@@ -20,11 +20,17 @@ type merging struct {
 	b      *binder
 	e      *parser.Merge
 	table  *catalog.Table
+	use    *relationUse
 	scan   *Scan
 	whole  *space // source and target
 	source *space
 	joined *CommonTable
 	action ColumnID
+}
+
+var mergePrivileges = map[parser.MergeKind]catalog.Privileges{
+	parser.MergeInsert: catalog.MayInsert, parser.MergeUpdate: catalog.MayUpdate, parser.MergeDelete: catalog.MayDelete,
+	parser.MergeNothing: catalog.MaySelect,
 }
 
 // merge binds MERGE.
@@ -35,15 +41,15 @@ func (b *binder) merge(e *parser.Merge) (*query, error) {
 	b.writes = true
 	s := &space{top: true}
 	return b.withTables(s, e.With, func() (*query, error) {
-		need := catalog.MaySelect
+		var need catalog.Privileges
 		for _, c := range e.Clauses {
-			need |= map[parser.MergeKind]catalog.Privileges{parser.MergeInsert: catalog.MayInsert, parser.MergeUpdate: catalog.MayUpdate, parser.MergeDelete: catalog.MayDelete}[c.Kind]
+			need |= mergePrivileges[c.Kind]
 		}
-		t, err := b.mergeTarget(e.Table, need)
+		target, err := b.mergeTarget(e.Table, need)
 		if err != nil {
 			return nil, err
 		}
-		m := &merging{b: b, e: e, table: t}
+		m := &merging{b: b, e: e, table: target.table, use: target.use}
 		if err := m.join(s); err != nil {
 			return nil, err
 		}
@@ -66,7 +72,7 @@ func (b *binder) merge(e *parser.Merge) (*query, error) {
 	})
 }
 
-func (b *binder) mergeTarget(n parser.TableName, need catalog.Privileges) (*catalog.Table, error) {
+func (b *binder) mergeTarget(n parser.TableName, need catalog.Privileges) (*writeTarget, error) {
 	found, err := b.resolve(n)
 	if err != nil {
 		return nil, err
@@ -74,8 +80,7 @@ func (b *binder) mergeTarget(n parser.TableName, need catalog.Privileges) (*cata
 	if v, ok := found.(*catalog.View); ok {
 		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "cannot execute MERGE on relation %q", v.Name).WithDetail("This operation is not supported for views.")
 	}
-	t, _, err := b.target(nil, n, need, TagMerge)
-	return t, err
+	return b.target(nil, n, need, TagMerge)
 }
 
 // join binds source and target, and numbers the rows.
@@ -95,6 +100,7 @@ func (m *merging) join(s *space) error {
 	}
 	setLateral(sourceRelations, false, true)
 	_, r := b.tableRelation(s, m.table, visible, true)
+	m.use.attach(r)
 	if err := b.aliasColumns(r, e.Alias); err != nil {
 		return err
 	}
@@ -209,7 +215,7 @@ func (m *merging) clause(c *parser.MergeClause, number int) (Node, error) {
 		for i := range set {
 			set[i].Value = here(set[i].Value)
 		}
-		out, err := b.updateOf(m.table, node, old, set)
+		out, err := b.updateOf(m.use, node, old, set)
 		if err != nil {
 			return nil, err
 		}
@@ -223,7 +229,8 @@ func (m *merging) clause(c *parser.MergeClause, number int) (Node, error) {
 func (m *merging) insert(c *parser.MergeClause, node Node, here func(Scalar) Scalar) (Node, error) {
 	b := m.b
 	m.source.place = placeValues
-	x := &insertion{b: b, s: m.source, table: m.table, e: &parser.Insert{Table: m.e.Table, Columns: c.Columns, Overriding: c.Overriding}}
+	x := &insertion{b: b, s: m.source, table: m.table, use: m.use,
+		e: &parser.Insert{Table: m.e.Table, Columns: c.Columns, Overriding: c.Overriding}}
 	if err := x.targetColumns(); err != nil {
 		return nil, err
 	}

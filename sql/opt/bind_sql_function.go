@@ -28,6 +28,9 @@ func (b *binder) sqlFunctions(e *parser.Call) ([]*catalog.Function, []*types.Ove
 		if own := types.CairnFunctions(name.Object); own != nil && name.Schema == types.CairnSchema {
 			return nil, own, nil
 		}
+		if err := b.requireSchema(name.Schema, e.Position); err != nil {
+			return nil, nil, err
+		}
 	}
 	found, err := b.c.Resolver.Functions(b.ctx, name)
 	if err != nil {
@@ -66,7 +69,10 @@ func (b *binder) sqlFunctionOf(e *parser.Call, bound *types.Bound) (*catalog.Fun
 		return nil, b.fail(e.Position, pgerror.Internal, "function %s is gone", bound.Name)
 	}
 	b.used(f)
-	return f, nil
+	if b.c.DescribeOnly {
+		return f, nil
+	}
+	return f, b.require(f, catalog.MayExecute)
 }
 
 func functionWithOID(list []*catalog.Function, oid types.OID) *catalog.Function {
@@ -84,9 +90,7 @@ func (b *binder) defaultArgument(f *catalog.Function, i int, t *types.T) (Scalar
 	if err != nil {
 		return nil, err
 	}
-	text := b.text
-	b.text = ""
-	defer func() { b.text = text }()
+	defer b.enterStored(b.as)()
 	v, err := b.scalar(&space{place: place{name: "DEFAULT expressions"}}, e)
 	if err != nil {
 		return nil, err

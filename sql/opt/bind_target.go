@@ -16,6 +16,8 @@ type targetView struct {
 	view  *catalog.View
 	table *catalog.Table
 	scan  *Scan // of table
+	// rows are those of scan that the view shows.
+	rows Node
 	// relation has the view's columns over the scan's, base for each the table's column that
 	// it is, nil for an expression.
 	relation *relation
@@ -25,61 +27,55 @@ type targetView struct {
 	conditions, checks []Check
 }
 
-func (v *targetView) filter(node Node) Node {
-	if len(v.conditions) == 0 {
-		return node
-	}
-	f := &Filter{Input: node}
-	for _, c := range v.conditions {
-		f.Conditions = conjuncts(c.Expr, f.Conditions)
-	}
-	return f
-}
-
 // verbs are how errors speak of changing a view, by the command.
 var verbs = map[Tag]struct{ verb, gerund, command string }{
 	TagInsert: {"insert into", "inserting into", "INSERT"}, TagUpdate: {"update", "updating", "UPDATE"}, TagDelete: {"delete from", "deleting from", "DELETE"},
 }
 
-// target finds the table whose rows a statement changes, and the view that it names, if
-// it does.
-func (b *binder) target(s *space, n parser.TableName, need catalog.Privileges, tag Tag) (*catalog.Table, *targetView, error) {
+// writeTarget is the relation that INSERT, UPDATE, DELETE or MERGE names.
+type writeTarget struct {
+	// table has the rows. view is set if the statement names a view over it.
+	table *catalog.Table
+	view  *targetView
+	use   *relationUse
+}
+
+// target resolves the relation that a statement changes.
+func (b *binder) target(s *space, n parser.TableName, need catalog.Privileges, tag Tag) (*writeTarget, error) {
 	found, err := b.resolve(n)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	if err := b.permit(found, need); err != nil {
-		return nil, nil, err
-	}
+	use := b.use(found, need)
 	switch d := found.(type) {
 	case *catalog.Table:
 		if d.IsVirtual() {
-			return nil, nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: %q is a system catalog", d.Name)
+			return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: %q is a system catalog", d.Name)
 		}
 		if d.Query != "" && tag == TagMerge {
-			return nil, nil, pgerror.Newf(pgerror.WrongObjectType, "cannot execute MERGE on relation %q", d.Name).WithDetail("This operation is not supported for materialized views.")
+			return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot execute MERGE on relation %q", d.Name).WithDetail("This operation is not supported for materialized views.")
 		}
 		if d.Query != "" {
-			return nil, nil, pgerror.Newf(pgerror.WrongObjectType, "cannot change materialized view %q", d.Name)
+			return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot change materialized view %q", d.Name)
 		}
 		b.changed = append(b.changed, d)
-		return d, nil, nil
+		return &writeTarget{table: d, use: use}, nil
 	case *catalog.View:
-		v, err := b.updatable(s, d, need, tag)
+		v, err := b.updatable(s, use, tag)
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		b.changed = append(b.changed, v.table)
-		return v.table, v, nil
+		return &writeTarget{table: v.table, view: v, use: use}, nil
 	case *catalog.Sequence:
-		return nil, nil, pgerror.Newf(pgerror.WrongObjectType, "cannot change sequence %q", d.Name)
+		return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot change sequence %q", d.Name)
 	}
-	return nil, nil, pgerror.Newf(pgerror.WrongObjectType, "cannot change relation %q", n.Name)
+	return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot change relation %q", n.Name)
 }
 
 // NotUpdatable says why the rows of a view can't be changed, "" if they can.
 func NotUpdatable(c *Context, v *catalog.View) string {
-	_, err := newBinder(c).updatable(&space{}, v, 0, TagInsert)
+	_, err := newBinder(c).updatable(&space{}, &relationUse{relation: v}, TagInsert)
 	if e, ok := err.(*pgerror.Error); ok {
 		return e.Detail
 	}
@@ -117,8 +113,8 @@ func notUpdatable(q parser.Query) string {
 
 // updatable binds a view as the target of a statement, in whose space its columns come
 // into view.
-func (b *binder) updatable(s *space, v *catalog.View, need catalog.Privileges, tag Tag) (*targetView, error) {
-	words := verbs[tag]
+func (b *binder) updatable(s *space, use *relationUse, tag Tag) (*targetView, error) {
+	v, words := use.relation.(*catalog.View), verbs[tag]
 	refuse := func(why string) error {
 		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot %s view %q", words.verb, v.Name).WithDetail("%s", why).
 			WithHint("To enable %s the view, provide an INSTEAD OF %s trigger or an unconditional ON %s DO INSTEAD rule.", words.gerund, words.command, words.command)
@@ -138,13 +134,9 @@ func (b *binder) updatable(s *space, v *catalog.View, need catalog.Privileges, t
 		return nil, refuse(why)
 	}
 	e := query.(*parser.Select)
-	text, trace, as := b.text, b.trace, b.as
-	b.text, b.trace, b.as = "", nil, v.Owner
+	defer b.enterStored(roleOf(v))()
 	b.viewDepth++
-	defer func() {
-		b.text, b.trace, b.as = text, trace, as
-		b.viewDepth--
-	}()
+	defer func() { b.viewDepth-- }()
 	from := e.From[0].(*parser.TableReference)
 	out := &targetView{view: v}
 	inner := &space{place: placeSelect}
@@ -156,9 +148,8 @@ func (b *binder) updatable(s *space, v *catalog.View, need catalog.Privileges, t
 	if err != nil {
 		return nil, err
 	}
-	if err := b.permit(below, need); err != nil {
-		return nil, err
-	}
+	use.below = b.use(below, 0)
+	use.below.above = use
 	var base *relation
 	var bases []*catalog.Column // of base's columns
 	switch d := below.(type) {
@@ -167,18 +158,17 @@ func (b *binder) updatable(s *space, v *catalog.View, need catalog.Privileges, t
 			return nil, refuse("Views that do not select from a single table or view are not automatically updatable.")
 		}
 		_, base = b.tableRelation(s, d, name, true)
-		out.table, out.scan = d, base.scan
-		for _, c := range out.scan.Columns {
-			if column := d.Column(c.Column); column.State == catalog.Public {
-				bases = append(bases, column)
-			}
+		use.below.attach(base)
+		out.table, out.scan, out.rows = d, base.scan, base.scan
+		for _, c := range base.columns {
+			bases = append(bases, d.Column(c.id))
 		}
 	case *catalog.View:
-		o, err := b.updatable(s, d, need, tag)
+		o, err := b.updatable(s, use.below, tag)
 		if err != nil {
 			return nil, err
 		}
-		out.table, out.scan, out.conditions, out.checks = o.table, o.scan, o.conditions, o.checks
+		out.table, out.scan, out.rows, out.conditions, out.checks = o.table, o.scan, o.rows, o.conditions, o.checks
 		base, bases = o.relation, o.base
 		base.name = name
 		if v.Check == "cascaded" {
@@ -229,12 +219,18 @@ func (b *binder) updatable(s *space, v *catalog.View, need catalog.Privileges, t
 		if err != nil {
 			return nil, err
 		}
+		out.rows = &Filter{Input: out.rows, Conditions: conjuncts(condition, nil)}
 		own := Check{Name: v.Name, Expr: condition, View: true}
 		out.conditions = append(slices.Clone(out.conditions), own)
 		if v.Check != "" {
 			out.checks = append(slices.Clone(out.checks), own)
 		}
 	}
+	if v.SecurityBarrier() {
+		out.rows = barrier(out.rows)
+	}
+	use.base = out.base
+	use.attach(out.relation)
 	return out, nil
 }
 
@@ -343,33 +339,4 @@ func (v *targetView) relationOver(b *binder, name string, row []TableColumn) *re
 		r.columns[i].value = v.over(b, r.columns[i].value, row)
 	}
 	return &r
-}
-
-// readsRow reports whether an expression may look at the row that a statement changes.
-func readsRow(e parser.Expression) bool {
-	switch x := e.(type) {
-	case nil, *parser.Constant, *parser.Parameter, *parser.Default, *parser.Keyword:
-		return false
-	case *parser.Cast:
-		return readsRow(x.Argument)
-	case *parser.Binary:
-		return readsRow(x.Left) || readsRow(x.Right)
-	case *parser.Row:
-		return slices.ContainsFunc(x.Elements, readsRow)
-	case *parser.Call:
-		return slices.ContainsFunc(x.Arguments, readsRow)
-	}
-	return true
-}
-
-func returnsRow(list []parser.Target) bool {
-	return slices.ContainsFunc(list, func(t parser.Target) bool { return readsRow(t.Expression) })
-}
-
-// reading adds the right to read rows where a statement looks at them.
-func reading(need catalog.Privileges, reads bool) catalog.Privileges {
-	if reads {
-		need |= catalog.MaySelect
-	}
-	return need
 }

@@ -12,8 +12,11 @@ import (
 
 // changedRows binds the rows that UPDATE and DELETE work on: the target table,
 // joined with the other relations, where the condition holds.
-func (b *binder) changedRows(s *space, t *catalog.Table, view *targetView, name parser.TableName, alias *parser.Alias, from []parser.TableExpression, where parser.Expression) (Node, *Scan, error) {
-	visible := name.Name
+func (b *binder) changedRows(
+	s *space, target *writeTarget, name parser.TableName, alias *parser.Alias, from []parser.TableExpression,
+	where parser.Expression,
+) (Node, *Scan, error) {
+	t, view, visible := target.table, target.view, name.Name
 	if alias != nil {
 		visible = alias.Name
 	}
@@ -22,9 +25,10 @@ func (b *binder) changedRows(s *space, t *catalog.Table, view *targetView, name 
 	if view != nil {
 		r = view.relation
 		r.name = visible
-		node = view.filter(r.scan)
+		node = view.rows
 	} else {
 		_, r = b.tableRelation(s, t, visible, true)
+		target.use.attach(r)
 		node = r.scan
 	}
 	if alias == nil {
@@ -73,15 +77,12 @@ func (b *binder) update(s *space, e *parser.Update) (*query, error) {
 		if e.Joined {
 			return b.updateJoined(s, e)
 		}
-		reads := readsRow(e.Where) || len(e.OrderBy) > 0 || returnsRow(e.Returning) || slices.ContainsFunc(e.Set, func(a parser.Assignment) bool {
-			_, query := a.Value.(*parser.Subquery) // needs rights of its own
-			return !query && readsRow(a.Value)
-		})
-		t, view, err := b.target(s, e.Table, reading(catalog.MayUpdate, reads), TagUpdate)
+		target, err := b.target(s, e.Table, catalog.MayUpdate, TagUpdate)
 		if err != nil {
 			return nil, err
 		}
-		node, scan, err := b.changedRows(s, t, view, e.Table, e.Alias, e.From, e.Where)
+		t, view := target.table, target.view
+		node, scan, err := b.changedRows(s, target, e.Table, e.Alias, e.From, e.Where)
 		if err == nil {
 			node, err = b.currentOf(e.Cursor, node, scan, view)
 		}
@@ -100,7 +101,7 @@ func (b *binder) update(s *space, e *parser.Update) (*query, error) {
 		if err != nil {
 			return nil, err
 		}
-		out, err := b.updateOf(t, node, scan.Columns, set)
+		out, err := b.updateOf(target.use, node, scan.Columns, set)
 		if err != nil {
 			return nil, err
 		}
@@ -113,8 +114,10 @@ func (b *binder) update(s *space, e *parser.Update) (*query, error) {
 
 // updateOf is the UPDATE of rows that node yields, with the columns old and new values for
 // some.
-func (b *binder) updateOf(t *catalog.Table, node Node, old []TableColumn, set []ColumnValue) (*Update, error) {
-	out := &Update{Table: t, Old: old, New: slices.Clone(old)}
+func (b *binder) updateOf(use *relationUse, node Node, old []TableColumn, set []ColumnValue) (*Update, error) {
+	use.assign(set)
+	t := use.bottom().relation.(*catalog.Table)
+	out := &Update{Table: t, Old: old, New: slices.Clone(old), Given: use.bottom().updated}
 	var err error
 	if out.Computed, err = tableComputed(b.c, t); err != nil {
 		return nil, err
@@ -364,11 +367,12 @@ func (b *binder) delete(s *space, e *parser.Delete) (*query, error) {
 		if len(e.Targets) > 0 {
 			return b.deleteJoined(s, e)
 		}
-		t, view, err := b.target(s, e.Table, reading(catalog.MayDelete, readsRow(e.Where) || len(e.OrderBy) > 0 || returnsRow(e.Returning)), TagDelete)
+		target, err := b.target(s, e.Table, catalog.MayDelete, TagDelete)
 		if err != nil {
 			return nil, err
 		}
-		node, scan, err := b.changedRows(s, t, view, e.Table, e.Alias, e.Using, e.Where)
+		t, view := target.table, target.view
+		node, scan, err := b.changedRows(s, target, e.Table, e.Alias, e.Using, e.Where)
 		if err == nil {
 			node, err = b.currentOf(e.Cursor, node, scan, view)
 		}
@@ -391,10 +395,8 @@ func buildCopyFrom(c *Context, table *catalog.Table, columns []catalog.ColumnID,
 	b.text = ""
 	b.writes, b.changed = true, []*catalog.Table{table}
 	b.used(table)
-	if err := b.permit(table, catalog.MayInsert); err != nil {
-		return nil, err
-	}
-	x := &insertion{b: b, s: &space{}, e: &parser.Insert{Overriding: parser.OverridingSystem}, table: table}
+	x := &insertion{b: b, s: &space{}, e: &parser.Insert{Overriding: parser.OverridingSystem}, table: table,
+		use: b.use(table, catalog.MayInsert)}
 	input := &Input{}
 	if len(columns) == 0 {
 		x.columns = table.VisibleColumns()

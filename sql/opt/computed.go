@@ -19,7 +19,7 @@ func tableComputed(c *Context, t *catalog.Table) ([]ColumnValue, error) {
 		return nil, nil
 	}
 	stored := *c
-	stored.Text, stored.ParameterTypes, stored.Open = "", nil, nil
+	stored.Text, stored.ParameterTypes, stored.Open, stored.Rights = "", nil, nil, nil
 	out := make([]ColumnValue, len(columns))
 	for i, column := range columns {
 		e, err := c.ParseExpression(column.Computed)

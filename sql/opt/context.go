@@ -38,9 +38,12 @@ type Context struct {
 	// Text is the text that the tree's positions refer to. Empty: errors have no
 	// positions.
 	Text string
-	// Permit fails where a role may not do all that is needed with a relation or schema: ""
-	// is the session's user, others are owners of views. Nil: everybody may do everything.
-	Permit func(ctx context.Context, role string, d catalog.Descriptor, need catalog.Privileges) error
+	// Rights returns the rights of a role, or of the current user if role is empty. If it is nil, no privileges are
+	// checked. With DescribeOnly, only the USAGE privilege on schemas is.
+	Rights func(ctx context.Context, role string) (*catalog.Rights, error)
+	// LockPrivileges, if set, are required on every relation in place of those that the query needs. Any one of them is
+	// enough. LOCK TABLE of a view uses it.
+	LockPrivileges catalog.Privileges
 	// Disabled are methods that plans should do without.
 	Disabled Methods
 	// Cursor: the query is a cursor's, see Plan.RowKeys. CurrentKey is for WHERE CURRENT OF.

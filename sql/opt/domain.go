@@ -40,7 +40,7 @@ func (b *binder) domainValue(v Scalar, t *types.T) (_ Scalar, err error) {
 		}
 	}
 	stored := *b.c
-	stored.Text, stored.ParameterTypes, stored.Open = "", nil, nil
+	stored.Text, stored.ParameterTypes, stored.Open, stored.Rights = "", nil, nil, nil
 	for id := t.Domain; id != 0; {
 		r, err := b.c.Resolver.RelationByID(b.ctx, catalog.ID(id))
 		if err != nil {

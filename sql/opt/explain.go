@@ -284,6 +284,9 @@ func (e *explainer) node(n Node) *explained {
 		}
 	case *Limit:
 		x.kind, x.title = "Limit", "Limit"
+		if v.Barrier {
+			x.kind, x.title = "Security Barrier", "Security Barrier"
+		}
 	case *SetOperation:
 		e.setNode(x, v)
 	case *Window:

@@ -380,6 +380,8 @@ type Limit struct {
 	Count, Offset Scalar
 	WithTies      bool
 	Keys          []OrderKey
+	// Barrier marks a security barrier, which has neither Count nor Offset.
+	Barrier bool
 }
 
 // SetOperator is the operator of a SetOperation.
@@ -585,6 +587,8 @@ type Insert struct {
 	Computed   []ColumnValue // see TableComputed
 	Checks     []Check
 	OnConflict *OnConflict
+	// Given are the columns whose values the statement supplies. An error may show them to any user.
+	Given []catalog.ColumnID
 }
 
 // OnConflict is what happens to a row that meets an existing one.
@@ -623,6 +627,7 @@ type Update struct {
 	Old, New []TableColumn
 	Computed []ColumnValue // see TableComputed
 	Checks   []Check
+	Given    []catalog.ColumnID // as in Insert
 	// Dedupe: a join may yield a row several times; only the first counts.
 	Dedupe bool
 	// Merge is set for a WHEN clause of MERGE, where modifying a row a second time is error 21000.

@@ -81,6 +81,11 @@ func (o *optimizer) push(n Node, conditions []Scalar) Node {
 	case *Sort:
 		below, above := split(conditions, notVolatile)
 		return filtered(&Sort{Input: o.push(x.Input, below), Keys: x.Keys}, above)
+	case *Limit:
+		if x.Barrier {
+			below, above := split(conditions, isLeakproof)
+			return filtered(barrier(o.push(x.Input, below)), above)
+		}
 	case *LockRows: // Rows that the query drops are not locked.
 		below, above := split(conditions, notVolatile)
 		lock := *x

@@ -103,6 +103,8 @@ type relation struct {
 	common, sequence bool
 	// fields are the names of a stored relation's visible columns, if FROM gives them aliases.
 	fields []string
+	// use is set for a table or view.
+	use *relationUse
 	// recursive: what a recursive query reads of itself.
 	recursive bool
 }
@@ -113,6 +115,9 @@ type relationColumn struct {
 	value  Scalar
 	hidden bool   // not in *
 	label  string // see parser.Target
+	// use and id identify a column of a table or view. References must take value from read, which records them.
+	use *relationUse
+	id  catalog.ColumnID
 }
 
 func (s *space) within(p place, f func() error) error {
@@ -163,7 +168,7 @@ func (r *relation) column(name string) (Scalar, int) {
 	n := 0
 	for i := range r.columns {
 		if r.columns[i].name == name {
-			found = r.columns[i].value
+			found = r.columns[i].read()
 			n++
 		}
 	}
@@ -370,7 +375,7 @@ func (b *binder) wholeRow(r *relation, suffix string) Scalar {
 	for _, c := range r.columns {
 		if !c.hidden {
 			fields = append(fields, types.Field{Name: c.name, Type: c.value.Type()})
-			values = append(values, c.value)
+			values = append(values, c.read())
 		}
 	}
 	if r.scalar && len(values) == 1 {
@@ -556,7 +561,7 @@ func (b *binder) star(s *space, e *parser.ColumnReference) ([]queryColumn, []*re
 	add := func(r *relation) {
 		for _, c := range r.columns {
 			if !c.hidden {
-				columns = append(columns, queryColumn{name: c.name, label: c.label, value: b.positionedVariable(s, c.value, r, c.name, e.Position), position: e.Position})
+				columns = append(columns, queryColumn{name: c.name, label: c.label, value: b.positionedVariable(s, c.read(), r, c.name, e.Position), position: e.Position})
 				from = append(from, r)
 			}
 		}

@@ -166,6 +166,11 @@ func (b *binder) literal(k *Constant, to *types.T, context types.CastContext, at
 		at = k.Position
 	}
 	b.noteLiteral(to, k.Value.S)
+	if to.OID == types.RegclassOID {
+		if err := b.requireSchema(types.SchemaOfName(k.Value.S), at); err != nil {
+			return nil, err
+		}
+	}
 	o := openLiteralOf(to, context)
 	if o.read == nil {
 		return nil, b.fail(at, pgerror.CannotCoerce, "cannot cast type unknown to %s", to.WithTypmod(-1).String())
@@ -364,7 +369,7 @@ func (b *binder) typeName(t *parser.TypeName) (*types.T, error) {
 		modifiers = append(modifiers, k.Int)
 	}
 	if len(t.Names) == 2 && b.text != "" { // stored texts were checked when they were stored
-		if err := b.permitSchema(t.Names[0], t.Position); err != nil {
+		if err := b.requireSchema(t.Names[0], t.Position); err != nil {
 			return nil, err
 		}
 	}

@@ -516,16 +516,42 @@ type DropRole struct {
 
 // Grant is GRANT or REVOKE of privileges on objects.
 type Grant struct {
-	Revoke      bool
-	Privileges  []string // none: ALL
-	Columns     bool     // some privileges are on columns
-	Kind        ObjectKind
-	Names       []TableName
+	Revoke bool
+	// Privileges is empty for ALL without a column list.
+	Privileges []Privilege
+	Kind       ObjectKind
+	Names      []TableName
+	// Parameters are as in Drop.
+	Parameters  [][]*TypeName
 	AllInSchema bool
 	Roles       []string
 	GrantOption bool
 	Cascade     bool
 	Grantor     string // of GRANTED BY, or ""
+}
+
+// Privilege is one privilege in GRANT or REVOKE. Name is empty for ALL, and Columns for the whole object.
+type Privilege struct {
+	Name    string
+	Columns []string
+}
+
+// AlterDefaultPrivileges is ALTER DEFAULT PRIVILEGES. Action has no Names.
+type AlterDefaultPrivileges struct {
+	Roles, Schemas []string
+	Action         *Grant
+}
+
+// DropOwned is DROP OWNED.
+type DropOwned struct {
+	Roles   []string
+	Cascade bool
+}
+
+// ReassignOwned is REASSIGN OWNED.
+type ReassignOwned struct {
+	Roles []string
+	Owner string
 }
 
 // GrantRole is GRANT role TO role.
@@ -553,35 +579,38 @@ type AlterDatabase struct {
 	Set     *Set
 }
 
-func (*Definitions) statement()      {}
-func (*CreateTable) statement()      {}
-func (*CreateIndex) statement()      {}
-func (*CreateSchema) statement()     {}
-func (*CreateDatabase) statement()   {}
-func (*DropDatabase) statement()     {}
-func (*CreateView) statement()       {}
-func (*CreateSequence) statement()   {}
-func (*CreateStatistics) statement() {}
-func (*CreateExtension) statement()  {}
-func (*AlterSequence) statement()    {}
-func (*Drop) statement()             {}
-func (*Truncate) statement()         {}
-func (*AlterTable) statement()       {}
-func (*Rename) statement()           {}
-func (*SetSchema) statement()        {}
-func (*ChangeOwnerOf) statement()    {}
-func (*Comment) statement()          {}
-func (*CreateRole) statement()       {}
-func (*AlterRole) statement()        {}
-func (*DropRole) statement()         {}
-func (*Grant) statement()            {}
-func (*GrantRole) statement()        {}
-func (*SplitAt) statement()          {}
-func (*AlterDatabase) statement()    {}
-func (*RefreshView) statement()      {}
-func (*CreateEnum) statement()       {}
-func (*CreateComposite) statement()  {}
-func (*CreateDomain) statement()     {}
-func (*CreateFunction) statement()   {}
-func (*AlterEnum) statement()        {}
-func (*AlterDomain) statement()      {}
+func (*Definitions) statement()            {}
+func (*CreateTable) statement()            {}
+func (*CreateIndex) statement()            {}
+func (*CreateSchema) statement()           {}
+func (*CreateDatabase) statement()         {}
+func (*DropDatabase) statement()           {}
+func (*CreateView) statement()             {}
+func (*CreateSequence) statement()         {}
+func (*CreateStatistics) statement()       {}
+func (*CreateExtension) statement()        {}
+func (*AlterSequence) statement()          {}
+func (*Drop) statement()                   {}
+func (*Truncate) statement()               {}
+func (*AlterTable) statement()             {}
+func (*Rename) statement()                 {}
+func (*SetSchema) statement()              {}
+func (*ChangeOwnerOf) statement()          {}
+func (*Comment) statement()                {}
+func (*CreateRole) statement()             {}
+func (*AlterRole) statement()              {}
+func (*DropRole) statement()               {}
+func (*Grant) statement()                  {}
+func (*GrantRole) statement()              {}
+func (*AlterDefaultPrivileges) statement() {}
+func (*DropOwned) statement()              {}
+func (*ReassignOwned) statement()          {}
+func (*SplitAt) statement()                {}
+func (*AlterDatabase) statement()          {}
+func (*RefreshView) statement()            {}
+func (*CreateEnum) statement()             {}
+func (*CreateComposite) statement()        {}
+func (*CreateDomain) statement()           {}
+func (*CreateFunction) statement()         {}
+func (*AlterEnum) statement()              {}
+func (*AlterDomain) statement()            {}

@@ -8,6 +8,8 @@ const (
 	ConnectionFailure            = "08006"
 	ProtocolViolation            = "08P01"
 	FeatureNotSupported          = "0A000"
+	PrivilegeNotRevoked          = "01006"
+	PrivilegeNotGranted          = "01007"
 	InvalidGrantOperation        = "0LP01"
 	CardinalityViolation         = "21000"
 	DataException                = "22000"

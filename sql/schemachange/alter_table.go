@@ -129,7 +129,7 @@ func (env *Env) alterOnline(ctx context.Context, t *catalog.Table, commands []pa
 		case parser.ValidateConstraint:
 			err = env.validateOnline(ctx, t.ID, c.Name)
 		case parser.SetStatistics:
-			err = env.commentRelation(ctx, t, func(d catalog.Descriptor) error {
+			err = env.amend(ctx, t, func(d catalog.Descriptor) error {
 				return env.setTarget(d.(*catalog.Table), &c)
 			})
 		default:
@@ -655,7 +655,10 @@ func (a *alteration) changeOwner(ctx context.Context, owner string) error {
 	if err != nil {
 		return err
 	}
-	a.table.ChangeOwner(owner)
+	if err := a.env.checkNewOwner(ctx, a.table, owner); err != nil {
+		return err
+	}
+	catalog.ChangeOwner(a.table, owner)
 	relations, err := a.env.Catalog.Newest().Relations(ctx)
 	if err != nil {
 		return err
@@ -663,7 +666,7 @@ func (a *alteration) changeOwner(ctx context.Context, owner string) error {
 	for _, r := range relations {
 		if q, ok := r.(*catalog.Sequence); ok && q.OwnerTable == a.table.ID {
 			n := catalog.Clone(q)
-			n.ChangeOwner(owner)
+			catalog.ChangeOwner(n, owner)
 			if err := a.env.Catalog.Write(ctx, n); err != nil {
 				return err
 			}
@@ -707,7 +710,7 @@ func (a *alteration) finishAlteration(ctx context.Context) error {
 		return err
 	}
 	for _, q := range a.sequences {
-		if err := env.Catalog.Create(ctx, q); err != nil {
+		if err := env.create(ctx, q); err != nil {
 			return err
 		}
 	}

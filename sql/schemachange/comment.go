@@ -19,7 +19,7 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 		if got := kindOf(r); got != s.Kind {
 			return pgerror.Newf(pgerror.WrongObjectType, "%q is not a %s", r.Head().Name, strings.ToLower(kindName(s.Kind)))
 		}
-		return env.commentRelation(ctx, r, func(d catalog.Descriptor) error { d.Head().Comment = s.Text; return nil })
+		return env.amend(ctx, r, func(d catalog.Descriptor) error { d.Head().Comment = s.Text; return nil })
 	case parser.ObjectIndex:
 		t, ix, err := env.Catalog.Index(ctx, nameOf(s.Table))
 		if err != nil {
@@ -28,11 +28,11 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 		if t == nil {
 			return catalog.UndefinedTable(nameOf(s.Table))
 		}
-		if err := env.requireOwner(ctx, t); err != nil {
+		if err := env.requireOwner(t); err != nil {
 			return err
 		}
 		id := ix.ID
-		return env.commentRelation(ctx, t, func(d catalog.Descriptor) error {
+		return env.amend(ctx, t, func(d catalog.Descriptor) error {
 			if ix := d.(*catalog.Table).Index(id); ix != nil {
 				ix.Comment = s.Text
 			}
@@ -49,9 +49,9 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 			return err
 		}
 		if s.Kind == parser.ObjectColumn {
-			return env.commentRelation(ctx, r, func(d catalog.Descriptor) error { return commentColumn(d, s) })
+			return env.amend(ctx, r, func(d catalog.Descriptor) error { return commentColumn(d, s) })
 		}
-		return env.commentRelation(ctx, r, func(d catalog.Descriptor) error { return commentConstraint(d, s) })
+		return env.amend(ctx, r, func(d catalog.Descriptor) error { return commentConstraint(d, s) })
 	case parser.ObjectType, parser.ObjectDomain:
 		t, err := env.typeToChange(ctx, s.Table)
 		if err != nil {
@@ -80,15 +80,14 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 		}
 		return env.commentOn(ctx, d, s.Text)
 	case parser.ObjectRole:
-		r, err := env.roleNamed(ctx, s.Table.Name)
-		if err != nil {
+		r, err := env.roleToAlter(ctx, s.Table.Name)
+		switch {
+		case err != nil:
 			return err
-		}
-		if err := env.requireCreateRole(ctx); err != nil {
-			return err
-		}
-		if err := env.requireSuperuserFor(ctx, r, "must be superuser"); err != nil {
-			return err
+		case r.Superuser && !env.rights.Superuser():
+			return notPermitted("must be superuser")
+		case !env.rights.MayCreateRoles():
+			return notPermitted("must have CREATEROLE privilege")
 		}
 		n := catalog.Clone(r)
 		n.Comment = s.Text
@@ -98,7 +97,7 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 }
 
 func (env *Env) commentOn(ctx context.Context, d catalog.Descriptor, text string) error {
-	if err := env.requireOwner(ctx, d); err != nil {
+	if err := env.requireOwner(d); err != nil {
 		return err
 	}
 	n := catalog.Clone(d)
@@ -106,12 +105,12 @@ func (env *Env) commentOn(ctx context.Context, d catalog.Descriptor, text string
 	return env.Catalog.Write(ctx, n)
 }
 
-// commentRelation changes what running transactions need not know of: without
-// a lock.
-func (env *Env) commentRelation(ctx context.Context, r catalog.Relation, change func(catalog.Descriptor) error) error {
+// amend applies a change that running transactions need not wait for, such as a comment or a privilege. It takes no
+// lock, and may call change several times with newer versions of the descriptor.
+func (env *Env) amend(ctx context.Context, r catalog.Descriptor, change func(catalog.Descriptor) error) error {
 	t, ok := r.(*catalog.Table)
 	if !ok {
-		n := catalog.Clone[catalog.Descriptor](r)
+		n := catalog.Clone(r)
 		if err := change(n); err != nil {
 			return err
 		}

@@ -154,6 +154,11 @@ func (c *tableChange) makeForeignKey(ctx context.Context, k *parser.Constraint) 
 	if err := matchReferenced(&f, referenced, k.ReferencedColumns); err != nil {
 		return 0, err
 	}
+	if referenced != t || !c.isNew {
+		if err := env.rights.RequireColumns(referenced, catalog.MayReference, f.ReferencedColumns); err != nil {
+			return 0, err
+		}
+	}
 	if f.Name == "" {
 		if f.Name, err = c.names.constraint(ctx, t.Name, columnPart(k.Columns), "fkey"); err != nil {
 			return 0, err
@@ -214,7 +219,7 @@ func (c *tableChange) referencedTable(ctx context.Context, k *parser.Constraint)
 	if own := c.referenced[t.ID]; own != nil {
 		return own, nil
 	}
-	if err := env.requireReferences(ctx, t); err != nil {
+	if err := env.rights.RequireColumns(t, catalog.MayReference, nil); err != nil {
 		return nil, err
 	}
 	n, err := env.lockTableIn(ctx, catalog.ShareRowExclusive, t)
@@ -226,11 +231,6 @@ func (c *tableChange) referencedTable(ctx context.Context, k *parser.Constraint)
 	}
 	c.referenced[t.ID] = n
 	return n, nil
-}
-
-// requireReferences checks that the user may reference a table.
-func (env *Env) requireReferences(ctx context.Context, t *catalog.Table) error {
-	return env.requirePrivilege(ctx, t, catalog.MayReference)
 }
 
 // matchReferenced finds the unique index that the referenced columns (none:

@@ -116,7 +116,7 @@ func (env *Env) findIndexedTable(ctx context.Context, name parser.TableName) (*c
 		}
 		return nil, e
 	}
-	return t, nil
+	return t, env.requireCreateBeside(ctx, t)
 }
 
 // newIndex makes the descriptor of an index of t, a clone, which gets the next

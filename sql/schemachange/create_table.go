@@ -196,11 +196,11 @@ func (env *Env) changeOf(ctx context.Context, t *catalog.Table) (*tableChange, e
 // create stores the new table and what belongs to it.
 func (c *tableChange) create(ctx context.Context) error {
 	for _, q := range c.sequences {
-		if err := c.env.Catalog.Create(ctx, q); err != nil {
+		if err := c.env.create(ctx, q); err != nil {
 			return err
 		}
 	}
-	if err := c.env.Catalog.Create(ctx, c.table); err != nil {
+	if err := c.env.create(ctx, c.table); err != nil {
 		return err
 	}
 	if err := c.env.registerUses(ctx, c.table); err != nil {
@@ -467,7 +467,7 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 		return c.env.at(err, l.Table.Position)
 	}
 	if r != nil {
-		if err := c.env.requirePrivilege(ctx, r, catalog.MaySelect); err != nil {
+		if err := c.env.rights.Require(r, catalog.MaySelect); err != nil {
 			return err
 		}
 	}

@@ -22,39 +22,48 @@ const (
 	maxGCTTL = int64(10 * 365 * 24 * time.Hour / time.Second)
 )
 
-// alterDatabase runs ALTER DATABASE … SET and RESET, of gc_ttl and dialect.
+// alterDatabase runs ALTER DATABASE with options, SET or RESET.
 func (env *Env) alterDatabase(ctx context.Context, s *parser.AlterDatabase) error {
-	switch {
-	case s.Set == nil:
-		return pgerror.Unsupported("ALTER DATABASE … WITH")
-	case s.Set.Name != GCTTLSetting && s.Set.Name != DialectSetting:
-		return pgerror.Unsupported("ALTER DATABASE … SET " + strings.ToUpper(s.Set.Name)).
-			WithHint("Only gc_ttl and dialect are settings of a database. A client can ask for others when it connects.")
-	}
-	d, err := env.Catalog.DatabaseNamed(ctx, s.Name)
+	d, err := env.databaseNamed(ctx, s.Name)
 	if err != nil {
 		return err
 	}
-	if d == nil {
-		return pgerror.Newf(pgerror.InvalidCatalogName, "database %q does not exist", s.Name)
-	}
-	if err := env.requireOwner(ctx, d); err != nil {
+	if err := env.requireOwner(d); err != nil {
 		return err
 	}
-	if s.Set.Name == DialectSetting {
-		n := catalog.Clone(d)
-		if n.Dialect, err = env.dialectOf(s.Set); err != nil {
+	if s.Set != nil && s.Set.Name == GCTTLSetting {
+		seconds := int64(0)
+		if !s.Set.ToDefault {
+			if seconds, err = gcTTL(s.Set.Values); err != nil {
+				return err
+			}
+		}
+		return env.Catalog.SetGCTTL(ctx, d, seconds)
+	}
+	n := catalog.Clone(d)
+	if s.Set != nil {
+		if n.Settings, err = env.changeSettings(ctx, d.Settings, s.Set); err != nil {
 			return err
 		}
-		return env.Catalog.Write(ctx, n)
 	}
-	seconds := int64(0)
-	if !s.Set.ToDefault && !s.Set.Reset {
-		if seconds, err = gcTTL(s.Set.Values); err != nil {
+	for _, o := range s.Options {
+		if o.Name != "connection_limit" {
+			return env.at(pgerror.Unsupported("ALTER DATABASE … "+strings.ToUpper(o.Name)), o.Position)
+		}
+		if err := env.limitConnections(n, o); err != nil {
 			return err
 		}
 	}
-	return env.Catalog.SetGCTTL(ctx, d, seconds)
+	return env.Catalog.Write(ctx, n)
+}
+
+// limitConnections applies CONNECTION LIMIT to a database.
+func (env *Env) limitConnections(d *catalog.Database, o parser.Option) error {
+	limit, err := env.connectionLimit(o)
+	if d.ConnLimit = &limit; limit < 0 {
+		d.ConnLimit = nil
+	}
+	return err
 }
 
 // gcTTL reads a value of gc_ttl, as PostgreSQL reads those of settings in

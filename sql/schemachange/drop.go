@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -82,7 +81,7 @@ func (env *Env) dropRelations(ctx context.Context, s *parser.Drop) error {
 		} else if got != s.Kind {
 			return wrongKind(s.Kind, got, relation.Head().Name)
 		}
-		if err := env.requireOwner(ctx, relation); err != nil {
+		if err := env.requireMayDrop(ctx, relation); err != nil {
 			return err
 		}
 		if q, ok := relation.(*catalog.Sequence); ok && q.Identity {
@@ -499,6 +498,9 @@ func (r *removal) remove(ctx context.Context) error {
 		if err := env.Catalog.Drop(ctx, s); err != nil {
 			return err
 		}
+		if err := env.dropDefaults(ctx, func(p catalog.DefaultPrivileges) bool { return p.Schema == s.ID }); err != nil {
+			return err
+		}
 	}
 	return env.clearLater(ctx, clear)
 }
@@ -683,7 +685,7 @@ func (env *Env) dropIndexes(ctx context.Context, s *parser.Drop) error {
 			}
 			continue
 		}
-		if err := env.requireOwner(ctx, t); err != nil {
+		if err := env.requireMayDrop(ctx, t); err != nil {
 			return pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of index %s", ix.Name)
 		}
 		if ix.Constraint {
@@ -831,38 +833,29 @@ func (env *Env) dropSchemas(ctx context.Context, s *parser.Drop) error {
 		if schema.Virtual {
 			return pgerror.Newf(pgerror.DependentObjectsStillExist, "cannot drop schema %s because it is required by the database system", schema.Name)
 		}
-		if err := env.requireOwner(ctx, schema); err != nil {
+		if err := env.requireOwner(schema); err != nil {
 			return err
 		}
-		r.schemas = append(r.schemas, schema)
-		relations, err := env.Catalog.Newest().Relations(ctx)
-		if err != nil {
+		if err := r.addSchema(ctx, schema); err != nil {
 			return err
-		}
-		all, err := env.Catalog.Newest().Types(ctx)
-		if err != nil {
-			return err
-		}
-		for _, t := range all {
-			relations = append(relations, t)
-		}
-		functions, err := env.Catalog.Newest().AllFunctions(ctx)
-		if err != nil {
-			return err
-		}
-		for _, f := range functions {
-			relations = append(relations, f)
-		}
-		slices.SortStableFunc(relations, func(a, b catalog.Relation) int { return cmp.Compare(a.Head().ID, b.Head().ID) })
-		for _, d := range relations {
-			if d.SchemaOf() != schema.ID || r.in[d.Head().ID] {
-				continue
-			}
-			if q, ok := d.(*catalog.Sequence); !ok || q.OwnerTable == 0 {
-				r.depends(env.describe(ctx, d), "schema "+schema.Name)
-			}
-			r.add(d)
 		}
 	}
 	return r.check(ctx, len(s.Names) > 1)
+}
+
+// addSchema adds a schema, and as its dependents the objects in it that have not been added before.
+func (r *removal) addSchema(ctx context.Context, schema *catalog.Schema) error {
+	r.schemas = append(r.schemas, schema)
+	all, err := r.env.Catalog.Newest().EveryDescriptor(ctx)
+	for _, d := range all {
+		o, ok := d.(catalog.Relation)
+		if !ok || o.SchemaOf() != schema.ID || r.in[o.Head().ID] {
+			continue
+		}
+		if q, ok := o.(*catalog.Sequence); !ok || q.OwnerTable == 0 {
+			r.depends(r.env.describe(ctx, o), "schema "+schema.Name)
+		}
+		r.add(o)
+	}
+	return err
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/opt"
@@ -84,55 +85,61 @@ func (env *Env) execution() *exec.Env {
 	return &exec.Env{Txn: env.Txn, Types: env.Types, Resolver: env.Catalog}
 }
 
-// isSuperuser reports whether the session's user is one.
-func (env *Env) isSuperuser(ctx context.Context) (bool, error) {
-	r, err := env.Catalog.RoleNamed(ctx, env.User)
-	return r != nil && r.Superuser, err
+// notPermitted returns error 42501.
+func notPermitted(format string, args ...any) *pgerror.Error {
+	return pgerror.Newf(pgerror.InsufficientPrivilege, format, args...)
 }
 
-// requireOwner fails with 42501 unless the user owns d, is a superuser or has
-// inherited the owner's rights.
-func (env *Env) requireOwner(ctx context.Context, d catalog.Descriptor) error {
-	if d.Head().Owner == env.User {
+// requireAccessControl refuses a feature of version.AccessControl while a node of the cluster could still ignore it.
+func (env *Env) requireAccessControl(feature string) error {
+	if !env.DB.Version().Active(version.AccessControl) {
+		return pgerror.Unsupported(feature + " before all nodes are upgraded")
+	}
+	return nil
+}
+
+// schemaNamed returns a schema, or error 3F000.
+func (env *Env) schemaNamed(ctx context.Context, name string) (*catalog.Schema, error) {
+	s, err := env.Catalog.SchemaNamed(ctx, name)
+	if err == nil && s == nil {
+		err = catalog.UndefinedSchema(name)
+	}
+	return s, err
+}
+
+// databaseNamed returns a database, or error 3D000.
+func (env *Env) databaseNamed(ctx context.Context, name string) (*catalog.Database, error) {
+	d, err := env.Catalog.DatabaseNamed(ctx, name)
+	if err == nil && d == nil {
+		err = pgerror.Newf(pgerror.InvalidCatalogName, "database %q does not exist", name)
+	}
+	return d, err
+}
+
+// requireOwner returns error 42501 unless the user has the privileges of an object's owner.
+func (env *Env) requireOwner(d catalog.Descriptor) error {
+	if env.rights.Owns(d) {
 		return nil
 	}
-	owns, err := catalog.Owns(ctx, env.Catalog, env.User, d)
-	if err != nil || owns {
-		return err
-	}
-	return pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of %s %s", catalog.KindName(d), d.Head().Name)
+	return notPermitted("must be owner of %s", catalog.Describe(d))
 }
 
-// isMember reports whether a role may become another.
-func (env *Env) isMember(ctx context.Context, role, of string) (bool, error) {
-	if database := env.Catalog.CurrentDatabase(); of == catalog.DatabaseOwnerRoleName && database != nil {
-		of = database.Owner
+// requireMayDrop is requireOwner for DROP, which the owner of the object's schema may do as well.
+func (env *Env) requireMayDrop(ctx context.Context, r catalog.Relation) error {
+	schema, err := env.Catalog.SchemaByID(ctx, r.SchemaOf())
+	if err != nil || schema != nil && env.rights.Owns(schema) {
+		return err
 	}
-	seen := map[string]bool{}
-	pending := []string{role}
-	for len(pending) > 0 {
-		name := pending[0]
-		pending = pending[1:]
-		if name == of {
-			return true, nil
-		}
-		if seen[name] {
-			continue
-		}
-		seen[name] = true
-		r, err := env.Catalog.RoleNamed(ctx, name)
-		if err != nil {
-			return false, err
-		}
-		if r == nil {
-			continue
-		}
-		if r.Superuser && name == role {
-			return true, nil
-		}
-		pending = append(pending, r.MemberOf...)
+	return env.requireOwner(r)
+}
+
+// requireCreateBeside returns error 42501 unless the user may create objects in the schema of a relation.
+func (env *Env) requireCreateBeside(ctx context.Context, r catalog.Relation) error {
+	schema, err := env.Catalog.SchemaByID(ctx, r.SchemaOf())
+	if err != nil || schema == nil {
+		return err
 	}
-	return false, nil
+	return env.requireCreate(schema)
 }
 
 // creationSchema is where a new relation goes, checked that the user may.
@@ -156,10 +163,10 @@ func (env *Env) creationSchema(ctx context.Context, name parser.TableName) (*cat
 	if err != nil {
 		return nil, env.at(err, name.Position)
 	}
-	return s, env.at(env.requireCreate(ctx, s), name.Position)
+	return s, env.at(env.requireCreate(s), name.Position)
 }
 
-func (env *Env) requireCreate(ctx context.Context, s *catalog.Schema) error {
+func (env *Env) requireCreate(s *catalog.Schema) error {
 	denied := pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied for schema %s", s.Name)
 	if s.Virtual {
 		if s.Name == catalog.PgCatalogSchemaName {
@@ -168,7 +175,7 @@ func (env *Env) requireCreate(ctx context.Context, s *catalog.Schema) error {
 		}
 		return denied
 	}
-	return env.requirePrivilege(ctx, s, catalog.MayCreate)
+	return env.rights.Require(s, catalog.MayCreate)
 }
 
 // findTable finds a base table for a change by its owner; nil where it does
@@ -209,7 +216,7 @@ func (env *Env) findRelation(ctx context.Context, name parser.TableName, missing
 	if t, ok := r.(*catalog.Table); ok && t.IsVirtual() || r.Head().ID < catalog.FirstUserID {
 		return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: %q is a system catalog", r.Head().Name)
 	}
-	return r, env.requireOwner(ctx, r)
+	return r, env.requireOwner(r)
 }
 
 // lockTable makes a table the transaction's own and returns a clone to change.
@@ -289,7 +296,7 @@ func (env *Env) requireTypeUsage(ctx context.Context, t *types.T) error {
 	if err != nil || d == nil {
 		return err
 	}
-	return env.requirePrivilege(ctx, d, catalog.MayUse)
+	return env.rights.Require(d, catalog.MayUse)
 }
 
 // serialOf returns the integer type of a serial one, nil for others.

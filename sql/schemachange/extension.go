@@ -17,7 +17,7 @@ var extensionTypes = map[string]*types.T{"citext": types.Citext, "vector": types
 // without, so that nothing else has to be done.
 func (env *Env) createExtension(ctx context.Context, s *parser.CreateExtension) error {
 	database := env.Catalog.CurrentDatabase()
-	if err := env.requirePrivilege(ctx, database, catalog.MayCreate); err != nil {
+	if err := env.rights.Require(database, catalog.MayCreate); err != nil {
 		return err
 	}
 	if slices.Contains(database.Extensions, s.Name) {
@@ -55,7 +55,7 @@ func (env *Env) dropExtensions(ctx context.Context, s *parser.Drop) error {
 			env.notice(pgerror.SuccessfulCompletion, "extension %q does not exist, skipping", name.Name)
 			continue
 		}
-		if err := env.requireOwner(ctx, d); err != nil {
+		if err := env.requireOwner(d); err != nil {
 			return err
 		}
 		if err := env.checkExtensionUnused(ctx, name.Name, s.Cascade); err != nil {

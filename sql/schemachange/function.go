@@ -44,7 +44,7 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 		if err := env.checkBody(ctx, f); err != nil {
 			return err
 		}
-		if err := env.Catalog.Create(ctx, f); err != nil {
+		if err := env.create(ctx, f); err != nil {
 			return err
 		}
 		return env.registerUses(ctx, f)
@@ -52,7 +52,7 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 	if !s.Replace {
 		return pgerror.Newf(pgerror.DuplicateFunction, "function %q already exists with same argument types", f.Name)
 	}
-	if err := env.requireOwner(ctx, old); err != nil {
+	if err := env.requireOwner(old); err != nil {
 		return err
 	}
 	if old.Result() != f.Result() || len(old.Outputs()) != len(f.Outputs()) {
@@ -249,7 +249,9 @@ func (env *Env) dropFunctions(ctx context.Context, s *parser.Drop) error {
 		if err != nil {
 			return err
 		}
-		if err := env.requireOwner(ctx, f); err != nil {
+		if err := env.requireMayDrop(ctx, f); pgerror.Code(err) == pgerror.InsufficientPrivilege {
+			return notPermitted("must be owner of function %s", display(name))
+		} else if err != nil {
 			return err
 		}
 		r.add(f)

@@ -2,74 +2,75 @@ package schemachange
 
 import (
 	"context"
+	"fmt"
+	"maps"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 )
 
-// grant is GRANT and REVOKE on objects.
+// grant runs GRANT and REVOKE on objects.
 func (env *Env) grant(ctx context.Context, s *parser.Grant) (string, error) {
-	tag := "GRANT"
-	if s.Revoke {
-		tag = "REVOKE"
-	}
-	if s.Columns {
-		return "", pgerror.Unsupported(tag + " of privileges on columns")
-	}
-	if s.Kind == parser.ObjectFunction {
-		if err := checkFunctionGrant(s, tag); err != nil {
-			return "", err
-		}
-	}
 	if other, err := env.isOtherGrantor(ctx, s.Grantor); err != nil {
 		return "", err
 	} else if other {
 		return "", pgerror.New(pgerror.FeatureNotSupported, "grantor must be current user")
 	}
-	objects, err := env.grantedObjects(ctx, s)
-	if err != nil {
-		return "", err
-	}
-	var grantees []string
-	for _, name := range s.Roles {
-		if name == "public" {
-			if s.GrantOption && !s.Revoke {
-				return "", pgerror.New(pgerror.InvalidGrantOperation, "grant options can only be granted to roles")
-			}
-			grantees = append(grantees, "")
-			continue
+	if s.AllInSchema && s.Kind == parser.ObjectFunction { // The privileges are checked even if there is no function.
+		if _, _, err := env.wantedPrivileges(s, &catalog.Function{}); err != nil {
+			return "", err
 		}
-		r, err := env.roleNamed(ctx, name)
+	}
+	var objects []catalog.Descriptor
+	for i := range s.Names {
+		more, err := env.grantedObjects(ctx, s, i)
 		if err != nil {
 			return "", err
 		}
-		grantees = append(grantees, r.Name)
+		for _, d := range more {
+			if !slices.ContainsFunc(objects, func(o catalog.Descriptor) bool { return o.Head().ID == d.Head().ID }) {
+				objects = append(objects, d)
+			}
+		}
+	}
+	grantees, err := env.grantees(ctx, s)
+	if err != nil {
+		return "", err
 	}
 	for _, d := range objects {
 		if err := env.grantOn(ctx, s, d, grantees); err != nil {
 			return "", err
 		}
 	}
-	return tag, nil
+	if s.Revoke {
+		return "REVOKE", nil
+	}
+	return "GRANT", nil
 }
 
-// checkFunctionGrant refuses all privilege changes on functions but GRANT ON ALL FUNCTIONS IN SCHEMA. Setup scripts use
-// that one, and it changes nothing because every role may execute every function.
-func checkFunctionGrant(s *parser.Grant, tag string) error {
-	if s.Revoke || s.GrantOption || !s.AllInSchema {
-		return pgerror.Unsupported(tag + " ON FUNCTION")
-	}
-	for _, name := range s.Privileges {
-		if name != "execute" {
-			return pgerror.Newf(pgerror.InvalidGrantOperation, "invalid privilege type %s for function",
-				strings.ToUpper(name))
+// grantees resolves the roles of a GRANT or REVOKE. PUBLIC becomes "".
+func (env *Env) grantees(ctx context.Context, s *parser.Grant) (grantees []string, _ error) {
+	for _, name := range s.Roles {
+		if name == "public" {
+			if s.GrantOption && !s.Revoke {
+				return nil, pgerror.New(pgerror.InvalidGrantOperation, "grant options can only be granted to roles")
+			}
+			grantees = append(grantees, "")
+			continue
 		}
+		r, err := env.roleNamed(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		grantees = append(grantees, r.Name)
 	}
-	return nil
+	return grantees, nil
 }
 
 // isOtherGrantor reports whether a GRANTED BY clause, which may be empty, names a role other than the current user.
@@ -81,199 +82,292 @@ func (env *Env) isOtherGrantor(ctx context.Context, name string) (bool, error) {
 	return err == nil && r.Name != env.User, err
 }
 
-// grantedObjects finds what a GRANT is about.
-func (env *Env) grantedObjects(ctx context.Context, s *parser.Grant) (objects []catalog.Descriptor, err error) {
-	add := func(d catalog.Descriptor, isNil bool, missing error) error {
-		if isNil {
-			return missing
-		}
-		objects = append(objects, d)
-		return nil
+// grantedObjects returns the objects that the i-th name of a GRANT stands for.
+func (env *Env) grantedObjects(ctx context.Context, s *parser.Grant, i int) ([]catalog.Descriptor, error) {
+	one := func(d catalog.Descriptor, err error) ([]catalog.Descriptor, error) {
+		return []catalog.Descriptor{d}, err
 	}
-	for _, name := range s.Names {
-		switch {
-		case s.AllInSchema, s.Kind == parser.ObjectSchema:
-			schema, err := env.Catalog.SchemaNamed(ctx, name.Name)
-			if err != nil {
-				return nil, err
-			}
-			if schema == nil {
-				return nil, catalog.UndefinedSchema(name.Name)
-			}
-			if !s.AllInSchema {
-				objects = append(objects, schema)
-				continue
-			}
-			if s.Kind == parser.ObjectFunction {
-				continue // See checkFunctionGrant.
-			}
-			relations, err := env.Catalog.Newest().Relations(ctx)
-			if err != nil {
-				return nil, err
-			}
-			for _, r := range relations {
-				if _, sequence := r.(*catalog.Sequence); r.SchemaOf() == schema.ID && sequence == (s.Kind == parser.ObjectSequence) {
-					objects = append(objects, r)
-				}
-			}
-		case s.Kind == parser.ObjectTable, s.Kind == parser.ObjectSequence:
-			r, err := env.Catalog.Relation(ctx, nameOf(name))
-			if err != nil {
-				return nil, err
-			}
-			if _, sequence := r.(*catalog.Sequence); r != nil && s.Kind == parser.ObjectSequence && !sequence {
-				return nil, pgerror.Newf(pgerror.WrongObjectType, "%q is not a sequence", r.Head().Name)
-			}
-			if err := add(r, r == nil, catalog.UndefinedTable(nameOf(name))); err != nil {
-				return nil, err
-			}
-		case s.Kind == parser.ObjectDatabase:
-			d, err := env.Catalog.DatabaseNamed(ctx, name.Name)
-			if err != nil {
-				return nil, err
-			}
-			if err := add(d, d == nil, pgerror.Newf(pgerror.InvalidCatalogName, "database %q does not exist", name.Name)); err != nil {
-				return nil, err
-			}
-		case s.Kind == parser.ObjectType, s.Kind == parser.ObjectDomain:
-			t, err := env.Catalog.Type(ctx, nameOf(name))
-			if err != nil {
-				return nil, err
-			}
-			if t != nil && s.Kind == parser.ObjectDomain && t.Form != catalog.DomainForm {
-				return nil, pgerror.Newf(pgerror.WrongObjectType, "%q is not a domain", t.Name)
-			}
-			if err := add(t, t == nil, pgerror.Newf(pgerror.UndefinedObject, "type %q does not exist", display(name))); err != nil {
-				return nil, err
-			}
-		default:
-			return nil, pgerror.Unsupported("GRANT ON " + kindName(s.Kind))
-		}
+	name := s.Names[i]
+	if s.AllInSchema {
+		return env.allInSchema(ctx, name.Name, s.Kind)
 	}
-	return objects, nil
+	switch s.Kind {
+	case parser.ObjectSchema:
+		return one(env.schemaNamed(ctx, name.Name))
+	case parser.ObjectDatabase:
+		return one(env.databaseNamed(ctx, name.Name))
+	case parser.ObjectFunction:
+		f, err := env.functionToDrop(ctx, name, s.Parameters[i])
+		if err != nil && len(types.Functions(name.Name)) > 0 {
+			err = pgerror.Unsupported("changing the privileges of a built-in function")
+		}
+		return one(f, err)
+	case parser.ObjectTable, parser.ObjectSequence:
+		r, err := env.Catalog.Relation(ctx, nameOf(name))
+		if err == nil && r == nil {
+			err = catalog.UndefinedTable(nameOf(name))
+		} else if err == nil && s.Kind == parser.ObjectSequence && r.Kind() != catalog.SequenceKind {
+			err = pgerror.Newf(pgerror.WrongObjectType, "%q is not a sequence", r.Head().Name)
+		}
+		return one(r, err)
+	case parser.ObjectType, parser.ObjectDomain:
+		t, err := env.Catalog.Type(ctx, nameOf(name))
+		if err == nil && t == nil {
+			err = pgerror.Newf(pgerror.UndefinedObject, "type %q does not exist", display(name))
+		} else if err == nil && s.Kind == parser.ObjectDomain && t.Form != catalog.DomainForm {
+			err = pgerror.Newf(pgerror.WrongObjectType, "%q is not a domain", t.Name)
+		}
+		return one(t, err)
+	}
+	return nil, pgerror.Unsupported("GRANT ON " + kindName(s.Kind))
 }
 
-// grantOn changes who may do what with an object.
-func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descriptor, grantees []string) error {
-	if d.Head().ID < catalog.FirstUserID && d.Head().ID != catalog.PublicSchemaID && d.Head().ID != catalog.PostgresDatabaseID {
-		return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: %q is a system catalog", d.Head().Name)
+// allInSchema returns the objects of ALL TABLES, SEQUENCES or FUNCTIONS IN SCHEMA.
+func (env *Env) allInSchema(ctx context.Context, name string, kind parser.ObjectKind) ([]catalog.Descriptor, error) {
+	schema, err := env.schemaNamed(ctx, name)
+	if err != nil {
+		return nil, err
 	}
-	all := catalog.AllPrivileges(d)
-	wanted := all
-	if len(s.Privileges) > 0 {
-		wanted = 0
+	if schema.Virtual {
+		return nil, pgerror.Unsupported("changing the privileges of system catalogs")
 	}
-	for _, name := range s.Privileges {
-		p := catalog.PrivilegeNamed(strings.ToUpper(name))
-		if p == 0 {
-			return pgerror.Newf(pgerror.Syntax, "unrecognized privilege type %q", name)
-		}
-		if _, sequence := d.(*catalog.Sequence); sequence && s.Kind == parser.ObjectTable && p&all == 0 && p&catalog.AllPrivileges(&catalog.Table{}) != 0 {
-			env.warning("01007", "sequence %q only supports USAGE, SELECT, and UPDATE privileges", d.Head().Name)
+	if err := env.rights.Require(schema, catalog.MayUse); err != nil {
+		return nil, err
+	}
+	model, _ := modelOf(kind)
+	all, err := env.Catalog.Newest().EveryDescriptor(ctx)
+	return slices.DeleteFunc(all, func(d catalog.Descriptor) bool {
+		r, ok := d.(catalog.Relation)
+		return !ok || r.SchemaOf() != schema.ID || catalog.ClassOf(d) != catalog.ClassOf(model)
+	}), err
+}
+
+// modelOf returns an empty object of a kind that has default privileges, and the name of the kind in messages.
+func modelOf(kind parser.ObjectKind) (catalog.Descriptor, string) {
+	model := modelOfClass(map[parser.ObjectKind]byte{
+		parser.ObjectSequence: 'S', parser.ObjectFunction: 'f', parser.ObjectType: 'T', parser.ObjectSchema: 'n',
+	}[kind])
+	if kind == parser.ObjectTable {
+		return model, "relation"
+	}
+	return model, catalog.KindName(model)
+}
+
+// modelOfClass returns an empty object for a result of catalog.ClassOf.
+func modelOfClass(class byte) catalog.Descriptor {
+	switch class {
+	case 'S':
+		return &catalog.Sequence{}
+	case 'f':
+		return &catalog.Function{}
+	case 'T':
+		return &catalog.Type{}
+	case 'n':
+		return &catalog.Schema{}
+	}
+	return &catalog.Table{}
+}
+
+// privilegeFor returns the privilege with a name, or an error if it is not one of valid. what names the kind of object.
+func privilegeFor(name string, valid catalog.Privileges, what string) (catalog.Privileges, error) {
+	p := catalog.PrivilegeNamed(strings.ToUpper(name))
+	if p == 0 {
+		return 0, pgerror.Newf(pgerror.Syntax, "unrecognized privilege type %q", name)
+	}
+	if p&valid == 0 {
+		return 0, pgerror.Newf(pgerror.InvalidGrantOperation, "invalid privilege type %s for %s",
+			strings.Replace(p.Names()[0], "TEMPORARY", "TEMP", 1), what)
+	}
+	return p, nil
+}
+
+// wantedPrivileges returns the privileges that a statement names for an object as a whole and for its columns.
+func (env *Env) wantedPrivileges(
+	s *parser.Grant, d catalog.Descriptor,
+) (whole catalog.Privileges, columns map[catalog.ColumnID]catalog.Privileges, _ error) {
+	if len(s.Privileges) == 0 {
+		return catalog.AllPrivileges(d), nil, nil
+	}
+	valid, what := catalog.AllPrivileges(d), catalog.KindName(d)
+	if s.Kind == parser.ObjectTable {
+		valid, what = catalog.AllPrivileges(&catalog.Table{})|catalog.MayUse, "relation"
+	}
+	columns = map[catalog.ColumnID]catalog.Privileges{}
+	for _, p := range s.Privileges {
+		if len(p.Columns) > 0 {
+			if err := env.addColumnPrivilege(columns, s, d, p); err != nil {
+				return 0, nil, err
+			}
 			continue
 		}
-		if p&all == 0 {
-			what := catalog.KindName(d)
-			if s.Kind == parser.ObjectTable {
-				what = "table"
-				if p&catalog.MayUse == 0 {
-					what = "relation"
-				}
-			}
-			return pgerror.Newf(pgerror.InvalidGrantOperation, "invalid privilege type %s for %s", strings.ToUpper(name), what)
+		privilege, err := privilegeFor(p.Name, valid, what)
+		if err != nil {
+			return 0, nil, err
 		}
-		wanted |= p
+		whole |= privilege
 	}
-	may, mayGrant, err := catalog.Allowed(ctx, env.Catalog, env.User, d)
+	if extra := whole &^ catalog.AllPrivileges(d); extra != 0 && d.Kind() == catalog.SequenceKind {
+		env.warning(pgerror.InvalidGrantOperation, "sequence %q only supports USAGE, SELECT, and UPDATE privileges",
+			d.Head().Name)
+		whole &^= extra
+	} else if extra != 0 {
+		return 0, nil, pgerror.New(pgerror.InvalidGrantOperation, "invalid privilege type USAGE for table")
+	}
+	return whole, columns, nil
+}
+
+func (env *Env) addColumnPrivilege(
+	to map[catalog.ColumnID]catalog.Privileges, s *parser.Grant, d catalog.Descriptor, p parser.Privilege,
+) (err error) {
+	if s.Kind != parser.ObjectTable {
+		return pgerror.New(pgerror.InvalidGrantOperation, "column privileges are only valid for relations")
+	}
+	if d.Kind() == catalog.SequenceKind {
+		return pgerror.Unsupported("a privilege on a column of a sequence")
+	}
+	privilege := catalog.ColumnPrivileges
+	if p.Name != "" {
+		if privilege, err = privilegeFor(p.Name, catalog.ColumnPrivileges, "column"); err != nil {
+			return err
+		}
+	}
+	columns := catalog.ColumnsOf(d)
+	for _, name := range p.Columns {
+		i := slices.IndexFunc(columns, func(c catalog.Column) bool {
+			return c.Name == name && !c.Dropped && !c.Hidden && c.State == catalog.Public
+		})
+		if i < 0 {
+			return pgerror.Newf(pgerror.UndefinedColumn, "column %q of relation %q does not exist", name, d.Head().Name)
+		}
+		to[columns[i].ID] |= privilege
+	}
+	return env.requireAccessControl("a privilege on a column")
+}
+
+// grantOn applies a GRANT or REVOKE to one object.
+func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descriptor, grantees []string) error {
+	h := d.Head()
+	if h.ID < catalog.FirstUserID && h.ID != catalog.PublicSchemaID && h.ID != catalog.PostgresDatabaseID {
+		return pgerror.Unsupported("changing the privileges of system catalogs")
+	}
+	if d.Kind() == catalog.FunctionKind && s.Revoke {
+		if err := env.requireAccessControl("REVOKE ON FUNCTION"); err != nil {
+			return err
+		}
+	}
+	whole, columns, err := env.wantedPrivileges(s, d)
 	if err != nil {
 		return err
 	}
-	grantor := env.User
-	if owner, err := catalog.Owns(ctx, env.Catalog, env.User, d); err != nil {
-		return err
-	} else if owner {
-		grantor = d.Head().Owner
+	// Each change is a column ID, or 0 for the whole object, with what the user can grant of it and in whose name.
+	changes := map[catalog.ColumnID]catalog.Grant{}
+	if whole != 0 {
+		if may, mayGrant := env.rights.On(d); may|mayGrant == 0 {
+			return catalog.Denied(d)
+		}
+		changes[0] = env.grantable(s, d, catalog.GrantsOf(d), whole, strconv.Quote(h.Name), len(s.Privileges) == 0)
 	}
-	granted := wanted & mayGrant
-	verb := "were granted"
-	if s.Revoke {
-		verb = "could be revoked"
-	}
-	switch {
-	case mayGrant == 0 && may == 0:
-		return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied for %s %s", catalog.KindName(d), d.Head().Name)
-	case granted == 0:
-		env.warning("01007", "no privileges %s for %q", verb, d.Head().Name)
-		return nil
-	case granted != wanted && len(s.Privileges) > 0:
-		env.warning("01007", "not all privileges %s for %q", verb, d.Head().Name)
-	}
-	change := func(d catalog.Descriptor) error {
-		h := d.Head()
-		h.Grants, h.Granted = slices.Clone(catalog.GrantsOf(d)), true
-		for _, grantee := range grantees {
+	for _, c := range catalog.ColumnsOf(d) {
+		acl := slices.Concat(catalog.GrantsOf(d), c.Grants)
+		if implied := whole & catalog.ColumnPrivileges; s.Revoke && implied != 0 && columns[c.ID] == 0 {
+			// Revoking a privilege on a relation revokes it on each column too.
+			grantor, privileges := env.rights.Grantor(d, acl, implied)
+			changes[c.ID] = catalog.Grant{Grantor: grantor, Privileges: privileges}
+		} else if wanted := columns[c.ID]; wanted != 0 {
+			what := fmt.Sprintf("column %q of relation %q", c.Name, h.Name)
+			if may, mayGrant := env.rights.OnColumn(d, c.ID); may|mayGrant == 0 {
+				return notPermitted("permission denied for %s", what)
+			}
 			if s.Revoke {
-				if err := revoke(h, grantee, grantor, granted, s.GrantOption, s.Cascade); err != nil {
-					return err
-				}
-				continue
+				wanted |= implied
 			}
-			i := slices.IndexFunc(h.Grants, func(g catalog.Grant) bool { return g.Grantee == grantee && g.Grantor == grantor })
-			if i < 0 {
-				i = len(h.Grants)
-				h.Grants = append(h.Grants, catalog.Grant{Grantee: grantee, Grantor: grantor})
+			changes[c.ID] = env.grantable(s, d, acl, wanted, what, wanted == catalog.ColumnPrivileges)
+		}
+	}
+	maps.DeleteFunc(changes, func(_ catalog.ColumnID, g catalog.Grant) bool { return g.Privileges == 0 })
+	if len(changes) == 0 {
+		return nil
+	}
+	return env.amend(ctx, d, func(n catalog.Descriptor) (err error) {
+		for column, g := range changes {
+			acl := &n.Head().Grants
+			if column == 0 {
+				*acl, n.Head().Granted = catalog.GrantsOf(n), true
+			} else {
+				acl = &catalog.ColumnsOf(n)[column-1].Grants
 			}
-			h.Grants[i].Privileges |= granted
-			if s.GrantOption {
-				h.Grants[i].Grantable |= granted
+			if *acl, err = changeACL(*acl, s, grantees, g.Grantor, n.Head().Owner, g.Privileges); err != nil {
+				return err
 			}
 		}
 		return nil
-	}
-	if r, ok := d.(catalog.Relation); ok {
-		return env.commentRelation(ctx, r, change)
-	}
-	n := catalog.Clone(d)
-	if err := change(n); err != nil {
-		return err
-	}
-	return env.Catalog.Write(ctx, n)
+	})
 }
 
-// revoke takes privileges back that a role granted, and with cascade those that the grantee
-// has granted by them.
-func revoke(h *catalog.Header, grantee, grantor string, privileges catalog.Privileges, onlyOption, cascade bool) error {
-	i := slices.IndexFunc(h.Grants, func(g catalog.Grant) bool { return g.Grantee == grantee && g.Grantor == grantor })
-	if i < 0 {
+// grantable returns the grantor and the subset of wanted that the user may grant or revoke, and warns if that is less
+// than the statement asks for. all says that it asks for ALL PRIVILEGES.
+func (env *Env) grantable(
+	s *parser.Grant, d catalog.Descriptor, acl catalog.ACL, wanted catalog.Privileges, what string, all bool,
+) catalog.Grant {
+	grantor, privileges := env.rights.Grantor(d, acl, wanted)
+	code, verb := pgerror.PrivilegeNotGranted, "were granted"
+	if s.Revoke {
+		code, verb = pgerror.PrivilegeNotRevoked, "could be revoked"
+	}
+	if privileges == 0 {
+		env.warning(code, "no privileges %s for %s", verb, what)
+	} else if privileges != wanted && !all {
+		env.warning(code, "not all privileges %s for %s", verb, what)
+	}
+	return catalog.Grant{Grantor: grantor, Privileges: privileges}
+}
+
+// changeACL returns an ACL after a GRANT or REVOKE of some privileges.
+func changeACL(
+	acl catalog.ACL, s *parser.Grant, grantees []string, grantor, owner string, privileges catalog.Privileges,
+) (_ catalog.ACL, err error) {
+	for _, grantee := range grantees {
+		g := catalog.Grant{Grantee: grantee, Grantor: grantor, Privileges: privileges}
+		if s.GrantOption {
+			g.Grantable = privileges
+		}
+		if s.Revoke && s.GrantOption {
+			g.Privileges = 0
+		}
+		if s.Revoke {
+			acl, err = acl.Revoke(g, owner, s.Cascade)
+		} else if err = checkCircularity(acl, g, owner); err == nil {
+			acl = acl.Add(g)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return acl, nil
+}
+
+// checkCircularity refuses to give grant options to a role from which the grantor has them. They could otherwise keep
+// each other's options alive after the owner has revoked them.
+func checkCircularity(acl catalog.ACL, g catalog.Grant, owner string) error {
+	if g.Grantable == 0 || g.Grantor == owner {
 		return nil
 	}
-	lost := h.Grants[i].Grantable & privileges
-	h.Grants[i].Grantable &^= privileges
-	if !onlyOption {
-		h.Grants[i].Privileges &^= privileges
+	options := func() (held catalog.Privileges) {
+		for _, o := range acl {
+			if o.Grantee == g.Grantor {
+				held |= o.Grantable & g.Grantable
+			}
+		}
+		return held
 	}
-	if h.Grants[i].Privileges == 0 {
-		h.Grants = slices.Delete(h.Grants, i, i+1)
-	}
-	// Others may have granted it the same.
-	for _, g := range h.Grants {
-		if g.Grantee == grantee {
-			lost &^= g.Grantable
+	before := options()
+	for _, o := range acl {
+		if o.Grantee == g.Grantee {
+			acl, _ = acl.Revoke(o, owner, true) // A cascading revocation cannot fail.
 		}
 	}
-	if lost == 0 || grantee == h.Owner {
-		return nil
-	}
-	for _, g := range slices.Clone(h.Grants) {
-		if g.Grantor != grantee || g.Privileges&lost == 0 {
-			continue
-		}
-		if !cascade {
-			return pgerror.New(pgerror.DependentObjectsStillExist, "dependent privileges exist").WithHint("Use CASCADE to revoke them too.")
-		}
-		if err := revoke(h, g.Grantee, grantee, lost, false, true); err != nil {
-			return err
-		}
+	if options() != before {
+		return pgerror.New(pgerror.InvalidGrantOperation, "grant options cannot be granted back to your own grantor")
 	}
 	return nil
 }
@@ -287,7 +381,7 @@ func (env *Env) requireUsage(ctx context.Context, statement parser.Node) (err er
 		}
 		schema, missing := env.Catalog.SchemaNamed(ctx, name)
 		if missing == nil && schema != nil && !schema.IsTemporary() {
-			err = env.at(env.requirePrivilege(ctx, schema, catalog.MayUse), at)
+			err = env.at(env.rights.Require(schema, catalog.MayUse), at)
 		}
 	}
 	visit(reflect.ValueOf(statement), func(n any) {
@@ -302,6 +396,10 @@ func (env *Env) requireUsage(ctx context.Context, statement parser.Node) (err er
 			check(n.Schema, n.Position)
 		case *parser.LikeTable:
 			check(n.Table.Schema, n.Table.Position)
+		case *parser.Call:
+			if len(n.Names) == 2 {
+				check(n.Names[0], n.Position)
+			}
 		case *parser.TypeName:
 			if len(n.Names) == 2 {
 				check(n.Names[0], n.Position)
@@ -310,18 +408,5 @@ func (env *Env) requireUsage(ctx context.Context, statement parser.Node) (err er
 			check(n.Schema, parser.NoPosition)
 		}
 	})
-	return err
-}
-
-// requirePrivilege fails with 42501 unless the user may do something with an object.
-func (env *Env) requirePrivilege(ctx context.Context, d catalog.Descriptor, need catalog.Privileges) error {
-	may, _, err := catalog.Allowed(ctx, env.Catalog, env.User, d)
-	if err == nil && may&need != need {
-		name := d.Head().Name
-		if t, ok := d.(*catalog.Type); ok {
-			name = t.SQLName()
-		}
-		err = pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied for %s %s", catalog.KindName(d), name)
-	}
 	return err
 }

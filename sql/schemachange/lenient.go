@@ -146,13 +146,13 @@ func (env *Env) adoptAwaited(ctx context.Context) error {
 		return err
 	}
 	for _, r := range relations {
-		if v, ok := r.(*catalog.View); ok && v.Orphaned && env.requireOwner(ctx, v) == nil {
+		if v, ok := r.(*catalog.View); ok && v.Orphaned && env.requireOwner(v) == nil {
 			if err := env.adoptView(ctx, v.ID); err != nil {
 				return err
 			}
 		}
 		t, ok := r.(*catalog.Table)
-		if !ok || len(t.Awaited) == 0 || env.requireOwner(ctx, t) != nil {
+		if !ok || len(t.Awaited) == 0 || env.requireOwner(t) != nil {
 			continue
 		}
 		for _, k := range t.Awaited {
@@ -444,18 +444,4 @@ func spelled(name string, c opt.ResultColumn) *mysqltypes.Declaration {
 		return nil
 	}
 	return &mysqltypes.Declaration{Spelling: c.Label}
-}
-
-// DialectSetting is the session's setting that roles and databases have a default for.
-const DialectSetting = "dialect"
-
-// dialectOf reads the value of ALTER … SET dialect; "" for RESET.
-func (env *Env) dialectOf(s *parser.Set) (string, error) {
-	if s.ToDefault || s.Reset {
-		return "", nil
-	}
-	if c, ok := cmp.Or(s.Values...).(*parser.Constant); ok && len(s.Values) == 1 && slices.Contains(catalog.Dialects, strings.ToLower(c.Text)) {
-		return strings.ToLower(c.Text), env.requireDialects()
-	}
-	return "", pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for parameter %q", DialectSetting).WithHint("Available values: %s.", strings.Join(catalog.Dialects, ", "))
 }

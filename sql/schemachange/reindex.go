@@ -90,7 +90,7 @@ func (env *Env) namedIndex(ctx context.Context, name parser.TableName) ([]reinde
 		}
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "%q is not an index", name.Name)
 	}
-	if err := env.requireOwner(ctx, t); pgerror.Code(err) == pgerror.InsufficientPrivilege {
+	if err := env.requireOwner(t); pgerror.Code(err) == pgerror.InsufficientPrivilege {
 		return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of index %s", ix.Name)
 	} else if err != nil || ix.ID == t.Primary.ID {
 		return nil, err
@@ -112,7 +112,7 @@ func (env *Env) indexesOfTable(ctx context.Context, s *parser.Reindex) ([]reinde
 		}
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "%q is not a table or materialized view", s.Name.Name)
 	}
-	if err := env.requireOwner(ctx, t); err != nil {
+	if err := env.requireOwner(t); err != nil {
 		return nil, err
 	}
 	if t.IsVirtual() && s.Concurrently {
@@ -135,7 +135,7 @@ func (env *Env) indexesOfTable(ctx context.Context, s *parser.Reindex) ([]reinde
 func (env *Env) indexesIn(
 	ctx context.Context, container catalog.Descriptor, chosen func(*catalog.Table) bool,
 ) (targets []reindexTarget, err error) {
-	if err := env.requireOwner(ctx, container); err != nil {
+	if err := env.requireOwner(container); err != nil {
 		return nil, err
 	}
 	tables, err := env.Catalog.StoredTables(ctx)

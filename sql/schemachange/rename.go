@@ -65,6 +65,9 @@ func (env *Env) renameRelation(ctx context.Context, s *parser.Rename) error {
 	if s.NewName == r.Head().Name || env.Catalog.NameTaken(r.SchemaOf(), s.NewName) {
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", s.NewName)
 	}
+	if err := env.requireCreateBeside(ctx, r); err != nil {
+		return err
+	}
 	return env.move(ctx, r, s.NewName, 0)
 }
 
@@ -128,7 +131,10 @@ func (env *Env) moveDefaults(ctx context.Context, q *catalog.Sequence, from, to 
 }
 
 func (env *Env) renameIndex(ctx context.Context, t *catalog.Table, id catalog.IndexID, name string) error {
-	if err := env.requireOwner(ctx, t); err != nil {
+	if !env.rights.Owns(t) {
+		return notPermitted("must be owner of index %s", t.Index(id).Name)
+	}
+	if err := env.requireCreateBeside(ctx, t); err != nil {
 		return err
 	}
 	if env.Catalog.NameTaken(t.Schema, name) {
@@ -267,7 +273,10 @@ func (env *Env) renameSchema(ctx context.Context, s *parser.Rename) error {
 	if schema == nil {
 		return catalog.UndefinedSchema(s.Table.Name)
 	}
-	if err := env.requireOwner(ctx, schema); err != nil {
+	if err := env.requireOwner(schema); err != nil {
+		return err
+	}
+	if err := env.rights.Require(env.Catalog.CurrentDatabase(), catalog.MayCreate); err != nil {
 		return err
 	}
 	if schema.Virtual || reservedSchema(s.NewName) {
@@ -330,8 +339,11 @@ func (env *Env) renameDatabase(ctx context.Context, s *parser.Rename) error {
 	if d == nil {
 		return pgerror.Newf(pgerror.InvalidCatalogName, "database %q does not exist", s.Table.Name)
 	}
-	if err := env.requireOwner(ctx, d); err != nil {
+	if err := env.requireOwner(d); err != nil {
 		return err
+	}
+	if !env.rights.MayCreateDatabases() {
+		return notPermitted("permission denied to rename database")
 	}
 	if d.Name == env.Catalog.Names().Database {
 		return pgerror.New(pgerror.FeatureNotSupported, "current database cannot be renamed")
@@ -361,7 +373,7 @@ func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 	if schema == nil {
 		return catalog.UndefinedSchema(s.Schema)
 	}
-	if err := env.requireCreate(ctx, schema); err != nil {
+	if err := env.requireCreate(schema); err != nil {
 		return err
 	}
 	if temporary, err := env.isTemporary(ctx, r); err != nil {
@@ -435,11 +447,14 @@ func (env *Env) changeOwnerOf(ctx context.Context, s *parser.ChangeOwnerOf) erro
 	default:
 		return pgerror.Unsupported("ALTER " + kindName(s.Kind) + " OWNER TO")
 	}
-	if err := env.requireOwner(ctx, d); err != nil {
+	if err := env.requireOwner(d); err != nil {
+		return err
+	}
+	if err := env.checkNewOwner(ctx, d, owner); err != nil {
 		return err
 	}
 	n := catalog.Clone(d)
-	n.Head().ChangeOwner(owner)
+	catalog.ChangeOwner(n, owner)
 	return env.Catalog.Write(ctx, n)
 }
 
@@ -451,13 +466,31 @@ func (env *Env) alterOther(ctx context.Context, s *parser.AlterTable, r catalog.
 	}
 	for i := range s.Commands {
 		c := &s.Commands[i]
+		if now, err := env.Catalog.RelationByID(ctx, r.Head().ID); err != nil {
+			return err
+		} else if i > 0 {
+			r = now // as the earlier subcommands have left it
+		}
+		if v, ok := r.(*catalog.View); ok && (c.Kind == parser.SetStorageOptions || c.Kind == parser.ResetStorageOptions) {
+			v = catalog.Clone(v)
+			if err := env.alterViewOptions(ctx, v, c); err != nil {
+				return err
+			}
+			if err := env.Catalog.Write(ctx, v); err != nil {
+				return err
+			}
+			continue
+		}
 		if c.Kind == parser.ChangeOwner {
 			owner, err := env.ownerOf(ctx, c.Owner)
 			if err != nil {
 				return err
 			}
+			if err := env.checkNewOwner(ctx, r, owner); err != nil {
+				return err
+			}
 			n := catalog.Clone[catalog.Descriptor](r)
-			n.Head().ChangeOwner(owner)
+			catalog.ChangeOwner(n, owner)
 			if err := env.Catalog.Write(ctx, n); err != nil {
 				return err
 			}
@@ -490,7 +523,7 @@ func (env *Env) alterIndex(ctx context.Context, s *parser.AlterTable) error {
 		}
 		return catalog.UndefinedTable(nameOf(s.Table))
 	}
-	if err := env.requireOwner(ctx, t); err != nil {
+	if err := env.requireOwner(t); err != nil {
 		return err
 	}
 	for i := range s.Commands {

@@ -15,21 +15,17 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 )
 
-// requireCreateRole fails with 42501 unless the user may make roles.
-func (env *Env) requireCreateRole(ctx context.Context) error {
-	r, err := env.Catalog.RoleNamed(ctx, env.User)
-	if err == nil && (r == nil || !r.Superuser && !r.CreateRole) {
-		err = pgerror.New(pgerror.InsufficientPrivilege, "permission denied")
-	}
-	return err
-}
-
+// roleNamed resolves a role name as the parser returns it, including CURRENT_USER and SESSION_USER. It returns error
+// 42704 if there is no such role.
 func (env *Env) roleNamed(ctx context.Context, name string) (*catalog.Role, error) {
 	switch name {
-	case "current_user", "current_role", "session_user":
+	case "current_user":
 		name = env.User
+	case "session_user":
+		name = env.SessionUser
 	}
 	r, err := env.Catalog.RoleNamed(ctx, name)
 	if err == nil && r == nil {
@@ -38,164 +34,201 @@ func (env *Env) roleNamed(ctx context.Context, name string) (*catalog.Role, erro
 	return r, err
 }
 
-// requireSuperuserFor fails with 42501 where somebody else than a superuser is about to do
-// something to one.
-func (env *Env) requireSuperuserFor(ctx context.Context, r *catalog.Role, message string) error {
-	if !r.Superuser {
-		return nil
+// roleToAlter is roleNamed for a role that is about to be changed.
+func (env *Env) roleToAlter(ctx context.Context, name string) (*catalog.Role, error) {
+	if strings.HasPrefix(name, "pg_") {
+		return nil, reservedRoleName(name).WithDetail("Cannot alter reserved roles.")
 	}
-	superuser, err := env.isSuperuser(ctx)
-	if err == nil && !superuser {
-		err = pgerror.New(pgerror.InsufficientPrivilege, message)
+	return env.roleNamed(ctx, name)
+}
+
+func reservedRoleName(name string) *pgerror.Error {
+	return pgerror.Newf(pgerror.ReservedName, "role name %q is reserved", name)
+}
+
+// checkRoleName refuses a name that a role cannot be given.
+func (env *Env) checkRoleName(ctx context.Context, name string) error {
+	if strings.HasPrefix(name, "pg_") {
+		return reservedRoleName(name).WithDetail("Role names starting with \"pg_\" are reserved.")
+	}
+	if slices.Contains([]string{"public", "none", "current_user", "session_user"}, name) {
+		return reservedRoleName(name)
+	}
+	old, err := env.Catalog.RoleNamed(ctx, name)
+	if err == nil && old != nil {
+		err = pgerror.Newf(pgerror.DuplicateObject, "role %q already exists", name)
 	}
 	return err
 }
 
-// roleToGrant finds a role that the user may make others members of.
-func (env *Env) roleToGrant(ctx context.Context, name string) (*catalog.Role, error) {
-	r, err := env.roleNamed(ctx, name)
-	if err != nil {
-		return nil, err
-	}
-	if r.Name == catalog.DatabaseOwnerRoleName {
-		return nil, pgerror.Newf(pgerror.InvalidGrantOperation, "role %q cannot have explicit members", r.Name)
-	}
-	if err := env.requireSuperuserFor(ctx, r, "must be superuser to alter superusers"); err != nil {
-		return nil, err
-	}
-	if env.requireCreateRole(ctx) != nil {
-		return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "must have admin option on role %q", r.Name)
-	}
-	return r, nil
-}
-
 func (env *Env) createRole(ctx context.Context, s *parser.CreateRole) error {
-	if env.requireCreateRole(ctx) != nil {
-		return pgerror.New(pgerror.InsufficientPrivilege, "permission denied to create role")
-	}
-	if strings.HasPrefix(s.Name, "pg_") {
-		return pgerror.Newf(pgerror.ReservedName, "role name %q is reserved", s.Name).WithDetail("Role names starting with \"pg_\" are reserved.")
-	}
-	if s.Name == "public" || s.Name == "none" {
-		return pgerror.Newf(pgerror.ReservedName, "role name %q is reserved", s.Name)
-	}
-	old, err := env.Catalog.RoleNamed(ctx, s.Name)
-	if err != nil {
-		return err
-	}
-	if old != nil {
-		return pgerror.Newf(pgerror.DuplicateObject, "role %q already exists", s.Name)
-	}
 	r := &catalog.Role{Header: catalog.Header{Name: s.Name}, Inherit: true, Login: s.User, ConnLimit: -1}
-	members, err := env.roleOptions(ctx, r, s.Options)
-	if err != nil {
+	options, err := env.roleOptions(r, s.Options)
+	switch superuser := env.rights.Superuser(); {
+	case err != nil:
+		return err
+	case r.Superuser && !superuser:
+		return notPermitted("must be superuser to create superusers")
+	case r.Replication && !superuser:
+		return notPermitted("must be superuser to create replication users")
+	case r.BypassRLS && !superuser:
+		return notPermitted("must be superuser to create bypassrls users")
+	case !env.rights.MayCreateRoles():
+		return notPermitted("permission denied to create role")
+	}
+	if err := env.checkRoleName(ctx, s.Name); err != nil {
 		return err
 	}
 	if err := env.Catalog.Create(ctx, r); err != nil {
 		return err
 	}
-	for _, m := range members {
-		if _, err := env.changeMembership(ctx, m, s.Name, false); err != nil {
+	for _, of := range options["addroleto"].List {
+		if err := env.changeMembers(ctx, of, []string{r.Name}, false, false); err != nil {
 			return err
 		}
 	}
-	return nil
+	if err := env.changeMembers(ctx, r.Name, options["adminmembers"].List, false, true); err != nil {
+		return err
+	}
+	return env.changeMembers(ctx, r.Name, options["rolemembers"].List, false, false)
 }
 
 func (env *Env) alterRole(ctx context.Context, s *parser.AlterRole) error {
-	if s.Set != nil && (s.Set.Name != DialectSetting || s.Database != "" || s.Name == "") {
-		return pgerror.Unsupported("ALTER ROLE … SET").WithHint("Only dialect is a setting of a role, for all databases.")
+	if s.Set != nil {
+		return env.alterRoleSettings(ctx, s)
 	}
-	r, err := env.roleNamed(ctx, s.Name)
+	r, err := env.roleToAlter(ctx, s.Name)
 	if err != nil {
 		return err
-	}
-	if err := env.requireSuperuserFor(ctx, r, "must be superuser to alter superuser roles or change superuser attribute"); err != nil {
-		return err
-	}
-	onlyPassword := !slices.ContainsFunc(s.Options, func(o parser.Option) bool { return o.Name != "password" })
-	if env.requireCreateRole(ctx) != nil && (r.Name != env.User || !onlyPassword) {
-		return pgerror.New(pgerror.InsufficientPrivilege, "permission denied")
 	}
 	n := catalog.Clone(r)
-	if s.Set != nil {
-		if n.Dialect, err = env.dialectOf(s.Set); err != nil {
-			return err
-		}
-	}
-	members, err := env.roleOptions(ctx, n, s.Options)
+	options, err := env.roleOptions(n, s.Options)
 	if err != nil {
 		return err
 	}
-	if err := env.Catalog.Write(ctx, n); err != nil {
-		return err
+	has := func(name string) bool { return options[name].Name != "" }
+	if has("rolemembers") { // ALTER GROUP has no other options.
+		return env.changeMembers(ctx, r.Name, options["rolemembers"].List, s.DropMembers, false)
 	}
-	for _, m := range members {
-		if _, err := env.changeMembership(ctx, m, r.Name, s.DropMembers); err != nil {
-			return err
-		}
+	ownPassword := r.Name == env.User && len(options) == 1 && has("password")
+	switch {
+	case env.rights.Superuser():
+	case r.Superuser || has("superuser"):
+		return notPermitted("must be superuser to alter superuser roles or change superuser attribute")
+	case r.Replication || has("isreplication"):
+		return notPermitted("must be superuser to alter replication roles or change replication attribute")
+	case has("bypassrls"):
+		return notPermitted("must be superuser to change bypassrls attribute")
+	case !env.rights.MayCreateRoles() && !ownPassword:
+		return notPermitted("permission denied")
 	}
-	return nil
+	if r.ID == catalog.BootstrapSuperuserID && !n.Superuser {
+		// PostgreSQL 16 refuses this too. Cairn has no single-user mode in which to get a superuser back.
+		return pgerror.New(pgerror.FeatureNotSupported, "permission denied to alter role").
+			WithDetail("The bootstrap user must have the SUPERUSER attribute.")
+	}
+	return env.Catalog.Write(ctx, n)
 }
 
-// roleOptions applies the options of CREATE and ALTER ROLE; it returns the
-// roles that are to become members.
-func (env *Env) roleOptions(ctx context.Context, r *catalog.Role, options []parser.Option) (members []string, err error) {
-	superuser, err := env.isSuperuser(ctx)
+// alterRoleSettings runs ALTER ROLE … SET and RESET.
+func (env *Env) alterRoleSettings(ctx context.Context, s *parser.AlterRole) error {
+	if s.Name == "" && s.Database == "" {
+		return pgerror.Unsupported("ALTER ROLE ALL without IN DATABASE").WithHint("Use ALTER DATABASE … SET.")
+	}
+	if s.Name == "" {
+		return env.alterDatabase(ctx, &parser.AlterDatabase{Name: s.Database, Set: s.Set})
+	}
+	r, err := env.roleToAlter(ctx, s.Name)
+	switch {
+	case err != nil:
+		return err
+	case r.Superuser && !env.rights.Superuser():
+		return notPermitted("must be superuser to alter superusers")
+	case !env.rights.MayCreateRoles() && r.Name != env.User:
+		return notPermitted("permission denied")
+	}
+	var database catalog.ID
+	if s.Database != "" {
+		d, err := env.databaseNamed(ctx, s.Database)
+		if err != nil {
+			return err
+		}
+		database = d.ID
+	}
+	settings, err := env.changeSettings(ctx, r.Settings[database], s.Set)
 	if err != nil {
+		return err
+	}
+	n := catalog.Clone(r)
+	if n.Settings == nil {
+		n.Settings = map[catalog.ID]catalog.Settings{}
+	}
+	if n.Settings[database] = settings; len(settings) == 0 {
+		delete(n.Settings, database)
+	}
+	return env.Catalog.Write(ctx, n)
+}
+
+// changeSettings applies SET or RESET to the defaults of a role or database.
+func (env *Env) changeSettings(ctx context.Context, old catalog.Settings, s *parser.Set) (catalog.Settings, error) {
+	if err := env.requireAccessControl("a default setting of a role or database"); err != nil {
 		return nil, err
 	}
-	yes := func(o parser.Option) bool { return o.Value != "false" && o.Value != "0" }
-	for _, o := range options {
+	return env.ChangeSettings(ctx, old, s)
+}
+
+// roleOptions applies the attributes of CREATE ROLE or ALTER ROLE to a role. It returns all options by name, including
+// those about members, which are left to the caller.
+func (env *Env) roleOptions(r *catalog.Role, list []parser.Option) (map[string]parser.Option, error) {
+	flags := map[string]*bool{
+		"superuser": &r.Superuser, "createdb": &r.CreateDB, "createrole": &r.CreateRole, "canlogin": &r.Login,
+		"inherit": &r.Inherit, "isreplication": &r.Replication, "bypassrls": &r.BypassRLS,
+	}
+	options := map[string]parser.Option{}
+	for _, o := range list {
+		if _, repeated := options[o.Name]; repeated {
+			return nil, env.at(pgerror.New(pgerror.Syntax, "conflicting or redundant options"), o.Position)
+		}
+		options[o.Name] = o
+		var err error
 		switch o.Name {
-		case "superuser":
-			if yes(o) && !superuser {
-				return nil, pgerror.New(pgerror.InsufficientPrivilege, "must be superuser to create superusers")
-			}
-			r.Superuser = yes(o)
-		case "createdb":
-			r.CreateDB = yes(o)
-		case "createrole":
-			r.CreateRole = yes(o)
-		case "canlogin":
-			r.Login = yes(o)
-		case "inherit":
-			r.Inherit = yes(o)
 		case "connectionlimit":
-			n, err := strconv.ParseInt(o.Value, 10, 32)
-			if err != nil || n < -1 {
-				return nil, pgerror.Newf(pgerror.InvalidParameterValue, "invalid connection limit: %s", o.Value)
+			r.ConnLimit, err = env.connectionLimit(o)
+		case "validUntil":
+			if err = env.requireAccessControl("VALID UNTIL"); err == nil {
+				var until types.Datum
+				until, err = types.Parse(env.Types, types.TimestampTZ, o.Value)
+				r.ValidUntil = &until.I
 			}
-			if n != -1 {
-				return nil, env.at(pgerror.Unsupported("CONNECTION LIMIT of roles"), o.Position)
-			}
-			r.ConnLimit = int32(n)
 		case "password":
-			if !o.HasValue {
-				r.Password = ""
-				continue
+			if o.HasValue && o.Value == "" {
+				env.notice(pgerror.SuccessfulCompletion, "empty string is not a valid password, clearing password")
 			}
-			if r.Password, err = passwordVerifier(o.Value); err != nil {
-				return nil, err
-			}
-		case "adminmembers":
-			return nil, env.at(pgerror.Unsupported("WITH ADMIN OPTION"), o.Position)
-		case "rolemembers":
-			members = append(members, o.List...)
-		case "addroleto":
-			for _, name := range o.List {
-				if _, err := env.roleToGrant(ctx, name); err != nil {
-					return nil, err
-				}
-				if !slices.Contains(r.MemberOf, name) {
-					r.MemberOf = append(r.MemberOf, name)
-				}
-			}
+			r.Password, err = passwordVerifier(o.Value)
+		case "adminmembers", "rolemembers", "addroleto":
 		default:
-			return nil, env.at(pgerror.Unsupported("role option "+strings.ToUpper(o.Name)), o.Position)
+			if flags[o.Name] == nil {
+				return nil, env.at(pgerror.Unsupported("role option "+strings.ToUpper(o.Name)), o.Position)
+			}
+			*flags[o.Name] = o.Value != "false" && o.Value != "0"
+		}
+		if err != nil {
+			return nil, err
 		}
 	}
-	return members, nil
+	return options, nil
+}
+
+// connectionLimit reads the value of CONNECTION LIMIT.
+func (env *Env) connectionLimit(o parser.Option) (int32, error) {
+	n, err := strconv.ParseInt(o.Value, 10, 32)
+	if err != nil || n < -1 {
+		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "invalid connection limit: %s", o.Value)
+	}
+	if n == -1 {
+		return -1, nil
+	}
+	return int32(n), env.requireAccessControl("CONNECTION LIMIT")
 }
 
 // passwordVerifier returns what is stored of a password: SCRAM-SHA-256
@@ -229,92 +262,84 @@ func passwordVerifier(password string) (string, error) {
 	return fmt.Sprintf("SCRAM-SHA-256$%d:%s$%s:%s", iterations, encode(salt), encode(stored[:]), encode(sign("Server Key"))), nil
 }
 
-func (env *Env) dropRole(ctx context.Context, s *parser.DropRole) error {
-	if env.requireCreateRole(ctx) != nil {
-		return pgerror.New(pgerror.InsufficientPrivilege, "permission denied to drop role")
+func (env *Env) dropRoles(ctx context.Context, s *parser.DropRole) error {
+	if !env.rights.MayCreateRoles() {
+		return notPermitted("permission denied to drop role")
 	}
 	for _, name := range s.Names {
 		r, err := env.Catalog.RoleNamed(ctx, name)
-		if err != nil {
-			return err
-		}
-		if r == nil {
-			if !s.IfExists {
-				return pgerror.Newf(pgerror.UndefinedObject, "role %q does not exist", name)
-			}
+		switch {
+		case err != nil:
+		case r != nil:
+			err = env.dropRole(ctx, r)
+		case s.IfExists:
 			env.notice(pgerror.SuccessfulCompletion, "role %q does not exist, skipping", name)
-			continue
+		default:
+			err = pgerror.Newf(pgerror.UndefinedObject, "role %q does not exist", name)
 		}
-		if name == env.User {
-			return pgerror.New(pgerror.ObjectInUse, "current user cannot be dropped")
-		}
-		if r.ID == catalog.BootstrapSuperuserID {
-			return pgerror.Newf(pgerror.DependentObjectsStillExist, "cannot drop role %s because it is required by the database system", name)
-		}
-		if superuser, err := env.isSuperuser(ctx); err != nil {
-			return err
-		} else if r.Superuser && !superuser {
-			return pgerror.New(pgerror.InsufficientPrivilege, "must be superuser to drop superusers")
-		}
-		all, err := env.Catalog.Newest().EveryDescriptor(ctx)
 		if err != nil {
-			return err
-		}
-		var owned []string
-		for _, d := range all {
-			if d.Head().Owner == name {
-				owned = append(owned, "owner of "+env.describe(ctx, d))
-			} else if slices.ContainsFunc(d.Head().Grants, func(g catalog.Grant) bool { return g.Grantee == name || g.Grantor == name }) {
-				owned = append(owned, "privileges for "+env.describe(ctx, d))
-			}
-		}
-		if len(owned) > 0 {
-			return pgerror.Newf(pgerror.DependentObjectsStillExist, "role %q cannot be dropped because some objects depend on it", name).WithDetail("%s", limited(owned))
-		}
-		if err := env.changeMembers(ctx, name, func(m *catalog.Role, at int) { m.MemberOf = slices.Delete(m.MemberOf, at, at+1) }); err != nil {
-			return err
-		}
-		if err := env.Catalog.Drop(ctx, r); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// changeMembers changes the membership in a role of all that are members.
-func (env *Env) changeMembers(ctx context.Context, of string, change func(m *catalog.Role, at int)) error {
-	roles, err := env.Catalog.Roles(ctx)
+func (env *Env) dropRole(ctx context.Context, r *catalog.Role) error {
+	switch {
+	case r.Name == env.User:
+		return pgerror.New(pgerror.ObjectInUse, "current user cannot be dropped")
+	case r.Name == env.SessionUser:
+		return pgerror.New(pgerror.ObjectInUse, "session user cannot be dropped")
+	case r.Superuser && !env.rights.Superuser():
+		return notPermitted("must be superuser to drop superusers")
+	case r.ID < catalog.FirstUserID:
+		return pgerror.Newf(pgerror.DependentObjectsStillExist,
+			"cannot drop role %s because it is required by the database system", r.Name)
+	}
+	dependencies, err := env.dependenciesOnRole(ctx, r.Name)
 	if err != nil {
 		return err
 	}
-	for _, m := range roles {
-		if at := slices.Index(m.MemberOf, of); at >= 0 {
-			n := catalog.Clone(m)
-			change(n, at)
-			if err := env.Catalog.Write(ctx, n); err != nil {
+	if len(dependencies) > 0 {
+		return pgerror.Newf(pgerror.DependentObjectsStillExist,
+			"role %q cannot be dropped because some objects depend on it", r.Name).WithDetail("%s", limited(dependencies))
+	}
+	all, err := env.Catalog.Newest().EveryDescriptor(ctx)
+	if err != nil {
+		return err
+	}
+	for _, d := range all {
+		if member, ok := d.(*catalog.Role); ok && slices.Contains(member.MemberOf, r.Name) {
+			if err := env.removeMember(ctx, r, member, false); err != nil {
 				return err
 			}
 		}
 	}
-	return nil
+	return env.Catalog.Drop(ctx, r)
 }
 
 func (env *Env) renameRole(ctx context.Context, s *parser.Rename) error {
 	r, err := env.roleNamed(ctx, s.Table.Name)
-	if err != nil {
+	switch {
+	case err != nil:
 		return err
-	}
-	if err := env.requireCreateRole(ctx); err != nil {
-		return err
-	}
-	if err := env.requireSuperuserFor(ctx, r, "must be superuser to rename superusers"); err != nil {
-		return err
-	}
-	if r.Name == env.User {
+	case r.Name == env.SessionUser:
 		return pgerror.New(pgerror.FeatureNotSupported, "session user cannot be renamed")
+	case r.Name == env.User:
+		return pgerror.New(pgerror.FeatureNotSupported, "current user cannot be renamed")
+	case r.IsPredefined():
+		return reservedRoleName(r.Name).WithDetail("Role names starting with \"pg_\" are reserved.")
 	}
-	if r.ID == catalog.BootstrapSuperuserID || strings.HasPrefix(s.NewName, "pg_") {
-		return pgerror.Newf(pgerror.ReservedName, "role name %q is reserved", s.NewName)
+	if err := env.checkRoleName(ctx, s.NewName); err != nil {
+		return err
+	}
+	switch {
+	case r.Superuser && !env.rights.Superuser():
+		return notPermitted("must be superuser to rename superusers")
+	case !env.rights.MayCreateRoles():
+		return notPermitted("permission denied to rename role")
+	case r.ID == catalog.BootstrapSuperuserID:
+		return pgerror.Unsupported("renaming the bootstrap superuser")
 	}
 	all, err := env.Catalog.Newest().EveryDescriptor(ctx)
 	if err != nil {
@@ -324,116 +349,16 @@ func (env *Env) renameRole(ctx context.Context, s *parser.Rename) error {
 		return err
 	}
 	for _, d := range all {
-		if !catalog.Clone(d).Head().RenameRole(r.Name, s.NewName) {
+		if !catalog.ReplaceRole(catalog.Clone(d), r.Name, s.NewName) {
 			continue
 		}
-		if err := env.renameRoleOf(ctx, d, r.Name, s.NewName); err != nil {
+		err := env.amend(ctx, d, func(n catalog.Descriptor) error {
+			catalog.ReplaceRole(n, r.Name, s.NewName)
+			return nil
+		})
+		if err != nil {
 			return err
 		}
 	}
-	return env.changeMembers(ctx, r.Name, func(m *catalog.Role, at int) { m.MemberOf[at] = s.NewName })
-}
-
-// renameRoleOf makes anything follow the renaming of a role; running transactions don't mind.
-func (env *Env) renameRoleOf(ctx context.Context, d catalog.Descriptor, from, to string) error {
-	if r, ok := d.(catalog.Relation); ok {
-		return env.commentRelation(ctx, r, func(n catalog.Descriptor) error { n.Head().RenameRole(from, to); return nil })
-	}
-	n := catalog.Clone(d)
-	n.Head().RenameRole(from, to)
-	return env.Catalog.Write(ctx, n)
-}
-
-// changeMembership makes a role a member of another, or no longer one; false
-// if it was that already.
-func (env *Env) changeMembership(ctx context.Context, member, of string, revoke bool) (bool, error) {
-	m, err := env.roleNamed(ctx, member)
-	if err != nil {
-		return false, err
-	}
-	at := slices.Index(m.MemberOf, of)
-	if (at >= 0) != revoke {
-		return false, nil
-	}
-	n := catalog.Clone(m)
-	if revoke {
-		n.MemberOf = slices.Delete(n.MemberOf, at, at+1)
-		return true, env.Catalog.Write(ctx, n)
-	}
-	if member == catalog.DatabaseOwnerRoleName {
-		return false, pgerror.Newf(pgerror.InvalidGrantOperation, "role %q cannot be a member of any role", member)
-	}
-	if member == of {
-		return false, pgerror.Newf(pgerror.InvalidGrantOperation, "role %q is a member of role %q", of, member)
-	}
-	// A member by right of being superuser doesn't count.
-	pending, seen := []string{of}, map[string]bool{}
-	for len(pending) > 0 {
-		name := pending[0]
-		pending = pending[1:]
-		if name == member {
-			return false, pgerror.Newf(pgerror.InvalidGrantOperation, "role %q is a member of role %q", of, member)
-		}
-		if seen[name] {
-			continue
-		}
-		seen[name] = true
-		if r, err := env.Catalog.RoleNamed(ctx, name); err != nil {
-			return false, err
-		} else if r != nil {
-			pending = append(pending, r.MemberOf...)
-		}
-	}
-	n.MemberOf = append(n.MemberOf, of)
-	return true, env.Catalog.Write(ctx, n)
-}
-
-// checkRoleGrantor checks GRANTED BY of a role membership, in which only a superuser may name another role.
-func (env *Env) checkRoleGrantor(ctx context.Context, name string) error {
-	other, err := env.isOtherGrantor(ctx, name)
-	if err != nil || !other {
-		return err
-	}
-	superuser, err := env.isSuperuser(ctx)
-	if err == nil && !superuser {
-		err = pgerror.New(pgerror.InsufficientPrivilege, "must be superuser to set grantor")
-	}
-	return err
-}
-
-func (env *Env) grantRole(ctx context.Context, s *parser.GrantRole) (string, error) {
-	tag := "GRANT ROLE"
-	if s.Revoke {
-		tag = "REVOKE ROLE"
-	}
-	if s.Admin {
-		return "", pgerror.Unsupported("WITH ADMIN OPTION")
-	}
-	if !s.Revoke {
-		if err := env.checkRoleGrantor(ctx, s.Grantor); err != nil {
-			return "", err
-		}
-	}
-	for _, granted := range s.Granted {
-		of, err := env.roleToGrant(ctx, granted)
-		if err != nil {
-			return "", err
-		}
-		for _, member := range s.Roles {
-			m, err := env.roleNamed(ctx, member)
-			if err != nil {
-				return "", err
-			}
-			changed, err := env.changeMembership(ctx, m.Name, of.Name, s.Revoke)
-			if err != nil {
-				return "", err
-			}
-			if !changed && !s.Revoke {
-				env.notice(pgerror.SuccessfulCompletion, "role %q is already a member of role %q", m.Name, of.Name)
-			} else if !changed {
-				env.warning(pgerror.Warning, "role %q is not a member of role %q", m.Name, of.Name)
-			}
-		}
-	}
-	return tag, nil
+	return nil
 }

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -20,7 +21,7 @@ func (env *Env) createSchema(ctx context.Context, s *parser.CreateSchema) error 
 			Elements: s.Elements}
 	}
 	database := env.Catalog.CurrentDatabase()
-	if err := env.requirePrivilege(ctx, database, catalog.MayCreate); err != nil {
+	if err := env.rights.Require(database, catalog.MayCreate); err != nil {
 		return err
 	}
 	if reservedSchema(s.Name) {
@@ -37,7 +38,7 @@ func (env *Env) createSchema(ctx context.Context, s *parser.CreateSchema) error 
 		}
 		return pgerror.Newf(pgerror.DuplicateSchema, "schema %q already exists", s.Name)
 	}
-	if err := env.Catalog.Create(ctx, &catalog.Schema{Header: catalog.Header{Name: s.Name, Owner: owner}, Database: database.ID}); err != nil {
+	if err := env.create(ctx, &catalog.Schema{Header: catalog.Header{Name: s.Name, Owner: owner}, Database: database.ID}); err != nil {
 		return err
 	}
 	if len(s.Elements) == 0 {
@@ -94,43 +95,33 @@ func reservedSchema(name string) bool {
 	return strings.HasPrefix(name, "pg_") || name == catalog.InformationSchemaName
 }
 
-// ownerOf returns the role that is to own something: the user for "".
+// ownerOf returns the role that is to own an object, which is the user if name is empty. The user must be a member.
 func (env *Env) ownerOf(ctx context.Context, name string) (string, error) {
-	switch name {
-	case "", "current_user", "current_role", "session_user":
-		return env.User, nil
-	}
-	r, err := env.Catalog.RoleNamed(ctx, name)
+	r, err := env.roleNamed(ctx, cmp.Or(name, env.User))
 	if err != nil {
 		return "", err
 	}
-	if r == nil {
-		return "", pgerror.Newf(pgerror.UndefinedObject, "role %q does not exist", name)
+	member, err := catalog.IsMember(ctx, env.Catalog, env.User, r.Name)
+	if err == nil && !member && !env.rights.Superuser() {
+		err = notPermitted("must be member of role %q", r.Name)
 	}
-	member, err := env.isMember(ctx, env.User, name)
-	if err == nil && !member {
-		err = pgerror.Newf(pgerror.InsufficientPrivilege, "must be member of role %q", name)
-	}
-	return name, err
+	return r.Name, err
 }
 
 func (env *Env) createDatabase(ctx context.Context, s *parser.CreateDatabase) error {
 	if !env.AutoCommit {
 		return pgerror.New(pgerror.ActiveSQLTransaction, "CREATE DATABASE cannot run inside a transaction block")
 	}
-	r, err := env.Catalog.RoleNamed(ctx, env.User)
-	if err != nil {
-		return err
-	}
-	if r == nil || !r.Superuser && !r.CreateDB {
+	if !env.rights.MayCreateDatabases() {
 		return pgerror.New(pgerror.InsufficientPrivilege, "permission denied to create database")
 	}
-	owner := env.User
+	d := &catalog.Database{Header: catalog.Header{Name: s.Name, Owner: env.User}}
+	var err error
 	for _, o := range s.Options {
 		value := o.Value
 		switch o.Name {
 		case "owner":
-			if owner, err = env.ownerOf(ctx, value); err != nil {
+			if d.Owner, err = env.ownerOf(ctx, value); err != nil {
 				return err
 			}
 		case "encoding":
@@ -146,8 +137,8 @@ func (env *Env) createDatabase(ctx context.Context, s *parser.CreateDatabase) er
 				return env.at(pgerror.Unsupported("locale \""+value+"\""), o.Position)
 			}
 		case "connection_limit":
-			if value != "-1" {
-				return env.at(pgerror.Unsupported("CONNECTION LIMIT of databases"), o.Position)
+			if err := env.limitConnections(d, o); err != nil {
+				return err
 			}
 		case "tablespace":
 			if err := checkTablespace(value); err != nil {
@@ -164,7 +155,6 @@ func (env *Env) createDatabase(ctx context.Context, s *parser.CreateDatabase) er
 	if old != nil {
 		return pgerror.Newf(pgerror.DuplicateDatabase, "database %q already exists", s.Name)
 	}
-	d := &catalog.Database{Header: catalog.Header{Name: s.Name, Owner: owner}}
 	if err := env.Catalog.Create(ctx, d); err != nil {
 		return err
 	}
@@ -186,7 +176,7 @@ func (env *Env) dropDatabase(ctx context.Context, s *parser.DropDatabase) error 
 		}
 		return pgerror.Newf(pgerror.InvalidCatalogName, "database %q does not exist", s.Name)
 	}
-	if err := env.requireOwner(ctx, d); err != nil {
+	if err := env.requireOwner(d); err != nil {
 		return err
 	}
 	if d.Name == env.Catalog.Names().Database {
@@ -206,25 +196,17 @@ func (env *Env) dropDatabase(ctx context.Context, s *parser.DropDatabase) error 
 			if o.Database == d.ID {
 				r.schemas = append(r.schemas, o)
 			}
-		case *catalog.Table:
-			if o.Database == d.ID {
+		case catalog.Relation:
+			if catalog.DatabaseOf(o) == d.ID {
 				r.add(o)
 			}
-		case *catalog.View:
-			if o.Database == d.ID {
-				r.add(o)
-			}
-		case *catalog.Sequence:
-			if o.Database == d.ID {
-				r.add(o)
-			}
-		case *catalog.Type:
-			if o.Database == d.ID {
-				r.add(o)
-			}
-		case *catalog.Function:
-			if o.Database == d.ID {
-				r.add(o)
+		case *catalog.Role:
+			if o.Settings[d.ID] != nil {
+				n := catalog.Clone(o)
+				delete(n.Settings, d.ID)
+				if err := env.Catalog.Write(ctx, n); err != nil {
+					return err
+				}
 			}
 		}
 	}

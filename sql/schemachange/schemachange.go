@@ -55,8 +55,10 @@ type Env struct {
 	Notice func(severity string, e *pgerror.Error)
 	// WaiveKeys: foreign keys that are Waivable need not hold, nor their tables be there.
 	WaiveKeys bool
-	// User is the session's user, the owner of what it makes.
-	User string
+	// User is the current user, whose privileges count and who owns new objects. SessionUser is the session's.
+	User, SessionUser string
+	// ChangeSettings applies SET or RESET to the defaults of a role or database, with the checks of a session's SET.
+	ChangeSettings func(context.Context, catalog.Settings, *parser.Set) (catalog.Settings, error)
 	// BeginTemporary tells the session which schema it has for temporary relations from now
 	// on, and the job that it must release at its end.
 	BeginTemporary func(schema string, job int64)
@@ -67,6 +69,8 @@ type Env struct {
 	// SkipFunctionBodies is set if check_function_bodies is off.
 	SkipFunctionBodies bool
 
+	// rights are those of User when the statement began.
+	rights *catalog.Rights
 	// orphans are the views that the statement has taken something from.
 	orphans []catalog.ID
 	// typesAtStart are the types from before the statement resolved any name or waited for any lock.
@@ -120,6 +124,9 @@ func Execute(ctx context.Context, env *Env, statement parser.Node) (tag string, 
 		return "", pgerror.Newf(pgerror.ReadOnlySQLTransaction, "cannot execute %s in a read-only transaction", readOnlyName(statement))
 	}
 	env.typesAtStart = env.Catalog.TypeSet()
+	if env.rights, err = env.Catalog.Rights(ctx, env.User); err != nil {
+		return "", err
+	}
 	if err := env.requireUsage(ctx, statement); err != nil {
 		return "", err
 	}
@@ -203,7 +210,15 @@ func run(statement parser.Node) func(context.Context, *Env) (string, error) {
 	case *parser.AlterRole:
 		return with("ALTER ROLE", func(ctx context.Context, env *Env) error { return env.alterRole(ctx, s) })
 	case *parser.DropRole:
-		return with("DROP ROLE", func(ctx context.Context, env *Env) error { return env.dropRole(ctx, s) })
+		return with("DROP ROLE", func(ctx context.Context, env *Env) error { return env.dropRoles(ctx, s) })
+	case *parser.DropOwned:
+		return with("DROP OWNED", func(ctx context.Context, env *Env) error { return env.dropOwned(ctx, s) })
+	case *parser.ReassignOwned:
+		return with("REASSIGN OWNED", func(ctx context.Context, env *Env) error { return env.reassignOwned(ctx, s) })
+	case *parser.AlterDefaultPrivileges:
+		return with("ALTER DEFAULT PRIVILEGES", func(ctx context.Context, env *Env) error {
+			return env.alterDefaultPrivileges(ctx, s)
+		})
 	case *parser.Grant:
 		return func(ctx context.Context, env *Env) (string, error) { return env.grant(ctx, s) }
 	case *parser.GrantRole:

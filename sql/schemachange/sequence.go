@@ -37,7 +37,7 @@ func (env *Env) createSequence(ctx context.Context, s *parser.CreateSequence) er
 	if err := env.ownSequence(ctx, q, s.Options); err != nil {
 		return err
 	}
-	return env.Catalog.Create(ctx, q)
+	return env.create(ctx, q)
 }
 
 // sequenceOptions sets the parameters of a new sequence. Those of identity

@@ -30,7 +30,7 @@ func (env *Env) splitAt(ctx context.Context, s *parser.SplitAt) error {
 		if err != nil {
 			return err
 		}
-		if err := env.requireOwner(ctx, t); err != nil {
+		if err := env.requireOwner(t); err != nil {
 			return err
 		}
 	} else {

@@ -72,7 +72,7 @@ func (env *Env) createStatistics(ctx context.Context, s *parser.CreateStatistics
 	if o.OID, err = env.Catalog.NewID(ctx); err != nil {
 		return err
 	}
-	return env.commentRelation(ctx, t, func(d catalog.Descriptor) error {
+	return env.amend(ctx, t, func(d catalog.Descriptor) error {
 		n := d.(*catalog.Table)
 		n.Statistics = append(n.Statistics, o)
 		return nil
@@ -124,11 +124,11 @@ func (env *Env) dropStatistics(ctx context.Context, s *parser.Drop) error {
 			env.notice(pgerror.SuccessfulCompletion, "statistics object %q does not exist, skipping", display(name))
 			continue
 		}
-		if err := env.requireOwner(ctx, t); err != nil {
+		if err := env.requireOwner(t); err != nil {
 			return pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of statistics object %s", o.Name)
 		}
 		oid := o.OID
-		err = env.commentRelation(ctx, t, func(d catalog.Descriptor) error {
+		err = env.amend(ctx, t, func(d catalog.Descriptor) error {
 			n := d.(*catalog.Table)
 			n.Statistics = slices.DeleteFunc(n.Statistics, func(o catalog.StatisticsObject) bool { return o.OID == oid })
 			return nil

@@ -139,7 +139,6 @@ func dependsOnLayout(d catalog.Relation) (depends bool, _ error) {
 // printSQL binds a stored text of d and prints it with new names.
 func (env *Env) printSQL(ctx context.Context, d catalog.Relation, s catalog.StoredSQL, r opt.Renaming) (string, error) {
 	c := env.storedContext(ctx)
-	c.Permit = nil // The dependents may belong to other roles.
 	if s.IsQuery {
 		query, err := viewQuery(asView(d))
 		if err != nil {

@@ -28,11 +28,7 @@ type temporaryPayload struct {
 // there is none yet.
 func (env *Env) temporarySchema(ctx context.Context) (*catalog.Schema, error) {
 	names, database := env.Catalog.Names(), env.Catalog.CurrentDatabase()
-	may, _, err := catalog.Allowed(ctx, env.Catalog, env.User, database)
-	if err != nil {
-		return nil, err
-	}
-	if may&catalog.MayMakeTemporary == 0 {
+	if !env.rights.May(database, catalog.MayMakeTemporary) {
 		return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied to create temporary tables in database %q", database.Name)
 	}
 	if names.Temporary != "" {
@@ -64,7 +60,8 @@ func (s *Services) dropTemporary(ctx context.Context, db *txn.DB, j *jobs.Job) e
 		return jobs.ErrGivenUp
 	}
 	return s.Catalog.Run(ctx, temporaryJob, catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
-		env := &Env{Txn: x.Txn(), Catalog: x, Manager: s.Catalog, DB: db, Jobs: s.Jobs, Types: &types.Context{Ctx: ctx}}
+		env := &Env{Txn: x.Txn(), Catalog: x, Manager: s.Catalog, DB: db, Jobs: s.Jobs, Types: &types.Context{Ctx: ctx},
+			rights: catalog.SuperuserRights()}
 		all, err := x.EveryDescriptor(ctx)
 		if err != nil {
 			return err
@@ -106,7 +103,7 @@ func (env *Env) DiscardTemporary(ctx context.Context) error {
 		return err
 	}
 	quiet := *env
-	quiet.Notice = nil
+	quiet.Notice, quiet.rights = nil, catalog.SuperuserRights()
 	dropped := quiet.newRemoval()
 	dropped.cascade = true
 	for _, d := range all {
@@ -128,6 +125,7 @@ func (env *Env) EndTemporary(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	env.rights = catalog.SuperuserRights()
 	dropped := env.newRemoval()
 	dropped.cascade = true
 	var emptied []*catalog.Table
@@ -171,7 +169,8 @@ func (env *Env) emptyOnCommit(ctx context.Context, schema *catalog.Schema, table
 	if len(deletes) == 0 {
 		return nil
 	}
-	_, _, err := env.Internal(ctx, &parser.Select{With: &parser.With{Tables: deletes}})
+	// The tables may belong to several roles, and the current one need not have any privilege on them.
+	_, err := env.InternalAs(ctx, catalog.DefaultSuperuserName, &parser.Select{With: &parser.With{Tables: deletes}})
 	return err
 }
 

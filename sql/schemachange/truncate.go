@@ -43,7 +43,7 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 					WithHint("Truncate table %q at the same time, or use TRUNCATE ... CASCADE.", other.Name)
 			}
 			env.notice(pgerror.SuccessfulCompletion, "truncate cascades to table %q", other.Name)
-			if err := env.requirePrivilege(ctx, other, catalog.MayTruncate); err != nil {
+			if err := env.rights.Require(other, catalog.MayTruncate); err != nil {
 				return err
 			}
 			in[other.ID] = true
@@ -90,7 +90,7 @@ func (env *Env) tableToTruncate(ctx context.Context, name parser.TableName) (*ca
 		return nil, err
 	}
 	if t, ok := r.(*catalog.Table); ok && !t.IsVirtual() {
-		return t, env.requirePrivilege(ctx, t, catalog.MayTruncate)
+		return t, env.rights.Require(t, catalog.MayTruncate)
 	}
 	return env.findTable(ctx, name, false)
 }

@@ -58,7 +58,7 @@ func (env *Env) newType(ctx context.Context, name parser.TableName, form catalog
 
 // create stores a new type.
 func (env *Env) createType(ctx context.Context, t *catalog.Type) error {
-	if err := env.Catalog.Create(ctx, t); err != nil {
+	if err := env.create(ctx, t); err != nil {
 		return err
 	}
 	return env.registerUses(ctx, t)
@@ -358,7 +358,7 @@ func (env *Env) setTypeSchema(ctx context.Context, s *parser.SetSchema) error {
 	if schema == nil {
 		return catalog.UndefinedSchema(s.Schema)
 	}
-	if err := env.requireCreate(ctx, schema); err != nil || schema.ID == t.Schema {
+	if err := env.requireCreate(schema); err != nil || schema.ID == t.Schema {
 		return err
 	}
 	return env.moveType(ctx, t, t.Name, schema)
@@ -595,10 +595,7 @@ func (env *Env) typeToChange(ctx context.Context, name parser.TableName) (*catal
 	if t == nil {
 		return nil, pgerror.Newf(pgerror.UndefinedObject, "type %q does not exist", display(name))
 	}
-	if err := env.requireOwner(ctx, t); err != nil {
-		return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of type %s", t.SQLName())
-	}
-	return t, nil
+	return t, env.requireOwner(t)
 }
 
 func (env *Env) dropTypes(ctx context.Context, s *parser.Drop) error {
@@ -619,7 +616,7 @@ func (env *Env) dropTypes(ctx context.Context, s *parser.Drop) error {
 		if s.Kind == parser.ObjectDomain && t.Form != catalog.DomainForm {
 			return pgerror.Newf(pgerror.WrongObjectType, "%q is not a domain", t.SQLName())
 		}
-		if _, err := env.typeToChange(ctx, name); err != nil {
+		if err := env.requireMayDrop(ctx, t); err != nil {
 			return err
 		}
 		r.add(t)
@@ -858,7 +855,8 @@ func (r *removal) dropAttributes(ctx context.Context) error {
 // changeTyped takes out of tables what needs a type that is dropped.
 func (r *removal) changeTyped(ctx context.Context) error {
 	env := *r.env
-	env.Notice = nil // all was said
+	// The user has been told of these changes, and need not own the tables.
+	env.Notice, env.rights = nil, catalog.SuperuserRights()
 	for id, commands := range r.changes {
 		if r.in[id] {
 			continue

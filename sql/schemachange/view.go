@@ -15,10 +15,6 @@ import (
 )
 
 func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
-	switch {
-	case len(s.Options) > 0:
-		return env.at(pgerror.Unsupported("view option "+s.Options[0].Name), s.Options[0].Position)
-	}
 	v, err := env.bindView(ctx, s)
 	if err != nil {
 		return err
@@ -40,7 +36,7 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 		return err
 	}
 	if old == nil {
-		if err := env.Catalog.Create(ctx, v); err != nil {
+		if err := env.create(ctx, v); err != nil {
 			return err
 		}
 		if err := env.registerUses(ctx, v); err != nil {
@@ -55,7 +51,7 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	if !ok {
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is not a view", s.Name.Name)
 	}
-	if err := env.requireOwner(ctx, previous); err != nil {
+	if err := env.requireOwner(previous); err != nil {
 		return err
 	}
 	if err := replaceable(previous, v); err != nil && (!s.AnyColumns || len(previous.Dependents) > 0) {
@@ -64,8 +60,14 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	if slices.Contains(v.DependsOn, previous.ID) {
 		return pgerror.Newf(pgerror.InvalidObjectDefinition, "infinite recursion detected in rules for relation %q", v.Name)
 	}
+	for i, old := range previous.Columns {
+		if i < len(v.Columns) && v.Columns[i].Name == old.Name {
+			v.Columns[i].Grants, v.Columns[i].Comment = old.Grants, old.Comment
+		}
+	}
 	n := catalog.Clone(previous)
 	n.Query, n.Columns, n.DependsOn, n.Check, n.Orphaned = v.Query, v.Columns, v.DependsOn, v.Check, false
+	n.Parameters = v.Parameters
 	if err := env.storeReplaced(ctx, previous, n); err != nil {
 		return err
 	}
@@ -141,9 +143,9 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 		return nil, err
 	}
 	v.Check = s.Check
-	if v.Check != "" {
-		if why := opt.NotUpdatable(env.storedContext(ctx), v); why != "" {
-			return nil, pgerror.New(pgerror.FeatureNotSupported, "WITH CHECK OPTION is supported only on automatically updatable views").WithHint("%s", why)
+	if !s.Materialized {
+		if err := env.setViewOptions(ctx, v, s.Options); err != nil {
+			return nil, err
 		}
 	}
 	if v.DependsOn, err = env.relationsOf(ctx, s.Query); err != nil {
@@ -158,6 +160,48 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 		}
 	}
 	return v, nil
+}
+
+var viewParameters = map[string]storageParameter{
+	"security_barrier": booleanParameter, "security_invoker": booleanParameter,
+}
+
+// setViewOptions applies the options of CREATE VIEW … WITH or ALTER VIEW … SET, and validates the check option.
+func (env *Env) setViewOptions(ctx context.Context, v *catalog.View, options []parser.Option) (err error) {
+	var others []parser.Option
+	for _, o := range options {
+		if o.Name != "check_option" {
+			others = append(others, o)
+		} else if v.Check = strings.ToLower(o.Value); v.Check != "local" && v.Check != "cascaded" {
+			return pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for enum option \"check_option\": %s",
+				o.Value).WithDetail("Valid values are \"local\" and \"cascaded\".")
+		}
+	}
+	if v.Parameters, err = setParameters(v.Parameters, others, viewParameters); err != nil {
+		return err
+	}
+	if v.Check != "" {
+		if why := opt.NotUpdatable(env.storedContext(ctx), v); why != "" {
+			return pgerror.New(pgerror.FeatureNotSupported,
+				"WITH CHECK OPTION is supported only on automatically updatable views").WithHint("%s", why)
+		}
+	}
+	if len(others) == 0 {
+		return nil
+	}
+	return env.requireAccessControl("view option " + others[0].Name)
+}
+
+// alterViewOptions runs ALTER VIEW … SET or RESET.
+func (env *Env) alterViewOptions(ctx context.Context, v *catalog.View, c *parser.AlterCommand) error {
+	if c.Kind == parser.SetStorageOptions {
+		return env.setViewOptions(ctx, v, c.Options)
+	}
+	v.Parameters = resetParameters(v.Parameters, c.Options)
+	if slices.ContainsFunc(c.Options, func(o parser.Option) bool { return o.Name == "check_option" }) {
+		v.Check = ""
+	}
+	return nil
 }
 
 // replaceable checks what CREATE OR REPLACE VIEW may change.
@@ -307,9 +351,7 @@ func (env *Env) viewsWhere(
 		if err != nil {
 			return nil, err
 		}
-		c := env.storedContext(ctx)
-		c.Permit = nil // The view may belong to another role.
-		uses, err := test(c, query)
+		uses, err := test(env.storedContext(ctx), query)
 		if err != nil && !v.Orphaned {
 			return nil, err
 		}

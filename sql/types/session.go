@@ -24,6 +24,8 @@ type SequenceFunctions interface {
 	// NextValue advances the sequence and returns its new value; 2200H at its end.
 	// It may take the values for the call's other rows with it.
 	NextValue(ctx context.Context, sequence OID, call Call) (int64, error)
+	// NextIdentity is NextValue for the default of an identity column, which needs no privilege on the sequence.
+	NextIdentity(ctx context.Context, sequence OID, call Call) (int64, error)
 	// CurrentValue is what NextValue returned last in this session for the
 	// sequence; 55000 "currval of sequence … is not yet defined in this session".
 	CurrentValue(ctx context.Context, sequence OID) (int64, error)

@@ -318,6 +318,14 @@ func syntaxInType(text string) error {
 	return pgerror.Newf(pgerror.Syntax, "invalid type name \"%s\"", text)
 }
 
+// SchemaOfName returns the schema in a name as the reg* types read it, or "" if it has none or is malformed.
+func SchemaOfName(text string) string {
+	if names, _, err := splitQualifiedName(text); err == nil && len(names) > 1 {
+		return names[len(names)-2]
+	}
+	return ""
+}
+
 // splitQualifiedName splits a name at its dots, as stringToQualifiedNameList:
 // parts are folded to lower case unless quoted.
 func splitQualifiedName(text string) (names []string, quoted bool, err error) {

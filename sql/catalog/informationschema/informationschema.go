@@ -7,6 +7,7 @@ import (
 	"cmp"
 	_ "embed"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -44,23 +45,28 @@ func init() {
 			Rows: constraintColumnUsageRows},
 		"referential_constraints": {Columns: `constraint_catalog constraint_schema constraint_name unique_constraint_catalog
 			unique_constraint_schema unique_constraint_name match_option update_rule delete_rule`, Rows: referentialConstraintsRows},
-		"check_constraints": {Columns: "constraint_catalog constraint_schema constraint_name check_clause", Rows: checkConstraintsRows},
-		"enabled_roles":     {Columns: "role_name", Rows: enabledRolesRows},
-		"routines":          {Columns: routineColumns, Rows: routinesRows},
-		"parameters":        {Columns: parameterColumns, Rows: parametersRows},
+		"check_constraints":  {Columns: "constraint_catalog constraint_schema constraint_name check_clause", Rows: checkConstraintsRows},
+		"enabled_roles":      {Columns: "role_name", Rows: enabledRolesRows},
+		"table_privileges":   tableGrants(true),
+		"role_table_grants":  tableGrants(false),
+		"column_privileges":  columnGrants(true),
+		"role_column_grants": columnGrants(false),
+		"routines":           {Columns: routineColumns, Rows: routinesRows},
+		"parameters":         {Columns: parameterColumns, Rows: parametersRows},
 	})
 }
 
 // reader is a scan with what most tables need.
 type reader struct {
 	*systemtable.Scan
+	rights   *catalog.Rights
 	database types.Datum
 	schemas  map[catalog.ID]types.Datum
 	all      []catalog.Relation
 	made     map[types.OID]*catalog.Type // what users made, also by the OIDs of its arrays
 }
 
-// read prepares a scan over all relations that clients made.
+// read prepares a scan over the relations that the user owns or has any privilege on.
 func read(s *systemtable.Scan) (*reader, error) {
 	r := &reader{Scan: s, database: types.String(s.Resolver.CurrentDatabase().Name), schemas: map[catalog.ID]types.Datum{}, made: map[types.OID]*catalog.Type{}}
 	schemas, err := s.Resolver.Schemas(s.Ctx)
@@ -80,7 +86,11 @@ func read(s *systemtable.Scan) (*reader, error) {
 			r.made[types.OID(t.ArrayID)] = t
 		}
 	}
+	if r.rights, err = s.Rights(); err != nil {
+		return nil, err
+	}
 	r.all, err = s.Resolver.Relations(s.Ctx)
+	r.all = slices.DeleteFunc(r.all, func(d catalog.Relation) bool { return !r.has(d, anyPrivilege) })
 	return r, err
 }
 
@@ -108,14 +118,17 @@ func catalogNameRows(s *systemtable.Scan) error {
 }
 
 func schemataRows(s *systemtable.Scan) error {
-	schemas, err := s.Resolver.Schemas(s.Ctx)
+	r, err := read(s)
 	if err != nil {
 		return err
 	}
+	schemas, err := s.Resolver.Schemas(s.Ctx)
 	for _, x := range schemas {
-		s.Emit(types.String(s.Resolver.CurrentDatabase().Name), types.String(x.Name), types.String(x.Owner))
+		if r.has(x, anyPrivilege) {
+			s.Emit(r.database, types.String(x.Name), types.String(x.Owner))
+		}
 	}
-	return nil
+	return err
 }
 
 func tablesRows(s *systemtable.Scan) error {
@@ -152,7 +165,7 @@ func columnsRows(s *systemtable.Scan) error {
 		switch t := x.(type) {
 		case *catalog.Table:
 			for i, c := range t.Attributes() {
-				if t.Query == "" && !c.Dropped && c.State == catalog.Public {
+				if t.Query == "" && !c.Dropped && c.State == catalog.Public && r.hasColumn(t, c.ID) {
 					if err := r.column(t.Schema, t.Name, i+1, c, !t.IsVirtual()); err != nil {
 						return err
 					}
@@ -160,6 +173,9 @@ func columnsRows(s *systemtable.Scan) error {
 			}
 		case *catalog.View:
 			for i := range t.Columns {
+				if !r.hasColumn(t, t.Columns[i].ID) {
+					continue
+				}
 				if err := r.column(t.Schema, t.Name, i+1, &t.Columns[i], false); err != nil {
 					return err
 				}
@@ -292,7 +308,8 @@ func viewsRows(s *systemtable.Scan) error {
 				}
 				updatable = yesOrNo(is)
 			}
-			s.Emit(r.database, r.schemas[v.Schema], types.String(v.Name), types.String(catalog.ReadableSQL(v.Query)+";"),
+			definition := r.forOwner(v, catalog.ReadableSQL(v.Query)+";")
+			s.Emit(r.database, r.schemas[v.Schema], types.String(v.Name), definition,
 				types.String(strings.ToUpper(cmp.Or(v.Check, "none"))), updatable, updatable, no, no, no)
 		}
 	}
@@ -365,6 +382,9 @@ func tableConstraintsRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, t := range r.baseTables() {
+		if !r.has(t, ^catalog.MaySelect) {
+			continue
+		}
 		schema := r.schemas[t.Schema]
 		row := func(name, kind string, deferrable, deferred bool, distinct types.Datum) {
 			s.Emit(r.database, schema, types.String(name), r.database, schema, types.String(t.Name), types.String(kind), yesOrNo(deferrable), yesOrNo(deferred), yesOrNo(true), distinct)
@@ -396,6 +416,9 @@ func keyColumnUsageRows(s *systemtable.Scan) error {
 		schema := r.schemas[t.Schema]
 		for _, c := range constraintsOf(t) {
 			for i, id := range c.key {
+				if !r.hasColumn(t, id) {
+					continue
+				}
 				position := types.DNull
 				if c.foreign != nil {
 					if position, err = r.positionInUnique(c.foreign, i); err != nil {
@@ -431,6 +454,9 @@ func constraintColumnUsageRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
+	if r.all, err = s.Resolver.Relations(s.Ctx); err != nil { // The owner of the used table counts.
+		return err
+	}
 	for _, t := range r.baseTables() {
 		for _, c := range constraintsOf(t) {
 			of, used := t, c.key
@@ -442,6 +468,9 @@ func constraintColumnUsageRows(s *systemtable.Scan) error {
 				used = c.foreign.ReferencedColumns
 			case c.check != nil:
 				used = c.check.Columns
+			}
+			if !r.rights.Owns(of) {
+				continue
 			}
 			for _, id := range used {
 				s.Emit(r.database, r.schemas[of.Schema], types.String(of.Name), types.String(of.Column(id).Name), r.database, r.schemas[t.Schema], types.String(c.name))
@@ -460,6 +489,9 @@ func referentialConstraintsRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, t := range r.baseTables() {
+		if !r.has(t, ^catalog.MaySelect) {
+			continue
+		}
 		for i := range t.ForeignKeys {
 			f := &t.ForeignKeys[i]
 			referenced, err := s.Resolver.TableByID(s.Ctx, f.ReferencedTable)
@@ -487,6 +519,9 @@ func checkConstraintsRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, t := range r.baseTables() {
+		if !r.rights.Owns(t) {
+			continue
+		}
 		for _, c := range t.Checks {
 			s.Emit(r.database, r.schemas[t.Schema], types.String(c.Name), types.String("("+catalog.ReadableSQL(c.Expr)+")"))
 		}
@@ -495,17 +530,6 @@ func checkConstraintsRows(s *systemtable.Scan) error {
 				s.Emit(r.database, r.schemas[t.Schema], types.String(notNullName(t, c)), types.String(c.Name+" IS NOT NULL"))
 			}
 		}
-	}
-	return nil
-}
-
-func enabledRolesRows(s *systemtable.Scan) error {
-	roles, err := s.Resolver.Roles(s.Ctx)
-	if err != nil {
-		return err
-	}
-	for _, r := range roles {
-		s.Emit(types.String(r.Name))
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package informationschema
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
@@ -33,7 +34,7 @@ func readFunctions(s *systemtable.Scan) (*reader, []*catalog.Function, error) {
 		return nil, nil, err
 	}
 	functions, err := s.Resolver.AllFunctions(s.Ctx)
-	return r, functions, err
+	return r, slices.DeleteFunc(functions, func(f *catalog.Function) bool { return !r.has(f, catalog.MayExecute) }), err
 }
 
 func routinesRows(s *systemtable.Scan) error {
@@ -50,7 +51,7 @@ func routinesRows(s *systemtable.Scan) error {
 		dataType, typeSchema := r.dataType(t)
 		schema := r.schemas[f.Schema]
 		s.Emit(r.database, schema, specificName(f), r.database, schema, text(f.Name), text("FUNCTION"),
-			text(dataType), r.database, typeSchema, text(t.Name), text("0"), text("SQL"), text(f.Body), text("SQL"),
+			text(dataType), r.database, typeSchema, text(t.Name), text("0"), text("SQL"), r.forOwner(f, f.Body), text("SQL"),
 			text("GENERAL"), yesOrNo(f.Volatility == 'i'), text("MODIFIES"), yesOrNo(f.Strict), yes, types.Int(0),
 			text("INVOKER"), no, no)
 	}
@@ -73,7 +74,7 @@ func parametersRows(s *systemtable.Scan) error {
 			position := int64(i + 1)
 			s.Emit(r.database, r.schemas[f.Schema], specificName(f), types.Int(position), text(parameterModes[p.Mode]),
 				no, no, systemtable.TextOrNull(p.Name), text(dataType), r.database, typeSchema, text(t.Name),
-				number(position), systemtable.TextOrNull(catalog.ReadableSQL(p.Default)))
+				number(position), r.forOwner(f, catalog.ReadableSQL(p.Default)))
 		}
 	}
 	return nil

@@ -17,14 +17,14 @@ var clusterTables = map[string]systemtable.Definition{
 		Columns: `oid datname datdba encoding datlocprovider datistemplate datallowconn datconnlimit dattablespace datcollate datctype datacl`,
 		Rows:    databaseRows,
 	},
-	"pg_authid": {Columns: "oid rolname rolsuper rolinherit rolcreaterole rolcreatedb rolcanlogin rolreplication rolbypassrls rolconnlimit rolpassword",
+	"pg_authid": {Columns: "oid rolname rolsuper rolinherit rolcreaterole rolcreatedb rolcanlogin rolreplication rolbypassrls rolconnlimit rolpassword rolvaliduntil",
 		Rows: authidRows},
-	"pg_roles": {Columns: "rolname rolsuper rolinherit rolcreaterole rolcreatedb rolcanlogin rolreplication rolconnlimit rolpassword rolbypassrls oid",
+	"pg_roles": {Columns: "rolname rolsuper rolinherit rolcreaterole rolcreatedb rolcanlogin rolreplication rolconnlimit rolpassword rolbypassrls oid rolvaliduntil rolconfig",
 		Rows: rolesRows},
-	"pg_user": {Columns: "usename usesysid usecreatedb usesuper userepl usebypassrls passwd", Rows: func(s *systemtable.Scan) error {
+	"pg_user": {Columns: "usename usesysid usecreatedb usesuper userepl usebypassrls passwd valuntil useconfig", Rows: func(s *systemtable.Scan) error {
 		return userRows(s, func(*catalog.Role) string { return "********" })
 	}},
-	"pg_shadow": {Columns: "usename usesysid usecreatedb usesuper userepl usebypassrls passwd", Rows: func(s *systemtable.Scan) error {
+	"pg_shadow": {Columns: "usename usesysid usecreatedb usesuper userepl usebypassrls passwd valuntil useconfig", Rows: func(s *systemtable.Scan) error {
 		return userRows(s, func(r *catalog.Role) string { return r.Password })
 	}},
 	"pg_group":         {Columns: "groname grosysid grolist", Rows: groupRows},
@@ -60,7 +60,11 @@ func databaseRows(s *systemtable.Scan) error {
 	}
 	const utf8 = 6
 	for _, d := range databases {
-		s.Emit(systemtable.ID(d.ID), types.String(d.Name), systemtable.ID(owners[d.Owner]), types.Int(utf8), char('c'), types.Bool(false), types.Bool(true), types.Int(-1),
+		limit := int64(-1)
+		if d.ConnLimit != nil {
+			limit = int64(*d.ConnLimit)
+		}
+		s.Emit(systemtable.ID(d.ID), types.String(d.Name), systemtable.ID(owners[d.Owner]), types.Int(utf8), char('c'), types.Bool(false), types.Bool(true), types.Int(limit),
 			types.Int(defaultTablespace), types.String("C"), types.String("C"), grantsOf(d))
 	}
 	return nil
@@ -73,22 +77,17 @@ func authidRows(s *systemtable.Scan) error {
 	}
 	for _, r := range roles {
 		s.Emit(systemtable.ID(r.ID), types.String(r.Name), types.Bool(r.Superuser), types.Bool(r.Inherit), types.Bool(r.CreateRole), types.Bool(r.CreateDB), types.Bool(r.Login),
-			isBootstrap(r), isBootstrap(r), types.Int(connectionLimit(r)), systemtable.TextOrNull(r.Password))
+			types.Bool(r.Replication), types.Bool(r.BypassRLS), types.Int(int64(r.ConnLimit)),
+			systemtable.TextOrNull(r.Password), validUntil(r))
 	}
 	return nil
 }
 
-// isBootstrap is the value of a role's REPLICATION and BYPASSRLS attributes, which only the first superuser has.
-func isBootstrap(r *catalog.Role) types.Datum {
-	return types.Bool(r.ID == catalog.BootstrapSuperuserID)
-}
-
-// connectionLimit returns rolconnlimit: -1 for none.
-func connectionLimit(r *catalog.Role) int64 {
-	if r.ConnLimit == 0 {
-		return -1
+func validUntil(r *catalog.Role) types.Datum {
+	if r.ValidUntil == nil {
+		return types.DNull
 	}
-	return int64(r.ConnLimit)
+	return types.Int(*r.ValidUntil)
 }
 
 func rolesRows(s *systemtable.Scan) error {
@@ -98,8 +97,9 @@ func rolesRows(s *systemtable.Scan) error {
 	}
 	for _, r := range roles {
 		s.Emit(types.String(r.Name), types.Bool(r.Superuser), types.Bool(r.Inherit), types.Bool(r.CreateRole),
-			types.Bool(r.CreateDB), types.Bool(r.Login), isBootstrap(r),
-			types.Int(connectionLimit(r)), types.String("********"), isBootstrap(r), systemtable.ID(r.ID))
+			types.Bool(r.CreateDB), types.Bool(r.Login), types.Bool(r.Replication),
+			types.Int(int64(r.ConnLimit)), types.String("********"), types.Bool(r.BypassRLS), systemtable.ID(r.ID),
+			validUntil(r), textsOrNull(r.Settings[0]))
 	}
 	return nil
 }
@@ -112,7 +112,8 @@ func userRows(s *systemtable.Scan, password func(*catalog.Role) string) error {
 	for _, r := range roles {
 		if r.Login {
 			s.Emit(types.String(r.Name), systemtable.ID(r.ID), types.Bool(r.CreateDB), types.Bool(r.Superuser),
-				isBootstrap(r), isBootstrap(r), systemtable.TextOrNull(password(r)))
+				types.Bool(r.Replication), types.Bool(r.BypassRLS), systemtable.TextOrNull(password(r)), validUntil(r),
+				textsOrNull(r.Settings[0]))
 		}
 	}
 	return nil
@@ -149,7 +150,8 @@ func memberRows(s *systemtable.Scan) error {
 	}
 	for _, r := range roles {
 		for _, g := range r.MemberOf {
-			s.Emit(systemtable.ID(ids[g]), systemtable.ID(r.ID), systemtable.ID(catalog.BootstrapSuperuserID), types.Bool(false))
+			s.Emit(systemtable.ID(ids[g]), systemtable.ID(r.ID), systemtable.ID(catalog.BootstrapSuperuserID),
+				types.Bool(slices.Contains(r.AdminOf, g)))
 		}
 	}
 	return nil
@@ -215,9 +217,13 @@ func activityRows(s *systemtable.Scan) error {
 		if a.Transaction != "" && !a.Ended {
 			xid = types.Int(catalog.TransactionNumber(a.Transaction))
 		}
+		port, kind := types.Int(int64(a.ClientPort)), types.String("client backend")
+		if a.State == "" { // The user may not see the session's details.
+			port, kind = types.DNull, types.DNull
+		}
 		s.Emit(systemtable.ID(ids[a.Database]), types.String(a.Database), types.Int(int64(a.PID)), systemtable.ID(users[a.User]), types.String(a.User), types.String(a.ApplicationName),
-			systemtable.TextOrNull(a.ClientAddress), types.Int(int64(a.ClientPort)), moment(a.BackendStart), moment(a.XactStart), moment(a.QueryStart), moment(a.StateChange),
-			systemtable.TextOrNull(a.WaitEventType), systemtable.TextOrNull(a.WaitEvent), types.String(a.State), xid, types.String(a.Query), types.String("client backend"))
+			systemtable.TextOrNull(a.ClientAddress), port, moment(a.BackendStart), moment(a.XactStart), moment(a.QueryStart), moment(a.StateChange),
+			systemtable.TextOrNull(a.WaitEventType), systemtable.TextOrNull(a.WaitEvent), systemtable.TextOrNull(a.State), xid, types.String(a.Query), kind)
 	}
 	return nil
 }

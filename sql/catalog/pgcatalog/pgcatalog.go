@@ -6,6 +6,7 @@
 //	types.go       pg_type, pg_proc, pg_operator, … from the registry of sql/types
 //	statistics.go  pg_stats, pg_stat_user_tables, …
 //	cluster.go     pg_database, pg_roles, pg_settings, pg_stat_activity, …
+//	security.go    pg_default_acl, pg_db_role_setting, …
 //	textsearch.go  pg_ts_config, pg_ts_dict, …
 //
 // OIDs are those of the descriptors; what has no descriptor of its own
@@ -29,7 +30,8 @@ var systemCatalogs = register()
 
 func register() map[string]*catalog.Table {
 	definitions := map[string]systemtable.Definition{}
-	for _, group := range []map[string]systemtable.Definition{relationTables, typeTables, clusterTables, statisticsTables, textSearchTables} {
+	for _, group := range []map[string]systemtable.Definition{relationTables, typeTables, clusterTables, statisticsTables, textSearchTables,
+		securityTables} {
 		for name, d := range group {
 			definitions[name] = d
 		}

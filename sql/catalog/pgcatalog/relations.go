@@ -19,7 +19,7 @@ var relationTables = map[string]systemtable.Definition{
 	},
 	"pg_attribute": {
 		Columns: `attrelid attname atttypid attstattarget attlen attnum attndims attcacheoff atttypmod attbyval attalign attstorage
-			attnotnull atthasdef attidentity attgenerated attisdropped attislocal attcollation`,
+			attnotnull atthasdef attidentity attgenerated attisdropped attislocal attcollation attacl`,
 		Lookups: "attrelid", Rows: attributeRows,
 	},
 	"pg_index": {
@@ -118,9 +118,11 @@ func classRows(s *systemtable.Scan) error {
 			}
 			parameters, unlogged = nil, false
 		case *catalog.View:
+			parameters = r.Parameters
 			if s.WantsID(0, h.ID) && !row(h.ID, h.Name, r.Schema, h.Owner, 0, 0, 0, false, 'v', len(r.Columns), 0, true, false) {
 				return nil
 			}
+			parameters = nil
 		case *catalog.Sequence:
 			unlogged = r.Unlogged
 			if s.WantsID(0, h.ID) && !row(h.ID, h.Name, r.Schema, h.Owner, 0, 1, 1, false, 'S', 3, 0, false, false) {
@@ -149,12 +151,7 @@ func grantsOf(d catalog.Descriptor) types.Datum {
 	if !d.Head().Granted && (!ok || schema.ID >= catalog.FirstUserID) {
 		return types.DNull
 	}
-	grants := catalog.GrantsOf(d)
-	items := make([]types.Datum, len(grants))
-	for i, g := range grants {
-		items[i] = types.String(g.String())
-	}
-	return types.ArrayOf(types.NewArray(types.ACLItem, items))
+	return aclArray(catalog.GrantsOf(d))
 }
 
 // textsOrNull returns an array of texts, or NULL if there are none.
@@ -186,7 +183,8 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 		return s.Emit(systemtable.ID(relation), types.String(catalog.DroppedColumnName(number)), types.Int(0),
 			types.Int(0), types.Int(int64(c.Type.Size)),
 			types.Int(int64(number)), types.Int(0), types.Int(-1), types.Int(-1), types.Bool(byValue(c.Type)), char(alignment(c.Type)), char(storage(c.Type)),
-			types.Bool(false), types.Bool(false), types.String(""), types.String(""), types.Bool(true), types.Bool(true), types.Int(0))
+			types.Bool(false), types.Bool(false), types.String(""), types.String(""), types.Bool(true), types.Bool(true), types.Int(0),
+			types.DNull)
 	}
 	identity, generated := "", ""
 	switch {
@@ -203,6 +201,10 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 	if c.StatisticsTarget != nil && !ofIndex {
 		target = *c.StatisticsTarget
 	}
+	acl := types.DNull
+	if len(c.Grants) > 0 && !ofIndex {
+		acl = aclArray(c.Grants)
+	}
 	dimensions := 0
 	if c.Type.Elem != nil {
 		dimensions = 1
@@ -210,7 +212,7 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 	return s.Emit(systemtable.ID(relation), types.String(c.Name), systemtable.OID(c.Type.DeclaredOID()), types.Int(int64(target)), types.Int(int64(c.Type.Size)), types.Int(int64(number)),
 		types.Int(int64(dimensions)), types.Int(-1), types.Int(declaredTypmod(c.Type)), types.Bool(byValue(c.Type)), char(alignment(c.Type)), char(storage(c.Type)),
 		types.Bool(c.NotNull && !ofIndex), types.Bool(hasDefault), types.String(identity), types.String(generated), types.Bool(false), types.Bool(true),
-		systemtable.OID(c.Type.CollationOID()))
+		systemtable.OID(c.Type.CollationOID()), acl)
 }
 
 // declaredTypmod is a column's type modifier; a domain has it for itself.

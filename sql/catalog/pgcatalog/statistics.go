@@ -79,8 +79,12 @@ func statsRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
+	rights, err := s.Rights()
+	if err != nil {
+		return err
+	}
 	return eachColumn(s, all, func(t *catalog.Table, c *catalog.Column, known *statistics.Table, k *statistics.Column) bool {
-		return s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(c.Name), types.Bool(false), types.Float(k.NullShare), types.Int(int64(math.Round(k.Width))),
+		return !rights.MaySee(t, c.ID) || s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(c.Name), types.Bool(false), types.Float(k.NullShare), types.Int(int64(math.Round(k.Width))),
 			distinctShown(known, k), textsOf(k.Type, k.Common), numbersOf(k.Shares), textsOf(k.Type, k.Bounds), types.Float(k.Correlation))
 	})
 }

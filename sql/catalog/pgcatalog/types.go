@@ -20,7 +20,7 @@ var typeTables = map[string]systemtable.Definition{
 	"pg_enum": {Columns: "oid enumtypid enumsortorder enumlabel", Rows: enumRows},
 	"pg_proc": {
 		Columns: `oid proname pronamespace proowner prolang procost prorows provariadic prokind proisstrict proretset provolatile proparallel
-			pronargs pronargdefaults prorettype proargtypes proargnames prosrc`,
+			pronargs pronargdefaults prorettype proargtypes proargnames prosrc proacl`,
 		Rows: procedureRows,
 	},
 	"pg_operator": {
@@ -179,7 +179,7 @@ func procedureRows(s *systemtable.Scan) error {
 		s.Emit(systemtable.OID(f.OID), types.String(f.Name), systemtable.ID(catalog.PgCatalogSchemaID), systemtable.ID(catalog.BootstrapSuperuserID), types.Int(internalLanguage),
 			types.Float(1), types.Float(rows), systemtable.OID(variadic), char(procedureKinds[f.Kind]), types.Bool(!f.CalledOnNull), types.Bool(f.Kind == types.SetFunction),
 			char(f.Volatility), char('s'), types.Int(int64(len(f.Args))), types.Int(int64(len(f.Defaults))), systemtable.OID(f.Return.OID),
-			systemtable.Integers(types.OIDVector, arguments), names, types.String(f.Name))
+			systemtable.Integers(types.OIDVector, arguments), names, types.String(f.Name), types.DNull)
 	}
 	return sqlFunctionRows(s)
 }
@@ -216,7 +216,7 @@ func sqlFunctionRows(s *systemtable.Scan) error {
 		s.Emit(systemtable.ID(f.ID), types.String(f.Name), systemtable.ID(f.Schema), systemtable.ID(owners[f.Owner]), types.Int(sqlLanguage),
 			types.Float(100), types.Float(rows), types.Int(0), char('f'), types.Bool(f.Strict), types.Bool(f.ReturnsSet),
 			char(f.Volatility), char('u'), types.Int(int64(len(arguments))), types.Int(int64(defaults)), systemtable.OID(f.Return.OID),
-			systemtable.Integers(types.OIDVector, arguments), list, types.String(f.Body))
+			systemtable.Integers(types.OIDVector, arguments), list, types.String(f.Body), grantsOf(f))
 	}
 	return nil
 }

@@ -52,6 +52,14 @@ func (s *Scan) Emit(values ...types.Datum) bool {
 	return s.err == nil
 }
 
+// Rights returns the rights of the current user, or those of a superuser if there is no session.
+func (s *Scan) Rights() (*catalog.Rights, error) {
+	if s.Session == nil {
+		return catalog.SuperuserRights(), nil
+	}
+	return s.Session.Rights(s.Ctx)
+}
+
 // Wanted returns the values that the lookup column n (counted as in the
 // table's definition, from 0) is restricted to, and whether it is at all.
 func (s *Scan) Wanted(n int) ([]types.Datum, bool) {

@@ -109,6 +109,14 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 		return &parser.DropRole{Names: roleNames(v.DropRoleStmt.Roles), IfExists: v.DropRoleStmt.MissingOk}
 	case *pg.Node_GrantStmt:
 		return c.grant(v.GrantStmt)
+	case *pg.Node_AlterDefaultPrivilegesStmt:
+		return c.alterDefaultPrivileges(v.AlterDefaultPrivilegesStmt)
+	case *pg.Node_DropOwnedStmt:
+		s := v.DropOwnedStmt
+		return &parser.DropOwned{Roles: roleNames(s.Roles), Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE}
+	case *pg.Node_ReassignOwnedStmt:
+		s := v.ReassignOwnedStmt
+		return &parser.ReassignOwned{Roles: roleNames(s.Roles), Owner: roleName(s.Newrole)}
 	case *pg.Node_GrantRoleStmt:
 		s := v.GrantRoleStmt
 		out := &parser.GrantRole{Revoke: !s.IsGrant, Roles: roleNames(s.GranteeRoles), Grantor: roleName(s.Grantor)}
@@ -514,11 +522,7 @@ func (c *converter) drop(s *pg.DropStmt) parser.Node {
 	for _, n := range s.Objects {
 		out.Names = append(out.Names, c.object(nil, n))
 		if out.Kind == parser.ObjectFunction {
-			var types []*parser.TypeName
-			if f := n.GetObjectWithArgs(); !f.GetArgsUnspecified() {
-				types = append([]*parser.TypeName{}, c.typeNames(f.GetObjargs())...)
-			}
-			out.Parameters = append(out.Parameters, types)
+			out.Parameters = append(out.Parameters, c.parameterTypes(n))
 		}
 	}
 	return out
@@ -651,23 +655,54 @@ func (c *converter) comment(s *pg.CommentStmt) parser.Node {
 	return out
 }
 
-func (c *converter) grant(s *pg.GrantStmt) parser.Node {
-	out := &parser.Grant{Revoke: !s.IsGrant, AllInSchema: s.Targtype == pg.GrantTargetType_ACL_TARGET_ALL_IN_SCHEMA, Roles: roleNames(s.Grantees), GrantOption: s.GrantOption,
-		Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE, Grantor: roleName(s.Grantor)}
-	if s.Targtype == pg.GrantTargetType_ACL_TARGET_DEFAULTS {
-		c.unsupported("ALTER DEFAULT PRIVILEGES", -1)
+// parameterTypes returns the types that identify a function, or nil if only its name is given.
+func (c *converter) parameterTypes(function *pg.Node) []*parser.TypeName {
+	f := function.GetObjectWithArgs()
+	if f.GetArgsUnspecified() {
+		return nil
+	}
+	return append([]*parser.TypeName{}, c.typeNames(f.GetObjargs())...)
+}
+
+func (c *converter) grant(s *pg.GrantStmt) *parser.Grant {
+	out := &parser.Grant{
+		Revoke: !s.IsGrant, AllInSchema: s.Targtype == pg.GrantTargetType_ACL_TARGET_ALL_IN_SCHEMA,
+		Roles: roleNames(s.Grantees), GrantOption: s.GrantOption, Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE,
+		Grantor: roleName(s.Grantor),
+	}
+	kind := s.Objtype
+	if kind == pg.ObjectType_OBJECT_ROUTINE {
+		kind = pg.ObjectType_OBJECT_FUNCTION // There are no procedures.
 	}
 	var what string
-	if out.Kind, what = c.objectKind(s.Objtype); what != "" {
+	if out.Kind, what = c.objectKind(kind); what != "" {
 		c.unsupported("GRANT ON "+what, -1)
 	}
 	for _, n := range s.Objects {
 		out.Names = append(out.Names, c.object(n.GetRangeVar(), n))
+		if out.Kind == parser.ObjectFunction && !out.AllInSchema {
+			out.Parameters = append(out.Parameters, c.parameterTypes(n))
+		}
 	}
 	for _, n := range s.Privileges {
 		p := n.GetAccessPriv()
-		out.Privileges = append(out.Privileges, p.GetPrivName())
-		out.Columns = out.Columns || len(p.GetCols()) > 0
+		out.Privileges = append(out.Privileges, parser.Privilege{Name: p.GetPrivName(), Columns: names(p.GetCols())})
+	}
+	return out
+}
+
+func (c *converter) alterDefaultPrivileges(s *pg.AlterDefaultPrivilegesStmt) parser.Node {
+	out := &parser.AlterDefaultPrivileges{Action: c.grant(s.Action)}
+	for _, o := range c.options(s.Options) {
+		list := &out.Roles
+		if o.Name == "schemas" {
+			list = &out.Schemas
+		}
+		if *list != nil {
+			c.fail(pgerror.New(pgerror.Syntax, "conflicting or redundant options").
+				WithPosition(parser.Character(c.text, o.Position)))
+		}
+		*list = o.List
 	}
 	return out
 }

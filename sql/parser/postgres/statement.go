@@ -98,7 +98,7 @@ func statementName(n *pg.Node) string {
 		"AlterFdw": "ALTER FOREIGN DATA WRAPPER", "AlterExtensionContents": "ALTER EXTENSION … ADD", "AlterTableMoveAll": "ALTER … ALL IN TABLESPACE",
 		"CreateEventTrig": "CREATE EVENT TRIGGER", "AlterEventTrig": "ALTER EVENT TRIGGER", "CreatePlang": "CREATE LANGUAGE", "CreateOpClass": "CREATE OPERATOR CLASS",
 		"CreateFdw": "CREATE FOREIGN DATA WRAPPER", "CreateStats": "CREATE STATISTICS", "CreateTableSpace": "CREATE TABLESPACE", "Rename": "RENAME",
-		"ImportForeignSchema": "IMPORT FOREIGN SCHEMA", "ReassignOwned": "REASSIGN OWNED", "SecLabel": "SECURITY LABEL",
+		"ImportForeignSchema": "IMPORT FOREIGN SCHEMA", "SecLabel": "SECURITY LABEL",
 	}
 	if k, ok := known[name]; ok {
 		return k

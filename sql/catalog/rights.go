@@ -1,0 +1,255 @@
+package catalog
+
+import (
+	"context"
+	"math/bits"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// Rights is what one role may do. Every privilege check in Cairn is made through it. It is immutable, and is valid
+// until the schema changes, so callers get it anew for each statement.
+//
+// A transaction that reads the past has the rights of the present, because REVOKE would otherwise not protect data that
+// is already there. An object that has been dropped, or a view that has been redefined, remains readable only by its
+// owner.
+type Rights struct {
+	name string
+	// roles are the role and those whose privileges it inherits, the nearest first. It is empty for PUBLIC and for a
+	// role that does not exist.
+	roles []*Role
+	// temporary is the name of the session's temporary schema, which it may use under any role.
+	temporary string
+	// present is the schema that the rights are of. past is set if the transaction reads an older one.
+	present, past *snapshot
+}
+
+// Rights returns the rights of a role. The empty name means PUBLIC.
+func (x *Transaction) Rights(ctx context.Context, role string) (*Rights, error) {
+	now, err := x.Present(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var past *snapshot
+	if x.past {
+		past = x.private
+	}
+	unchanged := len(x.changes.descriptors) == 0
+	if last := x.rights; unchanged && last != nil && last.name == role && last.present == now.base() &&
+		last.past == past && last.temporary == x.names.Temporary {
+		return last, nil
+	}
+	r := &Rights{name: role, temporary: x.names.Temporary, present: now.base(), past: past}
+	if role != "" {
+		if r.roles, err = memberships(ctx, now, role, true); err != nil {
+			return nil, err
+		}
+	}
+	if unchanged {
+		x.rights = r
+	}
+	return r, nil
+}
+
+// SuperuserRights returns the rights with which the system does its own work, such as dropping temporary tables.
+func SuperuserRights() *Rights {
+	return &Rights{name: DefaultSuperuserName, roles: []*Role{{Superuser: true}}}
+}
+
+// Present returns x itself, or a read-only view of the newest schema if x reads the past.
+func (x *Transaction) Present(ctx context.Context) (*Transaction, error) {
+	if !x.past {
+		return x, nil
+	}
+	if _, err := x.manager.ensure(ctx); err != nil {
+		return nil, err
+	}
+	return &Transaction{manager: x.manager, names: x.names, private: x.manager.current.Load()}, nil
+}
+
+// Name returns the name of the role.
+func (r *Rights) Name() string { return r.name }
+
+// attributes returns the role's own attributes, which are never inherited.
+func (r *Rights) attributes() *Role {
+	if len(r.roles) == 0 {
+		return &Role{}
+	}
+	return r.roles[0]
+}
+
+// Superuser reports whether the role is a superuser.
+func (r *Rights) Superuser() bool { return r.attributes().Superuser }
+
+// MayCreateRoles reports whether the role is a superuser or has the attribute CREATEROLE.
+func (r *Rights) MayCreateRoles() bool { return r.Superuser() || r.attributes().CreateRole }
+
+// MayCreateDatabases reports whether the role is a superuser or has the attribute CREATEDB.
+func (r *Rights) MayCreateDatabases() bool { return r.Superuser() || r.attributes().CreateDB }
+
+// Has reports whether the role has the privileges of another role, as a superuser has those of all.
+func (r *Rights) Has(role string) bool { return r.Superuser() || r.inherits(role) }
+
+// inherits reports whether the role is the given one or inherits from it. Every role inherits from PUBLIC ("").
+func (r *Rights) inherits(role string) bool {
+	return role == "" || slices.ContainsFunc(r.roles, func(own *Role) bool { return own.Name == role })
+}
+
+// current returns the version of a descriptor whose privileges apply, or nil if only its owner may use it.
+func (r *Rights) current(d Descriptor) Descriptor {
+	if r.past == nil || virtualByID[d.Head().ID] != nil {
+		return d
+	}
+	now := r.present.byID[d.Head().ID]
+	if v, ok := now.(*View); ok && v.Query != d.(*View).Query {
+		return nil
+	}
+	return now
+}
+
+// Owns reports whether the role has the privileges of an object's owner.
+func (r *Rights) Owns(d Descriptor) bool {
+	if r.Superuser() {
+		return true
+	}
+	if now := r.current(d); now != nil {
+		return now.Head().Owner != "" && r.inherits(now.Head().Owner)
+	}
+	// The owner's name may have been given to another role since.
+	owner := r.past.names[nameKey{0, roleNames, d.Head().Owner}]
+	return slices.ContainsFunc(r.roles, func(own *Role) bool { return own.ID == owner })
+}
+
+// On returns the role's privileges on an object, and those of them that it may grant.
+func (r *Rights) On(d Descriptor) (may, mayGrant Privileges) {
+	all, now := AllPrivileges(d), r.current(d)
+	if r.Superuser() || now == nil && r.Owns(d) {
+		return all, all
+	}
+	if now == nil {
+		return 0, 0
+	}
+	may, mayGrant = r.granted(GrantsOf(now))
+	if r.Owns(d) {
+		mayGrant = all
+	}
+	switch d := d.(type) {
+	case *Schema:
+		if d.Name == r.temporary {
+			may = all
+		} else if r.inherits(ReadAllData) || r.inherits(WriteAllData) {
+			may |= MayUse
+		}
+	case *Table, *View, *Sequence:
+		if r.inherits(ReadAllData) {
+			may |= MaySelect
+		}
+		if r.inherits(WriteAllData) && d.Head().ID >= FirstUserID {
+			may |= all & (MayInsert | MayUpdate | MayDelete)
+		}
+	}
+	return may, mayGrant
+}
+
+// OnColumn is On for a column of a table or view. It includes the privileges on the whole relation.
+func (r *Rights) OnColumn(d Descriptor, column ColumnID) (may, mayGrant Privileges) {
+	may, mayGrant = r.On(d)
+	if columns := ColumnsOf(r.current(d)); column > 0 && int(column) <= len(columns) && !columns[column-1].Dropped {
+		own, ownGrantable := r.granted(columns[column-1].Grants)
+		may, mayGrant = may|own, mayGrant|ownGrantable
+	}
+	return may & ColumnPrivileges, mayGrant & ColumnPrivileges
+}
+
+// OnAnyColumn returns the union of the role's privileges on a relation and on each of its columns.
+func (r *Rights) OnAnyColumn(d Descriptor) (may, mayGrant Privileges) {
+	may, mayGrant = r.On(d)
+	for _, c := range ColumnsOf(r.current(d)) {
+		if !c.Dropped {
+			own, ownGrantable := r.granted(c.Grants)
+			may, mayGrant = may|own, mayGrant|ownGrantable
+		}
+	}
+	return may, mayGrant
+}
+
+func (r *Rights) granted(acl ACL) (may, mayGrant Privileges) {
+	for _, g := range acl {
+		if r.inherits(g.Grantee) {
+			may, mayGrant = may|g.Privileges, mayGrant|g.Grantable
+		}
+	}
+	return may, mayGrant
+}
+
+// May reports whether the role has at least one of some privileges on an object.
+func (r *Rights) May(d Descriptor, anyOf Privileges) bool {
+	may, _ := r.On(d)
+	return may&anyOf != 0
+}
+
+// Require returns error 42501 unless the role has at least one of some privileges on an object.
+func (r *Rights) Require(d Descriptor, anyOf Privileges) error {
+	if r.May(d, anyOf) {
+		return nil
+	}
+	return Denied(d)
+}
+
+// RequireColumns returns error 42501 unless the role has a privilege on a relation or on each of the given columns.
+// If there are none, as in SELECT count(*), the privilege on any column is enough.
+func (r *Rights) RequireColumns(d Descriptor, need Privileges, columns []ColumnID) error {
+	if r.May(d, need) {
+		return nil
+	}
+	if may, _ := r.OnAnyColumn(d); may&need == 0 {
+		return Denied(d)
+	}
+	for _, id := range columns {
+		if may, _ := r.OnColumn(d, id); may&need == 0 {
+			return Denied(d)
+		}
+	}
+	return nil
+}
+
+// MaySee reports whether error messages and statistics may show the role the values of some columns of a table.
+func (r *Rights) MaySee(t *Table, columns ...ColumnID) bool {
+	return r.RequireColumns(t, MaySelect, columns) == nil
+}
+
+// Grantor returns the role in whose name this one grants or revokes privileges on an object whose ACL is given, and
+// the subset of wanted that it can grant. As in PostgreSQL's select_best_grantor, that is the owner if the role has its
+// privileges, and otherwise the nearest role that holds the most of the grant options.
+func (r *Rights) Grantor(d Descriptor, acl ACL, wanted Privileges) (grantor string, grantable Privileges) {
+	if r.Owns(d) {
+		return d.Head().Owner, wanted
+	}
+	grantor = r.name
+	for _, role := range r.roles {
+		var own Privileges
+		for _, g := range acl {
+			if g.Grantee == role.Name {
+				own |= g.Grantable & wanted
+			}
+		}
+		if bits.OnesCount32(uint32(own)) > bits.OnesCount32(uint32(grantable)) {
+			grantor, grantable = role.Name, own
+		}
+	}
+	return grantor, grantable
+}
+
+// Denied returns error 42501 for an object on which a role lacks a privilege.
+func Denied(d Descriptor) *pgerror.Error {
+	return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied for %s", Describe(d))
+}
+
+// Describe names an object as errors about privileges do, for example "table accounts".
+func Describe(d Descriptor) string {
+	if t, ok := d.(*Type); ok {
+		return "type " + t.SQLName()
+	}
+	return KindName(d) + " " + d.Head().Name
+}

@@ -1,0 +1,153 @@
+package catalog
+
+import (
+	"context"
+	"slices"
+	"strings"
+)
+
+// Role is a user or a group. Roles belong to the cluster, not to a database.
+type Role struct {
+	Header
+	Superuser   bool `json:"superuser,omitempty"`
+	CreateDB    bool `json:"createdb,omitempty"`
+	CreateRole  bool `json:"createrole,omitempty"`
+	Login       bool `json:"login,omitempty"`
+	Inherit     bool `json:"inherit,omitempty"`
+	Replication bool `json:"replication,omitempty"`
+	BypassRLS   bool `json:"bypassRLS,omitempty"`
+	// Password is a SCRAM-SHA-256 verifier as in pg_authid, never the password itself. ValidUntil is the timestamptz
+	// after which it is not accepted, or nil.
+	Password   string `json:"password,omitempty"`
+	ValidUntil *int64 `json:"validUntil,omitempty"`
+	// MemberOf are the roles that have been granted to this one, and AdminOf those of them with the admin option.
+	MemberOf []string `json:"memberOf,omitempty"`
+	AdminOf  []string `json:"adminOf,omitempty"`
+	// ConnLimit is how many sessions the role may have in the whole cluster, or -1 for any number.
+	ConnLimit int32 `json:"connLimit,omitempty"`
+	// Settings are the role's defaults by the ID of the database that they apply in, or 0 for all databases.
+	Settings map[ID]Settings `json:"settings,omitempty"`
+}
+
+// Settings are defaults for run-time parameters, each as "name=value". The slice is never changed in place.
+type Settings []string
+
+// Without returns the settings without that of a parameter.
+func (s Settings) Without(name string) Settings {
+	return slices.DeleteFunc(slices.Clone(s), func(setting string) bool { return isSettingOf(setting, name) })
+}
+
+// With returns the settings with a new value for a parameter.
+func (s Settings) With(name, value string) Settings {
+	s = slices.Clone(s)
+	if i := slices.IndexFunc(s, func(setting string) bool { return isSettingOf(setting, name) }); i >= 0 {
+		s[i] = name + "=" + value
+		return s
+	}
+	return append(s, name+"="+value)
+}
+
+func isSettingOf(setting, name string) bool {
+	own, _, _ := strings.Cut(setting, "=")
+	return strings.EqualFold(own, name)
+}
+
+// The predefined roles that give their members special rights; see "Predefined Roles" in the PostgreSQL manual.
+const (
+	ReadAllData     = "pg_read_all_data"
+	WriteAllData    = "pg_write_all_data"
+	ReadAllSettings = "pg_read_all_settings"
+	ReadAllStats    = "pg_read_all_stats"
+	SignalBackend   = "pg_signal_backend"
+	Checkpoint      = "pg_checkpoint"
+)
+
+// predefinedRoles are the same in every cluster and are not stored. The OIDs are PostgreSQL's. pg_database_owner is an
+// exception: Bootstrap stores it.
+var predefinedRoles = func() map[string]*Role {
+	roles := map[string]*Role{}
+	for name, id := range map[string]ID{
+		"pg_monitor": 3373, ReadAllSettings: 3374, ReadAllStats: 3375, "pg_stat_scan_tables": 3377, SignalBackend: 4200,
+		Checkpoint: 4544, "pg_read_server_files": 4569, "pg_write_server_files": 4570,
+		"pg_execute_server_program": 4571, ReadAllData: 6181, WriteAllData: 6182,
+	} {
+		roles[name] = &Role{Header: Header{ID: id, Name: name, Version: 1}, Inherit: true, ConnLimit: -1}
+	}
+	roles["pg_monitor"].MemberOf = []string{ReadAllSettings, ReadAllStats, "pg_stat_scan_tables"}
+	return roles
+}()
+
+// IsPredefined reports whether the role is one of PostgreSQL's own, which cannot be altered or dropped.
+func (r *Role) IsPredefined() bool {
+	return predefinedRoles[r.Name] != nil || r.ID == DatabaseOwnerRoleID
+}
+
+// IsMember reports whether a role is another one or a direct or indirect member of it, whether or not it inherits its
+// privileges. A member may use SET ROLE. Being a superuser does not count.
+func IsMember(ctx context.Context, r Resolver, role, of string) (bool, error) {
+	roles, err := memberships(ctx, r, role, false)
+	return slices.ContainsFunc(roles, func(m *Role) bool { return m.Name == of }), err
+}
+
+// IsAdmin reports whether a role has the admin option on another one, directly or through its memberships. Being a
+// superuser does not count.
+func IsAdmin(ctx context.Context, r Resolver, role, of string) (bool, error) {
+	roles, err := memberships(ctx, r, role, false)
+	return slices.ContainsFunc(roles, func(m *Role) bool { return slices.Contains(m.AdminOf, of) }), err
+}
+
+// memberships returns a role and all that it is a member of, the nearest first, or nothing if it does not exist. If
+// inherited is set, the memberships of NOINHERIT roles are not followed.
+func memberships(ctx context.Context, r Resolver, name string, inherited bool) (roles []*Role, _ error) {
+	database := r.CurrentDatabase()
+	for pending := []string{name}; len(pending) > 0; pending = pending[1:] {
+		if slices.ContainsFunc(roles, func(seen *Role) bool { return seen.Name == pending[0] }) {
+			continue
+		}
+		role, err := r.RoleNamed(ctx, pending[0])
+		if err != nil {
+			return nil, err
+		}
+		if role == nil {
+			continue
+		}
+		if roles = append(roles, role); inherited && !role.Inherit {
+			continue
+		}
+		pending = append(pending, role.MemberOf...)
+		if database != nil && database.Owner == role.Name {
+			pending = append(pending, DatabaseOwnerRoleName)
+		}
+	}
+	return roles, nil
+}
+
+// ReplaceRole makes one role stand for another wherever a descriptor, which must be a clone, names it. It reports
+// whether the descriptor did.
+func ReplaceRole(d Descriptor, from, to string) (found bool) {
+	replace := func(name *string) {
+		if *name == from {
+			*name, found = to, true
+		}
+	}
+	replace(&d.Head().Owner)
+	for _, acl := range ACLsOf(d) {
+		for i := range *acl {
+			replace(&(*acl)[i].Grantee)
+			replace(&(*acl)[i].Grantor)
+		}
+	}
+	switch d := d.(type) {
+	case *Role:
+		for _, list := range [][]string{d.MemberOf, d.AdminOf} {
+			for i := range list {
+				replace(&list[i])
+			}
+		}
+	case *Database:
+		for i := range d.DefaultPrivileges {
+			replace(&d.DefaultPrivileges[i].Role)
+		}
+	}
+	return found
+}

@@ -1,0 +1,171 @@
+package sql
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// connectTimeout bounds how long a new session waits for the catalog.
+const connectTimeout = 30 * time.Second
+
+// login checks that an authenticated user may have the session, and applies the session's first settings. The session
+// must be registered with the server, so that concurrent logins count each other.
+func (s *Session) login() error {
+	ctx, cancel := context.WithTimeout(s.ctx, connectTimeout)
+	defer cancel()
+	return s.server.read(ctx, s.names(), func(x *catalog.Transaction) error {
+		role, database, err := s.checkLogin(ctx, x)
+		if err != nil {
+			return err
+		}
+		s.current, s.lasting = s.server.standard, s.server.standard
+		s.become(settingTable["session_authorization"], role, false)
+		// Later settings override earlier ones.
+		for _, setting := range slices.Concat(database.Settings, role.Settings[0], role.Settings[database.ID]) {
+			name, value, _ := strings.Cut(setting, "=")
+			if err := s.assignAtLogin(ctx, x, name, value, true); err != nil {
+				s.server.config.Logger.Warn("a default setting was not applied", "role", role.Name,
+					"database", database.Name, "setting", name, "error", err)
+			}
+		}
+		for _, w := range s.request.Settings {
+			if err := s.assignAtLogin(ctx, x, w.Name, w.Value, false); err != nil {
+				return err
+			}
+		}
+		if g := settingTable["standard_conforming_strings"]; s.current.backslashes && !s.current.mysql {
+			_, err := g.canonical("off")
+			return err
+		}
+		s.initial = s.current
+		return nil
+	})
+}
+
+// checkLogin returns the session's role and database, or the reason why the role may not connect to it.
+func (s *Session) checkLogin(ctx context.Context, x *catalog.Transaction) (*catalog.Role, *catalog.Database, error) {
+	role, err := x.RoleNamed(ctx, s.request.User)
+	if err != nil {
+		return nil, nil, err
+	}
+	if role == nil {
+		return nil, nil, pgerror.Newf(pgerror.InvalidAuthorization, "role \"%s\" does not exist", s.request.User)
+	}
+	if !role.Login {
+		return nil, nil, pgerror.Newf(pgerror.InvalidAuthorization, "role \"%s\" is not permitted to log in", role.Name)
+	}
+	database, err := x.DatabaseNamed(ctx, s.request.Database)
+	if err != nil {
+		return nil, nil, err
+	}
+	if database == nil {
+		return nil, nil, pgerror.Newf(pgerror.InvalidCatalogName, "database \"%s\" does not exist", s.request.Database)
+	}
+	rights, err := x.Rights(ctx, role.Name)
+	if err != nil {
+		return nil, nil, err
+	}
+	if !rights.May(database, catalog.MayConnect) {
+		return nil, nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied for database \"%s\"",
+			database.Name).WithDetail("User does not have CONNECT privilege.")
+	}
+	return role, database, s.checkConnectionLimits(ctx, role, database)
+}
+
+// checkConnectionLimits enforces CONNECTION LIMIT over all nodes that answer. As in PostgreSQL, superusers are exempt,
+// and two logins that compete for the last place may both be refused.
+func (s *Session) checkConnectionLimits(ctx context.Context, role *catalog.Role, database *catalog.Database) error {
+	if role.Superuser || role.ConnLimit < 0 && database.ConnLimit == nil {
+		return nil
+	}
+	var ofRole, ofDatabase int32
+	for _, a := range s.server.askAll(ctx, &PeerRequest{Sessions: true}).Sessions {
+		if a.User == role.Name {
+			ofRole++
+		}
+		if a.Database == database.Name {
+			ofDatabase++
+		}
+	}
+	switch {
+	case role.ConnLimit >= 0 && ofRole > role.ConnLimit:
+		return pgerror.Newf(pgerror.TooManyConnections, "too many connections for role \"%s\"", role.Name)
+	case database.ConnLimit != nil && ofDatabase > *database.ConnLimit:
+		return pgerror.Newf(pgerror.TooManyConnections, "too many connections for database \"%s\"", database.Name)
+	}
+	return nil
+}
+
+// assignAtLogin applies one setting of the startup packet, or a default of the role or database if stored is set. The
+// privilege to change a stored default was checked when it was stored, but a role's memberships are checked now.
+func (s *Session) assignAtLogin(ctx context.Context, x *catalog.Transaction, name, text string, stored bool) error {
+	g, err := settingToAssign(name)
+	if err != nil {
+		return err
+	}
+	if g.namesRole() {
+		return s.setRole(ctx, x, g, text, false)
+	}
+	if !stored {
+		if err := s.authorizeSetting(ctx, x, g); err != nil {
+			return err
+		}
+	}
+	value := "off" // Whether that is allowed depends on the dialect, which may be set later.
+	if !asksForBackslashes(g, text) {
+		if value, err = g.canonical(text); err != nil {
+			return err
+		}
+	}
+	s.put(g, value, false)
+	return nil
+}
+
+// changeDefaults is schemachange.Env.ChangeSettings. As in PostgreSQL, RESET ALL keeps the settings that the user may
+// not change.
+func (s *Session) changeDefaults(ctx context.Context, old catalog.Settings, n *parser.Set) (catalog.Settings, error) {
+	if n.Modes != nil {
+		return nil, pgerror.Unsupported("a transaction mode as a default").
+			WithHint("Set default_transaction_isolation or default_transaction_read_only.")
+	}
+	if n.All {
+		return slices.DeleteFunc(slices.Clone(old), func(setting string) bool {
+			name, _, _ := strings.Cut(setting, "=")
+			g, err := settingToAssign(name)
+			return err != nil || s.authorizeDefault(ctx, g) == nil
+		}), nil
+	}
+	g, err := settingToAssign(n.Name)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.authorizeDefault(ctx, g); err != nil {
+		return nil, err
+	}
+	if n.ToDefault {
+		return old.Without(g.name), nil
+	}
+	if strings.HasPrefix(g.name, "transaction_") || g.name == "seed" || g.name == "session_authorization" {
+		return nil, pgerror.Unsupported("a default for " + g.name)
+	}
+	text, err := settingText(g, n.Values)
+	if err == nil {
+		_, err = g.canonical(text)
+	}
+	return old.With(g.name, text), err
+}
+
+// authorizeDefault is authorizeSetting for a stored default. As in PostgreSQL, only a superuser may store one for a
+// custom parameter.
+func (s *Session) authorizeDefault(ctx context.Context, g *setting) error {
+	if _, err := findSetting(g.name); err != nil {
+		g = &setting{name: g.name, context: "superuser"}
+	}
+	return s.authorizeSetting(ctx, s.tx.catalog, g)
+}

@@ -1,0 +1,175 @@
+package schemachange
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// create stores a new object with the default privileges of its owner.
+func (env *Env) create(ctx context.Context, d catalog.Descriptor) error {
+	var schema catalog.ID
+	if r, ok := d.(catalog.Relation); ok {
+		schema = r.SchemaOf()
+	}
+	h, database := d.Head(), env.Catalog.CurrentDatabase()
+	acl := catalog.GrantsOf(d)
+	builtIn := acl
+	if i := findDefaults(database, h.Owner, 0, catalog.ClassOf(d)); i >= 0 {
+		acl = database.DefaultPrivileges[i].Grants
+	}
+	if i := findDefaults(database, h.Owner, schema, catalog.ClassOf(d)); i >= 0 {
+		for _, g := range database.DefaultPrivileges[i].Grants {
+			acl = acl.Add(g)
+		}
+	}
+	acl, err := env.sortedByRole(ctx, acl)
+	if err != nil {
+		return err
+	}
+	if !slices.Equal(acl, builtIn) {
+		h.Grants, h.Granted = acl, true
+	}
+	return env.Catalog.Create(ctx, d)
+}
+
+// findDefaults returns the index of an entry in a database's default privileges, or -1.
+func findDefaults(d *catalog.Database, role string, schema catalog.ID, class byte) int {
+	if d == nil {
+		return -1
+	}
+	return slices.IndexFunc(d.DefaultPrivileges, func(p catalog.DefaultPrivileges) bool {
+		return p.Role == role && p.Schema == schema && p.Class == class
+	})
+}
+
+// sortedByRole returns an ACL in the order of its grantees' OIDs, in which PostgreSQL keeps default privileges.
+func (env *Env) sortedByRole(ctx context.Context, acl catalog.ACL) (catalog.ACL, error) {
+	ids := map[string]catalog.ID{}
+	for _, g := range acl {
+		if g.Grantee == "" {
+			continue
+		}
+		r, err := env.roleNamed(ctx, g.Grantee)
+		if err != nil {
+			return nil, err
+		}
+		ids[g.Grantee] = r.ID
+	}
+	byID := func(a, b catalog.Grant) int { return cmp.Compare(ids[a.Grantee], ids[b.Grantee]) }
+	return slices.SortedStableFunc(slices.Values(acl), byID), nil
+}
+
+// alterDefaultPrivileges runs ALTER DEFAULT PRIVILEGES.
+func (env *Env) alterDefaultPrivileges(ctx context.Context, s *parser.AlterDefaultPrivileges) error {
+	if err := env.requireAccessControl("ALTER DEFAULT PRIVILEGES"); err != nil {
+		return err
+	}
+	grantees, err := env.grantees(ctx, s.Action)
+	if err != nil {
+		return err
+	}
+	schemas := []catalog.ID{0}
+	if len(s.Schemas) > 0 {
+		if s.Action.Kind == parser.ObjectSchema {
+			return pgerror.New(pgerror.InvalidGrantOperation,
+				"cannot use IN SCHEMA clause when using GRANT/REVOKE ON SCHEMAS")
+		}
+		schemas = nil
+	}
+	for _, name := range s.Schemas {
+		schema, err := env.schemaNamed(ctx, name)
+		if err != nil {
+			return err
+		}
+		schemas = append(schemas, schema.ID)
+	}
+	roles := s.Roles
+	if len(roles) == 0 {
+		roles = []string{env.User}
+	}
+	database := catalog.Clone(env.Catalog.CurrentDatabase())
+	for _, name := range roles {
+		role, err := env.ownerOf(ctx, name)
+		if err != nil {
+			return err
+		}
+		for _, schema := range schemas {
+			if err := env.changeDefaults(ctx, database, role, schema, s.Action, grantees); err != nil {
+				return err
+			}
+		}
+	}
+	return env.Catalog.Write(ctx, database)
+}
+
+// changeDefaults applies a GRANT or REVOKE to one entry of a database's default privileges. An entry that has no effect
+// is not kept.
+func (env *Env) changeDefaults(
+	ctx context.Context, d *catalog.Database, role string, schema catalog.ID, s *parser.Grant, grantees []string,
+) error {
+	model, what := modelOf(s.Kind)
+	model.Head().Owner = role
+	wanted := catalog.AllPrivileges(model)
+	if len(s.Privileges) > 0 {
+		wanted = 0
+	}
+	for _, p := range s.Privileges {
+		if len(p.Columns) > 0 {
+			return pgerror.New(pgerror.InvalidGrantOperation, "default privileges cannot be set for columns")
+		}
+		privilege, err := privilegeFor(p.Name, catalog.AllPrivileges(model), what)
+		if err != nil {
+			return err
+		}
+		wanted |= privilege
+	}
+	var neutral catalog.ACL
+	if schema == 0 {
+		neutral = catalog.GrantsOf(model)
+	}
+	entry := catalog.DefaultPrivileges{Role: role, Schema: schema, Class: catalog.ClassOf(model), Grants: neutral}
+	if i := findDefaults(d, role, schema, entry.Class); i >= 0 {
+		entry = d.DefaultPrivileges[i]
+		d.DefaultPrivileges = slices.Delete(d.DefaultPrivileges, i, i+1)
+	}
+	acl, err := changeACL(entry.Grants, s, grantees, role, role, wanted)
+	if err != nil {
+		return err
+	}
+	if entry.Grants, err = env.sortedByRole(ctx, acl); err != nil || slices.Equal(entry.Grants, neutral) {
+		return err
+	}
+	if entry.OID == 0 {
+		if entry.OID, err = env.Catalog.NewID(ctx); err != nil {
+			return err
+		}
+	}
+	d.DefaultPrivileges = append(d.DefaultPrivileges, entry)
+	return nil
+}
+
+// dropDefaults removes entries from the default privileges of the current database.
+func (env *Env) dropDefaults(ctx context.Context, remove func(catalog.DefaultPrivileges) bool) error {
+	d := env.Catalog.CurrentDatabase()
+	if d == nil || !slices.ContainsFunc(d.DefaultPrivileges, remove) {
+		return nil
+	}
+	d = catalog.Clone(d)
+	d.DefaultPrivileges = slices.DeleteFunc(d.DefaultPrivileges, remove)
+	return env.Catalog.Write(ctx, d)
+}
+
+// describeDefaults names an entry of default privileges as messages about dependencies do.
+func (env *Env) describeDefaults(p catalog.DefaultPrivileges) string {
+	class := map[byte]string{'r': "relations", 'S': "sequences", 'f': "functions", 'T': "types", 'n': "schemas"}[p.Class]
+	text := "default privileges on new " + class + " belonging to role " + p.Role
+	if p.Schema != 0 {
+		text += " in schema " + env.schemaName(p.Schema)
+	}
+	return text
+}

@@ -1,0 +1,210 @@
+package schemachange
+
+import (
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// ownersToActFor resolves the roles of DROP OWNED or REASSIGN OWNED, whose privileges the user must have. verb is
+// "drop" or "reassign".
+func (env *Env) ownersToActFor(ctx context.Context, names []string, verb string) (owners []string, _ error) {
+	for _, name := range names {
+		r, err := env.roleNamed(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		if !env.rights.Has(r.Name) {
+			return nil, notPermitted("permission denied to %s objects", verb)
+		}
+		if r.ID < catalog.FirstUserID {
+			action := map[string]string{"drop": "drop", "reassign": "reassign ownership of"}[verb]
+			return nil, pgerror.Newf(pgerror.DependentObjectsStillExist,
+				"cannot %s objects owned by role %s because they are required by the database system", action, r.Name)
+		}
+		owners = append(owners, r.Name)
+	}
+	return owners, nil
+}
+
+// reachableObjects returns the databases and the objects of the current database.
+func (env *Env) reachableObjects(ctx context.Context) ([]catalog.Descriptor, error) {
+	all, err := env.Catalog.Newest().EveryDescriptor(ctx)
+	current := env.Catalog.CurrentDatabase().ID
+	return slices.DeleteFunc(all, func(d catalog.Descriptor) bool {
+		return d.Kind() != catalog.DatabaseKind && catalog.DatabaseOf(d) != current
+	}), err
+}
+
+// reassignOwned runs REASSIGN OWNED.
+func (env *Env) reassignOwned(ctx context.Context, s *parser.ReassignOwned) error {
+	owners, err := env.ownersToActFor(ctx, s.Roles, "reassign")
+	if err != nil {
+		return err
+	}
+	to, err := env.roleNamed(ctx, s.Owner)
+	if err != nil {
+		return err
+	}
+	if !env.rights.Has(to.Name) {
+		return notPermitted("permission denied to reassign objects")
+	}
+	objects, err := env.reachableObjects(ctx)
+	if err != nil {
+		return err
+	}
+	for _, d := range objects {
+		if !slices.Contains(owners, d.Head().Owner) {
+			continue
+		}
+		if err := env.checkNewOwner(ctx, d, to.Name); err != nil {
+			return err
+		}
+		err := env.amend(ctx, d, func(n catalog.Descriptor) error {
+			catalog.ChangeOwner(n, to.Name)
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkNewOwner returns error 42501 if giving an object to another role would let it have an object that it could not
+// have created.
+func (env *Env) checkNewOwner(ctx context.Context, d catalog.Descriptor, owner string) error {
+	if env.rights.Superuser() || owner == d.Head().Owner {
+		return nil
+	}
+	switch d := d.(type) {
+	case *catalog.Database:
+		if !env.rights.MayCreateDatabases() {
+			return notPermitted("permission denied to change owner of database")
+		}
+	case *catalog.Schema:
+		return env.rights.Require(env.Catalog.CurrentDatabase(), catalog.MayCreate)
+	case catalog.Relation:
+		schema, err := env.Catalog.SchemaByID(ctx, d.SchemaOf())
+		if err != nil || schema == nil {
+			return err
+		}
+		rights, err := env.Catalog.Rights(ctx, owner)
+		if err != nil {
+			return err
+		}
+		return rights.Require(schema, catalog.MayCreate)
+	}
+	return nil
+}
+
+// dropOwned runs DROP OWNED. It drops the roles' objects in the current database, and revokes their privileges on the
+// other objects there and on all databases.
+func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
+	owners, err := env.ownersToActFor(ctx, s.Roles, "drop")
+	if err != nil {
+		return err
+	}
+	objects, err := env.reachableObjects(ctx)
+	if err != nil {
+		return err
+	}
+	r := env.newRemoval()
+	r.cascade = s.Cascade
+	var schemas []*catalog.Schema
+	for _, d := range objects {
+		if !slices.Contains(owners, d.Head().Owner) {
+			continue
+		}
+		if schema, ok := d.(*catalog.Schema); ok && !schema.IsTemporary() {
+			schemas = append(schemas, schema)
+		} else if relation, ok := d.(catalog.Relation); ok {
+			r.add(relation)
+		}
+	}
+	for _, schema := range schemas {
+		if err := r.addSchema(ctx, schema); err != nil {
+			return err
+		}
+	}
+	if err := r.check(ctx, len(r.objects)+len(schemas) > 1); err != nil {
+		return err
+	}
+	if objects, err = env.reachableObjects(ctx); err != nil {
+		return err
+	}
+	current := env.Catalog.CurrentDatabase().ID
+	for _, d := range objects {
+		mentioned := func(role string) bool { return catalog.ReplaceRole(catalog.Clone(d), role, role) }
+		if !slices.ContainsFunc(owners, mentioned) {
+			continue
+		}
+		if err := env.amend(ctx, d, func(n catalog.Descriptor) error { return revokeAll(n, owners, current) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// revokeAll takes from some roles all that has been granted to them in a descriptor. Default privileges are changed
+// only in the current database.
+func revokeAll(d catalog.Descriptor, roles []string, currentDatabase catalog.ID) (err error) {
+	acls := catalog.ACLsOf(d)
+	database, isDatabase := d.(*catalog.Database)
+	if isDatabase && database.ID != currentDatabase {
+		acls = acls[:1]
+	}
+	for _, acl := range acls {
+		for _, g := range *acl {
+			if !slices.Contains(roles, g.Grantee) || acl == acls[0] && g.Grantee == d.Head().Owner {
+				continue
+			}
+			if *acl, err = acl.Revoke(g, d.Head().Owner, true); err != nil {
+				return err
+			}
+		}
+	}
+	if isDatabase && database.ID == currentDatabase {
+		database.DefaultPrivileges = slices.DeleteFunc(database.DefaultPrivileges, func(p catalog.DefaultPrivileges) bool {
+			model := modelOfClass(p.Class)
+			model.Head().Owner = p.Role
+			neutral := p.Schema != 0 && len(p.Grants) == 0 || p.Schema == 0 && slices.Equal(p.Grants, catalog.GrantsOf(model))
+			return neutral || slices.Contains(roles, p.Role)
+		})
+	}
+	return nil
+}
+
+// dependenciesOnRole describes the objects that keep a role from being dropped.
+func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []string, _ error) {
+	all, err := env.Catalog.Newest().EveryDescriptor(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, d := range all {
+		h := d.Head()
+		if h.Owner == role {
+			lines = append(lines, "owner of "+env.describe(ctx, d))
+		} else if h.Grants.Mentions(role) {
+			lines = append(lines, "privileges for "+env.describe(ctx, d))
+		}
+		for _, c := range catalog.ColumnsOf(d) {
+			if !c.Dropped && h.Owner != role && c.Grants.Mentions(role) {
+				lines = append(lines, "privileges for column "+quote(c.Name)+" of "+env.describe(ctx, d))
+			}
+		}
+		if database, ok := d.(*catalog.Database); ok {
+			for _, p := range database.DefaultPrivileges {
+				if p.Role == role {
+					lines = append(lines, "owner of "+env.describeDefaults(p))
+				} else if p.Grants.Mentions(role) {
+					lines = append(lines, "privileges for "+env.describeDefaults(p))
+				}
+			}
+		}
+	}
+	return lines, nil
+}
