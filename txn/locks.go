@@ -107,6 +107,24 @@ func (t *Txn) sendRelease(
 	}
 }
 
+// WithSnapshotReads runs fn and then removes its reads from what a refresh checks. They all see one snapshot, but the
+// transaction can commit even if the data has changed since, as it could at snapshot isolation. No other goroutine may
+// use the transaction meanwhile.
+func (t *Txn) WithSnapshotReads(fn func() error) error {
+	t.mu.Lock()
+	before := t.reads
+	before.spans = slices.Clone(before.spans)
+	t.mu.Unlock()
+	if err := fn(); err != nil || t.options.Isolation != kvpb.Serializable {
+		return err
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	before.version = t.reads.version + 1
+	t.reads = before
+	return nil
+}
+
 // ForgetRead removes the point reads of a key from what a refresh checks. The caller must have undone everything that
 // depended on the value.
 func (t *Txn) ForgetRead(key []byte) {

@@ -147,8 +147,12 @@ func (env *Env) refresh(ctx context.Context, s *parser.RefreshView) error {
 			return err
 		}
 	}
-	_, err = env.fill(ctx, n.ID, query, dependsOn, !s.WithNoData)
-	return err
+	// The view holds the result of its query at some past moment, so later writes to the tables below it are no
+	// conflict. If they were, a view that is being read could never be refreshed beside a steady stream of writes.
+	return env.Txn.WithSnapshotReads(func() error {
+		_, err := env.fill(ctx, n.ID, query, dependsOn, !s.WithNoData)
+		return err
+	})
 }
 
 // asView shows a materialized view as a plain one, for what only looks at queries; nil for
