@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/opt"
 )
 
 // A read-only transaction must not fail because of clock uncertainty. There are two ways to ensure that:
@@ -24,7 +25,9 @@ func (s *Session) secureSnapshot(ctx context.Context, p *portal) error {
 	c := p.prepared.cached
 	p.optimistic = false
 	if !c.plan.ReadOnly {
-		if s.tx.readOnly { // The statement writes only temporary tables.
+		// A read-only transaction writes only temporary tables. A locking query that is fetched in parts cannot be
+		// retried once it has returned rows.
+		if s.tx.readOnly || c.plan.Tag == opt.TagSelect && (p.cursor != nil || p.limited) {
 			return s.takeCertainSnapshot(ctx)
 		}
 		return nil
