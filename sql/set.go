@@ -112,7 +112,7 @@ func (s *Session) runSetModes(ctx context.Context, n *parser.Set) error {
 		}
 		if s.tx.state != inBlock && !s.tx.several {
 			s.notice("WARNING", pgerror.New(pgerror.NoActiveSQLTransaction, "SET TRANSACTION can only be used in transaction blocks"))
-			return nil
+			// It takes effect all the same, for the statements that follow before a Sync.
 		}
 		return s.setModes(ctx, n.Modes)
 	}
