@@ -230,6 +230,14 @@ func count[T pgproto3.FrontendMessage](messages []pgproto3.FrontendMessage) (n i
 	return n
 }
 
+// awaitCopyData waits until PostgreSQL has consumed the Sync behind a COPY. A signal that came earlier would end the
+// COPY first, and that Sync would then be answered. Cairn discards it before CopyInResponse.
+func (c *client) awaitCopyData() {
+	query := fmt.Sprintf("SELECT wait_event FROM pg_stat_activity WHERE pid = %d", c.conn.PID())
+	for c.mayCrash && !c.crashed() && !strings.Contains(c.observe(query), "ClientRead") {
+	}
+}
+
 // copyIn answers a CopyInResponse. The server has discarded the step's Sync, if it has one, so that is sent again.
 func (c *client) copyIn(s step, syncs bool) {
 	_, simple := s.end.(*pgproto3.Query)
@@ -237,6 +245,7 @@ func (c *client) copyIn(s step, syncs bool) {
 	alone := simple || syncs && count[*pgproto3.Execute](s.messages) == 1 &&
 		count[*pgproto3.Execute](s.messages[len(s.messages)-1:]) == 1
 	if alone && s.duringCopy != noSignal {
+		c.awaitCopyData()
 		if c.interrupt(s.duringCopy); s.duringCopy == terminate {
 			return
 		}
