@@ -122,32 +122,74 @@ func memberships(ctx context.Context, r Resolver, name string, inherited bool) (
 	return roles, nil
 }
 
-// ReplaceRole makes one role stand for another wherever a descriptor, which must be a clone, names it. It reports
-// whether the descriptor did.
-func ReplaceRole(d Descriptor, from, to string) (found bool) {
-	replace := func(name *string) {
-		if *name == from {
-			*name, found = to, true
+// roleReferences returns the places where a descriptor names a role. PUBLIC is the empty name.
+func roleReferences(d Descriptor) []*string {
+	names := []*string{&d.Head().Owner}
+	add := func(list []string) {
+		for i := range list {
+			names = append(names, &list[i])
 		}
 	}
-	replace(&d.Head().Owner)
 	for _, acl := range ACLsOf(d) {
 		for i := range *acl {
-			replace(&(*acl)[i].Grantee)
-			replace(&(*acl)[i].Grantor)
+			names = append(names, &(*acl)[i].Grantee, &(*acl)[i].Grantor)
 		}
 	}
 	switch d := d.(type) {
 	case *Role:
-		for _, list := range [][]string{d.MemberOf, d.AdminOf} {
-			for i := range list {
-				replace(&list[i])
-			}
-		}
+		add(d.MemberOf)
+		add(d.AdminOf)
 	case *Database:
 		for i := range d.DefaultPrivileges {
-			replace(&d.DefaultPrivileges[i].Role)
+			names = append(names, &d.DefaultPrivileges[i].Role)
 		}
 	}
-	return found
+	return names
+}
+
+// NamesRole reports whether a descriptor refers to a role, for example as its owner or in an ACL.
+func NamesRole(d Descriptor, role string) bool {
+	return slices.ContainsFunc(roleReferences(d), func(name *string) bool { return *name == role })
+}
+
+// ReplaceRole makes one role stand for another wherever a descriptor, which must be a clone, names it.
+func ReplaceRole(d Descriptor, from, to string) {
+	for _, name := range roleReferences(d) {
+		if *name == from {
+			*name = to
+		}
+	}
+}
+
+// checkRoles returns a retryable error if x has stored a reference to a role that a concurrent transaction has dropped
+// or renamed, or the reverse. A later role of the same name would otherwise inherit the privilege. latest is the schema
+// at the epoch that x has locked.
+func (x *Transaction) checkRoles(latest *snapshot) error {
+	exists := func(role string) bool {
+		key := nameKey{0, roleNames, role}
+		id, own := x.changes.names[key]
+		return role == "" || predefinedRoles[role] != nil || id != 0 || !own && latest.names[key] != 0
+	}
+	for id, d := range x.changes.descriptors {
+		if d == nil {
+			continue
+		}
+		for _, name := range roleReferences(d) {
+			// A reference that was dangling before must not keep the descriptor from being changed.
+			if old := latest.byID[id]; !exists(*name) && (old == nil || !NamesRole(old, *name)) {
+				return x.Stale(id)
+			}
+		}
+	}
+	for key, id := range x.changes.names {
+		if key.space != roleNames || id != 0 {
+			continue
+		}
+		for other, d := range latest.byID {
+			if _, changed := x.changes.descriptors[other]; !changed && NamesRole(d, key.name) {
+				return x.Stale(other)
+			}
+		}
+	}
+	return nil
 }

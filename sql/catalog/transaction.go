@@ -64,14 +64,14 @@ type Transaction struct {
 	stored map[ID]Version
 	fenced map[ID]Version // tables that Lock took, and their versions then
 	number uint64         // names the transaction in fences
-	// altered: something that existed was changed. epoch: as BeforeCommit wrote
-	// it, 0 before. quiet: Committed needn't wait for other nodes.
-	altered bool
-	quiet   bool
-	epoch   uint64
-	hooks   []func(context.Context)
-	undo    []func(context.Context)
-	ends    []func(context.Context)
+	// shared is set if the transaction has changed an object that is not temporary. quiet says that Committed need not
+	// wait for other nodes even then. epoch is the one that BeforeCommit wrote, and 0 before that.
+	shared bool
+	quiet  bool
+	epoch  uint64
+	hooks  []func(context.Context)
+	undo   []func(context.Context)
+	ends   []func(context.Context)
 	// last are the first changes.last ones of what BeforeCommit does first, once.
 	last     []func(context.Context) error
 	lastDone int
@@ -236,6 +236,7 @@ func (x *Transaction) Drop(ctx context.Context, d Descriptor) error {
 	for _, n := range namesOf(old) {
 		x.changes.names[n] = 0
 	}
+	x.shared = x.shared || !x.isTemporary(d)
 	x.changes.descriptors[d.Head().ID] = nil
 	if d.Kind() == TypeKind {
 		x.types = transactionTypes{}
@@ -281,7 +282,6 @@ func (x *Transaction) touch(id ID, v Version) error {
 		x.changes.descriptors, x.changes.names = map[ID]Descriptor{}, map[nameKey]ID{}
 	}
 	x.stored[id] = v
-	x.altered = x.altered || v > 0
 	return nil
 }
 
@@ -377,6 +377,7 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 		x.changes.names[n] = h.ID
 	}
 	x.noteNames(old, d)
+	x.shared = x.shared || !x.isTemporary(d)
 	h.Uncommitted = true
 	err = x.TypeSet().attachInPlace(d)
 	x.changes.descriptors[h.ID] = d
@@ -385,6 +386,16 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 		x.types = transactionTypes{}
 	}
 	return err
+}
+
+// isTemporary reports whether an object is a temporary schema or is in one. Only one session uses it, so other nodes
+// need not learn of it at once.
+func (x *Transaction) isTemporary(d Descriptor) bool {
+	if r, ok := d.(Relation); ok {
+		d = x.peek(r.SchemaOf())
+	}
+	schema, ok := d.(*Schema)
+	return ok && schema.IsTemporary()
 }
 
 // requireFree fails if one of the names is taken, and locks them.
@@ -517,6 +528,9 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 	if err := x.checkParents(latest); err != nil {
 		return err
 	}
+	if err := x.checkRoles(latest); err != nil {
+		return err
+	}
 	if err := x.checkNames(latest); err != nil {
 		return err
 	}
@@ -550,8 +564,8 @@ func (x *Transaction) checkParents(latest *snapshot) error {
 	return nil
 }
 
-// Committed tells that the transaction committed. For one that changed the
-// schema it returns when all nodes know it, or after a while.
+// Committed must be called after the transaction has committed. If that changed the schema, it returns when every node
+// knows the new schema or has lost its lease. This includes new objects, because they can change what a name means.
 func (x *Transaction) Committed(ctx context.Context) {
 	m := x.manager
 	if x.epoch != 0 {
@@ -561,7 +575,7 @@ func (x *Transaction) Committed(ctx context.Context) {
 		m.countFences(-len(x.fenced))
 	}
 	m.end(x)
-	if x.epoch != 0 && x.altered && !x.quiet {
+	if x.epoch != 0 && x.shared && !x.quiet {
 		m.waitForEpoch(ctx, x.epoch)
 	}
 	for _, f := range x.hooks[:x.changes.hooks] {

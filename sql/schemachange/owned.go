@@ -138,7 +138,7 @@ func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
 	}
 	current := env.Catalog.CurrentDatabase().ID
 	for _, d := range objects {
-		mentioned := func(role string) bool { return catalog.ReplaceRole(catalog.Clone(d), role, role) }
+		mentioned := func(role string) bool { return catalog.NamesRole(d, role) }
 		if !slices.ContainsFunc(owners, mentioned) {
 			continue
 		}

@@ -349,7 +349,7 @@ func (env *Env) renameRole(ctx context.Context, s *parser.Rename) error {
 		return err
 	}
 	for _, d := range all {
-		if !catalog.ReplaceRole(catalog.Clone(d), r.Name, s.NewName) {
+		if !catalog.NamesRole(d, r.Name) {
 			continue
 		}
 		err := env.amend(ctx, d, func(n catalog.Descriptor) error {
