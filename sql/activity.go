@@ -70,9 +70,7 @@ func (s *Session) IsUpdatable(ctx context.Context, v *catalog.View) (bool, error
 	if err != nil {
 		return false, err
 	}
-	c := s.planContext(ctx, frozen, "", nil)
-	c.Rights = nil
-	return opt.NotUpdatable(c, v) == "", nil
+	return opt.NotUpdatable(s.describingContext(ctx, frozen), v) == "", nil
 }
 
 // plain is a value without its unit, as pg_settings shows it.
@@ -173,7 +171,7 @@ func (s *Session) showTransaction(kv *txn.Txn) {
 	if kv == nil && before != nil {
 		id := before.ID()
 		s.mu.Lock()
-		s.lastTxn = id
+		s.lastTxn, s.exported = id, nil
 		s.mu.Unlock()
 	}
 }

@@ -2,10 +2,13 @@ package sql
 
 import (
 	"context"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -32,11 +35,12 @@ func (s *Session) deparsed(ctx context.Context, stored string, table *catalog.Ta
 	if err != nil {
 		return stored, nil
 	}
-	scalar, _, err := opt.BindTableExpression(s.planContext(ctx, s.tx.catalog, stored, nil), table, e, nil, "expressions")
+	c := s.describingContext(ctx, s.tx.catalog)
+	scalar, _, err := opt.BindTableExpression(c, table, e, nil, "expressions")
 	if err != nil {
 		return stored, nil
 	}
-	return opt.DeparseFor(&s.types, scalar, func(id opt.ColumnID) string {
+	return opt.DeparseFor(c, scalar, func(id opt.ColumnID) string {
 		if table != nil {
 			if table.ID == 0 {
 				return "VALUE" // of a domain
@@ -54,6 +58,70 @@ func (s *Session) deparsedQuery(ctx context.Context, q parser.Query, columns []s
 	if pretty {
 		style = opt.PrettyQuery
 	}
-	text, err := opt.DeparseQuery(s.planContext(ctx, s.tx.catalog, "", nil), q, style, columns...)
+	text, err := opt.DeparseQuery(s.describingContext(ctx, s.tx.catalog), q, style, columns...)
 	return text + ";", err
+}
+
+// describingContext is planContext for stored SQL that is bound only to be described, which needs no privileges.
+func (s *Session) describingContext(ctx context.Context, r catalog.Resolver) *opt.Context {
+	c := s.planContext(ctx, r, "", nil)
+	c.Rights = nil
+	return c
+}
+
+// PrimaryKeysUsed implements catalog.SessionState.
+func (s *Session) PrimaryKeysUsed(ctx context.Context, query string) ([]catalog.ID, error) {
+	if !strings.Contains(query, "GROUP BY") {
+		return nil, nil
+	}
+	list, err := postgres.Parse(query)
+	if err != nil {
+		return nil, err
+	}
+	q, ok := list[0].AST.(parser.Query)
+	if !ok {
+		return nil, pgerror.Newf(pgerror.DataCorrupted, "stored query %q is damaged", query)
+	}
+	frozen, err := s.tx.catalog.Freeze(ctx) // It takes no locks, so listing views does not wait for schema changes.
+	if err != nil {
+		return nil, err
+	}
+	return opt.PrimaryKeysUsed(s.describingContext(ctx, frozen), q)
+}
+
+// functionArguments prints the parameters of a function as pg_get_function_arguments does. If identity is set, it omits
+// their defaults.
+func (s *Session) functionArguments(ctx context.Context, f *catalog.Function, identity bool) (string, error) {
+	var parts []string
+	for _, p := range f.Parameters {
+		if p.Mode == catalog.TableColumn {
+			continue
+		}
+		t, err := f.Type(p.Type)
+		if err != nil {
+			return "", err
+		}
+		text := map[catalog.Mode]string{catalog.Out: "OUT ", catalog.InOut: "INOUT "}[p.Mode]
+		if p.Name != "" {
+			text += types.QuoteIdentifier(p.Name) + " "
+		}
+		text += s.parameterTypeName(ctx, t)
+		if p.Default != "" && !identity {
+			value, err := s.deparsed(ctx, p.Default, nil, false)
+			if err != nil {
+				return "", err
+			}
+			text += " DEFAULT " + value
+		}
+		parts = append(parts, text)
+	}
+	return strings.Join(parts, ", "), nil
+}
+
+// parameterTypeName returns the name of the type of a parameter or result, which has no modifiers.
+func (s *Session) parameterTypeName(ctx context.Context, t *types.T) string {
+	if t.UserSchema() == "" && !t.OID.IsOfExtension() {
+		return t.String()
+	}
+	return catalog.ShownTypeName(ctx, s.tx.catalog, t)
 }

@@ -147,7 +147,7 @@ func (s *Session) ObjectName(ctx context.Context, reg *types.T, object types.OID
 		if err != nil || !ok {
 			return "", false, err
 		}
-		return t.String(), true, nil
+		return catalog.ShownTypeName(ctx, s.tx.catalog, t), true, nil
 	case types.RegnamespaceOID:
 		d, err := s.tx.catalog.SchemaByID(ctx, catalog.ID(object))
 		if err != nil || d == nil {
@@ -690,9 +690,10 @@ func (s *Session) Definition(ctx context.Context, request types.DefinitionReques
 			return "", false, err
 		}
 		if request.Kind == types.FunctionResult {
-			return f.Result(), true, nil
+			return f.Result(func(t *types.T) string { return s.parameterTypeName(ctx, t) }), true, nil
 		}
-		return f.Arguments(request.Kind == types.FunctionIdentity), true, nil
+		text, err := s.functionArguments(ctx, f, request.Kind == types.FunctionIdentity)
+		return text, err == nil, err
 	}
 	return "", false, nil
 }
@@ -783,15 +784,7 @@ func (s *Session) indexDefinition(ctx context.Context, f found, column int, pret
 		if err != nil {
 			return "", err
 		}
-		b.WriteString(text)
-		switch {
-		case c.Descending && c.NullsFirst:
-			b.WriteString(" DESC")
-		case c.Descending:
-			b.WriteString(" DESC NULLS LAST")
-		case c.NullsFirst:
-			b.WriteString(" NULLS FIRST")
-		}
+		b.WriteString(text + c.Options())
 	}
 	b.WriteByte(')')
 	if len(x.Stored) > 0 {

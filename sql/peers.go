@@ -30,6 +30,8 @@ type PeerRequest struct {
 	Locks int `json:"locks,omitempty"`
 	// Schema asks the node to look for changes of the schema: somebody waits for that.
 	Schema bool `json:"schema,omitempty"`
+	// Snapshot asks for the snapshot with this identifier that the session with process id PID has exported.
+	Snapshot string `json:"snapshot,omitempty"`
 	// Signal is to be sent to the session with process id PID: signalCancel or
 	// signalTerminate, if Secret is its secret, or By may do that.
 	Signal    string `json:"signal,omitempty"`
@@ -43,6 +45,7 @@ type PeerRequest struct {
 type PeerAnswer struct {
 	Sessions []catalog.Activity `json:"sessions,omitempty"`
 	Locks    []LockedKey        `json:"locks,omitempty"`
+	Snapshot *ExportedSnapshot  `json:"snapshot,omitempty"`
 	// Found: the signal's session is there. Refused: By may not send it.
 	Found   bool `json:"found,omitempty"`
 	Refused bool `json:"refused,omitempty"`
@@ -80,6 +83,7 @@ const (
 const (
 	peerTimeout     = 2 * time.Second        // for what was asked for
 	blockerPatience = 250 * time.Millisecond // for details of an error
+	snapshotTimeout = 10 * time.Second       // for an exported snapshot, without which a dump fails
 	maxShownLocks   = 10_000
 )
 
@@ -101,6 +105,9 @@ func (s *Server) Answer(r *PeerRequest) *PeerAnswer {
 	}
 	if r.Schema {
 		s.config.Catalog.Hurry()
+	}
+	if r.Snapshot != "" {
+		a.Snapshot = s.exportedSnapshot(r.PID, r.Snapshot)
 	}
 	if r.Signal != "" {
 		s.signal(r, a)

@@ -99,6 +99,8 @@ type Session struct {
 	shownQuery string
 	shownName  string // application_name
 	lastTxn    kvpb.TxnID
+	// exported are the snapshots that the open transaction has exported, by their identifiers.
+	exported map[string]ExportedSnapshot
 	// shownAdvisory are the advisory locks that the session holds.
 	shownAdvisory []catalog.AdvisoryLock
 	queryStart    int64

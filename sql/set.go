@@ -83,6 +83,12 @@ func (s *Session) runSet(n *parser.Set) (tag string, err error) {
 	if n.Modes != nil {
 		return tag, s.runSetModes(s.types.Ctx, n)
 	}
+	if n.Snapshot != nil {
+		if n.Local {
+			return "", pgerror.New(pgerror.FeatureNotSupported, "SET LOCAL TRANSACTION SNAPSHOT is not implemented")
+		}
+		return tag, s.importSnapshot(s.types.Ctx, *n.Snapshot)
+	}
 	if n.All {
 		return tag, s.resetAll()
 	}

@@ -39,6 +39,7 @@ type transaction struct {
 	isolation            string // as asked for
 	readOnly, deferrable bool
 	asOf                 hlc.Timestamp // AS OF SYSTEM TIME, zero for the present
+	imported             hlc.Timestamp // the snapshot of SET TRANSACTION SNAPSHOT, if any
 	pipeline             pipeline
 	savepoints           []savepoint
 	// beforeCurrent and beforeLasting are the settings to return to.
@@ -99,7 +100,7 @@ func (t *transaction) prepare(s *Session) {
 	t.beforeCurrent, t.beforeLasting = s.current, s.lasting
 	t.statements, t.consumed, t.defining, t.several, t.number = 0, false, false, false, 0
 	t.asOf, t.pipeline, t.pipelined, t.followed = hlc.Timestamp{}, pipeline{}, false, false
-	t.changed, t.retried = t.changed[:0], false
+	t.changed, t.retried, t.imported = t.changed[:0], false, hlc.Timestamp{}
 }
 
 // autoCommits reports whether the running statement is the only one of an implicit transaction.
@@ -116,7 +117,7 @@ func (s *Session) open() {
 		s.tx.prepare(s)
 		s.tx.state = implicit
 	}
-	o := txn.Options{Name: "sql", Isolation: levelOf(s.tx.isolation), AsOf: s.tx.asOf}
+	o := txn.Options{Name: "sql", Isolation: levelOf(s.tx.isolation), AsOf: s.tx.asOf, Snapshot: s.tx.imported}
 	o.ReadOnly = s.tx.readOnly && s.temporary.schema == "" // READ ONLY does not apply to temporary relations.
 	if s.tx.deferrable && s.tx.readOnly && o.Isolation == kvpb.Serializable && o.AsOf.IsEmpty() {
 		o.AsOf = s.settleDeferrable(s.server.config.Clock.Now())

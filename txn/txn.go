@@ -23,6 +23,9 @@ type Options struct {
 	Priority int32
 	// AsOf makes a read-only transaction at a past time.
 	AsOf hlc.Timestamp
+	// Snapshot is the read timestamp of another transaction that is still running, for this one to share. Unlike AsOf it
+	// leaves the transaction free to write. It has no uncertainty interval, and Restart abandons it.
+	Snapshot hlc.Timestamp
 }
 
 // Txn is a transaction. See the package comment for who may use it when.
@@ -97,6 +100,10 @@ func (db *DB) Begin(o Options) *Txn {
 	}
 	t.txn = &t.initial
 	t.start(t.observed[:])
+	if at := o.Snapshot; !at.IsEmpty() {
+		t.txn.ReadTimestamp, t.txn.UncertaintyLimit, t.pinned = at, at, true
+		t.txn.WriteTimestamp = t.txn.WriteTimestamp.Max(at)
+	}
 	return t
 }
 

@@ -14,6 +14,7 @@ func Clone[D Descriptor](d D) D {
 	case *Database:
 		n := *d
 		n.Extensions, n.DefaultPrivileges = slices.Clone(d.Extensions), slices.Clone(d.DefaultPrivileges)
+		n.ExtensionComments = maps.Clone(d.ExtensionComments)
 		c = &n
 	case *Schema:
 		n := *d

@@ -136,6 +136,8 @@ type Database struct {
 	GCTTL int64 `json:"gcTTL,omitempty"`
 	// Extensions are the names of those that were created in the database.
 	Extensions []string `json:"extensions,omitempty"`
+	// ExtensionComments replace the comments that extensions come with, by the name of the extension.
+	ExtensionComments map[string]string `json:"extensionComments,omitempty"`
 	// Settings are the defaults of the database's sessions.
 	Settings Settings `json:"settings,omitempty"`
 	// ConnLimit is how many sessions the database may have in the whole cluster, or nil for any number.
@@ -260,6 +262,30 @@ type IndexColumn struct {
 	// NullsFirst is as written or, by default, true for descending ones: the
 	// order that the encoding has. Other combinations are refused.
 	NullsFirst bool `json:"nullsFirst,omitempty"`
+	// Class is an operator class other than the default, and Collation a collation that sorts as the column's own does.
+	// They are only recorded, so that the index reads back as it was written.
+	Class     string `json:"class,omitempty"`
+	Collation string `json:"collation,omitempty"`
+}
+
+// Options returns the clauses that follow the column's name or expression in CREATE INDEX, each after a space.
+func (c IndexColumn) Options() string {
+	text := ""
+	if c.Collation != "" {
+		text += " COLLATE " + types.QuoteIdentifier(c.Collation)
+	}
+	if c.Class != "" {
+		text += " " + c.Class
+	}
+	switch {
+	case c.Descending && c.NullsFirst:
+		text += " DESC"
+	case c.Descending:
+		text += " DESC NULLS LAST"
+	case c.NullsFirst:
+		text += " NULLS FIRST"
+	}
+	return text
 }
 
 // IndexEncoding says what an index entry's value holds. Persisted: never
@@ -395,6 +421,7 @@ type StatisticsObject struct {
 	Name    string           `json:"name"`
 	Columns []ColumnID       `json:"columns"` // in rising order
 	Kinds   []StatisticsKind `json:"kinds"`
+	Comment string           `json:"comment,omitempty"`
 }
 
 // Table is a table: a base table, or a virtual one of pg_catalog or

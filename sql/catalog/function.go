@@ -27,6 +27,10 @@ type Function struct {
 	Strict bool `json:"strict,omitempty"`
 	// MySQL: Body is in that dialect.
 	MySQL bool `json:"mysql,omitempty"`
+	// Cost, Rows and Parallel are only recorded, for pg_proc. Their zero values stand for PostgreSQL's defaults.
+	Cost     float32 `json:"cost,omitempty"`
+	Rows     float32 `json:"rows,omitempty"`
+	Parallel byte    `json:"parallel,omitempty"`
 }
 
 // Parameter is a parameter of a function.
@@ -208,42 +212,28 @@ func (f *Function) Signature() string {
 	return strings.Join(parts, ", ")
 }
 
-// Arguments are the parameters as pg_get_function_arguments prints them; without
-// defaults where they only identify the function.
-func (f *Function) Arguments(identity bool) string {
-	var parts []string
-	for _, p := range f.Parameters {
-		text := map[Mode]string{Out: "OUT ", InOut: "INOUT "}[p.Mode]
-		if p.Mode == TableColumn {
-			continue
+// Result is the type that the function returns, as pg_get_function_result prints it. typeName prints a type.
+func (f *Function) Result(typeName func(*types.T) string) string {
+	name := func(s StoredType) string {
+		t, err := f.types.Load(s)
+		if err != nil {
+			return "???"
 		}
-		if p.Name != "" {
-			text += types.QuoteIdentifier(p.Name) + " "
-		}
-		text += f.TypeName(p.Type)
-		if p.Default != "" && !identity {
-			text += " DEFAULT " + ReadableSQL(p.Default)
-		}
-		parts = append(parts, text)
+		return typeName(t)
 	}
-	return strings.Join(parts, ", ")
-}
-
-// Result is the type that the function returns, as pg_get_function_result prints it.
-func (f *Function) Result() string {
 	var columns []string
 	for _, p := range f.Parameters {
 		if p.Mode == TableColumn {
-			columns = append(columns, types.QuoteIdentifier(p.Name)+" "+f.TypeName(p.Type))
+			columns = append(columns, types.QuoteIdentifier(p.Name)+" "+name(p.Type))
 		}
 	}
 	switch {
 	case columns != nil:
 		return "TABLE(" + strings.Join(columns, ", ") + ")"
 	case f.ReturnsSet:
-		return "SETOF " + f.TypeName(f.Return)
+		return "SETOF " + name(f.Return)
 	}
-	return f.TypeName(f.Return)
+	return name(f.Return)
 }
 
 // ResolveTypesIn makes a function that has not been stored yet resolve its types in a set.

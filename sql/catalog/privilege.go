@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // Privileges is a set of what may be done with an object. Persisted: never renumber.
@@ -62,7 +63,7 @@ type Grant struct {
 // String prints a grant as PostgreSQL's aclitem does: "ada=r*w/postgres".
 func (g Grant) String() string {
 	var b strings.Builder
-	b.WriteString(g.Grantee + "=")
+	b.WriteString(types.QuoteACLRole(g.Grantee) + "=")
 	for _, p := range privilegeNames {
 		if g.Privileges&p.is != 0 {
 			b.WriteByte(p.letter)
@@ -71,7 +72,7 @@ func (g Grant) String() string {
 			}
 		}
 	}
-	return b.String() + "/" + g.Grantor
+	return b.String() + "/" + types.QuoteACLRole(g.Grantor)
 }
 
 // AllPrivileges are those that there are for an object.

@@ -52,6 +52,8 @@ type SessionState interface {
 	ShownSequenceValue(context.Context, *Sequence) (types.Datum, error)
 	// IsUpdatable reports whether a view is automatically updatable.
 	IsUpdatable(context.Context, *View) (bool, error)
+	// PrimaryKeysUsed returns the tables whose primary keys make the GROUP BY of a stored query valid.
+	PrimaryKeysUsed(ctx context.Context, query string) ([]ID, error)
 }
 
 // Cursor is an open cursor or a portal that the client has bound.

@@ -142,7 +142,7 @@ func (b *binder) checkPopulated(f *types.Bound, value Scalar) (Scalar, error) {
 	return b.domainValue(value, value.Type())
 }
 
-// ofUsers reports whether a call names a schema of users: no built-in function is there.
+// ofUsers reports whether a call names a schema of users, which has no built-in functions but those of extensions.
 func ofUsers(e *parser.Call) bool {
 	if len(e.Names) < 2 {
 		return false
@@ -153,17 +153,16 @@ func ofUsers(e *parser.Call) bool {
 
 // functionKinds tells whether a call's name has aggregates and whether it has others.
 func functionKinds(e *parser.Call) (aggregate, other bool) {
-	if ofUsers(e) {
-		return false, true
-	}
 	for _, o := range types.Functions(e.Names[len(e.Names)-1]) {
-		if o.Kind == types.AggregateFunction {
+		switch {
+		case ofUsers(e) && !o.OID.IsInSchema(e.Names[len(e.Names)-2]):
+		case o.Kind == types.AggregateFunction:
 			aggregate = true
-		} else {
+		default:
 			other = true
 		}
 	}
-	return aggregate, other
+	return aggregate, other || ofUsers(e) && !aggregate
 }
 
 // bindCall binds the arguments and finds the function.

@@ -256,10 +256,10 @@ func (b *binder) subscriptJSON(s *space, x Scalar, steps []parser.IndirectionSte
 	return call, nil
 }
 
-// shapeSubscript is the name of the function behind x[n] where x is a geometric value.
+// shapeSubscript is the name of the function behind x[n] where x is a geometric value or a name.
 const shapeSubscript = "[]"
 
-// subscriptShape is a coordinate of a point, or a point of a segment or a box: x[0].
+// subscriptShape is a coordinate of a point, a point of a segment or a box, or a byte of a name: x[0].
 func (b *binder) subscriptShape(s *space, x Scalar, component *types.T, steps []parser.IndirectionStep, at parser.Position) (Scalar, error) {
 	for _, step := range steps {
 		if step.Slice {
@@ -279,6 +279,9 @@ func (b *binder) subscriptShape(s *space, x Scalar, component *types.T, steps []
 	}
 	args := []*types.T{x.Type(), types.Int4}
 	eval := types.ShapeComponent(component)
+	if x.Type().OID == types.NameOID {
+		eval = types.NameCharacter
+	}
 	function := &types.Overload{Name: shapeSubscript, Args: args, Return: component, Volatility: 'i', Eval: eval}
 	part := &Call{Function: &types.Bound{Overload: function, Args: args, Return: component, Eval: eval}, Arguments: []Scalar{x, i}, Position: b.at(at)}
 	if len(steps) == 1 {

@@ -42,6 +42,13 @@ func (b *binder) sqlFunctions(e *parser.Call) ([]*catalog.Function, []*types.Ove
 			return nil, nil, err
 		}
 	}
+	if name.Schema == catalog.PublicSchemaName {
+		for _, o := range types.Functions(name.Object) {
+			if o.OID.IsOfExtension() {
+				overloads = append(overloads, o)
+			}
+		}
+	}
 	return found, overloads, nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -25,9 +26,9 @@ func DeparsePretty(s Scalar, names func(ColumnID) string) string {
 	return string(d.b)
 }
 
-// DeparseFor is Deparse, or DeparsePretty, for a session to show: constants of
-// the reg* types are printed as the session names their objects.
-func DeparseFor(session *types.Context, s Scalar, names func(ColumnID) string, pretty bool) string {
+// DeparseFor is Deparse, or DeparsePretty, for a session to show. Constants follow its settings, and names are
+// qualified where its search path does not lead to them.
+func DeparseFor(session *Context, s Scalar, names func(ColumnID) string, pretty bool) string {
 	d := &deparser{names: names, pretty: pretty, lines: true, session: session}
 	d.expression(s, false)
 	return string(d.b)
@@ -38,8 +39,8 @@ func DeparseFor(session *types.Context, s Scalar, names func(ColumnID) string, p
 type deparser struct {
 	b     []byte
 	names func(ColumnID) string
-	// session names objects, nil: their OIDs are printed.
-	session *types.Context
+	// session is the session that the text is shown to. If it is nil, constants of the reg* types are printed as OIDs.
+	session *Context
 	// pretty writes needed parentheses only; lines breaks lines, which are
 	// indented by level.
 	pretty, lines bool
@@ -270,7 +271,7 @@ func (d *deparser) expression(s Scalar, implicit bool) {
 	case *AnyAll:
 		d.open()
 		d.operand(x.Left, x, true, true)
-		d.text(" " + x.Written + map[bool]string{true: " ALL (", false: " ANY ("}[x.All])
+		d.text(" " + d.operatorName(x.Written, x.Operator) + map[bool]string{true: " ALL (", false: " ANY ("}[x.All])
 		d.operand(x.Array, x, true, false)
 		d.text(")")
 		d.close()
@@ -326,15 +327,6 @@ func quote(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'
 // deparseContext prints constants in a form that any settings read back.
 var deparseContext = &types.Context{}
 
-// isObjectName reports whether a type's values are printed as names.
-func isObjectName(t *types.T) bool {
-	switch t.OID {
-	case types.RegclassOID, types.RegtypeOID, types.RegprocOID, types.RegprocedureOID, types.RegoperOID, types.RegoperatorOID, types.RegroleOID, types.RegnamespaceOID:
-		return true
-	}
-	return false
-}
-
 // constant prints a literal; typed: with its type where that isn't plain.
 func (d *deparser) constant(k *Constant, typed bool) {
 	name := d.typeName(k.T)
@@ -349,8 +341,8 @@ func (d *deparser) constant(k *Constant, typed bool) {
 		return
 	}
 	context := deparseContext
-	if d.session != nil && isObjectName(k.T) {
-		context = d.session
+	if d.session != nil {
+		context = d.session.Types
 	}
 	text := string(types.AppendText(nil, context, d.current(k.T), d.currentValue(k.Value)))
 	label := true
@@ -442,6 +434,25 @@ func (d *deparser) castInput(x *Cast) {
 	d.expression(x.Input, false)
 }
 
+// extensionQualifier returns the schema and dot that the name of a function or operator needs, if any.
+func (d *deparser) extensionQualifier(f *types.Bound) string {
+	if d.session == nil {
+		return ""
+	}
+	return catalog.ExtensionQualifier(d.session.Ctx, d.session.Resolver, f.OID)
+}
+
+func (d *deparser) functionName(f *types.Bound) string {
+	return d.extensionQualifier(f) + types.QuoteIdentifier(f.Name)
+}
+
+func (d *deparser) operatorName(name string, f *types.Bound) string {
+	if qualifier := d.extensionQualifier(f); qualifier != "" {
+		return "OPERATOR(" + qualifier + name + ")"
+	}
+	return name
+}
+
 func (d *deparser) function(x *Call) {
 	if word, ok := keywordOf(x); ok {
 		d.text(word)
@@ -450,11 +461,11 @@ func (d *deparser) function(x *Call) {
 	if isOperatorCall(x) {
 		d.open()
 		if len(x.Arguments) == 1 {
-			d.text(x.Operator + " ")
+			d.text(d.operatorName(x.Operator, x.Function) + " ")
 			d.operand(x.Arguments[0], x, true, false)
 		} else {
 			d.operand(x.Arguments[0], x, true, true)
-			d.text(" " + x.Operator + " ")
+			d.text(" " + d.operatorName(x.Operator, x.Function) + " ")
 			d.operand(x.Arguments[1], x, true, false)
 		}
 		d.close()
@@ -468,7 +479,7 @@ func (d *deparser) function(x *Call) {
 			return
 		}
 	}
-	d.text(types.QuoteIdentifier(x.Function.Name) + "(")
+	d.text(d.functionName(x.Function) + "(")
 	for i, a := range x.Arguments {
 		if i > 0 {
 			d.text(", ")
@@ -536,7 +547,11 @@ func (d *deparser) inList(x *InList) {
 	}
 	d.open()
 	d.operand(x.Left, x, true, true)
-	d.text(map[bool]string{true: " <> ALL (", false: " = ANY ("}[x.Negated])
+	if x.Negated {
+		d.text(" " + d.operatorName("<>", x.Equal) + " ALL (")
+	} else {
+		d.text(" " + d.operatorName("=", x.Equal) + " ANY (")
+	}
 	d.expression(&ArrayOf{Elements: x.Items, T: t}, true)
 	d.text(")")
 	d.close()

@@ -144,7 +144,10 @@ const (
 // DeparseQuery prints a query as pg_get_viewdef does, without the semicolon. columns, if given, are the names of the
 // columns instead of those that the query gives them.
 func DeparseQuery(c *Context, query parser.Query, style QueryStyle, columns ...string) (string, error) {
-	return deparseQuery(c, query, &deparser{pretty: style == PrettyQuery, qualify: style == StoredQuery}, columns)
+	if style == StoredQuery {
+		return deparseQuery(c, query, &deparser{qualify: true}, columns)
+	}
+	return deparseQuery(c, query, &deparser{pretty: style == PrettyQuery, session: c}, columns)
 }
 
 // deparseQuery binds a query and prints it with d. It may change the aliases in the query.
@@ -700,7 +703,7 @@ func (d *deparser) traced(id ColumnID) bool {
 }
 
 func (d *deparser) aggregate(a *aggregateCall) {
-	d.text(types.QuoteIdentifier(a.function.Name) + "(")
+	d.text(d.functionName(a.function) + "(")
 	if a.distinct {
 		d.text("DISTINCT ")
 	}
@@ -741,7 +744,7 @@ func (d *deparser) sortKeys(keys []sortKey) {
 }
 
 func (d *deparser) windowCall(w *windowCall) {
-	d.text(types.QuoteIdentifier(w.function.Name) + "(")
+	d.text(d.functionName(w.function) + "(")
 	if w.call.Star {
 		d.text("*")
 	}

@@ -47,6 +47,9 @@ func (d *deparser) current(t *types.T) *types.T {
 
 // typeName returns the name of a type in a cast or a declaration.
 func (d *deparser) typeName(t *types.T) string {
+	if d.session != nil {
+		return catalog.ShownTypeName(d.session.Ctx, d.session.Resolver, t)
+	}
 	t = d.current(t)
 	if name := t.Declared(); !d.qualify || t.UserSchema() != catalog.PublicSchemaName {
 		return name
@@ -104,13 +107,14 @@ func QueryUsesColumn(c *Context, query parser.Query, relation catalog.ID, column
 	return false, nil
 }
 
-// QueryUsesPrimaryKey reports whether a query is valid only because it groups by the primary key of a table.
-func QueryUsesPrimaryKey(c *Context, query parser.Query, table catalog.ID) (bool, error) {
+// PrimaryKeysUsed returns the tables whose primary keys a query needs, because it groups by one and selects other
+// columns of its table.
+func PrimaryKeysUsed(c *Context, query parser.Query) ([]catalog.ID, error) {
 	d := &deparser{}
 	if _, err := deparseQuery(c, query, d, nil); err != nil {
-		return false, err
+		return nil, err
 	}
-	return slices.Contains(d.trace.groupedByKey, table), nil
+	return slices.Compact(slices.Sorted(slices.Values(d.trace.groupedByKey))), nil
 }
 
 // referencesTo yields the items of FROM that name a relation.

@@ -478,6 +478,8 @@ type ChangeOwnerOf struct {
 	Kind  ObjectKind
 	Name  TableName
 	Owner string
+	// Parameters are the types of a function's parameters, or nil if the statement does not give them.
+	Parameters []*TypeName
 }
 
 // Comment is COMMENT ON.
@@ -485,6 +487,8 @@ type Comment struct {
 	Kind  ObjectKind
 	Table TableName
 	Name  string // of the column or constraint
+	// Parameters are the types of a function's parameters, or nil if the statement does not give them.
+	Parameters []*TypeName
 	// Text is the comment; Null removes it.
 	Text string
 	Null bool

@@ -505,6 +505,8 @@ type Set struct {
 	// Modes is set for SET TRANSACTION and SET SESSION CHARACTERISTICS.
 	Modes   *TransactionModes
 	Session bool // SESSION CHARACTERISTICS
+	// Snapshot is the identifier of SET TRANSACTION SNAPSHOT, and nil in other statements.
+	Snapshot *string
 }
 
 // SetVariables gives values to variables, all computed before the first is assigned.

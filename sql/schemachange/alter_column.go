@@ -195,7 +195,8 @@ func (d *dependents) addViews(ctx context.Context, env *Env, views []*catalog.Vi
 // invalid without that key. It is error 2BP01 if there are any and cascade is not set. what describes the key.
 func (a *alteration) dropGroupedViews(ctx context.Context, what string, cascade bool) error {
 	views, err := a.env.viewsWhere(ctx, a.table, func(c *opt.Context, query parser.Query) (bool, error) {
-		return opt.QueryUsesPrimaryKey(c, query, a.table.ID)
+		tables, err := opt.PrimaryKeysUsed(c, query)
+		return slices.Contains(tables, a.table.ID), err
 	})
 	if err != nil || len(views) == 0 {
 		return err

@@ -339,7 +339,7 @@ func (env *Env) sequenceDefault(ctx context.Context, table *catalog.Table, colum
 	if !ok || k.Kind != parser.StringConstant {
 		return "", false, nil
 	}
-	names := splitIdentifier(k.Text)
+	names := catalog.SplitIdentifier(k.Text)
 	if len(names) == 0 || len(names) > 2 {
 		return "", false, nil
 	}
@@ -372,52 +372,6 @@ func (env *Env) sequenceDefault(ctx context.Context, table *catalog.Table, colum
 		return text, true, nil
 	}
 	return text, false, nil
-}
-
-// splitIdentifier splits a possibly quoted and qualified name.
-func splitIdentifier(s string) (names []string) {
-	for {
-		var name []byte
-		if s != "" && s[0] == '"' {
-			i := 1
-			for ; i < len(s); i++ {
-				if s[i] == '"' {
-					if i+1 < len(s) && s[i+1] == '"' {
-						i++
-					} else {
-						break
-					}
-				}
-				name = append(name, s[i])
-			}
-			if i >= len(s) {
-				return nil
-			}
-			s = s[i+1:]
-		} else {
-			i := 0
-			for i < len(s) && s[i] != '.' {
-				ch := s[i]
-				if ch >= 'A' && ch <= 'Z' {
-					ch += 'a' - 'A'
-				}
-				name = append(name, ch)
-				i++
-			}
-			s = s[i:]
-		}
-		if len(name) == 0 {
-			return nil
-		}
-		names = append(names, string(name))
-		if s == "" {
-			return names
-		}
-		if s[0] != '.' {
-			return nil
-		}
-		s = s[1:]
-	}
 }
 
 // bounds are the smallest and largest value of an integer type.

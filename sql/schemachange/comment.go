@@ -2,6 +2,7 @@ package schemachange
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -41,8 +42,8 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 	case parser.ObjectColumn, parser.ObjectConstraint:
 		if t, err := env.Catalog.Type(ctx, nameOf(s.Table)); err != nil {
 			return err
-		} else if t != nil && t.Form == catalog.CompositeForm {
-			return pgerror.Unsupported("COMMENT ON a column of a type")
+		} else if t != nil && t.Form == catalog.CompositeForm && s.Kind == parser.ObjectColumn {
+			return env.commentInType(ctx, s)
 		}
 		r, err := env.findRelation(ctx, s.Table, false)
 		if err != nil {
@@ -58,6 +59,18 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 			return err
 		}
 		return env.commentOn(ctx, t, s.Text)
+	case parser.ObjectDomainConstraint:
+		return env.commentInType(ctx, s)
+	case parser.ObjectFunction:
+		f, err := env.findFunction(ctx, s.Table, s.Parameters)
+		if err != nil {
+			return err
+		}
+		return env.commentOn(ctx, f, s.Text)
+	case parser.ObjectExtension:
+		return env.commentOnExtension(ctx, s.Table.Name, s.Text)
+	case parser.ObjectStatistics:
+		return env.changeStatistics(ctx, s.Table, func(o *catalog.StatisticsObject) { o.Comment = s.Text })
 	case parser.ObjectSchema:
 		schema, err := env.Catalog.SchemaNamed(ctx, s.Table.Name)
 		if err == nil && schema == nil {
@@ -102,6 +115,29 @@ func (env *Env) commentOn(ctx context.Context, d catalog.Descriptor, text string
 	}
 	n := catalog.Clone(d)
 	n.Head().Comment = text
+	return env.Catalog.Write(ctx, n)
+}
+
+// commentInType sets the comment of an attribute of a composite type or of a constraint of a domain.
+func (env *Env) commentInType(ctx context.Context, s *parser.Comment) error {
+	t, err := env.typeToChange(ctx, s.Table)
+	if err != nil {
+		return err
+	}
+	n := catalog.Clone(t)
+	if s.Kind == parser.ObjectColumn {
+		a := n.Attribute(s.Name)
+		if a == nil {
+			return pgerror.Newf(pgerror.UndefinedColumn, "column %q of relation %q does not exist", s.Name, t.Name)
+		}
+		a.Comment = s.Text
+		return env.Catalog.Write(ctx, n)
+	}
+	i := slices.IndexFunc(n.Checks, func(k catalog.Check) bool { return k.Name == s.Name })
+	if i < 0 {
+		return pgerror.Newf(pgerror.UndefinedObject, "constraint %q for domain %s does not exist", s.Name, t.SQLName())
+	}
+	n.Checks[i].Comment = s.Text
 	return env.Catalog.Write(ctx, n)
 }
 

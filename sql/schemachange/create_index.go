@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/opt"
@@ -163,6 +164,11 @@ func (env *Env) newIndex(ctx context.Context, t *catalog.Table, s *parser.Create
 		key := catalog.IndexColumn{Column: column.ID, Descending: e.Descending, NullsFirst: e.NullsFirst}
 		if column.Computed != "" {
 			key.Name = names[len(names)-1]
+		} else if t, _ := collated(column.Type, e.Collation); t != nil && t.Collation != column.Type.Collation {
+			key.Collation = t.Collation.String()
+		}
+		if len(e.Class) > 0 && strings.HasSuffix(e.Class[len(e.Class)-1], "_pattern_ops") {
+			key.Class = e.Class[len(e.Class)-1]
 		}
 		ix.Columns = append(ix.Columns, key)
 	}

@@ -401,7 +401,7 @@ func (r *removal) addDefaults(ctx context.Context, q *catalog.Sequence, t *catal
 	name := catalog.Name{Schema: schema.Name, Object: q.Name}
 	for i := range t.Columns {
 		c := &t.Columns[i]
-		if ids, names := relationsIn(c.Default); !c.Dropped && (slices.Contains(ids, q.ID) || slices.Contains(names, name)) {
+		if ids, names := catalog.RelationsIn(c.Default); !c.Dropped && (slices.Contains(ids, q.ID) || slices.Contains(names, name)) {
 			r.depends("default value for column "+quote(c.Name)+" of "+r.env.describe(ctx, t), r.env.describe(ctx, q))
 			r.defaults = append(r.defaults, columnName{t.ID, c.ID})
 		}

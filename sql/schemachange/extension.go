@@ -44,6 +44,22 @@ func (env *Env) createExtension(ctx context.Context, s *parser.CreateExtension) 
 	return env.Catalog.Write(ctx, d)
 }
 
+func (env *Env) commentOnExtension(ctx context.Context, name, text string) error {
+	d := catalog.Clone(env.Catalog.CurrentDatabase())
+	if !slices.Contains(d.Extensions, name) {
+		return pgerror.Newf(pgerror.UndefinedObject, "extension %q does not exist", name)
+	}
+	// Any role that may create an extension may restore its comment, which follows it in a dump.
+	if err := env.rights.Require(d, catalog.MayCreate); err != nil {
+		return err
+	}
+	if d.ExtensionComments == nil {
+		d.ExtensionComments = map[string]string{}
+	}
+	d.ExtensionComments[name] = text
+	return env.Catalog.Write(ctx, d)
+}
+
 func (env *Env) dropExtensions(ctx context.Context, s *parser.Drop) error {
 	d := catalog.Clone(env.Catalog.CurrentDatabase())
 	for _, name := range s.Names {
@@ -62,6 +78,7 @@ func (env *Env) dropExtensions(ctx context.Context, s *parser.Drop) error {
 			return err
 		}
 		d.Extensions = slices.Delete(d.Extensions, i, i+1)
+		delete(d.ExtensionComments, name.Name)
 	}
 	return env.Catalog.Write(ctx, d)
 }

@@ -3,6 +3,7 @@ package schemachange
 import (
 	"context"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/cairndb/cairn/kv/version"
@@ -35,6 +36,9 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 	if err := env.returnType(ctx, f, s.Returns); err != nil {
 		return err
 	}
+	if f.Rows != 0 && !f.ReturnsSet {
+		return pgerror.New(pgerror.InvalidParameterValue, "ROWS is not applicable when function does not return a set")
+	}
 	f.ResolveTypesIn(env.Catalog.TypeSet()) // Resolving the names may have read a newer schema.
 	old, err := env.functionLike(ctx, f)
 	if err != nil {
@@ -55,7 +59,7 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 	if err := env.requireOwner(old); err != nil {
 		return err
 	}
-	if old.Result() != f.Result() || len(old.Outputs()) != len(f.Outputs()) {
+	if old.Result((*types.T).String) != f.Result((*types.T).String) || len(old.Outputs()) != len(f.Outputs()) {
 		return pgerror.New(pgerror.InvalidFunctionDefinition, "cannot change return type of existing function").WithHint("Use DROP FUNCTION %s first.", old.Display())
 	}
 	for i, p := range old.Inputs() {
@@ -68,6 +72,7 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 	}
 	n := catalog.Clone(old)
 	n.Parameters, n.Body, n.Volatility, n.Strict, n.MySQL = f.Parameters, f.Body, f.Volatility, f.Strict, f.MySQL
+	n.Cost, n.Rows, n.Parallel = f.Cost, f.Rows, f.Parallel
 	if err := env.Catalog.Write(ctx, n); err != nil {
 		return err
 	}
@@ -116,7 +121,10 @@ func (env *Env) functionOptions(f *catalog.Function, options []parser.Option) er
 			if o.Value == "true" {
 				return env.at(pgerror.Unsupported("SECURITY DEFINER"), o.Position)
 			}
-		case "parallel", "cost", "rows": // hints for a planner that doesn't need them
+		case "parallel", "cost", "rows":
+			if err := recordPlannerHint(f, o); err != nil {
+				return err
+			}
 		case "leakproof":
 			if o.Value == "true" {
 				return env.at(pgerror.Unsupported("LEAKPROOF"), o.Position)
@@ -132,6 +140,27 @@ func (env *Env) functionOptions(f *catalog.Function, options []parser.Option) er
 		return pgerror.Unsupported("CREATE FUNCTION … LANGUAGE " + language)
 	case !body:
 		return pgerror.New(pgerror.InvalidFunctionDefinition, "no function body specified")
+	}
+	return nil
+}
+
+// recordPlannerHint records PARALLEL, COST or ROWS, so that a dump has them. The planner inlines functions instead.
+func recordPlannerHint(f *catalog.Function, o parser.Option) error {
+	if o.Name == "parallel" {
+		if o.Value != "safe" && o.Value != "restricted" && o.Value != "unsafe" {
+			return pgerror.New(pgerror.Syntax, `parameter "parallel" must be SAFE, RESTRICTED, or UNSAFE`)
+		}
+		f.Parallel = o.Value[0]
+		return nil
+	}
+	n, err := strconv.ParseFloat(o.Value, 32)
+	if err != nil || n <= 0 {
+		return pgerror.Newf(pgerror.InvalidParameterValue, "%s must be positive", strings.ToUpper(o.Name))
+	}
+	if o.Name == "cost" {
+		f.Cost = float32(n)
+	} else {
+		f.Rows = float32(n)
 	}
 	return nil
 }
@@ -237,7 +266,7 @@ func (env *Env) dropFunctions(ctx context.Context, s *parser.Drop) error {
 	r := env.newRemoval()
 	r.cascade = s.Cascade
 	for i, name := range s.Names {
-		f, err := env.functionToDrop(ctx, name, s.Parameters[i])
+		f, err := env.findFunction(ctx, name, s.Parameters[i])
 		if pgerror.Code(err) == pgerror.UndefinedFunction && s.IfExists {
 			signature := display(name) + "()"
 			if s.Parameters[i] != nil {
@@ -271,8 +300,8 @@ func (env *Env) writtenTypes(ctx context.Context, parameters []*parser.TypeName)
 	return strings.Join(names, ",")
 }
 
-// functionToDrop finds a function by name and parameters, or by name where parameters is nil.
-func (env *Env) functionToDrop(ctx context.Context, name parser.TableName, parameters []*parser.TypeName) (*catalog.Function, error) {
+// findFunction finds a function by name and parameters, or by name where parameters is nil.
+func (env *Env) findFunction(ctx context.Context, name parser.TableName, parameters []*parser.TypeName) (*catalog.Function, error) {
 	found, err := env.Catalog.Functions(ctx, nameOf(name))
 	if err != nil {
 		return nil, err

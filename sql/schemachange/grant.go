@@ -97,7 +97,7 @@ func (env *Env) grantedObjects(ctx context.Context, s *parser.Grant, i int) ([]c
 	case parser.ObjectDatabase:
 		return one(env.databaseNamed(ctx, name.Name))
 	case parser.ObjectFunction:
-		f, err := env.functionToDrop(ctx, name, s.Parameters[i])
+		f, err := env.findFunction(ctx, name, s.Parameters[i])
 		if err != nil && len(types.Functions(name.Name)) > 0 {
 			err = pgerror.Unsupported("changing the privileges of a built-in function")
 		}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/cairndb/cairn/sql/catalog"
 )
 
 // The wanted names are PostgreSQL 15's.
@@ -29,7 +31,7 @@ func TestIdentifiersInRegclassTextAreSplit(t *testing.T) {
 	for text, want := range map[string][]string{
 		"s": {"s"}, "S.Q": {"s", "q"}, `"S"."a""b"`: {"S", `a"b`}, `public."A B"`: {"public", "A B"}, "": nil, "a..b": nil, `"open`: nil,
 	} {
-		if got := splitIdentifier(text); !slices.Equal(got, want) {
+		if got := catalog.SplitIdentifier(text); !slices.Equal(got, want) {
 			t.Errorf("%s: %q, want %q", text, got, want)
 		}
 	}

@@ -444,6 +444,16 @@ func (env *Env) changeOwnerOf(ctx context.Context, s *parser.ChangeOwnerOf) erro
 			return err
 		}
 		d = t
+	case parser.ObjectFunction:
+		if d, err = env.findFunction(ctx, s.Name, s.Parameters); err != nil {
+			return err
+		}
+	case parser.ObjectStatistics:
+		t, _, err := env.statisticsToChange(ctx, s.Name)
+		if err == nil && t.Owner != owner {
+			err = pgerror.Unsupported("a statistics object with another owner than its table")
+		}
+		return err
 	default:
 		return pgerror.Unsupported("ALTER " + kindName(s.Kind) + " OWNER TO")
 	}

@@ -136,6 +136,10 @@ func (env *Env) createDatabase(ctx context.Context, s *parser.CreateDatabase) er
 			if value != "C" && value != "POSIX" && !strings.HasPrefix(value, "C.") {
 				return env.at(pgerror.Unsupported("locale \""+value+"\""), o.Position)
 			}
+		case "locale_provider":
+			if !strings.EqualFold(value, "libc") {
+				return env.at(pgerror.Unsupported("locale provider "+value), o.Position)
+			}
 		case "connection_limit":
 			if err := env.limitConnections(d, o); err != nil {
 				return err

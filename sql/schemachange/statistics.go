@@ -110,22 +110,50 @@ func (env *Env) statisticsNamed(ctx context.Context, name parser.TableName) (*ca
 	return nil, nil, nil
 }
 
+// changeStatistics changes a statistics object for its owner.
+func (env *Env) changeStatistics(
+	ctx context.Context, name parser.TableName, change func(*catalog.StatisticsObject),
+) error {
+	t, o, err := env.statisticsToChange(ctx, name)
+	if err != nil {
+		return err
+	}
+	return env.Catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
+		for i := range n.Statistics {
+			if n.Statistics[i].OID == o.OID {
+				change(&n.Statistics[i])
+			}
+		}
+		return nil
+	})
+}
+
+// statisticsToChange finds a statistics object and its table for a change by its owner.
+func (env *Env) statisticsToChange(
+	ctx context.Context, name parser.TableName,
+) (*catalog.Table, *catalog.StatisticsObject, error) {
+	t, o, err := env.statisticsNamed(ctx, name)
+	switch {
+	case err != nil:
+		return nil, nil, err
+	case t == nil:
+		return nil, nil, pgerror.Newf(pgerror.UndefinedObject, "statistics object %q does not exist", display(name))
+	case env.requireOwner(t) != nil:
+		return nil, nil, pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of statistics object %s", o.Name)
+	}
+	return t, o, nil
+}
+
 // dropStatistics is DROP STATISTICS.
 func (env *Env) dropStatistics(ctx context.Context, s *parser.Drop) error {
 	for _, name := range s.Names {
-		t, o, err := env.statisticsNamed(ctx, name)
-		if err != nil {
-			return err
-		}
-		if t == nil {
-			if !s.IfExists {
-				return pgerror.Newf(pgerror.UndefinedObject, "statistics object %q does not exist", display(name))
-			}
+		t, o, err := env.statisticsToChange(ctx, name)
+		if pgerror.Code(err) == pgerror.UndefinedObject && s.IfExists {
 			env.notice(pgerror.SuccessfulCompletion, "statistics object %q does not exist, skipping", display(name))
 			continue
 		}
-		if err := env.requireOwner(t); err != nil {
-			return pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of statistics object %s", o.Name)
+		if err != nil {
+			return err
 		}
 		oid := o.OID
 		err = env.amend(ctx, t, func(d catalog.Descriptor) error {

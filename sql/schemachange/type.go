@@ -3,9 +3,7 @@ package schemachange
 import (
 	"context"
 	"math"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -251,9 +249,9 @@ func (env *Env) requireNoStoredUse(
 ) error {
 	breaks := func(s catalog.StoredSQL) bool {
 		if attribute == nil {
-			return mentionsType(strings.ReplaceAll(*s.Text, "NULL::", "NULL "), within)
+			return catalog.MentionsType(strings.ReplaceAll(*s.Text, "NULL::", "NULL "), within)
 		}
-		return mentionsType(*s.Text, within) || textAt(*s.Text, ")."+types.QuoteIdentifier(attribute.Name), 0) >= 0
+		return catalog.MentionsType(*s.Text, within) || catalog.TextAt(*s.Text, ")."+types.QuoteIdentifier(attribute.Name), 0) >= 0
 	}
 	for _, id := range within.Dependents {
 		d, err := env.Catalog.RelationByID(ctx, id)
@@ -642,33 +640,6 @@ func (env *Env) renameInType(ctx context.Context, t *catalog.Type) error {
 	return env.withRenaming(ctx, r, []catalog.Relation{t}, func() error { return env.Catalog.Write(ctx, t) })
 }
 
-// textAt returns where something that ends with a name stands in a text, from a place on; -1
-// for nowhere.
-func textAt(text, what string, from int) int {
-	for {
-		i := strings.Index(text[from:], what)
-		if i < 0 {
-			return -1
-		}
-		at := from + i
-		from = at + len(what)
-		if from == len(text) || !isNamePart(text[from]) {
-			return at
-		}
-	}
-}
-
-func isNamePart(c byte) bool {
-	return c == '_' || c == '.' || c == '"' || c == '$' || c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
-}
-
-// mentionsType reports whether stored SQL has a cast to a type. Earlier versions stored types of the schema public
-// without it.
-func mentionsType(text string, t *catalog.Type) bool {
-	return textAt(text, "::"+types.QuoteIdentifier(t.SchemaName)+"."+types.QuoteIdentifier(t.Name), 0) >= 0 ||
-		textAt(text, "::"+t.SQLName(), 0) >= 0
-}
-
 // usesType reports whether a relation has values of a type or names it.
 func usesType(r catalog.Relation, t *catalog.Type) bool {
 	columns := []catalog.Column{}
@@ -688,7 +659,7 @@ func usesType(r catalog.Relation, t *catalog.Type) bool {
 		}
 	}
 	return slices.ContainsFunc(columns, func(c catalog.Column) bool { return !c.Dropped && c.UsesType(t.ID) }) ||
-		slices.ContainsFunc(catalog.StoredSQLOf(r), func(s catalog.StoredSQL) bool { return mentionsType(*s.Text, t) })
+		slices.ContainsFunc(catalog.StoredSQLOf(r), func(s catalog.StoredSQL) bool { return catalog.MentionsType(*s.Text, t) })
 }
 
 // registerUses has the types that a relation uses, and the relations that a table's
@@ -715,7 +686,7 @@ func (env *Env) registerUses(ctx context.Context, r catalog.Relation) error {
 		return nil // views know what they depend on
 	}
 	for _, s := range catalog.StoredSQLOf(r) {
-		ids, names := relationsIn(*s.Text)
+		ids, names := catalog.RelationsIn(*s.Text)
 		for _, name := range names {
 			if d, err := env.Catalog.Relation(ctx, name); err != nil {
 				return err
@@ -751,26 +722,8 @@ func (env *Env) lockTypeNames(ctx context.Context, r catalog.Relation) error {
 		if len(t.Columns) > 0 { // An expression can select an attribute without naming the type.
 			return usesType(r, t)
 		}
-		return slices.ContainsFunc(texts, func(s catalog.StoredSQL) bool { return mentionsType(*s.Text, t) })
+		return slices.ContainsFunc(texts, func(s catalog.StoredSQL) bool { return catalog.MentionsType(*s.Text, t) })
 	})
-}
-
-// relationConstant is how stored texts have a relation as a value.
-var relationConstant = regexp.MustCompile(`'((?:[^']|'')+)'::regclass`)
-
-// relationsIn returns the relations that a stored text has as values: by their ids, or, as
-// DefaultSequenceText does, by their names.
-func relationsIn(text string) (ids []catalog.ID, names []catalog.Name) {
-	for _, found := range relationConstant.FindAllStringSubmatch(text, -1) {
-		if id, err := strconv.ParseUint(found[1], 10, 32); err == nil {
-			if id >= uint64(catalog.FirstUserID) {
-				ids = append(ids, catalog.ID(id))
-			}
-		} else if parts := splitIdentifier(strings.ReplaceAll(found[1], "''", "'")); len(parts) == 2 {
-			names = append(names, catalog.Name{Schema: parts[0], Object: parts[1]})
-		}
-	}
-	return ids, names
 }
 
 // addTyped notes what of a table needs a type.
@@ -790,26 +743,26 @@ func (r *removal) addTyped(ctx context.Context, t *catalog.Type, table *catalog.
 		c := &table.Columns[i]
 		switch {
 		case c.Dropped || c.Hidden:
-		case c.UsesType(t.ID), mentionsType(c.Generated, t):
+		case c.UsesType(t.ID), catalog.MentionsType(c.Generated, t):
 			change(parser.AlterCommand{Kind: parser.DropColumn, Name: c.Name}, "column "+quote(c.Name)+of)
 		}
 	}
 	for i := range table.Columns {
-		if c := &table.Columns[i]; !c.Dropped && !c.UsesType(t.ID) && mentionsType(c.Default, t) {
+		if c := &table.Columns[i]; !c.Dropped && !c.UsesType(t.ID) && catalog.MentionsType(c.Default, t) {
 			change(parser.AlterCommand{Kind: parser.DropColumnDefault, Name: c.Name}, "default value for column "+quote(c.Name)+of)
 		}
 	}
 	for i := range table.Indexes {
 		ix := &table.Indexes[i]
 		if slices.ContainsFunc(table.ComputedColumns(), func(c *catalog.Column) bool {
-			return (ix.Predicate == c.ID || ix.IsKeyColumn(c.ID)) && mentionsType(c.Computed, t)
+			return (ix.Predicate == c.ID || ix.IsKeyColumn(c.ID)) && catalog.MentionsType(c.Computed, t)
 		}) {
 			r.depends("index "+quote(ix.Name), on)
 			r.indexes = append(r.indexes, indexName{table.ID, ix.Name})
 		}
 	}
 	for _, k := range table.Checks {
-		if mentionsType(k.Expr, t) {
+		if catalog.MentionsType(k.Expr, t) {
 			change(parser.AlterCommand{Kind: parser.DropConstraint, Name: k.Name}, "constraint "+quote(k.Name)+" on "+env.describe(ctx, table))
 		}
 	}

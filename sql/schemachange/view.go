@@ -151,7 +151,7 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 	if v.DependsOn, err = env.relationsOf(ctx, s.Query); err != nil {
 		return nil, err
 	}
-	used, _ := relationsIn(v.Query)
+	used, _ := catalog.RelationsIn(v.Query)
 	for _, id := range used {
 		if d, err := env.Catalog.RelationByID(ctx, id); err != nil {
 			return nil, err

@@ -150,6 +150,8 @@ func (t *T) Component() *T {
 		return Float8
 	case LsegOID, BoxOID:
 		return Point
+	case NameOID:
+		return CharType
 	}
 	return nil
 }

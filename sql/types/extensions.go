@@ -32,8 +32,11 @@ var Extensions = []Extension{
 // IsInSchema reports whether something built-in is in a schema: in pg_catalog, or, what
 // extensions bring, in public too, where schemas that come from PostgreSQL look for it.
 func (oid OID) IsInSchema(schema string) bool {
-	return schema == "pg_catalog" || schema == "public" && oid > 9000 && oid < 10000
+	return schema == "pg_catalog" || schema == "public" && oid.IsOfExtension()
 }
+
+// IsOfExtension reports whether a built-in type, function or operator belongs to an extension.
+func (oid OID) IsOfExtension() bool { return oid > 9000 && oid < 10000 }
 
 func lowerCase(s string) string { return strings.Map(unicode.ToLower, s) }
 

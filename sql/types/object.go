@@ -5,6 +5,7 @@ import (
 	"math"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/cockroachdb/apd/v3"
 
@@ -173,7 +174,7 @@ func appendReg(b []byte, ctx *Context, t *T, d Datum) []byte {
 	oid := OID(d.I)
 	switch t.OID {
 	case RegtypeOID:
-		if named, ok := builtins[oid]; ok {
+		if named, ok := builtins[oid]; ok && (!oid.IsOfExtension() || ctx == nil || ctx.Session == nil) {
 			return append(b, named.SQLName...)
 		}
 	case RegprocOID, RegprocedureOID:
@@ -295,4 +296,27 @@ func defineObjects() {
 		d, err := SubtractNumeric(high, low)
 		return Decimal(d), err
 	})
+}
+
+// QuoteACLRole returns the name of a role as an aclitem has it: in double quotes unless it consists of ASCII letters,
+// digits and underscores.
+func QuoteACLRole(name string) string {
+	if strings.ContainsFunc(name, func(r rune) bool {
+		return r != '_' && (r > unicode.MaxASCII || !unicode.IsLetter(r) && !unicode.IsDigit(r))
+	}) {
+		return `"` + strings.ReplaceAll(name, `"`, `""`) + `"`
+	}
+	return name
+}
+
+// NameCharacter computes name[n], the byte at a position from 0.
+func NameCharacter(_ *Context, a []Datum) (Datum, error) {
+	switch name, n := a[0].S, a[1].I; {
+	case n < 0 || n >= int64(Name.Size):
+		return DNull, nil
+	case n >= int64(len(name)):
+		return String(""), nil
+	default:
+		return String(name[n : n+1]), nil
+	}
 }

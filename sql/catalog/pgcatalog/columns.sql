@@ -13,5 +13,6 @@ WHERE c.relnamespace = 'pg_catalog'::regnamespace AND c.relkind IN ('r', 'v') AN
         'pg_cast', 'pg_aggregate', 'pg_partitioned_table', 'pg_event_trigger', 'pg_timezone_names', 'pg_conversion', 'pg_ts_config',
         'pg_ts_config_map', 'pg_ts_dict', 'pg_ts_parser', 'pg_ts_template', 'pg_init_privs', 'pg_default_acl', 'pg_db_role_setting', 'pg_seclabel',
         'pg_seclabels', 'pg_shseclabel', 'pg_transform', 'pg_largeobject_metadata', 'pg_prepared_xacts', 'pg_prepared_statements', 'pg_cursors', 'pg_replication_slots', 'pg_locks',
-        'pg_statistic', 'pg_stats', 'pg_stat_all_tables', 'pg_stat_user_tables')
+        'pg_statistic', 'pg_stats', 'pg_stat_all_tables', 'pg_stat_user_tables',
+        'pg_opclass', 'pg_opfamily', 'pg_amop', 'pg_amproc', 'pg_parameter_acl')
 ORDER BY c.oid, a.attnum;

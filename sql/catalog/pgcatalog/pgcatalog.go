@@ -3,6 +3,8 @@
 // drivers and ORMs ask them. Importing it registers them.
 //
 //	relations.go   pg_class, pg_attribute, pg_index, pg_constraint, pg_attrdef, pg_sequence, …
+//	depend.go      pg_depend
+//	opclass.go     pg_opclass, pg_opfamily, pg_amop, pg_amproc
 //	types.go       pg_type, pg_proc, pg_operator, … from the registry of sql/types
 //	statistics.go  pg_stats, pg_stat_user_tables, …
 //	cluster.go     pg_database, pg_roles, pg_settings, pg_stat_activity, …
@@ -30,8 +32,9 @@ var systemCatalogs = register()
 
 func register() map[string]*catalog.Table {
 	definitions := map[string]systemtable.Definition{}
-	for _, group := range []map[string]systemtable.Definition{relationTables, typeTables, clusterTables, statisticsTables, textSearchTables,
-		securityTables} {
+	for _, group := range []map[string]systemtable.Definition{
+		relationTables, typeTables, operatorClassTables, clusterTables, statisticsTables, textSearchTables, securityTables,
+	} {
 		for name, d := range group {
 			definitions[name] = d
 		}
@@ -41,13 +44,17 @@ func register() map[string]*catalog.Table {
 
 // OIDs of system catalogs, for pg_depend and pg_description.
 const (
-	pgTypeOID       catalog.ID = 1247
-	pgClassOID      catalog.ID = 1259
-	pgConstraintOID catalog.ID = 2606
-	pgAttrdefOID    catalog.ID = 2604
-	pgNamespaceOID  catalog.ID = 2615
-	pgDatabaseOID   catalog.ID = 1262
-	pgAuthidOID     catalog.ID = 1260
+	pgTypeOID         catalog.ID = 1247
+	pgClassOID        catalog.ID = 1259
+	pgConstraintOID   catalog.ID = 2606
+	pgAttrdefOID      catalog.ID = 2604
+	pgNamespaceOID    catalog.ID = 2615
+	pgDatabaseOID     catalog.ID = 1262
+	pgAuthidOID       catalog.ID = 1260
+	pgProcOID         catalog.ID = 1255
+	pgRewriteOID      catalog.ID = 2618
+	pgExtensionOID    catalog.ID = 3079
+	pgStatisticExtOID catalog.ID = 3381
 )
 
 // Access methods and tablespaces.
@@ -65,6 +72,14 @@ func derivedOID(kind byte, owner catalog.ID, n int64) catalog.ID {
 	h.Write([]byte{kind, byte(owner), byte(owner >> 8), byte(owner >> 16), byte(owner >> 24), byte(n), byte(n >> 8)})
 	return catalog.ID(h.Sum32() | 1<<31)
 }
+
+// defaultOID returns the OID of a column's row in pg_attrdef.
+func defaultOID(t *catalog.Table, c *catalog.Column) catalog.ID {
+	return derivedOID('d', t.ID, int64(c.ID))
+}
+
+// ruleOID returns the OID of the rule that stands for the query of a view or materialized view.
+func ruleOID(view catalog.ID) catalog.ID { return derivedOID('r', view, 0) }
 
 // relations returns those relations that a scan is about: the lookup column n
 // is their OID.

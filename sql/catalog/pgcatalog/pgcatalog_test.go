@@ -60,6 +60,8 @@ func (shop) Databases(context.Context) ([]*catalog.Database, error) {
 	return []*catalog.Database{{Header: catalog.Header{ID: 5, Name: "postgres", Owner: "postgres"}}}, nil
 }
 
+func (shop) CurrentDatabase() *catalog.Database { return &catalog.Database{} }
+
 func (shop) AllFunctions(context.Context) ([]*catalog.Function, error) { return nil, nil }
 
 func (shop) Types(context.Context) ([]*catalog.Type, error) {

@@ -3,6 +3,7 @@ package pgcatalog
 import (
 	"cmp"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -37,6 +38,7 @@ var relationTables = map[string]systemtable.Definition{
 	"pg_sequence": {Columns: "seqrelid seqtypid seqstart seqincrement seqmax seqmin seqcache seqcycle", Lookups: "seqrelid",
 		Rows: sequenceRows},
 	"pg_depend":      {Columns: "classid objid objsubid refclassid refobjid refobjsubid deptype", Rows: dependRows},
+	"pg_init_privs":  {Columns: "objoid classoid objsubid privtype initprivs", Rows: initialPrivilegeRows},
 	"pg_description": {Columns: "objoid classoid objsubid description", Rows: descriptionRows},
 	"pg_tables":      {Columns: "schemaname tablename tableowner hasindexes hasrules hastriggers rowsecurity", Rows: tablesRows},
 	"pg_views":       {Columns: "schemaname viewname viewowner definition", Rows: viewsRows},
@@ -106,7 +108,7 @@ func classRows(s *systemtable.Scan) error {
 			populated, parameters, unlogged = !r.Unpopulated, r.Parameters, r.Unlogged
 			if s.WantsID(0, h.ID) && !row(h.ID, h.Name, r.Schema, h.Owner, heapMethod, pages, rows, len(indexes) > 0,
 				kind, len(r.Attributes()),
-				len(r.Checks), false, len(r.ForeignKeys)+len(r.ReferencedBy) > 0) {
+				len(r.Checks), r.Query != "", len(r.ForeignKeys)+len(r.ReferencedBy) > 0) {
 				return nil
 			}
 			populated, acl = true, types.DNull
@@ -119,6 +121,9 @@ func classRows(s *systemtable.Scan) error {
 			parameters, unlogged = nil, false
 		case *catalog.View:
 			parameters = r.Parameters
+			if r.Check != "" {
+				parameters = append(slices.Clip(parameters), "check_option="+r.Check)
+			}
 			if s.WantsID(0, h.ID) && !row(h.ID, h.Name, r.Schema, h.Owner, 0, 0, 0, false, 'v', len(r.Columns), 0, true, false) {
 				return nil
 			}
@@ -148,7 +153,7 @@ func classRows(s *systemtable.Scan) error {
 // database come with grants.
 func grantsOf(d catalog.Descriptor) types.Datum {
 	schema, ok := d.(*catalog.Schema)
-	if !d.Head().Granted && (!ok || schema.ID >= catalog.FirstUserID) {
+	if !d.Head().Granted && (!ok || !schema.Virtual && schema.Name != catalog.PublicSchemaName) {
 		return types.DNull
 	}
 	return aclArray(catalog.GrantsOf(d))
@@ -324,7 +329,7 @@ func indexRows(s *systemtable.Scan) error {
 				}
 				options = append(options, option)
 				collations = append(collations, int64(c.Type.CollationOID()))
-				classes = append(classes, operatorClassOf(c.Type))
+				classes = append(classes, operatorClassOf(c.Type, k.Class))
 			}
 			attributes := t.AttributeNumbers(indexColumns(ix))
 			var expressions []string
@@ -349,23 +354,6 @@ func indexRows(s *systemtable.Scan) error {
 		}
 	}
 	return nil
-}
-
-// operatorClassOf returns the OID of the type's default B-tree operator class
-// in PostgreSQL.
-func operatorClassOf(t *types.T) int64 {
-	switch t.OID {
-	case types.Int4OID:
-		return 1978
-	case types.Int8OID:
-		return 3124
-	case types.Int2OID:
-		return 1979
-	case types.TextOID, types.VarcharOID:
-		return 3126
-	default:
-		return 0
-	}
 }
 
 var actionCodes = map[catalog.Action]byte{catalog.NoAction: 'a', catalog.Restrict: 'r', catalog.Cascade: 'c', catalog.SetNull: 'n', catalog.SetDefault: 'd'}
@@ -453,7 +441,7 @@ func defaultRows(s *systemtable.Scan) error {
 				continue
 			}
 			expression := cmp.Or(c.Generated, c.Default)
-			if !s.Emit(systemtable.ID(derivedOID('d', t.ID, int64(c.ID))), systemtable.ID(t.ID), types.Int(int64(i+1)), types.String(expression)) {
+			if !s.Emit(systemtable.ID(defaultOID(t, c)), systemtable.ID(t.ID), types.Int(int64(i+1)), types.String(expression)) {
 				return nil
 			}
 		}
@@ -477,6 +465,34 @@ func namespaceRows(s *systemtable.Scan) error {
 	}
 	for _, x := range schemas {
 		s.Emit(systemtable.ID(x.ID), types.String(x.Name), systemtable.ID(owners[x.Owner]), grantsOf(x))
+	}
+	return nil
+}
+
+// initialPrivilegeRows lists the privileges that the system's objects come with, so that pg_dump leaves them out.
+func initialPrivilegeRows(s *systemtable.Scan) error {
+	all, err := s.Resolver.Relations(s.Ctx)
+	if err != nil {
+		return err
+	}
+	schemas, err := s.Resolver.Schemas(s.Ctx)
+	if err != nil {
+		return err
+	}
+	row := func(class catalog.ID, d catalog.Descriptor) {
+		if acl := grantsOf(d); !acl.Null {
+			s.Emit(systemtable.ID(d.Head().ID), systemtable.ID(class), types.Int(0), char('i'), acl)
+		}
+	}
+	for _, x := range schemas {
+		if x.Virtual {
+			row(pgNamespaceOID, x)
+		}
+	}
+	for _, r := range all {
+		if r.Head().ID < catalog.FirstUserID {
+			row(pgClassOID, r)
+		}
 	}
 	return nil
 }
@@ -507,59 +523,6 @@ func sequenceRows(s *systemtable.Scan) error {
 	return nil
 }
 
-func dependRows(s *systemtable.Scan) error {
-	all, err := s.Resolver.Relations(s.Ctx)
-	if err != nil {
-		return err
-	}
-	owners := map[catalog.ID]*catalog.Table{}
-	for _, r := range all {
-		if t, ok := r.(*catalog.Table); ok {
-			owners[t.ID] = t
-		}
-	}
-	row := func(class, object catalog.ID, refObject catalog.ID, column int, kind byte) {
-		s.Emit(systemtable.ID(class), systemtable.ID(object), types.Int(0), systemtable.ID(pgClassOID), systemtable.ID(refObject), types.Int(int64(column)), char(kind))
-	}
-	for _, r := range all {
-		switch r := r.(type) {
-		case *catalog.Sequence:
-			if r.OwnerTable != 0 {
-				kind := byte('a')
-				if r.Identity {
-					kind = 'i'
-				}
-				if t := owners[r.OwnerTable]; t != nil {
-					row(pgClassOID, r.ID, t.ID, t.AttributeNumber(r.OwnerColumn), kind)
-				}
-			}
-		case *catalog.View:
-			for _, id := range r.DependsOn {
-				row(pgClassOID, r.ID, id, 0, 'n')
-			}
-		case *catalog.Table:
-			for i, c := range r.Attributes() {
-				if !hasDefault(c) {
-					continue
-				}
-				of := systemtable.ID(derivedOID('d', r.ID, int64(c.ID)))
-				s.Emit(systemtable.ID(pgAttrdefOID), of, types.Int(0), systemtable.ID(pgClassOID), systemtable.ID(r.ID), types.Int(int64(i+1)), char('a'))
-				if c.OwnedSequence != 0 {
-					s.Emit(systemtable.ID(pgAttrdefOID), of, types.Int(0), systemtable.ID(pgClassOID), systemtable.ID(c.OwnedSequence), types.Int(0), char('n'))
-				}
-			}
-			for _, ix := range indexesOf(r) {
-				if ix.Constraint {
-					s.Emit(systemtable.ID(pgClassOID), systemtable.ID(ix.OID), types.Int(0), systemtable.ID(pgConstraintOID), systemtable.ID(ix.ConstraintOID), types.Int(0), char('i'))
-				} else {
-					row(pgClassOID, ix.OID, r.ID, 0, 'a')
-				}
-			}
-		}
-	}
-	return nil
-}
-
 func descriptionRows(s *systemtable.Scan) error {
 	row := func(object, class catalog.ID, column int, text string) {
 		if text != "" {
@@ -579,6 +542,24 @@ func descriptionRows(s *systemtable.Scan) error {
 	}
 	for _, t := range made {
 		row(t.ID, pgTypeOID, 0, t.Comment)
+		for i, c := range t.Columns {
+			if !c.Dropped {
+				row(t.RelationID, pgClassOID, i+1, c.Comment)
+			}
+		}
+		for _, c := range t.Checks {
+			row(c.OID, pgConstraintOID, 0, c.Comment)
+		}
+	}
+	functions, err := s.Resolver.AllFunctions(s.Ctx)
+	if err != nil {
+		return err
+	}
+	for _, f := range functions {
+		row(f.ID, pgProcOID, 0, f.Comment)
+	}
+	for _, e := range installedExtensions(s) {
+		row(extensionOID(e), pgExtensionOID, 0, e.Comment)
 	}
 	all, err := s.Resolver.Relations(s.Ctx)
 	if err != nil {
@@ -596,7 +577,12 @@ func descriptionRows(s *systemtable.Scan) error {
 			continue
 		}
 		for i, c := range t.Attributes() {
-			row(t.ID, pgClassOID, i+1, c.Comment)
+			if !c.Dropped {
+				row(t.ID, pgClassOID, i+1, c.Comment)
+			}
+		}
+		for _, o := range t.Statistics {
+			row(o.OID, pgStatisticExtOID, 0, o.Comment)
 		}
 		for _, ix := range indexesOf(t) {
 			row(ix.OID, pgClassOID, 0, ix.Comment)
@@ -729,15 +715,7 @@ func IndexColumnDefinition(t *catalog.Table, k catalog.IndexColumn) string {
 	case c.Computed != "":
 		text = "(" + catalog.ReadableSQL(c.Computed) + ")"
 	}
-	switch {
-	case k.Descending && k.NullsFirst:
-		text += " DESC"
-	case k.Descending:
-		text += " DESC NULLS LAST"
-	case k.NullsFirst:
-		text += " NULLS FIRST"
-	}
-	return text
+	return text + k.Options()
 }
 
 func sequencesRows(s *systemtable.Scan) error {
@@ -770,8 +748,10 @@ func rewriteRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, r := range all {
-		if v, ok := r.(*catalog.View); ok {
-			s.Emit(systemtable.ID(derivedOID('r', v.ID, 0)), types.String("_RETURN"), systemtable.ID(v.ID), char('1'), char('O'), types.Bool(true))
+		if t, ok := r.(*catalog.Table); ok && t.Query != "" || r.Kind() == catalog.ViewKind {
+			id := r.Head().ID
+			s.Emit(systemtable.ID(ruleOID(id)), types.String("_RETURN"), systemtable.ID(id), char('1'), char('O'),
+				types.Bool(true))
 		}
 	}
 	return nil

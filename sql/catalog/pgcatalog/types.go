@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -14,7 +15,8 @@ import (
 var typeTables = map[string]systemtable.Definition{
 	"pg_type": {
 		Columns: `oid typname typnamespace typowner typlen typbyval typtype typcategory typispreferred typisdefined typdelim typelem typarray
-			typinput typoutput typreceive typsend typmodin typmodout typalign typstorage typtypmod typcollation typrelid typnotnull typbasetype typdefault`,
+			typinput typoutput typreceive typsend typmodin typmodout typalign typstorage typtypmod typcollation typrelid typnotnull typbasetype
+			typdefault typdefaultbin typacl`,
 		Lookups: "oid", Rows: typeRows,
 	},
 	"pg_enum": {Columns: "oid enumtypid enumsortorder enumlabel", Rows: enumRows},
@@ -88,7 +90,8 @@ func typeRows(s *systemtable.Scan) error {
 		io := inputOutput(t)
 		s.Emit(systemtable.OID(t.OID), types.String(t.Name), systemtable.ID(catalog.PgCatalogSchemaID), systemtable.ID(catalog.BootstrapSuperuserID), types.Int(int64(t.Size)),
 			types.Bool(byValue(t)), char(kind), char(t.Category), types.Bool(t.Preferred), types.Bool(true), char(t.Delimiter()), systemtable.OID(element), systemtable.OID(t.ArrayOID),
-			io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)), char(storage(t)), types.Int(-1), systemtable.OID(t.CollationOID()), types.Int(0), types.Bool(false), types.Int(0), types.DNull)
+			io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)), char(storage(t)), types.Int(-1), systemtable.OID(t.CollationOID()), types.Int(0), types.Bool(false), types.Int(0),
+			types.DNull, types.DNull, types.DNull)
 	}
 	return definedTypeRows(s)
 }
@@ -114,16 +117,23 @@ func definedTypeRows(s *systemtable.Scan) error {
 		t := d.T()
 		row := func(id catalog.ID, name string, t *types.T, kind, category byte, element, array, relation catalog.ID, notNull bool, base types.OID, dflt string) {
 			if id != 0 && s.WantsID(0, id) {
-				io := inputOutput(t)
+				io, typmod, acl := inputOutput(t), int64(-1), types.DNull
+				if id == d.ID {
+					acl = grantsOf(d)
+				}
+				if kind == 'd' {
+					typmod = declaredTypmod(d.Base)
+				}
 				s.Emit(systemtable.ID(id), types.String(name), systemtable.ID(d.Schema), systemtable.ID(owners[d.Owner]), types.Int(int64(t.Size)),
 					types.Bool(byValue(t)), char(kind), char(category), types.Bool(false), types.Bool(true), char(','), systemtable.ID(element), systemtable.ID(array),
-					io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)), char(storage(t)), types.Int(int64(t.Typmod)), systemtable.OID(t.CollationOID()), systemtable.ID(relation), types.Bool(notNull), systemtable.OID(base), systemtable.TextOrNull(dflt))
+					io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)), char(storage(t)), types.Int(typmod),
+					systemtable.OID(t.CollationOID()), systemtable.ID(relation), types.Bool(notNull), systemtable.OID(base),
+					systemtable.TextOrNull(catalog.ReadableSQL(dflt)), systemtable.TextOrNull(dflt), acl)
 			}
 		}
 		switch d.Form {
 		case catalog.DomainForm:
-			row(d.ID, d.Name, t, 'd', t.Category, 0, d.ArrayID, 0, d.NotNull, d.Base.DeclaredOID(),
-				catalog.ReadableSQL(d.Default))
+			row(d.ID, d.Name, t, 'd', t.Category, 0, d.ArrayID, 0, d.NotNull, d.Base.DeclaredOID(), d.Default)
 		case catalog.EnumForm:
 			row(d.ID, d.Name, t, 'e', 'E', 0, d.ArrayID, 0, false, 0, "")
 		default:
@@ -211,11 +221,13 @@ func sqlFunctionRows(s *systemtable.Scan) error {
 			list = types.ArrayOf(types.NewArray(types.Text, names))
 		}
 		if f.ReturnsSet {
-			rows = 1000
+			rows = float64(cmp.Or(f.Rows, 1000))
 		}
 		s.Emit(systemtable.ID(f.ID), types.String(f.Name), systemtable.ID(f.Schema), systemtable.ID(owners[f.Owner]), types.Int(sqlLanguage),
-			types.Float(100), types.Float(rows), types.Int(0), char('f'), types.Bool(f.Strict), types.Bool(f.ReturnsSet),
-			char(f.Volatility), char('u'), types.Int(int64(len(arguments))), types.Int(int64(defaults)), systemtable.OID(f.Return.OID),
+			types.Float(float64(cmp.Or(f.Cost, 100))), types.Float(rows), types.Int(0), char('f'),
+			types.Bool(f.Strict), types.Bool(f.ReturnsSet),
+			char(f.Volatility), char(cmp.Or(f.Parallel, 'u')),
+			types.Int(int64(len(arguments))), types.Int(int64(defaults)), systemtable.OID(f.Return.OID),
 			systemtable.Integers(types.OIDVector, arguments), list, types.String(f.Body), grantsOf(f))
 	}
 	return nil
@@ -236,10 +248,13 @@ func operatorRows(s *systemtable.Scan) error {
 	return nil
 }
 
+// firstCastOID lies below catalog.FirstUserID by more than there are casts, or pg_dump would take them for a user's.
+const firstCastOID = 10000
+
 func castRows(s *systemtable.Scan) error {
 	contexts := map[types.CastContext]byte{types.ImplicitCast: 'i', types.AssignmentCast: 'a', types.ExplicitCast: 'e'}
-	for _, c := range types.AllCasts() {
-		s.Emit(systemtable.ID(derivedOID('c', catalog.ID(c.From), int64(c.To))), systemtable.OID(c.From), systemtable.OID(c.To), systemtable.OID(c.Function), char(contexts[c.Context]), char(c.Method))
+	for i, c := range types.AllCasts() {
+		s.Emit(types.Int(int64(firstCastOID+i)), systemtable.OID(c.From), systemtable.OID(c.To), systemtable.OID(c.Function), char(contexts[c.Context]), char(c.Method))
 	}
 	return nil
 }
@@ -289,11 +304,31 @@ func languageRows(s *systemtable.Scan) error {
 	return nil
 }
 
-func extensionRows(s *systemtable.Scan) error {
+// installedExtensions returns the extensions of the current database, with the comments that it has for them.
+func installedExtensions(s *systemtable.Scan) (installed []types.Extension) {
+	database := s.Resolver.CurrentDatabase()
 	for _, e := range types.Extensions {
-		if slices.Contains(s.Resolver.CurrentDatabase().Extensions, e.Name) {
-			s.Emit(systemtable.OID(e.OID), types.String(e.Name), systemtable.ID(catalog.BootstrapSuperuserID), systemtable.ID(catalog.PgCatalogSchemaID), types.Bool(false), types.String(e.Version))
+		if comment, ok := database.ExtensionComments[e.Name]; ok {
+			e.Comment = comment
 		}
+		if slices.Contains(database.Extensions, e.Name) {
+			installed = append(installed, e)
+		}
+	}
+	return installed
+}
+
+// extensionOID returns the OID of an installed extension. pg_dump omits an extension whose OID is a built-in one.
+func extensionOID(e types.Extension) catalog.ID { return derivedOID('e', catalog.ID(e.OID), 0) }
+
+func extensionRows(s *systemtable.Scan) error {
+	schema, err := catalog.ExtensionSchema(s.Ctx, s.Resolver)
+	if err != nil {
+		return err
+	}
+	for _, e := range installedExtensions(s) {
+		s.Emit(systemtable.ID(extensionOID(e)), types.String(e.Name), systemtable.ID(catalog.BootstrapSuperuserID),
+			systemtable.ID(schema.ID), types.Bool(false), types.String(e.Version))
 	}
 	return nil
 }

@@ -96,7 +96,8 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 	case *pg.Node_AlterOwnerStmt:
 		s := v.AlterOwnerStmt
 		kind, _ := c.objectKind(s.ObjectType)
-		return &parser.ChangeOwnerOf{Kind: kind, Name: c.object(s.Relation, s.Object), Owner: roleName(s.Newowner)}
+		return &parser.ChangeOwnerOf{Kind: kind, Name: c.object(s.Relation, s.Object), Owner: roleName(s.Newowner),
+			Parameters: c.parameterTypes(s.Object)}
 	case *pg.Node_CommentStmt:
 		return c.comment(v.CommentStmt)
 	case *pg.Node_CreateRoleStmt:
@@ -645,8 +646,12 @@ func (c *converter) comment(s *pg.CommentStmt) parser.Node {
 	if out.Kind, what = c.objectKind(s.Objtype); what != "" {
 		c.unsupported("COMMENT ON "+what, -1)
 	}
-	list := names(s.Object.GetList().GetItems())
+	items := s.Object.GetList().GetItems()
+	list := names(items)
+	out.Parameters = c.parameterTypes(s.Object)
 	switch {
+	case out.Kind == parser.ObjectDomainConstraint:
+		out.Table, out.Name = c.object(nil, items[0]), last(list)
 	case (out.Kind == parser.ObjectColumn || out.Kind == parser.ObjectConstraint) && len(list) > 1:
 		out.Table, out.Name = c.qualified(list[:len(list)-1], -1), last(list)
 	default:

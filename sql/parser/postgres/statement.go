@@ -168,6 +168,9 @@ func (c *converter) set(s *pg.VariableSetStmt) *parser.Set {
 		case "TRANSACTION", "SESSION CHARACTERISTICS":
 			m := c.transactionModes(s.Args)
 			out.Modes, out.Session = &m, s.Name != "TRANSACTION"
+		case "TRANSACTION SNAPSHOT":
+			id := c.scalarText(s.Args[0])
+			out.Snapshot = &id
 		default:
 			c.unsupported("SET "+s.Name, -1)
 		}

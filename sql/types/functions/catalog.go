@@ -17,6 +17,7 @@ func defineCatalog(d definitions) {
 	defineNames(d)
 	defineComments(d)
 	defineSizes(d)
+	d.session("acldefault(char,oid)", defaultACL)
 	d.bind("num_nulls(any)", func([]*types.T, *types.T) types.EvalFunc {
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) { return types.Int(countNulls(a)), nil }
 	})
@@ -66,10 +67,15 @@ func defineTypeFunctions(d definitions) {
 			name, err := userTypeName(c, types.OID(a[0].I))
 			return types.String(name), err
 		}
-		if a[1].Null {
-			return types.String(t.SQLName), nil
+		name := t.SQLName
+		if !a[1].Null {
+			name = t.WithTypmod(int32(max(a[1].I, -1))).Declared()
 		}
-		return types.String(t.WithTypmod(int32(max(a[1].I, -1))).Declared()), nil
+		if t.OID.IsOfExtension() && c.Session != nil {
+			shown, err := userTypeName(c, t.OID)
+			return types.String(strings.TrimSuffix(shown, t.SQLName) + name), err
+		}
+		return types.String(name), nil
 	})
 	d.scalar("oidvectortypes(oidvector)", func(c *types.Context, a []types.Datum) (types.Datum, error) {
 		var names []string

@@ -222,6 +222,11 @@ func defineTransactions(d definitions) {
 	d.scalar("xid8cmp(xid8,xid8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(types.Compare(types.Xid8, a[0], a[1]))), nil
 	})
+	d.session("pg_export_snapshot()",
+		func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+			id, err := s.ExportSnapshot(ctx.Ctx)
+			return types.String(id), err
+		})
 	defineSnapshots(d)
 	defineAdvisoryLocks(d)
 	d.scalar("pg_notify(text,text)", func(*types.Context, []types.Datum) (types.Datum, error) {

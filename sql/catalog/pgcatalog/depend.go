@@ -1,0 +1,268 @@
+package pgcatalog
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// pg_dump orders its output by pg_depend, and pg_restore schedules its workers by it, so every object that must exist
+// before another one can be created needs a row. The rows are PostgreSQL's, except that a view or an index expression
+// depends on whole tables instead of single columns.
+
+// address identifies an object, or one of its columns, by its catalog and OID.
+type address struct {
+	class, id catalog.ID
+	column    int
+}
+
+func relationAddress(id catalog.ID) address   { return address{class: pgClassOID, id: id} }
+func typeAddress(id catalog.ID) address       { return address{class: pgTypeOID, id: id} }
+func constraintAddress(id catalog.ID) address { return address{class: pgConstraintOID, id: id} }
+
+// The values of pg_depend.deptype.
+const (
+	normalDependency    = 'n'
+	automaticDependency = 'a'
+	internalDependency  = 'i'
+)
+
+// dependencies emits the rows of pg_depend.
+type dependencies struct {
+	*systemtable.Scan
+	relations map[catalog.ID]catalog.Relation
+	named     map[catalog.Name]catalog.ID // the relations by schema and name
+	types     []*catalog.Type
+}
+
+func dependRows(s *systemtable.Scan) error {
+	relations, err := s.Resolver.Relations(s.Ctx)
+	if err != nil {
+		return err
+	}
+	functions, err := s.Resolver.AllFunctions(s.Ctx)
+	if err != nil {
+		return err
+	}
+	schemas, err := schemaNames(s)
+	if err != nil {
+		return err
+	}
+	d := &dependencies{Scan: s, relations: map[catalog.ID]catalog.Relation{}, named: map[catalog.Name]catalog.ID{}}
+	if d.types, err = s.Resolver.Types(s.Ctx); err != nil {
+		return err
+	}
+	relations = slices.DeleteFunc(relations, func(r catalog.Relation) bool { return r.Head().ID < catalog.FirstUserID })
+	for _, r := range relations {
+		h := r.Head()
+		d.relations[h.ID], d.named[catalog.Name{Schema: schemas[r.SchemaOf()], Object: h.Name}] = r, h.ID
+	}
+	for _, r := range relations {
+		if err := d.ofRelation(r); err != nil {
+			return err
+		}
+	}
+	for _, t := range d.types {
+		d.ofType(t)
+	}
+	for _, f := range functions {
+		d.ofFunction(f)
+	}
+	return nil
+}
+
+func (d *dependencies) add(object, on address, kind byte) {
+	d.Emit(systemtable.ID(object.class), systemtable.ID(object.id), types.Int(int64(object.column)),
+		systemtable.ID(on.class), systemtable.ID(on.id), types.Int(int64(on.column)), char(kind))
+}
+
+func (d *dependencies) onSchema(object address, schema catalog.ID) {
+	d.add(object, address{class: pgNamespaceOID, id: schema}, normalDependency)
+}
+
+// onType adds a dependency on a type unless it is built in.
+func (d *dependencies) onType(object address, t *types.T) {
+	if id := catalog.ID(t.DeclaredOID()); id >= catalog.FirstUserID {
+		d.add(object, typeAddress(id), normalDependency)
+	}
+}
+
+// onColumns adds a dependency on each of some columns of a table. A column that only an index has stands for the table
+// and for the objects that its expression names.
+func (d *dependencies) onColumns(object address, t *catalog.Table, columns []catalog.ColumnID, kind byte) {
+	for _, id := range columns {
+		d.add(object, address{pgClassOID, t.ID, t.AttributeNumber(id)}, kind)
+		d.onNamesIn(object, t.Columns[id-1].Computed)
+	}
+}
+
+// onNamesIn adds dependencies on the types that stored SQL casts to, and the relations that it has as constants.
+func (d *dependencies) onNamesIn(object address, text string) {
+	if text == "" {
+		return
+	}
+	for _, t := range d.types {
+		if catalog.MentionsType(text, t) {
+			d.add(object, typeAddress(t.ID), normalDependency)
+		}
+	}
+	ids, names := catalog.RelationsIn(text)
+	for _, name := range names {
+		ids = append(ids, d.named[name])
+	}
+	slices.Sort(ids)
+	for _, id := range slices.Compact(ids) {
+		if d.relations[id] != nil {
+			d.add(object, relationAddress(id), normalDependency)
+		}
+	}
+}
+
+func (d *dependencies) ofRelation(r catalog.Relation) error {
+	self := relationAddress(r.Head().ID)
+	d.onSchema(self, r.SchemaOf())
+	switch r := r.(type) {
+	case *catalog.Sequence:
+		if t, ok := d.relations[r.OwnerTable].(*catalog.Table); ok {
+			kind := byte(automaticDependency)
+			if r.Identity {
+				kind = internalDependency
+			}
+			d.onColumns(self, t, []catalog.ColumnID{r.OwnerColumn}, kind)
+		}
+	case *catalog.View:
+		for i, c := range r.Columns {
+			d.onType(address{pgClassOID, r.ID, i + 1}, c.Type)
+		}
+		if !r.Orphaned {
+			return d.ofQuery(r.ID, r.Query, r.DependsOn)
+		}
+	case *catalog.Table:
+		d.ofColumns(r)
+		d.ofIndexes(r)
+		d.ofConstraints(r)
+		for _, o := range r.Statistics {
+			object := address{class: pgStatisticExtOID, id: o.OID}
+			d.onSchema(object, r.Schema)
+			d.onColumns(object, r, o.Columns, automaticDependency)
+		}
+		if r.Query != "" {
+			return d.ofQuery(r.ID, r.Query, r.DependsOn)
+		}
+	}
+	return nil
+}
+
+// ofQuery adds the dependencies of the rule of a view or materialized view.
+func (d *dependencies) ofQuery(view catalog.ID, query string, reads []catalog.ID) error {
+	rule := address{class: pgRewriteOID, id: ruleOID(view)}
+	d.add(rule, relationAddress(view), internalDependency)
+	for _, id := range reads {
+		d.add(rule, relationAddress(id), normalDependency)
+	}
+	d.onNamesIn(rule, query)
+	if d.Session == nil {
+		return nil
+	}
+	tables, err := d.Session.PrimaryKeysUsed(d.Ctx, query)
+	for _, id := range tables {
+		if t, ok := d.relations[id].(*catalog.Table); ok {
+			d.add(rule, constraintAddress(t.Primary.ConstraintOID), normalDependency)
+		}
+	}
+	return err
+}
+
+func (d *dependencies) ofColumns(t *catalog.Table) {
+	for i, c := range t.Attributes() {
+		if c.Dropped {
+			continue
+		}
+		column := address{pgClassOID, t.ID, i + 1}
+		d.onType(column, c.Type)
+		if !hasDefault(c) {
+			continue
+		}
+		value, kind := address{class: pgAttrdefOID, id: defaultOID(t, c)}, byte(automaticDependency)
+		if c.Generated != "" {
+			kind = internalDependency
+		}
+		d.add(value, column, kind)
+		d.onNamesIn(value, cmp.Or(c.Generated, c.Default))
+	}
+}
+
+func (d *dependencies) ofIndexes(t *catalog.Table) {
+	for _, ix := range indexesOf(t) {
+		object, columns := relationAddress(ix.OID), indexColumns(ix)
+		if ix.Constraint {
+			d.add(object, constraintAddress(ix.ConstraintOID), internalDependency)
+			object = constraintAddress(ix.ConstraintOID)
+		}
+		if ix.Predicate != 0 {
+			columns = append(columns, ix.Predicate)
+		}
+		d.onColumns(object, t, columns, automaticDependency)
+	}
+}
+
+func (d *dependencies) ofConstraints(t *catalog.Table) {
+	for _, c := range t.Checks {
+		object := constraintAddress(c.OID)
+		if len(c.Columns) == 0 {
+			d.add(object, relationAddress(t.ID), automaticDependency)
+		}
+		d.onColumns(object, t, c.Columns, automaticDependency)
+		d.onNamesIn(object, c.Expr)
+	}
+	for _, f := range t.ForeignKeys {
+		object := constraintAddress(f.OID)
+		d.onColumns(object, t, f.Columns, automaticDependency)
+		if referenced, ok := d.relations[f.ReferencedTable].(*catalog.Table); ok {
+			d.onColumns(object, referenced, f.ReferencedColumns, normalDependency)
+			if ix := referenced.Index(f.ReferencedIndex); ix != nil {
+				d.add(object, relationAddress(ix.OID), normalDependency)
+			}
+		}
+	}
+}
+
+func (d *dependencies) ofType(t *catalog.Type) {
+	self := typeAddress(t.ID)
+	d.onSchema(self, t.Schema)
+	if t.ArrayID != 0 {
+		d.add(typeAddress(t.ArrayID), self, internalDependency)
+	}
+	switch t.Form {
+	case catalog.DomainForm:
+		d.onType(self, t.Base)
+		d.onNamesIn(self, t.Default)
+		for _, c := range t.Checks {
+			d.add(constraintAddress(c.OID), self, automaticDependency)
+			d.onNamesIn(constraintAddress(c.OID), c.Expr)
+		}
+	case catalog.CompositeForm:
+		d.add(relationAddress(t.RelationID), self, internalDependency)
+		for i, c := range t.Columns {
+			if !c.Dropped {
+				d.onType(address{pgClassOID, t.RelationID, i + 1}, c.Type)
+			}
+		}
+	}
+}
+
+func (d *dependencies) ofFunction(f *catalog.Function) {
+	self := address{class: pgProcOID, id: f.ID}
+	d.onSchema(self, f.Schema)
+	for _, t := range d.types {
+		if f.UsesType(t.ID) {
+			d.add(self, typeAddress(t.ID), normalDependency)
+		}
+	}
+	for _, p := range f.Parameters {
+		d.onNamesIn(self, p.Default)
+	}
+}

@@ -1,0 +1,11 @@
+-- The B-tree operator classes of PostgreSQL 15, as facts for opclass.tsv. Each line has the name of a catalog and one
+-- of its rows: psql -X -A -t -F $'\t' -f opclass.sql > opclass.tsv
+SELECT 'pg_opfamily', oid, opfmethod, opfname, opfnamespace, opfowner
+FROM pg_opfamily WHERE opfmethod = 403 ORDER BY oid;
+SELECT 'pg_opclass', oid, opcmethod, opcname, opcnamespace, opcowner, opcfamily, opcintype, opcdefault, opckeytype
+FROM pg_opclass WHERE opcmethod = 403 ORDER BY oid;
+SELECT 'pg_amop', oid, amopfamily, amoplefttype, amoprighttype, amopstrategy, amoppurpose, amopopr, amopmethod,
+    amopsortfamily
+FROM pg_amop WHERE amopmethod = 403 ORDER BY oid;
+SELECT 'pg_amproc', p.oid, amprocfamily, amproclefttype, amprocrighttype, amprocnum, amproc::oid
+FROM pg_amproc p JOIN pg_opfamily f ON f.oid = amprocfamily WHERE opfmethod = 403 AND amprocnum = 1 ORDER BY p.oid;

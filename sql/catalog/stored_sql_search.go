@@ -1,0 +1,100 @@
+package catalog
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// TextAt returns where something that ends with a name stands in a text, from a place on; -1
+// for nowhere.
+func TextAt(text, what string, from int) int {
+	for {
+		i := strings.Index(text[from:], what)
+		if i < 0 {
+			return -1
+		}
+		at := from + i
+		from = at + len(what)
+		if from == len(text) || !isNamePart(text[from]) {
+			return at
+		}
+	}
+}
+
+func isNamePart(c byte) bool {
+	return c == '_' || c == '.' || c == '"' || c == '$' || c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
+}
+
+// MentionsType reports whether stored SQL has a cast to a type. Earlier versions stored types of the schema public
+// without it.
+func MentionsType(text string, t *Type) bool {
+	return TextAt(text, "::"+types.QuoteIdentifier(t.SchemaName)+"."+types.QuoteIdentifier(t.Name), 0) >= 0 ||
+		TextAt(text, "::"+t.SQLName(), 0) >= 0
+}
+
+// relationConstant is how stored texts have a relation as a value.
+var relationConstant = regexp.MustCompile(`'((?:[^']|'')+)'::regclass`)
+
+// RelationsIn returns the relations that a stored text has as values: by their ids, or, as
+// the defaults of serial columns do, by their names.
+func RelationsIn(text string) (ids []ID, names []Name) {
+	for _, found := range relationConstant.FindAllStringSubmatch(text, -1) {
+		if id, err := strconv.ParseUint(found[1], 10, 32); err == nil {
+			if id >= uint64(FirstUserID) {
+				ids = append(ids, ID(id))
+			}
+		} else if parts := SplitIdentifier(strings.ReplaceAll(found[1], "''", "'")); len(parts) == 2 {
+			names = append(names, Name{Schema: parts[0], Object: parts[1]})
+		}
+	}
+	return ids, names
+}
+
+// SplitIdentifier splits a possibly quoted and qualified name.
+func SplitIdentifier(s string) (names []string) {
+	for {
+		var name []byte
+		if s != "" && s[0] == '"' {
+			i := 1
+			for ; i < len(s); i++ {
+				if s[i] == '"' {
+					if i+1 < len(s) && s[i+1] == '"' {
+						i++
+					} else {
+						break
+					}
+				}
+				name = append(name, s[i])
+			}
+			if i >= len(s) {
+				return nil
+			}
+			s = s[i+1:]
+		} else {
+			i := 0
+			for i < len(s) && s[i] != '.' {
+				ch := s[i]
+				if ch >= 'A' && ch <= 'Z' {
+					ch += 'a' - 'A'
+				}
+				name = append(name, ch)
+				i++
+			}
+			s = s[i:]
+		}
+		if len(name) == 0 {
+			return nil
+		}
+		names = append(names, string(name))
+		if s == "" {
+			return names
+		}
+		if s[0] != '.' {
+			return nil
+		}
+		s = s[1:]
+	}
+}

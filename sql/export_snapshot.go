@@ -1,0 +1,142 @@
+package sql
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/txn/hlc"
+)
+
+// A snapshot is a timestamp, so any node can read at it. Its identifier nevertheless names only the exporting session,
+// whose node the importing session asks for the timestamp. An identifier therefore stops working when the exporting
+// transaction ends, as in PostgreSQL, and a client cannot make one up to read at a time of its choice.
+
+// snapshotIDFormat prints the process ID of the exporting session, a random number and a serial number.
+const snapshotIDFormat = "%08X-%08X-%d"
+
+// ExportedSnapshot describes a snapshot of pg_export_snapshot and the transaction that exported it.
+type ExportedSnapshot struct {
+	Timestamp    hlc.Timestamp `json:"timestamp"`
+	Database     string        `json:"database"`
+	Serializable bool          `json:"serializable,omitempty"`
+	ReadOnly     bool          `json:"readOnly,omitempty"`
+	// Historical is set for a transaction AS OF SYSTEM TIME, whose importers also see the schema of that time.
+	Historical bool `json:"historical,omitempty"`
+}
+
+// ExportSnapshot implements types.SessionFunctions.
+func (s *Session) ExportSnapshot(ctx context.Context) (string, error) {
+	if len(s.tx.savepoints) > 0 {
+		return "", pgerror.New(pgerror.ActiveSQLTransaction, "cannot export a snapshot from a subtransaction")
+	}
+	s.open()
+	if err := s.takeCertainSnapshot(ctx); err != nil {
+		return "", err
+	}
+	s.tx.kv.PinSnapshot()
+	snapshot := ExportedSnapshot{
+		Timestamp:    s.tx.kv.ReadTimestamp(),
+		Database:     s.request.Database,
+		Serializable: levelOf(s.tx.isolation) == kvpb.Serializable,
+		ReadOnly:     s.tx.readOnly,
+		Historical:   !s.tx.asOf.IsEmpty(),
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.exported) == maxExportedSnapshots {
+		return "", pgerror.Newf(pgerror.ProgramLimitExceeded,
+			"cannot export more than %d snapshots from one transaction", maxExportedSnapshots)
+	}
+	if s.exported == nil {
+		s.exported = map[string]ExportedSnapshot{}
+	}
+	id := fmt.Sprintf(snapshotIDFormat, s.pid, rand.Uint32(), len(s.exported)+1)
+	s.exported[id] = snapshot
+	return id, nil
+}
+
+// maxExportedSnapshots bounds the memory that a transaction's exported snapshots take.
+const maxExportedSnapshots = 1000
+
+// exportedSnapshot returns a snapshot that a session of this node has exported, or nil if its transaction has ended.
+func (s *Server) exportedSnapshot(pid int32, id string) *ExportedSnapshot {
+	session := s.session(pid)
+	if session == nil {
+		return nil
+	}
+	session.mu.Lock()
+	defer session.mu.Unlock()
+	if snapshot, ok := session.exported[id]; ok {
+		return &snapshot
+	}
+	return nil
+}
+
+// importSnapshot runs SET TRANSACTION SNAPSHOT.
+func (s *Session) importSnapshot(ctx context.Context, id string) error {
+	if s.tx.state != inBlock && !s.tx.several {
+		s.notice("WARNING",
+			pgerror.New(pgerror.NoActiveSQLTransaction, "SET TRANSACTION can only be used in transaction blocks"))
+	}
+	level := levelOf(s.tx.isolation)
+	switch {
+	case s.tx.kv != nil || !s.tx.asOf.IsEmpty():
+		return pgerror.New(pgerror.ActiveSQLTransaction, "SET TRANSACTION SNAPSHOT must be called before any query")
+	case level == kvpb.ReadCommitted:
+		return pgerror.New(pgerror.FeatureNotSupported,
+			"a snapshot-importing transaction must have isolation level SERIALIZABLE or REPEATABLE READ")
+	}
+	snapshot, err := s.server.findSnapshot(ctx, id)
+	if err != nil {
+		return err
+	}
+	refusal := ""
+	switch serializable := level == kvpb.Serializable; {
+	case serializable && !snapshot.Serializable:
+		refusal = "a serializable transaction cannot import a snapshot from a non-serializable transaction"
+	case serializable && snapshot.ReadOnly && !s.tx.readOnly:
+		refusal = "a non-read-only serializable transaction cannot import a snapshot from a read-only transaction"
+	case snapshot.Database != s.request.Database:
+		refusal = "cannot import a snapshot from a different database"
+	case serializable && s.tx.readOnly && s.tx.deferrable:
+		refusal = "a snapshot-importing transaction must not be READ ONLY DEFERRABLE"
+	}
+	if refusal != "" {
+		return pgerror.New(pgerror.FeatureNotSupported, refusal)
+	}
+	if err := s.server.config.Clock.UpdateAndCheck(snapshot.Timestamp); err != nil {
+		return err
+	}
+	if snapshot.Historical {
+		s.tx.asOf, s.tx.readOnly = snapshot.Timestamp, true
+	} else {
+		s.tx.imported = snapshot.Timestamp
+	}
+	s.tx.statements++ // A retry of the next statement must not begin the transaction again, with another snapshot.
+	return s.openSchema(ctx)
+}
+
+// findSnapshot asks the node of the exporting session for a snapshot.
+func (s *Server) findSnapshot(ctx context.Context, id string) (*ExportedSnapshot, error) {
+	invalid := pgerror.Newf(pgerror.InvalidParameterValue, "invalid snapshot identifier: \"%s\"", id)
+	var pid int32
+	var random, serial uint32
+	if _, err := fmt.Sscanf(id, snapshotIDFormat, &pid, &random, &serial); err != nil {
+		return nil, invalid
+	}
+	asking, cancel := context.WithTimeout(ctx, snapshotTimeout)
+	defer cancel()
+	answer, err := s.ask(asking, nodeOf(pid), &PeerRequest{Snapshot: id, PID: pid})
+	switch {
+	case ctx.Err() != nil:
+		return nil, ctx.Err()
+	case err != nil:
+		return nil, invalid.WithDetail("Node %d, which the identifier names, did not answer.", nodeOf(pid))
+	case answer.Snapshot == nil:
+		return nil, invalid
+	}
+	return answer.Snapshot, nil
+}
