@@ -382,6 +382,9 @@ func (in *copyInput) checkHeader(line []byte) error {
 
 // fill puts a row's values into the batch.
 func (in *copyInput) fill(row int, fields []copyField) error {
+	if len(in.columns) == 0 && len(in.scanner.line) == 0 {
+		return nil // A row without columns is an empty line, which otherwise has one empty field.
+	}
 	if len(fields) > len(in.columns) {
 		return in.at(pgerror.New(pgerror.BadCopyFileFormat, "extra data after last expected column"), in.line, "", in.scanner.line)
 	}

@@ -31,16 +31,25 @@ func (s *Session) Expression(ctx context.Context, stored string, relation types.
 // deparsed prints an expression of the catalog as it reads in this session:
 // with names qualified only where they must be.
 func (s *Session) deparsed(ctx context.Context, stored string, table *catalog.Table, pretty bool) (string, error) {
+	return s.deparsedBy(ctx, opt.DeparseFor, stored, table, pretty)
+}
+
+// deparseFunc is opt.DeparseFor or opt.DeparseIndexKey.
+type deparseFunc func(session *opt.Context, s opt.Scalar, names func(opt.ColumnID) string, pretty bool) string
+
+func (s *Session) deparsedBy(
+	ctx context.Context, deparse deparseFunc, stored string, table *catalog.Table, pretty bool,
+) (string, error) {
 	e, err := s.server.texts.expression(stored)
 	if err != nil {
-		return stored, nil
+		return storedUnlessTransient(stored, err)
 	}
 	c := s.describingContext(ctx, s.tx.catalog)
 	scalar, _, err := opt.BindTableExpression(c, table, e, nil, "expressions")
 	if err != nil {
-		return stored, nil
+		return storedUnlessTransient(stored, err)
 	}
-	return opt.DeparseFor(c, scalar, func(id opt.ColumnID) string {
+	return deparse(c, scalar, func(id opt.ColumnID) string {
 		if table != nil {
 			if table.ID == 0 {
 				return "VALUE" // of a domain
@@ -51,6 +60,16 @@ func (s *Session) deparsed(ctx context.Context, stored string, table *catalog.Ta
 		}
 		return "?column?"
 	}, pretty), nil
+}
+
+// storedUnlessTransient handles an error in binding stored SQL. If the text itself is at fault, as that of a view whose
+// table was dropped in MySQL's dialect, it is shown as it is. Other errors, such as a lock timeout, are returned, because
+// the stored text has OIDs in the place of names and must not end up in a dump by accident.
+func storedUnlessTransient(stored string, err error) (string, error) {
+	if code := pgerror.Code(err); strings.HasPrefix(code, "42") || code == pgerror.FeatureNotSupported {
+		return stored, nil
+	}
+	return "", err
 }
 
 func (s *Session) deparsedQuery(ctx context.Context, q parser.Query, columns []string, pretty bool) (string, error) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -307,6 +308,10 @@ func (s *Session) Comment(ctx context.Context, system string, object types.OID, 
 	case "pg_proc":
 		if f, ok := types.FunctionByOID(object); ok {
 			text = f.Description
+		} else if f, err := s.functionMade(ctx, object); err != nil {
+			return "", false, err
+		} else if f != nil {
+			text = f.Comment
 		}
 	case "pg_operator":
 		if f, ok := types.OperatorByOID(object); ok {
@@ -820,11 +825,7 @@ func (s *Session) indexColumn(ctx context.Context, t *catalog.Table, id catalog.
 	if c.Computed == "" {
 		return types.QuoteIdentifier(c.Name), nil
 	}
-	text, err := s.deparsed(ctx, c.Computed, t, pretty)
-	if !c.Bare {
-		text = "(" + text + ")"
-	}
-	return text, err
+	return s.deparsedBy(ctx, opt.DeparseIndexKey, c.Computed, t, pretty)
 }
 
 func (s *Session) constraintDefinition(ctx context.Context, c constraint, pretty bool) (string, error) {
@@ -913,7 +914,7 @@ func (s *Session) viewDefinition(ctx context.Context, v *catalog.View, pretty bo
 	}
 	text, err := s.deparsedQuery(ctx, q, columns, pretty)
 	if err != nil {
-		return v.Query, nil
+		return storedUnlessTransient(v.Query+";", err)
 	}
 	return text, nil
 }

@@ -102,6 +102,7 @@ func (db *DB) Begin(o Options) *Txn {
 	t.start(t.observed[:])
 	if at := o.Snapshot; !at.IsEmpty() {
 		t.txn.ReadTimestamp, t.txn.UncertaintyLimit, t.pinned = at, at, true
+		t.begun = 1 // Only a first statement may still move the snapshot, and that was the other transaction's.
 		t.txn.WriteTimestamp = t.txn.WriteTimestamp.Max(at)
 	}
 	return t

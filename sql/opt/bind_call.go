@@ -130,7 +130,11 @@ func (b *binder) anyCall(s *space, e *parser.Call) (Scalar, error) {
 		}
 		return b.checkPopulated(bound, value)
 	}
-	return b.checkPopulated(bound, b.fold(&Call{Function: bound, Arguments: arguments, Position: b.at(e.Position)}))
+	call := &Call{Function: bound, Arguments: arguments, Position: b.at(e.Position)}
+	if b.keep && !e.Lenient {
+		call.written = e
+	}
+	return b.checkPopulated(bound, b.fold(call))
 }
 
 // checkPopulated checks the domains in a value that json_populate_record or one of its kin has made. Other functions

@@ -253,6 +253,7 @@ func (b *binder) subscriptJSON(s *space, x Scalar, steps []parser.IndirectionSte
 	if err != nil {
 		return nil, err
 	}
+	call.subscript = b.keep
 	return call, nil
 }
 

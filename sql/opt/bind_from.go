@@ -429,6 +429,9 @@ func (b *binder) join(s *space, e *parser.Join) (Node, []*relation, error) {
 		b.markNullable(s, &node.Right, rightRelations)
 	}
 	relations, err := b.joinRelations(e, merged, leftRelations, rightRelations)
+	if err == nil && b.trace != nil && e.Alias != nil {
+		b.trace.items[e] = relations[0]
+	}
 	return node, relations, err
 }
 
@@ -544,7 +547,10 @@ func (b *binder) joinUsing(inner *space, e *parser.Join, kind JoinKind, left, ri
 		case Right:
 			value = rc
 		case Full:
-			value = &Coalesce{Arguments: []Scalar{lc, rc}, T: t}
+			either := &Coalesce{Arguments: []Scalar{lc, rc}, T: t}
+			if value = either; b.trace != nil && !e.Lenient {
+				b.trace.merged[either] = mergedColumn{e, name}
+			}
 		}
 		merged = append(merged, relationColumn{name: name, value: value})
 	}

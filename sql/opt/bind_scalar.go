@@ -329,6 +329,9 @@ func (b *binder) compareRows(operator string, l, r []Scalar, at parser.Position)
 	for i := len(l) - 2; i >= 0; i-- {
 		result = b.fold(&Or{Arguments: []Scalar{less[i], b.fold(&And{Arguments: []Scalar{equal[i], result}})}})
 	}
+	if or, ok := result.(*Or); ok && b.keep {
+		or.rows = last
+	}
 	return shared.finish(result, nil)
 }
 
@@ -553,12 +556,15 @@ func (b *binder) in(s *space, e *parser.In) (Scalar, error) {
 		return nil, err
 	}
 	shared := sharing{b: b}
-	if !isVolatile(left) || e.Lenient || b.keep {
+	hasColumns := func(x Scalar) bool { return !columnsOf(x).empty() }
+	if e.Lenient || !b.keep && !isVolatile(left) ||
+		b.keep && (len(items) == 1 || !slices.ContainsFunc(items, hasColumns)) {
 		return shared.finish(b.inValues(shared.operand(left), items, e, at))
 	}
 	// PostgreSQL calls a volatile operand once for all items without columns, and again for each other item.
+	// That is also the form in which it prints the list.
 	_, isRow := rowConstructor(shared.repeated(left))
-	together, apart := split(items, func(x Scalar) bool { return !isRow && columnsOf(x).empty() })
+	together, apart := split(items, func(x Scalar) bool { return !isRow && !hasColumns(x) })
 	groups := slices.Collect(slices.Chunk(items, 1))
 	if len(together) > 1 {
 		groups = slices.AppendSeq([][]Scalar{together}, slices.Chunk(apart, 1))
@@ -701,9 +707,10 @@ func (b *binder) keyword(e *parser.Keyword) (Scalar, error) {
 		if err != nil {
 			return nil, b.positioned(err, e.Position)
 		}
-		var x Scalar = &Call{Function: now, Position: b.at(e.Position), Operator: strings.ToUpper(name)}
+		x := &Call{Function: now, Position: b.at(e.Position), Operator: strings.ToUpper(name)}
 		if e.Precision >= 0 {
 			t = t.WithTypmod(e.Precision)
+			x.Operator += "(" + strconv.Itoa(int(e.Precision)) + ")"
 		}
 		if sameType(x.Type(), t) {
 			return x, nil
@@ -736,6 +743,9 @@ func (b *binder) cast(s *space, e *parser.Cast) (Scalar, error) {
 	if a, ok := e.Argument.(*parser.Array); ok && t.Elem != nil {
 		if x, err = b.array(s, a, t); err != nil {
 			return nil, err
+		}
+		if array, ok := x.(*ArrayOf); ok && b.text == "" {
+			array.castAsWhole = true // Stored SQL has this form only for an array that was cast implicitly.
 		}
 	} else if x, err = b.scalar(s, e.Argument); err != nil {
 		return nil, err

@@ -37,6 +37,9 @@ func (b *binder) queryTail(s *space, t *parser.Tail, q *query) (*query, error) {
 		if err := b.sortable(b.typeOf(q.columns[i].id), item); err != nil {
 			return nil, err
 		}
+		if b.trace != nil {
+			b.trace.positions[item.Expression] = i + 1
+		}
 		keys = append(keys, OrderKey{ID: q.columns[i].id, Descending: item.Descending, NullsFirst: item.NullsFirst})
 	}
 	node := q.node
@@ -283,6 +286,9 @@ func (b *binder) valuesQuery(s *space, e *parser.Values, o queryOptions) (*query
 			c.value = column[0]
 		}
 		out.columns = append(out.columns, c)
+	}
+	if b.trace != nil {
+		b.trace.rows[e] = rows
 	}
 	node.Rows = rows
 	out.node = node

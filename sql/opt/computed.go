@@ -63,7 +63,7 @@ func IndexExpressionName(e parser.Expression) string {
 func IsBareCall(s Scalar) bool {
 	switch x := s.(type) {
 	case *Call:
-		return !isOperatorCall(x)
+		return !isOperatorCall(x) && x.Function.Name != shapeSubscript
 	case *Coalesce, *Extremum, *NullIf:
 		return true
 	}

@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -104,6 +103,12 @@ func (d *deparser) operand(s Scalar, parent Scalar, implicit, left bool) {
 		return
 	}
 	d.expression(s, implicit)
+}
+
+func (d *deparser) parenthesized(s Scalar) {
+	d.text("(")
+	d.expression(s, false)
+	d.text(")")
 }
 
 func isOperatorCall(s Scalar) bool {
@@ -207,8 +212,8 @@ func (d *deparser) expression(s Scalar, implicit bool) {
 		if d.trace != nil {
 			d.printed.add(x.ID)
 		}
-		if d.trace != nil && d.trace.names[x] != "" {
-			d.text(d.trace.names[x])
+		if name, ok := d.trace.nameOf(x); ok {
+			d.text(d.printer.columnName(name))
 		} else if d.call == nil || !d.call(d, x.ID) {
 			d.text(d.names(x.ID))
 		}
@@ -225,6 +230,10 @@ func (d *deparser) expression(s Scalar, implicit bool) {
 	case *And:
 		d.joined(x.Arguments, x, " AND ")
 	case *Or:
+		if x.rows != nil {
+			d.rowComparison(x.rows)
+			break
+		}
 		d.joined(x.Arguments, x, " OR ")
 	case *Not:
 		d.open()
@@ -246,9 +255,9 @@ func (d *deparser) expression(s Scalar, implicit bool) {
 			}
 		}
 		d.open()
-		d.operand(x.Left, x, true, true)
+		d.operand(d.argument(x.Left, x.Equal, 0), x, true, true)
 		d.text(" IS DISTINCT FROM ")
-		d.operand(x.Right, x, true, false)
+		d.operand(d.argument(x.Right, x.Equal, 1), x, true, false)
 		d.close()
 	case *NullIf:
 		d.text("NULLIF(")
@@ -259,6 +268,10 @@ func (d *deparser) expression(s Scalar, implicit bool) {
 	case *Let:
 		d.let(x)
 	case *Coalesce:
+		if name, ok := d.trace.mergedName(x); ok {
+			d.text(types.QuoteIdentifier(name))
+			break
+		}
 		d.text("COALESCE(")
 		d.list(x.Arguments, true)
 		d.text(")")
@@ -270,7 +283,7 @@ func (d *deparser) expression(s Scalar, implicit bool) {
 		d.inList(x)
 	case *AnyAll:
 		d.open()
-		d.operand(x.Left, x, true, true)
+		d.operand(d.argument(x.Left, x.Operator, 0), x, true, true)
 		d.text(" " + d.operatorName(x.Written, x.Operator) + map[bool]string{true: " ALL (", false: " ANY ("}[x.All])
 		d.operand(x.Array, x, true, false)
 		d.text(")")
@@ -278,17 +291,24 @@ func (d *deparser) expression(s Scalar, implicit bool) {
 	case *ArrayOf:
 		d.array(x)
 	case *RowOf:
-		if x.whole != "" && d.trace != nil {
-			d.text(x.whole)
+		if x.whole != nil && d.trace != nil {
+			d.text(types.QuoteIdentifier(d.printer.aliasOf(x.whole)))
+			if x.star {
+				d.text(".*")
+			}
 			break
 		}
 		d.text("ROW(")
 		d.list(x.Fields, true)
 		d.text(")")
 	case *Field:
-		d.text("(")
-		d.expression(x.Row, false)
-		d.text(")." + d.fieldName(x))
+		switch x.Row.(type) {
+		case *Field, *Subscript:
+			d.expression(x.Row, false)
+		default:
+			d.parenthesized(x.Row)
+		}
+		d.text("." + d.fieldName(x))
 	case *Subscript:
 		d.subscript(x)
 	case *DomainValue:
@@ -389,9 +409,6 @@ func (d *deparser) cast(x *Cast, implicit bool) {
 	}
 	if word, ok := keywordOf(x.Input); ok && x.Implicit {
 		d.text(word)
-		if t := x.Cast.To; t.Typmod >= 0 {
-			d.text("(" + strconv.Itoa(int(t.Typmod)) + ")")
-		}
 		return
 	}
 	if x.Implicit && (!implicit || x.Input.Type().OID == x.Cast.To.OID) {
@@ -404,6 +421,8 @@ func (d *deparser) cast(x *Cast, implicit bool) {
 	}
 	if k, ok := x.Input.(*Constant); ok && k.T.OID == t.OID && k.T.Typmod == -1 {
 		d.constant(k, false)
+	} else if row, ok := x.Input.(*RowOf); ok && row.whole == nil && t.IsNamedRow() {
+		d.expression(row, false)
 	} else {
 		d.open()
 		d.castInput(x)
@@ -432,64 +451,6 @@ func (d *deparser) castInput(x *Cast) {
 		}
 	}
 	d.expression(x.Input, false)
-}
-
-// extensionQualifier returns the schema and dot that the name of a function or operator needs, if any.
-func (d *deparser) extensionQualifier(f *types.Bound) string {
-	if d.session == nil {
-		return ""
-	}
-	return catalog.ExtensionQualifier(d.session.Ctx, d.session.Resolver, f.OID)
-}
-
-func (d *deparser) functionName(f *types.Bound) string {
-	return d.extensionQualifier(f) + types.QuoteIdentifier(f.Name)
-}
-
-func (d *deparser) operatorName(name string, f *types.Bound) string {
-	if qualifier := d.extensionQualifier(f); qualifier != "" {
-		return "OPERATOR(" + qualifier + name + ")"
-	}
-	return name
-}
-
-func (d *deparser) function(x *Call) {
-	if word, ok := keywordOf(x); ok {
-		d.text(word)
-		return
-	}
-	if isOperatorCall(x) {
-		d.open()
-		if len(x.Arguments) == 1 {
-			d.text(d.operatorName(x.Operator, x.Function) + " ")
-			d.operand(x.Arguments[0], x, true, false)
-		} else {
-			d.operand(x.Arguments[0], x, true, true)
-			d.text(" " + d.operatorName(x.Operator, x.Function) + " ")
-			d.operand(x.Arguments[1], x, true, false)
-		}
-		d.close()
-		return
-	}
-	if x.Function.Name == "extract" && len(x.Arguments) == 2 {
-		if k, ok := x.Arguments[0].(*Constant); ok {
-			d.text("EXTRACT(" + k.Value.S + " FROM ")
-			d.expression(x.Arguments[1], true)
-			d.text(")")
-			return
-		}
-	}
-	d.text(d.functionName(x.Function) + "(")
-	for i, a := range x.Arguments {
-		if i > 0 {
-			d.text(", ")
-		}
-		if x.Function.VariadicArray && i == len(x.Arguments)-1 {
-			d.text("VARIADIC ")
-		}
-		d.expression(a, true)
-	}
-	d.text(")")
 }
 
 // let prints a Let. In stored expressions it is always the operand of a simple CASE; the other form appears only
@@ -545,8 +506,16 @@ func (d *deparser) inList(x *InList) {
 	if t == nil {
 		t = x.Left.Type()
 	}
+	left := x.Left
+	if c, ok := left.(*Cast); ok && c.Implicit {
+		// An operator for two types, such as smallint = integer, needs no cast.
+		equal, err := types.ResolveOperator("=", c.Input.Type(), left.Type())
+		if err == nil && equal.Args[0].OID == c.Input.Type().OID && c.Input.Type().OID != left.Type().OID {
+			left = c.Input
+		}
+	}
 	d.open()
-	d.operand(x.Left, x, true, true)
+	d.operand(d.argument(left, x.Equal, 0), x, true, true)
 	if x.Negated {
 		d.text(" " + d.operatorName("<>", x.Equal) + " ALL (")
 	} else {
@@ -562,8 +531,8 @@ func (d *deparser) array(x *ArrayOf) {
 		d.text("ARRAY[]::" + d.typeName(x.T))
 		return
 	}
-	// A cast of all elements is printed as one of the array.
-	if inner, ok := castElements(x.Elements); ok {
+	// An implicit cast of all elements is printed as one of the array.
+	if inner, ok := castElements(x.Elements); ok && (x.castAsWhole || x.Elements[0].(*Cast).Implicit) {
 		d.open()
 		d.text("ARRAY[")
 		d.list(inner, true)
@@ -590,12 +559,17 @@ func castElements(list []Scalar) ([]Scalar, bool) {
 }
 
 func (d *deparser) subscript(x *Subscript) {
-	if _, plain := x.Array.(*Variable); plain {
-		d.expression(x.Array, false)
-	} else {
-		d.text("(")
-		d.expression(x.Array, false)
-		d.text(")")
+	switch array := x.Array.(type) {
+	case *Field:
+		d.expression(array, false)
+	case *Variable:
+		if d.trace.isCall(array.ID) || d.names(array.ID) == "VALUE" {
+			d.parenthesized(array)
+		} else {
+			d.expression(array, false)
+		}
+	default:
+		d.parenthesized(array)
 	}
 	for _, i := range x.Indexes {
 		d.text("[")

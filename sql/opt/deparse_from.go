@@ -1,6 +1,8 @@
 package opt
 
 import (
+	"slices"
+
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/types"
@@ -18,27 +20,25 @@ func (p *queryPrinter) from(list []parser.TableExpression) {
 	}
 }
 
-func (p *queryPrinter) alias(a *parser.Alias) {
-	if a == nil {
-		return
-	}
-	p.text(" " + types.QuoteIdentifier(a.Name))
-	if len(a.Columns) > 0 {
-		p.text("(" + quoteAll(a.Columns) + ")")
+// alias prints the name of an item of FROM, and the names that it gives to its columns. a may be nil.
+func (p *queryPrinter) alias(e parser.TableExpression, a *parser.Alias) {
+	p.text(" " + types.QuoteIdentifier(p.aliasOf(p.trace.items[e])))
+	if columns := columnAliases(a); len(columns) > 0 {
+		p.text("(" + quoteAll(columns) + ")")
 	}
 }
 
 func (p *queryPrinter) table(e parser.TableExpression) {
 	switch x := e.(type) {
 	case *parser.TableReference:
-		r, alias := p.trace.relations[x].relation, x.Alias
-		p.text(p.relationName(r, x.Name))
-		if r != nil && alias == nil {
-			if to, ok := p.renaming.Relations[r.Head().ID]; ok && to.Object != x.Name {
-				alias = &parser.Alias{Name: x.Name} // The column references keep their qualifier.
-			}
+		r := p.trace.relations[x].relation
+		if x.Only && r != nil {
+			p.text("ONLY ")
 		}
-		p.alias(alias)
+		p.text(p.relationName(r, x.Name))
+		if x.Alias != nil || p.aliasOf(p.trace.items[x]) != p.newName(x) {
+			p.alias(x, x.Alias)
+		}
 		p.sample(x.Sample)
 	case *parser.SubqueryReference:
 		if x.Lateral {
@@ -49,7 +49,7 @@ func (p *queryPrinter) table(e parser.TableExpression) {
 			return
 		}
 		p.text(")")
-		p.alias(x.Alias)
+		p.alias(x, x.Alias)
 	case *parser.FunctionReference:
 		p.functions(x)
 	case *parser.Join:
@@ -91,23 +91,31 @@ func (p *queryPrinter) relationName(r catalog.Relation, name string) string {
 }
 
 func (p *queryPrinter) functions(x *parser.FunctionReference) {
-	if x.Lateral {
+	traced := p.trace.relations[x]
+	if x.Lateral || slices.ContainsFunc(traced.sets, p.isLateral) {
 		p.text("LATERAL ")
 	}
-	traced := p.trace.relations[x]
 	several := x.RowsFrom || len(traced.sets) > 1
-	if several {
+	unnests := len(traced.sets) > 1 && !slices.ContainsFunc(traced.sets, func(s SetItem) bool {
+		return s.Function == nil || s.Function.Name != "unnest" || len(s.Columns) > 1
+	})
+	switch {
+	case unnests:
+		p.text("UNNEST(")
+	case several:
 		p.text("ROWS FROM(")
 	}
 	for i, f := range traced.functions {
 		if i > 0 {
 			p.text(", ")
 		}
-		set := traced.sets[i]
-		if set.Scalar != nil {
+		switch set := traced.sets[i]; {
+		case unnests:
+			p.list(set.Arguments, true)
+		case set.Scalar != nil:
 			p.expression(set.Scalar, true)
-		} else {
-			p.function(&Call{Function: set.Function, Arguments: set.Arguments})
+		default:
+			p.function(&Call{Function: set.Function, Arguments: set.Arguments, written: writtenCall(f.Call)})
 		}
 		if len(f.Columns) > 0 {
 			p.definitions(" AS ", f.Columns)
@@ -123,12 +131,20 @@ func (p *queryPrinter) functions(x *parser.FunctionReference) {
 	if len(name) == 0 {
 		return
 	}
-	p.text(" " + types.QuoteIdentifier(name[0]))
+	p.text(" " + types.QuoteIdentifier(p.aliasOf(p.trace.items[x])))
 	if len(x.Columns) > 0 {
 		p.definitions("", x.Columns)
 	} else {
 		p.text("(" + quoteAll(name[1:]) + ")")
 	}
+}
+
+// isLateral reports whether a function in FROM refers to another item of the same clause.
+func (p *queryPrinter) isLateral(set SetItem) bool {
+	used := columnsOf(set.Arguments...)
+	addColumns(&used, set.Scalar)
+	level := p.binder.labels[set.Columns[0]-1].space
+	return p.binder.levelOf(level, used) == level
 }
 
 func (p *queryPrinter) definitions(before string, list []parser.ColumnDefinitionItem) {
@@ -186,5 +202,7 @@ func (p *queryPrinter) join(x *parser.Join) {
 	if !p.pretty || x.Alias != nil {
 		p.text(")")
 	}
-	p.alias(x.Alias)
+	if x.Alias != nil {
+		p.alias(x, x.Alias)
+	}
 }

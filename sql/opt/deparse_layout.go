@@ -2,10 +2,7 @@ package opt
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 
-	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -62,9 +59,7 @@ func (p *queryPrinter) nameForAdded(reference *parser.TableReference, name strin
 		return name
 	}
 	for i := 1; ; i++ {
-		suffix := "_" + strconv.Itoa(i)
-		stem := name[:min(len(name), catalog.MaxNameLengthBytes-len(suffix))]
-		alias := strings.ToValidUTF8(stem, "") + suffix
+		alias := numberedName(name, i)
 		inLayout := slices.ContainsFunc(p.renaming.Layout, func(c LayoutColumn) bool { return c.Name == alias })
 		if !inLayout && !t.mentions(alias) {
 			return alias

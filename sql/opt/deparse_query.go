@@ -24,8 +24,17 @@ type trace struct {
 	groupings  map[ColumnID]*groupingCall
 	sets       map[ColumnID]SetItem
 	relations  map[parser.TableExpression]tracedRelation
-	// names are those of references to columns whose own relations are hidden, by another or by a join's alias.
-	names map[*Variable]string
+	// names are those of references to columns through the alias of a join.
+	names map[*Variable]columnName
+	// items are the items of FROM that have or need a name, and owners the items that the columns belong to.
+	items  map[parser.TableExpression]*relation
+	owners map[ColumnID]*relation
+	// merged are the columns of FULL JOIN … USING.
+	merged map[*Coalesce]mergedColumn
+	// rows are those of VALUES, converted to the types of their columns.
+	rows map[*parser.Values][][]Scalar
+	// positions are the columns, from 1, that the keys in ORDER BY of a set operation name.
+	positions map[parser.Expression]int
 	// joins are all joins of the query.
 	joins []*parser.Join
 	// outputs are the column names of each item of FROM that is not a join, after its aliases.
@@ -46,6 +55,8 @@ type tracedSelect struct {
 	having  Scalar
 	order   []orderKey
 	on      []int
+	// windows are the entries of the WINDOW clause.
+	windows map[*parser.Window]*windowCall
 	// out is the query's result, with the types that its context gave it.
 	out *query
 }
@@ -62,7 +73,10 @@ type tracedRelation struct {
 }
 
 func newTrace() *trace {
-	return &trace{names: map[*Variable]string{}, scalars: map[parser.Expression]Scalar{}, calls: map[ColumnID]*parser.Call{}, subqueries: map[*Subquery]*parser.Subquery{},
+	return &trace{names: map[*Variable]columnName{}, items: map[parser.TableExpression]*relation{},
+		owners: map[ColumnID]*relation{}, merged: map[*Coalesce]mergedColumn{}, rows: map[*parser.Values][][]Scalar{},
+		positions: map[parser.Expression]int{},
+		scalars:   map[parser.Expression]Scalar{}, calls: map[ColumnID]*parser.Call{}, subqueries: map[*Subquery]*parser.Subquery{},
 		selects: map[*parser.Select]*tracedSelect{}, aggregates: map[ColumnID]*aggregateCall{}, windows: map[ColumnID]*windowCall{}, groupings: map[ColumnID]*groupingCall{},
 		sets: map[ColumnID]SetItem{}, relations: map[parser.TableExpression]tracedRelation{},
 		outputs: map[parser.TableExpression][]string{}}
@@ -75,7 +89,11 @@ func (t *trace) recordOutputs(e parser.TableExpression, relations []*relation) {
 	}
 	var names []string
 	for _, r := range relations {
+		t.items[e] = r
 		for _, c := range r.columns {
+			if v, ok := c.value.(*Variable); ok {
+				t.owners[v.ID] = r
+			}
 			if !c.hidden {
 				names = append(names, c.name)
 			}
@@ -100,7 +118,8 @@ func (t *trace) recordColumns(e *parser.TableReference, r *relation) {
 
 // record keeps a SELECT before it is rewritten for grouping.
 func (t *trace) record(q *selection) error {
-	s := &tracedSelect{visible: q.visible, where: q.where, having: q.having, order: q.order, on: q.on}
+	s := &tracedSelect{visible: q.visible, where: q.where, having: q.having, order: q.order, on: q.on,
+		windows: q.s.boundWindows}
 	for i, x := range q.targets {
 		if q.options.keepUnknown && i < q.visible {
 			s.targets = append(s.targets, x)
@@ -163,16 +182,12 @@ func deparseQuery(c *Context, query parser.Query, d *deparser, columns []string)
 	}
 	b.trace.rename(query, columns)
 	d.lines, d.trace = true, b.trace
+	p := &queryPrinter{deparser: d, binder: b, aliases: map[*relation]string{}}
 	d.names = func(id ColumnID) string {
-		l := b.labels[id-1]
-		if l.relation == "" {
-			return types.QuoteIdentifier(l.column)
-		}
-		return types.QuoteIdentifier(l.relation) + "." + types.QuoteIdentifier(l.column)
+		return p.columnName(columnName{b.trace.owners[id], b.labels[id-1].column})
 	}
 	d.call = (*deparser).traced
 	d.query = (*deparser).sublink
-	p := &queryPrinter{deparser: d, binder: b}
 	d.printer = p
 	if d.renaming.Layout != nil {
 		p.followLayout()
@@ -212,14 +227,19 @@ type queryPrinter struct {
 	*deparser
 	binder *binder
 	err    error
+	// aliases are the names that the items of FROM are printed with. inScope has those of the query being printed and of
+	// the queries around it.
+	aliases map[*relation]string
+	inScope []string
 }
 
 // names are what the columns are called where the query itself doesn't say;
 // visible: they are seen outside, so every name is written.
 func (p *queryPrinter) query(q parser.Node, names []string, visible bool) error {
-	level := p.level
+	level, inScope := p.level, p.inScope
 	switch x := q.(type) {
 	case *parser.Select:
+		p.chooseAliases(x.From...)
 		p.with(x.With)
 		p.selectQuery(x, names, visible)
 	case *parser.SetOperation:
@@ -233,7 +253,7 @@ func (p *queryPrinter) query(q parser.Node, names []string, visible bool) error 
 	default:
 		p.err = pgerror.Unsupported("this kind of query in a view")
 	}
-	p.level = level
+	p.level, p.inScope = level, inScope
 	return p.err
 }
 
@@ -359,6 +379,15 @@ func (p *queryPrinter) selectQuery(e *parser.Select, names []string, visible boo
 		p.keyword(" HAVING ", -indentClause, indentClause, 0)
 		p.expression(s.having, false)
 	}
+	for i, w := range e.Windows {
+		if i == 0 {
+			p.keyword(" WINDOW ", -indentClause, indentClause, 1)
+		} else {
+			p.text(", ")
+		}
+		p.text(types.QuoteIdentifier(w.Name) + " AS ")
+		p.window(w, s.windows[w])
+	}
 	if len(s.order) > 0 {
 		p.keyword(" ORDER BY ", -indentClause, indentClause, 1)
 		for i, k := range s.order {
@@ -373,7 +402,7 @@ func (p *queryPrinter) selectQuery(e *parser.Select, names []string, visible boo
 	for _, l := range e.Locks {
 		p.keyword(" "+lockName(l.Strength), -indentClause, indentClause, 0)
 		for i, of := range l.Of {
-			p.text(map[bool]string{true: " OF ", false: ", "}[i == 0] + types.QuoteIdentifier(of.Name))
+			p.text(map[bool]string{true: " OF ", false: ", "}[i == 0] + types.QuoteIdentifier(p.lockedAlias(e.From, of.Name)))
 		}
 		p.text([...]string{"", " NOWAIT", " SKIP LOCKED"}[l.Wait])
 	}
@@ -390,7 +419,7 @@ func (p *queryPrinter) direction(descending, nullsFirst bool) {
 
 // sortExpression prints a key of ORDER BY, GROUP BY or DISTINCT ON.
 func (p *queryPrinter) sortExpression(s Scalar) {
-	if v, ok := s.(*Variable); ok && !p.isCall(v.ID) {
+	if _, isColumn := p.columnOf(s); isColumn {
 		p.expression(s, true)
 		return
 	}
@@ -400,9 +429,8 @@ func (p *queryPrinter) sortExpression(s Scalar) {
 		p.text("::" + p.typeName(k.T))
 		return
 	}
-	call, isCall := s.(*Call)
-	_, isVariable := s.(*Variable)
-	parentheses := p.pretty || isCall && !isOperatorCall(call) || isVariable
+	v, isVariable := s.(*Variable)
+	parentheses := p.pretty || isFunctionCall(s) || isVariable && p.trace.groupings[v.ID] == nil
 	if parentheses {
 		p.text("(")
 	}
@@ -412,12 +440,13 @@ func (p *queryPrinter) sortExpression(s Scalar) {
 	}
 }
 
-func (d *deparser) isCall(id ColumnID) bool {
-	if d.trace == nil {
+// isCall reports whether a column is the result of a call. t may be nil.
+func (t *trace) isCall(id ColumnID) bool {
+	if t == nil {
 		return false
 	}
-	_, set := d.trace.sets[id]
-	return d.trace.aggregates[id] != nil || d.trace.windows[id] != nil || d.trace.groupings[id] != nil || set
+	_, set := t.sets[id]
+	return t.aggregates[id] != nil || t.windows[id] != nil || t.groupings[id] != nil || set
 }
 
 // distinctOn are the targets of DISTINCT ON, those of ORDER BY first.
@@ -453,11 +482,9 @@ func (p *queryPrinter) targets(s *tracedSelect, names []string, visible bool) {
 		if i < len(names) {
 			name = names[i]
 		}
-		if v, ok := value.(*Variable); ok && !p.isCall(v.ID) && p.trace.names[v] == "" {
-			own = p.binder.labels[v.ID-1].column
-		} else if ok && strings.HasSuffix(p.trace.names[v], "."+types.QuoteIdentifier(name)) {
-			own = name
-		} else if visible {
+		if column, ok := p.columnOf(value); ok {
+			own = column
+		} else if visible || p.qualify && printsAsCast(value) { // A cast would give the column the name of its type.
 			own = ""
 		}
 		if name != own {
@@ -472,6 +499,12 @@ func (p *queryPrinter) targets(s *tracedSelect, names []string, visible bool) {
 		}
 		p.text(text)
 	}
+}
+
+// printsAsCast reports whether a constant is printed with a cast to its type.
+func printsAsCast(s Scalar) bool {
+	k, ok := s.(*Constant)
+	return ok && strings.Contains(Deparse(k, nil), "::")
 }
 
 func (p *queryPrinter) groups(e *parser.Select, s *tracedSelect) {
@@ -582,12 +615,7 @@ func (p *queryPrinter) setTail(t *parser.Tail) {
 		} else {
 			p.text(", ")
 		}
-		switch x := o.Expression.(type) {
-		case *parser.ColumnReference:
-			p.text(quoteAll(x.Names))
-		case *parser.Constant:
-			p.text(strconv.Itoa(int(x.Int)))
-		}
+		p.text(strconv.Itoa(p.trace.positions[o.Expression]))
 		p.direction(o.Descending, o.NullsFirst)
 	}
 	p.limits(t)
@@ -595,7 +623,7 @@ func (p *queryPrinter) setTail(t *parser.Tail) {
 
 func (p *queryPrinter) values(x *parser.Values) {
 	p.text(" VALUES ")
-	for i, r := range x.Rows {
+	for i, r := range p.trace.rows[x] {
 		if i > 0 {
 			p.text(", ")
 		}
@@ -604,7 +632,7 @@ func (p *queryPrinter) values(x *parser.Values) {
 			if j > 0 {
 				p.text(",")
 			}
-			v, err := p.binder.textIfUnknown(p.trace.scalars[e], parser.NoPosition)
+			v, err := p.binder.textIfUnknown(e, parser.NoPosition)
 			if err != nil {
 				p.err = err
 				return
@@ -696,7 +724,7 @@ func (d *deparser) traced(id ColumnID) bool {
 			d.text("(")
 			defer d.text(")." + types.QuoteIdentifier(s.Function.ReturnNames[slices.Index(s.Columns, id)]))
 		}
-		d.function(&Call{Function: s.Function, Arguments: s.Arguments})
+		d.function(&Call{Function: s.Function, Arguments: s.Arguments, written: writtenCall(d.trace.calls[id])})
 		return true
 	}
 	return false
@@ -719,7 +747,7 @@ func (d *deparser) aggregate(a *aggregateCall) {
 	case a.call.Star:
 		d.text("*")
 	default:
-		d.list(a.arguments, true)
+		d.arguments(&Call{Function: a.function, Arguments: a.arguments})
 		if len(a.order) > 0 {
 			d.text(" ")
 			keys()
@@ -748,16 +776,30 @@ func (d *deparser) windowCall(w *windowCall) {
 	if w.call.Star {
 		d.text("*")
 	}
-	d.list(w.arguments, true)
+	d.arguments(&Call{Function: w.function, Arguments: w.arguments})
 	d.text(")")
 	if w.filter != nil {
 		d.text(" FILTER (WHERE ")
 		d.expression(w.filter, false)
 		d.text(")")
 	}
-	d.text(" OVER (")
+	d.text(" OVER ")
+	if over := w.call.Over; over.Name != "" && over.Reference == "" {
+		d.text(types.QuoteIdentifier(over.Name))
+	} else {
+		d.window(over, w)
+	}
+}
+
+// window prints the parts of a window that were written in it, and not those of the window that it refers to.
+func (d *deparser) window(written *parser.Window, w *windowCall) {
+	d.text("(")
 	separator := ""
-	if len(w.partition) > 0 {
+	if written.Reference != "" {
+		d.text(types.QuoteIdentifier(written.Reference))
+		separator = " "
+	}
+	if len(written.PartitionBy) > 0 {
 		d.text("PARTITION BY ")
 		for i, x := range w.partition {
 			if i > 0 {
@@ -767,16 +809,21 @@ func (d *deparser) windowCall(w *windowCall) {
 		}
 		separator = " "
 	}
-	if len(w.order) > 0 {
+	if len(written.OrderBy) > 0 {
 		d.text(separator + "ORDER BY ")
 		d.sortKeys(w.order)
 		separator = " "
 	}
-	if f := w.frame; f.Mode != RangeFrame || f.Start.Kind != UnboundedPreceding || f.End.Kind != CurrentRow || f.Exclude != ExcludeNone {
-		d.text(separator + [...]string{"RANGE", "ROWS", "GROUPS"}[f.Mode] + " BETWEEN ")
-		d.frameBound(f.Start)
-		d.text(" AND ")
-		d.frameBound(f.End)
+	if f := w.frame; written.Frame != nil {
+		d.text(separator + [...]string{"RANGE ", "ROWS ", "GROUPS "}[f.Mode])
+		if written.Frame.StartOnly {
+			d.frameBound(f.Start)
+		} else {
+			d.text("BETWEEN ")
+			d.frameBound(f.Start)
+			d.text(" AND ")
+			d.frameBound(f.End)
+		}
 		d.text([...]string{"", " EXCLUDE CURRENT ROW", " EXCLUDE GROUP", " EXCLUDE TIES"}[f.Exclude])
 	}
 	d.text(")")
@@ -800,12 +847,13 @@ func (d *deparser) sublink(x *Subquery) {
 	if x.Kind == Rows {
 		d.text("ARRAY")
 	}
+	left, operator := d.comparedWith(x, e.Operator)
 	d.text("(")
 	if len(x.Left) > 0 {
 		if len(x.Left) > 1 {
 			d.text("(")
 		}
-		d.list(x.Left, true)
+		d.list(left, true)
 		if len(x.Left) > 1 {
 			d.text(")")
 		}
@@ -815,13 +863,13 @@ func (d *deparser) sublink(x *Subquery) {
 	case Exists:
 		d.text("EXISTS ")
 	case Any:
-		if e.Operator == "=" {
+		if operator == "=" {
 			d.text(" IN ")
 		} else {
-			d.text(" " + e.Operator + " ANY ")
+			d.text(" " + operator + " ANY ")
 		}
 	case All:
-		d.text(" " + e.Operator + " ALL ")
+		d.text(" " + operator + " ALL ")
 	default:
 		parentheses = false
 	}
@@ -835,4 +883,32 @@ func (d *deparser) sublink(x *Subquery) {
 	if parentheses {
 		d.text(")")
 	}
+}
+
+// comparedWith returns the left side of ANY or ALL with the casts that its comparison applies, and the operator's name.
+func (d *deparser) comparedWith(x *Subquery, operator string) (left []Scalar, name string) {
+	left, name = slices.Clone(x.Left), operator
+	comparisons := []Scalar{x.Comparison}
+	if and, ok := x.Comparison.(*And); ok {
+		comparisons = and.Arguments
+	}
+	for i, comparison := range comparisons {
+		call, ok := comparison.(*Call)
+		if !ok || len(comparisons) != len(left) {
+			break
+		}
+		if c, ok := call.Arguments[0].(*Cast); ok {
+			left[i] = &Cast{Input: left[i], Cast: c.Cast, Implicit: true}
+		}
+		left[i], name = d.argument(left[i], call.Function, 0), d.operatorName(operator, call.Function)
+	}
+	return left, name
+}
+
+// writtenCall returns e for Call.written, or nil if it is not a call in PostgreSQL's dialect.
+func writtenCall(e parser.Expression) *parser.Call {
+	if call, ok := e.(*parser.Call); ok && call != nil && !call.Lenient {
+		return call
+	}
+	return nil
 }

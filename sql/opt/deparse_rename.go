@@ -3,7 +3,6 @@ package opt
 import (
 	"iter"
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -165,8 +164,7 @@ func (p *queryPrinter) followRenamedColumn() {
 func (p *queryPrinter) dependsOnColumnNames(item parser.TableExpression) bool {
 	r := p.renaming
 	for _, name := range p.trace.names {
-		if strings.HasSuffix(name, types.QuoteIdentifier(r.Column)) ||
-			strings.HasSuffix(name, types.QuoteIdentifier(r.NewColumn)) {
+		if name.column == r.Column || name.column == r.NewColumn {
 			return true
 		}
 	}

@@ -50,6 +50,10 @@ type Call struct {
 	Position  int32 // in characters from 1, 0: unknown
 	// Operator is how it was written ("+"), "" for a function; for deparsing.
 	Operator string
+	// written is the call of a function as it was parsed, and subscript marks a #> that was written as a subscript of
+	// jsonb. Both are set only where the expression is deparsed.
+	written   *parser.Call
+	subscript bool
 }
 
 // AutoIncrement names the internal function that generates the values of an AUTO_INCREMENT column.
@@ -78,7 +82,12 @@ type Cast struct {
 type And struct{ Arguments []Scalar }
 
 // Or is true if one argument is.
-type Or struct{ Arguments []Scalar }
+type Or struct {
+	Arguments []Scalar
+	// rows is set where the expression is deparsed, if it is the expansion of a comparison such as (a, b) < (c, d). It has
+	// that operator applied to each pair of fields.
+	rows []Scalar
+}
 
 // Not negates.
 type Not struct{ Argument Scalar }
@@ -173,27 +182,31 @@ type ArrayOf struct {
 	Elements []Scalar
 	T        *types.T
 	Nested   bool // the elements are arrays to be joined into one with one more dimension
+	// castAsWhole says that the casts of the elements stand for one of the whole array, and are deparsed as that.
+	castAsWhole bool
 }
 
 // RowOf is ROW(…), or a relation's whole row.
 type RowOf struct {
 	Fields []Scalar
 	T      *types.T
-	whole  string // how the relation was written
+	// whole is the item of FROM whose whole row this is, if any. star says that it was written with ".*".
+	whole *relation
+	star  bool
 }
 
 // UsesWholeRow reports whether an expression refers to the whole row of a relation.
 func UsesWholeRow(s Scalar) bool {
 	return anyScalar(s, func(x Scalar) bool {
 		r, ok := x.(*RowOf)
-		return ok && r.whole != ""
+		return ok && r.whole != nil
 	})
 }
 
 // rowConstructor returns s if it is ROW(…): these are compared field by field, other rows as values.
 func rowConstructor(s Scalar) (*RowOf, bool) {
 	r, ok := s.(*RowOf)
-	return r, ok && r.whole == ""
+	return r, ok && r.whole == nil
 }
 
 // Field selects a field of a row, from 0.

@@ -210,7 +210,7 @@ func mapChildren(s Scalar, f func(Scalar) Scalar, query func(Node) Node) Scalar 
 		}
 	case *RowOf:
 		if list, ok := mapList(e.Fields, f); ok {
-			return &RowOf{Fields: list, T: e.T, whole: e.whole}
+			return &RowOf{Fields: list, T: e.T, whole: e.whole, star: e.star}
 		}
 	case *Field:
 		if x := f(e.Row); x != e.Row {

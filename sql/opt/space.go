@@ -225,7 +225,7 @@ func (b *binder) columnReference(s *space, e *parser.ColumnReference) (Scalar, e
 			return nil, err
 		}
 		if v != nil {
-			return b.positionedVariable(s, v, r, names[0], e.Position), nil
+			return b.positionedVariable(v, r, names[0], e.Position), nil
 		}
 		for level := s.parent; level != nil; level = level.parent {
 			if target := level.target(names[0], false); target != nil {
@@ -238,7 +238,7 @@ func (b *binder) columnReference(s *space, e *parser.ColumnReference) (Scalar, e
 			return nil, err
 		}
 		if r != nil {
-			return b.wholeRow(r, ""), nil
+			return b.wholeRow(r, false), nil
 		}
 		if v := b.systemColumn(s, "", names[0]); v != nil {
 			return v, nil
@@ -285,7 +285,7 @@ func (b *binder) starReference(s *space, e *parser.ColumnReference) (Scalar, err
 	if r == nil {
 		return nil, b.missingFrom(s, schema, name, e.Position)
 	}
-	return b.wholeRow(r, ".*"), nil
+	return b.wholeRow(r, true), nil
 }
 
 func (b *binder) qualifiedColumn(s *space, schema, table, column string, e *parser.ColumnReference) (Scalar, error) {
@@ -302,16 +302,16 @@ func (b *binder) qualifiedColumn(s *space, schema, table, column string, e *pars
 	case n > 1:
 		return nil, b.fail(e.Position, pgerror.AmbiguousColumn, "column reference %q is ambiguous", column)
 	case n == 1:
-		return b.positionedVariable(s, v, r, column, e.Position), nil
+		return b.positionedVariable(v, r, column, e.Position), nil
 	}
 	if v := b.systemColumn(s, table, column); v != nil {
 		return v, nil
 	}
 	if column == table && r.scalar {
-		return b.wholeRow(r, ""), nil
+		return b.wholeRow(r, false), nil
 	}
 	// relation.f is f(relation).
-	if call, err := b.callNamed(column, b.wholeRow(r, ".*")); err == nil && call.(*Call).Function.Kind == types.ScalarFunction && call.(*Call).Function.Eval != nil {
+	if call, err := b.callNamed(column, b.wholeRow(r, true)); err == nil && call.(*Call).Function.Kind == types.ScalarFunction && call.(*Call).Function.Eval != nil {
 		return call, nil
 	}
 	return nil, b.unknownColumn(s, table, column, e.Position)
@@ -347,7 +347,7 @@ func (s *space) readsTable(name string) bool {
 }
 
 // positionedVariable gives a column's reference its place in the text.
-func (b *binder) positionedVariable(s *space, v Scalar, r *relation, name string, at parser.Position) Scalar {
+func (b *binder) positionedVariable(v Scalar, r *relation, name string, at parser.Position) Scalar {
 	x, ok := v.(*Variable)
 	if !ok {
 		return v
@@ -356,20 +356,15 @@ func (b *binder) positionedVariable(s *space, v Scalar, r *relation, name string
 		label.relation = r.name
 	}
 	x = &Variable{ID: x.ID, T: x.T, Position: b.at(at)}
-	if b.trace == nil || r.name == "" {
-		return x
-	}
-	if nearest, _ := b.relationNamed(s, "", r.name, at); nearest != r {
-		b.trace.names[x] = types.QuoteIdentifier(name)
-	} else if b.labels[x.ID-1].relation != r.name {
-		b.trace.names[x] = types.QuoteIdentifier(r.name) + "." + types.QuoteIdentifier(name)
+	if b.trace != nil && r.name != "" && b.trace.owners[x.ID] != r {
+		b.trace.names[x] = columnName{r, name}
 	}
 	return x
 }
 
-// wholeRow is the row of a relation as one value; suffix is what was written behind its name. As in PostgreSQL, the
+// wholeRow is the row of a relation as one value; star says that ".*" follows its name. As in PostgreSQL, the
 // fields of a table's or view's row have the names of its columns, whatever aliases FROM gives them.
-func (b *binder) wholeRow(r *relation, suffix string) Scalar {
+func (b *binder) wholeRow(r *relation, star bool) Scalar {
 	var fields []types.Field
 	var values []Scalar
 	for _, c := range r.columns {
@@ -384,8 +379,7 @@ func (b *binder) wholeRow(r *relation, suffix string) Scalar {
 	if b.trace != nil {
 		b.trace.wholeRows = append(b.trace.wholeRows, r.name)
 	}
-	written := types.QuoteIdentifier(r.name) + suffix
-	aliased := b.ifPresent(r, &RowOf{Fields: values, T: rowType(fields), whole: written})
+	aliased := b.ifPresent(r, &RowOf{Fields: values, T: rowType(fields), whole: r, star: star})
 	if r.fields == nil {
 		return aliased
 	}
@@ -393,7 +387,7 @@ func (b *binder) wholeRow(r *relation, suffix string) Scalar {
 	for i, name := range r.fields {
 		fields[i].Name = name
 	}
-	row := b.ifPresent(r, &RowOf{Fields: slices.Clone(values), T: rowType(fields), whole: written})
+	row := b.ifPresent(r, &RowOf{Fields: slices.Clone(values), T: rowType(fields), whole: r, star: star})
 	if b.aliasedRows == nil {
 		b.aliasedRows = map[Scalar]Scalar{}
 	}
@@ -561,7 +555,7 @@ func (b *binder) star(s *space, e *parser.ColumnReference) ([]queryColumn, []*re
 	add := func(r *relation) {
 		for _, c := range r.columns {
 			if !c.hidden {
-				columns = append(columns, queryColumn{name: c.name, label: c.label, value: b.positionedVariable(s, c.read(), r, c.name, e.Position), position: e.Position})
+				columns = append(columns, queryColumn{name: c.name, label: c.label, value: b.positionedVariable(c.read(), r, c.name, e.Position), position: e.Position})
 				from = append(from, r)
 			}
 		}

@@ -235,6 +235,8 @@ type Frame struct {
 	Mode       FrameMode
 	Start, End FrameBound
 	Exclude    FrameExclusion
+	// StartOnly says that the frame was written without BETWEEN, so that it ends at the current row.
+	StartOnly bool
 }
 
 // FrameMode is ROWS, RANGE or GROUPS.

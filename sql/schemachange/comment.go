@@ -62,7 +62,7 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 	case parser.ObjectDomainConstraint:
 		return env.commentInType(ctx, s)
 	case parser.ObjectFunction:
-		f, err := env.findFunction(ctx, s.Table, s.Parameters)
+		f, err := env.functionToAlter(ctx, s.Table, s.Parameters)
 		if err != nil {
 			return err
 		}

@@ -46,6 +46,9 @@ func (env *Env) createExtension(ctx context.Context, s *parser.CreateExtension) 
 
 func (env *Env) commentOnExtension(ctx context.Context, name, text string) error {
 	d := catalog.Clone(env.Catalog.CurrentDatabase())
+	if name == "plpgsql" { // PostgreSQL has it in every database.
+		return pgerror.Unsupported("COMMENT ON EXTENSION plpgsql")
+	}
 	if !slices.Contains(d.Extensions, name) {
 		return pgerror.Newf(pgerror.UndefinedObject, "extension %q does not exist", name)
 	}

@@ -300,6 +300,18 @@ func (env *Env) writtenTypes(ctx context.Context, parameters []*parser.TypeName)
 	return strings.Join(names, ",")
 }
 
+// functionToAlter is findFunction for a change that PostgreSQL also allows for built-in functions.
+func (env *Env) functionToAlter(
+	ctx context.Context, name parser.TableName, parameters []*parser.TypeName,
+) (*catalog.Function, error) {
+	f, err := env.findFunction(ctx, name, parameters)
+	if pgerror.Code(err) == pgerror.UndefinedFunction && len(types.Functions(name.Name)) > 0 &&
+		(name.Schema == "" || name.Schema == catalog.PgCatalogSchemaName) {
+		err = pgerror.Unsupported("changing a built-in function")
+	}
+	return f, err
+}
+
 // findFunction finds a function by name and parameters, or by name where parameters is nil.
 func (env *Env) findFunction(ctx context.Context, name parser.TableName, parameters []*parser.TypeName) (*catalog.Function, error) {
 	found, err := env.Catalog.Functions(ctx, nameOf(name))

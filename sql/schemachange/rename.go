@@ -445,7 +445,7 @@ func (env *Env) changeOwnerOf(ctx context.Context, s *parser.ChangeOwnerOf) erro
 		}
 		d = t
 	case parser.ObjectFunction:
-		if d, err = env.findFunction(ctx, s.Name, s.Parameters); err != nil {
+		if d, err = env.functionToAlter(ctx, s.Name, s.Parameters); err != nil {
 			return err
 		}
 	case parser.ObjectStatistics:

@@ -133,7 +133,11 @@ func definedTypeRows(s *systemtable.Scan) error {
 		}
 		switch d.Form {
 		case catalog.DomainForm:
-			row(d.ID, d.Name, t, 'd', t.Category, 0, d.ArrayID, 0, d.NotNull, d.Base.DeclaredOID(), d.Default)
+			value, err := domainDefault(s, d)
+			if err != nil {
+				return err
+			}
+			row(d.ID, d.Name, t, 'd', t.Category, 0, d.ArrayID, 0, d.NotNull, d.Base.DeclaredOID(), value)
 		case catalog.EnumForm:
 			row(d.ID, d.Name, t, 'e', 'E', 0, d.ArrayID, 0, false, 0, "")
 		default:
@@ -142,6 +146,19 @@ func definedTypeRows(s *systemtable.Scan) error {
 		row(d.ArrayID, "_"+d.Name, types.ArrayTypeOf(t), 'b', 'A', d.ID, 0, 0, false, 0, "")
 	}
 	return nil
+}
+
+// domainDefault returns the SQL text of a domain's default. That is an explicit NULL if the domain has none although its
+// base domain does, because a restored domain would inherit that one.
+func domainDefault(s *systemtable.Scan, d *catalog.Type) (string, error) {
+	if d.Default != "" || !d.OwnDefault {
+		return d.Default, nil
+	}
+	inherited, err := catalog.DefaultOf(s.Ctx, s.Resolver, &catalog.Column{Type: d.Base})
+	if err != nil || inherited == "" {
+		return "", err
+	}
+	return "NULL::" + d.Base.AsDomain(nil).Declared(), nil
 }
 
 func enumRows(s *systemtable.Scan) error {

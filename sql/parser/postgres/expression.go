@@ -227,6 +227,7 @@ const (
 	frameRange           = 0x00002
 	frameRows            = 0x00004
 	frameGroups          = 0x00008
+	frameBetween         = 0x00010
 	frameStartUnbounded  = 0x00020
 	frameStartCurrentRow = 0x00200
 	frameEndCurrentRow   = 0x00400
@@ -247,7 +248,7 @@ func (c *converter) window(w *pg.WindowDef) *parser.Window {
 	if o&frameNonDefault == 0 {
 		return out
 	}
-	frame := &parser.Frame{}
+	frame := &parser.Frame{StartOnly: o&frameBetween == 0}
 	switch {
 	case o&frameRows != 0:
 		frame.Mode = parser.RowsFrame
