@@ -23,6 +23,9 @@ import (
 // binaries is the directory of PostgreSQL's programs, with a slash at its end.
 const binaries = "/usr/lib/postgresql/15/bin/"
 
+// Program returns the path of one of PostgreSQL 15's programs, such as pg_dump.
+func Program(name string) string { return binaries + name }
+
 // patience bounds a start and how long standbys take to follow.
 const patience = time.Minute
 

@@ -1,0 +1,78 @@
+package dump
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/cairndb/cairn/test/cluster"
+)
+
+// TestRoundTrip checks the dump of each schema in testdata, and then that of the whole cluster.
+func TestRoundTrip(t *testing.T) {
+	t.Parallel()
+	files, err := filepath.Glob("testdata/*.sql")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no schemas: %v", err)
+	}
+	postgres, cairn := startPostgres(t), cluster.StartSingle(t, t.TempDir()).URL()
+	for _, file := range files {
+		name := strings.TrimSuffix(filepath.Base(file), ".sql")
+		t.Run(name, func(t *testing.T) {
+			script, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, server := range []string{postgres, cairn} {
+				psql(t, createDatabase(t, server, name), string(script))
+			}
+			checkDatabase(t, postgres, cairn, name)
+		})
+	}
+	if !t.Failed() {
+		t.Run("pg_dumpall", func(t *testing.T) { checkCluster(t, postgres, cairn) })
+	}
+}
+
+// checkDatabase compares the dumps of a database that both servers have, and restores Cairn's.
+func checkDatabase(t *testing.T, postgres, cairn, name string) {
+	original := inDatabase(t, cairn, name)
+	plain := run(t, "", "pg_dump", original)
+	requireSameDump(t, "Cairn's dump differs from PostgreSQL's", run(t, "", "pg_dump", inDatabase(t, postgres, name)), plain)
+
+	// A restored database may dump a little differently even in PostgreSQL, so that is what Cairn is compared with.
+	reference, restored := createDatabase(t, postgres, "restored"), createDatabase(t, cairn, "restored")
+	defer psql(t, postgres, "DROP DATABASE restored")
+	defer psql(t, cairn, "DROP DATABASE restored")
+	psql(t, reference, plain)
+	want := run(t, "", "pg_dump", reference)
+
+	directory := filepath.Join(t.TempDir(), "dump")
+	run(t, "", "pg_dump", "--format=directory", "--jobs=3", "--no-sync", "--file", directory, original)
+	run(t, "", "pg_restore", "--jobs=3", "--dbname", restored, directory)
+	requireSameDump(t, "the directory format was restored differently", want, run(t, "", "pg_dump", restored))
+
+	custom := run(t, "", "pg_dump", "--format=custom", original)
+	run(t, custom, "pg_restore", "--clean", "--single-transaction", "--dbname", restored)
+	requireSameDump(t, "the custom format was restored differently", want, run(t, "", "pg_dump", restored))
+	if problems := psql(t, restored, "SELECT * FROM cairn.check()"); problems != "" {
+		t.Errorf("the restored database is inconsistent:\n%s", problems)
+	}
+}
+
+// checkCluster compares the output of pg_dumpall, and restores Cairn's into new servers.
+func checkCluster(t *testing.T, postgres, cairn string) {
+	dumpAll := func(server string) string {
+		// Cairn has no template databases. The salt of a password is random.
+		return run(t, "", "pg_dumpall", "--exclude-database=template1", "--no-role-passwords", "--dbname", server)
+	}
+	script := dumpAll(cairn)
+	requireSameDump(t, "Cairn's dump differs from PostgreSQL's", dumpAll(postgres), script)
+
+	script = strings.Replace(script, "CREATE ROLE postgres;\n", "", 1) // It fails in every new cluster.
+	postgres, cairn = startPostgres(t), cluster.StartSingle(t, t.TempDir()).URL()
+	psql(t, postgres, script)
+	psql(t, cairn, script)
+	requireSameDump(t, "the cluster was restored differently", dumpAll(postgres), dumpAll(cairn))
+}
