@@ -421,7 +421,9 @@ type StatisticsObject struct {
 	Name    string           `json:"name"`
 	Columns []ColumnID       `json:"columns"` // in rising order
 	Kinds   []StatisticsKind `json:"kinds"`
-	Comment string           `json:"comment,omitempty"`
+	// Owner is empty in objects from earlier releases, which belong to the owner of their table.
+	Owner   string `json:"owner,omitempty"`
+	Comment string `json:"comment,omitempty"`
 }
 
 // Table is a table: a base table, or a virtual one of pg_catalog or

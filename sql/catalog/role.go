@@ -143,6 +143,10 @@ func roleReferences(d Descriptor) []*string {
 		for i := range d.DefaultPrivileges {
 			names = append(names, &d.DefaultPrivileges[i].Role)
 		}
+	case *Table:
+		for i := range d.Statistics {
+			names = append(names, &d.Statistics[i].Owner)
+		}
 	}
 	return names
 }

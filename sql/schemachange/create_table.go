@@ -555,7 +555,7 @@ func (c *tableChange) likeSequence(ctx context.Context, column, old *catalog.Col
 func (c *tableChange) likeStatistics(ctx context.Context, source *catalog.Table) error {
 	for _, o := range source.Statistics {
 		columns := source.ColumnNames(o.Columns)
-		copied := catalog.StatisticsObject{Kinds: o.Kinds}
+		copied := catalog.StatisticsObject{Kinds: o.Kinds, Owner: c.env.User}
 		for _, name := range columns {
 			copied.Columns = append(copied.Columns, c.table.ColumnNamed(name).ID)
 		}

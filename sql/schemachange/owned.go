@@ -57,14 +57,20 @@ func (env *Env) reassignOwned(ctx context.Context, s *parser.ReassignOwned) erro
 		return err
 	}
 	for _, d := range objects {
-		if !slices.Contains(owners, d.Head().Owner) {
+		owned := slices.Contains(owners, d.Head().Owner)
+		if !owned && statisticsOwnedBy(d, owners...) == nil {
 			continue
 		}
 		if err := env.checkNewOwner(ctx, d, to.Name); err != nil {
 			return err
 		}
 		err := env.amend(ctx, d, func(n catalog.Descriptor) error {
-			catalog.ChangeOwner(n, to.Name)
+			if owned {
+				catalog.ChangeOwner(n, to.Name)
+			}
+			for _, o := range statisticsOwnedBy(n, owners...) {
+				o.Owner = to.Name
+			}
 			return nil
 		})
 		if err != nil {
@@ -149,9 +155,14 @@ func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
 	return nil
 }
 
-// revokeAll takes from some roles all that has been granted to them in a descriptor. Default privileges are changed
-// only in the current database.
+// revokeAll takes from some roles all that has been granted to them in a descriptor, and drops their statistics objects
+// in it. Default privileges are changed only in the current database.
 func revokeAll(d catalog.Descriptor, roles []string, currentDatabase catalog.ID) (err error) {
+	if t, ok := d.(*catalog.Table); ok {
+		t.Statistics = slices.DeleteFunc(t.Statistics, func(o catalog.StatisticsObject) bool {
+			return slices.Contains(roles, o.Owner)
+		})
+	}
 	acls := catalog.ACLsOf(d)
 	database, isDatabase := d.(*catalog.Database)
 	if isDatabase && database.ID != currentDatabase {
@@ -190,6 +201,9 @@ func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []st
 			lines = append(lines, "owner of "+env.describe(ctx, d))
 		} else if h.Grants.Mentions(role) {
 			lines = append(lines, "privileges for "+env.describe(ctx, d))
+		}
+		for _, o := range statisticsOwnedBy(d, role) {
+			lines = append(lines, "owner of statistics object "+quote(o.Name))
 		}
 		for _, c := range catalog.ColumnsOf(d) {
 			if !c.Dropped && h.Owner != role && c.Grants.Mentions(role) {

@@ -449,11 +449,7 @@ func (env *Env) changeOwnerOf(ctx context.Context, s *parser.ChangeOwnerOf) erro
 			return err
 		}
 	case parser.ObjectStatistics:
-		t, _, err := env.statisticsToChange(ctx, s.Name)
-		if err == nil && t.Owner != owner {
-			err = pgerror.Unsupported("a statistics object with another owner than its table")
-		}
-		return err
+		return env.changeStatisticsOwner(ctx, s.Name, owner)
 	default:
 		return pgerror.Unsupported("ALTER " + kindName(s.Kind) + " OWNER TO")
 	}

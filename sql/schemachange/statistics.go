@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -41,7 +42,7 @@ func (env *Env) createStatistics(ctx context.Context, s *parser.CreateStatistics
 		}
 		return err
 	}
-	o := catalog.StatisticsObject{Name: s.Name.Name}
+	o := catalog.StatisticsObject{Name: s.Name.Name, Owner: env.User}
 	for _, name := range s.Columns {
 		c := t.ColumnNamed(name)
 		switch {
@@ -128,6 +129,30 @@ func (env *Env) changeStatistics(
 	})
 }
 
+// changeStatisticsOwner is ALTER STATISTICS … OWNER TO.
+func (env *Env) changeStatisticsOwner(ctx context.Context, name parser.TableName, owner string) error {
+	t, _, err := env.statisticsToChange(ctx, name)
+	if err != nil {
+		return err
+	}
+	if err := env.checkNewOwner(ctx, t, owner); err != nil {
+		return err
+	}
+	return env.changeStatistics(ctx, name, func(o *catalog.StatisticsObject) { o.Owner = owner })
+}
+
+// statisticsOwnedBy returns the statistics objects of a descriptor that belong to one of some roles.
+func statisticsOwnedBy(d catalog.Descriptor, roles ...string) (owned []*catalog.StatisticsObject) {
+	if t, ok := d.(*catalog.Table); ok {
+		for i := range t.Statistics {
+			if slices.Contains(roles, t.Statistics[i].Owner) {
+				owned = append(owned, &t.Statistics[i])
+			}
+		}
+	}
+	return owned
+}
+
 // statisticsToChange finds a statistics object and its table for a change by its owner.
 func (env *Env) statisticsToChange(
 	ctx context.Context, name parser.TableName,
@@ -138,7 +163,7 @@ func (env *Env) statisticsToChange(
 		return nil, nil, err
 	case t == nil:
 		return nil, nil, pgerror.Newf(pgerror.UndefinedObject, "statistics object %q does not exist", display(name))
-	case env.requireOwner(t) != nil:
+	case !env.rights.Has(cmp.Or(o.Owner, t.Owner)):
 		return nil, nil, pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of statistics object %s", o.Name)
 	}
 	return t, o, nil

@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -157,7 +158,8 @@ func objectRows(s *systemtable.Scan) error {
 			for i, k := range o.Kinds {
 				kinds[i] = types.String(string(k))
 			}
-			s.Emit(systemtable.ID(o.OID), systemtable.ID(t.ID), types.String(o.Name), systemtable.ID(t.Schema), systemtable.ID(owners[t.Owner]), types.Int(-1),
+			s.Emit(systemtable.ID(o.OID), systemtable.ID(t.ID), types.String(o.Name), systemtable.ID(t.Schema),
+				systemtable.ID(owners[cmp.Or(o.Owner, t.Owner)]), types.Int(-1),
 				systemtable.Integers(types.Int2Vector, t.AttributeNumbers(o.Columns)),
 				types.ArrayOf(types.NewArray(types.CharType, kinds)))
 		}

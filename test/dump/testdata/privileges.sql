@@ -19,7 +19,10 @@ CREATE TYPE vault.level AS ENUM ('low');
 CREATE TYPE vault.pair AS (a int);
 CREATE DOMAIN vault.word AS text;
 CREATE FUNCTION vault.one(int) RETURNS int LANGUAGE sql AS 'SELECT 1';
+CREATE STATISTICS vault.stays ON id, n FROM vault.secrets;
+CREATE STATISTICS vault.moves ON id, secret FROM vault.secrets;
 
+ALTER STATISTICS vault.moves OWNER TO readers;
 ALTER TABLE vault.secrets OWNER TO keeper;
 ALTER VIEW vault.numbers OWNER TO "Guest ""of"" honor";
 ALTER MATERIALIZED VIEW vault.counted OWNER TO keeper;
