@@ -109,8 +109,8 @@ func TestCorruptFileStopsTheStore(t *testing.T) {
 		}
 		fill(t, machines, "k", 2<<20)
 		m.stop()
-		corruptTables(t, m.fs, m.fs.PathJoin("store", "state"))
 		m.start()
+		corruptTables(t, m.fs, m.fs.PathJoin("store", "state"))
 		wrong := 0
 		iter, err := m.store.Engines.State.NewIter(nil)
 		if err != nil {
@@ -159,11 +159,11 @@ func corruptTables(t *testing.T, fs *vfs.MemFS, dir string) {
 		for range len(all) / (2 * first) {
 			all[first+random.IntN(len(all)*8/10-first)] ^= 0x10
 		}
-		file, err = fs.Create(path, vfs.WriteCategoryUnspecified)
+		file, err = fs.OpenReadWrite(path, vfs.WriteCategoryUnspecified)
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, err = file.Write(all)
+		_, err = file.WriteAt(all, 0)
 		if err := errors.Join(err, file.Sync(), file.Close()); err != nil {
 			t.Fatal(fmt.Errorf("%s: %w", path, err))
 		}

@@ -68,7 +68,7 @@ func (s *Store) clearIncoming() error {
 	if err := s.Engines.FS.RemoveAll(s.incomingDir()); err != nil {
 		return err
 	}
-	return s.Engines.FS.MkdirAll(s.incomingDir(), 0o755)
+	return s.Engines.FS.MkdirAll(s.incomingDir(), engine.DirMode)
 }
 
 func (s *Store) newIncomingState(d *kvpb.RangeDescriptor) *incomingState {

@@ -203,12 +203,16 @@ func (l *raftLog) reached(appliedIndex, appliedTerm uint64) {
 	}
 }
 
+// errLostState reports that the state database has lost entries that it had flushed.
+var errLostState = errors.New("applied entries are missing")
+
 // agrees reports whether the log has the entry that State has reached. It has
 // another one where a crash came before a snapshot that replaced the log was
 // noted here.
 func (l *raftLog) agrees(index, term uint64) (bool, error) {
 	if index < l.truncatedIndex {
-		return false, fmt.Errorf("range %d: its state is at %d, its log begins behind %d", l.id, index, l.truncatedIndex)
+		return false, fmt.Errorf("%w: its state is at index %d, but its log begins after index %d",
+			errLostState, index, l.truncatedIndex)
 	}
 	have, err := l.Term(index)
 	return have == term, err

@@ -141,9 +141,6 @@ func (m *missingReplicas) forgetLocked(id kvpb.RangeID) (vote *Message) {
 func (s *Store) heardForMissing(m *Message) {
 	kind := m.Raft.GetType()
 	heartbeat := kind == raftpb.MsgHeartbeat
-	if m.To.Store != s.Config.Store {
-		return
-	}
 	if kind == raftpb.MsgPreVote || kind == raftpb.MsgVote {
 		held := *m
 		s.missing.hold(&held, s.Clock.PhysicalNow())

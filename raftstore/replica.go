@@ -611,6 +611,17 @@ func (r *Replica) driveOnce() bool {
 	return more
 }
 
+// checkAcknowledgedLocked returns an error if a message proves that the replica has lost log entries, for example
+// because the whole store was replaced with an older copy. A leader's heartbeat commits only entries that this replica
+// has acknowledged.
+func (r *Replica) checkAcknowledgedLocked(m *raftpb.Message) error {
+	if m.GetType() != raftpb.MsgHeartbeat || m.GetTerm() < r.term || m.GetCommit() <= r.written {
+		return nil
+	}
+	return fmt.Errorf("the Raft log of range %d ends at index %d, but the store has acknowledged index %d",
+		r.id, r.written, m.GetCommit())
+}
+
 // driveNode is driveOnce for a replica that is not sole.
 func (r *Replica) driveNode() (more bool, err error) {
 	r.mu.Lock()
@@ -619,7 +630,12 @@ func (r *Replica) driveNode() (more bool, err error) {
 		return false, nil
 	}
 	for i := range r.inbox {
-		if m := &r.inbox[i]; r.takeInLocked(m) {
+		m := &r.inbox[i]
+		if lost := r.checkAcknowledgedLocked(m.Raft); lost != nil {
+			r.mu.Unlock()
+			return false, r.store.Engines.MarkDamaged(lost)
+		}
+		if r.takeInLocked(m) {
 			r.step(m.Raft)
 		}
 	}

@@ -207,7 +207,9 @@ func Open(c Config) (*Store, error) {
 	if err := s.unpackJournal(); err != nil {
 		return nil, fmt.Errorf("the journal: %w", err)
 	}
-	if err := s.load(); err != nil {
+	if err := s.load(); errors.Is(err, errLostState) {
+		return nil, c.Engines.MarkDamaged(err)
+	} else if err != nil {
 		return nil, err
 	}
 	s.Observer = c.Observer
@@ -452,7 +454,8 @@ func (s *Store) ReplicasFrom(key []byte, count int) (some []*Replica) {
 func (s *Store) HandleMessages(messages []Message) {
 	for i := range messages {
 		m := &messages[i]
-		if !s.hearClock(m.Clock) {
+		// A message for another store is meant for one that had this address before, for example a damaged one.
+		if m.To.Store != s.Config.Store || !s.hearClock(m.Clock) {
 			continue
 		}
 		if m.Support != nil {

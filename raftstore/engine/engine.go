@@ -13,6 +13,9 @@
 // that runs out (Full), data that is not what was written (OnCorruption). What
 // follows from these is its user's to decide.
 //
+// Open refuses a store that has lost durable data, with a DamageError. It checks write-ahead logs and manifests against
+// their watermarks (watermark.go), and SSTables against the manifests and their block checksums (damage.go).
+//
 // State's keys have the form of Pebble's cockroachkvs package: a key, a zero
 // byte, and for versions a timestamp that sorts newest first. Its comparer
 // knows versions as suffixes, its columnar blocks keep keys and timestamps in
@@ -26,7 +29,6 @@ import (
 	"io"
 	"log/slog"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -113,6 +115,9 @@ type Options struct {
 	// must not return, but where nobody hears of the process any more, as in
 	// simulations. nil: it panics.
 	Fatal func(error)
+	// MustExist is set if the store is known to have been created, and MustHaveWatermarks if it is known to have been
+	// opened by a binary that maintains watermarks. The absence of these files is then damage.
+	MustExist, MustHaveWatermarks bool
 }
 
 // Memory bounds what a store buffers, in bytes.
@@ -160,14 +165,15 @@ type Engines struct {
 	options Options
 	cache   *pebble.Cache
 	// tables are the options of tables that are made outside State, for it.
-	tables    sstable.WriterOptions
-	watch     diskWatch
-	backlog   backlog
-	reclaimer *reclaimer
-	// corrupted is told of data on the disk that is not what was written; found
-	// is what was found before it was set.
+	tables     sstable.WriterOptions
+	watch      diskWatch
+	backlog    backlog
+	reclaimer  *reclaimer
+	watermarks *watermarkFS
+	lock       *pebble.Lock // of Log's directory; it stands for the whole store
+	// corruption holds the first error about corrupt data, and the function that OnCorruption was given.
 	corruption struct {
-		sync.Mutex
+		Mutex
 		found error
 		tell  func(error)
 	}
@@ -183,67 +189,85 @@ func (e *LockedError) Error() string {
 	return fmt.Sprintf("store %s is in use by another process", e.Dir)
 }
 
-// Open opens a store's databases, and makes them where there are none. It
-// returns *LockedError where another process has them open.
+// The directories of the two databases within a store.
+const (
+	logDir   = "log"
+	stateDir = "state"
+)
+
+// Open opens a store's databases, and creates them if the store is new. It returns a *LockedError if another process
+// has them open, and a *DamageError if they have lost durable data.
 func Open(o Options) (*Engines, error) {
-	logDir, stateDir := o.FS.PathJoin(o.Dir, "log"), o.FS.PathJoin(o.Dir, "state")
-	for _, dir := range []string{logDir, stateDir} {
-		if err := o.FS.MkdirAll(dir, 0o755); err != nil {
+	lock, err := lockStore(o.FS, o.Dir)
+	if err != nil {
+		return nil, err
+	}
+	e := &Engines{Dir: o.Dir, Memory: MemoryFor(o.CacheBytes), lock: lock}
+	if err = checkNotMarked(o.FS, o.Dir); err == nil {
+		e.watermarks, err = openWatermarks(o.FS, o.Dir, o.MustHaveWatermarks, o.Logger)
+	}
+	if err != nil {
+		return nil, errors.Join(err, lock.Close())
+	}
+	if o.Fatal == nil {
+		o.Fatal = func(err error) { panic(err) }
+	}
+	e.cache = pebble.NewCache(max(o.CacheBytes, 8<<20))
+	e.FS = &watchedFS{FS: &zeroingFS{e.watermarks}, watch: &e.watch, fatal: o.Fatal}
+	e.reclaimer = newReclaimer(e.FS, e.Full)
+	o.FS = e.reclaimer
+	e.options = o
+	if err := e.openDatabases(); err != nil {
+		return nil, errors.Join(err, e.release())
+	}
+	return e, nil
+}
+
+// lockStore creates the directories of the databases if necessary, and locks the store against other processes.
+func lockStore(fs vfs.FS, dir string) (*pebble.Lock, error) {
+	for _, name := range []string{logDir, stateDir} {
+		if err := fs.MkdirAll(fs.PathJoin(dir, name), DirMode); err != nil {
 			return nil, err
 		}
 	}
 	// A directory survives a crash once the one that it is in is synced.
-	for _, dir := range []string{o.Dir, o.FS.PathDir(o.Dir)} {
-		if err := syncDir(o.FS, dir); err != nil {
-			return nil, err
-		}
+	if err := errors.Join(SyncDir(fs, dir), SyncDir(fs, fs.PathDir(dir))); err != nil {
+		return nil, err
 	}
-	e := &Engines{Dir: o.Dir, Memory: MemoryFor(o.CacheBytes), cache: pebble.NewCache(max(o.CacheBytes, 8<<20))}
-	if o.Fatal == nil {
-		o.Fatal = func(err error) { panic(err) }
+	lock, err := pebble.LockDirectory(fs.PathJoin(dir, logDir), fs)
+	if err == nil {
+		return lock, nil
 	}
-	e.FS = &watchedFS{FS: &zeroingFS{o.FS}, watch: &e.watch, fatal: o.Fatal}
-	e.reclaimer = newReclaimer(e.FS, e.Full)
-	o.FS = e.reclaimer
-	e.options = o
-	logDB, err := pebble.Open(logDir, e.logOptions(o))
-	if err != nil {
-		e.release()
-		return nil, openError(o.Dir, err)
-	}
-	stateOptions := e.stateOptions(o)
-	stateDB, err := pebble.Open(stateDir, stateOptions)
-	if err != nil {
-		logDB.Close()
-		e.release()
-		return nil, openError(o.Dir, err)
-	}
-	e.Log, e.State = &Log{DB: logDB}, &State{stateDB}
-	e.tables = stateOptions.MakeWriterOptions(len(stateOptions.Levels)-1, stateDB.TableFormat())
-	// They would wait in memory until the table's end, and be written in one burst.
-	e.tables.DisableValueBlocks = true
-	return e, nil
-}
-
-func syncDir(fs vfs.FS, dir string) error {
-	d, err := fs.OpenDir(dir)
-	if err != nil {
-		return err
-	}
-	err = d.Sync()
-	if closeErr := d.Close(); err == nil {
-		err = closeErr
-	}
-	return err
-}
-
-func openError(dir string, err error) error {
 	text := err.Error()
 	if errors.Is(err, syscall.EAGAIN) || errors.Is(err, syscall.EACCES) && strings.Contains(text, "LOCK") ||
 		strings.Contains(text, "lock held") || strings.Contains(text, "resource temporarily unavailable") {
-		return &LockedError{Dir: dir}
+		return nil, &LockedError{Dir: dir}
 	}
-	return fmt.Errorf("store %s: %w", dir, err)
+	return nil, fmt.Errorf("store %s: %w", dir, err)
+}
+
+func (e *Engines) openDatabases() error {
+	o := e.options
+	logOptions, stateOptions := e.logOptions(o), e.stateOptions(o)
+	logOptions.Lock = e.lock
+	logOptions.ErrorIfNotExists, stateOptions.ErrorIfNotExists = o.MustExist, o.MustExist
+	logDB, err := pebble.Open(o.FS.PathJoin(o.Dir, logDir), logOptions)
+	if err != nil {
+		return readError(o.Dir, "the Raft log database cannot be opened", err)
+	}
+	e.Log = &Log{DB: logDB}
+	if err := e.watermarks.logOpened(); err != nil {
+		return err
+	}
+	stateDB, err := pebble.Open(o.FS.PathJoin(o.Dir, stateDir), stateOptions)
+	if err != nil {
+		return readError(o.Dir, "the state database cannot be opened", err)
+	}
+	e.State = &State{stateDB}
+	e.tables = stateOptions.MakeWriterOptions(len(stateOptions.Levels)-1, stateDB.TableFormat())
+	// They would wait in memory until the table's end, and be written in one burst.
+	e.tables.DisableValueBlocks = true
+	return e.verifyTables(logOptions, stateOptions)
 }
 
 func (e *Engines) logOptions(o Options) *pebble.Options {
@@ -314,10 +338,14 @@ func (e *Engines) listener(logger *slog.Logger) *pebble.EventListener {
 				}
 				return
 			}
+			if pebble.IsCorruptionError(err) {
+				e.noteCorruption("a file", err)
+				return
+			}
 			logger.Error("storage works on after an error in the background", "store", e.Dir, "error", err)
 		},
 		DataCorruption: func(info pebble.DataCorruptionInfo) {
-			e.noteCorruption(fmt.Sprintf("%s, keys %s to %s,", info.Path, info.Bounds.Start, info.Bounds.End.Key), info.Details)
+			e.noteCorruption(info.Path, info.Details)
 		},
 		FlushEnd: func(info pebble.FlushInfo) {
 			if info.Err == nil {
@@ -358,32 +386,6 @@ func (*State) Compare(a, b []byte) int { return cockroachkvs.Compare(a, b) }
 // longest, false where there is none.
 func (e *Engines) OldestOperation() (DiskOperation, bool) { return e.watch.oldest() }
 
-func (e *Engines) noteCorruption(what string, cause error) {
-	err := fmt.Errorf("store %s: %s is corrupt: %w: the disk has not kept what was written; "+
-		"the other replicas of its ranges have it: replace the disk, and start the node anew with an empty store", e.Dir, what, cause)
-	c := &e.corruption
-	c.Lock()
-	defer c.Unlock()
-	switch {
-	case c.tell != nil:
-		c.tell(err)
-	case c.found == nil:
-		c.found = err
-	}
-}
-
-// OnCorruption has tell called when corrupt data is found on the disk, or was
-// found already. tell must not block.
-func (e *Engines) OnCorruption(tell func(error)) {
-	c := &e.corruption
-	c.Lock()
-	defer c.Unlock()
-	c.tell = tell
-	if c.found != nil {
-		tell(c.found)
-	}
-}
-
 // Full reports whether a disk has no room, or none beyond its reserve: then
 // the store takes no writes that need more of it.
 func (e *Engines) Full() bool { return e.full.Load() || e.scarce.Load() }
@@ -414,20 +416,35 @@ func (e *Engines) Close() error {
 	if err == nil && !e.Full() && e.Log.Metrics().WAL.Size > quickReplayBytes {
 		err = e.Log.Flush()
 	}
-	if closeErr := e.State.Close(); err == nil {
-		err = closeErr
-	}
-	if closeErr := e.Log.Close(); err == nil {
-		err = closeErr
-	}
-	e.release()
-	return err
+	return errors.Join(err, e.release())
 }
 
-// release ends what the databases share, once none is open.
-func (e *Engines) release() {
+// release closes the databases that are open, and then the resources that they share.
+func (e *Engines) release() (err error) {
+	if e.State != nil {
+		err = e.State.Close()
+	}
+	if e.Log != nil {
+		err = errors.Join(err, e.Log.Close())
+	}
 	e.reclaimer.close()
 	e.cache.Unref()
+	return errors.Join(err, e.watermarks.close(), e.lock.Close())
+}
+
+// IsEmpty reports whether neither database contains a key.
+func (e *Engines) IsEmpty() (bool, error) {
+	for _, db := range []*pebble.DB{e.Log.DB, e.State.DB} {
+		iter, err := db.NewIter(nil)
+		if err != nil {
+			return false, err
+		}
+		found := iter.First()
+		if err := iter.Close(); err != nil || found {
+			return false, err
+		}
+	}
+	return true, nil
 }
 
 // pebbleLogger keeps Pebble's chatter at the debug level.

@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/cockroachkvs"
 	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/sstable/block"
+	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
 // What nobody has written to for a while lies in tables that have all there is between their
@@ -69,7 +70,12 @@ func fileOf(t *pebble.SSTableInfo) string { return t.BackingSSTNum.String() + ".
 
 // read opens a table's file for the time of a call.
 func (c *Checkpoint) read(t *pebble.SSTableInfo, use func(*sstable.Reader) error) error {
-	file, err := c.fs.Open(c.fs.PathJoin(c.dir, fileOf(t)))
+	return readTable(c.fs, c.fs.PathJoin(c.dir, fileOf(t)), c.engines.readerOptions(), use)
+}
+
+// readTable opens an SSTable for the duration of a call.
+func readTable(fs vfs.FS, path string, o sstable.ReaderOptions, use func(*sstable.Reader) error) error {
+	file, err := fs.Open(path)
 	if err != nil {
 		return err
 	}
@@ -77,7 +83,7 @@ func (c *Checkpoint) read(t *pebble.SSTableInfo, use func(*sstable.Reader) error
 	if err != nil {
 		return errors.Join(err, file.Close())
 	}
-	r, err := sstable.NewReader(context.Background(), readable, c.engines.readerOptions())
+	r, err := sstable.NewReader(context.Background(), readable, o)
 	if err != nil {
 		return errors.Join(err, file.Close())
 	}
@@ -136,13 +142,8 @@ func isIngestible(r *sstable.Reader) (bool, error) {
 	return first != nil && first.K.SeqNum() == 0, cmp.Or(points.Error(), points.Close())
 }
 
-// CopyTo writes the table's file. Its blocks are checked on the way: what a disk has not kept
-// must not spread.
-func (t *WholeTable) CopyTo(w io.Writer) error {
-	layout, err := t.reader.Layout() // reads and checks the indexes
-	if err != nil {
-		return err
-	}
+// contentBlocks returns an SSTable's data, value, filter and properties blocks, in the order of the file.
+func contentBlocks(layout *sstable.Layout) []block.Handle {
 	blocks := append(layout.ValueBlock, layout.Properties)
 	for _, data := range layout.Data {
 		blocks = append(blocks, data.Handle)
@@ -151,6 +152,16 @@ func (t *WholeTable) CopyTo(w io.Writer) error {
 		blocks = append(blocks, filter.Handle)
 	}
 	slices.SortFunc(blocks, func(a, b block.Handle) int { return cmp.Compare(a.Offset, b.Offset) })
+	return blocks
+}
+
+// CopyTo writes the table's file. Its blocks are checked on the way: what a disk has not kept
+// must not spread.
+func (t *WholeTable) CopyTo(w io.Writer) error {
+	layout, err := t.reader.Layout() // reads and checks the indexes
+	if err != nil {
+		return err
+	}
 	file, copied := t.reader.BlockReader(), uint64(0)
 	var content []byte
 	copyUpTo := func(end uint64) error {
@@ -162,7 +173,7 @@ func (t *WholeTable) CopyTo(w io.Writer) error {
 		_, err := w.Write(content)
 		return err
 	}
-	for _, b := range blocks {
+	for _, b := range contentBlocks(layout) {
 		before := b.Offset - copied
 		if err := copyUpTo(b.Offset + b.Length + block.TrailerLen); err != nil {
 			return err
