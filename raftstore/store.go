@@ -187,6 +187,7 @@ func Open(c Config) (*Store, error) {
 	s.takingIn.bytesPerSecond = func() int64 { return c.SnapshotBytesPerSecond() * 5 / 4 }
 	s.outgoing, s.incoming = make(slots, outgoingSnapshots), make(slots, incomingSnapshots)
 	s.incomingLarge = make(slots, 1)
+	s.tally.groups = map[groupKey]ReplicaGroup{}
 	s.receiving = map[kvpb.RangeID]bool{}
 	s.Transport = silentWhileStalled{Transport: c.Transport, store: s}
 	s.checks, s.hashing.bytesPerSecond = make(slots, checksAtOnce), func() int64 { return checkBytesPerSecond }

@@ -1,6 +1,8 @@
 package raftstore
 
 import (
+	"maps"
+	"slices"
 	"sync"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -15,28 +17,37 @@ type Totals struct {
 	// LiveBytes and TotalBytes are without and with old versions, as the ranges count
 	// them.
 	LiveBytes, TotalBytes int64
-
-	ledByVoters [maxCountedVoters + 1]int
 }
 
-// maxCountedVoters is the number of voters from which on ranges are counted together.
-const maxCountedVoters = 15
+// ReplicaGroup counts a store's ranges that have the same types of replicas on the same nodes. There are few groups
+// however many ranges there are, so it is cheap to determine which ranges a failed node affects.
+type ReplicaGroup struct {
+	// Example is the descriptor of a range that is or was in the group.
+	Example *kvpb.RangeDescriptor
+	// Ranges is the number of ranges, and Led the number of those that the store leads.
+	Ranges, Led int
+}
 
-// LedWithFewer returns how many ranges are led from the store that have fewer voters than
-// the given number.
-func (t *Totals) LedWithFewer(voters int) (ranges int) {
-	for _, n := range t.ledByVoters[:min(max(voters, 0), len(t.ledByVoters))] {
-		ranges += n
+// groupKey identifies a ReplicaGroup. It has room for a change of all of the at most 7 voters.
+type groupKey [14]struct {
+	node kvpb.NodeID
+	kind kvpb.ReplicaType
+}
+
+func groupOf(d *kvpb.RangeDescriptor) (key groupKey) {
+	for i, r := range d.Replicas[:min(len(d.Replicas), len(key))] {
+		key[i].node, key[i].kind = r.Node, r.Type
 	}
-	return ranges
+	return key
 }
 
 // tally keeps a store's totals. Whatever changes a replica's part of them calls
 // noteChanged afterwards, and only the replicas that it was called for are looked at
 // again: however many sleep, they cost nothing.
 type tally struct {
-	counting sync.Mutex // taken before all others
-	totals   Totals     // guarded by counting
+	counting sync.Mutex                // taken before all others
+	totals   Totals                    // guarded by counting
+	groups   map[groupKey]ReplicaGroup // guarded by counting
 
 	mu      sync.Mutex // taken after all others
 	changed []*Replica // guarded by mu; each once, see Replica.recount
@@ -44,24 +55,34 @@ type tally struct {
 
 // part is what one replica adds to the totals.
 type part struct {
-	here, leads, holds bool
-	voters             uint8
-	live, total        int64
+	descriptor   *kvpb.RangeDescriptor // nil if the replica is not in the store
+	leads, holds bool
+	live, total  int64
 }
 
-func (t *Totals) add(p *part, sign int) {
-	if !p.here {
+// addLocked adds a replica's part if sign is 1, and subtracts it if sign is -1.
+func (t *tally) addLocked(p *part, sign int) {
+	if p.descriptor == nil {
 		return
 	}
-	t.Replicas += sign
-	t.LiveBytes += int64(sign) * p.live
-	t.TotalBytes += int64(sign) * p.total
+	key := groupOf(p.descriptor)
+	group := t.groups[key]
+	group.Example = p.descriptor
+	group.Ranges += sign
+	t.totals.Replicas += sign
+	t.totals.LiveBytes += int64(sign) * p.live
+	t.totals.TotalBytes += int64(sign) * p.total
 	if p.leads {
-		t.Leaders += sign
-		t.ledByVoters[p.voters] += sign
+		t.totals.Leaders += sign
+		group.Led += sign
 	}
 	if p.holds {
-		t.Leases += sign
+		t.totals.Leases += sign
+	}
+	if group.Ranges == 0 {
+		delete(t.groups, key)
+	} else {
+		t.groups[key] = group
 	}
 }
 
@@ -81,6 +102,21 @@ func (s *Store) Totals() Totals {
 	t := &s.tally
 	t.counting.Lock()
 	defer t.counting.Unlock()
+	t.recountLocked()
+	return t.totals
+}
+
+// ReplicaGroups returns the groups of the store's ranges, in no particular order.
+func (s *Store) ReplicaGroups() []ReplicaGroup {
+	t := &s.tally
+	t.counting.Lock()
+	defer t.counting.Unlock()
+	t.recountLocked()
+	return slices.Collect(maps.Values(t.groups))
+}
+
+// recountLocked counts the replicas again that have changed.
+func (t *tally) recountLocked() {
 	t.mu.Lock()
 	changed := t.changed
 	t.changed = nil
@@ -88,11 +124,10 @@ func (s *Store) Totals() Totals {
 	for _, r := range changed {
 		r.recount.Store(false) // before looking: what changes from now on counts again
 		now := r.part()
-		t.totals.add(&r.counted, -1)
-		t.totals.add(&now, 1)
+		t.addLocked(&r.counted, -1)
+		t.addLocked(&now, 1)
 		r.counted = now
 	}
-	return t.totals
 }
 
 // part returns what the replica adds to the totals now.
@@ -104,18 +139,8 @@ func (r *Replica) part() (p part) {
 	p.leads = r.leads()
 	r.mu.Unlock()
 	v := r.view.Load()
-	p.here = true
+	p.descriptor = r.Descriptor()
 	p.holds = p.leads && r.holds(&v.lease) && v.lease.Sequence > v.revoked
 	p.live, p.total = v.stats.LiveBytes, v.stats.KeyBytes+v.stats.ValueBytes
-	p.voters = uint8(min(votersOf(r.Descriptor()), maxCountedVoters))
 	return p
-}
-
-func votersOf(d *kvpb.RangeDescriptor) (n int) {
-	for i := range d.Replicas {
-		if d.Replicas[i].Type == kvpb.Voter {
-			n++
-		}
-	}
-	return n
 }

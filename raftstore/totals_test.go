@@ -3,6 +3,7 @@ package raftstore
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -23,18 +24,31 @@ func countAll(s *Store) (t Totals) {
 			continue
 		}
 		t.Leaders++
-		voters := 0
-		for _, m := range r.Descriptor().Replicas {
-			if m.Type == kvpb.Voter {
-				voters++
-			}
-		}
-		t.ledByVoters[voters]++
 		if r.Lease(s.Clock.Now()).Mine {
 			t.Leases++
 		}
 	}
 	return t
+}
+
+// checkGroups compares the store's replica groups with a count of all replicas.
+func checkGroups(t *testing.T, s *Store) {
+	t.Helper()
+	got, want := map[groupKey][2]int{}, map[groupKey][2]int{}
+	for _, g := range s.ReplicaGroups() {
+		got[groupOf(g.Example)] = [2]int{g.Ranges, g.Led}
+	}
+	for _, r := range s.Replicas() {
+		counts := want[groupOf(r.Descriptor())]
+		counts[0]++
+		if _, leads := r.Leader(); leads {
+			counts[1]++
+		}
+		want[groupOf(r.Descriptor())] = counts
+	}
+	if !maps.Equal(got, want) {
+		t.Fatalf("store %d has the groups %v, want %v", s.Config.Store, got, want)
+	}
 }
 
 // TestTotalsAreThoseOfAFullCount while ranges are written to, split, merged and moved,
@@ -88,6 +102,7 @@ func runTotals(t *testing.T, seed uint64) {
 			if got != want {
 				t.Fatalf("round %d, store %d: %+v, not %+v", round, m.id, got, want)
 			}
+			checkGroups(t, m.store)
 			most.Replicas, most.Leases, most.TotalBytes = max(most.Replicas, got.Replicas), max(most.Leases, got.Leases), max(most.TotalBytes, got.TotalBytes)
 		}
 	}

@@ -383,3 +383,6 @@ func (d *Directory) Live(id kvpb.NodeID) bool {
 	e := d.peers[id]
 	return e != nil && d.now().Sub(e.risen) < DeadAfter
 }
+
+// HasLiveNode reports whether a replica's node is live.
+func (d *Directory) HasLiveNode(r kvpb.ReplicaDescriptor) bool { return d.Live(r.Node) }

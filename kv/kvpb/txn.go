@@ -163,6 +163,25 @@ type RangeDescriptor struct {
 	Sticky bool
 }
 
+// HasQuorum reports whether the replicas for which available is true are a majority of the voters. In a joint
+// configuration they must be a majority of both the old and the new voters.
+func (d *RangeDescriptor) HasQuorum(available func(ReplicaDescriptor) bool) bool {
+	oldMargin, newMargin := 0, 0
+	for _, r := range d.Replicas {
+		vote := -1
+		if available(r) {
+			vote = 1
+		}
+		if r.Type.VotesOld() {
+			oldMargin += vote
+		}
+		if r.Type.VotesNew() {
+			newMargin += vote
+		}
+	}
+	return oldMargin > 0 && newMargin > 0
+}
+
 // PackedDescriptor is a RangeDescriptor with room for what it usually points to, so that all of
 // it lies together in memory. It must not be copied after Pack.
 type PackedDescriptor struct {

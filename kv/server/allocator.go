@@ -203,13 +203,6 @@ func (s *Server) planReplicas(raft *raftstore.Replica) (a allocator.Action) {
 	return a
 }
 
-// wantedVoters returns how many voters a new range should have, given the nodes
-// that are there.
-func (s *Server) wantedVoters() (n int) {
-	s.look(func(p *allocator.Picture) { n = p.Wanted(1) })
-	return n
-}
-
 // carryOut does what the allocator wants.
 func (s *Server) carryOut(ctx context.Context, r *replica, a allocator.Action) error {
 	moved := s.placed(r.raft)

@@ -555,9 +555,8 @@ type Statistics struct {
 	Leaders, Leases int
 	Awake           int // replicas that don't sleep: they exchange messages with others
 	Used            int // ranges that had requests here lately
-	// Underreplicated counts those led from here that have fewer voters than they
-	// should, given the nodes that are alive.
-	Underreplicated int
+	// Underreplicated and Unavailable are the results of Server.Replication.
+	Underreplicated, Unavailable int
 	// LiveBytes and TotalBytes are of all replicas here, without and with old
 	// versions, as the ranges count them.
 	LiveBytes, TotalBytes int64
@@ -585,11 +584,12 @@ func (s *Server) Statistics() Statistics {
 	totals := s.store.Totals()
 	t := Statistics{
 		Ranges: totals.Replicas, Arriving: s.store.Arriving(), Leases: totals.Leases, Leaders: totals.Leaders,
-		Awake: s.store.Awake(), Used: s.countUsed(), Underreplicated: totals.LedWithFewer(s.wantedVoters()),
+		Awake: s.store.Awake(), Used: s.countUsed(),
 		LiveBytes: totals.LiveBytes, TotalBytes: totals.TotalBytes,
 		DiskBytes: int64(s.Engines.State.Metrics().DiskSpaceUsage() + s.Engines.Log.Metrics().DiskSpaceUsage()),
 		Divergent: s.divergent.Load(), Followed: s.followed.Load(), DiskStalled: s.store.DiskStalled(),
 	}
+	t.Underreplicated, t.Unavailable = s.Replication()
 	served := s.served.Load()
 	t.Reads, t.Writes = served.reads, served.writes
 	t.SnapshotsSent, t.SnapshotsReceived = s.store.SnapshotBytes()

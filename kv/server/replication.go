@@ -1,0 +1,42 @@
+package server
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/kv/allocator"
+	"github.com/cairndb/cairn/kv/kvpb"
+)
+
+// Replication counts the store's ranges that are short of live replicas.
+//
+// A range is underreplicated if one of its voters is not live, or if it has fewer voters than the cluster's size
+// allows for. Only one node counts it, so that the counts of all nodes can be added: the leader, or the first live
+// replica if there is no quorum. A range without a quorum is also unavailable, which every replica counts.
+func (s *Server) Replication() (underreplicated, unavailable int) {
+	live := func(r kvpb.ReplicaDescriptor) bool { return s.Directory == nil || s.Directory.HasLiveNode(r) }
+	for _, group := range s.store.ReplicaGroups() {
+		d := group.Example
+		if !d.HasQuorum(live) {
+			unavailable += group.Ranges
+			if first := slices.IndexFunc(d.Replicas, live); first >= 0 && d.Replicas[first].Node == s.Node {
+				underreplicated += group.Ranges
+			}
+			continue
+		}
+		voters, liveVoters, wanted := 0, 0, 0
+		for _, r := range d.Replicas {
+			if r.Type != kvpb.Voter {
+				continue
+			}
+			voters++
+			if live(r) {
+				liveVoters++
+			}
+		}
+		s.look(func(p *allocator.Picture) { wanted = p.Wanted(voters) })
+		if liveVoters < max(voters, wanted) {
+			underreplicated += group.Led
+		}
+	}
+	return underreplicated, unavailable
+}
