@@ -121,9 +121,10 @@ func run(ctx context.Context, config node.Config) error {
 	}
 	config.Logger = logger
 	config.Fatal = func(err error) {
-		logger.Error("the node ends at once", "error", err)
+		logger.Error("the node ends at once", "error", restartIfAsked(err, logger))
 		os.Exit(1)
 	}
+	syscall.Umask(0o077) // the store's files are private to their owner
 	config.TuneCollector()
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
@@ -142,7 +143,7 @@ func run(ctx context.Context, config node.Config) error {
 	select {
 	case err := <-started:
 		if err != nil {
-			return err
+			return restartIfAsked(err, logger)
 		}
 	case s := <-signals:
 		cancel()
@@ -162,7 +163,7 @@ func run(ctx context.Context, config node.Config) error {
 		time.Sleep(time.Second)
 		logger.Info("this node was decommissioned; stopping", "hint", "its store is not needed any more")
 	case err := <-n.Failed():
-		return err
+		return restartIfAsked(err, logger)
 	}
 	stopContext, stopCancel := context.WithTimeout(context.Background(), drainTimeout)
 	defer stopCancel()

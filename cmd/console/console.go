@@ -2,7 +2,7 @@
 // balancers and /metrics for Prometheus.
 //
 //	GET /health          200 while the process runs
-//	GET /health?ready=1  200 while the node serves clients, otherwise 503 and why
+//	GET /health?ready=1  200 while the node serves clients and its ranges have a quorum, otherwise 503 and why
 //	GET /metrics         what Registry collects, in Prometheus' text format
 //	GET /debug/pprof/    Go's profiles of the process: CPU, heap, goroutines, …
 package console
@@ -24,26 +24,27 @@ func NewRegistry() *prometheus.Registry {
 	return r
 }
 
-// health is the body of /health.
-type health struct {
-	Ready  bool   `json:"ready"`
+// Health is the body of /health.
+type Health struct {
+	Ready bool `json:"ready"`
+	// Reason says why the node is not ready.
 	Reason string `json:"reason,omitempty"`
+	// UnreachableNodes are the IDs of the cluster's members that the node does not hear from.
+	UnreachableNodes []int `json:"unreachableNodes,omitempty"`
 }
 
-// NewHandler returns the handler of all of a node's pages. notReady says why
-// the node does not serve clients now, "" while it does; it may be called at
-// any time.
-func NewHandler(registry *prometheus.Registry, notReady func() string) http.Handler {
+// NewHandler returns the handler of all of a node's pages. It may call health at any time.
+func NewHandler(registry *prometheus.Registry, health func() Health) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
 	mux.HandleFunc("GET /health", func(w http.ResponseWriter, r *http.Request) {
-		reason := notReady()
+		h := health()
 		w.Header().Set("Content-Type", "application/json")
-		if reason != "" && r.FormValue("ready") == "1" {
+		if !h.Ready && r.FormValue("ready") == "1" {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
 		// The client may be gone: nobody is left to be told.
-		_ = json.NewEncoder(w).Encode(health{Ready: reason == "", Reason: reason})
+		_ = json.NewEncoder(w).Encode(h)
 	})
 	mux.HandleFunc("GET /debug/pprof/", pprof.Index)
 	mux.HandleFunc("GET /debug/pprof/cmdline", pprof.Cmdline)

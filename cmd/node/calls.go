@@ -18,6 +18,7 @@ const (
 	callJoin     = "Join"
 	callExchange = "Exchange"
 	callNodes    = "Nodes"
+	callRetire   = "Retire"
 
 	callDrain      = "Drain"
 	callMembership = "Membership"

@@ -107,26 +107,36 @@ func (n *Node) memberships(ctx context.Context, ids []kvpb.NodeID) ([]MemberStat
 	for _, s := range n.directory.Nodes() {
 		live[s.ID] = s.Live
 	}
-	span := kvpb.Span{Key: keys.MetaMin, EndKey: keys.MetaMax}
-	for span.Key != nil {
+	err := n.eachRange(ctx, func(d *kvpb.RangeDescriptor) error {
+		countReplicas(all, d, live)
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return all, nil
+}
+
+// eachRange calls visit with each descriptor in the directory of ranges, until it returns an error.
+func (n *Node) eachRange(ctx context.Context, visit func(*kvpb.RangeDescriptor) error) error {
+	for span := (&kvpb.Span{Key: keys.MetaMin, EndKey: keys.MetaMax}); span != nil; {
 		r, err := n.router.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{MaxKeys: metaPage},
 			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}})
 		if err != nil {
-			return nil, err
+			return err
 		}
 		for _, row := range r.Responses[0].Rows {
 			var d kvpb.RangeDescriptor
 			if err := d.Unmarshal(row.Value); err != nil {
-				return nil, err
+				return err
 			}
-			countReplicas(all, &d, live)
+			if err := visit(&d); err != nil {
+				return err
+			}
 		}
-		span.Key = nil
-		if resume := r.Responses[0].Resume; resume != nil {
-			span = *resume
-		}
+		span = r.Responses[0].Resume
 	}
-	return all, nil
+	return nil
 }
 
 // countReplicas adds a range's replicas to the nodes that have them.

@@ -4,13 +4,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
+	"hash/crc32"
 	"os"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/raftstore/engine"
 )
 
 // identity is what a store knows of itself: written when the node becomes a
@@ -28,6 +29,9 @@ type identity struct {
 	// be started on the store.
 	ClusterVersion version.Version `json:"clusterVersion,omitempty"`
 	RefusesBelow   version.Version `json:"refusesBelow,omitempty"`
+	// Checksum covers the other fields of the file. It is empty if the file was written by a binary that maintains
+	// neither this checksum nor the store's watermarks.
+	Checksum string `json:"checksum,omitempty"`
 }
 
 // Versions of the file. The first release reads only the first, and so is
@@ -36,68 +40,84 @@ const (
 	firstIdentity   = 1
 	identityVersion = 2
 	identityFile    = "identity.json"
+	// identityCopy is a second copy, so that the loss of one small file does not cost the whole store.
+	identityCopy = "identity-copy.json"
 )
 
-// readIdentity returns the store's identity, nil for a new store.
-func readIdentity(fs vfs.FS, dir string) (*identity, error) {
-	name := fs.PathJoin(dir, identityFile)
-	f, err := fs.Open(name)
-	if errors.Is(err, os.ErrNotExist) {
-		return nil, nil
+// readIdentity returns the store's identity, or nil if it has none. intact reports whether both copies are valid and
+// have a checksum. If a copy exists but none is valid, the error is a *engine.DamageError.
+func readIdentity(fs vfs.FS, dir string) (id *identity, intact bool, err error) {
+	var corrupt error
+	intact = true
+	// The main file takes precedence, because older binaries update only that one.
+	for _, name := range []string{identityFile, identityCopy} {
+		path := fs.PathJoin(dir, name)
+		raw, err := engine.ReadFile(fs, path)
+		if errors.Is(err, os.ErrNotExist) {
+			intact = false
+			continue
+		}
+		if err != nil {
+			return nil, false, err
+		}
+		decoded, ok := decodeIdentity(raw)
+		intact = intact && ok && decoded.Checksum != ""
+		if !ok {
+			corrupt = &engine.DamageError{Dir: dir, Cause: fmt.Errorf("%s is corrupt", path)}
+		} else if id == nil {
+			id = decoded
+		}
 	}
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	raw, err := io.ReadAll(f)
-	if err != nil {
-		return nil, err
-	}
-	id := &identity{}
-	if err := json.Unmarshal(raw, id); err != nil || id.ClusterID == "" || id.Node == 0 || id.Store == 0 {
-		return nil, hint(fmt.Errorf("%s is damaged", name), "restore the store from a copy, or start the node with an empty store: the cluster replaces its replicas")
+	if id == nil {
+		return nil, false, corrupt
 	}
 	if id.Version > identityVersion {
-		return nil, hint(fmt.Errorf("the store %s was written by a newer version of cairn", dir), "start it with that version")
+		return nil, false, hint(fmt.Errorf("the store %s was written by a newer version of cairn", dir),
+			"start it with that version")
 	}
-	return id, nil
+	return id, intact, nil
 }
 
-// writeIdentity replaces the store's identity; it survives a crash once it
-// returns.
+func decodeIdentity(raw []byte) (id *identity, ok bool) {
+	id = &identity{}
+	if json.Unmarshal(raw, id) != nil || id.ClusterID == "" || id.Node == 0 || id.Store == 0 {
+		return nil, false
+	}
+	checksum, err := identityChecksum(raw)
+	return id, err == nil && (id.Checksum == "" || id.Checksum == checksum)
+}
+
+// identityChecksum returns the checksum of an encoded identity. It includes fields that this binary does not know.
+func identityChecksum(raw []byte) (string, error) {
+	var fields map[string]json.RawMessage
+	if err := json.Unmarshal(raw, &fields); err != nil {
+		return "", err
+	}
+	delete(fields, "checksum")
+	canonical, err := json.Marshal(fields)
+	return fmt.Sprintf("%08x", crc32.ChecksumIEEE(canonical)), err
+}
+
+// writeIdentity durably replaces both copies of the store's identity.
 func writeIdentity(fs vfs.FS, dir string, id identity) error {
 	id.Version = firstIdentity
 	if id.RefusesBelow > version.First {
 		id.Version = identityVersion
 	}
-	raw, err := json.MarshalIndent(&id, "", "  ")
+	raw, err := json.Marshal(&id)
 	if err != nil {
 		return err
 	}
-	temporary := fs.PathJoin(dir, identityFile+".new")
-	f, err := fs.Create(temporary, vfs.WriteCategoryUnspecified)
-	if err != nil {
+	if id.Checksum, err = identityChecksum(raw); err != nil {
 		return err
 	}
-	if _, err = f.Write(append(raw, '\n')); err == nil {
-		err = f.Sync()
+	for _, name := range []string{identityFile, identityCopy} {
+		if raw, err = json.MarshalIndent(&id, "", "  "); err != nil {
+			return err
+		}
+		if err := engine.WriteFile(fs, fs.PathJoin(dir, name), append(raw, '\n')); err != nil {
+			return err
+		}
 	}
-	if closeErr := f.Close(); err == nil {
-		err = closeErr
-	}
-	if err != nil {
-		return err
-	}
-	if err := fs.Rename(temporary, fs.PathJoin(dir, identityFile)); err != nil {
-		return err
-	}
-	d, err := fs.OpenDir(dir)
-	if err != nil {
-		return err
-	}
-	err = d.Sync()
-	if closeErr := d.Close(); err == nil {
-		err = closeErr
-	}
-	return err
+	return nil
 }

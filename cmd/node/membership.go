@@ -27,6 +27,7 @@ func (n *Node) handleCalls() {
 	rpc.Handle(n.rpcServer, callInit, n.handleInit)
 	rpc.Handle(n.rpcServer, callJoin, n.handleJoin)
 	rpc.Handle(n.rpcServer, callExchange, n.handleExchange)
+	rpc.Handle(n.rpcServer, callRetire, n.handleRetire)
 	rpc.Handle(n.rpcServer, callNodes, n.handleNodes)
 	rpc.Handle(n.rpcServer, callDrain, n.handleDrain)
 	rpc.Handle(n.rpcServer, callMembership, n.handleMembership)
@@ -88,7 +89,8 @@ func (n *Node) handleJoin(ctx context.Context, r *joinRequest) (*joinResponse, e
 			return s, nil
 		}
 		next := s.Next()
-		next.Members[kvpb.NodeID(node)] = cluster.Member{Binary: r.Binary.OrFirst(), RPCAddress: r.RPCAddress}
+		next.Members[kvpb.NodeID(node)] = cluster.Member{
+			Binary: r.Binary.OrFirst(), RPCAddress: r.RPCAddress, Store: kvpb.StoreID(store)}
 		return next, nil
 	})
 	if err != nil {
@@ -284,7 +286,7 @@ func (n *Node) writeFirstKeys(ctx context.Context) error {
 		return err
 	}
 	state := (&cluster.State{Version: n.config.Binary.Own}).Next()
-	state.Members[1] = cluster.Member{Binary: n.config.Binary, RPCAddress: n.rpcAddress}
+	state.Members[1] = cluster.Member{Binary: n.config.Binary, RPCAddress: n.rpcAddress, Store: 1}
 	encoded, err := state.Encode()
 	if err != nil {
 		return err

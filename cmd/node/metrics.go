@@ -6,14 +6,12 @@ import (
 	"github.com/cairndb/cairn/kv/server"
 )
 
-// statistics returns the store's figures, zero until its ranges are served.
+// statistics returns the store's figures, which are zero until its replicas have been loaded.
 func (n *Node) statistics() server.Statistics {
-	select {
-	case <-n.serving:
-		return n.kv.Statistics()
-	default:
+	if !isClosed(n.hasRanges) {
 		return server.Statistics{}
 	}
+	return n.kv.Statistics()
 }
 
 // registerMetrics registers the node's figures; they are zero until the layer
@@ -30,8 +28,13 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 	gauge("cairn_leaders", "Ranges whose Raft group this node leads.", func() float64 { return float64(n.statistics().Leaders) })
 	gauge("cairn_replicas_awake", "Replicas that don't sleep: of ranges that are written to, or look for a leader.", func() float64 { return float64(n.statistics().Awake) })
 	gauge("cairn_ranges_used", "Ranges that this node had requests for lately.", func() float64 { return float64(n.statistics().Used) })
-	gauge("cairn_ranges_underreplicated", "Ranges that this node leads that have fewer replicas than they should.",
+	gauge("cairn_ranges_underreplicated",
+		"Ranges with fewer live replicas than they should have. Each range is counted by one node.",
 		func() float64 { return float64(n.statistics().Underreplicated) })
+	gauge("cairn_ranges_unavailable", "Ranges with a replica on this node that have lost their quorum.",
+		func() float64 { return float64(n.statistics().Unavailable) })
+	gauge("cairn_nodes_unreachable", "Members of the cluster that this node does not hear from.",
+		func() float64 { return float64(len(n.unreachableNodes())) })
 	counter("cairn_replicas_divergent_total", "Replicas that were found to differ from the others of their range; any is a reason to look at the disk.",
 		func() float64 { return float64(n.statistics().Divergent) })
 	counter("cairn_follower_reads_total", "Reads of the past that this node answered for ranges whose lease another one held.",

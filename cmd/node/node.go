@@ -71,12 +71,14 @@ type Node struct {
 	// with where to answer; initAnswer is that once it was taken.
 	initialize chan chan error
 	initAnswer chan error
-	// hasIdentity is closed when the node is a member of a cluster, serving when
-	// its ranges can be reached through it.
+	// hasIdentity is closed when the node is a member of a cluster, hasRanges when its replicas have been loaded, and
+	// serving when the cluster's ranges can be reached through it.
 	hasIdentity chan struct{}
+	hasRanges   chan struct{}
 	serving     chan struct{}
 	ready       atomic.Bool
 	draining    atomic.Bool
+	rebuilding  atomic.Bool   // the store is damaged, and the node waits for its peers
 	drained     chan struct{} // closed when a drain that was asked for has ended
 
 	// version is the cluster's, as far as it is known here; see state.go.
@@ -127,6 +129,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	}
 	n := &Node{config: c, drained: make(chan struct{}), leave: make(chan struct{}), started: time.Unix(0, c.Clock()), initialize: make(chan chan error), hasIdentity: make(chan struct{}),
 		serving: make(chan struct{}), failed: make(chan error, 1), clock: hlc.NewClock(c.Clock, c.MaxOffset), offsets: offsets{bound: c.MaxOffset, byAddress: map[string]time.Duration{}}}
+	n.hasRanges = make(chan struct{})
 	starting, abandon := context.WithCancelCause(ctx)
 	defer abandon(nil)
 	n.abandon = abandon
@@ -160,24 +163,21 @@ func (n *Node) start(ctx context.Context) error {
 	}
 	n.serveHTTP()
 	n.dialer = rpc.NewDialer(dialFunc(n.certs, n.config.Dial))
-	if err := n.openStore(); err != nil {
-		return err
-	}
 	n.rpcServer = rpc.NewServer()
 	n.handleCalls()
 	n.run(func() { n.serveRPC(running) })
 
-	var err error
-	if n.identity, err = readIdentity(n.config.FS, n.config.StoreDir); err != nil {
+	err := n.openStore(ctx)
+	if err != nil {
 		return err
 	}
 	if n.identity == nil {
 		if n.identity, err = n.becomeMember(ctx); err != nil {
 			return err
 		}
-	}
-	if err := n.checkVersion(); err != nil {
-		return err
+		if err := n.checkVersion(); err != nil {
+			return err
+		}
 	}
 	n.directory = cluster.NewDirectory(n.identity.ClusterID, cluster.Node{
 		ID: n.identity.Node, Incarnation: n.started.UnixNano(), RPCAddress: n.rpcAddress, SQLAddress: n.sqlAddress,
@@ -241,31 +241,6 @@ func (n *Node) isSelf(address string) bool {
 	return address == n.rpcAddress || address == n.rpcListener.Addr().String()
 }
 
-func (n *Node) openStore() error {
-	if err := n.config.FS.MkdirAll(n.config.StoreDir, 0o755); err != nil {
-		return hint(fmt.Errorf("--store=%s: %w", n.config.StoreDir, err), "the directory must be one that you may write to")
-	}
-	n.ballast = newBallast(n.config.FS, n.config.StoreDir, n.config.Ballast, n.config.Logger)
-	if usage, err := n.config.FS.GetDiskUsage(n.config.StoreDir); err == nil {
-		n.ballast.keep(time.Now(), int64(usage.AvailBytes), int64(usage.TotalBytes))
-	}
-	var err error
-	n.engines, err = engine.Open(engine.Options{FS: n.config.FS, Dir: n.config.StoreDir, CacheBytes: n.config.Cache.Resolve(), Logger: n.config.Logger, Fatal: n.config.Fatal})
-	if _, locked := errors.AsType[*engine.LockedError](err); locked {
-		return hint(err, "a node is running with this store: stop it first, or give this node a store of its own with --store=DIR")
-	}
-	if err != nil {
-		return err
-	}
-	var capacity int64
-	if usage, err := n.config.FS.GetDiskUsage(n.config.StoreDir); err == nil {
-		capacity = int64(usage.TotalBytes)
-	}
-	// The store is locked by now: nobody else uses the files that are removed.
-	n.sqlDisk, err = exec.NewDisk(n.config.FS, n.config.FS.PathJoin(n.config.StoreDir, "temporary"), n.config.MaxSQLDisk.of(capacity))
-	return err
-}
-
 func (n *Node) serveRPC(ctx context.Context) {
 	listener := n.rpcListener
 	if n.certs != nil {
@@ -288,11 +263,15 @@ func (n *Node) startKV(running context.Context) error {
 	var err error
 	n.kv, err = server.Open(server.Config{
 		Node: n.identity.Node, Store: n.identity.Store, Engines: n.engines, Clock: n.clock, Transport: transport, Logger: n.config.Logger,
-		Router: n.router, Directory: n.directory, Failed: n.fail, Version: n.version, ClosedLag: n.closedLag,
+		Router: n.router, Directory: n.directory, Failed: n.storeFailed, Version: n.version, ClosedLag: n.closedLag,
 	})
 	if err != nil {
+		if damage := n.engines.Damage(); damage != nil {
+			return &RestartError{Cause: damage}
+		}
 		return err
 	}
+	close(n.hasRanges)
 	n.router.SetLocal(n.kv)
 	n.rpcServer.HandleKV(exec.NewLeaseholder(n.kv), n.kv)
 	n.run(func() { n.exchange(running) })
@@ -430,7 +409,7 @@ func (n *Node) startServices(ctx context.Context) error {
 func (n *Node) serveHTTP() {
 	registry := console.NewRegistry()
 	n.registerMetrics(registry)
-	n.httpServer = &http.Server{Handler: console.NewHandler(registry, n.notReady), ReadHeaderTimeout: 10 * time.Second}
+	n.httpServer = &http.Server{Handler: console.NewHandler(registry, n.health), ReadHeaderTimeout: 10 * time.Second}
 	listener := n.httpListener
 	if n.certs != nil {
 		listener = tls.NewListener(listener, n.certs.forClients())
@@ -440,22 +419,6 @@ func (n *Node) serveHTTP() {
 			n.fail(fmt.Errorf("serving --http: %w", err))
 		}
 	})
-}
-
-// notReady says why the node does not serve clients, "" while it does.
-func (n *Node) notReady() string {
-	switch {
-	case n.draining.Load():
-		return "draining"
-	case n.ready.Load():
-		return ""
-	}
-	select {
-	case <-n.hasIdentity:
-		return "waiting for enough of the cluster's nodes"
-	default:
-		return "not part of a cluster yet"
-	}
 }
 
 // Stop drains the node and stops it: no new connections, running statements

@@ -140,11 +140,11 @@ func (n *Node) register(ctx context.Context) error {
 		if m.Membership == cluster.Decommissioned {
 			return nil, n.decommissionedError()
 		}
-		if m.Binary == n.config.Binary && m.RPCAddress == n.rpcAddress {
+		if m.Binary == n.config.Binary && m.RPCAddress == n.rpcAddress && m.Store == n.identity.Store {
 			return s, nil
 		}
 		next := s.Next()
-		m.Binary, m.RPCAddress = n.config.Binary, n.rpcAddress
+		m.Binary, m.RPCAddress, m.Store = n.config.Binary, n.rpcAddress, n.identity.Store
 		next.Members[n.identity.Node] = m
 		return next, nil
 	})

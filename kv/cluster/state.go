@@ -22,8 +22,8 @@ import (
 type Membership string
 
 // Memberships. A node is Active from its first start. Decommissioning nodes lose
-// their replicas and leases to others; Decommissioned ones have none and are
-// refused from then on, for good.
+// their replicas and leases to others; Decommissioned ones have none, or have
+// lost them, and are refused permanently.
 const (
 	Active          Membership = ""
 	Decommissioning Membership = "decommissioning"
@@ -37,6 +37,8 @@ type Member struct {
 	Binary version.Binary `json:"binary"`
 	// RPCAddress is where it listened then.
 	RPCAddress string `json:"rpcAddress,omitempty"`
+	// Store is the node's store, or 0 if an older binary wrote the record.
+	Store kvpb.StoreID `json:"store,omitempty"`
 }
 
 // Settings hold for the whole cluster.
@@ -209,6 +211,22 @@ func (s *State) PlanDecommissioned(ids []kvpb.NodeID) *State {
 		if m := next.Members[id]; m.Membership == Decommissioning {
 			m.Membership = Decommissioned
 			next.Members[id], changed = m, true
+		}
+	}
+	if !changed {
+		return s
+	}
+	return next
+}
+
+// PlanLost decommissions nodes whose data is permanently lost, whether or not ranges still have replicas on them. It
+// returns the same state if there is nothing to change.
+func (s *State) PlanLost(lost []kvpb.ReplicaTarget) *State {
+	next, changed := s.Next(), false
+	for _, t := range lost {
+		if m := next.Members[t.Node]; m.Membership != Decommissioned || m.Store != t.Store {
+			m.Membership, m.Store = Decommissioned, t.Store
+			next.Members[t.Node], changed = m, true
 		}
 	}
 	if !changed {

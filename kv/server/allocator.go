@@ -25,6 +25,16 @@ type placement struct {
 	round   uint64             // guarded by mu; counts the pictures
 	// done are actions that the stores' own figures may not show yet.
 	done []*doneAction // guarded by mu, as are they
+	// unheardSince is the wall time at which each member was first found to have sent no heartbeat.
+	unheardSince map[kvpb.NodeID]int64 // guarded by mu
+}
+
+// unheardForLocked returns how long a member has been known without ever being heard from.
+func (p *placement) unheardForLocked(id kvpb.NodeID, now int64) time.Duration {
+	if _, ok := p.unheardSince[id]; !ok {
+		p.unheardSince[id] = now
+	}
+	return time.Duration(now - p.unheardSince[id])
 }
 
 // doneAction is an action of this store's, from its beginning on.
@@ -167,7 +177,7 @@ func (s *Server) snapshotRate() int64 {
 	return cmp.Or(s.Directory.State().Settings.SnapshotRate, raftstore.DefaultSnapshotBytesPerSecond)
 }
 
-// stores returns the stores of all known nodes.
+// stores returns the stores of all known nodes. The caller holds placement.mu.
 func (s *Server) stores() []allocator.Store {
 	if s.Directory == nil {
 		return []allocator.Store{{ID: s.Store, Node: s.Node, Live: true}}
@@ -183,6 +193,16 @@ func (s *Server) stores() []allocator.Store {
 				Ranges: store.Ranges, Leases: store.Leases, Load: store.Reads + store.Writes,
 				Live: n.Live, Silent: n.Silent, Unsteady: n.Unsteady || s.store.Silent(store.ID), Draining: n.Draining || n.ID == s.Node && s.draining.Load(),
 				Decommissioning: n.Membership == cluster.Decommissioning, Decommissioned: n.Membership == cluster.Decommissioned,
+			})
+		}
+	}
+	// A node that was lost before this one started sends no heartbeats, but its replicas must be replaced too.
+	for id, m := range s.Directory.State().Members {
+		if _, heard := s.Directory.NodeOf(m.Store); !heard && m.Store != 0 {
+			all = append(all, allocator.Store{
+				ID: m.Store, Node: id, Silent: s.placement.unheardForLocked(id, s.Clock.PhysicalNow()),
+				Decommissioning: m.Membership == cluster.Decommissioning,
+				Decommissioned:  m.Membership == cluster.Decommissioned,
 			})
 		}
 	}

@@ -151,6 +151,7 @@ func Open(c Config) (*Server, error) {
 	}
 	s := &Server{Config: c, finished: concurrency.NewFinished(), points: new(pointReads), recent: new([recentRanges]recentRange), replicas: map[kvpb.RangeID]*replica{}}
 	s.rangeIDs.asking = make(chan struct{}, 1)
+	s.placement.unheardSince = map[kvpb.NodeID]int64{}
 	s.served.Store(&requestRates{})
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.queues.init(s)

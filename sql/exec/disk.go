@@ -31,7 +31,7 @@ func NewDisk(fs vfs.FS, dir string, limit int64) (*Disk, error) {
 	if err := fs.RemoveAll(dir); err != nil {
 		return nil, fmt.Errorf("removing temporary files: %w", err)
 	}
-	if err := fs.MkdirAll(dir, 0o755); err != nil {
+	if err := fs.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("making the directory of temporary files: %w", err)
 	}
 	return &Disk{fs: fs, dir: dir, limit: limit}, nil

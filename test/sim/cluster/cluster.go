@@ -114,7 +114,7 @@ func (c *Cluster) Close() {
 	}
 	var ends sync.WaitGroup
 	for _, m := range c.Machines() {
-		ends.Go(m.end)
+		ends.Go(m.Stop)
 	}
 	ends.Wait()
 	c.wait.Wait()

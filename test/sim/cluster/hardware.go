@@ -164,6 +164,21 @@ func (d *Disk) FailSyncs() { d.injector().syncFails.Store(true) }
 // Rot flips a bit in the next block of a table that is read.
 func (d *Disk) Rot() { d.injector().rots.Store(true) }
 
+// Files returns the disk's files, without any faults. The result is valid until the next crash.
+func (d *Disk) Files() *vfs.MemFS {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.mem
+}
+
+// Replace gives a machine on which no process runs other files, for example an earlier copy of its own.
+func (d *Disk) Replace(files *vfs.MemFS) {
+	files.TestingSetDiskUsage(roomy)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.mem = files
+}
+
 // Heal ends all of the disk's faults.
 func (d *Disk) Heal() { (*disk)(d).heal() }
 

@@ -25,9 +25,10 @@ type Machine struct {
 	disk    *disk
 
 	mu      sync.Mutex
-	process *process // guarded by mu; nil: none runs
-	removed bool     // guarded by mu; it does not come back
-	id      kvpb.NodeID
+	process *process    // guarded by mu; nil: none runs
+	removed bool        // guarded by mu; it does not come back
+	id      kvpb.NodeID // guarded by mu
+	failure error       // guarded by mu; why the last process ended itself
 }
 
 // process is one life of a node.
@@ -56,31 +57,25 @@ func (c *Cluster) Join() *Machine {
 	c.machines = append(c.machines, m)
 	c.mu.Unlock()
 	m.Start()
-	c.Await(m.Name+" serves", func(context.Context) bool {
-		n := m.Node()
-		if n == nil {
-			return false
-		}
-		m.mu.Lock()
-		m.id = n.ID()
-		m.mu.Unlock()
-		return true
-	})
+	c.Await(m.Name+" serves", func(context.Context) bool { return m.Node() != nil })
 	return m
 }
 
-// ID returns the node's id, once it has joined.
+// ID returns the node's id, once it has joined. It changes when the node rebuilds a damaged store.
 func (m *Machine) ID() kvpb.NodeID {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.id
 }
 
+// StoreDir is the directory of the store on every machine's disk.
+const StoreDir = "store"
+
 // config is what the machine's node is started with.
 func (m *Machine) config(p *process) node.Config {
 	c := node.DefaultConfig()
 	host := p.host
-	c.StoreDir, c.FS, c.Logger = "store", m.disk.fs(), logger().With("node", m.Name)
+	c.StoreDir, c.FS, c.Logger = StoreDir, m.disk.fs(), logger().With("node", m.Name)
 	c.Insecure, c.InsecureRemote = true, true
 	c.SQLAddress, c.RPCAddress, c.HTTPAddress = m.Name+":26257", m.Name+":26357", m.Name+":8080"
 	c.Cache, c.MaxSQLMemory = node.Bytes(512<<20), node.Bytes(64<<20)
@@ -114,7 +109,7 @@ func (m *Machine) Start() {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	p := &process{machine: m, host: m.cluster.Network.Host(m.Name), cancel: cancel, ended: make(chan struct{})}
-	m.process = p
+	m.process, m.failure = p, nil
 	config := m.config(p)
 	m.disk.used = true
 	m.cluster.wait.Go(func() { p.run(ctx, config) })
@@ -128,6 +123,9 @@ func (p *process) run(ctx context.Context, config node.Config) {
 		p.over(err)
 		return
 	}
+	p.machine.mu.Lock()
+	p.machine.id = n.ID()
+	p.machine.mu.Unlock()
 	p.mu.Lock()
 	if p.dead {
 		p.mu.Unlock()
@@ -162,7 +160,7 @@ func (p *process) over(err error) {
 	m.disk.crash(c)
 	m.mu.Lock()
 	if m.process == p {
-		m.process = nil
+		m.process, m.failure = nil, err
 	}
 	m.mu.Unlock()
 	c.mu.Lock()
@@ -197,8 +195,15 @@ func (m *Machine) Kill() {
 	p.cancel()
 }
 
-// end ends the process without a crash of the disk, and waits for it.
-func (m *Machine) end() {
+// Failure returns the error with which the last process ended itself, or nil if it has not done so.
+func (m *Machine) Failure() error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.failure
+}
+
+// Stop ends the process without a crash of the disk, and waits for it.
+func (m *Machine) Stop() {
 	m.mu.Lock()
 	p := m.process
 	m.process = nil
