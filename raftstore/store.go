@@ -177,6 +177,31 @@ type Store struct {
 // Open loads the replicas of a store and starts to drive them. The transport
 // may deliver messages to the store from now on.
 func Open(c Config) (*Store, error) {
+	s, err := loadStore(c)
+	if err != nil {
+		return nil, err
+	}
+	s.Observer = c.Observer
+	if err := s.support.turn(); err != nil {
+		return nil, err
+	}
+	c.Engines.OnCorruption(s.fail)
+	s.done.Add(4 + workers)
+	go func() { defer s.done.Done(); s.support.run() }()
+	go func() { defer s.done.Done(); s.watchDisk() }()
+	go func() { defer s.done.Done(); s.log.run() }()
+	go func() { defer s.done.Done(); s.tick() }()
+	for range workers {
+		go func() { defer s.done.Done(); s.sched.work() }()
+	}
+	for _, r := range s.Replicas() {
+		r.start()
+	}
+	return s, nil
+}
+
+// loadStore loads the replicas of a store without driving them.
+func loadStore(c Config) (*Store, error) {
 	s := &Store{Config: c, stop: make(chan struct{}), roused: make(chan struct{}, 1), replicas: map[kvpb.RangeID]*Replica{}}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	if c.SnapshotBytesPerSecond == nil {
@@ -212,22 +237,6 @@ func Open(c Config) (*Store, error) {
 		return nil, c.Engines.MarkDamaged(err)
 	} else if err != nil {
 		return nil, err
-	}
-	s.Observer = c.Observer
-	if err := s.support.turn(); err != nil {
-		return nil, err
-	}
-	c.Engines.OnCorruption(s.fail)
-	s.done.Add(4 + workers)
-	go func() { defer s.done.Done(); s.support.run() }()
-	go func() { defer s.done.Done(); s.watchDisk() }()
-	go func() { defer s.done.Done(); s.log.run() }()
-	go func() { defer s.done.Done(); s.tick() }()
-	for range workers {
-		go func() { defer s.done.Done(); s.sched.work() }()
-	}
-	for _, r := range s.Replicas() {
-		r.start()
 	}
 	return s, nil
 }

@@ -19,6 +19,9 @@ import (
 // drainTimeout is how long a node may take to leave after SIGTERM.
 const drainTimeout = 9 * time.Second
 
+// storeUmask makes the files of a store private to their owner.
+const storeUmask = 0o077
+
 func startCommand() *cobra.Command {
 	config := node.DefaultConfig()
 	cmd := &cobra.Command{
@@ -124,7 +127,7 @@ func run(ctx context.Context, config node.Config) error {
 		logger.Error("the node ends at once", "error", restartIfAsked(err, logger))
 		os.Exit(1)
 	}
-	syscall.Umask(0o077) // the store's files are private to their owner
+	syscall.Umask(storeUmask)
 	config.TuneCollector()
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)

@@ -25,6 +25,9 @@ const (
 	callSettings   = "Settings"
 	callUpgrade    = "Upgrade"
 	callSessions   = "Sessions"
+	callReport     = "Report"
+	callRecover    = "Recover"
+	callRecovered  = "Recovered"
 )
 
 type initRequest struct{}

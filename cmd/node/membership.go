@@ -34,6 +34,9 @@ func (n *Node) handleCalls() {
 	rpc.Handle(n.rpcServer, callSettings, n.handleSettings)
 	rpc.Handle(n.rpcServer, callUpgrade, n.handleUpgrade)
 	rpc.Handle(n.rpcServer, callSessions, n.handleSessions)
+	rpc.Handle(n.rpcServer, callReport, n.handleReport)
+	rpc.Handle(n.rpcServer, callRecover, n.handleRecover)
+	rpc.Handle(n.rpcServer, callRecovered, n.handleRecovered)
 }
 
 // handleInit answers cairn init: the node becomes the first of a new cluster.
@@ -74,11 +77,11 @@ func (n *Node) handleJoin(ctx context.Context, r *joinRequest) (*joinResponse, e
 	if refusal := mayJoin(s, r.Binary); refusal != nil {
 		return refuseJoin(r, refusal)
 	}
-	node, err := n.allocate(ctx, keys.NodeIDAllocator)
+	node, err := n.increment(ctx, keys.NodeIDAllocator, 1)
 	if err != nil {
 		return nil, err
 	}
-	store, err := n.allocate(ctx, keys.StoreIDAllocator)
+	store, err := n.increment(ctx, keys.StoreIDAllocator, 1)
 	if err != nil {
 		return nil, err
 	}
@@ -123,9 +126,10 @@ func mayJoin(s *cluster.State, b version.Binary) *cluster.RefusedError {
 	return nil
 }
 
-// allocate counts a counter up and returns its new value.
-func (n *Node) allocate(ctx context.Context, key []byte) (int64, error) {
-	r, err := n.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Increment, Key: key, Delta: 1}}})
+// increment adds delta to a counter and returns its new value.
+func (n *Node) increment(ctx context.Context, key []byte, delta int64) (int64, error) {
+	request := kvpb.Request{Kind: kvpb.Increment, Key: key, Delta: delta}
+	r, err := n.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{request}})
 	if err != nil {
 		return 0, err
 	}

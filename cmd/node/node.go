@@ -57,6 +57,7 @@ type Node struct {
 	clock     *hlc.Clock
 	engines   *engine.Engines
 	identity  *identity
+	recovery  *Recovery // the plan that the node was started with, or nil; set before hasIdentity is closed
 	directory *cluster.Directory
 	offsets   offsets
 	kv        *server.Server
@@ -178,6 +179,9 @@ func (n *Node) start(ctx context.Context) error {
 		if err := n.checkVersion(); err != nil {
 			return err
 		}
+	}
+	if err := n.applyRecovery(); err != nil {
+		return err
 	}
 	n.directory = cluster.NewDirectory(n.identity.ClusterID, cluster.Node{
 		ID: n.identity.Node, Incarnation: n.started.UnixNano(), RPCAddress: n.rpcAddress, SQLAddress: n.sqlAddress,
@@ -380,7 +384,10 @@ func (n *Node) startServices(ctx context.Context) error {
 	logged := false
 	for {
 		attempt, cancel := context.WithTimeout(ctx, 5*time.Second)
-		err := n.register(attempt)
+		err := n.finishRecovery(attempt)
+		if err == nil {
+			err = n.register(attempt)
+		}
 		if err == nil {
 			err = n.services.Start(attempt)
 		}

@@ -169,7 +169,7 @@ func (n *Node) Left() <-chan struct{} { return n.leave }
 // refuse says why a peer can't be a node of this cluster; nil if it can.
 func (n *Node) refuse(from *cluster.Node) *cluster.RefusedError {
 	s := n.directory.State()
-	if s.Membership(from.ID) == cluster.Decommissioned {
+	if s.Membership(from.ID) == cluster.Decommissioned || n.recovery.loses(from.ID) {
 		return decommissioned(from.ID)
 	}
 	return mayJoin(s, from.Binary)

@@ -26,7 +26,8 @@ func (n *Node) openStore(ctx context.Context) error {
 		err = makePrivate(c.StoreDir)
 	}
 	if err != nil {
-		return hint(fmt.Errorf("--store=%s: %w", c.StoreDir, err), "the directory must be one that you own and may write to")
+		return hint(fmt.Errorf("--store=%s: %w", c.StoreDir, err),
+			"the directory must be one that you own and may write to")
 	}
 	n.ballast = newBallast(c.FS, c.StoreDir, c.Ballast, c.Logger)
 	var capacity int64
@@ -100,12 +101,12 @@ func checkUnused(e *engine.Engines) error {
 }
 
 // dataEntries returns the names of the files and directories that hold a store's data, apart from its identity.
-func dataEntries() []string { return engine.Entries() }
+func dataEntries() []string { return append(engine.Entries(), recoveryFile) }
 
 // makePrivate revokes the permissions of the group and of others on the entries of a store, which earlier versions
 // granted. It does the same for the store's directory, unless that also contains other files.
 func makePrivate(dir string) error {
-	own := append(dataEntries(), identityFile, identityCopy, "ballast", "incoming", "temporary")
+	own := append(dataEntries(), identityFile, identityCopy, salvageDir, "ballast", "incoming", "temporary")
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return err

@@ -71,6 +71,8 @@ type State struct {
 	Target   version.Version        `json:"target,omitempty"`
 	Members  map[kvpb.NodeID]Member `json:"members,omitempty"`
 	Settings Settings               `json:"settings"`
+	// Recovery is the ID of the last recovery from a loss of quorum.
+	Recovery string `json:"recovery,omitempty"`
 }
 
 // ReadState reads the cluster's state from the key space. It also returns the stored bytes, which a conditional write

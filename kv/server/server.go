@@ -186,6 +186,9 @@ func (s *Server) Bootstrap(context.Context) error {
 	return nil
 }
 
+// Report describes the store's replicas for a recovery from the loss of quorum.
+func (s *Server) Report() raftstore.StoreReport { return s.store.Report() }
+
 // HandleMessages takes in Raft messages of other stores.
 func (s *Server) HandleMessages(m []raftstore.Message) { s.store.HandleMessages(m) }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math"
 	"slices"
 	"strings"
 	"syscall"
@@ -115,26 +116,35 @@ func readError(dir, database string, err error) error {
 // database is found when the block is read, at the latest by the daily consistency check.
 const quickVerifyBytes = 128 << 20
 
-// verifyTables verifies the block checksums of the databases that are small or suspect.
-func (e *Engines) verifyTables(logOptions, stateOptions *pebble.Options) error {
+// VerifyTables verifies the block checksums of all SSTables. It returns a *DamageError if one is corrupt.
+func (e *Engines) VerifyTables() error { return e.verifyTables(math.MaxUint64) }
+
+// verifyTables is VerifyTables for the databases that are no larger than maxBytes.
+func (e *Engines) verifyTables(maxBytes uint64) error {
+	if err := e.verifyDatabase(e.Log.DB, logDir, sstable.ReaderOptions{}, maxBytes); err != nil {
+		return err
+	}
+	return e.verifyDatabase(e.State.DB, stateDir, e.readerOptions(), maxBytes)
+}
+
+// verifyAtStart verifies the databases that are small, or both if the store is suspect.
+func (e *Engines) verifyAtStart() error {
 	marker := e.FS.PathJoin(e.Dir, suspectFile)
-	_, err := e.FS.Stat(marker)
-	suspect := err == nil
-	if err := e.verifyDatabase(e.Log.DB, logDir, logOptions, suspect); err != nil {
+	if _, err := e.FS.Stat(marker); errors.Is(err, fs.ErrNotExist) {
+		return e.verifyTables(quickVerifyBytes)
+	}
+	if err := e.VerifyTables(); err != nil {
 		return err
 	}
-	if err := e.verifyDatabase(e.State.DB, stateDir, stateOptions, suspect); err != nil {
-		return err
-	}
-	if !suspect || e.Damage() != nil {
-		return nil
+	if e.Damage() != nil {
+		return nil // the marker is about a read that has failed since
 	}
 	e.options.Logger.Warn("a read returned corrupt data before the restart, but all SSTables are intact; "+
 		"check the machine's disk and memory", "store", e.Dir)
 	return e.FS.Remove(marker)
 }
 
-func (e *Engines) verifyDatabase(db *pebble.DB, dir string, o *pebble.Options, suspect bool) error {
+func (e *Engines) verifyDatabase(db *pebble.DB, dir string, o sstable.ReaderOptions, maxBytes uint64) error {
 	// An open iterator keeps compactions from deleting the SSTables that exist now.
 	pin, err := db.NewIter(nil)
 	if err != nil {
@@ -151,15 +161,15 @@ func (e *Engines) verifyDatabase(db *pebble.DB, dir string, o *pebble.Options, s
 		names = append(names, fileOf(&t))
 		sizeBytes += t.Size
 	}
-	if !suspect && sizeBytes > quickVerifyBytes {
+	if sizeBytes > maxBytes {
 		return nil
 	}
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) { // virtual SSTables share files
 		path := e.FS.PathJoin(e.Dir, dir, name)
-		err := verifyTable(e.FS, path, o.MakeReaderOptions())
+		err := verifyTable(e.FS, path, o)
 		if err != nil {
-			err = verifyTable(e.FS, path, o.MakeReaderOptions()) // one bad read does not condemn a store
+			err = verifyTable(e.FS, path, o) // one bad read does not condemn a store
 		}
 		// A missing SSTable was created after the iterator and has been compacted since. Pebble has checked that all
 		// older ones exist.

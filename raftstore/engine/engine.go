@@ -267,7 +267,7 @@ func (e *Engines) openDatabases() error {
 	e.tables = stateOptions.MakeWriterOptions(len(stateOptions.Levels)-1, stateDB.TableFormat())
 	// They would wait in memory until the table's end, and be written in one burst.
 	e.tables.DisableValueBlocks = true
-	return e.verifyTables(logOptions, stateOptions)
+	return e.verifyAtStart()
 }
 
 func (e *Engines) logOptions(o Options) *pebble.Options {

@@ -157,7 +157,8 @@ func (w *watermarkFS) encodeLocked() []byte {
 		b = binary.BigEndian.AppendUint32(b, m.checksum)
 	}
 	clear(w.sector[len(b):])
-	return binary.BigEndian.AppendUint32(w.sector[:checksumOffset], crc32.Checksum(w.sector[:checksumOffset], castagnoli))
+	b = w.sector[:checksumOffset]
+	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
 }
 
 // currentGeneration returns the number of Log's newest OPTIONS file, or 0 if there is none.
@@ -216,7 +217,8 @@ func (w *watermarkFS) verify() error {
 		case err != nil:
 			return err
 		case length < want.length:
-			return damaged(w.dir, fmt.Errorf("%s is truncated: it has %d bytes, but %d were synced", path, length, want.length))
+			return damaged(w.dir,
+				fmt.Errorf("%s is truncated: it has %d bytes, but %d were synced", path, length, want.length))
 		case hash.Sum32() != want.checksum:
 			return damaged(w.dir, fmt.Errorf("%s is corrupt: its %d synced bytes have changed", path, want.length))
 		}
