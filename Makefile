@@ -20,7 +20,7 @@ RACE_LONG := $(RACE_LONG)|TestIdleGroupsSleep|TestPowerFailureWhileRanges|TestTh
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol random-transactions random-queries random-concurrency
-.PHONY: background-checks long-test broken-rules
+.PHONY: background-checks long-test broken-rules damage-test
 .PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-analysis bench-dialects profile clean allocator-sim
 
 help: ## show this list
@@ -53,7 +53,7 @@ deps:
 
 # These targets compile quickly and share one build cache. Profile-guided optimization, debug information and the full
 # optimization of PostgreSQL's grammar, which is C, would add minutes to a first build.
-QUICK_BUILDS := run demo test long-test unit race simulation broken-rules cluster-test lint
+QUICK_BUILDS := run demo test long-test unit race simulation broken-rules damage-test cluster-test lint
 $(QUICK_BUILDS): export GOFLAGS := $(shell $(GO) env GOFLAGS) -pgo=off -gcflags=all=-dwarf=false
 $(QUICK_BUILDS): export CGO_CFLAGS := -O1
 
@@ -94,6 +94,10 @@ cluster-test: build
 
 simulation: ## whole clusters under virtual time, with faults
 	$(TEST) $(SHORT) -count=1 ./test/sim/...
+
+damage-test: build ## damage every kind of file in a store in every way, in simulation and with real processes
+	CAIRN_SIM_SEEDS=$(or $(SEEDS),5) $(TEST) -count=1 -run 'Damaged|CorruptBlock|OutdatedCopy|Recovery|Salvage' ./test/sim
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -run Damaged ./test/cluster -all-damage
 
 broken-rules: ## break the store's rules one at a time; the simulation must notice each
 	$(TEST) -count=1 -tags brokenrules -run 'BrokenRules' ./test/sim

@@ -22,6 +22,7 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/test/damage"
 	"github.com/cairndb/cairn/test/sim/cluster"
+	"github.com/cairndb/cairn/test/sim/nemesis"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -40,7 +41,7 @@ func damageRowKey(row int) []byte {
 	return fmt.Appendf(keys.Table(uint32(firstDamageTable+row%2)), "%06d", row)
 }
 
-func simulateDamage(t *testing.T, nodes int, test func(*damageRun)) {
+func simulateDamage(t *testing.T, nodes int, test func(*testing.T, *damageRun)) {
 	Seeds(t, 1, func(t *testing.T, seed uint64) {
 		synctest.Test(t, func(t *testing.T) {
 			c := cluster.Start(t, cluster.Options{Nodes: nodes, Seed: seed, MayStop: true})
@@ -49,7 +50,7 @@ func simulateDamage(t *testing.T, nodes int, test func(*damageRun)) {
 					return c.Split(ctx, keys.Table(firstDamageTable+table)) == nil
 				})
 			}
-			test(&damageRun{Cluster: c, t: t, random: rand.New(rand.NewPCG(seed, 5))})
+			test(t, &damageRun{Cluster: c, t: t, random: rand.New(rand.NewPCG(seed, 5))})
 		})
 	})
 }
@@ -78,7 +79,8 @@ func (r *damageRun) write(rows, valueBytes int) {
 		for i := range value {
 			value[i] = byte(r.random.Uint32())
 		}
-		r.transact(func(ctx context.Context, x *txn.Txn) error { return put(ctx, x, string(damageRowKey(r.rows)), value) })
+		key := string(damageRowKey(r.rows))
+		r.transact(func(ctx context.Context, x *txn.Txn) error { return put(ctx, x, key, value) })
 		r.rows++
 	}
 }
@@ -128,21 +130,9 @@ func (r *damageRun) fillAndKill(m *cluster.Machine) {
 	m.Kill()
 }
 
-// awaitReplicated waits until every range has a voter on each of the machines and no other replica.
 func (r *damageRun) awaitReplicated(machines ...*cluster.Machine) {
 	r.t.Helper()
-	r.Await("all ranges are replicated", func(ctx context.Context) bool {
-		ranges, err := r.Ranges(ctx)
-		for _, d := range ranges {
-			for _, m := range machines {
-				isVoter := func(x kvpb.ReplicaDescriptor) bool { return x.Node == m.ID() && x.Type == kvpb.Voter }
-				if len(d.Replicas) != len(machines) || !slices.ContainsFunc(d.Replicas, isVoter) {
-					return false
-				}
-			}
-		}
-		return err == nil
-	})
+	r.Await("all ranges are replicated", func(ctx context.Context) bool { return r.IsReplicatedOn(ctx, machines) })
 }
 
 // checkRebuilt checks that a machine's node has a new ID and all the data, and has kept the damaged files.
@@ -195,7 +185,7 @@ func (r *damageRun) awaitHealth(m *cluster.Machine, wantStatus int, wantText str
 func copyOf(fs *vfs.MemFS) *vfs.MemFS { return fs.CrashClone(vfs.CrashCloneCfg{}) }
 
 func TestDamagedSingleNode(t *testing.T) {
-	simulateDamage(t, 1, func(r *damageRun) {
+	simulateDamage(t, 1, func(t *testing.T, r *damageRun) {
 		m := r.Machines()[0]
 		r.fillAndKill(m)
 		intact := m.Disk().Files()
@@ -203,7 +193,7 @@ func TestDamagedSingleNode(t *testing.T) {
 			m.Disk().Replace(copyOf(intact))
 			r.must(c.Apply(m.Disk().Files(), cluster.StoreDir, r.random))
 			err := r.start(m)
-			r.t.Logf("%s: %v", c, err)
+			t.Logf("%s: %v", c, err)
 			if err == nil {
 				r.checkComplete()
 				m.Kill()
@@ -221,24 +211,37 @@ func TestDamagedNodeOfThree(t *testing.T) {
 		cases = []damage.Case{{Action: damage.Delete, Pattern: "log"}, {Action: damage.Flip, Pattern: "state/*.sst"},
 			{Action: damage.Truncate, Pattern: "state/MANIFEST-*"}, {Action: damage.Flip, Pattern: "identity.json"}}
 	}
-	simulateDamage(t, 3, func(r *damageRun) {
+	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
 		// The machines take turns, so that soon all data has passed through rebuilt stores.
 		for i, c := range cases {
 			m := r.Machines()[i%3]
 			r.fillAndKill(m)
 			r.must(c.Apply(m.Disk().Files(), cluster.StoreDir, r.random))
 			r.must(r.start(m))
-			r.t.Logf("%s: %s is node %d", c, m.Name, m.ID())
+			t.Logf("%s: %s is node %d", c, m.Name, m.ID())
 			r.awaitReplicated(r.Machines()...)
 			r.checkComplete()
 		}
 	})
 }
 
+// TestDamagedStoresUnderLoad judges the histories of clients while one store after another is damaged and rebuilt.
+func TestDamagedStoresUnderLoad(t *testing.T) {
+	s := Scenario{Name: "damaged stores", Nodes: 3, Workloads: keyValue, Clients: 6, For: 90 * time.Second,
+		Think: 100 * time.Millisecond,
+		Plan: nemesis.Plan{Pause: 2 * time.Second, Last: 4 * time.Second, Operate: 2 * time.Second,
+			Faults: []nemesis.Fault{nemesis.DamagedStore, nemesis.DamagedStore, nemesis.Kill, nemesis.Partition,
+				nemesis.Split, nemesis.Transfer, nemesis.Merge}}}
+	if testing.Short() {
+		s.For = 20 * time.Second
+	}
+	Seeds(t, 1, func(t *testing.T, seed uint64) { Run(t, s, seed) })
+}
+
 // TestLaggingAndDamagedNodesDoNotOutvoteTheIntactOne also checks that the replicas of a node are replaced although no
 // running node has ever heard from it.
 func TestLaggingAndDamagedNodesDoNotOutvoteTheIntactOne(t *testing.T) {
-	simulateDamage(t, 3, func(r *damageRun) {
+	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
 		intact, lagging, damaged := r.Machines()[0], r.Machines()[1], r.Machines()[2]
 		r.write(5, 100)
 		lagging.Kill()
@@ -283,13 +286,13 @@ func (r *damageRun) readCorruptBlock(m *cluster.Machine) {
 
 func TestCorruptBlockAtRunTime(t *testing.T) {
 	t.Run("single node", func(t *testing.T) {
-		simulateDamage(t, 1, func(r *damageRun) {
+		simulateDamage(t, 1, func(t *testing.T, r *damageRun) {
 			r.readCorruptBlock(r.Machines()[0])
 			r.checkRefusal(r.start(r.Machines()[0]))
 		})
 	})
 	t.Run("three nodes", func(t *testing.T) {
-		simulateDamage(t, 3, func(r *damageRun) {
+		simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
 			m := r.Machines()[1]
 			oldID := m.ID()
 			r.readCorruptBlock(m)
@@ -300,7 +303,7 @@ func TestCorruptBlockAtRunTime(t *testing.T) {
 
 // TestOutdatedCopyOfAStoreIsRebuilt replaces a follower's store with an older copy, whose files are all consistent.
 func TestOutdatedCopyOfAStoreIsRebuilt(t *testing.T) {
-	simulateDamage(t, 3, func(r *damageRun) {
+	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
 		m := r.Machines()[2]
 		oldID, outdated := m.ID(), copyOf(m.Disk().Files())
 		r.Await("another node leads", func(ctx context.Context) bool {
@@ -318,7 +321,7 @@ func TestOutdatedCopyOfAStoreIsRebuilt(t *testing.T) {
 }
 
 func TestHealthReflectsLostNodes(t *testing.T) {
-	simulateDamage(t, 3, func(r *damageRun) {
+	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
 		machines := r.Machines()
 		r.awaitReplicated(machines...)
 		ranges := machines[0].Node().Server().Statistics().Ranges

@@ -25,6 +25,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -253,6 +254,20 @@ func (c *Cluster) Ranges(ctx context.Context) ([]kvpb.RangeDescriptor, error) {
 	return all, nil
 }
 
+// IsReplicatedOn reports whether every range has a voter on each of the machines and no other replica.
+func (c *Cluster) IsReplicatedOn(ctx context.Context, machines []*Machine) bool {
+	ranges, err := c.Ranges(ctx)
+	for _, d := range ranges {
+		for _, m := range machines {
+			isVoter := func(r kvpb.ReplicaDescriptor) bool { return r.Node == m.ID() && r.Type == kvpb.Voter }
+			if len(d.Replicas) != len(machines) || !slices.ContainsFunc(d.Replicas, isVoter) {
+				return false
+			}
+		}
+	}
+	return err == nil
+}
+
 // Leaseholder returns the machine whose node holds the lease of the range that
 // holds key.
 func (c *Cluster) Leaseholder(ctx context.Context, key []byte) (*Machine, bool) {
@@ -338,7 +353,12 @@ func (c *Cluster) command(fn func(node.Connection) error) error {
 	if !ok {
 		return errNobody
 	}
-	return fn(node.Connection{Host: m.Name + ":26357", Insecure: true, Dial: c.Network.Host("operator").Dial})
+	return fn(m.Connection())
+}
+
+// Connection returns how cairn's commands reach the machine's node.
+func (m *Machine) Connection() node.Connection {
+	return node.Connection{Host: m.Name + ":26357", Insecure: true, Dial: m.cluster.Network.Host("operator").Dial}
 }
 
 // logger writes what the nodes say where CAIRN_TEST_LOG is set.

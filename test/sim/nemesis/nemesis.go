@@ -10,7 +10,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/damage"
 	"github.com/cairndb/cairn/test/sim/cluster"
 	"github.com/cairndb/cairn/test/sim/network"
 )
@@ -39,6 +42,8 @@ const (
 	ScarceDisk  Fault = "disk nearly full"        // the node refuses writes
 	FullDisk    Fault = "disk full"
 	FlippedBit  Fault = "flipped bit" // in a block that the node reads
+	// DamagedStore is for clusters of three nodes. The next fault waits until the store has been rebuilt.
+	DamagedStore Fault = "damaged store"
 )
 
 // Faults of the operator: what goes on in any cluster.
@@ -200,6 +205,26 @@ func (n *Nemesis) inject(f Fault) {
 		m.Disk().Heal()
 	case StalledDisk, SyncError, ScarceDisk, FullDisk, FlippedBit:
 		n.failDisk(f)
+	case DamagedStore:
+		n.damageStore()
+	}
+}
+
+// damageStore kills a node's process, damages its Raft log, and waits until all ranges have three replicas again.
+func (n *Nemesis) damageStore() {
+	c, m := n.cluster, n.victim()
+	files := m.Disk().Files()
+	m.Kill()
+	random := rand.New(rand.NewPCG(uint64(c.IntN(1<<30)), 0))
+	// The machine keeps running, so unsynced writes survive.
+	files = files.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: random})
+	action := []damage.Action{damage.Flip, damage.Truncate, damage.Delete}[random.IntN(3)]
+	if err := (damage.Case{Action: action, Pattern: "log/*.log"}).Apply(files, cluster.StoreDir, random); err != nil {
+		c.Count(string(DamagedStore) + " (failed)") // the process was killed before it had a WAL
+	}
+	m.Disk().Replace(files)
+	m.Start()
+	for n.sleep(time.Second) && (m.Node() == nil || !c.IsReplicatedOn(n.ctx, c.Machines())) {
 	}
 }
 
