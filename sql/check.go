@@ -108,6 +108,12 @@ func (s *Session) tablesToCheck(ctx context.Context, id catalog.ID) (tables []*c
 		if err := s.require(ctx, t, catalog.MaySelect); err != nil {
 			return nil, err
 		}
+		if restricted, err := s.RowSecurityActive(ctx, types.OID(t.ID)); err != nil {
+			return nil, err
+		} else if restricted {
+			return nil, pgerror.Newf(pgerror.InsufficientPrivilege,
+				"query would be affected by row-level security policy for table %q", t.Name)
+		}
 		if err := s.requireCurrentStorage(ctx, t); err != nil {
 			return nil, err
 		}

@@ -2,6 +2,7 @@ package sql
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -23,6 +24,11 @@ func (s *Session) Expression(ctx context.Context, stored string, relation types.
 			return "", false, err
 		}
 		table, _ = r.(*catalog.Table)
+	}
+	isStored := func(p catalog.Policy) bool { return stored != "" && (p.Using == stored || p.Check == stored) }
+	if table != nil && slices.ContainsFunc(table.Policies, isStored) {
+		text, err := opt.DeparsePolicy(s.planContext(ctx, s.tx.catalog, "", nil), stored, pretty)
+		return text, err == nil, err
 	}
 	text, err := s.deparsed(ctx, stored, table, pretty)
 	return text, err == nil, err

@@ -6,6 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // Rights returns the rights of the current user. It implements catalog.SessionState.
@@ -81,4 +82,15 @@ func (s *Session) checkIdentity(ctx context.Context) error {
 	}
 	s.identities.epoch = epoch
 	return nil
+}
+
+// RowSecurityActive implements types.SessionFunctions.
+func (s *Session) RowSecurityActive(ctx context.Context, table types.OID) (bool, error) {
+	rights, err := s.Rights(ctx)
+	if err != nil {
+		return false, err
+	}
+	r, err := s.tx.catalog.Unlocked().RelationByID(ctx, catalog.ID(table))
+	t, ok := r.(*catalog.Table)
+	return ok && rights.Restricted(t), err
 }

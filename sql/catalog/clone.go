@@ -71,6 +71,10 @@ func cloneTable(t *Table) *Table {
 	}
 	n.Awaited, n.Order = slices.Clone(t.Awaited), slices.Clone(t.Order)
 	n.Statistics = slices.Clone(t.Statistics)
+	n.Policies = slices.Clone(t.Policies)
+	for i := range n.Policies {
+		n.Policies[i].Roles = slices.Clone(n.Policies[i].Roles)
+	}
 	n.ForeignKeys = cloneForeignKeys(t.ForeignKeys)
 	n.ReferencedBy = cloneForeignKeys(t.ReferencedBy)
 	return &n

@@ -458,6 +458,11 @@ type Table struct {
 	// Unlogged is only recorded: such a table is stored as durably as any other.
 	Unlogged bool `json:"unlogged,omitempty"`
 
+	// RowSecurity says that the Policies are enforced, and ForceRowSecurity that they apply to the owner as well.
+	RowSecurity      bool     `json:"rowSecurity,omitempty"`
+	ForceRowSecurity bool     `json:"forceRowSecurity,omitempty"`
+	Policies         []Policy `json:"policies,omitempty"`
+
 	// Virtual makes the rows of a virtual table; nil for a base table.
 	Virtual *VirtualTable `json:"-"`
 }

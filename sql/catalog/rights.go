@@ -216,7 +216,7 @@ func (r *Rights) RequireColumns(d Descriptor, need Privileges, columns []ColumnI
 
 // MaySee reports whether error messages and statistics may show the role the values of some columns of a table.
 func (r *Rights) MaySee(t *Table, columns ...ColumnID) bool {
-	return r.RequireColumns(t, MaySelect, columns) == nil
+	return !r.Restricted(t) && r.RequireColumns(t, MaySelect, columns) == nil
 }
 
 // Grantor returns the role in whose name this one grants or revokes privileges on an object whose ACL is given, and

@@ -144,6 +144,9 @@ func roleReferences(d Descriptor) []*string {
 			names = append(names, &d.DefaultPrivileges[i].Role)
 		}
 	case *Table:
+		for _, p := range d.Policies {
+			add(p.Roles)
+		}
 		for i := range d.Statistics {
 			names = append(names, &d.Statistics[i].Owner)
 		}

@@ -20,7 +20,7 @@ import (
 // StoredSQL is one SQL text of a descriptor.
 type StoredSQL struct {
 	Text *string
-	// Over is the table whose columns an expression may use, if any.
+	// Over is the table whose columns an expression or a policy may use, if any.
 	Over    *Table
 	IsQuery bool
 }
@@ -39,6 +39,10 @@ func StoredSQLOf(d Descriptor) []StoredSQL {
 		}
 		for i := range d.Checks {
 			all = append(all, StoredSQL{Text: &d.Checks[i].Expr, Over: d})
+		}
+		for i := range d.Policies {
+			p := &d.Policies[i]
+			all = append(all, StoredSQL{Text: &p.Using, Over: d, IsQuery: true}, StoredSQL{Text: &p.Check, Over: d, IsQuery: true})
 		}
 	case *View:
 		all = append(all, StoredSQL{Text: &d.Query, IsQuery: true})

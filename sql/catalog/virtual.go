@@ -50,6 +50,8 @@ type SessionState interface {
 	// ShownSequenceValue is pg_sequences.last_value. It is NULL if no value has been taken, or if the user may neither
 	// read nor use the sequence.
 	ShownSequenceValue(context.Context, *Sequence) (types.Datum, error)
+	// Expression is pg_get_expr.
+	Expression(ctx context.Context, stored string, relation types.OID, pretty bool) (string, bool, error)
 	// IsUpdatable reports whether a view is automatically updatable.
 	IsUpdatable(context.Context, *View) (bool, error)
 	// PrimaryKeysUsed returns the tables whose primary keys make the GROUP BY of a stored query valid.

@@ -29,8 +29,10 @@ type upsert struct {
 	arbiters []*rowenc.Layout
 	strength kvpb.LockStrength
 	// views are the check options of views, which apply only to the rows that are written.
-	views  *constraints
-	update *conflictUpdate // nil if conflicting rows are only skipped
+	views *constraints
+	// policies are the checks of row-level security on updated rows.
+	policies *constraints
+	update   *conflictUpdate // nil if conflicting rows are only skipped
 
 	// keys has len(arbiters) keys for each row of the batch; a key is nil if the row cannot conflict in that index.
 	keys [][]byte
@@ -73,7 +75,8 @@ type setColumn struct {
 
 func (b *builder) upsert(n *opt.Insert, i *insert, s schema) (Operator, schema, error) {
 	t, c := n.Table, n.OnConflict
-	u := &upsert{insert: i, conflict: c, views: i.constraints.takeViews(), strength: conflictLock(t, c),
+	u := &upsert{insert: i, conflict: c, views: i.constraints.take(func(k *opt.Check) bool { return k.View }),
+		policies: i.constraints.take(func(k *opt.Check) bool { return k.AfterConflict }), strength: conflictLock(t, c),
 		entries: map[string]conflictEntry{}, cached: account{rt: b.rt}}
 	i.writer.observe = u.noteWrite
 	arbiters := c.Arbiters
@@ -446,7 +449,7 @@ func (u *upsert) updateConflicting(ctx context.Context, owner []byte, at []int32
 			return false, nil
 		}
 	}
-	for _, c := range []*constraints{u.constraints, u.views} {
+	for _, c := range []*constraints{u.policies, u.constraints, u.views} {
 		if err := c.test(ctx, &updated); err != nil {
 			return false, err
 		}

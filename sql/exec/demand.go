@@ -87,7 +87,7 @@ type effects struct {
 // statelessFunctions are volatile, but no other call can tell when or how often they were called.
 var statelessFunctions = []string{
 	"random", "gen_random_uuid", "gen_random_bytes", "uuid_generate_v1", "uuid_generate_v1mc", "uuid_generate_v4",
-	"clock_timestamp", "timeofday", "cairn_row_id", "mysql_rand", "mysql_uuid", "mysql_sysdate",
+	"clock_timestamp", "timeofday", "cairn_row_id", "mysql_rand", "mysql_uuid", "mysql_sysdate", opt.RowSecurityCheck,
 }
 
 // hasEffects reports whether an expression advances a sequence or changes other state, so that it must not be

@@ -73,20 +73,20 @@ func (b *builder) constraints(
 	return c, nil
 }
 
-// takeViews takes the checks of views out of c.
-func (c *constraints) takeViews() *constraints {
-	views := &constraints{rt: c.rt, table: c.table, reader: c.reader, given: c.given}
+// take moves some of c's checks to the result.
+func (c *constraints) take(which func(*opt.Check) bool) *constraints {
+	taken := &constraints{rt: c.rt, table: c.table, reader: c.reader, given: c.given}
 	own := *c
 	own.checks, own.sources = nil, nil
 	for i, source := range c.sources {
 		to := &own
-		if source.View {
-			to = views
+		if which(&source) {
+			to = taken
 		}
 		to.checks, to.sources = append(to.checks, c.checks[i]), append(to.sources, source)
 	}
 	*c = own
-	return views
+	return taken
 }
 
 // refusesNull reports whether new NULLs of a column are errors.

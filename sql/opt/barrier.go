@@ -67,3 +67,65 @@ func comparesSafely(f *types.Bound) bool {
 	}
 	return left.OID == right.OID || left.Category == right.Category && (left.Category == 'N' || left.Category == 'S')
 }
+
+// exposure is the set of columns that a statement passes to expressions that are not leakproof.
+//
+// A barrier prevents lookup joins into its table. It can be removed if its conditions end up in the scan, which applies
+// them before any join, and if none of its columns is exposed.
+type exposure struct {
+	columns columnSet
+	// stored are the columns of scans. Any other column may have been computed from any table.
+	stored columnSet
+	all    bool
+}
+
+// exposureOf examines a bound statement.
+func exposureOf(root Node) *exposure {
+	e := &exposure{}
+	e.add(root, true)
+	e.all = e.all || !e.columns.within(e.stored)
+	return e
+}
+
+// add examines a tree. final says that n is above all conditions and joins, so that it sees only the result's rows.
+func (e *exposure) add(n Node, final bool) {
+	switch x := n.(type) {
+	case *Scan:
+		e.stored.addAll(x.Output())
+	case *Limit:
+		if x.inScan {
+			e.stored.addAll(x.Output())
+			return
+		}
+	case *Filter:
+		final = final && !slices.ContainsFunc(x.Conditions, func(c Scalar) bool {
+			call, ok := c.(*Call)
+			return !ok || call.Function.Name != RowSecurityCheck
+		})
+	case *Project, *Sort, *Aggregate, *Window, *DistinctRows, *LockRows, *Insert, *Update, *Delete:
+	default:
+		final = false
+	}
+	nodeScalars(n, func(s Scalar) {
+		if !final && !isLeakproof(s) {
+			e.columns.union(columnsOf(s))
+		}
+		e.addSubqueries(s)
+	})
+	for _, input := range n.Inputs() {
+		e.add(input, final)
+	}
+}
+
+func (e *exposure) addSubqueries(s Scalar) {
+	if q, ok := s.(*Subquery); ok {
+		e.all = e.all || q.Comparison != nil && !isLeakproof(q.Comparison)
+		e.add(q.Query, false)
+	}
+	scalarChildren(s, e.addSubqueries)
+}
+
+// needs reports whether a barrier must stay. e may be nil if no barrier has inScan set.
+func (e *exposure) needs(barrier *Limit) bool {
+	return !barrier.inScan || e == nil || e.all || e.columns.intersects(columnSetOf(barrier.Output()...))
+}

@@ -56,6 +56,9 @@ type binder struct {
 	as     string
 	// uses are the statement's references to relations.
 	uses []*relationUse
+	// policyTables are the tables whose policies are being bound, the outermost first.
+	policyTables       []catalog.ID
+	hasBarriersInScans bool // see Limit.inScan
 	// estimates are the tables that the statement reads, for what is known of
 	// their sizes.
 	estimates map[catalog.ID]*catalog.Table

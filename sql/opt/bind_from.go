@@ -92,11 +92,14 @@ func (b *binder) tableReference(s *space, e *parser.TableReference) (Node, []*re
 	if err != nil {
 		return nil, nil, err
 	}
-	need := catalog.MaySelect
+	need, command := catalog.MaySelect, catalog.SelectCommand
 	if len(locksOf(s.locks, name)) > 0 {
-		need |= catalog.MayUpdate
+		need, command = need|catalog.MayUpdate, catalog.UpdateCommand
 	}
-	use := b.use(found, need)
+	use, err := b.use(found, need)
+	if err != nil {
+		return nil, nil, err
+	}
 	if b.trace != nil {
 		b.trace.relations[e] = tracedRelation{relation: found}
 	}
@@ -111,6 +114,12 @@ func (b *binder) tableReference(s *space, e *parser.TableReference) (Node, []*re
 		}
 		node, r := b.tableRelation(s, d, name, s.writable)
 		use.attach(r)
+		if use.security != nil {
+			node = use.visibleRows(r.scan)
+			if err := b.filterRows(use, command); err != nil {
+				return nil, nil, err
+			}
+		}
 		b.trace.recordColumns(e, r)
 		if e.Alias == nil {
 			r.schema = b.schemaName(d, e.Schema)

@@ -21,6 +21,7 @@ type insertion struct {
 	use     *relationUse
 	view    *targetView       // that the statement names; nil: it names table
 	columns []*catalog.Column // the target columns, in the order given
+	merges  bool              // it is a clause of MERGE, which never shows the new row
 	// values are what the target columns get; defaulted ones are nil.
 	node   Node
 	values []ColumnID
@@ -431,7 +432,11 @@ func (x *insertion) finish() (*query, error) {
 	}
 	node.Given = slices.Concat(x.use.bottom().inserted, x.use.bottom().updated)
 	x.s.relations = []*relation{r}
-	return b.returning(x.s, node, x.e.Returning)
+	q, err := b.returning(x.s, node, x.e.Returning)
+	if err != nil {
+		return nil, err
+	}
+	return q, x.secure(node)
 }
 
 // relationOver shows a row of the table as the relation that the statement names.

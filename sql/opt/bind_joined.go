@@ -78,6 +78,9 @@ func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error)
 		case slices.Contains(changed, r.table.ID):
 			return nil, b.unsupported(name.Position, "changing one table under two names")
 		}
+		if r.use.security != nil {
+			return nil, b.unsupported(name.Position, "this form of UPDATE or DELETE with row-level security")
+		}
 		r.use.need |= need
 		b.changed = append(b.changed, r.table)
 		if changed = append(changed, r.table.ID); r.nullable {

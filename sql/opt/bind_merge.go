@@ -123,7 +123,10 @@ func (m *merging) join(s *space) error {
 	if slices.ContainsFunc(e.Clauses, func(c parser.MergeClause) bool { return !c.Matched }) {
 		kind = Left
 	}
-	p := newProjector(b, joinNodes(kind, source, r.scan, conjuncts(on, nil)))
+	p := newProjector(b, joinNodes(kind, source, m.use.visibleRows(r.scan), conjuncts(on, nil)))
+	if err := b.filterRows(m.use, catalog.SelectCommand); err != nil {
+		return err
+	}
 	number, err := m.number()
 	if err != nil {
 		return err
@@ -202,6 +205,17 @@ func (m *merging) clause(c *parser.MergeClause, number int) (Node, error) {
 	for i, k := range m.scan.Columns {
 		old[i] = TableColumn{ID: fresh[k.ID], Column: k.Column}
 	}
+	if c.Matched {
+		command := catalog.UpdateCommand
+		if c.Kind == parser.MergeDelete {
+			command = catalog.DeleteCommand
+		}
+		checks, err := b.checkTargetRows(m.use, command, old, "target row", nil)
+		if err != nil {
+			return nil, err
+		}
+		node = filtered(node, checks)
+	}
 	switch c.Kind {
 	case parser.MergeDelete:
 		computed, err := tableComputed(b.c, m.table)
@@ -220,7 +234,7 @@ func (m *merging) clause(c *parser.MergeClause, number int) (Node, error) {
 			return nil, err
 		}
 		out.Merge = true
-		return out, nil
+		return out, b.secureUpdate(m.use, out)
 	}
 	return m.insert(c, node, here)
 }
@@ -230,7 +244,7 @@ func (m *merging) insert(c *parser.MergeClause, node Node, here func(Scalar) Sca
 	b := m.b
 	m.source.place = placeValues
 	x := &insertion{b: b, s: m.source, table: m.table, use: m.use,
-		e: &parser.Insert{Table: m.e.Table, Columns: c.Columns, Overriding: c.Overriding}}
+		merges: true, e: &parser.Insert{Table: m.e.Table, Columns: c.Columns, Overriding: c.Overriding}}
 	if err := x.targetColumns(); err != nil {
 		return nil, err
 	}

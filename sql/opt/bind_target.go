@@ -46,7 +46,10 @@ func (b *binder) target(s *space, n parser.TableName, need catalog.Privileges, t
 	if err != nil {
 		return nil, err
 	}
-	use := b.use(found, need)
+	use, err := b.use(found, need)
+	if err != nil {
+		return nil, err
+	}
 	switch d := found.(type) {
 	case *catalog.Table:
 		if d.IsVirtual() {
@@ -148,7 +151,9 @@ func (b *binder) updatable(s *space, use *relationUse, tag Tag) (*targetView, er
 	if err != nil {
 		return nil, err
 	}
-	use.below = b.use(below, 0)
+	if use.below, err = b.use(below, 0); err != nil {
+		return nil, err
+	}
 	use.below.above = use
 	var base *relation
 	var bases []*catalog.Column // of base's columns
@@ -159,7 +164,7 @@ func (b *binder) updatable(s *space, use *relationUse, tag Tag) (*targetView, er
 		}
 		_, base = b.tableRelation(s, d, name, true)
 		use.below.attach(base)
-		out.table, out.scan, out.rows = d, base.scan, base.scan
+		out.table, out.scan, out.rows = d, base.scan, use.below.visibleRows(base.scan)
 		for _, c := range base.columns {
 			bases = append(bases, d.Column(c.id))
 		}

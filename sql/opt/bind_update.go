@@ -29,7 +29,7 @@ func (b *binder) changedRows(
 	} else {
 		_, r = b.tableRelation(s, t, visible, true)
 		target.use.attach(r)
-		node = r.scan
+		node = target.use.visibleRows(r.scan)
 	}
 	if alias == nil {
 		r.schema = b.schemaName(t, name.Schema)
@@ -108,7 +108,11 @@ func (b *binder) update(s *space, e *parser.Update) (*query, error) {
 		out.Dedupe = len(e.From) > 0
 		out.Checks = append(out.Checks, view.checksOf(b, out.New)...)
 		b.showNewRow(s, scan, out.New)
-		return b.returning(s, out, e.Returning)
+		q, err := b.returning(s, out, e.Returning)
+		if err != nil {
+			return nil, err
+		}
+		return q, cmp.Or(b.filterRows(target.use, catalog.UpdateCommand), b.secureUpdate(target.use, out))
 	})
 }
 
@@ -386,7 +390,12 @@ func (b *binder) delete(s *space, e *parser.Delete) (*query, error) {
 		if err != nil {
 			return nil, err
 		}
-		return b.returning(s, &Delete{Input: node, Table: t, Old: scan.Columns, Computed: computed, Dedupe: len(e.Using) > 0}, e.Returning)
+		out := &Delete{Input: node, Table: t, Old: scan.Columns, Computed: computed, Dedupe: len(e.Using) > 0}
+		q, err := b.returning(s, out, e.Returning)
+		if err != nil {
+			return nil, err
+		}
+		return q, b.filterRows(target.use, catalog.DeleteCommand)
 	})
 }
 
@@ -395,8 +404,15 @@ func buildCopyFrom(c *Context, table *catalog.Table, columns []catalog.ColumnID,
 	b.text = ""
 	b.writes, b.changed = true, []*catalog.Table{table}
 	b.used(table)
-	x := &insertion{b: b, s: &space{}, e: &parser.Insert{Overriding: parser.OverridingSystem}, table: table,
-		use: b.use(table, catalog.MayInsert)}
+	use, err := b.use(table, catalog.MayInsert)
+	if err != nil {
+		return nil, err
+	}
+	if use.security != nil {
+		return nil, pgerror.New(pgerror.FeatureNotSupported, "COPY FROM not supported with row-level security").
+			WithHint("Use INSERT statements instead.")
+	}
+	x := &insertion{b: b, s: &space{}, e: &parser.Insert{Overriding: parser.OverridingSystem}, table: table, use: use}
 	input := &Input{}
 	if len(columns) == 0 {
 		x.columns = table.VisibleColumns()
@@ -418,7 +434,6 @@ func buildCopyFrom(c *Context, table *catalog.Table, columns []catalog.ColumnID,
 		input.Columns = append(input.Columns, id)
 		input.Types = append(input.Types, column.Type)
 	}
-	var err error
 	if x.node, x.values, err = b.inputOf(input, x.columns); err != nil {
 		return nil, err
 	}

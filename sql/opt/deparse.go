@@ -54,6 +54,9 @@ type deparser struct {
 	// qualify prints every relation and user-defined type with its schema.
 	qualify  bool
 	renaming Renaming
+	// onlyCondition prints nothing of a query but its WHERE clause. inSubquery counts the subqueries being printed.
+	onlyCondition bool
+	inSubquery    int
 	// printed collects the columns that have been printed.
 	printed columnSet
 }

@@ -169,6 +169,16 @@ func DeparseQuery(c *Context, query parser.Query, style QueryStyle, columns ...s
 	return deparseQuery(c, query, &deparser{pretty: style == PrettyQuery, session: c}, columns)
 }
 
+// DeparsePolicy prints a condition in the form of catalog.Policy.Using as pg_get_expr does.
+func DeparsePolicy(c *Context, stored string, pretty bool) (string, error) {
+	statements, err := c.ParseStatement(stored)
+	if err != nil {
+		return "", err
+	}
+	d := &deparser{pretty: pretty, session: c, onlyCondition: true}
+	return deparseQuery(c, statements[0].AST.(parser.Query), d, nil)
+}
+
 // deparseQuery binds a query and prints it with d. It may change the aliases in the query.
 func deparseQuery(c *Context, query parser.Query, d *deparser, columns []string) (string, error) {
 	b := newBinder(c)
@@ -184,6 +194,9 @@ func deparseQuery(c *Context, query parser.Query, d *deparser, columns []string)
 	d.lines, d.trace = true, b.trace
 	p := &queryPrinter{deparser: d, binder: b, aliases: map[*relation]string{}}
 	d.names = func(id ColumnID) string {
+		if d.onlyCondition && d.inSubquery == 0 {
+			return types.QuoteIdentifier(b.labels[id-1].column)
+		}
 		return p.columnName(columnName{b.trace.owners[id], b.labels[id-1].column})
 	}
 	d.call = (*deparser).traced
@@ -196,6 +209,13 @@ func deparseQuery(c *Context, query parser.Query, d *deparser, columns []string)
 	}
 	if p.err != nil {
 		return "", p.err
+	}
+	if d.onlyCondition {
+		e := query.(*parser.Select)
+		table := e.From[0].(*parser.TableReference)
+		p.aliases[b.trace.items[table]], p.inScope = table.Name, []string{table.Name}
+		p.expression(b.trace.selects[e].where, false)
+		return string(d.b), p.err
 	}
 	var names []string
 	if _, ok := query.(*parser.SetOperation); ok {
@@ -876,6 +896,8 @@ func (d *deparser) sublink(x *Subquery) {
 	if parentheses {
 		d.text("(")
 	}
+	d.inSubquery++
+	defer func() { d.inSubquery-- }()
 	if d.printer.query(e.Query, nil, false) != nil {
 		return
 	}

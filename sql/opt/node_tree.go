@@ -297,7 +297,8 @@ func mapChecks(checks []Check, f func(Scalar) Scalar) ([]Check, bool) {
 	changed := false
 	out := make([]Check, len(checks))
 	for i, k := range checks {
-		out[i] = Check{Name: k.Name, Expr: f(k.Expr)}
+		out[i] = k
+		out[i].Expr = f(k.Expr)
 		changed = changed || out[i].Expr != k.Expr
 	}
 	if !changed {

@@ -26,6 +26,7 @@ type optimizer struct {
 	// planned are subqueries that were planned, and what became of them.
 	planned map[*Subquery]*Subquery
 	equals  equalColumns
+	exposed *exposure
 	// statistics are of the tables that the statement reads, where there are any.
 	statistics map[catalog.ID]*statistics.Table
 	varies     bool // see Plan.Varies
@@ -37,6 +38,9 @@ type optimizer struct {
 
 func (o *optimizer) optimize(root Node, wanted []ColumnID) (Node, error) {
 	failures := maps.Clone(o.failures) // without those of what is put together below
+	if o.hasBarriersInScans {
+		o.exposed = exposureOf(root)
+	}
 	root = o.normalize(root)
 	root = o.push(root, nil)
 	root = o.prune(root, columnSetOf(wanted...))
@@ -59,6 +63,10 @@ func (o *optimizer) normalize(n Node) Node {
 			return o.normalize(p)
 		}
 		return n
+	case *Limit:
+		if x.Barrier && !o.exposed.needs(x) {
+			return o.normalize(x.Input)
+		}
 	case *With:
 		return o.normalizeWith(x)
 	case *Filter:

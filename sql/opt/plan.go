@@ -382,6 +382,8 @@ type Limit struct {
 	Keys          []OrderKey
 	// Barrier marks a security barrier, which has neither Count nor Offset.
 	Barrier bool
+	// inScan says that the barrier is above one scan that can evaluate all of its conditions itself.
+	inScan bool
 }
 
 // SetOperator is the operator of a SetOperation.
@@ -572,6 +574,8 @@ type Check struct {
 	Expr Scalar
 	// View: Name is a view's, which rows must not leave (44000).
 	View bool
+	// AfterConflict says that the check applies only to the rows that ON CONFLICT has updated.
+	AfterConflict bool
 }
 
 // Insert adds Input's rows to a table. Its output is its input's; with

@@ -22,13 +22,15 @@ type relationUse struct {
 	// base is, for each column of such a view, the table's column that it stands for, or nil.
 	above, below *relationUse
 	base         []*catalog.Column
+	// security is set if row-level security applies.
+	security *rowSecurity
 }
 
 // use records a reference to a relation.
-func (b *binder) use(r catalog.Relation, need catalog.Privileges) *relationUse {
+func (b *binder) use(r catalog.Relation, need catalog.Privileges) (*relationUse, error) {
 	u := &relationUse{relation: r, role: b.as, need: need}
 	b.uses = append(b.uses, u)
-	return u
+	return u, b.secure(u)
 }
 
 // attach makes references to the columns of r, which must not have aliases yet, count as reads of u.

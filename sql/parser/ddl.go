@@ -415,6 +415,10 @@ const (
 	SetIdentity
 	DropIdentity
 	DropExpression
+	EnableRowSecurity
+	DisableRowSecurity
+	ForceRowSecurity
+	NoForceRowSecurity
 	AlterNothing // asks for what no table is without
 	SetStatistics
 	SetStorageOptions
@@ -546,6 +550,34 @@ type AlterDefaultPrivileges struct {
 	Action         *Grant
 }
 
+// Policy has the parts that CREATE POLICY and ALTER POLICY share. Clauses that are not written are nil.
+type Policy struct {
+	Name         string
+	Table        TableName
+	Roles        []string
+	Using, Check Expression
+}
+
+// CreatePolicy is CREATE POLICY.
+type CreatePolicy struct {
+	Policy
+	Command     string // all, select, insert, update or delete
+	Restrictive bool
+}
+
+// AlterPolicy is ALTER POLICY, with NewName for RENAME TO.
+type AlterPolicy struct {
+	Policy
+	NewName string
+}
+
+// DropPolicy is DROP POLICY.
+type DropPolicy struct {
+	Name     string
+	Table    TableName
+	IfExists bool
+}
+
 // DropOwned is DROP OWNED.
 type DropOwned struct {
 	Roles   []string
@@ -607,6 +639,9 @@ func (*DropRole) statement()               {}
 func (*Grant) statement()                  {}
 func (*GrantRole) statement()              {}
 func (*AlterDefaultPrivileges) statement() {}
+func (*CreatePolicy) statement()           {}
+func (*AlterPolicy) statement()            {}
+func (*DropPolicy) statement()             {}
 func (*DropOwned) statement()              {}
 func (*ReassignOwned) statement()          {}
 func (*SplitAt) statement()                {}

@@ -125,6 +125,7 @@ type dependents struct {
 	views     []*catalog.View
 	keys      []catalog.ForeignKey
 	generated []catalog.ColumnID
+	policies  []policyName
 }
 
 func (d *dependents) add(what, on string) {
@@ -161,6 +162,13 @@ func (a *alteration) columnDependents(ctx context.Context, column *catalog.Colum
 		}
 		d.add("constraint "+quote(f.Name)+" on "+env.describe(ctx, other), what)
 		d.keys = append(d.keys, f)
+	}
+	var err error
+	if d.policies, err = env.policiesUsing(ctx, t, column.Name); err != nil {
+		return d, err
+	}
+	for _, p := range d.policies {
+		d.add(env.describePolicy(ctx, p), what)
 	}
 	views, err := env.viewsUsing(ctx, t, column.ID)
 	if err != nil {
@@ -227,6 +235,13 @@ func (a *alteration) dropDependents(ctx context.Context, d dependents) error {
 			a.table.Dependents = slices.DeleteFunc(a.table.Dependents, func(id catalog.ID) bool { return id == v.ID })
 		}
 		if err := r.check(ctx, false); err != nil {
+			return err
+		}
+	}
+	for _, p := range d.policies {
+		if p.table.ID == a.table.ID {
+			a.table.RemovePolicy(p.name)
+		} else if err := env.removePolicy(ctx, p); err != nil {
 			return err
 		}
 	}
@@ -544,6 +559,12 @@ func (a *alteration) refuseAlterType(ctx context.Context, column *catalog.Column
 	if len(views) > 0 {
 		return pgerror.New(pgerror.FeatureNotSupported, "cannot alter type of a column used by a view or rule").
 			WithDetail("rule _RETURN on %s depends on column %q", env.describe(ctx, views[0]), column.Name)
+	}
+	if policies, err := env.policiesUsing(ctx, t, column.Name); err != nil {
+		return err
+	} else if len(policies) > 0 {
+		return pgerror.New(pgerror.FeatureNotSupported, "cannot alter type of a column used in a policy definition").
+			WithDetail("%s depends on column %q", env.describePolicy(ctx, policies[0]), column.Name)
 	}
 	indexed := t.Primary.IsKeyColumn(column.ID) || slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return ix.IsKeyColumn(column.ID) })
 	if indexed {

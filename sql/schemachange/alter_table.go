@@ -115,6 +115,8 @@ var actionNames = map[parser.AlterCommandKind]string{
 	parser.AddIdentity: "ALTER COLUMN ... ADD IDENTITY", parser.SetIdentity: "ALTER COLUMN ... SET", parser.DropIdentity: "ALTER COLUMN ... DROP IDENTITY",
 	parser.ModifyColumn: "MODIFY COLUMN", parser.DropKey: "DROP KEY", parser.RenameKey: "RENAME KEY", parser.RestartAutoIncrement: "AUTO_INCREMENT",
 	parser.AddConstraint: "ADD CONSTRAINT", parser.DropConstraint: "DROP CONSTRAINT", parser.ValidateConstraint: "VALIDATE CONSTRAINT", parser.AlterConstraint: "ALTER CONSTRAINT",
+	parser.EnableRowSecurity: "ENABLE ROW SECURITY", parser.DisableRowSecurity: "DISABLE ROW SECURITY",
+	parser.ForceRowSecurity: "FORCE ROW SECURITY", parser.NoForceRowSecurity: "NO FORCE ROW SECURITY",
 }
 
 func cannotPerform(c *parser.AlterCommand, r catalog.Relation) error {
@@ -273,6 +275,8 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 		return a.renameKey(c)
 	case parser.RestartAutoIncrement:
 		return a.restartAutoIncrement(ctx, c.Next)
+	case parser.EnableRowSecurity, parser.DisableRowSecurity, parser.ForceRowSecurity, parser.NoForceRowSecurity:
+		return a.setRowSecurity(c.Kind)
 	case parser.AlterNothing:
 		return nil
 	case parser.SetStatistics:

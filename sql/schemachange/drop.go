@@ -172,6 +172,7 @@ type removal struct {
 	cascaded   []string // "view v"
 	keys       []catalog.ForeignKey
 	defaults   []columnName
+	policies   []policyName
 	// changes and indexes are what tables lose with a type.
 	changes map[catalog.ID][]parser.AlterCommand
 	indexes []indexName
@@ -312,6 +313,7 @@ func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
 				err = r.follow(ctx, d)
 				break
 			}
+			r.addPolicies(ctx, d, o)
 			if q, ok := o.(*catalog.Sequence); ok {
 				err = r.addDefaults(ctx, q, d)
 			}
@@ -413,6 +415,13 @@ func (r *removal) addDefaults(ctx context.Context, q *catalog.Sequence, t *catal
 // deleted.
 func (r *removal) remove(ctx context.Context) error {
 	env := r.env
+	for _, p := range r.policies {
+		if !r.in[p.table.ID] {
+			if err := env.removePolicy(ctx, p); err != nil {
+				return err
+			}
+		}
+	}
 	if err := r.changeTyped(ctx); err != nil {
 		return err
 	}

@@ -40,6 +40,12 @@ func (env *Env) queue(ctx context.Context, statement parser.Node) error {
 		if isRelationKind(s.Kind) && s.Kind != parser.ObjectIndex {
 			return in(catalog.ShareUpdateExclusive, false, s.Table)
 		}
+	case *parser.CreatePolicy:
+		return in(catalog.AccessExclusive, false, s.Table)
+	case *parser.AlterPolicy:
+		return in(catalog.AccessExclusive, false, s.Table)
+	case *parser.DropPolicy:
+		return in(catalog.AccessExclusive, false, s.Table)
 	case *parser.RefreshView:
 		return in(refreshMode(s), false, s.Name)
 	case *parser.Drop:

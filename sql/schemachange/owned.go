@@ -178,6 +178,13 @@ func revokeAll(d catalog.Descriptor, roles []string, currentDatabase catalog.ID)
 			}
 		}
 	}
+	if t, ok := d.(*catalog.Table); ok {
+		for i := range t.Policies {
+			p := &t.Policies[i]
+			p.Roles = slices.DeleteFunc(p.Roles, func(role string) bool { return slices.Contains(roles, role) })
+		}
+		t.Policies = slices.DeleteFunc(t.Policies, func(p catalog.Policy) bool { return len(p.Roles) == 0 })
+	}
 	if isDatabase && database.ID == currentDatabase {
 		database.DefaultPrivileges = slices.DeleteFunc(database.DefaultPrivileges, func(p catalog.DefaultPrivileges) bool {
 			model := modelOfClass(p.Class)
@@ -208,6 +215,13 @@ func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []st
 		for _, c := range catalog.ColumnsOf(d) {
 			if !c.Dropped && h.Owner != role && c.Grants.Mentions(role) {
 				lines = append(lines, "privileges for column "+quote(c.Name)+" of "+env.describe(ctx, d))
+			}
+		}
+		if t, ok := d.(*catalog.Table); ok {
+			for _, p := range t.Policies {
+				if slices.Contains(p.Roles, role) {
+					lines = append(lines, "target of "+env.describePolicy(ctx, policyName{t, p.Name}))
+				}
 			}
 		}
 		if database, ok := d.(*catalog.Database); ok {

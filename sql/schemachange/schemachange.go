@@ -211,6 +211,12 @@ func run(statement parser.Node) func(context.Context, *Env) (string, error) {
 		return with("ALTER ROLE", func(ctx context.Context, env *Env) error { return env.alterRole(ctx, s) })
 	case *parser.DropRole:
 		return with("DROP ROLE", func(ctx context.Context, env *Env) error { return env.dropRoles(ctx, s) })
+	case *parser.CreatePolicy:
+		return with("CREATE POLICY", func(ctx context.Context, env *Env) error { return env.createPolicy(ctx, s) })
+	case *parser.AlterPolicy:
+		return with("ALTER POLICY", func(ctx context.Context, env *Env) error { return env.alterPolicy(ctx, s) })
+	case *parser.DropPolicy:
+		return with("DROP POLICY", func(ctx context.Context, env *Env) error { return env.dropPolicy(ctx, s) })
 	case *parser.DropOwned:
 		return with("DROP OWNED", func(ctx context.Context, env *Env) error { return env.dropOwned(ctx, s) })
 	case *parser.ReassignOwned:

@@ -94,7 +94,7 @@ func (env *Env) rewriteSQL(ctx context.Context, d catalog.Relation, r opt.Renami
 	}
 	texts := map[string]string{}
 	for _, s := range catalog.StoredSQLOf(d) {
-		if s.IsQuery && d.Head().ID == r.ColumnOf {
+		if s.IsQuery && s.Over == nil && d.Head().ID == r.ColumnOf {
 			continue // The names of a view's columns are not part of its query.
 		}
 		if !s.IsQuery && r.Types == nil && (s.Over == nil || s.Over.ID != r.ColumnOf || r.NewColumn == "") {
@@ -140,7 +140,7 @@ func dependsOnLayout(d catalog.Relation) (depends bool, _ error) {
 func (env *Env) printSQL(ctx context.Context, d catalog.Relation, s catalog.StoredSQL, r opt.Renaming) (string, error) {
 	c := env.storedContext(ctx)
 	if s.IsQuery {
-		query, err := viewQuery(asView(d))
+		query, err := parseStoredQuery(*s.Text)
 		if err != nil {
 			return "", err
 		}

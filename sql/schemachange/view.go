@@ -313,9 +313,12 @@ func visit(v reflect.Value, f func(any)) {
 	}
 }
 
-// viewQuery parses a view's stored query, anew each time.
-func viewQuery(v *catalog.View) (parser.Query, error) {
-	statements, err := postgres.Parse(v.Query)
+// viewQuery parses a view's stored query.
+func viewQuery(v *catalog.View) (parser.Query, error) { return parseStoredQuery(v.Query) }
+
+// parseStoredQuery parses a query as the catalog stores it. The caller may change the result.
+func parseStoredQuery(text string) (parser.Query, error) {
+	statements, err := postgres.Parse(text)
 	if err != nil {
 		return nil, err
 	}
@@ -324,7 +327,7 @@ func viewQuery(v *catalog.View) (parser.Query, error) {
 			return q, nil
 		}
 	}
-	return nil, pgerror.Newf(pgerror.DataCorrupted, "the stored query of view %q is damaged", v.Name)
+	return nil, pgerror.Newf(pgerror.DataCorrupted, "stored query %q is damaged", text)
 }
 
 // viewsUsing returns the views that use a column of a table.

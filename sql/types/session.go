@@ -24,6 +24,8 @@ type SequenceFunctions interface {
 	// NextValue advances the sequence and returns its new value; 2200H at its end.
 	// It may take the values for the call's other rows with it.
 	NextValue(ctx context.Context, sequence OID, call Call) (int64, error)
+	// RowSecurityActive reports whether row-level security restricts the current user on a table.
+	RowSecurityActive(ctx context.Context, table OID) (bool, error)
 	// NextIdentity is NextValue for the default of an identity column, which needs no privilege on the sequence.
 	NextIdentity(ctx context.Context, sequence OID, call Call) (int64, error)
 	// CurrentValue is what NextValue returned last in this session for the

@@ -218,6 +218,14 @@ func (d *dependencies) ofConstraints(t *catalog.Table) {
 		d.onColumns(object, t, c.Columns, automaticDependency)
 		d.onNamesIn(object, c.Expr)
 	}
+	for _, p := range t.Policies {
+		object := address{class: pgPolicyOID, id: p.OID}
+		d.add(object, relationAddress(t.ID), automaticDependency)
+		for _, id := range p.DependsOn {
+			d.add(object, relationAddress(id), normalDependency)
+		}
+		d.onNamesIn(object, p.Using+" "+p.Check)
+	}
 	for _, f := range t.ForeignKeys {
 		object := constraintAddress(f.OID)
 		d.onColumns(object, t, f.Columns, automaticDependency)

@@ -50,6 +50,7 @@ const (
 	pgAttrdefOID      catalog.ID = 2604
 	pgNamespaceOID    catalog.ID = 2615
 	pgDatabaseOID     catalog.ID = 1262
+	pgPolicyOID       catalog.ID = 3256
 	pgAuthidOID       catalog.ID = 1260
 	pgProcOID         catalog.ID = 1255
 	pgRewriteOID      catalog.ID = 2618

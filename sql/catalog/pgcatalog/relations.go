@@ -15,7 +15,7 @@ import (
 var relationTables = map[string]systemtable.Definition{
 	"pg_class": {
 		Columns: `oid relname relnamespace relowner relam relfilenode relpages reltuples relhasindex relpersistence relkind relnatts
-			relchecks relhasrules relhastriggers relispopulated relreplident relacl reloptions`,
+			relchecks relhasrules relhastriggers relispopulated relreplident relacl reloptions relrowsecurity relforcerowsecurity`,
 		Lookups: "oid", Rows: classRows,
 	},
 	"pg_attribute": {
@@ -58,6 +58,7 @@ func classRows(s *systemtable.Scan) error {
 	}
 	temporary, populated, acl := map[catalog.ID]bool{}, true, types.DNull
 	var parameters []string
+	var secured *catalog.Table // the last table
 	unlogged := false
 	schemas, err := s.Resolver.Schemas(s.Ctx)
 	if err != nil {
@@ -83,7 +84,9 @@ func classRows(s *systemtable.Scan) error {
 		}
 		return s.Emit(systemtable.ID(id), types.String(name), systemtable.ID(namespace), systemtable.ID(owners[owner]), types.Int(method), systemtable.ID(file),
 			types.Int(int64(pages)), types.Float(tuples), types.Bool(hasIndex), char(persistence), char(kind), types.Int(int64(attributes)), types.Int(int64(checks)),
-			types.Bool(hasRules), types.Bool(hasTriggers), types.Bool(populated), char(identity), acl, textsOrNull(parameters))
+			types.Bool(hasRules), types.Bool(hasTriggers), types.Bool(populated), char(identity), acl, textsOrNull(parameters),
+			types.Bool(secured != nil && secured.ID == id && secured.RowSecurity),
+			types.Bool(secured != nil && secured.ID == id && secured.ForceRowSecurity))
 	}
 	// An index is looked up by its own OID, which its table doesn't have.
 	all, err := s.Resolver.Relations(s.Ctx)
@@ -99,6 +102,7 @@ func classRows(s *systemtable.Scan) error {
 		acl = grantsOf(r)
 		switch r := r.(type) {
 		case *catalog.Table:
+			secured = r
 			indexes := indexesOf(r)
 			pages, rows := sizeOf(tallies[r.ID])
 			kind := byte('r')
@@ -610,7 +614,7 @@ func tablesRows(s *systemtable.Scan) error {
 	for _, r := range all {
 		if t, ok := r.(*catalog.Table); ok && t.Query == "" {
 			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(t.Owner), types.Bool(len(indexesOf(t)) > 0), types.Bool(false),
-				types.Bool(len(t.ForeignKeys)+len(t.ReferencedBy) > 0), types.Bool(false))
+				types.Bool(len(t.ForeignKeys)+len(t.ReferencedBy) > 0), types.Bool(t.RowSecurity))
 		}
 	}
 	return nil

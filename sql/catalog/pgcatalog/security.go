@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -9,10 +10,15 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// securityTables show the defaults of roles and the privileges that are not those of a single object.
+// securityTables show the defaults of roles, default privileges and row-level security policies.
 var securityTables = map[string]systemtable.Definition{
 	"pg_db_role_setting": {Columns: "setdatabase setrole setconfig", Rows: roleSettingRows},
 	"pg_default_acl":     {Columns: "oid defaclrole defaclnamespace defaclobjtype defaclacl", Rows: defaultACLRows},
+	"pg_policy": {
+		Columns: "oid polname polrelid polcmd polpermissive polroles polqual polwithcheck", Lookups: "polrelid",
+		Rows: policyRows,
+	},
+	"pg_policies": {Columns: "schemaname tablename policyname permissive roles cmd qual with_check", Rows: policiesRows},
 }
 
 func roleSettingRows(s *systemtable.Scan) error {
@@ -53,4 +59,58 @@ func aclArray(acl catalog.ACL) types.Datum {
 		items[i] = types.String(g.String())
 	}
 	return types.ArrayOf(types.NewArray(types.ACLItem, items))
+}
+
+func policyRows(s *systemtable.Scan) error {
+	ids, err := roleIDs(s)
+	if err != nil {
+		return err
+	}
+	ids[""] = 0
+	all, err := tables(s, 0)
+	for _, t := range all {
+		for _, p := range t.Policies {
+			var roles []catalog.ID
+			for _, name := range p.Roles {
+				roles = append(roles, ids[name])
+			}
+			s.Emit(systemtable.ID(p.OID), types.String(p.Name), systemtable.ID(t.ID), char(byte(p.Command)),
+				types.Bool(!p.Restrictive), systemtable.Integers(types.ArrayTypeOf(types.OIDType), roles),
+				systemtable.TextOrNull(p.Using), systemtable.TextOrNull(p.Check))
+		}
+	}
+	return err
+}
+
+func policiesRows(s *systemtable.Scan) error {
+	schemas, err := schemaNames(s)
+	if err != nil || s.Session == nil {
+		return err
+	}
+	all, err := allTables(s)
+	for _, t := range all {
+		for _, p := range t.Policies {
+			var roles []types.Datum
+			for _, name := range slices.Compact(slices.Sorted(slices.Values(p.Roles))) {
+				roles = append(roles, types.String(cmp.Or(name, "public")))
+			}
+			conditions := []string{p.Using, p.Check}
+			for i, stored := range conditions {
+				if stored == "" {
+					continue
+				}
+				if conditions[i], _, err = s.Session.Expression(s.Ctx, stored, types.OID(t.ID), false); err != nil {
+					return err
+				}
+			}
+			kind := "PERMISSIVE"
+			if p.Restrictive {
+				kind = "RESTRICTIVE"
+			}
+			s.Emit(types.String(schemas[t.Schema]), types.String(t.Name), types.String(p.Name), types.String(kind),
+				types.ArrayOf(types.NewArray(types.Name, roles)), types.String(catalog.PolicyCommands[p.Command]),
+				systemtable.TextOrNull(conditions[0]), systemtable.TextOrNull(conditions[1]))
+		}
+	}
+	return err
 }

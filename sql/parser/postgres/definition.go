@@ -112,6 +112,15 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 		return c.grant(v.GrantStmt)
 	case *pg.Node_AlterDefaultPrivilegesStmt:
 		return c.alterDefaultPrivileges(v.AlterDefaultPrivilegesStmt)
+	case *pg.Node_CreatePolicyStmt:
+		s := v.CreatePolicyStmt
+		return &parser.CreatePolicy{
+			Policy: c.policy(s.PolicyName, s.Table, s.Roles, s.Qual, s.WithCheck), Command: s.CmdName,
+			Restrictive: !s.Permissive,
+		}
+	case *pg.Node_AlterPolicyStmt:
+		s := v.AlterPolicyStmt
+		return &parser.AlterPolicy{Policy: c.policy(s.PolicyName, s.Table, s.Roles, s.Qual, s.WithCheck)}
 	case *pg.Node_DropOwnedStmt:
 		s := v.DropOwnedStmt
 		return &parser.DropOwned{Roles: roleNames(s.Roles), Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE}
@@ -517,7 +526,18 @@ func (c *converter) object(r *pg.RangeVar, n *pg.Node) parser.TableName {
 	}
 }
 
+func (c *converter) policy(name string, table *pg.RangeVar, roles []*pg.Node, using, check *pg.Node) parser.Policy {
+	return parser.Policy{
+		Name: name, Table: c.tableName(table), Roles: roleNames(roles), Using: c.expression(using),
+		Check: c.expression(check),
+	}
+}
+
 func (c *converter) drop(s *pg.DropStmt) parser.Node {
+	if s.RemoveType == pg.ObjectType_OBJECT_POLICY {
+		parts := names(s.Objects[0].GetList().GetItems())
+		return &parser.DropPolicy{Name: last(parts), Table: c.qualified(parts[:len(parts)-1], -1), IfExists: s.MissingOk}
+	}
 	out := &parser.Drop{IfExists: s.MissingOk, Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE, Concurrently: s.Concurrent}
 	out.Kind, out.What = c.objectKind(s.RemoveType)
 	for _, n := range s.Objects {
@@ -530,6 +550,9 @@ func (c *converter) drop(s *pg.DropStmt) parser.Node {
 }
 
 func (c *converter) rename(s *pg.RenameStmt) parser.Node {
+	if s.RenameType == pg.ObjectType_OBJECT_POLICY {
+		return &parser.AlterPolicy{Policy: c.policy(s.Subname, s.Relation, nil, nil, nil), NewName: s.Newname}
+	}
 	out := &parser.Rename{Table: c.object(s.Relation, s.Object), Name: s.Subname, NewName: s.Newname, IfExists: s.MissingOk}
 	var what string
 	if out.Kind, what = c.objectKind(s.RenameType); what != "" {
@@ -607,7 +630,15 @@ func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
 		out.Kind = parser.DropIdentity
 	case pg.AlterTableType_AT_DropExpression:
 		out.Kind = parser.DropExpression
-	case pg.AlterTableType_AT_DropOids, pg.AlterTableType_AT_DisableRowSecurity, pg.AlterTableType_AT_NoForceRowSecurity:
+	case pg.AlterTableType_AT_EnableRowSecurity:
+		out.Kind = parser.EnableRowSecurity
+	case pg.AlterTableType_AT_DisableRowSecurity:
+		out.Kind = parser.DisableRowSecurity
+	case pg.AlterTableType_AT_ForceRowSecurity:
+		out.Kind = parser.ForceRowSecurity
+	case pg.AlterTableType_AT_NoForceRowSecurity:
+		out.Kind = parser.NoForceRowSecurity
+	case pg.AlterTableType_AT_DropOids:
 		out.Kind = parser.AlterNothing
 	case pg.AlterTableType_AT_ClusterOn, pg.AlterTableType_AT_DropCluster:
 		out.Kind = parser.ClusterOn
@@ -627,9 +658,9 @@ func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
 	return out
 }
 
-// alterName makes "ENABLE ROW SECURITY" of AT_EnableRowSecurity.
+// alterName makes "ENABLE TRIGGER" of AT_EnableTrig.
 func alterName(t pg.AlterTableType) string {
-	name := strings.NewReplacer("Trig", "Trigger", "TableSpace", "Tablespace", "UnLogged", "Unlogged", "RowSecurity", "RowLevelSecurity").Replace(strings.TrimPrefix(t.String(), "AT_"))
+	name := strings.NewReplacer("Trig", "Trigger", "TableSpace", "Tablespace", "UnLogged", "Unlogged").Replace(strings.TrimPrefix(t.String(), "AT_"))
 	var b strings.Builder
 	for i, r := range name {
 		if i > 0 && r >= 'A' && r <= 'Z' {

@@ -52,12 +52,17 @@ func definePrivileges(d definitions) {
 			d.session("pg_has_role("+role+member+",text)", roleMembership(role, member))
 		}
 	}
-	d.session("row_security_active(oid)", func(*types.Context, types.SessionFunctions, []types.Datum) (types.Datum, error) {
-		return types.Bool(false), nil
-	})
-	d.session("row_security_active(text)", func(*types.Context, types.SessionFunctions, []types.Datum) (types.Datum, error) {
-		return types.Bool(false), nil
-	})
+	for _, kind := range []string{"oid", "text"} {
+		active := func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			table, err := privilegeFamilies[0].object(ctx, s, kind, a[0])
+			if err != nil {
+				return types.DNull, err
+			}
+			is, err := s.RowSecurityActive(ctx.Ctx, table)
+			return types.Bool(is), err
+		}
+		d.session("row_security_active("+kind+")", active)
+	}
 }
 
 // roleArgument is the role that is asked about, and the arguments after it.

@@ -1,0 +1,70 @@
+package catalog
+
+import "slices"
+
+// Policy is a row-level security policy of a table; see CREATE POLICY in the PostgreSQL manual.
+type Policy struct {
+	OID         ID            `json:"oid"`
+	Name        string        `json:"name"`
+	Command     PolicyCommand `json:"command"`
+	Restrictive bool          `json:"restrictive,omitempty"`
+	// Roles are those that the policy applies to. PUBLIC is the empty name.
+	Roles []string `json:"roles"`
+	// Using is the condition on existing rows and Check that on new ones. Each is empty or has the form
+	// "SELECT FROM table WHERE condition", so that it may have subqueries and follows renames as a view does.
+	Using string `json:"using,omitempty"`
+	Check string `json:"check,omitempty"`
+	// DependsOn are the relations that the conditions' subqueries read, which may include the table itself.
+	DependsOn []ID `json:"dependsOn,omitempty"`
+}
+
+// PolicyCommand is the kind of statement that a policy applies to, as pg_policy.polcmd has it.
+type PolicyCommand byte
+
+// The commands.
+const (
+	AllCommands   PolicyCommand = '*'
+	SelectCommand PolicyCommand = 'r'
+	InsertCommand PolicyCommand = 'a'
+	UpdateCommand PolicyCommand = 'w'
+	DeleteCommand PolicyCommand = 'd'
+)
+
+// PolicyCommands maps the commands to their keywords.
+var PolicyCommands = map[PolicyCommand]string{
+	AllCommands: "ALL", SelectCommand: "SELECT", InsertCommand: "INSERT", UpdateCommand: "UPDATE", DeleteCommand: "DELETE",
+}
+
+// PolicyNamed returns one of the table's policies, or nil.
+func (t *Table) PolicyNamed(name string) *Policy {
+	if i := slices.IndexFunc(t.Policies, func(p Policy) bool { return p.Name == name }); i >= 0 {
+		return &t.Policies[i]
+	}
+	return nil
+}
+
+// RemovePolicy removes a policy from a table, which must be a clone.
+func (t *Table) RemovePolicy(name string) {
+	t.Policies = slices.DeleteFunc(t.Policies, func(p Policy) bool { return p.Name == name })
+}
+
+// Restricted reports whether row-level security limits the rows of a table that the role may use.
+func (r *Rights) Restricted(t *Table) bool {
+	t = r.currentTable(t)
+	return t.RowSecurity && !r.Superuser() && !r.attributes().BypassRLS && (t.ForceRowSecurity || !r.Owns(t))
+}
+
+// Policies returns the policies of a table that apply to the role.
+func (r *Rights) Policies(t *Table) []Policy {
+	return slices.DeleteFunc(slices.Clone(r.currentTable(t).Policies), func(p Policy) bool {
+		return !slices.ContainsFunc(p.Roles, r.inherits)
+	})
+}
+
+// currentTable returns the version of a table whose policies apply.
+func (r *Rights) currentTable(t *Table) *Table {
+	if now, ok := r.current(t).(*Table); ok {
+		return now
+	}
+	return t
+}

@@ -1,0 +1,255 @@
+package schemachange
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// lockPolicyTable finds and locks the table of a statement about a policy, and returns a clone.
+func (env *Env) lockPolicyTable(ctx context.Context, name parser.TableName) (*catalog.Table, error) {
+	t, err := env.findTable(ctx, name, false)
+	if err != nil {
+		return nil, err
+	}
+	if t.Query != "" {
+		return nil, pgerror.Newf(pgerror.WrongObjectType, "%q is not a table", t.Name)
+	}
+	return env.lockTable(ctx, t)
+}
+
+func duplicatePolicy(t *catalog.Table, name string) error {
+	return pgerror.Newf(pgerror.DuplicateObject, "policy %q for table %q already exists", name, t.Name)
+}
+
+func undefinedPolicy(t *catalog.Table, name string) error {
+	return pgerror.Newf(pgerror.UndefinedObject, "policy %q for table %q does not exist", name, t.Name)
+}
+
+// createPolicy runs CREATE POLICY.
+func (env *Env) createPolicy(ctx context.Context, s *parser.CreatePolicy) error {
+	if err := env.requireAccessControl("CREATE POLICY"); err != nil {
+		return err
+	}
+	t, err := env.lockPolicyTable(ctx, s.Table)
+	if err != nil {
+		return err
+	}
+	if t.PolicyNamed(s.Name) != nil {
+		return duplicatePolicy(t, s.Name)
+	}
+	p := catalog.Policy{Name: s.Name, Restrictive: s.Restrictive}
+	for command, keyword := range catalog.PolicyCommands {
+		if strings.EqualFold(keyword, s.Command) {
+			p.Command = command
+		}
+	}
+	if s.Check != nil && (p.Command == catalog.SelectCommand || p.Command == catalog.DeleteCommand) {
+		return pgerror.New(pgerror.Syntax, "WITH CHECK cannot be applied to SELECT or DELETE")
+	}
+	if p.OID, err = env.Catalog.NewID(ctx); err != nil {
+		return err
+	}
+	t.Policies = append(t.Policies, p)
+	return env.storePolicy(ctx, t, t.PolicyNamed(s.Name), &s.Policy)
+}
+
+// alterPolicy runs ALTER POLICY.
+func (env *Env) alterPolicy(ctx context.Context, s *parser.AlterPolicy) error {
+	t, err := env.lockPolicyTable(ctx, s.Table)
+	if err != nil {
+		return err
+	}
+	p := t.PolicyNamed(s.Name)
+	switch {
+	case s.NewName != "" && t.PolicyNamed(s.NewName) != nil:
+		return duplicatePolicy(t, s.NewName)
+	case p == nil:
+		return undefinedPolicy(t, s.Name)
+	case s.NewName != "":
+		p.Name = s.NewName
+	case s.Check != nil && (p.Command == catalog.SelectCommand || p.Command == catalog.DeleteCommand):
+		return pgerror.New(pgerror.Syntax, "only USING expression allowed for SELECT, DELETE")
+	}
+	return env.storePolicy(ctx, t, p, &s.Policy)
+}
+
+// storePolicy gives p, a policy of the locked table t, the clauses that a statement has, and writes the table.
+func (env *Env) storePolicy(ctx context.Context, t *catalog.Table, p *catalog.Policy, s *parser.Policy) (err error) {
+	if s.Using != nil && p.Command == catalog.InsertCommand {
+		return pgerror.New(pgerror.Syntax, "only WITH CHECK expression allowed for INSERT")
+	}
+	if len(s.Roles) > 0 {
+		if p.Roles, err = env.grantees(ctx, &parser.Grant{Roles: s.Roles}); err != nil {
+			return err
+		}
+		if slices.Contains(p.Roles, "") && len(p.Roles) > 1 {
+			env.Notice("WARNING", pgerror.New(pgerror.InvalidParameterValue, "ignoring specified roles other than PUBLIC").
+				WithHint("All roles are members of the PUBLIC role."))
+			p.Roles = []string{""}
+		}
+	}
+	p.DependsOn = nil
+	for _, clause := range []struct {
+		written parser.Expression
+		stored  *string
+	}{{s.Using, &p.Using}, {s.Check, &p.Check}} {
+		if clause.written != nil {
+			if *clause.stored, err = env.policyText(ctx, t, clause.written); err != nil {
+				return err
+			}
+		}
+		if err := env.addPolicyDependencies(ctx, p, *clause.stored); err != nil {
+			return err
+		}
+	}
+	if err := env.Catalog.Write(ctx, t); err != nil {
+		return err
+	}
+	others := slices.DeleteFunc(slices.Clone(p.DependsOn), func(id catalog.ID) bool { return id == t.ID })
+	if err := env.addDependentsOf(ctx, t.ID, others, nil); err != nil {
+		return err
+	}
+	return env.registerUses(ctx, t)
+}
+
+// policyText binds a condition of a policy and returns it in the form of catalog.Policy.Using.
+func (env *Env) policyText(ctx context.Context, t *catalog.Table, condition parser.Expression) (string, error) {
+	name := parser.TableName{Position: parser.NoPosition, Schema: env.schemaName(t.Schema), Name: t.Name}
+	query := &parser.Select{
+		Position: parser.NoPosition, From: []parser.TableExpression{&parser.TableReference{TableName: name}},
+		Where: condition,
+	}
+	c := env.planContext(ctx)
+	c.Text = "" // PostgreSQL reports no positions in a policy.
+	text, err := opt.DeparseQuery(c, query, opt.StoredQuery)
+	if e, ok := err.(*pgerror.Error); ok {
+		worded := *e
+		worded.Message = strings.NewReplacer("argument of WHERE", "argument of POLICY",
+			"allowed in WHERE", "allowed in policy expressions").Replace(e.Message)
+		return "", &worded
+	}
+	return text, err
+}
+
+// addPolicyDependencies adds the relations that the subqueries of a stored condition read.
+func (env *Env) addPolicyDependencies(ctx context.Context, p *catalog.Policy, text string) error {
+	if text == "" {
+		return nil
+	}
+	query, err := parseStoredQuery(text)
+	if err != nil {
+		return err
+	}
+	ids, err := env.relationsOf(ctx, &parser.Select{Where: query.(*parser.Select).Where})
+	for _, id := range ids {
+		if !slices.Contains(p.DependsOn, id) {
+			p.DependsOn = append(p.DependsOn, id)
+		}
+	}
+	return err
+}
+
+// dropPolicy runs DROP POLICY.
+func (env *Env) dropPolicy(ctx context.Context, s *parser.DropPolicy) error {
+	if t, err := env.findTable(ctx, s.Table, s.IfExists); err != nil || t == nil {
+		return err
+	}
+	t, err := env.lockPolicyTable(ctx, s.Table)
+	switch {
+	case err != nil:
+		return err
+	case t.PolicyNamed(s.Name) != nil:
+		t.RemovePolicy(s.Name)
+		return env.Catalog.Write(ctx, t)
+	case s.IfExists:
+		env.notice(pgerror.SuccessfulCompletion, "policy %q for relation %q does not exist, skipping", s.Name,
+			display(s.Table))
+		return nil
+	}
+	return undefinedPolicy(t, s.Name)
+}
+
+// policyName identifies a policy.
+type policyName struct {
+	table *catalog.Table
+	name  string
+}
+
+func (env *Env) describePolicy(ctx context.Context, p policyName) string {
+	return "policy " + quote(p.name) + " on " + env.describe(ctx, p.table)
+}
+
+// removePolicy drops a policy because something that it depends on is dropped.
+func (env *Env) removePolicy(ctx context.Context, p policyName) error {
+	t, err := env.lockTable(ctx, p.table)
+	if err != nil {
+		return err
+	}
+	t.RemovePolicy(p.name)
+	return env.Catalog.Write(ctx, t)
+}
+
+// policiesUsing returns the policies, of t and of other tables, that use a column of t.
+func (env *Env) policiesUsing(ctx context.Context, t *catalog.Table, column string) (found []policyName, _ error) {
+	for _, id := range append([]catalog.ID{t.ID}, t.Dependents...) {
+		r, err := env.Catalog.RelationByID(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		owner, ok := r.(*catalog.Table)
+		if !ok {
+			continue
+		}
+		for _, p := range owner.Policies {
+			if id == t.ID && t.PolicyNamed(p.Name) == nil || id != t.ID && !slices.Contains(p.DependsOn, t.ID) {
+				continue
+			}
+			for _, text := range slices.DeleteFunc([]string{p.Using, p.Check}, func(s string) bool { return s == "" }) {
+				query, err := parseStoredQuery(text)
+				if err != nil {
+					return nil, err
+				}
+				if uses, err := opt.QueryUsesColumn(env.storedContext(ctx), query, t.ID, column); err != nil {
+					return nil, err
+				} else if uses {
+					found = append(found, policyName{owner, p.Name})
+					break
+				}
+			}
+		}
+	}
+	return found, nil
+}
+
+// addPolicies notes the policies of a table that depend on an object that is being dropped.
+func (r *removal) addPolicies(ctx context.Context, t *catalog.Table, on catalog.Relation) {
+	dropped, isType := on.(*catalog.Type)
+	for _, p := range t.Policies {
+		name := policyName{t, p.Name}
+		uses := slices.Contains(p.DependsOn, on.Head().ID) || isType && catalog.MentionsType(p.Using+" "+p.Check, dropped)
+		if uses && !slices.ContainsFunc(r.policies, func(o policyName) bool { return o.table.ID == t.ID && o.name == p.Name }) {
+			r.depends(r.env.describePolicy(ctx, name), r.env.describe(ctx, on))
+			r.policies = append(r.policies, name)
+		}
+	}
+}
+
+// setRowSecurity runs the subcommands ENABLE, DISABLE, FORCE and NO FORCE ROW LEVEL SECURITY.
+func (a *alteration) setRowSecurity(kind parser.AlterCommandKind) error {
+	switch kind {
+	case parser.EnableRowSecurity, parser.DisableRowSecurity:
+		a.table.RowSecurity = kind == parser.EnableRowSecurity
+	default:
+		a.table.ForceRowSecurity = kind == parser.ForceRowSecurity
+	}
+	if a.table.RowSecurity || a.table.ForceRowSecurity {
+		return a.env.requireAccessControl("row-level security")
+	}
+	return nil
+}
