@@ -134,7 +134,10 @@ func TestContention(t *testing.T) {
 			advisoryLocksHoldOnAllNodes, advisoryDeadlocksAreFound,
 			manyWaitForOneRow, longLockingReadsAreRepeated, limitedReadsWaitForWhatTheyReturn, tableLocksConflictAsInPostgreSQL, aDeadlockOfTableLocksEndsOne, whoWaitedForATableSeesIt, nobodySlipsPastALock, schemaChangesFollowEachOther,
 			deadlocksThroughTablesAreFound, schemaChangesKeepToTheLockTimeout,
-			schemaChangesQueue, indexBuildsDontDeadlock, plansShowWaits} {
+			schemaChangesQueue, indexBuildsDontDeadlock, plansShowWaits,
+			newObjectsAreKnownOnAllNodes, lockingCursorsFollowUpdates, refreshesDoNotConflictWithWriters,
+			transactionModesApplyInPipelines, thePastHasThePrivilegesOfThePresent, aDemotedSuperuserLosesItsPowers,
+			aNameDoesNotPassPrivilegesOn, connectionLimitsCountAllNodes, lockErrorsHideKeys} {
 			name := runtime.FuncForPC(reflect.ValueOf(part).Pointer()).Name()
 			t.Run(name[strings.LastIndexByte(name, '.')+1:], func(t *testing.T) { part(t, d) })
 		}
