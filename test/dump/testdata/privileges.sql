@@ -41,7 +41,11 @@ REVOKE USAGE ON TYPE vault.level FROM PUBLIC;
 GRANT USAGE ON TYPE vault.level, vault.pair TO readers;
 GRANT USAGE ON DOMAIN vault.word TO readers WITH GRANT OPTION;
 
--- A grant by another role than the owner is restored in that role's name.
+-- A grant by another role than the owner is restored in that role's name. The role owns the schema, because
+-- pg_restore --jobs may restore the privileges on a table before those on its schema.
+CREATE SCHEMA lodge AUTHORIZATION "Guest ""of"" honor";
+CREATE TABLE lodge.book (entry text);
+GRANT INSERT ON lodge.book TO "Guest ""of"" honor" WITH GRANT OPTION;
 SET ROLE "Guest ""of"" honor";
-GRANT INSERT ON vault.secrets TO readers;
+GRANT INSERT ON lodge.book TO readers;
 RESET ROLE;
