@@ -691,10 +691,11 @@ func (c *converter) comment(s *pg.CommentStmt) parser.Node {
 	return out
 }
 
-// parameterTypes returns the types that identify a function, or nil if only its name is given.
+// parameterTypes returns the types that identify a function, or nil if only its name is given or if the object is not a
+// function.
 func (c *converter) parameterTypes(function *pg.Node) []*parser.TypeName {
 	f := function.GetObjectWithArgs()
-	if f.GetArgsUnspecified() {
+	if f == nil || f.ArgsUnspecified {
 		return nil
 	}
 	return append([]*parser.TypeName{}, c.typeNames(f.GetObjargs())...)
