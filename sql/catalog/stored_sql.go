@@ -10,7 +10,7 @@ import (
 
 // Descriptors store SQL as text with qualified names, and a rename rewrites the texts that its transaction can see. A
 // text that another transaction stores meanwhile would keep the old name. Locks prevent that for the names of
-// relations, columns and types, because a statement that names such an object locks or writes its descriptor.
+// relations, columns and types, because a statement that names such an object writes its descriptor.
 //
 // A text can also name a schema, an attribute, or a label inside a composite constant without touching the descriptor
 // that has the name. Those conflicts are found at commit, while the schema epoch is locked: whichever of the two

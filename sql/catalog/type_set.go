@@ -299,6 +299,9 @@ func (x *Transaction) decode(id ID, value []byte, at hlc.Timestamp) (Descriptor,
 // LockTypeNames keeps other transactions from renaming or dropping the types that a statement names in SQL that it is
 // about to store. seen is the set from before the statement resolved any name, and named selects among its types. The
 // error is retryable if one of them has been dropped since, or it or one of its labels or attributes has been renamed.
+//
+// The types are written, not only locked. A rename or drop that has waited for the lock then finds a new version and
+// starts again, because it has looked at the stored SQL of the type's dependents before it waited.
 func (x *Transaction) LockTypeNames(ctx context.Context, seen *TypeSet, named func(*Type) bool) error {
 	for _, id := range slices.Sorted(maps.Keys(seen.descriptors)) {
 		old := seen.descriptors[id]
@@ -311,6 +314,9 @@ func (x *Transaction) LockTypeNames(ctx context.Context, seen *TypeSet, named fu
 		}
 		if t, exists := d.(*Type); !exists || !t.keepsNamesOf(old) {
 			return x.Stale(id)
+		}
+		if err := x.Write(ctx, Clone(d)); err != nil {
+			return err
 		}
 	}
 	return nil

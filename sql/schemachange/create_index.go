@@ -316,6 +316,9 @@ func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t 
 	if err := env.Catalog.ChangeOnline(ctx, id); err != nil {
 		return err
 	}
+	if err := env.registerIndexUses(ctx, s, id); err != nil {
+		return err
+	}
 	var ix catalog.Index
 	job := int64(0)
 	release := func(ctx context.Context) {
@@ -361,15 +364,30 @@ func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t 
 	if err != nil {
 		return err
 	}
-	built, err := env.Catalog.RelationByID(ctx, id)
+	env.Catalog.OnCommit(release)
+	return env.Jobs.Finish(ctx, env.Txn, job)
+}
+
+// registerIndexUses is registerUses for the expressions of an index that is about to be built online. Writers evaluate
+// them from the first step on, so the types that they name must keep their names from before that step. The table's
+// other types are left alone, because the locks are held for as long as the build takes.
+func (env *Env) registerIndexUses(ctx context.Context, s *parser.CreateIndex, table catalog.ID) error {
+	t, err := env.cloneTable(ctx, table)
 	if err != nil {
 		return err
 	}
-	if err := env.registerUses(ctx, built); err != nil {
+	before := len(t.Columns)
+	if _, err := env.newIndex(ctx, t, s); err != nil || len(t.Columns) == before {
 		return err
 	}
-	env.Catalog.OnCommit(release)
-	return env.Jobs.Finish(ctx, env.Txn, job)
+	expressions := &catalog.Table{Header: t.Header}
+	for _, c := range t.Columns[before:] {
+		expressions.Columns = append(expressions.Columns, c)
+		for _, id := range c.Uses {
+			expressions.Columns = append(expressions.Columns, catalog.Column{Type: t.Column(id).Type})
+		}
+	}
+	return env.registerUses(ctx, expressions)
 }
 
 // backfillOnline takes an index that the given version of its table has added as DeleteOnly to WriteOnly, and writes
@@ -417,10 +435,12 @@ func (env *Env) stepIndex(ctx context.Context, id catalog.ID, change func(contex
 		}
 		n := catalog.Clone(t)
 		version = n.Version + 1
-		if err := change(ctx, x, n); err != nil {
-			return err
-		}
-		return x.WriteBeside(ctx, n)
+		return x.RunChange(ctx, func() error {
+			if err := change(ctx, x, n); err != nil {
+				return err
+			}
+			return x.WriteBeside(ctx, n)
+		})
 	})
 	return version, err
 }

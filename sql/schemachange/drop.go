@@ -515,8 +515,12 @@ func (r *removal) remove(ctx context.Context) error {
 }
 
 // gainedDependents reports whether an object has dependents that it did not have in the version whose dependents were
-// followed. A concurrent transaction can add them until the object is locked.
+// followed. A concurrent transaction can add them until the object is locked. Any new version of a type counts, because
+// it can stand for a new default, constraint or index of a table that was a dependent already.
 func gainedDependents(followed, now catalog.Relation) bool {
+	if now.Kind() == catalog.TypeKind {
+		return committedVersion(now) != committedVersion(followed)
+	}
 	isNew := func(id catalog.ID) bool { return !slices.Contains(followed.Head().Dependents, id) }
 	if slices.ContainsFunc(now.Head().Dependents, isNew) {
 		return true
@@ -526,6 +530,14 @@ func gainedDependents(followed, now catalog.Relation) bool {
 		isSame := func(old catalog.ForeignKey) bool { return old.OID == f.OID }
 		return !slices.ContainsFunc(followed.(*catalog.Table).ReferencedBy, isSame)
 	})
+}
+
+// committedVersion returns the version of a descriptor before the transaction's own changes.
+func committedVersion(d catalog.Descriptor) catalog.Version {
+	if d.Head().Uncommitted {
+		return d.Head().Version - 1
+	}
+	return d.Head().Version
 }
 
 // lock locks all tables that are dropped or changed, at once.

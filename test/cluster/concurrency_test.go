@@ -40,6 +40,7 @@ const (
 //   - a statement waits for a lock that would not block it in PostgreSQL;
 //   - a read-only transaction fails, sees an inconsistent snapshot, or misses an acknowledged commit;
 //   - a row violates a constraint that was added successfully;
+//   - an index disagrees with its table after a concurrent rename of a name in its predicate;
 //   - a statement fails with an error that the workload cannot cause;
 //   - the consistency check at the end finds a problem.
 //
@@ -72,7 +73,7 @@ func TestRandomConcurrency(t *testing.T) {
 	roles := []func(*randomSession){
 		(*randomSession).changeConstraints, (*randomSession).changeStructure, (*randomSession).probeLocks,
 		(*randomSession).probeTimeouts, (*randomSession).probeOldSnapshots, (*randomSession).probeStalledClients,
-		(*randomSession).read, (*randomSession).read, (*randomSession).read,
+		(*randomSession).probeRenames, (*randomSession).read, (*randomSession).read, (*randomSession).read,
 	}
 	for range concurrentWriters {
 		roles = append(roles, (*randomSession).write)

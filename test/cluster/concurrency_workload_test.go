@@ -370,6 +370,52 @@ func (s *randomSession) probeOldSnapshots() {
 	s.run.count("snapshot probe")
 }
 
+// probeRenames builds an index while another session renames the labels or the type in its predicate. Whichever comes
+// first, the table must remain writable and the index must agree with it.
+func (s *randomSession) probeRenames() {
+	defer s.linger(200 * time.Millisecond)
+	const (
+		index = "tagged_index ON tagged (v) WHERE "
+		label = "ALTER TYPE tag RENAME VALUE "
+	)
+	// With the second predicate the table does not depend on the type until the index exists.
+	column, predicate := "tag", "tag = 'a'"
+	if s.random.IntN(2) == 0 {
+		column, predicate = "text", "CASE WHEN id % 3 = 0 THEN 'a'::tag ELSE 'b'::tag END < 'b'::tag"
+	}
+	setup := "DROP TABLE IF EXISTS tagged; DROP TYPE IF EXISTS tag, badge; CREATE TYPE tag AS ENUM ('a', 'b');" +
+		"CREATE TABLE tagged (id int PRIMARY KEY, v int, tag " + column + ");" +
+		"INSERT INTO tagged VALUES (1, 1, 'a'), (2, 2, 'b'), (3, 3, 'b')"
+	build := strings.Split(s.oneOf(
+		"BEGIN ISOLATION LEVEL "+s.level()+";CREATE INDEX "+index+predicate+";SELECT pg_sleep(0.2);COMMIT",
+		"CREATE INDEX CONCURRENTLY "+index+predicate,
+		"CREATE INDEX "+index+predicate+";REINDEX INDEX "+s.oneOf("", "CONCURRENTLY ")+"tagged_index"), ";")
+	rename := s.oneOf("ALTER TYPE tag RENAME TO badge", label+"'a' TO 'c';"+label+"'b' TO 'a';"+label+"'c' TO 'b'")
+	other := s.other()
+	// The rename begins after some of the statements, mostly after CREATE INDEX.
+	early := min(s.random.IntN(6), len(build)/2)
+	defer s.rollback()
+	if s.try(conflicts, setup) != "" || s.try(conflicts, build[:early]...) != "" {
+		return
+	}
+	renamed := make(chan string)
+	go func() {
+		other.linger(60 * time.Millisecond)
+		outcome := other.try(conflicts, "BEGIN ISOLATION LEVEL "+other.level(), rename)
+		if other.linger(30 * time.Millisecond); outcome == "" {
+			outcome = other.try(conflicts, "COMMIT")
+		}
+		other.rollback()
+		renamed <- outcome
+	}()
+	// The type does not exist if it was renamed first.
+	outcome := s.try(append([]string{"42704"}, conflicts...), build[early:]...)
+	s.rollback()
+	s.run.count("rename probe " + outcome + "/" + <-renamed)
+	s.try(conflicts, "INSERT INTO tagged VALUES (4, 4, 'a'), (6, 6, 'b')")
+	s.expect("SELECT count(*) FROM cairn.check('tagged')", 0, "an index disagrees with its table after a rename")
+}
+
 // probeTimeouts checks that a statement which waits for an open transaction obeys lock_timeout, statement_timeout,
 // cancellation and termination, and that it has no effect then.
 func (s *randomSession) probeTimeouts() {

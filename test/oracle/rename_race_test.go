@@ -68,3 +68,71 @@ func TestChangeBesideOpenTransaction(t *testing.T) {
 		expect(first, "COMMIT", c.commit)
 	}
 }
+
+// TestTypeChangeBesideNewUse checks that a change of a type notices an expression that is being stored, even if the
+// type's list of dependents does not show it.
+func TestTypeChangeBesideNewUse(t *testing.T) {
+	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
+	var open, waiter, other *pgx.Conn
+	for _, c := range []**pgx.Conn{&open, &waiter, &other} {
+		conn, err := pgx.Connect(t.Context(), node.URL())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close(t.Context())
+		*c = conn
+	}
+	outcome := func(conn *pgx.Conn, statement string) string {
+		_, err := conn.Exec(t.Context(), statement)
+		if failure, failed := errors.AsType[*pgconn.PgError](err); failed {
+			return failure.Code
+		} else if err != nil {
+			return err.Error()
+		}
+		return ""
+	}
+	expect := func(conn *pgx.Conn, statement, want string) {
+		t.Helper()
+		if got := outcome(conn, statement); got != want {
+			t.Fatalf("%s returned %q, want %q", statement, got, want)
+		}
+	}
+	// startWaiting returns when a statement waits for a lock. The channel receives its outcome.
+	startWaiting := func(statement string) <-chan string {
+		t.Helper()
+		done := make(chan string, 1)
+		go func() { done <- outcome(waiter, statement) }()
+		for waits := false; !waits; {
+			if len(done) > 0 {
+				t.Fatalf("%s returned %q without waiting", statement, <-done)
+			}
+			const query = "SELECT count(*) > 0 FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
+			if err := other.QueryRow(t.Context(), query).Scan(&waits); err != nil {
+				t.Fatal(err)
+			}
+		}
+		return done
+	}
+	const usesType = "CASE WHEN v > 0 THEN 'a'::e END IS NOT NULL"
+
+	// The table is still listed as a dependent because of its dropped column.
+	expect(open, "CREATE TYPE e AS ENUM ('a'); CREATE TABLE t (v int, x e); ALTER TABLE t DROP x", "")
+	expect(open, "BEGIN; CREATE INDEX ON t (v) WHERE "+usesType, "")
+	done := startWaiting("DROP TYPE e")
+	expect(open, "COMMIT", "")
+	if got := <-done; got != "2BP01" {
+		t.Fatalf("DROP TYPE returned %q, want 2BP01", got)
+	}
+
+	// The table is not a dependent yet, and the online build waits for a writer after its first step.
+	expect(open, "CREATE TABLE u (v int)", "")
+	expect(open, "BEGIN; INSERT INTO u VALUES (1)", "")
+	done = startWaiting("CREATE INDEX CONCURRENTLY ON u (v) WHERE " + usesType)
+	expect(other, "SET LOCAL lock_timeout = '20ms'; ALTER TYPE e RENAME VALUE 'a' TO 'b'", "55P03")
+	expect(open, "COMMIT", "")
+	if got := <-done; got != "" {
+		t.Fatalf("CREATE INDEX returned %q", got)
+	}
+	expect(other, "ALTER TYPE e RENAME VALUE 'a' TO 'b'", "")
+	expect(other, "INSERT INTO t VALUES (1); INSERT INTO u VALUES (2)", "")
+}
