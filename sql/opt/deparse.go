@@ -57,8 +57,9 @@ type deparser struct {
 	// onlyCondition prints nothing of a query but its WHERE clause. inSubquery counts the subqueries being printed.
 	onlyCondition bool
 	inSubquery    int
-	// printed collects the columns that have been printed.
-	printed columnSet
+	// printed collects the columns that have been printed, and printedFields the fields that were selected from rows.
+	printed       columnSet
+	printedFields []*types.Field
 }
 
 func (d *deparser) text(s string) { d.b = append(d.b, s...) }
@@ -332,6 +333,7 @@ func not(negated bool) string {
 
 func (d *deparser) fieldName(x *Field) string {
 	if t := d.current(x.Row.Type()); x.Index < len(t.Fields) {
+		d.printedFields = append(d.printedFields, &t.Fields[x.Index])
 		return types.QuoteIdentifier(t.Fields[x.Index].Name)
 	}
 	return "f" + strconv.Itoa(x.Index+1)

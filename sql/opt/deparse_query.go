@@ -43,6 +43,8 @@ type trace struct {
 	unqualified []string
 	// wholeRows are the names of the items of FROM whose whole row is used.
 	wholeRows []string
+	// rowTypes are the types of those rows. Every value that is derived from a row shares the Fields of its type.
+	rowTypes map[*relation][]*types.T
 	// groupedByKey are the tables with a column that may be selected only because their primary key is in GROUP BY.
 	groupedByKey []catalog.ID
 }
@@ -67,6 +69,7 @@ type tracedRelation struct {
 	relation  catalog.Relation
 	columns   []string
 	variables []ColumnID
+	item      *relation
 	// functions are those of FROM, sets what they were bound to.
 	functions []parser.FunctionItem
 	sets      []SetItem
@@ -79,7 +82,7 @@ func newTrace() *trace {
 		scalars:   map[parser.Expression]Scalar{}, calls: map[ColumnID]*parser.Call{}, subqueries: map[*Subquery]*parser.Subquery{},
 		selects: map[*parser.Select]*tracedSelect{}, aggregates: map[ColumnID]*aggregateCall{}, windows: map[ColumnID]*windowCall{}, groupings: map[ColumnID]*groupingCall{},
 		sets: map[ColumnID]SetItem{}, relations: map[parser.TableExpression]tracedRelation{},
-		outputs: map[parser.TableExpression][]string{}}
+		outputs: map[parser.TableExpression][]string{}, rowTypes: map[*relation][]*types.T{}}
 }
 
 // recordOutputs keeps the column names of an item of FROM. t may be nil.
@@ -108,12 +111,20 @@ func (t *trace) recordColumns(e *parser.TableReference, r *relation) {
 		return
 	}
 	traced := t.relations[e]
+	traced.item = r
 	for _, c := range r.columns {
 		if v, ok := c.value.(*Variable); ok && !c.hidden {
 			traced.columns, traced.variables = append(traced.columns, c.name), append(traced.variables, v.ID)
 		}
 	}
 	t.relations[e] = traced
+}
+
+// recordWholeRow keeps a use of the whole row of an item of FROM. t may be nil.
+func (t *trace) recordWholeRow(r *relation, row *types.T) {
+	if t != nil {
+		t.wholeRows, t.rowTypes[r] = append(t.wholeRows, r.name), append(t.rowTypes[r], row)
+	}
 }
 
 // record keeps a SELECT before it is rewritten for grouping.

@@ -102,6 +102,11 @@ func QueryUsesColumn(c *Context, query parser.Query, relation catalog.ID, column
 		if d.printed.has(traced.variables[at]) || d.trace.joinsOn(reference, name) {
 			return true, nil
 		}
+		for _, row := range d.trace.rowTypes[traced.item] {
+			if slices.Contains(d.printedFields, &row.Fields[at]) {
+				return true, nil
+			}
+		}
 	}
 	return false, nil
 }
@@ -148,9 +153,15 @@ func joinContains(e, item parser.TableExpression) bool {
 func (p *queryPrinter) followRenamedColumn() {
 	r := p.renaming
 	for reference, traced := range p.trace.referencesTo(r.ColumnOf) {
-		aliases := columnAliases(reference.Alias)
-		switch at := slices.Index(traced.columns, r.Column); {
-		case at < len(aliases): // The column is not there, or the query calls it by an alias.
+		aliases, at := columnAliases(reference.Alias), slices.Index(traced.columns, r.Column)
+		if at < 0 {
+			continue
+		}
+		for _, row := range p.trace.rowTypes[traced.item] {
+			row.Fields[at].Name = r.NewColumn // Aliases do not apply to the fields of the whole row.
+		}
+		switch {
+		case at < len(aliases): // The query calls the column by an alias.
 		case p.dependsOnColumnNames(reference) || slices.Contains(aliases, r.NewColumn):
 			setColumnAliases(reference, slices.Concat(aliases, traced.columns[len(aliases):at+1]))
 		default:
@@ -160,7 +171,7 @@ func (p *queryPrinter) followRenamedColumn() {
 }
 
 // dependsOnColumnNames reports whether the query may reach the renamed column, or come to reach it, other than by a
-// qualified reference.
+// qualified reference. For example, a column that is renamed to t would capture the whole row in to_jsonb(t).
 func (p *queryPrinter) dependsOnColumnNames(item parser.TableExpression) bool {
 	r := p.renaming
 	for _, name := range p.trace.names {
@@ -168,7 +179,8 @@ func (p *queryPrinter) dependsOnColumnNames(item parser.TableExpression) bool {
 			return true
 		}
 	}
-	return p.trace.joinsOn(item, r.Column) || p.trace.joinsOn(item, r.NewColumn) || p.trace.inAliasedJoin(item)
+	return slices.Contains(p.trace.unqualified, r.NewColumn) ||
+		p.trace.joinsOn(item, r.Column) || p.trace.joinsOn(item, r.NewColumn) || p.trace.inAliasedJoin(item)
 }
 
 // inAliasedJoin reports whether an item of FROM is part of a join that has an alias, which hides the item's own name.

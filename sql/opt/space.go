@@ -376,11 +376,9 @@ func (b *binder) wholeRow(r *relation, star bool) Scalar {
 	if r.scalar && len(values) == 1 {
 		return values[0]
 	}
-	if b.trace != nil {
-		b.trace.wholeRows = append(b.trace.wholeRows, r.name)
-	}
 	aliased := b.ifPresent(r, &RowOf{Fields: values, T: rowType(fields), whole: r, star: star})
 	if r.fields == nil {
+		b.trace.recordWholeRow(r, aliased.Type())
 		return aliased
 	}
 	fields = slices.Clone(fields)
@@ -388,6 +386,7 @@ func (b *binder) wholeRow(r *relation, star bool) Scalar {
 		fields[i].Name = name
 	}
 	row := b.ifPresent(r, &RowOf{Fields: slices.Clone(values), T: rowType(fields), whole: r, star: star})
+	b.trace.recordWholeRow(r, row.Type())
 	if b.aliasedRows == nil {
 		b.aliasedRows = map[Scalar]Scalar{}
 	}

@@ -29,7 +29,8 @@ func (env *Env) withRenaming(
 	return env.storeRewritten(ctx, rewritten)
 }
 
-// rewrittenSQL maps the old texts of one descriptor to their new forms.
+// rewrittenSQL maps the old texts of one descriptor to their new forms. If there are none, the descriptor is only
+// verified.
 type rewrittenSQL struct {
 	id    catalog.ID
 	texts map[string]string
@@ -75,7 +76,8 @@ func (env *Env) rewriteDependents(
 		if err != nil {
 			return nil, err
 		}
-		if len(texts) > 0 {
+		// A view can reach a renamed column in ways that printing does not follow, so it is verified in any case.
+		if v := asView(d); len(texts) > 0 || r.NewColumn != "" && v != nil && !v.Orphaned {
 			rewritten = append(rewritten, rewrittenSQL{ids[i], texts})
 		}
 	}
@@ -168,13 +170,17 @@ func (env *Env) printSQL(ctx context.Context, d catalog.Relation, s catalog.Stor
 
 // storeRewritten writes the new texts after the rename, and verifies that they can be bound.
 func (env *Env) storeRewritten(ctx context.Context, rewritten []rewrittenSQL) error {
-	var written []catalog.Relation
+	var verify []catalog.Relation
 	for _, r := range rewritten {
 		d, err := env.Catalog.RelationByID(ctx, r.id)
 		if err != nil {
 			return err
 		}
 		if d == nil {
+			continue
+		}
+		if len(r.texts) == 0 {
+			verify = append(verify, d)
 			continue
 		}
 		d = catalog.Clone(d)
@@ -196,9 +202,9 @@ func (env *Env) storeRewritten(ctx context.Context, rewritten []rewrittenSQL) er
 		if err := env.Catalog.Write(ctx, d); err != nil {
 			return err
 		}
-		written = append(written, d)
+		verify = append(verify, d)
 	}
-	for _, d := range written {
+	for _, d := range verify {
 		for _, s := range catalog.StoredSQLOf(d) {
 			if _, err := env.printSQL(ctx, d, s, opt.Renaming{}); err != nil && pgerror.Code(err)[:2] == "42" {
 				return pgerror.Newf(pgerror.FeatureNotSupported, "cannot adapt %s to the new name", env.describe(ctx, d)).
