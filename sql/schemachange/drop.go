@@ -178,6 +178,13 @@ type removal struct {
 	indexes []indexName
 	// attributes are those of composite types whose own type is dropped.
 	attributes []columnName
+	// domainChecks are the constraints of domains that use a dropped sequence.
+	domainChecks []domainCheck
+}
+
+type domainCheck struct {
+	domain catalog.ID
+	name   string
 }
 
 type indexName struct {
@@ -315,14 +322,16 @@ func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
 			}
 			r.addPolicies(ctx, d, o)
 			if q, ok := o.(*catalog.Sequence); ok {
-				err = r.addDefaults(ctx, q, d)
+				err = r.addSequenceUses(ctx, q, d)
 			}
 			if t, ok := o.(*catalog.Type); ok {
 				r.addTyped(ctx, t, d)
 			}
 		case *catalog.Type, *catalog.Function:
 			t, ok := o.(*catalog.Type)
-			if composite, isType := d.(*catalog.Type); ok && isType && composite.Form == catalog.CompositeForm {
+			if q, isSequence := o.(*catalog.Sequence); isSequence {
+				err = r.addSequenceUses(ctx, q, d)
+			} else if composite, isType := d.(*catalog.Type); ok && isType && composite.Form == catalog.CompositeForm {
 				r.addAttributes(t, composite, on)
 			} else if ok && usesType(d, t) {
 				r.depends(env.describe(ctx, d), on)
@@ -358,7 +367,7 @@ func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
 			return err
 		}
 		if t, ok := d.(*catalog.Table); ok {
-			if err := r.addDefaults(ctx, o, t); err != nil {
+			if err := r.addSequenceUses(ctx, o, t); err != nil {
 				return err
 			}
 		}
@@ -394,18 +403,65 @@ func (r *removal) addOwned(ctx context.Context, t *catalog.Table) error {
 	return nil
 }
 
-// addDefaults notes the defaults of a table that use a sequence.
-func (r *removal) addDefaults(ctx context.Context, q *catalog.Sequence, t *catalog.Table) error {
+// addSequenceUses notes the defaults and constraints of a table, domain or function that use a sequence. As in
+// PostgreSQL, a domain or function is dropped as a whole if one of its defaults does.
+func (r *removal) addSequenceUses(ctx context.Context, q *catalog.Sequence, user catalog.Relation) error {
 	schema, err := r.env.Catalog.SchemaByID(ctx, q.Schema)
 	if err != nil || schema == nil {
 		return err
 	}
-	name := catalog.Name{Schema: schema.Name, Object: q.Name}
-	for i := range t.Columns {
-		c := &t.Columns[i]
-		if ids, names := catalog.RelationsIn(c.Default); !c.Dropped && (slices.Contains(ids, q.ID) || slices.Contains(names, name)) {
-			r.depends("default value for column "+quote(c.Name)+" of "+r.env.describe(ctx, t), r.env.describe(ctx, q))
-			r.defaults = append(r.defaults, columnName{t.ID, c.ID})
+	uses := func(text string) bool {
+		ids, names := catalog.RelationsIn(text)
+		return slices.Contains(ids, q.ID) || slices.Contains(names, catalog.Name{Schema: schema.Name, Object: q.Name})
+	}
+	what, on, whole := r.env.describe(ctx, user), r.env.describe(ctx, q), false
+	switch d := user.(type) {
+	case *catalog.Table:
+		for i := range d.Columns {
+			if c := &d.Columns[i]; !c.Dropped && uses(c.Default) {
+				r.depends("default value for column "+quote(c.Name)+" of "+what, on)
+				r.defaults = append(r.defaults, columnName{d.ID, c.ID})
+			}
+		}
+		for _, k := range d.Checks {
+			if uses(k.Expr) {
+				r.depends("constraint "+quote(k.Name)+" on "+what, on)
+				r.changes[d.ID] = append(r.changes[d.ID], parser.AlterCommand{
+					Position: parser.NoPosition, Kind: parser.DropConstraint, Name: k.Name, IfExists: true})
+			}
+		}
+	case *catalog.Type:
+		whole = uses(d.Default)
+		for _, k := range d.Checks {
+			if !whole && uses(k.Expr) {
+				r.depends("constraint "+quote(k.Name), on)
+				r.domainChecks = append(r.domainChecks, domainCheck{d.ID, k.Name})
+			}
+		}
+	case *catalog.Function:
+		whole = slices.ContainsFunc(d.Parameters, func(p catalog.Parameter) bool { return uses(p.Default) })
+	}
+	if !whole {
+		return nil
+	}
+	r.depends(what, on)
+	r.add(user)
+	return r.follow(ctx, user)
+}
+
+// dropDomainChecks drops the constraints that addSequenceUses has noted, from the domains that remain.
+func (r *removal) dropDomainChecks(ctx context.Context) error {
+	for _, k := range r.domainChecks {
+		d, err := r.env.Catalog.RelationByID(ctx, k.domain)
+		if err != nil {
+			return err
+		}
+		if t, ok := d.(*catalog.Type); ok {
+			t = catalog.Clone(t)
+			t.Checks = slices.DeleteFunc(t.Checks, func(c catalog.Check) bool { return c.Name == k.name })
+			if err := r.env.Catalog.Write(ctx, t); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -501,6 +557,9 @@ func (r *removal) remove(ctx context.Context) error {
 		}
 	}
 	if err := r.dropAttributes(ctx); err != nil {
+		return err
+	}
+	if err := r.dropDomainChecks(ctx); err != nil {
 		return err
 	}
 	for _, s := range r.schemas {

@@ -112,16 +112,18 @@ func (env *Env) moveDefaults(ctx context.Context, q *catalog.Sequence, from, to 
 		if err != nil {
 			return err
 		}
-		t, ok := r.(*catalog.Table)
-		if !ok || !slices.ContainsFunc(t.Columns, func(c catalog.Column) bool { return strings.Contains(c.Default, from) }) {
+		names := func(s catalog.StoredSQL) bool { return strings.Contains(*s.Text, from) }
+		if !slices.ContainsFunc(catalog.StoredSQLOf(r), names) {
 			continue
 		}
-		n, err := env.lockTable(ctx, t)
-		if err != nil {
-			return err
+		n := catalog.Clone(r)
+		if t, ok := r.(*catalog.Table); ok {
+			if n, err = env.lockTable(ctx, t); err != nil {
+				return err
+			}
 		}
-		for i := range n.Columns {
-			n.Columns[i].Default = strings.ReplaceAll(n.Columns[i].Default, from, to)
+		for _, s := range catalog.StoredSQLOf(n) {
+			*s.Text = strings.ReplaceAll(*s.Text, from, to)
 		}
 		if err := env.Catalog.Write(ctx, n); err != nil {
 			return err
@@ -317,12 +319,15 @@ func (env *Env) storeRenamedSchema(
 ) error {
 	n := catalog.Clone(schema)
 	err := env.Catalog.Rename(ctx, n, name, 0)
-	for i := 0; err == nil && i < len(contents); i++ {
-		switch r := contents[i].(type) {
-		case *catalog.Sequence:
-			err = env.moveDefaults(ctx, r, DefaultSequenceText(schema, r), DefaultSequenceText(n, r))
-		case *catalog.Type:
-			err = env.Catalog.Write(ctx, r)
+	for _, r := range contents {
+		if t, ok := r.(*catalog.Type); ok && err == nil {
+			err = env.Catalog.Write(ctx, t)
+		}
+	}
+	// This comes second because the clones of the domains still have their old defaults.
+	for _, r := range contents {
+		if q, ok := r.(*catalog.Sequence); ok && err == nil {
+			err = env.moveDefaults(ctx, q, DefaultSequenceText(schema, q), DefaultSequenceText(n, q))
 		}
 	}
 	return err

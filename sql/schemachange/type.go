@@ -418,7 +418,7 @@ func integersOf(list []parser.Expression) (modifiers []int32) {
 }
 
 func (env *Env) setDomainDefault(ctx context.Context, t *catalog.Type, e parser.Expression) (err error) {
-	table := &catalog.Table{}
+	table := &catalog.Table{Header: t.Header} // A sequence records the domain as its dependent.
 	t.Default, err = env.bindDefault(ctx, table, &catalog.Column{Name: t.Name, Type: t.Base}, e)
 	return err
 }
@@ -503,7 +503,10 @@ func (env *Env) alterDomain(ctx context.Context, s *parser.AlterDomain) error {
 	if err != nil {
 		return err
 	}
-	return env.Catalog.Write(ctx, n)
+	if err := env.Catalog.Write(ctx, n); err != nil {
+		return err
+	}
+	return env.registerUses(ctx, n)
 }
 
 // proveDomainCheck checks all values of a domain that tables have.
@@ -662,9 +665,9 @@ func usesType(r catalog.Relation, t *catalog.Type) bool {
 		slices.ContainsFunc(catalog.StoredSQLOf(r), func(s catalog.StoredSQL) bool { return catalog.MentionsType(*s.Text, t) })
 }
 
-// registerUses has the types that a relation uses, and the relations that a table's
-// expressions name, know of it. So none can be dropped while another transaction begins to
-// use it: both write its descriptor.
+// registerUses records a relation, type or function as a dependent of the types that it uses and of the sequences that
+// its expressions name. None of these can be dropped while another transaction begins to use it, because both
+// transactions write its descriptor.
 func (env *Env) registerUses(ctx context.Context, r catalog.Relation) error {
 	if err := env.lockTypeNames(ctx, r); err != nil {
 		return err
@@ -682,7 +685,7 @@ func (env *Env) registerUses(ctx context.Context, r catalog.Relation) error {
 			return err
 		}
 	}
-	if r.Kind() != catalog.TableKind {
+	if r.Kind() == catalog.ViewKind {
 		return nil // views know what they depend on
 	}
 	for _, s := range catalog.StoredSQLOf(r) {

@@ -330,6 +330,13 @@ var schemaChanges = []string{
 	"ALTER TABLE child ALTER k SET DEFAULT {child key}",
 	"ALTER DOMAIN amount ADD CONSTRAINT {name} CHECK (VALUE <> {id} + 3) {|NOT VALID}",
 	"ALTER TABLE {t} RENAME v TO w; UPDATE {t} SET w = {v} WHERE id = {id}; ALTER TABLE {t} RENAME w TO v",
+	`CREATE VIEW {name} AS
+			SELECT id, to_jsonb(w) - 'k' - 'pad' AS j, (s).v FROM {t} w, LATERAL (SELECT w AS s) z WHERE {few};
+		ALTER TABLE {t} RENAME v TO w; SELECT id, j::text, v FROM {name}; ALTER TABLE {t} RENAME w TO v;
+		DROP VIEW {name}`,
+	`CREATE SEQUENCE {name}; ALTER DOMAIN amount SET DEFAULT nextval('{name}');
+		ALTER SEQUENCE {name} RENAME TO {name}_renamed; CREATE TABLE {name} (v amount);
+		INSERT INTO {name} DEFAULT VALUES RETURNING v; DROP TABLE {name}; ALTER DOMAIN amount DROP DEFAULT`,
 	"ALTER TYPE mood RENAME VALUE '{low|high|deep}' TO '{low|high|deep}'",
 	`ALTER TYPE mood RENAME VALUE '{low|high}' TO '{name}'; SELECT DISTINCT mood FROM {t};
 		INSERT INTO {t} (id, mood) VALUES ({fresh}, {DEFAULT|'{name}'}) RETURNING mood`,
