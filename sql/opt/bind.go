@@ -70,6 +70,8 @@ type binder struct {
 	trace *trace
 	// written are the arguments of lenient calls that are being bound, before their conversion.
 	written map[*parser.Call][]Scalar
+	// targetPlaces are the places in their select list, from 1, of the targets of queries that postpone some.
+	targetPlaces map[ColumnID]int
 	// dependsOnLiterals is for Plan.Literal.
 	dependsOnLiterals bool
 }

@@ -535,6 +535,14 @@ func (q *selection) finish() (*query, error) {
 	if slices.Contains(late, true) {
 		q.project(ids, func(i int) bool { return late[i] })
 		q.node.(*Project).afterSort = true
+		if b.targetPlaces == nil {
+			b.targetPlaces = map[ColumnID]int{}
+		}
+		for i, id := range ids {
+			if b.targetPlaces[id] == 0 { // Otherwise a subquery or an earlier target has computed it.
+				b.targetPlaces[id] = i + 1
+			}
+		}
 	}
 	locked, err := q.lock()
 	if err == nil {
@@ -599,6 +607,9 @@ func (q *selection) project(ids []ColumnID, wanted func(target int) bool) {
 	for i, t := range q.targets {
 		if wanted(i) {
 			ids[i] = p.named(t.value, t.name)
+		}
+		if isVolatile(t.value) {
+			p.afterVolatile = len(p.items)
 		}
 	}
 	if len(p.items) > 0 {
@@ -667,6 +678,9 @@ type projector struct {
 	input Node
 	has   columnSet
 	items []Item
+	// afterVolatile is the first of items that follows the last volatile target. Stable items before it are not
+	// shared with later targets, because that target may have changed their value, as set_config does.
+	afterVolatile int
 }
 
 func newProjector(b *binder, input Node) *projector {
@@ -693,8 +707,8 @@ func (p *projector) named(s Scalar, name string) ColumnID {
 	if v, ok := s.(*Variable); ok && p.has.has(v.ID) {
 		return v.ID
 	}
-	for _, i := range p.items {
-		if equalScalar(i.Value, s) && !isVolatile(s) {
+	for at, i := range p.items {
+		if equalScalar(i.Value, s) && !isVolatile(s) && (at >= p.afterVolatile || Volatility(s) == 'i') {
 			return i.ID
 		}
 	}

@@ -135,7 +135,32 @@ func (o *optimizer) offerProject(c *choice, g *group, x *Project) {
 	}
 	in := o.best(g.inputs[0], below)
 	e := in.Estimated()
-	c.offer(costed(&Project{Input: in, Keep: x.Keep, Items: x.Items}, e.Rows, e.Startup, e.Cost+e.Rows*0.05*float64(len(x.Items))))
+	p := o.rejoinTargets(&Project{Input: in, Keep: x.Keep, Items: x.Items})
+	c.offer(costed(p, e.Rows, e.Startup, e.Cost+e.Rows*0.05*float64(len(x.Items))))
+}
+
+// rejoinTargets computes a select list from left to right in one projection, if its volatile targets were postponed
+// until after a sort that is not needed. Then current_setting sees an earlier set_config of its row, as in PostgreSQL.
+// It returns any other projection as it is.
+func (o *optimizer) rejoinTargets(late *Project) *Project {
+	early, ok := late.Input.(*Project)
+	isPostponed := func(i Item) bool { return o.targetPlaces[i.ID] > 0 && isVolatile(i.Value) }
+	if !ok || !slices.ContainsFunc(late.Items, isPostponed) {
+		return late
+	}
+	joined := &Project{Input: early.Input, Keep: slices.Clone(late.Keep)}
+	for _, i := range early.Items {
+		readsIt := func(l Item) bool { return columnsOf(l.Value).has(i.ID) }
+		if isVolatile(i.Value) || slices.ContainsFunc(late.Items, readsIt) {
+			return late
+		}
+		if at := slices.Index(joined.Keep, i.ID); at >= 0 {
+			joined.Keep, joined.Items = slices.Delete(joined.Keep, at, at+1), append(joined.Items, i)
+		}
+	}
+	joined.Items = append(joined.Items, late.Items...)
+	slices.SortStableFunc(joined.Items, func(a, b Item) int { return o.targetPlaces[a.ID] - o.targetPlaces[b.ID] })
+	return joined
 }
 
 // offerLateral runs the right side once for each left row.

@@ -99,3 +99,15 @@ SELECT count(*) FROM printed WHERE b::text = 'ab';
 SELECT (0.1::float8 + 0.2)::text, 'ab'::bytea::text, interval '-1 day 2 hours' < '-1 day';
 EXECUTE shown;
 SELECT pi()::text;
+
+-- A stable function sees an earlier set_config of its row, unless a sort separates the two.
+CREATE TABLE zone (id int PRIMARY KEY, name text);
+INSERT INTO zone VALUES (1, 'Asia/Tokyo'), (2, 'America/Lima'), (3, 'UTC');
+SELECT set_config('x.y', id::text, false), current_setting('x.y') FROM zone ORDER BY id;
+SELECT current_setting('x.y'), set_config('x.y', id::text, false), current_setting('x.y') FROM zone;
+SELECT current_setting('x.y'), set_config('x.y', id::text, false), current_setting('x.y') FROM zone ORDER BY id;
+SELECT set_config('x.y', id::text, false), current_setting('x.y') FROM zone ORDER BY -id LIMIT 2;
+SELECT set_config('x.y', id::text, false), name || current_setting('x.y') FROM zone ORDER BY id DESC LIMIT 2;
+SELECT set_config('timezone', name, false), to_char(timestamptz '2020-01-01 00:00Z', 'HH24'),
+  timestamptz '2020-01-01 00:00Z'::text FROM zone ORDER BY id;
+SELECT set_config('search_path', 'pg_catalog', true), current_schema FROM zone ORDER BY id;
