@@ -99,7 +99,7 @@ func (s *Session) PrimaryKeysUsed(ctx context.Context, query string) ([]catalog.
 	if !strings.Contains(query, "GROUP BY") {
 		return nil, nil
 	}
-	list, err := postgres.Parse(query)
+	list, err := postgres.ParseStored(query)
 	if err != nil {
 		return nil, err
 	}

@@ -900,7 +900,7 @@ func (s *Session) foreignKeyDefinition(ctx context.Context, c constraint) (strin
 }
 
 func (s *Session) viewDefinition(ctx context.Context, v *catalog.View, pretty bool) (string, error) {
-	list, err := postgres.Parse(v.Query)
+	list, err := postgres.ParseStored(v.Query)
 	if err != nil || len(list) != 1 {
 		return v.Query, nil
 	}

@@ -151,7 +151,8 @@ func (s *Session) planContext(ctx context.Context, resolver catalog.Resolver, te
 	for i, t := range parameters {
 		parameters[i] = s.currentType(t)
 	}
-	return &opt.Context{Ctx: ctx, Resolver: resolver, Types: &s.types, ParseStatement: postgres.Parse, ParseExpression: s.server.texts.expression, ParameterTypes: parameters, Text: text,
+	return &opt.Context{Ctx: ctx, Resolver: resolver, Types: &s.types, ParameterTypes: parameters, Text: text,
+		ParseStatement: postgres.ParseStored, ParseExpression: s.server.texts.expression, ParseBody: postgres.Parse,
 		Rights: s.rightsOf, Disabled: s.current.disabled, CurrentKey: s.currentKey, Variable: s.variable, List: s.list, ParseMySQL: mysql.Parse}
 }
 

@@ -175,7 +175,7 @@ func (c *textCache) expression(text string) (parser.Expression, error) {
 	if e != nil {
 		return e, nil
 	}
-	list, err := postgres.Parse("SELECT " + text)
+	list, err := postgres.ParseStored("SELECT " + text)
 	if err != nil {
 		return nil, err
 	}

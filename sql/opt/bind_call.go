@@ -78,7 +78,12 @@ func (b *binder) anyCall(s *space, e *parser.Call) (Scalar, error) {
 	name := e.Names[len(e.Names)-1]
 	isAggregate, isWindow := functionKinds(e)
 	if e.Over == nil && isAggregate && !isWindow {
-		return b.aggregate(s, name, e)
+		// If a user's function has the name too, the types of the arguments decide.
+		if made, _, err := b.sqlFunctions(e); err != nil {
+			return nil, err
+		} else if len(made) == 0 || e.Star || e.WithinGroup {
+			return b.aggregate(s, name, e)
+		}
 	}
 	if e.Over != nil {
 		return b.window(s, name, e)
@@ -196,7 +201,9 @@ func (b *binder) resolveCall(name string, e *parser.Call, values []Scalar, at []
 	if ofUsers(e) {
 		functions, written = overloads, e.Names[len(e.Names)-2]+"."+name
 	} else if len(overloads) > 0 {
-		functions = append(slices.Clip(functions), overloads...)
+		if functions, err = b.inPathOrder(functions, made, overloads); err != nil {
+			return nil, nil, err
+		}
 	}
 	bound, err := types.ResolveAmong(functions, written, ts, e.ArgumentNames, e.Variadic)
 	if err != nil {

@@ -19,6 +19,9 @@ import (
 
 // sqlFunctions finds the functions of a call's name that users made, and describes them.
 func (b *binder) sqlFunctions(e *parser.Call) ([]*catalog.Function, []*types.Overload, error) {
+	if e.BuiltIn {
+		return nil, nil, nil
+	}
 	name := catalog.Name{Object: e.Names[len(e.Names)-1]}
 	if len(e.Names) > 1 {
 		if !ofUsers(e) {
@@ -50,6 +53,27 @@ func (b *binder) sqlFunctions(e *parser.Call) ([]*catalog.Function, []*types.Ove
 		}
 	}
 	return found, overloads, nil
+}
+
+// inPathOrder returns the built-in functions of a name and the overloads of the users' functions made, in the order of
+// their schemas on the search path. Of two functions with the same argument types, a call means the first.
+func (b *binder) inPathOrder(
+	builtIn []*types.Overload, made []*catalog.Function, overloads []*types.Overload,
+) ([]*types.Overload, error) {
+	path, err := b.c.Resolver.SearchPath(b.ctx)
+	if err != nil {
+		return nil, err
+	}
+	before := 0 // made is in the order of the path already.
+	for _, s := range path {
+		if s.Name == catalog.PgCatalogSchemaName {
+			break
+		}
+		for before < len(made) && made[before].Schema == s.ID {
+			before++
+		}
+	}
+	return slices.Concat(overloads[:before], builtIn, overloads[before:]), nil
 }
 
 // sqlCall is a call of a function written in SQL.
@@ -183,7 +207,7 @@ func (b *binder) checkVolatileReads(tag Tag) error {
 
 // parseBody parses the body of a function: one query.
 func (b *binder) parseBody(f *catalog.Function) (parser.Query, error) {
-	parse := b.c.ParseStatement
+	parse := b.c.ParseBody
 	if f.MySQL {
 		parse = b.c.ParseMySQL
 	}

@@ -53,8 +53,8 @@ type Context struct {
 	// nil for definitions.
 	Variable func(*parser.Variable) (types.Datum, *types.T, error)
 	List     func(context.Context, *parser.Listing) ([]types.Field, [][]types.Datum, error)
-	// ParseMySQL is ParseStatement for the bodies of functions in that dialect.
-	ParseMySQL func(text string) ([]parser.Statement, error)
+	// ParseBody and ParseMySQL parse the bodies of functions in the two dialects. These are stored as they were written.
+	ParseBody, ParseMySQL func(text string) ([]parser.Statement, error)
 	// Definition: the query is that of a view or a new table, so no client sees its results.
 	Definition bool
 }

@@ -217,7 +217,9 @@ type Call struct {
 	Over          *Window // nil: not a window function
 	// SQLSyntax: written in SQL's special syntax, as EXTRACT(… FROM …).
 	SQLSyntax bool
-	Lenient   bool
+	// BuiltIn is set if an unqualified name can only mean a built-in function, whatever the search path is.
+	BuiltIn bool
+	Lenient bool
 }
 
 // Window is a window's definition, or a reference to one by name.

@@ -47,8 +47,9 @@ func display(t parser.TableName) string { return nameOf(t).String() }
 func (env *Env) planContext(ctx context.Context) *opt.Context {
 	return &opt.Context{
 		Ctx: ctx, Resolver: env.Catalog, Types: env.Types, Text: env.Text,
-		ParseStatement:  postgres.Parse,
+		ParseStatement:  postgres.ParseStored,
 		ParseExpression: ParseExpression,
+		ParseBody:       postgres.Parse,
 		ParseMySQL:      mysql.Parse,
 		Definition:      true,
 	}
@@ -64,7 +65,7 @@ func (env *Env) storedContext(ctx context.Context) *opt.Context {
 
 // ParseExpression parses an expression as the catalog stores it.
 func ParseExpression(text string) (parser.Expression, error) {
-	statements, err := postgres.Parse("SELECT " + text)
+	statements, err := postgres.ParseStored("SELECT " + text)
 	if err != nil {
 		return nil, err
 	}

@@ -318,7 +318,7 @@ func viewQuery(v *catalog.View) (parser.Query, error) { return parseStoredQuery(
 
 // parseStoredQuery parses a query as the catalog stores it. The caller may change the result.
 func parseStoredQuery(text string) (parser.Query, error) {
-	statements, err := postgres.Parse(text)
+	statements, err := postgres.ParseStored(text)
 	if err != nil {
 		return nil, err
 	}

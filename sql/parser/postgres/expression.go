@@ -207,6 +207,7 @@ func (c *converter) call(f *pg.FuncCall) *parser.Call {
 	out := &parser.Call{Position: position(f.Location), Names: names(f.Funcname), Arguments: c.expressions(f.Args), Star: f.AggStar,
 		Distinct: f.AggDistinct, Variadic: f.FuncVariadic, OrderBy: c.orderBy(f.AggOrder), WithinGroup: f.AggWithinGroup,
 		Filter: c.expression(f.AggFilter), SQLSyntax: f.Funcformat == pg.CoercionForm_COERCE_SQL_SYNTAX}
+	out.BuiltIn = c.stored && len(out.Names) == 1
 	for i, a := range f.Args {
 		if named := a.GetNamedArgExpr(); named != nil {
 			if out.ArgumentNames == nil {

@@ -47,7 +47,7 @@ func TestNothingIsIgnored(t *testing.T) {
 			t.Fatalf("%s: %v", line, err)
 		}
 		for _, raw := range tree.Stmts {
-			want, err := convert(line, raw)
+			want, err := convert(converter{text: line}, raw)
 			if err != nil {
 				continue
 			}
@@ -74,7 +74,7 @@ func convertAnything(text string, raw *pg.RawStmt) (ast any, err any) {
 			err = r
 		}
 	}()
-	s, problem := convert(text, raw)
+	s, problem := convert(converter{text: text}, raw)
 	if problem != nil {
 		return nil, problem
 	}

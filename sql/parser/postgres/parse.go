@@ -36,8 +36,19 @@ func Parse(text string) ([]parser.Statement, error) {
 	return nil, err
 }
 
+// ParseStored is Parse for the text of a view or an expression in the catalog. Such a text names built-in functions
+// without their schema, so its calls are marked as parser.Call.BuiltIn. Otherwise a function that a user creates later
+// could take their place.
+func ParseStored(text string) ([]parser.Statement, error) {
+	return parseWith(converter{text: text, stored: true})
+}
+
 // parseGrammar parses a text of PostgreSQL's own statements.
-func parseGrammar(text string) ([]parser.Statement, error) {
+func parseGrammar(text string) ([]parser.Statement, error) { return parseWith(converter{text: text}) }
+
+// parseWith parses c.text, and converts each of its statements with a copy of c.
+func parseWith(c converter) ([]parser.Statement, error) {
+	text := c.text
 	if err := guard(text); err != nil {
 		return nil, err
 	}
@@ -47,7 +58,7 @@ func parseGrammar(text string) ([]parser.Statement, error) {
 	}
 	statements := make([]parser.Statement, 0, len(tree.Stmts))
 	for _, raw := range tree.Stmts {
-		s, err := convert(text, raw)
+		s, err := convert(c, raw)
 		if err != nil {
 			return nil, err
 		}
@@ -56,7 +67,8 @@ func parseGrammar(text string) ([]parser.Statement, error) {
 	return statements, nil
 }
 
-func convert(text string, raw *pg.RawStmt) (s parser.Statement, err error) {
+func convert(c converter, raw *pg.RawStmt) (s parser.Statement, err error) {
+	text := c.text
 	begin, end := int(raw.StmtLocation), len(text)
 	if raw.StmtLen > 0 {
 		end = begin + int(raw.StmtLen)
@@ -65,7 +77,6 @@ func convert(text string, raw *pg.RawStmt) (s parser.Statement, err error) {
 	trimmed := strings.TrimLeft(own, " \t\r\n\f\v")
 	s.Offset = begin + len(own) - len(trimmed)
 	s.Text = strings.TrimRight(trimmed, " \t\r\n\f\v")
-	c := &converter{text: text}
 	s.AST = c.statement(raw.Stmt)
 	s.Parameters = c.parameters
 	return s, c.err
@@ -142,6 +153,7 @@ var complaints = []struct{ message, code, hint string }{
 // nil and are not used.
 type converter struct {
 	text       string
+	stored     bool // see ParseStored
 	err        error
 	parameters int
 }
