@@ -65,7 +65,7 @@ func (s *Session) ObjectByName(ctx context.Context, reg *types.T, name string) (
 	return 0, false, nil
 }
 
-// relationOID finds a relation or an index.
+// relationOID finds a relation, an index or the entry of a composite type in pg_class.
 func (s *Session) relationOID(ctx context.Context, n catalog.Name) (types.OID, bool, error) {
 	r, err := s.tx.catalog.Unlocked().Relation(ctx, n)
 	if err != nil {
@@ -78,10 +78,34 @@ func (s *Session) relationOID(ctx context.Context, n catalog.Name) (types.OID, b
 		return types.OID(r.Head().ID), true, nil
 	}
 	_, index, err := s.tx.catalog.Unlocked().Index(ctx, n)
-	if err != nil || index == nil {
+	if err != nil {
 		return 0, false, err
 	}
-	return types.OID(index.OID), true, nil
+	if index != nil {
+		return types.OID(index.OID), true, nil
+	}
+	t, err := s.tx.catalog.Type(ctx, n)
+	if err != nil || t == nil || t.Form != catalog.CompositeForm {
+		return 0, false, err
+	}
+	return types.OID(t.RelationID), true, nil
+}
+
+// compositeName returns the name of the composite type with an entry in pg_class, as regclass prints it.
+func (s *Session) compositeName(ctx context.Context, relation types.OID) (string, bool, error) {
+	all, err := s.tx.catalog.Types(ctx)
+	i := slices.IndexFunc(all, func(t *catalog.Type) bool {
+		return t.Form == catalog.CompositeForm && types.OID(t.RelationID) == relation
+	})
+	if err != nil || i < 0 {
+		return "", false, err
+	}
+	name := types.QuoteIdentifier(all[i].Name)
+	visible, _, err := s.relationOID(ctx, catalog.Name{Object: all[i].Name})
+	if visible != relation {
+		name = types.QuoteIdentifier(all[i].SchemaName) + "." + name
+	}
+	return name, err == nil, err
 }
 
 // found is a relation or an index of the current database.
@@ -138,8 +162,11 @@ func (s *Session) ObjectName(ctx context.Context, reg *types.T, object types.OID
 	switch reg.OID {
 	case types.RegclassOID:
 		f, ok, err := s.object(ctx, object)
-		if err != nil || !ok {
+		if err != nil {
 			return "", false, err
+		}
+		if !ok {
+			return s.compositeName(ctx, object)
 		}
 		name, err := s.relationName(ctx, f)
 		return name, err == nil, err

@@ -15,7 +15,8 @@ import (
 var relationTables = map[string]systemtable.Definition{
 	"pg_class": {
 		Columns: `oid relname relnamespace relowner relam relfilenode relpages reltuples relhasindex relpersistence relkind relnatts
-			relchecks relhasrules relhastriggers relispopulated relreplident relacl reloptions relrowsecurity relforcerowsecurity`,
+			relchecks relhasrules relhastriggers relispopulated relreplident relacl reloptions relrowsecurity
+			relforcerowsecurity reltype`,
 		Lookups: "oid", Rows: classRows,
 	},
 	"pg_attribute": {
@@ -59,7 +60,7 @@ func classRows(s *systemtable.Scan) error {
 	temporary, populated, acl := map[catalog.ID]bool{}, true, types.DNull
 	var parameters []string
 	var secured *catalog.Table // the last table
-	unlogged := false
+	unlogged, rowType := false, catalog.ID(0)
 	schemas, err := s.Resolver.Schemas(s.Ctx)
 	if err != nil {
 		return err
@@ -86,7 +87,7 @@ func classRows(s *systemtable.Scan) error {
 			types.Int(int64(pages)), types.Float(tuples), types.Bool(hasIndex), char(persistence), char(kind), types.Int(int64(attributes)), types.Int(int64(checks)),
 			types.Bool(hasRules), types.Bool(hasTriggers), types.Bool(populated), char(identity), acl, textsOrNull(parameters),
 			types.Bool(secured != nil && secured.ID == id && secured.RowSecurity),
-			types.Bool(secured != nil && secured.ID == id && secured.ForceRowSecurity))
+			types.Bool(secured != nil && secured.ID == id && secured.ForceRowSecurity), systemtable.ID(rowType))
 	}
 	// An index is looked up by its own OID, which its table doesn't have.
 	all, err := s.Resolver.Relations(s.Ctx)
@@ -146,6 +147,7 @@ func classRows(s *systemtable.Scan) error {
 	}
 	acl = types.DNull
 	for _, t := range composites {
+		rowType = t.ID
 		if t.Form == catalog.CompositeForm && s.WantsID(0, t.RelationID) && !row(t.RelationID, t.Name, t.Schema, t.Owner, 0, 0, 0, false, 'c', len(t.Columns), 0, false, false) {
 			return nil
 		}

@@ -184,3 +184,11 @@ CREATE DOMAIN shades AS kinds.shade;
 CREATE TABLE shaded (a kinds.shade, b kinds.shade[], c kinds.short, d shades, e int[], f numeric(5, 2));
 SELECT column_name, data_type, udt_schema, udt_name, domain_schema, domain_name, character_maximum_length, numeric_scale
   FROM information_schema.columns WHERE table_name = 'shaded' ORDER BY ordinal_position;
+
+-- A composite type has an entry in pg_class, by which drivers find its attributes.
+CREATE SCHEMA elsewhere;
+CREATE TYPE listed AS (x int);
+CREATE TYPE elsewhere.listed AS (y int);
+SELECT c.oid::regclass, c.reltype::regtype, c.reltype = t.oid
+  FROM pg_class c JOIN pg_type t ON t.typrelid = c.oid WHERE relname = 'listed' ORDER BY c.oid;
+SELECT 'listed'::regclass, attname FROM pg_attribute WHERE attrelid = 'elsewhere.listed'::regclass;
