@@ -11,7 +11,7 @@ RACE_SQL := ./txn/retry ./pgwire ./sql/exec
 # These tests move much data with few goroutines. The detector makes them take minutes, and sees their code in others.
 RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFindsWhatWasChanged|TestJoins|TestSpill$$
 RACE_SKIP := $(RACE_SKIP)|TestCrashWhileASnapshotComesIn|TestWritersBesideManySplits|TestNobodyWaitsForAFirstSnapshot
-RACE_SKIP := $(RACE_SKIP)|TestRangeCacheFindsWhatItHas|TestBreakersAreBounded|TestLoader
+RACE_SKIP := $(RACE_SKIP)|TestRangeCacheFindsWhatItHas|TestBreakersAreBounded|TestLoader|TestDamageIsNeverSilent
 # These are the slowest of the others with the detector, so only `make long-test` runs them with it.
 RACE_LONG := |TestBank|TestNothingAcknowledgedIsLost|TestSoleReplicasLoseNothing|TestBrokenSnapshotsAreRefused
 RACE_LONG := $(RACE_LONG)|TestTotalsAreThoseOfAFullCount|TestMergeSurvivesCrashes|TestFaults|TestInterruptedChange
