@@ -291,6 +291,9 @@ func (b *binder) aliasColumns(r *relation, alias *parser.Alias) error {
 
 // view expands a view, with locks on the rows that it is made of.
 func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
+	if b.trace != nil && b.trace.opaqueViews {
+		return b.viewColumns(v), nil
+	}
 	if b.viewDepth >= maxViewDepth {
 		return nil, pgerror.Newf(pgerror.StatementTooComplex, "views are nested too deeply at view %q", v.Name)
 	}
@@ -322,6 +325,18 @@ func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
 		}
 	}
 	return q, nil
+}
+
+// viewColumns returns a query with the columns of a view and no rows.
+func (b *binder) viewColumns(v *catalog.View) *query {
+	node := &Values{}
+	q := &query{node: node}
+	for _, c := range v.Columns {
+		id := b.newColumn(c.Name, c.Type, columnLabel{})
+		node.Columns = append(node.Columns, id)
+		q.columns = append(q.columns, queryColumn{name: c.Name, label: c.Spelling(), id: id})
+	}
+	return q
 }
 
 // sequence makes the row that a sequence has as a relation.

@@ -2,6 +2,7 @@ package opt
 
 import (
 	"bytes"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -316,12 +317,38 @@ func (d *deparser) expression(s Scalar, implicit bool) {
 	case *Subscript:
 		d.subscript(x)
 	case *DomainValue:
-		d.text("(")
-		d.expression(x.Input, false)
-		d.text(")::" + d.typeName(x.T))
+		d.domainValue(x)
 	case *Subquery:
 		d.subquery(x)
 	}
+}
+
+// domainValue prints a cast to a domain, without the conversion to the domain's base type that it includes.
+func (d *deparser) domainValue(x *DomainValue) {
+	input := x.Input
+	if x.T.Domain != 0 && input.Type().Domain == x.T.Domain {
+		switch in := input.(type) {
+		case *Cast:
+			if !in.Collate {
+				input = in.Input
+			}
+		case *Constant:
+			input = &Constant{Value: in.Value, T: in.T.AsDomain(nil).WithTypmod(-1)}
+		}
+	}
+	if x.T.Domain == 0 && input.Type().DeclaredOID() == x.T.DeclaredOID() {
+		// The domains are those of elements or fields, and the input is printed with its type.
+		switch in := input.(type) {
+		case *Constant:
+			d.expression(in, false)
+			return
+		case *Cast:
+			d.expression(in, true)
+			return
+		}
+	}
+	d.parenthesized(input)
+	d.text("::" + d.typeName(x.T))
 }
 
 func not(negated bool) string {
@@ -355,7 +382,7 @@ var deparseContext = &types.Context{}
 // constant prints a literal; typed: with its type where that isn't plain.
 func (d *deparser) constant(k *Constant, typed bool) {
 	name := d.typeName(k.T)
-	if k.T.OID == types.UnknownOID {
+	if k.T.OID == types.UnknownOID && (!k.Value.Null || d.session == nil) {
 		typed = false
 	}
 	if k.Value.Null {
@@ -427,13 +454,27 @@ func (d *deparser) cast(x *Cast, implicit bool) {
 	if k, ok := x.Input.(*Constant); ok && k.T.OID == t.OID && k.T.Typmod == -1 {
 		d.constant(k, false)
 	} else if row, ok := x.Input.(*RowOf); ok && row.whole == nil && t.IsNamedRow() {
-		d.expression(row, false)
+		d.expression(d.withFieldCasts(row, t), false)
 	} else {
 		d.open()
 		d.castInput(x)
 		d.close()
 	}
 	d.text("::" + d.typeName(t))
+}
+
+// withFieldCasts returns a row with the casts that PostgreSQL shows when it converts the fields to a composite type.
+func (d *deparser) withFieldCasts(row *RowOf, to *types.T) *RowOf {
+	if d.session == nil || len(row.Fields) != len(to.Fields) {
+		return row
+	}
+	fields := slices.Clone(row.Fields)
+	for i, f := range to.Fields {
+		if fields[i].Type().OID != f.Type.OID && !isUnknown(fields[i]) {
+			fields[i] = &Cast{Input: fields[i], Cast: &types.BoundCast{To: f.Type}}
+		}
+	}
+	return &RowOf{Fields: fields, T: row.T}
 }
 
 // castInput prints what is cast; in the pretty style anything with operators is

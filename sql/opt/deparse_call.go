@@ -45,6 +45,7 @@ func (d *deparser) operator(x *Call) {
 // arguments prints those of a call. If it is known how they were written, they keep their order and their names, and
 // defaults are left out.
 func (d *deparser) arguments(x *Call) {
+	x = d.withVariadicArray(x)
 	count, order := len(x.Arguments), x.Function.Order
 	if x.written == nil || x.Function.Variadic {
 		order = nil
@@ -67,6 +68,19 @@ func (d *deparser) arguments(x *Call) {
 		}
 		d.expression(d.argument(x.Arguments[i], x.Function, i), true)
 	}
+}
+
+// withVariadicArray returns a call as PostgreSQL shows it, which collects the arguments for a variadic parameter of an
+// array type in an array.
+func (d *deparser) withVariadicArray(x *Call) *Call {
+	f, last := *x.Function, len(x.Function.Overload.Args)-1
+	if d.session == nil || !f.Variadic || f.VariadicArray || x.written == nil || last >= len(x.Arguments) ||
+		f.Overload.Args[last].Elem == nil {
+		return x
+	}
+	f.VariadicArray = true
+	array := &ArrayOf{Elements: x.Arguments[last:], T: f.Overload.Args[last]}
+	return &Call{Function: &f, Arguments: append(slices.Clone(x.Arguments[:last]), array)}
 }
 
 // argument returns argument i of a function or operator as PostgreSQL shows it: a whole row with its star, and a value

@@ -35,6 +35,9 @@ type trace struct {
 	rows map[*parser.Values][][]Scalar
 	// positions are the columns, from 1, that the keys in ORDER BY of a set operation name.
 	positions map[parser.Expression]int
+	// opaqueViews says that the views that the query reads are not expanded, which would take time exponential in their
+	// depth. It is not set for a query that is about to be stored, because MySQL's dialect looks through views.
+	opaqueViews bool
 	// joins are all joins of the query.
 	joins []*parser.Join
 	// outputs are the column names of each item of FROM that is not a join, after its aliases.
@@ -195,6 +198,7 @@ func deparseQuery(c *Context, query parser.Query, d *deparser, columns []string)
 	b := newBinder(c)
 	b.keep = true
 	b.trace = newTrace()
+	b.trace.opaqueViews = !d.qualify
 	if _, err := b.query(&space{place: placeSelect, top: true}, query, queryOptions{}); err != nil {
 		return "", err
 	}

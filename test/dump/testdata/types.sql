@@ -46,7 +46,7 @@ CREATE TABLE people (
     felt mood[] DEFAULT ARRAY['sad']::mood[],
     sure percentage DEFAULT 10 CHECK (sure > 5),
     guesses percentage[],
-    code kinds.code,
+    code kinds.code DEFAULT 'abc'::kinds.code,
     home kinds.place,
     trip kinds.journey,
     number numbered
@@ -58,6 +58,10 @@ INSERT INTO people (id, name, guesses, home, trip) VALUES
 CREATE VIEW alike AS
     SELECT max(name) AS last, similarity(code, 'ada') AS score, 60::high AS high, uuid_nil()
     FROM people WHERE code % 'ada' AND name = 'ADA' AND sure < 90 GROUP BY code;
+CREATE TYPE kinds.point AS (x float8, y float8);
+CREATE VIEW literals AS
+    SELECT 'abc'::kinds.code AS code, NULL::kinds.code AS no_code, 1.5::percentage AS rounded, '{1}'::percentage[] AS list,
+        ROW(1, 2)::kinds.point AS corner, json_build_object('a', NULL) AS object, json_extract_path('{}', 'a', 'b') AS path;
 
 COMMENT ON TYPE mood IS 'an enum';
 COMMENT ON TYPE kinds.place IS 'a composite type';
