@@ -69,8 +69,8 @@ func (s *Session) deparsedBy(
 }
 
 // storedUnlessTransient handles an error in binding stored SQL. If the text itself is at fault, as that of a view whose
-// table was dropped in MySQL's dialect, it is shown as it is. Other errors, such as a lock timeout, are returned, because
-// the stored text has OIDs in the place of names and must not end up in a dump by accident.
+// table was dropped in MySQL's dialect, it is shown as it is. Other errors, such as a lock timeout, are returned,
+// because the stored text has OIDs in the place of names and must not end up in a dump by accident.
 func storedUnlessTransient(stored string, err error) (string, error) {
 	if code := pgerror.Code(err); strings.HasPrefix(code, "42") || code == pgerror.FeatureNotSupported {
 		return stored, nil

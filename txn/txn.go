@@ -23,8 +23,8 @@ type Options struct {
 	Priority int32
 	// AsOf makes a read-only transaction at a past time.
 	AsOf hlc.Timestamp
-	// Snapshot is the read timestamp of another transaction that is still running, for this one to share. Unlike AsOf it
-	// leaves the transaction free to write. It has no uncertainty interval, and Restart abandons it.
+	// Snapshot is the read timestamp of another transaction that is still running, for this one to share. Unlike AsOf
+	// it leaves the transaction free to write. It has no uncertainty interval, and Restart abandons it.
 	Snapshot hlc.Timestamp
 }
 

@@ -25,7 +25,8 @@ func TextAt(text, what string, from int) int {
 }
 
 func isNamePart(c byte) bool {
-	return c == '_' || c == '.' || c == '"' || c == '$' || c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
+	return c == '_' || c == '.' || c == '"' || c == '$' ||
+		c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
 }
 
 // MentionsType reports whether stored SQL has a cast to a type. Earlier versions stored types of the schema public

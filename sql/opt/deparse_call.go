@@ -303,7 +303,8 @@ func (d *deparser) xmlSyntax(x *Call) bool {
 		} else {
 			d.expression(a[1], false)
 		}
-		d.text(map[int64]string{0: ", STANDALONE YES", 1: ", STANDALONE NO", 2: ", STANDALONE NO VALUE"}[constant(a[2]).I])
+		d.text(map[int64]string{0: ", STANDALONE YES", 1: ", STANDALONE NO",
+			2: ", STANDALONE NO VALUE"}[constant(a[2]).I])
 	default:
 		return false
 	}

@@ -25,8 +25,8 @@ type mergedColumn struct {
 	name string
 }
 
-// unnamedSubquery is the name that later versions of PostgreSQL give to a subquery without an alias. Version 15 requires
-// one.
+// unnamedSubquery is the name that later versions of PostgreSQL give to a subquery without an alias. Version 15
+// requires one.
 const unnamedSubquery = "unnamed_subquery"
 
 // chooseAliases names the items of a FROM clause, and brings those names into scope.
@@ -82,7 +82,8 @@ func (p *queryPrinter) aliasOf(r *relation) string {
 // lockedAlias returns the printed name of the item of FROM that FOR UPDATE OF names.
 func (p *queryPrinter) lockedAlias(from []parser.TableExpression, name string) string {
 	for e, r := range p.trace.items {
-		if r.name == name && slices.ContainsFunc(from, func(f parser.TableExpression) bool { return joinContains(f, e) }) {
+		if r.name == name &&
+			slices.ContainsFunc(from, func(f parser.TableExpression) bool { return joinContains(f, e) }) {
 			return p.aliasOf(r)
 		}
 	}
@@ -137,7 +138,8 @@ func (t *trace) mergedName(x *Coalesce) (string, bool) {
 	for _, s := range t.selects {
 		// ORDER BY prefers the columns of the result.
 		if len(s.order)+len(s.on) > 0 &&
-			slices.ContainsFunc(s.targets[:s.visible], func(o target) bool { return o.name == m.name && o.value != x }) {
+			slices.ContainsFunc(s.targets[:s.visible],
+				func(o target) bool { return o.name == m.name && o.value != x }) {
 			return "", false
 		}
 	}

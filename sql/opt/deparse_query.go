@@ -82,8 +82,9 @@ func newTrace() *trace {
 	return &trace{names: map[*Variable]columnName{}, items: map[parser.TableExpression]*relation{},
 		owners: map[ColumnID]*relation{}, merged: map[*Coalesce]mergedColumn{}, rows: map[*parser.Values][][]Scalar{},
 		positions: map[parser.Expression]int{},
-		scalars:   map[parser.Expression]Scalar{}, calls: map[ColumnID]*parser.Call{}, subqueries: map[*Subquery]*parser.Subquery{},
-		selects: map[*parser.Select]*tracedSelect{}, aggregates: map[ColumnID]*aggregateCall{}, windows: map[ColumnID]*windowCall{}, groupings: map[ColumnID]*groupingCall{},
+		scalars:   map[parser.Expression]Scalar{}, calls: map[ColumnID]*parser.Call{},
+		subqueries: map[*Subquery]*parser.Subquery{},
+		selects:    map[*parser.Select]*tracedSelect{}, aggregates: map[ColumnID]*aggregateCall{}, windows: map[ColumnID]*windowCall{}, groupings: map[ColumnID]*groupingCall{},
 		sets: map[ColumnID]SetItem{}, relations: map[parser.TableExpression]tracedRelation{},
 		outputs: map[parser.TableExpression][]string{}, rowTypes: map[*relation][]*types.T{}}
 }
@@ -262,8 +263,8 @@ type queryPrinter struct {
 	*deparser
 	binder *binder
 	err    error
-	// aliases are the names that the items of FROM are printed with. inScope has those of the query being printed and of
-	// the queries around it.
+	// aliases are the names that the items of FROM are printed with. inScope has those of the query being printed and
+	// of the queries around it.
 	aliases map[*relation]string
 	inScope []string
 }
@@ -437,7 +438,8 @@ func (p *queryPrinter) selectQuery(e *parser.Select, names []string, visible boo
 	for _, l := range e.Locks {
 		p.keyword(" "+lockName(l.Strength), -indentClause, indentClause, 0)
 		for i, of := range l.Of {
-			p.text(map[bool]string{true: " OF ", false: ", "}[i == 0] + types.QuoteIdentifier(p.lockedAlias(e.From, of.Name)))
+			p.text(map[bool]string{true: " OF ", false: ", "}[i == 0] +
+				types.QuoteIdentifier(p.lockedAlias(e.From, of.Name)))
 		}
 		p.text([...]string{"", " NOWAIT", " SKIP LOCKED"}[l.Wait])
 	}

@@ -84,8 +84,8 @@ type And struct{ Arguments []Scalar }
 // Or is true if one argument is.
 type Or struct {
 	Arguments []Scalar
-	// rows is set where the expression is deparsed, if it is the expansion of a comparison such as (a, b) < (c, d). It has
-	// that operator applied to each pair of fields.
+	// rows is set where the expression is deparsed, if it is the expansion of a comparison such as (a, b) < (c, d). It
+	// has that operator applied to each pair of fields.
 	rows []Scalar
 }
 

@@ -311,7 +311,8 @@ func (b *binder) qualifiedColumn(s *space, schema, table, column string, e *pars
 		return b.wholeRow(r, false), nil
 	}
 	// relation.f is f(relation).
-	if call, err := b.callNamed(column, b.wholeRow(r, true)); err == nil && call.(*Call).Function.Kind == types.ScalarFunction && call.(*Call).Function.Eval != nil {
+	if call, err := b.callNamed(column, b.wholeRow(r, true)); err == nil &&
+		call.(*Call).Function.Kind == types.ScalarFunction && call.(*Call).Function.Eval != nil {
 		return call, nil
 	}
 	return nil, b.unknownColumn(s, table, column, e.Position)
@@ -554,7 +555,8 @@ func (b *binder) star(s *space, e *parser.ColumnReference) ([]queryColumn, []*re
 	add := func(r *relation) {
 		for _, c := range r.columns {
 			if !c.hidden {
-				columns = append(columns, queryColumn{name: c.name, label: c.label, value: b.positionedVariable(c.read(), r, c.name, e.Position), position: e.Position})
+				columns = append(columns, queryColumn{name: c.name, label: c.label,
+					value: b.positionedVariable(c.read(), r, c.name, e.Position), position: e.Position})
 				from = append(from, r)
 			}
 		}

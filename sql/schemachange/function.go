@@ -313,7 +313,9 @@ func (env *Env) functionToAlter(
 }
 
 // findFunction finds a function by name and parameters, or by name where parameters is nil.
-func (env *Env) findFunction(ctx context.Context, name parser.TableName, parameters []*parser.TypeName) (*catalog.Function, error) {
+func (env *Env) findFunction(
+	ctx context.Context, name parser.TableName, parameters []*parser.TypeName,
+) (*catalog.Function, error) {
 	found, err := env.Catalog.Functions(ctx, nameOf(name))
 	if err != nil {
 		return nil, err

@@ -251,7 +251,8 @@ func (env *Env) requireNoStoredUse(
 		if attribute == nil {
 			return catalog.MentionsType(strings.ReplaceAll(*s.Text, "NULL::", "NULL "), within)
 		}
-		return catalog.MentionsType(*s.Text, within) || catalog.TextAt(*s.Text, ")."+types.QuoteIdentifier(attribute.Name), 0) >= 0
+		return catalog.MentionsType(*s.Text, within) ||
+			catalog.TextAt(*s.Text, ")."+types.QuoteIdentifier(attribute.Name), 0) >= 0
 	}
 	for _, id := range within.Dependents {
 		d, err := env.Catalog.RelationByID(ctx, id)
@@ -662,7 +663,8 @@ func usesType(r catalog.Relation, t *catalog.Type) bool {
 		}
 	}
 	return slices.ContainsFunc(columns, func(c catalog.Column) bool { return !c.Dropped && c.UsesType(t.ID) }) ||
-		slices.ContainsFunc(catalog.StoredSQLOf(r), func(s catalog.StoredSQL) bool { return catalog.MentionsType(*s.Text, t) })
+		slices.ContainsFunc(catalog.StoredSQLOf(r),
+			func(s catalog.StoredSQL) bool { return catalog.MentionsType(*s.Text, t) })
 }
 
 // registerUses records a relation, type or function as a dependent of the types that it uses and of the sequences that

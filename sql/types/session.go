@@ -92,8 +92,8 @@ type ConnectionFunctions interface {
 	// false from TransactionIDIfAssigned where none has been given out yet.
 	TransactionID(ctx context.Context) (uint64, error)
 	TransactionIDIfAssigned(ctx context.Context) (uint64, bool, error)
-	// ExportSnapshot returns an identifier by which sessions on any node can share the transaction's snapshot, until the
-	// transaction ends.
+	// ExportSnapshot returns an identifier by which sessions on any node can share the transaction's snapshot, until
+	// the transaction ends.
 	ExportSnapshot(ctx context.Context) (string, error)
 	// CancelBackend cancels the running statement of the session with the process
 	// id, TerminateBackend ends the session; false if there is none (the caller

@@ -39,7 +39,8 @@ func TestRoundTrip(t *testing.T) {
 func checkDatabase(t *testing.T, postgres, cairn, name string) {
 	original := inDatabase(t, cairn, name)
 	plain := run(t, "", "pg_dump", original)
-	requireSameDump(t, "Cairn's dump differs from PostgreSQL's", run(t, "", "pg_dump", inDatabase(t, postgres, name)), plain)
+	requireSameDump(t, "Cairn's dump differs from PostgreSQL's",
+		run(t, "", "pg_dump", inDatabase(t, postgres, name)), plain)
 
 	// A restored database may dump a little differently even in PostgreSQL, so that is what Cairn is compared with.
 	reference, restored := createDatabase(t, postgres, "restored"), createDatabase(t, cairn, "restored")

@@ -33,7 +33,8 @@ var systemCatalogs = register()
 func register() map[string]*catalog.Table {
 	definitions := map[string]systemtable.Definition{}
 	for _, group := range []map[string]systemtable.Definition{
-		relationTables, typeTables, operatorClassTables, clusterTables, statisticsTables, textSearchTables, securityTables,
+		relationTables, typeTables, operatorClassTables, clusterTables, statisticsTables,
+		textSearchTables, securityTables,
 	} {
 		for name, d := range group {
 			definitions[name] = d

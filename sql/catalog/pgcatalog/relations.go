@@ -447,7 +447,8 @@ func defaultRows(s *systemtable.Scan) error {
 				continue
 			}
 			expression := cmp.Or(c.Generated, c.Default)
-			if !s.Emit(systemtable.ID(defaultOID(t, c)), systemtable.ID(t.ID), types.Int(int64(i+1)), types.String(expression)) {
+			if !s.Emit(systemtable.ID(defaultOID(t, c)), systemtable.ID(t.ID), types.Int(int64(i+1)),
+				types.String(expression)) {
 				return nil
 			}
 		}

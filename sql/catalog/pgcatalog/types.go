@@ -127,7 +127,8 @@ func definedTypeRows(s *systemtable.Scan) error {
 				s.Emit(systemtable.ID(id), types.String(name), systemtable.ID(d.Schema), systemtable.ID(owners[d.Owner]), types.Int(int64(t.Size)),
 					types.Bool(byValue(t)), char(kind), char(category), types.Bool(false), types.Bool(true), char(','), systemtable.ID(element), systemtable.ID(array),
 					io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)), char(storage(t)), types.Int(typmod),
-					systemtable.OID(t.CollationOID()), systemtable.ID(relation), types.Bool(notNull), systemtable.OID(base),
+					systemtable.OID(t.CollationOID()), systemtable.ID(relation), types.Bool(notNull),
+					systemtable.OID(base),
 					systemtable.TextOrNull(catalog.ReadableSQL(dflt)), systemtable.TextOrNull(dflt), acl)
 			}
 		}
@@ -148,8 +149,8 @@ func definedTypeRows(s *systemtable.Scan) error {
 	return nil
 }
 
-// domainDefault returns the SQL text of a domain's default. That is an explicit NULL if the domain has none although its
-// base domain does, because a restored domain would inherit that one.
+// domainDefault returns the SQL text of a domain's default. That is an explicit NULL if the domain has none although
+// its base domain does, because a restored domain would inherit that one.
 func domainDefault(s *systemtable.Scan, d *catalog.Type) (string, error) {
 	if d.Default != "" || !d.OwnDefault {
 		return d.Default, nil
@@ -271,7 +272,8 @@ const firstCastOID = 10000
 func castRows(s *systemtable.Scan) error {
 	contexts := map[types.CastContext]byte{types.ImplicitCast: 'i', types.AssignmentCast: 'a', types.ExplicitCast: 'e'}
 	for i, c := range types.AllCasts() {
-		s.Emit(types.Int(int64(firstCastOID+i)), systemtable.OID(c.From), systemtable.OID(c.To), systemtable.OID(c.Function), char(contexts[c.Context]), char(c.Method))
+		s.Emit(types.Int(int64(firstCastOID+i)), systemtable.OID(c.From), systemtable.OID(c.To),
+			systemtable.OID(c.Function), char(contexts[c.Context]), char(c.Method))
 	}
 	return nil
 }

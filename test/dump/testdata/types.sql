@@ -14,11 +14,13 @@ CREATE TABLE builtin (
 );
 INSERT INTO builtin DEFAULT VALUES;
 INSERT INTO builtin VALUES (
-    true, -32768, 2147483647, -9223372036854775808, 1.17549435e-38, 0.1::float8 + 0.2, 1.5, '\N', 'ünï', 'ab', '\x00ff5c',
+    true, -32768, 2147483647, -9223372036854775808, 1.17549435e-38, 0.1::float8 + 0.2, 1.5, '\N', 'ünï', 'ab',
+    '\x00ff5c',
     '0044-03-15 BC', '24:00', '01:02:03+05:30', 'infinity', '2024-06-01 12:00+02', '-1 day 02:03:04.567',
     'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11', '{"b": 1,  "a": "\n"}', '{"b": 1.10, "a": [null]}', '101', '1', '::1/64',
     '10.0.0.0/8', '08:00:2b:01:02:03', '08:00:2b:01:02:03:04:05', 12.34, '$.a[*] ? (@ > 1)', '[1,5]',
-    '{[2024-01-01,2024-02-01)}', 'a:1A b', 'a & !b', '(1,2)', '[(0,0),(1,1)]', '{1,2,3}', '(1,1),(0,0)', '[(0,0),(1,1)]',
+    '{[2024-01-01,2024-02-01)}', 'a:1A b', 'a & !b', '(1,2)', '[(0,0),(1,1)]', '{1,2,3}', '(1,1),(0,0)',
+    '[(0,0),(1,1)]',
     '((0,0),(1,1),(1,0))', '<(0,0),1>', '<a b="c">d</a>', 4294967295, '[0:1][1:1]={{1},{NULL}}', '{"a b",""}', 'x', 'n',
     'builtin', 'x ', 'NaN');
 
@@ -60,8 +62,10 @@ CREATE VIEW alike AS
     FROM people WHERE code % 'ada' AND name = 'ADA' AND sure < 90 GROUP BY code;
 CREATE TYPE kinds.point AS (x float8, y float8);
 CREATE VIEW literals AS
-    SELECT 'abc'::kinds.code AS code, NULL::kinds.code AS no_code, 1.5::percentage AS rounded, '{1}'::percentage[] AS list,
-        ROW(1, 2)::kinds.point AS corner, json_build_object('a', NULL) AS object, json_extract_path('{}', 'a', 'b') AS path;
+    SELECT 'abc'::kinds.code AS code, NULL::kinds.code AS no_code, 1.5::percentage AS rounded,
+        '{1}'::percentage[] AS list,
+        ROW(1, 2)::kinds.point AS corner, json_build_object('a', NULL) AS object,
+        json_extract_path('{}', 'a', 'b') AS path;
 
 COMMENT ON TYPE mood IS 'an enum';
 COMMENT ON TYPE kinds.place IS 'a composite type';

@@ -40,7 +40,8 @@ CREATE VIEW summed AS
     FROM staff GROUP BY ROLLUP (boss) HAVING count(*) > 0;
 CREATE VIEW special_syntax AS
     SELECT hired AT TIME ZONE 'UTC' AS utc, extract(year FROM hired) AS year, substring(name FROM 2 FOR 3) AS part,
-        trim(BOTH 'x' FROM name) AS trimmed, position('a' IN name) AS place, overlay(name PLACING 'x' FROM 1) AS patched,
+        trim(BOTH 'x' FROM name) AS trimmed, position('a' IN name) AS place,
+        overlay(name PLACING 'x' FROM 1) AS patched,
         (hired, hired) OVERLAPS (now(), interval '1 day') AS recent, facts['a'] AS a, facts ->> 'b' AS b,
         make_interval(days => id) AS days, jsonb_set(facts, '{a}', '2') AS changed, concat_ws(' ', name, id) AS both,
         (id, boss) < (3, 4) AS early, name SIMILAR TO 'A%' AS similar, name LIKE 'a!%' ESCAPE '!' AS escaped,
