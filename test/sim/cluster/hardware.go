@@ -74,7 +74,8 @@ func (c *Clock) Settle() { (*clock)(c).settle() }
 
 // disk is a machine's disk, in memory. It knows what was synced.
 type disk struct {
-	used bool // a node has run on it
+	used     bool        // a node has run on it
+	replaced atomic.Bool // Replace has been called
 
 	mu  sync.Mutex
 	mem *vfs.MemFS // guarded by mu
@@ -173,6 +174,7 @@ func (d *Disk) Files() *vfs.MemFS {
 
 // Replace gives a machine on which no process runs other files, for example an earlier copy of its own.
 func (d *Disk) Replace(files *vfs.MemFS) {
+	d.replaced.Store(true)
 	files.TestingSetDiskUsage(roomy)
 	d.mu.Lock()
 	defer d.mu.Unlock()

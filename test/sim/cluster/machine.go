@@ -123,9 +123,7 @@ func (p *process) run(ctx context.Context, config node.Config) {
 		p.over(err)
 		return
 	}
-	p.machine.mu.Lock()
-	p.machine.id = n.ID()
-	p.machine.mu.Unlock()
+	p.machine.noteID(n.ID())
 	p.mu.Lock()
 	if p.dead {
 		p.mu.Unlock()
@@ -143,6 +141,17 @@ func (p *process) run(ctx context.Context, config node.Config) {
 	}
 	p.eager.Close()
 	n.Close()
+}
+
+// noteID records the ID with which the node serves. A new ID means that the node has rebuilt its store, which would
+// otherwise hide a bug that damages a store or mistakes a crash for damage.
+func (m *Machine) noteID(id kvpb.NodeID) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if c := m.cluster; m.id != 0 && m.id != id && !c.options.MayStop && !m.disk.replaced.Load() {
+		c.t.Errorf("seed %d: %s has rebuilt a store that was not damaged on purpose", c.options.Seed, m.Name)
+	}
+	m.id = id
 }
 
 // over notes that a process has ended by itself.
