@@ -3,112 +3,105 @@ package pgwire
 import (
 	"context"
 	"crypto/tls"
-	"errors"
-	"net"
+	"time"
 
 	"github.com/jackc/pgproto3/v2"
 
+	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// authenticate makes sure that the client is who it says: by trust where the
-// server is insecure, else by its certificate or its password.
-func (c *connection) authenticate(ctx context.Context, r *startupRequest) error {
-	role, err := c.server.engine.Role(ctx, r.user)
+// authenticate verifies the client's identity as the first matching rule demands, and returns its role. It sets
+// r.method to the method that it tried.
+func (c *connection) authenticate(ctx context.Context, r *startupRequest) (*catalog.Role, error) {
+	role, groups, err := c.server.engine.Role(ctx, r.user)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if c.server.config.Insecure {
-		return checkLogin(role, r.user)
+	client := hba.Client{User: r.user, Database: r.database, Address: addressOf(c.conn.RemoteAddr()).Addr(),
+		Encrypted: c.serverCertificate != nil, Groups: groups}
+	rule := c.server.config.Rules().Match(client)
+	if rule == nil || rule.Method == hba.Reject {
+		return nil, c.refusal(client, rule)
 	}
-	secure, ok := c.conn.(*tls.Conn)
-	if !ok {
-		host, _, _ := net.SplitHostPort(c.conn.RemoteAddr().String())
-		return pgerror.Newf(pgerror.InvalidAuthorization, "no pg_hba.conf entry for host \"%s\", user \"%s\", database \"%s\", no encryption", host, r.user, r.database).
-			WithHint("This cluster takes encrypted connections only: use sslmode=verify-full with sslrootcert=ca.crt.")
-	}
-	if chains := secure.ConnectionState().VerifiedChains; len(chains) > 0 && len(chains[0]) > 0 {
-		if name := chains[0][0].Subject.CommonName; name == r.user {
-			return checkLogin(role, r.user)
-		} else if role == nil || role.Password == "" {
-			return pgerror.Newf(pgerror.InvalidAuthorization, "certificate authentication failed for user \"%s\"", r.user).
-				WithDetail("The certificate is that of \"%s\".", name)
+	r.method = rule.Method
+	name, certified := c.certifiedName()
+	if rule.Method == hba.CertificateOrPassword {
+		r.method = hba.Password
+		if certified && name == r.user {
+			r.method = hba.Certificate
 		}
 	}
-	return c.password(role, r.user)
+	switch {
+	case rule.ClientCert != "" && !certified:
+		return nil, pgerror.New(pgerror.InvalidAuthorization, "connection requires a valid client certificate")
+	case rule.ClientCert == hba.VerifyFull && name != r.user:
+		return nil, pgerror.Newf(pgerror.InvalidAuthorization, "certificate authentication failed for user \"%s\"", r.user).
+			WithDetail("The certificate is that of \"%s\".", name)
+	case r.method == hba.Password:
+		if err := c.checkPassword(ctx, client, role); err != nil {
+			return nil, err
+		}
+	}
+	switch {
+	case role == nil:
+		return nil, pgerror.Newf(pgerror.InvalidAuthorization, "role \"%s\" does not exist", r.user)
+	case !role.Login:
+		return nil, pgerror.Newf(pgerror.InvalidAuthorization, "role \"%s\" is not permitted to log in", r.user)
+	}
+	return role, nil
 }
 
-// checkLogin refuses roles that are not there or may not log in.
-func checkLogin(role *catalog.Role, name string) error {
-	if role == nil {
-		return pgerror.Newf(pgerror.InvalidAuthorization, "role \"%s\" does not exist", name)
+// refusal is the error for a client that matches no rule (rule is nil) or one that rejects it.
+func (c *connection) refusal(client hba.Client, rule *hba.Rule) error {
+	what, encryption := "no pg_hba.conf entry", "no encryption"
+	if rule != nil {
+		what = "pg_hba.conf rejects connection"
 	}
-	if !role.Login {
-		return pgerror.Newf(pgerror.InvalidAuthorization, "role \"%s\" is not permitted to log in", name)
+	if client.Encrypted {
+		encryption = "SSL encryption"
 	}
-	return nil
+	e := pgerror.Newf(pgerror.InvalidAuthorization, "%s for host \"%s\", user \"%s\", database \"%s\", %s",
+		what, client.Address, client.User, client.Database, encryption)
+	if !client.Encrypted && c.server.config.TLS != nil {
+		return e.WithHint("Try an encrypted connection: use sslmode=verify-full with sslrootcert=ca.crt.")
+	}
+	return e
 }
 
-// password runs SCRAM-SHA-256 (RFC 7677). A role that does not exist, or has no password or an expired one, fails as a
-// wrong password does, after the same exchange.
-func (c *connection) password(role *catalog.Role, user string) error {
-	wrong := pgerror.Newf(pgerror.InvalidPassword, "password authentication failed for user \"%s\"", user)
-	stored := ""
+// certifiedName returns the common name of the client's certificate, or false if it has shown none.
+func (c *connection) certifiedName() (string, bool) {
+	if secure, ok := c.conn.(*tls.Conn); ok {
+		if chains := secure.ConnectionState().VerifiedChains; len(chains) > 0 {
+			return chains[0][0].Subject.CommonName, true
+		}
+	}
+	return "", false
+}
+
+// checkPassword asks for the role's password. A role that does not exist, has no password or has an expired one fails
+// exactly as a wrong password does.
+func (c *connection) checkPassword(ctx context.Context, client hba.Client, role *catalog.Role) error {
+	verifier := ""
 	if role != nil {
-		stored = role.Password
+		verifier = role.Password
 	}
-	exchange, err := newScram(stored, user)
+	proof, err := c.exchangeProofs(client.User, verifier)
 	if err != nil {
 		return err
 	}
-	c.writer.send(&pgproto3.AuthenticationSASL{AuthMechanisms: []string{scramMechanism}})
-	body, err := c.passwordMessage()
-	if err != nil {
+	delay, allowed := c.server.throttle.attempt(client, proof != "", time.Since(c.server.started))
+	if !allowed {
+		return pgerror.Newf(pgerror.InvalidAuthorization, "too many failed login attempts for user \"%s\"", client.User).
+			WithHint("Find the client on this host that uses a wrong password, and try again in a few seconds.")
+	}
+	if err := c.login.pause(ctx, delay); err != nil {
 		return err
 	}
-	f := fields{body: body}
-	mechanism, length := string(f.text()), f.int32()
-	first := f.bytes(int(length))
-	if !f.whole() || length < 0 {
-		return outOfStep("malformed SASL initial response")
-	}
-	if mechanism != scramMechanism {
-		return outOfStep("client selected an invalid SASL authentication mechanism")
-	}
-	challenge, err := exchange.first(string(first))
-	if err != nil {
-		return err
-	}
-	c.writer.send(&pgproto3.AuthenticationSASLContinue{Data: []byte(challenge)})
-	if body, err = c.passwordMessage(); err != nil {
-		return err
-	}
-	proof, err := exchange.final(string(body))
-	if errors.Is(err, errWrongPassword) {
-		return wrong
-	}
-	if err != nil {
-		return err
+	if proof == "" {
+		return pgerror.Newf(pgerror.InvalidPassword, "password authentication failed for user \"%s\"", client.User)
 	}
 	c.writer.send(&pgproto3.AuthenticationSASLFinal{Data: []byte(proof)})
-	return checkLogin(role, user)
-}
-
-// passwordMessage sends what is due and reads the client's answer.
-func (c *connection) passwordMessage() ([]byte, error) {
-	if err := c.writer.flush(); err != nil {
-		return nil, err
-	}
-	kind, body, err := c.reader.next()
-	if err != nil {
-		if large, ok := errors.AsType[*tooLarge](err); ok {
-			return nil, large.response()
-		}
-		return nil, err
-	}
-	if kind != 'p' {
-		return nil, outOfStep("expected password response, got message type %d", kind)
-	}
-	return body, nil
+	return nil
 }

@@ -2,6 +2,7 @@ package pgwire
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -61,9 +62,12 @@ type session interface {
 type connection struct {
 	server *Server
 	conn   net.Conn
-	reader *reader
-	writer writer
-	logger *slog.Logger
+	login  *login
+	// serverCertificate is what the server showed in the TLS handshake, or nil without encryption.
+	serverCertificate *x509.Certificate
+	reader            *reader
+	writer            writer
+	logger            *slog.Logger
 	// session is nil until the client is let in; others than the connection's
 	// goroutine find it in shared.
 	session session

@@ -9,6 +9,9 @@
 // is idle. Messages are bounded; a broken one ends the connection, a too
 // large one is skipped and answered with an error.
 //
+// Before a client has logged in, its input, its time and the number of such clients are limited (admission.go). The
+// rules of package hba decide how it authenticates.
+//
 // A statement that waits for its client, to send rows or to receive COPY data, stops waiting when it is canceled,
 // times out or is terminated. When a request fails in a terminated session, the FATAL error is its only answer.
 //

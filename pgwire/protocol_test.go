@@ -16,6 +16,7 @@ import (
 
 	"github.com/jackc/pgproto3/v2"
 
+	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/opt"
@@ -32,14 +33,14 @@ type fakeEngine struct {
 	idle      time.Duration // of new sessions
 }
 
-func (e *fakeEngine) Role(_ context.Context, name string) (*catalog.Role, error) {
+func (e *fakeEngine) Role(_ context.Context, name string) (*catalog.Role, []string, error) {
 	switch name {
 	case "app":
-		return &catalog.Role{Login: true}, nil
+		return &catalog.Role{Login: true}, nil, nil
 	case "group":
-		return &catalog.Role{}, nil
+		return &catalog.Role{}, nil, nil
 	}
-	return nil, nil
+	return nil, nil, nil
 }
 
 func (e *fakeEngine) Connect(r sql.ConnectRequest, client sql.Client) (session, error) {
@@ -236,6 +237,7 @@ func (c *countingConn) Write(b []byte) (int, error) {
 
 // peer is a client over a pipe.
 type peer struct {
+	rules atomic.Pointer[hba.Rules]
 	*testing.T
 	conn     net.Conn
 	server   *countingConn
@@ -260,7 +262,8 @@ func newPeer(t *testing.T) *peer {
 	}
 	p := &peer{T: t, conn: client, server: &countingConn{Conn: accepted}, engine: &fakeEngine{cancelled: make(chan [2]int32, 1)}}
 	p.frontend = pgproto3.NewFrontend(pgproto3.NewChunkReader(client), client)
-	p.pgwire = newServer(Config{Insecure: true, Logger: testLogger()}, p.engine)
+	p.rules.Store(&hba.Insecure)
+	p.pgwire = newServer(Config{Rules: func() hba.Rules { return *p.rules.Load() }, Logger: testLogger()}, p.engine)
 	p.pgwire.welcome(p.server)
 	_ = client.SetDeadline(time.Now().Add(20 * time.Second))
 	t.Cleanup(func() {
@@ -546,27 +549,6 @@ func TestIdleTimeout(t *testing.T) {
 	p.start()
 	p.expect("FATAL 57P05")
 	p.closed()
-}
-
-func TestScram(t *testing.T) {
-	// The exchange of RFC 7677, section 3.
-	const verifier = "SCRAM-SHA-256$4096:W22ZaJ0SNY7soEsUEjb6gQ==$WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=:wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU="
-	s, err := newScram(verifier, "user")
-	if err != nil {
-		t.Fatal(err)
-	}
-	s.nonce = "%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0"
-	challenge, err := s.first("n,,n=user,r=rOprNGfwEbeRWgbNEkqO")
-	if err != nil || challenge != "r=rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096" {
-		t.Fatal(challenge, err)
-	}
-	proof, err := s.final("c=biws,r=rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0,p=dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=")
-	if err != nil || proof != "v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=" {
-		t.Fatal(proof, err)
-	}
-	if _, err := s.final("c=biws,r=rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0,p=eHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ="); !errors.Is(err, errWrongPassword) {
-		t.Fatal(err)
-	}
 }
 
 // TestFatalErrorsEndTheAnswer checks that no ReadyForQuery, and no half-written message, precedes a FATAL error.

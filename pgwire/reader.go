@@ -168,6 +168,24 @@ func (r *reader) startup() ([]byte, error) {
 	return body, nil
 }
 
+// maxPasswordLen limits the body of a message in the password exchange, as PostgreSQL does.
+const maxPasswordLen = 1024
+
+// password returns the body of the next message, which must belong to the password exchange.
+func (r *reader) password() ([]byte, error) {
+	if err := r.fill(5); err != nil {
+		return nil, err
+	}
+	if kind := r.buffer[r.begin]; kind != 'p' {
+		return nil, outOfStep("expected SASL response, got message type %d", kind)
+	}
+	if binary.BigEndian.Uint32(r.buffer[r.begin+1:]) > 4+maxPasswordLen {
+		return nil, outOfStep("invalid message length")
+	}
+	_, body, err := r.next()
+	return body, err
+}
+
 func isFrontendMessage(kind byte) bool {
 	switch kind {
 	case 'B', 'C', 'D', 'E', 'F', 'f', 'd', 'c', 'H', 'P', 'p', 'Q', 'S', 'X':

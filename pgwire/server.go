@@ -4,28 +4,33 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"hash/maphash"
 	"log/slog"
 	"net"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Config is what a Server is made of.
+// Config is what a Server is made of. The server calls the functions for each connection, so their results may change.
 type Config struct {
 	SQL *sql.Server
-	// TLS offers encryption; nil: none. It asks for client certificates, which
-	// prove the role of their common name.
-	TLS *tls.Config
-	// Insecure trusts every client; else TLS is needed, with a certificate or a
-	// password.
-	Insecure bool
-	Logger   *slog.Logger
-	// MaxConnections bounds the connections; 0: DefaultMaxConnections.
+	// TLS returns the configuration for encryption, which has exactly one certificate. If TLS is nil, encryption is not
+	// offered. A verified client certificate proves the role of its common name.
+	TLS func() *tls.Config
+	// Rules returns the rules that decide how clients authenticate.
+	Rules func() hba.Rules
+	// SaltKey is a value that all nodes share and that clients do not know before they log in.
+	SaltKey string
+	Logger  *slog.Logger
+	// Audit receives a record of each login attempt. It may be nil.
+	Audit *slog.Logger
+	// MaxConnections limits the sessions. If it is 0, the limit is DefaultMaxConnections.
 	MaxConnections int
 }
 
@@ -37,9 +42,13 @@ type Server struct {
 	config   Config
 	engine   engine
 	draining atomic.Bool
+	started  time.Time
+	throttle throttle
 
 	mu          sync.Mutex // guards the fields below
 	connections map[*connection]struct{}
+	logins      map[*login]struct{} // of the connections that have not been admitted yet
+	sessions    int                 // how many connections have been admitted
 	listeners   map[net.Listener]struct{}
 	closed      bool
 	left        chan struct{} // closed when a connection left, and made anew
@@ -49,8 +58,7 @@ type Server struct {
 
 // engine is what the server needs of a *sql.Server.
 type engine interface {
-	// Role returns a role, nil if there is none.
-	Role(ctx context.Context, name string) (*catalog.Role, error)
+	Role(ctx context.Context, name string) (role *catalog.Role, groups []string, err error)
 	Connect(r sql.ConnectRequest, client sql.Client) (session, error)
 	Cancel(pid, secret int32)
 }
@@ -75,7 +83,9 @@ func newServer(c Config, e engine) *Server {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	return &Server{config: c, engine: e, connections: make(map[*connection]struct{}), listeners: make(map[net.Listener]struct{}), left: make(chan struct{})}
+	return &Server{config: c, engine: e, started: time.Now(), throttle: throttle{seed: maphash.MakeSeed()},
+		connections: make(map[*connection]struct{}), logins: make(map[*login]struct{}),
+		listeners: make(map[net.Listener]struct{}), left: make(chan struct{})}
 }
 
 // Serve accepts connections until ctx ends, Drain or Close is called (then it
@@ -100,6 +110,7 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 		conn, err := l.Accept()
 		switch {
 		case err == nil:
+			s.makeRoom(ctx)
 			s.welcome(conn)
 		case ctx.Err() != nil || s.draining.Load() || errors.Is(err, net.ErrClosed):
 			return nil
@@ -118,7 +129,9 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 const acceptPause = 100 * time.Millisecond
 
 func (s *Server) welcome(conn net.Conn) {
-	c := &connection{server: s, conn: conn, reader: newReader(conn), logger: s.config.Logger.With("client", conn.RemoteAddr().String())}
+	l := &login{Conn: conn, server: s, budget: maxLoginBytes}
+	c := &connection{server: s, conn: conn, login: l, reader: newReader(l),
+		logger: s.config.Logger.With("client", conn.RemoteAddr().String())}
 	c.writer.sink = conn
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -126,25 +139,21 @@ func (s *Server) welcome(conn net.Conn) {
 		_ = conn.Close()
 		return
 	}
-	s.connections[c] = struct{}{}
+	l.ctx, l.cancel = context.WithTimeout(context.Background(), startupTimeout)
+	s.connections[c], s.logins[l] = struct{}{}, struct{}{}
 	s.running.Go(func() {
 		c.run()
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		delete(s.connections, c)
+		delete(s.logins, l)
+		if l.budget == unlimited {
+			s.sessions--
+		}
 		close(s.left)
 		s.left = make(chan struct{})
 	})
 }
-
-// Connections returns how many clients are connected.
-func (s *Server) Connections() int {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return len(s.connections)
-}
-
-func (s *Server) full() bool { return s.Connections() > s.config.MaxConnections }
 
 // Drain accepts no more connections and lets the clients end their
 // transactions; those that are idle are sent away (57P01). When ctx ends it
@@ -181,6 +190,9 @@ func (s *Server) Drain(ctx context.Context) error {
 func (s *Server) terminate(reason *pgerror.Error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	for l := range s.logins {
+		l.cancel()
+	}
 	for c := range s.connections {
 		if session := c.shared.Load(); session != nil {
 			(*session).Terminate(reason)

@@ -2,16 +2,9 @@ package pgwire
 
 import (
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
-	"crypto/tls"
-	"crypto/x509"
-	"crypto/x509/pkix"
 	"errors"
 	"fmt"
 	"io"
-	"math/big"
 	"strconv"
 	"strings"
 	"sync"
@@ -395,90 +388,6 @@ func TestBindChecksItsParameters(t *testing.T) {
 	}
 	if _, err := pg.Prepare(t.Context(), "s", "select 1; select 2", nil); err == nil {
 		t.Error("two statements were prepared as one")
-	}
-}
-
-// certificate makes a certificate for a name, signed by parent (itself if nil).
-func certificate(t *testing.T, name string, parent *tls.Certificate) tls.Certificate {
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	c := &x509.Certificate{SerialNumber: big.NewInt(time.Now().UnixNano()), Subject: pkix.Name{CommonName: name}, NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
-		DNSNames: []string{"localhost"}, BasicConstraintsValid: true, IsCA: parent == nil, KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageDigitalSignature,
-		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}}
-	signer, signerKey := c, any(key)
-	if parent != nil {
-		signer, signerKey = parent.Leaf, parent.PrivateKey
-	}
-	der, err := x509.CreateCertificate(rand.Reader, c, signer, &key.PublicKey, signerKey)
-	if err != nil {
-		t.Fatal(err)
-	}
-	leaf, err := x509.ParseCertificate(der)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key, Leaf: leaf}
-}
-
-func TestAuthentication(t *testing.T) {
-	authority := certificate(t, "authority", nil)
-	pool := x509.NewCertPool()
-	pool.AddCert(authority.Leaf)
-	own := certificate(t, "node", &authority)
-	s := newStack(t, func(c *Config) {
-		c.Insecure = false
-		c.TLS = &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{own}, ClientAuth: tls.VerifyClientCertIfGiven, ClientCAs: pool}
-	})
-	connect := func(user, password string, with *tls.Certificate, encrypted bool) (*pgx.Conn, string) {
-		config, err := pgx.ParseConfig("postgres://" + user + "@" + s.address + "/postgres?sslmode=disable")
-		if err != nil {
-			t.Fatal(err)
-		}
-		config.Password = password
-		if encrypted {
-			config.TLSConfig = &tls.Config{RootCAs: pool, ServerName: "localhost"}
-			if with != nil {
-				config.TLSConfig.Certificates = []tls.Certificate{*with}
-			}
-		}
-		c, err := pgx.ConnectConfig(t.Context(), config)
-		if e, ok := errors.AsType[*pgconn.PgError](err); ok {
-			return nil, e.Code
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = c.Close(context.Background()) })
-		return c, ""
-	}
-	superuser := certificate(t, "postgres", &authority)
-	c, failure := connect("postgres", "", &superuser, true)
-	if failure != "" {
-		t.Fatal(failure)
-	}
-	script(t, c, "create role app login password 'secret' -> CREATE ROLE\ncreate role nologin password 'secret' -> CREATE ROLE")
-	for name, k := range map[string]struct {
-		user, password string
-		certificate    *tls.Certificate
-		encrypted      bool
-		want           string
-	}{
-		"the right password":            {"app", "secret", nil, true, ""},
-		"a wrong password":              {"app", "guess", nil, true, "28P01"},
-		"an unknown role":               {"nobody", "secret", nil, true, "28P01"},
-		"no password set":               {"postgres", "secret", nil, true, "28P01"},
-		"a role that may not log in":    {"nologin", "secret", nil, true, "28000"},
-		"no encryption":                 {"app", "secret", nil, false, "28000"},
-		"somebody else's certificate":   {"app", "guess", &superuser, true, "28P01"},
-		"another's certificate, no way": {"nobody", "", &superuser, true, "28000"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			if _, got := connect(k.user, k.password, k.certificate, k.encrypted); got != k.want {
-				t.Errorf("%q instead of %q", got, k.want)
-			}
-		})
 	}
 }
 

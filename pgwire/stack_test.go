@@ -17,6 +17,7 @@ import (
 	"github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/server"
+	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/raftstore"
 	storage "github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/sql"
@@ -80,7 +81,7 @@ func newStack(t testing.TB, configure func(*Config)) *stack {
 	s := &stack{db: db, catalog: services.Catalog}
 	s.sql, err = sql.NewServer(sql.Config{DB: db, Catalog: services.Catalog, Jobs: services.Jobs, Clock: clock, Node: 1, ClusterID: "test", Version: "test", Logger: logger, MaxSQLMemory: 256 << 20})
 	must(err)
-	config := Config{SQL: s.sql, Insecure: true, Logger: logger}
+	config := Config{SQL: s.sql, Rules: func() hba.Rules { return hba.Insecure }, Logger: logger}
 	if configure != nil {
 		configure(&config)
 	}

@@ -1,10 +1,10 @@
 package pgwire
 
 import (
-	"context"
 	"crypto/tls"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"net"
 	"net/netip"
 	"strings"
@@ -12,6 +12,7 @@ import (
 
 	"github.com/jackc/pgproto3/v2"
 
+	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -29,6 +30,7 @@ const startupTimeout = time.Minute
 
 // start brings a connection up to its first ReadyForQuery; false: it ended.
 func (c *connection) start() bool {
+	defer c.login.cancel()
 	_ = c.conn.SetDeadline(time.Now().Add(startupTimeout))
 	request, err := c.negotiate()
 	if err == nil && request == nil {
@@ -36,6 +38,7 @@ func (c *connection) start() bool {
 	}
 	if err == nil {
 		err = c.open(request)
+		c.auditLogin(request, err)
 	}
 	if err != nil {
 		if e, ok := errors.AsType[*pgerror.Error](err); ok {
@@ -53,6 +56,7 @@ func (c *connection) start() bool {
 type startupRequest struct {
 	user, database string
 	settings       []sql.StartupSetting
+	method         hba.Method // how the client was asked to authenticate, once that is known
 }
 
 // negotiate answers what may come before the startup message, and reads that.
@@ -101,14 +105,15 @@ func (c *connection) encrypt() (bool, error) {
 	if _, err := c.conn.Write([]byte{'S'}); err != nil {
 		return false, err
 	}
-	secure := tls.Server(c.conn, c.server.config.TLS)
+	config := c.server.config.TLS()
+	secure := tls.Server(c.login, config)
 	if err := secure.Handshake(); err != nil {
 		return false, err
 	}
 	c.server.mu.Lock()
 	c.conn = secure // others look at it, to set deadlines
 	c.server.mu.Unlock()
-	c.reader.source, c.writer.sink = secure, secure
+	c.reader.source, c.writer.sink, c.serverCertificate = secure, secure, config.Certificates[0].Leaf
 	return true, nil
 }
 
@@ -226,12 +231,11 @@ func (c *connection) open(r *startupRequest) error {
 	if c.server.draining.Load() {
 		return pgerror.New(pgerror.CannotConnectNow, "the database system is shutting down")
 	}
-	if c.server.full() {
-		return pgerror.New(pgerror.TooManyConnections, "sorry, too many clients already")
+	role, err := c.authenticate(c.login.ctx, r)
+	if err != nil {
+		return err
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), startupTimeout)
-	defer cancel()
-	if err := c.authenticate(ctx, r); err != nil {
+	if err := c.server.admit(c, role.Superuser); err != nil {
 		return err
 	}
 	s, err := c.server.engine.Connect(sql.ConnectRequest{User: r.user, Database: r.database, Settings: r.settings,
@@ -245,6 +249,23 @@ func (c *connection) open(r *startupRequest) error {
 	s.Changed(c.writer.parameterStatus)
 	c.writer.send(&pgproto3.BackendKeyData{ProcessID: uint32(s.ProcessID()), SecretKey: uint32(s.Secret())})
 	return nil
+}
+
+// auditLogin records the outcome of a login attempt. It leaves out the error's message, which may quote a setting.
+func (c *connection) auditLogin(r *startupRequest, err error) {
+	audit := c.server.config.Audit
+	if audit == nil {
+		return
+	}
+	attributes := []any{"client", c.conn.RemoteAddr().String(), "user", fmt.Sprintf("%.63s", r.user),
+		"database", fmt.Sprintf("%.63s", r.database), "method", string(r.method)}
+	if e, ok := errors.AsType[*pgerror.Error](err); ok {
+		audit.Info("login", append(attributes, "outcome", "failed with "+string(e.Code))...)
+	} else if err != nil {
+		audit.Info("login", append(attributes, "outcome", "abandoned")...)
+	} else {
+		audit.Info("login", append(attributes, "outcome", "accepted", "pid", c.session.ProcessID())...)
+	}
 }
 
 func addressOf(a net.Addr) netip.AddrPort {

@@ -38,6 +38,8 @@ type Config struct {
 	ClusterID string
 	Version   string // Cairn's
 	Logger    *slog.Logger
+	// Audit receives a record of each schema change, GRANT and REVOKE. It may be nil.
+	Audit *slog.Logger
 	// Peers reaches the other nodes; nil: there are none.
 	Peers Peers
 	// FollowerReadAge is how old a moment must be for all replicas to answer reads of it;
@@ -124,17 +126,20 @@ func (s *Server) Close() {
 	s.tallies.close()
 }
 
-// Role returns a role for authentication, or nil if there is none. The result has no password if that has expired.
-func (s *Server) Role(ctx context.Context, name string) (role *catalog.Role, err error) {
+// Role returns a role for authentication, or nil if there is none, and the names of itself and of all roles that it is a
+// member of. The role has no password if that has expired.
+func (s *Server) Role(ctx context.Context, name string) (role *catalog.Role, groups []string, err error) {
 	err = s.read(ctx, catalog.Names{Database: catalog.DefaultDatabaseName}, func(x *catalog.Transaction) error {
-		role, err = x.RoleNamed(ctx, name)
+		if role, err = x.RoleNamed(ctx, name); role != nil {
+			groups, err = x.Groups(ctx, name)
+		}
 		return err
 	})
 	if role != nil && role.ValidUntil != nil && *role.ValidUntil < s.now() {
 		role = catalog.Clone(role)
 		role.Password = ""
 	}
-	return role, err
+	return role, groups, err
 }
 
 // read runs fn over the schema as it is now.

@@ -274,7 +274,8 @@ func (s *Session) end() {
 func (s *Session) guard(fn func() error) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			s.server.config.Logger.Error("a statement failed with a panic", "panic", fmt.Sprint(r), "statement", s.query, "stack", string(debug.Stack()))
+			s.server.config.Logger.Error("a statement failed with a panic", "panic", fmt.Sprint(r),
+				"statement", s.dialect().redact(s.query), "stack", string(debug.Stack()))
 			e := pgerror.Newf(pgerror.Internal, "internal error: %v", r).WithHint("The session ends. Please report this with the statement that led to it.")
 			s.Terminate(e)
 			err = e

@@ -52,6 +52,8 @@ type transaction struct {
 	retried bool
 	// defining: it ran DDL.
 	defining bool
+	// audited counts its statements in the audit log that succeeded and have not been undone.
+	audited int
 	// several is set in the implicit transaction of a query string with more than one statement, which counts as a block.
 	several bool
 	// pipelined is set once an Execute message has run in an implicit transaction, and followed while one runs
@@ -86,6 +88,7 @@ type savepoint struct {
 	portals          int64 // serial of the last portal before it
 	advisory         int64 // serial of the last advisory lock before it
 	constraints      exec.DeferredSavepoint
+	audited          int
 }
 
 // prepare notes what holds before a transaction begins.
@@ -166,8 +169,12 @@ func (s *Session) commit(ctx context.Context) error {
 		// The commit may wait for locks, so it must be interruptible. Commit then finds out whether it took effect.
 		s.tx.kv.SetLockTimeout(s.current.lockTimeout)
 		if err := s.tx.kv.Commit(ctx); err != nil {
+			if isAmbiguous(err) {
+				s.auditEnd("unknown")
+			}
 			return err
 		}
+		s.auditEnd("committed")
 		s.tx.catalog.Committed(ctx)
 		if len(s.tx.changed) > 0 {
 			s.server.tallies.add(s.tx.changed)
@@ -194,6 +201,7 @@ func (s *Session) rollback() {
 
 // release gives up the transaction below, with its locks.
 func (s *Session) release() {
+	s.auditEnd("rolled back")
 	if s.tx.kv == nil {
 		return
 	}
@@ -283,6 +291,7 @@ func pause(ctx context.Context, attempt int) error {
 
 // restart makes the transaction as it was before its first statement.
 func (s *Session) restart(state transactionState) {
+	s.auditEnd("rolled back for a retry")
 	for _, p := range s.portals {
 		switch {
 		case p.held || !p.started:
@@ -451,7 +460,7 @@ func (s *Session) savepoint(name string) savepoint {
 	s.open()
 	return savepoint{name: name, kv: s.tx.kv.Savepoint(), locks: s.tx.kv.MarkLocks(), catalog: s.tx.catalog.Savepoint(), current: s.current, lasting: s.lasting, portals: s.portalSerial,
 		readOnly: s.tx.readOnly, tableLocks: s.tx.catalog.MarkLocks(), advisory: s.advisory.serial,
-		constraints: s.tx.deferred.Savepoint()}
+		constraints: s.tx.deferred.Savepoint(), audited: s.tx.audited}
 }
 
 func (s *Session) findSavepoint(name string) (int, error) {
@@ -517,6 +526,9 @@ func (s *Session) returnTo(ctx context.Context, to savepoint) error {
 func (s *Session) undoTo(ctx context.Context, to savepoint) error {
 	if err := s.tx.kv.RollbackTo(ctx, to.kv); err != nil {
 		return err
+	}
+	if s.tx.audited > to.audited {
+		s.auditUndo(to.audited)
 	}
 	s.tx.kv.ReleaseLocks(ctx, to.locks)
 	s.releaseAdvisory(to.advisory, false)

@@ -78,7 +78,9 @@ func (s *Session) runUtility(
 	case *parser.SetConstraints:
 		return named("SET CONSTRAINTS", s.runSetConstraints(ctx, n))
 	default:
-		return named(s.runDefinition(ctx, p))
+		tag, err := s.runDefinition(ctx, p)
+		s.auditDefinition(p, err)
+		return named(tag, err)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/cairndb/cairn/cmd/certs"
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -45,7 +46,10 @@ then, once:
   psql postgresql://postgres@127.0.0.1:26258/postgres
 
 SIGTERM (or Ctrl-C) drains the node and stops it within 10 seconds; a second
-signal stops it at once. No acknowledged write is lost either way.`,
+signal stops it at once. No acknowledged write is lost either way. SIGHUP
+reloads the certificates and --hba-file, and reopens --audit-log.
+
+For a secure cluster, see "cairn cert --help".`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return run(cmd.Context(), config) },
 	}
@@ -82,7 +86,11 @@ func commonFlags(cmd *cobra.Command, c *node.Config) {
 	f.StringVar(&c.HTTPAddress, "http", c.HTTPAddress, "`address` of /health and /metrics")
 	f.BoolVar(&c.Insecure, "insecure", false, "no TLS and no passwords; only on loopback addresses")
 	f.BoolVar(&c.InsecureRemote, "insecure-on-any-address", false, "with --insecure: allow addresses that other machines reach; whoever reaches them is superuser")
-	f.StringVar(&c.CertsDir, "certs-dir", "", "`directory` with ca.crt, node.crt and node.key")
+	f.StringVar(&c.CertsDir, "certs-dir", "", "`directory` with ca.crt, node.crt and node.key; see cairn cert --help")
+	f.StringVar(&c.HBAFile, "hba-file", "",
+		"`file` of authentication rules in the format of pg_hba.conf (default: TLS with a certificate or a password)")
+	f.StringVar(&c.AuditLog, "audit-log", "",
+		"`file` for records of logins, schema changes and grants, in JSON (default: a secure node's own log)")
 	f.StringVar(&c.Locality, "locality", "", "where the node is, from wide to narrow: `region=…,zone=…`")
 	f.Var(&c.Ballast, "ballast", "room that is kept on the disk, to be given back when it is full: a `size` (1GiB), or a share of the disk (1%) up to 256MiB")
 	f.Var(&c.Cache, "cache", "memory for cached data: a `size` (256MiB) or a share of the machine's memory (25%); below 512MiB, what is buffered on its way to the disk and to other nodes is bounded more narrowly too")
@@ -131,6 +139,9 @@ func run(ctx context.Context, config node.Config) error {
 	config.TuneCollector()
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
+	reload := make(chan os.Signal, 1)
+	signal.Notify(reload, syscall.SIGHUP)
+	config.Reload = reload
 
 	// A signal during the start (a node may wait for its cluster for long)
 	// abandons the start.
@@ -156,7 +167,7 @@ func run(ctx context.Context, config node.Config) error {
 		logger.Info("stopped before the node was ready", "signal", s.String())
 		return nil
 	}
-	fmt.Printf("Cairn %s is ready: node %d of cluster %s\n\n    psql %s\n\n", node.Version, n.ID(), n.ClusterID(), n.URL())
+	printReady(n, config.CertsDir)
 
 	select {
 	case s := <-signals:
@@ -187,4 +198,18 @@ func run(ctx context.Context, config node.Config) error {
 		os.Exit(1)
 	}
 	return nil
+}
+
+// printReady tells the user how to connect.
+func printReady(n *node.Node, certsDir string) {
+	fmt.Printf("Cairn %s is ready: node %d of cluster %s\n\n", node.Version, n.ID(), n.ClusterID())
+	if certsDir == "" {
+		fmt.Printf("    psql %s\n\n", n.URL())
+		return
+	}
+	_, certificate, _ := certs.ClientFiles(certsDir, certs.Administrator)
+	if _, err := os.Stat(certificate); err != nil {
+		fmt.Printf("    cairn cert client %s --certs-dir=%s\n", certs.Administrator, certsDir)
+	}
+	fmt.Printf("    psql '%s'\n\n", n.URL())
 }

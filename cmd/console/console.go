@@ -4,7 +4,7 @@
 //	GET /health          200 while the process runs
 //	GET /health?ready=1  200 while the node serves clients and its ranges have a quorum, otherwise 503 and why
 //	GET /metrics         what Registry collects, in Prometheus' text format
-//	GET /debug/pprof/    Go's profiles of the process: CPU, heap, goroutines, …
+//	GET /debug/pprof/    Go's profiles of the process: CPU, heap, goroutines, …; only for an administrator
 package console
 
 import (
@@ -33,8 +33,10 @@ type Health struct {
 	UnreachableNodes []int `json:"unreachableNodes,omitempty"`
 }
 
-// NewHandler returns the handler of all of a node's pages. It may call health at any time.
-func NewHandler(registry *prometheus.Registry, health func() Health) http.Handler {
+// NewHandler returns the handler of all of a node's pages. It may call health and isAdministrator at any time.
+func NewHandler(
+	registry *prometheus.Registry, health func() Health, isAdministrator func(*http.Request) bool,
+) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
 	mux.HandleFunc("GET /health", func(w http.ResponseWriter, r *http.Request) {
@@ -46,10 +48,16 @@ func NewHandler(registry *prometheus.Registry, health func() Health) http.Handle
 		// The client may be gone: nobody is left to be told.
 		_ = json.NewEncoder(w).Encode(h)
 	})
-	mux.HandleFunc("GET /debug/pprof/", pprof.Index)
-	mux.HandleFunc("GET /debug/pprof/cmdline", pprof.Cmdline)
-	mux.HandleFunc("GET /debug/pprof/profile", pprof.Profile)
-	mux.HandleFunc("GET /debug/pprof/symbol", pprof.Symbol)
-	mux.HandleFunc("GET /debug/pprof/trace", pprof.Trace)
+	for name, page := range map[string]http.HandlerFunc{
+		"": pprof.Index, "cmdline": pprof.Cmdline, "profile": pprof.Profile, "symbol": pprof.Symbol, "trace": pprof.Trace,
+	} {
+		mux.HandleFunc("GET /debug/pprof/"+name, func(w http.ResponseWriter, r *http.Request) {
+			if !isAdministrator(r) {
+				http.Error(w, "profiles require the client certificate of the role postgres", http.StatusForbidden)
+				return
+			}
+			page(w, r)
+		})
+	}
 	return mux
 }

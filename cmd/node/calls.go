@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/cairndb/cairn/cmd/certs"
 	"github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
@@ -71,19 +72,20 @@ type Connection struct {
 const callTimeout = 30 * time.Second
 
 func call[Request, Result any](ctx context.Context, c Connection, name string, request *Request) (*Result, error) {
-	var certs *certificates
+	dial := orTCP(c.Dial)
 	if c.CertsDir != "" {
 		if c.Insecure {
 			return nil, errors.New("--insecure and --certs-dir exclude each other")
 		}
-		var err error
-		if certs, err = loadCertificates(c.CertsDir); err != nil {
-			return nil, err
+		set, err := certs.LoadAdministrator(c.CertsDir)
+		if err != nil {
+			return nil, hint(err, "--certs-dir needs the administrator's certificate: cairn cert client postgres")
 		}
+		dial = dialTLS(set.ForCommand)
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	dialer := rpc.NewDialer(dialFunc(certs, c.Dial))
+	dialer := rpc.NewDialer(dial)
 	defer dialer.Close()
 	result, err := rpc.Call[Request, Result](ctx, dialer, c.Host, name, request)
 	if err == nil {

@@ -39,6 +39,8 @@ type Config struct {
 	Insecure       bool
 	InsecureRemote bool
 	CertsDir       string
+	HBAFile        string // authentication rules; empty for the defaults of package hba
+	AuditLog       string // the file for audit records; if empty, a secure node writes them to Logger
 	Locality       string // tiers, see allocator.ParseLocality
 	Cache          Size
 	Ballast        Size // room on the disk, see ballast; a share is the disk's
@@ -49,6 +51,8 @@ type Config struct {
 	LogLevel       string
 
 	Logger *slog.Logger
+	// Reload makes the node read its certificates and rules again, and reopen its audit log. It may be nil.
+	Reload <-chan os.Signal
 	// Binary is what this binary can live with; version.This if zero.
 	Binary version.Binary
 	// Fatal ends the process where the store can't be written any more, see
@@ -102,7 +106,7 @@ func hint(err error, format string, args ...any) error {
 func (c *Config) validate() error {
 	if c.Insecure == (c.CertsDir != "") {
 		return hint(fmt.Errorf("either --insecure or --certs-dir is needed"),
-			"--insecure is for trying Cairn on this machine; --certs-dir=DIR needs ca.crt, node.crt and node.key in DIR")
+			"--insecure is for trying Cairn on this machine; to create the certificates for --certs-dir, see: cairn cert --help")
 	}
 	if !c.SingleNode && len(c.Join) == 0 {
 		return hint(fmt.Errorf("--join is needed"),

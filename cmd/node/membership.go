@@ -24,19 +24,19 @@ var errNotInitialized = errors.New("this node is not part of a cluster yet")
 
 // handleCalls registers the calls that a node answers from its first moment.
 func (n *Node) handleCalls() {
-	rpc.Handle(n.rpcServer, callInit, n.handleInit)
-	rpc.Handle(n.rpcServer, callJoin, n.handleJoin)
-	rpc.Handle(n.rpcServer, callExchange, n.handleExchange)
-	rpc.Handle(n.rpcServer, callRetire, n.handleRetire)
-	rpc.Handle(n.rpcServer, callNodes, n.handleNodes)
-	rpc.Handle(n.rpcServer, callDrain, n.handleDrain)
-	rpc.Handle(n.rpcServer, callMembership, n.handleMembership)
-	rpc.Handle(n.rpcServer, callSettings, n.handleSettings)
-	rpc.Handle(n.rpcServer, callUpgrade, n.handleUpgrade)
-	rpc.Handle(n.rpcServer, callSessions, n.handleSessions)
-	rpc.Handle(n.rpcServer, callReport, n.handleReport)
-	rpc.Handle(n.rpcServer, callRecover, n.handleRecover)
-	rpc.Handle(n.rpcServer, callRecovered, n.handleRecovered)
+	rpc.Handle(n.rpcServer, callInit, rpc.Administrator, n.handleInit)
+	rpc.Handle(n.rpcServer, callJoin, rpc.Node, n.handleJoin)
+	rpc.Handle(n.rpcServer, callExchange, rpc.Node, n.handleExchange)
+	rpc.Handle(n.rpcServer, callRetire, rpc.Node, n.handleRetire)
+	rpc.Handle(n.rpcServer, callNodes, rpc.Administrator, n.handleNodes)
+	rpc.Handle(n.rpcServer, callDrain, rpc.Administrator, n.handleDrain)
+	rpc.Handle(n.rpcServer, callMembership, rpc.Administrator, n.handleMembership)
+	rpc.Handle(n.rpcServer, callSettings, rpc.Administrator, n.handleSettings)
+	rpc.Handle(n.rpcServer, callUpgrade, rpc.Administrator, n.handleUpgrade)
+	rpc.Handle(n.rpcServer, callSessions, rpc.Node, n.handleSessions)
+	rpc.Handle(n.rpcServer, callReport, rpc.Administrator, n.handleReport)
+	rpc.Handle(n.rpcServer, callRecover, rpc.Administrator, n.handleRecover)
+	rpc.Handle(n.rpcServer, callRecovered, rpc.Administrator, n.handleRecovered)
 }
 
 // handleInit answers cairn init: the node becomes the first of a new cluster.

@@ -23,6 +23,10 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 	counter := func(name, help string, value func() float64) {
 		r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: name, Help: help}, value))
 	}
+	if n.secure() {
+		gauge("cairn_certificate_expiry_timestamp_seconds", "When the node's certificate expires, in Unix time.",
+			func() float64 { return float64(n.certs().Certificate().NotAfter.Unix()) })
+	}
 	gauge("cairn_replicas", "Replicas of ranges on this node.", func() float64 { return float64(n.statistics().Ranges) })
 	gauge("cairn_leases", "Ranges whose lease this node holds.", func() float64 { return float64(n.statistics().Leases) })
 	gauge("cairn_leaders", "Ranges whose Raft group this node leads.", func() float64 { return float64(n.statistics().Leaders) })

@@ -22,6 +22,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/cairndb/cairn/cmd/certs"
 	"github.com/cairndb/cairn/cmd/console"
 	"github.com/cairndb/cairn/kv"
 	"github.com/cairndb/cairn/kv/cluster"
@@ -30,6 +31,7 @@ import (
 	"github.com/cairndb/cairn/kv/server"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/pgwire"
+	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/sql"
@@ -43,11 +45,14 @@ import (
 // Node is a running node.
 type Node struct {
 	config     Config
-	certs      *certificates // nil with --insecure
-	rpcAddress string        // how other nodes reach this one
+	rpcAddress string // how other nodes reach this one
 	sqlAddress string
 	httpServer *http.Server
 	started    time.Time
+
+	security  atomic.Pointer[security]
+	audit     *slog.Logger // nil if there is no audit log
+	auditFile *auditFile   // nil without --audit-log
 
 	sqlListener, rpcListener, httpListener net.Listener
 
@@ -153,18 +158,19 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 func (n *Node) start(ctx context.Context) error {
 	running, cancel := context.WithCancel(context.Background())
 	n.cancel, n.running = cancel, running
-	if n.config.CertsDir != "" {
-		var err error
-		if n.certs, err = loadCertificates(n.config.CertsDir); err != nil {
-			return err
-		}
+	if err := n.loadSecurity(); err != nil {
+		return err
 	}
+	if err := n.openAudit(); err != nil {
+		return err
+	}
+	n.run(func() { n.reloadOnRequest(running) })
 	if err := n.listen(); err != nil {
 		return err
 	}
 	n.serveHTTP()
-	n.dialer = rpc.NewDialer(dialFunc(n.certs, n.config.Dial))
-	n.rpcServer = rpc.NewServer()
+	n.dialer = rpc.NewDialer(n.dialFunc())
+	n.rpcServer = rpc.NewServer(n.identify)
 	n.handleCalls()
 	n.run(func() { n.serveRPC(running) })
 
@@ -246,10 +252,7 @@ func (n *Node) isSelf(address string) bool {
 }
 
 func (n *Node) serveRPC(ctx context.Context) {
-	listener := n.rpcListener
-	if n.certs != nil {
-		listener = tls.NewListener(listener, n.certs.forNodes())
-	}
+	listener := n.secured(n.rpcListener, "rpc", (*certs.Set).ForRPC)
 	if err := n.rpcServer.Serve(ctx, listener); err != nil {
 		n.fail(fmt.Errorf("serving --rpc: %w", err))
 	}
@@ -352,14 +355,16 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	close(n.serving)
 	var err error
 	if n.sql, err = sql.NewServer(sql.Config{DB: n.db, Catalog: n.services.Catalog, Jobs: n.services.Jobs, Clock: n.clock, Node: n.identity.Node, ClusterID: n.identity.ClusterID,
-		Version: Version, Logger: n.config.Logger, Peers: peers{n}, FollowerReadAge: n.followerReadAge, Locks: n.lockedKeys, Parts: n.parts, Cuts: n.engines.State.Cuts, MaxSQLMemory: n.config.MaxSQLMemory.Resolve(), Disk: n.sqlDisk}); err != nil {
+		Version: Version, Logger: n.config.Logger, Peers: peers{n}, FollowerReadAge: n.followerReadAge, Locks: n.lockedKeys, Parts: n.parts, Cuts: n.engines.State.Cuts, MaxSQLMemory: n.config.MaxSQLMemory.Resolve(), Disk: n.sqlDisk,
+		Audit: n.audit}); err != nil {
 		return err
 	}
-	var clientTLS *tls.Config
-	if n.certs != nil {
-		clientTLS = n.certs.forClients()
+	config := pgwire.Config{SQL: n.sql, Logger: n.config.Logger, Audit: n.audit, SaltKey: n.identity.ClusterID,
+		Rules: func() hba.Rules { return n.security.Load().rules }}
+	if n.secure() {
+		config.TLS = func() *tls.Config { return n.certs().ForClients() }
 	}
-	n.pgwire = pgwire.NewServer(pgwire.Config{SQL: n.sql, TLS: clientTLS, Insecure: n.config.Insecure, Logger: n.config.Logger})
+	n.pgwire = pgwire.NewServer(config)
 	n.run(func() {
 		if err := n.pgwire.Serve(running, n.sqlListener); err != nil {
 			n.fail(fmt.Errorf("serving --listen: %w", err))
@@ -416,11 +421,9 @@ func (n *Node) startServices(ctx context.Context) error {
 func (n *Node) serveHTTP() {
 	registry := console.NewRegistry()
 	n.registerMetrics(registry)
-	n.httpServer = &http.Server{Handler: console.NewHandler(registry, n.health), ReadHeaderTimeout: 10 * time.Second}
-	listener := n.httpListener
-	if n.certs != nil {
-		listener = tls.NewListener(listener, n.certs.forClients())
-	}
+	n.httpServer = &http.Server{Handler: console.NewHandler(registry, n.health, n.isAdministrator),
+		ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 16 << 10}
+	listener := n.secured(n.httpListener, "http", (*certs.Set).ForClients)
 	n.run(func() {
 		if err := n.httpServer.Serve(listener); err != nil && !errors.Is(err, http.ErrServerClosed) {
 			n.fail(fmt.Errorf("serving --http: %w", err))
@@ -499,6 +502,7 @@ func (n *Node) close() (err error) {
 		}
 		<-stored
 		n.tasks.Wait()
+		n.auditFile.close()
 		if n.engines != nil {
 			err = n.engines.Close()
 		}
@@ -530,14 +534,6 @@ func (n *Node) ClusterID() string { return n.identity.ClusterID }
 
 // clusterID is ClusterID once hasIdentity is closed.
 func (n *Node) clusterID() string { return n.directory.ClusterID() }
-
-// URL returns how clients connect.
-func (n *Node) URL() string {
-	if n.certs != nil {
-		return "'postgresql://postgres@" + n.sqlAddress + "/postgres?sslmode=require'"
-	}
-	return "postgresql://postgres@" + n.sqlAddress + "/postgres"
-}
 
 // HTTPAddress returns where /health and /metrics are.
 func (n *Node) HTTPAddress() string { return n.httpListener.Addr().String() }

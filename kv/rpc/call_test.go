@@ -52,7 +52,7 @@ func startEcho(t testing.TB) (d *Dialer, address string, writes *atomic.Int64) {
 		t.Fatal(err)
 	}
 	writes = new(atomic.Int64)
-	server := NewServer()
+	server := NewServer(func(net.Conn) Identity { return Node })
 	server.HandleKV(echo{}, nil)
 	ctx, cancel := context.WithCancel(context.Background())
 	served := make(chan error)

@@ -6,10 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"strings"
 	"sync/atomic"
 
 	"storj.io/drpc"
+	"storj.io/drpc/drpcctx"
 	"storj.io/drpc/drpcmetadata"
 	"storj.io/drpc/drpcserver"
 
@@ -23,27 +23,45 @@ type ranges struct {
 	raft   RaftHandler
 }
 
-// Server answers other nodes. Handlers are registered before Serve, but for those
-// of HandleKV.
+// Identity is the kind of party that makes a call. Each may do all that the ones before it may.
+type Identity int
+
+// The identities.
+const (
+	Stranger      Identity = iota // may make no call
+	Administrator                 // may manage the cluster, but cannot reach ranges or act as a member
+	Node                          // may make every call
+)
+
+// Server answers other nodes and cairn's commands. Handlers are registered before Serve, except for those of HandleKV.
 type Server struct {
-	ranges atomic.Pointer[ranges] // nil until the node serves ranges
-	json   map[string]func(ctx context.Context, request []byte) (any, error)
+	identify func(net.Conn) Identity
+	ranges   atomic.Pointer[ranges] // nil until the node serves ranges
+	json     map[string]jsonHandler
 }
 
-// NewServer returns a server without handlers.
-func NewServer() *Server {
-	return &Server{json: map[string]func(context.Context, []byte) (any, error){}}
+type jsonHandler struct {
+	required Identity
+	handle   func(ctx context.Context, request []byte) (any, error)
 }
 
-// Handle registers a JSON call.
-func Handle[Request, Result any](s *Server, name string, handler func(context.Context, *Request) (*Result, error)) {
-	s.json[name] = func(ctx context.Context, body []byte) (any, error) {
+// NewServer returns a server without handlers. For each call it passes the accepted connection to identify, which must
+// be safe for concurrent use.
+func NewServer(identify func(net.Conn) Identity) *Server {
+	return &Server{identify: identify, json: map[string]jsonHandler{}}
+}
+
+// Handle registers a JSON call, which only callers with at least the required identity may make.
+func Handle[Request, Result any](
+	s *Server, name string, required Identity, handler func(context.Context, *Request) (*Result, error),
+) {
+	s.json[jsonPrefix+name] = jsonHandler{required, func(ctx context.Context, body []byte) (any, error) {
 		request := new(Request)
 		if err := json.Unmarshal(body, request); err != nil {
 			return nil, fmt.Errorf("malformed request %s: %w", name, err)
 		}
 		return handler(ctx, request)
-	}
+	}}
 }
 
 // HandleKV registers what serves batches and Raft traffic.
@@ -64,18 +82,24 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 
 // HandleRPC implements drpc.Handler.
 func (s *Server) HandleRPC(stream drpc.Stream, name string) error {
-	r := s.ranges.Load()
-	switch {
+	handler, isJSON := s.json[name]
+	required := Node
+	if isJSON {
+		required = handler.required
+	}
+	transport, _ := drpcctx.Transport(stream.Context())
+	if conn, ok := transport.(net.Conn); !ok || s.identify(conn) < required {
+		return fmt.Errorf("permission denied for %s", name)
+	}
+	switch r := s.ranges.Load(); {
+	case isJSON:
+		return s.call(stream, handler.handle)
 	case name == methodBatch && r != nil:
 		return r.batches(stream)
 	case name == methodRaft && r != nil:
 		return r.raftMessages(stream)
 	case name == methodSnapshot && r != nil:
 		return r.snapshot(stream)
-	case strings.HasPrefix(name, jsonPrefix):
-		if handler := s.json[strings.TrimPrefix(name, jsonPrefix)]; handler != nil {
-			return s.call(stream, handler)
-		}
 	}
 	return fmt.Errorf("this node does not answer %s (yet)", name)
 }

@@ -38,7 +38,7 @@ func TestSnapshotThatIsNotWantedEnds(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			server := NewServer()
+			server := NewServer(func(net.Conn) Identity { return Node })
 			server.HandleKV(echo{}, takeIn)
 			ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 			served := make(chan error)

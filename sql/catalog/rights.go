@@ -52,6 +52,16 @@ func (x *Transaction) Rights(ctx context.Context, role string) (*Rights, error) 
 	return r, nil
 }
 
+// Groups returns the names of a role and of all roles that it is a member of, whether it inherits from them or not.
+func (x *Transaction) Groups(ctx context.Context, role string) ([]string, error) {
+	roles, err := memberships(ctx, x, role, false)
+	names := make([]string, len(roles))
+	for i, r := range roles {
+		names[i] = r.Name
+	}
+	return names, err
+}
+
 // SuperuserRights returns the rights with which the system does its own work, such as dropping temporary tables.
 func SuperuserRights() *Rights {
 	return &Rights{name: DefaultSuperuserName, roles: []*Role{{Superuser: true}}}

@@ -2,12 +2,6 @@ package schemachange
 
 import (
 	"context"
-	"crypto/hmac"
-	"crypto/pbkdf2"
-	"crypto/rand"
-	"crypto/sha256"
-	"encoding/base64"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -231,35 +225,15 @@ func (env *Env) connectionLimit(o parser.Option) (int32, error) {
 	return int32(n), env.requireAccessControl("CONNECTION LIMIT")
 }
 
-// passwordVerifier returns what is stored of a password: SCRAM-SHA-256
-// verifiers (RFC 5802, as pg_authid has them) stay as they are.
+// passwordVerifier returns the stored form of a password. As in PostgreSQL, a text that is already a verifier is kept.
 func passwordVerifier(password string) (string, error) {
-	if strings.HasPrefix(password, "SCRAM-SHA-256$") {
+	if _, ok := catalog.ParseVerifier(password); ok || password == "" {
 		return password, nil
 	}
 	if strings.HasPrefix(password, "md5") && len(password) == 35 {
 		return "", pgerror.Unsupported("a password in MD5 form")
 	}
-	if password == "" {
-		return "", nil
-	}
-	const iterations = 4096
-	salt := make([]byte, 16)
-	if _, err := rand.Read(salt); err != nil {
-		return "", err
-	}
-	salted, err := pbkdf2.Key(sha256.New, password, salt, iterations, sha256.Size)
-	if err != nil {
-		return "", err
-	}
-	sign := func(text string) []byte {
-		h := hmac.New(sha256.New, salted)
-		h.Write([]byte(text))
-		return h.Sum(nil)
-	}
-	stored := sha256.Sum256(sign("Client Key"))
-	encode := base64.StdEncoding.EncodeToString
-	return fmt.Sprintf("SCRAM-SHA-256$%d:%s$%s:%s", iterations, encode(salt), encode(stored[:]), encode(sign("Server Key"))), nil
+	return catalog.NewVerifier(password)
 }
 
 func (env *Env) dropRoles(ctx context.Context, s *parser.DropRole) error {

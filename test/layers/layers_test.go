@@ -19,8 +19,9 @@ var vocabulary = []string{"txn/hlc", "kv/keys", "kv/kvpb", "kv/rule", "kv/versio
 // production code, besides the vocabulary. A trailing /... stands for a whole
 // layer. docs/architecture.md gives the reasons.
 var allowed = map[string][]string{
-	"cmd/...":               {"cmd/...", "pgwire", "sql/...", "txn", "txn/retry", "kv/...", "raftstore/..."},
-	"pgwire":                {"sql/..."},
+	"cmd/...":               {"cmd/...", "pgwire/...", "sql/...", "txn", "txn/retry", "kv/...", "raftstore/..."},
+	"pgwire":                {"pgwire/hba", "sql/..."},
+	"pgwire/hba":            {},
 	"sql":                   {"sql/...", "txn"},
 	"sql/jobs":              {"sql/pgerror", "txn"},
 	"sql/schemachange":      {"sql/analyze", "sql/catalog/...", "sql/rowenc", "sql/parser/...", "sql/jobs", "sql/opt", "sql/exec", "sql/types/...", "sql/pgerror", "txn"},

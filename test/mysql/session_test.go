@@ -75,7 +75,7 @@ func TestChoosingTheDialect(t *testing.T) {
 		"CREATE DATABASE chosen", "CREATE DATABASE",
 		"CREATE ROLE old LOGIN; ALTER ROLE old SET dialect = postgres; ALTER DATABASE chosen SET dialect = 'mysql'", "ALTER DATABASE",
 		"ALTER ROLE old SET dialect = oracle", "22023",
-		"ALTER ROLE old IN DATABASE chosen SET dialect = mysql", "0A000")
+		"ALTER ROLE old IN DATABASE postgres SET dialect = mysql", "ALTER ROLE")
 	chosen := url + "&dbname=chosen"
 	if !strings.Contains(url, "?") {
 		chosen = url + "?dbname=chosen"

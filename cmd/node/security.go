@@ -1,0 +1,177 @@
+package node
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/cairndb/cairn/cmd/certs"
+	"github.com/cairndb/cairn/kv/rpc"
+	"github.com/cairndb/cairn/pgwire/hba"
+)
+
+// security is the content of the files that decide who may connect. It is immutable; a reload replaces it.
+type security struct {
+	certs *certs.Set // nil with --insecure
+	rules hba.Rules
+}
+
+// expiryWarning is how long before its certificate expires a node warns whenever it loads it.
+const expiryWarning = 30 * 24 * time.Hour
+
+// loadSecurity reads the certificates and the authentication rules. If either is invalid, nothing changes.
+func (n *Node) loadSecurity() error {
+	s := &security{rules: hba.Insecure}
+	if n.secure() {
+		set, err := certs.LoadNode(n.config.CertsDir)
+		if err != nil {
+			return hint(err, "--certs-dir needs ca.crt, node.crt and node.key; see: cairn cert --help")
+		}
+		if expiry := set.Certificate().NotAfter; time.Until(expiry) < expiryWarning {
+			n.config.Logger.Warn("the node's certificate expires soon", "expiry", expiry,
+				"hint", "renew it with cairn cert node --overwrite, then send SIGHUP")
+		}
+		s.certs, s.rules = set, hba.Secure
+	}
+	if n.config.HBAFile != "" {
+		text, err := os.ReadFile(n.config.HBAFile)
+		if err == nil {
+			s.rules, err = hba.Parse(string(text))
+		}
+		if err != nil {
+			return fmt.Errorf("--hba-file=%s: %w", n.config.HBAFile, err)
+		}
+	}
+	n.security.Store(s)
+	return nil
+}
+
+func (n *Node) secure() bool { return n.config.CertsDir != "" }
+
+// certs returns the present certificates of a secure node.
+func (n *Node) certs() *certs.Set { return n.security.Load().certs }
+
+// reloadOnRequest serves Config.Reload until ctx ends. Open connections are not affected.
+func (n *Node) reloadOnRequest(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-n.config.Reload:
+		}
+		if err := errors.Join(n.auditFile.reopen(), n.loadSecurity()); err != nil {
+			n.config.Logger.Error("reloading failed; what could not be loaded stays as it was", "error", err)
+		} else {
+			n.config.Logger.Info("reloaded the certificates and the authentication rules")
+		}
+	}
+}
+
+// openAudit sets n.audit: to the file of --audit-log if there is one, and otherwise to a secure node's own log.
+func (n *Node) openAudit() error {
+	switch {
+	case n.config.AuditLog != "":
+		n.auditFile = &auditFile{path: n.config.AuditLog, logger: n.config.Logger}
+		n.audit = slog.New(slog.NewJSONHandler(n.auditFile, nil))
+	case n.secure():
+		n.audit = n.config.Logger.With("audit", true)
+	}
+	return n.auditFile.reopen()
+}
+
+// secured adds TLS to a listener if the node is secure.
+func (n *Node) secured(l net.Listener, port string, config func(*certs.Set) *tls.Config) net.Listener {
+	if !n.secure() {
+		return l
+	}
+	return certs.Listen(l, func() *tls.Config { return config(n.certs()) }, func(peer net.Addr, err error) {
+		// A load balancer's probe connects and leaves without a word.
+		if _, broken := errors.AsType[*net.OpError](err); !broken && !errors.Is(err, io.EOF) {
+			n.audit.Info("handshake", "port", port, "client", peer.String(), "outcome", "refused", "error", err)
+		}
+	})
+}
+
+// identify tells the RPC server who is at the other end of a connection.
+func (n *Node) identify(conn net.Conn) rpc.Identity {
+	if !n.secure() {
+		return rpc.Node
+	}
+	if secure, ok := conn.(*tls.Conn); ok {
+		switch set, state := n.certs(), secure.ConnectionState(); {
+		case set.IsNode(state):
+			return rpc.Node
+		case set.IsAdministrator(state):
+			return rpc.Administrator
+		}
+	}
+	return rpc.Stranger
+}
+
+// isAdministrator reports whether an HTTP request may see the process's internals.
+func (n *Node) isAdministrator(r *http.Request) bool {
+	return !n.secure() || r.TLS != nil && n.certs().IsAdministrator(*r.TLS)
+}
+
+// dialFunc returns how the node connects to other nodes.
+func (n *Node) dialFunc() rpc.DialFunc {
+	if n.secure() {
+		return dialTLS(func(host string) *tls.Config { return n.certs().ForPeer(host) })
+	}
+	return orTCP(n.config.Dial)
+}
+
+func orTCP(dial rpc.DialFunc) rpc.DialFunc {
+	if dial == nil {
+		return dialTCP
+	}
+	return dial
+}
+
+func dialTLS(config func(host string) *tls.Config) rpc.DialFunc {
+	return func(ctx context.Context, address string) (net.Conn, error) {
+		conn, err := dialTCP(ctx, address)
+		if err != nil {
+			return nil, err
+		}
+		host, _, _ := net.SplitHostPort(address) // Dialing has checked the address.
+		secure := tls.Client(conn, config(host))
+		if err := secure.HandshakeContext(ctx); err != nil {
+			_ = conn.Close()
+			return nil, err
+		}
+		return secure, nil
+	}
+}
+
+// URL returns the connection string with which the first superuser logs in. On a secure node it names the files that
+// "cairn cert client postgres" writes to the node's certificate directory.
+func (n *Node) URL() string {
+	u := url.URL{Scheme: "postgresql", User: url.User(certs.Administrator), Host: n.sqlAddress, Path: "/postgres"}
+	if !n.secure() {
+		return u.String()
+	}
+	host, port, _ := net.SplitHostPort(n.sqlAddress)
+	if own := n.certs().Certificate(); own.VerifyHostname(host) != nil && len(certs.Hosts(own)) > 0 {
+		u.Host = net.JoinHostPort(certs.Hosts(own)[0], port)
+	}
+	dir, err := filepath.Abs(n.config.CertsDir)
+	if err != nil {
+		dir = n.config.CertsDir
+	}
+	authority, certificate, key := certs.ClientFiles(dir, certs.Administrator)
+	query := url.Values{"sslmode": {"verify-full"}, "sslrootcert": {authority}, "sslcert": {certificate}, "sslkey": {key}}
+	// libpq does not read a plus sign as a space, and slashes need no escape.
+	u.RawQuery = strings.NewReplacer("+", "%20", "%2F", "/").Replace(query.Encode())
+	return u.String()
+}

@@ -1,0 +1,107 @@
+package pgwire
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"hash/maphash"
+	"io"
+	"net"
+	"net/netip"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgproto3/v2"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/cairndb/cairn/pgwire/hba"
+)
+
+func TestThrottle(t *testing.T) {
+	th := &throttle{seed: maphash.MakeSeed()}
+	client := hba.Client{User: "app", Address: netip.MustParseAddr("2001:db8::1")}
+	expect := func(succeeded bool, now, wantDelay time.Duration, wantAllowed bool) {
+		t.Helper()
+		if delay, allowed := th.attempt(client, succeeded, now); delay != wantDelay || allowed != wantAllowed {
+			t.Fatalf("got %v, %v; want %v, %v", delay, allowed, wantDelay, wantAllowed)
+		}
+	}
+	for range 100 {
+		expect(true, time.Hour, 0, true)
+	}
+	for range freeFailures {
+		expect(false, time.Hour, 0, true)
+	}
+	client.Address = netip.MustParseAddr("2001:db8::2")
+	for delay := failureInterval; delay <= maxLoginDelay; delay += failureInterval {
+		expect(true, time.Hour, delay, true)
+		expect(false, time.Hour, delay, true)
+	}
+	expect(true, time.Hour, 0, false)
+	expect(false, time.Hour, 0, false)
+	expect(true, time.Hour+failureInterval, maxLoginDelay, true)
+	expect(true, time.Hour+time.Minute, 0, true)
+}
+
+// logIn connects without encryption, and returns the SQLSTATE if that fails.
+func (s *stack) logIn(t *testing.T, user string) (*pgconn.PgConn, string) {
+	c, err := pgconn.Connect(t.Context(), "postgres://"+user+"@"+s.address+"/postgres?sslmode=disable")
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
+		return nil, e.Code
+	} else if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = c.Close(context.Background()) })
+	return c, ""
+}
+
+func TestSilentSocketsKeepNobodyOut(t *testing.T) {
+	s := newStack(t, func(c *Config) { c.MaxConnections = reservedConnections + 2 })
+	script(t, s.connect(t, ""), "create role app login -> CREATE ROLE")
+	dropped := make(chan struct{}, 2*maxLogins)
+	const excess = 100
+	for range maxLogins + excess {
+		conn, err := net.Dial("tcp", s.address)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+		go func() {
+			_, _ = io.Copy(io.Discard, conn)
+			dropped <- struct{}{}
+		}()
+	}
+	for i, c := range []struct{ user, want string }{
+		{"app", ""}, {"app", "53300"}, {"postgres", ""}, {"postgres", ""}, {"postgres", ""}, {"postgres", "53300"},
+	} {
+		if _, got := s.logIn(t, c.user); got != c.want {
+			t.Errorf("login %d as %s: got %q, want %q", i, c.user, got, c.want)
+		}
+	}
+	for range excess {
+		select {
+		case <-dropped:
+		case <-time.After(startupTimeout / 2):
+			t.Fatal("the excess sockets were not dropped")
+		}
+	}
+}
+
+func TestPasswordMessagesAreSmall(t *testing.T) {
+	p := newPeer(t)
+	rules, err := hba.Parse("host all all all scram-sha-256")
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.rules.Store(&rules)
+	p.send(&pgproto3.StartupMessage{ProtocolVersion: 3 << 16, Parameters: map[string]string{"user": "app"}})
+	if _, err := p.frontend.Receive(); err != nil {
+		t.Fatal(err)
+	}
+	// The error must come without the body.
+	if _, err := p.conn.Write(binary.BigEndian.AppendUint32([]byte{'p'}, 64<<20)); err != nil {
+		t.Fatal(err)
+	}
+	p.expect("FATAL 08P01")
+	p.closed()
+}

@@ -1,0 +1,248 @@
+// Package hba reads and evaluates host-based authentication rules, which decide how a client must prove its identity.
+// The format is that of PostgreSQL 15's pg_hba.conf (manual, section 21.1). docs/security.md lists the supported subset.
+package hba
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"strings"
+)
+
+// Method is a way to authenticate a client.
+type Method string
+
+// The methods. Each value is the method's name in a file.
+const (
+	Trust       Method = "trust"
+	Reject      Method = "reject"
+	Password    Method = "scram-sha-256"
+	Certificate Method = "cert"
+	// CertificateOrPassword accepts the role's certificate, and otherwise asks for its password. PostgreSQL lacks it.
+	CertificateOrPassword Method = "cert-or-password"
+)
+
+// CertificateCheck is the value of the option clientcert: what a client must show in addition to the method.
+type CertificateCheck string
+
+// The values of clientcert. Without the option it is empty.
+const (
+	VerifyCA   CertificateCheck = "verify-ca"   // any certificate of a trusted CA
+	VerifyFull CertificateCheck = "verify-full" // a certificate whose common name is the role
+)
+
+// Rule is one line of a file.
+type Rule struct {
+	Method     Method
+	ClientCert CertificateCheck
+
+	kind             string
+	databases, users []word
+	network          netip.Prefix // invalid for "all"
+}
+
+// Rules are the lines of a file, in order. They are immutable.
+type Rules []Rule
+
+// The rules that apply when there is no file.
+var (
+	Secure   = mustParse("hostssl all all all cert-or-password")
+	Insecure = mustParse("host all all all trust")
+)
+
+func mustParse(text string) Rules {
+	rules, err := Parse(text)
+	if err != nil {
+		panic(err)
+	}
+	return rules
+}
+
+// Client describes a connection attempt.
+type Client struct {
+	User, Database string
+	Address        netip.Addr
+	Encrypted      bool
+	// Groups are the user's role and all roles that it is a member of, directly or not.
+	Groups []string
+}
+
+// Match returns the first rule that applies to a client, or nil if there is none.
+func (rules Rules) Match(c Client) *Rule {
+	for i := range rules {
+		r := &rules[i]
+		// Cairn has no Unix-domain socket, so a rule of the type "local" matches nothing.
+		if (r.kind == "host" || r.kind == "hostssl" && c.Encrypted || r.kind == "hostnossl" && !c.Encrypted) &&
+			(!r.network.IsValid() || r.network.Contains(c.Address.WithZone(""))) &&
+			slices.ContainsFunc(r.databases, c.matchesDatabase) && slices.ContainsFunc(r.users, c.matchesUser) {
+			return r
+		}
+	}
+	return nil
+}
+
+func (c Client) matchesDatabase(w word) bool {
+	switch {
+	case w.is("all"):
+		return true
+	case w.is("sameuser"):
+		return c.Database == c.User
+	case w.is("samerole"), w.is("samegroup"):
+		return slices.Contains(c.Groups, c.Database)
+	case w.is("replication"):
+		return false
+	}
+	return w.text == c.Database
+}
+
+func (c Client) matchesUser(w word) bool {
+	if group, ok := strings.CutPrefix(w.text, "+"); ok && !w.quoted {
+		return slices.Contains(c.Groups, group)
+	}
+	return w.is("all") || w.text == c.User
+}
+
+// word is an element of a field. Quotes take away the meaning of a keyword.
+type word struct {
+	text   string
+	quoted bool
+}
+
+func (w word) is(keyword string) bool { return !w.quoted && w.text == keyword }
+
+// Parse reads the text of a file. An error names the line. Whatever is not supported is an error, and so is a file
+// without rules, which would lock everybody out.
+func Parse(text string) (Rules, error) {
+	var rules Rules
+	continued := ""
+	for i, line := range strings.Split(text+"\n", "\n") {
+		line, continues := strings.CutSuffix(continued+strings.TrimSuffix(line, "\r"), `\`)
+		if continued = ""; continues {
+			continued = line
+			continue
+		}
+		fields, err := split(line)
+		if err == nil && len(fields) > 0 {
+			var r Rule
+			r, err = parseRule(fields)
+			rules = append(rules, r)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("line %d: %w", i+1, err)
+		}
+	}
+	if len(rules) == 0 {
+		return nil, errors.New("the file contains no rules")
+	}
+	return rules, nil
+}
+
+// split cuts a line into fields, each of which is a comma-separated list.
+func split(line string) (fields [][]word, err error) {
+	for listed := false; ; {
+		line = strings.TrimLeft(line, " \t")
+		if line == "" || line[0] == '#' {
+			return fields, nil
+		}
+		w := word{quoted: line[0] == '"'}
+		var text []byte
+		inQuotes := false
+		for ; line != "" && (inQuotes || !strings.ContainsRune(" \t,#", rune(line[0]))); line = line[1:] {
+			switch {
+			case inQuotes && strings.HasPrefix(line, `""`):
+				text, line = append(text, '"'), line[1:]
+			case line[0] == '"':
+				inQuotes = !inQuotes
+			default:
+				text = append(text, line[0])
+			}
+		}
+		switch w.text = string(text); {
+		case inQuotes:
+			return nil, errors.New("a double quote is not closed")
+		case w.text == "":
+			return nil, errors.New("a name is empty")
+		case !w.quoted && (w.text[0] == '@' || w.text[0] == '/'):
+			return nil, fmt.Errorf("included files and regular expressions are not supported: %s", w.text)
+		case listed:
+			fields[len(fields)-1] = append(fields[len(fields)-1], w)
+		default:
+			fields = append(fields, []word{w})
+		}
+		line, listed = strings.CutPrefix(line, ",")
+	}
+}
+
+func parseRule(fields [][]word) (Rule, error) {
+	incomplete := errors.New("a rule has the form TYPE DATABASE USER ADDRESS METHOD")
+	if len(fields) < 4 {
+		return Rule{}, incomplete
+	}
+	r := Rule{kind: fields[0][0].text, databases: fields[1], users: fields[2]}
+	var rest []string
+	for _, f := range slices.Concat(fields[:1], fields[3:]) {
+		if len(f) > 1 {
+			return r, errors.New("only the database and the user can be lists")
+		}
+		rest = append(rest, f[0].text)
+	}
+	if r.kind == "local" {
+		return r, nil
+	}
+	if r.kind != "host" && r.kind != "hostssl" && r.kind != "hostnossl" {
+		return r, fmt.Errorf("the connection type %q is not supported; use host, hostssl or hostnossl", r.kind)
+	}
+	rest, err := r.parseAddress(rest[1:])
+	if err != nil {
+		return r, err
+	}
+	if len(rest) == 0 {
+		return r, incomplete
+	}
+	return r, r.parseMethod(rest[0], rest[1:])
+}
+
+// parseAddress reads "all", an address in CIDR notation, or an address and a mask. It returns the fields that follow.
+func (r *Rule) parseAddress(fields []string) ([]string, error) {
+	if fields[0] == "all" {
+		return fields[1:], nil
+	}
+	if network, err := netip.ParsePrefix(fields[0]); err == nil {
+		r.network = network
+		return fields[1:], nil
+	}
+	if address, err := netip.ParseAddr(fields[0]); err == nil && len(fields) > 1 {
+		mask, err := netip.ParseAddr(fields[1])
+		if ones, bits := net.IPMask(mask.AsSlice()).Size(); err == nil && bits == address.BitLen() {
+			r.network = netip.PrefixFrom(address, ones)
+			return fields[2:], nil
+		}
+	}
+	return nil, fmt.Errorf("the address %q is not supported; use all or a network such as 10.0.0.0/8", fields[0])
+}
+
+func (r *Rule) parseMethod(name string, options []string) error {
+	switch r.Method = Method(name); r.Method {
+	case Trust, Reject, Password, Certificate, CertificateOrPassword:
+	case "md5":
+		// PostgreSQL also runs SCRAM for this method if the password is stored in that form, as it always is here.
+		r.Method = Password
+	default:
+		return fmt.Errorf("the method %q is not supported; use scram-sha-256, cert, cert-or-password, trust or reject", name)
+	}
+	for _, option := range options {
+		value, ok := strings.CutPrefix(option, "clientcert=")
+		if r.ClientCert = CertificateCheck(value); !ok || r.ClientCert != VerifyCA && r.ClientCert != VerifyFull {
+			return fmt.Errorf("the option %q is not supported; use clientcert=verify-ca or clientcert=verify-full", option)
+		}
+	}
+	if r.Method == Certificate {
+		r.ClientCert = VerifyFull
+	}
+	if r.ClientCert != "" && r.kind != "hostssl" {
+		return errors.New("only a hostssl rule can require a certificate")
+	}
+	return nil
+}

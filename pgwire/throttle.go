@@ -1,0 +1,52 @@
+package pgwire
+
+import (
+	"hash/maphash"
+	"net/netip"
+	"sync"
+	"time"
+
+	"github.com/cairndb/cairn/pgwire/hba"
+)
+
+const (
+	// freeFailures is how many wrong passwords in quick succession are answered without a delay.
+	freeFailures = 10
+	// failureInterval is the time between the answers to further attempts.
+	failureInterval = time.Second
+	// maxLoginDelay is the longest that an attempt waits for its turn. Attempts beyond that are refused.
+	maxLoginDelay = 5 * time.Second
+)
+
+// throttle limits how fast one host can guess the password of one role, however many connections it uses. It follows
+// the generic cell rate algorithm. Its size is fixed, because clients choose the keys; two keys that collide share a
+// limit. It is safe for concurrent use.
+type throttle struct {
+	seed maphash.Seed
+	mu   sync.Mutex
+	// forgiven holds, for each hash value, the time at which its failures no longer count.
+	forgiven [1 << 16]time.Duration
+}
+
+// attempt records the outcome of a password check at the time now, which is measured from any fixed moment. It returns
+// how long to delay the answer, or false if the outcome must be withheld. Neither depends on the outcome, so a client
+// learns nothing by giving up early.
+func (t *throttle) attempt(c hba.Client, succeeded bool, now time.Duration) (delay time.Duration, allowed bool) {
+	key := struct {
+		host netip.Prefix
+		user string
+	}{user: c.User}
+	// An IPv6 host usually has a whole /64 network to itself.
+	key.host, _ = c.Address.Prefix(min(c.Address.BitLen(), 64))
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	forgiven := &t.forgiven[maphash.Comparable(t.seed, key)%uint64(len(t.forgiven))]
+	delay = max(0, *forgiven-now-(freeFailures-1)*failureInterval)
+	if delay > maxLoginDelay {
+		return 0, false
+	}
+	if !succeeded {
+		*forgiven = max(*forgiven, now) + failureInterval
+	}
+	return delay, true
+}

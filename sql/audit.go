@@ -1,0 +1,48 @@
+package sql
+
+import (
+	"github.com/cairndb/cairn/sql/parser/postgres"
+)
+
+// The audit log records each schema change, GRANT and REVOKE when it has run, whether it succeeded or not. A later
+// record with the same process ID says how its transaction ended. Package pgwire adds the logins.
+
+// auditDefinition records a statement that runDefinition has run.
+func (s *Session) auditDefinition(p *prepared, err error) {
+	if s.server.config.Audit == nil {
+		return
+	}
+	outcome := "executed"
+	if err != nil {
+		// The message of an error may quote a value.
+		outcome = "failed with " + string(clientError(err).Code)
+	} else {
+		s.tx.audited++
+	}
+	s.server.config.Audit.Info("definition", "pid", s.pid, "user", s.request.User, "role", s.CurrentUser(),
+		"database", s.request.Database, "statement", p.dialect.redact(p.statement.Text), "outcome", outcome)
+}
+
+// auditUndo records a rollback to a savepoint, after which only the first kept of the audited statements remain.
+func (s *Session) auditUndo(kept int) {
+	s.server.config.Audit.Info("transaction", "pid", s.pid, "user", s.request.User,
+		"outcome", "rolled back to a savepoint", "statements", s.tx.audited-kept)
+	s.tx.audited = kept
+}
+
+// auditEnd records how the transaction ended, if it has audited statements.
+func (s *Session) auditEnd(outcome string) {
+	if s.tx.audited > 0 {
+		s.server.config.Audit.Info("transaction", "pid", s.pid, "user", s.request.User,
+			"outcome", outcome, "statements", s.tx.audited)
+		s.tx.audited = 0
+	}
+}
+
+// redact returns a statement in a form that is safe to log.
+func (d dialect) redact(text string) string {
+	if d.mysql {
+		return postgres.BeforeQuotes(text)
+	}
+	return postgres.Redact(text)
+}
