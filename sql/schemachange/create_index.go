@@ -387,7 +387,29 @@ func (env *Env) registerIndexUses(ctx context.Context, s *parser.CreateIndex, ta
 			expressions.Columns = append(expressions.Columns, catalog.Column{Type: t.Column(id).Type})
 		}
 	}
-	return env.registerUses(ctx, expressions)
+	if err := env.registerUses(ctx, expressions); err != nil {
+		return err
+	}
+	return env.lockNestedTypes(ctx, expressions)
+}
+
+// lockNestedTypes extends lockTypeNames to the types inside those that r uses, whose labels can appear in a composite
+// constant. Other schema changes find such a conflict when they commit, which is too late for an online build.
+func (env *Env) lockNestedTypes(ctx context.Context, r catalog.Relation) error {
+	all, err := env.Catalog.Newest().Types(ctx)
+	if err != nil || env.typesAtStart == nil {
+		return err
+	}
+	nested := map[catalog.ID]bool{}
+	outer := slices.DeleteFunc(slices.Clone(all), func(t *catalog.Type) bool { return !usesType(r, t) })
+	for ; len(outer) > 0; outer = outer[1:] {
+		for _, t := range all {
+			if !nested[t.ID] && usesType(outer[0], t) {
+				nested[t.ID], outer = true, append(outer, t)
+			}
+		}
+	}
+	return env.Catalog.LockTypeNames(ctx, env.typesAtStart, func(t *catalog.Type) bool { return nested[t.ID] })
 }
 
 // backfillOnline takes an index that the given version of its table has added as DeleteOnly to WriteOnly, and writes

@@ -125,14 +125,18 @@ func TestTypeChangeBesideNewUse(t *testing.T) {
 	}
 
 	// The table is not a dependent yet, and the online build waits for a writer after its first step.
-	expect(open, "CREATE TABLE u (v int)", "")
-	expect(open, "BEGIN; INSERT INTO u VALUES (1)", "")
-	done = startWaiting("CREATE INDEX CONCURRENTLY ON u (v) WHERE " + usesType)
-	expect(other, "SET LOCAL lock_timeout = '20ms'; ALTER TYPE e RENAME VALUE 'a' TO 'b'", "55P03")
-	expect(open, "COMMIT", "")
-	if got := <-done; got != "" {
-		t.Fatalf("CREATE INDEX returned %q", got)
+	expect(open, "CREATE TYPE f AS ENUM ('a'); CREATE TYPE c AS (x f)", "")
+	for enum, predicate := range map[string]string{"e": usesType, "f": "CASE WHEN v > 0 THEN '(a)'::c END IS NOT NULL"} {
+		rename := "ALTER TYPE " + enum + " RENAME VALUE 'a' TO 'b'"
+		expect(open, "CREATE TABLE u (v int)", "")
+		expect(open, "BEGIN; INSERT INTO u VALUES (1)", "")
+		done = startWaiting("CREATE INDEX CONCURRENTLY ON u (v) WHERE " + predicate)
+		expect(other, "SET LOCAL lock_timeout = '20ms'; "+rename, "55P03")
+		expect(open, "COMMIT", "")
+		if got := <-done; got != "" {
+			t.Fatalf("CREATE INDEX returned %q", got)
+		}
+		expect(other, rename, "")
+		expect(other, "INSERT INTO t VALUES (1); INSERT INTO u VALUES (2); DROP TABLE u", "")
 	}
-	expect(other, "ALTER TYPE e RENAME VALUE 'a' TO 'b'", "")
-	expect(other, "INSERT INTO t VALUES (1); INSERT INTO u VALUES (2)", "")
 }
