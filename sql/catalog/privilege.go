@@ -304,3 +304,11 @@ type DefaultPrivileges struct {
 func ClassOf(d Descriptor) byte {
 	return map[Kind]byte{TableKind: 'r', ViewKind: 'r', SequenceKind: 'S', FunctionKind: 'f', TypeKind: 'T', SchemaKind: 'n'}[d.Kind()]
 }
+
+// FixGrants records a schema's present privileges in its descriptor if they would otherwise change with its name. Only
+// the schema that a database is created with gives everybody USAGE; one that is named public later does not.
+func (s *Schema) FixGrants(newName string) {
+	if s.Name == PublicSchemaName || newName == PublicSchemaName {
+		s.Grants, s.Granted = GrantsOf(s), true
+	}
+}

@@ -318,6 +318,7 @@ func (env *Env) storeRenamedSchema(
 	ctx context.Context, schema *catalog.Schema, name string, contents []catalog.Relation,
 ) error {
 	n := catalog.Clone(schema)
+	n.FixGrants(name)
 	err := env.Catalog.Rename(ctx, n, name, 0)
 	for _, r := range contents {
 		if t, ok := r.(*catalog.Type); ok && err == nil {

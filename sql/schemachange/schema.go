@@ -38,7 +38,10 @@ func (env *Env) createSchema(ctx context.Context, s *parser.CreateSchema) error 
 		}
 		return pgerror.Newf(pgerror.DuplicateSchema, "schema %q already exists", s.Name)
 	}
-	if err := env.create(ctx, &catalog.Schema{Header: catalog.Header{Name: s.Name, Owner: owner}, Database: database.ID}); err != nil {
+	schema := &catalog.Schema{Header: catalog.Header{Owner: owner}, Database: database.ID}
+	schema.FixGrants(s.Name)
+	schema.Name = s.Name
+	if err := env.create(ctx, schema); err != nil {
 		return err
 	}
 	if len(s.Elements) == 0 {

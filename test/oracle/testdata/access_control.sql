@@ -149,3 +149,14 @@ INSERT INTO guests VALUES (1);
 RESET ROLE;
 DROP TABLE guests;
 DROP ROLE ac_guest;
+
+-- Only the schema that a database is created with is open to everybody, whatever its name.
+ALTER SCHEMA public RENAME TO first_public;
+CREATE SCHEMA public;
+SELECT has_schema_privilege('public', 'first_public', 'USAGE'), has_schema_privilege('public', 'public', 'USAGE');
+DROP SCHEMA public;
+CREATE SCHEMA closed_schema;
+ALTER SCHEMA closed_schema RENAME TO public;
+SELECT has_schema_privilege('public', 'public', 'USAGE');
+DROP SCHEMA public;
+ALTER SCHEMA first_public RENAME TO public;
