@@ -126,8 +126,8 @@ func (s *Server) Close() {
 	s.tallies.close()
 }
 
-// Role returns a role for authentication, or nil if there is none, and the names of itself and of all roles that it is a
-// member of. The role has no password if that has expired.
+// Role returns a role for authentication, or nil if there is none, and the names of itself and of all roles that it is
+// a member of. The role has no password if that has expired.
 func (s *Server) Role(ctx context.Context, name string) (role *catalog.Role, groups []string, err error) {
 	err = s.read(ctx, catalog.Names{Database: catalog.DefaultDatabaseName}, func(x *catalog.Transaction) error {
 		if role, err = x.RoleNamed(ctx, name); role != nil {

@@ -53,8 +53,8 @@ func (g *setting) settable() error {
 // namesRole reports whether the setting is that of SET ROLE or SET SESSION AUTHORIZATION, which setRole must assign.
 func (g *setting) namesRole() bool { return g.name == "role" || g.name == "session_authorization" }
 
-// authorizeSetting returns an error unless the current user may change a setting. Every way to change one calls it: SET,
-// RESET, set_config, the startup packet, and the defaults of roles and databases.
+// authorizeSetting returns an error unless the current user may change a setting. Every way to change one calls it:
+// SET, RESET, set_config, the startup packet, and the defaults of roles and databases.
 func (s *Session) authorizeSetting(ctx context.Context, x *catalog.Transaction, g *setting) error {
 	if g.context != "superuser" {
 		return g.settable()

@@ -102,7 +102,7 @@ func certIssueCommand(
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&request.Dir, "certs-dir", defaultCertsDir, "`directory` for the certificate, its key and a copy of ca.crt")
+	f.StringVar(&request.Dir, "certs-dir", defaultCertsDir, "`directory` for the certificate, its key and ca.crt")
 	f.StringVar(&authorityDir, "ca-dir", defaultCADir, "`directory` with ca.crt and ca.key")
 	f.Uint16Var(&days, "days", 1825, "`number` of days for which the certificate is valid")
 	f.BoolVar(&request.Overwrite, "overwrite", false, "replace an existing certificate")

@@ -34,6 +34,6 @@ node, and those that were started with it in their --join list join by themselve
 func connectionFlags(cmd *cobra.Command, c *node.Connection) {
 	f := cmd.Flags()
 	f.StringVar(&c.Host, "host", node.DefaultConfig().RPCAddress, "RPC `address` of a node")
-	f.StringVar(&c.CertsDir, "certs-dir", "", "`directory` with ca.crt and the certificate of postgres, for a secure cluster")
+	f.StringVar(&c.CertsDir, "certs-dir", "", "`directory` with the certificate of postgres, for a secure cluster")
 	f.BoolVar(&c.Insecure, "insecure", false, "the cluster runs without TLS (the default where --certs-dir is not given)")
 }

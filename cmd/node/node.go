@@ -355,8 +355,9 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	close(n.serving)
 	var err error
 	if n.sql, err = sql.NewServer(sql.Config{DB: n.db, Catalog: n.services.Catalog, Jobs: n.services.Jobs, Clock: n.clock, Node: n.identity.Node, ClusterID: n.identity.ClusterID,
-		Version: Version, Logger: n.config.Logger, Peers: peers{n}, FollowerReadAge: n.followerReadAge, Locks: n.lockedKeys, Parts: n.parts, Cuts: n.engines.State.Cuts, MaxSQLMemory: n.config.MaxSQLMemory.Resolve(), Disk: n.sqlDisk,
-		Audit: n.audit}); err != nil {
+		Version: Version, Logger: n.config.Logger, Peers: peers{n}, FollowerReadAge: n.followerReadAge,
+		Locks: n.lockedKeys, Parts: n.parts, Cuts: n.engines.State.Cuts, MaxSQLMemory: n.config.MaxSQLMemory.Resolve(),
+		Disk: n.sqlDisk, Audit: n.audit}); err != nil {
 		return err
 	}
 	config := pgwire.Config{SQL: n.sql, Logger: n.config.Logger, Audit: n.audit, SaltKey: n.identity.ClusterID,

@@ -716,8 +716,9 @@ func (env *Env) registerUses(ctx context.Context, r catalog.Relation) error {
 	return nil
 }
 
-// lockTypeNames makes sure that the names of types, labels and attributes in a relation's stored SQL are valid until the
-// transaction ends. A statement that has waited for a concurrent rename may have printed the old names; it is retried.
+// lockTypeNames makes sure that the names of types, labels and attributes in a relation's stored SQL are valid until
+// the transaction ends. A statement that has waited for a concurrent rename may have printed the old names; it is
+// retried.
 func (env *Env) lockTypeNames(ctx context.Context, r catalog.Relation) error {
 	texts := catalog.StoredSQLOf(r)
 	if len(texts) == 0 || env.typesAtStart == nil {

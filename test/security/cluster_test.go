@@ -30,8 +30,8 @@ type process struct {
 // defaultRules is the initial content of the nodes' --hba-file.
 const defaultRules = "hostssl all all all cert-or-password\n"
 
-// startFromReadme runs the section "A secure cluster" of README.md with free ports. It gives the first node an audit log
-// and a file of rules.
+// startFromReadme runs the section "A secure cluster" of README.md with free ports. It gives the first node an audit
+// log and a file of rules.
 func startFromReadme(t *testing.T) *secureCluster {
 	c := &secureCluster{dir: t.TempDir()}
 	c.write(t, "hba.conf", defaultRules)

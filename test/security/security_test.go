@@ -152,7 +152,9 @@ func (c *secureCluster) callsRequireAnIdentity(t *testing.T) {
 
 	// A process cannot start a node with a client's certificate.
 	must(t, os.Mkdir(filepath.Join(c.dir, "stolen"), 0o700))
-	for to, from := range map[string]string{"ca.crt": "ca.crt", "node.crt": "client.app.crt", "node.key": "client.app.key"} {
+	for to, from := range map[string]string{
+		"ca.crt": "ca.crt", "node.crt": "client.app.crt", "node.key": "client.app.key",
+	} {
 		c.write(t, "stolen/"+to, read(t, filepath.Join(c.dir, "certs", from)))
 	}
 	output, _ := c.run(t, cluster.Binary(t), "start", "--certs-dir=stolen", "--store=intruder", "--join="+address)

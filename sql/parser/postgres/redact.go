@@ -53,8 +53,8 @@ func Redact(text string) string {
 	return b.String()
 }
 
-// BeforeQuotes returns the beginning of a statement, up to the first character that could begin a string, a comment or a
-// value in any dialect.
+// BeforeQuotes returns the beginning of a statement, up to the first character that could begin a string, a comment or
+// a value in any dialect.
 func BeforeQuotes(text string) string {
 	end := min(len(text), maxRedactedBytes)
 	if i := strings.IndexAny(text[:end], `'"$#/-=`); i >= 0 {
