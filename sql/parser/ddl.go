@@ -238,10 +238,11 @@ type CreateDomain struct {
 
 // AlterEnum is ALTER TYPE … ADD VALUE, or RENAME VALUE Old TO New.
 type AlterEnum struct {
-	Name     TableName
-	Old, New string
-	// Neighbor, if there is one, comes before the new value or, with After, after it.
-	Neighbor    string
+	Name TableName
+	Old  *string // nil for ADD VALUE
+	New  string
+	// Neighbor, if it is not nil, is the label that the new one precedes or, with After, follows.
+	Neighbor    *string
 	After       bool
 	IfNotExists bool
 }

@@ -106,10 +106,10 @@ func (env *Env) alterEnum(ctx context.Context, s *parser.AlterEnum) error {
 	if err := checkLabel(s.New); err != nil {
 		return err
 	}
-	if s.Old != "" {
-		i := at(s.Old)
+	if s.Old != nil {
+		i := at(*s.Old)
 		if i < 0 {
-			return pgerror.Newf(pgerror.InvalidParameterValue, "%q is not an existing enum label", s.Old)
+			return pgerror.Newf(pgerror.InvalidParameterValue, "%q is not an existing enum label", *s.Old)
 		}
 		if at(s.New) >= 0 {
 			return pgerror.Newf(pgerror.DuplicateObject, "enum label %q already exists", s.New)
@@ -125,9 +125,9 @@ func (env *Env) alterEnum(ctx context.Context, s *parser.AlterEnum) error {
 		return pgerror.Newf(pgerror.DuplicateObject, "enum label %q already exists", s.New)
 	}
 	place := len(n.Labels)
-	if s.Neighbor != "" {
-		if place = at(s.Neighbor); place < 0 {
-			return pgerror.Newf(pgerror.InvalidParameterValue, "%q is not an existing enum label", s.Neighbor)
+	if s.Neighbor != nil {
+		if place = at(*s.Neighbor); place < 0 {
+			return pgerror.Newf(pgerror.InvalidParameterValue, "%q is not an existing enum label", *s.Neighbor)
 		}
 		if s.After {
 			place++

@@ -41,8 +41,7 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 		}
 		return out
 	case *pg.Node_AlterEnumStmt:
-		s := v.AlterEnumStmt
-		return &parser.AlterEnum{Name: c.qualified(names(s.TypeName), -1), Old: s.OldVal, New: s.NewVal, Neighbor: s.NewValNeighbor, After: s.NewValIsAfter, IfNotExists: s.SkipIfNewValExists}
+		return c.alterEnum(v.AlterEnumStmt)
 	case *pg.Node_AlterDomainStmt:
 		return c.alterDomain(v.AlterDomainStmt)
 	case *pg.Node_CreateFunctionStmt:
@@ -740,6 +739,28 @@ func (c *converter) alterDefaultPrivileges(s *pg.AlterDefaultPrivilegesStmt) par
 				WithPosition(parser.Character(c.text, o.Position)))
 		}
 		*list = o.List
+	}
+	return out
+}
+
+func (c *converter) alterEnum(s *pg.AlterEnumStmt) *parser.AlterEnum {
+	out := &parser.AlterEnum{Name: c.qualified(names(s.TypeName), -1), New: s.NewVal, After: s.NewValIsAfter,
+		IfNotExists: s.SkipIfNewValExists}
+	// The tree does not distinguish an empty label from a missing one, but the keyword after the first label does.
+	scanned, err := pg.Scan(c.statementText)
+	if err != nil {
+		c.fail(err)
+	}
+	afterLabel := false
+	for _, t := range scanned.GetTokens() {
+		switch {
+		case t.Token == pg.Token_SCONST || t.Token == pg.Token_USCONST:
+			afterLabel = true
+		case afterLabel && t.Token == pg.Token_TO:
+			out.Old = &s.OldVal
+		case afterLabel && (t.Token == pg.Token_BEFORE || t.Token == pg.Token_AFTER):
+			out.Neighbor = &s.NewValNeighbor
+		}
 	}
 	return out
 }

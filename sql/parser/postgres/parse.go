@@ -77,6 +77,7 @@ func convert(c converter, raw *pg.RawStmt) (s parser.Statement, err error) {
 	trimmed := strings.TrimLeft(own, " \t\r\n\f\v")
 	s.Offset = begin + len(own) - len(trimmed)
 	s.Text = strings.TrimRight(trimmed, " \t\r\n\f\v")
+	c.statementText = s.Text
 	s.AST = c.statement(raw.Stmt)
 	s.Parameters = c.parameters
 	return s, c.err
@@ -152,10 +153,11 @@ var complaints = []struct{ message, code, hint string }{
 // converter turns one statement. The first error sticks; after it nodes may be
 // nil and are not used.
 type converter struct {
-	text       string
-	stored     bool // see ParseStored
-	err        error
-	parameters int
+	text          string
+	statementText string // the part of text that is being converted
+	stored        bool   // see ParseStored
+	err           error
+	parameters    int
 }
 
 func (c *converter) fail(err error) {

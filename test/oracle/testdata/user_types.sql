@@ -192,3 +192,11 @@ CREATE TYPE elsewhere.listed AS (y int);
 SELECT c.oid::regclass, c.reltype::regtype, c.reltype = t.oid
   FROM pg_class c JOIN pg_type t ON t.typrelid = c.oid WHERE relname = 'listed' ORDER BY c.oid;
 SELECT 'listed'::regclass, attname FROM pg_attribute WHERE attrelid = 'elsewhere.listed'::regclass;
+
+-- The empty string is a label like any other.
+CREATE TYPE blank AS ENUM ('a', '', 'b');
+ALTER TYPE blank ADD VALUE 'before' BEFORE '';
+ALTER TYPE blank ADD VALUE 'after' AFTER '';
+ALTER TYPE blank RENAME VALUE '' TO 'none';
+ALTER TYPE blank ADD VALUE '';
+SELECT enum_range(NULL::blank);
