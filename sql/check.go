@@ -55,7 +55,7 @@ func (s *Session) CheckConsistency(ctx context.Context, relation types.OID, prog
 				return announce("checking")
 			},
 		}
-		if err := checker.Table(ctx, t); err != nil {
+		if err := s.checkAsOwner(ctx, &checker, t); err != nil {
 			return nil, err
 		}
 		if err := announce("checked"); err != nil {
@@ -63,6 +63,12 @@ func (s *Session) CheckConsistency(ctx context.Context, relation types.OID, prog
 		}
 	}
 	return problems, nil
+}
+
+// checkAsOwner checks a table as its owner, because the check evaluates the table's constraints.
+func (s *Session) checkAsOwner(ctx context.Context, checker *consistency.Checker, t *catalog.Table) error {
+	defer s.actAs(t.Owner)()
+	return checker.Table(ctx, t)
 }
 
 // tablesToCheck returns the table with the given ID, or all tables of the database if it is 0. The user must be allowed

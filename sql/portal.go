@@ -198,6 +198,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.Deferred, e.WaiveKeys, e.NotInserted = &s.tx.deferred, s.waivesKeys(), s.notInserted
 	e.Isolation, e.Changed = s.tx.kv.Options().Isolation, s.changed
 	e.Disk, e.DiskLimit = s.server.config.Disk, s.current.tempFileLimit
+	e.ActAs = s.actAsFunc
 	e.Parts, e.Cuts = s.server.config.Parts, s.server.config.Cuts
 }
 
@@ -493,9 +494,7 @@ func (o *output) store(columns []opt.ResultColumn, kinds []*types.T, rows [][]ty
 
 // internalQueryAs is internalQuery with the rights of a role.
 func (s *Session) internalQueryAs(ctx context.Context, role string, n parser.Node) (affected int64, err error) {
-	before := s.acting
-	s.acting = role
-	defer func() { s.acting = before }()
+	defer s.actAs(role)()
 	_, affected, err = s.internalQuery(ctx, n)
 	return affected, err
 }

@@ -94,3 +94,18 @@ func (s *Session) RowSecurityActive(ctx context.Context, table types.OID) (bool,
 	t, ok := r.(*catalog.Table)
 	return ok && rights.Restricted(t), err
 }
+
+// actAs makes role the current user while the session runs expressions that role has written, on behalf of another
+// user. PostgreSQL calls this a security-restricted operation. The caller must call the result afterwards, which also
+// restores the settings: the expressions could otherwise change search_path and capture the user's later statements.
+func (s *Session) actAs(role string) (restore func()) {
+	acting, current, lasting := s.acting, s.current, s.lasting
+	s.acting = role
+	return func() {
+		s.acting = acting
+		if s.current != current || s.lasting != lasting {
+			s.current, s.lasting = current, lasting
+			s.applySettings()
+		}
+	}
+}

@@ -61,8 +61,9 @@ type Session struct {
 	free      *portal // the last unnamed portal, to be used again
 	// portalSerial counts the portals made.
 	portalSerial int64
-	// changed is countChanges, made once, as is bindExpression of boundExpression.
+	// These are method values for exec.Env, made once so that statements need not allocate them.
 	changed        func(*catalog.Changes)
+	actAsFunc      func(role string) (restore func())
 	bindExpression func(ctx context.Context, table *catalog.Table, text string, want *types.T) (opt.Scalar, error)
 	// appliedNames is where the session's names lead to at present.
 	appliedNames planNames
@@ -116,7 +117,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.ctx, s.cancel = context.WithCancelCause(context.Background())
 	s.backendStart = server.now()
 	s.stateChange, s.queryStart, s.xactStart = s.backendStart, s.backendStart, noTime
-	s.bindExpression, s.changed = s.boundExpression, s.countChanges
+	s.bindExpression, s.changed, s.actAsFunc = s.boundExpression, s.countChanges, s.actAs
 	s.customSettings, s.identities.ids = make(map[string]bool), make(map[string]catalog.ID)
 	s.notInserted = s.inserts.notInserted
 	s.types.Session, s.types.Warn = s, s.diagnostics.warn

@@ -44,14 +44,18 @@ func thePastHasThePrivilegesOfThePresent(t *testing.T, d *Demo) {
 		CREATE TABLE revoked (v int); CREATE TABLE filtered (v int); CREATE TABLE dropped (v int);
 		INSERT INTO revoked VALUES (1); INSERT INTO filtered VALUES (1), (2);
 		CREATE VIEW narrowed AS SELECT v FROM revoked;
-		GRANT SELECT ON revoked, filtered, dropped, narrowed TO historian`)
+		CREATE VIEW above AS TABLE narrowed; CREATE VIEW invoked AS TABLE revoked;
+		CREATE TABLE moved (v int); CREATE TABLE renewed (v int);
+		GRANT SELECT ON revoked, filtered, dropped, narrowed, above, invoked, moved, renewed TO historian`)
 	then := admin.text("SELECT clock_timestamp()")
 	admin.run(`ALTER ROLE historian NOSUPERUSER; REVOKE archive FROM historian;
 		REVOKE SELECT ON revoked FROM historian; DROP TABLE dropped;
 		CREATE OR REPLACE VIEW narrowed AS SELECT v FROM revoked WHERE v > 1;
+		ALTER VIEW invoked SET (security_invoker); CREATE SCHEMA vault; ALTER TABLE moved SET SCHEMA vault;
+		ALTER TABLE renewed DROP v, ADD v int, ENABLE ROW LEVEL SECURITY;
 		ALTER TABLE filtered ENABLE ROW LEVEL SECURITY; CREATE POLICY small ON filtered USING (v = 1)`)
 	user, past := mustLogIn(t, d.Nodes[1], "historian"), " AS OF SYSTEM TIME '"+then+"'"
-	for _, relation := range []string{"revoked", "dropped", "narrowed"} {
+	for _, relation := range []string{"revoked", "dropped", "narrowed", "above", "invoked", "moved", "renewed"} {
 		user.fails("SELECT * FROM "+relation+past, "42501")
 	}
 	if got := user.text("SELECT * FROM filtered" + past); got != "1" {
@@ -122,4 +126,33 @@ func lockErrorsHideKeys(t *testing.T, d *Demo) {
 		t.Errorf("the detail is %q", got)
 	}
 	admin.run("ROLLBACK")
+}
+
+// cairnsOwnStatementsLendNoPrivileges covers statements that PostgreSQL lacks.
+func cairnsOwnStatementsLendNoPrivileges(t *testing.T, d *Demo) {
+	admin := connect(t, d.Nodes[0], "admin")
+	admin.run(`CREATE ROLE borrower LOGIN; CREATE SCHEMA borrowed AUTHORIZATION borrower;
+		CREATE TABLE shared (id int PRIMARY KEY, v int); INSERT INTO shared VALUES (1, 1);
+		CREATE VIEW visible AS SELECT * FROM shared WHERE v = 2; GRANT ALL ON visible TO borrower`)
+	user := mustLogIn(t, d.Nodes[1], "borrower")
+	user.run(`CREATE TABLE borrowed.checked (a int CHECK (set_config('app.mark', current_user, false) = 'borrower'));
+		INSERT INTO borrowed.checked VALUES (1)`)
+	admin.run("SET app.mark = 'unchanged'")
+	if got := admin.text("SELECT count(*) FROM cairn.check('borrowed.checked')"); got != "0" {
+		t.Errorf("cairn.check did not evaluate a constraint as its owner: %s problems", got)
+	}
+	if got := admin.text("SHOW app.mark"); got != "unchanged" {
+		t.Errorf("a constraint has changed the caller's setting to %q", got)
+	}
+
+	user.run("SET dialect = mysql")
+	user.fails("REPLACE INTO visible VALUES (1, 2)", "0A000")
+	user.run("SET foreign_key_checks = 0")
+	user.run("CREATE TABLE borrowed.probe (a int, FOREIGN KEY (a) REFERENCES public.later (id))")
+	admin.run("SET dialect = mysql")
+	admin.run("CREATE TABLE later (id int PRIMARY KEY)")
+	admin.run("RESET dialect")
+	if got := admin.text("SELECT count(*) FROM pg_constraint WHERE confrelid = 'later'::regclass"); got != "0" {
+		t.Error("a foreign key references a table without the privilege")
+	}
 }

@@ -137,7 +137,8 @@ func TestContention(t *testing.T) {
 			schemaChangesQueue, indexBuildsDontDeadlock, plansShowWaits,
 			newObjectsAreKnownOnAllNodes, lockingCursorsFollowUpdates, refreshesDoNotConflictWithWriters,
 			transactionModesApplyInPipelines, thePastHasThePrivilegesOfThePresent, aDemotedSuperuserLosesItsPowers,
-			aNameDoesNotPassPrivilegesOn, connectionLimitsCountAllNodes, lockErrorsHideKeys} {
+			aNameDoesNotPassPrivilegesOn, connectionLimitsCountAllNodes, lockErrorsHideKeys,
+			cairnsOwnStatementsLendNoPrivileges} {
 			name := runtime.FuncForPC(reflect.ValueOf(part).Pointer()).Name()
 			t.Run(name[strings.LastIndexByte(name, '.')+1:], func(t *testing.T) { part(t, d) })
 		}

@@ -12,8 +12,8 @@ import (
 // until the schema changes, so callers get it anew for each statement.
 //
 // A transaction that reads the past has the rights of the present, because REVOKE would otherwise not protect data that
-// is already there. An object that has been dropped, or a view that has been redefined, remains readable only by its
-// owner.
+// is already there. An object that has been dropped, or changed so that those rights no longer fit it, remains readable
+// only by its owner.
 type Rights struct {
 	name string
 	// roles are the role and those whose privileges it inherits, the nearest first. It is empty for PUBLIC and for a
@@ -112,10 +112,38 @@ func (r *Rights) current(d Descriptor) Descriptor {
 		return d
 	}
 	now := r.present.byID[d.Head().ID]
-	if v, ok := now.(*View); ok && v.Query != d.(*View).Query {
+	if now == nil || !protectsAlike(d, now) {
 		return nil
 	}
 	return now
+}
+
+// protectsAlike reports whether the present privileges and policies of an object mean the same for its old version.
+func protectsAlike(old, now Descriptor) bool {
+	switch now := now.(type) {
+	case *View:
+		old := old.(*View)
+		return now.Schema == old.Schema && now.Query == old.Query && now.Owner == old.Owner &&
+			now.SecurityInvoker() == old.SecurityInvoker() && now.SecurityBarrier() == old.SecurityBarrier()
+	case *Table:
+		old := old.(*Table)
+		// Policies refer to columns by name.
+		return now.Schema == old.Schema && !(now.RowSecurity && slices.ContainsFunc(old.Columns, func(c Column) bool {
+			return !c.Dropped && slices.ContainsFunc(now.Columns, func(n Column) bool {
+				return !n.Dropped && n.Name == c.Name && n.ID != c.ID
+			})
+		}))
+	}
+	return true
+}
+
+// RequireUnchanged returns error 42501 if d is an old version that only its owner may read, and the role is not its
+// owner. The current user must pass this check even for a relation that it reads with the rights of a view's owner.
+func (r *Rights) RequireUnchanged(d Descriptor) error {
+	if r.current(d) == nil && !r.Owns(d) {
+		return Denied(d)
+	}
+	return nil
 }
 
 // Owns reports whether the role has the privileges of an object's owner.

@@ -136,6 +136,7 @@ type cascade struct {
 
 func (k *keyChecks) newCascade(ctx context.Context, m *KeyMapper, action catalog.Action) (*cascade, error) {
 	t, fk := m.referencing, m.fk
+	defer k.rt.asOwner(t)()
 	c := &cascade{rt: k.rt, table: t, fk: fk, action: action, row: make([]types.Datum, len(t.Columns))}
 	if err := k.prepareValues(ctx, c, m); err != nil {
 		return nil, err
@@ -252,7 +253,7 @@ func (c *cascade) change(ctx context.Context, old, replacement []types.Datum) ([
 	}
 	if c.evaluator != nil {
 		// Generated columns don't refer to each other.
-		out, err := c.evaluator.Row(c.row)
+		out, err := c.evaluate(c.evaluator, c.row)
 		if err != nil {
 			return nil, err
 		}
@@ -260,7 +261,7 @@ func (c *cascade) change(ctx context.Context, old, replacement []types.Datum) ([
 			for i, id := range c.generated {
 				c.row[id-1] = out[i]
 			}
-			if out, err = c.evaluator.Row(c.row); err != nil {
+			if out, err = c.evaluate(c.evaluator, c.row); err != nil {
 				return nil, err
 			}
 		}
@@ -278,11 +279,25 @@ func (c *cascade) change(ctx context.Context, old, replacement []types.Datum) ([
 	return c.row, nil
 }
 
+// evaluate runs expressions of the referencing table as its owner, who has written them.
+func (c *cascade) evaluate(e *Evaluator, row []types.Datum) ([]types.Datum, error) {
+	defer c.rt.asOwner(c.table)()
+	return e.Row(row)
+}
+
+// asOwner makes the owner of a table the current user until the result is called.
+func (rt *runtime) asOwner(t *catalog.Table) (restore func()) {
+	if rt.env.ActAs == nil {
+		return func() {}
+	}
+	return rt.env.ActAs(t.Owner)
+}
+
 // assign sets the constraint's columns of the new row.
 func (c *cascade) assign(replacement []types.Datum) (err error) {
 	var defaults []types.Datum
 	if c.defaults != nil {
-		if defaults, err = c.defaults.Row(nil); err != nil {
+		if defaults, err = c.evaluate(c.defaults, nil); err != nil {
 			return err
 		}
 	}

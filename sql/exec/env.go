@@ -53,6 +53,9 @@ type Env struct {
 	// table (opt.BindTableExpression does it; Variables have the ids of the table's
 	// columns). Referential actions need it for tables that the plan doesn't name.
 	BindExpression func(ctx context.Context, table *catalog.Table, text string, want *types.T) (opt.Scalar, error)
+	// ActAs makes a role the current user until its result is called. Referential actions evaluate the expressions of
+	// a table as its owner. It is nil if there is no session.
+	ActAs func(role string) (restore func())
 	// Changed, if set, is told how many rows of a table were written.
 	Changed func(*catalog.Changes)
 	// Deferred takes what constraints owe that are checked at the transaction's end; nil:

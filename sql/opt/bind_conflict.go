@@ -30,6 +30,10 @@ func (x *insertion) onConflict(node *Insert, schema, name string) error {
 		out.Existing = append(out.Existing, TableColumn{ID: b.newColumn(c.Name, c.Type, columnLabel{}), Column: c.ID})
 	}
 	if e.Replace {
+		if x.view != nil && len(x.view.conditions) > 0 {
+			// The row that is replaced could be one that the view hides.
+			return pgerror.Unsupported("REPLACE into a view that has a WHERE clause")
+		}
 		return nil
 	}
 	s := &space{parent: x.s.parent, common: x.s.common, place: placeUpdate}

@@ -110,6 +110,15 @@ func (b *binder) checkPrivileges() error {
 		return nil
 	}
 	for _, u := range b.uses {
+		if u.role != "" {
+			user, err := b.c.Rights(b.ctx, "")
+			if err == nil {
+				err = user.RequireUnchanged(u.relation)
+			}
+			if err != nil {
+				return err
+			}
+		}
 		rights, err := b.c.Rights(b.ctx, u.role)
 		if err != nil {
 			return err

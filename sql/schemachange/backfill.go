@@ -408,6 +408,9 @@ func (b *build) duplicate(l *rowenc.Layout, row []types.Datum) error {
 	}
 	e := pgerror.Newf(pgerror.UniqueViolation, text, l.Index.Name).
 		WithDetail(detail, b.env.keyText(l.Table, columnsOf(l.Index), row, true))
+	if !b.inserts && b.env.rights.Restricted(l.Table) {
+		e.Detail = "Duplicate keys exist."
+	}
 	e.Schema, e.Table, e.Constraint = b.env.schemaName(l.Table.Schema), l.Table.Name, l.Index.Name
 	return e
 }

@@ -166,8 +166,16 @@ func (env *Env) adoptAwaited(ctx context.Context) error {
 
 // adopt doesn't look at the rows that there are, as MySQL doesn't.
 func (env *Env) adopt(ctx context.Context, t *catalog.Table, k catalog.AwaitedKey) error {
-	if r, err := env.Catalog.Relation(ctx, catalog.Name{Schema: k.Schema, Object: k.Table}); r == nil || err != nil {
+	referenced, err := env.Catalog.Relation(ctx, catalog.Name{Schema: k.Schema, Object: k.Table})
+	if referenced == nil || err != nil {
 		return err
+	}
+	if t.Owner != env.User {
+		// The key must not borrow the privileges of whoever happens to run this statement.
+		owner, err := env.Catalog.Rights(ctx, t.Owner)
+		if err != nil || !owner.May(referenced, catalog.MayReference) {
+			return err
+		}
 	}
 	n, err := env.lockTable(ctx, t)
 	if err != nil {

@@ -186,8 +186,12 @@ func (env *Env) checkForeignKey(ctx context.Context, t *catalog.Table, own bool,
 	}
 	prefix := len(prefixOf(referenced.ID, f.ReferencedIndex).Key)
 	violated := func(row []types.Datum) error {
+		key := "Key"
+		if env.rights.MaySee(t, f.Columns...) {
+			key += " " + env.keyText(t, f.Columns, row, false)
+		}
 		e := pgerror.Newf(pgerror.ForeignKeyViolation, "insert or update on table %q violates foreign key constraint %q", t.Name, f.Name).
-			WithDetail("Key %s is not present in table %q.", env.keyText(t, f.Columns, row, false), referenced.Name)
+			WithDetail("%s is not present in table %q.", key, referenced.Name)
 		e.Schema, e.Table, e.Constraint = env.schemaName(t.Schema), t.Name, f.Name
 		return e
 	}

@@ -160,3 +160,31 @@ ALTER SCHEMA closed_schema RENAME TO public;
 SELECT has_schema_privilege('public', 'public', 'USAGE');
 DROP SCHEMA public;
 ALTER SCHEMA first_public RENAME TO public;
+
+-- Expressions that one role has written do not run with the privileges of another, or change its settings.
+CREATE ROLE ac_author;
+CREATE SCHEMA authored AUTHORIZATION ac_author;
+CREATE SEQUENCE guarded;
+CREATE TABLE parent (id int PRIMARY KEY);
+INSERT INTO parent VALUES (1), (2), (3);
+GRANT REFERENCES ON parent TO ac_author;
+SET ROLE ac_author;
+CREATE MATERIALIZED VIEW authored.m AS SELECT set_config('search_path', 'authored', false) WITH NO DATA;
+CREATE TABLE authored.defaulted (a int DEFAULT setval('public.guarded', 2) REFERENCES parent ON DELETE SET DEFAULT);
+CREATE TABLE authored.checked (a int REFERENCES parent ON UPDATE CASCADE CHECK (current_user = 'ac_author'));
+INSERT INTO authored.defaulted VALUES (1);
+INSERT INTO authored.checked VALUES (3);
+-- Validating a constraint does not show an owner the rows that a forced policy hides.
+CREATE TABLE authored.hidden (k int);
+INSERT INTO authored.hidden VALUES (77), (77);
+ALTER TABLE authored.hidden ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+ALTER TABLE authored.hidden ADD FOREIGN KEY (k) REFERENCES parent;
+CREATE UNIQUE INDEX ON authored.hidden (k);
+RESET ROLE;
+REFRESH MATERIALIZED VIEW authored.m;
+SHOW search_path;
+DELETE FROM parent WHERE id = 1;
+UPDATE parent SET id = 4 WHERE id = 3;
+TABLE authored.checked;
+DROP OWNED BY ac_author;
+DROP ROLE ac_author;
