@@ -14,16 +14,23 @@ import (
 // maxGroupingSets bounds what CUBE and ROLLUP expand to, as PostgreSQL does.
 const maxGroupingSets = 4096
 
+func errTooManyGroupingSets() error {
+	return pgerror.Newf(pgerror.StatementTooComplex, "too many grouping sets present (maximum %d)", maxGroupingSets)
+}
+
 // bindGroups binds GROUP BY.
 func (q *selection) bindGroups() error {
 	var lists [][][]int // for each item its grouping sets
-	plain := true
+	plain, count := true, 1
 	for _, e := range q.e.GroupBy {
 		if g, ok := e.(*parser.GroupingSet); ok {
 			plain = false
 			sets, err := q.groupingSets(g)
 			if err != nil {
 				return err
+			}
+			if count *= len(sets); count > maxGroupingSets {
+				return errTooManyGroupingSets()
 			}
 			lists = append(lists, sets)
 			continue
@@ -47,6 +54,9 @@ func (q *selection) bindGroups() error {
 		var product [][]int
 		for _, a := range q.sets {
 			for _, c := range sets {
+				if err := q.b.types.Interrupted(); err != nil {
+					return err
+				}
 				union := slices.Clone(a)
 				for _, x := range c {
 					if !slices.Contains(union, x) {
@@ -55,9 +65,6 @@ func (q *selection) bindGroups() error {
 				}
 				product = append(product, union)
 			}
-		}
-		if len(product) > maxGroupingSets {
-			return pgerror.Newf(pgerror.StatementTooComplex, "too many grouping sets present (maximum %d)", maxGroupingSets)
 		}
 		q.sets = product
 	}
@@ -152,7 +159,9 @@ func (q *selection) groupingSets(g *parser.GroupingSet) ([][]int, error) {
 				if err != nil {
 					return nil, err
 				}
-				all = append(all, sets...)
+				if all = append(all, sets...); len(all) > maxGroupingSets {
+					return nil, errTooManyGroupingSets()
+				}
 				continue
 			}
 			set, err := q.groupItems(e)
@@ -173,8 +182,15 @@ func (q *selection) groupingSets(g *parser.GroupingSet) ([][]int, error) {
 	}
 	var all [][]int
 	if g.Kind == parser.RollupGroupingSet {
-		for n := len(items); n >= 0; n-- {
-			all = append(all, slices.Concat(items[:n]...))
+		if len(items) >= maxGroupingSets {
+			return nil, errTooManyGroupingSets()
+		}
+		prefix := slices.Concat(items...) // The sets share it, because their total size is quadratic.
+		for n, size := len(items), len(prefix); n >= 0; n-- {
+			all = append(all, prefix[:size:size])
+			if n > 0 {
+				size -= len(items[n-1])
+			}
 		}
 		return all, nil
 	}
