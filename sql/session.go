@@ -121,7 +121,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.customSettings, s.identities.ids = make(map[string]bool), make(map[string]catalog.ID)
 	s.notInserted = s.inserts.notInserted
 	s.types.Session, s.types.Warn = s, s.diagnostics.warn
-	s.types.Now, s.types.Ctx = server.now, s.ctx
+	s.types.Now, s.types.Ctx, s.types.Budget = server.now, s.ctx, s.memory
 	return s
 }
 

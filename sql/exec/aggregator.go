@@ -303,7 +303,7 @@ func (e *extreme) set(g int, v *vector.Vector, i int) {
 			e.store.fresh += c.setLarge(g, v.Refs[i])
 		}
 	default:
-		e.store.fresh += refBytes(v.Refs[i]) - refBytes(c.refs[g])
+		e.store.fresh += types.RefSize(v.Refs[i]) - types.RefSize(c.refs[g])
 		c.refs[g] = v.Refs[i]
 	}
 }
@@ -403,6 +403,10 @@ func (a *generalAggregator) addRow(g int) error {
 	if bytes := s.MemoryBytes(); bytes != a.bytes[g] {
 		a.store.fresh += bytes - a.bytes[g]
 		a.bytes[g] = bytes
+		// States are normally charged after the batch, which is too late if its rows repeat a large value.
+		if a.store.fresh > vector.MaxBytes {
+			return a.store.charge()
+		}
 	}
 	return nil
 }

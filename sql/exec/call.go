@@ -30,6 +30,7 @@ type perRow struct {
 	vectors []*vector.Vector
 	datums  []types.Datum
 	out     vector.Vector
+	memory  valueMemory
 }
 
 func (p *perRow) context() *types.Context {
@@ -70,11 +71,40 @@ func (p *perRow) value() (types.Datum, error) {
 		}
 		p.datums = append(p.datums, d)
 	}
-	p.context().Call = types.Call{First: true, Rows: 1}
-	return p.compute(p.context(), p.datums)
+	env := p.context()
+	p.memory.begin(env)
+	defer p.endCalls(env)
+	env.Call = types.Call{First: true, Rows: 1}
+	d, err := p.compute(env, p.datums)
+	if err != nil {
+		return types.Datum{}, err
+	}
+	if bytes := d.Size(); bytes > types.SmallValueBytes {
+		return d, p.keep(env, bytes, 1)
+	}
+	return d, nil
+}
+
+// keep charges the results so far, which take the given bytes, of an evaluation for n rows.
+func (p *perRow) keep(env *types.Context, bytes int64, n int) error {
+	err := p.memory.Keep(env.Budget, bytes)
+	if p.bounded && n > 1 && (err != nil || bytes > vector.MaxBytes) {
+		return errBatchTooLarge
+	}
+	return err
+}
+
+// endCalls ends an evaluation. Only its results stay charged.
+func (p *perRow) endCalls(env *types.Context) {
+	p.memory.Trim()
+	p.memory.end(p.rt, env)
 }
 
 func (p *perRow) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
+	if !p.memory.IsEmpty() {
+		p.out = vector.Vector{} // The new results may not overwrite all of the large old ones.
+		p.memory.Release()
+	}
 	p.vectors = p.vectors[:0]
 	for _, a := range p.arguments {
 		v, err := a.eval(b, r)
@@ -89,6 +119,8 @@ func (p *perRow) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	}
 	datums := p.datums[:len(p.vectors)]
 	env, first, bytes := p.context(), true, int64(0)
+	p.memory.begin(env)
+	defer p.endCalls(env)
 next:
 	for n := range r.n {
 		i := r.at(n)
@@ -107,9 +139,9 @@ next:
 		if err != nil {
 			return nil, err
 		}
-		if p.bounded && r.n > 1 {
-			if bytes += datumBytes(d); bytes > vector.MaxBytes {
-				return nil, errBatchTooLarge
+		if bytes += d.Size(); bytes > types.SmallValueBytes {
+			if err := p.keep(env, bytes, r.n); err != nil {
+				return nil, err
 			}
 		}
 		first = false

@@ -42,7 +42,7 @@ func (s *rowStore) rowBytes(row int) int64 {
 		case stringKind:
 			bytes += int64(len(column.strings[row]))
 		case refKind:
-			bytes += refBytes(column.refs[row])
+			bytes += types.RefSize(column.refs[row])
 		}
 	}
 	return bytes

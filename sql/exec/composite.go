@@ -25,7 +25,7 @@ func arrayOf(e *opt.ArrayOf) types.EvalFunc {
 			return types.ArrayOf(&types.Array{Elem: elem, Dims: []int32{int32(len(args))}, Bounds: []int32{1}, Elems: slices.Clone(args)}), nil
 		}
 	}
-	return func(_ *types.Context, args []types.Datum) (types.Datum, error) {
+	return func(ctx *types.Context, args []types.Datum) (types.Datum, error) {
 		out := &types.Array{Elem: elem}
 		first := true
 		empty := 0
@@ -49,6 +49,9 @@ func arrayOf(e *opt.ArrayOf) types.EvalFunc {
 			}
 			if len(out.Dims) > 6 {
 				return types.Datum{}, pgerror.Newf(pgerror.ProgramLimitExceeded, "number of array dimensions (%d) exceeds the maximum allowed (6)", len(out.Dims))
+			}
+			if err := ctx.Reserve(int64(len(out.Elems)+len(inner.Elems)) * types.DatumBytes); err != nil {
+				return types.DNull, err
 			}
 			out.Elems = append(out.Elems, inner.Elems...)
 			if len(out.Elems) > maxArrayElements {
@@ -121,7 +124,7 @@ func (b *builder) subscript(e *opt.Subscript, s schema) (scalar, error) {
 		}
 		return elementOf(array, bounds, has), nil
 	}
-	return &perRow{rt: b.rt, t: e.T, arguments: compiled, strict: true, compute: compute}, nil
+	return &perRow{rt: b.rt, t: e.T, arguments: compiled, strict: true, bounded: b.bounded, compute: compute}, nil
 }
 
 // elementOf returns an element; the index stands in whichever bound is there.

@@ -59,6 +59,9 @@
 // (chunk.go). It is gone when the execution ends, however that is. 53200 is left for
 // what has to be in memory at once: a value, or the state of one group.
 //
+// Large values that functions compute are charged to the same budget (value_memory.go). A function whose result can
+// be much larger than its arguments reserves the memory before it allocates it (types.Context.Reserve).
+//
 // # Writing
 //
 // Rows are written through the transaction as they come. Each execution reads under its own read view (read_view.go),

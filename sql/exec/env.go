@@ -118,6 +118,10 @@ type runtime struct {
 	// expected is the demand of the query's caller, see Query.Expect.
 	expected int
 
+	// largeValues is nil if the runtime is not a Query's. Nothing closes it then, so values are charged only while
+	// they are computed.
+	largeValues *largeValues
+
 	writes    bool      // the plan writes
 	calls     uint64    // of the query for rows
 	reading   []pauser  // that were read in this call

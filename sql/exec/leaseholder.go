@@ -105,7 +105,8 @@ func runProgram(ctx context.Context, raw []byte, found foundRows) ([]byte, error
 	if err != nil {
 		return nil, err
 	}
-	env := &Env{Txn: &found, Types: &types.Context{Ctx: ctx}, Memory: NewMemory(programMemory, nil), Statistics: true}
+	memory := NewMemory(programMemory, nil)
+	env := &Env{Txn: &found, Types: &types.Context{Ctx: ctx, Budget: memory}, Memory: memory, Statistics: true}
 	q, err := Build(ctx, env, plan)
 	if err != nil {
 		return nil, err

@@ -25,7 +25,7 @@ type Prepared struct {
 
 // Prepare compiles a plan. The plan is not changed and may be shared.
 func Prepare(p *opt.Plan) (*Prepared, error) {
-	rt := &runtime{}
+	rt := &runtime{largeValues: &largeValues{}}
 	rt.memory.rt = rt
 	b := &builder{rt: rt, plan: p, demand: func() int { return rt.expected }}
 	root, s, err := b.build(p.Root)
@@ -268,7 +268,24 @@ func (q *Query) Close() error {
 	}
 	rt.memory.release()
 	rt.closeTemporary()
+	// EXPLAIN ANALYZE reads the measurements of the operators after Close.
+	if rt.largeValues.release() && !rt.env.Statistics && err == nil {
+		q.out = nil
+		return q.prepared.replaceOperators()
+	}
 	return err
+}
+
+// replaceOperators compiles the plan again. The vectors of the old operators still refer to the values of the last
+// execution, which would otherwise stay in memory for as long as the session keeps the plan.
+func (p *Prepared) replaceOperators() error {
+	fresh, err := Prepare(p.plan)
+	if err != nil {
+		return err
+	}
+	fresh.rt.affected = p.rt.affected
+	p.rt, p.root, p.stats = fresh.rt, fresh.root, fresh.stats
+	return nil
 }
 
 // Run reads the query to its end, for statements whose rows nobody wants, and

@@ -5,6 +5,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
 
@@ -102,7 +103,7 @@ func ValueBytes(columns []*vector.Vector, i int) (bytes int64) {
 		case k == stringKind:
 			bytes += int64(len(v.Strings[i]))
 		case k == refKind:
-			bytes += refBytes(v.Refs[i])
+			bytes += types.RefSize(v.Refs[i])
 		}
 	}
 	return bytes

@@ -285,13 +285,13 @@ func (b *builder) operation(e opt.Scalar, s schema) (scalar, error) {
 		return b.anyAll(e, s)
 	case *opt.ArrayOf:
 		elements, err := b.scalars(e.Elements, s)
-		return &perRow{rt: b.rt, t: e.T, arguments: elements, compute: arrayOf(e)}, err
+		return &perRow{rt: b.rt, t: e.T, arguments: elements, bounded: b.bounded, compute: arrayOf(e)}, err
 	case *opt.RowOf:
 		fields, err := b.scalars(e.Fields, s)
-		return &perRow{rt: b.rt, t: e.T, arguments: fields, compute: rowOf(e)}, err
+		return &perRow{rt: b.rt, t: e.T, arguments: fields, bounded: b.bounded, compute: rowOf(e)}, err
 	case *opt.Field:
 		row, err := b.scalar(e.Row, s)
-		return &perRow{rt: b.rt, t: e.T, arguments: []scalar{row}, compute: fieldOf(e)}, err
+		return &perRow{rt: b.rt, t: e.T, arguments: []scalar{row}, bounded: b.bounded, compute: fieldOf(e)}, err
 	case *opt.Subscript:
 		return b.subscript(e, s)
 	case *opt.DomainValue:

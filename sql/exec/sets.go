@@ -18,6 +18,7 @@ type setCall struct {
 	source    types.RowSource // nil: at its end
 	one       []types.Datum   // the only row of a scalar; nil: at its end
 	datums    []types.Datum
+	memory    valueMemory // of source
 }
 
 func (b *builder) setCalls(items []opt.SetItem, s schema) ([]*setCall, schema, error) {
@@ -79,6 +80,8 @@ func (c *setCall) start(rt *runtime, batch *vector.Batch, i int) error {
 		}
 		c.datums = append(c.datums, d)
 	}
+	c.memory.begin(rt.env.Types)
+	defer c.memory.end(rt, rt.env.Types)
 	var err error
 	c.source, err = c.function.Rows(rt.env.Types, c.datums)
 	return err

@@ -89,7 +89,7 @@ func (c *storedColumn) append(v *vector.Vector, i, at int) int64 {
 			return 0
 		}
 		c.refs = append(c.refs, v.Refs[i])
-		return refBytes(v.Refs[i])
+		return types.RefSize(v.Refs[i])
 	}
 	return 0
 }
@@ -100,7 +100,7 @@ func (c *storedColumn) setLarge(at int, ref any) int64 {
 		c.refs = append(c.refs, nil)
 	}
 	c.refs[at] = ref
-	return refBytes(ref)
+	return types.RefSize(ref)
 }
 
 // setNumeric sets a numeric that decimals has a place for, and returns the bytes
@@ -150,7 +150,7 @@ func (c *storedColumn) appendDatum(d types.Datum, at int) int64 {
 		}
 	default:
 		c.refs = append(c.refs, d.Ref)
-		return refBytes(d.Ref)
+		return types.RefSize(d.Ref)
 	}
 	return 0
 }
@@ -267,7 +267,7 @@ func (c *storedColumn) keep(rows []int32, texts *vector.Texts) (bytes int64) {
 			}
 		default:
 			c.refs[to] = c.refs[from]
-			bytes += refBytes(c.refs[to])
+			bytes += types.RefSize(c.refs[to])
 		}
 	}
 	switch n := len(rows); c.kind {
@@ -284,28 +284,6 @@ func (c *storedColumn) keep(rows []int32, texts *vector.Texts) (bytes int64) {
 	default:
 		clear(c.refs[n:])
 		c.refs = c.refs[:n]
-	}
-	return bytes
-}
-
-// datumBytes estimates the memory of a value beside its slot in a vector.
-func datumBytes(d types.Datum) int64 { return int64(len(d.S)) + refBytes(d.Ref) }
-
-// refBytes is about what a numeric, interval, array or record takes.
-func refBytes(ref any) int64 {
-	const fixed, datum = 64, 48
-	bytes := int64(fixed)
-	var elems []types.Datum
-	switch v := ref.(type) {
-	case nil:
-		return 0
-	case *types.Array:
-		elems = v.Elems
-	case *types.Tuple:
-		elems = v.Elems
-	}
-	for i := range elems {
-		bytes += datum + int64(len(elems[i].S)) + refBytes(elems[i].Ref)
 	}
 	return bytes
 }

@@ -222,7 +222,7 @@ func (q *subquery) forRow(b *vector.Batch, i int) (types.Datum, error) {
 	if q.cache == nil {
 		q.cache = map[string]types.Datum{}
 	}
-	if len(q.cache) < maxCachedResults && q.rt.memory.wish(int64(len(key)+len(d.S)+128)+refBytes(d.Ref)) {
+	if len(q.cache) < maxCachedResults && q.rt.memory.wish(int64(len(key)+len(d.S)+128)+types.RefSize(d.Ref)) {
 		q.cache[key] = d
 	}
 	return d, nil

@@ -239,6 +239,7 @@ func (w *window) computePartition(ctx context.Context, first, n int) error {
 		views[k] = &windowView{partitionRows: p, item: item, frameRow: -1}
 	}
 	row := make([]types.Datum, len(w.items))
+	unsettled := int64(0)
 	for i := range n {
 		for k, v := range views {
 			var err error
@@ -253,9 +254,11 @@ func (w *window) computePartition(ctx context.Context, first, n int) error {
 			if err != nil {
 				return err
 			}
+			unsettled += row[k].Size()
 		}
 		w.results.rows.appendDatums(row)
-		if i&(vector.Size-1) == vector.Size-1 {
+		if i&(vector.Size-1) == vector.Size-1 || unsettled > vector.MaxBytes {
+			unsettled = 0
 			if err := ctx.Err(); err != nil {
 				return err
 			}
@@ -507,5 +510,12 @@ func (v *windowView) add(row int) error {
 		}
 		datums = append(datums, d)
 	}
-	return v.state.Add(v.window.rt.env.Types, datums)
+	env := v.window.rt.env.Types
+	if err := env.Interrupted(); err != nil {
+		return err
+	}
+	if err := v.state.Add(env, datums); err != nil {
+		return err
+	}
+	return env.Reserve(v.state.MemoryBytes())
 }

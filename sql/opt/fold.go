@@ -117,13 +117,17 @@ func (b *binder) foldCall(e *Call) Scalar {
 	for i, a := range e.Arguments {
 		args[i] = a.(*Constant).Value
 	}
-	warn := b.types.Warn
-	b.types.Warn = func(*pgerror.Error) error { return errWarns }
-	d, err := f.Call(b.types, args)
-	if b.types.Warn = warn; err != nil {
-		if err != errWarns {
+	env := *b.types
+	env.Warn = func(*pgerror.Error) error { return errWarns }
+	env.Budget, env.Reservation = foldingBudget{}, nil
+	d, err := f.Call(&env, args)
+	if err != nil {
+		if err != errWarns && err != errTooLargeToFold {
 			b.noteFailure(e, err)
 		}
+		return e
+	}
+	if d.Size() > types.SmallValueBytes {
 		return e
 	}
 	if f.Return.OID == types.CstringOID && len(e.Arguments) == 1 {
@@ -149,6 +153,16 @@ func (b *binder) noteOutputSettings(from, to *types.T) {
 
 // errWarns keeps a call from being folded that has something to say each time that it runs.
 var errWarns = errors.New("the call has a warning")
+
+// errTooLargeToFold leaves a call that needs much memory to the executor, which charges it to the session. A constant
+// would stay in the plan cache, where its size is not accounted for.
+var errTooLargeToFold = errors.New("the call needs too much memory to be folded")
+
+// foldingBudget is a types.Budget that refuses every large value.
+type foldingBudget struct{}
+
+func (foldingBudget) Grow(int64) error { return errTooLargeToFold }
+func (foldingBudget) Shrink(int64)     {}
 
 func (b *binder) noteFailure(s Scalar, err error) {
 	if b.failures == nil {

@@ -1,6 +1,7 @@
 package textsearch
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -109,8 +110,8 @@ func (e *extent) shorten(to int, mayBegin func(i int) bool) float32 {
 }
 
 // WordSimilarity is how similar a text is to the part of another one that is most like it;
-// strict: to a part that begins and ends with words.
-func WordSimilarity(word, text string, strict bool) float32 {
+// strict: to a part that begins and ends with words. It can take quadratic time, and fails if ctx ends.
+func WordSimilarity(ctx context.Context, word, text string, strict bool) (float32, error) {
 	e := extent{wanted: make(map[Trigram]bool), last: make(map[Trigram]int), from: -1}
 	for _, t := range Trigrams(word) {
 		e.wanted[t] = true
@@ -135,7 +136,10 @@ func WordSimilarity(word, text string, strict bool) float32 {
 		if e.from < 0 {
 			e.from, e.distinct = i, 1
 		}
+		if err := ctx.Err(); err != nil {
+			return 0, err
+		}
 		best = max(best, e.shorten(i, func(i int) bool { return !strict || begins[i] }))
 	}
-	return best
+	return best, nil
 }

@@ -116,22 +116,25 @@ func containsElement(a *Array, e Datum) bool {
 	return false
 }
 
-func containsAll(a, b *Array) bool {
+func containsAll(ctx *Context, a, b *Array) (bool, error) {
 	for _, e := range b.Elems {
-		if e.Null || !containsElement(a, e) {
-			return false
+		if err := ctx.Interrupted(); err != nil || e.Null || !containsElement(a, e) {
+			return false, err
 		}
 	}
-	return true
+	return true, nil
 }
 
-func overlap(a, b *Array) bool {
+func overlap(ctx *Context, a, b *Array) (bool, error) {
 	for _, e := range b.Elems {
+		if err := ctx.Interrupted(); err != nil {
+			return false, err
+		}
 		if !e.Null && containsElement(a, e) {
-			return true
+			return true, nil
 		}
 	}
-	return false
+	return false, nil
 }
 
 func defineArrays() {
@@ -145,18 +148,24 @@ func defineArrays() {
 	})
 	defineBind("array_cat", func(args []*T, _ *T) EvalFunc {
 		element := args[0].Elem
-		return func(_ *Context, a []Datum) (Datum, error) { return ConcatenateArrays(element, a[0], a[1]) }
+		return func(ctx *Context, a []Datum) (Datum, error) {
+			if err := ctx.Reserve(a[0].Size() + a[1].Size()); err != nil {
+				return DNull, err
+			}
+			return ConcatenateArrays(element, a[0], a[1])
+		}
 	})
-	for name, test := range map[string]func(a, b *Array) bool{
+	for name, test := range map[string]func(ctx *Context, a, b *Array) (bool, error){
 		"arraycontains":  containsAll,
-		"arraycontained": func(a, b *Array) bool { return containsAll(b, a) },
+		"arraycontained": func(ctx *Context, a, b *Array) (bool, error) { return containsAll(ctx, b, a) },
 		"arrayoverlap":   overlap,
 	} {
-		define(name, func(_ *Context, a []Datum) (Datum, error) {
+		define(name, func(ctx *Context, a []Datum) (Datum, error) {
 			if x := a[0].Array(); len(x.Elems) > 0 && !x.Elem.HasEquality() {
 				return DNull, x.Elem.RequireEquality()
 			}
-			return Bool(test(a[0].Array(), a[1].Array())), nil
+			holds, err := test(ctx, a[0].Array(), a[1].Array())
+			return Bool(holds), err
 		})
 	}
 }

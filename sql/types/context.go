@@ -31,6 +31,10 @@ type Context struct {
 	// Session answers what only the running session knows; functions that need it
 	// are an error where it is nil.
 	Session SessionFunctions
+	// Budget limits the memory of large values; nil: there is no limit. See Reserve.
+	Budget Budget
+	// Reservation holds the memory that the running call reserves. It may be nil.
+	Reservation *Reservation
 	// Call is set anew for each call of a function.
 	Call Call
 	// Warn takes what is wrong with a value where a function can go on with another. It returns the

@@ -72,24 +72,39 @@ func similarityThreshold(ctx *Context, name string) float64 {
 	return similarityThresholds[name]
 }
 
+// trigramBytes bounds the memory that the trigrams of a text take for each of its bytes.
+const trigramBytes = 8
+
+// trigramSimilarity computes the measure of pg_trgm that has the given name.
+func trigramSimilarity(ctx *Context, name, a, b string) (float32, error) {
+	if err := ctx.Reserve(int64(len(a)+len(b)) * trigramBytes); err != nil {
+		return 0, err
+	}
+	if name == "similarity" {
+		return textsearch.Similarity(a, b), nil
+	}
+	return textsearch.WordSimilarity(ctx.Statement(), a, b, name == "strict_word_similarity")
+}
+
 // defineTrigrams defines how alike texts are.
 func defineTrigrams() {
-	for name, similarity := range map[string]func(a, b string) float32{
-		"similarity":             textsearch.Similarity,
-		"word_similarity":        func(a, b string) float32 { return textsearch.WordSimilarity(a, b, false) },
-		"strict_word_similarity": func(a, b string) float32 { return textsearch.WordSimilarity(a, b, true) },
-	} {
+	for _, name := range []string{"similarity", "word_similarity", "strict_word_similarity"} {
 		distance := name + "_dist_op"
 		if name == "similarity" {
 			distance = "similarity_dist"
 		}
-		define(name, func(_ *Context, a []Datum) (Datum, error) { return Float(float64(similarity(a[0].S, a[1].S))), nil })
+		define(name, func(ctx *Context, a []Datum) (Datum, error) {
+			similarity, err := trigramSimilarity(ctx, name, a[0].S, a[1].S)
+			return Float(float64(similarity)), err
+		})
 		for first, suffix := range []string{"", "commutator_"} {
 			define(name+"_"+suffix+"op", func(ctx *Context, a []Datum) (Datum, error) {
-				return Bool(similarity(a[first].S, a[1-first].S) >= float32(similarityThreshold(ctx, name))), nil
+				similarity, err := trigramSimilarity(ctx, name, a[first].S, a[1-first].S)
+				return Bool(similarity >= float32(similarityThreshold(ctx, name))), err
 			})
-			define(strings.Replace(distance, "_op", "_"+suffix+"op", 1), func(_ *Context, a []Datum) (Datum, error) {
-				return Float(float64(1 - similarity(a[first].S, a[1-first].S))), nil
+			define(strings.Replace(distance, "_op", "_"+suffix+"op", 1), func(ctx *Context, a []Datum) (Datum, error) {
+				similarity, err := trigramSimilarity(ctx, name, a[first].S, a[1-first].S)
+				return Float(float64(1 - similarity)), err
 			})
 		}
 	}

@@ -233,9 +233,12 @@ func lengthCoercion(typmod int32, pad, explicit bool) func(*Context, Datum) (Dat
 }
 
 func defineStrings() {
-	concatenate := func(_ *Context, a []Datum) (Datum, error) {
+	concatenate := func(ctx *Context, a []Datum) (Datum, error) {
 		if len(a[0].S)+len(a[1].S) > 1<<30-1 {
 			return DNull, pgerror.New(pgerror.ProgramLimitExceeded, "out of memory")
+		}
+		if err := ctx.Reserve(int64(len(a[0].S) + len(a[1].S))); err != nil {
+			return DNull, err
 		}
 		return String(a[0].S + a[1].S), nil
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // datumBytes is what a Datum takes without what it points to.
-const datumBytes = int64(unsafe.Sizeof(types.Datum{}))
+const datumBytes = types.DatumBytes
 
 // always makes a factory of accumulators that don't depend on types.
 func always(f func() types.Accumulator) func([]*types.T, *types.T) func() types.Accumulator {

@@ -4,6 +4,7 @@ import (
 	"math"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -112,21 +113,26 @@ func defineArrayEdits(d definitions) {
 	})
 	d.search("array_replace(anycompatiblearray,anycompatible,anycompatible)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		t := elementType(args[0])
-		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			if a[0].Null {
 				return types.DNull, nil
 			}
 			array := *a[0].Array()
 			array.Elems = append([]types.Datum(nil), array.Elems...)
+			added, each := int64(0), a[2].Size()
 			for i, e := range array.Elems {
 				if notDistinct(t, e, a[1]) {
+					added += each
+					if err := ctx.Reserve(added); err != nil {
+						return types.DNull, err
+					}
 					array.Elems[i] = a[2]
 				}
 			}
 			return types.ArrayOf(&array), nil
 		}
 	})
-	fill := func(t *types.T, a []types.Datum, bounds *types.Array) (types.Datum, error) {
+	fill := func(ctx *types.Context, t *types.T, a []types.Datum, bounds *types.Array) (types.Datum, error) {
 		dims := a[1].Array()
 		for _, list := range []*types.Array{dims, bounds} {
 			if list == nil {
@@ -169,6 +175,9 @@ func defineArrayEdits(d definitions) {
 		if len(dims.Elems) == 0 || count == 0 {
 			return types.ArrayOf(&types.Array{Elem: t}), nil
 		}
+		if err := ctx.Reserve(count * (datumBytes + a[0].Size())); err != nil {
+			return types.DNull, err
+		}
 		out.Elems = make([]types.Datum, count)
 		for i := range out.Elems {
 			out.Elems[i] = a[0]
@@ -176,19 +185,19 @@ func defineArrayEdits(d definitions) {
 		return types.ArrayOf(out), nil
 	}
 	d.bind("array_fill(anyelement,_int4)", func(args []*types.T, _ *types.T) types.EvalFunc {
-		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			if a[1].Null {
 				return types.DNull, pgerror.New(pgerror.NullValueNotAllowed, "dimension array or low bound array cannot be null")
 			}
-			return fill(args[0], a, nil)
+			return fill(ctx, args[0], a, nil)
 		}
 	})
 	d.bind("array_fill(anyelement,_int4,_int4)", func(args []*types.T, _ *types.T) types.EvalFunc {
-		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			if a[1].Null || a[2].Null {
 				return types.DNull, pgerror.New(pgerror.NullValueNotAllowed, "dimension array or low bound array cannot be null")
 			}
-			return fill(args[0], a, a[2].Array())
+			return fill(ctx, args[0], a, a[2].Array())
 		}
 	})
 }
@@ -264,47 +273,52 @@ func defineArraySearch(d definitions) {
 	})
 }
 
-func defineArrayTexts(d definitions) {
-	split := func(s types.Datum, separator types.Datum, null types.Datum) []types.Datum {
-		var parts []string
-		switch {
-		case s.S == "":
-		case separator.Null:
-			for _, r := range s.S {
-				parts = append(parts, string(r))
-			}
-		case separator.S == "":
-			parts = []string{s.S}
-		default:
-			parts = strings.Split(s.S, separator.S)
-		}
-		out := make([]types.Datum, len(parts))
-		for i, part := range parts {
-			if !null.Null && part == null.S {
-				out[i] = types.DNull
-			} else {
-				out[i] = types.String(part)
-			}
-		}
-		return out
+// splitText splits s at a separator, or into characters if that is NULL. Parts that equal null become NULL.
+func splitText(ctx *types.Context, s string, separator, null types.Datum) ([]types.Datum, error) {
+	count := 1
+	switch {
+	case s == "":
+		return nil, nil
+	case separator.Null:
+		count, separator.S = utf8.RuneCountInString(s), ""
+	case separator.S != "":
+		count += strings.Count(s, separator.S)
 	}
+	const stringBytes = 16
+	if err := ctx.Reserve(int64(count) * (stringBytes + datumBytes)); err != nil {
+		return nil, err
+	}
+	out := make([]types.Datum, 0, count)
+	for _, part := range strings.SplitN(s, separator.S, count) {
+		if !null.Null && part == null.S {
+			out = append(out, types.DNull)
+		} else {
+			out = append(out, types.String(part))
+		}
+	}
+	return out, nil
+}
+
+func defineArrayTexts(d definitions) {
 	third := func(a []types.Datum) types.Datum {
 		if len(a) > 2 {
 			return a[2]
 		}
 		return types.DNull
 	}
-	toArray := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	toArray := func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		if a[0].Null {
 			return types.DNull, nil
 		}
-		return arrayOf(types.Text, split(a[0], a[1], third(a))), nil
+		parts, err := splitText(ctx, a[0].S, a[1], third(a))
+		return arrayOf(types.Text, parts), err
 	}
-	toTable := func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
+	toTable := func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
 		if a[0].Null {
 			return &valueRows{}, nil
 		}
-		return &valueRows{values: split(a[0], a[1], third(a))}, nil
+		parts, err := splitText(ctx, a[0].S, a[1], third(a))
+		return &valueRows{values: parts}, err
 	}
 	d.scalar("string_to_array(text,text)", toArray)
 	d.scalar("string_to_array(text,text,text)", toArray)
@@ -322,6 +336,9 @@ func defineArrayTexts(d definitions) {
 				null := third(a)
 				if e.Null && null.Null {
 					continue
+				}
+				if err := reserveText(ctx, int64(len(b)+len(a[1].S)+len(e.S))); err != nil {
+					return types.DNull, err
 				}
 				if !first {
 					b = append(b, a[1].S...)

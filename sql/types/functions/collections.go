@@ -57,7 +57,7 @@ func (c *arrayCollection) Add(_ *types.Context, a []types.Datum) error {
 	c.some = true
 	if c.nested == nil {
 		c.items = append(c.items, a[0])
-		c.bytes += datumBytes + int64(len(a[0].S))
+		c.bytes += datumBytes + a[0].Size()
 		return nil
 	}
 	if a[0].Null {
@@ -82,7 +82,7 @@ func (c *arrayCollection) Add(_ *types.Context, a []types.Datum) error {
 	}
 	c.count++
 	c.items = append(c.items, array.Elems...)
-	c.bytes += int64(len(array.Elems)) * datumBytes
+	c.bytes += a[0].Size()
 	return nil
 }
 

@@ -3,6 +3,7 @@ package functions
 import (
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -43,7 +44,7 @@ func defineQuoting(d definitions) {
 	})
 	d.bind("concat(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			return types.String(string(joinTexts(ctx, "", args, a))), nil
+			return joinTexts(ctx, "", args, a)
 		}
 	})
 	d.bind("concat_ws(text,any)", func(args []*types.T, _ *types.T) types.EvalFunc {
@@ -51,7 +52,7 @@ func defineQuoting(d definitions) {
 			if a[0].Null {
 				return types.DNull, nil
 			}
-			return types.String(string(joinTexts(ctx, a[0].S, args[1:], a[1:]))), nil
+			return joinTexts(ctx, a[0].S, args[1:], a[1:])
 		}
 	})
 	d.scalar("format(text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
@@ -76,12 +77,15 @@ func defineQuoting(d definitions) {
 func quoteLiteralTight(s string) string { return strings.TrimPrefix(QuoteLiteral(s), " ") }
 
 // joinTexts joins the values that are not NULL.
-func joinTexts(ctx *types.Context, separator string, ts []*types.T, values []types.Datum) []byte {
+func joinTexts(ctx *types.Context, separator string, ts []*types.T, values []types.Datum) (types.Datum, error) {
 	var out []byte
 	first := true
 	for i, v := range values {
 		if v.Null {
 			continue
+		}
+		if err := reserveText(ctx, int64(len(out)+len(separator)+len(v.S))); err != nil {
+			return types.DNull, err
 		}
 		if !first {
 			out = append(out, separator...)
@@ -89,7 +93,7 @@ func joinTexts(ctx *types.Context, separator string, ts []*types.T, values []typ
 		first = false
 		out = types.AppendText(out, ctx, ts[i], v)
 	}
-	return out
+	return types.String(string(out)), nil
 }
 
 // formatter is the state of format().
@@ -231,9 +235,15 @@ func (f *formatter) specifier() error {
 	default:
 		text = f.types[i].Text(f.ctx, value)
 	}
-	padded, err := pad(text, int64(max(width, len([]rune(text)))), " ", !left)
+	padded, err := pad(f.ctx, text, int64(max(width, utf8.RuneCountInString(text))), " ", !left)
+	if err != nil {
+		return err
+	}
+	if err := reserveText(f.ctx, int64(len(f.out)+len(padded.S))); err != nil {
+		return err
+	}
 	f.out = append(f.out, padded.S...)
-	return err
+	return nil
 }
 
 // widthArgument reads the width from an argument: * or *n$.

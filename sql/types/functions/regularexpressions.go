@@ -60,12 +60,27 @@ func (p *pattern) all(ctx *types.Context, s string, from, limit int) ([][]int, e
 			break
 		}
 		found = append(found, m)
+		if err := ctx.Reserve(matchesBytes(found, 0)); err != nil {
+			return nil, err
+		}
+		if err := ctx.Interrupted(); err != nil {
+			return nil, err
+		}
 		if from = m[1]; m[0] == m[1] { // the next one is no such place again
 			_, size := utf8.DecodeRuneInString(s[from:])
 			from += max(size, 1)
 		}
 	}
 	return found, nil
+}
+
+// matchesBytes estimates the memory of some matches, if the given number of datums is made for each of them.
+func matchesBytes(found [][]int, datums int) int64 {
+	if len(found) == 0 {
+		return 0
+	}
+	const sliceBytes, intBytes = 24, 8
+	return int64(len(found)) * (sliceBytes + intBytes*int64(len(found[0])) + datumBytes*int64(datums))
 }
 
 // groups are what a match yields: its groups, or all of it if it has none.
@@ -142,6 +157,12 @@ func defineRegularExpressions(d definitions) {
 			if err != nil {
 				return nil, err
 			}
+			if len(found) > 0 {
+				const arrayDatums = 3 // An array takes about this much, without its elements.
+				if err := ctx.Reserve(matchesBytes(found, arrayDatums+len(found[0])/2)); err != nil {
+					return nil, err
+				}
+			}
 			rows := &valueRows{}
 			for _, m := range found {
 				rows.values = append(rows.values, groups(a[0].S, m))
@@ -181,7 +202,10 @@ func splitByPattern(ctx *types.Context, function string, a []types.Datum) ([]typ
 	if err != nil {
 		return nil, err
 	}
-	var parts []types.Datum
+	if err := ctx.Reserve(matchesBytes(found, 1)); err != nil {
+		return nil, err
+	}
+	parts := make([]types.Datum, 0, len(found)+1)
 	end := 0
 	for _, m := range found {
 		if m[0] >= len(s) && m[1] == m[0] || m[1] <= end {
@@ -245,18 +269,23 @@ func replacePattern(ctx *types.Context, s, text, replacement, flags string, star
 			continue
 		}
 		out.WriteString(s[end:m[0]])
-		appendReplacement(&out, s, replacement, m)
-		end = m[1]
-		if out.Len() > maximumBytes {
-			return types.DNull, errTooLong()
+		if err := appendReplacement(ctx, &out, s, replacement, m); err != nil {
+			return types.DNull, err
 		}
+		end = m[1]
 	}
 	out.WriteString(s[end:])
 	return types.String(out.String()), nil
 }
 
 // appendReplacement writes a replacement with its \1 … \9 and \&.
-func appendReplacement(out *strings.Builder, s, replacement string, m []int) {
+func appendReplacement(ctx *types.Context, out *strings.Builder, s, replacement string, m []int) error {
+	if err := ctx.Interrupted(); err != nil {
+		return err
+	}
+	if err := reserveText(ctx, int64(out.Len()+len(replacement))); err != nil {
+		return err
+	}
 	for i := 0; i < len(replacement); i++ {
 		c := replacement[i]
 		if c != '\\' || i+1 == len(replacement) {
@@ -279,9 +308,14 @@ func appendReplacement(out *strings.Builder, s, replacement string, m []int) {
 			continue
 		}
 		if 2*group < len(m) && m[2*group] >= 0 {
-			out.WriteString(s[m[2*group]:m[2*group+1]])
+			text := s[m[2*group]:m[2*group+1]]
+			if err := reserveText(ctx, int64(out.Len()+len(text))); err != nil {
+				return err
+			}
+			out.WriteString(text)
 		}
 	}
+	return nil
 }
 
 func definePositions(d definitions) {

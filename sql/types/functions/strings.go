@@ -74,32 +74,32 @@ func defineStrings(d definitions) {
 	d.scalar("ltrim(text,text)", text2(strings.TrimLeft))
 	d.scalar("rtrim(text,text)", text2(strings.TrimRight))
 
-	d.scalar("lpad(text,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		return pad(a[0].S, a[1].I, " ", true)
+	d.scalar("lpad(text,int4)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		return pad(ctx, a[0].S, a[1].I, " ", true)
 	})
-	d.scalar("rpad(text,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		return pad(a[0].S, a[1].I, " ", false)
+	d.scalar("rpad(text,int4)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		return pad(ctx, a[0].S, a[1].I, " ", false)
 	})
-	d.scalar("lpad(text,int4,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		return pad(a[0].S, a[1].I, a[2].S, true)
+	d.scalar("lpad(text,int4,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		return pad(ctx, a[0].S, a[1].I, a[2].S, true)
 	})
-	d.scalar("rpad(text,int4,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		return pad(a[0].S, a[1].I, a[2].S, false)
+	d.scalar("rpad(text,int4,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		return pad(ctx, a[0].S, a[1].I, a[2].S, false)
 	})
-	d.scalar("repeat(text,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.scalar("repeat(text,int4)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		count := max(a[1].I, 0)
-		if count*int64(len(a[0].S)) > maximumBytes {
-			return types.DNull, errTooLong()
+		if err := reserveText(ctx, count*int64(len(a[0].S))); err != nil {
+			return types.DNull, err
 		}
 		return types.String(strings.Repeat(a[0].S, int(count))), nil
 	})
-	d.scalar("replace(text,text,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.scalar("replace(text,text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		if a[1].S == "" {
 			return a[0], nil
 		}
 		count := strings.Count(a[0].S, a[1].S)
-		if len(a[0].S)+count*(len(a[2].S)-len(a[1].S)) > maximumBytes {
-			return types.DNull, errTooLong()
+		if err := reserveText(ctx, int64(len(a[0].S)+count*(len(a[2].S)-len(a[1].S)))); err != nil {
+			return types.DNull, err
 		}
 		return types.String(strings.ReplaceAll(a[0].S, a[1].S, a[2].S)), nil
 	})
@@ -148,6 +148,15 @@ func text2(f func(a, b string) string) types.EvalFunc {
 
 func errTooLong() error {
 	return pgerror.New(pgerror.ProgramLimitExceeded, "requested length too large")
+}
+
+// reserveText is called before a text grows to n bytes. It fails with 54000 if no value may be that long, and with
+// 53200 if the session does not have the memory.
+func reserveText(ctx *types.Context, n int64) error {
+	if n > maximumBytes {
+		return errTooLong()
+	}
+	return ctx.Reserve(n)
 }
 
 func capitalizeWords(s string) string {
@@ -231,7 +240,7 @@ func overlay(a []types.Datum, length int64, slice func(string, int64, int64) str
 	return types.String(slice(a[0].S, 0, a[2].I-1) + a[1].S + tail), nil
 }
 
-func pad(s string, length int64, fill string, left bool) (types.Datum, error) {
+func pad(ctx *types.Context, s string, length int64, fill string, left bool) (types.Datum, error) {
 	length = max(length, 0)
 	have := int64(utf8.RuneCountInString(s))
 	if have >= length {
@@ -245,6 +254,10 @@ func pad(s string, length int64, fill string, left bool) (types.Datum, error) {
 	}
 	per := int64(utf8.RuneCountInString(fill))
 	missing := length - have
+	// The padding is built first and then copied into the result.
+	if err := ctx.Reserve(int64(len(s)) + 2*(missing/per+1)*int64(len(fill))); err != nil {
+		return types.DNull, err
+	}
 	padding := strings.Repeat(fill, int(missing/per)) + substring(fill, 0, missing%per)
 	if left {
 		return types.String(padding + s), nil
@@ -266,14 +279,15 @@ func splitPart(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		}
 		return types.String(""), nil
 	}
-	parts := strings.Split(s, separator)
 	if n < 0 {
-		n += int64(len(parts)) + 1
+		n += int64(strings.Count(s, separator)) + 2
 	}
-	if n < 1 || n > int64(len(parts)) {
-		return types.String(""), nil
+	for part := range strings.SplitSeq(s, separator) {
+		if n--; n == 0 {
+			return types.String(part), nil
+		}
 	}
-	return types.String(parts[n-1]), nil
+	return types.String(""), nil
 }
 
 func character(_ *types.Context, a []types.Datum) (types.Datum, error) {
@@ -292,18 +306,15 @@ func character(_ *types.Context, a []types.Datum) (types.Datum, error) {
 }
 
 func translate(s, from, to string) string {
-	target := []rune(to)
-	mapping := make(map[rune]rune, len(from))
-	i := 0
+	mapping := map[rune]rune{}
 	for _, r := range from {
-		if _, seen := mapping[r]; !seen {
-			if i < len(target) {
-				mapping[r] = target[i]
-			} else {
-				mapping[r] = -1
-			}
+		target, size := utf8.DecodeRuneInString(to)
+		if to = to[size:]; size == 0 {
+			target = -1
 		}
-		i++
+		if _, seen := mapping[r]; !seen {
+			mapping[r] = target
+		}
 	}
 	return strings.Map(func(r rune) rune {
 		if replacement, ok := mapping[r]; ok {

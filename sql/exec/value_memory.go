@@ -1,0 +1,61 @@
+package exec
+
+import (
+	"sync"
+
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// valueMemory accounts for the large values of one function call in a plan. They stay charged to the session until
+// the expression is evaluated again or the query is closed.
+type valueMemory struct {
+	types.Reservation
+	// outer is the reservation that begin has replaced.
+	outer *types.Reservation
+	// listedIn is the last execution in whose largeValues the reservation was listed.
+	listedIn uint64
+}
+
+// begin releases the previous results and directs the reservations of calls under c to m, until end is called.
+func (m *valueMemory) begin(c *types.Context) {
+	m.Release()
+	m.outer, c.Reservation = c.Reservation, &m.Reservation
+}
+
+// end undoes begin, and arranges for the release of the memory that m still holds.
+func (m *valueMemory) end(rt *runtime, c *types.Context) {
+	c.Reservation = m.outer
+	switch {
+	case m.IsEmpty():
+	case rt.largeValues == nil:
+		m.Release()
+	case m.listedIn != rt.execution:
+		m.listedIn = rt.execution
+		rt.largeValues.add(&m.Reservation)
+	}
+}
+
+// largeValues lists the reservations that an execution has used.
+type largeValues struct {
+	// mu guards reservations, because a scan evaluates expressions in several goroutines.
+	mu           sync.Mutex
+	reservations []*types.Reservation
+}
+
+func (l *largeValues) add(r *types.Reservation) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.reservations = append(l.reservations, r)
+}
+
+// release releases the reservations and reports whether there were any. No expression may be running.
+func (l *largeValues) release() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	used := l.reservations
+	l.reservations = nil
+	for _, r := range used {
+		r.Release()
+	}
+	return len(used) > 0
+}
