@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/vector"
 )
 
 // cursor is what DECLARE adds to a portal: a position, and the rows read so far
@@ -263,6 +264,9 @@ func (s *Session) fetch(ctx context.Context, p *portal, n int64, emit func([]typ
 		step, n = -1, -n
 	}
 	for count < n {
+		if err := ctx.Err(); err != nil {
+			return count, err
+		}
 		next := c.position + step
 		if next < 1 {
 			c.position, c.current = 0, nil
@@ -304,6 +308,7 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 		out.formats = []int16{1}
 	}
 	var rows [][]types.Datum
+	var bytes int64 // of rows
 	// As in PostgreSQL, the columns are not described if the fetch fails before any rows are sent.
 	send := func() error {
 		if describe {
@@ -311,7 +316,8 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 			describe = false
 		}
 		err := out.rows(p.columns, rows)
-		rows = rows[:0]
+		clear(rows)
+		rows, bytes = rows[:0], 0
 		return err
 	}
 	emit := func(row []types.Datum) error {
@@ -319,7 +325,10 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 			return nil
 		}
 		rows = append(rows, row)
-		if len(rows) < 1024 {
+		for _, d := range row {
+			bytes += d.Size()
+		}
+		if len(rows) < vector.Size && bytes < vector.MaxBytes {
 			return nil
 		}
 		return send()
