@@ -1,0 +1,95 @@
+package security
+
+import (
+	"context"
+	"errors"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/test/cluster"
+)
+
+// sqlState runs statements and returns the SQLSTATE of their error, or "" if they succeed.
+func sqlState(t *testing.T, conn *pgx.Conn, statements string) string {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	_, err := conn.PgConn().Exec(ctx, statements).ReadAll()
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
+		return e.Code
+	}
+	if err != nil {
+		t.Fatalf("%.200s: %v", statements, err)
+	}
+	return ""
+}
+
+func TestResourceLimits(t *testing.T) {
+	// A session may use half of the SQL memory, which is 16 MiB here.
+	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"), "--cache=64MiB", "--max-sql-memory=32MiB")
+	check := func(name, settings, want string, statements ...string) {
+		t.Run(name, func(t *testing.T) {
+			conn := node.Connect(t)
+			for _, s := range statements {
+				if got := sqlState(t, conn, settings+s); got != want {
+					t.Errorf("%.200s: got SQLSTATE %q, want %q", s, got, want)
+				}
+				// This needs nearly all of the session's memory, so it fails if the statement has left any charged.
+				if got := sqlState(t, conn, "RESET ALL; SELECT octet_length(repeat('x', 15500000))"); got != "" {
+					t.Fatalf("after %.200s: got SQLSTATE %q", s, got)
+				}
+			}
+		})
+	}
+	check("values that fit one at a time", "", "",
+		"SELECT max(octet_length(repeat('x', 5000000 + g))) FROM generate_series(1, 30) g",
+		"SELECT count(*) FROM generate_series(1, 30) g WHERE rpad('', 3000000 + g) <> 'x'",
+		"SELECT count(ARRAY[repeat('x', 1000000), g::text]) FROM generate_series(1, 100) g",
+		"SELECT count(*) FROM generate_series(1, 20) g, string_to_table(repeat(',', 50000 + g), ',')",
+		"SELECT count(DISTINCT (repeat('x', 100000), g % 2)), min(repeat('y', 100000)) FROM generate_series(1, 1000) g",
+		"SELECT split_part(repeat(',', 5000000), ',', -2)",
+		"EXPLAIN ANALYZE SELECT repeat('x', 5000000 + g) FROM generate_series(1, 3) g",
+		"DECLARE c SCROLL CURSOR FOR SELECT repeat('x', 1000000 + g) FROM generate_series(1, 40) g; MOVE ALL c; CLOSE c",
+	)
+	check("values that do not fit", "", pgerror.OutOfMemory,
+		"SELECT octet_length(repeat('x', 50000000))",
+		"SELECT octet_length(repeat('x', 50000000 + g)) FROM generate_series(1, 2) g",
+		"SELECT repeat('x', 6000000), repeat('y', 6000000), repeat('z', 6000000)",
+		"SELECT octet_length(reverse(reverse(repeat('x', 6000000))))",
+		"SELECT octet_length(lpad('', 50000000))",
+		"SELECT octet_length(format('%50000000s', ''))",
+		"SELECT octet_length(format(repeat('%1$s', 500), repeat('x', 100000)))",
+		"SELECT octet_length(replace(repeat('x', 7000), 'x', repeat('y', 7000)))",
+		"SELECT octet_length(regexp_replace(repeat('x', 7000), '.*', repeat('\\&', 7000)))",
+		"SELECT octet_length(array_to_string(array_fill(1, '{7000}'), repeat('x', 7000)))",
+		"SELECT octet_length(concat_ws(repeat('x', 7000), VARIADIC array_fill(1, '{7000}')))",
+		"SELECT cardinality(array_fill(1, '{2000000}'))",
+		"SELECT cardinality(array_fill(repeat('x', 7000), '{7000}'))",
+		"SELECT cardinality(string_to_array(repeat(',', 2000000), ','))",
+		"SELECT cardinality(regexp_split_to_array(repeat(',', 500000), ','))",
+		"SELECT count(*) FROM string_to_table(repeat('x', 2000000), NULL)",
+		"SELECT octet_length(string_agg(repeat('x', 1000000), '')) FROM generate_series(1, 50)",
+		"SELECT octet_length(string_agg(repeat('x', 5000000), '')) FROM generate_series(1, 1000)",
+		"SELECT octet_length(string_agg('x', repeat('x', 1000000)) OVER ()) FROM generate_series(1, 50)",
+		"SELECT cardinality(array_agg(ROW(repeat('x', 1000000 + g)))) FROM generate_series(1, 50) g",
+	)
+	const cube = "CUBE (a, a, a, a, a, a, a, a, a, a, a, a)"
+	const grouped = "SELECT 1 FROM generate_series(1, 2) a GROUP BY "
+	check("grouping sets", "", pgerror.StatementTooComplex,
+		grouped+cube+", "+cube,
+		grouped+"GROUPING SETS ("+strings.Repeat(cube+", ", 1000)+"())",
+		grouped+"ROLLUP ("+strings.Repeat("a, ", 5000)+"a)",
+	)
+	// Each of these would run for much longer than sqlState waits.
+	check("timeouts", "SET statement_timeout = '200ms'; ", pgerror.QueryCanceled,
+		"SELECT max(length(repeat('x', 10000000 + g))) FROM generate_series(1, 1000000) g",
+		"SELECT word_similarity('ab', repeat('ab ', 300000))",
+		"SELECT array_fill(1, '{140000}') && array_fill(2, '{140000}')",
+	)
+}
