@@ -757,9 +757,9 @@ func (c *converter) alterEnum(s *pg.AlterEnumStmt) *parser.AlterEnum {
 		case t.Token == pg.Token_SCONST || t.Token == pg.Token_USCONST:
 			afterLabel = true
 		case afterLabel && t.Token == pg.Token_TO:
-			out.Old = &s.OldVal
+			out.Old = new(s.OldVal)
 		case afterLabel && (t.Token == pg.Token_BEFORE || t.Token == pg.Token_AFTER):
-			out.Neighbor = &s.NewValNeighbor
+			out.Neighbor = new(s.NewValNeighbor)
 		}
 	}
 	return out
