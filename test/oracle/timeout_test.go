@@ -26,7 +26,7 @@ func TestTimeoutInComputation(t *testing.T) {
 		 GROUP BY CUBE (g, g + 1, g + 2, g + 3, g + 4, g + 5, g + 6, g + 7, g + 8, g + 9, g + 10, g + 11)`,
 		`SELECT jsonb_agg(g) @? '$[*] ? (exists($[*] ? (exists($[*] ? (@ < 0)))))' FROM generate_series(1, 2000) g`,
 		`SELECT jsonb_agg(g) @@ '$[*] == -$[*]' FROM generate_series(1, 30000) g`,
-		`SELECT repeat('a', 600000) LIKE '%' || repeat('a', 300000) || 'b'`,
+		`SELECT repeat('a', 240000) LIKE '%' || repeat('a', 120000) || 'b'`, // small enough to be folded
 		`SELECT repeat('a', 600000 + g) LIKE '%_' || repeat('a', 300000) || 'b' FROM generate_series(1, 2) g`,
 		`SELECT repeat('ab', 5000000) ~ '(.*a){200}c'`,
 		`SELECT regexp_replace(repeat('ab', 5000000), '(.*a){200}c', '')`,
