@@ -61,7 +61,7 @@ func (l *login) wait() (end func()) {
 }
 
 // pause delays a client that has had too many failures.
-func (l *login) pause(ctx context.Context, d time.Duration) error {
+func (l *login) pause(d time.Duration) error {
 	if d == 0 {
 		return nil
 	}
@@ -69,8 +69,8 @@ func (l *login) pause(ctx context.Context, d time.Duration) error {
 	select {
 	case <-time.After(d):
 		return nil
-	case <-ctx.Done():
-		return ctx.Err()
+	case <-l.ctx.Done():
+		return l.ctx.Err()
 	}
 }
 

@@ -1,7 +1,6 @@
 package pgwire
 
 import (
-	"context"
 	"crypto/tls"
 	"time"
 
@@ -14,8 +13,8 @@ import (
 
 // authenticate verifies the client's identity as the first matching rule demands, and returns its role. It sets
 // r.method to the method that it tried.
-func (c *connection) authenticate(ctx context.Context, r *startupRequest) (*catalog.Role, error) {
-	role, groups, err := c.server.engine.Role(ctx, r.user)
+func (c *connection) authenticate(r *startupRequest) (*catalog.Role, error) {
+	role, groups, err := c.server.engine.Role(c.login.ctx, r.user)
 	if err != nil {
 		return nil, err
 	}
@@ -40,7 +39,7 @@ func (c *connection) authenticate(ctx context.Context, r *startupRequest) (*cata
 		return nil, pgerror.Newf(pgerror.InvalidAuthorization, "certificate authentication failed for user \"%s\"", r.user).
 			WithDetail("The certificate is that of \"%s\".", name)
 	case r.method == hba.Password:
-		if err := c.checkPassword(ctx, client, role); err != nil {
+		if err := c.checkPassword(client, role); err != nil {
 			return nil, err
 		}
 	}
@@ -82,7 +81,7 @@ func (c *connection) certifiedName() (string, bool) {
 
 // checkPassword asks for the role's password. A role that does not exist, has no password or has an expired one fails
 // exactly as a wrong password does.
-func (c *connection) checkPassword(ctx context.Context, client hba.Client, role *catalog.Role) error {
+func (c *connection) checkPassword(client hba.Client, role *catalog.Role) error {
 	verifier := ""
 	if role != nil {
 		verifier = role.Password
@@ -96,7 +95,7 @@ func (c *connection) checkPassword(ctx context.Context, client hba.Client, role 
 		return pgerror.Newf(pgerror.InvalidAuthorization, "too many failed login attempts for user \"%s\"", client.User).
 			WithHint("Find the client on this host that uses a wrong password, and try again in a few seconds.")
 	}
-	if err := c.login.pause(ctx, delay); err != nil {
+	if err := c.login.pause(delay); err != nil {
 		return err
 	}
 	if proof == "" {

@@ -231,7 +231,7 @@ func (c *connection) open(r *startupRequest) error {
 	if c.server.draining.Load() {
 		return pgerror.New(pgerror.CannotConnectNow, "the database system is shutting down")
 	}
-	role, err := c.authenticate(c.login.ctx, r)
+	role, err := c.authenticate(r)
 	if err != nil {
 		return err
 	}
