@@ -144,7 +144,7 @@ func (in *copyInput) binaryField(row, i int) error {
 	if !ok {
 		return in.at(pgerror.New(pgerror.BadCopyFileFormat, "unexpected EOF in COPY data"), in.line, c.Name, nil)
 	}
-	d, err := types.ParseBinary(c.Type, value)
+	d, err := types.ParseBinary(&in.session.types, c.Type, value)
 	if err == nil && c.Type.Typmod >= 0 {
 		d, err = in.coerce(i, d)
 	}

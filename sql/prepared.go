@@ -328,7 +328,7 @@ func (s *Session) parameter(t *types.T, value []byte, format int16) (types.Datum
 	case value == nil:
 		return types.DNull, nil
 	case format == 1:
-		return types.ParseBinary(t, value)
+		return types.ParseBinary(&s.types, t, value)
 	case format != 0:
 		return types.Datum{}, pgerror.Newf(pgerror.InvalidParameterValue, "unsupported format code: %d", format)
 	case t.OID == types.Int4OID || t.OID == types.Int8OID:

@@ -120,7 +120,8 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.bindExpression, s.changed, s.actAsFunc = s.boundExpression, s.countChanges, s.actAs
 	s.customSettings, s.identities.ids = make(map[string]bool), make(map[string]catalog.ID)
 	s.notInserted = s.inserts.notInserted
-	s.types.Session, s.types.Warn = s, s.diagnostics.warn
+	s.types.SetSession(s)
+	s.types.Warn, s.types.Abandoned = s.diagnostics.warn, &types.AbandonedCalls{}
 	s.types.Now, s.types.Ctx, s.types.Budget = server.now, s.ctx, s.memory
 	return s
 }
@@ -183,6 +184,7 @@ func (s *Session) Close() {
 	s.rollback()
 	s.closeAdvisory()
 	s.endTemporary()
+	s.types.Abandoned.Wait()
 	s.server.remove(s)
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -221,7 +221,7 @@ func readyApart(s scalar) bool {
 			return false
 		}
 		settings := *s.rt.env.Types
-		settings.Session = nil
+		settings.SetSession(nil)
 		s.apart, s.apartIn, parts = &settings, s.rt.execution, s.arguments
 	case *coalesce:
 		parts = s.arguments

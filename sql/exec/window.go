@@ -41,6 +41,7 @@ type window struct {
 
 // windowItem is one function.
 type windowItem struct {
+	memory    valueMemory // of an aggregate's state
 	function  *types.Bound
 	arguments []int
 	filter    int // -1: none
@@ -468,7 +469,9 @@ func (v *windowView) aggregate(i int) (types.Datum, error) {
 	empty := func(r interval) bool { return r.start == r.end }
 	grows := v.state != nil && empty(v.runs[1]) && empty(v.runs[2]) && empty(v.covered[1]) && empty(v.covered[2]) &&
 		v.covered[0].start == v.runs[0].start && v.covered[0].end <= v.runs[0].end
-	from := v.covered[0].end
+	from, env := v.covered[0].end, v.window.rt.env.Types
+	v.item.memory.begin(env)
+	defer v.item.memory.end(v.window.rt, env)
 	if !grows {
 		v.state = v.item.function.NewAccumulator()
 		from = v.runs[0].start
@@ -484,8 +487,11 @@ func (v *windowView) aggregate(i int) (types.Datum, error) {
 		}
 	}
 	v.covered = v.runs
+	if err := env.Reserve(2 * v.state.MemoryBytes()); err != nil { // The result is a copy of the state.
+		return types.Datum{}, err
+	}
 	var err error
-	v.result, err = v.state.Result(v.window.rt.env.Types)
+	v.result, err = v.state.Result(env)
 	return v.result, err
 }
 

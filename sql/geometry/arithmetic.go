@@ -3,6 +3,7 @@ package geometry
 import (
 	"math"
 
+	"github.com/cairndb/cairn/sql/limit"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -36,7 +37,20 @@ func maximum(a, b float64) float64 {
 
 // arithmetic computes with floats and keeps the first error: 22003 where a result is out
 // of range, 22012 for a division by zero.
-type arithmetic struct{ err error }
+type arithmetic struct {
+	limiter limit.Limiter
+	err     error
+	// depth is that of the recursion in isSegmentInside.
+	depth int
+}
+
+// stops reports whether a loop must end, because the computation has failed or the statement is canceled.
+func (c *arithmetic) stops() bool {
+	if c.err == nil {
+		c.err = c.limiter.Interrupted()
+	}
+	return c.err != nil
+}
 
 func (c *arithmetic) fail(code, message string) {
 	if c.err == nil {

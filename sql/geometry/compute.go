@@ -1,6 +1,10 @@
 package geometry
 
-import "math"
+import (
+	"math"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+)
 
 // is reports whether two points are the same; NaN is itself here.
 func (p Point) is(q Point) bool {
@@ -268,6 +272,9 @@ func (p Polygon) segments() []Segment { return Path{true, p}.segments() }
 
 func (c *arithmetic) anySegmentsMeet(a, b []Segment) bool {
 	for _, s := range a {
+		if c.stops() {
+			return false
+		}
 		for _, t := range b {
 			if _, ok := c.segmentsMeet(s, t); ok {
 				return true
@@ -359,6 +366,14 @@ func (c *arithmetic) toPolygon(p Point, polygon Polygon) float64 {
 // isSegmentInside reports whether a segment is in a polygon, by looking at its parts
 // between the edges, from one on, that it crosses.
 func (c *arithmetic) isSegmentInside(p, q Point, edges []Segment, from int, polygon Polygon) bool {
+	const maxDepth = 10000
+	if c.depth++; c.depth > maxDepth {
+		c.fail(pgerror.StatementTooComplex, "stack depth limit exceeded")
+	}
+	defer func() { c.depth-- }()
+	if c.stops() {
+		return false
+	}
 	crossed := false
 	for i := from; i < len(edges); i++ {
 		edge := edges[i]
@@ -416,7 +431,7 @@ func (c *arithmetic) polygonContains(outer, inner Polygon) bool {
 
 // isSameRound reports whether two polygons have the same corners, from any on and in
 // either direction.
-func isSameRound(a, b Polygon) bool {
+func (c *arithmetic) isSameRound(a, b Polygon) bool {
 	n := len(a)
 	if n != len(b) {
 		return false
@@ -430,7 +445,7 @@ func isSameRound(a, b Polygon) bool {
 		return true
 	}
 	for start, p := range b {
-		if p.is(a[0]) && (follows(start, 1) || follows(start, -1)) {
+		if p.is(a[0]) && !c.stops() && (follows(start, 1) || follows(start, -1)) {
 			return true
 		}
 	}

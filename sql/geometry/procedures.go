@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/limit"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -17,7 +18,7 @@ type Value struct {
 }
 
 // Procedure computes something of values that are not NULL.
-type Procedure func(args []Value) (Value, error)
+type Procedure func(limiter limit.Limiter, args []Value) (Value, error)
 
 // argument reads a value as an A: a shape, a float64 or an int.
 func argument[A any](v Value) A {
@@ -71,22 +72,24 @@ func result(c *arithmetic, v any) (Value, error) {
 }
 
 func of1[A any](f func(c *arithmetic, a A) any) Procedure {
-	return func(args []Value) (Value, error) {
-		c := &arithmetic{}
+	return func(limiter limit.Limiter, args []Value) (Value, error) {
+		c := &arithmetic{limiter: limiter}
 		return result(c, f(c, argument[A](args[0])))
 	}
 }
 
 func of2[A, B any](f func(c *arithmetic, a A, b B) any) Procedure {
-	return func(args []Value) (Value, error) {
-		c := &arithmetic{}
+	return func(limiter limit.Limiter, args []Value) (Value, error) {
+		c := &arithmetic{limiter: limiter}
 		return result(c, f(c, argument[A](args[0]), argument[B](args[1])))
 	}
 }
 
 // swapped is a procedure with its two arguments the other way round.
 func swapped(p Procedure) Procedure {
-	return func(args []Value) (Value, error) { return p([]Value{args[1], args[0]}) }
+	return func(limiter limit.Limiter, args []Value) (Value, error) {
+		return p(limiter, []Value{args[1], args[0]})
+	}
 }
 
 // pointOrNull is the point of something that is nearest to something else.
@@ -321,6 +324,9 @@ func addPaths(all map[string]Procedure) {
 func (c *arithmetic) shortest(a, b []Segment) any {
 	var shortest any
 	for _, s := range a {
+		if c.stops() {
+			return nil
+		}
 		for _, t := range b {
 			if d := c.onSegmentToSegment(s, t).distance; shortest == nil || before(d, shortest.(float64)) {
 				shortest = d
@@ -332,7 +338,7 @@ func (c *arithmetic) shortest(a, b []Segment) any {
 
 func addPolygons(all map[string]Procedure) {
 	all["poly_npoints"] = of1(func(_ *arithmetic, a Polygon) any { return len(a) })
-	all["poly_same"] = of2(func(_ *arithmetic, a, b Polygon) any { return isSameRound(a, b) })
+	all["poly_same"] = of2(func(c *arithmetic, a, b Polygon) any { return c.isSameRound(a, b) })
 	all["poly_contain"] = of2(func(c *arithmetic, a, b Polygon) any { return c.polygonContains(a, b) })
 	all["poly_contained"] = swapped(all["poly_contain"])
 	all["poly_contain_pt"] = of2(func(c *arithmetic, a Polygon, b Point) any { return c.isInside(b, a) })
@@ -528,6 +534,9 @@ func addConversions(all map[string]Procedure) {
 			c.fail(pgerror.InvalidParameterValue, "must request at least 2 points")
 		case corners > 1<<26:
 			c.fail(pgerror.ProgramLimitExceeded, "too many points requested")
+		default:
+			const cornerBytes = 64 // in the polygon, and in its encoded form
+			c.err = c.limiter.Reserve(cornerBytes * int64(corners))
 		}
 		if c.err != nil {
 			return nil
@@ -535,6 +544,9 @@ func addConversions(all map[string]Procedure) {
 		polygon := make(Polygon, corners)
 		step := c.over(2*math.Pi, float64(corners))
 		for i := range polygon {
+			if c.stops() {
+				return nil
+			}
 			sin, cos := math.Sincos(c.times(step, float64(i)))
 			polygon[i] = Point{c.minus(a.Center.X, c.times(a.Radius, cos)), c.plus(a.Center.Y, c.times(a.Radius, sin))}
 		}

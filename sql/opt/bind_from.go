@@ -342,11 +342,11 @@ func (b *binder) viewColumns(v *catalog.View) *query {
 // sequence makes the row that a sequence has as a relation.
 func (b *binder) sequence(d *catalog.Sequence) (*query, error) {
 	called := internalCall("is_called", 'v', types.Boolean, nil, func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
-		_, called, err := ctx.Session.LastSequenceValue(ctx.Ctx, types.OID(d.ID))
+		_, called, err := ctx.Session().LastSequenceValue(ctx.Ctx, types.OID(d.ID))
 		return types.Bool(called), err
 	})
 	stored := internalCall("last_value", 'v', types.Int8, nil, func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
-		value, _, err := ctx.Session.LastSequenceValue(ctx.Ctx, types.OID(d.ID))
+		value, _, err := ctx.Session().LastSequenceValue(ctx.Ctx, types.OID(d.ID))
 		return types.Int(value), err
 	})
 	zero := &Constant{Value: types.Int(0), T: types.Int8}

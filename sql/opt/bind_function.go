@@ -219,13 +219,7 @@ func (b *binder) defineColumns(out *boundSet, definitions []parser.ColumnDefinit
 		}
 	}
 	bound := *out.SetItem.Function
-	bound.Return = rowType(fields)
-	if bound.BindRows != nil {
-		bound.Rows = bound.BindRows(bound.Args, bound.Return)
-	}
-	if bound.Bind != nil {
-		bound.Eval = bound.Bind(bound.Args, bound.Return)
-	}
+	bound.SetReturn(rowType(fields))
 	out.SetItem.Function = &bound
 	if bound.Kind == types.ScalarFunction {
 		out.Scalar = &Call{Function: &bound, Arguments: out.Arguments}

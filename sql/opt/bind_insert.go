@@ -369,7 +369,7 @@ func (b *binder) defaultValue(t *catalog.Table, c *catalog.Column) (Scalar, erro
 func identityValue(c *catalog.Column) Scalar {
 	sequence := &Constant{Value: types.Int(int64(c.OwnedSequence)), T: types.Regclass}
 	next := func(ctx *types.Context, arguments []types.Datum) (types.Datum, error) {
-		n, err := ctx.Session.NextIdentity(ctx.Ctx, types.OID(arguments[0].I), ctx.Call)
+		n, err := ctx.Session().NextIdentity(ctx.Ctx, types.OID(arguments[0].I), ctx.Call)
 		return types.Int(n), err
 	}
 	return internalCall("nextval", 'v', types.Int8, []Scalar{sequence}, next)

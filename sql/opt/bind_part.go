@@ -109,8 +109,8 @@ func (b *binder) withJSONPart(s *space, old Scalar, steps []parser.IndirectionSt
 		}
 		arguments = append(arguments, key)
 	}
-	eval := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		return types.AssignJSON(a[0], array, a[2:], a[1])
+	eval := func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		return types.AssignJSON(ctx, a[0], array, a[2:], a[1])
 	}
 	return b.assignmentCall(arguments, types.JSONB, eval, at), nil
 }

@@ -62,9 +62,13 @@ func (b *binder) foldNode(s Scalar) Scalar {
 		if !ok || e.Cast.Volatility != 'i' && e.Cast.Volatility != 0 || k.T.OID == types.UnknownOID && !k.Value.Null {
 			return s
 		}
-		d, err := e.Cast.Eval(b.types, k.Value)
+		env := *b.types
+		env.Budget, env.Reservation = foldingBudget{}, nil
+		d, err := e.Cast.Eval(&env, k.Value)
 		if err != nil {
-			b.noteFailure(s, err)
+			if err != errTooLargeToFold {
+				b.noteFailure(s, err)
+			}
 			return s
 		}
 		b.noteOutputSettings(k.T, e.Cast.To)

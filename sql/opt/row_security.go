@@ -44,7 +44,7 @@ func (b *binder) secure(u *relationUse) error {
 		return err
 	}
 	b.sensitive("row_security")
-	if enabled, _ := b.types.Session.Setting(b.ctx, "row_security"); enabled == "off" {
+	if enabled, _ := b.types.Setting("row_security"); enabled == "off" {
 		e := pgerror.Newf(pgerror.InsufficientPrivilege,
 			"query would be affected by row-level security policy for table %q", t.Name)
 		if rights.Owns(t) {

@@ -16,12 +16,16 @@ type division struct {
 // nil if the text of a back reference isn't there.
 func (m *matcher) captures(begin, end int) []int {
 	e := m.expression
+	defer m.returnTo(m.held)
 	m.groups = make([]int, 2*e.groups)
 	ends := []int{end}
 	if e.references {
 		ends = m.preferred(e.root, begin, len(m.text))
 	}
 	for _, end := range ends {
+		if m.err != nil {
+			break
+		}
 		for i := range m.groups {
 			m.groups[i] = -1
 		}
@@ -43,6 +47,15 @@ func (m *matcher) preferred(n *node, begin, limit int) []int {
 
 // attempt takes back the groups that were found if it fails.
 func (m *matcher) attempt(f func() bool) bool {
+	// The stack counts too, and is bounded even without a budget, because its overflow would end the process.
+	const frameBytes, maximumHeld = 1024, 256 << 20
+	defer m.returnTo(m.held)
+	if m.steps += len(m.groups) / 16; m.held > maximumHeld && m.err == nil {
+		m.err = errTooLong()
+	}
+	if !m.take(&m.held, frameBytes+8*len(m.groups)) {
+		return false
+	}
 	before := slices.Clone(m.groups)
 	if f() {
 		return true
@@ -79,7 +92,12 @@ func (m *matcher) divide(n *node, begin, end int) bool {
 			return m.fits(part, begin, end) && m.attempt(func() bool { return m.divide(part, begin, end) })
 		})
 	case repetition:
-		return m.divideRepetition(division{n, 0, begin, end})
+		const manyRounds = 256
+		d := division{n, 0, begin, end}
+		if n.most == unbounded && end-begin > manyRounds && m.attempt(func() bool { return m.divideDirectly(d) }) {
+			return true
+		}
+		return m.divideRepetition(d)
 	}
 	return true
 }
@@ -95,11 +113,35 @@ func (m *matcher) divideSequence(n *node, i, begin, end int) bool {
 		return m.divide(part, begin, end)
 	}
 	rest := &node{begin: n.parts[i+1].begin, end: n.end}
+	defer m.returnTo(m.held)
 	return slices.ContainsFunc(m.preferred(part, begin, end), func(middle int) bool {
 		return m.fits(rest, middle, end) && m.attempt(func() bool {
 			return m.divide(part, begin, middle) && m.divideSequence(n, i+1, middle, end)
 		})
 	})
+}
+
+// divideDirectly divides an unbounded repetition if each round can end where it prefers to. That is the first division
+// that divideRepetition would try, and a loop finds it without a stack frame for each round.
+func (m *matcher) divideDirectly(d division) bool {
+	for held := m.held; d.begin < d.end; d.rounds++ {
+		ends := m.preferred(d.repetition.parts[0], d.begin, d.end)
+		m.returnTo(held)
+		i := slices.IndexFunc(ends, func(middle int) bool { return middle > d.begin })
+		if i < 0 || !m.divideRound(d, ends[i]) {
+			return false
+		}
+		d.begin = ends[i]
+	}
+	return m.divideRepetition(d)
+}
+
+// divideRound divides the next round of a repetition, which ends at middle.
+func (m *matcher) divideRound(d division, middle int) bool {
+	for i := 2 * d.repetition.groupsBefore; i < 2*d.repetition.groupsAfter; i++ {
+		m.groups[i] = -1
+	}
+	return m.divide(d.repetition.parts[0], d.begin, middle)
 }
 
 // divideRepetition finds the next round of a repetition. Its groups are those of the
@@ -122,15 +164,14 @@ func (m *matcher) divideRepetition(d division) bool {
 	if _, ok := m.barren[d]; ok {
 		return false
 	}
+	defer m.returnTo(m.held)
 	found := slices.ContainsFunc(m.preferred(part, d.begin, d.end), func(middle int) bool {
 		return middle > d.begin && m.attempt(func() bool {
-			for i := 2 * n.groupsBefore; i < 2*n.groupsAfter; i++ {
-				m.groups[i] = -1
-			}
-			return m.divide(part, d.begin, middle) && m.divideRepetition(division{n, d.rounds + 1, middle, d.end})
+			return m.divideRound(d, middle) && m.divideRepetition(division{n, d.rounds + 1, middle, d.end})
 		})
 	})
-	if !found && !m.expression.references {
+	const entryBytes = 80
+	if !found && !m.expression.references && m.take(&m.kept, entryBytes) {
 		if m.barren == nil {
 			m.barren = map[division]struct{}{}
 		}

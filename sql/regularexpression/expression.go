@@ -12,10 +12,10 @@
 package regularexpression
 
 import (
-	"context"
 	"regexp"
-	"sync"
+	"strings"
 
+	"github.com/cairndb/cairn/sql/limit"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -45,24 +45,23 @@ type Expression struct {
 // Groups returns how many subexpressions capture.
 func (e *Expression) Groups() int { return e.groups }
 
-// Matches reports whether the text has a match. It fails if ctx ends during a long search.
-func (e *Expression) Matches(ctx context.Context, text string) (bool, error) {
+// Matches reports whether the text has a match. It fails if the statement is canceled during a long search.
+func (e *Expression) Matches(limiter limit.Limiter, text string) (bool, error) {
 	if e.plain == nil {
-		found, err := e.Match(ctx, text, 0)
+		found, err := e.Match(limiter, text, 0)
 		return found != nil, err
 	}
-	if len(text)*len(e.program) <= uninterruptedSteps {
-		return e.plain.MatchString(text), nil
+	if reader := ReaderIfLong(limiter, text, len(e.program)); reader != nil {
+		return e.plain.MatchReader(reader), limiter.Interrupted()
 	}
-	found := e.plain.MatchReader(&interruptibleReader{ctx, text})
-	return found, ctx.Err()
+	return e.plain.MatchString(text), nil
 }
 
 // Match returns the first match that begins at the byte offset from or later: its
 // bounds and those of each group, -1 for one that took no part. nil: there is none.
-// It fails where the search would take too long, or if ctx ends.
-func (e *Expression) Match(ctx context.Context, text string, from int) ([]int, error) {
-	m := &matcher{ctx: ctx, expression: e, text: text}
+// It fails where the search would take too long, or if the limiter stops it.
+func (e *Expression) Match(limiter limit.Limiter, text string, from int) ([]int, error) {
+	m := &matcher{limiter: limiter, expression: e, text: text}
 	for {
 		begin, shortest, longest := m.search(e.root, from)
 		if m.err != nil {
@@ -95,39 +94,26 @@ type key struct {
 	options Options
 }
 
-type compiled struct {
-	expression *Expression
-	err        *pgerror.Error
-}
+var cache Cache[key, *Expression]
 
-// cache keeps compiled patterns; once it has many it starts afresh.
-var cache struct {
-	sync.Mutex // guards entries
-	entries    map[key]compiled
-}
-
-const cacheSize = 256
+// compileBytes is the memory that compiling takes for each byte of a pattern, up to maximumProgram of them.
+const compileBytes = 768
 
 // Compile parses a pattern. Malformed ones are 2201B. Results are cached.
-func Compile(pattern string, options Options) (*Expression, error) {
-	k := key{pattern, options}
-	cache.Lock()
-	c, ok := cache.entries[k]
-	cache.Unlock()
-	if !ok {
-		c.expression, c.err = compile(pattern, options)
-		cache.Lock()
-		if len(cache.entries) >= cacheSize || cache.entries == nil {
-			cache.entries = make(map[key]compiled)
-		}
-		cache.entries[k] = c
-		cache.Unlock()
+func Compile(limiter limit.Limiter, pattern string, options Options) (*Expression, error) {
+	if e, ok := cache.Get(key{pattern, options}); ok {
+		return e, nil
 	}
-	if c.err != nil {
-		e := *c.err
-		return nil, &e
+	const classBytes = 32 // A bracket expression can be longer than that.
+	if err := limiter.Reserve(int64(compileBytes*min(len(pattern), maximumProgram) + classBytes*len(pattern))); err != nil {
+		return nil, err
 	}
-	return c.expression, nil
+	e, err := compile(pattern, options)
+	if err != nil {
+		return nil, err
+	}
+	cache.Put(key{strings.Clone(pattern), options}, e, len(pattern)+len(e.program))
+	return e, nil
 }
 
 func compile(pattern string, options Options) (*Expression, *pgerror.Error) {
@@ -139,12 +125,19 @@ func compile(pattern string, options Options) (*Expression, *pgerror.Error) {
 	e := &Expression{root: root, groups: len(p.groups), ignoreCase: p.options.IgnoreCase, references: p.references}
 	c := compiler{groups: p.groups}
 	if !c.emit(root) {
-		return nil, invalid("regular expression is too complex")
+		return nil, errTooComplex()
 	}
 	e.program = c.program
-	e.plain = plain(root, e.ignoreCase)
+	if len(pattern)+len(e.program) <= maximumPlain {
+		e.plain = plain(root, e.ignoreCase)
+	}
 	return e, nil
 }
+
+// maximumPlain bounds the patterns that are also given to Go's package, whose compiler cannot be interrupted.
+const maximumPlain = 30000
+
+func errTooComplex() *pgerror.Error { return invalid("regular expression is too complex") }
 
 func errTooLong() error {
 	return pgerror.New(pgerror.InvalidRegularExpression, "regular expression failed: regular expression is too complex")

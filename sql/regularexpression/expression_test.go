@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/cairndb/cairn/sql/limit"
 )
 
 func TestMatch(t *testing.T) {
@@ -37,12 +39,12 @@ func TestMatch(t *testing.T) {
 		{`a|`, "b", "[0 0]"},
 		{`\x41\u0042\103`, "ABC", "[0 3]"},
 	} {
-		e, err := Compile(c.pattern, Options{})
+		e, err := Compile(limit.None, c.pattern, Options{})
 		if err != nil {
 			t.Errorf("%s: %v", c.pattern, err)
 			continue
 		}
-		found, err := e.Match(t.Context(), c.text, 0)
+		found, err := e.Match(limit.None, c.text, 0)
 		got := fmt.Sprint(found)
 		if found == nil {
 			got = ""
@@ -50,7 +52,7 @@ func TestMatch(t *testing.T) {
 		if err != nil || got != c.want {
 			t.Errorf("%q in %q: got %s, %v, want %s", c.pattern, c.text, got, err, c.want)
 		}
-		if matches, err := e.Matches(t.Context(), c.text); err != nil || matches != (c.want != "") {
+		if matches, err := e.Matches(limit.None, c.text); err != nil || matches != (c.want != "") {
 			t.Errorf("%q in %q: Matches is %t, %v", c.pattern, c.text, matches, err)
 		}
 	}
@@ -63,7 +65,7 @@ func TestMalformed(t *testing.T) {
 		`\1`: "invalid backreference number", `(\1)`: "invalid backreference number", `[[:x:]]`: "invalid character class", `[b-a]`: "invalid character range",
 		`(?z)a`: "invalid embedded option", `((a{255}){255}){255}`: "regular expression is too complex",
 	} {
-		if _, err := Compile(pattern, Options{}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Compile(limit.None, pattern, Options{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", pattern, err, want)
 		}
 	}
@@ -79,11 +81,11 @@ func FuzzMatch(f *testing.F) {
 		if len(pattern) > 100 || len(text) > 100 {
 			return
 		}
-		e, err := Compile(pattern, Options{})
+		e, err := Compile(limit.None, pattern, Options{})
 		if err != nil {
 			return
 		}
-		found, err := e.Match(t.Context(), text, 0)
+		found, err := e.Match(limit.None, text, 0)
 		if err != nil {
 			return
 		}

@@ -71,7 +71,7 @@ const (
 	noWordBoundary
 )
 
-// class is a set of characters, as pairs of bounds.
+// class is a set of characters, as pairs of bounds. Once it has been parsed they ascend and do not overlap.
 type class struct {
 	ranges  []rune
 	negated bool
@@ -80,12 +80,8 @@ type class struct {
 func (c *class) add(low, high rune) { c.ranges = append(c.ranges, low, high) }
 
 func (c *class) contains(r rune) bool {
-	for i := 0; i < len(c.ranges); i += 2 {
-		if r >= c.ranges[i] && r <= c.ranges[i+1] {
-			return !c.negated
-		}
-	}
-	return c.negated
+	i, isBound := slices.BinarySearch(c.ranges, r)
+	return (isBound || i%2 == 1) != c.negated
 }
 
 // matches is contains, for a letter in either case.
@@ -118,6 +114,8 @@ type parser struct {
 	references bool
 	// plain: within look-around, where nothing captures.
 	plain int
+	// parts counts atoms and branches, each of which becomes an instruction or more.
+	parts int
 }
 
 func (p *parser) parse(pattern string) (*node, *pgerror.Error) {
@@ -139,6 +137,9 @@ func (p *parser) parse(pattern string) (*node, *pgerror.Error) {
 		}
 	}
 	if p.options.Literal {
+		if utf8.RuneCountInString(pattern) > maximumProgram {
+			return nil, errTooComplex()
+		}
 		all := &node{kind: sequence}
 		for _, r := range pattern {
 			all.parts = append(all.parts, character(r))
@@ -258,6 +259,9 @@ func (p *parser) alternatives() (*node, *pgerror.Error) {
 func (p *parser) branch() (*node, *pgerror.Error) {
 	out := &node{kind: sequence}
 	for {
+		if p.parts++; p.parts > maximumProgram {
+			return nil, errTooComplex()
+		}
 		if err := p.blanks(); err != nil {
 			return nil, err
 		}
@@ -400,7 +404,7 @@ var lookArounds = []struct {
 
 func (p *parser) parenthesis() (*node, *pgerror.Error) {
 	if p.depth++; p.depth > maximumDepth {
-		return nil, invalid("regular expression is too complex")
+		return nil, errTooComplex()
 	}
 	rest := p.text[p.at:]
 	for _, l := range lookArounds {
@@ -498,10 +502,10 @@ func shorthand(c byte) (ranges []rune, negated, ok bool) {
 
 // namedClasses are those of [:name:]. They are of ASCII, as in the locale C.
 var namedClasses = map[string][]rune{
-	"alnum": {'0', '9', 'A', 'Z', 'a', 'z'}, "alpha": {'A', 'Z', 'a', 'z'}, "ascii": {0, 127}, "blank": {' ', ' ', '\t', '\t'},
+	"alnum": {'0', '9', 'A', 'Z', 'a', 'z'}, "alpha": {'A', 'Z', 'a', 'z'}, "ascii": {0, 127}, "blank": {'\t', '\t', ' ', ' '},
 	"cntrl": {0, 31, 127, 127}, "digit": {'0', '9'}, "graph": {33, 126}, "lower": {'a', 'z'}, "print": {32, 126},
 	"punct": {33, 47, 58, 64, 91, 96, 123, 126}, "space": {9, 13, ' ', ' '}, "upper": {'A', 'Z'},
-	"xdigit": {'0', '9', 'A', 'F', 'a', 'f'}, "word": {'0', '9', 'A', 'Z', 'a', 'z', '_', '_'},
+	"xdigit": {'0', '9', 'A', 'F', 'a', 'f'}, "word": {'0', '9', 'A', 'Z', '_', '_', 'a', 'z'},
 }
 
 var simpleEscapes = map[byte]rune{'a': 7, 'b': 8, 'B': '\\', 'e': 27, 'f': 12, 'n': 10, 'r': 13, 't': 9, 'v': 11}
@@ -579,6 +583,7 @@ func (p *parser) bracket() (*node, *pgerror.Error) {
 		}
 		if p.text[p.at] == ']' && !first {
 			p.at++
+			out.class.ranges = merged(out.class.ranges)
 			return out, nil
 		}
 		if err := p.bracketItem(&out.class, first); err != nil {
@@ -685,16 +690,29 @@ func (p *parser) named(delimiter byte) (string, *pgerror.Error) {
 	return rest[:end], nil
 }
 
-// complement returns the ranges of all other characters.
-func complement(ranges []rune) []rune {
-	var pairs [][2]rune
-	for i := 0; i < len(ranges); i += 2 {
-		pairs = append(pairs, [2]rune{ranges[i], ranges[i+1]})
+// merged sorts ranges and joins those that overlap.
+func merged(ranges []rune) []rune {
+	pairs := make([][2]rune, len(ranges)/2)
+	for i := range pairs {
+		pairs[i] = [2]rune(ranges[2*i:])
 	}
 	slices.SortFunc(pairs, func(a, b [2]rune) int { return int(a[0] - b[0]) })
 	var out []rune
-	next := rune(0)
 	for _, pair := range pairs {
+		if last := len(out) - 1; last >= 0 && pair[0] <= out[last] {
+			out[last] = max(out[last], pair[1])
+		} else {
+			out = append(out, pair[0], pair[1])
+		}
+	}
+	return out
+}
+
+// complement returns the ranges of all other characters. The given ones ascend.
+func complement(ranges []rune) []rune {
+	var out []rune
+	next := rune(0)
+	for pair := range slices.Chunk(ranges, 2) {
 		if pair[0] > next {
 			out = append(out, next, pair[0]-1)
 		}

@@ -1,26 +1,36 @@
 package regularexpression
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"regexp"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/cairndb/cairn/sql/limit"
 )
 
 // uninterruptedSteps bounds the product of the lengths of a text and a program that Go's package matches without
-// checks for cancellation: a few tenths of a second at worst. Its search in a string is faster than that in a reader.
-const uninterruptedSteps = 1 << 25
+// checks for cancellation: a few hundredths of a second at worst. Its search in a string is faster than that in a reader.
+const uninterruptedSteps = 1 << 22
 
-// interruptibleReader reads a text, which ends early if the context does.
+// ReaderIfLong returns a reader of the text if searching it with a program of the given size can take long, and else
+// nil. The reader ends early if the statement is canceled, so the caller must check that after the search.
+func ReaderIfLong(limiter limit.Limiter, text string, programSize int) io.RuneReader {
+	if len(text)*programSize <= uninterruptedSteps {
+		return nil
+	}
+	return &interruptibleReader{limiter, text}
+}
+
+// interruptibleReader reads a text, which ends early if the statement is canceled.
 type interruptibleReader struct {
-	ctx  context.Context
-	rest string
+	limiter limit.Limiter
+	rest    string
 }
 
 func (r *interruptibleReader) ReadRune() (rune, int, error) {
-	if r.rest == "" || r.ctx.Err() != nil {
+	if r.rest == "" || r.limiter.Interrupted() != nil {
 		return 0, 0, io.EOF
 	}
 	c, size := utf8.DecodeRuneInString(r.rest)

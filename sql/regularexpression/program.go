@@ -31,6 +31,8 @@ type compiler struct {
 	// references counts the back references that the part is being copied for. Such a copy omits the group's
 	// constraints, because they apply where the group matched and not where its text is repeated.
 	references int
+	// emitted counts the calls of emit, because repetitions of an empty part take time but add no instructions.
+	emitted int
 }
 
 func (c *compiler) add(i instruction) int {
@@ -44,7 +46,7 @@ func (c *compiler) emit(n *node) bool {
 		n.begin = len(c.program)
 		defer func() { n.end = len(c.program) }()
 	}
-	if len(c.program) > maximumProgram {
+	if c.emitted++; len(c.program) > maximumProgram || c.emitted > 10*maximumProgram {
 		return false
 	}
 	if c.references > 0 && (n.kind == constraint || n.kind == lookAround) {

@@ -1,13 +1,14 @@
 package regularexpression
 
 import (
-	"context"
 	"unicode/utf8"
+
+	"github.com/cairndb/cairn/sql/limit"
 )
 
 // matcher applies an expression to a text.
 type matcher struct {
-	ctx        context.Context
+	limiter    limit.Limiter
 	expression *Expression
 	text       string
 	// behind remembers for each look-behind the places where its part ends.
@@ -18,8 +19,10 @@ type matcher struct {
 	barren map[division]struct{}
 	// steps counts the work; with maximumSteps it is given up.
 	steps int
-	// nextCheck is the number of steps at which the context and maximumSteps are checked again.
+	// nextCheck is the number of steps at which the limiter and maximumSteps are checked again.
 	nextCheck int
+	// held is the memory of the choices that a division may return to, and kept that of behind and barren.
+	held, kept int64
 	// err says why the search was given up. Its results are then meaningless.
 	err error
 }
@@ -33,7 +36,7 @@ const stepsPerCheck = 100_000
 
 // givesUp reports whether the search must end.
 func (m *matcher) givesUp() bool {
-	if m.err = m.ctx.Err(); m.err == nil && m.steps > maximumSteps {
+	if m.err = m.limiter.Interrupted(); m.err == nil && m.steps > maximumSteps {
 		m.err = errTooLong()
 	}
 	if m.err == nil {
@@ -41,6 +44,17 @@ func (m *matcher) givesUp() bool {
 	}
 	return m.err != nil
 }
+
+// take adds bytes to held or kept, and reports whether the search may go on.
+func (m *matcher) take(counter *int64, bytes int) bool {
+	if *counter += int64(bytes); m.err == nil {
+		m.err = m.limiter.Reserve(m.held + m.kept)
+	}
+	return m.err == nil
+}
+
+// returnTo sets held to an earlier value.
+func (m *matcher) returnTo(held int64) { m.held = held }
 
 // thread is a place in the program that the text read so far leads to; begin is
 // where its match began.
@@ -78,12 +92,13 @@ func (m *matcher) search(n *node, from int) (begin, shortest, longest int) {
 	return begin, shortest, longest
 }
 
-// ends returns where the part may end if it begins at a place, in their order.
+// ends returns where the part may end if it begins at a place, in their order. It adds their memory to held.
 func (m *matcher) ends(n *node, begin, limit int) []int {
+	const endBytes = 16 // The slice may have twice the capacity that it needs.
 	var out []int
 	m.run(n, begin, limit, false, func(_ thread, at int) bool {
 		out = append(out, at)
-		return true
+		return m.take(&m.held, endBytes)
 	})
 	return out
 }
@@ -102,7 +117,7 @@ func (m *matcher) fits(n *node, begin, end int) bool {
 // matched at each place where it may end, in their order, until that is false.
 // anywhere: a match may begin at any place, until the first is found.
 func (m *matcher) run(n *node, from, limit int, anywhere bool, matched func(t thread, at int) bool) {
-	if m.err != nil {
+	if m.steps += (n.end-n.begin)/16 + 1; m.err != nil || m.steps > m.nextCheck && m.givesUp() {
 		return
 	}
 	current, next := newThreads(n.end-n.begin+1), newThreads(n.end-n.begin+1)
@@ -213,14 +228,18 @@ func (m *matcher) looksAround(n *node, at int) bool {
 	}
 	places, ok := m.behind[n]
 	if !ok {
+		if !m.take(&m.kept, len(m.text)) {
+			return false
+		}
 		places = make([]bool, len(m.text)+1)
-		for begin := 0; begin <= len(m.text); begin++ {
+		for begin := 0; begin <= len(m.text) && m.err == nil; begin++ {
 			if begin < len(m.text) && !utf8.RuneStart(m.text[begin]) {
 				continue
 			}
-			for _, end := range m.ends(part, begin, len(m.text)) {
+			m.run(part, begin, len(m.text), false, func(_ thread, end int) bool {
 				places[end] = true
-			}
+				return true
+			})
 		}
 		if m.behind == nil {
 			m.behind = map[*node][]bool{}

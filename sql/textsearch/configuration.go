@@ -1,6 +1,7 @@
 package textsearch
 
 import (
+	"cmp"
 	"embed"
 	"slices"
 	"strings"
@@ -25,6 +26,8 @@ import (
 	"github.com/blevesearch/snowballstem/swedish"
 	"github.com/blevesearch/snowballstem/tamil"
 	"github.com/blevesearch/snowballstem/turkish"
+
+	"github.com/cairndb/cairn/sql/limit"
 )
 
 // stopWordFiles lists words that are in so many texts that nobody looks for them: those of
@@ -150,6 +153,8 @@ func (c *Configuration) Dictionary(t TokenType) *Dictionary {
 type Document struct {
 	words []documentWord
 	at    int
+	// atLast has the lexemes at the last possible position, which all later words share.
+	atLast map[string]bool
 	// TooLong tells that words were passed over because they are too long.
 	TooLong bool
 }
@@ -159,10 +164,14 @@ type documentWord struct {
 	at   int
 }
 
-// Add appends a text.
-func (d *Document) Add(c *Configuration, text string) {
+// Add appends a text. It fails if the limiter stops it.
+func (d *Document) Add(limiter limit.Limiter, c *Configuration, text string) error {
+	const wordBytes = 256
 	z := NewTokenizer(text)
 	for t, ok := z.Next(); ok; t, ok = z.Next() {
+		if err := cmp.Or(limiter.Interrupted(), limiter.Reserve(wordBytes*int64(len(d.words)))); err != nil {
+			return err
+		}
 		dictionary := c.Dictionary(t.Type)
 		switch {
 		case len(t.Text) > maxWord:
@@ -170,18 +179,34 @@ func (d *Document) Add(c *Configuration, text string) {
 		case dictionary != nil:
 			d.at = min(d.at+1, maxPosition)
 			if lexeme, ok := dictionary.Lexeme(t.Text); ok {
-				d.words = append(d.words, documentWord{lexeme, d.at})
+				d.addWord(lexeme)
 			}
 		}
 	}
+	return nil
+}
+
+func (d *Document) addWord(lexeme string) {
+	if d.at == maxPosition {
+		if d.atLast[lexeme] {
+			return
+		}
+		if d.atLast == nil {
+			d.atLast = map[string]bool{}
+		}
+		d.atLast[lexeme] = true
+	}
+	d.words = append(d.words, documentWord{lexeme, d.at})
 }
 
 // Part appends a text that no phrase reaches into from the one before.
-func (d *Document) Part(c *Configuration, text string) {
+func (d *Document) Part(limiter limit.Limiter, c *Configuration, text string) error {
 	before := len(d.words)
-	if d.Add(c, text); len(d.words) > before {
+	err := d.Add(limiter, c, text)
+	if len(d.words) > before {
 		d.at++
 	}
+	return err
 }
 
 // Vector returns the document as a value of tsvector.

@@ -1,11 +1,13 @@
 package textsearch
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/limit"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -135,6 +137,7 @@ func (t *headlineToken) countsAsWord() bool {
 func (t *headlineToken) isFound() bool { return t.word != nil && !t.repeated }
 
 type headline struct {
+	limiter limit.Limiter
 	*headlineOptions
 	tokens []headlineToken
 	query  Query
@@ -142,13 +145,15 @@ type headline struct {
 
 // Headline returns the parts of a text in which a query's words are, marked. options are
 // those of ts_headline. 22023 for options that make no sense.
-func Headline(c *Configuration, text string, q Query, options string) (string, error) {
+func Headline(limiter limit.Limiter, c *Configuration, text string, q Query, options string) (string, error) {
 	o, err := parseHeadlineOptions(options)
 	if err != nil {
 		return "", err
 	}
-	h := &headline{headlineOptions: o, query: q}
-	h.read(c, text)
+	h := &headline{headlineOptions: o, query: q, limiter: limiter}
+	if err := h.read(c, text); err != nil {
+		return "", err
+	}
 	switch {
 	case len(h.tokens) == 0:
 	case o.maxFragments > 0:
@@ -158,14 +163,32 @@ func Headline(c *Configuration, text string, q Query, options string) (string, e
 	default:
 		h.choose(h.best())
 	}
+	// The choice has ended early if the statement is canceled.
+	if err := cmp.Or(limiter.Interrupted(), limiter.Reserve(h.markupBytes())); err != nil {
+		return "", err
+	}
 	return h.String(), nil
 }
 
-func (h *headline) read(c *Configuration, text string) {
+// markupBytes bounds the memory for the marks and delimiters, which the options can make long.
+func (h *headline) markupBytes() (bytes int64) {
+	for i := range h.tokens {
+		if t := &h.tokens[i]; t.chosen && t.isFound() {
+			bytes += 2 * int64(len(h.start)+len(h.stop)+len(h.delimiter))
+		}
+	}
+	return bytes
+}
+
+func (h *headline) read(c *Configuration, text string) error {
+	const tokenBytes = 128
 	words := h.query.words(nil)
 	z := NewTokenizer(text)
 	at := 0
 	for t, ok := z.Next(); ok; t, ok = z.Next() {
+		if err := cmp.Or(h.limiter.Interrupted(), h.limiter.Reserve(tokenBytes*int64(len(h.tokens)))); err != nil {
+			return err
+		}
 		if len(t.Text) > maxWord {
 			continue
 		}
@@ -194,6 +217,7 @@ func (h *headline) read(c *Configuration, text string) {
 			h.tokens = append(h.tokens, again)
 		}
 	}
+	return nil
 }
 
 // nextFound returns the first token from i on that is a word of the query; -1: none is.
@@ -206,16 +230,19 @@ func (h *headline) nextFound(i int) int {
 	return -1
 }
 
-// cover returns the first part from a token on that the query matches, at most limit
-// tokens long.
+// cover returns the first part from a token on that the query matches, if it is not too
+// long. It finds none if the statement is canceled.
 func (h *headline) cover(from int) (first, last int, ok bool) {
 	if h.query == nil {
 		return 0, 0, false
 	}
-	limit := max(h.maxWords*10, 100) * max(h.maxFragments, 1)
+	longest := max(h.maxWords*10, 100) * max(h.maxFragments, 1)
 	for first = h.nextFound(from); first >= 0; first = h.nextFound(first + 1) {
 		w := window{places: make(map[*Node][]int)}
-		for last = first; last >= 0 && last-first < limit; last = h.nextFound(last + 1) {
+		for last = first; last >= 0 && last-first < longest; last = h.nextFound(last + 1) {
+			if h.limiter.Interrupted() != nil {
+				return 0, 0, false
+			}
 			t := &h.tokens[last]
 			w.add(occurrence{position: NewPosition(t.at, 0), words: []*Node{t.word}})
 			if h.query.matches(w.lookup) == yes {
@@ -373,7 +400,7 @@ func (h *headline) chooseFragments() {
 				best, found, words = f, f.found, f.words
 			}
 		}
-		if best == nil {
+		if best == nil || h.limiter.Interrupted() != nil {
 			break
 		}
 		some, best.gone = true, true

@@ -3,6 +3,8 @@ package textsearch
 import (
 	"slices"
 	"strings"
+
+	"github.com/cairndb/cairn/sql/limit"
 )
 
 // answer is what is known of a match. Of lexemes without positions nobody knows whether
@@ -28,8 +30,14 @@ type lookup func(word *Node, wanted bool) (answer, []int)
 
 // Matches reports whether the vector has what the query asks for; nothing matches an
 // empty query.
-func (v Vector) Matches(q Query) bool {
-	return q != nil && q.matches(v.lookup) == yes
+func (v Vector) Matches(limiter limit.Limiter, q Query) (bool, error) {
+	find := func(word *Node, wanted bool) (answer, []int) {
+		if limiter.Interrupted() != nil {
+			return no, nil
+		}
+		return v.lookup(word, wanted)
+	}
+	return q != nil && q.matches(find) == yes, limiter.Interrupted()
 }
 
 // matching returns the lexemes that a word of a query stands for.
@@ -67,7 +75,7 @@ func (v Vector) lookup(word *Node, wanted bool) (answer, []int) {
 	}
 	if len(lexemes) > 1 {
 		slices.Sort(at)
-		at = slices.Compact(at)
+		at = slices.Clone(slices.Compact(at)) // A deep phrase keeps many such lists.
 	}
 	return found, at
 }

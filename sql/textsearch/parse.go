@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/limit"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -27,8 +28,11 @@ const (
 // ParseQuery reads a query. The words are taken as they are where c is nil, else they
 // become its lexemes. notice is what the client should be told; "" for nothing. Errors are
 // 42601, 22023 for a phrase's distance, 54000 and 54001 for what is too large.
-func ParseQuery(c *Configuration, syntax Syntax, text string) (q Query, notice string, err error) {
-	p := &queryParser{r: wordReader{text: text, query: true, web: syntax == WebSyntax}, configuration: c, joinedBy: Phrase}
+func ParseQuery(limiter limit.Limiter, c *Configuration, syntax Syntax, text string) (
+	q Query, notice string, err error,
+) {
+	p := &queryParser{r: wordReader{text: text, query: true, web: syntax == WebSyntax}, configuration: c, joinedBy: Phrase,
+		limiter: limiter}
 	var n *Node
 	switch syntax {
 	case OperatorSyntax:
@@ -61,6 +65,7 @@ func ParseQuery(c *Configuration, syntax Syntax, text string) (q Query, notice s
 }
 
 type queryParser struct {
+	limiter       limit.Limiter
 	r             wordReader
 	configuration *Configuration
 	// joinedBy joins the words that one operand turns out to be.
@@ -225,7 +230,9 @@ func (p *queryParser) operand(text string, weights uint8, prefix bool) (*Node, e
 		return &Node{Word: text, Weights: weights, Prefix: prefix}, nil
 	}
 	var d Document
-	d.Add(p.configuration, text)
+	if err := d.Add(p.limiter, p.configuration, text); err != nil {
+		return nil, err
+	}
 	var n *Node
 	last := 0
 	join := func(right *Node) (err error) {
@@ -267,7 +274,9 @@ func (p *queryParser) web() (*Node, error) {
 			p.stopped = true
 			n = &Node{Operator: stopWord}
 		case r.text[r.at] == '-':
-			r.at++
+			if r.at++; len(stack) >= maxDepth {
+				return nil, errTooDeep()
+			}
 			stack = append(stack, pending{operator: Not})
 			continue
 		case r.text[r.at] == '"':

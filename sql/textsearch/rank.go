@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/cairndb/cairn/sql/limit"
 )
 
 // Weights are what the weights D, C, B and A count in ranks.
@@ -49,14 +51,14 @@ func nearness(distance int) float32 {
 
 // Rank is ts_rank: the more often the query's words are there the higher, and with And
 // and Phrase the closer they are.
-func (v Vector) Rank(weights Weights, q Query, normalization int) float32 {
+func (v Vector) Rank(limiter limit.Limiter, weights Weights, q Query, normalization int) (float32, error) {
 	if len(v) == 0 || q == nil {
-		return 0
+		return 0, nil
 	}
 	words := distinctWords(q)
 	rank := float32(0)
 	if (q.Operator == And || q.Operator == Phrase) && len(words) > 1 {
-		rank = v.rankByDistance(weights, words)
+		rank = v.rankByDistance(limiter, weights, words)
 	} else {
 		rank = v.rankByFrequency(weights, words)
 	}
@@ -79,7 +81,7 @@ func (v Vector) Rank(weights Weights, q Query, normalization int) float32 {
 	if normalization&toFraction != 0 {
 		rank /= rank + 1
 	}
-	return rank
+	return rank, limiter.Interrupted()
 }
 
 // rankByFrequency adds for each word its weights, over the squares of their numbers.
@@ -105,8 +107,9 @@ func (v Vector) rankByFrequency(weights Weights, words []*Node) float32 {
 	return rank / float32(len(words))
 }
 
-// rankByDistance joins what each pair of places of two words counts; -1: there is none.
-func (v Vector) rankByDistance(weights Weights, words []*Node) float32 {
+// rankByDistance joins what each pair of places of two words counts; -1: there is none. It ends early
+// if the statement is canceled.
+func (v Vector) rankByDistance(limiter limit.Limiter, weights Weights, words []*Node) float32 {
 	nowhere := []Position{maxPosition}
 	isNowhere := func(p []Position) bool { return &p[0] == &nowhere[0] }
 	rank := float32(-1)
@@ -117,6 +120,9 @@ func (v Vector) rankByDistance(weights Weights, words []*Node) float32 {
 				places[i] = nowhere
 			}
 			for _, others := range places[:i] {
+				if limiter.Interrupted() != nil {
+					return rank
+				}
 				for _, a := range places[i] {
 					for _, b := range others {
 						distance := max(a.At()-b.At(), b.At()-a.At())
@@ -148,9 +154,13 @@ type occurrence struct {
 }
 
 // occurrences returns where the words of a query are, in order.
-func (v Vector) occurrences(q Query) []occurrence {
+func (v Vector) occurrences(limiter limit.Limiter, q Query) ([]occurrence, error) {
+	const occurrenceBytes = 160
 	var all []occurrence
 	for _, word := range q.words(nil) {
+		if err := cmp.Or(limiter.Interrupted(), limiter.Reserve(occurrenceBytes*int64(len(all)))); err != nil {
+			return nil, err
+		}
 		lexemes := v.matching(word)
 		if len(lexemes) == 0 {
 			continue
@@ -175,7 +185,7 @@ func (v Vector) occurrences(q Query) []occurrence {
 		}
 		joined = append(joined, o)
 	}
-	return joined
+	return joined, nil
 }
 
 // window is a part of a document that grows by one occurrence after the other, forwards
@@ -206,12 +216,16 @@ func (w *window) lookup(word *Node, wanted bool) (answer, []int) {
 	return yes, at
 }
 
-// cover returns the first shortest part, from an occurrence on, that the query matches.
-func cover(q Query, o []occurrence, from int) (first, last int, ok bool) {
+// cover returns the first shortest part, from an occurrence on, that the query matches. It finds none if
+// the statement is canceled.
+func cover(limiter limit.Limiter, q Query, o []occurrence, from int) (first, last int, ok bool) {
 	for ; from < len(o); from++ {
 		w := window{places: make(map[*Node][]int)}
 		last = from
 		for ; last < len(o); last++ {
+			if limiter.Interrupted() != nil {
+				return 0, 0, false
+			}
 			if w.add(o[last]); q.matches(w.lookup) == yes {
 				break
 			}
@@ -220,7 +234,7 @@ func cover(q Query, o []occurrence, from int) (first, last int, ok bool) {
 			return 0, 0, false
 		}
 		w = window{places: make(map[*Node][]int), backwards: true}
-		for first = last; first >= from; first-- {
+		for first = last; first >= from && limiter.Interrupted() == nil; first-- {
 			if w.add(o[first]); q.matches(w.lookup) == yes {
 				return first, last, true
 			}
@@ -232,17 +246,17 @@ func cover(q Query, o []occurrence, from int) (first, last int, ok bool) {
 // RankCovers is ts_rank_cd: the more parts of the document match, and the shorter they
 // are, the higher (Clarke, Cormack and Tudhope, "Relevance ranking for one to three term
 // queries", 1999).
-func (v Vector) RankCovers(weights Weights, q Query, normalization int) float32 {
+func (v Vector) RankCovers(limiter limit.Limiter, weights Weights, q Query, normalization int) (float32, error) {
 	if q == nil {
-		return 0
+		return 0, nil
 	}
-	o := v.occurrences(q)
+	o, err := v.occurrences(limiter, q)
 	if len(o) == 0 {
-		return 0
+		return 0, err
 	}
 	rank, distances, covers, before := 0.0, 0.0, 0, 0.0
 	for from := 0; ; {
-		first, last, ok := cover(q, o, from)
+		first, last, ok := cover(limiter, q, o, from)
 		if !ok {
 			break
 		}
@@ -281,5 +295,5 @@ func (v Vector) RankCovers(weights Weights, q Query, normalization int) float32 
 	if normalization&toFraction != 0 {
 		rank /= rank + 1
 	}
-	return float32(rank)
+	return float32(rank), limiter.Interrupted()
 }

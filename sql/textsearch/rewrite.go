@@ -5,6 +5,8 @@ import (
 	"hash/crc32"
 	"slices"
 	"strings"
+
+	"github.com/cairndb/cairn/sql/limit"
 )
 
 // SortKey returns what the order of queries is that of the bytes of: PostgreSQL's, in
@@ -67,22 +69,21 @@ func flatten(n *Node) *flat {
 
 // lists is flatten without the order: right operands come first.
 func lists(n *Node) *flat {
-	if n.Operator == NoOperator {
-		return &flat{node: n}
-	}
 	f := &flat{node: n}
+	f.addOperands(n)
+	return f
+}
+
+func (f *flat) addOperands(n *Node) {
 	for _, operand := range []*Node{n.Right, n.Left} {
-		if operand == nil {
-			continue
-		}
-		o := lists(operand)
-		if o.node.Operator == n.Operator && (n.Operator == And || n.Operator == Or) {
-			f.operands = append(f.operands, o.operands...)
-		} else {
-			f.operands = append(f.operands, o)
+		switch {
+		case operand == nil:
+		case operand.Operator == n.Operator && (n.Operator == And || n.Operator == Or):
+			f.addOperands(operand)
+		default:
+			f.operands = append(f.operands, lists(operand))
 		}
 	}
-	return f
 }
 
 func (f *flat) sort() {
@@ -143,15 +144,36 @@ func (f *flat) query() (*Node, error) {
 
 // Rewrite replaces each part of the query that is target; parts are removed where
 // substitute is empty.
-func Rewrite(q, target, substitute Query) (Query, error) {
+func Rewrite(limiter limit.Limiter, q, target, substitute Query) (Query, error) {
 	if q == nil || target == nil {
 		return q, nil
 	}
-	f := flatten(q).replace(flatten(target), substitute)
-	if f == nil {
-		return nil, nil
+	w := &rewriter{limiter: limiter, target: flatten(target), by: substitute}
+	f := w.replace(flatten(q))
+	if f == nil || w.err != nil {
+		return nil, w.err
 	}
 	return f.query()
+}
+
+// A rewriter replaces target with by, until the limiter gives it an error.
+type rewriter struct {
+	limiter limit.Limiter
+	target  *flat
+	by      *Node
+	bytes   int64
+	err     error
+}
+
+// substitute returns a new copy of by.
+func (w *rewriter) substitute() *flat {
+	const nodeBytes = 192
+	for _, word := range w.by.words(nil) {
+		w.bytes += 2 * (nodeBytes + int64(len(word.Word)))
+	}
+	w.bytes += nodeBytes * int64(w.by.Nodes())
+	w.err = cmp.Or(w.err, w.limiter.Reserve(w.bytes))
+	return replacement(w.by)
 }
 
 // replacement returns a query as it is, to be put in place of something else; nil for an
@@ -170,12 +192,13 @@ func replacement(n *Node) *flat {
 }
 
 // replace returns nil where nothing is left.
-func (f *flat) replace(target *flat, by *Node) *flat {
-	if f.replaced {
+func (w *rewriter) replace(f *flat) *flat {
+	target := w.target
+	if w.err = cmp.Or(w.err, w.limiter.Interrupted()); f.replaced || w.err != nil {
 		return f
 	}
 	if compareFlat(f, target) == 0 {
-		return replacement(by)
+		return w.substitute()
 	}
 	if f.node.Operator == NoOperator {
 		return f
@@ -183,8 +206,8 @@ func (f *flat) replace(target *flat, by *Node) *flat {
 	operands := f.operands
 	if f.node.Operator == target.node.Operator && len(operands) > len(target.operands) {
 		if rest, ok := without(operands, target.operands); ok {
-			if operands = rest; by != nil {
-				whole := &flat{node: f.node, operands: append(operands, replacement(by))}
+			if operands = rest; w.by != nil {
+				whole := &flat{node: f.node, operands: append(operands, w.substitute())}
 				whole.sort()
 				operands = whole.operands
 			}
@@ -192,7 +215,7 @@ func (f *flat) replace(target *flat, by *Node) *flat {
 	}
 	r := &flat{node: f.node}
 	for _, o := range operands {
-		if o = o.replace(target, by); o != nil {
+		if o = w.replace(o); o != nil {
 			r.operands = append(r.operands, o)
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/cairndb/cairn/sql/limit"
 )
 
 // TestTokens has what PostgreSQL's default parser finds: the number of the type and the text.
@@ -96,18 +98,18 @@ func FuzzQuery(f *testing.F) {
 				if c == nil && syntax != OperatorSyntax {
 					break // to_tsquery and its kin have a configuration
 				}
-				q, _, err := ParseQuery(c, syntax, text)
+				q, _, err := ParseQuery(limit.None, c, syntax, text)
 				if err != nil || q == nil {
 					continue
 				}
-				again, _, err := ParseQuery(nil, OperatorSyntax, q.String())
+				again, _, err := ParseQuery(limit.None, nil, OperatorSyntax, q.String())
 				if err != nil || again.Encode() != q.Encode() {
 					t.Errorf("%q is written as %q, which is read as %q: %v", text, q, again, err)
 				}
 				if again, err = ReadQuery(q.Encode()); err != nil || again.String() != q.String() {
 					t.Errorf("the binary form of %q is read as %q: %v", q, again, err)
 				}
-				if _, err := Headline(english, text, q, ""); err != nil {
+				if _, err := Headline(limit.None, english, text, q, ""); err != nil {
 					t.Error(err)
 				}
 			}

@@ -1,11 +1,12 @@
 package textsearch
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/cairndb/cairn/sql/limit"
 )
 
 // Trigram is three characters of a word, which has two spaces before it and one behind.
@@ -110,8 +111,9 @@ func (e *extent) shorten(to int, mayBegin func(i int) bool) float32 {
 }
 
 // WordSimilarity is how similar a text is to the part of another one that is most like it;
-// strict: to a part that begins and ends with words. It can take quadratic time, and fails if ctx ends.
-func WordSimilarity(ctx context.Context, word, text string, strict bool) (float32, error) {
+// strict: to a part that begins and ends with words. It can take quadratic time, and fails if the statement
+// is canceled.
+func WordSimilarity(limiter limit.Limiter, word, text string, strict bool) (float32, error) {
 	e := extent{wanted: make(map[Trigram]bool), last: make(map[Trigram]int), from: -1}
 	for _, t := range Trigrams(word) {
 		e.wanted[t] = true
@@ -136,7 +138,7 @@ func WordSimilarity(ctx context.Context, word, text string, strict bool) (float3
 		if e.from < 0 {
 			e.from, e.distinct = i, 1
 		}
-		if err := ctx.Err(); err != nil {
+		if err := limiter.Interrupted(); err != nil {
 			return 0, err
 		}
 		best = max(best, e.shorten(i, func(i int) bool { return !strict || begins[i] }))

@@ -44,9 +44,10 @@ func NewVector(lexemes []Lexeme) (Vector, error) {
 	var v Vector
 	for _, l := range lexemes {
 		if n := len(v); n > 0 && v[n-1].Word == l.Word {
-			v[n-1].Positions = slices.Concat(v[n-1].Positions, l.Positions)
+			v[n-1].Positions = append(v[n-1].Positions, l.Positions...)
 			continue
 		}
+		l.Positions = slices.Clip(l.Positions) // They may share their array with others.
 		v = append(v, l)
 	}
 	for i := range v {
@@ -251,7 +252,11 @@ func (v Vector) WithWeight(weight int, words []string) Vector {
 
 // Without returns the vector without the words.
 func (v Vector) Without(words []string) Vector {
-	return slices.DeleteFunc(slices.Clone(v), func(l Lexeme) bool { return slices.Contains(words, l.Word) })
+	unwanted := make(map[string]bool)
+	for _, word := range words {
+		unwanted[word] = true
+	}
+	return slices.DeleteFunc(slices.Clone(v), func(l Lexeme) bool { return unwanted[l.Word] })
 }
 
 // Filter keeps positions with one of the weights, a set of bits, and the lexemes that

@@ -2,6 +2,7 @@ package types
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -19,19 +20,13 @@ func malformedArray(text, detail string) *pgerror.Error {
 	return e
 }
 
-// arrayElement is the text of an element, read once the whole is well-formed.
-type arrayElement struct {
-	text string
-	null bool
-}
-
 // arrayParser reads '{…}', possibly after '[1:3][0:1]='.
 type arrayParser struct {
 	elem     *T
 	text     string
 	at       int
 	dims     []int32 // lengths by depth, -1 before the first array of a depth ends
-	elements []arrayElement
+	elements []Datum // their texts, which are converted once the whole is well-formed
 	depth    int
 	// leaf is the depth at which elements are, 0 until one has been seen.
 	leaf int
@@ -39,6 +34,7 @@ type arrayParser struct {
 
 func parseArray(ctx *Context, t *T, text string) (Datum, error) {
 	p := &arrayParser{elem: t.Elem.WithTypmod(-1), text: text}
+	p.elements = make([]Datum, 0, 1+strings.Count(text, string(rune(p.elem.Delimiter()))))
 	bounds, explicit, err := p.header()
 	if err != nil {
 		return DNull, err
@@ -68,15 +64,29 @@ func parseArray(ctx *Context, t *T, text string) (Datum, error) {
 	} else if !sameInts(explicit, a.Dims) {
 		return DNull, malformedArray(text, "Specified array dimensions do not match array contents.")
 	}
-	a.Elems = make([]Datum, len(p.elements))
+	a.Elems, err = p.convert(ctx)
+	return ArrayOf(a), err
+}
+
+// convert replaces the texts of the elements with their values.
+func (p *arrayParser) convert(ctx *Context) (_ []Datum, err error) {
+	if cap(p.elements) > 2*len(p.elements) { // Most delimiters were within quotes.
+		p.elements = slices.Clone(p.elements)
+	}
+	converted := int64(0)
 	for i, e := range p.elements {
-		if a.Elems[i] = DNull; !e.null {
-			if a.Elems[i], err = Parse(ctx, p.elem, e.text); err != nil {
-				return DNull, err
-			}
+		if e.Null {
+			continue
+		}
+		if p.elements[i], err = Parse(ctx, p.elem, e.S); err != nil {
+			return nil, err
+		}
+		converted += 1 + p.elements[i].Size()
+		if err := ctx.Reserve(converted); err != nil {
+			return nil, err
 		}
 	}
-	return ArrayOf(a), nil
+	return slices.Clip(p.elements), nil
 }
 
 func (p *arrayParser) space() {
@@ -221,7 +231,11 @@ func (p *arrayParser) item() error {
 	if len(p.elements) >= maxArrayElements {
 		return pgerror.Newf(pgerror.ProgramLimitExceeded, "array size exceeds the maximum allowed (%d)", maxArrayElements)
 	}
-	p.elements = append(p.elements, arrayElement{s, !quoted && strings.EqualFold(s, "null")})
+	element := String(s)
+	if !quoted && strings.EqualFold(s, "null") {
+		element = DNull
+	}
+	p.elements = append(p.elements, element)
 	return nil
 }
 

@@ -224,18 +224,28 @@ func wrongLength(t *T) error {
 // ParseBinary reads a value's binary form, as PostgreSQL's receive functions
 // do, and coerces it to t's modifiers. Errors are 22P03, and those of the text
 // form for values that are out of range.
-func ParseBinary(t *T, b []byte) (Datum, error) {
-	d, err := parseBinaryBase(t, b)
+func ParseBinary(ctx *Context, t *T, b []byte) (Datum, error) {
+	if len(b) <= unguardedBytes || t.Category == 'S' || t.OID == ByteaOID {
+		return receive(ctx, t, b)
+	}
+	// The function gets a copy, because the caller may reuse b while an abandoned call is still running.
+	parse := func(ctx *Context, a []Datum) (Datum, error) { return receive(ctx, t, []byte(a[0].S)) }
+	d, _, err := runGuarded(ctx, &guard{costs: []cost{receiveCost(t)}}, int64(len(b)), []Datum{String(string(b))}, parse)
+	return d, err
+}
+
+func receive(ctx *Context, t *T, b []byte) (Datum, error) {
+	d, err := parseBinaryBase(ctx, t, b)
 	if err != nil || t.Typmod < 0 || t.Family == ArrayFamily {
 		return d, err
 	}
 	if coerce := typmodCoercion(t, false); coerce != nil {
-		return coerce(nil, d)
+		return coerce(ctx, d)
 	}
 	return d, nil
 }
 
-func parseBinaryBase(t *T, b []byte) (Datum, error) {
+func parseBinaryBase(ctx *Context, t *T, b []byte) (Datum, error) {
 	order := binary.BigEndian
 	if size := wireSize(t); size > 0 && len(b) != size {
 		if len(b) < size {
@@ -343,17 +353,17 @@ func parseBinaryBase(t *T, b []byte) (Datum, error) {
 	case IntervalFamily:
 		return IntervalOf(IntervalValue{Micros: int64(order.Uint64(b)), Days: int32(order.Uint32(b[8:])), Months: int32(order.Uint32(b[12:]))}), nil
 	case ArrayFamily:
-		return parseArrayBinary(t, b)
+		return parseArrayBinary(ctx, t, b)
 	case TupleFamily:
-		return parseRowBinary(t, b)
+		return parseRowBinary(ctx, t, b)
 	case RangeFamily, MultirangeFamily:
 		if t.IsPseudo() {
 			break
 		}
 		if t.Family == RangeFamily {
-			return parseRangeBinary(t, b)
+			return parseRangeBinary(ctx, t, b)
 		}
-		return parseMultirangeBinary(t, b)
+		return parseMultirangeBinary(ctx, t, b)
 	case VoidFamily:
 		return Datum{}, nil
 	}
@@ -363,7 +373,10 @@ func parseBinaryBase(t *T, b []byte) (Datum, error) {
 	if err := validText(b); err != nil {
 		return DNull, err
 	}
-	return parseBase(nil, t, string(b))
+	if t.OID == XMLOID { // The binary form does not depend on xmloption.
+		ctx = nil
+	}
+	return parseBase(ctx, t, string(b))
 }
 
 // wireSize is the size of a type's binary form where it is fixed.
@@ -470,6 +483,9 @@ func parseNumericBinary(b []byte) (Datum, error) {
 type binaryReader struct {
 	b     []byte
 	short bool
+	ctx   *Context
+	// bytes is the memory of the values that have been read.
+	bytes int64
 }
 
 func (r *binaryReader) int32() int32 {
@@ -491,13 +507,16 @@ func (r *binaryReader) value(t *T) (Datum, error) {
 	if r.short || n < 0 || int(n) > len(r.b) {
 		return DNull, pgerror.New(pgerror.ProtocolViolation, "insufficient data left in message")
 	}
-	d, err := ParseBinary(t, r.b[:n])
-	r.b = r.b[n:]
-	return d, err
+	d, err := ParseBinary(r.ctx, t, r.b[:n])
+	if err != nil {
+		return DNull, err
+	}
+	r.b, r.bytes = r.b[n:], r.bytes+1+d.Size()
+	return d, r.ctx.Reserve(r.bytes)
 }
 
-func parseArrayBinary(t *T, b []byte) (Datum, error) {
-	r := &binaryReader{b: b}
+func parseArrayBinary(ctx *Context, t *T, b []byte) (Datum, error) {
+	r := &binaryReader{ctx: ctx, b: b}
 	dimensions, flags, oid := r.int32(), r.int32(), OID(r.int32())
 	switch {
 	case r.short:
@@ -535,6 +554,10 @@ func parseArrayBinary(t *T, b []byte) (Datum, error) {
 	if count > int64(len(r.b))/4 {
 		return DNull, pgerror.New(pgerror.ProtocolViolation, "insufficient data left in message")
 	}
+	r.bytes = count * DatumBytes
+	if err := ctx.Reserve(r.bytes); err != nil {
+		return DNull, err
+	}
 	a.Elems = make([]Datum, count)
 	for i := range a.Elems {
 		var err error
@@ -562,8 +585,8 @@ func expectedElement(t *T) string {
 	return fmt.Sprintf("%d (%s)", t.Elem.OID, t.Elem.SQLName)
 }
 
-func parseRowBinary(t *T, b []byte) (Datum, error) {
-	r := &binaryReader{b: b}
+func parseRowBinary(ctx *Context, t *T, b []byte) (Datum, error) {
+	r := &binaryReader{ctx: ctx, b: b}
 	n := int(r.int32())
 	if len(t.Fields) == 0 {
 		return DNull, pgerror.New(pgerror.FeatureNotSupported, "input of anonymous composite types is not implemented")

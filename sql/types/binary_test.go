@@ -20,7 +20,7 @@ func TestMalformedBinary(t *testing.T) {
 		{"an empty range with more behind it", span, "\x01x"},
 		{"a multirange of -1 ranges", spans, "\xff\xff\xff\xff"},
 	} {
-		if d, err := ParseBinary(c.t, []byte(c.form)); err == nil {
+		if d, err := ParseBinary(nil, c.t, []byte(c.form)); err == nil {
 			t.Errorf("%s is read as %v", c.name, d)
 		}
 	}

@@ -86,7 +86,7 @@ func parseBitsBinary(b []byte) (Datum, error) {
 // bitCoercion makes a bit string one of bit(n): casts cut it or fill it up with
 // zeros, assignments want the length as it is.
 func bitCoercion(n int, explicit bool) func(*Context, Datum) (Datum, error) {
-	return func(_ *Context, d Datum) (Datum, error) {
+	return func(ctx *Context, d Datum) (Datum, error) {
 		switch {
 		case len(d.S) == n:
 			return d, nil
@@ -94,6 +94,9 @@ func bitCoercion(n int, explicit bool) func(*Context, Datum) (Datum, error) {
 			return DNull, pgerror.Newf(pgerror.StringDataLengthMismatch, "bit string length %d does not match type bit(%d)", len(d.S), n)
 		case len(d.S) > n:
 			return String(d.S[:n]), nil
+		}
+		if err := ctx.Reserve(2 * int64(n)); err != nil {
+			return DNull, err
 		}
 		return String(d.S + strings.Repeat("0", n-len(d.S))), nil
 	}

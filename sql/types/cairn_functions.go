@@ -23,10 +23,10 @@ var checkFunction = &Overload{
 		if args[0].Null {
 			return nil, pgerror.New(pgerror.NullValueNotAllowed, "the relation to check must not be null")
 		}
-		if ctx.Session == nil {
+		if ctx.Session() == nil {
 			return nil, pgerror.Unsupported("cairn.check outside a session")
 		}
-		return ctx.Session.CheckConsistency(ctx.Ctx, OID(args[0].I), !args[1].Null && args[1].Bool())
+		return ctx.Session().CheckConsistency(ctx.Ctx, OID(args[0].I), !args[1].Null && args[1].Bool())
 	},
 }
 

@@ -165,10 +165,22 @@ func FindCast(from, to *T, context CastContext) (*BoundCast, bool) {
 	if c == nil {
 		return nil, false
 	}
+	c.addGuard()
 	if cacheable {
 		castCache.Store(key, c)
 	}
 	return c, true
+}
+
+// addGuard protects the node from casts of large values. A cast that only reads a text has the guard of the input
+// function.
+func (c *BoundCast) addGuard() {
+	if c.eval == nil || c.Procedure == "" && c.From.keepsText() {
+		return
+	}
+	if g := guardOf(c.Procedure, c.Volatility, []*T{c.From}); g != nil {
+		c.eval = g.cast(c.eval)
+	}
 }
 
 func makeCast(from, to *T, context CastContext) *BoundCast {
@@ -276,9 +288,14 @@ func arrayCast(c *BoundCast, from, to *T, context CastContext) *BoundCast {
 	c.eval = func(ctx *Context, d Datum) (Datum, error) {
 		a := d.Array()
 		r := &Array{Elem: to.Elem, Dims: a.Dims, Bounds: a.Bounds, Elems: make([]Datum, len(a.Elems))}
+		converted := int64(0)
 		for i := range a.Elems {
 			var err error
 			if r.Elems[i], err = element.Eval(ctx, a.Elems[i]); err != nil {
+				return DNull, err
+			}
+			converted += 1 + r.Elems[i].Size()
+			if err := ctx.Reserve(converted); err != nil {
 				return DNull, err
 			}
 		}

@@ -261,36 +261,6 @@ func bit(b bool) uint64 {
 	return 0
 }
 
-// hashJSON hashes numbers by value, all else by text.
-func hashJSON(h uint64, text string) uint64 {
-	v, err := mustJSON(text)
-	if err != nil {
-		return hashString(h, text)
-	}
-	return v.hash(h)
-}
-
-func (v *JSONValue) hash(h uint64) uint64 {
-	h = mixHash(h, uint64(v.Kind))
-	switch v.Kind {
-	case JSONString:
-		return hashString(h, v.String)
-	case JSONNumber:
-		if d, err := decimalFromText(v.Raw); err == nil {
-			return hashNumeric(h, d)
-		}
-	case JSONBoolean:
-		return mixHash(h, bit(v.Bool))
-	}
-	for i := range v.Items {
-		h = v.Items[i].hash(h)
-	}
-	for i := range v.Fields {
-		h = v.Fields[i].Value.hash(hashString(h, v.Fields[i].Key))
-	}
-	return h
-}
-
 type comparison struct {
 	suffix, operator string
 	holds            func(c int) bool

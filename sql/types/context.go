@@ -28,9 +28,11 @@ type Context struct {
 	// ByteaEscape is bytea_output = escape; else it is hex.
 	ByteaEscape bool
 	Random      *rand.Rand // nil: the process's source
-	// Session answers what only the running session knows; functions that need it
-	// are an error where it is nil.
-	Session SessionFunctions
+	// session is read through Session. background is set in the copy that a background call uses.
+	session    SessionFunctions
+	background *backgroundCall
+	// Abandoned takes the calls that a canceled statement leaves running. If it is nil, no call is abandoned.
+	Abandoned *AbandonedCalls
 	// Budget limits the memory of large values; nil: there is no limit. See Reserve.
 	Budget Budget
 	// Reservation holds the memory that the running call reserves. It may be nil.
@@ -94,6 +96,26 @@ func (c *Context) Interrupted() error {
 		return nil
 	}
 	return c.Ctx.Err()
+}
+
+// SetSession sets the value that Session returns.
+func (c *Context) SetSession(s SessionFunctions) { c.session = s }
+
+// Session returns the running session, or nil if there is none. A call that has asked for the session is no longer
+// abandoned when its statement is canceled, so it must call Interrupted if it goes on to work for long.
+func (c *Context) Session() SessionFunctions {
+	if c == nil || c.session == nil || c.background != nil && !c.background.attach() {
+		return nil
+	}
+	return c.session
+}
+
+// Setting returns the value of a setting. It reports false if there is no such setting or no session.
+func (c *Context) Setting(name string) (value string, ok bool) {
+	if c != nil && c.session != nil {
+		c.background.unlessAbandoned(func() { value, ok = c.session.Setting(c.Statement(), name) })
+	}
+	return value, ok
 }
 
 // Statement returns the context of the running statement. It is never nil.

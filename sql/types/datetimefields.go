@@ -2,6 +2,7 @@ package types
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -57,13 +58,14 @@ func isPunctuation(c byte) bool {
 }
 func isSpace(c byte) bool { return c == ' ' || c >= '\t' && c <= '\r' }
 
-const maxDatetimeFields = 25
+// PostgreSQL accepts no more fields than maxDatetimeFields, and none of more than maxDatetimeField bytes.
+const maxDatetimeFields, maxDatetimeField = 25, 256
 
 // splitDatetime cuts the input into fields, as ParseDateTime does.
 func splitDatetime(text string) ([]datetimeField, error) {
 	var fields []datetimeField
 	s := strings.ToLower(text)
-	for s != "" {
+	for s != "" && len(fields) <= maxDatetimeFields {
 		n, kind := 0, numberField
 		switch c := s[0]; {
 		case isSpace(c):
@@ -100,11 +102,9 @@ func splitDatetime(text string) ([]datetimeField, error) {
 		}
 		fields = append(fields, datetimeField{kind, s[:n]})
 		s = s[n:]
-		if len(fields) > maxDatetimeFields {
-			return nil, errBadFormat
-		}
 	}
-	if len(fields) > maxDatetimeFields {
+	isLong := func(f datetimeField) bool { return len(f.text) > maxDatetimeField }
+	if len(fields) > maxDatetimeFields || slices.ContainsFunc(fields, isLong) {
 		return nil, errBadFormat
 	}
 	return fields, nil

@@ -62,11 +62,9 @@ func defineCitext() {
 var similarityThresholds = map[string]float64{"similarity": 0.3, "word_similarity": 0.6, "strict_word_similarity": 0.5}
 
 func similarityThreshold(ctx *Context, name string) float64 {
-	if ctx != nil && ctx.Session != nil {
-		if text, ok := ctx.Session.Setting(ctx.Statement(), "pg_trgm."+name+"_threshold"); ok {
-			if v, err := strconv.ParseFloat(text, 64); err == nil {
-				return v
-			}
+	if text, ok := ctx.Setting("pg_trgm." + name + "_threshold"); ok {
+		if v, err := strconv.ParseFloat(text, 64); err == nil {
+			return v
 		}
 	}
 	return similarityThresholds[name]
@@ -83,7 +81,7 @@ func trigramSimilarity(ctx *Context, name, a, b string) (float32, error) {
 	if name == "similarity" {
 		return textsearch.Similarity(a, b), nil
 	}
-	return textsearch.WordSimilarity(ctx.Statement(), a, b, name == "strict_word_similarity")
+	return textsearch.WordSimilarity(ctx, a, b, name == "strict_word_similarity")
 }
 
 // defineTrigrams defines how alike texts are.
@@ -119,10 +117,10 @@ func defineTrigrams() {
 		return Float(float64(float32(similarityThreshold(ctx, "similarity")))), nil
 	})
 	define("set_limit", func(ctx *Context, a []Datum) (Datum, error) {
-		if ctx.Session == nil {
+		if ctx.Session() == nil {
 			return a[0], nil
 		}
-		_, err := ctx.Session.SetSetting(ctx.Statement(), "pg_trgm.similarity_threshold", String(Float4.Text(nil, a[0])),
+		_, err := ctx.Session().SetSetting(ctx.Statement(), "pg_trgm.similarity_threshold", String(Float4.Text(nil, a[0])),
 			false)
 		return a[0], err
 	})

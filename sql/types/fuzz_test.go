@@ -21,7 +21,7 @@ func FuzzParseBinary(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, which uint8, b []byte) {
 		typ := All()[int(which)%len(All())]
-		d, err := ParseBinary(typ, b)
+		d, err := ParseBinary(nil, typ, b)
 		if err != nil {
 			return
 		}
@@ -29,7 +29,7 @@ func FuzzParseBinary(f *testing.F) {
 		if err != nil {
 			t.Fatalf("%s: %v", typ, err)
 		}
-		again, err := ParseBinary(typ, sent)
+		again, err := ParseBinary(nil, typ, sent)
 		if err != nil || typ.Text(nil, d) != typ.Text(nil, again) || Compare(typ, d, again) != 0 || HashTo(0, typ, d) != HashTo(0, typ, again) {
 			t.Errorf("%s %s doesn't come back from %x: %v", typ, typ.Text(nil, d), sent, err)
 		}
@@ -100,8 +100,13 @@ func FuzzJSONParts(f *testing.F) {
 		if err != nil {
 			return
 		}
+		// The input function writes the normal form without a tree.
+		want, wantErr := v.AppendJSONB(nil)
+		if got, err := parseJSONB(nil, text); err == nil && (wantErr != nil || got.S != string(want)) {
+			t.Errorf("%s is read as %s, want %s: %v", text, got.S, want, wantErr)
+		}
 		check := func(step, want string) {
-			if got, err := jsonAt(trimSpace(text), []Datum{String(step)}, false); got != want || err != nil {
+			if got, err := jsonAt(nil, trimSpace(text), []Datum{String(step)}, false); got != want || err != nil {
 				t.Errorf("%s of %s is %s, want %s: %v", step, text, got, want, err)
 			}
 		}

@@ -26,12 +26,12 @@ func appendShape(b []byte, ctx *Context, t *T, shape string) []byte {
 // GeometricFunction returns the operation of sql/geometry that has a name.
 func GeometricFunction(name string) EvalFunc {
 	procedure := geometry.Procedures[name]
-	return func(_ *Context, a []Datum) (Datum, error) {
+	return func(ctx *Context, a []Datum) (Datum, error) {
 		args := make([]geometry.Value, len(a))
 		for i, d := range a {
 			args[i] = geometry.Value{Bits: d.I, Shape: d.S}
 		}
-		v, err := procedure(args)
+		v, err := procedure(ctx, args)
 		if err != nil {
 			return DNull, err
 		}
@@ -48,7 +48,7 @@ func ShapeComponent(component *T) EvalFunc {
 		if n < 0 || (n+1)*size > int64(len(shape)) {
 			return DNull, nil
 		}
-		part, err := ParseBinary(component, []byte(shape[n*size:(n+1)*size]))
+		part, err := ParseBinary(nil, component, []byte(shape[n*size:(n+1)*size]))
 		return part, err
 	}
 }

@@ -10,7 +10,10 @@ import (
 // AssignJSON returns a jsonb value with the place that a path leads to changed, as UPDATE …
 // SET j['a'][0] = … does. What is missing on the way is made: arrays for numbers, objects for
 // other texts. A NULL target becomes an array where array is set, else an object.
-func AssignJSON(target Datum, array bool, path []Datum, value Datum) (Datum, error) {
+func AssignJSON(ctx *Context, target Datum, array bool, path []Datum, value Datum) (Datum, error) {
+	if err := ctx.Reserve(assignmentBytes(target, path, value)); err != nil {
+		return DNull, err
+	}
 	root := &JSONValue{Kind: JSONObject}
 	if array {
 		root.Kind = JSONArray
@@ -38,6 +41,17 @@ func AssignJSON(target Datum, array bool, path []Datum, value Datum) (Datum, err
 	}
 	text, err := changed.AppendJSONB(nil)
 	return String(string(text)), err
+}
+
+// assignmentBytes estimates the memory of an assignment, in which each subscript may fill an array up with nulls.
+func assignmentBytes(target Datum, path []Datum, value Datum) int64 {
+	bytes := jsonTree.of(target) + jsonTree.of(value)
+	for _, p := range path {
+		if at, err := strconv.ParseInt(p.S, 10, 32); err == nil && at > 0 && at < maxAssignedItem {
+			bytes += at * jsonTree.perItem
+		}
+	}
+	return bytes
 }
 
 // maxAssignedItem bounds the arrays that assignments fill up with nulls.

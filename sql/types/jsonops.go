@@ -19,7 +19,8 @@ func CheckJSONEscapes(text string) error {
 	if !strings.Contains(text, `\u`) {
 		return nil
 	}
-	_, err := mustJSON(text)
+	p := jsonParser{text: text, decode: true}
+	_, err := p.document()
 	return err
 }
 
@@ -39,30 +40,34 @@ func (v *JSONValue) Field(key string) *JSONValue {
 func defineJSON() {
 	for _, prefix := range []string{"json_", "jsonb_"} {
 		binary := prefix == "jsonb_"
-		for name, find := range map[string]func(text string, key Datum) (string, error){
-			"object_field": func(text string, key Datum) (string, error) { return jsonField(text, key.S, binary) },
-			"array_element": func(text string, key Datum) (string, error) {
+		for name, find := range map[string]func(ctx *Context, text string, key Datum) (string, error){
+			"object_field": func(_ *Context, text string, key Datum) (string, error) {
+				return jsonField(text, key.S, binary)
+			},
+			"array_element": func(_ *Context, text string, key Datum) (string, error) {
 				if binary && text[0] != '[' && text[0] != '{' && (key.I == 0 || key.I == -1) {
 					return text, nil // jsonb keeps a scalar as an array of one
 				}
 				return jsonElement(text, key.I), nil
 			},
-			"extract_path": func(text string, key Datum) (string, error) { return jsonAt(text, key.Array().Elems, binary) },
+			"extract_path": func(ctx *Context, text string, key Datum) (string, error) {
+				return jsonAt(ctx, text, key.Array().Elems, binary)
+			},
 		} {
-			extract := func(a []Datum) (string, error) {
+			extract := func(ctx *Context, a []Datum) (string, error) {
 				if !binary {
 					if err := CheckJSONEscapes(a[0].S); err != nil {
 						return "", err
 					}
 				}
-				return find(trimSpace(a[0].S), a[1])
+				return find(ctx, trimSpace(a[0].S), a[1])
 			}
-			define(prefix+name, func(_ *Context, a []Datum) (Datum, error) {
-				part, err := extract(a)
+			define(prefix+name, func(ctx *Context, a []Datum) (Datum, error) {
+				part, err := extract(ctx, a)
 				return Datum{S: part, Null: part == ""}, err
 			})
-			define(prefix+name+"_text", func(_ *Context, a []Datum) (Datum, error) {
-				part, err := extract(a)
+			define(prefix+name+"_text", func(ctx *Context, a []Datum) (Datum, error) {
+				part, err := extract(ctx, a)
 				if err != nil {
 					return DNull, err
 				}
@@ -77,29 +82,24 @@ func defineJSON() {
 
 func defineJSONBTests() {
 	for name, whole := range map[string]int{"jsonb_contains": 0, "jsonb_contained": 1} {
-		define(name, func(_ *Context, a []Datum) (Datum, error) {
+		define(name, func(ctx *Context, a []Datum) (Datum, error) {
 			s, part := a[whole].S, a[1-whole].S
 			if s[0] == '[' && part[0] != '[' && part[0] != '{' {
-				return Bool(jsonbHasElement(s, part)), nil
+				return Bool(jsonbHasElement(ctx, s, part)), ctx.Interrupted()
 			}
-			return Bool(jsonbContains(s, part)), nil
+			return Bool(jsonbContains(ctx, s, part)), ctx.Interrupted()
 		})
 	}
-	define("jsonb_exists", func(_ *Context, a []Datum) (Datum, error) {
-		v, err := mustJSON(a[0].S)
-		if err != nil {
-			return DNull, err
-		}
-		return Bool(v.hasKey(a[1].S)), nil
+	define("jsonb_exists", func(ctx *Context, a []Datum) (Datum, error) {
+		return Bool(jsonbHasKey(ctx, a[0].S, a[1].S)), nil
 	})
 	for name, all := range map[string]bool{"jsonb_exists_any": false, "jsonb_exists_all": true} {
-		define(name, func(_ *Context, a []Datum) (Datum, error) {
-			v, err := mustJSON(a[0].S)
-			if err != nil {
-				return DNull, err
-			}
+		define(name, func(ctx *Context, a []Datum) (Datum, error) {
 			for _, key := range a[1].Array().Elems {
-				if !key.Null && v.hasKey(key.S) != all {
+				if err := ctx.Interrupted(); err != nil {
+					return DNull, err
+				}
+				if !key.Null && jsonbHasKey(ctx, a[0].S, key.S) != all {
 					return Bool(!all), nil
 				}
 			}
@@ -108,91 +108,17 @@ func defineJSONBTests() {
 	}
 }
 
-// hasKey reports whether key is a field of the object, a string in the array,
-// or the string itself.
-func (v *JSONValue) hasKey(key string) bool {
-	switch v.Kind {
-	case JSONObject:
-		return v.Field(key) != nil
-	case JSONString:
-		return v.String == key
+// jsonbHasKey reports whether key is a field of the object, a string in the array, or the string itself.
+func jsonbHasKey(ctx *Context, text, key string) bool {
+	if text[0] == '{' {
+		value, _ := jsonField(text, key, true) // The escapes of jsonb are valid.
+		return value != ""
 	}
-	for i := range v.Items {
-		if v.Items[i].Kind == JSONString && v.Items[i].String == key {
-			return true
-		}
-	}
-	return false
+	quoted := string(AppendJSONString(nil, key))
+	return text == quoted || text[0] == '[' && jsonbHasElement(ctx, text, quoted)
 }
 
 func (v *JSONValue) isScalar() bool { return v.Kind < JSONArray }
-
-// compareJSONTexts is jsonb's order.
-func compareJSONTexts(a, b string) int {
-	if a == b {
-		return 0
-	}
-	v, err := mustJSON(a)
-	if err != nil {
-		return strings.Compare(a, b)
-	}
-	w, err := mustJSON(b)
-	if err != nil {
-		return strings.Compare(a, b)
-	}
-	// At the top a scalar counts as an array of one element, before true arrays
-	// of that length.
-	if v.isScalar() != w.isScalar() {
-		if v.Kind == JSONArray && len(v.Items) == 0 {
-			return -1
-		}
-		if w.Kind == JSONArray && len(w.Items) == 0 {
-			return 1
-		}
-	}
-	return compareJSON(v, w)
-}
-
-func compareJSON(v, w *JSONValue) int {
-	if v.Kind != w.Kind {
-		return int(v.Kind) - int(w.Kind)
-	}
-	switch v.Kind {
-	case JSONString:
-		return strings.Compare(v.String, w.String)
-	case JSONNumber:
-		a, err := decimalFromText(v.Raw)
-		b, err2 := decimalFromText(w.Raw)
-		if err != nil || err2 != nil {
-			return strings.Compare(v.Raw, w.Raw)
-		}
-		return CompareNumeric(a, b)
-	case JSONBoolean:
-		return compareInts(Bool(v.Bool).I, Bool(w.Bool).I)
-	case JSONArray:
-		if len(v.Items) != len(w.Items) {
-			return len(v.Items) - len(w.Items)
-		}
-		for i := range v.Items {
-			if c := compareJSON(&v.Items[i], &w.Items[i]); c != 0 {
-				return c
-			}
-		}
-	case JSONObject:
-		if len(v.Fields) != len(w.Fields) {
-			return len(v.Fields) - len(w.Fields)
-		}
-		for i := range v.Fields {
-			if c := strings.Compare(v.Fields[i].Key, w.Fields[i].Key); c != 0 {
-				return c
-			}
-			if c := compareJSON(&v.Fields[i].Value, &w.Fields[i].Value); c != 0 {
-				return c
-			}
-		}
-	}
-	return 0
-}
 
 func defineJSONBChanges() {
 	change := func(f func(v *JSONValue, arg Datum) (*JSONValue, error)) EvalFunc {

@@ -61,25 +61,15 @@ func parseJSON(text string) (Datum, error) {
 	return String(text), nil
 }
 
-func parseJSONB(text string) (Datum, error) {
-	p := jsonParser{text: text, binary: true, build: true}
-	v, err := p.document()
-	if err != nil {
-		return DNull, err
-	}
-	b, err := v.AppendJSONB(make([]byte, 0, len(text)+16))
-	if err != nil {
-		return DNull, err
-	}
-	return String(string(b)), nil
-}
-
 // jsonParser reads JSON by recursive descent.
 type jsonParser struct {
 	text   string
 	at     int
 	binary bool // for jsonb
 	build  bool // values are wanted, else only validity
+	decode bool // Unicode escapes must stand for characters even if no values are wanted
+	// normal receives the parts as they are read. It may be nil.
+	normal *jsonbWriter
 	depth  int
 }
 
@@ -220,7 +210,10 @@ func (p *jsonParser) value(what string) (JSONValue, error) {
 		p.at = end
 	}
 	v.Raw = p.text[start:p.at]
-	return v, err
+	if err != nil {
+		return v, err
+	}
+	return v, p.normal.value(&v)
 }
 
 func (p *jsonParser) enter() error {
@@ -238,9 +231,10 @@ func (p *jsonParser) object() (JSONValue, error) {
 	defer func() { p.depth-- }()
 	p.at++
 	p.space()
+	firstMember := p.normal.beginObject()
 	if p.at < len(p.text) && p.text[p.at] == '}' {
 		p.at++
-		return v, nil
+		return v, p.normal.endObject(firstMember)
 	}
 	for first := true; ; first = false {
 		p.space()
@@ -260,22 +254,25 @@ func (p *jsonParser) object() (JSONValue, error) {
 		}
 		p.at++
 		p.space()
+		p.normal.beginMember(key)
 		item, err := p.value("JSON value")
 		if err != nil {
 			return v, err
 		}
+		p.normal.endMember()
 		if p.build {
 			v.Fields = append(v.Fields, JSONMember{key, item})
 		}
 		p.space()
 		if p.at < len(p.text) && p.text[p.at] == '}' {
 			p.at++
-			return v, nil
+			return v, p.normal.endObject(firstMember)
 		}
 		if p.at >= len(p.text) || p.text[p.at] != ',' {
 			return v, p.expected(`"," or "}"`)
 		}
 		p.at++
+		p.normal.punctuation(", ")
 	}
 }
 
@@ -287,8 +284,10 @@ func (p *jsonParser) array() (JSONValue, error) {
 	defer func() { p.depth-- }()
 	p.at++
 	p.space()
+	p.normal.punctuation("[")
 	if p.at < len(p.text) && p.text[p.at] == ']' {
 		p.at++
+		p.normal.punctuation("]")
 		return v, nil
 	}
 	for {
@@ -303,12 +302,14 @@ func (p *jsonParser) array() (JSONValue, error) {
 		p.space()
 		if p.at < len(p.text) && p.text[p.at] == ']' {
 			p.at++
+			p.normal.punctuation("]")
 			return v, nil
 		}
 		if p.at >= len(p.text) || p.text[p.at] != ',' {
 			return v, p.expected(`"," or "]"`)
 		}
 		p.at++
+		p.normal.punctuation(", ")
 	}
 }
 
@@ -421,7 +422,7 @@ func (p *jsonParser) unicodeEscape(i int) (rune, error) {
 
 func (p *jsonParser) appendUnicode(b []byte, r, high rune, end int) ([]byte, rune, error) {
 	switch {
-	case !p.build: // json keeps escapes as they are
+	case !p.build && !p.binary && !p.decode: // json keeps escapes as they are
 		return b, 0, nil
 	case r >= 0xd800 && r < 0xdc00:
 		if high != 0 {
@@ -477,6 +478,9 @@ func (v *JSONValue) AppendJSONB(b []byte) ([]byte, error) {
 	case JSONString:
 		return AppendJSONString(b, v.String), nil
 	case JSONNumber:
+		if isNormalNumber(v.Raw) {
+			break
+		}
 		d, err := decimalFromText(v.Raw)
 		if err != nil {
 			return nil, err

@@ -71,6 +71,8 @@ type pathToken struct {
 }
 
 type pathParser struct {
+	ctx    *Context
+	bytes  int64 // reserved so far
 	text   string
 	at     int
 	token  pathToken
@@ -86,8 +88,8 @@ type jsonPath struct {
 	root *pathItem
 }
 
-func parseJSONPathText(text string) (Datum, error) {
-	p, err := compileJSONPath(text)
+func parseJSONPathText(ctx *Context, text string) (Datum, error) {
+	p, err := compileJSONPath(ctx, text)
 	if err != nil {
 		return DNull, err
 	}
@@ -98,8 +100,8 @@ func parseJSONPathText(text string) (Datum, error) {
 	return String(string(p.root.append(b, false, true))), nil
 }
 
-func compileJSONPath(text string) (*jsonPath, error) {
-	p := &pathParser{text: text}
+func compileJSONPath(ctx *Context, text string) (*jsonPath, error) {
+	p := &pathParser{ctx: ctx, text: text}
 	p.advance()
 	if p.token.kind == 0 && p.err == nil {
 		return nil, invalidInput(JSONPath, text)
@@ -358,6 +360,12 @@ func (p *pathParser) item(i pathItem) *pathItem {
 	if p.items++; p.items > maxPathItems {
 		p.fail(pgerror.New(pgerror.StatementTooComplex, "stack depth limit exceeded"))
 	}
+	// The recursion takes most of the memory, and a number can be much longer than it is written.
+	const itemBytes = 2048
+	p.bytes += itemBytes + 3*int64(len(i.text))
+	if err := p.ctx.Reserve(p.bytes); err != nil {
+		p.fail(err)
+	}
 	return &i
 }
 
@@ -438,7 +446,7 @@ func (p *pathParser) comparison() *pathItem {
 			p.advance()
 		}
 		if p.err == nil {
-			if _, err := regularexpression.Compile(i.text, pathExpressionOptions(i.flags)); err != nil {
+			if _, err := regularexpression.Compile(p.ctx, i.text, pathExpressionOptions(i.flags)); err != nil {
 				p.fail(err)
 			}
 		}

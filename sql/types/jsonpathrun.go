@@ -20,7 +20,7 @@ import (
 func QueryJSONPath(ctx *Context, useZone bool, target, path, vars string, silent bool) (
 	found []*JSONValue, failed bool, err error,
 ) {
-	p, err := compileJSONPath(path)
+	p, err := compileJSONPath(ctx, path)
 	if err != nil {
 		return nil, false, err
 	}
@@ -56,7 +56,7 @@ func runJSONPath(r *pathRun, target, vars string, silent bool) (found []*JSONVal
 
 // JSONPathExists reports whether a path finds anything; NULL where it fails.
 func JSONPathExists(ctx *Context, useZone bool, target, path, vars string, silent bool) (Datum, error) {
-	p, err := compileJSONPath(path)
+	p, err := compileJSONPath(ctx, path)
 	if err != nil {
 		return DNull, err
 	}
@@ -127,6 +127,8 @@ type pathRun struct {
 	onlyExistence bool
 	size          int64 // of the innermost array that is subscripted
 	objects       int64 // how many keyvalue() has numbered
+	// foundBytes is the memory of the values in the result and in the operands that are being evaluated.
+	foundBytes int64
 }
 
 // follow goes on with what comes after p, or finds v.
@@ -137,10 +139,19 @@ func (r *pathRun) follow(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 func (r *pathRun) step(next *pathItem, v *JSONValue, unwrap bool, found *[]*JSONValue) error {
 	if next == nil {
 		*found = append(*found, v)
-		return nil
+		const valueBytes, pairBytes = 128, 512
+		if r.foundBytes += valueBytes; v.isScalar() {
+			r.foundBytes += int64(len(v.Raw))
+		} else if v.Raw == "" { // Only keyvalue() makes objects.
+			r.foundBytes += pairBytes
+		}
+		return r.ctx.Reserve(r.foundBytes)
 	}
 	return r.run(next, v, unwrap, found)
 }
+
+// dropOperands returns to an earlier value of foundBytes.
+func (r *pathRun) dropOperands(foundBytes int64) { r.foundBytes = foundBytes }
 
 // structural is an error that lax mode doesn't have.
 func (r *pathRun) structural(code, format string, args ...any) error {
@@ -252,8 +263,8 @@ func (r *pathRun) deep(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 }
 
 func (r *pathRun) descend(p *pathItem, v *JSONValue, level int64, found *[]*JSONValue) error {
-	if level > p.last {
-		return nil
+	if err := r.ctx.Interrupted(); err != nil || level > p.last {
+		return err
 	}
 	return r.each(v, func(e *JSONValue) error {
 		leaves := p.first == deepest && p.last == deepest && e.isScalar()
@@ -305,6 +316,7 @@ func (r *pathRun) subscript(p *pathItem, v *JSONValue, found *[]*JSONValue) erro
 }
 
 func (r *pathRun) index(p *pathItem, v *JSONValue) (int64, error) {
+	defer r.dropOperands(r.foundBytes)
 	var found []*JSONValue
 	if err := r.run(p, v, r.path.lax, &found); err != nil {
 		return 0, err
@@ -340,6 +352,11 @@ func (r *pathRun) sequence(p *pathItem, v *JSONValue) ([]*JSONValue, error) {
 			flat = append(flat, e)
 			continue
 		}
+		const pointerBytes = 16 // The slice may have twice the capacity that it needs.
+		r.foundBytes += pointerBytes * int64(len(e.Items))
+		if err := r.ctx.Reserve(r.foundBytes); err != nil {
+			return nil, err
+		}
 		for i := range e.Items {
 			flat = append(flat, &e.Items[i])
 		}
@@ -348,6 +365,7 @@ func (r *pathRun) sequence(p *pathItem, v *JSONValue) ([]*JSONValue, error) {
 }
 
 func (r *pathRun) number(p *pathItem, v *JSONValue, side, operator string) (*apd.Decimal, error) {
+	defer r.dropOperands(r.foundBytes)
 	operand, err := r.sequence(p, v)
 	if err != nil {
 		return nil, err
@@ -504,6 +522,7 @@ func (r *pathRun) keyValue(p *pathItem, v *JSONValue, found *[]*JSONValue) error
 
 // test evaluates a predicate.
 func (r *pathRun) test(p *pathItem, v *JSONValue) (truth, error) {
+	defer r.dropOperands(r.foundBytes)
 	switch p.kind {
 	case pathAnd, pathOr:
 		decisive := truthOf(p.kind == pathOr)
@@ -555,10 +574,10 @@ func (r *pathRun) compare(p *pathItem, v *JSONValue) (truth, error) {
 	}
 	result, unknown := isFalse, false
 	for _, x := range left {
-		if err := r.ctx.Interrupted(); err != nil {
-			return isUnknown, err
-		}
 		for _, y := range right {
+			if err := r.ctx.Interrupted(); err != nil {
+				return isUnknown, err
+			}
 			t, err := r.holds(p, x, y)
 			switch {
 			case err != nil:
@@ -578,6 +597,12 @@ func (r *pathRun) compare(p *pathItem, v *JSONValue) (truth, error) {
 	return result, nil
 }
 
+var pathComparisons = map[string]func(order int) bool{
+	"==": func(c int) bool { return c == 0 }, "!=": func(c int) bool { return c != 0 },
+	"<": func(c int) bool { return c < 0 }, "<=": func(c int) bool { return c <= 0 },
+	">": func(c int) bool { return c > 0 }, ">=": func(c int) bool { return c >= 0 },
+}
+
 // holds tests a pair of values.
 func (r *pathRun) holds(p *pathItem, x, y *JSONValue) (truth, error) {
 	switch p.kind {
@@ -590,11 +615,11 @@ func (r *pathRun) holds(p *pathItem, x, y *JSONValue) (truth, error) {
 		if x.Kind != JSONString {
 			return isUnknown, nil
 		}
-		expression, err := regularexpression.Compile(p.text, pathExpressionOptions(p.flags))
+		expression, err := regularexpression.Compile(r.ctx, p.text, pathExpressionOptions(p.flags))
 		if err != nil {
 			return isUnknown, err
 		}
-		found, err := expression.Matches(r.ctx.Statement(), x.String)
+		found, err := expression.Matches(r.ctx, x.String)
 		return truthOf(found), err
 	}
 	switch {
@@ -626,7 +651,7 @@ func (r *pathRun) holds(p *pathItem, x, y *JSONValue) (truth, error) {
 		}
 		c = CompareNumeric(a, b)
 	}
-	return truthOf(map[string]bool{"==": c == 0, "!=": c != 0, "<": c < 0, "<=": c <= 0, ">": c > 0, ">=": c >= 0}[p.text]), nil
+	return truthOf(pathComparisons[p.text](c)), nil
 }
 
 func (p *pathItem) literal() *JSONValue {
@@ -663,7 +688,7 @@ func (v *JSONValue) typeName() string {
 	if v.moment != nil {
 		return v.moment.Type.SQLName
 	}
-	return [...]string{JSONNull: "null", JSONString: "string", JSONNumber: "number", JSONBoolean: "boolean", JSONArray: "array", JSONObject: "object"}[v.Kind]
+	return v.Kind.String()
 }
 
 func defineJSONPaths() {

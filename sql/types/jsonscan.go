@@ -68,15 +68,21 @@ func jsonField(s, key string, unique bool) (found string, err error) {
 	return found, nil
 }
 
+// JSONArrayLength returns the number of elements in the valid text of an array.
+func JSONArrayLength(s string) (n int64) {
+	for value, s := nextJSON(s); value != ""; value, s = nextJSON(s) {
+		n++
+	}
+	return n
+}
+
 // jsonElement returns the text of an array's element, from the end if i is negative; "" for none.
 func jsonElement(s string, i int64) string {
 	if !strings.HasPrefix(s, "[") {
 		return ""
 	}
 	if i < 0 {
-		for value, s := nextJSON(s); value != ""; value, s = nextJSON(s) {
-			i++
-		}
+		i += JSONArrayLength(s)
 	}
 	for value, s := nextJSON(s); value != ""; value, s = nextJSON(s) {
 		if i--; i == -1 {
@@ -87,8 +93,11 @@ func jsonElement(s string, i int64) string {
 }
 
 // jsonAt follows keys and indexes.
-func jsonAt(s string, path []Datum, unique bool) (_ string, err error) {
+func jsonAt(ctx *Context, s string, path []Datum, unique bool) (_ string, err error) {
 	for _, step := range path {
+		if err := ctx.Interrupted(); err != nil {
+			return "", err
+		}
 		if step.Null || s == "" {
 			return "", err
 		}
@@ -120,26 +129,30 @@ func jsonAsText(s string) (Datum, error) {
 	return String(v.String), nil
 }
 
-// jsonbContains is @> of two texts of jsonb, below the top.
-func jsonbContains(s, part string) bool {
+// jsonbContains is @> of two texts of jsonb, below the top. Its time can be quadratic, so it gives up when the
+// statement is canceled, which the caller must check.
+func jsonbContains(ctx *Context, s, part string) bool {
 	switch {
 	case s == part:
 		return true
 	case isJSONNumber(s) && isJSONNumber(part):
-		return (strings.Contains(s, ".") || strings.Contains(part, ".")) && compareJSONTexts(s, part) == 0
+		return withoutTrailingZeros(s) == withoutTrailingZeros(part)
 	case s[0] != part[0] || s[0] != '[' && s[0] != '{':
 		return false
 	}
 	for wanted, rest := nextJSON(part); wanted != ""; wanted, rest = nextJSON(rest) {
+		if ctx.Interrupted() != nil {
+			return false
+		}
 		if part[0] == '[' {
-			if !jsonbHasElement(s, wanted) {
+			if !jsonbHasElement(ctx, s, wanted) {
 				return false
 			}
 			continue
 		}
 		key, _ := jsonAsText(wanted) // jsonb's escapes are valid
 		mine, _ := jsonField(s, key.S, true)
-		if wanted, rest = nextJSON(rest); mine == "" || !jsonbContains(mine, wanted) {
+		if wanted, rest = nextJSON(rest); mine == "" || !jsonbContains(ctx, mine, wanted) {
 			return false
 		}
 	}
@@ -148,9 +161,9 @@ func jsonbContains(s, part string) bool {
 
 func isJSONNumber(s string) bool { return s[0] == '-' || isDigit(s[0]) }
 
-func jsonbHasElement(array, part string) bool {
+func jsonbHasElement(ctx *Context, array, part string) bool {
 	for value, rest := nextJSON(array); value != ""; value, rest = nextJSON(rest) {
-		if jsonbContains(value, part) {
+		if jsonbContains(ctx, value, part) {
 			return true
 		}
 	}

@@ -1,6 +1,11 @@
 package types
 
-import "unsafe"
+import (
+	"strings"
+	"unsafe"
+
+	"github.com/cockroachdb/apd/v3"
+)
 
 // Budget is the memory from which large values are taken. It is safe for concurrent use.
 type Budget interface {
@@ -26,20 +31,50 @@ func (d Datum) Size() int64 {
 	return RefSize(d.Ref)
 }
 
-// RefSize estimates the memory of a numeric, interval, array or record.
-func RefSize(ref any) int64 {
-	bytes := int64(64)
-	var elems []Datum
+// RefSize estimates the memory of a numeric, interval, range, array or record. It is not much less than the length of
+// the value's text form, so a value that has been charged to a budget can be printed.
+func RefSize(ref any) int64 { return refSize(ref, 0) }
+
+// refSize is RefSize for a value that lies within depth arrays and records.
+func refSize(ref any, depth int) int64 {
+	const header = 64
 	switch v := ref.(type) {
 	case nil:
 		return 0
+	case *apd.Decimal:
+		const shortDigits, bitsPerDigit = 40, 3
+		return header + max(int64(v.Coeff.BitLen()/bitsPerDigit)-shortDigits, -int64(v.Exponent)-shortDigits, 0)
 	case *Array:
-		elems = v.Elems
+		return header + elementsSize(v.Elems, depth+1)
 	case *Tuple:
-		elems = v.Elems
+		return header + elementsSize(v.Elems, depth+1)
+	case *Range:
+		return 2*header + v.Lower.Value.Size() + v.Upper.Value.Size()
+	case *Multirange:
+		bytes := int64(header)
+		for _, r := range v.Ranges {
+			bytes += refSize(r, depth)
+		}
+		return bytes
 	}
+	return header
+}
+
+func elementsSize(elems []Datum, depth int) int64 {
+	// Each level of the text form doubles the quotes and backslashes of the levels within it.
+	const shallow, deepest, tooLarge = 2, 30, 1 << 50
+	bytes := DatumBytes * int64(len(elems))
 	for i := range elems {
-		bytes += DatumBytes + elems[i].Size()
+		e := &elems[i]
+		if bytes += int64(len(e.S)); e.Ref != nil {
+			bytes += refSize(e.Ref, depth)
+		}
+		if depth > shallow {
+			bytes += int64(1+strings.Count(e.S, `"`)+strings.Count(e.S, `\`)) << min(depth, deepest)
+		}
+		if bytes > tooLarge {
+			return tooLarge
+		}
 	}
 	return bytes
 }
@@ -55,6 +90,7 @@ type Reservation struct {
 // Reserve announces that the running call is about to use n bytes in all, including what it has reserved before. It
 // fails with 53200 if the budget does not have them. A function whose result or working memory can be much larger
 // than its arguments calls it before it allocates. Without a Reservation, the bytes must be available but are not held.
+// Unless n is small it also fails if the statement has been canceled, so a loop that calls it needs no other check.
 func (c *Context) Reserve(n int64) error {
 	if n <= SmallValueBytes || c == nil {
 		return nil
@@ -63,6 +99,14 @@ func (c *Context) Reserve(n int64) error {
 }
 
 func (c *Context) reserve(n int64) error {
+	if err := c.Interrupted(); err != nil {
+		return err
+	}
+	if c.Abandoned != nil {
+		if err := c.Abandoned.wait(c.Statement()); err != nil {
+			return err
+		}
+	}
 	r := c.Reservation
 	if r == nil {
 		r = &Reservation{}

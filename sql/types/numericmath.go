@@ -207,7 +207,7 @@ func isIntegral(d *apd.Decimal) bool {
 }
 
 // PowerNumeric returns a ^ b with PostgreSQL's choice of scale.
-func PowerNumeric(a, b *apd.Decimal) (*apd.Decimal, error) {
+func PowerNumeric(ctx *Context, a, b *apd.Decimal) (*apd.Decimal, error) {
 	one := apd.New(1, 0)
 	if isNaN(a) || isNaN(b) {
 		if b.Form == apd.Finite && b.Coeff.Sign() == 0 || a.Form == apd.Finite && CompareNumeric(a, one) == 0 {
@@ -238,7 +238,7 @@ func PowerNumeric(a, b *apd.Decimal) (*apd.Decimal, error) {
 	}
 	if isIntegral(b) {
 		if exponent, err := NumericToInt(Int4, b); err == nil {
-			return powerOfInteger(a, exponent, min(max(numericMinSignificant, scaleOf(a)), numericMaxDisplayScale))
+			return powerOfInteger(ctx, a, exponent, min(max(numericMinSignificant, scaleOf(a)), numericMaxDisplayScale))
 		}
 	}
 	if signA == 0 {
@@ -257,7 +257,7 @@ func PowerNumeric(a, b *apd.Decimal) (*apd.Decimal, error) {
 	return checkedNumeric(powerToScale(a, b, scale, int64(weight)))
 }
 
-func powerOfInteger(a *apd.Decimal, exponent, scale int64) (*apd.Decimal, error) {
+func powerOfInteger(ctx *Context, a *apd.Decimal, exponent, scale int64) (*apd.Decimal, error) {
 	switch exponent {
 	case 0:
 		return rescale(apd.New(1, 0), scale), nil
@@ -284,6 +284,9 @@ func powerOfInteger(a *apd.Decimal, exponent, scale int64) (*apd.Decimal, error)
 		n = -n
 	}
 	for ; n > 0; n >>= 1 {
+		if err := ctx.Interrupted(); err != nil {
+			return nil, err
+		}
 		if n&1 == 1 {
 			if _, err := context.Mul(result, result, square); err != nil {
 				return nil, numericOverflow()
@@ -364,7 +367,7 @@ func NumericToInt(t *T, d *apd.Decimal) (int64, error) {
 }
 
 func defineNumeric() {
-	for name, op := range map[string]func(a, b *apd.Decimal) (*apd.Decimal, error){"numeric_add": AddNumeric, "numeric_sub": SubtractNumeric, "numeric_mul": MultiplyNumeric, "numeric_div": DivideNumeric, "numeric_mod": ModuloNumeric, "numeric_power": PowerNumeric} {
+	for name, op := range map[string]func(a, b *apd.Decimal) (*apd.Decimal, error){"numeric_add": AddNumeric, "numeric_sub": SubtractNumeric, "numeric_mul": MultiplyNumeric, "numeric_div": DivideNumeric, "numeric_mod": ModuloNumeric} {
 		define(name, func(_ *Context, a []Datum) (Datum, error) {
 			r, err := op(a[0].Decimal(), a[1].Decimal())
 			if err != nil {
@@ -373,6 +376,10 @@ func defineNumeric() {
 			return Decimal(r), nil
 		})
 	}
+	define("numeric_power", func(ctx *Context, a []Datum) (Datum, error) {
+		r, err := PowerNumeric(ctx, a[0].Decimal(), a[1].Decimal())
+		return Decimal(r), err
+	})
 	define("numeric_uminus", func(_ *Context, a []Datum) (Datum, error) { return Decimal(NegateNumeric(a[0].Decimal())), nil })
 	define("numeric_uplus", func(_ *Context, a []Datum) (Datum, error) { return a[0], nil })
 	define("numeric_abs", func(_ *Context, a []Datum) (Datum, error) {

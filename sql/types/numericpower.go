@@ -7,8 +7,8 @@ import (
 	"github.com/cockroachdb/apd/v3"
 )
 
-// Powers with a fractional exponent are computed in binary floating point, because decimal arithmetic takes seconds
-// for results with thousands of digits.
+// Logarithms, exponentials and powers with a fractional exponent are computed in binary floating point, because
+// decimal arithmetic takes seconds for results with thousands of digits.
 
 // estimateLogarithm returns b * ln|a| with a relative error of about 1e-9. Neither a nor b need fit in a float64.
 func estimateLogarithm(a, b *apd.Decimal) float64 {
@@ -30,16 +30,40 @@ func estimateLogarithm(a, b *apd.Decimal) float64 {
 // negative, b must be an integer.
 func powerToScale(a, b *apd.Decimal, scale, weight int64) *apd.Decimal {
 	// An error in the logarithm is multiplied by b.
-	const guardDigits = 30
-	digits := max(scale+weight, 0) + max(b.NumDigits()+int64(b.Exponent), 0) + guardDigits
-	precision := uint(float64(digits) * math.Log2(10))
+	precision := bitsFor(max(scale+weight, 0) + max(b.NumDigits()+int64(b.Exponent), 0))
+	if CompareNumeric(new(apd.Decimal).Abs(a), apd.New(1, 0)) == 0 {
+		precision = bitsFor(scale) // The logarithm is exact, however large b is.
+	}
 	x := binaryLogarithm(binaryOf(new(apd.Decimal).Abs(a), precision))
 	x = binaryExponential(x.Mul(x, binaryOf(b, precision)))
-	x.Mul(x, binaryOf(apd.New(1, int32(scale)), precision))
+	result := decimalOf(x, scale)
+	result.Negative = a.Negative && !result.IsZero() && RoundNumeric(b, 0).Coeff.Bit(0) == 1
+	return result
+}
+
+// LogarithmToScale returns ln x rounded to a scale. x is finite and positive.
+func LogarithmToScale(x *apd.Decimal, scale int64) *apd.Decimal {
+	return decimalOf(binaryLogarithm(binaryOf(x, bitsFor(scale))), scale)
+}
+
+// ExponentialToScale returns e^x rounded to a scale. The result has about weight digits before its decimal point.
+func ExponentialToScale(x *apd.Decimal, scale, weight int64) *apd.Decimal {
+	return decimalOf(binaryExponential(binaryOf(x, bitsFor(scale+max(weight, 0)))), scale)
+}
+
+// bitsFor returns the precision with which a result of so many decimal digits is computed.
+func bitsFor(digits int64) uint {
+	const guardDigits = 30
+	return uint(float64(digits+guardDigits) * math.Log2(10))
+}
+
+// decimalOf rounds x to a scale, half away from zero. It overwrites x.
+func decimalOf(x *big.Float, scale int64) *apd.Decimal {
+	negative := x.Sign() < 0
+	x.Abs(x).Mul(x, binaryOf(apd.New(1, int32(scale)), x.Prec()))
 	coefficient, _ := x.Add(x, big.NewFloat(0.5)).Int(nil)
-	result := &apd.Decimal{Exponent: int32(-scale)}
+	result := &apd.Decimal{Exponent: int32(-scale), Negative: negative && coefficient.Sign() != 0}
 	result.Coeff.SetMathBigInt(coefficient)
-	result.Negative = a.Negative && coefficient.Sign() != 0 && RoundNumeric(b, 0).Coeff.Bit(0) == 1
 	return result
 }
 

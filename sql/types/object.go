@@ -24,8 +24,8 @@ func parseReg(ctx *Context, t *T, text string) (Datum, error) {
 	switch t.OID {
 	case RegtypeOID:
 		named, err := ParseTypeName(text)
-		if pgerror.Code(err) == pgerror.UndefinedObject && ctx != nil && ctx.Session != nil {
-			if oid, ok, failed := ctx.Session.ObjectByName(ctx.Statement(), t, text); ok || failed != nil {
+		if pgerror.Code(err) == pgerror.UndefinedObject && ctx.Session() != nil {
+			if oid, ok, failed := ctx.Session().ObjectByName(ctx.Statement(), t, text); ok || failed != nil {
 				return Int(int64(oid)), failed
 			}
 		}
@@ -47,10 +47,10 @@ func parseReg(ctx *Context, t *T, text string) (Datum, error) {
 	case RegconfigOID, RegdictionaryOID:
 		return parseTextSearch(t, text)
 	}
-	if ctx == nil || ctx.Session == nil {
+	if ctx.Session() == nil {
 		return DNull, pgerror.Newf(pgerror.FeatureNotSupported, "a name of type %s can only be read in a session", t.SQLName)
 	}
-	oid, ok, err := ctx.Session.ObjectByName(ctx.Statement(), t, text)
+	oid, ok, err := ctx.Session().ObjectByName(ctx.Statement(), t, text)
 	if err != nil {
 		return DNull, err
 	}
@@ -174,7 +174,7 @@ func appendReg(b []byte, ctx *Context, t *T, d Datum) []byte {
 	oid := OID(d.I)
 	switch t.OID {
 	case RegtypeOID:
-		if named, ok := builtins[oid]; ok && (!oid.IsOfExtension() || ctx == nil || ctx.Session == nil) {
+		if named, ok := builtins[oid]; ok && (!oid.IsOfExtension() || ctx.Session() == nil) {
 			return append(b, named.SQLName...)
 		}
 	case RegprocOID, RegprocedureOID:
@@ -196,8 +196,8 @@ func appendReg(b []byte, ctx *Context, t *T, d Datum) []byte {
 			return appendSignature(append(b, o.Name...), o, t.OID == RegoperatorOID, true)
 		}
 	}
-	if ctx != nil && ctx.Session != nil {
-		if name, ok, err := ctx.Session.ObjectName(ctx.Statement(), t, oid); err == nil && ok {
+	if ctx.Session() != nil {
+		if name, ok, err := ctx.Session().ObjectName(ctx.Statement(), t, oid); err == nil && ok {
 			return append(b, name...)
 		}
 	}

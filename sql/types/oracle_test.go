@@ -163,7 +163,7 @@ func binaryForm(ctx *Context, typeName, text string) (oracleValue, error) {
 	if err != nil {
 		return v, err
 	}
-	back, err := ParseBinary(v.t, b)
+	back, err := ParseBinary(nil, v.t, b)
 	if err != nil {
 		return v, err
 	}

@@ -200,6 +200,9 @@ type BoundCast struct {
 
 // NewCast returns an immutable cast that is none of the catalog's; eval sees no NULL.
 func NewCast(from, to *T, eval func(*Context, Datum) (Datum, error)) *BoundCast {
+	if g := guardOf("", 'i', []*T{from}); g != nil && eval != nil {
+		eval = g.cast(eval)
+	}
 	return &BoundCast{From: from, To: to, Volatility: 'i', eval: eval}
 }
 

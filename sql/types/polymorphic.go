@@ -1,6 +1,7 @@
 package types
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -275,7 +276,34 @@ func bind(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 		}
 	}
 	addEvaluation(b, c)
+	b.addGuard()
 	return b, nil
+}
+
+// addGuard protects the node from calls with large arguments.
+func (b *Bound) addGuard() {
+	g := guardOf(cmp.Or(b.Procedure, b.Name), b.Volatility, b.Args)
+	if g != nil && b.Eval != nil {
+		b.Eval = g.eval(b.Eval)
+	}
+	if g != nil && b.Rows != nil {
+		b.Rows = g.rows(b.Rows)
+	}
+}
+
+// SetReturn gives a function that returns records the row type of a column definition list.
+func (b *Bound) SetReturn(t *T) {
+	b.Return = t
+	if b.Bind == nil && b.BindRows == nil {
+		return
+	}
+	if b.Bind != nil {
+		b.Eval = b.Bind(b.Args, t)
+	}
+	if b.BindRows != nil {
+		b.Rows = b.BindRows(b.Args, t)
+	}
+	b.addGuard()
 }
 
 // addDefaults appends the parameters that the call leaves out and reorders

@@ -397,6 +397,7 @@ func parseMultirange(ctx *Context, t *T, text string) (Datum, error) {
 		return DNull, malformedMultirange(text, "Missing left brace.")
 	}
 	var ranges []*Range
+	bytes := int64(0)
 	for s = trimSpace(s); !strings.HasPrefix(s, "}") || ranges != nil; {
 		end := 0
 		switch {
@@ -415,7 +416,10 @@ func parseMultirange(ctx *Context, t *T, text string) (Datum, error) {
 		if err != nil {
 			return DNull, err
 		}
-		ranges = append(ranges, d.Range())
+		ranges, bytes = append(ranges, d.Range()), bytes+d.Size()
+		if err := ctx.Reserve(bytes); err != nil {
+			return DNull, err
+		}
 		if s = trimSpace(s[end:]); strings.HasPrefix(s, "}") {
 			break
 		}
@@ -487,11 +491,11 @@ func appendRangeBinary(b []byte, subtype *T, r *Range) ([]byte, error) {
 	return b, nil
 }
 
-func parseRangeBinary(t *T, b []byte) (Datum, error) {
+func parseRangeBinary(ctx *Context, t *T, b []byte) (Datum, error) {
 	if len(b) == 0 {
 		return DNull, pgerror.New(pgerror.ProtocolViolation, "insufficient data left in message")
 	}
-	flags, r := b[0], &binaryReader{b: b[1:]}
+	flags, r := b[0], &binaryReader{ctx: ctx, b: b[1:]}
 	if flags&rangeEmptyWire != 0 {
 		if len(r.b) > 0 {
 			return DNull, wrongLength(t)
@@ -530,8 +534,8 @@ func appendMultirangeBinary(b []byte, t *T, m *Multirange) ([]byte, error) {
 	return b, nil
 }
 
-func parseMultirangeBinary(t *T, b []byte) (Datum, error) {
-	r := &binaryReader{b: b}
+func parseMultirangeBinary(ctx *Context, t *T, b []byte) (Datum, error) {
+	r := &binaryReader{ctx: ctx, b: b}
 	var ranges []*Range
 	count := r.int32()
 	if count < 0 {

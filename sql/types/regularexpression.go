@@ -11,11 +11,11 @@ func defineRegularExpressions() {
 			}
 			options := regularexpression.Options{IgnoreCase: ignoreCase}
 			match := func(ctx *Context, a []Datum, negated bool) (Datum, error) {
-				expression, err := regularexpression.Compile(a[1].S, options)
+				expression, err := regularexpression.Compile(ctx, a[1].S, options)
 				if err != nil {
 					return DNull, err
 				}
-				found, err := expression.Matches(ctx.Statement(), a[0].S)
+				found, err := expression.Matches(ctx, a[0].S)
 				return Bool(found != negated), err
 			}
 			define(prefix+infix+"eq", func(ctx *Context, a []Datum) (Datum, error) { return match(ctx, a, false) })

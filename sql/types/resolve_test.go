@@ -140,11 +140,11 @@ func FuzzParse(f *testing.F) {
 			if err != nil {
 				continue
 			}
-			if _, err := ParseBinary(typ, b); err == nil {
+			if _, err := ParseBinary(nil, typ, b); err == nil {
 				Compare(typ, d, d)
 				HashTo(0, typ, d)
 			}
-			_, _ = ParseBinary(typ, []byte(s))
+			_, _ = ParseBinary(nil, typ, []byte(s))
 			_ = AppendText(nil, nil, typ, d)
 		}
 		_, _ = ParseTypeName(s)

@@ -214,7 +214,7 @@ func lengthCoercion(typmod int32, pad, explicit bool) func(*Context, Datum) (Dat
 	if pad {
 		name = "character"
 	}
-	return func(_ *Context, d Datum) (Datum, error) {
+	return func(ctx *Context, d Datum) (Datum, error) {
 		if len(d.S) <= n && !pad {
 			return d, nil
 		}
@@ -226,6 +226,9 @@ func lengthCoercion(typmod int32, pad, explicit bool) func(*Context, Datum) (Dat
 			return String(d.S[:end]), nil
 		}
 		if pad && characters < n {
+			if err := ctx.Reserve(2 * int64(n)); err != nil {
+				return DNull, err
+			}
 			return String(d.S + strings.Repeat(" ", n-characters)), nil
 		}
 		return d, nil

@@ -13,7 +13,17 @@ import (
 // PostgreSQL's words: 22P02, 22003, 22007, 22008, 22001 ….
 func Parse(ctx *Context, t *T, text string) (Datum, error) { return parseFor(ctx, t, text, false) }
 
+// parseFor calls the input function, through a guard if the text is long.
 func parseFor(ctx *Context, t *T, text string, explicit bool) (Datum, error) {
+	if len(text) <= unguardedBytes || t.Category == 'S' || t.OID == UnknownOID {
+		return parseAndCoerce(ctx, t, text, explicit)
+	}
+	parse := func(ctx *Context, a []Datum) (Datum, error) { return parseAndCoerce(ctx, t, a[0].S, explicit) }
+	d, _, err := runGuarded(ctx, &guard{costs: []cost{inputCost(t)}}, int64(len(text)), []Datum{String(text)}, parse)
+	return d, err
+}
+
+func parseAndCoerce(ctx *Context, t *T, text string, explicit bool) (Datum, error) {
 	d, err := parseBase(ctx, t, text)
 	if err != nil || t.Typmod < 0 || d.Null {
 		return d, err
@@ -66,7 +76,7 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 	case JSONOID:
 		return parseJSON(text)
 	case JSONBOID:
-		return parseJSONB(text)
+		return parseJSONB(ctx, text)
 	case TidOID:
 		return parseTid(text)
 	case PgLSNOID:
@@ -74,7 +84,7 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 	case Int2VectorOID, OIDVectorOID:
 		return parseVector(t, text)
 	case JSONPathOID:
-		return parseJSONPathText(text)
+		return parseJSONPathText(ctx, text)
 	case BitOID, VarbitOID:
 		return parseBits(text)
 	case InetOID, CidrOID:

@@ -21,15 +21,15 @@ func (d Datum) TSQuery() textsearch.Query { return textsearch.DecodeQuery(d.S) }
 
 // notice tells the client something beside the result; "" is nothing.
 func (c *Context) notice(message string) {
-	if message != "" && c != nil && c.Session != nil {
-		c.Session.Notice("NOTICE", pgerror.SuccessfulCompletion, message)
+	if message != "" && c != nil && c.session != nil {
+		c.background.unlessAbandoned(func() { c.session.Notice("NOTICE", pgerror.SuccessfulCompletion, message) })
 	}
 }
 
 // ParseTSQuery reads a query, as textsearch.ParseQuery does, and tells the client what it
 // should know.
 func ParseTSQuery(ctx *Context, c *textsearch.Configuration, syntax textsearch.Syntax, text string) (Datum, error) {
-	q, notice, err := textsearch.ParseQuery(c, syntax, text)
+	q, notice, err := textsearch.ParseQuery(ctx, c, syntax, text)
 	if err != nil {
 		return DNull, err
 	}
@@ -51,9 +51,9 @@ func DocumentVector(ctx *Context, d *textsearch.Document) (Datum, error) {
 
 // TextSearchConfiguration is the one of the setting default_text_search_config.
 func (c *Context) TextSearchConfiguration() (*textsearch.Configuration, error) {
-	name := "pg_catalog.english"
-	if c != nil && c.Session != nil {
-		name, _ = c.Session.Setting(c.Statement(), "default_text_search_config")
+	name, ok := c.Setting("default_text_search_config")
+	if !ok {
+		name = "pg_catalog.english"
 	}
 	d, err := parseTextSearch(Regconfig, name)
 	if err != nil {
@@ -129,8 +129,8 @@ func defineTextSearch() {
 	define("tsq_mcontained", contains(1, 0))
 	defineComparison("tsvector_*", func(_ *Context, a, b Datum) int { return Compare(TSVector, a, b) })
 	defineComparison("tsquery_*", func(_ *Context, a, b Datum) int { return Compare(TSQuery, a, b) })
-	define("ts_match_vq", func(_ *Context, a []Datum) (Datum, error) { return Bool(a[0].TSVector().Matches(a[1].TSQuery())), nil })
-	define("ts_match_qv", func(_ *Context, a []Datum) (Datum, error) { return Bool(a[1].TSVector().Matches(a[0].TSQuery())), nil })
+	define("ts_match_vq", func(ctx *Context, a []Datum) (Datum, error) { return matchVector(ctx, a[0], a[1].TSQuery()) })
+	define("ts_match_qv", func(ctx *Context, a []Datum) (Datum, error) { return matchVector(ctx, a[1], a[0].TSQuery()) })
 	define("ts_match_tq", func(ctx *Context, a []Datum) (Datum, error) { return matchText(ctx, a[0].S, a[1].TSQuery()) })
 	define("ts_match_tt", func(ctx *Context, a []Datum) (Datum, error) {
 		c, err := ctx.TextSearchConfiguration()
@@ -158,10 +158,17 @@ func matchText(ctx *Context, text string, q textsearch.Query) (Datum, error) {
 		return DNull, err
 	}
 	var document textsearch.Document
-	document.Add(c, text)
+	if err := document.Add(ctx, c, text); err != nil {
+		return DNull, err
+	}
 	v, err := DocumentVector(ctx, &document)
 	if err != nil {
 		return DNull, err
 	}
-	return Bool(v.TSVector().Matches(q)), nil
+	return matchVector(ctx, v, q)
+}
+
+func matchVector(ctx *Context, vector Datum, q textsearch.Query) (Datum, error) {
+	matches, err := vector.TSVector().Matches(ctx, q)
+	return Bool(matches), err
 }

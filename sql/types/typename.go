@@ -245,6 +245,7 @@ func typmodCoercion(t *T, explicit bool) func(*Context, Datum) (Datum, error) {
 
 func coerceElements(ctx *Context, t *T, a *Array, coerce func(*Context, Datum) (Datum, error)) (Datum, error) {
 	r := &Array{Elem: t.Elem, Dims: a.Dims, Bounds: a.Bounds, Elems: make([]Datum, len(a.Elems))}
+	coerced := int64(0)
 	for i, e := range a.Elems {
 		if e.Null {
 			r.Elems[i] = e
@@ -252,6 +253,10 @@ func coerceElements(ctx *Context, t *T, a *Array, coerce func(*Context, Datum) (
 		}
 		var err error
 		if r.Elems[i], err = coerce(ctx, e); err != nil {
+			return DNull, err
+		}
+		coerced += 1 + r.Elems[i].Size()
+		if err := ctx.Reserve(coerced); err != nil {
 			return DNull, err
 		}
 	}
@@ -368,7 +373,8 @@ func splitQualifiedName(text string) (names []string, quoted bool, err error) {
 		if s == "" {
 			return names, quoted, nil
 		}
-		if s[0] != '.' {
+		const maxNames = 100 // No valid name has more than three parts, and a short list of them gets a better error.
+		if s[0] != '.' || len(names) == maxNames {
 			return nil, false, invalid
 		}
 		s = trimSpace(s[1:])

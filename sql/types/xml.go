@@ -4,11 +4,8 @@ import "github.com/cairndb/cairn/sql/xml"
 
 // IsSet reports whether a setting of the session has a value; without a session none has.
 func (c *Context) IsSet(name, value string) bool {
-	if c == nil || c.Session == nil {
-		return false
-	}
-	actual, _ := c.Session.Setting(c.Statement(), name)
-	return actual == value
+	actual, ok := c.Setting(name)
+	return ok && actual == value
 }
 
 func parseXML(ctx *Context, text string) (Datum, error) {

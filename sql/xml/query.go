@@ -1,6 +1,7 @@
 package xml
 
 import (
+	"cmp"
 	"encoding/xml"
 	"fmt"
 	"slices"
@@ -9,12 +10,39 @@ import (
 
 	"github.com/antchfx/xpath"
 
+	"github.com/cairndb/cairn/sql/limit"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
+// maxPath bounds the length of an expression, because the library recurses over its steps.
+const maxPath = 16 << 10
+
+// A query is one evaluation. The library cannot be given an error, so the navigator stops it by a panic, which Query
+// recovers from.
+type query struct {
+	limiter limit.Limiter
+	root    *Node
+	// arguments bounds the number of string values that the expression can hold at a time.
+	arguments int64
+	// results is the memory of the results so far.
+	results int64
+	stopped error
+}
+
+// step stops the query if the statement is canceled or does not have some bytes more than the results take.
+func (q *query) step(bytes int64) {
+	if q.stopped = cmp.Or(q.limiter.Interrupted(), q.limiter.Reserve(q.results+bytes)); q.stopped != nil {
+		panic(q.stopped)
+	}
+}
+
 // Query returns what an expression of XPath 1.0 finds in a document, each as a value. namespaces are the
-// URIs of the expression's prefixes. A bad expression is 22000.
-func (n *Node) Query(path string, namespaces map[string]string) (found []string, err error) {
+// URIs of the expression's prefixes. A bad expression is 22000, and one that is too long is 54001.
+func (n *Node) Query(limiter limit.Limiter, path string, namespaces map[string]string) (found []string, err error) {
+	if len(path) > maxPath {
+		return nil, pgerror.New(pgerror.StatementTooComplex, "XPath expression is too long")
+	}
+	q := &query{limiter: limiter, root: n, arguments: 1 + int64(strings.Count(path, ","))}
 	if path == "" {
 		return nil, pgerror.New(pgerror.DataException, "empty XPath expression")
 	}
@@ -25,14 +53,16 @@ func (n *Node) Query(path string, namespaces map[string]string) (found []string,
 	}
 	defer func() {
 		if r := recover(); r != nil { // so the library tells of arguments of the wrong type
-			found, err = nil, invalid.WithDetail("%v", r)
+			found, err = nil, cmp.Or[error](q.stopped, invalid.WithDetail("%v", r))
 		}
 	}()
-	switch result := expression.Evaluate(&navigator{n, n}).(type) {
+	switch result := expression.Evaluate(&navigator{q, n}).(type) {
 	case *xpath.NodeIterator:
 		for result.MoveNext() {
 			at := result.Current().(*navigator).at
-			found = append(found, at.value(at.inherited(at, nil)))
+			const resultBytes = 128
+			value := q.value(at, q.inherited(at, at, map[xml.Attr]bool{}, nil))
+			found, q.results = append(found, value), q.results+resultBytes+int64(len(value))
 		}
 		return found, nil
 	case float64:
@@ -43,7 +73,8 @@ func (n *Node) Query(path string, namespaces map[string]string) (found []string,
 }
 
 // value writes a node as XML, with further namespaces.
-func (n *Node) value(namespaces []xml.Attr) string {
+func (q *query) value(n *Node, namespaces []xml.Attr) string {
+	q.step(0)
 	switch n.kind {
 	case xpath.TextNode, xpath.AttributeNode:
 		return Escape(n.text)
@@ -54,7 +85,7 @@ func (n *Node) value(namespaces []xml.Attr) string {
 	}
 	var content []string
 	for _, child := range n.children {
-		content = append(content, child.value(nil))
+		content = append(content, q.value(child, nil))
 	}
 	if n.kind == xpath.RootNode {
 		return strings.Join(content, "") + "\n"
@@ -72,8 +103,8 @@ func (n *Node) value(namespaces []xml.Attr) string {
 // namespace returns the declaration that holds for a node's name, if one below some ancestor (nil: any) has it.
 func (n *Node) namespace(below *Node) (xml.Attr, bool) {
 	for at := n; at != below && (n.kind == xpath.ElementNode || n.name.Space != ""); at = at.parent {
-		if i := slices.IndexFunc(at.namespaces, func(a xml.Attr) bool { return a.Name == declaring(n.name.Space) }); i >= 0 {
-			return at.namespaces[i], true
+		if uri, ok := at.declared[declaring(n.name.Space)]; ok {
+			return xml.Attr{Name: declaring(n.name.Space), Value: uri}, true
 		}
 	}
 	return xml.Attr{}, false
@@ -94,24 +125,28 @@ func (n *Node) HasValidNamespaces() bool {
 }
 
 // inherited appends the namespaces that n and its parts use, and that are declared above top.
-func (n *Node) inherited(top *Node, list []xml.Attr) []xml.Attr {
+func (q *query) inherited(n, top *Node, listed map[xml.Attr]bool, list []xml.Attr) []xml.Attr {
+	q.step(0)
 	_, within := n.namespace(top.parent)
-	if a, ok := n.namespace(nil); ok && !within && !slices.Contains(list, a) {
-		list = append(list, a)
+	if a, ok := n.namespace(nil); ok && !within && !listed[a] {
+		list, listed[a] = append(list, a), true
 	}
 	for _, part := range slices.Concat(n.attributes, n.children) {
-		list = part.inherited(top, list)
+		list = q.inherited(part, top, listed, list)
 	}
 	return list
 }
 
 // navigator implements xpath.NodeNavigator.
-type navigator struct{ root, at *Node }
+type navigator struct {
+	*query
+	at *Node
+}
 
 func (v *navigator) NodeType() xpath.NodeType  { return v.at.kind }
 func (v *navigator) LocalName() string         { return v.at.name.Local }
 func (v *navigator) Prefix() string            { return v.at.name.Space }
-func (v *navigator) Copy() xpath.NodeNavigator { return &navigator{v.root, v.at} }
+func (v *navigator) Copy() xpath.NodeNavigator { return &navigator{v.query, v.at} }
 func (v *navigator) MoveToRoot()               { v.at = v.root }
 func (v *navigator) MoveToChild() bool         { return v.move(v.at.children, 0) }
 func (v *navigator) MoveToFirst() bool         { return v.at.place > 0 && v.moveAside(0) }
@@ -126,13 +161,19 @@ func (v *navigator) NamespaceURL() string {
 
 func (v *navigator) Value() string {
 	var b strings.Builder
-	b.WriteString(v.at.text)
-	for _, child := range v.at.children {
+	v.at.writeText(&b)
+	v.step(2 * v.arguments * int64(b.Len()))
+	return b.String()
+}
+
+// writeText writes the string value of a node.
+func (n *Node) writeText(b *strings.Builder) {
+	b.WriteString(n.text)
+	for _, child := range n.children {
 		if child.kind == xpath.TextNode || child.kind == xpath.ElementNode {
-			b.WriteString((&navigator{v.root, child}).Value())
+			child.writeText(b)
 		}
 	}
-	return b.String()
 }
 
 func (v *navigator) MoveToNextAttribute() bool {
@@ -152,6 +193,7 @@ func (v *navigator) moveAside(place int) bool {
 }
 
 func (v *navigator) move(among []*Node, place int) bool {
+	v.step(0)
 	if place < 0 || place >= len(among) {
 		return false
 	}

@@ -27,7 +27,8 @@ type Node struct {
 	kind                 xpath.NodeType
 	name                 xml.Name // Space is the prefix
 	text                 string
-	namespaces           []xml.Attr // that an element declares
+	namespaces           []xml.Attr          // that an element declares
+	declared             map[xml.Name]string // the same, by the names of their attributes
 	attributes, children []*Node
 	parent               *Node
 	place                int  // among the parent's attributes or children
@@ -111,7 +112,10 @@ func (n *Node) setAttributes(attributes []xml.Attr) error {
 		case seen[a.Name]:
 			return fmt.Errorf("the attribute %s comes twice", qualified(a.Name))
 		case a.Name.Space == "xmlns" || a.Name == declaring(""):
-			n.namespaces = append(n.namespaces, a)
+			if n.declared == nil {
+				n.declared = map[xml.Name]string{}
+			}
+			n.namespaces, n.declared[a.Name] = append(n.namespaces, a), a.Value
 		default:
 			n.add(&n.attributes, &Node{kind: xpath.AttributeNode, name: a.Name, text: a.Value})
 		}

@@ -40,10 +40,10 @@ func countNulls(a []types.Datum) int64 {
 
 // userTypeName returns the name of a user-defined type in the session's catalog, or "???" if there is no such type.
 func userTypeName(c *types.Context, oid types.OID) (string, error) {
-	if c.Session == nil {
+	if c.Session() == nil {
 		return "???", nil
 	}
-	name, ok, err := c.Session.ObjectName(c.Ctx, types.Regtype, oid)
+	name, ok, err := c.Session().ObjectName(c.Ctx, types.Regtype, oid)
 	if !ok {
 		name = "???"
 	}
@@ -71,7 +71,7 @@ func defineTypeFunctions(d definitions) {
 		if !a[1].Null {
 			name = t.WithTypmod(int32(max(a[1].I, -1))).Declared()
 		}
-		if t.OID.IsOfExtension() && c.Session != nil {
+		if t.OID.IsOfExtension() && c.Session() != nil {
 			shown, err := userTypeName(c, t.OID)
 			return types.String(strings.TrimSuffix(shown, t.SQLName) + name), err
 		}

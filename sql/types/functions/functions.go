@@ -202,10 +202,10 @@ func typeNamed(name string) *types.T {
 
 // sessionOf returns what knows the session, or an error where there is none.
 func sessionOf(ctx *types.Context) (types.SessionFunctions, error) {
-	if ctx.Session == nil {
+	if ctx.Session() == nil {
 		return nil, pgerror.New(pgerror.ObjectNotInPrerequisiteState, "function cannot be called outside of a session")
 	}
-	return ctx.Session, nil
+	return ctx.Session(), nil
 }
 
 // textArray is an array of texts from a Go slice.

@@ -12,26 +12,20 @@ import (
 func defineJSON(d definitions) {
 	for _, prefix := range []string{"json", "jsonb"} {
 		d.scalar(prefix+"_typeof("+prefix+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			v, err := parseJSON(a[0].S)
-			if err != nil {
-				return types.DNull, err
-			}
-			return types.String(jsonKindNames[v.kind]), nil
+			return types.String(types.JSONKindOf(strings.TrimSpace(a[0].S)).String()), nil
 		})
 		d.scalar(prefix+"_array_length("+prefix+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			v, err := parseJSON(a[0].S)
-			switch {
-			case err != nil:
-				return types.DNull, err
-			case v.kind == jsonObject:
+			text := strings.TrimSpace(a[0].S)
+			switch kind := types.JSONKindOf(text); {
+			case kind == types.JSONObject:
 				return types.DNull, pgerror.New(pgerror.InvalidParameterValue, "cannot get array length of a non-array")
-			case v.kind != jsonArray:
+			case kind != types.JSONArray:
 				return types.DNull, pgerror.New(pgerror.InvalidParameterValue, "cannot get array length of a scalar")
 			}
-			return types.Int(int64(len(v.items))), nil
+			return types.Int(types.JSONArrayLength(text)), nil
 		})
-		d.scalar(prefix+"_extract_path("+prefix+",_text)", extractPath((*jsonValue).asJSON))
-		d.scalar(prefix+"_extract_path_text("+prefix+",_text)", extractPath((*jsonValue).asText))
+		d.scalar(prefix+"_extract_path("+prefix+",_text)", extractPath("#>", typeNamed(prefix)))
+		d.scalar(prefix+"_extract_path_text("+prefix+",_text)", extractPath("#>>", typeNamed(prefix)))
 		defineJSONSets(d, prefix)
 	}
 	d.scalar("json_strip_nulls(json)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
@@ -48,9 +42,12 @@ func defineJSON(d definitions) {
 		}
 		return types.String(string(stripNulls(v).appendJSONB(nil))), nil
 	})
-	d.scalar("jsonb_pretty(jsonb)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+	d.scalar("jsonb_pretty(jsonb)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		v, err := parseJSON(a[0].S)
 		if err != nil {
+			return types.DNull, err
+		}
+		if err := reserveText(ctx, 3*v.indentation(0)); err != nil {
 			return types.DNull, err
 		}
 		return types.String(string(v.appendPretty(nil, 0))), nil
@@ -64,22 +61,10 @@ func defineJSON(d definitions) {
 	d.scalar("jsonb_set_lax(jsonb,_text,jsonb,bool,text)", setLax)
 }
 
-func extractPath(form func(*jsonValue) types.Datum) types.EvalFunc {
-	return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		v, err := parseJSON(a[0].S)
-		if err != nil {
-			return types.DNull, err
-		}
-		for _, element := range a[1].Array().Elems {
-			if element.Null {
-				return types.DNull, nil
-			}
-			if v = v.step(element.S); v == nil {
-				return types.DNull, nil
-			}
-		}
-		return form(v), nil
-	}
+// extractPath returns the implementation of an operator that takes a JSON value of type t and a path.
+func extractPath(operator string, t *types.T) types.EvalFunc {
+	overloads := types.Operators(operator)
+	return overloads[slices.IndexFunc(overloads, func(o *types.Overload) bool { return o.Args[0] == t })].Eval
 }
 
 func defineJSONSets(d definitions, prefix string) {

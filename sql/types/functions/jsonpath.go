@@ -1,6 +1,7 @@
 package functions
 
 import (
+	"math"
 	"strings"
 	"time"
 
@@ -11,18 +12,23 @@ func defineJSONPaths(d definitions) {
 	for _, suffix := range []string{"", "_tz"} {
 		signature := func(name string) string { return "jsonb_path_" + name + suffix + "(jsonb,jsonpath,jsonb,bool)" }
 		useZone := suffix != ""
-		query := func(ctx *types.Context, a []types.Datum) ([]types.Datum, error) {
+		query := func(ctx *types.Context, a []types.Datum, limit int) ([]types.Datum, error) {
 			found, _, err := types.QueryJSONPath(ctx, useZone, a[0].S, a[1].S, a[2].S, a[3].Bool())
 			if err != nil {
 				return nil, err
 			}
-			values := make([]types.Datum, len(found))
+			found = found[:min(len(found), limit)]
+			values, bytes := make([]types.Datum, len(found)), int64(0)
 			for i, v := range found {
 				b, err := v.AppendJSONB(nil)
 				if err != nil {
 					return nil, err
 				}
 				values[i] = types.String(string(b))
+				bytes += datumBytes + 2*int64(len(b)) // An array of the values copies them once more.
+				if err := ctx.Reserve(bytes); err != nil {
+					return nil, err
+				}
 			}
 			return values, nil
 		}
@@ -33,18 +39,18 @@ func defineJSONPaths(d definitions) {
 			return types.JSONPathMatch(ctx, useZone, a[0].S, a[1].S, a[2].S, a[3].Bool())
 		})
 		d.rows(signature("query"), func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
-			values, err := query(ctx, a)
+			values, err := query(ctx, a, math.MaxInt)
 			return &valueRows{values: values}, err
 		})
 		d.scalar(signature("query_first"), func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			values, err := query(ctx, a)
+			values, err := query(ctx, a, 1)
 			if err != nil || len(values) == 0 {
 				return types.DNull, err
 			}
 			return values[0], nil
 		})
 		d.scalar(signature("query_array"), func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			values, err := query(ctx, a)
+			values, err := query(ctx, a, math.MaxInt)
 			if err != nil {
 				return types.DNull, err
 			}

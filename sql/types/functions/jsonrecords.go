@@ -169,12 +169,16 @@ func arrayFromJSON(ctx *types.Context, t *types.T, v *jsonValue, key string) (ty
 	for level := v; level.kind == jsonArray && len(level.items) > 0 && len(out.Dims) < types.MaxDimensions; level = level.items[0] {
 		out.Dims, out.Bounds = append(out.Dims, int32(len(level.items))), append(out.Bounds, 1)
 	}
+	bytes := int64(0)
 	var collect func(v *jsonValue, dimension int) error
 	collect = func(v *jsonValue, dimension int) error {
 		if dimension == len(out.Dims) {
 			item, err := fromJSON(ctx, t.Elem, types.DNull, v, key)
-			out.Elems = append(out.Elems, item)
-			return err
+			if err != nil {
+				return err
+			}
+			out.Elems, bytes = append(out.Elems, item), bytes+datumBytes+item.Size()
+			return ctx.Reserve(bytes)
 		}
 		if v.kind != jsonArray || len(v.items) != int(out.Dims[dimension]) {
 			return pgerror.New(pgerror.InvalidTextRepresentation, "malformed JSON array").

@@ -22,9 +22,6 @@ const (
 	jsonObject
 )
 
-// typeof are the names of the kinds as json_typeof gives them.
-var jsonKindNames = [...]string{"null", "boolean", "number", "string", "array", "object"}
-
 // jsonValue is a parsed value. It is not changed once made: what edits a tree
 // copies the path to the place.
 type jsonValue struct {
@@ -280,26 +277,6 @@ func (v *jsonValue) field(key string) *jsonValue {
 	return nil
 }
 
-// step follows one element of a path; nil: nothing there.
-func (v *jsonValue) step(element string) *jsonValue {
-	switch v.kind {
-	case jsonObject:
-		return v.field(element)
-	case jsonArray:
-		i, err := strconv.ParseInt(strings.TrimLeft(element, " "), 10, 32)
-		if err != nil {
-			return nil
-		}
-		if i < 0 {
-			i += int64(len(v.items))
-		}
-		if i >= 0 && i < int64(len(v.items)) {
-			return v.items[i]
-		}
-	}
-	return nil
-}
-
 // asText is the value as ->> yields it: strings without quotes, NULL for null.
 func (v *jsonValue) asText() types.Datum {
 	switch v.kind {
@@ -368,6 +345,18 @@ func (v *jsonValue) appendCompact(b []byte) []byte {
 		return append(b, '}')
 	}
 	return v.appendJSONB(b)
+}
+
+// indentation returns the number of spaces that appendPretty indents the value with.
+func (v *jsonValue) indentation(level int64) int64 {
+	spaces := 4 * level
+	if v.kind == jsonArray || v.kind == jsonObject {
+		spaces *= 2
+	}
+	for _, item := range v.items {
+		spaces += item.indentation(level + 1)
+	}
+	return spaces
 }
 
 // appendPretty appends the value as jsonb_pretty does.

@@ -2,6 +2,8 @@ package functions
 
 import (
 	"math"
+	"math/big"
+	"strings"
 
 	"github.com/cockroachdb/apd/v3"
 
@@ -13,10 +15,9 @@ import (
 // follow from the weight of the first digit in base 10000, as there: the rules
 // are those of numeric.c's select_div_scale and its callers.
 const (
-	numericMinimumDigits   = 16
-	numericMaximumScale    = 1000
-	numericMaximumResult   = 2000
-	numericMaximumExponent = 131072
+	numericMinimumDigits = 16
+	numericMaximumScale  = 1000
+	numericMaximumResult = 2000
 )
 
 func errNumericOverflow() error {
@@ -174,14 +175,6 @@ func limitScale(scale int, inputs ...*apd.Decimal) int32 {
 	return int32(min(max(scale, 0), numericMaximumScale))
 }
 
-// working is a context for approximations with digits significant digits.
-func working(digits int) *apd.Context {
-	c := apd.BaseContext.WithPrecision(uint32(max(digits, 1)))
-	c.Rounding = apd.RoundHalfUp
-	c.Traps = 0
-	return c
-}
-
 // adjusted is the exponent of the first decimal digit.
 func adjusted(d *apd.Decimal) int { return int(d.NumDigits()) + int(d.Exponent) - 1 }
 
@@ -230,9 +223,7 @@ func logarithmWeight(d *apd.Decimal) int {
 
 // naturalLog is ln(d) to a scale; d is positive and finite.
 func naturalLog(d *apd.Decimal, scale int32) *apd.Decimal {
-	out := new(apd.Decimal)
-	_, _ = working(int(scale)+max(logarithmWeight(d), 0)+12).Ln(out, d)
-	return rescale(out, scale)
+	return types.LogarithmToScale(d, int64(scale))
 }
 
 func numericLog(base, d *apd.Decimal) *apd.Decimal {
@@ -242,32 +233,17 @@ func numericLog(base, d *apd.Decimal) *apd.Decimal {
 	return divide(naturalLog(d, digits+8), naturalLog(base, digits+8), scale)
 }
 
-// exponentiate is e^d to a scale.
-func exponentiate(d *apd.Decimal, scale int32) (*apd.Decimal, error) {
-	f, _ := d.Float64()
-	if f > numericMaximumResult*3*5 && f > 300000 {
-		return nil, errNumericOverflow()
-	}
-	if f < -2*numericMaximumResult*3 {
-		return rescale(numericZero, scale), nil
-	}
-	out := new(apd.Decimal)
-	context := working(int(scale) + max(int(f*0.434294481903252), 0) + 12)
-	context.MaxExponent, context.MinExponent = apd.MaxExponent, apd.MinExponent
-	_, _ = context.Exp(out, d)
-	if out.Form != apd.Finite || adjusted(out) >= numericMaximumExponent {
-		return nil, errNumericOverflow()
-	}
-	return rescale(out, scale), nil
-}
-
 func numericExp(d *apd.Decimal) (*apd.Decimal, error) {
 	f, _ := d.Float64()
 	if f >= 3*numericMaximumScale {
 		return nil, errNumericOverflow()
 	}
 	weight := min(max(f*0.434294481903252, -numericMaximumResult), numericMaximumResult)
-	return exponentiate(d, limitScale(numericMinimumDigits-int(weight), d))
+	scale := limitScale(numericMinimumDigits-int(weight), d)
+	if f < -3*numericMaximumScale {
+		return rescale(numericZero, scale), nil
+	}
+	return types.ExponentialToScale(d, int64(scale), int64(weight)), nil
 }
 
 func decimal1(f func(*apd.Decimal) (*apd.Decimal, error)) types.EvalFunc {
@@ -343,12 +319,12 @@ func trimScale(d *apd.Decimal) *apd.Decimal {
 	if d.Form != apd.Finite {
 		return d
 	}
-	var reduced apd.Decimal
-	out, _ := reduced.Reduce(d)
-	if out.Exponent > 0 || out.IsZero() {
-		return quantize(out, 0, false)
+	if d.IsZero() {
+		return numericZero
 	}
-	return out
+	digits := d.Coeff.String()
+	zeros := int32(len(digits) - len(strings.TrimRight(digits, "0")))
+	return quantize(d, max(scaleOf(d)-zeros, 0), false)
 }
 
 func defineNumericPowers(d definitions) {
@@ -407,8 +383,8 @@ func defineNumericPowers(d definitions) {
 		return numericLog(base, x), nil
 	}
 	log10 := decimal1(func(x *apd.Decimal) (*apd.Decimal, error) { return log(apd.New(10, 0), x) })
-	power := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		out, err := types.PowerNumeric(a[0].Decimal(), a[1].Decimal())
+	power := func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		out, err := types.PowerNumeric(ctx, a[0].Decimal(), a[1].Decimal())
 		if err != nil {
 			return types.DNull, err
 		}
@@ -481,11 +457,8 @@ func defineNumericDivision(d definitions) {
 
 func numericGCD(x, y *apd.Decimal) *apd.Decimal {
 	scale := max(scaleOf(x), scaleOf(y))
-	for !y.IsZero() {
-		remainder, _ := types.ModuloNumeric(x, y) // both are finite, y is not zero
-		x, y = y, remainder
-	}
-	out := *rescale(x, scale)
-	out.Negative = false
-	return &out
+	out := &apd.Decimal{Exponent: -scale}
+	out.Coeff.SetMathBigInt(new(big.Int).GCD(nil, nil, rescale(x, scale).Coeff.MathBigInt(),
+		rescale(y, scale).Coeff.MathBigInt()))
+	return out
 }

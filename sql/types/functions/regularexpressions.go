@@ -16,7 +16,7 @@ type pattern struct {
 }
 
 // compilePattern reads the flags of the regexp_* functions.
-func compilePattern(text, flags string) (*pattern, error) {
+func compilePattern(ctx *types.Context, text, flags string) (*pattern, error) {
 	p := &pattern{}
 	var o regularexpression.Options
 	for _, f := range flags {
@@ -31,12 +31,12 @@ func compilePattern(text, flags string) (*pattern, error) {
 		}
 	}
 	var err error
-	p.Expression, err = regularexpression.Compile(text, o)
+	p.Expression, err = regularexpression.Compile(ctx, text, o)
 	return p, err
 }
 
 // compileSingle is compilePattern for functions without the global option.
-func compileSingle(function, text, flags string) (*pattern, error) {
+func compileSingle(ctx *types.Context, function, text, flags string) (*pattern, error) {
 	if strings.Contains(flags, "g") {
 		e := pgerror.Newf(pgerror.InvalidParameterValue, "%s does not support the \"global\" option", function)
 		if function == "regexp_match()" {
@@ -44,7 +44,7 @@ func compileSingle(function, text, flags string) (*pattern, error) {
 		}
 		return nil, e
 	}
-	return compilePattern(text, flags)
+	return compilePattern(ctx, text, flags)
 }
 
 // all returns the positions of up to limit matches (0: all) and their groups from
@@ -52,7 +52,7 @@ func compileSingle(function, text, flags string) (*pattern, error) {
 func (p *pattern) all(ctx *types.Context, s string, from, limit int) ([][]int, error) {
 	var found [][]int
 	for from <= len(s) && (limit == 0 || len(found) < limit) {
-		m, err := p.Match(ctx.Statement(), s, from)
+		m, err := p.Match(ctx, s, from)
 		if err != nil {
 			return nil, err
 		}
@@ -134,18 +134,18 @@ func byteOffset(s string, n int) int {
 func defineRegularExpressions(d definitions) {
 	for _, flags := range []string{"", ",text"} {
 		d.scalar("regexp_match(text,text"+flags+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			p, err := compileSingle("regexp_match()", a[1].S, optional(a, 2, ""))
+			p, err := compileSingle(ctx, "regexp_match()", a[1].S, optional(a, 2, ""))
 			if err != nil {
 				return types.DNull, err
 			}
-			m, err := p.Match(ctx.Statement(), a[0].S, 0)
+			m, err := p.Match(ctx, a[0].S, 0)
 			if err != nil || m == nil {
 				return types.DNull, err
 			}
 			return groups(a[0].S, m), nil
 		})
 		d.rows("regexp_matches(text,text"+flags+")", func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
-			p, err := compilePattern(a[1].S, optional(a, 2, ""))
+			p, err := compilePattern(ctx, a[1].S, optional(a, 2, ""))
 			if err != nil {
 				return nil, err
 			}
@@ -178,11 +178,11 @@ func defineRegularExpressions(d definitions) {
 			return &valueRows{values: parts}, err
 		})
 		d.scalar("regexp_like(text,text"+flags+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			p, err := compileSingle("regexp_like()", a[1].S, optional(a, 2, ""))
+			p, err := compileSingle(ctx, "regexp_like()", a[1].S, optional(a, 2, ""))
 			if err != nil {
 				return types.DNull, err
 			}
-			found, err := p.Matches(ctx.Statement(), a[0].S)
+			found, err := p.Matches(ctx, a[0].S)
 			return types.Bool(found), err
 		})
 	}
@@ -193,7 +193,7 @@ func defineRegularExpressions(d definitions) {
 
 // splitByPattern leaves out empty matches at the ends and right behind another.
 func splitByPattern(ctx *types.Context, function string, a []types.Datum) ([]types.Datum, error) {
-	p, err := compileSingle(function, a[1].S, optional(a, 2, ""))
+	p, err := compileSingle(ctx, function, a[1].S, optional(a, 2, ""))
 	if err != nil {
 		return nil, err
 	}
@@ -250,7 +250,7 @@ func defineReplacement(d definitions) {
 
 // replacePattern replaces the nth match from the character start on; 0: all.
 func replacePattern(ctx *types.Context, s, text, replacement, flags string, start, n int) (types.Datum, error) {
-	p, err := compilePattern(text, flags)
+	p, err := compilePattern(ctx, text, flags)
 	if err != nil {
 		return types.DNull, err
 	}
@@ -324,7 +324,7 @@ func definePositions(d definitions) {
 		if err != nil {
 			return types.DNull, err
 		}
-		p, err := compileSingle("regexp_count()", a[1].S, optional(a, 3, ""))
+		p, err := compileSingle(ctx, "regexp_count()", a[1].S, optional(a, 3, ""))
 		if err != nil {
 			return types.DNull, err
 		}
@@ -396,7 +396,7 @@ func nthMatch(ctx *types.Context, function string, a []types.Datum, flags string
 	if err != nil {
 		return nil, err
 	}
-	p, err := compileSingle(function, a[1].S, flags)
+	p, err := compileSingle(ctx, function, a[1].S, flags)
 	if err != nil {
 		return nil, err
 	}
@@ -413,11 +413,11 @@ func nthMatch(ctx *types.Context, function string, a []types.Datum, flags string
 
 // substringByPattern is the first group of the match, or all of it.
 func substringByPattern(ctx *types.Context, s, text string) (types.Datum, error) {
-	p, err := compilePattern(text, "")
+	p, err := compilePattern(ctx, text, "")
 	if err != nil {
 		return types.DNull, err
 	}
-	m, err := p.Match(ctx.Statement(), s, 0)
+	m, err := p.Match(ctx, s, 0)
 	if err != nil || m == nil {
 		return types.DNull, err
 	}

@@ -68,7 +68,7 @@ func call(t *testing.T, ctx *types.Context, name string, args []types.Datum, ts 
 func TestSessionFunctions(t *testing.T) {
 	session := &fakeSession{}
 	ctx := newContext()
-	ctx.Session = session
+	ctx.SetSession(session)
 	expect := func(got, want string) {
 		t.Helper()
 		if got != want {

@@ -70,9 +70,9 @@ func defineStrings(d definitions) {
 	d.scalar("btrim(text)", text1(func(s string) string { return strings.Trim(s, " ") }))
 	d.scalar("ltrim(text)", text1(func(s string) string { return strings.TrimLeft(s, " ") }))
 	d.scalar("rtrim(text)", text1(func(s string) string { return strings.TrimRight(s, " ") }))
-	d.scalar("btrim(text,text)", text2(strings.Trim))
-	d.scalar("ltrim(text,text)", text2(strings.TrimLeft))
-	d.scalar("rtrim(text,text)", text2(strings.TrimRight))
+	d.scalar("btrim(text,text)", trimming(strings.Trim, strings.TrimFunc))
+	d.scalar("ltrim(text,text)", trimming(strings.TrimLeft, strings.TrimLeftFunc))
+	d.scalar("rtrim(text,text)", trimming(strings.TrimRight, strings.TrimRightFunc))
 
 	d.scalar("lpad(text,int4)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return pad(ctx, a[0].S, a[1].I, " ", true)
@@ -144,6 +144,22 @@ func text2(f func(a, b string) string) types.EvalFunc {
 	return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.String(f(a[0].S, a[1].S)), nil
 	}
+}
+
+// trimming returns a function that removes a set of characters. It looks the characters up in a map if the set is long,
+// because searching it for each of them would take quadratic time.
+func trimming(bySet func(s, set string) string, byTest func(string, func(rune) bool) string) types.EvalFunc {
+	const longSet = 64
+	return text2(func(s, set string) string {
+		if len(set) <= longSet {
+			return bySet(s, set)
+		}
+		members := map[rune]bool{}
+		for _, r := range set {
+			members[r] = true
+		}
+		return byTest(s, func(r rune) bool { return members[r] })
+	})
 }
 
 func errTooLong() error {

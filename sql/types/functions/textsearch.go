@@ -1,8 +1,10 @@
 package functions
 
 import (
+	"cmp"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/limit"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/textsearch"
 	"github.com/cairndb/cairn/sql/types"
@@ -33,7 +35,9 @@ func (d definitions) configured(name, args string, eval configured) {
 func defineTextSearch(d definitions) {
 	d.configured("to_tsvector", "text", func(ctx *types.Context, c *textsearch.Configuration, a []types.Datum) (types.Datum, error) {
 		var document textsearch.Document
-		document.Add(c, a[0].S)
+		if err := document.Add(ctx, c, a[0].S); err != nil {
+			return types.DNull, err
+		}
 		return types.DocumentVector(ctx, &document)
 	})
 	for name, syntax := range map[string]textsearch.Syntax{"to_tsquery": textsearch.OperatorSyntax, "plainto_tsquery": textsearch.PlainSyntax,
@@ -116,19 +120,26 @@ func jsonVector(ctx *types.Context, c *textsearch.Configuration, text string, ki
 		return types.DNull, err
 	}
 	var document textsearch.Document
+	add := func(text string) {
+		if err == nil {
+			err = document.Part(ctx, c, text)
+		}
+	}
 	var walk func(v *jsonValue)
 	walk = func(v *jsonValue) {
 		for i, item := range v.items {
 			if v.kind == jsonObject && kinds&searchedKeys != 0 {
-				document.Part(c, v.keys[i])
+				add(v.keys[i])
 			}
 			walk(item)
 		}
 		if len(v.items) == 0 && kinds>>v.kind&1 != 0 {
-			document.Part(c, v.text)
+			add(v.text)
 		}
 	}
-	walk(v)
+	if walk(v); err != nil {
+		return types.DNull, err
+	}
 	return types.DocumentVector(ctx, &document)
 }
 
@@ -271,8 +282,9 @@ func defineTSQueries(d definitions) {
 	query("tsquery_phrase(tsquery,tsquery,int4)", func(q textsearch.Query, a []types.Datum) (textsearch.Query, error) {
 		return textsearch.Combine(textsearch.Phrase, q, a[0].TSQuery(), int(a[1].I))
 	})
-	query("ts_rewrite(tsquery,tsquery,tsquery)", func(q textsearch.Query, a []types.Datum) (textsearch.Query, error) {
-		return textsearch.Rewrite(q, a[0].TSQuery(), a[1].TSQuery())
+	d.scalar("ts_rewrite(tsquery,tsquery,tsquery)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		q, err := textsearch.Rewrite(ctx, a[0].TSQuery(), a[1].TSQuery(), a[2].TSQuery())
+		return types.TSQueryOf(q), err
 	})
 	query("ts_rewrite(tsquery,text)", func(textsearch.Query, []types.Datum) (textsearch.Query, error) {
 		return nil, pgerror.Unsupported("ts_rewrite with the text of a query")
@@ -319,21 +331,24 @@ func rankWeights(array types.Datum) (textsearch.Weights, error) {
 }
 
 func defineRanks(d definitions) {
-	for name, rank := range map[string]func(textsearch.Vector, textsearch.Weights, textsearch.Query, int) float32{
+	type rankFunc func(textsearch.Vector, limit.Limiter, textsearch.Weights, textsearch.Query, int) (float32, error)
+	for name, rank := range map[string]rankFunc{
 		"ts_rank": textsearch.Vector.Rank, "ts_rank_cd": textsearch.Vector.RankCovers,
 	} {
 		for _, normalized := range []string{"", ",int4"} {
-			d.scalar(name+"(tsvector,tsquery"+normalized+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+			d.scalar(name+"(tsvector,tsquery"+normalized+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 				normalization := append(a[:len(a):len(a)], types.Int(0))[2].I
-				return types.Float(float64(rank(a[0].TSVector(), textsearch.DefaultWeights, a[1].TSQuery(), int(normalization)))), nil
+				r, err := rank(a[0].TSVector(), ctx, textsearch.DefaultWeights, a[1].TSQuery(), int(normalization))
+				return types.Float(float64(r)), err
 			})
-			d.scalar(name+"(_float4,tsvector,tsquery"+normalized+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+			d.scalar(name+"(_float4,tsvector,tsquery"+normalized+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 				weights, err := rankWeights(a[0])
 				if err != nil {
 					return types.DNull, err
 				}
 				normalization := append(a[:len(a):len(a)], types.Int(0))[3].I
-				return types.Float(float64(rank(a[1].TSVector(), weights, a[2].TSQuery(), int(normalization)))), nil
+				r, err := rank(a[1].TSVector(), ctx, weights, a[2].TSQuery(), int(normalization))
+				return types.Float(float64(r)), err
 			})
 		}
 	}
@@ -342,17 +357,25 @@ func defineRanks(d definitions) {
 func defineHeadlines(d definitions) {
 	for _, options := range []string{"", ",text"} {
 		optionsOf := func(a []types.Datum) string { return append(a[:len(a):len(a)], types.String(""))[2].S }
-		d.configured("ts_headline", "text,tsquery"+options, func(_ *types.Context, c *textsearch.Configuration, a []types.Datum) (types.Datum, error) {
-			text, err := textsearch.Headline(c, a[0].S, a[1].TSQuery(), optionsOf(a))
+		d.configured("ts_headline", "text,tsquery"+options, func(ctx *types.Context, c *textsearch.Configuration,
+			a []types.Datum) (types.Datum, error) {
+			text, err := textsearch.Headline(ctx, c, a[0].S, a[1].TSQuery(), optionsOf(a))
 			return types.String(text), err
 		})
 		for _, t := range []string{"json", "jsonb"} {
-			d.configured("ts_headline", t+",tsquery"+options, func(_ *types.Context, c *textsearch.Configuration, a []types.Datum) (types.Datum, error) {
+			d.configured("ts_headline", t+",tsquery"+options, func(ctx *types.Context, c *textsearch.Configuration,
+				a []types.Datum) (types.Datum, error) {
 				v, err := parseJSON(a[0].S)
 				if err != nil {
 					return types.DNull, err
 				}
-				if v, err = jsonHeadlines(v, c, a[1].TSQuery(), optionsOf(a)); err != nil {
+				q, bytes := a[1].TSQuery(), int64(0)
+				v, err = mapStrings(v, func(text string) (string, error) {
+					text, err := textsearch.Headline(ctx, c, text, q, optionsOf(a))
+					bytes += 3 * int64(len(text))
+					return text, cmp.Or(err, ctx.Reserve(bytes))
+				})
+				if err != nil {
 					return types.DNull, err
 				}
 				if t == "json" {
@@ -364,16 +387,16 @@ func defineHeadlines(d definitions) {
 	}
 }
 
-// jsonHeadlines returns a value whose strings are headlines.
-func jsonHeadlines(v *jsonValue, c *textsearch.Configuration, q textsearch.Query, options string) (*jsonValue, error) {
+// mapStrings returns a copy of a value in which f has replaced each string.
+func mapStrings(v *jsonValue, f func(string) (string, error)) (*jsonValue, error) {
 	r := &jsonValue{kind: v.kind, text: v.text, keys: v.keys}
 	var err error
 	if v.kind == jsonString {
-		r.text, err = textsearch.Headline(c, v.text, q, options)
+		r.text, err = f(v.text)
 		return r, err
 	}
 	for _, item := range v.items {
-		if item, err = jsonHeadlines(item, c, q, options); err != nil {
+		if item, err = mapStrings(item, f); err != nil {
 			return nil, err
 		}
 		r.items = append(r.items, item)

@@ -25,15 +25,15 @@ func defineXML(d definitions) {
 			return types.Bool(err == nil), nil
 		})
 	}
-	exists := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		found, err := queryXML(a)
+	exists := func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		found, err := queryXML(ctx, a)
 		return types.Bool(len(found) > 0), err
 	}
 	d.scalar("xmlexists(text,xml)", exists)
 	for _, arguments := range []string{"(text,xml)", "(text,xml,_text)"} {
 		d.scalar("xpath_exists"+arguments, exists)
-		d.scalar("xpath"+arguments, func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			found, err := queryXML(a)
+		d.scalar("xpath"+arguments, func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			found, err := queryXML(ctx, a)
 			return arrayOf(types.XML, textArray(found).Array().Elems), err
 		})
 	}
@@ -41,7 +41,7 @@ func defineXML(d definitions) {
 }
 
 // queryXML takes a path, a document, and maybe pairs of a prefix and a namespace.
-func queryXML(a []types.Datum) ([]string, error) {
+func queryXML(ctx *types.Context, a []types.Datum) ([]string, error) {
 	namespaces := map[string]string{}
 	if len(a) > 2 && len(a[2].Array().Elems) > 0 {
 		if dimensions := a[2].Array().Dims; len(dimensions) != 2 || dimensions[1] != 2 {
@@ -59,7 +59,7 @@ func queryXML(a []types.Datum) ([]string, error) {
 	if err != nil || !document.HasValidNamespaces() {
 		return nil, pgerror.New(pgerror.InvalidXMLDocument, "could not parse XML document")
 	}
-	return document.Query(a[0].S, namespaces)
+	return document.Query(ctx, a[0].S, namespaces)
 }
 
 // xmlJoin is xmlagg.

@@ -124,7 +124,13 @@ type collection struct {
 func (s *collection) add(c *call) {
 	for i := range c.values {
 		c.values[i].S = strings.Clone(c.values[i].S)
-		s.size += 128 + 4*int64(len(c.values[i].S))
+		s.size += partBytes + 4*c.values[i].Size()
+		if c.class(i) == JSON {
+			s.size += types.JSONTreeBytes(c.values[i].S)
+		}
+	}
+	if !c.reserve(s.size) {
+		return
 	}
 	if s.all.Kind == types.JSONArray {
 		s.all.Items = append(s.all.Items, *c.jsonOf(0))

@@ -66,6 +66,22 @@ func (c *call) refuse(e *pgerror.Error) types.Datum {
 	return types.DNull
 }
 
+// stops reports whether a loop must end, because the statement is canceled or the call has failed.
+func (c *call) stops() bool {
+	if c.err == nil {
+		c.err = c.ctx.Interrupted()
+	}
+	return c.err != nil
+}
+
+// reserve reports whether the call may use so many bytes, and fails it otherwise.
+func (c *call) reserve(bytes int64) bool {
+	if c.err == nil {
+		c.err = c.ctx.Reserve(bytes)
+	}
+	return c.err == nil
+}
+
 // checked returns the value of something that may fail.
 func (c *call) checked(d types.Datum, err error) types.Datum {
 	if err != nil {
@@ -193,7 +209,7 @@ type Session interface {
 
 // SessionOf returns the session of a context; 55000 where there is none.
 func SessionOf(ctx *types.Context) (Session, error) {
-	if s, ok := ctx.Session.(Session); ok {
+	if s, ok := ctx.Session().(Session); ok {
 		return s, nil
 	}
 	return nil, pgerror.New(pgerror.ObjectNotInPrerequisiteState, "function cannot be called outside of a session")

@@ -318,7 +318,7 @@ func (c *call) hasRoom(sizeBytes int64) bool {
 	if sizeBytes > MaxString {
 		c.refuse(Error(1301, pgerror.ProgramLimitExceeded, "Result of a function was larger than max_allowed_packet (%d)", MaxString))
 	}
-	return !c.null
+	return !c.null && c.reserve(2*sizeBytes)
 }
 
 // year returns an argument as a YEAR, of which two digits may be left out; false: it is none.

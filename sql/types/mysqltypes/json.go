@@ -17,7 +17,7 @@ var jsonFunctions = []function{
 	{"json_array", "|s*", aJSON, jsonArray, seesNulls},
 	{"json_array_append", "jss*", aJSON, changing(appendAt), seesNulls},
 	{"json_array_insert", "jss*", aJSON, changing(insertAt), seesNulls},
-	{"json_contains", "jj|s", anInteger, jsonAt(2, func(c *call, v *document) types.Datum { return types.Bool(contains(v, c.document(1))) }), plain},
+	{"json_contains", "jj|s", anInteger, jsonAt(2, func(c *call, v *document) types.Datum { return types.Bool(c.contains(v, c.document(1))) }), plain},
 	{"json_contains_path", "jss*", anInteger, jsonContainsPath, plain},
 	{"json_depth", "j", anInteger, func(c *call) types.Datum { return types.Int(depth(c.document(0))) }, plain},
 	{"json_extract", "js*", aJSON, jsonExtract, plain},
@@ -26,13 +26,13 @@ var jsonFunctions = []function{
 	{"json_length", "j|s", anInteger, jsonAt(1, func(_ *call, v *document) types.Datum { return types.Int(int64(len(partsOrSelf(v)))) }), plain},
 	{"json_memberof", "sj", anInteger, func(c *call) types.Datum {
 		sought := c.jsonOf(0)
-		return types.Bool(slices.ContainsFunc(asArray(c.document(1)).Items, func(v document) bool { return equalJSON(&v, sought) }))
+		return types.Bool(slices.ContainsFunc(asArray(c.document(1)).Items, func(v document) bool { return c.stops() || equalJSON(&v, sought) }))
 	}, plain},
-	{"json_merge_patch", "jj*", aJSON, merging(patched), plain},
-	{"json_merge_preserve json_merge", "jj*", aJSON, merging(preserved), plain},
+	{"json_merge_patch", "jj*", aJSON, merging((*call).patched), plain},
+	{"json_merge_preserve json_merge", "jj*", aJSON, merging((*call).preserved), plain},
 	{"json_object", "|s*", aJSON, jsonObject, seesNulls},
-	{"json_overlaps", "jj", anInteger, func(c *call) types.Datum { return types.Bool(overlaps(c.document(0), c.document(1))) }, plain},
-	{"json_pretty", "j", always(types.Text), func(c *call) types.Datum { return types.String(string(appendPretty(nil, c.document(0), "\n"))) }, plain},
+	{"json_overlaps", "jj", anInteger, func(c *call) types.Datum { return types.Bool(c.overlaps(c.document(0), c.document(1))) }, plain},
+	{"json_pretty", "j", always(types.Text), func(c *call) types.Datum { return types.String(string(c.appendPretty(nil, c.document(0), "\n"))) }, plain},
 	{"json_quote", "s", always(types.Text), func(c *call) types.Datum { return c.string(string(types.AppendJSONString(nil, c.text(0)))) }, plain},
 	{"json_remove", "js*", aJSON, jsonRemove, plain},
 	{"json_replace", "jss*", aJSON, changing(setAt(false, true)), seesNulls},
@@ -53,6 +53,9 @@ var jsonFunctions = []function{
 // document is a JSON value of a call's own, which it may change.
 type document = types.JSONValue
 
+// partBytes is the memory of a document in a slice that grows.
+const partBytes = 256
+
 func jsonString(s string) *document { return &document{Kind: types.JSONString, String: s} }
 
 // document reads an argument that is JSON or its text.
@@ -69,10 +72,10 @@ func (c *call) document(i int) *document {
 		text = normal.S
 	}
 	var v *document
-	if err == nil {
+	if err == nil && c.reserve(3*int64(len(text))) { // Numbers may have become longer.
 		v, err = types.ParseJSON(types.JSONB, text)
 	}
-	if err != nil {
+	if v == nil {
 		c.fail(err)
 		return &document{}
 	}
@@ -150,26 +153,30 @@ func equalJSON(a, b *document) bool {
 	return types.Compare(types.JSONB, types.String(string(x)), types.String(string(y))) == 0
 }
 
-func contains(target, candidate *document) bool {
+func (c *call) contains(target, candidate *document) bool {
 	switch {
+	case c.stops():
+		return false
 	case target.Kind == types.JSONArray:
 		return !slices.ContainsFunc(asArray(candidate).Items, func(sought document) bool {
-			return !slices.ContainsFunc(target.Items, func(v document) bool { return contains(&v, &sought) })
+			return !slices.ContainsFunc(target.Items, func(v document) bool { return c.contains(&v, &sought) })
 		})
 	case target.Kind == types.JSONObject && candidate.Kind == types.JSONObject:
 		return !slices.ContainsFunc(candidate.Fields, func(f types.JSONMember) bool {
-			return target.Field(f.Key) == nil || !contains(target.Field(f.Key), &f.Value)
+			return target.Field(f.Key) == nil || !c.contains(target.Field(f.Key), &f.Value)
 		})
 	}
 	return equalJSON(target, candidate)
 }
 
-func overlaps(a, b *document) bool {
+func (c *call) overlaps(a, b *document) bool {
 	if a.Kind == types.JSONObject && b.Kind == types.JSONObject {
-		return slices.ContainsFunc(a.Fields, func(f types.JSONMember) bool { return b.Field(f.Key) != nil && equalJSON(&f.Value, b.Field(f.Key)) })
+		return slices.ContainsFunc(a.Fields, func(f types.JSONMember) bool {
+			return c.stops() || b.Field(f.Key) != nil && equalJSON(&f.Value, b.Field(f.Key))
+		})
 	}
 	return slices.ContainsFunc(asArray(a).Items, func(x document) bool {
-		return slices.ContainsFunc(asArray(b).Items, func(y document) bool { return equalJSON(&x, &y) })
+		return slices.ContainsFunc(asArray(b).Items, func(y document) bool { return c.stops() || equalJSON(&x, &y) })
 	})
 }
 
@@ -209,7 +216,7 @@ func jsonAt(place int, compute func(*call, *document) types.Datum) func(*call) t
 	return func(c *call) types.Datum {
 		v := c.document(0)
 		if c.has(place) {
-			v = c.exactPath(place).first(v)
+			v = c.exactPath(place).first(c, v)
 		}
 		if v == nil {
 			return types.DNull
@@ -229,11 +236,15 @@ func jsonKeys(c *call, v *document) types.Datum {
 
 func jsonExtract(c *call) types.Datum {
 	v, found, several := c.document(0), &document{Kind: types.JSONArray}, c.has(2)
+	bytes := int64(0)
 	for i := 1; c.has(i); i++ {
 		p := c.path(i)
 		several = several || !p.isExact()
-		for _, part := range p.find(v) {
-			found.Items = append(found.Items, *part)
+		for _, part := range p.find(c, v) {
+			found.Items, bytes = append(found.Items, *part), bytes+partBytes+3*int64(len(part.Raw))
+			if !c.reserve(bytes) {
+				return types.DNull
+			}
 		}
 	}
 	return c.oneOrArray(found, several)
@@ -261,7 +272,7 @@ func (c *call) wantsAll() bool {
 func jsonContainsPath(c *call) types.Datum {
 	v, all := c.document(0), c.wantsAll()
 	for i := 2; c.has(i); i++ {
-		if found := c.path(i).first(v) != nil; found != all {
+		if found := c.path(i).first(c, v) != nil; found != all {
 			return types.Bool(found)
 		}
 	}
@@ -277,14 +288,21 @@ func jsonSearch(c *call) types.Datum {
 	root, all, found := c.document(0), c.wantsAll(), &document{Kind: types.JSONArray}
 	within := map[*document]bool{root: !c.has(4)}
 	for i := 4; c.has(i); i++ {
-		for _, part := range c.path(i).find(root) {
+		for _, part := range c.path(i).find(c, root) {
 			within[part] = true
 		}
 	}
 	var search func(v *document, path string, inside bool)
+	bytes := int64(0) // of the paths that were found and those on the stack
 	search = func(v *document, path string, inside bool) {
-		if inside = inside || within[v]; inside && v.Kind == types.JSONString && (characters{}).like(v.String, c.text(2), c.optionalText(3, `\`)) {
-			found.Items = append(found.Items, *jsonString(path))
+		bytes += int64(len(path))
+		defer func() { bytes -= int64(len(path)) }()
+		if c.stops() || !c.reserve(bytes) {
+			return
+		}
+		if inside = inside || within[v]; inside && v.Kind == types.JSONString &&
+			(characters{}).like(c, v.String, c.text(2), c.optionalText(3, `\`)) {
+			found.Items, bytes = append(found.Items, *jsonString(path)), bytes+partBytes+4*int64(len(path))
 		}
 		for i := range v.Items {
 			search(&v.Items[i], path+"["+strconv.Itoa(i)+"]", inside)
@@ -318,14 +336,14 @@ func changing(change func(c *call, root *document, p path, value *document)) fun
 }
 
 func setAt(adds, replaces bool) func(*call, *document, path, *document) {
-	return func(_ *call, root *document, p path, value *document) {
-		if old := p.first(root); old != nil {
+	return func(c *call, root *document, p path, value *document) {
+		if old := p.first(c, root); old != nil {
 			if replaces {
 				*old = *value
 			}
 			return
 		}
-		switch parent, last := p.parent(root); {
+		switch parent, last := p.parent(c, root); {
 		case parent == nil || !adds:
 		case last.kind == elementStep:
 			*parent = document{Kind: types.JSONArray, Items: append(asArray(parent).Items, *value)}
@@ -335,14 +353,14 @@ func setAt(adds, replaces bool) func(*call, *document, path, *document) {
 	}
 }
 
-func appendAt(_ *call, root *document, p path, value *document) {
-	if v := p.first(root); v != nil {
+func appendAt(c *call, root *document, p path, value *document) {
+	if v := p.first(c, root); v != nil {
 		*v = document{Kind: types.JSONArray, Items: append(asArray(v).Items, *value)}
 	}
 }
 
 func insertAt(c *call, root *document, p path, value *document) {
-	parent, last := p.parent(root)
+	parent, last := p.parent(c, root)
 	if last.kind != elementStep {
 		c.fail(Error(3165, pgerror.InvalidJSONSubscript, "A path expression is not a path to a cell in an array"))
 	} else if parent != nil && parent.Kind == types.JSONArray {
@@ -354,7 +372,7 @@ func jsonRemove(c *call) types.Datum {
 	root := c.document(0)
 	for i := 1; c.has(i); i++ {
 		p := c.exactPath(i)
-		parent, last := p.parent(root)
+		parent, last := p.parent(c, root)
 		switch {
 		case len(p) == 0:
 			return c.fail(Error(3153, pgerror.InvalidJSONSubscript, "The path expression '$' is not allowed in this context"))
@@ -370,18 +388,18 @@ func jsonRemove(c *call) types.Datum {
 	return c.jsonDatum(root)
 }
 
-func merging(merge func(a, b *document) *document) func(*call) types.Datum {
+func merging(merge func(c *call, a, b *document) *document) func(*call) types.Datum {
 	return func(c *call) types.Datum {
 		v := c.document(0)
 		for i := 1; c.has(i); i++ {
-			v = merge(v, c.document(i))
+			v = merge(c, v, c.document(i))
 		}
 		return c.jsonDatum(v)
 	}
 }
 
 // patched is the merge of RFC 7396.
-func patched(v, patch *document) *document {
+func (c *call) patched(v, patch *document) *document {
 	if patch.Kind != types.JSONObject {
 		return patch
 	}
@@ -389,7 +407,10 @@ func patched(v, patch *document) *document {
 		v = &document{Kind: types.JSONObject}
 	}
 	for _, f := range patch.Fields {
-		value := *patched(v.Field(f.Key), &f.Value)
+		if c.stops() {
+			break
+		}
+		value := *c.patched(v.Field(f.Key), &f.Value)
 		if v.Fields = slices.DeleteFunc(v.Fields, func(old types.JSONMember) bool { return old.Key == f.Key }); value.Kind != types.JSONNull {
 			v.Fields = append(v.Fields, types.JSONMember{Key: f.Key, Value: value})
 		}
@@ -397,13 +418,16 @@ func patched(v, patch *document) *document {
 	return v
 }
 
-func preserved(a, b *document) *document {
+func (c *call) preserved(a, b *document) *document {
 	if a.Kind != types.JSONObject || b.Kind != types.JSONObject {
 		return &document{Kind: types.JSONArray, Items: slices.Concat(asArray(a).Items, asArray(b).Items)}
 	}
 	for _, f := range b.Fields {
+		if c.stops() {
+			break
+		}
 		if old := a.Field(f.Key); old != nil {
-			*old = *preserved(old, &f.Value)
+			*old = *c.preserved(old, &f.Value)
 		} else {
 			a.Fields = append(a.Fields, f)
 		}
@@ -411,7 +435,7 @@ func preserved(a, b *document) *document {
 	return a
 }
 
-func appendPretty(b []byte, v *document, newLine string) []byte {
+func (c *call) appendPretty(b []byte, v *document, newLine string) []byte {
 	all := parts(v)
 	if len(all) == 0 {
 		b, _ = v.AppendJSONB(b) // it was read from that form
@@ -420,10 +444,13 @@ func appendPretty(b []byte, v *document, newLine string) []byte {
 	brackets := map[types.JSONKind]string{types.JSONArray: "[]", types.JSONObject: "{}"}[v.Kind]
 	before := brackets[0]
 	for i, part := range all {
+		if !c.reserve(3 * int64(len(b))) {
+			break
+		}
 		if b = append(append(b, before), newLine+"  "...); v.Kind == types.JSONObject {
 			b = append(types.AppendJSONString(b, v.Fields[i].Key), ": "...)
 		}
-		b, before = appendPretty(b, part, newLine+"  "), ','
+		b, before = c.appendPretty(b, part, newLine+"  "), ','
 	}
 	return append(append(b, newLine...), brackets[1])
 }

@@ -98,6 +98,10 @@ func parsePath(text string) (p path, ok bool) {
 }
 
 func (c *call) path(i int) path {
+	const stepBytes = 64 // for each byte of the path
+	if !c.reserve(stepBytes * int64(len(c.values[i].S))) {
+		return nil
+	}
 	p, ok := parsePath(c.text(i))
 	if !ok {
 		c.fail(Error(3143, pgerror.Syntax, "Invalid JSON path expression '%s'", clipped(c.text(i))))
@@ -120,12 +124,15 @@ func (p path) isExact() bool {
 }
 
 // find returns the parts that the path leads to, each once.
-func (p path) find(root *document) []*document {
+func (p path) find(c *call, root *document) []*document {
 	found := []*document{root}
 	for _, s := range p {
 		var next []*document
 		seen := map[*document]bool{}
 		for _, v := range found {
+			if c.stops() {
+				return nil
+			}
 			s.follow(v, func(part *document) {
 				if !seen[part] {
 					next, seen[part] = append(next, part), true
@@ -159,17 +166,17 @@ func (s step) follow(v *document, visit func(*document)) {
 	}
 }
 
-func (p path) first(root *document) *document {
-	if found := p.find(root); len(found) > 0 {
+func (p path) first(c *call, root *document) *document {
+	if found := p.find(c, root); len(found) > 0 {
 		return found[0]
 	}
 	return nil
 }
 
 // parent returns what the last step begins at, nil if that is not there.
-func (p path) parent(root *document) (*document, step) {
+func (p path) parent(c *call, root *document) (*document, step) {
 	if len(p) == 0 {
 		return nil, step{}
 	}
-	return p[:len(p)-1].first(root), p[len(p)-1]
+	return p[:len(p)-1].first(c, root), p[len(p)-1]
 }

@@ -31,9 +31,9 @@ var otherFunctions = []function{
 		return c.digest(map[int64]func() hash.Hash{0: sha256.New, 224: sha256.New224, 256: sha256.New, 384: sha512.New384, 512: sha512.New}[c.integer(1)])
 	}, plain},
 
-	{"connection_id", "", anInteger, ofSession(func(c *call, _ Session) types.Datum { return types.Int(int64(c.ctx.Session.BackendPID())) }), stable},
-	{"current_user", "", aText, ofSession(func(c *call, _ Session) types.Datum { return types.String(c.ctx.Session.CurrentUser() + "@%") }), stable},
-	{"user session_user system_user", "", aText, ofSession(func(c *call, _ Session) types.Datum { return types.String(c.ctx.Session.SessionUser() + "@%") }), stable},
+	{"connection_id", "", anInteger, ofSession(func(c *call, _ Session) types.Datum { return types.Int(int64(c.ctx.Session().BackendPID())) }), stable},
+	{"current_user", "", aText, ofSession(func(c *call, _ Session) types.Datum { return types.String(c.ctx.Session().CurrentUser() + "@%") }), stable},
+	{"user session_user system_user", "", aText, ofSession(func(c *call, _ Session) types.Datum { return types.String(c.ctx.Session().SessionUser() + "@%") }), stable},
 	{"database schema", "", aText, ofSession(currentDatabase), stable},
 	{"last_insert_id", "", anInteger, ofSession(func(_ *call, s Session) types.Datum { return types.Int(s.LastInsertID()) }), stable},
 	{"last_insert_id", "i", anInteger, ofSession(func(c *call, s Session) types.Datum {
@@ -106,7 +106,7 @@ func (c *call) digest(newHash func() hash.Hash) types.Datum {
 
 // currentDatabase is the first schema of the search path: a database of MySQL's is a schema.
 func currentDatabase(c *call, _ Session) types.Datum {
-	schemas, err := c.ctx.Session.SearchPath(c.ctx.Ctx, false)
+	schemas, err := c.ctx.Session().SearchPath(c.ctx.Ctx, false)
 	if len(schemas) == 0 {
 		return c.checked(types.DNull, err)
 	}

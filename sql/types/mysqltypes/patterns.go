@@ -4,8 +4,8 @@ import (
 	"errors"
 	"regexp"
 	"regexp/syntax"
+	"slices"
 	"strings"
-	"sync"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -14,9 +14,12 @@ import (
 // patternFunctions are LIKE and the regular expressions of section 14.8.2.
 var patternFunctions = []function{
 	{"like", "ss|s", aBoolean, func(c *call) types.Datum {
-		return types.Bool(c.characters(0, 1).like(c.text(0), c.text(1), c.optionalText(2, `\`)))
+		return types.Bool(c.characters(0, 1).like(c, c.text(0), c.text(1), c.optionalText(2, `\`)))
 	}, plain},
-	{"regexp_like", "ss|s", aBoolean, func(c *call) types.Datum { return types.Bool(c.regexp(2).MatchString(c.text(0))) }, plain},
+	{"regexp_like", "ss|s", aBoolean, func(c *call) types.Datum {
+		found, err := c.regexp(2).find(c.ctx, c.text(0), 0)
+		return c.checked(types.Bool(found != nil), err)
+	}, plain},
 	{"regexp_instr", "ss|iiis", anInteger, func(c *call) types.Datum {
 		s, found := c.text(0), c.matches(c.regexp(5), 2, 1)
 		if len(found) == 0 {
@@ -34,7 +37,7 @@ var patternFunctions = []function{
 }
 
 // like goes back only to the last %, so it takes the product of the lengths at most.
-func (in characters) like(s, pattern, escape string) bool {
+func (in characters) like(c *call, s, pattern, escape string) bool {
 	var againText, againPattern string
 	again := false
 	for s != "" {
@@ -54,7 +57,7 @@ func (in characters) like(s, pattern, escape string) bool {
 			again, againText, againPattern = true, s, pattern
 		case wanted == "_" && !literal, wanted != "" && in.same(next, wanted):
 			s, pattern = s[len(next):], pattern[size:]
-		case again:
+		case again && !c.stops():
 			againText = againText[len(in.next(againText)):]
 			s, pattern = againText, againPattern
 		default:
@@ -76,85 +79,69 @@ func LikeBounds(pattern string) (low, high string, ok bool) {
 	return low, high, ok
 }
 
-// maxPatterns bounds how many regular expressions are kept compiled.
-const maxPatterns = 256
-
-var patterns = struct {
-	sync.Mutex
-	compiled map[string]*regexp.Regexp // guarded by the mutex
-}{compiled: map[string]*regexp.Regexp{}}
-
-var matchesNothing = regexp.MustCompile(`[^\x00-\x{10FFFF}]`)
+var matchesNothing = &pattern{Regexp: regexp.MustCompile(`[^\x00-\x{10FFFF}]`)}
 
 // regexp compiles the second argument, with the match type that is at a place.
-func (c *call) regexp(matchType int) *regexp.Regexp {
+func (c *call) regexp(matchType int) *pattern {
 	insensitive, flags := c.characters(0, 1).insensitive, ""
 	for _, letter := range c.optionalText(matchType, "") {
 		switch letter {
 		case 'c', 'i':
 			insensitive = letter == 'i'
 		case 'm':
-			flags += "(?m)"
+			flags = "(?m)" + strings.ReplaceAll(flags, "(?m)", "")
 		case 'n':
-			flags += "(?s)"
+			flags = "(?s)" + strings.ReplaceAll(flags, "(?s)", "")
 		case 'u':
 		default:
 			c.fail(Error(1210, pgerror.InvalidParameterValue, "Incorrect match type '%c'", letter))
+			return matchesNothing
 		}
 	}
 	if insensitive {
 		flags += "(?i)"
 	}
-	compiled, err := compilePattern(flags + c.text(1))
-	if e, ok := errors.AsType[*syntax.Error](err); ok && (e.Code == syntax.ErrInvalidPerlOp || e.Code == syntax.ErrInvalidEscape || e.Code == syntax.ErrInvalidNamedCapture) {
+	compiled, err := compilePattern(c.ctx, flags+c.text(1))
+	switch e, isSyntax := errors.AsType[*syntax.Error](err); {
+	case err == nil:
+		return compiled
+	case !isSyntax:
+		c.fail(err)
+	case e.Code == syntax.ErrInvalidPerlOp || e.Code == syntax.ErrInvalidEscape || e.Code == syntax.ErrInvalidNamedCapture:
 		c.fail(pgerror.Unsupported(clipped(e.Expr) + " in a regular expression"))
-	}
-	if err != nil {
+	default:
 		c.fail(Error(3688, pgerror.InvalidRegularExpression, "%s", clipped(err.Error())))
-		return matchesNothing
 	}
-	return compiled
-}
-
-func compilePattern(pattern string) (*regexp.Regexp, error) {
-	patterns.Lock()
-	compiled := patterns.compiled[pattern]
-	patterns.Unlock()
-	if compiled != nil {
-		return compiled, nil
-	}
-	compiled, err := regexp.Compile(pattern)
-	if err != nil {
-		return nil, err
-	}
-	patterns.Lock()
-	defer patterns.Unlock()
-	if len(patterns.compiled) == maxPatterns {
-		clear(patterns.compiled)
-	}
-	patterns.compiled[pattern] = compiled
-	return compiled, nil
+	return matchesNothing
 }
 
 // matches returns where the first argument matches, with its groups. At a place of the arguments
 // stands from where on, and behind it which occurrence is wanted; 0 is all.
-func (c *call) matches(pattern *regexp.Regexp, place int, standardOccurrence int64) [][]int {
+func (c *call) matches(p *pattern, place int, standardOccurrence int64) [][]int {
 	s, from, in := c.text(0), c.optionalInteger(place, 1), c.characters(0)
 	if from < 1 || from > in.count(s)+1 {
 		c.fail(Error(3686, pgerror.InvalidParameterValue, "Index out of bounds in regular expression search"))
 		return nil
 	}
 	skipped := len(in.first(s, from-1))
-	all := pattern.FindAllStringSubmatchIndex(s[skipped:], -1)
-	for _, groups := range all {
-		for i := range groups {
-			if groups[i] >= 0 {
-				groups[i] += skipped
+	wanted, seen := max(c.optionalInteger(place+1, standardOccurrence), standardOccurrence), int64(0)
+	var all [][]int
+	err := p.each(c.ctx, s[skipped:], func(groups []int) bool {
+		if seen++; seen < wanted {
+			return true
+		}
+		shifted := slices.Clone(groups)
+		for i := range shifted {
+			if shifted[i] >= 0 {
+				shifted[i] += skipped
 			}
 		}
-	}
-	if n := max(c.optionalInteger(place+1, standardOccurrence), standardOccurrence); n > 0 {
-		return all[min(n-1, int64(len(all))):min(n, int64(len(all)))]
+		all = append(all, shifted)
+		const sliceBytes, intBytes = 48, 8
+		return wanted == 0 && c.reserve(int64(len(all)*(sliceBytes+intBytes*len(groups))))
+	})
+	if err != nil {
+		c.fail(err)
 	}
 	return all
 }
@@ -162,11 +149,19 @@ func (c *call) matches(pattern *regexp.Regexp, place int, standardOccurrence int
 var groupReference = regexp.MustCompile(`\$(\d)`)
 
 func regexpReplace(c *call) types.Datum {
-	s, pattern, with := c.text(0), c.regexp(5), groupReference.ReplaceAllString(c.text(2), "$${$1}")
+	if !c.reserve(64 * int64(strings.Count(c.text(2), "$"))) {
+		return types.DNull
+	}
+	s, p, with := c.text(0), c.regexp(5), groupReference.ReplaceAllString(c.text(2), "$${$1}")
 	var out []byte
 	done := 0
-	for _, groups := range c.matches(pattern, 3, 0) {
-		if out = pattern.ExpandString(append(out, s[done:groups[0]]...), with, s, groups); !c.hasRoom(int64(len(out))) {
+	for _, groups := range c.matches(p, 3, 0) {
+		// No group is longer than the match.
+		most := len(out) + groups[0] - done + len(with) + strings.Count(with, "$")*(groups[1]-groups[0])
+		if c.stops() || !c.reserve(2*int64(most)) {
+			break
+		}
+		if out = p.ExpandString(append(out, s[done:groups[0]]...), with, s, groups); !c.hasRoom(int64(len(out))) {
 			break
 		}
 		done = groups[1]

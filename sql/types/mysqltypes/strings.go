@@ -163,7 +163,7 @@ func (c *call) locate(sought, s string, from int64) types.Datum {
 		return types.Int(0)
 	}
 	for s = in.after(s, from-1); !in.hasPrefix(s, sought); from++ {
-		if s == "" {
+		if s == "" || c.stops() {
 			return types.Int(0)
 		}
 		s = s[len(in.next(s)):]
@@ -175,10 +175,13 @@ func (c *call) locate(sought, s string, from int64) types.Datum {
 func (c *call) joined(from int, separator string) types.Datum {
 	var b strings.Builder
 	before := ""
-	for i := from; c.has(i) && c.hasRoom(int64(b.Len())); i++ {
-		if !c.values[i].Null {
+	for i := from; c.has(i); i++ {
+		if c.values[i].Null {
+			continue
+		}
+		if s := c.text(i); c.hasRoom(int64(b.Len() + len(before) + len(s))) {
 			b.WriteString(before)
-			b.WriteString(c.text(i))
+			b.WriteString(s)
 			before = separator
 		}
 	}
@@ -240,6 +243,9 @@ func element(c *call) types.Datum {
 
 func exportSet(c *call) types.Datum {
 	set, count := c.castInteger(0), min(uint64(c.optionalInteger(4, 64)), 64)
+	if !c.hasRoom(int64(count) * int64(max(len(c.text(1)), len(c.text(2)))+len(c.optionalText(3, ",")))) {
+		return types.DNull
+	}
 	words := make([]string, count)
 	for i := range words {
 		words[i] = c.text(2 - int(set>>i&1))
@@ -264,7 +270,13 @@ func findInSet(c *call) types.Datum {
 	if list == "" {
 		return types.Int(0)
 	}
-	return types.Int(int64(1 + slices.IndexFunc(strings.Split(list, ","), func(s string) bool { return in.compare(s, sought) == 0 })))
+	n := int64(0)
+	for s := range strings.SplitSeq(list, ",") {
+		if n++; c.stops() || in.compare(s, sought) == 0 {
+			return types.Int(n)
+		}
+	}
+	return types.Int(0)
 }
 
 func formatNumber(c *call) types.Datum {
@@ -415,13 +427,22 @@ func substringIndex(c *call) types.Datum {
 	if delimiter == "" {
 		return types.String("")
 	}
-	parts := strings.Split(c.text(0), delimiter)
-	if all := int64(len(parts)); count >= 0 {
-		parts = parts[:min(count, all)]
-	} else {
-		parts = parts[max(all+count, 0):]
+	s := c.text(0)
+	before := count // The result lies on one side of the delimiter that has so many parts before it.
+	if count < 0 {
+		before += int64(strings.Count(s, delimiter)) + 1
 	}
-	return c.string(strings.Join(parts, delimiter))
+	end := 0
+	for part := range strings.SplitSeq(s, delimiter) {
+		if before--; before < 0 {
+			break
+		}
+		end += len(part) + len(delimiter)
+	}
+	if count < 0 {
+		return c.string(s[end:])
+	}
+	return c.string(s[:max(end-len(delimiter), 0)])
 }
 
 func toBase64(c *call) types.Datum {

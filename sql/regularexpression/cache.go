@@ -1,0 +1,34 @@
+package regularexpression
+
+import "sync"
+
+// A Cache keeps compiled patterns, and starts afresh when they are too large together. The zero value is empty. It is
+// safe for concurrent use.
+type Cache[K comparable, V any] struct {
+	// mu guards all fields.
+	mu      sync.Mutex
+	entries map[K]V
+	size    int
+}
+
+// maxCacheSize allows for some tens of megabytes. Each entry counts as entrySize more than its own size.
+const maxCacheSize, entrySize = 1 << 17, 256
+
+// Get returns the value of a key, if it has one.
+func (c *Cache[K, V]) Get(key K) (V, bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	value, ok := c.entries[key]
+	return value, ok
+}
+
+// Put adds a value, whose size is the length of its pattern plus the number of its instructions.
+func (c *Cache[K, V]) Put(key K, value V, size int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.size+size > maxCacheSize || c.entries == nil {
+		c.entries, c.size = map[K]V{}, 0
+	}
+	c.entries[key] = value
+	c.size += entrySize + size
+}

@@ -1,0 +1,274 @@
+package types
+
+import (
+	"context"
+	"fmt"
+	"runtime/debug"
+	"slices"
+	"sync"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// Every function, operator, cast and input function is called through a guard, which protects the node from large
+// arguments without any help from the function:
+//
+//   - It reserves the function's working memory, which it estimates from the arguments (see cost.go).
+//   - It runs the function in a goroutine of its own and abandons it if the statement is canceled, so that the statement
+//     ends at once even inside a library. The memory stays reserved until the function returns.
+//
+// That is enough for a function whose time and memory are proportional to its arguments. Any other function must call
+// Context.Reserve as its memory grows and Context.Interrupted in its loops, or an abandoned call would go on for long.
+
+// unguardedBytes is the size of the arguments up to which a function is simply called.
+const unguardedBytes = 512
+
+// A guard holds the costs of the arguments of a call.
+type guard struct {
+	costs []cost
+	// volatile functions are never abandoned, because they have effects.
+	volatile bool
+}
+
+// guardOf returns the guard of a function for arguments of some types, or nil if the function needs none.
+func guardOf(name string, volatility byte, args []*T) *guard {
+	if !slices.ContainsFunc(args, (*T).canBeLarge) || ignoresSize[name] {
+		return nil
+	}
+	g := &guard{costs: make([]cost, len(args)), volatile: volatility == 'v'}
+	for i, t := range args {
+		g.costs[i] = costOf(name, t)
+	}
+	return g
+}
+
+// canBeLarge reports whether values of the type have no fixed size.
+func (t *T) canBeLarge() bool { return t.Size < 0 }
+
+func totalSize(args []Datum) (size int64) {
+	for i := range args {
+		size += args[i].Size()
+	}
+	return size
+}
+
+// workingMemory estimates the memory that a call needs besides its arguments.
+func (g *guard) workingMemory(args []Datum) (bytes int64) {
+	for i := range min(len(args), len(g.costs)) {
+		bytes += g.costs[i].of(args[i])
+	}
+	return bytes
+}
+
+func (g *guard) eval(eval EvalFunc) EvalFunc {
+	return func(ctx *Context, args []Datum) (Datum, error) {
+		if size := totalSize(args); size > unguardedBytes {
+			d, _, err := runGuarded(ctx, g, size, args, eval)
+			return d, err
+		}
+		return eval(ctx, args)
+	}
+}
+
+func (g *guard) cast(eval func(*Context, Datum) (Datum, error)) func(*Context, Datum) (Datum, error) {
+	ofList := func(ctx *Context, args []Datum) (Datum, error) { return eval(ctx, args[0]) }
+	return func(ctx *Context, d Datum) (Datum, error) {
+		if size := d.Size(); size > unguardedBytes {
+			d, _, err := runGuarded(ctx, g, size, []Datum{d}, ofList)
+			return d, err
+		}
+		return eval(ctx, d)
+	}
+}
+
+// rows is eval for a set-returning function, whose working memory stays reserved while its rows are read.
+func (g *guard) rows(rows RowsFunc) RowsFunc {
+	start := func(ctx *Context, args []Datum) (*guardedRows, error) {
+		source, err := rows(ctx, args)
+		return &guardedRows{RowSource: source, inner: ctx}, err
+	}
+	return func(ctx *Context, args []Datum) (RowSource, error) {
+		size := totalSize(args)
+		if size <= unguardedBytes || ctx == nil {
+			return rows(ctx, args)
+		}
+		source, reserved, err := runGuarded(ctx, g, size, args, start)
+		if err != nil {
+			return nil, err
+		}
+		source.outer = ctx
+		return source, ctx.Reserve(reserved)
+	}
+}
+
+// guardedRows keeps the context that a set-returning function has captured up to date, because a cursor outlives the
+// statement that opened it.
+type guardedRows struct {
+	RowSource
+	inner, outer *Context
+}
+
+func (r *guardedRows) Next() ([]Datum, bool, error) {
+	if r.inner != r.outer {
+		*r.inner = *r.outer
+	}
+	return r.RowSource.Next()
+}
+
+// runGuarded calls f with arguments of size bytes. It also returns the most memory that was reserved for the call,
+// which has been released.
+func runGuarded[R any](ctx *Context, g *guard, size int64, args []Datum, f func(*Context, []Datum) (R, error)) (
+	result R, reserved int64, err error,
+) {
+	memory := g.workingMemory(args)
+	large := max(size, memory) > SmallValueBytes
+	if ctx == nil || !large && ctx.Reservation != nil {
+		result, err = f(ctx, args)
+		return result, 0, err
+	}
+	inner, own := *ctx, &Reservation{}
+	inner.Reservation = own
+	if large {
+		if err := inner.reserve(memory); err != nil {
+			return result, 0, err
+		}
+		own.kept = own.held // Whatever the function reserves comes on top.
+	}
+	if large && !g.volatile && ctx.Abandoned != nil {
+		return runAbandonable(&inner, slices.Clone(args), f)
+	}
+	defer own.Release()
+	result, err = f(&inner, args)
+	return result, own.held, err
+}
+
+// runAbandonable calls f in a new goroutine, which takes over ctx and releases its Reservation.
+func runAbandonable[R any](ctx *Context, args []Datum, f func(*Context, []Datum) (R, error)) (R, int64, error) {
+	var outcome struct {
+		result   R
+		reserved int64
+		err      error
+		panicked string
+	}
+	statement, abandoned := ctx.Statement(), ctx.Abandoned
+	call := newBackgroundCall(ctx)
+	go func() {
+		defer close(call.done)
+		defer ctx.Reservation.Release()
+		defer func() {
+			if r := recover(); r != nil {
+				outcome.panicked = fmt.Sprintf("%v\n%s", r, debug.Stack())
+			}
+		}()
+		outcome.result, outcome.err = f(ctx, args)
+		outcome.reserved = ctx.Reservation.held
+	}()
+	select {
+	case <-call.done:
+	case <-statement.Done():
+		if call.abandon() {
+			abandoned.add(call.done)
+			var nothing R
+			return nothing, 0, statement.Err()
+		}
+		<-call.done
+	}
+	if outcome.panicked != "" {
+		panic(outcome.panicked) // The session handles it like a panic in its own goroutine.
+	}
+	return outcome.result, outcome.reserved, outcome.err
+}
+
+// A backgroundCall is a call that runs in its own goroutine while the statement waits for it.
+type backgroundCall struct {
+	done chan struct{}
+	// mu guards the flags, of which at most one is ever set. A call is attached once it has asked for the session: the
+	// statement must then wait for it. A call that has been abandoned no longer reaches the session.
+	mu                  sync.Mutex
+	attached, abandoned bool
+}
+
+// newBackgroundCall makes ctx, which is a copy, the context of a background call. Calls within it run in place.
+func newBackgroundCall(ctx *Context) *backgroundCall {
+	call := &backgroundCall{done: make(chan struct{})}
+	ctx.background, ctx.Abandoned = call, nil
+	if warn := ctx.Warn; warn != nil {
+		ctx.Warn = func(e *pgerror.Error) error {
+			err := context.Canceled
+			call.unlessAbandoned(func() { err = warn(e) })
+			return err
+		}
+	}
+	return call
+}
+
+// unlessAbandoned runs f, during which the call cannot be abandoned. A nil call is one that runs in place.
+func (b *backgroundCall) unlessAbandoned(f func()) {
+	if b == nil {
+		f()
+		return
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if !b.abandoned {
+		f()
+	}
+}
+
+// attach reports whether the call may use the session from now on.
+func (b *backgroundCall) attach() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.attached = !b.abandoned
+	return b.attached
+}
+
+// abandon reports whether the statement may end without waiting for the call.
+func (b *backgroundCall) abandon() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.abandoned = !b.attached
+	return b.abandoned
+}
+
+// AbandonedCalls lists the calls that the canceled statements of a session have left running. The session waits for
+// them before it reserves memory for another large value, so it cannot pile them up, and before it ends. The zero
+// value is empty. It is safe for concurrent use.
+type AbandonedCalls struct {
+	mu   sync.Mutex
+	done []chan struct{}
+}
+
+func (a *AbandonedCalls) add(done chan struct{}) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.done = append(a.done, done)
+}
+
+// Wait returns when all the calls have returned and released their memory.
+func (a *AbandonedCalls) Wait() { _ = a.wait(context.Background()) }
+
+func (a *AbandonedCalls) wait(ctx context.Context) error {
+	for done := a.running(); done != nil; done = a.running() {
+		select {
+		case <-done:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	return nil
+}
+
+// running forgets the calls that have returned, and returns the channel of another one, or nil.
+func (a *AbandonedCalls) running() chan struct{} {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for ; len(a.done) > 0; a.done = a.done[1:] {
+		select {
+		case <-a.done[0]:
+		default:
+			return a.done[0]
+		}
+	}
+	return nil
+}

@@ -1,0 +1,137 @@
+package types
+
+import (
+	"cmp"
+	"strings"
+)
+
+// Values of jsonb are compared and hashed in their normal form, in linear time and without a tree, because sorts and
+// joins do so outside of any guard.
+
+// JSONKindOf returns the kind of the value that a valid text begins with.
+func JSONKindOf(text string) JSONKind {
+	switch text[0] {
+	case '{':
+		return JSONObject
+	case '[':
+		return JSONArray
+	case '"':
+		return JSONString
+	case 't', 'f':
+		return JSONBoolean
+	case 'n':
+		return JSONNull
+	}
+	return JSONNumber
+}
+
+// String returns the name that json_typeof gives to the kind.
+func (k JSONKind) String() string {
+	return [...]string{"null", "string", "number", "boolean", "array", "object"}[k]
+}
+
+// compareJSONTexts is jsonb's order.
+func compareJSONTexts(a, b string) int {
+	switch {
+	case a == b || a == "" || b == "":
+		return strings.Compare(a, b)
+	// At the top a scalar counts as an array of one element, so the empty array comes before it.
+	case a == "[]" && JSONKindOf(b) < JSONArray:
+		return -1
+	case b == "[]" && JSONKindOf(a) < JSONArray:
+		return 1
+	}
+	c, _, _ := compareJSONValues(a, b)
+	return c
+}
+
+// compareJSONValues compares the values that two texts begin with, and returns what follows them.
+func compareJSONValues(a, b string) (c int, restA, restB string) {
+	kind := JSONKindOf(a)
+	if kind != JSONKindOf(b) {
+		return cmp.Compare(kind, JSONKindOf(b)), skipJSON(a), skipJSON(b)
+	}
+	if kind >= JSONArray {
+		return compareJSONContainers(a, b)
+	}
+	restA, restB = skipJSON(a), skipJSON(b)
+	a, b = a[:len(a)-len(restA)], b[:len(b)-len(restB)]
+	switch {
+	case a == b:
+		return 0, restA, restB
+	case kind == JSONNumber:
+		return compareJSONNumbers(a, b), restA, restB
+	}
+	x, _ := jsonAsText(a) // The escapes of jsonb are valid. "false" is less than "true" as a text too.
+	y, _ := jsonAsText(b)
+	return strings.Compare(x.S, y.S), restA, restB
+}
+
+// compareJSONContainers compares two arrays or two objects by their lengths, and then by the first elements, keys or
+// values that differ.
+func compareJSONContainers(a, b string) (c int, restA, restB string) {
+	for {
+		a, b = afterJSONSeparator(a), afterJSONSeparator(b)
+		switch endA, endB := endsJSON(a), endsJSON(b); {
+		case endA && endB:
+			return c, a[min(1, len(a)):], b[min(1, len(b)):]
+		case endA:
+			c, b = -1, skipJSON(b)
+		case endB:
+			c, a = 1, skipJSON(a)
+		case c != 0:
+			a, b = skipJSON(a), skipJSON(b)
+		default:
+			c, a, b = compareJSONValues(a, b)
+		}
+	}
+}
+
+func endsJSON(s string) bool { return s == "" || s[0] == ']' || s[0] == '}' }
+
+// afterJSONSeparator skips an opening bracket, a comma or a colon.
+func afterJSONSeparator(s string) string {
+	if endsJSON(s) {
+		return s
+	}
+	return strings.TrimPrefix(s[1:], " ")
+}
+
+// compareJSONNumbers compares numbers in normal form, which have no exponent, no leading zeros and no negative zero.
+func compareJSONNumbers(a, b string) int {
+	switch negativeA, negativeB := a[0] == '-', b[0] == '-'; {
+	case negativeA && negativeB:
+		a, b = b, a
+	case negativeA:
+		return -1
+	case negativeB:
+		return 1
+	}
+	wholeA, _, _ := strings.Cut(a, ".")
+	wholeB, _, _ := strings.Cut(b, ".")
+	return cmp.Or(len(wholeA)-len(wholeB), strings.Compare(withoutTrailingZeros(a), withoutTrailingZeros(b)))
+}
+
+func withoutTrailingZeros(number string) string {
+	if !strings.Contains(number, ".") {
+		return number
+	}
+	return strings.TrimSuffix(strings.TrimRight(number, "0"), ".")
+}
+
+// hashJSON hashes numbers by value, and all else by text.
+func hashJSON(h uint64, text string) uint64 {
+	for text != "" {
+		if c := text[0]; c != '"' && jsonStructure[c] || c == ' ' {
+			h, text = mixHash(h, uint64(c)), text[1:]
+			continue
+		}
+		rest := skipJSON(text)
+		scalar := text[:len(text)-len(rest)]
+		if isJSONNumber(scalar) {
+			scalar = withoutTrailingZeros(scalar)
+		}
+		h, text = hashString(h, scalar), rest
+	}
+	return h
+}

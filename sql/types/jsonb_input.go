@@ -1,0 +1,119 @@
+package types
+
+import (
+	"slices"
+	"strings"
+)
+
+// parseJSONB converts a text to jsonb's normal form in one pass, without building a tree.
+func parseJSONB(ctx *Context, text string) (Datum, error) {
+	p := jsonParser{text: text, binary: true, normal: &jsonbWriter{ctx: ctx, out: make([]byte, 0, len(text)+16)}}
+	if _, err := p.document(); err != nil {
+		return DNull, err
+	}
+	return String(string(p.normal.out)), nil
+}
+
+// A jsonbWriter receives the parts of a document from the parser and writes them in jsonb's normal form. Its methods
+// do nothing if it is nil.
+type jsonbWriter struct {
+	ctx *Context
+	out []byte
+	// members are those of the objects that are open, the outermost object's first.
+	members []jsonbMember
+	// expansion is the length of the numbers that had an exponent, which the guard cannot foresee.
+	expansion int64
+}
+
+// A jsonbMember is a key and its value, which are out[start:end].
+type jsonbMember struct {
+	key        string
+	start, end int
+}
+
+func (w *jsonbWriter) punctuation(s string) {
+	if w != nil {
+		w.out = append(w.out, s...)
+	}
+}
+
+// value writes a scalar. An array or an object has been written while it was read.
+func (w *jsonbWriter) value(v *JSONValue) (err error) {
+	if w == nil || !v.isScalar() {
+		return nil
+	}
+	before := len(w.out)
+	if w.out, err = v.AppendJSONB(w.out); err != nil {
+		return err
+	}
+	if longer := len(w.out) - before - len(v.Raw); longer > 0 {
+		w.expansion += int64(longer)
+		if err := w.ctx.Reserve(copies.perByte * w.expansion); err != nil {
+			return err
+		}
+	}
+	return w.ctx.Interrupted()
+}
+
+// beginObject returns the value that endObject needs.
+func (w *jsonbWriter) beginObject() (firstMember int) {
+	if w == nil {
+		return 0
+	}
+	w.out = append(w.out, '{')
+	return len(w.members)
+}
+
+func (w *jsonbWriter) beginMember(key string) {
+	if w != nil {
+		w.members = append(w.members, jsonbMember{key: key, start: len(w.out)})
+		w.out = append(AppendJSONString(w.out, key), ": "...)
+	}
+}
+
+func (w *jsonbWriter) endMember() {
+	if w != nil {
+		w.members[len(w.members)-1].end = len(w.out)
+	}
+}
+
+func (w *jsonbWriter) endObject(firstMember int) error {
+	if w == nil {
+		return nil
+	}
+	members := w.members[firstMember:]
+	for i := 1; i < len(members); i++ {
+		if compareJSONKeys(members[i-1].key, members[i].key) >= 0 {
+			w.reorder(members)
+			break
+		}
+	}
+	w.out, w.members = append(w.out, '}'), w.members[:firstMember]
+	return w.ctx.Interrupted()
+}
+
+// reorder writes the members of the innermost object again in the order of their keys, with the last of duplicates.
+func (w *jsonbWriter) reorder(members []jsonbMember) {
+	start := members[0].start
+	written := slices.Clone(w.out[start:])
+	slices.SortFunc(members, func(a, b jsonbMember) int {
+		if c := compareJSONKeys(a.key, b.key); c != 0 {
+			return c
+		}
+		return b.start - a.start
+	})
+	w.out = w.out[:start]
+	for i, m := range slices.CompactFunc(members, func(a, b jsonbMember) bool { return a.key == b.key }) {
+		if i > 0 {
+			w.out = append(w.out, ", "...)
+		}
+		w.out = append(w.out, written[m.start-start:m.end-start]...)
+	}
+}
+
+// isNormalNumber reports whether a JSON number is written as jsonb writes it and is within the range of numeric.
+func isNormalNumber(s string) bool {
+	whole, fraction, _ := strings.Cut(s, ".")
+	return len(whole) <= numericMaxIntegral && len(fraction) <= numericMaxScale && whole != "-0" &&
+		strings.IndexByte(s, 'e') < 0 && strings.IndexByte(s, 'E') < 0
+}
