@@ -79,13 +79,14 @@ func (s *script) Push(ctx context.Context, args *kvpb.PushArgs) (*kvpb.Transacti
 		return result.pushee, nil
 	case <-ctx.Done():
 	}
-	select {
-	case <-result.done:
-		return result.pushee, nil // both at once
-	default:
-		s.tell("%s's push of %s is given up", by, name)
-		return nil, ctx.Err()
+	s.mu.Lock()
+	pushed := result.pushee
+	s.mu.Unlock()
+	if pushed != nil {
+		return pushed, nil // The same command canceled the push and gave it a result.
 	}
+	s.tell("%s's push of %s is given up", by, name)
+	return nil, ctx.Err()
 }
 
 // Resolve implements Pusher.
@@ -256,8 +257,9 @@ func (s *script) run(d *datadriven.TestData) string {
 			d.ScanArgs(s.t, "ts", &ts)
 			t.WriteTimestamp = at(ts)
 		}
-		s.m.TransactionUpdated(t)
+		// Pushes must see both steps as one. TransactionUpdated can cancel a push that is about to get its result.
 		s.mu.Lock()
+		s.m.TransactionUpdated(t)
 		if result := s.pushes[s.name(t.ID)]; result != nil {
 			result.pushee = t
 			close(result.done)
