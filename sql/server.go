@@ -40,6 +40,8 @@ type Config struct {
 	Logger    *slog.Logger
 	// Audit receives a record of each schema change, GRANT and REVOKE. It may be nil.
 	Audit *slog.Logger
+	// TLS is set if clients can encrypt their connections. It is the value of the setting "ssl".
+	TLS bool
 	// Peers reaches the other nodes; nil: there are none.
 	Peers Peers
 	// FollowerReadAge is how old a moment must be for all replicas to answer reads of it;
@@ -83,6 +85,7 @@ func NewServer(c Config) (*Server, error) {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	s := &Server{config: c, memory: exec.NewMemory(c.MaxSQLMemory, nil), plans: newPlanCache(), texts: newTextCache(), standard: standardSettings(), sessions: make(map[int32]*Session)}
+	s.standard = s.standard.with(settingTable["ssl"], onOff(c.TLS))
 	s.tallies.server = s
 	s.started = s.now()
 	c.Catalog.OnWaiting(s.remindPeers)

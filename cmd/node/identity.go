@@ -34,6 +34,23 @@ type identity struct {
 	Checksum string `json:"checksum,omitempty"`
 }
 
+// expectFiles sets the options that follow from a store's having this identity.
+func (id *identity) expectFiles(o *engine.Options) {
+	o.MustExist, o.MustHaveWatermarks = true, id.Checksum != ""
+	o.RefusesOlderBinaries = id.RefusesBelow >= version.Watermarks
+}
+
+// claim ties the store's data to the identity. A mismatch is not reported as damage, because a rebuild would then
+// decommission the node that the identity really belongs to.
+func (id *identity) claim(e *engine.Engines) error {
+	err := e.Claim(fmt.Sprintf("%s/%d/%d", id.ClusterID, id.Node, id.Store))
+	if errors.Is(err, engine.ErrOtherOwner) {
+		return hint(fmt.Errorf("store %s has the %s of node %d, but %w", e.Dir, identityFile, id.Node, err),
+			"put back the store's own files, or start the node with an empty --store")
+	}
+	return err
+}
+
 // Versions of the file. The first release reads only the first, and so is
 // refused where a store refuses it.
 const (

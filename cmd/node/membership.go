@@ -175,8 +175,12 @@ func (n *Node) becomeMember(ctx context.Context) (*identity, error) {
 	if n.config.SingleNode {
 		return n.found()
 	}
+	command := "cairn init --host=" + n.rpcAddress
+	if n.secure() {
+		command += " --certs-dir=" + n.config.CertsDir
+	}
 	n.config.Logger.Info("waiting for a cluster", "join", n.config.Join,
-		"hint", "to make this node the first of a new cluster: cairn init --host="+n.rpcAddress)
+		"hint", "to make this node the first of a new cluster: "+command)
 	warnAt := time.Now().Add(joinPatience)
 	for {
 		attempt, cancel := context.WithCancel(ctx)
@@ -405,6 +409,10 @@ func (n *Node) checkCluster(ctx context.Context) error {
 			continue
 		}
 		attempt, cancel := context.WithTimeout(ctx, 2*time.Second)
+		if err := n.checkNotCopied(attempt, address); err != nil {
+			cancel()
+			return err
+		}
 		asked := n.clock.PhysicalNow()
 		r, err := rpc.Call[cluster.ExchangeRequest, cluster.ExchangeResponse](attempt, n.dialer, address, callExchange,
 			&cluster.ExchangeRequest{ClusterID: n.clusterID(), From: n.directory.Self()})
@@ -423,6 +431,27 @@ func (n *Node) checkCluster(ctx context.Context) error {
 		}
 		n.directory.Learn(r.Nodes, r.FirstRange)
 		n.directory.LearnState(r.State)
+	}
+	return nil
+}
+
+// checkNotCopied returns an error if the peer at address knows another running process with this node's identity. Two
+// such processes could vote twice in one election. A peer that does not answer proves nothing.
+func (n *Node) checkNotCopied(ctx context.Context, address string) error {
+	known, err := rpc.Call[nodesRequest, nodesResponse](ctx, n.dialer, address, callNodes, &nodesRequest{})
+	if err != nil {
+		return nil
+	}
+	for _, other := range known.Nodes {
+		if other.ID != n.identity.Node || !other.Live || n.isSelf(other.RPCAddress) {
+			continue
+		}
+		// The node may simply have moved to a new address, so the old one must answer.
+		r, err := rpc.Call[reportRequest, reportResponse](ctx, n.dialer, other.RPCAddress, callReport, &reportRequest{})
+		if err == nil && r.ClusterID == n.clusterID() && r.Node == other.ID {
+			return hint(fmt.Errorf("store %s is a copy of the store of node %d, which is running at %s",
+				n.config.StoreDir, other.ID, other.RPCAddress), "to add a node, start it with an empty --store")
+		}
 	}
 	return nil
 }

@@ -185,6 +185,9 @@ func (n *Node) start(ctx context.Context) error {
 		if err := n.checkVersion(); err != nil {
 			return err
 		}
+		if err := n.identity.claim(n.engines); err != nil {
+			return err
+		}
 	}
 	if err := n.applyRecovery(); err != nil {
 		return err
@@ -271,6 +274,7 @@ func (n *Node) startKV(running context.Context) error {
 	n.kv, err = server.Open(server.Config{
 		Node: n.identity.Node, Store: n.identity.Store, Engines: n.engines, Clock: n.clock, Transport: transport, Logger: n.config.Logger,
 		Router: n.router, Directory: n.directory, Failed: n.storeFailed, Version: n.version, ClosedLag: n.closedLag,
+		LastKnownRange: n.recovery.lastRange(),
 	})
 	if err != nil {
 		if damage := n.engines.Damage(); damage != nil {
@@ -357,7 +361,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	if n.sql, err = sql.NewServer(sql.Config{DB: n.db, Catalog: n.services.Catalog, Jobs: n.services.Jobs, Clock: n.clock, Node: n.identity.Node, ClusterID: n.identity.ClusterID,
 		Version: Version, Logger: n.config.Logger, Peers: peers{n}, FollowerReadAge: n.followerReadAge,
 		Locks: n.lockedKeys, Parts: n.parts, Cuts: n.engines.State.Cuts, MaxSQLMemory: n.config.MaxSQLMemory.Resolve(),
-		Disk: n.sqlDisk, Audit: n.audit}); err != nil {
+		Disk: n.sqlDisk, Audit: n.audit, TLS: n.secure()}); err != nil {
 		return err
 	}
 	config := pgwire.Config{SQL: n.sql, Logger: n.config.Logger, Audit: n.audit, SaltKey: n.identity.ClusterID,

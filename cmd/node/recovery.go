@@ -57,6 +57,14 @@ func (r *Recovery) loses(id kvpb.NodeID) bool {
 	return r != nil && slices.ContainsFunc(r.Lost, func(t kvpb.ReplicaTarget) bool { return t.Node == id })
 }
 
+// lastRange returns the highest range ID that the survivors know, or 0 if the recovery is nil.
+func (r *Recovery) lastRange() kvpb.RangeID {
+	if r == nil {
+		return 0
+	}
+	return r.LastRange
+}
+
 type reportRequest struct{}
 
 type reportResponse struct {

@@ -38,8 +38,8 @@ func PrepareSalvage(fs vfs.FS, dir string) (*Salvage, error) {
 		return nil, fmt.Errorf("%s is not a store, or it has lost both copies of %s", dir, identityFile)
 	}
 	s := &Salvage{fs: fs, dir: dir}
-	o := engine.Options{FS: fs, Dir: dir, Logger: slog.New(slog.DiscardHandler), MustExist: true,
-		MustHaveWatermarks: id.Checksum != ""}
+	o := engine.Options{FS: fs, Dir: dir, Logger: slog.New(slog.DiscardHandler)}
+	id.expectFiles(&o)
 	engines, err := engine.Open(o)
 	if err == nil {
 		return nil, errors.Join(engines.Close(), hint(fmt.Errorf("store %s is not damaged", dir),
@@ -49,8 +49,8 @@ func PrepareSalvage(fs vfs.FS, dir string) (*Salvage, error) {
 		return nil, explainLocked(err)
 	}
 	s.Damage = err
-	if err = s.try(id, o, true); err != nil && !errors.Is(err, raftstore.ErrHasPeers) {
-		err = s.try(id, o, false)
+	if err = s.try(id, true); err != nil && !errors.Is(err, raftstore.ErrHasPeers) {
+		err = s.try(id, false)
 	}
 	switch {
 	case errors.Is(err, raftstore.ErrHasPeers):
@@ -65,11 +65,12 @@ func PrepareSalvage(fs vfs.FS, dir string) (*Salvage, error) {
 }
 
 // try makes the working copy, with or without the Raft log, and checks that a node can start with it.
-func (s *Salvage) try(id *identity, o engine.Options, withLog bool) error {
+func (s *Salvage) try(id *identity, withLog bool) error {
 	if err := s.Abandon(); err != nil {
 		return err
 	}
-	o.Dir, o.MustExist, o.MustHaveWatermarks = s.fs.PathJoin(s.dir, salvageDir), withLog, false
+	o := engine.Options{FS: s.fs, Dir: s.fs.PathJoin(s.dir, salvageDir), Logger: slog.New(slog.DiscardHandler),
+		MustExist: withLog}
 	if err := engine.CopyForSalvage(s.fs, s.dir, o.Dir, withLog); err != nil {
 		return err
 	}

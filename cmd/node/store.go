@@ -70,16 +70,15 @@ func (n *Node) openEngines() (err error) {
 		if err := n.checkVersion(); err != nil {
 			return err
 		}
-		o.MustExist, o.MustHaveWatermarks = true, n.identity.Checksum != ""
+		n.identity.expectFiles(&o)
 	}
 	engines, err := engine.Open(o)
 	if err != nil {
 		return err
 	}
-	switch {
-	case n.identity == nil:
+	if n.identity == nil {
 		err = checkUnused(engines)
-	case !intact:
+	} else if err = n.identity.claim(engines); err == nil && !intact {
 		c.Logger.Warn("rewriting the store's identity, because a copy is missing or has no valid checksum",
 			"store", c.StoreDir)
 		err = writeIdentity(c.FS, c.StoreDir, *n.identity)

@@ -317,17 +317,27 @@ func (s *Server) allocateRangeID(ctx context.Context) (kvpb.RangeID, error) {
 	if id, ok := s.rangeIDs.take(); ok {
 		return id, nil
 	}
-	response, err := s.Router.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Gateway: s.Node},
-		Requests: []kvpb.Request{{Kind: kvpb.Increment, Key: keys.RangeIDAllocator, Delta: rangeIDsAtOnce}}})
+	id, err := s.reserveRangeIDs(ctx, 0)
+	if err == nil && id <= s.LastKnownRange {
+		id, err = s.reserveRangeIDs(ctx, int64(s.LastKnownRange-id))
+	}
 	if err != nil {
 		return 0, fmt.Errorf("allocating a range id: %w", err)
 	}
-	end := kvpb.RangeID(response.Responses[0].Int + 2)
-	id := end - rangeIDsAtOnce
 	s.rangeIDs.mu.Lock()
 	defer s.rangeIDs.mu.Unlock()
-	s.rangeIDs.next, s.rangeIDs.end = id+1, end
+	s.rangeIDs.next, s.rangeIDs.end = id+1, id+rangeIDsAtOnce
 	return id, nil
+}
+
+// reserveRangeIDs skips some IDs in the cluster's counter, takes the next rangeIDsAtOnce and returns the first of them.
+func (s *Server) reserveRangeIDs(ctx context.Context, skip int64) (kvpb.RangeID, error) {
+	response, err := s.Router.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Gateway: s.Node},
+		Requests: []kvpb.Request{{Kind: kvpb.Increment, Key: keys.RangeIDAllocator, Delta: skip + rangeIDsAtOnce}}})
+	if err != nil {
+		return 0, err
+	}
+	return kvpb.RangeID(response.Responses[0].Int+2) - rangeIDsAtOnce, nil
 }
 
 // changeReplicas makes targets the range's replicas.

@@ -76,6 +76,9 @@ type Config struct {
 	// ClosedLag is how far behind the clock timestamps are closed, so that all replicas
 	// can read there; nil: closing.DefaultLag. It is called for each write.
 	ClosedLag func() time.Duration
+	// LastKnownRange is a range ID up to which all IDs count as used, whatever the cluster's counter says. The counter
+	// can have gone back after a recovery from the loss of quorum.
+	LastKnownRange kvpb.RangeID
 	// Failed is told of a broken invariant or a disk that can't be written: the
 	// store has stopped, the node must.
 	Failed func(error)

@@ -97,6 +97,8 @@ const (
 	// AccessControl: descriptors have column and default privileges, row security, and the limits and settings of
 	// roles. An older node would not enforce them, and would lose them when it writes the descriptor.
 	AccessControl = Fourth
+	// Watermarks: every binary that may open a store maintains its watermarks.
+	Watermarks = Fourth
 )
 
 // Binary is what a binary can live with.

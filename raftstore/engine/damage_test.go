@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -28,7 +29,7 @@ func must(t *testing.T, err error) {
 
 func openStore(fs vfs.FS, existing bool) (*engine.Engines, error) {
 	return engine.Open(engine.Options{FS: fs, Dir: "s", CacheBytes: 8 << 20, Logger: slog.New(slog.DiscardHandler),
-		MustExist: existing, MustHaveWatermarks: existing})
+		MustExist: existing, MustHaveWatermarks: existing, RefusesOlderBinaries: existing})
 }
 
 func key(i int) []byte { return engine.AppendKey(nil, fmt.Appendf(nil, "k%05d", i)) }
@@ -202,7 +203,10 @@ func TestOlderBinaryIsNotDamage(t *testing.T) {
 	must(t, err)
 	must(t, older.Close())
 
-	e, err = openStore(fs, true)
+	if _, err := openStore(fs, true); !isDamage(err) {
+		t.Errorf("opening a store that refuses older binaries returned %v", err)
+	}
+	e, err = openStore(fs, false)
 	must(t, err)
 	if n := count(t, e.Log.DB); n != 10 {
 		t.Errorf("%d of 10 keys are left", n)
@@ -212,5 +216,78 @@ func TestOlderBinaryIsNotDamage(t *testing.T) {
 	must(t, damage.Flip.Apply(fs, "s/state/MANIFEST-000001", rand.New(rand.NewPCG(1, 1))))
 	if _, err := openStore(fs, true); !isDamage(err) || !strings.Contains(err.Error(), "synced bytes") {
 		t.Errorf("opening a store with a corrupt manifest returned %v", err)
+	}
+}
+
+// TestMixedCopiesAreRefused replaces some entries of a store with those of an older copy, or of another store that
+// has been opened more often.
+func TestMixedCopiesAreRefused(t *testing.T) {
+	use := func(fs *vfs.MemFS, owner string, from, to int) *vfs.MemFS {
+		for i := from; i < to; i++ {
+			e, err := openStore(fs, i > 0)
+			must(t, err)
+			must(t, e.Claim(owner))
+			commit(t, e, i, i+1, len(owner))
+			must(t, e.State.Set(key(i), []byte(owner), pebble.NoSync))
+			must(t, e.State.Flush())
+			must(t, e.Close())
+		}
+		return fs
+	}
+	older := use(vfs.NewCrashableMem(), "own", 0, 2)
+	current := use(killed(older), "own", 2, 4)
+	foreign := use(vfs.NewCrashableMem(), "foreign", 0, 6)
+	for name, source := range map[string]*vfs.MemFS{"older": older, "foreign": foreign} {
+		for _, entries := range []string{
+			"log", "state", "watermarks", "log state", "log watermarks", "state watermarks", "log state watermarks",
+		} {
+			if source == older && entries == "log state watermarks" {
+				continue // a complete copy is consistent in itself
+			}
+			fs := killed(current)
+			for entry := range strings.FieldsSeq(entries) {
+				must(t, fs.RemoveAll("s/"+entry))
+				_, err := vfs.Clone(source, fs, "s/"+entry, "s/"+entry)
+				must(t, err)
+			}
+			e, err := openStore(fs, true)
+			if err == nil {
+				err = errors.Join(e.Claim("own"), e.Close())
+			}
+			if !isDamage(err) && !errors.Is(err, engine.ErrOtherOwner) {
+				t.Errorf("opening a store with the %s copy's %s returned %v", name, entries, err)
+			}
+		}
+	}
+}
+
+// TestPowerFailureWhileOpeningIsNotDamage cuts the power at each file operation of Open.
+func TestPowerFailureWhileOpeningIsNotDamage(t *testing.T) {
+	fs := vfs.NewCrashableMem()
+	e, err := openStore(fs, false)
+	must(t, err)
+	commit(t, e, 0, 10, 10)
+	must(t, e.Close())
+
+	var mu sync.Mutex
+	var crashes []*vfs.MemFS
+	random := rand.New(rand.NewPCG(1, 1))
+	e, err = openStore(errorfs.Wrap(fs, errorfs.InjectorFunc(func(op errorfs.Op) error {
+		if op.Kind.ReadOrWrite() == errorfs.OpIsWrite {
+			mu.Lock()
+			defer mu.Unlock()
+			crashes = append(crashes, fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50, RNG: random}))
+		}
+		return nil
+	})), true)
+	must(t, err)
+	must(t, e.Close())
+	for _, crashed := range crashes {
+		e, err := openStore(crashed, true)
+		must(t, err)
+		if n := count(t, e.Log.DB); n != 10 {
+			t.Errorf("%d of 10 keys are left", n)
+		}
+		must(t, e.Close())
 	}
 }

@@ -118,6 +118,9 @@ type Options struct {
 	// MustExist is set if the store is known to have been created, and MustHaveWatermarks if it is known to have been
 	// opened by a binary that maintains watermarks. The absence of these files is then damage.
 	MustExist, MustHaveWatermarks bool
+	// RefusesOlderBinaries is set if no binary that ignores the watermarks can have opened the store since they were
+	// last written. Outdated watermarks are then damage, and otherwise they are replaced.
+	RefusesOlderBinaries bool
 }
 
 // Memory bounds what a store buffers, in bytes.
@@ -204,7 +207,7 @@ func Open(o Options) (*Engines, error) {
 	}
 	e := &Engines{Dir: o.Dir, Memory: MemoryFor(o.CacheBytes), lock: lock}
 	if err = checkNotMarked(o.FS, o.Dir); err == nil {
-		e.watermarks, err = openWatermarks(o.FS, o.Dir, o.MustHaveWatermarks, o.Logger)
+		e.watermarks, err = openWatermarks(o)
 	}
 	if err != nil {
 		return nil, errors.Join(err, lock.Close())
@@ -256,9 +259,6 @@ func (e *Engines) openDatabases() error {
 		return readError(o.Dir, "the Raft log database cannot be opened", err)
 	}
 	e.Log = &Log{DB: logDB}
-	if err := e.watermarks.logOpened(); err != nil {
-		return err
-	}
 	stateDB, err := pebble.Open(o.FS.PathJoin(o.Dir, stateDir), stateOptions)
 	if err != nil {
 		return readError(o.Dir, "the state database cannot be opened", err)

@@ -20,9 +20,12 @@ func CopyForSalvage(fs vfs.FS, from, to string, withLog bool) error {
 			return err
 		}
 	}
-	w := &watermarkFS{}
+	w := &watermarkFS{FS: fs, dir: from}
 	if content, err := ReadFile(fs, fs.PathJoin(from, watermarksFile)); err != nil || !w.decode(content) {
 		return nil // Open creates new watermarks
+	}
+	if generation, err := w.currentGeneration(); err != nil || generation > w.generation {
+		return err // outdated watermarks say nothing about these files
 	}
 	w.marks = slices.DeleteFunc(w.marks, func(m watermark) bool {
 		return m.kind == logWAL || !slices.Contains(dirs, fileKinds[m.kind].dir)

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"crypto/sha256"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -23,10 +24,11 @@ import (
 // file: the number of bytes that have been synced, and their checksum. Everything below the watermark must be intact
 // when the store opens. Everything above it is a torn tail.
 //
-// Two rules ensure that a crash never looks like damage:
+// Three rules ensure that a crash never looks like damage:
 //
 //  1. A watermark is written after the sync that it describes, so it is never ahead of the file.
 //  2. A watermark is durably removed before its file is removed or recycled.
+//  3. A new generation (see watermarkFS) is durably recorded before its OPTIONS file exists.
 //
 // The watermark is written before the sync returns, but a commit does not wait for the watermark to become durable.
 // It is therefore exact after the process has been killed, and up to watermarkSyncDelay old after a power failure.
@@ -39,8 +41,9 @@ const (
 	// The file is one sector that is overwritten in place. Like PostgreSQL with pg_control, the store relies on the
 	// disk to write a sector atomically.
 	sectorBytes           = 512
-	watermarksHeaderBytes = 1 + 8 + 1     // version, generation, count
+	watermarksHeaderBytes = 1 + 8 + 8 + 1 // version, generation, owner, count
 	watermarkBytes        = 1 + 8 + 8 + 4 // kind, number, length, checksum
+	countOffset           = watermarksHeaderBytes - 1
 	checksumOffset        = sectorBytes - 4
 	maxWatermarks         = (checksumOffset - watermarksHeaderBytes) / watermarkBytes
 )
@@ -83,53 +86,78 @@ type watermarkFS struct {
 
 	mu sync.Mutex
 	// generation is the number of Log's OPTIONS file, which Pebble replaces whenever it opens the database. A higher
-	// number on disk shows that an older binary has used the store without maintaining the watermarks.
+	// number on disk shows that the watermarks are outdated: either an older binary has used the store without
+	// maintaining them, or the files come from different copies.
 	generation uint64            // guarded by mu
+	owner      uint64            // guarded by mu; a hash of the name given to Engines.Claim, or 0
 	marks      []watermark       // guarded by mu; in the order of creation
 	sector     [sectorBytes]byte // guarded by mu
 }
 
 // openWatermarks verifies the files of a store against their watermarks and returns a file system that maintains
 // them. It changes nothing if it finds damage. The caller has locked the store.
-func openWatermarks(base vfs.FS, dir string, mustExist bool, logger *slog.Logger) (*watermarkFS, error) {
-	w := &watermarkFS{FS: base, dir: dir, dirty: make(chan struct{}, 1), stop: make(chan struct{})}
-	path := base.PathJoin(dir, watermarksFile)
-	content, err := ReadFile(base, path)
+func openWatermarks(o Options) (*watermarkFS, error) {
+	w := &watermarkFS{FS: o.FS, dir: o.Dir, dirty: make(chan struct{}, 1), stop: make(chan struct{})}
+	path := w.PathJoin(w.dir, watermarksFile)
+	content, err := ReadFile(w.FS, path)
 	missing := errors.Is(err, fs.ErrNotExist)
 	switch {
-	case missing && mustExist:
-		return nil, damaged(dir, fmt.Errorf("%s is missing", path))
+	case missing && o.MustHaveWatermarks:
+		return nil, damaged(w.dir, fmt.Errorf("%s is missing", path))
 	case err != nil && !missing:
 		return nil, err
 	case !missing && !w.decode(content):
-		return nil, damaged(dir, fmt.Errorf("%s is corrupt", path))
+		return nil, damaged(w.dir, fmt.Errorf("%s is corrupt", path))
 	}
 	generation, err := w.currentGeneration()
-	if err != nil {
-		return nil, err
-	}
-	if missing || generation > w.generation {
+	switch outdated := generation > w.generation; {
+	case err != nil:
+	case outdated && o.RefusesOlderBinaries:
+		err = damaged(w.dir, fmt.Errorf("%s is older than %s, or they come from different stores",
+			path, w.PathJoin(w.dir, logDir)))
+	case outdated || missing:
 		err = w.adopt(generation)
-	} else {
+	default:
 		err = w.verify()
 	}
 	if err != nil {
 		return nil, err
 	}
-	if w.file, err = base.OpenReadWrite(path, vfs.WriteCategoryUnspecified); err != nil {
+	if w.file, err = w.OpenReadWrite(path, vfs.WriteCategoryUnspecified); err != nil {
 		return nil, err
 	}
-	w.done.Go(func() { w.syncInBackground(logger) })
+	w.done.Go(func() { w.syncInBackground(o.Logger) })
 	return w, nil
 }
 
+// ErrOtherOwner reports that the databases of a store were claimed under another name.
+var ErrOtherOwner = errors.New("its data belongs to another store")
+
+// Claim durably ties the databases to a name that no other store has. It returns ErrOtherOwner if they are already
+// tied to another name.
+func (e *Engines) Claim(name string) error {
+	hash := sha256.Sum256([]byte(name))
+	owner := binary.BigEndian.Uint64(hash[:]) | 1
+	w := e.watermarks
+	w.mu.Lock()
+	previous := w.owner
+	w.mu.Unlock()
+	switch previous {
+	case owner:
+		return nil
+	case 0:
+		return w.updateDurably(func() { w.owner = owner })
+	}
+	return ErrOtherOwner
+}
+
 func (w *watermarkFS) decode(content []byte) (ok bool) {
-	if len(content) != sectorBytes || content[0] != watermarksVersion || content[9] > maxWatermarks ||
+	if len(content) != sectorBytes || content[0] != watermarksVersion || content[countOffset] > maxWatermarks ||
 		binary.BigEndian.Uint32(content[checksumOffset:]) != crc32.Checksum(content[:checksumOffset], castagnoli) {
 		return false
 	}
-	w.generation = binary.BigEndian.Uint64(content[1:])
-	for i := range int(content[9]) {
+	w.generation, w.owner = binary.BigEndian.Uint64(content[1:]), binary.BigEndian.Uint64(content[9:])
+	for i := range int(content[countOffset]) {
 		b := content[watermarksHeaderBytes+i*watermarkBytes:]
 		if int(b[0]) >= len(fileKinds) {
 			return false
@@ -150,7 +178,8 @@ func (w *watermarkFS) encodeLocked() []byte {
 		w.marks = slices.Delete(w.marks, oldest, oldest+1)
 	}
 	b := append(w.sector[:0], watermarksVersion)
-	b = append(binary.BigEndian.AppendUint64(b, w.generation), byte(len(w.marks)))
+	b = binary.BigEndian.AppendUint64(b, w.generation)
+	b = append(binary.BigEndian.AppendUint64(b, w.owner), byte(len(w.marks)))
 	for _, m := range w.marks {
 		b = binary.BigEndian.AppendUint64(append(b, byte(m.kind)), m.number)
 		b = binary.BigEndian.AppendUint64(b, uint64(m.length))
@@ -258,15 +287,6 @@ func (w *watermarkFS) adopt(generation uint64) error {
 	return WriteFile(w.FS, w.PathJoin(w.dir, watermarksFile), w.encodeLocked())
 }
 
-// logOpened records the generation that Pebble has begun.
-func (w *watermarkFS) logOpened() error {
-	generation, err := w.currentGeneration()
-	if err != nil {
-		return err
-	}
-	return w.updateDurably(func() { w.generation = generation })
-}
-
 // updateDurably calls change with mu held and syncs the result.
 func (w *watermarkFS) updateDurably(change func()) error {
 	w.mu.Lock()
@@ -359,6 +379,17 @@ func (w *watermarkFS) ReuseForWrite(from, to string, category vfs.DiskWriteCateg
 		return file, err
 	}
 	return &watermarkedFile{File: file, fs: w, written: watermark{fileID: id}}, nil
+}
+
+// Rename implements vfs.FS. Pebble begins a generation by renaming a temporary file to its OPTIONS file.
+func (w *watermarkFS) Rename(from, to string) error {
+	generation, ok := fileNumber(w.PathBase(to), optionsPrefix, "")
+	if ok && to == w.PathJoin(w.dir, logDir, w.PathBase(to)) {
+		if err := w.updateDurably(func() { w.generation = generation }); err != nil {
+			return err
+		}
+	}
+	return w.FS.Rename(from, to)
 }
 
 // Remove implements vfs.FS.

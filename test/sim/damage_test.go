@@ -320,6 +320,27 @@ func TestOutdatedCopyOfAStoreIsRebuilt(t *testing.T) {
 	})
 }
 
+// TestFilesOfAnotherNodeAreRefused starts a node with a running node's identity, and then with a copy of its store.
+func TestFilesOfAnotherNodeAreRefused(t *testing.T) {
+	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
+		original, m := r.Machines()[1], r.Machines()[2]
+		r.write(4, 100)
+		m.Kill()
+		identity := cluster.StoreDir + "/identity.json"
+		content, err := engine.ReadFile(original.Disk().Files(), identity)
+		r.must(err)
+		r.must(engine.WriteFile(m.Disk().Files(), identity, content))
+		if err := r.start(m); !errors.Is(err, engine.ErrOtherOwner) {
+			t.Errorf("starting with another node's identity returned %v", err)
+		}
+		m.Disk().Replace(copyOf(original.Disk().Files()))
+		if err := r.start(m); err == nil || !strings.Contains(err.Error(), "is a copy") {
+			t.Errorf("starting with a copy of another node's store returned %v", err)
+		}
+		r.checkComplete()
+	})
+}
+
 func TestHealthReflectsLostNodes(t *testing.T) {
 	simulateDamage(t, 3, func(t *testing.T, r *damageRun) {
 		machines := r.Machines()
