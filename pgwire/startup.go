@@ -15,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // Codes that stand where a version would.
@@ -134,9 +135,9 @@ func (c *connection) startupMessage(minor uint32, body []byte) (*startupRequest,
 		value := string(f.text())
 		switch {
 		case name == "user":
-			r.user = value
+			r.user = types.TruncateName(value)
 		case name == "database":
-			r.database = value
+			r.database = types.TruncateName(value)
 		case name == "options":
 			options, err := parseOptions(value)
 			if err != nil {

@@ -174,20 +174,8 @@ func installSettings() {
 				b[i] = '?'
 			}
 		}
-		return truncateName(string(b)), nil
+		return types.TruncateName(string(b)), nil
 	})
-}
-
-func truncateName(name string) string {
-	const most = 63
-	if len(name) <= most {
-		return name
-	}
-	end := most
-	for end > 0 && name[end]&0xc0 == 0x80 {
-		end--
-	}
-	return name[:end]
 }
 
 func readEncoding(text string) (string, error) {

@@ -13,6 +13,7 @@ package certs
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/asn1"
 	"errors"
 	"fmt"
 	"os"
@@ -164,7 +165,28 @@ func (s *Set) ForClients() *tls.Config {
 		ClientCAs:    s.authorities,
 		// A resumed session would skip the certificates, which may have been replaced.
 		SessionTicketsDisabled: true,
+		VerifyConnection:       checkPeer,
 	}
+}
+
+var commonNameOID = asn1.ObjectIdentifier{2, 5, 4, 3}
+
+// checkPeer makes the checks of a peer's certificate, if it has shown one, that crypto/x509 leaves out.
+func checkPeer(state tls.ConnectionState) error {
+	peer := verifiedPeer(state)
+	if peer == nil {
+		return nil
+	}
+	// Of several common names, Go takes the last and OpenSSL the first, so a CA may have approved another one.
+	for _, name := range peer.Subject.Names {
+		if name.Type.Equal(commonNameOID) && name.Value != peer.Subject.CommonName {
+			return fmt.Errorf("the certificate of %q has more than one common name", peer.Subject.CommonName)
+		}
+	}
+	if peer.KeyUsage != 0 && peer.KeyUsage&x509.KeyUsageDigitalSignature == 0 {
+		return fmt.Errorf("the key usage of the certificate of %q lacks digitalSignature", peer.Subject.CommonName)
+	}
+	return nil
 }
 
 // ForRPC returns the configuration of a node's RPC port, which admits only nodes and the administrator.
@@ -176,7 +198,7 @@ func (s *Set) ForRPC() *tls.Config {
 			return fmt.Errorf("the certificate of %q is neither a node's nor the administrator's",
 				verifiedPeer(state).Subject.CommonName)
 		}
-		return nil
+		return checkPeer(state)
 	}
 	return config
 }
@@ -199,7 +221,7 @@ func (s *Set) ForPeer(host string) *tls.Config {
 			return fmt.Errorf("%s has a certificate for %q, but the nodes' common name is %q",
 				host, verifiedPeer(state).Subject.CommonName, s.own.Leaf.Subject.CommonName)
 		}
-		return nil
+		return checkPeer(state)
 	}
 	return config
 }

@@ -194,6 +194,9 @@ func parseRule(fields [][]word) (Rule, error) {
 	if r.kind != "host" && r.kind != "hostssl" && r.kind != "hostnossl" {
 		return r, fmt.Errorf("the connection type %q is not supported; use host, hostssl or hostnossl", r.kind)
 	}
+	if address := fields[3][0]; address.quoted && address.text == "all" {
+		return r, errors.New(`the address "all" in quotes is a host name, which is not supported; remove the quotes`)
+	}
 	rest, err := r.parseAddress(rest[1:])
 	if err != nil {
 		return r, err

@@ -54,6 +54,7 @@ func TestInvalidRulesAreRefused(t *testing.T) {
 		"\nhost all all all":                      "line 2: a rule has the form",
 		"host all all":                            "a rule has the form",
 		"hostgssenc all all all trust":            "connection type",
+		`host all all "all" trust`:                "address",
 		"host all all db.example.org trust":       "address",
 		"host all all 10.0.0.0 255.0.255.0 trust": "address",
 		"host all all ::1 255.0.0.0 trust":        "address",

@@ -8,8 +8,11 @@ import (
 	"fmt"
 	"regexp"
 	"strconv"
+	"strings"
 
 	"github.com/xdg-go/scram"
+	"github.com/xdg-go/stringprep"
+	"golang.org/x/text/unicode/norm"
 )
 
 // The parameters of new password verifiers, which are PostgreSQL's.
@@ -21,14 +24,11 @@ const (
 // verifierPattern matches Role.Password: SCRAM-SHA-256$iterations:salt$StoredKey:ServerKey (RFC 5803).
 var verifierPattern = regexp.MustCompile(`^SCRAM-SHA-256\$(\d+):([^$:]+)\$([^$:]+):([^$:]+)$`)
 
-// NewVerifier returns the form in which a password is stored, with a random salt. The password is normalized with
-// SASLprep (RFC 4013). If SASLprep prohibits it, its bytes are used as they are, which is what clients do too.
+// NewVerifier returns the form in which a password is stored, with a random salt.
 func NewVerifier(password string) (string, error) {
-	client, err := scram.SHA256.NewClient("", password, "")
+	client, err := scram.SHA256.NewClientUnprepped("", normalizePassword(password), "")
 	if err != nil {
-		if client, err = scram.SHA256.NewClientUnprepped("", password, ""); err != nil {
-			return "", err
-		}
+		return "", err
 	}
 	salt := make([]byte, PasswordSaltBytes)
 	if _, err := rand.Read(salt); err != nil {
@@ -40,6 +40,27 @@ func NewVerifier(password string) (string, error) {
 	}
 	encode := base64.StdEncoding.EncodeToString
 	return fmt.Sprintf("SCRAM-SHA-256$%d:%s$%s:%s", c.Iters, encode(salt), encode(c.StoredKey), encode(c.ServerKey)), nil
+}
+
+// normalizePassword applies SASLprep (RFC 4013), and returns a prohibited password unchanged. The result must equal
+// libpq's, which departs from the RFC in three ways: it checks the characters before the normalization instead of
+// after it, it maps U+200B to a space, and it prohibits a password that is mapped to nothing.
+func normalizePassword(password string) string {
+	mapped := strings.Map(func(r rune) rune {
+		if stringprep.TableC1_2.Contains(r) {
+			return ' '
+		}
+		// The library's table B.1 lacks U+1806.
+		if _, dropped := stringprep.TableB1.Map(r); dropped || r == '\u1806' {
+			return -1
+		}
+		return r
+	}, password)
+	checks := stringprep.Profile{Prohibits: stringprep.SASLprep.Prohibits, CheckBiDi: true}
+	if _, err := checks.Prepare(mapped); err != nil || mapped == "" {
+		return password
+	}
+	return norm.NFKC.String(mapped)
 }
 
 // ParseVerifier returns the credentials in a stored password, or false if text is not a valid verifier.

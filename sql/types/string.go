@@ -11,7 +11,8 @@ import (
 // nameBytes is the longest identifier (NAMEDATALEN - 1).
 const nameBytes = 63
 
-func truncateName(s string) string {
+// TruncateName cuts s to the 63 bytes of an identifier, without splitting a character.
+func TruncateName(s string) string {
 	if len(s) <= nameBytes {
 		return s
 	}
@@ -280,13 +281,13 @@ func booleanText(d Datum) string {
 
 func defineStringCasts() {
 	same := func(_ *Context, a []Datum) (Datum, error) { return a[0], nil }
-	toName := func(_ *Context, a []Datum) (Datum, error) { return String(truncateName(a[0].S)), nil }
+	toName := func(_ *Context, a []Datum) (Datum, error) { return String(TruncateName(a[0].S)), nil }
 	define("booltext", func(_ *Context, a []Datum) (Datum, error) { return String(booleanText(a[0])), nil })
 	define("rtrim1", func(_ *Context, a []Datum) (Datum, error) { return String(trimBPChar(a[0].S)), nil })
 	define("name_text", same)
 	define("name_bpchar", same)
 	define("text_name", toName)
-	define("bpchar_name", func(_ *Context, a []Datum) (Datum, error) { return String(truncateName(trimBPChar(a[0].S))), nil })
+	define("bpchar_name", func(_ *Context, a []Datum) (Datum, error) { return String(TruncateName(trimBPChar(a[0].S))), nil })
 	charText := func(_ *Context, a []Datum) (Datum, error) { return String(string(appendCharType(nil, a[0].S))), nil }
 	define("char_text", charText)
 	define("char_bpchar", charText)

@@ -40,7 +40,7 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 	case TextOID, VarcharOID, BPCharOID, UnknownOID, CstringOID, RefcursorOID, PgNodeTreeOID, ACLItemOID, CitextOID:
 		return String(text), nil
 	case NameOID:
-		return String(truncateName(text)), nil
+		return String(TruncateName(text)), nil
 	case CharTypeOID:
 		return String(parseCharType(text)), nil
 	case BooleanOID:

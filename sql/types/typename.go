@@ -357,7 +357,7 @@ func splitQualifiedName(text string) (names []string, quoted bool, err error) {
 				b.WriteByte('"')
 				s = s[1:]
 			}
-			names = append(names, truncateName(b.String()))
+			names = append(names, TruncateName(b.String()))
 		} else {
 			i := strings.IndexByte(s, '.')
 			if i < 0 {
@@ -366,7 +366,7 @@ func splitQualifiedName(text string) (names []string, quoted bool, err error) {
 			if trimSpace(s[:i]) == "" {
 				return nil, false, invalid
 			}
-			names = append(names, truncateName(strings.ToLower(trimSpace(s[:i]))))
+			names = append(names, TruncateName(strings.ToLower(trimSpace(s[:i]))))
 			s = s[i:]
 		}
 		s = trimSpace(s)

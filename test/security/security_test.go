@@ -85,6 +85,12 @@ func (c *secureCluster) logins(t *testing.T) {
 	} {
 		expect(t, parameters, c.psql(t, 1, parameters, whoAmI), want)
 	}
+	// libpq departs from SASLprep for these passwords.
+	for _, password := range []string{"a\u200bb", "\u1806a", "\u00ad", "\u2150", "\u0340a", "\u05d0\u2122\u05d0"} {
+		c.admin(t, "ALTER ROLE roman PASSWORD '"+password+"'")
+		expect(t, password, c.psql(t, 1, "user=roman password='"+password+"'", whoAmI), loggedIn)
+	}
+	expect(t, "ssl", c.psql(t, 1, "user=app password=secret", "SELECT 'ssl is ' || current_setting('ssl')"), "ssl is on")
 }
 
 func (c *secureCluster) guessingIsThrottled(t *testing.T) {
