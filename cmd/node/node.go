@@ -426,8 +426,7 @@ func (n *Node) startServices(ctx context.Context) error {
 func (n *Node) serveHTTP() {
 	registry := console.NewRegistry()
 	n.registerMetrics(registry)
-	n.httpServer = &http.Server{Handler: console.NewHandler(registry, n.health, n.isAdministrator),
-		ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 16 << 10}
+	n.httpServer = console.NewServer(console.NewHandler(registry, n.health, n.isAdministrator))
 	listener := n.secured(n.httpListener, "http", (*certs.Set).ForClients)
 	n.run(func() {
 		if err := n.httpServer.Serve(listener); err != nil && !errors.Is(err, http.ErrServerClosed) {
