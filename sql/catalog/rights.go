@@ -78,6 +78,9 @@ func (x *Transaction) Present(ctx context.Context) (*Transaction, error) {
 	return &Transaction{manager: x.manager, names: x.names, private: x.manager.current.Load()}, nil
 }
 
+// ReadsPast reports whether the rights are used by a transaction that reads the past.
+func (r *Rights) ReadsPast() bool { return r.past != nil }
+
 // Name returns the name of the role.
 func (r *Rights) Name() string { return r.name }
 

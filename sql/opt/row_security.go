@@ -53,6 +53,14 @@ func (b *binder) secure(u *relationUse) error {
 		return e
 	}
 	u.security = &rowSecurity{table: t, role: u.role, policies: rights.Policies(t)}
+	for _, p := range u.security.policies {
+		// The subquery would read the past as well, and so honor permissions that have been deleted since.
+		forReads := p.Command == catalog.SelectCommand || p.Command == catalog.AllCommands
+		if rights.ReadsPast() && forReads && len(p.DependsOn) > 0 {
+			return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied to read the past of table %q", t.Name).
+				WithDetail("Policy %q reads other rows, which may have changed since.", p.Name)
+		}
+	}
 	slices.SortFunc(u.security.policies, func(p, q catalog.Policy) int { return strings.Compare(p.Name, q.Name) })
 	return nil
 }
