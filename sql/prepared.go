@@ -228,11 +228,11 @@ func (s *Session) ClosePortal(name []byte) {
 // Bind makes a portal of a statement and its parameters. It plans the statement again if the schema has changed.
 func (s *Session) Bind(portalName, statementName []byte, a *BindArguments) error {
 	p, err := s.statement(statementName)
-	if err == nil {
-		err = s.guard(func() error { return s.bind(portalName, p, a) })
-	}
 	if err != nil {
 		return s.refuse(err)
+	}
+	if err := s.bindInterruptibly(portalName, p, a); err != nil {
+		return err
 	}
 	if p.planned() && p.statement.AsOf == nil && !s.boundAlike(p.cached) {
 		err = s.extended(p.text, func(ctx context.Context) error {
@@ -248,6 +248,23 @@ func (s *Session) Bind(portalName, statementName []byte, a *BindArguments) error
 		s.ClosePortal(portalName)
 	}
 	return err
+}
+
+// bindInterruptibly is bind under statement_timeout and cancel requests. Short parameters are read without a timer,
+// because that cannot take long. An error fails the transaction.
+func (s *Session) bindInterruptibly(portalName []byte, p *prepared, a *BindArguments) error {
+	const shortBytes = 1024
+	bytes := 0
+	for _, value := range a.Parameters {
+		bytes += len(value)
+	}
+	if bytes > shortBytes {
+		return s.extended(p.text, func(context.Context) error { return s.bind(portalName, p, a) })
+	}
+	if err := s.guard(func() error { return s.bind(portalName, p, a) }); err != nil {
+		return s.refuse(err)
+	}
+	return nil
 }
 
 // checkLockingQuery refuses a query that locks rows in a read-only block. PostgreSQL starts queries in Bind, so it

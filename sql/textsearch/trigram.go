@@ -32,12 +32,15 @@ func (t Trigram) String() string {
 }
 
 // wordTrigrams returns the trigrams of a text in its order, and which of them begin and end
-// words.
-func wordTrigrams(text string) (trigrams []Trigram, begins, ends []bool) {
+// words. It ends early if the statement is canceled.
+func wordTrigrams(limiter limit.Limiter, text string) (trigrams []Trigram, begins, ends []bool) {
 	isWord := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
 	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return !isWord(r) }) {
 		characters := []rune("  " + strings.Map(unicode.ToLower, word) + " ")
 		for i := range len(characters) - 2 {
+			if limiter.Interrupted() != nil {
+				return nil, nil, nil
+			}
 			trigrams = append(trigrams, newTrigram(string(characters[i:i+3])))
 			begins, ends = append(begins, i == 0), append(ends, i == len(characters)-3)
 		}
@@ -48,20 +51,24 @@ func wordTrigrams(text string) (trigrams []Trigram, begins, ends []bool) {
 func compareTrigrams(a, b Trigram) int { return slices.Compare(a[:], b[:]) }
 
 // Trigrams returns the trigrams of a text, each once and in order.
-func Trigrams(text string) []Trigram {
-	trigrams, _, _ := wordTrigrams(text)
+func Trigrams(limiter limit.Limiter, text string) ([]Trigram, error) {
+	trigrams, _, _ := wordTrigrams(limiter, text)
 	slices.SortFunc(trigrams, compareTrigrams)
-	return slices.Compact(trigrams)
+	return slices.Compact(trigrams), limiter.Interrupted()
 }
 
 // share is how many of two sets' elements are in both, of those in either.
 func share(common, a, b int) float32 { return float32(common) / float32(a+b-common) }
 
 // Similarity is how many of the trigrams of two texts are the same, from 0 to 1.
-func Similarity(a, b string) float32 {
-	x, y := Trigrams(a), Trigrams(b)
-	if len(x) == 0 || len(y) == 0 {
-		return 0
+func Similarity(limiter limit.Limiter, a, b string) (float32, error) {
+	x, err := Trigrams(limiter, a)
+	if len(x) == 0 || err != nil {
+		return 0, err
+	}
+	y, err := Trigrams(limiter, b)
+	if len(y) == 0 || err != nil {
+		return 0, err
 	}
 	common := 0
 	for _, t := range x {
@@ -69,7 +76,7 @@ func Similarity(a, b string) float32 {
 			common++
 		}
 	}
-	return share(common, len(x), len(y))
+	return share(common, len(x), len(y)), nil
 }
 
 // extent is a part of a text whose trigrams are compared with those of another one.
@@ -115,10 +122,14 @@ func (e *extent) shorten(to int, mayBegin func(i int) bool) float32 {
 // is canceled.
 func WordSimilarity(limiter limit.Limiter, word, text string, strict bool) (float32, error) {
 	e := extent{wanted: make(map[Trigram]bool), last: make(map[Trigram]int), from: -1}
-	for _, t := range Trigrams(word) {
+	wanted, err := Trigrams(limiter, word)
+	if err != nil {
+		return 0, err
+	}
+	for _, t := range wanted {
 		e.wanted[t] = true
 	}
-	trigrams, begins, ends := wordTrigrams(text)
+	trigrams, begins, ends := wordTrigrams(limiter, text)
 	if e.trigrams = trigrams; strict {
 		e.from = 0
 	}
@@ -143,5 +154,5 @@ func WordSimilarity(limiter limit.Limiter, word, text string, strict bool) (floa
 		}
 		best = max(best, e.shorten(i, func(i int) bool { return !strict || begins[i] }))
 	}
-	return best, nil
+	return best, limiter.Interrupted()
 }

@@ -106,9 +106,13 @@ func sameInts(a, b []int32) bool {
 	return true
 }
 
-// containsElement reports whether an element that is not NULL is in the array.
-func containsElement(a *Array, e Datum) bool {
+// containsElement reports whether an element that is not NULL is in the array. It gives up if the statement is
+// canceled, which the caller must check.
+func containsElement(ctx *Context, a *Array, e Datum) bool {
 	for _, mine := range a.Elems {
+		if ctx.Interrupted() != nil {
+			break
+		}
 		if !mine.Null && Compare(a.Elem, mine, e) == 0 {
 			return true
 		}
@@ -118,8 +122,8 @@ func containsElement(a *Array, e Datum) bool {
 
 func containsAll(ctx *Context, a, b *Array) (bool, error) {
 	for _, e := range b.Elems {
-		if err := ctx.Interrupted(); err != nil || e.Null || !containsElement(a, e) {
-			return false, err
+		if e.Null || !containsElement(ctx, a, e) {
+			return false, ctx.Interrupted()
 		}
 	}
 	return true, nil
@@ -130,11 +134,11 @@ func overlap(ctx *Context, a, b *Array) (bool, error) {
 		if err := ctx.Interrupted(); err != nil {
 			return false, err
 		}
-		if !e.Null && containsElement(a, e) {
+		if !e.Null && containsElement(ctx, a, e) {
 			return true, nil
 		}
 	}
-	return false, nil
+	return false, ctx.Interrupted()
 }
 
 func defineArrays() {

@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"slices"
 	"sync"
+	"sync/atomic"
 )
 
 //go:embed facts/casts.tsv
@@ -148,7 +149,14 @@ type castKey struct {
 	context              CastContext
 }
 
-var castCache sync.Map // castKey → *BoundCast
+// castCache maps a castKey to a *BoundCast. It is cleared after each maxCachedCasts additions, because statements can
+// name millions of type modifiers.
+var (
+	castCache   sync.Map
+	cachedCasts atomic.Int64
+)
+
+const maxCachedCasts = 10000
 
 // FindCast returns the cast from one type to another in a context, with the
 // coercion to the modifiers of to; false if there is none. From Unknown it is
@@ -167,6 +175,9 @@ func FindCast(from, to *T, context CastContext) (*BoundCast, bool) {
 	}
 	c.addGuard()
 	if cacheable {
+		if cachedCasts.Add(1)%maxCachedCasts == 0 {
+			castCache.Clear()
+		}
 		castCache.Store(key, c)
 	}
 	return c, true

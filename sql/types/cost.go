@@ -35,7 +35,7 @@ func JSONTreeBytes(text string) int64 { return jsonTree.of(String(text)) }
 var typeCosts = map[OID]cost{
 	JSONOID: jsonTree, JSONBOID: jsonTree, XMLOID: xmlTree, TSVectorOID: lexemes, TSQueryOID: lexemes,
 	JSONPathOID: {perByte: 32}, NumericOID: {perByte: 8}, ByteaOID: {perByte: 5}, PathOID: {perByte: 8},
-	PolygonOID: {perByte: 8},
+	PolygonOID: {perByte: 8}, PgSnapshotOID: {perByte: 16}, TxidSnapshotOID: {perByte: 16},
 }
 
 // functionCosts override typeCosts for all arguments of a function. An operator or a cast goes by the name of its
@@ -53,13 +53,13 @@ var functionCosts = byName(map[string]cost{
 	// These copy an argument once.
 	`md5 sha224 sha256 sha384 sha512 varchar bpchar text array_append array_prepend array_to_string
 	jsonb_object_field_text jsonb_array_element_text jsonb_extract_path_text`: {perByte: 1},
-	`lower upper reverse concat concat_ws overlay`: {perByte: 2},
+	`lower upper reverse string_agg xmlagg concat concat_ws overlay`: {perByte: 2},
 	// These copy a JSON value without parsing it.
 	`json_object_field json_object_field_text json_array_element json_array_element_text json_extract_path
 	json_extract_path_text json_out jsonb_out json_send jsonb_send format`: copies,
 	// These escape their arguments, or expand them in another way.
 	`to_json to_jsonb row_to_json array_to_json json_build_* jsonb_build_* json_object jsonb_object encode
-	quote_literal quote_nullable xmlelement xmlforest`: {perByte: 6},
+	quote_literal quote_nullable xmlelement xmlforest json_agg jsonb_agg json_object_agg jsonb_object_agg`: {perByte: 6},
 	`normalize is_normalized show_trgm`:                                            {perByte: 16},
 	`to_tsquery plainto_tsquery phraseto_tsquery websearch_to_tsquery ts_match_tt`: lexemes,
 	`to_char to_date to_timestamp to_number mysql_date_format mysql_time_format`:   {perByte: 128},
@@ -67,11 +67,11 @@ var functionCosts = byName(map[string]cost{
 	`xml texttoxml xmlparse xml_is_*`: xmlTree,
 })
 
-// ignoresSize lists the functions whose time does not depend on the size of their arguments. They have no guard,
-// because measuring an array takes longer than they do.
+// ignoresSize lists the functions that at most compare their arguments. They have no guard, because measuring an
+// array can take longer than they do.
 var ignoresSize = byName(map[string]bool{
 	`octet_length cardinality array_length array_lower array_upper array_ndims array_dims generate_subscripts pg_typeof
-	num_nulls num_nonnulls`: true,
+	num_nulls num_nonnulls count min max array_agg`: true,
 })
 
 // byName turns a map from lists of names into a map from names.

@@ -79,7 +79,7 @@ func trigramSimilarity(ctx *Context, name, a, b string) (float32, error) {
 		return 0, err
 	}
 	if name == "similarity" {
-		return textsearch.Similarity(a, b), nil
+		return textsearch.Similarity(ctx, a, b)
 	}
 	return textsearch.WordSimilarity(ctx, a, b, name == "strict_word_similarity")
 }
@@ -106,9 +106,16 @@ func defineTrigrams() {
 			})
 		}
 	}
-	define("show_trgm", func(_ *Context, a []Datum) (Datum, error) {
+	define("show_trgm", func(ctx *Context, a []Datum) (Datum, error) {
+		all, err := textsearch.Trigrams(ctx, a[0].S)
+		if err != nil {
+			return DNull, err
+		}
+		if err := ctx.Reserve(2 * DatumBytes * int64(len(all))); err != nil {
+			return DNull, err
+		}
 		var trigrams []Datum
-		for _, t := range textsearch.Trigrams(a[0].S) {
+		for _, t := range all {
 			trigrams = append(trigrams, String(t.String()))
 		}
 		return ArrayOf(NewArray(Text, trigrams)), nil

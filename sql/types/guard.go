@@ -1,6 +1,7 @@
 package types
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"runtime/debug"
@@ -10,8 +11,8 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Every function, operator, cast and input function is called through a guard, which protects the node from large
-// arguments without any help from the function:
+// Every function, operator, aggregate, cast and input function is called through a guard, which protects the node
+// from large arguments without any help from the function:
 //
 //   - It reserves the function's working memory, which it estimates from the arguments (see cost.go).
 //   - It runs the function in a goroutine of its own and abandons it if the statement is canceled, so that the statement
@@ -115,6 +116,32 @@ func (r *guardedRows) Next() ([]Datum, bool, error) {
 	return r.RowSource.Next()
 }
 
+// accumulators guards the Add method of an aggregate, which is never abandoned, because it changes the state. A Merger
+// has a state of a fixed size and needs no guard.
+func (g *guard) accumulators(newState func() Accumulator) func() Accumulator {
+	if _, merges := newState().(Merger); merges {
+		return newState
+	}
+	inPlace := &guard{costs: g.costs, volatile: true}
+	return func() Accumulator { return &guardedAccumulator{newState(), inPlace} }
+}
+
+type guardedAccumulator struct {
+	Accumulator
+	guard *guard
+}
+
+func (a *guardedAccumulator) Add(ctx *Context, args []Datum) error {
+	size := totalSize(args)
+	if size <= unguardedBytes {
+		return a.Accumulator.Add(ctx, args)
+	}
+	_, _, err := runGuarded(ctx, a.guard, size, args, func(ctx *Context, args []Datum) (struct{}, error) {
+		return struct{}{}, a.Accumulator.Add(ctx, args)
+	})
+	return err
+}
+
 // runGuarded calls f with arguments of size bytes. It also returns the most memory that was reserved for the call,
 // which has been released.
 func runGuarded[R any](ctx *Context, g *guard, size int64, args []Datum, f func(*Context, []Datum) (R, error)) (
@@ -176,7 +203,8 @@ func runAbandonable[R any](ctx *Context, args []Datum, f func(*Context, []Datum)
 	if outcome.panicked != "" {
 		panic(outcome.panicked) // The session handles it like a panic in its own goroutine.
 	}
-	return outcome.result, outcome.reserved, outcome.err
+	// A function that cannot return an error, such as an output function, cuts its work short when it is canceled.
+	return outcome.result, outcome.reserved, cmp.Or(statement.Err(), outcome.err)
 }
 
 // A backgroundCall is a call that runs in its own goroutine while the statement waits for it.

@@ -69,8 +69,8 @@ func TestCallThatUsesTheSessionIsNotAbandoned(t *testing.T) {
 		cancel()
 		return Int(1), nil
 	})
-	if d.I != 1 || err != nil {
-		t.Errorf("got %v, %v, want the result of the call", d, err)
+	if d.I != 1 || !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v, %v, want the call to end before the error is returned", d, err)
 	}
 }
 

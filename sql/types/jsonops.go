@@ -91,7 +91,7 @@ func defineJSONBTests() {
 		})
 	}
 	define("jsonb_exists", func(ctx *Context, a []Datum) (Datum, error) {
-		return Bool(jsonbHasKey(ctx, a[0].S, a[1].S)), nil
+		return Bool(jsonbHasKey(ctx, a[0].S, a[1].S)), ctx.Interrupted()
 	})
 	for name, all := range map[string]bool{"jsonb_exists_any": false, "jsonb_exists_all": true} {
 		define(name, func(ctx *Context, a []Datum) (Datum, error) {
@@ -100,10 +100,10 @@ func defineJSONBTests() {
 					return DNull, err
 				}
 				if !key.Null && jsonbHasKey(ctx, a[0].S, key.S) != all {
-					return Bool(!all), nil
+					return Bool(!all), ctx.Interrupted()
 				}
 			}
-			return Bool(all), nil
+			return Bool(all), ctx.Interrupted()
 		})
 	}
 }

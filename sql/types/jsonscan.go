@@ -162,7 +162,7 @@ func jsonbContains(ctx *Context, s, part string) bool {
 func isJSONNumber(s string) bool { return s[0] == '-' || isDigit(s[0]) }
 
 func jsonbHasElement(ctx *Context, array, part string) bool {
-	for value, rest := nextJSON(array); value != ""; value, rest = nextJSON(rest) {
+	for value, rest := nextJSON(array); value != "" && ctx.Interrupted() == nil; value, rest = nextJSON(rest) {
 		if jsonbContains(ctx, value, part) {
 			return true
 		}

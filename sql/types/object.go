@@ -196,7 +196,7 @@ func appendReg(b []byte, ctx *Context, t *T, d Datum) []byte {
 			return appendSignature(append(b, o.Name...), o, t.OID == RegoperatorOID, true)
 		}
 	}
-	if ctx.Session() != nil {
+	if ctx.Session() != nil && ctx.Interrupted() == nil { // An array may need many of these lookups.
 		if name, ok, err := ctx.Session().ObjectName(ctx.Statement(), t, oid); err == nil && ok {
 			return append(b, name...)
 		}

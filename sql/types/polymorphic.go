@@ -289,6 +289,9 @@ func (b *Bound) addGuard() {
 	if g != nil && b.Rows != nil {
 		b.Rows = g.rows(b.Rows)
 	}
+	if g != nil && b.NewAccumulator != nil {
+		b.NewAccumulator = g.accumulators(b.NewAccumulator)
+	}
 }
 
 // SetReturn gives a function that returns records the row type of a column definition list.

@@ -3,6 +3,7 @@ package types
 import (
 	"encoding/binary"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -231,14 +232,18 @@ func intersectRanges(subtype *T, a, b *Range) *Range {
 	return &r
 }
 
-// IntersectRanges returns what two lists of ranges have in common.
+// IntersectRanges returns what two lists of ranges have in common. Like the other functions of lists, it needs them
+// sorted and disjoint, as in a multirange.
 func IntersectRanges(subtype *T, a, b []*Range) []*Range {
 	var common []*Range
-	for _, x := range a {
-		for _, y := range b {
-			if r := intersectRanges(subtype, x, y); r != nil {
-				common = append(common, r)
-			}
+	for len(a) > 0 && len(b) > 0 {
+		if r := intersectRanges(subtype, a[0], b[0]); r != nil {
+			common = append(common, r)
+		}
+		if compareBounds(subtype, a[0].Upper, b[0].Upper) < 0 {
+			a = a[1:]
+		} else {
+			b = b[1:]
 		}
 	}
 	return common
@@ -264,23 +269,31 @@ func subtractRange(subtype *T, a, b *Range) []*Range {
 }
 
 func subtractRanges(subtype *T, a, b []*Range) []*Range {
-	for _, y := range b {
-		var rest []*Range
-		for _, x := range a {
-			rest = append(rest, subtractRange(subtype, x, y)...)
+	var rest []*Range
+	for _, x := range a {
+		parts := []*Range{x}
+		for ; len(b) > 0; b = b[1:] {
+			if last := len(parts) - 1; last >= 0 { // Only the last part can overlap a later range.
+				parts = append(parts[:last], subtractRange(subtype, parts[last], b[0])...)
+			}
+			if compareBounds(subtype, b[0].Upper, x.Upper) >= 0 {
+				break
+			}
 		}
-		a = rest
+		rest = append(rest, parts...)
 	}
-	return a
+	return rest
 }
 
 // containsRanges reports whether each of b lies within one of a.
 func containsRanges(subtype *T, a, b []*Range) bool {
-	return !slices.ContainsFunc(b, func(y *Range) bool {
-		return !slices.ContainsFunc(a, func(x *Range) bool {
-			return compareBounds(subtype, x.Lower, y.Lower) <= 0 && compareBounds(subtype, x.Upper, y.Upper) >= 0
-		})
-	})
+	for _, y := range b {
+		a = a[sort.Search(len(a), func(i int) bool { return compareBounds(subtype, a[i].Upper, y.Upper) >= 0 }):]
+		if len(a) == 0 || compareBounds(subtype, a[0].Lower, y.Lower) > 0 {
+			return false
+		}
+	}
+	return true
 }
 
 func malformedRange(text, detail string) error {

@@ -110,6 +110,10 @@ var posixSpecification = regexp.MustCompile(
 // posixZone reads a POSIX time zone specification, such as "+02:00" or "CET-1CEST,M3.5.0,M10.5.0/3". Its offsets count
 // west of Greenwich.
 func posixZone(s string) (*time.Location, bool) {
+	const maxLength = 255 // as in PostgreSQL
+	if len(s) > maxLength {
+		return nil, false
+	}
 	m := posixSpecification.FindStringSubmatch(strings.ToUpper(s))
 	if m == nil {
 		return nil, false

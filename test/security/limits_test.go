@@ -56,6 +56,11 @@ func TestResourceLimits(t *testing.T) {
 		"SELECT split_part(repeat(',', 5000000), ',', -2)",
 		"EXPLAIN ANALYZE SELECT repeat('x', 5000000 + g) FROM generate_series(1, 3) g",
 		"DECLARE c SCROLL CURSOR FOR SELECT repeat('x', 1000000 + g) FROM generate_series(1, 40) g; MOVE ALL c; CLOSE c",
+		"SELECT jsonb_array_length(j), j @> '[1]', j ? 'a', j = '[]' FROM CAST('[' || repeat('1,', 500000) || '1]' AS jsonb) j",
+		"SELECT regexp_match(repeat('a', 300000), '(a)*')",
+		"SELECT btrim(repeat('é', 300000), repeat('ü', 300000) || 'é')",
+		"SELECT exp(2999.5), ln(1e131071), log(1e-16383, 2), gcd(9::numeric ^ 90000, 7::numeric ^ 90000)",
+		"SELECT (SELECT range_agg(int4range(3 * g, 3 * g + 2)) FROM generate_series(1, 20000) g) - '{[1,7)}'",
 	)
 	check("values that do not fit", "", pgerror.OutOfMemory,
 		"SELECT octet_length(repeat('x', 50000000))",
@@ -78,6 +83,17 @@ func TestResourceLimits(t *testing.T) {
 		"SELECT octet_length(string_agg(repeat('x', 5000000), '')) FROM generate_series(1, 1000)",
 		"SELECT octet_length(string_agg('x', repeat('x', 1000000)) OVER ()) FROM generate_series(1, 50)",
 		"SELECT cardinality(array_agg(ROW(repeat('x', 1000000 + g)))) FROM generate_series(1, 50) g",
+		"SELECT count(*) FROM jsonb_array_elements(('[' || repeat('1,', 500000) || '1]')::jsonb)",
+		"SELECT ('[' || repeat('1e99999,', 500) || '1]')::jsonb",
+		"SELECT ('{' || repeat('1,', 1000000) || '1}')::int[]",
+		"SELECT ('{' || repeat('1e99999,', 500) || '1}')::numeric[]",
+		"SELECT array_fill('x'::text, '{50}')::char(1000000)[]",
+		"SELECT jsonb_pretty((repeat('[', 5000) || repeat(']', 5000))::jsonb)",
+		"SELECT jsonb_path_query_array((repeat('[', 500) || repeat(']', 500))::jsonb, '$.**.**.**')",
+		"SELECT xpath('/a', ('<a>' || repeat('<b/>', 500000) || '</a>')::xml)",
+		"SELECT polygon(10000000, '<(0,0),1>')",
+		"SELECT "+strings.Repeat("ROW(", 40)+`'"'`+strings.Repeat(")", 40)+"::text",
+		"SELECT mysql_repeat('x', 50000000)",
 	)
 	const cube = "CUBE (a, a, a, a, a, a, a, a, a, a, a, a)"
 	const grouped = "SELECT 1 FROM generate_series(1, 2) a GROUP BY "
@@ -91,5 +107,10 @@ func TestResourceLimits(t *testing.T) {
 		"SELECT max(length(repeat('x', 10000000 + g))) FROM generate_series(1, 1000000) g",
 		"SELECT word_similarity('ab', repeat('ab ', 300000))",
 		"SELECT array_fill(1, '{140000}') && array_fill(2, '{140000}')",
+		"SELECT (SELECT jsonb_agg(g) FROM generate_series(1, 150000) g) @> (SELECT jsonb_agg(150000) FROM generate_series(1, 150000))",
+		"SELECT xpath('//b[count(//b[count(//b) > 0]) > 0]', ('<a>' || repeat('<b/>', 5000) || '</a>')::xml)",
+		"SELECT mysql_like(repeat('a', 2000000), concat('%', repeat('a', 1000000), 'b'))",
+		"SELECT mysql_regexp_replace(repeat('a', 1000000), 'a*b|a', '')",
+		"SELECT p <-> p FROM (SELECT path(polygon(50000, '<(0,0),1>'))) AS t (p)",
 	)
 }

@@ -1,6 +1,7 @@
 package functions
 
 import (
+	"cmp"
 	"math"
 	"strconv"
 	"strings"
@@ -87,7 +88,7 @@ func defineArrayEdits(d definitions) {
 	})
 	d.search("array_remove(anycompatiblearray,anycompatible)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		t := elementType(args[0])
-		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			if a[0].Null {
 				return types.DNull, nil
 			}
@@ -97,7 +98,7 @@ func defineArrayEdits(d definitions) {
 			}
 			var kept []types.Datum
 			for _, e := range array.Elems {
-				if !notDistinct(t, e, a[1]) {
+				if !notDistinct(ctx, t, e, a[1]) {
 					kept = append(kept, e)
 				}
 			}
@@ -121,7 +122,7 @@ func defineArrayEdits(d definitions) {
 			array.Elems = append([]types.Datum(nil), array.Elems...)
 			added, each := int64(0), a[2].Size()
 			for i, e := range array.Elems {
-				if notDistinct(t, e, a[1]) {
+				if notDistinct(ctx, t, e, a[1]) {
 					added += each
 					if err := ctx.Reserve(added); err != nil {
 						return types.DNull, err
@@ -210,23 +211,24 @@ func (d definitions) search(signature string, bind func(args []*types.T, ret *ty
 			if missing != nil && !a[0].Null && len(a[0].Array().Elems) > 0 {
 				return types.DNull, missing
 			}
-			return eval(ctx, a)
+			result, err := eval(ctx, a)
+			return result, cmp.Or(err, ctx.Interrupted())
 		}
 	})
 }
 
-// notDistinct is IS NOT DISTINCT FROM.
-func notDistinct(t *types.T, a, b types.Datum) bool {
+// notDistinct is IS NOT DISTINCT FROM. One comparison can be slow, so it is false once the statement is canceled.
+func notDistinct(ctx *types.Context, t *types.T, a, b types.Datum) bool {
 	if a.Null || b.Null {
 		return a.Null && b.Null
 	}
-	return types.Compare(t, a, b) == 0
+	return ctx.Interrupted() == nil && types.Compare(t, a, b) == 0
 }
 
 func defineArraySearch(d definitions) {
 	position := func(args []*types.T, _ *types.T) types.EvalFunc {
 		t := elementType(args[0])
-		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			if a[0].Null {
 				return types.DNull, nil
 			}
@@ -243,7 +245,7 @@ func defineArraySearch(d definitions) {
 			}
 			for i, e := range array.Elems {
 				subscript := int64(array.Bounds[0]) + int64(i)
-				if (len(a) < 3 || subscript >= from) && notDistinct(t, e, a[1]) {
+				if (len(a) < 3 || subscript >= from) && notDistinct(ctx, t, e, a[1]) {
 					return types.Int(subscript), nil
 				}
 			}
@@ -254,7 +256,7 @@ func defineArraySearch(d definitions) {
 	d.search("array_position(anycompatiblearray,anycompatible,int4)", position)
 	d.search("array_positions(anycompatiblearray,anycompatible)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		t := elementType(args[0])
-		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			if a[0].Null {
 				return types.DNull, nil
 			}
@@ -264,7 +266,7 @@ func defineArraySearch(d definitions) {
 			}
 			var found []types.Datum
 			for i, e := range array.Elems {
-				if notDistinct(t, e, a[1]) {
+				if notDistinct(ctx, t, e, a[1]) {
 					found = append(found, types.Int(int64(array.Bounds[0])+int64(i)))
 				}
 			}

@@ -84,10 +84,14 @@ func subbytes(s string, start, end int64) string {
 }
 
 func trimBytes(s, set string, left, right bool) string {
-	for left && s != "" && strings.IndexByte(set, s[0]) >= 0 {
+	var inSet [256]bool
+	for i := range len(set) {
+		inSet[set[i]] = true
+	}
+	for left && s != "" && inSet[s[0]] {
 		s = s[1:]
 	}
-	for right && s != "" && strings.IndexByte(set, s[len(s)-1]) >= 0 {
+	for right && s != "" && inSet[s[len(s)-1]] {
 		s = s[:len(s)-1]
 	}
 	return s

@@ -38,7 +38,7 @@ func parseNumberFormat(format string) (f numberFormat, _ error) {
 	for s := format; s != ""; {
 		pattern := ""
 		for _, p := range numberPatterns {
-			if len(s) >= len(p) && strings.EqualFold(s[:len(p)], p) {
+			if len(s) >= len(p) && s[0]|0x20 == p[0]|0x20 && strings.EqualFold(s[:len(p)], p) {
 				pattern = s[:len(p)]
 				break
 			}

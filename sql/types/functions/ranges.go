@@ -143,10 +143,12 @@ type rangeUnion struct {
 	t      *types.T
 	ranges []*types.Range
 	some   bool
+	bytes  int64
 }
 
 func (u *rangeUnion) Add(_ *types.Context, a []types.Datum) error {
 	u.ranges, u.some = append(u.ranges, a[0].Ranges()...), true
+	u.bytes += a[0].Size()
 	return nil
 }
 
@@ -157,6 +159,4 @@ func (u *rangeUnion) Result(*types.Context) (types.Datum, error) {
 	return types.MultirangeOf(types.NewMultirange(u.t, u.ranges)), nil
 }
 
-func (u *rangeUnion) MemoryBytes() int64 {
-	return int64(len(u.ranges)) * int64(unsafe.Sizeof(types.Range{}))
-}
+func (u *rangeUnion) MemoryBytes() int64 { return int64(unsafe.Sizeof(*u)) + u.bytes }

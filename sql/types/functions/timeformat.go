@@ -40,7 +40,7 @@ var timePatterns = []string{
 func timePattern(s string) string {
 	best := ""
 	for _, p := range timePatterns {
-		if len(p) > len(best) && len(s) >= len(p) && strings.EqualFold(s[:len(p)], p) {
+		if len(p) > len(best) && len(s) >= len(p) && s[0]|0x20 == p[0]|0x20 && strings.EqualFold(s[:len(p)], p) {
 			written := s[:len(p)]
 			lower, upper := written == strings.ToLower(p), written == p
 			capital := (p == "DAY" || p == "DY" || p == "MONTH" || p == "MON") && written == p[:1]+strings.ToLower(p[1:])

@@ -469,6 +469,9 @@ func (t *ColumnType) numberOf(storage *types.T, names string) (number uint64, kn
 // memberNumber is what a value of an ENUM or SET column is as a number, and is sorted by. The
 // arguments are the value, the type's name and its members.
 func memberNumber(c *call) types.Datum {
+	if c.class(0) != String && c.class(0) != Binary {
+		return c.fail(pgerror.Newf(pgerror.DatatypeMismatch, "a value of type %s is no ENUM or SET", c.types[0].SQLName))
+	}
 	t := &ColumnType{Name: c.text(1)}
 	for _, member := range c.values[2:] {
 		t.Members = append(t.Members, member.S)

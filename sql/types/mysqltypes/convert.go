@@ -199,7 +199,7 @@ var punctuation = strings.NewReplacer("-", "", " ", "", ":", "")
 func parseDecimal(number string) *apd.Decimal {
 	const farBeyond = 2 * MaxPrecision
 	f, _ := strconv.ParseFloat(number, 64)
-	d, _, err := apd.NewFromString(number)
+	d, _, err := apd.NewFromString(shortened(number, f))
 	switch {
 	case math.Abs(f) > math.Pow10(farBeyond):
 		return types.RoundNumeric(apd.New(int64(math.Copysign(1, f)), farBeyond), 0)
@@ -207,6 +207,23 @@ func parseDecimal(number string) *apd.Decimal {
 		return new(apd.Decimal)
 	}
 	return types.RoundNumeric(d, int64(min(max(-d.Exponent, 0), farBeyond)))
+}
+
+// shortened drops the digits of a number that cannot matter to a DECIMAL, because reading them takes quadratic time.
+// f is the number's approximate value.
+func shortened(number string, f float64) string {
+	const most = 1000
+	switch {
+	case len(number) <= most:
+		return number
+	case strings.ContainsAny(number, "eE"):
+		return strconv.FormatFloat(f, 'e', -1, 64)
+	}
+	digits := strings.TrimLeft(number, "+-0")
+	if digits = "0" + digits[:min(len(digits), most)]; number[0] == '-' {
+		return "-" + digits
+	}
+	return digits
 }
 
 // integer returns an argument rounded, and within the bounds of BIGINT.

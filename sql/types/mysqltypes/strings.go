@@ -287,10 +287,15 @@ func formatNumber(c *call) types.Datum {
 	d := roundDecimal(c.decimal(0), max(c.integer(1), 0), how)
 	text := d.Text('f')
 	first := len(text) - len(strings.TrimPrefix(text, "-"))
-	for i := digitsAt(text, first) - 3; i > first; i -= 3 {
-		text = text[:i] + "," + text[i:]
+	point := digitsAt(text, first)
+	var b strings.Builder
+	for i := range point {
+		if i > first && (point-i)%3 == 0 {
+			b.WriteByte(',')
+		}
+		b.WriteByte(text[i])
 	}
-	return types.String(text)
+	return types.String(b.String() + text[point:])
 }
 
 func hexadecimal(c *call) types.Datum {
