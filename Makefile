@@ -19,7 +19,7 @@ RACE_LONG := $(RACE_LONG)|TestMergeOfAnAbsentStore|TestSlowSnapshotIsSentOnce|Te
 RACE_LONG := $(RACE_LONG)|TestIdleGroupsSleep|TestPowerFailureWhileRanges|TestThreeStoresReplicateSplitAndSpread
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
-.PHONY: random-protocol random-transactions random-queries random-concurrency
+.PHONY: random-protocol random-transactions random-queries random-concurrency random-functions each-function
 .PHONY: background-checks long-test broken-rules damage-test
 .PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-analysis bench-dialects profile clean allocator-sim
 
@@ -133,6 +133,13 @@ random-queries: deps build ## random queries of every type and operator, compare
 random-concurrency: build ## writers and readers beside schema changes on three nodes, under a watchdog (DURATION=20m, SEED=...)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestRandomConcurrency -v ./test/cluster \
 	  -concurrency $(or $(DURATION),20m) -concurrency-seed $(or $(SEED),0)
+
+random-functions: build ## every built-in function with huge arguments from 32 connections (DURATION=20m, SEED=..., ONLY=regexp)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestUnderLoad -v ./test/builtins \
+	  -duration $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s)) -only '$(ONLY)'
+
+each-function: ## the same calls one at a time, naming those that are slow or large (SEED=..., ONLY=regexp)
+	$(GO) test -count=1 -timeout 0 -run TestEachCall -v ./test/builtins -each -seed $(or $(SEED),$$(date +%s)) -only '$(ONLY)'
 
 fuzz: ## each fuzz target in turn (DURATION=1m); what fails is kept in its testdata
 	@git grep -o '^func Fuzz[A-Za-z]*' -- '*_test.go' | while read -r file target; do \
