@@ -81,8 +81,8 @@ func (p *arrayParser) convert(ctx *Context) (_ []Datum, err error) {
 		if p.elements[i], err = Parse(ctx, p.elem, e.S); err != nil {
 			return nil, err
 		}
-		converted += 1 + p.elements[i].Size()
-		if err := ctx.Reserve(converted); err != nil {
+		converted += p.elements[i].Size()
+		if err := ctx.step(converted); err != nil {
 			return nil, err
 		}
 	}

@@ -511,8 +511,8 @@ func (r *binaryReader) value(t *T) (Datum, error) {
 	if err != nil {
 		return DNull, err
 	}
-	r.b, r.bytes = r.b[n:], r.bytes+1+d.Size()
-	return d, r.ctx.Reserve(r.bytes)
+	r.b, r.bytes = r.b[n:], r.bytes+d.Size()
+	return d, r.ctx.step(r.bytes)
 }
 
 func parseArrayBinary(ctx *Context, t *T, b []byte) (Datum, error) {

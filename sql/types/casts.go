@@ -305,8 +305,8 @@ func arrayCast(c *BoundCast, from, to *T, context CastContext) *BoundCast {
 			if r.Elems[i], err = element.Eval(ctx, a.Elems[i]); err != nil {
 				return DNull, err
 			}
-			converted += 1 + r.Elems[i].Size()
-			if err := ctx.Reserve(converted); err != nil {
+			converted += r.Elems[i].Size()
+			if err := ctx.step(converted); err != nil {
 				return DNull, err
 			}
 		}

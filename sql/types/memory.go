@@ -98,6 +98,14 @@ func (c *Context) Reserve(n int64) error {
 	return c.reserve(n)
 }
 
+// step is Reserve for a loop whose steps can be slow even if they take little memory.
+func (c *Context) step(n int64) error {
+	if err := c.Interrupted(); err != nil {
+		return err
+	}
+	return c.Reserve(n)
+}
+
 func (c *Context) reserve(n int64) error {
 	if err := c.Interrupted(); err != nil {
 		return err

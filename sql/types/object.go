@@ -1,10 +1,12 @@
 package types
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"strconv"
 	"strings"
+	"sync"
 	"unicode"
 
 	"github.com/cockroachdb/apd/v3"
@@ -182,10 +184,8 @@ func appendReg(b []byte, ctx *Context, t *T, d Datum) []byte {
 			return appendSignature(append(b, QuoteIdentifier(o.Name)...), o, t.OID == RegprocedureOID, false)
 		}
 	case RegcollationOID:
-		for _, c := range append([]*Collation{nil}, Collations()...) {
-			if Text.WithCollation(c, false).CollationOID() == oid {
-				return append(b, QuoteIdentifier(c.String())...)
-			}
+		if name, ok := collationNames()[oid]; ok {
+			return append(b, QuoteIdentifier(name)...)
 		}
 	case RegconfigOID, RegdictionaryOID:
 		if name, ok := textSearchNames(t)[d.I]; ok {
@@ -320,3 +320,13 @@ func NameCharacter(_ *Context, a []Datum) (Datum, error) {
 		return String(name[n : n+1]), nil
 	}
 }
+
+// collationNames returns the names of the collations by their OIDs.
+var collationNames = sync.OnceValue(func() map[OID]string {
+	names := map[OID]string{}
+	for _, c := range append([]*Collation{nil}, Collations()...) {
+		oid := Text.WithCollation(c, false).CollationOID()
+		names[oid] = cmp.Or(names[oid], c.String())
+	}
+	return names
+})

@@ -430,7 +430,7 @@ func parseMultirange(ctx *Context, t *T, text string) (Datum, error) {
 			return DNull, err
 		}
 		ranges, bytes = append(ranges, d.Range()), bytes+d.Size()
-		if err := ctx.Reserve(bytes); err != nil {
+		if err := ctx.step(bytes); err != nil {
 			return DNull, err
 		}
 		if s = trimSpace(s[end:]); strings.HasPrefix(s, "}") {

@@ -255,8 +255,8 @@ func coerceElements(ctx *Context, t *T, a *Array, coerce func(*Context, Datum) (
 		if r.Elems[i], err = coerce(ctx, e); err != nil {
 			return DNull, err
 		}
-		coerced += 1 + r.Elems[i].Size()
-		if err := ctx.Reserve(coerced); err != nil {
+		coerced += r.Elems[i].Size()
+		if err := ctx.step(coerced); err != nil {
 			return DNull, err
 		}
 	}

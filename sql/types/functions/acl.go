@@ -29,7 +29,7 @@ var defaultPrivileges = map[string]struct{ owner, public string }{
 func defaultACL(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 	privileges, ok := defaultPrivileges[a[0].S]
 	if !ok {
-		return types.DNull, pgerror.Newf(pgerror.Internal, "unrecognized objtype abbreviation: %s", a[0].S)
+		return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue, "unrecognized objtype abbreviation: %s", a[0].S)
 	}
 	name, found, err := s.RoleName(ctx.Ctx, types.OID(a[1].I))
 	if err != nil {
