@@ -50,14 +50,19 @@ func (s *spanSet) add(span kvpb.Span) {
 // condensed sooner or later, and sorting them again and again costs more.
 const joinedKeys = 32
 
+// isLarge reports whether the key of a value must be listed as a span of its own. Resolving an intent rewrites its value,
+// and a range bounds the bytes of a batch of resolutions only for spans. Hundreds of single keys are resolved in one
+// Raft command.
+func isLarge(v bufferedValue) bool { return len(v.value) > 8<<10 }
+
 // addBuffer adds the keys of a buffer that is laid down as a flight.
 func (s *spanSet) addBuffer(b *writeBuffer) {
 	many := b.keys.Len() > maxLinear*joinedKeys
 	var span kvpb.Span
 	var last []byte
-	n := 0
+	n, large := 0, false
 	end := func() {
-		if n > 1 {
+		if n > 1 || large {
 			span.EndKey = keys.Next(last)
 		}
 		s.add(span)
@@ -70,7 +75,7 @@ func (s *spanSet) addBuffer(b *writeBuffer) {
 		if n == 0 {
 			span = kvpb.Span{Key: k.key}
 		}
-		last = k.key
+		last, large = k.key, slices.ContainsFunc(k.versions, isLarge)
 		n++
 		return true
 	})
