@@ -289,9 +289,13 @@ func touches(q *kvpb.Request, d *kvpb.RangeDescriptor) bool {
 func (r *Router) sendBounded(ctx context.Context, b *kvpb.BatchRequest, pauses *backoff) (*kvpb.BatchResponse, error) {
 	total := &kvpb.BatchResponse{Timestamp: b.Timestamp, Responses: make([]kvpb.Response, len(b.Requests))}
 	maxKeys, targetBytes := b.MaxKeys, b.TargetBytes
-	txn := b.Txn
+	txn, gotBytes := b.Txn, int64(0)
 	for i := range b.Requests {
 		q := b.Requests[i]
+		if b.GetBytes > 0 && gotBytes >= b.GetBytes {
+			total.Responses[i].Resume = &kvpb.Span{Key: q.Key}
+			continue
+		}
 		for {
 			exhausted := b.MaxKeys > 0 && maxKeys <= 0 || b.TargetBytes > 0 && targetBytes <= 0
 			if exhausted && bounded(&q) {
@@ -313,6 +317,7 @@ func (r *Router) sendBounded(ctx context.Context, b *kvpb.BatchRequest, pauses *
 			total.Now = total.Now.Max(response.Now)
 			got := &response.Responses[0]
 			maxKeys -= int64(len(got.Rows))
+			gotBytes += int64(len(got.Value))
 			if part.Kind == kvpb.DeleteRange || part.Kind == kvpb.ResolveIntentRange {
 				maxKeys -= got.NumKeys - int64(len(got.Rows))
 			}

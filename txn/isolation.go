@@ -169,7 +169,7 @@ func (t *Txn) holdLocked(requests []kvpb.Request, responses []kvpb.Response, loc
 			}
 		case q.Kind == kvpb.Get:
 			shared := q.Lock == kvpb.LockKeyShare
-			if a.Value != nil || !shared && locksAbsent {
+			if a.Value != nil || !shared && locksAbsent && a.Resume == nil {
 				t.held.add(heldRead{span: kvpb.Span{Key: q.Key}, at: readAt, existence: shared})
 			}
 		default:

@@ -39,6 +39,8 @@ type Batch struct {
 	VisibleOnly, PassUpdates bool
 	// MaxKeys and TargetBytes bound what scans return, as in kvpb.Header.
 	MaxKeys, TargetBytes int64
+	// GetBytes bounds a batch of Gets, as in kvpb.Header. The Gets that have a Resume are always the last ones.
+	GetBytes int64
 	// Commit commits with the batch: in one round trip where it only writes.
 	Commit bool
 }
@@ -172,7 +174,7 @@ func classify(requests []kvpb.Request) requestKinds {
 // header is what a batch's requests to the ranges have in common.
 func (b *Batch) header() kvpb.Header {
 	return kvpb.Header{Wait: b.Wait, LockTimeout: b.LockTimeout, MaxKeys: b.MaxKeys, TargetBytes: b.TargetBytes,
-		VisibleOnly: b.VisibleOnly, PassUpdates: b.PassUpdates}
+		GetBytes: b.GetBytes, VisibleOnly: b.VisibleOnly, PassUpdates: b.PassUpdates}
 }
 
 // plan is which requests of a batch go to the ranges.
@@ -361,7 +363,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		}
 	}
 	if p.source == nil {
-		return got, nil
+		return b.inOrder(got), nil
 	}
 	t.mu.Lock()
 	responses, err := t.applyLocked(b, &p, got)
@@ -371,9 +373,23 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		return nil, err
 	}
 	if full {
-		return responses, t.launch(ctx)
+		err = t.launch(ctx)
 	}
-	return responses, nil
+	return b.inOrder(responses), err
+}
+
+// inOrder postpones all Gets after the first that was postponed. Other ranges and the buffer may have answered them.
+func (b *Batch) inOrder(responses []kvpb.Response) []kvpb.Response {
+	if b.GetBytes == 0 {
+		return responses
+	}
+	postponed := false
+	for i := range responses {
+		if postponed = postponed || responses[i].Resume != nil; postponed {
+			responses[i] = kvpb.Response{Resume: &kvpb.Span{Key: b.Requests[i].Key}}
+		}
+	}
+	return responses
 }
 
 // mapIndex makes an error's index that of the batch's request.

@@ -648,6 +648,7 @@ func (m *Header) Append(b []byte) []byte {
 	b = putBool(b, 13, m.VisibleOnly)
 	b = putBool(b, 14, m.PassUpdates)
 	b = putBool(b, 15, m.Yields)
+	b = putInt(b, 16, m.GetBytes)
 	return b
 }
 
@@ -686,6 +687,8 @@ func (m *Header) Unmarshal(b []byte) error {
 			m.PassUpdates = f.value != 0
 		case 15:
 			m.Yields = f.value != 0
+		case 16:
+			m.GetBytes = f.int()
 		}
 		return err
 	})

@@ -140,6 +140,9 @@ func (x *execution) readOnly() (err error) {
 	}
 	x.keysLeft, x.bytesLeft = x.batch.MaxKeys, x.batch.TargetBytes
 	for i := range x.batch.Requests {
+		if x.postponesGet(i) {
+			continue
+		}
 		var err error
 		if r := &x.batch.Requests[i]; x.visibleOnly(r) {
 			err = x.lockVisible(i)
@@ -157,6 +160,24 @@ func (x *execution) readOnly() (err error) {
 	x.noteReads()
 	x.takeLocks()
 	return nil
+}
+
+// postponesGet reports whether a request lies behind the batch's GetBytes, and answers it if so. It must be called for
+// the requests in their order.
+func (x *execution) postponesGet(i int) bool {
+	if x.batch.GetBytes == 0 {
+		return false
+	}
+	if i == 0 {
+		x.gotBytes = 0
+	} else {
+		x.gotBytes += int64(len(x.answers[i-1].Value))
+	}
+	x.answers[i] = kvpb.Response{}
+	if x.gotBytes >= x.batch.GetBytes {
+		x.answers[i].Resume = &kvpb.Span{Key: x.batch.Requests[i].Key}
+	}
+	return x.answers[i].Resume != nil
 }
 
 // errMetLock: a bounded read has come to a key that another transaction has locked.

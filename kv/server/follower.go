@@ -56,7 +56,7 @@ func (x *execution) follow() (*kvpb.BatchResponse, error) {
 	response := x.newResponse()
 	x.answers = response.Responses
 	for i := range x.batch.Requests {
-		if x.read(i) != nil {
+		if !x.postponesGet(i) && x.read(i) != nil {
 			return nil, nil
 		}
 	}

@@ -191,6 +191,7 @@ type execution struct {
 	reads   mvcc.ReadOptions
 	// What is left of the batch's bounds, and of maxResolveRange.
 	keysLeft, bytesLeft, intentsLeft int64
+	gotBytes                         int64 // see postponesGet
 }
 
 // effects are what is to be told once a batch's writes are applied.
