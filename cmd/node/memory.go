@@ -39,8 +39,35 @@ func (c *Config) TuneCollector() {
 	}
 	if limit == "" {
 		memory := machineMemory()
-		debug.SetMemoryLimit(max(memory-memory/10-cache, memory/4) + int64(len(reserve)))
+		limitHeap(heapLimits{
+			wanted:  baseHeap + 2*c.MaxSQLMemory.Resolve() + int64(len(reserve)),
+			machine: max(memory-memory/10-cache, memory/4) + int64(len(reserve)),
+		})
 	}
+}
+
+// baseHeap is the memory that the collector may use beside twice --max-sql-memory, in bytes.
+const baseHeap = 384 << 20
+
+// heapLimits bounds the memory of the Go runtime, in bytes.
+type heapLimits struct{ wanted, machine int64 }
+
+// limit returns the soft limit for a live heap of the given size. It exceeds the wanted one where so much lives, for
+// example with thousands of ranges or sessions, that the collector would otherwise run all the time.
+func (l heapLimits) limit(liveBytes int64) int64 {
+	const step = 64 << 20
+	return min(l.machine, max(l.wanted, (liveBytes*3/2+step)/step*step))
+}
+
+// limitHeap sets the soft memory limit, now and after each collection. Near the limit the runtime collects sooner and
+// returns free pages to the system at once, so that resident memory follows the accounted memory.
+func limitHeap(l heapLimits) {
+	found := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/gomemlimit:bytes"}}
+	metrics.Read(found)
+	if limit := l.limit(int64(found[0].Value.Uint64())); uint64(limit) != found[1].Value.Uint64() { // It stops the world.
+		debug.SetMemoryLimit(limit)
+	}
+	runtime.AddCleanup(new(*byte), limitHeap, l)
 }
 
 // useHugePages has memory come in huge pages from now on: much of what a request reads is in no
