@@ -50,6 +50,8 @@ type session interface {
 	IdleTimeout() (time.Duration, *pgerror.Error)
 	// ResultsBuffer is how many bytes of output to hold back; 0: as many as usual.
 	ResultsBuffer() int
+	// Memory is the account to which the connection charges its large buffers.
+	Memory() *types.Account
 	// StatementContext ends when the running statement is canceled, times out or is terminated.
 	StatementContext() context.Context
 	// Terminated is why the session must end, nil while it needn't.
@@ -132,10 +134,13 @@ const (
 	// terminationGrace is how long a terminated session keeps its locks for a client that is slow to accept the answer
 	// to a finished statement.
 	terminationGrace = 250 * time.Millisecond
+	// maxPipelinedBytes bounds the answers that wait for a Sync or Flush. It exceeds the largest results_buffer_size.
+	maxPipelinedBytes = 2 << 20
 )
 
 // serve answers messages until the connection ends. It returns the FATAL error to send, if there is one.
 func (c *connection) serve() *pgerror.Error {
+	c.reader.memory, c.writer.memory = c.session.Memory(), c.session.Memory()
 	c.ready()
 	for c.writer.err == nil {
 		// A Sync that has already arrived is still answered, so that the client learns of a commit that succeeded.
@@ -149,6 +154,9 @@ func (c *connection) serve() *pgerror.Error {
 			}
 		} else if !c.dispatch(kind, body) {
 			break
+		}
+		if len(c.writer.out) > maxPipelinedBytes {
+			_ = c.writer.flush()
 		}
 	}
 	return nil
@@ -284,7 +292,9 @@ func (c *connection) dispatch(kind byte, body []byte) bool {
 		text := f.text()
 		var err error
 		if f.whole() {
-			err = c.session.Query(string(text))
+			query := string(text)
+			c.reader.release()
+			err = c.session.Query(query)
 		} else {
 			err = malformed("Query")
 		}
@@ -353,7 +363,9 @@ func (c *connection) parse(f *fields) error {
 	if !f.whole() {
 		return malformed("Parse")
 	}
-	if err := c.session.Parse(string(name), string(text), oids); err != nil {
+	statement, query := string(name), string(text)
+	c.reader.release()
+	if err := c.session.Parse(statement, query, oids); err != nil {
 		return err
 	}
 	c.writer.bare('1')
@@ -363,6 +375,7 @@ func (c *connection) parse(f *fields) error {
 func (c *connection) bindPortal(f *fields) error {
 	portal, statement := f.text(), f.text()
 	a := &c.bind
+	defer func() { clear(a.Parameters) }() // They would keep the buffer of a large message alive.
 	a.ParameterFormats, a.Parameters, a.ResultFormats = a.ParameterFormats[:0], a.Parameters[:0], a.ResultFormats[:0]
 	for range f.uint16() {
 		a.ParameterFormats = append(a.ParameterFormats, int16(f.uint16()))
@@ -438,6 +451,7 @@ func (c *connection) describe(f *fields) error {
 // Columns implements sql.Client.
 func (c *connection) Columns(columns []opt.ResultColumn, formats []int16) {
 	c.writer.columns(columns, formats)
+	c.chargeOutput()
 }
 
 // Rows implements sql.Client.
@@ -453,7 +467,18 @@ func (c *connection) Empty() { c.writer.bare('I') }
 func (c *connection) Suspended() { c.writer.bare('s') }
 
 // Notice implements sql.Client.
-func (c *connection) Notice(severity string, e *pgerror.Error) { c.writer.notice(severity, e) }
+func (c *connection) Notice(severity string, e *pgerror.Error) {
+	c.writer.notice(severity, e)
+	c.chargeOutput()
+}
+
+// chargeOutput ends the session if there is no memory for the messages that a statement has produced so far. They
+// cannot be sent early, because the rows among them may still have to be withdrawn.
+func (c *connection) chargeOutput() {
+	if e, ok := errors.AsType[*pgerror.Error](c.writer.charge(0)); ok {
+		c.session.Terminate(e)
+	}
+}
 
 // Flush implements sql.Client.
 func (c *connection) Flush() error { return c.writer.flushDuring(c.session.StatementContext()) }

@@ -106,6 +106,9 @@ func (c *connection) CopyOut(columns int, binary bool) {
 
 // CopyOutData implements sql.Client.
 func (c *connection) CopyOutData(row []byte) error {
+	if err := c.writer.charge(len(row)); err != nil {
+		return err
+	}
 	at := c.writer.begin('d')
 	c.writer.out = append(c.writer.out, row...)
 	c.writer.end(at)

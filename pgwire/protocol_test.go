@@ -565,3 +565,5 @@ func TestFatalErrorsEndTheAnswer(t *testing.T) {
 		p.closed()
 	}
 }
+
+func (s *fakeSession) Memory() *types.Account { return &types.Account{} }

@@ -2,9 +2,11 @@ package pgwire
 
 import (
 	"encoding/binary"
+	"errors"
 	"io"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 const (
@@ -15,7 +17,7 @@ const (
 	// length is no message, the stream is out of step.
 	maxDeclaredLen   = 0x3fffffff - 1
 	initialReadBytes = 8 << 10
-	keptReadBytes    = 1 << 20
+	keptReadBytes    = 256 << 10
 )
 
 // reader cuts the client's stream into messages. A message's body lies in the
@@ -28,6 +30,9 @@ type reader struct {
 	// the discarding, and the next call continues it.
 	skipped *tooLarge
 	unread  int
+	// memory is nil until there is a session. charged is the part of it that a large buffer takes.
+	memory  *types.Account
+	charged int64
 }
 
 func newReader(source io.Reader) *reader {
@@ -38,11 +43,16 @@ func newReader(source io.Reader) *reader {
 type tooLarge struct {
 	kind   byte
 	length int
+	// noMemory is set if the message is within MaxBodyLen, but the session has no memory for it.
+	noMemory *pgerror.Error
 }
 
 func (e *tooLarge) Error() string { return e.response().Message }
 
 func (e *tooLarge) response() *pgerror.Error {
+	if e.noMemory != nil {
+		return e.noMemory
+	}
 	return pgerror.Newf(pgerror.ProgramLimitExceeded, "message of %d bytes is too large; at most %d are taken", e.length, MaxBodyLen).
 		WithHint("Load large data with COPY, or in several statements.")
 }
@@ -61,11 +71,6 @@ func (r *reader) fill(n int) error {
 		copy(r.buffer, r.buffer[r.begin:r.end])
 		r.end -= r.begin
 		r.begin = 0
-	}
-	if n <= initialReadBytes && len(r.buffer) > keptReadBytes {
-		kept := make([]byte, max(initialReadBytes, r.end))
-		copy(kept, r.buffer[:r.end])
-		r.buffer = kept
 	}
 	for r.end < n {
 		if r.end == len(r.buffer) {
@@ -87,6 +92,24 @@ func (r *reader) fill(n int) error {
 		}
 	}
 	return nil
+}
+
+// reserve charges the session for a message with a body of the given length, before it is read.
+func (r *reader) reserve(length int) *pgerror.Error {
+	if 5+length <= keptReadBytes || r.memory == nil {
+		return nil
+	}
+	e, _ := errors.AsType[*pgerror.Error](r.memory.Resize(&r.charged, int64(length)))
+	return e
+}
+
+// release gives up the buffer of a large message that has been handed out. That buffer holds nothing else, because fill
+// does not grow it beyond the message.
+func (r *reader) release() {
+	if r.charged > 0 && r.begin == r.end {
+		r.buffer, r.begin, r.end = make([]byte, initialReadBytes), 0, 0
+		r.memory.Release(&r.charged)
+	}
 }
 
 // peek returns the type of the next message, or 0 if it has not arrived yet.
@@ -111,6 +134,7 @@ func (r *reader) next() (kind byte, body []byte, err error) {
 	if r.skipped != nil {
 		return 0, nil, r.skip()
 	}
+	r.release()
 	if err := r.fill(5); err != nil {
 		return 0, nil, err
 	}
@@ -122,9 +146,13 @@ func (r *reader) next() (kind byte, body []byte, err error) {
 	if length < 0 || length > maxDeclaredLen {
 		return 0, nil, outOfStep("invalid message length")
 	}
-	if length > MaxBodyLen {
+	var noMemory *pgerror.Error
+	if length <= MaxBodyLen {
+		noMemory = r.reserve(length)
+	}
+	if length > MaxBodyLen || noMemory != nil {
 		r.begin += 5
-		r.skipped, r.unread = &tooLarge{kind: kind, length: length}, length
+		r.skipped, r.unread = &tooLarge{kind: kind, length: length, noMemory: noMemory}, length
 		return 0, nil, r.skip()
 	}
 	if err := r.fill(5 + length); err != nil {

@@ -34,7 +34,11 @@ func (w *writer) rows(ctx context.Context, r *sql.Rows) error {
 				w.out = append(w.out, 0xff, 0xff, 0xff, 0xff)
 				continue
 			}
-			if err := w.value(r, i, v, row); err != nil {
+			err := w.value(r, i, v, row)
+			if err == nil && w.charged > 0 { // A row of many large values takes long.
+				err = ctx.Err()
+			}
+			if err != nil {
 				w.dropUnfinished()
 				return err
 			}
@@ -60,6 +64,9 @@ func (w *writer) value(r *sql.Rows, column int, v *vector.Vector, row int) error
 	case oidInt4, oidInt8, oidInt2:
 		w.out = appendInteger(w.out, t, v.Ints[row], r.Format(column))
 	case oidText, oidVarchar, oidBPChar, oidName:
+		if err := w.charge(len(v.Strings[row])); err != nil {
+			return err
+		}
 		w.out = append(w.out, v.Strings[row]...)
 	default:
 		if r.Format(column) == 0 {
@@ -73,7 +80,7 @@ func (w *writer) value(r *sql.Rows, column int, v *vector.Vector, row int) error
 		w.out = out
 	}
 	binary.BigEndian.PutUint32(w.out[at:], uint32(len(w.out)-at-4))
-	return nil
+	return w.charge(0)
 }
 
 func appendInteger(b []byte, t *types.T, i int64, format int16) []byte {

@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 const (
@@ -38,6 +39,9 @@ type writer struct {
 	pending chan error
 	// description is reused for RowDescriptions.
 	description []pgproto3.FieldDescription
+	// memory is nil until there is a session. charged is the part of it that a large buffer takes.
+	memory  *types.Account
+	charged int64
 }
 
 // flush sends the buffer, however long the client takes to accept it.
@@ -65,7 +69,18 @@ func (w *writer) reuse(buffer []byte) {
 	if cap(buffer) > keptWriteBytes {
 		buffer = nil
 	}
+	if w.charged > 0 {
+		w.memory.Release(&w.charged)
+	}
 	w.out = buffer[:0]
+}
+
+// charge charges the session for a large buffer to which more bytes are about to be added.
+func (w *writer) charge(more int) error {
+	if size := int64(len(w.out) + more); size > max(keptWriteBytes, w.charged) && w.memory != nil {
+		return w.memory.Resize(&w.charged, size)
+	}
+	return nil
 }
 
 // flushDuring sends the buffer on behalf of a running statement, and returns ctx's error if the statement ends before

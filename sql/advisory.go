@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,6 +23,7 @@ type advisoryLocks struct {
 	claims *txn.Claims // nil before the first
 	taken  []advisoryTaking
 	serial int64 // of the last taking
+	bytes  int64 // the part of Session.held that taken takes
 }
 
 // advisoryTaking is one time that a lock was taken. The list is in the order of
@@ -51,6 +53,9 @@ func (s *Session) AdvisoryLock(ctx context.Context, request types.AdvisoryLock) 
 	a, lock := &s.advisory, s.advisoryLock(request)
 	if !s.server.config.DB.Version().Active(version.LockStrengths) {
 		return false, pgerror.Unsupported("an advisory lock before the cluster's upgrade is final")
+	}
+	if err := cmp.Or(ctx.Err(), s.held.Resize(&a.bytes, int64(len(a.taken)+1)*advisoryLockBytes)); err != nil {
+		return false, err
 	}
 	if !slices.ContainsFunc(a.taken, func(t advisoryTaking) bool { return t.lock == lock }) {
 		if a.claims == nil {
@@ -118,6 +123,7 @@ func (s *Session) giveBack(ctx context.Context, which func(advisoryTaking) bool)
 		}
 	}
 	a.taken = kept
+	s.held.Trim(&a.bytes, int64(len(kept))*advisoryLockBytes)
 	s.showAdvisory()
 	held := make(map[catalog.AdvisoryLock]bool, len(kept)+len(gone))
 	for _, t := range kept {
@@ -164,7 +170,10 @@ func (s *Session) showAdvisory() {
 	var shown []catalog.AdvisoryLock
 	seen := map[catalog.AdvisoryLock]bool{}
 	for _, t := range s.advisory.taken {
-		if !seen[t.lock] && len(shown) < maxShownLocks {
+		if len(shown) == maxShownLocks {
+			break
+		}
+		if !seen[t.lock] {
 			seen[t.lock] = true
 			shown = append(shown, t.lock)
 		}

@@ -136,6 +136,7 @@ const copyLoadBytes = 256 << 10
 // by the plan that replan makes for the table as that wants it.
 func (s *Session) feed(ctx context.Context, plan *opt.Plan, in *copyInput, replan func(*catalog.Table) (*opt.Plan, error)) (int64, error) {
 	s.tx.statements++
+	defer s.held.Release(&in.bytes)
 	env := &exec.Env{Input: in.next}
 	s.fillEnv(env)
 	var load *schemachange.Load
@@ -181,6 +182,7 @@ type copyInput struct {
 	ahead    []copyBatch
 	failure  error
 	received int64 // bytes
+	bytes    int64 // the part of Session.held that data and the values parsed from it take
 
 	data   []byte // what came and was not yet read
 	ended  bool   // the client sent all
@@ -221,6 +223,9 @@ func (in *copyInput) more() error {
 		return nil
 	}
 	if piece, err = in.format.recode(functions.DecodeFrom, piece); err != nil {
+		return err
+	}
+	if err := in.session.held.Resize(&in.bytes, 3*int64(len(in.data)+len(piece))); err != nil {
 		return err
 	}
 	in.data = append(in.data, piece...)
@@ -648,6 +653,9 @@ func (s *Session) sendCopy(ctx context.Context, q *exec.Query, columns []opt.Res
 				continue
 			}
 			value = types.AppendText(value[:0], &s.types, columns[j].Type, v.Datum(at))
+			if err := s.chargeRow(len(row) + 2*len(value)); err != nil {
+				return err
+			}
 			row = format.appendField(row, value, j, false, len(columns))
 		}
 		row = append(row, '\n')
@@ -677,6 +685,9 @@ func (s *Session) sendBinaryCopy(ctx context.Context, q *exec.Query, columns []o
 			if v.Null(at) {
 				out.null()
 			} else if err := out.value(columns[j].Type, v.Datum(at)); err != nil {
+				return err
+			}
+			if err := s.chargeRow(len(out.row)); err != nil {
 				return err
 			}
 		}

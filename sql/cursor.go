@@ -92,6 +92,10 @@ func (s *Session) runDeclare(ctx context.Context, n *parser.DeclareCursor, p *pr
 	if err = s.runExecutable(ctx, portal); err == nil {
 		portal.env.Resolver, err = s.tx.catalog.Freeze(ctx)
 	}
+	if err == nil {
+		portal.statementBytes = p.sourceBytes() + c.plan.Bytes
+		err = s.chargePortal(portal)
+	}
 	if err != nil {
 		_ = s.stopPortal(portal)
 		return err

@@ -46,7 +46,7 @@ type deparseFunc func(session *opt.Context, s opt.Scalar, names func(opt.ColumnI
 func (s *Session) deparsedBy(
 	ctx context.Context, deparse deparseFunc, stored string, table *catalog.Table, pretty bool,
 ) (string, error) {
-	e, err := s.server.texts.expression(stored)
+	e, err := s.parseExpression(stored)
 	if err != nil {
 		return storedUnlessTransient(stored, err)
 	}

@@ -54,12 +54,28 @@ func (d dialect) mark() string {
 	return string([]byte{0, 'm', byte(d.mode), byte(d.mode >> 8)})
 }
 
-// parse reads a text in the session's dialect.
-func (s *Session) parse(text string) ([]parser.Statement, error) {
-	if d := s.dialect(); d.mysql {
-		return s.mysqlParser.Parse(text, d.mode)
+// grammar returns the dialect's front end.
+func (d dialect) grammar() parser.Grammar {
+	if d.mysql {
+		return mysql.Grammar(d.mode)
 	}
-	return postgres.Parse(text)
+	return postgres.Grammar
+}
+
+// parse reads a text in the session's dialect. The trees of a large text are charged until the end of the message.
+func (s *Session) parse(text string) ([]parser.Statement, error) {
+	d := s.dialect()
+	if len(text) <= parser.SmallText {
+		if d.mysql {
+			return s.mysqlParser.Parse(text, d.mode) // A new parser takes longer to make than to run.
+		}
+		return postgres.Parse(text)
+	}
+	list, err := d.grammar().ParseWithin(s.types.Ctx, s.memory, text)
+	if err != nil {
+		return nil, err
+	}
+	return list, s.held.Resize(&s.queryBytes, d.grammar().TreeBytes(text)+int64(len(list))*statementBytes)
 }
 
 // scan finds the shape and the literals of a text.

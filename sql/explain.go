@@ -144,8 +144,12 @@ func (s *Session) runExplain(ctx context.Context, n *parser.Explain, p *prepared
 		}
 		options.Distribution = func(n opt.Node) [][2]string { return q.Distribution(ctx, n) }
 	}
+	lines, err := opt.Explain(&opt.Context{Ctx: ctx, Types: &s.types}, c.plan, options, stats)
+	if err != nil {
+		return err
+	}
 	var rows [][]types.Datum
-	for _, line := range opt.Explain(c.plan, options, stats) {
+	for _, line := range lines {
 		rows = append(rows, []types.Datum{types.String(line)})
 	}
 	columns := explainColumns(n)

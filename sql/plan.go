@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"sync/atomic"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -70,6 +69,11 @@ type prepared struct {
 	executable *exec.Prepared // of cached
 	busy       bool           // a portal runs executable
 	cursorPlan *cachedPlan    // see planAsCursor
+
+	// kept is set while the statement is in Session.prepared or Session.texts. treeBytes is the size of one in
+	// Session.prepared without its plan. bytes and idleBytes are its parts of Session.held and Session.idleBytes.
+	kept                        bool
+	treeBytes, bytes, idleBytes int64
 }
 
 // planned reports whether the statement is one that opt plans.
@@ -152,8 +156,9 @@ func (s *Session) planContext(ctx context.Context, resolver catalog.Resolver, te
 		parameters[i] = s.currentType(t)
 	}
 	return &opt.Context{Ctx: ctx, Resolver: resolver, Types: &s.types, ParameterTypes: parameters, Text: text,
-		ParseStatement: postgres.ParseStored, ParseExpression: s.server.texts.expression, ParseBody: postgres.Parse,
-		Rights: s.rightsOf, Disabled: s.current.disabled, CurrentKey: s.currentKey, Variable: s.variable, List: s.list, ParseMySQL: mysql.Parse}
+		StoredGrammar: postgres.StoredGrammar, BodyGrammar: postgres.Grammar, MySQLGrammar: mysql.Grammar(0),
+		ParseExpression: s.parseExpression, Rights: s.rightsOf, Disabled: s.current.disabled, CurrentKey: s.currentKey,
+		Variable: s.variable, List: s.list}
 }
 
 // buildPlan plans a tree, or the query of a DECLARE CURSOR, for one execution with the given parameter values. It
@@ -306,7 +311,8 @@ func (s *Session) currentPlan(ctx context.Context, p *prepared) error {
 		return err
 	}
 	if c.plan.Epoch != 0 && len(p.statement.Text) <= maxCachedText {
-		s.server.plans.put(key, c)
+		// The key refers to the whole query string.
+		s.server.plans.put(key, c, c.plan.Bytes+int64(len(p.text)+len(key.names.searchPath)+len(key.types)))
 	}
 	return s.adopt(p, c)
 }
@@ -338,13 +344,23 @@ func (s *Session) planForValues(ctx context.Context, p *portal) (*exec.Prepared,
 	if err != nil {
 		return nil, err
 	}
-	shape := func(p *opt.Plan) []string { return opt.Explain(p, opt.ExplainOptions{}, nil) }
-	if slices.Equal(shape(c.plan), shape(custom.plan)) {
+	if s.samePlan(ctx, c.plan, custom.plan) {
 		c.agreed.Add(1)
 		return nil, nil
 	}
 	c.agreed.Store(0)
 	return exec.Prepare(custom.plan)
+}
+
+// samePlan reports whether EXPLAIN prints two plans alike. Plans that are too large to print count as different.
+func (s *Session) samePlan(ctx context.Context, a, b *opt.Plan) bool {
+	c := &opt.Context{Ctx: ctx, Types: &s.types}
+	first, err := opt.Explain(c, a, opt.ExplainOptions{}, nil)
+	if err != nil {
+		return false
+	}
+	second, err := opt.Explain(c, b, opt.ExplainOptions{}, nil)
+	return err == nil && slices.Equal(first, second)
 }
 
 // planAsCursor returns operators for a portal that locks rows and is fetched in parts. Like a cursor, it cannot start
@@ -378,6 +394,9 @@ func (s *Session) adopt(p *prepared, c *cachedPlan) error {
 	columns := resultColumns(c.plan)
 	if p.checked && !sameColumns(p.columns, columns) {
 		return errResultTypeChanged()
+	}
+	if err := s.chargeStatement(p, c); err != nil {
+		return err
 	}
 	p.parameters, p.columns, p.checked = c.plan.Parameters, columns, true
 	if p.cached == nil || p.cached.plan != c.plan {
@@ -423,56 +442,4 @@ type planKey struct {
 	dialect dialect
 	names   planNames
 	types   string
-}
-
-const maxCachedPlans = 4096
-
-// planCache holds plans for all sessions of the node. When it is full, some
-// that were not asked for lately make room.
-type planCache struct {
-	mu    sync.Mutex // guards plans
-	plans map[planKey]*planEntry
-}
-
-type planEntry struct {
-	cached *cachedPlan
-	used   bool
-}
-
-func newPlanCache() *planCache { return &planCache{plans: make(map[planKey]*planEntry)} }
-
-func (c *planCache) get(k planKey) *cachedPlan {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	e := c.plans[k]
-	if e == nil {
-		return nil
-	}
-	e.used = true
-	return e.cached
-}
-
-func (c *planCache) put(k planKey, p *cachedPlan) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if len(c.plans) >= maxCachedPlans {
-		evict(c.plans, func(e *planEntry) bool { used := e.used; e.used = false; return used })
-	}
-	c.plans[k] = &planEntry{cached: p}
-}
-
-// evict removes an eighth of a map's entries, sparing those that used reports
-// (in the random order of maps), as far as there are others.
-func evict[K comparable, E any](m map[K]E, used func(E) bool) {
-	target := len(m) - len(m)/8
-	for range 2 {
-		for k, e := range m {
-			if len(m) <= target {
-				return
-			}
-			if !used(e) {
-				delete(m, k)
-			}
-		}
-	}
 }

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -46,6 +47,9 @@ type portal struct {
 	simple bool    // of the simple protocol, which has no parameters
 	cursor *cursor // of DECLARE CURSOR
 	held   bool    // it outlived its transaction
+
+	// statementBytes is the size of prepared. bytes and inherited are the portal's parts of Session.held.
+	statementBytes, bytes, inherited int64
 }
 
 // newPortal returns a portal that is not started nor known by its name.
@@ -160,7 +164,7 @@ func (s *Session) startBoundQueries(ctx context.Context, except *portal) {
 		if !p.prepared.cached.plan.ReadOnly && !(isSelect && query.With == nil) {
 			continue
 		}
-		if err := s.startPortal(ctx, p); err != nil {
+		if err := cmp.Or(s.startPortal(ctx, p), s.chargePortal(p)); err != nil {
 			s.resetPortal(p) // Its Execute meets the error again and reports it.
 			continue
 		}
@@ -204,7 +208,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 
 // boundExpression binds a default, check or generated column for the executor.
 func (s *Session) boundExpression(ctx context.Context, table *catalog.Table, text string, want *types.T) (opt.Scalar, error) {
-	e, err := s.server.texts.expression(text)
+	e, err := s.parseExpression(text)
 	if err != nil {
 		return nil, err
 	}
@@ -306,6 +310,7 @@ func (s *Session) stopPortal(p *portal) error {
 	}
 	if p.shared && p.prepared.executable == p.executable {
 		p.prepared.busy = false
+		s.noteIdle(p.prepared, p.parameters)
 	}
 	p.shared, p.executable, p.batch = false, nil, nil
 	return err
@@ -327,6 +332,8 @@ func (s *Session) closePortal(p *portal) {
 	if p.cursor != nil {
 		p.cursor.forget()
 	}
+	s.held.Release(&p.bytes)
+	s.held.Release(&p.inherited)
 	if s.portals[p.name] == p {
 		delete(s.portals, p.name)
 	}

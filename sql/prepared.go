@@ -28,7 +28,7 @@ func (s *Session) extended(text string, step func(ctx context.Context) error) er
 func (s *Session) Parse(name, text string, parameters []types.OID) error {
 	return s.extended(text, func(ctx context.Context) error {
 		if name == "" {
-			delete(s.prepared, "")
+			s.forgetStatement("")
 		}
 		p := &prepared{name: name, text: text, dialect: s.dialect()}
 		for _, oid := range parameters {
@@ -74,8 +74,8 @@ func (s *Session) Parse(name, text string, parameters []types.OID) error {
 			return duplicateStatement(name)
 		}
 		p.made = s.queryStart
-		s.prepared[name] = p
-		return nil
+		s.held.Release(&s.queryBytes)
+		return s.keepStatement(p)
 	})
 }
 
@@ -216,7 +216,7 @@ func (s *Session) portal(name []byte) (*portal, error) {
 }
 
 // CloseStatement forgets a statement; it need not exist.
-func (s *Session) CloseStatement(name []byte) { delete(s.prepared, string(name)) }
+func (s *Session) CloseStatement(name []byte) { s.forgetStatement(string(name)) }
 
 // ClosePortal closes a portal; it need not exist.
 func (s *Session) ClosePortal(name []byte) {
@@ -323,6 +323,10 @@ func (s *Session) bind(portalName []byte, p *prepared, a *BindArguments) error {
 		}
 		portal.parameters = append(portal.parameters, d)
 	}
+	portal.statementBytes = p.bytes
+	if err := s.chargePortal(portal); err != nil {
+		return err
+	}
 	s.portals[portal.name] = portal
 	return nil
 }
@@ -405,6 +409,9 @@ func (s *Session) Execute(name []byte, limit int64) error {
 			s.startBoundQueries(ctx, p)
 		}
 		err := s.execute(ctx, p, limit, last)
+		if err == nil && p.name != "" && s.portals[p.name] == p {
+			err = s.chargePortal(p)
+		}
 		if err != nil && s.portals[p.name] == p && !p.held {
 			p.failed = true
 		}

@@ -63,8 +63,8 @@ type Config struct {
 type Server struct {
 	config     Config
 	memory     *exec.Memory
-	plans      *planCache
-	texts      *textCache
+	plans      cache[planKey, *cachedPlan]
+	texts      textCache
 	standard   *settings // the defaults
 	started    int64     // timestamptz
 	statements atomic.Int64
@@ -84,8 +84,8 @@ func NewServer(c Config) (*Server, error) {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	s := &Server{config: c, memory: exec.NewMemory(c.MaxSQLMemory, nil), plans: newPlanCache(), texts: newTextCache(), standard: standardSettings(), sessions: make(map[int32]*Session)}
-	s.standard = s.standard.with(settingTable["ssl"], onOff(c.TLS))
+	s := &Server{config: c, memory: exec.NewMemory(c.MaxSQLMemory, nil), sessions: make(map[int32]*Session)}
+	s.standard = standardSettings().with(settingTable["ssl"], onOff(c.TLS))
 	s.tallies.server = s
 	s.started = s.now()
 	c.Catalog.OnWaiting(s.remindPeers)

@@ -48,6 +48,13 @@ type Session struct {
 	types     types.Context
 	sequences *catalog.SequenceState
 	memory    *exec.Memory
+	// held is the part of memory that the session's own objects take. See memory.go.
+	held types.Account
+	// These are parts of held: the settings, the query string with its syntax trees, and the row of a COPY TO.
+	settingsBytes, queryBytes, rowBytes int64
+	customSettingBytes                  int64
+	// idleBytes is the size of what trimIdle can drop.
+	idleBytes int64
 
 	tx       transaction
 	advisory advisoryLocks
@@ -119,6 +126,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.stateChange, s.queryStart, s.xactStart = s.backendStart, s.backendStart, noTime
 	s.bindExpression, s.changed, s.actAsFunc = s.boundExpression, s.countChanges, s.actAs
 	s.customSettings, s.identities.ids = make(map[string]bool), make(map[string]catalog.ID)
+	s.held = types.Account{Budget: s.memory, Allowance: sessionAllowance}
 	s.notInserted = s.inserts.notInserted
 	s.types.SetSession(s)
 	s.types.Warn, s.types.Abandoned = s.diagnostics.warn, &types.AbandonedCalls{}
@@ -186,6 +194,7 @@ func (s *Session) Close() {
 	s.endTemporary()
 	s.types.Abandoned.Wait()
 	s.server.remove(s)
+	s.held.Clear()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.cancel(context.Canceled)
@@ -214,7 +223,7 @@ func (s *Session) begin(text string) context.Context {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.running = true
-	s.state, s.shownQuery, s.queryStart, s.stateChange = "active", text, now, now
+	s.state, s.shownQuery, s.queryStart, s.stateChange = "active", shownText(text), now, now
 	if s.xactStart == noTime {
 		s.xactStart = now
 	}
@@ -253,6 +262,9 @@ func (s *Session) setTimeoutLocked(after time.Duration) {
 
 // end marks the end of a statement.
 func (s *Session) end() {
+	s.held.Release(&s.queryBytes)
+	s.held.Release(&s.rowBytes)
+	s.trimIdle()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.setTimeoutLocked(0)
@@ -350,7 +362,7 @@ func (s *Session) fail() {
 func (s *Session) Query(text string) error {
 	ctx := s.begin(text)
 	defer s.end()
-	delete(s.prepared, "")
+	s.forgetStatement("")
 	err := s.guard(func() error {
 		s.startBoundQueries(ctx, s.portals[""])
 		return s.runText(ctx, text)
@@ -480,7 +492,12 @@ func (s *Session) runSimple(ctx context.Context, p *prepared, several bool) (Com
 	p.checked = false // nobody has been told of its columns yet
 	portal := s.newPortal("", p, nil, nil)
 	portal.simple = true
-	defer s.closePortal(portal)
+	defer func() {
+		s.closePortal(portal)
+		if !p.kept { // A query string may have any number of statements, so their plans must not add up.
+			p.cached, p.executable = nil, nil
+		}
+	}()
 	err := s.repeating(ctx, func() { s.resetPortal(portal) }, func() error {
 		if err := s.startAnnounced(ctx, portal, func(c []opt.ResultColumn) { s.client.Columns(c, nil) }); err != nil {
 			return err

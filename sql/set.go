@@ -177,7 +177,10 @@ func (s *Session) assign(g *setting, text string, local bool) (string, error) {
 	if err := s.authorizeSet(g); err != nil {
 		return "", err
 	}
-	value, err := g.canonical(text)
+	if err := s.reserveSetting(g, text); err != nil {
+		return "", err
+	}
+	value, err := g.canonical(strings.Clone(text)) // The text may be a small part of a large string.
 	if err != nil {
 		return "", err
 	}
@@ -245,8 +248,9 @@ func (s *Session) become(g *setting, role *catalog.Role, local bool) {
 
 // put stores a value that is canonical.
 func (s *Session) put(g *setting, value string, local bool) {
-	if isCustomSetting(g.name) {
+	if isCustomSetting(g.name) && !s.customSettings[lower(g.name)] {
 		s.customSettings[lower(g.name)] = true
+		s.customSettingBytes += settingSize(g.name, "")
 	}
 	if local {
 		s.current = s.current.with(g, value)
@@ -272,6 +276,11 @@ func (s *Session) resetSetting(g *setting, local bool) error {
 	if err := s.authorizeSet(g); err != nil {
 		return err
 	}
+	if isCustomSetting(g.name) && !s.customSettings[lower(g.name)] {
+		if err := s.reserveSetting(g, ""); err != nil {
+			return err
+		}
+	}
 	s.put(g, s.initial.get(g), local)
 	return nil
 }
@@ -292,6 +301,7 @@ func (s *Session) resetAll() error {
 
 // applySettings carries the settings in force to where they work.
 func (s *Session) applySettings() {
+	s.held.Trim(&s.settingsBytes, s.settingsSize())
 	v := s.current
 	if s.appliedTo == v {
 		return
@@ -405,6 +415,7 @@ func (s *Session) runDiscard(ctx context.Context, target string) (string, error)
 		if err := s.resetAll(); err != nil {
 			return "", err
 		}
+		s.held.Release(&s.variables.bytes)
 		s.variables, s.inserts = variables{}, inserts{}
 		s.deallocateAll()
 		clear(s.texts)

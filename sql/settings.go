@@ -20,6 +20,7 @@ type settings struct {
 	// values holds those that differ from the default, by lower-case name, as SHOW
 	// prints them.
 	values map[string]string
+	bytes  int64 // of values
 
 	// What values mean, for those that have an effect here.
 	statementTimeout, lockTimeout time.Duration
@@ -84,12 +85,19 @@ func (v *settings) get(g *setting) string {
 func (v *settings) with(g *setting, value string) *settings {
 	n := *v
 	n.values = maps.Clone(v.values)
-	n.values[strings.ToLower(g.name)] = value
+	name := strings.ToLower(g.name)
+	if old, ok := n.values[name]; ok {
+		n.bytes -= settingSize(name, old)
+	}
+	n.values[name] = value
+	n.bytes += settingSize(name, value)
 	if g.apply != nil {
 		g.apply(&n, value)
 	}
 	return &n
 }
+
+func settingSize(name, value string) int64 { return settingBytes + int64(len(name)+len(value)) }
 
 // installSettings says what settings do.
 func installSettings() {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"strconv"
-	"sync"
 
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/opt"
@@ -24,20 +23,20 @@ import (
 // A plan doesn't know the values of open literals, so it holds for all of them.
 // Literals that a plan may depend on are fixed: they belong to the key.
 
-const (
-	maxCachedTexts = 4096
-	maxCachedText  = 16 << 10 // bytes
-)
+// maxCachedText is the length in bytes of the longest text whose tree and plan are shared.
+const maxCachedText = parser.SmallText
 
 // textCache holds syntax trees by their text, or by their shape.
 type textCache struct {
-	mu          sync.Mutex // guards the maps
-	statements  map[string]*textEntry
-	expressions map[string]parser.Expression
+	statements  cache[string, *textEntry]
+	expressions cache[string, parser.Expression]
 }
 
+// cachedTreeBytes estimates the memory of a text with its tree. It need not be exact, so it serves both dialects.
+func cachedTreeBytes(text string) int64 { return statementBytes + 40*int64(len(text)) }
+
 // textEntry is what is known of a text, or of all texts of a shape. It is
-// immutable but for used.
+// immutable.
 type textEntry struct {
 	key string
 	// fixed are the literals whose texts belong to the key, after their shape. The
@@ -48,17 +47,12 @@ type textEntry struct {
 	// its place in sources.
 	open    map[*parser.Constant]int
 	sources []literalSource
-	used    bool
 }
 
 // literalSource is a literal of a text, with the sign that the constant has.
 type literalSource struct {
 	index    int
 	negative bool
-}
-
-func newTextCache() *textCache {
-	return &textCache{statements: make(map[string]*textEntry), expressions: make(map[string]parser.Expression)}
 }
 
 // frontEnd reads a text in some dialect.
@@ -69,52 +63,24 @@ func (c *textCache) parse(mark, text string, parse frontEnd) ([]parser.Statement
 	if len(text) > maxCachedText {
 		return parse(text)
 	}
-	if e := c.find(mark + text); e != nil {
+	if e := c.statements.get(mark + text); e != nil {
 		return e.list, nil
 	}
 	list, err := parse(text)
 	if err != nil {
 		return nil, err
 	}
-	c.put(&textEntry{key: mark + text, list: list})
+	key := mark + text
+	c.statements.put(key, &textEntry{key: key, list: list}, cachedTreeBytes(text))
 	return list, nil
-}
-
-func (c *textCache) find(key string) *textEntry {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	e := c.statements[key]
-	if e != nil {
-		e.used = true
-	}
-	return e
-}
-
-func (c *textCache) put(entries ...*textEntry) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if len(c.statements) >= maxCachedTexts {
-		evict(c.statements, func(e *textEntry) bool { used := e.used; e.used = false; return used })
-	}
-	for _, e := range entries {
-		c.statements[e.key] = e
-	}
-}
-
-func (c *textCache) forget(e *textEntry) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.statements[e.key] == e {
-		delete(c.statements, e.key)
-	}
 }
 
 // shaped returns what is known of texts like this one; again: one was asked for
 // before.
 func (c *textCache) shaped(text string, l *postgres.Literals, parse frontEnd) (e *textEntry, again bool, err error) {
 	shape := string(l.Shape)
-	if e = c.find(shape); e != nil && e.list == nil {
-		e = c.find(string(appendFixed(l.Shape, text, l, e.fixed)))
+	if e = c.statements.get(shape); e != nil && e.list == nil {
+		e = c.statements.get(string(appendFixed(l.Shape, text, l, e.fixed)))
 	}
 	if e != nil {
 		return e, true, nil
@@ -126,11 +92,12 @@ func (c *textCache) shaped(text string, l *postgres.Literals, parse frontEnd) (e
 	e = &textEntry{key: shape, list: list}
 	e.findOpen(text, l)
 	if len(e.fixed) == 0 {
-		c.put(e)
+		c.statements.put(e.key, e, cachedTreeBytes(text))
 		return e, false, nil
 	}
 	e.key = string(appendFixed(l.Shape, text, l, e.fixed))
-	c.put(&textEntry{key: shape, fixed: e.fixed}, e)
+	c.statements.put(shape, &textEntry{key: shape, fixed: e.fixed}, int64(len(shape)+8*len(e.fixed)))
+	c.statements.put(e.key, e, cachedTreeBytes(text))
 	return e, false, nil
 }
 
@@ -167,15 +134,14 @@ func appendFixed(key []byte, text string, l *postgres.Literals, fixed []int) []b
 	return key
 }
 
-// expression parses an expression, as the catalog stores defaults and checks.
-func (c *textCache) expression(text string) (parser.Expression, error) {
-	c.mu.Lock()
-	e := c.expressions[text]
-	c.mu.Unlock()
+// parseExpression parses an expression, as the catalog stores defaults and checks.
+func (s *Session) parseExpression(text string) (parser.Expression, error) {
+	expressions := &s.server.texts.expressions
+	e := expressions.get(text)
 	if e != nil {
 		return e, nil
 	}
-	list, err := postgres.ParseStored("SELECT " + text)
+	list, err := postgres.StoredGrammar.ParseWithin(s.types.Ctx, s.memory, "SELECT "+text)
 	if err != nil {
 		return nil, err
 	}
@@ -187,17 +153,15 @@ func (c *textCache) expression(text string) (parser.Expression, error) {
 	if e == nil {
 		return nil, pgerror.Newf(pgerror.Syntax, "\"%s\" is not an expression", text)
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if len(c.expressions) >= maxCachedTexts {
-		clear(c.expressions)
-	}
-	c.expressions[text] = e
+	expressions.put(text, e, postgres.StoredGrammar.TreeBytes(text))
 	return e, nil
 }
 
 // maxSessionTexts bounds the texts that a session keeps statements of.
 const maxSessionTexts = 256
+
+// maxKeptStatements bounds the statements of a text whose plans a session keeps.
+const maxKeptStatements = 16
 
 // sessionText is what a session keeps of a text, or of all texts of a shape.
 type sessionText struct {
@@ -237,6 +201,10 @@ func (s *Session) statementsOf(text string) ([]*prepared, error) {
 		s.texts[string(l.Shape)] = sessionText{fixed: e.fixed}
 	}
 	s.texts[e.key] = sessionText{list: list}
+	s.idleBytes += cachedTreeBytes(text)
+	for _, p := range list {
+		p.kept = len(list) <= maxKeptStatements
+	}
 	return list, nil
 }
 
@@ -275,7 +243,7 @@ func (s *Session) planPortal(ctx context.Context, p *portal) error {
 	p.prepared, p.parameters = s.preparedOf(s.query, list, nil)[0], p.parameters[:0]
 	if wrong = s.currentPlan(ctx, p.prepared); wrong == nil && err != nil {
 		// The text that the shape is known by is a bad one.
-		s.server.texts.forget(shape)
+		s.server.texts.statements.forget(shape.key, shape)
 		delete(s.texts, shape.key)
 	}
 	return wrong

@@ -78,6 +78,7 @@ type transaction struct {
 // savepoint is what ROLLBACK TO returns to. They are in the order of their
 // making; of two with the same name the later one is found.
 type savepoint struct {
+	bytes            int64 // its part of Session.held
 	name             string
 	kv               txn.Savepoint
 	locks            txn.LockMark
@@ -225,7 +226,7 @@ func (s *Session) settle() {
 		s.variables.next = nil
 	}
 	s.tx.state, s.tx.kv, s.tx.catalog, s.tx.marked, s.tx.lockedTables = idle, nil, nil, false, false
-	s.tx.savepoints = s.tx.savepoints[:0]
+	s.truncateSavepoints(0)
 	s.tx.statements, s.tx.lost = 0, nil
 	s.releaseAdvisory(0, false)
 	s.applySettings()
@@ -302,7 +303,7 @@ func (s *Session) restart(state transactionState) {
 		}
 	}
 	s.tx.state, s.tx.retried = state, true
-	s.tx.savepoints = s.tx.savepoints[:0]
+	s.truncateSavepoints(0)
 	s.tx.statements, s.tx.changed = 0, s.tx.changed[:0]
 	s.tx.deferred.Forget()
 	if s.tx.kv == nil {
@@ -452,7 +453,11 @@ func (s *Session) runSavepoint(name string) error {
 	if s.tx.state != inBlock {
 		return pgerror.New(pgerror.NoActiveSQLTransaction, "SAVEPOINT can only be used in transaction blocks")
 	}
-	s.tx.savepoints = append(s.tx.savepoints, s.savepoint(name))
+	p := s.savepoint(name)
+	if err := s.chargeSavepoint(&p); err != nil {
+		return err
+	}
+	s.tx.savepoints = append(s.tx.savepoints, p)
 	return nil
 }
 
@@ -481,7 +486,7 @@ func (s *Session) runRelease(name string) error {
 		return err
 	}
 	s.tx.readOnly = s.tx.savepoints[i].readOnly
-	s.tx.savepoints = s.tx.savepoints[:i]
+	s.truncateSavepoints(i)
 	return nil
 }
 
@@ -499,7 +504,7 @@ func (s *Session) runRollbackTo(ctx context.Context, name string) error {
 	if err := s.returnTo(ctx, s.tx.savepoints[i]); err != nil {
 		return err
 	}
-	s.tx.savepoints = s.tx.savepoints[:i+1]
+	s.truncateSavepoints(i + 1)
 	return nil
 }
 

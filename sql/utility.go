@@ -3,7 +3,6 @@ package sql
 import (
 	"context"
 	"fmt"
-	"maps"
 	"math"
 	"strings"
 
@@ -182,8 +181,7 @@ func (s *Session) runPrepare(ctx context.Context, p *prepared, n *parser.Prepare
 		return duplicateStatement(n.Name)
 	}
 	q.made, q.fromSQL = s.queryStart, true
-	s.prepared[n.Name] = q
-	return nil
+	return s.keepStatement(q)
 }
 
 // resolveType resolves a type as written.
@@ -270,13 +268,17 @@ func (s *Session) runDeallocate(n *parser.Deallocate) (string, error) {
 	if s.prepared[n.Name] == nil {
 		return "", undefinedStatement(n.Name)
 	}
-	delete(s.prepared, n.Name)
+	s.forgetStatement(n.Name)
 	return "DEALLOCATE", nil
 }
 
 // deallocateAll forgets all prepared statements except the unnamed one, which SQL cannot refer to.
 func (s *Session) deallocateAll() {
-	maps.DeleteFunc(s.prepared, func(name string, _ *prepared) bool { return name != "" })
+	for name := range s.prepared {
+		if name != "" {
+			s.forgetStatement(name)
+		}
+	}
 }
 
 // relationOf finds a relation that must exist.

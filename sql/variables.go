@@ -15,7 +15,8 @@ import (
 
 // variables are those of MySQL's dialect. Unlike settings they are no part of transactions.
 type variables struct {
-	user map[string]typedValue
+	user  map[string]typedValue
+	bytes int64 // the part of Session.held that user takes
 	// system has those that were set, as mysqltypes.Variable.Canonical writes them.
 	system map[string]string
 
@@ -131,7 +132,15 @@ func (s *Session) setVariable(ctx context.Context, which parser.Variable, to typ
 		if _, known := s.variables.user[which.Name]; !known && len(s.variables.user) == maxUserVariables {
 			return pgerror.Newf(pgerror.ProgramLimitExceeded, "a session can have at most %d variables", maxUserVariables)
 		}
-		s.variables.user[which.Name] = to
+		size := settingSize(which.Name, "") + to.value.Size()
+		if old, known := s.variables.user[which.Name]; known {
+			size -= settingSize(which.Name, "") + old.value.Size()
+		}
+		if err := s.held.Resize(&s.variables.bytes, s.variables.bytes+size); err != nil {
+			return err
+		}
+		to.value.S = strings.Clone(to.value.S) // It may be a small part of a large string.
+		s.variables.user[strings.Clone(which.Name)] = to
 		return nil
 	}
 	v, err := systemVariable(which.Name)

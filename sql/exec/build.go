@@ -30,6 +30,8 @@ type builder struct {
 	effects effects
 	// bounded is set while expressions are compiled that may fail with errBatchTooLarge.
 	bounded bool
+	// These count the vectors so far. See operator_memory.go.
+	operations, singles, columns int
 }
 
 // noteOuter records the use of a column that the input doesn't have.
@@ -102,6 +104,8 @@ func (b *builder) build(n opt.Node) (Operator, schema, error) {
 		b.stats = map[opt.Node]*measured{}
 	}
 	m := &measured{rt: b.rt, op: op}
+	b.columns += len(s)
+	m.meteredColumns = max(0, min(len(s), b.columns-freeColumns))
 	b.stats[n] = m
 	return m, s, nil
 }
@@ -178,6 +182,9 @@ type measured struct {
 	opened    time.Time
 	started   bool
 	failure   error // follows the rows that were returned last
+	// meteredColumns is the number of the columns whose vectors are charged to vectors.
+	meteredColumns int
+	vectors        valueMemory
 }
 
 func (m *measured) Open(ctx context.Context) error {
@@ -206,6 +213,9 @@ func (m *measured) Next(ctx context.Context) (*vector.Batch, error) {
 	b, err := m.next(ctx)
 	if later, ok := err.(laterError); ok {
 		m.failure, err = later.error, nil
+	}
+	if err == nil {
+		err = m.chargeBatch(b)
 	}
 	return b, err
 }

@@ -11,6 +11,7 @@ import (
 // perRow computes a value from datums, row by row: functions without a kernel,
 // arrays, rows.
 type perRow struct {
+	peak      int64 // see footprint.values
 	rt        *runtime
 	t         *types.T
 	arguments []scalar
@@ -79,7 +80,7 @@ func (p *perRow) value() (types.Datum, error) {
 	if err != nil {
 		return types.Datum{}, err
 	}
-	if bytes := d.Size(); bytes > types.SmallValueBytes {
+	if bytes := d.Size(); p.mustCharge(bytes) {
 		return d, p.keep(env, bytes, 1)
 	}
 	return d, nil
@@ -139,7 +140,7 @@ next:
 		if err != nil {
 			return nil, err
 		}
-		if bytes += d.Size(); bytes > types.SmallValueBytes {
+		if bytes += d.Size(); p.mustCharge(bytes) {
 			if err := p.keep(env, bytes, r.n); err != nil {
 				return nil, err
 			}

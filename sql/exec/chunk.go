@@ -56,6 +56,14 @@ func (r *run) write(s *rowStore, rows []int32) error {
 			bytes += s.rowBytes(int(rows[n]))
 			n++
 		}
+		// The columns of a row may share one large value, which the chunk repeats for each of them.
+		if bytes > vector.MaxBytes {
+			chunk := account{rt: s.account.rt}
+			if err := chunk.grow(bytes); err != nil {
+				return err
+			}
+			chunk.release()
+		}
 		raw := r.file.appendChunk(r.file.raw[:0], s, rows[:n])
 		if len(raw) > math.MaxUint32 {
 			return pgerror.New(pgerror.ProgramLimitExceeded, "a row is too large for a temporary file")

@@ -189,6 +189,9 @@ func (u *upsert) Next(ctx context.Context) (*vector.Batch, error) {
 			if written {
 				u.out.Selection = append(u.out.Selection, int32(i))
 			}
+			if err := u.writer.sendIfFull(ctx); err != nil {
+				return nil, err
+			}
 		}
 		if u.out.Length = len(u.out.Selection); u.out.Length > 0 && !u.conflict.InOrder {
 			return &u.out, nil
@@ -296,17 +299,13 @@ func (u *upsert) read(ctx context.Context, keys [][]byte, lock kvpb.LockStrength
 	if len(u.batch.Requests) == 0 {
 		return nil
 	}
-	responses, err := u.rt.send(ctx, &u.batch)
-	if err != nil {
-		return lockError(err, u.table)
-	}
-	sizeBytes := 0
-	for i := range responses {
-		key := u.batch.Requests[i].Key
-		u.entries[string(key)] = conflictEntry{value: responses[i].Value}
-		sizeBytes += len(key) + len(responses[i].Value) + 64
-	}
-	return u.cached.grow(int64(sizeBytes))
+	requests := u.batch.Requests
+	err := u.rt.getEach(ctx, &u.batch, func(i int, r *kvpb.Response) error {
+		key := requests[i].Key
+		u.entries[string(key)] = conflictEntry{value: r.Value}
+		return u.cached.grow(int64(len(key) + len(r.Value) + 64))
+	})
+	return lockError(err, u.table)
 }
 
 // readOwners locks and reads the rows that the arbiters' entries belong to, and finds out which of them the statement

@@ -121,6 +121,7 @@ type runtime struct {
 	// largeValues is nil if the runtime is not a Query's. Nothing closes it then, so values are charged only while
 	// they are computed.
 	largeValues *largeValues
+	footprint   footprint
 
 	writes    bool      // the plan writes
 	calls     uint64    // of the query for rows

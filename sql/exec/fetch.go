@@ -55,6 +55,7 @@ type fetcher struct {
 	// borrowed: the page is a response's own slice.
 	borrowed bool
 	account  account
+	peak     int64 // see footprint.pages
 	// buffers are the pages' memory by turns: one is used while the next is filled.
 	buffers [2]kvpb.Buffer
 	turn    int
@@ -231,11 +232,13 @@ func (f *fetcher) prepare() {
 	f.batch.Wait, f.batch.LockTimeout = f.lock.Wait, f.rt.env.LockTimeout
 	f.asked += len(f.batch.Requests)
 	f.batch.Latest, f.batch.Coarse = f.latest, f.asked > manyLookUps && !f.rt.writes
-	f.batch.MaxKeys, f.batch.TargetBytes = 0, 0
+	f.batch.MaxKeys, f.batch.TargetBytes, f.batch.GetBytes = 0, 0, 0
 	if !points || len(f.batch.Requests) > 1 {
 		f.batch.TargetBytes = max(f.rt.env.Memory.available(4*pageBytes)/4, minPageBytes)
 	}
-	if !points {
+	if points {
+		f.batch.GetBytes = f.batch.TargetBytes
+	} else {
 		// What a program makes of a page is small, and each request takes the program along.
 		if f.program == nil || f.most < lastPageRows {
 			f.batch.MaxKeys = min(f.most, int64(wanted))
@@ -254,6 +257,7 @@ func (f *fetcher) take(responses []kvpb.Response) error {
 	if err := f.account.resize(f.bytesOf(responses)); err != nil {
 		return err
 	}
+	raise(&f.rt.footprint.pages, &f.peak, f.account.used)
 	if f.rt.env.Statistics {
 		f.count(responses)
 	}
@@ -363,6 +367,28 @@ func (f *fetcher) close() {
 	clear(f.batch.Requests)
 	f.page = f.page[:0]
 	f.account.release()
+}
+
+// getEach sends a batch of Gets, and calls visit with the index and the response of each. It asks for a page of bytes at
+// a time, because a thousand large rows do not fit in memory.
+func (rt *runtime) getEach(ctx context.Context, b *txn.Batch, visit func(int, *kvpb.Response) error) error {
+	requests := b.Requests
+	defer func() { b.Requests = requests }()
+	b.GetBytes = pageBytes
+	for done := 0; done < len(requests); {
+		b.Requests = requests[done:]
+		responses, err := rt.send(ctx, b)
+		if err != nil {
+			return err
+		}
+		for i := 0; i < len(responses) && responses[i].Resume == nil; i++ {
+			if err := visit(done, &responses[i]); err != nil {
+				return err
+			}
+			done++
+		}
+	}
+	return nil
 }
 
 // lockError words the failure to get a lock as PostgreSQL does.

@@ -29,9 +29,8 @@ func newRowLocker(rt *runtime, t *catalog.Table, l opt.Locking) *rowLocker {
 	return &rowLocker{rt: rt, table: t, primary: rowenc.NewLayout(t, &t.Primary), lock: l, row: make([]types.Datum, len(t.Columns))}
 }
 
-// send locks keys and returns the responses: no value where the row is gone or
-// skipped.
-func (k *rowLocker) send(ctx context.Context, keys [][]byte) ([]kvpb.Response, error) {
+// send locks keys, and calls visit with the index and the row of each that is neither gone nor skipped.
+func (k *rowLocker) send(ctx context.Context, keys [][]byte, visit func(i int, value []byte) error) error {
 	k.batch.Requests = k.batch.Requests[:0]
 	for _, key := range keys {
 		k.batch.Requests = append(k.batch.Requests, kvpb.Request{Kind: kvpb.Get, Lock: k.lock.Strength, Key: key})
@@ -39,11 +38,30 @@ func (k *rowLocker) send(ctx context.Context, keys [][]byte) ([]kvpb.Response, e
 	k.batch.Wait, k.batch.LockTimeout = k.lock.Wait, k.rt.env.LockTimeout
 	k.batch.PassUpdates = passesUpdates(k.table, k.lock.Strength)
 	k.batch.VisibleOnly = k.batch.PassUpdates
-	responses, err := k.rt.send(ctx, &k.batch)
-	if err != nil {
-		return nil, lockError(err, k.table)
-	}
-	return responses, nil
+	err := k.rt.getEach(ctx, &k.batch, func(i int, r *kvpb.Response) error {
+		if r.Value == nil {
+			return nil
+		}
+		return visit(i, r.Value)
+	})
+	return lockError(err, k.table)
+}
+
+// lockKeys locks keys, and reports for each whether it did.
+func (k *rowLocker) lockKeys(ctx context.Context, keys [][]byte) ([]bool, error) {
+	locked := make([]bool, len(keys))
+	return locked, k.send(ctx, keys, func(i int, _ []byte) error { locked[i] = true; return nil })
+}
+
+// lockRows locks keys and returns their rows, nil for those that are gone or skipped. It fails with 53200 if the rows
+// do not fit in memory together.
+func (k *rowLocker) lockRows(ctx context.Context, keys [][]byte) ([][]byte, error) {
+	values, memory := make([][]byte, len(keys)), account{rt: k.rt}
+	defer memory.release()
+	return values, k.send(ctx, keys, func(i int, value []byte) error {
+		values[i] = value
+		return memory.grow(int64(len(value)))
+	})
 }
 
 // passesUpdates reports whether a lock is compatible with every update that was committed after the snapshot. That is
@@ -63,13 +81,13 @@ func (k *rowLocker) lockEntries(ctx context.Context, l *rowenc.Layout, page []kv
 			return nil, err
 		}
 	}
-	responses, err := k.send(ctx, keys)
+	locked, err := k.lockKeys(ctx, keys)
 	if err != nil {
 		return nil, err
 	}
 	kept := page[:0]
-	for i := range responses {
-		if responses[i].Value != nil {
+	for i := range locked {
+		if locked[i] {
 			kept = append(kept, page[i])
 		}
 	}
@@ -133,7 +151,7 @@ func (l *targetLocks) take(ctx context.Context, r *rowReader, b *vector.Batch) e
 			strength = kvpb.LockUpdate
 		}
 		if strength != l.locker.lock.Strength {
-			if _, err := l.locker.send(ctx, l.keys); err != nil {
+			if _, err := l.locker.lockKeys(ctx, l.keys); err != nil {
 				return err
 			}
 			l.keys, l.locker.lock.Strength = l.keys[:0], strength
@@ -144,7 +162,7 @@ func (l *targetLocks) take(ctx context.Context, r *rowReader, b *vector.Batch) e
 		}
 		l.keys = append(l.keys, key)
 	}
-	_, err := l.locker.send(ctx, l.keys)
+	_, err := l.locker.lockKeys(ctx, l.keys)
 	return err
 }
 
@@ -240,12 +258,12 @@ func (t *lockedTable) lock(ctx context.Context, b *vector.Batch, selection []int
 		keys, owners = append(keys, key), append(owners, i)
 	}
 	if len(keys) > 0 {
-		responses, err := t.locker.send(ctx, keys)
+		locked, err := t.locker.lockKeys(ctx, keys)
 		if err != nil {
 			return nil, err
 		}
-		for k := range responses {
-			kept[owners[k]] = responses[k].Value != nil
+		for k := range locked {
+			kept[owners[k]] = locked[k]
 		}
 	}
 	out := selection[:0]

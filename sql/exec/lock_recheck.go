@@ -76,21 +76,21 @@ func (r *recheckingLock) lock(ctx context.Context, b *vector.Batch) (changed []i
 			return nil, err
 		}
 	}
-	newest, err := t.locker.send(ctx, keys)
+	newest, err := t.locker.lockRows(ctx, keys)
 	if err != nil {
 		return nil, err
 	}
-	seen, err := r.reader.send(ctx, keys)
+	seen, err := r.reader.lockRows(ctx, keys)
 	if err != nil {
 		return nil, err
 	}
 	r.selection = r.selection[:0]
 	for n := range keys {
-		if newest[n].Value == nil {
+		if newest[n] == nil {
 			continue
 		}
 		r.selection = append(r.selection, int32(b.Row(n)))
-		if !bytes.Equal(newest[n].Value, seen[n].Value) {
+		if !bytes.Equal(newest[n], seen[n]) {
 			changed = append(changed, int32(b.Row(n)))
 		}
 	}

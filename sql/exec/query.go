@@ -45,6 +45,7 @@ func Prepare(p *opt.Plan) (*Prepared, error) {
 		prepared.positions = append(prepared.positions, i)
 	}
 	prepared.types = s.types()
+	rt.footprint.vectors = int64(b.operations + b.columns)
 	return prepared, nil
 }
 
@@ -120,6 +121,11 @@ func (q *Query) Writes() bool { return q.prepared.writes }
 func (q *Query) Open(ctx context.Context) error {
 	q.prepared.rt.ctx = ctx
 	q.opened = true
+	if bytes := q.prepared.plan.Bytes; bytes > freePlanBytes {
+		if err := q.prepared.rt.memory.grow(bytes); err != nil {
+			return err
+		}
+	}
 	return q.prepared.root.Open(ctx)
 }
 

@@ -183,15 +183,15 @@ func (r *referencing) readRows(
 	ctx context.Context, locker *rowLocker, primary [][]byte, origin []int32, each foundRow,
 ) error {
 	locker.batch.Latest = locker.lock.Strength == kvpb.LockNone
-	responses, err := locker.send(ctx, primary)
+	values, err := locker.lockRows(ctx, primary)
 	if err != nil {
 		return err
 	}
-	for i := range responses {
-		if responses[i].Value == nil {
+	for i := range values {
+		if values[i] == nil {
 			continue
 		}
-		if err := r.call(kvpb.KeyValue{Key: primary[i], Value: responses[i].Value}, int(origin[i]), each); err != nil {
+		if err := r.call(kvpb.KeyValue{Key: primary[i], Value: values[i]}, int(origin[i]), each); err != nil {
 			return err
 		}
 	}

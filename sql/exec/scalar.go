@@ -93,15 +93,19 @@ func (b *broadcast) get(end int) *vector.Vector {
 
 // constant is a constant.
 type constant struct {
-	d types.Datum
-	t *types.T
-	b *broadcast
+	d     types.Datum
+	t     *types.T
+	b     *broadcast
+	meter vectorMeter
 }
 
 func (c *constant) isSingle() bool              { return true }
 func (c *constant) value() (types.Datum, error) { return c.d, nil }
 
 func (c *constant) eval(_ *vector.Batch, r rows) (*vector.Vector, error) {
+	if err := c.meter.charge(r); err != nil {
+		return nil, err
+	}
 	if c.b == nil {
 		c.b = &broadcast{}
 		c.b.set(c.t, c.d)
@@ -116,6 +120,7 @@ type parameter struct {
 	t         *types.T
 	execution uint64
 	b         broadcast
+	meter     vectorMeter
 }
 
 func (p *parameter) isSingle() bool { return true }
@@ -128,6 +133,9 @@ func (p *parameter) value() (types.Datum, error) {
 }
 
 func (p *parameter) eval(_ *vector.Batch, r rows) (*vector.Vector, error) {
+	if err := p.meter.charge(r); err != nil {
+		return nil, err
+	}
 	if p.execution != p.rt.execution {
 		d, err := p.value()
 		if err != nil {
@@ -146,12 +154,16 @@ type outerColumn struct {
 	t       *types.T
 	version uint64
 	b       broadcast
+	meter   vectorMeter
 }
 
 func (o *outerColumn) isSingle() bool              { return true }
 func (o *outerColumn) value() (types.Datum, error) { return o.rt.outerValue(o.id), nil }
 
 func (o *outerColumn) eval(_ *vector.Batch, r rows) (*vector.Vector, error) {
+	if err := o.meter.charge(r); err != nil {
+		return nil, err
+	}
 	if o.version != o.rt.outerVersion {
 		o.b.set(o.t, o.rt.outerValue(o.id))
 		o.version = o.rt.outerVersion
@@ -174,6 +186,7 @@ type once struct {
 	t         *types.T
 	execution uint64
 	b         broadcast
+	meter     vectorMeter
 }
 
 func (o *once) isSingle() bool { return true }
@@ -192,6 +205,9 @@ func (o *once) value() (types.Datum, error) {
 }
 
 func (o *once) eval(_ *vector.Batch, r rows) (*vector.Vector, error) {
+	if err := o.meter.charge(r); err != nil {
+		return nil, err
+	}
 	if r.n == 0 {
 		return o.b.get(0), nil
 	}
@@ -221,15 +237,15 @@ func (b *builder) scalars(es []opt.Scalar, s schema) ([]scalar, error) {
 func (b *builder) scalar(e opt.Scalar, s schema) (scalar, error) {
 	switch e := e.(type) {
 	case *opt.Constant:
-		return &constant{d: e.Value, t: e.T}, nil
+		return &constant{d: e.Value, t: e.T, meter: b.meter(&b.singles)}, nil
 	case *opt.Parameter:
-		return &parameter{rt: b.rt, index: e.Index, t: e.T}, nil
+		return &parameter{rt: b.rt, index: e.Index, t: e.T, meter: b.meter(&b.singles)}, nil
 	case *opt.Variable:
 		if i := s.find(e.ID); i >= 0 {
 			return &variable{i}, nil
 		}
 		b.noteOuter(e.ID)
-		return &outerColumn{rt: b.rt, id: e.ID, t: e.T}, nil
+		return &outerColumn{rt: b.rt, id: e.ID, t: e.T, meter: b.meter(&b.singles)}, nil
 	}
 	compiled, err := b.operation(e, s)
 	if err != nil {
@@ -238,10 +254,10 @@ func (b *builder) scalar(e opt.Scalar, s schema) (scalar, error) {
 	switch e.(type) {
 	case *opt.Call, *opt.Cast, *opt.ArrayOf, *opt.RowOf, *opt.Coalesce, *opt.Case:
 		if fixed(e) {
-			return &once{rt: b.rt, s: compiled, t: e.Type()}, nil
+			return &once{rt: b.rt, s: compiled, t: e.Type(), meter: b.meter(&b.singles)}, nil
 		}
 	}
-	return compiled, nil
+	return b.metered(compiled), nil
 }
 
 func (b *builder) operation(e opt.Scalar, s schema) (scalar, error) {

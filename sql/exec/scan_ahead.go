@@ -223,6 +223,8 @@ func readyApart(s scalar) bool {
 		settings := *s.rt.env.Types
 		settings.SetSession(nil)
 		s.apart, s.apartIn, parts = &settings, s.rt.execution, s.arguments
+	case *meteredScalar:
+		parts = []scalar{s.scalar}
 	case *coalesce:
 		parts = s.arguments
 	case *binaryCall:

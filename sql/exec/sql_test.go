@@ -83,7 +83,7 @@ func newSession() *session {
 }
 
 func (s *session) planning(text string) *opt.Context {
-	return &opt.Context{Ctx: context.Background(), Resolver: s.catalog, Types: s.env.Types, ParseStatement: postgres.Parse,
+	return &opt.Context{Ctx: context.Background(), Resolver: s.catalog, Types: s.env.Types, StoredGrammar: postgres.Grammar,
 		ParseExpression: parseExpression, Text: text, Disabled: s.disabled}
 }
 

@@ -28,6 +28,7 @@ type constraint struct {
 // constrain reads a condition as a constraint on a column of own; nil if it is
 // none.
 func (o *optimizer) constrain(c Scalar, own columnSet) *constraint {
+	o.poll()
 	switch x := c.(type) {
 	case *Call:
 		return o.constrainCall(x, own)
@@ -91,6 +92,7 @@ func isInteger(t *types.T) bool {
 
 // usableValue: s has one value while the table is scanned.
 func (o *optimizer) usableValue(s Scalar, own columnSet) bool {
+	o.poll()
 	return !columnsOf(s).intersects(own) && !isVolatile(s)
 }
 
@@ -241,6 +243,7 @@ var integerLimits = map[types.OID][2]int64{
 // that the type can't hold becomes NULL, which matches nothing. nil: it can't be
 // adapted.
 func (o *optimizer) adapt(value Scalar, t *types.T) (Scalar, bool) {
+	o.poll()
 	from, plain := value.Type(), t.WithTypmod(-1)
 	switch {
 	case from.OID == t.OID:
@@ -343,6 +346,7 @@ func (o *optimizer) constraintsOf(columns []TableColumn, conditions []Scalar) []
 
 // pathFor finds the spans of an index that hold all rows that meet conditions.
 func (o *optimizer) pathFor(scan *Scan, ix *catalog.Index, conditions []Scalar, constraints []*constraint) *path {
+	o.poll()
 	p := &path{index: ix, used: make([]bool, len(conditions))}
 	columns, seen := o.throughIndex(scan, ix, conditions)
 	if len(columns) > len(scan.Columns) {

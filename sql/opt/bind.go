@@ -18,6 +18,9 @@ type binder struct {
 	c     *Context
 	ctx   context.Context
 	types *types.Context
+	// memory and depth enforce the limits of limits.go.
+	memory types.Account
+	depth  int
 	// text is what positions refer to; empty while text of the catalog is bound.
 	text     string
 	metadata []ColumnMetadata
@@ -51,6 +54,9 @@ type binder struct {
 	later []*parser.CommonTable
 	// viewDepth counts the views being expanded.
 	viewDepth int
+	// opaqueViews says that views are not expanded, which would take time exponential in their depth. It is set where a
+	// query is only printed or stored, except for storing one in MySQL's dialect, whose types look through views.
+	opaqueViews bool
 	// stored is set while SQL from the catalog is bound, and as is the role that its references are checked for.
 	stored bool
 	as     string
@@ -131,6 +137,7 @@ func (b *binder) positioned(err error, p parser.Position) error {
 }
 
 func (b *binder) newColumn(name string, t *types.T, label columnLabel) ColumnID {
+	b.charge(columnBytes)
 	b.metadata = append(b.metadata, ColumnMetadata{Name: name, Type: t.WithCollation(t.Collation, false)})
 	b.labels = append(b.labels, label)
 	return ColumnID(len(b.metadata))
@@ -155,8 +162,7 @@ func (b *binder) used(d catalog.Descriptor) {
 }
 
 // buildStatement binds and plans a statement.
-func buildStatement(c *Context, statement parser.Node) (*Plan, error) {
-	b := newBinder(c)
+func (b *binder) buildStatement(statement parser.Node) (*Plan, error) {
 	plan := &Plan{}
 	var q *query
 	var err error
@@ -174,7 +180,8 @@ func buildStatement(c *Context, statement parser.Node) (*Plan, error) {
 		plan.Tag = TagMerge
 		q, err = b.merge(s)
 	case parser.Query:
-		if q, err = b.query(&space{place: placeSelect, top: true}, s, queryOptions{}); err == nil && isLenient(s) && !c.Definition {
+		b.opaqueViews = b.c.Definition && b.c.DescribeOnly && !isLenient(s)
+		if q, err = b.query(&space{place: placeSelect, top: true}, s, queryOptions{}); err == nil && isLenient(s) && !b.c.Definition {
 			err = b.present(q)
 		}
 	default:
@@ -233,7 +240,7 @@ func (b *binder) finish(plan *Plan, root Node) error {
 	if len(plan.Open) > 0 && plan.Tag != TagInsert { // INSERT comes to its constants
 		plan.Constants = openConstants(plan.Root, nil)
 	}
-	plan.Metadata = b.metadata
+	plan.Metadata, plan.Bytes = b.metadata, b.memory.Used()
 	plan.ReadOnly, plan.Volatile = !b.writes, anyNodeScalar(plan.Root, isVolatile)
 	plan.Written = slices.Concat(b.changed, b.locked)
 	plan.Settings = b.settings

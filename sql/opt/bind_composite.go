@@ -93,6 +93,9 @@ func (b *binder) row(s *space, e *parser.Row) (Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
+	if len(values) > maxTargets {
+		return nil, b.fail(e.Position, pgerror.TooManyColumns, "ROW expressions can have at most %d entries", maxTargets)
+	}
 	fields := make([]types.Field, len(values))
 	for i, v := range values {
 		// What has no type keeps its lack of one: comparing or casting rows gives it one.

@@ -17,7 +17,9 @@ const maxViewDepth = 64
 // from binds a FROM clause: its items come into view of s. nil for none.
 func (b *binder) from(s *space, list []parser.TableExpression) (Node, error) {
 	var node Node
+	defer func(depth int) { b.depth = depth }(b.depth)
 	for _, item := range list {
+		b.descend(0) // The items become a chain of joins.
 		n, relations, err := b.tableExpression(s, item)
 		if err != nil {
 			return nil, err
@@ -49,6 +51,8 @@ func joinNodes(kind JoinKind, left, right Node, on []Scalar) *Join {
 }
 
 func (b *binder) tableExpression(s *space, e parser.TableExpression) (Node, []*relation, error) {
+	b.descend(nodeBytes)
+	defer b.ascend()
 	var node Node
 	var relations []*relation
 	var err error
@@ -291,13 +295,13 @@ func (b *binder) aliasColumns(r *relation, alias *parser.Alias) error {
 
 // view expands a view, with locks on the rows that it is made of.
 func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
-	if b.trace != nil && b.trace.opaqueViews {
+	if b.opaqueViews {
 		return b.viewColumns(v), nil
 	}
 	if b.viewDepth >= maxViewDepth {
 		return nil, pgerror.Newf(pgerror.StatementTooComplex, "views are nested too deeply at view %q", v.Name)
 	}
-	statements, err := b.c.ParseStatement(v.Query)
+	statements, err := b.parse(b.c.StoredGrammar, v.Query)
 	if err != nil {
 		return nil, err
 	}

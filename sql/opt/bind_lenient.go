@@ -635,8 +635,10 @@ func isLenient(q parser.Query) bool {
 		return e.Lenient
 	case *parser.SetOperation:
 		return e.Lenient
+	case *parser.Values:
+		return e.Lenient
 	}
-	return q.(*parser.Values).Lenient
+	return false
 }
 
 // widened is the type of a lenient recursive query's column, where x is its first value.

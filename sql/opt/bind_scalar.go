@@ -13,7 +13,9 @@ import (
 // scalar binds an expression. Untyped literals and parameters that its own
 // structure gives no type stay of type unknown.
 func (b *binder) scalar(s *space, e parser.Expression) (Scalar, error) {
+	b.descend(scalarBytes)
 	r, err := b.scalarNode(s, e)
+	b.ascend()
 	if err != nil {
 		return nil, err
 	}

@@ -10,10 +10,8 @@ import (
 
 // query binds any query in a fresh space.
 func (b *binder) query(s *space, e parser.Node, o queryOptions) (*query, error) {
-	// Views and functions that each use the next one several times expand exponentially.
-	if err := b.ctx.Err(); err != nil {
-		return nil, err
-	}
+	b.descend(nodeBytes)
+	defer b.ascend()
 	switch x := e.(type) {
 	case *parser.Select:
 		return b.withTables(s, x.With, func() (*query, error) { return b.selectQuery(s, x, o) })
@@ -123,6 +121,9 @@ func (q *selection) bindTargets() error {
 		for _, c := range columns {
 			q.targets = append(q.targets, target{queryColumn: c, expression: t.Expression, discarded: discarded})
 		}
+		if err := q.checkTargets(); err != nil {
+			return err
+		}
 	}
 	q.visible = len(q.targets)
 	for i := 0; q.e.Lenient && !q.options.keepUnknown && i < q.visible; i++ {
@@ -139,6 +140,7 @@ func (q *selection) bindTargets() error {
 func (b *binder) targetColumns(s *space, t *parser.Target) ([]queryColumn, error) {
 	if r, ok := t.Expression.(*parser.ColumnReference); ok && r.Star {
 		columns, _, err := b.star(s, r)
+		b.charge(int64(len(columns)) * scalarBytes)
 		return columns, err
 	}
 	if i, ok := t.Expression.(*parser.Indirection); ok && len(i.Steps) > 0 && i.Steps[len(i.Steps)-1].Star {
@@ -172,6 +174,7 @@ func (b *binder) starOfRow(s *space, e *parser.Indirection) ([]queryColumn, erro
 	if t.Family != types.TupleFamily || len(t.Fields) == 0 {
 		return nil, b.fail(e.Position, pgerror.WrongObjectType, "type %s is not composite", t.String())
 	}
+	b.charge(int64(len(t.Fields)) * scalarBytes)
 	columns := make([]queryColumn, len(t.Fields))
 	for i, f := range t.Fields {
 		x, err := b.field(v, f.Name, e.Position)
@@ -243,7 +246,14 @@ func (q *selection) targetOf(e parser.Expression, p place, preferInput bool) (in
 	if err != nil {
 		return 0, err
 	}
-	return q.targetWith(v, e), nil
+	return q.targetWith(v, e), q.checkTargets()
+}
+
+func (q *selection) checkTargets() error {
+	if len(q.targets) > maxTargets {
+		return pgerror.Newf(pgerror.TooManyColumns, "target lists can have at most %d entries", maxTargets)
+	}
+	return nil
 }
 
 // targetWith finds or adds the target that has the value of an expression.
@@ -704,6 +714,7 @@ func (p *projector) guarded(s Scalar, guard ColumnID) ColumnID {
 }
 
 func (p *projector) named(s Scalar, name string) ColumnID {
+	p.b.poll()
 	if v, ok := s.(*Variable); ok && p.has.has(v.ID) {
 		return v.ID
 	}

@@ -207,11 +207,11 @@ func (b *binder) checkVolatileReads(tag Tag) error {
 
 // parseBody parses the body of a function: one query.
 func (b *binder) parseBody(f *catalog.Function) (parser.Query, error) {
-	parse := b.c.ParseBody
+	grammar := b.c.BodyGrammar
 	if f.MySQL {
-		parse = b.c.ParseMySQL
+		grammar = b.c.MySQLGrammar
 	}
-	statements, err := parse(f.Body)
+	statements, err := b.parse(grammar, f.Body)
 	if err != nil {
 		return nil, err
 	}
@@ -441,17 +441,18 @@ func resultNames(f *types.Bound) []string {
 
 // CheckFunction binds a function's query over parameters without values, as its creation does.
 func CheckFunction(c *Context, f *catalog.Function) error {
-	b := newBinder(c)
 	o, err := f.Overload()
 	if err != nil {
 		return err
 	}
 	bound := &types.Bound{Overload: o, Args: o.Args, Return: o.Return}
 	call := &sqlCall{function: f, bound: bound}
-	for _, t := range o.Args {
-		call.arguments = append(call.arguments, b.variable(b.newColumn("", t, columnLabel{})))
-	}
-	_, err = b.body(call)
+	_, err = withBinder(c, func(b *binder) (*query, error) {
+		for _, t := range o.Args {
+			call.arguments = append(call.arguments, b.variable(b.newColumn("", t, columnLabel{})))
+		}
+		return b.body(call)
+	})
 	if e, ok := errors.AsType[*pgerror.Error](err); ok {
 		inside := *e
 		inside.Where = fmt.Sprintf("SQL function %q", f.Name)

@@ -78,7 +78,9 @@ func (b *binder) target(s *space, n parser.TableName, need catalog.Privileges, t
 
 // NotUpdatable says why the rows of a view can't be changed, "" if they can.
 func NotUpdatable(c *Context, v *catalog.View) string {
-	_, err := newBinder(c).updatable(&space{}, &relationUse{relation: v}, TagInsert)
+	_, err := withBinder(c, func(b *binder) (any, error) {
+		return b.updatable(&space{}, &relationUse{relation: v}, TagInsert)
+	})
 	if e, ok := err.(*pgerror.Error); ok {
 		return e.Detail
 	}
@@ -125,7 +127,7 @@ func (b *binder) updatable(s *space, use *relationUse, tag Tag) (*targetView, er
 	if b.viewDepth >= maxViewDepth {
 		return nil, pgerror.Newf(pgerror.StatementTooComplex, "views are nested too deeply at view %q", v.Name)
 	}
-	statements, err := b.c.ParseStatement(v.Query)
+	statements, err := b.parse(b.c.StoredGrammar, v.Query)
 	if err != nil {
 		return nil, err
 	}

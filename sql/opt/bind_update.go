@@ -399,8 +399,9 @@ func (b *binder) delete(s *space, e *parser.Delete) (*query, error) {
 	})
 }
 
-func buildCopyFrom(c *Context, table *catalog.Table, columns []catalog.ColumnID, where parser.Expression) (*Plan, error) {
-	b := newBinder(c)
+func (b *binder) buildCopyFrom(
+	table *catalog.Table, columns []catalog.ColumnID, where parser.Expression,
+) (*Plan, error) {
 	b.text = ""
 	b.writes, b.changed = true, []*catalog.Table{table}
 	b.used(table)
@@ -457,7 +458,7 @@ func buildCopyFrom(c *Context, table *catalog.Table, columns []catalog.ColumnID,
 func (b *binder) copyWhere(insert *Insert, where parser.Expression) error {
 	const what = "COPY FROM WHERE conditions"
 	// The condition has the restrictions of a table's expressions.
-	if _, _, err := bindTableExpression(b.c, insert.Table, where, types.Boolean, what); err != nil {
+	if _, err := b.bindCondition(b.c, insert.Table, where, what); err != nil {
 		return err
 	}
 	s := &space{place: place{name: what}}
@@ -470,8 +471,21 @@ func (b *binder) copyWhere(insert *Insert, where parser.Expression) error {
 	return nil
 }
 
-func bindTableExpression(c *Context, table *catalog.Table, e parser.Expression, want *types.T, what string) (Scalar, []catalog.ColumnID, error) {
-	b := newBinder(c)
+// bindCondition binds a condition over a table's columns with a binder of its own, which continues within b's limits.
+func (b *binder) bindCondition(c *Context, table *catalog.Table, e parser.Expression, what string) (Scalar, error) {
+	return withBinder(c, func(inner *binder) (Scalar, error) {
+		inner.depth, inner.memory = b.depth, types.Account{Budget: &b.memory}
+		s, _, err := inner.bindTableExpression(table, e, types.Boolean, what)
+		used := inner.memory.Used()
+		inner.memory.Clear()
+		b.charge(used)
+		return s, err
+	})
+}
+
+func (b *binder) bindTableExpression(
+	table *catalog.Table, e parser.Expression, want *types.T, what string,
+) (Scalar, []catalog.ColumnID, error) {
 	b.keep = true
 	s := &space{place: place{name: what}}
 	used := &columnSet{}
@@ -510,7 +524,7 @@ func bindTableExpression(c *Context, table *catalog.Table, e parser.Expression, 
 	} else if v, err = b.textIfUnknown(v, leftmost(e)); err != nil {
 		return nil, nil, err
 	}
-	if len(b.parameters) > len(c.ParameterTypes) {
+	if len(b.parameters) > len(b.c.ParameterTypes) {
 		return nil, nil, pgerror.New(pgerror.UndefinedParameter, "there is no parameter $1")
 	}
 	addColumns(used, v)

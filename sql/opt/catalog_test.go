@@ -101,7 +101,7 @@ func parseTestExpression(text string) (parser.Expression, error) {
 }
 
 func (c *testCatalog) context(text string) *Context {
-	return &Context{Ctx: context.Background(), Resolver: c, Types: &types.Context{}, ParseStatement: postgres.Parse, ParseExpression: parseTestExpression, Text: text, Disabled: c.disabled}
+	return &Context{Ctx: context.Background(), Resolver: c, Types: &types.Context{}, StoredGrammar: postgres.Grammar, ParseExpression: parseTestExpression, Text: text, Disabled: c.disabled}
 }
 
 // expressionText finds the text of a default or check: tests write them last in

@@ -26,7 +26,7 @@ func tableComputed(c *Context, t *catalog.Table) ([]ColumnValue, error) {
 		if err != nil {
 			return nil, err
 		}
-		v, _, err := bindTableExpression(&stored, t, e, nil, "index expressions")
+		v, _, err := BindTableExpression(&stored, t, e, nil, "index expressions")
 		if err != nil {
 			return nil, err
 		}
@@ -148,6 +148,7 @@ func (o *optimizer) implied(predicate Scalar, conditions []Scalar) bool {
 }
 
 func (o *optimizer) impliedBy(predicate, c Scalar) bool {
+	o.poll()
 	if equalScalar(predicate, c) {
 		return true
 	}

@@ -17,9 +17,9 @@ type Context struct {
 	// Types evaluates constants (the input functions of literals among them).
 	// Nil: the defaults.
 	Types *types.Context
-	// ParseStatement and ParseExpression parse what the catalog stores as text:
+	// StoredGrammar and ParseExpression parse what the catalog stores as text:
 	// views; defaults, checks and generated columns.
-	ParseStatement  func(text string) ([]parser.Statement, error)
+	StoredGrammar   parser.Grammar
 	ParseExpression func(text string) (parser.Expression, error)
 	// ParameterTypes are known in advance; nil ones and those that are missing
 	// are inferred.
@@ -53,8 +53,8 @@ type Context struct {
 	// nil for definitions.
 	Variable func(*parser.Variable) (types.Datum, *types.T, error)
 	List     func(context.Context, *parser.Listing) ([]types.Field, [][]types.Datum, error)
-	// ParseBody and ParseMySQL parse the bodies of functions in the two dialects. These are stored as they were written.
-	ParseBody, ParseMySQL func(text string) ([]parser.Statement, error)
+	// BodyGrammar and MySQLGrammar parse the bodies of functions in the two dialects, which are stored as written.
+	BodyGrammar, MySQLGrammar parser.Grammar
 	// Definition: the query is that of a view or a new table, so no client sees its results.
 	Definition bool
 }
@@ -63,13 +63,13 @@ type Context struct {
 // *parser.Insert, *parser.Update or *parser.Delete. Errors are *pgerror.Error
 // with PostgreSQL's words and a position, except those of the Resolver.
 func Build(c *Context, statement parser.Node) (*Plan, error) {
-	return buildStatement(c, statement)
+	return withBinder(c, func(b *binder) (*Plan, error) { return b.buildStatement(statement) })
 }
 
 // BuildCopyFrom plans COPY table (columns) FROM: an Insert over an Input that
 // has the columns in the order given (all visible ones if there are none). where may be nil.
 func BuildCopyFrom(c *Context, table *catalog.Table, columns []catalog.ColumnID, where parser.Expression) (*Plan, error) {
-	return buildCopyFrom(c, table, columns, where)
+	return withBinder(c, func(b *binder) (*Plan, error) { return b.buildCopyFrom(table, columns, where) })
 }
 
 // BindTableExpression binds a default, a check or the expression of a generated
@@ -79,7 +79,12 @@ func BuildCopyFrom(c *Context, table *catalog.Table, columns []catalog.ColumnID,
 // "DEFAULT expressions", "check constraints", "column generation expressions",
 // "index expressions". Defaults (of a nil table as well) see no columns.
 func BindTableExpression(c *Context, table *catalog.Table, expression parser.Expression, want *types.T, what string) (Scalar, []catalog.ColumnID, error) {
-	return bindTableExpression(c, table, expression, want, what)
+	var used []catalog.ColumnID
+	s, err := withBinder(c, func(b *binder) (s Scalar, err error) {
+		s, used, err = b.bindTableExpression(table, expression, want, what)
+		return s, err
+	})
+	return s, used, err
 }
 
 // TableComputed binds the columns that only indexes have (catalog.Column.Computed) as
@@ -132,7 +137,7 @@ type Reads struct {
 }
 
 // Explain prints a plan as PostgreSQL does. stats may be nil, or return nil
-// for nodes that never ran.
-func Explain(p *Plan, o ExplainOptions, stats func(Node) *ActualStats) []string {
-	return explain(p, o, stats)
+// for nodes that never ran. It fails only if the output exceeds the limits of c.
+func Explain(c *Context, p *Plan, o ExplainOptions, stats func(Node) *ActualStats) ([]string, error) {
+	return withBinder(c, func(b *binder) ([]string, error) { return b.explain(p, o, stats), nil })
 }

@@ -35,9 +35,6 @@ type trace struct {
 	rows map[*parser.Values][][]Scalar
 	// positions are the columns, from 1, that the keys in ORDER BY of a set operation name.
 	positions map[parser.Expression]int
-	// opaqueViews says that the views that the query reads are not expanded, which would take time exponential in their
-	// depth. It is not set for a query that is about to be stored, because MySQL's dialect looks through views.
-	opaqueViews bool
 	// joins are all joins of the query.
 	joins []*parser.Join
 	// outputs are the column names of each item of FROM that is not a join, after its aliases.
@@ -186,7 +183,7 @@ func DeparseQuery(c *Context, query parser.Query, style QueryStyle, columns ...s
 
 // DeparsePolicy prints a condition in the form of catalog.Policy.Using as pg_get_expr does.
 func DeparsePolicy(c *Context, stored string, pretty bool) (string, error) {
-	statements, err := c.ParseStatement(stored)
+	statements, err := c.StoredGrammar.Parse(stored)
 	if err != nil {
 		return "", err
 	}
@@ -196,10 +193,13 @@ func DeparsePolicy(c *Context, stored string, pretty bool) (string, error) {
 
 // deparseQuery binds a query and prints it with d. It may change the aliases in the query.
 func deparseQuery(c *Context, query parser.Query, d *deparser, columns []string) (string, error) {
-	b := newBinder(c)
+	return withBinder(c, func(b *binder) (string, error) { return b.deparseQuery(query, d, columns) })
+}
+
+func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string) (string, error) {
 	b.keep = true
 	b.trace = newTrace()
-	b.trace.opaqueViews = !d.qualify
+	b.opaqueViews = !d.qualify || !isLenient(query)
 	if _, err := b.query(&space{place: placeSelect, top: true}, query, queryOptions{}); err != nil {
 		return "", err
 	}

@@ -63,7 +63,7 @@ func (b *binder) domainValue(v Scalar, t *types.T) (_ Scalar, err error) {
 				return nil, err
 			}
 			own[i].Name = k.Name
-			if own[i].Expr, _, err = bindTableExpression(&stored, domain.ValueTable(), e, types.Boolean, "check constraints"); err != nil {
+			if own[i].Expr, err = b.bindCondition(&stored, domain.ValueTable(), e, "check constraints"); err != nil {
 				return nil, err
 			}
 		}
@@ -77,19 +77,20 @@ func (b *binder) domainValue(v Scalar, t *types.T) (_ Scalar, err error) {
 // DomainOf makes an expression of the type below a domain a value of the domain, for
 // schema changes.
 func DomainOf(c *Context, s Scalar, domain *types.T) (Scalar, error) {
-	return newBinder(c).asDomain(s, domain)
+	return withBinder(c, func(b *binder) (Scalar, error) { return b.asDomain(s, domain) })
 }
 
 // ValidatedDomainOf checks a stored value against those constraints of its type's domains that are not NOT VALID.
 func ValidatedDomainOf(c *Context, s Scalar) (Scalar, error) {
-	b := newBinder(c)
-	b.validatedOnly = true
-	return b.domainValue(s, s.Type())
+	return withBinder(c, func(b *binder) (Scalar, error) {
+		b.validatedOnly = true
+		return b.domainValue(s, s.Type())
+	})
 }
 
 // ColumnDefault binds the value that a column of a table gets where none is given.
 func ColumnDefault(c *Context, t *catalog.Table, column *catalog.Column) (Scalar, error) {
-	return newBinder(c).defaultValue(t, column)
+	return withBinder(c, func(b *binder) (Scalar, error) { return b.defaultValue(t, column) })
 }
 
 // inputOf returns the columns of COPY's input as values of the table's columns.

@@ -94,6 +94,7 @@ func (o *optimizer) distinctValues(t *catalog.Table, column catalog.ColumnID, ro
 // distinctOf estimates the distinct values of a plan's column by the table it
 // comes from, 0 if it comes from none.
 func (o *optimizer) distinctOf(id ColumnID) float64 {
+	o.poll()
 	m := o.metadata[id-1]
 	if t := o.estimates[m.Table]; t != nil {
 		return o.distinctValues(t, m.Attribute, o.tableRows(t))
@@ -136,6 +137,7 @@ type restriction struct {
 
 // restrict reads a condition as a restriction; nil if it is none or says more.
 func (o *optimizer) restrict(c Scalar) *restriction {
+	o.poll()
 	own := columnSet{}
 	used := columnsOf(c)
 	for _, id := range used.ids() {
@@ -500,6 +502,7 @@ func (o *optimizer) rangeShare(known *statistics.Column, low, high []*Bound) flo
 // share estimates the share of rows that meet a condition that restricts no column by
 // itself.
 func (o *optimizer) share(c Scalar) float64 {
+	o.poll()
 	switch x := c.(type) {
 	case *And:
 		return o.selectivity(x.Arguments)

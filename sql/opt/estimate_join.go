@@ -34,6 +34,7 @@ func (o *optimizer) tableColumn(s Scalar) ColumnID {
 
 // pairShare estimates the share of all pairs of rows in which columns are equal.
 func (o *optimizer) pairShare(pairs [][2]ColumnID) float64 {
+	o.poll()
 	share := 1.0
 	for len(pairs) > 0 {
 		// Those between the same two tables are looked at together: a key of several columns.
@@ -95,6 +96,7 @@ func (o *optimizer) keyShare(tables [2]catalog.ID, pairs [][2]ColumnID) float64 
 
 // joinRows estimates the result of a join.
 func (o *optimizer) joinRows(kind JoinKind, left, right Node, on []Scalar) float64 {
+	o.poll()
 	l, r := math.Max(left.Estimated().Rows, 0), math.Max(right.Estimated().Rows, 0)
 	switch kind {
 	case Semi:

@@ -11,9 +11,11 @@ import (
 
 // explainer prints a plan.
 type explainer struct {
-	p     *Plan
-	o     ExplainOptions
-	stats func(Node) *ActualStats
+	// limits bounds the output, which can be exponentially larger than the plan.
+	limits *binder
+	p      *Plan
+	o      ExplainOptions
+	stats  func(Node) *ActualStats
 	// values are the expressions that columns stand for, names the columns of
 	// tables with the alias of their scan.
 	values map[ColumnID]Scalar
@@ -24,7 +26,11 @@ type explainer struct {
 	several   bool
 	local     columnSet
 	subplans  []Node
+	level     int // of the node that is being described
 }
+
+// indentationBytes is what each level of the plan adds to the lines of a node below it, in the widest format.
+const indentationBytes = 64
 
 // explained is one node as it is printed, in any format.
 type explained struct {
@@ -39,8 +45,9 @@ type explained struct {
 	label string
 }
 
-func explain(p *Plan, o ExplainOptions, stats func(Node) *ActualStats) []string {
-	e := &explainer{p: p, o: o, stats: stats, values: map[ColumnID]Scalar{}, names: map[ColumnID]string{}, relations: map[ColumnID]string{}}
+func (b *binder) explain(p *Plan, o ExplainOptions, stats func(Node) *ActualStats) []string {
+	e := &explainer{limits: b, p: p, o: o, stats: stats,
+		values: map[ColumnID]Scalar{}, names: map[ColumnID]string{}, relations: map[ColumnID]string{}}
 	e.collect(p.Root)
 	root := e.node(p.Root)
 	if o.Format != TextFormat {
@@ -77,6 +84,7 @@ func (e *explainer) collect(n Node) {
 		}
 	}
 	walk = func(n Node) {
+		e.limits.poll()
 		switch x := n.(type) {
 		case *Scan:
 			scan(x.Table, x.Columns)
@@ -93,11 +101,10 @@ func (e *explainer) collect(n Node) {
 			}
 		}
 		nodeScalars(n, func(s Scalar) {
-			anyScalar(s, func(x Scalar) bool {
+			Walk(s, func(x Scalar) {
 				if q, ok := x.(*Subquery); ok {
 					walk(q.Query)
 				}
-				return false
 			})
 		})
 		for _, in := range n.Inputs() {
@@ -157,7 +164,14 @@ func (e *explainer) column(id ColumnID) string {
 }
 
 func (e *explainer) scalar(s Scalar) string {
-	return Deparse(s, e.column)
+	// The columns in s are printed as the expressions that they stand for, so the heights add up.
+	depth := e.limits.depth
+	e.limits.depth += heightOf(s) - 1
+	e.limits.descend(0)
+	text := Deparse(s, e.column)
+	e.limits.depth = depth
+	e.limits.charge(int64(len(text)))
+	return text
 }
 
 func (e *explainer) scalars(list []Scalar) string {
@@ -176,6 +190,7 @@ func (e *explainer) columns(ids []ColumnID) string {
 	for i, id := range ids {
 		names[i] = e.column(id)
 	}
+	e.limits.charge(int64(len(ids)) * 32)
 	return strings.Join(names, ", ")
 }
 
@@ -201,6 +216,9 @@ func (x *explained) add(name, value string) {
 
 // node describes a node and those below.
 func (e *explainer) node(n Node) *explained {
+	e.level++
+	defer func() { e.level-- }()
+	e.limits.charge(nodeBytes + int64(e.level)*indentationBytes)
 	x := &explained{node: n}
 	switch v := n.(type) {
 	case *Scan:

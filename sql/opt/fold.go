@@ -7,14 +7,19 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// ConstantFold evaluates what in s depends on nothing but constants.
+// ConstantFold evaluates what in s depends on nothing but constants. It returns s itself if that exceeds a limit.
 func ConstantFold(c *Context, s Scalar) Scalar {
-	b := newBinder(c)
-	var all func(Scalar) Scalar
-	all = func(x Scalar) Scalar {
-		return b.fold(mapChildren(x, all, func(n Node) Node { return n }))
+	folded, err := withBinder(c, func(b *binder) (Scalar, error) {
+		var all func(Scalar) Scalar
+		all = func(x Scalar) Scalar {
+			return b.fold(mapChildren(x, all, func(n Node) Node { return n }))
+		}
+		return all(s), nil
+	})
+	if err != nil {
+		return s
 	}
-	return all(s)
+	return folded
 }
 
 func allConstant(list []Scalar) bool {
@@ -32,7 +37,11 @@ func (b *binder) fold(s Scalar) Scalar {
 	if b.keep {
 		return s
 	}
+	b.poll()
 	folded := b.foldNode(s)
+	if k, ok := folded.(*Constant); ok && folded != s {
+		b.charge(k.Value.Size())
+	}
 	if folded != s && dropsOperands(s, folded) {
 		b.discarded = append(b.discarded, s)
 	}

@@ -30,7 +30,9 @@ func FuzzBuild(f *testing.F) {
 		for _, s := range statements {
 			plan, err := Build(c.context(text), s.AST)
 			if err == nil {
-				Explain(plan, ExplainOptions{Verbose: true}, nil)
+				_, err = Explain(c.context(text), plan, ExplainOptions{Verbose: true}, nil)
+			}
+			if err == nil {
 				err = checkPlan(plan)
 			}
 			if err != nil && pgerror.Code(err) == pgerror.Internal {

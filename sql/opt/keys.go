@@ -9,6 +9,7 @@ import (
 // isUnique reports whether no two rows of a node agree in some columns, NULLs
 // being equal to each other here: the columns hold a key of the rows.
 func (o *optimizer) isUnique(n Node, columns columnSet) bool {
+	o.poll()
 	switch x := n.(type) {
 	case *Scan:
 		fixed := addConstants(columns, x.Filter)
@@ -113,6 +114,7 @@ func equalTo(columns columnSet, on []Scalar) columnSet {
 // determines reports whether all rows of a node that agree in some columns have one
 // value in another.
 func (o *optimizer) determines(n Node, columns columnSet, id ColumnID) bool {
+	o.poll()
 	if columns.has(id) {
 		return true
 	}

@@ -54,6 +54,7 @@ func part(rows, all float64) float64 {
 
 // groupOf puts a normalized tree into the memo.
 func (o *optimizer) groupOf(n Node) *group {
+	o.poll()
 	switch x := n.(type) {
 	case *joinGroup:
 		return o.joinedGroup(n)
@@ -94,6 +95,7 @@ func (o *optimizer) best(g *group, r required) Node {
 			return w.plan
 		}
 	}
+	o.charge(nodeBytes / 4)
 	c := choice{o: o, required: r}
 	if g.node == nil {
 		o.offerJoins(&c, g)
@@ -128,6 +130,7 @@ func (c *choice) hopeless(startup, total float64) bool {
 
 // offer takes a plan, sorted if need be, where it is the cheapest so far.
 func (c *choice) offer(n Node) {
+	c.o.poll()
 	if len(c.order) > 0 {
 		n = c.o.sorted(n, c.order, c.fraction)
 	}

@@ -53,6 +53,8 @@ func (o *optimizer) optimize(root Node, wanted []ColumnID) (Node, error) {
 // normalize works from the top: what a subquery becomes is normalized with the
 // rest.
 func (o *optimizer) normalize(n Node) Node {
+	o.descend(0)
+	defer o.ascend()
 	switch x := n.(type) {
 	case *CommonScan:
 		if x.Table.inline {

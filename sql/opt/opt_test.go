@@ -110,7 +110,9 @@ func runCommand(c *testCatalog, d *datadriven.TestData) (string, error) {
 		if err := checkPlan(p); err != nil {
 			return "", err
 		}
-		return strings.Join(Explain(p, ExplainOptions{Verbose: d.HasArg("verbose"), Costs: d.HasArg("costs")}, nil), "\n") + "\n", nil
+		options := ExplainOptions{Verbose: d.HasArg("verbose"), Costs: d.HasArg("costs")}
+		lines, err := Explain(&Context{}, p, options, nil)
+		return strings.Join(lines, "\n") + "\n", err
 	case "columns":
 		p, err := buildText(c, d.Input)
 		if err != nil {

@@ -5,6 +5,7 @@ import "slices"
 // provided returns the keys that a planned node's rows are sorted by, and the
 // columns that have one value in all of them.
 func (o *optimizer) provided(n Node) ([]OrderKey, columnSet) {
+	o.poll()
 	switch x := n.(type) {
 	case *Scan:
 		p := &path{index: x.Index, equal: equalPrefix(x.Spans)}
@@ -115,6 +116,7 @@ func addConstants(constants columnSet, conditions []Scalar) columnSet {
 // required ones: columns of one value don't count, and NULLs' place doesn't
 // where there are none.
 func (o *optimizer) ordered(provided []OrderKey, constants columnSet, required []OrderKey, n Node) bool {
+	o.poll()
 	i := 0
 	var seen columnSet
 	for _, want := range required {

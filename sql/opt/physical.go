@@ -79,6 +79,7 @@ func (o *optimizer) planOther(g *group) Node {
 
 // planScalar plans the subqueries in an expression, each once.
 func (o *optimizer) planScalar(s Scalar) Scalar {
+	o.poll()
 	if !HasSubquery(s) {
 		return s
 	}

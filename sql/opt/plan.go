@@ -23,7 +23,9 @@ import (
 
 // Plan is a statement that is ready to run.
 type Plan struct {
-	Root Node
+	// Bytes estimates the memory that the plan takes.
+	Bytes int64
+	Root  Node
 	// Columns are what the client gets, in order; none for statements that
 	// return no rows.
 	Columns []ResultColumn

@@ -9,6 +9,7 @@ import (
 // prune cuts away what nobody needs: columns of scans, computed columns,
 // aggregates. needed are the columns that those above want.
 func (o *optimizer) prune(n Node, needed columnSet) Node {
+	o.poll()
 	switch x := n.(type) {
 	case *Scan:
 		c := *x
@@ -218,7 +219,7 @@ func (o *optimizer) mergeProjects(above, below *Project) Node {
 	values := map[ColumnID]Scalar{}
 	merged := &Project{Input: below.Input}
 	for _, i := range below.Items {
-		if isVolatile(i.Value) || HasSubquery(i.Value) {
+		if o.poll(); isVolatile(i.Value) || HasSubquery(i.Value) || tooHigh(i.Value) {
 			return nil
 		}
 		if slices.Contains(above.Keep, i.ID) {

@@ -22,6 +22,7 @@ const (
 // pullUp takes the conditions that refer to outer columns out of a normalized
 // query, for a join to check them. It returns the rest, which then is independent.
 func (o *optimizer) pullUp(n Node, e exactness) (Node, []Scalar, bool) {
+	o.poll()
 	if free := freeColumns(n); free.empty() {
 		return n, nil, true
 	}

@@ -47,6 +47,7 @@ func filtered(n Node, conditions []Scalar) Node {
 // push moves conditions into a tree, as far down as they hold the same rows back.
 // Every condition in is checked somewhere in the result.
 func (o *optimizer) push(n Node, conditions []Scalar) Node {
+	o.poll()
 	if slices.ContainsFunc(conditions, isNeverTrue) {
 		return emptyNode(n)
 	}
@@ -168,6 +169,7 @@ func (o *optimizer) pushProject(x *Project, conditions []Scalar) Node {
 
 // refold folds constants again after columns were replaced.
 func (o *optimizer) refold(s Scalar) Scalar {
+	o.poll()
 	var all func(Scalar) Scalar
 	all = func(x Scalar) Scalar {
 		return o.fold(mapChildren(x, all, func(n Node) Node { return n }))
@@ -441,6 +443,7 @@ func (g *joinGroup) connected() *joinGroup {
 // factorOr takes out of an OR what all its arms have in common:
 // (a AND b) OR (a AND c) → a AND (b OR c).
 func (o *optimizer) factorOr(c Scalar) []Scalar {
+	o.poll()
 	or, ok := c.(*Or)
 	if !ok {
 		return []Scalar{c}
@@ -479,6 +482,7 @@ const worthImplying = 0.9
 // The OR itself must still be checked. How many rows it keeps is estimated with regard to
 // what has been left out before.
 func (o *optimizer) impliedFor(or *Or, own columnSet) []Scalar {
+	o.poll()
 	about := aboutOnly(or, own)
 	if about == nil {
 		return nil

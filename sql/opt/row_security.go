@@ -205,7 +205,7 @@ func (b *binder) policyCondition(s *rowSecurity, p *catalog.Policy, text string,
 		return nil, pgerror.Newf(pgerror.InvalidObjectDefinition,
 			"infinite recursion detected in policy for relation %q", s.table.Name)
 	}
-	statements, err := b.c.ParseStatement(text)
+	statements, err := b.parse(b.c.StoredGrammar, text)
 	if err != nil {
 		return nil, err
 	}

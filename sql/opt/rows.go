@@ -34,6 +34,7 @@ func (g *group) Inputs() []Node {
 func (g *group) Estimated() *Estimate { return &Estimate{Rows: g.rows} }
 
 func (o *optimizer) estimateRows(g *group) float64 {
+	o.poll()
 	if len(g.inputs) == 0 {
 		return o.leafRows(g.node)
 	}

@@ -18,6 +18,8 @@ const (
 	maxRepeatedNodes = 100_000
 	// maxSubstitutionGrowth bounds the nodes that a rewrite may add by copying the values of computed columns.
 	maxSubstitutionGrowth = 1000
+	// maxSubstitutedHeight is the height of the highest expression that takes part in a substitution.
+	maxSubstitutedHeight = 500
 )
 
 // sizeOf returns the number of nodes in s, including those of subqueries. It stops counting above limit.
@@ -28,6 +30,16 @@ func sizeOf(s Scalar, limit int) (size int) {
 	})
 	return size
 }
+
+// heightOf returns the number of levels in s, not counting those in the queries of subqueries.
+func heightOf(s Scalar) (height int) {
+	scalarChildren(s, func(x Scalar) { height = max(height, heightOf(x)) })
+	return height + 1
+}
+
+// tooHigh reports whether a value is too high to be substituted in another expression. Repeated substitution could
+// otherwise make a tree of any height.
+func tooHigh(s Scalar) bool { return heightOf(s) > maxSubstitutedHeight }
 
 // sharing collects the operands of one construct that are evaluated once.
 type sharing struct {
@@ -73,7 +85,8 @@ func (h *sharing) finish(body Scalar, err error) (Scalar, error) {
 		return nil, err
 	}
 	for _, let := range slices.Backward(h.lets) {
-		if !h.b.keep && countUses(body, let.ID) <= 1 {
+		h.b.poll()
+		if !h.b.keep && countUses(body, let.ID) <= 1 && !tooHigh(let.Value) {
 			body = substitute(body, map[ColumnID]Scalar{let.ID: let.Value})
 			continue
 		}
@@ -105,10 +118,13 @@ func countUses(s Scalar, id ColumnID) (uses int) {
 func growsTooMuch(s Scalar, values map[ColumnID]Scalar) bool {
 	var seen columnSet
 	growth := 0
-	return anyScalar(s, func(x Scalar) bool {
+	return tooHigh(s) || anyScalar(s, func(x Scalar) bool {
 		if v, ok := x.(*Variable); ok && values[v.ID] != nil {
 			if seen.has(v.ID) {
 				growth += sizeOf(values[v.ID], maxSubstitutionGrowth+1) - 1
+			}
+			if !seen.has(v.ID) && tooHigh(values[v.ID]) {
+				return true
 			}
 			seen.add(v.ID)
 		}

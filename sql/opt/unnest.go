@@ -16,6 +16,7 @@ import (
 //
 // A condition that compares with a subquery of one row may become a join as well.
 func (o *optimizer) unnest(c Scalar, input Node) (*Join, bool) {
+	o.poll()
 	negated := false
 	if not, ok := c.(*Not); ok {
 		negated, c = true, not.Argument
@@ -169,6 +170,7 @@ func (o *optimizer) unnestLateral(j *Join) {
 // decorrelate replaces subqueries in s that depend on the row by joins of the
 // input, as far as there are any that yield the same.
 func (o *optimizer) decorrelate(s Scalar, input Node) (Scalar, Node) {
+	o.poll()
 	if !HasSubquery(s) {
 		return s, input
 	}

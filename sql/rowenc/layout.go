@@ -233,7 +233,7 @@ func (l *Layout) AppendValue(b []byte, row []types.Datum) ([]byte, error) {
 		b = binary.AppendUvarint(b, uint64(len(pk)))
 		b = append(b, pk...)
 	}
-	last := catalog.ColumnID(0)
+	last, omitted := catalog.ColumnID(0), 0
 	for i := range l.value {
 		c := &l.value[i]
 		d := row[c.ordinal]
@@ -245,10 +245,14 @@ func (l *Layout) AppendValue(b []byte, row []types.Datum) ([]byte, error) {
 		if d.Null || c.alsoInKey && !looksLost(c.typ, d) {
 			continue
 		}
+		if len(b)-start+len(d.S) > MaxRowBytes { // The row is refused, so the value need not be copied.
+			omitted += len(d.S)
+			continue
+		}
 		b = appendColumn(b, uint32(c.column-last), c.typ, d)
 		last = c.column
 	}
-	if size := len(b) - start; size > MaxRowBytes {
+	if size := len(b) - start + omitted; size > MaxRowBytes {
 		return nil, pgerror.Newf(pgerror.ProgramLimitExceeded, "row is too big: size %d, maximum size %d", size, MaxRowBytes).
 			WithDetail("The row is one of table \"%s\".", l.Table.Name).
 			WithHint("Cut large values into several rows.")

@@ -47,10 +47,10 @@ func display(t parser.TableName) string { return nameOf(t).String() }
 func (env *Env) planContext(ctx context.Context) *opt.Context {
 	return &opt.Context{
 		Ctx: ctx, Resolver: env.Catalog, Types: env.Types, Text: env.Text,
-		ParseStatement:  postgres.ParseStored,
+		StoredGrammar:   postgres.StoredGrammar,
 		ParseExpression: ParseExpression,
-		ParseBody:       postgres.Parse,
-		ParseMySQL:      mysql.Parse,
+		BodyGrammar:     postgres.Grammar,
+		MySQLGrammar:    mysql.Grammar(0),
 		Definition:      true,
 	}
 }

@@ -29,8 +29,43 @@ import (
 // Parser parses texts, one at a time. The zero value is ready.
 type Parser struct{ grammar *tidb.Parser }
 
-// Parse is Parser.Parse in the default mode, for texts that come seldom.
-func Parse(text string) ([]parser.Statement, error) { return new(Parser).Parse(text, 0) }
+// Grammar returns the front end for texts in a mode whose size a client controls.
+func Grammar(mode mysqltypes.Mode) parser.Grammar {
+	return parser.Grammar{
+		Parse: func(text string) ([]parser.Statement, error) { return new(Parser).Parse(text, mode) },
+		Nodes: func(text string) int { return nodes(text, mode) },
+	}
+}
+
+// paddingPerNode is how many of the blanks in front of a statement of PostgreSQL's count as a node. Each such statement
+// is padded to its offset, so the work for many of them is quadratic.
+const paddingPerNode = 4 << 10
+
+// nodes is parser.Grammar.Nodes.
+func nodes(query string, mode mysqltypes.Mode) (n int) {
+	for s := (scanner{text: query, mode: mode}); s.position < len(query); {
+		start, count := s, 0
+		t := s.next()
+		for ; t.kind != endOfText && query[t.begin] != ';'; t = s.next() {
+			count++
+		}
+		// PostgreSQL's grammar may find tokens in what is a string or a comment here.
+		if count > maxChain || start.reachesPostgres() {
+			count = max(count, postgres.Nodes(query[start.position:t.begin])) + start.position/paddingPerNode
+		}
+		n += count
+	}
+	return n
+}
+
+// reachesPostgres reports whether PostgreSQL's grammar is given the next statement, or a part of it.
+func (s scanner) reachesPostgres() bool {
+	begin := s.position
+	tokens, end := s.statement()
+	own := strings.TrimLeft(s.text[begin:end], spaces)
+	l := &lowering{text: s.text, mode: s.mode, tokens: tokens, begin: end - len(own), end: end}
+	return len(tokens) > 0 && (l.wrappedQuery() > 0 || l.isPostgres())
+}
 
 // Parse parses a text of any number of statements. Errors are *pgerror.Error, with a position where
 // one is known: 42601 for bad syntax, 54001 for what is nested too deeply, 0A000 for what Cairn lacks.

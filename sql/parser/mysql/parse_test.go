@@ -24,7 +24,7 @@ func TestRouting(t *testing.T) {
 		if l := (&lowering{text: text, tokens: tokens, end: end}); l.isPostgres() != toPostgres {
 			t.Errorf("%s: to PostgreSQL's grammar: %t", text, !toPostgres)
 		}
-		if _, err := Parse(text); err != nil {
+		if _, err := Grammar(0).Parse(text); err != nil {
 			t.Errorf("%s: %v", text, err)
 		}
 	}
@@ -38,7 +38,7 @@ func TestRefusals(t *testing.T) {
 		"SELECT 1 +": "42601 end of input", "SELECT ?, $1": "42601 not both", "SELECT '\xff'": "22021 UTF8", "SELECT " + strings.Repeat("-(", 5000) + "1": "54001 too complex",
 	} {
 		code, words, _ := strings.Cut(want, " ")
-		if _, err := Parse(text); pgerror.Code(err) != code || !strings.Contains(err.Error(), words) {
+		if _, err := Grammar(0).Parse(text); pgerror.Code(err) != code || !strings.Contains(err.Error(), words) {
 			t.Errorf("%.60s: %v, want %s", text, err, want)
 		}
 	}

@@ -32,7 +32,10 @@ func parseExtension(text string) ([]parser.Statement, bool, error) {
 			if err != nil {
 				return nil, false, err
 			}
-			statements = append(statements, own...)
+			for _, s := range own {
+				s.Text = text[s.Offset:][:len(s.Text)] // Otherwise each statement would keep its own padded copy.
+				statements = append(statements, s)
+			}
 			continue
 		}
 		found = true

@@ -14,15 +14,11 @@ import (
 // Measured with pg_query_go v6.2.5: protobuf gives up at a depth of 10,000,
 // which an operator chain reaches at about 5,000 terms (two messages a level)
 // and nested parentheses never do (they leave no trace in the tree, but take
-// bison's stack, which is bounded at 10,000). Chains of AND and OR are flat, but
-// only where they are not mixed, so they count as well.
+// bison's stack, which is bounded at 10,000). Chains of AND and OR are flat.
 const (
 	maxNesting = 500
-	// maxChain bounds the operators between two separators (a comma, a
-	// parenthesis, a semicolon) at one level.
-	maxChain = 2000
-	// maxDepth bounds the sum over the open levels.
-	maxDepth = 2500
+	// maxHeight bounds the operators on any path from the root of the tree to a leaf.
+	maxHeight = 2500
 	// MaxStatementBytes bounds a text.
 	MaxStatementBytes = 64 << 20
 )
@@ -43,33 +39,101 @@ func guard(text string) error {
 		return pgerror.New(pgerror.ProgramLimitExceeded, fmt.Sprintf("the statement has %d bytes; at most %d are taken", len(text), MaxStatementBytes)).
 			WithHint("Load large data with COPY, or in several statements.")
 	}
-	var chains [maxNesting + 1]int // operators since the last separator, by level
-	level, depth := 0, 0
-	s := scanner{text: text}
-	for {
+	levels := make([]level, 1, 8)
+	for s := (scanner{text: text}); ; {
 		t := s.next()
-		switch t {
+		switch top := &levels[len(levels)-1]; t {
 		case tokenEnd:
 			return nil
 		case tokenOpen:
-			if level++; level > maxNesting {
-				return tooComplex(characterAt(text, s.at))
-			}
-			chains[level] = 0
+			levels = append(levels, level{isCase: isNameByte(text[s.at])})
 		case tokenClose:
-			if level > 0 {
-				depth -= chains[level]
-				level--
-			}
+			levels = closeLevel(levels, isNameByte(text[s.at]))
 		case tokenSeparator:
-			depth -= chains[level]
-			chains[level] = 0
-		case tokenOperator:
-			chains[level]++
-			depth++
-			if chains[level] > maxChain || depth > maxDepth {
-				return tooComplex(characterAt(text, s.at))
+			top.endOperand()
+			if text[s.at] == ';' && len(levels) == 1 {
+				*top = level{}
 			}
+		case tokenAnd:
+			if top.inBetween {
+				top.inBetween = false
+			} else {
+				top.endOperand()
+			}
+		case tokenClause:
+			top.endOperand()
+		case tokenBetween:
+			top.inBetween = true
+			top.operators++
+		case tokenOperator:
+			top.operators++
+		case tokenCombiner:
+			// No CASE contains one directly, so the open ones were column labels, as in "SELECT 1 case UNION ...".
+			levels = closeCases(levels)
+			levels[len(levels)-1].endOperand()
+			levels[len(levels)-1].combiners++
+		}
+		if len(levels) > maxNesting+1 || levels[len(levels)-1].height() > maxHeight {
+			return tooComplex(characterAt(text, s.at))
+		}
+	}
+}
+
+// level is a statement, or a part of it in parentheses, in brackets or between CASE and END.
+type level struct {
+	isCase bool
+	// inBetween is set if the next AND belongs to a BETWEEN.
+	inBetween bool
+	// combiners counts the joins and set operations. Each makes the tree higher, even if commas lie between them.
+	combiners int
+	// operators counts those of the current operand, and nested is the height of the highest level within it.
+	operators, nested int
+	// finished is the height of the highest operand before the current one.
+	finished int
+}
+
+// height returns an upper bound for the height of the level's tree so far.
+func (l *level) height() int { return l.combiners + max(l.finished, l.operators+l.nested) }
+
+func (l *level) endOperand() {
+	l.finished, l.operators, l.nested = max(l.finished, l.operators+l.nested), 0, 0
+}
+
+// closeLevel handles END or a closing parenthesis or bracket. An END without a CASE is a label or a statement.
+func closeLevel(levels []level, isEnd bool) []level {
+	if !isEnd {
+		levels = closeCases(levels)
+	}
+	if len(levels) == 1 || levels[len(levels)-1].isCase != isEnd {
+		return levels
+	}
+	return popLevel(levels)
+}
+
+func closeCases(levels []level) []level {
+	for levels[len(levels)-1].isCase {
+		levels = popLevel(levels)
+	}
+	return levels
+}
+
+func popLevel(levels []level) []level {
+	last := len(levels) - 1
+	levels[last-1].nested = max(levels[last-1].nested, levels[last].height()+1)
+	return levels[:last]
+}
+
+// Nodes is parser.Grammar.Nodes for this dialect.
+func Nodes(text string) (nodes int) {
+	for s := (scanner{text: text}); ; {
+		switch t := s.next(); {
+		case t == tokenEnd:
+			return nodes
+		case t == tokenClose || text[s.at] == ',':
+		case t == tokenOpen || text[s.at] == '\'' || text[s.at] == '$' || text[s.at] >= '0' && text[s.at] <= '9':
+			nodes++
+		default: // Names and operators have a list of strings below them.
+			nodes += 2
 		}
 	}
 }
@@ -91,7 +155,11 @@ const (
 	tokenOpen  // ( [ CASE
 	tokenClose // ) ] END
 	tokenSeparator
-	tokenOperator // anything that may add a level to the tree
+	tokenOperator // anything else that may add a level to the tree
+	tokenAnd
+	tokenBetween
+	tokenClause   // OR WHEN THEN, which end an operand as a comma does
+	tokenCombiner // JOIN UNION INTERSECT EXCEPT
 )
 
 // scanner follows PostgreSQL's lexical rules (scan.l) as far as they decide
@@ -100,6 +168,8 @@ type scanner struct {
 	text string
 	pos  int
 	at   int // where the last token began
+	// afterDot is set if the last token was a dot, after which no word is a keyword.
+	afterDot bool
 }
 
 func (s *scanner) peek(i int) byte {
@@ -115,7 +185,8 @@ func (s *scanner) next() token {
 	if s.pos >= len(s.text) {
 		return tokenEnd
 	}
-	c := s.text[s.pos]
+	c, afterDot := s.text[s.pos], s.afterDot
+	s.afterDot = c == '.'
 	switch {
 	case c == '(' || c == '[':
 		s.pos++
@@ -141,7 +212,10 @@ func (s *scanner) next() token {
 		}
 		return tokenOther
 	case isNameByte(c):
-		return s.word()
+		if t := s.word(); !afterDot {
+			return t
+		}
+		return tokenOther
 	case c == ':' && s.peek(1) == ':':
 		s.pos += 2
 		return tokenOperator
@@ -201,13 +275,26 @@ func (s *scanner) quoted(quote byte, backslash bool) {
 			s.pos += 2
 		case c == quote:
 			s.pos++
-			return
+			if !backslash || !s.continues() {
+				return
+			}
 		case c == '\\' && backslash:
 			s.pos = min(s.pos+2, len(s.text))
 		default:
 			s.pos++
 		}
 	}
+}
+
+// continues moves past the opening quote of a string that continues the one that has just ended, if there is one.
+// Backslashes keep their meaning in it. Two strings without a line break between them are a syntax error anyway.
+func (s *scanner) continues() bool {
+	ahead := *s
+	if ahead.skipSpace(); ahead.peek(0) != '\'' {
+		return false
+	}
+	s.pos = ahead.pos + 1
+	return true
 }
 
 // dollar skips $1, or a dollar-quoted string.
@@ -252,28 +339,34 @@ func (s *scanner) word() token {
 		s.quoted(s.peek(0), false)
 		return tokenOther
 	}
-	switch {
-	case equalFold(w, "case"):
+	return keyword(w)
+}
+
+// keyword returns the kind of a word.
+func keyword(w string) token {
+	var lower [len("intersect")]byte
+	if len(w) > len(lower) {
+		return tokenOther
+	}
+	for i := range len(w) {
+		lower[i] = w[i] | 0x20
+	}
+	switch string(lower[:len(w)]) {
+	case "case":
 		return tokenOpen
-	case equalFold(w, "end"):
+	case "end":
 		return tokenClose
-	case equalFold(w, "and"), equalFold(w, "or"), equalFold(w, "not"), equalFold(w, "is"), equalFold(w, "like"), equalFold(w, "ilike"), equalFold(w, "similar"),
-		equalFold(w, "between"), equalFold(w, "in"), equalFold(w, "collate"), equalFold(w, "at"), equalFold(w, "union"), equalFold(w, "intersect"), equalFold(w, "except"),
-		equalFold(w, "join"), equalFold(w, "isnull"), equalFold(w, "notnull"), equalFold(w, "operator"), equalFold(w, "explain"), equalFold(w, "prepare"), equalFold(w, "overlaps"):
+	case "and":
+		return tokenAnd
+	case "between":
+		return tokenBetween
+	case "or", "when", "then":
+		return tokenClause
+	case "join", "union", "intersect", "except":
+		return tokenCombiner
+	case "not", "is", "like", "ilike", "similar", "in", "collate", "at", "isnull", "notnull", "operator", "explain",
+		"prepare", "overlaps":
 		return tokenOperator
 	}
 	return tokenOther
-}
-
-// equalFold compares ASCII without case; lower is in lower case.
-func equalFold(w, lower string) bool {
-	if len(w) != len(lower) {
-		return false
-	}
-	for i := range len(w) {
-		if c := w[i] | 0x20; c != lower[i] {
-			return false
-		}
-	}
-	return true
 }

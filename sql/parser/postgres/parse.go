@@ -16,6 +16,12 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
+// Grammar and StoredGrammar are Parse and ParseStored for texts whose size a client controls.
+var (
+	Grammar       = parser.Grammar{Parse: Parse, Nodes: Nodes}
+	StoredGrammar = parser.Grammar{Parse: ParseStored, Nodes: Nodes}
+)
+
 // Parse parses a text of any number of statements. Errors are *pgerror.Error
 // with a position: 42601 for bad syntax, 54001 for text that is too complex
 // to parse safely, 0A000 for what the grammar knows and Cairn's tree does not.

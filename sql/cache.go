@@ -1,0 +1,84 @@
+package sql
+
+import "sync"
+
+// cache is a map for all sessions of a node, bounded by the number and the total size of its entries. When it is full,
+// entries that were not used lately make room. It is safe for concurrent use.
+type cache[K, V comparable] struct {
+	mu      sync.Mutex // guards the fields below
+	entries map[K]*cacheEntry[V]
+	bytes   int64
+}
+
+type cacheEntry[V any] struct {
+	value V
+	bytes int64
+	used  bool
+}
+
+const (
+	maxCacheEntries = 4096
+	maxCacheBytes   = 32 << 20
+	// maxCacheEntryBytes keeps a few large entries from displacing all others.
+	maxCacheEntryBytes = maxCacheBytes / 16
+)
+
+// get returns the value of a key, or the zero value.
+func (c *cache[K, V]) get(key K) (value V) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if e := c.entries[key]; e != nil {
+		value, e.used = e.value, true
+	}
+	return value
+}
+
+// put stores a value that takes the given bytes together with its key, unless it is too large.
+func (c *cache[K, V]) put(key K, value V, bytes int64) {
+	if bytes > maxCacheEntryBytes {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.entries == nil {
+		c.entries = make(map[K]*cacheEntry[V])
+	}
+	c.removeLocked(key)
+	if len(c.entries) >= maxCacheEntries || c.bytes+bytes > maxCacheBytes {
+		c.evictLocked()
+	}
+	c.entries[key] = &cacheEntry[V]{value: value, bytes: bytes}
+	c.bytes += bytes
+}
+
+// forget removes a key if it has the given value.
+func (c *cache[K, V]) forget(key K, value V) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if e := c.entries[key]; e != nil && e.value == value {
+		c.removeLocked(key)
+	}
+}
+
+func (c *cache[K, V]) removeLocked(key K) {
+	if e := c.entries[key]; e != nil {
+		c.bytes -= e.bytes
+		delete(c.entries, key)
+	}
+}
+
+// evictLocked frees an eighth of both limits. It visits the entries in the random order of maps, and spares those that
+// were used since its last visit as far as there are others.
+func (c *cache[K, V]) evictLocked() {
+	for range 2 {
+		for key, e := range c.entries {
+			if len(c.entries) <= maxCacheEntries*7/8 && c.bytes <= maxCacheBytes*7/8 {
+				return
+			}
+			if !e.used {
+				c.removeLocked(key)
+			}
+			e.used = false
+		}
+	}
+}
