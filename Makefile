@@ -20,7 +20,7 @@ RACE_LONG := $(RACE_LONG)|TestIdleGroupsSleep|TestPowerFailureWhileRanges|TestTh
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol random-transactions random-queries random-concurrency random-functions each-function
-.PHONY: background-checks long-test broken-rules damage-test
+.PHONY: background-checks long-test broken-rules damage-test statement-limits
 .PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-analysis bench-dialects profile clean allocator-sim
 
 help: ## show this list
@@ -98,6 +98,9 @@ simulation: ## whole clusters under virtual time, with faults
 damage-test: build ## damage every kind of file in a store in every way, in simulation and with real processes
 	CAIRN_SIM_SEEDS=$(or $(SEEDS),5) $(TEST) -count=1 -run 'Damaged|CorruptBlock|OutdatedCopy|Recovery|Salvage' ./test/sim
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -run Damaged ./test/cluster -all-damage
+
+statement-limits: build ## huge and pathological statements from 32 connections, with bounds on memory and time
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v -run 'AllShapes|LargeStatements' ./test/security -all-shapes
 
 broken-rules: ## break the store's rules one at a time; the simulation must notice each
 	$(TEST) -count=1 -tags brokenrules -run 'BrokenRules' ./test/sim

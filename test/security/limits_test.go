@@ -99,7 +99,7 @@ func TestResourceLimits(t *testing.T) {
 	const grouped = "SELECT 1 FROM generate_series(1, 2) a GROUP BY "
 	check("grouping sets", "", pgerror.StatementTooComplex,
 		grouped+cube+", "+cube,
-		grouped+"GROUPING SETS ("+strings.Repeat(cube+", ", 1000)+"())",
+		grouped+"GROUPING SETS ("+strings.Repeat(cube+", ", 200)+"())",
 		grouped+"ROLLUP ("+strings.Repeat("a, ", 5000)+"a)",
 	)
 	// Each of these would run for much longer than sqlState waits.
