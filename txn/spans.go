@@ -50,9 +50,9 @@ func (s *spanSet) add(span kvpb.Span) {
 // condensed sooner or later, and sorting them again and again costs more.
 const joinedKeys = 32
 
-// isLarge reports whether the key of a value must be listed as a span of its own. Resolving an intent rewrites its value,
-// and a range bounds the bytes of a batch of resolutions only for spans. Hundreds of single keys are resolved in one
-// Raft command.
+// isLarge reports whether the key of a value must be listed as a span of its own. Resolving an intent rewrites its
+// value, and a range bounds the bytes of a batch of resolutions only for spans. Hundreds of single keys are resolved in
+// one Raft command.
 func isLarge(v bufferedValue) bool { return len(v.value) > 8<<10 }
 
 // addBuffer adds the keys of a buffer that is laid down as a flight.

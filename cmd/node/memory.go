@@ -64,8 +64,8 @@ func (l heapLimits) limit(liveBytes int64) int64 {
 func limitHeap(l heapLimits) {
 	found := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/gomemlimit:bytes"}}
 	metrics.Read(found)
-	if limit := l.limit(int64(found[0].Value.Uint64())); uint64(limit) != found[1].Value.Uint64() { // It stops the world.
-		debug.SetMemoryLimit(limit)
+	if limit := l.limit(int64(found[0].Value.Uint64())); uint64(limit) != found[1].Value.Uint64() {
+		debug.SetMemoryLimit(limit) // It stops the world.
 	}
 	runtime.AddCleanup(new(*byte), limitHeap, l)
 }

@@ -390,8 +390,8 @@ type Header struct {
 	// an exhausted bound return Resume = their whole span.
 	MaxKeys     int64
 	TargetBytes int64
-	// GetBytes bounds the values that each range returns for a batch that consists of Gets only; 0: no bound. A Get behind
-	// the bound is not evaluated, and its Resume is its key. Older nodes ignore the bound.
+	// GetBytes bounds the values that each range returns for a batch that consists of Gets only; 0: no bound. A Get
+	// behind the bound is not evaluated, and its Resume is its key. Older nodes ignore the bound.
 	GetBytes int64
 	// CanForwardReadTimestamp: the transaction has read nothing so far, so that
 	// a retryable conflict may be answered by moving its read timestamp on the

@@ -369,8 +369,8 @@ func (f *fetcher) close() {
 	f.account.release()
 }
 
-// getEach sends a batch of Gets, and calls visit with the index and the response of each. It asks for a page of bytes at
-// a time, because a thousand large rows do not fit in memory.
+// getEach sends a batch of Gets, and calls visit with the index and the response of each. It asks for a page of bytes
+// at a time, because a thousand large rows do not fit in memory.
 func (rt *runtime) getEach(ctx context.Context, b *txn.Batch, visit func(int, *kvpb.Response) error) error {
 	requests := b.Requests
 	defer func() { b.Requests = requests }()

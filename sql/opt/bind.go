@@ -181,7 +181,8 @@ func (b *binder) buildStatement(statement parser.Node) (*Plan, error) {
 		q, err = b.merge(s)
 	case parser.Query:
 		b.opaqueViews = b.c.Definition && b.c.DescribeOnly && !isLenient(s)
-		if q, err = b.query(&space{place: placeSelect, top: true}, s, queryOptions{}); err == nil && isLenient(s) && !b.c.Definition {
+		q, err = b.query(&space{place: placeSelect, top: true}, s, queryOptions{})
+		if err == nil && isLenient(s) && !b.c.Definition {
 			err = b.present(q)
 		}
 	default:

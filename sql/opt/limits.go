@@ -11,7 +11,8 @@ import (
 // for the parts that they make, and count how deeply they recurse.
 //
 // When a limit is exceeded, they unwind with a panic that withBinder turns into an error, as encoding/json does. Most
-// functions of the optimizer cannot fail otherwise, and some callers in the binder discard errors to try an alternative.
+// functions of the optimizer cannot fail otherwise, and some callers in the binder discard errors to try an
+// alternative.
 
 // The memory that a part of a plan takes, including the copies that the optimizer makes of it.
 const (

@@ -108,12 +108,16 @@ func (n target) closedStatementsAreReleased(t *testing.T) {
 	}
 }
 
-// largeRowsAreReadInPages reads more bytes by key than a session may keep. Some rows are the transaction's own.
+// largeRowsAreReadInPages reads more bytes by key than a session may keep. The rows lie in several ranges, and
+// some are the transaction's own.
 func (n target) largeRowsAreReadInPages(t *testing.T) {
 	conn := n.attacker(t)
-	const insert = "INSERT INTO big SELECT g, 1, repeat('x', 10000) FROM generate_series(%d, %d, %d) g ON CONFLICT DO NOTHING"
+	if got := sqlState(t, n.Connect(t), "ALTER TABLE attacker.big SPLIT AT VALUES (400), (950)"); got != "" {
+		t.Fatalf("splitting the table: got SQLSTATE %s", got)
+	}
+	const insert = "INSERT INTO big SELECT g, 1, repeat('x', 10000) FROM generate_series(%d, %d) g"
 	for first := 1; first < 1000; first += 100 {
-		if got, err := run(t.Context(), conn, fmt.Sprintf(insert, first, first+99, 1)); got != "" || err != nil {
+		if got, err := run(t.Context(), conn, fmt.Sprintf(insert, first, first+99)); got != "" || err != nil {
 			t.Fatal(got, err)
 		}
 	}

@@ -102,7 +102,8 @@ var parserShapes = []shape{
 	nested("parentheses", 1_000_000, "SELECT %s", "(", "1", ")"),
 	nested("arrays", 100_000, "SELECT %s", "ARRAY[", "1", "]"),
 	{name: "function body", largest: 2_000_000, text: func(n int) string {
-		return "BEGIN; CREATE FUNCTION pg_temp.f() RETURNS bool LANGUAGE sql AS 'SELECT 1 IN (" + list(n, "#", ",") + ")'"
+		return "BEGIN; CREATE FUNCTION pg_temp.f() RETURNS bool LANGUAGE sql AS 'SELECT 1 IN (" +
+			list(n, "#", ",") + ")'"
 	}},
 }
 
@@ -118,7 +119,8 @@ var plannerShapes = []shape{
 		"CREATE FUNCTION g#(a int) RETURNS int LANGUAGE sql AS 'SELECT g~(a)"+chain+"'", "SELECT g#(a) FROM t"),
 	{name: "nested deep functions", largest: 400,
 		setup: func(int) []string {
-			return []string{"CREATE FUNCTION deep(a int) RETURNS int LANGUAGE sql AS 'SELECT a" + list(2000, "+0", "") + "'"}
+			return []string{"CREATE FUNCTION deep(a int) RETURNS int LANGUAGE sql AS 'SELECT a" +
+				list(2000, "+0", "") + "'"}
 		},
 		text: nested("", 0, "SELECT %s FROM t", "deep(", "a", ")").text},
 	{name: "recursive domain", largest: 10, text: func(int) string { return "SELECT 1::again" },
@@ -143,7 +145,8 @@ var plannerShapes = []shape{
 		"EXISTS (SELECT FROM t t# WHERE t#.a = t~.a AND ", "true", ")"),
 	nested("scalar subqueries", 400, "SELECT %s FROM t t0",
 		"(SELECT max(t#.a) FROM t t# WHERE t#.b = t~.b AND t#.c < ", "1", ")"),
-	nested("IN subqueries", 400, "SELECT count(*) FROM t WHERE %s", "a = 0 OR a NOT IN (SELECT a FROM t WHERE ", "true", ")"),
+	nested("IN subqueries", 400, "SELECT count(*) FROM t WHERE %s",
+		"a = 0 OR a NOT IN (SELECT a FROM t WHERE ", "true", ")"),
 	nested("LATERAL", 400, "SELECT count(*) FROM t t0, %s",
 		"LATERAL (SELECT t#.a FROM t t#, ", "(SELECT 1) y", " WHERE true LIMIT 1) x"),
 	nested("nested BETWEEN", 400, "SELECT %s FROM t", "(", "(a > 0)", " BETWEEN SYMMETRIC false AND true)"),
@@ -172,7 +175,8 @@ var plannerShapes = []shape{
 		"c1 + #", ","),
 	flat("defaults", 500_000, "BEGIN; INSERT INTO wide (c1) VALUES %s; ROLLBACK", "(DEFAULT)", ","),
 	flat("folded values", 100_000, "SELECT greatest(%s, d) FROM t LIMIT 1", "repeat('x', 200000 + #)", ","),
-	flat("EXPLAIN", 2400, "EXPLAIN (VERBOSE, FORMAT JSON) SELECT * FROM t t0 %s", "FULL JOIN t t# USING (a, b, c, d)", " "),
+	flat("EXPLAIN", 2400, "EXPLAIN (VERBOSE, FORMAT JSON) SELECT * FROM t t0 %s",
+		"FULL JOIN t t# USING (a, b, c, d)", " "),
 	nested("EXPLAIN of expressions", 400, "EXPLAIN VERBOSE SELECT * FROM %s",
 		"(SELECT a + a + random() AS a FROM ", "t", " OFFSET 0) x"),
 }
@@ -190,9 +194,11 @@ var sessionShapes = []shape{
 	flat("prepared statements", 20_000, "%s", "PREPARE p# AS SELECT * FROM wide", ";"),
 	flat("cursors", 20_000, "BEGIN; %s", "DECLARE c# CURSOR FOR SELECT a + 1, d || d FROM t; MOVE 100 c#", ";"),
 	flat("held cursors", 20_000, "%s", "BEGIN; DECLARE c# CURSOR WITH HOLD FOR SELECT * FROM t; COMMIT", ";"),
-	flat("savepoints", 20_000, "BEGIN; %s", "SELECT length(set_config('x.y', repeat('x', 200000), true)); SAVEPOINT s", ";"),
+	flat("savepoints", 20_000, "BEGIN; %s",
+		"SELECT length(set_config('x.y', repeat('x', 200000), true)); SAVEPOINT s", ";"),
 	flat("descriptions", 40_000, "%s", "SELECT * FROM wide", ";"),
-	sized("settings", 1_000_000, "SELECT count(set_config('x.y' || g, repeat('x', 100000), false)) FROM generate_series(1, #) g"),
+	sized("settings", 1_000_000,
+		"SELECT count(set_config('x.y' || g, repeat('x', 100000), false)) FROM generate_series(1, #) g"),
 	sized("advisory locks", 100_000_000, "SELECT count(pg_advisory_lock_shared(g)) FROM generate_series(1, #) g"),
 	sized("notices", 1_000_000_000, "SELECT count(pg_advisory_unlock(g)) FROM generate_series(1, #) g"),
 	sized("writes", 1_000_000, "BEGIN; INSERT INTO sink SELECT g, repeat('x', 100000) FROM generate_series(1, #) g"),
@@ -213,7 +219,8 @@ var executorShapes = []shape{
 	flat("repeated column", 1600, "SELECT %s FROM (SELECT repeat('x', 5000000) v OFFSET 0) x", "v", ","),
 	flat("copied column", 1600, "COPY (SELECT %s FROM (SELECT repeat('x', 5000000) v OFFSET 0) x) TO STDOUT", "v", ","),
 	flat("sorted column", 1600, "SELECT DISTINCT %s FROM (SELECT repeat(d, 1000000) v FROM t OFFSET 0) x", "v", ","),
-	flat("stored column", 1500, "BEGIN; CREATE TEMP TABLE own AS SELECT %s FROM (SELECT repeat('x', 5000000) v OFFSET 0) x",
+	flat("stored column", 1500,
+		"BEGIN; CREATE TEMP TABLE own AS SELECT %s FROM (SELECT repeat('x', 5000000) v OFFSET 0) x",
 		"v AS v#", ","),
 	flat("spilled column", 1500, `SELECT * FROM (SELECT %s FROM (SELECT repeat(d, 1000000) v FROM t OFFSET 0) x
 		UNION ALL SELECT %s FROM (SELECT 'x' v) y) z ORDER BY 1`, "v AS v#", ","),

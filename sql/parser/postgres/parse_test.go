@@ -80,15 +80,16 @@ func TestTextsAndOffsetsOfSeveralStatements(t *testing.T) {
 // libpg_query or in what reads its tree, unless it is refused before.
 func TestTooComplexTextsAreRefused(t *testing.T) {
 	for name, text := range map[string]string{
-		"operator chain":       "SELECT 1" + strings.Repeat("+1", 200_000),
-		"parentheses":          "SELECT " + strings.Repeat("(", 100_000) + "1" + strings.Repeat(")", 100_000),
-		"open parentheses":     "SELECT " + strings.Repeat("(", 100_000),
-		"BETWEEN":              "SELECT true" + strings.Repeat(" BETWEEN true AND true IS NULL", 5_000),
-		"unions of pairs":      "SELECT 1, 2" + strings.Repeat(" UNION SELECT 1, 2", 50_000),
-		"unions with labels":   "SELECT 1" + strings.Repeat(" case UNION SELECT 1 end UNION SELECT 1", 50_000),
-		"keywords as names":    "SELECT 1" + strings.Repeat(" + t.case + t.end + t.or", 50_000),
-		"continued string":     "SELECT E''\n'\\'' " + strings.Repeat("+1", 100_000) + " --'",
-		"chains of chains":     "SELECT " + strings.Repeat("(", 200) + "1" + strings.Repeat(strings.Repeat("+1", 1000)+")", 200),
+		"operator chain":     "SELECT 1" + strings.Repeat("+1", 200_000),
+		"parentheses":        "SELECT " + strings.Repeat("(", 100_000) + "1" + strings.Repeat(")", 100_000),
+		"open parentheses":   "SELECT " + strings.Repeat("(", 100_000),
+		"BETWEEN":            "SELECT true" + strings.Repeat(" BETWEEN true AND true IS NULL", 5_000),
+		"unions of pairs":    "SELECT 1, 2" + strings.Repeat(" UNION SELECT 1, 2", 50_000),
+		"unions with labels": "SELECT 1" + strings.Repeat(" case UNION SELECT 1 end UNION SELECT 1", 50_000),
+		"keywords as names":  "SELECT 1" + strings.Repeat(" + t.case + t.end + t.or", 50_000),
+		"continued string":   "SELECT E''\n'\\'' " + strings.Repeat("+1", 100_000) + " --'",
+		"chains of chains": "SELECT " + strings.Repeat("(", 200) + "1" +
+			strings.Repeat(strings.Repeat("+1", 1000)+")", 200),
 		"NOT":                  "SELECT " + strings.Repeat("NOT ", 200_000) + "true",
 		"minus":                "SELECT " + strings.Repeat("- ", 200_000) + "1",
 		"casts":                "SELECT 1" + strings.Repeat("::int", 100_000),
