@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/opt"
@@ -153,6 +154,8 @@ next:
 
 // binaryCall is a call with a kernel for two arguments, unaryCall one for one.
 type binaryCall struct {
+	rt          *runtime
+	memory      valueMemory // of results that are long numerics
 	left, right scalar
 	t           *types.T
 	kernel      binaryKernel
@@ -170,7 +173,38 @@ func (c *binaryCall) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	}
 	c.out.Prepare(c.t, r.end())
 	c.out.UnionNulls(left, right)
+	if hasLongNumerics(left) || hasLongNumerics(right) {
+		return &c.out, c.evalRowByRow(left, right, r)
+	}
 	return &c.out, c.kernel(&c.out, left, right, r)
+}
+
+// hasLongNumerics reports whether a vector may have a numeric of more than about a thousand digits.
+func hasLongNumerics(v *vector.Vector) bool {
+	const longBytes = 1024
+	return len(v.Refs) > 0 && v.Type.Family == types.DecimalFamily &&
+		slices.ContainsFunc(v.Refs, func(ref any) bool { return types.RefSize(ref) > longBytes })
+}
+
+// evalRowByRow runs the kernel for one row at a time, because an operation on long numerics takes milliseconds and its
+// result must be charged.
+func (c *binaryCall) evalRowByRow(left, right *vector.Vector, r rows) error {
+	var env types.Context // The session's may be in use by another goroutine, and the kernel reserves nothing.
+	c.memory.begin(&env)
+	defer c.memory.end(c.rt, &env)
+	one, bytes := rows{selection: []int32{0}, n: 1}, int64(0)
+	for n := range r.n {
+		i := r.at(n)
+		one.selection[0] = int32(i)
+		if err := cmp.Or(c.rt.ctx.Err(), c.kernel(&c.out, left, right, one)); err != nil {
+			return err
+		}
+		bytes += c.out.Datum(i).Size()
+		if err := c.memory.Keep(c.rt.env.Types.Budget, bytes); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 type unaryCall struct {
@@ -230,7 +264,7 @@ func (b *builder) apply(f *types.Bound, compiled []scalar, arguments []opt.Scala
 			return &like{rt: b.rt, text: compiled[0], pattern: compiled[1].(single), negated: name == "textnlike"}
 		}
 		if k := binaryKernels[name]; k.run != nil && kindOf(arguments[0].Type()) == k.kind && kindOf(arguments[1].Type()) == k.kind {
-			return &binaryCall{left: compiled[0], right: compiled[1], t: f.Return, kernel: k.run}
+			return &binaryCall{rt: b.rt, left: compiled[0], right: compiled[1], t: f.Return, kernel: k.run}
 		}
 	}
 	if len(compiled) == 1 {

@@ -188,6 +188,7 @@ func (b *binder) literal(k *Constant, to *types.T, context types.CastContext, at
 			return nil, err
 		}
 	}
+	b.charge(max(d.Size()-int64(len(k.Value.S)), 0)) // The text has been charged with the statement.
 	if context != types.ExplicitCast {
 		to = to.WithTypmod(-1) // nobody wrote the modifier
 	}

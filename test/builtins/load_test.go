@@ -58,7 +58,8 @@ func TestUnderLoad(t *testing.T) {
 	generate(statements)
 	clients.Wait()
 	peak := peakResident(t, node.PID())
-	t.Logf("seed %d: %d MiB resident, slowest statement %v, outcomes %v", *seed, peak>>20, results.slowest, results.outcomes)
+	t.Logf("seed %d: %d MiB resident, slowest statement %v, outcomes %v", *seed, peak>>20, results.slowest,
+		results.outcomes)
 	if peak > residentLimit {
 		t.Errorf("the node had %d MiB resident", peak>>20)
 	}

@@ -53,7 +53,8 @@ var samples = append(fixed(
 	{prefix: "{", unit: "{k#,v},", suffix: "{k,v}}"}, {prefix: "{", unit: "a", suffix: "}"},
 	{prefix: "{", unit: "1e99999,", suffix: "1}"}, {prefix: "{", unit: "2000-01-01,", suffix: "NULL}"},
 	{prefix: "{", unit: "[#0,#5),", suffix: "empty}"}, {prefix: "{", unit: `"[#0,#5)",`, suffix: "empty}"},
-	{unit: "1 "}, {prefix: "1:9999999:", unit: "#,", suffix: "9999998"}, {prefix: "(", unit: "(#,1),(#,2),", suffix: "(0,0))"},
+	{unit: "1 "}, {prefix: "1:9999999:", unit: "#,", suffix: "9999998"},
+	{prefix: "(", unit: "(#,1),(#,2),", suffix: "(0,0))"},
 	{prefix: "(", unit: "(-#,-1),", suffix: "(-1,-9))"},
 	// XML and XPath.
 	{prefix: "<a>", unit: "<a/>", suffix: "</a>"}, {unit: "<a>", closer: "</a>"},

@@ -56,7 +56,8 @@ func TestResourceLimits(t *testing.T) {
 		"SELECT split_part(repeat(',', 5000000), ',', -2)",
 		"EXPLAIN ANALYZE SELECT repeat('x', 5000000 + g) FROM generate_series(1, 3) g",
 		"DECLARE c SCROLL CURSOR FOR SELECT repeat('x', 1000000 + g) FROM generate_series(1, 40) g; MOVE ALL c; CLOSE c",
-		"SELECT jsonb_array_length(j), j @> '[1]', j ? 'a', j = '[]' FROM CAST('[' || repeat('1,', 500000) || '1]' AS jsonb) j",
+		"SELECT jsonb_array_length(j), j @> '[1]', j ? 'a', j = '[]' "+
+			"FROM CAST('[' || repeat('1,', 500000) || '1]' AS jsonb) j",
 		"SELECT regexp_match(repeat('a', 300000), '(a)*')",
 		"SELECT btrim(repeat('é', 300000), repeat('ü', 300000) || 'é')",
 		"SELECT exp(2999.5), ln(1e131071), log(1e-16383, 2), gcd(9::numeric ^ 90000, 7::numeric ^ 90000)",
@@ -92,6 +93,7 @@ func TestResourceLimits(t *testing.T) {
 		"SELECT jsonb_path_query_array((repeat('[', 500) || repeat(']', 500))::jsonb, '$.**.**.**')",
 		"SELECT xpath('/a', ('<a>' || repeat('<b/>', 500000) || '</a>')::xml)",
 		"SELECT polygon(10000000, '<(0,0),1>')",
+		"SELECT count(g + 1e100000) FROM generate_series(1, 1000) g",
 		"SELECT "+strings.Repeat("ROW(", 40)+`'"'`+strings.Repeat(")", 40)+"::text",
 		"SELECT mysql_repeat('x', 50000000)",
 	)
@@ -107,7 +109,8 @@ func TestResourceLimits(t *testing.T) {
 		"SELECT max(length(repeat('x', 10000000 + g))) FROM generate_series(1, 1000000) g",
 		"SELECT word_similarity('ab', repeat('ab ', 300000))",
 		"SELECT array_fill(1, '{140000}') && array_fill(2, '{140000}')",
-		"SELECT (SELECT jsonb_agg(g) FROM generate_series(1, 150000) g) @> (SELECT jsonb_agg(150000) FROM generate_series(1, 150000))",
+		"SELECT (SELECT jsonb_agg(g) FROM generate_series(1, 150000) g) @> "+
+			"(SELECT jsonb_agg(150000) FROM generate_series(1, 150000))",
 		"SELECT xpath('//b[count(//b[count(//b) > 0]) > 0]', ('<a>' || repeat('<b/>', 5000) || '</a>')::xml)",
 		"SELECT mysql_like(repeat('a', 2000000), concat('%', repeat('a', 1000000), 'b'))",
 		"SELECT mysql_regexp_replace(repeat('a', 1000000), 'a*b|a', '')",

@@ -26,7 +26,9 @@ var jsonFunctions = []function{
 	{"json_length", "j|s", anInteger, jsonAt(1, func(_ *call, v *document) types.Datum { return types.Int(int64(len(partsOrSelf(v)))) }), plain},
 	{"json_memberof", "sj", anInteger, func(c *call) types.Datum {
 		sought := c.jsonOf(0)
-		return types.Bool(slices.ContainsFunc(asArray(c.document(1)).Items, func(v document) bool { return c.stops() || equalJSON(&v, sought) }))
+		return types.Bool(slices.ContainsFunc(asArray(c.document(1)).Items, func(v document) bool {
+			return c.stops() || equalJSON(&v, sought)
+		}))
 	}, plain},
 	{"json_merge_patch", "jj*", aJSON, merging((*call).patched), plain},
 	{"json_merge_preserve json_merge", "jj*", aJSON, merging((*call).preserved), plain},
