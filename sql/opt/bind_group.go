@@ -251,6 +251,9 @@ func (q *selection) group() error {
 		node.Aggregates = append(node.Aggregates, item)
 	}
 	if q.sets != nil {
+		// The executor has a hash table with all keys, and a state for each aggregate, in each grouping set.
+		each := groupingSetBytes + len(node.GroupBy)*columnBytes + len(q.s.aggregates)*nodeBytes
+		q.b.charge(int64(len(q.sets) * each))
 		q.separateGroups(p, node, ids)
 		for _, s := range q.sets {
 			set := make([]ColumnID, len(s))

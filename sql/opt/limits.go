@@ -19,6 +19,8 @@ const (
 	scalarBytes = 160
 	columnBytes = 400
 	nodeBytes   = 1000
+	// groupingSetBytes does not include the keys and the aggregates of the set.
+	groupingSetBytes = 4000
 )
 
 const (

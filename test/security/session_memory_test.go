@@ -42,6 +42,7 @@ func TestStatementLimits(t *testing.T) {
 		{"doubling functions", 40, pgerror.OutOfMemory},
 		{"joined CTEs", 40, pgerror.OutOfMemory},
 		{"doubling stars", 40, pgerror.TooManyColumns},
+		{"grouping sets", 16, pgerror.OutOfMemory},
 		{"folded values", 100, pgerror.OutOfMemory},
 		{"EXPLAIN of expressions", 40, pgerror.OutOfMemory},
 		{"CASE", 700, pgerror.OutOfMemory},
