@@ -46,8 +46,8 @@ func thePastHasThePrivilegesOfThePresent(t *testing.T, d *Demo) {
 		CREATE VIEW narrowed AS SELECT v FROM revoked;
 		CREATE VIEW above AS TABLE narrowed; CREATE VIEW invoked AS TABLE revoked;
 		CREATE TABLE moved (v int); CREATE TABLE renewed (v int);
-		CREATE TABLE shared (v int); CREATE TABLE shares (v int); ALTER TABLE shared ENABLE ROW LEVEL SECURITY;
-		CREATE POLICY listed ON shared USING (v IN (TABLE shares)); GRANT SELECT ON shared, shares TO historian;
+		CREATE TABLE lent (v int); CREATE TABLE shares (v int); ALTER TABLE lent ENABLE ROW LEVEL SECURITY;
+		CREATE POLICY listed ON lent USING (v IN (TABLE shares)); GRANT SELECT ON lent, shares TO historian;
 		GRANT SELECT ON revoked, filtered, dropped, narrowed, above, invoked, moved, renewed TO historian`)
 	then := admin.text("SELECT clock_timestamp()")
 	admin.run(`ALTER ROLE historian NOSUPERUSER; REVOKE archive FROM historian;
@@ -57,10 +57,10 @@ func thePastHasThePrivilegesOfThePresent(t *testing.T, d *Demo) {
 		ALTER TABLE renewed DROP v, ADD v int, ENABLE ROW LEVEL SECURITY;
 		ALTER TABLE filtered ENABLE ROW LEVEL SECURITY; CREATE POLICY small ON filtered USING (v = 1)`)
 	user, past := mustLogIn(t, d.Nodes[1], "historian"), " AS OF SYSTEM TIME '"+then+"'"
-	for _, relation := range strings.Fields("revoked dropped narrowed above invoked moved renewed shared") {
+	for _, relation := range strings.Fields("revoked dropped narrowed above invoked moved renewed lent") {
 		user.fails("SELECT * FROM "+relation+past, "42501")
 	}
-	user.run("TABLE shared")
+	user.run("TABLE lent")
 	if got := user.text("SELECT * FROM filtered" + past); got != "1" {
 		t.Errorf("a policy that is newer than the snapshot lets through %q", got)
 	}
