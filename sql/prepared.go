@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"strconv"
+	"time"
 
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
@@ -16,6 +17,9 @@ import (
 func (s *Session) extended(text string, step func(ctx context.Context) error) error {
 	ctx := s.begin(text)
 	defer s.end()
+	if s.current.statementTimeout > 0 {
+		defer func(began time.Time) { s.preparing += time.Since(began) }(time.Now())
+	}
 	err := s.guard(func() error { return step(ctx) })
 	if err == nil {
 		return nil
@@ -388,6 +392,7 @@ func shortInteger(b []byte) (int64, bool) {
 // Execute runs a portal, for at most limit rows unless that is 0. In an
 // implicit transaction that ends with it, it commits.
 func (s *Session) Execute(name []byte, limit int64) error {
+	defer func() { s.preparing = 0 }()
 	p, err := s.portal(name)
 	if err != nil {
 		return s.refuse(err)
@@ -523,6 +528,7 @@ func (s *Session) executeOnce(ctx context.Context, p *portal, limit int64) (susp
 
 // Sync ends the implicit transaction. Its commit can be canceled and is subject to statement_timeout.
 func (s *Session) Sync() error {
+	s.preparing = 0
 	if s.tx.state != implicit {
 		return s.endImplicit(s.ctx)
 	}

@@ -68,6 +68,9 @@ type Session struct {
 	free      *portal // the last unnamed portal, to be used again
 	// portalSerial counts the portals made.
 	portalSerial int64
+	// preparing is the time that Parse, Bind and Describe have taken since the last Execute or Sync. As in PostgreSQL,
+	// they share one statement_timeout with the Execute that follows.
+	preparing time.Duration
 	// These are method values for exec.Env, made once so that statements need not allocate them.
 	changed        func(*catalog.Changes)
 	actAsFunc      func(role string) (restore func())
@@ -227,9 +230,17 @@ func (s *Session) begin(text string) context.Context {
 	if s.xactStart == noTime {
 		s.xactStart = now
 	}
-	s.setTimeoutLocked(s.current.statementTimeout)
+	s.setTimeoutLocked(s.remainingTimeout())
 	s.types.Ctx = s.ctx
 	return s.ctx
+}
+
+// remainingTimeout returns what Parse, Bind and Describe have left of statement_timeout, or 0 if there is no timeout.
+func (s *Session) remainingTimeout() time.Duration {
+	if s.current.statementTimeout == 0 {
+		return 0
+	}
+	return max(s.current.statementTimeout-s.preparing, time.Nanosecond)
 }
 
 // restartTimeout gives the next statement of a query string its own statement_timeout, which an earlier statement of
@@ -360,6 +371,7 @@ func (s *Session) fail() {
 // Query runs a text of the simple protocol: statements without a block are
 // one implicit transaction.
 func (s *Session) Query(text string) error {
+	s.preparing = 0
 	ctx := s.begin(text)
 	defer s.end()
 	s.forgetStatement("")
