@@ -182,7 +182,9 @@ type copyInput struct {
 	ahead    []copyBatch
 	failure  error
 	received int64 // bytes
-	bytes    int64 // the part of Session.held that data and the values parsed from it take
+	// parsed is the size of the values of all rows so far, and rowBytes that of the row that is being read.
+	parsed, rowBytes int64
+	bytes            int64 // the part of Session.held that data and the values parsed from it take
 
 	data   []byte // what came and was not yet read
 	ended  bool   // the client sent all
@@ -239,10 +241,10 @@ func (in *copyInput) more() error {
 // maxCopyLine bounds a line of data.
 const maxCopyLine = 256 << 20
 
-// readAhead reports whether the client has at least copyLoadBytes of data. It parses the rows while it waits for them,
-// so that a malformed row is reported without further data from the client.
+// readAhead reports whether the client has enough data for a load. It parses the rows while it waits for them, so
+// that a malformed row is reported without further data from the client.
 func (in *copyInput) readAhead(ctx context.Context) bool {
-	for in.received < copyLoadBytes {
+	for !in.hasMuchData() {
 		var b copyBatch
 		if b, in.failure = in.parse(ctx); b.rows == nil {
 			return false
@@ -252,7 +254,12 @@ func (in *copyInput) readAhead(ctx context.Context) bool {
 			break
 		}
 	}
-	return in.received >= copyLoadBytes
+	return in.hasMuchData()
+}
+
+// hasMuchData also considers the parsed values, which can be much larger than their text.
+func (in *copyInput) hasMuchData() bool {
+	return in.received >= copyLoadBytes || in.parsed >= vector.MaxBytes
 }
 
 // next is exec.Env.Input.
@@ -279,7 +286,8 @@ func (in *copyInput) parse(ctx context.Context) (copyBatch, error) {
 	in.batch.Reset()
 	rows := 0
 	var first, last int64
-	for bytes := 0; rows < vector.Size && bytes < vector.MaxBytes; {
+	for end := in.parsed + vector.MaxBytes; rows < vector.Size && in.parsed < end; {
+		in.rowBytes = 0
 		ok, err := in.rowInto(rows)
 		if err != nil {
 			return copyBatch{}, err
@@ -290,7 +298,7 @@ func (in *copyInput) parse(ctx context.Context) (copyBatch, error) {
 		if last = in.line; rows == 0 {
 			first = last
 		}
-		bytes += int(exec.ValueBytes(in.batch.Columns, rows))
+		in.parsed += in.rowBytes
 		rows++
 		if len(in.data) == 0 && ctx.Err() != nil {
 			return copyBatch{}, ctx.Err()
@@ -421,6 +429,9 @@ func (in *copyInput) fill(row int, fields []copyField) error {
 			}
 		}
 		d, err := types.Parse(&in.session.types, c.Type, string(f.text))
+		if err == nil {
+			err = in.session.types.ReserveFor(d, &in.rowBytes)
+		}
 		if err != nil {
 			return in.at(err, in.line, c.Name, f.text)
 		}

@@ -148,6 +148,9 @@ func (in *copyInput) binaryField(row, i int) error {
 	if err == nil && c.Type.Typmod >= 0 {
 		d, err = in.coerce(i, d)
 	}
+	if err == nil {
+		err = in.session.types.ReserveFor(d, &in.rowBytes)
+	}
 	if err != nil {
 		return in.at(err, in.line, c.Name, nil)
 	}

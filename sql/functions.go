@@ -373,7 +373,7 @@ func splitQualified(text string) ([]string, bool) {
 		if part == "" {
 			return nil, false
 		}
-		parts = append(parts, part)
+		parts = append(parts, types.TruncateName(part))
 		rest = strings.TrimSpace(rest)
 		if rest == "" {
 			return parts, true

@@ -167,7 +167,10 @@ func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int3
 	case len(modifiers) > 0:
 		return nil, pgerror.Newf(pgerror.Syntax, "type modifier is not allowed for type %q", found.Name)
 	}
-	t = found.T()
+	if t = found.T(); fieldsLeft(t, maxNestedFields) < 0 {
+		return nil, pgerror.Newf(pgerror.StatementTooComplex, "type %q has more than %d nested attributes",
+			found.Name, maxNestedFields)
+	}
 	if arrayDepth == 0 {
 		return t, nil
 	}
@@ -175,6 +178,21 @@ func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int3
 		return nil, pgerror.Unsupported("an array of a domain over an array")
 	}
 	return types.ArrayTypeOf(t), nil
+}
+
+// maxNestedFields bounds the attributes of a composite type at all levels. Their number can double with each level,
+// and much code visits all of them.
+const maxNestedFields = 20_000
+
+// fieldsLeft subtracts the attributes of t at all levels from allowed. It stops counting once the result is negative.
+func fieldsLeft(t *types.T, allowed int) int {
+	if t.Elem != nil {
+		return fieldsLeft(t.Elem, allowed)
+	}
+	for i := 0; i < len(t.Fields) && allowed >= 0; i++ {
+		allowed = fieldsLeft(t.Fields[i].Type, allowed-1)
+	}
+	return allowed
 }
 
 // ReadableSQL returns stored SQL as the system catalogs show it, without the schema public in casts. The stored text

@@ -103,7 +103,7 @@ func (b *builder) build(n opt.Node) (Operator, schema, error) {
 	if b.stats == nil {
 		b.stats = map[opt.Node]*measured{}
 	}
-	m := &measured{rt: b.rt, op: op}
+	m := &measured{rt: b.rt, op: op, repeats: repeatsValues(n)}
 	b.columns += len(s)
 	m.meteredColumns = max(0, min(len(s), b.columns-freeColumns))
 	b.stats[n] = m
@@ -172,8 +172,8 @@ func (b *builder) node(n opt.Node) (Operator, schema, error) {
 	return nil, nil, internalf("unknown node %T", n)
 }
 
-// measured wraps each operator. It holds back a laterError, and counts the operator's rows if the execution asks
-// for statistics.
+// measured wraps each operator. It holds back a laterError, splits oversized batches, and counts the operator's rows if
+// the execution asks for statistics.
 type measured struct {
 	opt.ActualStats
 	rt        *runtime
@@ -185,10 +185,12 @@ type measured struct {
 	// meteredColumns is the number of the columns whose vectors are charged to vectors.
 	meteredColumns int
 	vectors        valueMemory
+	repeats        bool      // see repeatsValues
+	split          *splitter // of the last batch, if it was oversized
 }
 
 func (m *measured) Open(ctx context.Context) error {
-	m.failure = nil
+	m.failure, m.split = nil, nil
 	if !m.rt.env.Statistics {
 		return m.op.Open(ctx)
 	}
@@ -204,7 +206,10 @@ func (m *measured) Open(ctx context.Context) error {
 }
 
 func (m *measured) Next(ctx context.Context) (*vector.Batch, error) {
-	if m.failure != nil {
+	if m.split != nil && m.split.whole != nil {
+		return m.nextPart(ctx)
+	}
+	if m.split = nil; m.failure != nil {
 		return nil, m.failure
 	}
 	if err := ctx.Err(); err != nil {
@@ -217,7 +222,18 @@ func (m *measured) Next(ctx context.Context) (*vector.Batch, error) {
 	if err == nil {
 		err = m.chargeBatch(b)
 	}
+	if err == nil && b != nil && m.repeats && isOversized(b) {
+		m.split = &splitter{whole: b}
+		return m.nextPart(ctx)
+	}
 	return b, err
+}
+
+func (m *measured) nextPart(ctx context.Context) (*vector.Batch, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	return m.split.nextPart(m.rt.env.Types)
 }
 
 func (m *measured) next(ctx context.Context) (*vector.Batch, error) {
@@ -238,6 +254,7 @@ func (m *measured) next(ctx context.Context) (*vector.Batch, error) {
 }
 
 func (m *measured) Close() error {
+	m.split = nil
 	if d, ok := m.op.(interface{ details() []string }); ok && m.rt.env.Statistics && m.started {
 		m.Extra = d.details()
 	}

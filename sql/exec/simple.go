@@ -196,10 +196,6 @@ func (p *project) Next(ctx context.Context) (*vector.Batch, error) {
 	}
 }
 
-// maxRepeatedBytes bounds a projected batch if all of its rows are as large as the first. A large constant takes
-// memory only once in the batch, but an operator above may copy it for each row.
-const maxRepeatedBytes = 8 * vector.MaxBytes
-
 func (p *project) compute(b *vector.Batch) (_ *vector.Batch, err error) {
 	if l := p.limit; l != nil && l.left >= 0 && l.left < int64(b.Length)-l.skip {
 		p.wanted = *b
@@ -212,8 +208,6 @@ func (p *project) compute(b *vector.Batch) (_ *vector.Batch, err error) {
 		p.out.Columns = append(p.out.Columns, s.ahead.lent.computed...)
 	} else if p.out.Columns, err = appendValues(p.out.Columns, p.items, b); err != nil {
 		return nil, err
-	} else if b.Length > 1 && !p.unrepeatable && ValueBytes(p.out.Columns, b.Row(0))*int64(b.Length) > maxRepeatedBytes {
-		return nil, errBatchTooLarge
 	}
 	p.out.Length, p.out.Selection = b.Length, b.Selection
 	return &p.out, nil

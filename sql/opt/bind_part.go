@@ -165,19 +165,19 @@ func (b *binder) assignElements(old Scalar, t *types.T, part *Subscript, value S
 				}
 			}
 		}
-		eval = func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		eval = func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			bounds := make([][2]*types.Datum, len(part.Indexes))
 			for n, place := range given {
 				bounds[place/2][place%2] = &a[2+n]
 			}
-			return types.AssignSlice(a[0], elem, bounds, a[1])
+			return types.AssignSlice(ctx, a[0], elem, bounds, a[1])
 		}
 	} else {
 		for _, i := range part.Indexes {
 			arguments = append(arguments, i.High)
 		}
-		eval = func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			return types.AssignElement(a[0], elem, a[2:], a[1])
+		eval = func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			return types.AssignElement(ctx, a[0], elem, a[2:], a[1])
 		}
 	}
 	return b.assignmentCall(arguments, t, eval, at)

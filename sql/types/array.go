@@ -413,7 +413,7 @@ func parseRow(ctx *Context, t *T, text string) (Datum, error) {
 	if !strings.HasPrefix(s, "(") {
 		return DNull, malformedRow(text, "Missing left parenthesis.")
 	}
-	row := &Tuple{}
+	row, bytes := &Tuple{}, int64(0)
 	i := 1
 	for n, f := range t.Fields {
 		if n > 0 {
@@ -430,7 +430,10 @@ func parseRow(ctx *Context, t *T, text string) (Datum, error) {
 		d := DNull
 		if !null {
 			var err error
-			if d, err = Parse(ctx, f.Type, value); err != nil {
+			if d, err = Parse(ctx, f.Type, value); err == nil {
+				err = ctx.ReserveFor(d, &bytes)
+			}
+			if err != nil {
 				return DNull, err
 			}
 		}

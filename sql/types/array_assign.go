@@ -9,7 +9,7 @@ import (
 // AssignElement returns the array with the element at some subscripts changed,
 // as UPDATE … SET a[1] = … does. An array of one dimension grows to the
 // subscript, with NULLs between; one that is NULL or empty has the element only.
-func AssignElement(array Datum, elem *T, subscripts []Datum, value Datum) (Datum, error) {
+func AssignElement(ctx *Context, array Datum, elem *T, subscripts []Datum, value Datum) (Datum, error) {
 	at, err := assignedSubscripts(subscripts)
 	if err != nil {
 		return DNull, err
@@ -26,7 +26,7 @@ func AssignElement(array Datum, elem *T, subscripts []Datum, value Datum) (Datum
 		return DNull, pgerror.New(pgerror.ArraySubscriptError, "wrong number of array subscripts")
 	}
 	if len(at) == 1 {
-		out, err := grown(old, at[0], at[0])
+		out, err := grown(ctx, old, at[0], at[0])
 		if err != nil {
 			return DNull, err
 		}
@@ -49,7 +49,7 @@ func AssignElement(array Datum, elem *T, subscripts []Datum, value Datum) (Datum
 // AssignSlice returns the array with its elements between a lower and an upper bound in each
 // dimension, which may be left out (nil), replaced by the first ones of source. Only arrays of one
 // dimension grow.
-func AssignSlice(array Datum, elem *T, bounds [][2]*Datum, source Datum) (Datum, error) {
+func AssignSlice(ctx *Context, array Datum, elem *T, bounds [][2]*Datum, source Datum) (Datum, error) {
 	if source.Null {
 		return array, nil
 	}
@@ -63,7 +63,7 @@ func AssignSlice(array Datum, elem *T, bounds [][2]*Datum, source Datum) (Datum,
 	}
 	out := &Array{Elem: old.Elem, Dims: old.Dims, Bounds: old.Bounds, Elems: slices.Clone(old.Elems)}
 	if len(old.Dims) == 1 {
-		if out, err = grown(old, slice.Bounds[0], slice.Bounds[0]+slice.Dims[0]-1); err != nil {
+		if out, err = grown(ctx, old, slice.Bounds[0], slice.Bounds[0]+slice.Dims[0]-1); err != nil {
 			return DNull, err
 		}
 	}
@@ -117,10 +117,13 @@ func assignedSlice(old *Array, bounds [][2]*Datum, elements []Datum) (*Array, er
 
 // grown copies an array of one dimension so that it has elements from first to
 // last.
-func grown(a *Array, first, last int32) (*Array, error) {
+func grown(ctx *Context, a *Array, first, last int32) (*Array, error) {
 	low, high := int64(min(first, a.Bounds[0])), max(int64(last), int64(a.Bounds[0])+int64(a.Dims[0])-1)
 	if high-low >= maxArrayElements {
 		return nil, pgerror.Newf(pgerror.ProgramLimitExceeded, "array size exceeds the maximum allowed (%d)", maxArrayElements)
+	}
+	if err := ctx.Reserve((high - low + 1) * DatumBytes); err != nil {
+		return nil, err
 	}
 	out := &Array{Elem: a.Elem, Dims: []int32{int32(high - low + 1)}, Bounds: []int32{int32(low)}, Elems: make([]Datum, high-low+1)}
 	for i := range out.Elems {

@@ -327,6 +327,7 @@ func rowCast(from, to *T, context CastContext) func(*Context, Datum) (Datum, err
 			return DNull, cannotCast(from, to).WithDetail("Input has %s columns.", tooManyOrFew(len(row.Elems) > len(to.Fields)))
 		}
 		r := &Tuple{Types: make([]*T, len(to.Fields)), Elems: make([]Datum, len(to.Fields))}
+		var bytes int64
 		for i, f := range to.Fields {
 			r.Types[i] = f.Type
 			cast, ok := FindCast(row.Types[i], f.Type, context)
@@ -334,7 +335,10 @@ func rowCast(from, to *T, context CastContext) func(*Context, Datum) (Datum, err
 				return DNull, cannotCast(from, to).WithDetail("Cannot cast type %s to %s in column %d.", row.Types[i].SQLName, f.Type.SQLName, i+1)
 			}
 			var err error
-			if r.Elems[i], err = cast.Eval(ctx, row.Elems[i]); err != nil {
+			if r.Elems[i], err = cast.Eval(ctx, row.Elems[i]); err == nil {
+				err = ctx.ReserveFor(r.Elems[i], &bytes)
+			}
+			if err != nil {
 				return DNull, err
 			}
 		}

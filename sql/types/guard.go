@@ -24,11 +24,16 @@ import (
 // unguardedBytes is the size of the arguments up to which a function is simply called.
 const unguardedBytes = 512
 
+// slowNumericBytes is the size from which a call with numerics can take long, although it needs little memory.
+const slowNumericBytes = 2 << 10
+
 // A guard holds the costs of the arguments of a call.
 type guard struct {
 	costs []cost
 	// volatile functions are never abandoned, because they have effects.
 	volatile bool
+	// slow is set if an argument is a numeric, with which the time grows much faster than the size.
+	slow bool
 }
 
 // guardOf returns the guard of a function for arguments of some types, or nil if the function needs none.
@@ -39,6 +44,7 @@ func guardOf(name string, volatility byte, args []*T) *guard {
 	g := &guard{costs: make([]cost, len(args)), volatile: volatility == 'v'}
 	for i, t := range args {
 		g.costs[i] = costOf(name, t)
+		g.slow = g.slow || t.OID == NumericOID
 	}
 	return g
 }
@@ -148,7 +154,7 @@ func runGuarded[R any](ctx *Context, g *guard, size int64, args []Datum, f func(
 	result R, reserved int64, err error,
 ) {
 	memory := g.workingMemory(args)
-	large := max(size, memory) > SmallValueBytes
+	large := max(size, memory) > SmallValueBytes || g.slow && size > slowNumericBytes
 	if ctx == nil || !large && ctx.Reservation != nil {
 		result, err = f(ctx, args)
 		return result, 0, err

@@ -106,6 +106,13 @@ func (c *Context) step(n int64) error {
 	return c.Reserve(n)
 }
 
+// ReserveFor adds the size of a field to *total and reserves that. A row is built this way, because a short input can
+// become a large value: char(n) is padded, and a numeric may have an exponent.
+func (c *Context) ReserveFor(field Datum, total *int64) error {
+	*total += field.Size()
+	return c.Reserve(*total)
+}
+
 func (c *Context) reserve(n int64) error {
 	if err := c.Interrupted(); err != nil {
 		return err

@@ -14,6 +14,9 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
+// maxObjectNameBytes bounds the work of a lookup, which cannot be canceled. It is enough for any function's signature.
+const maxObjectNameBytes = 64 << 10
+
 // parseReg reads the name, or the number, of an object.
 func parseReg(ctx *Context, t *T, text string) (Datum, error) {
 	if text == "-" {
@@ -22,6 +25,9 @@ func parseReg(ctx *Context, t *T, text string) (Datum, error) {
 	if text != "" && spanOf(text, isDigit) == len(text) {
 		d, err := parseOID(OIDType, text)
 		return d, err
+	}
+	if len(text) > maxObjectNameBytes {
+		return DNull, pgerror.Newf(pgerror.ProgramLimitExceeded, "name of type %s is too long", t.SQLName)
 	}
 	switch t.OID {
 	case RegtypeOID:

@@ -3,6 +3,7 @@ package security
 import (
 	"context"
 	"errors"
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -47,7 +48,16 @@ func TestResourceLimits(t *testing.T) {
 			}
 		})
 	}
+	// repeated has one value of 1 MB in each of 40 rows, and padded has 40 fields of 1 MB.
+	const repeated = "(SELECT x, g FROM (SELECT repeat('x', 1000000 + a) x FROM generate_series(1, 1) a OFFSET 0) s, " +
+		"generate_series(1, 40) g OFFSET 0) r"
+	var padded []string
+	for i := range 40 {
+		padded = append(padded, fmt.Sprintf("c%d char(1000000)", i))
+	}
+	record := "CREATE TYPE padded AS (" + strings.Join(padded, ", ") + "); "
 	check("values that fit one at a time", "", "",
+		"SELECT 1 / (count(*) = 40 AND sum(g) = 820)::int FROM (SELECT DISTINCT x, g FROM "+repeated+") d WHERE x > ''",
 		"SELECT max(octet_length(repeat('x', 5000000 + g))) FROM generate_series(1, 30) g",
 		"SELECT count(*) FROM generate_series(1, 30) g WHERE rpad('', 3000000 + g) <> 'x'",
 		"SELECT count(ARRAY[repeat('x', 1000000), g::text]) FROM generate_series(1, 100) g",
@@ -96,6 +106,10 @@ func TestResourceLimits(t *testing.T) {
 		"SELECT count(g + 1e100000) FROM generate_series(1, 1000) g",
 		"SELECT "+strings.Repeat("ROW(", 40)+`'"'`+strings.Repeat(")", 40)+"::text",
 		"SELECT mysql_repeat('x', 50000000)",
+		"CREATE TABLE grown AS SELECT ARRAY[1] a; UPDATE grown SET a[100000000] = 1",
+		record+"SELECT ('(' || repeat('a,', 39) || 'a)')::padded IS NULL",
+		record+"SELECT json_populate_record(NULL::padded, json_object_agg('c' || g, 1)) IS NULL "+
+			"FROM generate_series(0, 39) g",
 	)
 	const cube = "CUBE (a, a, a, a, a, a, a, a, a, a, a, a)"
 	const grouped = "SELECT 1 FROM generate_series(1, 2) a GROUP BY "
@@ -104,6 +118,11 @@ func TestResourceLimits(t *testing.T) {
 		grouped+"GROUPING SETS ("+strings.Repeat(cube+", ", 200)+"())",
 		grouped+"ROLLUP ("+strings.Repeat("a, ", 5000)+"a)",
 	)
+	doubling := "CREATE TYPE t0 AS (a int)"
+	for i := range 30 {
+		doubling += fmt.Sprintf("; CREATE TYPE t%d AS (a t%d, b t%[2]d[])", i+1, i)
+	}
+	check("nested types", "", pgerror.StatementTooComplex, doubling)
 	// Each of these would run for much longer than sqlState waits.
 	check("timeouts", "SET statement_timeout = '200ms'; ", pgerror.QueryCanceled,
 		"SELECT max(length(repeat('x', 10000000 + g))) FROM generate_series(1, 1000000) g",

@@ -118,7 +118,7 @@ func recordsOf(ctx *types.Context, function string, t *types.T, base types.Datum
 // fieldsOf are the fields of a row from those of an object; what the object
 // lacks comes from the base row.
 func fieldsOf(ctx *types.Context, t *types.T, base types.Datum, v *jsonValue) ([]types.Datum, error) {
-	out := make([]types.Datum, len(t.Fields))
+	out, bytes := make([]types.Datum, len(t.Fields)), int64(0)
 	for i, f := range t.Fields {
 		out[i] = types.DNull
 		if !base.Null {
@@ -131,7 +131,10 @@ func fieldsOf(ctx *types.Context, t *types.T, base types.Datum, v *jsonValue) ([
 			continue
 		}
 		var err error
-		if out[i], err = fromJSON(ctx, f.Type, out[i], item, f.Name); err != nil {
+		if out[i], err = fromJSON(ctx, f.Type, out[i], item, f.Name); err == nil {
+			err = ctx.ReserveFor(out[i], &bytes)
+		}
+		if err != nil {
 			return nil, err
 		}
 	}

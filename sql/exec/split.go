@@ -1,0 +1,88 @@
+package exec
+
+import (
+	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/vector"
+)
+
+// A value that is repeated in many rows of a batch takes memory only once, so its producer sees no reason to end the
+// batch. But the consumer may copy, hash or compare it for each row before it next accounts for its memory or looks
+// for a cancel request. The batches of the operators that can repeat values are therefore split.
+
+// repeatsValues reports whether the operator of a node can put one large value into many rows or columns of a batch.
+func repeatsValues(n opt.Node) bool {
+	switch n.(type) {
+	case *opt.Project, *opt.ProjectSet, *opt.FunctionScan, *opt.Values, *opt.Window, *opt.Aggregate,
+		*opt.Join, *opt.LookupJoin, *broadcastJoin:
+		return true
+	}
+	return false
+}
+
+// maxRepeatedBytes is the size of a batch, counting every repetition of a value, from which it is split. It is larger
+// than vector.MaxBytes so that the batches of producers that count for themselves are left alone.
+const maxRepeatedBytes = 2 * vector.MaxBytes
+
+// isOversized reports whether the values of a batch exceed maxRepeatedBytes.
+func isOversized(b *vector.Batch) bool {
+	var bytes int64
+	for _, v := range b.Columns {
+		switch k := kindOf(v.Type); {
+		case k == stringKind && b.Selection == nil && !v.HasNulls:
+			for _, s := range v.Strings[:b.Length] {
+				bytes += int64(len(s))
+			}
+		case k == stringKind || k == refKind:
+			for n := 0; n < b.Length && bytes <= maxRepeatedBytes; n++ {
+				if i := b.Row(n); !v.Null(i) {
+					bytes += v.Datum(i).Size()
+				}
+			}
+		}
+	}
+	return bytes > maxRepeatedBytes
+}
+
+// splitter returns the rows of an oversized batch in parts of about vector.MaxBytes.
+type splitter struct {
+	whole  *vector.Batch // nil once all rows have been returned
+	next   int
+	source []int32
+	part   vector.Batch
+}
+
+// nextPart moves the rows to the front of its own vectors, for the reason given at isolateRow. It fails with 53200 if
+// the session's memory has no room for the repetitions within a single row.
+func (s *splitter) nextPart(c *types.Context) (*vector.Batch, error) {
+	b := s.whole
+	s.source = s.source[:0]
+	for bytes := int64(0); s.next < b.Length && bytes < vector.MaxBytes; s.next++ {
+		i := b.Row(s.next)
+		total, largest := rowBytes(b.Columns, i)
+		if err := c.Reserve(total - largest); err != nil {
+			return nil, err
+		}
+		s.source, bytes = append(s.source, int32(i)), bytes+total
+	}
+	if s.next == b.Length {
+		s.whole = nil
+	}
+	s.part = vector.Batch{Columns: s.part.Columns[:0], Length: len(s.source)}
+	for _, from := range b.Columns {
+		v := &vector.Vector{}
+		v.Prepare(from.Type, len(s.source))
+		v.Gather(from, s.source, nil, len(s.source))
+		s.part.Columns = append(s.part.Columns, v)
+	}
+	return &s.part, nil
+}
+
+// rowBytes returns the ValueBytes of the row at position i, and those of its largest value.
+func rowBytes(columns []*vector.Vector, i int) (total, largest int64) {
+	for c := range columns {
+		bytes := ValueBytes(columns[c:c+1], i)
+		total, largest = total+bytes, max(largest, bytes)
+	}
+	return total, largest
+}
