@@ -83,6 +83,9 @@ func hashDatum(t *types.T, d types.Datum, scratch []byte) (uint64, []byte) {
 			return hashText(d.S), scratch
 		}
 	}
+	if t.OID == oidJSONB || t.Elem != nil && t.Elem.OID == oidJSONB { // Their keys are made from a tree.
+		return types.HashTo(0, t, d), scratch
+	}
 	key, err := rowenc.AppendKey(scratch[:0], t, d, false)
 	if err != nil { // a type without an order, as in an array of json
 		return 0, scratch

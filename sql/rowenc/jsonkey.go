@@ -10,7 +10,12 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 )
+
+// maxJSONKeyTreeBytes bounds the memory for encoding a key, which is not charged to any session. A document that needs
+// more has too many values to fit in an index entry.
+const maxJSONKeyTreeBytes = 24 << 20
 
 // appendJSONKey writes a jsonb such that keys sort as PostgreSQL sorts them:
 // Object > Array > Boolean > Number > String > null, containers first by
@@ -19,6 +24,9 @@ import (
 func appendJSONKey(b []byte, text string) ([]byte, error) {
 	if strings.TrimSpace(text) == "[]" {
 		return keys.EncodeBytesAscending(b, []byte{jsonEmptyArray}), nil
+	}
+	if types.JSONTreeBytes(text) > maxJSONKeyTreeBytes {
+		return nil, pgerror.New(pgerror.ProgramLimitExceeded, "jsonb value is too large for an index key")
 	}
 	decoder := json.NewDecoder(strings.NewReader(text))
 	decoder.UseNumber()

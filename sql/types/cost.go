@@ -6,24 +6,62 @@ import "strings"
 // need not be exact: `make each-function` reports the calls that use much more than they reserve.
 type cost struct {
 	perByte int64
-	// A function that builds a tree or a list of a text needs perItem bytes for each of these marks in it.
-	marks   string
+	// A function that builds a tree or a list of a text needs perItem bytes for each item in it. items, which may be nil,
+	// returns an upper bound of their number.
+	items   func(text string) int
 	perItem int64
 }
 
 func (c cost) of(d Datum) int64 {
 	bytes := c.perByte * d.Size()
-	for i := range len(c.marks) {
-		bytes += c.perItem * int64(strings.Count(d.S, c.marks[i:i+1]))
+	if c.items != nil {
+		bytes += c.perItem * int64(c.items(d.S))
 	}
 	return bytes
+}
+
+// countOf returns a function that counts the occurrences of any of some ASCII characters.
+func countOf(marks string) func(string) int {
+	return func(text string) (n int) {
+		for i := range len(marks) {
+			n += strings.Count(text, marks[i:i+1])
+		}
+		return n
+	}
+}
+
+// jsonCountOf is countOf for a JSON text. It leaves out the characters within strings.
+func jsonCountOf(marks string) func(string) int {
+	var isMark [256]bool
+	for i := range len(marks) {
+		isMark[marks[i]] = true
+	}
+	return func(text string) (n int) {
+		quoted := false
+		for i := 0; i < len(text); i++ {
+			switch c := text[i]; {
+			case c == '"':
+				quoted = !quoted
+			case quoted && c == '\\':
+				i++
+			case !quoted && isMark[c]:
+				n++
+			}
+		}
+		return n
+	}
+}
+
+// xmlNodes bounds the number of tags and attributes. An attribute has an equals sign and two quotes.
+func xmlNodes(text string) int {
+	return strings.Count(text, "<") + min(strings.Count(text, "="), countOf(`"'`)(text)/2)
 }
 
 var (
 	// copies is the default: a buffer that grows, and the result.
 	copies   = cost{perByte: 3}
-	jsonTree = cost{perByte: 4, marks: ",[{", perItem: 256}
-	xmlTree  = cost{perByte: 5, marks: "<=", perItem: 384}
+	jsonTree = cost{perByte: 4, items: jsonCountOf(",[{"), perItem: 256}
+	xmlTree  = cost{perByte: 5, items: xmlNodes, perItem: 384}
 	// lexemes is for the values of text search, which are decoded into a structure for each word.
 	lexemes = cost{perByte: 32}
 )
@@ -109,7 +147,7 @@ func inputCost(t *T) cost {
 	case ByteaOID, JSONOID:
 		return cost{perByte: 2}
 	case JSONBOID:
-		return cost{perByte: 3, marks: ":", perItem: 48}
+		return cost{perByte: 3, items: jsonCountOf(":"), perItem: 48}
 	case XMLOID:
 		return xmlTree
 	case TSVectorOID, TSQueryOID:
@@ -117,13 +155,13 @@ func inputCost(t *T) cost {
 	case Int2VectorOID, OIDVectorOID:
 		return cost{perByte: DatumBytes}
 	case PathOID, PolygonOID, PgSnapshotOID, TxidSnapshotOID, VectorOID:
-		return cost{perByte: 3, marks: ",", perItem: 64}
+		return cost{perByte: 3, items: countOf(","), perItem: 64}
 	}
 	switch t.Family {
 	case ArrayFamily:
-		return cost{perByte: 2, marks: ",;", perItem: DatumBytes}
+		return cost{perByte: 2, items: countOf(",;"), perItem: DatumBytes}
 	case MultirangeFamily:
-		return cost{perByte: 3, marks: ",", perItem: 128}
+		return cost{perByte: 3, items: countOf(","), perItem: 128}
 	}
 	return copies
 }

@@ -63,6 +63,8 @@ func TestResourceLimits(t *testing.T) {
 		"SELECT count(ARRAY[repeat('x', 1000000), g::text]) FROM generate_series(1, 100) g",
 		"SELECT count(*) FROM generate_series(1, 20) g, string_to_table(repeat(',', 50000 + g), ',')",
 		"SELECT count(DISTINCT (repeat('x', 100000), g % 2)), min(repeat('y', 100000)) FROM generate_series(1, 1000) g",
+		"SELECT jsonb_build_object('csv', repeat('1,', 300000), 'k', 1) - 'csv'",
+		"SELECT ('<a>' || repeat('a=', 200000) || '</a>')::xml IS NULL",
 		"SELECT split_part(repeat(',', 5000000), ',', -2)",
 		"EXPLAIN ANALYZE SELECT repeat('x', 5000000 + g) FROM generate_series(1, 3) g",
 		"DECLARE c SCROLL CURSOR FOR SELECT repeat('x', 1000000 + g) FROM generate_series(1, 40) g; MOVE ALL c; CLOSE c",
@@ -118,6 +120,8 @@ func TestResourceLimits(t *testing.T) {
 		grouped+"GROUPING SETS ("+strings.Repeat(cube+", ", 200)+"())",
 		grouped+"ROLLUP ("+strings.Repeat("a, ", 5000)+"a)",
 	)
+	check("index keys", "", pgerror.ProgramLimitExceeded,
+		"CREATE TABLE indexed (j jsonb UNIQUE); INSERT INTO indexed SELECT ('[' || repeat('1,', 200000) || '1]')::jsonb")
 	doubling := "CREATE TYPE t0 AS (a int)"
 	for i := range 30 {
 		doubling += fmt.Sprintf("; CREATE TYPE t%d AS (a t%d, b t%[2]d[])", i+1, i)
