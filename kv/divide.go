@@ -117,10 +117,24 @@ func (r *Router) sendDivided(ctx context.Context, b *kvpb.BatchRequest, pauses *
 		}
 		return nil, errDivideAgain
 	}
+	send := r.sendParts
 	if limited {
-		return r.sendLookUps(ctx, b, parts, pauses)
+		send = r.sendLookUps
 	}
-	return r.sendParts(ctx, b, parts, pauses)
+	response, err := send(ctx, b, parts, pauses)
+	if err == nil && spentOnLaterGets(b, response) {
+		return r.sendBounded(ctx, b, pauses)
+	}
+	return response, err
+}
+
+// spentOnLaterGets reports whether one of the first Gets of a batch was postponed, which can be because the ranges
+// spent GetBytes on later ones (see visitingOrder). The sender uses the answers only up to the first postponed Get, so
+// it might never make progress.
+func spentOnLaterGets(b *kvpb.BatchRequest, response *kvpb.BatchResponse) bool {
+	return b.GetBytes > 0 && b.Requests[0].Lock == kvpb.LockNone &&
+		slices.ContainsFunc(response.Responses[:min(len(b.Requests), fewLookUps)],
+			func(a kvpb.Response) bool { return a.Resume != nil })
 }
 
 // areLookUps reports whether a batch with bounds is several reads without locks, each on one range,

@@ -376,6 +376,9 @@ func (rt *runtime) getEach(ctx context.Context, b *txn.Batch, visit func(int, *k
 	defer func() { b.Requests = requests }()
 	b.GetBytes = pageBytes
 	for done := 0; done < len(requests); {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
 		b.Requests = requests[done:]
 		responses, err := rt.send(ctx, b)
 		if err != nil {

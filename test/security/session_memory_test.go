@@ -2,11 +2,13 @@ package security
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
@@ -136,6 +138,18 @@ func (n target) largeRowsAreReadInPages(t *testing.T) {
 		want := strings.Split(list(1000, "#:10000", ","), ",")
 		if want[499], want[899] = "500:1", "900:1"; !slices.Equal(got, want) {
 			t.Errorf("%q: got the rows %v", lock, got)
+		}
+	}
+	// The ranges answer in the order of the keys, and these statements ask in the opposite order.
+	const descending = "generate_series(499, 1, -1) g"
+	for _, text := range []string{
+		"SELECT 1 / (sum(length(v)) = 4990000)::int FROM " + descending + ", LATERAL (SELECT v FROM big WHERE k = g) x",
+		"INSERT INTO big SELECT g FROM " + descending + " ON CONFLICT DO NOTHING",
+	} {
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+		defer cancel()
+		if got, err := run(ctx, conn, "SET enable_seqscan = off; "+text); got != "" || err != nil {
+			t.Fatalf("%s: %s %v", text, got, err)
 		}
 	}
 }
