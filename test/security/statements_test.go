@@ -197,15 +197,18 @@ func TestAllShapes(t *testing.T) {
 			n.guardMachine(t)
 			// Large sizes are refused at once, so the most dangerous ones are those just below the limits.
 			for _, size := range []int{s.largest / 100, s.largest / 20, s.largest / 5, s.largest} {
-				if size < 10 || t.Failed() {
+				if size < 10 {
 					continue
 				}
 				n.prepare(t, s, size)
 				states, delay := n.attack(t, s.text(size), *connections, *shapeTimeout)
 				resident := n.peakResident(true)
 				t.Logf("size %d: %q, %d ms after the cancel, %d MiB", size, states, delay.Milliseconds(), resident>>20)
-				if checkStates(t, size, states); delay > time.Second || resident > maxResidentBytes {
-					t.Fatalf("size %d exceeds the limits", size)
+				if checkStates(t, size, states); delay > time.Second {
+					t.Errorf("size %d exceeds the limit on time", size)
+				}
+				if resident > maxResidentBytes {
+					t.Fatalf("size %d exceeds the limit on memory", size)
 				}
 				n.awaitRelease(t)
 			}
