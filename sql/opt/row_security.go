@@ -57,7 +57,8 @@ func (b *binder) secure(u *relationUse) error {
 		// The subquery would read the past as well, and so honor permissions that have been deleted since.
 		forReads := p.Command == catalog.SelectCommand || p.Command == catalog.AllCommands
 		if rights.ReadsPast() && forReads && len(p.DependsOn) > 0 {
-			return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied to read the past of table %q", t.Name).
+			return pgerror.Newf(pgerror.InsufficientPrivilege,
+				"permission denied to read the past of table %q", t.Name).
 				WithDetail("Policy %q reads other rows, which may have changed since.", p.Name)
 		}
 	}

@@ -6,8 +6,8 @@ import "strings"
 // need not be exact: `make each-function` reports the calls that use much more than they reserve.
 type cost struct {
 	perByte int64
-	// A function that builds a tree or a list of a text needs perItem bytes for each item in it. items, which may be nil,
-	// returns an upper bound of their number.
+	// A function that builds a tree or a list of a text needs perItem bytes for each item in it. items, which may be
+	// nil, returns an upper bound of their number.
 	items   func(text string) int
 	perItem int64
 }

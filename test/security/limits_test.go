@@ -121,7 +121,8 @@ func TestResourceLimits(t *testing.T) {
 		grouped+"ROLLUP ("+strings.Repeat("a, ", 5000)+"a)",
 	)
 	check("index keys", "", pgerror.ProgramLimitExceeded,
-		"CREATE TABLE indexed (j jsonb UNIQUE); INSERT INTO indexed SELECT ('[' || repeat('1,', 200000) || '1]')::jsonb")
+		"CREATE TABLE indexed (j jsonb UNIQUE); "+
+			"INSERT INTO indexed SELECT ('[' || repeat('1,', 200000) || '1]')::jsonb")
 	doubling := "CREATE TYPE t0 AS (a int)"
 	for i := range 30 {
 		doubling += fmt.Sprintf("; CREATE TYPE t%d AS (a t%d, b t%[2]d[])", i+1, i)

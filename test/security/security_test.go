@@ -90,7 +90,8 @@ func (c *secureCluster) logins(t *testing.T) {
 		c.admin(t, "ALTER ROLE roman PASSWORD '"+password+"'")
 		expect(t, password, c.psql(t, 1, "user=roman password='"+password+"'", whoAmI), loggedIn)
 	}
-	expect(t, "ssl", c.psql(t, 1, "user=app password=secret", "SELECT 'ssl is ' || current_setting('ssl')"), "ssl is on")
+	const showSSL = "SELECT 'ssl is ' || current_setting('ssl')"
+	expect(t, "ssl", c.psql(t, 1, "user=app password=secret", showSSL), "ssl is on")
 }
 
 func (c *secureCluster) guessingIsThrottled(t *testing.T) {
