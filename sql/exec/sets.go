@@ -193,7 +193,7 @@ func (p *projectSet) Next(ctx context.Context) (*vector.Batch, error) {
 			}
 			p.inRow = true
 		}
-		any, err := nextOfAll(p.calls, p.out.Columns[p.width:], n)
+		any, err := nextOfAll(ctx, p.calls, p.out.Columns[p.width:], n)
 		if err != nil {
 			return rowsThenError(p.out, err)
 		}
@@ -211,7 +211,12 @@ func (p *projectSet) Next(ctx context.Context) (*vector.Batch, error) {
 }
 
 // nextOfAll advances calls in lockstep; false if all are at their ends.
-func nextOfAll(calls []*setCall, columns []*vector.Vector, to int) (bool, error) {
+func nextOfAll(ctx context.Context, calls []*setCall, columns []*vector.Vector, to int) (bool, error) {
+	// A row can take a millisecond, as in a series of long numerics, so a whole batch is too long to wait for.
+	const rowsPerCheck = 16
+	if to%rowsPerCheck == 0 && ctx.Err() != nil {
+		return false, ctx.Err()
+	}
 	any := false
 	for _, c := range calls {
 		ok, err := c.next(columns[:c.columns], to)
@@ -268,7 +273,7 @@ func (f *functionScan) Next(ctx context.Context) (*vector.Batch, error) {
 	prepareVectors(f.out.Columns, vector.Size)
 	n := 0
 	for bytes := int64(0); n < vector.Size && bytes < vector.MaxBytes; n++ {
-		any, err := nextOfAll(f.calls, f.out.Columns, n)
+		any, err := nextOfAll(ctx, f.calls, f.out.Columns, n)
 		if err != nil {
 			return nil, err
 		}
