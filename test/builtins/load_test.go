@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -22,8 +21,8 @@ import (
 const (
 	residentLimit    = 1536 << 20
 	statementTimeout = 500 * time.Millisecond
-	// Without -duration the test runs a fixed list of statements, so that the speed of the machine does not decide which
-	// ones it reaches. Other tests load the machine then, so a statement only has to end.
+	// Without -duration the test runs a fixed list of statements, so that the speed of the machine does not decide
+	// which ones it reaches. Other tests load the machine then, so a statement only has to end.
 	shortRunStatements, shortRunLargest, shortRunGrace = 400, 1 << 20, 2 * time.Minute
 )
 
@@ -57,7 +56,10 @@ func TestUnderLoad(t *testing.T) {
 	}
 	generate(statements)
 	clients.Wait()
-	peak := peakResident(t, node.PID())
+	peak, running := node.PeakResident()
+	if !running {
+		t.Fatal("the node has ended")
+	}
 	t.Logf("seed %d: %d MiB resident, slowest statement %v, outcomes %v", *seed, peak>>20, results.slowest,
 		results.outcomes)
 	if peak > residentLimit {
@@ -202,18 +204,4 @@ func (r *results) run(t *testing.T, conn *pgconn.PgConn, s statement, grace time
 	defer r.mu.Unlock()
 	r.outcomes[code[:2]]++
 	r.slowest = max(r.slowest, took)
-}
-
-// peakResident returns the most memory that a running process has had, in bytes.
-func peakResident(t *testing.T, pid int) int64 {
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, rest, _ := strings.Cut(string(status), "VmHWM:")
-	var kilobytes int64
-	if _, err := fmt.Sscan(rest, &kilobytes); err != nil {
-		t.Fatalf("the node has ended: %v", err)
-	}
-	return kilobytes << 10
 }

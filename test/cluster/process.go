@@ -263,6 +263,20 @@ func (n *Node) Kill(t Owner) {
 // PID returns the number of the process.
 func (n *Node) PID() int { return n.command.Process.Pid }
 
+// PeakResident returns the most resident memory that the process has had, in bytes, or false if it has ended.
+func (n *Node) PeakResident() (int64, bool) {
+	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", n.PID()))
+	_, rest, _ := strings.Cut(string(status), "VmHWM:")
+	var kilobytes int64
+	_, err := fmt.Sscan(rest, &kilobytes)
+	return kilobytes << 10, err == nil
+}
+
+// ResetPeakResident makes PeakResident start again from the present resident memory.
+func (n *Node) ResetPeakResident() {
+	_ = os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", n.PID()), []byte("5"), 0)
+}
+
 // Exited is closed when the process has ended.
 func (n *Node) Exited() <-chan struct{} { return n.exited }
 

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"flag"
-	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -53,18 +51,6 @@ func (n target) attacker(t *testing.T) *pgconn.PgConn {
 	}
 	t.Cleanup(func() { _ = conn.Close(context.Background()) })
 	return conn
-}
-
-// peakResident returns the most memory that the node has had since the last reset, in bytes.
-func (n target) peakResident(reset bool) int64 {
-	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", n.PID()))
-	_, rest, _ := strings.Cut(string(status), "VmHWM:")
-	var kilobytes int64
-	_, _ = fmt.Sscan(rest, &kilobytes)
-	if reset {
-		_ = os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", n.PID()), []byte("5"), 0)
-	}
-	return kilobytes << 10
 }
 
 // run sends a query string and discards the results. It returns the SQLSTATE, which is "" for success, or the error if
@@ -170,7 +156,7 @@ func (n target) guardMachine(t *testing.T) {
 	var guard sync.WaitGroup
 	guard.Go(func() {
 		for ; t.Context().Err() == nil; time.Sleep(20 * time.Millisecond) {
-			if n.peakResident(false) > 2*maxResidentBytes {
+			if peak, _ := n.PeakResident(); peak > 2*maxResidentBytes {
 				n.Kill(t)
 				return
 			}
@@ -202,7 +188,8 @@ func TestAllShapes(t *testing.T) {
 				}
 				n.prepare(t, s, size)
 				states, delay := n.attack(t, s.text(size), *connections, *shapeTimeout)
-				resident := n.peakResident(true)
+				resident, _ := n.PeakResident()
+				n.ResetPeakResident()
 				t.Logf("size %d: %q, %d ms after the cancel, %d MiB", size, states, delay.Milliseconds(), resident>>20)
 				if checkStates(t, size, states); delay > time.Second {
 					t.Errorf("size %d exceeds the limit on time", size)
