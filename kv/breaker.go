@@ -163,8 +163,14 @@ func unserved(d *kvpb.RangeDescriptor, b *breaker, now time.Time) error {
 		nodes = append(nodes, fmt.Sprint(m.Node))
 	}
 	slices.Sort(nodes)
-	return &kvpb.UnavailableError{Cause: fmt.Sprintf("Range %d%s has not been served for %d s: %s. Its replicas are on the nodes %s, of which most must run and reach each other.",
-		d.Range, describeSpan(d), int(now.Sub(b.since).Seconds()), strings.TrimPrefix(b.cause, "unavailable: "), strings.Join(nodes, ", "))}
+	return &kvpb.UnavailableError{
+		Cause: fmt.Sprintf(
+			"Range %d%s has not been served for %d s: %s. Its replicas are on the nodes %s, of which most must run "+
+				"and reach each other.",
+			d.Range, describeSpan(d), int(now.Sub(b.since).Seconds()), strings.TrimPrefix(b.cause, "unavailable: "),
+			strings.Join(nodes, ", "),
+		),
+	}
 }
 
 // describeSpan says what a range holds, as far as its first key tells.

@@ -22,13 +22,21 @@ func TestBreaker(t *testing.T) {
 		want bool   // open; admitted
 	}
 	for what, steps := range map[string][]step{
-		"a leaseholder dies": {{0, "fail", false}, {time.Second, "fail", false}, {4 * time.Second, "fail", false}, {5 * time.Second, "ask", true}},
-		"no quorum": {{0, "fail", false}, {3 * time.Second, "fail", false}, {6 * time.Second, "fail", false}, {7 * time.Second, "fail", true},
+		"a leaseholder dies": {
+			{0, "fail", false}, {time.Second, "fail", false}, {4 * time.Second, "fail", false},
+			{5 * time.Second, "ask", true},
+		},
+		"no quorum": {{0, "fail", false}, {3 * time.Second, "fail", false}, {6 * time.Second, "fail", false},
+			{7 * time.Second, "fail", true},
 			{7100 * time.Millisecond, "ask", true}, // the first probe
 			{7200 * time.Millisecond, "ask", false}, {7300 * time.Millisecond, "fail", true},
-			{8 * time.Second, "ask", false}, {8200 * time.Millisecond, "ask", true}, {8300 * time.Millisecond, "ask", false},
+			{8 * time.Second, "ask", false}, {8200 * time.Millisecond, "ask", true},
+			{8300 * time.Millisecond, "ask", false},
 			{time.Hour, "ask", true}, {time.Hour, "ask", false}, {time.Hour, "fail", true}},
-		"failures far apart": {{0, "fail", false}, {10 * time.Second, "fail", false}, {20 * time.Second, "fail", false}, {20 * time.Second, "ask", true}},
+		"failures far apart": {
+			{0, "fail", false}, {10 * time.Second, "fail", false}, {20 * time.Second, "fail", false},
+			{20 * time.Second, "ask", true},
+		},
 	} {
 		var b breaker
 		for i, s := range steps {
@@ -79,14 +87,20 @@ func (s *unservedSender) Send(_ context.Context, b *kvpb.BatchRequest) (*kvpb.Ba
 func TestUnservedRangeFailsFastAndHeals(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sender := &unservedSender{}
-		d := kvpb.RangeDescriptor{Range: 7, Start: keys.Min, End: keys.Max, Generation: 1,
-			Replicas: []kvpb.ReplicaDescriptor{{Node: 1, Store: 1, Replica: 1}, {Node: 2, Store: 2, Replica: 2}, {Node: 3, Store: 3, Replica: 3}}}
+		d := kvpb.RangeDescriptor{
+			Range: 7, Start: keys.Min, End: keys.Max, Generation: 1,
+			Replicas: []kvpb.ReplicaDescriptor{
+				{Node: 1, Store: 1, Replica: 1}, {Node: 2, Store: 2, Replica: 2}, {Node: 3, Store: 3, Replica: 3},
+			},
+		}
 		r := NewRouter(RouterConfig{Node: 1, Local: sender, Clock: hlc.NewClock(hlc.SystemClock, 0),
 			Remote:     func(kvpb.NodeID) (Sender, bool) { return sender, true },
 			FirstRange: func() (kvpb.RangeDescriptor, bool) { return d, true }})
 		send := func() (time.Duration, error) {
 			begin := time.Now()
-			_, err := r.Send(context.Background(), &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04a")}}})
+			_, err := r.Send(context.Background(), &kvpb.BatchRequest{
+				Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04a")}},
+			})
 			return time.Since(begin), err
 		}
 		took, err := send()

@@ -76,7 +76,8 @@ func within(requests []kvpb.Request, d *kvpb.RangeDescriptor) bool {
 // works on a key.
 func spanEnd(q *kvpb.Request) []byte {
 	switch q.Kind {
-	case kvpb.Scan, kvpb.ReverseScan, kvpb.DeleteRange, kvpb.ResolveIntentRange, kvpb.RefreshRange, kvpb.GarbageCollect, kvpb.AddTable, kvpb.VerifyProtection, kvpb.Backfill:
+	case kvpb.Scan, kvpb.ReverseScan, kvpb.DeleteRange, kvpb.ResolveIntentRange, kvpb.RefreshRange, kvpb.GarbageCollect,
+		kvpb.AddTable, kvpb.VerifyProtection, kvpb.Backfill:
 		return q.EndKey
 	default:
 		return nil
@@ -181,7 +182,9 @@ func spread(parts []*part, lookUps int) (cut []*part) {
 
 // sendLookUps asks all ranges at once, each within its share of the bounds. What was found behind
 // the first scan that has not ended is dropped, and left to be resumed.
-func (r *Router) sendLookUps(ctx context.Context, b *kvpb.BatchRequest, parts []*part, pauses *backoff) (*kvpb.BatchResponse, error) {
+func (r *Router) sendLookUps(
+	ctx context.Context, b *kvpb.BatchRequest, parts []*part, pauses *backoff,
+) (*kvpb.BatchResponse, error) {
 	requests, n := 0, int64(len(parts))
 	for _, p := range parts {
 		requests += len(p.requests)
@@ -503,7 +506,9 @@ func (r *Router) divide(ctx context.Context, b *kvpb.BatchRequest) ([]*part, err
 
 // sendParts sends the parts in parallel and puts the responses together. It
 // waits for all of them, also after an error: what is under way takes effect.
-func (r *Router) sendParts(ctx context.Context, b *kvpb.BatchRequest, parts []*part, pauses *backoff) (*kvpb.BatchResponse, error) {
+func (r *Router) sendParts(
+	ctx context.Context, b *kvpb.BatchRequest, parts []*part, pauses *backoff,
+) (*kvpb.BatchResponse, error) {
 	responses := make([]*kvpb.BatchResponse, len(parts))
 	failures := make([]error, len(parts))
 	theirs := make([]backoff, len(parts))
@@ -600,7 +605,8 @@ func worst(failures []error) error {
 			return 5
 		case errors.As(err, new(*kvpb.TransactionAbortedError)):
 			return 4
-		case errors.As(err, new(*kvpb.TransactionRetryError)), errors.As(err, new(*kvpb.UncertaintyError)), errors.As(err, new(*kvpb.WriteTooOldError)):
+		case errors.As(err, new(*kvpb.TransactionRetryError)), errors.As(err, new(*kvpb.UncertaintyError)),
+			errors.As(err, new(*kvpb.WriteTooOldError)):
 			return 2
 		case errors.As(err, new(*kvpb.Error)):
 			return 3
@@ -646,9 +652,10 @@ func mergeTxn(a, b *kvpb.Transaction) *kvpb.Transaction {
 
 // observe notes a node's clock in a transaction; the earliest reading counts.
 func observe(t *kvpb.Transaction, o kvpb.ObservedTimestamp) {
-	i, found := slices.BinarySearchFunc(t.ObservedTimestamps, o.Node, func(have kvpb.ObservedTimestamp, node kvpb.NodeID) int {
-		return int(have.Node) - int(node)
-	})
+	i, found := slices.BinarySearchFunc(t.ObservedTimestamps, o.Node,
+		func(have kvpb.ObservedTimestamp, node kvpb.NodeID) int {
+			return int(have.Node) - int(node)
+		})
 	if !found {
 		t.ObservedTimestamps = slices.Insert(t.ObservedTimestamps, i, o)
 	} else if o.Timestamp.Less(t.ObservedTimestamps[i].Timestamp) {

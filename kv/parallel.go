@@ -52,7 +52,9 @@ func stagedEnd(end *kvpb.EndTxnArgs, writes []kvpb.Request) *kvpb.EndTxnArgs {
 // before: then it may have been there, the commit recovered by somebody and the
 // intent resolved, and what the repeated write has met is its own version. That
 // is an *kvpb.AmbiguousResultError.
-func (r *Router) sendWithEnd(ctx context.Context, b *kvpb.BatchRequest, beside, end *part, pauses *backoff) (*kvpb.BatchResponse, error) {
+func (r *Router) sendWithEnd(
+	ctx context.Context, b *kvpb.BatchRequest, beside, end *part, pauses *backoff,
+) (*kvpb.BatchResponse, error) {
 	writes, ending := *b, *b
 	writes.Requests, writes.CanForwardReadTimestamp = beside.requests, false
 	ending.Requests, ending.CanForwardReadTimestamp = end.requests, false

@@ -80,7 +80,8 @@ func (c *rangeCache) afterLocked(key []byte) int {
 	}
 	for low < high {
 		middle := (low + high) / 2
-		if end := c.ranges[middle].end; head.less(end) || head == end && bytes.Compare(key, c.ranges[middle].descriptor.End) < 0 {
+		if end := c.ranges[middle].end; head.less(end) ||
+			head == end && bytes.Compare(key, c.ranges[middle].descriptor.End) < 0 {
 			high = middle
 		} else {
 			low = middle + 1
@@ -166,7 +167,8 @@ func (c *rangeCache) setLeaseholder(r *cachedRange, leaseholder kvpb.ReplicaDesc
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	i, now := c.lookupLocked(r.descriptor.Start)
-	if now == nil || now.descriptor.Range != r.descriptor.Range || now.descriptor.Generation != r.descriptor.Generation {
+	if now == nil || now.descriptor.Range != r.descriptor.Range ||
+		now.descriptor.Generation != r.descriptor.Generation {
 		return r
 	}
 	if now.leaseholder != leaseholder {

@@ -25,8 +25,12 @@ func TestRangeCacheFindsWhatItHas(t *testing.T) {
 		if generation%500 == 0 {
 			width = 100
 		}
-		known := c.insert(kvpb.RangeInfo{Descriptor: kvpb.RangeDescriptor{Range: kvpb.RangeID(start), Generation: generation,
-			Start: key(start), End: key(start + width), Replicas: make([]kvpb.ReplicaDescriptor, 1+random.IntN(5))}})
+		known := c.insert(kvpb.RangeInfo{
+			Descriptor: kvpb.RangeDescriptor{
+				Range: kvpb.RangeID(start), Generation: generation, Start: key(start), End: key(start + width),
+				Replicas: make([]kvpb.ReplicaDescriptor, 1+random.IntN(5)),
+			},
+		})
 		if random.IntN(10) == 0 {
 			c.evict(known)
 		}
@@ -52,7 +56,11 @@ func BenchmarkRangeCacheLookup(b *testing.B) {
 		keys[i] = fmt.Appendf(nil, "\x04%05d", i)
 	}
 	for i := range len(keys) - 1 {
-		c.insert(kvpb.RangeInfo{Descriptor: kvpb.RangeDescriptor{Start: keys[i], End: keys[i+1], Replicas: make([]kvpb.ReplicaDescriptor, 1)}})
+		c.insert(kvpb.RangeInfo{
+			Descriptor: kvpb.RangeDescriptor{
+				Start: keys[i], End: keys[i+1], Replicas: make([]kvpb.ReplicaDescriptor, 1),
+			},
+		})
 	}
 	b.ReportAllocs()
 	for i := 0; b.Loop(); i += 7919 {

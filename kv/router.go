@@ -155,7 +155,9 @@ const directoryLag = 100 * time.Millisecond
 // readDirectory returns the range that held a key at a timestamp (zero: now), as the
 // directory has it; nil for none. current is false where nothing is known by that, or
 // something newer of a part of the range.
-func (r *Router) readDirectory(ctx context.Context, key []byte, at hlc.Timestamp) (found *cachedRange, current bool, err error) {
+func (r *Router) readDirectory(
+	ctx context.Context, key []byte, at hlc.Timestamp,
+) (found *cachedRange, current bool, err error) {
 	response, err := r.Send(ctx, &kvpb.BatchRequest{
 		Header: kvpb.Header{MaxKeys: 16, Timestamp: at},
 		Requests: []kvpb.Request{{
@@ -197,7 +199,9 @@ func (r *Router) readDirectory(ctx context.Context, key []byte, at hlc.Timestamp
 // these know what they have. It returns nil where they don't.
 func (r *Router) askBeside(ctx context.Context, key []byte, next *kvpb.RangeDescriptor) *cachedRange {
 	// Without a range's id it is for the one that holds the key.
-	question := &kvpb.BatchRequest{Header: kvpb.Header{Gateway: r.config.Node}, Requests: []kvpb.Request{{Kind: kvpb.LeaseInfo, Key: key}}}
+	question := &kvpb.BatchRequest{
+		Header: kvpb.Header{Gateway: r.config.Node}, Requests: []kvpb.Request{{Kind: kvpb.LeaseInfo, Key: key}},
+	}
 	for _, replica := range next.Replicas {
 		var info kvpb.RangeInfo
 		response, _, err := r.sendTo(ctx, replica, question)
@@ -352,7 +356,9 @@ type notSent interface{ NotSent() bool }
 var errUnknownNode = &kvpb.UnavailableError{Cause: "the node of the replica is not known"}
 
 // sendTo sends to one replica's node. sent is false if nothing can have arrived.
-func (r *Router) sendTo(ctx context.Context, d kvpb.ReplicaDescriptor, b *kvpb.BatchRequest) (response *kvpb.BatchResponse, sent bool, err error) {
+func (r *Router) sendTo(
+	ctx context.Context, d kvpb.ReplicaDescriptor, b *kvpb.BatchRequest,
+) (response *kvpb.BatchResponse, sent bool, err error) {
 	var to Sender
 	if d.Node == r.config.Node {
 		if local := r.local.Load(); local != nil {
@@ -377,7 +383,9 @@ func (r *Router) sendTo(ctx context.Context, d kvpb.ReplicaDescriptor, b *kvpb.B
 // sendToRange brings a batch, all of whose keys lie in a range, to the range's
 // leaseholder, or to another replica that can answer it: also while nobody holds the
 // lease.
-func (r *Router) sendToRange(ctx context.Context, b *kvpb.BatchRequest, known *cachedRange, pauses *backoff) (*kvpb.BatchResponse, error) {
+func (r *Router) sendToRange(
+	ctx context.Context, b *kvpb.BatchRequest, known *cachedRange, pauses *backoff,
+) (*kvpb.BatchResponse, error) {
 	routed := *b
 	routed.AnyReplica = r.readsPast(b)
 	var order attempts
@@ -455,7 +463,9 @@ func (r *Router) sendToRange(ctx context.Context, b *kvpb.BatchRequest, known *c
 
 // refused decides what to do about what a replica said: nil to ask the next
 // one of order.
-func (r *Router) refused(ctx context.Context, e *kvpb.Error, b *kvpb.BatchRequest, known *cachedRange, order *attempts, pauses *backoff) error {
+func (r *Router) refused(
+	ctx context.Context, e *kvpb.Error, b *kvpb.BatchRequest, known *cachedRange, order *attempts, pauses *backoff,
+) error {
 	switch detail := e.Detail.(type) {
 	case *kvpb.NotLeaseholderError:
 		// If the range has changed, its leaseholder knows what has become of the
@@ -473,7 +483,8 @@ func (r *Router) refused(ctx context.Context, e *kvpb.Error, b *kvpb.BatchReques
 		// Who learns what has become of the keys asks there at once: beside many
 		// splits of one range he is behind several of them. News that are outdated
 		// themselves lead nowhere.
-		if now := r.cache.lookup(detail.Requested.Key); now != nil && now.descriptor.Generation > known.descriptor.Generation && ctx.Err() == nil {
+		if now := r.cache.lookup(detail.Requested.Key); now != nil &&
+			now.descriptor.Generation > known.descriptor.Generation && ctx.Err() == nil {
 			return errDivideAgain
 		}
 		if err := r.pauseAfterMove(ctx, pauses, detail); err != nil {

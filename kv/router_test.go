@@ -45,7 +45,9 @@ func newFakeCluster(splits ...string) *fakeCluster {
 		}
 		d := kvpb.RangeDescriptor{Range: kvpb.RangeID(i + 1), Start: []byte(start), End: []byte(end), Generation: 1}
 		for n := kvpb.NodeID(1); n <= 3; n++ {
-			d.Replicas = append(d.Replicas, kvpb.ReplicaDescriptor{Node: n, Store: kvpb.StoreID(n), Replica: kvpb.ReplicaID(n)})
+			d.Replicas = append(d.Replicas, kvpb.ReplicaDescriptor{
+				Node: n, Store: kvpb.StoreID(n), Replica: kvpb.ReplicaID(n),
+			})
 		}
 		c.ranges = append(c.ranges, &fakeRange{d, kvpb.NodeID(1 + i%3)})
 		c.publish(&d)
@@ -99,7 +101,10 @@ type fakeNode struct {
 	id kvpb.NodeID
 }
 
-var kindNames = map[kvpb.Kind]string{kvpb.Get: "get", kvpb.Scan: "scan", kvpb.ReverseScan: "reverse", kvpb.Put: "put", kvpb.EndTxn: "end", kvpb.ResolveIntentRange: "resolve"}
+var kindNames = map[kvpb.Kind]string{
+	kvpb.Get: "get", kvpb.Scan: "scan", kvpb.ReverseScan: "reverse", kvpb.Put: "put", kvpb.EndTxn: "end",
+	kvpb.ResolveIntentRange: "resolve",
+}
 
 func (n fakeNode) Send(_ context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
 	c := n.c
@@ -202,9 +207,13 @@ func table(t *testing.T) (*fakeCluster, *Router) {
 	r := c.router(1)
 	b := &kvpb.BatchRequest{Header: kvpb.Header{Txn: &kvpb.Transaction{}}}
 	for k := 'a'; k <= 'i'; k++ {
-		b.Requests = append(b.Requests, kvpb.Request{Kind: kvpb.Put, Key: []byte("\x04" + string(k)), Value: []byte{byte(k)}})
+		b.Requests = append(b.Requests, kvpb.Request{
+			Kind: kvpb.Put, Key: []byte("\x04" + string(k)), Value: []byte{byte(k)},
+		})
 	}
-	b.Requests = append(b.Requests, kvpb.Request{Kind: kvpb.EndTxn, Key: []byte("\x04e"), EndTxn: &kvpb.EndTxnArgs{Commit: true}})
+	b.Requests = append(b.Requests, kvpb.Request{
+		Kind: kvpb.EndTxn, Key: []byte("\x04e"), EndTxn: &kvpb.EndTxnArgs{Commit: true},
+	})
 	if _, err := r.Send(t.Context(), b); err != nil {
 		t.Fatal(err)
 	}
@@ -226,11 +235,19 @@ func TestWritesGoWithTheEndUnlessTheirOrderMatters(t *testing.T) {
 		want string
 	}{
 		{kvpb.Request{Kind: kvpb.Get, Key: []byte("\x04e")}, "1:1 put, 2:2 end, 2:2 put get put"},
-		{kvpb.Request{Kind: kvpb.Scan, Key: []byte("\x04a"), EndKey: []byte("\x04e")}, "1:1 put scan, 2:2 end, 2:2 put scan put"},
+		{
+			kvpb.Request{Kind: kvpb.Scan, Key: []byte("\x04a"), EndKey: []byte("\x04e")},
+			"1:1 put scan, 2:2 end, 2:2 put scan put",
+		},
 		{kvpb.Request{Kind: kvpb.Get, Key: []byte("\x04b")}, "1:1 put get, 2:2 put put end"},
 	} {
-		b := &kvpb.BatchRequest{Header: kvpb.Header{Txn: &kvpb.Transaction{}}, Requests: []kvpb.Request{put("\x04e"), put("\x04a"), e.read, put("\x04f"),
-			{Kind: kvpb.EndTxn, Key: []byte("\x04d"), EndTxn: &kvpb.EndTxnArgs{Commit: true}}}}
+		b := &kvpb.BatchRequest{
+			Header: kvpb.Header{Txn: &kvpb.Transaction{}},
+			Requests: []kvpb.Request{
+				put("\x04e"), put("\x04a"), e.read, put("\x04f"),
+				{Kind: kvpb.EndTxn, Key: []byte("\x04d"), EndTxn: &kvpb.EndTxnArgs{Commit: true}},
+			},
+		}
 		got, err := r.Send(t.Context(), b)
 		if err != nil {
 			t.Fatal(err)
@@ -275,7 +292,8 @@ func TestScansAreDividedAndPutTogether(t *testing.T) {
 	} {
 		rows, resume := scan(e.kind, e.from, e.to, e.limit)
 		if rows != e.rows || resume != e.resume {
-			t.Errorf("%s [%s, %s) limit %d: rows %s, resume %q; want %s, %q", kindNames[e.kind], e.from[1:], e.to[1:], e.limit, rows, resume, e.rows, e.resume)
+			t.Errorf("%s [%s, %s) limit %d: rows %s, resume %q; want %s, %q", kindNames[e.kind], e.from[1:], e.to[1:],
+				e.limit, rows, resume, e.rows, e.resume)
 		}
 	}
 	c.takeLog()
@@ -288,7 +306,8 @@ func TestScansAreDividedAndPutTogether(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if rows := rowKeys(&got.Responses[0]) + "," + rowKeys(&got.Responses[2]); rows != "cde,a" || got.Responses[2].Resume == nil || string(got.Responses[1].Value) != "i" {
+	if rows := rowKeys(&got.Responses[0]) + "," + rowKeys(&got.Responses[2]); rows != "cde,a" ||
+		got.Responses[2].Resume == nil || string(got.Responses[1].Value) != "i" {
 		t.Errorf("rows %s, resume %v, value %s", rows, got.Responses[2].Resume, got.Responses[1].Value)
 	}
 }
@@ -303,7 +322,9 @@ func TestRouterFollowsSplitsAndLeases(t *testing.T) {
 			r.leaseholder = 1 + r.leaseholder%3
 		}
 		c.mu.Unlock()
-		got, err := r.Send(t.Context(), &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: []byte("\x04a"), EndKey: []byte("\x04z")}}})
+		got, err := r.Send(t.Context(), &kvpb.BatchRequest{
+			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: []byte("\x04a"), EndKey: []byte("\x04z")}},
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -332,13 +353,34 @@ func TestLostBatches(t *testing.T) {
 			batch     kvpb.BatchRequest
 			ambiguous bool
 		}{
-			{"a read is repeated", errors.New("reset"), kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04a")}}}, false},
-			{"a sequenced write is repeated", errors.New("reset"), kvpb.BatchRequest{Header: inTxn, Requests: []kvpb.Request{put}}, false},
-			{"a commit is not", errors.New("reset"), kvpb.BatchRequest{Header: inTxn, Requests: []kvpb.Request{put, commit}}, true},
-			{"nor a write without transaction", errors.New("reset"), kvpb.BatchRequest{Requests: []kvpb.Request{put}}, true},
-			{"what was not sent is sent again", refused{}, kvpb.BatchRequest{Header: inTxn, Requests: []kvpb.Request{put, commit}}, false},
-			{"a replica's doubt counts", &kvpb.Error{Detail: &kvpb.AmbiguousResultError{}}, kvpb.BatchRequest{Header: inTxn, Requests: []kvpb.Request{commit}}, true},
-			{"an unavailable range is waited for", &kvpb.Error{Detail: &kvpb.UnavailableError{}}, kvpb.BatchRequest{Header: inTxn, Requests: []kvpb.Request{put, commit}}, false},
+			{
+				"a read is repeated", errors.New("reset"),
+				kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04a")}}}, false,
+			},
+			{
+				"a sequenced write is repeated", errors.New("reset"),
+				kvpb.BatchRequest{Header: inTxn, Requests: []kvpb.Request{put}}, false,
+			},
+			{
+				"a commit is not", errors.New("reset"),
+				kvpb.BatchRequest{Header: inTxn, Requests: []kvpb.Request{put, commit}}, true,
+			},
+			{
+				"nor a write without transaction", errors.New("reset"),
+				kvpb.BatchRequest{Requests: []kvpb.Request{put}}, true,
+			},
+			{
+				"what was not sent is sent again", refused{},
+				kvpb.BatchRequest{Header: inTxn, Requests: []kvpb.Request{put, commit}}, false,
+			},
+			{
+				"a replica's doubt counts", &kvpb.Error{Detail: &kvpb.AmbiguousResultError{}},
+				kvpb.BatchRequest{Header: inTxn, Requests: []kvpb.Request{commit}}, true,
+			},
+			{
+				"an unavailable range is waited for", &kvpb.Error{Detail: &kvpb.UnavailableError{}},
+				kvpb.BatchRequest{Header: inTxn, Requests: []kvpb.Request{put, commit}}, false,
+			},
 		} {
 			c, r := table(t)
 			failures := 0
@@ -361,7 +403,9 @@ func TestPatienceEnds(t *testing.T) {
 		c, r := table(t)
 		c.fail = func(kvpb.NodeID, *kvpb.BatchRequest) error { return refused{} }
 		began := time.Now()
-		_, err := r.Send(t.Context(), &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04a")}}})
+		_, err := r.Send(t.Context(), &kvpb.BatchRequest{
+			Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04a")}},
+		})
 		if !errors.As(err, new(*kvpb.UnavailableError)) {
 			t.Errorf("got %v", err)
 		}
@@ -374,7 +418,9 @@ func TestPatienceEnds(t *testing.T) {
 		_, r = table(t)
 		r.config.Remote = func(kvpb.NodeID) (Sender, bool) { return nil, false }
 		r.local.Store(nil)
-		if _, err = r.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04a")}}}); !errors.Is(err, context.DeadlineExceeded) {
+		if _, err = r.Send(ctx, &kvpb.BatchRequest{
+			Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04a")}},
+		}); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -397,9 +443,15 @@ func TestOutdatedNewsLeaveTime(t *testing.T) {
 			if asked++; asked > 1000 {
 				return &kvpb.Error{Detail: &kvpb.RequestError{Message: "asked again and again"}}
 			}
-			return &kvpb.Error{Detail: &kvpb.RangeKeyMismatchError{Requested: kvpb.Span{Key: b.Requests[0].Key}, Ranges: []kvpb.RangeInfo{{Descriptor: behind}}}}
+			return &kvpb.Error{
+				Detail: &kvpb.RangeKeyMismatchError{
+					Requested: kvpb.Span{Key: b.Requests[0].Key}, Ranges: []kvpb.RangeInfo{{Descriptor: behind}},
+				},
+			}
 		}
-		_, err := r.Send(t.Context(), &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04i")}}})
+		_, err := r.Send(t.Context(), &kvpb.BatchRequest{
+			Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04i")}},
+		})
 		if !errors.As(err, new(*kvpb.UnavailableError)) {
 			t.Errorf("after %d questions: %v", asked, err)
 		}
@@ -409,7 +461,12 @@ func TestOutdatedNewsLeaveTime(t *testing.T) {
 func TestCacheKeepsTheNewest(t *testing.T) {
 	c := &rangeCache{}
 	info := func(id kvpb.RangeID, start, end string, generation int64) kvpb.RangeInfo {
-		return kvpb.RangeInfo{Descriptor: kvpb.RangeDescriptor{Range: id, Start: []byte(start), End: []byte(end), Generation: generation, Replicas: make([]kvpb.ReplicaDescriptor, 1)}}
+		return kvpb.RangeInfo{
+			Descriptor: kvpb.RangeDescriptor{
+				Range: id, Start: []byte(start), End: []byte(end), Generation: generation,
+				Replicas: make([]kvpb.ReplicaDescriptor, 1),
+			},
+		}
 	}
 	c.insert(info(1, "a", "z", 1))
 	if c.insert(info(1, "a", "m", 2)) == nil || c.lookup([]byte("p")) != nil || c.lookup([]byte("c")) == nil {
@@ -478,13 +535,33 @@ func TestThePastIsReadNearby(t *testing.T) {
 		down kvpb.NodeID
 	}{
 		{name: "the present", via: near, b: kvpb.BatchRequest{Requests: []kvpb.Request{get}}, want: "1:1 get"},
-		{name: "closed", via: near, b: kvpb.BatchRequest{Header: kvpb.Header{Timestamp: older}, Requests: []kvpb.Request{get}}, want: "3:1 get"},
-		{name: "not closed there", via: near, b: kvpb.BatchRequest{Header: kvpb.Header{Timestamp: old}, Requests: []kvpb.Request{get}}, want: "1:1 get"},
+		{
+			name: "closed", via: near,
+			b: kvpb.BatchRequest{Header: kvpb.Header{Timestamp: older}, Requests: []kvpb.Request{get}}, want: "3:1 get",
+		},
+		{
+			name: "not closed there", via: near,
+			b: kvpb.BatchRequest{Header: kvpb.Header{Timestamp: old}, Requests: []kvpb.Request{get}}, want: "1:1 get",
+		},
 		{name: "the present again", via: near, b: kvpb.BatchRequest{Requests: []kvpb.Request{get}}, want: "1:1 get"},
-		{name: "a lock", via: near, b: kvpb.BatchRequest{Header: kvpb.Header{Timestamp: older}, Requests: []kvpb.Request{locked}}, want: "1:1 get"},
-		{name: "somebody who has written", via: near, b: kvpb.BatchRequest{Header: kvpb.Header{Txn: writer}, Requests: []kvpb.Request{get}}, want: "1:1 get"},
-		{name: "from afar", via: far, b: kvpb.BatchRequest{Header: kvpb.Header{Timestamp: older}, Requests: []kvpb.Request{get}}, want: "3:1 get"},
-		{name: "the nearest is down", via: far, b: kvpb.BatchRequest{Header: kvpb.Header{Timestamp: older}, Requests: []kvpb.Request{get}}, want: "2:1 get", down: 3},
+		{
+			name: "a lock", via: near,
+			b:    kvpb.BatchRequest{Header: kvpb.Header{Timestamp: older}, Requests: []kvpb.Request{locked}},
+			want: "1:1 get",
+		},
+		{
+			name: "somebody who has written", via: near,
+			b: kvpb.BatchRequest{Header: kvpb.Header{Txn: writer}, Requests: []kvpb.Request{get}}, want: "1:1 get",
+		},
+		{
+			name: "from afar", via: far,
+			b: kvpb.BatchRequest{Header: kvpb.Header{Timestamp: older}, Requests: []kvpb.Request{get}}, want: "3:1 get",
+		},
+		{
+			name: "the nearest is down", via: far,
+			b: kvpb.BatchRequest{Header: kvpb.Header{Timestamp: older}, Requests: []kvpb.Request{get}}, want: "2:1 get",
+			down: 3,
+		},
 	} {
 		c.log = nil
 		clear(down)
@@ -517,7 +594,9 @@ func TestDirectoryIsReadInThePastFirst(t *testing.T) {
 		}
 		return nil
 	}
-	_, err := c.router(1).Send(context.Background(), &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04z")}}})
+	_, err := c.router(1).Send(context.Background(), &kvpb.BatchRequest{
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04z")}},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -532,11 +611,15 @@ func TestLookUpsVisitEachRangeOnce(t *testing.T) {
 	for _, bound := range []int64{100, 6, 3, 2, 1} {
 		var requests []kvpb.Request
 		for _, span := range []string{"gi", "ac", "df", "bd", "hj"} {
-			requests = append(requests, kvpb.Request{Kind: kvpb.Scan, Key: []byte{4, span[0]}, EndKey: []byte{4, span[1]}})
+			requests = append(requests, kvpb.Request{
+				Kind: kvpb.Scan, Key: []byte{4, span[0]}, EndKey: []byte{4, span[1]},
+			})
 		}
 		got := ""
 		for len(requests) > 0 {
-			response, err := r.Send(t.Context(), &kvpb.BatchRequest{Header: kvpb.Header{MaxKeys: bound, TargetBytes: 1 << 20}, Requests: requests})
+			response, err := r.Send(t.Context(), &kvpb.BatchRequest{
+				Header: kvpb.Header{MaxKeys: bound, TargetBytes: 1 << 20}, Requests: requests,
+			})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -544,7 +627,9 @@ func TestLookUpsVisitEachRangeOnce(t *testing.T) {
 			requests = nil
 			for _, a := range response.Responses {
 				if page += rowKeys(&a); a.Resume != nil {
-					requests = append(requests, kvpb.Request{Kind: kvpb.Scan, Key: a.Resume.Key, EndKey: a.Resume.EndKey})
+					requests = append(requests, kvpb.Request{
+						Kind: kvpb.Scan, Key: a.Resume.Key, EndKey: a.Resume.EndKey,
+					})
 				}
 			}
 			if got += page; page == "" || int64(len(page)) > bound {

@@ -36,7 +36,9 @@ func BenchmarkBesideAnalysis(b *testing.B) {
 	code(b, clients[0], "create table t (k int primary key, v text)")
 	copyIn(b, clients[0], "t", lines(0, rows))
 	code(b, clients[0], "analyze t")
-	request := &analyze.Request{Table: tableOf(b, s, clients[0], "t"), Target: statistics.DefaultTarget, DB: s.db, Live: rows}
+	request := &analyze.Request{
+		Table: tableOf(b, s, clients[0], "t"), Target: statistics.DefaultTarget, DB: s.db, Live: rows,
+	}
 
 	start := time.Now()
 	var ended atomic.Bool
@@ -110,7 +112,8 @@ func TestAnalysisIsNotDoneTwice(t *testing.T) {
 	if err := analyze.Job(s.db, s.catalog)(t.Context(), &jobs.Job{Payload: payload}); err != nil {
 		t.Fatal(err)
 	}
-	if tally, err := s.catalog.ReadTally(t.Context(), id); err != nil || tally.Analyses != 1 || tally.AutoAnalyses != 0 || tally.Job != 0 {
+	if tally, err := s.catalog.ReadTally(t.Context(), id); err != nil || tally.Analyses != 1 ||
+		tally.AutoAnalyses != 0 || tally.Job != 0 {
 		t.Errorf("%+v, %v", tally, err)
 	}
 }

@@ -36,7 +36,10 @@ func TestAsOfSystemTime(t *testing.T) {
 		t.Helper()
 		// What follows is later by the clock, too.
 		time.Sleep(2 * time.Millisecond)
-		if err := conn.QueryRow(ctx, "SELECT clock_timestamp()::text, (extract(epoch from clock_timestamp()) * 1000000000)::numeric(30,0)::text").Scan(&text, &nanoseconds); err != nil {
+		if err := conn.QueryRow(
+			ctx,
+			"SELECT clock_timestamp()::text, (extract(epoch from clock_timestamp()) * 1000000000)::numeric(30,0)::text",
+		).Scan(&text, &nanoseconds); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(2 * time.Millisecond)
@@ -45,7 +48,10 @@ func TestAsOfSystemTime(t *testing.T) {
 	empty, _ := now()
 	run("CREATE TABLE past (id INT PRIMARY KEY, value INT); INSERT INTO past VALUES (1, 10), (2, 20)")
 	first, firstNanoseconds := now()
-	run("UPDATE past SET value = value + 1; DELETE FROM past WHERE id = 2; ALTER TABLE past ADD COLUMN more TEXT DEFAULT 'x'")
+	run(
+		"UPDATE past SET value = value + 1; DELETE FROM past WHERE id = 2; ALTER TABLE past ADD COLUMN more " +
+			"TEXT DEFAULT 'x'",
+	)
 	second, _ := now()
 	run("DROP TABLE past; CREATE TABLE past (other TEXT)")
 
@@ -53,7 +59,10 @@ func TestAsOfSystemTime(t *testing.T) {
 		err = conn.QueryRow(ctx, text, mode).Scan(&n)
 		return n, err
 	}
-	for name, mode := range map[string]pgx.QueryExecMode{"extended": pgx.QueryExecModeExec, "prepared": pgx.QueryExecModeCacheStatement, "simple": pgx.QueryExecModeSimpleProtocol} {
+	for name, mode := range map[string]pgx.QueryExecMode{
+		"extended": pgx.QueryExecModeExec, "prepared": pgx.QueryExecModeCacheStatement,
+		"simple": pgx.QueryExecModeSimpleProtocol,
+	} {
 		for _, c := range []struct {
 			text string
 			want int64
@@ -61,7 +70,11 @@ func TestAsOfSystemTime(t *testing.T) {
 			{"SELECT sum(value) FROM past AS OF SYSTEM TIME '" + first + "'", 30},
 			{"SELECT sum(value) FROM past AS OF SYSTEM TIME '" + second + "'", 11},
 			{"SELECT sum(value) FROM past as of system time '" + first + "' WHERE id = 1", 10},
-			{"SELECT sum(p.value) FROM past p JOIN past q USING (id) AS OF SYSTEM TIME timestamptz '" + first + "' GROUP BY p.id > 0 LIMIT 1", 30},
+			{
+				"SELECT sum(p.value) FROM past p JOIN past q USING (id) AS OF SYSTEM TIME timestamptz '" + first +
+					"' GROUP BY p.id > 0 LIMIT 1",
+				30,
+			},
 			{"SELECT sum(value) FROM past AS OF SYSTEM TIME '" + firstNanoseconds + "'", 30},
 			{"SELECT sum(value) FROM past AS OF SYSTEM TIME " + firstNanoseconds, 30},
 			{"SELECT sum(value) FROM past AS OF SYSTEM TIME " + firstNanoseconds + ".0000000001", 30},
@@ -86,7 +99,8 @@ func TestAsOfSystemTime(t *testing.T) {
 	if got, err := sum("SELECT sum(value) FROM past", pgx.QueryExecModeSimpleProtocol); err != nil || got != 30 {
 		t.Errorf("in a block: %d, %v", got, err)
 	}
-	if got, err := sum("SELECT sum(value) FROM past AS OF SYSTEM TIME '"+first+"'", pgx.QueryExecModeSimpleProtocol); err != nil || got != 30 {
+	if got, err := sum("SELECT sum(value) FROM past AS OF SYSTEM TIME '"+first+"'",
+		pgx.QueryExecModeSimpleProtocol); err != nil || got != 30 {
 		t.Errorf("in a block of the same time: %d, %v", got, err)
 	}
 	_, err := conn.Exec(ctx, "DELETE FROM past", pgx.QueryExecModeSimpleProtocol)
@@ -108,7 +122,8 @@ func TestAsOfSystemTime(t *testing.T) {
 	if got, err := sum("SELECT count(*) FROM past", pgx.QueryExecModeSimpleProtocol); err != nil || got != 2 {
 		t.Errorf("the present again: %d, %v", got, err)
 	}
-	if got, err := sum("SELECT count(*) FROM pg_class AS OF SYSTEM TIME '-1ms' WHERE relname = 'past'", pgx.QueryExecModeSimpleProtocol); err != nil || got != 1 {
+	if got, err := sum("SELECT count(*) FROM pg_class AS OF SYSTEM TIME '-1ms' WHERE relname = 'past'",
+		pgx.QueryExecModeSimpleProtocol); err != nil || got != 1 {
 		t.Errorf("by an interval: %d, %v", got, err)
 	}
 }
@@ -157,7 +172,9 @@ func TestAsOfSystemTimeRefusals(t *testing.T) {
 	refused(t, "a parameter", err, "0A000", "a parameter in AS OF SYSTEM TIME")
 	// Strings and comments that mention it are what they are.
 	var text string
-	if err := conn.QueryRow(ctx, "SELECT 'as of system time ''-1s''' /* AS OF SYSTEM TIME '-1s' */").Scan(&text); err != nil || text != "as of system time '-1s'" {
+	if err := conn.QueryRow(ctx,
+		"SELECT 'as of system time ''-1s''' /* AS OF SYSTEM TIME '-1s' */").Scan(&text); err != nil ||
+		text != "as of system time '-1s'" {
 		t.Errorf("in a string: %q, %v", text, err)
 	}
 }

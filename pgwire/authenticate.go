@@ -36,7 +36,8 @@ func (c *connection) authenticate(r *startupRequest) (*catalog.Role, error) {
 	case rule.ClientCert != "" && !certified:
 		return nil, pgerror.New(pgerror.InvalidAuthorization, "connection requires a valid client certificate")
 	case rule.ClientCert == hba.VerifyFull && name != r.user:
-		return nil, pgerror.Newf(pgerror.InvalidAuthorization, "certificate authentication failed for user \"%s\"", r.user).
+		return nil, pgerror.Newf(pgerror.InvalidAuthorization,
+			"certificate authentication failed for user \"%s\"", r.user).
 			WithDetail("The certificate is that of \"%s\".", name)
 	case r.method == hba.Password:
 		if err := c.checkPassword(client, role); err != nil {
@@ -92,7 +93,8 @@ func (c *connection) checkPassword(client hba.Client, role *catalog.Role) error 
 	}
 	delay, allowed := c.server.throttle.attempt(client, proof != "", time.Since(c.server.started))
 	if !allowed {
-		return pgerror.Newf(pgerror.InvalidAuthorization, "too many failed login attempts for user \"%s\"", client.User).
+		return pgerror.Newf(pgerror.InvalidAuthorization,
+			"too many failed login attempts for user \"%s\"", client.User).
 			WithHint("Find the client on this host that uses a wrong password, and try again in a few seconds.")
 	}
 	if err := c.login.pause(delay); err != nil {

@@ -110,16 +110,22 @@ func loadShop(t testing.TB, c *pgx.Conn) {
 			columns = append(columns, f.Name)
 		}
 		rows.Close()
-		if _, err := c.CopyFrom(t.Context(), pgx.Identifier{table}, columns, pgx.CopyFromSlice(n, func(i int) ([]any, error) { return row(i), nil })); err != nil {
+		if _, err := c.CopyFrom(
+			t.Context(), pgx.Identifier{table}, columns,
+			pgx.CopyFromSlice(n, func(i int) ([]any, error) { return row(i), nil }),
+		); err != nil {
 			t.Fatal(err)
 		}
 	}
-	execute(`CREATE TABLE customers (id INT PRIMARY KEY, name TEXT, city TEXT, country TEXT, vip BOOLEAN, referrer INT)`)
+	execute(
+		`CREATE TABLE customers (id INT PRIMARY KEY, name TEXT, city TEXT, country TEXT, vip BOOLEAN, referrer INT)`)
 	execute(`CREATE INDEX ON customers (city, country)`)
-	execute(`CREATE TABLE orders (id INT PRIMARY KEY, customer INT, status VARCHAR(10), amount NUMERIC(10, 2), made DATE)`)
+	execute(
+		`CREATE TABLE orders (id INT PRIMARY KEY, customer INT, status VARCHAR(10), amount NUMERIC(10, 2), made DATE)`)
 	execute(`CREATE INDEX ON orders (customer)`)
 	execute(`CREATE TABLE items ("order" INT, line INT, product INT, PRIMARY KEY ("order", line))`)
-	cities, buyers, products := rand.NewZipf(random, 1.2, 3, 199), rand.NewZipf(random, 1.1, 20, 2999), rand.NewZipf(random, 1.3, 5, 999)
+	cities, buyers, products := rand.NewZipf(random, 1.2, 3, 199), rand.NewZipf(random, 1.1, 20,
+		2999), rand.NewZipf(random, 1.3, 5, 999)
 	load("customers", 4000, func(i int) []any {
 		name := make([]byte, 5+random.IntN(5))
 		for n := range name {
@@ -130,7 +136,9 @@ func loadShop(t testing.TB, c *pgx.Conn) {
 		if random.IntN(3) == 0 {
 			referrer = random.IntN(1 + i)
 		}
-		return []any{i, string(name), fmt.Sprint("city ", city), fmt.Sprint("country ", city%20), random.IntN(20) == 0, referrer}
+		return []any{
+			i, string(name), fmt.Sprint("city ", city), fmt.Sprint("country ", city%20), random.IntN(20) == 0, referrer,
+		}
 	})
 	first := time.Date(2024, 1, 1, 0, 0, 0, 0, time.UTC)
 	const orders = 30_000
@@ -146,7 +154,10 @@ func loadShop(t testing.TB, c *pgx.Conn) {
 		case n < 300:
 			status = "sent"
 		}
-		return []any{i, buyers.Uint64(), status, fmt.Sprintf("%.2f", math.Exp(random.NormFloat64()*1.5+4)), first.AddDate(0, 0, i*366/orders)}
+		return []any{
+			i, buyers.Uint64(), status, fmt.Sprintf("%.2f", math.Exp(random.NormFloat64()*1.5+4)),
+			first.AddDate(0, 0, i*366/orders),
+		}
 	})
 	load("items", 2*orders, func(i int) []any { return []any{i / 2, i % 2, products.Uint64()} })
 	execute("ANALYZE")
@@ -217,7 +228,8 @@ func TestAnalyzeByItself(t *testing.T) {
 	for {
 		var times, live int
 		var common string
-		err := c.QueryRow(t.Context(), "SELECT autoanalyze_count, n_live_tup FROM pg_stat_user_tables WHERE relname = 'facts'").Scan(&times, &live)
+		err := c.QueryRow(t.Context(),
+			"SELECT autoanalyze_count, n_live_tup FROM pg_stat_user_tables WHERE relname = 'facts'").Scan(&times, &live)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -225,7 +237,9 @@ func TestAnalyzeByItself(t *testing.T) {
 			if live != 5000 {
 				t.Errorf("%d rows are known", live)
 			}
-			if err := c.QueryRow(t.Context(), "SELECT most_common_vals::text FROM pg_stats WHERE tablename = 'facts' AND attname = 'kind'").Scan(&common); err != nil || common != "{100}" {
+			if err := c.QueryRow(t.Context(),
+				"SELECT most_common_vals::text FROM pg_stats WHERE tablename = 'facts' AND attname = 'kind'").Scan(
+				&common); err != nil || common != "{100}" {
 				t.Errorf("common values %s, %v", common, err)
 			}
 			break
@@ -254,7 +268,9 @@ func TestStatisticsObjects(t *testing.T) {
 	guess := func() (rows float64) {
 		t.Helper()
 		var line string
-		if err := c.QueryRow(t.Context(), "EXPLAIN SELECT * FROM pairs WHERE a = 1 AND b = 1 AND d < 5").Scan(&line); err != nil {
+		if err := c.QueryRow(
+			t.Context(), "EXPLAIN SELECT * FROM pairs WHERE a = 1 AND b = 1 AND d < 5",
+		).Scan(&line); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := fmt.Sscanf(line[strings.Index(line, "rows="):], "rows=%f", &rows); err != nil {
@@ -274,12 +290,14 @@ func TestStatisticsObjects(t *testing.T) {
 		t.Errorf("%.0f rows are expected of 100", rows)
 	}
 	var definition string
-	if err := c.QueryRow(t.Context(), "SELECT pg_get_statisticsobjdef(oid) FROM pg_statistic_ext WHERE stxkeys::text = '2 3 4'").Scan(&definition); err != nil ||
-		definition != "CREATE STATISTICS public.pairs_together ON a, b, d FROM pairs" {
+	if err := c.QueryRow(t.Context(),
+		"SELECT pg_get_statisticsobjdef(oid) FROM pg_statistic_ext WHERE stxkeys::text = '2 3 4'").Scan(
+		&definition); err != nil || definition != "CREATE STATISTICS public.pairs_together ON a, b, d FROM pairs" {
 		t.Errorf("%s, %v", definition, err)
 	}
 	execute("ALTER TABLE pairs DROP COLUMN d")
-	if _, err := c.Exec(t.Context(), "DROP STATISTICS pairs_together"); err == nil || !strings.Contains(err.Error(), "42704") {
+	if _, err := c.Exec(t.Context(), "DROP STATISTICS pairs_together"); err == nil ||
+		!strings.Contains(err.Error(), "42704") {
 		t.Errorf("the statistics object outlived its column: %v", err)
 	}
 }
@@ -291,7 +309,9 @@ func TestAnalyzeLargeTable(t *testing.T) {
 		t.Fatal(err)
 	}
 	const count = 400_000
-	rows := pgx.CopyFromSlice(count, func(i int) ([]any, error) { return []any{i, i * 7919 % 1000, fmt.Sprint("name ", i/10)}, nil })
+	rows := pgx.CopyFromSlice(count, func(i int) ([]any, error) {
+		return []any{i, i * 7919 % 1000, fmt.Sprint("name ", i/10)}, nil
+	})
 	if _, err := c.CopyFrom(t.Context(), pgx.Identifier{"large"}, []string{"id", "part", "name"}, rows); err != nil {
 		t.Fatal(err)
 	}
@@ -313,7 +333,10 @@ func TestAnalyzeLargeTable(t *testing.T) {
 	}
 	near("the number of rows", "SELECT reltuples FROM pg_class WHERE relname = 'large'", count, 1.1)
 	near("the number of ids", "SELECT -n_distinct FROM pg_stats WHERE tablename = 'large' AND attname = 'id'", 1, 1.2)
-	near("the number of parts", "SELECT n_distinct FROM pg_stats WHERE tablename = 'large' AND attname = 'part'", 1000, 1.1)
-	near("the number of names", "SELECT n_distinct FROM pg_stats WHERE tablename = 'large' AND attname = 'name'", -0.1, 1.3)
-	near("the median", "SELECT (histogram_bounds)[51]::int FROM pg_stats WHERE tablename = 'large' AND attname = 'id'", count/2, 1.1)
+	near("the number of parts", "SELECT n_distinct FROM pg_stats WHERE tablename = 'large' AND attname = 'part'",
+		1000, 1.1)
+	near("the number of names", "SELECT n_distinct FROM pg_stats WHERE tablename = 'large' AND attname = 'name'",
+		-0.1, 1.3)
+	near("the median",
+		"SELECT (histogram_bounds)[51]::int FROM pg_stats WHERE tablename = 'large' AND attname = 'id'", count/2, 1.1)
 }

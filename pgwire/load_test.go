@@ -46,7 +46,9 @@ func (s *stack) rowsUnder(t *testing.T, table uint32) (n int) {
 	t.Helper()
 	span := kvpb.Span{Key: keys.Table(table), EndKey: keys.PrefixEnd(keys.Table(table))}
 	err := s.db.Run(t.Context(), txn.Options{ReadOnly: true}, func(ctx context.Context, x *txn.Txn) error {
-		found, err := x.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}})
+		found, err := x.Send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}},
+		})
 		if err == nil {
 			n = len(found[0].Rows)
 		}
@@ -65,7 +67,8 @@ func TestLoads(t *testing.T) {
 	c, other := s.connect(t, ""), s.connect(t, "")
 	const rows = 5000
 	sum := fmt.Sprintf("(%d,%d,%d)", rows, rows*(rows-1)/2, rows)
-	script(t, c, `create table t(k int primary key, v text); create index on t(v); insert into t values (-1, 'old') -> INSERT 0 1`)
+	script(t, c,
+		`create table t(k int primary key, v text); create index on t(v); insert into t values (-1, 'old') -> INSERT 0 1`)
 	id := uint32(tableOf(t, s, c, "t").ID)
 	for _, level := range []string{"serializable", "read committed", "repeatable read"} {
 		t.Run(level, func(t *testing.T) {
@@ -132,9 +135,13 @@ func TestLoads(t *testing.T) {
 	script(t, other, "select count(*), sum(k), count(v) from u -> "+sum)
 
 	// Keys that come twice are found wherever they lie.
-	for _, data := range []string{lines(0, rows) + lines(7, 8), lines(7, 8) + lines(0, rows), lines(0, 60_000) + lines(7, 8)} {
+	for _, data := range []string{
+		lines(0, rows) + lines(7, 8), lines(7, 8) + lines(0, rows), lines(0, 60_000) + lines(7, 8),
+	} {
 		code(t, c, "begin; truncate u")
-		if got := copyIn(t, c, "u", data); got != `23505 duplicate key value violates unique constraint "u_pkey" Key (k)=(7) already exists.` {
+		if got := copyIn(
+			t, c, "u", data,
+		); got != `23505 duplicate key value violates unique constraint "u_pkey" Key (k)=(7) already exists.` {
 			t.Error(got)
 		}
 		script(t, c, "rollback -> ROLLBACK")
@@ -158,7 +165,9 @@ func TestLoadsOfTablesInUse(t *testing.T) {
 		select k from t where v = 'old' -> (-1)
 		select count(*) from t where v like '3 %' -> (714)`)
 	code(t, c, "truncate t; insert into t values (17, 'old')")
-	if got := copyIn(t, c, "t", lines(0, rows)); got != `23505 duplicate key value violates unique constraint "t_pkey" Key (k)=(17) already exists.` {
+	if got := copyIn(
+		t, c, "t", lines(0, rows),
+	); got != `23505 duplicate key value violates unique constraint "t_pkey" Key (k)=(17) already exists.` {
 		t.Error(got)
 	}
 	script(t, other, "select * from t -> (17,old)")
@@ -186,7 +195,9 @@ func TestLoadsOfTablesInUse(t *testing.T) {
 				return
 			default:
 			}
-			if got, err := other.Exec(context.Background(), fmt.Sprintf("insert into t values (%d, 'beside')", -2-written)); err != nil {
+			if got, err := other.Exec(
+				context.Background(), fmt.Sprintf("insert into t values (%d, 'beside')", -2-written),
+			); err != nil {
 				t.Error(got, err)
 				return
 			}
@@ -199,7 +210,9 @@ func TestLoadsOfTablesInUse(t *testing.T) {
 	if got != "COPY 50000" {
 		t.Fatal(got)
 	}
-	script(t, c, fmt.Sprintf("select count(*), count(v), (select count(*) from t where v = 'beside') from t -> (%d,%[1]d,%d)", 10*rows+written, written))
+	script(t, c,
+		fmt.Sprintf("select count(*), count(v), (select count(*) from t where v = 'beside') from t -> (%d,%[1]d,%d)",
+			10*rows+written, written))
 }
 
 // endingWith is a COPY's data that ends only once wait returns.
@@ -281,7 +294,9 @@ func TestIndexBuiltBesideWriters(t *testing.T) {
 	c := s.connect(t, "")
 	const rows = 10_000
 	code(t, c, "create table t(k int primary key, v int, w text)")
-	script(t, c, fmt.Sprintf("insert into t select i, i * 7919 %% 10007, 'x' from generate_series(1, %d) i -> INSERT 0 %d", rows, rows))
+	script(t, c,
+		fmt.Sprintf("insert into t select i, i * 7919 %% 10007, 'x' from generate_series(1, %d) i -> INSERT 0 %d",
+			rows, rows))
 	var id uint32
 	if _, err := fmt.Sscan(all(t, c, "select 't'::regclass::oid"), &id); err != nil {
 		t.Fatal(err)
@@ -304,7 +319,8 @@ func TestIndexBuiltBesideWriters(t *testing.T) {
 				case 0:
 					statement = fmt.Sprintf("delete from t where k = %d", k)
 				case 1:
-					statement = fmt.Sprintf("insert into t values (%d, %d, 'y') on conflict (k) do update set v = excluded.v", k, v)
+					statement = fmt.Sprintf(
+						"insert into t values (%d, %d, 'y') on conflict (k) do update set v = excluded.v", k, v)
 				case 2:
 					statement = fmt.Sprintf("begin; update t set v = v + 1 where k = %d; rollback", k)
 				}
@@ -317,7 +333,9 @@ func TestIndexBuiltBesideWriters(t *testing.T) {
 			}
 		})
 	}
-	for _, statement := range []string{"create index a on t(v)", "create index b on t(w, v) include (k)", "create unique index c on t(v, k)"} {
+	for _, statement := range []string{
+		"create index a on t(v)", "create index b on t(w, v) include (k)", "create unique index c on t(v, k)",
+	} {
 		if got := code(t, c, statement); got != "CREATE INDEX" {
 			t.Errorf("%s: %s", statement, got)
 		}

@@ -47,7 +47,9 @@ func (e *fakeEngine) Connect(r sql.ConnectRequest, client sql.Client) (session, 
 	if r.Database == "missing" {
 		return nil, pgerror.New(pgerror.InvalidCatalogName, `database "missing" does not exist`)
 	}
-	s := &fakeSession{idle: e.idle, client: client, request: r, statements: map[string]string{}, portals: map[string]*fakePortal{}}
+	s := &fakeSession{
+		idle: e.idle, client: client, request: r, statements: map[string]string{}, portals: map[string]*fakePortal{},
+	}
 	e.sessions = append(e.sessions, s)
 	return s, nil
 }
@@ -88,7 +90,9 @@ func (s *fakeSession) rows(from, to int, formats []int16) error {
 		b.Columns[0].Set(i, types.Int(int64(from+i+1)))
 	}
 	b.Length = to - from
-	return s.client.Rows(&sql.Rows{Types: &types.Context{}, Columns: fakeColumns, Positions: []int{0}, Formats: formats, Batch: b, End: b.Length})
+	return s.client.Rows(&sql.Rows{
+		Types: &types.Context{}, Columns: fakeColumns, Positions: []int{0}, Formats: formats, Batch: b, End: b.Length,
+	})
 }
 
 func (s *fakeSession) Query(text string) error {
@@ -115,7 +119,8 @@ func (s *fakeSession) Query(text string) error {
 		_ = s.rows(0, 1, nil)
 		s.Terminate(shuttingDown())
 		if argument == "committing" {
-			return pgerror.New(pgerror.StatementCompletionUnknown, "it is not known whether the transaction was committed")
+			return pgerror.New(pgerror.StatementCompletionUnknown,
+				"it is not known whether the transaction was committed")
 		}
 		return s.Terminated()
 	case "unprintable":
@@ -134,7 +139,10 @@ func (s *fakeSession) Query(text string) error {
 		s.client.CopyOutDone()
 		s.client.Complete(sql.CommandTag{Name: "COPY", Rows: 3, Counted: true})
 	default:
-		return pgerror.Newf(pgerror.Syntax, "syntax error at or near %q", verb).WithPosition(1).WithDetail("d").WithHint("h")
+		return pgerror.Newf(pgerror.Syntax, "syntax error at or near %q", verb).
+			WithPosition(1).
+			WithDetail("d").
+			WithHint("h")
 	}
 	return nil
 }
@@ -260,7 +268,10 @@ func newPeer(t *testing.T) *peer {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &peer{T: t, conn: client, server: &countingConn{Conn: accepted}, engine: &fakeEngine{cancelled: make(chan [2]int32, 1)}}
+	p := &peer{
+		T: t, conn: client, server: &countingConn{Conn: accepted},
+		engine: &fakeEngine{cancelled: make(chan [2]int32, 1)},
+	}
 	p.frontend = pgproto3.NewFrontend(pgproto3.NewChunkReader(client), client)
 	p.rules.Store(&hba.Insecure)
 	p.pgwire = newServer(Config{Rules: func() hba.Rules { return *p.rules.Load() }, Logger: testLogger()}, p.engine)
@@ -326,7 +337,9 @@ func describeMessage(m pgproto3.BackendMessage) string {
 
 func (p *peer) start() {
 	p.Helper()
-	p.send(&pgproto3.StartupMessage{ProtocolVersion: pgproto3.ProtocolVersionNumber, Parameters: map[string]string{"user": "app"}})
+	p.send(&pgproto3.StartupMessage{
+		ProtocolVersion: pgproto3.ProtocolVersionNumber, Parameters: map[string]string{"user": "app"},
+	})
 	p.expect("AuthenticationOk; server_version=15; key 7 11; ready I")
 }
 
@@ -368,9 +381,12 @@ func TestStartup(t *testing.T) {
 	})
 	t.Run("options and settings", func(t *testing.T) {
 		p := newPeer(t)
-		_, _ = p.conn.Write(startupBytes(3<<16, "user", "app", "options", `-c a.b=x\ y --search-path=z`, "TimeZone", "UTC"))
+		_, _ = p.conn.Write(
+			startupBytes(3<<16, "user", "app", "options", `-c a.b=x\ y --search-path=z`, "TimeZone", "UTC"))
 		p.expect("AuthenticationOk; server_version=15; key 7 11; ready I")
-		if got := fmt.Sprint(p.engine.sessions[0].request.Settings); got != "[{a.b x y} {search_path z} {TimeZone UTC}]" {
+		if got := fmt.Sprint(
+			p.engine.sessions[0].request.Settings,
+		); got != "[{a.b x y} {search_path z} {TimeZone UTC}]" {
 			t.Fatal(got)
 		}
 	})
@@ -427,9 +443,15 @@ func TestExtendedProtocol(t *testing.T) {
 	p := newPeer(t)
 	p.start()
 	writes := p.server.writes.Load()
-	p.send(&pgproto3.Parse{Name: "s", Query: "3"}, &pgproto3.Describe{ObjectType: 'S', Name: "s"}, &pgproto3.Bind{PreparedStatement: "s", ResultFormatCodes: []int16{1}},
-		&pgproto3.Describe{ObjectType: 'P'}, &pgproto3.Execute{MaxRows: 2}, &pgproto3.Execute{MaxRows: 2}, &pgproto3.Close{ObjectType: 'S', Name: "s"}, &pgproto3.Sync{})
-	p.expect("ParseComplete; ParameterDescription; columns 1 format 0; BindComplete; columns 1 format 1; row \x00\x00\x00\x01; row \x00\x00\x00\x02; PortalSuspended; row \x00\x00\x00\x03; SELECT 1; CloseComplete; ready I")
+	p.send(&pgproto3.Parse{Name: "s", Query: "3"}, &pgproto3.Describe{ObjectType: 'S', Name: "s"},
+		&pgproto3.Bind{PreparedStatement: "s", ResultFormatCodes: []int16{1}}, &pgproto3.Describe{ObjectType: 'P'},
+		&pgproto3.Execute{MaxRows: 2}, &pgproto3.Execute{MaxRows: 2}, &pgproto3.Close{ObjectType: 'S', Name: "s"},
+		&pgproto3.Sync{})
+	p.expect(
+		"ParseComplete; ParameterDescription; columns 1 format 0; BindComplete; columns 1 format 1; row " +
+			"\x00\x00\x00\x01; row \x00\x00\x00\x02; PortalSuspended; row \x00\x00\x00\x03; SELECT 1; " +
+			"CloseComplete; ready I",
+	)
 	if n := p.server.writes.Load() - writes; n != 1 {
 		t.Errorf("%d writes for one Sync", n)
 	}
@@ -439,7 +461,8 @@ func TestExtendedProtocol(t *testing.T) {
 	p.send(&pgproto3.Sync{})
 	p.expect("ready I")
 	// After an error everything up to Sync is skipped.
-	p.send(&pgproto3.Parse{Query: "error"}, &pgproto3.Bind{}, &pgproto3.Execute{}, &pgproto3.Sync{}, &pgproto3.Parse{Query: "1"}, &pgproto3.Sync{})
+	p.send(&pgproto3.Parse{Query: "error"}, &pgproto3.Bind{}, &pgproto3.Execute{}, &pgproto3.Sync{},
+		&pgproto3.Parse{Query: "1"}, &pgproto3.Sync{})
 	p.expect("ERROR 42601; ready I; ParseComplete; ready I")
 }
 
@@ -450,12 +473,14 @@ func TestCopy(t *testing.T) {
 	p.expect("CopyOutResponse; data 0; data 1; data 2; CopyDone; COPY 3; ready I")
 	p.send(&pgproto3.Query{String: "in"})
 	p.expect("CopyInResponse")
-	p.send(&pgproto3.CopyData{Data: []byte("abc")}, &pgproto3.Sync{}, &pgproto3.CopyData{Data: []byte("de")}, &pgproto3.CopyDone{})
+	p.send(&pgproto3.CopyData{Data: []byte("abc")}, &pgproto3.Sync{}, &pgproto3.CopyData{Data: []byte("de")},
+		&pgproto3.CopyDone{})
 	p.expect("COPY 5; ready I")
 	p.send(&pgproto3.Query{String: "in"}, &pgproto3.CopyFail{Message: "changed my mind"})
 	p.expect("CopyInResponse; ERROR 57014; ready I")
 	// What the client still sends after an error of the server is ignored.
-	p.send(&pgproto3.Query{String: "in"}, &pgproto3.CopyData{Data: []byte("bad")}, &pgproto3.CopyData{Data: []byte("more")}, &pgproto3.CopyDone{}, &pgproto3.Query{String: "rows 1"})
+	p.send(&pgproto3.Query{String: "in"}, &pgproto3.CopyData{Data: []byte("bad")},
+		&pgproto3.CopyData{Data: []byte("more")}, &pgproto3.CopyDone{}, &pgproto3.Query{String: "rows 1"})
 	p.expect("CopyInResponse; ERROR 22P04; ready I; columns 1 format 0; row 1; SELECT 1; ready I")
 	p.send(&pgproto3.Query{String: "in"}, &pgproto3.Query{String: "rows 1"})
 	p.expect("CopyInResponse; ERROR 08P01; FATAL 08P01")
@@ -470,15 +495,20 @@ func TestBrokenMessages(t *testing.T) {
 		bytes []byte
 		want  string
 	}{
-		"unknown type":          {message('!', 4, ""), "FATAL 08P01"},
-		"negative length":       {message('Q', 0xffffffff, ""), "FATAL 08P01"},
-		"length below its own":  {message('Q', 3, ""), "FATAL 08P01"},
-		"absurd length":         {message('Q', 0x7fffffff, ""), "FATAL 08P01"},
-		"query without end":     {message('Q', 6, "ab"), "ERROR 08P01; ready I"},
-		"bind cut short":        {append(message('B', 6, "\x00\x00"), message('S', 4, "")...), "ERROR 08P01; ready I"},
-		"bind with huge counts": {append(message('B', 8, "\x00\x00\xff\xff"), message('S', 4, "")...), "ERROR 08P01; ready I"},
-		"parameter length -2":   {append(message('B', 14, "\x00\x00\x00\x00\x00\x01\xff\xff\xff\xfe"), message('S', 4, "")...), "ERROR 08P01; ready I"},
-		"stray password":        {append(message('p', 5, "\x00"), message('S', 4, "")...), "ERROR 08P01; ready I"},
+		"unknown type":         {message('!', 4, ""), "FATAL 08P01"},
+		"negative length":      {message('Q', 0xffffffff, ""), "FATAL 08P01"},
+		"length below its own": {message('Q', 3, ""), "FATAL 08P01"},
+		"absurd length":        {message('Q', 0x7fffffff, ""), "FATAL 08P01"},
+		"query without end":    {message('Q', 6, "ab"), "ERROR 08P01; ready I"},
+		"bind cut short":       {append(message('B', 6, "\x00\x00"), message('S', 4, "")...), "ERROR 08P01; ready I"},
+		"bind with huge counts": {
+			append(message('B', 8, "\x00\x00\xff\xff"), message('S', 4, "")...), "ERROR 08P01; ready I",
+		},
+		"parameter length -2": {
+			append(message('B', 14, "\x00\x00\x00\x00\x00\x01\xff\xff\xff\xfe"), message('S', 4, "")...),
+			"ERROR 08P01; ready I",
+		},
+		"stray password": {append(message('p', 5, "\x00"), message('S', 4, "")...), "ERROR 08P01; ready I"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newPeer(t)

@@ -53,7 +53,8 @@ func (e *tooLarge) response() *pgerror.Error {
 	if e.noMemory != nil {
 		return e.noMemory
 	}
-	return pgerror.Newf(pgerror.ProgramLimitExceeded, "message of %d bytes is too large; at most %d are taken", e.length, MaxBodyLen).
+	return pgerror.Newf(pgerror.ProgramLimitExceeded, "message of %d bytes is too large; at most %d are taken",
+		e.length, MaxBodyLen).
 		WithHint("Load large data with COPY, or in several statements.")
 }
 

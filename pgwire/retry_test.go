@@ -15,9 +15,15 @@ func TestStatementsThatFailAtCommitRunAgain(t *testing.T) {
 	s := newStack(t, nil)
 	ctx := context.Background()
 	const clients, times = 4, 25
-	for name, mode := range map[string]pgx.QueryExecMode{"extended": pgx.QueryExecModeExec, "prepared": pgx.QueryExecModeCacheStatement, "simple": pgx.QueryExecModeSimpleProtocol} {
+	for name, mode := range map[string]pgx.QueryExecMode{
+		"extended": pgx.QueryExecModeExec, "prepared": pgx.QueryExecModeCacheStatement,
+		"simple": pgx.QueryExecModeSimpleProtocol,
+	} {
 		first := s.connect(t, "")
-		if _, err := first.Exec(ctx, "DROP TABLE IF EXISTS counted; CREATE TABLE counted (id INT PRIMARY KEY)", pgx.QueryExecModeSimpleProtocol); err != nil {
+		if _, err := first.Exec(
+			ctx, "DROP TABLE IF EXISTS counted; CREATE TABLE counted (id INT PRIMARY KEY)",
+			pgx.QueryExecModeSimpleProtocol,
+		); err != nil {
 			t.Fatal(err)
 		}
 		var done sync.WaitGroup
@@ -33,7 +39,8 @@ func TestStatementsThatFailAtCommitRunAgain(t *testing.T) {
 		}
 		done.Wait()
 		var count, largest int
-		if err := first.QueryRow(ctx, "SELECT count(*), max(id) FROM counted").Scan(&count, &largest); err != nil || count != clients*times || largest != count-1 {
+		if err := first.QueryRow(ctx, "SELECT count(*), max(id) FROM counted").Scan(&count, &largest); err != nil ||
+			count != clients*times || largest != count-1 {
 			t.Errorf("%s: %d rows, the largest %d: %v", name, count, largest, err)
 		}
 	}
@@ -45,7 +52,10 @@ func TestPipelinesRunAgain(t *testing.T) {
 	s := newStack(t, nil)
 	ctx := context.Background()
 	first := s.connect(t, "")
-	if _, err := first.Exec(ctx, "CREATE TABLE counted (id INT PRIMARY KEY); CREATE TABLE written (id INT PRIMARY KEY, text TEXT)", pgx.QueryExecModeSimpleProtocol); err != nil {
+	if _, err := first.Exec(
+		ctx, "CREATE TABLE counted (id INT PRIMARY KEY); CREATE TABLE written (id INT PRIMARY KEY, text TEXT)",
+		pgx.QueryExecModeSimpleProtocol,
+	); err != nil {
 		t.Fatal(err)
 	}
 	const clients, times = 4, 25
@@ -79,8 +89,9 @@ func TestPipelinesRunAgain(t *testing.T) {
 	}
 	done.Wait()
 	var count, largest, written int
-	if err := first.QueryRow(ctx, "SELECT count(*), max(id), (SELECT count(*) FROM written) FROM counted").Scan(&count, &largest, &written); err != nil ||
-		count != clients*times || largest != count-1 || written != count {
+	if err := first.QueryRow(ctx,
+		"SELECT count(*), max(id), (SELECT count(*) FROM written) FROM counted").Scan(&count, &largest,
+		&written); err != nil || count != clients*times || largest != count-1 || written != count {
 		t.Errorf("%d rows, the largest %d, %d written: %v", count, largest, written, err)
 	}
 }
@@ -91,8 +102,12 @@ func TestReadCommittedDoesNotFail(t *testing.T) {
 	s := newStack(t, nil)
 	ctx := context.Background()
 	first := s.connect(t, "")
-	if _, err := first.Exec(ctx, "CREATE TABLE counters (id INT PRIMARY KEY, n INT, last INT UNIQUE); INSERT INTO counters VALUES (1, 0, 1), (2, 0, 2); CREATE TABLE history (id INT REFERENCES counters, n INT)",
-		pgx.QueryExecModeSimpleProtocol); err != nil {
+	if _, err := first.Exec(
+		ctx,
+		"CREATE TABLE counters (id INT PRIMARY KEY, n INT, last INT UNIQUE); INSERT INTO counters VALUES (1, 0, 1), "+
+			"(2, 0, 2); CREATE TABLE history (id INT REFERENCES counters, n INT)",
+		pgx.QueryExecModeSimpleProtocol,
+	); err != nil {
 		t.Fatal(err)
 	}
 	const clients, times = 8, 15
@@ -106,7 +121,9 @@ func TestReadCommittedDoesNotFail(t *testing.T) {
 					if err := tx.QueryRow(ctx, "SELECT sum(n) FROM counters").Scan(&sum); err != nil {
 						return err
 					}
-					if err := tx.QueryRow(ctx, "UPDATE counters SET n = n + 1 WHERE id = 1 RETURNING n").Scan(&n); err != nil {
+					if err := tx.QueryRow(
+						ctx, "UPDATE counters SET n = n + 1 WHERE id = 1 RETURNING n",
+					).Scan(&n); err != nil {
 						return err
 					}
 					if _, err := tx.Exec(ctx, "INSERT INTO history VALUES (1, $1)", n); err != nil {
@@ -123,8 +140,10 @@ func TestReadCommittedDoesNotFail(t *testing.T) {
 	}
 	done.Wait()
 	var sum, history, distinct int
-	if err := first.QueryRow(ctx, "SELECT sum(n), (SELECT count(*) FROM history), (SELECT count(DISTINCT n) FROM history) FROM counters").Scan(&sum, &history, &distinct); err != nil ||
-		sum != 2*clients*times || history != clients*times || distinct != history {
+	if err := first.QueryRow(ctx,
+		"SELECT sum(n), (SELECT count(*) FROM history), (SELECT count(DISTINCT n) FROM history) FROM counters").Scan(
+		&sum, &history, &distinct); err != nil || sum != 2*clients*times || history != clients*times ||
+		distinct != history {
 		t.Errorf("the sum is %d, %d rows of history, %d of them distinct: %v", sum, history, distinct, err)
 	}
 }

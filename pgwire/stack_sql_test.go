@@ -186,7 +186,9 @@ func TestConflicts(t *testing.T) {
 			c := s.connect(t, "")
 			wait.Go(func() {
 				for range each {
-					if _, err := c.Exec(context.Background(), "update t set v = v + (select 1 from t where k = $1) where k = 1", 2); err != nil {
+					if _, err := c.Exec(
+						context.Background(), "update t set v = v + (select 1 from t where k = $1) where k = 1", 2,
+					); err != nil {
 						t.Error(err)
 					}
 				}
@@ -199,7 +201,9 @@ func TestConflicts(t *testing.T) {
 	})
 	t.Run("write skew is a serialization failure", func(t *testing.T) {
 		script(t, a, "begin -> BEGIN\nselect sum(v) >= 0 from t -> (t)")
-		script(t, b, "begin isolation level serializable -> BEGIN\nselect sum(v) >= 0 from t -> (t)\nupdate t set v = 7 where k = 2 -> UPDATE 1\ncommit -> COMMIT")
+		script(t, b,
+			"begin isolation level serializable -> BEGIN\nselect sum(v) >= 0 from t -> (t)\nupdate t set v = 7 where "+
+				"k = 2 -> UPDATE 1\ncommit -> COMMIT")
 		script(t, a, "update t set v = 8 where k = 1 -> UPDATE 1\ncommit -> 40001\nselect v from t where k = 2 -> (7)")
 	})
 	t.Run("waiting for locks ends as asked for", func(t *testing.T) {
@@ -248,7 +252,8 @@ func TestCancel(t *testing.T) {
 func TestTerminateBackend(t *testing.T) {
 	s := newStack(t, nil)
 	a, b := s.connect(t, ""), s.connect(t, "")
-	script(t, a, fmt.Sprintf("select pg_terminate_backend(%d) -> (t)\nselect pg_terminate_backend(1) -> (f)", b.PgConn().PID()))
+	script(t, a,
+		fmt.Sprintf("select pg_terminate_backend(%d) -> (t)\nselect pg_terminate_backend(1) -> (f)", b.PgConn().PID()))
 	_, err := b.Exec(t.Context(), "select 1")
 	if e, ok := errors.AsType[*pgconn.PgError](err); ok && e.Code != "57P01" || err == nil {
 		t.Fatal(err)
@@ -324,9 +329,13 @@ func TestCursors(t *testing.T) {
 func TestCopyBothWays(t *testing.T) {
 	c := newStack(t, nil).connect(t, "")
 	code(t, c, "create table t(k int primary key, a text, b text)")
-	for _, format := range []string{"", " with (format csv)", " with (format csv, header match, delimiter ';', quote '''', escape '!', null 'nil')"} {
+	for _, format := range []string{
+		"", " with (format csv)", " with (format csv, header match, delimiter ';', quote '''', escape '!', null 'nil')",
+	} {
 		code(t, c, "truncate t")
-		code(t, c, "insert into t values (1, E'tab\\tnew\\nline\\\\back', null), (2, 'quo\"te', ''), (3, '\\N', 'nil'), (4, ';''!,', E'\\r\\b')")
+		code(t, c,
+			"insert into t values (1, E'tab\\tnew\\nline\\\\back', null), (2, 'quo\"te', ''), (3, '\\N', 'nil'), (4, "+
+				"';''!,', E'\\r\\b')")
 		before := all(t, c, "select * from t order by k")
 		var data strings.Builder
 		if _, err := c.PgConn().CopyTo(t.Context(), &data,
@@ -445,7 +454,10 @@ func BenchmarkSession(b *testing.B) {
 			_ = client.writer.flush()
 		}
 	})
-	for name, text := range map[string]string{"select": "select v from t where k = $1", "update": "update t set v = v + 1 where k = $1", "constant": "select $1::int"} {
+	for name, text := range map[string]string{
+		"select": "select v from t where k = $1", "update": "update t set v = v + 1 where k = $1",
+		"constant": "select $1::int",
+	} {
 		b.Run(name, func(b *testing.B) {
 			session, client := newSession(b, s)
 			statement, portal := []byte("s"), []byte("")

@@ -63,13 +63,16 @@ func newStack(t testing.TB, configure func(*Config)) *stack {
 	ctx := t.Context()
 	logger := testLogger()
 	clock := hlc.NewClock(hlc.SystemClock, 50*time.Millisecond)
-	directory := cluster.NewDirectory("test", cluster.Node{ID: 1, Incarnation: 1, Stores: []cluster.Store{{ID: 1}}}, time.Now)
+	directory := cluster.NewDirectory("test",
+		cluster.Node{ID: 1, Incarnation: 1, Stores: []cluster.Store{{ID: 1}}}, time.Now)
 	engines, err := storage.Open(storage.Options{FS: vfs.NewMem(), Dir: "store", Logger: slog.New(slog.DiscardHandler)})
 	must(err)
 	router := kv.NewRouter(kv.RouterConfig{Node: 1, FirstRange: directory.FirstRange, Clock: clock, Logger: logger,
 		Remote: func(kvpb.NodeID) (kv.Sender, bool) { return nil, false }})
-	store, err := server.Open(server.Config{Node: 1, Store: 1, Engines: engines, Clock: clock, Transport: noTransport{}, Logger: logger, Router: router, Directory: directory,
-		Failed: func(err error) { t.Errorf("the store failed: %v", err) }})
+	store, err := server.Open(server.Config{
+		Node: 1, Store: 1, Engines: engines, Clock: clock, Transport: noTransport{}, Logger: logger, Router: router,
+		Directory: directory, Failed: func(err error) { t.Errorf("the store failed: %v", err) },
+	})
 	must(err)
 	router.SetLocal(store)
 	must(store.Bootstrap(ctx))
@@ -79,7 +82,10 @@ func newStack(t testing.TB, configure func(*Config)) *stack {
 	must(db.Run(ctx, txn.Options{Name: "bootstrap"}, catalog.Bootstrap))
 	must(services.Start(ctx))
 	s := &stack{db: db, catalog: services.Catalog}
-	s.sql, err = sql.NewServer(sql.Config{DB: db, Catalog: services.Catalog, Jobs: services.Jobs, Clock: clock, Node: 1, ClusterID: "test", Version: "test", Logger: logger, MaxSQLMemory: 256 << 20})
+	s.sql, err = sql.NewServer(sql.Config{
+		DB: db, Catalog: services.Catalog, Jobs: services.Jobs, Clock: clock, Node: 1, ClusterID: "test",
+		Version: "test", Logger: logger, MaxSQLMemory: 256 << 20,
+	})
 	must(err)
 	config := Config{SQL: s.sql, Rules: func() hba.Rules { return hba.Insecure }, Logger: logger}
 	if configure != nil {

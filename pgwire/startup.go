@@ -87,7 +87,8 @@ func (c *connection) negotiate() (*startupRequest, error) {
 		case code>>16 == 3:
 			return c.startupMessage(code&0xffff, body[4:])
 		default:
-			return nil, pgerror.Newf(pgerror.FeatureNotSupported, "unsupported frontend protocol %d.%d: server supports 3.0 to 3.0", code>>16, code&0xffff)
+			return nil, pgerror.Newf(pgerror.FeatureNotSupported,
+				"unsupported frontend protocol %d.%d: server supports 3.0 to 3.0", code>>16, code&0xffff)
 		}
 	}
 }

@@ -226,8 +226,11 @@ func (w *writer) columns(columns []opt.ResultColumn, formats []int16) {
 	r := sql.Rows{Formats: formats}
 	for i := range columns {
 		c := &columns[i]
-		w.description = append(w.description, pgproto3.FieldDescription{Name: []byte(c.Name), TableOID: uint32(c.Table), TableAttributeNumber: uint16(c.Attribute),
-			DataTypeOID: uint32(c.Type.OID), DataTypeSize: c.Type.Size, TypeModifier: c.Type.Typmod, Format: r.Format(i)})
+		w.description = append(w.description, pgproto3.FieldDescription{
+			Name: []byte(c.Name), TableOID: uint32(c.Table), TableAttributeNumber: uint16(c.Attribute),
+			DataTypeOID: uint32(c.Type.OID), DataTypeSize: c.Type.Size, TypeModifier: c.Type.Typmod,
+			Format: r.Format(i),
+		})
 	}
 	w.send(&pgproto3.RowDescription{Fields: w.description})
 }

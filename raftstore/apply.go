@@ -394,7 +394,9 @@ func (r *Replica) remove() error {
 	}
 	if data := spansOf(d)[dataSpan]; large {
 		// It is deleted already, but compactions would read it all to find that out.
-		if err := r.store.Engines.State.Excise(r.store.ctx, pebble.KeyRange{Start: data.from, End: data.to}); err != nil {
+		if err := r.store.Engines.State.Excise(r.store.ctx, pebble.KeyRange{
+			Start: data.from, End: data.to,
+		}); err != nil {
 			r.store.Logger.Warn("a removed replica's tables are left to compactions", "range", r.id, "error", err)
 		}
 	}

@@ -55,7 +55,9 @@ func (s *Store) noteBirth(b birth) error {
 }
 
 func (s *Store) readBirths() (all []birth, err error) {
-	iter, err := s.Engines.Log.NewIter(&pebble.IterOptions{LowerBound: logKey(0, logBirth), UpperBound: logKey(0, logBirth+1)})
+	iter, err := s.Engines.Log.NewIter(&pebble.IterOptions{
+		LowerBound: logKey(0, logBirth), UpperBound: logKey(0, logBirth+1),
+	})
 	if err != nil {
 		return nil, err
 	}

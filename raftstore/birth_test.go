@@ -61,7 +61,8 @@ func TestBornReplicasKeepTheirPromises(t *testing.T) {
 			m.start()
 			for id := kvpb.RangeID(1); id < 4; id++ {
 				if last, term := lastOf(t, m, id); last < before[id][0] || term < before[id][1] {
-					t.Errorf("store %d: range %d has %d in term %d; it had %d in term %d", m.id, id, last, term, before[id][0], before[id][1])
+					t.Errorf("store %d: range %d has %d in term %d; it had %d in term %d", m.id, id, last, term,
+						before[id][0], before[id][1])
 				}
 			}
 		}

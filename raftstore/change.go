@@ -38,7 +38,9 @@ import (
 // proposes it in a command, holding off all requests to the range meanwhile. heir is the
 // store that gets the right part's lease, as if it had been transferred at once, if it can
 // lead; 0: it stays where it is.
-func (r *Replica) NewSplit(key []byte, right kvpb.RangeID, rightStats kvpb.RangeStatistics, heir kvpb.StoreID) (*SplitTrigger, error) {
+func (r *Replica) NewSplit(
+	key []byte, right kvpb.RangeID, rightStats kvpb.RangeStatistics, heir kvpb.StoreID,
+) (*SplitTrigger, error) {
 	d := r.Descriptor()
 	if !d.Contains(key) || string(key) == string(d.Start) {
 		return nil, fmt.Errorf("range %d can't be split at %x: it holds [%x, %x)", r.id, key, d.Start, d.End)
@@ -246,7 +248,8 @@ func (r *Replica) switchVoters(ctx context.Context, c replicaChange) error {
 		case slices.ContainsFunc(c.add, func(t kvpb.ReplicaTarget) bool { return t.Store == m.Store }):
 			m.Type = kvpb.Incoming
 			changes = append(changes, vote(*m)...)
-		case m.Type == kvpb.Voter && slices.ContainsFunc(c.remove, func(o kvpb.ReplicaDescriptor) bool { return o.Replica == m.Replica }):
+		case m.Type == kvpb.Voter &&
+			slices.ContainsFunc(c.remove, func(o kvpb.ReplicaDescriptor) bool { return o.Replica == m.Replica }):
 			m.Type = kvpb.Outgoing
 			changes = append(changes, learn(*m)...)
 		}
@@ -276,7 +279,9 @@ func (r *Replica) switchOneByOne(ctx context.Context, c replicaChange) error {
 	if c.self {
 		return errors.New("the leaseholder can't remove itself: transfer the lease first")
 	}
-	one := func(store kvpb.StoreID, as kvpb.ReplicaType, change func(kvpb.ReplicaDescriptor) []*raftpb.ConfChangeSingle) error {
+	one := func(
+		store kvpb.StoreID, as kvpb.ReplicaType, change func(kvpb.ReplicaDescriptor) []*raftpb.ConfChangeSingle,
+	) error {
 		next := copyDescriptor(r.Descriptor())
 		for i := range next.Replicas {
 			if m := &next.Replicas[i]; m.Store == store && m.Type != as {
@@ -338,7 +343,8 @@ func (r *Replica) successor() (kvpb.StoreID, error) {
 		if !ok || !m.Type.VotesNew() || m.Replica == r.replicaID || !heard || r.store.Silent(m.Store) {
 			continue
 		}
-		if best.Store == 0 || m.Type == kvpb.Incoming && best.Type != kvpb.Incoming || m.Type == best.Type && p.Match > bestMatch {
+		if best.Store == 0 || m.Type == kvpb.Incoming && best.Type != kvpb.Incoming ||
+			m.Type == best.Type && p.Match > bestMatch {
 			best, bestMatch = m, p.Match
 		}
 	}
@@ -362,12 +368,17 @@ func (r *Replica) settle(ctx context.Context, keep []kvpb.ReplicaTarget) error {
 		}
 	}
 	for _, m := range r.Descriptor().Replicas {
-		if m.Type != kvpb.Learner || slices.ContainsFunc(keep, func(t kvpb.ReplicaTarget) bool { return t.Store == m.Store }) {
+		if m.Type != kvpb.Learner ||
+			slices.ContainsFunc(keep, func(t kvpb.ReplicaTarget) bool { return t.Store == m.Store }) {
 			continue
 		}
 		next := copyDescriptor(r.Descriptor())
-		next.Replicas = slices.DeleteFunc(next.Replicas, func(o kvpb.ReplicaDescriptor) bool { return o.Replica == m.Replica })
-		change := &raftpb.ConfChangeSingle{Type: raftpb.ConfChangeRemoveNode.Enum(), NodeId: proto.Uint64(uint64(m.Replica))}
+		next.Replicas = slices.DeleteFunc(next.Replicas, func(o kvpb.ReplicaDescriptor) bool {
+			return o.Replica == m.Replica
+		})
+		change := &raftpb.ConfChangeSingle{
+			Type: raftpb.ConfChangeRemoveNode.Enum(), NodeId: proto.Uint64(uint64(m.Replica)),
+		}
 		if err := r.changeTo(ctx, next, []*raftpb.ConfChangeSingle{change}); err != nil {
 			return err
 		}
@@ -437,7 +448,9 @@ func settleTypes(d *kvpb.RangeDescriptor) {
 }
 
 func learn(m kvpb.ReplicaDescriptor) []*raftpb.ConfChangeSingle {
-	return []*raftpb.ConfChangeSingle{{Type: raftpb.ConfChangeAddLearnerNode.Enum(), NodeId: proto.Uint64(uint64(m.Replica))}}
+	return []*raftpb.ConfChangeSingle{
+		{Type: raftpb.ConfChangeAddLearnerNode.Enum(), NodeId: proto.Uint64(uint64(m.Replica))},
+	}
 }
 
 func vote(m kvpb.ReplicaDescriptor) []*raftpb.ConfChangeSingle {
@@ -452,7 +465,9 @@ func (r *Replica) changeTo(ctx context.Context, next *kvpb.RangeDescriptor, chan
 
 // changeJointly proposes to enter a joint configuration, which lasts until it
 // is left by an entry of its own.
-func (r *Replica) changeJointly(ctx context.Context, next *kvpb.RangeDescriptor, changes []*raftpb.ConfChangeSingle) error {
+func (r *Replica) changeJointly(
+	ctx context.Context, next *kvpb.RangeDescriptor, changes []*raftpb.ConfChangeSingle,
+) error {
 	return r.proposeChange(ctx, next, &raftpb.ConfChangeV2{
 		Transition: raftpb.ConfChangeTransitionJointExplicit.Enum(), Changes: changes})
 }

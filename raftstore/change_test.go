@@ -33,7 +33,8 @@ func awaitMembers(t *testing.T, machines []*machine, id kvpb.RangeID, allowed ..
 	for {
 		d := holder(t, machines, id).Descriptor()
 		members := membersOf(d)
-		ok := isSettled(d) && slices.ContainsFunc(allowed, func(a []kvpb.StoreID) bool { return slices.Equal(a, members) })
+		ok := isSettled(d) &&
+			slices.ContainsFunc(allowed, func(a []kvpb.StoreID) bool { return slices.Equal(a, members) })
 		for _, m := range machines {
 			r, here := m.store.Replica(id)
 			if here != slices.Contains(members, m.id) || here && r.Descriptor().Generation != d.Generation {
@@ -78,7 +79,9 @@ func TestChangeReplicasSwapsInOneStep(t *testing.T) {
 			}
 		}
 		before := r.Descriptor()
-		if err := r.ChangeReplicas(context.Background(), []kvpb.ReplicaTarget{target(machines[3]), target(machines[4])}, others); err != nil {
+		if err := r.ChangeReplicas(
+			context.Background(), []kvpb.ReplicaTarget{target(machines[3]), target(machines[4])}, others,
+		); err != nil {
 			t.Fatal(err)
 		}
 		// Two learners, joint, leave, two learners removed.
@@ -140,7 +143,9 @@ func TestLeaseholderReplacesItself(t *testing.T) {
 			t.Fatal(err)
 		}
 		old := r.store.Config.Store
-		if err := r.ChangeReplicas(context.Background(), []kvpb.ReplicaTarget{target(machines[3])}, []kvpb.StoreID{old}); err != nil {
+		if err := r.ChangeReplicas(context.Background(), []kvpb.ReplicaTarget{target(machines[3])}, []kvpb.StoreID{
+			old,
+		}); err != nil {
 			t.Fatal(err)
 		}
 		members := []kvpb.StoreID{1, 2, 3, 4}
@@ -179,7 +184,9 @@ func TestReplicaComesBackToAStore(t *testing.T) {
 		if _, here := away.store.Replica(1); !here {
 			t.Fatal("the store heard of the removal")
 		}
-		if err := holder(t, machines, 1).ChangeReplicas(context.Background(), []kvpb.ReplicaTarget{target(away)}, nil); err != nil {
+		if err := holder(t, machines, 1).ChangeReplicas(
+			context.Background(), []kvpb.ReplicaTarget{target(away)}, nil,
+		); err != nil {
 			t.Fatal(err)
 		}
 		awaitMembers(t, machines, 1, []kvpb.StoreID{1, 2, 3})
@@ -226,7 +233,8 @@ func interruptChange(t *testing.T, step int64, kind string, self bool) {
 	begin := r.Descriptor().Generation
 	done := make(chan error, 1)
 	go func() {
-		done <- r.ChangeReplicas(context.Background(), []kvpb.ReplicaTarget{target(machines[3])}, []kvpb.StoreID{leaving})
+		done <- r.ChangeReplicas(context.Background(), []kvpb.ReplicaTarget{target(machines[3])},
+			[]kvpb.StoreID{leaving})
 	}()
 	for r.Descriptor().Generation < begin+step {
 		select {
@@ -287,7 +295,9 @@ reached:
 
 // awaitMembersOrOutdated does for the stores what kv/server does for replicas
 // that know no leader: it asks the leaseholder.
-func awaitMembersOrOutdated(t *testing.T, machines []*machine, id kvpb.RangeID, allowed ...[]kvpb.StoreID) []kvpb.StoreID {
+func awaitMembersOrOutdated(
+	t *testing.T, machines []*machine, id kvpb.RangeID, allowed ...[]kvpb.StoreID,
+) []kvpb.StoreID {
 	t.Helper()
 	deadline := time.Now().Add(time.Minute)
 	for {

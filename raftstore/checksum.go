@@ -170,7 +170,9 @@ func (r *Replica) CheckConsistency(ctx context.Context) (Verdict, error) {
 	return r.awaitReports(ctx, check, members)
 }
 
-func (r *Replica) awaitReports(ctx context.Context, check *consistencyCheck, members []kvpb.ReplicaDescriptor) (Verdict, error) {
+func (r *Replica) awaitReports(
+	ctx context.Context, check *consistencyCheck, members []kvpb.ReplicaDescriptor,
+) (Verdict, error) {
 	var timeout <-chan time.Time
 	for {
 		r.mu.Lock()
@@ -276,7 +278,9 @@ func (r *Replica) sendReport(to kvpb.ReplicaDescriptor, report checkReport) {
 		r.report(r.replicaID, report)
 		return
 	}
-	r.store.Transport.Send(to.Store, []Message{{Range: r.id, From: r.Self(), To: to, Raft: &raftpb.Message{}, report: &report}})
+	r.store.Transport.Send(to.Store, []Message{
+		{Range: r.id, From: r.Self(), To: to, Raft: &raftpb.Message{}, report: &report},
+	})
 }
 
 // pinnedRanges are the keys of State that a range's snapshot is about.
@@ -322,6 +326,12 @@ func (s *Store) HashContent(from engine.Reader, d *kvpb.RangeDescriptor) ([]byte
 // StopDivergent stops the store because its replica of the range, which holds
 // the lease, has another content than most of the range's replicas.
 func (r *Replica) StopDivergent() {
-	r.store.fail(fmt.Errorf("range %d: this store's replica %d has another content than most of the range's replicas: "+
-		"the disk or the memory may have corrupted it; start the node again, and the others will replace the replica", r.id, r.replicaID))
+	r.store.fail(
+		fmt.Errorf(
+			"range %d: this store's replica %d has another content than most of the "+
+				"range's replicas: "+"the disk or the memory may have corrupted it; start the node again, and the "+
+				"others will replace the replica",
+			r.id, r.replicaID,
+		),
+	)
 }

@@ -62,7 +62,8 @@ func TestJudge(t *testing.T) {
 		v := judge(members, reports)
 		if !slices.Equal(ids(v.Agreeing), c.agreeing) || !slices.Equal(ids(v.Divergent), c.divergent) ||
 			!slices.Equal(ids(v.Unheard), c.unheard) || v.Undecided != c.undecided {
-			t.Errorf("%s: agreeing %v, divergent %v, unheard %v, undecided %t", c.name, ids(v.Agreeing), ids(v.Divergent), ids(v.Unheard), v.Undecided)
+			t.Errorf("%s: agreeing %v, divergent %v, unheard %v, undecided %t", c.name, ids(v.Agreeing),
+				ids(v.Divergent), ids(v.Unheard), v.Undecided)
 		}
 	}
 }
@@ -88,7 +89,8 @@ func TestCheckFindsWhatWasChangedBehindAReplicasBack(t *testing.T) {
 					return
 				default:
 				}
-				if err := put(holder(t, machines, 1), fmt.Sprint("w", i%50), fmt.Sprint(i)); err != nil && !ambiguous(err) {
+				if err := put(holder(t, machines, 1), fmt.Sprint("w", i%50), fmt.Sprint(i)); err != nil &&
+					!ambiguous(err) {
 					if _, rejected := errors.AsType[*RejectedError](err); !rejected {
 						t.Error(err)
 					}
@@ -139,7 +141,9 @@ func TestCheckFindsWhatWasChangedBehindAReplicasBack(t *testing.T) {
 // corrupt changes a value in a store's State alone.
 func corrupt(t *testing.T, m *machine, key string) {
 	t.Helper()
-	if err := m.store.Engines.State.Set(engine.AppendKey(nil, []byte("\x04"+key)), []byte("corrupted"), pebble.NoSync); err != nil {
+	if err := m.store.Engines.State.Set(
+		engine.AppendKey(nil, []byte("\x04"+key)), []byte("corrupted"), pebble.NoSync,
+	); err != nil {
 		t.Fatal(err)
 	}
 }

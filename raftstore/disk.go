@@ -49,7 +49,8 @@ func (s *Store) watchDisk() {
 			continue
 		}
 		if stalled {
-			s.Logger.Error("the disk does not answer; the store is silent until it does, so that others take over", "store", s.Config.Store, "operation", operation.String())
+			s.Logger.Error("the disk does not answer; the store is silent until it does, so that others take over",
+				"store", s.Config.Store, "operation", operation.String())
 		} else {
 			s.Logger.Info("the disk answers again; the store goes on", "store", s.Config.Store)
 		}

@@ -14,7 +14,9 @@ import (
 func TestPanicOfAClientStopsTheStore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var failed atomic.Bool
-		m := &machine{t: t, net: newNetwork(1), id: 1, fs: vfs.NewCrashableMem(), failed: func(error) { failed.Store(true) }}
+		m := &machine{
+			t: t, net: newNetwork(1), id: 1, fs: vfs.NewCrashableMem(), failed: func(error) { failed.Store(true) },
+		}
 		m.start()
 		if err := m.store.Bootstrap(); err != nil {
 			t.Fatal(err)
@@ -26,7 +28,8 @@ func TestPanicOfAClientStopsTheStore(t *testing.T) {
 			return false
 		}()
 		if !panicked || !failed.Load() || !m.store.isStopped() {
-			t.Errorf("it panicked: %t, the node knows: %t, the store is stopped: %t", panicked, failed.Load(), m.store.isStopped())
+			t.Errorf("it panicked: %t, the node knows: %t, the store is stopped: %t", panicked, failed.Load(),
+				m.store.isStopped())
 		}
 		m.stop()
 	})

@@ -241,7 +241,8 @@ func (r *Replica) truncate(to uint64) {
 	batch := r.store.Engines.Log.NewBatch()
 	defer batch.Close()
 	_ = batch.Set(logKey(r.id, logTruncated), value, nil)
-	_ = batch.DeleteRange(logEntryKey(r.id, 0), logEntryKey(r.id, to+1), nil) // with what is left from before it was sole
+	// with what is left from before it was sole
+	_ = batch.DeleteRange(logEntryKey(r.id, 0), logEntryKey(r.id, to+1), nil)
 	// Not synced: a truncation that is lost is done again. The marker and the
 	// deletion are lost together or not at all.
 	if err := r.store.Engines.Log.Commit(batch, pebble.NoSync); err != nil {

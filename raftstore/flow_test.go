@@ -59,7 +59,9 @@ func TestAppendsOfManyRangesShareASync(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			p, err := r.Propose(context.Background(), &Command{Split: s, LeaseSequence: r.Lease(m.store.Clock.Now()).Sequence})
+			p, err := r.Propose(context.Background(), &Command{
+				Split: s, LeaseSequence: r.Lease(m.store.Clock.Now()).Sequence,
+			})
 			if err == nil {
 				err = p.Wait(context.Background())
 			}

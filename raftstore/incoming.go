@@ -83,7 +83,8 @@ func (i *incomingState) advance(key []byte) (changes bool, err error) {
 		part++
 	}
 	if part == len(i.spans) || bytes.Compare(key, i.spans[part].from) < 0 {
-		return false, fmt.Errorf("a snapshot of range %d has key %x, which is not its, or not in order", i.descriptor.Range, key)
+		return false, fmt.Errorf("a snapshot of range %d has key %x, which is not its, or not in order",
+			i.descriptor.Range, key)
 	}
 	if part == i.part && i.store.Engines.State.Compare(i.last, key) >= 0 {
 		return false, fmt.Errorf("a snapshot of range %d has key %x out of order", i.descriptor.Range, key)
@@ -101,7 +102,8 @@ func (i *incomingState) addTable(first, last []byte, content io.Reader) error {
 			return err
 		}
 		if i.part != dataSpan {
-			return fmt.Errorf("a snapshot of range %d has a table at key %x, which is not of its data", i.descriptor.Range, key)
+			return fmt.Errorf("a snapshot of range %d has a table at key %x, which is not of its data",
+				i.descriptor.Range, key)
 		}
 	}
 	if !i.inFiles() {
@@ -268,7 +270,9 @@ func (i *incomingState) install(ctx context.Context, old *kvpb.RangeDescriptor) 
 		return err
 	}
 	data := i.spans[dataSpan]
-	if _, err := state.IngestAndExcise(ctx, i.files, nil, nil, pebble.KeyRange{Start: data.from, End: data.to}); err != nil {
+	if _, err := state.IngestAndExcise(ctx, i.files, nil, nil, pebble.KeyRange{
+		Start: data.from, End: data.to,
+	}); err != nil {
 		return err
 	}
 	i.files = nil

@@ -14,7 +14,9 @@ import (
 func putTable(r *Replica, prefix, value string) error {
 	table := r.store.Engines.NewMemoryTable()
 	for i := range 10 {
-		if err := table.Set(engine.AppendKey(nil, fmt.Appendf([]byte("\x04"), "%s%d", prefix, i)), []byte(value)); err != nil {
+		if err := table.Set(
+			engine.AppendKey(nil, fmt.Appendf([]byte("\x04"), "%s%d", prefix, i)), []byte(value),
+		); err != nil {
 			return err
 		}
 	}

@@ -175,7 +175,8 @@ func (s *Store) unpackJournal() error {
 		known := ranges[id]
 		if known == nil {
 			var state appliedState
-			if err := readState(s.Engines.State, id, kindApplied, state.decode); err != nil && !errors.Is(err, pebble.ErrNotFound) {
+			if err := readState(s.Engines.State, id, kindApplied, state.decode); err != nil &&
+				!errors.Is(err, pebble.ErrNotFound) {
 				return err
 			}
 			known = &journaled{applied: state.index}
@@ -207,7 +208,9 @@ func (s *Store) unpackJournal() error {
 
 // eachJournaled calls visit with the journal's entries, in their order; one is valid during the call.
 func (s *Store) eachJournaled(visit func(kvpb.RangeID, *raftpb.Entry) error) error {
-	iter, err := s.Engines.Log.NewIter(&pebble.IterOptions{LowerBound: journalKey(0), UpperBound: journalKey(math.MaxUint64)})
+	iter, err := s.Engines.Log.NewIter(&pebble.IterOptions{
+		LowerBound: journalKey(0), UpperBound: journalKey(math.MaxUint64),
+	})
 	if err != nil {
 		return err
 	}

@@ -32,11 +32,17 @@ func TestSoleReplicasLoseNothing(t *testing.T) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				net := newNetwork(seed)
-				s := &soleStore{t: t, random: rand.New(rand.NewPCG(seed, 1)), machines: newMachines(t, net, 2), counts: map[string]int{}, lastRange: 1}
+				s := &soleStore{
+					t: t, random: rand.New(rand.NewPCG(seed, 1)), machines: newMachines(t, net, 2),
+					counts: map[string]int{}, lastRange: 1,
+				}
 				s.machine = s.machines[0]
 				s.cacheBytes = 1 // for small memtables, and so many checkpoints
 				s.restart()
-				steps := []func(){s.writeSome, s.writeSome, s.writeMuch, s.split, s.split, s.merge, s.flush, s.share, s.restart, s.crash, s.failPower, s.failPower}
+				steps := []func(){
+					s.writeSome, s.writeSome, s.writeMuch, s.split, s.split, s.merge, s.flush, s.share, s.restart,
+					s.crash, s.failPower, s.failPower,
+				}
 				for range 40 {
 					steps[s.random.IntN(len(steps))]()
 					s.check()
@@ -69,8 +75,15 @@ func (s *soleStore) countUp(key string) *Part {
 	r := holderAt(s.t, s.machines[:1], key)
 	batch := s.store.Engines.State.NewBatch()
 	s.counts[key]++
-	_ = batch.Set(engine.AppendKey(nil, []byte("\x04"+key)), fmt.Append(nil, s.counts[key], strings.Repeat(" ", s.random.IntN(1<<s.random.IntN(21)))), nil)
-	return &Part{Replica: r, Command: Command{Batch: batch.Repr(), Stats: kvpb.RangeStatistics{LiveCount: 1}, LeaseSequence: r.Lease(s.store.Clock.Now()).Sequence}}
+	_ = batch.Set(engine.AppendKey(nil, []byte("\x04"+key)),
+		fmt.Append(nil, s.counts[key], strings.Repeat(" ", s.random.IntN(1<<s.random.IntN(21)))), nil)
+	return &Part{
+		Replica: r,
+		Command: Command{
+			Batch: batch.Repr(), Stats: kvpb.RangeStatistics{LiveCount: 1},
+			LeaseSequence: r.Lease(s.store.Clock.Now()).Sequence,
+		},
+	}
 }
 
 func (s *soleStore) write(key string) {
@@ -248,7 +261,9 @@ func TestNothingIsClosedWhileStateIsAhead(t *testing.T) {
 	r := &Replica{store: &Store{Config: Config{Store: 1}}, replicaID: 1, replayTo: 20}
 	r.describe(&kvpb.RangeDescriptor{Replicas: []kvpb.ReplicaDescriptor{self}})
 	for index, want := range map[uint64]hlc.Timestamp{19: {}, 20: at(time.Second)} {
-		r.view.Store(&view{appliedState: appliedState{index: index, lease: Lease{Holder: self}, closed: at(time.Second)}})
+		r.view.Store(&view{
+			appliedState: appliedState{index: index, lease: Lease{Holder: self}, closed: at(time.Second)},
+		})
 		if got := r.Closed(); got != want {
 			t.Errorf("at %d it is closed up to %s, not %s", index, got, want)
 		}

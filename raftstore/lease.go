@@ -141,7 +141,8 @@ func leaseApplies(current, requested Lease, proposer kvpb.ReplicaID, madeUnder i
 	}
 	byHolder := current.Sequence == 0 || proposer == current.Holder.Replica
 	if requested.Sequence == current.Sequence {
-		return byHolder && requested.Holder.Replica == current.Holder.Replica && current.Expiration.LessEq(requested.Expiration)
+		return byHolder && requested.Holder.Replica == current.Holder.Replica &&
+			current.Expiration.LessEq(requested.Expiration)
 	}
 	// The holder may give its lease away early; anyone else must have seen the
 	// last of its extensions.

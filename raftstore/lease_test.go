@@ -31,7 +31,9 @@ func TestLeasesAskedForBeforeOpeningAreOfAnEarlierLife(t *testing.T) {
 	} {
 		r := &Replica{replicaID: 1, ledSince: c.ledSince, store: &Store{
 			Config: Config{Clock: hlc.NewClock(func() int64 { return opened.WallTime }, offset)}, opened: opened}}
-		if got := r.ofEarlierLife(&Command{proposer: c.proposer, lease: &Lease{Start: c.start}}, c.term); got != c.want {
+		if got := r.ofEarlierLife(
+			&Command{proposer: c.proposer, lease: &Lease{Start: c.start}}, c.term,
+		); got != c.want {
 			t.Errorf("%s: %t", c.name, got)
 		}
 	}
@@ -48,17 +50,35 @@ func TestNextLease(t *testing.T) {
 		refused           bool
 	}{
 		{name: "the first one", want: Lease{Holder: one, Expiration: now, Sequence: 1}},
-		{name: "the first one, that expires", expires: true, want: Lease{Holder: one, Expiration: now.Add(LeaseDuration), Sequence: 1}},
-		{name: "its own goes on", expires: true, current: Lease{Holder: one, Start: at(-9), Expiration: at(-5), Sequence: 4},
-			want: Lease{Holder: one, Start: at(-9), Expiration: now.Add(LeaseDuration), Sequence: 4}},
+		{
+			name: "the first one, that expires", expires: true,
+			want: Lease{Holder: one, Expiration: now.Add(LeaseDuration), Sequence: 1},
+		},
+		{
+			name: "its own goes on", expires: true,
+			current: Lease{Holder: one, Start: at(-9), Expiration: at(-5), Sequence: 4},
+			want:    Lease{Holder: one, Start: at(-9), Expiration: now.Add(LeaseDuration), Sequence: 4},
+		},
 		{name: "its own never goes back", current: Lease{Holder: one, Start: at(-9), Expiration: at(5), Sequence: 4},
 			want: Lease{Holder: one, Start: at(-9), Expiration: at(5), Sequence: 4}},
-		{name: "its own, disowned", disowned: true, current: Lease{Holder: one, Start: at(-9), Expiration: at(5), Sequence: 4},
-			want: Lease{Holder: one, Start: now, Expiration: now, Sequence: 5}},
-		{name: "its own, disowned, given back by a faster clock", disowned: true, current: Lease{Holder: one, Start: at(3), Expiration: at(5), Sequence: 4},
-			want: Lease{Holder: one, Start: at(3), Expiration: now, Sequence: 5}},
-		{name: "another's, which has not expired", current: Lease{Holder: two, Expiration: at(1), Sequence: 4}, refused: true},
-		{name: "another's", current: Lease{Holder: two, Expiration: at(0), Sequence: 4}, want: Lease{Holder: one, Start: now, Expiration: now, Sequence: 5}},
+		{
+			name: "its own, disowned", disowned: true,
+			current: Lease{Holder: one, Start: at(-9), Expiration: at(5), Sequence: 4},
+			want:    Lease{Holder: one, Start: now, Expiration: now, Sequence: 5},
+		},
+		{
+			name: "its own, disowned, given back by a faster clock", disowned: true,
+			current: Lease{Holder: one, Start: at(3), Expiration: at(5), Sequence: 4},
+			want:    Lease{Holder: one, Start: at(3), Expiration: now, Sequence: 5},
+		},
+		{
+			name: "another's, which has not expired", current: Lease{Holder: two, Expiration: at(1), Sequence: 4},
+			refused: true,
+		},
+		{
+			name: "another's", current: Lease{Holder: two, Expiration: at(0), Sequence: 4},
+			want: Lease{Holder: one, Start: now, Expiration: now, Sequence: 5},
+		},
 	} {
 		got, err := nextLease(c.current, one, now, c.disowned, c.expires)
 		if (err != nil) != c.refused || err == nil && got != c.want {

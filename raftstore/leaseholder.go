@@ -61,7 +61,8 @@ func (r *Replica) supportedBeyond(moment hlc.Timestamp) hlc.Timestamp {
 // raised before an entry of the term is applied: earlier ones might tell of another
 // lease.
 func (r *Replica) relyLocked() hlc.Timestamp {
-	if r.leads() && r.leadership.Term == r.term && r.view.Load().term == r.term && !r.removed && r.store.leaderLeases() {
+	if r.leads() && r.leadership.Term == r.term && r.view.Load().term == r.term && !r.removed &&
+		r.store.leaderLeases() {
 		r.leadership.Rely(r.store.support.view.Load(), r.replicaID, r.Descriptor())
 	}
 	until := r.leadership.Relied()
@@ -252,7 +253,11 @@ func (r *Replica) TransferLease(ctx context.Context, to kvpb.StoreID) error {
 		return err
 	}
 	if !r.takesOver(&target) {
-		return fmt.Errorf("store %d can't lead range %d at once: it was started a moment ago, is not heard of, or lacks much of the log", to, r.id)
+		return fmt.Errorf(
+			"store %d can't lead range %d at once: it was started a moment ago, is not heard of, or lacks "+
+				"much of the log",
+			to, r.id,
+		)
 	}
 	// Before asking what is passed on: if the lease is another one by then, it is not
 	// given away.

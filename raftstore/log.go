@@ -116,7 +116,9 @@ func readLogBegin(db *engine.Log, id kvpb.RangeID) (logBegin, error) {
 // between taking a snapshot in and noting it here.
 func loadLog(db *engine.Log, id kvpb.RangeID, appliedIndex, appliedTerm uint64) (*raftLog, error) {
 	l := &raftLog{id: id, db: db, hardState: &raftpb.HardState{}}
-	if err := get(db, logKey(id, logHardState), func(b []byte) error { return proto.Unmarshal(b, l.hardState) }); err != nil {
+	if err := get(db, logKey(id, logHardState), func(b []byte) error {
+		return proto.Unmarshal(b, l.hardState)
+	}); err != nil {
 		return nil, err
 	}
 	begin, err := readLogBegin(db, id)
@@ -276,7 +278,9 @@ func (l *raftLog) Entries(lo, hi, maxSize uint64) ([]*raftpb.Entry, error) {
 		fromCache = l.cache[0].GetIndex()
 	}
 	if lo < fromCache {
-		iter, err := l.db.NewIter(&pebble.IterOptions{LowerBound: logEntryKey(l.id, lo), UpperBound: logEntryKey(l.id, min(hi, fromCache))})
+		iter, err := l.db.NewIter(&pebble.IterOptions{
+			LowerBound: logEntryKey(l.id, lo), UpperBound: logEntryKey(l.id, min(hi, fromCache)),
+		})
 		if err != nil {
 			return nil, err
 		}
@@ -337,12 +341,15 @@ func (l *raftLog) Term(i uint64) (uint64, error) {
 // would have at least; its content is taken when it is sent.
 func (l *raftLog) Snapshot() (*raftpb.Snapshot, error) {
 	return &raftpb.Snapshot{Metadata: &raftpb.SnapshotMetadata{
-		Index: proto.Uint64(l.truncatedIndex + 1), Term: proto.Uint64(l.truncatedTerm), ConfState: confStateOf(l.owner.Descriptor())}}, nil
+		Index: proto.Uint64(l.truncatedIndex + 1), Term: proto.Uint64(l.truncatedTerm),
+		ConfState: confStateOf(l.owner.Descriptor())}}, nil
 }
 
 // write adds what raft wants persisted to a batch for Log. previousLast is the
 // last index that was written before, durable or not.
-func writeLog(w *pebble.Batch, id kvpb.RangeID, entries []*raftpb.Entry, hardState *raftpb.HardState, previousLast uint64) error {
+func writeLog(
+	w *pebble.Batch, id kvpb.RangeID, entries []*raftpb.Entry, hardState *raftpb.HardState, previousLast uint64,
+) error {
 	for _, e := range entries {
 		value, err := proto.Marshal(e)
 		if err != nil {
@@ -468,7 +475,9 @@ func (l *raftLog) dropCache() {
 
 // bytesBehind estimates how many bytes of the log come after index.
 func (l *raftLog) bytesBehind(index uint64) int64 {
-	at, _ := slices.BinarySearchFunc(l.marks, index, func(m logMark, index uint64) int { return cmp.Compare(m.index, index) })
+	at, _ := slices.BinarySearchFunc(l.marks, index, func(m logMark, index uint64) int {
+		return cmp.Compare(m.index, index)
+	})
 	switch {
 	case index >= l.last:
 		return 0
@@ -492,6 +501,8 @@ func (l *raftLog) truncate(index, term uint64) {
 	l.shrinkCache(0, drop)
 	clear(l.cache[:drop])
 	l.cache = l.cache[drop:]
-	below, _ := slices.BinarySearchFunc(l.marks, index, func(m logMark, index uint64) int { return cmp.Compare(m.index, index) })
+	below, _ := slices.BinarySearchFunc(l.marks, index, func(m logMark, index uint64) int {
+		return cmp.Compare(m.index, index)
+	})
 	l.marks = slices.Delete(l.marks, 0, below)
 }

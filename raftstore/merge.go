@@ -152,7 +152,10 @@ func (r *Replica) NewMerge(right *Replica, since hlc.Timestamp) (*MergeTrigger, 
 	merged := *left
 	merged.End = other.End
 	merged.Generation = max(left.Generation, other.Generation) + 1
-	return &MergeTrigger{Generation: left.Generation, Left: merged, Right: *other, Frozen: frozen.Index, FrozenAt: frozen.At, Since: since}, nil
+	return &MergeTrigger{
+		Generation: left.Generation, Left: merged, Right: *other, Frozen: frozen.Index, FrozenAt: frozen.At,
+		Since: since,
+	}, nil
 }
 
 // Frozen returns what the range is frozen for, as applied here; nil: it isn't.

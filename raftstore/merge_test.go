@@ -61,7 +61,9 @@ func together(t *testing.T, machines []*machine) (left, right *Replica) {
 func freezeRange(t *testing.T, left, right *Replica) *Freeze {
 	t.Helper()
 	d := left.Descriptor()
-	err := propose(right, &Command{Freeze: &Freeze{Left: d.Range, LeftGeneration: d.Generation, LeftStart: d.Start, At: left.store.Clock.Now()}})
+	err := propose(right, &Command{
+		Freeze: &Freeze{Left: d.Range, LeftGeneration: d.Generation, LeftStart: d.Start, At: left.store.Clock.Now()},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -155,7 +157,9 @@ func TestMergeOnAllStores(t *testing.T) {
 		// The right range's logs go.
 		time.Sleep(5 * time.Second)
 		for _, m := range machines {
-			iter, err := m.store.Engines.Log.NewIter(&pebble.IterOptions{LowerBound: logKey(2, 0), UpperBound: logKey(2, 0xff)})
+			iter, err := m.store.Engines.Log.NewIter(&pebble.IterOptions{
+				LowerBound: logKey(2, 0), UpperBound: logKey(2, 0xff),
+			})
 			if err != nil {
 				t.Fatal(err)
 			}

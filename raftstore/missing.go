@@ -204,7 +204,8 @@ func (s *Store) admitMissing(h *SnapshotHeader) error {
 		return err
 	}
 	if buried {
-		return fmt.Errorf("replica %d of range %d was removed from store %d", h.To.Replica, h.Descriptor.Range, s.Config.Store)
+		return fmt.Errorf("replica %d of range %d was removed from store %d", h.To.Replica, h.Descriptor.Range,
+			s.Config.Store)
 	}
 	return s.checkOverlap(&h.Descriptor)
 }

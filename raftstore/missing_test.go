@@ -37,7 +37,9 @@ func TestAStoreThatMissedASplitGetsTheRightRange(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p, err := r.Propose(context.Background(), &Command{Split: s, LeaseSequence: r.Lease(r.store.Clock.Now()).Sequence})
+		p, err := r.Propose(context.Background(), &Command{
+			Split: s, LeaseSequence: r.Lease(r.store.Clock.Now()).Sequence,
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -120,7 +122,9 @@ func TestARemovedReplicaStaysRemoved(t *testing.T) {
 		if buried, err := gone.store.buried(1, member.Replica+1); buried || err != nil {
 			t.Errorf("the next replica is buried as well: %v", err)
 		}
-		if err := r.ChangeReplicas(context.Background(), []kvpb.ReplicaTarget{{Node: kvpb.NodeID(gone.id), Store: gone.id}}, nil); err != nil {
+		if err := r.ChangeReplicas(
+			context.Background(), []kvpb.ReplicaTarget{{Node: kvpb.NodeID(gone.id), Store: gone.id}}, nil,
+		); err != nil {
 			t.Fatal(err)
 		}
 		for _, m := range machines {

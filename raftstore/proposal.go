@@ -161,8 +161,10 @@ func (r *Replica) propose(c *Command, change *raftpb.ConfChangeV2) (*Proposal, e
 func (r *Replica) newProposal(c *Command) (p *Proposal, data []byte) {
 	c.id, c.proposer, c.Closed = r.store.nextID.Add(1), r.replicaID, r.closeWith(c)
 	data = c.append(make([]byte, 0, len(c.Batch)+len(c.Table)+256))
-	return &Proposal{replica: r, done: make(chan struct{}), lease: c.LeaseSequence, sizeBytes: int64(len(data)), id: c.id,
-		onlyWrites: c.onlyWrites()}, data
+	return &Proposal{
+		replica: r, done: make(chan struct{}), lease: c.LeaseSequence, sizeBytes: int64(len(data)), id: c.id,
+		onlyWrites: c.onlyWrites(),
+	}, data
 }
 
 // proposeLocked has a command appended to the log.

@@ -245,7 +245,8 @@ func (r *Replica) leaderMaySleepLocked() bool {
 		case m.Replica == r.replicaID:
 		case support.Given(m.Store) == 0:
 			incomplete = true
-		case p.Match != r.log.last || p.State != tracker.StateReplicate || !now.Less(support.From(m.Store, r.leadership.Of(m.Replica))):
+		case p.Match != r.log.last || p.State != tracker.StateReplicate ||
+			!now.Less(support.From(m.Store, r.leadership.Of(m.Replica))):
 			caughtUp = false
 		}
 	})

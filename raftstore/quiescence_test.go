@@ -214,7 +214,10 @@ func TestEnvelopesTravel(t *testing.T) {
 		{},
 		{Clock: ts(7)},
 		{Clock: ts(7), Pledge: 300, Applied: 1 << 40},
-		{Clock: ts(9), Support: &liveness.Message{From: 1, To: 2, Promise: liveness.Promise{Epoch: 3, Until: ts(10)}, Now: ts(9)}},
+		{
+			Clock:   ts(9),
+			Support: &liveness.Message{From: 1, To: 2, Promise: liveness.Promise{Epoch: 3, Until: ts(10)}, Now: ts(9)},
+		},
 		{Support: &liveness.Message{From: 1, To: 2, Answer: true}},
 	} {
 		m := Message{Range: 4, From: kvpb.ReplicaDescriptor{Store: 1}, To: kvpb.ReplicaDescriptor{Store: 2},
@@ -224,8 +227,8 @@ func TestEnvelopesTravel(t *testing.T) {
 			t.Fatal(err)
 		}
 		got, rest, err := DecodeMessage(append(b[len("before"):], "after"...))
-		if err != nil || string(rest) != "after" || got.Clock != e.Clock || got.Pledge != e.Pledge || got.Applied != e.Applied || got.Raft.GetTerm() != 5 ||
-			len(got.Raft.ProtoReflect().GetUnknown()) > 0 {
+		if err != nil || string(rest) != "after" || got.Clock != e.Clock || got.Pledge != e.Pledge ||
+			got.Applied != e.Applied || got.Raft.GetTerm() != 5 || len(got.Raft.ProtoReflect().GetUnknown()) > 0 {
 			t.Errorf("%+v came as %+v, %q, %v", e, got.envelope, rest, err)
 		}
 		if (e.Support == nil) != (got.Support == nil) || e.Support != nil && *e.Support != *got.Support {

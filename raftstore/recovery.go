@@ -72,7 +72,8 @@ func discardReplica(e *engine.Engines, state *pebble.Batch, discard Discard) err
 	if _, same := replicaByID(d, discard.Replica.Replica); !same {
 		return ErrPlanOutdated
 	}
-	return errors.Join(clearRange(state, d), clearReplica(state, d.Range), bury(state, d.Range, discard.Replica.Replica))
+	return errors.Join(clearRange(state, d), clearReplica(state, d.Range),
+		bury(state, d.Range, discard.Replica.Replica))
 }
 
 func recoverRange(e *engine.Engines, state, log *pebble.Batch, r *RangeRecovery) error {
@@ -84,7 +85,9 @@ func recoverRange(e *engine.Engines, state, log *pebble.Batch, r *RangeRecovery)
 	case d != nil && d.Generation == next.Generation:
 		return nil
 	case d == nil && r.Source == nil:
-		return writeReplica(state, next, next.Replicas[0].Replica, &appliedState{index: initialIndex, term: initialTerm})
+		return writeReplica(state, next, next.Replicas[0].Replica, &appliedState{
+			index: initialIndex, term: initialTerm,
+		})
 	case d == nil || r.Source == nil || d.Generation != r.Source.Descriptor.Generation:
 		return ErrPlanOutdated
 	}

@@ -443,7 +443,8 @@ func (r *Replica) step(m *raftpb.Message) {
 	if r.sole {
 		return
 	}
-	if err := r.node.Step(m); err != nil && !errors.Is(err, raft.ErrProposalDropped) && !errors.Is(err, raft.ErrStepPeerNotFound) {
+	if err := r.node.Step(m); err != nil && !errors.Is(err, raft.ErrProposalDropped) &&
+		!errors.Is(err, raft.ErrStepPeerNotFound) {
 		r.store.Logger.Debug("raft message not taken", "range", r.id, "type", m.GetType(), "error", err)
 	}
 }
@@ -658,7 +659,9 @@ func (r *Replica) driveNode() (more bool, err error) {
 	var toApply *raftpb.Message
 	var toAppend []appendRequest
 	// Once the entries are applied who goes can't be addressed any more.
-	changes := slices.ContainsFunc(ready.CommittedEntries, func(e *raftpb.Entry) bool { return e.GetType() != raftpb.EntryNormal })
+	changes := slices.ContainsFunc(ready.CommittedEntries, func(e *raftpb.Entry) bool {
+		return e.GetType() != raftpb.EntryNormal
+	})
 	if changes {
 		r.commits.due = true
 		out = append(out, r.releaseLocked()...)
@@ -666,7 +669,10 @@ func (r *Replica) driveNode() (more bool, err error) {
 	for _, m := range ready.Messages {
 		switch m.GetTo() {
 		case raft.LocalAppendThread:
-			a := appendRequest{replica: r, message: m, entries: m.GetEntries(), previousLast: r.written, hardState: r.hardState.toWrite(m, r.isAlone())}
+			a := appendRequest{
+				replica: r, message: m, entries: m.GetEntries(), previousLast: r.written,
+				hardState: r.hardState.toWrite(m, r.isAlone()),
+			}
 			if n := len(m.GetEntries()); n > 0 {
 				r.written = m.GetEntries()[n-1].GetIndex()
 			}

@@ -92,7 +92,9 @@ var errNoLeader = &RejectedError{Cause: "the replica does not lead any more"}
 // sendSnapshot sends the range's present state to a replica and returns its index.
 // The log behind it is kept until unpin is called, which is nil after an error. message
 // is raft's, nil where the sender counts on nothing but the replica's coming to be.
-func (r *Replica) sendSnapshot(ctx context.Context, to kvpb.ReplicaDescriptor, message *raftpb.Message) (index uint64, unpin func(), err error) {
+func (r *Replica) sendSnapshot(
+	ctx context.Context, to kvpb.ReplicaDescriptor, message *raftpb.Message,
+) (index uint64, unpin func(), err error) {
 	if err := r.store.outgoing.acquire(ctx, snapshotPatience); err != nil {
 		return 0, nil, err
 	}
@@ -123,7 +125,8 @@ func (r *Replica) sendSnapshot(ctx context.Context, to kvpb.ReplicaDescriptor, m
 		header.Clock = r.store.Clock.Now()
 		header.Message = proto.Clone(message).(*raftpb.Message)
 		header.Message.Snapshot = &raftpb.Snapshot{Metadata: &raftpb.SnapshotMetadata{
-			Index: proto.Uint64(applied.index), Term: proto.Uint64(applied.term), ConfState: confStateOf(&header.Descriptor)}}
+			Index: proto.Uint64(applied.index), Term: proto.Uint64(applied.term),
+			ConfState: confStateOf(&header.Descriptor)}}
 	}
 	content := pull(func(out io.Writer) error { return writeSnapshot(out, pinned, &header, &applied) })
 	defer content.stop() // before the pinned state is let go
@@ -372,7 +375,8 @@ func (s *Store) checkOverlap(d *kvpb.RangeDescriptor) error {
 	for _, r := range s.Replicas() {
 		other := r.Descriptor()
 		if bytes.Compare(other.Start, d.End) < 0 && bytes.Compare(d.Start, other.End) < 0 && !subsumes(d, other) {
-			return fmt.Errorf("range %d of store %d overlaps the snapshot of range %d", other.Range, s.Config.Store, d.Range)
+			return fmt.Errorf("range %d of store %d overlaps the snapshot of range %d", other.Range,
+				s.Config.Store, d.Range)
 		}
 	}
 	return nil

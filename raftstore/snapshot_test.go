@@ -33,7 +33,9 @@ func write(r *Replica, fn func(*pebble.Batch) error) error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
 	defer cancel()
-	p, err := r.Propose(ctx, &Command{Batch: append([]byte(nil), batch.Repr()...), LeaseSequence: r.Lease(r.store.Clock.Now()).Sequence})
+	p, err := r.Propose(ctx, &Command{
+		Batch: append([]byte(nil), batch.Repr()...), LeaseSequence: r.Lease(r.store.Clock.Now()).Sequence,
+	})
 	if err != nil {
 		return err
 	}
@@ -54,7 +56,10 @@ func fill(t *testing.T, machines []*machine, prefix string, sizeBytes int) {
 				key := fmt.Appendf(nil, "\x04%s%010d", prefix, written)
 				written += len(value)
 				lock, _ := keys.LockSpan(key, key)
-				if err := errors.Join(b.Set(engine.AppendKey(nil, key), value, nil), b.Set(engine.AppendKey(nil, lock), []byte("lock"), nil)); err != nil {
+				if err := errors.Join(
+					b.Set(engine.AppendKey(nil, key), value, nil),
+					b.Set(engine.AppendKey(nil, lock), []byte("lock"), nil),
+				); err != nil {
 					return err
 				}
 			}
@@ -179,8 +184,9 @@ func TestSnapshotSendsWholeTables(t *testing.T) {
 		loadTables(t, machines[0], 24)
 		r, changed := holder(t, machines, 1), []byte("changed")
 		err := write(r, func(b *pebble.Batch) error {
-			return errors.Join(b.Set(tableKey(1, 0), changed, nil), b.Set(tableKey(3, 7), changed, nil), b.Delete(tableKey(5, 126), nil),
-				b.DeleteRange(tableKey(7, 500), tableKey(8, 1), nil), b.Set(tableKey(10, 500), changed, nil), b.Set(tableKey(30, 0), changed, nil))
+			return errors.Join(b.Set(tableKey(1, 0), changed, nil), b.Set(tableKey(3, 7), changed, nil),
+				b.Delete(tableKey(5, 126), nil), b.DeleteRange(tableKey(7, 500), tableKey(8, 1), nil),
+				b.Set(tableKey(10, 500), changed, nil), b.Set(tableKey(30, 0), changed, nil))
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -261,7 +267,9 @@ func TestLaggingReplicaTakesASnapshotOfANarrowerRange(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p, err := r.Propose(context.Background(), &Command{Split: split, LeaseSequence: r.Lease(r.store.Clock.Now()).Sequence})
+		p, err := r.Propose(context.Background(), &Command{
+			Split: split, LeaseSequence: r.Lease(r.store.Clock.Now()).Sequence,
+		})
 		if err == nil {
 			err = p.Wait(context.Background())
 		}
@@ -366,7 +374,9 @@ func crashAtOperation(t *testing.T, lagging bool, at int64) (reached bool) {
 			// The log is written to all the time: stores support each other.
 			if counting.Load() && !strings.Contains(op.Path, "store/log") && count.Add(1) == at {
 				setCut(net, victim.id, true)
-				then.Store(real.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50, RNG: rand.New(rand.NewPCG(uint64(at), 0))}))
+				then.Store(real.CrashClone(vfs.CrashCloneCfg{
+					UnsyncedDataPercent: 50, RNG: rand.New(rand.NewPCG(uint64(at), 0)),
+				}))
 			}
 			return nil
 		}))
@@ -376,7 +386,10 @@ func crashAtOperation(t *testing.T, lagging bool, at int64) (reached bool) {
 	setCut(net, victim.id, false)
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	if lagging {
-		for ctx.Err() == nil && then.Load() == nil && len(content(t, victim, holder(t, machines[:2], 1).Descriptor())) != len(content(t, machines[0], holder(t, machines[:2], 1).Descriptor())) {
+		for ctx.Err() == nil && then.Load() == nil &&
+			len(content(t, victim, holder(t, machines[:2], 1).Descriptor())) != len(
+				content(t, machines[0], holder(t, machines[:2], 1).Descriptor()),
+			) {
 			time.Sleep(TickInterval)
 		}
 	} else {
@@ -423,7 +436,9 @@ func stream(t *testing.T, r *Replica, checksummed bool) []byte {
 		t.Fatal(err)
 	}
 	defer pinned.Close()
-	if err := writeSnapshot(&out, pinned, &SnapshotHeader{Descriptor: *r.Descriptor(), Checksummed: checksummed}, &r.applied); err != nil {
+	if err := writeSnapshot(
+		&out, pinned, &SnapshotHeader{Descriptor: *r.Descriptor(), Checksummed: checksummed}, &r.applied,
+	); err != nil {
 		t.Fatal(err)
 	}
 	return out.Bytes()
@@ -437,8 +452,11 @@ func TestBrokenSnapshotsAreRefused(t *testing.T) {
 		loadTables(t, machines[0], 16)
 		r := holder(t, machines, 1)
 		whole := stream(t, r, true)
-		header := SnapshotHeader{Descriptor: *r.Descriptor(), From: r.Self(), Checksummed: true,
-			To: kvpb.ReplicaDescriptor{Node: 2, Store: 2, Replica: 7, Type: kvpb.Learner}, Index: r.applied.index, Term: r.applied.term}
+		header := SnapshotHeader{
+			Descriptor: *r.Descriptor(), From: r.Self(), Checksummed: true,
+			To: kvpb.ReplicaDescriptor{Node: 2, Store: 2, Replica: 7, Type: kvpb.Learner}, Index: r.applied.index,
+			Term: r.applied.term,
+		}
 		receiver := machines[1]
 		refused := func(what string, content io.Reader) {
 			t.Helper()
@@ -476,7 +494,9 @@ func TestBrokenSnapshotsAreRefused(t *testing.T) {
 		// As nodes of the first version send it.
 		old := header
 		old.Checksummed = false
-		if err := receiver.store.HandleSnapshot(context.Background(), old, bytes.NewReader(stream(t, r, false))); err != nil {
+		if err := receiver.store.HandleSnapshot(
+			context.Background(), old, bytes.NewReader(stream(t, r, false)),
+		); err != nil {
 			t.Error(err)
 		}
 		if _, here := receiver.store.Replica(1); !here {

@@ -34,7 +34,8 @@ import (
 // node has nothing ready.
 func (r *Replica) becomeSoleLocked() {
 	settled := r.applied.term == r.term && r.applied.index == r.written && r.proposals.empty()
-	if !r.isAlone() || !r.leads() || !settled || r.nodeWanted > 0 || r.leadership.Ended() || !r.store.Version.Active(version.Journal) {
+	if !r.isAlone() || !r.leads() || !settled || r.nodeWanted > 0 || r.leadership.Ended() ||
+		!r.store.Version.Active(version.Journal) {
 		return
 	}
 	r.log.dropCache()
@@ -170,7 +171,8 @@ func (s *Store) ProposeTogether(parts []*Part) bool {
 			p.Replica.mu.Unlock()
 		}
 	}()
-	if s.isStopped() || slices.ContainsFunc(parts, func(p *Part) bool { return !p.Replica.isCertainLocked(p.Proposal) }) {
+	if s.isStopped() ||
+		slices.ContainsFunc(parts, func(p *Part) bool { return !p.Replica.isCertainLocked(p.Proposal) }) {
 		return false
 	}
 	appends := make([]appendRequest, 0, 4)

@@ -25,7 +25,10 @@ func TestTogetherIsAllOrNothing(t *testing.T) {
 				batch := m.store.Engines.State.NewBatch()
 				defer batch.Close()
 				batch.Set(engine.AppendKey(nil, []byte("\x04"+key)), []byte(value), nil)
-				parts = append(parts, &Part{Replica: r, Command: Command{Batch: batch.Repr(), LeaseSequence: r.Lease(m.store.Clock.Now()).Sequence}})
+				parts = append(parts, &Part{
+					Replica: r,
+					Command: Command{Batch: batch.Repr(), LeaseSequence: r.Lease(m.store.Clock.Now()).Sequence},
+				})
 			}
 			parts[0].Command.LeaseSequence -= older
 			if m.store.ProposeTogether(parts) != taken {

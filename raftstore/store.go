@@ -202,7 +202,9 @@ func Open(c Config) (*Store, error) {
 
 // loadStore loads the replicas of a store without driving them.
 func loadStore(c Config) (*Store, error) {
-	s := &Store{Config: c, stop: make(chan struct{}), roused: make(chan struct{}, 1), replicas: map[kvpb.RangeID]*Replica{}}
+	s := &Store{
+		Config: c, stop: make(chan struct{}), roused: make(chan struct{}, 1), replicas: map[kvpb.RangeID]*Replica{},
+	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	if c.SnapshotBytesPerSecond == nil {
 		c.SnapshotBytesPerSecond = func() int64 { return DefaultSnapshotBytesPerSecond }
@@ -348,7 +350,10 @@ func (s *Store) unindexLocked(r *Replica) {
 // here, holding the whole key space.
 func (s *Store) Bootstrap() error {
 	me := kvpb.ReplicaDescriptor{Node: s.Node, Store: s.Config.Store, Replica: 1}
-	d := &kvpb.RangeDescriptor{Range: 1, Start: keys.Min, End: keys.Max, Replicas: []kvpb.ReplicaDescriptor{me}, NextReplicaID: 2, Generation: 1}
+	d := &kvpb.RangeDescriptor{
+		Range: 1, Start: keys.Min, End: keys.Max, Replicas: []kvpb.ReplicaDescriptor{me}, NextReplicaID: 2,
+		Generation: 1,
+	}
 	batch := s.Engines.State.NewBatch()
 	if err := writeReplica(batch, d, me.Replica, &appliedState{index: initialIndex, term: initialTerm}); err != nil {
 		return err

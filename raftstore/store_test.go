@@ -109,7 +109,9 @@ func (m *machine) start() {
 	if m.wrap != nil {
 		fs = m.wrap(fs)
 	}
-	engines, err := engine.Open(engine.Options{FS: fs, Dir: "store", CacheBytes: m.cacheBytes, Logger: slog.New(slog.DiscardHandler)})
+	engines, err := engine.Open(engine.Options{
+		FS: fs, Dir: "store", CacheBytes: m.cacheBytes, Logger: slog.New(slog.DiscardHandler),
+	})
 	if err != nil {
 		m.t.Fatal(err)
 	}
@@ -153,7 +155,9 @@ func (m *machine) stop() {
 }
 
 func newNetwork(seed uint64) *network {
-	return &network{random: rand.New(rand.NewPCG(seed, 0)), stores: map[kvpb.StoreID]*Store{}, cut: map[kvpb.StoreID]bool{}}
+	return &network{
+		random: rand.New(rand.NewPCG(seed, 0)), stores: map[kvpb.StoreID]*Store{}, cut: map[kvpb.StoreID]bool{},
+	}
 }
 
 func newMachines(t *testing.T, net *network, count int) []*machine {
@@ -213,7 +217,9 @@ func put(r *Replica, key, value string) error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
 	defer cancel()
-	p, err := r.Propose(ctx, &Command{Batch: append([]byte(nil), batch.Repr()...), LeaseSequence: r.Lease(r.store.Clock.Now()).Sequence})
+	p, err := r.Propose(ctx, &Command{
+		Batch: append([]byte(nil), batch.Repr()...), LeaseSequence: r.Lease(r.store.Clock.Now()).Sequence,
+	})
 	if err != nil {
 		return err
 	}
@@ -398,7 +404,9 @@ func TestSplitSurvivesACrash(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p, err := r.Propose(context.Background(), &Command{Split: s, LeaseSequence: r.Lease(r.store.Clock.Now()).Sequence})
+		p, err := r.Propose(context.Background(), &Command{
+			Split: s, LeaseSequence: r.Lease(r.store.Clock.Now()).Sequence,
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -475,7 +483,9 @@ func TestProposalsOfACutOffLeaderEnd(t *testing.T) {
 		if err := batch.Set(engine.AppendKey(nil, []byte("\x04a")), []byte("1"), nil); err != nil {
 			t.Fatal(err)
 		}
-		p, err := r.Propose(context.Background(), &Command{Batch: append([]byte(nil), batch.Repr()...), LeaseSequence: r.Lease(r.store.Clock.Now()).Sequence})
+		p, err := r.Propose(context.Background(), &Command{
+			Batch: append([]byte(nil), batch.Repr()...), LeaseSequence: r.Lease(r.store.Clock.Now()).Sequence,
+		})
 		if err != nil {
 			t.Fatal(err)
 		}

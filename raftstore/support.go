@@ -188,7 +188,8 @@ func (p *supporter) send(messages []liveness.Message) {
 	for i := range messages {
 		m := &messages[i]
 		p.store.Transport.Send(m.To, []Message{{
-			From: kvpb.ReplicaDescriptor{Store: m.From}, To: kvpb.ReplicaDescriptor{Store: m.To}, Raft: &raftpb.Message{},
+			From: kvpb.ReplicaDescriptor{Store: m.From}, To: kvpb.ReplicaDescriptor{Store: m.To},
+			Raft:     &raftpb.Message{},
 			envelope: envelope{Clock: m.Now, Support: m}}})
 	}
 }

@@ -103,7 +103,8 @@ func runTotals(t *testing.T, seed uint64) {
 				t.Fatalf("round %d, store %d: %+v, not %+v", round, m.id, got, want)
 			}
 			checkGroups(t, m.store)
-			most.Replicas, most.Leases, most.TotalBytes = max(most.Replicas, got.Replicas), max(most.Leases, got.Leases), max(most.TotalBytes, got.TotalBytes)
+			most.Replicas, most.Leases, most.TotalBytes = max(most.Replicas,
+				got.Replicas), max(most.Leases, got.Leases), max(most.TotalBytes, got.TotalBytes)
 		}
 	}
 	if most.Replicas < 3 || most.Leases < 2 || most.TotalBytes == 0 {

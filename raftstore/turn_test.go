@@ -23,7 +23,11 @@ func TestTurnsDiffer(t *testing.T) {
 			d.Replicas = append(d.Replicas, m)
 		}
 		r.describe(d)
-		r.view.Store(&view{appliedState: appliedState{lease: Lease{Holder: kvpb.ReplicaDescriptor{Store: holder, Replica: kvpb.ReplicaID(holder)}}}})
+		r.view.Store(&view{
+			appliedState: appliedState{
+				lease: Lease{Holder: kvpb.ReplicaDescriptor{Store: holder, Replica: kvpb.ReplicaID(holder)}},
+			},
+		})
 		return r.turnLocked(alive)
 	}
 	first := map[kvpb.StoreID]int{}

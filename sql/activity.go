@@ -26,8 +26,10 @@ func (s *Session) Settings() []catalog.Setting {
 				source = "client"
 			}
 		}
-		list = append(list, catalog.Setting{Name: g.name, Value: g.plain(s.show(g)), Unit: g.unit, Category: g.category, Description: g.description, Context: g.context, VarType: g.kind,
-			Source: source, Default: g.plain(g.standard)})
+		list = append(list, catalog.Setting{
+			Name: g.name, Value: g.plain(s.show(g)), Unit: g.unit, Category: g.category, Description: g.description,
+			Context: g.context, VarType: g.kind, Source: source, Default: g.plain(g.standard),
+		})
 	}
 	return list
 }
@@ -139,8 +141,11 @@ func (s *Session) activity() catalog.Activity {
 	open := s.openTxn.Load()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	a := catalog.Activity{PID: s.pid, Database: s.request.Database, User: s.request.User, ApplicationName: s.shownName, State: s.state, Query: s.shownQuery,
-		BackendStart: s.backendStart, QueryStart: s.queryStart, XactStart: s.xactStart, StateChange: s.stateChange}
+	a := catalog.Activity{
+		PID: s.pid, Database: s.request.Database, User: s.request.User, ApplicationName: s.shownName, State: s.state,
+		Query: s.shownQuery, BackendStart: s.backendStart, QueryStart: s.queryStart, XactStart: s.xactStart,
+		StateChange: s.stateChange,
+	}
 	if s.request.ClientAddress.IsValid() {
 		a.ClientAddress, a.ClientPort = s.request.ClientAddress.Addr().String(), int32(s.request.ClientAddress.Port())
 	}

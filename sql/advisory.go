@@ -141,7 +141,9 @@ func (s *Session) giveBack(ctx context.Context, which func(advisoryTaking) bool)
 // also what was taken for the session, for a statement that is run again.
 func (s *Session) releaseAdvisory(since int64, all bool) {
 	if len(s.advisory.taken) > 0 {
-		s.giveBack(context.Background(), func(t advisoryTaking) bool { return t.serial > since && (all || t.transaction) })
+		s.giveBack(context.Background(), func(t advisoryTaking) bool {
+			return t.serial > since && (all || t.transaction)
+		})
 	}
 }
 

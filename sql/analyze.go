@@ -53,12 +53,14 @@ func (s *Session) lockForMaintenance(ctx context.Context, n *parser.Vacuum, r *a
 			return false, err
 		} else if !locked {
 			if len(n.Tables) > 0 {
-				s.notice("WARNING", pgerror.Newf(pgerror.LockNotAvailable, "skipping %s of \"%s\" --- lock not available",
-					maintenanceVerb(n), r.Table.Name))
+				s.notice("WARNING",
+					pgerror.Newf(pgerror.LockNotAvailable, "skipping %s of \"%s\" --- lock not available",
+						maintenanceVerb(n), r.Table.Name))
 			}
 			return false, nil
 		}
-	} else if err := x.LockTable(ctx, catalog.TableUse{ID: r.Table.ID, Mode: catalog.ShareUpdateExclusive}); err != nil {
+	} else if err := x.LockTable(ctx,
+		catalog.TableUse{ID: r.Table.ID, Mode: catalog.ShareUpdateExclusive}); err != nil {
 		return false, err
 	}
 	now, err := x.RelationByID(ctx, r.Table.ID)
@@ -166,11 +168,12 @@ func (s *Session) analyze(ctx context.Context, r *analyze.Request) error {
 	r.Live = before.Live
 	a := &catalog.Analysis{Before: before}
 	if s.tx.autoCommits() {
-		err = c.DB.Run(ctx, txn.Options{Name: "analyze", ReadOnly: true, AsOf: c.Clock.Now()}, func(ctx context.Context, t *txn.Txn) error {
-			r.Read = t.Send
-			a.Content, err = analyze.Run(ctx, r)
-			return err
-		})
+		err = c.DB.Run(ctx, txn.Options{Name: "analyze", ReadOnly: true, AsOf: c.Clock.Now()},
+			func(ctx context.Context, t *txn.Txn) error {
+				r.Read = t.Send
+				a.Content, err = analyze.Run(ctx, r)
+				return err
+			})
 	} else {
 		r.Read = s.tx.kv.Send
 		a.Content, err = analyze.Run(ctx, r)

@@ -54,7 +54,9 @@ func (s *Session) nameBlockers(ctx context.Context, err error, e *pgerror.Error)
 			if a, ok := s.findTransaction(ctx, blocker); ok {
 				lines = append(lines, "Blocked by "+describeProcess(&a, blocker.Gateway))
 			} else {
-				lines = append(lines, fmt.Sprintf("Blocked by transaction %s of node %d, which is not open any more.", blocker.ID.Short(), blocker.Gateway))
+				lines = append(lines,
+					fmt.Sprintf("Blocked by transaction %s of node %d, which is not open any more.", blocker.ID.Short(),
+						blocker.Gateway))
 			}
 		}
 	}
@@ -87,7 +89,8 @@ func describeProcess(a *catalog.Activity, node kvpb.NodeID) string {
 	} else if a.State != "active" && a.State != "" {
 		state = ", " + a.State
 	}
-	return fmt.Sprintf("process %d (application %q, user %q, node %d%s): %s", a.PID, a.ApplicationName, a.User, node, state, statement)
+	return fmt.Sprintf("process %d (application %q, user %q, node %d%s): %s", a.PID, a.ApplicationName, a.User, node,
+		state, statement)
 }
 
 // describeKey is `table "t", index "t_pkey", (id)=(5)`, and "" for what belongs
@@ -158,7 +161,9 @@ func (s *Session) describeCycle(ctx context.Context, cycle []kvpb.WaitEdge) []st
 	}
 	for _, edge := range cycle {
 		waiter, holder := find(edge.Waiter), find(edge.Holder)
-		waits = append(waits, fmt.Sprintf("Process %d waits for %s; blocked by process %d.", waiter.PID, s.describeWait(&edge, &waiter), holder.PID))
+		waits = append(waits,
+			fmt.Sprintf("Process %d waits for %s; blocked by process %d.", waiter.PID,
+				s.describeWait(&edge, &waiter), holder.PID))
 		line := "Process " + strings.TrimPrefix(describeProcess(&waiter, edge.Waiter.Gateway), "process ")
 		if text := s.describeKey(ctx, edge.Wait.Key); text != "" {
 			line += "\nIt waits for " + text + "."

@@ -25,7 +25,8 @@ func (s *Session) checkDeferred(ctx context.Context, atEnd bool) error {
 // runSetConstraints is SET CONSTRAINTS.
 func (s *Session) runSetConstraints(ctx context.Context, n *parser.SetConstraints) error {
 	if s.tx.state != inBlock && !s.tx.several {
-		s.notice("WARNING", pgerror.New(pgerror.NoActiveSQLTransaction, "SET CONSTRAINTS can only be used in transaction blocks"))
+		s.notice("WARNING",
+			pgerror.New(pgerror.NoActiveSQLTransaction, "SET CONSTRAINTS can only be used in transaction blocks"))
 	}
 	if err := s.openSchema(ctx); err != nil {
 		return err
@@ -152,7 +153,9 @@ func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 	}
 	var changed []catalog.Relation
 	for _, name := range tables {
-		r, err := s.tx.catalog.Relation(ctx, catalog.Name{Database: name.Database, Schema: name.Schema, Object: name.Name})
+		r, err := s.tx.catalog.Relation(ctx, catalog.Name{
+			Database: name.Database, Schema: name.Schema, Object: name.Name,
+		})
 		if err != nil {
 			return err
 		}
@@ -171,7 +174,8 @@ func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 				"cannot %s %q because it is being used by active queries in this session", what, r.Head().Name)
 		}
 		if s.tx.deferred.Owes(r.Head().ID) {
-			return pgerror.Newf(pgerror.ObjectInUse, "cannot %s %q because it has pending trigger events", what, r.Head().Name)
+			return pgerror.Newf(pgerror.ObjectInUse, "cannot %s %q because it has pending trigger events", what,
+				r.Head().Name)
 		}
 	}
 	return nil

@@ -26,7 +26,8 @@ func (s *Session) runCopy(ctx context.Context, n *parser.Copy, p *prepared) (Com
 	case n.Program:
 		return tag, pgerror.Unsupported("COPY … PROGRAM").WithHint("Use psql's \\copy.")
 	case n.File != "":
-		return tag, pgerror.Unsupported("COPY with a file on the server").WithHint("Use STDIN or STDOUT, or psql's \\copy.")
+		return tag, pgerror.Unsupported("COPY with a file on the server").
+			WithHint("Use STDIN or STDOUT, or psql's \\copy.")
 	}
 	format, err := readCopyOptions(n, p.text)
 	if err != nil {
@@ -56,11 +57,13 @@ func copyColumns(t *catalog.Table, names []string, from bool) ([]*catalog.Column
 		c := t.ColumnNamed(name)
 		switch {
 		case c == nil || c.Hidden:
-			return nil, pgerror.Newf(pgerror.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist", name, t.Name)
+			return nil, pgerror.Newf(pgerror.UndefinedColumn, "column \"%s\" of relation \"%s\" does not exist",
+				name, t.Name)
 		case seen[name]:
 			return nil, pgerror.Newf(pgerror.DuplicateColumn, "column \"%s\" specified more than once", name)
 		case c.Generated != "" && from:
-			return nil, pgerror.Newf(pgerror.InvalidColumnReference, "column \"%s\" is a generated column", name).WithDetail("Generated columns cannot be used in COPY.")
+			return nil, pgerror.Newf(pgerror.InvalidColumnReference, "column \"%s\" is a generated column", name).
+				WithDetail("Generated columns cannot be used in COPY.")
 		}
 		seen[name] = true
 		columns = append(columns, c)
@@ -124,7 +127,8 @@ func (s *Session) copyTarget(ctx context.Context, name *parser.TableName, r cata
 			catalog.KindName(relation), relation.Head().Name)
 	}
 	if table.IsVirtual() {
-		return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: \"%s\" is a system catalog", table.Name)
+		return nil, pgerror.Newf(pgerror.InsufficientPrivilege,
+			"permission denied: \"%s\" is a system catalog", table.Name)
 	}
 	return table, nil
 }
@@ -134,7 +138,9 @@ const copyLoadBytes = 256 << 10
 
 // feed runs the insertion. Much data for a table with few rows goes past the transaction,
 // by the plan that replan makes for the table as that wants it.
-func (s *Session) feed(ctx context.Context, plan *opt.Plan, in *copyInput, replan func(*catalog.Table) (*opt.Plan, error)) (int64, error) {
+func (s *Session) feed(
+	ctx context.Context, plan *opt.Plan, in *copyInput, replan func(*catalog.Table) (*opt.Plan, error),
+) (int64, error) {
 	s.tx.statements++
 	defer s.held.Release(&in.bytes)
 	env := &exec.Env{Input: in.next}
@@ -380,14 +386,28 @@ func (in *copyInput) checkHeader(line []byte) error {
 		return in.at(err, in.line, "", line)
 	}
 	if len(fields) != len(in.columns) {
-		return in.at(pgerror.Newf(pgerror.BadCopyFileFormat, "wrong number of fields in header line: got %d, expected %d", len(fields), len(in.columns)), in.line, "", line)
+		return in.at(
+			pgerror.Newf(pgerror.BadCopyFileFormat, "wrong number of fields in header line: got %d, expected %d",
+				len(fields), len(in.columns)),
+			in.line, "", line,
+		)
 	}
 	for i, f := range fields {
 		if f.null {
-			return in.at(pgerror.Newf(pgerror.BadCopyFileFormat, "column name mismatch in header line field %d: got null value (\"%s\"), expected \"%s\"", i+1, in.format.null, in.columns[i].Name), in.line, "", line)
+			return in.at(
+				pgerror.Newf(pgerror.BadCopyFileFormat,
+					"column name mismatch in header line field %d: got null value (\"%s\"), expected \"%s\"", i+1,
+					in.format.null, in.columns[i].Name),
+				in.line, "", line,
+			)
 		}
 		if string(f.text) != in.columns[i].Name {
-			return in.at(pgerror.Newf(pgerror.BadCopyFileFormat, "column name mismatch in header line field %d: got \"%s\", expected \"%s\"", i+1, f.text, in.columns[i].Name), in.line, "", line)
+			return in.at(
+				pgerror.Newf(pgerror.BadCopyFileFormat,
+					"column name mismatch in header line field %d: got \"%s\", expected \"%s\"", i+1, f.text,
+					in.columns[i].Name),
+				in.line, "", line,
+			)
 		}
 	}
 	return nil
@@ -399,14 +419,16 @@ func (in *copyInput) fill(row int, fields []copyField) error {
 		return nil // A row without columns is an empty line, which otherwise has one empty field.
 	}
 	if len(fields) > len(in.columns) {
-		return in.at(pgerror.New(pgerror.BadCopyFileFormat, "extra data after last expected column"), in.line, "", in.scanner.line)
+		return in.at(pgerror.New(pgerror.BadCopyFileFormat, "extra data after last expected column"), in.line, "",
+			in.scanner.line)
 	}
 	for i, c := range in.columns {
 		if i >= len(fields) {
 			if len(in.columns) == 1 && len(fields) == 0 {
 				break
 			}
-			return in.at(pgerror.Newf(pgerror.BadCopyFileFormat, "missing data for column \"%s\"", c.Name), in.line, "", in.scanner.line)
+			return in.at(pgerror.Newf(pgerror.BadCopyFileFormat, "missing data for column \"%s\"", c.Name), in.line, "",
+				in.scanner.line)
 		}
 		f := fields[i]
 		if in.format.isNull(f, i) {
@@ -464,7 +486,8 @@ func (in *copyInput) locate(e *pgerror.Error) error {
 	copied := *e
 	copied.Where = "COPY " + in.table.Name + ", line " + strconv.FormatInt(in.first, 10)
 	if in.first < in.last {
-		copied.Where = "COPY " + in.table.Name + ", lines " + strconv.FormatInt(in.first, 10) + " to " + strconv.FormatInt(in.last, 10)
+		copied.Where = "COPY " + in.table.Name + ", lines " + strconv.FormatInt(in.first, 10) + " to " +
+			strconv.FormatInt(in.last, 10)
 	}
 	return &copied
 }
@@ -591,7 +614,8 @@ func (s *Session) copyQuery(ctx context.Context, n *parser.Copy, format *copyFor
 	}
 	table, ok := relation.(*catalog.Table)
 	if !ok || table.Query != "" {
-		e := pgerror.Newf(pgerror.WrongObjectType, "cannot copy from %s \"%s\"", catalog.KindName(relation), relation.Head().Name)
+		e := pgerror.Newf(pgerror.WrongObjectType, "cannot copy from %s \"%s\"", catalog.KindName(relation),
+			relation.Head().Name)
 		if relation.Kind() != catalog.SequenceKind {
 			e = e.WithHint("Try the COPY (SELECT ...) TO variant.")
 		}
@@ -604,10 +628,15 @@ func (s *Session) copyQuery(ctx context.Context, n *parser.Copy, format *copyFor
 	if err := format.resolve(table, columns); err != nil {
 		return nil, nil, err
 	}
-	q := &parser.Select{Position: parser.NoPosition, From: []parser.TableExpression{&parser.TableReference{TableName: *n.Table}}}
+	q := &parser.Select{
+		Position: parser.NoPosition, From: []parser.TableExpression{&parser.TableReference{TableName: *n.Table}},
+	}
 	names := make([]string, 0, len(columns))
 	for _, c := range columns {
-		q.Targets = append(q.Targets, parser.Target{Position: parser.NoPosition, Expression: &parser.ColumnReference{Position: parser.NoPosition, Names: []string{c.Name}}})
+		q.Targets = append(q.Targets, parser.Target{
+			Position:   parser.NoPosition,
+			Expression: &parser.ColumnReference{Position: parser.NoPosition, Names: []string{c.Name}},
+		})
 		names = append(names, c.Name)
 	}
 	return q, names, nil
@@ -632,7 +661,9 @@ func resultless(n parser.Node) string {
 	return ""
 }
 
-func (s *Session) sendCopy(ctx context.Context, q *exec.Query, columns []opt.ResultColumn, names []string, format *copyFormat) (int64, error) {
+func (s *Session) sendCopy(
+	ctx context.Context, q *exec.Query, columns []opt.ResultColumn, names []string, format *copyFormat,
+) (int64, error) {
 	s.client.CopyOut(len(columns), format.binary)
 	if format.binary {
 		return s.sendBinaryCopy(ctx, q, columns)

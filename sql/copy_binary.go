@@ -108,7 +108,8 @@ func (in *copyInput) binaryRow(row int) (bool, error) {
 		return false, nil
 	}
 	if count != len(in.columns) {
-		return false, in.badBinary("row field count is " + strconv.Itoa(count) + ", expected " + strconv.Itoa(len(in.columns)))
+		return false, in.badBinary(
+			"row field count is " + strconv.Itoa(count) + ", expected " + strconv.Itoa(len(in.columns)))
 	}
 	for i := range in.columns {
 		if err := in.binaryField(row, i); err != nil {

@@ -42,7 +42,8 @@ func readCopyOptions(n *parser.Copy, text string) (*copyFormat, error) {
 	given := make(map[string]parser.Option)
 	for _, o := range n.Options {
 		if _, twice := given[o.Name]; twice {
-			return nil, pgerror.New(pgerror.Syntax, "conflicting or redundant options").WithPosition(parser.Character(text, o.Position))
+			return nil, pgerror.New(pgerror.Syntax, "conflicting or redundant options").
+				WithPosition(parser.Character(text, o.Position))
 		}
 		given[o.Name] = o
 		if err := f.option(o, parser.Character(text, o.Position)); err != nil {
@@ -93,7 +94,8 @@ func (f *copyFormat) option(o parser.Option, at int32) error {
 	}
 	switch isList := strings.HasPrefix(o.Name, "force_"); {
 	case isList && o.List == nil && !(o.Star && o.Name == "force_quote"):
-		return pgerror.Newf(pgerror.InvalidParameterValue, "argument to option %q must be a list of column names", o.Name).
+		return pgerror.Newf(pgerror.InvalidParameterValue,
+			"argument to option %q must be a list of column names", o.Name).
 			WithPosition(at)
 	case !o.HasValue && slices.Contains([]string{"format", "delimiter", "null", "quote", "escape", "encoding"}, o.Name):
 		return pgerror.Newf(pgerror.Syntax, "%s requires a parameter", o.Name)
@@ -107,7 +109,8 @@ func (f *copyFormat) option(o parser.Option, at int32) error {
 		case "binary":
 			f.binary = true
 		default:
-			return pgerror.Newf(pgerror.InvalidParameterValue, "COPY format \"%s\" not recognized", o.Value).WithPosition(at)
+			return pgerror.Newf(pgerror.InvalidParameterValue, "COPY format \"%s\" not recognized", o.Value).
+				WithPosition(at)
 		}
 	case "freeze":
 		// Cairn's rows need no freezing.
@@ -142,7 +145,9 @@ func (f *copyFormat) option(o parser.Option, at int32) error {
 	case "encoding":
 		_, err := functions.EncodeTo("", o.Value)
 		if pgerror.Code(err) == pgerror.InvalidParameterValue {
-			return pgerror.New(pgerror.InvalidParameterValue, "argument to option \"encoding\" must be a valid encoding name").WithPosition(at)
+			return pgerror.New(pgerror.InvalidParameterValue,
+				"argument to option \"encoding\" must be a valid encoding name").
+				WithPosition(at)
 		}
 		if _, foreign := readEncoding(o.Value); foreign != nil {
 			f.encoding = o.Value
@@ -160,7 +165,8 @@ func (f *copyFormat) check(from, hasQuote, hasEscape bool) error {
 	case f.delimiter == '\n' || f.delimiter == '\r':
 		return pgerror.New(pgerror.InvalidParameterValue, "COPY delimiter cannot be newline or carriage return")
 	case strings.ContainsAny(f.null, "\r\n"):
-		return pgerror.New(pgerror.InvalidParameterValue, "COPY null representation cannot use newline or carriage return")
+		return pgerror.New(pgerror.InvalidParameterValue,
+			"COPY null representation cannot use newline or carriage return")
 	case !f.csv && strings.IndexByte("\\.abcdefghijklmnopqrstuvwxyz0123456789", f.delimiter) >= 0:
 		return pgerror.Newf(pgerror.InvalidParameterValue, "COPY delimiter cannot be \"%s\"", string(f.delimiter))
 	case !f.csv && hasQuote:
@@ -214,7 +220,8 @@ func (f *copyFormat) resolveNames(names []string, t *catalog.Table) error {
 			case t.ColumnNamed(name) == nil:
 				return nil, catalog.UndefinedColumn(t, name)
 			default:
-				return nil, pgerror.Newf(pgerror.InvalidColumnReference, "%s column \"%s\" not referenced by COPY", what, name)
+				return nil, pgerror.Newf(pgerror.InvalidColumnReference,
+					"%s column \"%s\" not referenced by COPY", what, name)
 			}
 			marks[i] = true
 		}
@@ -412,7 +419,9 @@ func (s *copyScanner) escapedField(f *copyFormat, line []byte) int {
 		s.buffer = append(s.buffer, c)
 	}
 	// The null string is compared before backslashes are read.
-	s.list = append(s.list, copyField{text: s.buffer[begin:len(s.buffer):len(s.buffer)], null: string(line[:i]) == f.null})
+	s.list = append(s.list, copyField{
+		text: s.buffer[begin:len(s.buffer):len(s.buffer)], null: string(line[:i]) == f.null,
+	})
 	return i
 }
 
@@ -507,7 +516,8 @@ func (f *copyFormat) appendEscaped(row, value []byte) []byte {
 }
 
 func (f *copyFormat) appendCSV(row, value []byte, column, columns int) []byte {
-	quote := f.forceQuoteAll || marked(f.quotedColumns, column) || string(value) == f.null || columns == 1 && string(value) == `\.`
+	quote := f.forceQuoteAll || marked(f.quotedColumns, column) || string(value) == f.null ||
+		columns == 1 && string(value) == `\.`
 	if !quote {
 		for _, c := range value {
 			if c == f.delimiter || c == f.quote || c == '\n' || c == '\r' {

@@ -48,7 +48,9 @@ const (
 const fewRowsBytes = 1 << 20
 
 // runDeclare is DECLARE CURSOR.
-func (s *Session) runDeclare(ctx context.Context, n *parser.DeclareCursor, p *prepared, parameters []types.Datum) error {
+func (s *Session) runDeclare(
+	ctx context.Context, n *parser.DeclareCursor, p *prepared, parameters []types.Datum,
+) error {
 	if !n.Hold {
 		if err := s.requireBlock("DECLARE CURSOR"); err != nil {
 			return err
@@ -213,7 +215,8 @@ func (s *Session) readRow(ctx context.Context, p *portal) (_ []types.Datum, err 
 		for j := range kinds {
 			kinds[j] = p.prepared.cached.plan.Columns[j].Type
 		}
-		c.rows = exec.NewRowList(&exec.Env{Memory: s.memory, Disk: s.server.config.Disk, DiskLimit: s.current.tempFileLimit}, kinds)
+		c.rows = exec.NewRowList(
+			&exec.Env{Memory: s.memory, Disk: s.server.config.Disk, DiskLimit: s.current.tempFileLimit}, kinds)
 	}
 	if err := c.rows.Append(row); err != nil {
 		return nil, err
@@ -233,7 +236,8 @@ func (c *cursor) forget() {
 }
 
 func errForwardOnly() error {
-	return pgerror.New(pgerror.ObjectNotInPrerequisiteState, "cursor can only scan forward").WithHint("Declare it with SCROLL option to enable backward scan.")
+	return pgerror.New(pgerror.ObjectNotInPrerequisiteState, "cursor can only scan forward").
+		WithHint("Declare it with SCROLL option to enable backward scan.")
 }
 
 // row returns row n (from 1) of a cursor, nil past the end.
@@ -258,7 +262,9 @@ func (s *Session) row(ctx context.Context, p *portal, n int64) ([]types.Datum, e
 
 // fetch moves a cursor and returns the rows it passes. PostgreSQL's rules
 // (PortalRunFetch): forward n, or backward for a negative n.
-func (s *Session) fetch(ctx context.Context, p *portal, n int64, emit func([]types.Datum) error) (count int64, err error) {
+func (s *Session) fetch(
+	ctx context.Context, p *portal, n int64, emit func([]types.Datum) error,
+) (count int64, err error) {
 	c := p.cursor
 	step := int64(1)
 	if n < 0 {
@@ -367,7 +373,9 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 
 // fetchRelative is FORWARD and BACKWARD; a count of 0 fetches the present row
 // again.
-func (s *Session) fetchRelative(ctx context.Context, p *portal, n int64, emit func([]types.Datum) error) (int64, error) {
+func (s *Session) fetchRelative(
+	ctx context.Context, p *portal, n int64, emit func([]types.Datum) error,
+) (int64, error) {
 	if n == 0 {
 		return s.fetchAt(ctx, p, p.cursor.position, emit)
 	}
@@ -413,14 +421,20 @@ func (s *Session) currentKey(name string, table *catalog.Table) ([]types.Datum, 
 		return nil, pgerror.Unsupported("WHERE CURRENT OF a portal that was not made by DECLARE CURSOR")
 	}
 	c := p.prepared.cached
-	at := slices.IndexFunc(c.plan.Columns[len(p.columns):], func(c opt.ResultColumn) bool { return c.Table == table.ID })
+	at := slices.IndexFunc(c.plan.Columns[len(p.columns):], func(c opt.ResultColumn) bool {
+		return c.Table == table.ID
+	})
 	switch {
 	case p.held:
 		return nil, pgerror.Newf(pgerror.InvalidCursorState, "cursor \"%s\" is held from a previous transaction", name)
 	case at < 0 && !c.plan.ReadOnly:
-		return nil, pgerror.Newf(pgerror.InvalidCursorState, "cursor \"%s\" does not have a FOR UPDATE/SHARE reference to table \"%s\"", name, table.Name)
-	case at < 0, !slices.ContainsFunc(c.tables, func(t *catalog.Table) bool { return t.ID == table.ID && t.Primary.ID == table.Primary.ID }):
-		return nil, pgerror.Newf(pgerror.InvalidCursorState, "cursor \"%s\" is not a simply updatable scan of table \"%s\"", name, table.Name)
+		return nil, pgerror.Newf(pgerror.InvalidCursorState,
+			"cursor \"%s\" does not have a FOR UPDATE/SHARE reference to table \"%s\"", name, table.Name)
+	case at < 0, !slices.ContainsFunc(c.tables, func(t *catalog.Table) bool {
+		return t.ID == table.ID && t.Primary.ID == table.Primary.ID
+	}):
+		return nil, pgerror.Newf(pgerror.InvalidCursorState,
+			"cursor \"%s\" is not a simply updatable scan of table \"%s\"", name, table.Name)
 	case p.cursor.current == nil:
 		return nil, pgerror.Newf(pgerror.InvalidCursorState, "cursor \"%s\" is not positioned on a row", name)
 	}
@@ -433,7 +447,9 @@ func (s *Session) runCursor(ctx context.Context, p *portal, limit int64) (suspen
 	if limit == 0 {
 		limit = math.MaxInt64
 	}
-	p.count, err = s.fetch(ctx, p, limit, func(row []types.Datum) error { return out.rows(p.columns, [][]types.Datum{row}) })
+	p.count, err = s.fetch(ctx, p, limit, func(row []types.Datum) error {
+		return out.rows(p.columns, [][]types.Datum{row})
+	})
 	return err == nil && p.count == limit, err
 }
 

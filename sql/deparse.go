@@ -15,7 +15,9 @@ import (
 
 // Expression implements types.SessionFunctions. What the system catalogs yield
 // as an expression is its SQL text.
-func (s *Session) Expression(ctx context.Context, stored string, relation types.OID, pretty bool) (string, bool, error) {
+func (s *Session) Expression(
+	ctx context.Context, stored string, relation types.OID, pretty bool,
+) (string, bool, error) {
 	s.open()
 	var table *catalog.Table
 	if relation != 0 {

@@ -92,7 +92,8 @@ func (s *Session) sendWarnings() {
 		}
 	}
 	if sent > maxSentWarnings {
-		s.notice("WARNING", pgerror.New(pgerror.Warning, "there are more warnings").WithHint("SHOW WARNINGS lists them."))
+		s.notice("WARNING",
+			pgerror.New(pgerror.Warning, "there are more warnings").WithHint("SHOW WARNINGS lists them."))
 	}
 }
 

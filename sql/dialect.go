@@ -178,7 +178,9 @@ func (s *Session) survives(e *pgerror.Error) bool {
 	if p := s.portals[""]; p != nil {
 		s.closePortal(p)
 	}
-	s.closePortals(func(p *portal) bool { return p.started && !p.done && p.cursor == nil && p.prepared.text == s.query })
+	s.closePortals(func(p *portal) bool {
+		return p.started && !p.done && p.cursor == nil && p.prepared.text == s.query
+	})
 	return s.returnTo(context.Background(), s.tx.statement) == nil
 }
 
@@ -212,7 +214,9 @@ func (s *Session) runUse(ctx context.Context, n *parser.Use) error {
 	case n.Schema == s.request.Database:
 		s.putForGood(g, s.initial.get(g))
 	default:
-		return pgerror.Newf(pgerror.InvalidSchemaName, "Unknown database '%s'", n.Schema).WithHint("A database of MySQL's is a schema of the one that you are connected to: CREATE DATABASE makes it.")
+		return pgerror.Newf(pgerror.InvalidSchemaName, "Unknown database '%s'", n.Schema).
+			WithHint(
+				"A database of MySQL's is a schema of the one that you are connected to: CREATE DATABASE makes it.")
 	}
 	return nil
 }

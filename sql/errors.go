@@ -30,12 +30,14 @@ func clientError(err error) *pgerror.Error {
 	}
 	if e, ok := errors.AsType[*kvpb.StoreFullError](err); ok {
 		return pgerror.New(pgerror.DiskFull, "could not write: no space left on device").
-			WithDetail("Store %d takes only deletions until there is room again.", e.Store).WithHint("Free disk space, delete data or add a node.")
+			WithDetail("Store %d takes only deletions until there is room again.", e.Store).
+			WithHint("Free disk space, delete data or add a node.")
 	}
 	if e, ok := errors.AsType[*kvpb.BatchTimestampBeforeGCError](err); ok {
 		const layout = "2006-01-02 15:04:05.999999-07"
 		return pgerror.New(pgerror.SnapshotTooOld, "snapshot too old").
-			WithDetail("It is of %s; of the time before %s only the newest rows are kept.", e.Timestamp.Time().Format(layout), e.Threshold.Time().Format(layout))
+			WithDetail("It is of %s; of the time before %s only the newest rows are kept.",
+				e.Timestamp.Time().Format(layout), e.Threshold.Time().Format(layout))
 	}
 	if e, ok := errors.AsType[*kvpb.RequestError](err); ok {
 		if e.Clock {
@@ -61,8 +63,10 @@ var (
 	statementTimeout = pgerror.New(pgerror.QueryCanceled, "canceling statement due to statement timeout")
 	userRequest      = pgerror.New(pgerror.QueryCanceled, "canceling statement due to user request")
 
-	idleSessionTimeout       = pgerror.New(pgerror.IdleSessionTimeout, "terminating connection due to idle-session timeout")
-	idleInTransactionTimeout = pgerror.New(pgerror.IdleInTransactionTimeout, "terminating connection due to idle-in-transaction timeout")
+	idleSessionTimeout = pgerror.New(pgerror.IdleSessionTimeout,
+		"terminating connection due to idle-session timeout")
+	idleInTransactionTimeout = pgerror.New(pgerror.IdleInTransactionTimeout,
+		"terminating connection due to idle-in-transaction timeout")
 )
 
 const retryHint = "The transaction might succeed if retried."
@@ -71,13 +75,16 @@ const retryHint = "The transaction might succeed if retried."
 // again; nil for others.
 func transactionError(err error) *pgerror.Error {
 	concurrentUpdate := func(format string, args ...any) *pgerror.Error {
-		return pgerror.New(pgerror.SerializationFailure, "could not serialize access due to concurrent update").WithDetail(format, args...).WithHint(retryHint)
+		return pgerror.New(pgerror.SerializationFailure, "could not serialize access due to concurrent update").
+			WithDetail(format, args...).
+			WithHint(retryHint)
 	}
 	if e, ok := errors.AsType[*kvpb.TransactionAbortedError](err); ok {
 		if e.Reason == kvpb.AbortDeadlock {
 			d := pgerror.New(pgerror.DeadlockDetected, "deadlock detected").WithHint(retryHint)
 			if !e.Blocker.ID.IsZero() {
-				d = d.WithDetail("The transaction waited for transaction %s, which waited for it.", e.Blocker.ID.Short())
+				d = d.WithDetail("The transaction waited for transaction %s, which waited for it.",
+					e.Blocker.ID.Short())
 			}
 			return d
 		}

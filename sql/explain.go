@@ -73,11 +73,13 @@ func explainOptions(list []parser.Option, text string) (o opt.ExplainOptions, er
 			case "xml":
 				o.Format = opt.XMLFormat
 			default:
-				return o, pgerror.Newf(pgerror.InvalidParameterValue, "unrecognized value for EXPLAIN option \"%s\": \"%s\"", w.Name, w.Value).
+				return o, pgerror.Newf(pgerror.InvalidParameterValue,
+					"unrecognized value for EXPLAIN option \"%s\": \"%s\"", w.Name, w.Value).
 					WithPosition(parser.Character(text, w.Position))
 			}
 		default:
-			return o, pgerror.Newf(pgerror.Syntax, "unrecognized EXPLAIN option \"%s\"", w.Name).WithPosition(parser.Character(text, w.Position))
+			return o, pgerror.Newf(pgerror.Syntax, "unrecognized EXPLAIN option \"%s\"", w.Name).
+				WithPosition(parser.Character(text, w.Position))
 		}
 	}
 	if measured != "" && !o.Analyze {
@@ -90,7 +92,9 @@ func explainOptions(list []parser.Option, text string) (o opt.ExplainOptions, er
 }
 
 // runExplain is EXPLAIN.
-func (s *Session) runExplain(ctx context.Context, n *parser.Explain, p *prepared, parameters []types.Datum, out *output) error {
+func (s *Session) runExplain(
+	ctx context.Context, n *parser.Explain, p *prepared, parameters []types.Datum, out *output,
+) error {
 	options, err := explainOptions(n.Options, p.text)
 	if err != nil {
 		return err
@@ -158,7 +162,9 @@ func (s *Session) runExplain(ctx context.Context, n *parser.Explain, p *prepared
 }
 
 // measure runs a plan and keeps what its nodes did.
-func (s *Session) measure(ctx context.Context, plan *opt.Plan, parameters []types.Datum, o *opt.ExplainOptions) (func(opt.Node) *opt.ActualStats, error) {
+func (s *Session) measure(
+	ctx context.Context, plan *opt.Plan, parameters []types.Datum, o *opt.ExplainOptions,
+) (func(opt.Node) *opt.ActualStats, error) {
 	if err := s.beginStatement(ctx); err != nil {
 		return nil, err
 	}

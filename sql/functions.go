@@ -115,7 +115,10 @@ func (s *Session) SequenceParameters(ctx context.Context, sequence types.OID) (t
 	if err != nil {
 		return types.SequenceParameters{}, err
 	}
-	return types.SequenceParameters{Start: q.Start, Minimum: q.Min, Maximum: q.Max, Increment: q.Increment, Cache: q.Cache, Cycle: q.Cycle, Type: q.Type.OID}, nil
+	return types.SequenceParameters{
+		Start: q.Start, Minimum: q.Min, Maximum: q.Max, Increment: q.Increment, Cache: q.Cache, Cycle: q.Cycle,
+		Type: q.Type.OID,
+	}, nil
 }
 
 // LastSequenceValue implements types.SessionFunctions.
@@ -215,8 +218,10 @@ func (s *Session) SearchPath(ctx context.Context, withImplicit bool) ([]string, 
 		list = append(list, catalog.TemporarySchemaAlias)
 	}
 	for _, schema := range schemas {
-		if !withImplicit && (schema.Name == catalog.PgCatalogSchemaName && !slices.Contains(s.current.searchPath, catalog.PgCatalogSchemaName) ||
-			schema.IsTemporary() && !slices.Contains(s.current.searchPath, catalog.TemporarySchemaAlias)) {
+		if !withImplicit &&
+			(schema.Name == catalog.PgCatalogSchemaName &&
+				!slices.Contains(s.current.searchPath, catalog.PgCatalogSchemaName) || schema.IsTemporary() &&
+				!slices.Contains(s.current.searchPath, catalog.TemporarySchemaAlias)) {
 			continue
 		}
 		list = append(list, schema.Name)
@@ -229,7 +234,8 @@ func (s *Session) BackendPID() int32 { return s.pid }
 
 // Version implements types.SessionFunctions.
 func (s *Session) Version() string {
-	return "PostgreSQL " + PostgresVersion + " (Cairn " + s.server.config.Version + ") on " + runtime.GOARCH + "-" + runtime.GOOS + ", compiled by " + runtime.Version() + ", 64-bit"
+	return "PostgreSQL " + PostgresVersion + " (Cairn " + s.server.config.Version + ") on " + runtime.GOARCH + "-" +
+		runtime.GOOS + ", compiled by " + runtime.Version() + ", 64-bit"
 }
 
 // FollowerReadTimestamp implements types.SessionFunctions.

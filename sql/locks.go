@@ -106,17 +106,28 @@ func (p *picture) rows() []catalog.Lock {
 	for i := range p.sessions {
 		a := &p.sessions[i]
 		for _, l := range a.Advisory {
-			rows = append(rows, catalog.Lock{Type: "advisory", Advisory: l, PID: a.PID, Mode: advisoryMode(l), Granted: true, WaitStart: noTime})
+			rows = append(rows, catalog.Lock{
+				Type: "advisory", Advisory: l, PID: a.PID, Mode: advisoryMode(l), Granted: true, WaitStart: noTime,
+			})
 		}
 		if a.Transaction == "" || a.Ended {
 			continue
 		}
 		for _, t := range a.Tables {
-			rows = append(rows, catalog.Lock{Type: "relation", Database: a.Database, Relation: t.ID, PID: a.PID, Mode: t.Mode.String(), Granted: true, WaitStart: noTime})
+			rows = append(rows, catalog.Lock{
+				Type: "relation", Database: a.Database, Relation: t.ID, PID: a.PID, Mode: t.Mode.String(),
+				Granted: true, WaitStart: noTime,
+			})
 		}
 		rows = append(rows,
-			catalog.Lock{Type: "virtualxid", Virtual: fmt.Sprintf("%d/1", a.PID), PID: a.PID, Mode: "ExclusiveLock", Granted: true, WaitStart: noTime},
-			catalog.Lock{Type: "transactionid", Transaction: a.Transaction, PID: a.PID, Mode: "ExclusiveLock", Granted: true, WaitStart: noTime})
+			catalog.Lock{
+				Type: "virtualxid", Virtual: fmt.Sprintf("%d/1", a.PID), PID: a.PID, Mode: "ExclusiveLock",
+				Granted: true, WaitStart: noTime,
+			},
+			catalog.Lock{
+				Type: "transactionid", Transaction: a.Transaction, PID: a.PID, Mode: "ExclusiveLock", Granted: true,
+				WaitStart: noTime,
+			})
 	}
 	for i := range p.locks {
 		k := &p.locks[i]
@@ -131,31 +142,45 @@ func (p *picture) rows() []catalog.Lock {
 }
 
 // waiter adds what a waiter waits for.
-func (p *picture) waiter(rows []catalog.Lock, k *LockedKey, w *WaitingLock, table catalog.ID, isRow bool) []catalog.Lock {
+func (p *picture) waiter(
+	rows []catalog.Lock, k *LockedKey, w *WaitingLock, table catalog.ID, isRow bool,
+) []catalog.Lock {
 	session := p.of(w.Transaction)
 	if session == nil {
 		return rows
 	}
 	since := w.Since/1000 - unixToPostgresMicros
 	if database, form, number, ok := keys.DecodeAdvisory(k.Key); ok {
-		l := catalog.AdvisoryLock{Database: catalog.ID(database), Form: form, Number: number, Shared: w.Strength == kvpb.LockShare}
-		return append(rows, catalog.Lock{Type: "advisory", Advisory: l, PID: session.PID, Mode: advisoryMode(l), WaitStart: since})
+		l := catalog.AdvisoryLock{
+			Database: catalog.ID(database), Form: form, Number: number, Shared: w.Strength == kvpb.LockShare,
+		}
+		return append(rows, catalog.Lock{
+			Type: "advisory", Advisory: l, PID: session.PID, Mode: advisoryMode(l), WaitStart: since,
+		})
 	}
 	if isTableLock(k.Key) {
-		return append(rows, catalog.Lock{Type: "relation", Database: session.Database, Relation: table, PID: session.PID, Mode: session.Wanted.Mode.String(), WaitStart: since})
+		return append(rows, catalog.Lock{
+			Type: "relation", Database: session.Database, Relation: table, PID: session.PID,
+			Mode: session.Wanted.Mode.String(), WaitStart: since,
+		})
 	}
 	queued := k.queued(w)
 	if isRow && w.Strength != kvpb.LockNone {
 		h := fnv.New64a()
 		h.Write(k.Key)
 		place := h.Sum64()
-		l := catalog.Lock{Type: "tuple", Database: session.Database, Relation: table, Page: int64(place >> 33), Tuple: int64(place&0x7ffe) + 1,
-			PID: session.PID, Mode: tupleModes[min(int(w.Strength), len(tupleModes)-1)], Granted: !queued, WaitStart: noTime}
+		l := catalog.Lock{
+			Type: "tuple", Database: session.Database, Relation: table, Page: int64(place >> 33),
+			Tuple: int64(place&0x7ffe) + 1, PID: session.PID, Mode: tupleModes[min(int(w.Strength), len(tupleModes)-1)],
+			Granted: !queued, WaitStart: noTime,
+		}
 		if queued {
 			l.WaitStart = since
 			return append(rows, l)
 		}
 		rows = append(rows, l)
 	}
-	return append(rows, catalog.Lock{Type: "transactionid", Transaction: w.BlockedBy[0], PID: session.PID, Mode: "ShareLock", WaitStart: since})
+	return append(rows, catalog.Lock{
+		Type: "transactionid", Transaction: w.BlockedBy[0], PID: session.PID, Mode: "ShareLock", WaitStart: since,
+	})
 }

@@ -20,7 +20,8 @@ const (
 	maxIdleBytes = 8 << 20
 	// maxShownQuery is the length in bytes at which pg_stat_activity cuts a statement.
 	maxShownQuery = 64 << 10
-	// maxSettingLength bounds the value of a built-in setting, because such values are parsed and copied to many places.
+	// maxSettingLength bounds the value of a built-in setting, because such values are parsed and copied to many
+	// places.
 	maxSettingLength = 64 << 10
 	// maxCustomSettings bounds the names such as "app.user", because each change copies the map of all settings.
 	maxCustomSettings = 10_000

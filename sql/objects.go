@@ -44,7 +44,8 @@ func (s *Session) ObjectByName(ctx context.Context, reg *types.T, name string) (
 		case 3:
 			n.Database, n.Schema = parts[0], parts[1]
 		default:
-			return 0, false, pgerror.Newf(pgerror.Syntax, "improper relation name (too many dotted names): %s", strings.Join(parts, "."))
+			return 0, false, pgerror.Newf(pgerror.Syntax, "improper relation name (too many dotted names): %s",
+				strings.Join(parts, "."))
 		}
 		return s.relationOID(ctx, n)
 	case types.RegtypeOID:
@@ -219,7 +220,9 @@ func (s *Session) visible(ctx context.Context, f found) (bool, error) {
 }
 
 // ObjectVisible implements types.SessionFunctions.
-func (s *Session) ObjectVisible(ctx context.Context, system string, object types.OID) (visible, exists bool, err error) {
+func (s *Session) ObjectVisible(
+	ctx context.Context, system string, object types.OID,
+) (visible, exists bool, err error) {
 	switch system {
 	case "pg_class":
 		f, ok, err := s.object(ctx, object)
@@ -655,7 +658,9 @@ func (s *Session) constraint(ctx context.Context, oid types.OID) (c constraint, 
 			c.index = &t.Primary
 			return c, true, nil
 		}
-		if i := slices.IndexFunc(t.Indexes, func(x catalog.Index) bool { return x.Constraint && x.ConstraintOID == id }); i >= 0 {
+		if i := slices.IndexFunc(t.Indexes, func(x catalog.Index) bool {
+			return x.Constraint && x.ConstraintOID == id
+		}); i >= 0 {
 			c.index = &t.Indexes[i]
 			return c, true, nil
 		}
@@ -742,7 +747,9 @@ func (s *Session) statisticsDefinition(ctx context.Context, request types.Defini
 		if !ok {
 			continue
 		}
-		i := slices.IndexFunc(t.Statistics, func(o catalog.StatisticsObject) bool { return o.OID == catalog.ID(request.Object) })
+		i := slices.IndexFunc(t.Statistics, func(o catalog.StatisticsObject) bool {
+			return o.OID == catalog.ID(request.Object)
+		})
 		if i < 0 {
 			continue
 		}
@@ -763,7 +770,8 @@ func (s *Session) statisticsDefinition(ctx context.Context, request types.Defini
 		if kinds != "" {
 			kinds = " (" + kinds + ")"
 		}
-		return fmt.Sprintf("CREATE STATISTICS %s.%s%s ON %s FROM %s", types.QuoteIdentifier(schema.Name), types.QuoteIdentifier(o.Name), kinds, columns, table), true, nil
+		return fmt.Sprintf("CREATE STATISTICS %s.%s%s ON %s FROM %s", types.QuoteIdentifier(schema.Name),
+			types.QuoteIdentifier(o.Name), kinds, columns, table), true, nil
 	}
 	return "", false, nil
 }
@@ -886,7 +894,10 @@ func (s *Session) constraintDefinition(ctx context.Context, c constraint, pretty
 	return "", nil
 }
 
-var actionNames = [...]string{catalog.NoAction: "", catalog.Restrict: "RESTRICT", catalog.Cascade: "CASCADE", catalog.SetNull: "SET NULL", catalog.SetDefault: "SET DEFAULT"}
+var actionNames = [...]string{
+	catalog.NoAction: "", catalog.Restrict: "RESTRICT", catalog.Cascade: "CASCADE", catalog.SetNull: "SET NULL",
+	catalog.SetDefault: "SET DEFAULT",
+}
 
 func whenChecked(deferrable, initiallyDeferred bool) string {
 	text := ""
@@ -909,7 +920,8 @@ func (s *Session) foreignKeyDefinition(ctx context.Context, c constraint) (strin
 	if err != nil {
 		return "", err
 	}
-	text := "FOREIGN KEY (" + columnNames(c.table, k.Columns) + ") REFERENCES " + name + "(" + columnNames(referenced, k.ReferencedColumns) + ")"
+	text := "FOREIGN KEY (" + columnNames(c.table, k.Columns) + ") REFERENCES " + name + "(" +
+		columnNames(referenced, k.ReferencedColumns) + ")"
 	if k.MatchFull {
 		text += " MATCH FULL"
 	}

@@ -84,7 +84,8 @@ func (s *Session) replaying(ctx context.Context, err error, mark int64, rest fun
 	}
 	first := steps[0].begin
 	began := time.Now()
-	for attempt := 0; err != nil && txn.IsRetryable(err) && !isAmbiguous(err) && !s.tx.consumed && ctx.Err() == nil; attempt++ {
+	for attempt := 0; err != nil && txn.IsRetryable(err) && !isAmbiguous(err) && !s.tx.consumed &&
+		ctx.Err() == nil; attempt++ {
 		if attempt == maxRetries || time.Since(began) > maxRetryTime || !s.client.Rewind(first) {
 			return err
 		}

@@ -81,7 +81,8 @@ func (p *prepared) planned() bool { return isPlanned(p.statement.AST) }
 
 func isPlanned(n parser.Node) bool {
 	switch n.(type) {
-	case *parser.Select, *parser.SetOperation, *parser.Values, *parser.Insert, *parser.Update, *parser.Delete, *parser.Merge:
+	case *parser.Select, *parser.SetOperation, *parser.Values, *parser.Insert, *parser.Update, *parser.Delete,
+		*parser.Merge:
 		return true
 	}
 	return false
@@ -150,7 +151,9 @@ func (s *Session) currentType(t *types.T) *types.T {
 }
 
 // planContext is what opt needs to plan a statement of this session.
-func (s *Session) planContext(ctx context.Context, resolver catalog.Resolver, text string, parameters []*types.T) *opt.Context {
+func (s *Session) planContext(
+	ctx context.Context, resolver catalog.Resolver, text string, parameters []*types.T,
+) *opt.Context {
 	parameters = slices.Clone(parameters)
 	for i, t := range parameters {
 		parameters[i] = s.currentType(t)
@@ -188,7 +191,10 @@ func (s *Session) refuseParameters(ctx context.Context, n parser.Node, text stri
 
 // buildOpenPlan plans a tree some of whose constants are open. values are those that the
 // plan's parameters will have, if that is known.
-func (s *Session) buildOpenPlan(ctx context.Context, n parser.Node, text string, parameters []*types.T, open map[*parser.Constant]int, values []types.Datum) (*cachedPlan, error) {
+func (s *Session) buildOpenPlan(
+	ctx context.Context, n parser.Node, text string, parameters []*types.T, open map[*parser.Constant]int,
+	values []types.Datum,
+) (*cachedPlan, error) {
 	if err := s.openSchema(ctx); err != nil {
 		return nil, err
 	}
@@ -208,7 +214,9 @@ func (s *Session) buildOpenPlan(ctx context.Context, n parser.Node, text string,
 	c := &cachedPlan{plan: plan, tables: r.tables, uses: uses, names: s.planNames()}
 	c.analyzed.Store(analyzed)
 	// Whether a partial index has what is looked for depends on them.
-	c.literal = plan.Literal || len(open) > 0 && plan.Tag != opt.TagInsert && slices.ContainsFunc(r.tables, func(t *catalog.Table) bool { return len(t.ComputedColumns()) > 0 })
+	c.literal = plan.Literal ||
+		len(open) > 0 && plan.Tag != opt.TagInsert &&
+			slices.ContainsFunc(r.tables, func(t *catalog.Table) bool { return len(t.ComputedColumns()) > 0 })
 	for _, name := range plan.Settings {
 		c.settings = append(c.settings, s.settingValue(name))
 	}
@@ -229,7 +237,10 @@ func (s *Session) settingValue(name string) string {
 }
 
 func (s *Session) planNames() planNames {
-	return planNames{database: s.request.Database, user: s.CurrentUser(), searchPath: s.current.get(searchPathSetting), temporary: s.temporary.schema, disabled: s.current.disabled}
+	return planNames{
+		database: s.request.Database, user: s.CurrentUser(), searchPath: s.current.get(searchPathSetting),
+		temporary: s.temporary.schema, disabled: s.current.disabled,
+	}
 }
 
 // usable reports whether a plan holds for the session as it is.

@@ -198,7 +198,8 @@ func (s *Session) beginRun(plan *opt.Plan) {
 }
 
 func (s *Session) fillEnv(e *exec.Env) {
-	e.Txn, e.Types, e.Resolver, e.Session, e.Memory, e.LockTimeout, e.BindExpression = s.tx.kv, &s.types, s.tx.catalog, s, s.memory, s.current.lockTimeout, s.bindExpression
+	e.Txn, e.Types, e.Resolver, e.Session, e.Memory, e.LockTimeout, e.BindExpression = s.tx.kv, &s.types, s.tx.catalog,
+		s, s.memory, s.current.lockTimeout, s.bindExpression
 	e.Deferred, e.WaiveKeys, e.NotInserted = &s.tx.deferred, s.waivesKeys(), s.notInserted
 	e.Isolation, e.Changed = s.tx.kv.Options().Isolation, s.changed
 	e.Disk, e.DiskLimit = s.server.config.Disk, s.current.tempFileLimit
@@ -207,12 +208,15 @@ func (s *Session) fillEnv(e *exec.Env) {
 }
 
 // boundExpression binds a default, check or generated column for the executor.
-func (s *Session) boundExpression(ctx context.Context, table *catalog.Table, text string, want *types.T) (opt.Scalar, error) {
+func (s *Session) boundExpression(
+	ctx context.Context, table *catalog.Table, text string, want *types.T,
+) (opt.Scalar, error) {
 	e, err := s.parseExpression(text)
 	if err != nil {
 		return nil, err
 	}
-	scalar, _, err := opt.BindTableExpression(s.planContext(ctx, s.tx.catalog, text, nil), table, e, want, "expressions")
+	scalar, _, err := opt.BindTableExpression(s.planContext(ctx, s.tx.catalog, text, nil), table, e, want,
+		"expressions")
 	if err != nil || want == nil {
 		return scalar, err
 	}
@@ -266,7 +270,8 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 		}
 		if p.columns != nil {
 			r := &s.rows
-			r.Types, r.Columns, r.Positions, r.Formats, r.Batch, r.Begin, r.End = &s.types, p.columns, p.query.Columns, p.formats, p.batch, p.next, p.next+n
+			r.Types, r.Columns, r.Positions, r.Formats, r.Batch, r.Begin, r.End = &s.types, p.columns, p.query.Columns,
+				p.formats, p.batch, p.next, p.next+n
 			r.session, r.portal = s, p
 			if err := s.client.Rows(r); err != nil {
 				return false, err
@@ -366,7 +371,10 @@ func (s *Session) failPortals(after int64) {
 	}
 }
 
-var tagNames = [...]string{opt.TagSelect: "SELECT", opt.TagInsert: "INSERT", opt.TagUpdate: "UPDATE", opt.TagDelete: "DELETE", opt.TagMerge: "MERGE"}
+var tagNames = [...]string{
+	opt.TagSelect: "SELECT", opt.TagInsert: "INSERT", opt.TagUpdate: "UPDATE", opt.TagDelete: "DELETE",
+	opt.TagMerge: "MERGE",
+}
 
 // writingName is how PostgreSQL calls a statement that a read-only transaction
 // may not run.
@@ -477,7 +485,9 @@ func (o *output) rows(columns []opt.ResultColumn, rows [][]types.Datum) error {
 			}
 		}
 		batch.Length = n
-		if err := o.session.client.Rows(&Rows{Types: &o.session.types, Columns: columns, Positions: positions, Formats: o.formats, Batch: batch, End: n}); err != nil {
+		if err := o.session.client.Rows(&Rows{
+			Types: &o.session.types, Columns: columns, Positions: positions, Formats: o.formats, Batch: batch, End: n,
+		}); err != nil {
 			return err
 		}
 		rows = rows[n:]
@@ -520,7 +530,9 @@ func (s *Session) internalQuery(ctx context.Context, n parser.Node) (rows [][]ty
 }
 
 // collect runs a plan and returns its rows.
-func (s *Session) collect(ctx context.Context, plan *opt.Plan, parameters []types.Datum) (rows [][]types.Datum, affected int64, err error) {
+func (s *Session) collect(
+	ctx context.Context, plan *opt.Plan, parameters []types.Datum,
+) (rows [][]types.Datum, affected int64, err error) {
 	s.tx.kv.Step()
 	s.diagnostics.strict.Store(plan.Strict)
 	env := &exec.Env{Parameters: parameters}

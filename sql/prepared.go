@@ -295,10 +295,13 @@ func checkResultFormats(formats []int16, columns []opt.ResultColumn) error {
 
 func (s *Session) bind(portalName []byte, p *prepared, a *BindArguments) error {
 	if n := len(a.ParameterFormats); n > 1 && n != len(a.Parameters) {
-		return pgerror.Newf(pgerror.ProtocolViolation, "bind message has %d parameter formats but %d parameters", n, len(a.Parameters))
+		return pgerror.Newf(pgerror.ProtocolViolation, "bind message has %d parameter formats but %d parameters", n,
+			len(a.Parameters))
 	}
 	if len(a.Parameters) != len(p.parameters) {
-		return pgerror.Newf(pgerror.ProtocolViolation, "bind message supplies %d parameters, but prepared statement \"%s\" requires %d", len(a.Parameters), p.name, len(p.parameters))
+		return pgerror.Newf(pgerror.ProtocolViolation,
+			"bind message supplies %d parameters, but prepared statement \"%s\" requires %d", len(a.Parameters), p.name,
+			len(p.parameters))
 	}
 	if err := s.checkFailed(p.statement.AST); err != nil {
 		return err
@@ -454,7 +457,8 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 			s.resetPortal(p)
 		}
 		mark = s.client.Mark()
-		if suspended, err = s.executeOnce(ctx, p, limit); err != nil || s.tx.followed || suspended || s.tx.state != implicit {
+		if suspended, err = s.executeOnce(ctx, p, limit); err != nil || s.tx.followed || suspended ||
+			s.tx.state != implicit {
 			return err
 		}
 		// As in PostgreSQL, a deferred constraint fails after CommandComplete. If the commit itself fails, the answer

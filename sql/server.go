@@ -147,11 +147,12 @@ func (s *Server) Role(ctx context.Context, name string) (role *catalog.Role, gro
 
 // read runs fn over the schema as it is now.
 func (s *Server) read(ctx context.Context, names catalog.Names, fn func(*catalog.Transaction) error) error {
-	err := s.config.DB.Run(ctx, txn.Options{Name: "session", ReadOnly: true}, func(ctx context.Context, t *txn.Txn) error {
-		x := s.config.Catalog.Begin(t, names)
-		defer x.RolledBack(ctx)
-		return fn(x)
-	})
+	err := s.config.DB.Run(ctx, txn.Options{Name: "session", ReadOnly: true},
+		func(ctx context.Context, t *txn.Txn) error {
+			x := s.config.Catalog.Begin(t, names)
+			defer x.RolledBack(ctx)
+			return fn(x)
+		})
 	if err != nil {
 		return clientError(err)
 	}

@@ -121,8 +121,12 @@ type Session struct {
 }
 
 func newSession(server *Server, r ConnectRequest, client Client) *Session {
-	s := &Session{server: server, client: client, request: r, current: server.standard, lasting: server.standard, prepared: make(map[string]*prepared), portals: make(map[string]*portal),
-		texts: make(map[string]sessionText), reported: make(map[string]string), memory: exec.NewMemory(server.config.MaxSQLMemory/2, server.memory), state: "idle"}
+	s := &Session{
+		server: server, client: client, request: r, current: server.standard, lasting: server.standard,
+		prepared: make(map[string]*prepared), portals: make(map[string]*portal), texts: make(map[string]sessionText),
+		reported: make(map[string]string), memory: exec.NewMemory(server.config.MaxSQLMemory/2, server.memory),
+		state: "idle",
+	}
 	s.sequences = catalog.NewSequenceState(server.config.DB.NonTransactional(), server.config.DB.CanDraw)
 	s.ctx, s.cancel = context.WithCancelCause(context.Background())
 	s.backendStart = server.now()
@@ -141,7 +145,10 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 const noTime = -1 << 63
 
 func (s *Session) names() catalog.Names {
-	return catalog.Names{Database: s.request.Database, SearchPath: s.current.searchPath, User: s.CurrentUser(), Temporary: s.temporary.schema}
+	return catalog.Names{
+		Database: s.request.Database, SearchPath: s.current.searchPath, User: s.CurrentUser(),
+		Temporary: s.temporary.schema,
+	}
 }
 
 // ProcessID is the session's id in BackendKeyData.
@@ -302,7 +309,8 @@ func (s *Session) guard(fn func() error) (err error) {
 		if r := recover(); r != nil {
 			s.server.config.Logger.Error("a statement failed with a panic", "panic", fmt.Sprint(r),
 				"statement", s.dialect().redact(s.query), "stack", string(debug.Stack()))
-			e := pgerror.Newf(pgerror.Internal, "internal error: %v", r).WithHint("The session ends. Please report this with the statement that led to it.")
+			e := pgerror.Newf(pgerror.Internal, "internal error: %v", r).
+				WithHint("The session ends. Please report this with the statement that led to it.")
 			s.Terminate(e)
 			err = e
 		}

@@ -41,11 +41,13 @@ func (g *setting) settable() error {
 	case "internal":
 		return pgerror.Newf(pgerror.CantChangeRuntimeParam, "parameter \"%s\" cannot be changed", g.name)
 	case "postmaster":
-		return pgerror.Newf(pgerror.CantChangeRuntimeParam, "parameter \"%s\" cannot be changed without restarting the server", g.name)
+		return pgerror.Newf(pgerror.CantChangeRuntimeParam,
+			"parameter \"%s\" cannot be changed without restarting the server", g.name)
 	case "sighup":
 		return pgerror.Newf(pgerror.CantChangeRuntimeParam, "parameter \"%s\" cannot be changed now", g.name)
 	case "backend", "superuser-backend":
-		return pgerror.Newf(pgerror.CantChangeRuntimeParam, "parameter \"%s\" cannot be set after connection start", g.name)
+		return pgerror.Newf(pgerror.CantChangeRuntimeParam,
+			"parameter \"%s\" cannot be set after connection start", g.name)
 	}
 	return nil
 }
@@ -97,7 +99,8 @@ func (s *Session) runSet(n *parser.Set) (tag string, err error) {
 		return "", err
 	}
 	if n.Local && s.tx.state != inBlock && !s.tx.several {
-		s.notice("WARNING", pgerror.New(pgerror.NoActiveSQLTransaction, "SET LOCAL can only be used in transaction blocks"))
+		s.notice("WARNING",
+			pgerror.New(pgerror.NoActiveSQLTransaction, "SET LOCAL can only be used in transaction blocks"))
 	}
 	if n.ToDefault {
 		return tag, s.resetSetting(g, n.Local)
@@ -117,7 +120,8 @@ func (s *Session) runSetModes(ctx context.Context, n *parser.Set) error {
 			return nil
 		}
 		if s.tx.state != inBlock && !s.tx.several {
-			s.notice("WARNING", pgerror.New(pgerror.NoActiveSQLTransaction, "SET TRANSACTION can only be used in transaction blocks"))
+			s.notice("WARNING",
+				pgerror.New(pgerror.NoActiveSQLTransaction, "SET TRANSACTION can only be used in transaction blocks"))
 			// It takes effect all the same, for the statements that follow before a Sync.
 		}
 		return s.setModes(ctx, n.Modes)
@@ -309,7 +313,8 @@ func (s *Session) applySettings() {
 	s.appliedTo = v
 	s.applyNames()
 	t := &s.types
-	t.Location, t.DateStyle, t.DateOrder, t.IntervalStyle, t.ExtraFloatDigits, t.ByteaEscape = v.location, v.dateStyle, v.dateOrder, v.intervalStyle, v.extraFloatDigits, v.byteaEscape
+	t.Location, t.DateStyle, t.DateOrder, t.IntervalStyle, t.ExtraFloatDigits, t.ByteaEscape = v.location, v.dateStyle,
+		v.dateOrder, v.intervalStyle, v.extraFloatDigits, v.byteaEscape
 }
 
 // applyNames tells the transaction where names lead to.
@@ -386,7 +391,9 @@ func (s *Session) runShow(n *parser.Show, out *output) error {
 			if g.hidden {
 				continue
 			}
-			rows = append(rows, []types.Datum{types.String(g.name), types.String(s.show(g)), types.String(g.description)})
+			rows = append(rows, []types.Datum{
+				types.String(g.name), types.String(s.show(g)), types.String(g.description),
+			})
 		}
 	} else {
 		g, err := s.showSetting(n.Name)

@@ -167,7 +167,8 @@ func installSettings() {
 	read("DateStyle", func(text string) (string, error) { return readDateStyle(text, "ISO, MDY") })
 	apply("DateStyle", applyDateStyle)
 	apply("IntervalStyle", func(v *settings, value string) {
-		v.intervalStyle = types.IntervalStyle(max(0, slices.Index([]string{"postgres", "postgres_verbose", "sql_standard", "iso_8601"}, value)))
+		v.intervalStyle = types.IntervalStyle(
+			max(0, slices.Index([]string{"postgres", "postgres_verbose", "sql_standard", "iso_8601"}, value)))
 	})
 	read("TimeZone", func(text string) (string, error) {
 		name, _, err := loadZone(text)
@@ -196,8 +197,11 @@ func readEncoding(text string) (string, error) {
 	switch letters.String() {
 	case "utf8", "unicode":
 		return "UTF8", nil
-	case "latin1", "latin2", "latin9", "sqlascii", "win1250", "win1251", "win1252", "iso88595", "koi8r", "eucjp", "sjis", "big5", "gbk", "euckr":
-		return "", pgerror.Newf(pgerror.FeatureNotSupported, "conversion between %s and UTF8 is not supported", strings.ToUpper(letters.String())).WithHint("Use the client encoding UTF8.")
+	case "latin1", "latin2", "latin9", "sqlascii", "win1250", "win1251", "win1252", "iso88595", "koi8r", "eucjp",
+		"sjis", "big5", "gbk", "euckr":
+		return "", pgerror.Newf(pgerror.FeatureNotSupported, "conversion between %s and UTF8 is not supported",
+			strings.ToUpper(letters.String())).
+			WithHint("Use the client encoding UTF8.")
 	}
 	return "", settingTable["client_encoding"].invalid(text)
 }
@@ -251,7 +255,8 @@ func readDateStyle(text, current string) (string, error) {
 				style = "ISO"
 			}
 		default:
-			return "", settingTable["datestyle"].invalid(text).WithDetail("Unrecognized key word: \"%s\".", strings.TrimSpace(word))
+			return "", settingTable["datestyle"].invalid(text).
+				WithDetail("Unrecognized key word: \"%s\".", strings.TrimSpace(word))
 		}
 		if newStyle != "" {
 			if seenStyle != "" && seenStyle != newStyle {

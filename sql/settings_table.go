@@ -52,8 +52,11 @@ var (
 )
 
 // reportedSettings are those of PostgreSQL 15, in its order.
-var reportedSettings = []string{"application_name", "client_encoding", "DateStyle", "default_transaction_read_only", "in_hot_standby", "integer_datetimes", "IntervalStyle",
-	"is_superuser", "server_encoding", "server_version", "session_authorization", "standard_conforming_strings", "TimeZone"}
+var reportedSettings = []string{
+	"application_name", "client_encoding", "DateStyle", "default_transaction_read_only", "in_hot_standby",
+	"integer_datetimes", "IntervalStyle", "is_superuser", "server_encoding", "server_version", "session_authorization",
+	"standard_conforming_strings", "TimeZone",
+}
 
 // onlyValues lists settings whose other values would change what statements
 // mean, in ways that Cairn does not have.
@@ -86,28 +89,50 @@ func init() {
 			continue
 		}
 		f := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
-		g := &setting{name: f[0], standard: f[1], unit: f[2], category: f[3], description: f[4], context: f[5], kind: f[6], minimum: f[7], maximum: f[8]}
+		g := &setting{
+			name: f[0], standard: f[1], unit: f[2], category: f[3], description: f[4], context: f[5], kind: f[6],
+			minimum: f[7], maximum: f[8],
+		}
 		if f[9] != "" {
 			g.choices = strings.Split(f[9], ",")
 		}
 		settingList = append(settingList, g)
 	}
 	user := func(name, standard, kind string) *setting {
-		return &setting{name: name, standard: standard, category: "Client Connection Defaults / Statement Behavior", context: "user", kind: kind, hidden: true}
+		return &setting{
+			name: name, standard: standard, category: "Client Connection Defaults / Statement Behavior",
+			context: "user", kind: kind, hidden: true,
+		}
 	}
-	settingList = append(settingList, user("is_superuser", "off", "bool"), user("session_authorization", "", "string"), user("role", "none", "string"), user("seed", "", "real"))
+	settingList = append(settingList, user("is_superuser", "off", "bool"), user("session_authorization", "", "string"),
+		user("role", "none", "string"), user("seed", "", "real"))
 	settingList[len(settingList)-4].context = "internal"
 	settingList = append(settingList, user("default_with_oids", "off", "bool"))
-	settingList = append(settingList, &setting{name: "results_buffer_size", standard: "64", unit: "kB", category: "Client Connection Defaults / Statement Behavior",
-		description: "Sets how much of a statement's result is held back, so that the server can repeat the statement unnoticed.",
-		context:     "user", kind: "integer", minimum: "16", maximum: "1024", hidden: true})
-	settingList = append(settingList, &setting{name: catalog.DialectSetting, standard: catalog.Dialects[0], category: "Client Connection Defaults / Statement Behavior",
-		description: "Sets the dialect of SQL that statements are in.", context: "user", kind: "enum", choices: catalog.Dialects, hidden: true})
-	for _, threshold := range [][3]string{{"similarity", "0.3", "%"}, {"word_similarity", "0.6", "<%"}, {"strict_word_similarity", "0.5", "<<%"}} {
-		settingList = append(settingList, &setting{name: "pg_trgm." + threshold[0] + "_threshold", standard: threshold[1], category: "Customized Options",
-			description: "Sets the threshold used by the " + threshold[2] + " operator.", context: "user", kind: "real", minimum: "0", maximum: "1"})
+	settingList = append(settingList, &setting{
+		name: "results_buffer_size", standard: "64", unit: "kB",
+		category: "Client Connection Defaults / Statement Behavior",
+		description: "Sets how much of a statement's result is held back, so that the server can repeat the " +
+			"statement unnoticed.",
+		context: "user", kind: "integer", minimum: "16", maximum: "1024", hidden: true,
+	})
+	settingList = append(settingList, &setting{
+		name: catalog.DialectSetting, standard: catalog.Dialects[0],
+		category:    "Client Connection Defaults / Statement Behavior",
+		description: "Sets the dialect of SQL that statements are in.", context: "user", kind: "enum",
+		choices: catalog.Dialects, hidden: true,
+	})
+	for _, threshold := range [][3]string{
+		{"similarity", "0.3", "%"}, {"word_similarity", "0.6", "<%"}, {"strict_word_similarity", "0.5", "<<%"},
+	} {
+		settingList = append(settingList, &setting{
+			name: "pg_trgm." + threshold[0] + "_threshold", standard: threshold[1], category: "Customized Options",
+			description: "Sets the threshold used by the " + threshold[2] + " operator.", context: "user", kind: "real",
+			minimum: "0", maximum: "1",
+		})
 	}
-	slices.SortFunc(settingList, func(a, b *setting) int { return strings.Compare(strings.ToLower(a.name), strings.ToLower(b.name)) })
+	slices.SortFunc(settingList, func(a, b *setting) int {
+		return strings.Compare(strings.ToLower(a.name), strings.ToLower(b.name))
+	})
 	for _, g := range settingList {
 		g.only = onlyValues[g.name]
 		g.reported = slices.Contains(reportedSettings, g.name)
@@ -138,7 +163,8 @@ func findSetting(name string) (*setting, error) {
 		return g, nil
 	}
 	if strings.EqualFold(name, schemachange.GCTTLSetting) {
-		return nil, pgerror.Newf(pgerror.CantChangeRuntimeParam, "parameter \"%s\" is a database's, not a session's", schemachange.GCTTLSetting).
+		return nil, pgerror.Newf(pgerror.CantChangeRuntimeParam, "parameter \"%s\" is a database's, not a session's",
+			schemachange.GCTTLSetting).
 			WithHint("Say ALTER DATABASE name SET gc_ttl = '4h'.")
 	}
 	return nil, pgerror.Newf(pgerror.UndefinedObject, "unrecognized configuration parameter \"%s\"", name)
@@ -279,7 +305,8 @@ func (g *setting) readInteger(text string) (string, error) {
 		if g.unit != "" {
 			unit = " " + g.unit
 		}
-		return "", pgerror.Newf(pgerror.InvalidParameterValue, "%d%s is outside the valid range for parameter \"%s\" (%s .. %s)", n, unit, g.name, g.minimum, g.maximum)
+		return "", pgerror.Newf(pgerror.InvalidParameterValue,
+			"%d%s is outside the valid range for parameter \"%s\" (%s .. %s)", n, unit, g.name, g.minimum, g.maximum)
 	}
 	return formatUnits(n, g.unit), nil
 }
@@ -309,7 +336,9 @@ func (g *setting) readReal(text string) (string, error) {
 	low, lowErr := strconv.ParseFloat(g.minimum, 64)
 	high, highErr := strconv.ParseFloat(g.maximum, 64)
 	if lowErr == nil && v < low || highErr == nil && v > high {
-		return "", pgerror.Newf(pgerror.InvalidParameterValue, "%s is outside the valid range for parameter \"%s\" (%s .. %s)", strconv.FormatFloat(v, 'g', -1, 64), g.name, g.minimum, g.maximum)
+		return "", pgerror.Newf(pgerror.InvalidParameterValue,
+			"%s is outside the valid range for parameter \"%s\" (%s .. %s)", strconv.FormatFloat(v, 'g', -1, 64),
+			g.name, g.minimum, g.maximum)
 	}
 	return formatReal(v, g.unit), nil
 }

@@ -37,7 +37,8 @@ func TestNoSettingIsIgnored(t *testing.T) {
 		handled := g.apply != nil || g.only != nil || slices.ContainsFunc(readWhenUsed, matches)
 		listed := slices.ContainsFunc(documented, matches)
 		if g.settable() == nil && handled == listed {
-			t.Errorf("%s: takes effect or is restricted: %t; documented as having no effect: %t", g.name, handled, listed)
+			t.Errorf("%s: takes effect or is restricted: %t; documented as having no effect: %t", g.name,
+				handled, listed)
 		}
 	}
 }

@@ -157,7 +157,8 @@ func (s *Session) statementAsOf(ctx context.Context, p *prepared) error {
 	if s.tx.asOf == at {
 		return nil
 	}
-	return pgerror.New(pgerror.ActiveSQLTransaction, "AS OF SYSTEM TIME of a query cannot differ from that of its transaction").
+	return pgerror.New(pgerror.ActiveSQLTransaction,
+		"AS OF SYSTEM TIME of a query cannot differ from that of its transaction").
 		WithHint("Begin the transaction with BEGIN AS OF SYSTEM TIME …, or run the query by itself.")
 }
 
@@ -216,7 +217,8 @@ func (s *Session) pastTime(ctx context.Context, e parser.Expression) (at hlc.Tim
 // timestampOf makes a value that AS OF SYSTEM TIME was given a timestamp.
 func (s *Session) timestampOf(t *types.T, d types.Datum) (hlc.Timestamp, error) {
 	wrong := func() error {
-		return pgerror.Newf(pgerror.DatatypeMismatch, "AS OF SYSTEM TIME takes a timestamp, an interval or a number of nanoseconds, not %s", t)
+		return pgerror.Newf(pgerror.DatatypeMismatch,
+			"AS OF SYSTEM TIME takes a timestamp, an interval or a number of nanoseconds, not %s", t)
 	}
 	cast := func(to *types.T) (types.Datum, error) {
 		if t.OID == to.OID {
@@ -279,7 +281,8 @@ func (s *Session) ago(interval types.Datum) (hlc.Timestamp, error) {
 		return hlc.Timestamp{}, err
 	}
 	if moment >= s.types.StatementTime {
-		return hlc.Timestamp{}, pgerror.New(pgerror.InvalidParameterValue, "an interval of AS OF SYSTEM TIME must be negative")
+		return hlc.Timestamp{},
+			pgerror.New(pgerror.InvalidParameterValue, "an interval of AS OF SYSTEM TIME must be negative")
 	}
 	return wallTime(moment)
 }

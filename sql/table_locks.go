@@ -111,7 +111,8 @@ func (u *tableUses) writes(t *catalog.Table, assigned func(catalog.ColumnID) boo
 func (u *tableUses) removesKeys(t *catalog.Table, deletes bool, assigned func(catalog.ColumnID) bool) error {
 	for i := range t.ReferencedBy {
 		f := &t.ReferencedBy[i]
-		if !slices.ContainsFunc(f.ReferencedColumns, assigned) || slices.Contains(u.followed, followedKey{f.OID, deletes}) {
+		if !slices.ContainsFunc(f.ReferencedColumns, assigned) ||
+			slices.Contains(u.followed, followedKey{f.OID, deletes}) {
 			continue
 		}
 		u.followed = append(u.followed, followedKey{f.OID, deletes})
@@ -162,7 +163,9 @@ func (s *Session) yielding(ctx context.Context, run func() error) error {
 		}
 		// If the transaction held the table before, the cycle may be a real one, which its youngest member must break.
 		table, _, _, _ := keys.DecodeIndex(deadlock.Cycle[0].Wait.Key)
-		younger := func(e kvpb.WaitEdge) bool { return deadlock.Cycle[0].Waiter.MinTimestamp.Less(e.Waiter.MinTimestamp) }
+		younger := func(e kvpb.WaitEdge) bool {
+			return deadlock.Cycle[0].Waiter.MinTimestamp.Less(e.Waiter.MinTimestamp)
+		}
 		if s.tx.catalog.Holds(catalog.ID(table)) && (attempt > 0 || !slices.ContainsFunc(deadlock.Cycle, younger)) {
 			return err
 		}
@@ -190,7 +193,8 @@ func (s *Session) runLock(ctx context.Context, n *parser.LockTable) error {
 	for i := range n.Tables {
 		err := s.yielding(ctx, func() error { return s.lockTable(ctx, &n.Tables[i], mode) })
 		if refused, ok := errors.AsType[*kvpb.LockNotAvailableError](err); ok && refused.Timeout == 0 {
-			return pgerror.Newf(pgerror.LockNotAvailable, "could not obtain lock on relation \"%s\"", n.Tables[i].Name).WithCause(err)
+			return pgerror.Newf(pgerror.LockNotAvailable, "could not obtain lock on relation \"%s\"", n.Tables[i].Name).
+				WithCause(err)
 		}
 		if err != nil {
 			return err
@@ -256,13 +260,18 @@ func (s *Session) lockedBy(
 		return []*catalog.Table{r}, nil
 	case *catalog.View:
 		below := &recorder{Resolver: s.tx.catalog}
-		query := &parser.Select{Targets: []parser.Target{{Expression: &parser.Constant{Position: parser.NoPosition, Kind: parser.NullConstant}}},
-			From: []parser.TableExpression{&parser.TableReference{TableName: *name}}}
+		query := &parser.Select{
+			Targets: []parser.Target{
+				{Expression: &parser.Constant{Position: parser.NoPosition, Kind: parser.NullConstant}},
+			},
+			From: []parser.TableExpression{&parser.TableReference{TableName: *name}},
+		}
 		c := s.planContext(ctx, below, "", nil)
 		c.LockPrivileges = oneOf
 		_, err := opt.Build(c, query)
 		return below.tables, err
 	default:
-		return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot lock relation %q", r.Head().Name).WithDetail("This operation is not supported for sequences.")
+		return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot lock relation %q", r.Head().Name).
+			WithDetail("This operation is not supported for sequences.")
 	}
 }

@@ -117,13 +117,14 @@ func (t *tallies) store(ctx context.Context, analyzed catalog.ID) error {
 		table := c.Catalog.Table(id)
 		return table != nil && !table.AnalyzesAutomatically()
 	}
-	left, err := c.Catalog.CountChanges(ctx, pending, func(ctx context.Context, x *txn.Txn, id catalog.ID) (int64, error) {
-		if c.Jobs == nil || id == analyzed || manual(id) {
-			return 0, nil
-		}
-		asked = true
-		return c.Jobs.Create(ctx, x, analyze.JobKind, analyze.Payload{Table: id})
-	})
+	left, err := c.Catalog.CountChanges(ctx, pending,
+		func(ctx context.Context, x *txn.Txn, id catalog.ID) (int64, error) {
+			if c.Jobs == nil || id == analyzed || manual(id) {
+				return 0, nil
+			}
+			asked = true
+			return c.Jobs.Create(ctx, x, analyze.JobKind, analyze.Payload{Table: id})
+		})
 	if err != nil {
 		return err
 	}

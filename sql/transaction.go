@@ -54,7 +54,8 @@ type transaction struct {
 	defining bool
 	// audited counts its statements in the audit log that succeeded and have not been undone.
 	audited int
-	// several is set in the implicit transaction of a query string with more than one statement, which counts as a block.
+	// several is set in the implicit transaction of a query string with more than one statement, which counts as a
+	// block.
 	several bool
 	// pipelined is set once an Execute message has run in an implicit transaction, and followed while one runs
 	// that further statements may follow before the Sync.
@@ -249,7 +250,8 @@ func (s *Session) retrying(ctx context.Context, fn func() error) error {
 	var began time.Time
 	for attempt := 0; ; attempt++ {
 		err := fn()
-		if err == nil || !alone || !txn.IsRetryable(err) || isAmbiguous(err) || s.tx.consumed || ctx.Err() != nil || s.deadlocked(err) {
+		if err == nil || !alone || !txn.IsRetryable(err) || isAmbiguous(err) || s.tx.consumed || ctx.Err() != nil ||
+			s.deadlocked(err) {
 			return err
 		}
 		if attempt == 0 {
@@ -363,7 +365,8 @@ func (s *Session) runBegin(ctx context.Context, t *parser.Transaction) (string, 
 func (s *Session) setModes(ctx context.Context, m *parser.TransactionModes) error {
 	if m.Isolation != "" {
 		if s.tx.kv != nil && m.Isolation != s.tx.isolation {
-			return pgerror.New(pgerror.ActiveSQLTransaction, "SET TRANSACTION ISOLATION LEVEL must be called before any query")
+			return pgerror.New(pgerror.ActiveSQLTransaction,
+				"SET TRANSACTION ISOLATION LEVEL must be called before any query")
 		}
 		s.tx.isolation = m.Isolation
 	}
@@ -372,13 +375,15 @@ func (s *Session) setModes(ctx context.Context, m *parser.TransactionModes) erro
 			return pgerror.New(pgerror.ActiveSQLTransaction, "transaction read-write mode must be set before any query")
 		}
 		if !*m.ReadOnly && !s.tx.asOf.IsEmpty() {
-			return pgerror.New(pgerror.ReadOnlySQLTransaction, "cannot set transaction read-write mode in a transaction AS OF SYSTEM TIME")
+			return pgerror.New(pgerror.ReadOnlySQLTransaction,
+				"cannot set transaction read-write mode in a transaction AS OF SYSTEM TIME")
 		}
 		s.tx.readOnly = *m.ReadOnly
 	}
 	if m.Deferrable != nil {
 		if s.tx.kv != nil {
-			return pgerror.New(pgerror.ActiveSQLTransaction, "SET TRANSACTION [NOT] DEFERRABLE must be called before any query")
+			return pgerror.New(pgerror.ActiveSQLTransaction,
+				"SET TRANSACTION [NOT] DEFERRABLE must be called before any query")
 		}
 		s.tx.deferrable = *m.Deferrable
 	}
@@ -396,7 +401,8 @@ func (s *Session) runEnd(ctx context.Context, t *parser.Transaction) (string, er
 	state := s.tx.state
 	if state == idle || state == implicit {
 		if t.Chain {
-			return "", pgerror.Newf(pgerror.NoActiveSQLTransaction, "%s AND CHAIN can only be used in transaction blocks", tag)
+			return "", pgerror.Newf(pgerror.NoActiveSQLTransaction,
+				"%s AND CHAIN can only be used in transaction blocks", tag)
 		}
 		if !s.current.mysql {
 			s.notice("WARNING", pgerror.New(pgerror.NoActiveSQLTransaction, "there is no transaction in progress"))
@@ -463,9 +469,12 @@ func (s *Session) runSavepoint(name string) error {
 
 func (s *Session) savepoint(name string) savepoint {
 	s.open()
-	return savepoint{name: name, kv: s.tx.kv.Savepoint(), locks: s.tx.kv.MarkLocks(), catalog: s.tx.catalog.Savepoint(), current: s.current, lasting: s.lasting, portals: s.portalSerial,
-		readOnly: s.tx.readOnly, tableLocks: s.tx.catalog.MarkLocks(), advisory: s.advisory.serial,
-		constraints: s.tx.deferred.Savepoint(), audited: s.tx.audited}
+	return savepoint{
+		name: name, kv: s.tx.kv.Savepoint(), locks: s.tx.kv.MarkLocks(), catalog: s.tx.catalog.Savepoint(),
+		current: s.current, lasting: s.lasting, portals: s.portalSerial, readOnly: s.tx.readOnly,
+		tableLocks: s.tx.catalog.MarkLocks(), advisory: s.advisory.serial, constraints: s.tx.deferred.Savepoint(),
+		audited: s.tx.audited,
+	}
 }
 
 func (s *Session) findSavepoint(name string) (int, error) {
@@ -492,7 +501,8 @@ func (s *Session) runRelease(name string) error {
 
 func (s *Session) runRollbackTo(ctx context.Context, name string) error {
 	if s.tx.state != inBlock && s.tx.state != failedBlock {
-		return pgerror.New(pgerror.NoActiveSQLTransaction, "ROLLBACK TO SAVEPOINT can only be used in transaction blocks")
+		return pgerror.New(pgerror.NoActiveSQLTransaction,
+			"ROLLBACK TO SAVEPOINT can only be used in transaction blocks")
 	}
 	i, err := s.findSavepoint(name)
 	if err != nil {

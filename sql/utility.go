@@ -36,7 +36,9 @@ func (s *Session) runUtility(
 	case *parser.Show:
 		return named("SHOW", s.runShow(n, out))
 	case *parser.Explain:
-		return named("EXPLAIN", s.repeating(ctx, func() {}, func() error { return s.runExplain(ctx, n, p, parameters, out) }))
+		return named("EXPLAIN", s.repeating(ctx, func() {}, func() error {
+			return s.runExplain(ctx, n, p, parameters, out)
+		}))
 	case *parser.Prepare:
 		return named("PREPARE", s.runPrepare(ctx, p, n))
 	case *parser.Execute:
@@ -154,11 +156,14 @@ func (s *Session) runDefinition(ctx context.Context, p *prepared) (string, error
 }
 
 func (s *Session) schemaEnv(text string) *schemachange.Env {
-	return &schemachange.Env{Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB, Jobs: s.server.config.Jobs, Types: &s.types, Text: text,
-		AutoCommit: s.tx.autoCommits(), Internal: s.internalQuery, InternalAs: s.internalQueryAs, Notice: s.notice,
-		User: s.CurrentUser(), SessionUser: s.SessionUser(), ChangeSettings: s.changeDefaults, BeginTemporary: s.beginTemporary,
-		VacateDatabase: s.vacateDatabase, SkipFunctionBodies: s.current.get(settingTable["check_function_bodies"]) == "off",
-		WaiveKeys: s.waivesKeys()}
+	return &schemachange.Env{
+		Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB,
+		Jobs: s.server.config.Jobs, Types: &s.types, Text: text, AutoCommit: s.tx.autoCommits(),
+		Internal: s.internalQuery, InternalAs: s.internalQueryAs, Notice: s.notice, User: s.CurrentUser(),
+		SessionUser: s.SessionUser(), ChangeSettings: s.changeDefaults, BeginTemporary: s.beginTemporary,
+		VacateDatabase:     s.vacateDatabase,
+		SkipFunctionBodies: s.current.get(settingTable["check_function_bodies"]) == "off", WaiveKeys: s.waivesKeys(),
+	}
 }
 
 // runPrepare is PREPARE.
@@ -166,7 +171,10 @@ func (s *Session) runPrepare(ctx context.Context, p *prepared, n *parser.Prepare
 	if !isPlanned(n.Query) {
 		return pgerror.Unsupported("PREPARE of this statement")
 	}
-	q := &prepared{name: n.Name, text: p.text, dialect: p.dialect, statement: parser.Statement{AST: n.Query, Text: p.statement.Text}}
+	q := &prepared{
+		name: n.Name, text: p.text, dialect: p.dialect,
+		statement: parser.Statement{AST: n.Query, Text: p.statement.Text},
+	}
 	for _, name := range n.Types {
 		t, err := s.resolveType(ctx, name)
 		if err != nil {
@@ -210,7 +218,8 @@ func (s *Session) runExecute(ctx context.Context, n *parser.Execute, out *output
 		return CommandTag{}, pgerror.Unsupported("EXECUTE of this statement")
 	}
 	if len(n.Arguments) != len(p.parameters) {
-		return CommandTag{}, pgerror.Newf(pgerror.Syntax, "wrong number of parameters for prepared statement \"%s\"", n.Name).
+		return CommandTag{}, pgerror.Newf(pgerror.Syntax,
+			"wrong number of parameters for prepared statement \"%s\"", n.Name).
 			WithDetail("Expected %d parameters but got %d.", len(p.parameters), len(n.Arguments))
 	}
 	portal := s.newPortal("", p, nil, out.formats)
@@ -248,7 +257,8 @@ func (s *Session) evaluate(ctx context.Context, e parser.Expression, t *types.T)
 		return types.Parse(&s.types, t, from.Text(&s.types, d))
 	}
 	s.open()
-	scalar, _, err := opt.BindTableExpression(s.planContext(ctx, s.tx.catalog, s.query, nil), nil, e, t, "EXECUTE parameters")
+	scalar, _, err := opt.BindTableExpression(s.planContext(ctx, s.tx.catalog, s.query, nil), nil, e, t,
+		"EXECUTE parameters")
 	if err != nil {
 		return types.Datum{}, err
 	}
@@ -310,7 +320,8 @@ func (s *Session) resolveRelation(
 // checkRelations says whether what a statement of maintenance is about exists.
 func (s *Session) checkRelations(ctx context.Context, n *parser.Maintenance) error {
 	if n.Tag == "CHECKPOINT" {
-		return s.requireRole(ctx, catalog.Checkpoint, "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT")
+		return s.requireRole(ctx, catalog.Checkpoint,
+			"must be superuser or have privileges of pg_checkpoint to do CHECKPOINT")
 	}
 	for i := range n.Tables {
 		if _, err := s.relationOf(ctx, &n.Tables[i]); err != nil {

@@ -39,7 +39,8 @@ func systemVariable(name string) (*mysqltypes.Variable, error) {
 	if v := mysqltypes.SystemVariable(name); v != nil {
 		return v, nil
 	}
-	return nil, mysqltypes.Error(1193, pgerror.UndefinedObject, "Unknown system variable '%s'", name).WithHint("SHOW VARIABLES lists those that there are.")
+	return nil, mysqltypes.Error(1193, pgerror.UndefinedObject, "Unknown system variable '%s'", name).
+		WithHint("SHOW VARIABLES lists those that there are.")
 }
 
 // systemValue returns that of a system variable.
@@ -104,7 +105,9 @@ func (s *Session) list(ctx context.Context, wanted *parser.Listing) (_ []types.F
 }
 
 // runSetVariables is MySQL's SET, which computes all values before it assigns any.
-func (s *Session) runSetVariables(ctx context.Context, n *parser.SetVariables, p *prepared, parameters []types.Datum) error {
+func (s *Session) runSetVariables(
+	ctx context.Context, n *parser.SetVariables, p *prepared, parameters []types.Datum,
+) error {
 	query := &parser.Select{Position: parser.NoPosition, Lenient: true}
 	for _, a := range n.List {
 		if _, toDefault := a.Value.(*parser.Default); toDefault {
@@ -130,7 +133,8 @@ func (s *Session) setVariable(ctx context.Context, which parser.Variable, to typ
 	}
 	if !which.System {
 		if _, known := s.variables.user[which.Name]; !known && len(s.variables.user) == maxUserVariables {
-			return pgerror.Newf(pgerror.ProgramLimitExceeded, "a session can have at most %d variables", maxUserVariables)
+			return pgerror.Newf(pgerror.ProgramLimitExceeded, "a session can have at most %d variables",
+				maxUserVariables)
 		}
 		size := settingSize(which.Name, "") + to.value.Size()
 		if old, known := s.variables.user[which.Name]; known {
@@ -189,7 +193,11 @@ func (s *Session) honour(ctx context.Context, v *mysqltypes.Variable, value stri
 			return err
 		}
 		if s.variables.mode, s.checked = mode, nil; mode&mysqltypes.Lax != 0 {
-			s.note(pgerror.New(pgerror.SuccessfulCompletion, "also without a strict sql_mode, zero dates and values that don't fit their columns are refused; those for generated columns are computed anew"))
+			s.note(
+				pgerror.New(pgerror.SuccessfulCompletion,
+					"also without a strict sql_mode, zero dates and values that don't fit their columns are refused; "+
+						"those for generated columns are computed anew"),
+			)
 		}
 	case "time_zone":
 		if seconds, isOffset := clockOffset(value); isOffset {

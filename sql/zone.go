@@ -24,7 +24,8 @@ func loadZone(text string) (string, *time.Location, error) {
 	}
 	l, err := types.LoadLocation(t)
 	if err != nil {
-		return "", nil, pgerror.Newf(pgerror.InvalidParameterValue, `invalid value for parameter "TimeZone": "%s"`, text)
+		return "", nil, pgerror.Newf(pgerror.InvalidParameterValue,
+			`invalid value for parameter "TimeZone": "%s"`, text)
 	}
 	if name := l.String(); strings.EqualFold(name, t) {
 		return name, l, nil

@@ -28,7 +28,9 @@ func BenchmarkOnePutCommit(b *testing.B) {
 	key, value := []byte("\x04table/00000001"), make([]byte, 100)
 	for b.Loop() {
 		t := db.Begin(Options{})
-		if _, err := t.Send(b.Context(), &Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: key, Value: value}}, Commit: true}); err != nil {
+		if _, err := t.Send(b.Context(), &Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Put, Key: key, Value: value}}, Commit: true,
+		}); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -40,7 +42,9 @@ func BenchmarkPointRead(b *testing.B) {
 	key := []byte("\x04table/00000001")
 	for b.Loop() {
 		t := db.Begin(Options{})
-		if _, err := t.Send(b.Context(), &Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key}}, Commit: true}); err != nil {
+		if _, err := t.Send(b.Context(), &Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key}}, Commit: true,
+		}); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -184,7 +184,9 @@ func (k *bufferedKey) appendWrites(requests []kvpb.Request, versions []bufferedV
 		if v.value == nil {
 			kind = kvpb.Delete
 		}
-		requests = append(requests, kvpb.Request{Kind: kind, Lock: lock, Key: k.key, Value: v.value, Sequence: v.sequence})
+		requests = append(requests, kvpb.Request{
+			Kind: kind, Lock: lock, Key: k.key, Value: v.value, Sequence: v.sequence,
+		})
 	}
 	return requests
 }

@@ -162,7 +162,8 @@ func TestSpansOfABufferCoverItsKeys(t *testing.T) {
 		covered := 0
 		b.keys.Scan(func(k *bufferedKey) bool {
 			for _, span := range s.spans {
-				if bytes.Equal(span.Key, k.key) || bytes.Compare(span.Key, k.key) < 0 && bytes.Compare(k.key, span.EndKey) < 0 {
+				if bytes.Equal(span.Key, k.key) ||
+					bytes.Compare(span.Key, k.key) < 0 && bytes.Compare(k.key, span.EndKey) < 0 {
 					covered++
 				}
 			}
@@ -177,7 +178,8 @@ func TestSpansOfABufferCoverItsKeys(t *testing.T) {
 func TestMergeSpans(t *testing.T) {
 	spans := []kvpb.Span{
 		{Key: []byte("m")}, {Key: []byte("a"), EndKey: []byte("c")}, {Key: []byte("b"), EndKey: []byte("e")},
-		{Key: []byte("d")}, {Key: []byte("m")}, {Key: []byte("e")}, {Key: []byte("x"), EndKey: []byte("z")}, {Key: []byte("x")},
+		{Key: []byte("d")}, {Key: []byte("m")}, {Key: []byte("e")}, {Key: []byte("x"), EndKey: []byte("z")},
+		{Key: []byte("x")},
 	}
 	var got []string
 	for _, s := range mergeSpans(spans) {
@@ -190,7 +192,9 @@ func TestMergeSpans(t *testing.T) {
 
 func TestIgnoredSequencesAreMerged(t *testing.T) {
 	var r []kvpb.SequenceRange
-	for _, next := range []kvpb.SequenceRange{{Start: 3, End: 5}, {Start: 8, End: 9}, {Start: 4, End: 12}, {Start: 13, End: 14}, {Start: 20, End: 21}} {
+	for _, next := range []kvpb.SequenceRange{
+		{Start: 3, End: 5}, {Start: 8, End: 9}, {Start: 4, End: 12}, {Start: 13, End: 14}, {Start: 20, End: 21},
+	} {
 		r = ignore(r, next)
 	}
 	if s := fmt.Sprint(r); s != "[{3 14} {20 21}]" {

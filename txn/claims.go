@@ -93,7 +93,9 @@ func (c *Claims) Acquire(ctx context.Context, name []byte, o ClaimOptions) error
 	requests := []kvpb.Request{{Kind: kvpb.Put, Key: name, Value: []byte{}},
 		{Kind: kvpb.Scan, Key: keys.Next(name), EndKey: keys.PrefixEnd(name), Lock: kvpb.LockUpdate}}
 	if o.Shared {
-		requests = []kvpb.Request{{Kind: kvpb.Get, Key: name, Lock: kvpb.LockShare}, {Kind: kvpb.Put, Key: own, Value: []byte{}}}
+		requests = []kvpb.Request{
+			{Kind: kvpb.Get, Key: name, Lock: kvpb.LockShare}, {Kind: kvpb.Put, Key: own, Value: []byte{}},
+		}
 	}
 	t.mu.Lock()
 	t.renewLocked(hlc.Timestamp{})
@@ -107,7 +109,8 @@ func (c *Claims) Acquire(ctx context.Context, name []byte, o ClaimOptions) error
 	t.mu.Unlock()
 	t.SetCompanion(o.Beside)
 	defer t.SetCompanion(nil)
-	_, _, err = t.exchange(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Wait: o.Wait, LockTimeout: o.Timeout}, Requests: requests}, maxRefreshes)
+	_, _, err = t.exchange(ctx,
+		&kvpb.BatchRequest{Header: kvpb.Header{Wait: o.Wait, LockTimeout: o.Timeout}, Requests: requests}, maxRefreshes)
 	if err != nil {
 		if _, refused := errors.AsType[*kvpb.LockNotAvailableError](err); !refused && !c.holds(name) {
 			// It may be there all the same, or come.

@@ -165,7 +165,9 @@ func (t *Txn) gatherLocked(b *Batch, responses []kvpb.Response) (direct []kvpb.R
 				return nil, nil, false
 			}
 			seen[string(q.Key)] = struct{}{}
-		} else if slices.ContainsFunc(b.Requests[:i], func(other kvpb.Request) bool { return bytes.Equal(other.Key, q.Key) }) {
+		} else if slices.ContainsFunc(b.Requests[:i], func(other kvpb.Request) bool {
+			return bytes.Equal(other.Key, q.Key)
+		}) {
 			return nil, nil, false
 		}
 		if t.buffer.get(q.Key) != nil {
@@ -195,7 +197,9 @@ func (t *Txn) gatherLocked(b *Batch, responses []kvpb.Response) (direct []kvpb.R
 // round of replication and comes back Staging. If others' reads keep moving it
 // up, the writes are laid down as intents, which stops them, and the end
 // follows.
-func (t *Txn) finish(ctx context.Context, header kvpb.Header, requests []kvpb.Request, end kvpb.Request) ([]kvpb.Response, *kvpb.Transaction, error) {
+func (t *Txn) finish(
+	ctx context.Context, header kvpb.Header, requests []kvpb.Request, end kvpb.Request,
+) ([]kvpb.Response, *kvpb.Transaction, error) {
 	if err := t.refreshWrites(ctx); err != nil {
 		return nil, nil, err
 	}
@@ -364,7 +368,8 @@ func (t *Txn) settle(ctx context.Context, f *commitFailure) error {
 	case known:
 		err := f.mapped()
 		aborted := &kvpb.Error{Detail: &kvpb.TransactionAbortedError{Reason: kvpb.AbortPushed}, Index: -1, Txn: present}
-		if e, replied := errors.AsType[*kvpb.Error](err); !replied || errors.As(e.Detail, new(*kvpb.AmbiguousResultError)) {
+		if e, replied := errors.AsType[*kvpb.Error](err); !replied ||
+			errors.As(e.Detail, new(*kvpb.AmbiguousResultError)) {
 			err = aborted
 		}
 		t.mu.Lock()
@@ -379,7 +384,8 @@ func (t *Txn) settle(ctx context.Context, f *commitFailure) error {
 	// If it has not committed, it must not linger. If it has, this changes
 	// nothing.
 	t.db.abort(present, spans)
-	if e, replied := errors.AsType[*kvpb.Error](f.err); !replied || !errors.As(e.Detail, new(*kvpb.AmbiguousResultError)) {
+	if e, replied := errors.AsType[*kvpb.Error](f.err); !replied ||
+		!errors.As(e.Detail, new(*kvpb.AmbiguousResultError)) {
 		return &kvpb.AmbiguousResultError{Cause: f.err.Error()}
 	}
 	return f.err

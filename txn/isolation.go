@@ -104,7 +104,9 @@ func (c lockChecks) stamp(requests []kvpb.Request) {
 		if q.Kind != kvpb.Put && q.Kind != kvpb.Delete {
 			continue
 		}
-		at, _ := slices.BinarySearchFunc(c, q.Key, func(r heldRead, key []byte) int { return bytes.Compare(r.span.Key, key) })
+		at, _ := slices.BinarySearchFunc(c, q.Key, func(r heldRead, key []byte) int {
+			return bytes.Compare(r.span.Key, key)
+		})
 		for ; at < len(c) && bytes.Equal(c[at].span.Key, q.Key); at++ {
 			r := &c[at]
 			if !r.existence && !r.system && (q.RefreshFrom.IsEmpty() || r.at.Less(q.RefreshFrom)) {
@@ -132,7 +134,9 @@ func (h *held) forget(written *writeBuffer) {
 // earliest time at which any of it was read.
 func (h *held) unwritten(written *writeBuffer) (requests []kvpb.Request, least hlc.Timestamp) {
 	add := func(span kvpb.Span, at hlc.Timestamp, existence bool) {
-		q := kvpb.Request{Kind: kvpb.Refresh, Key: span.Key, EndKey: span.EndKey, RefreshFrom: at, ReturnKeys: existence}
+		q := kvpb.Request{
+			Kind: kvpb.Refresh, Key: span.Key, EndKey: span.EndKey, RefreshFrom: at, ReturnKeys: existence,
+		}
 		if len(span.EndKey) > 0 {
 			q.Kind = kvpb.RefreshRange
 		}
@@ -374,7 +378,8 @@ func (t *Txn) Renew() {
 // CanRestartStatement reports whether a ReadCommitted statement that failed with
 // err may succeed after RestartStatement.
 func (t *Txn) CanRestartStatement(err error) bool {
-	if t.options.Isolation != kvpb.ReadCommitted || !IsRetryable(err) || errors.As(err, new(*kvpb.TransactionAbortedError)) {
+	if t.options.Isolation != kvpb.ReadCommitted || !IsRetryable(err) ||
+		errors.As(err, new(*kvpb.TransactionAbortedError)) {
 		return false
 	}
 	t.mu.Lock()

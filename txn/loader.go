@@ -221,8 +221,10 @@ func (l *Loader) send(ctx context.Context, pairs []byte) error {
 	// of the request from another pair of the same key.
 	now := l.db.config.Clock.Now()
 	b := &kvpb.BatchRequest{
-		Header:   kvpb.Header{Timestamp: now, Gateway: l.db.config.Node},
-		Requests: []kvpb.Request{{Kind: kvpb.AddTable, Key: first, EndKey: keys.Next(last), Value: pairs, RefreshFrom: now}},
+		Header: kvpb.Header{Timestamp: now, Gateway: l.db.config.Node},
+		Requests: []kvpb.Request{
+			{Kind: kvpb.AddTable, Key: first, EndKey: keys.Next(last), Value: pairs, RefreshFrom: now},
+		},
 	}
 	if !l.at.IsEmpty() {
 		b.Timestamp, b.Requests[0].Kind, b.Requests[0].RefreshFrom = l.since, kvpb.Backfill, l.at

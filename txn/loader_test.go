@@ -43,12 +43,15 @@ func TestLoader(t *testing.T) {
 	next := 0
 	span := kvpb.Span{Key: key(0, 0), EndKey: key(2, 0)}
 	for {
-		found, err := before.Send(t.Context(), &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}, MaxKeys: 10_000})
+		found, err := before.Send(t.Context(), &txn.Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}, MaxKeys: 10_000,
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, row := range found[0].Rows {
-			if string(row.Key) != string(key(next/count, next%count)) || string(row.Value[len(padding):]) != fmt.Sprint(next%count) {
+			if string(row.Key) != string(key(next/count, next%count)) ||
+				string(row.Value[len(padding):]) != fmt.Sprint(next%count) {
 				t.Fatalf("%s has %s instead of %d", row.Key, row.Value[len(padding):], next)
 			}
 			next++

@@ -58,8 +58,11 @@ func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) er
 	t.mu.Unlock()
 	// There is nothing to read. At the present time nothing is in the way of that.
 	present.ReadTimestamp = present.ReadTimestamp.Max(t.db.config.Clock.Now())
-	present.WriteTimestamp, present.UncertaintyLimit = present.WriteTimestamp.Max(present.ReadTimestamp), hlc.Timestamp{}
-	header := kvpb.Header{Txn: &present, Gateway: t.db.config.Node, Wait: o.Wait, LockTimeout: o.Timeout, Yields: o.Yields}
+	present.WriteTimestamp, present.UncertaintyLimit = present.WriteTimestamp.Max(
+		present.ReadTimestamp), hlc.Timestamp{}
+	header := kvpb.Header{
+		Txn: &present, Gateway: t.db.config.Node, Wait: o.Wait, LockTimeout: o.Timeout, Yields: o.Yields,
+	}
 	_, err := t.db.config.Sender.Send(ctx, &kvpb.BatchRequest{Header: header, Requests: requests})
 	t.mu.Lock()
 	over, committing := t.ended || t.txn.ID != present.ID, t.committing

@@ -40,7 +40,8 @@ type flight struct {
 // in order.
 func (t *Txn) launch(ctx context.Context) error {
 	if err := t.land(ctx, func(flights []*flight) bool {
-		return len(flights) >= maxFlights || slices.ContainsFunc(flights, func(f *flight) bool { return f.buffer.shares(&t.buffer) })
+		return len(flights) >= maxFlights ||
+			slices.ContainsFunc(flights, func(f *flight) bool { return f.buffer.shares(&t.buffer) })
 	}); err != nil {
 		return err
 	}

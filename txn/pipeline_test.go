@@ -73,7 +73,9 @@ func withDouble(t *testing.T, test func(d *rangeDouble, db *DB)) {
 
 func putLarge(t *testing.T, x *Txn, key string) {
 	t.Helper()
-	if _, err := x.Send(context.Background(), &Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: []byte(key), Value: make([]byte, 2000)}}}); err != nil {
+	if _, err := x.Send(context.Background(), &Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Put, Key: []byte(key), Value: make([]byte, 2000)}},
+	}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -158,7 +160,9 @@ func TestAFailedFlightEndsTheTransaction(t *testing.T) {
 		x := db.Begin(Options{})
 		putLarge(t, x, "\x04k")
 		synctest.Wait()
-		_, err := x.Send(context.Background(), &Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04other")}}})
+		_, err := x.Send(context.Background(), &Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04other")}},
+		})
 		if !errors.As(err, new(*kvpb.StoreFullError)) {
 			t.Errorf("the next statement: %v", err)
 		}
@@ -197,14 +201,15 @@ func TestWhatACommitsFailureLeavesOpen(t *testing.T) {
 		err  error
 		open bool
 	}{
-		"no answer":                    {err: context.Canceled, open: true},
-		"a refresh failed":             {err: &kvpb.TransactionRetryError{Reason: kvpb.RetryRefreshFailed}},
-		"ambiguous":                    {err: &kvpb.Error{Detail: &kvpb.AmbiguousResultError{}}, open: true},
-		"too old, staged":              {err: &kvpb.Error{Detail: &kvpb.WriteTooOldError{}, Txn: staged}},
-		"pushed":                       {err: &kvpb.Error{Detail: &kvpb.TransactionRetryError{}}},
-		"aborted":                      {err: &kvpb.Error{Detail: &kvpb.TransactionAbortedError{}, Txn: staged}},
-		"a condition failed, staged":   {err: &kvpb.Error{Detail: &kvpb.ConditionFailedError{}, Txn: staged}},
-		"no lock, staged":              {err: &kvpb.Error{Detail: &kvpb.LockNotAvailableError{}, Txn: staged}, open: true},
+		"no answer":                  {err: context.Canceled, open: true},
+		"a refresh failed":           {err: &kvpb.TransactionRetryError{Reason: kvpb.RetryRefreshFailed}},
+		"ambiguous":                  {err: &kvpb.Error{Detail: &kvpb.AmbiguousResultError{}}, open: true},
+		"too old, staged":            {err: &kvpb.Error{Detail: &kvpb.WriteTooOldError{}, Txn: staged}},
+		"pushed":                     {err: &kvpb.Error{Detail: &kvpb.TransactionRetryError{}}},
+		"aborted":                    {err: &kvpb.Error{Detail: &kvpb.TransactionAbortedError{}, Txn: staged}},
+		"a condition failed, staged": {err: &kvpb.Error{Detail: &kvpb.ConditionFailedError{}, Txn: staged}},
+		"no lock, staged": {err: &kvpb.Error{Detail: &kvpb.LockNotAvailableError{}, Txn: staged},
+			open: true},
 		"no lock, one range":           {err: &kvpb.Error{Detail: &kvpb.LockNotAvailableError{}}},
 		"not to be reached, staged":    {err: &kvpb.Error{Detail: &kvpb.UnavailableError{}, Txn: staged}, open: true},
 		"not to be reached, one range": {err: &kvpb.Error{Detail: &kvpb.UnavailableError{}}},
@@ -218,7 +223,9 @@ func TestWhatACommitsFailureLeavesOpen(t *testing.T) {
 
 // TestALostCommitIsSettled: the range knows what has become of it.
 func TestALostCommitIsSettled(t *testing.T) {
-	for status, want := range map[kvpb.TxnStatus]string{kvpb.Committed: "committed", kvpb.Aborted: "aborted", kvpb.Pending: "unknown"} {
+	for status, want := range map[kvpb.TxnStatus]string{
+		kvpb.Committed: "committed", kvpb.Aborted: "aborted", kvpb.Pending: "unknown",
+	} {
 		withDouble(t, func(d *rangeDouble, db *DB) {
 			d.answer = func(b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
 				switch last := &b.Requests[len(b.Requests)-1]; last.Kind {
@@ -233,7 +240,9 @@ func TestALostCommitIsSettled(t *testing.T) {
 				return nil, nil
 			}
 			x := db.Begin(Options{})
-			_, err := x.Send(context.Background(), &Batch{Commit: true, Requests: []kvpb.Request{{Kind: kvpb.Put, Key: []byte("\x04k"), Value: []byte("v")}}})
+			_, err := x.Send(context.Background(), &Batch{
+				Commit: true, Requests: []kvpb.Request{{Kind: kvpb.Put, Key: []byte("\x04k"), Value: []byte("v")}},
+			})
 			got := "committed"
 			switch {
 			case errors.As(err, new(*kvpb.AmbiguousResultError)):

@@ -39,7 +39,9 @@ func movesTo(e *kvpb.Error) (hlc.Timestamp, bool) {
 // a refresh where that helps, at most refreshes times. It returns the response
 // and the timestamp at which its reads were made. The error is as the ranges
 // gave it, except that a refresh that failed is a TransactionRetryError.
-func (t *Txn) exchange(ctx context.Context, b *kvpb.BatchRequest, refreshes int) (*kvpb.BatchResponse, hlc.Timestamp, error) {
+func (t *Txn) exchange(
+	ctx context.Context, b *kvpb.BatchRequest, refreshes int,
+) (*kvpb.BatchResponse, hlc.Timestamp, error) {
 	for {
 		t.mu.Lock()
 		b.Txn = t.txn
@@ -48,7 +50,8 @@ func (t *Txn) exchange(ctx context.Context, b *kvpb.BatchRequest, refreshes int)
 		if t.options.Isolation.IsWeak() {
 			// A statement of ReadCommitted may move its snapshot while it has read
 			// nothing, Snapshot its only one during its first statement.
-			b.CanForwardReadTimestamp = t.reads.empty() && t.inFlight == 0 && (t.options.Isolation == kvpb.ReadCommitted || t.begun <= 1)
+			b.CanForwardReadTimestamp = t.reads.empty() && t.inFlight == 0 &&
+				(t.options.Isolation == kvpb.ReadCommitted || t.begun <= 1)
 			if end := b.Requests[len(b.Requests)-1].EndTxn; end != nil {
 				end.HoldUntil = t.held.until
 			}
@@ -180,7 +183,9 @@ func (t *Txn) refreshSpans(ctx context.Context, spans []kvpb.Span, from, to hlc.
 	c := *t.txn
 	t.mu.Unlock()
 	c.ReadTimestamp, c.WriteTimestamp = to, c.WriteTimestamp.Max(to)
-	b := &kvpb.BatchRequest{Header: kvpb.Header{Txn: &c, Gateway: t.db.config.Node}, Requests: make([]kvpb.Request, len(spans))}
+	b := &kvpb.BatchRequest{
+		Header: kvpb.Header{Txn: &c, Gateway: t.db.config.Node}, Requests: make([]kvpb.Request, len(spans)),
+	}
 	for i, s := range spans {
 		kind := kvpb.Refresh
 		if len(s.EndKey) > 0 {

@@ -207,7 +207,9 @@ func (r *resolver) do(batch []*release) {
 func (r *resolver) resolve(requests []kvpb.Request) (rest []kvpb.Request, ok bool) {
 	ctx, cancel := context.WithTimeout(r.ctx, resolverTimeout)
 	defer cancel()
-	response, err := r.db.config.Sender.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Gateway: r.db.config.Node}, Requests: requests})
+	response, err := r.db.config.Sender.Send(ctx, &kvpb.BatchRequest{
+		Header: kvpb.Header{Gateway: r.db.config.Node}, Requests: requests,
+	})
 	if err != nil {
 		r.db.config.Logger.Debug("locks of ended transactions could not be released", "error", err)
 		return nil, false
@@ -279,7 +281,8 @@ func (r *resolver) endRecord(w *release) {
 		}
 		// It may have committed (its outcome was unknown), or be unreachable:
 		// only its record can say.
-		r.db.config.Logger.Debug("a transaction's record could not be told of its end", "transaction", w.txn.ID.Short(), "error", err)
+		r.db.config.Logger.Debug("a transaction's record could not be told of its end", "transaction",
+			w.txn.ID.Short(), "error", err)
 		w.spans = nil
 		return
 	}

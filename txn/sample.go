@@ -26,7 +26,9 @@ func (db *DB) CanSample() bool { return db.config.Version.Active(version.Samples
 // its size, but the same is returned as long as nothing changes. It reads none of the rows.
 func (db *DB) Sample(ctx context.Context, span kvpb.Span, space int64) (parts []Part, size int64, err error) {
 	for key := span.Key; bytes.Compare(key, span.EndKey) < 0; {
-		response, err := db.config.Sender.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Sample, Key: key, Value: span.EndKey, Delta: space}}})
+		response, err := db.config.Sender.Send(ctx, &kvpb.BatchRequest{
+			Requests: []kvpb.Request{{Kind: kvpb.Sample, Key: key, Value: span.EndKey, Delta: space}},
+		})
 		if err != nil {
 			return nil, 0, err
 		}
@@ -46,7 +48,9 @@ func (db *DB) Sample(ctx context.Context, span kvpb.Span, space int64) (parts []
 			if len(row.Value) < 8 {
 				return nil, 0, &kvpb.RequestError{Message: "a part of a sample without a size"}
 			}
-			p := Part{Span: kvpb.Span{Key: row.Key, EndKey: row.Value[8:]}, Bytes: int64(binary.BigEndian.Uint64(row.Value))}
+			p := Part{
+				Span: kvpb.Span{Key: row.Key, EndKey: row.Value[8:]}, Bytes: int64(binary.BigEndian.Uint64(row.Value)),
+			}
 			p.Weight = float64(space) / float64(max(p.Bytes, 1)) // large ones are picked more often
 			if n := len(parts); n > 0 && bytes.Equal(parts[n-1].Key, p.Key) {
 				parts[n-1].Weight += p.Weight

@@ -60,7 +60,9 @@ func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	}
 	kinds := classify(b.Requests)
 	if kinds.other {
-		return nil, &kvpb.Error{Detail: &kvpb.RequestError{Message: "a request that a transaction can't carry"}, Index: -1}
+		return nil, &kvpb.Error{
+			Detail: &kvpb.RequestError{Message: "a request that a transaction can't carry"}, Index: -1,
+		}
 	}
 	if t.options.ReadOnly && kinds.writes() {
 		return nil, &kvpb.Error{Detail: errReadOnly, Index: -1}
@@ -540,7 +542,8 @@ func (t *Txn) writeLocked(q *kvpb.Request, a, from *kvpb.Response) error {
 	}
 	t.sequence++
 	q.Sequence = t.sequence
-	t.buffer.put(q.Key, value, t.sequence, max(t.savepoint, t.readSequence), q.Kind == kvpb.Put && q.Lock == kvpb.LockNoKeyUpdate)
+	t.buffer.put(q.Key, value, t.sequence, max(t.savepoint, t.readSequence),
+		q.Kind == kvpb.Put && q.Lock == kvpb.LockNoKeyUpdate)
 	return nil
 }
 

@@ -43,7 +43,8 @@ loads new files when it receives SIGHUP.`,
 	cmd.AddCommand(certAuthorityCommand(), certListCommand(),
 		certIssueCommand("node HOST...", "Create a node's certificate for its host names and IP addresses",
 			cobra.MinimumNArgs(1), (*certs.Authority).CreateNode),
-		certIssueCommand("client ROLE", "Create a certificate that logs in as a role (postgres also administers the cluster)",
+		certIssueCommand("client ROLE",
+			"Create a certificate that logs in as a role (postgres also administers the cluster)",
 			cobra.ExactArgs(1), func(a *certs.Authority, r certs.Request, role []string) error {
 				return a.CreateClient(r, role[0])
 			}))
@@ -64,7 +65,8 @@ func certAuthorityCommand() *cobra.Command {
 				return &node.HintError{Err: err, Hint: "a CA is never overwritten; choose another --ca-dir"}
 			}
 			if err == nil {
-				fmt.Fprintf(cmd.OutOrStdout(), "Created a CA in %s. Keep ca.key secret; no node needs it.\n", request.Dir)
+				fmt.Fprintf(cmd.OutOrStdout(),
+					"Created a CA in %s. Keep ca.key secret; no node needs it.\n", request.Dir)
 			}
 			return err
 		},
@@ -87,7 +89,9 @@ func certIssueCommand(
 		RunE: func(cmd *cobra.Command, words []string) error {
 			authority, err := certs.LoadAuthority(authorityDir)
 			if err != nil {
-				return &node.HintError{Err: err, Hint: "name the CA's directory with --ca-dir, or create one: cairn cert ca"}
+				return &node.HintError{
+					Err: err, Hint: "name the CA's directory with --ca-dir, or create one: cairn cert ca",
+				}
 			}
 			request.Lifetime = time.Duration(days) * 24 * time.Hour
 			err = issue(authority, request, words)

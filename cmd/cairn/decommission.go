@@ -26,7 +26,9 @@ func nodeIDs(arguments []string) ([]kvpb.NodeID, error) {
 		for _, word := range strings.Split(a, ",") {
 			id, err := strconv.ParseInt(word, 10, 32)
 			if err != nil || id < 1 {
-				return nil, &node.HintError{Err: fmt.Errorf("%q is no node's id", word), Hint: "ids are numbers, which cairn node ls shows"}
+				return nil, &node.HintError{
+					Err: fmt.Errorf("%q is no node's id", word), Hint: "ids are numbers, which cairn node ls shows",
+				}
 			}
 			if !slices.Contains(ids, kvpb.NodeID(id)) {
 				ids = append(ids, kvpb.NodeID(id))
@@ -86,7 +88,9 @@ begins and ends at once; run it again to see how far it is, and to finish.`,
 }
 
 func allGone(members []node.MemberStatus) bool {
-	return !slices.ContainsFunc(members, func(m node.MemberStatus) bool { return m.Membership != cluster.Decommissioned })
+	return !slices.ContainsFunc(members, func(m node.MemberStatus) bool {
+		return m.Membership != cluster.Decommissioned
+	})
 }
 
 func replicasOf(members []node.MemberStatus) (total, stuck int) {
@@ -123,7 +127,9 @@ const (
 
 // waitEmpty shows the progress until the nodes are empty, and ends their
 // membership.
-func waitEmpty(ctx context.Context, out io.Writer, connection node.Connection, ids []kvpb.NodeID, members []node.MemberStatus) error {
+func waitEmpty(
+	ctx context.Context, out io.Writer, connection node.Connection, ids []kvpb.NodeID, members []node.MemberStatus,
+) error {
 	began := time.Now()
 	first, _ := replicasOf(members)
 	last, moved := -1, time.Now()
@@ -133,7 +139,8 @@ func waitEmpty(ctx context.Context, out io.Writer, connection node.Connection, i
 			rate := ""
 			if done := first - left; done > 0 {
 				each := time.Since(began) / time.Duration(done)
-				rate = fmt.Sprintf(" (%.1f a second, about %s to go)", float64(done)/time.Since(began).Seconds(), (each * time.Duration(left)).Round(time.Second))
+				rate = fmt.Sprintf(" (%.1f a second, about %s to go)", float64(done)/time.Since(began).Seconds(),
+					(each * time.Duration(left)).Round(time.Second))
 			}
 			printMembers(out, members, rate)
 			last, moved = left, time.Now()

@@ -50,12 +50,16 @@ Without an id the node at --host itself drains.
 					return err
 				}
 				if *status != last && !status.Done {
-					fmt.Fprintf(out, "node %d: %d connections and %d leases left\n", status.Node, status.Connections, status.Leases)
+					fmt.Fprintf(out, "node %d: %d connections and %d leases left\n", status.Node, status.Connections,
+						status.Leases)
 				}
 				last = *status
 				if status.Done {
 					if status.Leases > 0 {
-						return &node.HintError{Err: fmt.Errorf("node %d still holds %d leases", status.Node, status.Leases), Hint: "run the command again, or stop the node: the leases then move within seconds"}
+						return &node.HintError{
+							Err:  fmt.Errorf("node %d still holds %d leases", status.Node, status.Leases),
+							Hint: "run the command again, or stop the node: the leases then move within seconds",
+						}
 					}
 					fmt.Fprintf(out, "node %d: drained; it can be stopped\n", status.Node)
 					return nil

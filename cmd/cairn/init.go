@@ -35,5 +35,6 @@ func connectionFlags(cmd *cobra.Command, c *node.Connection) {
 	f := cmd.Flags()
 	f.StringVar(&c.Host, "host", node.DefaultConfig().RPCAddress, "RPC `address` of a node")
 	f.StringVar(&c.CertsDir, "certs-dir", "", "`directory` with the certificate of postgres, for a secure cluster")
-	f.BoolVar(&c.Insecure, "insecure", false, "the cluster runs without TLS (the default where --certs-dir is not given)")
+	f.BoolVar(&c.Insecure, "insecure", false,
+		"the cluster runs without TLS (the default where --certs-dir is not given)")
 }

@@ -176,6 +176,7 @@ ranges may survive in part. The damaged files will be kept in the store.
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "\nThe damaged files are in %s.\nStart the node, and run \"cairn check\" on each database.\n", kept)
+	fmt.Fprintf(out,
+		"\nThe damaged files are in %s.\nStart the node, and run \"cairn check\" on each database.\n", kept)
 	return nil
 }

@@ -25,7 +25,8 @@ func settingCommand() *cobra.Command {
   cairn setting ls --host=127.0.0.1:26357
   cairn setting set replication_factor 5 --host=127.0.0.1:26357`,
 	}
-	cmd.AddCommand(settingAction("ls", "Show the cluster's settings", 0), settingAction("set NAME VALUE", "Change a setting of the cluster", 2))
+	cmd.AddCommand(settingAction("ls", "Show the cluster's settings", 0),
+		settingAction("set NAME VALUE", "Change a setting of the cluster", 2))
 	return cmd
 }
 

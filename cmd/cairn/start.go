@@ -54,8 +54,10 @@ For a secure cluster, see "cairn cert --help".`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return run(cmd.Context(), config) },
 	}
 	commonFlags(cmd, &config)
-	cmd.Flags().StringVar(&config.AdvertiseRPC, "advertise-rpc", "", "`address` by which other nodes reach --rpc, where that is another one (default: --rpc)")
-	cmd.Flags().StringSliceVar(&config.Join, "join", nil, "RPC `addresses` of some nodes of the cluster, this one's may be among them")
+	cmd.Flags().StringVar(&config.AdvertiseRPC, "advertise-rpc", "",
+		"`address` by which other nodes reach --rpc, where that is another one (default: --rpc)")
+	cmd.Flags().StringSliceVar(&config.Join, "join", nil,
+		"RPC `addresses` of some nodes of the cluster, this one's may be among them")
 	return cmd
 }
 
@@ -85,18 +87,27 @@ func commonFlags(cmd *cobra.Command, c *node.Config) {
 	f.StringVar(&c.RPCAddress, "rpc", c.RPCAddress, "`address` for the other nodes and for cairn's own commands")
 	f.StringVar(&c.HTTPAddress, "http", c.HTTPAddress, "`address` of /health and /metrics")
 	f.BoolVar(&c.Insecure, "insecure", false, "no TLS and no passwords; only on loopback addresses")
-	f.BoolVar(&c.InsecureRemote, "insecure-on-any-address", false, "with --insecure: allow addresses that other machines reach; whoever reaches them is superuser")
+	f.BoolVar(&c.InsecureRemote, "insecure-on-any-address", false,
+		"with --insecure: allow addresses that other machines reach; whoever reaches them is superuser")
 	f.StringVar(&c.CertsDir, "certs-dir", "", "`directory` with ca.crt, node.crt and node.key; see cairn cert --help")
 	f.StringVar(&c.HBAFile, "hba-file", "",
 		"`file` of authentication rules in the format of pg_hba.conf (default: TLS with a certificate or a password)")
 	f.StringVar(&c.AuditLog, "audit-log", "",
 		"`file` for records of logins, schema changes and grants, in JSON (default: a secure node's own log)")
 	f.StringVar(&c.Locality, "locality", "", "where the node is, from wide to narrow: `region=…,zone=…`")
-	f.Var(&c.Ballast, "ballast", "room that is kept on the disk, to be given back when it is full: a `size` (1GiB), or a share of the disk (1%) up to 256MiB")
-	f.Var(&c.Cache, "cache", "memory for cached data: a `size` (256MiB) or a share of the machine's memory (25%); below 512MiB, what is buffered on its way to the disk and to other nodes is bounded more narrowly too")
-	f.Var(&c.MaxSQLMemory, "max-sql-memory", "memory that queries may use together: a `size` or a share; what has no room there goes to the disk")
-	f.Var(&c.MaxSQLDisk, "max-sql-disk", "room on the store's disk for the rows of queries that have none in memory: a `size` or a share of the disk; beyond it they fail with 53400")
-	f.DurationVar(&c.MaxOffset, "max-offset", c.MaxOffset, "largest difference between the nodes' clocks; the same on all nodes")
+	f.Var(&c.Ballast, "ballast",
+		"room that is kept on the disk, to be given back when it is full: a `size` (1GiB), or a share of the disk "+
+			"(1%) up to 256MiB")
+	f.Var(&c.Cache, "cache",
+		"memory for cached data: a `size` (256MiB) or a share of the machine's memory (25%); below 512MiB, what is "+
+			"buffered on its way to the disk and to other nodes is bounded more narrowly too")
+	f.Var(&c.MaxSQLMemory, "max-sql-memory",
+		"memory that queries may use together: a `size` or a share; what has no room there goes to the disk")
+	f.Var(&c.MaxSQLDisk, "max-sql-disk",
+		"room on the store's disk for the rows of queries that have none in memory: a `size` or a share of the disk; "+
+			"beyond it they fail with 53400")
+	f.DurationVar(&c.MaxOffset, "max-offset", c.MaxOffset,
+		"largest difference between the nodes' clocks; the same on all nodes")
 	// For tests: the machine's clock as another one would show it.
 	f.Var((*clockOffset)(&c.Clock), "clock-offset", "`duration` by which the node's clock differs from the machine's")
 	_ = f.MarkHidden("clock-offset")

@@ -16,7 +16,8 @@ func versionCommand() *cobra.Command {
 		Long:  "Print Cairn's version, and the Go release and platform that it was built with.",
 		Args:  cobra.NoArgs,
 		Run: func(cmd *cobra.Command, _ []string) {
-			fmt.Fprintf(cmd.OutOrStdout(), "Cairn %s (%s, %s/%s)\n", node.Version, runtime.Version(), runtime.GOOS, runtime.GOARCH)
+			fmt.Fprintf(cmd.OutOrStdout(), "Cairn %s (%s, %s/%s)\n", node.Version, runtime.Version(), runtime.GOOS,
+				runtime.GOARCH)
 		},
 	}
 }

@@ -62,7 +62,8 @@ the 99th percentile of each kind of transaction. Ctrl-C ends the run earlier.`,
 	check := &cobra.Command{
 		Use:   "check",
 		Short: "Look whether a workload's tables agree with each other",
-		Long:  "Look whether a workload's tables agree with each other, as transactions promise. Nobody may change them meanwhile.",
+		Long: "Look whether a workload's tables agree with each other, as transactions promise. Nobody may change " +
+			"them meanwhile.",
 	}
 	initialize.AddCommand(initYCSBCommand(), initTPCCCommand(), initTPCHCommand())
 	run.AddCommand(runYCSBCommand(), runTPCCCommand(), runTPCHCommand())
@@ -75,7 +76,9 @@ const defaultWorkloadURL = "postgresql://postgres@127.0.0.1:26257/postgres"
 
 // workloadAction runs do with connections to the server that --url names, until
 // it ends or is interrupted.
-func workloadAction(cmd *cobra.Command, connections func() int, do func(context.Context, *pgxpool.Pool) error) *cobra.Command {
+func workloadAction(
+	cmd *cobra.Command, connections func() int, do func(context.Context, *pgxpool.Pool) error,
+) *cobra.Command {
 	url := cmd.Flags().String("url", defaultWorkloadURL, "`address` of the server and its database")
 	cmd.Args = cobra.NoArgs
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -93,18 +96,21 @@ func workloadAction(cmd *cobra.Command, connections func() int, do func(context.
 
 // initAction loads a workload's tables.
 func initAction(cmd *cobra.Command, load func(context.Context, *pgxpool.Pool, func(string)) error) *cobra.Command {
-	return workloadAction(cmd, func() int { return 2 * runtime.NumCPU() }, func(ctx context.Context, pool *pgxpool.Pool) error {
-		began := time.Now()
-		if err := load(ctx, pool, func(done string) { fmt.Fprintln(cmd.OutOrStdout(), done) }); err != nil {
-			return err
-		}
-		fmt.Fprintf(cmd.OutOrStdout(), "loaded in %.1f s\n", time.Since(began).Seconds())
-		return nil
-	})
+	return workloadAction(cmd, func() int { return 2 * runtime.NumCPU() },
+		func(ctx context.Context, pool *pgxpool.Pool) error {
+			began := time.Now()
+			if err := load(ctx, pool, func(done string) { fmt.Fprintln(cmd.OutOrStdout(), done) }); err != nil {
+				return err
+			}
+			fmt.Fprintf(cmd.OutOrStdout(), "loaded in %.1f s\n", time.Since(began).Seconds())
+			return nil
+		})
 }
 
 // runAction runs a workload, which choose may change the options for.
-func runAction(cmd *cobra.Command, clients int, choose func(*workload.Options) (workload.Workload, error)) *cobra.Command {
+func runAction(
+	cmd *cobra.Command, clients int, choose func(*workload.Options) (workload.Workload, error),
+) *cobra.Command {
 	o := workload.Options{}
 	f := cmd.Flags()
 	f.IntVar(&o.Clients, "clients", clients, "how many clients work at once, each on a connection of its own")
@@ -168,7 +174,8 @@ the specified customers and items it is no TPC-C, but quick to try.`,
 	}
 	f := cmd.Flags()
 	f.IntVar(&scale.Warehouses, "warehouses", scale.Warehouses, "how many warehouses")
-	f.IntVar(&scale.Customers, "customers", scale.Customers, "how many customers each of a warehouse's ten districts has")
+	f.IntVar(&scale.Customers, "customers", scale.Customers,
+		"how many customers each of a warehouse's ten districts has")
 	f.IntVar(&scale.Items, "items", scale.Items, "how many items there are, and each warehouse has")
 	return initAction(cmd, func(ctx context.Context, pool *pgxpool.Pool, say func(string)) error {
 		return workload.LoadTPCC(ctx, pool, scale, say)

@@ -63,7 +63,8 @@ func (a *Authority) CreateNode(r Request, hosts []string) error {
 		case ip != nil:
 			template.IPAddresses = append(template.IPAddresses, ip)
 		case host == "" || strings.ContainsAny(host, ":/, "):
-			return fmt.Errorf("%q is not a host name or an IP address; give each host separately and without a port", host)
+			return fmt.Errorf("%q is not a host name or an IP address; give each host separately and without a port",
+				host)
 		default:
 			template.DNSNames = append(template.DNSNames, host)
 		}
@@ -114,7 +115,8 @@ func create(r Request, name string, issuer *tls.Certificate, template *x509.Cert
 		return err
 	}
 	now := time.Now()
-	template.NotBefore, template.NotAfter, template.BasicConstraintsValid = now.Add(-backdating), now.Add(r.Lifetime), true
+	template.NotBefore, template.NotAfter, template.BasicConstraintsValid = now.Add(
+		-backdating), now.Add(r.Lifetime), true
 	if issuer == nil {
 		issuer = &tls.Certificate{Leaf: template, PrivateKey: key}
 	} else if issuer.Leaf.NotAfter.Before(template.NotAfter) {

@@ -34,12 +34,20 @@ func advisoryLocksHoldOnAllNodes(t *testing.T, d *Demo) {
 	a.run("DISCARD ALL")
 	expect(b, "t|t", tries)
 	// Two numbers are another lock than one.
-	a.run("BEGIN; SELECT pg_advisory_xact_lock(0, 1); SAVEPOINT s; SELECT pg_advisory_xact_lock(2), pg_advisory_lock(3); ROLLBACK TO s")
-	expect(b, "f|t|t|f", "SELECT pg_try_advisory_xact_lock(0, 1), pg_try_advisory_xact_lock(1), pg_try_advisory_xact_lock(2), pg_try_advisory_xact_lock(3)")
+	a.run(
+		"BEGIN; SELECT pg_advisory_xact_lock(0, 1); SAVEPOINT s; SELECT pg_advisory_xact_lock(2), " +
+			"pg_advisory_lock(3); ROLLBACK TO s",
+	)
+	expect(b, "f|t|t|f",
+		"SELECT pg_try_advisory_xact_lock(0, 1), pg_try_advisory_xact_lock(1), pg_try_advisory_xact_lock(2), "+
+			"pg_try_advisory_xact_lock(3)")
 	a.run("ROLLBACK")
 	expect(b, "t|f", "SELECT pg_try_advisory_xact_lock(0, 1), pg_try_advisory_xact_lock(3)")
 	// Who waited sees what was committed under the lock.
-	a.run("SELECT pg_advisory_unlock_all(); BEGIN; SELECT pg_advisory_xact_lock(4); UPDATE parent SET balance = 77 WHERE id = 1")
+	a.run(
+		"SELECT pg_advisory_unlock_all(); BEGIN; SELECT pg_advisory_xact_lock(4); UPDATE parent SET balance = 77 " +
+			"WHERE id = 1",
+	)
 	seen := make(chan string, 1)
 	go func() {
 		seen <- b.text("BEGIN; SELECT pg_advisory_xact_lock(4); SELECT balance FROM parent WHERE id = 1")
@@ -56,7 +64,8 @@ func advisoryLocksHoldOnAllNodes(t *testing.T, d *Demo) {
 // transaction that waits, and rows.
 func advisoryDeadlocksAreFound(t *testing.T, d *Demo) {
 	for _, function := range []string{"pg_advisory_lock", "pg_advisory_xact_lock"} {
-		old, young, o := connect(t, d.Nodes[1], "old"), connect(t, d.Nodes[2], "young"), connect(t, d.Nodes[0], "observer")
+		old, young, o := connect(t, d.Nodes[1], "old"), connect(t, d.Nodes[2], "young"), connect(t,
+			d.Nodes[0], "observer")
 		old.run("BEGIN; SELECT " + function + "(5)")
 		young.run("BEGIN; UPDATE parent SET balance = 1 WHERE id = 2")
 		oldDone := old.begin("UPDATE parent SET balance = 2 WHERE id = 2")
@@ -64,7 +73,8 @@ func advisoryDeadlocksAreFound(t *testing.T, d *Demo) {
 		closed := time.Now()
 		err := wait(t, "the young one", young.begin("SELECT "+function+"(5)"))
 		t.Logf("%s: found after %v", function, time.Since(closed).Round(time.Millisecond))
-		if code(err) != "40P01" || !strings.Contains(detail(err), " waits for ExclusiveLock on advisory lock [5,0,5,1]; blocked by process ") {
+		if code(err) != "40P01" ||
+			!strings.Contains(detail(err), " waits for ExclusiveLock on advisory lock [5,0,5,1]; blocked by process ") {
 			t.Errorf("the young one: %v\n%s", err, detail(err))
 		}
 		young.run("ROLLBACK")

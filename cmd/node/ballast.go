@@ -52,10 +52,12 @@ func (b *ballast) keep(now time.Time, availableBytes, capacityBytes int64) {
 			return
 		}
 		if wanted > 0 {
-			b.logger.Error("the disk is full: the ballast is given back, so that data can be deleted; make room, it is the last",
+			b.logger.Error(
+				"the disk is full: the ballast is given back, so that data can be deleted; make room, it is the last",
 				"path", b.path, "availableBytes", availableBytes)
 		}
-	case errors.Is(err, fs.ErrNotExist) && wanted > 0 && availableBytes > ballastMakeFactor*reserve+wanted && now.Sub(b.tried) > ballastPause:
+	case errors.Is(err, fs.ErrNotExist) && wanted > 0 && availableBytes > ballastMakeFactor*reserve+wanted &&
+		now.Sub(b.tried) > ballastPause:
 		b.tried = now
 		if err := b.make(wanted); err != nil {
 			b.logger.Warn("no ballast could be made", "path", b.path, "error", err)

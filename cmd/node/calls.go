@@ -145,7 +145,8 @@ func (c Connection) Members(ctx context.Context, ids []kvpb.NodeID) ([]MemberSta
 }
 
 func (c Connection) membership(ctx context.Context, action string, ids []kvpb.NodeID) ([]MemberStatus, error) {
-	r, err := call[membershipRequest, membershipResponse](ctx, c, callMembership, &membershipRequest{Action: action, Nodes: ids})
+	r, err := call[membershipRequest, membershipResponse](ctx, c, callMembership,
+		&membershipRequest{Action: action, Nodes: ids})
 	if err != nil {
 		return nil, err
 	}

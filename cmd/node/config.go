@@ -106,28 +106,35 @@ func hint(err error, format string, args ...any) error {
 func (c *Config) validate() error {
 	if c.Insecure == (c.CertsDir != "") {
 		return hint(fmt.Errorf("either --insecure or --certs-dir is needed"),
-			"--insecure is for trying Cairn on this machine; to create the certificates for --certs-dir, see: cairn cert --help")
+			"--insecure is for trying Cairn on this machine; to create the certificates for --certs-dir, see: "+
+				"cairn cert --help")
 	}
 	if !c.SingleNode && len(c.Join) == 0 {
 		return hint(fmt.Errorf("--join is needed"),
-			"name RPC addresses of the cluster's nodes (this one's own will do for the first); for a cluster of one node there is: cairn start-single-node")
+			"name RPC addresses of the cluster's nodes (this one's own will do for the first); for a cluster of one "+
+				"node there is: cairn start-single-node")
 	}
-	for _, a := range []struct{ flag, address string }{{"--listen", c.SQLAddress}, {"--rpc", c.RPCAddress}, {"--http", c.HTTPAddress}} {
+	for _, a := range []struct{ flag, address string }{
+		{"--listen", c.SQLAddress}, {"--rpc", c.RPCAddress}, {"--http", c.HTTPAddress},
+	} {
 		host, port, err := net.SplitHostPort(a.address)
 		if err != nil {
-			return hint(fmt.Errorf("%s=%s is not HOST:PORT", a.flag, a.address), "for example %s=127.0.0.1:26257", a.flag)
+			return hint(fmt.Errorf("%s=%s is not HOST:PORT", a.flag, a.address),
+				"for example %s=127.0.0.1:26257", a.flag)
 		}
 		if n, err := strconv.Atoi(port); err != nil || n < 0 || n > 65535 {
 			return fmt.Errorf("%s=%s: the port must be a number up to 65535", a.flag, a.address)
 		}
 		if c.Insecure && !c.InsecureRemote && !isLoopback(host) {
 			return hint(fmt.Errorf("%s=%s: --insecure listens on loopback addresses only", a.flag, a.address),
-				"use --certs-dir, or say --insecure-on-any-address if everyone who reaches %s may be superuser", a.address)
+				"use --certs-dir, or say --insecure-on-any-address if everyone who reaches %s may be superuser",
+				a.address)
 		}
 	}
 	if c.AdvertiseRPC != "" {
 		if _, _, err := net.SplitHostPort(c.AdvertiseRPC); err != nil {
-			return hint(fmt.Errorf("--advertise-rpc=%s is not HOST:PORT", c.AdvertiseRPC), "for example --advertise-rpc=db1.example.org:26357")
+			return hint(fmt.Errorf("--advertise-rpc=%s is not HOST:PORT", c.AdvertiseRPC),
+				"for example --advertise-rpc=db1.example.org:26357")
 		}
 	} else if host, _, _ := net.SplitHostPort(c.RPCAddress); !c.SingleNode && isUnspecified(host) {
 		return hint(fmt.Errorf("--rpc=%s: other nodes can't reach this one by that", c.RPCAddress),

@@ -129,16 +129,18 @@ func TestContention(t *testing.T) {
 		connect(t, d.Nodes[0], "setup").run(`CREATE TABLE parent (id INT PRIMARY KEY, code INT UNIQUE, balance INT NOT NULL DEFAULT 0);
 			CREATE TABLE child (id INT PRIMARY KEY, parent INT REFERENCES parent);
 			INSERT INTO parent SELECT n, n, 0 FROM generate_series(1, 30) n`)
-		for _, part := range []func(*testing.T, *Demo){foreignKeysShareRowsWithUpdates, rowLocksConflictAsInPostgreSQL, errorsNameTheBlocker,
+		for _, part := range []func(*testing.T, *Demo){
+			foreignKeysShareRowsWithUpdates, rowLocksConflictAsInPostgreSQL, errorsNameTheBlocker,
 			locksAreShownOnEveryNode, savepointsReleaseLocks, deadlocksAreFound, deadlockOfThree, timeoutsWhileWaiting,
-			advisoryLocksHoldOnAllNodes, advisoryDeadlocksAreFound,
-			manyWaitForOneRow, longLockingReadsAreRepeated, limitedReadsWaitForWhatTheyReturn, tableLocksConflictAsInPostgreSQL, aDeadlockOfTableLocksEndsOne, whoWaitedForATableSeesIt, nobodySlipsPastALock, schemaChangesFollowEachOther,
-			deadlocksThroughTablesAreFound, schemaChangesKeepToTheLockTimeout,
-			schemaChangesQueue, indexBuildsDontDeadlock, plansShowWaits,
-			newObjectsAreKnownOnAllNodes, lockingCursorsFollowUpdates, refreshesDoNotConflictWithWriters,
-			transactionModesApplyInPipelines, thePastHasThePrivilegesOfThePresent, aDemotedSuperuserLosesItsPowers,
-			aNameDoesNotPassPrivilegesOn, connectionLimitsCountAllNodes, lockErrorsHideKeys,
-			cairnsOwnStatementsLendNoPrivileges} {
+			advisoryLocksHoldOnAllNodes, advisoryDeadlocksAreFound, manyWaitForOneRow, longLockingReadsAreRepeated,
+			limitedReadsWaitForWhatTheyReturn, tableLocksConflictAsInPostgreSQL, aDeadlockOfTableLocksEndsOne,
+			whoWaitedForATableSeesIt, nobodySlipsPastALock, schemaChangesFollowEachOther,
+			deadlocksThroughTablesAreFound, schemaChangesKeepToTheLockTimeout, schemaChangesQueue,
+			indexBuildsDontDeadlock, plansShowWaits, newObjectsAreKnownOnAllNodes, lockingCursorsFollowUpdates,
+			refreshesDoNotConflictWithWriters, transactionModesApplyInPipelines, thePastHasThePrivilegesOfThePresent,
+			aDemotedSuperuserLosesItsPowers, aNameDoesNotPassPrivilegesOn, connectionLimitsCountAllNodes,
+			lockErrorsHideKeys, cairnsOwnStatementsLendNoPrivileges,
+		} {
 			name := runtime.FuncForPC(reflect.ValueOf(part).Pointer()).Name()
 			t.Run(name[strings.LastIndexByte(name, '.')+1:], func(t *testing.T) { part(t, d) })
 		}
@@ -181,7 +183,10 @@ func rowLocksConflictAsInPostgreSQL(t *testing.T, d *Demo) {
 			if got := code(err) == "55P03"; got != (mark == 'x') {
 				t.Errorf("FOR %s held, FOR %s: %v", modes[held], modes[wanted], err)
 			}
-			skipped := b.text("ROLLBACK; SELECT count(*) FROM (SELECT 1 FROM parent WHERE id = 2 FOR " + modes[wanted] + " SKIP LOCKED) x")
+			skipped := b.text(
+				"ROLLBACK; SELECT count(*) FROM (SELECT 1 FROM parent WHERE id = 2 FOR " + modes[wanted] +
+					" SKIP LOCKED) x",
+			)
 			if (skipped == "0") != (mark == 'x') {
 				t.Errorf("FOR %s held, FOR %s SKIP LOCKED: %s rows", modes[held], modes[wanted], skipped)
 			}
@@ -215,11 +220,17 @@ func locksAreShownOnEveryNode(t *testing.T, d *Demo) {
 	awaitBlocked(t, o, b)
 	third := c.begin("UPDATE parent SET balance = 9 WHERE id = 4")
 	awaitBlocked(t, o, c)
-	if got, want := o.text(fmt.Sprintf("SELECT pg_blocking_pids(%d), pg_blocking_pids(%d), pg_blocking_pids(%d)", a.pid, b.pid, c.pid)),
+	if got,
+		want := o.text(
+		fmt.Sprintf("SELECT pg_blocking_pids(%d), pg_blocking_pids(%d), pg_blocking_pids(%d)", a.pid, b.pid, c.pid)),
 		fmt.Sprintf("{}|{%d}|{%d,%d}", a.pid, a.pid, b.pid); got != want {
 		t.Errorf("pg_blocking_pids: %s, not %s", got, want)
 	}
-	if got, want := o.text("SELECT application_name, state, wait_event_type, wait_event FROM pg_stat_activity WHERE application_name IN ('first', 'second', 'third') ORDER BY 1"),
+	if got,
+		want := o.text(
+		"SELECT application_name, state, wait_event_type, wait_event FROM pg_stat_activity WHERE application_name IN "+
+			"('first', 'second', 'third') ORDER BY 1",
+	),
 		"first|idle in transaction|Client|ClientRead\nsecond|active|Lock|transactionid\nthird|active|Lock|tuple"; got != want {
 		t.Errorf("pg_stat_activity: %s", got)
 	}
@@ -246,7 +257,8 @@ third|tuple|parent|ExclusiveLock|f|t`; got != want {
 			AND blocking_locks.objsubid IS NOT DISTINCT FROM blocked_locks.objsubid AND blocking_locks.pid != blocked_locks.pid
 		JOIN pg_catalog.pg_stat_activity blocking_activity ON blocking_activity.pid = blocking_locks.pid
 		WHERE NOT blocked_locks.granted ORDER BY 2`),
-		fmt.Sprintf("%d|second|%d|first|BEGIN; UPDATE parent SET balance = 7 WHERE id = 4\n%d|third|%d|second|UPDATE parent SET balance = 8 WHERE id = 4",
+		fmt.Sprintf("%d|second|%d|first|BEGIN; UPDATE parent SET balance = 7 WHERE id = 4\n%d|third|%d|second|UPDATE "+
+			"parent SET balance = 8 WHERE id = 4",
 			b.pid, a.pid, c.pid, b.pid); got != want {
 		t.Errorf("the blocking tree: %s", got)
 	}
@@ -298,7 +310,8 @@ It waits for table "parent", index "parent_(pkey|code_key)", \((id|code)\)=\(\d+
 	for name, statements := range deadlocks {
 		for _, youngFirst := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s, young first %t", name, youngFirst), func(t *testing.T) {
-				old, young, o := connect(t, d.Nodes[0], "old"), connect(t, d.Nodes[1], "young"), connect(t, d.Nodes[2], "observer")
+				old, young, o := connect(t, d.Nodes[0], "old"), connect(t, d.Nodes[1], "young"), connect(t,
+					d.Nodes[2], "observer")
 				old.run("BEGIN; " + statements[0][0])
 				young.run("BEGIN; " + statements[1][0])
 				var oldDone, youngDone <-chan error
@@ -321,7 +334,8 @@ It waits for table "parent", index "parent_(pkey|code_key)", \((id|code)\)=\(\d+
 					t.Fatalf("the younger one: %v", err)
 				}
 				m := account.FindStringSubmatch(detail(err))
-				if m == nil || m[1] != fmt.Sprint(young.pid) || m[2] != fmt.Sprint(old.pid) || m[3] != m[2] || m[4] != m[1] {
+				if m == nil || m[1] != fmt.Sprint(young.pid) || m[2] != fmt.Sprint(old.pid) || m[3] != m[2] ||
+					m[4] != m[1] {
 					t.Errorf("DETAIL: %s", detail(err))
 				}
 				young.run("ROLLBACK")
@@ -372,7 +386,8 @@ func timeoutsWhileWaiting(t *testing.T, d *Demo) {
 	a, b := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b")
 	a.run("BEGIN; SELECT 1 FROM parent WHERE id = 5 FOR UPDATE")
 	b.run("SET statement_timeout = '80ms'")
-	if err := b.try("UPDATE parent SET balance = 1 WHERE id = 5"); code(err) != "57014" || !strings.Contains(err.Error(), "statement timeout") {
+	if err := b.try("UPDATE parent SET balance = 1 WHERE id = 5"); code(err) != "57014" ||
+		!strings.Contains(err.Error(), "statement timeout") {
 		t.Errorf("statement_timeout: %v", err)
 	}
 	b.run("SET statement_timeout = 0")
@@ -396,8 +411,14 @@ func timeoutsWhileWaiting(t *testing.T, d *Demo) {
 // others, however they were taken.
 func savepointsReleaseLocks(t *testing.T, d *Demo) {
 	a, b := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b")
-	a.run("BEGIN; SELECT 1 FROM parent WHERE id = 6 FOR KEY SHARE; SELECT 1 FROM parent WHERE id = 7 FOR UPDATE; SAVEPOINT s")
-	a.run("SELECT 1 FROM parent WHERE id IN (6, 7, 8) FOR UPDATE; UPDATE parent SET balance = 5 WHERE id = 9; ROLLBACK TO s")
+	a.run(
+		"BEGIN; SELECT 1 FROM parent WHERE id = 6 FOR KEY SHARE; SELECT 1 FROM parent WHERE id = 7 FOR " +
+			"UPDATE; SAVEPOINT s",
+	)
+	a.run(
+		"SELECT 1 FROM parent WHERE id IN (6, 7, 8) FOR UPDATE; UPDATE parent SET balance = 5 WHERE id = 9; " +
+			"ROLLBACK TO s",
+	)
 	for _, test := range []struct {
 		statement string
 		held      bool
@@ -418,7 +439,8 @@ func savepointsReleaseLocks(t *testing.T, d *Demo) {
 // manyWaitForOneRow has transactions that did something before wait in a long queue.
 // Each finds the row changed when its turn comes, and must get it all the same.
 func manyWaitForOneRow(t *testing.T, d *Demo) {
-	connect(t, d.Nodes[0], "setup").run("CREATE TABLE busy (id INT PRIMARY KEY, n INT); INSERT INTO busy SELECT n, 0 FROM generate_series(0, 16) n")
+	connect(t, d.Nodes[0], "setup").run(
+		"CREATE TABLE busy (id INT PRIMARY KEY, n INT); INSERT INTO busy SELECT n, 0 FROM generate_series(0, 16) n")
 	const rounds = 8
 	for _, level := range []string{"SERIALIZABLE", "READ COMMITTED"} {
 		var done sync.WaitGroup
@@ -426,7 +448,10 @@ func manyWaitForOneRow(t *testing.T, d *Demo) {
 			c := connect(t, d.Nodes[i%3], "busy")
 			done.Go(func() {
 				for range rounds {
-					for _, statement := range []string{"BEGIN ISOLATION LEVEL " + level, fmt.Sprintf("UPDATE busy SET n = n + 1 WHERE id = %d", i), "UPDATE busy SET n = n + 1 WHERE id = 0", "COMMIT"} {
+					for _, statement := range []string{
+						"BEGIN ISOLATION LEVEL " + level, fmt.Sprintf("UPDATE busy SET n = n + 1 WHERE id = %d", i),
+						"UPDATE busy SET n = n + 1 WHERE id = 0", "COMMIT",
+					} {
 						if err := c.try(statement); err != nil {
 							t.Errorf("%s: %s: %v\n%s", level, statement, err, detail(err))
 							return
@@ -446,7 +471,10 @@ func manyWaitForOneRow(t *testing.T, d *Demo) {
 // from the client, and meet one at the end that has changed.
 func longLockingReadsAreRepeated(t *testing.T, d *Demo) {
 	a, b, o := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b"), connect(t, d.Nodes[2], "observer")
-	a.run("CREATE TABLE long (id INT PRIMARY KEY, text TEXT); INSERT INTO long SELECT n, repeat('x', 200) FROM generate_series(1, 3000) n")
+	a.run(
+		"CREATE TABLE long (id INT PRIMARY KEY, text TEXT); INSERT INTO long SELECT n, repeat('x', 200) FROM " +
+			"generate_series(1, 3000) n",
+	)
 	a.run("BEGIN; UPDATE long SET text = 'new' WHERE id = 2999")
 	rows := make(chan string, 1)
 	go func() {
@@ -464,11 +492,13 @@ func longLockingReadsAreRepeated(t *testing.T, d *Demo) {
 // limitedReadsWaitForWhatTheyReturn has readers who want one row of a queue, beside
 // others who hold the rows after it.
 func limitedReadsWaitForWhatTheyReturn(t *testing.T, d *Demo) {
-	a, b, c, o := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b"), connect(t, d.Nodes[2], "c"), connect(t, d.Nodes[2], "observer")
+	a, b, c, o := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b"), connect(t, d.Nodes[2], "c"), connect(t,
+		d.Nodes[2], "observer")
 	a.run("CREATE TABLE jobs (id INT PRIMARY KEY); INSERT INTO jobs SELECT generate_series(1, 4)")
 	for _, level := range []string{"READ COMMITTED", "SERIALIZABLE"} {
 		first := func(order string) string {
-			return "BEGIN ISOLATION LEVEL " + level + "; SELECT id FROM jobs ORDER BY id " + order + " LIMIT 1 FOR UPDATE"
+			return "BEGIN ISOLATION LEVEL " + level + "; SELECT id FROM jobs ORDER BY id " + order +
+				" LIMIT 1 FOR UPDATE"
 		}
 		a.run("BEGIN; SELECT * FROM jobs WHERE id IN (2, 3) FOR UPDATE")
 		if got := b.text(first("ASC")) + b.text(first("DESC")); got != "14" {
@@ -490,7 +520,10 @@ func limitedReadsWaitForWhatTheyReturn(t *testing.T, d *Demo) {
 // schemaChangesQueue: several sessions change one table's schema, and each waits for the
 // others. None of them is in another's way for good.
 func schemaChangesQueue(t *testing.T, d *Demo) {
-	connect(t, d.Nodes[0], "setup").run("CREATE TABLE queued (id INT PRIMARY KEY, a INT); INSERT INTO queued SELECT n, n FROM generate_series(1, 1200) n")
+	connect(t, d.Nodes[0], "setup").run(
+		"CREATE TABLE queued (id INT PRIMARY KEY, a INT); INSERT INTO queued SELECT n, n FROM " +
+			"generate_series(1, 1200) n",
+	)
 	var changing sync.WaitGroup
 	for i := range 6 {
 		c := connect(t, d.Nodes[i%3], fmt.Sprint("c", i))
@@ -499,7 +532,11 @@ func schemaChangesQueue(t *testing.T, d *Demo) {
 				for _, sql := range []string{
 					fmt.Sprintf("CREATE INDEX queued_%d ON queued (a)", i),
 					fmt.Sprintf("ALTER TABLE queued ADD COLUMN c%d INT DEFAULT 7", i),
-					fmt.Sprintf("BEGIN; CREATE TABLE referring%d (q INT REFERENCES queued); ALTER TABLE queued DROP COLUMN c%d; COMMIT", i, i),
+					fmt.Sprintf(
+						"BEGIN; CREATE TABLE referring%d (q INT REFERENCES queued); ALTER TABLE queued DROP "+
+							"COLUMN c%d; COMMIT",
+						i, i,
+					),
 					fmt.Sprintf("DROP INDEX queued_%d", i),
 					fmt.Sprintf("DROP TABLE referring%d", i),
 				} {
@@ -519,7 +556,8 @@ func schemaChangesQueue(t *testing.T, d *Demo) {
 // change the table itself.
 func indexBuildsDontDeadlock(t *testing.T, d *Demo) {
 	a, b := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b")
-	a.run("CREATE TABLE built (id INT PRIMARY KEY, a INT); INSERT INTO built SELECT n, n FROM generate_series(1, 1200) n")
+	a.run(
+		"CREATE TABLE built (id INT PRIMARY KEY, a INT); INSERT INTO built SELECT n, n FROM generate_series(1, 1200) n")
 	b.run("BEGIN; UPDATE built SET a = 0 WHERE id = 1")
 	building := a.begin("CREATE INDEX CONCURRENTLY built_a ON built (a)")
 	c := connect(t, d.Nodes[2], "c")

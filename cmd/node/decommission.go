@@ -43,7 +43,8 @@ type membershipResponse struct {
 }
 
 // errOldCluster is what an older node could not understand yet.
-var errOldCluster = errors.New("the cluster's upgrade is not final yet, and older nodes don't know of this\n  see: cairn upgrade status")
+var errOldCluster = errors.New(
+	"the cluster's upgrade is not final yet, and older nodes don't know of this\n  see: cairn upgrade status")
 
 func (n *Node) handleMembership(ctx context.Context, r *membershipRequest) (*membershipResponse, error) {
 	if err := n.waitServing(); err != nil {

@@ -64,8 +64,11 @@ func (n *Node) watchDisk(ctx context.Context) {
 func (n *Node) beat() {
 	statistics := n.kv.Statistics()
 	// With those that arrive, so that no more than the store's share is sent to it.
-	store := cluster.Store{ID: n.identity.Store, At: n.clock.PhysicalNow(), Ranges: statistics.Ranges + statistics.Arriving, Leases: statistics.Leases,
-		UsedBytes: statistics.DiskBytes, Reads: statistics.Reads, Writes: statistics.Writes, CapacityBytes: statistics.CapacityBytes, AvailableBytes: statistics.AvailableBytes}
+	store := cluster.Store{
+		ID: n.identity.Store, At: n.clock.PhysicalNow(), Ranges: statistics.Ranges + statistics.Arriving,
+		Leases: statistics.Leases, UsedBytes: statistics.DiskBytes, Reads: statistics.Reads, Writes: statistics.Writes,
+		CapacityBytes: statistics.CapacityBytes, AvailableBytes: statistics.AvailableBytes,
+	}
 	draining, accepted := n.draining.Load(), version.Version(n.accepted.Load())
 	n.directory.Beat(func(self *cluster.Node) {
 		self.Stores = []cluster.Store{store}

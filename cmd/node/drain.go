@@ -53,9 +53,14 @@ func (n *Node) handleDrain(ctx context.Context, r *drainRequest) (*DrainStatus, 
 		s, known := n.directory.Status(r.Node)
 		switch {
 		case !known:
-			return nil, fmt.Errorf("there is no node %d that this one knows\n  cairn node ls shows the cluster's nodes", r.Node)
+			return nil, fmt.Errorf("there is no node %d that this one knows\n  cairn node ls shows the cluster's nodes",
+				r.Node)
 		case !s.Live:
-			return nil, fmt.Errorf("node %d does not answer: there is nothing to drain\n  to move its data to other nodes: cairn node decommission %d", r.Node, r.Node)
+			return nil, fmt.Errorf(
+				"node %d does not answer: there is nothing to drain\n  to move its data to other nodes: cairn node "+
+					"decommission %d",
+				r.Node, r.Node,
+			)
 		}
 		return rpc.Call[drainRequest, DrainStatus](ctx, n.dialer, s.RPCAddress, callDrain, r)
 	}

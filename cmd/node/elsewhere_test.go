@@ -46,9 +46,11 @@ func TestNodesWorkOnTheirOwnRows(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	execute(t, d.Nodes[0], "CREATE TABLE readings (id int PRIMARY KEY, place int, value numeric(10,2), level int, remark text)")
+	execute(t, d.Nodes[0],
+		"CREATE TABLE readings (id int PRIMARY KEY, place int, value numeric(10,2), level int, remark text)")
 	execute(t, d.Nodes[0], `ALTER TABLE readings SPLIT AT VALUES (10000), (20000)`)
-	execute(t, d.Nodes[0], `INSERT INTO readings SELECT i, i % 7, i / 100.0, nullif(i % 1000, 0), repeat('x', 100) FROM generate_series(1, 30000) i`)
+	execute(t, d.Nodes[0],
+		`INSERT INTO readings SELECT i, i % 7, i / 100.0, nullif(i % 1000, 0), repeat('x', 100) FROM generate_series(1, 30000) i`)
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	asked := 0 // queries for which others were asked: all or, if one node leads all ranges, two of three
@@ -67,8 +69,16 @@ func TestNodesWorkOnTheirOwnRows(t *testing.T) {
 			query string
 			share int64 // of the bytes read that may move: one in so many
 		}{
-			{"SELECT string_agg(id::text, ',' ORDER BY id) FROM readings WHERE value = 123.45 OR level = 999 AND id > 28000", 20},
-			{"SELECT concat_ws(' ', count(*), count(level), sum(id), avg(value), avg(id), min(value), max(remark), bool_or(level > 998)) FROM readings WHERE id % 2 = 0", 100},
+			{
+				"SELECT string_agg(id::text, ',' ORDER BY id) FROM readings WHERE value = 123.45 OR level = 999 " +
+					"AND id > 28000",
+				20,
+			},
+			{
+				"SELECT concat_ws(' ', count(*), count(level), sum(id), avg(value), avg(id), min(value), " +
+					"max(remark), bool_or(level > 998)) FROM readings WHERE id % 2 = 0",
+				100,
+			},
 			{`SELECT string_agg(concat_ws(' ', place, n, s, a, l, v), ', ' ORDER BY place) FROM (SELECT place, count(*) n, sum(level) s, avg(level) a, max(remark) l,
 				sum(value * 2) FILTER (WHERE id > 29990) v FROM readings GROUP BY place) g`, 100},
 		} {
@@ -86,7 +96,9 @@ func TestNodesWorkOnTheirOwnRows(t *testing.T) {
 				asked++
 			}
 			// Who has written to the table works on the rows himself.
-			if _, err := conn.Exec(ctx, "BEGIN; UPDATE readings SET level = level WHERE id IN (1, 10001, 20001)"); err != nil {
+			if _, err := conn.Exec(
+				ctx, "BEGIN; UPDATE readings SET level = level WHERE id IN (1, 10001, 20001)",
+			); err != nil {
 				t.Fatal(err)
 			}
 			if want := ask(q.query); got != want {
@@ -96,7 +108,9 @@ func TestNodesWorkOnTheirOwnRows(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if err := conn.QueryRow(ctx, "SELECT count(*) FROM readings WHERE 100 / (id - 25000) > 1").Scan(new(int)); err == nil || !strings.Contains(err.Error(), "division by zero (SQLSTATE 22012)") {
+		if err := conn.QueryRow(ctx,
+			"SELECT count(*) FROM readings WHERE 100 / (id - 25000) > 1").Scan(new(int)); err == nil ||
+			!strings.Contains(err.Error(), "division by zero (SQLSTATE 22012)") {
 			t.Errorf("node %d: %v", n.ID(), err)
 		}
 		if err := conn.Close(ctx); err != nil {

@@ -49,7 +49,9 @@ func BenchmarkIdleRanges(b *testing.B) {
 		b.Fatal(err)
 	}
 	idleExec(b, d.Nodes[0], "CREATE TABLE pieces (id INT PRIMARY KEY)")
-	awaitAll(b, d, "the first ranges sleep", func(s *server.Statistics) bool { return s.Ranges > 0 && s.Underreplicated == 0 && s.Awake == 0 })
+	awaitAll(b, d, "the first ranges sleep", func(s *server.Statistics) bool {
+		return s.Ranges > 0 && s.Underreplicated == 0 && s.Awake == 0
+	})
 	before, resident := heapBytes(), residentBytes(b)
 
 	begin, used := time.Now(), processTime(b)
@@ -57,7 +59,9 @@ func BenchmarkIdleRanges(b *testing.B) {
 	split := time.Since(begin)
 	b.ReportMetric((processTime(b)-used).Seconds()*1000/float64(count), "cpu-ms/split")
 	// A few are always awake: the system's own, and those whose replicas are being compared.
-	awaitAll(b, d, "all ranges sleep", func(s *server.Statistics) bool { return s.Ranges > count && s.Awake <= 3+count/5000 })
+	awaitAll(b, d, "all ranges sleep", func(s *server.Statistics) bool {
+		return s.Ranges > count && s.Awake <= 3+count/5000
+	})
 	slept := time.Since(begin)
 	awaitAll(b, d, "nobody uses them", func(s *server.Statistics) bool { return s.Used < 100+count/50 })
 

@@ -48,7 +48,8 @@ func (n *Node) handleInit(ctx context.Context, _ *initRequest) (*initResponse, e
 	select {
 	case n.initialize <- answer:
 	case <-n.hasIdentity:
-		return nil, fmt.Errorf("the cluster is initialized already (%s); start further nodes with --join", n.clusterID())
+		return nil, fmt.Errorf("the cluster is initialized already (%s); start further nodes with --join",
+			n.clusterID())
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
@@ -103,7 +104,9 @@ func (n *Node) handleJoin(ctx context.Context, r *joinRequest) (*joinResponse, e
 		return refuseJoin(r, refusal)
 	}
 	n.config.Logger.Info("a node joins", "node", node, "rpc", r.RPCAddress)
-	return &joinResponse{ClusterID: n.clusterID(), Node: kvpb.NodeID(node), Store: kvpb.StoreID(store), Version: s.Version}, nil
+	return &joinResponse{
+		ClusterID: n.clusterID(), Node: kvpb.NodeID(node), Store: kvpb.StoreID(store), Version: s.Version,
+	}, nil
 }
 
 // refuseJoin tells a node that it can't join, in the way that it understands.
@@ -248,14 +251,19 @@ func (n *Node) join(ctx context.Context) joinAttempt {
 			continue
 		}
 		attempt, cancel := context.WithTimeout(ctx, 10*time.Second)
-		r, err := rpc.Call[joinRequest, joinResponse](attempt, n.dialer, address, callJoin, &joinRequest{RPCAddress: n.rpcAddress, Binary: n.config.Binary})
+		r, err := rpc.Call[joinRequest, joinResponse](attempt, n.dialer, address, callJoin, &joinRequest{
+			RPCAddress: n.rpcAddress, Binary: n.config.Binary,
+		})
 		cancel()
 		if err == nil && r.Refused != nil {
 			a.refused = hint(errors.New(r.Refused.Message), "%s", r.Refused.Hint)
 			return a
 		}
 		if err == nil {
-			a.identity = &identity{ClusterID: r.ClusterID, Node: r.Node, Store: r.Store, ClusterVersion: r.Version, RefusesBelow: r.Version}
+			a.identity = &identity{
+				ClusterID: r.ClusterID, Node: r.Node, Store: r.Store, ClusterVersion: r.Version,
+				RefusesBelow: r.Version,
+			}
 			return a
 		}
 		n.config.Logger.Debug("can't join yet", "address", address, "error", err)
@@ -281,7 +289,9 @@ func (n *Node) foundFor(answer chan error) (*identity, error) {
 // found makes the identity of the first node of a new cluster.
 func (n *Node) found() (*identity, error) {
 	own := n.config.Binary.Own
-	id := &identity{ClusterID: uuid.NewString(), Node: 1, Store: 1, Bootstrapping: true, ClusterVersion: own, RefusesBelow: own}
+	id := &identity{
+		ClusterID: uuid.NewString(), Node: 1, Store: 1, Bootstrapping: true, ClusterVersion: own, RefusesBelow: own,
+	}
 	return id, writeIdentity(n.config.FS, n.config.StoreDir, *id)
 }
 
@@ -300,9 +310,12 @@ func (n *Node) writeFirstKeys(ctx context.Context) error {
 		return err
 	}
 	for _, kv := range []struct{ key, value []byte }{
-		{keys.ClusterState, encoded}, {keys.NodeIDAllocator, one}, {keys.StoreIDAllocator, one}, {keys.RangeIDAllocator, one}, {keys.ClusterID, clusterID[:]},
+		{keys.ClusterState, encoded}, {keys.NodeIDAllocator, one}, {keys.StoreIDAllocator, one},
+		{keys.RangeIDAllocator, one}, {keys.ClusterID, clusterID[:]},
 	} {
-		_, err := n.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.ConditionalPut, Key: kv.key, Value: kv.value}}})
+		_, err := n.router.Send(ctx, &kvpb.BatchRequest{
+			Requests: []kvpb.Request{{Kind: kvpb.ConditionalPut, Key: kv.key, Value: kv.value}},
+		})
 		if _, exists := errors.AsType[*kvpb.ConditionFailedError](err); err != nil && !exists {
 			return err
 		}
@@ -368,7 +381,8 @@ func (n *Node) exchangeWith(ctx context.Context, address string) {
 	ctx, cancel := context.WithTimeout(ctx, silentAfter)
 	defer cancel()
 	asked := n.clock.PhysicalNow()
-	r, err := rpc.Call[cluster.ExchangeRequest, cluster.ExchangeResponse](ctx, n.dialer, address, callExchange, n.directory.Request())
+	r, err := rpc.Call[cluster.ExchangeRequest, cluster.ExchangeResponse](ctx, n.dialer, address, callExchange,
+		n.directory.Request())
 	switch {
 	case err == nil && r.ClusterID != n.clusterID():
 		n.fail(n.foreign(address, r.ClusterID))
@@ -397,8 +411,11 @@ func (n *Node) exchangeWith(ctx context.Context, address string) {
 // foreign says that the store is of another cluster than a node at one of the
 // addresses that it was told to join.
 func (n *Node) foreign(address, clusterID string) error {
-	return hint(fmt.Errorf("the store %s is of another cluster (%s) than the node at %s (%s)", n.config.StoreDir, n.clusterID(), address, clusterID),
-		"start it with --join addresses of its own cluster; to join this one start with an empty --store")
+	return hint(
+		fmt.Errorf("the store %s is of another cluster (%s) than the node at %s (%s)", n.config.StoreDir, n.clusterID(),
+			address, clusterID),
+		"start it with --join addresses of its own cluster; to join this one start with an empty --store",
+	)
 }
 
 // checkCluster asks the --join addresses that answer whether they are of the

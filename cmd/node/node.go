@@ -133,8 +133,12 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	if c.Binary.Own == 0 {
 		c.Binary = version.This
 	}
-	n := &Node{config: c, drained: make(chan struct{}), leave: make(chan struct{}), started: time.Unix(0, c.Clock()), initialize: make(chan chan error), hasIdentity: make(chan struct{}),
-		serving: make(chan struct{}), failed: make(chan error, 1), clock: hlc.NewClock(c.Clock, c.MaxOffset), offsets: offsets{bound: c.MaxOffset, byAddress: map[string]time.Duration{}}}
+	n := &Node{
+		config: c, drained: make(chan struct{}), leave: make(chan struct{}), started: time.Unix(0, c.Clock()),
+		initialize: make(chan chan error), hasIdentity: make(chan struct{}), serving: make(chan struct{}),
+		failed: make(chan error, 1), clock: hlc.NewClock(c.Clock, c.MaxOffset),
+		offsets: offsets{bound: c.MaxOffset, byAddress: map[string]time.Duration{}},
+	}
 	n.hasRanges = make(chan struct{})
 	starting, abandon := context.WithCancelCause(ctx)
 	defer abandon(nil)
@@ -194,7 +198,8 @@ func (n *Node) start(ctx context.Context) error {
 	}
 	n.directory = cluster.NewDirectory(n.identity.ClusterID, cluster.Node{
 		ID: n.identity.Node, Incarnation: n.started.UnixNano(), RPCAddress: n.rpcAddress, SQLAddress: n.sqlAddress,
-		HTTPAddress: n.httpListener.Addr().String(), Locality: n.config.Locality, Version: Version, Binary: n.config.Binary, StartedAt: n.started,
+		HTTPAddress: n.httpListener.Addr().String(), Locality: n.config.Locality, Version: Version,
+		Binary: n.config.Binary, StartedAt: n.started,
 		Stores: []cluster.Store{{ID: n.identity.Store}},
 	}, time.Now)
 	close(n.hasIdentity)
@@ -232,14 +237,18 @@ func (n *Node) listen() error {
 	for _, l := range []struct {
 		listener      *net.Listener
 		flag, address string
-	}{{&n.sqlListener, "--listen", n.config.SQLAddress}, {&n.rpcListener, "--rpc", n.config.RPCAddress}, {&n.httpListener, "--http", n.config.HTTPAddress}} {
+	}{{&n.sqlListener, "--listen", n.config.SQLAddress}, {&n.rpcListener, "--rpc", n.config.RPCAddress},
+		{&n.httpListener, "--http", n.config.HTTPAddress}} {
 		var err error
 		if *l.listener, err = n.config.Listen(l.address); err != nil {
 			if errors.Is(err, syscall.EADDRINUSE) {
 				return hint(fmt.Errorf("%s=%s: the port is in use", l.flag, l.address),
-					"another program (perhaps another node) listens there: stop it, or choose another port with %s=HOST:PORT", l.flag)
+					"another program (perhaps another node) listens there: stop it, or choose another port with "+
+						"%s=HOST:PORT",
+					l.flag)
 			}
-			return hint(fmt.Errorf("%s=%s: %w", l.flag, l.address, err), "the address must be one of this machine's, and the port one that you may use")
+			return hint(fmt.Errorf("%s=%s: %w", l.flag, l.address, err),
+				"the address must be one of this machine's, and the port one that you may use")
 		}
 	}
 	n.sqlAddress, n.rpcAddress = n.sqlListener.Addr().String(), n.rpcListener.Addr().String()
@@ -264,16 +273,19 @@ func (n *Node) serveRPC(ctx context.Context) {
 // startKV starts what keeps ranges, and reaches those of other nodes.
 func (n *Node) startKV(running context.Context) error {
 	n.transport = rpc.NewTransport(n.dialer, n.addressOfStore, n.config.Logger)
-	n.router = kv.NewRouter(kv.RouterConfig{Node: n.identity.Node, Remote: n.senderOf, FirstRange: n.directory.FirstRange, Clock: n.clock, Logger: n.config.Logger,
-		ClosedLag: n.closedLag, Distance: n.distance})
+	n.router = kv.NewRouter(kv.RouterConfig{
+		Node: n.identity.Node, Remote: n.senderOf, FirstRange: n.directory.FirstRange, Clock: n.clock,
+		Logger: n.config.Logger, ClosedLag: n.closedLag, Distance: n.distance,
+	})
 	var transport raftstore.Transport = n.transport
 	if n.config.Transport != nil {
 		transport = n.config.Transport(transport)
 	}
 	var err error
 	n.kv, err = server.Open(server.Config{
-		Node: n.identity.Node, Store: n.identity.Store, Engines: n.engines, Clock: n.clock, Transport: transport, Logger: n.config.Logger,
-		Router: n.router, Directory: n.directory, Failed: n.storeFailed, Version: n.version, ClosedLag: n.closedLag,
+		Node: n.identity.Node, Store: n.identity.Store, Engines: n.engines, Clock: n.clock, Transport: transport,
+		Logger: n.config.Logger, Router: n.router, Directory: n.directory, Failed: n.storeFailed, Version: n.version,
+		ClosedLag:      n.closedLag,
 		LastKnownRange: n.recovery.lastRange(),
 	})
 	if err != nil {
@@ -358,10 +370,12 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	n.run(func() { n.keepState(running) })
 	close(n.serving)
 	var err error
-	if n.sql, err = sql.NewServer(sql.Config{DB: n.db, Catalog: n.services.Catalog, Jobs: n.services.Jobs, Clock: n.clock, Node: n.identity.Node, ClusterID: n.identity.ClusterID,
-		Version: Version, Logger: n.config.Logger, Peers: peers{n}, FollowerReadAge: n.followerReadAge,
-		Locks: n.lockedKeys, Parts: n.parts, Cuts: n.engines.State.Cuts, MaxSQLMemory: n.config.MaxSQLMemory.Resolve(),
-		Disk: n.sqlDisk, Audit: n.audit, TLS: n.secure()}); err != nil {
+	if n.sql, err = sql.NewServer(sql.Config{
+		DB: n.db, Catalog: n.services.Catalog, Jobs: n.services.Jobs, Clock: n.clock, Node: n.identity.Node,
+		ClusterID: n.identity.ClusterID, Version: Version, Logger: n.config.Logger, Peers: peers{n},
+		FollowerReadAge: n.followerReadAge, Locks: n.lockedKeys, Parts: n.parts, Cuts: n.engines.State.Cuts,
+		MaxSQLMemory: n.config.MaxSQLMemory.Resolve(), Disk: n.sqlDisk, Audit: n.audit, TLS: n.secure(),
+	}); err != nil {
 		return err
 	}
 	config := pgwire.Config{SQL: n.sql, Logger: n.config.Logger, Audit: n.audit, SaltKey: n.identity.ClusterID,

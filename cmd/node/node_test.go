@@ -51,7 +51,8 @@ func TestStoppedNodesLeaveNothingBehind(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		execute(t, n, "CREATE TABLE IF NOT EXISTS lives (n INT PRIMARY KEY); INSERT INTO lives SELECT count(*) FROM lives")
+		execute(t, n,
+			"CREATE TABLE IF NOT EXISTS lives (n INT PRIMARY KEY); INSERT INTO lives SELECT count(*) FROM lives")
 		if got := query(t, n, "SELECT count(*) FROM lives"); got != int64(life+1) {
 			t.Errorf("life %d: %d rows", life+1, got)
 		}

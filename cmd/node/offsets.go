@@ -47,8 +47,11 @@ func (o *offsets) note(address string, asked, read, heard int64) error {
 	if off < 0 {
 		direction, off = "ahead of", -off
 	}
-	return hint(fmt.Errorf("this machine's clock is %s %s that of the node at %s, and --max-offset is %s", off.Round(time.Millisecond), direction, address, o.bound),
-		"let both machines follow a time server (chrony, systemd-timesyncd), then start the node again")
+	return hint(
+		fmt.Errorf("this machine's clock is %s %s that of the node at %s, and --max-offset is %s",
+			off.Round(time.Millisecond), direction, address, o.bound),
+		"let both machines follow a time server (chrony, systemd-timesyncd), then start the node again",
+	)
 }
 
 // forget takes a node that does not answer out of the count.

@@ -83,7 +83,8 @@ func (s *Salvage) try(id *identity, withLog bool) error {
 	var closed hlc.Timestamp
 	if err == nil {
 		closed, err = raftstore.CheckSalvaged(raftstore.Config{
-			Node: id.Node, Store: id.Store, Engines: engines, Clock: hlc.NewClock(hlc.SystemClock, 0), Logger: o.Logger})
+			Node: id.Node, Store: id.Store, Engines: engines, Clock: hlc.NewClock(hlc.SystemClock, 0),
+			Logger: o.Logger})
 	}
 	if err == nil && closed.IsEmpty() {
 		err = errors.New("no write has survived")

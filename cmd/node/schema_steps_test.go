@@ -6,13 +6,19 @@ import "testing"
 // it, and then in ways that do. So migrations work.
 func schemaChangesFollowEachOther(t *testing.T, d *Demo) {
 	c := connect(t, d.Nodes[1], "migration")
-	c.run("CREATE TABLE moved (id INT PRIMARY KEY, n INT); INSERT INTO moved VALUES (1, 2); CREATE VIEW first_view AS SELECT id FROM moved; SET statement_timeout = '10s'")
+	c.run(
+		"CREATE TABLE moved (id INT PRIMARY KEY, n INT); INSERT INTO moved VALUES (1, 2); CREATE VIEW first_view AS " +
+			"SELECT id FROM moved; SET statement_timeout = '10s'",
+	)
 	beside := []string{
-		"COMMENT ON TABLE moved IS 'a'", "CREATE VIEW of_moved AS SELECT n FROM moved", "DROP VIEW first_view", "GRANT SELECT ON moved TO PUBLIC",
-		"CREATE STATISTICS s ON id, n FROM moved", "CREATE INDEX by_n ON moved (n)",
+		"COMMENT ON TABLE moved IS 'a'", "CREATE VIEW of_moved AS SELECT n FROM moved", "DROP VIEW first_view",
+		"GRANT SELECT ON moved TO PUBLIC", "CREATE STATISTICS s ON id, n FROM moved", "CREATE INDEX by_n ON moved (n)",
 	}
 	for _, first := range beside {
-		for _, then := range []string{"ALTER TABLE moved ADD m INT", "DROP TABLE moved CASCADE", "LOCK TABLE moved", "TRUNCATE moved; ANALYZE moved"} {
+		for _, then := range []string{
+			"ALTER TABLE moved ADD m INT", "DROP TABLE moved CASCADE", "LOCK TABLE moved",
+			"TRUNCATE moved; ANALYZE moved",
+		} {
 			if err := c.try("BEGIN; " + first + "; " + then); err != nil {
 				t.Errorf("%s, then %s: %v", first, then, err)
 			}
@@ -31,7 +37,9 @@ func schemaChangesFollowEachOther(t *testing.T, d *Demo) {
 	c.run("BEGIN; COMMENT ON TABLE moved IS 'd'")
 	o.run("GRANT SELECT ON moved TO PUBLIC")
 	c.run("COMMIT")
-	if got := o.text("SELECT obj_description('moved'::regclass), relacl IS NOT NULL FROM pg_class WHERE relname = 'moved'"); got != "d|t" {
+	if got := o.text(
+		"SELECT obj_description('moved'::regclass), relacl IS NOT NULL FROM pg_class WHERE relname = 'moved'",
+	); got != "d|t" {
 		t.Errorf("after a comment and a grant at the same time: %s", got)
 	}
 	c.run("DROP TABLE moved CASCADE")

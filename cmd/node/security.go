@@ -170,7 +170,9 @@ func (n *Node) URL() string {
 		dir = n.config.CertsDir
 	}
 	authority, certificate, key := certs.ClientFiles(dir, certs.Administrator)
-	query := url.Values{"sslmode": {"verify-full"}, "sslrootcert": {authority}, "sslcert": {certificate}, "sslkey": {key}}
+	query := url.Values{
+		"sslmode": {"verify-full"}, "sslrootcert": {authority}, "sslcert": {certificate}, "sslkey": {key},
+	}
 	// libpq does not read a plus sign as a space, and slashes need no escape.
 	u.RawQuery = strings.NewReplacer("+", "%20", "%2F", "/").Replace(query.Encode())
 	return u.String()

@@ -57,7 +57,9 @@ func (n *Node) lockedKeys(limit int) []sql.LockedKey {
 	for i := range locks {
 		all[i].Key = locks[i].Key
 		for _, h := range locks[i].Holders {
-			all[i].Holders = append(all[i].Holders, sql.LockHolder{Transaction: h.Txn.ID.String(), Strength: h.Strength})
+			all[i].Holders = append(all[i].Holders, sql.LockHolder{
+				Transaction: h.Txn.ID.String(), Strength: h.Strength,
+			})
 		}
 		for _, w := range locks[i].Waiters {
 			waiting := sql.WaitingLock{Transaction: w.Txn.ID.String(), Strength: w.Strength}

@@ -57,8 +57,10 @@ func (n *Node) handleSettings(ctx context.Context, r *settingsRequest) (*setting
 	if r.Name != "" {
 		n.config.Logger.Info("a setting of the cluster", "name", r.Name, "value", r.Value)
 	}
-	defaults := cluster.Settings{ReplicationFactor: allocator.DefaultReplicationFactor, TimeUntilDead: allocator.DefaultTimeUntilDead, FollowerReadLag: closing.DefaultLag,
-		SnapshotRate: raftstore.DefaultSnapshotBytesPerSecond}
+	defaults := cluster.Settings{
+		ReplicationFactor: allocator.DefaultReplicationFactor, TimeUntilDead: allocator.DefaultTimeUntilDead,
+		FollowerReadLag: closing.DefaultLag, SnapshotRate: raftstore.DefaultSnapshotBytesPerSecond,
+	}
 	var all []Setting
 	for _, name := range cluster.SettingNames {
 		all = append(all, Setting{name, s.Settings.Get(name, &defaults)})

@@ -52,7 +52,8 @@ func asSocket(conn net.Conn, err error) (net.Conn, error) {
 
 func (t *transfer) try(fd uintptr) (done bool) {
 	for {
-		moved, _, errno := syscall.RawSyscall(t.call, fd, uintptr(unsafe.Pointer(&t.buffer[0])), uintptr(min(len(t.buffer), maxTransferBytes)))
+		moved, _, errno := syscall.RawSyscall(t.call, fd, uintptr(unsafe.Pointer(&t.buffer[0])),
+			uintptr(min(len(t.buffer), maxTransferBytes)))
 		if errno != syscall.EINTR {
 			t.moved, t.errno = int(moved), errno
 			return errno != syscall.EAGAIN
@@ -61,7 +62,9 @@ func (t *transfer) try(fd uintptr) (done bool) {
 }
 
 // moveLocked moves some of b, which is not empty, as soon as the socket is ready for it.
-func (s *socket) moveLocked(t *transfer, name string, whenReady func(syscall.RawConn, func(uintptr) bool) error, b []byte) (int, error) {
+func (s *socket) moveLocked(
+	t *transfer, name string, whenReady func(syscall.RawConn, func(uintptr) bool) error, b []byte,
+) (int, error) {
 	t.buffer = b
 	err := whenReady(s.raw, t.attempt)
 	t.buffer = nil

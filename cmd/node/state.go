@@ -29,7 +29,9 @@ import (
 // changeState replaces the cluster's state by what change makes of it, which
 // must be repeatable; the same state is no change. It returns the state
 // afterwards.
-func (n *Node) changeState(ctx context.Context, change func(*cluster.State) (*cluster.State, error)) (*cluster.State, error) {
+func (n *Node) changeState(
+	ctx context.Context, change func(*cluster.State) (*cluster.State, error),
+) (*cluster.State, error) {
 	for {
 		s, encoded, err := cluster.ReadState(ctx, n.router)
 		if err != nil {
@@ -158,8 +160,10 @@ func (n *Node) decommissionedError() error {
 
 // decommissioned is what a node is told that was decommissioned.
 func decommissioned(id kvpb.NodeID) *cluster.RefusedError {
-	return &cluster.RefusedError{Message: fmt.Sprintf("this node (%d) was decommissioned: its cluster goes on without it", id),
-		Hint: "to bring the machine back start it with an empty --store: it joins as a new node", Gone: true}
+	return &cluster.RefusedError{
+		Message: fmt.Sprintf("this node (%d) was decommissioned: its cluster goes on without it", id),
+		Hint:    "to bring the machine back start it with an empty --store: it joins as a new node", Gone: true,
+	}
 }
 
 // Left is closed when the cluster has decommissioned this node: it has no data

@@ -9,15 +9,22 @@ import (
 	"time"
 )
 
-var tableModes = []string{"ACCESS SHARE", "ROW SHARE", "ROW EXCLUSIVE", "SHARE UPDATE EXCLUSIVE", "SHARE", "SHARE ROW EXCLUSIVE", "EXCLUSIVE", "ACCESS EXCLUSIVE"}
+var tableModes = []string{
+	"ACCESS SHARE", "ROW SHARE", "ROW EXCLUSIVE", "SHARE UPDATE EXCLUSIVE", "SHARE", "SHARE ROW EXCLUSIVE", "EXCLUSIVE",
+	"ACCESS EXCLUSIVE",
+}
 
 // tableLocksConflictAsInPostgreSQL holds PostgreSQL's table of table locks, for LOCK
 // TABLE and for the statements that take the first three modes.
 func tableLocksConflictAsInPostgreSQL(t *testing.T, d *Demo) {
 	a, b := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[2], "b")
 	a.run("CREATE TABLE locked (id INT PRIMARY KEY, v INT); INSERT INTO locked VALUES (1, 1)")
-	statements := []string{"SELECT * FROM locked", "SELECT * FROM locked FOR SHARE", "UPDATE locked SET v = v WHERE id = 1"}
-	for held, row := range []string{".......x", "......xx", "....xxxx", "...xxxxx", "..xx.xxx", "..xxxxxx", ".xxxxxxx", "xxxxxxxx"} {
+	statements := []string{
+		"SELECT * FROM locked", "SELECT * FROM locked FOR SHARE", "UPDATE locked SET v = v WHERE id = 1",
+	}
+	for held, row := range []string{
+		".......x", "......xx", "....xxxx", "...xxxxx", "..xx.xxx", "..xxxxxx", ".xxxxxxx", "xxxxxxxx",
+	} {
 		a.run("BEGIN; LOCK TABLE locked IN " + tableModes[held] + " MODE")
 		for wanted, mark := range row {
 			err := b.try("BEGIN; LOCK TABLE locked IN " + tableModes[wanted] + " MODE NOWAIT")
@@ -80,10 +87,16 @@ func whoWaitedForATableSeesIt(t *testing.T, d *Demo) {
 		a.run("BEGIN; LOCK TABLE counted IN EXCLUSIVE MODE")
 		seen := make(chan string, 1)
 		go func() {
-			seen <- b.text("BEGIN ISOLATION LEVEL " + level + "; LOCK TABLE counted IN EXCLUSIVE MODE; SELECT count(*) FROM counted")
+			seen <- b.text(
+				"BEGIN ISOLATION LEVEL " + level +
+					"; LOCK TABLE counted IN EXCLUSIVE MODE; SELECT count(*) FROM counted",
+			)
 		}()
 		awaitBlocked(t, o, b)
-		if got := o.text("SELECT relation::regclass, mode, granted FROM pg_locks WHERE locktype = 'relation' AND relation = 'counted'::regclass AND mode = 'ExclusiveLock' ORDER BY granted"); got != "counted|ExclusiveLock|f\ncounted|ExclusiveLock|t" {
+		if got := o.text(
+			"SELECT relation::regclass, mode, granted FROM pg_locks WHERE locktype = 'relation' AND relation = " +
+				"'counted'::regclass AND mode = 'ExclusiveLock' ORDER BY granted",
+		); got != "counted|ExclusiveLock|f\ncounted|ExclusiveLock|t" {
 			t.Errorf("pg_locks: %s", got)
 		}
 		a.run(fmt.Sprintf("INSERT INTO counted VALUES (%d); COMMIT", i))
@@ -97,11 +110,17 @@ func whoWaitedForATableSeesIt(t *testing.T, d *Demo) {
 // deadlocksThroughTablesAreFound has schema changes and locks on tables close a
 // circle with rows.
 func deadlocksThroughTablesAreFound(t *testing.T, d *Demo) {
-	connect(t, d.Nodes[0], "setup").run("CREATE TABLE changed (id INT PRIMARY KEY); CREATE TABLE changed2 (id INT PRIMARY KEY)")
-	account := regexp.MustCompile(`Process \d+ waits for \w+Lock on relation \d+ of database 5; blocked by process \d+\.`)
-	for i, statement := range []string{"ALTER TABLE changed ADD COLUMN c%d INT", "TRUNCATE changed", "CREATE INDEX ON changed (id)", "LOCK TABLE changed IN SHARE ROW EXCLUSIVE MODE", "DROP TABLE changed"} {
+	connect(t, d.Nodes[0], "setup").run(
+		"CREATE TABLE changed (id INT PRIMARY KEY); CREATE TABLE changed2 (id INT PRIMARY KEY)")
+	account := regexp.MustCompile(
+		`Process \d+ waits for \w+Lock on relation \d+ of database 5; blocked by process \d+\.`)
+	for i, statement := range []string{
+		"ALTER TABLE changed ADD COLUMN c%d INT", "TRUNCATE changed", "CREATE INDEX ON changed (id)",
+		"LOCK TABLE changed IN SHARE ROW EXCLUSIVE MODE", "DROP TABLE changed",
+	} {
 		for _, youngFirst := range []bool{false, true} {
-			old, young, o := connect(t, d.Nodes[0], "old"), connect(t, d.Nodes[1], "young"), connect(t, d.Nodes[2], "observer")
+			old, young, o := connect(t, d.Nodes[0], "old"), connect(t, d.Nodes[1], "young"), connect(t,
+				d.Nodes[2], "observer")
 			change := strings.Replace(statement, "%d", fmt.Sprint(i, youngFirst)[2:], 1)
 			old.run("BEGIN; UPDATE parent SET balance = 1 WHERE id = 15")
 			young.run(fmt.Sprintf("BEGIN; INSERT INTO changed VALUES (%d)", 100+i))
@@ -118,7 +137,8 @@ func deadlocksThroughTablesAreFound(t *testing.T, d *Demo) {
 			closed := time.Now()
 			err := wait(t, "the young one", youngDone)
 			t.Logf("%s: found after %v", statement, time.Since(closed).Round(time.Millisecond))
-			if code(err) != "40P01" || !account.MatchString(detail(err)) || !strings.Contains(detail(err), `It waits for table "changed".`) {
+			if code(err) != "40P01" || !account.MatchString(detail(err)) ||
+				!strings.Contains(detail(err), `It waits for table "changed".`) {
 				t.Errorf("%s: %v\n%s", statement, err, detail(err))
 			}
 			young.run("ROLLBACK")
@@ -149,7 +169,8 @@ func nobodySlipsPastALock(t *testing.T, d *Demo) {
 	setup := connect(t, d.Nodes[0], "setup")
 	var writers, lockers []*client
 	for i := range 6 {
-		writers, lockers = append(writers, connect(t, d.Nodes[i%3], "writer")), append(lockers, connect(t, d.Nodes[i%3], "locker"))
+		writers, lockers = append(writers,
+			connect(t, d.Nodes[i%3], "writer")), append(lockers, connect(t, d.Nodes[i%3], "locker"))
 	}
 	for round := range 8 {
 		table := fmt.Sprint("guarded", round)
@@ -158,7 +179,10 @@ func nobodySlipsPastALock(t *testing.T, d *Demo) {
 		stop := make(chan struct{})
 		for i, w := range writers {
 			done.Go(func() {
-				for statements := []string{"INSERT INTO " + table + " DEFAULT VALUES", "BEGIN; SELECT 1 FROM " + table + " LIMIT 1; INSERT INTO " + table + " DEFAULT VALUES; COMMIT"}; ; {
+				for statements := []string{
+					"INSERT INTO " + table + " DEFAULT VALUES",
+					"BEGIN; SELECT 1 FROM " + table + " LIMIT 1; INSERT INTO " + table + " DEFAULT VALUES; COMMIT",
+				}; ; {
 					select {
 					case <-stop:
 						return
@@ -175,7 +199,10 @@ func nobodySlipsPastALock(t *testing.T, d *Demo) {
 		for i, l := range lockers {
 			lock.Go(func() {
 				mode := tableModes[4+i%4]
-				got := l.text("BEGIN ISOLATION LEVEL READ COMMITTED; LOCK TABLE " + table + " IN " + mode + " MODE; SELECT count(*) FROM " + table)
+				got := l.text(
+					"BEGIN ISOLATION LEVEL READ COMMITTED; LOCK TABLE " + table + " IN " + mode +
+						" MODE; SELECT count(*) FROM " + table,
+				)
 				if again := l.text("SELECT count(*) FROM " + table); again != got {
 					t.Errorf("%s: %s rows, then %s", mode, got, again)
 				}

@@ -74,7 +74,8 @@ func (n *Node) obstacle(s *cluster.State, v version.Version) string {
 		switch {
 		case !known || !node.Live:
 			return fmt.Sprintf("node %d does not answer: start it, or decommission it", id)
-		case id == n.identity.Node && version.Version(n.accepted.Load()) < v, id != n.identity.Node && node.Accepted < v:
+		case id == n.identity.Node && version.Version(n.accepted.Load()) < v, id != n.identity.Node &&
+			node.Accepted < v:
 			return fmt.Sprintf("node %d has not noted the upgrade yet", id)
 		}
 	}
@@ -83,7 +84,9 @@ func (n *Node) obstacle(s *cluster.State, v version.Version) string {
 
 // lastNodeID returns the highest id that a node was ever given.
 func (n *Node) lastNodeID(ctx context.Context) (kvpb.NodeID, error) {
-	r, err := n.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: keys.NodeIDAllocator}}})
+	r, err := n.router.Send(ctx, &kvpb.BatchRequest{
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: keys.NodeIDAllocator}},
+	})
 	if err != nil {
 		return 0, err
 	}
@@ -127,7 +130,8 @@ func (n *Node) handleUpgrade(ctx context.Context, _ *upgradeRequest) (*UpgradeSt
 			return nil, err
 		}
 		if behind := s.Laggards(last, n.config.Binary.Own); len(behind) > 0 {
-			status.Obstacle = fmt.Sprintf("node %d was not started with the new binary yet: start it, or decommission it", behind[0])
+			status.Obstacle = fmt.Sprintf(
+				"node %d was not started with the new binary yet: start it, or decommission it", behind[0])
 		}
 	}
 	return status, nil

@@ -107,7 +107,8 @@ func TestUpgradeWaitsForAll(t *testing.T) {
 	if s := status(1); s.Version != now.Own || !strings.Contains(s.Obstacle, "node 1") {
 		t.Errorf("one of two is upgraded: %+v", s)
 	}
-	if _, err := (Connection{Host: running[1].rpcAddress, Insecure: true}).Settings(ctx, "hold_version", "on"); err != nil {
+	if _, err := (Connection{Host: running[1].rpcAddress, Insecure: true}).Settings(ctx, "hold_version",
+		"on"); err != nil {
 		t.Fatal(err)
 	}
 	restart(0)
@@ -115,7 +116,8 @@ func TestUpgradeWaitsForAll(t *testing.T) {
 	if s := status(0); s.Version != now.Own || !s.Held {
 		t.Errorf("held: %+v", s)
 	}
-	if _, err := (Connection{Host: running[1].rpcAddress, Insecure: true}).Settings(ctx, "hold_version", "off"); err != nil {
+	if _, err := (Connection{Host: running[1].rpcAddress, Insecure: true}).Settings(ctx, "hold_version",
+		"off"); err != nil {
 		t.Fatal(err)
 	}
 	for i, n := range running {

@@ -30,7 +30,8 @@ func lockingCursorsFollowUpdates(t *testing.T, d *Demo) {
 	for i, n := range d.Nodes {
 		writer, reader := connect(t, n, "writer"), connect(t, n, "reader")
 		writer.run(fmt.Sprintf("BEGIN; UPDATE followed SET v = %d WHERE id = 2", i+1))
-		reader.run("BEGIN ISOLATION LEVEL READ COMMITTED; DECLARE c CURSOR FOR SELECT v FROM followed ORDER BY id FOR UPDATE")
+		reader.run(
+			"BEGIN ISOLATION LEVEL READ COMMITTED; DECLARE c CURSOR FOR SELECT v FROM followed ORDER BY id FOR UPDATE")
 		moved := reader.begin("MOVE ALL c")
 		awaitBlocked(t, o, reader)
 		writer.run("COMMIT")

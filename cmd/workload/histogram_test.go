@@ -19,7 +19,9 @@ func TestQuantiles(t *testing.T) {
 		h.Add(time.Duration(i)*time.Millisecond, 3)
 	}
 	all.Merge(&odd)
-	for share, want := range map[float64]time.Duration{0: time.Millisecond, 0.5: 500 * time.Millisecond, 0.99: 990 * time.Millisecond, 1: time.Second} {
+	for share, want := range map[float64]time.Duration{
+		0: time.Millisecond, 0.5: 500 * time.Millisecond, 0.99: 990 * time.Millisecond, 1: time.Second,
+	} {
 		if got := all.Quantile(share); math.Abs(float64(got-want)) > 0.011*float64(want) {
 			t.Errorf("%v: %v, not %v", share, got, want)
 		}

@@ -34,7 +34,9 @@ func execute(ctx context.Context, pool *pgxpool.Pool, statements ...string) erro
 }
 
 // copyTable fills a table with rows as NewRows makes them.
-func copyTable(ctx context.Context, pool *pgxpool.Pool, table string, count int, row func(b []byte, i int) []byte) error {
+func copyTable(
+	ctx context.Context, pool *pgxpool.Pool, table string, count int, row func(b []byte, i int) []byte,
+) error {
 	return copyRows(ctx, pool, table, NewRows(count, row))
 }
 

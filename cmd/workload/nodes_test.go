@@ -67,8 +67,10 @@ func checkMoved(t *testing.T, pool *pgxpool.Pool, scale float64) {
 		"Hash Join, Partial Aggregate": "SELECT s_nationkey, sum(l_quantity)" + joined + "GROUP BY 1",
 		"Join Keys":                    "SELECT s_name, l_comment" + joined + "WHERE s_nationkey = 1",
 	} {
-		if plan, read, moved := explain(query); moved > read/50 || !strings.Contains(plan, there) || !strings.Contains(plan, "Ranges: ") {
-			t.Errorf("%s\nreads %d bytes and moves %d; at leaseholders there should be %s:\n%s", query, read, moved, there, plan)
+		if plan, read, moved := explain(query); moved > read/50 || !strings.Contains(plan, there) ||
+			!strings.Contains(plan, "Ranges: ") {
+			t.Errorf("%s\nreads %d bytes and moves %d; at leaseholders there should be %s:\n%s", query, read,
+				moved, there, plan)
 		}
 	}
 }

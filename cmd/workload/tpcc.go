@@ -41,8 +41,14 @@ var tpccTables = []struct{ name, columns string }{
 	{"customer", `c_w_id INT, c_d_id INT, c_id INT, c_first VARCHAR(16), c_middle CHAR(2), c_last VARCHAR(16), c_street_1 VARCHAR(20), c_street_2 VARCHAR(20), c_city VARCHAR(20),
 		c_state CHAR(2), c_zip CHAR(9), c_phone CHAR(16), c_since TIMESTAMP, c_credit CHAR(2), c_credit_lim DECIMAL(12, 2), c_discount DECIMAL(4, 4), c_balance DECIMAL(12, 2),
 		c_ytd_payment DECIMAL(12, 2), c_payment_cnt INT, c_delivery_cnt INT, c_data VARCHAR(500), PRIMARY KEY (c_w_id, c_d_id, c_id)`},
-	{"history", `h_c_w_id INT, h_c_d_id INT, h_c_id INT, h_w_id INT, h_d_id INT, h_date TIMESTAMP, h_amount DECIMAL(6, 2), h_data VARCHAR(24)`},
-	{"orders", `o_w_id INT, o_d_id INT, o_id INT, o_c_id INT, o_entry_d TIMESTAMP, o_carrier_id INT, o_ol_cnt INT, o_all_local INT, PRIMARY KEY (o_w_id, o_d_id, o_id)`},
+	{
+		"history",
+		`h_c_w_id INT, h_c_d_id INT, h_c_id INT, h_w_id INT, h_d_id INT, h_date TIMESTAMP, h_amount DECIMAL(6, 2), h_data VARCHAR(24)`,
+	},
+	{
+		"orders",
+		`o_w_id INT, o_d_id INT, o_id INT, o_c_id INT, o_entry_d TIMESTAMP, o_carrier_id INT, o_ol_cnt INT, o_all_local INT, PRIMARY KEY (o_w_id, o_d_id, o_id)`,
+	},
 	{"new_order", `no_w_id INT, no_d_id INT, no_o_id INT, PRIMARY KEY (no_w_id, no_d_id, no_o_id)`},
 	{"order_line", `ol_w_id INT, ol_d_id INT, ol_o_id INT, ol_number INT, ol_i_id INT, ol_supply_w_id INT, ol_delivery_d TIMESTAMP, ol_quantity INT, ol_amount DECIMAL(6, 2),
 		ol_dist_info CHAR(24), PRIMARY KEY (ol_w_id, ol_d_id, ol_o_id, ol_number)`},
@@ -72,7 +78,9 @@ func LoadTPCC(ctx context.Context, pool *pgxpool.Pool, scale TPCCScale, say func
 		return errors.New("TPC-C needs a warehouse, ten customers a district and a hundred items")
 	}
 	for _, table := range tpccTables {
-		if err := execute(ctx, pool, "DROP TABLE IF EXISTS "+table.name, "CREATE TABLE "+table.name+" ("+table.columns+")"); err != nil {
+		if err := execute(
+			ctx, pool, "DROP TABLE IF EXISTS "+table.name, "CREATE TABLE "+table.name+" ("+table.columns+")",
+		); err != nil {
 			return err
 		}
 	}
@@ -155,7 +163,8 @@ func (l *tpccLoader) parts() []tpccPart {
 			if o < l.scale.delivered() {
 				carrier = strconv.Itoa(l.between(1, 10))
 			}
-			return fmt.Appendf(b, "%d\t%d\t%d\t%d\t%s\t%s\t%d\t1", l.warehouse, d+1, o+1, customers[d][o]+1, loadTime, carrier, l.lines[i])
+			return fmt.Appendf(b, "%d\t%d\t%d\t%d\t%s\t%s\t%d\t1", l.warehouse, d+1, o+1, customers[d][o]+1, loadTime,
+				carrier, l.lines[i])
 		}},
 		{"new_order", tpccDistricts * waiting, func(b []byte, i int) []byte {
 			return fmt.Appendf(b, "%d\t%d\t%d", l.warehouse, i/waiting+1, l.scale.delivered()+i%waiting+1)
@@ -184,11 +193,13 @@ func (l *tpccLoader) data() []byte {
 }
 
 func (l *tpccLoader) address(b []byte) []byte {
-	return fmt.Appendf(b, "%s\t%s\t%s\t%s\t%04d11111", l.text(10, 20), l.text(10, 20), l.text(10, 20), l.text(2, 2), l.random.IntN(10000))
+	return fmt.Appendf(b, "%s\t%s\t%s\t%s\t%04d11111", l.text(10, 20), l.text(10, 20), l.text(10, 20), l.text(2, 2),
+		l.random.IntN(10000))
 }
 
 func (l *tpccLoader) item(b []byte, i int) []byte {
-	return fmt.Appendf(b, "%d\t%d\t%s\t%s\t%s", i+1, l.between(1, 10000), l.text(14, 24), cents(l.between(100, 10000)), l.data())
+	return fmt.Appendf(b, "%d\t%d\t%s\t%s\t%s", i+1, l.between(1, 10000), l.text(14, 24),
+		cents(l.between(100, 10000)), l.data())
 }
 
 func (l *tpccLoader) warehouseRow(b []byte, _ int) []byte {
@@ -219,13 +230,18 @@ func (l *tpccLoader) customer(b []byte, i int) []byte {
 	if l.random.IntN(10) == 0 {
 		credit = "BC"
 	}
-	b = l.address(fmt.Appendf(b, "%d\t%d\t%d\t%s\tOE\t%s\t", l.warehouse, i/l.scale.Customers+1, id, l.text(8, 16), lastName(name)))
-	return fmt.Appendf(b, "\t%016d\t%s\t%s\t50000.00\t0.%04d\t-10.00\t10.00\t1\t0\t%s", l.random.Int64N(1e16), loadTime, credit, l.random.IntN(5001), l.text(300, 500))
+	b = l.address(
+		fmt.Appendf(b, "%d\t%d\t%d\t%s\tOE\t%s\t", l.warehouse, i/l.scale.Customers+1, id, l.text(8, 16),
+			lastName(name)),
+	)
+	return fmt.Appendf(b, "\t%016d\t%s\t%s\t50000.00\t0.%04d\t-10.00\t10.00\t1\t0\t%s", l.random.Int64N(1e16), loadTime,
+		credit, l.random.IntN(5001), l.text(300, 500))
 }
 
 func (l *tpccLoader) history(b []byte, i int) []byte {
 	d := i/l.scale.Customers + 1
-	return fmt.Appendf(b, "%d\t%d\t%d\t%d\t%d\t%s\t10.00\t%s", l.warehouse, d, i%l.scale.Customers+1, l.warehouse, d, loadTime, l.text(12, 24))
+	return fmt.Appendf(b, "%d\t%d\t%d\t%d\t%d\t%s\t10.00\t%s", l.warehouse, d, i%l.scale.Customers+1, l.warehouse, d,
+		loadTime, l.text(12, 24))
 }
 
 func (l *tpccLoader) orderLine(b []byte, _ int) []byte {
@@ -239,8 +255,8 @@ func (l *tpccLoader) orderLine(b []byte, _ int) []byte {
 	if o >= l.scale.delivered() {
 		delivered, amount = `\N`, cents(l.between(1, 999999))
 	}
-	return fmt.Appendf(b, "%d\t%d\t%d\t%d\t%d\t%d\t%s\t5\t%s\t%s", l.warehouse, l.line.order/l.scale.Customers+1, o+1, l.line.number,
-		l.between(1, l.scale.Items), l.warehouse, delivered, amount, l.text(24, 24))
+	return fmt.Appendf(b, "%d\t%d\t%d\t%d\t%d\t%d\t%s\t5\t%s\t%s", l.warehouse, l.line.order/l.scale.Customers+1, o+1,
+		l.line.number, l.between(1, l.scale.Items), l.warehouse, delivered, amount, l.text(24, 24))
 }
 
 // cents writes an amount of money.
@@ -277,13 +293,16 @@ type TPCC struct{ scale TPCCScale }
 // start implements Workload.
 func (t *TPCC) start(ctx context.Context, c *client) (operation, error) {
 	if c.number == 0 {
-		err := c.pool.QueryRow(ctx, `SELECT (SELECT count(*) FROM warehouse), (SELECT count(*) FROM customer WHERE c_w_id = 1 AND c_d_id = 1), (SELECT count(*) FROM item)`).
-			Scan(&t.scale.Warehouses, &t.scale.Customers, &t.scale.Items)
+		err := c.pool.QueryRow(ctx,
+			`SELECT (SELECT count(*) FROM warehouse), (SELECT count(*) FROM customer WHERE c_w_id = 1 AND c_d_id = 1), (SELECT count(*) FROM item)`).Scan(&t.scale.Warehouses, &t.scale.Customers, &t.scale.Items)
 		if err != nil || t.scale.Warehouses == 0 {
 			return nil, errors.Join(errMissing, err)
 		}
 	}
-	terminal := &terminal{client: c, scale: t.scale, warehouse: c.number%t.scale.Warehouses + 1, district: c.number/t.scale.Warehouses%tpccDistricts + 1}
+	terminal := &terminal{
+		client: c, scale: t.scale, warehouse: c.number%t.scale.Warehouses + 1,
+		district: c.number/t.scale.Warehouses%tpccDistricts + 1,
+	}
 	return terminal.next, nil
 }
 
@@ -341,7 +360,9 @@ func (t *terminal) customer(ctx context.Context, tx pgx.Tx, warehouse, district,
 	if name < 0 {
 		return id, nil
 	}
-	rows, err := tx.Query(ctx, "SELECT c_id FROM customer WHERE c_w_id = $1 AND c_d_id = $2 AND c_last = $3 ORDER BY c_first", warehouse, district, lastName(name))
+	rows, err := tx.Query(ctx,
+		"SELECT c_id FROM customer WHERE c_w_id = $1 AND c_d_id = $2 AND c_last = $3 ORDER BY c_first", warehouse,
+		district, lastName(name))
 	if err != nil {
 		return 0, err
 	}

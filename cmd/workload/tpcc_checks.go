@@ -11,15 +11,19 @@ import (
 // tpccChecks are the consistency conditions of the specification (clause 3.3.2),
 // in its order. Each query finds what breaks its condition.
 var tpccChecks = []struct{ condition, broken string }{
-	{"a warehouse has earned what its districts have",
-		`SELECT w_id FROM warehouse LEFT JOIN (SELECT d_w_id, sum(d_ytd) AS earned FROM district GROUP BY d_w_id) AS d ON d_w_id = w_id WHERE w_ytd IS DISTINCT FROM earned`},
+	{
+		"a warehouse has earned what its districts have",
+		`SELECT w_id FROM warehouse LEFT JOIN (SELECT d_w_id, sum(d_ytd) AS earned FROM district GROUP BY d_w_id) AS d ON d_w_id = w_id WHERE w_ytd IS DISTINCT FROM earned`,
+	},
 	{"a district's next order follows its last one, which is also the last that waits",
 		`SELECT d_w_id, d_id FROM district
 		LEFT JOIN (SELECT o_w_id, o_d_id, max(o_id) AS newest FROM orders GROUP BY o_w_id, o_d_id) AS o ON o_w_id = d_w_id AND o_d_id = d_id
 		LEFT JOIN (SELECT no_w_id, no_d_id, max(no_o_id) AS waiting FROM new_order GROUP BY no_w_id, no_d_id) AS n ON no_w_id = d_w_id AND no_d_id = d_id
 		WHERE newest IS DISTINCT FROM d_next_o_id - 1 OR waiting <> d_next_o_id - 1`},
-	{"the orders that wait follow each other",
-		`SELECT no_w_id, no_d_id FROM new_order GROUP BY no_w_id, no_d_id HAVING max(no_o_id) - min(no_o_id) + 1 <> count(*)`},
+	{
+		"the orders that wait follow each other",
+		`SELECT no_w_id, no_d_id FROM new_order GROUP BY no_w_id, no_d_id HAVING max(no_o_id) - min(no_o_id) + 1 <> count(*)`,
+	},
 	{"a district has as many lines as its orders say",
 		`SELECT o_w_id, o_d_id FROM (SELECT o_w_id, o_d_id, sum(o_ol_cnt) AS said FROM orders GROUP BY o_w_id, o_d_id) AS o
 		FULL JOIN (SELECT ol_w_id, ol_d_id, count(*) AS found FROM order_line GROUP BY ol_w_id, ol_d_id) AS l ON ol_w_id = o_w_id AND ol_d_id = o_d_id
@@ -34,8 +38,10 @@ var tpccChecks = []struct{ condition, broken string }{
 	{"a line is delivered when its order has a carrier",
 		`SELECT ol_w_id, ol_d_id, ol_o_id, ol_number FROM order_line JOIN orders ON o_w_id = ol_w_id AND o_d_id = ol_d_id AND o_id = ol_o_id
 		WHERE (ol_delivery_d IS NULL) <> (o_carrier_id IS NULL)`},
-	{"a warehouse has earned what its history says",
-		`SELECT w_id FROM warehouse LEFT JOIN (SELECT h_w_id, sum(h_amount) AS paid FROM history GROUP BY h_w_id) AS h ON h_w_id = w_id WHERE w_ytd IS DISTINCT FROM paid`},
+	{
+		"a warehouse has earned what its history says",
+		`SELECT w_id FROM warehouse LEFT JOIN (SELECT h_w_id, sum(h_amount) AS paid FROM history GROUP BY h_w_id) AS h ON h_w_id = w_id WHERE w_ytd IS DISTINCT FROM paid`,
+	},
 	{"a district has earned what its history says",
 		`SELECT d_w_id, d_id FROM district LEFT JOIN (SELECT h_w_id, h_d_id, sum(h_amount) AS paid FROM history GROUP BY h_w_id, h_d_id) AS h
 		ON h_w_id = d_w_id AND h_d_id = d_id WHERE d_ytd IS DISTINCT FROM paid`},
@@ -50,8 +56,11 @@ var tpccChecks = []struct{ condition, broken string }{
 		LEFT JOIN (SELECT o_w_id, o_d_id, count(*) AS entered FROM orders GROUP BY o_w_id, o_d_id) AS o ON o_w_id = c_w_id AND o_d_id = c_d_id
 		LEFT JOIN (SELECT no_w_id, no_d_id, count(*) AS waiting FROM new_order GROUP BY no_w_id, no_d_id) AS n ON no_w_id = c_w_id AND no_d_id = c_d_id
 		WHERE delivered <> coalesce(entered, 0) - coalesce(waiting, 0)`},
-	{"what a customer owes and has paid is what was delivered",
-		`SELECT c_w_id, c_d_id, c_id FROM customer ` + deliveredToCustomer + ` WHERE c_balance + c_ytd_payment <> coalesce(cost, 0)`},
+	{
+		"what a customer owes and has paid is what was delivered",
+		`SELECT c_w_id, c_d_id, c_id FROM customer ` + deliveredToCustomer +
+			` WHERE c_balance + c_ytd_payment <> coalesce(cost, 0)`,
+	},
 }
 
 const deliveredToCustomer = `LEFT JOIN (SELECT o_w_id, o_d_id, o_c_id, sum(ol_amount) AS cost FROM orders JOIN order_line ON ol_w_id = o_w_id AND ol_d_id = o_d_id AND ol_o_id = o_id
@@ -67,7 +76,8 @@ func CheckTPCC(ctx context.Context, pool *pgxpool.Pool, say func(string)) error 
 			return fmt.Errorf("condition %d: %w", i+1, err)
 		}
 		if count > 0 {
-			errs = append(errs, fmt.Errorf("condition %d does not hold: %s (broken in %d places)", i+1, check.condition, count))
+			errs = append(errs,
+				fmt.Errorf("condition %d does not hold: %s (broken in %d places)", i+1, check.condition, count))
 			continue
 		}
 		say(fmt.Sprintf("condition %2d holds: %s", i+1, check.condition))

@@ -26,7 +26,10 @@ func (t *terminal) newOrder(ctx context.Context) error {
 	lines := make([]orderLine, between(t.random, 5, 15))
 	allLocal := 1
 	for i := range lines {
-		lines[i] = orderLine{item: nonUniform(t.random, 8191, itemConstant, 1, t.scale.Items), supplier: t.warehouse, quantity: between(t.random, 1, 10)}
+		lines[i] = orderLine{
+			item: nonUniform(t.random, 8191, itemConstant, 1, t.scale.Items), supplier: t.warehouse,
+			quantity: between(t.random, 1, 10),
+		}
 		if t.random.IntN(100) == 0 {
 			if lines[i].supplier = t.otherWarehouse(); lines[i].supplier != t.warehouse {
 				allLocal = 0
@@ -45,9 +48,13 @@ func (t *terminal) newOrder(ctx context.Context) error {
 		var first pgx.Batch
 		ignore := func(pgx.Row) error { return nil }
 		first.Queue("SELECT w_tax FROM warehouse WHERE w_id = $1", t.warehouse).QueryRow(ignore)
-		first.Queue("SELECT c_discount, c_last, c_credit FROM customer WHERE c_w_id = $1 AND c_d_id = $2 AND c_id = $3", t.warehouse, district, customer).QueryRow(ignore)
-		first.Queue("UPDATE district SET d_next_o_id = d_next_o_id + 1 WHERE d_w_id = $1 AND d_id = $2 RETURNING d_next_o_id - 1", t.warehouse, district).
-			QueryRow(func(row pgx.Row) error { return row.Scan(&order) })
+		first.Queue("SELECT c_discount, c_last, c_credit FROM customer WHERE c_w_id = $1 AND c_d_id = $2 AND c_id = $3",
+			t.warehouse, district, customer).QueryRow(ignore)
+		first.Queue(
+			"UPDATE district SET d_next_o_id = d_next_o_id + 1 WHERE d_w_id = $1 AND d_id = $2 RETURNING "+
+				"d_next_o_id - 1",
+			t.warehouse, district,
+		).QueryRow(func(row pgx.Row) error { return row.Scan(&order) })
 		if err := tx.SendBatch(ctx, &first).Close(); err != nil {
 			return err
 		}
@@ -73,7 +80,8 @@ func (t *terminal) newOrder(ctx context.Context) error {
 			return err
 		}
 		var rows pgx.Batch
-		rows.Queue("INSERT INTO orders VALUES ($1, $2, $3, $4, now(), NULL, $5, $6)", t.warehouse, district, order, customer, len(lines), allLocal)
+		rows.Queue("INSERT INTO orders VALUES ($1, $2, $3, $4, now(), NULL, $5, $6)", t.warehouse, district, order,
+			customer, len(lines), allLocal)
 		rows.Queue("INSERT INTO new_order VALUES ($1, $2, $3)", t.warehouse, district, order)
 		for i, l := range lines {
 			rows.Queue("INSERT INTO order_line VALUES ($1, $2, $3, $4, $5, $6, NULL, $7, $8, $9)",
@@ -106,16 +114,17 @@ func (t *terminal) payment(ctx context.Context) error {
 		updates.Queue(`UPDATE customer SET c_balance = c_balance - $4, c_ytd_payment = c_ytd_payment + $4, c_payment_cnt = c_payment_cnt + 1,
 			c_data = CASE WHEN c_credit = 'BC' THEN left($5 || c_data, 500) ELSE c_data END WHERE c_w_id = $1 AND c_d_id = $2 AND c_id = $3`,
 			customerWarehouse, customerDistrict, customer, amount,
-			fmt.Sprintf("%d %d %d %d %d %s ", customer, customerDistrict, customerWarehouse, district, t.warehouse, amount))
-		updates.Queue("UPDATE district SET d_ytd = d_ytd + $3 WHERE d_w_id = $1 AND d_id = $2 RETURNING d_name", t.warehouse, district, amount).
-			QueryRow(func(row pgx.Row) error { return row.Scan(&districtName) })
+			fmt.Sprintf("%d %d %d %d %d %s ", customer, customerDistrict, customerWarehouse, district,
+				t.warehouse, amount))
+		updates.Queue("UPDATE district SET d_ytd = d_ytd + $3 WHERE d_w_id = $1 AND d_id = $2 RETURNING d_name",
+			t.warehouse, district, amount).QueryRow(func(row pgx.Row) error { return row.Scan(&districtName) })
 		updates.Queue("UPDATE warehouse SET w_ytd = w_ytd + $2 WHERE w_id = $1 RETURNING w_name", t.warehouse, amount).
 			QueryRow(func(row pgx.Row) error { return row.Scan(&warehouseName) })
 		if err := tx.SendBatch(ctx, &updates).Close(); err != nil {
 			return err
 		}
-		_, err = tx.Exec(ctx, "INSERT INTO history VALUES ($1, $2, $3, $4, $5, now(), $6, $7)",
-			customerWarehouse, customerDistrict, customer, t.warehouse, district, amount, warehouseName+"    "+districtName)
+		_, err = tx.Exec(ctx, "INSERT INTO history VALUES ($1, $2, $3, $4, $5, now(), $6, $7)", customerWarehouse,
+			customerDistrict, customer, t.warehouse, district, amount, warehouseName+"    "+districtName)
 		return err
 	})
 }
@@ -131,17 +140,26 @@ func (t *terminal) orderStatus(ctx context.Context) error {
 		}
 		order := 0
 		var queries pgx.Batch
-		queries.Queue("SELECT c_balance, c_first, c_middle, c_last FROM customer WHERE c_w_id = $1 AND c_d_id = $2 AND c_id = $3", t.warehouse, district, customer).
-			QueryRow(func(pgx.Row) error { return nil })
-		queries.Queue("SELECT o_id, o_entry_d, o_carrier_id FROM orders WHERE o_w_id = $1 AND o_d_id = $2 AND o_c_id = $3 ORDER BY o_id DESC LIMIT 1", t.warehouse, district, customer).
-			QueryRow(func(row pgx.Row) error { return row.Scan(&order, nil, nil) })
+		queries.Queue(
+			"SELECT c_balance, c_first, c_middle, c_last FROM customer WHERE c_w_id = $1 AND c_d_id = $2 AND c_id = $3",
+			t.warehouse, district, customer).QueryRow(func(pgx.Row) error { return nil })
+		queries.Queue(
+			"SELECT o_id, o_entry_d, o_carrier_id FROM orders WHERE o_w_id = $1 AND o_d_id = $2 AND o_c_id = $3 "+
+				"ORDER BY o_id DESC LIMIT 1",
+			t.warehouse, district, customer,
+		).QueryRow(func(row pgx.Row) error { return row.Scan(&order, nil, nil) })
 		if err := tx.SendBatch(ctx, &queries).Close(); err != nil {
 			return err
 		}
-		lines, err := drain(tx.Query(ctx, "SELECT ol_i_id, ol_supply_w_id, ol_quantity, ol_amount, ol_delivery_d FROM order_line WHERE ol_w_id = $1 AND ol_d_id = $2 AND ol_o_id = $3",
-			t.warehouse, district, order))
+		lines, err := drain(
+			tx.Query(ctx,
+				"SELECT ol_i_id, ol_supply_w_id, ol_quantity, ol_amount, ol_delivery_d FROM order_line WHERE ol_w_id "+
+					"= $1 AND ol_d_id = $2 AND ol_o_id = $3",
+				t.warehouse, district, order),
+		)
 		if err == nil && lines < 5 {
-			err = fmt.Errorf("order %d of district %d of warehouse %d has %d lines", order, district, t.warehouse, lines)
+			err = fmt.Errorf("order %d of district %d of warehouse %d has %d lines", order, district,
+				t.warehouse, lines)
 		}
 		return err
 	})
@@ -154,7 +172,8 @@ func (t *terminal) delivery(ctx context.Context) error {
 		var orders, customers [tpccDistricts]int // 0: nothing is waiting
 		var oldest pgx.Batch
 		for i := range orders {
-			oldest.Queue("SELECT no_o_id FROM new_order WHERE no_w_id = $1 AND no_d_id = $2 ORDER BY no_o_id LIMIT 1 FOR UPDATE", t.warehouse, i+1).
+			oldest.Queue("SELECT no_o_id FROM new_order WHERE no_w_id = $1 AND no_d_id = $2 ORDER BY no_o_id LIMIT "+
+				"1 FOR UPDATE", t.warehouse, i+1).
 				QueryRow(func(row pgx.Row) error {
 					if err := row.Scan(&orders[i]); !errors.Is(err, pgx.ErrNoRows) {
 						return err
@@ -170,10 +189,14 @@ func (t *terminal) delivery(ctx context.Context) error {
 			if order == 0 {
 				continue
 			}
-			updates.Queue("DELETE FROM new_order WHERE no_w_id = $1 AND no_d_id = $2 AND no_o_id = $3", t.warehouse, i+1, order)
-			updates.Queue("UPDATE orders SET o_carrier_id = $4 WHERE o_w_id = $1 AND o_d_id = $2 AND o_id = $3 RETURNING o_c_id", t.warehouse, i+1, order, carrier).
-				QueryRow(func(row pgx.Row) error { return row.Scan(&customers[i]) })
-			updates.Queue("UPDATE order_line SET ol_delivery_d = now() WHERE ol_w_id = $1 AND ol_d_id = $2 AND ol_o_id = $3", t.warehouse, i+1, order)
+			updates.Queue("DELETE FROM new_order WHERE no_w_id = $1 AND no_d_id = $2 AND no_o_id = $3",
+				t.warehouse, i+1, order)
+			updates.Queue(
+				"UPDATE orders SET o_carrier_id = $4 WHERE o_w_id = $1 AND o_d_id = $2 AND o_id = $3 RETURNING o_c_id",
+				t.warehouse, i+1, order, carrier).QueryRow(func(row pgx.Row) error { return row.Scan(&customers[i]) })
+			updates.Queue(
+				"UPDATE order_line SET ol_delivery_d = now() WHERE ol_w_id = $1 AND ol_d_id = $2 AND ol_o_id = $3",
+				t.warehouse, i+1, order)
 		}
 		if err := tx.SendBatch(ctx, &updates).Close(); err != nil {
 			return err
@@ -196,7 +219,9 @@ func (t *terminal) stockLevel(ctx context.Context) error {
 	threshold := between(t.random, 10, 20)
 	return t.transaction(ctx, func(tx pgx.Tx) error {
 		next, low := 0, 0
-		if err := tx.QueryRow(ctx, "SELECT d_next_o_id FROM district WHERE d_w_id = $1 AND d_id = $2", t.warehouse, t.district).Scan(&next); err != nil {
+		if err := tx.QueryRow(
+			ctx, "SELECT d_next_o_id FROM district WHERE d_w_id = $1 AND d_id = $2", t.warehouse, t.district,
+		).Scan(&next); err != nil {
 			return err
 		}
 		return tx.QueryRow(ctx, `SELECT count(DISTINCT s_i_id) FROM order_line JOIN stock ON s_w_id = ol_w_id AND s_i_id = ol_i_id

@@ -18,7 +18,10 @@ import (
 // foreign keys come afterwards.
 var tpchTables = []struct{ name, columns string }{
 	{"region", `r_regionkey INT PRIMARY KEY, r_name CHAR(25) NOT NULL, r_comment VARCHAR(152) NOT NULL`},
-	{"nation", `n_nationkey INT PRIMARY KEY, n_name CHAR(25) NOT NULL, n_regionkey INT NOT NULL, n_comment VARCHAR(152) NOT NULL`},
+	{
+		"nation",
+		`n_nationkey INT PRIMARY KEY, n_name CHAR(25) NOT NULL, n_regionkey INT NOT NULL, n_comment VARCHAR(152) NOT NULL`,
+	},
 	{"part", `p_partkey INT PRIMARY KEY, p_name VARCHAR(55) NOT NULL, p_mfgr CHAR(25) NOT NULL, p_brand CHAR(10) NOT NULL, p_type VARCHAR(25) NOT NULL,
 		p_size INT NOT NULL, p_container CHAR(10) NOT NULL, p_retailprice DECIMAL(15, 2) NOT NULL, p_comment VARCHAR(23) NOT NULL`},
 	{"supplier", `s_suppkey INT PRIMARY KEY, s_name CHAR(25) NOT NULL, s_address VARCHAR(40) NOT NULL, s_nationkey INT NOT NULL, s_phone CHAR(15) NOT NULL,
@@ -123,7 +126,10 @@ type tpchSize struct{ suppliers, parts, customers, orders, clerks int }
 
 func tpchSizeOf(scale float64) tpchSize {
 	of := func(n float64) int { return int(math.Round(n * scale)) }
-	return tpchSize{suppliers: of(10_000), parts: of(200_000), customers: of(150_000), orders: of(1_500_000), clerks: max(of(1000), 1)}
+	return tpchSize{
+		suppliers: of(10_000), parts: of(200_000), customers: of(150_000), orders: of(1_500_000),
+		clerks: max(of(1000), 1),
+	}
 }
 
 // supplierOf returns one of the four suppliers of a part (clause 4.2.3).
@@ -231,7 +237,8 @@ func (l *tpchLoader) part(b []byte, i int) []byte {
 		}
 		b = append(b, tpchColours[names[n]]...)
 	}
-	b = fmt.Appendf(b, "\tManufacturer#%d\tBrand#%d%d\t%s\t%d\t%s\t", maker, maker, l.between(1, 5), tpchType(l.random), l.between(1, 50), tpchContainer(l.random))
+	b = fmt.Appendf(b, "\tManufacturer#%d\tBrand#%d%d\t%s\t%d\t%s\t", maker, maker, l.between(1, 5), tpchType(l.random),
+		l.between(1, 50), tpchContainer(l.random))
 	return l.comment(append(appendCents(b, retailPrice(key)), '\t'), 5, 22)
 }
 
@@ -257,7 +264,8 @@ func (l *tpchLoader) partner(b []byte) []byte {
 		b = append(b, alphabet[l.random.IntN(len(alphabet))])
 	}
 	nation := l.random.IntN(len(tpchNations))
-	b = fmt.Appendf(b, "\t%d\t%d-%03d-%03d-%04d\t", nation, nation+10, l.between(100, 999), l.between(100, 999), l.between(1000, 9999))
+	b = fmt.Appendf(b, "\t%d\t%d-%03d-%03d-%04d\t", nation, nation+10, l.between(100, 999), l.between(100, 999),
+		l.between(1000, 9999))
 	return append(appendCents(b, l.between(-99_999, 999_999)), '\t')
 }
 
@@ -295,7 +303,9 @@ func (l *tpchLoader) drawOrder(number int) *tpchOrder {
 	o.total = 0
 	open := 0
 	for range count {
-		line := tpchLine{part: l.between(1, l.parts), quantity: l.between(1, 50), discount: l.between(0, 10), tax: l.between(0, 8)}
+		line := tpchLine{
+			part: l.between(1, l.parts), quantity: l.between(1, 50), discount: l.between(0, 10), tax: l.between(0, 8),
+		}
 		line.supplier = l.supplierOf(line.part, l.random.IntN(4))
 		line.price = line.quantity * retailPrice(line.part)
 		line.shipped = o.date + l.between(1, 121)

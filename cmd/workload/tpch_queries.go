@@ -175,7 +175,9 @@ GROUP BY l_orderkey, o_orderdate, o_shippriority
 ORDER BY revenue DESC, o_orderdate
 LIMIT 10`,
 	validation: []string{"BUILDING", "1995-03-15"},
-	draw:       drawAll(drawWord(tpchSegments), func(r *rand.Rand) string { return fmt.Sprintf("1995-03-%02d", between(r, 1, 31)) }),
+	draw: drawAll(drawWord(tpchSegments), func(r *rand.Rand) string {
+		return fmt.Sprintf("1995-03-%02d", between(r, 1, 31))
+	}),
 }, {
 	text: `SELECT o_orderpriority, count(*) AS order_count
 FROM orders
@@ -199,7 +201,8 @@ ORDER BY revenue DESC`,
 FROM lineitem
 WHERE l_shipdate >= date ':1' AND l_shipdate < date ':1' + interval '1' year AND l_discount BETWEEN :2 - 0.01 AND :2 + 0.01 AND l_quantity < :3`,
 	validation: []string{"1994-01-01", "0.06", "24"},
-	draw:       drawAll(drawYear, func(r *rand.Rand) string { return "0.0" + strconv.Itoa(between(r, 2, 9)) }, drawNumber(24, 25)),
+	draw: drawAll(drawYear, func(r *rand.Rand) string { return "0.0" + strconv.Itoa(between(r, 2, 9)) },
+		drawNumber(24, 25)),
 }, {
 	text: `SELECT supp_nation, cust_nation, l_year, sum(volume) AS revenue
 FROM (
@@ -308,7 +311,8 @@ WHERE p_partkey = ps_partkey AND p_brand <> ':1' AND p_type NOT LIKE ':2%' AND p
 GROUP BY p_brand, p_type, p_size
 ORDER BY supplier_cnt DESC, p_brand, p_type, p_size`,
 	validation: []string{"Brand#45", "MEDIUM POLISHED", "49, 14, 23, 45, 19, 3, 36, 9"},
-	draw: drawAll(drawBrand, func(r *rand.Rand) string { return pickOne(r, tpchSizes) + " " + pickOne(r, tpchFinishes) },
+	draw: drawAll(drawBrand,
+		func(r *rand.Rand) string { return pickOne(r, tpchSizes) + " " + pickOne(r, tpchFinishes) },
 		distinct(8, ", ", drawNumber(1, 50))),
 }, {
 	text: `SELECT sum(l_extendedprice) / 7.0 AS avg_yearly
@@ -373,5 +377,7 @@ FROM (
 GROUP BY cntrycode
 ORDER BY cntrycode`,
 	validation: []string{"'13', '31', '23', '29', '30', '18', '17'"},
-	draw:       drawAll(distinct(7, ", ", func(r *rand.Rand) string { return fmt.Sprintf("'%d'", between(r, 10, 34)) })),
+	draw: drawAll(distinct(7, ", ", func(r *rand.Rand) string {
+		return fmt.Sprintf("'%d'", between(r, 10, 34))
+	})),
 }}

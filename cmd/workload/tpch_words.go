@@ -13,9 +13,10 @@ var (
 		name   string
 		region int
 	}{
-		{"ALGERIA", 0}, {"ARGENTINA", 1}, {"BRAZIL", 1}, {"CANADA", 1}, {"EGYPT", 4}, {"ETHIOPIA", 0}, {"FRANCE", 3}, {"GERMANY", 3}, {"INDIA", 2},
-		{"INDONESIA", 2}, {"IRAN", 4}, {"IRAQ", 4}, {"JAPAN", 2}, {"JORDAN", 4}, {"KENYA", 0}, {"MOROCCO", 0}, {"MOZAMBIQUE", 0}, {"PERU", 1},
-		{"CHINA", 2}, {"ROMANIA", 3}, {"SAUDI ARABIA", 4}, {"VIETNAM", 2}, {"RUSSIA", 3}, {"UNITED KINGDOM", 3}, {"UNITED STATES", 1},
+		{"ALGERIA", 0}, {"ARGENTINA", 1}, {"BRAZIL", 1}, {"CANADA", 1}, {"EGYPT", 4}, {"ETHIOPIA", 0}, {"FRANCE", 3},
+		{"GERMANY", 3}, {"INDIA", 2}, {"INDONESIA", 2}, {"IRAN", 4}, {"IRAQ", 4}, {"JAPAN", 2}, {"JORDAN", 4},
+		{"KENYA", 0}, {"MOROCCO", 0}, {"MOZAMBIQUE", 0}, {"PERU", 1}, {"CHINA", 2}, {"ROMANIA", 3}, {"SAUDI ARABIA", 4},
+		{"VIETNAM", 2}, {"RUSSIA", 3}, {"UNITED KINGDOM", 3}, {"UNITED STATES", 1},
 	}
 	tpchColours = strings.Fields(`almond antique aquamarine azure beige bisque black blanched blue blush brown burlywood burnished chartreuse chiffon
 		chocolate coral cornflower cornsilk cream cyan dark deep dim dodger drab firebrick floral forest frosted gainsboro ghost goldenrod green grey
@@ -37,7 +38,8 @@ func tpchType(r *rand.Rand) string {
 }
 
 func tpchContainer(r *rand.Rand) string {
-	return pickOne(r, []string{"SM", "MED", "LG", "JUMBO", "WRAP"}) + " " + pickOne(r, []string{"CASE", "BOX", "BAG", "JAR", "PKG", "PACK", "CAN", "DRUM"})
+	return pickOne(r, []string{"SM", "MED", "LG", "JUMBO", "WRAP"}) + " " +
+		pickOne(r, []string{"CASE", "BOX", "BAG", "JAR", "PKG", "PACK", "CAN", "DRUM"})
 }
 
 // tpchTexts is a long text that comments are parts of.
@@ -47,14 +49,22 @@ func newTPCHTexts() *tpchTexts {
 	const size = 4 << 20
 	// Query 13 looks for one of the first four adjectives before one of the first
 	// four nouns.
-	adjectives := strings.Fields("special pending unusual express late early heavy quiet careful broken sealed final regular missing spare loose ordinary costly idle distant")
-	nouns := strings.Fields("packages requests accounts deposits crates invoices drivers ledgers harbours samples letters warehouses returns prices clerks contracts")
+	adjectives := strings.Fields(
+		"special pending unusual express late early heavy quiet careful broken sealed final regular missing spare " +
+			"loose ordinary costly idle distant",
+	)
+	nouns := strings.Fields(
+		"packages requests accounts deposits crates invoices drivers ledgers harbours samples letters warehouses " +
+			"returns prices clerks contracts",
+	)
 	verbs := strings.Fields("wait sleep travel arrive leave grow shrink disappear settle rest gather drift hurry")
 	places := []string{"beside", "behind", "above", "near", "without", "before", "after", "along", "in spite of"}
 	r := rand.New(rand.NewPCG(0, 0))
 	t := &tpchTexts{pool: make([]byte, 0, size+128)}
 	for len(t.pool) < size {
-		for _, words := range [][]string{{"the"}, adjectives, nouns, verbs, places, {"the", "some", "all", "its"}, adjectives, nouns} {
+		for _, words := range [][]string{
+			{"the"}, adjectives, nouns, verbs, places, {"the", "some", "all", "its"}, adjectives, nouns,
+		} {
 			t.pool = append(append(t.pool, pickOne(r, words)...), ' ')
 		}
 		t.pool[len(t.pool)-1] = '.'

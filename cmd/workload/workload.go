@@ -129,7 +129,9 @@ func Run(ctx context.Context, pool *pgxpool.Pool, w Workload, o Options) (*Summa
 	clients := make([]*client, o.Clients)
 	next := make([]operation, o.Clients)
 	for i := range clients {
-		c := &client{pool: pool, number: i, random: rand.New(rand.NewPCG(o.Seed, uint64(i))), latencies: map[string]*Histogram{}}
+		c := &client{
+			pool: pool, number: i, random: rand.New(rand.NewPCG(o.Seed, uint64(i))), latencies: map[string]*Histogram{},
+		}
 		var err error
 		if next[i], err = w.start(ctx, c); err != nil {
 			return nil, err
@@ -191,8 +193,9 @@ func report(w io.Writer, start time.Time, clients []*client, finished <-chan str
 		now := summarize(clients, time.Since(start))
 		since := now.Latencies
 		since.subtract(&before.Latencies)
-		fmt.Fprintf(w, "%4.0f s  %8.0f/s  p50 %8s  p99 %8s  %d repeated\n", now.Took.Seconds(), float64(since.Count())/(now.Took-before.Took).Seconds(),
-			milliseconds(since.Quantile(0.5)), milliseconds(since.Quantile(0.99)), now.Retries-before.Retries)
+		fmt.Fprintf(w, "%4.0f s  %8.0f/s  p50 %8s  p99 %8s  %d repeated\n", now.Took.Seconds(),
+			float64(since.Count())/(now.Took-before.Took).Seconds(), milliseconds(since.Quantile(0.5)),
+			milliseconds(since.Quantile(0.99)), now.Retries-before.Retries)
 		before = now
 	}
 }

@@ -50,13 +50,17 @@ func TestYCSB(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := Run(t.Context(), pool, y, Options{Clients: 1, Transactions: 1}); err == nil || !strings.Contains(err.Error(), "workload init") {
+		if _, err := Run(t.Context(), pool, y, Options{Clients: 1, Transactions: 1}); err == nil ||
+			!strings.Contains(err.Error(), "workload init") {
 			t.Errorf("without tables: %v", err)
 		}
 		if err := LoadYCSB(t.Context(), pool, 500); err != nil {
 			t.Fatal(err)
 		}
-		kinds := map[string][]string{"a": {"read", "update"}, "b": {"read", "update"}, "c": {"read"}, "d": {"insert", "read"}, "e": {"insert", "scan"}, "f": {"modify", "read"}}
+		kinds := map[string][]string{
+			"a": {"read", "update"}, "b": {"read", "update"}, "c": {"read"}, "d": {"insert", "read"},
+			"e": {"insert", "scan"}, "f": {"modify", "read"},
+		}
 		for mix, want := range kinds {
 			y, err := NewYCSB(mix)
 			if err != nil {
@@ -76,7 +80,8 @@ func TestYCSB(t *testing.T) {
 			}
 		}
 		// Mixes d and e have inserted rows, each with a key of its own.
-		if err := pool.QueryRow(t.Context(), "SELECT count(*) FROM usertable").Scan(&y.existing); err != nil || y.existing < 501 {
+		if err := pool.QueryRow(t.Context(), "SELECT count(*) FROM usertable").Scan(&y.existing); err != nil ||
+			y.existing < 501 {
 			t.Errorf("%d rows, %v", y.existing, err)
 		}
 	})
@@ -96,7 +101,9 @@ func TestAnErrorEndsTheRun(t *testing.T) {
 			<-began
 			pool.Exec(context.Background(), "DELETE FROM usertable")
 		}()
-		_, err = Run(t.Context(), pool, y, Options{Clients: 3, Duration: time.Hour, Progress: writerFunc(sync.OnceFunc(func() { close(began) }))})
+		_, err = Run(t.Context(), pool, y, Options{
+			Clients: 3, Duration: time.Hour, Progress: writerFunc(sync.OnceFunc(func() { close(began) })),
+		})
 		if err == nil || !strings.Contains(err.Error(), "found 0 times") {
 			t.Errorf("%v", err)
 		}
@@ -155,13 +162,15 @@ func TestTPCC(t *testing.T) {
 		}
 		// What is broken is noticed: each change breaks at least its own condition.
 		for condition, change := range map[int]string{
-			1:  "UPDATE warehouse SET w_ytd = w_ytd + 1 WHERE w_id = 1",
-			2:  "UPDATE district SET d_next_o_id = d_next_o_id + 1 WHERE d_w_id = 1 AND d_id = 1",
-			3:  "DELETE FROM new_order WHERE no_w_id = 2 AND no_d_id = 3 AND no_o_id = (SELECT max(no_o_id) - 1 FROM new_order WHERE no_w_id = 2 AND no_d_id = 3)",
-			4:  "DELETE FROM order_line WHERE ol_w_id = 1 AND ol_d_id = 2 AND ol_o_id = 1 AND ol_number = 1",
-			5:  "UPDATE orders SET o_carrier_id = NULL WHERE o_w_id = 1 AND o_d_id = 1 AND o_id = 1",
-			6:  "UPDATE orders SET o_ol_cnt = o_ol_cnt + 1 WHERE o_w_id = 1 AND o_d_id = 1 AND o_id = 1",
-			7:  "UPDATE order_line SET ol_delivery_d = NULL WHERE ol_w_id = 1 AND ol_d_id = 1 AND ol_o_id = 1 AND ol_number = 2",
+			1: "UPDATE warehouse SET w_ytd = w_ytd + 1 WHERE w_id = 1",
+			2: "UPDATE district SET d_next_o_id = d_next_o_id + 1 WHERE d_w_id = 1 AND d_id = 1",
+			3: "DELETE FROM new_order WHERE no_w_id = 2 AND no_d_id = 3 AND no_o_id = (SELECT max(no_o_id) - 1 FROM " +
+				"new_order WHERE no_w_id = 2 AND no_d_id = 3)",
+			4: "DELETE FROM order_line WHERE ol_w_id = 1 AND ol_d_id = 2 AND ol_o_id = 1 AND ol_number = 1",
+			5: "UPDATE orders SET o_carrier_id = NULL WHERE o_w_id = 1 AND o_d_id = 1 AND o_id = 1",
+			6: "UPDATE orders SET o_ol_cnt = o_ol_cnt + 1 WHERE o_w_id = 1 AND o_d_id = 1 AND o_id = 1",
+			7: "UPDATE order_line SET ol_delivery_d = NULL WHERE ol_w_id = 1 AND ol_d_id = 1 AND ol_o_id = 1 AND " +
+				"ol_number = 2",
 			8:  "DELETE FROM history WHERE h_w_id = 1 AND h_d_id = 1",
 			9:  "UPDATE district SET d_ytd = d_ytd - 1 WHERE d_w_id = 2 AND d_id = 10",
 			10: "UPDATE customer SET c_balance = c_balance + 0.01 WHERE c_w_id = 1 AND c_d_id = 1 AND c_id = 1",
@@ -176,7 +185,9 @@ func TestTPCC(t *testing.T) {
 			if tag, err := tx.Exec(ctx, change); err != nil || tag.RowsAffected() == 0 {
 				t.Fatalf("%s: %v, %v", change, tag, err)
 			}
-			if err := tx.QueryRow(ctx, "SELECT count(*) FROM ("+tpccChecks[condition-1].broken+") AS broken").Scan(&broken); err != nil || broken == 0 {
+			if err := tx.QueryRow(ctx,
+				"SELECT count(*) FROM ("+tpccChecks[condition-1].broken+") AS broken").Scan(&broken); err != nil ||
+				broken == 0 {
 				t.Errorf("condition %d holds after %s (%v)", condition, change, err)
 			}
 			tx.Rollback(ctx)
@@ -184,7 +195,8 @@ func TestTPCC(t *testing.T) {
 		if _, err := pool.Exec(ctx, "UPDATE warehouse SET w_ytd = 0 WHERE w_id = 2"); err != nil {
 			t.Fatal(err)
 		}
-		if err := check(); err == nil || !strings.Contains(err.Error(), "condition 1 does not hold") || !strings.Contains(err.Error(), "condition 8") {
+		if err := check(); err == nil || !strings.Contains(err.Error(), "condition 1 does not hold") ||
+			!strings.Contains(err.Error(), "condition 8") {
 			t.Errorf("a changed warehouse: %v", err)
 		}
 	})
@@ -205,7 +217,8 @@ func TestTPCH(t *testing.T) {
 		if err := LoadTPCH(ctx, pool, scale, func(string) {}); err != nil {
 			t.Fatal(err)
 		}
-		if s, err := Run(ctx, pool, &TPCH{Queries: []int{1, 6}, Drawn: true}, Options{Clients: 2, Transactions: 6}); err != nil || len(s.Kinds) != 2 {
+		if s, err := Run(ctx, pool, &TPCH{Queries: []int{1, 6}, Drawn: true},
+			Options{Clients: 2, Transactions: 6}); err != nil || len(s.Kinds) != 2 {
 			t.Errorf("%v, %v", s, err)
 		}
 		first, empty := len(answers) == 0, 0

@@ -97,7 +97,8 @@ func LoadYCSB(ctx context.Context, pool *pgxpool.Pool, rows int) error {
 // start implements Workload.
 func (y *YCSB) start(ctx context.Context, c *client) (operation, error) {
 	if c.number == 0 {
-		if err := c.pool.QueryRow(ctx, "SELECT count(*) FROM usertable").Scan(&y.existing); err != nil || y.existing == 0 {
+		if err := c.pool.QueryRow(ctx, "SELECT count(*) FROM usertable").Scan(&y.existing); err != nil ||
+			y.existing == 0 {
 			return nil, errors.Join(errMissing, err)
 		}
 		y.inserted.Store(y.existing)
@@ -110,7 +111,8 @@ func (y *YCSB) start(ctx context.Context, c *client) (operation, error) {
 			name  string
 			share int
 			run   func(context.Context, *client, *letters) error
-		}{{"update", y.mix.update, y.update}, {"insert", y.mix.insert, y.insert}, {"scan", y.mix.scan, y.scan}, {"modify", y.mix.modify, y.modify}} {
+		}{{"update", y.mix.update, y.update}, {"insert", y.mix.insert, y.insert}, {"scan", y.mix.scan, y.scan},
+			{"modify", y.mix.modify, y.modify}} {
 			if dice -= kind.share; dice < 0 {
 				return kind.name, kind.run(ctx, c, text)
 			}
@@ -167,7 +169,8 @@ func (y *YCSB) insert(ctx context.Context, c *client, text *letters) error {
 func (y *YCSB) scan(ctx context.Context, c *client, _ *letters) error {
 	key, limit := ycsbKey(y.pick(c)), 1+c.random.IntN(ycsbScan)
 	return c.statement(ctx, func() error {
-		_, err := drain(c.pool.Query(ctx, "SELECT * FROM usertable WHERE ycsb_key >= $1 ORDER BY ycsb_key LIMIT $2", key, limit))
+		_, err := drain(
+			c.pool.Query(ctx, "SELECT * FROM usertable WHERE ycsb_key >= $1 ORDER BY ycsb_key LIMIT $2", key, limit))
 		return err
 	})
 }

@@ -138,7 +138,9 @@ func parseRange(t *testing.T, line string) *Range {
 	add := func(list string, kind kvpb.ReplicaType) {
 		for _, word := range strings.Split(list, ",") {
 			id, node, found := strings.Cut(word, "/")
-			m := kvpb.ReplicaDescriptor{Store: kvpb.StoreID(number(t, id)), Replica: kvpb.ReplicaID(len(r.Replicas) + 1), Type: kind}
+			m := kvpb.ReplicaDescriptor{
+				Store: kvpb.StoreID(number(t, id)), Replica: kvpb.ReplicaID(len(r.Replicas) + 1), Type: kind,
+			}
 			m.Node = kvpb.NodeID(m.Store)
 			if found {
 				m.Node = kvpb.NodeID(number(t, node))
@@ -194,7 +196,8 @@ func TestLocalities(t *testing.T) {
 		want float64
 	}{
 		{"", "", 0}, {"region=eu", "region=eu", 0}, {"region=eu", "region=us", 1}, {"region=eu", "", 1},
-		{"region=eu,zone=a", "region=eu,zone=b", 0.5}, {"region=eu,zone=a", "region=us,zone=a", 1}, {"region=eu,zone=a", "region=eu", 0.5},
+		{"region=eu,zone=a", "region=eu,zone=b", 0.5}, {"region=eu,zone=a", "region=us,zone=a", 1},
+		{"region=eu,zone=a", "region=eu", 0.5},
 	} {
 		if got := Diversity(parse(c.a), parse(c.b)); got != c.want {
 			t.Errorf("diversity of %q and %q is %v, want %v", c.a, c.b, got, c.want)
@@ -220,8 +223,10 @@ func benchmarkPicture() (*Picture, []Range) {
 	var stores []Store
 	for i := range 1000 {
 		l, _ := ParseLocality(fmt.Sprintf("region=%d,zone=%d", i%3, i/3%3))
-		stores = append(stores, Store{ID: kvpb.StoreID(i + 1), Node: kvpb.NodeID(i + 1), Locality: l, CapacityBytes: 1 << 40, AvailableBytes: 1 << 39,
-			Ranges: 3000 + i%100, Leases: 1000 + i%50, Load: 1000 + float64(i%100), Live: true})
+		stores = append(stores, Store{
+			ID: kvpb.StoreID(i + 1), Node: kvpb.NodeID(i + 1), Locality: l, CapacityBytes: 1 << 40,
+			AvailableBytes: 1 << 39, Ranges: 3000 + i%100, Leases: 1000 + i%50, Load: 1000 + float64(i%100), Live: true,
+		})
 	}
 	ranges := make([]Range, 1000)
 	for i := range ranges {
@@ -229,7 +234,9 @@ func benchmarkPicture() (*Picture, []Range) {
 		*r = Range{ID: kvpb.RangeID(i + 1), Bytes: 32 << 20, Load: 1}
 		for j := range 3 {
 			id := kvpb.StoreID((i*3+j)%999 + 1)
-			r.Replicas = append(r.Replicas, kvpb.ReplicaDescriptor{Node: kvpb.NodeID(id), Store: id, Replica: kvpb.ReplicaID(j + 1)})
+			r.Replicas = append(r.Replicas, kvpb.ReplicaDescriptor{
+				Node: kvpb.NodeID(id), Store: id, Replica: kvpb.ReplicaID(j + 1),
+			})
 		}
 		r.Leaseholder = r.Replicas[0].Store
 	}

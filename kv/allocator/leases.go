@@ -62,12 +62,16 @@ func (p *Picture) SparesLeases(id kvpb.StoreID) bool {
 func (x *plan) leaseByCount(holder *store, gap int) Action {
 	to := x.bestHolder(func(s *store) bool {
 		load := s.Load + x.r.Load
-		return holder.Leases-s.Leases >= gap && (x.r.Load == 0 || load < minLoad || load <= holder.Load-x.r.Load || load <= x.meanLoad*(1+evenLoadShare/2))
+		return holder.Leases-s.Leases >= gap &&
+			(x.r.Load == 0 || load < minLoad || load <= holder.Load-x.r.Load || load <= x.meanLoad*(1+evenLoadShare/2))
 	})
 	if to == nil || !x.turn(x.r.ID, (x.meanLeases-float64(to.Leases)+1)/max(x.givers, 1)) {
 		return Action{}
 	}
-	return Action{Kind: TransferLease, Lease: to.ID, Reason: fmt.Sprintf("store %d has %d leases, store %d %d", holder.ID, holder.Leases, to.ID, to.Leases)}
+	return Action{
+		Kind: TransferLease, Lease: to.ID,
+		Reason: fmt.Sprintf("store %d has %d leases, store %d %d", holder.ID, holder.Leases, to.ID, to.Leases),
+	}
 }
 
 // leaseByLoad gives the lease of a range with a fair share of an overloaded
@@ -78,14 +82,19 @@ func (x *plan) leaseByLoad(holder *store) Action {
 	}
 	var to *store
 	for i := range x.voters {
-		if s := x.voters[i].store; s != nil && s.state == Healthy && x.relieves(holder, s) && (to == nil || s.Load < to.Load) {
+		if s := x.voters[i].store; s != nil && s.state == Healthy && x.relieves(holder, s) &&
+			(to == nil || s.Load < to.Load) {
 			to = s
 		}
 	}
 	if to == nil || !x.turn(x.r.ID, x.loadShare(to)) {
 		return Action{}
 	}
-	return Action{Kind: TransferLease, Lease: to.ID, Reason: fmt.Sprintf("store %d serves %.0f requests a second, store %d %.0f", holder.ID, holder.Load, to.ID, to.Load)}
+	return Action{
+		Kind: TransferLease, Lease: to.ID,
+		Reason: fmt.Sprintf("store %d serves %.0f requests a second, store %d %.0f", holder.ID, holder.Load,
+			to.ID, to.Load),
+	}
 }
 
 // overloaded reports whether a store serves clearly more than the mean.
@@ -96,8 +105,9 @@ func (p *Picture) overloaded(s *store) bool {
 // relieves reports whether moving the range's lease from one store to another
 // brings their loads nearer to each other and keeps their numbers even.
 func (x *plan) relieves(from, to *store) bool {
-	return to.ID != from.ID && to.Load+x.r.Load < from.Load-x.r.Load/4 && from.Load-to.Load > x.meanLoad*evenLoadShare &&
-		to.Load+x.r.Load/2 < max(x.meanLoad, x.r.Load) && to.Leases < from.Leases+max(x.evenLeases()-2, 1)
+	return to.ID != from.ID && to.Load+x.r.Load < from.Load-x.r.Load/4 &&
+		from.Load-to.Load > x.meanLoad*evenLoadShare && to.Load+x.r.Load/2 < max(x.meanLoad, x.r.Load) &&
+		to.Leases < from.Leases+max(x.evenLeases()-2, 1)
 }
 
 // loadShare thins out what goes to a store with little load.

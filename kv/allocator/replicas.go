@@ -40,7 +40,10 @@ func (p *Picture) Plan(r *Range) Action {
 	*x = plan{Picture: p, r: r}
 	for _, m := range r.Replicas {
 		if m.Type != kvpb.Voter {
-			return Action{Kind: Finish, Urgency: Repair, Reason: fmt.Sprintf("the replica on store %d is in the middle of a change", m.Store)}
+			return Action{
+				Kind: Finish, Urgency: Repair,
+				Reason: fmt.Sprintf("the replica on store %d is in the middle of a change", m.Store),
+			}
 		}
 	}
 	if len(r.Replicas) == 0 || len(r.Replicas) > maxVoters {
@@ -148,7 +151,8 @@ func (x *plan) widestTarget(without int, fits func(*store) bool) (*store, float3
 		if best != nil && (gain < most-tiny || gain < most+tiny && x.stores[g.order[0]].Ranges >= best.Ranges) {
 			continue
 		}
-		if s := x.first(g, without, anyCount, fits); s != nil && (best == nil || gain > most+tiny || s.Ranges < best.Ranges) {
+		if s := x.first(g, without, anyCount, fits); s != nil &&
+			(best == nil || gain > most+tiny || s.Ranges < best.Ranges) {
 			best, most = s, gain
 		}
 	}
@@ -170,7 +174,8 @@ func (x *plan) repair(answering int) (Action, bool) {
 	for i := range x.voters {
 		// The leaseholder's own comes last: by then others can take the lease.
 		s := x.voters[i].state()
-		if (s == Dead || s == Decommissioning) && (s > which || s == which && x.voters[leaving].Store == x.r.Leaseholder) {
+		if (s == Dead || s == Decommissioning) &&
+			(s > which || s == which && x.voters[leaving].Store == x.r.Leaseholder) {
 			leaving, which = i, s
 		}
 	}
@@ -198,13 +203,17 @@ func (x *plan) replace(leaving int, state State) (Action, bool) {
 	}
 	target, _ := x.widestTarget(leaving, nil)
 	if target == nil {
-		return Action{Reason: fmt.Sprintf("store %d is %s, and no other store can take its replica", m.Store, state)}, true
+		return Action{
+			Reason: fmt.Sprintf("store %d is %s, and no other store can take its replica", m.Store, state),
+		}, true
 	}
 	if m.Store == x.r.Leaseholder {
 		return x.moveLease(urgency, fmt.Sprintf("store %d is %s", m.Store, state)), true
 	}
-	return Action{Kind: Change, Urgency: urgency, Add: []kvpb.ReplicaTarget{targetOf(target)}, Remove: []kvpb.StoreID{m.Store},
-		Reason: fmt.Sprintf("store %d is %s", m.Store, state)}, true
+	return Action{
+		Kind: Change, Urgency: urgency, Add: []kvpb.ReplicaTarget{targetOf(target)}, Remove: []kvpb.StoreID{m.Store},
+		Reason: fmt.Sprintf("store %d is %s", m.Store, state),
+	}, true
 }
 
 // moveLease moves the lease so that the next leaseholder can take the replica
@@ -229,7 +238,8 @@ func (x *plan) bestHolder(fits func(*store) bool) *store {
 	var best *store
 	for i := range x.voters {
 		s := x.voters[i].store
-		if s != nil && s.state == Healthy && s.ID != x.r.Leaseholder && (fits == nil || fits(s)) && (best == nil || s.Leases < best.Leases) {
+		if s != nil && s.state == Healthy && s.ID != x.r.Leaseholder && (fits == nil || fits(s)) &&
+			(best == nil || s.Leases < best.Leases) {
 			best = s
 		}
 	}
@@ -247,7 +257,9 @@ func (x *plan) add(wanted int) (Action, bool) {
 			break
 		}
 		a.Add = append(a.Add, targetOf(s))
-		x.members[len(x.voters)] = member{ReplicaDescriptor: kvpb.ReplicaDescriptor{Node: s.Node, Store: s.ID}, store: s}
+		x.members[len(x.voters)] = member{
+			ReplicaDescriptor: kvpb.ReplicaDescriptor{Node: s.Node, Store: s.ID}, store: s,
+		}
 		x.voters = x.members[:len(x.voters)+1]
 	}
 	if len(a.Add) > 1 && (have+len(a.Add))%2 == 0 {
@@ -387,7 +399,8 @@ func (x *plan) bestSwap(leaving, most int, fits func(*store) bool) *store {
 	near := x.voters[leaving].near - tiny
 	for i := range x.groups {
 		g := &x.groups[i]
-		if len(g.order) == 0 || x.stores[g.order[0]].Ranges > most || best != nil && x.stores[g.order[0]].Ranges >= best.Ranges || x.gain(int32(i), leaving) < near {
+		if len(g.order) == 0 || x.stores[g.order[0]].Ranges > most ||
+			best != nil && x.stores[g.order[0]].Ranges >= best.Ranges || x.gain(int32(i), leaving) < near {
 			continue
 		}
 		if s := x.first(g, leaving, most, fits); s != nil && (best == nil || s.Ranges < best.Ranges) {
@@ -404,7 +417,9 @@ func (x *plan) leaveFull() (Action, bool) {
 		if from.fullness <= overfull {
 			continue
 		}
-		to := x.bestSwap(i, anyCount, func(s *store) bool { return s.fullness < from.fullness-evenFullness/2 && x.fitsAfter(s) })
+		to := x.bestSwap(i, anyCount, func(s *store) bool {
+			return s.fullness < from.fullness-evenFullness/2 && x.fitsAfter(s)
+		})
 		if to != nil {
 			return x.swap(i, to, fmt.Sprintf("the disk of store %d is %.0f%% full", from.ID, 100*from.fullness)), true
 		}
@@ -431,7 +446,8 @@ func (x *plan) spreadOut() (Action, bool) {
 	if to == nil {
 		return Action{}, false
 	}
-	return x.swap(leaving, to, fmt.Sprintf("store %d is farther from the other replicas than store %d", to.ID, x.voters[leaving].Store)), true
+	return x.swap(leaving, to,
+		fmt.Sprintf("store %d is farther from the other replicas than store %d", to.ID, x.voters[leaving].Store)), true
 }
 
 // evenCounts moves a replica from a store with many to one with few.
@@ -457,7 +473,9 @@ func (x *plan) evenCounts() (Action, bool) {
 	if to == nil {
 		return Action{}, false
 	}
-	return x.swap(leaving, to, fmt.Sprintf("store %d has %d replicas, store %d %d", x.voters[leaving].Store, x.voters[leaving].store.Ranges, to.ID, to.Ranges)), true
+	return x.swap(leaving, to,
+		fmt.Sprintf("store %d has %d replicas, store %d %d", x.voters[leaving].Store, x.voters[leaving].store.Ranges,
+			to.ID, to.Ranges)), true
 }
 
 // evenDisks moves a replica from a full disk to an empty one, as far as the
@@ -471,10 +489,14 @@ func (x *plan) evenDisks() (Action, bool) {
 		share := float64(x.r.Bytes) / float64(from.CapacityBytes)
 		most := from.Ranges + x.evenRanges() - 3
 		to := x.bestSwap(i, most, func(s *store) bool {
-			return s.CapacityBytes > 0 && from.fullness-s.fullness > evenFullness+share+float64(x.r.Bytes)/float64(s.CapacityBytes) && x.fitsAfter(s)
+			return s.CapacityBytes > 0 &&
+				from.fullness-s.fullness > evenFullness+share+float64(x.r.Bytes)/float64(s.CapacityBytes) &&
+				x.fitsAfter(s)
 		})
 		if to != nil {
-			return x.swap(i, to, fmt.Sprintf("the disk of store %d is %.0f%% full, that of store %d %.0f%%", from.ID, 100*from.fullness, to.ID, 100*to.fullness)), true
+			return x.swap(i, to,
+				fmt.Sprintf("the disk of store %d is %.0f%% full, that of store %d %.0f%%", from.ID, 100*from.fullness,
+					to.ID, 100*to.fullness)), true
 		}
 	}
 	return Action{}, false
@@ -507,5 +529,7 @@ func (x *plan) followLoad() (Action, bool) {
 	if to == nil || !x.turn(x.r.ID, x.loadShare(to)) {
 		return Action{}, false
 	}
-	return x.swap(leaving, to, fmt.Sprintf("store %d serves %.0f requests a second, store %d %.0f", holder.ID, holder.Load, to.ID, to.Load)), true
+	return x.swap(leaving, to,
+		fmt.Sprintf("store %d serves %.0f requests a second, store %d %.0f", holder.ID, holder.Load, to.ID,
+			to.Load)), true
 }

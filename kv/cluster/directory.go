@@ -163,7 +163,9 @@ func (d *Directory) Beat(change func(*Node)) {
 func (d *Directory) Request() *ExchangeRequest {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	r := &ExchangeRequest{ClusterID: d.clusterID, From: d.self, FirstRange: d.firstRange, StateGeneration: d.state.Generation}
+	r := &ExchangeRequest{
+		ClusterID: d.clusterID, From: d.self, FirstRange: d.firstRange, StateGeneration: d.state.Generation,
+	}
 	for id, e := range d.peers {
 		r.Digest = append(r.Digest, Seen{ID: id, Incarnation: e.node.Incarnation, Heartbeat: e.node.Heartbeat})
 	}
@@ -177,11 +179,15 @@ func (d *Directory) Answer(r *ExchangeRequest) *ExchangeResponse {
 	d.Learn([]Node{r.From}, r.FirstRange)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	seen := map[kvpb.NodeID]Seen{r.From.ID: {ID: r.From.ID, Incarnation: r.From.Incarnation, Heartbeat: r.From.Heartbeat}}
+	seen := map[kvpb.NodeID]Seen{
+		r.From.ID: {ID: r.From.ID, Incarnation: r.From.Incarnation, Heartbeat: r.From.Heartbeat},
+	}
 	for _, s := range r.Digest {
 		seen[s.ID] = s
 	}
-	response := &ExchangeResponse{ClusterID: d.clusterID, Nodes: []Node{d.self}, FirstRange: d.firstRange, StateGeneration: d.state.Generation}
+	response := &ExchangeResponse{
+		ClusterID: d.clusterID, Nodes: []Node{d.self}, FirstRange: d.firstRange, StateGeneration: d.state.Generation,
+	}
 	if d.state.Generation > r.StateGeneration {
 		response.State = d.state
 	}
@@ -287,7 +293,10 @@ type Status struct {
 
 func (d *Directory) statusLocked(e *entry, now time.Time) Status {
 	silent := now.Sub(e.risen)
-	return Status{Node: e.node, Live: silent < DeadAfter, Silent: silent, Unsteady: now.Before(e.steady), Membership: d.state.Membership(e.node.ID)}
+	return Status{
+		Node: e.node, Live: silent < DeadAfter, Silent: silent, Unsteady: now.Before(e.steady),
+		Membership: d.state.Membership(e.node.ID),
+	}
 }
 
 // Nodes returns all known nodes, this one included, by id.

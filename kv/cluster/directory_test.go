@@ -12,7 +12,9 @@ type fakeClock struct{ t time.Time }
 func (c *fakeClock) now() time.Time { return c.t }
 
 func newNode(id kvpb.NodeID, clock *fakeClock) *Directory {
-	return NewDirectory("c", Node{ID: id, Incarnation: 1, RPCAddress: "n" + string('0'+rune(id)), Stores: []Store{{ID: kvpb.StoreID(id)}}}, clock.now)
+	return NewDirectory("c",
+		Node{ID: id, Incarnation: 1, RPCAddress: "n" + string('0'+rune(id)), Stores: []Store{{ID: kvpb.StoreID(id)}}},
+		clock.now)
 }
 
 func exchange(from, to *Directory) {

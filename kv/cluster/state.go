@@ -137,7 +137,9 @@ func (s *State) Laggards(last kvpb.NodeID, v version.Version) []kvpb.NodeID {
 // those that are known, and returns the state afterwards; the same state if
 // there is nothing to change. exists tells whether a node with the id was ever
 // there.
-func (s *State) PlanDecommission(ids []kvpb.NodeID, known []Status, exists func(kvpb.NodeID) bool, defaultFactor int) (*State, error) {
+func (s *State) PlanDecommission(
+	ids []kvpb.NodeID, known []Status, exists func(kvpb.NodeID) bool, defaultFactor int,
+) (*State, error) {
 	if len(ids) == 0 {
 		return nil, refused("no node is named", "name the nodes by their ids, which cairn node ls shows")
 	}
@@ -174,8 +176,11 @@ func (s *State) PlanDecommission(ids []kvpb.NodeID, known []Status, exists func(
 		return next, nil // only nodes that are not there: nothing gets worse
 	}
 	if left < factor {
-		return nil, refused(fmt.Sprintf("of %d live nodes %d would be left, and each range has %d replicas on as many nodes", before, left, factor),
-			fmt.Sprintf("start %d more first (cairn start --join=…), then decommission again", factor-left))
+		return nil, refused(
+			fmt.Sprintf("of %d live nodes %d would be left, and each range has %d replicas on as many nodes", before,
+				left, factor),
+			fmt.Sprintf("start %d more first (cairn start --join=…), then decommission again", factor-left),
+		)
 	}
 	return next, nil
 }
@@ -260,35 +265,45 @@ const (
 )
 
 // SettingNames are the names that Settings.Set and Get take.
-var SettingNames = []string{"follower_read_lag", "hold_version", "replication_factor", "snapshot_rate", "time_until_dead"}
+var SettingNames = []string{
+	"follower_read_lag", "hold_version", "replication_factor", "snapshot_rate", "time_until_dead",
+}
 
 // Set changes one setting, by its name.
 func (s *Settings) Set(name, value string) error {
 	switch name {
 	case "replication_factor":
 		var n int
-		if _, err := fmt.Sscanf(value, "%d", &n); err != nil || fmt.Sprint(n) != value || n < 1 || n > maxReplicationFactor || n%2 == 0 {
-			return refused(fmt.Sprintf("replication_factor can't be %q", value), "it is an odd number up to 7: of n replicas fewer than half may be lost")
+		if _, err := fmt.Sscanf(value, "%d", &n); err != nil || fmt.Sprint(n) != value || n < 1 ||
+			n > maxReplicationFactor || n%2 == 0 {
+			return refused(fmt.Sprintf("replication_factor can't be %q", value),
+				"it is an odd number up to 7: of n replicas fewer than half may be lost")
 		}
 		s.ReplicationFactor = n
 	case "time_until_dead":
 		d, err := time.ParseDuration(value)
 		if err != nil || d < minTimeUntilDead {
-			return refused(fmt.Sprintf("time_until_dead can't be %q", value), fmt.Sprintf("it is a time of %s or more, as in 5m or 90s", minTimeUntilDead))
+			return refused(fmt.Sprintf("time_until_dead can't be %q", value),
+				fmt.Sprintf("it is a time of %s or more, as in 5m or 90s", minTimeUntilDead))
 		}
 		s.TimeUntilDead = d
 	case "follower_read_lag":
 		d, err := time.ParseDuration(value)
 		if err != nil || d < minFollowerReadLag || d > maxFollowerReadLag {
 			return refused(fmt.Sprintf("follower_read_lag can't be %q", value),
-				fmt.Sprintf("it is a time from %s to %s, as in 3s: transactions that take longer check at their end what they have read", minFollowerReadLag, maxFollowerReadLag))
+				fmt.Sprintf(
+					"it is a time from %s to %s, as in 3s: transactions that take longer check at their end what "+
+						"they have read",
+					minFollowerReadLag, maxFollowerReadLag,
+				))
 		}
 		s.FollowerReadLag = d
 	case "snapshot_rate":
 		number, hasUnit := strings.CutSuffix(strings.TrimSuffix(value, "/s"), "MiB")
 		n, err := strconv.ParseInt(number, 10, 64)
 		if !hasUnit || err != nil || n < 1 || n > maxSnapshotMiB {
-			return refused(fmt.Sprintf("snapshot_rate can't be %q", value), fmt.Sprintf("it is a rate from 1MiB/s to %dMiB/s, as in 100MiB/s", maxSnapshotMiB))
+			return refused(fmt.Sprintf("snapshot_rate can't be %q", value),
+				fmt.Sprintf("it is a rate from 1MiB/s to %dMiB/s, as in 100MiB/s", maxSnapshotMiB))
 		}
 		s.SnapshotRate = n << 20
 	case "hold_version":
@@ -301,7 +316,8 @@ func (s *Settings) Set(name, value string) error {
 			return refused(fmt.Sprintf("hold_version can't be %q", value), "it is on or off")
 		}
 	default:
-		return refused(fmt.Sprintf("there is no setting %q", name), fmt.Sprintf("the cluster's settings are %s", words(SettingNames)))
+		return refused(fmt.Sprintf("there is no setting %q", name),
+			fmt.Sprintf("the cluster's settings are %s", words(SettingNames)))
 	}
 	return nil
 }

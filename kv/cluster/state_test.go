@@ -37,10 +37,16 @@ func TestPlanDecommission(t *testing.T) {
 		{"zero", nil, nil, nodes(1, 2, 3, 4), []kvpb.NodeID{0}, "there is no node 0", false},
 		{"twice", []kvpb.NodeID{4}, nil, nodes(1, 2, 3, 4), []kvpb.NodeID{4}, "", true},
 		{"one that is gone", nil, []kvpb.NodeID{4}, nodes(1, 2, 3), []kvpb.NodeID{4}, "", true},
-		{"another while one leaves", []kvpb.NodeID{4}, nil, nodes(1, 2, 3, 4), []kvpb.NodeID{3}, "of 3 live nodes 2 would be left", false},
+		{
+			"another while one leaves", []kvpb.NodeID{4}, nil, nodes(1, 2, 3, 4), []kvpb.NodeID{3},
+			"of 3 live nodes 2 would be left", false,
+		},
 		{"a dead one", nil, nil, nodes(1, 2, 3, -4), []kvpb.NodeID{4}, "", false},
 		{"a dead one of three", nil, nil, nodes(1, 2, -3), []kvpb.NodeID{3}, "", false},
-		{"a live one of three beside a dead one", nil, nil, nodes(1, 2, 3, -4), []kvpb.NodeID{3, 4}, "of 3 live nodes 2 would be left", false},
+		{
+			"a live one of three beside a dead one", nil, nil, nodes(1, 2, 3, -4), []kvpb.NodeID{3, 4},
+			"of 3 live nodes 2 would be left", false,
+		},
 		{"one that was never heard of", nil, nil, nodes(1, 2, 3), []kvpb.NodeID{6}, "", false},
 	} {
 		s := (&State{Version: version.Second}).Next()
@@ -97,7 +103,8 @@ func TestMembershipsEndOnce(t *testing.T) {
 	if gone.PlanDecommissioned([]kvpb.NodeID{4}) != gone {
 		t.Error("a node is decommissioned twice")
 	}
-	if _, err := gone.PlanRecommission([]kvpb.NodeID{4}, exists); err == nil || !strings.Contains(err.Error(), "was decommissioned") {
+	if _, err := gone.PlanRecommission([]kvpb.NodeID{4}, exists); err == nil ||
+		!strings.Contains(err.Error(), "was decommissioned") {
 		t.Errorf("a node comes back: %v", err)
 	}
 }
@@ -114,14 +121,16 @@ func TestLaggards(t *testing.T) {
 }
 
 func TestStatesAreReadBack(t *testing.T) {
-	s := (&State{Version: 2, Target: 3, Settings: Settings{ReplicationFactor: 5, TimeUntilDead: time.Minute, HoldVersion: true}}).Next()
+	s := (&State{Version: 2, Target: 3,
+		Settings: Settings{ReplicationFactor: 5, TimeUntilDead: time.Minute, HoldVersion: true}}).Next()
 	s.Members[7] = Member{Membership: Decommissioning, Binary: version.This, RPCAddress: "a:1"}
 	encoded, err := s.Encode()
 	if err != nil {
 		t.Fatal(err)
 	}
 	read, err := decodeState(encoded)
-	if err != nil || read.Generation != 1 || read.Version != 2 || read.Target != 3 || read.Settings != s.Settings || read.Members[7] != s.Members[7] {
+	if err != nil || read.Generation != 1 || read.Version != 2 || read.Target != 3 || read.Settings != s.Settings ||
+		read.Members[7] != s.Members[7] {
 		t.Errorf("%+v, %v", read, err)
 	}
 	if none, err := decodeState(nil); err != nil || none.Version != version.First || none.Generation != 0 {
@@ -134,9 +143,12 @@ func TestStatesAreReadBack(t *testing.T) {
 
 func TestSettings(t *testing.T) {
 	var s Settings
-	for _, bad := range [][2]string{{"replication_factor", "4"}, {"replication_factor", "0"}, {"replication_factor", "9"}, {"replication_factor", "3x"}, {"replication_factor", ""},
-		{"time_until_dead", "1s"}, {"time_until_dead", "5"}, {"time_until_dead", "-5m"}, {"hold_version", "maybe"},
-		{"follower_read_lag", "0s"}, {"follower_read_lag", "2h"}, {"follower_read_lag", "3"}, {"snapshot_rate", "0MiB/s"}, {"snapshot_rate", "100"}, {"factor", "3"}, {"", ""}} {
+	for _, bad := range [][2]string{
+		{"replication_factor", "4"}, {"replication_factor", "0"}, {"replication_factor", "9"},
+		{"replication_factor", "3x"}, {"replication_factor", ""}, {"time_until_dead", "1s"}, {"time_until_dead", "5"},
+		{"time_until_dead", "-5m"}, {"hold_version", "maybe"}, {"follower_read_lag", "0s"}, {"follower_read_lag", "2h"},
+		{"follower_read_lag", "3"}, {"snapshot_rate", "0MiB/s"}, {"snapshot_rate", "100"}, {"factor", "3"}, {"", ""},
+	} {
 		if err := s.Set(bad[0], bad[1]); err == nil {
 			t.Errorf("%s = %q is taken", bad[0], bad[1])
 		}
@@ -144,13 +156,19 @@ func TestSettings(t *testing.T) {
 	if s != (Settings{}) {
 		t.Errorf("refused settings are kept: %+v", s)
 	}
-	for _, c := range [][2]string{{"replication_factor", "5"}, {"time_until_dead", "1m30s"}, {"hold_version", "on"}, {"follower_read_lag", "500ms"}, {"snapshot_rate", "100MiB/s"}} {
+	for _, c := range [][2]string{
+		{"replication_factor", "5"}, {"time_until_dead", "1m30s"}, {"hold_version", "on"},
+		{"follower_read_lag", "500ms"}, {"snapshot_rate", "100MiB/s"},
+	} {
 		if err := s.Set(c[0], c[1]); err != nil || s.Get(c[0], &Settings{}) != c[1] {
 			t.Errorf("%s = %s: %v, %s", c[0], c[1], err, s.Get(c[0], &Settings{}))
 		}
 	}
 	for i, want := range []string{"3s", "off", "3", "8MiB/s", "5m0s"} {
-		if got := (&Settings{}).Get(SettingNames[i], &Settings{ReplicationFactor: 3, SnapshotRate: 8 << 20, TimeUntilDead: 5 * time.Minute, FollowerReadLag: 3 * time.Second}); got != want {
+		if got := (&Settings{}).Get(SettingNames[i], &Settings{
+			ReplicationFactor: 3, SnapshotRate: 8 << 20, TimeUntilDead: 5 * time.Minute,
+			FollowerReadLag: 3 * time.Second,
+		}); got != want {
 			t.Errorf("%s is %s by default", SettingNames[i], got)
 		}
 	}

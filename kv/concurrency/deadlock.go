@@ -99,7 +99,8 @@ func (p *waitingPush) satisfiedBy(t *kvpb.Transaction) bool {
 	if t.Status == kvpb.Committed || t.Status == kvpb.Aborted {
 		return true
 	}
-	return p.push.Type == kvpb.PushTimestamp && p.push.PushTo.Less(t.WriteTimestamp) && !(t.Status == kvpb.Staging && p.push.Uncertain)
+	return p.push.Type == kvpb.PushTimestamp && p.push.PushTo.Less(t.WriteTimestamp) &&
+		!(t.Status == kvpb.Staging && p.push.Uncertain)
 }
 
 func (q *pushQueue) updated(t *kvpb.Transaction) {
@@ -138,7 +139,9 @@ func gaveWay(p *waitingPush, cycle []kvpb.WaitEdge) error {
 	if cycle == nil { // found by another one
 		cycle = []kvpb.WaitEdge{{Waiter: p.pusher, Holder: p.push.Pushee, Wait: p.push.Wait}}
 	}
-	return &kvpb.TransactionAbortedError{Reason: kvpb.AbortDeadlock, Blocker: p.push.Pushee, Key: p.push.Wait.Key, Cycle: cycle}
+	return &kvpb.TransactionAbortedError{
+		Reason: kvpb.AbortDeadlock, Blocker: p.push.Pushee, Key: p.push.Wait.Key, Cycle: cycle,
+	}
 }
 
 // Waiter is a transaction that waits for another one, and the lock that it
@@ -301,11 +304,15 @@ func findCycle(ctx context.Context, push *kvpb.PushArgs, query QueryTxn) (verdic
 				}
 				cycle := []kvpb.WaitEdge{{Waiter: push.Pusher, Holder: push.Pushee, Wait: push.Wait}}
 				for at := len(path) - 1; at > 0; at = path[at].from {
-					cycle = append(cycle, kvpb.WaitEdge{Waiter: path[at].Txn, Holder: path[at].holder, Wait: path[at].Wait})
+					cycle = append(cycle, kvpb.WaitEdge{
+						Waiter: path[at].Txn, Holder: path[at].holder, Wait: path[at].Wait,
+					})
 				}
 				verdict, cycle := judge(cycle, push)
 				if verdict != pusherGivesWay {
-					_, _, err := query(ctx, &kvpb.PushArgs{Pusher: cycle[0].Waiter, Pushee: cycle[0].Holder, Force: true})
+					_, _, err := query(ctx, &kvpb.PushArgs{
+						Pusher: cycle[0].Waiter, Pushee: cycle[0].Holder, Force: true,
+					})
 					return verdict, cycle, err
 				}
 				return verdict, cycle, nil

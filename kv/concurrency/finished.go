@@ -58,7 +58,9 @@ func (f *Finished) add(t *kvpb.Transaction) bool {
 		return false
 	}
 	if len(t.LockSpans)+len(t.InFlightWrites) > 0 {
-		t = &kvpb.Transaction{TxnMeta: t.TxnMeta, Status: t.Status, ReadTimestamp: t.ReadTimestamp, IgnoredSeqNums: t.IgnoredSeqNums}
+		t = &kvpb.Transaction{
+			TxnMeta: t.TxnMeta, Status: t.Status, ReadTimestamp: t.ReadTimestamp, IgnoredSeqNums: t.IgnoredSeqNums,
+		}
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()

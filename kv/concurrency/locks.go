@@ -29,7 +29,8 @@ var lockConflicts = [5][5]bool{
 	kvpb.LockKeyShare:    {kvpb.LockUpdate: true},
 	kvpb.LockShare:       {kvpb.LockNoKeyUpdate: true, kvpb.LockUpdate: true},
 	kvpb.LockNoKeyUpdate: {kvpb.LockShare: true, kvpb.LockNoKeyUpdate: true, kvpb.LockUpdate: true},
-	kvpb.LockUpdate:      {kvpb.LockKeyShare: true, kvpb.LockShare: true, kvpb.LockNoKeyUpdate: true, kvpb.LockUpdate: true},
+	kvpb.LockUpdate: {kvpb.LockKeyShare: true, kvpb.LockShare: true, kvpb.LockNoKeyUpdate: true,
+		kvpb.LockUpdate: true},
 }
 
 // holder is a transaction that holds a lock.
@@ -196,7 +197,8 @@ type lockTable struct {
 
 func (t *lockTable) init(finished *Finished) {
 	t.finished, t.waiting = finished, map[*Guard]struct{}{}
-	t.locks = *btree.NewBTreeGOptions(func(a, b *lock) bool { return bytes.Compare(a.key, b.key) < 0 }, btree.Options{NoLocks: true})
+	t.locks = *btree.NewBTreeGOptions(func(a, b *lock) bool { return bytes.Compare(a.key, b.key) < 0 },
+		btree.Options{NoLocks: true})
 }
 
 func (t *lockTable) get(key []byte) *lock {
@@ -428,7 +430,8 @@ func (t *lockTable) acquire(txn *kvpb.TxnMeta, key []byte, strength kvpb.LockStr
 	}
 	h.strength = max(h.strength, strength)
 	h.durable = h.durable || durable
-	if h.durable && durable && strength >= h.strength && len(l.holders) == 1 && len(l.queue) == 0 && len(l.readers) == 0 {
+	if h.durable && durable && strength >= h.strength && len(l.holders) == 1 && len(l.queue) == 0 &&
+		len(l.readers) == 0 {
 		// The intent is found where it lies. A large transaction has many.
 		t.locks.DeleteHint(l, &t.hint)
 		return

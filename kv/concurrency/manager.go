@@ -346,7 +346,9 @@ func (m *Manager) Finish(g *Guard) {
 // was written (durable) or a locking read succeeded. Call it under the
 // request's latches. key is kept and must not be changed. sequence is a locking
 // read's, see kvpb.ResolveArgs.Released.
-func (m *Manager) LockAcquired(txn *kvpb.TxnMeta, key []byte, strength kvpb.LockStrength, sequence int32, durable bool) {
+func (m *Manager) LockAcquired(
+	txn *kvpb.TxnMeta, key []byte, strength kvpb.LockStrength, sequence int32, durable bool,
+) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.table.acquire(txn, key, strength, sequence, durable)

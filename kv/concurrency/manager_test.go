@@ -101,7 +101,8 @@ func (s *script) Resolve(_ context.Context, spans []kvpb.Span, txn *kvpb.Transac
 }
 
 var strengths = map[string]kvpb.LockStrength{
-	"key-share": kvpb.LockKeyShare, "share": kvpb.LockShare, "no-key-update": kvpb.LockNoKeyUpdate, "update": kvpb.LockUpdate,
+	"key-share": kvpb.LockKeyShare, "share": kvpb.LockShare, "no-key-update": kvpb.LockNoKeyUpdate,
+	"update": kvpb.LockUpdate,
 }
 
 func at(n int) hlc.Timestamp { return hlc.Timestamp{WallTime: int64(n)} }
@@ -217,7 +218,12 @@ func (s *script) run(d *datadriven.TestData) string {
 		ts, priority := 10, 0
 		d.MaybeScanArgs(s.t, "ts", &ts)
 		d.MaybeScanArgs(s.t, "priority", &priority)
-		t := &kvpb.Transaction{TxnMeta: kvpb.TxnMeta{Key: []byte(name), Priority: int32(priority), WriteTimestamp: at(ts), MinTimestamp: at(ts)}, ReadTimestamp: at(ts)}
+		t := &kvpb.Transaction{
+			TxnMeta: kvpb.TxnMeta{
+				Key: []byte(name), Priority: int32(priority), WriteTimestamp: at(ts), MinTimestamp: at(ts),
+			},
+			ReadTimestamp: at(ts),
+		}
 		copy(t.ID[:], name)
 		s.txns[name] = t
 	case "companions": // two transactions of one client
@@ -337,12 +343,18 @@ func (s *script) waitForPush(pusher, pushee *kvpb.Transaction) {
 		}
 		waiters := s.m.WaitersOf(id)
 		for _, name := range s.waiting[s.name(id)] {
-			waiters = append(waiters, Waiter{Txn: s.txns[name].TxnMeta, Wait: kvpb.LockWait{Companions: s.txns[name].Companions}})
+			waiters = append(waiters, Waiter{
+				Txn: s.txns[name].TxnMeta, Wait: kvpb.LockWait{Companions: s.txns[name].Companions},
+			})
 		}
 		return s.txns[s.name(id)], waiters, nil
 	}
-	args := &kvpb.PushArgs{Pusher: pusher.TxnMeta, Pushee: pushee.TxnMeta, Type: kvpb.PushAbort,
-		Wait: kvpb.LockWait{Key: []byte("key of " + s.name(pushee.ID)), Strength: kvpb.LockUpdate, Companions: pusher.Companions}}
+	args := &kvpb.PushArgs{
+		Pusher: pusher.TxnMeta, Pushee: pushee.TxnMeta, Type: kvpb.PushAbort,
+		Wait: kvpb.LockWait{
+			Key: []byte("key of " + s.name(pushee.ID)), Strength: kvpb.LockUpdate, Companions: pusher.Companions,
+		},
+	}
 	go func() {
 		t, err := s.m.WaitForPush(context.Background(), args, query)
 		what := fmt.Sprintf("%s's push of %s", s.name(pusher.ID), s.name(pushee.ID))
@@ -385,8 +397,11 @@ func (s *script) table() string {
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		synctest.Test(t, func(t *testing.T) {
-			s := &script{t: t, txns: map[string]*kvpb.Transaction{}, guards: map[string]*Guard{}, cancels: map[string]context.CancelFunc{},
-				pushes: map[string]*pushResult{}, waiting: map[string][]string{}}
+			s := &script{
+				t: t, txns: map[string]*kvpb.Transaction{}, guards: map[string]*Guard{},
+				cancels: map[string]context.CancelFunc{}, pushes: map[string]*pushResult{},
+				waiting: map[string][]string{},
+			}
 			s.m = newManager(Config{Pusher: s})
 			datadriven.RunTest(t, path, func(_ *testing.T, d *datadriven.TestData) string { return s.run(d) })
 			for _, cancel := range s.cancels {
@@ -401,8 +416,10 @@ func TestScripts(t *testing.T) {
 func TestMalformedLocksAreNotTakenOver(t *testing.T) {
 	m := newManager(Config{})
 	for id := range byte(3) {
-		m.LockAcquired(&kvpb.TxnMeta{ID: kvpb.TxnID{id + 1}, Key: []byte("anchor")}, []byte{'a', id}, kvpb.LockShare, 1, false)
-		m.LockAcquired(&kvpb.TxnMeta{ID: kvpb.TxnID{id + 1}, Key: []byte("anchor")}, []byte("shared"), kvpb.LockShare, 1, false)
+		m.LockAcquired(&kvpb.TxnMeta{ID: kvpb.TxnID{id + 1}, Key: []byte("anchor")}, []byte{'a', id}, kvpb.LockShare,
+			1, false)
+		m.LockAcquired(&kvpb.TxnMeta{ID: kvpb.TxnID{id + 1}, Key: []byte("anchor")}, []byte("shared"),
+			kvpb.LockShare, 1, false)
 	}
 	held, _ := m.HandOver()
 	if err := newManager(Config{}).TakeOver(held); err != nil {

@@ -118,7 +118,10 @@ func (neverPushes) Resolve(context.Context, []kvpb.Span, *kvpb.Transaction, hlc.
 func (m *lockModel) renew(i int) {
 	x := m.txns[i]
 	x.ends++
-	x.txn = &kvpb.Transaction{TxnMeta: kvpb.TxnMeta{Key: []byte("anchor"), WriteTimestamp: at(10), MinTimestamp: at(10)}, ReadTimestamp: at(10)}
+	x.txn = &kvpb.Transaction{
+		TxnMeta:       kvpb.TxnMeta{Key: []byte("anchor"), WriteTimestamp: at(10), MinTimestamp: at(10)},
+		ReadTimestamp: at(10),
+	}
 	x.txn.ID = kvpb.TxnID{byte(i + 1), byte(x.ends), byte(x.ends >> 8)}
 	x.held, x.sequence = map[string]map[kvpb.LockStrength]int32{}, 0
 }
@@ -147,7 +150,10 @@ func (m *lockModel) step() {
 func (m *lockModel) begin(x *modelTxn) {
 	m.arrival++
 	ctx, cancel := context.WithCancel(context.Background())
-	q := &modelRequest{key: fmt.Sprint("k", m.random.IntN(modelKeys)), strength: kvpb.LockStrength(1 + m.random.IntN(4)), arrival: m.arrival, cancel: cancel, done: make(chan error, 1)}
+	q := &modelRequest{
+		key: fmt.Sprint("k", m.random.IntN(modelKeys)), strength: kvpb.LockStrength(1 + m.random.IntN(4)),
+		arrival: m.arrival, cancel: cancel, done: make(chan error, 1),
+	}
 	x.request = q
 	span := kvpb.Span{Key: []byte(q.key)}
 	r := Request{Txn: x.txn, Timestamp: at(10), Locks: []LockAccess{{Span: span, Strength: q.strength}},
@@ -205,7 +211,8 @@ func (m *lockModel) checkGrant(x *modelTxn) {
 			}
 		}
 		p := other.request
-		if p != nil && p.key == q.key && p.arrival < q.arrival && lockConflicts[q.strength][p.strength] && len(x.held[q.key]) == 0 {
+		if p != nil && p.key == q.key && p.arrival < q.arrival && lockConflicts[q.strength][p.strength] &&
+			len(x.held[q.key]) == 0 {
 			m.t.Errorf("seed %d: on %s a request overtook an earlier one", m.seed, q.key)
 		}
 	}
@@ -239,7 +246,8 @@ func (m *lockModel) release(x *modelTxn) {
 			delete(x.held, key)
 		}
 	}
-	m.m.LocksResolved(&kvpb.ResolveArgs{Txn: x.txn.TxnMeta, Released: released}, kvpb.Span{Key: []byte("k"), EndKey: []byte("l")})
+	m.m.LocksResolved(&kvpb.ResolveArgs{Txn: x.txn.TxnMeta, Released: released},
+		kvpb.Span{Key: []byte("k"), EndKey: []byte("l")})
 }
 
 // firstTaken asks the table when a strength was taken first.
@@ -273,7 +281,8 @@ func (m *lockModel) check() {
 				strongest = max(strongest, strength)
 			}
 			if x.txn.ID != h.Txn.ID || strongest != h.Strength {
-				m.t.Errorf("seed %d: %s is held by %s with strength %d, not %d", m.seed, l.Key, h.Txn.ID.Short(), h.Strength, strongest)
+				m.t.Errorf("seed %d: %s is held by %s with strength %d, not %d", m.seed, l.Key, h.Txn.ID.Short(),
+					h.Strength, strongest)
 			}
 		}
 		for _, w := range l.Waiters {

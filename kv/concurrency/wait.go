@@ -86,7 +86,9 @@ func (m *Manager) waitForLock(ctx context.Context, g *Guard, limits *waitLimits)
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-timeout:
-			return &kvpb.LockNotAvailableError{Key: state.key, Holder: state.blocker.txn, Timeout: g.request.LockTimeout}
+			return &kvpb.LockNotAvailableError{
+				Key: state.key, Holder: state.blocker.txn, Timeout: g.request.LockTimeout,
+			}
 		case <-delay.C:
 			next, err := m.look(g)
 			if err != nil || next.over {
@@ -162,8 +164,10 @@ func (m *Manager) push(ctx context.Context, g *Guard, s waitState, timeout <-cha
 		// we could be in the way of.
 		return nil
 	}
-	args := &kvpb.PushArgs{Pusher: g.txnMeta(), Pushee: s.blocker.txn, PushTo: timestamp, Type: kind, Uncertain: uncertain,
-		Wait: kvpb.LockWait{Key: s.key, Strength: s.strength, Yields: g.request.Yields}}
+	args := &kvpb.PushArgs{
+		Pusher: g.txnMeta(), Pushee: s.blocker.txn, PushTo: timestamp, Type: kind, Uncertain: uncertain,
+		Wait: kvpb.LockWait{Key: s.key, Strength: s.strength, Yields: g.request.Yields},
+	}
 	if g.request.Txn != nil {
 		args.Wait.Companions = g.request.Txn.Companions
 	}
@@ -197,7 +201,9 @@ func (m *Manager) push(ctx context.Context, g *Guard, s waitState, timeout <-cha
 
 // pushInterruptibly pushes until the push is through or there is no need for it
 // any more (no transaction, no error).
-func (m *Manager) pushInterruptibly(ctx context.Context, g *Guard, s waitState, args *kvpb.PushArgs, timeout <-chan time.Time) (*kvpb.Transaction, error) {
+func (m *Manager) pushInterruptibly(
+	ctx context.Context, g *Guard, s waitState, args *kvpb.PushArgs, timeout <-chan time.Time,
+) (*kvpb.Transaction, error) {
 	m.mu.Lock()
 	g.pushing, g.pushingHeld = s.blocker.txn.ID, s.blocker.held
 	m.mu.Unlock()
@@ -319,7 +325,9 @@ func (m *Manager) resolveFinished(ctx context.Context, g *Guard) error {
 
 // resolveSpans resolves a transaction's locks, and notes it: should the news
 // not come from the range itself (it was split meanwhile), we still go on.
-func (m *Manager) resolveSpans(ctx context.Context, spans []kvpb.Span, txn *kvpb.Transaction, durable bool, pendingAt hlc.Timestamp) error {
+func (m *Manager) resolveSpans(
+	ctx context.Context, spans []kvpb.Span, txn *kvpb.Transaction, durable bool, pendingAt hlc.Timestamp,
+) error {
 	if durable {
 		if err := m.pusher.Resolve(ctx, spans, txn, pendingAt); err != nil {
 			return err

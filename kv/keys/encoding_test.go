@@ -9,7 +9,10 @@ import (
 )
 
 func TestIntegerEncodingKeepsOrder(t *testing.T) {
-	values := []int64{math.MinInt64, math.MinInt64 + 1, -1 << 32, -257, -256, -255, -2, -1, 0, 1, 100, 108, 109, 110, 255, 256, 257, 1 << 32, math.MaxInt64}
+	values := []int64{
+		math.MinInt64, math.MinInt64 + 1, -1 << 32, -257, -256, -255, -2, -1, 0, 1, 100, 108, 109, 110, 255, 256, 257,
+		1 << 32, math.MaxInt64,
+	}
 	for range 2000 {
 		values = append(values, int64(rand.Uint64())>>rand.IntN(64))
 	}
@@ -28,27 +31,34 @@ func TestIntegerEncodingKeepsOrder(t *testing.T) {
 			}
 			x, y := uint64(v), uint64(w)
 			want = cmp.Compare(x, y)
-			if bytes.Compare(EncodeUvarintAscending(nil, x), EncodeUvarintAscending(nil, y)) != want || bytes.Compare(EncodeUvarintDescending(nil, y), EncodeUvarintDescending(nil, x)) != want {
+			if bytes.Compare(EncodeUvarintAscending(nil, x), EncodeUvarintAscending(nil, y)) != want ||
+				bytes.Compare(EncodeUvarintDescending(nil, y), EncodeUvarintDescending(nil, x)) != want {
 				t.Fatalf("%d, %d: order is lost", x, y)
 			}
 		}
-		if rest, got, err := DecodeVarintAscending(append(EncodeVarintAscending(nil, v), 'x')); err != nil || got != v || string(rest) != "x" {
+		if rest, got, err := DecodeVarintAscending(append(EncodeVarintAscending(nil, v), 'x')); err != nil ||
+			got != v || string(rest) != "x" {
 			t.Fatalf("%d came back as %d, rest %q, %v", v, got, rest, err)
 		}
-		if rest, got, err := DecodeVarintDescending(append(EncodeVarintDescending(nil, v), 'x')); err != nil || got != v || string(rest) != "x" {
+		if rest, got, err := DecodeVarintDescending(append(EncodeVarintDescending(nil, v), 'x')); err != nil ||
+			got != v || string(rest) != "x" {
 			t.Fatalf("%d came back as %d, rest %q, %v", v, got, rest, err)
 		}
-		if rest, got, err := DecodeVarintDescending(append(EncodeUvarintDescending(nil, uint64(v)), 'x')); err != nil || got != v || string(rest) != "x" {
+		if rest, got, err := DecodeVarintDescending(append(EncodeUvarintDescending(nil, uint64(v)), 'x')); err != nil ||
+			got != v || string(rest) != "x" {
 			t.Fatalf("%d came back as %d, rest %q, %v", uint64(v), uint64(got), rest, err)
 		}
-		if rest, got, err := DecodeVarintAscending(append(EncodeUvarintAscending(nil, uint64(v)), 'x')); err != nil || got != v || string(rest) != "x" {
+		if rest, got, err := DecodeVarintAscending(append(EncodeUvarintAscending(nil, uint64(v)), 'x')); err != nil ||
+			got != v || string(rest) != "x" {
 			t.Fatalf("%d came back as %d, rest %q, %v", uint64(v), uint64(got), rest, err)
 		}
 	}
 }
 
 func TestBytesEncodingKeepsOrder(t *testing.T) {
-	values := [][]byte{{}, {0}, {0, 0}, {0, 1}, {0, 255}, {1}, {255}, {255, 0}, []byte("a"), []byte("a\x00b"), []byte("ab")}
+	values := [][]byte{
+		{}, {0}, {0, 0}, {0, 1}, {0, 255}, {1}, {255}, {255, 0}, []byte("a"), []byte("a\x00b"), []byte("ab"),
+	}
 	for _, v := range values {
 		for _, w := range values {
 			a, b := EncodeBytesAscending(nil, v), EncodeBytesAscending(nil, w)
@@ -57,17 +67,22 @@ func TestBytesEncodingKeepsOrder(t *testing.T) {
 				t.Fatalf("%x, %x: order is lost", v, w)
 			}
 		}
-		if rest, got, err := DecodeBytesAscending(append(EncodeBytesAscending(nil, v), 'x')); err != nil || !bytes.Equal(got, v) || string(rest) != "x" {
+		if rest, got, err := DecodeBytesAscending(append(EncodeBytesAscending(nil, v), 'x')); err != nil ||
+			!bytes.Equal(got, v) || string(rest) != "x" {
 			t.Fatalf("%x came back as %x, rest %q, %v", v, got, rest, err)
 		}
-		if rest, got, err := DecodeBytesDescending(append(EncodeBytesDescending(nil, v), 'x')); err != nil || !bytes.Equal(got, v) || string(rest) != "x" {
+		if rest, got, err := DecodeBytesDescending(append(EncodeBytesDescending(nil, v), 'x')); err != nil ||
+			!bytes.Equal(got, v) || string(rest) != "x" {
 			t.Fatalf("%x came back as %x, rest %q, %v", v, got, rest, err)
 		}
 	}
 }
 
 func TestFloatEncodingKeepsOrder(t *testing.T) {
-	values := []float64{math.Inf(-1), -math.MaxFloat64, -1, -math.SmallestNonzeroFloat64, 0, math.SmallestNonzeroFloat64, 1, math.MaxFloat64, math.Inf(1), math.NaN()}
+	values := []float64{
+		math.Inf(-1), -math.MaxFloat64, -1, -math.SmallestNonzeroFloat64, 0, math.SmallestNonzeroFloat64, 1,
+		math.MaxFloat64, math.Inf(1), math.NaN(),
+	}
 	for i, v := range values {
 		for j, w := range values {
 			want := 0

@@ -19,7 +19,8 @@ func Replica(rangeID int64, kind byte) []byte {
 // ReplicaSpan returns the keys of all of a replica's own state.
 func ReplicaSpan(rangeID int64) (start, end []byte) {
 	k := []byte{LocalPrefix, localReplica}
-	return binary.BigEndian.AppendUint64(k, uint64(rangeID)), binary.BigEndian.AppendUint64([]byte{LocalPrefix, localReplica}, uint64(rangeID)+1)
+	return binary.BigEndian.AppendUint64(k, uint64(rangeID)),
+		binary.BigEndian.AppendUint64([]byte{LocalPrefix, localReplica}, uint64(rangeID)+1)
 }
 
 // AllReplicasSpan returns the keys of the own state of all replicas of a store.
@@ -45,7 +46,8 @@ func TxnRecord(anchor []byte, id [16]byte) []byte {
 
 // TxnRecordSpan returns where the records lie whose anchors are in [start, end).
 func TxnRecordSpan(start, end []byte) (from, to []byte) {
-	return EncodeBytesAscending([]byte{LocalPrefix, localTxn}, start), EncodeBytesAscending([]byte{LocalPrefix, localTxn}, end)
+	return EncodeBytesAscending([]byte{LocalPrefix, localTxn}, start),
+		EncodeBytesAscending([]byte{LocalPrefix, localTxn}, end)
 }
 
 // AbortMarkers returns the span of the keys that AbortMarker returns for start.

@@ -408,8 +408,8 @@ type Header struct {
 	// timestamp. Other keys are neither locked nor waited for, and their newer versions are no conflict. A node that
 	// does not know the field locks more than necessary, which is safe.
 	VisibleOnly bool
-	// PassUpdates, with VisibleOnly, says that a row's key cannot have changed unless the row was deleted. A newer version
-	// is then no conflict for a read with LockKeyShare, which returns the version of its snapshot.
+	// PassUpdates, with VisibleOnly, says that a row's key cannot have changed unless the row was deleted. A newer
+	// version is then no conflict for a read with LockKeyShare, which returns the version of its snapshot.
 	PassUpdates bool
 	// Yields marks a request for a lock on an object, such as a table, whose names differ only in their last byte. The
 	// requester can give up its place and ask again, so it is the first choice to break a deadlock. See CanYield.

@@ -60,7 +60,9 @@ type message interface {
 func TestEveryFieldSurvivesTheWire(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 50 {
-		messages := []message{new(BatchRequest), new(BatchResponse), new(RangeDescriptor), new(Transaction), new(RangeStatistics)}
+		messages := []message{
+			new(BatchRequest), new(BatchResponse), new(RangeDescriptor), new(Transaction), new(RangeStatistics),
+		}
 		for _, kind := range details {
 			messages = append(messages, kind())
 		}
@@ -105,7 +107,10 @@ func FuzzUnmarshalNeverPanics(f *testing.F) {
 }
 
 func BenchmarkBatchRequest(b *testing.B) {
-	m := &BatchRequest{Header: Header{Txn: &Transaction{TxnMeta: TxnMeta{ID: TxnID{1}, Key: []byte("key")}}}, Requests: []Request{{Kind: Get, Key: []byte("some key")}}}
+	m := &BatchRequest{
+		Header:   Header{Txn: &Transaction{TxnMeta: TxnMeta{ID: TxnID{1}, Key: []byte("key")}}},
+		Requests: []Request{{Kind: Get, Key: []byte("some key")}},
+	}
 	var buffer []byte
 	b.ReportAllocs()
 	for b.Loop() {

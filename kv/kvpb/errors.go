@@ -118,7 +118,8 @@ func (e *TransactionRetryError) Error() string {
 	case RetryLockLost:
 		return "a row lock was lost when its range moved, and the row was changed"
 	default:
-		return "the transaction's reads and writes could not be placed at one moment because of a concurrent transaction"
+		return "the transaction's reads and writes could not be placed at one moment because of a " +
+			"concurrent transaction"
 	}
 }
 

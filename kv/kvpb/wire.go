@@ -111,7 +111,9 @@ func (f field) time() (hlc.Timestamp, error) {
 	case 12:
 		v, _ := protowire.ConsumeFixed64(f.bytes)
 		l := f.bytes[8:]
-		return hlc.Timestamp{WallTime: int64(v), Logical: int32(uint32(l[0]) | uint32(l[1])<<8 | uint32(l[2])<<16 | uint32(l[3])<<24)}, nil
+		return hlc.Timestamp{
+			WallTime: int64(v), Logical: int32(uint32(l[0]) | uint32(l[1])<<8 | uint32(l[2])<<16 | uint32(l[3])<<24),
+		}, nil
 	default:
 		return hlc.Timestamp{}, errWire
 	}

@@ -80,14 +80,18 @@ func (s *settled) seenBy(o *ReadOptions, key []byte) (done bool, err error) {
 	case s.at.LessEq(o.Timestamp):
 		return true, nil
 	case o.Newest:
-		return false, &kvpb.WriteTooOldError{Key: bytes.Clone(key), Timestamp: o.Timestamp, Actual: s.at.Next(), Deleted: s.value == nil}
+		return false, &kvpb.WriteTooOldError{
+			Key: bytes.Clone(key), Timestamp: o.Timestamp, Actual: s.at.Next(), Deleted: s.value == nil,
+		}
 	}
 	local := s.local
 	if local.IsEmpty() {
 		local = s.at
 	}
 	if s.at.LessEq(o.UncertaintyLimit) && local.LessEq(o.LocalLimit) {
-		return false, &kvpb.UncertaintyError{Key: bytes.Clone(key), Read: o.Timestamp, Existing: s.at, Local: o.LocalLimit}
+		return false, &kvpb.UncertaintyError{
+			Key: bytes.Clone(key), Read: o.Timestamp, Existing: s.at, Local: o.LocalLimit,
+		}
 	}
 	return false, nil
 }

@@ -101,7 +101,9 @@ func (w *Writer) CollectGarbage(span kvpb.Span, threshold hlc.Timestamp, limit i
 
 // Purge removes all versions of the first keys of span, about so many bytes, or nothing where these
 // keys have intents. It returns where to go on, and how the statistics change.
-func Purge(from engine.Reader, w engine.Writer, span kvpb.Span, sizeBytes int64) (next []byte, change kvpb.RangeStatistics, err error) {
+func Purge(
+	from engine.Reader, w engine.Writer, span kvpb.Span, sizeBytes int64,
+) (next []byte, change kvpb.RangeStatistics, err error) {
 	s, next, err := measure(from, span.Key, span.EndKey, nil, sizeBytes)
 	if err != nil {
 		return nil, change, err
@@ -112,8 +114,10 @@ func Purge(from engine.Reader, w engine.Writer, span kvpb.Span, sizeBytes int64)
 	if locks, err := CountLocks(from, span.Key, next); locks > 0 || err != nil {
 		return span.Key, change, err
 	}
-	change = kvpb.RangeStatistics{LiveBytes: -s.LiveBytes, LiveCount: -s.LiveCount, KeyBytes: -s.KeyBytes, ValueBytes: -s.ValueBytes,
-		KeyCount: -s.KeyCount, VersionCount: -s.VersionCount}
+	change = kvpb.RangeStatistics{
+		LiveBytes: -s.LiveBytes, LiveCount: -s.LiveCount, KeyBytes: -s.KeyBytes, ValueBytes: -s.ValueBytes,
+		KeyCount: -s.KeyCount, VersionCount: -s.VersionCount,
+	}
 	return next, change, w.DeleteRange(engine.AppendKey(nil, span.Key), engine.AppendKey(nil, next), nil)
 }
 

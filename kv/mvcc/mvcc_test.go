@@ -139,7 +139,9 @@ func (s *script) txn(o operation) string {
 	case "step":
 		t.Sequence = int32(o.int("seq"))
 	case "rollback_to":
-		t.IgnoredSeqNums = append(t.IgnoredSeqNums[:len(t.IgnoredSeqNums):len(t.IgnoredSeqNums)], kvpb.SequenceRange{Start: int32(o.int("seq") + 1), End: t.Sequence})
+		t.IgnoredSeqNums = append(t.IgnoredSeqNums[:len(t.IgnoredSeqNums):len(t.IgnoredSeqNums)], kvpb.SequenceRange{
+			Start: int32(o.int("seq") + 1), End: t.Sequence,
+		})
 	case "ends":
 		ended := t.Clone()
 		ended.Status = kvpb.Aborted
@@ -156,7 +158,9 @@ func (s *script) txn(o operation) string {
 }
 
 func (s *script) options(o operation) *ReadOptions {
-	r := &ReadOptions{Timestamp: o.time("ts"), Newest: o.has("lock"), MaxKeys: o.int("max"), TargetBytes: o.int("bytes")}
+	r := &ReadOptions{
+		Timestamp: o.time("ts"), Newest: o.has("lock"), MaxKeys: o.int("max"), TargetBytes: o.int("bytes"),
+	}
 	if t := s.txns[o.args["txn"]]; t != nil {
 		r.Txn, r.Timestamp, r.Sequence = t, t.ReadTimestamp, t.Sequence
 		r.UncertaintyLimit, r.LocalLimit = t.UncertaintyLimit, t.UncertaintyLimit
@@ -187,7 +191,9 @@ func (s *script) read(o operation) string {
 	for _, t := range s.ended {
 		w.Reader = NewReader(w.Batch, true)
 		a := &kvpb.ResolveArgs{Txn: t.TxnMeta, Status: t.Status, IgnoredSeqNums: t.IgnoredSeqNums}
-		if _, _, err := w.ResolveRange(kvpb.Span{Key: keys.TableMin, EndKey: keys.TableMax}, a, 1000, 1<<20); err != nil {
+		if _, _, err := w.ResolveRange(
+			kvpb.Span{Key: keys.TableMin, EndKey: keys.TableMax}, a, 1000, 1<<20,
+		); err != nil {
 			s.t.Fatal(err)
 		}
 		if err := w.Close(); err != nil {
@@ -247,7 +253,10 @@ func rows(found ScanResult) string {
 
 // write runs an operation on a batch and applies it unless it fails.
 func (s *script) write(o operation) string {
-	w := &Writer{Batch: s.state.NewBatch(), Txn: s.txns[o.args["txn"]], Timestamp: o.time("ts"), ReadTimestamp: o.time("ts"), Clock: o.time("clock")}
+	w := &Writer{
+		Batch: s.state.NewBatch(), Txn: s.txns[o.args["txn"]], Timestamp: o.time("ts"), ReadTimestamp: o.time("ts"),
+		Clock: o.time("clock"),
+	}
 	w.Reader = NewReader(s.state, true)
 	w.ReadThrough(s.ended)
 	defer w.Batch.Close()
@@ -301,7 +310,9 @@ func (s *script) evaluate(w *Writer, o operation, sequence int32) (string, error
 		found, err := w.DeleteRange(o.span(), options, sequence)
 		return rows(found), err
 	case "resolve":
-		status := map[string]kvpb.TxnStatus{"commit": kvpb.Committed, "abort": kvpb.Aborted, "push": kvpb.Pending}[o.args["as"]]
+		status := map[string]kvpb.TxnStatus{
+			"commit": kvpb.Committed, "abort": kvpb.Aborted, "push": kvpb.Pending,
+		}[o.args["as"]]
 		a := &kvpb.ResolveArgs{Txn: w.Txn.TxnMeta, Status: status, IgnoredSeqNums: w.Txn.IgnoredSeqNums}
 		if o.has("at") {
 			a.Txn.WriteTimestamp = o.time("at")
@@ -359,7 +370,9 @@ func (s *script) dump() string {
 			if err := i.decode(iter.Value()); err != nil {
 				s.t.Fatal(err)
 			}
-			all = append(all, fmt.Sprintf("[%s: %c seq %d at %s, %d earlier]", locked[1:], i.Txn.ID[0], i.Txn.Sequence, short(i.Txn.WriteTimestamp), len(i.earlier)))
+			all = append(all,
+				fmt.Sprintf("[%s: %c seq %d at %s, %d earlier]", locked[1:], i.Txn.ID[0], i.Txn.Sequence,
+					short(i.Txn.WriteTimestamp), len(i.earlier)))
 			continue
 		}
 		value, local, err := decodeValue(iter.Value())

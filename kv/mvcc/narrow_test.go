@@ -19,7 +19,10 @@ func TestNarrowedReaderReadsTheSame(t *testing.T) {
 	key := func(i int) []byte { return fmt.Appendf(nil, "\x04k%02d", i) }
 	for range 60 {
 		s := newScript(t)
-		own := &kvpb.Transaction{TxnMeta: kvpb.TxnMeta{ID: kvpb.TxnID{'A'}, Key: key(0), WriteTimestamp: hlc.Timestamp{WallTime: 50}}, ReadTimestamp: hlc.Timestamp{WallTime: 50}}
+		own := &kvpb.Transaction{
+			TxnMeta:       kvpb.TxnMeta{ID: kvpb.TxnID{'A'}, Key: key(0), WriteTimestamp: hlc.Timestamp{WallTime: 50}},
+			ReadTimestamp: hlc.Timestamp{WallTime: 50},
+		}
 		other := own.Clone()
 		other.ID = kvpb.TxnID{'B'}
 		var locked [][]byte
@@ -51,7 +54,9 @@ func TestNarrowedReaderReadsTheSame(t *testing.T) {
 			}
 		}
 		for range 40 {
-			o := &ReadOptions{Timestamp: hlc.Timestamp{WallTime: int64(random.IntN(60))}, MaxKeys: int64(random.IntN(12))}
+			o := &ReadOptions{
+				Timestamp: hlc.Timestamp{WallTime: int64(random.IntN(60))}, MaxKeys: int64(random.IntN(12)),
+			}
 			if random.IntN(2) == 0 {
 				o.Txn, o.Sequence = own, int32(random.IntN(40))
 			}

@@ -305,13 +305,17 @@ func (r *Reader) visible(key []byte, o *ReadOptions) (value []byte, at hlc.Times
 			return value, ts, nil
 		}
 		if o.Newest {
-			return nil, at, &kvpb.WriteTooOldError{Key: bytes.Clone(key), Timestamp: o.Timestamp, Actual: ts.Next(), Deleted: value == nil}
+			return nil, at, &kvpb.WriteTooOldError{
+				Key: bytes.Clone(key), Timestamp: o.Timestamp, Actual: ts.Next(), Deleted: value == nil,
+			}
 		}
 		if local.IsEmpty() {
 			local = ts
 		}
 		if ts.LessEq(o.UncertaintyLimit) && local.LessEq(o.LocalLimit) {
-			return nil, at, &kvpb.UncertaintyError{Key: bytes.Clone(key), Read: o.Timestamp, Existing: ts, Local: o.LocalLimit}
+			return nil, at, &kvpb.UncertaintyError{
+				Key: bytes.Clone(key), Read: o.Timestamp, Existing: ts, Local: o.LocalLimit,
+			}
 		}
 		if steps < stepsBeforeSeek {
 			if !r.versions.Next() {

@@ -14,7 +14,9 @@ import (
 
 func refreshFailed(key []byte, conflict kvpb.TxnMeta, at hlc.Timestamp) error {
 	conflict.Key = bytes.Clone(conflict.Key)
-	return &kvpb.TransactionRetryError{Reason: kvpb.RetryRefreshFailed, Key: bytes.Clone(key), Conflict: conflict, At: at}
+	return &kvpb.TransactionRetryError{
+		Reason: kvpb.RetryRefreshFailed, Key: bytes.Clone(key), Conflict: conflict, At: at,
+	}
 }
 
 // Refresh checks that key has no version in (from, to] and no intent of
@@ -134,7 +136,8 @@ func (r *Reader) refreshLocks(span kvpb.Span, id kvpb.TxnID, from, to hlc.Timest
 	}
 	iter, err := r.from.NewIter(&pebble.IterOptions{
 		KeyTypes:   pebble.IterKeyTypePointsOnly,
-		LowerBound: append(keys.AppendLock(nil, span.Key), 0), UpperBound: append(keys.AppendLock(nil, span.EndKey), 0)})
+		LowerBound: append(keys.AppendLock(nil, span.Key), 0),
+		UpperBound: append(keys.AppendLock(nil, span.EndKey), 0)})
 	if err != nil {
 		return err
 	}

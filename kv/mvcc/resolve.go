@@ -44,7 +44,8 @@ func (w *Writer) resolve(key []byte, intent *Intent, a *kvpb.ResolveArgs) error 
 	case a.Status == kvpb.Pending && intent.Txn.Epoch < a.Txn.Epoch:
 		// The transaction has given the epoch up.
 		return w.removeIntent(key)
-	case a.Status == kvpb.Pending && (intent.Txn.WriteTimestamp.Less(a.Txn.WriteTimestamp) || intent.Local.Less(a.PendingAt.Timestamp)):
+	case a.Status == kvpb.Pending &&
+		(intent.Txn.WriteTimestamp.Less(a.Txn.WriteTimestamp) || intent.Local.Less(a.PendingAt.Timestamp)):
 		intent.Txn.WriteTimestamp = intent.Txn.WriteTimestamp.Max(a.Txn.WriteTimestamp)
 		// To those who began before, it is as if it had been laid then.
 		intent.Local = intent.Local.Max(a.PendingAt.Timestamp)
@@ -57,7 +58,9 @@ func (w *Writer) resolve(key []byte, intent *Intent, a *kvpb.ResolveArgs) error 
 // ResolveRange resolves the transaction's intents in span, up to limit, and only
 // while the batch is smaller than limitBytes. It returns how many they were and
 // where to go on; nil: there are no more.
-func (w *Writer) ResolveRange(span kvpb.Span, a *kvpb.ResolveArgs, limit int64, limitBytes int) (resolved int64, resume *kvpb.Span, err error) {
+func (w *Writer) ResolveRange(
+	span kvpb.Span, a *kvpb.ResolveArgs, limit int64, limitBytes int,
+) (resolved int64, resume *kvpb.Span, err error) {
 	if !w.hasLocks || w.narrowed && len(w.lockedIn(span)) == 0 {
 		return 0, nil, nil
 	}

@@ -60,7 +60,8 @@ func TestSampleOfSmallSpans(t *testing.T) {
 	picked := 0
 	for i := range 3000 {
 		start := []byte{byte(i >> 8), byte(i)}
-		parts, err := Sample(func(_, _ []byte) (uint64, error) { return 100, nil }, start, append(start, 0xff), 100, 1000)
+		parts, err := Sample(func(_, _ []byte) (uint64, error) { return 100, nil }, start, append(start, 0xff),
+			100, 1000)
 		if err != nil {
 			t.Fatal(err)
 		}

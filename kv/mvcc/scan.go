@@ -481,7 +481,9 @@ func (s *scan) keep(key, value []byte, at hlc.Timestamp) {
 	if s.result.Rows == nil {
 		s.result.Rows = s.r.takeRows()
 	}
-	s.result.Rows = append(s.result.Rows, kvpb.KeyValue{Key: s.arena.copy(key), Value: s.arena.copy(value), Timestamp: at})
+	s.result.Rows = append(s.result.Rows, kvpb.KeyValue{
+		Key: s.arena.copy(key), Value: s.arena.copy(value), Timestamp: at,
+	})
 }
 
 // pass moves the versions' iterator past the current key.

@@ -65,14 +65,18 @@ func LockedKeys(from engine.Reader, start, end []byte, limit int) (found [][]byt
 // SplitKey returns a key that has about half of the bytes of [start, end)
 // before it and is not before notBefore, nil where there is none; left are the
 // statistics of what is before it, without locks.
-func SplitKey(from engine.Reader, start, end, notBefore []byte, totalBytes int64) (key []byte, left kvpb.RangeStatistics, err error) {
+func SplitKey(
+	from engine.Reader, start, end, notBefore []byte, totalBytes int64,
+) (key []byte, left kvpb.RangeStatistics, err error) {
 	left, key, err = measure(from, start, end, notBefore, max(totalBytes/2, 1))
 	return key, left, err
 }
 
 // measure counts versions until a key at or after notBefore begins with
 // stopBytes or more before it; 0: to the end.
-func measure(from engine.Reader, start, end, notBefore []byte, stopBytes int64) (s kvpb.RangeStatistics, stop []byte, err error) {
+func measure(
+	from engine.Reader, start, end, notBefore []byte, stopBytes int64,
+) (s kvpb.RangeStatistics, stop []byte, err error) {
 	iter, err := from.NewIter(&pebble.IterOptions{
 		KeyTypes:   pebble.IterKeyTypePointsOnly,
 		LowerBound: engine.AppendKey(nil, start), UpperBound: engine.AppendKey(nil, end)})
@@ -91,7 +95,8 @@ func measure(from engine.Reader, start, end, notBefore []byte, stopBytes int64) 
 			return s, nil, err
 		}
 		if last == nil || !bytes.Equal(key, last) {
-			if stopBytes > 0 && s.KeyBytes+s.ValueBytes >= stopBytes && bytes.Compare(key, start) > 0 && bytes.Compare(key, notBefore) >= 0 {
+			if stopBytes > 0 && s.KeyBytes+s.ValueBytes >= stopBytes && bytes.Compare(key, start) > 0 &&
+				bytes.Compare(key, notBefore) >= 0 {
 				return s, bytes.Clone(key), nil
 			}
 			last = append(last[:0], key...)

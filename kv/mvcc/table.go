@@ -13,7 +13,9 @@ import (
 // live value is a *kvpb.ConditionFailedError; one that got it at since or later has
 // been written by an earlier attempt and is left as it is. Arguments of add are valid
 // during the call.
-func (w *Writer) AddTable(add func(key, value []byte) error, pairs []byte, span kvpb.Span, since hlc.Timestamp) (added int64, err error) {
+func (w *Writer) AddTable(
+	add func(key, value []byte) error, pairs []byte, span kvpb.Span, since hlc.Timestamp,
+) (added int64, err error) {
 	return w.addVersions(add, pairs, span, w.Timestamp, func(key []byte) (p previous, skip bool, err error) {
 		var present []byte
 		if p, present, err = w.newest(key); err != nil {
@@ -33,7 +35,9 @@ func (w *Writer) AddTable(add func(key, value []byte) error, pairs []byte, span 
 
 // Backfill is AddTable for versions at a time of the past, of keys that have none there
 // or later. An intent from before that time is a *kvpb.LockConflictError.
-func (w *Writer) Backfill(add func(key, value []byte) error, pairs []byte, span kvpb.Span, at hlc.Timestamp) (added int64, err error) {
+func (w *Writer) Backfill(
+	add func(key, value []byte) error, pairs []byte, span kvpb.Span, at hlc.Timestamp,
+) (added int64, err error) {
 	return w.addVersions(add, pairs, span, at, func(key []byte) (p previous, skip bool, err error) {
 		intent, err := w.IntentAt(key)
 		if err == nil && intent != nil && intent.Txn.WriteTimestamp.LessEq(at) {

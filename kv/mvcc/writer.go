@@ -61,7 +61,10 @@ func (w *Writer) Reset() {
 	clear(w.Laid)
 	clear(w.Gone)
 	clear(w.Settled)
-	*w = Writer{Settled: w.Settled[:0], Laid: w.Laid[:0], Gone: w.Gone[:0], Strong: w.Strong[:0], keyBuffer: w.keyBuffer[:0], valueBuffer: w.valueBuffer[:0]}
+	*w = Writer{
+		Settled: w.Settled[:0], Laid: w.Laid[:0], Gone: w.Gone[:0], Strong: w.Strong[:0], keyBuffer: w.keyBuffer[:0],
+		valueBuffer: w.valueBuffer[:0],
+	}
 	if cap(w.valueBuffer) > 64<<10 {
 		w.valueBuffer = nil
 	}
@@ -157,7 +160,9 @@ func (w *Writer) inspect(key []byte, sequence int32, reading bool) (current, err
 		// The transaction may not know how far the intent was moved up: the answer
 		// was lost, or another range's error took its place. It must not commit
 		// below, where versions and reads of others may be.
-		return c, &kvpb.WriteTooOldError{Key: bytes.Clone(key), Timestamp: w.Timestamp, Actual: c.own.Txn.WriteTimestamp}
+		return c, &kvpb.WriteTooOldError{
+			Key: bytes.Clone(key), Timestamp: w.Timestamp, Actual: c.own.Txn.WriteTimestamp,
+		}
 	case c.exists && reading && !seesOwn && w.ReadTimestamp.Less(c.at),
 		c.exists && c.own == nil && w.Timestamp.LessEq(c.at) && !rule.Broken(rule.WriteTooOld):
 		return c, &kvpb.WriteTooOldError{Key: bytes.Clone(key), Timestamp: w.Timestamp, Actual: c.at.Next()}

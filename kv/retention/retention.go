@@ -81,7 +81,8 @@ func Load(ctx context.Context, sender kv.Sender, at hlc.Timestamp, byDefault tim
 		if len(row.Key) != len(keys.RetentionPrefix)+4 || n <= 0 {
 			return nil, fmt.Errorf("malformed retention entry %x", row.Key)
 		}
-		p.Tables[binary.BigEndian.Uint32(row.Key[len(keys.RetentionPrefix):])] = time.Duration(min(seconds, uint64(MaxTTL/time.Second))) * time.Second
+		p.Tables[binary.BigEndian.Uint32(row.Key[len(keys.RetentionPrefix):])] = time.Duration(
+			min(seconds, uint64(MaxTTL/time.Second))) * time.Second
 	}
 	for _, row := range response.Responses[1].Rows {
 		var protection Protection
@@ -145,7 +146,9 @@ const verifyPatience = 10 * time.Second
 // Protect keeps what is visible at a timestamp in the spans ([Key, EndKey),
 // none empty) from being collected until it is released or expires. It fails
 // with *kvpb.BatchTimestampBeforeGCError where something of it is gone already.
-func Protect(ctx context.Context, sender kv.Sender, spans []kvpb.Span, at hlc.Timestamp, owner string, expires time.Time) (ID, error) {
+func Protect(
+	ctx context.Context, sender kv.Sender, spans []kvpb.Span, at hlc.Timestamp, owner string, expires time.Time,
+) (ID, error) {
 	p := Protection{Spans: spans, Timestamp: at, Owner: owner, Expires: expires}
 	for _, s := range spans {
 		if bytes.Compare(s.Key, s.EndKey) >= 0 {
@@ -159,7 +162,9 @@ func Protect(ctx context.Context, sender kv.Sender, spans []kvpb.Span, at hlc.Ti
 	if err != nil {
 		return ID{}, err
 	}
-	response, err := sender.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: protectionKey(p.ID), Value: value}}})
+	response, err := sender.Send(ctx, &kvpb.BatchRequest{
+		Requests: []kvpb.Request{{Kind: kvpb.Put, Key: protectionKey(p.ID), Value: value}},
+	})
 	if err == nil {
 		err = verify(ctx, sender, spans, at, response.Timestamp)
 	}
@@ -176,7 +181,9 @@ func Protect(ctx context.Context, sender kv.Sender, spans []kvpb.Span, at hlc.Ti
 func verify(ctx context.Context, sender kv.Sender, spans []kvpb.Span, at, written hlc.Timestamp) error {
 	b := &kvpb.BatchRequest{Header: kvpb.Header{Timestamp: written}}
 	for _, s := range spans {
-		b.Requests = append(b.Requests, kvpb.Request{Kind: kvpb.VerifyProtection, Key: s.Key, EndKey: s.EndKey, RefreshFrom: at})
+		b.Requests = append(b.Requests, kvpb.Request{
+			Kind: kvpb.VerifyProtection, Key: s.Key, EndKey: s.EndKey, RefreshFrom: at,
+		})
 	}
 	_, err := sender.Send(ctx, b)
 	return err
@@ -184,7 +191,9 @@ func verify(ctx context.Context, sender kv.Sender, spans []kvpb.Span, at, writte
 
 // Release ends a protection. One that is not there is no error.
 func Release(ctx context.Context, sender kv.Sender, id ID) error {
-	_, err := sender.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: protectionKey(id)}}})
+	_, err := sender.Send(ctx, &kvpb.BatchRequest{
+		Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: protectionKey(id)}},
+	})
 	return err
 }
 

@@ -191,7 +191,9 @@ func (d *Dialer) Close() error {
 
 // Call makes a JSON call to the handler that Handle registered under name. An
 // error of the handler comes back as *RemoteError.
-func Call[Request, Result any](ctx context.Context, d *Dialer, address, name string, request *Request) (*Result, error) {
+func Call[Request, Result any](
+	ctx context.Context, d *Dialer, address, name string, request *Request,
+) (*Result, error) {
 	body, err := json.Marshal(request)
 	if err != nil {
 		return nil, err

@@ -165,5 +165,6 @@ func (r *ranges) batch(stream drpc.Stream, flags byte) error {
 		}
 		return stream.MsgSend(&frame{detail.Append([]byte{tagError | flags})}, frames{})
 	}
-	return stream.MsgSend(&frame{response.Append(append(make([]byte, 0, usualBatchBytes), tagResponse|flags))}, frames{})
+	return stream.MsgSend(&frame{response.Append(append(make([]byte, 0, usualBatchBytes), tagResponse|flags))},
+		frames{})
 }

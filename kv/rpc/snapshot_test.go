@@ -28,8 +28,11 @@ func (s snapshots) HandleSnapshot(_ context.Context, _ raftstore.SnapshotHeader,
 func TestSnapshotThatIsNotWantedEnds(t *testing.T) {
 	refused := errors.New("no room for it")
 	for name, takeIn := range map[string]snapshots{
-		"at once":     func(io.Reader) error { return refused },
-		"in between":  func(content io.Reader) error { _, _ = io.CopyN(io.Discard, content, 3*chunkBytes); return refused },
+		"at once": func(io.Reader) error { return refused },
+		"in between": func(content io.Reader) error {
+			_, _ = io.CopyN(io.Discard, content, 3*chunkBytes)
+			return refused
+		},
 		"not needed":  func(io.Reader) error { return nil },
 		"taken whole": func(content io.Reader) error { _, err := io.Copy(io.Discard, content); return err },
 	} {
@@ -46,9 +49,12 @@ func TestSnapshotThatIsNotWantedEnds(t *testing.T) {
 			dialer := NewDialer(func(ctx context.Context, address string) (net.Conn, error) {
 				return new(net.Dialer).DialContext(ctx, "tcp", address)
 			})
-			transport := NewTransport(dialer, func(kvpb.StoreID) (string, bool) { return listener.Addr().String(), true }, slog.New(slog.DiscardHandler))
+			transport := NewTransport(dialer,
+				func(kvpb.StoreID) (string, bool) { return listener.Addr().String(), true },
+				slog.New(slog.DiscardHandler))
 			err = transport.Snapshot(ctx, raftstore.SnapshotHeader{}, io.LimitReader(endless{}, 64<<20))
-			if wanted := takeIn(strings.NewReader("")) == nil; wanted && err != nil || !wanted && (err == nil || !strings.Contains(err.Error(), refused.Error())) {
+			if wanted := takeIn(strings.NewReader("")) == nil; wanted && err != nil ||
+				!wanted && (err == nil || !strings.Contains(err.Error(), refused.Error())) {
 				t.Errorf("the sender was told: %v", err)
 			}
 			transport.Close()

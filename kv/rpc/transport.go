@@ -66,7 +66,10 @@ type peer struct {
 // NewTransport returns a transport that finds stores with address.
 func NewTransport(dialer *Dialer, address func(kvpb.StoreID) (string, bool), logger *slog.Logger) *Transport {
 	ctx, cancel := context.WithCancel(context.Background())
-	return &Transport{dialer: dialer, address: address, logger: logger, ctx: ctx, cancel: cancel, leaving: make(chan struct{}), peers: map[peerKey]*peer{}}
+	return &Transport{
+		dialer: dialer, address: address, logger: logger, ctx: ctx, cancel: cancel, leaving: make(chan struct{}),
+		peers: map[peerKey]*peer{},
+	}
 }
 
 // Close sends what is queued, as far as peers take it at once, ends all streams and

@@ -69,11 +69,15 @@ func (s *Server) admin(ctx context.Context, r *replica, b *kvpb.BatchRequest) (*
 		return nil, err
 	}
 	response.Now = s.Clock.Now()
-	response.Ranges = []kvpb.RangeInfo{{Descriptor: *r.raft.Descriptor(), Leaseholder: r.raft.Lease(response.Now).Holder}}
+	response.Ranges = []kvpb.RangeInfo{
+		{Descriptor: *r.raft.Descriptor(), Leaseholder: r.raft.Lease(response.Now).Holder},
+	}
 	if q.Kind == kvpb.AdminSplit {
 		// Who asks knows the new range, too, and need not look it up.
 		if right, ok := s.store.ReplicaFor(q.Admin.SplitKey); ok && right != r.raft {
-			response.Ranges = append(response.Ranges, kvpb.RangeInfo{Descriptor: *right.Descriptor(), Leaseholder: right.Lease(response.Now).Holder})
+			response.Ranges = append(response.Ranges, kvpb.RangeInfo{
+				Descriptor: *right.Descriptor(), Leaseholder: right.Lease(response.Now).Holder,
+			})
 		}
 	}
 	return response, nil
@@ -89,17 +93,22 @@ func (r *replica) statistics() *kvpb.RangeStatistics {
 // and replicates it. evaluate fills the command's effects in, except that
 // batch goes with it; without effects nothing is proposed. It is called again where
 // the command was not taken: a range that was just split off has no leader for a moment.
-func (r *replica) commit(ctx context.Context, latches []concurrency.Latch, evaluate func(batch *pebble.Batch, c *raftstore.Command) error) error {
+func (r *replica) commit(
+	ctx context.Context, latches []concurrency.Latch, evaluate func(batch *pebble.Batch, c *raftstore.Command) error,
+) error {
 	patience := time.Now().Add(leasePatience)
 	for backoff := leaseBackoff; ; backoff = min(2*backoff, maxLeaseBackoff) {
 		err := r.tryCommit(ctx, latches, evaluate)
-		if _, rejected := errors.AsType[*raftstore.RejectedError](err); !rejected || time.Now().After(patience) || sleep(ctx, backoff) != nil {
+		if _, rejected := errors.AsType[*raftstore.RejectedError](err); !rejected || time.Now().After(patience) ||
+			sleep(ctx, backoff) != nil {
 			return err
 		}
 	}
 }
 
-func (r *replica) tryCommit(ctx context.Context, latches []concurrency.Latch, evaluate func(batch *pebble.Batch, c *raftstore.Command) error) error {
+func (r *replica) tryCommit(
+	ctx context.Context, latches []concurrency.Latch, evaluate func(batch *pebble.Batch, c *raftstore.Command) error,
+) error {
 	lease, err := r.serve(ctx, hlc.Timestamp{})
 	if err != nil {
 		return err
@@ -177,7 +186,9 @@ func (s *Server) splitAt(ctx context.Context, r *replica, key []byte, sticky boo
 // split splits the range at key; id is for the right part, left are the
 // statistics of what is before the key. sticky says that somebody asked for
 // the bound.
-func (s *Server) split(ctx context.Context, r *replica, id kvpb.RangeID, key []byte, left kvpb.RangeStatistics, sticky bool) error {
+func (s *Server) split(
+	ctx context.Context, r *replica, id kvpb.RangeID, key []byte, left kvpb.RangeStatistics, sticky bool,
+) error {
 	var news splitNews
 	var done *raftstore.SplitTrigger
 	err := r.commit(ctx, everything(), func(batch *pebble.Batch, c *raftstore.Command) error {
@@ -244,14 +255,19 @@ func (s *Server) publishSplit(ctx context.Context, n *splitNews) error {
 	defer cancel()
 	_, err := s.Router.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Gateway: s.Node}, Requests: []kvpb.Request{
 		{Kind: kvpb.ConditionalPut, Key: keys.Meta(n.parts.Left.End), Value: n.parts.Left.Append(nil)},
-		{Kind: kvpb.ConditionalPut, Key: keys.Meta(n.whole.End), Value: n.parts.Right.Append(nil), Expected: n.whole.Append(nil)},
+		{
+			Kind: kvpb.ConditionalPut, Key: keys.Meta(n.whole.End), Value: n.parts.Right.Append(nil),
+			Expected: n.whole.Append(nil),
+		},
 	}})
 	return err
 }
 
 // rightStatistics is what a split leaves to the right range. Locks are counted
 // exactly: reads rely on there being none.
-func (s *Server) rightStatistics(d *kvpb.RangeDescriptor, key []byte, total, left kvpb.RangeStatistics) (kvpb.RangeStatistics, error) {
+func (s *Server) rightStatistics(
+	d *kvpb.RangeDescriptor, key []byte, total, left kvpb.RangeStatistics,
+) (kvpb.RangeStatistics, error) {
 	locks, err := mvcc.CountLocks(s.Engines.State, key, d.End)
 	if rule.Broken(rule.SplitHandsOnLocks) {
 		locks = 0

@@ -191,8 +191,10 @@ func (s *Server) stores() []allocator.Store {
 				ID: store.ID, Node: n.ID, Locality: locality,
 				CapacityBytes: store.CapacityBytes, AvailableBytes: store.AvailableBytes,
 				Ranges: store.Ranges, Leases: store.Leases, Load: store.Reads + store.Writes,
-				Live: n.Live, Silent: n.Silent, Unsteady: n.Unsteady || s.store.Silent(store.ID), Draining: n.Draining || n.ID == s.Node && s.draining.Load(),
-				Decommissioning: n.Membership == cluster.Decommissioning, Decommissioned: n.Membership == cluster.Decommissioned,
+				Live: n.Live, Silent: n.Silent, Unsteady: n.Unsteady || s.store.Silent(store.ID),
+				Draining:        n.Draining || n.ID == s.Node && s.draining.Load(),
+				Decommissioning: n.Membership == cluster.Decommissioning,
+				Decommissioned:  n.Membership == cluster.Decommissioned,
 			})
 		}
 	}
@@ -212,7 +214,10 @@ func (s *Server) stores() []allocator.Store {
 // placed returns a range as the allocator looks at it, served from here.
 func (s *Server) placed(raft *raftstore.Replica) allocator.Range {
 	d, stats := raft.Descriptor(), raft.Statistics()
-	return allocator.Range{ID: d.Range, Replicas: d.Replicas, Leaseholder: s.Store, Bytes: stats.KeyBytes + stats.ValueBytes, Load: s.rate(d.Range)}
+	return allocator.Range{
+		ID: d.Range, Replicas: d.Replicas, Leaseholder: s.Store, Bytes: stats.KeyBytes + stats.ValueBytes,
+		Load: s.rate(d.Range),
+	}
 }
 
 // planReplicas is the next change of a range's replicas, as its leaseholder on
@@ -306,7 +311,8 @@ func (s *Server) spreadLeases(ctx context.Context, from []byte) (next []byte, pa
 	}
 	budget, spares, leaves := 0, false, false
 	s.look(func(p *allocator.Picture) {
-		budget, spares, leaves = p.LeaseBudget(s.Store), p.SparesLeases(s.Store), p.State(s.Store) == allocator.Decommissioning
+		budget, spares, leaves = p.LeaseBudget(
+			s.Store), p.SparesLeases(s.Store), p.State(s.Store) == allocator.Decommissioning
 	})
 	if !spares {
 		return from, queueInterval
@@ -373,7 +379,8 @@ const heirPause = 3 * time.Second
 // moved afterwards. It stays here while there may be something that only this store knows.
 func (s *Server) heir(r *replica, right kvpb.RangeID) kvpb.StoreID {
 	now := s.Clock.Now()
-	if now.Add(-heirPause).Less(r.raft.Lease(now).Start) || r.load.unwritten(now.Time()) < heirPause || !r.locks.Empty() {
+	if now.Add(-heirPause).Less(r.raft.Lease(now).Start) || r.load.unwritten(now.Time()) < heirPause ||
+		!r.locks.Empty() {
 		return 0
 	}
 	x := allocator.Range{ID: right, Replicas: r.raft.Descriptor().Replicas, Leaseholder: s.Store}

@@ -67,7 +67,9 @@ func TestActionsAreNotCountedTwice(t *testing.T) {
 	} {
 		d := &doneAction{began: 10 * second, at: test.done, Action: move}
 		left := d.unseen(map[kvpb.StoreID]int64{4: test.added, 1: test.removed}, test.now)
-		if got, want := fmt.Sprint(len(left.Add), len(left.Remove)), fmt.Sprint(test.counted, test.leaves); got != want {
+		if got, want := fmt.Sprint(
+			len(left.Add), len(left.Remove),
+		), fmt.Sprint(test.counted, test.leaves); got != want {
 			t.Errorf("%s: counts %s, want %s", test.name, got, want)
 		}
 	}

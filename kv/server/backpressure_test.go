@@ -25,7 +25,9 @@ func TestOvergrownRangeHoldsWritesBack(t *testing.T) {
 		stop := c.gossip()
 		send := func(kind kvpb.Kind, key string) time.Duration {
 			begin := time.Now()
-			_, err := n.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kind, Key: []byte(key), Value: make([]byte, 1000)}}})
+			_, err := n.router.Send(ctx, &kvpb.BatchRequest{
+				Requests: []kvpb.Request{{Kind: kind, Key: []byte(key), Value: make([]byte, 1000)}},
+			})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -53,7 +55,9 @@ func TestOvergrownRangeHoldsWritesBack(t *testing.T) {
 		for range 50 {
 			send(kvpb.Put, "\x04x")
 		}
-		c.await("the range can't be split", time.Minute, func() bool { return send(kvpb.Put, "\x04x") < 100*time.Millisecond })
+		c.await("the range can't be split", time.Minute, func() bool {
+			return send(kvpb.Put, "\x04x") < 100*time.Millisecond
+		})
 		stop()
 		c.stopAll()
 	})

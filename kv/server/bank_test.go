@@ -69,7 +69,8 @@ func (b *bank) transfer(ctx context.Context, n *testNode, random *rand.Rand) {
 	early := random.IntN(4) == 0 // writes become intents before the commit
 	err := n.db.Run(ctx, txn.Options{Name: "transfer", Isolation: level}, func(ctx context.Context, t *txn.Txn) error {
 		got, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{
-			{Kind: kvpb.Get, Key: account(from), Lock: lock}, {Kind: kvpb.Get, Key: account(to), Lock: lock}, {Kind: kvpb.Get, Key: counter(from), Lock: counted}}})
+			{Kind: kvpb.Get, Key: account(from), Lock: lock}, {Kind: kvpb.Get, Key: account(to), Lock: lock},
+			{Kind: kvpb.Get, Key: counter(from), Lock: counted}}})
 		if err != nil {
 			return err
 		}
@@ -79,7 +80,11 @@ func (b *bank) transfer(ctx context.Context, n *testNode, random *rand.Rand) {
 			{Kind: kvpb.Put, Key: account(to), Value: bytesOf(number(got[1].Value) + amount)},
 			{Kind: kvpb.Put, Key: counter(from), Value: bytesOf(number(got[2].Value) + 1)}}
 		if early {
-			if _, err := t.Send(ctx, &txn.Batch{Requests: append(writes, kvpb.Request{Kind: kvpb.Put, Key: []byte("\x04big"), Value: make([]byte, 2000)})}); err != nil {
+			if _, err := t.Send(ctx, &txn.Batch{
+				Requests: append(writes, kvpb.Request{
+					Kind: kvpb.Put, Key: []byte("\x04big"), Value: make([]byte, 2000),
+				}),
+			}); err != nil {
 				return err
 			}
 			return t.Commit(ctx)
@@ -107,7 +112,9 @@ func (b *bank) audit(ctx context.Context, n *testNode, ago time.Duration) {
 		}
 	}
 	err := n.db.Run(ctx, o, func(ctx context.Context, t *txn.Txn) error {
-		got, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: account(0), EndKey: account(99)}}})
+		got, err := t.Send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: account(0), EndKey: account(99)}},
+		})
 		if err != nil {
 			return err
 		}
@@ -154,13 +161,17 @@ func runBank(t *testing.T, seed uint64) {
 	b := &bank{c: c}
 	setup := &kvpb.BatchRequest{}
 	for i := range accounts {
-		setup.Requests = append(setup.Requests, kvpb.Request{Kind: kvpb.Put, Key: account(i), Value: bytesOf(accountBalance)})
+		setup.Requests = append(setup.Requests, kvpb.Request{
+			Kind: kvpb.Put, Key: account(i), Value: bytesOf(accountBalance),
+		})
 	}
 	if _, err := first.router.Send(ctx, setup); err != nil {
 		t.Fatal(err)
 	}
 	for _, key := range [][]byte{account(4), account(8), counter(0)} {
-		if _, err := first.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.AdminSplit, Key: key, Admin: &kvpb.AdminArgs{SplitKey: key}}}}); err != nil {
+		if _, err := first.router.Send(ctx, &kvpb.BatchRequest{
+			Requests: []kvpb.Request{{Kind: kvpb.AdminSplit, Key: key, Admin: &kvpb.AdminArgs{SplitKey: key}}},
+		}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -208,7 +219,8 @@ func runBank(t *testing.T, seed uint64) {
 			t.Errorf("account %d counts %d transfers; %d were acknowledged, %d more are unknown", i, n, low, high-low)
 		}
 	}
-	t.Logf("%d transfers, %d audits, %d reads by followers, %d splits, %d merges", b.transfers.Load(), b.audits.Load(), b.followed.Load(), shape.splits, shape.merges)
+	t.Logf("%d transfers, %d audits, %d reads by followers, %d splits, %d merges", b.transfers.Load(), b.audits.Load(),
+		b.followed.Load(), shape.splits, shape.merges)
 	if !testing.Short() && (shape.splits < 20 || shape.merges < 10) {
 		t.Error("the ranges did not change enough")
 	}
@@ -257,8 +269,11 @@ func (c *testCluster) disturb(ctx context.Context, random *rand.Rand, rounds int
 			c.beat()
 		case 3:
 			for _, d := range c.ranges(ctx) {
-				_, _ = c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.AdminTransferLease, Key: d.Start,
-					Admin: &kvpb.AdminArgs{Store: victim.id}}}})
+				_, _ = c.Send(ctx, &kvpb.BatchRequest{
+					Requests: []kvpb.Request{
+						{Kind: kvpb.AdminTransferLease, Key: d.Start, Admin: &kvpb.AdminArgs{Store: victim.id}},
+					},
+				})
 			}
 		}
 		time.Sleep(time.Second)

@@ -24,7 +24,9 @@ func benchServer(b *testing.B, rows int) (*testCluster, *testNode) {
 	for i := 0; i < rows; i += 500 {
 		batch := &kvpb.BatchRequest{}
 		for j := range 500 {
-			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: benchKey(i + j), Value: make([]byte, 100)})
+			batch.Requests = append(batch.Requests, kvpb.Request{
+				Kind: kvpb.Put, Key: benchKey(i + j), Value: make([]byte, 100),
+			})
 		}
 		if _, err := n.server.Send(ctx, batch); err != nil {
 			b.Fatal(err)
@@ -46,7 +48,9 @@ func BenchmarkGet(b *testing.B) {
 			}
 			txn := newTxn(n, 1, "\x04")
 			txn.Key = nil
-			batch := &kvpb.BatchRequest{Header: kvpb.Header{Txn: txn}, Requests: []kvpb.Request{{Kind: kvpb.Get, Key: benchKey(4321)}}}
+			batch := &kvpb.BatchRequest{
+				Header: kvpb.Header{Txn: txn}, Requests: []kvpb.Request{{Kind: kvpb.Get, Key: benchKey(4321)}},
+			}
 			b.ReportAllocs()
 			for b.Loop() {
 				if _, err := n.server.Send(context.Background(), batch); err != nil {
@@ -59,7 +63,9 @@ func BenchmarkGet(b *testing.B) {
 
 func BenchmarkScan100(b *testing.B) {
 	_, n := benchServer(b, 10_000)
-	batch := &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: benchKey(4000), EndKey: benchKey(4100)}}}
+	batch := &kvpb.BatchRequest{
+		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: benchKey(4000), EndKey: benchKey(4100)}},
+	}
 	for _, kind := range []kvpb.Kind{kvpb.Scan, kvpb.ReverseScan} {
 		batch.Requests[0].Kind = kind
 		b.Run(map[kvpb.Kind]string{kvpb.Scan: "forward", kvpb.ReverseScan: "reverse"}[kind], func(b *testing.B) {

@@ -195,7 +195,8 @@ func (s *Server) oldRecords(from, end []byte, now hlc.Timestamp) (old oldEntries
 				old.ended = append(old.ended, t)
 			}
 		case 'a':
-			if value := iter.Value(); len(value) == 8 && int64(binary.BigEndian.Uint64(value))+int64(markerAge) < now.WallTime {
+			if value := iter.Value(); len(value) == 8 &&
+				int64(binary.BigEndian.Uint64(value))+int64(markerAge) < now.WallTime {
 				old.markers = append(old.markers, bytes.Clone(key))
 			}
 		}

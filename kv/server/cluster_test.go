@@ -40,7 +40,9 @@ func (c *testCluster) gossip() (stop func()) {
 // ranges returns the descriptors in the directory of ranges, in order.
 func (c *testCluster) ranges(ctx context.Context) []kvpb.RangeDescriptor {
 	c.t.Helper()
-	r, err := c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: keys.MetaMin, EndKey: keys.MetaMax}}})
+	r, err := c.Send(ctx, &kvpb.BatchRequest{
+		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: keys.MetaMin, EndKey: keys.MetaMax}},
+	})
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -113,7 +115,10 @@ func (c *testCluster) checkReplicas(ctx context.Context) {
 	c.await("the directory tells of the ranges as they are", time.Minute, func() bool { return c.published(ctx) })
 	for _, d := range c.ranges(ctx) {
 		// Nothing is half done then, and no time passes until all is looked at.
-		c.await("the replicas have applied the same", time.Minute, func() bool { synctest.Wait(); return c.appliedAlike(d.Range) })
+		c.await("the replicas have applied the same", time.Minute, func() bool {
+			synctest.Wait()
+			return c.appliedAlike(d.Range)
+		})
 		sums := map[string][]kvpb.StoreID{}
 		for _, n := range c.running() {
 			raft, ok := n.server.store.Replica(d.Range)
@@ -133,7 +138,8 @@ func (c *testCluster) checkReplicas(ctx context.Context) {
 			// Writes beside a split may be counted on its wrong side; locks never.
 			kept := raft.Statistics()
 			near := func(a, b int64) bool { return max(a, b)-min(a, b) <= 10 }
-			if kept.LockCount != actual.LockCount || !near(kept.LiveCount, actual.LiveCount) || !near(kept.VersionCount, actual.VersionCount) {
+			if kept.LockCount != actual.LockCount || !near(kept.LiveCount, actual.LiveCount) ||
+				!near(kept.VersionCount, actual.VersionCount) {
 				c.t.Errorf("range %d on store %d: statistics %+v, content %+v", d.Range, n.id, kept, actual)
 			}
 		}
@@ -280,7 +286,11 @@ func TestDrainGivesLeasesAway(t *testing.T) {
 		c.start(3, nil)
 		stop := c.gossip()
 		for _, key := range []string{"\x04d", "\x04m"} {
-			if _, err := c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.AdminSplit, Key: []byte(key), Admin: &kvpb.AdminArgs{SplitKey: []byte(key)}}}}); err != nil {
+			if _, err := c.Send(ctx, &kvpb.BatchRequest{
+				Requests: []kvpb.Request{
+					{Kind: kvpb.AdminSplit, Key: []byte(key), Admin: &kvpb.AdminArgs{SplitKey: []byte(key)}},
+				},
+			}); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -100,7 +100,8 @@ func (s *Server) correctStatistics(ctx context.Context, raft *raftstore.Replica,
 		return nil
 	}
 	if drift.LockCount != 0 {
-		s.Logger.Error("a range's number of locks was counted wrong", "range", raft.Range(), "counted", have.LockCount, "found", want.LockCount)
+		s.Logger.Error("a range's number of locks was counted wrong", "range", raft.Range(), "counted", have.LockCount,
+			"found", want.LockCount)
 	} else {
 		s.Logger.Info("a range's statistics have drifted; they are put right", "range", raft.Range(), "drift", drift)
 	}

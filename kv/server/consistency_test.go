@@ -60,7 +60,9 @@ func corruptAndAwait(t *testing.T, leaseholder bool) {
 	}
 	raft, _ := victim.server.store.ReplicaFor([]byte("\x04k"))
 	d, before := raft.Descriptor(), raft.Self().Replica
-	if err := victim.engines.State.Set(engine.AppendKey(nil, []byte("\x04k07x")), []byte("corrupted"), pebble.NoSync); err != nil {
+	if err := victim.engines.State.Set(
+		engine.AppendKey(nil, []byte("\x04k07x")), []byte("corrupted"), pebble.NoSync,
+	); err != nil {
 		t.Fatal(err)
 	}
 	if leaseholder {

@@ -14,11 +14,15 @@ func TestCountersAreStoredAhead(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		key := []byte("\x04counter")
 		draw := func(a kvpb.DrawArgs) (last, taken int64) {
-			response := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Draw, Key: key, Draw: &a}}}))
+			response := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{
+				Requests: []kvpb.Request{{Kind: kvpb.Draw, Key: key, Draw: &a}},
+			}))
 			return response.Responses[0].Int, response.Responses[0].NumKeys
 		}
 		put := func(value byte) {
-			if _, err := c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: key, Value: []byte{7: value}}}}); err != nil {
+			if _, err := c.Send(ctx, &kvpb.BatchRequest{
+				Requests: []kvpb.Request{{Kind: kvpb.Put, Key: key, Value: []byte{7: value}}},
+			}); err != nil {
 				c.t.Fatal(err)
 			}
 		}

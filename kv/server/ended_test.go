@@ -45,7 +45,10 @@ func intentsInNobodysWay(commit bool) func(c *testCluster, n *testNode, ctx cont
 		for at := 0; at < len(pairs); at += keys / 5 {
 			x = must[*kvpb.Transaction](c.t)(c.lay(ctx, x, pairs[at:at+keys/5]...))
 		}
-		x.LockSpans = []kvpb.Span{{Key: []byte("\x04a")}, {Key: []byte("\x04n"), EndKey: []byte("\x04o")}, {Key: []byte("\x04s"), EndKey: []byte("\x04t")}}
+		x.LockSpans = []kvpb.Span{
+			{Key: []byte("\x04a")}, {Key: []byte("\x04n"), EndKey: []byte("\x04o")},
+			{Key: []byte("\x04s"), EndKey: []byte("\x04t")},
+		}
 		ended := must[*kvpb.Transaction](c.t)(c.end(ctx, x, commit))
 		want := 0
 		if commit {
@@ -55,8 +58,12 @@ func intentsInNobodysWay(commit bool) func(c *testCluster, n *testNode, ctx cont
 		began := time.Now()
 		scan := func(kind kvpb.Kind) int {
 			sum := 0
-			for _, span := range []kvpb.Span{{Key: []byte("\x04m"), EndKey: []byte("\x04s")}, {Key: []byte("\x04s"), EndKey: []byte("\x04z")}} {
-				response := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kind, Key: span.Key, EndKey: span.EndKey}}}))
+			for _, span := range []kvpb.Span{
+				{Key: []byte("\x04m"), EndKey: []byte("\x04s")}, {Key: []byte("\x04s"), EndKey: []byte("\x04z")},
+			} {
+				response := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{
+					Requests: []kvpb.Request{{Kind: kind, Key: span.Key, EndKey: span.EndKey}},
+				}))
 				sum += len(response.Responses[0].Rows)
 			}
 			return sum
@@ -79,7 +86,9 @@ func intentsInNobodysWay(commit bool) func(c *testCluster, n *testNode, ctx cont
 		// Writers replace them, locking reads take them.
 		y := newTxn(n, 2, "\x04n000")
 		y.Sequence = 1000 // as read does
-		value := must[string](c.t)(c.read(ctx, y, "\x04n002", func(b *kvpb.BatchRequest) { b.Requests[0].Lock = kvpb.LockUpdate }))
+		value := must[string](c.t)(c.read(ctx, y, "\x04n002", func(b *kvpb.BatchRequest) {
+			b.Requests[0].Lock = kvpb.LockUpdate
+		}))
 		if (value == "x") != commit {
 			c.t.Errorf("a locking read found %q", value)
 		}
@@ -95,7 +104,9 @@ func intentsInNobodysWay(commit bool) func(c *testCluster, n *testNode, ctx cont
 
 		// What is resolved in the end is what has been read.
 		for _, span := range x.LockSpans[1:] {
-			if err := n.server.sendResolutions(ctx, appendResolutions(nil, []kvpb.Span{span}, ended, false)); err != nil {
+			if err := n.server.sendResolutions(
+				ctx, appendResolutions(nil, []kvpb.Span{span}, ended, false),
+			); err != nil {
 				c.t.Fatal(err)
 			}
 		}

@@ -99,7 +99,8 @@ func (x *execution) open(from pebble.Reader, hasLocks bool) error {
 	if threshold := *r.gcThreshold.Load(); !threshold.IsEmpty() && x.readAt.Less(threshold) && x.shape.touchesKeys {
 		return &kvpb.BatchTimestampBeforeGCError{Timestamp: x.readAt, Threshold: threshold}
 	}
-	if x.txn != nil && r.knowsAborted(x.id) && !rule.Broken(rule.AbortedStaysAborted) && !(x.shape.end != nil && !x.shape.end.Commit) {
+	if x.txn != nil && r.knowsAborted(x.id) && !rule.Broken(rule.AbortedStaysAborted) &&
+		!(x.shape.end != nil && !x.shape.end.Commit) {
 		return &kvpb.TransactionAbortedError{Reason: kvpb.AbortSpanRecord}
 	}
 	return nil
@@ -838,5 +839,7 @@ func decodeTimestamp(b []byte) (hlc.Timestamp, error) {
 	if len(b) != 12 {
 		return hlc.Timestamp{}, errors.New("malformed timestamp")
 	}
-	return hlc.Timestamp{WallTime: int64(binary.BigEndian.Uint64(b)), Logical: int32(binary.BigEndian.Uint32(b[8:]))}, nil
+	return hlc.Timestamp{
+		WallTime: int64(binary.BigEndian.Uint64(b)), Logical: int32(binary.BigEndian.Uint32(b[8:])),
+	}, nil
 }

@@ -93,7 +93,9 @@ func TestFollowersLeaveIntentsToTheLeaseholder(t *testing.T) {
 		writer := newTxn(n, 7, "\x04a")
 		send := func(q kvpb.Request) {
 			t.Helper()
-			if _, err := n.router.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: writer}, Requests: []kvpb.Request{q}}); err != nil {
+			if _, err := n.router.Send(ctx, &kvpb.BatchRequest{
+				Header: kvpb.Header{Txn: writer}, Requests: []kvpb.Request{q},
+			}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -104,7 +106,12 @@ func TestFollowersLeaveIntentsToTheLeaseholder(t *testing.T) {
 		c.expectAsOf(t, "before an intent", "\x04a", writer.MinTimestamp.Prev(), "", 2)
 		// The record is elsewhere for all that followers know: the commit leaves the intent.
 		writer.Key = []byte("\x04c")
-		send(kvpb.Request{Kind: kvpb.EndTxn, Key: writer.Key, EndTxn: &kvpb.EndTxnArgs{Commit: true, LockSpans: []kvpb.Span{{Key: []byte("\x04a"), EndKey: []byte("\x04b")}}}})
+		send(kvpb.Request{
+			Kind: kvpb.EndTxn, Key: writer.Key,
+			EndTxn: &kvpb.EndTxnArgs{
+				Commit: true, LockSpans: []kvpb.Span{{Key: []byte("\x04a"), EndKey: []byte("\x04b")}},
+			},
+		})
 		c.expectAsOf(t, "a committed intent", "\x04a", laid, "laid", 0)
 		stop()
 	})
@@ -117,7 +124,9 @@ func TestWritesGoAboveWhatIsClosed(t *testing.T) {
 		ctx := testContext(t)
 		n := c.running()
 		slow := n[1].db.Begin(txn.Options{Name: "slow"})
-		if _, err := slow.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04other")}}}); err != nil {
+		if _, err := slow.Send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04other")}},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		began := slow.ReadTimestamp()
@@ -130,7 +139,9 @@ func TestWritesGoAboveWhatIsClosed(t *testing.T) {
 		if c.followed() == 0 {
 			t.Error("no follower has answered")
 		}
-		if _, err := slow.Send(ctx, &txn.Batch{Commit: true, Requests: []kvpb.Request{{Kind: kvpb.Put, Key: []byte("\x04a"), Value: []byte("late")}}}); err != nil {
+		if _, err := slow.Send(ctx, &txn.Batch{
+			Commit: true, Requests: []kvpb.Request{{Kind: kvpb.Put, Key: []byte("\x04a"), Value: []byte("late")}},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		if at := slow.CommitTimestamp(); at.Less(began.Add(closing.Slack)) {
@@ -164,7 +175,8 @@ func TestFollowersKeepToTheGCThreshold(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		now := n[0].clock.Now()
 		if _, err := c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Timestamp: now}, Requests: []kvpb.Request{
-			{Kind: kvpb.GarbageCollect, Key: []byte("\x04"), EndKey: []byte("\x05"), RefreshFrom: now.Add(-5 * time.Second)}}}); err != nil {
+			{Kind: kvpb.GarbageCollect, Key: []byte("\x04"), EndKey: []byte("\x05"),
+				RefreshFrom: now.Add(-5 * time.Second)}}}); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Second)
@@ -210,7 +222,9 @@ func TestLongTransactionsLookAtTheirReadsOnce(t *testing.T) {
 		sender := &refreshCounter{Sender: n.router, pass: closeMore}
 		db := txn.NewDB(txn.Config{Sender: sender, Clock: n.clock, Node: 1})
 		long := db.Begin(txn.Options{Name: "long"})
-		if _, err := long.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04read")}}}); err != nil {
+		if _, err := long.Send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04read")}},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(closing.DefaultLag + time.Second)

@@ -42,7 +42,8 @@ func (s *Server) policyFor(ctx context.Context, r *replica) (*retention.Policy, 
 	s.retention.loading.Lock()
 	defer s.retention.loading.Unlock()
 	now := s.Clock.Now()
-	if p := s.retention.policy.Load(); p != nil && at.LessEq(p.ReadAt) && now.WallTime-p.ReadAt.WallTime < int64(policyAge) {
+	if p := s.retention.policy.Load(); p != nil && at.LessEq(p.ReadAt) &&
+		now.WallTime-p.ReadAt.WallTime < int64(policyAge) {
 		return p, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, policyLoad)
@@ -185,7 +186,8 @@ func (x *execution) collectGarbage(r *kvpb.Request, a *kvpb.Response) error {
 var errPolicyOutdated = &kvpb.UnavailableError{Cause: "what must be kept has to be read anew"}
 
 func (r *replica) writeGCThreshold(w engine.Writer) error {
-	return w.Set(engine.AppendKey(nil, keys.GCThreshold(r.raft.Descriptor().Start)), appendTimestamp(nil, *r.gcThreshold.Load()), nil)
+	return w.Set(engine.AppendKey(nil, keys.GCThreshold(r.raft.Descriptor().Start)),
+		appendTimestamp(nil, *r.gcThreshold.Load()), nil)
 }
 
 // advanceGC raises the threshold for a collection by a policy that was loaded

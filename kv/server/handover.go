@@ -184,7 +184,9 @@ func (s *Server) passOn(ctx context.Context, raft *raftstore.Replica) (state []b
 	state = protowire.AppendBytes(nil, held)
 	state = protowire.AppendBytes(state, appendTimestamp(nil, since))
 	tell := func(t kvpb.TxnMeta, status kvpb.TxnStatus, at hlc.Timestamp) {
-		known := kvpb.Transaction{Status: status, TxnMeta: kvpb.TxnMeta{ID: t.ID, Anchored: t.Heard(), WriteTimestamp: at}}
+		known := kvpb.Transaction{
+			Status: status, TxnMeta: kvpb.TxnMeta{ID: t.ID, Anchored: t.Heard(), WriteTimestamp: at},
+		}
 		state = protowire.AppendBytes(state, known.Append(nil))
 	}
 	for _, known := range latest {

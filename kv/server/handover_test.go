@@ -111,9 +111,11 @@ func TestASettledCommitSaysWhen(t *testing.T) {
 		for _, store := range []kvpb.StoreID{1, 2, 3} {
 			c.transferLease(ctx, key, store)
 			settled := must[*kvpb.BatchResponse](t)(c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{
-				{Kind: kvpb.RecoverTxn, Key: x.Key, Push: &kvpb.PushArgs{Pushee: x.TxnMeta, Recover: kvpb.RecoverSettle}}}})).Responses[0].Txn
+				{Kind: kvpb.RecoverTxn, Key: x.Key,
+					Push: &kvpb.PushArgs{Pushee: x.TxnMeta, Recover: kvpb.RecoverSettle}}}})).Responses[0].Txn
 			if settled.Status != kvpb.Committed || settled.WriteTimestamp != at {
-				t.Errorf("store %d says %v at %s; it has committed at %s", store, settled.Status, settled.WriteTimestamp, at)
+				t.Errorf("store %d says %v at %s; it has committed at %s", store, settled.Status,
+					settled.WriteTimestamp, at)
 			}
 		}
 	})
@@ -132,12 +134,17 @@ func TestDecisionsFollowTheLease(t *testing.T) {
 			t.Helper()
 			pusher := newTxn(node, 'p', key)
 			pusher.Priority = 10
-			must[*kvpb.BatchResponse](t)(c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.PushTxn, Key: x.Key,
-				Push: &kvpb.PushArgs{Pushee: x.TxnMeta, Pusher: pusher.TxnMeta, Type: how, PushTo: to}}}}))
+			must[*kvpb.BatchResponse](t)(c.Send(ctx, &kvpb.BatchRequest{
+				Requests: []kvpb.Request{{
+					Kind: kvpb.PushTxn, Key: x.Key,
+					Push: &kvpb.PushArgs{Pushee: x.TxnMeta, Pusher: pusher.TxnMeta, Type: how, PushTo: to},
+				}},
+			}))
 		}
 		others := func() { // more than are remembered
 			for i := range maxDecisions + 1 {
-				must[*kvpb.BatchResponse](t)(c.Send(ctx, commitBatch(newTxn(node, 'o', key), key, fmt.Sprint("other", i))))
+				must[*kvpb.BatchResponse](t)(
+					c.Send(ctx, commitBatch(newTxn(node, 'o', key), key, fmt.Sprint("other", i))))
 			}
 		}
 		for _, far := range []bool{false, true} { // the lease moves twice
@@ -207,8 +214,12 @@ func TestNobodyVouchesForAnothersDecisions(t *testing.T) {
 		time.Sleep(raftstore.LeaseDuration) // it would keep others from the lease
 		pusher := newTxn(c.running()[0], 'p', key)
 		pusher.Priority = 10
-		must[*kvpb.BatchResponse](t)(c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.PushTxn, Key: aborted.Key,
-			Push: &kvpb.PushArgs{Pushee: aborted.TxnMeta, Pusher: pusher.TxnMeta, Type: kvpb.PushAbort}}}}))
+		must[*kvpb.BatchResponse](t)(c.Send(ctx, &kvpb.BatchRequest{
+			Requests: []kvpb.Request{{
+				Kind: kvpb.PushTxn, Key: aborted.Key,
+				Push: &kvpb.PushArgs{Pushee: aborted.TxnMeta, Pusher: pusher.TxnMeta, Type: kvpb.PushAbort},
+			}},
+		}))
 		c.stop(c.running()[1], true)
 		given := false
 		c.await("a leader gives the lease away", time.Minute, func() bool {
@@ -239,8 +250,12 @@ func TestWhatWasForgottenStaysDecided(t *testing.T) {
 		ended := &first.server.ended
 		push := func(x *kvpb.Transaction, to hlc.Timestamp) *kvpb.Transaction {
 			t.Helper()
-			return must[*kvpb.BatchResponse](t)(c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.PushTxn, Key: x.Key,
-				Push: &kvpb.PushArgs{Pushee: x.TxnMeta, Type: kvpb.PushTimestamp, PushTo: to}}}})).Responses[0].Txn
+			return must[*kvpb.BatchResponse](t)(c.Send(ctx, &kvpb.BatchRequest{
+				Requests: []kvpb.Request{{
+					Kind: kvpb.PushTxn, Key: x.Key,
+					Push: &kvpb.PushArgs{Pushee: x.TxnMeta, Type: kvpb.PushTimestamp, PushTo: to},
+				}},
+			})).Responses[0].Txn
 		}
 
 		c.transferLease(ctx, key, 1)
@@ -286,10 +301,13 @@ func TestNobodyIsSparedByAnEarlierLease(t *testing.T) {
 			sequence int64
 			end      string
 			may      bool
-		}{{2, "\x04m", true}, {3, "\x04l", true}, {4, "\x04m", false}, {5, "\x04m", true}, {7, "\x04m", false}} { // the sixth was another's
+		}{{2, "\x04m", true}, {3, "\x04l", true}, {4, "\x04m", false}, {5, "\x04m", true}, {7, "\x04m", false}} {
+			// the sixth was another's
 			r.spared.Store(&spared{x.ID: {}})
 			d := &kvpb.RangeDescriptor{End: []byte(step.end)}
-			if err := r.prepareDecisions(&raftstore.Lease{Sequence: step.sequence, Start: n.clock.Now()}, d); err != nil {
+			if err := r.prepareDecisions(
+				&raftstore.Lease{Sequence: step.sequence, Start: n.clock.Now()}, d,
+			); err != nil {
 				c.t.Fatal(err)
 			}
 			if may, _ := r.mayRecord(&x.TxnMeta, *r.since.Load()); may != step.may {

@@ -45,7 +45,8 @@ const (
 
 // newKeySet returns an empty set of keys.
 func newKeySet() *btree.BTreeG[[]byte] {
-	return btree.NewBTreeGOptions(func(a, b []byte) bool { return bytes.Compare(a, b) < 0 }, btree.Options{NoLocks: true})
+	return btree.NewBTreeGOptions(func(a, b []byte) bool { return bytes.Compare(a, b) < 0 },
+		btree.Options{NoLocks: true})
 }
 
 // load takes the place of what was known, for a lease.

@@ -101,7 +101,8 @@ func (s *splitSample) key(d *kvpb.RangeDescriptor) []byte {
 	bestScore := 2.0
 	for _, c := range s.candidates {
 		total := float64(c.left + c.right + c.cut)
-		if total < enoughRequests || !d.Contains(c.key) || bytes.Equal(c.key, d.Start) || bytes.Compare(c.key, keys.SystemMin) < 0 {
+		if total < enoughRequests || !d.Contains(c.key) || bytes.Equal(c.key, d.Start) ||
+			bytes.Compare(c.key, keys.SystemMin) < 0 {
 			continue
 		}
 		cut, imbalance := float64(c.cut)/total, float64(max(c.left, c.right)-min(c.left, c.right))/total

@@ -36,7 +36,11 @@ func TestSplitSample(t *testing.T) {
 			i := random.IntN(1000)
 			return kvpb.Span{Key: key(i), EndKey: key(i + 10)}
 		}, 200, 800},
-		{"skewed", 20000, func() kvpb.Span { return point(int(1000 * random.Float64() * random.Float64() * random.Float64())) }, 20, 300},
+		{
+			"skewed", 20000,
+			func() kvpb.Span { return point(int(1000 * random.Float64() * random.Float64() * random.Float64())) }, 20,
+			300,
+		},
 	} {
 		s := newSplitSample(3)
 		for range x.requests {
@@ -107,7 +111,9 @@ func TestSplitByLoad(t *testing.T) {
 			}
 			for range 100 {
 				key := fmt.Appendf(nil, "\x04k%03d", random.IntN(1000))
-				if _, err := n.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: key, Value: []byte("v")}}}); err != nil {
+				if _, err := n.router.Send(ctx, &kvpb.BatchRequest{
+					Requests: []kvpb.Request{{Kind: kvpb.Put, Key: key, Value: []byte("v")}},
+				}); err != nil {
 					t.Fatal(err)
 				}
 				time.Sleep(10 * time.Millisecond)

@@ -133,7 +133,8 @@ func (s *Server) gather(ctx context.Context, r *replica) (*replica, error) {
 			request.Admin.Targets = []kvpb.ReplicaTarget{{Node: s.Node, Store: s.Store}}
 			for _, m := range left.Replicas {
 				if m.Store != s.Store {
-					request.Admin.Targets = append(request.Admin.Targets, kvpb.ReplicaTarget{Node: m.Node, Store: m.Store})
+					request.Admin.Targets = append(request.Admin.Targets,
+						kvpb.ReplicaTarget{Node: m.Node, Store: m.Store})
 				}
 			}
 		case info.Leaseholder.Store != s.Store:
@@ -145,7 +146,9 @@ func (s *Server) gather(ctx context.Context, r *replica) (*replica, error) {
 			}
 			return s.take(raft), nil
 		}
-		_, err = s.Router.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Gateway: s.Node}, Requests: []kvpb.Request{request}})
+		_, err = s.Router.Send(ctx, &kvpb.BatchRequest{
+			Header: kvpb.Header{Gateway: s.Node}, Requests: []kvpb.Request{request},
+		})
 		if err != nil {
 			return nil, err
 		}
@@ -161,7 +164,8 @@ func (s *Server) leaseInfo(ctx context.Context, key []byte) (kvpb.RangeInfo, kvp
 	case err != nil:
 		return kvpb.RangeInfo{}, kvpb.RangeStatistics{}, err
 	case len(response.Ranges) == 0 || response.Responses[0].Stats == nil:
-		return kvpb.RangeInfo{}, kvpb.RangeStatistics{}, &kvpb.UnavailableError{Cause: "a range does not say what it is"}
+		return kvpb.RangeInfo{}, kvpb.RangeStatistics{},
+			&kvpb.UnavailableError{Cause: "a range does not say what it is"}
 	}
 	return response.Ranges[0], *response.Responses[0].Stats, nil
 }
@@ -253,7 +257,9 @@ func (s *Server) joinRangeState(batch *pebble.Batch, left, right *kvpb.RangeDesc
 		return err
 	}
 	if mine.Less(threshold) {
-		if err := batch.Set(engine.AppendKey(nil, keys.GCThreshold(left.Start)), appendTimestamp(nil, threshold), nil); err != nil {
+		if err := batch.Set(
+			engine.AppendKey(nil, keys.GCThreshold(left.Start)), appendTimestamp(nil, threshold), nil,
+		); err != nil {
 			return err
 		}
 	}
@@ -263,7 +269,8 @@ func (s *Server) joinRangeState(batch *pebble.Batch, left, right *kvpb.RangeDesc
 	if err := s.dropOldMarks(batch, left.Start, at); err != nil {
 		return err
 	}
-	return batch.Set(engine.AppendKey(nil, keys.MergeMark(left.Start, int64(right.Range))), binary.BigEndian.AppendUint64(nil, uint64(at.WallTime)), nil)
+	return batch.Set(engine.AppendKey(nil, keys.MergeMark(left.Start, int64(right.Range))),
+		binary.BigEndian.AppendUint64(nil, uint64(at.WallTime)), nil)
 }
 
 // dropOldMarks removes the marks of merges long ago.
@@ -276,7 +283,8 @@ func (s *Server) dropOldMarks(batch *pebble.Batch, start []byte, now hlc.Timesta
 	}
 	defer iter.Close()
 	for iter.First(); iter.Valid(); iter.Next() {
-		if value := iter.Value(); len(value) != 8 || int64(binary.BigEndian.Uint64(value))+int64(markAge) > now.WallTime {
+		if value := iter.Value(); len(value) != 8 ||
+			int64(binary.BigEndian.Uint64(value))+int64(markAge) > now.WallTime {
 			continue
 		}
 		if err := batch.Delete(bytes.Clone(iter.Key()), nil); err != nil {
@@ -346,11 +354,15 @@ func (r *replica) inherit(since hlc.Timestamp, end []byte) {
 // adminSettleMerge answers the leaseholder of a frozen range: whether the range
 // that holds the key of the request has subsumed it. If not, it never will under
 // the freeze that is asked about.
-func (s *Server) adminSettleMerge(ctx context.Context, r *replica, key []byte, args *kvpb.AdminArgs) (merged bool, err error) {
+func (s *Server) adminSettleMerge(
+	ctx context.Context, r *replica, key []byte, args *kvpb.AdminArgs,
+) (merged bool, err error) {
 	for {
 		d := r.raft.Descriptor()
 		if !d.Contains(key) {
-			return false, &kvpb.RangeKeyMismatchError{Requested: kvpb.Span{Key: key}, Ranges: []kvpb.RangeInfo{{Descriptor: *d}}}
+			return false, &kvpb.RangeKeyMismatchError{
+				Requested: kvpb.Span{Key: key}, Ranges: []kvpb.RangeInfo{{Descriptor: *d}},
+			}
 		}
 		if merged, err = s.merged(key, args.Range); merged || err != nil {
 			return merged, err
@@ -395,9 +407,10 @@ func (s *Server) settle(ctx context.Context, r *replica) (again time.Duration, e
 	if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil {
 		return 0, err
 	}
-	response, err := s.Router.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Gateway: s.Node}, Requests: []kvpb.Request{
-		{Kind: kvpb.AdminSettleMerge, Key: frozen.LeftStart,
-			Admin: &kvpb.AdminArgs{Range: r.raft.Range(), Left: frozen.Left, Generation: frozen.LeftGeneration}}}})
+	response, err := s.Router.Send(ctx,
+		&kvpb.BatchRequest{Header: kvpb.Header{Gateway: s.Node}, Requests: []kvpb.Request{
+			{Kind: kvpb.AdminSettleMerge, Key: frozen.LeftStart,
+				Admin: &kvpb.AdminArgs{Range: r.raft.Range(), Left: frozen.Left, Generation: frozen.LeftGeneration}}}})
 	if err != nil {
 		return 0, err
 	}
@@ -455,11 +468,15 @@ func (s *Server) considerMerge(raft *raftstore.Replica) {
 	switch d, stats := raft.Descriptor(), raft.Statistics(); {
 	case raft.Frozen() != nil:
 		s.queues.merge.addAfter(d.Range, settleAfter)
-	case s.MergeAfter < 0 || !mayMergeAt(d.End) || stats.KeyBytes+stats.ValueBytes >= s.MaxRangeBytes/mergeSizePart || !s.Version.Active(version.Merges):
+	case s.MergeAfter < 0 || !mayMergeAt(d.End) || stats.KeyBytes+stats.ValueBytes >= s.MaxRangeBytes/mergeSizePart ||
+		!s.Version.Active(version.Merges):
 	default:
 		if right, ok := s.store.ReplicaFor(d.End); ok {
 			other := right.Statistics()
-			if !mayMerge(d, right.Descriptor(), stats.KeyBytes+stats.ValueBytes+other.KeyBytes+other.ValueBytes, 0, s.MaxRangeBytes, 0) {
+			if !mayMerge(
+				d, right.Descriptor(), stats.KeyBytes+stats.ValueBytes+other.KeyBytes+other.ValueBytes, 0,
+				s.MaxRangeBytes, 0,
+			) {
 				return
 			}
 		}
@@ -487,7 +504,10 @@ func (s *Server) keepMerged(ctx context.Context, id kvpb.RangeID) (again time.Du
 			return err
 		}
 		bytes := mine.KeyBytes + mine.ValueBytes + other.KeyBytes + other.ValueBytes
-		if !mayMerge(r.raft.Descriptor(), &info.Descriptor, bytes, weightedLoad(mine.Reads+other.Reads, mine.Writes+other.Writes), s.MaxRangeBytes, s.SplitRate) {
+		if !mayMerge(
+			r.raft.Descriptor(), &info.Descriptor, bytes,
+			weightedLoad(mine.Reads+other.Reads, mine.Writes+other.Writes), s.MaxRangeBytes, s.SplitRate,
+		) {
 			return nil
 		}
 		if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil {

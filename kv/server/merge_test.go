@@ -38,7 +38,9 @@ func (s *reshaper) turn(ctx context.Context, n *testNode, random *rand.Rand) {
 }
 
 func splitAt(ctx context.Context, n *testNode, key []byte) error {
-	_, err := n.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.AdminSplit, Key: key, Admin: &kvpb.AdminArgs{SplitKey: key}}}})
+	_, err := n.router.Send(ctx, &kvpb.BatchRequest{
+		Requests: []kvpb.Request{{Kind: kvpb.AdminSplit, Key: key, Admin: &kvpb.AdminArgs{SplitKey: key}}},
+	})
 	return err
 }
 
@@ -46,7 +48,9 @@ func splitAt(ctx context.Context, n *testNode, key []byte) error {
 func mergeAt(ctx context.Context, n *testNode, key []byte) error {
 	before := append([]byte(nil), key...)
 	before[len(before)-1]-- // no bound lies in between
-	_, err := n.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.AdminMerge, Key: before, Admin: &kvpb.AdminArgs{SplitKey: key}}}})
+	_, err := n.router.Send(ctx, &kvpb.BatchRequest{
+		Requests: []kvpb.Request{{Kind: kvpb.AdminMerge, Key: before, Admin: &kvpb.AdminArgs{SplitKey: key}}},
+	})
 	return err
 }
 
@@ -92,7 +96,9 @@ func TestMergeWhileClientsWrite(t *testing.T) {
 				n := c.running()[w%3]
 				for i := 0; !done.Load(); i++ {
 					key := fmt.Appendf(nil, "\x04%c%05d", "aeim"[i%4], w*10000+i)
-					_, err := n.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: key, Value: []byte("v")}}})
+					_, err := n.router.Send(ctx, &kvpb.BatchRequest{
+						Requests: []kvpb.Request{{Kind: kvpb.Put, Key: key, Value: []byte("v")}},
+					})
 					if err != nil {
 						t.Errorf("a write failed: %v", err)
 					}
@@ -122,7 +128,9 @@ func TestMergeWhileClientsWrite(t *testing.T) {
 		}
 		t.Logf("%d writes", writes.Load())
 		rows := 0
-		response, err := first.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: keys.TableMin, EndKey: keys.TableMax}}})
+		response, err := first.router.Send(ctx, &kvpb.BatchRequest{
+			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: keys.TableMin, EndKey: keys.TableMax}},
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -147,8 +155,14 @@ func TestAbandonedMergeIsSettled(t *testing.T) {
 		if err := splitAt(ctx, first, []byte("\x04m")); err != nil {
 			t.Fatal(err)
 		}
-		c.await("two ranges have three replicas", time.Minute, func() bool { return c.replicated(ctx, 3) && len(c.ranges(ctx)) == 2 })
-		_, err := first.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.AdminTransferLease, Key: []byte("\x04a"), Admin: &kvpb.AdminArgs{Store: 1}}}})
+		c.await("two ranges have three replicas", time.Minute, func() bool {
+			return c.replicated(ctx, 3) && len(c.ranges(ctx)) == 2
+		})
+		_, err := first.router.Send(ctx, &kvpb.BatchRequest{
+			Requests: []kvpb.Request{
+				{Kind: kvpb.AdminTransferLease, Key: []byte("\x04a"), Admin: &kvpb.AdminArgs{Store: 1}},
+			},
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -168,7 +182,9 @@ func TestAbandonedMergeIsSettled(t *testing.T) {
 		cancelShort()
 		fs := c.stop(first, true)
 		begin := time.Now()
-		if _, err := c.running()[0].router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: []byte("\x04z"), Value: []byte("late")}}}); err != nil {
+		if _, err := c.running()[0].router.Send(ctx, &kvpb.BatchRequest{
+			Requests: []kvpb.Request{{Kind: kvpb.Put, Key: []byte("\x04z"), Value: []byte("late")}},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		t.Logf("a write to the frozen range succeeded %s after the crash", time.Since(begin))
@@ -269,7 +285,9 @@ func TestSmallColdRangesAreMerged(t *testing.T) {
 		c.await("ranges were split by size", time.Minute, func() bool { return len(c.ranges(ctx)) > 5 })
 		// Most rows go, for good once their garbage is collected.
 		for i := range 300 {
-			if _, err := c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: fmt.Appendf(nil, "\x04k%04d", i)}}}); err != nil {
+			if _, err := c.Send(ctx, &kvpb.BatchRequest{
+				Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: fmt.Appendf(nil, "\x04k%04d", i)}},
+			}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -282,7 +300,9 @@ func TestSmallColdRangesAreMerged(t *testing.T) {
 		if all := c.ranges(ctx); !all[1].Sticky || string(all[1].Start) != "\x04p" {
 			t.Errorf("ranges %+v", all)
 		}
-		if _, err := first.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.AdminUnsplit, Key: []byte("\x04p")}}}); err != nil {
+		if _, err := first.router.Send(ctx, &kvpb.BatchRequest{
+			Requests: []kvpb.Request{{Kind: kvpb.AdminUnsplit, Key: []byte("\x04p")}},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		c.await("one range is left", 20*time.Minute, func() bool { return len(c.ranges(ctx)) == 1 })

@@ -133,7 +133,8 @@ func (s *Server) countUsed() int {
 func (s *Server) letGoOf(r *replica) (gone bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if r.users.Load() != 0 || s.replicas[r.raft.Range()] != r || !r.locks.Empty() || !r.intents.canReload(r.ready.Load()) {
+	if r.users.Load() != 0 || s.replicas[r.raft.Range()] != r || !r.locks.Empty() ||
+		!r.intents.canReload(r.ready.Load()) {
 		return false
 	}
 	s.dropLocked(r)

@@ -41,8 +41,9 @@ func TestReadsStayKnownWhenAReplicaIsLetGo(t *testing.T) {
 			if n.isPresent(key) {
 				c.t.Fatalf("the replica of %q is still there", key)
 			}
-			response, err := n.router.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: x}, Requests: []kvpb.Request{
-				{Kind: kvpb.Put, Key: []byte(key), Value: []byte("2"), Sequence: 1}}})
+			response, err := n.router.Send(ctx,
+				&kvpb.BatchRequest{Header: kvpb.Header{Txn: x}, Requests: []kvpb.Request{
+					{Kind: kvpb.Put, Key: []byte(key), Value: []byte("2"), Sequence: 1}}})
 			if err != nil {
 				c.t.Fatal(err)
 			}
@@ -59,7 +60,10 @@ func TestAReplicaWithLocksStays(t *testing.T) {
 		if err := c.put(ctx, "\x04a", "1"); err != nil {
 			c.t.Fatal(err)
 		}
-		_, err := n.router.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: newTxn(n, 'x', "\x04a")}, Requests: []kvpb.Request{lockingGet("\x04a", kvpb.LockUpdate)}})
+		_, err := n.router.Send(ctx, &kvpb.BatchRequest{
+			Header:   kvpb.Header{Txn: newTxn(n, 'x', "\x04a")},
+			Requests: []kvpb.Request{lockingGet("\x04a", kvpb.LockUpdate)},
+		})
 		if err != nil {
 			c.t.Fatal(err)
 		}
@@ -87,7 +91,9 @@ func TestLettingGoBesideRequests(t *testing.T) {
 		for range clients {
 			adding.Go(func() {
 				for range increments {
-					_, err := n.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Increment, Key: []byte("\x04n"), Delta: 1}}})
+					_, err := n.router.Send(ctx, &kvpb.BatchRequest{
+						Requests: []kvpb.Request{{Kind: kvpb.Increment, Key: []byte("\x04n"), Delta: 1}},
+					})
 					if err != nil {
 						c.t.Error(err)
 					}
@@ -97,7 +103,9 @@ func TestLettingGoBesideRequests(t *testing.T) {
 		adding.Wait()
 		done.Store(true)
 		letting.Wait()
-		response, err := n.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Increment, Key: []byte("\x04n"), Delta: 1}}})
+		response, err := n.router.Send(ctx, &kvpb.BatchRequest{
+			Requests: []kvpb.Request{{Kind: kvpb.Increment, Key: []byte("\x04n"), Delta: 1}},
+		})
 		if err != nil || response.Responses[0].Int != clients*increments+1 {
 			c.t.Errorf("%+v, %v", response, err)
 		}

@@ -27,7 +27,9 @@ func (s *Server) purge(ctx context.Context, r *replica, b *kvpb.BatchRequest, a 
 	if err != nil {
 		return err
 	}
-	writers := []concurrency.Latch{{Span: kvpb.Span{Key: q.Key, EndKey: q.Value}, Write: true, Timestamp: hlc.MaxTimestamp}}
+	writers := []concurrency.Latch{
+		{Span: kvpb.Span{Key: q.Key, EndKey: q.Value}, Write: true, Timestamp: hlc.MaxTimestamp},
+	}
 	return r.commit(ctx, writers, func(batch *pebble.Batch, c *raftstore.Command) error {
 		d := r.raft.Descriptor()
 		if err := s.checkBounds(d, b); err != nil {

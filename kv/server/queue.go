@@ -62,8 +62,12 @@ type QueueStatistics struct {
 	Done, Failed int64
 }
 
-func newWorkQueue(name string, pace time.Duration, process func(context.Context, kvpb.RangeID) (time.Duration, error)) *workQueue {
-	return &workQueue{name: name, process: process, pace: pace, wake: make(chan struct{}, 1), entries: map[kvpb.RangeID]*queued{}}
+func newWorkQueue(
+	name string, pace time.Duration, process func(context.Context, kvpb.RangeID) (time.Duration, error),
+) *workQueue {
+	return &workQueue{
+		name: name, process: process, pace: pace, wake: make(chan struct{}, 1), entries: map[kvpb.RangeID]*queued{},
+	}
 }
 
 // add makes a range due now.

@@ -43,7 +43,10 @@ func (l *queueLog) count(id kvpb.RangeID) (n int) {
 }
 
 // runQueue runs a queue's workers in a bubble until test returns.
-func runQueue(t *testing.T, workers int, pace time.Duration, process func(context.Context, kvpb.RangeID) (time.Duration, error), test func(*workQueue)) {
+func runQueue(
+	t *testing.T, workers int, pace time.Duration, process func(context.Context, kvpb.RangeID) (time.Duration, error),
+	test func(*workQueue),
+) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(context.Background())
 		q := newWorkQueue("test", pace, process)

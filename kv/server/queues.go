@@ -287,7 +287,9 @@ func (s *Server) consider(raft *raftstore.Replica) (restless bool) {
 }
 
 // ledRange is led for work that needs what serves the range's requests.
-func (s *Server) ledRange(work func(context.Context, *replica) error) func(context.Context, kvpb.RangeID) (time.Duration, error) {
+func (s *Server) ledRange(
+	work func(context.Context, *replica) error,
+) func(context.Context, kvpb.RangeID) (time.Duration, error) {
 	return s.led(func(ctx context.Context, raft *raftstore.Replica) error {
 		r := s.take(raft)
 		defer r.leave()
@@ -297,7 +299,9 @@ func (s *Server) ledRange(work func(context.Context, *replica) error) func(conte
 
 // led makes the process of a queue: it gets ranges that this replica leads, and that
 // nobody else holds the lease of.
-func (s *Server) led(work func(context.Context, *raftstore.Replica) error) func(context.Context, kvpb.RangeID) (time.Duration, error) {
+func (s *Server) led(
+	work func(context.Context, *raftstore.Replica) error,
+) func(context.Context, kvpb.RangeID) (time.Duration, error) {
 	return func(ctx context.Context, id kvpb.RangeID) (time.Duration, error) {
 		raft, ok := s.store.Replica(id)
 		if !ok {
@@ -439,7 +443,8 @@ func (s *Server) splitLarge(ctx context.Context, r *replica) error {
 			return err
 		}
 		stats := r.raft.Statistics()
-		key, left, err := mvcc.SplitKey(s.Engines.State, d.Start, d.End, keys.SystemMin, min(stats.KeyBytes+stats.ValueBytes, 2*s.MaxRangeBytes))
+		key, left, err := mvcc.SplitKey(s.Engines.State, d.Start, d.End, keys.SystemMin,
+			min(stats.KeyBytes+stats.ValueBytes, 2*s.MaxRangeBytes))
 		if err != nil || key == nil {
 			// One key that is larger than a range can't be split; looking reads all
 			// of it.
@@ -511,8 +516,10 @@ func (s *Server) clearEntries(ctx context.Context, d *kvpb.RangeDescriptor) (pre
 	key := keys.Meta(d.End)
 	rest := &kvpb.Span{Key: keys.Meta(keys.Next(d.Start)), EndKey: keys.Next(key)}
 	for rest != nil {
-		found, err := s.Router.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Gateway: s.Node, MaxKeys: maxStaleEntries},
-			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: rest.Key, EndKey: rest.EndKey}}})
+		found, err := s.Router.Send(ctx, &kvpb.BatchRequest{
+			Header:   kvpb.Header{Gateway: s.Node, MaxKeys: maxStaleEntries},
+			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: rest.Key, EndKey: rest.EndKey}},
+		})
 		if err != nil {
 			return nil, false, err
 		}

@@ -131,7 +131,8 @@ func (x *execution) recoverTxn(r *kvpb.Request, a *kvpb.Response) error {
 		return &stagingError{record}
 	case p.Recover == kvpb.RecoverSettle:
 		record.Status = kvpb.Aborted
-	case record.Status == kvpb.Pending || record.Epoch != p.Pushee.Epoch || record.WriteTimestamp != p.Pushee.WriteTimestamp:
+	case record.Status == kvpb.Pending || record.Epoch != p.Pushee.Epoch ||
+		record.WriteTimestamp != p.Pushee.WriteTimestamp:
 		a.Txn = record
 		return nil
 	case p.Recover == kvpb.RecoverCommit:

@@ -60,7 +60,10 @@ func TestRecoveryScripts(t *testing.T) {
 			if err := n.server.Bootstrap(ctx); err != nil {
 				t.Fatal(err)
 			}
-			s := &recoveryScript{c: c, n: n, txns: map[string]*kvpb.Transaction{}, staged: map[string]*kvpb.Transaction{}, waiting: map[string]chan string{}}
+			s := &recoveryScript{
+				c: c, n: n, txns: map[string]*kvpb.Transaction{}, staged: map[string]*kvpb.Transaction{},
+				waiting: map[string]chan string{},
+			}
 			s.run(ctx, strings.Fields("split m"))
 			datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 				if d.Cmd != "run" {
@@ -102,7 +105,9 @@ func (s *recoveryScript) run(ctx context.Context, words []string) string {
 		time.Sleep(d)
 		return "ok"
 	case "split":
-		return s.send(ctx, nil, kvpb.Request{Kind: kvpb.AdminSplit, Key: scriptKey(words[1]), Admin: &kvpb.AdminArgs{SplitKey: scriptKey(words[1])}})
+		return s.send(ctx, nil, kvpb.Request{
+			Kind: kvpb.AdminSplit, Key: scriptKey(words[1]), Admin: &kvpb.AdminArgs{SplitKey: scriptKey(words[1])},
+		})
 	case "get":
 		return s.send(ctx, nil, kvpb.Request{Kind: kvpb.Get, Key: scriptKey(words[1])})
 	case "begin":
@@ -132,14 +137,18 @@ func (s *recoveryScript) runTxn(ctx context.Context, command, name string, words
 	case "stage":
 		end := &kvpb.EndTxnArgs{Commit: true, LockSpans: slices.Clone(x.LockSpans)}
 		for i, key := range strings.Split(words[0], ",") {
-			end.InFlightWrites = append(end.InFlightWrites, kvpb.SequencedWrite{Key: scriptKey(key), Sequence: int32(i + 1)})
+			end.InFlightWrites = append(end.InFlightWrites, kvpb.SequencedWrite{
+				Key: scriptKey(key), Sequence: int32(i + 1),
+			})
 			end.LockSpans = append(end.LockSpans, kvpb.Span{Key: scriptKey(key)})
 		}
 		requests := []kvpb.Request{{Kind: kvpb.EndTxn, Key: x.Key, EndTxn: end}}
 		if len(words) > 1 {
 			key := scriptKey(strings.TrimPrefix(words[1], "also="))
 			end.LockSpans = append(end.LockSpans, kvpb.Span{Key: key})
-			requests = slices.Insert(requests, 0, kvpb.Request{Kind: kvpb.Put, Key: key, Value: []byte(words[2]), Sequence: 100})
+			requests = slices.Insert(requests, 0, kvpb.Request{
+				Kind: kvpb.Put, Key: key, Value: []byte(words[2]), Sequence: 100,
+			})
 		}
 		s.staged[name] = x.Clone()
 		s.staged[name].InFlightWrites = end.InFlightWrites
@@ -162,17 +171,25 @@ func (s *recoveryScript) runTxn(ctx context.Context, command, name string, words
 	case "heartbeat":
 		return s.send(ctx, x, kvpb.Request{Kind: kvpb.HeartbeatTxn, Key: x.Key})
 	case "push":
-		p := &kvpb.PushArgs{Pushee: x.TxnMeta, PushTo: s.n.clock.Now(), Force: len(words) > 1,
-			Type: map[string]kvpb.PushType{"abort": kvpb.PushAbort, "timestamp": kvpb.PushTimestamp, "touch": kvpb.PushTouch}[words[0]]}
+		p := &kvpb.PushArgs{
+			Pushee: x.TxnMeta, PushTo: s.n.clock.Now(), Force: len(words) > 1,
+			Type: map[string]kvpb.PushType{
+				"abort": kvpb.PushAbort, "timestamp": kvpb.PushTimestamp, "touch": kvpb.PushTouch,
+			}[words[0]],
+		}
 		return s.send(ctx, nil, kvpb.Request{Kind: kvpb.PushTxn, Key: x.Key, Push: p})
 	case "settle":
-		return s.send(ctx, nil, kvpb.Request{Kind: kvpb.RecoverTxn, Key: x.Key, Push: &kvpb.PushArgs{Pushee: x.TxnMeta}})
+		return s.send(ctx, nil, kvpb.Request{
+			Kind: kvpb.RecoverTxn, Key: x.Key, Push: &kvpb.PushArgs{Pushee: x.TxnMeta},
+		})
 	case "find":
 		var found []string
 		for _, w := range s.staged[name].InFlightWrites {
 			want := s.staged[name].TxnMeta
 			want.Sequence = w.Sequence
-			found = append(found, s.send(ctx, nil, kvpb.Request{Kind: kvpb.QueryIntent, Key: w.Key, Push: &kvpb.PushArgs{Pushee: want}}))
+			found = append(found, s.send(ctx, nil, kvpb.Request{
+				Kind: kvpb.QueryIntent, Key: w.Key, Push: &kvpb.PushArgs{Pushee: want},
+			}))
 		}
 		return strings.Join(found, ", ")
 	case "decide":
@@ -240,7 +257,8 @@ func TestOnlyTheNamedAttemptIsDecided(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		x := newTxn(n, 1, "\x04a")
 		stage := func() *kvpb.Transaction {
-			r := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: x}, Requests: []kvpb.Request{
+			r := must[*kvpb.BatchResponse](
+				c.t)(c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: x}, Requests: []kvpb.Request{
 				{Kind: kvpb.EndTxn, Key: x.Key, EndTxn: &kvpb.EndTxnArgs{Commit: true,
 					InFlightWrites: []kvpb.SequencedWrite{{Key: []byte("\x04b"), Sequence: 1}}}}}}))
 			return r.Responses[0].Txn
@@ -287,7 +305,8 @@ func TestALeaseMoveSparesWhatWasAnchoredAfterIt(t *testing.T) {
 		x := newTxn(n, 1, "\x04a")
 		x.Anchored = n.clock.Now().Add(20 * time.Millisecond)
 		must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{
-			{Kind: kvpb.PushTxn, Key: x.Key, Push: &kvpb.PushArgs{Pushee: x.TxnMeta, Type: kvpb.PushAbort, Force: true}}}}))
+			{Kind: kvpb.PushTxn, Key: x.Key,
+				Push: &kvpb.PushArgs{Pushee: x.TxnMeta, Type: kvpb.PushAbort, Force: true}}}}))
 		if now := n.clock.Now(); now.Less(x.Anchored) {
 			c.t.Errorf("the clock stands at %s, before %s", now, x.Anchored)
 		}

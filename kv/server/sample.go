@@ -55,7 +55,9 @@ func (s *Server) sample(ctx context.Context, r *replica, q *kvpb.Request, a *kvp
 		return err
 	}
 	for _, p := range parts {
-		a.Rows = append(a.Rows, kvpb.KeyValue{Key: p.Start, Value: append(binary.BigEndian.AppendUint64(nil, p.Bytes), p.End...)})
+		a.Rows = append(a.Rows, kvpb.KeyValue{
+			Key: p.Start, Value: append(binary.BigEndian.AppendUint64(nil, p.Bytes), p.End...),
+		})
 	}
 	return nil
 }

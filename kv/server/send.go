@@ -124,7 +124,9 @@ func (s *Server) find(b *kvpb.BatchRequest) (*replica, error) {
 func (s *Server) gone(b *kvpb.BatchRequest) error {
 	if key := b.Requests[0].Key; len(key) > 0 {
 		if raft, ok := s.store.ReplicaFor(key); ok && raft.Descriptor().Generation > b.Generation {
-			return &kvpb.RangeKeyMismatchError{Requested: spanOf(&b.Requests[0]), Ranges: []kvpb.RangeInfo{{Descriptor: *raft.Descriptor()}}}
+			return &kvpb.RangeKeyMismatchError{
+				Requested: spanOf(&b.Requests[0]), Ranges: []kvpb.RangeInfo{{Descriptor: *raft.Descriptor()}},
+			}
 		}
 	}
 	return &kvpb.RangeNotFoundError{Range: b.Range, Store: s.Store}
@@ -319,7 +321,8 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 			x.began = x.server.Clock.Now()
 			continue
 		}
-		if alive, ok := errors.AsType[*kvpb.TransactionPushError](err); ok && x.shape.push != nil && x.shape.push.Type != kvpb.PushTouch {
+		if alive, ok := errors.AsType[*kvpb.TransactionPushError](err); ok && x.shape.push != nil &&
+			x.shape.push.Type != kvpb.PushTouch {
 			response, err := x.waitForPush(ctx, alive)
 			if response != nil || err != nil {
 				return response, err
@@ -379,7 +382,9 @@ func (x *execution) begin() error {
 func (s *Server) passClock(ts hlc.Timestamp) error {
 	bound := 2 * s.Clock.MaxOffset()
 	if ahead := time.Duration(ts.WallTime - s.Clock.PhysicalNow()); bound > 0 && ahead > bound {
-		return &kvpb.RequestError{Clock: true, Message: (&hlc.OffsetError{Remote: ts, Ahead: ahead, Bound: s.Clock.MaxOffset()}).Error()}
+		return &kvpb.RequestError{
+			Clock: true, Message: (&hlc.OffsetError{Remote: ts, Ahead: ahead, Bound: s.Clock.MaxOffset()}).Error(),
+		}
 	}
 	s.Clock.Update(ts)
 	return nil
@@ -433,7 +438,9 @@ func (x *execution) observe() {
 			return
 		}
 	}
-	x.ownTxn().ObservedTimestamps = insertObserved(x.txn.ObservedTimestamps, kvpb.ObservedTimestamp{Node: node, Timestamp: x.began})
+	x.ownTxn().ObservedTimestamps = insertObserved(x.txn.ObservedTimestamps, kvpb.ObservedTimestamp{
+		Node: node, Timestamp: x.began,
+	})
 	x.localLimit = x.began.Max(x.lease.Start).Min(x.limit)
 }
 

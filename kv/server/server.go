@@ -152,7 +152,10 @@ func Open(c Config) (*Server, error) {
 	if c.CheckInterval == 0 {
 		c.CheckInterval = DefaultCheckInterval
 	}
-	s := &Server{Config: c, finished: concurrency.NewFinished(), points: new(pointReads), recent: new([recentRanges]recentRange), replicas: map[kvpb.RangeID]*replica{}}
+	s := &Server{
+		Config: c, finished: concurrency.NewFinished(), points: new(pointReads), recent: new([recentRanges]recentRange),
+		replicas: map[kvpb.RangeID]*replica{},
+	}
 	s.rangeIDs.asking = make(chan struct{}, 1)
 	s.placement.unheardSince = map[kvpb.NodeID]int64{}
 	s.served.Store(&requestRates{})
@@ -160,7 +163,8 @@ func Open(c Config) (*Server, error) {
 	s.queues.init(s)
 	store, err := raftstore.Open(raftstore.Config{
 		Node: c.Node, Store: c.Store, Engines: c.Engines, Clock: c.Clock, Transport: c.Transport,
-		Observer: s, Logger: c.Logger, Failed: c.Failed, Version: c.Version, Measure: measure, PassOn: s.passOn, ClosedLag: c.ClosedLag,
+		Observer: s, Logger: c.Logger, Failed: c.Failed, Version: c.Version, Measure: measure, PassOn: s.passOn,
+		ClosedLag:              c.ClosedLag,
 		SnapshotBytesPerSecond: s.snapshotRate,
 	})
 	if err != nil {
@@ -284,8 +288,9 @@ func (p pusher) Push(ctx context.Context, args *kvpb.PushArgs) (*kvpb.Transactio
 
 // push sends PushTxn or QueryTxn to the range of the pushee's record.
 func (s *Server) push(ctx context.Context, kind kvpb.Kind, args *kvpb.PushArgs) (*kvpb.Transaction, error) {
-	response, err := s.Router.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Gateway: s.Node}, Requests: []kvpb.Request{
-		{Kind: kind, Key: args.Pushee.Key, Push: args}}})
+	response, err := s.Router.Send(ctx,
+		&kvpb.BatchRequest{Header: kvpb.Header{Gateway: s.Node}, Requests: []kvpb.Request{
+			{Kind: kind, Key: args.Pushee.Key, Push: args}}})
 	if err != nil {
 		return nil, err
 	}

@@ -58,8 +58,11 @@ type testNode struct {
 }
 
 func newTestCluster(t testing.TB, config func(*Config)) *testCluster {
-	return &testCluster{t: t, random: rand.New(rand.NewPCG(1, 1)), nodes: map[kvpb.StoreID]*testNode{}, arrivals: map[[2]kvpb.StoreID]time.Time{},
-		cut: map[kvpb.StoreID]bool{}, config: config, fs: vfs.NewCrashableMem}
+	return &testCluster{
+		t: t, random: rand.New(rand.NewPCG(1, 1)), nodes: map[kvpb.StoreID]*testNode{},
+		arrivals: map[[2]kvpb.StoreID]time.Time{}, cut: map[kvpb.StoreID]bool{}, config: config,
+		fs: vfs.NewCrashableMem,
+	}
 }
 
 func testLogger() *slog.Logger {
@@ -84,16 +87,20 @@ func (c *testCluster) start(id kvpb.StoreID, fs *vfs.MemFS) *testNode {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	configuration := Config{Node: kvpb.NodeID(id), Store: id, Engines: n.engines, Clock: n.clock, Transport: endpoint{c, id},
+	configuration := Config{
+		Node: kvpb.NodeID(id), Store: id, Engines: n.engines, Clock: n.clock, Transport: endpoint{c, id},
 		Logger: testLogger().With("store", id), Router: c, Directory: n.directory,
-		Failed: func(err error) { c.t.Errorf("store %d failed: %v", id, err) }}
+		Failed: func(err error) { c.t.Errorf("store %d failed: %v", id, err) },
+	}
 	if c.config != nil {
 		c.config(&configuration)
 	}
 	if c.routers {
-		n.router = kv.NewRouter(kv.RouterConfig{Node: kvpb.NodeID(id), FirstRange: n.directory.FirstRange, Clock: n.clock,
+		n.router = kv.NewRouter(kv.RouterConfig{
+			Node: kvpb.NodeID(id), FirstRange: n.directory.FirstRange, Clock: n.clock,
 			ClosedLag: func() time.Duration { return closing.DefaultLag },
-			Remote:    func(to kvpb.NodeID) (kv.Sender, bool) { return wire{c, n, kvpb.StoreID(to)}, true }})
+			Remote:    func(to kvpb.NodeID) (kv.Sender, bool) { return wire{c, n, kvpb.StoreID(to)}, true },
+		})
 		configuration.Router = n.router
 	}
 	if n.server, err = Open(configuration); err != nil {
@@ -306,7 +313,9 @@ func testContext(t testing.TB) context.Context {
 }
 
 func (c *testCluster) put(ctx context.Context, key, value string) error {
-	_, err := c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: []byte(key), Value: []byte(value)}}})
+	_, err := c.Send(ctx, &kvpb.BatchRequest{
+		Requests: []kvpb.Request{{Kind: kvpb.Put, Key: []byte(key), Value: []byte(value)}},
+	})
 	return err
 }
 
@@ -322,7 +331,9 @@ func (c *testCluster) get(ctx context.Context, key string) string {
 func newTxn(n *testNode, name byte, anchor string) *kvpb.Transaction {
 	now := n.clock.Now()
 	t := &kvpb.Transaction{ReadTimestamp: now, UncertaintyLimit: now.Add(n.clock.MaxOffset())}
-	t.ID = kvpb.TxnID{name, byte(now.WallTime), byte(now.WallTime >> 8), byte(now.WallTime >> 16), byte(now.WallTime >> 24), name, 1}
+	t.ID = kvpb.TxnID{
+		name, byte(now.WallTime), byte(now.WallTime >> 8), byte(now.WallTime >> 16), byte(now.WallTime >> 24), name, 1,
+	}
 	t.Key, t.WriteTimestamp, t.MinTimestamp = []byte(anchor), now, now
 	t.ObservedTimestamps = []kvpb.ObservedTimestamp{{Node: kvpb.NodeID(n.id), Timestamp: now}}
 	return t
@@ -333,7 +344,9 @@ func commitBatch(t *kvpb.Transaction, keysAndValues ...string) *kvpb.BatchReques
 	end := &kvpb.EndTxnArgs{Commit: true}
 	for i := 0; i < len(keysAndValues); i += 2 {
 		key := []byte(keysAndValues[i])
-		b.Requests = append(b.Requests, kvpb.Request{Kind: kvpb.Put, Key: key, Value: []byte(keysAndValues[i+1]), Sequence: int32(i/2 + 1)})
+		b.Requests = append(b.Requests, kvpb.Request{
+			Kind: kvpb.Put, Key: key, Value: []byte(keysAndValues[i+1]), Sequence: int32(i/2 + 1),
+		})
 		end.LockSpans = append(end.LockSpans, kvpb.Span{Key: key})
 	}
 	b.Requests = append(b.Requests, kvpb.Request{Kind: kvpb.EndTxn, Key: t.Key, EndTxn: end})
@@ -407,7 +420,8 @@ func TestOneStoreServes(t *testing.T) {
 		t.Fatalf("%d locks", raft.Statistics().LockCount)
 	}
 	response, err = c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: response.Txn}, Requests: []kvpb.Request{
-		{Kind: kvpb.EndTxn, Key: y.Key, EndTxn: &kvpb.EndTxnArgs{Commit: true, LockSpans: []kvpb.Span{{Key: []byte("\x04d")}, {Key: []byte("\x04a")}}}}}})
+		{Kind: kvpb.EndTxn, Key: y.Key, EndTxn: &kvpb.EndTxnArgs{Commit: true,
+			LockSpans: []kvpb.Span{{Key: []byte("\x04d")}, {Key: []byte("\x04a")}}}}}})
 	if err != nil {
 		// Its write was pushed above the earlier reads; that is the coordinator's to
 		// repair.
@@ -415,7 +429,8 @@ func TestOneStoreServes(t *testing.T) {
 		y = y.Clone()
 		y.ReadTimestamp, y.WriteTimestamp = retry.At, retry.At
 		response, err = c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: y}, Requests: []kvpb.Request{
-			{Kind: kvpb.EndTxn, Key: y.Key, EndTxn: &kvpb.EndTxnArgs{Commit: true, LockSpans: []kvpb.Span{{Key: []byte("\x04d")}, {Key: []byte("\x04a")}}}}}})
+			{Kind: kvpb.EndTxn, Key: y.Key, EndTxn: &kvpb.EndTxnArgs{Commit: true,
+				LockSpans: []kvpb.Span{{Key: []byte("\x04d")}, {Key: []byte("\x04a")}}}}}})
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -41,7 +41,8 @@ func isRead(k kvpb.Kind) bool { return k >= kvpb.Get && k <= kvpb.ReverseScan }
 // takesSpan reports whether the kind works on a span of keys.
 func takesSpan(k kvpb.Kind) bool {
 	switch k {
-	case kvpb.Scan, kvpb.ReverseScan, kvpb.DeleteRange, kvpb.ResolveIntentRange, kvpb.RefreshRange, kvpb.GarbageCollect, kvpb.AddTable, kvpb.VerifyProtection, kvpb.Backfill:
+	case kvpb.Scan, kvpb.ReverseScan, kvpb.DeleteRange, kvpb.ResolveIntentRange, kvpb.RefreshRange, kvpb.GarbageCollect,
+		kvpb.AddTable, kvpb.VerifyProtection, kvpb.Backfill:
 		return true
 	}
 	return false
@@ -84,7 +85,8 @@ func (s *batchShape) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
 		if k == kvpb.Draw && (r.Draw == nil || len(b.Requests) > 1 || b.Txn != nil) {
 			return malformed("a draw stands alone in its batch, without a transaction")
 		}
-		deletes := k == kvpb.Delete || k == kvpb.DeleteRange || k == kvpb.ConditionalPut && r.Value == nil || k == kvpb.Draw && r.Draw.Count == 0
+		deletes := k == kvpb.Delete || k == kvpb.DeleteRange || k == kvpb.ConditionalPut && r.Value == nil ||
+			k == kvpb.Draw && r.Draw.Count == 0
 		// What the cluster keeps of itself is small and lives off the disk's reserve:
 		// without leases on the schema nobody could read either.
 		s.grows = s.grows || !deletes && r.Key[0] >= keys.TablePrefix

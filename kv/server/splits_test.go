@@ -31,7 +31,9 @@ func TestWritersBesideManySplits(t *testing.T) {
 			random := rand.New(rand.NewPCG(uint64(i), 1))
 			for !done.Load() {
 				begin := time.Now()
-				_, err := nodes[i%3].router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{put(fmt.Sprintf("\x04%05d", random.IntN(keys)), "x")}})
+				_, err := nodes[i%3].router.Send(ctx, &kvpb.BatchRequest{
+					Requests: []kvpb.Request{put(fmt.Sprintf("\x04%05d", random.IntN(keys)), "x")},
+				})
 				if err != nil {
 					t.Error(err)
 				}
@@ -80,7 +82,8 @@ func TestDirectoryHasWhatSplitsMake(t *testing.T) {
 				if !bytes.Equal(d.Start, end) && end != nil {
 					return fmt.Sprintf("range %d begins at %q, the one before it ends at %q", d.Range, d.Start, end)
 				}
-				if raft, ok := nodes[0].server.store.ReplicaFor(d.Start); !ok || raft.Descriptor().Generation != d.Generation || raft.Range() != d.Range {
+				if raft, ok := nodes[0].server.store.ReplicaFor(d.Start); !ok ||
+					raft.Descriptor().Generation != d.Generation || raft.Range() != d.Range {
 					return fmt.Sprintf("range %d is not what the directory says", d.Range)
 				}
 				end = d.End
@@ -125,7 +128,9 @@ func TestASplitGivesTheLeaseToWhomItBelongs(t *testing.T) {
 		held := map[kvpb.StoreID]int{}
 		for i := pieces - 1; i >= 0; i-- { // each from the range on the left, which stays
 			c.split(ctx, key(i))
-			response := must[*kvpb.BatchResponse](t)(c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.LeaseInfo, Key: []byte(key(i))}}}))
+			response := must[*kvpb.BatchResponse](t)(c.Send(ctx, &kvpb.BatchRequest{
+				Requests: []kvpb.Request{{Kind: kvpb.LeaseInfo, Key: []byte(key(i))}},
+			}))
 			held[response.Ranges[0].Leaseholder.Store]++
 			time.Sleep(100 * time.Millisecond) // too short for leases to be moved
 		}

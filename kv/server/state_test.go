@@ -90,7 +90,8 @@ func TestReadsOfSpansAreBounded(t *testing.T) {
 	cache := timestampCache{points: new(pointReads)}
 	const reads = 3 * maxSpanBounds
 	for i := range int64(reads) {
-		cache.add(kvpb.Span{Key: fmt.Appendf(nil, "%06d", i), EndKey: fmt.Appendf(nil, "%06dz", i)}, at(i+1), kvpb.TxnID{})
+		cache.add(kvpb.Span{Key: fmt.Appendf(nil, "%06d", i), EndKey: fmt.Appendf(nil, "%06dz", i)},
+			at(i+1), kvpb.TxnID{})
 	}
 	if n := cache.spans[0].bounds.Len() + cache.spans[1].bounds.Len(); n > 2*maxSpanBounds {
 		t.Errorf("%d bounds", n)

@@ -11,7 +11,9 @@ import (
 )
 
 func addTable(since hlc.Timestamp, pairs ...string) *kvpb.BatchRequest {
-	r := kvpb.Request{Kind: kvpb.AddTable, Key: []byte(pairs[0]), EndKey: append([]byte(pairs[len(pairs)-2]), 0), RefreshFrom: since}
+	r := kvpb.Request{
+		Kind: kvpb.AddTable, Key: []byte(pairs[0]), EndKey: append([]byte(pairs[len(pairs)-2]), 0), RefreshFrom: since,
+	}
 	for i := 0; i < len(pairs); i += 2 {
 		r.Value = kvpb.AppendPair(r.Value, []byte(pairs[i]), []byte(pairs[i+1]))
 	}
@@ -28,8 +30,10 @@ func TestTablesAreWrites(t *testing.T) {
 			return err
 		}
 		before := n.clock.Now().Add(1)
-		if rows := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Timestamp: before},
-			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: []byte("\x04"), EndKey: []byte("\x05")}}})).Responses[0].Rows; len(rows) > 0 {
+		if rows := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{
+			Header:   kvpb.Header{Timestamp: before},
+			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: []byte("\x04"), EndKey: []byte("\x05")}},
+		})).Responses[0].Rows; len(rows) > 0 {
 			c.t.Fatalf("%d rows", len(rows))
 		}
 		if err := send(addTable(hlc.Timestamp{}, "\x04a", "1", "\x04c", "2", "\x04e", "")); err != nil {
@@ -46,7 +50,9 @@ func TestTablesAreWrites(t *testing.T) {
 			c.t.Errorf("%q appeared below a read", v)
 		}
 		// Between those that are there, and on top of one that was deleted.
-		if err := send(&kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: []byte("\x04c")}}}); err != nil {
+		if err := send(&kvpb.BatchRequest{
+			Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: []byte("\x04c")}},
+		}); err != nil {
 			c.t.Fatal(err)
 		}
 		since := n.clock.Now()
@@ -85,7 +91,9 @@ func TestBackfillsYield(t *testing.T) {
 			return err
 		}
 		remove := func(key string) {
-			if err := errors.Join(c.put(ctx, key, "x"), send(kvpb.Request{Kind: kvpb.Delete, Key: []byte(key)})); err != nil {
+			if err := errors.Join(c.put(ctx, key, "x"), send(kvpb.Request{
+				Kind: kvpb.Delete, Key: []byte(key),
+			})); err != nil {
 				c.t.Fatal(err)
 			}
 		}
@@ -107,7 +115,9 @@ func TestBackfillsYield(t *testing.T) {
 			}
 		}
 		end := &kvpb.EndTxnArgs{LockSpans: x.LockSpans}
-		if _, err := c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: x}, Requests: []kvpb.Request{{Kind: kvpb.EndTxn, Key: x.Key, EndTxn: end}}}); err != nil {
+		if _, err := c.Send(ctx, &kvpb.BatchRequest{
+			Header: kvpb.Header{Txn: x}, Requests: []kvpb.Request{{Kind: kvpb.EndTxn, Key: x.Key, EndTxn: end}},
+		}); err != nil {
 			c.t.Fatal(err)
 		}
 		got := ""

@@ -20,7 +20,9 @@ var _ kv.Committer = (*Server)(nil)
 //
 // It waits for no latch or lock, since it holds those of other ranges meanwhile. Whatever is
 // unusual is left to the commit that works everywhere.
-func (s *Server) CommitTogether(ctx context.Context, b *kvpb.BatchRequest, ranges []kvpb.RangeID) (*kvpb.BatchResponse, error) {
+func (s *Server) CommitTogether(
+	ctx context.Context, b *kvpb.BatchRequest, ranges []kvpb.RangeID,
+) (*kvpb.BatchResponse, error) {
 	if !s.serving.TryRLock() {
 		return nil, nil
 	}
@@ -188,7 +190,10 @@ func (c *commit) release() {
 		}
 		clear(h.requests.Requests)
 		clear(h.responses)
-		*h = share{requests: kvpb.BatchRequest{Requests: h.requests.Requests[:0]}, places: h.places[:0], responses: h.responses[:0]}
+		*h = share{
+			requests: kvpb.BatchRequest{Requests: h.requests.Requests[:0]}, places: h.places[:0],
+			responses: h.responses[:0],
+		}
 	}
 	*c = commit{shares: c.shares[:0], parts: c.parts[:0]}
 	commits.Put(c)

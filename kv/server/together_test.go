@@ -32,7 +32,8 @@ func TestOneStoreCommitsInOnePhase(t *testing.T) {
 		before := entries()
 		x := n.db.Begin(txn.Options{})
 		if _, err := x.Send(ctx, &txn.Batch{Requests: []kvpb.Request{
-			lockingGet(left, kvpb.LockUpdate), lockingGet(right, kvpb.LockUpdate), put(left, "new"), put(right, "new")}}); err != nil {
+			lockingGet(left, kvpb.LockUpdate), lockingGet(right, kvpb.LockUpdate), put(left, "new"),
+			put(right, "new")}}); err != nil {
 			c.t.Fatal(err)
 		}
 		meanwhile := n.server.Clock.Now()

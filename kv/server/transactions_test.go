@@ -37,7 +37,9 @@ func (c *testCluster) lay(ctx context.Context, x *kvpb.Transaction, pairs ...str
 	x = x.Clone()
 	for i := 0; i < len(pairs); i += 2 {
 		x.Sequence++
-		b.Requests = append(b.Requests, kvpb.Request{Kind: kvpb.Put, Key: []byte(pairs[i]), Value: []byte(pairs[i+1]), Sequence: x.Sequence})
+		b.Requests = append(b.Requests, kvpb.Request{
+			Kind: kvpb.Put, Key: []byte(pairs[i]), Value: []byte(pairs[i+1]), Sequence: x.Sequence,
+		})
 		x.LockSpans = append(x.LockSpans, kvpb.Span{Key: []byte(pairs[i])})
 	}
 	b.Txn = x
@@ -49,8 +51,9 @@ func (c *testCluster) lay(ctx context.Context, x *kvpb.Transaction, pairs ...str
 }
 
 func (c *testCluster) end(ctx context.Context, x *kvpb.Transaction, commit bool) (*kvpb.Transaction, error) {
-	response, err := c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: x, CanForwardReadTimestamp: true}, Requests: []kvpb.Request{
-		{Kind: kvpb.EndTxn, Key: x.Key, EndTxn: &kvpb.EndTxnArgs{Commit: commit, LockSpans: x.LockSpans}}}})
+	response, err := c.Send(ctx,
+		&kvpb.BatchRequest{Header: kvpb.Header{Txn: x, CanForwardReadTimestamp: true}, Requests: []kvpb.Request{
+			{Kind: kvpb.EndTxn, Key: x.Key, EndTxn: &kvpb.EndTxnArgs{Commit: commit, LockSpans: x.LockSpans}}}})
 	if err != nil {
 		return nil, err
 	}
@@ -58,8 +61,12 @@ func (c *testCluster) end(ctx context.Context, x *kvpb.Transaction, commit bool)
 }
 
 // read gets a key for a transaction.
-func (c *testCluster) read(ctx context.Context, x *kvpb.Transaction, key string, change func(*kvpb.BatchRequest)) (string, error) {
-	b := &kvpb.BatchRequest{Header: kvpb.Header{Txn: x}, Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte(key), Sequence: 1000}}}
+func (c *testCluster) read(
+	ctx context.Context, x *kvpb.Transaction, key string, change func(*kvpb.BatchRequest),
+) (string, error) {
+	b := &kvpb.BatchRequest{
+		Header: kvpb.Header{Txn: x}, Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte(key), Sequence: 1000}},
+	}
 	if change != nil {
 		change(b)
 	}
@@ -111,7 +118,9 @@ func TestReaderAboveIsNotWrittenBelow(t *testing.T) {
 		}
 		// A span that was read, too.
 		old = newTxn(n, 2, "\x04b")
-		must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: []byte("\x04b"), EndKey: []byte("\x04d")}}}))
+		must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{
+			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: []byte("\x04b"), EndKey: []byte("\x04d")}},
+		}))
 		y := must[*kvpb.Transaction](c.t)(c.lay(ctx, old, "\x04c", "y"))
 		if y.WriteTimestamp.LessEq(old.WriteTimestamp) {
 			c.t.Fatal("a write landed below a scan")
@@ -181,7 +190,9 @@ func TestHeartbeatsKeepATransaction(t *testing.T) {
 		done := make(chan error)
 		go func() { done <- c.put(ctx, "\x04a", "y") }()
 		for range 20 {
-			r := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: x}, Requests: []kvpb.Request{{Kind: kvpb.HeartbeatTxn, Key: x.Key}}}))
+			r := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{
+				Header: kvpb.Header{Txn: x}, Requests: []kvpb.Request{{Kind: kvpb.HeartbeatTxn, Key: x.Key}},
+			}))
 			if s := r.Responses[0].Txn.Status; s != kvpb.Pending {
 				c.t.Fatalf("status %d", s)
 			}
@@ -249,8 +260,9 @@ func TestLockingReads(t *testing.T) {
 		detail[*kvpb.LockNotAvailableError](c.t, err)
 		_, err = c.read(ctx, y, "\x04b", func(b *kvpb.BatchRequest) { lock(b); b.LockTimeout = 100 * time.Millisecond })
 		detail[*kvpb.LockNotAvailableError](c.t, err)
-		r := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: y, Wait: kvpb.WaitSkip}, Requests: []kvpb.Request{
-			{Kind: kvpb.Scan, Key: []byte("\x04a"), EndKey: []byte("\x04z"), Lock: kvpb.LockUpdate}}}))
+		r := must[*kvpb.BatchResponse](c.t)(c.Send(ctx,
+			&kvpb.BatchRequest{Header: kvpb.Header{Txn: y, Wait: kvpb.WaitSkip}, Requests: []kvpb.Request{
+				{Kind: kvpb.Scan, Key: []byte("\x04a"), EndKey: []byte("\x04z"), Lock: kvpb.LockUpdate}}}))
 		if rows := r.Responses[0].Rows; len(rows) != 2 || string(rows[1].Key) != "\x04c" {
 			c.t.Fatalf("rows %v", rows)
 		}
@@ -260,13 +272,20 @@ func TestLockingReads(t *testing.T) {
 		}
 		x.LockSpans = []kvpb.Span{{Key: []byte("\x04b")}}
 		must[*kvpb.Transaction](c.t)(c.end(ctx, x, true))
-		must[string](c.t)(c.read(ctx, newTxn(n, 3, "\x04b"), "\x04b", func(b *kvpb.BatchRequest) { lock(b); b.Wait = kvpb.WaitError }))
+		must[string](c.t)(c.read(ctx, newTxn(n, 3, "\x04b"), "\x04b", func(b *kvpb.BatchRequest) {
+			lock(b)
+			b.Wait = kvpb.WaitError
+		}))
 	})
 }
 
 func TestCommitOverTwoRangesLeavesARecordUntilItIsCleaned(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
-		if _, err := c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.AdminSplit, Key: []byte("\x04m"), Admin: &kvpb.AdminArgs{SplitKey: []byte("\x04m")}}}}); err != nil {
+		if _, err := c.Send(ctx, &kvpb.BatchRequest{
+			Requests: []kvpb.Request{
+				{Kind: kvpb.AdminSplit, Key: []byte("\x04m"), Admin: &kvpb.AdminArgs{SplitKey: []byte("\x04m")}},
+			},
+		}); err != nil {
 			c.t.Fatal(err)
 		}
 		x := must[*kvpb.Transaction](c.t)(c.lay(ctx, newTxn(n, 1, "\x04a"), "\x04a", "1"))
@@ -293,39 +312,48 @@ func TestCommitOverTwoRangesLeavesARecordUntilItIsCleaned(t *testing.T) {
 }
 
 func TestGarbageGoesAfterItsTime(t *testing.T) {
-	withOneStore(t, func(c *Config) { c.GCTTL = 2 * time.Minute }, func(c *testCluster, n *testNode, ctx context.Context) {
-		for i := range 3000 {
-			if err := c.put(ctx, "\x04hot", fmt.Sprint(i)); err != nil {
-				c.t.Fatal(err)
+	withOneStore(t, func(c *Config) { c.GCTTL = 2 * time.Minute },
+		func(c *testCluster, n *testNode, ctx context.Context) {
+			for i := range 3000 {
+				if err := c.put(ctx, "\x04hot", fmt.Sprint(i)); err != nil {
+					c.t.Fatal(err)
+				}
 			}
-		}
-		early := n.clock.Now()
-		for range 400 {
-			if got := c.get(ctx, "\x04hot"); got != "2999" {
-				c.t.Fatal(got)
+			early := n.clock.Now()
+			for range 400 {
+				if got := c.get(ctx, "\x04hot"); got != "2999" {
+					c.t.Fatal(got)
+				}
+				time.Sleep(time.Second)
 			}
-			time.Sleep(time.Second)
-		}
-		raft, _ := n.server.store.Replica(1)
-		if versions := raft.Statistics().VersionCount; versions > 500 {
-			c.t.Fatalf("%d versions", versions)
-		}
-		_, err := c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Timestamp: hlc.Timestamp{WallTime: early.WallTime}},
-			Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04hot")}}})
-		detail[*kvpb.BatchTimestampBeforeGCError](c.t, err)
-	})
+			raft, _ := n.server.store.Replica(1)
+			if versions := raft.Statistics().VersionCount; versions > 500 {
+				c.t.Fatalf("%d versions", versions)
+			}
+			_, err := c.Send(ctx, &kvpb.BatchRequest{
+				Header:   kvpb.Header{Timestamp: hlc.Timestamp{WallTime: early.WallTime}},
+				Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04hot")}},
+			})
+			detail[*kvpb.BatchTimestampBeforeGCError](c.t, err)
+		})
 }
 
 func TestIncrementAndConditions(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		for i := range 10 {
-			r := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Increment, Key: []byte("\x03n"), Delta: 2}}}))
+			r := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{
+				Requests: []kvpb.Request{{Kind: kvpb.Increment, Key: []byte("\x03n"), Delta: 2}},
+			}))
 			if r.Responses[0].Int != int64(2*i+2) {
 				c.t.Fatal(r.Responses[0].Int)
 			}
 		}
 		put := func(value, expected []byte) error {
-			_, err := c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.ConditionalPut, Key: []byte("\x04k"), Value: value, Expected: expected}}})
+			_, err := c.Send(ctx, &kvpb.BatchRequest{
+				Requests: []kvpb.Request{
+					{Kind: kvpb.ConditionalPut, Key: []byte("\x04k"), Value: value, Expected: expected},
+				},
+			})
 			return err
 		}
 		if err := put([]byte("1"), nil); err != nil {
@@ -365,7 +393,9 @@ func TestFullStoreTakesDeletionsOnly(t *testing.T) {
 			c.t.Error(err)
 		}
 		must[*kvpb.Transaction](c.t)(c.end(ctx, x, false))
-		must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: []byte("\x04a")}}}))
+		must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{
+			Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: []byte("\x04a")}},
+		}))
 		if err := n.engines.State.Flush(); err != nil {
 			c.t.Fatal(err)
 		}
@@ -385,7 +415,10 @@ func TestMalformedBatchesAreRefused(t *testing.T) {
 			{{Kind: kvpb.Get, Key: key, EndKey: end}},
 			{{Kind: kvpb.EndTxn, Key: key}},
 			{{Kind: kvpb.EndTxn, Key: key, EndTxn: &kvpb.EndTxnArgs{Commit: true}}, {Kind: kvpb.Get, Key: key}},
-			{{Kind: kvpb.EndTxn, Key: key, EndTxn: &kvpb.EndTxnArgs{InFlightWrites: []kvpb.SequencedWrite{{Key: key}}}}},
+			{{
+				Kind: kvpb.EndTxn, Key: key,
+				EndTxn: &kvpb.EndTxnArgs{InFlightWrites: []kvpb.SequencedWrite{{Key: key}}},
+			}},
 			{{Kind: kvpb.PushTxn, Key: key}},
 			{{Kind: kvpb.ResolveIntent, Key: key}},
 			{{Kind: kvpb.RecoverTxn, Key: key}},
@@ -411,7 +444,9 @@ func TestAnIntentIsResolvedOnce(t *testing.T) {
 		args := &kvpb.ResolveArgs{Txn: x.TxnMeta, Status: kvpb.Aborted}
 		resolve := kvpb.Request{Kind: kvpb.ResolveIntent, Key: []byte("\x04a"), Resolve: args}
 		must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{resolve, resolve}}))
-		stats := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.RangeStats, Key: []byte("\x04a")}}}))
+		stats := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{
+			Requests: []kvpb.Request{{Kind: kvpb.RangeStats, Key: []byte("\x04a")}},
+		}))
 		if count := stats.Responses[0].Stats.LockCount; count != 1 {
 			c.t.Errorf("%d intents are counted where there is 1", count)
 		}
@@ -432,7 +467,8 @@ func TestARepeatedDeletionFindsTheSameKeys(t *testing.T) {
 		x := newTxn(n, 1, "\x04a")
 		x.Sequence = 1
 		for range 2 {
-			r := must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: x}, Requests: []kvpb.Request{
+			r := must[*kvpb.BatchResponse](
+				c.t)(c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: x}, Requests: []kvpb.Request{
 				{Kind: kvpb.DeleteRange, Key: []byte("\x04a"), EndKey: []byte("\x04z"), Sequence: 1}}}))
 			if got := r.Responses[0].NumKeys; got != 2 {
 				c.t.Fatalf("%d keys deleted", got)

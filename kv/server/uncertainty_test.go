@@ -28,14 +28,17 @@ func TestReadersDontPushAheadOfTheClocks(t *testing.T) {
 			writer.Isolation = w.level
 			for _, key := range []string{"\x04a", "\x04b"} {
 				writer.Sequence++
-				if _, err := w.n.router.Send(w.ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: writer}, Requests: []kvpb.Request{put(key, after)}}); err != nil {
+				if _, err := w.n.router.Send(w.ctx, &kvpb.BatchRequest{
+					Header: kvpb.Header{Txn: writer}, Requests: []kvpb.Request{put(key, after)},
+				}); err != nil {
 					w.t.Fatal(err)
 				}
 			}
 			look := func() {
 				began := time.Now()
 				found := w.send(reader, kvpb.Request{Kind: kvpb.Scan, Key: []byte("\x04a"), EndKey: []byte("\x04c")})
-				if rows := found[0].Rows; len(rows) != 2 || string(rows[0].Value) != before || string(rows[1].Value) != before {
+				if rows := found[0].Rows; len(rows) != 2 || string(rows[0].Value) != before ||
+					string(rows[1].Value) != before {
 					w.t.Errorf("the reader finds %v", rows)
 				}
 				if took := time.Since(began); took > time.Millisecond {
@@ -46,8 +49,15 @@ func TestReadersDontPushAheadOfTheClocks(t *testing.T) {
 			if ahead := time.Duration(w.n.clock.Now().WallTime - w.n.clock.PhysicalNow()); ahead > time.Millisecond {
 				w.t.Errorf("the clock is ahead of the time by %s", ahead)
 			}
-			if _, err := w.n.router.Send(w.ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: writer}, Requests: []kvpb.Request{{Kind: kvpb.EndTxn, Key: writer.Key,
-				EndTxn: &kvpb.EndTxnArgs{Commit: true, LockSpans: []kvpb.Span{{Key: []byte("\x04a")}, {Key: []byte("\x04b")}}}}}}); err != nil {
+			if _, err := w.n.router.Send(w.ctx, &kvpb.BatchRequest{
+				Header: kvpb.Header{Txn: writer},
+				Requests: []kvpb.Request{{
+					Kind: kvpb.EndTxn, Key: writer.Key,
+					EndTxn: &kvpb.EndTxnArgs{
+						Commit: true, LockSpans: []kvpb.Span{{Key: []byte("\x04a")}, {Key: []byte("\x04b")}},
+					},
+				}},
+			}); err != nil {
 				w.t.Fatal(err)
 			}
 			look() // the commit came after the reader had begun: there is no doubt about it

@@ -24,7 +24,9 @@ func TestRangeWithoutQuorumFailsFast(t *testing.T) {
 		}
 		send := func(kind kvpb.Kind) (time.Duration, error) {
 			begin := time.Now()
-			_, err := n.router.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kind, Key: []byte("\x04a"), Value: []byte("2")}}})
+			_, err := n.router.Send(ctx, &kvpb.BatchRequest{
+				Requests: []kvpb.Request{{Kind: kind, Key: []byte("\x04a"), Value: []byte("2")}},
+			})
 			return time.Since(begin), err
 		}
 		c.setCut(2, true)
@@ -56,7 +58,10 @@ func TestRangeWithoutQuorumFailsFast(t *testing.T) {
 		}
 		c.setCut(2, false)
 		c.setCut(3, false)
-		c.await("the range is served again", 20*time.Second, func() bool { _, err := send(kvpb.Get); return err == nil })
+		c.await("the range is served again", 20*time.Second, func() bool {
+			_, err := send(kvpb.Get)
+			return err == nil
+		})
 		stop()
 		c.stopAll()
 	})

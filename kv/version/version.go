@@ -129,17 +129,25 @@ type RefusedError struct {
 // Error implements error.
 func (e *RefusedError) Error() string {
 	if e.Binary.Own < e.Cluster {
-		return fmt.Sprintf("this binary is too old: it has version %d, and the cluster has been upgraded to version %d", e.Binary.Own, e.Cluster)
+		return fmt.Sprintf("this binary is too old: it has version %d, and the cluster has been upgraded to version %d",
+			e.Binary.Own, e.Cluster)
 	}
-	return fmt.Sprintf("this binary is too new: it needs a cluster of version %d at least, and the cluster has version %d", e.Binary.Oldest, e.Cluster)
+	return fmt.Sprintf(
+		"this binary is too new: it needs a cluster of version %d at least, and the cluster has version %d",
+		e.Binary.Oldest, e.Cluster)
 }
 
 // Hint says what to do.
 func (e *RefusedError) Hint() string {
 	if e.Binary.Own < e.Cluster {
-		return "start the node with the binary that the other nodes run; an upgrade can't be taken back once it is final"
+		return "start the node with the binary that the other nodes run; an upgrade can't be taken back " +
+			"once it is final"
 	}
-	return fmt.Sprintf("upgrade all nodes to a binary of version %d first, let the upgrade become final (cairn upgrade status), then go on to this one", e.Binary.Oldest)
+	return fmt.Sprintf(
+		"upgrade all nodes to a binary of version %d first, let the upgrade become final (cairn upgrade status), "+
+			"then go on to this one",
+		e.Binary.Oldest,
+	)
 }
 
 // Check returns nil if the binary can be a node of a cluster of the version,

@@ -233,12 +233,14 @@ func (r *Rule) parseMethod(name string, options []string) error {
 		// PostgreSQL also runs SCRAM for this method if the password is stored in that form, as it always is here.
 		r.Method = Password
 	default:
-		return fmt.Errorf("the method %q is not supported; use scram-sha-256, cert, cert-or-password, trust or reject", name)
+		return fmt.Errorf("the method %q is not supported; use scram-sha-256, cert, cert-or-password, trust or reject",
+			name)
 	}
 	for _, option := range options {
 		value, ok := strings.CutPrefix(option, "clientcert=")
 		if r.ClientCert = CertificateCheck(value); !ok || r.ClientCert != VerifyCA && r.ClientCert != VerifyFull {
-			return fmt.Errorf("the option %q is not supported; use clientcert=verify-ca or clientcert=verify-full", option)
+			return fmt.Errorf("the option %q is not supported; use clientcert=verify-ca or clientcert=verify-full",
+				option)
 		}
 	}
 	if r.Method == Certificate {

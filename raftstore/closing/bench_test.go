@@ -22,7 +22,12 @@ func BenchmarkBeat(b *testing.B) {
 	s := NewSender(1, 1)
 	receivers := map[kvpb.StoreID]*Receiver{2: NewReceiver(1), 3: NewReceiver(1)}
 	for id := range kvpb.RangeID(100_000) {
-		s.Rest(&kvpb.RangeDescriptor{Range: id + 1, Replicas: []kvpb.ReplicaDescriptor{{Store: 1}, {Store: 2}, {Store: 3}}}, 10)
+		s.Rest(
+			&kvpb.RangeDescriptor{
+				Range: id + 1, Replicas: []kvpb.ReplicaDescriptor{{Store: 1}, {Store: 2}, {Store: 3}},
+			},
+			10,
+		)
 	}
 	beat := func(now int64) {
 		s.Close(at(now))

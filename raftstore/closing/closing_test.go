@@ -56,7 +56,8 @@ func (m *Message) show() string {
 			changes = append(changes, fmt.Sprintf("range %d rests at %d", c.Range, c.Index))
 		}
 	}
-	return fmt.Sprintf("after %d up to %d: [%s], closed: %s", m.After, m.Version, strings.Join(changes, ", "), show(m.Closed))
+	return fmt.Sprintf("after %d up to %d: [%s], closed: %s", m.After, m.Version, strings.Join(changes, ", "),
+		show(m.Closed))
 }
 
 func (s *script) run(t *testing.T, d *datadriven.TestData) string {
@@ -128,7 +129,10 @@ func (s *script) run(t *testing.T, d *datadriven.TestData) string {
 
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
-		s := &script{ranges: map[kvpb.RangeID]*Range{}, writes: map[string]Write{}, sender: NewSender(1, 1), receiver: NewReceiver(1), life: 1, messages: map[string]Message{}}
+		s := &script{
+			ranges: map[kvpb.RangeID]*Range{}, writes: map[string]Write{}, sender: NewSender(1, 1),
+			receiver: NewReceiver(1), life: 1, messages: map[string]Message{},
+		}
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string { return s.run(t, d) + "\n" })
 	})
 }
@@ -278,7 +282,9 @@ func (r *simulatedRange) missing(receiver *Receiver) (closed, lacking hlc.Timest
 func TestFollowersLackNothingThatIsClosed(t *testing.T) {
 	reached := 0
 	for seed := range uint64(500) {
-		w := &world{random: rand.New(rand.NewPCG(seed, 1)), now: 1000, sender: NewSender(1, 1), receiver: NewReceiver(1)}
+		w := &world{
+			random: rand.New(rand.NewPCG(seed, 1)), now: 1000, sender: NewSender(1, 1), receiver: NewReceiver(1),
+		}
 		for id := range kvpb.RangeID(4) {
 			w.ranges = append(w.ranges, &simulatedRange{d: descriptor(id + 1)})
 		}
@@ -287,7 +293,8 @@ func TestFollowersLackNothingThatIsClosed(t *testing.T) {
 			for _, r := range w.ranges {
 				closed, lacking := r.missing(w.receiver)
 				if !lacking.IsEmpty() {
-					t.Fatalf("seed %d: range %d is closed up to %s, and a write at %s is missing", seed, r.d.Range, closed, lacking)
+					t.Fatalf("seed %d: range %d is closed up to %s, and a write at %s is missing", seed, r.d.Range,
+						closed, lacking)
 				}
 				if r.resting && at(w.now-2*worldLag).Less(closed) {
 					reached++

@@ -48,7 +48,8 @@ func TestCheckpointKeepsWhatWasThere(t *testing.T) {
 		iter, err := c.NewIter(nil)
 		must(err)
 		read := 0
-		for iter.First(); iter.Valid() && bytes.Equal(iter.Key(), key(read)) && bytes.Equal(iter.Value(), value(read)); iter.Next() {
+		for iter.First(); iter.Valid() && bytes.Equal(iter.Key(), key(read)) &&
+			bytes.Equal(iter.Value(), value(read)); iter.Next() {
 			read++
 		}
 		must(errors.Join(iter.Close(), c.Close()))

@@ -18,7 +18,9 @@ func (s *State) Cuts(start, end []byte) (cuts [][]byte) {
 		return nil // one part is as correct
 	}
 	tables := slices.Concat(levels...)
-	slices.SortFunc(tables, func(a, b pebble.SSTableInfo) int { return s.Compare(a.Smallest.UserKey, b.Smallest.UserKey) })
+	slices.SortFunc(tables, func(a, b pebble.SSTableInfo) int {
+		return s.Compare(a.Smallest.UserKey, b.Smallest.UserKey)
+	})
 	passedBytes := uint64(0)
 	for i := range tables {
 		key, _, err := DecodeKey(tables[i].Smallest.UserKey)

@@ -21,7 +21,10 @@ func TestCutsLieWithinTheSpan(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := errors.Join(w.Set(AppendVersion(nil, []byte{key}, hlc.Timestamp{WallTime: 1}), value), w.Close(), e.State.Ingest(t.Context(), []string{"new.sst"})); err != nil {
+		if err := errors.Join(
+			w.Set(AppendVersion(nil, []byte{key}, hlc.Timestamp{WallTime: 1}), value), w.Close(),
+			e.State.Ingest(t.Context(), []string{"new.sst"}),
+		); err != nil {
 			t.Fatal(err)
 		}
 	}

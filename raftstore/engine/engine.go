@@ -397,7 +397,8 @@ func (e *Engines) SetAvailable(availableBytes, reserveBytes int64, logger *slog.
 		return
 	}
 	if scarce {
-		logger.Error("the disk is nearly full; writes are refused until there is room", "store", e.Dir, "availableBytes", availableBytes, "reserveBytes", reserveBytes)
+		logger.Error("the disk is nearly full; writes are refused until there is room", "store", e.Dir,
+			"availableBytes", availableBytes, "reserveBytes", reserveBytes)
 	} else {
 		logger.Info("the disk has room again; writes are taken", "store", e.Dir, "availableBytes", availableBytes)
 	}
@@ -489,7 +490,8 @@ func DecodeKey(k []byte) (key []byte, ts hlc.Timestamp, err error) {
 		ts.WallTime = int64(bigEndian64(version))
 	case 12:
 		ts.WallTime = int64(bigEndian64(version))
-		ts.Logical = int32(uint32(version[8])<<24 | uint32(version[9])<<16 | uint32(version[10])<<8 | uint32(version[11]))
+		ts.Logical = int32(
+			uint32(version[8])<<24 | uint32(version[9])<<16 | uint32(version[10])<<8 | uint32(version[11]))
 	default:
 		return nil, hlc.Timestamp{}, fmt.Errorf("malformed engine key %x", k)
 	}
@@ -503,5 +505,6 @@ func bigEndian64(b []byte) uint64 {
 
 // SamePrefix reports whether the engine key k is of the given key.
 func SamePrefix(k, key []byte) bool {
-	return len(k) > len(key) && k[len(key)] == 0 && bytes.Equal(k[:len(key)], key) && cockroachkvs.Split(k) == len(key)+1
+	return len(k) > len(key) && k[len(key)] == 0 && bytes.Equal(k[:len(key)], key) &&
+		cockroachkvs.Split(k) == len(key)+1
 }

@@ -100,13 +100,16 @@ func TestLogThatCantBeSyncedEndsTheProcess(t *testing.T) {
 	for _, cause := range []error{syscall.EIO, syscall.ENOSPC} {
 		var broken atomic.Bool
 		fs := errorfs.Wrap(vfs.NewMem(), errorfs.InjectorFunc(func(op errorfs.Op) error {
-			if broken.Load() && (op.Kind == errorfs.OpFileSync || op.Kind == errorfs.OpFileSyncData) && strings.HasSuffix(op.Path, ".log") {
+			if broken.Load() && (op.Kind == errorfs.OpFileSync || op.Kind == errorfs.OpFileSyncData) &&
+				strings.HasSuffix(op.Path, ".log") {
 				return cause
 			}
 			return nil
 		}))
 		var fatal error
-		e, err := Open(Options{FS: fs, Dir: "s", Logger: slog.New(slog.DiscardHandler), Fatal: func(err error) { fatal = err }})
+		e, err := Open(Options{
+			FS: fs, Dir: "s", Logger: slog.New(slog.DiscardHandler), Fatal: func(err error) { fatal = err },
+		})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -88,7 +88,8 @@ func (r *reclaimer) shrink(f vfs.File) {
 	if syscall.Fstat(int(f.Fd()), &stat) != nil || stat.Nlink > 0 {
 		return
 	}
-	for size := stat.Size - reclaimBytes; size > 0 && !r.hurry() && syscall.Ftruncate(int(f.Fd()), size) == nil; size -= reclaimBytes {
+	for size := stat.Size - reclaimBytes; size > 0 && !r.hurry() &&
+		syscall.Ftruncate(int(f.Fd()), size) == nil; size -= reclaimBytes {
 		select {
 		case <-time.After(min(reclaimPause, reclaimTime/time.Duration(r.owed.Load()/reclaimBytes))):
 		case <-r.stop:

@@ -15,7 +15,9 @@ func TestTablesShrinkOnceTheirLastNameIsGone(t *testing.T) {
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
 		first, second := filepath.Join(dir, "1.sst"), filepath.Join(dir, "2.sst")
-		if err := errors.Join(os.WriteFile(first, make([]byte, 8*reclaimBytes), 0o644), os.Link(first, second)); err != nil {
+		if err := errors.Join(
+			os.WriteFile(first, make([]byte, 8*reclaimBytes), 0o644), os.Link(first, second),
+		); err != nil {
 			t.Fatal(err)
 		}
 		watched, err := os.Open(first)

@@ -84,7 +84,9 @@ func (f *watchedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.Fil
 	return f.file(name, file, err)
 }
 
-func (f *watchedFS) OpenReadWrite(name string, category vfs.DiskWriteCategory, options ...vfs.OpenOption) (vfs.File, error) {
+func (f *watchedFS) OpenReadWrite(
+	name string, category vfs.DiskWriteCategory, options ...vfs.OpenOption,
+) (vfs.File, error) {
 	file, err := f.FS.OpenReadWrite(name, category, options...)
 	return f.file(name, file, err)
 }

@@ -39,12 +39,15 @@ func (c *Checkpoint) EachWholeTable(from, to []byte, visit func(*WholeTable) err
 		return err
 	}
 	tables := slices.Concat(levels...)
-	slices.SortFunc(tables, func(a, b pebble.SSTableInfo) int { return cockroachkvs.Compare(a.Smallest.UserKey, b.Smallest.UserKey) })
+	slices.SortFunc(tables, func(a, b pebble.SSTableInfo) int {
+		return cockroachkvs.Compare(a.Smallest.UserKey, b.Smallest.UserKey)
+	})
 	for i := range tables {
 		t := &tables[i]
 		// With one sequence number for all, no key is there twice.
-		if t.Virtual || t.Size < minWholeBytes || t.SmallestSeqNum != t.LargestSeqNum || t.Largest.IsExclusiveSentinel() ||
-			cockroachkvs.Compare(t.Smallest.UserKey, from) < 0 || cockroachkvs.Compare(t.Largest.UserKey, to) >= 0 {
+		if t.Virtual || t.Size < minWholeBytes || t.SmallestSeqNum != t.LargestSeqNum ||
+			t.Largest.IsExclusiveSentinel() || cockroachkvs.Compare(t.Smallest.UserKey, from) < 0 ||
+			cockroachkvs.Compare(t.Largest.UserKey, to) >= 0 {
 			continue
 		}
 		alone, err := c.liesAlone(t, tables)
@@ -53,7 +56,9 @@ func (c *Checkpoint) EachWholeTable(from, to []byte, visit func(*WholeTable) err
 				if can, err := isIngestible(r); !can {
 					return err
 				}
-				return visit(&WholeTable{First: t.Smallest.UserKey, Last: t.Largest.UserKey, SizeBytes: int64(t.Size), reader: r})
+				return visit(&WholeTable{
+					First: t.Smallest.UserKey, Last: t.Largest.UserKey, SizeBytes: int64(t.Size), reader: r,
+				})
 			})
 		}
 		if pebble.IsCorruptionError(err) {
@@ -97,7 +102,8 @@ func (c *Checkpoint) liesAlone(t *pebble.SSTableInfo, tables []pebble.SSTableInf
 	first, last := t.Smallest.UserKey, t.Largest.UserKey
 	for i := range tables {
 		other := &tables[i]
-		if other == t || cockroachkvs.Compare(other.Largest.UserKey, first) < 0 || cockroachkvs.Compare(last, other.Smallest.UserKey) < 0 {
+		if other == t || cockroachkvs.Compare(other.Largest.UserKey, first) < 0 ||
+			cockroachkvs.Compare(last, other.Smallest.UserKey) < 0 {
 			continue
 		}
 		var found bool

@@ -327,7 +327,10 @@ func (c *Core) Ready() (r Ready, ok bool) {
 // View returns what the store may rely on. It must not be called between Ready
 // and the moment when Ready's records are written.
 func (c *Core) View() *View {
-	v := &View{own: c.own.Until, from: make(map[kvpb.StoreID]Promise, len(c.peers)), given: make(map[kvpb.StoreID]Promise, len(c.peers))}
+	v := &View{
+		own: c.own.Until, from: make(map[kvpb.StoreID]Promise, len(c.peers)),
+		given: make(map[kvpb.StoreID]Promise, len(c.peers)),
+	}
 	if c.stopped {
 		v.own = hlc.Timestamp{}
 	}

@@ -196,12 +196,34 @@ func TestUntilTakesTheQuorum(t *testing.T) {
 		want     hlc.Timestamp
 	}{
 		{"alone", []kvpb.ReplicaDescriptor{member(1, kvpb.Voter)}, nil, at(9)},
-		{"two of three", []kvpb.ReplicaDescriptor{member(1, kvpb.Voter), member(2, kvpb.Voter), member(3, kvpb.Voter)}, map[kvpb.ReplicaID]uint64{2: 1}, at(5)},
-		{"a pledge of another epoch", []kvpb.ReplicaDescriptor{member(1, kvpb.Voter), member(2, kvpb.Voter), member(3, kvpb.Voter)}, map[kvpb.ReplicaID]uint64{2: 2}, hlc.Timestamp{}},
+		{
+			"two of three",
+			[]kvpb.ReplicaDescriptor{member(1, kvpb.Voter), member(2, kvpb.Voter), member(3, kvpb.Voter)},
+			map[kvpb.ReplicaID]uint64{2: 1}, at(5),
+		},
+		{
+			"a pledge of another epoch",
+			[]kvpb.ReplicaDescriptor{member(1, kvpb.Voter), member(2, kvpb.Voter), member(3, kvpb.Voter)},
+			map[kvpb.ReplicaID]uint64{2: 2}, hlc.Timestamp{},
+		},
 		{"no pledge", []kvpb.ReplicaDescriptor{member(1, kvpb.Voter), member(2, kvpb.Voter)}, nil, hlc.Timestamp{}},
-		{"learners don't count", []kvpb.ReplicaDescriptor{member(1, kvpb.Voter), member(2, kvpb.Learner), member(3, kvpb.Voter)}, map[kvpb.ReplicaID]uint64{2: 1, 3: 4}, at(3)},
-		{"both quorums", []kvpb.ReplicaDescriptor{member(1, kvpb.Voter), member(2, kvpb.Outgoing), member(3, kvpb.Incoming)}, map[kvpb.ReplicaID]uint64{2: 1, 3: 4}, at(3)},
-		{"four need three", []kvpb.ReplicaDescriptor{member(1, kvpb.Voter), member(2, kvpb.Voter), member(3, kvpb.Voter), member(4, kvpb.Voter)}, map[kvpb.ReplicaID]uint64{2: 1, 4: 1}, at(5)},
+		{
+			"learners don't count",
+			[]kvpb.ReplicaDescriptor{member(1, kvpb.Voter), member(2, kvpb.Learner), member(3, kvpb.Voter)},
+			map[kvpb.ReplicaID]uint64{2: 1, 3: 4}, at(3),
+		},
+		{
+			"both quorums",
+			[]kvpb.ReplicaDescriptor{member(1, kvpb.Voter), member(2, kvpb.Outgoing), member(3, kvpb.Incoming)},
+			map[kvpb.ReplicaID]uint64{2: 1, 3: 4}, at(3),
+		},
+		{
+			"four need three",
+			[]kvpb.ReplicaDescriptor{
+				member(1, kvpb.Voter), member(2, kvpb.Voter), member(3, kvpb.Voter), member(4, kvpb.Voter),
+			},
+			map[kvpb.ReplicaID]uint64{2: 1, 4: 1}, at(5),
+		},
 	} {
 		var l Leadership
 		l.Begin(5)

@@ -110,7 +110,9 @@ type simulatedStore struct {
 func (s *simulation) descriptor() *kvpb.RangeDescriptor {
 	d := &kvpb.RangeDescriptor{}
 	for _, n := range s.stores {
-		d.Replicas = append(d.Replicas, kvpb.ReplicaDescriptor{Store: n.id, Replica: kvpb.ReplicaID(n.id), Type: kvpb.Voter})
+		d.Replicas = append(d.Replicas, kvpb.ReplicaDescriptor{
+			Store: n.id, Replica: kvpb.ReplicaID(n.id), Type: kvpb.Voter,
+		})
 	}
 	return d
 }
@@ -313,7 +315,8 @@ func (n *simulatedStore) serve() {
 			n.s.begun[n.term] = now
 			for term, served := range n.s.served {
 				if term < n.term && now.LessEq(served) {
-					n.s.violate("at %s: store %d's lease of term %d begins at %s; in term %d %s was served", n.s.now, n.id, n.term, now, term, served)
+					n.s.violate("at %s: store %d's lease of term %d begins at %s; in term %d %s was served", n.s.now,
+						n.id, n.term, now, term, served)
 				}
 			}
 		}
@@ -322,7 +325,8 @@ func (n *simulatedStore) serve() {
 		n.s.served[n.leadership.Term] = n.s.served[n.leadership.Term].Max(now)
 		for term, begun := range n.s.begun {
 			if term > n.leadership.Term && begun.LessEq(now) {
-				n.s.violate("at %s: store %d serves at %s in term %d; the lease of term %d began at %s", n.s.now, n.id, now, n.leadership.Term, term, begun)
+				n.s.violate("at %s: store %d serves at %s in term %d; the lease of term %d began at %s", n.s.now, n.id,
+					now, n.leadership.Term, term, begun)
 			}
 		}
 	}
@@ -408,20 +412,21 @@ func (s *simulation) forsake() {
 	for _, o := range others[s.quorum()-1:] {
 		s.separate(leader, o)
 	}
-	s.planned = append(s.planned, plannedEvent{s.now + Duration + time.Duration(s.random.Int64N(int64(2*time.Second))), func() {
-		if s.random.IntN(2) == 0 {
-			s.restart(leader)
-		}
-		for _, o := range faithful {
-			if s.random.IntN(3) > 0 {
-				s.restart(o)
+	s.planned = append(s.planned,
+		plannedEvent{s.now + Duration + time.Duration(s.random.Int64N(int64(2*time.Second))), func() {
+			if s.random.IntN(2) == 0 {
+				s.restart(leader)
 			}
-			if s.random.IntN(3) > 0 {
-				s.separate(leader, o)
+			for _, o := range faithful {
+				if s.random.IntN(3) > 0 {
+					s.restart(o)
+				}
+				if s.random.IntN(3) > 0 {
+					s.separate(leader, o)
+				}
 			}
-		}
-		s.later(4*time.Second, func() { clear(s.cut) })
-	}})
+			s.later(4*time.Second, func() { clear(s.cut) })
+		}})
 }
 
 // isolate has leadership go back and forth, and then cuts the leader off until others
@@ -560,7 +565,9 @@ func simulate(seed uint64) *simulation {
 		served: map[uint64]hlc.Timestamp{}, begun: map[uint64]hlc.Timestamp{},
 		heals: []int{150, 1000}[seed%2], revives: []int{100, 3}[seed/2%2], fails: []int{80, 160}[seed/4%2]}
 	for i := range []int{3, 3, 5}[seed%3] {
-		s.stores = append(s.stores, &simulatedStore{s: s, id: kvpb.StoreID(i + 1), disk: State{Promised: map[kvpb.StoreID]Promise{}}})
+		s.stores = append(s.stores, &simulatedStore{
+			s: s, id: kvpb.StoreID(i + 1), disk: State{Promised: map[kvpb.StoreID]Promise{}},
+		})
 	}
 	for _, n := range s.stores {
 		n.open()

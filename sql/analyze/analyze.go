@@ -115,8 +115,10 @@ type analysis struct {
 // It reports whether those were all.
 func (a *analysis) read(ctx context.Context, span kvpb.Span, onlySmall bool) (end bool, err error) {
 	for readBytes := 0; ; {
-		responses, err := a.request.Read(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey, Buffer: &a.buffer}},
-			MaxKeys: pageRows, TargetBytes: pageBytes})
+		responses, err := a.request.Read(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey, Buffer: &a.buffer}},
+			MaxKeys:  pageRows, TargetBytes: pageBytes,
+		})
 		if err != nil {
 			return false, err
 		}
@@ -168,7 +170,9 @@ func (a *analysis) options() statistics.Options {
 	}
 	add := func(columns []uint32, target int) {
 		slices.Sort(columns)
-		known := slices.ContainsFunc(o.Groups, func(g statistics.GroupOptions) bool { return slices.Equal(g.Columns, columns) })
+		known := slices.ContainsFunc(o.Groups, func(g statistics.GroupOptions) bool {
+			return slices.Equal(g.Columns, columns)
+		})
 		if len(columns) > 1 && !known && len(o.Groups) < maxGroups {
 			o.Groups = append(o.Groups, statistics.GroupOptions{Columns: columns, Target: target})
 		}

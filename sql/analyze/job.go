@@ -59,11 +59,12 @@ func Job(db *txn.DB, m *catalog.Manager) jobs.Kind {
 		}
 		r := &Request{Table: t, Target: statistics.DefaultTarget, DB: db, Live: before.Live}
 		a := &catalog.Analysis{Before: before, Automatic: true}
-		err = db.Run(ctx, txn.Options{Name: "analyze", ReadOnly: true, AsOf: at}, func(ctx context.Context, x *txn.Txn) (err error) {
-			r.Read, r.Yield = x.Send, Paced(ctx)
-			a.Content, err = Run(ctx, r)
-			return err
-		})
+		err = db.Run(ctx, txn.Options{Name: "analyze", ReadOnly: true, AsOf: at},
+			func(ctx context.Context, x *txn.Txn) (err error) {
+				r.Read, r.Yield = x.Send, Paced(ctx)
+				a.Content, err = Run(ctx, r)
+				return err
+			})
 		if err != nil {
 			return err
 		}

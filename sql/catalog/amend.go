@@ -110,6 +110,7 @@ func (x *Transaction) storeAmendments(ctx context.Context, id ID) error {
 	if err := x.store(ctx, n, old, x.foreignFence(old)); err != nil {
 		return err
 	}
-	x.changes.amendments = slices.DeleteFunc(slices.Clone(x.changes.amendments), func(a amendment) bool { return a.table == id })
+	x.changes.amendments = slices.DeleteFunc(slices.Clone(x.changes.amendments),
+		func(a amendment) bool { return a.table == id })
 	return nil
 }

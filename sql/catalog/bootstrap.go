@@ -12,7 +12,9 @@ import (
 // postgres, the schema public and the role that owns it, whose only member is
 // the owner of the database. It does nothing where that is there.
 func Bootstrap(ctx context.Context, t *txn.Txn) error {
-	responses, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: epochKey, Lock: kvpb.LockUpdate}}})
+	responses, err := t.Send(ctx, &txn.Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: epochKey, Lock: kvpb.LockUpdate}},
+	})
 	if err != nil {
 		return err
 	}
@@ -23,9 +25,16 @@ func Bootstrap(ctx context.Context, t *txn.Txn) error {
 		&Role{Header: Header{ID: BootstrapSuperuserID, Name: DefaultSuperuserName, Version: 1},
 			Superuser: true, CreateDB: true, CreateRole: true, Login: true, Inherit: true, Replication: true,
 			BypassRLS: true, ConnLimit: -1},
-		&Role{Header: Header{ID: DatabaseOwnerRoleID, Name: DatabaseOwnerRoleName, Version: 1}, Inherit: true, ConnLimit: -1},
-		&Database{Header: Header{ID: PostgresDatabaseID, Name: DefaultDatabaseName, Version: 1, Owner: DefaultSuperuserName,
-			Comment: "default administrative connection database"}},
+		&Role{
+			Header: Header{ID: DatabaseOwnerRoleID, Name: DatabaseOwnerRoleName, Version: 1}, Inherit: true,
+			ConnLimit: -1,
+		},
+		&Database{
+			Header: Header{
+				ID: PostgresDatabaseID, Name: DefaultDatabaseName, Version: 1, Owner: DefaultSuperuserName,
+				Comment: "default administrative connection database",
+			},
+		},
 		&Schema{Header: Header{ID: PublicSchemaID, Name: PublicSchemaName, Version: 1, Owner: DatabaseOwnerRoleName,
 			Comment: "standard public schema"}, Database: PostgresDatabaseID},
 	}
@@ -35,9 +44,13 @@ func Bootstrap(ctx context.Context, t *txn.Txn) error {
 		if err != nil {
 			return err
 		}
-		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: descriptorKey(d.Head().ID), Value: value})
+		batch.Requests = append(batch.Requests, kvpb.Request{
+			Kind: kvpb.Put, Key: descriptorKey(d.Head().ID), Value: value,
+		})
 		for _, n := range namesOf(d) {
-			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: n.key(), Value: encodeID(d.Head().ID)})
+			batch.Requests = append(batch.Requests, kvpb.Request{
+				Kind: kvpb.Put, Key: n.key(), Value: encodeID(d.Head().ID),
+			})
 		}
 	}
 	_, err = t.Send(ctx, batch)
@@ -48,9 +61,19 @@ func Bootstrap(ctx context.Context, t *txn.Txn) error {
 // filled in by init functions and constant afterwards.
 var (
 	virtualSchemas = map[string]*Schema{
-		PgCatalogSchemaName: {Header: Header{ID: PgCatalogSchemaID, Name: PgCatalogSchemaName, Version: 1, Owner: DefaultSuperuserName,
-			Comment: "system catalog schema"}, Virtual: true},
-		InformationSchemaName: {Header: Header{ID: InformationSchemaID, Name: InformationSchemaName, Version: 1, Owner: DefaultSuperuserName}, Virtual: true},
+		PgCatalogSchemaName: {
+			Header: Header{
+				ID: PgCatalogSchemaID, Name: PgCatalogSchemaName, Version: 1, Owner: DefaultSuperuserName,
+				Comment: "system catalog schema",
+			},
+			Virtual: true,
+		},
+		InformationSchemaName: {
+			Header: Header{
+				ID: InformationSchemaID, Name: InformationSchemaName, Version: 1, Owner: DefaultSuperuserName,
+			},
+			Virtual: true,
+		},
 	}
 	virtualByID = map[ID]Descriptor{
 		PgCatalogSchemaID:   virtualSchemas[PgCatalogSchemaName],

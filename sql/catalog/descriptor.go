@@ -689,7 +689,9 @@ func (t *Table) ComputedColumns() []*Column {
 func (t *Table) RemoveIndexes(remove func(*Index) bool) {
 	t.Indexes = slices.DeleteFunc(t.Indexes, func(ix Index) bool { return remove(&ix) })
 	for _, c := range t.ComputedColumns() {
-		if !slices.ContainsFunc(t.Indexes, func(ix Index) bool { return ix.IsKeyColumn(c.ID) || ix.Predicate == c.ID }) {
+		if !slices.ContainsFunc(t.Indexes, func(ix Index) bool {
+			return ix.IsKeyColumn(c.ID) || ix.Predicate == c.ID
+		}) {
 			c.Dropped, c.Computed, c.Uses = true, "", nil
 		}
 	}

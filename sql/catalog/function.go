@@ -94,7 +94,9 @@ func (f *Function) signature() string {
 // Overload describes the function for the resolution of calls. Nothing in it computes the
 // value: who binds a call puts the body in its place.
 func (f *Function) Overload() (*types.Overload, error) {
-	o := &types.Overload{OID: types.OID(f.ID), Name: f.Name, Volatility: f.Volatility, CalledOnNull: !f.Strict, OrderedSetArgs: -1}
+	o := &types.Overload{
+		OID: types.OID(f.ID), Name: f.Name, Volatility: f.Volatility, CalledOnNull: !f.Strict, OrderedSetArgs: -1,
+	}
 	if f.ReturnsSet {
 		o.Kind = types.SetFunction
 	}

@@ -64,11 +64,16 @@ func (m *Manager) renew(ctx context.Context, force bool) error {
 		// begins to use an older version after that.
 		expiration = m.now() + int64(m.config.LeaseDuration)
 		leased = epoch
-		row, err := json.Marshal(lease{Node: int32(m.config.Node), Incarnation: m.incarnation, Expiration: expiration, Epoch: epoch, Using: m.using()})
+		row, err := json.Marshal(lease{
+			Node: int32(m.config.Node), Incarnation: m.incarnation, Expiration: expiration, Epoch: epoch,
+			Using: m.using(),
+		})
 		if err != nil {
 			return err
 		}
-		_, err = t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: leaseKey(m.config.Node), Value: row}}, Commit: true})
+		_, err = t.Send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Put, Key: leaseKey(m.config.Node), Value: row}}, Commit: true,
+		})
 		return err
 	})
 	if err != nil {
@@ -172,7 +177,8 @@ func (m *Manager) drain(ctx context.Context, id ID, v Version, writers bool, exc
 		}
 		older := func(u use) bool { return u.ID == id && u.Version < v && !(writers && u.Reads) }
 		blocked := slices.ContainsFunc(rows, func(l lease) bool {
-			return l.Node != int32(m.config.Node) && m.valid(l) && (l.Epoch < epoch || slices.ContainsFunc(l.Using, older))
+			return l.Node != int32(m.config.Node) && m.valid(l) &&
+				(l.Epoch < epoch || slices.ContainsFunc(l.Using, older))
 		})
 		if !blocked {
 			return nil
@@ -214,21 +220,26 @@ func (m *Manager) valid(l lease) bool {
 
 // leases reads the leases of all nodes.
 func (m *Manager) leases(ctx context.Context) (rows []lease, err error) {
-	err = m.config.DB.Run(ctx, txn.Options{Name: "schema leases", ReadOnly: true}, func(ctx context.Context, t *txn.Txn) error {
-		rows = rows[:0]
-		responses, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: keys.LeasePrefix, EndKey: keys.PrefixEnd(keys.LeasePrefix)}}})
-		if err != nil {
-			return err
-		}
-		for _, kv := range responses[0].Rows {
-			var l lease
-			if err := json.Unmarshal(kv.Value, &l); err != nil {
-				return pgerror.Newf(pgerror.DataCorrupted, "the schema lease at %x is damaged: %v", kv.Key, err)
+	err = m.config.DB.Run(ctx, txn.Options{Name: "schema leases", ReadOnly: true},
+		func(ctx context.Context, t *txn.Txn) error {
+			rows = rows[:0]
+			responses, err := t.Send(ctx, &txn.Batch{
+				Requests: []kvpb.Request{
+					{Kind: kvpb.Scan, Key: keys.LeasePrefix, EndKey: keys.PrefixEnd(keys.LeasePrefix)},
+				},
+			})
+			if err != nil {
+				return err
 			}
-			rows = append(rows, l)
-		}
-		return nil
-	})
+			for _, kv := range responses[0].Rows {
+				var l lease
+				if err := json.Unmarshal(kv.Value, &l); err != nil {
+					return pgerror.Newf(pgerror.DataCorrupted, "the schema lease at %x is damaged: %v", kv.Key, err)
+				}
+				rows = append(rows, l)
+			}
+			return nil
+		})
 	return rows, err
 }
 

@@ -21,7 +21,8 @@ const minNodeWait = time.Second
 
 var (
 	errDeadlock = pgerror.New(pgerror.DeadlockDetected, "deadlock detected").
-			WithDetail("The transaction waited %s for another one whose table lock is not registered.", suspectedDeadlock)
+			WithDetail("The transaction waited %s for another one whose table lock is not registered.",
+			suspectedDeadlock)
 	errLockTimeout = &kvpb.LockNotAvailableError{Timeout: minNodeWait}
 )
 

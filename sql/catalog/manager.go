@@ -140,7 +140,9 @@ func (m *Manager) Close() {
 		return
 	}
 	err := m.config.DB.Run(ctx, txn.Options{Name: "schema lease"}, func(ctx context.Context, t *txn.Txn) error {
-		_, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: leaseKey(m.config.Node)}}, Commit: true})
+		_, err := t.Send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: leaseKey(m.config.Node)}}, Commit: true,
+		})
 		return err
 	})
 	if err != nil {
@@ -267,16 +269,19 @@ func (m *Manager) refresh(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	return m.config.DB.Run(ctx, txn.Options{Name: "schema", ReadOnly: true}, func(ctx context.Context, t *txn.Txn) error {
-		_, err := m.refreshThrough(ctx, t)
-		return err
-	})
+	return m.config.DB.Run(ctx, txn.Options{Name: "schema", ReadOnly: true},
+		func(ctx context.Context, t *txn.Txn) error {
+			_, err := m.refreshThrough(ctx, t)
+			return err
+		})
 }
 
 // refreshThrough reads the epoch, and the schema if it has changed, and
 // publishes it, as well as the news of statistics. It returns the epoch that t sees.
 func (m *Manager) refreshThrough(ctx context.Context, t *txn.Txn) (uint64, error) {
-	responses, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: epochKey}, {Kind: kvpb.Get, Key: newsKey}}})
+	responses, err := t.Send(ctx, &txn.Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: epochKey}, {Kind: kvpb.Get, Key: newsKey}},
+	})
 	if err != nil {
 		return 0, err
 	}

@@ -35,8 +35,10 @@ func cluster(t *testing.T, nodes int) []*node {
 				t.Fatal(err)
 			}
 		}
-		n.manager = catalog.NewManager(catalog.Config{DB: n.db, Node: kvpb.NodeID(i + 1), Logger: slog.New(slog.DiscardHandler),
-			LeaseDuration: time.Second, PollInterval: 10 * time.Millisecond, GuardDuration: 50 * time.Millisecond})
+		n.manager = catalog.NewManager(catalog.Config{
+			DB: n.db, Node: kvpb.NodeID(i + 1), Logger: slog.New(slog.DiscardHandler), LeaseDuration: time.Second,
+			PollInterval: 10 * time.Millisecond, GuardDuration: 50 * time.Millisecond,
+		})
 		if err := n.manager.Start(t.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -81,10 +83,15 @@ func (n *node) run(fn func(x *catalog.Transaction)) {
 
 func newTable(name string) *catalog.Table {
 	return &catalog.Table{
-		Header: catalog.Header{Name: name, Owner: "postgres"}, Schema: catalog.PublicSchemaID, Database: catalog.PostgresDatabaseID,
-		Columns: []catalog.Column{{ID: 1, Name: "a", Type: types.Int4, NotNull: true}, {ID: 2, Name: "b", Type: types.Varchar.WithTypmod(14)}},
-		Primary: catalog.Index{ID: 1, Name: name + "_pkey", Unique: true, Primary: true, Constraint: true, Encoding: catalog.PrimaryEncoding,
-			Columns: []catalog.IndexColumn{{Column: 1}}},
+		Header: catalog.Header{Name: name, Owner: "postgres"}, Schema: catalog.PublicSchemaID,
+		Database: catalog.PostgresDatabaseID,
+		Columns: []catalog.Column{
+			{ID: 1, Name: "a", Type: types.Int4, NotNull: true}, {ID: 2, Name: "b", Type: types.Varchar.WithTypmod(14)},
+		},
+		Primary: catalog.Index{
+			ID: 1, Name: name + "_pkey", Unique: true, Primary: true, Constraint: true,
+			Encoding: catalog.PrimaryEncoding, Columns: []catalog.IndexColumn{{Column: 1}},
+		},
 		NextColumn: 3, NextIndex: 2,
 	}
 }
@@ -351,7 +358,8 @@ func TestTwoThatWaitForEachOtherAreADeadlock(t *testing.T) {
 	if first == nil {
 		first, second = second, first
 	}
-	if aborted, ok := errors.AsType[*kvpb.TransactionAbortedError](first); !ok || aborted.Reason != kvpb.AbortDeadlock || second != nil {
+	if aborted, ok := errors.AsType[*kvpb.TransactionAbortedError](first); !ok ||
+		aborted.Reason != kvpb.AbortDeadlock || second != nil {
 		t.Errorf("got %v and %v", first, second)
 	}
 }
@@ -415,7 +423,9 @@ func TestAnOlderSnapshotResolvesNewNamesAndListsOldOnes(t *testing.T) {
 	n := cluster(t, 1)[0]
 	x := n.begin()
 	// It must have a timestamp: by reading.
-	if _, err := x.Txn().Send(t.Context(), &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04x")}}}); err != nil {
+	if _, err := x.Txn().Send(t.Context(), &txn.Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04x")}},
+	}); err != nil {
 		t.Fatal(err)
 	}
 	n.create("t")
@@ -436,7 +446,10 @@ func TestAnOlderSnapshotResolvesNewNamesAndListsOldOnes(t *testing.T) {
 
 func TestConcurrentChangesOfOneObjectDontOverwriteEachOther(t *testing.T) {
 	n := cluster(t, 1)[0]
-	q := &catalog.Sequence{Header: catalog.Header{Name: "s"}, Schema: catalog.PublicSchemaID, Database: catalog.PostgresDatabaseID, Type: types.Int8, Increment: 1, Max: 10, Min: 1, Cache: 1}
+	q := &catalog.Sequence{
+		Header: catalog.Header{Name: "s"}, Schema: catalog.PublicSchemaID, Database: catalog.PostgresDatabaseID,
+		Type: types.Int8, Increment: 1, Max: 10, Min: 1, Cache: 1,
+	}
 	n.run(func(x *catalog.Transaction) {
 		if err := x.Create(t.Context(), q); err != nil {
 			t.Fatal(err)
@@ -476,7 +489,10 @@ func testSequence(t *testing.T, sender kv.Sender, canDraw bool) {
 	state := func() *catalog.SequenceState {
 		return catalog.NewSequenceState(sender, func() bool { return canDraw })
 	}
-	q := &catalog.Sequence{Header: catalog.Header{ID: 20000, Name: "s", Version: 1}, Increment: 2, Min: 1, Max: 9, Start: 1, Base: -1, Cache: 2}
+	q := &catalog.Sequence{
+		Header: catalog.Header{ID: 20000, Name: "s", Version: 1}, Increment: 2, Min: 1, Max: 9, Start: 1, Base: -1,
+		Cache: 2,
+	}
 	cached := []int64{1, 5, 3, 7, 9}
 	if !canDraw { // then one value at a time
 		q.ID, cached = 20001, []int64{1, 3, 5, 7, 9}
@@ -544,7 +560,10 @@ func TestSequenceValuesOfManyRows(t *testing.T) {
 	sender := &counted{Sender: cluster(t, 1)[0].db.NonTransactional()}
 	ctx, always := t.Context(), func() bool { return true }
 	for _, cache := range []int64{1, 30} {
-		q := &catalog.Sequence{Header: catalog.Header{ID: catalog.ID(20000 + cache), Name: "s", Version: 1}, Increment: 1, Min: 1, Max: 1000, Start: 1, Cache: cache}
+		q := &catalog.Sequence{
+			Header: catalog.Header{ID: catalog.ID(20000 + cache), Name: "s", Version: 1}, Increment: 1, Min: 1,
+			Max: 1000, Start: 1, Cache: cache,
+		}
 		s, other := catalog.NewSequenceState(sender, always), catalog.NewSequenceState(sender, always)
 		sender.sent = 0
 		for i := range 60 { // of 100, then the statement fails
@@ -596,7 +615,8 @@ func BenchmarkResolve(b *testing.B) {
 		b.Fatal(err)
 	}
 	b.Cleanup(m.Close)
-	err := m.Run(b.Context(), "create", postgres, func(ctx context.Context, x *catalog.Transaction) error { return x.Create(ctx, newTable("t")) })
+	err := m.Run(b.Context(), "create", postgres,
+		func(ctx context.Context, x *catalog.Transaction) error { return x.Create(ctx, newTable("t")) })
 	if err != nil {
 		b.Fatal(err)
 	}

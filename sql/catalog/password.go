@@ -39,7 +39,8 @@ func NewVerifier(password string) (string, error) {
 		return "", err
 	}
 	encode := base64.StdEncoding.EncodeToString
-	return fmt.Sprintf("SCRAM-SHA-256$%d:%s$%s:%s", c.Iters, encode(salt), encode(c.StoredKey), encode(c.ServerKey)), nil
+	return fmt.Sprintf("SCRAM-SHA-256$%d:%s$%s:%s", c.Iters, encode(salt), encode(c.StoredKey),
+		encode(c.ServerKey)), nil
 }
 
 // normalizePassword applies SASLprep (RFC 4013), and returns a prohibited password unchanged. The result must equal

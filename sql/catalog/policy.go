@@ -32,7 +32,8 @@ const (
 
 // PolicyCommands maps the commands to their keywords.
 var PolicyCommands = map[PolicyCommand]string{
-	AllCommands: "ALL", SelectCommand: "SELECT", InsertCommand: "INSERT", UpdateCommand: "UPDATE", DeleteCommand: "DELETE",
+	AllCommands: "ALL", SelectCommand: "SELECT", InsertCommand: "INSERT", UpdateCommand: "UPDATE",
+	DeleteCommand: "DELETE",
 }
 
 // PolicyNamed returns one of the table's policies, or nil.

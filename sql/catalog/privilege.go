@@ -33,8 +33,9 @@ var privilegeNames = []struct {
 	letter byte
 	name   string
 }{
-	{MayInsert, 'a', "INSERT"}, {MaySelect, 'r', "SELECT"}, {MayUpdate, 'w', "UPDATE"}, {MayDelete, 'd', "DELETE"}, {MayTruncate, 'D', "TRUNCATE"},
-	{MayReference, 'x', "REFERENCES"}, {MayTrigger, 't', "TRIGGER"}, {MayExecute, 'X', "EXECUTE"}, {MayUse, 'U', "USAGE"}, {MayCreate, 'C', "CREATE"},
+	{MayInsert, 'a', "INSERT"}, {MaySelect, 'r', "SELECT"}, {MayUpdate, 'w', "UPDATE"}, {MayDelete, 'd', "DELETE"},
+	{MayTruncate, 'D', "TRUNCATE"}, {MayReference, 'x', "REFERENCES"}, {MayTrigger, 't', "TRIGGER"},
+	{MayExecute, 'X', "EXECUTE"}, {MayUse, 'U', "USAGE"}, {MayCreate, 'C', "CREATE"},
 	{MayMakeTemporary, 'T', "TEMPORARY"}, {MayConnect, 'c', "CONNECT"},
 }
 
@@ -213,7 +214,9 @@ func (a ACL) Revoke(g Grant, owner string, cascade bool) (ACL, error) {
 				WithHint("Use CASCADE to revoke them too.")
 		}
 		var err error
-		if a, err = a.Revoke(Grant{Grantee: dependent.Grantee, Grantor: g.Grantee, Privileges: lost}, owner, true); err != nil {
+		if a, err = a.Revoke(
+			Grant{Grantee: dependent.Grantee, Grantor: g.Grantee, Privileges: lost}, owner, true,
+		); err != nil {
 			return nil, err
 		}
 	}
@@ -302,7 +305,9 @@ type DefaultPrivileges struct {
 
 // ClassOf returns the class of an object as pg_default_acl.defaclobjtype has it, or 0 if it has no default privileges.
 func ClassOf(d Descriptor) byte {
-	return map[Kind]byte{TableKind: 'r', ViewKind: 'r', SequenceKind: 'S', FunctionKind: 'f', TypeKind: 'T', SchemaKind: 'n'}[d.Kind()]
+	return map[Kind]byte{
+		TableKind: 'r', ViewKind: 'r', SequenceKind: 'S', FunctionKind: 'f', TypeKind: 'T', SchemaKind: 'n',
+	}[d.Kind()]
 }
 
 // FixGrants records a schema's present privileges in its descriptor if they would otherwise change with its name. Only

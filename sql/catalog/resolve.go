@@ -170,7 +170,8 @@ func (x *Transaction) SearchPath(ctx context.Context) ([]*Schema, error) {
 	}
 	database := x.databaseID()
 	path := make([]*Schema, 0, len(x.names.SearchPath)+2)
-	if own := x.schemaNamed(database, TemporarySchemaAlias); own != nil && !slices.Contains(x.names.SearchPath, TemporarySchemaAlias) {
+	if own := x.schemaNamed(database, TemporarySchemaAlias); own != nil &&
+		!slices.Contains(x.names.SearchPath, TemporarySchemaAlias) {
 		path = append(path, own)
 	}
 	if !slices.Contains(x.names.SearchPath, PgCatalogSchemaName) {
@@ -300,7 +301,8 @@ func (x *Transaction) inSpace(
 	ctx context.Context, space nameSpace, name Name, get getter, accept func(d Descriptor, object string) bool,
 ) (Descriptor, *Schema, error) {
 	if name.Database != "" && name.Database != x.names.Database {
-		return nil, nil, pgerror.Newf(pgerror.FeatureNotSupported, "cross-database references are not implemented: %q", name.String())
+		return nil, nil, pgerror.Newf(pgerror.FeatureNotSupported, "cross-database references are not implemented: %q",
+			name.String())
 	}
 search:
 	for {

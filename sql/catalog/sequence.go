@@ -125,7 +125,9 @@ func (s *SequenceState) reserve(ctx context.Context, q *Sequence, r *reserved, r
 	if q.Increment < 0 {
 		first, end = end, first
 	}
-	args := kvpb.DrawArgs{Count: count, Step: q.Increment, Limit: q.counterOf(end), Cycle: q.Cycle, First: q.counterOf(first)}
+	args := kvpb.DrawArgs{
+		Count: count, Step: q.Increment, Limit: q.counterOf(end), Cycle: q.Cycle, First: q.counterOf(first),
+	}
 	// If the counter cannot represent an end of the sequence, cycling would happen too early or at the wrong value.
 	exact := q.Base+args.Limit == end && q.Base+args.First == first
 	args.Cycle = q.Cycle && exact
@@ -183,7 +185,9 @@ func (s *SequenceState) draw(ctx context.Context, q *Sequence, a *kvpb.DrawArgs)
 
 // drawByComparison is draw, of one value, as long as there may be nodes that don't know
 // how to.
-func (s *SequenceState) drawByComparison(ctx context.Context, q *Sequence, a *kvpb.DrawArgs) (last, taken int64, err error) {
+func (s *SequenceState) drawByComparison(
+	ctx context.Context, q *Sequence, a *kvpb.DrawArgs,
+) (last, taken int64, err error) {
 	for {
 		response, err := s.send(ctx, kvpb.Request{Kind: kvpb.Get, Key: q.Key()})
 		if err != nil {
@@ -195,7 +199,9 @@ func (s *SequenceState) drawByComparison(ctx context.Context, q *Sequence, a *kv
 				return decodeCounter(response.Value), 0, nil
 			}
 		}
-		_, err = s.send(ctx, kvpb.Request{Kind: kvpb.ConditionalPut, Key: q.Key(), Expected: response.Value, Value: encodeCounter(next)})
+		_, err = s.send(ctx, kvpb.Request{
+			Kind: kvpb.ConditionalPut, Key: q.Key(), Expected: response.Value, Value: encodeCounter(next),
+		})
 		if _, failed := errors.AsType[*kvpb.ConditionFailedError](err); !failed {
 			return next, 1, err
 		}
@@ -226,9 +232,11 @@ func subtract(a, b int64) int64 {
 
 func limitReached(q *Sequence) error {
 	if q.Increment > 0 {
-		return pgerror.Newf(pgerror.SequenceLimitExceeded, "nextval: reached maximum value of sequence %q (%d)", q.Name, q.Max)
+		return pgerror.Newf(pgerror.SequenceLimitExceeded, "nextval: reached maximum value of sequence %q (%d)",
+			q.Name, q.Max)
 	}
-	return pgerror.Newf(pgerror.SequenceLimitExceeded, "nextval: reached minimum value of sequence %q (%d)", q.Name, q.Min)
+	return pgerror.Newf(pgerror.SequenceLimitExceeded, "nextval: reached minimum value of sequence %q (%d)",
+		q.Name, q.Min)
 }
 
 // Current is currval: 55000 before the first Next.
@@ -236,7 +244,8 @@ func (s *SequenceState) Current(q *Sequence) (int64, error) {
 	if r := s.cached[q.ID]; r != nil && r.defined {
 		return r.current, nil
 	}
-	return 0, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "currval of sequence %q is not yet defined in this session", q.Name)
+	return 0, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+		"currval of sequence %q is not yet defined in this session", q.Name)
 }
 
 // Last returns the sequence that the session has advanced last, or 55000 before the first Next.
@@ -255,7 +264,8 @@ func NoLastValue() error {
 // Set is setval: 22003 out of bounds.
 func (s *SequenceState) Set(ctx context.Context, q *Sequence, value int64, called bool) error {
 	if outOfBounds(q, value) {
-		return pgerror.Newf(pgerror.NumericValueOutOfRange, "setval: value %d is out of bounds for sequence %q (%d..%d)", value, q.Name, q.Min, q.Max)
+		return pgerror.Newf(pgerror.NumericValueOutOfRange,
+			"setval: value %d is out of bounds for sequence %q (%d..%d)", value, q.Name, q.Min, q.Max)
 	}
 	counter := value - q.Base
 	if counter != q.counterOf(value) {

@@ -113,7 +113,10 @@ func (s *snapshot) put(d Descriptor) {
 // with returns s after the changes of a transaction (nil: dropped) that was
 // committed at a time as the given epoch.
 func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestamp) *snapshot {
-	n := &snapshot{epoch: epoch, asOf: s.asOf, byID: maps.Clone(s.byID), names: maps.Clone(s.names), functions: maps.Clone(s.functions)}
+	n := &snapshot{
+		epoch: epoch, asOf: s.asOf, byID: maps.Clone(s.byID), names: maps.Clone(s.names),
+		functions: maps.Clone(s.functions),
+	}
 	if n.types = s.types.With(changes); n.types != s.types {
 		// Every descriptor with a user-defined type is replaced by a copy that has the new types.
 		all := make(map[ID]Descriptor, len(changes))
@@ -131,7 +134,8 @@ func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestam
 				delete(n.names, name)
 			}
 			if f, ok := old.(*Function); ok {
-				n.functions[f.Name] = slices.DeleteFunc(slices.Clone(n.functions[f.Name]), func(o *Function) bool { return o.ID == id })
+				n.functions[f.Name] = slices.DeleteFunc(slices.Clone(n.functions[f.Name]),
+					func(o *Function) bool { return o.ID == id })
 			}
 			delete(n.byID, id)
 		}

@@ -223,26 +223,29 @@ func (m *Manager) Statistics(ctx context.Context, id ID) (*statistics.Table, err
 
 // readStatistics reads the stored content of a table, with its present number of rows.
 func (m *Manager) readStatistics(ctx context.Context, id ID) (s *statistics.Table, err error) {
-	err = m.config.DB.Run(ctx, txn.Options{Name: "read statistics", ReadOnly: true}, func(ctx context.Context, t *txn.Txn) error {
-		responses, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: contentKey(id)}, {Kind: kvpb.Get, Key: tallyKey(id)}}})
-		if err != nil {
-			return err
-		}
-		tally, err := decodeTally(responses[1].Value)
-		if err != nil {
-			return err
-		}
-		if s, err = decodeContent(responses[0].Value); err != nil {
-			return err
-		}
-		switch {
-		case s != nil:
-			s = s.WithRows(float64(tally.Live))
-		case responses[1].Value != nil:
-			s = &statistics.Table{Rows: float64(tally.Live)}
-		}
-		return nil
-	})
+	err = m.config.DB.Run(ctx, txn.Options{Name: "read statistics", ReadOnly: true},
+		func(ctx context.Context, t *txn.Txn) error {
+			responses, err := t.Send(ctx, &txn.Batch{
+				Requests: []kvpb.Request{{Kind: kvpb.Get, Key: contentKey(id)}, {Kind: kvpb.Get, Key: tallyKey(id)}},
+			})
+			if err != nil {
+				return err
+			}
+			tally, err := decodeTally(responses[1].Value)
+			if err != nil {
+				return err
+			}
+			if s, err = decodeContent(responses[0].Value); err != nil {
+				return err
+			}
+			switch {
+			case s != nil:
+				s = s.WithRows(float64(tally.Live))
+			case responses[1].Value != nil:
+				s = &statistics.Table{Rows: float64(tally.Live)}
+			}
+			return nil
+		})
 	return s, err
 }
 
@@ -269,7 +272,9 @@ func decodeTally(value []byte) (t Tally, err error) {
 
 // ReadTally returns a table's tally.
 func (m *Manager) ReadTally(ctx context.Context, id ID) (t Tally, err error) {
-	response, err := m.config.DB.NonTransactional().Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: tallyKey(id)}}})
+	response, err := m.config.DB.NonTransactional().Send(ctx, &kvpb.BatchRequest{
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: tallyKey(id)}},
+	})
 	if err != nil {
 		return t, err
 	}
@@ -325,12 +330,15 @@ func changeTally(ctx context.Context, x *txn.Txn, id ID, change func(*Tally)) er
 // CountChanges adds changes to the tallies of their tables. For those that are due it calls
 // ask, which has them analyzed once the transaction has committed and returns the job's id. It
 // returns how many more rows of each table may change until that is due.
-func (m *Manager) CountChanges(ctx context.Context, changes []*Changes, ask func(context.Context, *txn.Txn, ID) (int64, error)) (left map[ID]int64, err error) {
+func (m *Manager) CountChanges(
+	ctx context.Context, changes []*Changes, ask func(context.Context, *txn.Txn, ID) (int64, error),
+) (left map[ID]int64, err error) {
 	err = m.config.DB.Run(ctx, txn.Options{Name: "count changes"}, func(ctx context.Context, t *txn.Txn) error {
 		left = make(map[ID]int64, len(changes))
 		batch := &txn.Batch{}
 		for _, c := range changes {
-			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Get, Key: descriptorKey(c.Table)}, kvpb.Request{Kind: kvpb.Get, Key: tallyKey(c.Table), Lock: kvpb.LockUpdate})
+			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Get, Key: descriptorKey(c.Table)},
+				kvpb.Request{Kind: kvpb.Get, Key: tallyKey(c.Table), Lock: kvpb.LockUpdate})
 		}
 		responses, err := t.Send(ctx, batch)
 		if err != nil {
@@ -345,7 +353,8 @@ func (m *Manager) CountChanges(ctx context.Context, changes []*Changes, ask func
 			if err != nil {
 				return err
 			}
-			tally.Inserted, tally.Updated, tally.Deleted = tally.Inserted+c.Inserted, tally.Updated+c.Updated, tally.Deleted+c.Deleted
+			tally.Inserted, tally.Updated, tally.Deleted = tally.Inserted+c.Inserted, tally.Updated+c.Updated,
+				tally.Deleted+c.Deleted
 			tally.Live, tally.Modified = max(0, tally.Live+c.Inserted-c.Deleted), tally.Modified+c.Rows()
 			if tally.left() < 0 && tally.Job == 0 {
 				if tally.Job, err = ask(ctx, t, c.Table); err != nil {
@@ -431,7 +440,11 @@ func (m *Manager) announce(ctx context.Context, id ID, store func(context.Contex
 	var news []byte
 	err := m.config.DB.Run(ctx, txn.Options{Name: "store statistics"}, func(ctx context.Context, t *txn.Txn) error {
 		news = nil
-		responses, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: descriptorKey(id)}, {Kind: kvpb.Get, Key: newsKey, Lock: kvpb.LockUpdate}}})
+		responses, err := t.Send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{
+				{Kind: kvpb.Get, Key: descriptorKey(id)}, {Kind: kvpb.Get, Key: newsKey, Lock: kvpb.LockUpdate},
+			},
+		})
 		if err != nil || responses[0].Value == nil {
 			return err // it was dropped meanwhile
 		}
@@ -443,7 +456,9 @@ func (m *Manager) announce(ctx context.Context, id ID, store func(context.Contex
 		if news, err = addNews(responses[1].Value, id); err != nil {
 			return err
 		}
-		_, err = t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: newsKey, Value: news}}, Commit: true})
+		_, err = t.Send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Put, Key: newsKey, Value: news}}, Commit: true,
+		})
 		return err
 	})
 	if err != nil || news == nil {
@@ -486,7 +501,11 @@ func storeAnalysis(ctx context.Context, t *txn.Txn, id ID, a *Analysis, now int6
 	if err != nil {
 		return nil, err
 	}
-	_, err = t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: contentKey(id), Value: body}, {Kind: kvpb.Put, Key: tallyKey(id), Value: counts}}})
+	_, err = t.Send(ctx, &txn.Batch{
+		Requests: []kvpb.Request{
+			{Kind: kvpb.Put, Key: contentKey(id), Value: body}, {Kind: kvpb.Put, Key: tallyKey(id), Value: counts},
+		},
+	})
 	return content, err
 }
 

@@ -42,7 +42,8 @@ func StoredSQLOf(d Descriptor) []StoredSQL {
 		}
 		for i := range d.Policies {
 			p := &d.Policies[i]
-			all = append(all, StoredSQL{Text: &p.Using, Over: d, IsQuery: true}, StoredSQL{Text: &p.Check, Over: d, IsQuery: true})
+			all = append(all, StoredSQL{Text: &p.Using, Over: d, IsQuery: true},
+				StoredSQL{Text: &p.Check, Over: d, IsQuery: true})
 		}
 	case *View:
 		all = append(all, StoredSQL{Text: &d.Query, IsQuery: true})

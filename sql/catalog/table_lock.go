@@ -31,7 +31,10 @@ const (
 	AccessExclusive
 )
 
-var tableModeNames = [...]string{"", "AccessShareLock", "RowShareLock", "RowExclusiveLock", "ShareUpdateExclusiveLock", "ShareLock", "ShareRowExclusiveLock", "ExclusiveLock", "AccessExclusiveLock"}
+var tableModeNames = [...]string{
+	"", "AccessShareLock", "RowShareLock", "RowExclusiveLock", "ShareUpdateExclusiveLock", "ShareLock",
+	"ShareRowExclusiveLock", "ExclusiveLock", "AccessExclusiveLock",
+}
 
 // String returns the name that pg_locks has for the mode.
 func (m TableMode) String() string { return tableModeNames[min(int(m), len(tableModeNames)-1)] }
@@ -363,7 +366,9 @@ func (m *Manager) guard(ctx context.Context, id ID) error {
 	return m.setGuarded(ctx, id, true, nil)
 }
 
-func (m *Manager) setGuarded(ctx context.Context, id ID, guarded bool, before func(context.Context, *Transaction) error) error {
+func (m *Manager) setGuarded(
+	ctx context.Context, id ID, guarded bool, before func(context.Context, *Transaction) error,
+) error {
 	return m.Run(ctx, "mark a table", Names{}, func(ctx context.Context, side *Transaction) error {
 		if before != nil {
 			if err := before(ctx, side); err != nil {

@@ -225,7 +225,9 @@ func (x *Transaction) Drop(ctx context.Context, d Descriptor) error {
 		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Delete, Key: n.key()})
 	}
 	if t, ok := old.(*Table); ok {
-		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Delete, Key: contentKey(t.ID)}, kvpb.Request{Kind: kvpb.Delete, Key: tallyKey(t.ID)})
+		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Delete, Key: contentKey(t.ID)}, kvpb.Request{
+			Kind: kvpb.Delete, Key: tallyKey(t.ID),
+		})
 		if db, ok := x.peek(t.Database).(*Database); ok && db.GCTTL > 0 {
 			batch.Requests = append(batch.Requests, retentionOf(t.ID, 0))
 		}
@@ -310,13 +312,17 @@ func (x *Transaction) acquire(ctx context.Context, d Descriptor) (Descriptor, er
 
 // Stale returns the retryable error of a transaction that has relied on an outdated version of a descriptor.
 func (x *Transaction) Stale(id ID) error {
-	return &kvpb.TransactionRetryError{Reason: kvpb.RetryDeadline, Key: descriptorKey(id), At: x.manager.config.DB.Clock().Now()}
+	return &kvpb.TransactionRetryError{
+		Reason: kvpb.RetryDeadline, Key: descriptorKey(id), At: x.manager.config.DB.Clock().Now(),
+	}
 }
 
 // readLocked reads the newest version of a descriptor and locks it; nil if
 // there is none.
 func (x *Transaction) readLocked(ctx context.Context, id ID) (Descriptor, error) {
-	responses, err := x.txn.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: descriptorKey(id), Lock: kvpb.LockUpdate}}})
+	responses, err := x.txn.Send(ctx, &txn.Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: descriptorKey(id), Lock: kvpb.LockUpdate}},
+	})
 	if err != nil || responses[0].Value == nil {
 		return nil, err
 	}
@@ -511,7 +517,9 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 			return err
 		}
 	}
-	responses, err := x.txn.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: epochKey, Lock: kvpb.LockUpdate}}})
+	responses, err := x.txn.Send(ctx, &txn.Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: epochKey, Lock: kvpb.LockUpdate}},
+	})
 	if err != nil {
 		return err
 	}
@@ -534,7 +542,9 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 	if err := x.checkNames(latest); err != nil {
 		return err
 	}
-	if _, err := x.txn.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: epochKey, Value: encodeEpoch(epoch + 1)}}}); err != nil {
+	if _, err := x.txn.Send(ctx, &txn.Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Put, Key: epochKey, Value: encodeEpoch(epoch + 1)}},
+	}); err != nil {
 		return err
 	}
 	x.epoch = epoch + 1
@@ -548,7 +558,8 @@ func (x *Transaction) checkParents(latest *snapshot) error {
 	for _, d := range changes {
 		if d == nil {
 			drops = true
-		} else if parent := parentOf(d); parent != 0 && virtualByID[parent] == nil && changes[parent] == nil && latest.byID[parent] == nil {
+		} else if parent := parentOf(d); parent != 0 && virtualByID[parent] == nil && changes[parent] == nil &&
+			latest.byID[parent] == nil {
 			return x.Stale(parent)
 		}
 	}
@@ -660,7 +671,9 @@ func (x *Transaction) ExtendDeadline(ctx context.Context, past hlc.Timestamp) (h
 
 // Run runs fn in a transaction of its own and commits it: how a schema change
 // takes a step that others see at once. fn may be run several times.
-func (m *Manager) Run(ctx context.Context, name string, names Names, fn func(context.Context, *Transaction) error) error {
+func (m *Manager) Run(
+	ctx context.Context, name string, names Names, fn func(context.Context, *Transaction) error,
+) error {
 	for {
 		err := m.runOnce(ctx, name, names, fn)
 		again, ok := err.(*againError)
@@ -679,7 +692,9 @@ type againError struct{ cause error }
 
 func (e *againError) Error() string { return e.cause.Error() }
 
-func (m *Manager) runOnce(ctx context.Context, name string, names Names, fn func(context.Context, *Transaction) error) error {
+func (m *Manager) runOnce(
+	ctx context.Context, name string, names Names, fn func(context.Context, *Transaction) error,
+) error {
 	var x *Transaction
 	err := m.config.DB.Run(ctx, txn.Options{Name: name}, func(ctx context.Context, t *txn.Txn) error {
 		x = m.Begin(t, names)

@@ -28,7 +28,9 @@ type TypeSet struct {
 type lateLabelFunc func(enum ID, rank int64) (string, bool)
 
 func newTypeSet(descriptors map[ID]*Type, lateLabel lateLabelFunc) *TypeSet {
-	s := &TypeSet{descriptors: descriptors, byOID: make(map[types.OID]*types.T, 2*len(descriptors)), lateLabel: lateLabel}
+	s := &TypeSet{
+		descriptors: descriptors, byOID: make(map[types.OID]*types.T, 2*len(descriptors)), lateLabel: lateLabel,
+	}
 	owners := make(map[types.OID]*Type, 2*len(descriptors))
 	for _, d := range descriptors {
 		owners[types.OID(d.ID)], owners[types.OID(d.ArrayID)] = d, d
@@ -100,7 +102,8 @@ func (s *TypeSet) ByOID(oid types.OID) (*types.T, bool) {
 // Load returns the type that a descriptor has stored. It is error XX001 if the set does not have it.
 func (s *TypeSet) Load(stored StoredType) (*types.T, error) {
 	missing := func(oid types.OID) error {
-		return pgerror.Newf(pgerror.DataCorrupted, "the catalog refers to a type with OID %d, which does not exist", oid)
+		return pgerror.Newf(pgerror.DataCorrupted,
+			"the catalog refers to a type with OID %d, which does not exist", oid)
 	}
 	t, ok := s.ByOID(stored.OID)
 	if !ok {
@@ -194,7 +197,8 @@ func (s *TypeSet) attachInPlace(d Descriptor) error {
 	if d.Kind() == TypeKind || slices.ContainsFunc(storedTypesOf(d), StoredType.isUserDefined) {
 		d.Head().types = s
 	}
-	// A type that the set lacks stays as it was resolved before. That happens while DROP TYPE … CASCADE removes its uses.
+	// A type that the set lacks stays as it was resolved before. That happens while DROP TYPE … CASCADE removes its
+	// uses.
 	load := func(t **types.T, stored StoredType) error {
 		loaded, err := s.Load(stored)
 		if err == nil {
@@ -330,7 +334,9 @@ func (t *Type) keepsNamesOf(old *Type) bool {
 
 func (t *Type) keepsLabelsOf(old *Type) bool {
 	return !slices.ContainsFunc(old.Labels, func(l types.EnumLabel) bool {
-		return !slices.ContainsFunc(t.Labels, func(n types.EnumLabel) bool { return n.Rank == l.Rank && n.Name == l.Name })
+		return !slices.ContainsFunc(t.Labels, func(n types.EnumLabel) bool {
+			return n.Rank == l.Rank && n.Name == l.Name
+		})
 	})
 }
 

@@ -16,7 +16,8 @@ type VirtualTable struct {
 	// Rows calls emit for each row, with one datum for each column in order;
 	// emit must not keep the slice. Rows that don't meet the constraints may be
 	// emitted, too: the caller still filters.
-	Rows func(ctx context.Context, env *VirtualEnv, constraints []VirtualConstraint, emit func(row []types.Datum) error) error
+	Rows func(ctx context.Context, env *VirtualEnv, constraints []VirtualConstraint,
+		emit func(row []types.Datum) error) error
 }
 
 // VirtualConstraint restricts a column to one of some values.

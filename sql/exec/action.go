@@ -45,7 +45,8 @@ func (k *keyChecks) act(ctx context.Context, l *keyList) (*keyList, error) {
 		} else {
 			err = k.propagate(ctx, part.list, m, part.action)
 		}
-		if part.action == catalog.SetDefault || part.action == catalog.Cascade && part.list == &changed && !sameTypes(m) {
+		if part.action == catalog.SetDefault ||
+			part.action == catalog.Cascade && part.list == &changed && !sameTypes(m) {
 			// The default, or the new key once it is rounded to the referencing type, may be the key that is gone.
 			rest.keys = append(rest.keys, part.list.keys...)
 		}

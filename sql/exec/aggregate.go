@@ -256,7 +256,8 @@ func (a *aggregate) Next(ctx context.Context) (*vector.Batch, error) {
 			}
 			roomy = roomy && fits
 		}
-		if g := a.sets[0]; a.ordered && (g.store.length > min(a.demand.rows(), vector.Size) || !roomy && g.store.length > 1) {
+		if g := a.sets[0]; a.ordered &&
+			(g.store.length > min(a.demand.rows(), vector.Size) || !roomy && g.store.length > 1) {
 			// All groups but the last are complete.
 			a.complete = g.store.length - 1
 			return a.emitComplete(g)
@@ -423,7 +424,9 @@ func (a *aggregate) add(g *grouping, b *vector.Batch) (fits bool, err error) {
 
 // addKnown finds the groups of a batch's rows and returns those that have one; the
 // others are put aside.
-func (a *aggregate) addKnown(g *grouping, b *vector.Batch, keys []*vector.Vector, r rows, hashes []uint64) (rows, error) {
+func (a *aggregate) addKnown(
+	g *grouping, b *vector.Batch, keys []*vector.Vector, r rows, hashes []uint64,
+) (rows, error) {
 	a.known = a.known[:0]
 	a.late.reset()
 	for n := range r.n {

@@ -90,7 +90,9 @@ func typedAggregator(groups *rowStore, f *types.Bound, arguments []int, s schema
 		}
 	case "min", "max":
 		if t.Family != types.TupleFamily && kindOf(t) == kindOf(f.Return) {
-			return &extreme{store: groups, position: p, least: f.Name == "min", best: storedColumn{t: t, kind: kindOf(t)}}
+			return &extreme{
+				store: groups, position: p, least: f.Name == "min", best: storedColumn{t: t, kind: kindOf(t)},
+			}
 		}
 	}
 	return nil
@@ -480,9 +482,13 @@ func keepsRows(f *types.Bound) bool {
 	return false
 }
 
-func newSortedAggregator(rt *runtime, general *generalAggregator, distinct bool, keys []sortKey, s schema) *sortedAggregator {
-	a := &sortedAggregator{general: general, distinct: distinct, anyOrder: len(general.direct) == 0 && ignoresOrder(general.function),
-		width: len(general.direct) + len(general.arguments), account: account{rt: rt}}
+func newSortedAggregator(
+	rt *runtime, general *generalAggregator, distinct bool, keys []sortKey, s schema,
+) *sortedAggregator {
+	a := &sortedAggregator{
+		general: general, distinct: distinct, anyOrder: len(general.direct) == 0 && ignoresOrder(general.function),
+		width: len(general.direct) + len(general.arguments), account: account{rt: rt},
+	}
 	ts := []*types.T{types.Int8}
 	for i := range general.direct {
 		ts = append(ts, general.function.Args[i])

@@ -42,11 +42,15 @@ func (f *instantTxn) Send(_ context.Context, b *txn.Batch) ([]kvpb.Response, err
 
 func accounts() (*catalog.Table, *instantTxn) {
 	c := &fakeCatalog{}
-	t := c.add(100, "pgbench_accounts", catalog.Column{Name: "aid", Type: types.Int4}, catalog.Column{Name: "bid", Type: types.Int4},
-		catalog.Column{Name: "abalance", Type: types.Int4}, catalog.Column{Name: "filler", Type: types.Text})
+	t := c.add(100, "pgbench_accounts", catalog.Column{Name: "aid", Type: types.Int4},
+		catalog.Column{Name: "bid", Type: types.Int4}, catalog.Column{Name: "abalance", Type: types.Int4},
+		catalog.Column{Name: "filler", Type: types.Text})
 	l := rowenc.NewLayout(t, &t.Primary)
 	f := &instantTxn{}
-	_, f.value, _ = l.Entry([]types.Datum{i(1), i(1), i(100), text("                                                                                    ")})
+	_, f.value, _ = l.Entry([]types.Datum{
+		i(1), i(1), i(100),
+		text("                                                                                    "),
+	})
 	for k := range 10000 {
 		key, value, _ := l.Entry([]types.Datum{i(int64(k)), i(int64(k % 10)), i(100), text("filler")})
 		f.rows = append(f.rows, kvpb.KeyValue{Key: key, Value: value})
@@ -60,7 +64,10 @@ func runPrepared(b *testing.B, f *instantTxn, plan *opt.Plan, parameters ...type
 	if err != nil {
 		b.Fatal(err)
 	}
-	env := &Env{Txn: f, Types: &types.Context{Ctx: context.Background()}, Memory: NewMemory(64<<20, NewMemory(1<<30, nil)), Parameters: parameters}
+	env := &Env{
+		Txn: f, Types: &types.Context{Ctx: context.Background()}, Memory: NewMemory(64<<20, NewMemory(1<<30, nil)),
+		Parameters: parameters,
+	}
 	ctx := context.Background()
 	b.ReportAllocs()
 	for b.Loop() {
@@ -107,8 +114,17 @@ func BenchmarkPointUpdate(b *testing.B) {
 	p := &planning{}
 	s := byKey(p, t)
 	balance := p.column("abalance", types.Int4)
-	u := &opt.Update{Table: t, Old: s.Columns, New: append([]opt.TableColumn(nil), s.Columns...), Input: &opt.Project{Input: s, Keep: s.Output(),
-		Items: []opt.Item{{ID: balance, Value: callOf(operator("int4pl", types.Int4, types.Int4, types.Int4), p.variable(s.Columns[2].ID), &opt.Parameter{Index: 2, T: types.Int4})}}}}
+	u := &opt.Update{
+		Table: t, Old: s.Columns, New: append([]opt.TableColumn(nil), s.Columns...),
+		Input: &opt.Project{
+			Input: s, Keep: s.Output(),
+			Items: []opt.Item{{
+				ID: balance,
+				Value: callOf(operator("int4pl", types.Int4, types.Int4, types.Int4), p.variable(s.Columns[2].ID),
+					&opt.Parameter{Index: 2, T: types.Int4}),
+			}},
+		},
+	}
 	u.New[2].ID = balance
 	plan := p.plan(u)
 	plan.Columns = nil
@@ -135,17 +151,29 @@ func BenchmarkScanAggregate(b *testing.B) {
 	p := &planning{}
 	s := p.scan(t, &t.Primary)
 	s.Columns = s.Columns[:3]
-	s.Filter = []opt.Scalar{callOf(operator("int4ge", types.Boolean, types.Int4, types.Int4), p.variable(s.Columns[0].ID), &opt.Constant{Value: i(0), T: types.Int4})}
+	s.Filter = []opt.Scalar{
+		callOf(operator("int4ge", types.Boolean, types.Int4, types.Int4), p.variable(s.Columns[0].ID),
+			&opt.Constant{Value: i(0), T: types.Int4}),
+	}
 	sum := p.column("sum", types.Int8)
-	runPrepared(b, f, p.plan(&opt.Aggregate{Input: s, GroupBy: []opt.ColumnID{s.Columns[1].ID},
-		Aggregates: []opt.AggregateItem{{ID: sum, Function: &types.Bound{Overload: &types.Overload{Name: "sum", Kind: types.AggregateFunction}, Args: []*types.T{types.Int4}, Return: types.Int8},
-			Arguments: []opt.ColumnID{s.Columns[2].ID}}}}))
+	runPrepared(b, f, p.plan(&opt.Aggregate{
+		Input: s, GroupBy: []opt.ColumnID{s.Columns[1].ID},
+		Aggregates: []opt.AggregateItem{{
+			ID: sum,
+			Function: &types.Bound{
+				Overload: &types.Overload{Name: "sum", Kind: types.AggregateFunction}, Args: []*types.T{types.Int4},
+				Return: types.Int8,
+			},
+			Arguments: []opt.ColumnID{s.Columns[2].ID},
+		}},
+	}))
 }
 
 // BenchmarkOperators runs the operators that keep rows, over 100,000 rows that have
 // room in memory.
 func BenchmarkOperators(b *testing.B) {
-	const series = "(select i, i * 7919 % 100003 k, i % 1000 g, 'text ' || i * 31 % 5000 t from generate_series(1, 100000) i)"
+	const series = "(select i, i * 7919 % 100003 k, i % 1000 g, 'text ' || i * 31 % 5000 t from " +
+		"generate_series(1, 100000) i)"
 	for _, query := range []struct{ name, text string }{
 		{"sort", "select k, t from " + series + " s order by t, k"},
 		{"top", "select k, t from " + series + " s order by k desc limit 100"},
@@ -153,8 +181,15 @@ func BenchmarkOperators(b *testing.B) {
 		{"arrays", "select g, array_agg(k) from " + series + " s group by g"},
 		{"distinct", "select distinct k from " + series + " s"},
 		{"join", "select a.k, b.t from " + series + " a join " + series + " b on a.k = b.i"},
-		{"window", "select k, rank() over (partition by g order by k), sum(k) over (partition by g) from " + series + " s"},
-		{"common", "with c as materialized (select * from " + series + " s) select count(*) from c union all select sum(k) from c"},
+		{
+			"window",
+			"select k, rank() over (partition by g order by k), sum(k) over (partition by g) from " + series + " s",
+		},
+		{
+			"common",
+			"with c as materialized (select * from " + series +
+				" s) select count(*) from c union all select sum(k) from c",
+		},
 	} {
 		b.Run(query.name, func(b *testing.B) {
 			plan, err := newSession().plan(query.text)

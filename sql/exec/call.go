@@ -46,7 +46,9 @@ func (p *perRow) context() *types.Context {
 // isSessionless is for perRow: what is stable and made for times or for to_char is so by zone and styles alone.
 func isSessionless(f *types.Bound) bool {
 	ofTimes := slices.ContainsFunc(f.Overload.Args, func(t *types.T) bool { return t.Category == 'D' })
-	return f.Volatility == 'i' && f.Return.OID != types.TSQueryOID || f.Volatility == 's' && (ofTimes || f.Name == "to_char") // queries bring notices
+	// queries bring notices
+	return f.Volatility == 'i' && f.Return.OID != types.TSQueryOID ||
+		f.Volatility == 's' && (ofTimes || f.Name == "to_char")
 }
 
 func (p *perRow) isSingle() bool {
@@ -263,7 +265,8 @@ func (b *builder) apply(f *types.Bound, compiled []scalar, arguments []opt.Scala
 		if (name == "textlike" || name == "textnlike") && isSingle(compiled[1]) {
 			return &like{rt: b.rt, text: compiled[0], pattern: compiled[1].(single), negated: name == "textnlike"}
 		}
-		if k := binaryKernels[name]; k.run != nil && kindOf(arguments[0].Type()) == k.kind && kindOf(arguments[1].Type()) == k.kind {
+		if k := binaryKernels[name]; k.run != nil && kindOf(arguments[0].Type()) == k.kind &&
+			kindOf(arguments[1].Type()) == k.kind {
 			return &binaryCall{rt: b.rt, left: compiled[0], right: compiled[1], t: f.Return, kernel: k.run}
 		}
 	}
@@ -297,9 +300,11 @@ func (b *builder) cast(e *opt.Cast, s schema) (scalar, error) {
 		return &unaryCall{argument: input, t: to, kernel: k.run}, nil
 	}
 	c := e.Cast
-	return &perRow{rt: b.rt, t: to, arguments: []scalar{input}, strict: true, bounded: b.bounded,
+	return &perRow{
+		rt: b.rt, t: to, arguments: []scalar{input}, strict: true, bounded: b.bounded,
 		sessionless: c.Volatility == 'i' || from.Category == 'D' || from.Category == 'T',
-		compute:     func(ctx *types.Context, args []types.Datum) (types.Datum, error) { return c.Eval(ctx, args[0]) }}, nil
+		compute:     func(ctx *types.Context, args []types.Datum) (types.Datum, error) { return c.Eval(ctx, args[0]) },
+	}, nil
 }
 
 const (

@@ -22,7 +22,9 @@ func arrayOf(e *opt.ArrayOf) types.EvalFunc {
 			if len(args) == 0 {
 				return types.ArrayOf(&types.Array{Elem: elem}), nil
 			}
-			return types.ArrayOf(&types.Array{Elem: elem, Dims: []int32{int32(len(args))}, Bounds: []int32{1}, Elems: slices.Clone(args)}), nil
+			return types.ArrayOf(&types.Array{
+				Elem: elem, Dims: []int32{int32(len(args))}, Bounds: []int32{1}, Elems: slices.Clone(args),
+			}), nil
 		}
 	}
 	return func(ctx *types.Context, args []types.Datum) (types.Datum, error) {
@@ -48,14 +50,16 @@ func arrayOf(e *opt.ArrayOf) types.EvalFunc {
 				return types.Datum{}, differentDimensions()
 			}
 			if len(out.Dims) > 6 {
-				return types.Datum{}, pgerror.Newf(pgerror.ProgramLimitExceeded, "number of array dimensions (%d) exceeds the maximum allowed (6)", len(out.Dims))
+				return types.Datum{}, pgerror.Newf(pgerror.ProgramLimitExceeded,
+					"number of array dimensions (%d) exceeds the maximum allowed (6)", len(out.Dims))
 			}
 			if err := ctx.Reserve(int64(len(out.Elems)+len(inner.Elems)) * types.DatumBytes); err != nil {
 				return types.DNull, err
 			}
 			out.Elems = append(out.Elems, inner.Elems...)
 			if len(out.Elems) > maxArrayElements {
-				return types.Datum{}, pgerror.Newf(pgerror.ProgramLimitExceeded, "array size exceeds the maximum allowed (%d)", maxArrayElements)
+				return types.Datum{}, pgerror.Newf(pgerror.ProgramLimitExceeded,
+					"array size exceeds the maximum allowed (%d)", maxArrayElements)
 			}
 		}
 		if empty > 0 && !first {
@@ -66,7 +70,8 @@ func arrayOf(e *opt.ArrayOf) types.EvalFunc {
 }
 
 func differentDimensions() error {
-	return pgerror.New(pgerror.ArraySubscriptError, "multidimensional arrays must have array expressions with matching dimensions")
+	return pgerror.New(pgerror.ArraySubscriptError,
+		"multidimensional arrays must have array expressions with matching dimensions")
 }
 
 func rowOf(e *opt.RowOf) types.EvalFunc {

@@ -429,7 +429,8 @@ func (u *upsert) updateConflicting(ctx context.Context, owner []byte, at []int32
 	if u.entries[string(owner)].modified && !u.conflict.InOrder {
 		return false, pgerror.New(pgerror.CardinalityViolation,
 			"ON CONFLICT DO UPDATE command cannot affect row a second time").
-			WithHint("Ensure that no rows proposed for insertion within the same command have duplicate constrained values.")
+			WithHint(
+				"Ensure that no rows proposed for insertion within the same command have duplicate constrained values.")
 	}
 	old, err := u.existingRow(owner)
 	if err != nil {

@@ -264,7 +264,9 @@ func (k *keyChecks) checkUnique(ctx context.Context, l *keyList) error {
 	}
 	batch := txn.Batch{LockTimeout: k.rt.env.LockTimeout, Latest: true}
 	for i, prefix := range prefixes {
-		batch.Requests = append(batch.Requests[:0], kvpb.Request{Kind: kvpb.Scan, Key: prefix, EndKey: keys.PrefixEnd(prefix)})
+		batch.Requests = append(batch.Requests[:0], kvpb.Request{
+			Kind: kvpb.Scan, Key: prefix, EndKey: keys.PrefixEnd(prefix),
+		})
 		batch.MaxKeys = 2
 		responses, err := k.rt.send(ctx, &batch)
 		if err != nil {

@@ -43,7 +43,8 @@ func NewDerivation(ctx context.Context, env *Env, t *catalog.Table, computed []o
 		for _, id := range t.Column(c.Column).Uses {
 			if !seen[id] {
 				seen[id] = true
-				d.used, ids, columnTypes = append(d.used, id), append(ids, opt.ColumnID(id)), append(columnTypes, t.Column(id).Type)
+				d.used, ids, columnTypes = append(d.used, id), append(ids, opt.ColumnID(id)), append(columnTypes,
+					t.Column(id).Type)
 			}
 		}
 	}
@@ -132,8 +133,10 @@ func (d *Derivation) StoredRow(row []types.Datum) error {
 				continue
 			}
 			if ix.State == catalog.Public {
-				return pgerror.Newf(pgerror.Code(err), "could not compute an existing row's entry in index %q", ix.Name).
-					WithDetail("%v", err).WithHint("Drop the index to change or delete the row.")
+				return pgerror.Newf(pgerror.Code(err),
+					"could not compute an existing row's entry in index %q", ix.Name).
+					WithDetail("%v", err).
+					WithHint("Drop the index to change or delete the row.")
 			}
 			d.absent = append(d.absent, ix)
 		}

@@ -50,7 +50,8 @@ func (d *Disk) grow(n int64) error {
 	switch {
 	case d.limit > 0 && used > d.limit:
 		d.used.Add(-n)
-		return pgerror.Newf(pgerror.ConfigurationLimitExceeded, "temporary files of all queries exceed --max-sql-disk (%dkB)", d.limit>>10).
+		return pgerror.Newf(pgerror.ConfigurationLimitExceeded,
+			"temporary files of all queries exceed --max-sql-disk (%dkB)", d.limit>>10).
 			WithHint("Raise --max-sql-disk or --max-sql-memory, or run fewer large queries at a time.")
 	case most > 0 && used > most:
 		d.used.Add(-n)
@@ -97,7 +98,8 @@ func (f *tempFile) allocate(class int) (int64, error) {
 	}
 	size := extentBytes(class)
 	if f.limit > 0 && f.end+size > f.limit {
-		return 0, pgerror.Newf(pgerror.ConfigurationLimitExceeded, "temporary file size exceeds temp_file_limit (%dkB)", f.limit>>10)
+		return 0, pgerror.Newf(pgerror.ConfigurationLimitExceeded,
+			"temporary file size exceeds temp_file_limit (%dkB)", f.limit>>10)
 	}
 	if err := f.disk.grow(size); err != nil {
 		return 0, err

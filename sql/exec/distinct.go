@@ -75,7 +75,9 @@ func (u *uniqueRows) details() []string {
 
 // next returns the next rows that are new, nil at the end; input returns those of
 // the input.
-func (u *uniqueRows) next(ctx context.Context, input func(context.Context) (*vector.Batch, error)) (*vector.Batch, error) {
+func (u *uniqueRows) next(
+	ctx context.Context, input func(context.Context) (*vector.Batch, error),
+) (*vector.Batch, error) {
 	for {
 		if err := ctx.Err(); err != nil {
 			return nil, err

@@ -106,7 +106,8 @@ func (d *domainValue) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 		}
 		for n := range r.n {
 			if i := r.at(n); !holds.Null(i) && holds.Ints[i] == 0 {
-				e := pgerror.Newf(pgerror.CheckViolation, "value for domain %s violates check constraint %q", d.t.String(), d.names[k])
+				e := pgerror.Newf(pgerror.CheckViolation, "value for domain %s violates check constraint %q",
+					d.t.String(), d.names[k])
 				e.Constraint = d.names[k]
 				return nil, e
 			}

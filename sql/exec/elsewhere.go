@@ -182,7 +182,8 @@ func (b *builder) delegation(n *opt.Aggregate, a *aggregate) *delegation {
 	}
 	for i, item := range a.sets[0].items {
 		partials := partialsOf(n.Aggregates[i].Function)
-		if _, merges := item.aggregator.(partialAggregator); !merges || partials == nil || len(n.Aggregates[i].Direct) > 0 {
+		if _, merges := item.aggregator.(partialAggregator); !merges || partials == nil ||
+			len(n.Aggregates[i].Direct) > 0 {
 			return nil
 		}
 		d.partials = append(d.partials, partials)
@@ -241,7 +242,10 @@ func (d *delegation) begin(ctx context.Context) error {
 // finds out what is the matter.
 func (d *delegation) ask(ctx context.Context, program []byte, spans <-chan keySpan) {
 	rt := d.scan.rt
-	f := fetcher{rt: rt, table: d.scan.node.Table, account: account{rt: rt}, program: program, counts: d.scan.fetcher.ofExecution()}
+	f := fetcher{
+		rt: rt, table: d.scan.node.Table, account: account{rt: rt}, program: program,
+		counts: d.scan.fetcher.ofExecution(),
+	}
 	defer f.close()
 	send := func(a delegated) bool {
 		select {

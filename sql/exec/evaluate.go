@@ -34,7 +34,9 @@ type Evaluator struct {
 
 // NewEvaluator compiles expressions whose Variables are columns, of the given
 // types.
-func NewEvaluator(ctx context.Context, env *Env, columns []opt.ColumnID, columnTypes []*types.T, expressions []opt.Scalar) (*Evaluator, error) {
+func NewEvaluator(
+	ctx context.Context, env *Env, columns []opt.ColumnID, columnTypes []*types.T, expressions []opt.Scalar,
+) (*Evaluator, error) {
 	rt := &runtime{env: env, ctx: ctx, execution: 1, outerVersion: 1}
 	rt.memory.rt = rt
 	s := make(schema, len(columns))

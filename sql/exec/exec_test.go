@@ -25,8 +25,9 @@ func text(s string) types.Datum { return types.Datum{S: s} }
 
 // users is the table of most tests, with a unique and a plain index.
 func users(c *fakeCatalog) *catalog.Table {
-	t := c.add(100, "users", catalog.Column{Name: "id", Type: types.Int4}, catalog.Column{Name: "name", Type: types.Text, NotNull: true},
-		catalog.Column{Name: "email", Type: types.Text}, catalog.Column{Name: "age", Type: types.Int4})
+	t := c.add(100, "users", catalog.Column{Name: "id", Type: types.Int4},
+		catalog.Column{Name: "name", Type: types.Text, NotNull: true}, catalog.Column{Name: "email", Type: types.Text},
+		catalog.Column{Name: "age", Type: types.Int4})
 	addIndex(t, "users_email_key", true, 3)
 	addIndex(t, "users_age_idx", false, 4)
 	return t
@@ -85,10 +86,9 @@ func TestInsertScanUpdateDelete(t *testing.T) {
 	f.pageRows = 3
 	env := testEnv(f, c)
 	table := users(c)
-	mustInsert(t, env, table,
-		[]types.Datum{i(1), text("ann"), text("a@x"), i(30)}, []types.Datum{i(2), text("bob"), text("b@x"), types.DNull},
-		[]types.Datum{i(3), text("cy"), types.DNull, i(20)}, []types.Datum{i(4), text("dee"), types.DNull, i(30)},
-		[]types.Datum{i(5), text("eve"), text("e@x"), i(40)})
+	mustInsert(t, env, table, []types.Datum{i(1), text("ann"), text("a@x"), i(30)},
+		[]types.Datum{i(2), text("bob"), text("b@x"), types.DNull}, []types.Datum{i(3), text("cy"), types.DNull, i(20)},
+		[]types.Datum{i(4), text("dee"), types.DNull, i(30)}, []types.Datum{i(5), text("eve"), text("e@x"), i(40)})
 
 	p := &planning{}
 	s := p.scan(table, &table.Primary)
@@ -104,9 +104,18 @@ func TestInsertScanUpdateDelete(t *testing.T) {
 	p = &planning{}
 	age, id := p.column("age", types.Int4), p.column("id", types.Int4)
 	name := p.column("name", types.Text)
-	join := &opt.IndexJoin{Table: table, PrimaryKey: []opt.ColumnID{id}, Keep: []opt.ColumnID{age}, Columns: []opt.TableColumn{{ID: name, Column: 2}},
-		Input: &opt.Scan{Table: table, Index: &table.Indexes[1], Reverse: true, Columns: []opt.TableColumn{{ID: age, Column: 4}, {ID: id, Column: 1}},
-			Spans: []opt.Span{{Low: &opt.Bound{Value: &opt.Constant{Value: i(20), T: types.Int4}}}, {High: &opt.Bound{Value: &opt.Constant{Value: i(20), T: types.Int4}, Inclusive: true}}}}}
+	join := &opt.IndexJoin{
+		Table: table, PrimaryKey: []opt.ColumnID{id}, Keep: []opt.ColumnID{age},
+		Columns: []opt.TableColumn{{ID: name, Column: 2}},
+		Input: &opt.Scan{
+			Table: table, Index: &table.Indexes[1], Reverse: true,
+			Columns: []opt.TableColumn{{ID: age, Column: 4}, {ID: id, Column: 1}},
+			Spans: []opt.Span{
+				{Low: &opt.Bound{Value: &opt.Constant{Value: i(20), T: types.Int4}}},
+				{High: &opt.Bound{Value: &opt.Constant{Value: i(20), T: types.Int4}, Inclusive: true}},
+			},
+		},
+	}
 	if rows, _, err = collect(t, env, p.plan(join)); err != nil {
 		t.Fatal(err)
 	}
@@ -118,9 +127,21 @@ func TestInsertScanUpdateDelete(t *testing.T) {
 	p = &planning{}
 	s = p.scan(table, &table.Primary)
 	newAge := p.column("age", types.Int4)
-	s.Filter = []opt.Scalar{callOf(operator("int4ge", types.Boolean, types.Int4, types.Int4), p.variable(s.Columns[3].ID), &opt.Constant{Value: i(30), T: types.Int4})}
-	up := &opt.Update{Table: table, Old: s.Columns, New: slices.Clone(s.Columns), Input: &opt.Project{Input: s, Keep: s.Output(),
-		Items: []opt.Item{{ID: newAge, Value: callOf(operator("int4pl", types.Int4, types.Int4, types.Int4), p.variable(s.Columns[3].ID), &opt.Constant{Value: i(1), T: types.Int4})}}}}
+	s.Filter = []opt.Scalar{
+		callOf(operator("int4ge", types.Boolean, types.Int4, types.Int4), p.variable(s.Columns[3].ID),
+			&opt.Constant{Value: i(30), T: types.Int4}),
+	}
+	up := &opt.Update{
+		Table: table, Old: s.Columns, New: slices.Clone(s.Columns),
+		Input: &opt.Project{
+			Input: s, Keep: s.Output(),
+			Items: []opt.Item{{
+				ID: newAge,
+				Value: callOf(operator("int4pl", types.Int4, types.Int4, types.Int4), p.variable(s.Columns[3].ID),
+					&opt.Constant{Value: i(1), T: types.Int4}),
+			}},
+		},
+	}
 	up.New[3].ID = newAge
 	prepared, err := Prepare(p.plan(up))
 	if err != nil {
@@ -131,7 +152,9 @@ func TestInsertScanUpdateDelete(t *testing.T) {
 		if err != nil || n != 3 {
 			t.Fatal(n, err)
 		}
-		want := []string{"1 ann a@x 30 31\n4 dee - 30 31\n5 eve e@x 40 41\n", "1 ann a@x 31 32\n4 dee - 31 32\n5 eve e@x 41 42\n"}[round]
+		want := []string{
+			"1 ann a@x 30 31\n4 dee - 30 31\n5 eve e@x 40 41\n", "1 ann a@x 31 32\n4 dee - 31 32\n5 eve e@x 41 42\n",
+		}[round]
 		if got := show(rows); got != want {
 			t.Errorf("round %d: got\n%s", round, got)
 		}
@@ -148,12 +171,16 @@ func TestInsertScanUpdateDelete(t *testing.T) {
 
 	p = &planning{}
 	s = p.scan(table, &table.Primary)
-	s.Spans = []opt.Span{{Equal: []opt.Scalar{&opt.Constant{Value: i(5), T: types.Int4}}}, {Equal: []opt.Scalar{&opt.Constant{Value: i(1), T: types.Int4}}},
-		{Equal: []opt.Scalar{&opt.Constant{Value: i(1), T: types.Int4}}}}
+	s.Spans = []opt.Span{
+		{Equal: []opt.Scalar{&opt.Constant{Value: i(5), T: types.Int4}}},
+		{Equal: []opt.Scalar{&opt.Constant{Value: i(1), T: types.Int4}}},
+		{Equal: []opt.Scalar{&opt.Constant{Value: i(1), T: types.Int4}}},
+	}
 	if _, n, err := collect(t, env, p.plan(&opt.Delete{Input: s, Table: table, Old: s.Columns})); err != nil || n != 2 {
 		t.Fatal(n, err)
 	}
-	if n := f.live(table, &table.Primary) + f.live(table, &table.Indexes[0]) + f.live(table, &table.Indexes[1]); n != 9 {
+	if n := f.live(table, &table.Primary) + f.live(table, &table.Indexes[0]) +
+		f.live(table, &table.Indexes[1]); n != 9 {
 		t.Errorf("%d entries are left", n)
 	}
 }
@@ -166,7 +193,8 @@ func violation(t *testing.T, env *Env, p *opt.Plan) string {
 	if !ok {
 		t.Fatalf("got %v", err)
 	}
-	return fmt.Sprintf("%s: %s DETAIL: %s (%s.%s %s %s)", e.Code, e.Message, e.Detail, e.Schema, e.Table, e.Column, e.Constraint)
+	return fmt.Sprintf("%s: %s DETAIL: %s (%s.%s %s %s)", e.Code, e.Message, e.Detail, e.Schema, e.Table,
+		e.Column, e.Constraint)
 }
 
 func TestConstraintViolations(t *testing.T) {
@@ -178,14 +206,30 @@ func TestConstraintViolations(t *testing.T) {
 		row  []types.Datum
 		want string
 	}{
-		{[]types.Datum{i(1), text("bob"), text("b@x"), i(1)}, `23505: duplicate key value violates unique constraint "users_pkey" DETAIL: Key (id)=(1) already exists. (public.users  users_pkey)`},
-		{[]types.Datum{i(2), text("bob"), text("a@x"), i(1)}, `23505: duplicate key value violates unique constraint "users_email_key" DETAIL: Key (email)=(a@x) already exists. (public.users  users_email_key)`},
-		{[]types.Datum{i(2), types.DNull, text("b@x"), i(1)}, `23502: null value in column "name" of relation "users" violates not-null constraint DETAIL: Failing row contains (2, null, b@x, 1). (public.users name )`},
-		{[]types.Datum{i(2), text("bob"), text("b@x"), i(-1)}, `23514: new row for relation "users" violates check constraint "users_age_check" DETAIL: Failing row contains (2, bob, b@x, -1). (public.users  users_age_check)`},
+		{
+			[]types.Datum{i(1), text("bob"), text("b@x"), i(1)},
+			`23505: duplicate key value violates unique constraint "users_pkey" DETAIL: Key (id)=(1) already exists. (public.users  users_pkey)`,
+		},
+		{
+			[]types.Datum{i(2), text("bob"), text("a@x"), i(1)},
+			`23505: duplicate key value violates unique constraint "users_email_key" DETAIL: Key (email)=(a@x) already exists. (public.users  users_email_key)`,
+		},
+		{
+			[]types.Datum{i(2), types.DNull, text("b@x"), i(1)},
+			`23502: null value in column "name" of relation "users" violates not-null constraint DETAIL: Failing row contains (2, null, b@x, 1). (public.users name )`,
+		},
+		{
+			[]types.Datum{i(2), text("bob"), text("b@x"), i(-1)},
+			`23514: new row for relation "users" violates check constraint "users_age_check" DETAIL: Failing row contains (2, bob, b@x, -1). (public.users  users_age_check)`,
+		},
 	} {
 		p := &planning{}
 		ins := insertPlan(p, table, test.row)
-		ins.Checks = []opt.Check{{Name: "users_age_check", Expr: callOf(operator("int4ge", types.Boolean, types.Int4, types.Int4), p.variable(ins.Row[3].ID), &opt.Constant{Value: i(0), T: types.Int4})}}
+		ins.Checks = []opt.Check{{
+			Name: "users_age_check",
+			Expr: callOf(operator("int4ge", types.Boolean, types.Int4, types.Int4), p.variable(ins.Row[3].ID),
+				&opt.Constant{Value: i(0), T: types.Int4}),
+		}}
 		if got := violation(t, env, p.plan(ins)); got != test.want {
 			t.Errorf("got  %s\nwant %s", got, test.want)
 		}
@@ -194,9 +238,12 @@ func TestConstraintViolations(t *testing.T) {
 
 // orders references users with the given actions.
 func orders(c *fakeCatalog, u *catalog.Table, onDelete, onUpdate catalog.Action) *catalog.Table {
-	o := c.add(101, "orders", catalog.Column{Name: "id", Type: types.Int4}, catalog.Column{Name: "user_id", Type: types.Int4})
-	fk := catalog.ForeignKey{Name: "orders_user_id_fkey", Table: 101, Columns: []catalog.ColumnID{2}, ReferencedTable: 100,
-		ReferencedColumns: []catalog.ColumnID{1}, ReferencedIndex: 1, OnDelete: onDelete, OnUpdate: onUpdate}
+	o := c.add(101, "orders", catalog.Column{Name: "id", Type: types.Int4},
+		catalog.Column{Name: "user_id", Type: types.Int4})
+	fk := catalog.ForeignKey{
+		Name: "orders_user_id_fkey", Table: 101, Columns: []catalog.ColumnID{2}, ReferencedTable: 100,
+		ReferencedColumns: []catalog.ColumnID{1}, ReferencedIndex: 1, OnDelete: onDelete, OnUpdate: onUpdate,
+	}
 	o.ForeignKeys = []catalog.ForeignKey{fk}
 	u.ReferencedBy = []catalog.ForeignKey{fk}
 	return o
@@ -227,8 +274,14 @@ func TestForeignKeys(t *testing.T) {
 			action catalog.Action
 			want   string
 		}{
-			{catalog.NoAction, `23503: update or delete on table "users" violates foreign key constraint "orders_user_id_fkey" on table "orders" DETAIL: Key (id)=(1) is still referenced from table "orders". (public.orders  orders_user_id_fkey)`},
-			{catalog.Restrict, `23503: update or delete on table "users" violates foreign key constraint "orders_user_id_fkey" on table "orders" DETAIL: Key (id)=(1) is still referenced from table "orders". (public.orders  orders_user_id_fkey)`},
+			{
+				catalog.NoAction,
+				`23503: update or delete on table "users" violates foreign key constraint "orders_user_id_fkey" on table "orders" DETAIL: Key (id)=(1) is still referenced from table "orders". (public.orders  orders_user_id_fkey)`,
+			},
+			{
+				catalog.Restrict,
+				`23503: update or delete on table "users" violates foreign key constraint "orders_user_id_fkey" on table "orders" DETAIL: Key (id)=(1) is still referenced from table "orders". (public.orders  orders_user_id_fkey)`,
+			},
 			{catalog.Cascade, "12 2\n"},
 			{catalog.SetNull, "10 -\n11 -\n12 2\n"},
 			{catalog.SetDefault, "10 -\n11 -\n12 2\n"},
@@ -240,11 +293,14 @@ func TestForeignKeys(t *testing.T) {
 			if indexed {
 				addIndex(o, "orders_user_id_idx", false, 2)
 			}
-			mustInsert(t, env, u, []types.Datum{i(1), text("ann"), types.DNull, i(30)}, []types.Datum{i(2), text("bob"), types.DNull, i(30)})
+			mustInsert(t, env, u, []types.Datum{i(1), text("ann"), types.DNull, i(30)}, []types.Datum{
+				i(2), text("bob"), types.DNull, i(30),
+			})
 			mustInsert(t, env, o, []types.Datum{i(10), i(1)}, []types.Datum{i(11), i(1)}, []types.Datum{i(12), i(2)})
 
 			p := &planning{}
-			if got, want := violation(t, env, p.plan(insertPlan(p, o, []types.Datum{i(13), i(99)}))), `23503: insert or update on table "orders" violates foreign key constraint "orders_user_id_fkey" DETAIL: Key (user_id)=(99) is not present in table "users". (public.orders  orders_user_id_fkey)`; got != want {
+			if got, want := violation(t, env, p.plan(insertPlan(p, o, []types.Datum{i(13), i(99)}))),
+				`23503: insert or update on table "orders" violates foreign key constraint "orders_user_id_fkey" DETAIL: Key (user_id)=(99) is not present in table "users". (public.orders  orders_user_id_fkey)`; got != want {
 				t.Errorf("got  %s\nwant %s", got, want)
 			}
 			// The failed statement is rolled back by the session; here by hand.
@@ -304,7 +360,8 @@ func TestJoins(t *testing.T) {
 					p := &planning{}
 					l, r := p.values(ts, left...), p.values(ts, right...)
 					j := &opt.Join{Kind: kind, Method: method, Left: l, Right: r}
-					equal := callOf(operator("int4eq", types.Boolean, types.Int4, types.Int4), p.variable(l.Columns[0]), p.variable(r.Columns[0]))
+					equal := callOf(operator("int4eq", types.Boolean, types.Int4, types.Int4), p.variable(l.Columns[0]),
+						p.variable(r.Columns[0]))
 					if method == opt.NestedLoop {
 						if variant == 2 {
 							continue
@@ -314,7 +371,9 @@ func TestJoins(t *testing.T) {
 						j.EqualLeft, j.EqualRight, j.NullEqual = l.Columns[:1], r.Columns[:1], variant == 2
 					}
 					if variant == 1 {
-						j.On = append(j.On, callOf(operator("int4lt", types.Boolean, types.Int4, types.Int4), p.variable(l.Columns[1]), p.variable(r.Columns[1])))
+						j.On = append(j.On,
+							callOf(operator("int4lt", types.Boolean, types.Int4, types.Int4), p.variable(l.Columns[1]),
+								p.variable(r.Columns[1])))
 					}
 					rows, _, err := collect(t, testEnv(newFakeTxn(), nil), p.plan(j))
 					if err != nil {
@@ -328,14 +387,17 @@ func TestJoins(t *testing.T) {
 					expected := strings.Split(show(want), "\n")
 					if kind != opt.Full && kind != opt.Right {
 						// The left side's order is kept.
-						if !slices.IsSortedFunc(rows, func(a, b []types.Datum) int { return cmpOrder(left, a[1].I, b[1].I) }) {
+						if !slices.IsSortedFunc(rows, func(a, b []types.Datum) int {
+							return cmpOrder(left, a[1].I, b[1].I)
+						}) {
 							t.Errorf("kind %d, method %d: order is lost", kind, method)
 						}
 					}
 					slices.Sort(got)
 					slices.Sort(expected)
 					if !slices.Equal(got, expected) {
-						t.Fatalf("kind %d, method %d, variant %d, %v: %d rows, want %d", kind, method, variant, sizes, len(got), len(expected))
+						t.Fatalf("kind %d, method %d, variant %d, %v: %d rows, want %d", kind, method, variant, sizes,
+							len(got), len(expected))
 					}
 				}
 			}
@@ -418,8 +480,12 @@ func TestIndexStates(t *testing.T) {
 	s := p.scan(table, &table.Primary)
 	s.Spans = []opt.Span{{Equal: []opt.Scalar{&opt.Constant{Value: i(1), T: types.Int4}}}}
 	v := p.column("v", types.Int4)
-	u := &opt.Update{Table: table, Old: s.Columns, New: []opt.TableColumn{s.Columns[0], {ID: v, Column: 2}},
-		Input: &opt.Project{Input: s, Keep: s.Output(), Items: []opt.Item{{ID: v, Value: &opt.Constant{Value: i(11), T: types.Int4}}}}}
+	u := &opt.Update{
+		Table: table, Old: s.Columns, New: []opt.TableColumn{s.Columns[0], {ID: v, Column: 2}},
+		Input: &opt.Project{
+			Input: s, Keep: s.Output(), Items: []opt.Item{{ID: v, Value: &opt.Constant{Value: i(11), T: types.Int4}}},
+		},
+	}
 	if _, _, err := collect(t, env, p.plan(u)); err != nil {
 		t.Fatal(err)
 	}
@@ -439,8 +505,11 @@ func TestIndexStates(t *testing.T) {
 // TestNumericsAlike has numerics that 64 bits hold, and others, give what
 // sql/types gives.
 func TestNumericsAlike(t *testing.T) {
-	texts := []string{"0", "0.00", "1", "1.0", "1.000000000000000000000000", "-1", "100", "1e2", "0.01", "-0.01", "12345678901234567890123", "9223372036854775807",
-		"-9223372036854775808", "9223372036854775807.5", "0.000000000000000000000000000001", "3.14", "NaN", "Infinity", "-Infinity"}
+	texts := []string{
+		"0", "0.00", "1", "1.0", "1.000000000000000000000000", "-1", "100", "1e2", "0.01", "-0.01",
+		"12345678901234567890123", "9223372036854775807", "-9223372036854775808", "9223372036854775807.5",
+		"0.000000000000000000000000000001", "3.14", "NaN", "Infinity", "-Infinity",
+	}
 	ctx := &types.Context{Ctx: t.Context()}
 	n := len(texts) * len(texts)
 	a, b := vector.New(types.Numeric), vector.New(types.Numeric)
@@ -486,7 +555,9 @@ func TestNumericsAlike(t *testing.T) {
 			t.Errorf("%s: not equal as stored", name)
 		}
 	}
-	for name, op := range map[string]func(a, b *apd.Decimal) (*apd.Decimal, error){"numeric_add": types.AddNumeric, "numeric_sub": types.SubtractNumeric, "numeric_mul": types.MultiplyNumeric} {
+	for name, op := range map[string]func(a, b *apd.Decimal) (*apd.Decimal, error){
+		"numeric_add": types.AddNumeric, "numeric_sub": types.SubtractNumeric, "numeric_mul": types.MultiplyNumeric,
+	} {
 		out := vector.New(types.Numeric)
 		if err := binaryKernels[name].run(out, a, b, all); err != nil {
 			t.Fatal(err)
@@ -496,8 +567,11 @@ func TestNumericsAlike(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got, want := types.Numeric.Text(ctx, out.Datum(i)), types.Numeric.Text(ctx, types.Decimal(want)); got != want {
-				t.Errorf("%s of %s and %s is %s instead of %s", name, texts[i/len(texts)], texts[i%len(texts)], got, want)
+			if got, want := types.Numeric.Text(ctx, out.Datum(i)), types.Numeric.Text(
+				ctx, types.Decimal(want),
+			); got != want {
+				t.Errorf("%s of %s and %s is %s instead of %s", name, texts[i/len(texts)], texts[i%len(texts)],
+					got, want)
 			}
 		}
 	}
@@ -527,14 +601,18 @@ func TestNumericsAlike(t *testing.T) {
 		if err := sum.result(0, out, 0); err != nil {
 			t.Fatal(err)
 		}
-		if got, want := types.Numeric.Text(ctx, out.Datum(0)), types.Numeric.Text(ctx, types.Decimal(want)); got != want {
+		if got, want := types.Numeric.Text(ctx, out.Datum(0)), types.Numeric.Text(
+			ctx, types.Decimal(want),
+		); got != want {
 			t.Errorf("the sum from %s on is %s instead of %s", texts[from], got, want)
 		}
 	}
 }
 
 func TestLikeInParts(t *testing.T) {
-	for _, pattern := range []string{"", "%", "a", "a%", "%a", "%a%", "%ab%ba%", "a%a", "%%", "a_%", `a\%%`, "ab%ab%ab"} {
+	for _, pattern := range []string{
+		"", "%", "a", "a%", "%a", "%a%", "%ab%ba%", "a%a", "%%", "a_%", `a\%%`, "ab%ab%ab",
+	} {
 		for _, text := range []string{"", "a", "ab", "aba", "abba", "abab", "ababab", "a%b", "baab", "xabyybaz"} {
 			l := &like{rt: &runtime{ctx: t.Context()}}
 			l.divide(pattern)

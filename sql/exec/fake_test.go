@@ -238,7 +238,9 @@ func (p *planning) values(ts []*types.T, rows ...[]types.Datum) *opt.Values {
 func (p *planning) plan(root opt.Node) *opt.Plan {
 	plan := &opt.Plan{Root: root, Metadata: p.metadata}
 	for _, id := range root.Output() {
-		plan.Columns = append(plan.Columns, opt.ResultColumn{ID: id, Name: p.metadata[id-1].Name, Type: p.metadata[id-1].Type})
+		plan.Columns = append(plan.Columns, opt.ResultColumn{
+			ID: id, Name: p.metadata[id-1].Name, Type: p.metadata[id-1].Type,
+		})
 	}
 	return plan
 }

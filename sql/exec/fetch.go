@@ -143,7 +143,8 @@ func (f *fetcher) fetch(ctx context.Context) error {
 // likely to want it: many pages were read, and the rows don't leave the query. The
 // caller sees to it that stopAhead is called before the query's rows are returned.
 func (f *fetcher) readAhead(ctx context.Context) {
-	if f.ahead != nil || f.call != f.rt.calls || f.rt.writes || f.most < lastPageRows || f.lock.Strength != kvpb.LockNone || len(f.spans) == 0 {
+	if f.ahead != nil || f.call != f.rt.calls || f.rt.writes || f.most < lastPageRows ||
+		f.lock.Strength != kvpb.LockNone || len(f.spans) == 0 {
 		return
 	}
 	if f.account.resize(2*f.account.used) != nil {
@@ -193,7 +194,9 @@ func (f *fetcher) ofExecution() *work {
 
 func (f *fetcher) reads() *opt.Reads {
 	w := f.ofExecution()
-	return &opt.Reads{Pairs: w.pairs.Load(), Bytes: w.bytes.Load(), Moved: w.Moved.Load(), Waited: time.Duration(w.Waited.Load())}
+	return &opt.Reads{
+		Pairs: w.pairs.Load(), Bytes: w.bytes.Load(), Moved: w.Moved.Load(), Waited: time.Duration(w.Waited.Load()),
+	}
 }
 
 // prepare makes the batch for the first spans.

@@ -286,7 +286,9 @@ func (k *keyChecks) get(
 		batch.Requests = batch.Requests[:0]
 		for _, key := range part {
 			if key != nil {
-				batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Get, Lock: lock, Key: key, ReturnKeys: true})
+				batch.Requests = append(batch.Requests, kvpb.Request{
+					Kind: kvpb.Get, Lock: lock, Key: key, ReturnKeys: true,
+				})
 			}
 		}
 		responses, err := k.rt.send(ctx, &batch)

@@ -50,7 +50,8 @@ func (b *builder) frame(f *opt.Frame, order []sortKey, s schema) (*frame, error)
 			continue
 		}
 		if len(order) != 1 {
-			return nil, pgerror.New(pgerror.WindowingError, "RANGE with offset PRECEDING/FOLLOWING requires exactly one ORDER BY column")
+			return nil, pgerror.New(pgerror.WindowingError,
+				"RANGE with offset PRECEDING/FOLLOWING requires exactly one ORDER BY column")
 		}
 		t := s[order[0].position].t
 		if out.plus, err = types.ResolveOperator("+", t, bound.from.Offset.Type()); err != nil {
@@ -197,7 +198,8 @@ func (f *frame) rangeEdge(p *partitionRows, row int, b *frameBound, first bool) 
 		operator = f.plus
 	}
 	limit, err := operator.Call(f.rt.env.Types, []types.Datum{value, b.value})
-	outOfRange := err != nil && (pgerror.Code(err) == pgerror.NumericValueOutOfRange || pgerror.Code(err) == pgerror.DatetimeFieldOverflow)
+	outOfRange := err != nil &&
+		(pgerror.Code(err) == pgerror.NumericValueOutOfRange || pgerror.Code(err) == pgerror.DatetimeFieldOverflow)
 	if err != nil && !outOfRange {
 		return 0, err
 	}
@@ -270,7 +272,8 @@ func infiniteSign(t *types.T, d types.Datum) int {
 // sumConverter makes the order column's values comparable to its sums: a date
 // plus an interval is a timestamp.
 func (f *frame) sumConverter(t *types.T) (func(types.Datum) (types.Datum, error), error) {
-	if t.OID == f.sumType.OID || kindOf(t) == kindOf(f.sumType) && (t.OID == oidInt2 || t.OID == oidInt4 || t.OID == oidInt8) {
+	if t.OID == f.sumType.OID ||
+		kindOf(t) == kindOf(f.sumType) && (t.OID == oidInt2 || t.OID == oidInt4 || t.OID == oidInt8) {
 		return func(d types.Datum) (types.Datum, error) { return d, nil }, nil
 	}
 	cast, ok := types.FindCast(t, f.sumType, types.ImplicitCast)

@@ -110,7 +110,8 @@ func hashColumn(v *vector.Vector, r rows, hashes []uint64, scratch []byte) []byt
 			}
 			hashes[n] = mix(hashes[n], h)
 		}
-	case k == stringKind && (v.Type.IsEqualByBytes() || v.Type.OID == oidBPChar && v.Type.Collation != types.Insensitive):
+	case k == stringKind &&
+		(v.Type.IsEqualByBytes() || v.Type.OID == oidBPChar && v.Type.Collation != types.Insensitive):
 		padded := v.Type.OID == oidBPChar
 		for n := range r.n {
 			i := r.at(n)

@@ -52,7 +52,10 @@ func (b *builder) join(n *opt.Join) (Operator, schema, error) {
 	if (n.Kind == opt.Semi || n.Kind == opt.Anti) && len(n.On) == 0 {
 		p.right = nil // nobody looks at them
 	}
-	base := storedJoin{kind: n.Kind, left: left, right: right, pairs: p, nullEqual: n.NullEqual, nullAware: n.NullAware && n.Kind == opt.Anti}
+	base := storedJoin{
+		kind: n.Kind, left: left, right: right, pairs: p, nullEqual: n.NullEqual,
+		nullAware: n.NullAware && n.Kind == opt.Anti,
+	}
 	if base.leftKeys, err = leftSchema.positions(n.EqualLeft); err != nil {
 		return nil, nil, err
 	}
@@ -64,7 +67,9 @@ func (b *builder) join(n *opt.Join) (Operator, schema, error) {
 		for _, p := range base.rightKeys {
 			key = append(key, rightSchema[p])
 		}
-		return &mergeJoin{storedJoin: base, group: newSpool(b.rt, rightSchema.types()), key: newRowStore(b.rt, key.types())}, out, nil
+		return &mergeJoin{
+			storedJoin: base, group: newSpool(b.rt, rightSchema.types()), key: newRowStore(b.rt, key.types()),
+		}, out, nil
 	}
 	if base.nullAware && len(n.EqualLeft) == 0 {
 		if len(n.On) != 1 {
@@ -78,8 +83,11 @@ func (b *builder) join(n *opt.Join) (Operator, schema, error) {
 	if len(n.EqualLeft) > 0 {
 		table = newHashTable(store, base.rightKeys)
 	}
-	j := &hashJoin{storedJoin: base, rt: b.rt, store: store, table: table, rest: newPartitions(b.rt, rightSchema.types(), leftSchema.types()), blocks: blocks{account: account{rt: b.rt}},
-		firstDecides: (n.Kind == opt.Semi || n.Kind == opt.Anti) && len(n.On) == 0, rightSchema: rightSchema}
+	j := &hashJoin{
+		storedJoin: base, rt: b.rt, store: store, table: table,
+		rest: newPartitions(b.rt, rightSchema.types(), leftSchema.types()), blocks: blocks{account: account{rt: b.rt}},
+		firstDecides: (n.Kind == opt.Semi || n.Kind == opt.Anti) && len(n.On) == 0, rightSchema: rightSchema,
+	}
 	j.sieved = b.sievedColumns(n, j)
 	b.inAnyOrder(n.Right)
 	return j, out, nil
@@ -246,7 +254,8 @@ func (j *hashJoin) build(ctx context.Context) error {
 			continue
 		}
 		j.spilled = true
-		if j.table == nil || j.nullAware || j.blocks.active || j.rest.current.skewed || j.rest.current.depth == maxDepth {
+		if j.table == nil || j.nullAware || j.blocks.active || j.rest.current.skewed ||
+			j.rest.current.depth == maxDepth {
 			if err := j.endBlock(ctx); err != nil {
 				return err
 			}

@@ -83,9 +83,18 @@ func init() {
 		low, top int64
 		err      *pgerror.Error
 	}{
-		{[]string{"int2"}, math.MinInt16, math.MaxInt16, pgerror.New(pgerror.NumericValueOutOfRange, "smallint out of range")},
-		{[]string{"int4", "int24", "int42"}, math.MinInt32, math.MaxInt32, pgerror.New(pgerror.NumericValueOutOfRange, "integer out of range")},
-		{[]string{"int8", "int28", "int82", "int48", "int84"}, math.MinInt64, math.MaxInt64, pgerror.New(pgerror.NumericValueOutOfRange, "bigint out of range")},
+		{
+			[]string{"int2"}, math.MinInt16, math.MaxInt16,
+			pgerror.New(pgerror.NumericValueOutOfRange, "smallint out of range"),
+		},
+		{
+			[]string{"int4", "int24", "int42"}, math.MinInt32, math.MaxInt32,
+			pgerror.New(pgerror.NumericValueOutOfRange, "integer out of range"),
+		},
+		{
+			[]string{"int8", "int28", "int82", "int48", "int84"}, math.MinInt64, math.MaxInt64,
+			pgerror.New(pgerror.NumericValueOutOfRange, "bigint out of range"),
+		},
 	} {
 		for _, name := range width.names {
 			registerBinary(name+"pl", intKind, addInts(width.low, width.top, width.err))

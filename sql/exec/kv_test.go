@@ -43,15 +43,18 @@ func startServed(t testing.TB, by func(ranges kv.Sender) kv.Sender) *txn.DB {
 	t.Helper()
 	clock := hlc.NewClock(hlc.SystemClock, 50*time.Millisecond)
 	logger := slog.New(slog.DiscardHandler)
-	directory := cluster.NewDirectory("test", cluster.Node{ID: 1, Incarnation: 1, Stores: []cluster.Store{{ID: 1}}}, time.Now)
+	directory := cluster.NewDirectory("test",
+		cluster.Node{ID: 1, Incarnation: 1, Stores: []cluster.Store{{ID: 1}}}, time.Now)
 	engines, err := engine.Open(engine.Options{FS: vfs.NewMem(), Dir: "store", Logger: logger})
 	if err != nil {
 		t.Fatal(err)
 	}
 	router := kv.NewRouter(kv.RouterConfig{Node: 1, FirstRange: directory.FirstRange, Clock: clock,
 		Remote: func(kvpb.NodeID) (kv.Sender, bool) { return nil, false }})
-	s, err := server.Open(server.Config{Node: 1, Store: 1, Engines: engines, Clock: clock, Transport: alone{}, Logger: logger,
-		Router: router, Directory: directory, Failed: func(err error) { t.Errorf("the store failed: %v", err) }})
+	s, err := server.Open(server.Config{
+		Node: 1, Store: 1, Engines: engines, Clock: clock, Transport: alone{}, Logger: logger, Router: router,
+		Directory: directory, Failed: func(err error) { t.Errorf("the store failed: %v", err) },
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -145,8 +148,10 @@ func BenchmarkOnStore(b *testing.B) {
 	}
 	run(prepare("insert into accounts select i, 1, 0, repeat(' ', 84) from generate_series(1, 10000) i"))
 	s.env.Parameters = []types.Datum{i(5000)}
-	for _, text := range []string{"select abalance from accounts where aid = $1", "update accounts set abalance = abalance + 1 where aid = $1",
-		"select sum(abalance) from accounts where aid > $1 - 5000"} {
+	for _, text := range []string{
+		"select abalance from accounts where aid = $1", "update accounts set abalance = abalance + 1 where aid = $1",
+		"select sum(abalance) from accounts where aid > $1 - 5000",
+	} {
 		b.Run(strings.Fields(text)[0]+" "+strings.Fields(text)[1], func(b *testing.B) {
 			p := prepare(text)
 			b.ReportAllocs()
@@ -192,8 +197,14 @@ func TestRowLocks(t *testing.T) {
 		{"select id from job order by id for update skip locked", "2\n3\n4\n"},
 		{"select id from job where state = 'new' order by id limit 1 for update skip locked", "2\n"},
 		{"select id from job where state = 'new' order by state, id limit 2 for update skip locked", "2\n3\n"},
-		{"select id from job where id < 3 for update nowait", "ERROR: 55P03: could not obtain lock on row in relation \"job\"\n"},
-		{"select id from job where state = 'new' for share nowait", "ERROR: 55P03: could not obtain lock on row in relation \"job\"\n"},
+		{
+			"select id from job where id < 3 for update nowait",
+			"ERROR: 55P03: could not obtain lock on row in relation \"job\"\n",
+		},
+		{
+			"select id from job where state = 'new' for share nowait",
+			"ERROR: 55P03: could not obtain lock on row in relation \"job\"\n",
+		},
 		{"select id from job where id = 1", "1\n"},
 	} {
 		x := begin()
@@ -206,7 +217,9 @@ func TestRowLocks(t *testing.T) {
 	}
 	s.env.LockTimeout = 50 * time.Millisecond
 	x := begin()
-	if got, want := in(x, "update job set state = 'mine' where id = 1"), "ERROR: 55P03: canceling statement due to lock timeout\n"; got != want {
+	if got, want := in(
+		x, "update job set state = 'mine' where id = 1",
+	), "ERROR: 55P03: canceling statement due to lock timeout\n"; got != want {
 		t.Errorf("got\n%s", got)
 	}
 	for _, x := range []*txn.Txn{x, holder} {

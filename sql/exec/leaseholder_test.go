@@ -71,7 +71,8 @@ func TestSpillElsewhere(t *testing.T) {
 		query, ordered := strings.CutPrefix(query, "*")
 		s.env.Memory, s.env.Disk, s.env.Txn, s.env.Parts = enough, nil, s.txn, nil
 		want := s.run(t, query)
-		s.env.Memory, s.env.Disk, s.env.Txn, s.env.Parts = NewMemory(384<<10, nil), memoryDisk(t), programmed{s.txn}, inTurns
+		s.env.Memory, s.env.Disk, s.env.Txn, s.env.Parts = NewMemory(384<<10,
+			nil), memoryDisk(t), programmed{s.txn}, inTurns
 		if got := s.run(t, query); !sameRows(want, got, ordered) {
 			t.Errorf("%s\ngot  %s\nwant %s", query, beginning(got), beginning(want))
 		}
@@ -86,7 +87,9 @@ func TestScriptsElsewhere(t *testing.T) {
 	var asked, blocks atomic.Int64
 	runOnStore(t, func(s *session) *txn.DB {
 		s.env.Parts = inTurns
-		return startServed(t, func(ranges kv.Sender) kv.Sender { return counted{NewLeaseholder(ranges), &asked, &blocks} })
+		return startServed(t, func(ranges kv.Sender) kv.Sender {
+			return counted{NewLeaseholder(ranges), &asked, &blocks}
+		})
 	})
 	t.Logf("%d programs, %d blocks", asked.Load(), blocks.Load())
 	if blocks.Load() < 80 {

@@ -178,7 +178,9 @@ func (b *builder) inList(e *opt.InList, s schema) (scalar, error) {
 	shared := &fixedVector{}
 	any := &logic{or: true}
 	for i, item := range items {
-		any.arguments = append(any.arguments, b.apply(e.Equal, []scalar{shared, item}, []opt.Scalar{e.Left, e.Items[i]}))
+		any.arguments = append(any.arguments, b.apply(e.Equal, []scalar{shared, item}, []opt.Scalar{
+			e.Left, e.Items[i],
+		}))
 	}
 	return &sharedLeft{left: left, shared: shared, body: any, negated: e.Negated}, nil
 }
@@ -235,7 +237,8 @@ func (b *builder) anyAll(e *opt.AnyAll, s schema) (scalar, error) {
 	}
 	a := &anyAll{rt: b.rt, left: left, array: array, operator: e.Operator, all: e.All}
 	elem := e.Array.Type().Elem
-	a.useSet = !e.All && fixed(e.Array) && hashable(e.Operator, e.Left.Type()) && elem != nil && kindOf(elem) == kindOf(e.Left.Type())
+	a.useSet = !e.All && fixed(e.Array) && hashable(e.Operator, e.Left.Type()) && elem != nil &&
+		kindOf(elem) == kindOf(e.Left.Type())
 	a.set.t = e.Left.Type()
 	return a, nil
 }

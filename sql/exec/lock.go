@@ -26,7 +26,9 @@ type rowLocker struct {
 }
 
 func newRowLocker(rt *runtime, t *catalog.Table, l opt.Locking) *rowLocker {
-	return &rowLocker{rt: rt, table: t, primary: rowenc.NewLayout(t, &t.Primary), lock: l, row: make([]types.Datum, len(t.Columns))}
+	return &rowLocker{
+		rt: rt, table: t, primary: rowenc.NewLayout(t, &t.Primary), lock: l, row: make([]types.Datum, len(t.Columns)),
+	}
 }
 
 // send locks keys, and calls visit with the index and the row of each that is neither gone nor skipped.

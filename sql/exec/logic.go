@@ -406,7 +406,8 @@ func (e *extremum) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 			if v.Null(i) {
 				continue
 			}
-			if e.out.Null(i) || (compareVectors(v, i, &e.out, i) < 0) == e.least && compareVectors(v, i, &e.out, i) != 0 {
+			if e.out.Null(i) ||
+				(compareVectors(v, i, &e.out, i) < 0) == e.least && compareVectors(v, i, &e.out, i) != 0 {
 				e.out.Copy(i, v, i)
 			}
 		}

@@ -108,7 +108,8 @@ func (j *indexJoin) read(ctx context.Context) error {
 		j.found, bytes = j.found+1, bytes+len(entry.Value)
 	}
 	if j.batch == nil && j.found < b.Length && j.node.Lock.Strength == kvpb.LockNone {
-		return pgerror.Newf(pgerror.DataCorrupted, "index entries of table %q point to rows that do not exist", j.node.Table.Name)
+		return pgerror.Newf(pgerror.DataCorrupted, "index entries of table %q point to rows that do not exist",
+			j.node.Table.Name)
 	}
 	return nil
 }

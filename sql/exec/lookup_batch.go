@@ -59,7 +59,9 @@ const (
 	lookUpBytes = 112
 )
 
-func (b *builder) lookUps(input opt.Node, key []opt.Scalar, t *catalog.Table, ix *catalog.Index, lock opt.Locking) (*lookUps, schema, error) {
+func (b *builder) lookUps(
+	input opt.Node, key []opt.Scalar, t *catalog.Table, ix *catalog.Index, lock opt.Locking,
+) (*lookUps, schema, error) {
 	op, s, err := b.build(input)
 	if err != nil {
 		return nil, nil, err

@@ -53,8 +53,10 @@ func (m *Memory) Peak() int64 { return m.peak.Load() }
 func (m *Memory) Grow(n int64) error {
 	if full := m.take(n, needReserve); full != nil {
 		return pgerror.New(pgerror.OutOfMemory, "out of memory").
-			WithDetail("Queries need more than their budget of %d bytes (failed on a request of %d bytes).", full.limit, n).
-			WithHint("Raise --max-sql-memory, or make the query keep less: smaller values, smaller arrays, fewer columns.")
+			WithDetail("Queries need more than their budget of %d bytes (failed on a request of %d bytes).",
+				full.limit, n).
+			WithHint(
+				"Raise --max-sql-memory, or make the query keep less: smaller values, smaller arrays, fewer columns.")
 	}
 	return nil
 }

@@ -97,7 +97,8 @@ func multiplyDecimals(a, b vector.Decimal) (vector.Decimal, bool) {
 
 func negateDecimal(d vector.Decimal) (vector.Decimal, bool) {
 	negative := -d.Coefficient
-	return vector.Decimal{Coefficient: negative, Scale: d.Scale}, d.Scale >= 0 && (negative != d.Coefficient || negative == 0)
+	return vector.Decimal{Coefficient: negative, Scale: d.Scale}, d.Scale >= 0 &&
+		(negative != d.Coefficient || negative == 0)
 }
 
 // compareDecimals orders two values that are not large, if 64 bits do for that.
@@ -114,7 +115,9 @@ func compareDecimals(a, b vector.Decimal) (order int, ok bool) {
 	return cmp.Compare(x, y), xFits && yFits
 }
 
-func numericArithmetic(small func(a, b vector.Decimal) (vector.Decimal, bool), any func(a, b *apd.Decimal) (*apd.Decimal, error)) binaryKernel {
+func numericArithmetic(
+	small func(a, b vector.Decimal) (vector.Decimal, bool), any func(a, b *apd.Decimal) (*apd.Decimal, error),
+) binaryKernel {
 	return func(out, a, b *vector.Vector, r rows) error {
 		for n := range r.n {
 			i := r.at(n)
@@ -266,7 +269,8 @@ func (t *numericTotal) add(v *vector.Vector, i int) error {
 				t.addCoefficient(c)
 				return nil
 			}
-		} else if c, ok := coefficientAt(vector.Decimal{Coefficient: int64(t.low), Scale: t.scale}, d.Scale); ok && t.high == int64(t.low)>>63 {
+		} else if c, ok := coefficientAt(vector.Decimal{Coefficient: int64(t.low), Scale: t.scale}, d.Scale); ok &&
+			t.high == int64(t.low)>>63 {
 			t.low, t.high, t.scale = uint64(c), c>>63, d.Scale
 			t.addCoefficient(d.Coefficient)
 			return nil

@@ -169,7 +169,8 @@ func (c *storedColumn) hasPlainInts() bool {
 	return c.kind == intKind && len(c.nulls) == 0 && !c.t.IsUnsigned()
 }
 
-// countingSort sets order to the rows that have the values, sorted by them. It returns false where the values are too far apart for that to be the fastest way.
+// countingSort sets order to the rows that have the values, sorted by them. It returns false where the values are too
+// far apart for that to be the fastest way.
 func countingSort(values []int64, descending bool, order []int32) bool {
 	if len(values) < 2 {
 		return true

@@ -69,7 +69,10 @@ func (b *builder) pairs(kind opt.JoinKind, left, right schema, on []opt.Scalar) 
 	if err != nil {
 		return nil, nil, err
 	}
-	p := &pairs{kind: kind, on: compiled, left: newVectors(left.types()), right: newVectors(right.types()), compared: make([]bool, len(both))}
+	p := &pairs{
+		kind: kind, on: compiled, left: newVectors(left.types()), right: newVectors(right.types()),
+		compared: make([]bool, len(both)),
+	}
 	p.pace = b.paceSince(before)
 	for _, condition := range on {
 		for _, id := range opt.ColumnsOf(condition) {

@@ -129,10 +129,15 @@ func (p *programmer) scan(n *opt.Scan) *program {
 			needed[c.Column] = true
 		}
 	}
-	out := &program{Version: programVersion, Table: n.Table.ID, Primary: layoutOf(&n.Table.Primary, needed), Index: layoutOf(n.Index, needed), Reads: n.Columns}
+	out := &program{
+		Version: programVersion, Table: n.Table.ID, Primary: layoutOf(&n.Table.Primary, needed),
+		Index: layoutOf(n.Index, needed), Reads: n.Columns,
+	}
 	for i := range n.Table.Columns {
 		if c := &n.Table.Columns[i]; needed[c.ID] {
-			out.Columns = append(out.Columns, catalog.Column{ID: c.ID, StoredType: p.storedType(c.Type), Missing: c.Missing})
+			out.Columns = append(out.Columns, catalog.Column{
+				ID: c.ID, StoredType: p.storedType(c.Type), Missing: c.Missing,
+			})
 		}
 	}
 	out.Filter = p.expressions(n.Filter)
@@ -155,12 +160,16 @@ func (p *programmer) aggregate(out *program, d *delegation) {
 // layoutOf returns what of an index rowenc.NewLayout looks at, for reading some columns.
 func layoutOf(ix *catalog.Index, needed map[catalog.ColumnID]bool) catalog.Index {
 	stored := slices.DeleteFunc(slices.Clone(ix.Stored), func(id catalog.ColumnID) bool { return !needed[id] })
-	return catalog.Index{ID: ix.ID, Unique: ix.Unique, Columns: ix.Columns, Stored: stored, NullsNotDistinct: ix.NullsNotDistinct, Encoding: ix.Encoding}
+	return catalog.Index{
+		ID: ix.ID, Unique: ix.Unique, Columns: ix.Columns, Stored: stored, NullsNotDistinct: ix.NullsNotDistinct,
+		Encoding: ix.Encoding,
+	}
 }
 
 func (p *programmer) storedType(t *types.T) catalog.StoredType {
 	for at := t; at != nil; at = at.Elem {
-		p.stays = p.stays || catalog.ID(at.OID) >= catalog.FirstUserID || at.Family == types.TupleFamily || at.IsPseudo()
+		p.stays = p.stays || catalog.ID(at.OID) >= catalog.FirstUserID || at.Family == types.TupleFamily ||
+			at.IsPseudo()
 	}
 	p.stays = p.stays || t.Collation != nil
 	return catalog.StoredType{OID: t.OID, Typmod: t.Typmod}
@@ -247,7 +256,9 @@ func (p *programmer) expression(e opt.Scalar) *expression {
 	case *opt.IsTruth:
 		x.Is, x.Truth, x.Flag, x.Arguments = isTruthForm, e.Value, e.Negated, []*expression{p.expression(e.Argument)}
 	case *opt.Distinct:
-		x.Is, x.Function, x.Flag, x.Arguments = distinctForm, p.function(e.Equal), e.Negated, []*expression{p.expression(e.Left), p.expression(e.Right)}
+		x.Is, x.Function, x.Flag, x.Arguments = distinctForm, p.function(e.Equal), e.Negated, []*expression{
+			p.expression(e.Left), p.expression(e.Right),
+		}
 	case *opt.Case:
 		t := p.storedType(e.T)
 		x.Is, x.Type = caseForm, &t
@@ -267,7 +278,9 @@ func (p *programmer) expression(e opt.Scalar) *expression {
 		x.Is, x.Function, x.Flag = inListForm, p.function(e.Equal), e.Negated
 		x.Arguments = append([]*expression{p.expression(e.Left)}, p.expressions(e.Items)...)
 	case *opt.AnyAll:
-		x.Is, x.Function, x.Flag, x.Arguments = anyAllForm, p.function(e.Operator), e.All, []*expression{p.expression(e.Left), p.expression(e.Array)}
+		x.Is, x.Function, x.Flag, x.Arguments = anyAllForm, p.function(e.Operator), e.All, []*expression{
+			p.expression(e.Left), p.expression(e.Array),
+		}
 	default:
 		p.stays = true
 	}
@@ -284,7 +297,9 @@ func (p *program) plan() (*opt.Plan, []opt.Node, error) {
 			return nil, nil, errors.Join(err, errMissingPart)
 		}
 		for c.ID > catalog.ColumnID(len(table.Columns)) {
-			table.Columns = append(table.Columns, catalog.Column{ID: catalog.ColumnID(len(table.Columns) + 1), Dropped: true})
+			table.Columns = append(table.Columns, catalog.Column{
+				ID: catalog.ColumnID(len(table.Columns) + 1), Dropped: true,
+			})
 		}
 		c.Type = t
 		table.Columns[c.ID-1] = c
@@ -301,7 +316,8 @@ func (p *program) plan() (*opt.Plan, []opt.Node, error) {
 	scan := &opt.Scan{Table: table, Index: &p.Index, Columns: p.Reads, Filter: filter}
 	out, below := &opt.Plan{Root: scan, ReadOnly: true}, []opt.Node{scan}
 	for _, s := range p.Sieves {
-		if s.Column < 0 || s.Column >= len(p.Reads) || kindOf(table.Column(p.Reads[s.Column].Column).Type) != intKind || len(s.Words) < 8 {
+		if s.Column < 0 || s.Column >= len(p.Reads) || kindOf(table.Column(p.Reads[s.Column].Column).Type) != intKind ||
+			len(s.Words) < 8 {
 			return nil, nil, errMissingPart
 		}
 	}
@@ -347,7 +363,9 @@ func (p *program) aggregate(input opt.Node) (opt.Node, error) {
 		if err != nil {
 			return nil, err
 		}
-		out.Aggregates = append(out.Aggregates, opt.AggregateItem{ID: opt.ColumnID(-1 - i), Function: f, Arguments: item.Arguments, Filter: item.Filter})
+		out.Aggregates = append(out.Aggregates, opt.AggregateItem{
+			ID: opt.ColumnID(-1 - i), Function: f, Arguments: item.Arguments, Filter: item.Filter,
+		})
 	}
 	return out, nil
 }
@@ -399,7 +417,10 @@ func (o *overload) bound() (*types.Bound, error) {
 }
 
 // leastArguments is how many arguments a form has at least.
-var leastArguments = map[form]int{castForm: 1, notForm: 1, isNullForm: 1, isTruthForm: 1, distinctForm: 2, caseForm: 2, coalesceForm: 1, extremumForm: 1, inListForm: 1, anyAllForm: 2}
+var leastArguments = map[form]int{
+	castForm: 1, notForm: 1, isNullForm: 1, isTruthForm: 1, distinctForm: 2, caseForm: 2, coalesceForm: 1,
+	extremumForm: 1, inListForm: 1, anyAllForm: 2,
+}
 
 // scalar is the reverse of programmer.expression.
 func (x *expression) scalar() (opt.Scalar, error) {

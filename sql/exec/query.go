@@ -77,7 +77,8 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 	}
 	rt.keyChecks.reset()
 	for _, w := range rt.writers {
-		// A writer that this execution has not opened yet must not hold writes of a failed one, or a peer would send them.
+		// A writer that this execution has not opened yet must not hold writes of a failed one, or a peer would send
+		// them.
 		w.discard()
 	}
 	p.query = Query{prepared: p, Columns: p.positions}

@@ -68,8 +68,11 @@ func (d *drawing) condition(depth int, tables ...string) string {
 		case 3:
 			return fmt.Sprintf("((%s) is %s)", left, d.one("not true", "false", "null"))
 		case 4:
-			return fmt.Sprintf(d.one("%s exists (select from small s where s.id = %s.k and %s)", "%[2]s.k %[1]s in (select s.k from small s where %[3]s)"),
-				d.one("", "not"), x, d.condition(0, "s"))
+			return fmt.Sprintf(
+				d.one("%s exists (select from small s where s.id = %s.k and %s)",
+					"%[2]s.k %[1]s in (select s.k from small s where %[3]s)"),
+				d.one("", "not"), x, d.condition(0, "s"),
+			)
 		}
 	}
 	return d.one(
@@ -88,8 +91,8 @@ func (d *drawing) condition(depth int, tables ...string) string {
 func (d *drawing) from() (text string, tables []string) {
 	text, tables = "large a", []string{"a"}
 	for _, name := range []string{"b", "c"}[:d.IntN(3)] {
-		text += fmt.Sprintf(" %s join %s %s on %s.%s = %[3]s.%[6]s", d.one("", "", "", "left", "right", "full"), d.one("medium", "small"), name,
-			d.one(tables...), d.one("id", "k", "part"), d.one("id", "k"))
+		text += fmt.Sprintf(" %s join %s %s on %s.%s = %[3]s.%[6]s", d.one("", "", "", "left", "right", "full"),
+			d.one("medium", "small"), name, d.one(tables...), d.one("id", "k", "part"), d.one("id", "k"))
 		if tables = append(tables, name); d.IntN(3) > 0 {
 			text += " and " + d.condition(0, name, name, "a")
 		}
@@ -106,13 +109,15 @@ func TestRandomPartitions(t *testing.T) {
 		from, tables := d.from()
 		all, condition := "select "+strings.Join(tables, ".id, ")+".id from "+from, d.condition(2, tables...)
 		met := d.rowsOf(all + " where " + condition)
-		parts := slices.Concat(met, d.rowsOf(all+" where not ("+condition+")"), d.rowsOf(all+" where ("+condition+") is null"))
+		parts := slices.Concat(met, d.rowsOf(all+" where not ("+condition+")"),
+			d.rowsOf(all+" where ("+condition+") is null"))
 		if slices.Sort(parts); !slices.Equal(parts, d.rowsOf(all)) {
 			t.Errorf("seed %d: %s\nis not its parts by %s", *randomSeed, all, condition)
 		}
 		truths := d.rowsOf("select " + condition + " from " + from)
 		if counted := strings.Count(strings.Join(truths, ""), "t"); counted != len(met) {
-			t.Errorf("seed %d: %s where %s\nhas %d rows, but the condition holds for %d", *randomSeed, all, condition, len(met), counted)
+			t.Errorf("seed %d: %s where %s\nhas %d rows, but the condition holds for %d", *randomSeed, all, condition,
+				len(met), counted)
 		}
 	}
 }
@@ -124,28 +129,45 @@ func TestRandomSubqueries(t *testing.T) {
 	for range 2 * *randomQueries {
 		query := d.one(
 			"select a.id, (select b.id %s order by b.amount desc, b.id limit 1) from small a",
-			"select a.id, x.* from small a left join lateral (select b.id, b.k %s order by b.text nulls first, 1 limit 1) x on x.k > 200",
-			"select a.id from small a where a.part "+d.one("", "not")+" in (select b.part %s order by b.amount, b.id limit 1)",
-			"select a.id, x.* from small a, lateral (select b.id, rank() over (order by b.day), sum(b.k) over (partition by b.part) %s) x",
+			"select a.id, x.* from small a left join lateral (select b.id, b.k %s order by b.text nulls first, 1 "+
+				"limit 1) x on x.k > 200",
+			"select a.id from small a where a.part "+
+				d.one("", "not")+" in (select b.part %s order by b.amount, b.id limit 1)",
+			"select a.id, x.* from small a, lateral (select b.id, rank() over (order by b.day), sum(b.k) over "+
+				"(partition by b.part) %s) x",
 			"select a.id, coalesce((select max(b.k) %s), -1) from small a",
 			"select a.id, case when exists (select %s) then 1 end from small a",
 			"select a.id, case (select count(*) %s) when 0 then 'none' when 1 then 'one' end from small a",
-			"select a.id, case (select b.part %s order by b.amount, b.id limit 1) when 2 then 'two' when 1 then 'one' end from small a",
+			"select a.id, case (select b.part %s order by b.amount, b.id limit 1) when 2 then 'two' when 1 then "+
+				"'one' end from small a",
 			"select a.id, (select count(*) %s) from small a",
-			"select a.id, array(select b.part + 1 %s order by b.amount desc, b.id "+d.one("", "limit 1", "limit 3 offset 1")+") from small a",
-			"select a.id, x.* from small a, lateral (select b.id %s order by b.amount, b.id limit "+d.one("0 offset 1", "3", "2 offset 1")+") x",
-			"select a.id, x.* from small a left join lateral (select b.part %s order by 1 offset "+d.one("0", "2")+" fetch first "+d.one("1", "2")+" rows with ties) x on true",
-			"select a.id, (select b.id %s order by b.day, b.id limit 1 offset 1), (select 1 %[1]s limit 1) from small a",
+			"select a.id, array(select b.part + 1 %s order by b.amount desc, b.id "+
+				d.one("", "limit 1", "limit 3 offset 1")+") from small a",
+			"select a.id, x.* from small a, lateral (select b.id %s order by b.amount, b.id limit "+
+				d.one("0 offset 1", "3", "2 offset 1")+") x",
+			"select a.id, x.* from small a left join lateral (select b.part %s order by 1 offset "+
+				d.one("0", "2")+" fetch first "+d.one("1", "2")+" rows with ties) x on true",
+			"select a.id, (select b.id %s order by b.day, b.id limit 1 offset 1), (select 1 %[1]s limit 1) "+
+				"from small a",
 			"select a.id from small a where exists (select %s limit 5 offset 1)",
-			"select a.id, x.* from small a, lateral (select b.part %s "+d.one("union", "intersect", "except")+d.one("", " all")+" select b.id %% 7 %[1]s) x",
-			"select a.id from small a where a.part "+d.one("", "not")+" in (select b.part %s "+d.one("union", "except")+" select c.id %% 7 from medium c where a.k = c.k)",
-			"select a.id, case when a.part > 2 then (select sum(b.k) %s) else coalesce(a.k, (select min(b.id) %[1]s)) end from small a",
+			"select a.id, x.* from small a, lateral (select b.part %s "+
+				d.one("union", "intersect", "except")+d.one("", " all")+" select b.id %% 7 %[1]s) x",
+			"select a.id from small a where a.part "+d.one("", "not")+" in (select b.part %s "+
+				d.one("union", "except")+" select c.id %% 7 from medium c where a.k = c.k)",
+			"select a.id, case when a.part > 2 then (select sum(b.k) %s) else coalesce(a.k, (select min(b.id) "+
+				"%[1]s)) end from small a",
 			"select a.id, case when (select count(*) %s) < 2 then (select b.id %[1]s) end from small a",
 			"select a.id, a.part "+d.one("in", "not in", "< any", ">= all")+" (select b.part %s) from small a",
-			"select a.id from small a where a.id < 9 or (a.part, a.k) "+d.one("in", "not in")+" (select b.part, b.k %s)",
+			"select a.id from small a where a.id < 9 or (a.part, a.k) "+
+				d.one("in", "not in")+" (select b.part, b.k %s)",
 		)
-		rows := fmt.Sprintf("from medium b where %s and %s", d.one("b.k = a.k", "b.part = a.part", "b.text = a.text", "b.amount = a.amount", "b.day = a.day", "length(b.text) = a.part + 150", "b.k < a.k"), d.condition(0, "b", "b", "a"))
-		if joined := fmt.Sprintf(query, rows); !slices.Equal(d.rowsOf(joined), d.rowsOf(fmt.Sprintf(query, rows+" and random() >= 0"))) {
+		rows := fmt.Sprintf("from medium b where %s and %s",
+			d.one("b.k = a.k", "b.part = a.part", "b.text = a.text", "b.amount = a.amount", "b.day = a.day",
+				"length(b.text) = a.part + 150", "b.k < a.k"),
+			d.condition(0, "b", "b", "a"))
+		if joined := fmt.Sprintf(query, rows); !slices.Equal(
+			d.rowsOf(joined), d.rowsOf(fmt.Sprintf(query, rows+" and random() >= 0")),
+		) {
 			t.Errorf("seed %d: %s\nhas other rows than row by row", *randomSeed, joined)
 		}
 	}
@@ -157,7 +179,8 @@ func inRanges(nth int) func(context.Context, kvpb.Span) []Part {
 		_, _, rest, _ := keys.DecodeIndex(span.Key)
 		index := span.Key[:len(span.Key)-len(rest)]
 		for _, bound := range []int64{3, 200, 500, 1500} {
-			if at := keys.EncodeVarintAscending(slices.Clone(index), bound); string(span.Key) < string(at) && string(at) < string(span.EndKey) {
+			if at := keys.EncodeVarintAscending(slices.Clone(index), bound); string(span.Key) < string(at) &&
+				string(at) < string(span.EndKey) {
 				parts = append(parts, Part{Span: kvpb.Span{Key: span.Key, EndKey: at}, Here: len(parts)%nth == 0})
 				span.Key = at
 			}
@@ -203,14 +226,16 @@ func TestRandomWays(t *testing.T) {
 		), d.one(tables...), from, d.condition(1, tables...))
 		var want []string
 		for i, way := range ways {
-			d.disabled, d.txn.pageRows, d.env.Memory, d.env.Parts = way.disabled, way.batchRows, NewMemory(way.memory, nil), nil
+			d.disabled, d.txn.pageRows, d.env.Memory, d.env.Parts = way.disabled, way.batchRows, NewMemory(way.memory,
+				nil), nil
 			if way.nthIsHere > 0 {
 				d.env.Parts = inRanges(way.nthIsHere)
 			}
 			if got := d.rowsOf(query + " -- " + way.name); i == 0 {
 				want = got
 			} else if !slices.Equal(got, want) {
-				t.Errorf("seed %d, %s: %s\n%d rows, others than the %d of the plan", *randomSeed, way.name, query, len(got), len(want))
+				t.Errorf("seed %d, %s: %s\n%d rows, others than the %d of the plan", *randomSeed, way.name, query,
+					len(got), len(want))
 			}
 			if memory, disk := d.env.Memory.Used(), d.env.Disk.Used(); memory != 0 || disk != 0 {
 				t.Errorf("%s: %s\nkeeps %d bytes of memory and %d of the disk", way.name, query, memory, disk)

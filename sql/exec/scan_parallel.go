@@ -89,7 +89,8 @@ const (
 
 // cut divides parts that this node serves further.
 func (s *scan) cut(parts []keySpan) (smaller []keySpan) {
-	if s.rt.env.Cuts == nil || s.node.Cost-s.node.Startup < minCutRows || len(parts) >= partsAReader*goruntime.GOMAXPROCS(0) {
+	if s.rt.env.Cuts == nil || s.node.Cost-s.node.Startup < minCutRows ||
+		len(parts) >= partsAReader*goruntime.GOMAXPROCS(0) {
 		return parts
 	}
 	for _, p := range parts {

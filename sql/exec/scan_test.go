@@ -18,7 +18,8 @@ func TestScansReadAhead(t *testing.T) {
 	s := newSpilling(t)
 	for _, query := range []string{
 		"select part, count(*), sum(amount), min(text) from wide where id > 10 group by part order by part",
-		"select count(*), sum(a.amount * b.amount) from wide a join wide b on a.id = b.id + 1 where a.text like 'b%' and b.part in (1, 2, 3, 5)",
+		"select count(*), sum(a.amount * b.amount) from wide a join wide b on a.id = b.id + 1 where a.text like 'b%' " +
+			"and b.part in (1, 2, 3, 5)",
 		"select id from wide where id % 7 = 3 and k > 100 limit 900",
 		"select id, k from wide where not (k is null or part = 3)",
 		"select count(*) from wide where 100 / (id - 5500) < 3",
@@ -78,19 +79,26 @@ func TestPageWithoutMemory(t *testing.T) {
 // one in ten is left out.
 func BenchmarkScanNumerics(b *testing.B) {
 	s, f := newSession(), &instantTxn{}
-	t := s.catalog.add(101, "lines", catalog.Column{Name: "id", Type: types.Int8}, catalog.Column{Name: "quantity", Type: types.Numeric},
-		catalog.Column{Name: "price", Type: types.Numeric}, catalog.Column{Name: "discount", Type: types.Numeric}, catalog.Column{Name: "flag", Type: types.BPChar},
+	t := s.catalog.add(101, "lines", catalog.Column{Name: "id", Type: types.Int8},
+		catalog.Column{Name: "quantity", Type: types.Numeric}, catalog.Column{Name: "price", Type: types.Numeric},
+		catalog.Column{Name: "discount", Type: types.Numeric}, catalog.Column{Name: "flag", Type: types.BPChar},
 		catalog.Column{Name: "shipped", Type: types.Date}, catalog.Column{Name: "comment", Type: types.Text})
 	l := rowenc.NewLayout(t, &t.Primary)
 	cents := func(v int64) types.Datum { return types.Decimal(apd.New(v, -2)) }
 	for k := range int64(10000) {
-		key, value, err := l.Entry([]types.Datum{i(k), cents(100 * (k%50 + 1)), cents(90000 + 7*k), cents(k % 11), text("ANR"[k%3 : k%3+1]), i(k % 10), text("a comment that nobody asks for")})
+		key, value, err := l.Entry([]types.Datum{
+			i(k), cents(100 * (k%50 + 1)), cents(90000 + 7*k), cents(k % 11), text("ANR"[k%3 : k%3+1]), i(k % 10),
+			text("a comment that nobody asks for"),
+		})
 		if err != nil {
 			b.Fatal(err)
 		}
 		f.rows = append(f.rows, kvpb.KeyValue{Key: key, Value: value})
 	}
-	plan, err := s.plan("select flag, sum(quantity), sum(price * (1 - discount)), avg(discount), count(*) from lines where shipped < date '2000-01-10' group by flag")
+	plan, err := s.plan(
+		"select flag, sum(quantity), sum(price * (1 - discount)), avg(discount), count(*) from lines where shipped < " +
+			"date '2000-01-10' group by flag",
+	)
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -40,7 +40,8 @@ func (b *builder) setCalls(items []opt.SetItem, s schema) ([]*setCall, schema, e
 			b.effects.noteCall(item.Function, item.Arguments)
 		}
 		columns := b.schemaOf(item.Columns)
-		c.spreads = len(columns) != 1 || columns[0].t.Family != types.TupleFamily || item.Scalar != nil && len(item.Scalar.Type().Fields) > 0
+		c.spreads = len(columns) != 1 || columns[0].t.Family != types.TupleFamily ||
+			item.Scalar != nil && len(item.Scalar.Type().Fields) > 0
 		if f := item.Function; f != nil && len(columns) == 1 && len(f.Return.Fields) == 1 {
 			// The only field of the result is itself a row.
 			c.spreads = c.spreads || f.Return.OID != columns[0].t.OID
@@ -247,7 +248,9 @@ func (b *builder) functionScan(n *opt.FunctionScan) (Operator, schema, error) {
 	if n.Ordinality != 0 {
 		s = append(s, column{n.Ordinality, types.Int8})
 	}
-	return &functionScan{rt: b.rt, calls: calls, ordinality: n.Ordinality != 0, out: &vector.Batch{Columns: newVectors(s.types())}}, s, nil
+	return &functionScan{
+		rt: b.rt, calls: calls, ordinality: n.Ordinality != 0, out: &vector.Batch{Columns: newVectors(s.types())},
+	}, s, nil
 }
 
 func (f *functionScan) Open(context.Context) error {

@@ -69,7 +69,9 @@ func (b *builder) sievedColumns(n *opt.Join, j *hashJoin) (all []sievedColumn) {
 		if from == nil || from.Rows < minSievedRows || from.Limit > 0 || from.Lock.Strength != kvpb.LockNone {
 			continue
 		}
-		c := sievedColumn{scan: b.stats[from].op.(*scan), column: slices.Index(from.Output(), id), right: j.rightKeys[i]}
+		c := sievedColumn{
+			scan: b.stats[from].op.(*scan), column: slices.Index(from.Output(), id), right: j.rightKeys[i],
+		}
 		if kindOf(c.scan.types[c.column]) == intKind && j.store.columns[c.right].kind == intKind {
 			all = append(all, c)
 		}
@@ -106,7 +108,8 @@ func sourceOf(n opt.Node, id opt.ColumnID) *opt.Scan {
 // handDownSieves is for a join that has all of its right side, and has not asked its left one yet.
 func (j *hashJoin) handDownSieves() {
 	for _, c := range j.sieved {
-		if keys := j.store.columns[c.right].ints; len(keys) <= maxSieveKeys && j.store.account.wish(2*int64(len(keys))) {
+		if keys := j.store.columns[c.right].ints; len(keys) <= maxSieveKeys &&
+			j.store.account.wish(2*int64(len(keys))) {
 			c.scan.sieves = append(c.scan.sieves, newSieve(c.column, keys))
 		}
 	}

@@ -33,7 +33,10 @@ type rowSorter struct {
 const maxHeap = 1 << 16
 
 func newRowSorter(rt *runtime, ts []*types.T, keys []sortKey, limit int64) *rowSorter {
-	s := &rowSorter{rt: rt, types: ts, keys: keys, limit: limit, store: newRowStore(rt, ts), out: &vector.Batch{Columns: newVectors(ts)}}
+	s := &rowSorter{
+		rt: rt, types: ts, keys: keys, limit: limit, store: newRowStore(rt, ts),
+		out: &vector.Batch{Columns: newVectors(ts)},
+	}
 	s.store.slot += 4 + 16 // order, and a sortEntry
 	return s
 }
@@ -59,7 +62,8 @@ func (s *rowSorter) add(columns []*vector.Vector, r rows) error {
 	if err != nil {
 		return err
 	}
-	if rows := int64(s.store.length); s.limit > 0 && s.limit <= maxHeap && (rows > 2*s.limit+vector.Size || !fits && rows > 2*s.limit) {
+	if rows := int64(s.store.length); s.limit > 0 && s.limit <= maxHeap &&
+		(rows > 2*s.limit+vector.Size || !fits && rows > 2*s.limit) {
 		if err := s.prune(); err != nil {
 			return err
 		}

@@ -38,12 +38,19 @@ const spillRows = 3000
 func newSpilling(t *testing.T) *session {
 	s := newSession()
 	s.catalog.rows = spillRows
-	for _, table := range []string{"wide\nid int4 not null\nk int4\npart int4\namount numeric\ntext text", "few\nid int4 not null\nk int4"} {
+	for _, table := range []string{
+		"wide\nid int4 not null\nk int4\npart int4\namount numeric\ntext text", "few\nid int4 not null\nk int4",
+	} {
 		if err := s.createTable(table); err != nil {
 			t.Fatal(err)
 		}
 	}
-	s.run(t, fmt.Sprintf("insert into wide select i, case when i %% 50 <> 0 then i * 7919 %% 3001 end, i %% 7, i * 1.5, repeat(chr(97 + i %% 26), 250) || i from generate_series(1, %d) i", spillRows))
+	s.run(t,
+		fmt.Sprintf(
+			"insert into wide select i, case when i %% 50 <> 0 then i * 7919 %% 3001 end, i %% 7, i * 1.5, "+
+				"repeat(chr(97 + i %% 26), 250) || i from generate_series(1, %d) i",
+			spillRows,
+		))
 	s.run(t, "insert into few select i, i * 3 from generate_series(1, 500) i")
 	s.txn.Step()
 	return s
@@ -63,12 +70,15 @@ var spillingQueries = []string{
 	"select text from wide union select text || id % 2 from wide",
 	"select text, k from wide intersect select text, k from wide where id % 3 <> 0",
 	"select text, k % 5 from wide except select text, k % 5 from wide where id % 3 <> 0",
-	"-select left(text, 251) t, k % 5 from wide intersect all select left(text, 251), k % 5 from wide where id % 3 <> 0",
+	"-select left(text, 251) t, k % 5 from wide intersect all select left(text, 251), k % 5 from wide " +
+		"where id % 3 <> 0",
 	"select left(text, 252) t, k from wide except all select left(text, 252), k from wide where id % 3 <> 0",
 
 	"select text, count(*), sum(amount), min(text), max(k), avg(id) from wide group by text",
-	"select id % 1500, string_agg(text, ',' order by text desc), array_agg(id), count(distinct part), count(*) filter (where k > 5) from wide group by 1",
-	"select part, k % 9, length(string_agg(text, ',' order by id)), count(distinct text), percentile_disc(0.5) within group (order by text) from wide group by 1, 2",
+	"select id % 1500, string_agg(text, ',' order by text desc), array_agg(id), count(distinct part), count(*) " +
+		"filter (where k > 5) from wide group by 1",
+	"select part, k % 9, length(string_agg(text, ',' order by id)), count(distinct text), percentile_disc(0.5) " +
+		"within group (order by text) from wide group by 1, 2",
 	"select count(distinct text), count(distinct left(text, 251)), max(text) from wide",
 	"select part, k, text, count(*), sum(id) from wide group by grouping sets ((part), (k), (text, part), ())",
 	"-select id, count(*), max(text) from wide group by id",
@@ -84,13 +94,18 @@ var spillingQueries = []string{
 	"select a.id, count(*), max(b.text) from few a full join wide b on b.id < a.k and b.id % 50 = 0 group by a.id",
 	"select count(*), max(a.text || b.text) from wide a join wide b on a.part = b.part and a.id = b.id + 7",
 
-	"select id, text, row_number() over w, sum(id) over w, lag(text) over w, first_value(amount) over w from wide window w as (partition by part order by text, id)",
-	"select id, rank() over (order by left(text, 1)), count(*) over (order by amount range between 20 preceding and 10 following), max(text) over (rows 2 preceding) from wide",
-	"select text, ntile(7) over (order by id), last_value(id) over (partition by k order by id rows between unbounded preceding and unbounded following) from wide",
+	"select id, text, row_number() over w, sum(id) over w, lag(text) over w, first_value(amount) over w from wide " +
+		"window w as (partition by part order by text, id)",
+	"select id, rank() over (order by left(text, 1)), count(*) over (order by amount range between 20 preceding and " +
+		"10 following), max(text) over (rows 2 preceding) from wide",
+	"select text, ntile(7) over (order by id), last_value(id) over (partition by k order by id rows between " +
+		"unbounded preceding and unbounded following) from wide",
 
 	"with c as materialized (select * from wide) select a.id, b.text from c a join c b on a.id = b.id + 1",
-	"with recursive r as (select 1 as depth, id, text from wide union all select depth + 1, id, text from r where depth < 3) select * from r",
-	"with recursive r as (select text, id from wide where id % 2 = 0 union select text, id / 1000 from r where id > 3) select * from r",
+	"with recursive r as (select 1 as depth, id, text from wide union all select depth + 1, id, text from r where " +
+		"depth < 3) select * from r",
+	"with recursive r as (select text, id from wide where id % 2 = 0 union select text, id / 1000 from r where id > " +
+		"3) select * from r",
 	"-select id, text in (select text from wide where id % 2 = 0) or id < 0 from wide where id < 30",
 }
 
@@ -151,10 +166,20 @@ func TestManySpill(t *testing.T) {
 		return fmt.Sprintf("(select i, repeat('x', 300) || i as t from generate_series(1, %d) i)", n)
 	}
 	queries := []struct{ text, want string }{
-		{"select i, length(t) from " + rows(10000) + " s order by t desc limit 3 offset 9990", "1005|304\n1004|304\n1003|304\n"},
+		{
+			"select i, length(t) from " + rows(10000) + " s order by t desc limit 3 offset 9990",
+			"1005|304\n1004|304\n1003|304\n",
+		},
 		{"select count(*), sum(length(t)) from (select distinct t from " + rows(10000) + " s) d", "10000|3038894\n"},
-		{"select count(*), sum(length(a.t)) from " + rows(10000) + " a join " + rows(10000) + " b on a.t = b.t", "10000|3038894\n"},
-		{"select sum(n), max(length(t)) from (select t, row_number() over (order by t) n from " + rows(10000) + " s) w", "50005000|305\n"},
+		{
+			"select count(*), sum(length(a.t)) from " + rows(10000) + " a join " + rows(10000) + " b on a.t = b.t",
+			"10000|3038894\n",
+		},
+		{
+			"select sum(n), max(length(t)) from (select t, row_number() over (order by t) n from " + rows(10000) +
+				" s) w",
+			"50005000|305\n",
+		},
 	}
 	var running sync.WaitGroup
 	for n := range sessions {
@@ -186,11 +211,15 @@ func TestDiskLimits(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.env.Memory = NewMemory(1<<20, nil)
-	if got := s.run(t, query); !strings.HasPrefix(got, "ERROR: 53400: temporary files of all queries exceed --max-sql-disk (256kB)") {
+	if got := s.run(t, query); !strings.HasPrefix(
+		got, "ERROR: 53400: temporary files of all queries exceed --max-sql-disk (256kB)",
+	) {
 		t.Error(got)
 	}
 	s.env.Disk, s.env.DiskLimit = memoryDisk(t), 128<<10
-	if got := s.run(t, query); !strings.HasPrefix(got, "ERROR: 53400: temporary file size exceeds temp_file_limit (128kB)") {
+	if got := s.run(t, query); !strings.HasPrefix(
+		got, "ERROR: 53400: temporary file size exceeds temp_file_limit (128kB)",
+	) {
 		t.Error(got)
 	}
 	s.env.DiskLimit = 0
@@ -260,13 +289,20 @@ func TestSpoolKeepsTwoRows(t *testing.T) {
 func TestLargeGroupIsAccounted(t *testing.T) {
 	for _, ordered := range []bool{false, true} {
 		p := &planning{}
-		in := &opt.Input{Columns: []opt.ColumnID{p.column("k", types.Int8), p.column("v", types.Int8)}, Types: []*types.T{types.Int8, types.Int8}}
+		in := &opt.Input{
+			Columns: []opt.ColumnID{p.column("k", types.Int8), p.column("v", types.Int8)},
+			Types:   []*types.T{types.Int8, types.Int8},
+		}
 		gather, err := types.ResolveFunction("array_agg", []*types.T{types.Int8}, nil, false)
 		if err != nil {
 			t.Fatal(err)
 		}
-		group := &opt.Aggregate{Input: in, GroupBy: in.Columns[:1], Ordered: ordered,
-			Aggregates: []opt.AggregateItem{{ID: p.column("all", gather.Return), Function: gather, Arguments: in.Columns[1:]}}}
+		group := &opt.Aggregate{
+			Input: in, GroupBy: in.Columns[:1], Ordered: ordered,
+			Aggregates: []opt.AggregateItem{
+				{ID: p.column("all", gather.Return), Function: gather, Arguments: in.Columns[1:]},
+			},
+		}
 		env := testEnv(newFakeTxn(), &fakeCatalog{})
 		env.Memory, env.Disk = NewMemory(1<<20, nil), memoryDisk(t)
 		batch := vector.NewBatch(in.Types)
@@ -296,9 +332,15 @@ func TestSpillIsExplained(t *testing.T) {
 		{0, "select text from wide order by text", `Sort Method: quicksort  Memory: \d{3,}kB`},
 		{384 << 10, "select text from wide order by text", `Sort Method: external merge  Disk: \d{3,}kB`},
 		{0, "select text, count(*) from wide group by text", `Batches: 1  Memory Usage: \d{3,}kB`},
-		{384 << 10, "select text, count(*) from wide group by text", `Batches: \d+  Memory Usage: \d+kB  Disk Usage: \d{3,}kB`},
+		{
+			384 << 10, "select text, count(*) from wide group by text",
+			`Batches: \d+  Memory Usage: \d+kB  Disk Usage: \d{3,}kB`,
+		},
 		{384 << 10, "select distinct text from wide", `Batches: \d+  Memory Usage: \d+kB  Disk Usage: \d{3,}kB`},
-		{384 << 10, "select a.id, b.text from wide a join wide b on a.text = b.text", `Batches: \d+  Memory Usage: \d+kB  Disk Usage: \d{3,}kB`},
+		{
+			384 << 10, "select a.id, b.text from wide a join wide b on a.text = b.text",
+			`Batches: \d+  Memory Usage: \d+kB  Disk Usage: \d{3,}kB`,
+		},
 	} {
 		s.env.Memory, s.env.Disk = NewMemory(test.limit, nil), memoryDisk(t)
 		plan, err := s.plan(test.query)
@@ -336,16 +378,23 @@ func TestSpillIsExplained(t *testing.T) {
 func TestRuns(t *testing.T) {
 	rt := &runtime{env: &Env{Disk: memoryDisk(t)}}
 	defer rt.closeTemporary()
-	record := &types.Tuple{Types: []*types.T{types.Int4, types.Text, types.Int4}, Elems: []types.Datum{i(7), text("seven"), types.DNull}}
+	record := &types.Tuple{
+		Types: []*types.T{types.Int4, types.Text, types.Int4}, Elems: []types.Datum{i(7), text("seven"), types.DNull},
+	}
 	number, err := types.Parse(&types.Context{}, types.Numeric, "-123456789012345678901234567890.125")
 	if err != nil {
 		t.Fatal(err)
 	}
-	array := types.ArrayOf(&types.Array{Elem: types.Int4, Dims: []int32{2}, Bounds: []int32{0}, Elems: []types.Datum{i(1), types.DNull}})
+	array := types.ArrayOf(&types.Array{
+		Elem: types.Int4, Dims: []int32{2}, Bounds: []int32{0}, Elems: []types.Datum{i(1), types.DNull},
+	})
 	ts := []*types.T{types.Int8, types.Float8, types.Text, types.Numeric, types.ArrayTypeOf(types.Int4), types.Record}
 	s := newRowStore(rt, ts)
 	for row := range 5000 {
-		d := []types.Datum{i(int64(row) << (row % 50)), types.Float(float64(row) / 3), text(strings.Repeat("x", row%300)), number, array, {Ref: record}}
+		d := []types.Datum{
+			i(int64(row) << (row % 50)), types.Float(float64(row) / 3), text(strings.Repeat("x", row%300)), number,
+			array, {Ref: record},
+		}
 		if row < 2500 {
 			d[3] = types.Decimal(apd.New(int64(row)-1000, -int32(row%3)))
 		}

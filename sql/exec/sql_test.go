@@ -83,8 +83,10 @@ func newSession() *session {
 }
 
 func (s *session) planning(text string) *opt.Context {
-	return &opt.Context{Ctx: context.Background(), Resolver: s.catalog, Types: s.env.Types, StoredGrammar: postgres.Grammar,
-		ParseExpression: parseExpression, Text: text, Disabled: s.disabled}
+	return &opt.Context{
+		Ctx: context.Background(), Resolver: s.catalog, Types: s.env.Types, StoredGrammar: postgres.Grammar,
+		ParseExpression: parseExpression, Text: text, Disabled: s.disabled,
+	}
 }
 
 func (s *session) plan(text string) (*opt.Plan, error) {
@@ -224,10 +226,14 @@ func (s *session) createTable(description string) error {
 		case "references": // name columns table delete-action update-action
 			target := s.catalog.named[words[3]]
 			action := func(word string) catalog.Action {
-				return catalog.Action(slices.Index([]string{"no-action", "restrict", "cascade", "set-null", "set-default"}, word))
+				return catalog.Action(
+					slices.Index([]string{"no-action", "restrict", "cascade", "set-null", "set-default"}, word))
 			}
-			fk := catalog.ForeignKey{Name: words[1], Table: t.ID, Columns: ids(words[2]), ReferencedTable: target.ID,
-				ReferencedColumns: []catalog.ColumnID{1}, ReferencedIndex: 1, OnDelete: action(words[4]), OnUpdate: action(words[5])}
+			fk := catalog.ForeignKey{
+				Name: words[1], Table: t.ID, Columns: ids(words[2]), ReferencedTable: target.ID,
+				ReferencedColumns: []catalog.ColumnID{1}, ReferencedIndex: 1, OnDelete: action(words[4]),
+				OnUpdate: action(words[5]),
+			}
 			t.ForeignKeys = append(t.ForeignKeys, fk)
 			target.ReferencedBy = append(target.ReferencedBy, fk)
 		}

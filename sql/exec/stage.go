@@ -57,7 +57,8 @@ func isStage(n opt.Node) bool {
 	case *opt.Project, *opt.Filter:
 		return true
 	case *opt.Join:
-		return n.Method == opt.Hash && !n.Lateral && !n.NullAware && !n.NullEqual && n.Kind != opt.Right && n.Kind != opt.Full
+		return n.Method == opt.Hash && !n.Lateral && !n.NullAware && !n.NullEqual && n.Kind != opt.Right &&
+			n.Kind != opt.Full
 	}
 	return false
 }
@@ -122,7 +123,10 @@ func (s *stage) node(input opt.Node) (opt.Node, error) {
 	case j != nil && (len(j.Columns) != len(j.Types) || len(j.EqualLeft) != len(j.EqualRight)):
 		return nil, errMissingPart
 	case j != nil:
-		return &opt.Join{Kind: j.Kind, Method: opt.Hash, Left: input, Right: j, EqualLeft: j.EqualLeft, EqualRight: j.EqualRight, On: conditions}, nil
+		return &opt.Join{
+			Kind: j.Kind, Method: opt.Hash, Left: input, Right: j, EqualLeft: j.EqualLeft, EqualRight: j.EqualRight,
+			On: conditions,
+		}, nil
 	case len(conditions) > 0:
 		return &opt.Filter{Input: input, Conditions: conditions}, nil
 	}
@@ -153,7 +157,10 @@ func (b *builder) broadcastJoin(n *broadcastJoin) (Operator, schema, error) {
 		}
 		s = append(s, column{id, t})
 	}
-	return &broadcastRows{chunks: n.Chunks, block: block{page: newRowStore(b.rt, s.types())}, out: vector.Batch{Columns: newVectors(s.types())}}, s, nil
+	return &broadcastRows{
+		chunks: n.Chunks, block: block{page: newRowStore(b.rt, s.types())},
+		out: vector.Batch{Columns: newVectors(s.types())},
+	}, s, nil
 }
 
 func (r *broadcastRows) Open(context.Context) error {

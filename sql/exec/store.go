@@ -238,7 +238,8 @@ func (c *storedColumn) datum(i int) types.Datum {
 func (c *storedColumn) reset() {
 	clear(c.strings)
 	clear(c.refs)
-	c.nulls, c.ints, c.floats, c.strings, c.decimals, c.refs = c.nulls[:0], c.ints[:0], c.floats[:0], c.strings[:0], c.decimals[:0], c.refs[:0]
+	c.nulls, c.ints, c.floats, c.strings, c.decimals, c.refs = c.nulls[:0], c.ints[:0], c.floats[:0], c.strings[:0],
+		c.decimals[:0], c.refs[:0]
 }
 
 // keep leaves the rows of the column that are named, in rising order.

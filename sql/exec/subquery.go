@@ -66,7 +66,8 @@ func (b *builder) subquery(e *opt.Subquery, s schema) (scalar, error) {
 	b.volatile = false
 	uses, err := b.inner(func() error {
 		var d demand
-		if e.Kind == opt.Exists || e.Kind == opt.All || e.Kind == opt.Any && (len(e.Outer) > 0 || !isEquality(e.Comparison)) {
+		if e.Kind == opt.Exists || e.Kind == opt.All ||
+			e.Kind == opt.Any && (len(e.Outer) > 0 || !isEquality(e.Comparison)) {
 			d = nextRowOnly
 		}
 		if q.query, inner, err = b.buildFor(d, e.Query); err != nil {
@@ -272,7 +273,8 @@ func (q *subquery) run() (types.Datum, error) {
 			return types.Bool(true), nil
 		case opt.One:
 			if count += b.Length; count > 1 {
-				return types.Datum{}, pgerror.New(pgerror.CardinalityViolation, "more than one row returned by a subquery used as an expression")
+				return types.Datum{}, pgerror.New(pgerror.CardinalityViolation,
+					"more than one row returned by a subquery used as an expression")
 			}
 			result = b.Columns[q.column].Datum(b.Row(0))
 		case opt.Rows:

@@ -28,7 +28,9 @@ func about(ctx context.Context, rt *runtime, e *pgerror.Error, t *catalog.Table,
 }
 
 // uniqueViolation is 23505: the values of the index's columns are there already.
-func uniqueViolation(ctx context.Context, rt *runtime, t *catalog.Table, ix *catalog.Index, values []types.Datum) error {
+func uniqueViolation(
+	ctx context.Context, rt *runtime, t *catalog.Table, ix *catalog.Index, values []types.Datum,
+) error {
 	var columns []catalog.ColumnID
 	for _, c := range ix.Columns {
 		columns = append(columns, c.Column)
@@ -136,7 +138,9 @@ func shownValue(rt *runtime, t *types.T, d types.Datum) string {
 }
 
 // keyOf is "Key (a, b)=(1, 2)" for a detail, or "Key" if the user may not see the columns.
-func keyOf(ctx context.Context, rt *runtime, t *catalog.Table, columns []catalog.ColumnID, values []types.Datum) string {
+func keyOf(
+	ctx context.Context, rt *runtime, t *catalog.Table, columns []catalog.ColumnID, values []types.Datum,
+) string {
 	if !rt.maySee(ctx, t, columns...) {
 		return "Key"
 	}
@@ -145,7 +149,8 @@ func keyOf(ctx context.Context, rt *runtime, t *catalog.Table, columns []catalog
 
 // notNullViolation is 23502.
 func notNullViolation(ctx context.Context, rt *runtime, t *catalog.Table, c *catalog.Column, detail string) error {
-	e := pgerror.Newf(pgerror.NotNullViolation, "null value in column %q of relation %q violates not-null constraint", c.Name, t.Name)
+	e := pgerror.Newf(pgerror.NotNullViolation, "null value in column %q of relation %q violates not-null constraint",
+		c.Name, t.Name)
 	e.Detail = detail
 	e.Column = c.Name
 	return about(ctx, rt, e, t, "")
@@ -153,28 +158,38 @@ func notNullViolation(ctx context.Context, rt *runtime, t *catalog.Table, c *cat
 
 // checkViolation is 23514.
 func checkViolation(ctx context.Context, rt *runtime, t *catalog.Table, constraint, detail string) error {
-	e := pgerror.Newf(pgerror.CheckViolation, "new row for relation %q violates check constraint %q", t.Name, constraint)
+	e := pgerror.Newf(pgerror.CheckViolation, "new row for relation %q violates check constraint %q",
+		t.Name, constraint)
 	e.Detail = detail
 	return about(ctx, rt, e, t, constraint)
 }
 
 // missingKey is 23503 of a referencing row.
-func missingKey(ctx context.Context, rt *runtime, t, referenced *catalog.Table, fk *catalog.ForeignKey, values []types.Datum) error {
-	e := pgerror.Newf(pgerror.ForeignKeyViolation, "insert or update on table %q violates foreign key constraint %q", t.Name, fk.Name).
+func missingKey(
+	ctx context.Context, rt *runtime, t, referenced *catalog.Table, fk *catalog.ForeignKey, values []types.Datum,
+) error {
+	e := pgerror.Newf(pgerror.ForeignKeyViolation, "insert or update on table %q violates foreign key constraint %q",
+		t.Name, fk.Name).
 		WithDetail("%s is not present in table %q.", keyOf(ctx, rt, t, fk.Columns, values), referenced.Name)
 	return about(ctx, rt, e, t, fk.Name)
 }
 
 // mixedNulls is 23503 of a MATCH FULL key that is NULL in part.
 func mixedNulls(ctx context.Context, rt *runtime, t *catalog.Table, fk *catalog.ForeignKey) error {
-	e := pgerror.Newf(pgerror.ForeignKeyViolation, "insert or update on table %q violates foreign key constraint %q", t.Name, fk.Name)
+	e := pgerror.Newf(pgerror.ForeignKeyViolation, "insert or update on table %q violates foreign key constraint %q",
+		t.Name, fk.Name)
 	e.Detail = "MATCH FULL does not allow mixing of null and nonnull key values."
 	return about(ctx, rt, e, t, fk.Name)
 }
 
 // stillReferenced is 23503 of a referenced row.
-func stillReferenced(ctx context.Context, rt *runtime, referenced, t *catalog.Table, fk *catalog.ForeignKey, values []types.Datum) error {
-	e := pgerror.Newf(pgerror.ForeignKeyViolation, "update or delete on table %q violates foreign key constraint %q on table %q", referenced.Name, fk.Name, t.Name).
-		WithDetail("%s is still referenced from table %q.", keyOf(ctx, rt, referenced, fk.ReferencedColumns, values), t.Name)
+func stillReferenced(
+	ctx context.Context, rt *runtime, referenced, t *catalog.Table, fk *catalog.ForeignKey, values []types.Datum,
+) error {
+	e := pgerror.Newf(pgerror.ForeignKeyViolation,
+		"update or delete on table %q violates foreign key constraint %q on table %q", referenced.Name, fk.Name,
+		t.Name).
+		WithDetail("%s is still referenced from table %q.",
+			keyOf(ctx, rt, referenced, fk.ReferencedColumns, values), t.Name)
 	return about(ctx, rt, e, t, fk.Name)
 }

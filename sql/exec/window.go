@@ -53,7 +53,10 @@ func (b *builder) window(n *opt.Window) (Operator, schema, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	w := &window{rt: b.rt, input: op, rows: newSpool(b.rt, s.types()), groups: newSpool(b.rt, []*types.T{types.Int8}), starts: newSpool(b.rt, []*types.T{types.Int8}), width: len(s)}
+	w := &window{
+		rt: b.rt, input: op, rows: newSpool(b.rt, s.types()), groups: newSpool(b.rt, []*types.T{types.Int8}),
+		starts: newSpool(b.rt, []*types.T{types.Int8}), width: len(s),
+	}
 	partition, err := s.positions(n.PartitionBy)
 	if err != nil {
 		return nil, nil, err

@@ -230,7 +230,9 @@ func (b *builder) recursiveUnion(n *opt.RecursiveUnion) (Operator, schema, error
 	if err != nil {
 		return nil, nil, err
 	}
-	r := &recursiveUnion{rt: b.rt, initial: initial, step: step, all: n.All, work: work, next: newSpool(b.rt, s.types())}
+	r := &recursiveUnion{
+		rt: b.rt, initial: initial, step: step, all: n.All, work: work, next: newSpool(b.rt, s.types()),
+	}
 	if r.fromInitial, err = initialSchema.positions(n.InitialColumns); err != nil {
 		return nil, nil, err
 	}

@@ -64,7 +64,10 @@ type uniqueCheck struct {
 }
 
 func newTableWriter(rt *runtime, t *catalog.Table, computed []opt.ColumnValue) (*tableWriter, error) {
-	w := &tableWriter{rt: rt, table: t, primary: rowenc.NewLayout(t, &t.Primary), account: account{rt: rt}, changes: catalog.Changes{Table: t.ID}}
+	w := &tableWriter{
+		rt: rt, table: t, primary: rowenc.NewLayout(t, &t.Primary), account: account{rt: rt},
+		changes: catalog.Changes{Table: t.ID},
+	}
 	for i := range t.Indexes {
 		if t.Indexes[i].State != catalog.Absent {
 			w.secondary = append(w.secondary, rowenc.NewLayout(t, &t.Indexes[i]))

@@ -23,7 +23,10 @@ func (c *arithmetic) multiply(p, q Point) Point {
 
 func (c *arithmetic) divide(p, q Point) Point {
 	by := c.plus(c.times(q.X, q.X), c.times(q.Y, q.Y))
-	return Point{c.over(c.plus(c.times(p.X, q.X), c.times(p.Y, q.Y)), by), c.over(c.minus(c.times(p.Y, q.X), c.times(p.X, q.Y)), by)}
+	return Point{
+		c.over(c.plus(c.times(p.X, q.X), c.times(p.Y, q.Y)), by),
+		c.over(c.minus(c.times(p.Y, q.X), c.times(p.X, q.Y)), by),
+	}
 }
 
 func (c *arithmetic) distance(p, q Point) float64 {
@@ -188,15 +191,20 @@ func bounds(points []Point) Box {
 }
 
 func (b Box) with(o Box) Box {
-	return Box{Point{maximum(b.High.X, o.High.X), maximum(b.High.Y, o.High.Y)}, Point{minimum(b.Low.X, o.Low.X), minimum(b.Low.Y, o.Low.Y)}}
+	return Box{
+		Point{maximum(b.High.X, o.High.X), maximum(b.High.Y, o.High.Y)},
+		Point{minimum(b.Low.X, o.Low.X), minimum(b.Low.Y, o.Low.Y)},
+	}
 }
 
 func (b Box) overlaps(o Box) bool {
-	return lessOrSame(b.Low.X, o.High.X) && lessOrSame(o.Low.X, b.High.X) && lessOrSame(b.Low.Y, o.High.Y) && lessOrSame(o.Low.Y, b.High.Y)
+	return lessOrSame(b.Low.X, o.High.X) && lessOrSame(o.Low.X, b.High.X) && lessOrSame(b.Low.Y, o.High.Y) &&
+		lessOrSame(o.Low.Y, b.High.Y)
 }
 
 func (b Box) contains(o Box) bool {
-	return lessOrSame(o.High.X, b.High.X) && lessOrSame(b.Low.X, o.Low.X) && lessOrSame(o.High.Y, b.High.Y) && lessOrSame(b.Low.Y, o.Low.Y)
+	return lessOrSame(o.High.X, b.High.X) && lessOrSame(b.Low.X, o.Low.X) && lessOrSame(o.High.Y, b.High.Y) &&
+		lessOrSame(b.Low.Y, o.Low.Y)
 }
 
 func (b Box) has(p Point) bool {

@@ -26,7 +26,10 @@ func appendFloat(b []byte, v float64) []byte { return strconv.AppendFloat(b, v, 
 // FuzzShape: what is read is written so that it is read alike, and in no form anything
 // can break what is computed of it.
 func FuzzShape(f *testing.F) {
-	for _, text := range []string{"(1,2)", "[(1,2),(3,4)]", "((1,2),(3,4),(5,0))", "{1,-1,0}", "<(1,2),3>", "1,2,3", "(1,2),(0,NaN)", " ( 1 , 2 ) ", "[(1,2),(3,4)", "((((", "<(1,1),-1>"} {
+	for _, text := range []string{
+		"(1,2)", "[(1,2),(3,4)]", "((1,2),(3,4),(5,0))", "{1,-1,0}", "<(1,2),3>", "1,2,3", "(1,2),(0,NaN)",
+		" ( 1 , 2 ) ", "[(1,2),(3,4)", "((((", "<(1,1),-1>",
+	} {
 		f.Add(text)
 	}
 	kinds := []string{"point", "lseg", "line", "box", "path", "polygon", "circle"}

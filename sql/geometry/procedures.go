@@ -106,7 +106,8 @@ var Procedures = makeProcedures()
 func makeProcedures() map[string]Procedure {
 	all := make(map[string]Procedure)
 	for _, group := range []func(map[string]Procedure){
-		addPoints, addSegments, addLines, addBoxes, addPaths, addPolygons, addCircles, addPositions, addDistances, addConversions,
+		addPoints, addSegments, addLines, addBoxes, addPaths, addPolygons, addCircles, addPositions, addDistances,
+		addConversions,
 	} {
 		group(all)
 	}
@@ -134,10 +135,13 @@ func addPoints(all map[string]Procedure) {
 	all["point_slope"] = of2(func(c *arithmetic, a, b Point) any { return c.slope(a, b) })
 	// Shapes are moved, turned and scaled point by point.
 	for name, f := range map[string]func(c *arithmetic, p, q Point) Point{
-		"add": (*arithmetic).add, "sub": (*arithmetic).subtract, "mul": (*arithmetic).multiply, "div": (*arithmetic).divide,
+		"add": (*arithmetic).add, "sub": (*arithmetic).subtract, "mul": (*arithmetic).multiply,
+		"div": (*arithmetic).divide,
 	} {
 		all["point_"+name] = of2(func(c *arithmetic, a, b Point) any { return f(c, a, b) })
-		all["box_"+name] = of2(func(c *arithmetic, a Box, b Point) any { return boxOf(f(c, a.High, b), f(c, a.Low, b)) })
+		all["box_"+name] = of2(func(c *arithmetic, a Box, b Point) any {
+			return boxOf(f(c, a.High, b), f(c, a.Low, b))
+		})
 		all["path_"+name+"_pt"] = of2(func(c *arithmetic, a Path, b Point) any {
 			moved := Path{a.Closed, make([]Point, len(a.Points))}
 			for i, p := range a.Points {
@@ -169,8 +173,12 @@ func addSegments(all map[string]Procedure) {
 	all["lseg_center"] = of1(func(c *arithmetic, a Segment) any { return c.middle(a[0], a[1]) })
 	all["lseg_horizontal"] = of1(func(_ *arithmetic, a Segment) any { return same(a[0].Y, a[1].Y) })
 	all["lseg_vertical"] = of1(func(_ *arithmetic, a Segment) any { return same(a[0].X, a[1].X) })
-	all["lseg_parallel"] = of2(func(c *arithmetic, a, b Segment) any { return same(c.slope(a[0], a[1]), c.slope(b[0], b[1])) })
-	all["lseg_perp"] = of2(func(c *arithmetic, a, b Segment) any { return same(c.slope(a[0], a[1]), c.normalSlope(b[0], b[1])) })
+	all["lseg_parallel"] = of2(func(c *arithmetic, a, b Segment) any {
+		return same(c.slope(a[0], a[1]), c.slope(b[0], b[1]))
+	})
+	all["lseg_perp"] = of2(func(c *arithmetic, a, b Segment) any {
+		return same(c.slope(a[0], a[1]), c.normalSlope(b[0], b[1]))
+	})
 	all["lseg_intersect"] = of2(func(c *arithmetic, a, b Segment) any {
 		_, ok := c.segmentsMeet(a, b)
 		return ok
@@ -271,19 +279,26 @@ func addBoxes(all map[string]Procedure) {
 	all["box_height"] = of1(func(c *arithmetic, a Box) any { return c.minus(a.High.Y, a.Low.Y) })
 	all["box_center"] = of1(func(c *arithmetic, a Box) any { return c.middle(a.High, a.Low) })
 	all["box_diagonal"] = of1(func(_ *arithmetic, a Box) any { return Segment{a.High, a.Low} })
-	all["box_distance"] = of2(func(c *arithmetic, a, b Box) any { return c.distance(c.middle(a.High, a.Low), c.middle(b.High, b.Low)) })
+	all["box_distance"] = of2(func(c *arithmetic, a, b Box) any {
+		return c.distance(c.middle(a.High, a.Low), c.middle(b.High, b.Low))
+	})
 	all["boxes_bound_box"] = of2(func(_ *arithmetic, a, b Box) any { return a.with(b) })
 	all["box_intersect"] = of2(func(_ *arithmetic, a, b Box) any {
 		if !a.overlaps(b) {
 			return nil
 		}
-		return Box{Point{minimum(a.High.X, b.High.X), minimum(a.High.Y, b.High.Y)}, Point{maximum(a.Low.X, b.Low.X), maximum(a.Low.Y, b.Low.Y)}}
+		return Box{
+			Point{minimum(a.High.X, b.High.X), minimum(a.High.Y, b.High.Y)},
+			Point{maximum(a.Low.X, b.Low.X), maximum(a.Low.Y, b.Low.Y)},
+		}
 	})
 }
 
 func addPaths(all map[string]Procedure) {
 	for name, holds := range comparisons {
-		all["path_n_"+name] = of2(func(_ *arithmetic, a, b Path) any { return holds(float64(len(a.Points)), float64(len(b.Points))) })
+		all["path_n_"+name] = of2(func(_ *arithmetic, a, b Path) any {
+			return holds(float64(len(a.Points)), float64(len(b.Points)))
+		})
 	}
 	all["path_npoints"] = of1(func(_ *arithmetic, a Path) any { return len(a.Points) })
 	all["path_isclosed"] = of1(func(_ *arithmetic, a Path) any { return a.Closed })
@@ -344,7 +359,8 @@ func addPolygons(all map[string]Procedure) {
 	all["poly_contain_pt"] = of2(func(c *arithmetic, a Polygon, b Point) any { return c.isInside(b, a) })
 	all["pt_contained_poly"] = swapped(all["poly_contain_pt"])
 	overlap := func(c *arithmetic, a, b Polygon) bool {
-		return bounds(a).overlaps(bounds(b)) && (c.anySegmentsMeet(a.segments(), b.segments()) || c.isInside(a[0], b) || c.isInside(b[0], a))
+		return bounds(a).overlaps(bounds(b)) &&
+			(c.anySegmentsMeet(a.segments(), b.segments()) || c.isInside(a[0], b) || c.isInside(b[0], a))
 	}
 	all["poly_overlap"] = of2(func(c *arithmetic, a, b Polygon) any { return overlap(c, a, b) })
 	all["poly_distance"] = of2(func(c *arithmetic, a, b Polygon) any {
@@ -374,7 +390,9 @@ func addCircles(all map[string]Procedure) {
 		return lessOrSame(c.distance(a.Center, b.Center), c.minus(a.Radius, b.Radius))
 	})
 	all["circle_contained"] = swapped(all["circle_contain"])
-	all["circle_contain_pt"] = of2(func(c *arithmetic, a Circle, b Point) any { return c.distance(a.Center, b) <= a.Radius })
+	all["circle_contain_pt"] = of2(func(c *arithmetic, a Circle, b Point) any {
+		return c.distance(a.Center, b) <= a.Radius
+	})
 	all["pt_contained_circle"] = swapped(all["circle_contain_pt"])
 }
 
@@ -394,12 +412,18 @@ func addPositions(all map[string]Procedure) {
 		return extent{b.Low.X, b.High.X}, extent{b.Low.Y, b.High.Y}
 	})
 	positions(all, "circle", less, lessOrSame, func(c *arithmetic, a Circle) (x, y extent) {
-		return extent{c.minus(a.Center.X, a.Radius), c.plus(a.Center.X, a.Radius)}, extent{c.minus(a.Center.Y, a.Radius), c.plus(a.Center.Y, a.Radius)}
+		return extent{c.minus(a.Center.X, a.Radius), c.plus(a.Center.X, a.Radius)},
+			extent{c.minus(a.Center.Y, a.Radius), c.plus(a.Center.Y, a.Radius)}
 	})
 }
 
-func positions[S shape](all map[string]Procedure, name string, less, atMost func(a, b float64) bool, extents func(c *arithmetic, s S) (x, y extent)) {
-	for i, names := range [][4]string{{"left", "right", "overleft", "overright"}, {"below", "above", "overbelow", "overabove"}} {
+func positions[S shape](
+	all map[string]Procedure, name string, less, atMost func(a, b float64) bool,
+	extents func(c *arithmetic, s S) (x, y extent),
+) {
+	for i, names := range [][4]string{
+		{"left", "right", "overleft", "overright"}, {"below", "above", "overbelow", "overabove"},
+	} {
 		define := func(n int, holds func(a, b extent) bool) {
 			all[name+"_"+names[n]] = of2(func(c *arithmetic, a, b S) any {
 				ax, ay := extents(c, a)
@@ -452,8 +476,10 @@ func addDistances(all map[string]Procedure) {
 	all["circle_distance"] = of2(func(c *arithmetic, a, b Circle) any {
 		return positive(c.minus(c.distance(a.Center, b.Center), c.plus(a.Radius, b.Radius)))
 	})
-	for name, opposite := range map[string]string{"dist_lp": "dist_pl", "dist_sp": "dist_ps", "dist_bp": "dist_pb", "dist_ls": "dist_sl", "dist_bs": "dist_sb",
-		"dist_polyp": "dist_ppoly", "dist_cpoint": "dist_pc", "dist_polyc": "dist_cpoly", "dist_pathp": "dist_ppath"} {
+	for name, opposite := range map[string]string{
+		"dist_lp": "dist_pl", "dist_sp": "dist_ps", "dist_bp": "dist_pb", "dist_ls": "dist_sl", "dist_bs": "dist_sb",
+		"dist_polyp": "dist_ppoly", "dist_cpoint": "dist_pc", "dist_polyc": "dist_cpoly", "dist_pathp": "dist_ppath",
+	} {
 		all[name] = swapped(all[opposite])
 	}
 	all["close_pl"] = of2(func(c *arithmetic, a Point, b Line) any { return pointOrNull(c.onLineToPoint(b, a)) })
@@ -511,7 +537,9 @@ func addConversions(all map[string]Procedure) {
 	})
 	all["circle_box"] = of1(func(c *arithmetic, a Circle) any {
 		d := c.over(a.Radius, math.Sqrt2)
-		return Box{Point{c.plus(a.Center.X, d), c.plus(a.Center.Y, d)}, Point{c.minus(a.Center.X, d), c.minus(a.Center.Y, d)}}
+		return Box{
+			Point{c.plus(a.Center.X, d), c.plus(a.Center.Y, d)}, Point{c.minus(a.Center.X, d), c.minus(a.Center.Y, d)},
+		}
 	})
 	all["box_poly"] = of1(func(_ *arithmetic, a Box) any {
 		return Polygon{a.Low, {a.Low.X, a.High.Y}, a.High, {a.High.X, a.Low.Y}}

@@ -24,7 +24,8 @@ type reader struct {
 
 func (r *reader) fail() {
 	if r.err == nil {
-		r.err = pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid input syntax for type %s: \"%s\"", r.kind, r.text)
+		r.err = pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid input syntax for type %s: \"%s\"",
+			r.kind, r.text)
 	}
 }
 
@@ -166,7 +167,8 @@ func (r *reader) line() Line {
 	if !r.skip('{', false) {
 		points, _ := r.points(2, true)
 		if r.err == nil && points[0].is(points[1]) {
-			r.err = pgerror.New(pgerror.InvalidTextRepresentation, "invalid line specification: must be two distinct points")
+			r.err = pgerror.New(pgerror.InvalidTextRepresentation,
+				"invalid line specification: must be two distinct points")
 		}
 		if r.err != nil {
 			return Line{}
@@ -183,7 +185,8 @@ func (r *reader) line() Line {
 	l.C = r.number()
 	r.expect('}', true)
 	if r.err == nil && r.rest == "" && isZero(l.A) && isZero(l.B) {
-		r.err = pgerror.New(pgerror.InvalidTextRepresentation, "invalid line specification: A and B cannot both be zero")
+		r.err = pgerror.New(pgerror.InvalidTextRepresentation,
+			"invalid line specification: A and B cannot both be zero")
 	}
 	return l
 }
@@ -195,7 +198,8 @@ func (r *reader) circle() Circle {
 	if enclosed {
 		if inner := space(r.rest[1:]); strings.HasPrefix(inner, "(") || r.rest[0] == '<' {
 			r.rest = inner
-		} else if closing := strings.IndexByte(r.rest, ')'); strings.Count(r.rest[:max(closing, 0)], ",") > 1 { // (x,y,r)
+		} else if closing := strings.IndexByte(r.rest, ')'); strings.Count(r.rest[:max(closing, 0)], ",") > 1 {
+			// (x,y,r)
 			r.rest = inner
 		} else {
 			enclosed = false

@@ -190,7 +190,9 @@ func (r *Registry) create(ctx context.Context, t *txn.Txn, kind string, payload 
 // Finish deletes a held job in a transaction. It fails with 40001 where the job is not
 // this process's any more: another may be at it.
 func (r *Registry) Finish(ctx context.Context, t *txn.Txn, id int64) error {
-	responses, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key(id), Lock: kvpb.LockUpdate}}})
+	responses, err := t.Send(ctx, &txn.Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key(id), Lock: kvpb.LockUpdate}},
+	})
 	if err != nil {
 		return err
 	}
@@ -201,7 +203,8 @@ func (r *Registry) Finish(ctx context.Context, t *txn.Txn, id int64) error {
 		}
 	}
 	if j.Claimant != r.claimant {
-		return pgerror.New(pgerror.SerializationFailure, "what the transaction stored was given up, since this node was not heard of for a while")
+		return pgerror.New(pgerror.SerializationFailure,
+			"what the transaction stored was given up, since this node was not heard of for a while")
 	}
 	_, err = t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: key(id)}}})
 	return err
@@ -298,22 +301,26 @@ func (r *Registry) extendClaims() {
 // claimAll starts what nobody runs, as far as there are slots.
 func (r *Registry) claimAll(slots chan struct{}) error {
 	var found []record
-	err := r.config.DB.Run(r.ctx, txn.Options{Name: "find jobs", ReadOnly: true}, func(ctx context.Context, t *txn.Txn) error {
-		found = found[:0]
-		responses, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: keys.JobPrefix, EndKey: keys.PrefixEnd(keys.JobPrefix)}}})
-		if err != nil {
-			return err
-		}
-		for _, row := range responses[0].Rows {
-			var j record
-			if err := json.Unmarshal(row.Value, &j); err != nil {
-				r.config.Logger.Error("a stored job is damaged", "key", hex.EncodeToString(row.Key), "error", err)
-				continue
+	err := r.config.DB.Run(r.ctx, txn.Options{Name: "find jobs", ReadOnly: true},
+		func(ctx context.Context, t *txn.Txn) error {
+			found = found[:0]
+			responses, err := t.Send(ctx, &txn.Batch{
+				Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: keys.JobPrefix,
+					EndKey: keys.PrefixEnd(keys.JobPrefix)}},
+			})
+			if err != nil {
+				return err
 			}
-			found = append(found, j)
-		}
-		return nil
-	})
+			for _, row := range responses[0].Rows {
+				var j record
+				if err := json.Unmarshal(row.Value, &j); err != nil {
+					r.config.Logger.Error("a stored job is damaged", "key", hex.EncodeToString(row.Key), "error", err)
+					continue
+				}
+				found = append(found, j)
+			}
+			return nil
+		})
 	if err != nil {
 		return err
 	}
@@ -371,7 +378,8 @@ func (r *Registry) run(kind Kind, j record) {
 		if err != nil {
 			logger.Error("a job was given up", "error", err)
 		}
-		err = r.config.DB.Run(r.ctx, txn.Options{Name: "finish job"}, func(ctx context.Context, t *txn.Txn) error { return r.Finish(ctx, t, j.ID) })
+		err = r.config.DB.Run(r.ctx, txn.Options{Name: "finish job"},
+			func(ctx context.Context, t *txn.Txn) error { return r.Finish(ctx, t, j.ID) })
 		if err != nil {
 			logger.Warn("a finished job is run again", "error", err)
 		}
@@ -400,7 +408,9 @@ func (r *Registry) run(kind Kind, j record) {
 // called where the job is gone.
 func (r *Registry) update(ctx context.Context, id int64, change func(*record) bool) error {
 	return r.config.DB.Run(ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
-		responses, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key(id), Lock: kvpb.LockUpdate}}})
+		responses, err := t.Send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key(id), Lock: kvpb.LockUpdate}},
+		})
 		if err != nil || responses[0].Value == nil {
 			return err
 		}

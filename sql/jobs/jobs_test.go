@@ -36,7 +36,10 @@ func newProcesses(t *testing.T) *processes {
 
 func (p *processes) start(process kvpb.NodeID) (*jobs.Registry, *txn.DB) {
 	db := p.store.DB(p.t, process)
-	r := jobs.NewRegistry(jobs.Config{DB: db, Node: process, Logger: slog.New(slog.DiscardHandler), ClaimDuration: 300 * time.Millisecond, ScanInterval: 20 * time.Millisecond},
+	r := jobs.NewRegistry(jobs.Config{
+		DB: db, Node: process, Logger: slog.New(slog.DiscardHandler), ClaimDuration: 300 * time.Millisecond,
+		ScanInterval: 20 * time.Millisecond,
+	},
 		map[string]jobs.Kind{"work": func(ctx context.Context, j *jobs.Job) error {
 			this := run{process, j.ID, string(j.Progress)}
 			p.runs <- this

@@ -50,7 +50,8 @@ func (o *optimizer) constrain(c Scalar, own columnSet) *constraint {
 			return &constraint{column: v.ID, equal: []Scalar{boolean(false)}, exact: true}
 		}
 	case *Distinct:
-		if l := indexedColumn(x.Left, own); l != nil && x.Negated && o.usableValue(x.Right, own) && l.T.OID == x.Right.Type().OID {
+		if l := indexedColumn(x.Left, own); l != nil && x.Negated && o.usableValue(x.Right, own) &&
+			l.T.OID == x.Right.Type().OID {
 			if k, ok := x.Right.(*Constant); ok && !k.Value.Null {
 				return &constraint{column: l.ID, equal: []Scalar{x.Right}, exact: true}
 			}
@@ -71,7 +72,8 @@ func indexedColumn(s Scalar, own columnSet) *Variable {
 		if !ok || !own.has(v.ID) {
 			return nil
 		}
-		if sameTexts(v.T, x.Cast.To) && x.Cast.To.Typmod == -1 || isInteger(v.T) && isInteger(x.Cast.To) && v.T.Size <= x.Cast.To.Size {
+		if sameTexts(v.T, x.Cast.To) && x.Cast.To.Typmod == -1 ||
+			isInteger(v.T) && isInteger(x.Cast.To) && v.T.Size <= x.Cast.To.Size {
 			return v
 		}
 		if v.T.OID == types.OIDTypeOID && x.Cast.Relabel || x.Cast.Relabel && x.Cast.To.OID == types.OIDTypeOID {
@@ -143,19 +145,25 @@ func (o *optimizer) constrainCall(x *Call, own columnSet) *constraint {
 // likePrefix: LIKE 'abc%' holds values from 'abc' to before 'abd'.
 func likePrefix(x *Call, column *Variable, value Scalar) *constraint {
 	k, ok := value.(*Constant)
-	if !ok || k.Value.Null || !sameTexts(column.T, types.Text) || !isText(k.T) || indexedColumn(x.Arguments[0], columnSetOf(column.ID)) == nil {
+	if !ok || k.Value.Null || !sameTexts(column.T, types.Text) || !isText(k.T) ||
+		indexedColumn(x.Arguments[0], columnSetOf(column.ID)) == nil {
 		return nil
 	}
 	pattern := k.Value.S
 	i := strings.IndexAny(pattern, `%_\`)
 	if i < 0 {
-		return &constraint{column: column.ID, equal: []Scalar{&Constant{Value: k.Value, T: column.T.WithTypmod(-1)}}, exact: true}
+		return &constraint{
+			column: column.ID, equal: []Scalar{&Constant{Value: k.Value, T: column.T.WithTypmod(-1)}}, exact: true,
+		}
 	}
 	if i == 0 || pattern[i] == '\\' {
 		return nil
 	}
 	prefix := pattern[:i]
-	c := &constraint{column: column.ID, low: &Bound{Value: &Constant{Value: types.String(prefix), T: column.T.WithTypmod(-1)}, Inclusive: true}}
+	c := &constraint{
+		column: column.ID,
+		low:    &Bound{Value: &Constant{Value: types.String(prefix), T: column.T.WithTypmod(-1)}, Inclusive: true},
+	}
 	next := []byte(prefix)
 	for len(next) > 0 && next[len(next)-1] >= 0x7f {
 		next = next[:len(next)-1]
@@ -171,7 +179,8 @@ func likePrefix(x *Call, column *Variable, value Scalar) *constraint {
 func lenientLikePrefix(x *Call, own columnSet) *constraint {
 	column, isColumn := x.Arguments[0].(*Variable)
 	k, isConstant := x.Arguments[1].(*Constant)
-	if !isColumn || !isConstant || indexedColumn(column, own) == nil || !isText(column.T) || k.Value.Null || classOf(k) != mysqltypes.String || k.T.ExplicitCollation ||
+	if !isColumn || !isConstant || indexedColumn(column, own) == nil || !isText(column.T) || k.Value.Null ||
+		classOf(k) != mysqltypes.String || k.T.ExplicitCollation ||
 		column.T.Collation != nil && column.T.Collation != types.Insensitive {
 		return nil
 	}
@@ -180,7 +189,10 @@ func lenientLikePrefix(x *Call, own columnSet) *constraint {
 		return nil
 	}
 	t := column.T.WithTypmod(-1)
-	return &constraint{column: column.ID, low: &Bound{Value: &Constant{Value: types.String(low), T: t}, Inclusive: true}, high: &Bound{Value: &Constant{Value: types.String(high), T: t}}}
+	return &constraint{
+		column: column.ID, low: &Bound{Value: &Constant{Value: types.String(low), T: t}, Inclusive: true},
+		high: &Bound{Value: &Constant{Value: types.String(high), T: t}},
+	}
 }
 
 func (o *optimizer) constrainIn(x *InList, own columnSet) *constraint {
@@ -250,7 +262,8 @@ func (o *optimizer) adapt(value Scalar, t *types.T) (Scalar, bool) {
 		return value, true
 	case isText(from) && isText(t):
 		return o.relabel(value, plain), true
-	case t.OID == types.OIDTypeOID && from.Family == types.IntFamily && isRegType(from), isRegType(t) && from.OID == types.OIDTypeOID:
+	case t.OID == types.OIDTypeOID && from.Family == types.IntFamily && isRegType(from), isRegType(t) &&
+		from.OID == types.OIDTypeOID:
 		return o.relabel(value, plain), true
 	case isInteger(from) && isInteger(t):
 		limits := integerLimits[t.OID]
@@ -263,7 +276,9 @@ func (o *optimizer) adapt(value Scalar, t *types.T) (Scalar, bool) {
 			}
 			return &Constant{Value: k.Value, T: plain}, true
 		}
-		within := &And{Arguments: []Scalar{o.compareInteger(">=", value, limits[0]), o.compareInteger("<=", value, limits[1])}}
+		within := &And{
+			Arguments: []Scalar{o.compareInteger(">=", value, limits[0]), o.compareInteger("<=", value, limits[1])},
+		}
 		return &Case{Whens: []When{{Condition: within, Result: o.relabel(value, plain)}}, T: plain}, true
 	}
 	return nil, false
@@ -271,7 +286,8 @@ func (o *optimizer) adapt(value Scalar, t *types.T) (Scalar, bool) {
 
 func isRegType(t *types.T) bool {
 	switch t.OID {
-	case types.RegclassOID, types.RegtypeOID, types.RegprocOID, types.RegprocedureOID, types.RegnamespaceOID, types.RegroleOID, types.RegoperOID, types.RegoperatorOID:
+	case types.RegclassOID, types.RegtypeOID, types.RegprocOID, types.RegprocedureOID, types.RegnamespaceOID,
+		types.RegroleOID, types.RegoperOID, types.RegoperatorOID:
 		return true
 	}
 	return false
@@ -381,7 +397,8 @@ func (o *optimizer) pathFor(scan *Scan, ix *catalog.Index, conditions []Scalar, 
 		}
 		break
 	}
-	p.unique = ix.Unique && p.columns == len(ix.Columns) && len(spans) > 0 && spans[0].Low == nil && spans[0].High == nil && !hasNullEqual(spans)
+	p.unique = ix.Unique && p.columns == len(ix.Columns) && len(spans) > 0 && spans[0].Low == nil &&
+		spans[0].High == nil && !hasNullEqual(spans)
 	if p.columns > 0 {
 		p.spans = spans
 		return p
@@ -655,7 +672,8 @@ func (o *optimizer) offerByArray(c *choice, g *group, scan *Scan) {
 		}
 		own = columnSetOf(tableColumnIDs(scan.Columns)...)
 		column := indexedColumn(x.Left, own)
-		if _, constant := x.Array.(*Constant); column == nil || constant || !columnsOf(x.Array).empty() || !o.usableValue(x.Array, own) || !indexBeginsWith(scan, column.ID) {
+		if _, constant := x.Array.(*Constant); column == nil || constant || !columnsOf(x.Array).empty() ||
+			!o.usableValue(x.Array, own) || !indexBeginsWith(scan, column.ID) {
 			continue
 		}
 		unnest, err := types.ResolveFunction("unnest", []*types.T{x.Array.Type()}, nil, false)
@@ -663,7 +681,9 @@ func (o *optimizer) offerByArray(c *choice, g *group, scan *Scan) {
 			continue
 		}
 		id := o.newColumn("unnest", x.Array.Type().Elem, columnLabel{})
-		elements := costed(&FunctionScan{Sets: []SetItem{{Function: unnest, Arguments: []Scalar{x.Array}, Columns: []ColumnID{id}}}}, 10, 0, 10)
+		elements := costed(
+			&FunctionScan{Sets: []SetItem{{Function: unnest, Arguments: []Scalar{x.Array}, Columns: []ColumnID{id}}}},
+			10, 0, 10)
 		distinct := costed(&DistinctRows{Input: elements, On: []ColumnID{id}}, 10, 0, 20)
 		rest := *scan
 		rest.Filter = append(slices.Clone(scan.Filter[:i]), scan.Filter[i+1:]...)

@@ -30,12 +30,15 @@ func (o *optimizer) keyScan(scan *Scan, conditions []Scalar) (Node, []ColumnID) 
 	constraints := o.constraintsOf(scan.Columns, conditions)
 	if !slices.ContainsFunc(readableIndexes(scan.Table), func(ix *catalog.Index) bool {
 		first := columnOf(scan.Columns, ix.Columns[0].Column)
-		return first != 0 && slices.ContainsFunc(constraints, func(k *constraint) bool { return k != nil && k.column == first })
+		return first != 0 &&
+			slices.ContainsFunc(constraints, func(k *constraint) bool { return k != nil && k.column == first })
 	}) {
 		return nil, nil
 	}
 	used := columnsOf(conditions...)
-	columns := slices.DeleteFunc(slices.Clone(scan.Columns), func(c TableColumn) bool { return !used.has(c.ID) && !scan.Table.Primary.IsKeyColumn(c.Column) })
+	columns := slices.DeleteFunc(slices.Clone(scan.Columns), func(c TableColumn) bool {
+		return !used.has(c.ID) && !scan.Table.Primary.IsKeyColumn(c.Column)
+	})
 	keys := &Scan{Table: scan.Table, Filter: conditions, Without: scan.Without}
 	var key []ColumnID
 	key, keys.Columns = o.primaryKey(scan.Table, columns)
@@ -72,7 +75,9 @@ func (o *optimizer) offerUnion(c *choice, g *group, scan *Scan, at int, or *Or) 
 func (o *optimizer) offerFetch(c *choice, g *group, scan *Scan, keys Node, ids []ColumnID, filter []Scalar) {
 	e := keys.Estimated()
 	off := o.penalty(CombinedScans)
-	n := &IndexJoin{Input: keys, Table: scan.Table, PrimaryKey: ids, Columns: scan.Columns, Filter: filter, Lock: scan.Lock}
+	n := &IndexJoin{
+		Input: keys, Table: scan.Table, PrimaryKey: ids, Columns: scan.Columns, Filter: filter, Lock: scan.Lock,
+	}
 	c.offer(costed(n, o.rowsOf(g), off+e.Startup+startCost, off+e.Cost+startCost+e.Rows*lookupCost))
 }
 
@@ -91,7 +96,8 @@ func (o *optimizer) offerIntersection(c *choice, g *group, scan *Scan, constrain
 			continue
 		}
 		for _, ix := range o.indexesFor(scan, nil) {
-			if !ix.Unique && len(ix.Columns) == 1 && ix.Encoding != catalog.PrimaryEncoding && columnOf(scan.Columns, ix.Columns[0].Column) == k.column {
+			if !ix.Unique && len(ix.Columns) == 1 && ix.Encoding != catalog.PrimaryEncoding &&
+				columnOf(scan.Columns, ix.Columns[0].Column) == k.column {
 				all = append(all, found{ix, i, rows / o.distinctValues(scan.Table, ix.Columns[0].Column, rows)})
 				break
 			}

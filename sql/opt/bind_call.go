@@ -47,7 +47,8 @@ func (b *binder) refuseSets(s *space, before int, what string) error {
 	if len(s.sets) == before {
 		return nil
 	}
-	return b.fail(s.sets[len(s.sets)-1].position, pgerror.FeatureNotSupported, "set-returning functions are not allowed in %s", what).
+	return b.fail(s.sets[len(s.sets)-1].position, pgerror.FeatureNotSupported,
+		"set-returning functions are not allowed in %s", what).
 		WithHint("You might be able to move the set-returning function into a LATERAL FROM item.")
 }
 
@@ -113,15 +114,20 @@ func (b *binder) anyCall(s *space, e *parser.Call) (Scalar, error) {
 	}
 	switch {
 	case e.Star:
-		return nil, b.fail(e.Position, pgerror.WrongObjectType, "%s(*) specified, but %s is not an aggregate function", name, name)
+		return nil, b.fail(e.Position, pgerror.WrongObjectType,
+			"%s(*) specified, but %s is not an aggregate function", name, name)
 	case e.Distinct:
-		return nil, b.fail(e.Position, pgerror.WrongObjectType, "DISTINCT specified, but %s is not an aggregate function", name)
+		return nil, b.fail(e.Position, pgerror.WrongObjectType,
+			"DISTINCT specified, but %s is not an aggregate function", name)
 	case e.WithinGroup:
-		return nil, b.fail(e.Position, pgerror.WrongObjectType, "WITHIN GROUP specified, but %s is not an aggregate function", name)
+		return nil, b.fail(e.Position, pgerror.WrongObjectType,
+			"WITHIN GROUP specified, but %s is not an aggregate function", name)
 	case len(e.OrderBy) > 0:
-		return nil, b.fail(e.Position, pgerror.WrongObjectType, "ORDER BY specified, but %s is not an aggregate function", name)
+		return nil, b.fail(e.Position, pgerror.WrongObjectType,
+			"ORDER BY specified, but %s is not an aggregate function", name)
 	case e.Filter != nil:
-		return nil, b.fail(e.Position, pgerror.WrongObjectType, "FILTER specified, but %s is not an aggregate function", name)
+		return nil, b.fail(e.Position, pgerror.WrongObjectType,
+			"FILTER specified, but %s is not an aggregate function", name)
 	}
 	if f, err := b.sqlFunctionOf(e, bound); err != nil {
 		return nil, err
@@ -183,7 +189,9 @@ func (b *binder) bindCall(s *space, name string, e *parser.Call) ([]Scalar, *typ
 	return b.resolveCall(name, e, values, at)
 }
 
-func (b *binder) resolveCall(name string, e *parser.Call, values []Scalar, at []parser.Position) ([]Scalar, *types.Bound, error) {
+func (b *binder) resolveCall(
+	name string, e *parser.Call, values []Scalar, at []parser.Position,
+) ([]Scalar, *types.Bound, error) {
 	ts := make([]*types.T, len(values))
 	for i, v := range values {
 		ts[i] = v.Type()
@@ -209,7 +217,8 @@ func (b *binder) resolveCall(name string, e *parser.Call, values []Scalar, at []
 	if err != nil {
 		return nil, nil, b.unresolved(err, name, e)
 	}
-	if last := len(ts) - 1; e.Variadic && ts[last].Elem == nil && bound.Overload.Args[len(bound.Overload.Args)-1].OID == types.AnyOID {
+	if last := len(ts) - 1; e.Variadic && ts[last].Elem == nil &&
+		bound.Overload.Args[len(bound.Overload.Args)-1].OID == types.AnyOID {
 		return nil, nil, b.fail(at[last], pgerror.DatatypeMismatch, "VARIADIC argument must be an array")
 	}
 	arguments := make([]Scalar, len(bound.Args))
@@ -228,7 +237,8 @@ func (b *binder) resolveCall(name string, e *parser.Call, values []Scalar, at []
 			continue
 		}
 		if from >= len(values) {
-			return nil, nil, b.fail(e.Position, pgerror.Internal, "function %s was bound to arguments that it was not given", name)
+			return nil, nil, b.fail(e.Position, pgerror.Internal,
+				"function %s was bound to arguments that it was not given", name)
 		}
 		if arguments[i], err = b.mustCoerce(values[from], t, types.ImplicitCast, at[from]); err != nil {
 			return nil, nil, err
@@ -285,7 +295,8 @@ func (b *binder) aggregate(s *space, name string, e *parser.Call) (Scalar, error
 		return nil, b.fail(e.Position, pgerror.Grouping, "aggregate functions are not allowed in %s", level.place.name)
 	}
 	if slices.ContainsFunc(level.mentioned, func(r *relation) bool { return r.recursive }) {
-		return nil, b.fail(e.Position, pgerror.InvalidRecursion, "aggregate functions are not allowed in a recursive query's recursive term")
+		return nil, b.fail(e.Position, pgerror.InvalidRecursion,
+			"aggregate functions are not allowed in a recursive query's recursive term")
 	}
 	if level.insideAggregate && level != s {
 		return nil, b.fail(e.Position, pgerror.Grouping, "aggregate function calls cannot be nested")
@@ -296,7 +307,8 @@ func (b *binder) aggregate(s *space, name string, e *parser.Call) (Scalar, error
 			return nil, b.fail(e.Position, pgerror.Grouping, "aggregate function calls cannot be nested")
 		}
 		if l.window && l.space == level {
-			return nil, b.fail(e.Position, pgerror.Grouping, "aggregate function calls cannot contain window function calls")
+			return nil, b.fail(e.Position, pgerror.Grouping,
+				"aggregate function calls cannot contain window function calls")
 		}
 	}
 	for _, o := range level.aggregates {
@@ -313,12 +325,13 @@ func (b *binder) aggregate(s *space, name string, e *parser.Call) (Scalar, error
 }
 
 func sameAggregate(a, c *aggregateCall) bool {
-	if !sameFunction(a.function, c.function) || a.distinct != c.distinct || len(a.order) != len(c.order) || !equalScalar(a.filter, c.filter) ||
-		!equalLists(a.arguments, c.arguments) || !equalLists(a.direct, c.direct) {
+	if !sameFunction(a.function, c.function) || a.distinct != c.distinct || len(a.order) != len(c.order) ||
+		!equalScalar(a.filter, c.filter) || !equalLists(a.arguments, c.arguments) || !equalLists(a.direct, c.direct) {
 		return false
 	}
 	for i := range a.order {
-		if !equalScalar(a.order[i].value, c.order[i].value) || a.order[i].descending != c.order[i].descending || a.order[i].nullsFirst != c.order[i].nullsFirst {
+		if !equalScalar(a.order[i].value, c.order[i].value) || a.order[i].descending != c.order[i].descending ||
+			a.order[i].nullsFirst != c.order[i].nullsFirst {
 			return false
 		}
 	}
@@ -336,11 +349,13 @@ func (b *binder) aggregateParts(s *space, name string, e *parser.Call, agg *aggr
 		bound, err := types.ResolveFunction(name, nil, nil, false)
 		if err != nil {
 			return b.fail(e.Position, pgerror.UndefinedFunction, "function %s() does not exist", name).
-				WithHint("No function matches the given name and argument types. You might need to add explicit type casts.")
+				WithHint(
+					"No function matches the given name and argument types. You might need to add explicit type casts.")
 		}
 		agg.function = bound
 	} else if len(e.Arguments) == 0 && !e.WithinGroup {
-		return b.fail(e.Position, pgerror.WrongObjectType, "%s(*) must be used to call a parameterless aggregate function", name)
+		return b.fail(e.Position, pgerror.WrongObjectType,
+			"%s(*) must be used to call a parameterless aggregate function", name)
 	} else if err := b.aggregateArguments(s, name, e, agg); err != nil {
 		return err
 	}
@@ -357,7 +372,8 @@ func (b *binder) aggregateParts(s *space, name string, e *parser.Call, agg *aggr
 		}
 	}
 	if len(s.sets) > sets {
-		return b.fail(s.sets[len(s.sets)-1].position, pgerror.FeatureNotSupported, "aggregate function calls cannot contain set-returning function calls").
+		return b.fail(s.sets[len(s.sets)-1].position, pgerror.FeatureNotSupported,
+			"aggregate function calls cannot contain set-returning function calls").
 			WithHint("You might be able to move the set-returning function into a LATERAL FROM item.")
 	}
 	return nil
@@ -405,7 +421,8 @@ func (b *binder) aggregateArguments(s *space, name string, e *parser.Call, agg *
 			bound = accumulatingHypothetical(bound, direct, order)
 		}
 		if bound.OrderedSetArgs < 0 {
-			return b.fail(e.Position, pgerror.WrongObjectType, "%s is not an ordered-set aggregate, so it cannot have WITHIN GROUP", name)
+			return b.fail(e.Position, pgerror.WrongObjectType,
+				"%s is not an ordered-set aggregate, so it cannot have WITHIN GROUP", name)
 		}
 		direct = min(direct, len(arguments))
 		agg.function, agg.direct, agg.arguments = bound, arguments[:direct], arguments[direct:]
@@ -422,7 +439,8 @@ func (b *binder) aggregateArguments(s *space, name string, e *parser.Call, agg *
 		return err
 	}
 	if bound.WithinGroup {
-		return b.fail(e.Position, pgerror.WrongObjectType, "WITHIN GROUP is required for ordered-set aggregate %s", name)
+		return b.fail(e.Position, pgerror.WrongObjectType,
+			"WITHIN GROUP is required for ordered-set aggregate %s", name)
 	}
 	for i := range arguments {
 		if arguments[i], err = b.textIfUnknown(arguments[i], e.Position); err != nil {
@@ -437,8 +455,11 @@ func (b *binder) aggregateArguments(s *space, name string, e *parser.Call, agg *
 			}
 		}
 		for i, k := range order {
-			if !slices.ContainsFunc(slices.Concat(arguments, values), func(a Scalar) bool { return equalScalar(a, k.value) }) {
-				return b.fail(leftmost(e.OrderBy[i].Expression), pgerror.InvalidColumnReference, "in an aggregate with DISTINCT, ORDER BY expressions must appear in argument list")
+			if !slices.ContainsFunc(slices.Concat(arguments, values), func(a Scalar) bool {
+				return equalScalar(a, k.value)
+			}) {
+				return b.fail(leftmost(e.OrderBy[i].Expression), pgerror.InvalidColumnReference,
+					"in an aggregate with DISTINCT, ORDER BY expressions must appear in argument list")
 			}
 		}
 	}
@@ -462,7 +483,9 @@ func (b *binder) grouping(s *space, e *parser.Grouping) (Scalar, error) {
 	if !level.place.aggregates {
 		return nil, b.fail(e.Position, pgerror.Grouping, "grouping operations are not allowed in %s", level.place.name)
 	}
-	if i := slices.IndexFunc(level.groupings, func(g *groupingCall) bool { return equalLists(g.arguments, list) }); i >= 0 {
+	if i := slices.IndexFunc(level.groupings, func(g *groupingCall) bool {
+		return equalLists(g.arguments, list)
+	}); i >= 0 {
 		return b.variable(level.groupings[i].id), nil
 	}
 	g := &groupingCall{arguments: list, positions: at}
@@ -475,13 +498,16 @@ func (b *binder) grouping(s *space, e *parser.Grouping) (Scalar, error) {
 func (b *binder) window(s *space, name string, e *parser.Call) (Scalar, error) {
 	switch {
 	case e.WithinGroup:
-		return nil, b.fail(e.Position, pgerror.FeatureNotSupported, "OVER is not supported for ordered-set aggregate %s", name)
+		return nil, b.fail(e.Position, pgerror.FeatureNotSupported,
+			"OVER is not supported for ordered-set aggregate %s", name)
 	case e.Distinct:
 		return nil, b.fail(e.Position, pgerror.FeatureNotSupported, "DISTINCT is not implemented for window functions")
 	case len(e.OrderBy) > 0:
-		return nil, b.fail(e.Position, pgerror.FeatureNotSupported, "aggregate ORDER BY is not implemented for window functions")
+		return nil, b.fail(e.Position, pgerror.FeatureNotSupported,
+			"aggregate ORDER BY is not implemented for window functions")
 	case s.insideAggregate:
-		return nil, b.fail(e.Position, pgerror.Grouping, "aggregate function calls cannot contain window function calls")
+		return nil, b.fail(e.Position, pgerror.Grouping,
+			"aggregate function calls cannot contain window function calls")
 	case s.insideWindow:
 		return nil, b.fail(e.Position, pgerror.WindowingError, "window function calls cannot be nested")
 	case strings.HasPrefix(s.place.name, "window "):
@@ -504,9 +530,11 @@ func (b *binder) window(s *space, name string, e *parser.Call) (Scalar, error) {
 	case err != nil:
 		return nil, err
 	case w.function.WithinGroup:
-		return nil, b.fail(e.Position, pgerror.FeatureNotSupported, "OVER is not supported for ordered-set aggregate %s", name)
+		return nil, b.fail(e.Position, pgerror.FeatureNotSupported,
+			"OVER is not supported for ordered-set aggregate %s", name)
 	case w.function.Kind == types.AggregateFunction && len(e.Arguments) == 0 && !e.Star:
-		return nil, b.fail(e.Position, pgerror.WrongObjectType, "%s(*) must be used to call a parameterless aggregate function", name)
+		return nil, b.fail(e.Position, pgerror.WrongObjectType,
+			"%s(*) must be used to call a parameterless aggregate function", name)
 	}
 	for i := range w.arguments {
 		if w.arguments[i], err = b.textIfUnknown(w.arguments[i], e.Position); err != nil {
@@ -514,16 +542,19 @@ func (b *binder) window(s *space, name string, e *parser.Call) (Scalar, error) {
 		}
 	}
 	if len(s.sets) > sets {
-		return nil, b.fail(e.Position, pgerror.FeatureNotSupported, "window function calls cannot contain set-returning function calls")
+		return nil, b.fail(e.Position, pgerror.FeatureNotSupported,
+			"window function calls cannot contain set-returning function calls")
 	}
 	switch w.function.Kind {
 	case types.AggregateFunction, types.WindowFunction:
 	default:
-		return nil, b.fail(e.Position, pgerror.WrongObjectType, "OVER specified, but %s is not a window function nor an aggregate function", name)
+		return nil, b.fail(e.Position, pgerror.WrongObjectType,
+			"OVER specified, but %s is not a window function nor an aggregate function", name)
 	}
 	if e.Filter != nil {
 		if w.function.Kind == types.WindowFunction {
-			return nil, b.fail(e.Position, pgerror.FeatureNotSupported, "FILTER is not implemented for non-aggregate window functions")
+			return nil, b.fail(e.Position, pgerror.FeatureNotSupported,
+				"FILTER is not implemented for non-aggregate window functions")
 		}
 		if w.filter, err = b.boolean(s, e.Filter, "FILTER"); err != nil {
 			return nil, err
@@ -545,8 +576,10 @@ func (b *binder) window(s *space, name string, e *parser.Call) (Scalar, error) {
 
 func (w *windowCall) equals(o *windowCall) bool {
 	same := func(a, b FrameBound) bool { return a.Kind == b.Kind && equalScalar(a.Offset, b.Offset) }
-	return sameFunction(w.function, o.function) && equalLists(w.arguments, o.arguments) && !slices.ContainsFunc(w.arguments, isVolatile) && equalScalar(w.filter, o.filter) &&
-		sameWindow(w, o) && w.frame.Mode == o.frame.Mode && w.frame.Exclude == o.frame.Exclude && same(w.frame.Start, o.frame.Start) && same(w.frame.End, o.frame.End)
+	return sameFunction(w.function, o.function) && equalLists(w.arguments, o.arguments) &&
+		!slices.ContainsFunc(w.arguments, isVolatile) && equalScalar(w.filter, o.filter) && sameWindow(w, o) &&
+		w.frame.Mode == o.frame.Mode && w.frame.Exclude == o.frame.Exclude && same(w.frame.Start, o.frame.Start) &&
+		same(w.frame.End, o.frame.End)
 }
 
 // namedWindow is windowDefinition for an entry of the WINDOW clause.
@@ -570,7 +603,8 @@ func (b *binder) namedWindow(s *space, d *parser.Window, w *windowCall, seen map
 // the window that it refers to.
 func (b *binder) windowDefinition(s *space, d *parser.Window, w *windowCall, seen map[string]bool) error {
 	// OVER name uses a window as it is; OVER (name …) extends it.
-	if reference := d.Reference; reference != "" || d.Name != "" && len(seen) == 0 && d.PartitionBy == nil && d.OrderBy == nil && d.Frame == nil {
+	if reference := d.Reference; reference != "" ||
+		d.Name != "" && len(seen) == 0 && d.PartitionBy == nil && d.OrderBy == nil && d.Frame == nil {
 		whole := reference == ""
 		if whole {
 			reference = d.Name
@@ -588,11 +622,13 @@ func (b *binder) windowDefinition(s *space, d *parser.Window, w *windowCall, see
 		}
 		switch {
 		case len(d.PartitionBy) > 0:
-			return b.fail(d.Position, pgerror.WindowingError, "cannot override PARTITION BY clause of window %q", reference)
+			return b.fail(d.Position, pgerror.WindowingError,
+				"cannot override PARTITION BY clause of window %q", reference)
 		case len(d.OrderBy) > 0 && len(w.order) > 0:
 			return b.fail(d.Position, pgerror.WindowingError, "cannot override ORDER BY clause of window %q", reference)
 		case s.named[i].Frame != nil:
-			err := b.fail(d.Position, pgerror.WindowingError, "cannot copy window %q because it has a frame clause", reference)
+			err := b.fail(d.Position, pgerror.WindowingError,
+				"cannot copy window %q because it has a frame clause", reference)
 			if len(d.OrderBy) == 0 && d.Frame == nil {
 				err = err.WithHint("Omit the parentheses in this OVER clause.")
 			}
@@ -650,12 +686,14 @@ func (b *binder) frame(s *space, d *parser.Window, w *windowCall) error {
 			return out, err
 		}
 		if b.levelOf(s, columnsOf(v)) == s {
-			return out, b.fail(leftmost(p.Offset), pgerror.InvalidColumnReference, "argument of %s must not contain variables", names[f.Mode])
+			return out, b.fail(leftmost(p.Offset), pgerror.InvalidColumnReference,
+				"argument of %s must not contain variables", names[f.Mode])
 		}
 		want := types.Int8
 		if f.Mode == parser.RangeFrame {
 			if len(w.order) != 1 {
-				return out, b.fail(d.Position, pgerror.WindowingError, "RANGE with offset PRECEDING/FOLLOWING requires exactly one ORDER BY column")
+				return out, b.fail(d.Position, pgerror.WindowingError,
+					"RANGE with offset PRECEDING/FOLLOWING requires exactly one ORDER BY column")
 			}
 			ordered := w.order[0].value.Type().WithTypmod(-1)
 			if ordered.OID == types.VarcharOID {
@@ -667,15 +705,19 @@ func (b *binder) frame(s *space, d *parser.Window, w *windowCall) error {
 			switch {
 			case want != nil && types.CanCast(v.Type(), want, types.ImplicitCast):
 			case rangeOffsetType(ordered, types.Unknown) == nil:
-				return out, b.fail(leftmost(p.Offset), pgerror.FeatureNotSupported, "RANGE with offset PRECEDING/FOLLOWING is not supported for column type %s", ordered.String())
+				return out, b.fail(leftmost(p.Offset), pgerror.FeatureNotSupported,
+					"RANGE with offset PRECEDING/FOLLOWING is not supported for column type %s", ordered.String())
 			default:
-				return out, b.fail(leftmost(p.Offset), pgerror.FeatureNotSupported, "RANGE with offset PRECEDING/FOLLOWING is not supported for column type %s and offset type %s",
-					ordered.String(), v.Type().WithTypmod(-1).String()).WithHint("Cast the offset value to an appropriate type.")
+				return out, b.fail(leftmost(p.Offset), pgerror.FeatureNotSupported,
+					"RANGE with offset PRECEDING/FOLLOWING is not supported for column type %s and offset type %s",
+					ordered.String(), v.Type().WithTypmod(-1).String()).
+					WithHint("Cast the offset value to an appropriate type.")
 			}
 		}
 		r, ok, err := b.coerce(v, want, types.AssignmentCast, leftmost(p.Offset))
 		if err == nil && !ok {
-			err = b.fail(leftmost(p.Offset), pgerror.DatatypeMismatch, "argument of %s must be type %s, not type %s", names[f.Mode], want.String(), v.Type().String())
+			err = b.fail(leftmost(p.Offset), pgerror.DatatypeMismatch, "argument of %s must be type %s, not type %s",
+				names[f.Mode], want.String(), v.Type().String())
 		}
 		out.Offset = r
 		return out, err
@@ -711,13 +753,17 @@ func rangeOffsetType(t, offset *types.T) *types.T {
 
 // setInList binds a set-returning function in a select list: the values come
 // from a ProjectSet below.
-func (b *binder) setInList(s *space, name string, e *parser.Call, bound *types.Bound, arguments []Scalar) (Scalar, error) {
+func (b *binder) setInList(
+	s *space, name string, e *parser.Call, bound *types.Bound, arguments []Scalar,
+) (Scalar, error) {
 	if !s.place.sets {
-		return nil, b.fail(e.Position, pgerror.FeatureNotSupported, "set-returning functions are not allowed in %s", s.place.name)
+		return nil, b.fail(e.Position, pgerror.FeatureNotSupported,
+			"set-returning functions are not allowed in %s", s.place.name)
 	}
 	if len(bound.ReturnTypes) <= 1 { // the same call yields the same rows
 		for _, o := range s.sets {
-			if sameFunction(o.item.Function, bound) && bound.Volatility != 'v' && equalLists(o.item.Arguments, arguments) && !slices.ContainsFunc(arguments, isVolatile) {
+			if sameFunction(o.item.Function, bound) && bound.Volatility != 'v' &&
+				equalLists(o.item.Arguments, arguments) && !slices.ContainsFunc(arguments, isVolatile) {
 				return b.variable(o.item.Columns[0]), nil
 			}
 		}

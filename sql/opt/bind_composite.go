@@ -31,7 +31,9 @@ func (b *binder) array(s *space, e *parser.Array, want *types.T) (Scalar, error)
 		if err != nil {
 			return nil, err
 		}
-		nested = nested || elements[i].Type().Elem != nil && elements[i].Type().OID != types.Int2VectorOID && elements[i].Type().OID != types.OIDVectorOID
+		nested = nested ||
+			elements[i].Type().Elem != nil && elements[i].Type().OID != types.Int2VectorOID &&
+				elements[i].Type().OID != types.OIDVectorOID
 		at[i] = leftmost(x)
 	}
 	if want != nil {
@@ -57,7 +59,8 @@ func (b *binder) array(s *space, e *parser.Array, want *types.T) (Scalar, error)
 	}
 	array := types.ArrayTypeOf(t)
 	if array == nil {
-		return nil, b.fail(e.Position, pgerror.UndefinedObject, "could not find array type for data type %s", t.String())
+		return nil, b.fail(e.Position, pgerror.UndefinedObject,
+			"could not find array type for data type %s", t.String())
 	}
 	return b.fold(&ArrayOf{Elements: elements, T: array}), nil
 }
@@ -94,7 +97,8 @@ func (b *binder) row(s *space, e *parser.Row) (Scalar, error) {
 		return nil, err
 	}
 	if len(values) > maxTargets {
-		return nil, b.fail(e.Position, pgerror.TooManyColumns, "ROW expressions can have at most %d entries", maxTargets)
+		return nil, b.fail(e.Position, pgerror.TooManyColumns,
+			"ROW expressions can have at most %d entries", maxTargets)
 	}
 	fields := make([]types.Field, len(values))
 	for i, v := range values {
@@ -117,9 +121,11 @@ func (b *binder) indirection(s *space, e *parser.Indirection) (Scalar, error) {
 		case step.Star:
 			return nil, b.fail(e.Position, pgerror.FeatureNotSupported, "row expansion via \"*\" is not supported here")
 		case step.Field != "":
-			if r, ok := e.Argument.(*parser.ColumnReference); ok && i == 0 && len(r.Names) == 1 && x.Type().Family == types.TupleFamily {
+			if r, ok := e.Argument.(*parser.ColumnReference); ok && i == 0 && len(r.Names) == 1 &&
+				x.Type().Family == types.TupleFamily {
 				if !slices.ContainsFunc(x.Type().Fields, func(f types.Field) bool { return f.Name == step.Field }) {
-					return nil, b.fail(e.Position, pgerror.UndefinedColumn, "column %s.%s does not exist", r.Names[0], step.Field)
+					return nil, b.fail(e.Position, pgerror.UndefinedColumn, "column %s.%s does not exist",
+						r.Names[0], step.Field)
 				}
 			}
 			if x, err = b.field(x, step.Field, e.Position); err != nil {
@@ -144,7 +150,8 @@ func (b *binder) indirection(s *space, e *parser.Indirection) (Scalar, error) {
 func (b *binder) field(x Scalar, name string, at parser.Position) (Scalar, error) {
 	t := x.Type()
 	if t.Family != types.TupleFamily {
-		return nil, b.fail(at, pgerror.WrongObjectType, "column notation .%s applied to type %s, which is not a composite type", name, t.String())
+		return nil, b.fail(at, pgerror.WrongObjectType,
+			"column notation .%s applied to type %s, which is not a composite type", name, t.String())
 	}
 	for i, f := range t.Fields {
 		if f.Name == name {
@@ -172,7 +179,8 @@ func (b *binder) subscript(s *space, x Scalar, steps []parser.IndirectionStep, a
 		return b.subscriptShape(s, x, component, steps, at)
 	}
 	if t.Elem == nil {
-		return nil, b.fail(at, pgerror.DatatypeMismatch, "cannot subscript type %s because it does not support subscripting", t.String())
+		return nil, b.fail(at, pgerror.DatatypeMismatch,
+			"cannot subscript type %s because it does not support subscripting", t.String())
 	}
 	if len(steps) > types.MaxDimensions {
 		return nil, types.TooManyDimensions(len(steps))
@@ -242,7 +250,8 @@ func (b *binder) subscriptJSON(s *space, x Scalar, steps []parser.IndirectionSte
 				return nil, err
 			}
 			if !ok {
-				return nil, b.fail(place, pgerror.DatatypeMismatch, "subscript type %s is not supported", v.Type().String()).
+				return nil, b.fail(place, pgerror.DatatypeMismatch, "subscript type %s is not supported",
+					v.Type().String()).
 					WithHint("jsonb subscript must be coercible to either integer or text.")
 			}
 			v = number
@@ -264,7 +273,9 @@ func (b *binder) subscriptJSON(s *space, x Scalar, steps []parser.IndirectionSte
 const shapeSubscript = "[]"
 
 // subscriptShape is a coordinate of a point, a point of a segment or a box, or a byte of a name: x[0].
-func (b *binder) subscriptShape(s *space, x Scalar, component *types.T, steps []parser.IndirectionStep, at parser.Position) (Scalar, error) {
+func (b *binder) subscriptShape(
+	s *space, x Scalar, component *types.T, steps []parser.IndirectionStep, at parser.Position,
+) (Scalar, error) {
 	for _, step := range steps {
 		if step.Slice {
 			return nil, b.fail(at, pgerror.FeatureNotSupported, "slices of fixed-length arrays not implemented")
@@ -287,7 +298,10 @@ func (b *binder) subscriptShape(s *space, x Scalar, component *types.T, steps []
 		eval = types.NameCharacter
 	}
 	function := &types.Overload{Name: shapeSubscript, Args: args, Return: component, Volatility: 'i', Eval: eval}
-	part := &Call{Function: &types.Bound{Overload: function, Args: args, Return: component, Eval: eval}, Arguments: []Scalar{x, i}, Position: b.at(at)}
+	part := &Call{
+		Function:  &types.Bound{Overload: function, Args: args, Return: component, Eval: eval},
+		Arguments: []Scalar{x, i}, Position: b.at(at),
+	}
 	if len(steps) == 1 {
 		return part, nil
 	}

@@ -23,7 +23,8 @@ func (x *insertion) onConflict(node *Insert, schema, name string) error {
 		return nil
 	}
 	if len(arbiters) == 0 && !e.InOrder {
-		return b.fail(e.Position, pgerror.Syntax, "ON CONFLICT DO UPDATE requires inference specification or constraint name").
+		return b.fail(e.Position, pgerror.Syntax,
+			"ON CONFLICT DO UPDATE requires inference specification or constraint name").
 			WithHint("For example, ON CONFLICT (column_name).")
 	}
 	for _, c := range x.table.StoredColumns() {
@@ -124,19 +125,22 @@ func (x *insertion) arbiters(e *parser.OnConflict) (found []*catalog.Index, err 
 	}
 	defer func() {
 		if slices.ContainsFunc(found, func(ix *catalog.Index) bool { return ix.Deferrable }) {
-			found, err = nil, pgerror.New(pgerror.ObjectNotInPrerequisiteState, "ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters")
+			found, err = nil, pgerror.New(pgerror.ObjectNotInPrerequisiteState,
+				"ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters")
 		}
 	}()
 	if e.Constraint != "" {
 		if x.view != nil {
-			return nil, pgerror.Newf(pgerror.UndefinedObject, "constraint %q for table %q does not exist", e.Constraint, x.view.view.Name)
+			return nil, pgerror.Newf(pgerror.UndefinedObject, "constraint %q for table %q does not exist", e.Constraint,
+				x.view.view.Name)
 		}
 		for _, ix := range unique {
 			if ix.Name == e.Constraint && (ix.Constraint || ix.Primary) {
 				return []*catalog.Index{ix}, nil
 			}
 		}
-		return nil, pgerror.Newf(pgerror.UndefinedObject, "constraint %q for table %q does not exist", e.Constraint, t.Name)
+		return nil, pgerror.Newf(pgerror.UndefinedObject, "constraint %q for table %q does not exist",
+			e.Constraint, t.Name)
 	}
 	if len(e.Elements) == 0 {
 		for _, ix := range unique { // any may be met
@@ -159,7 +163,8 @@ func (x *insertion) arbiters(e *parser.OnConflict) (found []*catalog.Index, err 
 				return nil, err
 			}
 			if own, ok := v.(*Variable); ok {
-				columns = append(columns, row[slices.IndexFunc(row, func(c TableColumn) bool { return c.ID == own.ID })].Column)
+				columns = append(columns,
+					row[slices.IndexFunc(row, func(c TableColumn) bool { return c.ID == own.ID })].Column)
 				continue
 			}
 			expressions = append(expressions, v)
@@ -189,7 +194,8 @@ func (x *insertion) arbiters(e *parser.OnConflict) (found []*catalog.Index, err 
 		}
 	}
 	if len(found) == 0 {
-		return nil, pgerror.New(pgerror.InvalidColumnReference, "there is no unique or exclusion constraint matching the ON CONFLICT specification")
+		return nil, pgerror.New(pgerror.InvalidColumnReference,
+			"there is no unique or exclusion constraint matching the ON CONFLICT specification")
 	}
 	return found, nil
 }

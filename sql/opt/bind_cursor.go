@@ -26,7 +26,9 @@ func (q *selection) sources() (scans []*Scan) {
 		return nil
 	}
 	for _, r := range q.s.relations {
-		twice := slices.ContainsFunc(q.s.relations, func(other *relation) bool { return other != r && other.table == r.table })
+		twice := slices.ContainsFunc(q.s.relations, func(other *relation) bool {
+			return other != r && other.table == r.table
+		})
 		if r.scan != nil && !twice && (len(q.s.relations) == 1 || len(locksOf(q.s.locks, r.name)) > 0) {
 			scans = append(scans, r.scan)
 		}
@@ -86,13 +88,14 @@ func (b *binder) currentOf(cursor string, node Node, scan *Scan, view *targetVie
 	}
 	b.uncacheable = true // it asks this session
 	for i, id := range primaryKeyOf(scan) {
-		value := internalCall("current_of", 's', b.typeOf(id), nil, func(*types.Context, []types.Datum) (types.Datum, error) {
-			key, err := current(cursor, scan.Table)
-			if err != nil {
-				return types.DNull, err
-			}
-			return key[i], nil
-		})
+		value := internalCall("current_of", 's', b.typeOf(id), nil,
+			func(*types.Context, []types.Datum) (types.Datum, error) {
+				key, err := current(cursor, scan.Table)
+				if err != nil {
+					return types.DNull, err
+				}
+				return key[i], nil
+			})
 		equal, err := b.operator("=", b.variable(id), value, parser.NoPosition)
 		if err != nil {
 			return nil, err

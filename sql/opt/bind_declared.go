@@ -67,7 +67,8 @@ func storeCall(v Scalar, c *catalog.Column, tolerant bool) *Call {
 	if zero := t.Zero(to); tolerant && c.NotNull && c.OwnedSequence == 0 && !zero.Null {
 		eval = func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
 			if values[0].Null {
-				return zero, ctx.Warn(mysqltypes.Error(1048, pgerror.NotNullViolation, "Column '%s' cannot be null", c.Name))
+				return zero, ctx.Warn(
+					mysqltypes.Error(1048, pgerror.NotNullViolation, "Column '%s' cannot be null", c.Name))
 			}
 			return store(ctx, values)
 		}
@@ -86,7 +87,11 @@ func Stored(v Scalar, c *catalog.Column) Scalar { return storeCall(v, c, false) 
 func (b *binder) declaredChecks(t *catalog.Table, row []TableColumn) (checks []Check) {
 	for _, r := range row {
 		if c := t.Column(r.Column); c != nil && c.Declared != nil && c.Declared.Type.IsNarrower() {
-			checks = append(checks, Check{Name: c.Name, Expr: internalCall("fits", 's', types.Boolean, []Scalar{b.variable(r.ID)}, c.Declared.Type.Check(c.Name, c.Type))})
+			checks = append(checks, Check{
+				Name: c.Name,
+				Expr: internalCall("fits", 's', types.Boolean, []Scalar{b.variable(r.ID)},
+					c.Declared.Type.Check(c.Name, c.Type)),
+			})
 		}
 	}
 	return checks
@@ -97,21 +102,23 @@ func (b *binder) autoIncrement(c *catalog.Column, given Scalar) (_ Scalar, err e
 	if given, err = b.mustCoerce(given, types.Int8, types.AssignmentCast, parser.NoPosition); err != nil {
 		return nil, err
 	}
-	return b.assign(internalCall(AutoIncrement, 'v', types.Int8, []Scalar{given}, func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
-		session, err := mysqltypes.SessionOf(ctx)
-		if err != nil {
-			return types.DNull, err
-		}
-		n, err := session.AutoIncrement(types.OID(c.OwnedSequence), values[0], ctx.Call)
-		return types.Int(n), err
-	}), c, parser.NoPosition)
+	return b.assign(internalCall(AutoIncrement, 'v', types.Int8, []Scalar{given},
+		func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
+			session, err := mysqltypes.SessionOf(ctx)
+			if err != nil {
+				return types.DNull, err
+			}
+			n, err := session.AutoIncrement(types.OID(c.OwnedSequence), values[0], ctx.Call)
+			return types.Int(n), err
+		}), c, parser.NoPosition)
 }
 
 // touched adds to what an update sets the columns that get its time if the row changes.
 func (b *binder) touched(t *catalog.Table, old []TableColumn, set []ColumnValue) ([]ColumnValue, error) {
 	assigned := set
 	for _, c := range t.VisibleColumns() {
-		if c.Declared == nil || !c.Declared.OnUpdate || slices.ContainsFunc(assigned, func(v ColumnValue) bool { return v.Column == c.ID }) {
+		if c.Declared == nil || !c.Declared.OnUpdate ||
+			slices.ContainsFunc(assigned, func(v ColumnValue) bool { return v.Column == c.ID }) {
 			continue
 		}
 		now, err := b.callNamed(mysqltypes.Prefix+"now", integer(int64(c.Declared.Type.Scale)))
@@ -121,7 +128,10 @@ func (b *binder) touched(t *catalog.Table, old []TableColumn, set []ColumnValue)
 		if now, err = b.assign(now, c, parser.NoPosition); err != nil {
 			return nil, err
 		}
-		value := &Case{Whens: []When{{Condition: b.changes(old, assigned), Result: now}}, Else: b.variable(columnOf(old, c.ID)), T: c.Type}
+		value := &Case{
+			Whens: []When{{Condition: b.changes(old, assigned), Result: now}}, Else: b.variable(columnOf(old, c.ID)),
+			T: c.Type,
+		}
 		set = append(slices.Clip(set), ColumnValue{Column: c.ID, Value: value})
 	}
 	return set, nil
@@ -138,21 +148,24 @@ func (b *binder) changes(old []TableColumn, set []ColumnValue) Scalar {
 		before := b.variable(columnOf(old, v.Column))
 		pairs, plain = append(pairs, before, v.Value), append(plain, before.T.WithCollation(nil, false))
 	}
-	return internalCall("changes", 'i', types.Boolean, pairs, func(_ *types.Context, values []types.Datum) (types.Datum, error) {
-		for i, t := range plain {
-			if x, y := values[2*i], values[2*i+1]; x.Null != y.Null || !x.Null && types.Compare(t, x, y) != 0 {
-				return types.Bool(true), nil
+	return internalCall("changes", 'i', types.Boolean, pairs,
+		func(_ *types.Context, values []types.Datum) (types.Datum, error) {
+			for i, t := range plain {
+				if x, y := values[2*i], values[2*i+1]; x.Null != y.Null || !x.Null && types.Compare(t, x, y) != 0 {
+					return types.Bool(true), nil
+				}
 			}
-		}
-		return types.Bool(false), nil
-	})
+			return types.Bool(false), nil
+		})
 }
 
 // maxAssignedCalls bounds what a value grows to as those of earlier assignments are put into it.
 const maxAssignedCalls = 100_000
 
 // assignInOrder binds assignments to a row of which each sees those before it.
-func (b *binder) assignInOrder(s *space, t *catalog.Table, old []TableColumn, list []parser.Assignment, how storage) (set []ColumnValue, _ error) {
+func (b *binder) assignInOrder(
+	s *space, t *catalog.Table, old []TableColumn, list []parser.Assignment, how storage,
+) (set []ColumnValue, _ error) {
 	current := map[ColumnID]Scalar{}
 	for _, a := range list {
 		c, err := b.assignable(t, a.Columns[0])
@@ -172,13 +185,16 @@ func (b *binder) assignInOrder(s *space, t *catalog.Table, old []TableColumn, li
 			}
 		}
 		if v = substitute(v, current); callsIn(v) > maxAssignedCalls {
-			return nil, b.fail(a.Position, pgerror.StatementTooComplex, "too many assignments use the values of earlier ones")
+			return nil, b.fail(a.Position, pgerror.StatementTooComplex,
+				"too many assignments use the values of earlier ones")
 		}
 		current[columnOf(old, c.ID)] = v
-		set = append(slices.DeleteFunc(set, func(o ColumnValue) bool { return o.Column == c.ID }), ColumnValue{Column: c.ID, Value: v})
+		set = append(slices.DeleteFunc(set, func(o ColumnValue) bool { return o.Column == c.ID }),
+			ColumnValue{Column: c.ID, Value: v})
 	}
 	for i, v := range set {
-		if c := t.Column(v.Column); c.OwnedSequence != 0 && !equalScalar(withoutLastInsertID(v.Value), b.variable(columnOf(old, c.ID))) {
+		if c := t.Column(v.Column); c.OwnedSequence != 0 &&
+			!equalScalar(withoutLastInsertID(v.Value), b.variable(columnOf(old, c.ID))) {
 			set[i].Value = skipped(c, v.Value)
 		}
 	}
@@ -187,17 +203,18 @@ func (b *binder) assignInOrder(s *space, t *catalog.Table, old []TableColumn, li
 
 // skipped is the new value of a column with a sequence, which goes on behind it.
 func skipped(c *catalog.Column, value Scalar) Scalar {
-	return internalCall("skipped", 's', c.Type, []Scalar{value}, func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
-		n := values[0].I
-		if !values[0].Null && c.Type.Family == types.DecimalFamily {
-			n, _ = values[0].Decimal().Int64()
-		}
-		session, err := mysqltypes.SessionOf(ctx)
-		if err == nil && n > 0 && !values[0].Null {
-			_, err = session.AutoIncrement(types.OID(c.OwnedSequence), types.Int(n), ctx.Call)
-		}
-		return values[0], err
-	})
+	return internalCall("skipped", 's', c.Type, []Scalar{value},
+		func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
+			n := values[0].I
+			if !values[0].Null && c.Type.Family == types.DecimalFamily {
+				n, _ = values[0].Decimal().Int64()
+			}
+			session, err := mysqltypes.SessionOf(ctx)
+			if err == nil && n > 0 && !values[0].Null {
+				_, err = session.AutoIncrement(types.OID(c.OwnedSequence), types.Int(n), ctx.Call)
+			}
+			return values[0], err
+		})
 }
 
 // withoutLastInsertID returns the column of LAST_INSERT_ID(column), which is assigned to it to learn the key of
@@ -207,7 +224,8 @@ func withoutLastInsertID(x Scalar) Scalar {
 	for cast, ok := inner.(*Cast); ok; cast, ok = inner.(*Cast) {
 		inner = cast.Input
 	}
-	if c, ok := inner.(*Call); ok && c.Function.Name == mysqltypes.Prefix+"last_insert_id" && len(c.Arguments) == 1 && c.Arguments[0].Type().Equal(x.Type()) {
+	if c, ok := inner.(*Call); ok && c.Function.Name == mysqltypes.Prefix+"last_insert_id" && len(c.Arguments) == 1 &&
+		c.Arguments[0].Type().Equal(x.Type()) {
 		return c.Arguments[0]
 	}
 	return x
@@ -230,7 +248,11 @@ func (b *binder) hint(scan *Scan, e *parser.TableReference) error {
 		for _, name := range h.Keys {
 			switch ix := scan.Table.KeyNamed(name); {
 			case ix == nil:
-				return b.positioned(mysqltypes.Error(1176, pgerror.UndefinedObject, "Key '%s' doesn't exist in table '%s'", name, e.Name), e.Position)
+				return b.positioned(
+					mysqltypes.Error(1176, pgerror.UndefinedObject, "Key '%s' doesn't exist in table '%s'",
+						name, e.Name),
+					e.Position,
+				)
 			case h.Ignore && ix.Primary:
 				return b.unsupported(e.Position, "IGNORE INDEX (PRIMARY)")
 			case h.Ignore:

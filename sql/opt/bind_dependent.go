@@ -45,7 +45,10 @@ func (q *selection) determined(grouped []ColumnID) columnSet {
 			}
 		}
 		for _, r := range q.s.mentioned {
-			if r.scan != nil && slices.ContainsFunc(r.table.Keys(), func(ix *catalog.Index) bool { return isKeyOf(r.scan, ix, known) }) {
+			if r.scan != nil &&
+				slices.ContainsFunc(r.table.Keys(), func(ix *catalog.Index) bool {
+					return isKeyOf(r.scan, ix, known)
+				}) {
 				known.addAll(r.scan.Output())
 			}
 		}

@@ -47,7 +47,10 @@ func setLateral(list []*relation, only, allowed bool) {
 // joinNodes makes the logical join: nested loops over all conditions.
 func joinNodes(kind JoinKind, left, right Node, on []Scalar) *Join {
 	lateral := freeColumns(right)
-	return &Join{Kind: kind, Method: NestedLoop, Left: left, Right: right, On: on, Lateral: lateral.intersects(columnSetOf(left.Output()...))}
+	return &Join{
+		Kind: kind, Method: NestedLoop, Left: left, Right: right, On: on,
+		Lateral: lateral.intersects(columnSetOf(left.Output()...)),
+	}
 }
 
 func (b *binder) tableExpression(s *space, e parser.TableExpression) (Node, []*relation, error) {
@@ -113,7 +116,8 @@ func (b *binder) tableReference(s *space, e *parser.TableReference) (Node, []*re
 			return nil, nil, pgerror.Newf(pgerror.WrongObjectType, "cannot lock rows in materialized view %q", d.Name)
 		}
 		if d.Unpopulated && !b.keep && !b.c.DescribeOnly {
-			return nil, nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "materialized view %q has not been populated", d.Name).
+			return nil, nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+				"materialized view %q has not been populated", d.Name).
 				WithHint("Use the REFRESH MATERIALIZED VIEW command.")
 		}
 		node, r := b.tableRelation(s, d, name, s.writable)
@@ -170,8 +174,10 @@ func (b *binder) resolve(n parser.TableName) (catalog.Relation, error) {
 	}
 	if found == nil {
 		err := b.positioned(catalog.UndefinedTable(name), n.Position)
-		if e, ok := errors.AsType[*pgerror.Error](err); ok && n.Schema == "" && slices.ContainsFunc(b.later, func(t *parser.CommonTable) bool { return t.Name == n.Name }) {
-			return nil, e.WithDetail("There is a WITH item named %q, but it cannot be referenced from this part of the query.", n.Name).
+		if e, ok := errors.AsType[*pgerror.Error](err); ok && n.Schema == "" &&
+			slices.ContainsFunc(b.later, func(t *parser.CommonTable) bool { return t.Name == n.Name }) {
+			return nil, e.WithDetail(
+				"There is a WITH item named %q, but it cannot be referenced from this part of the query.", n.Name).
 				WithHint("Use WITH RECURSIVE, or re-order the WITH items to remove forward references.")
 		}
 		return nil, err
@@ -206,7 +212,9 @@ func (b *binder) tableRelation(s *space, t *catalog.Table, name string, stored b
 		m.Relation = name
 		columns = append(columns, TableColumn{ID: id, Column: c.ID})
 		if c.State == catalog.Public {
-			r.columns = append(r.columns, relationColumn{name: c.Name, label: c.Spelling(), value: b.variable(id), hidden: c.Hidden})
+			r.columns = append(r.columns, relationColumn{
+				name: c.Name, label: c.Spelling(), value: b.variable(id), hidden: c.Hidden,
+			})
 		}
 	}
 	r.arrange()
@@ -288,7 +296,8 @@ func (b *binder) aliasColumns(r *relation, alias *parser.Alias) error {
 		visible++
 	}
 	if len(alias.Columns) > visible {
-		return pgerror.Newf(pgerror.InvalidColumnReference, "table %q has %d columns available but %d columns specified", r.name, visible, len(alias.Columns))
+		return pgerror.Newf(pgerror.InvalidColumnReference,
+			"table %q has %d columns available but %d columns specified", r.name, visible, len(alias.Columns))
 	}
 	return nil
 }
@@ -345,14 +354,16 @@ func (b *binder) viewColumns(v *catalog.View) *query {
 
 // sequence makes the row that a sequence has as a relation.
 func (b *binder) sequence(d *catalog.Sequence) (*query, error) {
-	called := internalCall("is_called", 'v', types.Boolean, nil, func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
-		_, called, err := ctx.Session().LastSequenceValue(ctx.Ctx, types.OID(d.ID))
-		return types.Bool(called), err
-	})
-	stored := internalCall("last_value", 'v', types.Int8, nil, func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
-		value, _, err := ctx.Session().LastSequenceValue(ctx.Ctx, types.OID(d.ID))
-		return types.Int(value), err
-	})
+	called := internalCall("is_called", 'v', types.Boolean, nil,
+		func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
+			_, called, err := ctx.Session().LastSequenceValue(ctx.Ctx, types.OID(d.ID))
+			return types.Bool(called), err
+		})
+	stored := internalCall("last_value", 'v', types.Int8, nil,
+		func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
+			value, _, err := ctx.Session().LastSequenceValue(ctx.Ctx, types.OID(d.ID))
+			return types.Int(value), err
+		})
 	zero := &Constant{Value: types.Int(0), T: types.Int8}
 	values := []Scalar{stored, zero, called}
 	q := &query{}
@@ -372,7 +383,8 @@ func (b *binder) callNamed(name string, arguments ...Scalar) (Scalar, error) {
 	for i := range at {
 		at[i] = parser.NoPosition
 	}
-	arguments, bound, err := b.resolveCall(name, &parser.Call{Position: parser.NoPosition, Names: []string{name}}, arguments, at)
+	arguments, bound, err := b.resolveCall(name, &parser.Call{Position: parser.NoPosition, Names: []string{name}},
+		arguments, at)
 	if err != nil {
 		return nil, err
 	}
@@ -480,7 +492,9 @@ func (b *binder) markNullable(s *space, side *Node, relations []*relation) {
 					inner.witness()
 				}
 			}
-			*side = &Project{Input: *side, Keep: uniqueIDs((*side).Output()), Items: []Item{{ID: id, Value: boolean(true)}}}
+			*side = &Project{
+				Input: *side, Keep: uniqueIDs((*side).Output()), Items: []Item{{ID: id, Value: boolean(true)}},
+			}
 			return id
 		})
 	}
@@ -515,7 +529,9 @@ func (b *binder) joinRelations(e *parser.Join, merged []relationColumn, left, ri
 			}
 		}
 		if visible < len(e.Alias.Columns) {
-			return nil, b.fail(parser.NoPosition, pgerror.InvalidColumnReference, "join expression %q has %d columns available but %d columns specified", whole.name, visible, len(e.Alias.Columns))
+			return nil, b.fail(parser.NoPosition, pgerror.InvalidColumnReference,
+				"join expression %q has %d columns available but %d columns specified", whole.name, visible,
+				len(e.Alias.Columns))
 		}
 		return []*relation{whole}, nil
 	}
@@ -534,7 +550,9 @@ func (b *binder) joinRelations(e *parser.Join, merged []relationColumn, left, ri
 }
 
 // joinUsing makes the merged columns of USING and NATURAL, and their conditions.
-func (b *binder) joinUsing(inner *space, e *parser.Join, kind JoinKind, left, right []*relation) ([]relationColumn, []Scalar, error) {
+func (b *binder) joinUsing(
+	inner *space, e *parser.Join, kind JoinKind, left, right []*relation,
+) ([]relationColumn, []Scalar, error) {
 	names := e.Using
 	if e.Natural {
 		names = commonNames(left, right)
@@ -546,7 +564,8 @@ func (b *binder) joinUsing(inner *space, e *parser.Join, kind JoinKind, left, ri
 	var on []Scalar
 	for i, name := range names {
 		if slices.Contains(names[:i], name) {
-			return nil, nil, pgerror.Newf(pgerror.DuplicateColumn, "column name %q appears more than once in USING clause", name)
+			return nil, nil, pgerror.Newf(pgerror.DuplicateColumn,
+				"column name %q appears more than once in USING clause", name)
 		}
 		l, err := b.usingColumn(left, name, "left")
 		if err != nil {
@@ -556,7 +575,9 @@ func (b *binder) joinUsing(inner *space, e *parser.Join, kind JoinKind, left, ri
 		if err != nil {
 			return nil, nil, err
 		}
-		a, err := b.alternatives(e.Lenient, "JOIN/USING", []Scalar{l, r}, []parser.Position{parser.NoPosition, parser.NoPosition})
+		a, err := b.alternatives(e.Lenient, "JOIN/USING", []Scalar{l, r}, []parser.Position{
+			parser.NoPosition, parser.NoPosition,
+		})
 		if err != nil {
 			return nil, nil, err
 		}
@@ -599,7 +620,9 @@ func commonNames(left, right []*relation) []string {
 				if !r.columnsVisible {
 					continue
 				}
-				if i := slices.IndexFunc(r.columns, func(o relationColumn) bool { return o.name == c.name && !o.hidden }); i >= 0 {
+				if i := slices.IndexFunc(r.columns, func(o relationColumn) bool {
+					return o.name == c.name && !o.hidden
+				}); i >= 0 {
 					names = append(names, c.name)
 				}
 			}
@@ -616,14 +639,16 @@ func (b *binder) usingColumn(side []*relation, name, which string) (Scalar, erro
 		}
 		v, n := r.column(name)
 		if n > 1 || n == 1 && found != nil {
-			return nil, pgerror.Newf(pgerror.AmbiguousColumn, "common column name %q appears more than once in %s table", name, which)
+			return nil, pgerror.Newf(pgerror.AmbiguousColumn,
+				"common column name %q appears more than once in %s table", name, which)
 		}
 		if n == 1 {
 			found = v
 		}
 	}
 	if found == nil {
-		return nil, pgerror.Newf(pgerror.UndefinedColumn, "column %q specified in USING clause does not exist in %s table", name, which)
+		return nil, pgerror.Newf(pgerror.UndefinedColumn,
+			"column %q specified in USING clause does not exist in %s table", name, which)
 	}
 	return found, nil
 }

@@ -52,7 +52,9 @@ func (b *binder) functionReference(s *space, e *parser.FunctionReference) (Node,
 	}
 	if e.Ordinality {
 		r.scalar = false
-		node.Ordinality = b.newColumn("ordinality", types.Int8, columnLabel{space: s, relation: r.name, column: "ordinality"})
+		node.Ordinality = b.newColumn("ordinality", types.Int8, columnLabel{
+			space: s, relation: r.name, column: "ordinality",
+		})
 		r.columns = append(r.columns, relationColumn{name: "ordinality", value: b.variable(node.Ordinality)})
 	}
 	err := b.aliasColumns(r, e.Alias)
@@ -72,7 +74,8 @@ func expandUnnest(e *parser.FunctionReference) []parser.FunctionItem {
 	var out []parser.FunctionItem
 	for _, f := range e.Functions {
 		call, ok := f.Call.(*parser.Call)
-		if !ok || len(call.Names) != 1 || call.Names[0] != "unnest" || len(call.Arguments) < 2 || call.ArgumentNames != nil || call.Variadic {
+		if !ok || len(call.Names) != 1 || call.Names[0] != "unnest" || len(call.Arguments) < 2 ||
+			call.ArgumentNames != nil || call.Variadic {
 			out = append(out, f)
 			continue
 		}
@@ -103,7 +106,9 @@ func (f boundFunction) returnTypes() []*types.T {
 
 // functionItem binds one function in FROM; it returns its columns' names and
 // the function's own.
-func (b *binder) functionItem(s *space, e parser.Expression, definitions []parser.ColumnDefinitionItem) (*boundSet, []string, string, error) {
+func (b *binder) functionItem(
+	s *space, e parser.Expression, definitions []parser.ColumnDefinitionItem,
+) (*boundSet, []string, string, error) {
 	lateral, place := s.lateralActive, s.place
 	s.lateralActive, s.place = true, placeFrom
 	defer func() { s.lateralActive, s.place = lateral, place }()
@@ -116,7 +121,8 @@ func (b *binder) functionItem(s *space, e parser.Expression, definitions []parse
 	function := call.Names[len(call.Names)-1]
 	name = function
 	if aggregate, other := functionKinds(call); aggregate && !other {
-		return nil, nil, "", b.fail(call.Position, pgerror.Grouping, "aggregate functions are not allowed in functions in FROM")
+		return nil, nil, "", b.fail(call.Position, pgerror.Grouping,
+			"aggregate functions are not allowed in functions in FROM")
 	}
 	if len(definitions) == 0 && !b.mayReturnRows(call) {
 		return b.scalarItem(s, e, name, out) // without binding the arguments twice
@@ -136,13 +142,16 @@ func (b *binder) functionItem(s *space, e parser.Expression, definitions []parse
 			break
 		}
 		if bound.Return.OID == types.RecordOID && len(bound.Return.Fields) == 0 {
-			return nil, nil, "", b.fail(call.Position, pgerror.Syntax, "a column definition list is required for functions returning \"record\"")
+			return nil, nil, "", b.fail(call.Position, pgerror.Syntax,
+				"a column definition list is required for functions returning \"record\"")
 		}
 		return b.scalarItem(s, e, name, out)
 	case types.WindowFunction:
-		return nil, nil, "", b.fail(call.Position, pgerror.WrongObjectType, "window function %s requires an OVER clause", name)
+		return nil, nil, "", b.fail(call.Position, pgerror.WrongObjectType,
+			"window function %s requires an OVER clause", name)
 	default:
-		return nil, nil, "", b.fail(call.Position, pgerror.Grouping, "aggregate functions are not allowed in functions in FROM")
+		return nil, nil, "", b.fail(call.Position, pgerror.Grouping,
+			"aggregate functions are not allowed in functions in FROM")
 	}
 	out.SetItem = SetItem{Function: bound, Arguments: arguments}
 	out.Function = boundFunction{bound}
@@ -151,14 +160,16 @@ func (b *binder) functionItem(s *space, e parser.Expression, definitions []parse
 	switch {
 	case len(definitions) > 0:
 		if len(returned) > 0 || bound.Return.OID != types.RecordOID {
-			return nil, nil, "", b.fail(definitions[0].Position, pgerror.Syntax, "a column definition list is only allowed for functions returning \"record\"")
+			return nil, nil, "", b.fail(definitions[0].Position, pgerror.Syntax,
+				"a column definition list is only allowed for functions returning \"record\"")
 		}
 		if names, returned, err = b.defineColumns(out, definitions); err != nil {
 			return nil, nil, "", err
 		}
 	case len(returned) > 0:
 	case bound.Return.OID == types.RecordOID && len(bound.Return.Fields) == 0:
-		return nil, nil, "", b.fail(call.Position, pgerror.Syntax, "a column definition list is required for functions returning \"record\"")
+		return nil, nil, "", b.fail(call.Position, pgerror.Syntax,
+			"a column definition list is required for functions returning \"record\"")
 	case bound.Return.Family == types.TupleFamily:
 		for _, f := range bound.Return.Fields {
 			names, returned = append(names, f.Name), append(returned, f.Type)
@@ -190,11 +201,14 @@ func (b *binder) refuseNestedSets(s *space, before int) error {
 	if len(s.sets) == before {
 		return nil
 	}
-	return b.fail(s.sets[len(s.sets)-1].position, pgerror.FeatureNotSupported, "set-returning functions must appear at top level of FROM")
+	return b.fail(s.sets[len(s.sets)-1].position, pgerror.FeatureNotSupported,
+		"set-returning functions must appear at top level of FROM")
 }
 
 // defineColumns gives a function that returns record its row type.
-func (b *binder) defineColumns(out *boundSet, definitions []parser.ColumnDefinitionItem) (names []string, returned []*types.T, err error) {
+func (b *binder) defineColumns(
+	out *boundSet, definitions []parser.ColumnDefinitionItem,
+) (names []string, returned []*types.T, err error) {
 	var fields []types.Field
 	for _, d := range definitions {
 		t, err := b.typeName(d.Type)
@@ -229,7 +243,9 @@ func (b *binder) defineColumns(out *boundSet, definitions []parser.ColumnDefinit
 }
 
 // scalarItem is a function that returns one value, as a table of one row.
-func (b *binder) scalarItem(s *space, e parser.Expression, name string, out *boundSet) (*boundSet, []string, string, error) {
+func (b *binder) scalarItem(
+	s *space, e parser.Expression, name string, out *boundSet,
+) (*boundSet, []string, string, error) {
 	sets := len(s.sets)
 	value, err := b.scalar(s, e)
 	if err != nil {

@@ -41,9 +41,12 @@ func (q *selection) bindGroups() error {
 		}
 		lists = append(lists, [][]int{set})
 	}
-	q.grouped = len(q.e.GroupBy) > 0 || q.having != nil && !q.e.Lenient || len(q.s.aggregates) > 0 || len(q.s.groupings) > 0
+	q.grouped = len(q.e.GroupBy) > 0 || q.having != nil && !q.e.Lenient || len(q.s.aggregates) > 0 ||
+		len(q.s.groupings) > 0
 	if !q.grouped && q.having != nil { // it is a WHERE that knows the select list
-		q.where, q.having = q.b.fold(&And{Arguments: conjuncts(q.having, conjuncts(cmp.Or(q.where, boolean(true)), nil))}), nil
+		q.where, q.having = q.b.fold(&And{
+			Arguments: conjuncts(q.having, conjuncts(cmp.Or(q.where, boolean(true)), nil)),
+		}), nil
 	}
 	if plain {
 		return nil
@@ -562,7 +565,8 @@ func (q *selection) replaceGroupings(node *Aggregate, ids []ColumnID) error {
 		for j, a := range g.arguments {
 			i := slices.IndexFunc(q.groups, func(x Scalar) bool { return equalScalar(x, a) })
 			if i < 0 {
-				return b.fail(g.positions[j], pgerror.Grouping, "arguments to GROUPING must be grouping expressions of the associated query level")
+				return b.fail(g.positions[j], pgerror.Grouping,
+					"arguments to GROUPING must be grouping expressions of the associated query level")
 			}
 			columns = append(columns, ids[i])
 		}

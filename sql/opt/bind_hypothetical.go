@@ -20,15 +20,21 @@ func hypotheticalSet(name string) *types.Overload {
 
 // matchHypothetical gives each direct argument and what it is compared with one type.
 // values are the direct arguments, so many, and then those of ORDER BY.
-func (b *binder) matchHypothetical(name string, e *parser.Call, values []Scalar, direct int, at []parser.Position) error {
+func (b *binder) matchHypothetical(
+	name string, e *parser.Call, values []Scalar, direct int, at []parser.Position,
+) error {
 	if direct != len(values)-direct {
 		ts := make([]*types.T, len(values))
 		for i, v := range values {
 			ts[i] = v.Type()
 		}
-		return b.fail(e.Position, pgerror.UndefinedFunction, "function %s(%s) does not exist", name, types.ArgumentList(ts, nil)).
-			WithHint("To use the hypothetical-set aggregate %s, the number of hypothetical direct arguments (here %d) must match the number of ordering columns (here %d).",
-				name, direct, len(values)-direct)
+		return b.fail(e.Position, pgerror.UndefinedFunction, "function %s(%s) does not exist", name,
+			types.ArgumentList(ts, nil)).
+			WithHint(
+				"To use the hypothetical-set aggregate %s, the number of hypothetical direct arguments (here %d) "+
+					"must match the number of ordering columns (here %d).",
+				name, direct, len(values)-direct,
+			)
 	}
 	for i := range direct {
 		t, err := types.UnifyTypes("WITHIN GROUP", []*types.T{values[direct+i].Type(), values[i].Type()})

@@ -91,7 +91,8 @@ func (x *insertion) targetColumns() error {
 func (b *binder) assignable(t *catalog.Table, c parser.InsertColumn) (*catalog.Column, error) {
 	column := t.ColumnNamed(c.Name)
 	if column == nil || column.Hidden {
-		return nil, b.fail(c.Position, pgerror.UndefinedColumn, "column %q of relation %q does not exist", c.Name, t.Name)
+		return nil, b.fail(c.Position, pgerror.UndefinedColumn, "column %q of relation %q does not exist",
+			c.Name, t.Name)
 	}
 	return column, nil
 }
@@ -104,7 +105,8 @@ func (x *insertion) source() error {
 		x.node = emptyRow()
 		return nil
 	}
-	if v, ok := x.e.Source.(*parser.Values); ok && v.With == nil && len(v.OrderBy) == 0 && v.Limit == nil && v.Offset == nil && !slices.ContainsFunc(v.Rows[0], isStar) {
+	if v, ok := x.e.Source.(*parser.Values); ok && v.With == nil && len(v.OrderBy) == 0 && v.Limit == nil &&
+		v.Offset == nil && !slices.ContainsFunc(v.Rows[0], isStar) {
 		return x.valuesSource(v)
 	}
 	return x.querySource()
@@ -178,7 +180,8 @@ func (x *insertion) valuesSource(v *parser.Values) error {
 	}
 	x.joinParts(rows)
 	if len(x.s.sets) > 0 && len(rows) > 1 {
-		return b.fail(x.s.sets[0].position, pgerror.FeatureNotSupported, "set-returning functions are not allowed in VALUES")
+		return b.fail(x.s.sets[0].position, pgerror.FeatureNotSupported,
+			"set-returning functions are not allowed in VALUES")
 	}
 	for _, c := range x.columns {
 		x.values = append(x.values, b.newColumn(c.Name, c.Type, columnLabel{}))
@@ -292,8 +295,10 @@ func (b *binder) assign(v Scalar, c *catalog.Column, at parser.Position) (Scalar
 		return nil, err
 	}
 	if !ok {
-		return nil, b.fail(at, pgerror.DatatypeMismatch, "column %q is of type %s but expression is of type %s", c.Name, c.Type.WithTypmod(-1).String(), v.Type().WithTypmod(-1).String()).
-			WithHint("You will need to rewrite or cast the expression.").WithOrigin(pgerror.AssignedType)
+		return nil, b.fail(at, pgerror.DatatypeMismatch, "column %q is of type %s but expression is of type %s", c.Name,
+			c.Type.WithTypmod(-1).String(), v.Type().WithTypmod(-1).String()).
+			WithHint("You will need to rewrite or cast the expression.").
+			WithOrigin(pgerror.AssignedType)
 	}
 	return b.asDomain(r, c.Type)
 }
@@ -301,7 +306,8 @@ func (b *binder) assign(v Scalar, c *catalog.Column, at parser.Position) (Scalar
 // querySource binds INSERT … SELECT.
 func (x *insertion) querySource() error {
 	b := x.b
-	q, err := b.query(&space{parent: x.s.parent, common: x.s.common, place: placeSelect}, x.e.Source, queryOptions{keepUnknown: true})
+	q, err := b.query(&space{parent: x.s.parent, common: x.s.common, place: placeSelect}, x.e.Source,
+		queryOptions{keepUnknown: true})
 	if err != nil {
 		return err
 	}

@@ -18,7 +18,9 @@ type joinedRows struct {
 	node Node
 }
 
-func (b *binder) joinedRows(outer *space, from []parser.TableExpression, where parser.Expression, tail *parser.Tail) (j joinedRows, err error) {
+func (b *binder) joinedRows(
+	outer *space, from []parser.TableExpression, where parser.Expression, tail *parser.Tail,
+) (j joinedRows, err error) {
 	j.s = &space{common: outer.common, top: true, writable: true}
 	if j.node, err = b.from(j.s, from); err != nil {
 		return j, err
@@ -56,7 +58,8 @@ func (b *binder) firstRows(s *space, node Node, tail *parser.Tail) (Node, error)
 }
 
 // changeJoined binds the change of each target. first are the rows for the first of them.
-func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error), targets []parser.TableName, need catalog.Privileges,
+func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error), targets []parser.TableName,
+	need catalog.Privileges,
 	change func(j joinedRows, r *relation) (Node, error)) (*query, error) {
 	all := &With{Input: &Values{}}
 	var changed []catalog.ID
@@ -72,7 +75,11 @@ func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error)
 		case err != nil:
 			return nil, err
 		case r == nil:
-			return nil, b.positioned(mysqltypes.Error(1109, pgerror.UndefinedTable, "Unknown table '%s' among those of the statement", name.Name), name.Position)
+			return nil, b.positioned(
+				mysqltypes.Error(1109, pgerror.UndefinedTable,
+					"Unknown table '%s' among those of the statement", name.Name),
+				name.Position,
+			)
 		case r.scan == nil || r.table.Query != "":
 			return nil, b.unsupported(name.Position, "changing a view or a subquery together with other relations")
 		case slices.Contains(changed, r.table.ID):
@@ -84,7 +91,9 @@ func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error)
 		r.use.need |= need
 		b.changed = append(b.changed, r.table)
 		if changed = append(changed, r.table.ID); r.nullable {
-			j.node = &Filter{Input: j.node, Conditions: []Scalar{&IsNull{Argument: b.variable(r.witness()), Negated: true}}}
+			j.node = &Filter{
+				Input: j.node, Conditions: []Scalar{&IsNull{Argument: b.variable(r.witness()), Negated: true}},
+			}
 		}
 		node, err := change(j, r)
 		if err != nil || len(targets) == 1 {
@@ -154,6 +163,8 @@ func (b *binder) deleteJoined(s *space, e *parser.Delete) (*query, error) {
 	}
 	return b.changeJoined(first, rows, e.Targets, catalog.MayDelete, func(j joinedRows, r *relation) (Node, error) {
 		computed, err := tableComputed(b.c, r.table)
-		return &Delete{Input: j.node, Table: r.table, Old: r.scan.Columns, Computed: computed, Dedupe: len(j.s.mentioned) > 1}, err
+		return &Delete{
+			Input: j.node, Table: r.table, Old: r.scan.Columns, Computed: computed, Dedupe: len(j.s.mentioned) > 1,
+		}, err
 	})
 }

@@ -237,7 +237,9 @@ func (b *binder) exactly(literal Scalar, with *types.T) Scalar {
 		b.dependsOnLiterals = b.dependsOnLiterals || isOpen
 		return nil
 	case isOpen:
-		b.parameters, b.open = append(b.parameters, read.To), append(b.open, OpenLiteral{Number: b.open[open.Index-1].Number, read: read})
+		b.parameters, b.open = append(b.parameters, read.To), append(b.open, OpenLiteral{
+			Number: b.open[open.Index-1].Number, read: read,
+		})
 		return &Parameter{Index: len(b.parameters), T: read.To}
 	}
 	return &Constant{Value: d, T: read.To}
@@ -355,7 +357,9 @@ func (b *binder) isUnsigned(x Scalar) bool {
 	case *Cast:
 		return e.Cast.From.Family == types.IntFamily && classOf(x) != mysqltypes.Double && b.isUnsigned(e.Input)
 	case *Call:
-		if name := e.Function.Name; name == checkedUnsigned || (name == "+" || name == "*") && classOf(x) == mysqltypes.Integer && slices.ContainsFunc(e.Arguments, b.isUnsigned) {
+		if name := e.Function.Name; name == checkedUnsigned ||
+			(name == "+" || name == "*") && classOf(x) == mysqltypes.Integer &&
+				slices.ContainsFunc(e.Arguments, b.isUnsigned) {
 			return true
 		}
 	}
@@ -402,7 +406,8 @@ func (b *binder) convertOperands(operator string, operands []Scalar) (class mysq
 		}
 	}
 	// One of 64 bits makes the result so.
-	if last := len(operands) - 1; class == mysqltypes.Integer && operands[0].Type().OID != types.Int8OID || operands[last].Type().OID == types.Float4OID {
+	if last := len(operands) - 1; class == mysqltypes.Integer && operands[0].Type().OID != types.Int8OID ||
+		operands[last].Type().OID == types.Float4OID {
 		operands[last], err = b.mustCoerce(operands[last], class.Type(), types.ExplicitCast, parser.NoPosition)
 	}
 	return class, exact, err
@@ -418,7 +423,9 @@ type alternatives struct {
 }
 
 // alternatives is unify that may be lenient.
-func (b *binder) alternatives(lenient bool, what string, list []Scalar, at []parser.Position) (a alternatives, err error) {
+func (b *binder) alternatives(
+	lenient bool, what string, list []Scalar, at []parser.Position,
+) (a alternatives, err error) {
 	var classes []mysqltypes.Class
 	for _, x := range list {
 		if lenient && !isTypeless(x) {
@@ -442,7 +449,9 @@ func (b *binder) convertAll(list []Scalar, class mysqltypes.Class) (_ []Scalar, 
 	list = slices.Clone(list)
 	typed := slices.IndexFunc(list, func(x Scalar) bool { return !isWritten(x) })
 	alike := typed >= 0 && classOf(list[typed]) == class &&
-		!slices.ContainsFunc(list, func(x Scalar) bool { return !isTypeless(x) && x.Type().OID != list[typed].Type().OID })
+		!slices.ContainsFunc(list, func(x Scalar) bool {
+			return !isTypeless(x) && x.Type().OID != list[typed].Type().OID
+		})
 	for i, x := range list {
 		switch {
 		case typed < 0 && !isTypeless(x):
@@ -477,7 +486,10 @@ func (b *binder) lenientExtremum(e *Extremum) Scalar {
 	for i, a := range e.Arguments {
 		nulls[i] = b.fold(&IsNull{Argument: a})
 	}
-	return b.fold(&Case{Whens: []When{{Condition: b.fold(&Or{Arguments: nulls}), Result: &Constant{Value: types.DNull, T: e.T}}}, Else: e, T: e.T})
+	return b.fold(&Case{
+		Whens: []When{{Condition: b.fold(&Or{Arguments: nulls}), Result: &Constant{Value: types.DNull, T: e.T}}},
+		Else:  e, T: e.T,
+	})
 }
 
 // lenientArguments converts those of a lenient call.
@@ -505,7 +517,8 @@ func (b *binder) lenientArguments(name string, values []Scalar) (err error) {
 			if x, err = b.insensitive(x); err == nil {
 				x, err = b.convert(x, classOf(x))
 			}
-		case (name == "lag" || name == "lead" || name == "nth_value" || name == "ntile") && i == min(1, len(values)-1) && x.Type().OID == types.Int8OID:
+		case (name == "lag" || name == "lead" || name == "nth_value" || name == "ntile") &&
+			i == min(1, len(values)-1) && x.Type().OID == types.Int8OID:
 			x, err = b.mustCoerce(x, types.Int4, types.ExplicitCast, parser.NoPosition)
 		}
 		if err != nil {
@@ -586,7 +599,9 @@ func (b *binder) listing(s *space, e *parser.Listing) (Node, []*relation, error)
 	q := &query{node: node}
 	for _, f := range fields {
 		node.Columns = append(node.Columns, b.newColumn(f.Name, f.Type, columnLabel{}))
-		q.columns = append(q.columns, queryColumn{name: strings.ToLower(f.Name), label: f.Name, id: node.Columns[len(q.columns)]})
+		q.columns = append(q.columns, queryColumn{
+			name: strings.ToLower(f.Name), label: f.Name, id: node.Columns[len(q.columns)],
+		})
 	}
 	for _, row := range rows {
 		values := make([]Scalar, len(row))
@@ -597,7 +612,9 @@ func (b *binder) listing(s *space, e *parser.Listing) (Node, []*relation, error)
 	}
 	r := b.queryRelation(s, "", q)
 	if e.Subject >= 0 {
-		r.columns = append(r.columns, relationColumn{name: parser.ListingSubject, value: r.columns[e.Subject].value, hidden: true})
+		r.columns = append(r.columns, relationColumn{
+			name: parser.ListingSubject, value: r.columns[e.Subject].value, hidden: true,
+		})
 	}
 	return q.node, []*relation{r}, nil
 }
@@ -659,7 +676,8 @@ func (b *binder) storeColumns(q *query, ts []*types.T) error {
 	p := newProjector(b, q.node)
 	for i := range q.columns {
 		c := &q.columns[i]
-		v, err := b.store(storage{lenient: true}, b.valueOfColumn(c), &catalog.Column{Name: c.name, Type: ts[i]}, c.position)
+		v, err := b.store(storage{lenient: true}, b.valueOfColumn(c),
+			&catalog.Column{Name: c.name, Type: ts[i]}, c.position)
 		if err != nil {
 			return err
 		}

@@ -57,7 +57,8 @@ func (q *selection) lock() ([]LockedTable, error) {
 		}
 		for _, of := range l.Of {
 			if of.Schema != "" {
-				return nil, b.fail(of.Position, pgerror.Syntax, "%s must specify unqualified relation names", lockName(l.Strength))
+				return nil, b.fail(of.Position, pgerror.Syntax, "%s must specify unqualified relation names",
+					lockName(l.Strength))
 			}
 			var found *relation
 			for _, r := range q.s.relations {
@@ -66,7 +67,8 @@ func (q *selection) lock() ([]LockedTable, error) {
 				}
 			}
 			if found == nil {
-				return nil, b.fail(of.Position, pgerror.UndefinedTable, "relation %q in %s clause not found in FROM clause", of.Name, lockName(l.Strength))
+				return nil, b.fail(of.Position, pgerror.UndefinedTable,
+					"relation %q in %s clause not found in FROM clause", of.Name, lockName(l.Strength))
 			}
 			if err := q.lockRelation(node, found, l, true); err != nil {
 				return nil, err
@@ -92,7 +94,8 @@ func (q *selection) lock() ([]LockedTable, error) {
 func locksOf(locks []parser.Lock, name string) []parser.Lock {
 	var found []parser.Lock
 	for _, l := range locks {
-		if len(l.Of) == 0 || name != "" && slices.ContainsFunc(l.Of, func(of *parser.TableName) bool { return of.Name == name }) {
+		if len(l.Of) == 0 ||
+			name != "" && slices.ContainsFunc(l.Of, func(of *parser.TableName) bool { return of.Name == name }) {
 			l.Of = nil
 			found = append(found, l)
 		}
@@ -114,7 +117,8 @@ func (q *selection) lockRelation(node *LockRows, r *relation, l parser.Lock, nam
 		return nil
 	}
 	if r.nullable {
-		return pgerror.Newf(pgerror.FeatureNotSupported, "%s cannot be applied to the nullable side of an outer join", lockName(l.Strength))
+		return pgerror.Newf(pgerror.FeatureNotSupported, "%s cannot be applied to the nullable side of an outer join",
+			lockName(l.Strength))
 	}
 	if r.query {
 		for _, t := range r.locked {
@@ -132,7 +136,8 @@ func (q *selection) lockRelation(node *LockRows, r *relation, l parser.Lock, nam
 func (n *LockRows) add(locked LockedTable) {
 	for i := range n.Tables {
 		if t := &n.Tables[i]; t.Table == locked.Table && t.Keys[0] == locked.Keys[0] {
-			t.Lock.Strength, t.Lock.Wait = max(t.Lock.Strength, locked.Lock.Strength), max(t.Lock.Wait, locked.Lock.Wait)
+			t.Lock.Strength, t.Lock.Wait = max(t.Lock.Strength,
+				locked.Lock.Strength), max(t.Lock.Wait, locked.Lock.Wait)
 			return
 		}
 	}

@@ -78,7 +78,8 @@ func (b *binder) mergeTarget(n parser.TableName, need catalog.Privileges) (*writ
 		return nil, err
 	}
 	if v, ok := found.(*catalog.View); ok {
-		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "cannot execute MERGE on relation %q", v.Name).WithDetail("This operation is not supported for views.")
+		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "cannot execute MERGE on relation %q", v.Name).
+			WithDetail("This operation is not supported for views.")
 	}
 	return b.target(nil, n, need, TagMerge)
 }
@@ -163,7 +164,9 @@ func (m *merging) number() (Scalar, error) {
 			}
 			conditions = append(conditions, condition)
 		}
-		out.Whens = append(out.Whens, When{Condition: &And{Arguments: conditions}, Result: &Constant{Value: types.Int(int64(i + 1)), T: types.Int4}})
+		out.Whens = append(out.Whens, When{
+			Condition: &And{Arguments: conditions}, Result: &Constant{Value: types.Int(int64(i + 1)), T: types.Int4},
+		})
 	}
 	return out, nil
 }
@@ -196,7 +199,8 @@ func (m *merging) clause(c *parser.MergeClause, number int) (Node, error) {
 			return nil
 		})
 	}
-	mine, err := b.operator("=", b.variable(fresh[m.action]), &Constant{Value: types.Int(int64(number)), T: types.Int4}, parser.NoPosition)
+	mine, err := b.operator("=", b.variable(fresh[m.action]), &Constant{Value: types.Int(int64(number)), T: types.Int4},
+		parser.NoPosition)
 	if err != nil {
 		return nil, err
 	}
@@ -250,7 +254,8 @@ func (m *merging) insert(c *parser.MergeClause, node Node, here func(Scalar) Sca
 	}
 	if len(c.Values) == 0 {
 		x.columns = nil
-	} else if err := x.countColumns(len(c.Values), func(i int) parser.Position { return leftmost(c.Values[i]) }); err != nil {
+	} else if err := x.countColumns(len(c.Values),
+		func(i int) parser.Position { return leftmost(c.Values[i]) }); err != nil {
 		return nil, err
 	}
 	p := newProjector(b, node)

@@ -12,15 +12,21 @@ import (
 // assignPart is column[…].field = value: the column's whole new value, made of the
 // value before and of the part. at is where the value stands. The caller checks the column's domain, after the last of
 // its parts has been assigned.
-func (b *binder) assignPart(s *space, old Scalar, target parser.InsertColumn, c *catalog.Column, value Scalar, at parser.Position) (Scalar, error) {
+func (b *binder) assignPart(
+	s *space, old Scalar, target parser.InsertColumn, c *catalog.Column, value Scalar, at parser.Position,
+) (Scalar, error) {
 	return b.withPart(s, old, c.Type, target, target.Steps, c.Name, value, at)
 }
 
 // withPart returns a value of type t with the part that steps lead to changed; name is
 // that of the last column or field on the way.
-func (b *binder) withPart(s *space, old Scalar, t *types.T, target parser.InsertColumn, steps []parser.IndirectionStep, name string, value Scalar, at parser.Position) (Scalar, error) {
+func (b *binder) withPart(
+	s *space, old Scalar, t *types.T, target parser.InsertColumn, steps []parser.IndirectionStep, name string,
+	value Scalar, at parser.Position,
+) (Scalar, error) {
 	if steps[0].Star {
-		return nil, b.fail(target.Position, pgerror.FeatureNotSupported, "row expansion via \"*\" is not supported here")
+		return nil, b.fail(target.Position, pgerror.FeatureNotSupported,
+			"row expansion via \"*\" is not supported here")
 	}
 	if steps[0].Field != "" {
 		return b.withField(s, old, t, target, steps, name, value, at)
@@ -32,7 +38,9 @@ func (b *binder) withPart(s *space, old Scalar, t *types.T, target parser.Insert
 	steps, inner := steps[:n], steps[n:]
 	if t.OID == types.JSONBOID {
 		if len(inner) > 0 {
-			return nil, b.fail(target.Position, pgerror.DatatypeMismatch, "cannot assign to field %q of column %q because its type jsonb is not a composite type", inner[0].Field, name)
+			return nil, b.fail(target.Position, pgerror.DatatypeMismatch,
+				"cannot assign to field %q of column %q because its type jsonb is not a composite type", inner[0].Field,
+				name)
 		}
 		return b.withJSONPart(s, old, steps, target, name, value, at)
 	}
@@ -40,7 +48,8 @@ func (b *binder) withPart(s *space, old Scalar, t *types.T, target parser.Insert
 		return nil, b.unsupported(target.Position, "assignment to a part of a "+t.Name+" column")
 	}
 	if t.Elem == nil {
-		return nil, b.fail(target.Position, pgerror.DatatypeMismatch, "cannot subscript type %s because it does not support subscripting", t.WithTypmod(-1).String())
+		return nil, b.fail(target.Position, pgerror.DatatypeMismatch,
+			"cannot subscript type %s because it does not support subscripting", t.WithTypmod(-1).String())
 	}
 	bound, err := b.subscript(s, old, steps, target.Position)
 	if err != nil {
@@ -61,21 +70,28 @@ func (b *binder) withPart(s *space, old Scalar, t *types.T, target parser.Insert
 		return nil, err
 	}
 	if !ok {
-		return nil, b.fail(target.Position, pgerror.DatatypeMismatch, "subscripted assignment to %q requires type %s but expression is of type %s", name,
-			want.WithTypmod(-1).String(), value.Type().WithTypmod(-1).String()).WithHint("You will need to rewrite or cast the expression.")
+		return nil, b.fail(target.Position, pgerror.DatatypeMismatch,
+			"subscripted assignment to %q requires type %s but expression is of type %s", name,
+			want.WithTypmod(-1).String(), value.Type().WithTypmod(-1).String()).
+			WithHint("You will need to rewrite or cast the expression.")
 	}
 	return b.assignElements(old, t, part, converted, at), nil
 }
 
 // withJSONPart is the call that changes a part of a jsonb value.
-func (b *binder) withJSONPart(s *space, old Scalar, steps []parser.IndirectionStep, target parser.InsertColumn, name string, value Scalar, at parser.Position) (Scalar, error) {
+func (b *binder) withJSONPart(
+	s *space, old Scalar, steps []parser.IndirectionStep, target parser.InsertColumn, name string, value Scalar,
+	at parser.Position,
+) (Scalar, error) {
 	converted, ok, err := b.coerce(value, types.JSONB, types.AssignmentCast, at)
 	if err != nil {
 		return nil, err
 	}
 	if !ok {
-		return nil, b.fail(target.Position, pgerror.DatatypeMismatch, "subscripted assignment to %q requires type jsonb but expression is of type %s", name,
-			value.Type().WithTypmod(-1).String()).WithHint("You will need to rewrite or cast the expression.")
+		return nil, b.fail(target.Position, pgerror.DatatypeMismatch,
+			"subscripted assignment to %q requires type jsonb but expression is of type %s", name,
+			value.Type().WithTypmod(-1).String()).
+			WithHint("You will need to rewrite or cast the expression.")
 	}
 	arguments := []Scalar{old, converted}
 	array := false
@@ -100,7 +116,8 @@ func (b *binder) withJSONPart(s *space, old Scalar, steps []parser.IndirectionSt
 		}
 		number := types.CanCast(key.Type(), types.Int4, types.ImplicitCast)
 		if !number && !types.CanCast(key.Type(), types.Text, types.ImplicitCast) {
-			return nil, b.fail(leftmost(step.Upper), pgerror.DatatypeMismatch, "subscript type %s is not supported", key.Type().WithTypmod(-1).String()).
+			return nil, b.fail(leftmost(step.Upper), pgerror.DatatypeMismatch, "subscript type %s is not supported",
+				key.Type().WithTypmod(-1).String()).
 				WithHint("jsonb subscript must be coercible to either integer or text.")
 		}
 		array = array || i == 0 && number
@@ -123,14 +140,21 @@ func (b *binder) assignmentCall(arguments []Scalar, t *types.T, eval types.EvalF
 }
 
 // withField returns a row with one field changed, or with a part of it.
-func (b *binder) withField(s *space, old Scalar, t *types.T, target parser.InsertColumn, steps []parser.IndirectionStep, name string, value Scalar, at parser.Position) (Scalar, error) {
+func (b *binder) withField(
+	s *space, old Scalar, t *types.T, target parser.InsertColumn, steps []parser.IndirectionStep, name string,
+	value Scalar, at parser.Position,
+) (Scalar, error) {
 	field := steps[0].Field
 	if t.Family != types.TupleFamily {
-		return nil, b.fail(target.Position, pgerror.DatatypeMismatch, "cannot assign to field %q of column %q because its type %s is not a composite type", field, name, t.WithTypmod(-1).String())
+		return nil, b.fail(target.Position, pgerror.DatatypeMismatch,
+			"cannot assign to field %q of column %q because its type %s is not a composite type", field, name,
+			t.WithTypmod(-1).String())
 	}
 	i := slices.IndexFunc(t.Fields, func(f types.Field) bool { return f.Name == field })
 	if i < 0 {
-		return nil, b.fail(target.Position, pgerror.UndefinedColumn, "cannot assign to field %q of column %q because there is no such column in data type %s", field, name, t.WithTypmod(-1).String())
+		return nil, b.fail(target.Position, pgerror.UndefinedColumn,
+			"cannot assign to field %q of column %q because there is no such column in data type %s", field, name,
+			t.WithTypmod(-1).String())
 	}
 	row := &RowOf{T: t}
 	for j, f := range t.Fields {
@@ -144,7 +168,9 @@ func (b *binder) withField(s *space, old Scalar, t *types.T, target parser.Inser
 	}
 	converted, ok, err := b.coerce(value, want, types.AssignmentCast, at)
 	if err == nil && !ok {
-		err = b.fail(target.Position, pgerror.DatatypeMismatch, "subfield %q is of type %s but expression is of type %s", field, want.WithTypmod(-1).String(), value.Type().WithTypmod(-1).String()).
+		err = b.fail(target.Position, pgerror.DatatypeMismatch,
+			"subfield %q is of type %s but expression is of type %s", field, want.WithTypmod(-1).String(),
+			value.Type().WithTypmod(-1).String()).
 			WithHint("You will need to rewrite or cast the expression.")
 	}
 	row.Fields[i] = converted

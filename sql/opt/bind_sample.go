@@ -15,17 +15,21 @@ func (b *binder) sample(s *space, e *parser.TableReference, node Node, r *relati
 	method := strings.TrimPrefix(strings.Join(e.Sample.Method, "."), "pg_catalog.")
 	switch {
 	case r.table == nil:
-		return nil, b.fail(e.Position, pgerror.FeatureNotSupported, "TABLESAMPLE clause can only be applied to tables and materialized views")
+		return nil, b.fail(e.Position, pgerror.FeatureNotSupported,
+			"TABLESAMPLE clause can only be applied to tables and materialized views")
 	case method != "bernoulli" && method != "system":
 		return nil, b.fail(e.Sample.Position, pgerror.UndefinedObject, "tablesample method %s does not exist", method)
 	case len(e.Sample.Arguments) != 1:
-		return nil, b.fail(e.Sample.Position, pgerror.InvalidTablesampleArgument, "tablesample method %s requires 1 argument, not %d", method, len(e.Sample.Arguments))
+		return nil, b.fail(e.Sample.Position, pgerror.InvalidTablesampleArgument,
+			"tablesample method %s requires 1 argument, not %d", method, len(e.Sample.Arguments))
 	}
 	percent, err := b.sampleArgument(s, e.Sample.Arguments[0], types.Float4, "TABLESAMPLE")
 	if err != nil {
 		return nil, err
 	}
-	lot := internalCall("random", 'v', types.Float8, nil, func(*types.Context, []types.Datum) (types.Datum, error) { return types.Float(rand.Float64()), nil })
+	lot := internalCall("random", 'v', types.Float8, nil, func(*types.Context, []types.Datum) (types.Datum, error) {
+		return types.Float(rand.Float64()), nil
+	})
 	if e.Sample.Seed != nil {
 		seed, err := b.sampleArgument(s, e.Sample.Seed, types.Float8, "REPEATABLE")
 		if err != nil {
@@ -37,7 +41,8 @@ func (b *binder) sample(s *space, e *parser.TableReference, node Node, r *relati
 		}
 		lot = b.repeatableLot(seed, key)
 	}
-	chosen, err := b.operator("<", lot, b.fold(internalCall("share", 'i', types.Float8, []Scalar{percent}, shareOf)), e.Position)
+	chosen, err := b.operator("<", lot,
+		b.fold(internalCall("share", 'i', types.Float8, []Scalar{percent}, shareOf)), e.Position)
 	return &Filter{Input: node, Conditions: []Scalar{chosen}}, err
 }
 
@@ -51,7 +56,8 @@ func (b *binder) sampleArgument(s *space, e parser.Expression, t *types.T, what 
 	}
 	converted, ok, err := b.coerce(v, t, types.AssignmentCast, leftmost(e))
 	if err == nil && !ok {
-		err = b.fail(leftmost(e), pgerror.DatatypeMismatch, "argument of %s must be type %s, not type %s", what, t, v.Type())
+		err = b.fail(leftmost(e), pgerror.DatatypeMismatch, "argument of %s must be type %s, not type %s", what,
+			t, v.Type())
 	}
 	return converted, err
 }
@@ -72,14 +78,16 @@ func (b *binder) repeatableLot(seed Scalar, key []ColumnID) *Call {
 	for _, id := range key {
 		arguments = append(arguments, b.variable(id))
 	}
-	return internalCall("repeatable", 'i', types.Float8, arguments, func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		if a[0].Null {
-			return types.DNull, pgerror.New(pgerror.InvalidTablesampleRepeat, "TABLESAMPLE REPEATABLE parameter cannot be null")
-		}
-		var hash uint64
-		for i, d := range a {
-			hash = types.HashTo(hash, arguments[i].Type(), d)
-		}
-		return types.Float(float64(rand.NewPCG(hash, hash).Uint64()>>11) / (1 << 53)), nil
-	})
+	return internalCall("repeatable", 'i', types.Float8, arguments,
+		func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+			if a[0].Null {
+				return types.DNull, pgerror.New(pgerror.InvalidTablesampleRepeat,
+					"TABLESAMPLE REPEATABLE parameter cannot be null")
+			}
+			var hash uint64
+			for i, d := range a {
+				hash = types.HashTo(hash, arguments[i].Type(), d)
+			}
+			return types.Float(float64(rand.NewPCG(hash, hash).Uint64()>>11) / (1 << 53)), nil
+		})
 }

@@ -117,7 +117,8 @@ func (b *binder) extremum(s *space, e *parser.MinMax) (Scalar, error) {
 		return nil, err
 	}
 	if !hasOrder(a.t) {
-		return nil, pgerror.Newf(pgerror.UndefinedFunction, "could not identify a comparison function for type %s", a.t.String())
+		return nil, pgerror.Newf(pgerror.UndefinedFunction,
+			"could not identify a comparison function for type %s", a.t.String())
 	}
 	out := &Extremum{Arguments: a.list, Least: e.Least, T: a.t}
 	if e.Lenient {
@@ -204,7 +205,8 @@ func (b *binder) parameter(p *parser.Parameter) (Scalar, error) {
 
 func (b *binder) binary(s *space, e *parser.Binary) (Scalar, error) {
 	if e.Schema != "" && !types.HasOperator(e.Schema, e.Operator) {
-		return nil, b.fail(e.Position, pgerror.UndefinedFunction, "operator does not exist: %s.%s", e.Schema, e.Operator)
+		return nil, b.fail(e.Position, pgerror.UndefinedFunction, "operator does not exist: %s.%s",
+			e.Schema, e.Operator)
 	}
 	if e.Left == nil {
 		right, err := b.scalar(s, e.Right)
@@ -280,7 +282,8 @@ func (b *binder) compareRows(operator string, l, r []Scalar, at parser.Position)
 				return out, err
 			}
 			if c.Type().OID != types.BooleanOID {
-				return out, b.fail(at, pgerror.DatatypeMismatch, "row comparison operator must yield type boolean, not type %s", c.Type().String())
+				return out, b.fail(at, pgerror.DatatypeMismatch,
+					"row comparison operator must yield type boolean, not type %s", c.Type().String())
 			}
 			out[i] = b.fold(c)
 		}
@@ -305,7 +308,8 @@ func (b *binder) compareRows(operator string, l, r []Scalar, at parser.Position)
 		if err != nil || len(list) == 1 {
 			return list[0], err
 		}
-		return nil, b.fail(at, pgerror.FeatureNotSupported, "could not determine interpretation of row comparison operator %s", operator).
+		return nil, b.fail(at, pgerror.FeatureNotSupported,
+			"could not determine interpretation of row comparison operator %s", operator).
 			WithHint("Row comparison operators must be associated with btree operator families.")
 	}
 	shared := sharing{b: b}
@@ -510,7 +514,9 @@ func (b *binder) between(s *space, e *parser.Between) (Scalar, error) {
 			lower, upper, both = "<", ">", func(l []Scalar) Scalar { return b.fold(&Or{Arguments: l}) }
 		}
 		compare := func(operator string, bound Scalar, at parser.Expression) (Scalar, error) {
-			return b.binaryOf(operator, x, bound, &parser.Binary{Position: e.Position, Left: e.Argument, Right: at, Lenient: e.Lenient})
+			return b.binaryOf(operator, x, bound, &parser.Binary{
+				Position: e.Position, Left: e.Argument, Right: at, Lenient: e.Lenient,
+			})
 		}
 		l, err := compare(lower, low, e.Low)
 		if err != nil {
@@ -611,7 +617,9 @@ func (b *binder) inValues(left Scalar, items []Scalar, e *parser.In, at []parser
 		operator = "<>"
 	}
 	for i, x := range items {
-		if list[i], err = b.binaryOf(operator, left, x, &parser.Binary{Position: e.Position, Left: e.Left, Right: e.List[i], Lenient: !alike}); err != nil {
+		if list[i], err = b.binaryOf(operator, left, x, &parser.Binary{
+			Position: e.Position, Left: e.Left, Right: e.List[i], Lenient: !alike,
+		}); err != nil {
 			return nil, err
 		}
 	}
@@ -664,7 +672,8 @@ func (b *binder) anyAll(s *space, e *parser.AnyAll) (Scalar, error) {
 		}
 		t := types.ArrayTypeOf(elem.WithTypmod(-1))
 		if t == nil {
-			return nil, b.fail(e.Position, pgerror.UndefinedObject, "could not find array type for data type %s", elem.String())
+			return nil, b.fail(e.Position, pgerror.UndefinedObject, "could not find array type for data type %s",
+				elem.String())
 		}
 		if array, err = b.mustCoerce(array, t, types.ImplicitCast, leftmost(e.Array)); err != nil {
 			return nil, err
@@ -687,7 +696,8 @@ func (b *binder) anyAll(s *space, e *parser.AnyAll) (Scalar, error) {
 	if !sameType(at.Elem, bound.Args[1]) {
 		t := types.ArrayTypeOf(bound.Args[1])
 		if t == nil {
-			return nil, b.fail(e.Position, pgerror.UndefinedObject, "could not find array type for data type %s", bound.Args[1].String())
+			return nil, b.fail(e.Position, pgerror.UndefinedObject, "could not find array type for data type %s",
+				bound.Args[1].String())
 		}
 		if array, err = b.mustCoerce(array, t, types.ImplicitCast, leftmost(e.Array)); err != nil {
 			return nil, err
@@ -699,7 +709,8 @@ func (b *binder) anyAll(s *space, e *parser.AnyAll) (Scalar, error) {
 // keywordFunctions are the functions behind SQL's keywords, where their names
 // differ, and the type that the value has.
 var keywordTypes = map[string]*types.T{
-	"current_date": types.Date, "current_time": types.TimeTZ, "current_timestamp": types.TimestampTZ, "localtime": types.Time, "localtimestamp": types.Timestamp,
+	"current_date": types.Date, "current_time": types.TimeTZ, "current_timestamp": types.TimestampTZ,
+	"localtime": types.Time, "localtimestamp": types.Timestamp,
 }
 
 func (b *binder) keyword(e *parser.Keyword) (Scalar, error) {
@@ -768,7 +779,8 @@ func (b *binder) explicitCast(x Scalar, t *types.T, at parser.Position) (Scalar,
 		return nil, err
 	}
 	if !ok {
-		return nil, b.fail(at, pgerror.CannotCoerce, "cannot cast type %s to %s", x.Type().WithTypmod(-1).String(), t.WithTypmod(-1).String())
+		return nil, b.fail(at, pgerror.CannotCoerce, "cannot cast type %s to %s", x.Type().WithTypmod(-1).String(),
+			t.WithTypmod(-1).String())
 	}
 	if r.Type().Domain != 0 && t.Domain == 0 {
 		cast, _ := types.FindCast(r.Type(), t, types.ExplicitCast)
@@ -828,7 +840,9 @@ func (b *binder) caseOf(s *space, e *parser.Case) (Scalar, error) {
 		if argument == nil {
 			condition, err = b.boolean(s, w.Condition, "CASE/WHEN")
 		} else if condition, err = b.scalar(s, w.Condition); err == nil {
-			condition, err = b.binaryOf("=", argument, condition, &parser.Binary{Position: w.Position, Left: e.Argument, Right: w.Condition, Lenient: e.Lenient})
+			condition, err = b.binaryOf("=", argument, condition, &parser.Binary{
+				Position: w.Position, Left: e.Argument, Right: w.Condition, Lenient: e.Lenient,
+			})
 		}
 		if err != nil {
 			return nil, err
@@ -850,7 +864,8 @@ func (b *binder) caseOf(s *space, e *parser.Case) (Scalar, error) {
 	if err := b.refuseSets(s, sets, "CASE"); err != nil {
 		return nil, err
 	}
-	a, err := b.alternatives(e.Lenient, "CASE", append([]Scalar{last}, results...), append([]parser.Position{leftmost(e.Else)}, at...))
+	a, err := b.alternatives(e.Lenient, "CASE", append([]Scalar{last}, results...),
+		append([]parser.Position{leftmost(e.Else)}, at...))
 	if err != nil {
 		return nil, err
 	}

@@ -32,7 +32,8 @@ func (b *binder) checkTracks(t *parser.CommonTable, recursive bool) error {
 		query parser.Query
 	}{{"left", union.Left}, {"right", union.Right}} {
 		if _, ok := side.query.(*parser.SetOperation); ok {
-			return pgerror.Newf(pgerror.Syntax, "with a SEARCH or CYCLE clause, the %s side of the UNION must be a SELECT", side.name)
+			return pgerror.Newf(pgerror.Syntax,
+				"with a SEARCH or CYCLE clause, the %s side of the UNION must be a SELECT", side.name)
 		}
 	}
 	return nil
@@ -79,11 +80,22 @@ func (b *binder) tracksOf(t *parser.CommonTable, names []string) ([]track, error
 		}
 		if s.Breadth {
 			number := func(text string) parser.Expression {
-				return &parser.Cast{Position: parser.NoPosition, Argument: &parser.Constant{Position: parser.NoPosition, Kind: parser.NumberConstant, Text: text}, Type: &parser.TypeName{Names: []string{"int8"}}}
+				return &parser.Cast{
+					Position: parser.NoPosition,
+					Argument: &parser.Constant{Position: parser.NoPosition, Kind: parser.NumberConstant, Text: text},
+					Type:     &parser.TypeName{Names: []string{"int8"}},
+				}
 			}
-			depth := &parser.Indirection{Position: parser.NoPosition, Argument: namedColumn(s.Sequence), Steps: []parser.IndirectionStep{{Field: "f1"}}}
-			tracks = append(tracks, track{s.Sequence, row(s.Columns, number("0")),
-				row(s.Columns, &parser.Binary{Position: parser.NoPosition, Operator: "+", Left: depth, Right: number("1")})})
+			depth := &parser.Indirection{
+				Position: parser.NoPosition, Argument: namedColumn(s.Sequence),
+				Steps: []parser.IndirectionStep{{Field: "f1"}},
+			}
+			tracks = append(tracks, track{
+				s.Sequence, row(s.Columns, number("0")),
+				row(s.Columns, &parser.Binary{
+					Position: parser.NoPosition, Operator: "+", Left: depth, Right: number("1"),
+				}),
+			})
 		} else {
 			tracks = append(tracks, path(s.Sequence, s.Columns))
 		}
@@ -112,21 +124,32 @@ func (b *binder) tracksOf(t *parser.CommonTable, names []string) ([]track, error
 			return nil, err
 		}
 		if c.Mark == c.Path {
-			return nil, b.fail(c.Position, pgerror.Syntax, "cycle mark column name and cycle path column name are the same")
+			return nil, b.fail(c.Position, pgerror.Syntax,
+				"cycle mark column name and cycle path column name are the same")
 		}
 		if t.Search != nil {
 			for _, o := range [][2]string{{c.Mark, "mark"}, {c.Path, "path"}} {
 				if o[0] == t.Search.Sequence {
-					return nil, b.fail(t.Search.Position, pgerror.Syntax, "search sequence column name and cycle %s column name are the same", o[1])
+					return nil, b.fail(t.Search.Position, pgerror.Syntax,
+						"search sequence column name and cycle %s column name are the same", o[1])
 				}
 			}
 		}
 		// The mark is of the type that both values have together.
 		mark := func(seen parser.Expression) parser.Expression {
-			return &parser.Case{Position: parser.NoPosition, Whens: []parser.When{{Condition: seen, Result: c.Value}}, Else: c.Default}
+			return &parser.Case{
+				Position: parser.NoPosition, Whens: []parser.When{{Condition: seen, Result: c.Value}}, Else: c.Default,
+			}
 		}
 		never := &parser.Constant{Position: parser.NoPosition, Kind: parser.BoolConstant, Text: "false"}
-		tracks = append(tracks, track{c.Mark, mark(never), mark(&parser.AnyAll{Position: parser.NoPosition, Operator: "=", Left: row(c.Columns), Array: namedColumn(c.Path)})}, path(c.Path, c.Columns))
+		tracks = append(tracks,
+			track{
+				c.Mark, mark(never),
+				mark(&parser.AnyAll{
+					Position: parser.NoPosition, Operator: "=", Left: row(c.Columns), Array: namedColumn(c.Path),
+				}),
+			},
+			path(c.Path, c.Columns))
 	}
 	return tracks, nil
 }
@@ -137,7 +160,9 @@ func namedColumn(name string) *parser.ColumnReference {
 
 // startTracks adds the columns of SEARCH and CYCLE to the non-recursive term. It
 // returns the recursive term with what these columns were in the row before.
-func (b *binder) startTracks(s *space, bound *boundTable, union *parser.SetOperation, left *query) (parser.Query, error) {
+func (b *binder) startTracks(
+	s *space, bound *boundTable, union *parser.SetOperation, left *query,
+) (parser.Query, error) {
 	t := bound.parsed
 	names := make([]string, len(left.columns))
 	for i, c := range left.columns {
@@ -153,7 +178,8 @@ func (b *binder) startTracks(s *space, bound *boundTable, union *parser.SetOpera
 	}
 	step, ok := union.Right.(*parser.Select)
 	if !ok {
-		return nil, pgerror.New(pgerror.FeatureNotSupported, "with a SEARCH or CYCLE clause, the right side of the UNION must be a SELECT")
+		return nil, pgerror.New(pgerror.FeatureNotSupported,
+			"with a SEARCH or CYCLE clause, the right side of the UNION must be a SELECT")
 	}
 	name := ""
 	for _, e := range step.From {
@@ -169,7 +195,10 @@ func (b *binder) startTracks(s *space, bound *boundTable, union *parser.SetOpera
 		if !bound.referenced {
 			return nil, b.fail(t.Position, pgerror.Syntax, "WITH query is not recursive")
 		}
-		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "with a SEARCH or CYCLE clause, the recursive reference to WITH query %q must be at the top level of its right-hand SELECT", t.Name)
+		return nil, pgerror.Newf(pgerror.FeatureNotSupported,
+			"with a SEARCH or CYCLE clause, the recursive reference to WITH query %q must be at the top level of its "+
+				"right-hand SELECT",
+			t.Name)
 	}
 	tracked := *step
 	tracked.Targets = slices.Clone(step.Targets)
@@ -214,7 +243,9 @@ func (b *binder) continueTracks(s *space, bound *boundTable, right *query) error
 	right.columns = right.columns[:len(columns)-len(bound.tracks)]
 	if c := bound.parsed.Cycle; c != nil {
 		inner := b.spaceOf(s, bound.parsed.Name, columns)
-		open, err := b.boolean(inner, &parser.Binary{Position: parser.NoPosition, Operator: "<>", Left: namedColumn(c.Mark), Right: c.Value}, "WHERE")
+		open, err := b.boolean(inner,
+			&parser.Binary{Position: parser.NoPosition, Operator: "<>", Left: namedColumn(c.Mark), Right: c.Value},
+			"WHERE")
 		if err != nil {
 			return err
 		}
@@ -224,7 +255,9 @@ func (b *binder) continueTracks(s *space, bound *boundTable, right *query) error
 }
 
 // addTracks adds the tracked columns to a query, computed over columns.
-func (b *binder) addTracks(s *space, bound *boundTable, q *query, columns []queryColumn, value func(track) parser.Expression) error {
+func (b *binder) addTracks(
+	s *space, bound *boundTable, q *query, columns []queryColumn, value func(track) parser.Expression,
+) error {
 	inner := b.spaceOf(s, bound.parsed.Name, columns)
 	p := newProjector(b, q.node)
 	for _, k := range bound.tracks {

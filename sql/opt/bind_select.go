@@ -213,7 +213,8 @@ func (q *selection) bindHaving() error {
 	return q.s.within(placeHaving, func() (err error) {
 		q.having, err = q.b.boolean(q.s, q.e.Having, "HAVING")
 		isWindow := func(id ColumnID) bool { return q.b.labels[id-1].window && q.b.labels[id-1].space == q.s }
-		if err == nil && q.e.Lenient && slices.ContainsFunc(columnsOf(q.having).ids(), isWindow) { // by the name of a target
+		// by the name of a target
+		if err == nil && q.e.Lenient && slices.ContainsFunc(columnsOf(q.having).ids(), isWindow) {
 			err = q.b.fail(leftmost(q.e.Having), pgerror.WindowingError, "window functions are not allowed in HAVING")
 		}
 		return err
@@ -235,7 +236,8 @@ func (q *selection) targetOf(e parser.Expression, p place, preferInput bool) (in
 			return 0, b.fail(k.Position, pgerror.Syntax, "non-integer constant in %s", p.name)
 		}
 		if k.Int < 1 || int(k.Int) > q.visible {
-			return 0, b.fail(k.Position, pgerror.InvalidColumnReference, "%s position %d is not in select list", p.name, k.Int)
+			return 0, b.fail(k.Position, pgerror.InvalidColumnReference, "%s position %d is not in select list",
+				p.name, k.Int)
 		}
 		return int(k.Int) - 1, nil
 	}
@@ -263,7 +265,9 @@ func (q *selection) targetWith(v Scalar, e parser.Expression) int {
 			return i
 		}
 	}
-	q.targets = append(q.targets, target{queryColumn: queryColumn{name: expressionName(e), value: v, position: leftmost(e)}, expression: e})
+	q.targets = append(q.targets, target{
+		queryColumn: queryColumn{name: expressionName(e), value: v, position: leftmost(e)}, expression: e,
+	})
 	return len(q.targets) - 1
 }
 
@@ -339,7 +343,8 @@ func hasOrder(t *types.T) bool {
 // sortable refuses types without an order, and operators that are none.
 func (b *binder) sortable(t *types.T, o parser.OrderItem) error {
 	if o.Using != "" && o.Using != "<" && o.Using != ">" {
-		return b.fail(o.UsingPosition, pgerror.WrongObjectType, "operator %s is not a valid ordering operator", o.Using).
+		return b.fail(o.UsingPosition, pgerror.WrongObjectType,
+			"operator %s is not a valid ordering operator", o.Using).
 			WithHint("Ordering operators must be \"<\" or \">\" members of btree operator families.")
 	}
 	at := leftmost(o.Expression)
@@ -357,7 +362,8 @@ func (q *selection) bindDistinct() error {
 	if q.e.Distinct {
 		for _, k := range q.order {
 			if k.target >= q.visible && !(q.e.Lenient && (q.e.AnyValues || q.isOfVisible(q.targets[k.target].value))) {
-				return q.b.fail(q.targets[k.target].position, pgerror.InvalidColumnReference, "for SELECT DISTINCT, ORDER BY expressions must appear in select list")
+				return q.b.fail(q.targets[k.target].position, pgerror.InvalidColumnReference,
+					"for SELECT DISTINCT, ORDER BY expressions must appear in select list")
 			}
 		}
 		for i := range q.visible {
@@ -389,7 +395,8 @@ func (q *selection) bindDistinct() error {
 			continue
 		}
 		if len(q.on) > 0 && seen < len(q.on) {
-			return q.b.fail(leftmost(q.e.DistinctOn[0]), pgerror.InvalidColumnReference, "SELECT DISTINCT ON expressions must match initial ORDER BY expressions")
+			return q.b.fail(leftmost(q.e.DistinctOn[0]), pgerror.InvalidColumnReference,
+				"SELECT DISTINCT ON expressions must match initial ORDER BY expressions")
 		}
 		break
 	}
@@ -478,7 +485,8 @@ func sameWindow(a, c *windowCall) bool {
 		return false
 	}
 	for i := range a.order {
-		if !equalScalar(a.order[i].value, c.order[i].value) || a.order[i].descending != c.order[i].descending || a.order[i].nullsFirst != c.order[i].nullsFirst {
+		if !equalScalar(a.order[i].value, c.order[i].value) || a.order[i].descending != c.order[i].descending ||
+			a.order[i].nullsFirst != c.order[i].nullsFirst {
 			return false
 		}
 	}
@@ -605,7 +613,8 @@ func (q *selection) postponedTargets() []bool {
 		return late
 	}
 	for i, t := range q.targets {
-		isKey := slices.Contains(q.on, i) || slices.ContainsFunc(q.order, func(k orderKey) bool { return k.target == i })
+		isKey := slices.Contains(q.on, i) ||
+			slices.ContainsFunc(q.order, func(k orderKey) bool { return k.target == i })
 		late[i] = !isKey && (isVolatile(t.value) || q.e.Limit != nil && HasSubquery(t.value))
 	}
 	return late
@@ -648,10 +657,12 @@ func (b *binder) limit(s *space, t *parser.Tail, node Node, keys []OrderKey) (No
 			return nil, err
 		}
 		if !ok {
-			return nil, b.fail(leftmost(e), pgerror.DatatypeMismatch, "argument of %s must be type bigint, not type %s", p.name, v.Type().String())
+			return nil, b.fail(leftmost(e), pgerror.DatatypeMismatch, "argument of %s must be type bigint, not type %s",
+				p.name, v.Type().String())
 		}
 		if b.levelOf(s, columnsOf(r)) == s {
-			return nil, b.fail(leftmost(e), pgerror.InvalidColumnReference, "argument of %s must not contain variables", p.name)
+			return nil, b.fail(leftmost(e), pgerror.InvalidColumnReference,
+				"argument of %s must not contain variables", p.name)
 		}
 		if k, ok := r.(*Constant); ok && k.Value.Null {
 			return nil, nil
@@ -667,7 +678,8 @@ func (b *binder) limit(s *space, t *parser.Tail, node Node, keys []OrderKey) (No
 		return nil, err
 	}
 	if count == nil && t.WithTies {
-		return nil, pgerror.New(pgerror.InvalidRowCountInLimit, "row count cannot be null in FETCH FIRST ... WITH TIES clause")
+		return nil, pgerror.New(pgerror.InvalidRowCountInLimit,
+			"row count cannot be null in FETCH FIRST ... WITH TIES clause")
 	}
 	if count == nil && offset == nil {
 		return node, nil

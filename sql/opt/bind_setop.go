@@ -14,10 +14,12 @@ var setOperatorNames = [...]string{"UNION", "INTERSECT", "EXCEPT"}
 // setOperation binds UNION, INTERSECT and EXCEPT with what follows them.
 func (b *binder) setOperation(s *space, e *parser.SetOperation, o queryOptions) (*query, error) {
 	if len(o.locks) > 0 {
-		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "%s is not allowed with UNION/INTERSECT/EXCEPT", lockName(o.locks[0].Strength))
+		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "%s is not allowed with UNION/INTERSECT/EXCEPT",
+			lockName(o.locks[0].Strength))
 	}
 	if len(e.Locks) > 0 {
-		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "%s is not allowed with UNION/INTERSECT/EXCEPT", lockName(e.Locks[0].Strength))
+		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "%s is not allowed with UNION/INTERSECT/EXCEPT",
+			lockName(e.Locks[0].Strength))
 	}
 	q, err := b.setOperands(s, e, o)
 	if err != nil {
@@ -61,7 +63,8 @@ func (b *binder) outputColumn(q *query, e parser.Expression) (int, error) {
 			return 0, b.fail(x.Position, pgerror.Syntax, "non-integer constant in ORDER BY")
 		}
 		if x.Int < 1 || int(x.Int) > len(q.columns) {
-			return 0, b.fail(x.Position, pgerror.InvalidColumnReference, "ORDER BY position %d is not in select list", x.Int)
+			return 0, b.fail(x.Position, pgerror.InvalidColumnReference,
+				"ORDER BY position %d is not in select list", x.Int)
 		}
 		return int(x.Int) - 1, nil
 	case *parser.ColumnReference:
@@ -91,7 +94,8 @@ func (b *binder) outputColumn(q *query, e parser.Expression) (int, error) {
 // parentheses, belong to it alone.
 func (b *binder) operand(s *space, e parser.Query) (*query, error) {
 	inner := &space{parent: s.parent, common: s.common, place: placeSelect}
-	if x, ok := e.(*parser.SetOperation); ok && x.With == nil && len(x.OrderBy) == 0 && x.Limit == nil && x.Offset == nil && len(x.Locks) == 0 {
+	if x, ok := e.(*parser.SetOperation); ok && x.With == nil && len(x.OrderBy) == 0 && x.Limit == nil &&
+		x.Offset == nil && len(x.Locks) == 0 {
 		return b.setOperands(inner, x, queryOptions{keepUnknown: true})
 	}
 	return b.query(inner, e, queryOptions{keepUnknown: true})
@@ -244,12 +248,17 @@ func (b *binder) convertAlternatives(what string, sides ...*query) error {
 // valuesQuery binds VALUES as a query.
 func (b *binder) valuesQuery(s *space, e *parser.Values, o queryOptions) (*query, error) {
 	if len(e.Locks) > 0 {
-		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "%s cannot be applied to VALUES", lockName(e.Locks[0].Strength))
+		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "%s cannot be applied to VALUES",
+			lockName(e.Locks[0].Strength))
 	}
 	if b.trace == nil && len(e.OrderBy) > 0 { // which may have expressions
 		rows := &parser.SubqueryReference{Query: &parser.Values{Position: e.Position, Rows: e.Rows, Lenient: e.Lenient}}
 		all := parser.Target{Expression: &parser.ColumnReference{Position: e.Position, Star: true}}
-		return b.selectQuery(s, &parser.Select{Targets: []parser.Target{all}, From: []parser.TableExpression{rows}, Tail: e.Tail, Lenient: e.Lenient}, o)
+		return b.selectQuery(s,
+			&parser.Select{
+				Targets: []parser.Target{all}, From: []parser.TableExpression{rows}, Tail: e.Tail, Lenient: e.Lenient,
+			},
+			o)
 	}
 	rows, at, err := b.valueRows(s, e)
 	if err != nil {
@@ -314,7 +323,8 @@ func (b *binder) valueRows(s *space, e *parser.Values) ([][]Scalar, [][]parser.P
 			return nil, nil, b.fail(leftmost(r[0]), pgerror.Syntax, "VALUES lists must all be the same length")
 		}
 		if len(s.sets) > 0 {
-			return nil, nil, b.fail(s.sets[0].position, pgerror.FeatureNotSupported, "set-returning functions are not allowed in VALUES")
+			return nil, nil, b.fail(s.sets[0].position, pgerror.FeatureNotSupported,
+				"set-returning functions are not allowed in VALUES")
 		}
 	}
 	return rows, at, nil

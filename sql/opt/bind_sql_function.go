@@ -133,7 +133,8 @@ func (b *binder) defaultArgument(f *catalog.Function, i int, t *types.T) (Scalar
 func (b *binder) body(c *sqlCall) (*query, error) {
 	f := c.function
 	if b.viewDepth >= maxViewDepth {
-		return nil, pgerror.New(pgerror.StatementTooComplex, "stack depth limit exceeded").WithDetail("Functions written in SQL are nested too deeply at function %q.", f.Name)
+		return nil, pgerror.New(pgerror.StatementTooComplex, "stack depth limit exceeded").
+			WithDetail("Functions written in SQL are nested too deeply at function %q.", f.Name)
 	}
 	e, err := b.parseBody(f)
 	if err != nil {
@@ -228,10 +229,13 @@ func (b *binder) parseBody(f *catalog.Function) (parser.Query, error) {
 // returnColumns converts the columns of a function's query to what it was declared to return.
 func (b *binder) returnColumns(c *sqlCall, q *query) error {
 	mismatch := func(detail string, arguments ...any) error {
-		return pgerror.Newf(pgerror.InvalidFunctionDefinition, "return type mismatch in function declared to return %s", c.bound.Return.WithTypmod(-1).String()).WithDetail(detail, arguments...)
+		return pgerror.Newf(pgerror.InvalidFunctionDefinition, "return type mismatch in function declared to return %s",
+			c.bound.Return.WithTypmod(-1).String()).
+			WithDetail(detail, arguments...)
 	}
 	declared := c.bound.ReturnTypes
-	if declared == nil && c.bound.Return.Family == types.TupleFamily && (len(q.columns) != 1 || b.typeOf(q.columns[0].id).OID != c.bound.Return.OID) {
+	if declared == nil && c.bound.Return.Family == types.TupleFamily &&
+		(len(q.columns) != 1 || b.typeOf(q.columns[0].id).OID != c.bound.Return.OID) {
 		for _, f := range c.bound.Return.Fields {
 			declared = append(declared, f.Type)
 		}
@@ -268,7 +272,8 @@ func (b *binder) returnColumns(c *sqlCall, q *query) error {
 		case !ok && len(declared) == 1:
 			return mismatch("Actual return type is %s.", v.Type().WithTypmod(-1).String())
 		case !ok:
-			return mismatch("Final statement returns %s instead of %s at column %d.", v.Type().WithTypmod(-1).String(), declared[i].String(), i+1)
+			return mismatch("Final statement returns %s instead of %s at column %d.", v.Type().WithTypmod(-1).String(),
+				declared[i].String(), i+1)
 		}
 		k.value, k.id = converted, p.named(converted, k.name)
 	}
@@ -297,7 +302,8 @@ func (b *binder) inline(e *parser.Call, c *sqlCall) (Scalar, error) {
 			return nil, b.unsupported(e.Position, "a volatile query in a function written in SQL")
 		}
 		q.node = &Limit{Input: q.node, Count: &Constant{Value: types.Int(1), T: types.Int8}}
-		if c.bound.Return.Family == types.TupleFamily && (len(q.columns) > 1 || b.typeOf(q.columns[0].id).Family != types.TupleFamily) {
+		if c.bound.Return.Family == types.TupleFamily &&
+			(len(q.columns) > 1 || b.typeOf(q.columns[0].id).Family != types.TupleFamily) {
 			for i, name := range resultNames(c.bound) {
 				q.columns[i].name = name
 			}
@@ -309,7 +315,9 @@ func (b *binder) inline(e *parser.Call, c *sqlCall) (Scalar, error) {
 			}
 		} else {
 			id := q.columns[0].id
-			value = &Subquery{Query: q.node, Columns: []ColumnID{id}, Outer: outerColumns(q.node, nil, nil), T: b.typeOf(id)}
+			value = &Subquery{
+				Query: q.node, Columns: []ColumnID{id}, Outer: outerColumns(q.node, nil, nil), T: b.typeOf(id),
+			}
 		}
 	}
 	if c.function.Strict && len(c.arguments) > 0 {
@@ -317,7 +325,10 @@ func (b *binder) inline(e *parser.Call, c *sqlCall) (Scalar, error) {
 		for _, a := range c.arguments {
 			missing = append(missing, &IsNull{Argument: a})
 		}
-		value = &Case{Whens: []When{{Condition: &Or{Arguments: missing}, Result: &Constant{Value: types.DNull, T: value.Type()}}}, Else: value, T: value.Type()}
+		value = &Case{
+			Whens: []When{{Condition: &Or{Arguments: missing}, Result: &Constant{Value: types.DNull, T: value.Type()}}},
+			Else:  value, T: value.Type(),
+		}
 	}
 	return shared.finish(b.fold(value), nil)
 }
@@ -403,12 +414,15 @@ func (b *binder) sqlFunctionReference(s *space, e *parser.FunctionReference) (No
 	if e.Alias != nil {
 		name = e.Alias.Name
 	}
-	if id := q.columns[0].id; len(q.columns) == 1 && b.typeOf(id).Family == types.TupleFamily && bound.Return.Family == types.TupleFamily {
+	if id := q.columns[0].id; len(q.columns) == 1 && b.typeOf(id).Family == types.TupleFamily &&
+		bound.Return.Family == types.TupleFamily {
 		// A row is a table's row, not its only column.
 		p := newProjector(b, q.node)
 		q.columns = nil
 		for i, f := range bound.Return.Fields {
-			q.columns = append(q.columns, queryColumn{id: p.named(&Field{Row: b.variable(id), Index: i, T: f.Type}, f.Name)})
+			q.columns = append(q.columns, queryColumn{
+				id: p.named(&Field{Row: b.variable(id), Index: i, T: f.Type}, f.Name),
+			})
 		}
 		q.node = p.finish()
 	}

@@ -40,7 +40,8 @@ func (b *binder) subquery(s *space, e *parser.Subquery) (Scalar, error) {
 			out.Kind = Rows
 			t := types.ArrayTypeOf(out.T)
 			if t == nil {
-				return nil, b.fail(e.Position, pgerror.UndefinedObject, "could not find array type for data type %s", out.T.String())
+				return nil, b.fail(e.Position, pgerror.UndefinedObject, "could not find array type for data type %s",
+					out.T.String())
 			}
 			out.T = t
 		}
@@ -154,7 +155,10 @@ func (b *binder) rowOfQuery(q *query) *Subquery {
 	}
 	t := rowType(fields)
 	id := b.newColumn("row", t, columnLabel{})
-	out := &Subquery{Query: &Project{Input: q.node, Items: []Item{{ID: id, Value: &RowOf{Fields: values, T: t}}}}, Columns: []ColumnID{id}, T: t}
+	out := &Subquery{
+		Query:   &Project{Input: q.node, Items: []Item{{ID: id, Value: &RowOf{Fields: values, T: t}}}},
+		Columns: []ColumnID{id}, T: t,
+	}
 	out.Outer = outerColumns(out.Query, nil, nil)
 	return out
 }

@@ -29,7 +29,8 @@ type targetView struct {
 
 // verbs are how errors speak of changing a view, by the command.
 var verbs = map[Tag]struct{ verb, gerund, command string }{
-	TagInsert: {"insert into", "inserting into", "INSERT"}, TagUpdate: {"update", "updating", "UPDATE"}, TagDelete: {"delete from", "deleting from", "DELETE"},
+	TagInsert: {"insert into", "inserting into", "INSERT"}, TagUpdate: {"update", "updating", "UPDATE"},
+	TagDelete: {"delete from", "deleting from", "DELETE"},
 }
 
 // writeTarget is the relation that INSERT, UPDATE, DELETE or MERGE names.
@@ -56,7 +57,8 @@ func (b *binder) target(s *space, n parser.TableName, need catalog.Privileges, t
 			return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: %q is a system catalog", d.Name)
 		}
 		if d.Query != "" && tag == TagMerge {
-			return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot execute MERGE on relation %q", d.Name).WithDetail("This operation is not supported for materialized views.")
+			return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot execute MERGE on relation %q", d.Name).
+				WithDetail("This operation is not supported for materialized views.")
 		}
 		if d.Query != "" {
 			return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot change materialized view %q", d.Name)
@@ -121,8 +123,11 @@ func notUpdatable(q parser.Query) string {
 func (b *binder) updatable(s *space, use *relationUse, tag Tag) (*targetView, error) {
 	v, words := use.relation.(*catalog.View), verbs[tag]
 	refuse := func(why string) error {
-		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot %s view %q", words.verb, v.Name).WithDetail("%s", why).
-			WithHint("To enable %s the view, provide an INSTEAD OF %s trigger or an unconditional ON %s DO INSTEAD rule.", words.gerund, words.command, words.command)
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot %s view %q", words.verb, v.Name).
+			WithDetail("%s", why).
+			WithHint(
+				"To enable %s the view, provide an INSTEAD OF %s trigger or an unconditional ON %s DO INSTEAD rule.",
+				words.gerund, words.command, words.command)
 	}
 	if b.viewDepth >= maxViewDepth {
 		return nil, pgerror.Newf(pgerror.StatementTooComplex, "views are nested too deeply at view %q", v.Name)
@@ -214,7 +219,9 @@ func (b *binder) updatable(s *space, use *relationUse, tag Tag) (*targetView, er
 				}
 			}
 			out.base = append(out.base, of)
-			out.relation.columns = append(out.relation.columns, relationColumn{name: v.Columns[len(out.base)-1].Name, value: c.value})
+			out.relation.columns = append(out.relation.columns, relationColumn{
+				name: v.Columns[len(out.base)-1].Name, value: c.value,
+			})
 		}
 	}
 	if !slices.ContainsFunc(out.base, func(c *catalog.Column) bool { return c != nil }) && tag != TagDelete {
@@ -245,7 +252,8 @@ func (b *binder) updatable(s *space, use *relationUse, tag Tag) (*targetView, er
 func (v *targetView) column(b *binder, c parser.InsertColumn, tag Tag) (*catalog.Column, error) {
 	i := slices.IndexFunc(v.relation.columns, func(o relationColumn) bool { return o.name == c.Name && !o.hidden })
 	if i < 0 {
-		return nil, b.fail(c.Position, pgerror.UndefinedColumn, "column %q of relation %q does not exist", c.Name, v.view.Name)
+		return nil, b.fail(c.Position, pgerror.UndefinedColumn, "column %q of relation %q does not exist",
+			c.Name, v.view.Name)
 	}
 	if v.base[i] == nil {
 		return nil, v.fixed(c.Name, tag)
@@ -255,7 +263,8 @@ func (v *targetView) column(b *binder, c parser.InsertColumn, tag Tag) (*catalog
 
 // fixed is the error for a column that is an expression.
 func (v *targetView) fixed(column string, tag Tag) error {
-	return pgerror.Newf(pgerror.FeatureNotSupported, "cannot %s column %q of view %q", verbs[tag].verb, column, v.view.Name).
+	return pgerror.Newf(pgerror.FeatureNotSupported, "cannot %s column %q of view %q", verbs[tag].verb,
+		column, v.view.Name).
 		WithDetail("View columns that are not columns of their base relation are not updatable.")
 }
 
@@ -333,7 +342,9 @@ func (v *targetView) checksOf(b *binder, row []TableColumn) []Check {
 	var out []Check
 	for _, k := range v.checks {
 		// The row must be in the view: unknown is not enough.
-		out = append(out, Check{Name: k.Name, View: true, Expr: &IsTruth{Argument: v.over(b, k.Expr, row), Value: True}})
+		out = append(out, Check{
+			Name: k.Name, View: true, Expr: &IsTruth{Argument: v.over(b, k.Expr, row), Value: True},
+		})
 	}
 	return out
 }

@@ -212,7 +212,9 @@ func (b *binder) showNewRow(s *space, scan *Scan, row []TableColumn) {
 }
 
 // assignments binds SET of UPDATE and ON CONFLICT DO UPDATE.
-func (b *binder) assignments(s *space, t *catalog.Table, old []TableColumn, list []parser.Assignment, how storage) ([]ColumnValue, error) {
+func (b *binder) assignments(
+	s *space, t *catalog.Table, old []TableColumn, list []parser.Assignment, how storage,
+) ([]ColumnValue, error) {
 	if how.lenient {
 		return b.assignInOrder(s, t, old, list, how)
 	}
@@ -308,7 +310,8 @@ func mayBeUpdated(c *catalog.Column) error {
 		detail = "Column %q is an identity column defined as GENERATED ALWAYS."
 	}
 	if detail != "" {
-		return pgerror.Newf(pgerror.GeneratedAlways, "column %q can only be updated to DEFAULT", c.Name).WithDetail(detail, c.Name)
+		return pgerror.Newf(pgerror.GeneratedAlways, "column %q can only be updated to DEFAULT", c.Name).
+			WithDetail(detail, c.Name)
 	}
 	return nil
 }
@@ -326,7 +329,10 @@ func (b *binder) expressionOverTarget(s *space, t *catalog.Table, c *catalog.Col
 }
 
 // assignRow is (a, b) = (SELECT …) and = ROW(x.*).
-func (b *binder) assignRow(s *space, t *catalog.Table, a *parser.Assignment, add func(parser.InsertColumn, *catalog.Column, Scalar, parser.Position) error) (err error) {
+func (b *binder) assignRow(
+	s *space, t *catalog.Table, a *parser.Assignment,
+	add func(parser.InsertColumn, *catalog.Column, Scalar, parser.Position) error,
+) (err error) {
 	var values []Scalar
 	at := leftmost(a.Value)
 	switch e := a.Value.(type) {
@@ -344,7 +350,8 @@ func (b *binder) assignRow(s *space, t *catalog.Table, a *parser.Assignment, add
 			values = append(values, &Field{Row: row, Index: i, T: f.Type})
 		}
 	default:
-		return b.fail(at, pgerror.FeatureNotSupported, "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression")
+		return b.fail(at, pgerror.FeatureNotSupported,
+			"source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression")
 	}
 	if len(values) != len(a.Columns) {
 		return b.fail(at, pgerror.Syntax, "number of columns does not match number of values")
@@ -425,7 +432,9 @@ func (b *binder) buildCopyFrom(
 		}
 		x.columns = append(x.columns, column)
 	}
-	x.columns = slices.DeleteFunc(slices.Clone(x.columns), func(c *catalog.Column) bool { return len(columns) == 0 && c.Generated != "" })
+	x.columns = slices.DeleteFunc(slices.Clone(x.columns), func(c *catalog.Column) bool {
+		return len(columns) == 0 && c.Generated != ""
+	})
 	for _, column := range x.columns {
 		if column.Generated != "" {
 			return nil, pgerror.Newf(pgerror.InvalidColumnReference, "column %q is a generated column", column.Name).
@@ -495,14 +504,19 @@ func (b *binder) bindTableExpression(
 		for i := range table.Columns {
 			column := &table.Columns[i]
 			// Ids of the plan and of the catalog are the same here.
-			id := b.newColumn(column.Name, column.Type, columnLabel{space: s, relation: table.Name, column: column.Name})
+			id := b.newColumn(column.Name, column.Type, columnLabel{
+				space: s, relation: table.Name, column: column.Name,
+			})
 			if !column.Dropped && column.Computed == "" {
-				r.columns = append(r.columns, relationColumn{name: column.Name, value: b.variable(id), hidden: column.Hidden})
+				r.columns = append(r.columns, relationColumn{
+					name: column.Name, value: b.variable(id), hidden: column.Hidden,
+				})
 			}
 		}
 		s.relations = []*relation{r}
 	} else if r := firstColumn(e); r != nil {
-		return nil, nil, b.fail(r.Position, pgerror.FeatureNotSupported, "cannot use column reference in DEFAULT expression")
+		return nil, nil, b.fail(r.Position, pgerror.FeatureNotSupported,
+			"cannot use column reference in DEFAULT expression")
 	}
 	v, err := b.scalar(s, e)
 	if err != nil {
@@ -544,7 +558,8 @@ func (b *binder) coerceTableExpression(v Scalar, want *types.T, at parser.Positi
 	}
 	r, ok, err := b.coerce(v, want, types.AssignmentCast, at)
 	if err == nil && !ok {
-		err = b.fail(at, pgerror.DatatypeMismatch, "default expression is of type %s but the column is of type %s", v.Type().String(), want.String()).
+		err = b.fail(at, pgerror.DatatypeMismatch, "default expression is of type %s but the column is of type %s",
+			v.Type().String(), want.String()).
 			WithHint("You will need to rewrite or cast the expression.")
 	}
 	return r, err

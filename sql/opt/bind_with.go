@@ -113,7 +113,8 @@ func (b *binder) withTables(s *space, w *parser.With, body func() (*query, error
 	for _, t := range clause.tables {
 		node.Tables = append(node.Tables, t.table)
 		// What is read once and has no effects is computed where it is read.
-		t.table.inline = t.references == 1 && !t.writes && t.parsed.Materialized != parser.MaterializeAlways && !nodeIsVolatile(t.table.Query)
+		t.table.inline = t.references == 1 && !t.writes && t.parsed.Materialized != parser.MaterializeAlways &&
+			!nodeIsVolatile(t.table.Query)
 		t.table.unused = t.references == 0 && !t.writes
 	}
 	q.node = node
@@ -162,7 +163,8 @@ func (b *binder) bindCommon(t *boundTable) error {
 		if b.common == t || b.common.with != t.with {
 			return nil
 		}
-		return b.fail(t.parsed.Position, pgerror.FeatureNotSupported, "mutual recursion between WITH items is not implemented")
+		return b.fail(t.parsed.Position, pgerror.FeatureNotSupported,
+			"mutual recursion between WITH items is not implemented")
 	}
 	outer := b.common
 	b.common, t.state = t, bindingUnderWay
@@ -199,7 +201,8 @@ func (b *binder) commonTable(s *space, bound *boundTable) error {
 	switch x := t.Query.(type) {
 	case *parser.Insert, *parser.Update, *parser.Delete:
 		if !s.top {
-			return b.fail(t.Position, pgerror.FeatureNotSupported, "WITH clause containing a data-modifying statement must be at the top level")
+			return b.fail(t.Position, pgerror.FeatureNotSupported,
+				"WITH clause containing a data-modifying statement must be at the top level")
 		}
 		bound.writes = true
 		q, err = b.modify(inner, x)
@@ -242,7 +245,8 @@ func (b *binder) modify(s *space, e parser.Node) (*query, error) {
 
 func (b *binder) nameColumns(q *query, t *parser.CommonTable) error {
 	if len(t.Columns) > len(q.columns) {
-		return b.fail(t.Position, pgerror.InvalidColumnReference, "WITH query %q has %d columns available but %d columns specified", t.Name, len(q.columns), len(t.Columns))
+		return b.fail(t.Position, pgerror.InvalidColumnReference,
+			"WITH query %q has %d columns available but %d columns specified", t.Name, len(q.columns), len(t.Columns))
 	}
 	for i, name := range t.Columns {
 		q.columns[i].name = name
@@ -316,13 +320,16 @@ func (b *binder) recursiveTerms(s *space, union *parser.SetOperation, bound *bou
 		return b.queryTail(s, &union.Tail, q)
 	}
 	if len(union.OrderBy) > 0 {
-		return nil, b.fail(leftmost(union.OrderBy[0].Expression), pgerror.FeatureNotSupported, "ORDER BY in a recursive query is not implemented")
+		return nil, b.fail(leftmost(union.OrderBy[0].Expression), pgerror.FeatureNotSupported,
+			"ORDER BY in a recursive query is not implemented")
 	}
 	if union.Offset != nil {
-		return nil, b.fail(leftmost(union.Offset), pgerror.FeatureNotSupported, "OFFSET in a recursive query is not implemented")
+		return nil, b.fail(leftmost(union.Offset), pgerror.FeatureNotSupported,
+			"OFFSET in a recursive query is not implemented")
 	}
 	if union.Limit != nil {
-		return nil, b.fail(leftmost(union.Limit), pgerror.FeatureNotSupported, "LIMIT in a recursive query is not implemented")
+		return nil, b.fail(leftmost(union.Limit), pgerror.FeatureNotSupported,
+			"LIMIT in a recursive query is not implemented")
 	}
 	if len(union.Locks) > 0 {
 		return nil, pgerror.New(pgerror.FeatureNotSupported, "FOR UPDATE/SHARE in a recursive query is not implemented")
@@ -330,7 +337,9 @@ func (b *binder) recursiveTerms(s *space, union *parser.SetOperation, bound *bou
 	return b.recursiveUnion(union, bound, left, right, ts)
 }
 
-func (b *binder) recursiveUnion(union *parser.SetOperation, bound *boundTable, left, right *query, ts []*types.T) (*query, error) {
+func (b *binder) recursiveUnion(
+	union *parser.SetOperation, bound *boundTable, left, right *query, ts []*types.T,
+) (*query, error) {
 	if len(left.columns) != len(right.columns) {
 		return nil, b.fail(parser.NoPosition, pgerror.Syntax, "each UNION query must have the same number of columns")
 	}
@@ -349,8 +358,10 @@ func (b *binder) recursiveUnion(union *parser.SetOperation, bound *boundTable, l
 			return nil, b.positioned(err, r.position)
 		}
 		if t.OID != ts[i].OID || t.Typmod != ts[i].Typmod {
-			return nil, b.fail(l.position, pgerror.DatatypeMismatch, "recursive query %q column %d has type %s in non-recursive term but type %s overall",
-				bound.parsed.Name, i+1, ts[i].String(), t.String()).WithHint("Cast the output of the non-recursive term to the correct type.")
+			return nil, b.fail(l.position, pgerror.DatatypeMismatch,
+				"recursive query %q column %d has type %s in non-recursive term but type %s overall", bound.parsed.Name,
+				i+1, ts[i].String(), t.String()).
+				WithHint("Cast the output of the non-recursive term to the correct type.")
 		}
 		if overall := b.overridingCollation(ts[i], r); overall != nil && !union.Lenient {
 			return nil, b.fail(l.position, pgerror.CollationMismatch,
@@ -384,14 +395,17 @@ func (b *binder) recursiveUnion(union *parser.SetOperation, bound *boundTable, l
 func (b *binder) overridingCollation(initial *types.T, step *queryColumn) *types.Collation {
 	c := b.typeOf(step.id).Collation
 	explicit := step.value != nil && step.value.Type().ExplicitCollation
-	if c != initial.Collation && (initial.Collation == nil && c.IsLinguistic() || initial.Collation != nil && explicit) {
+	if c != initial.Collation &&
+		(initial.Collation == nil && c.IsLinguistic() || initial.Collation != nil && explicit) {
 		return c
 	}
 	return nil
 }
 
 // commonReference reads a table of WITH.
-func (b *binder) commonReference(s *space, t *boundTable, e *parser.TableReference, name string) (Node, []*relation, error) {
+func (b *binder) commonReference(
+	s *space, t *boundTable, e *parser.TableReference, name string,
+) (Node, []*relation, error) {
 	fresh := func() *query {
 		q := &query{}
 		for _, c := range t.columns {
@@ -410,29 +424,36 @@ func (b *binder) commonReference(s *space, t *boundTable, e *parser.TableReferen
 	var q *query
 	switch t.recursive {
 	case outsideUnion:
-		return nil, nil, b.fail(t.parsed.Position, pgerror.InvalidRecursion, "recursive query %q does not have the form non-recursive-term UNION [ALL] recursive-term", t.parsed.Name)
+		return nil, nil, b.fail(t.parsed.Position, pgerror.InvalidRecursion,
+			"recursive query %q does not have the form non-recursive-term UNION [ALL] recursive-term", t.parsed.Name)
 	case inInitial:
-		return nil, nil, b.fail(e.Position, pgerror.InvalidRecursion, "recursive reference to query %q must not appear within its non-recursive term", t.parsed.Name)
+		return nil, nil, b.fail(e.Position, pgerror.InvalidRecursion,
+			"recursive reference to query %q must not appear within its non-recursive term", t.parsed.Name)
 	case inStep:
 		if t.referenced && b.around.subqueries == t.around.subqueries {
-			return nil, nil, b.fail(e.Position, pgerror.InvalidRecursion, "recursive reference to query %q must not appear more than once", t.parsed.Name)
+			return nil, nil, b.fail(e.Position, pgerror.InvalidRecursion,
+				"recursive reference to query %q must not appear more than once", t.parsed.Name)
 		}
 		if within := b.around.since(t.around); within != "" {
-			return nil, nil, b.fail(e.Position, pgerror.InvalidRecursion, "recursive reference to query %q must not appear within %s", t.parsed.Name, within)
+			return nil, nil, b.fail(e.Position, pgerror.InvalidRecursion,
+				"recursive reference to query %q must not appear within %s", t.parsed.Name, within)
 		}
 		t.referenced = true
 		q = fresh()
 		q.node = &WorkScan{Work: t.work, Columns: ids(q)}
 	default:
 		if t.writes && len(t.columns) == 0 {
-			return nil, nil, b.fail(e.Position, pgerror.FeatureNotSupported, "WITH query %q does not have a RETURNING clause", t.parsed.Name)
+			return nil, nil, b.fail(e.Position, pgerror.FeatureNotSupported,
+				"WITH query %q does not have a RETURNING clause", t.parsed.Name)
 		}
 		t.references++
 		if body, ok := t.parsed.Query.(parser.Query); ok && t.parsed.Materialized == parser.MaterializeNever &&
 			t.references > 1 && !isRecursive(t.table.Query) &&
 			!nodeIsVolatile(t.table.Query) {
 			var err error
-			if q, err = b.query(&space{parent: t.space.parent, common: t.scope, place: placeSelect}, body, queryOptions{}); err != nil {
+			if q, err = b.query(
+				&space{parent: t.space.parent, common: t.scope, place: placeSelect}, body, queryOptions{},
+			); err != nil {
 				return nil, nil, err
 			}
 			if err := b.nameColumns(q, t.parsed); err != nil {

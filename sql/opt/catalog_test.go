@@ -23,7 +23,10 @@ type testCatalog struct {
 }
 
 func newTestCatalog() *testCatalog {
-	return &testCatalog{relations: map[string]catalog.Relation{}, analyzed: map[catalog.ID]*statistics.Table{}, next: catalog.FirstUserID}
+	return &testCatalog{
+		relations: map[string]catalog.Relation{}, analyzed: map[catalog.ID]*statistics.Table{},
+		next: catalog.FirstUserID,
+	}
 }
 
 var publicSchema = &catalog.Schema{Header: catalog.Header{ID: catalog.PublicSchemaID, Name: "public"}}
@@ -101,7 +104,10 @@ func parseTestExpression(text string) (parser.Expression, error) {
 }
 
 func (c *testCatalog) context(text string) *Context {
-	return &Context{Ctx: context.Background(), Resolver: c, Types: &types.Context{}, StoredGrammar: postgres.Grammar, ParseExpression: parseTestExpression, Text: text, Disabled: c.disabled}
+	return &Context{
+		Ctx: context.Background(), Resolver: c, Types: &types.Context{}, StoredGrammar: postgres.Grammar,
+		ParseExpression: parseTestExpression, Text: text, Disabled: c.disabled,
+	}
 }
 
 // expressionText finds the text of a default or check: tests write them last in
@@ -140,7 +146,9 @@ func (c *testCatalog) define(text string) error {
 			ix := catalog.Index{ID: t.NextIndex, Name: x.Name, Unique: x.Unique}
 			t.NextIndex++
 			for _, e := range x.Elements {
-				ix.Columns = append(ix.Columns, catalog.IndexColumn{Column: t.ColumnNamed(e.Column).ID, Descending: e.Descending, NullsFirst: e.Descending})
+				ix.Columns = append(ix.Columns, catalog.IndexColumn{
+					Column: t.ColumnNamed(e.Column).ID, Descending: e.Descending, NullsFirst: e.Descending,
+				})
 			}
 			for _, n := range x.Including {
 				ix.Stored = append(ix.Stored, t.ColumnNamed(n).ID)
@@ -156,10 +164,14 @@ func (c *testCatalog) define(text string) error {
 			if err != nil {
 				return err
 			}
-			v := &catalog.View{Header: catalog.Header{ID: c.next, Name: x.Name.Name}, Query: stored, Schema: catalog.PublicSchemaID}
+			v := &catalog.View{
+				Header: catalog.Header{ID: c.next, Name: x.Name.Name}, Query: stored, Schema: catalog.PublicSchemaID,
+			}
 			c.next++
 			for i, k := range q.columns {
-				v.Columns = append(v.Columns, catalog.Column{ID: catalog.ColumnID(i + 1), Name: k.name, Type: b.typeOf(k.id)})
+				v.Columns = append(v.Columns, catalog.Column{
+					ID: catalog.ColumnID(i + 1), Name: k.name, Type: b.typeOf(k.id),
+				})
 			}
 			c.relations[x.Name.Name] = v
 		default:
@@ -170,7 +182,9 @@ func (c *testCatalog) define(text string) error {
 }
 
 func (c *testCatalog) createTable(text string, x *parser.CreateTable) error {
-	t := &catalog.Table{Header: catalog.Header{ID: c.next, Name: x.Name.Name}, Schema: catalog.PublicSchemaID, NextIndex: 2}
+	t := &catalog.Table{
+		Header: catalog.Header{ID: c.next, Name: x.Name.Name}, Schema: catalog.PublicSchemaID, NextIndex: 2,
+	}
 	c.next++
 	t.Primary = catalog.Index{ID: 1, Name: x.Name.Name + "_pkey", Unique: true, Encoding: catalog.PrimaryEncoding}
 	primary := func(names ...string) {
@@ -182,7 +196,10 @@ func (c *testCatalog) createTable(text string, x *parser.CreateTable) error {
 		}
 	}
 	unique := func(names ...string) {
-		ix := catalog.Index{ID: t.NextIndex, Name: x.Name.Name + "_" + strings.Join(names, "_") + "_key", Unique: true, Constraint: true}
+		ix := catalog.Index{
+			ID: t.NextIndex, Name: x.Name.Name + "_" + strings.Join(names, "_") + "_key", Unique: true,
+			Constraint: true,
+		}
 		t.NextIndex++
 		for _, n := range names {
 			ix.Columns = append(ix.Columns, catalog.IndexColumn{Column: t.ColumnNamed(n).ID})
@@ -230,7 +247,9 @@ func (c *testCatalog) createTable(text string, x *parser.CreateTable) error {
 				}
 				column.Default = "random()::int"
 			case parser.Check:
-				t.Checks = append(t.Checks, catalog.Check{Name: t.Name + "_" + d.Name + "_check", Expr: expressionText(text, k.Position)})
+				t.Checks = append(t.Checks, catalog.Check{
+					Name: t.Name + "_" + d.Name + "_check", Expr: expressionText(text, k.Position),
+				})
 			}
 		}
 	}
@@ -246,7 +265,10 @@ func (c *testCatalog) createTable(text string, x *parser.CreateTable) error {
 	}
 	if len(t.Primary.Columns) == 0 {
 		id := catalog.ColumnID(len(t.Columns) + 1)
-		t.Columns = append(t.Columns, catalog.Column{ID: id, Name: catalog.HiddenRowIDColumnName, Type: types.Int8, Hidden: true, NotNull: true, Default: "(random() * 1000000)::bigint"})
+		t.Columns = append(t.Columns, catalog.Column{
+			ID: id, Name: catalog.HiddenRowIDColumnName, Type: types.Int8, Hidden: true, NotNull: true,
+			Default: "(random() * 1000000)::bigint",
+		})
 		t.Primary.Columns = []catalog.IndexColumn{{Column: id}}
 	}
 	c.relations[t.Name] = t

@@ -74,7 +74,8 @@ func IsBareCall(s Scalar) bool {
 // doesn't read all that is needed.
 func (o *optimizer) computedColumn(scan *Scan, id catalog.ColumnID) Scalar {
 	column := scan.Table.Column(id)
-	if column == nil || slices.ContainsFunc(column.Uses, func(c catalog.ColumnID) bool { return columnOf(scan.Columns, c) == 0 }) {
+	if column == nil ||
+		slices.ContainsFunc(column.Uses, func(c catalog.ColumnID) bool { return columnOf(scan.Columns, c) == 0 }) {
 		return nil
 	}
 	v, err := o.expressionOver(scan.Table, column.Computed, scan.Columns, "index expressions")
@@ -262,7 +263,9 @@ func (o *optimizer) comparisonImplied(predicate, c Scalar) bool {
 
 // coversConflict reports whether a unique index is what the elements and the condition
 // of ON CONFLICT mean. row has the plan's ids of the table's columns.
-func (x *insertion) coversConflict(ix *catalog.Index, columns []catalog.ColumnID, expressions []Scalar, where Scalar, row []TableColumn) (bool, error) {
+func (x *insertion) coversConflict(
+	ix *catalog.Index, columns []catalog.ColumnID, expressions []Scalar, where Scalar, row []TableColumn,
+) (bool, error) {
 	b, t := x.b, x.table
 	var own []Scalar
 	plain := 0

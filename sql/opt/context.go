@@ -68,7 +68,9 @@ func Build(c *Context, statement parser.Node) (*Plan, error) {
 
 // BuildCopyFrom plans COPY table (columns) FROM: an Insert over an Input that
 // has the columns in the order given (all visible ones if there are none). where may be nil.
-func BuildCopyFrom(c *Context, table *catalog.Table, columns []catalog.ColumnID, where parser.Expression) (*Plan, error) {
+func BuildCopyFrom(
+	c *Context, table *catalog.Table, columns []catalog.ColumnID, where parser.Expression,
+) (*Plan, error) {
 	return withBinder(c, func(b *binder) (*Plan, error) { return b.buildCopyFrom(table, columns, where) })
 }
 
@@ -78,7 +80,9 @@ func BuildCopyFrom(c *Context, table *catalog.Table, columns []catalog.ColumnID,
 // assignment cast, nil for any. what is how PostgreSQL names the place in errors:
 // "DEFAULT expressions", "check constraints", "column generation expressions",
 // "index expressions". Defaults (of a nil table as well) see no columns.
-func BindTableExpression(c *Context, table *catalog.Table, expression parser.Expression, want *types.T, what string) (Scalar, []catalog.ColumnID, error) {
+func BindTableExpression(
+	c *Context, table *catalog.Table, expression parser.Expression, want *types.T, what string,
+) (Scalar, []catalog.ColumnID, error) {
 	var used []catalog.ColumnID
 	s, err := withBinder(c, func(b *binder) (s Scalar, err error) {
 		s, used, err = b.bindTableExpression(table, expression, want, what)

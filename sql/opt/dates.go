@@ -12,7 +12,8 @@ import (
 //	day < date '2026-01-01' + interval '1 month'   →   day < date '2026-02-01'
 func (o *optimizer) compareDates(c Scalar) Scalar {
 	call, ok := c.(*Call)
-	if !ok || len(call.Arguments) != 2 || !call.Function.IsOperator() || !slices.Contains([]string{"=", "<>", "<", "<=", ">", ">="}, call.Function.Name) {
+	if !ok || len(call.Arguments) != 2 || !call.Function.IsOperator() ||
+		!slices.Contains([]string{"=", "<>", "<", "<=", ">", ">="}, call.Function.Name) {
 		return c
 	}
 	for side, argument := range call.Arguments {
@@ -22,7 +23,8 @@ func (o *optimizer) compareDates(c Scalar) Scalar {
 		}
 		day := o.castConstant(moment, types.Date)
 		f, err := types.ResolveOperator(call.Function.Name, types.Date, types.Date)
-		if midnight := o.castConstant(day, moment.T); err == nil && !midnight.Value.Null && midnight.Value.I == moment.Value.I {
+		if midnight := o.castConstant(day, moment.T); err == nil && !midnight.Value.Null &&
+			midnight.Value.I == moment.Value.I {
 			dates := *call
 			dates.Function, dates.Arguments = f, slices.Clone(call.Arguments)
 			dates.Arguments[side] = day

@@ -76,14 +76,16 @@ type tracedRelation struct {
 }
 
 func newTrace() *trace {
-	return &trace{names: map[*Variable]columnName{}, items: map[parser.TableExpression]*relation{},
+	return &trace{
+		names: map[*Variable]columnName{}, items: map[parser.TableExpression]*relation{},
 		owners: map[ColumnID]*relation{}, merged: map[*Coalesce]mergedColumn{}, rows: map[*parser.Values][][]Scalar{},
-		positions: map[parser.Expression]int{},
-		scalars:   map[parser.Expression]Scalar{}, calls: map[ColumnID]*parser.Call{},
-		subqueries: map[*Subquery]*parser.Subquery{},
-		selects:    map[*parser.Select]*tracedSelect{}, aggregates: map[ColumnID]*aggregateCall{}, windows: map[ColumnID]*windowCall{}, groupings: map[ColumnID]*groupingCall{},
-		sets: map[ColumnID]SetItem{}, relations: map[parser.TableExpression]tracedRelation{},
-		outputs: map[parser.TableExpression][]string{}, rowTypes: map[*relation][]*types.T{}}
+		positions: map[parser.Expression]int{}, scalars: map[parser.Expression]Scalar{},
+		calls: map[ColumnID]*parser.Call{}, subqueries: map[*Subquery]*parser.Subquery{},
+		selects: map[*parser.Select]*tracedSelect{}, aggregates: map[ColumnID]*aggregateCall{},
+		windows: map[ColumnID]*windowCall{}, groupings: map[ColumnID]*groupingCall{}, sets: map[ColumnID]SetItem{},
+		relations: map[parser.TableExpression]tracedRelation{}, outputs: map[parser.TableExpression][]string{},
+		rowTypes: map[*relation][]*types.T{},
+	}
 }
 
 // recordOutputs keeps the column names of an item of FROM. t may be nil.
@@ -332,7 +334,10 @@ func (p *queryPrinter) with(w *parser.With) {
 // tracks prints SEARCH and CYCLE.
 func (p *queryPrinter) tracks(t *parser.CommonTable) {
 	if s := t.Search; s != nil {
-		p.text(map[bool]string{false: " SEARCH DEPTH FIRST BY ", true: " SEARCH BREADTH FIRST BY "}[s.Breadth] + quoteAll(s.Columns) + " SET " + types.QuoteIdentifier(s.Sequence))
+		p.text(
+			map[bool]string{false: " SEARCH DEPTH FIRST BY ", true: " SEARCH BREADTH FIRST BY "}[s.Breadth] +
+				quoteAll(s.Columns) + " SET " + types.QuoteIdentifier(s.Sequence),
+		)
 	}
 	if c := t.Cycle; c != nil {
 		p.text(" CYCLE " + quoteAll(c.Columns) + " SET " + types.QuoteIdentifier(c.Mark))

@@ -136,7 +136,8 @@ func (t *trace) referencesTo(relation catalog.ID) iter.Seq2[*parser.TableReferen
 // joinsOn reports whether an item of FROM is part of a NATURAL or USING join on a column name.
 func (t *trace) joinsOn(item parser.TableExpression, name string) bool {
 	return slices.ContainsFunc(t.joins, func(j *parser.Join) bool {
-		return (slices.Contains(j.Using, name) || slices.Contains(t.relations[j].columns, name)) && joinContains(j, item)
+		return (slices.Contains(j.Using, name) || slices.Contains(t.relations[j].columns, name)) &&
+			joinContains(j, item)
 	})
 }
 

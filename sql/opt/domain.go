@@ -15,7 +15,8 @@ func (b *binder) asDomain(v Scalar, t *types.T) (Scalar, error) {
 	if !t.HasDomain() {
 		return v, nil
 	}
-	if x, ok := v.(*Variable); ok && catalog.StoredTypeOf(x.T) == catalog.StoredTypeOf(t) && int(x.ID) <= len(b.metadata) && b.metadata[x.ID-1].Table != 0 {
+	if x, ok := v.(*Variable); ok && catalog.StoredTypeOf(x.T) == catalog.StoredTypeOf(t) &&
+		int(x.ID) <= len(b.metadata) && b.metadata[x.ID-1].Table != 0 {
 		return v, nil // it was checked when it was stored
 	}
 	return b.domainValue(v, t)

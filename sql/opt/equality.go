@@ -98,7 +98,9 @@ func (o *optimizer) closeEqualities(all []Scalar) (closed, implied []Scalar) {
 			order = append(order, class)
 		}
 		for i, v := range []*Variable{e.left, e.right} {
-			if !slices.ContainsFunc(members[class], func(s Scalar) bool { return stripText(s).(*Variable).ID == v.ID }) {
+			if !slices.ContainsFunc(members[class], func(s Scalar) bool {
+				return stripText(s).(*Variable).ID == v.ID
+			}) {
 				members[class] = append(members[class], e.call.Arguments[i])
 			}
 		}
@@ -111,12 +113,19 @@ func (o *optimizer) closeEqualities(all []Scalar) (closed, implied []Scalar) {
 			id := stripText(a).(*Variable).ID
 			if k != nil && !fixed.has(id) && a.Type().OID == k.call.Arguments[0].Type().OID {
 				fixed.add(id)
-				closed = append(closed, &Call{Function: k.call.Function, Arguments: []Scalar{a, k.call.Arguments[1]}, Operator: "="})
+				closed = append(closed, &Call{
+					Function: k.call.Function, Arguments: []Scalar{a, k.call.Arguments[1]}, Operator: "=",
+				})
 			}
 			for _, b := range list[i+1:] {
 				other := stripText(b).(*Variable).ID
 				if k == nil && len(list) <= maxClass && !joined[[2]ColumnID{min(id, other), max(id, other)}] {
-					closed = append(closed, &Call{Function: pairs[slices.IndexFunc(pairs, func(e *equality) bool { return classes.same(e.left.ID, id) })].call.Function, Arguments: []Scalar{a, b}, Operator: "="})
+					closed = append(closed,
+						&Call{
+							Function: pairs[slices.IndexFunc(pairs,
+								func(e *equality) bool { return classes.same(e.left.ID, id) })].call.Function,
+							Arguments: []Scalar{a, b}, Operator: "=",
+						})
 				}
 			}
 		}

@@ -107,7 +107,10 @@ func (o *optimizer) distinctOf(id ColumnID) float64 {
 func (o *optimizer) distinctTogether(t *catalog.Table, columns []catalog.ColumnID) (distinct float64, exact bool) {
 	rows := o.tableRows(t)
 	for _, ix := range readableIndexes(t) {
-		if ix.Unique && !slices.ContainsFunc(ix.Columns, func(k catalog.IndexColumn) bool { return !slices.Contains(columns, k.Column) }) {
+		if ix.Unique &&
+			!slices.ContainsFunc(ix.Columns, func(k catalog.IndexColumn) bool {
+				return !slices.Contains(columns, k.Column)
+			}) {
 			return math.Max(1, rows), true
 		}
 	}
@@ -152,7 +155,10 @@ func (o *optimizer) restrict(c Scalar) *restriction {
 	if k == nil || isPattern(c) && !isPrefix(c) {
 		return nil
 	}
-	r := &restriction{column: k.column, equal: k.equal, null: k.null, prefix: isPattern(c), listed: k.low == nil && k.high == nil && !k.null}
+	r := &restriction{
+		column: k.column, equal: k.equal, null: k.null, prefix: isPattern(c),
+		listed: k.low == nil && k.high == nil && !k.null,
+	}
 	if k.low != nil {
 		r.low = []*Bound{k.low}
 	}
@@ -249,11 +255,14 @@ func (o *optimizer) commonShare(list []*restriction) (share float64, rest []*res
 		}
 		covered := func(r *restriction) bool {
 			m := &o.metadata[r.column-1]
-			return o.statistics[m.Table] == s && slices.Contains(g.Columns, uint32(m.Attribute)) && o.known(r.column) != nil && o.isForeseen(r)
+			return o.statistics[m.Table] == s && slices.Contains(g.Columns, uint32(m.Attribute)) &&
+				o.known(r.column) != nil && o.isForeseen(r)
 		}
 		rest := slices.DeleteFunc(slices.Clone(list), covered)
 		if len(list)-len(rest) > 1 {
-			return o.combinedShare(g, slices.DeleteFunc(slices.Clone(list), func(r *restriction) bool { return !covered(r) })), rest
+			return o.combinedShare(g, slices.DeleteFunc(slices.Clone(list), func(r *restriction) bool {
+				return !covered(r)
+			})), rest
 		}
 	}
 	return 1, list
@@ -266,7 +275,8 @@ func (o *optimizer) isForeseen(r *restriction) bool {
 		return !ok
 	}
 	bound := func(b *Bound) bool { return unknown(b.Value) }
-	return !slices.ContainsFunc(r.equal, unknown) && !slices.ContainsFunc(r.low, bound) && !slices.ContainsFunc(r.high, bound)
+	return !slices.ContainsFunc(r.equal, unknown) && !slices.ContainsFunc(r.low, bound) &&
+		!slices.ContainsFunc(r.high, bound)
 }
 
 // combinedShare adds up the frequent combinations that meet restrictions. What the columns
@@ -387,7 +397,9 @@ func (o *optimizer) dependence(t *catalog.Table, columns []catalog.ColumnID) flo
 			apart *= o.distinctValues(t, id, o.tableRows(t))
 		}
 		factor *= math.Max(1, apart/together)
-		columns = slices.DeleteFunc(slices.Clone(columns), func(id catalog.ColumnID) bool { return slices.Contains(group, id) })
+		columns = slices.DeleteFunc(slices.Clone(columns), func(id catalog.ColumnID) bool {
+			return slices.Contains(group, id)
+		})
 	}
 	return factor
 }
@@ -396,7 +408,8 @@ func (o *optimizer) dependence(t *catalog.Table, columns []catalog.ColumnID) flo
 func (o *optimizer) largestGroup(t *catalog.Table, columns []catalog.ColumnID) []catalog.ColumnID {
 	var best []catalog.ColumnID
 	consider := func(ids []catalog.ColumnID) {
-		if len(ids) > max(1, len(best)) && !slices.ContainsFunc(ids, func(id catalog.ColumnID) bool { return !slices.Contains(columns, id) }) {
+		if len(ids) > max(1, len(best)) &&
+			!slices.ContainsFunc(ids, func(id catalog.ColumnID) bool { return !slices.Contains(columns, id) }) {
 			best = ids
 		}
 	}

@@ -41,7 +41,8 @@ func (o *optimizer) foresee(s Scalar) Scalar {
 		}
 	case *Call:
 		f := e.Function
-		if f.Volatility != 's' || f.Eval == nil || f.Kind != types.ScalarFunction || !allConstant(e.Arguments) || !f.IsOperator() && !isClock(f.Name) {
+		if f.Volatility != 's' || f.Eval == nil || f.Kind != types.ScalarFunction || !allConstant(e.Arguments) ||
+			!f.IsOperator() && !isClock(f.Name) {
 			return x
 		}
 		args := make([]types.Datum, len(e.Arguments))

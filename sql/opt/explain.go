@@ -346,7 +346,8 @@ func (e *explainer) node(n Node) *explained {
 
 func canFilter(n Node) bool {
 	switch n.(type) {
-	case *Values, *Sort, *Limit, *SetOperation, *DistinctRows, *With, *LockRows, *RecursiveUnion, *Insert, *Update, *Delete:
+	case *Values, *Sort, *Limit, *SetOperation, *DistinctRows, *With, *LockRows, *RecursiveUnion, *Insert, *Update,
+		*Delete:
 		return false
 	}
 	return true
@@ -717,7 +718,8 @@ func (e *explainer) costs(x *explained) string {
 	var b strings.Builder
 	if e.o.Costs && x.node != nil {
 		est := x.node.Estimated()
-		fmt.Fprintf(&b, "  (cost=%.2f..%.2f rows=%.0f width=%d)", est.Startup, est.Cost, max(est.Rows, 1), e.width(x.node))
+		fmt.Fprintf(&b, "  (cost=%.2f..%.2f rows=%.0f width=%d)", est.Startup, est.Cost, max(est.Rows, 1),
+			e.width(x.node))
 	}
 	if !e.o.Analyze {
 		return b.String()
@@ -728,7 +730,8 @@ func (e *explainer) costs(x *explained) string {
 		return b.String()
 	}
 	if e.o.Timing {
-		fmt.Fprintf(&b, " (actual time=%s..%s rows=%d loops=%d)", milliseconds(s.Startup), milliseconds(s.Total/time.Duration(s.Loops)), s.Rows/s.Loops, s.Loops)
+		fmt.Fprintf(&b, " (actual time=%s..%s rows=%d loops=%d)", milliseconds(s.Startup),
+			milliseconds(s.Total/time.Duration(s.Loops)), s.Rows/s.Loops, s.Loops)
 	} else {
 		fmt.Fprintf(&b, " (actual rows=%d loops=%d)", s.Rows/s.Loops, s.Loops)
 	}

@@ -18,7 +18,8 @@ func mayFail(s Scalar) bool {
 		case *Call:
 			return callMayFail(e)
 		case *Cast:
-			return !e.Cast.Relabel && !isText(e.Cast.To) && !types.CanCast(e.Input.Type(), e.Cast.To, types.ImplicitCast)
+			return !e.Cast.Relabel && !isText(e.Cast.To) &&
+				!types.CanCast(e.Input.Type(), e.Cast.To, types.ImplicitCast)
 		case *Subquery:
 			return e.Kind == One // of several rows
 		case *DomainValue:
@@ -30,8 +31,8 @@ func mayFail(s Scalar) bool {
 
 func callMayFail(c *Call) bool {
 	switch c.Function.Name {
-	case "=", "<>", "<", "<=", ">", ">=", "+", "-", "*", "||", "~~", "!~~", "~~*", "!~~*", "->", "->>", "@>", "<@", "&&",
-		"lower", "upper", "length", "char_length", "btrim", "abs", "date_part", "extract", "date_trunc":
+	case "=", "<>", "<", "<=", ">", ">=", "+", "-", "*", "||", "~~", "!~~", "~~*", "!~~*", "->", "->>", "@>", "<@",
+		"&&", "lower", "upper", "length", "char_length", "btrim", "abs", "date_part", "extract", "date_trunc":
 		return false
 	case "/", "%":
 		divisor, ok := c.Arguments[len(c.Arguments)-1].(*Constant)

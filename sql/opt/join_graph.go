@@ -88,7 +88,9 @@ func (g *joinGraph) add(o *optimizer, n Node, room int) relationSet {
 			right = g.addRelation(o, x.Right)
 			left = g.add(o, x.Left, room-1)
 		}
-		g.connect(joinEdge{kind: x.Kind, nullAware: x.NullAware, conditions: g.conditions(o, x.On), left: left, right: right})
+		g.connect(joinEdge{
+			kind: x.Kind, nullAware: x.NullAware, conditions: g.conditions(o, x.On), left: left, right: right,
+		})
 		return left | right
 	case *joinGroup:
 		if fits || len(g.relations) == 0 {
@@ -122,7 +124,8 @@ func (g *joinGraph) conditions(o *optimizer, on []Scalar) []joinCondition {
 	for i, c := range on {
 		list[i].value = o.planScalar(c)
 		call, ok := c.(*Call)
-		if !ok || len(call.Arguments) != 2 || call.Function.Name != "=" || !call.Function.IsOperator() || !call.Function.Hashable || isVolatile(c) || HasSubquery(c) {
+		if !ok || len(call.Arguments) != 2 || call.Function.Name != "=" || !call.Function.IsOperator() ||
+			!call.Function.Hashable || isVolatile(c) || HasSubquery(c) {
 			continue
 		}
 		ofA, ofB := g.relationsOf(call.Arguments[0]), g.relationsOf(call.Arguments[1])
@@ -222,8 +225,12 @@ func (g *joinGraph) nextInput(x *joinGroup, sets, uses []relationSet, placed []b
 		if placed[i] {
 			continue
 		}
-		if slices.ContainsFunc(uses, func(u relationSet) bool { return u&set != 0 && u&done != 0 && u.within(done|set) }) ||
-			slices.ContainsFunc(x.links, func(l [2]int) bool { return l[0] == i && placed[l[1]] || l[1] == i && placed[l[0]] }) {
+		if slices.ContainsFunc(uses, func(u relationSet) bool {
+			return u&set != 0 && u&done != 0 && u.within(done|set)
+		}) ||
+			slices.ContainsFunc(x.links, func(l [2]int) bool {
+				return l[0] == i && placed[l[1]] || l[1] == i && placed[l[0]]
+			}) {
 			return i
 		}
 	}

@@ -11,7 +11,8 @@ import (
 // right side's table. That keeps the left side's order.
 func (o *optimizer) offerLookup(c *choice, g *group, p *joinPair) {
 	scan, ok := p.right.node.(*Scan)
-	if !ok || p.nullAware || p.kind == Right || p.kind == Full || scan.Lock.Strength != 0 || slices.ContainsFunc(p.on, HasSubquery) {
+	if !ok || p.nullAware || p.kind == Right || p.kind == Full || scan.Lock.Strength != 0 ||
+		slices.ContainsFunc(p.on, HasSubquery) {
 		return
 	}
 	if len(c.order) > 0 && p.left.hasKeys(c.order) {

@@ -255,7 +255,8 @@ func (o *optimizer) offerRestricted(c *choice, g *group, p *joinPair) {
 	right := o.best(matching, need)
 	if need.fraction < 1 {
 		e := right.Estimated()
-		right = costed(&Limit{Input: limitScan(right, 1), Count: &Constant{Value: types.Int(1), T: types.Int8}}, 1, e.Startup, need.costOf(e.Startup, e.Cost))
+		right = costed(&Limit{Input: limitScan(right, 1), Count: &Constant{Value: types.Int(1), T: types.Int8}}, 1,
+			e.Startup, need.costOf(e.Startup, e.Cost))
 	}
 	r := right.Estimated()
 	off := o.penalty(NestedLoops)

@@ -154,7 +154,8 @@ func (g *joinGraph) searchGreedily(o *optimizer) *group {
 					cost = math.Inf(1)
 					if n := g.pair(o, nil, a.group, b.group, a.set, b.set); n != nil {
 						joined[set] = n
-						cost = o.best(n, everything).Estimated().Cost + o.rowsOf(n) - o.best(a.group, everything).Estimated().Cost - o.best(b.group, everything).Estimated().Cost
+						cost = o.best(n, everything).Estimated().Cost + o.rowsOf(n) - o.best(a.group,
+							everything).Estimated().Cost - o.best(b.group, everything).Estimated().Cost
 					}
 					price[set] = cost
 				}

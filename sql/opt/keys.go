@@ -13,7 +13,9 @@ func (o *optimizer) isUnique(n Node, columns columnSet) bool {
 	switch x := n.(type) {
 	case *Scan:
 		fixed := addConstants(columns, x.Filter)
-		return slices.ContainsFunc(readableIndexes(x.Table), func(ix *catalog.Index) bool { return ix.Unique && scanHasKey(x, ix, fixed) })
+		return slices.ContainsFunc(readableIndexes(x.Table), func(ix *catalog.Index) bool {
+			return ix.Unique && scanHasKey(x, ix, fixed)
+		})
 	case *Filter:
 		return o.isUnique(x.Input, addConstants(columns, x.Conditions))
 	case *Sort:
@@ -121,7 +123,10 @@ func (o *optimizer) determines(n Node, columns columnSet, id ColumnID) bool {
 	switch x := n.(type) {
 	case *Scan:
 		fixed := addConstants(columns, x.Filter)
-		return columnOfID(x.Columns, id) && slices.ContainsFunc(readableIndexes(x.Table), func(ix *catalog.Index) bool { return ix.Unique && scanHasKey(x, ix, fixed) })
+		return columnOfID(x.Columns, id) &&
+			slices.ContainsFunc(readableIndexes(x.Table), func(ix *catalog.Index) bool {
+				return ix.Unique && scanHasKey(x, ix, fixed)
+			})
 	case *Project:
 		below := columns.clone()
 		for _, i := range x.Items {

@@ -198,7 +198,8 @@ func mapNode(n Node, input func(Node) Node, f func(Scalar) Scalar) Node {
 		items := make([]WindowItem, len(x.Functions))
 		for i, w := range x.Functions {
 			items[i] = w
-			items[i].Frame.Start.Offset, items[i].Frame.End.Offset = maybe(w.Frame.Start.Offset), maybe(w.Frame.End.Offset)
+			items[i].Frame.Start.Offset, items[i].Frame.End.Offset = maybe(
+				w.Frame.Start.Offset), maybe(w.Frame.End.Offset)
 			changed = changed || items[i].Frame != w.Frame
 		}
 		if changed || in != x.Input {

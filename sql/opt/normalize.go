@@ -147,7 +147,9 @@ func (o *optimizer) normalizeJoin(x *Join) Node {
 			on = append(on, c)
 		}
 	}
-	j := &Join{Kind: kind, Method: NestedLoop, Left: left, Right: right, On: on, Lateral: x.Lateral, NullAware: x.NullAware}
+	j := &Join{
+		Kind: kind, Method: NestedLoop, Left: left, Right: right, On: on, Lateral: x.Lateral, NullAware: x.NullAware,
+	}
 	if len(above) > 0 {
 		return o.normalizeFilter(&Filter{Input: j, Conditions: above})
 	}
@@ -244,7 +246,9 @@ func indexBeginsWith(n Node, id ColumnID) bool {
 	if s, ok := n.(*Scan); ok {
 		for _, c := range s.Columns {
 			if c.ID == id {
-				return slices.ContainsFunc(readableIndexes(s.Table), func(ix *catalog.Index) bool { return ix.Columns[0].Column == c.Column })
+				return slices.ContainsFunc(readableIndexes(s.Table), func(ix *catalog.Index) bool {
+					return ix.Columns[0].Column == c.Column
+				})
 			}
 		}
 		return false

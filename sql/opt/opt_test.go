@@ -70,8 +70,11 @@ func buildText(c *testCatalog, text string) (*Plan, error) {
 }
 
 // methodNames are as the settings that turn methods off name them.
-var methodNames = map[string]Methods{"seqscan": SequentialScans, "indexscan": IndexScans, "indexonlyscan": IndexOnlyScans, "bitmapscan": CombinedScans,
-	"hashjoin": HashJoins, "mergejoin": MergeJoins, "nestloop": NestedLoops, "sort": Sorts, "incremental_sort": IncrementalSorts, "hashagg": HashAggregates}
+var methodNames = map[string]Methods{
+	"seqscan": SequentialScans, "indexscan": IndexScans, "indexonlyscan": IndexOnlyScans, "bitmapscan": CombinedScans,
+	"hashjoin": HashJoins, "mergejoin": MergeJoins, "nestloop": NestedLoops, "sort": Sorts,
+	"incremental_sort": IncrementalSorts, "hashagg": HashAggregates,
+}
 
 func runCommand(c *testCatalog, d *datadriven.TestData) (string, error) {
 	switch d.Cmd {
@@ -134,7 +137,8 @@ func runCommand(c *testCatalog, d *datadriven.TestData) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		q, err := DeparseQuery(c.context(d.Input), statements[0].AST.(parser.Query), map[bool]QueryStyle{true: StoredQuery, false: PrettyQuery}[d.HasArg("qualify")])
+		q, err := DeparseQuery(c.context(d.Input), statements[0].AST.(parser.Query),
+			map[bool]QueryStyle{true: StoredQuery, false: PrettyQuery}[d.HasArg("qualify")])
 		return q + "\n", err
 	case "expression":
 		return deparseExpression(c, d)
@@ -319,7 +323,9 @@ func TestDefaultsOfManyRowsAreComputedTogether(t *testing.T) {
 	if err := c.define("CREATE TABLE t (a int PRIMARY KEY, b timestamp DEFAULT (CURRENT_TIMESTAMP))"); err != nil {
 		t.Fatal(err)
 	}
-	for text, together := range map[string]bool{"INSERT INTO t (a) VALUES (1)": false, "INSERT INTO t (a) VALUES (1), (2)": true} {
+	for text, together := range map[string]bool{
+		"INSERT INTO t (a) VALUES (1)": false, "INSERT INTO t (a) VALUES (1), (2)": true,
+	} {
 		statements, err := postgres.Parse(text)
 		if err != nil {
 			t.Fatal(err)
@@ -338,7 +344,9 @@ func TestDefaultsOfManyRowsAreComputedTogether(t *testing.T) {
 // not a hundred times. What is counted is memory, which no busy machine changes.
 func TestPlanningLongListsIsLinear(t *testing.T) {
 	c := newTestCatalog()
-	if err := c.define("CREATE TABLE t (a int PRIMARY KEY, b int, c int); CREATE INDEX t_b ON t (b); CREATE INDEX t_c ON t (c)"); err != nil {
+	if err := c.define(
+		"CREATE TABLE t (a int PRIMARY KEY, b int, c int); CREATE INDEX t_b ON t (b); CREATE INDEX t_c ON t (c)",
+	); err != nil {
 		t.Fatal(err)
 	}
 	list := func(n int, format, separator string) string {
@@ -354,9 +362,13 @@ func TestPlanningLongListsIsLinear(t *testing.T) {
 		"IN of a join": func(n int) string {
 			return "SELECT * FROM t JOIN t u ON t.b = u.a WHERE t.b IN (" + list(n, "%d", ", ") + ")"
 		},
-		"OR":          func(n int) string { return "SELECT * FROM t WHERE " + list(n/10, "b = %d", " OR ") },
-		"OR of pairs": func(n int) string { return "SELECT * FROM t WHERE " + list(n/10, "(b = %d AND c = 1)", " OR ") },
-		"VALUES":      func(n int) string { return "SELECT * FROM t JOIN (VALUES " + list(n, "(%d)", ", ") + ") v(x) ON a = x" },
+		"OR": func(n int) string { return "SELECT * FROM t WHERE " + list(n/10, "b = %d", " OR ") },
+		"OR of pairs": func(n int) string {
+			return "SELECT * FROM t WHERE " + list(n/10, "(b = %d AND c = 1)", " OR ")
+		},
+		"VALUES": func(n int) string {
+			return "SELECT * FROM t JOIN (VALUES " + list(n, "(%d)", ", ") + ") v(x) ON a = x"
+		},
 	} {
 		work := func(n int) float64 {
 			statements, err := postgres.Parse(text(n))
@@ -389,7 +401,8 @@ func TestManyRelations(t *testing.T) {
 			tables = append(tables, fmt.Sprintf("t t%d", i))
 			conditions = append(conditions, fmt.Sprintf("t%d.a = f.b + %d", i, i))
 		}
-		text := "SELECT count(*) FROM " + strings.Join(tables, ", ") + ", t f WHERE " + strings.Join(conditions, " AND ")
+		text := "SELECT count(*) FROM " + strings.Join(tables, ", ") + ", t f WHERE " +
+			strings.Join(conditions, " AND ")
 		p, err := buildText(c, text)
 		if err != nil {
 			t.Fatal(err)

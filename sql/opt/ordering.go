@@ -123,7 +123,8 @@ func (o *optimizer) ordered(provided []OrderKey, constants columnSet, required [
 		if constants.has(want.ID) || seen.has(o.equals.find(want.ID)) {
 			continue
 		}
-		for i < len(provided) && !o.equals.same(provided[i].ID, want.ID) && (constants.has(provided[i].ID) || seen.has(o.equals.find(provided[i].ID))) {
+		for i < len(provided) && !o.equals.same(provided[i].ID, want.ID) &&
+			(constants.has(provided[i].ID) || seen.has(o.equals.find(provided[i].ID))) {
 			i++
 		}
 		if i == len(provided) || !o.equals.same(provided[i].ID, want.ID) {
@@ -131,7 +132,8 @@ func (o *optimizer) ordered(provided []OrderKey, constants columnSet, required [
 			return keyIsCovered(n, seen, constants)
 		}
 		have := provided[i]
-		if have.Descending != want.Descending || have.NullsFirst != want.NullsFirst && !planColumnNeverNull(n, have.ID) {
+		if have.Descending != want.Descending ||
+			have.NullsFirst != want.NullsFirst && !planColumnNeverNull(n, have.ID) {
 			return false
 		}
 		seen.add(have.ID)
@@ -240,7 +242,10 @@ func renamedOrders(orders [][]OrderKey, x *Project) [][]OrderKey {
 	for i, keys := range orders {
 		out[i] = slices.Clone(keys)
 		for k, key := range keys {
-			at := slices.IndexFunc(x.Items, func(item Item) bool { v, ok := item.Value.(*Variable); return ok && v.ID == key.ID })
+			at := slices.IndexFunc(x.Items, func(item Item) bool {
+				v, ok := item.Value.(*Variable)
+				return ok && v.ID == key.ID
+			})
 			if at >= 0 && !slices.Contains(x.Keep, key.ID) {
 				out[i][k].ID = x.Items[at].ID
 			}

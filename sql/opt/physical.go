@@ -19,7 +19,10 @@ func (o *optimizer) offerNode(c *choice, g *group) {
 	case *Filter:
 		in := o.best(g.inputs[0], c.required)
 		e := in.Estimated()
-		c.offer(costed(&Filter{Input: in, Conditions: cheapestFirst(x.Conditions)}, o.rowsOf(g), e.Startup, e.Cost+e.Rows*0.1))
+		c.offer(
+			costed(&Filter{Input: in, Conditions: cheapestFirst(x.Conditions)}, o.rowsOf(g), e.Startup,
+				e.Cost+e.Rows*0.1),
+		)
 	case *Project:
 		o.offerProject(c, g, x)
 	case *Join:
@@ -254,7 +257,8 @@ func (o *optimizer) groupingOrders(in *group, columns []ColumnID, wanted []Order
 				order = append(order, OrderKey{ID: id})
 			}
 		}
-		if len(order) > 0 && !slices.ContainsFunc(orders, func(other []OrderKey) bool { return slices.Equal(order, other) }) {
+		if len(order) > 0 &&
+			!slices.ContainsFunc(orders, func(other []OrderKey) bool { return slices.Equal(order, other) }) {
 			orders = append(orders, order)
 		}
 	}
@@ -320,7 +324,8 @@ func (o *optimizer) planExtrema(x *Aggregate) Node {
 }
 
 func (o *optimizer) planExtremum(scan *Scan, a AggregateItem) Node {
-	if a.Function.Name != "min" && a.Function.Name != "max" || len(a.Arguments) != 1 || a.Filter != 0 || !columnOfID(scan.Columns, a.Arguments[0]) {
+	if a.Function.Name != "min" && a.Function.Name != "max" || len(a.Arguments) != 1 || a.Filter != 0 ||
+		!columnOfID(scan.Columns, a.Arguments[0]) {
 		return nil
 	}
 	c := *scan

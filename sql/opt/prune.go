@@ -252,7 +252,8 @@ func (o *optimizer) pruneAggregate(x *Aggregate, needed columnSet) Node {
 	c.Aggregates = nil
 	need := columnSetOf(x.GroupBy...)
 	for _, a := range x.Aggregates {
-		if !needed.has(a.ID) && !(len(x.GroupBy) == 0 && len(c.Aggregates) == 0 && a.ID == x.Aggregates[len(x.Aggregates)-1].ID) {
+		if !needed.has(a.ID) &&
+			!(len(x.GroupBy) == 0 && len(c.Aggregates) == 0 && a.ID == x.Aggregates[len(x.Aggregates)-1].ID) {
 			continue
 		}
 		c.Aggregates = append(c.Aggregates, a)
@@ -319,5 +320,6 @@ func (o *optimizer) pruneSetOperation(x *SetOperation, needed columnSet) Node {
 // indexHas reports whether an index's entries hold a column: see
 // rowenc.Layout.Contains.
 func indexHas(t *catalog.Table, ix *catalog.Index, column catalog.ColumnID) bool {
-	return ix.Encoding == catalog.PrimaryEncoding || ix.IsKeyColumn(column) || slices.Contains(ix.Stored, column) || t.Primary.IsKeyColumn(column)
+	return ix.Encoding == catalog.PrimaryEncoding || ix.IsKeyColumn(column) || slices.Contains(ix.Stored, column) ||
+		t.Primary.IsKeyColumn(column)
 }

@@ -63,11 +63,16 @@ func (o *optimizer) pullUp(n Node, e exactness) (Node, []Scalar, bool) {
 			break
 		}
 		if grouped, on, ok := o.pullUpEqualities(x.Input); ok {
-			return &Aggregate{Input: grouped.Input, GroupBy: uniqueIDs(concat(x.GroupBy, grouped.GroupBy)), Aggregates: x.Aggregates}, on, true
+			return &Aggregate{
+				Input: grouped.Input, GroupBy: uniqueIDs(concat(x.GroupBy, grouped.GroupBy)), Aggregates: x.Aggregates,
+			}, on, true
 		}
 	case *Window:
 		if grouped, on, ok := o.pullUpEqualities(x.Input); ok {
-			w := &Window{Input: grouped.Input, PartitionBy: uniqueIDs(concat(grouped.GroupBy, x.PartitionBy)), OrderBy: x.OrderBy, Functions: x.Functions}
+			w := &Window{
+				Input: grouped.Input, PartitionBy: uniqueIDs(concat(grouped.GroupBy, x.PartitionBy)),
+				OrderBy: x.OrderBy, Functions: x.Functions,
+			}
 			free := freeColumns(w)
 			return w, on, free.empty()
 		}
@@ -138,7 +143,9 @@ func (o *optimizer) pullUpLimit(x *Limit, last int64) (Node, []Scalar, bool) {
 		if x.WithTies {
 			place = o.countIn(w, "rank")
 		}
-		rows, order = &Filter{Input: w, Conditions: []Scalar{o.compareCount(number, ">", last-count), o.compareCount(place, "<=", last)}}, nil
+		rows, order = &Filter{
+			Input: w, Conditions: []Scalar{o.compareCount(number, ">", last-count), o.compareCount(place, "<=", last)},
+		}, nil
 	}
 	if count == 1 && !x.WithTies {
 		rows = firstOfEach(rows, grouped.GroupBy, order)
@@ -159,7 +166,10 @@ func firstOfEach(n Node, on []ColumnID, order []OrderKey) Node {
 // countIn adds a built-in function that counts rows to a window, and returns its column.
 func (o *optimizer) countIn(w *Window, name string) ColumnID {
 	id := o.newColumn(name, types.Int8, columnLabel{})
-	w.Functions = append(w.Functions, WindowItem{ID: id, Function: builtIn(types.ResolveFunction(name, nil, nil, false)), Frame: Frame{End: FrameBound{Kind: CurrentRow}}})
+	w.Functions = append(w.Functions, WindowItem{
+		ID: id, Function: builtIn(types.ResolveFunction(name, nil, nil, false)),
+		Frame: Frame{End: FrameBound{Kind: CurrentRow}},
+	})
 	return id
 }
 
@@ -185,8 +195,10 @@ func (o *optimizer) pullUpSetOperation(x *SetOperation) (Node, []Scalar, bool) {
 	if !leftOK || !rightOK || len(leftOn) != len(rightOn) {
 		return nil, nil, false
 	}
-	s := &SetOperation{Operator: x.Operator, All: x.All, Left: left.Input, Right: right.Input,
-		Columns: slices.Clone(x.Columns), LeftColumns: slices.Clone(x.LeftColumns), RightColumns: slices.Clone(x.RightColumns)}
+	s := &SetOperation{
+		Operator: x.Operator, All: x.All, Left: left.Input, Right: right.Input, Columns: slices.Clone(x.Columns),
+		LeftColumns: slices.Clone(x.LeftColumns), RightColumns: slices.Clone(x.RightColumns),
+	}
 	var on []Scalar
 	for i, c := range leftOn {
 		l, leftOuter, _ := o.correlation(c, columnSetOf(left.GroupBy...))
@@ -196,7 +208,8 @@ func (o *optimizer) pullUpSetOperation(x *SetOperation) (Node, []Scalar, bool) {
 		}
 		leftID, rightID := l.(*Variable).ID, r.(*Variable).ID
 		id := o.newColumn(o.metadata[leftID-1].Name, l.Type(), columnLabel{})
-		s.Columns, s.LeftColumns, s.RightColumns = append(s.Columns, id), append(s.LeftColumns, leftID), append(s.RightColumns, rightID)
+		s.Columns, s.LeftColumns, s.RightColumns = append(s.Columns, id), append(s.LeftColumns, leftID), append(
+			s.RightColumns, rightID)
 		on = append(on, substitute(c, map[ColumnID]Scalar{leftID: o.variable(id)}))
 	}
 	free := freeColumns(s)
@@ -226,7 +239,9 @@ func (o *optimizer) pullUpFilter(x *Filter, e exactness) (Node, []Scalar, bool) 
 	if j, ok := x.Input.(*Join); ok && (j.Kind == Semi || j.Kind == Anti || j.Kind == Left) && !j.Lateral {
 		// On the left side they may tell what an outer column equals.
 		right := columnSetOf(j.Right.Output()...)
-		below, above := split(x.Conditions, func(c Scalar) bool { return !HasSubquery(c) && !columnsOf(c).intersects(right) })
+		below, above := split(x.Conditions, func(c Scalar) bool {
+			return !HasSubquery(c) && !columnsOf(c).intersects(right)
+		})
 		if len(below) > 0 {
 			c := *j
 			c.Left = &Filter{Input: j.Left, Conditions: below}

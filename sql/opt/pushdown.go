@@ -96,26 +96,33 @@ func (o *optimizer) push(n Node, conditions []Scalar) Node {
 		groups := columnSetOf(x.GroupBy...)
 		below, above := split(conditions, func(c Scalar) bool {
 			used := columnsOf(c)
-			return len(x.GroupingSets) == 0 && notVolatile(c) && !used.empty() && used.intersects(groups) && !used.intersects(outputsBut(x, groups))
+			return len(x.GroupingSets) == 0 && notVolatile(c) && !used.empty() && used.intersects(groups) &&
+				!used.intersects(outputsBut(x, groups))
 		})
 		c := *x
 		c.Input = o.push(x.Input, below)
 		return filtered(&c, above)
 	case *DistinctRows:
 		on := columnSetOf(x.On...)
-		below, above := split(conditions, func(c Scalar) bool { return notVolatile(c) && !columnsOf(c).intersects(outputsBut(x, on)) })
+		below, above := split(conditions, func(c Scalar) bool {
+			return notVolatile(c) && !columnsOf(c).intersects(outputsBut(x, on))
+		})
 		c := *x
 		c.Input = o.push(x.Input, below)
 		return filtered(&c, above)
 	case *Window:
 		partition := columnSetOf(x.PartitionBy...)
-		below, above := split(conditions, func(c Scalar) bool { return notVolatile(c) && !columnsOf(c).intersects(outputsBut(x, partition)) })
+		below, above := split(conditions, func(c Scalar) bool {
+			return notVolatile(c) && !columnsOf(c).intersects(outputsBut(x, partition))
+		})
 		c := *x
 		c.Input = o.push(x.Input, below)
 		return filtered(&c, above)
 	case *ProjectSet:
 		sets := columnSetOf(setColumns(x.Sets)...)
-		below, above := split(conditions, func(c Scalar) bool { return notVolatile(c) && !columnsOf(c).intersects(sets) })
+		below, above := split(conditions, func(c Scalar) bool {
+			return notVolatile(c) && !columnsOf(c).intersects(sets)
+		})
 		c := *x
 		c.Input = o.push(x.Input, below)
 		return filtered(&c, above)
@@ -214,20 +221,32 @@ func (o *optimizer) pushJoin(x *Join, conditions []Scalar) Node {
 	case Left:
 		// A condition that no row of NULLs meets makes it an inner join.
 		if slices.ContainsFunc(conditions, func(c Scalar) bool { return rejectsNulls(c, right) }) {
-			return o.push(&Join{Kind: Inner, Method: NestedLoop, Left: x.Left, Right: x.Right, On: x.On, Lateral: x.Lateral}, conditions)
+			return o.push(
+				&Join{Kind: Inner, Method: NestedLoop, Left: x.Left, Right: x.Right, On: x.On, Lateral: x.Lateral},
+				conditions)
 		}
-		toLeft, above := split(conditions, func(c Scalar) bool { return notVolatile(c) && !columnsOf(c).intersects(right) })
+		toLeft, above := split(conditions, func(c Scalar) bool {
+			return notVolatile(c) && !columnsOf(c).intersects(right)
+		})
 		toRight, on := split(x.On, func(c Scalar) bool {
 			return notVolatile(c) && !columnsOf(c).intersects(left)
 		})
-		return filtered(&Join{Kind: Left, Method: NestedLoop, Left: o.push(x.Left, toLeft), Right: o.push(x.Right, toRight), On: on, Lateral: x.Lateral}, above)
+		return filtered(
+			&Join{
+				Kind: Left, Method: NestedLoop, Left: o.push(x.Left, toLeft), Right: o.push(x.Right, toRight), On: on,
+				Lateral: x.Lateral,
+			},
+			above,
+		)
 	case Semi, Anti:
 		if x.Kind == Semi && !x.Lateral && o.isUnique(x.Right, equalTo(columnSetOf(x.Left.Output()...), x.On)) {
 			// With one match at most it is an inner join, which has more orders.
 			return o.push(&Join{Kind: Inner, Method: NestedLoop, Left: x.Left, Right: x.Right, On: x.On}, conditions)
 		}
 		toLeft, above := split(conditions, notVolatile)
-		toRight, on := split(x.On, func(c Scalar) bool { return notVolatile(c) && !columnsOf(c).intersects(left) && !columnsOf(c).empty() })
+		toRight, on := split(x.On, func(c Scalar) bool {
+			return notVolatile(c) && !columnsOf(c).intersects(left) && !columnsOf(c).empty()
+		})
 		if x.Kind == Semi {
 			var more []Scalar
 			more, on = split(on, func(c Scalar) bool { return notVolatile(c) && !columnsOf(c).intersects(right) })
@@ -247,7 +266,13 @@ func (o *optimizer) pushLateral(x *Join, conditions []Scalar, right columnSet) N
 	all := append(slices.Clone(x.On), conditions...)
 	toLeft, rest := split(all, func(c Scalar) bool { return notVolatile(c) && !columnsOf(c).intersects(right) })
 	toRight, rest := split(rest, func(c Scalar) bool { return notVolatile(c) })
-	return filtered(&Join{Kind: Inner, Method: NestedLoop, Left: o.push(x.Left, toLeft), Right: o.push(x.Right, toRight), Lateral: true}, rest)
+	return filtered(
+		&Join{
+			Kind: Inner, Method: NestedLoop, Left: o.push(x.Left, toLeft), Right: o.push(x.Right, toRight),
+			Lateral: true,
+		},
+		rest,
+	)
 }
 
 // pushInner collects a tree of inner joins into a group.
@@ -390,7 +415,9 @@ func (g *joinGroup) bounded() *joinGroup {
 		for _, in := range g.inputs[maxGroup:] {
 			rest.addAll(in.Output())
 		}
-		inner.on, g.on = split(g.on, func(c Scalar) bool { return !columnsOf(c).intersects(rest) && columnsOf(c).intersects(have) })
+		inner.on, g.on = split(g.on, func(c Scalar) bool {
+			return !columnsOf(c).intersects(rest) && columnsOf(c).intersects(have)
+		})
 		var links [][2]int
 		for _, l := range g.links {
 			if l[1] < maxGroup {
@@ -416,7 +443,9 @@ func (g *joinGroup) connected() *joinGroup {
 	joined := func(i int) bool {
 		own := columnSetOf(g.inputs[i].Output()...)
 		return slices.ContainsFunc(uses, func(u columnSet) bool { return u.intersects(own) && u.intersects(have) }) ||
-			slices.ContainsFunc(g.links, func(l [2]int) bool { return l[0] == i && places[l[1]] > 0 || l[1] == i && places[l[0]] > 0 })
+			slices.ContainsFunc(g.links, func(l [2]int) bool {
+				return l[0] == i && places[l[1]] > 0 || l[1] == i && places[l[0]] > 0
+			})
 	}
 	out := &joinGroup{on: g.on}
 	for range g.inputs {

@@ -9,7 +9,8 @@ import (
 // addsNothing reports whether a left join only passes its left side on: each row
 // has one match at most, and nobody needs what it has.
 func (o *optimizer) addsNothing(x *Join, needed columnSet) bool {
-	if x.Kind != Left || x.Lateral || columnSetOf(x.Right.Output()...).intersects(needed) || slices.ContainsFunc(x.On, isVolatile) || nodeIsVolatile(x.Right) {
+	if x.Kind != Left || x.Lateral || columnSetOf(x.Right.Output()...).intersects(needed) ||
+		slices.ContainsFunc(x.On, isVolatile) || nodeIsVolatile(x.Right) {
 		return false
 	}
 	return o.isUnique(x.Right, equalTo(columnSetOf(x.Left.Output()...), x.On))
@@ -97,7 +98,8 @@ func refersTo(from, to *Scan, on []Scalar) bool {
 		pairs[from.Columns[i].Column] = to.Columns[j].Column
 	}
 	return slices.ContainsFunc(from.Table.ForeignKeys, func(k catalog.ForeignKey) bool {
-		if k.ReferencedTable != to.Table.ID || k.NotValid || k.State != catalog.Public || k.Deferrable || k.Waivable || len(k.Columns) != len(pairs) || len(on) != len(pairs) {
+		if k.ReferencedTable != to.Table.ID || k.NotValid || k.State != catalog.Public || k.Deferrable || k.Waivable ||
+			len(k.Columns) != len(pairs) || len(on) != len(pairs) {
 			return false
 		}
 		for i, c := range k.Columns {

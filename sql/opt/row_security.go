@@ -116,7 +116,8 @@ func (b *binder) checkNewRows(u *relationUse, command catalog.PolicyCommand, row
 }
 
 // checkTargetRows returns calls that raise error 42501 for an existing row that a command may not use. MERGE and ON
-// CONFLICT cannot skip such a row. subject is how the error calls it. The row passes if unless, which may be nil, holds.
+// CONFLICT cannot skip such a row. subject is how the error calls it. The row passes if unless, which may be nil,
+// holds.
 func (b *binder) checkTargetRows(
 	u *relationUse, command catalog.PolicyCommand, row []TableColumn, subject string, unless Scalar,
 ) ([]Scalar, error) {
@@ -218,7 +219,9 @@ func (b *binder) policyCondition(s *rowSecurity, p *catalog.Policy, text string,
 	}
 	for _, c := range row {
 		if column := s.table.Column(c.Column); column != nil && column.State == catalog.Public {
-			r.columns = append(r.columns, relationColumn{name: column.Name, value: b.variable(c.ID), hidden: column.Hidden})
+			r.columns = append(r.columns, relationColumn{
+				name: column.Name, value: b.variable(c.ID), hidden: column.Hidden,
+			})
 		}
 	}
 	r.arrange()

@@ -66,7 +66,10 @@ func internalCall(name string, volatility byte, t *types.T, arguments []Scalar, 
 		ts[i] = a.Type()
 	}
 	function := &types.Overload{Name: name, Args: ts, Return: t, Volatility: volatility, CalledOnNull: true, Eval: eval}
-	return &Call{Function: &types.Bound{Overload: function, Args: ts, Return: t, CalledOnNull: true, Eval: eval}, Arguments: arguments}
+	return &Call{
+		Function:  &types.Bound{Overload: function, Args: ts, Return: t, CalledOnNull: true, Eval: eval},
+		Arguments: arguments,
+	}
 }
 
 // Cast converts Input to another type, including its modifiers.

@@ -443,7 +443,8 @@ func equalScalar(a, b Scalar) bool {
 		return ok && x.Value == y.Value && x.Negated == y.Negated && equalScalar(x.Argument, y.Argument)
 	case *Distinct:
 		y, ok := b.(*Distinct)
-		return ok && x.Negated == y.Negated && sameFunction(x.Equal, y.Equal) && equalScalar(x.Left, y.Left) && equalScalar(x.Right, y.Right)
+		return ok && x.Negated == y.Negated && sameFunction(x.Equal, y.Equal) && equalScalar(x.Left, y.Left) &&
+			equalScalar(x.Right, y.Right)
 	case *NullIf:
 		y, ok := b.(*NullIf)
 		return ok && sameFunction(x.Equal, y.Equal) && equalScalar(x.Left, y.Left) && equalScalar(x.Right, y.Right)
@@ -461,10 +462,12 @@ func equalScalar(a, b Scalar) bool {
 		return ok && x.Least == y.Least && equalLists(x.Arguments, y.Arguments)
 	case *InList:
 		y, ok := b.(*InList)
-		return ok && x.Negated == y.Negated && sameFunction(x.Equal, y.Equal) && equalScalar(x.Left, y.Left) && equalLists(x.Items, y.Items)
+		return ok && x.Negated == y.Negated && sameFunction(x.Equal, y.Equal) && equalScalar(x.Left, y.Left) &&
+			equalLists(x.Items, y.Items)
 	case *AnyAll:
 		y, ok := b.(*AnyAll)
-		return ok && x.All == y.All && sameFunction(x.Operator, y.Operator) && equalScalar(x.Left, y.Left) && equalScalar(x.Array, y.Array)
+		return ok && x.All == y.All && sameFunction(x.Operator, y.Operator) && equalScalar(x.Left, y.Left) &&
+			equalScalar(x.Array, y.Array)
 	case *ArrayOf:
 		y, ok := b.(*ArrayOf)
 		return ok && x.Nested == y.Nested && x.T.Equal(y.T) && equalLists(x.Elements, y.Elements)
@@ -492,7 +495,8 @@ func equalCase(x *Case, b Scalar) bool {
 		return false
 	}
 	for i := range x.Whens {
-		if !equalScalar(x.Whens[i].Condition, y.Whens[i].Condition) || !equalScalar(x.Whens[i].Result, y.Whens[i].Result) {
+		if !equalScalar(x.Whens[i].Condition, y.Whens[i].Condition) ||
+			!equalScalar(x.Whens[i].Result, y.Whens[i].Result) {
 			return false
 		}
 	}

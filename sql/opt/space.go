@@ -250,11 +250,13 @@ func (b *binder) columnReference(s *space, e *parser.ColumnReference) (Scalar, e
 		return b.qualifiedColumn(s, names[0], names[1], names[2], e)
 	case 4:
 		if d := b.c.Resolver.CurrentDatabase(); d != nil && d.Name != names[0] {
-			return nil, b.fail(e.Position, pgerror.FeatureNotSupported, "cross-database references are not implemented: %s", strings.Join(names, "."))
+			return nil, b.fail(e.Position, pgerror.FeatureNotSupported,
+				"cross-database references are not implemented: %s", strings.Join(names, "."))
 		}
 		return b.qualifiedColumn(s, names[1], names[2], names[3], e)
 	}
-	return nil, b.fail(e.Position, pgerror.Syntax, "improper qualified name (too many dotted names): %s", strings.Join(names, "."))
+	return nil, b.fail(e.Position, pgerror.Syntax, "improper qualified name (too many dotted names): %s",
+		strings.Join(names, "."))
 }
 
 func (s *space) hasRelation(r *relation) bool { return slices.Contains(s.relations, r) }
@@ -340,7 +342,9 @@ var placesOfRows = []string{"ctid", "xmin", "xmax", "cmin", "cmax"}
 // readsTable reports whether a table is in view, by that name if there is one.
 func (s *space) readsTable(name string) bool {
 	for level := s; level != nil; level = level.parent {
-		if slices.ContainsFunc(level.relations, func(r *relation) bool { return r.table != nil && (name == "" || r.name == name) }) {
+		if slices.ContainsFunc(level.relations, func(r *relation) bool {
+			return r.table != nil && (name == "" || r.name == name)
+		}) {
 			return true
 		}
 	}
@@ -409,7 +413,10 @@ func (b *binder) ifPresent(r *relation, value Scalar) Scalar {
 	if !r.nullable || b.keep {
 		return value
 	}
-	return &Case{Whens: []When{{Condition: &IsNull{Argument: b.variable(r.witness()), Negated: true}, Result: value}}, T: value.Type()}
+	return &Case{
+		Whens: []When{{Condition: &IsNull{Argument: b.variable(r.witness()), Negated: true}, Result: value}},
+		T:     value.Type(),
+	}
 }
 
 // rowType is the anonymous row type with some fields.
@@ -425,13 +432,15 @@ func (b *binder) missingFrom(s *space, schema, table string, at parser.Position)
 		for _, r := range level.everyRelation() {
 			if r.table != nil && r.table.Name == table && r.name != table {
 				if found, err := b.relationNamed(s, "", r.name, at); err == nil && found == r {
-					return b.fail(at, pgerror.UndefinedTable, "invalid reference to FROM-clause entry for table %q", table).
+					return b.fail(at, pgerror.UndefinedTable,
+						"invalid reference to FROM-clause entry for table %q", table).
 						WithHint("Perhaps you meant to reference the table alias %q.", r.name)
 				}
 			}
 			if r.name == table || r.table != nil && r.table.Name == table {
 				return b.fail(at, pgerror.UndefinedTable, "invalid reference to FROM-clause entry for table %q", table).
-					WithHint("There is an entry for table %q, but it cannot be referenced from this part of the query.", r.name)
+					WithHint("There is an entry for table %q, but it cannot be referenced from this part of the query.",
+						r.name)
 			}
 		}
 	}
@@ -476,7 +485,11 @@ func (b *binder) unknownColumn(s *space, table, column string, at parser.Positio
 			}
 			for _, c := range r.columns {
 				if c.name == column && penalty == 0 {
-					return err.WithHint("There is a column named %q in table %q, but it cannot be referenced from this part of the query.", column, r.name)
+					return err.WithHint(
+						"There is a column named %q in table %q, but it cannot be referenced from this part "+
+							"of the query.",
+						column, r.name,
+					)
 				}
 				if c.hidden || penalty > bestDistance {
 					continue

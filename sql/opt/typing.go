@@ -62,7 +62,9 @@ func leftmost(e parser.Expression) parser.Position {
 
 // coerce converts s to a type where the context allows it; ok is false where it
 // doesn't. Errors are those of literals.
-func (b *binder) coerce(s Scalar, to *types.T, context types.CastContext, at parser.Position) (result Scalar, ok bool, err error) {
+func (b *binder) coerce(
+	s Scalar, to *types.T, context types.CastContext, at parser.Position,
+) (result Scalar, ok bool, err error) {
 	from := s.Type()
 	if row, ok := s.(*RowOf); ok && to.IsNamedRow() && from.Name != to.Name {
 		if s, err = b.typeFields(row, to, context, at); err != nil {
@@ -101,7 +103,8 @@ func (b *binder) coerce(s Scalar, to *types.T, context types.CastContext, at par
 			return b.coerce(p, to, context, at)
 		}
 	case *ArrayOf:
-		if to.Family == types.ArrayFamily && to.Elem != nil && to.OID != types.Int2VectorOID && to.OID != types.OIDVectorOID {
+		if to.Family == types.ArrayFamily && to.Elem != nil && to.OID != types.Int2VectorOID &&
+			to.OID != types.OIDVectorOID {
 			if r, ok, err := b.coerceArray(x, to, context, at); ok || err != nil {
 				return r, ok, err
 			}
@@ -118,7 +121,9 @@ func (b *binder) coerce(s Scalar, to *types.T, context types.CastContext, at par
 }
 
 // typeFields gives those of a row that have no type the one that they are going to be cast to.
-func (b *binder) typeFields(row *RowOf, to *types.T, context types.CastContext, at parser.Position) (_ Scalar, err error) {
+func (b *binder) typeFields(
+	row *RowOf, to *types.T, context types.CastContext, at parser.Position,
+) (_ Scalar, err error) {
 	typed := *row
 	typed.Fields = slices.Clone(row.Fields)
 	for i, f := range row.Fields[:min(len(row.Fields), len(to.Fields))] {
@@ -132,7 +137,9 @@ func (b *binder) typeFields(row *RowOf, to *types.T, context types.CastContext, 
 }
 
 // coerceArray converts the elements of ARRAY[…], so that their literals get a type.
-func (b *binder) coerceArray(x *ArrayOf, to *types.T, context types.CastContext, at parser.Position) (Scalar, bool, error) {
+func (b *binder) coerceArray(
+	x *ArrayOf, to *types.T, context types.CastContext, at parser.Position,
+) (Scalar, bool, error) {
 	if len(x.Elements) == 0 {
 		return &ArrayOf{T: to}, true, nil
 	}
@@ -153,7 +160,9 @@ func (b *binder) coerceArray(x *ArrayOf, to *types.T, context types.CastContext,
 
 // sameType reports whether a value of type from is one of to as it is.
 func sameType(from, to *types.T) bool {
-	return from == to || from.OID == to.OID && (to.Typmod == -1 || from.Typmod == to.Typmod) && from.CollatesLike(to) && (from.Name == to.Name || !to.IsNamedRow())
+	return from == to ||
+		from.OID == to.OID && (to.Typmod == -1 || from.Typmod == to.Typmod) && from.CollatesLike(to) &&
+			(from.Name == to.Name || !to.IsNamedRow())
 }
 
 // literal gives an untyped literal its type: the type's input function reads it
@@ -178,7 +187,8 @@ func (b *binder) literal(k *Constant, to *types.T, context types.CastContext, at
 	d, err := o.read.Eval(b.types, k.Value)
 	if err != nil {
 		if b.isNewLabel(to, k.Value.S) {
-			err = pgerror.Newf(pgerror.UnsafeNewEnumValue, "unsafe use of new value %q of enum type %s", k.Value.S, to.SQLName).
+			err = pgerror.Newf(pgerror.UnsafeNewEnumValue, "unsafe use of new value %q of enum type %s",
+				k.Value.S, to.SQLName).
 				WithHint("New enum values must be committed before they can be used.")
 		}
 		return nil, b.positioned(err, at)
@@ -229,7 +239,8 @@ func (b *binder) noteLiteral(t *types.T, text string) {
 		b.sensitive("xmloption")
 	case types.IntervalOID:
 		b.sensitive("IntervalStyle")
-	case types.RegclassOID, types.RegprocOID, types.RegprocedureOID, types.RegtypeOID, types.RegroleOID, types.RegnamespaceOID:
+	case types.RegclassOID, types.RegprocOID, types.RegprocedureOID, types.RegtypeOID, types.RegroleOID,
+		types.RegnamespaceOID:
 		b.sensitive("search_path")
 	}
 }
@@ -254,7 +265,8 @@ func (b *binder) mustCoerce(s Scalar, to *types.T, context types.CastContext, at
 		return nil, err
 	}
 	if !ok {
-		return nil, b.fail(at, pgerror.CannotCoerce, "cannot cast type %s to %s", s.Type().WithTypmod(-1).String(), to.WithTypmod(-1).String())
+		return nil, b.fail(at, pgerror.CannotCoerce, "cannot cast type %s to %s", s.Type().WithTypmod(-1).String(),
+			to.WithTypmod(-1).String())
 	}
 	return r, nil
 }
@@ -325,13 +337,16 @@ func (b *binder) asBoolean(x Scalar, what string, at parser.Position) (Scalar, e
 		return nil, err
 	}
 	if !ok {
-		return nil, b.fail(at, pgerror.DatatypeMismatch, "argument of %s must be type boolean, not type %s", what, x.Type().WithTypmod(-1).String())
+		return nil, b.fail(at, pgerror.DatatypeMismatch, "argument of %s must be type boolean, not type %s", what,
+			x.Type().WithTypmod(-1).String())
 	}
 	return r, nil
 }
 
 // operator binds a binary operator, or a prefix one where left is nil.
-func (b *binder) operator(name string, left, right Scalar, at parser.Position, places ...parser.Position) (*Call, error) {
+func (b *binder) operator(
+	name string, left, right Scalar, at parser.Position, places ...parser.Position,
+) (*Call, error) {
 	var lt *types.T
 	if left != nil {
 		lt = left.Type()

@@ -28,7 +28,8 @@ func (o *optimizer) unnest(c Scalar, input Node) (*Join, bool) {
 		}
 		return o.joinValue(c, input)
 	}
-	if slices.ContainsFunc(sub.Left, func(l Scalar) bool { return HasSubquery(l) || isVolatile(l) }) || nodeIsVolatile(sub.Query) {
+	if slices.ContainsFunc(sub.Left, func(l Scalar) bool { return HasSubquery(l) || isVolatile(l) }) ||
+		nodeIsVolatile(sub.Query) {
 		return nil, false
 	}
 	if sub.Kind != Exists && len(sub.Outer) > 0 && queryMayFail(sub.Query) {
@@ -117,7 +118,8 @@ func (o *optimizer) compareNotIn(j *Join, sub *Subquery, equal *Call) bool {
 		return true
 	}
 	// A hash join knows how to treat NULLs where there is nothing else to compare.
-	if used := columnsOf(sub.Left...); len(j.On) == 0 && len(sub.Left) == 1 && !used.empty() && used.within(columnSetOf(j.Left.Output()...)) && equal.Function.Hashable {
+	if used := columnsOf(sub.Left...); len(j.On) == 0 && len(sub.Left) == 1 && !used.empty() &&
+		used.within(columnSetOf(j.Left.Output()...)) && equal.Function.Hashable {
 		if _, _, ok := o.comparedForms(equal.Arguments[0], equal.Arguments[1]); ok {
 			j.On, j.NullAware = []Scalar{equal}, true
 			return true
@@ -141,7 +143,8 @@ func (o *optimizer) joinValue(c Scalar, input Node) (*Join, bool) {
 			value, wrap = k.Input, func(s Scalar) Scalar { cast := *k; cast.Input = s; return &cast }
 		}
 		sub, ok := value.(*Subquery)
-		if !ok || column == nil || sub.Kind != One || len(sub.Outer) > 0 || nodeIsVolatile(sub.Query) || !indexBeginsWith(input, column.ID) || !o.isUnique(sub.Query, columnSet{}) {
+		if !ok || column == nil || sub.Kind != One || len(sub.Outer) > 0 || nodeIsVolatile(sub.Query) ||
+			!indexBeginsWith(input, column.ID) || !o.isUnique(sub.Query, columnSet{}) {
 			continue
 		}
 		arguments := slices.Clone(call.Arguments)
@@ -193,7 +196,9 @@ func (d *decorrelation) replace(s Scalar, guarded bool) Scalar {
 		case *Case:
 			c := &Case{T: e.T}
 			for i, w := range e.Whens {
-				c.Whens = append(c.Whens, When{Condition: d.replace(w.Condition, guarded || i > 0), Result: d.replace(w.Result, true)})
+				c.Whens = append(c.Whens, When{
+					Condition: d.replace(w.Condition, guarded || i > 0), Result: d.replace(w.Result, true),
+				})
 			}
 			if e.Else != nil {
 				c.Else = d.replace(e.Else, true)
@@ -258,7 +263,10 @@ func (o *optimizer) searchesAll(e *Subquery) bool {
 
 // countOf is count(*) of the rows for which a column is true; 0: of all.
 func (o *optimizer) countOf(filter ColumnID) AggregateItem {
-	return AggregateItem{ID: o.newColumn("count", types.Int8, columnLabel{}), Function: builtIn(types.ResolveFunction("count", nil, nil, false)), Filter: filter}
+	return AggregateItem{
+		ID:       o.newColumn("count", types.Int8, columnLabel{}),
+		Function: builtIn(types.ResolveFunction("count", nil, nil, false)), Filter: filter,
+	}
 }
 
 // joinSubquery is decorrelate for one subquery.
@@ -267,7 +275,8 @@ func (o *optimizer) joinSubquery(e *Subquery, input Node) (Scalar, Node, bool) {
 	switch e.Kind {
 	case Exists:
 		count := o.countOf(0)
-		return o.joinAggregate(&Aggregate{Input: query, Aggregates: []AggregateItem{count}}, o.compareCount(count.ID, ">", 0), input)
+		return o.joinAggregate(&Aggregate{Input: query, Aggregates: []AggregateItem{count}},
+			o.compareCount(count.ID, ">", 0), input)
 	case Any, All:
 		return o.joinQuantified(e, query, input)
 	case Rows:
@@ -344,10 +353,16 @@ func (o *optimizer) joinOnlyRow(e *Subquery, query, input Node) (Scalar, Node, b
 	}
 	w := &Window{Input: grouped.Input, PartitionBy: grouped.GroupBy}
 	several := o.compareCount(o.countIn(w, "count"), ">", 1)
-	column, null := []ColumnID{o.newColumn("several", e.T, columnLabel{})}, []Scalar{&Constant{Value: types.DNull, T: e.T}}
-	failure := &Subquery{Kind: One, Query: &Values{Columns: column, Rows: [][]Scalar{null, null}}, Columns: column, T: e.T}
+	column, null := []ColumnID{
+		o.newColumn("several", e.T, columnLabel{}),
+	}, []Scalar{&Constant{Value: types.DNull, T: e.T}}
+	failure := &Subquery{
+		Kind: One, Query: &Values{Columns: column, Rows: [][]Scalar{null, null}}, Columns: column, T: e.T,
+	}
 	value := &Case{Whens: []When{{Condition: several, Result: failure}}, Else: o.variable(e.Columns[0]), T: e.T}
-	return value, &Join{Kind: Left, Method: NestedLoop, Left: input, Right: firstOfEach(w, grouped.GroupBy, nil), On: on}, true
+	return value, &Join{
+		Kind: Left, Method: NestedLoop, Left: input, Right: firstOfEach(w, grouped.GroupBy, nil), On: on,
+	}, true
 }
 
 // joinQuantified is joinSubquery for ANY and ALL: for each of the input's rows it counts the
@@ -355,7 +370,8 @@ func (o *optimizer) joinOnlyRow(e *Subquery, query, input Node) (Scalar, Node, b
 func (o *optimizer) joinQuantified(e *Subquery, query, input Node) (Scalar, Node, bool) {
 	compared := e.comparison()
 	grouped, on, ok := o.pullUpUnindexed(query)
-	if !ok || mayFail(compared) || HasSubquery(compared) || !columnsOf(e.Left...).within(columnSetOf(input.Output()...)) {
+	if !ok || mayFail(compared) || HasSubquery(compared) ||
+		!columnsOf(e.Left...).within(columnSetOf(input.Output()...)) {
 		return nil, nil, false
 	}
 	out, matched, ok := o.groupByRow(input, grouped.Input, on)
@@ -417,12 +433,17 @@ func needsOwnGroup(a AggregateItem) bool {
 // all others matched is true.
 func (o *optimizer) groupByRow(input, inner Node, on []Scalar) (_ *Aggregate, matched ColumnID, ok bool) {
 	rows := uniqueIDs(input.Output())
-	if slices.ContainsFunc(rows, func(id ColumnID) bool { return o.binder.comparable(o.typeOf(id), 0) != nil }) || !o.isUnique(input, columnSetOf(rows...)) {
+	if slices.ContainsFunc(rows, func(id ColumnID) bool { return o.binder.comparable(o.typeOf(id), 0) != nil }) ||
+		!o.isUnique(input, columnSetOf(rows...)) {
 		return nil, 0, false
 	}
 	matched = o.newColumn("matched", types.Boolean, columnLabel{})
-	marked := &Project{Input: inner, Keep: uniqueIDs(inner.Output()), Items: []Item{{ID: matched, Value: boolean(true)}}}
-	return &Aggregate{Input: &Join{Kind: Left, Method: NestedLoop, Left: input, Right: marked, On: on}, GroupBy: rows}, matched, true
+	marked := &Project{
+		Input: inner, Keep: uniqueIDs(inner.Output()), Items: []Item{{ID: matched, Value: boolean(true)}},
+	}
+	return &Aggregate{
+		Input: &Join{Kind: Left, Method: NestedLoop, Left: input, Right: marked, On: on}, GroupBy: rows,
+	}, matched, true
 }
 
 // zeroCounts lets counts be 0 where a left join found no group.

@@ -105,7 +105,9 @@ func Compile(limiter limit.Limiter, pattern string, options Options) (*Expressio
 		return e, nil
 	}
 	const classBytes = 32 // A bracket expression can be longer than that.
-	if err := limiter.Reserve(int64(compileBytes*min(len(pattern), maximumProgram) + classBytes*len(pattern))); err != nil {
+	if err := limiter.Reserve(
+		int64(compileBytes*min(len(pattern), maximumProgram) + classBytes*len(pattern)),
+	); err != nil {
 		return nil, err
 	}
 	e, err := compile(pattern, options)

@@ -60,10 +60,12 @@ func TestMatch(t *testing.T) {
 
 func TestMalformed(t *testing.T) {
 	for pattern, want := range map[string]string{
-		`(`: "parentheses () not balanced", `a)`: "parentheses () not balanced", `[a`: "brackets [] not balanced", `*`: "quantifier operand invalid",
-		`a**`: "quantifier operand invalid", `a{2,1}`: "invalid repetition count(s)", `a{1`: "braces {} not balanced", `\`: `invalid escape \ sequence`,
-		`\1`: "invalid backreference number", `(\1)`: "invalid backreference number", `[[:x:]]`: "invalid character class", `[b-a]`: "invalid character range",
-		`(?z)a`: "invalid embedded option", `((a{255}){255}){255}`: "regular expression is too complex",
+		`(`: "parentheses () not balanced", `a)`: "parentheses () not balanced", `[a`: "brackets [] not balanced",
+		`*`: "quantifier operand invalid", `a**`: "quantifier operand invalid", `a{2,1}`: "invalid repetition count(s)",
+		`a{1`: "braces {} not balanced", `\`: `invalid escape \ sequence`, `\1`: "invalid backreference number",
+		`(\1)`: "invalid backreference number", `[[:x:]]`: "invalid character class",
+		`[b-a]`: "invalid character range", `(?z)a`: "invalid embedded option",
+		`((a{255}){255}){255}`: "regular expression is too complex",
 	} {
 		if _, err := Compile(limit.None, pattern, Options{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", pattern, err, want)

@@ -292,7 +292,10 @@ func (p *parser) quantified(atom *node, groupsBefore int) (*node, *pgerror.Error
 	if p.at >= len(p.text) {
 		return atom, nil
 	}
-	out := &node{kind: repetition, parts: []*node{atom}, captures: atom.captures, most: unbounded, prefers: longer, groupsBefore: groupsBefore, groupsAfter: len(p.groups)}
+	out := &node{
+		kind: repetition, parts: []*node{atom}, captures: atom.captures, most: unbounded, prefers: longer,
+		groupsBefore: groupsBefore, groupsAfter: len(p.groups),
+	}
 	fixed := false
 	switch p.text[p.at] {
 	case '*':
@@ -347,7 +350,8 @@ func (p *parser) bounds(out *node) *pgerror.Error {
 			out.most, err = strconv.Atoi(high)
 		}
 	}
-	if err != nil || out.least > maximumCount || out.most > maximumCount || out.most != unbounded && out.least > out.most {
+	if err != nil || out.least > maximumCount || out.most > maximumCount ||
+		out.most != unbounded && out.least > out.most {
 		return invalid("invalid repetition count(s)")
 	}
 	p.at += end
@@ -451,7 +455,9 @@ func (p *parser) enclosed() (*node, *pgerror.Error) {
 	return inner, nil
 }
 
-var constraints = map[byte]condition{'A': textBegins, 'Z': textEnds, 'm': wordBegins, 'M': wordEnds, 'y': wordBoundary, 'Y': noWordBoundary}
+var constraints = map[byte]condition{
+	'A': textBegins, 'Z': textEnds, 'm': wordBegins, 'M': wordEnds, 'y': wordBoundary, 'Y': noWordBoundary,
+}
 
 // escape reads what a backslash begins, outside of brackets.
 func (p *parser) escape() (*node, *pgerror.Error) {
@@ -502,10 +508,10 @@ func shorthand(c byte) (ranges []rune, negated, ok bool) {
 
 // namedClasses are those of [:name:]. They are of ASCII, as in the locale C.
 var namedClasses = map[string][]rune{
-	"alnum": {'0', '9', 'A', 'Z', 'a', 'z'}, "alpha": {'A', 'Z', 'a', 'z'}, "ascii": {0, 127}, "blank": {'\t', '\t', ' ', ' '},
-	"cntrl": {0, 31, 127, 127}, "digit": {'0', '9'}, "graph": {33, 126}, "lower": {'a', 'z'}, "print": {32, 126},
-	"punct": {33, 47, 58, 64, 91, 96, 123, 126}, "space": {9, 13, ' ', ' '}, "upper": {'A', 'Z'},
-	"xdigit": {'0', '9', 'A', 'F', 'a', 'f'}, "word": {'0', '9', 'A', 'Z', '_', '_', 'a', 'z'},
+	"alnum": {'0', '9', 'A', 'Z', 'a', 'z'}, "alpha": {'A', 'Z', 'a', 'z'}, "ascii": {0, 127},
+	"blank": {'\t', '\t', ' ', ' '}, "cntrl": {0, 31, 127, 127}, "digit": {'0', '9'}, "graph": {33, 126},
+	"lower": {'a', 'z'}, "print": {32, 126}, "punct": {33, 47, 58, 64, 91, 96, 123, 126}, "space": {9, 13, ' ', ' '},
+	"upper": {'A', 'Z'}, "xdigit": {'0', '9', 'A', 'F', 'a', 'f'}, "word": {'0', '9', 'A', 'Z', '_', '_', 'a', 'z'},
 }
 
 var simpleEscapes = map[byte]rune{'a': 7, 'b': 8, 'B': '\\', 'e': 27, 'f': 12, 'n': 10, 'r': 13, 't': 9, 'v': 11}
@@ -674,9 +680,10 @@ func (p *parser) bracketCharacter() (rune, *pgerror.Error) {
 
 // characterNames are the commoner ones of POSIX's names.
 var characterNames = map[string]rune{
-	"NUL": 0, "tab": '\t', "newline": '\n', "carriage-return": '\r', "space": ' ', "hyphen": '-', "hyphen-minus": '-', "period": '.', "full-stop": '.',
-	"slash": '/', "solidus": '/', "backslash": '\\', "circumflex": '^', "underscore": '_', "left-square-bracket": '[', "right-square-bracket": ']',
-	"comma": ',', "colon": ':', "semicolon": ';', "asterisk": '*', "plus-sign": '+', "dollar-sign": '$', "zero": '0', "one": '1',
+	"NUL": 0, "tab": '\t', "newline": '\n', "carriage-return": '\r', "space": ' ', "hyphen": '-', "hyphen-minus": '-',
+	"period": '.', "full-stop": '.', "slash": '/', "solidus": '/', "backslash": '\\', "circumflex": '^',
+	"underscore": '_', "left-square-bracket": '[', "right-square-bracket": ']', "comma": ',', "colon": ':',
+	"semicolon": ';', "asterisk": '*', "plus-sign": '+', "dollar-sign": '$', "zero": '0', "one": '1',
 }
 
 // named reads [:name:] and its like, and returns the name.

@@ -10,8 +10,8 @@ import (
 	"github.com/cairndb/cairn/sql/limit"
 )
 
-// uninterruptedSteps bounds the product of the lengths of a text and a program that Go's package matches without
-// checks for cancellation: a few hundredths of a second at worst. Its search in a string is faster than that in a reader.
+// uninterruptedSteps bounds the product of the lengths of a text and a program that Go's package matches without checks
+// for cancellation: a few hundredths of a second at worst. Its search in a string is faster than that in a reader.
 const uninterruptedSteps = 1 << 22
 
 // ReaderIfLong returns a reader of the text if searching it with a program of the given size can take long, and else
@@ -56,7 +56,8 @@ func plain(root *node, ignoreCase bool) *regexp.Regexp {
 }
 
 var plainConditions = map[condition]string{
-	textBegins: `\A`, textEnds: `\z`, lineBegins: `(?m:^)`, lineEnds: `(?m:$)`, wordBoundary: `\b`, noWordBoundary: `\B`,
+	textBegins: `\A`, textEnds: `\z`, lineBegins: `(?m:^)`, lineEnds: `(?m:$)`, wordBoundary: `\b`,
+	noWordBoundary: `\B`,
 }
 
 func writePlain(out *strings.Builder, n *node) bool {

@@ -174,7 +174,9 @@ func (d *Decoder) decodeKey(key []byte, set func(slot int32, v types.Datum)) err
 
 // eachColumn gives the wanted columns of the value: those of the primary key
 // in a unique index's entry through set, the others through raw.
-func (d *Decoder) eachColumn(value []byte, set func(slot int32, v types.Datum), raw func(slot int32, raw []byte) error) error {
+func (d *Decoder) eachColumn(
+	value []byte, set func(slot int32, v types.Datum), raw func(slot int32, raw []byte) error,
+) error {
 	l := d.layout
 	if len(value) == 0 || value[0] != formatVersion {
 		return damaged("an unknown version of the row format")

@@ -58,9 +58,14 @@ func CanBeKey(t *types.T) error {
 				return err
 			}
 		}
-	case t.OID == oidJSON || t.OID == types.XMLOID || t.OID == types.JSONPathOID || t.IsGeometric() || t.Family == types.TupleFamily || t.Family == types.VoidFamily:
-		return pgerror.Newf(pgerror.UndefinedObject, "data type %s has no default operator class for access method \"btree\"", t.SQLName).
-			WithHint("You must specify an operator class for the index or define a default operator class for the data type.")
+	case t.OID == oidJSON || t.OID == types.XMLOID || t.OID == types.JSONPathOID || t.IsGeometric() ||
+		t.Family == types.TupleFamily || t.Family == types.VoidFamily:
+		return pgerror.Newf(pgerror.UndefinedObject,
+			"data type %s has no default operator class for access method \"btree\"", t.SQLName).
+			WithHint(
+				"You must specify an operator class for the index or define a default operator class for " +
+					"the data type.",
+			)
 	case t.Family == types.ArrayFamily:
 		return CanBeKey(t.Elem)
 	}
@@ -71,7 +76,8 @@ func CanBeKey(t *types.T) error {
 // the value exactly as it was.
 func keyLoses(t *types.T) bool {
 	switch t.Family {
-	case types.DecimalFamily, types.IntervalFamily, types.ArrayFamily, types.TupleFamily, types.FloatFamily, types.RangeFamily, types.MultirangeFamily:
+	case types.DecimalFamily, types.IntervalFamily, types.ArrayFamily, types.TupleFamily, types.FloatFamily,
+		types.RangeFamily, types.MultirangeFamily:
 		return true
 	case types.BytesFamily:
 		return !t.IsOrderedByBytes()
@@ -118,7 +124,9 @@ func AppendKey(b []byte, t *types.T, d types.Datum, descending bool) ([]byte, er
 		}
 		return AppendTextKey(b, d.S, descending), nil
 	case types.DecimalFamily:
-		return complementIf(descending, b, func(b []byte) ([]byte, error) { return appendDecimalKey(b, d.Decimal()), nil })
+		return complementIf(descending, b, func(b []byte) ([]byte, error) {
+			return appendDecimalKey(b, d.Decimal()), nil
+		})
 	case types.IntervalFamily:
 		days, micros := intervalOrder(d.Interval())
 		if descending {
@@ -140,9 +148,13 @@ func AppendKey(b []byte, t *types.T, d types.Datum, descending bool) ([]byte, er
 			return b, nil
 		})
 	case types.RangeFamily:
-		return complementIf(descending, b, func(b []byte) ([]byte, error) { return appendRangeKey(b, t.Subtype, d.Range()) })
+		return complementIf(descending, b, func(b []byte) ([]byte, error) {
+			return appendRangeKey(b, t.Subtype, d.Range())
+		})
 	case types.MultirangeFamily:
-		return complementIf(descending, b, func(b []byte) ([]byte, error) { return appendMultirangeKey(b, t.Subtype.Subtype, d.Ranges()) })
+		return complementIf(descending, b, func(b []byte) ([]byte, error) {
+			return appendMultirangeKey(b, t.Subtype.Subtype, d.Ranges())
+		})
 	}
 	return nil, CanBeKey(t)
 }

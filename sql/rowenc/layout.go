@@ -88,14 +88,18 @@ func NewLayout(t *catalog.Table, ix *catalog.Index) *Layout {
 		inValue = slices.Compact(inValue)
 	}
 	for _, id := range inValue {
-		l.value = append(l.value, valueColumn{ordinal: int(id) - 1, column: id, typ: t.Columns[id-1].Type, alsoInKey: inKey[id],
-			hasMissing: ix.Encoding == catalog.PrimaryEncoding && t.Columns[id-1].Missing != nil && !inKey[id]})
+		l.value = append(l.value, valueColumn{
+			ordinal: int(id) - 1, column: id, typ: t.Columns[id-1].Type, alsoInKey: inKey[id],
+			hasMissing: ix.Encoding == catalog.PrimaryEncoding && t.Columns[id-1].Missing != nil && !inKey[id],
+		})
 	}
 	return l
 }
 
 func newKeyColumn(t *catalog.Table, c catalog.IndexColumn) keyColumn {
-	return keyColumn{ordinal: int(c.Column) - 1, column: c.Column, typ: t.Columns[c.Column-1].Type, descending: c.Descending}
+	return keyColumn{
+		ordinal: int(c.Column) - 1, column: c.Column, typ: t.Columns[c.Column-1].Type, descending: c.Descending,
+	}
 }
 
 // Prefix returns the prefix of all the index's keys; it must not be changed.
@@ -120,7 +124,8 @@ func (l *Layout) AppendKey(b []byte, row []types.Datum) ([]byte, error) {
 		}
 	}
 	if len(b) > MaxKeyBytes {
-		return nil, pgerror.Newf(pgerror.ProgramLimitExceeded, "index row size %d exceeds maximum %d for index \"%s\"", len(b), MaxKeyBytes, l.Index.Name).
+		return nil, pgerror.Newf(pgerror.ProgramLimitExceeded, "index row size %d exceeds maximum %d for index \"%s\"",
+			len(b), MaxKeyBytes, l.Index.Name).
 			WithHint("Index a hash of the value, in a column of its own.")
 	}
 	return b, nil
@@ -194,7 +199,9 @@ func (l *Layout) KeyColumns() []catalog.IndexColumn {
 		return columns
 	}
 	for _, c := range l.suffix {
-		columns = append(columns, catalog.IndexColumn{Column: c.column, Descending: c.descending, NullsFirst: c.descending})
+		columns = append(columns, catalog.IndexColumn{
+			Column: c.column, Descending: c.descending, NullsFirst: c.descending,
+		})
 	}
 	return columns
 }
@@ -253,7 +260,8 @@ func (l *Layout) AppendValue(b []byte, row []types.Datum) ([]byte, error) {
 		last = c.column
 	}
 	if size := len(b) - start + omitted; size > MaxRowBytes {
-		return nil, pgerror.Newf(pgerror.ProgramLimitExceeded, "row is too big: size %d, maximum size %d", size, MaxRowBytes).
+		return nil, pgerror.Newf(pgerror.ProgramLimitExceeded, "row is too big: size %d, maximum size %d",
+			size, MaxRowBytes).
 			WithDetail("The row is one of table \"%s\".", l.Table.Name).
 			WithHint("Cut large values into several rows.")
 	}

@@ -48,7 +48,8 @@ func (d *Decoder) NewPage() *Page {
 	for i, id := range d.wanted {
 		c := &p.columns[i]
 		c.keyPosition = slices.IndexFunc(l.key, func(k keyColumn) bool { return k.column == id })
-		if at := slices.IndexFunc(l.suffix, func(k keyColumn) bool { return k.column == id }); at >= 0 && !l.Index.Unique {
+		if at := slices.IndexFunc(l.suffix, func(k keyColumn) bool { return k.column == id }); at >= 0 &&
+			!l.Index.Unique {
 			c.keyPosition = len(l.key) + at
 		}
 		c.primaryPosition = slices.IndexFunc(l.primary, func(k keyColumn) bool { return k.column == id })

@@ -138,7 +138,9 @@ func decodeRange(b []byte, subtype *types.T) (*types.Range, []byte, error) {
 	}
 	r := &types.Range{
 		Lower: types.RangeBound{Inclusive: flags&storedLowerInclusive != 0, Infinite: flags&storedLowerInfinite != 0},
-		Upper: types.RangeBound{Inclusive: flags&storedUpperInclusive != 0, Infinite: flags&storedUpperInfinite != 0, Upper: true},
+		Upper: types.RangeBound{
+			Inclusive: flags&storedUpperInclusive != 0, Infinite: flags&storedUpperInfinite != 0, Upper: true,
+		},
 	}
 	for _, bound := range []*types.RangeBound{&r.Lower, &r.Upper} {
 		if bound.Infinite {

@@ -59,7 +59,8 @@ func (n *numbering) next() (types.Datum, error) {
 		if q.Increment < 0 {
 			which, limit = "minimum", q.Min
 		}
-		return types.Datum{}, pgerror.Newf(pgerror.SequenceLimitExceeded, "nextval: reached %s value of sequence %q (%d)", which, q.Name, limit)
+		return types.Datum{}, pgerror.Newf(pgerror.SequenceLimitExceeded,
+			"nextval: reached %s value of sequence %q (%d)", which, q.Name, limit)
 	}
 	if q.Base = value; n.decimal {
 		return types.Decimal(types.NumericFromInt(value)), nil
@@ -75,7 +76,8 @@ func (a *alteration) dropColumn(ctx context.Context, c *parser.AlterCommand) err
 	}
 	if column == nil || column.Hidden {
 		if c.IfExists {
-			env.notice(pgerror.SuccessfulCompletion, "column %q of relation %q does not exist, skipping", c.Name, t.Name)
+			env.notice(pgerror.SuccessfulCompletion, "column %q of relation %q does not exist, skipping",
+				c.Name, t.Name)
 			return nil
 		}
 		return catalog.UndefinedColumn(t, c.Name)
@@ -92,8 +94,10 @@ func (a *alteration) dropColumn(ctx context.Context, c *parser.AlterCommand) err
 		return err
 	}
 	if len(d.described) > 0 && !c.Cascade {
-		return pgerror.Newf(pgerror.DependentObjectsStillExist, "cannot drop %s because other objects depend on it", what).
-			WithDetail("%s", limited(d.described)).WithHint("Use DROP ... CASCADE to drop the dependent objects too.")
+		return pgerror.Newf(pgerror.DependentObjectsStillExist,
+			"cannot drop %s because other objects depend on it", what).
+			WithDetail("%s", limited(d.described)).
+			WithHint("Use DROP ... CASCADE to drop the dependent objects too.")
 	}
 	env.cascadeNotice(d.cascaded)
 	if err := a.dropDependents(ctx, d); err != nil {
@@ -190,7 +194,8 @@ func (d *dependents) addViews(ctx context.Context, env *Env, views []*catalog.Vi
 			if err != nil {
 				return err
 			}
-			if o, ok := r.(*catalog.View); ok && !slices.ContainsFunc(d.views, func(e *catalog.View) bool { return e.ID == o.ID }) {
+			if o, ok := r.(*catalog.View); ok &&
+				!slices.ContainsFunc(d.views, func(e *catalog.View) bool { return e.ID == o.ID }) {
 				d.add(env.describe(ctx, o), env.describe(ctx, v))
 				d.views = append(d.views, o)
 			}
@@ -214,8 +219,10 @@ func (a *alteration) dropGroupedViews(ctx context.Context, what string, cascade 
 		return err
 	}
 	if !cascade {
-		return pgerror.Newf(pgerror.DependentObjectsStillExist, "cannot drop %s because other objects depend on it", what).
-			WithDetail("%s", limited(d.described)).WithHint("Use DROP ... CASCADE to drop the dependent objects too.")
+		return pgerror.Newf(pgerror.DependentObjectsStillExist,
+			"cannot drop %s because other objects depend on it", what).
+			WithDetail("%s", limited(d.described)).
+			WithHint("Use DROP ... CASCADE to drop the dependent objects too.")
 	}
 	a.env.cascadeNotice(d.cascaded)
 	return a.dropDependents(ctx, d)
@@ -304,7 +311,9 @@ func (a *alteration) dropElements(id catalog.ColumnID) {
 		return true
 	})
 	t.Checks = slices.DeleteFunc(t.Checks, func(k catalog.Check) bool { return slices.Contains(k.Columns, id) })
-	t.Statistics = slices.DeleteFunc(t.Statistics, func(o catalog.StatisticsObject) bool { return slices.Contains(o.Columns, id) })
+	t.Statistics = slices.DeleteFunc(t.Statistics, func(o catalog.StatisticsObject) bool {
+		return slices.Contains(o.Columns, id)
+	})
 	for _, f := range slices.Clone(t.ForeignKeys) {
 		if slices.Contains(f.Columns, id) || f.ReferencedTable == t.ID && slices.Contains(f.ReferencedColumns, id) {
 			a.dropOwnKey(f)
@@ -361,7 +370,8 @@ func (a *alteration) dropConstraint(ctx context.Context, c *parser.AlterCommand)
 	}
 	if ix == nil {
 		if c.IfExists {
-			env.notice(pgerror.SuccessfulCompletion, "constraint %q of relation %q does not exist, skipping", c.Name, t.Name)
+			env.notice(pgerror.SuccessfulCompletion, "constraint %q of relation %q does not exist, skipping",
+				c.Name, t.Name)
 			return nil
 		}
 		return pgerror.Newf(pgerror.UndefinedObject, "constraint %q of relation %q does not exist", c.Name, t.Name)
@@ -395,7 +405,9 @@ func (a *alteration) dropConstraint(ctx context.Context, c *parser.AlterCommand)
 func (a *alteration) settleUnreferenced(ctx context.Context) error {
 	for _, f := range a.unreferenced {
 		err := a.changeOther(ctx, catalog.AccessExclusive, f.ReferencedTable, func(o *catalog.Table) {
-			o.ReferencedBy = slices.DeleteFunc(o.ReferencedBy, func(r catalog.ForeignKey) bool { return r.OID == f.OID })
+			o.ReferencedBy = slices.DeleteFunc(o.ReferencedBy, func(r catalog.ForeignKey) bool {
+				return r.OID == f.OID
+			})
 		})
 		if err != nil {
 			return err
@@ -426,7 +438,9 @@ func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) erro
 		b, err := env.bindExpression(ctx, a.old, c.Using, to, "transform expressions")
 		if err != nil {
 			if pgerror.Code(err) == pgerror.DatatypeMismatch {
-				return pgerror.Newf(pgerror.DatatypeMismatch, "result of USING clause for column %q cannot be cast automatically to type %s", column.Name, to.String()).
+				return pgerror.Newf(pgerror.DatatypeMismatch,
+					"result of USING clause for column %q cannot be cast automatically to type %s", column.Name,
+					to.String()).
 					WithHint("You might need to add an explicit cast.")
 			}
 			return err
@@ -435,7 +449,8 @@ func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) erro
 	} else if from.OID != to.OID || from.Typmod != to.Typmod || !from.CollatesLike(to) {
 		cast, ok := types.FindCast(from, to, types.AssignmentCast)
 		if !ok {
-			return pgerror.Newf(pgerror.DatatypeMismatch, "column %q cannot be cast automatically to type %s", column.Name, to.String()).
+			return pgerror.Newf(pgerror.DatatypeMismatch, "column %q cannot be cast automatically to type %s",
+				column.Name, to.String()).
 				WithHint("You might need to specify \"USING %s::%s\".", quote(column.Name), to.String())
 		}
 		if !sameStored(from, to) {
@@ -455,7 +470,9 @@ func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) erro
 }
 
 // retype gives a column a type, which was written as name. Its rows get a value, unless that is nil.
-func (a *alteration) retype(ctx context.Context, column *catalog.Column, to *types.T, value opt.Scalar, name *parser.TypeName) error {
+func (a *alteration) retype(
+	ctx context.Context, column *catalog.Column, to *types.T, value opt.Scalar, name *parser.TypeName,
+) error {
 	t, env := a.table, a.env
 	if value != nil {
 		a.rewrite = true
@@ -566,7 +583,8 @@ func (a *alteration) refuseAlterType(ctx context.Context, column *catalog.Column
 		return pgerror.New(pgerror.FeatureNotSupported, "cannot alter type of a column used in a policy definition").
 			WithDetail("%s depends on column %q", env.describePolicy(ctx, policies[0]), column.Name)
 	}
-	indexed := t.Primary.IsKeyColumn(column.ID) || slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return ix.IsKeyColumn(column.ID) })
+	indexed := t.Primary.IsKeyColumn(column.ID) ||
+		slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return ix.IsKeyColumn(column.ID) })
 	if indexed {
 		return rowenc.CanBeKey(to)
 	}
@@ -580,7 +598,8 @@ func (a *alteration) retypeDefault(ctx context.Context, column *catalog.Column, 
 	}
 	if column.Identity != catalog.NoIdentity || column.OwnedSequence != 0 {
 		if column.Type.Family != types.IntFamily && column.Identity != catalog.NoIdentity {
-			return pgerror.New(pgerror.InvalidParameterValue, "identity column type must be smallint, integer, or bigint")
+			return pgerror.New(pgerror.InvalidParameterValue,
+				"identity column type must be smallint, integer, or bigint")
 		}
 		if column.Identity == catalog.NoIdentity {
 			return nil
@@ -591,7 +610,9 @@ func (a *alteration) retypeDefault(ctx context.Context, column *catalog.Column, 
 		}
 		if q, ok := r.(*catalog.Sequence); ok {
 			n := catalog.Clone(q)
-			if err := a.env.changeSequence(ctx, n, []parser.SequenceOption{{Kind: parser.SequenceType, Type: name}}, false); err != nil {
+			if err := a.env.changeSequence(
+				ctx, n, []parser.SequenceOption{{Kind: parser.SequenceType, Type: name}}, false,
+			); err != nil {
 				return err
 			}
 			return a.env.Catalog.Write(ctx, n)
@@ -600,7 +621,8 @@ func (a *alteration) retypeDefault(ctx context.Context, column *catalog.Column, 
 	}
 	b, err := a.env.bindStored(ctx, a.table, column.Default, column.Type, "DEFAULT expressions")
 	if err != nil {
-		return pgerror.Newf(pgerror.DatatypeMismatch, "default for column %q cannot be cast automatically to type %s", column.Name, column.Type.String())
+		return pgerror.Newf(pgerror.DatatypeMismatch, "default for column %q cannot be cast automatically to type %s",
+			column.Name, column.Type.String())
 	}
 	column.Default = b.text
 	return nil
@@ -630,13 +652,16 @@ func (a *alteration) alterIdentity(ctx context.Context, c *parser.AlterCommand) 
 	switch c.Kind {
 	case parser.AddIdentity:
 		if !column.NotNull {
-			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "column %q of relation %q must be declared NOT NULL before identity can be added", column.Name, t.Name)
+			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+				"column %q of relation %q must be declared NOT NULL before identity can be added", column.Name, t.Name)
 		}
 		if column.Identity != catalog.NoIdentity {
-			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "column %q of relation %q is already an identity column", column.Name, t.Name)
+			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+				"column %q of relation %q is already an identity column", column.Name, t.Name)
 		}
 		if column.Default != "" {
-			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "column %q of relation %q already has a default value", column.Name, t.Name)
+			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+				"column %q of relation %q already has a default value", column.Name, t.Name)
 		}
 		return a.makeIdentity(ctx, column, c.Constraint)
 	case parser.SetIdentity:
@@ -644,10 +669,12 @@ func (a *alteration) alterIdentity(ctx context.Context, c *parser.AlterCommand) 
 	}
 	if column.Identity == catalog.NoIdentity {
 		if c.IfExists {
-			env.notice(pgerror.SuccessfulCompletion, "column %q of relation %q is not an identity column, skipping", column.Name, t.Name)
+			env.notice(pgerror.SuccessfulCompletion, "column %q of relation %q is not an identity column, skipping",
+				column.Name, t.Name)
 			return nil
 		}
-		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "column %q of relation %q is not an identity column", column.Name, t.Name)
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "column %q of relation %q is not an identity column",
+			column.Name, t.Name)
 	}
 	r, err := env.Catalog.RelationByID(ctx, column.OwnedSequence)
 	if err != nil {
@@ -663,7 +690,8 @@ func (a *alteration) alterIdentity(ctx context.Context, c *parser.AlterCommand) 
 // setIdentity is SET GENERATED and SET with options of the sequence.
 func (a *alteration) setIdentity(ctx context.Context, column *catalog.Column, c *parser.AlterCommand) error {
 	if column.Identity == catalog.NoIdentity {
-		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "column %q of relation %q is not an identity column", column.Name, a.table.Name)
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "column %q of relation %q is not an identity column",
+			column.Name, a.table.Name)
 	}
 	if c.Constraint != nil {
 		column.Identity = catalog.IdentityByDefault
@@ -675,7 +703,9 @@ func (a *alteration) setIdentity(ctx context.Context, column *catalog.Column, c 
 		return nil
 	}
 	// The sequence is not stored yet if an earlier subcommand has added the identity.
-	if i := slices.IndexFunc(a.sequences, func(q *catalog.Sequence) bool { return q.ID == column.OwnedSequence }); i >= 0 {
+	if i := slices.IndexFunc(a.sequences, func(q *catalog.Sequence) bool {
+		return q.ID == column.OwnedSequence
+	}); i >= 0 {
 		q := a.sequences[i]
 		first, counter := q.Base+q.Increment, q.Counter
 		err := a.env.changeSequence(ctx, q, c.Sequence, false)
@@ -702,8 +732,10 @@ func (a *alteration) dropExpression(c *parser.AlterCommand) error {
 		return nil
 	}
 	if c.IfExists {
-		a.env.notice(pgerror.SuccessfulCompletion, "column %q of relation %q is not a stored generated column, skipping", column.Name, a.table.Name)
+		a.env.notice(pgerror.SuccessfulCompletion,
+			"column %q of relation %q is not a stored generated column, skipping", column.Name, a.table.Name)
 		return nil
 	}
-	return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "column %q of relation %q is not a stored generated column", column.Name, a.table.Name)
+	return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+		"column %q of relation %q is not a stored generated column", column.Name, a.table.Name)
 }

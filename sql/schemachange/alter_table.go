@@ -55,7 +55,8 @@ func pass(k parser.AlterCommandKind) int {
 		return 1
 	case parser.AddColumn:
 		return 2
-	case parser.SetColumnDefault, parser.DropColumnDefault, parser.SetNotNull, parser.DropNotNull, parser.AddIdentity, parser.SetIdentity, parser.DropIdentity, parser.DropExpression:
+	case parser.SetColumnDefault, parser.DropColumnDefault, parser.SetNotNull, parser.DropNotNull, parser.AddIdentity,
+		parser.SetIdentity, parser.DropIdentity, parser.DropExpression:
 		return 3
 	case parser.AddConstraint:
 		return 4
@@ -83,12 +84,15 @@ func (env *Env) alterTable(ctx context.Context, s *parser.AlterTable) error {
 	}
 	if s.Kind != parser.ObjectTable && s.Kind != kindOf(t) {
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is not %s", t.Name, map[parser.ObjectKind]string{
-			parser.ObjectView: "a view", parser.ObjectSequence: "a sequence", parser.ObjectIndex: "an index", parser.ObjectMaterializedView: "a materialized view"}[s.Kind])
+			parser.ObjectView: "a view", parser.ObjectSequence: "a sequence", parser.ObjectIndex: "an index",
+			parser.ObjectMaterializedView: "a materialized view"}[s.Kind])
 	}
 	commands := slices.Clone(s.Commands)
 	slices.SortStableFunc(commands, func(a, b parser.AlterCommand) int { return pass(a.Kind) - pass(b.Kind) })
 	if t.Query != "" {
-		if i := slices.IndexFunc(commands, func(c parser.AlterCommand) bool { return actionNames[c.Kind] != "" }); i >= 0 {
+		if i := slices.IndexFunc(commands, func(c parser.AlterCommand) bool {
+			return actionNames[c.Kind] != ""
+		}); i >= 0 {
 			return cannotPerform(&commands[i], t)
 		}
 	}
@@ -109,18 +113,22 @@ func (env *Env) alterTable(ctx context.Context, s *parser.AlterTable) error {
 
 // actionNames are the subcommands that only tables have, in errors.
 var actionNames = map[parser.AlterCommandKind]string{
-	parser.AddColumn: "ADD COLUMN", parser.DropColumn: "DROP COLUMN", parser.AlterColumnType: "ALTER COLUMN ... SET DATA TYPE",
-	parser.SetColumnDefault: "ALTER COLUMN ... SET DEFAULT", parser.DropColumnDefault: "ALTER COLUMN ... SET DEFAULT",
-	parser.SetNotNull: "ALTER COLUMN ... SET NOT NULL", parser.DropNotNull: "ALTER COLUMN ... DROP NOT NULL",
-	parser.AddIdentity: "ALTER COLUMN ... ADD IDENTITY", parser.SetIdentity: "ALTER COLUMN ... SET", parser.DropIdentity: "ALTER COLUMN ... DROP IDENTITY",
-	parser.ModifyColumn: "MODIFY COLUMN", parser.DropKey: "DROP KEY", parser.RenameKey: "RENAME KEY", parser.RestartAutoIncrement: "AUTO_INCREMENT",
-	parser.AddConstraint: "ADD CONSTRAINT", parser.DropConstraint: "DROP CONSTRAINT", parser.ValidateConstraint: "VALIDATE CONSTRAINT", parser.AlterConstraint: "ALTER CONSTRAINT",
-	parser.EnableRowSecurity: "ENABLE ROW SECURITY", parser.DisableRowSecurity: "DISABLE ROW SECURITY",
-	parser.ForceRowSecurity: "FORCE ROW SECURITY", parser.NoForceRowSecurity: "NO FORCE ROW SECURITY",
+	parser.AddColumn: "ADD COLUMN", parser.DropColumn: "DROP COLUMN",
+	parser.AlterColumnType: "ALTER COLUMN ... SET DATA TYPE", parser.SetColumnDefault: "ALTER COLUMN ... SET DEFAULT",
+	parser.DropColumnDefault: "ALTER COLUMN ... SET DEFAULT", parser.SetNotNull: "ALTER COLUMN ... SET NOT NULL",
+	parser.DropNotNull: "ALTER COLUMN ... DROP NOT NULL", parser.AddIdentity: "ALTER COLUMN ... ADD IDENTITY",
+	parser.SetIdentity: "ALTER COLUMN ... SET", parser.DropIdentity: "ALTER COLUMN ... DROP IDENTITY",
+	parser.ModifyColumn: "MODIFY COLUMN", parser.DropKey: "DROP KEY", parser.RenameKey: "RENAME KEY",
+	parser.RestartAutoIncrement: "AUTO_INCREMENT", parser.AddConstraint: "ADD CONSTRAINT",
+	parser.DropConstraint: "DROP CONSTRAINT", parser.ValidateConstraint: "VALIDATE CONSTRAINT",
+	parser.AlterConstraint: "ALTER CONSTRAINT", parser.EnableRowSecurity: "ENABLE ROW SECURITY",
+	parser.DisableRowSecurity: "DISABLE ROW SECURITY", parser.ForceRowSecurity: "FORCE ROW SECURITY",
+	parser.NoForceRowSecurity: "NO FORCE ROW SECURITY",
 }
 
 func cannotPerform(c *parser.AlterCommand, r catalog.Relation) error {
-	return pgerror.Newf(pgerror.WrongObjectType, "ALTER action %s cannot be performed on relation %q", actionNames[c.Kind], r.Head().Name).
+	return pgerror.Newf(pgerror.WrongObjectType, "ALTER action %s cannot be performed on relation %q",
+		actionNames[c.Kind], r.Head().Name).
 		WithDetail("This operation is not supported for %ss.", catalog.KindName(r))
 }
 
@@ -194,12 +202,15 @@ func (env *Env) validateOnline(ctx context.Context, id catalog.ID, name string) 
 
 // beginAlteration locks the table. Where rows of a large table may have to be
 // written, index ids are reserved before, for doing it in chunks.
-func (env *Env) beginAlteration(ctx context.Context, t *catalog.Table, commands []parser.AlterCommand) (*alteration, error) {
+func (env *Env) beginAlteration(
+	ctx context.Context, t *catalog.Table, commands []parser.AlterCommand,
+) (*alteration, error) {
 	var reserved *reservation
 	end := catalog.IndexID(0)
 	mayWrite := slices.ContainsFunc(commands, func(c parser.AlterCommand) bool {
 		switch c.Kind {
-		case parser.AddColumn, parser.AlterColumnType, parser.ModifyColumn, parser.DropColumn, parser.DropConstraint, parser.DropKey:
+		case parser.AddColumn, parser.AlterColumnType, parser.ModifyColumn, parser.DropColumn, parser.DropConstraint,
+			parser.DropKey:
 			return true
 		case parser.AddConstraint:
 			return c.Constraint.Kind == parser.PrimaryKey || c.Constraint.Kind == parser.Unique
@@ -367,7 +378,8 @@ func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error 
 		a.rewrite = true
 		a.set = append(a.set, columnValue{id, b.scalar, true})
 	case column.Default != "":
-		if column.OwnedSequence != 0 && slices.ContainsFunc(a.sequences, func(q *catalog.Sequence) bool { return q.ID == column.OwnedSequence }) {
+		if column.OwnedSequence != 0 &&
+			slices.ContainsFunc(a.sequences, func(q *catalog.Sequence) bool { return q.ID == column.OwnedSequence }) {
 			// Its sequence is not committed, nor is its name known to anyone else.
 			a.rewrite = true
 			a.set = append(a.set, columnValue{id, nil, false})
@@ -442,11 +454,13 @@ func (a *alteration) takePending(ctx context.Context) error {
 }
 
 func (a *alteration) addNewConstraint(ctx context.Context, k *parser.Constraint) error {
-	if k.Name != "" && (k.Kind == parser.PrimaryKey || k.Kind == parser.Unique) && k.UsingIndex == "" && a.names.relationTaken(k.Name) {
+	if k.Name != "" && (k.Kind == parser.PrimaryKey || k.Kind == parser.Unique) && k.UsingIndex == "" &&
+		a.names.relationTaken(k.Name) {
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", k.Name)
 	}
 	if k.Name != "" && constraintNames(a.table)[k.Name] {
-		return pgerror.Newf(pgerror.DuplicateObject, "constraint %q for relation %q already exists", k.Name, a.table.Name)
+		return pgerror.Newf(pgerror.DuplicateObject, "constraint %q for relation %q already exists",
+			k.Name, a.table.Name)
 	}
 	if k.UsingIndex != "" {
 		return a.constraintUsingIndex(k)
@@ -468,13 +482,18 @@ func (a *alteration) constraintUsingIndex(k *parser.Constraint) error {
 			continue
 		}
 		if ix.Constraint {
-			return a.env.at(pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "index %q is already associated with a constraint", ix.Name), k.Position)
+			return a.env.at(
+				pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+					"index %q is already associated with a constraint", ix.Name),
+				k.Position,
+			)
 		}
 		if err := canBackConstraint(a.table, ix); err != nil {
 			return a.env.at(err, k.Position)
 		}
 		if k.Name != "" && k.Name != ix.Name {
-			a.env.notice(pgerror.SuccessfulCompletion, "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index %q to %q", ix.Name, k.Name)
+			a.env.notice(pgerror.SuccessfulCompletion,
+				"ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index %q to %q", ix.Name, k.Name)
 			if a.names.relationTaken(k.Name) {
 				return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", k.Name)
 			}
@@ -538,7 +557,8 @@ func (a *alteration) addKey(ctx context.Context, k *keySpec) error {
 	for _, column := range t.Primary.Columns {
 		if c := t.Column(column.Column); c != nil && c.Hidden {
 			c.Dropped = true
-			a.set = slices.DeleteFunc(a.set, func(v columnValue) bool { return v.column == c.ID }) // where the same statement has made it
+			// where the same statement has made it
+			a.set = slices.DeleteFunc(a.set, func(v columnValue) bool { return v.column == c.ID })
 		}
 	}
 	ix.ID = t.Primary.ID // renumbered with all others
@@ -618,7 +638,8 @@ func (a *alteration) validateConstraint(name string) error {
 		}
 	}
 	if constraintNames(t)[name] {
-		return pgerror.Newf(pgerror.WrongObjectType, "constraint %q of relation %q is not a foreign key or check constraint", name, t.Name)
+		return pgerror.Newf(pgerror.WrongObjectType,
+			"constraint %q of relation %q is not a foreign key or check constraint", name, t.Name)
 	}
 	return pgerror.Newf(pgerror.UndefinedObject, "constraint %q of relation %q does not exist", name, t.Name)
 }
@@ -649,7 +670,8 @@ func (a *alteration) alterConstraint(ctx context.Context, k *parser.Constraint) 
 		})
 	}
 	if constraintNames(t)[k.Name] {
-		return pgerror.Newf(pgerror.WrongObjectType, "constraint %q of relation %q is not a foreign key constraint", k.Name, t.Name)
+		return pgerror.Newf(pgerror.WrongObjectType, "constraint %q of relation %q is not a foreign key constraint",
+			k.Name, t.Name)
 	}
 	return pgerror.Newf(pgerror.UndefinedObject, "constraint %q of relation %q does not exist", k.Name, t.Name)
 }
@@ -757,7 +779,9 @@ func (a *alteration) rewriteViews(ctx context.Context) ([]rewrittenSQL, error) {
 func (a *alteration) followRenumbering() {
 	for _, f := range a.table.ReferencedBy {
 		if other := a.referenced[f.Table]; other != nil {
-			if i := slices.IndexFunc(other.ForeignKeys, func(o catalog.ForeignKey) bool { return o.OID == f.OID }); i >= 0 {
+			if i := slices.IndexFunc(other.ForeignKeys, func(o catalog.ForeignKey) bool {
+				return o.OID == f.OID
+			}); i >= 0 {
 				other.ForeignKeys[i].ReferencedIndex = f.ReferencedIndex
 			}
 		}
@@ -791,7 +815,8 @@ func (a *alteration) withinReservation() bool {
 	if !a.rewrite {
 		return !slices.ContainsFunc(a.built, func(id catalog.IndexID) bool { return !within(id) })
 	}
-	return within(a.table.Primary.ID) && !slices.ContainsFunc(a.table.Indexes, func(ix catalog.Index) bool { return !within(ix.ID) })
+	return within(a.table.Primary.ID) &&
+		!slices.ContainsFunc(a.table.Indexes, func(ix catalog.Index) bool { return !within(ix.ID) })
 }
 
 func (a *alteration) rewriteRows(ctx context.Context, own bool) error {
@@ -964,7 +989,9 @@ func (a *alteration) proveKey(ctx context.Context, f *catalog.ForeignKey, own bo
 		return err
 	}
 	for i, id := range f.Columns {
-		if err := comparableColumns(f.Name, referencing.Column(id), referenced.Column(f.ReferencedColumns[i])); err != nil {
+		if err := comparableColumns(
+			f.Name, referencing.Column(id), referenced.Column(f.ReferencedColumns[i]),
+		); err != nil {
 			return err
 		}
 	}

@@ -49,7 +49,9 @@ func (b *build) run(ctx context.Context) error {
 		layouts[i] = rowenc.NewLayout(b.target, ix)
 	}
 	if slices.ContainsFunc(b.indexes, func(ix *catalog.Index) bool {
-		return slices.ContainsFunc(b.target.ComputedColumns(), func(c *catalog.Column) bool { return ix.Predicate == c.ID || ix.IsKeyColumn(c.ID) })
+		return slices.ContainsFunc(b.target.ComputedColumns(), func(c *catalog.Column) bool {
+			return ix.Predicate == c.ID || ix.IsKeyColumn(c.ID)
+		})
 	}) {
 		var err error
 		if b.derived, err = b.env.derivation(ctx, b.target); err != nil {
@@ -467,30 +469,31 @@ type reservation struct {
 func (env *Env) reserve(ctx context.Context, t *catalog.Table, n int) (*reservation, error) {
 	r := &reservation{}
 	held := int64(0)
-	err := env.Manager.Run(ctx, "reserve indexes", env.Catalog.Names(), func(ctx context.Context, x *catalog.Transaction) error {
-		if held != 0 {
-			env.Jobs.Release(ctx, held)
-		}
-		now, err := x.Reload(ctx, t.ID)
-		if err != nil {
+	err := env.Manager.Run(ctx, "reserve indexes", env.Catalog.Names(),
+		func(ctx context.Context, x *catalog.Transaction) error {
+			if held != 0 {
+				env.Jobs.Release(ctx, held)
+			}
+			now, err := x.Reload(ctx, t.ID)
+			if err != nil {
+				return err
+			}
+			if now == nil {
+				return catalog.UndefinedTable(catalog.Name{Object: t.Name})
+			}
+			now = catalog.Clone(now)
+			r.first = now.NextIndex
+			now.NextIndex += catalog.IndexID(n)
+			if err := x.WriteBeside(ctx, now); err != nil {
+				return err
+			}
+			p := clearPayload{Unseen: true}
+			for i := range n {
+				p.addIndex(t.ID, r.first+catalog.IndexID(i))
+			}
+			held, err = env.Jobs.CreateHeld(ctx, x.Txn(), clearJob, p)
 			return err
-		}
-		if now == nil {
-			return catalog.UndefinedTable(catalog.Name{Object: t.Name})
-		}
-		now = catalog.Clone(now)
-		r.first = now.NextIndex
-		now.NextIndex += catalog.IndexID(n)
-		if err := x.WriteBeside(ctx, now); err != nil {
-			return err
-		}
-		p := clearPayload{Unseen: true}
-		for i := range n {
-			p.addIndex(t.ID, r.first+catalog.IndexID(i))
-		}
-		held, err = env.Jobs.CreateHeld(ctx, x.Txn(), clearJob, p)
-		return err
-	})
+		})
 	if err != nil {
 		if held != 0 {
 			env.Jobs.Release(ctx, held)

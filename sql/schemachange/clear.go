@@ -143,10 +143,14 @@ func clearSpans(ctx context.Context, db *txn.DB, j *jobs.Job, p clearPayload) er
 }
 
 // clearSome purges or deletes the beginning of a span, and returns where and when to go on.
-func clearSome(ctx context.Context, db *txn.DB, s clearSpan, since hlc.Timestamp, purge bool) (next []byte, wait time.Duration, err error) {
+func clearSome(
+	ctx context.Context, db *txn.DB, s clearSpan, since hlc.Timestamp, purge bool,
+) (next []byte, wait time.Duration, err error) {
 	sender := db.NonTransactional()
 	if purge {
-		response, err := sender.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Purge, Key: s.Key, Value: s.EndKey, RefreshFrom: since}}})
+		response, err := sender.Send(ctx, &kvpb.BatchRequest{
+			Requests: []kvpb.Request{{Kind: kvpb.Purge, Key: s.Key, Value: s.EndKey, RefreshFrom: since}},
+		})
 		if err != nil {
 			return nil, 0, err
 		}
@@ -178,7 +182,8 @@ func undoIndex(ctx context.Context, db *txn.DB, m *catalog.Manager, j *jobs.Job,
 // clearIndex deletes the entries of an index that the given version of its table no longer has. For unseen, see
 // clearPayload.
 func clearIndex(
-	ctx context.Context, db *txn.DB, m *catalog.Manager, j *jobs.Job, p undoPayload, version catalog.Version, unseen bool,
+	ctx context.Context, db *txn.DB, m *catalog.Manager, j *jobs.Job, p undoPayload, version catalog.Version,
+	unseen bool,
 ) error {
 	if version != 0 {
 		if err := m.WaitForVersion(ctx, p.Table, version); err != nil {
@@ -192,7 +197,9 @@ func clearIndex(
 
 // forgetIndex takes an index that is not public yet out of its table. It returns the
 // table's new version, 0 if the table is gone.
-func forgetIndex(ctx context.Context, m *catalog.Manager, p undoPayload) (version catalog.Version, public bool, err error) {
+func forgetIndex(
+	ctx context.Context, m *catalog.Manager, p undoPayload,
+) (version catalog.Version, public bool, err error) {
 	err = m.Run(ctx, "undo index", catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
 		version, public = 0, false
 		t, err := x.Reload(ctx, p.Table)

@@ -25,7 +25,8 @@ func IsSystemColumn(name string) bool { return slices.Contains(systemColumns, na
 func (c *tableChange) newColumn(name string, t *types.T, at parser.Position) (*catalog.Column, error) {
 	table := c.table
 	if slices.Contains(systemColumns, name) {
-		return nil, c.env.at(pgerror.Newf(pgerror.DuplicateColumn, "column name %q conflicts with a system column name", name), at)
+		return nil, c.env.at(
+			pgerror.Newf(pgerror.DuplicateColumn, "column name %q conflicts with a system column name", name), at)
 	}
 	if old := table.ColumnNamed(name); old != nil {
 		if old.Hidden {
@@ -33,7 +34,8 @@ func (c *tableChange) newColumn(name string, t *types.T, at parser.Position) (*c
 		} else if c.isNew {
 			return nil, pgerror.Newf(pgerror.DuplicateColumn, "column %q specified more than once", name)
 		} else {
-			return nil, pgerror.Newf(pgerror.DuplicateColumn, "column %q of relation %q already exists", name, table.Name)
+			return nil, pgerror.Newf(pgerror.DuplicateColumn, "column %q of relation %q already exists",
+				name, table.Name)
 		}
 	}
 	if err := c.env.requireStorable(name, t); err != nil {
@@ -108,7 +110,9 @@ type columnFlags struct {
 	hasDefault, hasGen, identity bool
 }
 
-func (c *tableChange) columnConstraint(ctx context.Context, column *catalog.Column, k *parser.Constraint, flags *columnFlags) error {
+func (c *tableChange) columnConstraint(
+	ctx context.Context, column *catalog.Column, k *parser.Constraint, flags *columnFlags,
+) error {
 	env, name := c.env, column.Name
 	fail := func(format string, args ...any) error {
 		return env.at(pgerror.Newf(pgerror.Syntax, format, args...), k.Position)
@@ -118,9 +122,11 @@ func (c *tableChange) columnConstraint(ctx context.Context, column *catalog.Colu
 		case flags.hasDefault && flags.identity:
 			return fail("both default and identity specified for column %q of table %q", name, c.table.Name)
 		case flags.hasDefault && flags.hasGen:
-			return fail("both default and generation expression specified for column %q of table %q", name, c.table.Name)
+			return fail("both default and generation expression specified for column %q of table %q",
+				name, c.table.Name)
 		case flags.identity && flags.hasGen:
-			return fail("both identity and generation expression specified for column %q of table %q", name, c.table.Name)
+			return fail("both identity and generation expression specified for column %q of table %q",
+				name, c.table.Name)
 		}
 		return nil
 	}
@@ -193,7 +199,9 @@ func (c *tableChange) makeIdentity(ctx context.Context, column *catalog.Column, 
 }
 
 // addSequence makes the sequence behind a serial or identity column.
-func (c *tableChange) addSequence(ctx context.Context, column *catalog.Column, options []parser.SequenceOption, identity bool) error {
+func (c *tableChange) addSequence(
+	ctx context.Context, column *catalog.Column, options []parser.SequenceOption, identity bool,
+) error {
 	id, err := c.env.Catalog.NewID(ctx)
 	if err != nil {
 		return err
@@ -245,7 +253,8 @@ func collated(t *types.T, names []string) (*types.T, error) {
 func (env *Env) requireStorable(column string, t *types.T) error {
 	switch {
 	case t.Collation.Conflict() != nil:
-		return pgerror.Newf(pgerror.IndeterminateCollation, "no collation was derived for column %q with collatable type %s", column, t).
+		return pgerror.Newf(pgerror.IndeterminateCollation,
+			"no collation was derived for column %q with collatable type %s", column, t).
 			WithHint("Use the COLLATE clause to set the collation explicitly.")
 	case t.Collation.IsLinguistic() && !env.DB.Version().Active(version.Collations):
 		return pgerror.Unsupported("a language's collation before the cluster's upgrade is final")
@@ -273,9 +282,14 @@ func (c *tableChange) bindDefaults(ctx context.Context) error {
 			return err
 		}
 		for _, id := range b.columns {
-			if used := c.table.Column(id); used.Generated != "" || slices.ContainsFunc(c.generated, func(g pendingExpression) bool { return g.column == id }) {
-				return c.env.at(pgerror.Newf(pgerror.InvalidObjectDefinition, "cannot use generated column %q in column generation expression", used.Name).
-					WithDetail("A generated column cannot reference another generated column."), p.expression.At())
+			if used := c.table.Column(id); used.Generated != "" ||
+				slices.ContainsFunc(c.generated, func(g pendingExpression) bool { return g.column == id }) {
+				return c.env.at(
+					pgerror.Newf(pgerror.InvalidObjectDefinition,
+						"cannot use generated column %q in column generation expression", used.Name).
+						WithDetail("A generated column cannot reference another generated column."),
+					p.expression.At(),
+				)
 			}
 		}
 		if opt.Volatility(withoutAssignmentCast(b.scalar)) != 'i' {
@@ -297,7 +311,9 @@ func withoutAssignmentCast(s opt.Scalar) opt.Scalar {
 }
 
 // bindDefault returns the text to store of a column's default; "" for NULL.
-func (env *Env) bindDefault(ctx context.Context, table *catalog.Table, column *catalog.Column, e parser.Expression) (string, error) {
+func (env *Env) bindDefault(
+	ctx context.Context, table *catalog.Table, column *catalog.Column, e parser.Expression,
+) (string, error) {
 	if text, ok, err := env.sequenceDefault(ctx, table, column, e); err != nil || ok {
 		return text, err
 	}
@@ -318,7 +334,9 @@ func (env *Env) bindDefault(ctx context.Context, table *catalog.Table, column *c
 
 // sequenceDefault recognizes nextval('name'), so that the stored text has the
 // sequence's full name whatever the search path is, and notes the dependency.
-func (env *Env) sequenceDefault(ctx context.Context, table *catalog.Table, column *catalog.Column, e parser.Expression) (string, bool, error) {
+func (env *Env) sequenceDefault(
+	ctx context.Context, table *catalog.Table, column *catalog.Column, e parser.Expression,
+) (string, bool, error) {
 	call, ok := e.(*parser.Call)
 	if !ok || call.Names[len(call.Names)-1] != "nextval" || len(call.Arguments) != 1 || len(call.Names) > 2 {
 		return "", false, nil

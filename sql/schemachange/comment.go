@@ -18,7 +18,8 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 			return err
 		}
 		if got := kindOf(r); got != s.Kind {
-			return pgerror.Newf(pgerror.WrongObjectType, "%q is not a %s", r.Head().Name, strings.ToLower(kindName(s.Kind)))
+			return pgerror.Newf(pgerror.WrongObjectType, "%q is not a %s", r.Head().Name,
+				strings.ToLower(kindName(s.Kind)))
 		}
 		return env.amend(ctx, r, func(d catalog.Descriptor) error { d.Head().Comment = s.Text; return nil })
 	case parser.ObjectIndex:
@@ -173,7 +174,8 @@ func commentColumn(d catalog.Descriptor, s *parser.Comment) error {
 		}
 		return undefined
 	default:
-		return pgerror.Newf(pgerror.WrongObjectType, "cannot set comment on relation %q", d.Head().Name).WithDetail("This operation is not supported for sequences.")
+		return pgerror.Newf(pgerror.WrongObjectType, "cannot set comment on relation %q", d.Head().Name).
+			WithDetail("This operation is not supported for sequences.")
 	}
 	return nil
 }

@@ -25,15 +25,23 @@ func (c *tableChange) addConstraint(k *parser.Constraint) error {
 			return env.at(pgerror.Unsupported("a constraint USING INDEX"), k.Position)
 		}
 		primary := k.Kind == parser.PrimaryKey
-		if primary && (c.table.HasPrimaryKey() || slices.ContainsFunc(c.keys, func(o *keySpec) bool { return o.primary })) {
-			return env.at(pgerror.Newf(pgerror.InvalidTableDefinition, "multiple primary keys for table %q are not allowed", c.table.Name), k.Position)
+		if primary &&
+			(c.table.HasPrimaryKey() || slices.ContainsFunc(c.keys, func(o *keySpec) bool { return o.primary })) {
+			return env.at(
+				pgerror.Newf(pgerror.InvalidTableDefinition, "multiple primary keys for table %q are not allowed",
+					c.table.Name),
+				k.Position,
+			)
 		}
 		parameters, err := setParameters(nil, k.IndexOptions, indexParameters)
 		if err = cmp.Or(err, checkTablespace(k.IndexTablespace)); err != nil {
 			return err
 		}
-		c.keys = append(c.keys, &keySpec{position: k.Position, name: k.Name, columns: k.Columns, including: k.Including, primary: primary, nullsNotDistinct: k.NullsNotDistinct,
-			deferrable: k.Deferrable, initiallyDeferred: k.InitiallyDeferred, parameters: parameters})
+		c.keys = append(c.keys, &keySpec{
+			position: k.Position, name: k.Name, columns: k.Columns, including: k.Including, primary: primary,
+			nullsNotDistinct: k.NullsNotDistinct, deferrable: k.Deferrable, initiallyDeferred: k.InitiallyDeferred,
+			parameters: parameters,
+		})
 	case parser.Check:
 		c.checks = append(c.checks, pendingCheck{constraint: k})
 		return refuseCheckClauses(env, k)
@@ -52,7 +60,8 @@ func refuseCheckClauses(env *Env, k *parser.Constraint) error {
 		return env.at(pgerror.Unsupported("NO INHERIT"), k.Position)
 	}
 	if k.Deferrable || k.InitiallyDeferred {
-		return env.at(pgerror.New(pgerror.FeatureNotSupported, "CHECK constraints cannot be marked DEFERRABLE"), k.Position)
+		return env.at(pgerror.New(pgerror.FeatureNotSupported, "CHECK constraints cannot be marked DEFERRABLE"),
+			k.Position)
 	}
 	return nil
 }
@@ -67,7 +76,8 @@ func (c *tableChange) bindCheck(ctx context.Context, p pendingCheck) error {
 		check.Name, check.Comment, check.Written = p.copied.Name, p.copied.Comment, p.copied.Written
 		b, err = env.bindStored(ctx, t, p.copied.Expr, types.Boolean, "check constraints")
 	} else {
-		check.Name, check.Written, check.NotValid = p.constraint.Name, p.constraint.Written, p.constraint.NotValid && !c.isNew
+		check.Name, check.Written, check.NotValid = p.constraint.Name, p.constraint.Written, p.constraint.NotValid &&
+			!c.isNew
 		b, err = env.bindExpression(ctx, t, p.constraint.Expression, types.Boolean, "check constraints")
 	}
 	if err != nil {
@@ -139,15 +149,26 @@ func (c *tableChange) makeForeignKey(ctx context.Context, k *parser.Constraint) 
 	if err := env.checkKeyPersistence(ctx, t, referenced); err != nil {
 		return 0, err
 	}
-	f := catalog.ForeignKey{Name: k.Name, Table: t.ID, ReferencedTable: referenced.ID, OnDelete: actions[k.OnDelete], OnUpdate: actions[k.OnUpdate],
-		MatchFull: k.Match == parser.MatchFull, Deferrable: k.Deferrable, InitiallyDeferred: k.InitiallyDeferred, NotValid: k.NotValid && !c.isNew, Waivable: k.Waivable}
+	f := catalog.ForeignKey{
+		Name: k.Name, Table: t.ID, ReferencedTable: referenced.ID, OnDelete: actions[k.OnDelete],
+		OnUpdate: actions[k.OnUpdate], MatchFull: k.Match == parser.MatchFull, Deferrable: k.Deferrable,
+		InitiallyDeferred: k.InitiallyDeferred, NotValid: k.NotValid && !c.isNew, Waivable: k.Waivable,
+	}
 	for i, name := range k.Columns {
 		column := t.ColumnNamed(name)
 		if column == nil || column.Hidden {
-			return 0, env.at(pgerror.Newf(pgerror.UndefinedColumn, "column %q referenced in foreign key constraint does not exist", name), k.Position)
+			return 0, env.at(
+				pgerror.Newf(pgerror.UndefinedColumn,
+					"column %q referenced in foreign key constraint does not exist", name),
+				k.Position,
+			)
 		}
 		if slices.Contains(k.Columns[:i], name) {
-			return 0, env.at(pgerror.Newf(pgerror.InvalidForeignKey, "foreign key referencing-columns list must not contain duplicates"), k.Position)
+			return 0, env.at(
+				pgerror.Newf(pgerror.InvalidForeignKey,
+					"foreign key referencing-columns list must not contain duplicates"),
+				k.Position,
+			)
 		}
 		f.Columns = append(f.Columns, column.ID)
 	}
@@ -167,11 +188,15 @@ func (c *tableChange) makeForeignKey(ctx context.Context, k *parser.Constraint) 
 		return 0, err
 	}
 	for i := range f.Columns {
-		if err := comparableColumns(f.Name, t.Column(f.Columns[i]), referenced.Column(f.ReferencedColumns[i])); err != nil {
+		if err := comparableColumns(
+			f.Name, t.Column(f.Columns[i]), referenced.Column(f.ReferencedColumns[i]),
+		); err != nil {
 			return 0, err
 		}
-		if column := t.Column(f.Columns[i]); column.Generated != "" && (f.OnUpdate > catalog.Restrict || f.OnDelete > catalog.Cascade) {
-			return 0, pgerror.New(pgerror.Syntax, "invalid ON DELETE or ON UPDATE action for foreign key constraint containing generated column")
+		if column := t.Column(f.Columns[i]); column.Generated != "" &&
+			(f.OnUpdate > catalog.Restrict || f.OnDelete > catalog.Cascade) {
+			return 0, pgerror.New(pgerror.Syntax,
+				"invalid ON DELETE or ON UPDATE action for foreign key constraint containing generated column")
 		}
 	}
 	if f.OID, err = env.Catalog.NewID(ctx); err != nil {
@@ -197,7 +222,8 @@ func (env *Env) refuseForeignKeyClauses(k *parser.Constraint) error {
 func (c *tableChange) referencedTable(ctx context.Context, k *parser.Constraint) (*catalog.Table, error) {
 	env, name := c.env, *k.References
 	if name.Name == c.table.Name && (name.Schema == "" || name.Schema == c.schema.Name) {
-		if r, err := env.Catalog.Relation(ctx, nameOf(name)); err == nil && (r == nil && c.isNew || r != nil && r.Head().ID == c.table.ID) {
+		if r, err := env.Catalog.Relation(ctx, nameOf(name)); err == nil &&
+			(r == nil && c.isNew || r != nil && r.Head().ID == c.table.ID) {
 			return c.table, nil
 		}
 	}
@@ -236,7 +262,8 @@ func (c *tableChange) referencedTable(ctx context.Context, k *parser.Constraint)
 // matchReferenced finds the unique index that the referenced columns (none:
 // the primary key) are the key of, in whatever order.
 func matchReferenced(f *catalog.ForeignKey, t *catalog.Table, names []string) error {
-	disagree := pgerror.New(pgerror.InvalidForeignKey, "number of referencing and referenced columns for foreign key disagree")
+	disagree := pgerror.New(pgerror.InvalidForeignKey,
+		"number of referencing and referenced columns for foreign key disagree")
 	if len(names) == 0 {
 		if !t.HasPrimaryKey() {
 			return pgerror.Newf(pgerror.UndefinedObject, "there is no primary key for referenced table %q", t.Name)
@@ -254,10 +281,12 @@ func matchReferenced(f *catalog.ForeignKey, t *catalog.Table, names []string) er
 	for i, name := range names {
 		column := t.ColumnNamed(name)
 		if column == nil || column.Hidden {
-			return pgerror.Newf(pgerror.UndefinedColumn, "column %q referenced in foreign key constraint does not exist", name)
+			return pgerror.Newf(pgerror.UndefinedColumn,
+				"column %q referenced in foreign key constraint does not exist", name)
 		}
 		if slices.Contains(names[:i], name) {
-			return pgerror.New(pgerror.InvalidForeignKey, "foreign key referenced-columns list must not contain duplicates")
+			return pgerror.New(pgerror.InvalidForeignKey,
+				"foreign key referenced-columns list must not contain duplicates")
 		}
 		wanted = append(wanted, column.ID)
 	}
@@ -267,11 +296,14 @@ func matchReferenced(f *catalog.ForeignKey, t *catalog.Table, names []string) er
 	ix := uniqueIndexOver(t, wanted)
 	if ix == nil {
 		if slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool {
-			return ix.Deferrable && len(ix.Columns) == len(wanted) && !slices.ContainsFunc(wanted, func(id catalog.ColumnID) bool { return !ix.IsKeyColumn(id) })
+			return ix.Deferrable && len(ix.Columns) == len(wanted) &&
+				!slices.ContainsFunc(wanted, func(id catalog.ColumnID) bool { return !ix.IsKeyColumn(id) })
 		}) {
-			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot use a deferrable unique constraint for referenced table %q", t.Name)
+			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+				"cannot use a deferrable unique constraint for referenced table %q", t.Name)
 		}
-		return pgerror.Newf(pgerror.InvalidForeignKey, "there is no unique constraint matching given keys for referenced table %q", t.Name)
+		return pgerror.Newf(pgerror.InvalidForeignKey,
+			"there is no unique constraint matching given keys for referenced table %q", t.Name)
 	}
 	f.ReferencedColumns, f.ReferencedIndex = wanted, ix.ID
 	return nil
@@ -301,5 +333,6 @@ func comparableColumns(constraint string, from, to *catalog.Column) error {
 		return nil
 	}
 	return pgerror.Newf(pgerror.DatatypeMismatch, "foreign key constraint %q cannot be implemented", constraint).
-		WithDetail("Key columns %q and %q are of incompatible types: %s and %s.", from.Name, to.Name, from.Type.String(), to.Type.String())
+		WithDetail("Key columns %q and %q are of incompatible types: %s and %s.", from.Name, to.Name,
+			from.Type.String(), to.Type.String())
 }

@@ -19,7 +19,8 @@ func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
 		return err
 	}
 	if s.Concurrently && !env.AutoCommit {
-		return pgerror.New(pgerror.ActiveSQLTransaction, "CREATE INDEX CONCURRENTLY cannot run inside a transaction block")
+		return pgerror.New(pgerror.ActiveSQLTransaction,
+			"CREATE INDEX CONCURRENTLY cannot run inside a transaction block")
 	}
 	t, err := env.findIndexedTable(ctx, s.Table)
 	if err != nil {
@@ -154,7 +155,8 @@ func (env *Env) newIndex(ctx context.Context, t *catalog.Table, s *parser.Create
 			return ix, err
 		}
 		if e.NullsFirst != e.Descending {
-			return ix, env.at(pgerror.Unsupported("an index with NULLS FIRST ascending or NULLS LAST descending"), e.Position)
+			return ix, env.at(pgerror.Unsupported("an index with NULLS FIRST ascending or NULLS LAST descending"),
+				e.Position)
 		}
 		name := column.Name
 		if column.Computed != "" {
@@ -180,7 +182,9 @@ func (env *Env) newIndex(ctx context.Context, t *catalog.Table, s *parser.Create
 			return ix, err
 		}
 	} else if ix.Name == "" {
-		if ix.Name, err = c.names.relation(ctx, t.Name, columnPart(append(names, s.Including...)), "idx", false); err != nil {
+		if ix.Name, err = c.names.relation(
+			ctx, t.Name, columnPart(append(names, s.Including...)), "idx", false,
+		); err != nil {
 			return ix, err
 		}
 	}
@@ -280,7 +284,9 @@ func (c *tableChange) computedColumn(b bound) *catalog.Column {
 // have the names that they have.
 func (env *Env) describeComputed(t *catalog.Table, column *catalog.Column, b bound) {
 	column.Computed, column.Uses, column.Bare = b.text, b.columns, opt.IsBareCall(b.scalar)
-	column.Name = opt.DeparsePretty(b.scalar, func(id opt.ColumnID) string { return quote(t.Column(catalog.ColumnID(id)).Name) })
+	column.Name = opt.DeparsePretty(b.scalar, func(id opt.ColumnID) string {
+		return quote(t.Column(catalog.ColumnID(id)).Name)
+	})
 	if !column.Bare {
 		column.Name = "(" + column.Name + ")"
 	}
@@ -297,7 +303,8 @@ func (env *Env) checkOperatorClass(e parser.IndexElement, column *catalog.Column
 		return nil
 	case "text_pattern_ops", "varchar_pattern_ops", "bpchar_pattern_ops", "varchar_ops", "text_ops":
 		if !types.CanCast(column.Type, types.Text, types.ImplicitCast) && column.Type.OID != types.Citext.OID {
-			return pgerror.Newf(pgerror.DatatypeMismatch, "operator class %q does not accept data type %s", name, column.Type)
+			return pgerror.Newf(pgerror.DatatypeMismatch, "operator class %q does not accept data type %s",
+				name, column.Type)
 		}
 		return nil
 	default:
@@ -446,24 +453,27 @@ func (env *Env) backfillOnline(ctx context.Context, id catalog.ID, ix *catalog.I
 
 // stepIndex changes a table in a transaction of its own and returns the new
 // version.
-func (env *Env) stepIndex(ctx context.Context, id catalog.ID, change func(context.Context, *catalog.Transaction, *catalog.Table) error) (version catalog.Version, err error) {
-	err = env.Manager.Run(ctx, "index step", env.Catalog.Names(), func(ctx context.Context, x *catalog.Transaction) error {
-		t, err := x.Reload(ctx, id)
-		if err != nil {
-			return err
-		}
-		if t == nil {
-			return pgerror.Newf(pgerror.UndefinedTable, "the table was dropped")
-		}
-		n := catalog.Clone(t)
-		version = n.Version + 1
-		return x.RunChange(ctx, func() error {
-			if err := change(ctx, x, n); err != nil {
+func (env *Env) stepIndex(
+	ctx context.Context, id catalog.ID, change func(context.Context, *catalog.Transaction, *catalog.Table) error,
+) (version catalog.Version, err error) {
+	err = env.Manager.Run(ctx, "index step", env.Catalog.Names(),
+		func(ctx context.Context, x *catalog.Transaction) error {
+			t, err := x.Reload(ctx, id)
+			if err != nil {
 				return err
 			}
-			return x.WriteBeside(ctx, n)
+			if t == nil {
+				return pgerror.Newf(pgerror.UndefinedTable, "the table was dropped")
+			}
+			n := catalog.Clone(t)
+			version = n.Version + 1
+			return x.RunChange(ctx, func() error {
+				if err := change(ctx, x, n); err != nil {
+					return err
+				}
+				return x.WriteBeside(ctx, n)
+			})
 		})
-	})
 	return version, err
 }
 
@@ -485,12 +495,13 @@ func indexGone(name string) error {
 
 // committedTable reads a table as it is committed now.
 func (env *Env) committedTable(ctx context.Context, id catalog.ID) (t *catalog.Table, err error) {
-	err = env.Manager.Run(ctx, "read table", env.Catalog.Names(), func(ctx context.Context, x *catalog.Transaction) error {
-		t, err = x.Peek(ctx, id)
-		if err == nil && t == nil {
-			err = pgerror.New(pgerror.UndefinedTable, "the table was dropped")
-		}
-		return err
-	})
+	err = env.Manager.Run(ctx, "read table", env.Catalog.Names(),
+		func(ctx context.Context, x *catalog.Transaction) error {
+			t, err = x.Peek(ctx, id)
+			if err == nil && t == nil {
+				err = pgerror.New(pgerror.UndefinedTable, "the table was dropped")
+			}
+			return err
+		})
 	return t, err
 }

@@ -177,9 +177,13 @@ func (env *Env) newTable(ctx context.Context, schema *catalog.Schema, name strin
 	if database == nil {
 		return nil, pgerror.Newf(pgerror.InvalidCatalogName, "database %q does not exist", env.Catalog.Names().Database)
 	}
-	c := &tableChange{env: env, schema: schema, isNew: true, names: env.newNamer(schema.ID),
-		table: &catalog.Table{Header: catalog.Header{ID: id, Name: name, Owner: env.User}, Schema: schema.ID, Database: database.ID,
-			NextColumn: 1, NextIndex: 1}}
+	c := &tableChange{
+		env: env, schema: schema, isNew: true, names: env.newNamer(schema.ID),
+		table: &catalog.Table{
+			Header: catalog.Header{ID: id, Name: name, Owner: env.User}, Schema: schema.ID, Database: database.ID,
+			NextColumn: 1, NextIndex: 1,
+		},
+	}
 	c.names.relations[name] = true
 	return c, nil
 }
@@ -257,8 +261,12 @@ func (c *tableChange) addRowID() {
 	}
 	id := t.NextColumn
 	t.NextColumn++
-	t.Columns = append(t.Columns, catalog.Column{ID: id, Name: name, Type: types.Int8, NotNull: true, Hidden: true, Default: catalog.RowIDDefault})
-	t.Primary = catalog.Index{ID: t.NextIndex, Unique: true, Columns: []catalog.IndexColumn{{Column: id}}, Encoding: catalog.PrimaryEncoding}
+	t.Columns = append(t.Columns, catalog.Column{
+		ID: id, Name: name, Type: types.Int8, NotNull: true, Hidden: true, Default: catalog.RowIDDefault,
+	})
+	t.Primary = catalog.Index{
+		ID: t.NextIndex, Unique: true, Columns: []catalog.IndexColumn{{Column: id}}, Encoding: catalog.PrimaryEncoding,
+	}
 	t.NextIndex++
 }
 
@@ -276,7 +284,8 @@ func (c *tableChange) makeKeys(ctx context.Context) error {
 	var kept []*keySpec
 	for _, k := range c.keys {
 		same := slices.IndexFunc(kept, func(o *keySpec) bool {
-			return slices.Equal(o.columns, k.columns) && slices.Equal(o.including, k.including) && o.nullsNotDistinct == k.nullsNotDistinct && o.deferrable == k.deferrable
+			return slices.Equal(o.columns, k.columns) && slices.Equal(o.including, k.including) &&
+				o.nullsNotDistinct == k.nullsNotDistinct && o.deferrable == k.deferrable
 		})
 		if same < 0 {
 			kept = append(kept, k)
@@ -306,7 +315,10 @@ func (c *tableChange) keyIndex(ctx context.Context, k *keySpec) (catalog.Index, 
 	if k.primary {
 		what = "primary key"
 	}
-	ix := catalog.Index{Unique: !k.deferrable, Deferrable: k.deferrable, InitiallyDeferred: k.initiallyDeferred, Constraint: true, Primary: k.primary, NullsNotDistinct: k.nullsNotDistinct, Name: k.name}
+	ix := catalog.Index{
+		Unique: !k.deferrable, Deferrable: k.deferrable, InitiallyDeferred: k.initiallyDeferred, Constraint: true,
+		Primary: k.primary, NullsNotDistinct: k.nullsNotDistinct, Name: k.name,
+	}
 	ix.Parameters, ix.Comment, ix.ConstraintComment = k.parameters, k.comment, k.constraintComment
 	if k.primary {
 		ix.Encoding = catalog.PrimaryEncoding
@@ -314,10 +326,13 @@ func (c *tableChange) keyIndex(ctx context.Context, k *keySpec) (catalog.Index, 
 	for i, name := range k.columns {
 		column := t.ColumnNamed(name)
 		if column == nil || column.Hidden {
-			return ix, env.at(pgerror.Newf(pgerror.UndefinedColumn, "column %q named in key does not exist", name), k.position)
+			return ix, env.at(pgerror.Newf(pgerror.UndefinedColumn, "column %q named in key does not exist", name),
+				k.position)
 		}
 		if slices.Contains(k.columns[:i], name) {
-			return ix, env.at(pgerror.Newf(pgerror.DuplicateColumn, "column %q appears twice in %s constraint", name, what), k.position)
+			return ix, env.at(
+				pgerror.Newf(pgerror.DuplicateColumn, "column %q appears twice in %s constraint", name, what),
+				k.position)
 		}
 		if err := env.requireIndexable(column); err != nil {
 			return ix, err
@@ -339,7 +354,8 @@ func (c *tableChange) keyIndex(ctx context.Context, k *keySpec) (catalog.Index, 
 		if k.primary {
 			ix.Name, err = c.names.relation(ctx, t.Name, "", "pkey", true)
 		} else {
-			ix.Name, err = c.names.relation(ctx, t.Name, columnPart(append(slices.Clone(k.columns), k.including...)), "key", true)
+			ix.Name, err = c.names.relation(ctx, t.Name,
+				columnPart(append(slices.Clone(k.columns), k.including...)), "key", true)
 		}
 		if err != nil {
 			return ix, err
@@ -427,7 +443,9 @@ func (env *Env) createTableAs(ctx context.Context, s *parser.CreateTable, schema
 	if s.WithNoData {
 		return "CREATE TABLE AS", nil
 	}
-	insert := &parser.Insert{Table: parser.TableName{Position: parser.NoPosition, Schema: schema.Name, Name: s.Name.Name}}
+	insert := &parser.Insert{
+		Table: parser.TableName{Position: parser.NoPosition, Schema: schema.Name, Name: s.Name.Name},
+	}
 	insert.With, insert.Source = splitWith(query)
 	_, affected, err := env.Internal(ctx, insert)
 	if err != nil {
@@ -482,7 +500,8 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 	case *catalog.View:
 		columns = r.Columns
 	default:
-		return c.env.at(pgerror.Newf(pgerror.WrongObjectType, "relation %q is invalid in LIKE clause", r.Head().Name), l.Table.Position)
+		return c.env.at(pgerror.Newf(pgerror.WrongObjectType, "relation %q is invalid in LIKE clause", r.Head().Name),
+			l.Table.Position)
 	}
 	for i := range columns {
 		old := &columns[i]
@@ -506,7 +525,9 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 		if old.Generated != "" && l.Options&includeGenerated != 0 {
 			n.Generated = old.Generated
 		}
-		if autoIncrement := old.Declared != nil && old.OwnedSequence != 0; (old.Identity != catalog.NoIdentity || autoIncrement) && l.Options&includeIdentity != 0 {
+		if autoIncrement := old.Declared != nil &&
+			old.OwnedSequence != 0; (old.Identity != catalog.NoIdentity || autoIncrement) &&
+			l.Options&includeIdentity != 0 {
 			n.Identity = old.Identity
 			if err := c.likeSequence(ctx, n, old); err != nil {
 				return err
@@ -567,7 +588,9 @@ func (c *tableChange) likeStatistics(ctx context.Context, source *catalog.Table)
 				return err
 			}
 			taken = other != nil ||
-				slices.ContainsFunc(c.table.Statistics, func(s catalog.StatisticsObject) bool { return s.Name == copied.Name })
+				slices.ContainsFunc(c.table.Statistics, func(s catalog.StatisticsObject) bool {
+					return s.Name == copied.Name
+				})
 		}
 		var err error
 		if copied.OID, err = c.env.Catalog.NewID(ctx); err != nil {
@@ -588,9 +611,12 @@ func (c *tableChange) likeIndexes(source *catalog.Table, withComments bool) {
 	}
 	names := source.ColumnNames
 	add := func(ix *catalog.Index) {
-		c.keys = append(c.keys, &keySpec{position: parser.NoPosition, primary: ix.Primary, nullsNotDistinct: ix.NullsNotDistinct, deferrable: ix.Deferrable, initiallyDeferred: ix.InitiallyDeferred,
-			columns: names(columnsOf(ix)), including: names(ix.Stored), parameters: ix.Parameters,
-			comment: ix.Comment, constraintComment: ix.ConstraintComment})
+		c.keys = append(c.keys, &keySpec{
+			position: parser.NoPosition, primary: ix.Primary, nullsNotDistinct: ix.NullsNotDistinct,
+			deferrable: ix.Deferrable, initiallyDeferred: ix.InitiallyDeferred, columns: names(columnsOf(ix)),
+			including: names(ix.Stored), parameters: ix.Parameters, comment: ix.Comment,
+			constraintComment: ix.ConstraintComment,
+		})
 	}
 	if source.Primary.Primary {
 		add(&source.Primary)
@@ -615,7 +641,9 @@ type copiedIndex struct {
 }
 
 // copiedColumn returns the column that a copied index has for one of its table's.
-func (c *tableChange) copiedColumn(ctx context.Context, source *catalog.Table, id catalog.ColumnID, name string) (catalog.ColumnID, error) {
+func (c *tableChange) copiedColumn(
+	ctx context.Context, source *catalog.Table, id catalog.ColumnID, name string,
+) (catalog.ColumnID, error) {
 	old := source.Column(id)
 	if old.Computed == "" {
 		return c.table.ColumnNamed(name).ID, nil
@@ -654,7 +682,9 @@ func (c *tableChange) makeCopies(ctx context.Context) error {
 		if ix.Stored, err = c.includedColumns(o.including); err != nil {
 			return err
 		}
-		if ix.Name, err = c.names.relation(ctx, c.table.Name, columnPart(append(names, o.including...)), "idx", false); err != nil {
+		if ix.Name, err = c.names.relation(
+			ctx, c.table.Name, columnPart(append(names, o.including...)), "idx", false,
+		); err != nil {
 			return err
 		}
 		if err := c.number(ctx, &ix); err != nil {

@@ -81,16 +81,19 @@ func gcTTL(values []parser.Expression) (seconds int64, err error) {
 		text = strconv.Itoa(int(c.Int))
 	}
 	digits := strings.TrimRight(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ ")
-	scale, known := map[string]float64{"": 1, "ms": 1e-3, "s": 1, "min": 60, "h": 3600, "d": 86400}[strings.TrimSpace(text[len(digits):])]
+	scale, known := map[string]float64{
+		"": 1, "ms": 1e-3, "s": 1, "min": 60, "h": 3600, "d": 86400,
+	}[strings.TrimSpace(text[len(digits):])]
 	number, parseErr := strconv.ParseFloat(digits, 64)
 	if parseErr != nil || !known {
-		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for parameter \"%s\": \"%s\"", GCTTLSetting, text).
+		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for parameter \"%s\": \"%s\"",
+			GCTTLSetting, text).
 			WithHint("Valid units for this parameter are \"ms\", \"s\", \"min\", \"h\", and \"d\".")
 	}
 	total := number * scale
 	if !(total >= float64(minGCTTL) && total <= float64(maxGCTTL)) {
-		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "%s is outside the valid range for parameter \"%s\" (%d s .. %d s)",
-			text, GCTTLSetting, minGCTTL, maxGCTTL)
+		return 0, pgerror.Newf(pgerror.InvalidParameterValue,
+			"%s is outside the valid range for parameter \"%s\" (%d s .. %d s)", text, GCTTLSetting, minGCTTL, maxGCTTL)
 	}
 	return int64(total), nil
 }

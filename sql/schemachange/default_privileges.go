@@ -166,7 +166,9 @@ func (env *Env) dropDefaults(ctx context.Context, remove func(catalog.DefaultPri
 
 // describeDefaults names an entry of default privileges as messages about dependencies do.
 func (env *Env) describeDefaults(p catalog.DefaultPrivileges) string {
-	class := map[byte]string{'r': "relations", 'S': "sequences", 'f': "functions", 'T': "types", 'n': "schemas"}[p.Class]
+	class := map[byte]string{
+		'r': "relations", 'S': "sequences", 'f': "functions", 'T': "types", 'n': "schemas",
+	}[p.Class]
 	text := "default privileges on new " + class + " belonging to role " + p.Role
 	if p.Schema != 0 {
 		text += " in schema " + env.schemaName(p.Schema)

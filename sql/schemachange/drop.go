@@ -52,8 +52,10 @@ func kindOf(r catalog.Relation) parser.ObjectKind {
 
 // wrongKind is PostgreSQL's error for DROP TABLE of a view and the like.
 func wrongKind(wanted parser.ObjectKind, got parser.ObjectKind, name string) error {
-	article := map[parser.ObjectKind]string{parser.ObjectTable: "a table", parser.ObjectView: "a view", parser.ObjectSequence: "a sequence", parser.ObjectIndex: "an index",
-		parser.ObjectMaterializedView: "a materialized view"}
+	article := map[parser.ObjectKind]string{
+		parser.ObjectTable: "a table", parser.ObjectView: "a view", parser.ObjectSequence: "a sequence",
+		parser.ObjectIndex: "an index", parser.ObjectMaterializedView: "a materialized view",
+	}
 	e := pgerror.Newf(pgerror.WrongObjectType, "%q is not %s", name, article[wanted])
 	return e.WithHint("Use DROP %s to remove %s.", kindName(got), article[got])
 }
@@ -73,7 +75,8 @@ func (env *Env) dropRelations(ctx context.Context, s *parser.Drop) error {
 			continue
 		}
 		if relation.Head().ID < catalog.FirstUserID {
-			return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: %q is a system catalog", relation.Head().Name)
+			return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: %q is a system catalog",
+				relation.Head().Name)
 		}
 		if got := kindOf(relation); got != s.Kind && s.Orphan && s.IfExists {
 			env.notice(pgerror.SuccessfulCompletion, "%q is a %s, skipping", name.Name, catalog.KindName(relation))
@@ -90,7 +93,8 @@ func (env *Env) dropRelations(ctx context.Context, s *parser.Drop) error {
 				return err
 			}
 			column := "column " + t.Column(q.OwnerColumn).Name + " of " + env.describe(ctx, t)
-			return pgerror.Newf(pgerror.DependentObjectsStillExist, "cannot drop %s because %s requires it", env.describe(ctx, q), column).
+			return pgerror.Newf(pgerror.DependentObjectsStillExist, "cannot drop %s because %s requires it",
+				env.describe(ctx, q), column).
 				WithHint("You can drop %s instead.", column)
 		}
 		r.add(relation)
@@ -139,7 +143,8 @@ func (env *Env) describe(ctx context.Context, d catalog.Descriptor) string {
 	case *catalog.Type:
 		return "type " + d.SQLName()
 	case *catalog.Function:
-		if found, err := env.Catalog.Functions(ctx, catalog.Name{Object: d.Name}); err != nil || !slices.ContainsFunc(found, func(f *catalog.Function) bool { return f.ID == d.ID }) {
+		if found, err := env.Catalog.Functions(ctx, catalog.Name{Object: d.Name}); err != nil ||
+			!slices.ContainsFunc(found, func(f *catalog.Function) bool { return f.ID == d.ID }) {
 			return "function " + quote(env.schemaName(d.Schema)) + "." + d.Display()
 		}
 		return "function " + d.Display()
@@ -148,7 +153,8 @@ func (env *Env) describe(ctx context.Context, d catalog.Descriptor) string {
 	if !ok {
 		return catalog.KindName(d) + " " + name
 	}
-	if found, err := env.Catalog.Relation(ctx, catalog.Name{Object: name}); err != nil || found == nil || found.Head().ID != d.Head().ID {
+	if found, err := env.Catalog.Relation(ctx, catalog.Name{Object: name}); err != nil || found == nil ||
+		found.Head().ID != d.Head().ID {
 		if s := env.schemaName(r.SchemaOf()); s != "" {
 			return catalog.KindName(d) + " " + quote(s) + "." + quote(name)
 		}
@@ -198,7 +204,10 @@ type columnName struct {
 }
 
 func (env *Env) newRemoval() *removal {
-	return &removal{env: env, in: map[catalog.ID]bool{}, followed: map[catalog.ID]bool{}, changes: map[catalog.ID][]parser.AlterCommand{}}
+	return &removal{
+		env: env, in: map[catalog.ID]bool{}, followed: map[catalog.ID]bool{},
+		changes: map[catalog.ID][]parser.AlterCommand{},
+	}
 }
 
 func (r *removal) add(o catalog.Relation) {
@@ -237,7 +246,8 @@ func (r *removal) check(ctx context.Context, several bool) error {
 				message = "cannot drop desired object(s) because other objects depend on them"
 			}
 			return pgerror.New(pgerror.DependentObjectsStillExist, message).
-				WithDetail("%s", limited(r.dependents)).WithHint("Use DROP ... CASCADE to drop the dependent objects too.")
+				WithDetail("%s", limited(r.dependents)).
+				WithHint("Use DROP ... CASCADE to drop the dependent objects too.")
 		}
 		r.env.cascadeNotice(r.cascaded)
 	}
@@ -265,7 +275,8 @@ func (env *Env) cascadeNotice(dropped []string) {
 	for i, d := range dropped {
 		lines[i] = "drop cascades to " + d
 	}
-	e := pgerror.Newf(pgerror.SuccessfulCompletion, "drop cascades to %d other objects", len(dropped)).WithDetail("%s", limited(lines))
+	e := pgerror.Newf(pgerror.SuccessfulCompletion, "drop cascades to %d other objects", len(dropped)).
+		WithDetail("%s", limited(lines))
 	env.Notice("NOTICE", e)
 }
 
@@ -314,7 +325,8 @@ func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
 			r.add(d)
 			err = r.follow(ctx, d)
 		case *catalog.Table:
-			if t, typed := o.(*catalog.Type); d.Query != "" && (slices.Contains(d.DependsOn, o.Head().ID) || typed && usesType(d, t)) {
+			if t, typed := o.(*catalog.Type); d.Query != "" &&
+				(slices.Contains(d.DependsOn, o.Head().ID) || typed && usesType(d, t)) {
 				r.depends(env.describe(ctx, d), on)
 				r.add(d)
 				err = r.follow(ctx, d)
@@ -566,7 +578,9 @@ func (r *removal) remove(ctx context.Context) error {
 		if err := env.Catalog.Drop(ctx, s); err != nil {
 			return err
 		}
-		if err := env.dropDefaults(ctx, func(p catalog.DefaultPrivileges) bool { return p.Schema == s.ID }); err != nil {
+		if err := env.dropDefaults(
+			ctx, func(p catalog.DefaultPrivileges) bool { return p.Schema == s.ID },
+		); err != nil {
 			return err
 		}
 	}
@@ -651,7 +665,9 @@ func (r *removal) detachTable(ctx context.Context, t *catalog.Table) error {
 			return err
 		}
 	}
-	if !slices.ContainsFunc(t.Columns, func(c catalog.Column) bool { return strings.Contains(c.Default, "nextval(") && c.OwnedSequence == 0 }) {
+	if !slices.ContainsFunc(t.Columns, func(c catalog.Column) bool {
+		return strings.Contains(c.Default, "nextval(") && c.OwnedSequence == 0
+	}) {
 		return nil
 	}
 	relations, err := env.Catalog.Newest().Relations(ctx)
@@ -740,7 +756,8 @@ func (env *Env) removeForeignKey(ctx context.Context, f catalog.ForeignKey) erro
 
 func (env *Env) dropIndexes(ctx context.Context, s *parser.Drop) error {
 	if s.Concurrently && !env.AutoCommit {
-		return pgerror.New(pgerror.ActiveSQLTransaction, "DROP INDEX CONCURRENTLY cannot run inside a transaction block")
+		return pgerror.New(pgerror.ActiveSQLTransaction,
+			"DROP INDEX CONCURRENTLY cannot run inside a transaction block")
 	}
 	if s.Concurrently && len(s.Names) > 1 {
 		return pgerror.New(pgerror.FeatureNotSupported,
@@ -769,7 +786,9 @@ func (env *Env) dropIndexes(ctx context.Context, s *parser.Drop) error {
 			return pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of index %s", ix.Name)
 		}
 		if ix.Constraint {
-			return pgerror.Newf(pgerror.DependentObjectsStillExist, "cannot drop index %s because constraint %s on %s requires it", quote(ix.Name), quote(ix.Name), env.describe(ctx, t)).
+			return pgerror.Newf(pgerror.DependentObjectsStillExist,
+				"cannot drop index %s because constraint %s on %s requires it", quote(ix.Name), quote(ix.Name),
+				env.describe(ctx, t)).
 				WithHint("You can drop constraint %s on %s instead.", quote(ix.Name), env.describe(ctx, t))
 		}
 		if s.Concurrently {
@@ -862,7 +881,9 @@ func (env *Env) dropIndex(ctx context.Context, t *catalog.Table, id catalog.Inde
 // keysOver returns the foreign keys that reference a table by an index that is
 // going to be dropped; their tables are locked. Without cascade there may be
 // none.
-func (env *Env) keysOver(ctx context.Context, t *catalog.Table, ix *catalog.Index, what string, cascade bool) ([]catalog.ForeignKey, error) {
+func (env *Env) keysOver(
+	ctx context.Context, t *catalog.Table, ix *catalog.Index, what string, cascade bool,
+) ([]catalog.ForeignKey, error) {
 	var keys []catalog.ForeignKey
 	var dependents, cascaded []string
 	var tables []catalog.Relation
@@ -888,8 +909,10 @@ func (env *Env) keysOver(ctx context.Context, t *catalog.Table, ix *catalog.Inde
 		return nil, nil
 	}
 	if !cascade {
-		return nil, pgerror.Newf(pgerror.DependentObjectsStillExist, "cannot drop %s because other objects depend on it", what).
-			WithDetail("%s", limited(dependents)).WithHint("Use DROP ... CASCADE to drop the dependent objects too.")
+		return nil, pgerror.Newf(pgerror.DependentObjectsStillExist,
+			"cannot drop %s because other objects depend on it", what).
+			WithDetail("%s", limited(dependents)).
+			WithHint("Use DROP ... CASCADE to drop the dependent objects too.")
 	}
 	env.cascadeNotice(cascaded)
 	return keys, env.Catalog.Lock(ctx, tables...)
@@ -911,7 +934,8 @@ func (env *Env) dropSchemas(ctx context.Context, s *parser.Drop) error {
 			return catalog.UndefinedSchema(name.Name)
 		}
 		if schema.Virtual {
-			return pgerror.Newf(pgerror.DependentObjectsStillExist, "cannot drop schema %s because it is required by the database system", schema.Name)
+			return pgerror.Newf(pgerror.DependentObjectsStillExist,
+				"cannot drop schema %s because it is required by the database system", schema.Name)
 		}
 		if err := env.requireOwner(schema); err != nil {
 			return err

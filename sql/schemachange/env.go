@@ -145,8 +145,13 @@ func (env *Env) requireCreateBeside(ctx context.Context, r catalog.Relation) err
 
 // creationSchema is where a new relation goes, checked that the user may.
 func (env *Env) creationSchema(ctx context.Context, name parser.TableName) (*catalog.Schema, error) {
-	if name.Database != "" && (env.Catalog.CurrentDatabase() == nil || name.Database != env.Catalog.CurrentDatabase().Name) {
-		return nil, env.at(pgerror.Newf(pgerror.FeatureNotSupported, "cross-database references are not implemented: %q", display(name)), name.Position)
+	if name.Database != "" &&
+		(env.Catalog.CurrentDatabase() == nil || name.Database != env.Catalog.CurrentDatabase().Name) {
+		return nil, env.at(
+			pgerror.Newf(pgerror.FeatureNotSupported, "cross-database references are not implemented: %q",
+				display(name)),
+			name.Position,
+		)
 	}
 	awaited, err := env.Catalog.AwaitsTemporarySchema(ctx)
 	if err != nil {
@@ -215,7 +220,8 @@ func (env *Env) findRelation(ctx context.Context, name parser.TableName, missing
 		return nil, catalog.UndefinedTable(nameOf(name))
 	}
 	if t, ok := r.(*catalog.Table); ok && t.IsVirtual() || r.Head().ID < catalog.FirstUserID {
-		return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: %q is a system catalog", r.Head().Name)
+		return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: %q is a system catalog",
+			r.Head().Name)
 	}
 	return r, env.requireOwner(r)
 }
@@ -249,13 +255,15 @@ func (env *Env) columnType(ctx context.Context, t *parser.TypeName, column strin
 		return nil, env.at(pgerror.Unsupported("%TYPE"), t.Position)
 	}
 	if t.SetOf {
-		return nil, env.at(pgerror.Newf(pgerror.InvalidTableDefinition, "column %q cannot be declared SETOF", column), t.Position)
+		return nil, env.at(pgerror.Newf(pgerror.InvalidTableDefinition, "column %q cannot be declared SETOF", column),
+			t.Position)
 	}
 	modifiers := make([]int32, 0, len(t.Modifiers))
 	for _, m := range t.Modifiers {
 		k, ok := m.(*parser.Constant)
 		if !ok || k.Kind != parser.IntegerConstant {
-			return nil, env.at(pgerror.New(pgerror.Syntax, "type modifiers must be simple constants or identifiers"), t.Position)
+			return nil, env.at(pgerror.New(pgerror.Syntax, "type modifiers must be simple constants or identifiers"),
+				t.Position)
 		}
 		modifiers = append(modifiers, k.Int)
 	}
@@ -270,7 +278,9 @@ func (env *Env) columnType(ctx context.Context, t *parser.TypeName, column strin
 }
 
 // collatedType is columnType with a COLLATE clause, which may be empty.
-func (env *Env) collatedType(ctx context.Context, name *parser.TypeName, collation []string, column string) (*types.T, error) {
+func (env *Env) collatedType(
+	ctx context.Context, name *parser.TypeName, collation []string, column string,
+) (*types.T, error) {
 	t, err := env.columnType(ctx, name, column)
 	if err == nil {
 		t, err = collated(t, collation)
@@ -324,11 +334,15 @@ type bound struct {
 }
 
 // bindExpression binds a default, check or generated column and deparses it.
-func (env *Env) bindExpression(ctx context.Context, table *catalog.Table, e parser.Expression, want *types.T, what string) (bound, error) {
+func (env *Env) bindExpression(
+	ctx context.Context, table *catalog.Table, e parser.Expression, want *types.T, what string,
+) (bound, error) {
 	return env.bindWith(env.planContext(ctx), table, e, want, what)
 }
 
-func (env *Env) bindWith(c *opt.Context, table *catalog.Table, e parser.Expression, want *types.T, what string) (bound, error) {
+func (env *Env) bindWith(
+	c *opt.Context, table *catalog.Table, e parser.Expression, want *types.T, what string,
+) (bound, error) {
 	s, columns, err := opt.BindTableExpression(c, table, e, want, what)
 	if err != nil {
 		return bound{}, err
@@ -352,7 +366,9 @@ func (env *Env) bindWith(c *opt.Context, table *catalog.Table, e parser.Expressi
 }
 
 // bindStored binds the text of the catalog.
-func (env *Env) bindStored(ctx context.Context, table *catalog.Table, text string, want *types.T, what string) (bound, error) {
+func (env *Env) bindStored(
+	ctx context.Context, table *catalog.Table, text string, want *types.T, what string,
+) (bound, error) {
 	e, err := ParseExpression(text)
 	if err != nil {
 		return bound{}, err

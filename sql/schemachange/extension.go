@@ -36,7 +36,8 @@ func (env *Env) createExtension(ctx context.Context, s *parser.CreateExtension) 
 		case o.Name == "schema" && o.Value != catalog.PublicSchemaName && o.Value != catalog.PgCatalogSchemaName:
 			return pgerror.Unsupported("CREATE EXTENSION … SCHEMA " + o.Value)
 		case o.Name == "new_version" && o.Value != types.Extensions[i].Version:
-			return pgerror.Newf(pgerror.InvalidParameterValue, "extension %q has no installation script nor update path for version %q", s.Name, o.Value)
+			return pgerror.Newf(pgerror.InvalidParameterValue,
+				"extension %q has no installation script nor update path for version %q", s.Name, o.Value)
 		}
 	}
 	d := catalog.Clone(database)
@@ -104,7 +105,8 @@ func (env *Env) checkExtensionUnused(ctx context.Context, name string, cascade b
 		}
 		for _, c := range table.Columns {
 			if !c.Dropped && (c.Type.OID == t.OID || c.Type.Elem != nil && c.Type.Elem.OID == t.OID) {
-				dependents = append(dependents, "column "+quote(c.Name)+" of "+env.describe(ctx, table)+" depends on type "+t.Name)
+				dependents = append(dependents,
+					"column "+quote(c.Name)+" of "+env.describe(ctx, table)+" depends on type "+t.Name)
 			}
 		}
 	}
@@ -114,6 +116,8 @@ func (env *Env) checkExtensionUnused(ctx context.Context, name string, cascade b
 	case cascade:
 		return pgerror.Unsupported("DROP EXTENSION … CASCADE with columns of its types")
 	}
-	return pgerror.Newf(pgerror.DependentObjectsStillExist, "cannot drop extension %s because other objects depend on it", name).
-		WithDetail("%s", limited(dependents)).WithHint("Drop them first.")
+	return pgerror.Newf(pgerror.DependentObjectsStillExist,
+		"cannot drop extension %s because other objects depend on it", name).
+		WithDetail("%s", limited(dependents)).
+		WithHint("Drop them first.")
 }

@@ -23,7 +23,10 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 	if err != nil {
 		return err
 	}
-	f := &catalog.Function{Header: catalog.Header{Name: s.Name.Name, Owner: env.User}, Schema: schema.ID, Database: env.Catalog.CurrentDatabase().ID, Volatility: 'v', MySQL: s.MySQL}
+	f := &catalog.Function{
+		Header: catalog.Header{Name: s.Name.Name, Owner: env.User}, Schema: schema.ID,
+		Database: env.Catalog.CurrentDatabase().ID, Volatility: 'v', MySQL: s.MySQL,
+	}
 	f.ResolveTypesIn(env.Catalog.TypeSet())
 	if err := env.functionOptions(f, s.Options); err != nil {
 		return err
@@ -60,11 +63,13 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 		return err
 	}
 	if old.Result((*types.T).String) != f.Result((*types.T).String) || len(old.Outputs()) != len(f.Outputs()) {
-		return pgerror.New(pgerror.InvalidFunctionDefinition, "cannot change return type of existing function").WithHint("Use DROP FUNCTION %s first.", old.Display())
+		return pgerror.New(pgerror.InvalidFunctionDefinition, "cannot change return type of existing function").
+			WithHint("Use DROP FUNCTION %s first.", old.Display())
 	}
 	for i, p := range old.Inputs() {
 		if now := f.Inputs()[i]; p.Name != "" && p.Name != now.Name {
-			return pgerror.Newf(pgerror.InvalidFunctionDefinition, "cannot change name of input parameter %q", p.Name).WithHint("Use DROP FUNCTION %s first.", old.Display())
+			return pgerror.Newf(pgerror.InvalidFunctionDefinition, "cannot change name of input parameter %q", p.Name).
+				WithHint("Use DROP FUNCTION %s first.", old.Display())
 		}
 	}
 	if err := env.checkBody(ctx, f); err != nil {
@@ -165,7 +170,10 @@ func recordPlannerHint(f *catalog.Function, o parser.Option) error {
 	return nil
 }
 
-var parameterModes = map[parser.ParameterMode]catalog.Mode{parser.ParameterIn: catalog.In, parser.ParameterOut: catalog.Out, parser.ParameterInOut: catalog.InOut, parser.ParameterTable: catalog.TableColumn}
+var parameterModes = map[parser.ParameterMode]catalog.Mode{
+	parser.ParameterIn: catalog.In, parser.ParameterOut: catalog.Out, parser.ParameterInOut: catalog.InOut,
+	parser.ParameterTable: catalog.TableColumn,
+}
 
 func (env *Env) addParameter(ctx context.Context, f *catalog.Function, p parser.FunctionParameter) error {
 	mode, ok := parameterModes[p.Mode]
@@ -178,7 +186,8 @@ func (env *Env) addParameter(ctx context.Context, f *catalog.Function, p parser.
 	}
 	for _, o := range f.Parameters {
 		// An input and an output may share a name, unless a table's column is among them.
-		if p.Name != "" && o.Name == p.Name && (o.Mode == mode || mode == catalog.TableColumn || o.Mode == catalog.InOut || mode == catalog.InOut) {
+		if p.Name != "" && o.Name == p.Name &&
+			(o.Mode == mode || mode == catalog.TableColumn || o.Mode == catalog.InOut || mode == catalog.InOut) {
 			return pgerror.Newf(pgerror.InvalidFunctionDefinition, "parameter name %q used more than once", p.Name)
 		}
 	}
@@ -196,7 +205,8 @@ func (env *Env) addParameter(ctx context.Context, f *catalog.Function, p parser.
 		}
 		parameter.Default = b.text
 	case len(inputs) > 0 && inputs[len(inputs)-1].Default != "":
-		return pgerror.New(pgerror.InvalidFunctionDefinition, "input parameters after one with a default value must also have defaults")
+		return pgerror.New(pgerror.InvalidFunctionDefinition,
+			"input parameters after one with a default value must also have defaults")
 	}
 	f.Parameters = append(f.Parameters, parameter)
 	return nil
@@ -254,8 +264,8 @@ func (env *Env) returnType(ctx context.Context, f *catalog.Function, n *parser.T
 	f.Return = catalog.StoredTypeOf(t.WithTypmod(-1))
 	switch {
 	case len(outputs) > 0 && f.Return != implied:
-		return pgerror.Newf(pgerror.InvalidFunctionDefinition, "function result type must be %s because of OUT parameters",
-			f.TypeName(implied))
+		return pgerror.Newf(pgerror.InvalidFunctionDefinition,
+			"function result type must be %s because of OUT parameters", f.TypeName(implied))
 	case len(outputs) == 0 && t.OID == types.RecordOID:
 		return env.at(pgerror.Unsupported("a function written in SQL that returns record"), n.Position)
 	}
@@ -325,7 +335,8 @@ func (env *Env) findFunction(
 		case len(found) == 1:
 			return found[0], nil
 		case len(found) > 1:
-			return nil, pgerror.Newf(pgerror.AmbiguousFunction, "function name %q is not unique", display(name)).WithHint("Specify the argument list to select the function unambiguously.")
+			return nil, pgerror.Newf(pgerror.AmbiguousFunction, "function name %q is not unique", display(name)).
+				WithHint("Specify the argument list to select the function unambiguously.")
 		}
 		return nil, pgerror.Newf(pgerror.UndefinedFunction, "could not find a function named %q", display(name))
 	}

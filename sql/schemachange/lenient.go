@@ -67,13 +67,17 @@ func (a *alteration) await(ctx context.Context, k *parser.Constraint) (bool, err
 	if r, err := a.env.Catalog.Relation(ctx, nameOf(*k.References)); r != nil || err != nil {
 		return false, err
 	}
-	a.table.Awaited = append(a.table.Awaited, catalog.AwaitedKey{Name: k.Name, Columns: k.Columns, Schema: cmp.Or(k.References.Schema, a.schema.Name), Table: k.References.Name,
-		ReferencedColumns: k.ReferencedColumns, OnDelete: actions[k.OnDelete], OnUpdate: actions[k.OnUpdate]})
-	a.env.notice(pgerror.SuccessfulCompletion, "the foreign key to %q has no effect until that table is made", k.References.Name)
+	a.table.Awaited = append(a.table.Awaited, catalog.AwaitedKey{
+		Name: k.Name, Columns: k.Columns, Schema: cmp.Or(k.References.Schema, a.schema.Name), Table: k.References.Name,
+		ReferencedColumns: k.ReferencedColumns, OnDelete: actions[k.OnDelete], OnUpdate: actions[k.OnUpdate],
+	})
+	a.env.notice(pgerror.SuccessfulCompletion, "the foreign key to %q has no effect until that table is made",
+		k.References.Name)
 	return true, nil
 }
 
-// awaitAgain has a foreign key, whose tables are locked, wait for another table in the place of the one that is dropped.
+// awaitAgain has a foreign key, whose tables are locked, wait for another table in the place of the one that is
+// dropped.
 func (env *Env) awaitAgain(ctx context.Context, f catalog.ForeignKey) error {
 	referenced, err := env.Catalog.TableByID(ctx, f.ReferencedTable)
 	if err != nil {
@@ -83,8 +87,11 @@ func (env *Env) awaitAgain(ctx context.Context, f catalog.ForeignKey) error {
 	if err != nil {
 		return err
 	}
-	t.Awaited = append(t.Awaited, catalog.AwaitedKey{Name: f.Name, Columns: t.ColumnNames(f.Columns), Schema: env.schemaName(referenced.Schema), Table: referenced.Name,
-		ReferencedColumns: referenced.ColumnNames(f.ReferencedColumns), OnDelete: f.OnDelete, OnUpdate: f.OnUpdate})
+	t.Awaited = append(t.Awaited, catalog.AwaitedKey{
+		Name: f.Name, Columns: t.ColumnNames(f.Columns), Schema: env.schemaName(referenced.Schema),
+		Table: referenced.Name, ReferencedColumns: referenced.ColumnNames(f.ReferencedColumns), OnDelete: f.OnDelete,
+		OnUpdate: f.OnUpdate,
+	})
 	return env.Catalog.Write(ctx, t)
 }
 
@@ -92,7 +99,8 @@ func (env *Env) awaitAgain(ctx context.Context, f catalog.ForeignKey) error {
 func (env *Env) orphan(ctx context.Context, v *catalog.View, dropped catalog.ID) error {
 	env.orphans = append(env.orphans, v.ID)
 	n := catalog.Clone(v)
-	n.Orphaned, n.DependsOn = true, slices.DeleteFunc(slices.Clone(n.DependsOn), func(id catalog.ID) bool { return id == dropped })
+	n.Orphaned, n.DependsOn = true, slices.DeleteFunc(slices.Clone(n.DependsOn),
+		func(id catalog.ID) bool { return id == dropped })
 	return env.Catalog.Write(ctx, n)
 }
 
@@ -120,9 +128,11 @@ func (env *Env) adoptView(ctx context.Context, id catalog.ID) error {
 		return err
 	}
 	bound, err := env.bindView(ctx, &parser.CreateView{Query: query})
-	if code := pgerror.Code(err); err != nil && slices.Contains([]string{"0A", "3F", "42", "54"}, code[:2]) || err == nil && len(bound.Columns) != len(v.Columns) {
+	if code := pgerror.Code(err); err != nil && slices.Contains([]string{"0A", "3F", "42", "54"}, code[:2]) ||
+		err == nil && len(bound.Columns) != len(v.Columns) {
 		if slices.Contains(env.orphans, id) {
-			env.notice(pgerror.SuccessfulCompletion, "view %q can't be used until what it reads is there again, or it is replaced", v.Name)
+			env.notice(pgerror.SuccessfulCompletion,
+				"view %q can't be used until what it reads is there again, or it is replaced", v.Name)
 		}
 		return nil
 	} else if err != nil {
@@ -186,8 +196,11 @@ func (env *Env) adopt(ctx context.Context, t *catalog.Table, k catalog.AwaitedKe
 	if err != nil {
 		return err
 	}
-	key := &parser.Constraint{Position: parser.NoPosition, Kind: parser.ForeignKey, Name: k.Name, Columns: k.Columns, ReferencedColumns: k.ReferencedColumns, Waivable: true,
-		References: &parser.TableName{Position: parser.NoPosition, Schema: k.Schema, Name: k.Table}}
+	key := &parser.Constraint{
+		Position: parser.NoPosition, Kind: parser.ForeignKey, Name: k.Name, Columns: k.Columns,
+		ReferencedColumns: k.ReferencedColumns, Waivable: true,
+		References: &parser.TableName{Position: parser.NoPosition, Schema: k.Schema, Name: k.Table},
+	}
 	for written, action := range actions {
 		if action == k.OnDelete {
 			key.OnDelete = written
@@ -209,7 +222,8 @@ func (env *Env) adopt(ctx context.Context, t *catalog.Table, k catalog.AwaitedKe
 func (env *Env) isNeedless(t *catalog.Table, s *parser.CreateIndex) (bool, error) {
 	serves := func(ix *catalog.Index) bool {
 		return ix.Predicate == 0 && len(ix.Columns) >= len(s.Elements) &&
-			slices.EqualFunc(ix.Columns[:len(s.Elements)], s.Elements, func(c catalog.IndexColumn, e parser.IndexElement) bool { return t.Column(c.Column).Name == e.Column })
+			slices.EqualFunc(ix.Columns[:len(s.Elements)], s.Elements,
+				func(c catalog.IndexColumn, e parser.IndexElement) bool { return t.Column(c.Column).Name == e.Column })
 	}
 	switch {
 	case s.Implied && slices.ContainsFunc(t.Keys(), serves):
@@ -265,9 +279,11 @@ func (a *alteration) dropKey(ctx context.Context, c *parser.AlterCommand) error 
 func (a *alteration) renameKey(c *parser.AlterCommand) error {
 	ix := a.table.KeyNamed(c.Name)
 	if ix == nil || ix.Primary {
-		return mysqltypes.Error(1176, pgerror.UndefinedObject, "Key '%s' doesn't exist in table '%s'", c.Name, a.table.Name)
+		return mysqltypes.Error(1176, pgerror.UndefinedObject, "Key '%s' doesn't exist in table '%s'",
+			c.Name, a.table.Name)
 	}
-	if other := a.table.KeyNamed(c.NewName); other != nil && other != ix || strings.EqualFold(c.NewName, catalog.PrimaryKeyName) {
+	if other := a.table.KeyNamed(c.NewName); other != nil && other != ix ||
+		strings.EqualFold(c.NewName, catalog.PrimaryKeyName) {
 		return duplicateKeyName(c.NewName)
 	}
 	ix.Label = c.NewName
@@ -278,7 +294,8 @@ func (a *alteration) renameKey(c *parser.AlterCommand) error {
 func (a *alteration) narrowKeys(ctx context.Context, id catalog.ColumnID) error {
 	t := a.table
 	if t.Primary.IsKeyColumn(id) && len(t.Primary.Columns) > 1 {
-		return pgerror.Unsupported("dropping one of the columns of a primary key").WithHint("Say DROP PRIMARY KEY and ADD PRIMARY KEY with it.")
+		return pgerror.Unsupported("dropping one of the columns of a primary key").
+			WithHint("Say DROP PRIMARY KEY and ADD PRIMARY KEY with it.")
 	}
 	for _, ix := range slices.Clone(t.Indexes) {
 		left := slices.DeleteFunc(slices.Clone(ix.Columns), func(c catalog.IndexColumn) bool { return c.Column == id })
@@ -372,7 +389,9 @@ func (a *alteration) redeclare(ctx context.Context, column *catalog.Column, d *p
 	}
 	var value opt.Scalar
 	if !(same || sameStored(from, to)) || now.IsNarrower() && !reflect.DeepEqual(before, &now) {
-		value = opt.Stored(&opt.Variable{ID: opt.ColumnID(column.ID), T: from}, &catalog.Column{Name: column.Name, Type: to, Declared: d.Declared})
+		value = opt.Stored(&opt.Variable{ID: opt.ColumnID(column.ID), T: from}, &catalog.Column{
+			Name: column.Name, Type: to, Declared: d.Declared,
+		})
 	}
 	return a.retype(ctx, column, to, value, d.Type)
 }
@@ -416,7 +435,10 @@ func (a *alteration) sequenceOf(ctx context.Context, column *catalog.Column) (*c
 
 // aboveLargest returns the least positive number that is larger than all in a column.
 func (a *alteration) aboveLargest(ctx context.Context, column *catalog.Column) (int64, error) {
-	query, err := postgres.Parse("SELECT greatest(max(" + quote(column.Name) + ")::int8, 0) + 1 FROM " + quote(a.schema.Name) + "." + quote(a.table.Name))
+	query, err := postgres.Parse(
+		"SELECT greatest(max(" + quote(column.Name) + ")::int8, 0) + 1 FROM " + quote(a.schema.Name) + "." +
+			quote(a.table.Name),
+	)
 	if err != nil {
 		return 0, err
 	}
@@ -431,7 +453,8 @@ func (a *alteration) restartAutoIncrement(ctx context.Context, wanted int64) err
 	columns := a.table.VisibleColumns()
 	i := slices.IndexFunc(columns, func(c *catalog.Column) bool { return c.OwnedSequence != 0 })
 	if i < 0 {
-		a.env.notice(pgerror.SuccessfulCompletion, "AUTO_INCREMENT=%d has no effect: the table has no such column", wanted)
+		a.env.notice(pgerror.SuccessfulCompletion,
+			"AUTO_INCREMENT=%d has no effect: the table has no such column", wanted)
 		return nil
 	}
 	next, err := a.aboveLargest(ctx, columns[i])

@@ -50,12 +50,15 @@ func (env *Env) BeginLoad(ctx context.Context, t *catalog.Table) (*Load, error) 
 	own := env.Catalog.Exclusive(t.ID)
 	// Below SERIALIZABLE the transaction can't read what others write meanwhile.
 	alone := env.AutoCommit && !env.Txn.Options().Isolation.IsWeak()
-	if !own && !alone || !env.canLoad() || len(t.ReferencedBy) > 0 || slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return !loadable(ix) }) {
+	if !own && !alone || !env.canLoad() || len(t.ReferencedBy) > 0 ||
+		slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return !loadable(ix) }) {
 		return nil, nil
 	}
 	if own {
 		span := prefixOf(t.ID, t.Primary.ID)
-		found, err := env.Txn.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}, MaxKeys: 1})
+		found, err := env.Txn.Send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}, MaxKeys: 1,
+		})
 		if err != nil || len(found[0].Rows) > 0 {
 			return nil, err
 		}
@@ -123,7 +126,8 @@ func (l *Load) Finish(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if !slices.Equal(indexIDs(now), indexIDs(l.before)) || len(now.Columns) != len(l.before.Columns) || len(now.ReferencedBy) > 0 {
+	if !slices.Equal(indexIDs(now), indexIDs(l.before)) || len(now.Columns) != len(l.before.Columns) ||
+		len(now.ReferencedBy) > 0 {
 		return pgerror.Newf(pgerror.SerializationFailure, "table %q was changed while rows were copied to it", now.Name)
 	}
 	// What others have written until they were locked out.
@@ -150,7 +154,9 @@ func (l *Load) copying(from, to *catalog.Table) *build {
 // loadedIndexes returns count ids for indexes of t that nobody knows of. What is stored
 // under them is cleared when the transaction has ended, unless it commits after keep was
 // called, and not rolled back to a savepoint before that.
-func (env *Env) loadedIndexes(ctx context.Context, t *catalog.Table, count int) (ids []catalog.IndexID, keep func(), err error) {
+func (env *Env) loadedIndexes(
+	ctx context.Context, t *catalog.Table, count int,
+) (ids []catalog.IndexID, keep func(), err error) {
 	spans := clearPayload{Unseen: true}
 	for range count {
 		id, err := env.Catalog.NewID(ctx)

@@ -72,7 +72,9 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 
 // fill gives a table, which the transaction has for itself and which is empty, the rows of
 // a query and makes it a materialized view of that.
-func (env *Env) fill(ctx context.Context, id catalog.ID, query string, dependsOn []catalog.ID, populate bool) (affected int64, err error) {
+func (env *Env) fill(
+	ctx context.Context, id catalog.ID, query string, dependsOn []catalog.ID, populate bool,
+) (affected int64, err error) {
 	t, err := env.cloneTable(ctx, id)
 	if err != nil {
 		return 0, err
@@ -116,13 +118,15 @@ func (env *Env) refresh(ctx context.Context, s *parser.RefreshView) error {
 		case s.WithNoData:
 			return pgerror.New(pgerror.Syntax, "CONCURRENTLY and WITH NO DATA options cannot be used together")
 		case t.Unpopulated:
-			return pgerror.New(pgerror.FeatureNotSupported, "CONCURRENTLY cannot be used when the materialized view is not populated")
+			return pgerror.New(pgerror.FeatureNotSupported,
+				"CONCURRENTLY cannot be used when the materialized view is not populated")
 		case !slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool {
 			onColumns := !slices.ContainsFunc(ix.Columns,
 				func(c catalog.IndexColumn) bool { return t.Column(c.Column).Computed != "" })
 			return ix.Unique && ix.Predicate == 0 && ix.State == catalog.Public && onColumns
 		}):
-			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot refresh materialized view \"%s.%s\" concurrently", env.schemaName(t.Schema), t.Name).
+			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+				"cannot refresh materialized view \"%s.%s\" concurrently", env.schemaName(t.Schema), t.Name).
 				WithHint("Create a unique index with no WHERE clause on one or more columns of the materialized view.")
 		}
 	}
@@ -163,7 +167,9 @@ func asView(r catalog.Relation) *catalog.View {
 		return r
 	case *catalog.Table:
 		if r.Query != "" {
-			return &catalog.View{Header: r.Header, Schema: r.Schema, Database: r.Database, Query: r.Query, DependsOn: r.DependsOn}
+			return &catalog.View{
+				Header: r.Header, Schema: r.Schema, Database: r.Database, Query: r.Query, DependsOn: r.DependsOn,
+			}
 		}
 	}
 	return nil

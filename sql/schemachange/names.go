@@ -61,7 +61,10 @@ type namer struct {
 }
 
 func (env *Env) newNamer(schema catalog.ID) *namer {
-	return &namer{env: env, schema: schema, relations: map[string]bool{}, constraints: map[string]bool{}, freed: map[string]bool{}}
+	return &namer{
+		env: env, schema: schema, relations: map[string]bool{}, constraints: map[string]bool{},
+		freed: map[string]bool{},
+	}
 }
 
 func (n *namer) relationTaken(name string) bool {

@@ -29,7 +29,8 @@ func TestObjectNamesAreCutAsPostgreSQLDoes(t *testing.T) {
 
 func TestIdentifiersInRegclassTextAreSplit(t *testing.T) {
 	for text, want := range map[string][]string{
-		"s": {"s"}, "S.Q": {"s", "q"}, `"S"."a""b"`: {"S", `a"b`}, `public."A B"`: {"public", "A B"}, "": nil, "a..b": nil, `"open`: nil,
+		"s": {"s"}, "S.Q": {"s", "q"}, `"S"."a""b"`: {"S", `a"b`}, `public."A B"`: {"public", "A B"}, "": nil,
+		"a..b": nil, `"open`: nil,
 	} {
 		if got := catalog.SplitIdentifier(text); !slices.Equal(got, want) {
 			t.Errorf("%s: %q, want %q", text, got, want)

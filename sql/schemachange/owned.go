@@ -148,7 +148,9 @@ func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
 		if !slices.ContainsFunc(owners, mentioned) {
 			continue
 		}
-		if err := env.amend(ctx, d, func(n catalog.Descriptor) error { return revokeAll(n, owners, current) }); err != nil {
+		if err := env.amend(ctx, d, func(n catalog.Descriptor) error {
+			return revokeAll(n, owners, current)
+		}); err != nil {
 			return err
 		}
 	}
@@ -186,12 +188,14 @@ func revokeAll(d catalog.Descriptor, roles []string, currentDatabase catalog.ID)
 		t.Policies = slices.DeleteFunc(t.Policies, func(p catalog.Policy) bool { return len(p.Roles) == 0 })
 	}
 	if isDatabase && database.ID == currentDatabase {
-		database.DefaultPrivileges = slices.DeleteFunc(database.DefaultPrivileges, func(p catalog.DefaultPrivileges) bool {
-			model := modelOfClass(p.Class)
-			model.Head().Owner = p.Role
-			neutral := p.Schema != 0 && len(p.Grants) == 0 || p.Schema == 0 && slices.Equal(p.Grants, catalog.GrantsOf(model))
-			return neutral || slices.Contains(roles, p.Role)
-		})
+		database.DefaultPrivileges = slices.DeleteFunc(database.DefaultPrivileges,
+			func(p catalog.DefaultPrivileges) bool {
+				model := modelOfClass(p.Class)
+				model.Head().Owner = p.Role
+				neutral := p.Schema != 0 && len(p.Grants) == 0 ||
+					p.Schema == 0 && slices.Equal(p.Grants, catalog.GrantsOf(model))
+				return neutral || slices.Contains(roles, p.Role)
+			})
 	}
 	return nil
 }

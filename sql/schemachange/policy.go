@@ -89,8 +89,9 @@ func (env *Env) storePolicy(ctx context.Context, t *catalog.Table, p *catalog.Po
 			return err
 		}
 		if slices.Contains(p.Roles, "") && len(p.Roles) > 1 {
-			env.Notice("WARNING", pgerror.New(pgerror.InvalidParameterValue, "ignoring specified roles other than PUBLIC").
-				WithHint("All roles are members of the PUBLIC role."))
+			env.Notice("WARNING",
+				pgerror.New(pgerror.InvalidParameterValue, "ignoring specified roles other than PUBLIC").
+					WithHint("All roles are members of the PUBLIC role."))
 			p.Roles = []string{""}
 		}
 	}
@@ -232,8 +233,12 @@ func (r *removal) addPolicies(ctx context.Context, t *catalog.Table, on catalog.
 	dropped, isType := on.(*catalog.Type)
 	for _, p := range t.Policies {
 		name := policyName{t, p.Name}
-		uses := slices.Contains(p.DependsOn, on.Head().ID) || isType && catalog.MentionsType(p.Using+" "+p.Check, dropped)
-		if uses && !slices.ContainsFunc(r.policies, func(o policyName) bool { return o.table.ID == t.ID && o.name == p.Name }) {
+		uses := slices.Contains(p.DependsOn, on.Head().ID) ||
+			isType && catalog.MentionsType(p.Using+" "+p.Check, dropped)
+		if uses &&
+			!slices.ContainsFunc(r.policies, func(o policyName) bool {
+				return o.table.ID == t.ID && o.name == p.Name
+			}) {
 			r.depends(r.env.describePolicy(ctx, name), r.env.describe(ctx, on))
 			r.policies = append(r.policies, name)
 		}

@@ -208,24 +208,25 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 		return "", err
 	}
 	var added catalog.Index
-	version, err := env.stepIndex(ctx, table, func(ctx context.Context, x *catalog.Transaction, t *catalog.Table) error {
-		ix, err := publicIndex(t, oid)
-		if err != nil {
+	version, err := env.stepIndex(ctx, table,
+		func(ctx context.Context, x *catalog.Transaction, t *catalog.Table) error {
+			ix, err := publicIndex(t, oid)
+			if err != nil {
+				return err
+			}
+			added = withoutIdentity(*ix)
+			added.ID, added.State = t.NextIndex, catalog.DeleteOnly
+			t.NextIndex++
+			if added.Name, err = env.newNamer(t.Schema).relation(ctx, ix.Name, "", "ccnew", false); err != nil {
+				return err
+			}
+			if added.OID, err = x.NewID(ctx); err != nil {
+				return err
+			}
+			added.Job, err = env.holdRetirement(ctx, x, undoPayload{table, added.ID})
+			t.Indexes = append(t.Indexes, added)
 			return err
-		}
-		added = withoutIdentity(*ix)
-		added.ID, added.State = t.NextIndex, catalog.DeleteOnly
-		t.NextIndex++
-		if added.Name, err = env.newNamer(t.Schema).relation(ctx, ix.Name, "", "ccnew", false); err != nil {
-			return err
-		}
-		if added.OID, err = x.NewID(ctx); err != nil {
-			return err
-		}
-		added.Job, err = env.holdRetirement(ctx, x, undoPayload{table, added.ID})
-		t.Indexes = append(t.Indexes, added)
-		return err
-	})
+		})
 	if err != nil {
 		return "", err
 	}

@@ -13,7 +13,8 @@ import (
 
 func (env *Env) rename(ctx context.Context, s *parser.Rename) error {
 	switch s.Kind {
-	case parser.ObjectTable, parser.ObjectView, parser.ObjectSequence, parser.ObjectIndex, parser.ObjectMaterializedView:
+	case parser.ObjectTable, parser.ObjectView, parser.ObjectSequence, parser.ObjectIndex,
+		parser.ObjectMaterializedView:
 		return env.renameRelation(ctx, s)
 	case parser.ObjectColumn:
 		return env.renameColumn(ctx, s)
@@ -95,7 +96,8 @@ func (env *Env) move(ctx context.Context, r catalog.Relation, name string, schem
 			return err
 		}
 		if q, ok := r.(*catalog.Sequence); ok {
-			return env.moveDefaults(ctx, q, DefaultSequenceText(from, q), DefaultSequenceText(to, n.(*catalog.Sequence)))
+			return env.moveDefaults(ctx, q, DefaultSequenceText(from, q),
+				DefaultSequenceText(to, n.(*catalog.Sequence)))
 		}
 		return nil
 	})
@@ -178,7 +180,8 @@ func (env *Env) renameColumn(ctx context.Context, s *parser.Rename) error {
 	}
 	t, ok := r.(*catalog.Table)
 	if !ok {
-		return pgerror.Newf(pgerror.WrongObjectType, "cannot rename columns of relation %q", r.Head().Name).WithDetail("This operation is not supported for sequences.")
+		return pgerror.Newf(pgerror.WrongObjectType, "cannot rename columns of relation %q", r.Head().Name).
+			WithDetail("This operation is not supported for sequences.")
 	}
 	n, err := env.lockTable(ctx, t)
 	if err != nil {
@@ -282,7 +285,8 @@ func (env *Env) renameSchema(ctx context.Context, s *parser.Rename) error {
 		return err
 	}
 	if schema.Virtual || reservedSchema(s.NewName) {
-		return pgerror.Newf(pgerror.ReservedName, "unacceptable schema name %q", s.NewName).WithDetail("The prefix \"pg_\" is reserved for system schemas.")
+		return pgerror.Newf(pgerror.ReservedName, "unacceptable schema name %q", s.NewName).
+			WithDetail("The prefix \"pg_\" is reserved for system schemas.")
 	}
 	relations, err := env.Catalog.Newest().Relations(ctx)
 	if err != nil {
@@ -395,7 +399,8 @@ func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 			WithDetail("Sequence %q is linked to table %q.", q.Name, env.tableName(ctx, q.OwnerTable))
 	}
 	if env.Catalog.NameTaken(schema.ID, r.Head().Name) {
-		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists in schema %q", r.Head().Name, schema.Name)
+		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists in schema %q",
+			r.Head().Name, schema.Name)
 	}
 	if err := env.move(ctx, r, r.Head().Name, schema.ID); err != nil {
 		return err
@@ -483,7 +488,8 @@ func (env *Env) alterOther(ctx context.Context, s *parser.AlterTable, r catalog.
 		} else if i > 0 {
 			r = now // as the earlier subcommands have left it
 		}
-		if v, ok := r.(*catalog.View); ok && (c.Kind == parser.SetStorageOptions || c.Kind == parser.ResetStorageOptions) {
+		if v, ok := r.(*catalog.View); ok &&
+			(c.Kind == parser.SetStorageOptions || c.Kind == parser.ResetStorageOptions) {
 			v = catalog.Clone(v)
 			if err := env.alterViewOptions(ctx, v, c); err != nil {
 				return err
@@ -514,7 +520,8 @@ func (env *Env) alterOther(ctx context.Context, s *parser.AlterTable, r catalog.
 			}
 			continue
 		}
-		if actionNames[c.Kind] == "" || got == parser.ObjectView && (c.Kind == parser.SetColumnDefault || c.Kind == parser.DropColumnDefault) {
+		if actionNames[c.Kind] == "" ||
+			got == parser.ObjectView && (c.Kind == parser.SetColumnDefault || c.Kind == parser.DropColumnDefault) {
 			return env.at(pgerror.Unsupported("this subcommand of ALTER "+kindName(got)), c.Position)
 		}
 		return cannotPerform(c, r)

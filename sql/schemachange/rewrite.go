@@ -84,8 +84,13 @@ func (env *Env) moveReferences(ctx context.Context, t *catalog.Table, moved map[
 
 // rewrite stores all rows of a locked table anew: from old, as they are, to t,
 // whose indexes have ids that nothing was stored under.
-func (env *Env) rewrite(ctx context.Context, old, t *catalog.Table, r *reservation, transform func(row []types.Datum) error) error {
-	b := build{env: env, source: old, target: t, indexes: []*catalog.Index{&t.Primary}, own: r != nil, past: r != nil && env.canLoad()}
+func (env *Env) rewrite(
+	ctx context.Context, old, t *catalog.Table, r *reservation, transform func(row []types.Datum) error,
+) error {
+	b := build{
+		env: env, source: old, target: t, indexes: []*catalog.Index{&t.Primary}, own: r != nil,
+		past: r != nil && env.canLoad(),
+	}
 	for i := range t.Indexes {
 		b.indexes = append(b.indexes, &t.Indexes[i])
 	}
@@ -168,7 +173,8 @@ func (env *Env) checkRows(ctx context.Context, t *catalog.Table, own bool, check
 				return err
 			}
 			if !out[0].Null && !out[0].Bool() {
-				e := pgerror.Newf(pgerror.CheckViolation, "check constraint %q of relation %q is violated by some row", check.Name, t.Name)
+				e := pgerror.Newf(pgerror.CheckViolation, "check constraint %q of relation %q is violated by some row",
+					check.Name, t.Name)
 				e.Schema, e.Table, e.Constraint = env.schemaName(t.Schema), t.Name, check.Name
 				return e
 			}
@@ -179,7 +185,9 @@ func (env *Env) checkRows(ctx context.Context, t *catalog.Table, own bool, check
 
 // checkForeignKey proves that each row of a locked table has its referenced
 // row; the referenced table is locked, too.
-func (env *Env) checkForeignKey(ctx context.Context, t *catalog.Table, own bool, referenced *catalog.Table, f *catalog.ForeignKey) error {
+func (env *Env) checkForeignKey(
+	ctx context.Context, t *catalog.Table, own bool, referenced *catalog.Table, f *catalog.ForeignKey,
+) error {
 	mapper, err := exec.NewKeyMapper(env.Types, t, referenced, f)
 	if err != nil {
 		return err
@@ -190,7 +198,8 @@ func (env *Env) checkForeignKey(ctx context.Context, t *catalog.Table, own bool,
 		if env.rights.MaySee(t, f.Columns...) {
 			key += " " + env.keyText(t, f.Columns, row, false)
 		}
-		e := pgerror.Newf(pgerror.ForeignKeyViolation, "insert or update on table %q violates foreign key constraint %q", t.Name, f.Name).
+		e := pgerror.Newf(pgerror.ForeignKeyViolation,
+			"insert or update on table %q violates foreign key constraint %q", t.Name, f.Name).
 			WithDetail("%s is not present in table %q.", key, referenced.Name)
 		e.Schema, e.Table, e.Constraint = env.schemaName(t.Schema), t.Name, f.Name
 		return e
@@ -209,7 +218,8 @@ func (env *Env) checkForeignKey(ctx context.Context, t *catalog.Table, own bool,
 			}
 			if nulls > 0 {
 				if f.MatchFull && nulls < len(f.Columns) {
-					e := pgerror.Newf(pgerror.ForeignKeyViolation, "insert or update on table %q violates foreign key constraint %q", t.Name, f.Name).
+					e := pgerror.Newf(pgerror.ForeignKeyViolation,
+						"insert or update on table %q violates foreign key constraint %q", t.Name, f.Name).
 						WithDetail("MATCH FULL does not allow mixing of null and nonnull key values.")
 					e.Schema, e.Table, e.Constraint = env.schemaName(t.Schema), t.Name, f.Name
 					return e

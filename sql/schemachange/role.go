@@ -276,7 +276,8 @@ func (env *Env) dropRole(ctx context.Context, r *catalog.Role) error {
 	}
 	if len(dependencies) > 0 {
 		return pgerror.Newf(pgerror.DependentObjectsStillExist,
-			"role %q cannot be dropped because some objects depend on it", r.Name).WithDetail("%s", limited(dependencies))
+			"role %q cannot be dropped because some objects depend on it", r.Name).
+			WithDetail("%s", limited(dependencies))
 	}
 	all, err := env.Catalog.Newest().EveryDescriptor(ctx)
 	if err != nil {

@@ -56,7 +56,9 @@ func newRowScanner(t *catalog.Table, wanted func(catalog.ColumnID) bool) (*rowSc
 
 // fetch reads the next rows through t, as they are stored, into buffer if there is one.
 // It may be called again after an error: the scanner moves on by advance.
-func (s *rowScanner) fetch(ctx context.Context, t *txn.Txn, buffer *kvpb.Buffer) (rows []kvpb.KeyValue, next []byte, err error) {
+func (s *rowScanner) fetch(
+	ctx context.Context, t *txn.Txn, buffer *kvpb.Buffer,
+) (rows []kvpb.KeyValue, next []byte, err error) {
 	responses, err := t.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: s.next, EndKey: s.end, Buffer: buffer}},
 		MaxKeys:  s.limit, TargetBytes: chunkBytes,
@@ -117,7 +119,10 @@ func (env *Env) ownTransactions(t *catalog.Table) bool {
 // eachRow calls f for all rows of a table, which nobody changes meanwhile: the
 // transaction has locked or made it. own: through transactions beside the
 // statement's, which has written none of the rows. They have the given columns; nil: all.
-func (env *Env) eachRow(ctx context.Context, t *catalog.Table, own bool, columns []catalog.ColumnID, f func(rows [][]types.Datum, t *txn.Txn) error) error {
+func (env *Env) eachRow(
+	ctx context.Context, t *catalog.Table, own bool, columns []catalog.ColumnID,
+	f func(rows [][]types.Datum, t *txn.Txn) error,
+) error {
 	s, err := newRowScanner(t, func(id catalog.ColumnID) bool { return columns == nil || slices.Contains(columns, id) })
 	if err != nil {
 		return err
@@ -147,17 +152,20 @@ func (env *Env) eachRow(ctx context.Context, t *catalog.Table, own bool, columns
 
 // isSmall reports whether a table has few rows, as of now.
 func (env *Env) isSmall(ctx context.Context, t *catalog.Table) (small bool, err error) {
-	err = env.DB.Run(ctx, txn.Options{Name: "look at table", ReadOnly: true}, func(ctx context.Context, x *txn.Txn) error {
-		small, err = hasFewRows(ctx, x, t)
-		return err
-	})
+	err = env.DB.Run(ctx, txn.Options{Name: "look at table", ReadOnly: true},
+		func(ctx context.Context, x *txn.Txn) error {
+			small, err = hasFewRows(ctx, x, t)
+			return err
+		})
 	return small, err
 }
 
 // hasFewRows reports whether a transaction sees few rows in a table.
 func hasFewRows(ctx context.Context, x *txn.Txn, t *catalog.Table) (bool, error) {
 	span := prefixOf(t.ID, t.Primary.ID)
-	responses, err := x.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}, MaxKeys: smallTable})
+	responses, err := x.Send(ctx, &txn.Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}, MaxKeys: smallTable,
+	})
 	if err != nil {
 		return false, err
 	}

@@ -25,7 +25,8 @@ func (env *Env) createSchema(ctx context.Context, s *parser.CreateSchema) error 
 		return err
 	}
 	if reservedSchema(s.Name) {
-		return pgerror.Newf(pgerror.ReservedName, "unacceptable schema name %q", s.Name).WithDetail("The prefix \"pg_\" is reserved for system schemas.")
+		return pgerror.Newf(pgerror.ReservedName, "unacceptable schema name %q", s.Name).
+			WithDetail("The prefix \"pg_\" is reserved for system schemas.")
 	}
 	old, err := env.Catalog.SchemaNamed(ctx, s.Name)
 	if err != nil {
@@ -128,7 +129,8 @@ func (env *Env) createDatabase(ctx context.Context, s *parser.CreateDatabase) er
 				return err
 			}
 		case "encoding":
-			if e := strings.ToLower(strings.ReplaceAll(value, "-", "")); e != "utf8" && e != "unicode" && e != "6" && e != "1" {
+			if e := strings.ToLower(strings.ReplaceAll(value, "-", "")); e != "utf8" && e != "unicode" && e != "6" &&
+				e != "1" {
 				return env.at(pgerror.Unsupported("database encoding "+value), o.Position)
 			}
 		case "template":
@@ -165,7 +167,12 @@ func (env *Env) createDatabase(ctx context.Context, s *parser.CreateDatabase) er
 	if err := env.Catalog.Create(ctx, d); err != nil {
 		return err
 	}
-	return env.Catalog.Create(ctx, &catalog.Schema{Header: catalog.Header{Name: catalog.PublicSchemaName, Owner: catalog.DatabaseOwnerRoleName, Comment: "standard public schema"}, Database: d.ID})
+	return env.Catalog.Create(ctx, &catalog.Schema{
+		Header: catalog.Header{
+			Name: catalog.PublicSchemaName, Owner: catalog.DatabaseOwnerRoleName, Comment: "standard public schema",
+		},
+		Database: d.ID,
+	})
 }
 
 func (env *Env) dropDatabase(ctx context.Context, s *parser.DropDatabase) error {

@@ -121,7 +121,8 @@ func Execute(ctx context.Context, env *Env, statement parser.Node) (tag string, 
 		return "", pgerror.Unsupported("this statement")
 	}
 	if env.Txn.Options().ReadOnly {
-		return "", pgerror.Newf(pgerror.ReadOnlySQLTransaction, "cannot execute %s in a read-only transaction", readOnlyName(statement))
+		return "", pgerror.Newf(pgerror.ReadOnlySQLTransaction, "cannot execute %s in a read-only transaction",
+			readOnlyName(statement))
 	}
 	env.typesAtStart = env.Catalog.TypeSet()
 	if env.rights, err = env.Catalog.Rights(ctx, env.User); err != nil {
@@ -157,11 +158,15 @@ func run(statement parser.Node) func(context.Context, *Env) (string, error) {
 	case *parser.Reindex:
 		return with("REINDEX", func(ctx context.Context, env *Env) error { return env.reindex(ctx, s) })
 	case *parser.CreateStatistics:
-		return with("CREATE STATISTICS", func(ctx context.Context, env *Env) error { return env.createStatistics(ctx, s) })
+		return with("CREATE STATISTICS", func(ctx context.Context, env *Env) error {
+			return env.createStatistics(ctx, s)
+		})
 	case *parser.CreateSchema:
 		return with("CREATE SCHEMA", func(ctx context.Context, env *Env) error { return env.createSchema(ctx, s) })
 	case *parser.CreateExtension:
-		return with("CREATE EXTENSION", func(ctx context.Context, env *Env) error { return env.createExtension(ctx, s) })
+		return with("CREATE EXTENSION", func(ctx context.Context, env *Env) error {
+			return env.createExtension(ctx, s)
+		})
 	case *parser.CreateDatabase:
 		return with("CREATE DATABASE", func(ctx context.Context, env *Env) error { return env.createDatabase(ctx, s) })
 	case *parser.DropDatabase:
@@ -169,7 +174,8 @@ func run(statement parser.Node) func(context.Context, *Env) (string, error) {
 	case *parser.AlterDatabase:
 		return with("ALTER DATABASE", func(ctx context.Context, env *Env) error { return env.alterDatabase(ctx, s) })
 	case *parser.RefreshView:
-		return with("REFRESH MATERIALIZED VIEW", func(ctx context.Context, env *Env) error { return env.refresh(ctx, s) })
+		return with("REFRESH MATERIALIZED VIEW",
+			func(ctx context.Context, env *Env) error { return env.refresh(ctx, s) })
 	case *parser.CreateView:
 		if s.Materialized {
 			return func(ctx context.Context, env *Env) (string, error) { return env.createMaterialized(ctx, s) }
@@ -196,13 +202,19 @@ func run(statement parser.Node) func(context.Context, *Env) (string, error) {
 	case *parser.Truncate:
 		return with("TRUNCATE TABLE", func(ctx context.Context, env *Env) error { return env.truncate(ctx, s) })
 	case *parser.AlterTable:
-		return with("ALTER "+kindName(s.Kind), func(ctx context.Context, env *Env) error { return env.alterTable(ctx, s) })
+		return with("ALTER "+kindName(s.Kind), func(ctx context.Context, env *Env) error {
+			return env.alterTable(ctx, s)
+		})
 	case *parser.Rename:
 		return with("ALTER "+renameTag(s), func(ctx context.Context, env *Env) error { return env.rename(ctx, s) })
 	case *parser.SetSchema:
-		return with("ALTER "+kindName(s.Kind), func(ctx context.Context, env *Env) error { return env.setSchema(ctx, s) })
+		return with("ALTER "+kindName(s.Kind), func(ctx context.Context, env *Env) error {
+			return env.setSchema(ctx, s)
+		})
 	case *parser.ChangeOwnerOf:
-		return with("ALTER "+kindName(s.Kind), func(ctx context.Context, env *Env) error { return env.changeOwnerOf(ctx, s) })
+		return with("ALTER "+kindName(s.Kind), func(ctx context.Context, env *Env) error {
+			return env.changeOwnerOf(ctx, s)
+		})
 	case *parser.Comment:
 		return with("COMMENT", func(ctx context.Context, env *Env) error { return env.comment(ctx, s) })
 	case *parser.CreateRole:

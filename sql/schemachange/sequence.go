@@ -29,7 +29,10 @@ func (env *Env) createSequence(ctx context.Context, s *parser.CreateSequence) er
 		}
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", s.Name.Name)
 	}
-	q := &catalog.Sequence{Header: catalog.Header{Name: s.Name.Name, Owner: env.User}, Schema: schema.ID, Database: env.Catalog.CurrentDatabase().ID, Type: types.Int8}
+	q := &catalog.Sequence{
+		Header: catalog.Header{Name: s.Name.Name, Owner: env.User}, Schema: schema.ID,
+		Database: env.Catalog.CurrentDatabase().ID, Type: types.Int8,
+	}
 	q.Unlogged = s.Unlogged
 	if err := env.sequenceOptions(ctx, q, s.Options, false); err != nil {
 		return err
@@ -42,7 +45,9 @@ func (env *Env) createSequence(ctx context.Context, s *parser.CreateSequence) er
 
 // sequenceOptions sets the parameters of a new sequence. Those of identity
 // columns have the column's type.
-func (env *Env) sequenceOptions(ctx context.Context, q *catalog.Sequence, options []parser.SequenceOption, typed bool) error {
+func (env *Env) sequenceOptions(
+	ctx context.Context, q *catalog.Sequence, options []parser.SequenceOption, typed bool,
+) error {
 	q.Increment, q.Cache = 1, 1
 	if typed {
 		var kept []parser.SequenceOption
@@ -95,7 +100,9 @@ func (env *Env) readSequenceOptions(options []parser.SequenceOption) (sequenceCh
 
 // changeSequence applies options to a sequence, in the order and with the
 // checks of PostgreSQL's init_params.
-func (env *Env) changeSequence(ctx context.Context, q *catalog.Sequence, options []parser.SequenceOption, isNew bool) error {
+func (env *Env) changeSequence(
+	ctx context.Context, q *catalog.Sequence, options []parser.SequenceOption, isNew bool,
+) error {
 	c, err := env.readSequenceOptions(options)
 	if err != nil {
 		return err
@@ -128,10 +135,12 @@ func (env *Env) changeSequence(ctx context.Context, q *catalog.Sequence, options
 		q.Start = q.Max
 	}
 	if q.Start < q.Min {
-		return pgerror.Newf(pgerror.InvalidParameterValue, "START value (%d) cannot be less than MINVALUE (%d)", q.Start, q.Min)
+		return pgerror.Newf(pgerror.InvalidParameterValue, "START value (%d) cannot be less than MINVALUE (%d)",
+			q.Start, q.Min)
 	}
 	if q.Start > q.Max {
-		return pgerror.Newf(pgerror.InvalidParameterValue, "START value (%d) cannot be greater than MAXVALUE (%d)", q.Start, q.Max)
+		return pgerror.Newf(pgerror.InvalidParameterValue, "START value (%d) cannot be greater than MAXVALUE (%d)",
+			q.Start, q.Max)
 	}
 	if c.cache != nil {
 		if c.cache.Value <= 0 {
@@ -148,10 +157,12 @@ func (env *Env) changeSequence(ctx context.Context, q *catalog.Sequence, options
 			value = c.restart.Value
 		}
 		if value < q.Min {
-			return pgerror.Newf(pgerror.InvalidParameterValue, "RESTART value (%d) cannot be less than MINVALUE (%d)", value, q.Min)
+			return pgerror.Newf(pgerror.InvalidParameterValue,
+				"RESTART value (%d) cannot be less than MINVALUE (%d)", value, q.Min)
 		}
 		if value > q.Max {
-			return pgerror.Newf(pgerror.InvalidParameterValue, "RESTART value (%d) cannot be greater than MAXVALUE (%d)", value, q.Max)
+			return pgerror.Newf(pgerror.InvalidParameterValue,
+				"RESTART value (%d) cannot be greater than MAXVALUE (%d)", value, q.Max)
 		}
 		q.RestartAt(value)
 		return nil
@@ -160,7 +171,9 @@ func (env *Env) changeSequence(ctx context.Context, q *catalog.Sequence, options
 }
 
 // changeSequenceType sets the data type; it reports which bounds follow it.
-func (env *Env) changeSequenceType(ctx context.Context, q *catalog.Sequence, o *parser.SequenceOption, isNew bool) (resetMin, resetMax bool, err error) {
+func (env *Env) changeSequenceType(
+	ctx context.Context, q *catalog.Sequence, o *parser.SequenceOption, isNew bool,
+) (resetMin, resetMax bool, err error) {
 	if o == nil {
 		return false, false, nil
 	}
@@ -171,7 +184,8 @@ func (env *Env) changeSequenceType(ctx context.Context, q *catalog.Sequence, o *
 	switch t.OID {
 	case types.Int2.OID, types.Int4.OID, types.Int8.OID:
 	default:
-		return false, false, pgerror.New(pgerror.InvalidParameterValue, "sequence type must be smallint, integer, or bigint")
+		return false, false, pgerror.New(pgerror.InvalidParameterValue,
+			"sequence type must be smallint, integer, or bigint")
 	}
 	if !isNew {
 		low, high := bounds(q.Type)
@@ -206,13 +220,16 @@ func changeSequenceBounds(q *catalog.Sequence, c sequenceChange, isNew, resetMin
 		}
 	}
 	if q.Max < low || q.Max > high {
-		return pgerror.Newf(pgerror.InvalidParameterValue, "MAXVALUE (%d) is out of range for sequence data type %s", q.Max, q.Type.String())
+		return pgerror.Newf(pgerror.InvalidParameterValue, "MAXVALUE (%d) is out of range for sequence data type %s",
+			q.Max, q.Type.String())
 	}
 	if q.Min < low || q.Min > high {
-		return pgerror.Newf(pgerror.InvalidParameterValue, "MINVALUE (%d) is out of range for sequence data type %s", q.Min, q.Type.String())
+		return pgerror.Newf(pgerror.InvalidParameterValue, "MINVALUE (%d) is out of range for sequence data type %s",
+			q.Min, q.Type.String())
 	}
 	if q.Min >= q.Max {
-		return pgerror.Newf(pgerror.InvalidParameterValue, "MINVALUE (%d) must be less than MAXVALUE (%d)", q.Min, q.Max)
+		return pgerror.Newf(pgerror.InvalidParameterValue, "MINVALUE (%d) must be less than MAXVALUE (%d)",
+			q.Min, q.Max)
 	}
 	return nil
 }
@@ -231,7 +248,8 @@ func (env *Env) ownSequence(ctx context.Context, q *catalog.Sequence, options []
 			return env.setSequenceOwner(ctx, q, nil, nil)
 		}
 		if len(o.Names) < 2 {
-			return pgerror.New(pgerror.Syntax, "invalid OWNED BY option").WithHint("Specify OWNED BY table.column or OWNED BY NONE.")
+			return pgerror.New(pgerror.Syntax, "invalid OWNED BY option").
+				WithHint("Specify OWNED BY table.column or OWNED BY NONE.")
 		}
 		name := parser.TableName{Position: parser.NoPosition, Name: o.Names[len(o.Names)-2]}
 		if len(o.Names) > 2 {
@@ -242,10 +260,12 @@ func (env *Env) ownSequence(ctx context.Context, q *catalog.Sequence, options []
 			return err
 		}
 		if t.Owner != q.Owner {
-			return pgerror.New(pgerror.ObjectNotInPrerequisiteState, "sequence must have same owner as table it is linked to")
+			return pgerror.New(pgerror.ObjectNotInPrerequisiteState,
+				"sequence must have same owner as table it is linked to")
 		}
 		if t.Schema != q.Schema {
-			return pgerror.New(pgerror.ObjectNotInPrerequisiteState, "sequence must be in same schema as table it is linked to")
+			return pgerror.New(pgerror.ObjectNotInPrerequisiteState,
+				"sequence must be in same schema as table it is linked to")
 		}
 		column := t.ColumnNamed(o.Names[len(o.Names)-1])
 		if column == nil || column.Hidden {
@@ -257,7 +277,9 @@ func (env *Env) ownSequence(ctx context.Context, q *catalog.Sequence, options []
 }
 
 // setSequenceOwner links q to a column, and the column to q where it is free.
-func (env *Env) setSequenceOwner(ctx context.Context, q *catalog.Sequence, t *catalog.Table, column *catalog.Column) error {
+func (env *Env) setSequenceOwner(
+	ctx context.Context, q *catalog.Sequence, t *catalog.Table, column *catalog.Column,
+) error {
 	if q.OwnerTable != 0 && (t == nil || t.ID != q.OwnerTable || column.ID != q.OwnerColumn) {
 		if err := env.setOwnedSequence(ctx, q.OwnerTable, q.OwnerColumn, q.ID, 0); err != nil {
 			return err
@@ -279,7 +301,9 @@ func (env *Env) setSequenceOwner(ctx context.Context, q *catalog.Sequence, t *ca
 }
 
 // setOwnedSequence changes the sequence that a column owns from one to another.
-func (env *Env) setOwnedSequence(ctx context.Context, table catalog.ID, column catalog.ColumnID, from, to catalog.ID) error {
+func (env *Env) setOwnedSequence(
+	ctx context.Context, table catalog.ID, column catalog.ColumnID, from, to catalog.ID,
+) error {
 	r, err := env.Catalog.RelationByID(ctx, table)
 	t, ok := r.(*catalog.Table)
 	if err != nil || !ok || t.Column(column) == nil || t.Column(column).OwnedSequence != from {
@@ -339,12 +363,16 @@ func (env *Env) alterSequenceOf(ctx context.Context, q *catalog.Sequence, option
 			q.Base = old.Base + old.Increment - q.Increment
 		}
 		if value > q.Max {
-			return pgerror.Newf(pgerror.InvalidParameterValue, "RESTART value (%d) cannot be greater than MAXVALUE (%d)", value, q.Max)
+			return pgerror.Newf(pgerror.InvalidParameterValue,
+				"RESTART value (%d) cannot be greater than MAXVALUE (%d)", value, q.Max)
 		}
 		if value < q.Min {
-			return pgerror.Newf(pgerror.InvalidParameterValue, "RESTART value (%d) cannot be less than MINVALUE (%d)", value, q.Min)
+			return pgerror.Newf(pgerror.InvalidParameterValue,
+				"RESTART value (%d) cannot be less than MINVALUE (%d)", value, q.Min)
 		}
-		if slices.ContainsFunc(options, func(o parser.SequenceOption) bool { return o.Kind != parser.SequenceOwnedBy }) {
+		if slices.ContainsFunc(options, func(o parser.SequenceOption) bool {
+			return o.Kind != parser.SequenceOwnedBy
+		}) {
 			if err := env.Catalog.DraftSequence(ctx, state, old, q); err != nil {
 				return err
 			}

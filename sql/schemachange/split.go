@@ -40,7 +40,8 @@ func (env *Env) splitAt(ctx context.Context, s *parser.SplitAt) error {
 		ix = &t.Primary
 	}
 	if env.Catalog.Created(t.ID) {
-		return pgerror.New(pgerror.ObjectNotInPrerequisiteState, "cannot split a table in the transaction that creates it")
+		return pgerror.New(pgerror.ObjectNotInPrerequisiteState,
+			"cannot split a table in the transaction that creates it")
 	}
 	layout := rowenc.NewLayout(t, ix)
 	c := env.planContext(ctx)

@@ -13,7 +13,10 @@ import (
 
 // statisticsKinds are the kinds of CREATE STATISTICS with their letters in
 // pg_statistic_ext.stxkind, in the order in which PostgreSQL shows them.
-var statisticsKinds = []statisticsKind{{"ndistinct", catalog.DistinctStatistics}, {"dependencies", catalog.DependencyStatistics}, {"mcv", catalog.CommonStatistics}}
+var statisticsKinds = []statisticsKind{
+	{"ndistinct", catalog.DistinctStatistics}, {"dependencies", catalog.DependencyStatistics},
+	{"mcv", catalog.CommonStatistics},
+}
 
 type statisticsKind struct {
 	name string
@@ -54,7 +57,8 @@ func (env *Env) createStatistics(ctx context.Context, s *parser.CreateStatistics
 		o.Columns = append(o.Columns, c.ID)
 	}
 	if len(o.Columns) > maxStatisticsColumns {
-		return pgerror.Newf(pgerror.TooManyColumns, "cannot have more than %d columns in statistics", maxStatisticsColumns)
+		return pgerror.Newf(pgerror.TooManyColumns, "cannot have more than %d columns in statistics",
+			maxStatisticsColumns)
 	}
 	if len(o.Columns) < 2 {
 		return pgerror.New(pgerror.InvalidObjectDefinition, "extended statistics require at least 2 columns")
@@ -81,7 +85,9 @@ func (env *Env) createStatistics(ctx context.Context, s *parser.CreateStatistics
 }
 
 // statisticsNamed finds a statistics object and its table, nil for none.
-func (env *Env) statisticsNamed(ctx context.Context, name parser.TableName) (*catalog.Table, *catalog.StatisticsObject, error) {
+func (env *Env) statisticsNamed(
+	ctx context.Context, name parser.TableName,
+) (*catalog.Table, *catalog.StatisticsObject, error) {
 	relations, err := env.Catalog.Newest().Relations(ctx)
 	if err != nil {
 		return nil, nil, err
@@ -103,7 +109,9 @@ func (env *Env) statisticsNamed(ctx context.Context, name parser.TableName) (*ca
 			if !ok || t.Schema != schema.ID {
 				continue
 			}
-			if i := slices.IndexFunc(t.Statistics, func(o catalog.StatisticsObject) bool { return o.Name == name.Name }); i >= 0 {
+			if i := slices.IndexFunc(t.Statistics, func(o catalog.StatisticsObject) bool {
+				return o.Name == name.Name
+			}); i >= 0 {
 				return t, &t.Statistics[i], nil
 			}
 		}
@@ -183,7 +191,8 @@ func (env *Env) dropStatistics(ctx context.Context, s *parser.Drop) error {
 		oid := o.OID
 		err = env.amend(ctx, t, func(d catalog.Descriptor) error {
 			n := d.(*catalog.Table)
-			n.Statistics = slices.DeleteFunc(n.Statistics, func(o catalog.StatisticsObject) bool { return o.OID == oid })
+			n.Statistics = slices.DeleteFunc(n.Statistics,
+				func(o catalog.StatisticsObject) bool { return o.OID == oid })
 			return nil
 		})
 		if err != nil {

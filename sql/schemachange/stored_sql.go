@@ -207,7 +207,8 @@ func (env *Env) storeRewritten(ctx context.Context, rewritten []rewrittenSQL) er
 	for _, d := range verify {
 		for _, s := range catalog.StoredSQLOf(d) {
 			if _, err := env.printSQL(ctx, d, s, opt.Renaming{}); err != nil && pgerror.Code(err)[:2] == "42" {
-				return pgerror.Newf(pgerror.FeatureNotSupported, "cannot adapt %s to the new name", env.describe(ctx, d)).
+				return pgerror.Newf(pgerror.FeatureNotSupported, "cannot adapt %s to the new name",
+					env.describe(ctx, d)).
 					WithDetail("Its definition could no longer be read: %v.", err).
 					WithHint("Drop it, and create it again after the change.")
 			} else if err != nil {

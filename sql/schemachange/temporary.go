@@ -29,7 +29,8 @@ type temporaryPayload struct {
 func (env *Env) temporarySchema(ctx context.Context) (*catalog.Schema, error) {
 	names, database := env.Catalog.Names(), env.Catalog.CurrentDatabase()
 	if !env.rights.May(database, catalog.MayMakeTemporary) {
-		return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied to create temporary tables in database %q", database.Name)
+		return nil, pgerror.Newf(pgerror.InsufficientPrivilege,
+			"permission denied to create temporary tables in database %q", database.Name)
 	}
 	if names.Temporary != "" {
 		if s, err := env.Catalog.SchemaNamed(ctx, names.Temporary); err != nil || s != nil {
@@ -40,7 +41,12 @@ func (env *Env) temporarySchema(ctx context.Context) (*catalog.Schema, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &catalog.Schema{Header: catalog.Header{ID: id, Name: catalog.TemporarySchemaPrefix + strconv.FormatUint(uint64(id), 10), Owner: env.User}, Database: database.ID}
+	s := &catalog.Schema{
+		Header: catalog.Header{
+			ID: id, Name: catalog.TemporarySchemaPrefix + strconv.FormatUint(uint64(id), 10), Owner: env.User,
+		},
+		Database: database.ID,
+	}
 	job, err := env.Jobs.CreateHeld(ctx, env.Txn, temporaryJob, temporaryPayload{id})
 	if err != nil {
 		return nil, err
@@ -82,9 +88,12 @@ func (s *Services) dropTemporary(ctx context.Context, db *txn.DB, j *jobs.Job) e
 // placeOf is creationSchema for a relation that may be temporary: by its clause or by its
 // schema.
 func (env *Env) placeOf(ctx context.Context, name parser.TableName, temporary bool) (*catalog.Schema, error) {
-	own := name.Schema == catalog.TemporarySchemaAlias || name.Schema != "" && name.Schema == env.Catalog.Names().Temporary
+	own := name.Schema == catalog.TemporarySchemaAlias ||
+		name.Schema != "" && name.Schema == env.Catalog.Names().Temporary
 	if temporary && name.Schema != "" && !own {
-		return nil, env.at(pgerror.New(pgerror.InvalidTableDefinition, "cannot create temporary relation in non-temporary schema"), name.Position)
+		return nil, env.at(
+			pgerror.New(pgerror.InvalidTableDefinition, "cannot create temporary relation in non-temporary schema"),
+			name.Position)
 	}
 	if temporary || own {
 		return env.temporarySchema(ctx)

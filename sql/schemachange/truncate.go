@@ -38,7 +38,8 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 				return err
 			}
 			if !s.Cascade {
-				return pgerror.New(pgerror.FeatureNotSupported, "cannot truncate a table referenced in a foreign key constraint").
+				return pgerror.New(pgerror.FeatureNotSupported,
+					"cannot truncate a table referenced in a foreign key constraint").
 					WithDetail("Table %q references %q.", other.Name, t.Name).
 					WithHint("Truncate table %q at the same time, or use TRUNCATE ... CASCADE.", other.Name)
 			}
@@ -103,7 +104,8 @@ func (env *Env) restartSequences(ctx context.Context, t *catalog.Table) error {
 	}
 	for _, r := range relations {
 		q, ok := r.(*catalog.Sequence)
-		if !ok || q.OwnerTable != t.ID || slices.ContainsFunc(t.Columns, func(c catalog.Column) bool { return c.ID == q.OwnerColumn && c.Dropped }) {
+		if !ok || q.OwnerTable != t.ID ||
+			slices.ContainsFunc(t.Columns, func(c catalog.Column) bool { return c.ID == q.OwnerColumn && c.Dropped }) {
 			continue
 		}
 		n := catalog.Clone(q)

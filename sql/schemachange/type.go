@@ -46,7 +46,10 @@ func (env *Env) newType(ctx context.Context, name parser.TableName, form catalog
 	case old != nil, relation != nil:
 		return nil, pgerror.Newf(pgerror.DuplicateObject, "type %q already exists", name.Name)
 	}
-	t := &catalog.Type{Header: catalog.Header{Name: name.Name, Owner: env.User}, Schema: schema.ID, SchemaName: schema.Name, Database: env.Catalog.CurrentDatabase().ID, Form: form}
+	t := &catalog.Type{
+		Header: catalog.Header{Name: name.Name, Owner: env.User}, Schema: schema.ID, SchemaName: schema.Name,
+		Database: env.Catalog.CurrentDatabase().ID, Form: form,
+	}
 	if t.ID, err = env.Catalog.NewID(ctx); err != nil {
 		return nil, err
 	}
@@ -72,7 +75,8 @@ func (env *Env) createEnum(ctx context.Context, s *parser.CreateEnum) error {
 			return err
 		}
 		if slices.Contains(s.Labels[:i], label) {
-			return pgerror.New(pgerror.UniqueViolation, "duplicate key value violates unique constraint \"pg_enum_typid_label_index\"").
+			return pgerror.New(pgerror.UniqueViolation,
+				"duplicate key value violates unique constraint \"pg_enum_typid_label_index\"").
 				WithDetail("Key (enumtypid, enumlabel)=(%d, %s) already exists.", t.ID, label)
 		}
 		oid, err := env.Catalog.NewID(ctx)
@@ -86,7 +90,8 @@ func (env *Env) createEnum(ctx context.Context, s *parser.CreateEnum) error {
 
 func checkLabel(label string) error {
 	if len(label) > catalog.MaxNameLengthBytes {
-		return pgerror.Newf(pgerror.InvalidName, "invalid enum label %q", label).WithDetail("Labels must be %d bytes or less.", catalog.MaxNameLengthBytes)
+		return pgerror.Newf(pgerror.InvalidName, "invalid enum label %q", label).
+			WithDetail("Labels must be %d bytes or less.", catalog.MaxNameLengthBytes)
 	}
 	return nil
 }
@@ -135,13 +140,16 @@ func (env *Env) alterEnum(ctx context.Context, s *parser.AlterEnum) error {
 	}
 	rank, ok := rankBetween(n.Labels, place)
 	if !ok {
-		return pgerror.Newf(pgerror.ProgramLimitExceeded, "too many labels were added at this place of enum %s", t.SQLName())
+		return pgerror.Newf(pgerror.ProgramLimitExceeded,
+			"too many labels were added at this place of enum %s", t.SQLName())
 	}
 	oid, err := env.Catalog.NewID(ctx)
 	if err != nil {
 		return err
 	}
-	n.Labels = slices.Insert(n.Labels, place, types.EnumLabel{OID: types.OID(oid), Name: s.New, Rank: rank, Uncommitted: true})
+	n.Labels = slices.Insert(n.Labels, place, types.EnumLabel{
+		OID: types.OID(oid), Name: s.New, Rank: rank, Uncommitted: true,
+	})
 	return env.Catalog.Write(ctx, n)
 }
 
@@ -184,7 +192,9 @@ func (env *Env) addAttribute(ctx context.Context, t *catalog.Type, a *parser.Col
 	if err != nil {
 		return err
 	}
-	t.Columns = append(t.Columns, catalog.Column{ID: catalog.ColumnID(len(t.Columns) + 1), Name: a.Name, Type: columnType})
+	t.Columns = append(t.Columns, catalog.Column{
+		ID: catalog.ColumnID(len(t.Columns) + 1), Name: a.Name, Type: columnType,
+	})
 	return nil
 }
 
@@ -206,14 +216,16 @@ func (env *Env) alterComposite(ctx context.Context, s *parser.AlterTable) error 
 		switch c.Kind {
 		case parser.AddColumn:
 			if n.Attribute(c.Column.Name) != nil {
-				return pgerror.Newf(pgerror.DuplicateColumn, "column %q of relation %q already exists", c.Column.Name, n.Name)
+				return pgerror.Newf(pgerror.DuplicateColumn, "column %q of relation %q already exists",
+					c.Column.Name, n.Name)
 			}
 			err = env.addAttribute(ctx, n, c.Column)
 		case parser.DropColumn, parser.AlterColumnType:
 			a := n.Attribute(c.Name)
 			switch {
 			case a == nil && c.IfExists:
-				env.notice(pgerror.SuccessfulCompletion, "column %q of relation %q does not exist, skipping", c.Name, n.Name)
+				env.notice(pgerror.SuccessfulCompletion, "column %q of relation %q does not exist, skipping",
+					c.Name, n.Name)
 			case a == nil:
 				err = pgerror.Newf(pgerror.UndefinedColumn, "column %q of relation %q does not exist", c.Name, n.Name)
 			case c.Kind == parser.DropColumn:
@@ -260,8 +272,8 @@ func (env *Env) requireNoStoredUse(
 			return err
 		}
 		if slices.ContainsFunc(catalog.StoredSQLOf(d), breaks) {
-			return pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter type %q because the definition of %s uses it",
-				composite.Name, env.describe(ctx, d)).
+			return pgerror.Newf(pgerror.FeatureNotSupported,
+				"cannot alter type %q because the definition of %s uses it", composite.Name, env.describe(ctx, d)).
 				WithHint("Drop the view, default or constraint, and create it again after the change.")
 		}
 		if outer, ok := d.(*catalog.Type); ok {
@@ -339,7 +351,8 @@ func (env *Env) renameDomainCheck(ctx context.Context, s *parser.Rename) error {
 		return pgerror.Newf(pgerror.UndefinedObject, "constraint %q for domain %s does not exist", s.Name, t.SQLName())
 	}
 	if named(s.NewName) >= 0 {
-		return pgerror.Newf(pgerror.DuplicateObject, "constraint %q for domain %s already exists", s.NewName, t.SQLName())
+		return pgerror.Newf(pgerror.DuplicateObject, "constraint %q for domain %s already exists",
+			s.NewName, t.SQLName())
 	}
 	n.Checks[at].Name = s.NewName
 	return env.Catalog.Write(ctx, n)
@@ -369,11 +382,14 @@ func (env *Env) createDomain(ctx context.Context, s *parser.CreateDomain) error 
 	if err != nil {
 		return err
 	}
-	if t.Base, err = catalog.TypeNamed(ctx, env.Catalog, s.Type.Names, integersOf(s.Type.Modifiers), s.Type.ArrayDepth); err != nil {
+	if t.Base, err = catalog.TypeNamed(
+		ctx, env.Catalog, s.Type.Names, integersOf(s.Type.Modifiers), s.Type.ArrayDepth,
+	); err != nil {
 		return env.at(err, s.Type.Position)
 	}
 	if t.Base.IsPseudo() {
-		return env.at(pgerror.Newf(pgerror.DatatypeMismatch, "%q is not a valid base type for a domain", t.Base.Name), s.Type.Position)
+		return env.at(pgerror.Newf(pgerror.DatatypeMismatch, "%q is not a valid base type for a domain", t.Base.Name),
+			s.Type.Position)
 	}
 	if err := env.requireTypeUsage(ctx, t.Base); err != nil {
 		return err
@@ -426,23 +442,32 @@ func (env *Env) setDomainDefault(ctx context.Context, t *catalog.Type, e parser.
 
 // addDomainCheck adds a check, which it refuses to be anything else.
 func (env *Env) addDomainCheck(ctx context.Context, t *catalog.Type, k *parser.Constraint) error {
-	if what := map[parser.ConstraintKind]string{parser.Unique: "unique", parser.PrimaryKey: "primary key", parser.Exclusion: "exclusion", parser.ForeignKey: "foreign key"}[k.Kind]; what != "" {
+	if what := map[parser.ConstraintKind]string{
+		parser.Unique: "unique", parser.PrimaryKey: "primary key", parser.Exclusion: "exclusion",
+		parser.ForeignKey: "foreign key",
+	}[k.Kind]; what != "" {
 		return env.at(pgerror.New(pgerror.Syntax, what+" constraints not possible for domains"), k.Position)
 	}
 	if k.Kind != parser.Check {
 		return env.at(pgerror.Unsupported("this constraint of a domain"), k.Position)
 	}
 	if k.NoInherit {
-		return env.at(pgerror.New(pgerror.InvalidObjectDefinition, "check constraints for domains cannot be marked NO INHERIT"), k.Position)
+		return env.at(
+			pgerror.New(pgerror.InvalidObjectDefinition, "check constraints for domains cannot be marked NO INHERIT"),
+			k.Position)
 	}
-	scalar, _, err := opt.BindTableExpression(env.planContext(ctx), t.ValueTable(), k.Expression, types.Boolean, "check constraints")
+	scalar, _, err := opt.BindTableExpression(env.planContext(ctx), t.ValueTable(), k.Expression, types.Boolean,
+		"check constraints")
 	if err != nil {
 		return err
 	}
 	taken := func(name string) bool {
 		return slices.ContainsFunc(t.Checks, func(c catalog.Check) bool { return c.Name == name })
 	}
-	check := catalog.Check{Name: k.Name, NotValid: k.NotValid, Expr: opt.DeparseStored(scalar, func(opt.ColumnID) string { return "VALUE" }, opt.Renaming{})}
+	check := catalog.Check{
+		Name: k.Name, NotValid: k.NotValid,
+		Expr: opt.DeparseStored(scalar, func(opt.ColumnID) string { return "VALUE" }, opt.Renaming{}),
+	}
 	if check.Name != "" && taken(check.Name) {
 		return pgerror.Newf(pgerror.DuplicateObject, "constraint %q for domain %q already exists", check.Name, t.Name)
 	}
@@ -476,7 +501,8 @@ func (env *Env) alterDomain(ctx context.Context, s *parser.AlterDomain) error {
 		n.NotNull = true
 		err = env.checkDomainColumns(ctx, t, func(table *catalog.Table, c *catalog.Column, d types.Datum) error {
 			if d.Null {
-				return pgerror.Newf(pgerror.NotNullViolation, "column %q of table %q contains null values", c.Name, table.Name)
+				return pgerror.Newf(pgerror.NotNullViolation, "column %q of table %q contains null values",
+					c.Name, table.Name)
 			}
 			return nil
 		})
@@ -490,7 +516,8 @@ func (env *Env) alterDomain(ctx context.Context, s *parser.AlterDomain) error {
 		if at >= 0 {
 			n.Checks = slices.Delete(n.Checks, at, at+1)
 		} else if c.IfExists {
-			env.notice(pgerror.SuccessfulCompletion, "constraint %q of domain %q does not exist, skipping", c.Name, t.Name)
+			env.notice(pgerror.SuccessfulCompletion, "constraint %q of domain %q does not exist, skipping",
+				c.Name, t.Name)
 		} else {
 			err = pgerror.Newf(pgerror.UndefinedObject, "constraint %q of domain %q does not exist", c.Name, t.Name)
 		}
@@ -525,13 +552,16 @@ func (env *Env) proveDomainCheck(ctx context.Context, t *catalog.Type, k *catalo
 		if err != nil || out[0].Null || out[0].Bool() {
 			return err
 		}
-		return pgerror.Newf(pgerror.CheckViolation, "column %q of table %q contains values that violate the new constraint", c.Name, table.Name)
+		return pgerror.Newf(pgerror.CheckViolation,
+			"column %q of table %q contains values that violate the new constraint", c.Name, table.Name)
 	})
 }
 
 // checkDomainColumns calls check for all values of columns of a domain, or of domains over
 // it, and keeps writers away from their tables until the transaction has ended.
-func (env *Env) checkDomainColumns(ctx context.Context, t *catalog.Type, check func(*catalog.Table, *catalog.Column, types.Datum) error) error {
+func (env *Env) checkDomainColumns(
+	ctx context.Context, t *catalog.Type, check func(*catalog.Table, *catalog.Column, types.Datum) error,
+) error {
 	var above []*catalog.Type
 	for _, id := range t.Dependents {
 		r, err := env.Catalog.RelationByID(ctx, id)
@@ -737,7 +767,9 @@ func (r *removal) addTyped(ctx context.Context, t *catalog.Type, table *catalog.
 	env := r.env
 	on, of := env.describe(ctx, t), " of "+env.describe(ctx, table)
 	change := func(c parser.AlterCommand, what string) {
-		if slices.ContainsFunc(r.changes[table.ID], func(o parser.AlterCommand) bool { return o.Kind == c.Kind && o.Name == c.Name }) {
+		if slices.ContainsFunc(r.changes[table.ID], func(o parser.AlterCommand) bool {
+			return o.Kind == c.Kind && o.Name == c.Name
+		}) {
 			return // It also depends on another dropped type, such as a domain's base type.
 		}
 		r.depends(what, on)
@@ -755,7 +787,8 @@ func (r *removal) addTyped(ctx context.Context, t *catalog.Type, table *catalog.
 	}
 	for i := range table.Columns {
 		if c := &table.Columns[i]; !c.Dropped && !c.UsesType(t.ID) && catalog.MentionsType(c.Default, t) {
-			change(parser.AlterCommand{Kind: parser.DropColumnDefault, Name: c.Name}, "default value for column "+quote(c.Name)+of)
+			change(parser.AlterCommand{Kind: parser.DropColumnDefault, Name: c.Name},
+				"default value for column "+quote(c.Name)+of)
 		}
 	}
 	for i := range table.Indexes {
@@ -769,7 +802,8 @@ func (r *removal) addTyped(ctx context.Context, t *catalog.Type, table *catalog.
 	}
 	for _, k := range table.Checks {
 		if catalog.MentionsType(k.Expr, t) {
-			change(parser.AlterCommand{Kind: parser.DropConstraint, Name: k.Name}, "constraint "+quote(k.Name)+" on "+env.describe(ctx, table))
+			change(parser.AlterCommand{Kind: parser.DropConstraint, Name: k.Name},
+				"constraint "+quote(k.Name)+" on "+env.describe(ctx, table))
 		}
 	}
 }
@@ -777,15 +811,16 @@ func (r *removal) addTyped(ctx context.Context, t *catalog.Type, table *catalog.
 // addAttributes notes the attributes of a composite type that have a dropped type.
 func (r *removal) addAttributes(dropped, composite *catalog.Type, on string) {
 	for _, c := range composite.Columns {
-		if name := (columnName{composite.ID, c.ID}); !c.Dropped && c.UsesType(dropped.ID) && !slices.Contains(r.attributes, name) {
+		if name := (columnName{composite.ID, c.ID}); !c.Dropped && c.UsesType(dropped.ID) &&
+			!slices.Contains(r.attributes, name) {
 			r.depends("column "+quote(c.Name)+" of composite type "+composite.SQLName(), on)
 			r.attributes = append(r.attributes, name)
 		}
 	}
 }
 
-// dropAttributes drops the attributes that addAttributes has noted. It is error 0A000 if a remaining table stores values
-// of their composite type.
+// dropAttributes drops the attributes that addAttributes has noted. It is error 0A000 if a remaining table stores
+// values of their composite type.
 func (r *removal) dropAttributes(ctx context.Context) error {
 	for _, a := range r.attributes {
 		d, err := r.env.Catalog.RelationByID(ctx, a.table)
@@ -825,7 +860,9 @@ func (r *removal) changeTyped(ctx context.Context) error {
 			return err
 		}
 		name := parser.TableName{Position: parser.NoPosition, Schema: env.schemaName(t.Schema), Name: t.Name}
-		if err := env.alterTable(ctx, &parser.AlterTable{Kind: parser.ObjectTable, Table: name, Commands: commands}); err != nil {
+		if err := env.alterTable(ctx, &parser.AlterTable{
+			Kind: parser.ObjectTable, Table: name, Commands: commands,
+		}); err != nil {
 			return err
 		}
 	}

@@ -58,7 +58,8 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 		return err
 	}
 	if slices.Contains(v.DependsOn, previous.ID) {
-		return pgerror.Newf(pgerror.InvalidObjectDefinition, "infinite recursion detected in rules for relation %q", v.Name)
+		return pgerror.Newf(pgerror.InvalidObjectDefinition,
+			"infinite recursion detected in rules for relation %q", v.Name)
 	}
 	for i, old := range previous.Columns {
 		if i < len(v.Columns) && v.Columns[i].Name == old.Name {
@@ -128,7 +129,9 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 		if err := env.requireTypeUsage(ctx, t); err != nil {
 			return nil, err
 		}
-		v.Columns = append(v.Columns, catalog.Column{ID: catalog.ColumnID(i + 1), Name: name, Type: t, Declared: spelled(name, column)})
+		v.Columns = append(v.Columns, catalog.Column{
+			ID: catalog.ColumnID(i + 1), Name: name, Type: t, Declared: spelled(name, column),
+		})
 	}
 	if v.Query, err = opt.DeparseQuery(env.planContext(ctx), s.Query, opt.StoredQuery); err != nil {
 		return nil, err
@@ -138,7 +141,8 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 		_, err = opt.DeparseQuery(env.storedContext(ctx), stored, opt.StoredQuery)
 	}
 	if strings.HasPrefix(pgerror.Code(err), "42") {
-		return nil, pgerror.Unsupported("this query in a view").WithDetail("As it would be stored it can't be read: %v.", err)
+		return nil, pgerror.Unsupported("this query in a view").
+			WithDetail("As it would be stored it can't be read: %v.", err)
 	} else if err != nil {
 		return nil, err
 	}
@@ -212,7 +216,8 @@ func replaceable(old, v *catalog.View) error {
 	for i := range old.Columns {
 		o, n := &old.Columns[i], &v.Columns[i]
 		if o.Name != n.Name {
-			return pgerror.Newf(pgerror.InvalidTableDefinition, "cannot change name of view column %q to %q", o.Name, n.Name).
+			return pgerror.Newf(pgerror.InvalidTableDefinition, "cannot change name of view column %q to %q",
+				o.Name, n.Name).
 				WithHint("Use ALTER VIEW ... RENAME COLUMN ... to change name of view column instead.")
 		}
 		if o.Type.String() == n.Type.String() && o.Type.CollationOID() != n.Type.CollationOID() {
@@ -221,7 +226,8 @@ func replaceable(old, v *catalog.View) error {
 				o.Name, collationName(o.Type), collationName(n.Type))
 		}
 		if !o.Type.Equal(n.Type) {
-			return pgerror.Newf(pgerror.InvalidTableDefinition, "cannot change data type of view column %q from %s to %s", o.Name, o.Type.String(), n.Type.String())
+			return pgerror.Newf(pgerror.InvalidTableDefinition,
+				"cannot change data type of view column %q from %s to %s", o.Name, o.Type.String(), n.Type.String())
 		}
 	}
 	return nil

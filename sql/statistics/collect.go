@@ -92,7 +92,10 @@ type sampledRow struct {
 
 // NewCollector returns a Collector without rows.
 func NewCollector(o Options) *Collector {
-	c := &Collector{options: o, random: rand.New(rand.NewPCG(o.Seed, 1)), weight: 1, limit: math.Inf(1), columns: make([]columnCounter, len(o.Columns))}
+	c := &Collector{
+		options: o, random: rand.New(rand.NewPCG(o.Seed, 1)), weight: 1, limit: math.Inf(1),
+		columns: make([]columnCounter, len(o.Columns)),
+	}
 	target := 1
 	for _, column := range o.Columns {
 		target = max(target, column.Target)

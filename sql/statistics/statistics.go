@@ -70,7 +70,9 @@ func (t *Table) Column(id uint32) *Column {
 	if t == nil {
 		return nil
 	}
-	i, ok := slices.BinarySearchFunc(t.Columns, id, func(c *Column, id uint32) int { return int(int64(c.ID) - int64(id)) })
+	i, ok := slices.BinarySearchFunc(t.Columns, id, func(c *Column, id uint32) int {
+		return int(int64(c.ID) - int64(id))
+	})
 	if !ok {
 		return nil
 	}
@@ -160,8 +162,11 @@ type storedColumn struct {
 
 // MarshalJSON implements json.Marshaler.
 func (c *Column) MarshalJSON() ([]byte, error) {
-	return json.Marshal(storedColumn{ID: c.ID, OID: c.Type.OID, Typmod: c.Type.Typmod, NullShare: c.NullShare, Width: c.Width, Distinct: c.Distinct,
-		Common: storeValues(c.Type, c.Common), Shares: c.Shares, Bounds: storeValues(c.Type, c.Bounds), Correlation: c.Correlation})
+	return json.Marshal(storedColumn{
+		ID: c.ID, OID: c.Type.OID, Typmod: c.Type.Typmod, NullShare: c.NullShare, Width: c.Width, Distinct: c.Distinct,
+		Common: storeValues(c.Type, c.Common), Shares: c.Shares, Bounds: storeValues(c.Type, c.Bounds),
+		Correlation: c.Correlation,
+	})
 }
 
 // UnmarshalJSON implements json.Unmarshaler.
@@ -177,7 +182,10 @@ func (c *Column) UnmarshalJSON(b []byte) error {
 	if s.Typmod != t.Typmod {
 		t = t.WithTypmod(s.Typmod)
 	}
-	*c = Column{ID: s.ID, Type: t, NullShare: s.NullShare, Width: s.Width, Distinct: s.Distinct, Shares: s.Shares, Correlation: s.Correlation}
+	*c = Column{
+		ID: s.ID, Type: t, NullShare: s.NullShare, Width: s.Width, Distinct: s.Distinct, Shares: s.Shares,
+		Correlation: s.Correlation,
+	}
 	var err error
 	if c.Common, err = loadValues(t, s.Common); err != nil {
 		return err

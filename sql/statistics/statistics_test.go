@@ -79,12 +79,24 @@ func TestStored(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	before := &Table{Rows: 10, Width: 20, At: 5, Groups: []*Group{{Columns: []uint32{1, 2}, Types: []*types.T{types.Int4, types.Text}, Distinct: 7,
-		Common: [][]types.Datum{{types.Int(1), types.DNull}, {types.Int(2), types.String("")}}, Shares: []float64{0.5, 0.25}}}, Columns: []*Column{
-		{ID: 1, Type: types.Numeric, Distinct: 2, Common: []types.Datum{numeric}, Shares: []float64{0.5}, Bounds: []types.Datum{}},
-		{ID: 2, Type: types.Float8, Distinct: 2, Common: []types.Datum{types.Float(math.Pi)}, Shares: []float64{0.5}, Bounds: []types.Datum{types.Float(1), types.Float(2)}},
-		{ID: 4, Type: types.Bytea, Distinct: 2, Common: []types.Datum{types.String("\xff\x00")}, Shares: []float64{0.5}, Bounds: []types.Datum{}},
-	}}
+	before := &Table{Rows: 10, Width: 20, At: 5,
+		Groups: []*Group{{Columns: []uint32{1, 2}, Types: []*types.T{types.Int4, types.Text}, Distinct: 7,
+			Common: [][]types.Datum{{types.Int(1), types.DNull}, {types.Int(2), types.String("")}},
+			Shares: []float64{0.5, 0.25}}}, Columns: []*Column{
+			{
+				ID: 1, Type: types.Numeric, Distinct: 2, Common: []types.Datum{numeric}, Shares: []float64{0.5},
+				Bounds: []types.Datum{},
+			},
+			{
+				ID: 2, Type: types.Float8, Distinct: 2, Common: []types.Datum{types.Float(math.Pi)},
+				Shares: []float64{0.5},
+				Bounds: []types.Datum{types.Float(1), types.Float(2)},
+			},
+			{
+				ID: 4, Type: types.Bytea, Distinct: 2, Common: []types.Datum{types.String("\xff\x00")},
+				Shares: []float64{0.5}, Bounds: []types.Datum{},
+			},
+		}}
 	text, err := json.Marshal(before)
 	if err != nil {
 		t.Fatal(err)
@@ -104,7 +116,10 @@ func TestStored(t *testing.T) {
 
 func TestEqualPairs(t *testing.T) {
 	even := &Column{ID: 1, Type: types.Int4, Distinct: 1000}
-	skewed := &Column{ID: 2, Type: types.Int4, Distinct: 10, Common: []types.Datum{types.Int(1), types.Int(2)}, Shares: []float64{0.8, 0.1}}
+	skewed := &Column{
+		ID: 2, Type: types.Int4, Distinct: 10, Common: []types.Datum{types.Int(1), types.Int(2)},
+		Shares: []float64{0.8, 0.1},
+	}
 	within(t, "even and skewed", EqualPairs(even, skewed), 0.001, 1.01)
 	within(t, "skewed with itself", EqualPairs(skewed, skewed), 0.64+0.01+0.01/8, 1.01)
 	within(t, "values among a tenth of the rows", DistinctAmong(1000, 100_000, 1000), 632, 1.01)

@@ -65,15 +65,19 @@ var languages = []struct {
 	foreign bool
 }{
 	{13151, "arabic", arabic.Stem, false}, {13159, "danish", danish.Stem, false}, {13161, "dutch", dutch.Stem, false},
-	{13163, "english", english.Stem, false}, {13165, "finnish", finnish.Stem, false}, {13167, "french", french.Stem, false},
-	{13169, "german", german.Stem, false}, {13175, "hungarian", hungarian.Stem, false}, {13179, "irish", irish.Stem, false},
-	{13181, "italian", italian.Stem, false}, {13187, "norwegian", norwegian.Stem, false}, {13189, "portuguese", portuguese.Stem, false},
-	{13191, "romanian", romanian.Stem, false}, {13193, "russian", stemRussian, true}, {13197, "spanish", spanish.Stem, false},
-	{13199, "swedish", swedish.Stem, false}, {13201, "tamil", tamil.Stem, false}, {13203, "turkish", turkish.Stem, false},
+	{13163, "english", english.Stem, false}, {13165, "finnish", finnish.Stem, false},
+	{13167, "french", french.Stem, false}, {13169, "german", german.Stem, false},
+	{13175, "hungarian", hungarian.Stem, false}, {13179, "irish", irish.Stem, false},
+	{13181, "italian", italian.Stem, false}, {13187, "norwegian", norwegian.Stem, false},
+	{13189, "portuguese", portuguese.Stem, false}, {13191, "romanian", romanian.Stem, false},
+	{13193, "russian", stemRussian, true}, {13197, "spanish", spanish.Stem, false},
+	{13199, "swedish", swedish.Stem, false}, {13201, "tamil", tamil.Stem, false},
+	{13203, "turkish", turkish.Stem, false},
 }
 
 // missingLanguages are PostgreSQL's others.
-var missingLanguages = strings.Fields("armenian basque catalan greek hindi indonesian lithuanian nepali serbian yiddish")
+var missingLanguages = strings.Fields(
+	"armenian basque catalan greek hindi indonesian lithuanian nepali serbian yiddish")
 
 // IsMissing reports whether there is a configuration of the name in PostgreSQL only.
 func IsMissing(configuration string) bool { return slices.Contains(missingLanguages, configuration) }
@@ -99,10 +103,14 @@ func makeDictionaries() []*Dictionary {
 
 func makeConfigurations() []*Configuration {
 	simple := Dictionaries[0]
-	english := Dictionaries[slices.IndexFunc(Dictionaries, func(d *Dictionary) bool { return d.Name == "english_stem" })]
+	english := Dictionaries[slices.IndexFunc(Dictionaries, func(d *Dictionary) bool {
+		return d.Name == "english_stem"
+	})]
 	all := []*Configuration{{OID: 3748, Name: "simple", ascii: simple, words: simple, other: simple}}
 	for i, l := range languages {
-		c := &Configuration{OID: l.oid + 1, Name: l.name, ascii: Dictionaries[i+1], words: Dictionaries[i+1], other: simple}
+		c := &Configuration{
+			OID: l.oid + 1, Name: l.name, ascii: Dictionaries[i+1], words: Dictionaries[i+1], other: simple,
+		}
 		if l.foreign {
 			c.ascii = english
 		}

@@ -24,7 +24,9 @@ func parseHeadlineOptions(text string) (*headlineOptions, error) {
 	if err != nil {
 		return nil, err
 	}
-	numbers := map[string]*int{"maxwords": &o.maxWords, "minwords": &o.minWords, "shortword": &o.shortWord, "maxfragments": &o.maxFragments}
+	numbers := map[string]*int{
+		"maxwords": &o.maxWords, "minwords": &o.minWords, "shortword": &o.shortWord, "maxfragments": &o.maxFragments,
+	}
 	texts := map[string]*string{"startsel": &o.start, "stopsel": &o.stop, "fragmentdelimiter": &o.delimiter}
 	for _, pair := range pairs {
 		name := strings.ToLower(pair[0])
@@ -32,7 +34,8 @@ func parseHeadlineOptions(text string) (*headlineOptions, error) {
 		case numbers[name] != nil:
 			n, err := strconv.ParseInt(strings.TrimSpace(pair[1]), 10, 32)
 			if err != nil {
-				return nil, pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid input syntax for type integer: \"%s\"", pair[1])
+				return nil, pgerror.Newf(pgerror.InvalidTextRepresentation,
+					"invalid input syntax for type integer: \"%s\"", pair[1])
 			}
 			*numbers[name] = int(n)
 		case texts[name] != nil:
@@ -289,7 +292,9 @@ func (h *headline) best() (first, last int) {
 		from = begin + 1
 		a, b, n := h.around(begin, end)
 		covers := a <= begin && b >= end
-		if covers && !bestCovers || covers == bestCovers && (n.found > bestFound || n.found == bestFound && !h.isBadEnd(b) && h.isBadEnd(last)) {
+		if covers && !bestCovers ||
+			covers == bestCovers &&
+				(n.found > bestFound || n.found == bestFound && !h.isBadEnd(b) && h.isBadEnd(last)) {
 			first, last, bestFound, bestCovers = a, b, n.found, covers
 		}
 	}

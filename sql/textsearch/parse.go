@@ -31,8 +31,10 @@ const (
 func ParseQuery(limiter limit.Limiter, c *Configuration, syntax Syntax, text string) (
 	q Query, notice string, err error,
 ) {
-	p := &queryParser{r: wordReader{text: text, query: true, web: syntax == WebSyntax}, configuration: c, joinedBy: Phrase,
-		limiter: limiter}
+	p := &queryParser{
+		r: wordReader{text: text, query: true, web: syntax == WebSyntax}, configuration: c, joinedBy: Phrase,
+		limiter: limiter,
+	}
 	var n *Node
 	switch syntax {
 	case OperatorSyntax:
@@ -321,7 +323,8 @@ func (p *queryParser) webOperator() Operator {
 		return And
 	}
 	z := Tokenizer{text: rest}
-	if class, _ := z.character(2); rest[2] == '-' || rest[2] == '_' || class != noWord && class != mark || strings.Trim(rest[3:], " \t\n\v\f\r") == "" {
+	if class, _ := z.character(2); rest[2] == '-' || rest[2] == '_' || class != noWord && class != mark ||
+		strings.Trim(rest[3:], " \t\n\v\f\r") == "" {
 		return And
 	}
 	r.at += 2

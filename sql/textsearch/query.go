@@ -53,7 +53,8 @@ func errTooDeep() error {
 }
 
 func errDistance() error {
-	return pgerror.Newf(pgerror.InvalidParameterValue, "distance in phrase operator must be an integer value between zero and %d inclusive", maxDistance)
+	return pgerror.Newf(pgerror.InvalidParameterValue,
+		"distance in phrase operator must be an integer value between zero and %d inclusive", maxDistance)
 }
 
 // newNode returns an error where operators are nested too deeply.

@@ -100,7 +100,8 @@ func compareFlat(a, b *flat) int {
 	aWord, bWord := a.node.Operator == NoOperator, b.node.Operator == NoOperator
 	switch {
 	case aWord && bWord:
-		return cmp.Or(cmp.Compare(int32(checksum(b.node.Word)), int32(checksum(a.node.Word))), strings.Compare(a.node.Word, b.node.Word))
+		return cmp.Or(cmp.Compare(int32(checksum(b.node.Word)), int32(checksum(a.node.Word))),
+			strings.Compare(a.node.Word, b.node.Word))
 	case aWord:
 		return 1
 	case bWord:
@@ -110,7 +111,8 @@ func compareFlat(a, b *flat) int {
 	case len(a.operands) != len(b.operands):
 		return cmp.Compare(len(b.operands), len(a.operands))
 	}
-	return cmp.Or(slices.CompareFunc(a.operands, b.operands, compareFlat), cmp.Compare(b.node.Distance, a.node.Distance))
+	return cmp.Or(slices.CompareFunc(a.operands, b.operands, compareFlat),
+		cmp.Compare(b.node.Distance, a.node.Distance))
 }
 
 // query makes operators with two operands again.

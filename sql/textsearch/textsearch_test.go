@@ -11,8 +11,7 @@ import (
 // TestTokens has what PostgreSQL's default parser finds: the number of the type and the text.
 func TestTokens(t *testing.T) {
 	const text = `Foo-bar2 a.b@x.org http://x.com:80/a?b=c <b class="x">é-a</b> &amp; -1.5 1.2.3 2e-5 /usr/lib x_y <script>if a</script> 12-34 +7 -1.2.3 v1.0`
-	const want = `15:Foo-bar2¦11:Foo¦12:-¦9:bar2¦12: ¦4:a.b@x.org¦12: ¦14:http://¦5:x.com:80/a?b=c¦6:x.com:80¦18:/a?b=c¦12: ¦13:<b class="x">¦17:é-a¦10:é¦12:-¦11:a¦13:</b>` +
-		`¦12: ¦23:&amp;¦12: ¦20:-1.5¦12: ¦8:1.2.3¦12: ¦7:2e-5¦12: ¦19:/usr/lib¦12: ¦1:x¦12:_¦1:y¦12: ¦13:<script>¦12:if a¦13:</script>¦12: ¦22:12¦21:-34¦12: ¦21:+7¦12: ¦12:-¦8:1.2.3¦12: ¦19:v1.0`
+	const want = `15:Foo-bar2¦11:Foo¦12:-¦9:bar2¦12: ¦4:a.b@x.org¦12: ¦14:http://¦5:x.com:80/a?b=c¦6:x.com:80¦18:/a?b=c¦12: ¦13:<b class="x">¦17:é-a¦10:é¦12:-¦11:a¦13:</b>` + `¦12: ¦23:&amp;¦12: ¦20:-1.5¦12: ¦8:1.2.3¦12: ¦7:2e-5¦12: ¦19:/usr/lib¦12: ¦1:x¦12:_¦1:y¦12: ¦13:<script>¦12:if a¦13:</script>¦12: ¦22:12¦21:-34¦12: ¦21:+7¦12: ¦12:-¦8:1.2.3¦12: ¦19:v1.0`
 	var got []string
 	z := NewTokenizer(text)
 	for token, ok := z.Next(); ok; token, ok = z.Next() {
@@ -34,7 +33,9 @@ func TestLongTexts(t *testing.T) {
 
 // FuzzTokens: a text is all there in its tokens, besides those that come again as parts.
 func FuzzTokens(f *testing.F) {
-	for _, text := range []string{"the cat-fish's 1.5e3", "http://a.org/b?c <x y='\\'z'>", "a@b.cd/e ../f ~/g", "<style><!-- -->", "é́-1a--b"} {
+	for _, text := range []string{
+		"the cat-fish's 1.5e3", "http://a.org/b?c <x y='\\'z'>", "a@b.cd/e ../f ~/g", "<style><!-- -->", "é́-1a--b",
+	} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
@@ -82,7 +83,10 @@ func FuzzVector(f *testing.F) {
 
 // FuzzQuery is FuzzVector for queries, in each syntax.
 func FuzzQuery(f *testing.F) {
-	for _, text := range []string{"a & !(b | 'c d':*AB) <3> e", "\"a b\" or -c", "the & of", "a <-> (the <-> b)", "((((", "\x00\x00\x00\x01\x01\x00\x00a\x00"} {
+	for _, text := range []string{
+		"a & !(b | 'c d':*AB) <3> e", "\"a b\" or -c", "the & of", "a <-> (the <-> b)", "((((",
+		"\x00\x00\x00\x01\x01\x00\x00a\x00",
+	} {
 		f.Add(text)
 	}
 	english := Configurations[4]

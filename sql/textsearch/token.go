@@ -38,12 +38,14 @@ const (
 
 // TokenTypes has the names and descriptions of the types, the first at 0.
 var TokenTypes = [...]struct{ Alias, Description string }{
-	{"asciiword", "Word, all ASCII"}, {"word", "Word, all letters"}, {"numword", "Word, letters and digits"}, {"email", "Email address"},
-	{"url", "URL"}, {"host", "Host"}, {"sfloat", "Scientific notation"}, {"version", "Version number"},
-	{"hword_numpart", "Hyphenated word part, letters and digits"}, {"hword_part", "Hyphenated word part, all letters"},
-	{"hword_asciipart", "Hyphenated word part, all ASCII"}, {"blank", "Space symbols"}, {"tag", "XML tag"}, {"protocol", "Protocol head"},
-	{"numhword", "Hyphenated word, letters and digits"}, {"asciihword", "Hyphenated word, all ASCII"}, {"hword", "Hyphenated word, all letters"},
-	{"url_path", "URL path"}, {"file", "File or path name"}, {"float", "Decimal notation"}, {"int", "Signed integer"}, {"uint", "Unsigned integer"},
+	{"asciiword", "Word, all ASCII"}, {"word", "Word, all letters"}, {"numword", "Word, letters and digits"},
+	{"email", "Email address"}, {"url", "URL"}, {"host", "Host"}, {"sfloat", "Scientific notation"},
+	{"version", "Version number"}, {"hword_numpart", "Hyphenated word part, letters and digits"},
+	{"hword_part", "Hyphenated word part, all letters"}, {"hword_asciipart", "Hyphenated word part, all ASCII"},
+	{"blank", "Space symbols"}, {"tag", "XML tag"}, {"protocol", "Protocol head"},
+	{"numhword", "Hyphenated word, letters and digits"}, {"asciihword", "Hyphenated word, all ASCII"},
+	{"hword", "Hyphenated word, all letters"}, {"url_path", "URL path"}, {"file", "File or path name"},
+	{"float", "Decimal notation"}, {"int", "Signed integer"}, {"uint", "Unsigned integer"},
 	{"entity", "XML entity"},
 }
 
@@ -294,7 +296,9 @@ func (z *Tokenizer) hyphenated(kind TokenType, p int) (TokenType, int) {
 	if p == start {
 		return 0, 0
 	}
-	return map[TokenType]TokenType{AsciiWord: HyphenatedAsciiWord, Word: HyphenatedWord, NumberWord: HyphenatedNumberWord}[kind], p
+	return map[TokenType]TokenType{
+		AsciiWord: HyphenatedAsciiWord, Word: HyphenatedWord, NumberWord: HyphenatedNumberWord,
+	}[kind], p
 }
 
 // part finds the next part of a hyphenated word, or the hyphen between two; 0: there is
@@ -315,7 +319,9 @@ func (z *Tokenizer) part() (TokenType, int) {
 		}
 	}
 	kind, end := z.letters(z.at, AsciiWord)
-	return map[TokenType]TokenType{AsciiWord: HyphenatedAsciiPart, Word: HyphenatedPart, NumberWord: HyphenatedNumberPart}[kind], end
+	return map[TokenType]TokenType{
+		AsciiWord: HyphenatedAsciiPart, Word: HyphenatedPart, NumberWord: HyphenatedNumberPart,
+	}[kind], end
 }
 
 // exponent returns the end of the digits of an exponent behind e; 0: there is none.

@@ -54,7 +54,8 @@ func NewVector(lexemes []Lexeme) (Vector, error) {
 		v[i].Positions = normalPositions(v[i].Positions)
 	}
 	if size := v.textSize(); size > maxText {
-		return nil, pgerror.Newf(pgerror.ProgramLimitExceeded, "string is too long for tsvector (%d bytes, max %d bytes)", size, maxText)
+		return nil, pgerror.Newf(pgerror.ProgramLimitExceeded,
+			"string is too long for tsvector (%d bytes, max %d bytes)", size, maxText)
 	}
 	return v, nil
 }
@@ -315,7 +316,8 @@ func ParseVector(text string) (Vector, error) {
 			return NewVector(lexemes)
 		}
 		if len(word) > maxWord {
-			return nil, pgerror.Newf(pgerror.ProgramLimitExceeded, "word is too long (%d bytes, max %d bytes)", len(word), maxWord)
+			return nil, pgerror.Newf(pgerror.ProgramLimitExceeded, "word is too long (%d bytes, max %d bytes)",
+				len(word), maxWord)
 		}
 		l := Lexeme{Word: word}
 		if r.at < len(text) && text[r.at] == ':' {

@@ -144,7 +144,8 @@ func (p *arrayParser) header() (bounds, lengths []int32, err error) {
 
 // TooManyDimensions is 54000 for an array of n dimensions.
 func TooManyDimensions(n int) error {
-	return pgerror.Newf(pgerror.ProgramLimitExceeded, "number of array dimensions (%d) exceeds the maximum allowed (%d)", n, MaxDimensions)
+	return pgerror.Newf(pgerror.ProgramLimitExceeded,
+		"number of array dimensions (%d) exceeds the maximum allowed (%d)", n, MaxDimensions)
 }
 
 // unexpected complains of what is at p.at: of a character that has a meaning by
@@ -229,7 +230,8 @@ func (p *arrayParser) item() error {
 		return err
 	}
 	if len(p.elements) >= maxArrayElements {
-		return pgerror.Newf(pgerror.ProgramLimitExceeded, "array size exceeds the maximum allowed (%d)", maxArrayElements)
+		return pgerror.Newf(pgerror.ProgramLimitExceeded, "array size exceeds the maximum allowed (%d)",
+			maxArrayElements)
 	}
 	element := String(s)
 	if !quoted && strings.EqualFold(s, "null") {

@@ -90,7 +90,8 @@ func assignedSlice(old *Array, bounds [][2]*Datum, elements []Datum) (*Array, er
 			whole = [2]Datum{Int(int64(old.Bounds[d])), Int(int64(old.Bounds[d] + old.Dims[d] - 1))}
 		} else if slices.Contains(bounds[d][:], nil) {
 			return nil, pgerror.New(pgerror.ArraySubscriptError, "array slice subscript must provide both boundaries").
-				WithDetail("When assigning to a slice of an empty array value, slice boundaries must be fully specified.")
+				WithDetail(
+					"When assigning to a slice of an empty array value, slice boundaries must be fully specified.")
 		}
 		ends := whole
 		for end := range ends {
@@ -120,12 +121,16 @@ func assignedSlice(old *Array, bounds [][2]*Datum, elements []Datum) (*Array, er
 func grown(ctx *Context, a *Array, first, last int32) (*Array, error) {
 	low, high := int64(min(first, a.Bounds[0])), max(int64(last), int64(a.Bounds[0])+int64(a.Dims[0])-1)
 	if high-low >= maxArrayElements {
-		return nil, pgerror.Newf(pgerror.ProgramLimitExceeded, "array size exceeds the maximum allowed (%d)", maxArrayElements)
+		return nil, pgerror.Newf(pgerror.ProgramLimitExceeded, "array size exceeds the maximum allowed (%d)",
+			maxArrayElements)
 	}
 	if err := ctx.Reserve((high - low + 1) * DatumBytes); err != nil {
 		return nil, err
 	}
-	out := &Array{Elem: a.Elem, Dims: []int32{int32(high - low + 1)}, Bounds: []int32{int32(low)}, Elems: make([]Datum, high-low+1)}
+	out := &Array{
+		Elem: a.Elem, Dims: []int32{int32(high - low + 1)}, Bounds: []int32{int32(low)},
+		Elems: make([]Datum, high-low+1),
+	}
 	for i := range out.Elems {
 		out.Elems[i] = DNull
 	}

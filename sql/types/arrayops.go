@@ -69,7 +69,9 @@ func ConcatenateArrays(element *T, a, b Datum) (Datum, error) {
 	if len(y.Elems) == 0 {
 		return a, nil
 	}
-	r := &Array{Elem: element, Elems: append(append(make([]Datum, 0, len(x.Elems)+len(y.Elems)), x.Elems...), y.Elems...)}
+	r := &Array{
+		Elem: element, Elems: append(append(make([]Datum, 0, len(x.Elems)+len(y.Elems)), x.Elems...), y.Elems...),
+	}
 	const element1 = "Arrays with differing element dimensions are not compatible for concatenation."
 	switch len(x.Dims) - len(y.Dims) {
 	case 0:
@@ -89,7 +91,8 @@ func ConcatenateArrays(element *T, a, b Datum) (Datum, error) {
 		r.Dims, r.Bounds = append([]int32{x.Dims[0] + 1}, x.Dims[1:]...), x.Bounds
 	default:
 		e := incompatibleArrays("").(*pgerror.Error)
-		return DNull, e.WithDetail("Arrays of %d and %d dimensions are not compatible for concatenation.", len(x.Dims), len(y.Dims))
+		return DNull, e.WithDetail("Arrays of %d and %d dimensions are not compatible for concatenation.",
+			len(x.Dims), len(y.Dims))
 	}
 	return lengthened(r)
 }

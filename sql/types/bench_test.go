@@ -19,8 +19,9 @@ func BenchmarkAppendText(b *testing.B) {
 		t    *T
 		d    Datum
 	}{
-		{"int4", ctx, Int4, Int(1234567)}, {"text", ctx, Text, String("pending")}, {"numeric", ctx, Numeric, Decimal(apd.New(1234567, -2))},
-		{"float8", ctx, Float8, Float(3.25)}, {"timestamp", ctx, Timestamp, Int(TimestampOf(time.Unix(1700000000, 123456000)))},
+		{"int4", ctx, Int4, Int(1234567)}, {"text", ctx, Text, String("pending")},
+		{"numeric", ctx, Numeric, Decimal(apd.New(1234567, -2))}, {"float8", ctx, Float8, Float(3.25)},
+		{"timestamp", ctx, Timestamp, Int(TimestampOf(time.Unix(1700000000, 123456000)))},
 		{"timestamptz", &Context{Location: berlin}, TimestampTZ, Int(TimestampOf(time.Unix(1700000000, 0)))},
 		{"interval", ctx, Interval, IntervalOf(IntervalValue{Days: 3, Micros: 12345678})},
 	} {
@@ -46,7 +47,8 @@ func BenchmarkParse(b *testing.B) {
 	for _, c := range []struct {
 		t    *T
 		text string
-	}{{Int4, "1234567"}, {Numeric, "12345.67"}, {Date, "2021-03-04"}, {Timestamp, "2021-03-04 05:06:07.89"}, {JSONB, `{"a": 1, "b": [1, 2, 3]}`}} {
+	}{{Int4, "1234567"}, {Numeric, "12345.67"}, {Date, "2021-03-04"}, {Timestamp, "2021-03-04 05:06:07.89"},
+		{JSONB, `{"a": 1, "b": [1, 2, 3]}`}} {
 		b.Run(c.t.Name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {

@@ -230,7 +230,8 @@ func ParseBinary(ctx *Context, t *T, b []byte) (Datum, error) {
 	}
 	// The function gets a copy, because the caller may reuse b while an abandoned call is still running.
 	parse := func(ctx *Context, a []Datum) (Datum, error) { return receive(ctx, t, []byte(a[0].S)) }
-	d, _, err := runGuarded(ctx, &guard{costs: []cost{receiveCost(t)}}, int64(len(b)), []Datum{String(string(b))}, parse)
+	d, _, err := runGuarded(ctx, &guard{costs: []cost{receiveCost(t)}}, int64(len(b)),
+		[]Datum{String(string(b))}, parse)
 	return d, err
 }
 
@@ -351,7 +352,9 @@ func parseBinaryBase(ctx *Context, t *T, b []byte) (Datum, error) {
 	case DecimalFamily:
 		return parseNumericBinary(b)
 	case IntervalFamily:
-		return IntervalOf(IntervalValue{Micros: int64(order.Uint64(b)), Days: int32(order.Uint32(b[8:])), Months: int32(order.Uint32(b[12:]))}), nil
+		return IntervalOf(IntervalValue{
+			Micros: int64(order.Uint64(b)), Days: int32(order.Uint32(b[8:])), Months: int32(order.Uint32(b[12:])),
+		}), nil
 	case ArrayFamily:
 		return parseArrayBinary(ctx, t, b)
 	case TupleFamily:
@@ -406,7 +409,8 @@ func validText(b []byte) error {
 		}
 		r, size := utf8.DecodeRune(b[i:])
 		if r == utf8.RuneError && size == 1 {
-			return pgerror.Newf(pgerror.CharacterNotInRepertoire, "invalid byte sequence for encoding \"UTF8\": 0x%02x", b[i])
+			return pgerror.Newf(pgerror.CharacterNotInRepertoire,
+				"invalid byte sequence for encoding \"UTF8\": 0x%02x", b[i])
 		}
 		i += size
 	}
@@ -528,7 +532,9 @@ func parseArrayBinary(ctx *Context, t *T, b []byte) (Datum, error) {
 	case flags != 0 && flags != 1:
 		return DNull, badBinary("invalid array flags")
 	case t.Elem == nil || oid != t.Elem.OID:
-		return DNull, pgerror.Newf(pgerror.DatatypeMismatch, "binary data has array element type %d (%s) instead of expected %s", oid, typeNameOf(oid), expectedElement(t))
+		return DNull, pgerror.Newf(pgerror.DatatypeMismatch,
+			"binary data has array element type %d (%s) instead of expected %s", oid, typeNameOf(oid),
+			expectedElement(t))
 	}
 	a := &Array{Elem: t.Elem}
 	count := int64(1)
@@ -542,7 +548,8 @@ func parseArrayBinary(ctx *Context, t *T, b []byte) (Datum, error) {
 		}
 		a.Dims, a.Bounds = append(a.Dims, length), append(a.Bounds, bound)
 		if count *= int64(length); count > maxArrayElements {
-			return DNull, pgerror.Newf(pgerror.ProgramLimitExceeded, "array size exceeds the maximum allowed (%d)", maxArrayElements)
+			return DNull, pgerror.Newf(pgerror.ProgramLimitExceeded, "array size exceeds the maximum allowed (%d)",
+				maxArrayElements)
 		}
 	}
 	if dimensions == 0 || count == 0 {
@@ -592,12 +599,15 @@ func parseRowBinary(ctx *Context, t *T, b []byte) (Datum, error) {
 		return DNull, pgerror.New(pgerror.FeatureNotSupported, "input of anonymous composite types is not implemented")
 	}
 	if n != len(t.Fields) {
-		return DNull, pgerror.Newf(pgerror.DatatypeMismatch, "wrong number of columns: %d, expected %d", n, len(t.Fields))
+		return DNull, pgerror.Newf(pgerror.DatatypeMismatch, "wrong number of columns: %d, expected %d", n,
+			len(t.Fields))
 	}
 	row := &Tuple{}
 	for i, f := range t.Fields {
 		if oid := OID(r.int32()); oid != f.Type.OID {
-			return DNull, pgerror.Newf(pgerror.DatatypeMismatch, "binary data has type %d (%s) instead of expected %d (%s) in record column %d", oid, typeNameOf(oid), f.Type.OID, f.Type.SQLName, i+1)
+			return DNull, pgerror.Newf(pgerror.DatatypeMismatch,
+				"binary data has type %d (%s) instead of expected %d (%s) in record column %d", oid, typeNameOf(oid),
+				f.Type.OID, f.Type.SQLName, i+1)
 		}
 		d, err := r.value(f.Type)
 		if err != nil {

@@ -4,7 +4,10 @@ import "testing"
 
 // TestMalformedBinary has forms that are cut short, or go on behind their end.
 func TestMalformedBinary(t *testing.T) {
-	pair := &T{OID: 100001, Name: "pair", SQLName: "pair", Family: TupleFamily, Typmod: -1, Fields: []Field{{Name: "a", Type: Text}, {Name: "b", Type: Text}}}
+	pair := &T{
+		OID: 100001, Name: "pair", SQLName: "pair", Family: TupleFamily, Typmod: -1,
+		Fields: []Field{{Name: "a", Type: Text}, {Name: "b", Type: Text}},
+	}
 	texts, _ := ByOID(1009)
 	span, _ := ByOID(3904)
 	spans, _ := ByOID(4451)
@@ -16,7 +19,10 @@ func TestMalformedBinary(t *testing.T) {
 	}{
 		{"a row without its last length", pair, "\x00\x00\x00\x02" + element + "\x00\x00\x00\x19"},
 		{"a row with more behind it", pair, "\x00\x00\x00\x02" + element + element + "x"},
-		{"an array without its last length", texts, "\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x19\x00\x00\x00\x02\x00\x00\x00\x01\x00\x00\x00\x04abcd"},
+		{
+			"an array without its last length", texts,
+			"\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x19\x00\x00\x00\x02\x00\x00\x00\x01\x00\x00\x00\x04abcd",
+		},
 		{"an empty range with more behind it", span, "\x01x"},
 		{"a multirange of -1 ranges", spans, "\xff\xff\xff\xff"},
 	} {

@@ -91,7 +91,8 @@ func bitCoercion(n int, explicit bool) func(*Context, Datum) (Datum, error) {
 		case len(d.S) == n:
 			return d, nil
 		case !explicit:
-			return DNull, pgerror.Newf(pgerror.StringDataLengthMismatch, "bit string length %d does not match type bit(%d)", len(d.S), n)
+			return DNull, pgerror.Newf(pgerror.StringDataLengthMismatch,
+				"bit string length %d does not match type bit(%d)", len(d.S), n)
 		case len(d.S) > n:
 			return String(d.S[:n]), nil
 		}
@@ -108,7 +109,8 @@ func varbitCoercion(n int, explicit bool) func(*Context, Datum) (Datum, error) {
 		case len(d.S) <= n:
 			return d, nil
 		case !explicit:
-			return DNull, pgerror.Newf(pgerror.StringDataRightTruncation, "bit string too long for type bit varying(%d)", n)
+			return DNull, pgerror.Newf(pgerror.StringDataRightTruncation,
+				"bit string too long for type bit varying(%d)", n)
 		}
 		return String(d.S[:n]), nil
 	}
@@ -184,7 +186,8 @@ func defineBitStrings() {
 	define("bitshiftright", func(_ *Context, a []Datum) (Datum, error) { return shiftBits(a[0].S, -a[1].I), nil })
 	define("bitcat", func(_ *Context, a []Datum) (Datum, error) {
 		if len(a[0].S)+len(a[1].S) > math.MaxInt32-7 {
-			return DNull, pgerror.Newf(pgerror.ProgramLimitExceeded, "bit string length exceeds the maximum allowed (%d)", math.MaxInt32-7)
+			return DNull, pgerror.Newf(pgerror.ProgramLimitExceeded,
+				"bit string length exceeds the maximum allowed (%d)", math.MaxInt32-7)
 		}
 		return String(a[0].S + a[1].S), nil
 	})

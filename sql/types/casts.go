@@ -61,7 +61,9 @@ func AllCasts() []CatalogCast {
 		}
 		all = append(all, CatalogCast{pair.from, pair.to, fact.function, fact.context, fact.method})
 	}
-	slices.SortFunc(all, func(a, b CatalogCast) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To)) })
+	slices.SortFunc(all, func(a, b CatalogCast) int {
+		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
+	})
 	return all
 }
 
@@ -324,7 +326,8 @@ func rowCast(from, to *T, context CastContext) func(*Context, Datum) (Datum, err
 	return func(ctx *Context, d Datum) (Datum, error) {
 		row := d.Tuple()
 		if len(row.Elems) != len(to.Fields) {
-			return DNull, cannotCast(from, to).WithDetail("Input has %s columns.", tooManyOrFew(len(row.Elems) > len(to.Fields)))
+			return DNull, cannotCast(from, to).
+				WithDetail("Input has %s columns.", tooManyOrFew(len(row.Elems) > len(to.Fields)))
 		}
 		r := &Tuple{Types: make([]*T, len(to.Fields)), Elems: make([]Datum, len(to.Fields))}
 		var bytes int64
@@ -332,7 +335,8 @@ func rowCast(from, to *T, context CastContext) func(*Context, Datum) (Datum, err
 			r.Types[i] = f.Type
 			cast, ok := FindCast(row.Types[i], f.Type, context)
 			if !ok {
-				return DNull, cannotCast(from, to).WithDetail("Cannot cast type %s to %s in column %d.", row.Types[i].SQLName, f.Type.SQLName, i+1)
+				return DNull, cannotCast(from, to).
+					WithDetail("Cannot cast type %s to %s in column %d.", row.Types[i].SQLName, f.Type.SQLName, i+1)
 			}
 			var err error
 			if r.Elems[i], err = cast.Eval(ctx, row.Elems[i]); err == nil {

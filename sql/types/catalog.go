@@ -59,7 +59,10 @@ func loadTypeFacts() map[OID]typeFact {
 		if err != nil {
 			panic("types: facts: " + err.Error())
 		}
-		f := typeFact{oid: factOID(r[0]), name: r[1], sqlName: r[2], size: int16(size), category: r[4][0], preferred: r[5] == "t", element: factOID(r[6]), array: factOID(r[7]), pseudo: r[8] == "p"}
+		f := typeFact{
+			oid: factOID(r[0]), name: r[1], sqlName: r[2], size: int16(size), category: r[4][0], preferred: r[5] == "t",
+			element: factOID(r[6]), array: factOID(r[7]), pseudo: r[8] == "p",
+		}
 		facts[f.oid] = f
 	}
 	return facts
@@ -92,7 +95,10 @@ func rangeType(oid OID, subtype *T, multirange OID) *T {
 }
 
 func newBuiltin(f typeFact, family Family) *T {
-	t := &T{OID: f.oid, Family: family, Name: f.name, SQLName: f.sqlName, Typmod: -1, Size: f.size, Category: f.category, Preferred: f.preferred, ArrayOID: f.array}
+	t := &T{
+		OID: f.oid, Family: family, Name: f.name, SQLName: f.sqlName, Typmod: -1, Size: f.size, Category: f.category,
+		Preferred: f.preferred, ArrayOID: f.array,
+	}
 	builtins[f.oid] = t
 	typesByName[f.name] = t
 	typeOrder = append(typeOrder, t)
@@ -167,7 +173,10 @@ func ArrayTypeOf(t *T) *T {
 		if t.ArrayOID == 0 {
 			return nil
 		}
-		return &T{OID: t.ArrayOID, Family: ArrayFamily, Name: "_" + t.Name, SQLName: t.SQLName + "[]", Typmod: t.Typmod, Size: -1, Category: 'A', Elem: t}
+		return &T{
+			OID: t.ArrayOID, Family: ArrayFamily, Name: "_" + t.Name, SQLName: t.SQLName + "[]", Typmod: t.Typmod,
+			Size: -1, Category: 'A', Elem: t,
+		}
 	}
 	if array.Elem != t {
 		c := *array
@@ -202,12 +211,14 @@ func (t *T) Equal(u *T) bool {
 
 // isPlain reports whether OID and modifier say all about a type.
 func (t *T) isPlain() bool {
-	return builtins[t.OID] != nil && t.Fields == nil && t.Domain == 0 && !t.hasCollation() && (t.Elem == nil || t.Elem.isPlain())
+	return builtins[t.OID] != nil && t.Fields == nil && t.Domain == 0 && !t.hasCollation() &&
+		(t.Elem == nil || t.Elem.isPlain())
 }
 
 // HasDomain reports whether t, or a type that it is made of, is a domain.
 func (t *T) HasDomain() bool {
-	return t.Domain != 0 || t.Elem != nil && t.Elem.HasDomain() || slices.ContainsFunc(t.Fields, func(f Field) bool { return f.Type.HasDomain() })
+	return t.Domain != 0 || t.Elem != nil && t.Elem.HasDomain() ||
+		slices.ContainsFunc(t.Fields, func(f Field) bool { return f.Type.HasDomain() })
 }
 
 // AsDomain returns t as the base type of a domain, or of none if domain is nil.

@@ -42,10 +42,14 @@ const furtherLocales = `de de-AT de-CH en-AU en-CA en-GB en-IE en-IN en-NZ en-ZA
 
 // Collations returns all but the default. The slice must not be changed.
 var Collations = sync.OnceValue(func() []*Collation {
-	all := []*Collation{{OID: cCollationOID, Name: "C", Provider: 'c'}, {OID: cCollationOID + 1, Name: "POSIX", Provider: 'c'}}
+	all := []*Collation{
+		{OID: cCollationOID, Name: "C", Provider: 'c'}, {OID: cCollationOID + 1, Name: "POSIX", Provider: 'c'},
+	}
 	add := func(name string, provider byte, tag *language.Tag) {
 		if !slices.ContainsFunc(all, func(c *Collation) bool { return c.Name == name }) {
-			all = append(all, &Collation{OID: firstCollationOID + OID(len(all)), Name: name, Provider: provider, Language: tag})
+			all = append(all, &Collation{
+				OID: firstCollationOID + OID(len(all)), Name: name, Provider: provider, Language: tag,
+			})
 		}
 	}
 	add("ucs_basic", 'c', nil)
@@ -67,7 +71,9 @@ var Collations = sync.OnceValue(func() []*Collation {
 
 // Insensitive is MySQL's default collation: the first level of the Unicode Collation Algorithm, at
 // which neither case nor accents count. Spaces at the end do.
-var Insensitive = &Collation{OID: firstCollationOID - 1, Name: "utf8mb4_0900_ai_ci", Provider: 'i', Language: &language.Und}
+var Insensitive = &Collation{
+	OID: firstCollationOID - 1, Name: "utf8mb4_0900_ai_ci", Provider: 'i', Language: &language.Und,
+}
 
 // CollationNamed finds a collation by its name, which may have a schema; "default" is nil. 42704
 // where there is none.
@@ -80,7 +86,8 @@ func CollationNamed(names ...string) (*Collation, error) {
 			return Collations()[i], nil
 		}
 	}
-	return nil, pgerror.Newf(pgerror.UndefinedObject, "collation \"%s\" for encoding \"UTF8\" does not exist", strings.Join(names, "."))
+	return nil, pgerror.Newf(pgerror.UndefinedObject, "collation \"%s\" for encoding \"UTF8\" does not exist",
+		strings.Join(names, "."))
 }
 
 // String is the name, also of the default.
@@ -101,7 +108,9 @@ func (c *Collation) Conflict() error {
 	if c == nil || c.rivals == nil {
 		return nil
 	}
-	return pgerror.Newf(pgerror.CollationMismatch, "collation mismatch between implicit collations \"%s\" and \"%s\"", c.rivals[0], c.rivals[1]).WithHint(collateHint)
+	return pgerror.Newf(pgerror.CollationMismatch, "collation mismatch between implicit collations \"%s\" and \"%s\"",
+		c.rivals[0], c.rivals[1]).
+		WithHint(collateHint)
 }
 
 type collator struct {
@@ -213,7 +222,8 @@ func commonCollation(ts []*T) (*T, error) {
 	for _, t := range ts {
 		switch {
 		case t.ExplicitCollation && common.ExplicitCollation && t.Collation != common.Collation:
-			return nil, pgerror.Newf(pgerror.CollationMismatch, "collation mismatch between explicit collations \"%s\" and \"%s\"", common.Collation, t.Collation)
+			return nil, pgerror.Newf(pgerror.CollationMismatch,
+				"collation mismatch between explicit collations \"%s\" and \"%s\"", common.Collation, t.Collation)
 		case !t.hasCollation() || common.ExplicitCollation:
 		case t.ExplicitCollation || common.Collation == nil || t.Collation.rivals != nil:
 			common = t
@@ -231,7 +241,8 @@ func (b *Bound) collate(actual []*T) error {
 		return err
 	}
 	if common.Collation.Conflict() != nil && (b.comparison() != nil || b.Name == "min" || b.Name == "max") {
-		return pgerror.New(pgerror.IndeterminateCollation, "could not determine which collation to use for string comparison").
+		return pgerror.New(pgerror.IndeterminateCollation,
+			"could not determine which collation to use for string comparison").
 			WithHint("Use the COLLATE clause to set the collation explicitly.")
 	}
 	for i, t := range b.Args {
@@ -253,5 +264,6 @@ func (b *Bound) comparison() func(order int) bool {
 
 // ComparesByCollation reports whether a call is a comparison of texts that their collation decides.
 func (b *Bound) ComparesByCollation() bool {
-	return len(b.Args) == 2 && b.Args[0].hasCollation() && (b.Name != "=" && b.Name != "<>" || b.Args[0].Collation == Insensitive) && b.comparison() != nil
+	return len(b.Args) == 2 && b.Args[0].hasCollation() &&
+		(b.Name != "=" && b.Name != "<>" || b.Args[0].Collation == Insensitive) && b.comparison() != nil
 }

@@ -59,7 +59,8 @@ func (t *T) IsOrderedByBytes() bool {
 
 // IsEqualByBytes reports whether values of the bytes family are equal where their bytes are.
 func (t *T) IsEqualByBytes() bool {
-	return (t.OID == TextOID || t.OID == VarcharOID || t.OID == NameOID) && t.Collation != Insensitive || t.IsOrderedByBytes()
+	return (t.OID == TextOID || t.OID == VarcharOID || t.OID == NameOID) && t.Collation != Insensitive ||
+		t.IsOrderedByBytes()
 }
 
 // IsUnsigned reports whether Datum.I of t's values has the bits of a uint64, by which they
@@ -125,7 +126,8 @@ func compareArrays(t *T, a, b *Array) int {
 
 func compareRows(a, b *Tuple) int {
 	for i := range min(len(a.Elems), len(b.Elems)) {
-		if x, y := a.Types[i], b.Types[i]; x.OID != y.OID && !a.Elems[i].Null && !b.Elems[i].Null && (max(x.Family, y.Family) > BytesFamily || !x.IsEqualByBytes() || !y.IsEqualByBytes()) {
+		if x, y := a.Types[i], b.Types[i]; x.OID != y.OID && !a.Elems[i].Null && !b.Elems[i].Null &&
+			(max(x.Family, y.Family) > BytesFamily || !x.IsEqualByBytes() || !y.IsEqualByBytes()) {
 			return cmp.Compare(x.OID, y.OID) // records of different shapes
 		}
 		if c := compareNullable(a.Types[i], a.Elems[i], b.Elems[i]); c != 0 {
@@ -150,7 +152,10 @@ func mixHash(h, v uint64) uint64 {
 func hashString(h uint64, s string) uint64 {
 	h = mixHash(h, uint64(len(s)))
 	for len(s) >= 8 {
-		h = mixHash(h, uint64(s[0])|uint64(s[1])<<8|uint64(s[2])<<16|uint64(s[3])<<24|uint64(s[4])<<32|uint64(s[5])<<40|uint64(s[6])<<48|uint64(s[7])<<56)
+		h = mixHash(h,
+			uint64(s[0])|uint64(
+				s[1],
+			)<<8|uint64(s[2])<<16|uint64(s[3])<<24|uint64(s[4])<<32|uint64(s[5])<<40|uint64(s[6])<<48|uint64(s[7])<<56)
 		s = s[8:]
 	}
 	tail := uint64(0)
@@ -291,7 +296,10 @@ func defineComparison(pattern string, compare func(ctx *Context, a, b Datum) int
 
 func defineComparisons() {
 	ints := func(_ *Context, a, b Datum) int { return compareInts(a.I, b.I) }
-	for _, pattern := range []string{"int2*", "int4*", "int8*", "int24*", "int42*", "int48*", "int84*", "int28*", "int82*", "bool*", "oid*", "xid*", "cid*", "tid*", "enum_*", "date_*", "time_*", "timetz_*", "timestamp_*"} {
+	for _, pattern := range []string{
+		"int2*", "int4*", "int8*", "int24*", "int42*", "int48*", "int84*", "int28*", "int82*", "bool*", "oid*", "xid*",
+		"cid*", "tid*", "enum_*", "date_*", "time_*", "timetz_*", "timestamp_*",
+	} {
 		defineComparison(pattern, ints)
 	}
 	define("xidneq", func(_ *Context, a []Datum) (Datum, error) { return Bool(uint32(a[0].I) != uint32(a[1].I)), nil })
@@ -300,13 +308,18 @@ func defineComparisons() {
 		defineComparison(pattern, func(_ *Context, a, b Datum) int { return compareFloats(a.Float(), b.Float()) })
 	}
 	texts := func(_ *Context, a, b Datum) int { return strings.Compare(a.S, b.S) }
-	for _, pattern := range []string{"text*", "text_*", "name*", "name*text", "text*name", "char*", "bytea*", "uuid_*", "text_pattern_*"} {
+	for _, pattern := range []string{
+		"text*", "text_*", "name*", "name*text", "text*name", "char*", "bytea*", "uuid_*", "text_pattern_*",
+	} {
 		defineComparison(pattern, texts)
 	}
 	padded := func(_ *Context, a, b Datum) int { return strings.Compare(trimBPChar(a.S), trimBPChar(b.S)) }
 	defineComparison("bpchar*", padded)
 	defineComparison("bpchar_pattern_*", padded)
-	for pattern, t := range map[string]*T{"numeric_*": Numeric, "interval_*": Interval, "jsonb_*": JSONB, "pg_lsn_*": PgLSN, "xid8*": Xid8, "oidvector*": OIDVector} {
+	for pattern, t := range map[string]*T{
+		"numeric_*": Numeric, "interval_*": Interval, "jsonb_*": JSONB, "pg_lsn_*": PgLSN, "xid8*": Xid8,
+		"oidvector*": OIDVector,
+	} {
 		defineComparison(pattern, func(_ *Context, a, b Datum) int { return Compare(t, a, b) })
 	}
 	for _, c := range comparisons {
@@ -322,7 +335,8 @@ func defineComparisons() {
 			if err := comparableRows(x, y); err != nil {
 				return DNull, err
 			}
-			return Bool(c.holds(cmp.Or(compareRows(x, y), bytes.Compare(appendRow(nil, nil, x), appendRow(nil, nil, y))))), nil
+			return Bool(
+				c.holds(cmp.Or(compareRows(x, y), bytes.Compare(appendRow(nil, nil, x), appendRow(nil, nil, y))))), nil
 		})
 	}
 	for _, c := range comparisons {
@@ -421,7 +435,8 @@ func checkComparableArrays(a, b *Array, ordered bool) error {
 func comparableRows(a, b *Tuple) error {
 	for i := range min(len(a.Types), len(b.Types)) {
 		if a.Types[i].OID != b.Types[i].OID {
-			return mismatch("cannot compare dissimilar column types %s and %s at record column %d", a.Types[i].SQLName, b.Types[i].SQLName, i+1)
+			return mismatch("cannot compare dissimilar column types %s and %s at record column %d", a.Types[i].SQLName,
+				b.Types[i].SQLName, i+1)
 		}
 	}
 	if len(a.Types) != len(b.Types) {

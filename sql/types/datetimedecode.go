@@ -273,7 +273,9 @@ func (d *datetimeDecoder) digits(text string) error {
 			d.second, err = atoi(text[4:6])
 		}
 	}
-	if err == nil && (d.hour > 24 || d.minute > 59 || d.second > 60 || d.hour == 24 && (d.minute > 0 || d.second > 0 || d.micros > 0)) {
+	if err == nil &&
+		(d.hour > 24 || d.minute > 59 || d.second > 60 || d.hour == 24 &&
+			(d.minute > 0 || d.second > 0 || d.micros > 0)) {
 		err = errFieldOverflow
 	}
 	if err != nil {
@@ -317,9 +319,11 @@ func (d *datetimeDecoder) numberField(text string) error {
 	case d.timeMark:
 		d.timeMark = false
 		return d.digits(text)
-	case d.onlyTime && d.have&haveTime == 0 && (len(text) == 4 || len(text) == 6 || point >= 0 && (point == 6 || point == 4)):
+	case d.onlyTime && d.have&haveTime == 0 &&
+		(len(text) == 4 || len(text) == 6 || point >= 0 && (point == 6 || point == 4)):
 		return d.digits(text)
-	case point >= 0 && d.have&haveDate == 0 && !d.onlyTime && strings.Count(text, ".") == 1 && point <= 4 && len(text)-point-1 <= 3:
+	case point >= 0 && d.have&haveDate == 0 && !d.onlyTime && strings.Count(text, ".") == 1 && point <= 4 &&
+		len(text)-point-1 <= 3:
 		return d.date(text)
 	case point >= 0 && len(text)-point > 3:
 		return d.digits(text)
@@ -351,7 +355,8 @@ func (d *datetimeDecoder) word(text string) error {
 	}
 	switch w.kind {
 	case monthWord:
-		if d.have&haveMonth != 0 && !d.textMonth && d.have&haveDay == 0 && d.month >= 1 && d.month <= 31 { // 8 Jan 1999: the number was the day
+		// 8 Jan 1999: the number was the day
+		if d.have&haveMonth != 0 && !d.textMonth && d.have&haveDay == 0 && d.month >= 1 && d.month <= 31 {
 			d.day = d.month
 			d.have |= haveDay
 			d.have &^= haveMonth

@@ -40,7 +40,8 @@ var (
 func datetimeError(err error, t *T, text string) error {
 	switch err {
 	case errBadFormat:
-		return pgerror.Newf(pgerror.InvalidDatetimeFormat, "invalid input syntax for type %s: \"%s\"", strings.TrimSuffix(t.SQLName, " without time zone"), text)
+		return pgerror.Newf(pgerror.InvalidDatetimeFormat, "invalid input syntax for type %s: \"%s\"",
+			strings.TrimSuffix(t.SQLName, " without time zone"), text)
 	case errMonthDayOverflow:
 		return pgerror.Newf(pgerror.DatetimeFieldOverflow, "date/time field value out of range: \"%s\"", text).
 			WithHint("Perhaps you need a different \"datestyle\" setting.")
@@ -214,12 +215,17 @@ var datetimeWords = func() map[string]datetimeWord {
 	words := map[string]datetimeWord{
 		"am": {meridianWord, 0}, "pm": {meridianWord, 1}, "ad": {eraWord, 0}, "bc": {eraWord, 1},
 		"now": {momentWord, nowMoment}, "today": {momentWord, todayMoment}, "tomorrow": {momentWord, tomorrowMoment},
-		"yesterday": {momentWord, yesterdayMoment}, "epoch": {momentWord, epochMoment}, "infinity": {momentWord, infinityMoment},
-		"-infinity": {momentWord, negativeInfinityMoment}, "+infinity": {momentWord, infinityMoment}, "allballs": {momentWord, allballsMoment},
-		"at": {ignoredWord, 0}, "on": {ignoredWord, 0}, "t": {timeMarkWord, 0}, "j": {julianWord, 0}, "jd": {julianWord, 0}, "julian": {julianWord, 0},
-		"dst": {daylightWord, 0},
+		"yesterday": {momentWord, yesterdayMoment}, "epoch": {momentWord, epochMoment},
+		"infinity": {momentWord, infinityMoment}, "-infinity": {momentWord, negativeInfinityMoment},
+		"+infinity": {momentWord, infinityMoment}, "allballs": {momentWord, allballsMoment}, "at": {ignoredWord, 0},
+		"on": {ignoredWord, 0}, "t": {timeMarkWord, 0}, "j": {julianWord, 0}, "jd": {julianWord, 0},
+		"julian": {julianWord, 0},
+		"dst":    {daylightWord, 0},
 	}
-	for i, name := range []string{"january", "february", "march", "april", "may", "june", "july", "august", "september", "october", "november", "december"} {
+	for i, name := range []string{
+		"january", "february", "march", "april", "may", "june", "july", "august", "september", "october", "november",
+		"december",
+	} {
 		words[name] = datetimeWord{monthWord, i + 1}
 		words[name[:3]] = datetimeWord{monthWord, i + 1}
 	}

@@ -300,9 +300,15 @@ func defineDates() {
 }
 
 func defineTimestamps() {
-	define("timestamp_mi", func(_ *Context, a []Datum) (Datum, error) { return intervalResult(SubtractTimestamps(a[0].I, a[1].I)) })
-	define("timestamp_pl_interval", func(_ *Context, a []Datum) (Datum, error) { return intResult(AddInterval(a[0].I, a[1].Interval())) })
-	define("interval_pl_timestamp", func(_ *Context, a []Datum) (Datum, error) { return intResult(AddInterval(a[1].I, a[0].Interval())) })
+	define("timestamp_mi", func(_ *Context, a []Datum) (Datum, error) {
+		return intervalResult(SubtractTimestamps(a[0].I, a[1].I))
+	})
+	define("timestamp_pl_interval", func(_ *Context, a []Datum) (Datum, error) {
+		return intResult(AddInterval(a[0].I, a[1].Interval()))
+	})
+	define("interval_pl_timestamp", func(_ *Context, a []Datum) (Datum, error) {
+		return intResult(AddInterval(a[1].I, a[0].Interval()))
+	})
 	define("timestamp_mi_interval", func(_ *Context, a []Datum) (Datum, error) {
 		v, err := NegateInterval(a[1].Interval())
 		if err != nil {
@@ -326,7 +332,9 @@ func defineTimestamps() {
 }
 
 func defineIntervals() {
-	define("interval_um", func(_ *Context, a []Datum) (Datum, error) { return intervalResult(NegateInterval(a[0].Interval())) })
+	define("interval_um", func(_ *Context, a []Datum) (Datum, error) {
+		return intervalResult(NegateInterval(a[0].Interval()))
+	})
 	define("interval_pl", func(_ *Context, a []Datum) (Datum, error) {
 		return intervalResult(AddIntervals(a[0].Interval(), a[1].Interval()))
 	})
@@ -361,8 +369,12 @@ func defineTimes() {
 		micros, offset := unpackTimeTZ(packed)
 		return packTimeTZ(timeOfDay(micros+more%microsPerDay), offset), nil
 	}
-	define("timetz_pl_interval", func(_ *Context, a []Datum) (Datum, error) { return addTZ(a[0].I, a[1].Interval().Micros) })
-	define("interval_pl_timetz", func(_ *Context, a []Datum) (Datum, error) { return addTZ(a[1].I, a[0].Interval().Micros) })
+	define("timetz_pl_interval", func(_ *Context, a []Datum) (Datum, error) {
+		return addTZ(a[0].I, a[1].Interval().Micros)
+	})
+	define("interval_pl_timetz", func(_ *Context, a []Datum) (Datum, error) {
+		return addTZ(a[1].I, a[0].Interval().Micros)
+	})
 	define("timetz_mi_interval", func(_ *Context, a []Datum) (Datum, error) {
 		return addTZ(a[0].I, -(a[1].Interval().Micros % microsPerDay))
 	})
@@ -370,12 +382,16 @@ func defineTimes() {
 
 func defineDatetimeCasts() {
 	define("date_timestamp", func(_ *Context, a []Datum) (Datum, error) { return intResult(DateToTimestamp(a[0].I)) })
-	define("date_timestamptz", func(ctx *Context, a []Datum) (Datum, error) { return intResult(dateToTimestampTZ(ctx, a[0].I)) })
+	define("date_timestamptz", func(ctx *Context, a []Datum) (Datum, error) {
+		return intResult(dateToTimestampTZ(ctx, a[0].I))
+	})
 	define("timestamp_date", func(_ *Context, a []Datum) (Datum, error) { return Int(timestampToDate(a[0].I)), nil })
 	define("timestamptz_date", func(ctx *Context, a []Datum) (Datum, error) {
 		return Int(timestampToDate(timestampFromTZ(ctx, a[0].I))), nil
 	})
-	define("timestamp_timestamptz", func(ctx *Context, a []Datum) (Datum, error) { return intResult(timestampToTZ(ctx, a[0].I)) })
+	define("timestamp_timestamptz", func(ctx *Context, a []Datum) (Datum, error) {
+		return intResult(timestampToTZ(ctx, a[0].I))
+	})
 	define("timestamptz_timestamp", func(ctx *Context, a []Datum) (Datum, error) {
 		if isInfiniteTime(a[0].I) {
 			return a[0], nil
@@ -413,6 +429,10 @@ func defineDatetimeCasts() {
 		days, _ := floorDivide(ToLocal(location, now), microsPerDay)
 		return packTimeTZ(a[0].I, offsetOfLocal(location, days*microsPerDay+a[0].I)), nil
 	})
-	define("time_interval", func(_ *Context, a []Datum) (Datum, error) { return IntervalOf(IntervalValue{Micros: a[0].I}), nil })
-	define("interval_time", func(_ *Context, a []Datum) (Datum, error) { return Int(timeOfDay(a[0].Interval().Micros)), nil })
+	define("time_interval", func(_ *Context, a []Datum) (Datum, error) {
+		return IntervalOf(IntervalValue{Micros: a[0].I}), nil
+	})
+	define("interval_time", func(_ *Context, a []Datum) (Datum, error) {
+		return Int(timeOfDay(a[0].Interval().Micros)), nil
+	})
 }

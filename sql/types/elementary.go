@@ -106,7 +106,8 @@ func FloatLog10(x float64) float64 {
 // floatPower is math.Pow, as exactly.
 func floatPower(x, y float64) float64 {
 	rough := math.Pow(x, y)
-	if rough == 0 || math.IsInf(rough, 0) || math.IsNaN(rough) || x == 0 || math.IsInf(x, 0) || math.IsInf(y, 0) || y == 0 || y == 1 {
+	if rough == 0 || math.IsInf(rough, 0) || math.IsNaN(rough) || x == 0 || math.IsInf(x, 0) || math.IsInf(y, 0) ||
+		y == 0 || y == 1 {
 		return rough
 	}
 	product := logarithm(math.Abs(x)).times(doubled{y, 0})

@@ -33,7 +33,8 @@ func (t *T) IsEnum() bool { return t.Category == 'E' }
 // adds it (55P04).
 func EnumValue(t *T, l EnumLabel) (Datum, error) {
 	if l.Uncommitted {
-		return DNull, pgerror.Newf(pgerror.UnsafeNewEnumValue, "unsafe use of new value \"%s\" of enum type %s", l.Name, t.SQLName).
+		return DNull, pgerror.Newf(pgerror.UnsafeNewEnumValue, "unsafe use of new value \"%s\" of enum type %s",
+			l.Name, t.SQLName).
 			WithHint("New enum values must be committed before they can be used.")
 	}
 	return Int(l.Rank), nil
@@ -43,12 +44,15 @@ func parseEnum(t *T, text string) (Datum, error) {
 	if i := slices.IndexFunc(t.Enum.Labels, func(l EnumLabel) bool { return l.Name == text }); i >= 0 {
 		return EnumValue(t, t.Enum.Labels[i])
 	}
-	return DNull, pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid input value for enum %s: \"%s\"", t.SQLName, text)
+	return DNull, pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid input value for enum %s: \"%s\"",
+		t.SQLName, text)
 }
 
 func appendEnum(b []byte, t *T, rank int64) []byte {
 	e := t.Enum
-	if i, ok := slices.BinarySearchFunc(e.Labels, rank, func(l EnumLabel, rank int64) int { return compareInts(l.Rank, rank) }); ok {
+	if i, ok := slices.BinarySearchFunc(e.Labels, rank, func(l EnumLabel, rank int64) int {
+		return compareInts(l.Rank, rank)
+	}); ok {
 		return append(b, e.Labels[i].Name...)
 	}
 	if e.LateLabel != nil {

@@ -127,8 +127,8 @@ func defineTrigrams() {
 		if ctx.Session() == nil {
 			return a[0], nil
 		}
-		_, err := ctx.Session().SetSetting(ctx.Statement(), "pg_trgm.similarity_threshold", String(Float4.Text(nil, a[0])),
-			false)
+		_, err := ctx.Session().SetSetting(ctx.Statement(), "pg_trgm.similarity_threshold",
+			String(Float4.Text(nil, a[0])), false)
 		return a[0], err
 	})
 }
@@ -209,7 +209,8 @@ func parseVectorValue(text string) (Datum, error) {
 		if pgerror.Code(err) == pgerror.NumericValueOutOfRange {
 			tiny, _ := strconv.ParseFloat(part, 64)
 			if math.Abs(tiny) > 1 {
-				return DNull, pgerror.Newf(pgerror.NumericValueOutOfRange, "\"%s\" is out of range for type vector", part)
+				return DNull, pgerror.Newf(pgerror.NumericValueOutOfRange,
+					"\"%s\" is out of range for type vector", part)
 			}
 			x, err = Float(math.Copysign(0, tiny)), nil
 		}
@@ -302,7 +303,9 @@ func squaredDistance(a, b string, n int) float32 {
 
 func defineVectorDistances() {
 	for name, distance := range map[string]func(a, b string, n int) float64{
-		"l2_distance":                   func(a, b string, n int) float64 { return math.Sqrt(float64(squaredDistance(a, b, n))) },
+		"l2_distance": func(a, b string, n int) float64 {
+			return math.Sqrt(float64(squaredDistance(a, b, n)))
+		},
 		"vector_l2_squared_distance":    func(a, b string, n int) float64 { return float64(squaredDistance(a, b, n)) },
 		"inner_product":                 func(a, b string, n int) float64 { return float64(innerProduct(a, b, n)) },
 		"vector_negative_inner_product": func(a, b string, n int) float64 { return float64(-innerProduct(a, b, n)) },
@@ -329,9 +332,12 @@ func defineVectorDistances() {
 func defineVectors() {
 	defineVectorDistances()
 	defineComparison("vector_*", func(_ *Context, a, b Datum) int { return Compare(VectorType, a, b) })
-	define("vector_cmp", func(_ *Context, a []Datum) (Datum, error) { return Int(int64(Compare(VectorType, a[0], a[1]))), nil })
+	define("vector_cmp", func(_ *Context, a []Datum) (Datum, error) {
+		return Int(int64(Compare(VectorType, a[0], a[1]))), nil
+	})
 	for name, f := range map[string]func(a, b float32) float32{
-		"vector_add": func(a, b float32) float32 { return a + b }, "vector_sub": func(a, b float32) float32 { return a - b },
+		"vector_add": func(a, b float32) float32 { return a + b },
+		"vector_sub": func(a, b float32) float32 { return a - b },
 		"vector_mul": func(a, b float32) float32 { return a * b },
 	} {
 		vectorPair(name, func(a, b string, n int) (Datum, error) {

@@ -107,7 +107,8 @@ func appendFloat(b []byte, ctx *Context, f float64, bits int) []byte {
 		digits = max(digits+extra, 1)
 		return appendGeneral(b, f, digits, digits)
 	}
-	if bits == 64 && math.Abs(f) >= 1<<53 && math.Abs(f) < 1e25 || bits == 32 && math.Abs(f) >= 1<<24 && math.Abs(f) < 1e12 {
+	if bits == 64 && math.Abs(f) >= 1<<53 && math.Abs(f) < 1e25 ||
+		bits == 32 && math.Abs(f) >= 1<<24 && math.Abs(f) < 1e12 {
 		return appendLargeFloat(b, f, bits, limit)
 	}
 	return appendGeneral(b, f, -1, limit)
@@ -342,7 +343,8 @@ func FloatPower(a, b float64) (float64, error) {
 	case a == 0 && b < 0:
 		return 0, pgerror.New(pgerror.InvalidArgumentForPower, "zero raised to a negative power is undefined")
 	case a < 0 && math.Floor(b) != b:
-		return 0, pgerror.New(pgerror.InvalidArgumentForPower, "a negative number raised to a non-integer power yields a complex result")
+		return 0, pgerror.New(pgerror.InvalidArgumentForPower,
+			"a negative number raised to a non-integer power yields a complex result")
 	}
 	r := floatPower(a, b)
 	if !math.IsInf(a, 0) && !math.IsInf(b, 0) {

@@ -11,7 +11,9 @@ import (
 // FuzzParseBinary: what a client may send is refused, or can be printed, compared and sent back.
 func FuzzParseBinary(f *testing.F) {
 	for i, typ := range All() {
-		for _, text := range []string{"1", "{1,NULL}", "[1,3)", "{[1,3)}", "2024-02-29 01:00", "(1,2),(3,4)", "10.0.0.0/8", "a & !b"} {
+		for _, text := range []string{
+			"1", "{1,NULL}", "[1,3)", "{[1,3)}", "2024-02-29 01:00", "(1,2),(3,4)", "10.0.0.0/8", "a & !b",
+		} {
 			if d, err := Parse(nil, typ, text); err == nil {
 				b, _ := AppendBinary(nil, typ, d)
 				f.Add(uint8(i), b)
@@ -30,7 +32,8 @@ func FuzzParseBinary(f *testing.F) {
 			t.Fatalf("%s: %v", typ, err)
 		}
 		again, err := ParseBinary(nil, typ, sent)
-		if err != nil || typ.Text(nil, d) != typ.Text(nil, again) || Compare(typ, d, again) != 0 || HashTo(0, typ, d) != HashTo(0, typ, again) {
+		if err != nil || typ.Text(nil, d) != typ.Text(nil, again) || Compare(typ, d, again) != 0 ||
+			HashTo(0, typ, d) != HashTo(0, typ, again) {
 			t.Errorf("%s %s doesn't come back from %x: %v", typ, typ.Text(nil, d), sent, err)
 		}
 	})
@@ -55,7 +58,9 @@ func FuzzNumeric(f *testing.F) {
 		if x != nil && y != nil && x.Cmp(y) != Compare(Numeric, a, b) {
 			t.Errorf("%s and %s are in the wrong order", left, right)
 		}
-		for operator, exact := range map[string]func(z, x, y *big.Rat) *big.Rat{"+": (*big.Rat).Add, "-": (*big.Rat).Sub, "*": (*big.Rat).Mul, "/": (*big.Rat).Quo} {
+		for operator, exact := range map[string]func(z, x, y *big.Rat) *big.Rat{
+			"+": (*big.Rat).Add, "-": (*big.Rat).Sub, "*": (*big.Rat).Mul, "/": (*big.Rat).Quo,
+		} {
 			bound, err := ResolveOperator(operator, Numeric, Numeric)
 			if err != nil {
 				t.Fatal(err)
@@ -86,7 +91,8 @@ func FuzzJSONPath(f *testing.F) {
 		want, _, _ := QueryJSONPath(nil, false, target.S, text, `{"v": "A"}`, true)
 		got, _, _ := QueryJSONPath(nil, false, target.S, path.S, `{"v": "A"}`, true)
 		if _, err := Parse(nil, JSONPath, path.S); err != nil || len(got) != len(want) {
-			t.Errorf("%s is printed as %s, which finds %d values instead of %d: %v", text, path.S, len(got), len(want), err)
+			t.Errorf("%s is printed as %s, which finds %d values instead of %d: %v", text, path.S, len(got),
+				len(want), err)
 		}
 	})
 }

@@ -59,7 +59,9 @@ func defineGeometry() {
 	}
 	// Two are written in SQL there.
 	circlePolygon := GeometricFunction("circle_poly")
-	define("polygon", func(ctx *Context, a []Datum) (Datum, error) { return circlePolygon(ctx, []Datum{Int(12), a[0]}) })
+	define("polygon", func(ctx *Context, a []Datum) (Datum, error) {
+		return circlePolygon(ctx, []Datum{Int(12), a[0]})
+	})
 	onPath := GeometricFunction("on_ppath")
 	define("path_contain_pt", func(ctx *Context, a []Datum) (Datum, error) { return onPath(ctx, []Datum{a[1], a[0]}) })
 }

@@ -11,12 +11,12 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Every function, operator, aggregate, cast and input function is called through a guard, which protects the node
-// from large arguments without any help from the function:
+// Every function, operator, aggregate, cast and input function is called through a guard, which protects the node from
+// large arguments without any help from the function:
 //
 //   - It reserves the function's working memory, which it estimates from the arguments (see cost.go).
-//   - It runs the function in a goroutine of its own and abandons it if the statement is canceled, so that the statement
-//     ends at once even inside a library. The memory stays reserved until the function returns.
+//   - It runs the function in a goroutine of its own and abandons it if the statement is canceled, so that the
+//     statement ends at once even inside a library. The memory stays reserved until the function returns.
 //
 // That is enough for a function whose time and memory are proportional to its arguments. Any other function must call
 // Context.Reserve as its memory grows and Context.Interrupted in its loops, or an abandoned call would go on for long.

@@ -80,5 +80,6 @@ func TestPanicOfBackgroundCallReachesTheCaller(t *testing.T) {
 			t.Errorf("recovered %q", message)
 		}
 	}()
-	_, _ = callGuarded(&Context{Abandoned: &AbandonedCalls{}}, func(*Context, []Datum) (Datum, error) { panic("broken") })
+	_, _ = callGuarded(&Context{Abandoned: &AbandonedCalls{}},
+		func(*Context, []Datum) (Datum, error) { panic("broken") })
 }

@@ -41,7 +41,9 @@ var readInputOutput = sync.OnceValue(func() *inputOutput {
 	for line := range strings.Lines(inputOutputFacts) {
 		c := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
 		if c[0] == "type" {
-			x.byType[oidOf(c[1])] = InputOutput{oidOf(c[2]), oidOf(c[3]), oidOf(c[4]), oidOf(c[5]), oidOf(c[6]), oidOf(c[7])}
+			x.byType[oidOf(c[1])] = InputOutput{
+				oidOf(c[2]), oidOf(c[3]), oidOf(c[4]), oidOf(c[5]), oidOf(c[6]), oidOf(c[7]),
+			}
 			continue
 		}
 		f := inputOutputFunction{OID: oidOf(c[1]), Name: c[2], Return: oidOf(c[4]), Volatility: c[5][0]}
@@ -108,10 +110,14 @@ func (t *T) InputOutput() InputOutput {
 		form = "record"
 	}
 	if form != "" {
-		own = InputOutput{Input: x.byName[form+"_in"], Output: x.byName[form+"_out"], Receive: x.byName[form+"_recv"], Send: x.byName[form+"_send"]}
+		own = InputOutput{
+			Input: x.byName[form+"_in"], Output: x.byName[form+"_out"], Receive: x.byName[form+"_recv"],
+			Send: x.byName[form+"_send"],
+		}
 	}
 	if t.Domain != 0 {
-		own.Input, own.Receive, own.ModifierInput, own.ModifierOutput = x.byName["domain_in"], x.byName["domain_recv"], 0, 0
+		own.Input, own.Receive, own.ModifierInput, own.ModifierOutput = x.byName["domain_in"],
+			x.byName["domain_recv"], 0, 0
 	}
 	return own
 }

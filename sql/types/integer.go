@@ -149,7 +149,8 @@ func defineIntegers() {
 	for _, mix := range []struct {
 		name string
 		t    *T
-	}{{"int2", Int2}, {"int4", Int4}, {"int24", Int4}, {"int42", Int4}, {"int8", Int8}, {"int84", Int8}, {"int48", Int8}, {"int82", Int8}, {"int28", Int8}} {
+	}{{"int2", Int2}, {"int4", Int4}, {"int24", Int4}, {"int42", Int4}, {"int8", Int8}, {"int84", Int8},
+		{"int48", Int8}, {"int82", Int8}, {"int28", Int8}} {
 		defineIntegerArithmetic(mix.name, mix.t)
 	}
 	for _, t := range []*T{Int2, Int4, Int8} {

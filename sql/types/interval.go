@@ -60,7 +60,9 @@ var intervalUnits = func() map[string]intervalUnit {
 }()
 
 // microsOf are the units that are parts of a day.
-var microsOf = map[intervalUnit]float64{microsecondUnit: 1, millisecondUnit: 1e3, secondUnit: 1e6, minuteUnit: 60e6, hourUnit: 3600e6}
+var microsOf = map[intervalUnit]float64{
+	microsecondUnit: 1, millisecondUnit: 1e3, secondUnit: 1e6, minuteUnit: 60e6, hourUnit: 3600e6,
+}
 
 // intervalSum adds up the parts of an interval.
 type intervalSum struct {
@@ -201,7 +203,8 @@ func decodeInterval(ctx *Context, text string, rangeFields int32) (IntervalValue
 				ago = true
 			}
 		case f.kind == timeField || f.kind == signedField && strings.Contains(f.text, ":"):
-			if seen[hourUnit] || seen[minuteUnit] || seen[secondUnit] || seen[millisecondUnit] || seen[microsecondUnit] {
+			if seen[hourUnit] || seen[minuteUnit] || seen[secondUnit] || seen[millisecondUnit] ||
+				seen[microsecondUnit] {
 				return IntervalValue{}, errBadFormat
 			}
 			if err := sum.addClock(f.text, rangeFields, negative); err != nil {
@@ -310,7 +313,8 @@ func (s *intervalSum) addNumber(text string, unit intervalUnit, negative bool) (
 		return monthUnit, nil
 	}
 	whole, fractionDigits, _ := strings.Cut(digits, ".")
-	if spanOf(whole, isDigit) != len(whole) || spanOf(fractionDigits, isDigit) != len(fractionDigits) || whole == "" && fractionDigits == "" {
+	if spanOf(whole, isDigit) != len(whole) || spanOf(fractionDigits, isDigit) != len(fractionDigits) ||
+		whole == "" && fractionDigits == "" {
 		return 0, errBadFormat
 	}
 	v := int64(0)

@@ -67,7 +67,9 @@ func (v *JSONValue) withPart(path []Datum, level int, part *JSONValue) (*JSONVal
 		fields := slices.Clone(v.Fields)
 		i := slices.IndexFunc(fields, func(m JSONMember) bool { return m.Key == key })
 		if i < 0 {
-			return &JSONValue{Kind: JSONObject, Fields: append(fields, JSONMember{Key: key, Value: *newPart(path, level+1, part)})}, nil
+			return &JSONValue{
+				Kind: JSONObject, Fields: append(fields, JSONMember{Key: key, Value: *newPart(path, level+1, part)}),
+			}, nil
 		}
 		inner, err := fields[i].Value.withPart(path, level+1, part)
 		if err != nil {
@@ -78,15 +80,18 @@ func (v *JSONValue) withPart(path []Datum, level int, part *JSONValue) (*JSONVal
 	case JSONArray:
 		at, err := strconv.ParseInt(key, 10, 32)
 		if err != nil {
-			return nil, pgerror.Newf(pgerror.InvalidTextRepresentation, "path element at position %d is not an integer: \"%s\"", level+1, key)
+			return nil, pgerror.Newf(pgerror.InvalidTextRepresentation,
+				"path element at position %d is not an integer: \"%s\"", level+1, key)
 		}
 		if at < 0 {
 			if at += int64(len(v.Items)); at < 0 {
-				return nil, pgerror.Newf(pgerror.InvalidParameterValue, "path element at position %d is out of range: %s", level+1, key)
+				return nil, pgerror.Newf(pgerror.InvalidParameterValue,
+					"path element at position %d is out of range: %s", level+1, key)
 			}
 		}
 		if at >= maxAssignedItem {
-			return nil, pgerror.Newf(pgerror.ProgramLimitExceeded, "number of jsonb array elements exceeds the maximum allowed (%d)", maxAssignedItem)
+			return nil, pgerror.Newf(pgerror.ProgramLimitExceeded,
+				"number of jsonb array elements exceeds the maximum allowed (%d)", maxAssignedItem)
 		}
 		if at >= int64(len(v.Items)) {
 			return v.extended(at, newPart(path, level+1, part)), nil

@@ -141,9 +141,15 @@ func defineJSONBChanges() {
 		}
 		return concatenateJSON(v, w), nil
 	}))
-	define("jsonb_delete", change(func(v *JSONValue, arg Datum) (*JSONValue, error) { return v.withoutKeys([]Datum{arg}) }))
-	define("jsonb_delete_array", change(func(v *JSONValue, arg Datum) (*JSONValue, error) { return v.withoutKeys(arg.Array().Elems) }))
-	define("jsonb_delete_idx", change(func(v *JSONValue, arg Datum) (*JSONValue, error) { return v.withoutItem(arg.I) }))
+	define("jsonb_delete", change(func(v *JSONValue, arg Datum) (*JSONValue, error) {
+		return v.withoutKeys([]Datum{arg})
+	}))
+	define("jsonb_delete_array", change(func(v *JSONValue, arg Datum) (*JSONValue, error) {
+		return v.withoutKeys(arg.Array().Elems)
+	}))
+	define("jsonb_delete_idx", change(func(v *JSONValue, arg Datum) (*JSONValue, error) {
+		return v.withoutItem(arg.I)
+	}))
 	define("jsonb_delete_path", change(func(v *JSONValue, arg Datum) (*JSONValue, error) {
 		if v.isScalar() {
 			return nil, pgerror.New(pgerror.InvalidParameterValue, "cannot delete path in scalar")
@@ -220,7 +226,8 @@ func (v *JSONValue) withoutPath(path []Datum, position int) (*JSONValue, error) 
 	if v.Kind == JSONArray {
 		i, err := strconv.ParseInt(trimSpace(path[0].S), 10, 32)
 		if err != nil {
-			return nil, pgerror.Newf(pgerror.InvalidTextRepresentation, "path element at position %d is not an integer: \"%s\"", position, path[0].S)
+			return nil, pgerror.Newf(pgerror.InvalidTextRepresentation,
+				"path element at position %d is not an integer: \"%s\"", position, path[0].S)
 		}
 		if index = i; index < 0 {
 			index += int64(len(v.Items))
@@ -266,7 +273,8 @@ func defineJSONBCasts() {
 	scalar := func(t *T, kind JSONKind, d Datum) (*JSONValue, error) {
 		v, err := mustJSON(d.S)
 		if err == nil && v.Kind != kind {
-			err = pgerror.Newf(pgerror.InvalidParameterValue, "cannot cast jsonb %s to type %s", kinds[v.Kind], t.SQLName)
+			err = pgerror.Newf(pgerror.InvalidParameterValue, "cannot cast jsonb %s to type %s",
+				kinds[v.Kind], t.SQLName)
 		}
 		return v, err
 	}
@@ -277,7 +285,10 @@ func defineJSONBCasts() {
 		}
 		return Bool(v.Bool), nil
 	})
-	for name, t := range map[string]*T{"jsonb_numeric": Numeric, "jsonb_int2": Int2, "jsonb_int4": Int4, "jsonb_int8": Int8, "jsonb_float4": Float4, "jsonb_float8": Float8} {
+	for name, t := range map[string]*T{
+		"jsonb_numeric": Numeric, "jsonb_int2": Int2, "jsonb_int4": Int4, "jsonb_int8": Int8, "jsonb_float4": Float4,
+		"jsonb_float8": Float8,
+	} {
 		define(name, func(ctx *Context, a []Datum) (Datum, error) {
 			v, err := scalar(t, JSONNumber, a[0])
 			if err != nil {

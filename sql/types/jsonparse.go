@@ -97,7 +97,8 @@ func (p *jsonParser) tokenEnd() int {
 	c := p.text[p.at]
 	if c >= utf8.RuneSelf || isAlpha(c) || isDigit(c) || c == '_' || c == '-' {
 		n := p.at
-		for n < len(p.text) && (p.text[n] >= utf8.RuneSelf || isAlpha(p.text[n]) || isDigit(p.text[n]) || p.text[n] == '_' || n == p.at) {
+		for n < len(p.text) &&
+			(p.text[n] >= utf8.RuneSelf || isAlpha(p.text[n]) || isDigit(p.text[n]) || p.text[n] == '_' || n == p.at) {
 			n++
 		}
 		return n

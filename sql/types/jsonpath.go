@@ -183,7 +183,8 @@ func (p *pathParser) advance() {
 	case c == '$' && start+1 < len(p.text) && p.text[start+1] == '"':
 		p.at++
 		t.kind, t.text = 'v', p.quoted()
-	case c == '$' && start+1 < len(p.text) && (p.text[start+1] == '\\' || strings.IndexByte(pathSpecials, p.text[start+1]) < 0):
+	case c == '$' && start+1 < len(p.text) &&
+		(p.text[start+1] == '\\' || strings.IndexByte(pathSpecials, p.text[start+1]) < 0):
 		p.at++
 		t.kind, t.text = 'v', p.identifier()
 	case c == '\\' || strings.IndexByte(pathSpecials, c) < 0:
@@ -309,7 +310,8 @@ func (p *pathParser) escape(b []byte) []byte {
 		} else {
 			digits = p.text[p.at:min(p.at+4, len(p.text))]
 			p.at += len(digits)
-			if r, err := strconv.ParseUint(digits, 16, 32); err == nil && r>>10 == 0xd800>>10 && strings.HasPrefix(p.text[p.at:], `\u`) && p.at+6 <= len(p.text) {
+			if r, err := strconv.ParseUint(digits, 16, 32); err == nil && r>>10 == 0xd800>>10 &&
+				strings.HasPrefix(p.text[p.at:], `\u`) && p.at+6 <= len(p.text) {
 				if low, err := strconv.ParseUint(p.text[p.at+2:p.at+6], 16, 32); err == nil && low>>10 == 0xdc00>>10 {
 					p.at += 6
 					return utf8.AppendRune(b, rune(0x10000+(r&0x3ff)<<10+low&0x3ff))
@@ -328,7 +330,10 @@ func (p *pathParser) escape(b []byte) []byte {
 		return b
 	}
 	if r == 0 {
-		p.fail(pgerror.New(pgerror.UntranslatableCharacter, "unsupported Unicode escape sequence").WithDetail("\\u0000 cannot be converted to text."))
+		p.fail(
+			pgerror.New(pgerror.UntranslatableCharacter, "unsupported Unicode escape sequence").
+				WithDetail("\\u0000 cannot be converted to text."),
+		)
 	}
 	return utf8.AppendRune(b, rune(r))
 }
@@ -472,7 +477,10 @@ func (p *pathParser) regexFlags(flags string) string {
 		}
 	}
 	if strings.Contains(flags, "x") && !strings.Contains(flags, "q") {
-		p.fail(pgerror.New(pgerror.FeatureNotSupported, "XQuery \"x\" flag (expanded regular expressions) is not implemented"))
+		p.fail(
+			pgerror.New(pgerror.FeatureNotSupported,
+				"XQuery \"x\" flag (expanded regular expressions) is not implemented"),
+		)
 	}
 	return string(b)
 }
@@ -480,7 +488,10 @@ func (p *pathParser) regexFlags(flags string) string {
 // pathExpressionOptions turns XQuery's flags into PostgreSQL's.
 func pathExpressionOptions(flags string) regularexpression.Options {
 	has := func(flag string) bool { return strings.Contains(flags, flag) }
-	return regularexpression.Options{IgnoreCase: has("i"), Literal: has("q"), DotExcludesNewline: !has("s") && !has("q"), LineAnchors: has("m") && !has("q")}
+	return regularexpression.Options{
+		IgnoreCase: has("i"), Literal: has("q"), DotExcludesNewline: !has("s") && !has("q"),
+		LineAnchors: has("m") && !has("q"),
+	}
 }
 
 func (p *pathParser) sum() *pathItem {

@@ -202,7 +202,8 @@ func (r *pathRun) run(p *pathItem, v *JSONValue, unwrap bool, found *[]*JSONValu
 		case r.path.lax:
 			return r.follow(p, v, found)
 		}
-		return r.structural(pgerror.JSONArrayNotFound, "jsonpath wildcard array accessor can only be applied to an array")
+		return r.structural(pgerror.JSONArrayNotFound,
+			"jsonpath wildcard array accessor can only be applied to an array")
 	case pathIndexes:
 		return r.subscript(p, v, found)
 	}
@@ -220,7 +221,8 @@ func (r *pathRun) run(p *pathItem, v *JSONValue, unwrap bool, found *[]*JSONValu
 		return r.structural(pgerror.JSONMemberNotFound, "JSON object does not contain key \"%s\"", p.text)
 	case pathAnyKey:
 		if v.Kind != JSONObject {
-			return r.structural(pgerror.JSONObjectNotFound, "jsonpath wildcard member accessor can only be applied to an object")
+			return r.structural(pgerror.JSONObjectNotFound,
+				"jsonpath wildcard member accessor can only be applied to an object")
 		}
 		return r.each(v, func(e *JSONValue) error { return r.step(p.next, e, r.path.lax, found) })
 	case pathFilter:
@@ -371,7 +373,8 @@ func (r *pathRun) number(p *pathItem, v *JSONValue, side, operator string) (*apd
 		return nil, err
 	}
 	if len(operand) != 1 || operand[0].Kind != JSONNumber {
-		return nil, pathFailure(pgerror.SingletonJSONItemRequired, "%s operand of jsonpath operator %s is not a single numeric value", side, operator)
+		return nil, pathFailure(pgerror.SingletonJSONItemRequired,
+			"%s operand of jsonpath operator %s is not a single numeric value", side, operator)
 	}
 	return decimalFromText(operand[0].Raw)
 }
@@ -404,7 +407,8 @@ func (r *pathRun) sign(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 			if r.onlyExistence && p == r.path.root && p.next == nil {
 				continue
 			}
-			return pathFailure(pgerror.JSONNumberNotFound, "operand of unary jsonpath operator %s is not a numeric value", p.text)
+			return pathFailure(pgerror.JSONNumberNotFound,
+				"operand of unary jsonpath operator %s is not a numeric value", p.text)
 		}
 		if p.text == "-" {
 			d, err := decimalFromText(e.Raw)
@@ -429,7 +433,8 @@ func (r *pathRun) method(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 		if v.Kind == JSONArray {
 			size = len(v.Items)
 		} else if !r.path.lax {
-			return r.structural(pgerror.JSONArrayNotFound, "jsonpath item method .size() can only be applied to an array")
+			return r.structural(pgerror.JSONArrayNotFound,
+				"jsonpath item method .size() can only be applied to an array")
 		}
 		return r.follow(p, numberValue(NumericFromInt(int64(size))), found)
 	case "datetime":
@@ -444,7 +449,8 @@ func (r *pathRun) method(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 		return r.follow(p, numberValue(d), found)
 	}
 	if v.Kind != JSONNumber {
-		return pathFailure(pgerror.NonNumericJSONItem, "jsonpath item method .%s() can only be applied to a numeric value", p.text)
+		return pathFailure(pgerror.NonNumericJSONItem,
+			"jsonpath item method .%s() can only be applied to a numeric value", p.text)
 	}
 	d, err := decimalFromText(v.Raw)
 	if err != nil {
@@ -485,14 +491,18 @@ func pathDouble(v *JSONValue) (*apd.Decimal, error) {
 		text, what = v.String, "string"
 	case JSONNumber:
 	default:
-		return nil, pathFailure(pgerror.NonNumericJSONItem, "jsonpath item method .double() can only be applied to a string or numeric value")
+		return nil, pathFailure(pgerror.NonNumericJSONItem,
+			"jsonpath item method .double() can only be applied to a string or numeric value")
 	}
 	f, err := parseFloat(Float8, text)
 	if err != nil || math.IsInf(f.Float(), 0) || math.IsNaN(f.Float()) {
 		if what == "string" {
-			return nil, pathFailure(pgerror.NonNumericJSONItem, "string argument of jsonpath item method .double() is not a valid representation of a double precision number")
+			return nil, pathFailure(pgerror.NonNumericJSONItem,
+				"string argument of jsonpath item method .double() is not a valid representation of a double "+
+					"precision number")
 		}
-		return nil, pathFailure(pgerror.NonNumericJSONItem, "numeric argument of jsonpath item method .double() is out of range for type double precision")
+		return nil, pathFailure(pgerror.NonNumericJSONItem,
+			"numeric argument of jsonpath item method .double() is out of range for type double precision")
 	}
 	if what == "numeric" {
 		return decimalFromText(text)
@@ -503,7 +513,8 @@ func pathDouble(v *JSONValue) (*apd.Decimal, error) {
 // keyValue finds an object {key, value, id} for each member; id tells objects apart.
 func (r *pathRun) keyValue(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 	if v.Kind != JSONObject {
-		return pathFailure(pgerror.JSONObjectNotFound, "jsonpath item method .keyvalue() can only be applied to an object")
+		return pathFailure(pgerror.JSONObjectNotFound,
+			"jsonpath item method .keyvalue() can only be applied to an object")
 	}
 	id := int64(0)
 	if v != r.root {
@@ -512,7 +523,8 @@ func (r *pathRun) keyValue(p *pathItem, v *JSONValue, found *[]*JSONValue) error
 	}
 	for i := range v.Fields {
 		pair := &JSONValue{Kind: JSONObject, Fields: []JSONMember{
-			{Key: "id", Value: *numberValue(NumericFromInt(id))}, {Key: "key", Value: *stringValue(v.Fields[i].Key)}, {Key: "value", Value: v.Fields[i].Value}}}
+			{Key: "id", Value: *numberValue(NumericFromInt(id))}, {Key: "key", Value: *stringValue(v.Fields[i].Key)},
+			{Key: "value", Value: v.Fields[i].Value}}}
 		if err := r.follow(p, pair, found); err != nil {
 			return err
 		}

@@ -37,7 +37,8 @@ func (r *pathRun) datetime(p *pathItem, v *JSONValue, found *[]*JSONValue) error
 	case readPathMoment == nil:
 		return pgerror.Unsupported("jsonpath item method .datetime()")
 	case v.Kind != JSONString || v.moment != nil:
-		return pathFailure(pgerror.InvalidJSONDatetime, "jsonpath item method .datetime() can only be applied to a string")
+		return pathFailure(pgerror.InvalidJSONDatetime,
+			"jsonpath item method .datetime() can only be applied to a string")
 	}
 	formats := isoFormats
 	if p.left != nil {
@@ -72,7 +73,8 @@ func (r *pathRun) compareMoments(x, y *PathMoment) (order int, ok bool, err erro
 		return 0, false, nil
 	}
 	if cast.Volatility != 'i' && !r.useZone {
-		return 0, false, pgerror.Newf(pgerror.FeatureNotSupported, "cannot convert value from %s to %s without time zone usage", x.Type.Name, y.Type.Name).
+		return 0, false, pgerror.Newf(pgerror.FeatureNotSupported,
+			"cannot convert value from %s to %s without time zone usage", x.Type.Name, y.Type.Name).
 			WithHint("Use *_tz() function for time zone support.")
 	}
 	converted, overflow := cast.Eval(r.ctx, x.Value)

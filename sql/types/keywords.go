@@ -38,7 +38,9 @@ var quotedWords = func() map[string]bool {
 func readKeywords() []Keyword {
 	var all []Keyword
 	for _, c := range factLines(keywordFacts) {
-		all = append(all, Keyword{Word: c[0], Category: c[1], BareLabel: c[2] == "t", Description: c[3], LabelNote: c[4]})
+		all = append(all, Keyword{
+			Word: c[0], Category: c[1], BareLabel: c[2] == "t", Description: c[3], LabelNote: c[4],
+		})
 	}
 	return all
 }

@@ -24,7 +24,8 @@ func parseMacaddr(text string) (Datum, error) {
 		b := make([]byte, 6)
 		for i, v := range values {
 			if v > 255 {
-				return DNull, pgerror.Newf(pgerror.NumericValueOutOfRange, "invalid octet value in \"macaddr\" value: \"%s\"", text)
+				return DNull, pgerror.Newf(pgerror.NumericValueOutOfRange,
+					"invalid octet value in \"macaddr\" value: \"%s\"", text)
 			}
 			b[i] = byte(v)
 		}
@@ -129,8 +130,12 @@ func defineMacaddrs() {
 	define("macaddrtomacaddr8", func(_ *Context, a []Datum) (Datum, error) { return macaddr8Of(a[0].S), nil })
 	define("macaddr8tomacaddr", func(_ *Context, a []Datum) (Datum, error) {
 		if a[0].S[3:5] != "\xff\xfe" {
-			return DNull, pgerror.New(pgerror.NumericValueOutOfRange, "macaddr8 data out of range to convert to macaddr").
-				WithHint("Only addresses that have FF and FE as values in the 4th and 5th bytes from the left, for example xx:xx:xx:ff:fe:xx:xx:xx, are eligible to be converted from macaddr8 to macaddr.")
+			return DNull, pgerror.New(pgerror.NumericValueOutOfRange,
+				"macaddr8 data out of range to convert to macaddr").
+				WithHint(
+					"Only addresses that have FF and FE as values in the 4th and 5th bytes from the left, for " +
+						"example xx:xx:xx:ff:fe:xx:xx:xx, are eligible to be converted from macaddr8 to macaddr.",
+				)
 		}
 		return String(a[0].S[:3] + a[0].S[5:]), nil
 	})

@@ -120,8 +120,12 @@ func defineMoney() {
 		return Float(float64(a[0].I) / float64(a[1].I)), nil
 	})
 	for _, name := range []string{"flt4", "flt8"} {
-		define("cash_mul_"+name, func(_ *Context, a []Datum) (Datum, error) { return roundedCents(float64(a[0].I) * a[1].Float()) })
-		define(name+"_mul_cash", func(_ *Context, a []Datum) (Datum, error) { return roundedCents(float64(a[1].I) * a[0].Float()) })
+		define("cash_mul_"+name, func(_ *Context, a []Datum) (Datum, error) {
+			return roundedCents(float64(a[0].I) * a[1].Float())
+		})
+		define(name+"_mul_cash", func(_ *Context, a []Datum) (Datum, error) {
+			return roundedCents(float64(a[1].I) * a[0].Float())
+		})
 		define("cash_div_"+name, func(_ *Context, a []Datum) (Datum, error) { return moneyOver(a[0].I, a[1].Float()) })
 	}
 	for _, name := range []string{"int2", "int4", "int8"} {
@@ -135,7 +139,9 @@ func defineMoney() {
 			return cents(a[0].I/a[1].I, a[0].I != math.MinInt64 || a[1].I != -1)
 		})
 	}
-	define("cash_numeric", func(_ *Context, a []Datum) (Datum, error) { return Decimal(apd.New(a[0].I, -centDigits)), nil })
+	define("cash_numeric", func(_ *Context, a []Datum) (Datum, error) {
+		return Decimal(apd.New(a[0].I, -centDigits)), nil
+	})
 	define("numeric_cash", func(_ *Context, a []Datum) (Datum, error) {
 		amount, err := MultiplyNumeric(a[0].Decimal(), apd.New(100, 0))
 		if err != nil {

@@ -103,7 +103,8 @@ func parseNetwork(t *T, text string) (Datum, error) {
 		return DNull, invalidInput(t, text)
 	}
 	if cidr && n.Masked() != n.Prefix {
-		return DNull, pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid cidr value: \"%s\"", text).WithDetail("Value has bits set to right of mask.")
+		return DNull, pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid cidr value: \"%s\"", text).
+			WithDetail("Value has bits set to right of mask.")
 	}
 	return n.Datum(), nil
 }
@@ -116,7 +117,8 @@ func parseNetwork6(text string) (Network, bool) {
 	}
 	width := 128
 	if masked {
-		if width, err = strconv.Atoi(mask); err != nil || width > 128 || !isDigit(mask[0]) || mask[0] == '0' && mask != "0" {
+		if width, err = strconv.Atoi(mask); err != nil || width > 128 || !isDigit(mask[0]) ||
+			mask[0] == '0' && mask != "0" {
 			return Network{}, false
 		}
 	}
@@ -328,7 +330,9 @@ func defineNetworks() {
 		"network_supeq":   func(a, b Network) bool { return a.contains(b) },
 		"network_overlap": func(a, b Network) bool { return a.contains(b) || b.contains(a) },
 	} {
-		define(name, func(_ *Context, a []Datum) (Datum, error) { return Bool(holds(NetworkOf(a[0]), NetworkOf(a[1]))), nil })
+		define(name, func(_ *Context, a []Datum) (Datum, error) {
+			return Bool(holds(NetworkOf(a[0]), NetworkOf(a[1]))), nil
+		})
 	}
 	define("inetnot", func(_ *Context, a []Datum) (Datum, error) {
 		return NetworkOf(a[0]).Map(func(b, _ byte) byte { return ^b }).Datum(), nil

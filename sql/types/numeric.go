@@ -299,7 +299,8 @@ func numericCoercion(typmod int32) func(*Context, Datum) (Datum, error) {
 				bound = "10^" + strconv.FormatInt(limit, 10)
 			}
 			return DNull, pgerror.New(pgerror.NumericValueOutOfRange, "numeric field overflow").
-				WithDetail("A field with precision %d, scale %d must round to an absolute value less than %s.", precision, scale, bound)
+				WithDetail("A field with precision %d, scale %d must round to an absolute value less than %s.",
+					precision, scale, bound)
 		}
 		return Decimal(d), nil
 	}

@@ -224,7 +224,8 @@ func PowerNumeric(ctx *Context, a, b *apd.Decimal) (*apd.Decimal, error) {
 		return nil, pgerror.New(pgerror.InvalidArgumentForPower, "zero raised to a negative power is undefined")
 	}
 	if signA < 0 && b.Form == apd.Finite && !isIntegral(b) {
-		return nil, pgerror.New(pgerror.InvalidArgumentForPower, "a negative number raised to a non-integer power yields a complex result")
+		return nil, pgerror.New(pgerror.InvalidArgumentForPower,
+			"a negative number raised to a non-integer power yields a complex result")
 	}
 	if isInfinite(a) || isInfinite(b) {
 		f, err := FloatPower(numericToFloat(a), numericToFloat(b))
@@ -367,7 +368,10 @@ func NumericToInt(t *T, d *apd.Decimal) (int64, error) {
 }
 
 func defineNumeric() {
-	for name, op := range map[string]func(a, b *apd.Decimal) (*apd.Decimal, error){"numeric_add": AddNumeric, "numeric_sub": SubtractNumeric, "numeric_mul": MultiplyNumeric, "numeric_div": DivideNumeric, "numeric_mod": ModuloNumeric} {
+	for name, op := range map[string]func(a, b *apd.Decimal) (*apd.Decimal, error){
+		"numeric_add": AddNumeric, "numeric_sub": SubtractNumeric, "numeric_mul": MultiplyNumeric,
+		"numeric_div": DivideNumeric, "numeric_mod": ModuloNumeric,
+	} {
 		define(name, func(_ *Context, a []Datum) (Datum, error) {
 			r, err := op(a[0].Decimal(), a[1].Decimal())
 			if err != nil {
@@ -380,7 +384,9 @@ func defineNumeric() {
 		r, err := PowerNumeric(ctx, a[0].Decimal(), a[1].Decimal())
 		return Decimal(r), err
 	})
-	define("numeric_uminus", func(_ *Context, a []Datum) (Datum, error) { return Decimal(NegateNumeric(a[0].Decimal())), nil })
+	define("numeric_uminus", func(_ *Context, a []Datum) (Datum, error) {
+		return Decimal(NegateNumeric(a[0].Decimal())), nil
+	})
 	define("numeric_uplus", func(_ *Context, a []Datum) (Datum, error) { return a[0], nil })
 	define("numeric_abs", func(_ *Context, a []Datum) (Datum, error) {
 		if d := a[0].Decimal(); d.Negative && !isNaN(d) {

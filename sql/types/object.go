@@ -56,7 +56,8 @@ func parseReg(ctx *Context, t *T, text string) (Datum, error) {
 		return parseTextSearch(t, text)
 	}
 	if ctx.Session() == nil {
-		return DNull, pgerror.Newf(pgerror.FeatureNotSupported, "a name of type %s can only be read in a session", t.SQLName)
+		return DNull, pgerror.Newf(pgerror.FeatureNotSupported,
+			"a name of type %s can only be read in a session", t.SQLName)
 	}
 	oid, ok, err := ctx.Session().ObjectByName(ctx.Statement(), t, text)
 	if err != nil {

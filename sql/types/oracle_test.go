@@ -29,7 +29,11 @@ func oracleContext(t *testing.T) *Context {
 
 // oracleType reads a type as the expressions write it.
 func oracleType(name string) (*T, error) {
-	fields := map[string]int32{"day": intervalDay, "hour to minute": intervalHour | intervalMinute, "year to month": intervalYear | intervalMonth, "minute to second": intervalMinute | intervalSecond, "year": intervalYear, "hour": intervalHour}
+	fields := map[string]int32{
+		"day": intervalDay, "hour to minute": intervalHour | intervalMinute,
+		"year to month": intervalYear | intervalMonth, "minute to second": intervalMinute | intervalSecond,
+		"year": intervalYear, "hour": intervalHour,
+	}
 	if rest, ok := strings.CutPrefix(name, "interval "); ok {
 		return FromName([]string{"interval"}, []int32{fields[rest]}, 0)
 	}
@@ -139,10 +143,15 @@ func withSetting(ctx Context, setting string) (Context, error) {
 	switch name {
 	case "datestyle":
 		style, order, _ := strings.Cut(value, ",")
-		ctx.DateStyle = map[string]DateStyle{"ISO": ISODates, "Postgres": PostgresDates, "SQL": SQLDates, "German": GermanDates}[style]
+		ctx.DateStyle = map[string]DateStyle{
+			"ISO": ISODates, "Postgres": PostgresDates, "SQL": SQLDates, "German": GermanDates,
+		}[style]
 		ctx.DateOrder = map[string]DateOrder{"MDY": MonthDayYear, "DMY": DayMonthYear, "YMD": YearMonthDay}[order]
 	case "intervalstyle":
-		ctx.IntervalStyle = map[string]IntervalStyle{"postgres": PostgresIntervals, "postgres_verbose": PostgresVerboseIntervals, "sql_standard": SQLStandardIntervals, "iso_8601": ISO8601Intervals}[value]
+		ctx.IntervalStyle = map[string]IntervalStyle{
+			"postgres": PostgresIntervals, "postgres_verbose": PostgresVerboseIntervals,
+			"sql_standard": SQLStandardIntervals, "iso_8601": ISO8601Intervals,
+		}[value]
 	case "extra_float_digits":
 		n, err := strconv.Atoi(value)
 		ctx.ExtraFloatDigits = ExtraFloatDigits(n - 1)
@@ -200,8 +209,9 @@ func answerOf(ctx *Context, v oracleValue, err error) (string, string) {
 }
 
 // abbreviate shortens what the table repeats often.
-var abbreviate = strings.NewReplacer(" /H/ No operator matches the given name and argument types. You might need to add explicit type casts.", " /H/ no match",
-	"operator does not exist: ", "no: ")
+var abbreviate = strings.NewReplacer(
+	" /H/ No operator matches the given name and argument types. You might need to add explicit type casts.",
+	" /H/ no match", "operator does not exist: ", "no: ")
 
 func TestAnswersAsPostgreSQL(t *testing.T) {
 	table, err := os.ReadFile("testdata/expected.tsv")

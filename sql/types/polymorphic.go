@@ -10,7 +10,8 @@ import (
 // IsPolymorphic reports whether a declared type stands for the one of an argument.
 func (t *T) IsPolymorphic() bool {
 	switch t.OID {
-	case AnyRangeOID, AnyMultirangeOID, AnyElementOID, AnyArrayOID, AnyNonArrayOID, AnyEnumOID, AnyCompatibleOID, AnyCompatibleArrayOID, AnyCompatibleNonArrayOID:
+	case AnyRangeOID, AnyMultirangeOID, AnyElementOID, AnyArrayOID, AnyNonArrayOID, AnyEnumOID, AnyCompatibleOID,
+		AnyCompatibleArrayOID, AnyCompatibleNonArrayOID:
 		return true
 	}
 	return false
@@ -118,7 +119,8 @@ func inferPolymorphism(declared, actual []*T) (polymorphism, error) {
 				return p, mismatch("type matched to anyenum is not an enum type: %s", a.SQLName)
 			}
 			if p.element != nil && p.element.OID != a.OID {
-				return p, mismatch("arguments declared \"%s\" are not all alike", "anyelement").WithDetail("%s versus %s", p.element.SQLName, a.SQLName)
+				return p, mismatch("arguments declared \"%s\" are not all alike", "anyelement").
+					WithDetail("%s versus %s", p.element.SQLName, a.SQLName)
 			}
 			p.element = a.WithTypmod(-1)
 		case AnyArrayOID:
@@ -127,7 +129,8 @@ func inferPolymorphism(declared, actual []*T) (polymorphism, error) {
 				continue
 			}
 			if array != nil && array.OID != a.OID {
-				return p, mismatch("arguments declared \"%s\" are not all alike", "anyarray").WithDetail("%s versus %s", array.SQLName, a.SQLName)
+				return p, mismatch("arguments declared \"%s\" are not all alike", "anyarray").
+					WithDetail("%s versus %s", array.SQLName, a.SQLName)
 			}
 			array = a
 		case AnyRangeOID, AnyMultirangeOID:
@@ -162,13 +165,17 @@ func inferPolymorphism(declared, actual []*T) (polymorphism, error) {
 				return p, mismatch("argument declared %s is not an array but type %s", "anyarray", array.SQLName)
 			}
 			if p.element != nil && p.element.OID != array.Elem.OID {
-				return p, mismatch("argument declared %s is not consistent with argument declared %s", "anyarray", "anyelement").WithDetail("%s versus %s", array.SQLName, p.element.SQLName)
+				return p, mismatch("argument declared %s is not consistent with argument declared %s", "anyarray",
+					"anyelement").
+					WithDetail("%s versus %s", array.SQLName, p.element.SQLName)
 			}
 			p.element, p.array = array.Elem.WithTypmod(-1), array.WithTypmod(-1)
 		}
 		if p.ranges != nil {
 			if p.element != nil && p.element.OID != p.ranges.Subtype.OID {
-				return p, mismatch("argument declared %s is not consistent with argument declared %s", "anyrange", "anyelement").WithDetail("%s versus %s", p.ranges.SQLName, p.element.SQLName)
+				return p, mismatch("argument declared %s is not consistent with argument declared %s", "anyrange",
+					"anyelement").
+					WithDetail("%s versus %s", p.ranges.SQLName, p.element.SQLName)
 			}
 			p.element = p.ranges.Subtype
 		}
@@ -191,7 +198,8 @@ func inferPolymorphism(declared, actual []*T) (polymorphism, error) {
 		p.compatible = t.WithTypmod(-1)
 		for i, d := range declared {
 			if a := actual[i]; a.OID != UnknownOID && d.IsPolymorphic() {
-				if concrete := p.resolve(d); concrete == nil || !canCoerce(a, concrete, ImplicitCast) && isCompatible(d) {
+				if concrete := p.resolve(d); concrete == nil ||
+					!canCoerce(a, concrete, ImplicitCast) && isCompatible(d) {
 					return p, mismatch("arguments of anycompatible family cannot be cast to a common type")
 				}
 			}
@@ -214,7 +222,8 @@ func (p *polymorphism) inferRange(declared, actual *T) error {
 		r = actual.Subtype
 	}
 	if p.ranges != nil && p.ranges.OID != r.OID {
-		return mismatch("arguments declared \"%s\" are not all alike", declared.SQLName).WithDetail("%s versus %s", p.ranges.SQLName, r.SQLName)
+		return mismatch("arguments declared \"%s\" are not all alike", declared.SQLName).
+			WithDetail("%s versus %s", p.ranges.SQLName, r.SQLName)
 	}
 	p.ranges = r
 	return nil
@@ -462,7 +471,8 @@ func UnifyTypes(context string, ts []*T) (*T, error) {
 	if slices.ContainsFunc(ts, func(u *T) bool { return u.Domain != t.Domain }) {
 		t = t.AsDomain(nil)
 	}
-	if t.OID == RecordOID && slices.ContainsFunc(ts, func(u *T) bool { return u.OID != UnknownOID && !sameShape(t, u) }) {
+	if t.OID == RecordOID &&
+		slices.ContainsFunc(ts, func(u *T) bool { return u.OID != UnknownOID && !sameShape(t, u) }) {
 		t = Record
 	}
 	collated, err := commonCollation(ts)
@@ -473,7 +483,9 @@ func UnifyTypes(context string, ts []*T) (*T, error) {
 }
 
 func sameShape(t, u *T) bool {
-	return slices.EqualFunc(t.Fields, u.Fields, func(f, g Field) bool { return f.Type.OID == g.Type.OID && sameShape(f.Type, g.Type) })
+	return slices.EqualFunc(t.Fields, u.Fields, func(f, g Field) bool {
+		return f.Type.OID == g.Type.OID && sameShape(f.Type, g.Type)
+	})
 }
 
 func commonType(context string, ts []*T) (*T, error) {
@@ -510,7 +522,8 @@ func commonType(context string, ts []*T) (*T, error) {
 			if context == "" {
 				return nil, mismatch("arguments of anycompatible family cannot be cast to a common type")
 			}
-			return nil, pgerror.Newf(pgerror.CannotCoerce, "%s could not convert type %s to %s", context, t.SQLName, result.SQLName)
+			return nil, pgerror.Newf(pgerror.CannotCoerce, "%s could not convert type %s to %s", context, t.SQLName,
+				result.SQLName)
 		}
 	}
 	return result.WithTypmod(-1), nil

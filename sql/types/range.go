@@ -214,7 +214,8 @@ func overlapping(subtype *T, a, b *Range) bool {
 // boundsTouch reports whether nothing lies between the end of a range and the
 // beginning of another, and nothing in both.
 func boundsTouch(subtype *T, upper, lower RangeBound) bool {
-	return !upper.Infinite && !lower.Infinite && Compare(subtype, upper.Value, lower.Value) == 0 && upper.Inclusive != lower.Inclusive
+	return !upper.Infinite && !lower.Infinite && Compare(subtype, upper.Value, lower.Value) == 0 &&
+		upper.Inclusive != lower.Inclusive
 }
 
 // intersectRanges returns nil where two ranges have nothing in common.
@@ -297,7 +298,8 @@ func containsRanges(subtype *T, a, b []*Range) bool {
 }
 
 func malformedRange(text, detail string) error {
-	return pgerror.Newf(pgerror.InvalidTextRepresentation, "malformed range literal: \"%s\"", text).WithDetail("%s", detail)
+	return pgerror.Newf(pgerror.InvalidTextRepresentation, "malformed range literal: \"%s\"", text).
+		WithDetail("%s", detail)
 }
 
 func parseRange(ctx *Context, t *T, text string) (Datum, error) {
@@ -401,7 +403,8 @@ func appendRangeBound(b []byte, ctx *Context, subtype *T, bound RangeBound) []by
 }
 
 func malformedMultirange(text, detail string) error {
-	return pgerror.Newf(pgerror.InvalidTextRepresentation, "malformed multirange literal: \"%s\"", text).WithDetail("%s", detail)
+	return pgerror.Newf(pgerror.InvalidTextRepresentation, "malformed multirange literal: \"%s\"", text).
+		WithDetail("%s", detail)
 }
 
 func parseMultirange(ctx *Context, t *T, text string) (Datum, error) {
@@ -599,7 +602,8 @@ var rangeTests = map[string]func(subtype *T, a, b []*Range) bool{
 		return compareBounds(subtype, a[0].Lower, b[0].Lower) >= 0
 	}),
 	"adjacent": whereBoth(func(subtype *T, a, b []*Range) bool {
-		return boundsTouch(subtype, a[len(a)-1].Upper, b[0].Lower) || boundsTouch(subtype, b[len(b)-1].Upper, a[0].Lower)
+		return boundsTouch(subtype, a[len(a)-1].Upper, b[0].Lower) ||
+			boundsTouch(subtype, b[len(b)-1].Upper, a[0].Lower)
 	}),
 }
 
@@ -616,7 +620,9 @@ func defineRanges() {
 				return Bool(test(subtype, a[0].Ranges(), a[1].Ranges())), nil
 			}
 		}
-		for _, pattern := range []string{"range_*", "range_*_multirange", "multirange_*_range", "multirange_*_multirange"} {
+		for _, pattern := range []string{
+			"range_*", "range_*_multirange", "multirange_*_range", "multirange_*_multirange",
+		} {
 			defineBind(strings.Replace(pattern, "*", name, 1), bound)
 		}
 	}
@@ -632,7 +638,10 @@ func defineRanges() {
 		return func(args []*T, _ *T) EvalFunc {
 			subtype := subtypeOf(args[ranges])
 			return func(_ *Context, a []Datum) (Datum, error) {
-				point := []*Range{{Lower: RangeBound{Value: a[element], Inclusive: true}, Upper: RangeBound{Value: a[element], Inclusive: true, Upper: true}}}
+				point := []*Range{{
+					Lower: RangeBound{Value: a[element], Inclusive: true},
+					Upper: RangeBound{Value: a[element], Inclusive: true, Upper: true},
+				}}
 				return Bool(containsRanges(subtype, a[ranges].Ranges(), point)), nil
 			}
 		}
@@ -662,7 +671,9 @@ func defineRangeSets() {
 		})
 		defineBind("range_"+name, func(_ []*T, ret *T) EvalFunc {
 			return func(_ *Context, a []Datum) (Datum, error) {
-				switch m := NewMultirange(ret.Multirange, combine.of(ret.Subtype, a[0].Ranges(), a[1].Ranges())); len(m.Ranges) {
+				switch m := NewMultirange(
+					ret.Multirange, combine.of(ret.Subtype, a[0].Ranges(), a[1].Ranges()),
+				); len(m.Ranges) {
 				case 0:
 					return RangeOf(&Range{Empty: true}), nil
 				case 1:

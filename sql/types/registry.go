@@ -56,7 +56,10 @@ func registerFacts() {
 		if !ok || !known {
 			continue
 		}
-		o := Overload{OID: factOID(r[0]), Name: r[1], Args: args, Return: ret, Volatility: r[5][0], CalledOnNull: r[6] == "f", Eval: impl.eval, Bind: impl.bind, Procedure: r[2], Description: r[7]}
+		o := Overload{
+			OID: factOID(r[0]), Name: r[1], Args: args, Return: ret, Volatility: r[5][0], CalledOnNull: r[6] == "f",
+			Eval: impl.eval, Bind: impl.bind, Procedure: r[2], Description: r[7],
+		}
 		o.ProcedureOID = o.OID
 		procedureByOID[o.OID] = o
 		Register(o)

@@ -65,7 +65,8 @@ func ResolveAmong(functions []*Overload, name string, args []*T, argNames []stri
 			return nil, pgerror.Unsupported("function " + name)
 		}
 		return nil, pgerror.Newf(pgerror.UndefinedFunction, "function %s does not exist", signature()).
-			WithHint("No function matches the given name and argument types. You might need to add explicit type casts.")
+			WithHint(
+				"No function matches the given name and argument types. You might need to add explicit type casts.")
 	case 1:
 		return bind(matching[0], args, variadic)
 	}
@@ -105,7 +106,8 @@ func functionCandidates(functions []*Overload, args []*T, argNames []string, var
 		duplicate := slices.IndexFunc(found, func(other *candidate) bool { return sameTypes(other.args, c.args) })
 		if duplicate < 0 {
 			found = append(found, c)
-		} else if old := found[duplicate]; old.expanded && !c.expanded || old.expanded == c.expanded && old.defaults > c.defaults {
+		} else if old := found[duplicate]; old.expanded && !c.expanded ||
+			old.expanded == c.expanded && old.defaults > c.defaults {
 			found[duplicate] = c
 		}
 	}
@@ -212,7 +214,8 @@ func selectCandidate(candidates []*candidate, args []*T) *candidate {
 		return candidates[0]
 	}
 	candidates = withMostMatches(candidates, args, func(c *candidate, i int) bool {
-		return args[i].OID != UnknownOID && (exact(c, i) || c.args[i].Preferred && c.args[i].Category == args[i].Category)
+		return args[i].OID != UnknownOID &&
+			(exact(c, i) || c.args[i].Preferred && c.args[i].Category == args[i].Category)
 	})
 	if len(candidates) == 1 {
 		return candidates[0]
@@ -329,7 +332,8 @@ type operatorKey struct {
 
 // HasOperator reports whether a schema has a built-in operator of some name.
 func HasOperator(schema, name string) bool {
-	return schema == "pg_catalog" || slices.ContainsFunc(operatorsByName[name], func(o *Overload) bool { return o.OID.IsInSchema(schema) })
+	return schema == "pg_catalog" ||
+		slices.ContainsFunc(operatorsByName[name], func(o *Overload) bool { return o.OID.IsInSchema(schema) })
 }
 
 var operatorCache sync.Map // operatorKey → *Bound
@@ -412,7 +416,8 @@ func castAsFunction(name string, from *T) *Bound {
 	}
 	path, fact := findPathway(from, to, ExplicitCast)
 	relabel := path == relabelPathway
-	if !relabel && (path != textPathway || fact.method == 'i') || path == textPathway && (from.Family == TupleFamily && to.Category == 'S') {
+	if !relabel && (path != textPathway || fact.method == 'i') ||
+		path == textPathway && (from.Family == TupleFamily && to.Category == 'S') {
 		return nil
 	}
 	cast, ok := FindCast(from, to, ExplicitCast)
@@ -437,7 +442,8 @@ func Rebind(oid OID, operator bool, args []*T) (*Bound, error) {
 	}
 	c := layOut(o, len(args), nil, false)
 	if c == nil {
-		return nil, pgerror.Newf(pgerror.UndefinedFunction, "function with OID %d does not take %d arguments", oid, len(args))
+		return nil, pgerror.Newf(pgerror.UndefinedFunction, "function with OID %d does not take %d arguments",
+			oid, len(args))
 	}
 	return bind(c, args, false)
 }

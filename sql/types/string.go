@@ -254,7 +254,9 @@ func defineStrings() {
 	defineBind("anytextcat", func(args []*T, _ *T) EvalFunc {
 		return func(ctx *Context, a []Datum) (Datum, error) { return String(textOf(ctx, args[0], a[0]) + a[1].S), nil }
 	})
-	define("text_starts_with", func(_ *Context, a []Datum) (Datum, error) { return Bool(strings.HasPrefix(a[0].S, a[1].S)), nil })
+	define("text_starts_with", func(_ *Context, a []Datum) (Datum, error) {
+		return Bool(strings.HasPrefix(a[0].S, a[1].S)), nil
+	})
 	defineStringCasts()
 	defineLikes()
 	defineRegularExpressions()
@@ -287,7 +289,9 @@ func defineStringCasts() {
 	define("name_text", same)
 	define("name_bpchar", same)
 	define("text_name", toName)
-	define("bpchar_name", func(_ *Context, a []Datum) (Datum, error) { return String(TruncateName(trimBPChar(a[0].S))), nil })
+	define("bpchar_name", func(_ *Context, a []Datum) (Datum, error) {
+		return String(TruncateName(trimBPChar(a[0].S))), nil
+	})
 	charText := func(_ *Context, a []Datum) (Datum, error) { return String(string(appendCharType(nil, a[0].S))), nil }
 	define("char_text", charText)
 	define("char_bpchar", charText)

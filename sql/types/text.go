@@ -111,7 +111,8 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 		return parseShape(t, text)
 	case VoidOID:
 		return Datum{}, nil
-	case RegclassOID, RegtypeOID, RegprocOID, RegprocedureOID, RegoperOID, RegoperatorOID, RegroleOID, RegnamespaceOID, RegcollationOID, RegconfigOID, RegdictionaryOID:
+	case RegclassOID, RegtypeOID, RegprocOID, RegprocedureOID, RegoperOID, RegoperatorOID, RegroleOID, RegnamespaceOID,
+		RegcollationOID, RegconfigOID, RegdictionaryOID:
 		return parseReg(ctx, t, text)
 	}
 	switch {
@@ -119,7 +120,8 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 		return parseEnum(t, text)
 	case t.IsPseudo() && !t.IsNamedRow():
 		if t.Family == TupleFamily {
-			return DNull, pgerror.New(pgerror.FeatureNotSupported, "input of anonymous composite types is not implemented")
+			return DNull, pgerror.New(pgerror.FeatureNotSupported,
+				"input of anonymous composite types is not implemented")
 		}
 		return DNull, pgerror.Newf(pgerror.FeatureNotSupported, "cannot accept a value of type %s", t.SQLName)
 	case t.Family == ArrayFamily:
@@ -198,7 +200,8 @@ func AppendText(b []byte, ctx *Context, t *T, d Datum) []byte {
 		return append(b, d.TSQuery().String()...)
 	case Int2VectorOID, OIDVectorOID:
 		return appendVector(b, d.Array())
-	case RegclassOID, RegtypeOID, RegprocOID, RegprocedureOID, RegoperOID, RegoperatorOID, RegroleOID, RegnamespaceOID, RegcollationOID, RegconfigOID, RegdictionaryOID:
+	case RegclassOID, RegtypeOID, RegprocOID, RegprocedureOID, RegoperOID, RegoperatorOID, RegroleOID, RegnamespaceOID,
+		RegcollationOID, RegconfigOID, RegdictionaryOID:
 		return appendReg(b, ctx, t, d)
 	}
 	switch t.Family {
@@ -221,8 +224,8 @@ func AppendText(b []byte, ctx *Context, t *T, d Datum) []byte {
 // keepsText reports whether values are kept in their text form.
 func (t *T) keepsText() bool {
 	switch t.OID {
-	case ByteaOID, XMLOID, UUIDOID, CharTypeOID, InetOID, CidrOID, MacaddrOID, Macaddr8OID, TSVectorOID, TSQueryOID, VectorOID, PgSnapshotOID, TxidSnapshotOID,
-		PointOID, LsegOID, PathOID, BoxOID, PolygonOID, LineOID, CircleOID:
+	case ByteaOID, XMLOID, UUIDOID, CharTypeOID, InetOID, CidrOID, MacaddrOID, Macaddr8OID, TSVectorOID, TSQueryOID,
+		VectorOID, PgSnapshotOID, TxidSnapshotOID, PointOID, LsegOID, PathOID, BoxOID, PolygonOID, LineOID, CircleOID:
 		return false
 	}
 	return t.Family == BytesFamily || t.Family == UnknownFamily

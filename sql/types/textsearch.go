@@ -100,7 +100,10 @@ func parseTextSearch(t *T, text string) (Datum, error) {
 			}
 		}
 		if textsearch.IsMissing(strings.TrimSuffix(name, "_stem")) {
-			return DNull, pgerror.Unsupported("text search " + map[bool]string{true: "configuration ", false: "dictionary "}[t.OID == RegconfigOID] + name)
+			return DNull, pgerror.Unsupported(
+				"text search " + map[bool]string{true: "configuration ", false: "dictionary "}[t.OID == RegconfigOID] +
+					name,
+			)
 		}
 	}
 	return DNull, missingObject(t, text)
@@ -114,12 +117,16 @@ func defineTextSearch() {
 		}
 		return TSVectorOf(v), nil
 	})
-	for name, operator := range map[string]textsearch.Operator{"tsquery_and": textsearch.And, "tsquery_or": textsearch.Or, "tsquery_phrase": textsearch.Phrase} {
+	for name, operator := range map[string]textsearch.Operator{
+		"tsquery_and": textsearch.And, "tsquery_or": textsearch.Or, "tsquery_phrase": textsearch.Phrase,
+	} {
 		define(name, func(_ *Context, a []Datum) (Datum, error) {
 			return tsQueryResult(textsearch.Combine(operator, a[0].TSQuery(), a[1].TSQuery(), 1))
 		})
 	}
-	define("tsquery_not", func(_ *Context, a []Datum) (Datum, error) { return tsQueryResult(textsearch.Negate(a[0].TSQuery())) })
+	define("tsquery_not", func(_ *Context, a []Datum) (Datum, error) {
+		return tsQueryResult(textsearch.Negate(a[0].TSQuery()))
+	})
 	contains := func(query, part int) EvalFunc {
 		return func(_ *Context, a []Datum) (Datum, error) {
 			return Bool(textsearch.Contains(a[query].TSQuery(), a[part].TSQuery())), nil
@@ -129,9 +136,15 @@ func defineTextSearch() {
 	define("tsq_mcontained", contains(1, 0))
 	defineComparison("tsvector_*", func(_ *Context, a, b Datum) int { return Compare(TSVector, a, b) })
 	defineComparison("tsquery_*", func(_ *Context, a, b Datum) int { return Compare(TSQuery, a, b) })
-	define("ts_match_vq", func(ctx *Context, a []Datum) (Datum, error) { return matchVector(ctx, a[0], a[1].TSQuery()) })
-	define("ts_match_qv", func(ctx *Context, a []Datum) (Datum, error) { return matchVector(ctx, a[1], a[0].TSQuery()) })
-	define("ts_match_tq", func(ctx *Context, a []Datum) (Datum, error) { return matchText(ctx, a[0].S, a[1].TSQuery()) })
+	define("ts_match_vq", func(ctx *Context, a []Datum) (Datum, error) {
+		return matchVector(ctx, a[0], a[1].TSQuery())
+	})
+	define("ts_match_qv", func(ctx *Context, a []Datum) (Datum, error) {
+		return matchVector(ctx, a[1], a[0].TSQuery())
+	})
+	define("ts_match_tq", func(ctx *Context, a []Datum) (Datum, error) {
+		return matchText(ctx, a[0].S, a[1].TSQuery())
+	})
 	define("ts_match_tt", func(ctx *Context, a []Datum) (Datum, error) {
 		c, err := ctx.TextSearchConfiguration()
 		if err != nil {

@@ -30,17 +30,21 @@ type Family uint8
 
 // The families.
 const (
-	UnknownFamily    Family = iota // an untyped literal or NULL; represented as Bytes
-	BoolFamily                     // Datum.I is 0 or 1
-	IntFamily                      // Datum.I: int2/4/8, oid, date (days since 2000-01-01), time (µs since midnight), timestamp and timestamptz (µs since 2000-01-01 UTC; MinInt64/MaxInt64 are -infinity/infinity)
-	FloatFamily                    // Datum.I holds the bits of a float64; float4 too
-	BytesFamily                    // Datum.S: text, varchar, char(n), name, bytea, uuid (16 bytes), json (its text), jsonb (its text in PostgreSQL's output form)
-	DecimalFamily                  // Datum.Ref is an *apd.Decimal, immutable
-	IntervalFamily                 // Datum.Ref is an *IntervalValue, immutable
-	ArrayFamily                    // Datum.Ref is an *Array, immutable
-	TupleFamily                    // Datum.Ref is a *Tuple, immutable
-	RangeFamily                    // Datum.Ref is a *Range, immutable
-	MultirangeFamily               // Datum.Ref is a *Multirange, immutable
+	UnknownFamily Family = iota // an untyped literal or NULL; represented as Bytes
+	BoolFamily                  // Datum.I is 0 or 1
+	// Datum.I: int2/4/8, oid, date (days since 2000-01-01), time (µs since midnight), timestamp and timestamptz (µs
+	// since 2000-01-01 UTC; MinInt64/MaxInt64 are -infinity/infinity)
+	IntFamily
+	FloatFamily // Datum.I holds the bits of a float64; float4 too
+	// Datum.S: text, varchar, char(n), name, bytea, uuid (16 bytes), json (its text), jsonb (its text in PostgreSQL's
+	// output form)
+	BytesFamily
+	DecimalFamily    // Datum.Ref is an *apd.Decimal, immutable
+	IntervalFamily   // Datum.Ref is an *IntervalValue, immutable
+	ArrayFamily      // Datum.Ref is an *Array, immutable
+	TupleFamily      // Datum.Ref is a *Tuple, immutable
+	RangeFamily      // Datum.Ref is a *Range, immutable
+	MultirangeFamily // Datum.Ref is a *Multirange, immutable
 	VoidFamily
 )
 

@@ -143,7 +143,8 @@ func precisionIn(t *T, precision int32) (int32, error) {
 		if zone && strings.HasPrefix(rest, "WITH ") {
 			suffix = " WITH TIME ZONE"
 		}
-		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "%s(%d)%s precision must not be negative", first, precision, suffix)
+		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "%s(%d)%s precision must not be negative", first,
+			precision, suffix)
 	}
 	return min(precision, 6), nil
 }

@@ -151,7 +151,8 @@ func posixOffset(text string) (seconds int, ok bool) {
 // name an offset, positive east of Greenwich.
 func LocationOfOffset(text string) (*time.Location, error) {
 	if text != "" && isDigit(text[0]) {
-		return nil, pgerror.Newf(pgerror.InvalidParameterValue, "invalid input syntax for type numeric time zone: \"%s\"", text).
+		return nil, pgerror.Newf(pgerror.InvalidParameterValue,
+			"invalid input syntax for type numeric time zone: \"%s\"", text).
 			WithHint("Numeric time zones must have \"-\" or \"+\" as first character.")
 	}
 	switch offset, err := decodeZone(text); err {

@@ -163,7 +163,8 @@ func (v *Vector) Datum(i int) types.Datum {
 		return types.Datum{I: v.Ints[i]}
 	case types.FloatFamily:
 		return types.Float(v.Floats[i])
-	case types.DecimalFamily, types.IntervalFamily, types.ArrayFamily, types.TupleFamily, types.RangeFamily, types.MultirangeFamily:
+	case types.DecimalFamily, types.IntervalFamily, types.ArrayFamily, types.TupleFamily, types.RangeFamily,
+		types.MultirangeFamily:
 		return types.Datum{Ref: v.Ref(i)}
 	default:
 		return types.Datum{S: v.Strings[i]}
@@ -184,7 +185,8 @@ func (v *Vector) Set(i int, d types.Datum) {
 		v.Ints[i] = d.I
 	case types.FloatFamily:
 		v.Floats[i] = math.Float64frombits(uint64(d.I))
-	case types.DecimalFamily, types.IntervalFamily, types.ArrayFamily, types.TupleFamily, types.RangeFamily, types.MultirangeFamily:
+	case types.DecimalFamily, types.IntervalFamily, types.ArrayFamily, types.TupleFamily, types.RangeFamily,
+		types.MultirangeFamily:
 		v.SetRef(i, d.Ref)
 	default:
 		v.Strings[i] = d.S
@@ -239,7 +241,8 @@ func (v *Vector) Gather(from *Vector, source, selection []int32, n int) {
 		for i, at := range source {
 			v.Floats[i] = from.Floats[at]
 		}
-	case types.DecimalFamily, types.IntervalFamily, types.ArrayFamily, types.TupleFamily, types.RangeFamily, types.MultirangeFamily:
+	case types.DecimalFamily, types.IntervalFamily, types.ArrayFamily, types.TupleFamily, types.RangeFamily,
+		types.MultirangeFamily:
 		for i, at := range source {
 			v.Copy(i, from, int(at))
 		}

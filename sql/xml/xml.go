@@ -83,7 +83,8 @@ func parse(body string) (*Node, error) {
 			}
 			at.add(&at.children, &Node{kind: instructionNode, name: xml.Name{Local: t.Target}, text: string(t.Inst)})
 		case xml.Directive:
-			if depth > 0 || !strings.HasPrefix(string(t), "DOCTYPE") || slices.ContainsFunc(at.children, (*Node).isContent) {
+			if depth > 0 || !strings.HasPrefix(string(t), "DOCTYPE") ||
+				slices.ContainsFunc(at.children, (*Node).isContent) {
 				return nil, errors.New("only DOCTYPE may follow <!, and only before the content")
 			}
 			at.hasDoctype = true
@@ -141,13 +142,16 @@ func (n *Node) isContent() bool {
 // IsDocument reports whether a whole value has one element at its top, and no text beside it.
 func (n *Node) IsDocument() bool {
 	i := slices.IndexFunc(n.children, (*Node).isContent)
-	return i >= 0 && n.children[i].kind == xpath.ElementNode && !slices.ContainsFunc(n.children[i+1:], (*Node).isContent)
+	return i >= 0 && n.children[i].kind == xpath.ElementNode &&
+		!slices.ContainsFunc(n.children[i+1:], (*Node).isContent)
 }
 
 // Declaration is what <?xml … ?> says, but for the encoding; "" is nothing.
 type Declaration struct{ Version, Standalone string }
 
-var declaration = regexp.MustCompile(`^<\?xml\s+version\s*=\s*["']([^"']*)["'](?:\s+encoding\s*=\s*["'][^"']*["'])?(?:\s+standalone\s*=\s*["'](yes|no)["'])?\s*\?>`)
+var declaration = regexp.MustCompile(
+	`^<\?xml\s+version\s*=\s*["']([^"']*)["'](?:\s+encoding\s*=\s*["'][^"']*["'])?(?:\s+standalone\s*=\s*["'](yes|no)["'])?\s*\?>`,
+)
 
 // CutDeclaration divides a value into its declaration and the rest.
 func CutDeclaration(text string) (Declaration, string) {
@@ -199,7 +203,8 @@ func Concatenate(values []string) string {
 
 var (
 	textEscapes      = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", "\r", "&#x0d;")
-	attributeEscapes = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;", "\r", "&#13;", "\n", "&#10;", "\t", "&#9;")
+	attributeEscapes = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;", "\r", "&#13;", "\n",
+		"&#10;", "\t", "&#9;")
 )
 
 // Escape returns a text as content.
@@ -223,8 +228,10 @@ func Element(name, attributes string, content ...string) string {
 func Name(identifier string, fully bool) string {
 	var b strings.Builder
 	for i, r := range identifier {
-		valid := unicode.IsLetter(r) || r == '_' || i > 0 && (unicode.IsDigit(r) || unicode.IsMark(r) || r == '.' || r == '-' || r == ':' && !fully)
-		if !valid || strings.HasPrefix(identifier[i:], "_x") || fully && i == 0 && strings.HasPrefix(strings.ToLower(identifier), "xml") {
+		valid := unicode.IsLetter(r) || r == '_' ||
+			i > 0 && (unicode.IsDigit(r) || unicode.IsMark(r) || r == '.' || r == '-' || r == ':' && !fully)
+		if !valid || strings.HasPrefix(identifier[i:], "_x") ||
+			fully && i == 0 && strings.HasPrefix(strings.ToLower(identifier), "xml") {
 			fmt.Fprintf(&b, "_x%04X_", r)
 		} else {
 			b.WriteRune(r)

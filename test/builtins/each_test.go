@@ -66,7 +66,8 @@ func (c cost) isLarge() bool { return c.used > uncountedBytes+uncountedFactor*(c
 func (c cost) problem() string {
 	_, clientError := errors.AsType[*pgerror.Error](c.err)
 	switch {
-	case c.err != nil && !errors.Is(c.err, context.DeadlineExceeded) && (!clientError || pgerror.Code(c.err) == "XX000"):
+	case c.err != nil && !errors.Is(c.err, context.DeadlineExceeded) &&
+		(!clientError || pgerror.Code(c.err) == "XX000"):
 		return fmt.Sprintf("failed with %.200v", c.err)
 	case c.time > slowCall:
 		return fmt.Sprintf("took %v for %d KiB", c.time.Round(time.Millisecond), c.arguments>>10)

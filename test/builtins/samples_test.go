@@ -44,10 +44,11 @@ var samples = append(fixed(
 	{prefix: "[", unit: "1,", suffix: "1]"}, {prefix: "[", unit: "#,", suffix: "-1]"},
 	{prefix: "[", unit: `"k#",`, suffix: "[]]"}, {prefix: "[", unit: `{"a":#},`, suffix: "{}]"},
 	{prefix: "{", unit: `"k#":1,`, suffix: `"a":null}`}, {prefix: "[", unit: "1e99999,", suffix: "1]"},
-	{prefix: `"`, unit: `\n`, suffix: `"`}, {unit: "[", closer: "]"}, {unit: "[1,", middle: "1", closer: "]", most: 5000},
-	{unit: `{"b":0,"a":`, middle: "1", closer: "}", most: 5000}, {prefix: "$", unit: ".a"}, {prefix: "$", unit: "[0]"},
-	{prefix: "$", unit: "+1"}, {prefix: "$", unit: ".**"}, {prefix: "$[", unit: "0 to last,", suffix: "0]"},
-	{unit: "-", suffix: "$"}, {prefix: "$ ? (", unit: "@ > 1 || ", suffix: "@ > 1)"},
+	{prefix: `"`, unit: `\n`, suffix: `"`}, {unit: "[", closer: "]"},
+	{unit: "[1,", middle: "1", closer: "]", most: 5000}, {unit: `{"b":0,"a":`, middle: "1", closer: "}", most: 5000},
+	{prefix: "$", unit: ".a"}, {prefix: "$", unit: "[0]"}, {prefix: "$", unit: "+1"}, {prefix: "$", unit: ".**"},
+	{prefix: "$[", unit: "0 to last,", suffix: "0]"}, {unit: "-", suffix: "$"},
+	{prefix: "$ ? (", unit: "@ > 1 || ", suffix: "@ > 1)"},
 	// Arrays, multiranges, snapshots and shapes.
 	{prefix: "{", unit: "1,", suffix: "1}"}, {prefix: "{", unit: "#,", suffix: "0}"}, {unit: "{", closer: "}"},
 	{prefix: "{", unit: "{k#,v},", suffix: "{k,v}}"}, {prefix: "{", unit: "a", suffix: "}"},
@@ -58,11 +59,13 @@ var samples = append(fixed(
 	{prefix: "(", unit: "(-#,-1),", suffix: "(-1,-9))"},
 	// XML and XPath.
 	{prefix: "<a>", unit: "<a/>", suffix: "</a>"}, {unit: "<a>", closer: "</a>"},
-	{unit: "<a>aaaaaaaaaaaaaaaa<a/><a/>", closer: "</a>", most: 250}, {prefix: "<a", unit: ` xmlns:a#="u"`, suffix: "/>"},
-	{unit: "//a"}, {unit: "a|", suffix: "a"}, {unit: "a[", middle: "a", closer: "]"},
+	{unit: "<a>aaaaaaaaaaaaaaaa<a/><a/>", closer: "</a>", most: 250},
+	{prefix: "<a", unit: ` xmlns:a#="u"`, suffix: "/>"}, {unit: "//a"}, {unit: "a|", suffix: "a"},
+	{unit: "a[", middle: "a", closer: "]"},
 	// Text search.
-	{unit: "w#:1,2,3 "}, {prefix: "a:", unit: "#,", suffix: "1"}, {unit: "w# | ", suffix: "a"}, {unit: "!", suffix: "a"},
-	{unit: "w#:* | ", suffix: "a", most: 3000}, {unit: "a <-> ", suffix: "a", most: 3000}, {unit: "w:* & ", suffix: "a"},
+	{unit: "w#:1,2,3 "}, {prefix: "a:", unit: "#,", suffix: "1"}, {unit: "w# | ", suffix: "a"},
+	{unit: "!", suffix: "a"}, {unit: "w#:* | ", suffix: "a", most: 3000}, {unit: "a <-> ", suffix: "a", most: 3000},
+	{unit: "w:* & ", suffix: "a"},
 }...)
 
 func fixed(texts ...string) []sample {

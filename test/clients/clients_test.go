@@ -22,7 +22,10 @@ import (
 func TestPgx(t *testing.T) {
 	ctx := context.Background()
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
-	for _, mode := range []pgx.QueryExecMode{pgx.QueryExecModeCacheStatement, pgx.QueryExecModeDescribeExec, pgx.QueryExecModeExec, pgx.QueryExecModeSimpleProtocol} {
+	for _, mode := range []pgx.QueryExecMode{
+		pgx.QueryExecModeCacheStatement, pgx.QueryExecModeDescribeExec, pgx.QueryExecModeExec,
+		pgx.QueryExecModeSimpleProtocol,
+	} {
 		t.Run(mode.String(), func(t *testing.T) {
 			config, err := pgx.ParseConfig(node.URL())
 			if err != nil {
@@ -49,13 +52,20 @@ func crud(t *testing.T, ctx context.Context, conn *pgx.Conn) {
 		return tag
 	}
 	mustExec("DROP TABLE IF EXISTS items")
-	mustExec("CREATE TABLE items (id SERIAL PRIMARY KEY, name TEXT NOT NULL UNIQUE, price NUMERIC(10,2), tags TEXT, sold BOOLEAN DEFAULT false, made TIMESTAMPTZ DEFAULT now())")
+	mustExec(
+		"CREATE TABLE items (id SERIAL PRIMARY KEY, name TEXT NOT NULL UNIQUE, price NUMERIC(10,2), tags TEXT, sold " +
+			"BOOLEAN DEFAULT false, made TIMESTAMPTZ DEFAULT now())",
+	)
 
 	var first, second int
-	if err := conn.QueryRow(ctx, "INSERT INTO items (name, price) VALUES ($1, $2) RETURNING id", "lamp", "12.50").Scan(&first); err != nil {
+	if err := conn.QueryRow(
+		ctx, "INSERT INTO items (name, price) VALUES ($1, $2) RETURNING id", "lamp", "12.50",
+	).Scan(&first); err != nil {
 		t.Fatal(err)
 	}
-	if err := conn.QueryRow(ctx, "INSERT INTO items (name, price, sold) VALUES ($1, $2, $3) RETURNING id", "chair", "99.99", true).Scan(&second); err != nil {
+	if err := conn.QueryRow(
+		ctx, "INSERT INTO items (name, price, sold) VALUES ($1, $2, $3) RETURNING id", "chair", "99.99", true,
+	).Scan(&second); err != nil {
 		t.Fatal(err)
 	}
 	if first != 1 || second != 2 {
@@ -64,7 +74,9 @@ func crud(t *testing.T, ctx context.Context, conn *pgx.Conn) {
 	var name string
 	var price float64
 	var sold bool
-	if err := conn.QueryRow(ctx, "SELECT name, price::float8, sold FROM items WHERE id = $1", second).Scan(&name, &price, &sold); err != nil {
+	if err := conn.QueryRow(
+		ctx, "SELECT name, price::float8, sold FROM items WHERE id = $1", second,
+	).Scan(&name, &price, &sold); err != nil {
 		t.Fatal(err)
 	}
 	if name != "chair" || price != 99.99 || !sold {
@@ -86,7 +98,8 @@ func crud(t *testing.T, ctx context.Context, conn *pgx.Conn) {
 	}
 
 	_, err = conn.Exec(ctx, "INSERT INTO items (name) VALUES ($1)", "lamp")
-	if pgErr, ok := errors.AsType[*pgconn.PgError](err); !ok || pgErr.Code != "23505" || pgErr.ConstraintName != "items_name_key" {
+	if pgErr, ok := errors.AsType[*pgconn.PgError](err); !ok || pgErr.Code != "23505" ||
+		pgErr.ConstraintName != "items_name_key" {
 		t.Errorf("a duplicate name gives %v", err)
 	}
 
@@ -104,7 +117,8 @@ func crud(t *testing.T, ctx context.Context, conn *pgx.Conn) {
 	if tag := mustExec("DELETE FROM items WHERE sold"); tag.RowsAffected() != 1 {
 		t.Errorf("DELETE says %s", tag)
 	}
-	copied, err := conn.CopyFrom(ctx, pgx.Identifier{"items"}, []string{"name"}, pgx.CopyFromRows([][]any{{"a"}, {"b"}, {"c"}}))
+	copied, err := conn.CopyFrom(ctx, pgx.Identifier{"items"}, []string{"name"},
+		pgx.CopyFromRows([][]any{{"a"}, {"b"}, {"c"}}))
 	if err != nil || copied != 3 {
 		t.Errorf("COPY says %d, %v", copied, err)
 	}

@@ -19,7 +19,9 @@ func TestAdvisoryLocksSurvive(t *testing.T) {
 		t.Fatal(err)
 	}
 	tries := func(conn *pgx.Conn) (exclusive, shared, both bool, err error) {
-		err = conn.QueryRow(ctx, "SELECT pg_try_advisory_xact_lock(1), pg_try_advisory_xact_lock(2), pg_try_advisory_xact_lock_shared(2)").Scan(&exclusive, &shared, &both)
+		err = conn.QueryRow(ctx,
+			"SELECT pg_try_advisory_xact_lock(1), pg_try_advisory_xact_lock(2), "+
+				"pg_try_advisory_xact_lock_shared(2)").Scan(&exclusive, &shared, &both)
 		return exclusive, shared, both, err
 	}
 	c.Nodes[0].Kill(t) // it has led all ranges so far

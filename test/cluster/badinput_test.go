@@ -24,18 +24,24 @@ func TestBadStatements(t *testing.T) {
 	ctx := context.Background()
 	conn := n.Connect(t)
 	for name, c := range map[string]struct{ sql, code, message string }{
-		"syntax error":        {"SELEC 1", "42601", `syntax error at or near "SELEC"`},
-		"unknown table":       {"SELECT * FROM nowhere", "42P01", `relation "nowhere" does not exist`},
-		"unknown column":      {"SELECT nothing", "42703", `column "nothing" does not exist`},
-		"wrong type":          {"SELECT 1 + true", "42883", "operator does not exist: integer + boolean"},
-		"bad literal":         {"SELECT 'x'::int", "22P02", `invalid input syntax for type integer: "x"`},
-		"division by zero":    {"SELECT 1/0", "22012", "division by zero"},
-		"overflow":            {"SELECT 2147483647 + 1", "22003", "integer out of range"},
-		"unsupported feature": {"CREATE TABLE p (a INT) PARTITION BY RANGE (a)", "0A000", "table partitioning is not supported by Cairn yet"},
-		"operator chain":      {"SELECT 1" + strings.Repeat("+1", 200_000), "54001", "statement is too complex"},
-		"nested parentheses":  {"SELECT " + strings.Repeat("(", 100_000) + "1" + strings.Repeat(")", 100_000), "54001", "statement is too complex"},
-		"100 MB":              {"SELECT '" + strings.Repeat("x", 100_000_000) + "'", "54000", ""},
-		"zero byte":           {"SELECT '\x00'", "", ""},
+		"syntax error":     {"SELEC 1", "42601", `syntax error at or near "SELEC"`},
+		"unknown table":    {"SELECT * FROM nowhere", "42P01", `relation "nowhere" does not exist`},
+		"unknown column":   {"SELECT nothing", "42703", `column "nothing" does not exist`},
+		"wrong type":       {"SELECT 1 + true", "42883", "operator does not exist: integer + boolean"},
+		"bad literal":      {"SELECT 'x'::int", "22P02", `invalid input syntax for type integer: "x"`},
+		"division by zero": {"SELECT 1/0", "22012", "division by zero"},
+		"overflow":         {"SELECT 2147483647 + 1", "22003", "integer out of range"},
+		"unsupported feature": {
+			"CREATE TABLE p (a INT) PARTITION BY RANGE (a)", "0A000",
+			"table partitioning is not supported by Cairn yet",
+		},
+		"operator chain": {"SELECT 1" + strings.Repeat("+1", 200_000), "54001", "statement is too complex"},
+		"nested parentheses": {
+			"SELECT " + strings.Repeat("(", 100_000) + "1" + strings.Repeat(")", 100_000), "54001",
+			"statement is too complex",
+		},
+		"100 MB":    {"SELECT '" + strings.Repeat("x", 100_000_000) + "'", "54000", ""},
+		"zero byte": {"SELECT '\x00'", "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := conn.PgConn().Exec(ctx, c.sql).ReadAll()
@@ -154,9 +160,13 @@ func TestStartsThatMustBeRefused(t *testing.T) {
 	n := StartSingle(t, store)
 	other := filepath.Join(t.TempDir(), "other")
 	flags := func(store, listen string) []string {
-		return []string{"start-single-node", "--insecure", "--store=" + store, "--listen=" + listen, "--rpc=127.0.0.1:0", "--http=127.0.0.1:0"}
+		return []string{
+			"start-single-node", "--insecure", "--store=" + store, "--listen=" + listen, "--rpc=127.0.0.1:0",
+			"--http=127.0.0.1:0",
+		}
 	}
-	if said := refused(t, flags(other, n.SQL)...); !strings.Contains(said, "the port is in use") || !strings.Contains(said, "--listen") {
+	if said := refused(t, flags(other, n.SQL)...); !strings.Contains(said, "the port is in use") ||
+		!strings.Contains(said, "--listen") {
 		t.Errorf("a port in use: %s", said)
 	}
 	if said := refused(t, flags(store, "127.0.0.1:0")...); !strings.Contains(said, "in use by another process") {
@@ -172,7 +182,9 @@ func TestStartsThatMustBeRefused(t *testing.T) {
 	if said := refused(t, flags(file, "127.0.0.1:0")...); !strings.Contains(said, "--store") {
 		t.Errorf("a store that is a file: %s", said)
 	}
-	if said := refused(t, "start-single-node", "--insecure", "--listen=0.0.0.0:0"); !strings.Contains(said, "loopback") {
+	if said := refused(
+		t, "start-single-node", "--insecure", "--listen=0.0.0.0:0",
+	); !strings.Contains(said, "loopback") {
 		t.Errorf("insecure on all addresses: %s", said)
 	}
 }
@@ -187,7 +199,8 @@ func TestClusterRefusesASecondInitAndForeignStores(t *testing.T) {
 	single := StartSingle(t, foreign.Store)
 	single.Signal(t, syscall.SIGTERM)
 	<-single.Exited()
-	said := refused(t, "start", "--insecure", "--store="+foreign.Store, "--listen="+foreign.SQL, "--rpc="+foreign.RPC, "--http="+foreign.HTTP, "--join="+c.Nodes[0].RPC)
+	said := refused(t, "start", "--insecure", "--store="+foreign.Store, "--listen="+foreign.SQL, "--rpc="+foreign.RPC,
+		"--http="+foreign.HTTP, "--join="+c.Nodes[0].RPC)
 	if !strings.Contains(said, "another cluster") {
 		t.Errorf("a store of another cluster: %s", said)
 	}

@@ -87,7 +87,9 @@ func (c *client) transact(begin string, fn func(context.Context, *pgx.Conn) erro
 }
 
 // attempt is transact over a connection.
-func attempt(ctx context.Context, conn *pgx.Conn, begin string, fn func(context.Context, *pgx.Conn) error) (check.Outcome, error) {
+func attempt(
+	ctx context.Context, conn *pgx.Conn, begin string, fn func(context.Context, *pgx.Conn) error,
+) (check.Outcome, error) {
 	if begin == "" {
 		err := fn(ctx, conn)
 		return check.SQLOutcome(err), err
@@ -139,7 +141,8 @@ func (r *run) succeeded(s success) {
 
 // expected are the errors that faults and other clients give reason for.
 var expected = []string{
-	"", "40001", "40P01", "40003", "23514", "23505", // conflicts; an account's floor; a key that was free when it was read
+	// conflicts; an account's floor; a key that was free when it was read
+	"", "40001", "40P01", "40003", "23514", "23505",
 	"57P01", "57P02", "57P03", "57014", "53100", "08006", // a node leaves, starts or is alone; a full disk
 }
 

@@ -148,18 +148,21 @@ func (s *randomSession) change() string {
 	to := (from + 1 + r.IntN(busyAccounts-1)) % busyAccounts
 	from, to = from*accounts/busyAccounts, to*accounts/busyAccounts
 	transfer := fmt.Sprintf(
-		"UPDATE account SET balance = balance + CASE id WHEN %d THEN -1 ELSE 1 END WHERE id IN (%d, %d)", from, from, to)
+		"UPDATE account SET balance = balance + CASE id WHEN %d THEN -1 ELSE 1 END WHERE id IN (%d, %d)",
+		from, from, to)
 	return s.oneOf(
 		transfer, transfer, transfer,
 		insert,
 		insert+" ON CONFLICT DO NOTHING",
-		insert+" ON CONFLICT (id) DO UPDATE SET quantity = excluded.quantity, price = excluded.price, tag = excluded.tag",
+		insert+" ON CONFLICT (id) DO UPDATE SET quantity = excluded.quantity, price = excluded.price, tag = "+
+			"excluded.tag",
 		fmt.Sprintf("UPDATE child SET quantity = %v, label = %v WHERE parent = %d",
 			rarely(-1, 2), rarely("NULL", "'b'"), parent),
 		fmt.Sprintf("UPDATE child SET parent = %v, price = %v WHERE id = %d",
 			rarely(parents, parent), rarely(-1, 2), child),
 		fmt.Sprintf("DELETE FROM child WHERE id = %d", child),
-		fmt.Sprintf("INSERT INTO grandchild (id, child) VALUES (%d, %d) ON CONFLICT DO NOTHING", r.IntN(children), child),
+		fmt.Sprintf("INSERT INTO grandchild (id, child) VALUES (%d, %d) ON CONFLICT DO NOTHING",
+			r.IntN(children), child),
 		fmt.Sprintf("UPDATE parent SET n = n + 1, code = %d WHERE id = %d", parent, parent),
 		fmt.Sprintf("UPDATE parent SET n = n + 1 WHERE n %% 5 = %d", r.IntN(5)),
 		fmt.Sprintf("DELETE FROM parent WHERE id = %d", parent),
@@ -176,7 +179,8 @@ func (s *randomSession) read() {
 	acknowledged, level := s.run.acknowledged.Load(), s.level()
 	fresh := func() {
 		if n, ok := s.sum("SELECT n FROM counter"); ok && n < acknowledged {
-			s.report("a snapshot misses an acknowledged commit", "the counter is %d, and was %d before", n, acknowledged)
+			s.report("a snapshot misses an acknowledged commit", "the counter is %d, and was %d before",
+				n, acknowledged)
 		}
 	}
 	s.run.count("read")
@@ -189,7 +193,8 @@ func (s *randomSession) read() {
 		return
 	}
 	s.must("BEGIN ISOLATION LEVEL " + level + s.oneOf("", " READ ONLY"))
-	first, second := "SELECT sum(balance) FROM account WHERE id < 700", "SELECT balance, note FROM account WHERE id >= 700"
+	first, second := "SELECT sum(balance) FROM account WHERE id < 700", "SELECT balance, note FROM account "+
+		"WHERE id >= 700"
 	if level == "READ COMMITTED" || s.random.IntN(3) == 0 {
 		if _, ok := s.numbers("DECLARE c CURSOR FOR SELECT balance FROM account"); !ok {
 			return
@@ -224,7 +229,8 @@ type changingConstraint struct {
 var changingConstraints = []changingConstraint{
 	{[]string{
 		"ALTER TABLE child ADD CONSTRAINT k CHECK (quantity > 0)",
-		"ALTER TABLE child ADD CONSTRAINT k CHECK (quantity > 0) NOT VALID;REPAIR;ALTER TABLE child VALIDATE CONSTRAINT k",
+		"ALTER TABLE child ADD CONSTRAINT k CHECK (quantity > 0) NOT VALID;REPAIR;ALTER TABLE child VALIDATE " +
+			"CONSTRAINT k",
 	}, "quantity <= 0", "ALTER TABLE child DROP CONSTRAINT IF EXISTS k"},
 	{[]string{"ALTER TABLE child ALTER label SET NOT NULL"}, "label IS NOT DISTINCT FROM NULL",
 		"ALTER TABLE child ALTER label DROP NOT NULL"},
@@ -353,8 +359,10 @@ func (s *randomSession) probeOldSnapshots() {
 		{foreignKey, "DELETE FROM late_parent", drop},
 		{"ALTER TABLE late ALTER parent SET NOT NULL", insert + "(2, NULL, 1)",
 			"ALTER TABLE late ALTER parent DROP NOT NULL"},
-		{"ALTER DOMAIN late_amount ADD CONSTRAINT k CHECK (VALUE > 0)" + s.oneOf("", " NOT VALID"), insert + "(2, 1, -1)",
-			"ALTER DOMAIN late_amount DROP CONSTRAINT k"},
+		{
+			"ALTER DOMAIN late_amount ADD CONSTRAINT k CHECK (VALUE > 0)" + s.oneOf("", " NOT VALID"),
+			insert + "(2, 1, -1)", "ALTER DOMAIN late_amount DROP CONSTRAINT k",
+		},
 		{"ALTER DOMAIN late_amount SET NOT NULL", insert + "(2, 1, NULL)", "ALTER DOMAIN late_amount DROP NOT NULL"},
 	}
 	k, other := constraints[s.random.IntN(len(constraints))], s.other()
@@ -427,7 +435,10 @@ func (s *randomSession) probeTimeouts() {
 		{"INSERT INTO held VALUES (3, 0)", "INSERT INTO held VALUES (3, 1)"},
 		{"SELECT FROM held", s.oneOf("ALTER TABLE held ADD extra int", "TRUNCATE held", "DROP TABLE held")},
 		{"UPDATE held SET n = 0", s.oneOf("CREATE INDEX ON held (n)", "CREATE INDEX CONCURRENTLY ON held (n)")},
-		{s.oneOf("ALTER TABLE held ADD extra int", "LOCK TABLE held", "CREATE INDEX ON held (n)"), "UPDATE held SET n = 1"},
+		{
+			s.oneOf("ALTER TABLE held ADD extra int", "LOCK TABLE held", "CREATE INDEX ON held (n)"),
+			"UPDATE held SET n = 1",
+		},
 		{"ALTER TABLE held ADD extra int", s.oneOf("SELECT FROM held", "COMMENT ON TABLE held IS 'x'")},
 		{"CREATE INDEX ON held (n)", "GRANT SELECT ON held TO PUBLIC"},
 	}
@@ -497,7 +508,9 @@ func (s *randomSession) probeStalledClients() {
 	}
 	defer s.rollback()
 	timeout := fmt.Sprintf("SET LOCAL lock_timeout = %d", timeoutSlack.Milliseconds())
-	if s.try([]string{"55P03"}, "BEGIN", timeout, s.oneOf("LOCK TABLE stalled", "ALTER TABLE stalled ADD n int")) != "" {
+	if s.try(
+		[]string{"55P03"}, "BEGIN", timeout, s.oneOf("LOCK TABLE stalled", "ALTER TABLE stalled ADD n int"),
+	) != "" {
 		s.report("a stalled client keeps its locks", "%s did not end %s", way, statement)
 	}
 	s.run.count("stall probe")

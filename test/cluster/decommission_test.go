@@ -46,12 +46,15 @@ func (n *Node) expect(t testing.TB, succeeds bool, words []string, arguments ...
 func (c *Cluster) cut(t testing.TB) {
 	t.Helper()
 	conn := c.Nodes[0].Connect(t)
-	statements := "CREATE TABLE pieces (id INT PRIMARY KEY, v TEXT); INSERT INTO pieces SELECT n, n::text FROM generate_series(1, 1000) AS n;"
+	statements := "CREATE TABLE pieces (id INT PRIMARY KEY, v TEXT); INSERT INTO pieces SELECT n, n::text FROM " +
+		"generate_series(1, 1000) AS n;"
 	if _, err := conn.PgConn().Exec(context.Background(), statements).ReadAll(); err != nil {
 		t.Fatal(err)
 	}
 	for i := range 10 {
-		if _, err := conn.Exec(context.Background(), fmt.Sprintf("ALTER TABLE pieces SPLIT AT VALUES (%d)", 100*i)); err != nil {
+		if _, err := conn.Exec(
+			context.Background(), fmt.Sprintf("ALTER TABLE pieces SPLIT AT VALUES (%d)", 100*i),
+		); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -61,7 +64,8 @@ func (c *Cluster) cut(t testing.TB) {
 func countPieces(t testing.TB, n *Node) {
 	t.Helper()
 	var count int
-	if err := n.Connect(t).QueryRow(context.Background(), "SELECT count(*) FROM pieces WHERE v = id::text").Scan(&count); err != nil || count != 1000 {
+	if err := n.Connect(t).QueryRow(context.Background(),
+		"SELECT count(*) FROM pieces WHERE v = id::text").Scan(&count); err != nil || count != 1000 {
 		t.Errorf("%d rows of 1000, %v", count, err)
 	}
 }
@@ -98,13 +102,16 @@ func TestDecommission(t *testing.T) {
 	first.expect(t, false, []string{"there is no node 9", "cairn node ls"}, "node", "decommission", "9")
 	first.expect(t, false, []string{`"x" is no node's id`}, "node", "decommission", "x")
 	first.expect(t, false, []string{"--wait=some"}, "node", "decommission", "4", "--wait=some")
-	first.expect(t, false, []string{"of 5 live nodes 2 would be left", "start 1 more first"}, "node", "decommission", "3,4,5")
+	first.expect(t, false, []string{"of 5 live nodes 2 would be left", "start 1 more first"}, "node",
+		"decommission", "3,4,5")
 	first.expect(t, false, []string{"there is no node 7"}, "node", "recommission", "7")
 	first.expect(t, true, []string{"node 4: stays"}, "node", "recommission", "4")
 
 	// Begun, and taken back.
 	first.expect(t, true, []string{"node 4: decommissioning", "--wait=all"}, "node", "decommission", "4", "--wait=none")
-	first.waitStatus(t, leaver, "decommissioning", func(s cluster.Status) bool { return s.Membership == cluster.Decommissioning })
+	first.waitStatus(t, leaver, "decommissioning", func(s cluster.Status) bool {
+		return s.Membership == cluster.Decommissioning
+	})
 	first.expect(t, true, []string{"live, decommissioning"}, "node", "status")
 	first.expect(t, true, []string{"node 4: stays"}, "node", "recommission", "4")
 
@@ -124,7 +131,8 @@ func TestDecommission(t *testing.T) {
 	leaver.Start(t)
 	select {
 	case <-leaver.Exited():
-		if code := leaver.ExitCode(); code == 0 || !strings.Contains(leaver.Log(), "this node (4) was decommissioned: its cluster goes on without it") {
+		if code := leaver.ExitCode(); code == 0 ||
+			!strings.Contains(leaver.Log(), "this node (4) was decommissioned: its cluster goes on without it") {
 			t.Errorf("the decommissioned node, started again, left with code %d:\n%s", code, tail(leaver.Log(), 2000))
 		}
 	case <-time.After(startTimeout):
@@ -218,7 +226,8 @@ func TestLocalitiesSpreadReplicas(t *testing.T) {
 		return have[0] > 10 && have[0] == have[1] && have[2]+have[3] == have[0] && have[2] > 0 && have[3] > 0
 	})
 	n := newNode(t, t.TempDir())
-	out, err := exec.Command(Binary(t), "start", "--insecure", "--store="+n.Store, "--listen="+n.SQL, "--rpc="+n.RPC, "--http="+n.HTTP, "--join="+n.RPC, "--locality=eu").CombinedOutput()
+	out, err := exec.Command(Binary(t), "start", "--insecure", "--store="+n.Store, "--listen="+n.SQL, "--rpc="+n.RPC,
+		"--http="+n.HTTP, "--join="+n.RPC, "--locality=eu").CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "is no locality") {
 		t.Errorf("a bad locality: %v\n%s", err, out)
 	}

@@ -65,7 +65,8 @@ func dismissFourth(b *testing.B, c *Cluster) {
 	first, fourth := c.Nodes[0], c.Nodes[3]
 	first.expect(b, true, nil, "setting", "set", "snapshot_rate", "500MiB/s")
 	first.expect(b, true, nil, "node", "decommission", fmt.Sprint(first.status(b, fourth).ID))
-	first.expect(b, true, nil, "setting", "set", "snapshot_rate", fmt.Sprintf("%dMiB/s", raftstore.DefaultSnapshotBytesPerSecond>>20))
+	first.expect(b, true, nil, "setting", "set", "snapshot_rate",
+		fmt.Sprintf("%dMiB/s", raftstore.DefaultSnapshotBytesPerSecond>>20))
 	<-fourth.Exited()
 	c.Nodes = c.Nodes[:3]
 }
@@ -116,9 +117,10 @@ func joinFourth(b *testing.B, c *Cluster, think time.Duration) {
 	for i := range nodes {
 		b.Logf("node %d: %.2f of a core", i+1, (last.used[i]-first.used[i]).Seconds()/took.Seconds())
 	}
-	b.Logf("updates: p50 %s, p99 %s, %d before; p50 %s, p99 %s, %d during; %d failed", before.quantile(0.5), before.quantile(0.99), len(before),
-		during.quantile(0.5), during.quantile(0.99), len(during), load.failed)
-	b.Logf("the longest one took %s before, %s since the node joined", before.quantile(1), load.between(joined, last.at).quantile(1))
+	b.Logf("updates: p50 %s, p99 %s, %d before; p50 %s, p99 %s, %d during; %d failed", before.quantile(0.5),
+		before.quantile(0.99), len(before), during.quantile(0.5), during.quantile(0.99), len(during), load.failed)
+	b.Logf("the longest one took %s before, %s since the node joined", before.quantile(1),
+		load.between(joined, last.at).quantile(1))
 	var course []int64
 	for at := joined; at.Before(last.at); at = at.Add(time.Second) {
 		course = append(course, load.between(at, at.Add(time.Second)).quantile(0.99).Milliseconds())
@@ -162,7 +164,11 @@ func loadRandom(b *testing.B, c *Cluster, sizeMiB int) {
 	b.Helper()
 	ctx := context.Background()
 	conn := c.Nodes[0].Connect(b)
-	if _, err := conn.Exec(ctx, "CREATE TABLE bulk (id INT PRIMARY KEY, data BYTEA); CREATE TABLE hot (id INT PRIMARY KEY, n INT); INSERT INTO hot SELECT n, 0 FROM generate_series(1, 2000) AS n"); err != nil {
+	if _, err := conn.Exec(
+		ctx,
+		"CREATE TABLE bulk (id INT PRIMARY KEY, data BYTEA); CREATE TABLE hot (id INT PRIMARY KEY, n INT); INSERT "+
+			"INTO hot SELECT n, 0 FROM generate_series(1, 2000) AS n",
+	); err != nil {
 		b.Fatal(err)
 	}
 	const rowBytes, rowsAtOnce = 16 << 10, 128 // 2 MiB

@@ -54,7 +54,10 @@ func TestHistories(t *testing.T) {
 	}
 	t.Logf("seed %d", seed)
 	r, n := startRun(t, seed)
-	workloads := []workload{&lists{level: check.Serializable}, &lists{level: check.Snapshot}, &lists{level: check.ReadCommitted}, &registers{}, &bank{}, &set{}}
+	workloads := []workload{
+		&lists{level: check.Serializable}, &lists{level: check.Snapshot}, &lists{level: check.ReadCommitted},
+		&registers{}, &bank{}, &set{},
+	}
 	for _, w := range workloads {
 		if err := w.setup(r); err != nil {
 			t.Fatal(err)
@@ -98,7 +101,9 @@ func TestHistories(t *testing.T) {
 	close(stop)
 	clients.Wait()
 
-	s := processStatistics{Processes: "three processes", Seed: seed, Operations: map[string]int{}, Faults: map[string]int{}}
+	s := processStatistics{
+		Processes: "three processes", Seed: seed, Operations: map[string]int{}, Faults: map[string]int{},
+	}
 	s.Anomaly = strings.Join(r.judge(t, workloads, s.Operations), "; ")
 	r.expectProgress(t)
 	s.RealSeconds = r.now().Seconds()
@@ -165,7 +170,10 @@ func (r *run) expectProgress(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), patience)
 		conn, err := pgx.Connect(ctx, node.URL())
 		if err == nil {
-			for _, table := range []string{"registers SET v = v WHERE k < 100", "bank0 SET balance = balance", "elements SET note = 'y' WHERE e < 100"} {
+			for _, table := range []string{
+				"registers SET v = v WHERE k < 100", "bank0 SET balance = balance",
+				"elements SET note = 'y' WHERE e < 100",
+			} {
 				if _, e := conn.Exec(ctx, "UPDATE "+table); e != nil {
 					err = fmt.Errorf("%s: %w", table, e)
 				}

@@ -60,7 +60,9 @@ func (l *namespaces) create(t *testing.T) error {
 		return err
 	}
 	t.Cleanup(func() { _ = ip("link del " + l.bridge()) })
-	for _, command := range []string{"addr add " + l.address(254) + "/24 dev " + l.bridge(), "link set " + l.bridge() + " up"} {
+	for _, command := range []string{
+		"addr add " + l.address(254) + "/24 dev " + l.bridge(), "link set " + l.bridge() + " up",
+	} {
 		if err := ip(command); err != nil {
 			return err
 		}

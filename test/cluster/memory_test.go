@@ -36,17 +36,25 @@ func BenchmarkLargeTransaction(b *testing.B) {
 		text := func(sql string) func() error {
 			return func() error { _, err := conn.Exec(ctx, sql); return err }
 		}
-		if err := text("CREATE TABLE a (k INT PRIMARY KEY, v INT, t TEXT); CREATE TABLE b (k INT PRIMARY KEY, v INT, t TEXT); CREATE INDEX ON b (v)")(); err != nil {
+		if err := text(
+			"CREATE TABLE a (k INT PRIMARY KEY, v INT, t TEXT); CREATE TABLE b (k INT PRIMARY KEY, v INT, t TEXT); " +
+				"CREATE INDEX ON b (v)",
+		)(); err != nil {
 			b.Fatal(err)
 		}
-		run("insert", text(fmt.Sprintf("INSERT INTO a SELECT i, i, 'some text that fills the row' FROM generate_series(1, %d) AS i", rows)))
+		run("insert",
+			text(
+				fmt.Sprintf(
+					"INSERT INTO a SELECT i, i, 'some text that fills the row' FROM generate_series(1, %d) AS i", rows),
+			))
 		run("update", text("UPDATE a SET v = v + 1"))
 		run("rollback", text("BEGIN; DELETE FROM a; ROLLBACK"))
 		run("delete", text("DELETE FROM a"))
 		run("copy", func() error {
-			_, err := conn.CopyFrom(ctx, pgx.Identifier{"b"}, []string{"k", "v", "t"}, pgx.CopyFromSlice(rows, func(i int) ([]any, error) {
-				return []any{i, i * 7919 % 1_000_003, "some text that fills the row"}, nil
-			}))
+			_, err := conn.CopyFrom(ctx, pgx.Identifier{"b"}, []string{"k", "v", "t"},
+				pgx.CopyFromSlice(rows, func(i int) ([]any, error) {
+					return []any{i, i * 7919 % 1_000_003, "some text that fills the row"}, nil
+				}))
 			return err
 		})
 	}

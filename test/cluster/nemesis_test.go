@@ -218,7 +218,8 @@ func (n *nemesis) revive(t *testing.T) {
 			continue
 		}
 		if last.fault != fullDisk && last.fault != lowDisk || last.victim != i {
-			t.Errorf("node %d left by itself after %s (exit code %d):\n%s", i+1, last.fault, node.ExitCode(), tail(node.Log(), 4000))
+			t.Errorf("node %d left by itself after %s (exit code %d):\n%s", i+1, last.fault, node.ExitCode(),
+				tail(node.Log(), 4000))
 		} else {
 			t.Logf("node %d has left: %s", i+1, tail(node.Log(), 400))
 		}
@@ -254,11 +255,12 @@ func (n *nemesis) operate(t *testing.T) {
 	case schema:
 		statement = []string{
 			"CREATE INDEX IF NOT EXISTS elements_note ON elements (note, e)", "DROP INDEX IF EXISTS elements_note",
-			"ALTER TABLE elements ADD COLUMN IF NOT EXISTS extra INT DEFAULT 7", "ALTER TABLE elements DROP COLUMN IF EXISTS extra",
+			"ALTER TABLE elements ADD COLUMN IF NOT EXISTS extra INT DEFAULT 7",
+			"ALTER TABLE elements DROP COLUMN IF EXISTS extra",
 		}[n.random.IntN(4)]
 	case largeValue:
-		statement = "INSERT INTO large SELECT g, string_agg(md5(random()::text), '') FROM generate_series(1, 3) g, generate_series(1, 10000) h GROUP BY g " +
-			"ON CONFLICT (k) DO UPDATE SET v = excluded.v"
+		statement = "INSERT INTO large SELECT g, string_agg(md5(random()::text), '') FROM generate_series(1, 3) g, " +
+			"generate_series(1, 10000) h GROUP BY g " + "ON CONFLICT (k) DO UPDATE SET v = excluded.v"
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()

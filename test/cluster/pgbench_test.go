@@ -49,7 +49,8 @@ func runPgbench(t *testing.T, scale int, nodes []*Node) {
 		for _, protocol := range []string{"simple", "extended", "prepared"} {
 			node := nodes[turn%len(nodes)]
 			turn++
-			out := pgbench(t, node, "-n", "-b", script, "-M", protocol, "-c", "8", "-j", "2", "-T", strconv.Itoa(pgbenchSeconds(t)), "--max-tries=100")
+			out := pgbench(t, node, "-n", "-b", script, "-M", protocol, "-c", "8", "-j", "2", "-T",
+				strconv.Itoa(pgbenchSeconds(t)), "--max-tries=100")
 			if m := failed.FindStringSubmatch(out); m == nil || m[1] != "0" {
 				t.Errorf("%s, %s: transactions failed:\n%s", script, protocol, out)
 			}

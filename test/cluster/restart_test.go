@@ -48,7 +48,10 @@ func TestNodeCatchesUp(t *testing.T) {
 		t.Helper()
 		for range count {
 			rows++
-			if _, err := conn.Exec(ctx, "INSERT INTO pages SELECT $1, string_agg(md5(random()::text), '') FROM generate_series(1, $2)", rows, size/32); err != nil {
+			if _, err := conn.Exec(
+				ctx, "INSERT INTO pages SELECT $1, string_agg(md5(random()::text), '') FROM generate_series(1, $2)",
+				rows, size/32,
+			); err != nil {
 				t.Fatalf("row %d: %v", rows, err)
 			}
 		}
@@ -66,7 +69,8 @@ func TestNodeCatchesUp(t *testing.T) {
 		c.Nodes[1].Kill(t)
 		attempt, cancel := context.WithTimeout(ctx, startTimeout)
 		var count int
-		if err := c.Nodes[2].Connect(t).QueryRow(attempt, "SELECT count(*) FROM pages WHERE length(data) > 90").Scan(&count); err != nil || count != rows {
+		if err := c.Nodes[2].Connect(t).QueryRow(attempt,
+			"SELECT count(*) FROM pages WHERE length(data) > 90").Scan(&count); err != nil || count != rows {
 			t.Errorf("through the node that was away: %d of %d rows, %v", count, rows, err)
 		}
 		cancel()
@@ -137,7 +141,9 @@ func TestJoinListsOnlyItself(t *testing.T) {
 	c.Nodes = append(c.Nodes, first)
 	first.Start(t)
 	t.Cleanup(func() { first.cleanUp(t) })
-	first.waitFor(t, "waiting for init", func() bool { return strings.Contains(first.Log(), "cairn init --host="+first.RPC) })
+	first.waitFor(t, "waiting for init", func() bool {
+		return strings.Contains(first.Log(), "cairn init --host="+first.RPC)
+	})
 	if out, err := exec.Command(Binary(t), "init", "--host="+first.RPC).CombinedOutput(); err != nil {
 		t.Fatalf("cairn init: %v\n%s", err, out)
 	}
@@ -168,7 +174,9 @@ func TestSecondSignalLeavesAtOnce(t *testing.T) {
 	other := n.Connect(t)
 	n.waitFor(t, "a long statement running", func() bool {
 		var running int
-		err := other.QueryRow(context.Background(), "SELECT count(*) FROM pg_stat_activity WHERE state = 'active' AND query LIKE 'SELECT pg_sleep%'").Scan(&running)
+		err := other.QueryRow(context.Background(),
+			"SELECT count(*) FROM pg_stat_activity WHERE state = 'active' AND query LIKE 'SELECT pg_sleep%'").Scan(
+			&running)
 		return err == nil && running == 1
 	})
 	n.Signal(t, syscall.SIGTERM)

@@ -27,13 +27,15 @@ func TestSchemaIsReadAgain(t *testing.T) {
 			stay int4range, address inet, CHECK (feels <> 'sad'), twice INT GENERATED ALWAYS AS (age * 2) STORED)`,
 		"CREATE INDEX by_word ON people (lower(word)) WHERE was = 'a'",
 		"CREATE UNIQUE INDEX happy ON people (age) WHERE feels = 'happy'",
-		"CREATE TABLE visits (person INT REFERENCES people DEFERRABLE INITIALLY DEFERRED, n INT, UNIQUE (n) DEFERRABLE)",
+		"CREATE TABLE visits (person INT REFERENCES people DEFERRABLE INITIALLY DEFERRED, n INT, UNIQUE " +
+			"(n) DEFERRABLE)",
 		"CREATE VIEW happy_people AS SELECT id, home, feels::text FROM people WHERE feels = 'happy'",
 		"CREATE MATERIALIZED VIEW feelings AS SELECT feels, count(*) FROM people GROUP BY feels",
 		"CREATE STATISTICS together ON feels, age FROM people",
 		"CREATE ROLE reader",
 		"GRANT SELECT ON people, happy_people TO reader",
-		"INSERT INTO people VALUES (1, 'happy', 'b', '{a,b}', 7, (1, 'x'), 'Word', '[1,5)', '10.0.0.1'), (2, 'ok', 'a', NULL, 8, NULL, 'w', NULL, NULL)",
+		"INSERT INTO people VALUES (1, 'happy', 'b', '{a,b}', 7, (1, 'x'), 'Word', '[1,5)', '10.0.0.1'), (2, 'ok', " +
+			"'a', NULL, 8, NULL, 'w', NULL, NULL)",
 		"INSERT INTO visits VALUES (1, 1), (2, 2)",
 		"REFRESH MATERIALIZED VIEW feelings",
 		"ALTER TYPE mood ADD VALUE 'mixed' BEFORE 'ok'",
@@ -63,7 +65,9 @@ func TestSchemaIsReadAgain(t *testing.T) {
 	if after := answers(t, conn, queries); after != before {
 		t.Errorf("before the start:\n%s\nafter it:\n%s", before, after)
 	}
-	if _, err := conn.Exec(context.Background(), "INSERT INTO people (id, feels, age) VALUES (3, 'mixed', 9)"); err != nil {
+	if _, err := conn.Exec(
+		context.Background(), "INSERT INTO people (id, feels, age) VALUES (3, 'mixed', 9)",
+	); err != nil {
 		t.Error(err)
 	}
 	if _, err := conn.Exec(context.Background(), "INSERT INTO people (id, age) VALUES (4, -1)"); err == nil {

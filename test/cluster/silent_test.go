@@ -26,7 +26,9 @@ func TestClientsGoOnWhenANodeFallsSilent(t *testing.T) {
 			w.expectRecovery(t, "node fell silent")
 			c.Nodes[silent].Signal(t, syscall.SIGCONT)
 			w.waitFor(t, 100)
-			if _, err := c.Nodes[silent].Connect(t).Exec(context.Background(), "INSERT INTO numbered (id, writer) VALUES (-1, -1)"); err != nil {
+			if _, err := c.Nodes[silent].Connect(t).Exec(
+				context.Background(), "INSERT INTO numbered (id, writer) VALUES (-1, -1)",
+			); err != nil {
 				t.Errorf("through the node that is back: %v", err)
 			}
 			w.unknown[-1] = true

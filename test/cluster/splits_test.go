@@ -74,7 +74,9 @@ func splitUnderWrites(b *testing.B, splits int) {
 				for _, p := range some {
 					values = append(values, fmt.Sprintf("(%d)", p*rowsPerSplit+2))
 				}
-				if _, err := conn.Exec(ctx, "ALTER TABLE pieces SPLIT AT VALUES "+strings.Join(values, ", ")); err != nil {
+				if _, err := conn.Exec(
+					ctx, "ALTER TABLE pieces SPLIT AT VALUES "+strings.Join(values, ", "),
+				); err != nil {
 					b.Errorf("splitting: %v", err)
 				}
 			}
@@ -98,14 +100,18 @@ func splitUnderWrites(b *testing.B, splits int) {
 		b.Errorf("a transaction failed: %v %s", err, detail)
 	}
 	var sum int
-	if err := c.Nodes[1].Connect(b).QueryRow(ctx, "SELECT sum(n) FROM pieces").Scan(&sum); err != nil || sum != w.written {
+	if err := c.Nodes[1].Connect(b).QueryRow(ctx, "SELECT sum(n) FROM pieces").Scan(&sum); err != nil ||
+		sum != w.written {
 		b.Errorf("%d rows were written, the table tells of %d: %v", w.written, sum, err)
 	}
 	slices.Sort(before)
 	slices.Sort(during)
-	b.Logf("%d splits in %s; %d transactions meanwhile, %d failed; p50 %s, p99 %s before; p50 %s, p99 %s, longest %s during", splits,
-		took.Round(time.Millisecond), len(during), len(w.failed), quantile(before, 0.5), quantile(before, 0.99),
-		quantile(during, 0.5), quantile(during, 0.99), quantile(during, 1))
+	b.Logf(
+		"%d splits in %s; %d transactions meanwhile, %d failed; p50 %s, p99 %s before; p50 %s, p99 %s, "+
+			"longest %s during",
+		splits, took.Round(time.Millisecond), len(during), len(w.failed), quantile(before, 0.5), quantile(before, 0.99),
+		quantile(during, 0.5), quantile(during, 0.99), quantile(during, 1),
+	)
 	b.ReportMetric(float64(splits)/took.Seconds(), "splits/s")
 	b.ReportMetric(float64(len(during))/took.Seconds(), "txn/s")
 	b.ReportMetric(float64(len(w.failed)), "failed")

@@ -130,7 +130,8 @@ func (w *writers) verify(t *testing.T, through *Node) {
 	}
 	for id, times := range found {
 		if times != 1 || !acknowledged[id] && !w.unknown[id] {
-			t.Errorf("row %d is there %d times; acknowledged %v, unknown %v", id, times, acknowledged[id], w.unknown[id])
+			t.Errorf("row %d is there %d times; acknowledged %v, unknown %v", id, times, acknowledged[id],
+				w.unknown[id])
 		}
 	}
 	t.Logf("%d rows acknowledged, %d of unknown fate, %d there", len(acknowledged), len(w.unknown), len(found))
@@ -223,7 +224,9 @@ func (c *Cluster) transferLease(ctx context.Context, to int) error {
 			if err != nil {
 				continue
 			}
-			info, err := dialer.Sender(holder.RPC).Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.LeaseInfo, Key: keys.ClusterID}}})
+			info, err := dialer.Sender(holder.RPC).Send(ctx, &kvpb.BatchRequest{
+				Requests: []kvpb.Request{{Kind: kvpb.LeaseInfo, Key: keys.ClusterID}},
+			})
 			if err == nil && info.Ranges[0].Leaseholder.Store == store {
 				return nil
 			}

@@ -38,8 +38,11 @@ const startBalance = 1000
 // startTransfers makes the accounts and lets clients of each node work.
 func startTransfers(t *testing.T, accounts, clients int, nodes ...*Node) *transfers {
 	t.Helper()
-	x := &transfers{accounts: accounts, stop: make(chan struct{}), committed: map[int64]bool{}, unknown: map[int64]bool{},
-		refused: map[int64]bool{}, codes: map[string]int{}, lasts: map[string]time.Time{}, longest: map[string]time.Duration{}}
+	x := &transfers{
+		accounts: accounts, stop: make(chan struct{}), committed: map[int64]bool{}, unknown: map[int64]bool{},
+		refused: map[int64]bool{}, codes: map[string]int{}, lasts: map[string]time.Time{},
+		longest: map[string]time.Duration{},
+	}
 	_, err := nodes[0].Connect(t).Exec(context.Background(), fmt.Sprintf(`
 		CREATE TABLE accounts (id INT PRIMARY KEY, balance INT NOT NULL);
 		CREATE TABLE moves (id BIGINT, amount INT NOT NULL);
@@ -154,7 +157,8 @@ func (x *transfers) waitFor(t *testing.T, more int) {
 	begin, target := time.Now(), x.count()+more
 	for x.count() < target {
 		if time.Since(begin) > startTimeout {
-			t.Fatalf("only %d of %d more transfers within %s; errors so far: %v", x.count()-target+more, more, startTimeout, x.codes)
+			t.Fatalf("only %d of %d more transfers within %s; errors so far: %v", x.count()-target+more, more,
+				startTimeout, x.codes)
 		}
 		time.Sleep(5 * time.Millisecond)
 	}
@@ -206,10 +210,12 @@ func (x *transfers) verify(t *testing.T, through *Node) {
 		}
 	}
 	var sum int64
-	if err := conn.QueryRow(ctx, "SELECT sum(balance) FROM accounts").Scan(&sum); err != nil || sum != int64(x.accounts)*startBalance {
+	if err := conn.QueryRow(ctx, "SELECT sum(balance) FROM accounts").Scan(&sum); err != nil ||
+		sum != int64(x.accounts)*startBalance {
 		t.Errorf("the accounts' sum is %d, %v", sum, err)
 	}
-	t.Logf("%d transfers acknowledged, %d refused, %d of unknown fate; errors %v; longest pauses %v", len(x.committed), len(x.refused), len(x.unknown), x.codes, x.longest)
+	t.Logf("%d transfers acknowledged, %d refused, %d of unknown fate; errors %v; longest pauses %v", len(x.committed),
+		len(x.refused), len(x.unknown), x.codes, x.longest)
 }
 
 // TestTransfersSurviveTheLossOfANode kills the node that serves all ranges in
@@ -278,7 +284,9 @@ func TestSplitsUnderWrites(t *testing.T) {
 	x := startTransfers(t, 100, 2, c.Nodes...)
 	conn := c.Nodes[1].Connect(t)
 	for at := 10; at <= 90; at += 10 {
-		if _, err := conn.Exec(context.Background(), fmt.Sprintf("ALTER TABLE accounts SPLIT AT VALUES (%d)", at)); err != nil {
+		if _, err := conn.Exec(
+			context.Background(), fmt.Sprintf("ALTER TABLE accounts SPLIT AT VALUES (%d)", at),
+		); err != nil {
 			t.Errorf("split at %d: %v", at, err)
 		}
 		x.waitFor(t, 20)

@@ -112,15 +112,24 @@ func TestRollingUpgrade(t *testing.T) {
 		n.WaitReady(t)
 		w.waitFor(t, 100)
 		if i < len(c.Nodes)-1 {
-			n.expect(t, true, []string{fmt.Sprint("The cluster has version 1, the node's binary ", version.This.Own), "The upgrade waits: node"}, "upgrade", "status")
+			n.expect(t, true,
+				[]string{
+					fmt.Sprint("The cluster has version 1, the node's binary ", version.This.Own),
+					"The upgrade waits: node",
+				},
+				"upgrade", "status")
 			n.expect(t, false, []string{"the cluster's upgrade is not final yet"}, "node", "decommission", "2")
-			n.expect(t, false, []string{"the cluster's upgrade is not final yet"}, "setting", "set", "replication_factor", "5")
+			n.expect(t, false, []string{"the cluster's upgrade is not final yet"}, "setting", "set",
+				"replication_factor", "5")
 		}
 	}
 	for _, n := range c.Nodes {
-		n.waitFor(t, "the end of the upgrade", func() bool { return strings.Contains(n.Log(), "the cluster is upgraded") })
+		n.waitFor(t, "the end of the upgrade", func() bool {
+			return strings.Contains(n.Log(), "the cluster is upgraded")
+		})
 	}
-	c.Nodes[0].expect(t, true, []string{fmt.Sprint("The cluster has version ", version.This.Own), "nothing to finish"}, "upgrade", "status")
+	c.Nodes[0].expect(t, true, []string{fmt.Sprint("The cluster has version ", version.This.Own), "nothing to finish"},
+		"upgrade", "status")
 	w.waitFor(t, 100)
 
 	// No way back: the store refuses the old binary.
@@ -129,7 +138,8 @@ func TestRollingUpgrade(t *testing.T) {
 	c.Nodes[1].Start(t)
 	select {
 	case <-c.Nodes[1].Exited():
-		if c.Nodes[1].ExitCode() == 0 || !strings.Contains(c.Nodes[1].Log(), "was written by a newer version of cairn") {
+		if c.Nodes[1].ExitCode() == 0 ||
+			!strings.Contains(c.Nodes[1].Log(), "was written by a newer version of cairn") {
 			t.Errorf("the old binary left with code %d:\n%s", c.Nodes[1].ExitCode(), tail(c.Nodes[1].Log(), 2000))
 		}
 	case <-time.After(startTimeout):
@@ -145,8 +155,10 @@ func TestRollingUpgrade(t *testing.T) {
 	// Nor does the cluster take an old one as a new node.
 	late := newNode(t, filepath.Join(t.TempDir(), "store"))
 	late.binary = old
-	late.arguments = []string{"start", "--insecure", "--log-level=debug", "--store=" + late.Store, "--listen=" + late.SQL,
-		"--rpc=" + late.RPC, "--http=" + late.HTTP, "--join=" + c.Nodes[0].RPC}
+	late.arguments = []string{
+		"start", "--insecure", "--log-level=debug", "--store=" + late.Store, "--listen=" + late.SQL,
+		"--rpc=" + late.RPC, "--http=" + late.HTTP, "--join=" + c.Nodes[0].RPC,
+	}
 	late.Start(t)
 	t.Cleanup(func() { late.cleanUp(t) })
 	late.waitFor(t, "being refused", func() bool { return strings.Contains(late.Log(), "this binary is too old") })
@@ -158,11 +170,16 @@ func TestUpgradeOfOneNode(t *testing.T) {
 	old := first(t)
 	n := newNode(t, filepath.Join(t.TempDir(), "store"))
 	n.binary = old
-	n.arguments = []string{"start-single-node", "--insecure", "--store=" + n.Store, "--listen=" + n.SQL, "--rpc=" + n.RPC, "--http=" + n.HTTP}
+	n.arguments = []string{
+		"start-single-node", "--insecure", "--store=" + n.Store, "--listen=" + n.SQL, "--rpc=" + n.RPC,
+		"--http=" + n.HTTP,
+	}
 	n.Start(t)
 	t.Cleanup(func() { n.cleanUp(t) })
 	n.WaitReady(t)
-	if _, err := n.Connect(t).Exec(context.Background(), "CREATE TABLE kept (id INT PRIMARY KEY); INSERT INTO kept VALUES (1)"); err != nil {
+	if _, err := n.Connect(t).Exec(
+		context.Background(), "CREATE TABLE kept (id INT PRIMARY KEY); INSERT INTO kept VALUES (1)",
+	); err != nil {
 		t.Fatal(err)
 	}
 	n.stop(t)
@@ -173,7 +190,8 @@ func TestUpgradeOfOneNode(t *testing.T) {
 	n.expect(t, true, []string{"hold_version", "off"}, "setting", "ls")
 	n.expect(t, true, []string{"nothing to finish"}, "upgrade", "finalize")
 	var count int
-	if err := n.Connect(t).QueryRow(context.Background(), "SELECT count(*) FROM kept").Scan(&count); err != nil || count != 1 {
+	if err := n.Connect(t).QueryRow(context.Background(), "SELECT count(*) FROM kept").Scan(&count); err != nil ||
+		count != 1 {
 		t.Errorf("%d rows, %v", count, err)
 	}
 }

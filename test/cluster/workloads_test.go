@@ -100,7 +100,9 @@ func (l *lists) operate(c *client) {
 }
 
 // step is one or two statements of a transaction.
-func (l *lists) step(ctx context.Context, c *client, conn *pgx.Conn, t *check.Transaction, first int, single bool) error {
+func (l *lists) step(
+	ctx context.Context, c *client, conn *pgx.Conn, t *check.Transaction, first int, single bool,
+) error {
 	k := first + c.random.IntN(listKeys)
 	kind := c.random.IntN(8)
 	switch {
@@ -132,7 +134,8 @@ func (l *lists) step(ctx context.Context, c *client, conn *pgx.Conn, t *check.Tr
 	default:
 		element := l.elements.Add(1)
 		t.Operations = append(t.Operations, check.Operation{Key: k, Append: element})
-		_, err := conn.Exec(ctx, "INSERT INTO "+l.table()+" AS l VALUES ($1, $2) ON CONFLICT (k) DO UPDATE SET v = l.v || ',' || excluded.v",
+		_, err := conn.Exec(ctx,
+			"INSERT INTO "+l.table()+" AS l VALUES ($1, $2) ON CONFLICT (k) DO UPDATE SET v = l.v || ',' || excluded.v",
 			k, strconv.FormatInt(element, 10))
 		return err
 	}
@@ -196,13 +199,17 @@ func (*registers) name() string { return "registers" }
 func (*registers) clients() int { return 5 }
 func (*registers) setup(r *run) error {
 	return r.exec("CREATE TABLE registers (k BIGINT PRIMARY KEY, v BIGINT NOT NULL)",
-		fmt.Sprintf("INSERT INTO registers SELECT g, 0 FROM generate_series(0, %d) g ON CONFLICT DO NOTHING", registerRows-1),
+		fmt.Sprintf("INSERT INTO registers SELECT g, 0 FROM generate_series(0, %d) g ON CONFLICT DO NOTHING",
+			registerRows-1),
 		"ALTER TABLE registers SPLIT AT VALUES (1), (2), (5), (9)")
 }
 
 func (w *registers) operate(c *client) {
 	epoch := w.done.Add(1)/registerOperations + w.unknown.Load()/registerUnknown
-	o := check.RegisterOperation{Client: c.id, Key: int(epoch)*registerKeys + c.random.IntN(registerKeys), Kind: check.RegisterKind(c.random.IntN(3)), Value: w.values.Add(1)}
+	o := check.RegisterOperation{
+		Client: c.id, Key: int(epoch)*registerKeys + c.random.IntN(registerKeys),
+		Kind: check.RegisterKind(c.random.IntN(3)), Value: w.values.Add(1),
+	}
 	if o.Key >= registerRows {
 		return
 	}
@@ -272,9 +279,12 @@ func (*bank) name() string { return "bank" }
 func (*bank) clients() int { return 6 }
 func (*bank) setup(r *run) error {
 	for n := range bankTables {
-		if err := r.exec(fmt.Sprintf("CREATE TABLE bank%d (id BIGINT PRIMARY KEY, balance BIGINT NOT NULL CHECK (balance >= 0))", n),
-			fmt.Sprintf("INSERT INTO bank%d SELECT g, %d FROM generate_series(0, %d) g ON CONFLICT DO NOTHING", n, bankBalance, bankAccounts-1),
-			fmt.Sprintf("ALTER TABLE bank%d SPLIT AT VALUES (2)", n)); err != nil {
+		if err := r.exec(
+			fmt.Sprintf("CREATE TABLE bank%d (id BIGINT PRIMARY KEY, balance BIGINT NOT NULL CHECK (balance >= 0))", n),
+			fmt.Sprintf("INSERT INTO bank%d SELECT g, %d FROM generate_series(0, %d) g ON CONFLICT DO NOTHING", n,
+				bankBalance, bankAccounts-1),
+			fmt.Sprintf("ALTER TABLE bank%d SPLIT AT VALUES (2)", n),
+		); err != nil {
 			return err
 		}
 	}
@@ -291,12 +301,14 @@ func (w *bank) operate(c *client) {
 	from, to := c.random.IntN(bankTables), c.random.IntN(bankTables)
 	amount := 1 + c.random.IntN(5)
 	c.transact(begin, func(ctx context.Context, conn *pgx.Conn) error {
-		_, err := conn.Exec(ctx, fmt.Sprintf("UPDATE bank%d SET balance = balance - $1 WHERE id = $2", from), amount, c.random.IntN(bankAccounts))
+		_, err := conn.Exec(ctx, fmt.Sprintf("UPDATE bank%d SET balance = balance - $1 WHERE id = $2", from), amount,
+			c.random.IntN(bankAccounts))
 		if err != nil {
 			return err
 		}
 		c.linger()
-		_, err = conn.Exec(ctx, fmt.Sprintf("UPDATE bank%d SET balance = balance + $1 WHERE id = $2", to), amount, c.random.IntN(bankAccounts))
+		_, err = conn.Exec(ctx, fmt.Sprintf("UPDATE bank%d SET balance = balance + $1 WHERE id = $2", to), amount,
+			c.random.IntN(bankAccounts))
 		return err
 	})
 	w.transfers.Add(1)
@@ -394,7 +406,9 @@ func (w *set) operate(c *client) {
 	}
 	outcome := c.transact(begin, func(ctx context.Context, conn *pgx.Conn) error {
 		for _, i := range all {
-			if _, err := conn.Exec(ctx, "INSERT INTO elements (e, half, note) VALUES ($1, $2, 'x')", i.Element, -i.Element); err != nil {
+			if _, err := conn.Exec(
+				ctx, "INSERT INTO elements (e, half, note) VALUES ($1, $2, 'x')", i.Element, -i.Element,
+			); err != nil {
 				return err
 			}
 		}

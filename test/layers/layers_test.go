@@ -19,22 +19,33 @@ var vocabulary = []string{"txn/hlc", "kv/keys", "kv/kvpb", "kv/rule", "kv/versio
 // production code, besides the vocabulary. A trailing /... stands for a whole
 // layer. docs/architecture.md gives the reasons.
 var allowed = map[string][]string{
-	"cmd/...":               {"cmd/...", "pgwire/...", "sql/...", "txn", "txn/retry", "kv/...", "raftstore/..."},
-	"pgwire":                {"pgwire/hba", "sql/..."},
-	"pgwire/hba":            {},
-	"sql":                   {"sql/...", "txn"},
-	"sql/jobs":              {"sql/pgerror", "txn"},
-	"sql/schemachange":      {"sql/analyze", "sql/catalog/...", "sql/rowenc", "sql/parser/...", "sql/jobs", "sql/opt", "sql/exec", "sql/types/...", "sql/pgerror", "txn"},
-	"sql/consistency":       {"sql/catalog", "sql/exec", "sql/opt", "sql/pgerror", "sql/rowenc", "sql/types", "txn"},
-	"sql/analyze":           {"sql/catalog", "sql/jobs", "sql/rowenc", "sql/statistics", "sql/types", "txn"},
-	"sql/exec":              {"sql/opt", "sql/rowenc", "sql/catalog", "sql/vector", "sql/types", "sql/pgerror", "sql/parser", "txn"},
-	"sql/statistics":        {"sql/types"},
-	"sql/opt":               {"sql/catalog", "sql/statistics", "sql/parser", "sql/types/...", "sql/pgerror", "sql/rowenc", "sql/vector"},
-	"sql/catalog/...":       {"sql/catalog/...", "sql/statistics", "sql/rowenc", "sql/parser/...", "sql/textsearch", "sql/types/...", "sql/pgerror", "sql/vector", "txn"},
-	"sql/rowenc":            {"sql/catalog", "sql/vector", "sql/types", "sql/pgerror"},
-	"sql/vector":            {"sql/types"},
-	"sql/parser/...":        {"sql/parser", "sql/parser/postgres", "sql/types/...", "sql/xml", "sql/pgerror"},
-	"sql/types/...":         {"sql/types", "sql/limit", "sql/geometry", "sql/regularexpression", "sql/textsearch", "sql/xml", "sql/pgerror"},
+	"cmd/...":    {"cmd/...", "pgwire/...", "sql/...", "txn", "txn/retry", "kv/...", "raftstore/..."},
+	"pgwire":     {"pgwire/hba", "sql/..."},
+	"pgwire/hba": {},
+	"sql":        {"sql/...", "txn"},
+	"sql/jobs":   {"sql/pgerror", "txn"},
+	"sql/schemachange": {
+		"sql/analyze", "sql/catalog/...", "sql/rowenc", "sql/parser/...", "sql/jobs", "sql/opt", "sql/exec",
+		"sql/types/...", "sql/pgerror", "txn",
+	},
+	"sql/consistency": {"sql/catalog", "sql/exec", "sql/opt", "sql/pgerror", "sql/rowenc", "sql/types", "txn"},
+	"sql/analyze":     {"sql/catalog", "sql/jobs", "sql/rowenc", "sql/statistics", "sql/types", "txn"},
+	"sql/exec": {"sql/opt", "sql/rowenc", "sql/catalog", "sql/vector", "sql/types", "sql/pgerror",
+		"sql/parser", "txn"},
+	"sql/statistics": {"sql/types"},
+	"sql/opt": {
+		"sql/catalog", "sql/statistics", "sql/parser", "sql/types/...", "sql/pgerror", "sql/rowenc", "sql/vector",
+	},
+	"sql/catalog/...": {
+		"sql/catalog/...", "sql/statistics", "sql/rowenc", "sql/parser/...", "sql/textsearch", "sql/types/...",
+		"sql/pgerror", "sql/vector", "txn",
+	},
+	"sql/rowenc":     {"sql/catalog", "sql/vector", "sql/types", "sql/pgerror"},
+	"sql/vector":     {"sql/types"},
+	"sql/parser/...": {"sql/parser", "sql/parser/postgres", "sql/types/...", "sql/xml", "sql/pgerror"},
+	"sql/types/...": {
+		"sql/types", "sql/limit", "sql/geometry", "sql/regularexpression", "sql/textsearch", "sql/xml", "sql/pgerror",
+	},
 	"sql/xml":               {"sql/limit", "sql/pgerror"},
 	"sql/regularexpression": {"sql/limit", "sql/pgerror"},
 	"sql/geometry":          {"sql/limit", "sql/pgerror"},
@@ -44,24 +55,25 @@ var allowed = map[string][]string{
 	"txn":                   {"kv"},
 	"txn/retry":             {},
 	"kv":                    {},
-	"kv/server":             {"kv", "kv/allocator", "kv/cluster", "kv/concurrency", "kv/mvcc", "kv/retention", "raftstore/..."},
-	"kv/retention":          {"kv"},
-	"kv/concurrency":        {},
-	"kv/mvcc":               {"raftstore/engine"},
-	"kv/rpc":                {"kv", "raftstore"},
-	"kv/cluster":            {"kv", "raftstore"},
-	"kv/allocator/...":      {"kv/allocator"},
-	"raftstore":             {"raftstore/closing", "raftstore/engine", "raftstore/liveness", "raftstore/prefetch"},
-	"raftstore/prefetch":    {},
-	"raftstore/closing":     {},
-	"raftstore/engine":      {},
-	"raftstore/liveness":    {"raftstore/engine"},
-	"txn/hlc":               {},
-	"kv/keys":               {},
-	"kv/kvpb":               {},
-	"kv/rule":               {},
-	"kv/version":            {},
-	"test/...":              {"cmd/...", "test/...", "pgwire", "sql/...", "txn", "kv/...", "raftstore/..."},
+	"kv/server": {"kv", "kv/allocator", "kv/cluster", "kv/concurrency", "kv/mvcc", "kv/retention",
+		"raftstore/..."},
+	"kv/retention":       {"kv"},
+	"kv/concurrency":     {},
+	"kv/mvcc":            {"raftstore/engine"},
+	"kv/rpc":             {"kv", "raftstore"},
+	"kv/cluster":         {"kv", "raftstore"},
+	"kv/allocator/...":   {"kv/allocator"},
+	"raftstore":          {"raftstore/closing", "raftstore/engine", "raftstore/liveness", "raftstore/prefetch"},
+	"raftstore/prefetch": {},
+	"raftstore/closing":  {},
+	"raftstore/engine":   {},
+	"raftstore/liveness": {"raftstore/engine"},
+	"txn/hlc":            {},
+	"kv/keys":            {},
+	"kv/kvpb":            {},
+	"kv/rule":            {},
+	"kv/version":         {},
+	"test/...":           {"cmd/...", "test/...", "pgwire", "sql/...", "txn", "kv/...", "raftstore/..."},
 }
 
 func TestImportOrder(t *testing.T) {
@@ -85,7 +97,8 @@ func TestImportOrder(t *testing.T) {
 		name := strings.TrimPrefix(p.ImportPath, module)
 		rule, ok := ruleOf(name)
 		if !ok {
-			t.Errorf("%s has no place in the order of the layers: give it one in this test and in docs/architecture.md", name)
+			t.Errorf("%s has no place in the order of the layers: give it one in this test and in docs/architecture.md",
+				name)
 			continue
 		}
 		for _, i := range p.Imports {
@@ -105,7 +118,8 @@ func ruleOf(name string) ([]string, bool) {
 		return rule, true
 	}
 	for pattern, rule := range allowed {
-		if prefix, tree := strings.CutSuffix(pattern, "/..."); tree && (name == prefix || strings.HasPrefix(name, prefix+"/")) {
+		if prefix, tree := strings.CutSuffix(pattern, "/..."); tree &&
+			(name == prefix || strings.HasPrefix(name, prefix+"/")) {
 			return rule, true
 		}
 	}

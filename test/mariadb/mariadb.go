@@ -46,7 +46,10 @@ func Start(ctx context.Context) (_ *Server, err error) {
 	if s.dir, err = os.MkdirTemp("", "cairn-mariadb-*"); err != nil {
 		return nil, err
 	}
-	flags := []string{"--no-defaults", "--datadir=" + s.dir, "--tmpdir=" + s.dir, "--innodb-flush-log-at-trx-commit=0", "--innodb-log-file-size=16M", "--debug-no-sync"}
+	flags := []string{
+		"--no-defaults", "--datadir=" + s.dir, "--tmpdir=" + s.dir, "--innodb-flush-log-at-trx-commit=0",
+		"--innodb-log-file-size=16M", "--debug-no-sync",
+	}
 	if os.Getuid() == 0 {
 		flags = append(flags, "--user=root")
 	}
@@ -54,8 +57,11 @@ func Start(ctx context.Context) (_ *Server, err error) {
 		return nil, errors.Join(fmt.Errorf("mariadb-install-db: %w\n%s", err, out), os.RemoveAll(s.dir))
 	}
 	log := filepath.Join(s.dir, "log.err")
-	s.process = exec.Command(program, append(flags, "--bind-address=127.0.0.1", "--port="+s.port, "--socket="+filepath.Join(s.dir, "socket"), "--log-error="+log,
-		"--skip-grant-tables", "--character-set-server=utf8mb4", "--collation-server="+collation, "--sql-mode="+mode, "--default-time-zone=+00:00", "--lower-case-table-names=1")...)
+	s.process = exec.Command(program,
+		append(flags, "--bind-address=127.0.0.1", "--port="+s.port, "--socket="+filepath.Join(s.dir, "socket"),
+			"--log-error="+log, "--skip-grant-tables", "--character-set-server=utf8mb4",
+			"--collation-server="+collation, "--sql-mode="+mode, "--default-time-zone=+00:00",
+			"--lower-case-table-names=1")...)
 	s.process.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := s.process.Start(); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(s.dir))
@@ -79,7 +85,12 @@ func (s *Server) Stop() {
 
 // Dump returns what mysqldump writes of a database.
 func (s *Server) Dump(ctx context.Context, database string, flags ...string) (string, error) {
-	flags = append([]string{"--no-defaults", "--host=127.0.0.1", "--port=" + s.port, "--user=root", "--default-character-set=utf8mb4"}, flags...)
+	flags = append(
+		[]string{
+			"--no-defaults", "--host=127.0.0.1", "--port=" + s.port, "--user=root", "--default-character-set=utf8mb4",
+		},
+		flags...,
+	)
 	out, err := exec.CommandContext(ctx, "mysqldump", append(flags, database)...).Output()
 	if e, ok := errors.AsType[*exec.ExitError](err); ok {
 		err = fmt.Errorf("mysqldump: %w\n%s", err, e.Stderr)
@@ -100,7 +111,9 @@ func (s *Server) NewDatabase(ctx context.Context, name string) (*Conn, error) {
 		return nil, err
 	}
 	conn, err := pool.Conn(ctx)
-	for _, statement := range []string{"SET NAMES utf8mb4 COLLATE " + collation, "CREATE DATABASE " + name, "USE " + name} {
+	for _, statement := range []string{
+		"SET NAMES utf8mb4 COLLATE " + collation, "CREATE DATABASE " + name, "USE " + name,
+	} {
 		if err == nil {
 			_, err = conn.ExecContext(ctx, statement)
 		}

@@ -45,15 +45,21 @@ func TestApplication(t *testing.T) {
 	sameRows()
 
 	postgres := connect(t, url, "search_path=shop")
-	expect(t, postgres, `SELECT displayname, status, born, created_at, encode(password_hash, 'hex') = md5('7') FROM users WHERE email = 'USER7@example.com'`,
+	expect(t, postgres,
+		`SELECT displayname, status, born, created_at, encode(password_hash, 'hex') = md5('7') FROM users WHERE email = 'USER7@example.com'`,
 		`李 🙂|active|1967|2024-01-03 01:00:00+00|t`)
-	expect(t, postgres, `SELECT count(*) FILTER (WHERE attributes::jsonb @> '{"color": "red"}'), 7 / 2 FROM products`, "60|3")
+	expect(t, postgres,
+		`SELECT count(*) FILTER (WHERE attributes::jsonb @> '{"color": "red"}'), 7 / 2 FROM products`, "60|3")
 	expect(t, postgres, `SELECT stars FROM product_ratings WHERE id = 2`, "2.4000")
-	expect(t, postgres, `INSERT INTO products (sku, name, price) VALUES ('PG-1', 'Elephant', 10) RETURNING id > 120, gross, active`, "t|11.90|1")
+	expect(t, postgres,
+		`INSERT INTO products (sku, name, price) VALUES ('PG-1', 'Elephant', 10) RETURNING id > 120, gross, active`,
+		"t|11.90|1")
 	expect(t, postgres, `UPDATE users SET status = 'banned' WHERE id = 7 RETURNING updated_at IS NOT NULL`, "t")
 	expect(t, postgres, `INSERT INTO tags (name) VALUES ('diy') ON CONFLICT (name) DO NOTHING`, "INSERT 0 0")
 	expect(t, postgres, `UPDATE users SET status = 'asleep' WHERE id = 7`, "22P02")
 	expect(t, postgres, `UPDATE stock SET quantity = -1`, "22003")
 	expect(t, postgres, `INSERT INTO post_tag VALUES (999, 1)`, "23503")
-	expect(t, both.cairn, "SELECT name, gross, (SELECT status + 0 FROM users WHERE id = 7) FROM products WHERE sku = 'pg-1'", "Elephant|11.90|3")
+	expect(t, both.cairn,
+		"SELECT name, gross, (SELECT status + 0 FROM users WHERE id = 7) FROM products WHERE sku = 'pg-1'",
+		"Elephant|11.90|3")
 }

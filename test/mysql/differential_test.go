@@ -86,7 +86,10 @@ func newPair(t *testing.T, url string, oracle *mariadb.Server, database string) 
 	}
 	t.Cleanup(func() { maria.Close() })
 	cairn := connect(t, url, "dialect=mysql")
-	mustRun(t, cairn, fmt.Sprintf("DROP DATABASE IF EXISTS %s; CREATE DATABASE %[1]s; USE %[1]s; SET standard_conforming_strings = off", database))
+	mustRun(t, cairn,
+		fmt.Sprintf(
+			"DROP DATABASE IF EXISTS %s; CREATE DATABASE %[1]s; USE %[1]s; SET standard_conforming_strings = off",
+			database))
 	return pair{cairn: cairn, maria: maria}
 }
 
@@ -169,7 +172,9 @@ func (p pair) onMariaDB(t *testing.T, statement string, kinds []uint32) (o outco
 		if err = failed; err == nil {
 			o.affected, err = result.RowsAffected()
 		}
-	} else if o.columns, err = p.maria.Query(t.Context(), statement, func(row [][]byte) { o.rows = append(o.rows, written(row, kinds, false)) }); len(o.rows) == 0 {
+	} else if o.columns, err = p.maria.Query(t.Context(), statement, func(row [][]byte) {
+		o.rows = append(o.rows, written(row, kinds, false))
+	}); len(o.rows) == 0 {
 		o.columns = nil // pgconn doesn't keep them either
 	}
 	if e, ok := errors.AsType[*mysql.MySQLError](err); ok {
@@ -221,7 +226,8 @@ func written(row [][]byte, kinds []uint32, cairn bool) []string {
 // difference says how two outcomes differ, "" if they don't.
 func difference(cairn, maria outcome) string {
 	if cairn.String() != maria.String() || !slices.Equal(cairn.columns, maria.columns) {
-		return fmt.Sprintf("\n\tCairn:   %v %s %q\n\tMariaDB: %v %s %q", cairn, cairn.message, cairn.columns, maria, maria.message, maria.columns)
+		return fmt.Sprintf("\n\tCairn:   %v %s %q\n\tMariaDB: %v %s %q", cairn, cairn.message, cairn.columns, maria,
+			maria.message, maria.columns)
 	}
 	return ""
 }
@@ -304,8 +310,8 @@ func (p pair) compare(t *testing.T, file string, ledger map[string]bool) (all, d
 	return len(statements), differing
 }
 
-// TestStatements runs files on both servers, in both protocols. Rows, the names of columns, the counts of changed rows and the
-// numbers of errors must be the same, or what Cairn answers must be in the ledger, under a reason.
+// TestStatements runs files on both servers, in both protocols. Rows, the names of columns, the counts of changed rows
+// and the numbers of errors must be the same, or what Cairn answers must be in the ledger, under a reason.
 func TestStatements(t *testing.T) {
 	names, err := filepath.Glob(*files)
 	if err != nil || len(names) == 0 {

@@ -18,13 +18,21 @@ var (
 	seed      = flag.Uint64("seed", 1, "of TestMutations")
 
 	operand = regexp.MustCompile(`'[^']*'|-?\b\d+(\.\d+)?\b|\bNULL\b|\b[a-z_]+\b`)
-	hostile = []string{"NULL", "''", "-1", "0", "9223372036854775807", "-9223372036854775808", "18446744073709551616", "1e308", "1e-300", "0.000000000000000000000000000001", "TRUE",
-		"x'ff00'", "b'1'", "'ä'", "'%'", "'$[9999999999]'", "'9999-12-31 23:59:59.999999'", "'0000-00-00'", "NOW(6)", "CURTIME()", "CURDATE()", "JSON_ARRAY(1)", "(1, 2)", "(SELECT 1)",
-		"COUNT(*)", "ROW_NUMBER() OVER ()", "@a", "DEFAULT", "1 / 3", "CAST(1 AS FLOAT)", "'a' COLLATE utf8mb4_bin", "$1"}
+	hostile = []string{
+		"NULL", "''", "-1", "0", "9223372036854775807", "-9223372036854775808", "18446744073709551616", "1e308",
+		"1e-300", "0.000000000000000000000000000001", "TRUE", "x'ff00'", "b'1'", "'ä'", "'%'", "'$[9999999999]'",
+		"'9999-12-31 23:59:59.999999'", "'0000-00-00'", "NOW(6)", "CURTIME()", "CURDATE()", "JSON_ARRAY(1)", "(1, 2)",
+		"(SELECT 1)", "COUNT(*)", "ROW_NUMBER() OVER ()", "@a", "DEFAULT", "1 / 3", "CAST(1 AS FLOAT)",
+		"'a' COLLATE utf8mb4_bin", "$1",
+	}
 	// foreignValues are those that only PostgreSQL's dialect can make.
-	foreignValues = []string{"'NaN'::numeric", "'Infinity'::numeric", "1e1000", "'NaN'::float8", "'-Infinity'::float4", "'infinity'::timestamptz", "'-infinity'::date", "'4000-01-01 BC'::timestamp",
-		"'5000000-01-01'::date", "'100 years 1 day'::interval", "'24:00'::time", "'1:00+02'::timetz", "true", "ARRAY[1]", "gen_random_uuid()", "'::1'::inet", "'a'::char(3)", `'a'::"char"`, "'a'::name",
-		"repeat('1', 99)::varbit", `'{"a": 1e999}'::json`, "1::money", "1::oid", "point(1, 2)", `'a' COLLATE "de-x-icu"`, "int4range(1, 2)", "'t'::tsvector"}
+	foreignValues = []string{
+		"'NaN'::numeric", "'Infinity'::numeric", "1e1000", "'NaN'::float8", "'-Infinity'::float4",
+		"'infinity'::timestamptz", "'-infinity'::date", "'4000-01-01 BC'::timestamp", "'5000000-01-01'::date",
+		"'100 years 1 day'::interval", "'24:00'::time", "'1:00+02'::timetz", "true", "ARRAY[1]", "gen_random_uuid()",
+		"'::1'::inet", "'a'::char(3)", `'a'::"char"`, "'a'::name", "repeat('1', 99)::varbit", `'{"a": 1e999}'::json`,
+		"1::money", "1::oid", "point(1, 2)", `'a' COLLATE "de-x-icu"`, "int4range(1, 2)", "'t'::tsvector",
+	}
 )
 
 // mutated gives a statement another operand, or some words of another statement in place of its own.
@@ -42,7 +50,11 @@ func mutated(random *rand.Rand, statement, other string) string {
 	}
 	words, others := strings.Fields(statement), strings.Fields(other)
 	at, from := random.IntN(len(words)+1), random.IntN(len(others))
-	return strings.Join(slices.Concat(words[:at], others[from:min(from+random.IntN(6), len(others))], words[min(at+random.IntN(3), len(words)):]), " ")
+	return strings.Join(
+		slices.Concat(words[:at], others[from:min(from+random.IntN(6), len(others))],
+			words[min(at+random.IntN(3), len(words)):]),
+		" ",
+	)
 }
 
 // TestMutations runs the statements of the files, and others like them. None may end in an internal error.

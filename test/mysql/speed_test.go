@@ -17,8 +17,11 @@ func BenchmarkDialects(b *testing.B) {
 	const rows = 10_000
 	url := startCairn(b)
 	sessions := [2]*pgconn.PgConn{connect(b, url), connect(b, url, "dialect=mysql")}
-	mustRun(b, sessions[1], "CREATE TABLE t (id INT PRIMARY KEY, k INT NOT NULL, s VARCHAR(40), price DECIMAL(10,2), KEY (s))")
-	mustRun(b, sessions[0], fmt.Sprintf("INSERT INTO t SELECT i, i %% 100, 'name ' || i, i / 7.0 FROM generate_series(1, %d) i; ANALYZE t", rows))
+	mustRun(b, sessions[1],
+		"CREATE TABLE t (id INT PRIMARY KEY, k INT NOT NULL, s VARCHAR(40), price DECIMAL(10,2), KEY (s))")
+	mustRun(b, sessions[0],
+		fmt.Sprintf("INSERT INTO t SELECT i, i %% 100, 'name ' || i, i / 7.0 FROM generate_series(1, %d) i; ANALYZE t",
+			rows))
 	for _, c := range [][2]string{
 		{"point", "SELECT k, s FROM t WHERE id = $1"},
 		{"range", "SELECT sum(price), max(k + 1) FROM t WHERE id BETWEEN $1 AND $1 + 100"},
@@ -34,11 +37,14 @@ func BenchmarkDialects(b *testing.B) {
 					// Each has a row of its own, and is first every other time.
 					for turn := range 2 {
 						which, began := (n+turn)%2, time.Now()
-						runTimed(b, sessions[which], c[1], strconv.Itoa(1+(2*n+turn)*7919%rows), protocol == "prepared", n == 0)
+						runTimed(b, sessions[which], c[1], strconv.Itoa(1+(2*n+turn)*7919%rows),
+							protocol == "prepared", n == 0)
 						times[which] = append(times[which], time.Since(began))
 					}
 				}
-				median := func(all []time.Duration) float64 { return float64(slices.Sorted(slices.Values(all))[len(all)/2]) }
+				median := func(all []time.Duration) float64 {
+					return float64(slices.Sorted(slices.Values(all))[len(all)/2])
+				}
 				b.ReportMetric(median(times[0]), "ns/op")
 				b.ReportMetric(median(times[1])/median(times[0]), "mysql/postgres")
 			})

@@ -34,15 +34,18 @@ func Open(t testing.TB) *Store {
 	t.Helper()
 	clock := hlc.NewClock(hlc.SystemClock, 50*time.Millisecond)
 	logger := slog.New(slog.DiscardHandler)
-	directory := cluster.NewDirectory("test", cluster.Node{ID: 1, Incarnation: 1, Stores: []cluster.Store{{ID: 1}}}, time.Now)
+	directory := cluster.NewDirectory("test",
+		cluster.Node{ID: 1, Incarnation: 1, Stores: []cluster.Store{{ID: 1}}}, time.Now)
 	engines, err := engine.Open(engine.Options{FS: vfs.NewMem(), Dir: "store", Logger: logger})
 	if err != nil {
 		t.Fatal(err)
 	}
 	router := kv.NewRouter(kv.RouterConfig{Node: 1, Remote: func(kvpb.NodeID) (kv.Sender, bool) { return nil, false },
 		FirstRange: directory.FirstRange, Clock: clock, Logger: logger})
-	s, err := server.Open(server.Config{Node: 1, Store: 1, Engines: engines, Clock: clock, Transport: noTransport{}, Logger: logger,
-		Router: router, Directory: directory, Failed: func(err error) { t.Errorf("the store failed: %v", err) }})
+	s, err := server.Open(server.Config{
+		Node: 1, Store: 1, Engines: engines, Clock: clock, Transport: noTransport{}, Logger: logger, Router: router,
+		Directory: directory, Failed: func(err error) { t.Errorf("the store failed: %v", err) },
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,7 +31,8 @@ func Execute(ctx context.Context, conn *pgconn.PgConn, sql string) (Outcome, err
 		reader := results.ResultReader()
 		o = Outcome{}
 		for _, f := range reader.FieldDescriptions() {
-			o.Columns = append(o.Columns, fmt.Sprintf("%s:%d:%d", f.Name, min(f.DataTypeOID, firstUserOID), f.TypeModifier))
+			o.Columns = append(o.Columns,
+				fmt.Sprintf("%s:%d:%d", f.Name, min(f.DataTypeOID, firstUserOID), f.TypeModifier))
 		}
 		for reader.NextRow() {
 			row := make([]string, len(reader.Values()))
@@ -47,7 +48,9 @@ func Execute(ctx context.Context, conn *pgconn.PgConn, sql string) (Outcome, err
 	}
 	err := results.Close()
 	if pgErr, ok := errors.AsType[*pgconn.PgError](err); ok {
-		return Outcome{SQLState: pgErr.Code, Message: pgErr.Message, Detail: pgErr.Detail, Constraint: pgErr.ConstraintName}, nil
+		return Outcome{
+			SQLState: pgErr.Code, Message: pgErr.Message, Detail: pgErr.Detail, Constraint: pgErr.ConstraintName,
+		}, nil
 	}
 	return o, err
 }
@@ -60,7 +63,8 @@ func Difference(a, b Outcome, ordered bool) string {
 	}
 	if a.SQLState != "" {
 		if a.Message != b.Message || a.Detail != b.Detail || a.Constraint != b.Constraint {
-			return fmt.Sprintf("error %q, detail %q, constraint %q against %q, %q, %q", a.Message, a.Detail, a.Constraint, b.Message, b.Detail, b.Constraint)
+			return fmt.Sprintf("error %q, detail %q, constraint %q against %q, %q, %q", a.Message, a.Detail,
+				a.Constraint, b.Message, b.Detail, b.Constraint)
 		}
 		return ""
 	}

@@ -27,7 +27,9 @@ const (
 	chaptersFile      = "testdata/compatibility/chapters.tsv"
 )
 
-var documentation = flag.String("documentation", "", "directory with the HTML of PostgreSQL 15's manual: rewrites chapters.tsv, which says what chapter 9 describes where")
+var documentation = flag.String("documentation", "",
+	"directory with the HTML of PostgreSQL 15's manual: rewrites chapters.tsv, which says what chapter 9 "+
+		"describes where")
 
 // TestCompatibility compares docs/compatibility.md with what both servers say now:
 // the statements of testdata/compatibility are run on both, and their catalogs
@@ -75,7 +77,8 @@ is refused, most of it with ` + "`0A000`" + ` and its name. [status.md](status.m
 		return
 	}
 	if before, err := os.ReadFile(compatibilityPage); err != nil || string(before) != now {
-		t.Errorf("%s is out of date, run this test with -rewrite: %v\n%s", compatibilityPage, err, diff(t, string(before), now))
+		t.Errorf("%s is out of date, run this test with -rewrite: %v\n%s", compatibilityPage, err,
+			diff(t, string(before), now))
 	}
 }
 
@@ -154,7 +157,9 @@ func compareStatements(t *testing.T, ctx context.Context, servers [2]*pgconn.PgC
 			run(server, "ROLLBACK")
 		}
 		// An object that PostgreSQL has from the start may be missing by its own name.
-		refused := refusals[1] != nil && (refusals[1].Code == "0A000" || refusals[0] == nil && (refusals[1].Code == "42883" || refusals[1].Code == "42704"))
+		refused := refusals[1] != nil &&
+			(refusals[1].Code == "0A000" || refusals[0] == nil &&
+				(refusals[1].Code == "42883" || refusals[1].Code == "42704"))
 		if !refused && (refusals[0] != nil || refusals[1] != nil) || len(chapters) == 0 && refused {
 			t.Errorf("%s\nPostgreSQL says %v, Cairn %v", statement, refusals[0], refusals[1])
 			continue
@@ -162,7 +167,8 @@ func compareStatements(t *testing.T, ctx context.Context, servers [2]*pgconn.PgC
 		if len(chapters) > 0 {
 			name := ""
 			if refused {
-				name = strings.TrimSuffix(refusals[1].Message, " is not supported by Cairn yet") + ": `" + statement + "`"
+				name = strings.TrimSuffix(refusals[1].Message, " is not supported by Cairn yet") + ": `" + statement +
+					"`"
 			}
 			chapters[len(chapters)-1].count(!refused, name)
 		}
@@ -185,8 +191,14 @@ ORDER BY proname, 3::text`
 // catalogQueries select what else the catalogs list, by OID.
 var catalogQueries = []struct{ title, sql string }{
 	{"operators", `SELECT oid, oid::regoperator FROM pg_operator WHERE oid < 16384 ORDER BY oprname, 2::text`},
-	{"types", `SELECT oid, format_type(oid, NULL) FROM pg_type WHERE oid < 16384 AND typrelid = 0 AND typcategory <> 'A' AND typnamespace = 'pg_catalog'::regnamespace ORDER BY 2`},
-	{"casts", `SELECT castsource || ' ' || casttarget, castsource::regtype || ' → ' || casttarget::regtype FROM pg_cast ORDER BY 2`},
+	{
+		"types",
+		`SELECT oid, format_type(oid, NULL) FROM pg_type WHERE oid < 16384 AND typrelid = 0 AND typcategory <> 'A' AND typnamespace = 'pg_catalog'::regnamespace ORDER BY 2`,
+	},
+	{
+		"casts",
+		`SELECT castsource || ' ' || casttarget, castsource::regtype || ' → ' || casttarget::regtype FROM pg_cast ORDER BY 2`,
+	},
 }
 
 func compareCatalogs(t *testing.T, ctx context.Context, servers [2]*pgconn.PgConn) []*ledgerChapter {
@@ -229,7 +241,9 @@ func compareCatalogs(t *testing.T, ctx context.Context, servers [2]*pgconn.PgCon
 			all = append(all, c)
 		}
 	}
-	slices.SortFunc(all, func(a, b *ledgerChapter) int { return cmp.Compare(chapterNumber(a.title), chapterNumber(b.title)) })
+	slices.SortFunc(all, func(a, b *ledgerChapter) int {
+		return cmp.Compare(chapterNumber(a.title), chapterNumber(b.title))
+	})
 	all = append(all, others)
 	for _, q := range catalogQueries {
 		first, _, _ := strings.Cut(strings.TrimPrefix(q.sql, "SELECT "), ", ")
@@ -248,8 +262,9 @@ func compareCatalogs(t *testing.T, ctx context.Context, servers [2]*pgconn.PgCon
 // is in those of strings, bytes and text search.
 func chapterOf(chapters []string, arguments string) string {
 	for _, kind := range []struct{ pattern, chapter string }{
-		{"tsvector|tsquery|regconfig", "9.13"}, {"point|box|lseg|path$|polygon|circle|line", "9.11"}, {"inet|cidr|macaddr", "9.12"}, {"range", "9.20"},
-		{"bytea", "9.5"}, {"^bit", "9.6"}, {"json", "9.16"}, {"anyarray|anycompatiblearray", "9.19"}, {"timestamp|date|time|interval", "9.9"},
+		{"tsvector|tsquery|regconfig", "9.13"}, {"point|box|lseg|path$|polygon|circle|line", "9.11"},
+		{"inet|cidr|macaddr", "9.12"}, {"range", "9.20"}, {"bytea", "9.5"}, {"^bit", "9.6"}, {"json", "9.16"},
+		{"anyarray|anycompatiblearray", "9.19"}, {"timestamp|date|time|interval", "9.9"},
 	} {
 		if slices.Contains(chapters, kind.chapter) && regexp.MustCompile(kind.pattern).MatchString(arguments) {
 			return kind.chapter
@@ -312,7 +327,9 @@ func writeChapters(t *testing.T, directory string) {
 		if title == nil {
 			t.Fatalf("%s has no title", page)
 		}
-		c := &chapter{number: title[1], title: html.UnescapeString(title[2]), text: string(text), names: map[string]bool{}}
+		c := &chapter{
+			number: title[1], title: html.UnescapeString(title[2]), text: string(text), names: map[string]bool{},
+		}
 		for _, signature := range pageSignature.FindAllString(c.text, -1) {
 			for _, name := range pageFunction.FindAllStringSubmatch(signature, -1) {
 				c.names[name[1]], listed[name[1]] = true, true
@@ -320,7 +337,9 @@ func writeChapters(t *testing.T, directory string) {
 		}
 		chapters = append(chapters, c)
 	}
-	slices.SortFunc(chapters, func(a, b *chapter) int { return cmp.Compare(chapterNumber(a.number), chapterNumber(b.number)) })
+	slices.SortFunc(chapters, func(a, b *chapter) int {
+		return cmp.Compare(chapterNumber(a.number), chapterNumber(b.number))
+	})
 	var out strings.Builder
 	for _, c := range chapters {
 		for _, name := range pageFunction.FindAllStringSubmatch(c.text, -1) {

@@ -42,7 +42,8 @@ func TestCreateBehindDrop(t *testing.T) {
 			done <- err
 		}()
 		for started := false; !started && len(done) == 0; {
-			const active = "SELECT count(*) > 0 FROM pg_stat_activity WHERE state = 'active' AND query LIKE 'CREATE VIEW v%'"
+			const active = "SELECT count(*) > 0 FROM pg_stat_activity WHERE state = 'active' AND query LIKE " +
+				"'CREATE VIEW v%'"
 			if err := watcher.QueryRow(t.Context(), active).Scan(&started); err != nil {
 				t.Fatal(err)
 			}

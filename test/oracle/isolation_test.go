@@ -96,7 +96,10 @@ func parseInterleaving(t *testing.T, path string) *interleaving {
 			continue
 		}
 		if name, ok := strings.CutPrefix(line, "test "); ok {
-			test = &interleavedTest{name: name, levels: []string{"read committed", "repeatable read", "serializable"}, why: map[string]string{}}
+			test = &interleavedTest{
+				name: name, levels: []string{"read committed", "repeatable read", "serializable"},
+				why: map[string]string{},
+			}
 			s.tests = append(s.tests, test)
 			continue
 		}
@@ -142,7 +145,8 @@ func (s *interleaving) run(t *testing.T, servers [2]string) string {
 				why = test.why["all"]
 			}
 			if why == "" {
-				t.Errorf("%s, %s: Cairn differs, and the script does not say why:\n%s", test.name, level, diff(t, printed[0], printed[1]))
+				t.Errorf("%s, %s: Cairn differs, and the script does not say why:\n%s", test.name, level,
+					diff(t, printed[0], printed[1]))
 			}
 			fmt.Fprintf(&out, "-- PostgreSQL\n%s-- Cairn: %s\n%s", printed[0], why, printed[1])
 		}
@@ -203,7 +207,8 @@ func (x *interleavedTest) run(t *testing.T, server string, setup []string, level
 		}
 		s := sessions[i]
 		if s.done != nil {
-			t.Fatalf("%s, %s: session %s is to run %q while it waits; so far:\n%s", x.name, level, s.name, step.statement, out.String())
+			t.Fatalf("%s, %s: session %s is to run %q while it waits; so far:\n%s", x.name, level, s.name,
+				step.statement, out.String())
 		}
 		statement := step.statement
 		if rest, ok := strings.CutPrefix(statement, "BEGIN"); ok && !strings.Contains(rest, "ISOLATION") {

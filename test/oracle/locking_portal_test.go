@@ -29,7 +29,10 @@ func TestLockingPortal(t *testing.T) {
 				}
 				return c
 			}
-			connect("CREATE TABLE job (id int PRIMARY KEY, priority int); INSERT INTO job VALUES (1, 1), (2, 2), (3, 3), (4, 4)")
+			connect(
+				"CREATE TABLE job (id int PRIMARY KEY, priority int); INSERT INTO job VALUES (1, 1), (2, 2), " +
+					"(3, 3), (4, 4)",
+			)
 			reader := connect("BEGIN ISOLATION LEVEL READ COMMITTED").Frontend()
 			var rows []string
 			exchange := func(messages ...pgproto3.FrontendMessage) {

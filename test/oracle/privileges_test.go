@@ -15,7 +15,8 @@ import (
 	"github.com/cairndb/cairn/test/oracle"
 )
 
-var wholeMatrix = flag.Bool("whole-matrix", false, "give each privilege of TestPrivilegeMatrix to the user in every way")
+var wholeMatrix = flag.Bool("whole-matrix", false,
+	"give each privilege of TestPrivilegeMatrix to the user in every way")
 
 // grantRoute is a way in which a privilege can reach m_user, or fail to.
 type grantRoute struct{ name, grantee, setup string }

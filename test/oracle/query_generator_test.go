@@ -51,7 +51,8 @@ func (g *generator) tables() []string {
 		var definitions []string
 		rows := make([]string, 1+g.IntN(20))
 		for _, c := range columns {
-			definition, values := c+" "+g.pick("int", "int", "bigint", "smallint", "numeric", "numeric(6, 2)"), []string{"NULL::int", "0", "1", "2", "3", "4", "5", "1.5"}
+			definition, values := c+" "+g.pick("int", "int", "bigint", "smallint", "numeric",
+				"numeric(6, 2)"), []string{"NULL::int", "0", "1", "2", "3", "4", "5", "1.5"}
 			if g.IntN(5) == 0 || kind == "PRIMARY KEY" && strings.Contains(key, c) {
 				definition, values = definition+" NOT NULL", values[1:]
 			}
@@ -65,9 +66,12 @@ func (g *generator) tables() []string {
 		}
 		out = append(out, fmt.Sprintf("CREATE TABLE %s (%s)", name, strings.Join(definitions, ", ")))
 		for range g.IntN(4) {
-			out = append(out, "CREATE INDEX ON "+name+g.pick(some("", " DESC"), some(""), "((a + 1))")+g.pick("", "", " INCLUDE "+some(""), " WHERE b > 1", " WHERE a IS NOT NULL"))
+			out = append(out,
+				"CREATE INDEX ON "+name+g.pick(some("", " DESC"), some(""), "((a + 1))")+g.pick("", "",
+					" INCLUDE "+some(""), " WHERE b > 1", " WHERE a IS NOT NULL"))
 		}
-		out = append(out, fmt.Sprintf("INSERT INTO %s VALUES (%s) ON CONFLICT DO NOTHING", name, strings.Join(rows, "), (")))
+		out = append(out,
+			fmt.Sprintf("INSERT INTO %s VALUES (%s) ON CONFLICT DO NOTHING", name, strings.Join(rows, "), (")))
 	}
 	return out
 }
@@ -106,14 +110,16 @@ func (g *generator) expression(in []column, depth int) string {
 	case k < 82:
 		return fmt.Sprintf("coalesce(%s, %s)", g.column(in), g.expression(in, depth-1))
 	case k < 90:
-		return fmt.Sprintf("CASE WHEN %s THEN %s ELSE %s END", g.condition(in, depth-1), g.expression(in, depth-1), g.expression(in, depth-1))
+		return fmt.Sprintf("CASE WHEN %s THEN %s ELSE %s END", g.condition(in, depth-1), g.expression(in, depth-1),
+			g.expression(in, depth-1))
 	}
 	from, own := g.table()
 	if k < 92 {
 		alias := g.alias()
 		return fmt.Sprintf("(SELECT %s.b FROM s %s WHERE %s.a = %s)", alias, alias, alias, g.column(in))
 	}
-	return fmt.Sprintf("(SELECT %s(%s) FROM %s WHERE %s)", g.pick("max", "min", "count", "sum"), g.column(own), from, g.correlated(own, in, depth-1))
+	return fmt.Sprintf("(SELECT %s(%s) FROM %s WHERE %s)", g.pick("max", "min", "count", "sum"), g.column(own), from,
+		g.correlated(own, in, depth-1))
 }
 
 // correlated returns a condition of a subquery, often one that compares its columns
@@ -137,11 +143,13 @@ func (g *generator) condition(in []column, depth int) string {
 	}
 	switch {
 	case k < 35:
-		return fmt.Sprintf("%s %s %s", g.expression(in, depth-1), g.pick("=", "<", ">", "<>", "<=", ">="), g.expression(in, depth-1))
+		return fmt.Sprintf("%s %s %s", g.expression(in, depth-1), g.pick("=", "<", ">", "<>", "<=", ">="),
+			g.expression(in, depth-1))
 	case k < 42:
 		return fmt.Sprintf("%s IS %sNULL", g.column(in), g.pick("", "NOT "))
 	case k < 50:
-		return fmt.Sprintf("%s %sIN (%s, %s, 7)", g.column(in), g.pick("", "NOT "), g.pick("0", "1", "NULL"), g.pick("2", "3"))
+		return fmt.Sprintf("%s %sIN (%s, %s, 7)", g.column(in), g.pick("", "NOT "), g.pick("0", "1", "NULL"),
+			g.pick("2", "3"))
 	case k < 60:
 		return fmt.Sprintf("(%s %s %s)", g.condition(in, depth-1), g.pick("AND", "OR"), g.condition(in, depth-1))
 	case k < 64:
@@ -159,9 +167,11 @@ func (g *generator) condition(in []column, depth int) string {
 	case k < 83:
 		return fmt.Sprintf("%sEXISTS (SELECT 1 FROM %s WHERE %s)", g.pick("", "NOT "), from, inner)
 	case k < 93:
-		return fmt.Sprintf("%s %sIN (SELECT %s FROM %s WHERE %s)", g.column(in), g.pick("", "NOT "), g.column(own), from, inner)
+		return fmt.Sprintf("%s %sIN (SELECT %s FROM %s WHERE %s)", g.column(in), g.pick("", "NOT "),
+			g.column(own), from, inner)
 	}
-	return fmt.Sprintf("%s %s %s (SELECT %s FROM %s WHERE %s)", g.column(in), g.pick("=", "<", ">"), g.pick("ANY", "ALL"), g.column(own), from, inner)
+	return fmt.Sprintf("%s %s %s (SELECT %s FROM %s WHERE %s)", g.column(in), g.pick("=", "<", ">"),
+		g.pick("ANY", "ALL"), g.column(own), from, inner)
 }
 
 func (g *generator) from(depth int) (string, []column) {
@@ -171,17 +181,20 @@ func (g *generator) from(depth int) (string, []column) {
 			return from, own
 		}
 		alias, key := g.alias(), g.column(own)
-		return fmt.Sprintf("(SELECT %s AS a, count(*) AS b, sum(%s) AS c FROM %s GROUP BY %s) %s", key, g.column(own), from, key, alias), columnsOf(alias, []string{"a", "b", "c"})
+		return fmt.Sprintf("(SELECT %s AS a, count(*) AS b, sum(%s) AS c FROM %s GROUP BY %s) %s", key, g.column(own),
+			from, key, alias), columnsOf(alias, []string{"a", "b", "c"})
 	}
 	if g.IntN(8) == 0 {
 		from, in := g.from(depth - 1)
 		alias := g.alias()
-		return fmt.Sprintf("(SELECT %s AS a, %s AS b, %s AS c FROM %s WHERE %s) %s", g.column(in), g.expression(in, 1), g.expression(in, 1), from, g.condition(in, 1), alias), columnsOf(alias, []string{"a", "b", "c"})
+		return fmt.Sprintf("(SELECT %s AS a, %s AS b, %s AS c FROM %s WHERE %s) %s", g.column(in), g.expression(in, 1),
+			g.expression(in, 1), from, g.condition(in, 1), alias), columnsOf(alias, []string{"a", "b", "c"})
 	}
 	left, l := g.from(depth - 1)
 	if g.IntN(8) == 0 {
 		right, r := g.lateral(l)
-		return fmt.Sprintf("(%s %s JOIN LATERAL %s ON true)", left, g.pick("INNER", "LEFT"), right), append(append([]column(nil), l...), r...)
+		return fmt.Sprintf("(%s %s JOIN LATERAL %s ON true)", left, g.pick("INNER", "LEFT"), right),
+			append(append([]column(nil), l...), r...)
 	}
 	right, r := g.from(depth - 1)
 	all := append(append([]column(nil), l...), r...)
@@ -206,14 +219,18 @@ func (g *generator) lateral(in []column) (string, []column) {
 	columns := columnsOf(alias, []string{"a", "b"})
 	switch g.IntN(4) {
 	case 0:
-		return fmt.Sprintf("(SELECT count(*) AS a, max(%s) AS b FROM %s WHERE %s) %s", g.column(own), from, where, alias), columns
+		return fmt.Sprintf("(SELECT count(*) AS a, max(%s) AS b FROM %s WHERE %s) %s", g.column(own), from, where,
+			alias), columns
 	case 1:
 		key := g.column(own)
-		return fmt.Sprintf("(SELECT %s AS a, count(*) AS b FROM %s WHERE %s GROUP BY %s) %s", key, from, where, key, alias), columns
+		return fmt.Sprintf("(SELECT %s AS a, count(*) AS b FROM %s WHERE %s GROUP BY %s) %s", key, from, where, key,
+			alias), columns
 	case 2:
-		return fmt.Sprintf("(SELECT DISTINCT %s AS a, %s AS b FROM %s WHERE %s) %s", g.column(own), g.column(own), from, where, alias), columns
+		return fmt.Sprintf("(SELECT DISTINCT %s AS a, %s AS b FROM %s WHERE %s) %s", g.column(own), g.column(own), from,
+			where, alias), columns
 	}
-	return fmt.Sprintf("(SELECT %s AS a, %s AS b FROM %s WHERE %s) %s", g.column(own), g.column(own), from, where, alias), columns
+	return fmt.Sprintf("(SELECT %s AS a, %s AS b FROM %s WHERE %s) %s", g.column(own), g.column(own), from, where,
+		alias), columns
 }
 
 // list returns a list of tables in FROM, and conditions that connect them.
@@ -242,7 +259,8 @@ func (g *generator) query() string {
 	switch k := g.IntN(100); {
 	case k < 30:
 		keys := []string{g.column(in), g.column(in)}[:g.IntN(3)]
-		selected := append(append([]string(nil), keys...), fmt.Sprintf("%s(%s)", g.pick("count", "sum", "min", "max"), g.expression(in, 1)),
+		selected := append(append([]string(nil), keys...),
+			fmt.Sprintf("%s(%s)", g.pick("count", "sum", "min", "max"), g.expression(in, 1)),
 			fmt.Sprintf("count(DISTINCT %s) FILTER (WHERE %s)", g.column(in), g.condition(in, 1)))
 		groups := ""
 		if len(keys) > 0 {
@@ -256,13 +274,15 @@ func (g *generator) query() string {
 	case k < 40:
 		return fmt.Sprintf("SELECT DISTINCT %s, %s FROM %s%s", g.column(in), g.column(in), from, where)
 	case k < 50:
-		return fmt.Sprintf("SELECT %s, %s(%s) OVER (PARTITION BY %s ORDER BY %s) FROM %s%s", g.column(in), g.pick("sum", "count", "max"), g.column(in), g.column(in), g.column(in), from, where)
+		return fmt.Sprintf("SELECT %s, %s(%s) OVER (PARTITION BY %s ORDER BY %s) FROM %s%s", g.column(in),
+			g.pick("sum", "count", "max"), g.column(in), g.column(in), g.column(in), from, where)
 	case k < 60:
 		other, own := g.from(1)
 		return fmt.Sprintf("SELECT %s, %s FROM %s%s %s SELECT %s, %s FROM %s", g.column(in), g.column(in), from, where,
 			g.pick("UNION", "UNION ALL", "INTERSECT", "EXCEPT", "EXCEPT ALL"), g.column(own), g.column(own), other)
 	case k < 75:
-		return fmt.Sprintf("SELECT %s, %s FROM %s%s ORDER BY %s LIMIT %d", g.column(in), g.column(in), from, where, g.pick("1, 2", "2 DESC NULLS LAST, 1"), 1+g.IntN(9))
+		return fmt.Sprintf("SELECT %s, %s FROM %s%s ORDER BY %s LIMIT %d", g.column(in), g.column(in), from, where,
+			g.pick("1, 2", "2 DESC NULLS LAST, 1"), 1+g.IntN(9))
 	}
 	return fmt.Sprintf("SELECT %s, %s FROM %s%s", g.expression(in, 2), g.expression(in, 2), from, where)
 }

@@ -47,12 +47,14 @@ func (g *generator) typedTables(key sampleType) (definitions, cairnOnly, rows []
 			definitions = append(definitions, "CREATE INDEX ON "+table+g.pick(
 				" (k)", " (k DESC, id)", " (n, k)", " (k) INCLUDE (p)", " (n)", " ((100 / d)) WHERE d <> 0"))
 		}
-		cairnOnly = append(cairnOnly, fmt.Sprintf("ALTER TABLE %s SPLIT AT VALUES (%d), (%d)", table, count/3+1, count*2/3+2))
+		cairnOnly = append(cairnOnly,
+			fmt.Sprintf("ALTER TABLE %s SPLIT AT VALUES (%d), (%d)", table, count/3+1, count*2/3+2))
 		distinct, failing := max(30, count/(1+g.IntN(20))), 1+g.IntN(count+1)
 		rows = append(rows, fmt.Sprintf(`INSERT INTO %s SELECT id, k, %s, nullif(id * 7 %% %d, 3), id - %d,
   CASE WHEN id = %[4]d THEN 'none' ELSE lpad(id::text, 300, '0') END
 FROM (SELECT id, %s AS k, id %% 40 AS i FROM (SELECT id, id * 11 %% %d AS i FROM generate_series(1, %d) id) a) b`,
-			table, g.payload.valueOf(), 5+max(counts[0], counts[1])/(1+g.IntN(4)), failing, key.valueOf(), distinct, count))
+			table, g.payload.valueOf(), 5+max(counts[0], counts[1])/(1+g.IntN(4)), failing, key.valueOf(),
+			distinct, count))
 	}
 	return definitions, cairnOnly, rows
 }
@@ -90,7 +92,8 @@ func (g *generator) restriction(alias string) string {
 		"true", "true", "@.id % 3 > 0", "@.k IS NOT NULL", fmt.Sprint("@.id <= ", g.someRows()),
 		"@.k "+g.pick("=", "<", ">=", "<>", "IS DISTINCT FROM")+" "+g.keyValue(),
 		fmt.Sprintf("@.k BETWEEN %s AND %s", g.keyValue(), g.keyValue()),
-		fmt.Sprintf("@.k %sIN (%s, %s, %s, %s)", g.pick("", "NOT "), g.keyValue(), g.keyValue(), g.keyValue(), g.keyValue()),
+		fmt.Sprintf("@.k %sIN (%s, %s, %s, %s)", g.pick("", "NOT "), g.keyValue(), g.keyValue(), g.keyValue(),
+			g.keyValue()),
 	), "@.", alias+".")
 }
 
@@ -158,7 +161,8 @@ func (g *generator) setQuery() generatedQuery {
 			"SELECT k, p FROM c UNION ALL SELECT k, p FROM rhs UNION ALL SELECT k, NULL FROM r")
 	}
 	return unordered("SELECT count(*), count(k) FROM (SELECT %[1]s FROM lhs %s %s SELECT %[1]s FROM rhs WHERE %[4]s) x",
-		g.pick("k", "k, n", "k, s"), g.pick("UNION", "INTERSECT", "EXCEPT"), g.pick("ALL", "DISTINCT"), g.restriction("rhs"))
+		g.pick("k", "k, n", "k, s"), g.pick("UNION", "INTERSECT", "EXCEPT"), g.pick("ALL", "DISTINCT"),
+		g.restriction("rhs"))
 }
 
 func (g *generator) windowQuery() generatedQuery {
@@ -184,8 +188,11 @@ func (g *generator) containerQuery() generatedQuery {
 		return unordered("SELECT id, ROW(k, p)::text, coalesce(nullif(k, %s), %s)::text, greatest(k, %s) = k FROM %s",
 			g.keyValue(), g.keyValue(), g.keyValue(), table)
 	case 2:
-		return unordered("SELECT id, %s_populate_recordset(NULL::pair, %[1]s_build_array(%[1]s_build_object('n', n, 's', k::text))) "+
-			"FROM %s", g.pick("json", "jsonb"), table)
+		return unordered(
+			"SELECT id, %s_populate_recordset(NULL::pair, %[1]s_build_array(%[1]s_build_object('n', n, "+
+				"'s', k::text))) "+"FROM %s",
+			g.pick("json", "jsonb"), table,
+		)
 	}
 	return unordered("SELECT id, generate_series(1, n %% 3), k, p FROM %s", table)
 }
@@ -205,10 +212,12 @@ func (g *generator) guardedQuery() generatedQuery {
 		"SELECT sum(@failing) FILTER (WHERE @guard), count(*) FROM @table",
 		"SELECT min(id), count(DISTINCT @failing) FILTER (WHERE @guard) FROM @table GROUP BY k",
 		"SELECT id, max(@failing) FILTER (WHERE @guard) OVER (PARTITION BY k) FROM @table",
-		"SELECT id, CASE WHEN @guard THEN @failing END, coalesce(CASE WHEN NOT @guard THEN 0 END, @failing) FROM @table",
+		"SELECT id, CASE WHEN @guard THEN @failing END, coalesce(CASE WHEN NOT @guard THEN 0 END, "+
+			"@failing) FROM @table",
 		"SELECT id, @guard AND @failing > 3, NOT @guard OR @failing > 3 FROM @table",
 		"SELECT count(*) FROM @table WHERE @guard AND @failing > 3",
-		"SELECT id, CASE WHEN @guard THEN (SELECT count(*) FROM generate_series(1, 3) g WHERE g < @failing) END FROM @table",
+		"SELECT id, CASE WHEN @guard THEN (SELECT count(*) FROM generate_series(1, 3) g WHERE g < @failing) "+
+			"END FROM @table",
 		"SELECT id, @failing FROM @sorted LIMIT @limit",
 		"SELECT id FROM @sorted WHERE @failing IS NOT NULL LIMIT @limit",
 		"SELECT id, y.* FROM @sorted, LATERAL (SELECT @failing OFFSET 0) y LIMIT @limit",
@@ -237,7 +246,8 @@ func (g *generator) countedQuery() generatedQuery {
 	case 2:
 		return ordered("SELECT sum(%s) FILTER (WHERE n > 2) %s", call, from)
 	case 3:
-		return ordered("WITH c AS (SELECT id, %s AS v %s) SELECT *, currval('calls') FROM c WHERE v > 1%s", call, from, limit)
+		return ordered("WITH c AS (SELECT id, %s AS v %s) SELECT *, currval('calls') FROM c WHERE v > 1%s", call,
+			from, limit)
 	case 4:
 		return ordered("DECLARE c CURSOR FOR SELECT id, %s %s; FETCH %d FROM c", call, from, 1+g.IntN(70))
 	}
@@ -264,7 +274,8 @@ var arithmetic = []string{
 	"{interval} + {interval}", "{interval} - {interval}", "{interval} * {real}", "{interval} / {integer}",
 	"justify_days({interval})", "justify_hours({interval})", "justify_interval({interval})",
 	"date_part('epoch', {timestamptz})", "date_part('epoch', {date})", "extract(week FROM {date})",
-	"date_trunc('week', {timestamp})", "{timestamp} AT TIME ZONE 'Asia/Tokyo'", "{pg_lsn} - {pg_lsn}", "{inet} + {bigint}",
+	"date_trunc('week', {timestamp})", "{timestamp} AT TIME ZONE 'Asia/Tokyo'", "{pg_lsn} - {pg_lsn}",
+	"{inet} + {bigint}",
 }
 
 func (g *generator) arithmeticQuery() generatedQuery { return g.onEdges(g.pick(arithmetic...)) }

@@ -166,7 +166,11 @@ func TestTypesAgree(t *testing.T) {
 		same("", fmt.Sprintf("CREATE TABLE %[1]s (i int PRIMARY KEY, k %[2]s, UNIQUE (k, i)); "+
 			"INSERT INTO %[1]s SELECT i, %[3]s FROM generate_series(0, 24) i", table, sample.name, sample.valueOf()))
 		for _, c := range []struct{ without, sql string }{
-			{"", "SELECT a.i, array_agg(ARRAY[a.k = b.k, a.k < b.k, a.k >= b.k] ORDER BY b.i) FROM %[1]s a, %[1]s b GROUP BY 1 ORDER BY 1"},
+			{
+				"",
+				"SELECT a.i, array_agg(ARRAY[a.k = b.k, a.k < b.k, a.k >= b.k] ORDER BY b.i) FROM %[1]s a, %[1]s b " +
+					"GROUP BY 1 ORDER BY 1",
+			},
 			{"mergejoin nestloop", pairs},
 			{"hashjoin nestloop", pairs},
 			{"hashjoin mergejoin seqscan", pairs},
@@ -181,8 +185,10 @@ func TestTypesAgree(t *testing.T) {
 		names = append(names, "'"+name+"'::regtype")
 	}
 	// The reg* types are represented as oid.
-	missing := run("SELECT typname FROM pg_type t JOIN pg_opclass c ON opcintype = t.oid JOIN pg_am m ON m.oid = opcmethod " +
-		"WHERE amname = 'btree' AND typtype <> 'p' AND t.oid NOT IN (" + strings.Join(names, ", ") + ")")[0]
+	missing := run(
+		"SELECT typname FROM pg_type t JOIN pg_opclass c ON opcintype = t.oid JOIN pg_am m ON m.oid = opcmethod " +
+			"WHERE amname = 'btree' AND typtype <> 'p' AND t.oid NOT IN (" + strings.Join(names, ", ") + ")",
+	)[0]
 	if len(missing.Rows) > 0 || missing.SQLState != "" {
 		t.Errorf("types without samples: %v %s", slices.Concat(missing.Rows...), missing.Message)
 	}

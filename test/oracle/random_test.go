@@ -17,7 +17,8 @@ import (
 
 var (
 	randomSeed  = flag.Uint64("seed", 1, "of the random tests")
-	queriesTime = flag.Duration("queries-for", 0, "for how long TestRandomQueries runs; by default it runs a few rounds")
+	queriesTime = flag.Duration("queries-for", 0,
+		"for how long TestRandomQueries runs; by default it runs a few rounds")
 )
 
 // queryEnvironments are the kinds of Cairn cluster on which TestRandomQueries runs, each for an equal share of time.

@@ -126,7 +126,9 @@ func TestTypeChangeBesideNewUse(t *testing.T) {
 
 	// The table is not a dependent yet, and the online build waits for a writer after its first step.
 	expect(open, "CREATE TYPE f AS ENUM ('a'); CREATE TYPE c AS (x f)", "")
-	for enum, predicate := range map[string]string{"e": usesType, "f": "CASE WHEN v > 0 THEN '(a)'::c END IS NOT NULL"} {
+	for enum, predicate := range map[string]string{
+		"e": usesType, "f": "CASE WHEN v > 0 THEN '(a)'::c END IS NOT NULL",
+	} {
 		rename := "ALTER TYPE " + enum + " RENAME VALUE 'a' TO 'b'"
 		expect(open, "CREATE TABLE u (v int)", "")
 		expect(open, "BEGIN; INSERT INTO u VALUES (1)", "")

@@ -30,7 +30,8 @@ func TestSmith(t *testing.T) {
 	if out := psql(t, node.URL(), "testdata/smith/schema.sql"); strings.Contains(out, "ERROR") {
 		t.Fatal(out)
 	}
-	smith := exec.CommandContext(t.Context(), "sqlsmith", "--dry-run", fmt.Sprint("--seed=", *randomSeed), "--target="+node.URL())
+	smith := exec.CommandContext(t.Context(), "sqlsmith", "--dry-run", fmt.Sprint("--seed=", *randomSeed),
+		"--target="+node.URL())
 	smith.Stderr = os.Stderr
 	pipe, err := smith.StdoutPipe()
 	if err == nil {

@@ -16,8 +16,9 @@ import (
 
 var (
 	statementFiles = flag.String("files", "testdata/statements/*.sql", "of TestStatements")
-	postgresURL    = flag.String("postgres", "", "URL of a server for TestStatements to make databases on, instead of a new one")
-	cairnURL       = flag.String("cairn", "", "the same for Cairn")
+	postgresURL    = flag.String("postgres", "",
+		"URL of a server for TestStatements to make databases on, instead of a new one")
+	cairnURL = flag.String("cairn", "", "the same for Cairn")
 )
 
 // TestStatements runs files with one statement a line on both servers. Rows in any order, the names and

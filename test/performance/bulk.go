@@ -32,7 +32,9 @@ func copyRows(more string) func(context.Context, *server, int, time.Duration) (s
 			return sample{}, err
 		}
 		defer conn.Close(ctx)
-		if _, err := conn.Exec(ctx, "CREATE TABLE copied (aid INT NOT NULL, bid INT, abalance INT, filler CHAR(84)"+more+")"); err != nil {
+		if _, err := conn.Exec(
+			ctx, "CREATE TABLE copied (aid INT NOT NULL, bid INT, abalance INT, filler CHAR(84)"+more+")",
+		); err != nil {
 			return sample{}, err
 		}
 		began := time.Now()

@@ -45,8 +45,12 @@ func expressions(limit time.Duration) family {
 
 func expressionsIntroduction() string {
 	var b strings.Builder
-	b.WriteString("# Expressions\n\nWhat is done for each row, on one node of Cairn beside PostgreSQL 15, measured as [TPC-H](tpch.md) is: medians in milliseconds, and Cairn's time : PostgreSQL's.\n" +
-		"None shall be above 2. `make bench-expressions` measures them anew and writes this page.\n\n![Time as a multiple of PostgreSQL's](expressions.svg)\n\n```text\n")
+	b.WriteString(
+		"# Expressions\n\nWhat is done for each row, on one node of Cairn beside PostgreSQL 15, measured as " +
+			"[TPC-H](tpch.md) is: medians in milliseconds, and Cairn's time : " +
+			"PostgreSQL's.\n" + "None shall be above 2. `make bench-expressions` measures them anew and writes " +
+			"this page.\n\n![Time as a multiple of PostgreSQL's](expressions.svg)\n\n```text\n",
+	)
 	b.WriteString(expressionsTable + ";\n" + expressionsRows + ";\n\n")
 	for _, q := range expressionQueries {
 		b.WriteString(q[1] + "; -- " + q[0] + "\n")

@@ -21,20 +21,35 @@ var goals = []goal{
 	{"one node, TPC-B prepared, 8 clients", 0.5, 1, false, "%.2f", lowestRatio(on(1, "TPC-B, prepared", 8))},
 	{"the lowest of the three with the simple protocol", 0.5, 1, false, "%.2f",
 		lowestRatio(on(1, "-S, simple", 8), on(1, "-N, simple", 8), on(1, "TPC-B, simple", 8))},
-	{"three nodes against a primary and two synchronous standbys: the lowest of `-N` and TPC-B, prepared, 8 and 32 clients", 0.4, 1, false, "%.2f",
-		lowestRatio(on(3, "-N, prepared", 8), on(3, "-N, prepared", 32), on(3, "TPC-B, prepared", 8), on(3, "TPC-B, prepared", 32))},
+	{
+		"three nodes against a primary and two synchronous standbys: the lowest of `-N` and TPC-B, prepared, 8 " +
+			"and 32 clients",
+		0.4, 1, false, "%.2f",
+		lowestRatio(on(3, "-N, prepared", 8), on(3, "-N, prepared", 32), on(3, "TPC-B, prepared", 8),
+			on(3, "TPC-B, prepared", 32)),
+	},
 	{"p99 : p50 with 32 clients, one node: the highest of `-S`, `-N` and TPC-B, prepared", 10, 4, true, "%.1f", spread},
 	{"COPY of 1M `pgbench_accounts` rows, one node", 0.5, 1, false, "%.2f", lowestRatio(Key{1, "bulk", "COPY", 1})},
 	{"CREATE INDEX on them", 0.5, 1, false, "%.2f", lowestRatio(Key{1, "bulk", "CREATE INDEX", 1})},
 	{"hot row: 32 clients update one row", 0.3, 1, false, "%.2f", lowestRatio(on(1, "hot row", 32))},
 	{"start to first answered query, one node", 1, 1, true, "%.2f s", value(on(1, "start", 0))},
-	{"memory of a node in an hour of TPC-B with `--cache=256MiB`", 1024, 1024, true, "%.0f MiB", value(Key{1, "an hour", "memory after TPC-B", 0})},
+	{
+		"memory of a node in an hour of TPC-B with `--cache=256MiB`", 1024, 1024, true, "%.0f MiB",
+		value(Key{1, "an hour", "memory after TPC-B", 0}),
+	},
 	{"processor time of three nodes at rest, together", 2, 2, true, "%.1f%% of a core", value(on(3, "at rest", 0))},
-	{"1 to 64 clients, the lowest rate behind the peak : the peak; the lowest of `-S`, `-N` and TPC-B", 0.9, 0.9, false, "%.2f",
-		value(scaled("1 to 64 clients", selectOnly), scaled("1 to 64 clients", simpleUpdate), scaled("1 to 64 clients", tpcb))},
+	{
+		"1 to 64 clients, the lowest rate behind the peak : the peak; the lowest of `-S`, `-N` and TPC-B", 0.9, 0.9,
+		false, "%.2f",
+		value(scaled("1 to 64 clients", selectOnly), scaled("1 to 64 clients", simpleUpdate),
+			scaled("1 to 64 clients", tpcb)),
+	},
 	{"10,000 ranges : one, `-S`", 0.95, 0.95, false, "%.2f", value(scaled("10,000 ranges", selectOnly))},
 	{"… one UPDATE", 0.95, 0.95, false, "%.2f", value(scaled("10,000 ranges", oneUpdate))},
-	{"… `-N`, which then commits on two ranges", 0.95, 0.95, false, "%.2f", value(scaled("10,000 ranges", simpleUpdate))},
+	{
+		"… `-N`, which then commits on two ranges", 0.95, 0.95, false, "%.2f",
+		value(scaled("10,000 ranges", simpleUpdate)),
+	},
 	{"10M rows : 1M, `-S`", 0.8, 0.8, false, "%.2f", value(scaled("10M rows", selectOnly))},
 }
 

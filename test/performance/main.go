@@ -54,14 +54,17 @@ func main() {
 	workloads := flag.String("workloads", "", "regular expression of family/workload; -list shows them")
 	flag.DurationVar(&m.duration, "duration", 3*time.Second, "how long each run of a workload takes, in whole seconds")
 	flag.IntVar(&m.repetitions, "repetitions", 3, "how often each server has its turn")
-	flag.BoolVar(&m.resume, "resume", false, "leave out what the last run has measured, if it was of this version, machine and settings")
+	flag.BoolVar(&m.resume, "resume", false,
+		"leave out what the last run has measured, if it was of this version, machine and settings")
 	flag.StringVar(&m.out, "out", "docs/performance.md", "the page; its chart and results are beside it")
-	quick := flag.Bool("quick", false, "other defaults, for a few minutes: one node, 8 clients, 2 s, once, pgbench only")
+	quick := flag.Bool("quick", false,
+		"other defaults, for a few minutes: one node, 8 clients, 2 s, once, pgbench only")
 	list := flag.Bool("list", false, "show the workloads and leave")
 	scale := flag.Float64("tpch", 0, "measure TPC-H at this scale instead, into docs/tpch.md")
 	queries := flag.String("queries", "all", "with -tpch: numbers from 1 to 22")
 	limit := flag.Duration("limit", time.Minute, "with -tpch: how long a query may take")
-	evaluate := flag.Bool("expressions", false, "measure expressions over a million rows instead, into docs/expressions.md")
+	evaluate := flag.Bool("expressions", false,
+		"measure expressions over a million rows instead, into docs/expressions.md")
 	flag.Parse()
 	if *scale > 0 {
 		numbers, err := workload.TPCHNumbers(*queries)
@@ -84,7 +87,9 @@ func main() {
 		return
 	}
 	if *quick {
-		defaults := map[string]string{"nodes": "1", "clients": "8", "duration": "2s", "repetitions": "1", "workloads": "^(pgbench|bulk)/"}
+		defaults := map[string]string{
+			"nodes": "1", "clients": "8", "duration": "2s", "repetitions": "1", "workloads": "^(pgbench|bulk)/",
+		}
 		flag.Visit(func(f *flag.Flag) { delete(defaults, f.Name) })
 		for name, value := range defaults {
 			if err := flag.Set(name, value); err != nil {
@@ -143,7 +148,8 @@ func (m *measurement) run(ctx context.Context) error {
 		return err
 	}
 	number := results.begin(run, m.resume)
-	fmt.Fprintf(m.log, "%s beside PostgreSQL %s on %s; a durable write takes %d µs\n", run.Cairn, run.Postgres, run.Machine, run.Sync)
+	fmt.Fprintf(m.log, "%s beside PostgreSQL %s on %s; a durable write takes %d µs\n", run.Cairn, run.Postgres,
+		run.Machine, run.Sync)
 	var order []Key
 	for _, f := range m.families {
 		for _, j := range f.workloads {
@@ -155,7 +161,8 @@ func (m *measurement) run(ctx context.Context) error {
 		for _, f := range m.families {
 			var todo []todo
 			for _, t := range m.selected(f, nodes) {
-				if old := results.find(t.key); !m.resume || old == nil || old.Run != number || old.Cairn.Error+old.Postgres.Error != "" {
+				if old := results.find(t.key); !m.resume || old == nil || old.Run != number ||
+					old.Cairn.Error+old.Postgres.Error != "" {
 					todo = append(todo, t)
 				}
 			}
@@ -214,7 +221,8 @@ func (m *measurement) describe() (run Run, err error) {
 // write writes results, page and chart.
 func (m *measurement) write(r *Results, file string) error {
 	chartFile := strings.TrimSuffix(m.out, filepath.Ext(m.out)) + ".svg"
-	return errors.Join(r.write(file), os.WriteFile(m.out, []byte(m.page(r)), 0o644), os.WriteFile(chartFile, []byte(m.chart(r)), 0o644))
+	return errors.Join(r.write(file), os.WriteFile(m.out, []byte(m.page(r)), 0o644),
+		os.WriteFile(chartFile, []byte(m.chart(r)), 0o644))
 }
 
 // todo is a row that is to be measured.
@@ -297,7 +305,9 @@ func (m *measurement) measure(ctx context.Context, f family, nodes int, rows []t
 		if ctx.Err() != nil {
 			return nil
 		}
-		row := Row{Key: t.key, Unit: t.job.unit, Cairn: medians(samples[0], errs[0]), Postgres: medians(samples[1], errs[1])}
+		row := Row{
+			Key: t.key, Unit: t.job.unit, Cairn: medians(samples[0], errs[0]), Postgres: medians(samples[1], errs[1]),
+		}
 		if len(samples[2]) > 0 {
 			row.DuckDB = medians(samples[2], errs[2])
 		}
@@ -311,7 +321,8 @@ func (m *measurement) measure(ctx context.Context, f family, nodes int, rows []t
 
 // line returns a row as it is told while others are still measured.
 func line(r *Row) string {
-	text := fmt.Sprintf("%d × %-34s %3d clients  %12s %12s %s", r.Nodes, r.Family+" "+r.Workload, r.Clients, figure(r.Cairn), figure(r.Postgres), r.Unit)
+	text := fmt.Sprintf("%d × %-34s %3d clients  %12s %12s %s", r.Nodes, r.Family+" "+r.Workload, r.Clients,
+		figure(r.Cairn), figure(r.Postgres), r.Unit)
 	if ratio := r.ratio(); r.Clients > 0 && ratio > 0 {
 		text += fmt.Sprintf("  %.2f", ratio)
 	}

@@ -44,9 +44,10 @@ func checkTPCC(ctx context.Context, s *server, _ int, _ time.Duration) (sample, 
 func ycsbJobs() []job {
 	var all []job
 	for _, mix := range []string{"A", "B", "C", "D", "E", "F"} {
-		all = append(all, job{name: mix, unit: perSecond, clients: []int{chartClients}, run: ours(func() (workload.Workload, error) {
-			return workload.NewYCSB(mix)
-		})})
+		all = append(all, job{name: mix, unit: perSecond, clients: []int{chartClients},
+			run: ours(func() (workload.Workload, error) {
+				return workload.NewYCSB(mix)
+			})})
 	}
 	return all
 }

@@ -36,23 +36,31 @@ func page(r *Results) string {
 	}
 	b.WriteString("\n![Cairn's rate as a multiple of PostgreSQL's](performance.svg)\n")
 	for _, nodes := range []int{1, 3} {
-		rates := slices.DeleteFunc(slices.Clone(r.Rows), func(row Row) bool { return row.Nodes != nodes || row.Clients == 0 })
+		rates := slices.DeleteFunc(slices.Clone(r.Rows), func(row Row) bool {
+			return row.Nodes != nodes || row.Clients == 0
+		})
 		if len(rates) > 0 {
 			fmt.Fprintf(&b, "\n## %s\n", title(nodes))
 			writeRates(&b, rates)
 		}
 	}
 	writeOthers(&b, r)
-	b.WriteString(runsTable(r, "a measurement", func(run Run) string { return fmt.Sprintf("%d times %g s", run.Repetitions, run.Seconds) }))
+	b.WriteString(runsTable(r, "a measurement", func(run Run) string {
+		return fmt.Sprintf("%d times %g s", run.Repetitions, run.Seconds)
+	}))
 	return b.String()
 }
 
 // runsTable says what was measured where, and how in its last column.
 func runsTable(r *Results, how string, of func(Run) string) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "\n## Runs\n\n| run | date | Cairn | PostgreSQL | machine | load before | durable write of 8 KiB | %s |\n|---|---|---|---|---|---|---|---|\n", how)
+	fmt.Fprintf(&b,
+		"\n## Runs\n\n| run | date | Cairn | PostgreSQL | machine | load before | durable write of 8 KiB | %s |\n"+
+			"|---|---|---|---|---|---|---|---|\n",
+		how)
 	for _, run := range r.Runs {
-		fmt.Fprintf(&b, "| %d | %s | %s | %s | %s | %.1f | %d µs | %s |\n", run.Number, run.Date, run.Cairn, run.Postgres, run.Machine, run.Load, run.Sync, of(run))
+		fmt.Fprintf(&b, "| %d | %s | %s | %s | %s | %.1f | %d µs | %s |\n", run.Number, run.Date, run.Cairn,
+			run.Postgres, run.Machine, run.Load, run.Sync, of(run))
 	}
 	return b.String()
 }
@@ -69,7 +77,10 @@ func writeRates(b *strings.Builder, rows []Row) {
 	for _, row := range rows {
 		if row.Family != family {
 			family = row.Family
-			fmt.Fprintf(b, "\n%s, %s:\n\n| | clients | Cairn | PostgreSQL | ratio | Cairn p50 / p95 / p99 | PostgreSQL p50 / p95 / p99 | CPU, Cairn / PostgreSQL | run |\n", family, row.Unit)
+			fmt.Fprintf(b,
+				"\n%s, %s:\n\n| | clients | Cairn | PostgreSQL | ratio | Cairn p50 / p95 / p99 | PostgreSQL p50 / "+
+					"p95 / p99 | CPU, Cairn / PostgreSQL | run |\n",
+				family, row.Unit)
 			b.WriteString("|---|---|---|---|---|---|---|---|---|\n")
 		}
 		ratio := ""
@@ -80,8 +91,8 @@ func writeRates(b *strings.Builder, rows []Row) {
 		if row.Cairn.CPU > 0 && row.Postgres.CPU > 0 {
 			cpu = number(row.Cairn.CPU) + " / " + number(row.Postgres.CPU)
 		}
-		fmt.Fprintf(b, "| %s | %d | %s | %s | %s | %s | %s | %s | %d |\n", row.Workload, row.Clients, figure(row.Cairn), figure(row.Postgres), ratio,
-			latencies(row.Cairn), latencies(row.Postgres), cpu, row.Run)
+		fmt.Fprintf(b, "| %s | %d | %s | %s | %s | %s | %s | %s | %d |\n", row.Workload, row.Clients, figure(row.Cairn),
+			figure(row.Postgres), ratio, latencies(row.Cairn), latencies(row.Postgres), cpu, row.Run)
 	}
 }
 
@@ -94,10 +105,15 @@ func writeOthers(b *strings.Builder, r *Results) {
 		}
 		if !header {
 			header = true
-			b.WriteString("\n## Beside rates\n\nMemory is that of the largest node after the runs of pgbench, processor time at rest that of all in the half minute that begins 45 s after them, the start that of one node whose data is there already, up to the first answer.\n\n")
+			b.WriteString(
+				"\n## Beside rates\n\nMemory is that of the largest node after the runs of pgbench, processor time " +
+					"at rest that of all in the half minute that begins 45 s after them, the start that of one node " +
+					"whose data is there already, up to the first answer.\n\n",
+			)
 			b.WriteString("| | nodes | Cairn | PostgreSQL | | run |\n|---|---|---|---|---|---|\n")
 		}
-		fmt.Fprintf(b, "| %s | %d | %s | %s | %s | %d |\n", row.Workload, row.Nodes, figure(row.Cairn), figure(row.Postgres), row.Unit, row.Run)
+		fmt.Fprintf(b, "| %s | %d | %s | %s | %s | %d |\n", row.Workload, row.Nodes, figure(row.Cairn),
+			figure(row.Postgres), row.Unit, row.Run)
 	}
 }
 
@@ -189,10 +205,15 @@ func chart(r *Results) string {
 	height := top + rowHeight*len(labels) + 30
 	x := func(ratio float64) float64 { return left + ratio/most*width }
 	var b strings.Builder
-	fmt.Fprintf(&b, "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" font-family=\"sans-serif\" font-size=\"13\">\n", left+width+60, height)
+	fmt.Fprintf(&b,
+		"<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" font-family=\"sans-serif\" "+
+			"font-size=\"13\">\n",
+		left+width+60, height)
 	b.WriteString("<rect width=\"100%\" height=\"100%\" fill=\"white\"/>\n")
 	for v := 0.0; v <= most+1e-9; v += step {
-		fmt.Fprintf(&b, "<line x1=\"%.1f\" y1=\"%d\" x2=\"%.1f\" y2=\"%d\" stroke=\"#ddd\"/><text x=\"%.1f\" y=\"%d\" text-anchor=\"middle\" fill=\"#555\">%.1f</text>\n",
+		fmt.Fprintf(&b,
+			"<line x1=\"%.1f\" y1=\"%d\" x2=\"%.1f\" y2=\"%d\" stroke=\"#ddd\"/><text x=\"%.1f\" y=\"%d\" "+
+				"text-anchor=\"middle\" fill=\"#555\">%.1f</text>\n",
 			x(v), top-8, x(v), height-24, x(v), height-8, v)
 	}
 	for i, l := range labels {
@@ -204,11 +225,16 @@ func chart(r *Results) string {
 		if row.Nodes > 1 {
 			y += 12
 		}
-		fmt.Fprintf(&b, "<rect x=\"%d\" y=\"%d\" width=\"%.1f\" height=\"11\" fill=\"%s\"/><text x=\"%.1f\" y=\"%d\" font-size=\"10\" fill=\"#555\">%.2f</text>\n",
+		fmt.Fprintf(&b,
+			"<rect x=\"%d\" y=\"%d\" width=\"%.1f\" height=\"11\" fill=\"%s\"/><text x=\"%.1f\" y=\"%d\" "+
+				"font-size=\"10\" fill=\"#555\">%.2f</text>\n",
 			left, y, x(row.ratio())-left, colours[row.Nodes], x(row.ratio())+4, y+9, row.ratio())
 	}
-	fmt.Fprintf(&b, "<line x1=\"%.1f\" y1=\"%d\" x2=\"%.1f\" y2=\"%d\" stroke=\"black\"/>\n", x(1), top-8, x(1), height-24)
-	fmt.Fprintf(&b, "<text x=\"%d\" y=\"16\" fill=\"%s\">one node</text><text x=\"%d\" y=\"16\" fill=\"%s\">three nodes</text><text x=\"%d\" y=\"16\" fill=\"#555\">Cairn : PostgreSQL 15</text>\n</svg>\n",
+	fmt.Fprintf(&b, "<line x1=\"%.1f\" y1=\"%d\" x2=\"%.1f\" y2=\"%d\" stroke=\"black\"/>\n", x(1), top-8,
+		x(1), height-24)
+	fmt.Fprintf(&b,
+		"<text x=\"%d\" y=\"16\" fill=\"%s\">one node</text><text x=\"%d\" y=\"16\" fill=\"%s\">three "+
+			"nodes</text><text x=\"%d\" y=\"16\" fill=\"#555\">Cairn : PostgreSQL 15</text>\n</svg>\n",
 		left, colours[1], left+75, colours[3], left+175)
 	return b.String()
 }

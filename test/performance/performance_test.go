@@ -19,23 +19,28 @@ func TestMeasurement(t *testing.T) {
 	loads := 0
 	m := measurement{
 		families: []family{
-			{name: "absent", needs: "no-such-program", from: "nobody", workloads: []job{{name: "any", clients: []int{1}}}},
+			{
+				name: "absent", needs: "no-such-program", from: "nobody",
+				workloads: []job{{name: "any", clients: []int{1}}},
+			},
 			{name: "tiny", load: func(ctx context.Context, s *server) error {
 				loads++
-				return s.execute(ctx, "CREATE TABLE hot (id INT PRIMARY KEY, value BIGINT)", "INSERT INTO hot VALUES (1, 0)")
+				return s.execute(ctx, "CREATE TABLE hot (id INT PRIMARY KEY, value BIGINT)",
+					"INSERT INTO hot VALUES (1, 0)")
 			}, workloads: []job{
 				{name: "update", unit: perSecond, run: pgbenchScript("UPDATE hot SET value = value + 1 WHERE id = 1;")},
-				{name: "refused", unit: perSecond, run: func(_ context.Context, s *server, _ int, _ time.Duration) (sample, error) {
-					if s.name == "Cairn" {
-						return sample{}, errors.New("refused | for good")
-					}
-					return sample{value: 1}, nil
-				}},
+				{name: "refused", unit: perSecond,
+					run: func(_ context.Context, s *server, _ int, _ time.Duration) (sample, error) {
+						if s.name == "Cairn" {
+							return sample{}, errors.New("refused | for good")
+						}
+						return sample{value: 1}, nil
+					}},
 			}},
 			{name: "other", workloads: []job{{name: "not asked for"}}},
 		},
-		nodes: []int{3}, clients: []int{2}, workloads: regexp.MustCompile("tiny|absent"), duration: time.Second, repetitions: 2,
-		out: filepath.Join(t.TempDir(), "page.md"), page: page, chart: chart, log: t.Output(),
+		nodes: []int{3}, clients: []int{2}, workloads: regexp.MustCompile("tiny|absent"), duration: time.Second,
+		repetitions: 2, out: filepath.Join(t.TempDir(), "page.md"), page: page, chart: chart, log: t.Output(),
 	}
 	if err := m.run(t.Context()); err == nil || !strings.Contains(err.Error(), "2 workloads failed") {
 		t.Errorf("%v", err)
@@ -44,7 +49,9 @@ func TestMeasurement(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"## Three nodes", "| update | 2 |", `**refused \| for good**`, "no-such-program is missing: nobody has it"} {
+	for _, want := range []string{
+		"## Three nodes", "| update | 2 |", `**refused \| for good**`, "no-such-program is missing: nobody has it",
+	} {
 		if !strings.Contains(string(content), want) {
 			t.Errorf("the page has no %q:\n%s", want, content)
 		}
@@ -53,7 +60,9 @@ func TestMeasurement(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, f := range []Figures{r.find(Key{3, "tiny", "update", 2}).Cairn, r.find(Key{3, "tiny", "update", 2}).Postgres} {
+	for _, f := range []Figures{
+		r.find(Key{3, "tiny", "update", 2}).Cairn, r.find(Key{3, "tiny", "update", 2}).Postgres,
+	} {
 		if f.Value <= 0 || f.P50 <= 0 || f.P99 < f.P50 || f.CPU <= 0 || f.Failed != 0 || f.Error != "" {
 			t.Errorf("%+v", f)
 		}
@@ -72,7 +81,9 @@ func TestResultsAreMerged(t *testing.T) {
 	}
 	r := &Results{}
 	first := r.begin(Run{Date: "1", Cairn: "x"}, true)
-	for _, one := range []Row{row(3, "a", 1, first), row(1, "b", 1, first), row(1, "a", 8, first), row(1, "a", 1, first)} {
+	for _, one := range []Row{
+		row(3, "a", 1, first), row(1, "b", 1, first), row(1, "a", 8, first), row(1, "a", 1, first),
+	} {
 		r.put(one, order)
 	}
 	if n := r.begin(Run{Date: "2", Cairn: "x", Sync: 5, Load: 1}, true); n != first {
@@ -119,8 +130,10 @@ func TestGoals(t *testing.T) {
 		r.Rows = append(r.Rows, Row{Key: on(1, w, 32), Cairn: Figures{P50: 1, P99: 6}})
 	}
 	content := page(r)
-	for _, want := range []string{"| 1.20 | 1.30 | goal |", "| 1.00 | 0.60 | must |", "| 1.00 | 0.40 | **neither** |", "| 10.0 | 4.0 | 6.0 | must |",
-		"| 0.50 s | goal |", "| 2.5% of a core | **neither** |", "| not measured |  |"} {
+	for _, want := range []string{
+		"| 1.20 | 1.30 | goal |", "| 1.00 | 0.60 | must |", "| 1.00 | 0.40 | **neither** |",
+		"| 10.0 | 4.0 | 6.0 | must |", "| 0.50 s | goal |", "| 2.5% of a core | **neither** |", "| not measured |  |",
+	} {
 		if !strings.Contains(content, want) {
 			t.Errorf("the page has no %q:\n%s", want, content)
 		}
@@ -133,20 +146,32 @@ func TestGoals(t *testing.T) {
 func TestTPCHPage(t *testing.T) {
 	f := tpch(1, time.Second)
 	row := func(number int, cairn, postgres, duckdb float64) Row {
-		return Row{Key: Key{1, f.name, tpchName(number), 1}, Cairn: Figures{Value: cairn}, Postgres: Figures{Value: postgres}, DuckDB: Figures{Value: duckdb}}
+		return Row{
+			Key: Key{1, f.name, tpchName(number), 1}, Cairn: Figures{Value: cairn}, Postgres: Figures{Value: postgres},
+			DuckDB: Figures{Value: duckdb},
+		}
 	}
-	r := &Results{Rows: []Row{row(1, 50, 100, 5), row(2, 800, 100, 0), {Key: Key{1, f.name, tpchName(3), 1}, Cairn: Figures{Error: "refused"}}}}
+	r := &Results{
+		Rows: []Row{
+			row(1, 50, 100, 5), row(2, 800, 100, 0),
+			{Key: Key{1, f.name, tpchName(3), 1}, Cairn: Figures{Error: "refused"}},
+		},
+	}
 	const conclusion = "geometric mean of the ratio to PostgreSQL: 2.00"
 	if got := geometricMean(r); got != conclusion {
 		t.Error(got)
 	}
 	content := queriesPage(tpchIntroduction, r)
-	for _, want := range []string{"G" + conclusion[1:], "| query 1 | 50.0 | 100 | 0.50 | 5.00 |", "| query 2 | 800 | 100 | 8.00 |  |", "**refused**"} {
+	for _, want := range []string{
+		"G" + conclusion[1:], "| query 1 | 50.0 | 100 | 0.50 | 5.00 |", "| query 2 | 800 | 100 | 8.00 |  |",
+		"**refused**",
+	} {
 		if !strings.Contains(content, want) {
 			t.Errorf("the page has no %q:\n%s", want, content)
 		}
 	}
-	if drawn := queriesChart(r); !strings.Contains(drawn, ">query 2<") || !strings.Contains(drawn, ">8.00<") || !strings.Contains(drawn, ">0.05<") {
+	if drawn := queriesChart(r); !strings.Contains(drawn, ">query 2<") || !strings.Contains(drawn, ">8.00<") ||
+		!strings.Contains(drawn, ">0.05<") {
 		t.Errorf("%s", drawn)
 	}
 	chosen := regexp.MustCompile(tpchPattern([]int{1, 12}))
@@ -172,11 +197,14 @@ tps = 411.300000 (without initial connection time)
 		}
 	}
 	name := filepath.Join(t.TempDir(), "log")
-	if err := os.WriteFile(name, []byte("0 1 2000 0 1700000000 5 0\n1 1 failed 0 1700000000 9 3\n1 2 4000 0 1700000000 9 1\n"), 0o600); err != nil {
+	if err := os.WriteFile(
+		name, []byte("0 1 2000 0 1700000000 5 0\n1 1 failed 0 1700000000 9 3\n1 2 4000 0 1700000000 9 1\n"), 0o600,
+	); err != nil {
 		t.Fatal(err)
 	}
 	var h workload.Histogram
-	if err := readPgbenchLog(name, &h); err != nil || h.Count() != 2 || h.Quantile(0.4).Round(100*time.Microsecond) != 2*time.Millisecond {
+	if err := readPgbenchLog(name, &h); err != nil || h.Count() != 2 ||
+		h.Quantile(0.4).Round(100*time.Microsecond) != 2*time.Millisecond {
 		t.Errorf("%d, %v, %v", h.Count(), h.Quantile(0.4), err)
 	}
 }
@@ -191,7 +219,8 @@ func TestSysbenchOutput(t *testing.T) {
     ignored errors:                      7      (3.5 per sec.)
 `
 	s, err := sysbenchResult(out)
-	if err != nil || s.value != 20.5 || s.count != 40 || s.failed != 7 || s.latencies.Count() != 40 || s.latencies.Quantile(0.9) < 100*time.Millisecond {
+	if err != nil || s.value != 20.5 || s.count != 40 || s.failed != 7 || s.latencies.Count() != 40 ||
+		s.latencies.Quantile(0.9) < 100*time.Millisecond {
 		t.Errorf("%+v, %v", s, err)
 	}
 	if _, err := sysbenchResult("FATAL"); err == nil {
@@ -200,7 +229,9 @@ func TestSysbenchOutput(t *testing.T) {
 }
 
 func TestNumber(t *testing.T) {
-	for v, want := range map[float64]string{0: "0.00", 1.234: "1.23", 12.34: "12.3", 999.6: "1,000", 1234567: "1,234,567"} {
+	for v, want := range map[float64]string{
+		0: "0.00", 1.234: "1.23", 12.34: "12.3", 999.6: "1,000", 1234567: "1,234,567",
+	} {
 		if got := number(v); got != want {
 			t.Errorf("%v is %q", v, got)
 		}

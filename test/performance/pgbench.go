@@ -25,18 +25,27 @@ func loadPgbench(ctx context.Context, s *server) error {
 	if _, err := runProgram(ctx, "pgbench", "-i", "-q", "-s", strconv.Itoa(pgbenchScale), s.url()); err != nil {
 		return err
 	}
-	return s.execute(ctx, "CREATE TABLE hot (id INT PRIMARY KEY, value BIGINT NOT NULL)", "INSERT INTO hot VALUES (1, 0)")
+	return s.execute(ctx, "CREATE TABLE hot (id INT PRIMARY KEY, value BIGINT NOT NULL)",
+		"INSERT INTO hot VALUES (1, 0)")
 }
 
 func pgbenchJobs() []job {
 	var all []job
 	for _, protocol := range []string{"prepared", "simple"} {
-		for _, script := range []struct{ name, builtin string }{{"TPC-B", "tpcb-like"}, {"-N", "simple-update"}, {"-S", "select-only"}} {
-			all = append(all, job{name: script.name + ", " + protocol, unit: perSecond, run: pgbench("-b", script.builtin, "-M", protocol)})
+		for _, script := range []struct{ name, builtin string }{
+			{"TPC-B", "tpcb-like"}, {"-N", "simple-update"}, {"-S", "select-only"},
+		} {
+			all = append(all, job{
+				name: script.name + ", " + protocol, unit: perSecond,
+				run: pgbench("-b", script.builtin, "-M", protocol),
+			})
 		}
 	}
 	return append(all,
-		job{name: "hot row", unit: perSecond, clients: []int{32}, run: pgbenchScript("UPDATE hot SET value = value + 1 WHERE id = 1;")},
+		job{
+			name: "hot row", unit: perSecond, clients: []int{32},
+			run: pgbenchScript("UPDATE hot SET value = value + 1 WHERE id = 1;"),
+		},
 		job{name: "memory", unit: mebibytes, clients: []int{0}, run: memory},
 		job{name: "at rest", unit: coreShare, clients: []int{0}, duration: 30 * time.Second, run: rest},
 		job{name: "start", unit: seconds, clients: []int{0}, run: firstAnswer})
@@ -50,8 +59,13 @@ func pgbench(arguments ...string) func(context.Context, *server, int, time.Durat
 			return sample{}, err
 		}
 		defer os.RemoveAll(dir)
-		line := append([]string{"-n", "-c", strconv.Itoa(clients), "-j", "1", "-T", strconv.Itoa(int(d.Seconds())), "--max-tries=0",
-			"--log", "--log-prefix=" + filepath.Join(dir, "log")}, arguments...)
+		line := append(
+			[]string{
+				"-n", "-c", strconv.Itoa(clients), "-j", "1", "-T", strconv.Itoa(int(d.Seconds())), "--max-tries=0",
+				"--log", "--log-prefix=" + filepath.Join(dir, "log"),
+			},
+			arguments...,
+		)
 		out, err := runProgram(ctx, "pgbench", append(line, s.url())...)
 		if err != nil {
 			return sample{}, err
@@ -102,7 +116,8 @@ func pgbenchResult(out string) (sample, error) {
 	if bad := programError.FindString(out); bad != "" {
 		return sample{}, errors.New(bad)
 	}
-	rate, count, failed := pgbenchRate.FindStringSubmatch(out), pgbenchCount.FindStringSubmatch(out), pgbenchFailed.FindStringSubmatch(out)
+	rate, count, failed := pgbenchRate.FindStringSubmatch(
+		out), pgbenchCount.FindStringSubmatch(out), pgbenchFailed.FindStringSubmatch(out)
 	if rate == nil || count == nil || failed == nil {
 		return sample{}, fmt.Errorf("pgbench said no result: %s", out)
 	}

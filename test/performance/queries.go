@@ -65,8 +65,12 @@ func queriesPage(introduction string, r *Results) string {
 		return ""
 	}
 	if len(r.Rows) > 0 {
-		fmt.Fprintf(&b, "\n## %s\n\n%s.\n", r.Rows[0].Family, strings.ToUpper(geometricMean(r)[:1])+geometricMean(r)[1:])
-		b.WriteString("\n| | Cairn | PostgreSQL | ratio |" + ifDuckDB(" DuckDB ") + " CPU, Cairn / PostgreSQL | run |\n|" + ifDuckDB("---") + "---|---|---|---|---|---|\n")
+		fmt.Fprintf(&b, "\n## %s\n\n%s.\n", r.Rows[0].Family,
+			strings.ToUpper(geometricMean(r)[:1])+geometricMean(r)[1:])
+		b.WriteString(
+			"\n| | Cairn | PostgreSQL | ratio |" + ifDuckDB(" DuckDB ") + " CPU, Cairn / PostgreSQL | run |\n|" +
+				ifDuckDB("---") + "---|---|---|---|---|---|\n",
+		)
 	}
 	for _, row := range r.Rows {
 		ratio, duckdb := "", ""
@@ -76,8 +80,9 @@ func queriesPage(introduction string, r *Results) string {
 		if row.DuckDB.Value > 0 {
 			duckdb = figure(row.DuckDB)
 		}
-		fmt.Fprintf(&b, "| %s | %s | %s | %s |%s %s / %s | %d |\n", row.Workload, figure(row.Cairn), figure(row.Postgres), ratio, ifDuckDB(" "+duckdb+" "),
-			number(row.Cairn.CPU/1000), number(row.Postgres.CPU/1000), row.Run)
+		fmt.Fprintf(&b, "| %s | %s | %s | %s |%s %s / %s | %d |\n", row.Workload, figure(row.Cairn),
+			figure(row.Postgres), ratio, ifDuckDB(" "+duckdb+" "), number(row.Cairn.CPU/1000),
+			number(row.Postgres.CPU/1000), row.Run)
 	}
 	b.WriteString(runsTable(r, "repetitions", func(run Run) string { return fmt.Sprint(run.Repetitions) }))
 	return b.String()
@@ -111,15 +116,22 @@ func queriesChart(r *Results) string {
 	}
 	height := top + rowHeight*len(r.Rows) + 30
 	var b strings.Builder
-	fmt.Fprintf(&b, "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" font-family=\"sans-serif\" font-size=\"13\">\n", left+width+50, height)
+	fmt.Fprintf(&b,
+		"<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" font-family=\"sans-serif\" "+
+			"font-size=\"13\">\n",
+		left+width+50, height)
 	b.WriteString("<rect width=\"100%\" height=\"100%\" fill=\"white\"/>\n")
 	for v := 1 / most; v <= most; v *= 4 {
-		fmt.Fprintf(&b, "<line x1=\"%.1f\" y1=\"%d\" x2=\"%.1f\" y2=\"%d\" stroke=\"#ddd\"/><text x=\"%.1f\" y=\"%d\" text-anchor=\"middle\" fill=\"#555\">%.3g</text>\n",
+		fmt.Fprintf(&b,
+			"<line x1=\"%.1f\" y1=\"%d\" x2=\"%.1f\" y2=\"%d\" stroke=\"#ddd\"/><text x=\"%.1f\" y=\"%d\" "+
+				"text-anchor=\"middle\" fill=\"#555\">%.3g</text>\n",
 			x(v), top-8, x(v), height-24, x(v), height-8, v)
 	}
 	bar := func(y int, ratio float64, colour string) {
 		from, to := min(x(1), x(ratio)), max(x(1), x(ratio))
-		fmt.Fprintf(&b, "<rect x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"9\" fill=\"%s\"/><text x=\"%.1f\" y=\"%d\" font-size=\"10\" fill=\"#555\">%.2f</text>\n",
+		fmt.Fprintf(&b,
+			"<rect x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"9\" fill=\"%s\"/><text x=\"%.1f\" y=\"%d\" "+
+				"font-size=\"10\" fill=\"#555\">%.2f</text>\n",
 			from, y, to-from, colour, to+4, y+8, ratio)
 	}
 	for i, row := range r.Rows {
@@ -132,11 +144,14 @@ func queriesChart(r *Results) string {
 			bar(y+11, row.DuckDB.Value/row.Postgres.Value, "#bbb")
 		}
 	}
-	fmt.Fprintf(&b, "<line x1=\"%.1f\" y1=\"%d\" x2=\"%.1f\" y2=\"%d\" stroke=\"black\"/>\n", x(1), top-8, x(1), height-24)
+	fmt.Fprintf(&b, "<line x1=\"%.1f\" y1=\"%d\" x2=\"%.1f\" y2=\"%d\" stroke=\"black\"/>\n", x(1), top-8,
+		x(1), height-24)
 	if hasDuckDB(r) {
 		fmt.Fprintf(&b, "<text x=\"%d\" y=\"16\" fill=\"#999\">DuckDB</text>\n", left+60)
 	}
-	fmt.Fprintf(&b, "<text x=\"%d\" y=\"16\" fill=\"#3b7ea1\">Cairn</text><text x=\"%d\" y=\"16\" fill=\"#555\">time : PostgreSQL 15's</text>\n</svg>\n",
+	fmt.Fprintf(&b,
+		"<text x=\"%d\" y=\"16\" fill=\"#3b7ea1\">Cairn</text><text x=\"%d\" y=\"16\" fill=\"#555\">time : "+
+			"PostgreSQL 15's</text>\n</svg>\n",
 		left, left+130)
 	return b.String()
 }

@@ -98,7 +98,8 @@ func memoryAfter(ctx context.Context, s *server, _ int, d time.Duration) (sample
 		}
 	}
 	if smallest[3] > tolerated*smallest[2] {
-		return sample{value: most}, fmt.Errorf("the heap grew from %.0f to %.0f MiB in the second half", smallest[2]/(1<<20), smallest[3]/(1<<20))
+		return sample{value: most}, fmt.Errorf("the heap grew from %.0f to %.0f MiB in the second half",
+			smallest[2]/(1<<20), smallest[3]/(1<<20))
 	}
 	return sample{value: most}, nil
 }

@@ -97,7 +97,8 @@ func (r *Results) put(row Row, order []Key) {
 		return cmp.Or(cmp.Compare(a.Nodes, b.Nodes), cmp.Compare(place(a), place(b)), cmp.Compare(a.Clients, b.Clients))
 	})
 	r.Runs = slices.DeleteFunc(r.Runs, func(run Run) bool {
-		return run.Number != row.Run && !slices.ContainsFunc(r.Rows, func(row Row) bool { return row.Run == run.Number })
+		return run.Number != row.Run &&
+			!slices.ContainsFunc(r.Rows, func(row Row) bool { return row.Run == run.Number })
 	})
 }
 

@@ -24,8 +24,10 @@ const (
 
 // scalingFamilies are those that have more of something.
 var scalingFamilies = []family{
-	scaling("1 to 64 clients", loadPgbench, "of the peak, at worst behind it", behindPeak, selectOnly, simpleUpdate, tpcb),
-	scaling("10,000 ranges", loadBesidePlain(pgbenchScale, 10_000), "of the rate with one", besidePlain, selectOnly, oneUpdate, simpleUpdate),
+	scaling("1 to 64 clients", loadPgbench, "of the peak, at worst behind it", behindPeak, selectOnly,
+		simpleUpdate, tpcb),
+	scaling("10,000 ranges", loadBesidePlain(pgbenchScale, 10_000), "of the rate with one", besidePlain, selectOnly,
+		oneUpdate, simpleUpdate),
 	scaling("10M rows", loadBesidePlain(10*pgbenchScale, 1), "of the rate with 1M", besidePlain, selectOnly),
 }
 
@@ -46,7 +48,10 @@ var (
 )
 
 // scaling returns a family that has a figure for each of some scripts.
-func scaling(name string, load func(context.Context, *server) error, unit string, figure func(context.Context, *server, script) (float64, error), scripts ...script) family {
+func scaling(
+	name string, load func(context.Context, *server) error, unit string,
+	figure func(context.Context, *server, script) (float64, error), scripts ...script,
+) family {
 	f := family{name: name, nodes: 1, alone: true, needs: "pgbench", from: "Debian's postgresql-15", load: load}
 	for _, script := range scripts {
 		f.workloads = append(f.workloads, job{name: scaled(name, script).Workload, unit: unit, clients: []int{0},
@@ -100,7 +105,9 @@ func loadBesidePlain(scale, ranges int) func(context.Context, *server) error {
 				return err
 			}
 			// Keys come first, so that no rows are left to be cleared meanwhile.
-			if _, err := runProgram(ctx, "pgbench", "-i", "-q", "-I", "dtpgv", "-s", strconv.Itoa(scale), each.url()); err != nil {
+			if _, err := runProgram(
+				ctx, "pgbench", "-i", "-q", "-I", "dtpgv", "-s", strconv.Itoa(scale), each.url(),
+			); err != nil {
 				return err
 			}
 		}
@@ -130,8 +137,9 @@ func besidePlain(ctx context.Context, s *server, script script) (float64, error)
 		if script.text != "" {
 			source = []string{"-f", "-"}
 		}
-		clients[i] = exec.CommandContext(ctx, "pgbench", append(source, "-n", "-M", "prepared", "-c", strconv.Itoa(chartClients),
-			"-T", strconv.Itoa(int(script.lasts.Seconds())), each.url())...)
+		clients[i] = exec.CommandContext(ctx, "pgbench",
+			append(source, "-n", "-M", "prepared", "-c", strconv.Itoa(chartClients), "-T",
+				strconv.Itoa(int(script.lasts.Seconds())), each.url())...)
 		clients[i].Stdin, clients[i].Stdout, clients[i].Stderr = strings.NewReader(script.text), &said[i], &said[i]
 		if err := clients[i].Start(); err != nil {
 			return 0, err

@@ -160,7 +160,10 @@ func startCairn(o *owner, count int, flags ...string) *server {
 		c.WaitReplicated(o)
 		nodes = c.Nodes
 	}
-	s := &server{name: "Cairn", owner: o, heap: func() (float64, bool) { return nodes[0].Metric("go_memstats_heap_alloc_bytes") }}
+	s := &server{
+		name: "Cairn", owner: o,
+		heap: func() (float64, bool) { return nodes[0].Metric("go_memstats_heap_alloc_bytes") },
+	}
 	for _, n := range nodes {
 		s.urls = append(s.urls, n.URL())
 	}
@@ -189,7 +192,8 @@ func startPostgres(o *owner, count int, settings ...string) *server {
 		names = append(names, fmt.Sprintf("s%d", i))
 	}
 	if len(names) > 0 {
-		settings = append(settings, fmt.Sprintf("synchronous_standby_names=ANY %d (%s)", count/2, strings.Join(names, ", ")))
+		settings = append(settings,
+			fmt.Sprintf("synchronous_standby_names=ANY %d (%s)", count/2, strings.Join(names, ", ")))
 	}
 	primary, err := postgres.Start(settings...)
 	if err != nil {
@@ -205,7 +209,10 @@ func startPostgres(o *owner, count int, settings ...string) *server {
 		all = append(all, standby)
 		o.Cleanup(standby.Stop)
 	}
-	s := &server{name: "PostgreSQL", urls: []string{primary.URL}, start: primary.Resume, heap: func() (float64, bool) { return 0, false }}
+	s := &server{
+		name: "PostgreSQL", urls: []string{primary.URL}, start: primary.Resume,
+		heap: func() (float64, bool) { return 0, false },
+	}
 	s.stop = func() error { primary.Shutdown(); return nil }
 	s.pids = func() (pids []int) {
 		for _, p := range all {

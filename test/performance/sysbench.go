@@ -20,8 +20,15 @@ func sysbench(ctx context.Context, s *server, arguments ...string) (string, erro
 	if err != nil {
 		return "", err
 	}
-	return runProgram(ctx, "sysbench", append([]string{"--db-driver=pgsql", "--pgsql-host=" + u.Hostname(), "--pgsql-port=" + u.Port(),
-		"--pgsql-user=" + u.User.Username(), "--pgsql-db=" + u.Path[1:], "--tables=1", "--table-size=" + strconv.Itoa(sysbenchRows)}, arguments...)...)
+	return runProgram(ctx, "sysbench",
+		append(
+			[]string{
+				"--db-driver=pgsql", "--pgsql-host=" + u.Hostname(), "--pgsql-port=" + u.Port(),
+				"--pgsql-user=" + u.User.Username(), "--pgsql-db=" + u.Path[1:], "--tables=1",
+				"--table-size=" + strconv.Itoa(sysbenchRows),
+			},
+			arguments...,
+		)...)
 }
 
 func loadSysbench(ctx context.Context, s *server) error {
@@ -32,13 +39,16 @@ func loadSysbench(ctx context.Context, s *server) error {
 func sysbenchJobs() []job {
 	var all []job
 	for _, script := range []string{"oltp_point_select", "oltp_update_non_index", "oltp_read_write", "oltp_insert"} {
-		all = append(all, job{name: script, unit: perSecond, clients: []int{chartClients}, run: func(ctx context.Context, s *server, clients int, d time.Duration) (sample, error) {
-			out, err := sysbench(ctx, s, "--threads="+strconv.Itoa(clients), "--time="+strconv.Itoa(int(d.Seconds())), "--histogram=on", script, "run")
-			if err != nil {
-				return sample{}, err
-			}
-			return sysbenchResult(out)
-		}})
+		all = append(all, job{name: script, unit: perSecond, clients: []int{chartClients},
+			run: func(ctx context.Context, s *server, clients int, d time.Duration) (sample, error) {
+				out, err := sysbench(ctx, s, "--threads="+strconv.Itoa(clients),
+					"--time="+strconv.Itoa(int(d.Seconds())),
+					"--histogram=on", script, "run")
+				if err != nil {
+					return sample{}, err
+				}
+				return sysbenchResult(out)
+			}})
 	}
 	return all
 }
@@ -52,7 +62,8 @@ var (
 // sysbenchResult reads what sysbench prints. Transactions that met others are
 // given up and counted as errors that were ignored.
 func sysbenchResult(out string) (sample, error) {
-	rate, ignored, buckets := sysbenchRate.FindStringSubmatch(out), sysbenchIgnored.FindStringSubmatch(out), sysbenchBucket.FindAllStringSubmatch(out, -1)
+	rate, ignored, buckets := sysbenchRate.FindStringSubmatch(
+		out), sysbenchIgnored.FindStringSubmatch(out), sysbenchBucket.FindAllStringSubmatch(out, -1)
 	if rate == nil || ignored == nil || buckets == nil {
 		return sample{}, fmt.Errorf("sysbench said no result: %s", out)
 	}

@@ -67,10 +67,14 @@ var families = []family{
 	{name: "sysbench", needs: "sysbench", from: "Debian's sysbench", load: loadSysbench, workloads: sysbenchJobs()},
 	{name: "YCSB", load: loadYCSB, workloads: ycsbJobs()},
 	{name: "TPC-C", load: loadTPCC, workloads: []job{
-		{name: "10 warehouses", unit: perSecond, clients: []int{chartClients}, run: ours(func() (workload.Workload, error) { return &workload.TPCC{}, nil })},
+		{
+			name: "10 warehouses", unit: perSecond, clients: []int{chartClients},
+			run: ours(func() (workload.Workload, error) { return &workload.TPCC{}, nil }),
+		},
 		{name: "conditions of consistency that hold", unit: "of 12", clients: []int{0}, run: checkTPCC},
 	}},
-	{name: "an hour", nodes: 1, long: true, alone: true, needs: "pgbench", from: "Debian's postgresql-15", load: loadPgbench,
+	{name: "an hour", nodes: 1, long: true, alone: true, needs: "pgbench", from: "Debian's postgresql-15",
+		load:  loadPgbench,
 		flags: [2][]string{{"--cache=256MiB"}}, workloads: []job{
 			{name: "memory after TPC-B", unit: mebibytes, clients: []int{0}, duration: time.Hour, run: memoryAfter},
 		}},

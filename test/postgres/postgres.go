@@ -60,7 +60,9 @@ func Start(settings ...string) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err = s.run("initdb", "-D", s.data(), "--auth=trust", "--username=postgres", "--encoding=UTF8", "--locale=C", "--no-sync"); err == nil {
+	if err = s.run(
+		"initdb", "-D", s.data(), "--auth=trust", "--username=postgres", "--encoding=UTF8", "--locale=C", "--no-sync",
+	); err == nil {
 		err = s.Resume()
 	}
 	if err != nil {
@@ -78,7 +80,9 @@ func (s *Server) Standby(name string) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err = standby.run("pg_basebackup", "-D", standby.data(), "-d", source, "-R", "-X", "stream", "--checkpoint=fast", "--no-sync"); err == nil {
+	if err = standby.run(
+		"pg_basebackup", "-D", standby.data(), "-d", source, "-R", "-X", "stream", "--checkpoint=fast", "--no-sync",
+	); err == nil {
 		err = standby.Resume()
 	}
 	if err == nil {
@@ -117,7 +121,10 @@ func newServer(settings []string) (*Server, error) {
 	for _, setting := range append([]string{"listen_addresses=127.0.0.1", "timezone=UTC"}, settings...) {
 		flags = append(flags, "-c", setting)
 	}
-	return &Server{URL: fmt.Sprintf("postgresql://postgres@127.0.0.1:%d/postgres?sslmode=disable", port), port: port, dir: dir, flags: flags}, nil
+	return &Server{
+		URL: fmt.Sprintf("postgresql://postgres@127.0.0.1:%d/postgres?sslmode=disable", port), port: port, dir: dir,
+		flags: flags,
+	}, nil
 }
 
 // credential is whom PostgreSQL runs as, if not as this process: it refuses to
@@ -201,7 +208,9 @@ func (s *Server) followed(name string) error {
 		}
 		defer conn.Close(ctx)
 		var streams bool
-		err = conn.QueryRow(ctx, "SELECT count(*) = 1 FROM pg_stat_replication WHERE application_name = $1 AND state = 'streaming'", name).Scan(&streams)
+		err = conn.QueryRow(ctx,
+			"SELECT count(*) = 1 FROM pg_stat_replication WHERE application_name = $1 AND state = 'streaming'",
+			name).Scan(&streams)
 		return err == nil && streams
 	})
 }

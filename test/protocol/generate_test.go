@@ -33,15 +33,18 @@ var statementGroups = []struct {
 	statements []string
 }{
 	{24, []string{
-		"SELECT #", "SELECT", "SELECT k, v FROM t ORDER BY k", "SELECT v FROM t WHERE k = $1", "SELECT $1::int + 1, $2::int",
-		"SELECT i FROM generate_series(1, #) i", "SELECT i FROM generate_series(1, 1500) i", "SELECT * FROM shape",
-		"SELECT k FROM t WHERE k > # ORDER BY k FOR UPDATE", "SELECT 1.50, true, date '2020-02-29', ARRAY[#], NULL::text",
-		"SELECT count(*) FROM t", "VALUES (1), (2)", "SELECT k FROM t WHERE false",
+		"SELECT #", "SELECT", "SELECT k, v FROM t ORDER BY k", "SELECT v FROM t WHERE k = $1",
+		"SELECT $1::int + 1, $2::int", "SELECT i FROM generate_series(1, #) i",
+		"SELECT i FROM generate_series(1, 1500) i", "SELECT * FROM shape",
+		"SELECT k FROM t WHERE k > # ORDER BY k FOR UPDATE",
+		"SELECT 1.50, true, date '2020-02-29', ARRAY[#], NULL::text", "SELECT count(*) FROM t", "VALUES (1), (2)",
+		"SELECT k FROM t WHERE false",
 	}},
 	{16, []string{
 		"INSERT INTO t VALUES (#, 'new')", "INSERT INTO t VALUES ($1, 'bound') ON CONFLICT DO NOTHING",
 		"INSERT INTO t VALUES (1#, 'x'), (2#, 'y') RETURNING k", "UPDATE t SET v = 'changed' WHERE k >= #",
-		"DELETE FROM t WHERE k = # RETURNING v", "INSERT INTO child VALUES (#)", "INSERT INTO child VALUES (#) RETURNING k",
+		"DELETE FROM t WHERE k = # RETURNING v", "INSERT INTO child VALUES (#)",
+		"INSERT INTO child VALUES (#) RETURNING k",
 		"WITH d AS (DELETE FROM t WHERE k > # RETURNING k) SELECT k FROM d ORDER BY k",
 		"INSERT INTO shape (a) SELECT 2 LIMIT 0",
 	}},
@@ -51,13 +54,15 @@ var statementGroups = []struct {
 	}},
 	{12, []string{
 		"DECLARE @ NO SCROLL CURSOR FOR SELECT k FROM t ORDER BY k", "DECLARE @ BINARY CURSOR FOR SELECT 258, 'x'",
-		"DECLARE @ CURSOR WITH HOLD FOR SELECT i FROM generate_series(1, 5) i", "FETCH @", "FETCH 2 IN @", "FETCH ALL IN @",
-		"DECLARE @ CURSOR FOR SELECT k FROM t WHERE k > $1 ORDER BY k", "MOVE 2 IN @", "CLOSE @", "CLOSE ALL",
+		"DECLARE @ CURSOR WITH HOLD FOR SELECT i FROM generate_series(1, 5) i", "FETCH @", "FETCH 2 IN @",
+		"FETCH ALL IN @", "DECLARE @ CURSOR FOR SELECT k FROM t WHERE k > $1 ORDER BY k", "MOVE 2 IN @", "CLOSE @",
+		"CLOSE ALL",
 	}},
 	{12, []string{
 		"", "-- nothing", "SHOW application_name", "SET application_name = 'n#'", "SET LOCAL application_name = 'l#'",
-		"RESET application_name", "PREPARE c AS SELECT k FROM t ORDER BY k", "PREPARE c AS SELECT * FROM shape", "EXECUTE c",
-		"DEALLOCATE %", "DEALLOCATE ALL", "DISCARD ALL", "DISCARD PLANS", "EXPLAIN (COSTS OFF) SELECT $1 + 1",
+		"RESET application_name", "PREPARE c AS SELECT k FROM t ORDER BY k", "PREPARE c AS SELECT * FROM shape",
+		"EXECUTE c", "DEALLOCATE %", "DEALLOCATE ALL", "DISCARD ALL", "DISCARD PLANS",
+		"EXPLAIN (COSTS OFF) SELECT $1 + 1",
 		"DROP TABLE IF EXISTS nothing",
 	}},
 	{2, []string{
@@ -239,10 +244,11 @@ func (g *generator) messages() []pgproto3.FrontendMessage {
 	case n < 88:
 		out = append(out, g.execute(g.portalName()))
 	default:
-		out = append(out, pick[pgproto3.FrontendMessage](g,
-			&pgproto3.Describe{ObjectType: 'P', Name: g.portalName()}, &pgproto3.Close{ObjectType: 'P', Name: g.portalName()},
-			&pgproto3.Describe{ObjectType: 'S', Name: statement}, &pgproto3.Close{ObjectType: 'S', Name: statement},
-			&pgproto3.Flush{}, &pgproto3.Describe{ObjectType: 'X'}))
+		out = append(out,
+			pick[pgproto3.FrontendMessage](g, &pgproto3.Describe{ObjectType: 'P', Name: g.portalName()},
+				&pgproto3.Close{ObjectType: 'P', Name: g.portalName()},
+				&pgproto3.Describe{ObjectType: 'S', Name: statement}, &pgproto3.Close{ObjectType: 'S', Name: statement},
+				&pgproto3.Flush{}, &pgproto3.Describe{ObjectType: 'X'}))
 	}
 	return out
 }
@@ -298,7 +304,8 @@ func (g *generator) copyData() ([]pgproto3.FrontendMessage, signal) {
 	rows := fmt.Sprintf("%d\tcopied\n%d\t\\N\n", 1000+g.IntN(1e6), -g.IntN(1e6))
 	cut := g.IntN(len(rows))
 	data := []pgproto3.FrontendMessage{
-		&pgproto3.CopyData{Data: []byte(rows[:cut])}, &pgproto3.CopyData{Data: []byte(rows[cut:])}, &pgproto3.CopyDone{},
+		&pgproto3.CopyData{Data: []byte(rows[:cut])}, &pgproto3.CopyData{Data: []byte(rows[cut:])},
+		&pgproto3.CopyDone{},
 	}
 	switch g.IntN(10) {
 	case 0:

@@ -132,8 +132,11 @@ func (c *secureCluster) cairn(t *testing.T, arguments ...string) string {
 // the defaults, which verify the server.
 func (c *secureCluster) psql(t *testing.T, node int, parameters string, statements ...string) string {
 	host, port, _ := strings.Cut(c.nodes[node].sql, ":")
-	arguments := []string{"-XAtqw",
-		"host=" + host + " port=" + port + " dbname=postgres sslmode=verify-full sslrootcert=certs/ca.crt " + parameters}
+	arguments := []string{
+		"-XAtqw",
+		"host=" + host + " port=" + port + " dbname=postgres sslmode=verify-full sslrootcert=certs/ca.crt " +
+			parameters,
+	}
 	for _, s := range statements {
 		arguments = append(arguments, "-c", s)
 	}

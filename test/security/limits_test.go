@@ -67,14 +67,14 @@ func TestResourceLimits(t *testing.T) {
 		"SELECT ('<a>' || repeat('a=', 200000) || '</a>')::xml IS NULL",
 		"SELECT split_part(repeat(',', 5000000), ',', -2)",
 		"EXPLAIN ANALYZE SELECT repeat('x', 5000000 + g) FROM generate_series(1, 3) g",
-		"DECLARE c SCROLL CURSOR FOR SELECT repeat('x', 1000000 + g) FROM generate_series(1, 40) g; MOVE ALL c; CLOSE c",
+		"DECLARE c SCROLL CURSOR FOR SELECT repeat('x', 1000000 + g) FROM generate_series(1, 40) g; MOVE "+
+			"ALL c; CLOSE c",
 		"SELECT jsonb_array_length(j), j @> '[1]', j ? 'a', j = '[]' "+
 			"FROM CAST('[' || repeat('1,', 500000) || '1]' AS jsonb) j",
 		"SELECT regexp_match(repeat('a', 300000), '(a)*')",
 		"SELECT btrim(repeat('é', 300000), repeat('ü', 300000) || 'é')",
 		"SELECT exp(2999.5), ln(1e131071), log(1e-16383, 2), gcd(9::numeric ^ 90000, 7::numeric ^ 90000)",
-		"SELECT (SELECT range_agg(int4range(3 * g, 3 * g + 2)) FROM generate_series(1, 20000) g) - '{[1,7)}'",
-	)
+		"SELECT (SELECT range_agg(int4range(3 * g, 3 * g + 2)) FROM generate_series(1, 20000) g) - '{[1,7)}'")
 	check("values that do not fit", "", pgerror.OutOfMemory,
 		"SELECT octet_length(repeat('x', 50000000))",
 		"SELECT octet_length(repeat('x', 50000000 + g)) FROM generate_series(1, 2) g",

@@ -170,7 +170,9 @@ func (c *secureCluster) callsRequireAnIdentity(t *testing.T) {
 
 func (c *secureCluster) profilesRequireTheAdministrator(t *testing.T) {
 	for name, profiles := range map[string]int{"": 403, "certs/client.app": 403, "certs/client.postgres": 200} {
-		client := &http.Client{Transport: &http.Transport{TLSClientConfig: c.clientTLS(t, name), DisableKeepAlives: true}}
+		client := &http.Client{
+			Transport: &http.Transport{TLSClientConfig: c.clientTLS(t, name), DisableKeepAlives: true},
+		}
 		for page, want := range map[string]int{
 			"/health": 200, "/debug/pprof/": profiles, "/debug/pprof/heap": profiles, "/debug/pprof/cmdline": profiles,
 		} {

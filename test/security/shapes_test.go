@@ -239,7 +239,8 @@ var executorShapes = []shape{
 	withBigRows(sized("window", 200, "SELECT max(l) FROM (SELECT lag(v) OVER (ORDER BY j) l FROM big) x")),
 	withBigRows(sized("row locks", 200, "SET enable_seqscan = off; SELECT k FROM big WHERE j < 6 FOR SHARE")),
 	withBigRows(sized("conflicts", 200, "INSERT INTO big SELECT generate_series(1, #) ON CONFLICT DO NOTHING")),
-	withBigRows(sized("update", 200, "BEGIN; CREATE TEMP TABLE own AS SELECT * FROM big LIMIT #; UPDATE own SET j = 0")),
+	withBigRows(
+		sized("update", 200, "BEGIN; CREATE TEMP TABLE own AS SELECT * FROM big LIMIT #; UPDATE own SET j = 0")),
 	withBigRows(sized("backfill", 200, "CREATE INDEX ON big (md5(v))")),
 	withBigRows(sized("copied table", 200, "BEGIN; CREATE TEMP TABLE copied AS SELECT * FROM big")),
 }

@@ -15,7 +15,9 @@ import (
 // scan returns the rows of [from, to) as text.
 func scan(ctx context.Context, t *testing.T, x *txn.Txn, from, to string, limit int64) string {
 	t.Helper()
-	r, err := x.Send(ctx, &txn.Batch{MaxKeys: limit, Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: []byte(from), EndKey: []byte(to)}}})
+	r, err := x.Send(ctx, &txn.Batch{
+		MaxKeys: limit, Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: []byte(from), EndKey: []byte(to)}},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -77,7 +79,9 @@ func TestStatementsSeeWhatCameBeforeThem(t *testing.T) {
 		x.Step()
 		mustPut(ctx, t, x, "\x04a3", "new")
 		mustPut(ctx, t, x, "\x04b1", "new")
-		if _, err := x.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: []byte("\x04a1")}}}); err != nil {
+		if _, err := x.Send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: []byte("\x04a1")}},
+		}); err != nil {
 			t.Fatal(err)
 		}
 		expect(t, "within the statement", scan(ctx, t, x, "\x04a", "\x04z", 0), "a1=a1 a2=a2 b1=b1 b2=b2 ")
@@ -86,7 +90,9 @@ func TestStatementsSeeWhatCameBeforeThem(t *testing.T) {
 		expect(t, "bounded", scan(ctx, t, x, "\x04a", "\x04z", 2), "a2=a2 a3=new …b")
 		savepoint := x.Savepoint()
 		mustPut(ctx, t, x, "\x04a3", "newer")
-		deleted, err := x.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.DeleteRange, Key: []byte("\x04b"), EndKey: []byte("\x04c")}}})
+		deleted, err := x.Send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.DeleteRange, Key: []byte("\x04b"), EndKey: []byte("\x04c")}},
+		})
 		if err != nil || deleted[0].NumKeys != 2 {
 			t.Fatalf("deleted %d, %v", deleted[0].NumKeys, err)
 		}
@@ -98,7 +104,8 @@ func TestStatementsSeeWhatCameBeforeThem(t *testing.T) {
 		}
 		expect(t, "after the rollback", scan(ctx, t, x, "\x04a", "\x04z", 0), "a2=a2 a3=new b1=new b2=b2 ")
 		mustCommit(ctx, t, x)
-		expect(t, "in the end", scan(ctx, t, db.Begin(txn.Options{}), "\x04a", "\x04z", 0), "a2=a2 a3=new b1=new b2=b2 ")
+		expect(t, "in the end", scan(ctx, t, db.Begin(txn.Options{}), "\x04a", "\x04z", 0),
+			"a2=a2 a3=new b1=new b2=b2 ")
 	})
 }
 
@@ -116,7 +123,8 @@ func TestConditionsAndCounters(t *testing.T) {
 		for _, commit := range []bool{true, false} {
 			x := db.Begin(txn.Options{})
 			_, err := x.Send(ctx, &txn.Batch{Commit: commit, Requests: []kvpb.Request{
-				condition("a2", "", "x"), condition("b1", "other", "x"), {Kind: kvpb.Put, Key: []byte("\x04b9"), Value: []byte("x")}}})
+				condition("a2", "", "x"), condition("b1", "other", "x"),
+				{Kind: kvpb.Put, Key: []byte("\x04b9"), Value: []byte("x")}}})
 			var e *kvpb.Error
 			failed, ok := errors.AsType[*kvpb.ConditionFailedError](err)
 			if !ok || string(failed.Actual) != "b1" || !errors.As(err, &e) || e.Index != 1 {
@@ -125,10 +133,13 @@ func TestConditionsAndCounters(t *testing.T) {
 			// The transaction goes on without the failed batch.
 			mustPut(ctx, t, x, "\x04a5", "on")
 			mustCommit(ctx, t, x)
-			expect(t, "after a failed condition", scan(ctx, t, db.Begin(txn.Options{}), "\x04a", "\x04z", 0), "a1=a1 a5=on b1=b1 ")
+			expect(t, "after a failed condition", scan(ctx, t, db.Begin(txn.Options{}), "\x04a", "\x04z", 0),
+				"a1=a1 a5=on b1=b1 ")
 			// The second of two on one key sees the first.
 			x = db.Begin(txn.Options{})
-			if _, err = x.Send(ctx, &txn.Batch{Commit: commit, Requests: []kvpb.Request{condition("b5", "", "x"), condition("b5", "", "y")}}); !errors.As(err, &failed) {
+			if _, err = x.Send(ctx, &txn.Batch{
+				Commit: commit, Requests: []kvpb.Request{condition("b5", "", "x"), condition("b5", "", "y")},
+			}); !errors.As(err, &failed) {
 				t.Errorf("commit %v: the same key twice: %v", commit, err)
 			}
 			if err := x.Rollback(ctx); err != nil {
@@ -136,7 +147,9 @@ func TestConditionsAndCounters(t *testing.T) {
 			}
 			add := kvpb.Request{Kind: kvpb.Increment, Key: []byte("\x04zz"), Delta: 2}
 			x = db.Begin(txn.Options{})
-			r, err := x.Send(ctx, &txn.Batch{Commit: commit, Requests: []kvpb.Request{add, add, condition("a6", "", "6")}})
+			r, err := x.Send(ctx, &txn.Batch{
+				Commit: commit, Requests: []kvpb.Request{add, add, condition("a6", "", "6")},
+			})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -176,7 +189,8 @@ func TestBigTransactionsAreLaidDown(t *testing.T) {
 		expect(t, "rolled back", mustGet(ctx, t, x, "\x04a000"), "first")
 		mustCommit(ctx, t, x)
 		for i := range 100 {
-			expect(t, "committed", mustGet(ctx, t, s.nodes[2].db.Begin(txn.Options{}), fmt.Sprintf("\x04%c%03d", 'a'+i%2, i)), "first")
+			expect(t, "committed",
+				mustGet(ctx, t, s.nodes[2].db.Begin(txn.Options{}), fmt.Sprintf("\x04%c%03d", 'a'+i%2, i)), "first")
 		}
 		// Rolled back as a whole, nothing is left.
 		x = db.Begin(txn.Options{})
@@ -214,7 +228,8 @@ func TestLocksOutlastIdleTimeAndEndWithTheirHolder(t *testing.T) {
 		if _, err := locked(kvpb.WaitError, 0); !errors.As(err, &unavailable) {
 			t.Errorf("NOWAIT: %v", err)
 		}
-		if _, err := locked(kvpb.WaitBlock, time.Second); !errors.As(err, &unavailable) || unavailable.Timeout != time.Second {
+		if _, err := locked(kvpb.WaitBlock, time.Second); !errors.As(err, &unavailable) ||
+			unavailable.Timeout != time.Second {
 			t.Errorf("lock timeout: %v", err)
 		}
 		if r, err := locked(kvpb.WaitSkip, 0); err != nil || len(r.Rows) != 0 {
@@ -258,7 +273,9 @@ func TestRetryErrorsAndRestart(t *testing.T) {
 		if !txn.IsRetryable(err) {
 			t.Fatalf("a lost update: %v", err)
 		}
-		if _, again := x.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04a")}}}); !txn.IsRetryable(again) {
+		if _, again := x.Send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04a")}},
+		}); !txn.IsRetryable(again) {
 			t.Errorf("after the failure: %v", again)
 		}
 		x.Restart()

@@ -30,7 +30,9 @@ func BenchmarkPointRead(b *testing.B) {
 	b.RunParallel(func(pb *testing.PB) {
 		for pb.Next() {
 			x := db.Begin(txn.Options{})
-			_, err := x.Send(ctx, &txn.Batch{Commit: true, Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04key")}}})
+			_, err := x.Send(ctx, &txn.Batch{
+				Commit: true, Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04key")}},
+			})
 			if err != nil {
 				b.Error(err)
 				return
@@ -70,10 +72,14 @@ func BenchmarkReadModifyWrite(b *testing.B) {
 		for pb.Next() {
 			key := fmt.Appendf(nil, "\x04key/%010d", next.Add(1)%10_000)
 			err := db.Run(ctx, txn.Options{}, func(ctx context.Context, x *txn.Txn) error {
-				if _, err := x.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key, Lock: kvpb.LockUpdate}}}); err != nil {
+				if _, err := x.Send(ctx, &txn.Batch{
+					Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key, Lock: kvpb.LockUpdate}},
+				}); err != nil {
 					return err
 				}
-				_, err := x.Send(ctx, &txn.Batch{Commit: true, Requests: []kvpb.Request{{Kind: kvpb.Put, Key: key, Value: value}}})
+				_, err := x.Send(ctx, &txn.Batch{
+					Commit: true, Requests: []kvpb.Request{{Kind: kvpb.Put, Key: key, Value: value}},
+				})
 				return err
 			})
 			if err != nil {

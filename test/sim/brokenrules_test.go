@@ -57,8 +57,12 @@ func busy(nodes int, w func() workload.Workload, faults ...nemesis.Fault) Scenar
 
 // hard is a scenario with faults of hardware.
 func hard(w func() workload.Workload, faults ...nemesis.Fault) Scenario {
-	return Scenario{Nodes: 3, Workloads: only(w), Clients: 9, For: 40 * time.Second, Think: 20 * time.Millisecond,
-		Plan: nemesis.Plan{Faults: faults, Pause: 1500 * time.Millisecond, Last: 5 * time.Second, Operate: 500 * time.Millisecond}}
+	return Scenario{
+		Nodes: 3, Workloads: only(w), Clients: 9, For: 40 * time.Second, Think: 20 * time.Millisecond,
+		Plan: nemesis.Plan{
+			Faults: faults, Pause: 1500 * time.Millisecond, Last: 5 * time.Second, Operate: 500 * time.Millisecond,
+		},
+	}
 }
 
 // alone has one node, whose clients keep it busy.
@@ -227,7 +231,8 @@ func withBrokenRule(t *testing.T, r rule.Rule) (out string, failed bool) {
 	defer cancel()
 	c := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestWithRuleBroken$", "-test.v")
 	if r.OfSupport() {
-		c = exec.CommandContext(ctx, "go", "test", "-count=1", "-tags=brokenrules", "-run=^TestWithRuleBroken$", "-v", "github.com/cairndb/cairn/raftstore/liveness")
+		c = exec.CommandContext(ctx, "go", "test", "-count=1", "-tags=brokenrules", "-run=^TestWithRuleBroken$", "-v",
+			"github.com/cairndb/cairn/raftstore/liveness")
 	}
 	c.Env = append(os.Environ(), fmt.Sprintf("%s=%d", breakVariable, r), "CAIRN_SIM_STATISTICS=")
 	raw, err := c.CombinedOutput()
@@ -240,8 +245,8 @@ func withBrokenRule(t *testing.T, r rule.Rule) (out string, failed bool) {
 // complaint returns the line of an output that says what was noticed.
 func complaint(out string) string {
 	for line := range strings.Lines(out) {
-		if strings.Contains(line, "seed ") && !strings.Contains(line, "trying") && !strings.Contains(line, "virtual time") ||
-			strings.HasPrefix(line, "panic:") {
+		if strings.Contains(line, "seed ") && !strings.Contains(line, "trying") &&
+			!strings.Contains(line, "virtual time") || strings.HasPrefix(line, "panic:") {
 			if _, what, ok := strings.Cut(line, ": seed "); ok {
 				_, line, _ = strings.Cut(what, ": ")
 			}

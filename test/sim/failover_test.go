@@ -19,7 +19,10 @@ var failoverFaults = []struct {
 	inject func(c *cluster.Cluster, m *cluster.Machine)
 }{
 	{"kill", func(_ *cluster.Cluster, m *cluster.Machine) { m.Kill() }},
-	{"stop (silent, connections stay)", func(c *cluster.Cluster, m *cluster.Machine) { cutBoth(c, m); cutClient(c, m) }},
+	{
+		"stop (silent, connections stay)",
+		func(c *cluster.Cluster, m *cluster.Machine) { cutBoth(c, m); cutClient(c, m) },
+	},
 	{"partition", func(c *cluster.Cluster, m *cluster.Machine) { cutBoth(c, m) }},
 	{"one-way: is not heard", func(c *cluster.Cluster, m *cluster.Machine) { cutFrom(c, m) }},
 	{"one-way: does not hear", func(c *cluster.Cluster, m *cluster.Machine) { cutTo(c, m) }},
@@ -66,7 +69,9 @@ func TestFailover(t *testing.T) {
 					if took > failoverBound {
 						t.Errorf("seed %d: writes were possible again after %s", seed, took)
 					}
-					if err := writeStatistics(&Failover{Failover: f.name, Seed: seed, Seconds: took.Seconds()}); err != nil {
+					if err := writeStatistics(&Failover{
+						Failover: f.name, Seed: seed, Seconds: took.Seconds(),
+					}); err != nil {
 						t.Error(err)
 					}
 				})
@@ -81,7 +86,9 @@ func failover(t *testing.T, c *cluster.Cluster, inject func(*cluster.Cluster, *c
 		return m.Do(false, func(db *txn.DB) error {
 			ctx, cancel := context.WithTimeout(context.Background(), patience)
 			defer cancel()
-			_, err := db.Begin(txn.Options{}).Send(ctx, &txn.Batch{Commit: true, Requests: []kvpb.Request{{Kind: kvpb.Put, Key: key, Value: []byte("x")}}})
+			_, err := db.Begin(txn.Options{}).Send(ctx, &txn.Batch{
+				Commit: true, Requests: []kvpb.Request{{Kind: kvpb.Put, Key: key, Value: []byte("x")}},
+			})
 			return err
 		})
 	}

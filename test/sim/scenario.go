@@ -164,7 +164,8 @@ func run(t *testing.T, s Scenario, seed uint64) Statistics {
 	}
 	statistics.VirtualSeconds = time.Since(began).Seconds()
 	statistics.Faults = c.Faults()
-	t.Logf("seed %d: %.0f s of virtual time, operations %v, faults %v", seed, statistics.VirtualSeconds, statistics.Operations, statistics.Faults)
+	t.Logf("seed %d: %.0f s of virtual time, operations %v, faults %v", seed, statistics.VirtualSeconds,
+		statistics.Operations, statistics.Faults)
 	return statistics
 }
 

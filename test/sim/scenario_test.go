@@ -15,7 +15,10 @@ import (
 )
 
 func keyValue() []workload.Workload {
-	return []workload.Workload{&workload.Lists{Keys: 8}, &workload.Registers{Keys: 4}, &workload.Bank{Accounts: 8}, &workload.Set{}, &workload.Order{}, &workload.Past{}}
+	return []workload.Workload{
+		&workload.Lists{Keys: 8}, &workload.Registers{Keys: 4}, &workload.Bank{Accounts: 8}, &workload.Set{},
+		&workload.Order{}, &workload.Past{},
+	}
 }
 
 func sqlWorkloads() []workload.Workload {
@@ -29,27 +32,80 @@ var everything = nemesis.Plan{
 }
 
 var scenarios = []Scenario{
-	{Name: "one node, no faults", Nodes: 1, Workloads: keyValue, Clients: 8, For: 5 * time.Second, Think: 5 * time.Millisecond,
-		Plan: nemesis.Plan{Faults: []nemesis.Fault{nemesis.Split}, Operate: 500 * time.Millisecond}},
-	{Name: "one node, crashes", Nodes: 1, Workloads: mixedLevels, Clients: 8, For: 10 * time.Second, Think: 10 * time.Millisecond,
-		Plan: nemesis.Plan{Faults: []nemesis.Fault{nemesis.Split, nemesis.Merge, nemesis.KillSyncing}, Pause: time.Second, Last: 500 * time.Millisecond, Operate: 100 * time.Millisecond}},
-	{Name: "three nodes, operator", Nodes: 3, Workloads: keyValue, Clients: 9, For: 10 * time.Second, Think: 10 * time.Millisecond,
-		Plan: nemesis.Plan{Faults: nemesis.Operator, Operate: 500 * time.Millisecond}},
-	{Name: "three nodes, everything", Nodes: 3, Workloads: keyValue, Clients: 9, For: 60 * time.Second, Think: 40 * time.Millisecond, Plan: everything},
-	{Name: "five nodes, everything", Nodes: 5, Workloads: keyValue, Clients: 10, For: 60 * time.Second, Think: 50 * time.Millisecond, Plan: everything},
-	// Commits whose answers are lost, which takes leases that move beside faults, and what is read between two timestamps.
-	{Name: "the past, everything", Nodes: 5, Workloads: thePast, Clients: 10, For: 40 * time.Second, Think: 40 * time.Millisecond,
-		Plan: nemesis.Plan{Faults: everything.Faults, Pause: 2 * time.Second, Last: 5 * time.Second, Operate: 700 * time.Millisecond}},
-	{Name: "nodes come and go", Nodes: 4, Workloads: keyValue, Clients: 8, For: 60 * time.Second, Think: 60 * time.Millisecond,
-		Plan: nemesis.Plan{Faults: []nemesis.Fault{nemesis.Split, nemesis.Transfer, nemesis.Merge, nemesis.Replace}, Operate: 2 * time.Second}},
-	{Name: "clocks out of bound", Nodes: 3, Workloads: keyValue, Clients: 6, For: 40 * time.Second, Think: 60 * time.Millisecond, MayStop: true, Unjudged: true,
-		Plan: nemesis.Plan{Faults: []nemesis.Fault{nemesis.ClockWild, nemesis.Split, nemesis.Transfer}, Pause: 3 * time.Second, Last: 5 * time.Second, Operate: 2 * time.Second}},
-	{Name: "repeatable read", Nodes: 3, Workloads: atLevel(kvpb.Snapshot, "REPEATABLE READ"), Clients: 8, For: 20 * time.Second, Think: 15 * time.Millisecond, Plan: everything},
-	{Name: "read committed", Nodes: 3, Workloads: atLevel(kvpb.ReadCommitted, "READ COMMITTED"), Clients: 8, For: 20 * time.Second, Think: 15 * time.Millisecond, Plan: everything},
-	{Name: "sql, one node", Nodes: 1, Workloads: sqlWorkloads, Clients: 6, For: 5 * time.Second, Think: 5 * time.Millisecond},
-	{Name: "sql, three nodes, everything", Nodes: 3, Workloads: sqlWorkloads, Clients: 8, For: 40 * time.Second, Think: 30 * time.Millisecond, Plan: everything},
-	{Name: "schema changes", Nodes: 1, Workloads: schemaChanges, Clients: 6, For: 10 * time.Second, Think: 20 * time.Millisecond},
-	{Name: "schema changes, everything", Nodes: 3, Workloads: schemaChanges, Clients: 8, For: 25 * time.Second, Think: 30 * time.Millisecond, Plan: everything},
+	{
+		Name: "one node, no faults", Nodes: 1, Workloads: keyValue, Clients: 8, For: 5 * time.Second,
+		Think: 5 * time.Millisecond,
+		Plan:  nemesis.Plan{Faults: []nemesis.Fault{nemesis.Split}, Operate: 500 * time.Millisecond},
+	},
+	{
+		Name: "one node, crashes", Nodes: 1, Workloads: mixedLevels, Clients: 8, For: 10 * time.Second,
+		Think: 10 * time.Millisecond,
+		Plan: nemesis.Plan{
+			Faults: []nemesis.Fault{nemesis.Split, nemesis.Merge, nemesis.KillSyncing}, Pause: time.Second,
+			Last: 500 * time.Millisecond, Operate: 100 * time.Millisecond,
+		},
+	},
+	{
+		Name: "three nodes, operator", Nodes: 3, Workloads: keyValue, Clients: 9, For: 10 * time.Second,
+		Think: 10 * time.Millisecond, Plan: nemesis.Plan{Faults: nemesis.Operator, Operate: 500 * time.Millisecond},
+	},
+	{
+		Name: "three nodes, everything", Nodes: 3, Workloads: keyValue, Clients: 9, For: 60 * time.Second,
+		Think: 40 * time.Millisecond, Plan: everything,
+	},
+	{
+		Name: "five nodes, everything", Nodes: 5, Workloads: keyValue, Clients: 10, For: 60 * time.Second,
+		Think: 50 * time.Millisecond, Plan: everything,
+	},
+	// Commits whose answers are lost, which takes leases that move beside faults, and what is read between two
+	// timestamps.
+	{
+		Name: "the past, everything", Nodes: 5, Workloads: thePast, Clients: 10, For: 40 * time.Second,
+		Think: 40 * time.Millisecond,
+		Plan: nemesis.Plan{
+			Faults: everything.Faults, Pause: 2 * time.Second, Last: 5 * time.Second, Operate: 700 * time.Millisecond,
+		},
+	},
+	{
+		Name: "nodes come and go", Nodes: 4, Workloads: keyValue, Clients: 8, For: 60 * time.Second,
+		Think: 60 * time.Millisecond,
+		Plan: nemesis.Plan{
+			Faults:  []nemesis.Fault{nemesis.Split, nemesis.Transfer, nemesis.Merge, nemesis.Replace},
+			Operate: 2 * time.Second,
+		},
+	},
+	{
+		Name: "clocks out of bound", Nodes: 3, Workloads: keyValue, Clients: 6, For: 40 * time.Second,
+		Think: 60 * time.Millisecond, MayStop: true, Unjudged: true,
+		Plan: nemesis.Plan{
+			Faults: []nemesis.Fault{nemesis.ClockWild, nemesis.Split, nemesis.Transfer}, Pause: 3 * time.Second,
+			Last: 5 * time.Second, Operate: 2 * time.Second,
+		},
+	},
+	{
+		Name: "repeatable read", Nodes: 3, Workloads: atLevel(kvpb.Snapshot, "REPEATABLE READ"), Clients: 8,
+		For: 20 * time.Second, Think: 15 * time.Millisecond, Plan: everything,
+	},
+	{
+		Name: "read committed", Nodes: 3, Workloads: atLevel(kvpb.ReadCommitted, "READ COMMITTED"), Clients: 8,
+		For: 20 * time.Second, Think: 15 * time.Millisecond, Plan: everything,
+	},
+	{
+		Name: "sql, one node", Nodes: 1, Workloads: sqlWorkloads, Clients: 6, For: 5 * time.Second,
+		Think: 5 * time.Millisecond,
+	},
+	{
+		Name: "sql, three nodes, everything", Nodes: 3, Workloads: sqlWorkloads, Clients: 8, For: 40 * time.Second,
+		Think: 30 * time.Millisecond, Plan: everything,
+	},
+	{
+		Name: "schema changes", Nodes: 1, Workloads: schemaChanges, Clients: 6, For: 10 * time.Second,
+		Think: 20 * time.Millisecond,
+	},
+	{
+		Name: "schema changes, everything", Nodes: 3, Workloads: schemaChanges, Clients: 8, For: 25 * time.Second,
+		Think: 30 * time.Millisecond, Plan: everything,
+	},
 }
 
 func mixedLevels() []workload.Workload {
@@ -63,7 +119,9 @@ func schemaChanges() []workload.Workload { return []workload.Workload{&workload.
 // atLevel is workloads at a level weaker than serializable.
 func atLevel(isolation kvpb.Isolation, level string) func() []workload.Workload {
 	return func() []workload.Workload {
-		return []workload.Workload{&workload.Lists{Keys: 8, Isolation: isolation}, &workload.SQLBank{Level: level}, &workload.Constraints{}}
+		return []workload.Workload{
+			&workload.Lists{Keys: 8, Isolation: isolation}, &workload.SQLBank{Level: level}, &workload.Constraints{},
+		}
 	}
 }
 
@@ -77,7 +135,8 @@ func TestEndless(t *testing.T) {
 	for end := time.Now().Add(time.Duration(hours * float64(time.Hour))); time.Now().Before(end); {
 		s, seed := scenarios[rand.IntN(len(scenarios))], rand.Uint64N(1<<40)
 		if !t.Run(fmt.Sprintf("%s/seed=%d", s.Name, seed), func(t *testing.T) { Run(t, s, seed) }) {
-			t.Fatalf("again: %s=%d go test ./test/sim -run 'TestScenarios/%s' -v", SeedVariable, seed, strings.ReplaceAll(s.Name, " ", "_"))
+			t.Fatalf("again: %s=%d go test ./test/sim -run 'TestScenarios/%s' -v", SeedVariable, seed,
+				strings.ReplaceAll(s.Name, " ", "_"))
 		}
 	}
 }

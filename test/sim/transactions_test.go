@@ -124,7 +124,8 @@ func TestDeadlocksAreBrokenSoon(t *testing.T) {
 			if failures[0] != nil || failures[1] != nil {
 				t.Errorf("the older transactions failed: %v, %v", failures[0], failures[1])
 			}
-			if aborted, ok := errors.AsType[*kvpb.TransactionAbortedError](failures[2]); !ok || aborted.Reason != kvpb.AbortDeadlock {
+			if aborted, ok := errors.AsType[*kvpb.TransactionAbortedError](failures[2]); !ok ||
+				aborted.Reason != kvpb.AbortDeadlock {
 				t.Errorf("the youngest got %v", failures[2])
 			}
 		})

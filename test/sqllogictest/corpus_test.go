@@ -62,7 +62,9 @@ func TestCorpus(t *testing.T) {
 			name, began := filepath.Join(root, short), time.Now()
 			runFile(t, node.URL(), name, misses, short)
 			if took := time.Since(began); other != nil {
-				result, err := sqllogictest.RunFile(t.Context(), other.URL, name, sqllogictest.Options{Timeout: time.Minute, Failed: func(sqllogictest.Failure) {}})
+				result, err := sqllogictest.RunFile(t.Context(), other.URL, name, sqllogictest.Options{
+					Timeout: time.Minute, Failed: func(sqllogictest.Failure) {},
+				})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -73,7 +75,8 @@ func TestCorpus(t *testing.T) {
 		})
 	}
 	if other != nil {
-		t.Logf("all files: %.0f s; PostgreSQL: %.0f s; ratio %.2f", ours.Seconds(), theirs.Seconds(), ours.Seconds()/theirs.Seconds())
+		t.Logf("all files: %.0f s; PostgreSQL: %.0f s; ratio %.2f", ours.Seconds(), theirs.Seconds(),
+			ours.Seconds()/theirs.Seconds())
 	}
 }
 
@@ -95,7 +98,9 @@ func unpack(t *testing.T) (root string, names []string) {
 	if err != nil {
 		t.Fatalf("tar: %v\n%s", err, out)
 	}
-	names = slices.DeleteFunc(strings.Fields(string(out)), func(name string) bool { return filepath.Ext(name) != ".test" })
+	names = slices.DeleteFunc(strings.Fields(string(out)), func(name string) bool {
+		return filepath.Ext(name) != ".test"
+	})
 	if len(names) < 10 {
 		t.Fatalf("only %d files in the archive", len(names))
 	}
@@ -115,7 +120,9 @@ func TestCorpusInMySQLDialect(t *testing.T) {
 	var total sqllogictest.Result
 	for i, name := range names {
 		misses := map[int]sqllogictest.Failure{}
-		o := sqllogictest.Options{Engine: "mysql", Timeout: time.Minute, Failed: func(f sqllogictest.Failure) { misses[f.Line] = f }}
+		o := sqllogictest.Options{
+			Engine: "mysql", Timeout: time.Minute, Failed: func(f sqllogictest.Failure) { misses[f.Line] = f },
+		}
 		result, err := sqllogictest.RunFile(t.Context(), node.URL(), filepath.Join(root, name), o)
 		if total.Add(result); err != nil || result.Passed == 0 {
 			t.Fatalf("%s: %+v, %v", name, result, err)
@@ -166,7 +173,8 @@ func runFile(t *testing.T, dsn, name string, misses map[string]bool, short strin
 	if result.Passed == 0 {
 		t.Errorf("no record passed: %+v", result)
 	}
-	t.Logf("%d passed, %d failed (%d of them not on PostgreSQL 15), %d skipped", result.Passed, result.Failed, shown, result.Skipped)
+	t.Logf("%d passed, %d failed (%d of them not on PostgreSQL 15), %d skipped", result.Passed, result.Failed, shown,
+		result.Skipped)
 }
 
 func readMisses(t *testing.T, name string) map[string]bool {

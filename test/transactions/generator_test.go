@@ -24,8 +24,8 @@ type generator struct {
 var keyTypePairs = [][2]string{
 	{"int", "int"}, {"int", "int"}, {"bigint", "smallint"}, {"smallint", "bigint"}, {"numeric", "int"},
 	{"numeric(8,2)", "numeric(8,0)"}, {"float8", "int"}, {"float8", "real"}, {"real", "float8"}, {"float8", "numeric"},
-	{"char(8)", "varchar(9)"}, {"text", "char(8)"}, {"varchar(9)", "text"}, {"date", "timestamp"}, {"timestamp", "date"},
-	{"timestamptz", "timestamp"}, {"timestamp", "timestamptz"}, {"date", "timestamptz"},
+	{"char(8)", "varchar(9)"}, {"text", "char(8)"}, {"varchar(9)", "text"}, {"date", "timestamp"},
+	{"timestamp", "date"}, {"timestamptz", "timestamp"}, {"timestamp", "timestamptz"}, {"date", "timestamptz"},
 }
 
 func newGenerator(r *rand.Rand) *generator {
@@ -186,7 +186,8 @@ func (g *generator) next(status byte) []string {
 		return g.statements("SET CONSTRAINTS {ALL|ALL|child_k_fkey|child_place_key} {IMMEDIATE|DEFERRED}")
 	case status == 'T' && n < 36:
 		// Writes that are checked and then undone.
-		return g.statements("SAVEPOINT attempt;" + g.pick(writes...) + "; SET CONSTRAINTS ALL IMMEDIATE; ROLLBACK TO attempt")
+		return g.statements(
+			"SAVEPOINT attempt;" + g.pick(writes...) + "; SET CONSTRAINTS ALL IMMEDIATE; ROLLBACK TO attempt")
 	case status == 'T' && n < 39:
 		// A violation that is pending while a savepoint repairs it. It may return with ROLLBACK TO.
 		return g.statements("SET CONSTRAINTS ALL DEFERRED;" + g.pick(deferrableViolations...) + "; SAVEPOINT attempt;" +
@@ -277,7 +278,8 @@ var writes = []string{
 	// Rows of one upsert meet each other's effects.
 	"INSERT INTO {t} " + columns + " VALUES " + proposed + " ON CONFLICT ({id|code}) DO NOTHING RETURNING id",
 	"INSERT INTO {parent|tree} " + columns + " VALUES " + proposed + " ON CONFLICT DO NOTHING RETURNING id",
-	"INSERT INTO {t} " + columns + " VALUES ({id}, {id}, 7) ON CONFLICT (id) DO UPDATE SET code = NULL RETURNING v = 7, code IS NULL",
+	"INSERT INTO {t} " + columns +
+		" VALUES ({id}, {id}, 7) ON CONFLICT (id) DO UPDATE SET code = NULL RETURNING v = 7, code IS NULL",
 	"INSERT INTO {t} AS t " + columns + " VALUES " + proposed + ` ON CONFLICT ({id|code})
 		DO UPDATE SET {v = excluded.v|code = excluded.code|v = t.v + 1, code = NULL|id = excluded.id}
 		{|WHERE t.v < excluded.v|WHERE t.v > 3} RETURNING id, code, v`,
@@ -291,7 +293,8 @@ var writes = []string{
 	// Several parts of one statement select the same rows.
 	`WITH a AS ({UPDATE {t} SET v = {v}|DELETE FROM {t}} WHERE {few} RETURNING id)
 		{UPDATE {t} SET v = {v}|DELETE FROM {t}} WHERE id IN (SELECT id FROM a) RETURNING id`,
-	"WITH a AS (UPDATE {t} SET v = {v} WHERE {where}) {UPDATE {t} SET v = {v} WHERE {where}|DELETE FROM {t} WHERE {few}}",
+	"WITH a AS (UPDATE {t} SET v = {v} WHERE {where}) {UPDATE {t} SET v = {v} WHERE {where}|DELETE FROM {t} " +
+		"WHERE {few}}",
 	`WITH a AS (UPDATE {t} SET v = {v} WHERE {where}), b AS (UPDATE {t} SET v = {v}, code = NULL WHERE {where})
 		SELECT count(*), sum(v) FROM {t}`,
 	`WITH a AS (DELETE FROM child WHERE {few} RETURNING id), b AS (DELETE FROM child WHERE {few} RETURNING id)
@@ -303,8 +306,8 @@ var writes = []string{
 	`WITH p AS (INSERT INTO parent (id, k) VALUES ({id} + 3000, {parent key}) RETURNING k)
 		INSERT INTO child (id, k) SELECT {id} + 3000, k FROM p`,
 
-	// If a MERGE updates a row of the tree and deletes its parent, PostgreSQL's outcome depends on the physical order of
-	// the two rows, so this one deletes no rows of the tree.
+	// If a MERGE updates a row of the tree and deletes its parent, PostgreSQL's outcome depends on the physical order
+	// of the two rows, so this one deletes no rows of the tree.
 	`MERGE INTO {t} t USING (SELECT g AS id, g % 6 AS v FROM generate_series({v} + 1, {{id}|{rows}}) g) s ON t.id = s.id
 		WHEN MATCHED AND t.id % 7 = {v} AND '{t}' <> 'tree' THEN {DELETE|DO NOTHING}
 		WHEN MATCHED THEN UPDATE SET v = s.v

@@ -62,7 +62,9 @@ func compareScripts(t *testing.T, nodes []string, seed uint64, count int) {
 	var total totals
 	findings := 0
 	for n := 0; findings < *maxFindings && (*duration == 0 && n < count || time.Now().Before(deadline)); n++ {
-		r := &run{t: t, totals: &total, servers: [2]*pgconn.PgConn{connect(t, postgres), connect(t, nodes[n%len(nodes)])}}
+		r := &run{
+			t: t, totals: &total, servers: [2]*pgconn.PgConn{connect(t, postgres), connect(t, nodes[n%len(nodes)])},
+		}
 		if difference := r.script(seed + uint64(n)); difference != "" {
 			findings++
 			t.Errorf("seed %d: PostgreSQL against Cairn: %.2000s\n%s", seed+uint64(n), difference,

@@ -9,7 +9,8 @@ import (
 
 func TestParse(t *testing.T) {
 	p, err := parse([]byte("42 (a) b (c) S 7 42 42 0 -1 4194560 100 0 0 0 12 3 40 5 20 0 1 0 100 0 0"))
-	if want := (process{pid: 42, parent: 7, own: 150 * time.Millisecond, reaped: 450 * time.Millisecond}); err != nil || p != want {
+	if want := (process{pid: 42, parent: 7, own: 150 * time.Millisecond, reaped: 450 * time.Millisecond}); err != nil ||
+		p != want {
 		t.Errorf("%+v, %v", p, err)
 	}
 	for _, bad := range []string{"", "42 no name", "42 (x) S 7", "42 (x) S seven 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1"} {

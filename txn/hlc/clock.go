@@ -79,8 +79,11 @@ type OffsetError struct {
 }
 
 func (e *OffsetError) Error() string {
-	return fmt.Sprintf("remote clock reads %s, %s ahead of this node's; the bound (--max-offset) is %s: check the time synchronization of both machines",
-		e.Remote, e.Ahead, e.Bound)
+	return fmt.Sprintf(
+		"remote clock reads %s, %s ahead of this node's; the bound (--max-offset) is %s: check the time "+
+			"synchronization of both machines",
+		e.Remote, e.Ahead, e.Bound,
+	)
 }
 
 // UpdateAndCheck is Update for a remote clock's reading: it refuses, with an

@@ -41,7 +41,8 @@ func isRolledBack(err error) bool { return errors.Is(err, pgx.ErrTxCommitRollbac
 // behind it.
 func Pgx(ctx context.Context, db PgxBeginner, o Options, fn func(pgx.Tx) error) error {
 	options := pgx.TxOptions{IsoLevel: map[Isolation]pgx.TxIsoLevel{
-		ReadCommitted: pgx.ReadCommitted, RepeatableRead: pgx.RepeatableRead, Serializable: pgx.Serializable}[o.Isolation]}
+		ReadCommitted: pgx.ReadCommitted, RepeatableRead: pgx.RepeatableRead,
+		Serializable: pgx.Serializable}[o.Isolation]}
 	if o.ReadOnly {
 		options.AccessMode = pgx.ReadOnly
 	}
@@ -55,7 +56,8 @@ func Pgx(ctx context.Context, db PgxBeginner, o Options, fn func(pgx.Tx) error) 
 // (SQLState() string), as those of pgx's stdlib and of lib/pq do.
 func SQL(ctx context.Context, db SQLBeginner, o Options, fn func(*sql.Tx) error) error {
 	options := &sql.TxOptions{ReadOnly: o.ReadOnly, Isolation: map[Isolation]sql.IsolationLevel{
-		ReadCommitted: sql.LevelReadCommitted, RepeatableRead: sql.LevelRepeatableRead, Serializable: sql.LevelSerializable}[o.Isolation]}
+		ReadCommitted: sql.LevelReadCommitted, RepeatableRead: sql.LevelRepeatableRead,
+		Serializable: sql.LevelSerializable}[o.Isolation]}
 	return run(ctx, o, func(ctx context.Context) (sqlTransaction, error) {
 		tx, err := db.BeginTx(ctx, options)
 		return sqlTransaction{tx}, err

@@ -155,7 +155,9 @@ type transaction interface {
 
 // run runs fn in transactions until one is committed or there is no sense in
 // another one.
-func run[T transaction](ctx context.Context, o Options, begin func(context.Context) (T, error), fn func(T) error) error {
+func run[T transaction](
+	ctx context.Context, o Options, begin func(context.Context) (T, error), fn func(T) error,
+) error {
 	for number := 1; ; number++ {
 		err := once(ctx, begin, fn)
 		if err == nil || !IsRetryable(err) && !(o.Idempotent && errors.Is(err, ErrUnknownOutcome)) {
@@ -175,7 +177,8 @@ func run[T transaction](ctx context.Context, o Options, begin func(context.Conte
 		}
 		timer.Stop()
 		if ctx.Err() != nil {
-			return fmt.Errorf("%w after %d attempts, the last of which failed with: %w", context.Cause(ctx), number, err)
+			return fmt.Errorf("%w after %d attempts, the last of which failed with: %w", context.Cause(ctx),
+				number, err)
 		}
 	}
 }

@@ -58,7 +58,10 @@ func TestOutcomes(t *testing.T) {
 		{name: "connection lost at COMMIT", commit: io.ErrUnexpectedEOF, attempts: 1, unknown: true},
 		{name: "context ended at COMMIT", commit: context.Canceled, attempts: 1, unknown: true},
 		{name: "lost, but idempotent", commit: io.ErrUnexpectedEOF, idempotent: true, attempts: 2},
-		{name: "COMMIT answered with ROLLBACK", commit: pgx.ErrTxCommitRollback, attempts: 1, rollbacks: 1, err: pgx.ErrTxCommitRollback},
+		{
+			name: "COMMIT answered with ROLLBACK", commit: pgx.ErrTxCommitRollback, attempts: 1, rollbacks: 1,
+			err: pgx.ErrTxCommitRollback,
+		},
 		{name: "rolled back by database/sql", commit: sql.ErrTxDone, attempts: 1, rollbacks: 1, err: sql.ErrTxDone},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -97,7 +100,8 @@ func TestPanicsRollBack(t *testing.T) {
 			t.Errorf("%v, %d rollbacks, %d commits", r, tx.rollbacks, tx.commits)
 		}
 	}()
-	_ = run(t.Context(), Options{}, func(context.Context) (*fake, error) { return tx, nil }, func(*fake) error { panic("out") })
+	_ = run(t.Context(), Options{}, func(context.Context) (*fake, error) { return tx, nil },
+		func(*fake) error { panic("out") })
 }
 
 func TestContextBoundsAttempts(t *testing.T) {
@@ -123,8 +127,8 @@ func TestContextBoundsAttempts(t *testing.T) {
 
 func TestAttemptsAreBounded(t *testing.T) {
 	n := 0
-	err := run(t.Context(), Options{Attempts: 3, FirstPause: time.Nanosecond}, func(context.Context) (*fake, error) { return &fake{}, nil },
-		func(*fake) error { n++; return state("40P01") })
+	err := run(t.Context(), Options{Attempts: 3, FirstPause: time.Nanosecond},
+		func(context.Context) (*fake, error) { return &fake{}, nil }, func(*fake) error { n++; return state("40P01") })
 	if n != 3 || sqlState(err) != "40P01" {
 		t.Errorf("%d attempts: %v", n, err)
 	}
@@ -133,7 +137,8 @@ func TestAttemptsAreBounded(t *testing.T) {
 func TestEndedContextIsNotCommitted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	tx := &fake{}
-	err := run(ctx, Options{}, func(context.Context) (*fake, error) { return tx, nil }, func(*fake) error { cancel(); return nil })
+	err := run(ctx, Options{}, func(context.Context) (*fake, error) { return tx, nil },
+		func(*fake) error { cancel(); return nil })
 	if err != context.Canceled || tx.commits != 0 || tx.rollbacks != 1 || tx.rollbackContextEnded {
 		t.Errorf("%v: %+v", err, tx)
 	}
@@ -141,7 +146,8 @@ func TestEndedContextIsNotCommitted(t *testing.T) {
 
 func TestLostConnectionIsNotCommitted(t *testing.T) {
 	tx := &fake{isLost: true}
-	err := run(t.Context(), Options{}, func(context.Context) (*fake, error) { return tx, nil }, func(*fake) error { return nil })
+	err := run(t.Context(), Options{}, func(context.Context) (*fake, error) { return tx, nil },
+		func(*fake) error { return nil })
 	if err != errLost || tx.commits != 0 {
 		t.Errorf("%v: %+v", err, tx)
 	}
@@ -149,7 +155,10 @@ func TestLostConnectionIsNotCommitted(t *testing.T) {
 
 func TestPausesGrowToTheirBound(t *testing.T) {
 	o := Options{FirstPause: time.Millisecond, LongestPause: 50 * time.Millisecond}
-	for number, bound := range map[int]time.Duration{1: time.Millisecond, 3: 4 * time.Millisecond, 6: 32 * time.Millisecond, 7: 50 * time.Millisecond, 1000: 50 * time.Millisecond} {
+	for number, bound := range map[int]time.Duration{
+		1: time.Millisecond, 3: 4 * time.Millisecond, 6: 32 * time.Millisecond, 7: 50 * time.Millisecond,
+		1000: 50 * time.Millisecond,
+	} {
 		for range 200 {
 			if p := o.pause(number); p < 0 || p > bound {
 				t.Fatalf("pause %d: %v", number, p)

@@ -41,9 +41,18 @@ func story(t testing.TB, nodes, ranges int) []event {
 	return []event{
 		{"at first: random zones, skewed loads", func(*Simulation) {}},
 		{fmt.Sprintf("%d nodes die", n(0.01)), func(s *Simulation) { s.Kill(span(0, n(0.01))...) }},
-		{fmt.Sprintf("%d nodes join", n(0.1)), func(s *Simulation) { s.Join(zoned(t, n(0.1), 3, 3, capacityFor(nodes, ranges))...) }},
-		{fmt.Sprintf("%d nodes are decommissioned", n(0.05)), func(s *Simulation) { s.Decommission(span(nodes/2, nodes/2+n(0.05))...) }},
-		{fmt.Sprintf("%d disks fill up to 93%%", n(0.02)), func(s *Simulation) { s.Fill(0.93, span(nodes/4, nodes/4+n(0.02))...) }},
+		{
+			fmt.Sprintf("%d nodes join", n(0.1)),
+			func(s *Simulation) { s.Join(zoned(t, n(0.1), 3, 3, capacityFor(nodes, ranges))...) },
+		},
+		{
+			fmt.Sprintf("%d nodes are decommissioned", n(0.05)),
+			func(s *Simulation) { s.Decommission(span(nodes/2, nodes/2+n(0.05))...) },
+		},
+		{
+			fmt.Sprintf("%d disks fill up to 93%%", n(0.02)),
+			func(s *Simulation) { s.Fill(0.93, span(nodes/4, nodes/4+n(0.02))...) },
+		},
 		{"1% of the ranges get 10 times the load", func(s *Simulation) { s.Heat(0, ranges/100, 10) }},
 	}
 }
@@ -59,7 +68,10 @@ func capacityFor(nodes, ranges int) int64 { return int64(ranges) * 3 * 32 << 20 
 // tell runs the story and returns its table and the imbalance over time.
 func tell(t testing.TB, nodes, ranges int) ([]outcome, *chart) {
 	t.Helper()
-	s := New(Config{Seed: 1, Nodes: zoned(t, nodes, 3, 3, capacityFor(nodes, ranges)), Ranges: ranges, Bytes: uniform(1<<10, 64<<10), Load: Skewed(20, sigma), Placed: true})
+	s := New(Config{
+		Seed: 1, Nodes: zoned(t, nodes, 3, 3, capacityFor(nodes, ranges)), Ranges: ranges,
+		Bytes: uniform(1<<10, 64<<10), Load: Skewed(20, sigma), Placed: true,
+	})
 	c := &chart{}
 	var all []outcome
 	for _, e := range story(t, nodes, ranges) {
@@ -74,7 +86,8 @@ func tell(t testing.TB, nodes, ranges int) ([]outcome, *chart) {
 			if steps++; steps%6 == 0 {
 				c.add(s.Now(), s.Imbalance())
 			}
-			if o.repaired == 0 && o.danger.Short+o.danger.Leaving > o.danger.NoQuorum && len(s.pending) < 10+o.danger.NoQuorum && short() <= s.Danger().NoQuorum {
+			if o.repaired == 0 && o.danger.Short+o.danger.Leaving > o.danger.NoQuorum &&
+				len(s.pending) < 10+o.danger.NoQuorum && short() <= s.Danger().NoQuorum {
 				o.repaired = s.Now() - start
 			}
 		})
@@ -83,7 +96,10 @@ func tell(t testing.TB, nodes, ranges int) ([]outcome, *chart) {
 		}
 		f := s.Figures()
 		o.after, o.end, o.settled = s.Imbalance(), s.Danger(), settled
-		o.figures = Figures{Moves: f.Moves - o.figures.Moves, Leases: f.Leases - o.figures.Leases, BytesMoved: f.BytesMoved - o.figures.BytesMoved}
+		o.figures = Figures{
+			Moves: f.Moves - o.figures.Moves, Leases: f.Leases - o.figures.Leases,
+			BytesMoved: f.BytesMoved - o.figures.BytesMoved,
+		}
 		o.computeSeconds = time.Since(began).Seconds()
 		all = append(all, o)
 		if o.end.NoQuorum > 0 && o.danger.NoQuorum == 0 {
@@ -92,8 +108,10 @@ func tell(t testing.TB, nodes, ranges int) ([]outcome, *chart) {
 		if o.end.Leaving > o.danger.NoQuorum || o.end.OneRegion > o.danger.NoQuorum || o.end.Short > o.danger.NoQuorum {
 			t.Errorf("%s: settled with %+v", e.name, o.end)
 		}
-		t.Logf("%-40s settled %-10s repaired %-8s moves %d leases %d GiB %d  before %.2f after %.2f  %+v → %+v (%.1f s)", e.name, o.settled, o.repaired, o.figures.Moves, o.figures.Leases,
-			o.figures.BytesMoved>>30, o.before, o.after, o.danger, o.end, o.computeSeconds)
+		t.Logf(
+			"%-40s settled %-10s repaired %-8s moves %d leases %d GiB %d  before %.2f after %.2f  %+v → %+v (%.1f s)",
+			e.name, o.settled, o.repaired, o.figures.Moves, o.figures.Leases, o.figures.BytesMoved>>30, o.before,
+			o.after, o.danger, o.end, o.computeSeconds)
 	}
 	return all, c
 }
@@ -152,8 +170,10 @@ The whole run took %[6]s of processor time and %[7]d MiB of memory.
 			repaired = minutes(o.repaired)
 		}
 		pair := func(a, b float64) string { return fmt.Sprintf("%.2f → %.2f", a, b) }
-		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s | %s | %s | %s | %s |\n", o.event, thousands(o.figures.Moves), thousands(int(o.figures.BytesMoved>>30)), thousands(o.figures.Leases),
-			repaired, minutes(o.settled), pair(o.before.Replicas, o.after.Replicas), pair(o.before.Leases, o.after.Leases), pair(o.before.Bytes, o.after.Bytes), pair(o.before.Load, o.after.Load))
+		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s | %s | %s | %s | %s |\n", o.event, thousands(o.figures.Moves),
+			thousands(int(o.figures.BytesMoved>>30)), thousands(o.figures.Leases), repaired, minutes(o.settled),
+			pair(o.before.Replicas, o.after.Replicas), pair(o.before.Leases, o.after.Leases),
+			pair(o.before.Bytes, o.after.Bytes), pair(o.before.Load, o.after.Load))
 	}
 	b.WriteString(`
 "None short after" includes the five minutes in which a silent node may come back, and for decommissioned nodes means that they are empty.
@@ -163,8 +183,9 @@ The whole run took %[6]s of processor time and %[7]d MiB of memory.
 `)
 	for _, o := range outcomes {
 		pair := func(a, b int) string { return thousands(a) + " → " + thousands(b) }
-		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %.0f%% → %.0f%% |\n", o.event, pair(o.danger.Short, o.end.Short), pair(o.danger.Leaving, o.end.Leaving),
-			pair(o.danger.NoQuorum, o.end.NoQuorum), pair(o.danger.OneRegion, o.end.OneRegion), 100*o.danger.Fullest, 100*o.end.Fullest)
+		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %.0f%% → %.0f%% |\n", o.event, pair(o.danger.Short, o.end.Short),
+			pair(o.danger.Leaving, o.end.Leaving), pair(o.danger.NoQuorum, o.end.NoQuorum),
+			pair(o.danger.OneRegion, o.end.OneRegion), 100*o.danger.Fullest, 100*o.end.Fullest)
 	}
 	b.WriteString(`
 Ranges that lost their quorum when several nodes died at once (two of three replicas) stay as they are: nothing may decide for them.

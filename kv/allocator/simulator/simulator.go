@@ -266,15 +266,19 @@ func (s *Simulation) picture() *allocator.Picture {
 	s.stores = s.stores[:0]
 	for i := range s.nodes {
 		n := &s.nodes[i]
-		st := allocator.Store{ID: kvpb.StoreID(i + 1), Node: kvpb.NodeID(i + 1), Locality: n.Locality, CapacityBytes: n.Capacity,
-			AvailableBytes: n.Capacity - n.used - n.Foreign, Ranges: n.ranges, Leases: n.leases, Load: n.load, Live: n.died < 0,
-			Decommissioning: n.decommissioning, Decommissioned: n.gone}
+		st := allocator.Store{
+			ID: kvpb.StoreID(i + 1), Node: kvpb.NodeID(i + 1), Locality: n.Locality, CapacityBytes: n.Capacity,
+			AvailableBytes: n.Capacity - n.used - n.Foreign, Ranges: n.ranges, Leases: n.leases, Load: n.load,
+			Live: n.died < 0, Decommissioning: n.decommissioning, Decommissioned: n.gone,
+		}
 		if n.died >= 0 {
 			st.Silent = s.now - n.died
 		}
 		s.stores = append(s.stores, st)
 	}
-	return allocator.NewPicture(s.stores, allocator.Options{ReplicationFactor: s.config.ReplicationFactor, Round: uint64(s.now / Step)})
+	return allocator.NewPicture(s.stores, allocator.Options{
+		ReplicationFactor: s.config.ReplicationFactor, Round: uint64(s.now / Step),
+	})
 }
 
 // Advance runs one step. It returns an error when an action breaks what must
@@ -282,7 +286,8 @@ func (s *Simulation) picture() *allocator.Picture {
 func (s *Simulation) Advance() error {
 	for i := range s.nodes {
 		n := &s.nodes[i]
-		if n.died >= 0 && s.now-n.died > allocator.DefaultTimeUntilDead && s.now-n.died <= allocator.DefaultTimeUntilDead+Step {
+		if n.died >= 0 && s.now-n.died > allocator.DefaultTimeUntilDead &&
+			s.now-n.died <= allocator.DefaultTimeUntilDead+Step {
 			s.look(func(n *Node) bool { return n.died >= 0 })
 		}
 		if n.decommissioning && n.ranges == 0 {
@@ -325,7 +330,9 @@ func (s *Simulation) consider(p *allocator.Picture, i int32) (again bool) {
 	*d = allocator.Range{ID: kvpb.RangeID(i + 1), Replicas: d.Replicas[:0], Bytes: r.bytes(), Load: float64(r.load)}
 	for j := range r.count {
 		id := kvpb.StoreID(r.replicas[j] + 1)
-		d.Replicas = append(d.Replicas, kvpb.ReplicaDescriptor{Node: kvpb.NodeID(id), Store: id, Replica: kvpb.ReplicaID(j + 1)})
+		d.Replicas = append(d.Replicas, kvpb.ReplicaDescriptor{
+			Node: kvpb.NodeID(id), Store: id, Replica: kvpb.ReplicaID(j + 1),
+		})
 	}
 	d.Leaseholder = d.Replicas[r.lease].Store
 	a := p.Plan(d)

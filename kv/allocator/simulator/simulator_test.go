@@ -55,15 +55,19 @@ func randomCluster(t *testing.T, seed uint64) error {
 	regions, zones := r.IntN(4), 1+r.IntN(3)
 	count := 3 + r.IntN(20)
 	ranges := 1 + r.IntN(2000)
-	s := New(Config{Seed: seed, Nodes: zoned(t, count, regions, zones, 1<<40), Ranges: ranges, Bytes: uniform(1<<10, 64<<10),
-		Load: Skewed([]float64{0, 1, 20}[r.IntN(3)], 1+r.Float64()), Placed: r.IntN(2) == 0, ReplicationFactor: 3 + 2*r.IntN(2)})
+	s := New(Config{
+		Seed: seed, Nodes: zoned(t, count, regions, zones, 1<<40), Ranges: ranges, Bytes: uniform(1<<10, 64<<10),
+		Load: Skewed([]float64{0, 1, 20}[r.IntN(3)], 1+r.Float64()), Placed: r.IntN(2) == 0,
+		ReplicationFactor: 3 + 2*r.IntN(2),
+	})
 	dead := map[int]bool{}
 	left := func() int { return len(s.nodes) - len(dead) }
 	for range 2 + r.IntN(4) {
 		if _, err := s.Settle(48*time.Hour, nil); err != nil {
 			return err
 		}
-		if d := s.Danger(); d.NoQuorum > 0 || d.Leaving > 0 && left() >= 5 || d.Short > 0 && left() >= s.config.ReplicationFactor {
+		if d := s.Danger(); d.NoQuorum > 0 || d.Leaving > 0 && left() >= 5 ||
+			d.Short > 0 && left() >= s.config.ReplicationFactor {
 			return fmt.Errorf("settled with %+v", d)
 		}
 		if err := evenAndSpread(s, regions, zones, len(dead) == 0); err != nil {
@@ -113,7 +117,10 @@ func evenAndSpread(s *Simulation, regions, zones int, whole bool) error {
 // TestSameSeedSameRun: a run is a function of its seed.
 func TestSameSeedSameRun(t *testing.T) {
 	run := func() (Figures, Imbalance) {
-		s := New(Config{Seed: 7, Nodes: zoned(t, 12, 3, 2, 1<<40), Ranges: 3000, Bytes: uniform(1<<10, 64<<10), Load: Skewed(10, 1.5), Placed: true})
+		s := New(Config{
+			Seed: 7, Nodes: zoned(t, 12, 3, 2, 1<<40), Ranges: 3000, Bytes: uniform(1<<10, 64<<10),
+			Load: Skewed(10, 1.5), Placed: true,
+		})
 		s.Kill(3)
 		if _, err := s.Settle(24*time.Hour, nil); err != nil {
 			t.Fatal(err)

@@ -41,11 +41,16 @@ func init() {
 			is_deferrable initially_deferred enforced nulls_distinct`, Rows: tableConstraintsRows},
 		"key_column_usage": {Columns: `constraint_catalog constraint_schema constraint_name table_catalog table_schema table_name column_name
 			ordinal_position position_in_unique_constraint`, Rows: keyColumnUsageRows},
-		"constraint_column_usage": {Columns: "table_catalog table_schema table_name column_name constraint_catalog constraint_schema constraint_name",
-			Rows: constraintColumnUsageRows},
+		"constraint_column_usage": {
+			Columns: "table_catalog table_schema table_name column_name constraint_catalog constraint_schema " +
+				"constraint_name",
+			Rows: constraintColumnUsageRows,
+		},
 		"referential_constraints": {Columns: `constraint_catalog constraint_schema constraint_name unique_constraint_catalog
 			unique_constraint_schema unique_constraint_name match_option update_rule delete_rule`, Rows: referentialConstraintsRows},
-		"check_constraints":  {Columns: "constraint_catalog constraint_schema constraint_name check_clause", Rows: checkConstraintsRows},
+		"check_constraints": {
+			Columns: "constraint_catalog constraint_schema constraint_name check_clause", Rows: checkConstraintsRows,
+		},
 		"enabled_roles":      {Columns: "role_name", Rows: enabledRolesRows},
 		"table_privileges":   tableGrants(true),
 		"role_table_grants":  tableGrants(false),
@@ -68,7 +73,10 @@ type reader struct {
 
 // read prepares a scan over the relations that the user owns or has any privilege on.
 func read(s *systemtable.Scan) (*reader, error) {
-	r := &reader{Scan: s, database: types.String(s.Resolver.CurrentDatabase().Name), schemas: map[catalog.ID]types.Datum{}, made: map[types.OID]*catalog.Type{}}
+	r := &reader{
+		Scan: s, database: types.String(s.Resolver.CurrentDatabase().Name), schemas: map[catalog.ID]types.Datum{},
+		made: map[types.OID]*catalog.Type{},
+	}
 	schemas, err := s.Resolver.Schemas(s.Ctx)
 	if err != nil {
 		return nil, err
@@ -148,9 +156,11 @@ func tablesRows(s *systemtable.Scan) error {
 			} else if t.IsVirtual() && t.Schema == catalog.InformationSchemaID {
 				kind = "VIEW"
 			}
-			s.Emit(r.database, r.schemas[t.Schema], types.String(t.Name), types.String(kind), yesOrNo(!t.IsVirtual()), yesOrNo(false))
+			s.Emit(r.database, r.schemas[t.Schema], types.String(t.Name), types.String(kind), yesOrNo(!t.IsVirtual()),
+				yesOrNo(false))
 		case *catalog.View:
-			s.Emit(r.database, r.schemas[t.Schema], types.String(t.Name), types.String("VIEW"), yesOrNo(false), yesOrNo(false))
+			s.Emit(r.database, r.schemas[t.Schema], types.String(t.Name), types.String("VIEW"), yesOrNo(false),
+				yesOrNo(false))
 		}
 	}
 	return nil
@@ -220,9 +230,11 @@ func (r *reader) column(schema catalog.ID, relation string, number int, c *catal
 			}
 		}
 	}
-	r.Emit(r.database, r.schemas[schema], types.String(relation), types.String(c.Name), types.Int(int64(number)), value, yesOrNo(!c.NotNull), types.String(dataType),
-		length, octets, precision, radix, scale, datetimePrecision(c.Type), collation[0], collation[1], collation[2], domainCatalog, domainSchema, domainName, r.database, typeSchema, types.String(c.Type.Name),
-		types.String(strconv.Itoa(number)), yesOrNo(false), yesOrNo(c.Identity != catalog.NoIdentity), identity[0], identity[1], identity[2], identity[3], identity[4],
+	r.Emit(r.database, r.schemas[schema], types.String(relation), types.String(c.Name), types.Int(int64(number)), value,
+		yesOrNo(!c.NotNull), types.String(dataType), length, octets, precision, radix, scale, datetimePrecision(c.Type),
+		collation[0], collation[1], collation[2], domainCatalog, domainSchema, domainName, r.database, typeSchema,
+		types.String(c.Type.Name), types.String(strconv.Itoa(number)), yesOrNo(false),
+		yesOrNo(c.Identity != catalog.NoIdentity), identity[0], identity[1], identity[2], identity[3], identity[4],
 		yesOrNo(cycle), types.String(generated), expression, yesOrNo(updatable))
 	return nil
 }
@@ -327,8 +339,8 @@ func sequencesRows(s *systemtable.Scan) error {
 			continue
 		}
 		precision, radix, scale := numericPrecision(q.Type)
-		s.Emit(r.database, r.schemas[q.Schema], types.String(q.Name), types.String(q.Type.SQLName), precision, radix, scale, number(q.Start), number(q.Min), number(q.Max),
-			number(q.Increment), yesOrNo(q.Cycle))
+		s.Emit(r.database, r.schemas[q.Schema], types.String(q.Name), types.String(q.Type.SQLName), precision, radix,
+			scale, number(q.Start), number(q.Min), number(q.Max), number(q.Increment), yesOrNo(q.Cycle))
 	}
 	return nil
 }
@@ -387,7 +399,8 @@ func tableConstraintsRows(s *systemtable.Scan) error {
 		}
 		schema := r.schemas[t.Schema]
 		row := func(name, kind string, deferrable, deferred bool, distinct types.Datum) {
-			s.Emit(r.database, schema, types.String(name), r.database, schema, types.String(t.Name), types.String(kind), yesOrNo(deferrable), yesOrNo(deferred), yesOrNo(true), distinct)
+			s.Emit(r.database, schema, types.String(name), r.database, schema, types.String(t.Name), types.String(kind),
+				yesOrNo(deferrable), yesOrNo(deferred), yesOrNo(true), distinct)
 		}
 		for _, c := range constraintsOf(t) {
 			distinct := types.DNull
@@ -425,7 +438,8 @@ func keyColumnUsageRows(s *systemtable.Scan) error {
 						return err
 					}
 				}
-				s.Emit(r.database, schema, types.String(c.name), r.database, schema, types.String(t.Name), types.String(t.Column(id).Name), types.Int(int64(i+1)), position)
+				s.Emit(r.database, schema, types.String(c.name), r.database, schema, types.String(t.Name),
+					types.String(t.Column(id).Name), types.Int(int64(i+1)), position)
 			}
 		}
 	}
@@ -473,15 +487,18 @@ func constraintColumnUsageRows(s *systemtable.Scan) error {
 				continue
 			}
 			for _, id := range used {
-				s.Emit(r.database, r.schemas[of.Schema], types.String(of.Name), types.String(of.Column(id).Name), r.database, r.schemas[t.Schema], types.String(c.name))
+				s.Emit(r.database, r.schemas[of.Schema], types.String(of.Name), types.String(of.Column(id).Name),
+					r.database, r.schemas[t.Schema], types.String(c.name))
 			}
 		}
 	}
 	return nil
 }
 
-var actionNames = map[catalog.Action]string{catalog.NoAction: "NO ACTION", catalog.Restrict: "RESTRICT", catalog.Cascade: "CASCADE",
-	catalog.SetNull: "SET NULL", catalog.SetDefault: "SET DEFAULT"}
+var actionNames = map[catalog.Action]string{
+	catalog.NoAction: "NO ACTION", catalog.Restrict: "RESTRICT", catalog.Cascade: "CASCADE",
+	catalog.SetNull: "SET NULL", catalog.SetDefault: "SET DEFAULT",
+}
 
 func referentialConstraintsRows(s *systemtable.Scan) error {
 	r, err := read(s)
@@ -506,8 +523,8 @@ func referentialConstraintsRows(s *systemtable.Scan) error {
 			if f.MatchFull {
 				match = "FULL"
 			}
-			s.Emit(r.database, r.schemas[t.Schema], types.String(f.Name), uniqueDatabase, uniqueSchema, unique, types.String(match),
-				types.String(actionNames[f.OnUpdate]), types.String(actionNames[f.OnDelete]))
+			s.Emit(r.database, r.schemas[t.Schema], types.String(f.Name), uniqueDatabase, uniqueSchema, unique,
+				types.String(match), types.String(actionNames[f.OnUpdate]), types.String(actionNames[f.OnDelete]))
 		}
 	}
 	return nil
@@ -523,11 +540,13 @@ func checkConstraintsRows(s *systemtable.Scan) error {
 			continue
 		}
 		for _, c := range t.Checks {
-			s.Emit(r.database, r.schemas[t.Schema], types.String(c.Name), types.String("("+catalog.ReadableSQL(c.Expr)+")"))
+			s.Emit(r.database, r.schemas[t.Schema], types.String(c.Name),
+				types.String("("+catalog.ReadableSQL(c.Expr)+")"))
 		}
 		for _, c := range t.VisibleColumns() {
 			if c.NotNull {
-				s.Emit(r.database, r.schemas[t.Schema], types.String(notNullName(t, c)), types.String(c.Name+" IS NOT NULL"))
+				s.Emit(r.database, r.schemas[t.Schema], types.String(notNullName(t, c)),
+					types.String(c.Name+" IS NOT NULL"))
 			}
 		}
 	}

@@ -68,7 +68,9 @@ func (r *reader) grantRows(
 			continue
 		}
 		for _, name := range (g.Privileges & among).Names() {
-			row := grantRow{g.Grantor, g.Grantee, name, g.Grantable&catalog.PrivilegeNamed(name) != 0 || g.Grantee == owner}
+			row := grantRow{
+				g.Grantor, g.Grantee, name, g.Grantable&catalog.PrivilegeNamed(name) != 0 || g.Grantee == owner,
+			}
 			if row.grantee == "" {
 				row.grantee = "PUBLIC"
 			}
@@ -122,7 +124,8 @@ func columnGrants(public bool) systemtable.Definition {
 				}
 				for _, g := range r.grantRows(whole, c.Grants, owner, catalog.ColumnPrivileges, public) {
 					s.Emit(types.String(g.grantor), types.String(g.grantee), r.database, r.schemas[d.SchemaOf()],
-						types.String(d.Head().Name), types.String(c.Name), types.String(g.privilege), yesOrNo(g.grantable))
+						types.String(d.Head().Name), types.String(c.Name), types.String(g.privilege),
+						yesOrNo(g.grantable))
 				}
 			}
 		}

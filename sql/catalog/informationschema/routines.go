@@ -50,8 +50,8 @@ func routinesRows(s *systemtable.Scan) error {
 		}
 		dataType, typeSchema := r.dataType(t)
 		schema := r.schemas[f.Schema]
-		s.Emit(r.database, schema, specificName(f), r.database, schema, text(f.Name), text("FUNCTION"),
-			text(dataType), r.database, typeSchema, text(t.Name), text("0"), text("SQL"), r.forOwner(f, f.Body), text("SQL"),
+		s.Emit(r.database, schema, specificName(f), r.database, schema, text(f.Name), text("FUNCTION"), text(dataType),
+			r.database, typeSchema, text(t.Name), text("0"), text("SQL"), r.forOwner(f, f.Body), text("SQL"),
 			text("GENERAL"), yesOrNo(f.Volatility == 'i'), text("MODIFIES"), yesOrNo(f.Strict), yes, types.Int(0),
 			text("INVOKER"), no, no)
 	}

@@ -35,8 +35,10 @@ func createTable(ctx context.Context, x *catalog.Transaction, t *catalog.Table) 
 			}
 			name = quoted(schema.Name) + "." + name
 		}
-		lines = append(lines, foreignKeyDefinition(name, catalog.AwaitedKey{Name: f.Name, Columns: t.ColumnNames(f.Columns),
-			ReferencedColumns: referenced.ColumnNames(f.ReferencedColumns), OnDelete: f.OnDelete, OnUpdate: f.OnUpdate}))
+		lines = append(lines, foreignKeyDefinition(name, catalog.AwaitedKey{
+			Name: f.Name, Columns: t.ColumnNames(f.Columns),
+			ReferencedColumns: referenced.ColumnNames(f.ReferencedColumns), OnDelete: f.OnDelete, OnUpdate: f.OnUpdate,
+		}))
 	}
 	for _, k := range t.Awaited {
 		lines = append(lines, foreignKeyDefinition(quoted(k.Schema)+"."+quoted(k.Table), k))
@@ -44,7 +46,8 @@ func createTable(ctx context.Context, x *catalog.Transaction, t *catalog.Table) 
 	for _, k := range t.Checks {
 		lines = append(lines, "CONSTRAINT "+quoted(k.Name)+" CHECK ("+cmp.Or(k.Written, k.Expr)+")")
 	}
-	text := "CREATE TABLE " + quoted(t.Name) + " (\n  " + strings.Join(lines, ",\n  ") + "\n) DEFAULT CHARSET=utf8mb4 COLLATE=" + types.Insensitive.Name
+	text := "CREATE TABLE " + quoted(t.Name) + " (\n  " + strings.Join(lines, ",\n  ") +
+		"\n) DEFAULT CHARSET=utf8mb4 COLLATE=" + types.Insensitive.Name
 	if t.Comment != "" {
 		text += " COMMENT=" + mysqltypes.Quote(t.Comment)
 	}
@@ -102,7 +105,9 @@ func keyDefinition(t *catalog.Table, ix *catalog.Index) string {
 	return "KEY " + quoted(ix.KeyName()) + " " + text
 }
 
-var actions = map[catalog.Action]string{catalog.Cascade: "CASCADE", catalog.SetNull: "SET NULL", catalog.SetDefault: "SET DEFAULT"}
+var actions = map[catalog.Action]string{
+	catalog.Cascade: "CASCADE", catalog.SetNull: "SET NULL", catalog.SetDefault: "SET DEFAULT",
+}
 
 func foreignKeyDefinition(table string, k catalog.AwaitedKey) string {
 	list := func(names []string) string {

@@ -74,12 +74,14 @@ func List(ctx context.Context, x *catalog.Transaction, wanted *parser.Listing) (
 	switch {
 	case isView && strings.HasPrefix(wanted.What, "create"):
 		l := NewListing("View", "Create View", "character_set_client", "collation_connection")
-		l.Add(v.Name, "/*postgres*/ CREATE VIEW "+types.QuoteIdentifier(v.Name)+" AS "+v.Query, "utf8mb4", types.Insensitive.Name)
+		l.Add(v.Name, "/*postgres*/ CREATE VIEW "+types.QuoteIdentifier(v.Name)+" AS "+v.Query, "utf8mb4",
+			types.Insensitive.Name)
 		return l, nil
 	case isView:
 		t = &catalog.Table{Header: v.Header, Columns: v.Columns}
 	case !isTable || wanted.What == "create view":
-		return nil, pgerror.Newf(pgerror.WrongObjectType, "SHOW %s is not for %s %q", strings.ToUpper(wanted.What), catalog.KindName(r), r.Head().Name)
+		return nil, pgerror.Newf(pgerror.WrongObjectType, "SHOW %s is not for %s %q", strings.ToUpper(wanted.What),
+			catalog.KindName(r), r.Head().Name)
 	}
 	switch wanted.What {
 	case "columns":
@@ -232,8 +234,8 @@ func orderedKeys(t *catalog.Table) (keys []*catalog.Index) {
 }
 
 func indexes(t *catalog.Table) *Listing {
-	l := NewListing("Table", "#Non_unique", "Key_name", "#Seq_in_index", "Column_name", "Collation", "#Cardinality", "#Sub_part", "Packed", "Null", "Index_type",
-		"Comment", "Index_comment", "Visible", "Expression")
+	l := NewListing("Table", "#Non_unique", "Key_name", "#Seq_in_index", "Column_name", "Collation", "#Cardinality",
+		"#Sub_part", "Packed", "Null", "Index_type", "Comment", "Index_comment", "Visible", "Expression")
 	for _, ix := range orderedKeys(t) {
 		for i, part := range ix.Columns {
 			c := t.Column(part.Column)
@@ -241,7 +243,8 @@ func indexes(t *catalog.Table) *Listing {
 			if c.Computed != "" {
 				name, expression = nil, c.Computed
 			}
-			l.Add(t.Name, map[bool]int{false: 1}[ix.Unique], ix.KeyName(), i+1, name, map[bool]string{false: "A", true: "D"}[part.Descending], nil, nil, nil,
+			l.Add(t.Name, map[bool]int{false: 1}[ix.Unique], ix.KeyName(), i+1, name,
+				map[bool]string{false: "A", true: "D"}[part.Descending], nil, nil, nil,
 				map[bool]string{false: "YES"}[c.NotNull], "BTREE", "", ix.Comment, "YES", expression)
 		}
 	}

@@ -17,22 +17,32 @@ var clusterTables = map[string]systemtable.Definition{
 		Columns: `oid datname datdba encoding datlocprovider datistemplate datallowconn datconnlimit dattablespace datcollate datctype datacl`,
 		Rows:    databaseRows,
 	},
-	"pg_authid": {Columns: "oid rolname rolsuper rolinherit rolcreaterole rolcreatedb rolcanlogin rolreplication rolbypassrls rolconnlimit rolpassword rolvaliduntil",
-		Rows: authidRows},
-	"pg_roles": {Columns: "rolname rolsuper rolinherit rolcreaterole rolcreatedb rolcanlogin rolreplication rolconnlimit rolpassword rolbypassrls oid rolvaliduntil rolconfig",
-		Rows: rolesRows},
-	"pg_user": {Columns: "usename usesysid usecreatedb usesuper userepl usebypassrls passwd valuntil useconfig", Rows: func(s *systemtable.Scan) error {
-		return userRows(s, func(*catalog.Role) string { return "********" })
-	}},
-	"pg_shadow": {Columns: "usename usesysid usecreatedb usesuper userepl usebypassrls passwd valuntil useconfig", Rows: func(s *systemtable.Scan) error {
-		return userRows(s, func(r *catalog.Role) string { return r.Password })
-	}},
+	"pg_authid": {
+		Columns: "oid rolname rolsuper rolinherit rolcreaterole rolcreatedb rolcanlogin rolreplication rolbypassrls " +
+			"rolconnlimit rolpassword rolvaliduntil",
+		Rows: authidRows,
+	},
+	"pg_roles": {
+		Columns: "rolname rolsuper rolinherit rolcreaterole rolcreatedb rolcanlogin rolreplication rolconnlimit " +
+			"rolpassword rolbypassrls oid rolvaliduntil rolconfig",
+		Rows: rolesRows,
+	},
+	"pg_user": {Columns: "usename usesysid usecreatedb usesuper userepl usebypassrls passwd valuntil useconfig",
+		Rows: func(s *systemtable.Scan) error {
+			return userRows(s, func(*catalog.Role) string { return "********" })
+		}},
+	"pg_shadow": {Columns: "usename usesysid usecreatedb usesuper userepl usebypassrls passwd valuntil useconfig",
+		Rows: func(s *systemtable.Scan) error {
+			return userRows(s, func(r *catalog.Role) string { return r.Password })
+		}},
 	"pg_group":         {Columns: "groname grosysid grolist", Rows: groupRows},
 	"pg_auth_members":  {Columns: "roleid member grantor admin_option", Rows: memberRows},
 	"pg_shdescription": {Columns: "objoid classoid description", Rows: sharedDescriptionRows},
 	"pg_tablespace":    {Columns: "oid spcname spcowner", Rows: tablespaceRows},
-	"pg_settings": {Columns: `name setting unit category short_desc context vartype source boot_val reset_val pending_restart`,
-		Rows: settingRows},
+	"pg_settings": {
+		Columns: `name setting unit category short_desc context vartype source boot_val reset_val pending_restart`,
+		Rows:    settingRows,
+	},
 	"pg_stat_activity": {
 		Columns: `datid datname pid usesysid usename application_name client_addr client_port backend_start xact_start query_start state_change
 			wait_event_type wait_event state backend_xid query backend_type`,
@@ -64,8 +74,9 @@ func databaseRows(s *systemtable.Scan) error {
 		if d.ConnLimit != nil {
 			limit = int64(*d.ConnLimit)
 		}
-		s.Emit(systemtable.ID(d.ID), types.String(d.Name), systemtable.ID(owners[d.Owner]), types.Int(utf8), char('c'), types.Bool(false), types.Bool(true), types.Int(limit),
-			types.Int(defaultTablespace), types.String("C"), types.String("C"), grantsOf(d))
+		s.Emit(systemtable.ID(d.ID), types.String(d.Name), systemtable.ID(owners[d.Owner]), types.Int(utf8), char('c'),
+			types.Bool(false), types.Bool(true), types.Int(limit), types.Int(defaultTablespace), types.String("C"),
+			types.String("C"), grantsOf(d))
 	}
 	return nil
 }
@@ -76,9 +87,9 @@ func authidRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, r := range roles {
-		s.Emit(systemtable.ID(r.ID), types.String(r.Name), types.Bool(r.Superuser), types.Bool(r.Inherit), types.Bool(r.CreateRole), types.Bool(r.CreateDB), types.Bool(r.Login),
-			types.Bool(r.Replication), types.Bool(r.BypassRLS), types.Int(int64(r.ConnLimit)),
-			systemtable.TextOrNull(r.Password), validUntil(r))
+		s.Emit(systemtable.ID(r.ID), types.String(r.Name), types.Bool(r.Superuser), types.Bool(r.Inherit),
+			types.Bool(r.CreateRole), types.Bool(r.CreateDB), types.Bool(r.Login), types.Bool(r.Replication),
+			types.Bool(r.BypassRLS), types.Int(int64(r.ConnLimit)), systemtable.TextOrNull(r.Password), validUntil(r))
 	}
 	return nil
 }
@@ -134,7 +145,8 @@ func groupRows(s *systemtable.Scan) error {
 				members = append(members, r.ID)
 			}
 		}
-		s.Emit(types.String(g.Name), systemtable.ID(g.ID), systemtable.Integers(types.ArrayTypeOf(types.OIDType), members))
+		s.Emit(types.String(g.Name), systemtable.ID(g.ID),
+			systemtable.Integers(types.ArrayTypeOf(types.OIDType), members))
 	}
 	return nil
 }
@@ -190,8 +202,9 @@ func settingRows(s *systemtable.Scan) error {
 		return nil
 	}
 	for _, x := range s.Session.Settings() {
-		s.Emit(types.String(x.Name), types.String(x.Value), systemtable.TextOrNull(x.Unit), types.String(x.Category), types.String(x.Description), types.String(x.Context),
-			types.String(x.VarType), types.String(x.Source), types.String(x.Default), types.String(x.Default), types.Bool(false))
+		s.Emit(types.String(x.Name), types.String(x.Value), systemtable.TextOrNull(x.Unit), types.String(x.Category),
+			types.String(x.Description), types.String(x.Context), types.String(x.VarType), types.String(x.Source),
+			types.String(x.Default), types.String(x.Default), types.Bool(false))
 	}
 	return nil
 }
@@ -221,9 +234,11 @@ func activityRows(s *systemtable.Scan) error {
 		if a.State == "" { // The user may not see the session's details.
 			port, kind = types.DNull, types.DNull
 		}
-		s.Emit(systemtable.ID(ids[a.Database]), types.String(a.Database), types.Int(int64(a.PID)), systemtable.ID(users[a.User]), types.String(a.User), types.String(a.ApplicationName),
-			systemtable.TextOrNull(a.ClientAddress), port, moment(a.BackendStart), moment(a.XactStart), moment(a.QueryStart), moment(a.StateChange),
-			systemtable.TextOrNull(a.WaitEventType), systemtable.TextOrNull(a.WaitEvent), systemtable.TextOrNull(a.State), xid, types.String(a.Query), kind)
+		s.Emit(systemtable.ID(ids[a.Database]), types.String(a.Database), types.Int(int64(a.PID)),
+			systemtable.ID(users[a.User]), types.String(a.User), types.String(a.ApplicationName),
+			systemtable.TextOrNull(a.ClientAddress), port, moment(a.BackendStart), moment(a.XactStart),
+			moment(a.QueryStart), moment(a.StateChange), systemtable.TextOrNull(a.WaitEventType),
+			systemtable.TextOrNull(a.WaitEvent), systemtable.TextOrNull(a.State), xid, types.String(a.Query), kind)
 	}
 	return nil
 }
@@ -241,7 +256,8 @@ func cursorRows(s *systemtable.Scan) error {
 		return nil
 	}
 	for _, c := range s.Session.Cursors() {
-		s.Emit(types.String(c.Name), types.String(c.Statement), types.Bool(c.Hold), types.Bool(c.Binary), types.Bool(c.Scrollable), types.Int(c.Created))
+		s.Emit(types.String(c.Name), types.String(c.Statement), types.Bool(c.Hold), types.Bool(c.Binary),
+			types.Bool(c.Scrollable), types.Int(c.Created))
 	}
 	return nil
 }
@@ -285,8 +301,9 @@ func lockRows(s *systemtable.Scan) error {
 			database, form = systemtable.ID(l.Advisory.Database), types.Int(int64(l.Advisory.Form))
 			class, object = types.Int(int64(uint32(l.Advisory.Number>>32))), types.Int(int64(uint32(l.Advisory.Number)))
 		}
-		s.Emit(types.String(l.Type), database, relation, page, tuple, systemtable.TextOrNull(l.Virtual), xid, class, object, form,
-			types.String(strconv.Itoa(int(l.PID))+"/1"), types.Int(int64(l.PID)), types.String(l.Mode), types.Bool(l.Granted), types.Bool(false), moment(l.WaitStart))
+		s.Emit(types.String(l.Type), database, relation, page, tuple, systemtable.TextOrNull(l.Virtual), xid, class,
+			object, form, types.String(strconv.Itoa(int(l.PID))+"/1"), types.Int(int64(l.PID)), types.String(l.Mode),
+			types.Bool(l.Granted), types.Bool(false), moment(l.WaitStart))
 	}
 	return nil
 }

@@ -36,18 +36,29 @@ var relationTables = map[string]systemtable.Definition{
 	},
 	"pg_attrdef":   {Columns: "oid adrelid adnum adbin", Lookups: "adrelid", Rows: defaultRows},
 	"pg_namespace": {Columns: "oid nspname nspowner nspacl", Rows: namespaceRows},
-	"pg_sequence": {Columns: "seqrelid seqtypid seqstart seqincrement seqmax seqmin seqcache seqcycle", Lookups: "seqrelid",
-		Rows: sequenceRows},
+	"pg_sequence": {
+		Columns: "seqrelid seqtypid seqstart seqincrement seqmax seqmin seqcache seqcycle", Lookups: "seqrelid",
+		Rows: sequenceRows,
+	},
 	"pg_depend":      {Columns: "classid objid objsubid refclassid refobjid refobjsubid deptype", Rows: dependRows},
 	"pg_init_privs":  {Columns: "objoid classoid objsubid privtype initprivs", Rows: initialPrivilegeRows},
 	"pg_description": {Columns: "objoid classoid objsubid description", Rows: descriptionRows},
-	"pg_tables":      {Columns: "schemaname tablename tableowner hasindexes hasrules hastriggers rowsecurity", Rows: tablesRows},
-	"pg_views":       {Columns: "schemaname viewname viewowner definition", Rows: viewsRows},
-	"pg_matviews":    {Columns: "schemaname matviewname matviewowner hasindexes ispopulated definition", Rows: materializedRows},
-	"pg_indexes":     {Columns: "schemaname tablename indexname indexdef", Rows: indexesRows},
-	"pg_sequences": {Columns: "schemaname sequencename sequenceowner data_type start_value min_value max_value increment_by cycle cache_size last_value",
-		Rows: sequencesRows},
-	"pg_rewrite": {Columns: "oid rulename ev_class ev_type ev_enabled is_instead", Lookups: "ev_class", Rows: rewriteRows},
+	"pg_tables": {
+		Columns: "schemaname tablename tableowner hasindexes hasrules hastriggers rowsecurity", Rows: tablesRows,
+	},
+	"pg_views": {Columns: "schemaname viewname viewowner definition", Rows: viewsRows},
+	"pg_matviews": {
+		Columns: "schemaname matviewname matviewowner hasindexes ispopulated definition", Rows: materializedRows,
+	},
+	"pg_indexes": {Columns: "schemaname tablename indexname indexdef", Rows: indexesRows},
+	"pg_sequences": {
+		Columns: "schemaname sequencename sequenceowner data_type start_value min_value max_value increment_by cycle " +
+			"cache_size last_value",
+		Rows: sequencesRows,
+	},
+	"pg_rewrite": {
+		Columns: "oid rulename ev_class ev_type ev_enabled is_instead", Lookups: "ev_class", Rows: rewriteRows,
+	},
 }
 
 func char(c byte) types.Datum { return types.String(string(c)) }
@@ -68,7 +79,10 @@ func classRows(s *systemtable.Scan) error {
 	for _, x := range schemas {
 		temporary[x.ID] = x.IsTemporary()
 	}
-	row := func(id catalog.ID, name string, namespace catalog.ID, owner string, method int64, pages, tuples float64, hasIndex bool, kind byte, attributes, checks int, hasRules, hasTriggers bool) bool {
+	row := func(
+		id catalog.ID, name string, namespace catalog.ID, owner string, method int64, pages, tuples float64,
+		hasIndex bool, kind byte, attributes, checks int, hasRules, hasTriggers bool,
+	) bool {
 		persistence := byte('p')
 		if temporary[namespace] {
 			persistence = 't'
@@ -83,9 +97,10 @@ func classRows(s *systemtable.Scan) error {
 		if kind != 'r' && kind != 'm' {
 			identity = 'n'
 		}
-		return s.Emit(systemtable.ID(id), types.String(name), systemtable.ID(namespace), systemtable.ID(owners[owner]), types.Int(method), systemtable.ID(file),
-			types.Int(int64(pages)), types.Float(tuples), types.Bool(hasIndex), char(persistence), char(kind), types.Int(int64(attributes)), types.Int(int64(checks)),
-			types.Bool(hasRules), types.Bool(hasTriggers), types.Bool(populated), char(identity), acl, textsOrNull(parameters),
+		return s.Emit(systemtable.ID(id), types.String(name), systemtable.ID(namespace), systemtable.ID(owners[owner]),
+			types.Int(method), systemtable.ID(file), types.Int(int64(pages)), types.Float(tuples), types.Bool(hasIndex),
+			char(persistence), char(kind), types.Int(int64(attributes)), types.Int(int64(checks)), types.Bool(hasRules),
+			types.Bool(hasTriggers), types.Bool(populated), char(identity), acl, textsOrNull(parameters),
 			types.Bool(secured != nil && secured.ID == id && secured.RowSecurity),
 			types.Bool(secured != nil && secured.ID == id && secured.ForceRowSecurity), systemtable.ID(rowType))
 	}
@@ -119,7 +134,11 @@ func classRows(s *systemtable.Scan) error {
 			populated, acl = true, types.DNull
 			for _, ix := range indexes {
 				parameters = ix.Parameters
-				if s.WantsID(0, ix.OID) && !row(ix.OID, ix.Name, r.Schema, h.Owner, btreeMethod, pages, rows, false, 'i', len(ix.Columns)+len(ix.Stored), 0, false, false) {
+				if s.WantsID(0, ix.OID) &&
+					!row(
+						ix.OID, ix.Name, r.Schema, h.Owner, btreeMethod, pages, rows, false, 'i',
+						len(ix.Columns)+len(ix.Stored), 0, false, false,
+					) {
 					return nil
 				}
 			}
@@ -129,7 +148,8 @@ func classRows(s *systemtable.Scan) error {
 			if r.Check != "" {
 				parameters = append(slices.Clip(parameters), "check_option="+r.Check)
 			}
-			if s.WantsID(0, h.ID) && !row(h.ID, h.Name, r.Schema, h.Owner, 0, 0, 0, false, 'v', len(r.Columns), 0, true, false) {
+			if s.WantsID(0, h.ID) &&
+				!row(h.ID, h.Name, r.Schema, h.Owner, 0, 0, 0, false, 'v', len(r.Columns), 0, true, false) {
 				return nil
 			}
 			parameters = nil
@@ -148,7 +168,8 @@ func classRows(s *systemtable.Scan) error {
 	acl = types.DNull
 	for _, t := range composites {
 		rowType = t.ID
-		if t.Form == catalog.CompositeForm && s.WantsID(0, t.RelationID) && !row(t.RelationID, t.Name, t.Schema, t.Owner, 0, 0, 0, false, 'c', len(t.Columns), 0, false, false) {
+		if t.Form == catalog.CompositeForm && s.WantsID(0, t.RelationID) &&
+			!row(t.RelationID, t.Name, t.Schema, t.Owner, 0, 0, 0, false, 'c', len(t.Columns), 0, false, false) {
 			return nil
 		}
 	}
@@ -192,10 +213,10 @@ func sizeOf(t *catalog.Tally) (pages, rows float64) {
 func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.Column, ofIndex bool) bool {
 	if c.Dropped {
 		return s.Emit(systemtable.ID(relation), types.String(catalog.DroppedColumnName(number)), types.Int(0),
-			types.Int(0), types.Int(int64(c.Type.Size)),
-			types.Int(int64(number)), types.Int(0), types.Int(-1), types.Int(-1), types.Bool(byValue(c.Type)), char(alignment(c.Type)), char(storage(c.Type)),
-			types.Bool(false), types.Bool(false), types.String(""), types.String(""), types.Bool(true), types.Bool(true), types.Int(0),
-			types.DNull)
+			types.Int(0), types.Int(int64(c.Type.Size)), types.Int(int64(number)), types.Int(0), types.Int(-1),
+			types.Int(-1), types.Bool(byValue(c.Type)), char(alignment(c.Type)), char(storage(c.Type)),
+			types.Bool(false), types.Bool(false), types.String(""), types.String(""), types.Bool(true),
+			types.Bool(true), types.Int(0), types.DNull)
 	}
 	identity, generated := "", ""
 	switch {
@@ -220,10 +241,11 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 	if c.Type.Elem != nil {
 		dimensions = 1
 	}
-	return s.Emit(systemtable.ID(relation), types.String(c.Name), systemtable.OID(c.Type.DeclaredOID()), types.Int(int64(target)), types.Int(int64(c.Type.Size)), types.Int(int64(number)),
-		types.Int(int64(dimensions)), types.Int(-1), types.Int(declaredTypmod(c.Type)), types.Bool(byValue(c.Type)), char(alignment(c.Type)), char(storage(c.Type)),
-		types.Bool(c.NotNull && !ofIndex), types.Bool(hasDefault), types.String(identity), types.String(generated), types.Bool(false), types.Bool(true),
-		systemtable.OID(c.Type.CollationOID()), acl)
+	return s.Emit(systemtable.ID(relation), types.String(c.Name), systemtable.OID(c.Type.DeclaredOID()),
+		types.Int(int64(target)), types.Int(int64(c.Type.Size)), types.Int(int64(number)), types.Int(int64(dimensions)),
+		types.Int(-1), types.Int(declaredTypmod(c.Type)), types.Bool(byValue(c.Type)), char(alignment(c.Type)),
+		char(storage(c.Type)), types.Bool(c.NotNull && !ofIndex), types.Bool(hasDefault), types.String(identity),
+		types.String(generated), types.Bool(false), types.Bool(true), systemtable.OID(c.Type.CollationOID()), acl)
 }
 
 // declaredTypmod is a column's type modifier; a domain has it for itself.
@@ -284,8 +306,10 @@ func attributeRows(s *systemtable.Scan) error {
 }
 
 // sequenceColumns are those of a sequence's relation.
-var sequenceColumns = []catalog.Column{{Name: "last_value", Type: types.Int8, NotNull: true}, {Name: "log_cnt", Type: types.Int8, NotNull: true},
-	{Name: "is_called", Type: types.Boolean, NotNull: true}}
+var sequenceColumns = []catalog.Column{
+	{Name: "last_value", Type: types.Int8, NotNull: true}, {Name: "log_cnt", Type: types.Int8, NotNull: true},
+	{Name: "is_called", Type: types.Boolean, NotNull: true},
+}
 
 // indexColumns returns the table's columns that an index has: key columns, then
 // stored ones.
@@ -349,12 +373,16 @@ func indexRows(s *systemtable.Scan) error {
 				predicate = t.Column(ix.Predicate).Computed
 			}
 			public := ix.State == catalog.Public
-			if !s.Emit(systemtable.ID(ix.OID), systemtable.ID(t.ID), types.Int(int64(len(ix.Columns)+len(ix.Stored))), types.Int(int64(len(ix.Columns))), types.Bool(ix.Unique || ix.Deferrable),
-				types.Bool(ix.NullsNotDistinct), types.Bool(ix.Primary), types.Bool(!ix.Deferrable), types.Bool(public), types.Bool(public), types.Bool(true),
-				systemtable.Integers(types.Int2Vector, attributes), systemtable.Integers(types.OIDVector, collations),
-				systemtable.Integers(types.OIDVector, classes), systemtable.Integers(types.Int2Vector, options),
+			if !s.Emit(
+				systemtable.ID(ix.OID), systemtable.ID(t.ID), types.Int(int64(len(ix.Columns)+len(ix.Stored))),
+				types.Int(int64(len(ix.Columns))), types.Bool(ix.Unique || ix.Deferrable),
+				types.Bool(ix.NullsNotDistinct), types.Bool(ix.Primary), types.Bool(!ix.Deferrable), types.Bool(public),
+				types.Bool(public), types.Bool(true), systemtable.Integers(types.Int2Vector, attributes),
+				systemtable.Integers(types.OIDVector, collations), systemtable.Integers(types.OIDVector, classes),
+				systemtable.Integers(types.Int2Vector, options),
 				systemtable.TextOrNull(strings.Join(expressions, ", ")), systemtable.TextOrNull(predicate),
-				types.Bool(ix.Clustered)) {
+				types.Bool(ix.Clustered),
+			) {
 				return nil
 			}
 		}
@@ -362,7 +390,9 @@ func indexRows(s *systemtable.Scan) error {
 	return nil
 }
 
-var actionCodes = map[catalog.Action]byte{catalog.NoAction: 'a', catalog.Restrict: 'r', catalog.Cascade: 'c', catalog.SetNull: 'n', catalog.SetDefault: 'd'}
+var actionCodes = map[catalog.Action]byte{
+	catalog.NoAction: 'a', catalog.Restrict: 'r', catalog.Cascade: 'c', catalog.SetNull: 'n', catalog.SetDefault: 'd',
+}
 
 func constraintRows(s *systemtable.Scan) error {
 	all, err := tables(s, 0)
@@ -377,10 +407,11 @@ func constraintRows(s *systemtable.Scan) error {
 			if otherKey != nil {
 				from = systemtable.Integers(smallints, otherKey)
 			}
-			return s.Emit(systemtable.ID(oid), types.String(name), systemtable.ID(t.Schema), char(kind), types.Bool(deferrable), types.Bool(deferred), types.Bool(valid), systemtable.ID(t.ID),
-				systemtable.ID(index), systemtable.ID(other), char(update), char(remove), char(match), types.Bool(true), types.Bool(kind != 'c'),
-				systemtable.Integers(smallints, t.AttributeNumbers(key)), from, systemtable.TextOrNull(expression),
-				types.Int(0))
+			return s.Emit(systemtable.ID(oid), types.String(name), systemtable.ID(t.Schema), char(kind),
+				types.Bool(deferrable), types.Bool(deferred), types.Bool(valid), systemtable.ID(t.ID),
+				systemtable.ID(index), systemtable.ID(other), char(update), char(remove), char(match), types.Bool(true),
+				types.Bool(kind != 'c'), systemtable.Integers(smallints, t.AttributeNumbers(key)), from,
+				systemtable.TextOrNull(expression), types.Int(0))
 		}
 		for _, ix := range indexesOf(t) {
 			kind := byte('u')
@@ -388,7 +419,11 @@ func constraintRows(s *systemtable.Scan) error {
 				kind = 'p'
 			}
 			key := indexColumns(ix)[:len(ix.Columns)]
-			if ix.Constraint && !row(ix.ConstraintOID, ix.Name, kind, ix.Deferrable, ix.InitiallyDeferred, true, ix.OID, 0, ' ', ' ', ' ', key, nil, "") {
+			if ix.Constraint &&
+				!row(
+					ix.ConstraintOID, ix.Name, kind, ix.Deferrable, ix.InitiallyDeferred, true, ix.OID, 0, ' ', ' ',
+					' ', key, nil, "",
+				) {
 				return nil
 			}
 		}
@@ -429,8 +464,10 @@ func domainConstraintRows(s *systemtable.Scan) error {
 	}
 	for _, t := range all {
 		for _, k := range t.Checks {
-			s.Emit(systemtable.ID(k.OID), types.String(k.Name), systemtable.ID(t.Schema), char('c'), types.Bool(false), types.Bool(false), types.Bool(!k.NotValid), types.Int(0),
-				types.Int(0), types.Int(0), char(' '), char(' '), char(' '), types.Bool(true), types.Bool(false), types.DNull, types.DNull, types.String(k.Expr), systemtable.ID(t.ID))
+			s.Emit(systemtable.ID(k.OID), types.String(k.Name), systemtable.ID(t.Schema), char('c'), types.Bool(false),
+				types.Bool(false), types.Bool(!k.NotValid), types.Int(0), types.Int(0), types.Int(0), char(' '),
+				char(' '), char(' '), types.Bool(true), types.Bool(false), types.DNull, types.DNull,
+				types.String(k.Expr), systemtable.ID(t.ID))
 		}
 	}
 	return nil
@@ -525,7 +562,8 @@ func sequenceRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, q := range all {
-		s.Emit(systemtable.ID(q.ID), systemtable.OID(q.StoredType.OID), types.Int(q.Start), types.Int(q.Increment), types.Int(q.Max), types.Int(q.Min), types.Int(q.Cache), types.Bool(q.Cycle))
+		s.Emit(systemtable.ID(q.ID), systemtable.OID(q.StoredType.OID), types.Int(q.Start), types.Int(q.Increment),
+			types.Int(q.Max), types.Int(q.Min), types.Int(q.Cache), types.Bool(q.Cycle))
 	}
 	return nil
 }
@@ -616,7 +654,8 @@ func tablesRows(s *systemtable.Scan) error {
 	}
 	for _, r := range all {
 		if t, ok := r.(*catalog.Table); ok && t.Query == "" {
-			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(t.Owner), types.Bool(len(indexesOf(t)) > 0), types.Bool(false),
+			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(t.Owner),
+				types.Bool(len(indexesOf(t)) > 0), types.Bool(false),
 				types.Bool(len(t.ForeignKeys)+len(t.ReferencedBy) > 0), types.Bool(t.RowSecurity))
 		}
 	}
@@ -653,7 +692,8 @@ func materializedRows(s *systemtable.Scan) error {
 	for _, t := range all {
 		if t.Query != "" {
 			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(t.Owner),
-				types.Bool(len(indexesOf(t)) > 0), types.Bool(!t.Unpopulated), types.String(catalog.ReadableSQL(t.Query)+";"))
+				types.Bool(len(indexesOf(t)) > 0), types.Bool(!t.Unpopulated),
+				types.String(catalog.ReadableSQL(t.Query)+";"))
 		}
 	}
 	return nil
@@ -670,7 +710,8 @@ func indexesRows(s *systemtable.Scan) error {
 	}
 	for _, t := range all {
 		for _, ix := range indexesOf(t) {
-			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(ix.Name), types.String(IndexDefinition(t, ix, names[t.Schema])))
+			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(ix.Name),
+				types.String(IndexDefinition(t, ix, names[t.Schema])))
 		}
 	}
 	return nil
@@ -684,7 +725,10 @@ func IndexDefinition(t *catalog.Table, ix *catalog.Index, schema string) string 
 	if ix.Unique || ix.Deferrable {
 		b.WriteString("UNIQUE ")
 	}
-	b.WriteString("INDEX " + types.QuoteIdentifier(ix.Name) + " ON " + types.QuoteIdentifier(schema) + "." + types.QuoteIdentifier(t.Name) + " USING btree (")
+	b.WriteString(
+		"INDEX " + types.QuoteIdentifier(ix.Name) + " ON " + types.QuoteIdentifier(schema) + "." +
+			types.QuoteIdentifier(t.Name) + " USING btree (",
+	)
 	for i, k := range ix.Columns {
 		if i > 0 {
 			b.WriteString(", ")
@@ -742,7 +786,8 @@ func sequencesRows(s *systemtable.Scan) error {
 					return err
 				}
 			}
-			s.Emit(types.String(names[q.Schema]), types.String(q.Name), types.String(q.Owner), systemtable.OID(q.StoredType.OID), types.Int(q.Start), types.Int(q.Min), types.Int(q.Max),
+			s.Emit(types.String(names[q.Schema]), types.String(q.Name), types.String(q.Owner),
+				systemtable.OID(q.StoredType.OID), types.Int(q.Start), types.Int(q.Min), types.Int(q.Max),
 				types.Int(q.Increment), types.Bool(q.Cycle), types.Int(q.Cache), last)
 		}
 	}

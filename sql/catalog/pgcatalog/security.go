@@ -18,7 +18,9 @@ var securityTables = map[string]systemtable.Definition{
 		Columns: "oid polname polrelid polcmd polpermissive polroles polqual polwithcheck", Lookups: "polrelid",
 		Rows: policyRows,
 	},
-	"pg_policies": {Columns: "schemaname tablename policyname permissive roles cmd qual with_check", Rows: policiesRows},
+	"pg_policies": {
+		Columns: "schemaname tablename policyname permissive roles cmd qual with_check", Rows: policiesRows,
+	},
 }
 
 func roleSettingRows(s *systemtable.Scan) error {

@@ -12,11 +12,18 @@ import (
 
 // statisticsTables show what the planner knows of tables' content, and how it keeps up.
 var statisticsTables = map[string]systemtable.Definition{
-	"pg_stats": {Columns: `schemaname tablename attname inherited null_frac avg_width n_distinct most_common_vals most_common_freqs histogram_bounds correlation`,
-		Rows: statsRows},
-	"pg_statistic": {Columns: `starelid staattnum stainherit stanullfrac stawidth stadistinct stakind1 stanumbers1 stavalues1 stakind2 stavalues2 stakind3 stanumbers3`,
-		Lookups: "starelid", Rows: statisticRows},
-	"pg_statistic_ext":    {Columns: `oid stxrelid stxname stxnamespace stxowner stxstattarget stxkeys stxkind`, Lookups: "stxrelid", Rows: objectRows},
+	"pg_stats": {
+		Columns: `schemaname tablename attname inherited null_frac avg_width n_distinct most_common_vals most_common_freqs histogram_bounds correlation`,
+		Rows:    statsRows,
+	},
+	"pg_statistic": {
+		Columns: `starelid staattnum stainherit stanullfrac stawidth stadistinct stakind1 stanumbers1 stavalues1 stakind2 stavalues2 stakind3 stanumbers3`,
+		Lookups: "starelid", Rows: statisticRows,
+	},
+	"pg_statistic_ext": {
+		Columns: `oid stxrelid stxname stxnamespace stxowner stxstattarget stxkeys stxkind`, Lookups: "stxrelid",
+		Rows: objectRows,
+	},
 	"pg_stat_all_tables":  {Columns: tallyColumns, Lookups: "relid", Rows: tallyRows},
 	"pg_stat_user_tables": {Columns: tallyColumns, Lookups: "relid", Rows: tallyRows},
 }
@@ -25,7 +32,10 @@ const tallyColumns = `relid schemaname relname n_tup_ins n_tup_upd n_tup_del n_l
 	analyze_count autoanalyze_count`
 
 // eachColumn calls f for the columns that something is known of.
-func eachColumn(s *systemtable.Scan, tables []*catalog.Table, f func(*catalog.Table, *catalog.Column, *statistics.Table, *statistics.Column) bool) error {
+func eachColumn(
+	s *systemtable.Scan, tables []*catalog.Table,
+	f func(*catalog.Table, *catalog.Column, *statistics.Table, *statistics.Column) bool,
+) error {
 	for _, t := range tables {
 		known, err := s.Resolver.Statistics(s.Ctx, t)
 		if err != nil {
@@ -84,10 +94,14 @@ func statsRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
-	return eachColumn(s, all, func(t *catalog.Table, c *catalog.Column, known *statistics.Table, k *statistics.Column) bool {
-		return !rights.MaySee(t, c.ID) || s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(c.Name), types.Bool(false), types.Float(k.NullShare), types.Int(int64(math.Round(k.Width))),
-			distinctShown(known, k), textsOf(k.Type, k.Common), numbersOf(k.Shares), textsOf(k.Type, k.Bounds), types.Float(k.Correlation))
-	})
+	return eachColumn(s, all,
+		func(t *catalog.Table, c *catalog.Column, known *statistics.Table, k *statistics.Column) bool {
+			return !rights.MaySee(t, c.ID) ||
+				s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(c.Name), types.Bool(false),
+					types.Float(k.NullShare), types.Int(int64(math.Round(k.Width))), distinctShown(known, k),
+					textsOf(k.Type, k.Common), numbersOf(k.Shares), textsOf(k.Type, k.Bounds),
+					types.Float(k.Correlation))
+		})
 }
 
 // Kinds of pg_statistic's slots.
@@ -102,12 +116,13 @@ func statisticRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
-	return eachColumn(s, all, func(t *catalog.Table, c *catalog.Column, known *statistics.Table, k *statistics.Column) bool {
-		return s.Emit(systemtable.ID(t.ID), types.Int(int64(t.AttributeNumber(c.ID))), types.Bool(false),
-			types.Float(k.NullShare), types.Int(int64(math.Round(k.Width))), distinctShown(known, k),
-			types.Int(commonKind), numbersOf(k.Shares), textsOf(k.Type, k.Common), types.Int(histogramKind), textsOf(k.Type, k.Bounds),
-			types.Int(correlationKind), numbersOf([]float64{k.Correlation}))
-	})
+	return eachColumn(s, all,
+		func(t *catalog.Table, c *catalog.Column, known *statistics.Table, k *statistics.Column) bool {
+			return s.Emit(systemtable.ID(t.ID), types.Int(int64(t.AttributeNumber(c.ID))), types.Bool(false),
+				types.Float(k.NullShare), types.Int(int64(math.Round(k.Width))), distinctShown(known, k),
+				types.Int(commonKind), numbersOf(k.Shares), textsOf(k.Type, k.Common), types.Int(histogramKind),
+				textsOf(k.Type, k.Bounds), types.Int(correlationKind), numbersOf([]float64{k.Correlation}))
+		})
 }
 
 // timeOf returns a time in nanoseconds since 1970 as a timestamptz, NULL for never.
@@ -137,8 +152,9 @@ func tallyRows(s *systemtable.Scan) error {
 		if n == nil {
 			n = &catalog.Tally{}
 		}
-		s.Emit(systemtable.ID(t.ID), types.String(names[t.Schema]), types.String(t.Name), types.Int(n.Inserted), types.Int(n.Updated), types.Int(n.Deleted), types.Int(n.Live),
-			types.Int(n.Modified), timeOf(n.Analyzed), timeOf(n.AutoAnalyzed), types.Int(n.Analyses), types.Int(n.AutoAnalyses))
+		s.Emit(systemtable.ID(t.ID), types.String(names[t.Schema]), types.String(t.Name), types.Int(n.Inserted),
+			types.Int(n.Updated), types.Int(n.Deleted), types.Int(n.Live), types.Int(n.Modified), timeOf(n.Analyzed),
+			timeOf(n.AutoAnalyzed), types.Int(n.Analyses), types.Int(n.AutoAnalyses))
 	}
 	return nil
 }

@@ -25,7 +25,8 @@ const (
 
 func configurationRows(s *systemtable.Scan) error {
 	for _, c := range textsearch.Configurations {
-		s.Emit(types.Int(int64(c.OID)), types.String(c.Name), systemtable.ID(catalog.PgCatalogSchemaID), systemtable.ID(catalog.BootstrapSuperuserID), types.Int(defaultParser))
+		s.Emit(types.Int(int64(c.OID)), types.String(c.Name), systemtable.ID(catalog.PgCatalogSchemaID),
+			systemtable.ID(catalog.BootstrapSuperuserID), types.Int(defaultParser))
 	}
 	return nil
 }
@@ -47,7 +48,8 @@ func dictionaryRows(s *systemtable.Scan) error {
 		if i == 0 {
 			template = simpleTemplate
 		}
-		s.Emit(types.Int(int64(d.OID)), types.String(d.Name), systemtable.ID(catalog.PgCatalogSchemaID), systemtable.ID(catalog.BootstrapSuperuserID), types.Int(template))
+		s.Emit(types.Int(int64(d.OID)), types.String(d.Name), systemtable.ID(catalog.PgCatalogSchemaID),
+			systemtable.ID(catalog.BootstrapSuperuserID), types.Int(template))
 	}
 	return nil
 }

@@ -26,16 +26,23 @@ var typeTables = map[string]systemtable.Definition{
 		Rows: procedureRows,
 	},
 	"pg_operator": {
-		Columns: "oid oprname oprnamespace oprowner oprkind oprcanmerge oprcanhash oprleft oprright oprresult oprcom oprnegate oprcode",
-		Rows:    operatorRows,
+		Columns: "oid oprname oprnamespace oprowner oprkind oprcanmerge oprcanhash oprleft oprright oprresult oprcom " +
+			"oprnegate oprcode",
+		Rows: operatorRows,
 	},
-	"pg_extension":            {Columns: "oid extname extowner extnamespace extrelocatable extversion", Rows: extensionRows},
-	"pg_available_extensions": {Columns: "name default_version installed_version comment", Rows: availableExtensionRows},
-	"pg_cast":                 {Columns: "oid castsource casttarget castfunc castcontext castmethod", Rows: castRows},
-	"pg_range":                {Columns: "rngtypid rngsubtype rngmultitypid", Rows: rangeRows},
-	"pg_am":                   {Columns: "oid amname amhandler amtype", Rows: methodRows},
-	"pg_collation":            {Columns: "oid collname collnamespace collowner collprovider collisdeterministic collencoding collcollate collctype colliculocale", Lookups: "oid", Rows: collationRows},
-	"pg_language":             {Columns: "oid lanname lanowner lanispl lanpltrusted", Rows: languageRows},
+	"pg_extension": {Columns: "oid extname extowner extnamespace extrelocatable extversion", Rows: extensionRows},
+	"pg_available_extensions": {
+		Columns: "name default_version installed_version comment", Rows: availableExtensionRows,
+	},
+	"pg_cast":  {Columns: "oid castsource casttarget castfunc castcontext castmethod", Rows: castRows},
+	"pg_range": {Columns: "rngtypid rngsubtype rngmultitypid", Rows: rangeRows},
+	"pg_am":    {Columns: "oid amname amhandler amtype", Rows: methodRows},
+	"pg_collation": {
+		Columns: "oid collname collnamespace collowner collprovider collisdeterministic collencoding collcollate " +
+			"collctype colliculocale",
+		Lookups: "oid", Rows: collationRows,
+	},
+	"pg_language": {Columns: "oid lanname lanowner lanispl lanpltrusted", Rows: languageRows},
 }
 
 // byValue, alignment and storage are pg_type's typbyval, typalign, typstorage.
@@ -47,7 +54,9 @@ func alignment(t *types.T) byte {
 		return 'c'
 	case t.Size == 2:
 		return 's'
-	case t.Size == 8 || t.Size >= 16, t.Category == 'G', t.OID == types.TimeTZOID, t.Elem != nil && (t.Elem.Size == 8 || t.Elem.Category == 'G'):
+	case t.Size == 8 ||
+		t.Size >= 16, t.Category == 'G', t.OID == types.TimeTZOID, t.Elem != nil &&
+		(t.Elem.Size == 8 || t.Elem.Category == 'G'):
 		return 'd'
 	default:
 		return 'i'
@@ -56,7 +65,8 @@ func alignment(t *types.T) byte {
 
 func storage(t *types.T) byte {
 	switch {
-	case t.Size > 0 || t.Size == -2, t.OID == types.Int2VectorOID, t.OID == types.OIDVectorOID, t.OID == types.TSQueryOID:
+	case t.Size > 0 ||
+		t.Size == -2, t.OID == types.Int2VectorOID, t.OID == types.OIDVectorOID, t.OID == types.TSQueryOID:
 		return 'p'
 	case t.OID == types.NumericOID:
 		return 'm'
@@ -88,9 +98,11 @@ func typeRows(s *systemtable.Scan) error {
 			element = c.OID
 		}
 		io := inputOutput(t)
-		s.Emit(systemtable.OID(t.OID), types.String(t.Name), systemtable.ID(catalog.PgCatalogSchemaID), systemtable.ID(catalog.BootstrapSuperuserID), types.Int(int64(t.Size)),
-			types.Bool(byValue(t)), char(kind), char(t.Category), types.Bool(t.Preferred), types.Bool(true), char(t.Delimiter()), systemtable.OID(element), systemtable.OID(t.ArrayOID),
-			io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)), char(storage(t)), types.Int(-1), systemtable.OID(t.CollationOID()), types.Int(0), types.Bool(false), types.Int(0),
+		s.Emit(systemtable.OID(t.OID), types.String(t.Name), systemtable.ID(catalog.PgCatalogSchemaID),
+			systemtable.ID(catalog.BootstrapSuperuserID), types.Int(int64(t.Size)), types.Bool(byValue(t)), char(kind),
+			char(t.Category), types.Bool(t.Preferred), types.Bool(true), char(t.Delimiter()), systemtable.OID(element),
+			systemtable.OID(t.ArrayOID), io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)), char(storage(t)),
+			types.Int(-1), systemtable.OID(t.CollationOID()), types.Int(0), types.Bool(false), types.Int(0),
 			types.DNull, types.DNull, types.DNull)
 	}
 	return definedTypeRows(s)
@@ -99,8 +111,10 @@ func typeRows(s *systemtable.Scan) error {
 // inputOutput are the columns of pg_type about a type's functions.
 func inputOutput(t *types.T) [6]types.Datum {
 	f := t.InputOutput()
-	return [6]types.Datum{systemtable.OID(f.Input), systemtable.OID(f.Output), systemtable.OID(f.Receive), systemtable.OID(f.Send),
-		systemtable.OID(f.ModifierInput), systemtable.OID(f.ModifierOutput)}
+	return [6]types.Datum{
+		systemtable.OID(f.Input), systemtable.OID(f.Output), systemtable.OID(f.Receive), systemtable.OID(f.Send),
+		systemtable.OID(f.ModifierInput), systemtable.OID(f.ModifierOutput),
+	}
 }
 
 // definedTypeRows are those of pg_type for types that users made, and their arrays.
@@ -115,7 +129,10 @@ func definedTypeRows(s *systemtable.Scan) error {
 	}
 	for _, d := range all {
 		t := d.T()
-		row := func(id catalog.ID, name string, t *types.T, kind, category byte, element, array, relation catalog.ID, notNull bool, base types.OID, dflt string) {
+		row := func(
+			id catalog.ID, name string, t *types.T, kind, category byte, element, array, relation catalog.ID,
+			notNull bool, base types.OID, dflt string,
+		) {
 			if id != 0 && s.WantsID(0, id) {
 				io, typmod, acl := inputOutput(t), int64(-1), types.DNull
 				if id == d.ID {
@@ -124,12 +141,13 @@ func definedTypeRows(s *systemtable.Scan) error {
 				if kind == 'd' {
 					typmod = declaredTypmod(d.Base)
 				}
-				s.Emit(systemtable.ID(id), types.String(name), systemtable.ID(d.Schema), systemtable.ID(owners[d.Owner]), types.Int(int64(t.Size)),
-					types.Bool(byValue(t)), char(kind), char(category), types.Bool(false), types.Bool(true), char(','), systemtable.ID(element), systemtable.ID(array),
-					io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)), char(storage(t)), types.Int(typmod),
-					systemtable.OID(t.CollationOID()), systemtable.ID(relation), types.Bool(notNull),
-					systemtable.OID(base),
-					systemtable.TextOrNull(catalog.ReadableSQL(dflt)), systemtable.TextOrNull(dflt), acl)
+				s.Emit(systemtable.ID(id), types.String(name), systemtable.ID(d.Schema),
+					systemtable.ID(owners[d.Owner]), types.Int(int64(t.Size)), types.Bool(byValue(t)), char(kind),
+					char(category), types.Bool(false), types.Bool(true), char(','), systemtable.ID(element),
+					systemtable.ID(array), io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)),
+					char(storage(t)), types.Int(typmod), systemtable.OID(t.CollationOID()), systemtable.ID(relation),
+					types.Bool(notNull), systemtable.OID(base), systemtable.TextOrNull(catalog.ReadableSQL(dflt)),
+					systemtable.TextOrNull(dflt), acl)
 			}
 		}
 		switch d.Form {
@@ -175,7 +193,9 @@ func enumRows(s *systemtable.Scan) error {
 	return nil
 }
 
-var procedureKinds = map[types.Kind]byte{types.ScalarFunction: 'f', types.SetFunction: 'f', types.AggregateFunction: 'a', types.WindowFunction: 'w'}
+var procedureKinds = map[types.Kind]byte{
+	types.ScalarFunction: 'f', types.SetFunction: 'f', types.AggregateFunction: 'a', types.WindowFunction: 'w',
+}
 
 func procedureRows(s *systemtable.Scan) error {
 	for _, f := range types.AllFunctions() {
@@ -204,9 +224,11 @@ func procedureRows(s *systemtable.Scan) error {
 			}
 			names = types.ArrayOf(types.NewArray(types.Text, elements))
 		}
-		s.Emit(systemtable.OID(f.OID), types.String(f.Name), systemtable.ID(catalog.PgCatalogSchemaID), systemtable.ID(catalog.BootstrapSuperuserID), types.Int(internalLanguage),
-			types.Float(1), types.Float(rows), systemtable.OID(variadic), char(procedureKinds[f.Kind]), types.Bool(!f.CalledOnNull), types.Bool(f.Kind == types.SetFunction),
-			char(f.Volatility), char('s'), types.Int(int64(len(f.Args))), types.Int(int64(len(f.Defaults))), systemtable.OID(f.Return.OID),
+		s.Emit(systemtable.OID(f.OID), types.String(f.Name), systemtable.ID(catalog.PgCatalogSchemaID),
+			systemtable.ID(catalog.BootstrapSuperuserID), types.Int(internalLanguage), types.Float(1),
+			types.Float(rows), systemtable.OID(variadic), char(procedureKinds[f.Kind]), types.Bool(!f.CalledOnNull),
+			types.Bool(f.Kind == types.SetFunction), char(f.Volatility), char('s'), types.Int(int64(len(f.Args))),
+			types.Int(int64(len(f.Defaults))), systemtable.OID(f.Return.OID),
 			systemtable.Integers(types.OIDVector, arguments), names, types.String(f.Name), types.DNull)
 	}
 	return sqlFunctionRows(s)
@@ -241,12 +263,12 @@ func sqlFunctionRows(s *systemtable.Scan) error {
 		if f.ReturnsSet {
 			rows = float64(cmp.Or(f.Rows, 1000))
 		}
-		s.Emit(systemtable.ID(f.ID), types.String(f.Name), systemtable.ID(f.Schema), systemtable.ID(owners[f.Owner]), types.Int(sqlLanguage),
-			types.Float(float64(cmp.Or(f.Cost, 100))), types.Float(rows), types.Int(0), char('f'),
-			types.Bool(f.Strict), types.Bool(f.ReturnsSet),
-			char(f.Volatility), char(cmp.Or(f.Parallel, 'u')),
-			types.Int(int64(len(arguments))), types.Int(int64(defaults)), systemtable.OID(f.Return.OID),
-			systemtable.Integers(types.OIDVector, arguments), list, types.String(f.Body), grantsOf(f))
+		s.Emit(systemtable.ID(f.ID), types.String(f.Name), systemtable.ID(f.Schema), systemtable.ID(owners[f.Owner]),
+			types.Int(sqlLanguage), types.Float(float64(cmp.Or(f.Cost, 100))), types.Float(rows), types.Int(0),
+			char('f'), types.Bool(f.Strict), types.Bool(f.ReturnsSet), char(f.Volatility),
+			char(cmp.Or(f.Parallel, 'u')), types.Int(int64(len(arguments))), types.Int(int64(defaults)),
+			systemtable.OID(f.Return.OID), systemtable.Integers(types.OIDVector, arguments), list, types.String(f.Body),
+			grantsOf(f))
 	}
 	return nil
 }
@@ -259,8 +281,9 @@ func operatorRows(s *systemtable.Scan) error {
 		} else {
 			left = o.Args[0].OID
 		}
-		s.Emit(systemtable.OID(o.OID), types.String(o.Name), systemtable.ID(catalog.PgCatalogSchemaID), systemtable.ID(catalog.BootstrapSuperuserID), char(kind),
-			types.Bool(o.Mergeable), types.Bool(o.Hashable), systemtable.OID(left), systemtable.OID(right), systemtable.OID(o.Return.OID), systemtable.OID(o.Commutator),
+		s.Emit(systemtable.OID(o.OID), types.String(o.Name), systemtable.ID(catalog.PgCatalogSchemaID),
+			systemtable.ID(catalog.BootstrapSuperuserID), char(kind), types.Bool(o.Mergeable), types.Bool(o.Hashable),
+			systemtable.OID(left), systemtable.OID(right), systemtable.OID(o.Return.OID), systemtable.OID(o.Commutator),
 			systemtable.OID(o.Negator), systemtable.OID(o.ProcedureOID))
 	}
 	return nil
@@ -294,7 +317,9 @@ func methodRows(s *systemtable.Scan) error {
 }
 
 func collationRows(s *systemtable.Scan) error {
-	for _, c := range slices.Concat([]*types.Collation{{OID: types.DefaultCollationOID, Name: "default", Provider: 'd'}}, types.Collations()) {
+	for _, c := range slices.Concat(
+		[]*types.Collation{{OID: types.DefaultCollationOID, Name: "default", Provider: 'd'}}, types.Collations(),
+	) {
 		library, icu := types.DNull, types.DNull
 		switch c.Provider {
 		case 'c':
@@ -303,7 +328,8 @@ func collationRows(s *systemtable.Scan) error {
 			icu = types.String(strings.TrimSuffix(c.Name, "-x-icu"))
 		}
 		if s.WantsID(0, catalog.ID(c.OID)) {
-			s.Emit(systemtable.OID(c.OID), types.String(c.Name), systemtable.ID(catalog.PgCatalogSchemaID), systemtable.ID(catalog.BootstrapSuperuserID), char(c.Provider), types.Bool(c != types.Insensitive),
+			s.Emit(systemtable.OID(c.OID), types.String(c.Name), systemtable.ID(catalog.PgCatalogSchemaID),
+				systemtable.ID(catalog.BootstrapSuperuserID), char(c.Provider), types.Bool(c != types.Insensitive),
 				types.Int(-1), library, library, icu)
 		}
 	}
@@ -318,7 +344,8 @@ const sqlLanguage = 14
 
 func languageRows(s *systemtable.Scan) error {
 	for i, name := range strings.Fields("internal c sql") {
-		s.Emit(types.Int(int64(internalLanguage+i)), types.String(name), systemtable.ID(catalog.BootstrapSuperuserID), types.Bool(false), types.Bool(name == "sql"))
+		s.Emit(types.Int(int64(internalLanguage+i)), types.String(name), systemtable.ID(catalog.BootstrapSuperuserID),
+			types.Bool(false), types.Bool(name == "sql"))
 	}
 	return nil
 }

@@ -163,12 +163,15 @@ func define(t *catalog.Table, d Definition) {
 		lookups = append(lookups, catalog.ColumnID(ordinal(name)+1))
 	}
 	t.Virtual = &catalog.VirtualTable{Lookups: lookups,
-		Rows: func(ctx context.Context, env *catalog.VirtualEnv, constraints []catalog.VirtualConstraint, emit func([]types.Datum) error) error {
+		Rows: func(ctx context.Context, env *catalog.VirtualEnv, constraints []catalog.VirtualConstraint,
+			emit func([]types.Datum) error) error {
 			if d.Rows == nil {
 				return nil
 			}
-			s := &Scan{Ctx: ctx, Resolver: env.Resolver, Session: env.Session, constraints: constraints, defaults: defaults,
-				ordinals: ordinals, row: make([]types.Datum, len(defaults)), emit: emit, lookups: lookups}
+			s := &Scan{
+				Ctx: ctx, Resolver: env.Resolver, Session: env.Session, constraints: constraints, defaults: defaults,
+				ordinals: ordinals, row: make([]types.Datum, len(defaults)), emit: emit, lookups: lookups,
+			}
 			if err := d.Rows(s); err != nil {
 				return err
 			}

@@ -18,17 +18,25 @@ import (
 
 // typeNames are those of types, binaryNames of those whose character set is binary.
 var (
-	typeNames = map[byte]string{tidbmysql.TypeTiny: "tinyint", tidbmysql.TypeShort: "smallint", tidbmysql.TypeInt24: "mediumint", tidbmysql.TypeLong: "int",
-		tidbmysql.TypeLonglong: "bigint", tidbmysql.TypeNewDecimal: "decimal", tidbmysql.TypeFloat: "float", tidbmysql.TypeDouble: "double", tidbmysql.TypeBit: "bit",
-		tidbmysql.TypeYear: "year", tidbmysql.TypeDate: "date", tidbmysql.TypeDatetime: "datetime", tidbmysql.TypeTimestamp: "timestamp", tidbmysql.TypeDuration: "time",
-		tidbmysql.TypeString: "char", tidbmysql.TypeVarchar: "varchar", tidbmysql.TypeTinyBlob: "tinytext", tidbmysql.TypeBlob: "text",
-		tidbmysql.TypeMediumBlob: "mediumtext", tidbmysql.TypeLongBlob: "longtext", tidbmysql.TypeEnum: "enum", tidbmysql.TypeSet: "set", tidbmysql.TypeJSON: "json"}
+	typeNames = map[byte]string{
+		tidbmysql.TypeTiny: "tinyint", tidbmysql.TypeShort: "smallint", tidbmysql.TypeInt24: "mediumint",
+		tidbmysql.TypeLong: "int", tidbmysql.TypeLonglong: "bigint", tidbmysql.TypeNewDecimal: "decimal",
+		tidbmysql.TypeFloat: "float", tidbmysql.TypeDouble: "double", tidbmysql.TypeBit: "bit",
+		tidbmysql.TypeYear: "year", tidbmysql.TypeDate: "date", tidbmysql.TypeDatetime: "datetime",
+		tidbmysql.TypeTimestamp: "timestamp", tidbmysql.TypeDuration: "time", tidbmysql.TypeString: "char",
+		tidbmysql.TypeVarchar: "varchar", tidbmysql.TypeTinyBlob: "tinytext", tidbmysql.TypeBlob: "text",
+		tidbmysql.TypeMediumBlob: "mediumtext", tidbmysql.TypeLongBlob: "longtext", tidbmysql.TypeEnum: "enum",
+		tidbmysql.TypeSet: "set", tidbmysql.TypeJSON: "json",
+	}
 	binaryNames = strings.NewReplacer("char", "binary", "text", "blob")
 )
 
 // columnType lowers the type of a column.
 func (l *lowering) columnType(column string, t *tidbtypes.FieldType) mysqltypes.ColumnType {
-	out := mysqltypes.ColumnType{Name: typeNames[t.GetType()], Length: t.GetFlen(), Scale: max(t.GetDecimal(), 0), Unsigned: tidbmysql.HasUnsignedFlag(t.GetFlag())}
+	out := mysqltypes.ColumnType{
+		Name: typeNames[t.GetType()], Length: t.GetFlen(), Scale: max(t.GetDecimal(), 0),
+		Unsigned: tidbmysql.HasUnsignedFlag(t.GetFlag()),
+	}
 	if out.Name == "" {
 		l.unsupported("the type " + t.String())
 		out.Name = "int"
@@ -42,7 +50,9 @@ func (l *lowering) columnType(column string, t *tidbtypes.FieldType) mysqltypes.
 			if t.GetCharset() != "binary" {
 				size *= 4
 			}
-			out.Name = [...]string{"tinytext", "text", "mediumtext", "longtext"}[min(size>>8, 1)+min(size>>16, 1)+min(size>>24, 1)]
+			out.Name = [...]string{
+				"tinytext", "text", "mediumtext", "longtext",
+			}[min(size>>8, 1)+min(size>>16, 1)+min(size>>24, 1)]
 		}
 		out.Length = 0
 	case "year", "date", "datetime", "timestamp", "time", "json", "tinytext", "mediumtext", "longtext":
@@ -65,7 +75,10 @@ func (l *lowering) columnType(column string, t *tidbtypes.FieldType) mysqltypes.
 }
 
 // maxLengths are those that types may have.
-var maxLengths = map[string]int{"char": 255, "binary": 255, "varchar": 65535, "varbinary": 65535, "bit": 64, "decimal": mysqltypes.MaxPrecision, "float": 255, "double": 255}
+var maxLengths = map[string]int{
+	"char": 255, "binary": 255, "varchar": 65535, "varbinary": 65535, "bit": 64, "decimal": mysqltypes.MaxPrecision,
+	"float": 255, "double": 255,
+}
 
 // checked returns a type with its defaults, and fails where it has numbers or members that it can't have.
 func (l *lowering) checked(column string, t mysqltypes.ColumnType) mysqltypes.ColumnType {
@@ -73,7 +86,10 @@ func (l *lowering) checked(column string, t mysqltypes.ColumnType) mysqltypes.Co
 		t.Length = 10
 	}
 	wrong := func(number int, what string) mysqltypes.ColumnType {
-		l.fail(mysqltypes.Error(number, pgerror.InvalidColumnDefinition, "%s for %s", what, strings.TrimSpace(t.Name+" "+column)))
+		l.fail(
+			mysqltypes.Error(number, pgerror.InvalidColumnDefinition, "%s for %s", what,
+				strings.TrimSpace(t.Name+" "+column)),
+		)
 		return mysqltypes.ColumnType{Name: "int"}
 	}
 	temporal := strings.Contains(t.Name, "time")
@@ -104,7 +120,9 @@ func (t *tableDefinition) column(c *ast.ColumnDef) *parser.ColumnDefinition {
 		declared.Spelling = c.Name.Name.O
 	}
 	storage := declared.Type.Storage()
-	out := &parser.ColumnDefinition{Position: nowhere, Name: own, Type: typeName(storage), Declared: declared, CollationPosition: nowhere}
+	out := &parser.ColumnDefinition{
+		Position: nowhere, Name: own, Type: typeName(storage), Declared: declared, CollationPosition: nowhere,
+	}
 	collation := cmp.Or(c.Tp.GetCollate(), t.collationName)
 	if set := c.Tp.GetCharset(); storage.IsCollatable() && set != "" {
 		t.characterSet(set)
@@ -141,13 +159,17 @@ func (t *tableDefinition) column(c *ast.ColumnDef) *parser.ColumnDefinition {
 
 // requireValue makes a column NOT NULL, which an ENUM's first member is the default of.
 func (t *tableDefinition) requireValue(c *parser.ColumnDefinition) {
-	given := slices.IndexFunc(c.Constraints, func(k *parser.Constraint) bool { return k.Kind == parser.DefaultValue || k.Kind == parser.Generated })
+	given := slices.IndexFunc(c.Constraints, func(k *parser.Constraint) bool {
+		return k.Kind == parser.DefaultValue || k.Kind == parser.Generated
+	})
 	switch {
 	case given >= 0 && (c.AutoIncrement || c.Constraints[given].Expression == parser.Expression(null)):
 		t.fail(invalidDefault(c.Name))
 	case given < 0 && c.Declared.Type.Name == "enum":
 		c.Declared.Default = mysqltypes.Quote(c.Declared.Type.Members[0])
-		c.Constraints = append(c.Constraints, &parser.Constraint{Position: nowhere, Kind: parser.DefaultValue, Expression: stringConstant(c.Declared.Type.Members[0])})
+		c.Constraints = append(c.Constraints, &parser.Constraint{
+			Position: nowhere, Kind: parser.DefaultValue, Expression: stringConstant(c.Declared.Type.Members[0]),
+		})
 	}
 	c.Constraints = append(c.Constraints, &parser.Constraint{Position: nowhere, Kind: parser.NotNull})
 }
@@ -178,7 +200,9 @@ func (t *tableDefinition) columnOption(c *parser.ColumnDefinition, storage *type
 	case o.Tp == ast.ColumnOptionDefaultValue, o.Tp == ast.ColumnOptionCheck && t.isDefault(o.Expr):
 		add(parser.DefaultValue, t.defaultValue(c, storage, o.Expr))
 	case o.Tp == ast.ColumnOptionCheck:
-		t.constraint(&ast.Constraint{Tp: ast.ConstraintCheck, Name: o.ConstraintName, Expr: o.Expr, Enforced: o.Enforced})
+		t.constraint(&ast.Constraint{
+			Tp: ast.ConstraintCheck, Name: o.ConstraintName, Expr: o.Expr, Enforced: o.Enforced,
+		})
 	case o.Tp == ast.ColumnOptionGenerated:
 		c.Declared.Generated = restored(o.Expr)
 		add(parser.Generated, t.generation(c.Name, generatedColumn{o.Expr, storage}))
@@ -214,7 +238,9 @@ func (l *lowering) inline(g generatedColumn) parser.Expression {
 // isDefault reports whether what the grammar takes for a check was written as a default.
 func (l *lowering) isDefault(e ast.ExprNode) bool {
 	at := int(l.at(e))
-	return slices.ContainsFunc(l.defaults, func(parentheses [2]int) bool { return parentheses[0] < at && at < parentheses[1] })
+	return slices.ContainsFunc(l.defaults, func(parentheses [2]int) bool {
+		return parentheses[0] < at && at < parentheses[1]
+	})
 }
 
 // restored writes a node as the grammar reads it.
@@ -222,7 +248,8 @@ func restored(n interface {
 	Restore(*format.RestoreCtx) error
 }) string {
 	var b strings.Builder
-	flags := format.DefaultRestoreFlags | format.RestoreStringWithoutCharset | format.RestoreSpacesAroundBinaryOperation | format.RestoreStringEscapeBackslash
+	flags := format.DefaultRestoreFlags | format.RestoreStringWithoutCharset |
+		format.RestoreSpacesAroundBinaryOperation | format.RestoreStringEscapeBackslash
 	if err := n.Restore(format.NewRestoreCtx(flags, &b)); err != nil {
 		return "this"
 	}
@@ -266,7 +293,9 @@ func (l *lowering) defaultValue(c *parser.ColumnDefinition, storage *types.T, wr
 		l.fail(invalidDefault(c.Name))
 		return null
 	}
-	if c.Declared.Default = mysqltypes.Quote(strings.ToValidUTF8(mysqltypes.TextOf(plain, storage, d), "?")); storage.OID == types.BitOID {
+	if c.Declared.Default = mysqltypes.Quote(
+		strings.ToValidUTF8(mysqltypes.TextOf(plain, storage, d), "?"),
+	); storage.OID == types.BitOID {
 		c.Declared.Default = "b'" + cmp.Or(strings.TrimLeft(d.S, "0"), "0") + "'"
 	}
 	return stringConstant(storage.Text(plain, d))

@@ -23,18 +23,28 @@ func (l *lowering) definition(n ast.StmtNode) parser.Node {
 	case *ast.AlterTableStmt:
 		return l.alterTable(x)
 	case *ast.CreateIndexStmt:
-		l.refuseIf(x.KeyType != ast.IndexKeyTypeNone && x.KeyType != ast.IndexKeyTypeUnique, "CREATE "+l.word(1)+" INDEX")
+		l.refuseIf(x.KeyType != ast.IndexKeyTypeNone && x.KeyType != ast.IndexKeyTypeUnique,
+			"CREATE "+l.word(1)+" INDEX")
 		t := l.tableDefinition(x.Table)
-		t.index(&ast.Constraint{Name: x.IndexName, Keys: x.IndexPartSpecifications, Option: x.IndexOption, IfNotExists: x.IfNotExists}, x.KeyType == ast.IndexKeyTypeUnique)
+		t.index(
+			&ast.Constraint{
+				Name: x.IndexName, Keys: x.IndexPartSpecifications, Option: x.IndexOption, IfNotExists: x.IfNotExists,
+			},
+			x.KeyType == ast.IndexKeyTypeUnique,
+		)
 		return definitions("CREATE INDEX", t.after()...)
 	case *ast.DropIndexStmt:
-		return definitions("DROP INDEX", l.tableDefinition(x.Table).alter(parser.AlterCommand{Kind: parser.DropKey, Name: x.IndexName, IfExists: x.IfExists}))
+		return definitions("DROP INDEX", l.tableDefinition(x.Table).alter(parser.AlterCommand{
+			Kind: parser.DropKey, Name: x.IndexName, IfExists: x.IfExists,
+		}))
 	case *ast.CreateViewStmt:
 		return l.createView(x)
 	case *ast.DropTableStmt:
 		return l.dropTable(x)
 	case *ast.TruncateTableStmt:
-		return definitions("TRUNCATE TABLE", &parser.Truncate{Tables: []parser.TableName{l.tableName(x.Table)}, RestartIdentity: true})
+		return definitions("TRUNCATE TABLE", &parser.Truncate{
+			Tables: []parser.TableName{l.tableName(x.Table)}, RestartIdentity: true,
+		})
 	case *ast.RenameTableStmt:
 		var list []parser.Node
 		for _, pair := range x.TableToTables {
@@ -44,17 +54,27 @@ func (l *lowering) definition(n ast.StmtNode) parser.Node {
 	case *ast.CreateDatabaseStmt:
 		for _, o := range x.Options {
 			l.notice("%s has no effect", restored(o))
-			l.refuseIf(o.Tp == ast.DatabaseOptionCollate && !strings.HasSuffix(o.Value, "_ci"), "a database whose collation doesn't end in _ci")
+			l.refuseIf(o.Tp == ast.DatabaseOptionCollate && !strings.HasSuffix(o.Value, "_ci"),
+				"a database whose collation doesn't end in _ci")
 		}
 		return definitions("CREATE SCHEMA", &parser.CreateSchema{Name: name(x.Name), IfNotExists: x.IfNotExists})
 	case *ast.ProcedureInfo, *ast.DropProcedureStmt:
 		l.unsupported("a stored procedure")
 		return nil
 	case *ast.CreateUserStmt, *ast.AlterUserStmt, *ast.DropUserStmt, *ast.GrantStmt, *ast.RevokeStmt:
-		l.fail(pgerror.Unsupported("an account or a right in MySQL's words").WithHint("PostgreSQL's work in both dialects: CREATE ROLE name LOGIN PASSWORD '…', GRANT … ON ALL TABLES IN SCHEMA …."))
+		l.fail(
+			pgerror.Unsupported("an account or a right in MySQL's words").
+				WithHint(
+					"PostgreSQL's work in both dialects: CREATE ROLE name LOGIN PASSWORD '…', GRANT … ON ALL TABLES " +
+						"IN SCHEMA ….",
+				),
+		)
 		return nil
 	case *ast.DropDatabaseStmt:
-		return definitions("DROP SCHEMA", &parser.Drop{Kind: parser.ObjectSchema, Names: []parser.TableName{{Position: nowhere, Name: name(x.Name)}}, IfExists: x.IfExists, Cascade: true})
+		return definitions("DROP SCHEMA", &parser.Drop{
+			Kind: parser.ObjectSchema, Names: []parser.TableName{{Position: nowhere, Name: name(x.Name)}},
+			IfExists: x.IfExists, Cascade: true,
+		})
 	}
 	l.unknownNode(n)
 	return nil
@@ -72,7 +92,9 @@ func renames(from, to parser.TableName) (list []parser.Node) {
 }
 
 func (l *lowering) dropTable(x *ast.DropTableStmt) parser.Node {
-	out := &parser.Drop{Names: l.tableNames(x.Tables), IfExists: x.IfExists, Orphan: x.TemporaryKeyword == ast.TemporaryNone}
+	out := &parser.Drop{
+		Names: l.tableNames(x.Tables), IfExists: x.IfExists, Orphan: x.TemporaryKeyword == ast.TemporaryNone,
+	}
 	if x.IsView {
 		out.Kind = parser.ObjectView
 		return definitions("DROP VIEW", out)
@@ -91,7 +113,10 @@ func (l *lowering) createView(x *ast.CreateViewStmt) parser.Node {
 	if x.Definer != nil && !x.Definer.CurrentUser {
 		l.notice("DEFINER has no effect: a view has the rights of who makes it")
 	}
-	out := &parser.CreateView{Name: l.tableName(x.ViewName), Columns: names(x.Cols), Query: l.query(x.Select), Text: x.Select.Text(), Replace: x.OrReplace, AnyColumns: x.OrReplace}
+	out := &parser.CreateView{
+		Name: l.tableName(x.ViewName), Columns: names(x.Cols), Query: l.query(x.Select), Text: x.Select.Text(),
+		Replace: x.OrReplace, AnyColumns: x.OrReplace,
+	}
 	if last := len(l.tokens) - 1; l.is(last-1, "CHECK", "OPTION") {
 		out.Check = map[bool]string{true: "local", false: "cascaded"}[l.is(last-2, "LOCAL")]
 	}
@@ -110,7 +135,9 @@ type tableDefinition struct {
 }
 
 func (l *lowering) tableDefinition(t *ast.TableName) *tableDefinition {
-	return &tableDefinition{lowering: l, name: l.tableName(t), collationName: insensitiveCollation, generated: map[string]generatedColumn{}}
+	return &tableDefinition{
+		lowering: l, name: l.tableName(t), collationName: insensitiveCollation, generated: map[string]generatedColumn{},
+	}
 }
 
 // after returns the statements that follow the one with the columns.
@@ -131,10 +158,14 @@ const likeAll = math.MaxInt32
 func (l *lowering) createTable(x *ast.CreateTableStmt) parser.Node {
 	l.refuseIf(x.Partition != nil, "table partitioning")
 	l.refuseIf(x.TemporaryKeyword == ast.TemporaryGlobal || len(x.SplitIndex) > 0, "TiDB's own clauses of CREATE TABLE")
-	l.refuseIf(x.Select != nil && (len(x.Cols)+len(x.Constraints) > 0 || x.OnDuplicate != ast.OnDuplicateKeyHandlingError), "CREATE TABLE … SELECT with columns or keys of its own")
+	l.refuseIf(
+		x.Select != nil && (len(x.Cols)+len(x.Constraints) > 0 || x.OnDuplicate != ast.OnDuplicateKeyHandlingError),
+		"CREATE TABLE … SELECT with columns or keys of its own")
 	t := l.tableDefinition(x.Table)
 	t.options(x.Options)
-	out := &parser.CreateTable{Name: t.name, IfNotExists: x.IfNotExists, Temporary: x.TemporaryKeyword == ast.TemporaryLocal}
+	out := &parser.CreateTable{
+		Name: t.name, IfNotExists: x.IfNotExists, Temporary: x.TemporaryKeyword == ast.TemporaryLocal,
+	}
 	for _, c := range x.Cols {
 		out.Columns = append(out.Columns, t.column(c))
 	}
@@ -149,10 +180,16 @@ func (l *lowering) createTable(x *ast.CreateTableStmt) parser.Node {
 	case len(x.Cols) == 0:
 		l.fail(mysqltypes.Error(1113, pgerror.InvalidTableDefinition, "A table must have at least 1 column"))
 	}
-	if first := slices.IndexFunc(out.Columns, hasAutoIncrement); first >= 0 && slices.ContainsFunc(out.Columns[first+1:], hasAutoIncrement) {
-		l.fail(mysqltypes.Error(1075, pgerror.InvalidTableDefinition, "Incorrect table definition; there can be only one auto column"))
+	if first := slices.IndexFunc(out.Columns, hasAutoIncrement); first >= 0 &&
+		slices.ContainsFunc(out.Columns[first+1:], hasAutoIncrement) {
+		l.fail(
+			mysqltypes.Error(1075, pgerror.InvalidTableDefinition,
+				"Incorrect table definition; there can be only one auto column"),
+		)
 	}
-	return &parser.Definitions{Tag: "CREATE TABLE", List: append([]parser.Node{out}, t.after()...), Temporary: out.Temporary}
+	return &parser.Definitions{
+		Tag: "CREATE TABLE", List: append([]parser.Node{out}, t.after()...), Temporary: out.Temporary,
+	}
 }
 
 func hasAutoIncrement(c *parser.ColumnDefinition) bool { return c.AutoIncrement }
@@ -176,10 +213,14 @@ func (t *tableDefinition) options(options []*ast.TableOption) {
 		case ast.TableOptionComment:
 			t.others = append(t.others, &parser.Comment{Table: t.name, Text: o.StrValue, Null: o.StrValue == ""})
 		case ast.TableOptionAutoIncrement:
-			t.others = append(t.others, t.alter(parser.AlterCommand{Kind: parser.RestartAutoIncrement, Next: int64(min(o.UintValue, math.MaxInt64))}))
-		case ast.TableOptionRowFormat, ast.TableOptionAvgRowLength, ast.TableOptionCheckSum, ast.TableOptionCompression, ast.TableOptionKeyBlockSize, ast.TableOptionMaxRows,
-			ast.TableOptionMinRows, ast.TableOptionDelayKeyWrite, ast.TableOptionPackKeys, ast.TableOptionStatsPersistent, ast.TableOptionStatsAutoRecalc,
-			ast.TableOptionStatsSamplePages, ast.TableOptionTablespace, ast.TableOptionPageChecksum, ast.TableOptionTransactional:
+			t.others = append(t.others, t.alter(parser.AlterCommand{
+				Kind: parser.RestartAutoIncrement, Next: int64(min(o.UintValue, math.MaxInt64)),
+			}))
+		case ast.TableOptionRowFormat, ast.TableOptionAvgRowLength, ast.TableOptionCheckSum, ast.TableOptionCompression,
+			ast.TableOptionKeyBlockSize, ast.TableOptionMaxRows, ast.TableOptionMinRows, ast.TableOptionDelayKeyWrite,
+			ast.TableOptionPackKeys, ast.TableOptionStatsPersistent, ast.TableOptionStatsAutoRecalc,
+			ast.TableOptionStatsSamplePages, ast.TableOptionTablespace, ast.TableOptionPageChecksum,
+			ast.TableOptionTransactional:
 			t.notice("%s has no effect", restored(o))
 		default:
 			t.unsupported("the table option " + restored(o))
@@ -190,10 +231,15 @@ func (t *tableDefinition) options(options []*ast.TableOption) {
 func (t *tableDefinition) constraint(k *ast.Constraint) {
 	switch k.Tp {
 	case ast.ConstraintPrimaryKey:
-		t.constraints = append(t.constraints, &parser.Constraint{Position: nowhere, Kind: parser.PrimaryKey, Columns: t.keyColumns(k.Keys)})
+		t.constraints = append(t.constraints, &parser.Constraint{
+			Position: nowhere, Kind: parser.PrimaryKey, Columns: t.keyColumns(k.Keys),
+		})
 	case ast.ConstraintCheck:
 		t.refuseIf(!k.Enforced, "CHECK … NOT ENFORCED")
-		t.constraints = append(t.constraints, &parser.Constraint{Position: nowhere, Kind: parser.Check, Name: folded(k.Name), Expression: t.condition(k.Expr), Written: restored(k.Expr)})
+		t.constraints = append(t.constraints, &parser.Constraint{
+			Position: nowhere, Kind: parser.Check, Name: folded(k.Name), Expression: t.condition(k.Expr),
+			Written: restored(k.Expr),
+		})
 	case ast.ConstraintKey, ast.ConstraintIndex:
 		t.index(k, false)
 	case ast.ConstraintUniq, ast.ConstraintUniqKey, ast.ConstraintUniqIndex:
@@ -220,9 +266,13 @@ func (t *tableDefinition) keyColumns(parts []*ast.IndexPartSpecification) (colum
 }
 
 func (t *tableDefinition) index(k *ast.Constraint, unique bool) {
-	out := &parser.CreateIndex{Position: nowhere, Name: k.Name, Table: t.name, Method: "btree", Unique: unique, IfNotExists: k.IfNotExists, Local: true}
+	out := &parser.CreateIndex{
+		Position: nowhere, Name: k.Name, Table: t.name, Method: "btree", Unique: unique, IfNotExists: k.IfNotExists,
+		Local: true,
+	}
 	if o := k.Option; o != nil {
-		t.refuseIf(o.Visibility == ast.IndexVisibilityInvisible || o.Condition != nil || o.ParserName.O != "", "the index option "+restored(o))
+		t.refuseIf(o.Visibility == ast.IndexVisibilityInvisible || o.Condition != nil || o.ParserName.O != "",
+			"the index option "+restored(o))
 		if o.Comment != "" {
 			t.notice("the COMMENT of an index is not kept")
 		}
@@ -243,8 +293,11 @@ func (t *tableDefinition) index(k *ast.Constraint, unique bool) {
 }
 
 // referentialActions has RESTRICT for NO ACTION, and where none is written: they are one in MySQL.
-var referentialActions = map[ast.ReferOptionType]parser.ReferentialAction{ast.ReferOptionNoOption: parser.Restrict, ast.ReferOptionNoAction: parser.Restrict,
-	ast.ReferOptionRestrict: parser.Restrict, ast.ReferOptionCascade: parser.Cascade, ast.ReferOptionSetNull: parser.SetNull, ast.ReferOptionSetDefault: parser.SetDefault}
+var referentialActions = map[ast.ReferOptionType]parser.ReferentialAction{
+	ast.ReferOptionNoOption: parser.Restrict, ast.ReferOptionNoAction: parser.Restrict,
+	ast.ReferOptionRestrict: parser.Restrict, ast.ReferOptionCascade: parser.Cascade,
+	ast.ReferOptionSetNull: parser.SetNull, ast.ReferOptionSetDefault: parser.SetDefault,
+}
 
 func (t *tableDefinition) foreignKey(k *ast.Constraint) {
 	t.refuseIf(k.Refer.Match != ast.MatchNone && k.Refer.Match != ast.MatchSimple || k.IfNotExists, restored(k))
@@ -252,14 +305,21 @@ func (t *tableDefinition) foreignKey(k *ast.Constraint) {
 	if referenced.Schema == "" {
 		referenced.Schema = t.name.Schema
 	}
-	key := &parser.Constraint{Position: nowhere, Kind: parser.ForeignKey, Name: folded(k.Name), Columns: t.keyColumns(k.Keys), References: &referenced,
-		ReferencedColumns: t.keyColumns(k.Refer.IndexPartSpecifications), OnDelete: referentialActions[k.Refer.OnDelete.ReferOpt],
-		OnUpdate: referentialActions[k.Refer.OnUpdate.ReferOpt], Waivable: true}
-	index := &parser.CreateIndex{Position: nowhere, Name: k.Name, Table: t.name, Method: "btree", Local: true, Implied: true}
+	key := &parser.Constraint{
+		Position: nowhere, Kind: parser.ForeignKey, Name: folded(k.Name), Columns: t.keyColumns(k.Keys),
+		References: &referenced, ReferencedColumns: t.keyColumns(k.Refer.IndexPartSpecifications),
+		OnDelete: referentialActions[k.Refer.OnDelete.ReferOpt],
+		OnUpdate: referentialActions[k.Refer.OnUpdate.ReferOpt], Waivable: true,
+	}
+	index := &parser.CreateIndex{
+		Position: nowhere, Name: k.Name, Table: t.name, Method: "btree", Local: true, Implied: true,
+	}
 	for _, column := range key.Columns {
 		index.Elements = append(index.Elements, parser.IndexElement{Position: nowhere, Column: column})
 	}
-	t.foreignKeys = append(t.foreignKeys, index, t.alter(parser.AlterCommand{Kind: parser.AddConstraint, Constraint: key}))
+	t.foreignKeys = append(t.foreignKeys, index, t.alter(parser.AlterCommand{
+		Kind: parser.AddConstraint, Constraint: key,
+	}))
 }
 
 // alterTable makes one statement of all that is about columns, so that rows are stored anew once. Columns
@@ -317,7 +377,9 @@ func (a *alteration) specification(s *ast.AlterTableSpec) {
 	case ast.AlterTableRenameColumn:
 		a.renameColumn(name(s.OldColumnName.Name), name(s.NewColumnName.Name))
 	case ast.AlterTableDropColumn:
-		a.add(parser.AlterCommand{Kind: parser.DropColumn, Name: name(s.OldColumnName.Name), IfExists: s.IfExists, Narrow: true})
+		a.add(parser.AlterCommand{
+			Kind: parser.DropColumn, Name: name(s.OldColumnName.Name), IfExists: s.IfExists, Narrow: true,
+		})
 	case ast.AlterTableAlterColumn:
 		a.alterDefault(s.NewColumns[0])
 	case ast.AlterTableAddConstraint:
@@ -334,7 +396,8 @@ func (a *alteration) specification(s *ast.AlterTableSpec) {
 		a.add(parser.AlterCommand{Kind: parser.RenameKey, Name: s.FromKey.O, NewName: s.ToKey.O})
 	case ast.AlterTableRenameTable:
 		a.last = renames(a.name, a.tableName(s.NewTable))
-	case ast.AlterTableAlgorithm, ast.AlterTableLock, ast.AlterTableForce, ast.AlterTableEnableKeys, ast.AlterTableDisableKeys:
+	case ast.AlterTableAlgorithm, ast.AlterTableLock, ast.AlterTableForce, ast.AlterTableEnableKeys,
+		ast.AlterTableDisableKeys:
 		a.notice("%s has no effect", restored(s))
 	default:
 		a.unsupported("ALTER TABLE … " + restored(s))
@@ -371,5 +434,8 @@ func (a *alteration) alterDefault(c *ast.ColumnDef) {
 	if k, ok := e.(*parser.Constant); ok && k.Kind == parser.StringConstant {
 		declared.Default = mysqltypes.Quote(k.Text)
 	}
-	a.add(parser.AlterCommand{Kind: parser.SetColumnDefault, Name: name(c.Name.Name), Default: e, Column: &parser.ColumnDefinition{Declared: declared}})
+	a.add(parser.AlterCommand{
+		Kind: parser.SetColumnDefault, Name: name(c.Name.Name), Default: e,
+		Column: &parser.ColumnDefinition{Declared: declared},
+	})
 }

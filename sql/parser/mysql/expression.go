@@ -61,7 +61,9 @@ func castTo(t *types.T, e parser.Expression) parser.Expression {
 
 // call is one of a function of sql/types/mysqltypes.
 func call(function string, at parser.Position, arguments ...parser.Expression) *parser.Call {
-	return &parser.Call{Position: at, Names: []string{"pg_catalog", mysqltypes.Prefix + function}, Arguments: arguments, Lenient: true}
+	return &parser.Call{
+		Position: at, Names: []string{"pg_catalog", mysqltypes.Prefix + function}, Arguments: arguments, Lenient: true,
+	}
 }
 
 func binary(operator string, at parser.Position, left, right parser.Expression) *parser.Binary {
@@ -149,7 +151,9 @@ func (l *lowering) expression(e ast.ExprNode) parser.Expression {
 	case *ast.CaseExpr:
 		return l.caseOf(x)
 	case *ast.SetCollationExpr:
-		return &parser.Collate{Position: at, Argument: call("as_char", at, l.expression(x.Expr)), Names: l.collation(x.Collate)}
+		return &parser.Collate{
+			Position: at, Argument: call("as_char", at, l.expression(x.Expr)), Names: l.collation(x.Collate),
+		}
 	case *ast.FuncCallExpr:
 		return l.function(x)
 	case *ast.FuncCastExpr:
@@ -175,14 +179,22 @@ func (l *lowering) predicate(e ast.ExprNode, at parser.Position) parser.Expressi
 	case *ast.IsNullExpr:
 		return &parser.Test{Position: at, Kind: parser.IsNull, Argument: l.expression(x.Expr), Not: x.Not}
 	case *ast.IsTruthExpr:
-		return &parser.Test{Position: at, Kind: map[bool]parser.TestKind{true: parser.IsTrue, false: parser.IsFalse}[x.True != 0], Argument: l.condition(x.Expr), Not: x.Not}
+		return &parser.Test{
+			Position: at, Kind: map[bool]parser.TestKind{true: parser.IsTrue, false: parser.IsFalse}[x.True != 0],
+			Argument: l.condition(x.Expr), Not: x.Not,
+		}
 	case *ast.BetweenExpr:
-		return &parser.Between{Position: at, Argument: l.expression(x.Expr), Low: l.expression(x.Left), High: l.expression(x.Right), Not: x.Not, Lenient: true}
+		return &parser.Between{
+			Position: at, Argument: l.expression(x.Expr), Low: l.expression(x.Left), High: l.expression(x.Right),
+			Not: x.Not, Lenient: true,
+		}
 	case *ast.PatternInExpr:
 		if x.Sel != nil {
 			return negated(l.subquery(parser.AnySubquery, at, x.Sel, "=", x.Expr), x.Not)
 		}
-		return &parser.In{Position: at, Left: l.expression(x.Expr), List: l.expressions(x.List), Not: x.Not, Lenient: true}
+		return &parser.In{
+			Position: at, Left: l.expression(x.Expr), List: l.expressions(x.List), Not: x.Not, Lenient: true,
+		}
 	case *ast.PatternLikeOrIlikeExpr:
 		return negated(l.like(l.expression(x.Expr), x), x.Not)
 	case *ast.PatternRegexpExpr:
@@ -193,7 +205,8 @@ func (l *lowering) predicate(e ast.ExprNode, at parser.Position) parser.Expressi
 		return negated(l.subquery(parser.ExistsSubquery, at, x.Sel, "", nil), x.Not)
 	case *ast.CompareSubqueryExpr:
 		l.refuseIf(x.Op == opcode.NullEQ, "<=> with ANY or ALL")
-		return l.subquery(map[bool]parser.SubqueryKind{false: parser.AnySubquery, true: parser.AllSubquery}[x.All], at, x.R, lenientOperators[x.Op], x.L)
+		return l.subquery(map[bool]parser.SubqueryKind{false: parser.AnySubquery, true: parser.AllSubquery}[x.All], at,
+			x.R, lenientOperators[x.Op], x.L)
 	case *ast.MatchAgainst:
 		l.unsupported("MATCH … AGAINST")
 	default:
@@ -202,7 +215,9 @@ func (l *lowering) predicate(e ast.ExprNode, at parser.Position) parser.Expressi
 	return null
 }
 
-func (l *lowering) subquery(kind parser.SubqueryKind, at parser.Position, query ast.ExprNode, operator string, left ast.ExprNode) parser.Expression {
+func (l *lowering) subquery(
+	kind parser.SubqueryKind, at parser.Position, query ast.ExprNode, operator string, left ast.ExprNode,
+) parser.Expression {
 	out := &parser.Subquery{Position: at, Kind: kind, Operator: operator, Left: l.optional(left), Lenient: true}
 	proposed := l.proposed
 	defer func() { l.proposed = proposed }()
@@ -257,7 +272,9 @@ func (l *lowering) literal(x *driver.ValueExpr) parser.Expression {
 		return &parser.Constant{Position: at}
 	case driver.KindInt64:
 		if x.Type.GetFlag()&tidbmysql.IsBooleanFlag != 0 {
-			return &parser.Constant{Position: at, Kind: parser.BoolConstant, Text: strconv.FormatBool(x.GetInt64() != 0)}
+			return &parser.Constant{
+				Position: at, Kind: parser.BoolConstant, Text: strconv.FormatBool(x.GetInt64() != 0),
+			}
 		}
 		return numberConstant(strconv.FormatInt(x.GetInt64(), 10), at)
 	case driver.KindUint64:
@@ -287,10 +304,14 @@ func (l *lowering) literal(x *driver.ValueExpr) parser.Expression {
 
 // lenientOperators have PostgreSQL's names, functionOperators are functions.
 var (
-	lenientOperators = map[opcode.Op]string{opcode.EQ: "=", opcode.NE: "<>", opcode.LT: "<", opcode.LE: "<=", opcode.GT: ">", opcode.GE: ">=",
-		opcode.Plus: "+", opcode.Minus: "-", opcode.Mul: "*", opcode.Div: "/"}
-	functionOperators = map[opcode.Op]string{opcode.IntDiv: "div", opcode.Mod: "mod", opcode.And: "bitand", opcode.Or: "bitor", opcode.Xor: "bitxor",
-		opcode.LeftShift: "shift_left", opcode.RightShift: "shift_right"}
+	lenientOperators = map[opcode.Op]string{
+		opcode.EQ: "=", opcode.NE: "<>", opcode.LT: "<", opcode.LE: "<=", opcode.GT: ">", opcode.GE: ">=",
+		opcode.Plus: "+", opcode.Minus: "-", opcode.Mul: "*", opcode.Div: "/",
+	}
+	functionOperators = map[opcode.Op]string{
+		opcode.IntDiv: "div", opcode.Mod: "mod", opcode.And: "bitand", opcode.Or: "bitor", opcode.Xor: "bitxor",
+		opcode.LeftShift: "shift_left", opcode.RightShift: "shift_right",
+	}
 )
 
 func (l *lowering) binary(x *ast.BinaryOperationExpr) parser.Expression {
@@ -301,7 +322,9 @@ func (l *lowering) binary(x *ast.BinaryOperationExpr) parser.Expression {
 	case opcode.LogicXor:
 		return binary("<>", at, l.condition(x.L), l.condition(x.R))
 	case opcode.NullEQ:
-		return &parser.Distinct{Position: at, Left: l.expression(x.L), Right: l.expression(x.R), Not: true, Lenient: true}
+		return &parser.Distinct{
+			Position: at, Left: l.expression(x.L), Right: l.expression(x.R), Not: true, Lenient: true,
+		}
 	case opcode.Plus, opcode.Minus, opcode.Mul, opcode.Div:
 		out := binary(lenientOperators[x.Op], at, l.operand(x.L), l.operand(x.R))
 		out.Signed = x.Op == opcode.Minus && l.mode&mysqltypes.SignedSubtraction != 0
@@ -329,7 +352,10 @@ func (l *lowering) operand(e ast.ExprNode) parser.Expression {
 
 // logical makes one node of a chain, however long.
 func (l *lowering) logical(x *ast.BinaryOperationExpr) parser.Expression {
-	out := &parser.Logical{Position: l.at(x), Operator: map[opcode.Op]parser.LogicalOperator{opcode.LogicAnd: parser.And, opcode.LogicOr: parser.Or}[x.Op]}
+	out := &parser.Logical{
+		Position: l.at(x),
+		Operator: map[opcode.Op]parser.LogicalOperator{opcode.LogicAnd: parser.And, opcode.LogicOr: parser.Or}[x.Op],
+	}
 	for pending := []ast.ExprNode{x}; len(pending) > 0; {
 		last := len(pending) - 1
 		if link, ok := pending[last].(*ast.BinaryOperationExpr); ok && link.Op == x.Op {
@@ -367,7 +393,9 @@ func (l *lowering) caseOf(x *ast.CaseExpr) parser.Expression {
 		test = l.condition
 	}
 	for _, w := range x.WhenClauses {
-		out.Whens = append(out.Whens, parser.When{Position: l.at(w.Expr), Condition: test(w.Expr), Result: l.expression(w.Result)})
+		out.Whens = append(out.Whens, parser.When{
+			Position: l.at(w.Expr), Condition: test(w.Expr), Result: l.expression(w.Result),
+		})
 	}
 	out.Else = l.optional(x.ElseClause)
 	return out

@@ -42,10 +42,10 @@ func isBuiltIn(function string) bool {
 // special are the functions that are lowered to something else than a call by their name, with how many
 // arguments they take: at least, at most.
 var special = map[string][2]int{
-	"if": {3, 3}, "ifnull": {2, 2}, "nullif": {2, 2}, "coalesce": {1, many}, "greatest": {2, many}, "least": {2, many}, "isnull": {1, 1},
-	"grouping": {1, many}, "any_value": {1, 1}, "convert": {2, 2}, ast.CharFunc: {2, many}, "trim": {1, 3}, "str_to_date": {2, 2},
-	"date_add": {3, 3}, "adddate": {3, 3}, "date_sub": {3, 3}, "subdate": {3, 3}, "timestampadd": {3, 3},
-	ast.DateLiteral: {1, 1}, ast.TimeLiteral: {1, 1}, ast.TimestampLiteral: {1, 1},
+	"if": {3, 3}, "ifnull": {2, 2}, "nullif": {2, 2}, "coalesce": {1, many}, "greatest": {2, many}, "least": {2, many},
+	"isnull": {1, 1}, "grouping": {1, many}, "any_value": {1, 1}, "convert": {2, 2}, ast.CharFunc: {2, many},
+	"trim": {1, 3}, "str_to_date": {2, 2}, "date_add": {3, 3}, "adddate": {3, 3}, "date_sub": {3, 3}, "subdate": {3, 3},
+	"timestampadd": {3, 3}, ast.DateLiteral: {1, 1}, ast.TimeLiteral: {1, 1}, ast.TimestampLiteral: {1, 1},
 }
 
 const many = 1 << 30
@@ -67,7 +67,9 @@ func (l *lowering) function(x *ast.FuncCallExpr) parser.Expression {
 	case function == "rand" || function == "format":
 		l.failAt(x, pgerror.Unsupported(strings.ToUpper(function)+" with so many arguments"))
 	case isSpecial || exists:
-		l.failAt(x, mysqltypes.Error(1582, pgerror.UndefinedFunction, "Incorrect parameter count in the call to native function '%s'", x.FnName.O))
+		l.failAt(x,
+			mysqltypes.Error(1582, pgerror.UndefinedFunction,
+				"Incorrect parameter count in the call to native function '%s'", x.FnName.O))
 	default:
 		l.failAt(x, pgerror.Unsupported("the function "+strings.ToUpper(function)))
 	}
@@ -100,7 +102,9 @@ func (l *lowering) specialFunction(function string, at parser.Position, argument
 		return &parser.Case{Position: at, Whens: []parser.When{when}, Else: l.expression(last), Lenient: true}
 	case "trim":
 		if direction, ok := last.(*ast.TrimDirectionExpr); ok {
-			function = map[ast.TrimDirectionType]string{ast.TrimBothDefault: "trim", ast.TrimBoth: "trim", ast.TrimLeading: "ltrim", ast.TrimTrailing: "rtrim"}[direction.Direction]
+			function = map[ast.TrimDirectionType]string{
+				ast.TrimBothDefault: "trim", ast.TrimBoth: "trim", ast.TrimLeading: "ltrim", ast.TrimTrailing: "rtrim",
+			}[direction.Direction]
 			arguments = arguments[:2]
 		}
 		return call(function, at, l.expressions(arguments)...)
@@ -134,9 +138,16 @@ func (l *lowering) specialFunction(function string, at parser.Position, argument
 		if written == nil || mysqltypes.FormatClass(written.Text) == mysqltypes.Datetime {
 			return call(function, at, a...)
 		}
-		return call(map[mysqltypes.Class]string{mysqltypes.Date: "as_date", mysqltypes.Time: "as_time"}[mysqltypes.FormatClass(written.Text)], at, call(function, at, a...))
+		return call(
+			map[mysqltypes.Class]string{
+				mysqltypes.Date: "as_date", mysqltypes.Time: "as_time",
+			}[mysqltypes.FormatClass(written.Text)],
+			at, call(function, at, a...),
+		)
 	}
-	return l.temporalLiteral(map[string]string{ast.DateLiteral: "date", ast.TimeLiteral: "time", ast.TimestampLiteral: "datetime"}[function], written)
+	return l.temporalLiteral(
+		map[string]string{ast.DateLiteral: "date", ast.TimeLiteral: "time", ast.TimestampLiteral: "datetime"}[function],
+		written)
 }
 
 // shift is a moment with an interval added or subtracted.
@@ -178,7 +189,10 @@ func (l *lowering) temporalLiteral(kind string, written *parser.Constant) parser
 	}
 	d, err := t.Store("", types.Text, t.Storage())(&types.Context{}, []types.Datum{types.String(written.Text)})
 	if err != nil {
-		l.fail(mysqltypes.Error(1525, pgerror.InvalidDatetimeFormat, "Incorrect %s value: '%s'", strings.ToUpper(kind), written.Text))
+		l.fail(
+			mysqltypes.Error(1525, pgerror.InvalidDatetimeFormat, "Incorrect %s value: '%s'", strings.ToUpper(kind),
+				written.Text),
+		)
 		return null
 	}
 	return castTo(t.Storage(), stringConstant(t.Storage().Text(&types.Context{}, d)))
@@ -222,16 +236,22 @@ func (l *lowering) cast(x *ast.FuncCastExpr) parser.Expression {
 }
 
 // sharedAggregates are the aggregates and window functions that are PostgreSQL's, by both names.
-var sharedAggregates = map[string]string{"count": "count", "sum": "sum", "min": "min", "max": "max", "stddev_pop": "stddev_pop", "stddev_samp": "stddev_samp",
-	"var_pop": "var_pop", "var_samp": "var_samp", "std": "stddev_pop", "stddev": "stddev_pop", "variance": "var_pop", "row_number": "row_number", "rank": "rank",
-	"dense_rank": "dense_rank", "percent_rank": "percent_rank", "cume_dist": "cume_dist", "ntile": "ntile", "lag": "lag", "lead": "lead",
-	"first_value": "first_value", "last_value": "last_value", "nth_value": "nth_value"}
+var sharedAggregates = map[string]string{
+	"count": "count", "sum": "sum", "min": "min", "max": "max", "stddev_pop": "stddev_pop",
+	"stddev_samp": "stddev_samp", "var_pop": "var_pop", "var_samp": "var_samp", "std": "stddev_pop",
+	"stddev": "stddev_pop", "variance": "var_pop", "row_number": "row_number", "rank": "rank",
+	"dense_rank": "dense_rank", "percent_rank": "percent_rank", "cume_dist": "cume_dist", "ntile": "ntile",
+	"lag": "lag", "lead": "lead", "first_value": "first_value", "last_value": "last_value", "nth_value": "nth_value",
+}
 
 // maxAverages bounds AVG within AVG, by way of subqueries: each binds its argument twice.
 const maxAverages = 4
 
 // aggregate lowers a call of one, or with a window of any window function.
-func (l *lowering) aggregate(function string, at parser.Position, arguments []ast.ExprNode, distinct bool, order *ast.OrderByClause, over *parser.Window) parser.Expression {
+func (l *lowering) aggregate(
+	function string, at parser.Position, arguments []ast.ExprNode, distinct bool, order *ast.OrderByClause,
+	over *parser.Window,
+) parser.Expression {
 	if function = strings.ToLower(function); function == "avg" {
 		if l.averages++; l.averages > maxAverages {
 			l.fail(tooComplex())
@@ -270,7 +290,9 @@ func counting(c *parser.Call) parser.Expression {
 		c.Arguments, c.Star = nil, true
 	} else if len(c.Arguments) > 1 {
 		row := &parser.Row{Position: c.Position, Elements: c.Arguments, Explicit: true}
-		c.Arguments, c.Filter = []parser.Expression{row}, &parser.Test{Position: c.Position, Kind: parser.IsNull, Argument: row, Not: true}
+		c.Arguments, c.Filter = []parser.Expression{row}, &parser.Test{
+			Position: c.Position, Kind: parser.IsNull, Argument: row, Not: true,
+		}
 	}
 	return c
 }
@@ -283,9 +305,12 @@ func (l *lowering) window(w *ast.WindowSpec) *parser.Window {
 		}
 	}
 	if f := w.Frame; f != nil {
-		mode := map[ast.FrameType]parser.FrameMode{ast.Rows: parser.RowsFrame, ast.Ranges: parser.RangeFrame, ast.Groups: parser.GroupsFrame}[f.Type]
+		mode := map[ast.FrameType]parser.FrameMode{
+			ast.Rows: parser.RowsFrame, ast.Ranges: parser.RangeFrame, ast.Groups: parser.GroupsFrame,
+		}[f.Type]
 		out.Frame = &parser.Frame{Mode: mode, Start: l.frameBound(&f.Extent.Start), End: l.frameBound(&f.Extent.End)}
-		if start, end := out.Frame.Start.Kind, out.Frame.End.Kind; start > end || start == parser.UnboundedFollowing || end == parser.UnboundedPreceding {
+		if start, end := out.Frame.Start.Kind, out.Frame.End.Kind; start > end || start == parser.UnboundedFollowing ||
+			end == parser.UnboundedPreceding {
 			l.fail(mysqltypes.Error(3586, pgerror.WindowingError, "a window's frame ends before it starts"))
 		}
 	}
@@ -308,7 +333,9 @@ func (l *lowering) frameBound(b *ast.FrameBound) parser.FrameBound {
 	if b.Unit != ast.TimeUnitInvalid {
 		l.refuseIf(b.Unit > ast.TimeUnitYear, "a frame in units of "+b.Unit.String())
 		one := castTo(types.Interval, stringConstant(strings.Replace("1 "+b.Unit.String(), "1 QUARTER", "3 MONTH", 1)))
-		out.Offset = &parser.Binary{Position: nowhere, Operator: "*", Left: call("as_double", nowhere, out.Offset), Right: one}
+		out.Offset = &parser.Binary{
+			Position: nowhere, Operator: "*", Left: call("as_double", nowhere, out.Offset), Right: one,
+		}
 	}
 	return out
 }

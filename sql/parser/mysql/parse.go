@@ -71,7 +71,8 @@ func (s scanner) reachesPostgres() bool {
 // one is known: 42601 for bad syntax, 54001 for what is nested too deeply, 0A000 for what Cairn lacks.
 func (p *Parser) Parse(text string, mode mysqltypes.Mode) (statements []parser.Statement, _ error) {
 	if !utf8.ValidString(text) {
-		return nil, pgerror.New(pgerror.CharacterNotInRepertoire, `invalid byte sequence for encoding "UTF8"`).WithHint("Write bytes as 0x…: mysqldump does with --hex-blob.")
+		return nil, pgerror.New(pgerror.CharacterNotInRepertoire, `invalid byte sequence for encoding "UTF8"`).
+			WithHint("Write bytes as 0x…: mysqldump does with --hex-blob.")
 	}
 	if err := refuseAmbiguousQuotes(text, mode); err != nil {
 		return nil, err
@@ -104,7 +105,8 @@ func (p *Parser) statement(l *lowering) (parser.Statement, error) {
 		if err != nil || len(list) == 1 {
 			return append(list, parser.Statement{})[0], err
 		}
-		return parser.Statement{}, pgerror.New(pgerror.Syntax, "PostgreSQL's grammar and MySQL's end this statement at different places")
+		return parser.Statement{},
+			pgerror.New(pgerror.Syntax, "PostgreSQL's grammar and MySQL's end this statement at different places")
 	}
 	if err := l.guard(); err != nil {
 		return parser.Statement{}, err
@@ -148,8 +150,9 @@ func blanked(text string) string { return strings.Repeat(" ", len(text)) }
 // grammarModes are the modes that the grammar has to know.
 var grammarModes = map[mysqltypes.Mode]tidbmysql.SQLMode{
 	mysqltypes.ANSIQuotes: tidbmysql.ModeANSIQuotes, mysqltypes.PipesAsConcat: tidbmysql.ModePipesAsConcat,
-	mysqltypes.NoBackslashEscapes: tidbmysql.ModeNoBackslashEscapes, mysqltypes.HighNotPrecedence: tidbmysql.ModeHighNotPrecedence,
-	mysqltypes.RealAsFloat: tidbmysql.ModeRealAsFloat,
+	mysqltypes.NoBackslashEscapes: tidbmysql.ModeNoBackslashEscapes,
+	mysqltypes.HighNotPrecedence:  tidbmysql.ModeHighNotPrecedence,
+	mysqltypes.RealAsFloat:        tidbmysql.ModeRealAsFloat,
 }
 
 // parse gives the grammar one statement, whose places are those of l's. The slice that it returns is
@@ -221,7 +224,8 @@ func (l *lowering) syntaxError(err error) error {
 			break
 		}
 	}
-	return e.WithPosition(parser.Character(l.text, parser.Position(max(at, 0)))).WithHint("The session's dialect is mysql.")
+	return e.WithPosition(parser.Character(l.text, parser.Position(max(at, 0)))).
+		WithHint("The session's dialect is mysql.")
 }
 
 // lowering turns one statement. The first error sticks; after it nodes may be nil and are not used.
@@ -303,7 +307,8 @@ func (l *lowering) enter() bool {
 func (l *lowering) leave() { l.depth-- }
 
 func tooComplex() error {
-	return pgerror.New(pgerror.StatementTooComplex, "statement is too complex").WithHint("Split long chains of operators, or use IN with a list.")
+	return pgerror.New(pgerror.StatementTooComplex, "statement is too complex").
+		WithHint("Split long chains of operators, or use IN with a list.")
 }
 
 // name folds a name and cuts it as PostgreSQL's grammar does.

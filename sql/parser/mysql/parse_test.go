@@ -14,11 +14,14 @@ import (
 
 func TestRouting(t *testing.T) {
 	for text, toPostgres := range map[string]bool{
-		"SET extra_float_digits = 3": true, "SET application_name TO 'x'": true, "SET TIME ZONE 'UTC'": true, "SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY": true,
-		"SHOW TRANSACTION ISOLATION LEVEL": true, "show server_version": true, "BEGIN ISOLATION LEVEL SERIALIZABLE": true, "DISCARD ALL": true, `DEALLOCATE "a"`: true,
-		`RELEASE "_pg3_1"`: true, "SELECT oid FROM pg_type": true, "SELECT pg_catalog.version()": true, "SELECT current_schema()": true, "/*postgres*/ SELECT 1": true,
-		"SET autocommit = 0": false, "SET @a = 1": false, "SET NAMES utf8mb4": false, "SET SESSION TRANSACTION READ ONLY": false, "SHOW TABLES": false,
-		"SAVEPOINT `a`": false, "SELECT pg_rating FROM films": false, "SELECT 'FROM pg_type'": false, "SELECT 1 /* pg_catalog */": false,
+		"SET extra_float_digits = 3": true, "SET application_name TO 'x'": true, "SET TIME ZONE 'UTC'": true,
+		"SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY": true, "SHOW TRANSACTION ISOLATION LEVEL": true,
+		"show server_version": true, "BEGIN ISOLATION LEVEL SERIALIZABLE": true, "DISCARD ALL": true,
+		`DEALLOCATE "a"`: true, `RELEASE "_pg3_1"`: true, "SELECT oid FROM pg_type": true,
+		"SELECT pg_catalog.version()": true, "SELECT current_schema()": true, "/*postgres*/ SELECT 1": true,
+		"SET autocommit = 0": false, "SET @a = 1": false, "SET NAMES utf8mb4": false,
+		"SET SESSION TRANSACTION READ ONLY": false, "SHOW TABLES": false, "SAVEPOINT `a`": false,
+		"SELECT pg_rating FROM films": false, "SELECT 'FROM pg_type'": false, "SELECT 1 /* pg_catalog */": false,
 	} {
 		tokens, end := (&scanner{text: text}).statement()
 		if l := (&lowering{text: text, tokens: tokens, end: end}); l.isPostgres() != toPostgres {
@@ -32,10 +35,14 @@ func TestRouting(t *testing.T) {
 
 func TestRefusals(t *testing.T) {
 	for text, want := range map[string]string{
-		"FLUSH TABLES": "0A000 FlushStmt", "LOAD DATA INFILE 'a' INTO TABLE t": "0A000 LoadDataStmt", "SELECT 1 INTO OUTFILE 'a'": "0A000 INTO", "SHOW PROCESSLIST": "0A000 PROCESSLIST",
-		"SELECT MATCH (a) AGAINST ('b') FROM t": "0A000 AGAINST", "CREATE USER 'a'@'%'": "0A000 account", "GRANT ALL ON a.* TO b": "0A000 account", "SELECT * FROM t PARTITION (p)": "0A000 PARTITION", "SELECT ST_X(a)": "0A000 ST_X", "SET GLOBAL a = 1": "0A000 GLOBAL",
-		"UPDATE IGNORE t SET a = 1": "0A000 IGNORE", "CREATE TABLE t (a GEOMETRY)": "0A000 GEOMETRY", "CALL p()": "0A000 CallStmt",
-		"SELECT 1 +": "42601 end of input", "SELECT ?, $1": "42601 not both", "SELECT '\xff'": "22021 UTF8", "SELECT " + strings.Repeat("-(", 5000) + "1": "54001 too complex",
+		"FLUSH TABLES": "0A000 FlushStmt", "LOAD DATA INFILE 'a' INTO TABLE t": "0A000 LoadDataStmt",
+		"SELECT 1 INTO OUTFILE 'a'": "0A000 INTO", "SHOW PROCESSLIST": "0A000 PROCESSLIST",
+		"SELECT MATCH (a) AGAINST ('b') FROM t": "0A000 AGAINST", "CREATE USER 'a'@'%'": "0A000 account",
+		"GRANT ALL ON a.* TO b": "0A000 account", "SELECT * FROM t PARTITION (p)": "0A000 PARTITION",
+		"SELECT ST_X(a)": "0A000 ST_X", "SET GLOBAL a = 1": "0A000 GLOBAL", "UPDATE IGNORE t SET a = 1": "0A000 IGNORE",
+		"CREATE TABLE t (a GEOMETRY)": "0A000 GEOMETRY", "CALL p()": "0A000 CallStmt",
+		"SELECT 1 +": "42601 end of input", "SELECT ?, $1": "42601 not both", "SELECT '\xff'": "22021 UTF8",
+		"SELECT " + strings.Repeat("-(", 5000) + "1": "54001 too complex",
 	} {
 		code, words, _ := strings.Cut(want, " ")
 		if _, err := Grammar(0).Parse(text); pgerror.Code(err) != code || !strings.Contains(err.Error(), words) {
@@ -68,11 +75,13 @@ func TestFunctionLedger(t *testing.T) {
 		var lacking []string
 		for _, f := range c.functions {
 			exists, _ := mysqltypes.Takes(f, 0)
-			if _, isSpecial := special[f]; !exists && !isSpecial && sharedAggregates[f] == "" && f != "avg" && f != "cast" {
+			if _, isSpecial := special[f]; !exists && !isSpecial && sharedAggregates[f] == "" && f != "avg" &&
+				f != "cast" {
 				lacking = append(lacking, f)
 			}
 		}
-		fmt.Fprintf(&table, "| %s | %d of %d | %s |\n", c.name, len(c.functions)-len(lacking), len(c.functions), strings.ToUpper(strings.Join(lacking, ", ")))
+		fmt.Fprintf(&table, "| %s | %d of %d | %s |\n", c.name, len(c.functions)-len(lacking), len(c.functions),
+			strings.ToUpper(strings.Join(lacking, ", ")))
 		had, all = had+len(c.functions)-len(lacking), all+len(c.functions)
 	}
 	if fmt.Fprintf(&table, "| all | %d of %d | |\n", had, all); !strings.Contains(string(documented), table.String()) {
@@ -82,14 +91,23 @@ func TestFunctionLedger(t *testing.T) {
 
 func FuzzParse(f *testing.F) {
 	for _, text := range []string{
-		"SELECT a.b, COUNT(*) OVER (PARTITION BY d ORDER BY e ROWS 1 PRECEDING), GROUP_CONCAT(DISTINCT x ORDER BY 1) FROM t USE INDEX (i) LEFT JOIN u USING (x) WHERE y <=> $1 GROUP BY 1 WITH ROLLUP LIMIT 1, 2",
-		"INSERT IGNORE INTO t (a) VALUES (1), (DEFAULT) AS n (b) ON DUPLICATE KEY UPDATE a = n.b + VALUES(a)", "REPLACE t SET a = j->>'$.a'", "INSERT t SELECT * FROM (SELECT 1 a) n ON DUPLICATE KEY UPDATE a = n.a",
-		"CREATE TABLE t (id SERIAL, e ENUM('a') NOT NULL, d DECIMAL(5,2) DEFAULT (1 + 2), g INT AS (id) STORED, KEY (e(1)), FOREIGN KEY (g) REFERENCES u (id), CHECK (d > 0)) ENGINE=InnoDB",
-		"ALTER TABLE t ADD a BIT(3) DEFAULT b'1' FIRST, CHANGE b c TEXT(9) COLLATE utf8mb4_bin, DROP KEY k, ALTER d SET DEFAULT 1, RENAME TO u",
-		"UPDATE a JOIN b ON a.x = b.x SET a.y = CAST(b.y AS SIGNED) DIV 2", "DELETE a FROM a, b WHERE a.d < NOW(3) - INTERVAL '1:1' HOUR_MINUTE", "SHOW FULL COLUMNS FROM t LIKE 'a%'",
-		"WITH RECURSIVE r AS (SELECT 1 UNION ALL (SELECT 2 FROM r) INTERSECT TABLE t) SELECT TRIM(LEADING 'a' FROM x'41'), DATE '2020-01-01' FROM r FOR UPDATE",
-		"/*!40101 SET @a = @@sql_mode, NAMES utf8 */; LOCK TABLES t WRITE; PREPARE p FROM 'SELECT ?'", "DECLARE c CURSOR FOR SELECT 1; PREPARE p AS TABLE t", "CREATE FUNCTION f(a INT) RETURNS INT DETERMINISTIC RETURN a",
-		"CREATE OR REPLACE VIEW v (a) AS VALUES ROW(1) WITH CHECK OPTION", `SELECT E'\x41'::bytea, 'a\'b', CASE 1 WHEN 2 THEN CONVERT(a USING utf8) END NOT LIKE "a" ESCAPE '|'`,
+		"SELECT a.b, COUNT(*) OVER (PARTITION BY d ORDER BY e ROWS 1 PRECEDING), GROUP_CONCAT(DISTINCT x ORDER BY 1) " +
+			"FROM t USE INDEX (i) LEFT JOIN u USING (x) WHERE y <=> $1 GROUP BY 1 WITH ROLLUP LIMIT 1, 2",
+		"INSERT IGNORE INTO t (a) VALUES (1), (DEFAULT) AS n (b) ON DUPLICATE KEY UPDATE a = n.b + VALUES(a)",
+		"REPLACE t SET a = j->>'$.a'", "INSERT t SELECT * FROM (SELECT 1 a) n ON DUPLICATE KEY UPDATE a = n.a",
+		"CREATE TABLE t (id SERIAL, e ENUM('a') NOT NULL, d DECIMAL(5,2) DEFAULT (1 + 2), g INT AS (id) STORED, KEY " +
+			"(e(1)), FOREIGN KEY (g) REFERENCES u (id), CHECK (d > 0)) ENGINE=InnoDB",
+		"ALTER TABLE t ADD a BIT(3) DEFAULT b'1' FIRST, CHANGE b c TEXT(9) COLLATE utf8mb4_bin, DROP KEY k, ALTER d " +
+			"SET DEFAULT 1, RENAME TO u",
+		"UPDATE a JOIN b ON a.x = b.x SET a.y = CAST(b.y AS SIGNED) DIV 2",
+		"DELETE a FROM a, b WHERE a.d < NOW(3) - INTERVAL '1:1' HOUR_MINUTE", "SHOW FULL COLUMNS FROM t LIKE 'a%'",
+		"WITH RECURSIVE r AS (SELECT 1 UNION ALL (SELECT 2 FROM r) INTERSECT TABLE t) SELECT TRIM(LEADING 'a' FROM " +
+			"x'41'), DATE '2020-01-01' FROM r FOR UPDATE",
+		"/*!40101 SET @a = @@sql_mode, NAMES utf8 */; LOCK TABLES t WRITE; PREPARE p FROM 'SELECT ?'",
+		"DECLARE c CURSOR FOR SELECT 1; PREPARE p AS TABLE t",
+		"CREATE FUNCTION f(a INT) RETURNS INT DETERMINISTIC RETURN a",
+		"CREATE OR REPLACE VIEW v (a) AS VALUES ROW(1) WITH CHECK OPTION",
+		`SELECT E'\x41'::bytea, 'a\'b', CASE 1 WHEN 2 THEN CONVERT(a USING utf8) END NOT LIKE "a" ESCAPE '|'`,
 	} {
 		f.Add(text, uint16(0))
 	}

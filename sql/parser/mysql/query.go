@@ -38,7 +38,9 @@ func (l *lowering) query(n ast.Node) parser.Query {
 }
 
 // around gives a query clauses that stand outside of it.
-func (l *lowering) around(q parser.Query, with *ast.WithClause, order *ast.OrderByClause, limit *ast.Limit) parser.Query {
+func (l *lowering) around(
+	q parser.Query, with *ast.WithClause, order *ast.OrderByClause, limit *ast.Limit,
+) parser.Query {
 	if with == nil && order == nil && limit == nil {
 		return q
 	}
@@ -53,12 +55,15 @@ func (l *lowering) around(q parser.Query, with *ast.WithClause, order *ast.Order
 		return s
 	}
 	from := &parser.SubqueryReference{Query: q, Alias: &parser.Alias{Name: "result"}}
-	return &parser.Select{Position: nowhere, With: common, Targets: star, From: []parser.TableExpression{from}, Tail: tail, Lenient: true}
+	return &parser.Select{
+		Position: nowhere, With: common, Targets: star, From: []parser.TableExpression{from}, Tail: tail, Lenient: true,
+	}
 }
 
 var setOperators = map[ast.SetOprType]parser.SetOperation{
-	ast.Union: {}, ast.UnionAll: {All: true}, ast.Except: {Operator: parser.Except}, ast.ExceptAll: {Operator: parser.Except, All: true},
-	ast.Intersect: {Operator: parser.Intersect}, ast.IntersectAll: {Operator: parser.Intersect, All: true},
+	ast.Union: {}, ast.UnionAll: {All: true}, ast.Except: {Operator: parser.Except},
+	ast.ExceptAll: {Operator: parser.Except, All: true}, ast.Intersect: {Operator: parser.Intersect},
+	ast.IntersectAll: {Operator: parser.Intersect, All: true},
 }
 
 // setOperations joins queries by the operators before them; INTERSECT binds closer than the others.
@@ -97,7 +102,9 @@ func (l *lowering) with(w *ast.WithClause) *parser.With {
 	}
 	out := &parser.With{Position: nowhere, Recursive: w.IsRecursive}
 	for _, t := range w.CTEs {
-		out.Tables = append(out.Tables, &parser.CommonTable{Position: nowhere, Name: name(t.Name), Columns: names(t.ColNameList), Query: l.query(t.Query)})
+		out.Tables = append(out.Tables, &parser.CommonTable{
+			Position: nowhere, Name: name(t.Name), Columns: names(t.ColNameList), Query: l.query(t.Query),
+		})
 	}
 	return out
 }
@@ -119,7 +126,10 @@ func (l *lowering) selectStatement(x *ast.SelectStmt) parser.Query {
 		}
 		return out
 	}
-	out := &parser.Select{Position: nowhere, With: with, Distinct: x.Distinct, Targets: star, Tail: tail, Lenient: true, AnyValues: l.mode&mysqltypes.AnyValues != 0}
+	out := &parser.Select{
+		Position: nowhere, With: with, Distinct: x.Distinct, Targets: star, Tail: tail, Lenient: true,
+		AnyValues: l.mode&mysqltypes.AnyValues != 0,
+	}
 	if x.Fields != nil {
 		out.Targets = l.targets(x.Fields.Fields)
 	}
@@ -133,9 +143,10 @@ func (l *lowering) selectStatement(x *ast.SelectStmt) parser.Query {
 	for i := range x.WindowSpecs {
 		out.Windows = append(out.Windows, l.window(&x.WindowSpecs[i]))
 	}
-	l.lock(out, x.LockInfo, x.Distinct || x.GroupBy != nil || x.Fields != nil && slices.ContainsFunc(x.Fields.Fields, func(f *ast.SelectField) bool {
-		return f.Expr != nil && ast.HasAggFlag(f.Expr)
-	}))
+	l.lock(out, x.LockInfo, x.Distinct || x.GroupBy != nil ||
+		x.Fields != nil && slices.ContainsFunc(x.Fields.Fields, func(f *ast.SelectField) bool {
+			return f.Expr != nil && ast.HasAggFlag(f.Expr)
+		}))
 	return out
 }
 
@@ -225,7 +236,10 @@ func (l *lowering) order(o *ast.OrderByClause) (out []parser.OrderItem) {
 		return nil
 	}
 	for _, item := range o.Items {
-		out = append(out, parser.OrderItem{Expression: l.key(item.Expr), Descending: item.Desc, NullsFirst: !item.Desc, UsingPosition: nowhere, Lenient: true})
+		out = append(out, parser.OrderItem{
+			Expression: l.key(item.Expr), Descending: item.Desc, NullsFirst: !item.Desc, UsingPosition: nowhere,
+			Lenient: true,
+		})
 	}
 	return out
 }
@@ -252,7 +266,8 @@ func (l *lowering) count(e ast.ExprNode) parser.Expression {
 func (l *lowering) groups(q *parser.Select, g *ast.GroupByClause) {
 	for _, item := range g.Items {
 		if item.Desc {
-			l.failAt(item.Expr, pgerror.New(pgerror.Syntax, "syntax error: GROUP BY has no direction").WithHint("Use ORDER BY."))
+			l.failAt(item.Expr,
+				pgerror.New(pgerror.Syntax, "syntax error: GROUP BY has no direction").WithHint("Use ORDER BY."))
 		}
 		q.GroupBy = append(q.GroupBy, l.key(item.Expr))
 	}
@@ -260,7 +275,9 @@ func (l *lowering) groups(q *parser.Select, g *ast.GroupByClause) {
 		return
 	}
 	keys := q.GroupBy
-	q.GroupBy = []parser.Expression{&parser.GroupingSet{Position: nowhere, Kind: parser.RollupGroupingSet, Elements: keys}}
+	q.GroupBy = []parser.Expression{
+		&parser.GroupingSet{Position: nowhere, Kind: parser.RollupGroupingSet, Elements: keys},
+	}
 	if len(q.OrderBy) > 0 || q.Distinct {
 		return
 	}
@@ -268,7 +285,8 @@ func (l *lowering) groups(q *parser.Select, g *ast.GroupByClause) {
 		if k, ok := key.(*parser.Constant); ok && k.Int >= 1 && int(k.Int) <= len(q.Targets) {
 			key = q.Targets[k.Int-1].Expression
 		}
-		q.OrderBy = append(q.OrderBy, parser.OrderItem{Expression: &parser.Grouping{Position: nowhere, Arguments: []parser.Expression{key}}},
+		q.OrderBy = append(q.OrderBy,
+			parser.OrderItem{Expression: &parser.Grouping{Position: nowhere, Arguments: []parser.Expression{key}}},
 			parser.OrderItem{Expression: key, NullsFirst: true})
 	}
 }
@@ -297,8 +315,13 @@ func (l *lowering) lock(q *parser.Select, info *ast.SelectLockInfo, aggregates b
 		return
 	}
 	// Rows are locked before they are aggregated.
-	rows := &parser.Select{Position: nowhere, Targets: star, From: q.From, Where: q.Where, Tail: parser.Tail{Locks: []parser.Lock{lock}}, Lenient: true}
-	q.From, q.Where = []parser.TableExpression{&parser.SubqueryReference{Query: rows, Alias: &parser.Alias{Name: visibleName(table)}}}, nil
+	rows := &parser.Select{
+		Position: nowhere, Targets: star, From: q.From, Where: q.Where, Tail: parser.Tail{Locks: []parser.Lock{lock}},
+		Lenient: true,
+	}
+	q.From, q.Where = []parser.TableExpression{
+		&parser.SubqueryReference{Query: rows, Alias: &parser.Alias{Name: visibleName(table)}},
+	}, nil
 }
 
 func (l *lowering) from(c *ast.TableRefsClause) []parser.TableExpression {
@@ -308,7 +331,8 @@ func (l *lowering) from(c *ast.TableRefsClause) []parser.TableExpression {
 	var list []parser.TableExpression
 	for pending := []ast.ResultSetNode{c.TableRefs}; len(pending) > 0; {
 		last := len(pending) - 1
-		if j, ok := pending[last].(*ast.Join); ok && j.Right != nil && j.Tp == ast.CrossJoin && j.On == nil && j.Using == nil && !j.NaturalJoin {
+		if j, ok := pending[last].(*ast.Join); ok && j.Right != nil && j.Tp == ast.CrossJoin && j.On == nil &&
+			j.Using == nil && !j.NaturalJoin {
 			l.joinOrder(j.StraightJoin)
 			pending = append(pending[:last], j.Right, j.Left)
 		} else {
@@ -365,8 +389,13 @@ func (l *lowering) join(x *ast.Join) parser.TableExpression {
 		return l.table(x.Left)
 	}
 	l.joinOrder(x.StraightJoin)
-	kind := map[ast.JoinType]parser.JoinKind{ast.CrossJoin: parser.InnerJoin, ast.LeftJoin: parser.LeftJoin, ast.RightJoin: parser.RightJoin}[x.Tp]
-	out := &parser.Join{Position: nowhere, Kind: kind, Natural: x.NaturalJoin, Left: l.table(x.Left), Right: l.table(x.Right), Lenient: true}
+	kind := map[ast.JoinType]parser.JoinKind{
+		ast.CrossJoin: parser.InnerJoin, ast.LeftJoin: parser.LeftJoin, ast.RightJoin: parser.RightJoin,
+	}[x.Tp]
+	out := &parser.Join{
+		Position: nowhere, Kind: kind, Natural: x.NaturalJoin, Left: l.table(x.Left), Right: l.table(x.Right),
+		Lenient: true,
+	}
 	for _, c := range x.Using {
 		out.Using = append(out.Using, name(c.Name))
 	}
@@ -379,7 +408,9 @@ func (l *lowering) join(x *ast.Join) parser.TableExpression {
 func (l *lowering) indexHints(hints []*ast.IndexHint) (out []parser.IndexHint) {
 	for _, h := range hints {
 		l.refuseIf(h.HintScope != ast.HintForScan, "an index hint FOR JOIN, ORDER BY or GROUP BY")
-		out = append(out, parser.IndexHint{Keys: names(h.IndexNames), Ignore: h.HintType == ast.HintIgnore, Force: h.HintType == ast.HintForce})
+		out = append(out, parser.IndexHint{
+			Keys: names(h.IndexNames), Ignore: h.HintType == ast.HintIgnore, Force: h.HintType == ast.HintForce,
+		})
 	}
 	return out
 }

@@ -38,7 +38,8 @@ func (l *lowering) rewritten() string {
 		case defining && l.is(i, "DEFAULT", "(") && !l.is(i-1, "SET"):
 			l.defaults = append(l.defaults, [2]int{l.tokens[i+1].begin, l.tokens[l.closing(i+1)].end})
 			r.put(i, i, "CHECK")
-		case len(own) > len(insensitiveCollation) && (l.is(i-1, "COLLATE") || l.is(i-2, "COLLATE", "=")) && strings.HasSuffix(strings.ToLower(own), "_ci"):
+		case len(own) > len(insensitiveCollation) && (l.is(i-1, "COLLATE") || l.is(i-2, "COLLATE", "=")) &&
+			strings.HasSuffix(strings.ToLower(own), "_ci"):
 			r.put(i, i, insensitiveCollation)
 		case defining && i == len(l.tokens)-1 && l.is(i-2, "WITH", "CHECK", "OPTION"):
 			r.put(i-2, i, "")
@@ -76,7 +77,8 @@ func (r rewriter) driverLiteral(i int) {
 	switch digits := strings.TrimLeft(r.text[t.begin:t.end], `'\`); {
 	case r.is(i+1, ":", ":", "date|time|timestamp|timestamptz|uuid"):
 		r.put(i+1, i+3, "")
-	case (r.is(i-1, "LIMIT|OFFSET") || r.is(i-3, "LIMIT") && r.is(i-1, ",")) && len(digits) > 1 && strings.Trim(digits, "0123456789") == "'":
+	case (r.is(i-1, "LIMIT|OFFSET") || r.is(i-3, "LIMIT") && r.is(i-1, ",")) && len(digits) > 1 &&
+		strings.Trim(digits, "0123456789") == "'":
 		r.put(i, i, digits[:len(digits)-1])
 	case r.is(i+1, ":", ":", "bytea") && strings.HasPrefix(digits, "x"):
 		r.put(i, i+3, "x'"+digits[1:])

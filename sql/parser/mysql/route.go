@@ -19,9 +19,7 @@ const (
 	// sharedStatements are the same in both but for how names are quoted.
 	sharedStatements = "SAVEPOINT|RELEASE|ROLLBACK|COMMIT"
 	// mysqlListings are what follows MySQL's SHOW.
-	mysqlListings = "BINARY|BINLOG|CHAR|CHARACTER|CHARSET|COLLATION|COLUMNS|COUNT|CREATE|DATABASES|ENGINE|ENGINES|ERRORS|EVENTS|EXTENDED|FIELDS|FULL|FUNCTION|GLOBAL|" +
-		"GRANTS|INDEX|INDEXES|KEYS|LOCAL|MASTER|OPEN|PLUGINS|PRIVILEGES|PROCEDURE|PROCESSLIST|PROFILE|PROFILES|REPLICA|SCHEMAS|SESSION|SLAVE|STATUS|STORAGE|TABLE|" +
-		"TABLES|TRIGGERS|VARIABLES|WARNINGS"
+	mysqlListings = "BINARY|BINLOG|CHAR|CHARACTER|CHARSET|COLLATION|COLUMNS|COUNT|CREATE|DATABASES|ENGINE|ENGINES|ERRORS|EVENTS|EXTENDED|FIELDS|FULL|FUNCTION|GLOBAL|" + "GRANTS|INDEX|INDEXES|KEYS|LOCAL|MASTER|OPEN|PLUGINS|PRIVILEGES|PROCEDURE|PROCESSLIST|PROFILE|PROFILES|REPLICA|SCHEMAS|SESSION|SLAVE|STATUS|STORAGE|TABLE|" + "TABLES|TRIGGERS|VARIABLES|WARNINGS"
 	// postgresFunctions are those of the session, whose names don't begin with pg_.
 	postgresFunctions = "current_setting|set_config|current_database|current_schema|current_schemas"
 )
@@ -52,7 +50,8 @@ func (l *lowering) isPostgres() bool {
 			continue
 		}
 		ofPostgres := t.end-t.begin > 3 && strings.EqualFold(l.text[t.begin:t.begin+3], "pg_")
-		if ofPostgres && (l.is(i-1, "FROM|JOIN") || l.is(i+1, "(") || l.is(i, "pg_catalog")) || l.is(i+1, "(") && l.is(i, postgresFunctions) {
+		if ofPostgres && (l.is(i-1, "FROM|JOIN") || l.is(i+1, "(") || l.is(i, "pg_catalog")) ||
+			l.is(i+1, "(") && l.is(i, postgresFunctions) {
 			return true
 		}
 	}
@@ -94,15 +93,19 @@ func (l *lowering) setsVariable() bool {
 	switch {
 	case i >= len(l.tokens):
 		return true
-	case l.tokens[i].kind == variable, l.is(1, "NAMES|CHARACTER|CHAR|CHARSET|GLOBAL|PERSIST|PERSIST_ONLY|PASSWORD"), l.is(1, "SESSION", "TRANSACTION"):
+	case l.tokens[i].kind == variable, l.is(1, "NAMES|CHARACTER|CHAR|CHARSET|GLOBAL|PERSIST|PERSIST_ONLY|PASSWORD"),
+		l.is(1, "SESSION", "TRANSACTION"):
 		return true
 	}
 	return mysqltypes.SystemVariable(l.identifier(i)) != nil && !l.is(i+1, "TO")
 }
 
 // lacking are features that the grammar doesn't know, by words that no other statement has.
-var lacking = [][]string{{"JSON_TABLE", "("}, {"SOUNDS", "LIKE"}, {"INTO", "DUMPFILE"}, {"AGAINST", "("}, {"SPATIAL", "KEY|INDEX"},
-	{"CREATE|DROP|ALTER", "TRIGGER|PROCEDURE|EVENT|TABLESPACE|SERVER"}, {"TRIGGER"}, {"GEOMETRY|LINESTRING|POLYGON|MULTIPOINT|GEOMETRYCOLLECTION"}}
+var lacking = [][]string{
+	{"JSON_TABLE", "("}, {"SOUNDS", "LIKE"}, {"INTO", "DUMPFILE"}, {"AGAINST", "("}, {"SPATIAL", "KEY|INDEX"},
+	{"CREATE|DROP|ALTER", "TRIGGER|PROCEDURE|EVENT|TABLESPACE|SERVER"}, {"TRIGGER"},
+	{"GEOMETRY|LINESTRING|POLYGON|MULTIPOINT|GEOMETRYCOLLECTION"},
+}
 
 // lackingFeature names what a statement has that is MySQL's, though the grammar fails on it; "" for nothing.
 func (l *lowering) lackingFeature() string {

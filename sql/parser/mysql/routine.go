@@ -30,7 +30,10 @@ func (l *lowering) tokenStatement() parser.Node {
 		if end != len(l.tokens) {
 			l.fail(pgerror.New(pgerror.Syntax, "syntax error: DROP FUNCTION takes one name"))
 		}
-		return definitions("DROP FUNCTION", &parser.Drop{Kind: parser.ObjectFunction, Names: []parser.TableName{function}, IfExists: ifExists, Parameters: [][]*parser.TypeName{nil}})
+		return definitions("DROP FUNCTION", &parser.Drop{
+			Kind: parser.ObjectFunction, Names: []parser.TableName{function}, IfExists: ifExists,
+			Parameters: [][]*parser.TypeName{nil},
+		})
 	}
 	return nil
 }
@@ -52,7 +55,10 @@ const characteristics = "DETERMINISTIC|NOT|NO|READS|MODIFIES|CONTAINS|LANGUAGE|S
 func (l *lowering) createFunction() parser.Node {
 	function, open := l.functionName(2)
 	if !l.is(open, "(") || !l.is(l.closing(open)+1, "RETURNS") {
-		l.fail(pgerror.New(pgerror.Syntax, "syntax error: CREATE FUNCTION name (parameters) RETURNS type RETURN expression is expected"))
+		l.fail(
+			pgerror.New(pgerror.Syntax,
+				"syntax error: CREATE FUNCTION name (parameters) RETURNS type RETURN expression is expected"),
+		)
 		return nil
 	}
 	closed := l.closing(open)
@@ -77,10 +83,17 @@ func (l *lowering) createFunction() parser.Node {
 	if table == nil {
 		return nil
 	}
-	l.refuseIf(l.mode&^(mysqltypes.EscapesKnown|mysqltypes.AnyValues|mysqltypes.ZeroIsValue|mysqltypes.Lax) != 0, "a stored function in an sql_mode that changes how it is read")
-	out := &parser.CreateFunction{Name: function, MySQL: true, Options: []parser.Option{{Name: "language", Value: "sql"}, {Name: "volatility", Value: "volatile"},
-		{Name: "as", List: []string{"SELECT " + l.source(body+1, len(l.tokens)-1)}}}}
-	if said := strings.ToUpper(l.source(typeEnd, body)); strings.Contains(said, "DETERMINISTIC") && !strings.Contains(said, "NOT") {
+	l.refuseIf(l.mode&^(mysqltypes.EscapesKnown|mysqltypes.AnyValues|mysqltypes.ZeroIsValue|mysqltypes.Lax) != 0,
+		"a stored function in an sql_mode that changes how it is read")
+	out := &parser.CreateFunction{
+		Name: function, MySQL: true,
+		Options: []parser.Option{
+			{Name: "language", Value: "sql"}, {Name: "volatility", Value: "volatile"},
+			{Name: "as", List: []string{"SELECT " + l.source(body+1, len(l.tokens)-1)}},
+		},
+	}
+	if said := strings.ToUpper(l.source(typeEnd, body)); strings.Contains(said, "DETERMINISTIC") &&
+		!strings.Contains(said, "NOT") {
 		out.Options[1].Value = "stable"
 	}
 	for i, c := range table.Cols {
@@ -88,10 +101,13 @@ func (l *lowering) createFunction() parser.Node {
 		if i == 0 {
 			out.Returns = typeName(t.Storage())
 			if class := mysqltypes.ClassOf(t.Storage()); class == mysqltypes.Integer || class == mysqltypes.Decimal {
-				out.Options[2].List[0] = fmt.Sprintf("SELECT CAST(%s AS DECIMAL(%d, %d))", l.source(body+1, len(l.tokens)-1), mysqltypes.MaxPrecision, t.Scale)
+				out.Options[2].List[0] = fmt.Sprintf("SELECT CAST(%s AS DECIMAL(%d, %d))",
+					l.source(body+1, len(l.tokens)-1), mysqltypes.MaxPrecision, t.Scale)
 			}
 		} else { // any value of its class may be passed
-			out.Parameters = append(out.Parameters, parser.FunctionParameter{Name: name(c.Name.Name), Type: typeName(mysqltypes.ClassOf(t.Storage()).Type())})
+			out.Parameters = append(out.Parameters, parser.FunctionParameter{
+				Name: name(c.Name.Name), Type: typeName(mysqltypes.ClassOf(t.Storage()).Type()),
+			})
 		}
 	}
 	return definitions("CREATE FUNCTION", out)

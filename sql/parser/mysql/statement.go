@@ -37,7 +37,11 @@ func (l *lowering) statement(n ast.StmtNode) parser.Node {
 	case *ast.DeallocateStmt:
 		return &parser.Deallocate{Name: folded(x.Name)}
 	case *ast.AnalyzeTableStmt:
-		l.refuseIf(x.HistogramOperation != ast.HistogramOperationNop || x.IndexFlag || len(x.AnalyzeOpts)+len(x.PartitionNames)+len(x.ColumnNames) > 0, "ANALYZE TABLE with options")
+		l.refuseIf(
+			x.HistogramOperation != ast.HistogramOperationNop || x.IndexFlag ||
+				len(x.AnalyzeOpts)+len(x.PartitionNames)+len(x.ColumnNames) > 0,
+			"ANALYZE TABLE with options",
+		)
 		out := &parser.Vacuum{Analyze: true}
 		for _, t := range l.tableNames(x.TableNames) {
 			out.Tables = append(out.Tables, parser.VacuumTable{Table: t})
@@ -84,7 +88,9 @@ func (l *lowering) transaction(n ast.StmtNode) parser.Node {
 			if lock.Type == ast.TableLockRead || lock.Type == ast.TableLockReadLocal {
 				mode = shareLock
 			}
-			out.Locks = append(out.Locks, &parser.LockTable{Tables: []parser.TableName{l.tableName(lock.Table)}, Mode: mode})
+			out.Locks = append(out.Locks, &parser.LockTable{
+				Tables: []parser.TableName{l.tableName(lock.Table)}, Mode: mode,
+			})
 		}
 		l.notice("LOCK TABLES begins a transaction, which UNLOCK TABLES commits")
 		return out
@@ -101,7 +107,10 @@ func (l *lowering) insert(x *ast.InsertStmt) parser.Node {
 		l.unknownNode(x.Table)
 		return nil
 	}
-	out := &parser.Insert{Table: table.TableName, Overriding: parser.OverridingSystem, Lenient: true, Tolerant: x.IgnoreErr, Recomputed: l.mode&mysqltypes.Lax != 0}
+	out := &parser.Insert{
+		Table: table.TableName, Overriding: parser.OverridingSystem, Lenient: true, Tolerant: x.IgnoreErr,
+		Recomputed: l.mode&mysqltypes.Lax != 0,
+	}
 	for _, c := range x.Columns {
 		out.Columns = append(out.Columns, parser.InsertColumn{Position: nowhere, Name: name(c.Name)})
 	}
@@ -115,7 +124,9 @@ func (l *lowering) insert(x *ast.InsertStmt) parser.Node {
 		out.Source = values
 	}
 	if x.IsReplace || x.IgnoreErr || len(x.OnDuplicate) > 0 {
-		out.OnConflict = &parser.OnConflict{Position: nowhere, InOrder: true, Replace: x.IsReplace, Update: len(x.OnDuplicate) > 0}
+		out.OnConflict = &parser.OnConflict{
+			Position: nowhere, InOrder: true, Replace: x.IsReplace, Update: len(x.OnDuplicate) > 0,
+		}
 		l.proposed = func(c *ast.ColumnName) string { return l.proposedColumn(out, c) }
 		out.OnConflict.Set = l.assignments(x.OnDuplicate)
 		l.proposed = nil
@@ -134,7 +145,8 @@ func (l *lowering) proposedColumn(insert *parser.Insert, c *ast.ColumnName) stri
 		}
 	case q != nil && table != "" && table != insert.Table.Name:
 		targets := q.Targets
-		if derived, ok := cmp.Or(q.From...).(*parser.SubqueryReference); ok && len(q.From) == 1 && len(targets) == 1 && targets[0].Alias == "" {
+		if derived, ok := cmp.Or(q.From...).(*parser.SubqueryReference); ok && len(q.From) == 1 && len(targets) == 1 &&
+			targets[0].Alias == "" {
 			if inner, ok := derived.Query.(*parser.Select); ok { // SELECT * FROM (SELECT … AS column …) AS table
 				place = slices.IndexFunc(inner.Targets, func(t parser.Target) bool { return t.Alias == column })
 				break
@@ -158,7 +170,9 @@ func (l *lowering) proposedColumn(insert *parser.Insert, c *ast.ColumnName) stri
 func (l *lowering) assignments(list []*ast.Assignment) (out []parser.Assignment) {
 	for _, a := range list {
 		column := parser.InsertColumn{Position: nowhere, Name: name(a.Column.Name), Table: name(a.Column.Table)}
-		out = append(out, parser.Assignment{Position: l.at(a.Expr), Columns: []parser.InsertColumn{column}, Value: l.expression(a.Expr)})
+		out = append(out, parser.Assignment{
+			Position: l.at(a.Expr), Columns: []parser.InsertColumn{column}, Value: l.expression(a.Expr),
+		})
 	}
 	return out
 }
@@ -167,7 +181,10 @@ func (l *lowering) update(x *ast.UpdateStmt) parser.Node {
 	l.refuseIf(x.IgnoreErr, "UPDATE IGNORE")
 	l.optimizerHints(x.TableHints)
 	l.priority(x.Priority)
-	out := &parser.Update{With: l.with(x.With), From: l.from(x.TableRefs), Set: l.assignments(x.List), Where: l.condition(x.Where), Tail: l.tail(x.Order, x.Limit), Lenient: true}
+	out := &parser.Update{
+		With: l.with(x.With), From: l.from(x.TableRefs), Set: l.assignments(x.List), Where: l.condition(x.Where),
+		Tail: l.tail(x.Order, x.Limit), Lenient: true,
+	}
 	table, single := singleTable(out.From)
 	if out.Joined = !single || len(table.Hints) > 0; out.Joined {
 		if !single && (x.Order != nil || x.Limit != nil) {
@@ -188,7 +205,9 @@ func (l *lowering) delete(x *ast.DeleteStmt) parser.Node {
 	l.refuseIf(x.IgnoreErr, "DELETE IGNORE")
 	l.optimizerHints(x.TableHints)
 	l.priority(x.Priority)
-	out := &parser.Delete{With: l.with(x.With), Using: l.from(x.TableRefs), Where: l.condition(x.Where), Tail: l.tail(x.Order, x.Limit)}
+	out := &parser.Delete{
+		With: l.with(x.With), Using: l.from(x.TableRefs), Where: l.condition(x.Where), Tail: l.tail(x.Order, x.Limit),
+	}
 	switch table, single := singleTable(out.Using); {
 	case x.IsMultiTable:
 		out.Targets = l.tableNames(x.Tables.Tables)
@@ -204,8 +223,9 @@ func (l *lowering) delete(x *ast.DeleteStmt) parser.Node {
 
 // listings are what SHOW can show, each with the place of the column that LIKE is about.
 var listings = map[ast.ShowStmtType]parser.Listing{
-	ast.ShowDatabases: {What: "databases"}, ast.ShowTables: {What: "tables"}, ast.ShowColumns: {What: "columns"}, ast.ShowVariables: {What: "variables"},
-	ast.ShowIndex: {What: "index", Subject: -1}, ast.ShowCreateTable: {What: "create table", Subject: -1}, ast.ShowCreateView: {What: "create view", Subject: -1},
+	ast.ShowDatabases: {What: "databases"}, ast.ShowTables: {What: "tables"}, ast.ShowColumns: {What: "columns"},
+	ast.ShowVariables: {What: "variables"}, ast.ShowIndex: {What: "index", Subject: -1},
+	ast.ShowCreateTable: {What: "create table", Subject: -1}, ast.ShowCreateView: {What: "create view", Subject: -1},
 	ast.ShowWarnings: {What: "warnings", Subject: -1}, ast.ShowErrors: {What: "errors", Subject: -1},
 }
 
@@ -221,7 +241,10 @@ func (l *lowering) show(x *ast.ShowStmt) parser.Node {
 	}
 	listing.Table.Schema = cmp.Or(folded(x.DBName), listing.Table.Schema)
 	l.diagnostic = x.Tp == ast.ShowWarnings || x.Tp == ast.ShowErrors
-	out := &parser.Select{Position: nowhere, Targets: star, From: []parser.TableExpression{&listing}, Where: l.condition(x.Where), Tail: l.tail(nil, x.Limit), Lenient: true}
+	out := &parser.Select{
+		Position: nowhere, Targets: star, From: []parser.TableExpression{&listing}, Where: l.condition(x.Where),
+		Tail: l.tail(nil, x.Limit), Lenient: true,
+	}
 	subject := &parser.ColumnReference{Position: nowhere, Names: []string{parser.ListingSubject}}
 	switch {
 	case x.Pattern != nil:
@@ -230,7 +253,10 @@ func (l *lowering) show(x *ast.ShowStmt) parser.Node {
 		out.Where = call("like", nowhere, subject, stringConstant(x.Column.Name.O))
 	case x.CountWarningsOrErrors:
 		count := &parser.Call{Position: nowhere, Names: []string{"count"}, Star: true}
-		out.Targets = []parser.Target{{Position: nowhere, Expression: count, Alias: "@@session." + strings.TrimSuffix(listing.What, "s") + "_count"}}
+		out.Targets = []parser.Target{{
+			Position: nowhere, Expression: count,
+			Alias: "@@session." + strings.TrimSuffix(listing.What, "s") + "_count",
+		}}
 	}
 	return out
 }
@@ -250,7 +276,9 @@ func (l *lowering) explain(x *ast.ExplainStmt) parser.Node {
 	}
 	switch format := strings.ToLower(x.Format); format {
 	case "json":
-		out.Options = append(out.Options, parser.Option{Position: nowhere, Name: "format", Value: format, HasValue: true})
+		out.Options = append(out.Options, parser.Option{
+			Position: nowhere, Name: "format", Value: format, HasValue: true,
+		})
 	case "row", "tree", "traditional":
 	default:
 		l.unsupported("EXPLAIN FORMAT=" + x.Format)
@@ -261,7 +289,9 @@ func (l *lowering) explain(x *ast.ExplainStmt) parser.Node {
 func (l *lowering) set(x *ast.SetStmt) parser.Node {
 	out := &parser.SetVariables{}
 	add := func(variable string, system bool, value parser.Expression) {
-		out.List = append(out.List, parser.VariableAssignment{Variable: parser.Variable{Position: nowhere, Name: strings.ToLower(variable), System: system}, Value: value})
+		out.List = append(out.List, parser.VariableAssignment{
+			Variable: parser.Variable{Position: nowhere, Name: strings.ToLower(variable), System: system}, Value: value,
+		})
 	}
 	for _, v := range x.Variables {
 		l.refuseIf(v.IsGlobal || v.IsInstance, "SET GLOBAL")

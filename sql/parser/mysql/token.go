@@ -176,7 +176,9 @@ func Scan(l *postgres.Literals, mark, query string, mode mysqltypes.Mode) {
 			l.Begin(mark)
 			break
 		}
-		if t.kind == number || query[t.begin] == '\'' && strings.IndexByte(query[t.begin:t.end], '\\') < 0 && (t.begin == 0 || !wordBytes[query[t.begin-1]]) {
+		if t.kind == number ||
+			query[t.begin] == '\'' && strings.IndexByte(query[t.begin:t.end], '\\') < 0 &&
+				(t.begin == 0 || !wordBytes[query[t.begin-1]]) {
 			l.Add(query, t.begin, t.end)
 		}
 	}
@@ -195,8 +197,12 @@ func refuseAmbiguousQuotes(query string, mode mysqltypes.Mode) error {
 		t := plain.next()
 		switch {
 		case t.kind == endOfText && differs >= 0:
-			return pgerror.New(nonstandardEscape, `unsafe use of \' in a string literal`).WithPosition(parser.Character(query, parser.Position(differs))).
-				WithHint("Send values as parameters, write a quote as '', or SET standard_conforming_strings = off, which tells the client how to escape.")
+			return pgerror.New(nonstandardEscape, `unsafe use of \' in a string literal`).
+				WithPosition(parser.Character(query, parser.Position(differs))).
+				WithHint(
+					"Send values as parameters, write a quote as '', or SET standard_conforming_strings = off, which " +
+						"tells the client how to escape.",
+				)
 		case t.kind == endOfText, query[t.begin] == '\\':
 			return nil
 		case t.kind != text:
@@ -204,11 +210,13 @@ func refuseAmbiguousQuotes(query string, mode mysqltypes.Mode) error {
 		}
 		escaping := scanner{text: query, position: t.begin}
 		escaping.skipQuoted(true)
-		if query[t.begin] == '"' || t.begin > 0 && query[t.begin-1] == 'E' { // no value of a driver's, or one with escapes
+		// no value of a driver's, or one with escapes
+		if query[t.begin] == '"' || t.begin > 0 && query[t.begin-1] == 'E' {
 			plain.position = escaping.position
 			continue
 		}
-		if again := (scanner{text: query, position: t.begin}); !again.skipQuoted(false) || t.end < len(query) && wordBytes[query[t.end]] {
+		if again := (scanner{text: query, position: t.begin}); !again.skipQuoted(false) ||
+			t.end < len(query) && wordBytes[query[t.end]] {
 			return nil
 		}
 		if escaping.position != t.end && differs < 0 {

@@ -62,8 +62,10 @@ func lexemes(text string) []lexeme {
 }
 
 // afterAsOf are the words that end the operand.
-var afterAsOf = []string{"WHERE", "GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT", "OFFSET", "FETCH", "FOR", "UNION", "INTERSECT", "EXCEPT",
-	"READ", "ISOLATION", "NOT", "DEFERRABLE"}
+var afterAsOf = []string{
+	"WHERE", "GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT", "OFFSET", "FETCH", "FOR", "UNION", "INTERSECT", "EXCEPT",
+	"READ", "ISOLATION", "NOT", "DEFERRABLE",
+}
 
 // asOfClause is one AS OF SYSTEM TIME of a text.
 type asOfClause struct {
@@ -124,7 +126,9 @@ func findAsOf(text string, all []lexeme) (clauses []asOfClause, err error) {
 		}
 		at := parser.Character(text, parser.Position(l.begin))
 		if l.level > 0 {
-			return nil, pgerror.Unsupported(asOfName + " in a subquery").WithHint("It holds for the whole query: write it at its end.").WithPosition(at)
+			return nil, pgerror.Unsupported(asOfName + " in a subquery").
+				WithHint("It holds for the whole query: write it at its end.").
+				WithPosition(at)
 		}
 		c := asOfClause{begin: l.begin}
 		switch verb := all[first].word; verb {
@@ -167,7 +171,8 @@ func parseOperand(text string, at int32) (parser.Expression, error) {
 		return nil, withoutPosition(err)
 	}
 	if len(list) == 1 && list[0].Parameters == 0 {
-		if q, ok := list[0].AST.(*parser.Select); ok && len(q.Targets) == 1 && q.Targets[0].Expression != nil && q.Targets[0].Alias == "" && len(q.From) == 0 {
+		if q, ok := list[0].AST.(*parser.Select); ok && len(q.Targets) == 1 && q.Targets[0].Expression != nil &&
+			q.Targets[0].Alias == "" && len(q.From) == 0 {
 			return q.Targets[0].Expression, nil
 		}
 	}

@@ -26,7 +26,9 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 		s := v.RefreshMatViewStmt
 		return &parser.RefreshView{Name: c.tableName(s.Relation), Concurrently: s.Concurrent, WithNoData: s.SkipData}
 	case *pg.Node_CreateEnumStmt:
-		return &parser.CreateEnum{Name: c.qualified(names(v.CreateEnumStmt.TypeName), -1), Labels: names(v.CreateEnumStmt.Vals)}
+		return &parser.CreateEnum{
+			Name: c.qualified(names(v.CreateEnumStmt.TypeName), -1), Labels: names(v.CreateEnumStmt.Vals),
+		}
 	case *pg.Node_CompositeTypeStmt:
 		out := &parser.CreateComposite{Name: c.tableName(v.CompositeTypeStmt.Typevar)}
 		for _, n := range v.CompositeTypeStmt.Coldeflist {
@@ -35,7 +37,10 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 		return out
 	case *pg.Node_CreateDomainStmt:
 		s := v.CreateDomainStmt
-		out := &parser.CreateDomain{Name: c.qualified(names(s.Domainname), -1), Type: c.typeName(s.TypeName), Collation: names(s.CollClause.GetCollname())}
+		out := &parser.CreateDomain{
+			Name: c.qualified(names(s.Domainname), -1), Type: c.typeName(s.TypeName),
+			Collation: names(s.CollClause.GetCollname()),
+		}
 		for _, n := range s.Constraints {
 			out.Constraints = append(out.Constraints, c.constraint(n.GetConstraint()))
 		}
@@ -47,12 +52,17 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 	case *pg.Node_CreateFunctionStmt:
 		return c.createFunction(v.CreateFunctionStmt)
 	case *pg.Node_CreateSeqStmt:
-		return &parser.CreateSequence{Name: c.tableName(v.CreateSeqStmt.Sequence), IfNotExists: v.CreateSeqStmt.IfNotExists,
+		return &parser.CreateSequence{
+			Name: c.tableName(v.CreateSeqStmt.Sequence), IfNotExists: v.CreateSeqStmt.IfNotExists,
 			Temporary: v.CreateSeqStmt.Sequence.GetRelpersistence() == "t",
 			Unlogged:  v.CreateSeqStmt.Sequence.GetRelpersistence() == "u",
-			Options:   c.sequenceOptions(v.CreateSeqStmt.Options)}
+			Options:   c.sequenceOptions(v.CreateSeqStmt.Options),
+		}
 	case *pg.Node_AlterSeqStmt:
-		return &parser.AlterSequence{Name: c.tableName(v.AlterSeqStmt.Sequence), IfExists: v.AlterSeqStmt.MissingOk, Options: c.sequenceOptions(v.AlterSeqStmt.Options)}
+		return &parser.AlterSequence{
+			Name: c.tableName(v.AlterSeqStmt.Sequence), IfExists: v.AlterSeqStmt.MissingOk,
+			Options: c.sequenceOptions(v.AlterSeqStmt.Options),
+		}
 	case *pg.Node_CreateSchemaStmt:
 		s := v.CreateSchemaStmt
 		out := &parser.CreateSchema{Name: s.Schemaname, IfNotExists: s.IfNotExists}
@@ -83,7 +93,10 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 	case *pg.Node_DropStmt:
 		return c.drop(v.DropStmt)
 	case *pg.Node_TruncateStmt:
-		return &parser.Truncate{Tables: c.tableNames(v.TruncateStmt.Relations), RestartIdentity: v.TruncateStmt.RestartSeqs, Cascade: v.TruncateStmt.Behavior == pg.DropBehavior_DROP_CASCADE}
+		return &parser.Truncate{
+			Tables: c.tableNames(v.TruncateStmt.Relations), RestartIdentity: v.TruncateStmt.RestartSeqs,
+			Cascade: v.TruncateStmt.Behavior == pg.DropBehavior_DROP_CASCADE,
+		}
 	case *pg.Node_AlterTableStmt:
 		return c.alterTable(v.AlterTableStmt)
 	case *pg.Node_RenameStmt:
@@ -91,7 +104,9 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 	case *pg.Node_AlterObjectSchemaStmt:
 		s := v.AlterObjectSchemaStmt
 		kind, _ := c.objectKind(s.ObjectType)
-		return &parser.SetSchema{Kind: kind, Table: c.object(s.Relation, s.Object), Schema: s.Newschema, IfExists: s.MissingOk}
+		return &parser.SetSchema{
+			Kind: kind, Table: c.object(s.Relation, s.Object), Schema: s.Newschema, IfExists: s.MissingOk,
+		}
 	case *pg.Node_AlterOwnerStmt:
 		s := v.AlterOwnerStmt
 		kind, _ := c.objectKind(s.ObjectType)
@@ -100,11 +115,20 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 	case *pg.Node_CommentStmt:
 		return c.comment(v.CommentStmt)
 	case *pg.Node_CreateRoleStmt:
-		return &parser.CreateRole{Name: v.CreateRoleStmt.Role, User: v.CreateRoleStmt.StmtType == pg.RoleStmtType_ROLESTMT_USER, Options: c.options(v.CreateRoleStmt.Options)}
+		return &parser.CreateRole{
+			Name: v.CreateRoleStmt.Role, User: v.CreateRoleStmt.StmtType == pg.RoleStmtType_ROLESTMT_USER,
+			Options: c.options(v.CreateRoleStmt.Options),
+		}
 	case *pg.Node_AlterRoleStmt:
-		return &parser.AlterRole{Name: roleName(v.AlterRoleStmt.Role), DropMembers: v.AlterRoleStmt.Action < 0, Options: c.options(v.AlterRoleStmt.Options)}
+		return &parser.AlterRole{
+			Name: roleName(v.AlterRoleStmt.Role), DropMembers: v.AlterRoleStmt.Action < 0,
+			Options: c.options(v.AlterRoleStmt.Options),
+		}
 	case *pg.Node_AlterRoleSetStmt:
-		return &parser.AlterRole{Name: roleName(v.AlterRoleSetStmt.Role), Set: c.set(v.AlterRoleSetStmt.Setstmt), Database: v.AlterRoleSetStmt.Database}
+		return &parser.AlterRole{
+			Name: roleName(v.AlterRoleSetStmt.Role), Set: c.set(v.AlterRoleSetStmt.Setstmt),
+			Database: v.AlterRoleSetStmt.Database,
+		}
 	case *pg.Node_DropRoleStmt:
 		return &parser.DropRole{Names: roleNames(v.DropRoleStmt.Roles), IfExists: v.DropRoleStmt.MissingOk}
 	case *pg.Node_GrantStmt:
@@ -145,7 +169,10 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 
 func (c *converter) alterDomain(s *pg.AlterDomainStmt) parser.Node {
 	out := &parser.AlterDomain{Name: c.qualified(names(s.TypeName), -1)}
-	out.Command = parser.AlterCommand{Position: parser.NoPosition, Name: s.Name, IfExists: s.MissingOk, Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE}
+	out.Command = parser.AlterCommand{
+		Position: parser.NoPosition, Name: s.Name, IfExists: s.MissingOk,
+		Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE,
+	}
 	switch s.Subtype {
 	case "T":
 		out.Command.Kind = parser.DropColumnDefault
@@ -175,8 +202,11 @@ func roleNames(list []*pg.Node) []string {
 }
 
 func (c *converter) createTable(s *pg.CreateStmt) parser.Node {
-	out := &parser.CreateTable{Name: c.tableName(s.Relation), IfNotExists: s.IfNotExists, Temporary: s.Relation.GetRelpersistence() == "t",
-		Unlogged: s.Relation.GetRelpersistence() == "u", Inherits: c.tableNames(s.InhRelations), Options: c.options(s.Options), Tablespace: s.Tablespacename, OfType: c.typeName(s.OfTypename)}
+	out := &parser.CreateTable{
+		Name: c.tableName(s.Relation), IfNotExists: s.IfNotExists, Temporary: s.Relation.GetRelpersistence() == "t",
+		Unlogged: s.Relation.GetRelpersistence() == "u", Inherits: c.tableNames(s.InhRelations),
+		Options: c.options(s.Options), Tablespace: s.Tablespacename, OfType: c.typeName(s.OfTypename),
+	}
 	c.checkAccessMethod(s.AccessMethod)
 	for _, n := range s.TableElts {
 		switch v := n.Node.(type) {
@@ -185,7 +215,9 @@ func (c *converter) createTable(s *pg.CreateStmt) parser.Node {
 		case *pg.Node_Constraint:
 			out.Constraints = append(out.Constraints, c.constraint(v.Constraint))
 		case *pg.Node_TableLikeClause:
-			out.Like = append(out.Like, parser.LikeTable{Table: c.tableName(v.TableLikeClause.Relation), Options: v.TableLikeClause.Options})
+			out.Like = append(out.Like, parser.LikeTable{
+				Table: c.tableName(v.TableLikeClause.Relation), Options: v.TableLikeClause.Options,
+			})
 		}
 	}
 	for _, n := range s.Constraints {
@@ -259,7 +291,9 @@ func (c *converter) columnDefinition(d *pg.ColumnDef) *parser.ColumnDefinition {
 		c.unsupported("storage or compression of a column", d.Location)
 	}
 	if d.RawDefault != nil {
-		out.Constraints = append(out.Constraints, &parser.Constraint{Position: out.Position, Kind: parser.DefaultValue, Expression: c.expression(d.RawDefault)})
+		out.Constraints = append(out.Constraints, &parser.Constraint{
+			Position: out.Position, Kind: parser.DefaultValue, Expression: c.expression(d.RawDefault),
+		})
 	}
 	if len(d.Fdwoptions) > 0 {
 		c.unsupported("OPTIONS of a column", d.Location)
@@ -311,15 +345,20 @@ func (c *converter) constraintAttribute(to *parser.Constraint, earlier []pg.Cons
 	}
 }
 
-var referentialActions = map[string]parser.ReferentialAction{"a": parser.NoAction, "r": parser.Restrict, "c": parser.Cascade, "n": parser.SetNull, "d": parser.SetDefault}
+var referentialActions = map[string]parser.ReferentialAction{
+	"a": parser.NoAction, "r": parser.Restrict, "c": parser.Cascade, "n": parser.SetNull, "d": parser.SetDefault,
+}
 
 func (c *converter) constraint(k *pg.Constraint) *parser.Constraint {
 	if k == nil {
 		return &parser.Constraint{}
 	}
-	out := &parser.Constraint{Position: position(k.Location), Name: k.Conname, Columns: names(k.Keys), Including: names(k.Including), UsingIndex: k.Indexname,
-		NullsNotDistinct: k.NullsNotDistinct, Expression: c.expression(k.RawExpr), Deferrable: k.Deferrable, InitiallyDeferred: k.Initdeferred,
-		NotValid: k.SkipValidation && !k.InitiallyValid, NoInherit: k.IsNoInherit}
+	out := &parser.Constraint{
+		Position: position(k.Location), Name: k.Conname, Columns: names(k.Keys), Including: names(k.Including),
+		UsingIndex: k.Indexname, NullsNotDistinct: k.NullsNotDistinct, Expression: c.expression(k.RawExpr),
+		Deferrable: k.Deferrable, InitiallyDeferred: k.Initdeferred, NotValid: k.SkipValidation && !k.InitiallyValid,
+		NoInherit: k.IsNoInherit,
+	}
 	switch k.Contype {
 	case pg.ConstrType_CONSTR_NULL:
 		out.Kind = parser.NullAllowed
@@ -341,8 +380,10 @@ func (c *converter) constraint(k *pg.Constraint) *parser.Constraint {
 		out.Kind = parser.Exclusion
 	case pg.ConstrType_CONSTR_FOREIGN:
 		t := c.tableName(k.Pktable)
-		out.Kind, out.References, out.ReferencedColumns, out.Columns = parser.ForeignKey, &t, names(k.PkAttrs), names(k.FkAttrs)
-		out.OnDelete, out.OnUpdate, out.OnDeleteColumns = referentialActions[k.FkDelAction], referentialActions[k.FkUpdAction], names(k.FkDelSetCols)
+		out.Kind, out.References, out.ReferencedColumns, out.Columns = parser.ForeignKey, &t, names(
+			k.PkAttrs), names(k.FkAttrs)
+		out.OnDelete, out.OnUpdate, out.OnDeleteColumns = referentialActions[k.FkDelAction],
+			referentialActions[k.FkUpdAction], names(k.FkDelSetCols)
 		switch k.FkMatchtype {
 		case "f":
 			out.Match = parser.MatchFull
@@ -357,9 +398,12 @@ func (c *converter) constraint(k *pg.Constraint) *parser.Constraint {
 }
 
 func (c *converter) sequenceOptions(list []*pg.Node) []parser.SequenceOption {
-	kinds := map[string]parser.SequenceOptionKind{"start": parser.SequenceStart, "increment": parser.SequenceIncrement, "minvalue": parser.SequenceMinValue,
-		"maxvalue": parser.SequenceMaxValue, "cache": parser.SequenceCache, "cycle": parser.SequenceCycle, "owned_by": parser.SequenceOwnedBy,
-		"restart": parser.SequenceRestart, "as": parser.SequenceType, "sequence_name": parser.SequenceName}
+	kinds := map[string]parser.SequenceOptionKind{
+		"start": parser.SequenceStart, "increment": parser.SequenceIncrement, "minvalue": parser.SequenceMinValue,
+		"maxvalue": parser.SequenceMaxValue, "cache": parser.SequenceCache, "cycle": parser.SequenceCycle,
+		"owned_by": parser.SequenceOwnedBy, "restart": parser.SequenceRestart, "as": parser.SequenceType,
+		"sequence_name": parser.SequenceName,
+	}
 	var out []parser.SequenceOption
 	for _, n := range list {
 		d := n.GetDefElem()
@@ -397,8 +441,11 @@ func (c *converter) indexElements(list []*pg.Node) []parser.IndexElement {
 	var out []parser.IndexElement
 	for _, n := range list {
 		e := n.GetIndexElem()
-		item := parser.IndexElement{Position: parser.NoPosition, Column: e.GetName(), Expression: c.expression(e.GetExpr()), Descending: e.GetOrdering() == pg.SortByDir_SORTBY_DESC,
-			Collation: names(e.GetCollation()), Class: names(e.GetOpclass())}
+		item := parser.IndexElement{
+			Position: parser.NoPosition, Column: e.GetName(), Expression: c.expression(e.GetExpr()),
+			Descending: e.GetOrdering() == pg.SortByDir_SORTBY_DESC, Collation: names(e.GetCollation()),
+			Class: names(e.GetOpclass()),
+		}
 		if len(e.GetOpclassopts()) > 0 {
 			c.fail(pgerror.Newf(pgerror.InvalidParameterValue, "operator class %s has no options",
 				strings.Join(item.Class, ".")))
@@ -421,8 +468,12 @@ func orderClause(e *pg.IndexElem) string {
 }
 
 func (c *converter) createIndex(s *pg.IndexStmt) parser.Node {
-	out := &parser.CreateIndex{Position: parser.NoPosition, Name: s.Idxname, Table: c.tableName(s.Relation), Method: s.AccessMethod, Unique: s.Unique, NullsNotDistinct: s.NullsNotDistinct,
-		Concurrently: s.Concurrent, IfNotExists: s.IfNotExists, Elements: c.indexElements(s.IndexParams), Where: c.expression(s.WhereClause), Options: c.options(s.Options), Tablespace: s.TableSpace}
+	out := &parser.CreateIndex{
+		Position: parser.NoPosition, Name: s.Idxname, Table: c.tableName(s.Relation), Method: s.AccessMethod,
+		Unique: s.Unique, NullsNotDistinct: s.NullsNotDistinct, Concurrently: s.Concurrent, IfNotExists: s.IfNotExists,
+		Elements: c.indexElements(s.IndexParams), Where: c.expression(s.WhereClause), Options: c.options(s.Options),
+		Tablespace: s.TableSpace,
+	}
 	for _, n := range s.IndexIncludingParams {
 		e := n.GetIndexElem()
 		clause := orderClause(e)
@@ -434,7 +485,8 @@ func (c *converter) createIndex(s *pg.IndexStmt) parser.Node {
 		case len(e.GetOpclass()) > 0:
 			c.fail(pgerror.New(pgerror.InvalidObjectDefinition, "including column does not support an operator class"))
 		case clause != "":
-			c.fail(pgerror.Newf(pgerror.InvalidObjectDefinition, "including column does not support %s options", clause))
+			c.fail(
+				pgerror.Newf(pgerror.InvalidObjectDefinition, "including column does not support %s options", clause))
 		}
 		out.Including = append(out.Including, e.GetName())
 	}
@@ -445,7 +497,9 @@ func (c *converter) createIndex(s *pg.IndexStmt) parser.Node {
 }
 
 func (c *converter) createStatistics(s *pg.CreateStatsStmt) parser.Node {
-	out := &parser.CreateStatistics{Name: c.qualified(names(s.Defnames), -1), IfNotExists: s.IfNotExists, Kinds: names(s.StatTypes)}
+	out := &parser.CreateStatistics{
+		Name: c.qualified(names(s.Defnames), -1), IfNotExists: s.IfNotExists, Kinds: names(s.StatTypes),
+	}
 	if len(s.Relations) != 1 || s.Relations[0].GetRangeVar() == nil {
 		c.unsupported("CREATE STATISTICS on anything but a table", -1)
 		return nil
@@ -463,7 +517,10 @@ func (c *converter) createStatistics(s *pg.CreateStatsStmt) parser.Node {
 }
 
 func (c *converter) createView(s *pg.ViewStmt) parser.Node {
-	out := &parser.CreateView{Name: c.tableName(s.View), Columns: names(s.Aliases), Query: c.query(s.Query), Replace: s.Replace, Temporary: s.View.GetRelpersistence() == "t", Options: c.options(s.Options)}
+	out := &parser.CreateView{
+		Name: c.tableName(s.View), Columns: names(s.Aliases), Query: c.query(s.Query), Replace: s.Replace,
+		Temporary: s.View.GetRelpersistence() == "t", Options: c.options(s.Options),
+	}
 	if s.View.GetRelpersistence() == "u" {
 		c.fail(pgerror.New(pgerror.Syntax, "views cannot be unlogged because they do not have storage"))
 	}
@@ -480,13 +537,17 @@ func (c *converter) createView(s *pg.ViewStmt) parser.Node {
 // no constant of their own.
 func (c *converter) objectKind(t pg.ObjectType) (parser.ObjectKind, string) {
 	kinds := map[pg.ObjectType]parser.ObjectKind{
-		pg.ObjectType_OBJECT_TABLE: parser.ObjectTable, pg.ObjectType_OBJECT_INDEX: parser.ObjectIndex, pg.ObjectType_OBJECT_VIEW: parser.ObjectView,
-		pg.ObjectType_OBJECT_SEQUENCE: parser.ObjectSequence, pg.ObjectType_OBJECT_SCHEMA: parser.ObjectSchema, pg.ObjectType_OBJECT_DATABASE: parser.ObjectDatabase,
-		pg.ObjectType_OBJECT_COLUMN: parser.ObjectColumn, pg.ObjectType_OBJECT_TABCONSTRAINT: parser.ObjectConstraint, pg.ObjectType_OBJECT_ROLE: parser.ObjectRole,
-		pg.ObjectType_OBJECT_TYPE: parser.ObjectType, pg.ObjectType_OBJECT_FUNCTION: parser.ObjectFunction, pg.ObjectType_OBJECT_MATVIEW: parser.ObjectMaterializedView,
+		pg.ObjectType_OBJECT_TABLE: parser.ObjectTable, pg.ObjectType_OBJECT_INDEX: parser.ObjectIndex,
+		pg.ObjectType_OBJECT_VIEW: parser.ObjectView, pg.ObjectType_OBJECT_SEQUENCE: parser.ObjectSequence,
+		pg.ObjectType_OBJECT_SCHEMA: parser.ObjectSchema, pg.ObjectType_OBJECT_DATABASE: parser.ObjectDatabase,
+		pg.ObjectType_OBJECT_COLUMN: parser.ObjectColumn, pg.ObjectType_OBJECT_TABCONSTRAINT: parser.ObjectConstraint,
+		pg.ObjectType_OBJECT_ROLE: parser.ObjectRole, pg.ObjectType_OBJECT_TYPE: parser.ObjectType,
+		pg.ObjectType_OBJECT_FUNCTION:  parser.ObjectFunction,
+		pg.ObjectType_OBJECT_MATVIEW:   parser.ObjectMaterializedView,
 		pg.ObjectType_OBJECT_EXTENSION: parser.ObjectExtension, pg.ObjectType_OBJECT_DOMAIN: parser.ObjectDomain,
 		pg.ObjectType_OBJECT_STATISTIC_EXT: parser.ObjectStatistics,
-		pg.ObjectType_OBJECT_ATTRIBUTE:     parser.ObjectAttribute, pg.ObjectType_OBJECT_DOMCONSTRAINT: parser.ObjectDomainConstraint,
+		pg.ObjectType_OBJECT_ATTRIBUTE:     parser.ObjectAttribute,
+		pg.ObjectType_OBJECT_DOMCONSTRAINT: parser.ObjectDomainConstraint,
 	}
 	if k, ok := kinds[t]; ok {
 		return k, ""
@@ -497,8 +558,12 @@ func (c *converter) objectKind(t pg.ObjectType) (parser.ObjectKind, string) {
 // objectName is how SQL writes a kind of object.
 func objectName(t pg.ObjectType) string {
 	name := strings.ReplaceAll(strings.TrimPrefix(t.String(), "OBJECT_"), "_", " ")
-	for short, long := range map[string]string{"OPCLASS": "OPERATOR CLASS", "OPFAMILY": "OPERATOR FAMILY", "TSCONFIGURATION": "TEXT SEARCH CONFIGURATION", "TSDICTIONARY": "TEXT SEARCH DICTIONARY",
-		"TSPARSER": "TEXT SEARCH PARSER", "TSTEMPLATE": "TEXT SEARCH TEMPLATE", "PARAMETER ACL": "PARAMETER", "FDW": "FOREIGN DATA WRAPPER", "FOREIGN SERVER": "SERVER"} {
+	for short, long := range map[string]string{
+		"OPCLASS": "OPERATOR CLASS", "OPFAMILY": "OPERATOR FAMILY", "TSCONFIGURATION": "TEXT SEARCH CONFIGURATION",
+		"TSDICTIONARY": "TEXT SEARCH DICTIONARY", "TSPARSER": "TEXT SEARCH PARSER",
+		"TSTEMPLATE": "TEXT SEARCH TEMPLATE", "PARAMETER ACL": "PARAMETER", "FDW": "FOREIGN DATA WRAPPER",
+		"FOREIGN SERVER": "SERVER",
+	} {
 		if name == short {
 			return long
 		}
@@ -535,9 +600,13 @@ func (c *converter) policy(name string, table *pg.RangeVar, roles []*pg.Node, us
 func (c *converter) drop(s *pg.DropStmt) parser.Node {
 	if s.RemoveType == pg.ObjectType_OBJECT_POLICY {
 		parts := names(s.Objects[0].GetList().GetItems())
-		return &parser.DropPolicy{Name: last(parts), Table: c.qualified(parts[:len(parts)-1], -1), IfExists: s.MissingOk}
+		return &parser.DropPolicy{
+			Name: last(parts), Table: c.qualified(parts[:len(parts)-1], -1), IfExists: s.MissingOk,
+		}
 	}
-	out := &parser.Drop{IfExists: s.MissingOk, Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE, Concurrently: s.Concurrent}
+	out := &parser.Drop{
+		IfExists: s.MissingOk, Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE, Concurrently: s.Concurrent,
+	}
 	out.Kind, out.What = c.objectKind(s.RemoveType)
 	for _, n := range s.Objects {
 		out.Names = append(out.Names, c.object(nil, n))
@@ -552,7 +621,9 @@ func (c *converter) rename(s *pg.RenameStmt) parser.Node {
 	if s.RenameType == pg.ObjectType_OBJECT_POLICY {
 		return &parser.AlterPolicy{Policy: c.policy(s.Subname, s.Relation, nil, nil, nil), NewName: s.Newname}
 	}
-	out := &parser.Rename{Table: c.object(s.Relation, s.Object), Name: s.Subname, NewName: s.Newname, IfExists: s.MissingOk}
+	out := &parser.Rename{
+		Table: c.object(s.Relation, s.Object), Name: s.Subname, NewName: s.Newname, IfExists: s.MissingOk,
+	}
 	var what string
 	if out.Kind, what = c.objectKind(s.RenameType); what != "" {
 		c.unsupported("ALTER "+what+" RENAME", -1)
@@ -582,7 +653,10 @@ func (c *converter) alterTable(s *pg.AlterTableStmt) parser.Node {
 }
 
 func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
-	out := parser.AlterCommand{Position: parser.NoPosition, Name: a.Name, IfExists: a.MissingOk, Cascade: a.Behavior == pg.DropBehavior_DROP_CASCADE}
+	out := parser.AlterCommand{
+		Position: parser.NoPosition, Name: a.Name, IfExists: a.MissingOk,
+		Cascade: a.Behavior == pg.DropBehavior_DROP_CASCADE,
+	}
 	switch a.Subtype {
 	case pg.AlterTableType_AT_AddColumn:
 		out.Kind, out.Column = parser.AddColumn, c.columnDefinition(a.Def.GetColumnDef())
@@ -590,7 +664,8 @@ func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
 		out.Kind = parser.DropColumn
 	case pg.AlterTableType_AT_AlterColumnType:
 		d := a.Def.GetColumnDef()
-		out.Kind, out.Type, out.Using = parser.AlterColumnType, c.typeName(d.GetTypeName()), c.expression(d.GetRawDefault())
+		out.Kind, out.Type, out.Using = parser.AlterColumnType, c.typeName(d.GetTypeName()), c.expression(
+			d.GetRawDefault())
 		out.Collation = names(d.GetCollClause().GetCollname())
 	case pg.AlterTableType_AT_ColumnDefault:
 		out.Kind = parser.DropColumnDefault
@@ -609,7 +684,10 @@ func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
 		out.Kind = parser.ValidateConstraint
 	case pg.AlterTableType_AT_AlterConstraint:
 		k := a.Def.GetConstraint()
-		out.Kind, out.Constraint = parser.AlterConstraint, &parser.Constraint{Position: parser.NoPosition, Name: k.GetConname(), Deferrable: k.GetDeferrable(), InitiallyDeferred: k.GetInitdeferred()}
+		out.Kind, out.Constraint = parser.AlterConstraint, &parser.Constraint{
+			Position: parser.NoPosition, Name: k.GetConname(), Deferrable: k.GetDeferrable(),
+			InitiallyDeferred: k.GetInitdeferred(),
+		}
 	case pg.AlterTableType_AT_ChangeOwner:
 		out.Kind, out.Owner = parser.ChangeOwner, roleName(a.Newowner)
 	case pg.AlterTableType_AT_AddIdentity:
@@ -619,7 +697,10 @@ func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
 		var sequence []*pg.Node
 		for _, n := range a.Def.GetList().GetItems() {
 			if d := n.GetDefElem(); d.GetDefname() == "generated" {
-				out.Constraint = &parser.Constraint{Position: position(d.Location), Kind: parser.Identity, Always: d.GetArg().GetInteger().GetIval() == 'a'}
+				out.Constraint = &parser.Constraint{
+					Position: position(d.Location), Kind: parser.Identity,
+					Always: d.GetArg().GetInteger().GetIval() == 'a',
+				}
 			} else {
 				sequence = append(sequence, n)
 			}
@@ -659,7 +740,8 @@ func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
 
 // alterName makes "ENABLE TRIGGER" of AT_EnableTrig.
 func alterName(t pg.AlterTableType) string {
-	name := strings.NewReplacer("Trig", "Trigger", "TableSpace", "Tablespace", "UnLogged", "Unlogged").Replace(strings.TrimPrefix(t.String(), "AT_"))
+	name := strings.NewReplacer("Trig", "Trigger", "TableSpace", "Tablespace", "UnLogged",
+		"Unlogged").Replace(strings.TrimPrefix(t.String(), "AT_"))
 	var b strings.Builder
 	for i, r := range name {
 		if i > 0 && r >= 'A' && r <= 'Z' {

@@ -47,7 +47,10 @@ func (c *converter) expression(n *pg.Node) parser.Expression {
 		return &parser.Logical{Position: position(b.Location), Operator: operator, Arguments: c.expressions(b.Args)}
 	case *pg.Node_NullTest:
 		t := v.NullTest
-		return &parser.Test{Position: position(t.Location), Kind: parser.IsNull, Argument: c.expression(t.Arg), Not: t.Nulltesttype == pg.NullTestType_IS_NOT_NULL}
+		return &parser.Test{
+			Position: position(t.Location), Kind: parser.IsNull, Argument: c.expression(t.Arg),
+			Not: t.Nulltesttype == pg.NullTestType_IS_NOT_NULL,
+		}
 	case *pg.Node_BooleanTest:
 		return c.booleanTest(v.BooleanTest)
 	case *pg.Node_FuncCall:
@@ -55,38 +58,66 @@ func (c *converter) expression(n *pg.Node) parser.Expression {
 	case *pg.Node_SqlvalueFunction:
 		return c.keyword(v.SqlvalueFunction)
 	case *pg.Node_TypeCast:
-		return &parser.Cast{Position: position(v.TypeCast.Location), Argument: c.expression(v.TypeCast.Arg), Type: c.typeName(v.TypeCast.TypeName)}
+		return &parser.Cast{
+			Position: position(v.TypeCast.Location), Argument: c.expression(v.TypeCast.Arg),
+			Type: c.typeName(v.TypeCast.TypeName),
+		}
 	case *pg.Node_CollateClause:
-		return &parser.Collate{Position: position(v.CollateClause.Location), Argument: c.expression(v.CollateClause.Arg), Names: names(v.CollateClause.Collname)}
+		return &parser.Collate{
+			Position: position(v.CollateClause.Location), Argument: c.expression(v.CollateClause.Arg),
+			Names: names(v.CollateClause.Collname),
+		}
 	case *pg.Node_CaseExpr:
-		e := &parser.Case{Position: position(v.CaseExpr.Location), Argument: c.expression(v.CaseExpr.Arg), Else: c.expression(v.CaseExpr.Defresult)}
+		e := &parser.Case{
+			Position: position(v.CaseExpr.Location), Argument: c.expression(v.CaseExpr.Arg),
+			Else: c.expression(v.CaseExpr.Defresult),
+		}
 		for _, w := range v.CaseExpr.Args {
 			when := w.GetCaseWhen()
-			e.Whens = append(e.Whens, parser.When{Position: position(when.GetLocation()), Condition: c.expression(when.GetExpr()), Result: c.expression(when.GetResult())})
+			e.Whens = append(e.Whens, parser.When{
+				Position: position(when.GetLocation()), Condition: c.expression(when.GetExpr()),
+				Result: c.expression(when.GetResult()),
+			})
 		}
 		return e
 	case *pg.Node_CoalesceExpr:
-		return &parser.Coalesce{Position: position(v.CoalesceExpr.Location), Arguments: c.expressions(v.CoalesceExpr.Args)}
+		return &parser.Coalesce{
+			Position: position(v.CoalesceExpr.Location), Arguments: c.expressions(v.CoalesceExpr.Args),
+		}
 	case *pg.Node_MinMaxExpr:
-		return &parser.MinMax{Position: position(v.MinMaxExpr.Location), Least: v.MinMaxExpr.Op == pg.MinMaxOp_IS_LEAST, Arguments: c.expressions(v.MinMaxExpr.Args)}
+		return &parser.MinMax{
+			Position: position(v.MinMaxExpr.Location), Least: v.MinMaxExpr.Op == pg.MinMaxOp_IS_LEAST,
+			Arguments: c.expressions(v.MinMaxExpr.Args),
+		}
 	case *pg.Node_AArrayExpr:
 		return &parser.Array{Position: position(v.AArrayExpr.Location), Elements: c.expressions(v.AArrayExpr.Elements)}
 	case *pg.Node_RowExpr:
-		return &parser.Row{Position: position(v.RowExpr.Location), Elements: c.expressions(v.RowExpr.Args), Explicit: v.RowExpr.RowFormat == pg.CoercionForm_COERCE_EXPLICIT_CALL}
+		return &parser.Row{
+			Position: position(v.RowExpr.Location), Elements: c.expressions(v.RowExpr.Args),
+			Explicit: v.RowExpr.RowFormat == pg.CoercionForm_COERCE_EXPLICIT_CALL,
+		}
 	case *pg.Node_AIndirection:
 		argument := c.expression(v.AIndirection.Arg)
 		if argument == nil {
 			return nil
 		}
-		return &parser.Indirection{Position: argument.At(), Argument: argument, Steps: c.steps(v.AIndirection.Indirection)}
+		return &parser.Indirection{
+			Position: argument.At(), Argument: argument, Steps: c.steps(v.AIndirection.Indirection),
+		}
 	case *pg.Node_SubLink:
 		return c.subLink(v.SubLink)
 	case *pg.Node_SetToDefault:
 		return &parser.Default{Position: position(v.SetToDefault.Location)}
 	case *pg.Node_GroupingSet:
-		return &parser.GroupingSet{Position: position(v.GroupingSet.Location), Kind: parser.GroupingSetKind(v.GroupingSet.Kind - pg.GroupingSetKind_GROUPING_SET_EMPTY), Elements: c.expressions(v.GroupingSet.Content)}
+		return &parser.GroupingSet{
+			Position: position(v.GroupingSet.Location),
+			Kind:     parser.GroupingSetKind(v.GroupingSet.Kind - pg.GroupingSetKind_GROUPING_SET_EMPTY),
+			Elements: c.expressions(v.GroupingSet.Content),
+		}
 	case *pg.Node_GroupingFunc:
-		return &parser.Grouping{Position: position(v.GroupingFunc.Location), Arguments: c.expressions(v.GroupingFunc.Args)}
+		return &parser.Grouping{
+			Position: position(v.GroupingFunc.Location), Arguments: c.expressions(v.GroupingFunc.Args),
+		}
 	case *pg.Node_NamedArgExpr:
 		return c.expression(v.NamedArgExpr.Arg) // the name is taken by call
 	case *pg.Node_String_:
@@ -155,31 +186,48 @@ func (c *converter) operator(e *pg.A_Expr) parser.Expression {
 	name := names(e.Name)
 	switch e.Kind {
 	case pg.A_Expr_Kind_AEXPR_OP:
-		b := &parser.Binary{Position: at, Operator: last(name), Left: c.expression(e.Lexpr), Right: c.expression(e.Rexpr)}
+		b := &parser.Binary{
+			Position: at, Operator: last(name), Left: c.expression(e.Lexpr), Right: c.expression(e.Rexpr),
+		}
 		if len(name) > 1 {
 			b.Schema = name[len(name)-2]
 		}
 		return b
 	case pg.A_Expr_Kind_AEXPR_OP_ANY, pg.A_Expr_Kind_AEXPR_OP_ALL:
-		return &parser.AnyAll{Position: at, Operator: last(name), Left: c.expression(e.Lexpr), Array: c.expression(e.Rexpr), All: e.Kind == pg.A_Expr_Kind_AEXPR_OP_ALL}
+		return &parser.AnyAll{
+			Position: at, Operator: last(name), Left: c.expression(e.Lexpr), Array: c.expression(e.Rexpr),
+			All: e.Kind == pg.A_Expr_Kind_AEXPR_OP_ALL,
+		}
 	case pg.A_Expr_Kind_AEXPR_DISTINCT, pg.A_Expr_Kind_AEXPR_NOT_DISTINCT:
-		return &parser.Distinct{Position: at, Left: c.expression(e.Lexpr), Right: c.expression(e.Rexpr), Not: e.Kind == pg.A_Expr_Kind_AEXPR_NOT_DISTINCT}
+		return &parser.Distinct{
+			Position: at, Left: c.expression(e.Lexpr), Right: c.expression(e.Rexpr),
+			Not: e.Kind == pg.A_Expr_Kind_AEXPR_NOT_DISTINCT,
+		}
 	case pg.A_Expr_Kind_AEXPR_NULLIF:
 		return &parser.NullIf{Position: at, Left: c.expression(e.Lexpr), Right: c.expression(e.Rexpr)}
 	case pg.A_Expr_Kind_AEXPR_IN:
-		return &parser.In{Position: at, Left: c.expression(e.Lexpr), List: c.expressions(e.Rexpr.GetList().GetItems()), Not: last(name) == "<>"}
+		return &parser.In{
+			Position: at, Left: c.expression(e.Lexpr), List: c.expressions(e.Rexpr.GetList().GetItems()),
+			Not: last(name) == "<>",
+		}
 	case pg.A_Expr_Kind_AEXPR_LIKE, pg.A_Expr_Kind_AEXPR_ILIKE, pg.A_Expr_Kind_AEXPR_SIMILAR:
 		kind := parser.LikeMatch + parser.LikeKind(e.Kind-pg.A_Expr_Kind_AEXPR_LIKE)
-		return &parser.Like{Position: at, Kind: kind, Left: c.expression(e.Lexpr), Right: c.expression(e.Rexpr), Not: strings.HasPrefix(last(name), "!")}
-	case pg.A_Expr_Kind_AEXPR_BETWEEN, pg.A_Expr_Kind_AEXPR_NOT_BETWEEN, pg.A_Expr_Kind_AEXPR_BETWEEN_SYM, pg.A_Expr_Kind_AEXPR_NOT_BETWEEN_SYM:
+		return &parser.Like{
+			Position: at, Kind: kind, Left: c.expression(e.Lexpr), Right: c.expression(e.Rexpr),
+			Not: strings.HasPrefix(last(name), "!"),
+		}
+	case pg.A_Expr_Kind_AEXPR_BETWEEN, pg.A_Expr_Kind_AEXPR_NOT_BETWEEN, pg.A_Expr_Kind_AEXPR_BETWEEN_SYM,
+		pg.A_Expr_Kind_AEXPR_NOT_BETWEEN_SYM:
 		bounds := e.Rexpr.GetList().GetItems()
 		if len(bounds) != 2 {
 			c.fail(pgerror.New(pgerror.Syntax, "BETWEEN needs two bounds"))
 			return nil
 		}
-		return &parser.Between{Position: at, Argument: c.expression(e.Lexpr), Low: c.expression(bounds[0]), High: c.expression(bounds[1]),
+		return &parser.Between{
+			Position: at, Argument: c.expression(e.Lexpr), Low: c.expression(bounds[0]), High: c.expression(bounds[1]),
 			Not:       e.Kind == pg.A_Expr_Kind_AEXPR_NOT_BETWEEN || e.Kind == pg.A_Expr_Kind_AEXPR_NOT_BETWEEN_SYM,
-			Symmetric: e.Kind == pg.A_Expr_Kind_AEXPR_BETWEEN_SYM || e.Kind == pg.A_Expr_Kind_AEXPR_NOT_BETWEEN_SYM}
+			Symmetric: e.Kind == pg.A_Expr_Kind_AEXPR_BETWEEN_SYM || e.Kind == pg.A_Expr_Kind_AEXPR_NOT_BETWEEN_SYM,
+		}
 	default:
 		c.unsupported("operator expression "+e.Kind.String(), e.Location)
 		return nil
@@ -204,9 +252,12 @@ func (c *converter) booleanTest(t *pg.BooleanTest) parser.Expression {
 }
 
 func (c *converter) call(f *pg.FuncCall) *parser.Call {
-	out := &parser.Call{Position: position(f.Location), Names: names(f.Funcname), Arguments: c.expressions(f.Args), Star: f.AggStar,
-		Distinct: f.AggDistinct, Variadic: f.FuncVariadic, OrderBy: c.orderBy(f.AggOrder), WithinGroup: f.AggWithinGroup,
-		Filter: c.expression(f.AggFilter), SQLSyntax: f.Funcformat == pg.CoercionForm_COERCE_SQL_SYNTAX}
+	out := &parser.Call{
+		Position: position(f.Location), Names: names(f.Funcname), Arguments: c.expressions(f.Args), Star: f.AggStar,
+		Distinct: f.AggDistinct, Variadic: f.FuncVariadic, OrderBy: c.orderBy(f.AggOrder),
+		WithinGroup: f.AggWithinGroup, Filter: c.expression(f.AggFilter),
+		SQLSyntax: f.Funcformat == pg.CoercionForm_COERCE_SQL_SYNTAX,
+	}
 	out.BuiltIn = c.stored && len(out.Names) == 1
 	for i, a := range f.Args {
 		if named := a.GetNamedArgExpr(); named != nil {
@@ -243,7 +294,10 @@ const (
 )
 
 func (c *converter) window(w *pg.WindowDef) *parser.Window {
-	out := &parser.Window{Position: position(w.Location), PartitionBy: c.expressions(w.PartitionClause), OrderBy: c.orderBy(w.OrderClause)}
+	out := &parser.Window{
+		Position: position(w.Location), PartitionBy: c.expressions(w.PartitionClause),
+		OrderBy: c.orderBy(w.OrderClause),
+	}
 	out.Name, out.Reference = w.Name, w.Refname
 	o := w.FrameOptions
 	if o&frameNonDefault == 0 {
@@ -296,7 +350,10 @@ func (c *converter) orderBy(list []*pg.Node) []parser.OrderItem {
 			c.unsupported("ORDER BY "+nodeName(n), -1)
 			return nil
 		}
-		item := parser.OrderItem{Expression: c.expression(s.Node), Descending: s.SortbyDir == pg.SortByDir_SORTBY_DESC, Using: last(names(s.UseOp))}
+		item := parser.OrderItem{
+			Expression: c.expression(s.Node), Descending: s.SortbyDir == pg.SortByDir_SORTBY_DESC,
+			Using: last(names(s.UseOp)),
+		}
 		item.Descending = item.Descending || item.Using == ">"
 		item.UsingPosition = position(s.Location)
 		item.NullsFirst = nullsFirst(s.SortbyNulls, item.Descending)
@@ -354,14 +411,19 @@ func (c *converter) steps(list []*pg.Node) []parser.IndirectionStep {
 		case *pg.Node_AStar:
 			out = append(out, parser.IndirectionStep{Star: true})
 		case *pg.Node_AIndices:
-			out = append(out, parser.IndirectionStep{Slice: v.AIndices.IsSlice, Lower: c.expression(v.AIndices.Lidx), Upper: c.expression(v.AIndices.Uidx)})
+			out = append(out, parser.IndirectionStep{
+				Slice: v.AIndices.IsSlice, Lower: c.expression(v.AIndices.Lidx), Upper: c.expression(v.AIndices.Uidx),
+			})
 		}
 	}
 	return out
 }
 
 func (c *converter) subLink(s *pg.SubLink) parser.Expression {
-	out := &parser.Subquery{Position: position(s.Location), Left: c.expression(s.Testexpr), Operator: last(names(s.OperName)), Query: c.query(s.Subselect)}
+	out := &parser.Subquery{
+		Position: position(s.Location), Left: c.expression(s.Testexpr), Operator: last(names(s.OperName)),
+		Query: c.query(s.Subselect),
+	}
 	switch s.SubLinkType {
 	case pg.SubLinkType_EXISTS_SUBLINK:
 		out.Kind = parser.ExistsSubquery

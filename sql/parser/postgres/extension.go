@@ -44,7 +44,9 @@ func parseExtension(text string) ([]parser.Statement, bool, error) {
 			return nil, false, err
 		}
 		trimmed := strings.TrimLeft(p.text, " \t\r\n\f\v")
-		statements = append(statements, parser.Statement{AST: s, Text: strings.TrimSpace(trimmed), Offset: p.offset + len(p.text) - len(trimmed)})
+		statements = append(statements, parser.Statement{
+			AST: s, Text: strings.TrimSpace(trimmed), Offset: p.offset + len(p.text) - len(trimmed),
+		})
 	}
 	return statements, found, nil
 }
@@ -63,7 +65,10 @@ func parseSplitAt(m []string) (*parser.SplitAt, error) {
 	if !ok || !isValues || len(table) != 1 || len(values) != 1 {
 		return nil, pgerror.New(pgerror.Syntax, strings.ToUpper(m[3])+" AT needs VALUES (…), …")
 	}
-	return &parser.SplitAt{Undo: len(m[3]) > len("SPLIT"), Index: strings.EqualFold(m[1], "index"), Table: truncate.Tables[0], Rows: rows.Rows}, nil
+	return &parser.SplitAt{
+		Undo: len(m[3]) > len("SPLIT"), Index: strings.EqualFold(m[1], "index"), Table: truncate.Tables[0],
+		Rows: rows.Rows,
+	}, nil
 }
 
 // withoutPosition drops the position of an error about a part of a statement.

@@ -7,8 +7,10 @@ import (
 )
 
 var parameterModes = map[pg.FunctionParameterMode]parser.ParameterMode{
-	pg.FunctionParameterMode_FUNC_PARAM_OUT: parser.ParameterOut, pg.FunctionParameterMode_FUNC_PARAM_INOUT: parser.ParameterInOut,
-	pg.FunctionParameterMode_FUNC_PARAM_VARIADIC: parser.ParameterVariadic, pg.FunctionParameterMode_FUNC_PARAM_TABLE: parser.ParameterTable,
+	pg.FunctionParameterMode_FUNC_PARAM_OUT:      parser.ParameterOut,
+	pg.FunctionParameterMode_FUNC_PARAM_INOUT:    parser.ParameterInOut,
+	pg.FunctionParameterMode_FUNC_PARAM_VARIADIC: parser.ParameterVariadic,
+	pg.FunctionParameterMode_FUNC_PARAM_TABLE:    parser.ParameterTable,
 }
 
 func (c *converter) createFunction(s *pg.CreateFunctionStmt) parser.Node {
@@ -20,10 +22,15 @@ func (c *converter) createFunction(s *pg.CreateFunctionStmt) parser.Node {
 		c.unsupported("CREATE FUNCTION with a body that is no string", -1)
 		return nil
 	}
-	out := &parser.CreateFunction{Name: c.qualified(names(s.Funcname), -1), Replace: s.Replace, Returns: c.typeName(s.ReturnType)}
+	out := &parser.CreateFunction{
+		Name: c.qualified(names(s.Funcname), -1), Replace: s.Replace, Returns: c.typeName(s.ReturnType),
+	}
 	for _, n := range s.Parameters {
 		p := n.GetFunctionParameter()
-		out.Parameters = append(out.Parameters, parser.FunctionParameter{Name: p.GetName(), Mode: parameterModes[p.GetMode()], Type: c.typeName(p.GetArgType()), Default: c.expression(p.GetDefexpr())})
+		out.Parameters = append(out.Parameters, parser.FunctionParameter{
+			Name: p.GetName(), Mode: parameterModes[p.GetMode()], Type: c.typeName(p.GetArgType()),
+			Default: c.expression(p.GetDefexpr()),
+		})
 	}
 	for _, n := range s.Options {
 		if d := n.GetDefElem(); d.GetDefname() == "set" {

@@ -25,7 +25,10 @@ const (
 
 func tooComplex(at int32) error {
 	return pgerror.New(pgerror.StatementTooComplex, "statement is too complex").
-		WithHint("It nests expressions or chains operators more deeply than the parser can take safely. Use an IN list, VALUES, or several statements.").
+		WithHint(
+			"It nests expressions or chains operators more deeply than the parser can take safely. Use an IN list, " +
+				"VALUES, or several statements.",
+		).
 		WithPosition(at)
 }
 
@@ -36,7 +39,8 @@ func outOfRange(text string) error {
 // guard refuses a text that could overflow a stack further down.
 func guard(text string) error {
 	if len(text) > MaxStatementBytes {
-		return pgerror.New(pgerror.ProgramLimitExceeded, fmt.Sprintf("the statement has %d bytes; at most %d are taken", len(text), MaxStatementBytes)).
+		return pgerror.New(pgerror.ProgramLimitExceeded,
+			fmt.Sprintf("the statement has %d bytes; at most %d are taken", len(text), MaxStatementBytes)).
 			WithHint("Load large data with COPY, or in several statements.")
 	}
 	levels := make([]level, 1, 8)
@@ -303,7 +307,8 @@ func (s *scanner) dollar() {
 	for end < len(s.text) && isNameByte(s.text[end]) && s.text[end] != '$' {
 		end++
 	}
-	isTag := end < len(s.text) && s.text[end] == '$' && (end == s.pos+1 || s.text[s.pos+1] < '0' || s.text[s.pos+1] > '9')
+	isTag := end < len(s.text) && s.text[end] == '$' &&
+		(end == s.pos+1 || s.text[s.pos+1] < '0' || s.text[s.pos+1] > '9')
 	if !isTag {
 		s.pos = end
 		return

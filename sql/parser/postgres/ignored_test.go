@@ -14,16 +14,24 @@ import (
 
 // meaningless are the parts of PostgreSQL's tree that change nothing, and why.
 var meaningless = map[string]string{
-	"AccessPriv.cols": refusedAnyway, "AlterTableCmd.num": refusedAnyway, "DoStmt.args": refusedAnyway, "ReplicaIdentityStmt.identity_type": refusedAnyway,
-	"Constraint.access_method": refusedAnyway, "Constraint.exclusions": refusedAnyway, "FunctionParameter.arg_type": refusedAnyway, "FunctionParameter.mode": refusedAnyway,
-	"ObjectWithArgs.args_unspecified": refusedAnyway, "ObjectWithArgs.objargs": refusedAnyway, "ObjectWithArgs.objfuncargs": refusedAnyway, "PartitionBoundSpec.listdatums": refusedAnyway,
-	"PartitionBoundSpec.strategy": refusedAnyway, "PartitionElem.name": refusedAnyway, "PartitionSpec.part_params": refusedAnyway, "TransactionStmt.gid": refusedAnyway,
+	"AccessPriv.cols": refusedAnyway, "AlterTableCmd.num": refusedAnyway, "DoStmt.args": refusedAnyway,
+	"ReplicaIdentityStmt.identity_type": refusedAnyway, "Constraint.access_method": refusedAnyway,
+	"Constraint.exclusions": refusedAnyway, "FunctionParameter.arg_type": refusedAnyway,
+	"FunctionParameter.mode": refusedAnyway, "ObjectWithArgs.args_unspecified": refusedAnyway,
+	"ObjectWithArgs.objargs": refusedAnyway, "ObjectWithArgs.objfuncargs": refusedAnyway,
+	"PartitionBoundSpec.listdatums": refusedAnyway, "PartitionBoundSpec.strategy": refusedAnyway,
+	"PartitionElem.name": refusedAnyway, "PartitionSpec.part_params": refusedAnyway,
+	"TransactionStmt.gid": refusedAnyway,
 
-	"AlterDomainStmt.behavior": "RESTRICT and CASCADE are the same where nothing can depend", "GrantRoleStmt.behavior": "so they are here", "RenameStmt.behavior": "and here",
+	"AlterDomainStmt.behavior": "RESTRICT and CASCADE are the same where nothing can depend",
+	"GrantRoleStmt.behavior":   "so they are here", "RenameStmt.behavior": "and here",
 	"CreateStmt.access_method": "heap, others are an error", "ColumnDef.is_local": "without inheritance all are",
-	"Constraint.initially_valid": "skip_validation says it", "CreateRoleStmt.stmt_type": "a GROUP is a ROLE, and a USER's LOGIN is tested elsewhere", "IntoClause.on_commit": "its default",
-	"DefElem.arg_location": "for errors", "NotifyStmt.payload_location": "for errors", "DefElem.defaction": "its default", "MultiAssignRef.ncolumns": "the columns are there themselves",
-	"NamedArgExpr.argnumber": "always -1 from the parser", "TypeName.typemod": "always -1 from the parser",
+	"Constraint.initially_valid": "skip_validation says it",
+	"CreateRoleStmt.stmt_type":   "a GROUP is a ROLE, and a USER's LOGIN is tested elsewhere",
+	"IntoClause.on_commit":       "its default", "DefElem.arg_location": "for errors",
+	"NotifyStmt.payload_location": "for errors", "DefElem.defaction": "its default",
+	"MultiAssignRef.ncolumns": "the columns are there themselves",
+	"NamedArgExpr.argnumber":  "always -1 from the parser", "TypeName.typemod": "always -1 from the parser",
 }
 
 const refusedAnyway = "the statement is refused later, by what it does"

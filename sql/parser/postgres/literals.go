@@ -65,7 +65,8 @@ var begins = func() (table [256]uint8) {
 			table[c] = beginsName
 		}
 	}
-	table['.'], table['\''], table['"'], table['-'], table['/'] = beginsNumber, beginsString, beginsQuotedName, beginsComment, beginsComment
+	table['.'], table['\''], table['"'], table['-'], table['/'] = beginsNumber, beginsString, beginsQuotedName,
+		beginsComment, beginsComment
 	return table
 }()
 
@@ -217,7 +218,8 @@ func (l *Literals) Find(text string, k *parser.Constant) (index int, negative bo
 			return -1, false
 		}
 	case parser.NumberConstant:
-		if l.List[i].Kind != BigintLiteral && l.List[i].Kind != DecimalLiteral || strings.TrimPrefix(k.Text, "-") != own || negative != strings.HasPrefix(k.Text, "-") {
+		if l.List[i].Kind != BigintLiteral && l.List[i].Kind != DecimalLiteral ||
+			strings.TrimPrefix(k.Text, "-") != own || negative != strings.HasPrefix(k.Text, "-") {
 			return -1, false
 		}
 	case parser.StringConstant:

@@ -43,7 +43,9 @@ func TestLiterals(t *testing.T) {
 		var l Literals
 		l.Scan(text)
 		got := string(l.Shape)
-		for _, kind := range []LiteralKind{IntegerLiteral, BigintLiteral, DecimalLiteral, StringLiteral, QuotingLiteral} {
+		for _, kind := range []LiteralKind{
+			IntegerLiteral, BigintLiteral, DecimalLiteral, StringLiteral, QuotingLiteral,
+		} {
 			got = strings.ReplaceAll(got, "\x00"+string(kind), "<"+string(kind)+">")
 		}
 		if got != want {
@@ -101,10 +103,16 @@ func TestFindLiteral(t *testing.T) {
 // FuzzLiterals: texts of one shape have the same tokens, so exchanging a literal that
 // the grammar reads as a constant for another of its kind changes that constant only.
 func FuzzLiterals(f *testing.F) {
-	for _, text := range []string{"select 1, 'a' from t where k = -5 -- 6\n and b <> 'x''y'", "select 1.5.5 + .5e1, \"a\"", "insert into t values (1, 'a'\n'b')", "select a-1/*2*/-3"} {
+	for _, text := range []string{
+		"select 1, 'a' from t where k = -5 -- 6\n and b <> 'x''y'", "select 1.5.5 + .5e1, \"a\"",
+		"insert into t values (1, 'a'\n'b')", "select a-1/*2*/-3",
+	} {
 		f.Add(text)
 	}
-	others := map[LiteralKind]string{IntegerLiteral: "77", BigintLiteral: "7777777777", DecimalLiteral: "7.5", StringLiteral: "'77 -- /* $$'", QuotingLiteral: "'7''7'"}
+	others := map[LiteralKind]string{
+		IntegerLiteral: "77", BigintLiteral: "7777777777", DecimalLiteral: "7.5", StringLiteral: "'77 -- /* $$'",
+		QuotingLiteral: "'7''7'",
+	}
 	f.Fuzz(func(t *testing.T, text string) {
 		list, err := Parse(text)
 		if err != nil {

@@ -52,9 +52,14 @@ func (c *converter) vacuum(s *pg.VacuumStmt) parser.Node {
 	for _, n := range s.Rels {
 		r := n.GetVacuumRelation()
 		if len(r.GetVaCols()) > 0 && !out.Analyze && !out.AlsoAnalyze {
-			c.fail(pgerror.New(pgerror.FeatureNotSupported, "ANALYZE option must be specified when a column list is provided"))
+			c.fail(
+				pgerror.New(pgerror.FeatureNotSupported,
+					"ANALYZE option must be specified when a column list is provided"),
+			)
 		}
-		out.Tables = append(out.Tables, parser.VacuumTable{Table: c.tableName(r.GetRelation()), Columns: names(r.GetVaCols())})
+		out.Tables = append(out.Tables, parser.VacuumTable{
+			Table: c.tableName(r.GetRelation()), Columns: names(r.GetVaCols()),
+		})
 	}
 	return out
 }
@@ -80,7 +85,9 @@ func (c *converter) unrecognizedOption(statement string, o parser.Option) {
 }
 
 func (c *converter) reindex(s *pg.ReindexStmt) parser.Node {
-	out := &parser.Reindex{Kind: parser.ObjectDatabase, Name: parser.TableName{Position: parser.NoPosition, Name: s.Name}}
+	out := &parser.Reindex{
+		Kind: parser.ObjectDatabase, Name: parser.TableName{Position: parser.NoPosition, Name: s.Name},
+	}
 	switch s.Kind {
 	case pg.ReindexObjectType_REINDEX_OBJECT_INDEX:
 		out.Kind, out.Name = parser.ObjectIndex, c.tableName(s.Relation)

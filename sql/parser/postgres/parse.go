@@ -137,7 +137,10 @@ var complaints = []struct{ message, code, hint string }{
 	{"column number must be in range", pgerror.InvalidParameterValue, ""},
 	{"LIMIT #,# syntax is not supported", pgerror.Syntax, "Use separate LIMIT and OFFSET clauses."},
 	{"missing argument", pgerror.Syntax, "Use NONE to denote the missing argument of a unary operator."},
-	{"UNENCRYPTED PASSWORD", pgerror.FeatureNotSupported, "Remove UNENCRYPTED to store the password in encrypted form instead."},
+	{
+		"UNENCRYPTED PASSWORD", pgerror.FeatureNotSupported,
+		"Remove UNENCRYPTED to store the password in encrypted form instead.",
+	},
 	{"MATCH PARTIAL", pgerror.FeatureNotSupported, ""},
 	{"UNIQUE predicate", pgerror.FeatureNotSupported, ""},
 	{"CREATE ASSERTION", pgerror.FeatureNotSupported, ""},
@@ -205,7 +208,9 @@ func (c *converter) tableName(r *pg.RangeVar) parser.TableName {
 	if r == nil {
 		return parser.TableName{}
 	}
-	return parser.TableName{Position: position(r.Location), Database: r.Catalogname, Schema: r.Schemaname, Name: r.Relname, Only: !r.Inh}
+	return parser.TableName{
+		Position: position(r.Location), Database: r.Catalogname, Schema: r.Schemaname, Name: r.Relname, Only: !r.Inh,
+	}
 }
 
 // qualified turns a list of names into a relation's name.

@@ -90,13 +90,14 @@ func TestTooComplexTextsAreRefused(t *testing.T) {
 		"continued string":   "SELECT E''\n'\\'' " + strings.Repeat("+1", 100_000) + " --'",
 		"chains of chains": "SELECT " + strings.Repeat("(", 200) + "1" +
 			strings.Repeat(strings.Repeat("+1", 1000)+")", 200),
-		"NOT":                  "SELECT " + strings.Repeat("NOT ", 200_000) + "true",
-		"minus":                "SELECT " + strings.Repeat("- ", 200_000) + "1",
-		"casts":                "SELECT 1" + strings.Repeat("::int", 100_000),
-		"subqueries":           "SELECT " + strings.Repeat("(SELECT ", 50_000) + "1" + strings.Repeat(")", 50_000),
-		"joins":                "SELECT 1 FROM a" + strings.Repeat(" JOIN a ON true", 50_000),
-		"unions":               "SELECT 1" + strings.Repeat(" UNION SELECT 1", 50_000),
-		"case":                 "SELECT " + strings.Repeat("CASE WHEN true THEN ", 50_000) + "1" + strings.Repeat(" END", 50_000),
+		"NOT":        "SELECT " + strings.Repeat("NOT ", 200_000) + "true",
+		"minus":      "SELECT " + strings.Repeat("- ", 200_000) + "1",
+		"casts":      "SELECT 1" + strings.Repeat("::int", 100_000),
+		"subqueries": "SELECT " + strings.Repeat("(SELECT ", 50_000) + "1" + strings.Repeat(")", 50_000),
+		"joins":      "SELECT 1 FROM a" + strings.Repeat(" JOIN a ON true", 50_000),
+		"unions":     "SELECT 1" + strings.Repeat(" UNION SELECT 1", 50_000),
+		"case": "SELECT " + strings.Repeat("CASE WHEN true THEN ", 50_000) + "1" +
+			strings.Repeat(" END", 50_000),
 		"field selections":     "SELECT (a)" + strings.Repeat(".a", 100_000),
 		"collations":           "SELECT 'a'" + strings.Repeat(` COLLATE "C"`, 50_000),
 		"IS NULL":              "SELECT 1" + strings.Repeat(" IS NULL", 100_000),
@@ -144,11 +145,14 @@ func TestStatementsBeyondTheBoundAreRefused(t *testing.T) {
 // FuzzParse: whatever the text, Parse returns; its errors have a SQLSTATE.
 func FuzzParse(f *testing.F) {
 	for _, text := range []string{
-		"SELECT a.b, count(*) FILTER (WHERE c) OVER (PARTITION BY d ORDER BY e) FROM t LEFT JOIN u USING (x) WHERE y IN (SELECT 1)",
+		"SELECT a.b, count(*) FILTER (WHERE c) OVER (PARTITION BY d ORDER BY e) FROM t LEFT JOIN u USING (x) WHERE y " +
+			"IN (SELECT 1)",
 		"INSERT INTO t (a) VALUES (1) ON CONFLICT (a) DO UPDATE SET a = excluded.a RETURNING *",
 		"CREATE TABLE t (id serial PRIMARY KEY, r int REFERENCES u (id) ON DELETE CASCADE, CHECK (r > 0))",
-		"ALTER TABLE t SPLIT AT VALUES (1), (2)", "ALTER INDEX i UNSPLIT AT VALUES (1)", "COPY t FROM STDIN WITH (FORMAT csv)", "BEGIN; SAVEPOINT a; ROLLBACK TO a; COMMIT",
-		"WITH RECURSIVE r AS (SELECT 1 UNION ALL SELECT 2 FROM r) SELECT * FROM r", "SELECT E'\\x41', U&'\\0041', B'1', $1::int[]",
+		"ALTER TABLE t SPLIT AT VALUES (1), (2)", "ALTER INDEX i UNSPLIT AT VALUES (1)",
+		"COPY t FROM STDIN WITH (FORMAT csv)", "BEGIN; SAVEPOINT a; ROLLBACK TO a; COMMIT",
+		"WITH RECURSIVE r AS (SELECT 1 UNION ALL SELECT 2 FROM r) SELECT * FROM r",
+		"SELECT E'\\x41', U&'\\0041', B'1', $1::int[]",
 	} {
 		f.Add(text)
 	}

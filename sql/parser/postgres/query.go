@@ -27,22 +27,32 @@ func (c *converter) selectStatement(s *pg.SelectStmt) parser.Query {
 		return nil
 	}
 	if s.IntoClause != nil {
-		c.fail(pgerror.New(pgerror.Syntax, "SELECT ... INTO is not allowed here").WithPosition(parser.Character(c.text, position(s.IntoClause.GetRel().GetLocation()))))
+		c.fail(
+			pgerror.New(pgerror.Syntax, "SELECT ... INTO is not allowed here").
+				WithPosition(parser.Character(c.text, position(s.IntoClause.GetRel().GetLocation()))),
+		)
 		return nil
 	}
-	tail := parser.Tail{OrderBy: c.orderBy(s.SortClause), Limit: c.limit(s.LimitCount), Offset: c.expression(s.LimitOffset),
-		WithTies: s.LimitOption == pg.LimitOption_LIMIT_OPTION_WITH_TIES, Locks: c.locks(s.LockingClause)}
+	tail := parser.Tail{
+		OrderBy: c.orderBy(s.SortClause), Limit: c.limit(s.LimitCount), Offset: c.expression(s.LimitOffset),
+		WithTies: s.LimitOption == pg.LimitOption_LIMIT_OPTION_WITH_TIES, Locks: c.locks(s.LockingClause),
+	}
 	with := c.with(s.WithClause)
 	switch s.Op {
 	case pg.SetOperation_SETOP_UNION, pg.SetOperation_SETOP_INTERSECT, pg.SetOperation_SETOP_EXCEPT:
-		return &parser.SetOperation{Position: parser.NoPosition, With: with, Operator: parser.SetOperator(s.Op - pg.SetOperation_SETOP_UNION),
-			All: s.All, Left: c.selectStatement(s.Larg), Right: c.selectStatement(s.Rarg), Tail: tail}
+		return &parser.SetOperation{
+			Position: parser.NoPosition, With: with, Operator: parser.SetOperator(s.Op - pg.SetOperation_SETOP_UNION),
+			All: s.All, Left: c.selectStatement(s.Larg), Right: c.selectStatement(s.Rarg), Tail: tail,
+		}
 	}
 	if len(s.ValuesLists) > 0 {
 		return &parser.Values{Position: parser.NoPosition, With: with, Rows: c.rows(s.ValuesLists), Tail: tail}
 	}
-	out := &parser.Select{Position: parser.NoPosition, With: with, Targets: c.targets(s.TargetList), From: c.from(s.FromClause), Where: c.expression(s.WhereClause),
-		GroupBy: c.expressions(s.GroupClause), GroupByDistinct: s.GroupDistinct, Having: c.expression(s.HavingClause), Tail: tail}
+	out := &parser.Select{
+		Position: parser.NoPosition, With: with, Targets: c.targets(s.TargetList), From: c.from(s.FromClause),
+		Where: c.expression(s.WhereClause), GroupBy: c.expressions(s.GroupClause), GroupByDistinct: s.GroupDistinct,
+		Having: c.expression(s.HavingClause), Tail: tail,
+	}
 	if len(s.DistinctClause) > 0 {
 		// A plain DISTINCT is a list with one empty node.
 		if s.DistinctClause[0].GetNode() == nil {
@@ -77,7 +87,9 @@ func (c *converter) targets(list []*pg.Node) []parser.Target {
 	out := make([]parser.Target, 0, len(list))
 	for _, n := range list {
 		t := n.GetResTarget()
-		out = append(out, parser.Target{Position: position(t.GetLocation()), Expression: c.expression(t.GetVal()), Alias: t.GetName()})
+		out = append(out, parser.Target{
+			Position: position(t.GetLocation()), Expression: c.expression(t.GetVal()), Alias: t.GetName(),
+		})
 	}
 	return out
 }
@@ -98,7 +110,10 @@ func (c *converter) tableExpression(n *pg.Node) parser.TableExpression {
 	case *pg.Node_RangeVar:
 		return &parser.TableReference{TableName: c.tableName(v.RangeVar), Alias: c.alias(v.RangeVar.Alias)}
 	case *pg.Node_RangeSubselect:
-		return &parser.SubqueryReference{Query: c.query(v.RangeSubselect.Subquery), Alias: c.alias(v.RangeSubselect.Alias), Lateral: v.RangeSubselect.Lateral}
+		return &parser.SubqueryReference{
+			Query: c.query(v.RangeSubselect.Subquery), Alias: c.alias(v.RangeSubselect.Alias),
+			Lateral: v.RangeSubselect.Lateral,
+		}
 	case *pg.Node_RangeFunction:
 		return c.functionReference(v.RangeFunction)
 	case *pg.Node_JoinExpr:
@@ -109,7 +124,10 @@ func (c *converter) tableExpression(n *pg.Node) parser.TableExpression {
 			return nil
 		}
 		sampled := *t
-		sampled.Sample = &parser.TableSample{Position: position(v.RangeTableSample.Location), Method: names(v.RangeTableSample.Method), Arguments: c.expressions(v.RangeTableSample.Args), Seed: c.expression(v.RangeTableSample.Repeatable)}
+		sampled.Sample = &parser.TableSample{
+			Position: position(v.RangeTableSample.Location), Method: names(v.RangeTableSample.Method),
+			Arguments: c.expressions(v.RangeTableSample.Args), Seed: c.expression(v.RangeTableSample.Repeatable),
+		}
 		return &sampled
 	case *pg.Node_RangeTableFunc:
 		c.unsupported("XMLTABLE", v.RangeTableFunc.Location)
@@ -121,7 +139,10 @@ func (c *converter) tableExpression(n *pg.Node) parser.TableExpression {
 }
 
 func (c *converter) functionReference(f *pg.RangeFunction) parser.TableExpression {
-	out := &parser.FunctionReference{Position: parser.NoPosition, RowsFrom: f.IsRowsfrom, Ordinality: f.Ordinality, Alias: c.alias(f.Alias), Lateral: f.Lateral, Columns: c.columnItems(f.Coldeflist)}
+	out := &parser.FunctionReference{
+		Position: parser.NoPosition, RowsFrom: f.IsRowsfrom, Ordinality: f.Ordinality, Alias: c.alias(f.Alias),
+		Lateral: f.Lateral, Columns: c.columnItems(f.Coldeflist),
+	}
 	for _, n := range f.Functions {
 		// Each is a pair: the call, and its column definitions.
 		pair := n.GetList().GetItems()
@@ -141,14 +162,19 @@ func (c *converter) columnItems(list []*pg.Node) []parser.ColumnDefinitionItem {
 	var out []parser.ColumnDefinitionItem
 	for _, n := range list {
 		d := n.GetColumnDef()
-		out = append(out, parser.ColumnDefinitionItem{Position: position(d.GetLocation()), Name: d.GetColname(), Type: c.typeName(d.GetTypeName())})
+		out = append(out, parser.ColumnDefinitionItem{
+			Position: position(d.GetLocation()), Name: d.GetColname(), Type: c.typeName(d.GetTypeName()),
+		})
 	}
 	return out
 }
 
 func (c *converter) join(j *pg.JoinExpr) parser.TableExpression {
-	out := &parser.Join{Position: parser.NoPosition, Natural: j.IsNatural, Left: c.tableExpression(j.Larg), Right: c.tableExpression(j.Rarg),
-		Using: names(j.UsingClause), On: c.expression(j.Quals), Alias: c.alias(j.Alias)}
+	out := &parser.Join{
+		Position: parser.NoPosition, Natural: j.IsNatural, Left: c.tableExpression(j.Larg),
+		Right: c.tableExpression(j.Rarg), Using: names(j.UsingClause), On: c.expression(j.Quals),
+		Alias: c.alias(j.Alias),
+	}
 	if j.JoinUsingAlias != nil {
 		out.UsingAlias = j.JoinUsingAlias.Aliasname
 	}
@@ -180,13 +206,22 @@ func (c *converter) with(w *pg.WithClause) *parser.With {
 		case pg.CTEMaterialize_CTEMaterializeNever:
 			m = parser.MaterializeNever
 		}
-		table := &parser.CommonTable{Position: position(t.Location), Name: t.Ctename, Columns: names(t.Aliascolnames), Query: c.statement(t.Ctequery), Materialized: m}
+		table := &parser.CommonTable{
+			Position: position(t.Location), Name: t.Ctename, Columns: names(t.Aliascolnames),
+			Query: c.statement(t.Ctequery), Materialized: m,
+		}
 		if s := t.SearchClause; s != nil {
-			table.Search = &parser.Search{Position: position(s.Location), Breadth: s.SearchBreadthFirst, Columns: names(s.SearchColList), Sequence: s.SearchSeqColumn}
+			table.Search = &parser.Search{
+				Position: position(s.Location), Breadth: s.SearchBreadthFirst, Columns: names(s.SearchColList),
+				Sequence: s.SearchSeqColumn,
+			}
 		}
 		if y := t.CycleClause; y != nil {
-			table.Cycle = &parser.Cycle{Position: position(y.Location), Columns: names(y.CycleColList), Mark: y.CycleMarkColumn, Value: c.expression(y.CycleMarkValue),
-				Default: c.expression(y.CycleMarkDefault), Path: y.CyclePathColumn}
+			table.Cycle = &parser.Cycle{
+				Position: position(y.Location), Columns: names(y.CycleColList), Mark: y.CycleMarkColumn,
+				Value: c.expression(y.CycleMarkValue), Default: c.expression(y.CycleMarkDefault),
+				Path: y.CyclePathColumn,
+			}
 		}
 		out.Tables = append(out.Tables, table)
 	}
@@ -222,7 +257,10 @@ func (c *converter) locks(list []*pg.Node) []parser.Lock {
 }
 
 func (c *converter) insert(s *pg.InsertStmt) parser.Node {
-	out := &parser.Insert{With: c.with(s.WithClause), Table: c.tableName(s.Relation), Columns: c.insertColumns(s.Cols), Returning: c.returning(s.ReturningList)}
+	out := &parser.Insert{
+		With: c.with(s.WithClause), Table: c.tableName(s.Relation), Columns: c.insertColumns(s.Cols),
+		Returning: c.returning(s.ReturningList),
+	}
 	if s.Relation.GetAlias() != nil {
 		out.Alias = s.Relation.Alias.Aliasname
 	}
@@ -236,13 +274,18 @@ func (c *converter) insert(s *pg.InsertStmt) parser.Node {
 		out.Overriding = parser.OverridingSystem
 	}
 	if o := s.OnConflictClause; o != nil {
-		conflict := &parser.OnConflict{Position: position(o.Location), Update: o.Action == pg.OnConflictAction_ONCONFLICT_UPDATE, Set: c.assignments(o.TargetList), Where: c.expression(o.WhereClause)}
+		conflict := &parser.OnConflict{
+			Position: position(o.Location), Update: o.Action == pg.OnConflictAction_ONCONFLICT_UPDATE,
+			Set: c.assignments(o.TargetList), Where: c.expression(o.WhereClause),
+		}
 		if o.Infer != nil {
 			conflict.Elements = c.indexElements(o.Infer.IndexElems)
 			for _, n := range o.Infer.IndexElems {
 				if clause := orderClause(n.GetIndexElem()); clause != "" {
-					c.fail(pgerror.Newf(pgerror.InvalidColumnReference, "%s is not allowed in ON CONFLICT clause", clause).
-						WithPosition(parser.Character(c.text, position(o.Infer.Location))))
+					c.fail(
+						pgerror.Newf(pgerror.InvalidColumnReference, "%s is not allowed in ON CONFLICT clause", clause).
+							WithPosition(parser.Character(c.text, position(o.Infer.Location))),
+					)
 				}
 			}
 			conflict.Predicate = c.expression(o.Infer.WhereClause)
@@ -264,7 +307,9 @@ func (c *converter) insertColumns(list []*pg.Node) []parser.InsertColumn {
 	var out []parser.InsertColumn
 	for _, n := range list {
 		t := n.GetResTarget()
-		out = append(out, parser.InsertColumn{Position: position(t.Location), Name: t.Name, Steps: c.steps(t.Indirection)})
+		out = append(out, parser.InsertColumn{
+			Position: position(t.Location), Name: t.Name, Steps: c.steps(t.Indirection),
+		})
 	}
 	return out
 }
@@ -275,13 +320,20 @@ func (c *converter) assignments(list []*pg.Node) []parser.Assignment {
 	var out []parser.Assignment
 	for _, n := range list {
 		t := n.GetResTarget()
-		column := parser.InsertColumn{Position: position(t.GetLocation()), Name: t.GetName(), Steps: c.steps(t.GetIndirection())}
+		column := parser.InsertColumn{
+			Position: position(t.GetLocation()), Name: t.GetName(), Steps: c.steps(t.GetIndirection()),
+		}
 		m := t.GetVal().GetMultiAssignRef()
 		switch {
 		case m == nil:
-			out = append(out, parser.Assignment{Position: column.Position, Columns: []parser.InsertColumn{column}, Value: c.expression(t.GetVal())})
+			out = append(out, parser.Assignment{
+				Position: column.Position, Columns: []parser.InsertColumn{column}, Value: c.expression(t.GetVal()),
+			})
 		case m.Colno == 1:
-			out = append(out, parser.Assignment{Position: column.Position, Columns: []parser.InsertColumn{column}, Value: c.expression(m.Source), Multiple: true})
+			out = append(out, parser.Assignment{
+				Position: column.Position, Columns: []parser.InsertColumn{column}, Value: c.expression(m.Source),
+				Multiple: true,
+			})
 		default:
 			a := &out[len(out)-1]
 			a.Columns = append(a.Columns, column)
@@ -291,14 +343,19 @@ func (c *converter) assignments(list []*pg.Node) []parser.Assignment {
 }
 
 func (c *converter) update(s *pg.UpdateStmt) parser.Node {
-	out := &parser.Update{With: c.with(s.WithClause), Table: c.tableName(s.Relation), Alias: c.alias(s.Relation.GetAlias()), Set: c.assignments(s.TargetList),
-		From: c.from(s.FromClause), Returning: c.returning(s.ReturningList)}
+	out := &parser.Update{
+		With: c.with(s.WithClause), Table: c.tableName(s.Relation), Alias: c.alias(s.Relation.GetAlias()),
+		Set: c.assignments(s.TargetList), From: c.from(s.FromClause), Returning: c.returning(s.ReturningList),
+	}
 	out.Where, out.Cursor = c.whereOrCursor(s.WhereClause)
 	return out
 }
 
 func (c *converter) delete(s *pg.DeleteStmt) parser.Node {
-	out := &parser.Delete{With: c.with(s.WithClause), Table: c.tableName(s.Relation), Alias: c.alias(s.Relation.GetAlias()), Using: c.from(s.UsingClause), Returning: c.returning(s.ReturningList)}
+	out := &parser.Delete{
+		With: c.with(s.WithClause), Table: c.tableName(s.Relation), Alias: c.alias(s.Relation.GetAlias()),
+		Using: c.from(s.UsingClause), Returning: c.returning(s.ReturningList),
+	}
 	out.Where, out.Cursor = c.whereOrCursor(s.WhereClause)
 	return out
 }
@@ -307,14 +364,23 @@ func (c *converter) merge(s *pg.MergeStmt) parser.Node {
 	if len(s.ReturningList) > 0 {
 		c.unsupported("MERGE … RETURNING", -1)
 	}
-	out := &parser.Merge{With: c.with(s.WithClause), Table: c.tableName(s.Relation), Alias: c.alias(s.Relation.GetAlias()), Source: c.tableExpression(s.SourceRelation), On: c.expression(s.JoinCondition)}
-	kinds := map[pg.CmdType]parser.MergeKind{pg.CmdType_CMD_INSERT: parser.MergeInsert, pg.CmdType_CMD_UPDATE: parser.MergeUpdate, pg.CmdType_CMD_DELETE: parser.MergeDelete}
+	out := &parser.Merge{
+		With: c.with(s.WithClause), Table: c.tableName(s.Relation), Alias: c.alias(s.Relation.GetAlias()),
+		Source: c.tableExpression(s.SourceRelation), On: c.expression(s.JoinCondition),
+	}
+	kinds := map[pg.CmdType]parser.MergeKind{
+		pg.CmdType_CMD_INSERT: parser.MergeInsert, pg.CmdType_CMD_UPDATE: parser.MergeUpdate,
+		pg.CmdType_CMD_DELETE: parser.MergeDelete,
+	}
 	for _, n := range s.MergeWhenClauses {
 		w := n.GetMergeWhenClause()
 		if w.MatchKind == pg.MergeMatchKind_MERGE_WHEN_NOT_MATCHED_BY_SOURCE {
 			c.unsupported("WHEN NOT MATCHED BY SOURCE", -1)
 		}
-		clause := parser.MergeClause{Matched: w.MatchKind == pg.MergeMatchKind_MERGE_WHEN_MATCHED, Condition: c.expression(w.Condition), Kind: kinds[w.CommandType], Values: c.expressions(w.Values)}
+		clause := parser.MergeClause{
+			Matched: w.MatchKind == pg.MergeMatchKind_MERGE_WHEN_MATCHED, Condition: c.expression(w.Condition),
+			Kind: kinds[w.CommandType], Values: c.expressions(w.Values),
+		}
 		switch clause.Kind {
 		case parser.MergeUpdate:
 			clause.Set = c.assignments(w.TargetList)

@@ -37,19 +37,28 @@ func (c *converter) statement(n *pg.Node) parser.Node {
 	case *pg.Node_ExplainStmt:
 		return &parser.Explain{Statement: c.statement(v.ExplainStmt.Query), Options: c.options(v.ExplainStmt.Options)}
 	case *pg.Node_PrepareStmt:
-		return &parser.Prepare{Name: v.PrepareStmt.Name, Types: c.typeNames(v.PrepareStmt.Argtypes), Query: c.statement(v.PrepareStmt.Query)}
+		return &parser.Prepare{
+			Name: v.PrepareStmt.Name, Types: c.typeNames(v.PrepareStmt.Argtypes),
+			Query: c.statement(v.PrepareStmt.Query),
+		}
 	case *pg.Node_ExecuteStmt:
 		return &parser.Execute{Name: v.ExecuteStmt.Name, Arguments: c.expressions(v.ExecuteStmt.Params)}
 	case *pg.Node_DeallocateStmt:
 		return &parser.Deallocate{Name: v.DeallocateStmt.Name}
 	case *pg.Node_DiscardStmt:
-		targets := map[pg.DiscardMode]string{pg.DiscardMode_DISCARD_ALL: "all", pg.DiscardMode_DISCARD_PLANS: "plans", pg.DiscardMode_DISCARD_SEQUENCES: "sequences", pg.DiscardMode_DISCARD_TEMP: "temporary"}
+		targets := map[pg.DiscardMode]string{
+			pg.DiscardMode_DISCARD_ALL: "all", pg.DiscardMode_DISCARD_PLANS: "plans",
+			pg.DiscardMode_DISCARD_SEQUENCES: "sequences", pg.DiscardMode_DISCARD_TEMP: "temporary",
+		}
 		return &parser.Discard{Target: targets[v.DiscardStmt.Target]}
 	case *pg.Node_DeclareCursorStmt:
 		return c.declareCursor(v.DeclareCursorStmt)
 	case *pg.Node_FetchStmt:
 		f := v.FetchStmt
-		return &parser.Fetch{Cursor: f.Portalname, Move: f.Ismove, Count: f.HowMany, Direction: parser.FetchDirection(f.Direction - pg.FetchDirection_FETCH_FORWARD)}
+		return &parser.Fetch{
+			Cursor: f.Portalname, Move: f.Ismove, Count: f.HowMany,
+			Direction: parser.FetchDirection(f.Direction - pg.FetchDirection_FETCH_FORWARD),
+		}
 	case *pg.Node_ClosePortalStmt:
 		return &parser.CloseCursor{Name: v.ClosePortalStmt.Portalname}
 	case *pg.Node_CopyStmt:
@@ -69,13 +78,17 @@ func (c *converter) statement(n *pg.Node) parser.Node {
 	case *pg.Node_NotifyStmt:
 		return &parser.Listen{Kind: "notify", Channel: v.NotifyStmt.Conditionname, Payload: v.NotifyStmt.Payload}
 	case *pg.Node_LockStmt:
-		return &parser.LockTable{Tables: c.tableNames(v.LockStmt.Relations), Mode: int(v.LockStmt.Mode), NoWait: v.LockStmt.Nowait}
+		return &parser.LockTable{
+			Tables: c.tableNames(v.LockStmt.Relations), Mode: int(v.LockStmt.Mode), NoWait: v.LockStmt.Nowait,
+		}
 	case *pg.Node_DoStmt:
 		return &parser.Do{}
 	case *pg.Node_CallStmt:
 		return &parser.CallProcedure{Call: c.call(v.CallStmt.Funccall)}
 	case *pg.Node_ConstraintsSetStmt:
-		return &parser.SetConstraints{Names: c.tableNames(v.ConstraintsSetStmt.Constraints), Deferred: v.ConstraintsSetStmt.Deferred}
+		return &parser.SetConstraints{
+			Names: c.tableNames(v.ConstraintsSetStmt.Constraints), Deferred: v.ConstraintsSetStmt.Deferred,
+		}
 	}
 	if d := c.definition(n); d != nil || c.err != nil {
 		return d
@@ -93,12 +106,16 @@ func statementName(n *pg.Node) string {
 	name := strings.TrimSuffix(nodeName(n), "Stmt")
 	known := map[string]string{
 		"CreateTrig": "CREATE TRIGGER", "CreateFunction": "CREATE FUNCTION", "Rule": "CREATE RULE",
-		"CreateRange": "CREATE TYPE … AS RANGE", "CreateAm": "CREATE ACCESS METHOD", "AlterOpFamily": "ALTER OPERATOR FAMILY", "CreateOpFamily": "CREATE OPERATOR FAMILY",
-		"AlterTsconfiguration": "ALTER TEXT SEARCH CONFIGURATION", "AlterTsdictionary": "ALTER TEXT SEARCH DICTIONARY", "AlterStats": "ALTER STATISTICS",
-		"AlterFdw": "ALTER FOREIGN DATA WRAPPER", "AlterExtensionContents": "ALTER EXTENSION … ADD", "AlterTableMoveAll": "ALTER … ALL IN TABLESPACE",
-		"CreateEventTrig": "CREATE EVENT TRIGGER", "AlterEventTrig": "ALTER EVENT TRIGGER", "CreatePlang": "CREATE LANGUAGE", "CreateOpClass": "CREATE OPERATOR CLASS",
-		"CreateFdw": "CREATE FOREIGN DATA WRAPPER", "CreateStats": "CREATE STATISTICS", "CreateTableSpace": "CREATE TABLESPACE", "Rename": "RENAME",
-		"ImportForeignSchema": "IMPORT FOREIGN SCHEMA", "SecLabel": "SECURITY LABEL",
+		"CreateRange": "CREATE TYPE … AS RANGE", "CreateAm": "CREATE ACCESS METHOD",
+		"AlterOpFamily": "ALTER OPERATOR FAMILY", "CreateOpFamily": "CREATE OPERATOR FAMILY",
+		"AlterTsconfiguration": "ALTER TEXT SEARCH CONFIGURATION", "AlterTsdictionary": "ALTER TEXT SEARCH DICTIONARY",
+		"AlterStats": "ALTER STATISTICS", "AlterFdw": "ALTER FOREIGN DATA WRAPPER",
+		"AlterExtensionContents": "ALTER EXTENSION … ADD", "AlterTableMoveAll": "ALTER … ALL IN TABLESPACE",
+		"CreateEventTrig": "CREATE EVENT TRIGGER", "AlterEventTrig": "ALTER EVENT TRIGGER",
+		"CreatePlang": "CREATE LANGUAGE", "CreateOpClass": "CREATE OPERATOR CLASS",
+		"CreateFdw": "CREATE FOREIGN DATA WRAPPER", "CreateStats": "CREATE STATISTICS",
+		"CreateTableSpace": "CREATE TABLESPACE", "Rename": "RENAME", "ImportForeignSchema": "IMPORT FOREIGN SCHEMA",
+		"SecLabel": "SECURITY LABEL",
 	}
 	if k, ok := known[name]; ok {
 		return k
@@ -125,12 +142,19 @@ func (c *converter) tableNames(list []*pg.Node) []parser.TableName {
 func (c *converter) transaction(t *pg.TransactionStmt) parser.Node {
 	kinds := map[pg.TransactionStmtKind]parser.TransactionKind{
 		pg.TransactionStmtKind_TRANS_STMT_BEGIN: parser.Begin, pg.TransactionStmtKind_TRANS_STMT_START: parser.Begin,
-		pg.TransactionStmtKind_TRANS_STMT_COMMIT: parser.Commit, pg.TransactionStmtKind_TRANS_STMT_ROLLBACK: parser.Rollback,
-		pg.TransactionStmtKind_TRANS_STMT_SAVEPOINT: parser.Savepoint, pg.TransactionStmtKind_TRANS_STMT_RELEASE: parser.Release,
-		pg.TransactionStmtKind_TRANS_STMT_ROLLBACK_TO: parser.RollbackTo, pg.TransactionStmtKind_TRANS_STMT_PREPARE: parser.PrepareTransaction,
-		pg.TransactionStmtKind_TRANS_STMT_COMMIT_PREPARED: parser.CommitPrepared, pg.TransactionStmtKind_TRANS_STMT_ROLLBACK_PREPARED: parser.RollbackPrepared,
+		pg.TransactionStmtKind_TRANS_STMT_COMMIT:            parser.Commit,
+		pg.TransactionStmtKind_TRANS_STMT_ROLLBACK:          parser.Rollback,
+		pg.TransactionStmtKind_TRANS_STMT_SAVEPOINT:         parser.Savepoint,
+		pg.TransactionStmtKind_TRANS_STMT_RELEASE:           parser.Release,
+		pg.TransactionStmtKind_TRANS_STMT_ROLLBACK_TO:       parser.RollbackTo,
+		pg.TransactionStmtKind_TRANS_STMT_PREPARE:           parser.PrepareTransaction,
+		pg.TransactionStmtKind_TRANS_STMT_COMMIT_PREPARED:   parser.CommitPrepared,
+		pg.TransactionStmtKind_TRANS_STMT_ROLLBACK_PREPARED: parser.RollbackPrepared,
 	}
-	return &parser.Transaction{Kind: kinds[t.Kind], Name: t.SavepointName, Modes: c.transactionModes(t.Options), Chain: t.Chain, Start: t.Kind == pg.TransactionStmtKind_TRANS_STMT_START}
+	return &parser.Transaction{
+		Kind: kinds[t.Kind], Name: t.SavepointName, Modes: c.transactionModes(t.Options), Chain: t.Chain,
+		Start: t.Kind == pg.TransactionStmtKind_TRANS_STMT_START,
+	}
 }
 
 func (c *converter) transactionModes(options []*pg.Node) (m parser.TransactionModes) {
@@ -276,12 +300,18 @@ func takeInto(s *pg.SelectStmt) *pg.IntoClause {
 
 func (c *converter) declareCursor(d *pg.DeclareCursorStmt) parser.Node {
 	o := d.Options
-	return &parser.DeclareCursor{Name: d.Portalname, Binary: o&cursorBinary != 0, Hold: o&cursorHold != 0, Scroll: o&cursorScroll != 0, NoScroll: o&cursorNoScroll != 0,
-		Insensitive: o&cursorInsensitive != 0, Asensitive: o&cursorAsensitive != 0, Query: c.query(d.Query)}
+	return &parser.DeclareCursor{
+		Name: d.Portalname, Binary: o&cursorBinary != 0, Hold: o&cursorHold != 0, Scroll: o&cursorScroll != 0,
+		NoScroll: o&cursorNoScroll != 0, Insensitive: o&cursorInsensitive != 0, Asensitive: o&cursorAsensitive != 0,
+		Query: c.query(d.Query),
+	}
 }
 
 func (c *converter) copy(s *pg.CopyStmt) parser.Node {
-	out := &parser.Copy{Columns: names(s.Attlist), From: s.IsFrom, File: s.Filename, Program: s.IsProgram, Options: c.options(s.Options), Where: c.expression(s.WhereClause)}
+	out := &parser.Copy{
+		Columns: names(s.Attlist), From: s.IsFrom, File: s.Filename, Program: s.IsProgram,
+		Options: c.options(s.Options), Where: c.expression(s.WhereClause),
+	}
 	if s.Relation != nil {
 		t := c.tableName(s.Relation)
 		out.Table = &t

@@ -22,7 +22,10 @@ func xmlName(identifier string, fully bool) *parser.Constant {
 }
 
 func isDocument(o pg.XmlOptionType) parser.Expression {
-	return &parser.Constant{Position: parser.NoPosition, Kind: parser.BoolConstant, Text: strconv.FormatBool(o == pg.XmlOptionType_XMLOPTION_DOCUMENT)}
+	return &parser.Constant{
+		Position: parser.NoPosition, Kind: parser.BoolConstant,
+		Text: strconv.FormatBool(o == pg.XmlOptionType_XMLOPTION_DOCUMENT),
+	}
 }
 
 func (c *converter) xmlExpression(e *pg.XmlExpr) parser.Expression {
@@ -31,8 +34,12 @@ func (c *converter) xmlExpression(e *pg.XmlExpr) parser.Expression {
 	case pg.XmlExprOp_IS_XMLCONCAT:
 		return xmlCall("xmlconcat", e.Location, arguments...)
 	case pg.XmlExprOp_IS_XMLELEMENT:
-		count := &parser.Constant{Position: parser.NoPosition, Kind: parser.IntegerConstant, Int: int32(len(e.NamedArgs))}
-		return xmlCall("xmlelement", e.Location, slices.Concat([]parser.Expression{count, xmlName(e.Name, false)}, c.xmlNamed(e.NamedArgs, "attribute"), arguments)...)
+		count := &parser.Constant{
+			Position: parser.NoPosition, Kind: parser.IntegerConstant, Int: int32(len(e.NamedArgs)),
+		}
+		return xmlCall("xmlelement", e.Location,
+			slices.Concat([]parser.Expression{count, xmlName(e.Name, false)}, c.xmlNamed(e.NamedArgs, "attribute"),
+				arguments)...)
 	case pg.XmlExprOp_IS_XMLFOREST:
 		return xmlCall("xmlforest", e.Location, c.xmlNamed(e.NamedArgs, "element")...)
 	case pg.XmlExprOp_IS_XMLPARSE:
@@ -43,7 +50,10 @@ func (c *converter) xmlExpression(e *pg.XmlExpr) parser.Expression {
 		return xmlCall("xmlroot", e.Location, arguments...)
 	}
 	// IS DOCUMENT is a condition, which gives its column no name.
-	return &parser.Logical{Position: position(e.Location), Operator: parser.And, Arguments: []parser.Expression{xmlCall("xml_is_document", e.Location, arguments...)}}
+	return &parser.Logical{
+		Position: position(e.Location), Operator: parser.And,
+		Arguments: []parser.Expression{xmlCall("xml_is_document", e.Location, arguments...)},
+	}
 }
 
 // xmlNamed returns the names and values of attributes or elements by turns.
@@ -57,9 +67,13 @@ func (c *converter) xmlNamed(list []*pg.Node, what string) (out []parser.Express
 		}
 		switch at := parser.Character(c.text, position(target.GetLocation())); {
 		case name.Text == "":
-			c.fail(pgerror.Newf(pgerror.Syntax, "unnamed XML %s value must be a column reference", what).WithPosition(at))
+			c.fail(
+				pgerror.Newf(pgerror.Syntax, "unnamed XML %s value must be a column reference", what).WithPosition(at))
 		case seen[name.Text] && what == "attribute":
-			c.fail(pgerror.Newf(pgerror.Syntax, "XML attribute name \"%s\" appears more than once", name.Text).WithPosition(at))
+			c.fail(
+				pgerror.Newf(pgerror.Syntax, "XML attribute name \"%s\" appears more than once", name.Text).
+					WithPosition(at),
+			)
 		}
 		seen[name.Text], out = true, append(out, name, value)
 	}
@@ -70,5 +84,9 @@ func (c *converter) xmlSerialize(e *pg.XmlSerialize) parser.Expression {
 	if e.Indent {
 		c.unsupported("XMLSERIALIZE … INDENT", e.Location)
 	}
-	return &parser.Cast{Position: position(e.Location), Argument: xmlCall("xmlserialize", e.Location, c.expression(e.Expr), isDocument(e.Xmloption)), Type: c.typeName(e.TypeName)}
+	return &parser.Cast{
+		Position: position(e.Location),
+		Argument: xmlCall("xmlserialize", e.Location, c.expression(e.Expr), isDocument(e.Xmloption)),
+		Type:     c.typeName(e.TypeName),
+	}
 }

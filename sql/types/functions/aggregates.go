@@ -22,7 +22,9 @@ func defineAggregates(d definitions) {
 	d.aggregate("count(any)", always(func() types.Accumulator { return &count{} }))
 	for _, t := range []string{"int2", "int4"} {
 		d.aggregate("sum("+t+")", always(func() types.Accumulator { return &integerSum{} }))
-		d.aggregate("avg("+t+")", always(func() types.Accumulator { return &decimalSum{average: true, integers: true} }))
+		d.aggregate("avg("+t+")", always(func() types.Accumulator {
+			return &decimalSum{average: true, integers: true}
+		}))
 	}
 	d.aggregate("sum(int8)", always(func() types.Accumulator { return &decimalSum{integers: true} }))
 	d.aggregate("avg(int8)", always(func() types.Accumulator { return &decimalSum{average: true, integers: true} }))
@@ -34,8 +36,10 @@ func defineAggregates(d definitions) {
 	d.aggregate("avg(float4)", always(func() types.Accumulator { return &floatSum{average: true} }))
 	d.aggregate("sum(interval)", always(func() types.Accumulator { return &intervalSum{} }))
 	d.aggregate("avg(interval)", always(func() types.Accumulator { return &intervalSum{average: true} }))
-	for _, name := range []string{"int2", "int4", "int8", "oid", "float4", "float8", "numeric", "date", "time", "timetz", "timestamp",
-		"timestamptz", "interval", "text", "bpchar", "tid", "pg_lsn", "xid8", "inet", "money", "anyarray", "citext"} {
+	for _, name := range []string{
+		"int2", "int4", "int8", "oid", "float4", "float8", "numeric", "date", "time", "timetz", "timestamp",
+		"timestamptz", "interval", "text", "bpchar", "tid", "pg_lsn", "xid8", "inet", "money", "anyarray", "citext",
+	} {
 		for aggregate, sign := range map[string]int{"min": -1, "max": 1} {
 			d.aggregate(aggregate+"("+name+")", func(args []*types.T, _ *types.T) func() types.Accumulator {
 				t := args[0]
@@ -48,11 +52,19 @@ func defineAggregates(d definitions) {
 			return &bitFold{fold: func(a, b int64) int64 { return a & b }}
 		}))
 	}
-	d.aggregate("bool_or(bool)", always(func() types.Accumulator { return &bitFold{fold: func(a, b int64) int64 { return a | b }} }))
+	d.aggregate("bool_or(bool)", always(func() types.Accumulator {
+		return &bitFold{fold: func(a, b int64) int64 { return a | b }}
+	}))
 	for _, t := range []string{"int2", "int4", "int8"} {
-		d.aggregate("bit_and("+t+")", always(func() types.Accumulator { return &bitFold{fold: func(a, b int64) int64 { return a & b }} }))
-		d.aggregate("bit_or("+t+")", always(func() types.Accumulator { return &bitFold{fold: func(a, b int64) int64 { return a | b }} }))
-		d.aggregate("bit_xor("+t+")", always(func() types.Accumulator { return &bitFold{fold: func(a, b int64) int64 { return a ^ b }} }))
+		d.aggregate("bit_and("+t+")", always(func() types.Accumulator {
+			return &bitFold{fold: func(a, b int64) int64 { return a & b }}
+		}))
+		d.aggregate("bit_or("+t+")", always(func() types.Accumulator {
+			return &bitFold{fold: func(a, b int64) int64 { return a | b }}
+		}))
+		d.aggregate("bit_xor("+t+")", always(func() types.Accumulator {
+			return &bitFold{fold: func(a, b int64) int64 { return a ^ b }}
+		}))
 	}
 	d.aggregateNulls("string_agg(text,text)", always(func() types.Accumulator { return &textJoin{} }))
 	d.aggregateNulls("string_agg(bytea,bytea)", always(func() types.Accumulator { return &textJoin{} }))
@@ -237,7 +249,8 @@ func (s *intervalSum) Add(_ *types.Context, a []types.Datum) error {
 func (s *intervalSum) add(v types.IntervalValue) error {
 	months, days := int64(s.sum.Months)+int64(v.Months), int64(s.sum.Days)+int64(v.Days)
 	micros := s.sum.Micros + v.Micros
-	if int64(int32(months)) != months || int64(int32(days)) != days || (micros < s.sum.Micros) != (v.Micros < 0) && v.Micros != 0 {
+	if int64(int32(months)) != months || int64(int32(days)) != days ||
+		(micros < s.sum.Micros) != (v.Micros < 0) && v.Micros != 0 {
 		return errIntervalRange()
 	}
 	s.sum = types.IntervalValue{Months: int32(months), Days: int32(days), Micros: micros}

@@ -48,7 +48,9 @@ func defineArrays(d definitions) {
 	}
 	d.scalar("array_length(anyarray,int4)", dimension(func(a *types.Array, i int) int64 { return int64(a.Dims[i]) }))
 	d.scalar("array_lower(anyarray,int4)", dimension(func(a *types.Array, i int) int64 { return int64(a.Bounds[i]) }))
-	d.scalar("array_upper(anyarray,int4)", dimension(func(a *types.Array, i int) int64 { return int64(a.Bounds[i] + a.Dims[i] - 1) }))
+	d.scalar("array_upper(anyarray,int4)", dimension(func(a *types.Array, i int) int64 {
+		return int64(a.Bounds[i] + a.Dims[i] - 1)
+	}))
 	d.scalar("cardinality(anyarray)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(len(a[0].Array().Elems))), nil
 	})
@@ -73,12 +75,15 @@ func defineArrayEdits(d definitions) {
 			length = int64(array.Dims[0])
 		}
 		if n < 0 || n > length {
-			return types.DNull, pgerror.Newf(pgerror.ArraySubscriptError, "number of elements to trim must be between 0 and %d", length)
+			return types.DNull, pgerror.Newf(pgerror.ArraySubscriptError,
+				"number of elements to trim must be between 0 and %d", length)
 		}
 		if n == length {
 			return types.ArrayOf(&types.Array{Elem: array.Elem}), nil
 		}
-		out := &types.Array{Elem: array.Elem, Dims: append([]int32(nil), array.Dims...), Bounds: make([]int32, len(array.Dims))}
+		out := &types.Array{
+			Elem: array.Elem, Dims: append([]int32(nil), array.Dims...), Bounds: make([]int32, len(array.Dims)),
+		}
 		for i := range out.Bounds {
 			out.Bounds[i] = 1
 		}
@@ -94,7 +99,8 @@ func defineArrayEdits(d definitions) {
 			}
 			array := a[0].Array()
 			if len(array.Dims) > 1 {
-				return types.DNull, pgerror.New(pgerror.FeatureNotSupported, "removing elements from multidimensional arrays is not supported")
+				return types.DNull, pgerror.New(pgerror.FeatureNotSupported,
+					"removing elements from multidimensional arrays is not supported")
 			}
 			var kept []types.Datum
 			for _, e := range array.Elems {
@@ -112,27 +118,28 @@ func defineArrayEdits(d definitions) {
 			return types.ArrayOf(out), nil
 		}
 	})
-	d.search("array_replace(anycompatiblearray,anycompatible,anycompatible)", func(args []*types.T, _ *types.T) types.EvalFunc {
-		t := elementType(args[0])
-		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			if a[0].Null {
-				return types.DNull, nil
-			}
-			array := *a[0].Array()
-			array.Elems = append([]types.Datum(nil), array.Elems...)
-			added, each := int64(0), a[2].Size()
-			for i, e := range array.Elems {
-				if notDistinct(ctx, t, e, a[1]) {
-					added += each
-					if err := ctx.Reserve(added); err != nil {
-						return types.DNull, err
-					}
-					array.Elems[i] = a[2]
+	d.search("array_replace(anycompatiblearray,anycompatible,anycompatible)",
+		func(args []*types.T, _ *types.T) types.EvalFunc {
+			t := elementType(args[0])
+			return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+				if a[0].Null {
+					return types.DNull, nil
 				}
+				array := *a[0].Array()
+				array.Elems = append([]types.Datum(nil), array.Elems...)
+				added, each := int64(0), a[2].Size()
+				for i, e := range array.Elems {
+					if notDistinct(ctx, t, e, a[1]) {
+						added += each
+						if err := ctx.Reserve(added); err != nil {
+							return types.DNull, err
+						}
+						array.Elems[i] = a[2]
+					}
+				}
+				return types.ArrayOf(&array), nil
 			}
-			return types.ArrayOf(&array), nil
-		}
-	})
+		})
 	fill := func(ctx *types.Context, t *types.T, a []types.Datum, bounds *types.Array) (types.Datum, error) {
 		dims := a[1].Array()
 		for _, list := range []*types.Array{dims, bounds} {
@@ -188,7 +195,8 @@ func defineArrayEdits(d definitions) {
 	d.bind("array_fill(anyelement,_int4)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			if a[1].Null {
-				return types.DNull, pgerror.New(pgerror.NullValueNotAllowed, "dimension array or low bound array cannot be null")
+				return types.DNull, pgerror.New(pgerror.NullValueNotAllowed,
+					"dimension array or low bound array cannot be null")
 			}
 			return fill(ctx, args[0], a, nil)
 		}
@@ -196,7 +204,8 @@ func defineArrayEdits(d definitions) {
 	d.bind("array_fill(anyelement,_int4,_int4)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			if a[1].Null || a[2].Null {
-				return types.DNull, pgerror.New(pgerror.NullValueNotAllowed, "dimension array or low bound array cannot be null")
+				return types.DNull, pgerror.New(pgerror.NullValueNotAllowed,
+					"dimension array or low bound array cannot be null")
 			}
 			return fill(ctx, args[0], a, a[2].Array())
 		}
@@ -234,7 +243,8 @@ func defineArraySearch(d definitions) {
 			}
 			array := a[0].Array()
 			if len(array.Dims) > 1 {
-				return types.DNull, pgerror.New(pgerror.FeatureNotSupported, "searching for elements in multidimensional arrays is not supported")
+				return types.DNull, pgerror.New(pgerror.FeatureNotSupported,
+					"searching for elements in multidimensional arrays is not supported")
 			}
 			from := int64(0)
 			if len(a) > 2 {
@@ -262,7 +272,8 @@ func defineArraySearch(d definitions) {
 			}
 			array := a[0].Array()
 			if len(array.Dims) > 1 {
-				return types.DNull, pgerror.New(pgerror.FeatureNotSupported, "searching for elements in multidimensional arrays is not supported")
+				return types.DNull, pgerror.New(pgerror.FeatureNotSupported,
+					"searching for elements in multidimensional arrays is not supported")
 			}
 			var found []types.Datum
 			for i, e := range array.Elems {

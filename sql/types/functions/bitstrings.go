@@ -42,7 +42,8 @@ func defineBitStrings(d definitions) {
 	})
 	index := func(a []types.Datum) error {
 		if a[1].I < 0 || a[1].I >= int64(len(a[0].S)) {
-			return pgerror.Newf(pgerror.ArraySubscriptError, "bit index %d out of valid range (0..%d)", a[1].I, len(a[0].S)-1)
+			return pgerror.Newf(pgerror.ArraySubscriptError, "bit index %d out of valid range (0..%d)", a[1].I,
+				len(a[0].S)-1)
 		}
 		return nil
 	}

@@ -199,7 +199,8 @@ func decodeHex(s string) (types.Datum, error) {
 			return types.DNull, errHexDigit(s[i:])
 		}
 		if i+1 >= len(s) {
-			return types.DNull, pgerror.New(pgerror.InvalidParameterValue, "invalid hexadecimal data: odd number of digits")
+			return types.DNull, pgerror.New(pgerror.InvalidParameterValue,
+				"invalid hexadecimal data: odd number of digits")
 		}
 		low, ok := hexValue(s[i+1])
 		if !ok {
@@ -235,13 +236,15 @@ func decodeBase64(s string) (types.Datum, error) {
 				case 3:
 					padding = 2
 				default:
-					return types.DNull, pgerror.New(pgerror.InvalidParameterValue, "unexpected \"=\" while decoding base64 sequence")
+					return types.DNull, pgerror.New(pgerror.InvalidParameterValue,
+						"unexpected \"=\" while decoding base64 sequence")
 				}
 			}
 			value = 0
 		case value < 0:
 			_, size := utf8.DecodeRuneInString(s[i:])
-			return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue, "invalid symbol \"%s\" found while decoding base64 sequence", s[i:i+size])
+			return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue,
+				"invalid symbol \"%s\" found while decoding base64 sequence", s[i:i+size])
 		}
 		buffer = buffer<<6 | uint32(value)
 		if count++; count == 4 {
@@ -277,7 +280,8 @@ func decodeEscape(s string) (types.Datum, error) {
 			out = append(out, (s[i+1]-'0')<<6|(s[i+2]-'0')<<3|(s[i+3]-'0'))
 			i += 4
 		default:
-			return types.DNull, pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid input syntax for type %s", "bytea")
+			return types.DNull, pgerror.Newf(pgerror.InvalidTextRepresentation,
+				"invalid input syntax for type %s", "bytea")
 		}
 	}
 	return types.String(string(out)), nil
@@ -287,21 +291,24 @@ func decodeEscape(s string) (types.Datum, error) {
 // UTF8 and SQL_ASCII, by PostgreSQL's names.
 var charsets = map[string]encoding.Encoding{
 	"LATIN1": charmap.ISO8859_1, "LATIN2": charmap.ISO8859_2, "LATIN3": charmap.ISO8859_3, "LATIN4": charmap.ISO8859_4,
-	"LATIN5": charmap.ISO8859_9, "LATIN6": charmap.ISO8859_10, "LATIN7": charmap.ISO8859_13, "LATIN8": charmap.ISO8859_14,
-	"LATIN9": charmap.ISO8859_15, "LATIN10": charmap.ISO8859_16, "ISO_8859_5": charmap.ISO8859_5, "ISO_8859_6": charmap.ISO8859_6,
-	"ISO_8859_7": charmap.ISO8859_7, "ISO_8859_8": charmap.ISO8859_8, "KOI8R": charmap.KOI8R, "KOI8U": charmap.KOI8U,
-	"WIN866": charmap.CodePage866, "WIN874": charmap.Windows874, "WIN1250": charmap.Windows1250, "WIN1251": charmap.Windows1251,
-	"WIN1252": charmap.Windows1252, "WIN1253": charmap.Windows1253, "WIN1254": charmap.Windows1254, "WIN1255": charmap.Windows1255,
-	"WIN1256": charmap.Windows1256, "WIN1257": charmap.Windows1257, "WIN1258": charmap.Windows1258,
+	"LATIN5": charmap.ISO8859_9, "LATIN6": charmap.ISO8859_10, "LATIN7": charmap.ISO8859_13,
+	"LATIN8": charmap.ISO8859_14, "LATIN9": charmap.ISO8859_15, "LATIN10": charmap.ISO8859_16,
+	"ISO_8859_5": charmap.ISO8859_5, "ISO_8859_6": charmap.ISO8859_6, "ISO_8859_7": charmap.ISO8859_7,
+	"ISO_8859_8": charmap.ISO8859_8, "KOI8R": charmap.KOI8R, "KOI8U": charmap.KOI8U, "WIN866": charmap.CodePage866,
+	"WIN874": charmap.Windows874, "WIN1250": charmap.Windows1250, "WIN1251": charmap.Windows1251,
+	"WIN1252": charmap.Windows1252, "WIN1253": charmap.Windows1253, "WIN1254": charmap.Windows1254,
+	"WIN1255": charmap.Windows1255, "WIN1256": charmap.Windows1256, "WIN1257": charmap.Windows1257,
+	"WIN1258": charmap.Windows1258,
 }
 
 // encodingIDs are PostgreSQL's numbers of encodings (pg_encoding_to_char).
 var encodingIDs = map[int64]string{
-	0: "SQL_ASCII", 1: "EUC_JP", 2: "EUC_CN", 3: "EUC_KR", 4: "EUC_TW", 5: "EUC_JIS_2004", 6: "UTF8", 7: "MULE_INTERNAL",
-	8: "LATIN1", 9: "LATIN2", 10: "LATIN3", 11: "LATIN4", 12: "LATIN5", 13: "LATIN6", 14: "LATIN7", 15: "LATIN8", 16: "LATIN9",
-	17: "LATIN10", 18: "WIN1256", 19: "WIN1258", 20: "WIN866", 21: "WIN874", 22: "KOI8R", 23: "WIN1251", 24: "WIN1252",
-	25: "ISO_8859_5", 26: "ISO_8859_6", 27: "ISO_8859_7", 28: "ISO_8859_8", 29: "WIN1250", 30: "WIN1253", 31: "WIN1254",
-	32: "WIN1255", 33: "WIN1257", 34: "KOI8U", 35: "SJIS", 36: "BIG5", 37: "GBK", 38: "UHC", 39: "GB18030", 40: "JOHAB",
+	0: "SQL_ASCII", 1: "EUC_JP", 2: "EUC_CN", 3: "EUC_KR", 4: "EUC_TW", 5: "EUC_JIS_2004", 6: "UTF8",
+	7: "MULE_INTERNAL", 8: "LATIN1", 9: "LATIN2", 10: "LATIN3", 11: "LATIN4", 12: "LATIN5", 13: "LATIN6", 14: "LATIN7",
+	15: "LATIN8", 16: "LATIN9", 17: "LATIN10", 18: "WIN1256", 19: "WIN1258", 20: "WIN866", 21: "WIN874", 22: "KOI8R",
+	23: "WIN1251", 24: "WIN1252", 25: "ISO_8859_5", 26: "ISO_8859_6", 27: "ISO_8859_7", 28: "ISO_8859_8", 29: "WIN1250",
+	30: "WIN1253", 31: "WIN1254", 32: "WIN1255", 33: "WIN1257", 34: "KOI8U", 35: "SJIS", 36: "BIG5", 37: "GBK",
+	38: "UHC", 39: "GB18030", 40: "JOHAB",
 	41: "SHIFT_JIS_2004",
 }
 
@@ -401,7 +408,8 @@ func EncodeTo(s, charset string) (string, error) {
 				b.WriteString("0x" + hex.EncodeToString([]byte{c}))
 			}
 			return "", pgerror.Newf(pgerror.UntranslatableCharacter,
-				"character with byte sequence %s in encoding \"UTF8\" has no equivalent in encoding \"%s\"", b.String(), name)
+				"character with byte sequence %s in encoding \"UTF8\" has no equivalent in encoding \"%s\"", b.String(),
+				name)
 		}
 		out = append(out, one...)
 	}
@@ -441,7 +449,9 @@ func defineEncodings(d definitions) {
 		}
 		return types.Int(-1), nil
 	})
-	d.scalar("getdatabaseencoding()", func(*types.Context, []types.Datum) (types.Datum, error) { return types.String("UTF8"), nil })
+	d.scalar("getdatabaseencoding()", func(*types.Context, []types.Datum) (types.Datum, error) {
+		return types.String("UTF8"), nil
+	})
 	d.scalar("pg_client_encoding()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 		if ctx.Session() != nil {
 			if value, ok := ctx.Session().Setting(ctx.Ctx, "client_encoding"); ok {
@@ -474,7 +484,8 @@ func validUTF8(s string) error {
 			for j := i; j < len(s) && j < i+sequenceLength(s[i]); j++ {
 				b.WriteString(" 0x" + hex.EncodeToString([]byte{s[j]}))
 			}
-			return pgerror.Newf(pgerror.CharacterNotInRepertoire, "invalid byte sequence for encoding \"UTF8\":%s", b.String())
+			return pgerror.Newf(pgerror.CharacterNotInRepertoire,
+				"invalid byte sequence for encoding \"UTF8\":%s", b.String())
 		}
 		i += size
 	}

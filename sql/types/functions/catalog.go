@@ -117,13 +117,16 @@ func defineTypeFunctions(d definitions) {
 			case t.IsCollatable():
 				return types.String(types.Regcollation.Text(nil, types.Int(int64(t.CollationOID())))), nil
 			}
-			return types.DNull, pgerror.Newf(pgerror.DatatypeMismatch, "collations are not supported by type %s", t.SQLName)
+			return types.DNull, pgerror.Newf(pgerror.DatatypeMismatch,
+				"collations are not supported by type %s", t.SQLName)
 		}
 	})
 }
 
 func defineDefinitions(d definitions) {
-	definition := func(signature string, kind types.DefinitionKind, fill func(r *types.DefinitionRequest, a []types.Datum)) {
+	definition := func(
+		signature string, kind types.DefinitionKind, fill func(r *types.DefinitionRequest, a []types.Datum),
+	) {
 		d.session(signature, func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			r := types.DefinitionRequest{Kind: kind, Object: types.OID(a[0].I), Wrap: -1}
 			if fill != nil {
@@ -134,9 +137,10 @@ func defineDefinitions(d definitions) {
 	}
 	pretty := func(r *types.DefinitionRequest, a []types.Datum) { r.Pretty = a[1].Bool() }
 	definition("pg_get_indexdef(oid)", types.IndexDefinition, nil)
-	definition("pg_get_indexdef(oid,int4,bool)", types.IndexDefinition, func(r *types.DefinitionRequest, a []types.Datum) {
-		r.Column, r.Pretty = int32(a[1].I), a[2].Bool()
-	})
+	definition("pg_get_indexdef(oid,int4,bool)", types.IndexDefinition,
+		func(r *types.DefinitionRequest, a []types.Datum) {
+			r.Column, r.Pretty = int32(a[1].I), a[2].Bool()
+		})
 	definition("pg_get_viewdef(oid)", types.ViewDefinition, nil)
 	definition("pg_get_viewdef(oid,bool)", types.ViewDefinition, pretty)
 	definition("pg_get_viewdef(oid,int4)", types.ViewDefinition, func(r *types.DefinitionRequest, a []types.Datum) {
@@ -151,7 +155,9 @@ func defineDefinitions(d definitions) {
 			case !found:
 				return types.DNull, pgerror.Newf(pgerror.UndefinedTable, "relation \"%s\" does not exist", a[0].S)
 			}
-			r := types.DefinitionRequest{Kind: types.ViewDefinition, Object: oid, Wrap: -1, Pretty: prettily && a[1].Bool()}
+			r := types.DefinitionRequest{
+				Kind: types.ViewDefinition, Object: oid, Wrap: -1, Pretty: prettily && a[1].Bool(),
+			}
 			return textOrNull(s.Definition(ctx.Ctx, r))
 		})
 	}
@@ -171,22 +177,28 @@ func defineDefinitions(d definitions) {
 	}
 	d.session("pg_get_expr(pg_node_tree,oid)", expression)
 	d.session("pg_get_expr(pg_node_tree,oid,bool)", expression)
-	d.session("pg_get_userbyid(oid)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
-		name, found, err := s.RoleName(ctx.Ctx, types.OID(a[0].I))
-		if err == nil && !found {
-			name = "unknown (OID=" + strconv.FormatInt(a[0].I, 10) + ")"
-		}
-		return types.String(name), err
-	})
+	d.session("pg_get_userbyid(oid)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			name, found, err := s.RoleName(ctx.Ctx, types.OID(a[0].I))
+			if err == nil && !found {
+				name = "unknown (OID=" + strconv.FormatInt(a[0].I, 10) + ")"
+			}
+			return types.String(name), err
+		})
 	defineFunctionDefinitions(d)
 	null := func(*types.Context, []types.Datum) (types.Datum, error) { return types.DNull, nil }
 	d.scalar("pg_get_function_sqlbody(oid)", null)
 	d.scalar("pg_get_function_arg_default(oid,int4)", null)
 	d.scalar("pg_get_replica_identity_index(regclass)", null)
 	d.scalar("pg_relation_filepath(regclass)", null)
-	d.scalar("pg_tablespace_location(oid)", func(*types.Context, []types.Datum) (types.Datum, error) { return types.String(""), nil })
-	d.scalar("pg_relation_is_publishable(regclass)", func(*types.Context, []types.Datum) (types.Datum, error) { return types.Bool(true), nil })
-	d.scalar("pg_relation_filenode(regclass)", func(_ *types.Context, a []types.Datum) (types.Datum, error) { return a[0], nil })
+	d.scalar("pg_tablespace_location(oid)", func(*types.Context, []types.Datum) (types.Datum, error) {
+		return types.String(""), nil
+	})
+	d.scalar("pg_relation_is_publishable(regclass)", func(*types.Context, []types.Datum) (types.Datum, error) {
+		return types.Bool(true), nil
+	})
+	d.scalar("pg_relation_filenode(regclass)",
+		func(_ *types.Context, a []types.Datum) (types.Datum, error) { return a[0], nil })
 	empty := func(*types.Context, []types.Datum) (types.RowSource, error) { return &sliceRows{}, nil }
 	d.rows("pg_options_to_table(_text)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
 		rows := &sliceRows{}
@@ -200,9 +212,12 @@ func defineDefinitions(d definitions) {
 		}
 		return rows, nil
 	})
-	d.rows("pg_partition_ancestors(regclass)", func(*types.Context, []types.Datum) (types.RowSource, error) { return &valueRows{}, nil })
-	for _, signature := range []string{"pg_get_publication_tables(text)", "pg_available_extensions()", "pg_available_extension_versions()",
-		"pg_prepared_xact()"} {
+	d.rows("pg_partition_ancestors(regclass)",
+		func(*types.Context, []types.Datum) (types.RowSource, error) { return &valueRows{}, nil })
+	for _, signature := range []string{
+		"pg_get_publication_tables(text)", "pg_available_extensions()", "pg_available_extension_versions()",
+		"pg_prepared_xact()",
+	} {
 		d.rows(signature, empty)
 	}
 	d.rows("pg_get_keywords()", keywordRows)
@@ -212,7 +227,10 @@ func defineDefinitions(d definitions) {
 func keywordRows(*types.Context, []types.Datum) (types.RowSource, error) {
 	rows := &sliceRows{}
 	for _, k := range types.Keywords {
-		rows.rows = append(rows.rows, []types.Datum{types.String(k.Word), types.String(k.Category), types.Bool(k.BareLabel), types.String(k.Description), types.String(k.LabelNote)})
+		rows.rows = append(rows.rows, []types.Datum{
+			types.String(k.Word), types.String(k.Category), types.Bool(k.BareLabel), types.String(k.Description),
+			types.String(k.LabelNote),
+		})
 	}
 	return rows, nil
 }
@@ -260,13 +278,16 @@ func defineFunctionDefinitions(d definitions) {
 
 // defineNames defines the look-ups by name and what is visible.
 func defineNames(d definitions) {
-	for name, reg := range map[string]*types.T{"to_regclass": types.Regclass, "to_regtype": types.Regtype, "to_regproc": types.Regproc,
+	for name, reg := range map[string]*types.T{
+		"to_regclass": types.Regclass, "to_regtype": types.Regtype, "to_regproc": types.Regproc,
 		"to_regprocedure": types.Regprocedure, "to_regrole": types.Regrole, "to_regnamespace": types.Regnamespace,
-		"to_regoper": types.Regoper, "to_regoperator": types.Regoperator, "to_regcollation": types.Regcollation} {
+		"to_regoper": types.Regoper, "to_regoperator": types.Regoperator, "to_regcollation": types.Regcollation,
+	} {
 		d.scalar(name+"(text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			v, err := types.Parse(ctx, reg, a[0].S)
 			switch pgerror.Code(err) {
-			case pgerror.UndefinedTable, pgerror.UndefinedObject, pgerror.UndefinedFunction, pgerror.InvalidSchemaName, pgerror.AmbiguousFunction:
+			case pgerror.UndefinedTable, pgerror.UndefinedObject, pgerror.UndefinedFunction, pgerror.InvalidSchemaName,
+				pgerror.AmbiguousFunction:
 				if err != nil {
 					return types.DNull, nil
 				}
@@ -274,18 +295,22 @@ func defineNames(d definitions) {
 			return v, err
 		})
 	}
-	for name, catalog := range map[string]string{"pg_table_is_visible": "pg_class", "pg_type_is_visible": "pg_type", "pg_function_is_visible": "pg_proc",
-		"pg_operator_is_visible": "pg_operator", "pg_opclass_is_visible": "pg_opclass", "pg_opfamily_is_visible": "pg_opfamily",
-		"pg_collation_is_visible": "pg_collation", "pg_conversion_is_visible": "pg_conversion", "pg_statistics_obj_is_visible": "pg_statistic_ext",
-		"pg_ts_config_is_visible": "pg_ts_config", "pg_ts_dict_is_visible": "pg_ts_dict", "pg_ts_parser_is_visible": "pg_ts_parser",
-		"pg_ts_template_is_visible": "pg_ts_template"} {
-		d.session(name+"(oid)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
-			visible, exists, err := s.ObjectVisible(ctx.Ctx, catalog, types.OID(a[0].I))
-			if err != nil || !exists {
-				return types.DNull, err
-			}
-			return types.Bool(visible), nil
-		})
+	for name, catalog := range map[string]string{
+		"pg_table_is_visible": "pg_class", "pg_type_is_visible": "pg_type", "pg_function_is_visible": "pg_proc",
+		"pg_operator_is_visible": "pg_operator", "pg_opclass_is_visible": "pg_opclass",
+		"pg_opfamily_is_visible": "pg_opfamily", "pg_collation_is_visible": "pg_collation",
+		"pg_conversion_is_visible": "pg_conversion", "pg_statistics_obj_is_visible": "pg_statistic_ext",
+		"pg_ts_config_is_visible": "pg_ts_config", "pg_ts_dict_is_visible": "pg_ts_dict",
+		"pg_ts_parser_is_visible": "pg_ts_parser", "pg_ts_template_is_visible": "pg_ts_template",
+	} {
+		d.session(name+"(oid)",
+			func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+				visible, exists, err := s.ObjectVisible(ctx.Ctx, catalog, types.OID(a[0].I))
+				if err != nil || !exists {
+					return types.DNull, err
+				}
+				return types.Bool(visible), nil
+			})
 	}
 }
 
@@ -300,45 +325,51 @@ func defineComments(d definitions) {
 	d.session("obj_description(oid,name)", comment)
 	d.session("obj_description(oid)", comment)
 	d.session("shobj_description(oid,name)", comment)
-	d.session("col_description(oid,int4)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
-		return textOrNull(s.Comment(ctx.Ctx, "pg_class", types.OID(a[0].I), int32(a[1].I)))
-	})
+	d.session("col_description(oid,int4)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			return textOrNull(s.Comment(ctx.Ctx, "pg_class", types.OID(a[0].I), int32(a[1].I)))
+		})
 }
 
 func defineSizes(d definitions) {
-	for signature, part := range map[string]types.SizePart{"pg_relation_size(regclass)": types.MainSize, "pg_table_size(regclass)": types.MainSize,
-		"pg_indexes_size(regclass)": types.IndexesSize, "pg_total_relation_size(regclass)": types.TotalSize} {
+	for signature, part := range map[string]types.SizePart{
+		"pg_relation_size(regclass)": types.MainSize, "pg_table_size(regclass)": types.MainSize,
+		"pg_indexes_size(regclass)": types.IndexesSize, "pg_total_relation_size(regclass)": types.TotalSize,
+	} {
 		d.session(signature, relationSize(part))
 	}
 	main := relationSize(types.MainSize)
-	d.session("pg_relation_size(regclass,text)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
-		switch a[1].S {
-		case "main":
-			return main(ctx, s, a)
-		case "fsm", "vm", "init":
-			return types.Int(0), nil
-		}
-		return types.DNull, pgerror.New(pgerror.InvalidParameterValue, "invalid fork name").
-			WithHint("Valid fork names are \"main\", \"fsm\", \"vm\", and \"init\".")
-	})
-	d.session("pg_database_size(oid)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
-		size, ok, err := s.DatabaseSize(ctx.Ctx, types.OID(a[0].I))
-		if err != nil || !ok {
-			return types.DNull, err
-		}
-		return types.Int(size), nil
-	})
-	d.session("pg_database_size(name)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
-		oid, found, err := s.DatabaseByName(ctx.Ctx, a[0].S)
-		if err == nil && !found {
-			err = pgerror.Newf(pgerror.InvalidCatalogName, "database \"%s\" does not exist", a[0].S)
-		}
-		if err != nil {
-			return types.DNull, err
-		}
-		size, _, err := s.DatabaseSize(ctx.Ctx, oid)
-		return types.Int(size), err
-	})
+	d.session("pg_relation_size(regclass,text)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			switch a[1].S {
+			case "main":
+				return main(ctx, s, a)
+			case "fsm", "vm", "init":
+				return types.Int(0), nil
+			}
+			return types.DNull, pgerror.New(pgerror.InvalidParameterValue, "invalid fork name").
+				WithHint("Valid fork names are \"main\", \"fsm\", \"vm\", and \"init\".")
+		})
+	d.session("pg_database_size(oid)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			size, ok, err := s.DatabaseSize(ctx.Ctx, types.OID(a[0].I))
+			if err != nil || !ok {
+				return types.DNull, err
+			}
+			return types.Int(size), nil
+		})
+	d.session("pg_database_size(name)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			oid, found, err := s.DatabaseByName(ctx.Ctx, a[0].S)
+			if err == nil && !found {
+				err = pgerror.Newf(pgerror.InvalidCatalogName, "database \"%s\" does not exist", a[0].S)
+			}
+			if err != nil {
+				return types.DNull, err
+			}
+			size, _, err := s.DatabaseSize(ctx.Ctx, oid)
+			return types.Int(size), err
+		})
 	d.scalar("pg_size_pretty(int8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.String(prettySize(a[0].I)), nil
 	})
@@ -364,7 +395,8 @@ var sizeUnits = []struct {
 	limit int64
 	round bool
 	bits  int
-}{{"bytes", 10 * 1024, false, 0}, {"kB", 20*1024 - 1, true, 10}, {"MB", 20*1024 - 1, true, 20}, {"GB", 20*1024 - 1, true, 30}, {"TB", 20*1024 - 1, true, 40}, {"PB", 20*1024 - 1, true, 50}}
+}{{"bytes", 10 * 1024, false, 0}, {"kB", 20*1024 - 1, true, 10}, {"MB", 20*1024 - 1, true, 20},
+	{"GB", 20*1024 - 1, true, 30}, {"TB", 20*1024 - 1, true, 40}, {"PB", 20*1024 - 1, true, 50}}
 
 func prettySize(size int64) string {
 	for i, unit := range sizeUnits {
@@ -428,8 +460,9 @@ func prettyNumericSize(d *apd.Decimal) string {
 func sizeBytes(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 	s := strings.TrimSpace(a[0].S)
 	end := 0
-	for end < len(s) && (s[end] >= '0' && s[end] <= '9' || strings.IndexByte("+-.", s[end]) >= 0 ||
-		(s[end] == 'e' || s[end] == 'E') && end+1 < len(s) && (s[end+1] >= '0' && s[end+1] <= '9' || s[end+1] == '-' || s[end+1] == '+')) {
+	for end < len(s) &&
+		(s[end] >= '0' && s[end] <= '9' || strings.IndexByte("+-.", s[end]) >= 0 || (s[end] == 'e' || s[end] == 'E') &&
+			end+1 < len(s) && (s[end+1] >= '0' && s[end+1] <= '9' || s[end+1] == '-' || s[end+1] == '+')) {
 		end++
 	}
 	invalid := pgerror.Newf(pgerror.InvalidParameterValue, "invalid size: \"%s\"", a[0].S)

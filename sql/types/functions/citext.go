@@ -23,9 +23,10 @@ func defineCitext(d definitions) {
 			})
 		}
 		replace := d["regexp_replace(text,text,text,text)"].Eval
-		d.scalar("regexp_replace(citext,citext,text"+flags+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			return replace(ctx, withoutCase(a, 3))
-		})
+		d.scalar("regexp_replace(citext,citext,text"+flags+")",
+			func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+				return replace(ctx, withoutCase(a, 3))
+			})
 	}
 	d.scalar("replace(citext,citext,citext)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return replacePattern(ctx, a[0].S, literalPattern(a[1].S), a[2].S, "gi", 1, 0)
@@ -40,10 +41,13 @@ func defineCitext(d definitions) {
 	})
 	position := d["strpos(text,text)"].Eval
 	d.scalar("strpos(citext,citext)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-		return position(ctx, []types.Datum{types.String(strings.ToLower(a[0].S)), types.String(strings.ToLower(a[1].S))})
+		return position(ctx, []types.Datum{
+			types.String(strings.ToLower(a[0].S)), types.String(strings.ToLower(a[1].S)),
+		})
 	})
 	d.scalar("translate(citext,citext,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		return types.String(translate(translate(a[0].S, strings.ToLower(a[1].S), a[2].S), strings.ToUpper(a[1].S), a[2].S)), nil
+		return types.String(
+			translate(translate(a[0].S, strings.ToLower(a[1].S), a[2].S), strings.ToUpper(a[1].S), a[2].S)), nil
 	})
 }
 

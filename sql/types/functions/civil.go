@@ -81,7 +81,8 @@ func (c *civil) setTime(rest int64) {
 func (c civil) days() int64 { return types.DaysOf(c.year, c.month, c.day) }
 
 func (c civil) timeOfDay() int64 {
-	return int64(c.hour)*microsPerHour + int64(c.minute)*microsPerMinute + int64(c.second)*microsPerSecond + int64(c.micros)
+	return int64(c.hour)*microsPerHour + int64(c.minute)*microsPerMinute + int64(c.second)*microsPerSecond +
+		int64(c.micros)
 }
 
 func (c civil) timestamp() int64 { return c.days()*microsPerDay + c.timeOfDay() }

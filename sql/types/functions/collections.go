@@ -95,7 +95,8 @@ func (c *arrayCollection) Result(*types.Context) (types.Datum, error) {
 		return arrayOf(c.element, items), nil
 	}
 	return types.ArrayOf(&types.Array{
-		Elem: c.element, Elems: items, Dims: append([]int32{c.count}, c.dims...), Bounds: append([]int32{1}, c.bounds...),
+		Elem: c.element, Elems: items, Dims: append([]int32{c.count}, c.dims...),
+		Bounds: append([]int32{1}, c.bounds...),
 	}), nil
 }
 

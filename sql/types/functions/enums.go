@@ -38,7 +38,8 @@ func enumEnd(t *types.T, last bool) types.EvalFunc {
 	return func(*types.Context, []types.Datum) (types.Datum, error) {
 		labels := t.Enum.Labels
 		if len(labels) == 0 {
-			return types.DNull, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "enum %s contains no values", t.SQLName)
+			return types.DNull, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+				"enum %s contains no values", t.SQLName)
 		}
 		if last {
 			return types.EnumValue(t, labels[len(labels)-1])

@@ -21,7 +21,8 @@ import (
 	_ "github.com/cairndb/cairn/sql/types/functions"
 )
 
-var oracle = flag.String("oracle", "", "connection string of a PostgreSQL 15: writes testdata/expressions anew with its answers")
+var oracle = flag.String("oracle", "",
+	"connection string of a PostgreSQL 15: writes testdata/expressions anew with its answers")
 
 const expressionFile = "testdata/expressions"
 
@@ -61,7 +62,9 @@ func askOracle(t *testing.T, content string) []byte {
 		t.Fatal(err)
 	}
 	defer func() { _ = conn.Close(ctx) }()
-	if _, err := conn.Exec(ctx, "set timezone = 'America/New_York'; set intervalstyle = postgres; set datestyle = 'ISO, MDY'"); err != nil {
+	if _, err := conn.Exec(
+		ctx, "set timezone = 'America/New_York'; set intervalstyle = postgres; set datestyle = 'ISO, MDY'",
+	); err != nil {
 		t.Fatal(err)
 	}
 	var out strings.Builder
@@ -108,7 +111,10 @@ func newContext() *types.Context {
 	if err != nil {
 		panic(err)
 	}
-	return &types.Context{Ctx: context.Background(), Location: location, TransactionTime: types.TimestampOf(time.Now()), StatementTime: types.TimestampOf(time.Now())}
+	return &types.Context{
+		Ctx: context.Background(), Location: location, TransactionTime: types.TimestampOf(time.Now()),
+		StatementTime: types.TimestampOf(time.Now()),
+	}
 }
 
 func evaluateText(expression string) (text string) {
@@ -302,7 +308,10 @@ func (e *evaluator) array(x *parser.Array) (types.Datum, *types.T, error) {
 	}
 	if element.Elem != nil { // of arrays
 		first := values[0].Array()
-		out := &types.Array{Elem: first.Elem, Dims: append([]int32{int32(len(values))}, first.Dims...), Bounds: append([]int32{1}, first.Bounds...)}
+		out := &types.Array{
+			Elem: first.Elem, Dims: append([]int32{int32(len(values))}, first.Dims...),
+			Bounds: append([]int32{1}, first.Bounds...),
+		}
 		for _, v := range values {
 			out.Elems = append(out.Elems, v.Array().Elems...)
 		}

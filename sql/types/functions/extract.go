@@ -20,16 +20,15 @@ var timeUnits = map[string]string{
 	"m": "minute", "min": "minute", "mins": "minute", "minute": "minute", "minutes": "minute",
 	"mil": "millennium", "mils": "millennium", "millennia": "millennium", "millennium": "millennium",
 	"mon": "month", "mons": "month", "month": "month", "months": "month",
-	"ms": "millisecond", "msec": "millisecond", "msecs": "millisecond", "msecond": "millisecond", "mseconds": "millisecond",
-	"millisecon": "millisecond", "milliseconds": "millisecond", "millisecond": "millisecond",
-	"qtr": "quarter", "quarter": "quarter",
-	"s": "second", "sec": "second", "secs": "second", "second": "second", "seconds": "second",
-	"us": "microsecond", "usec": "microsecond", "usecs": "microsecond", "usecond": "microsecond", "useconds": "microsecond",
-	"microsecon": "microsecond", "microseconds": "microsecond", "microsecond": "microsecond",
-	"w": "week", "week": "week", "weeks": "week",
-	"y": "year", "yr": "year", "yrs": "year", "year": "year", "years": "year",
-	"dow": "dow", "doy": "doy", "isodow": "isodow", "isoyear": "isoyear", "epoch": "epoch", "j": "julian", "jd": "julian", "julian": "julian",
-	"timezone": "timezone", "timezone_h": "timezone_hour", "timezone_hour": "timezone_hour", "timezone_m": "timezone_minute", "timezone_minute": "timezone_minute",
+	"ms": "millisecond", "msec": "millisecond", "msecs": "millisecond", "msecond": "millisecond",
+	"mseconds": "millisecond", "millisecon": "millisecond", "milliseconds": "millisecond", "millisecond": "millisecond",
+	"qtr": "quarter", "quarter": "quarter", "s": "second", "sec": "second", "secs": "second", "second": "second",
+	"seconds": "second", "us": "microsecond", "usec": "microsecond", "usecs": "microsecond", "usecond": "microsecond",
+	"useconds": "microsecond", "microsecon": "microsecond", "microseconds": "microsecond", "microsecond": "microsecond",
+	"w": "week", "week": "week", "weeks": "week", "y": "year", "yr": "year", "yrs": "year", "year": "year",
+	"years": "year", "dow": "dow", "doy": "doy", "isodow": "isodow", "isoyear": "isoyear", "epoch": "epoch",
+	"j": "julian", "jd": "julian", "julian": "julian", "timezone": "timezone", "timezone_h": "timezone_hour",
+	"timezone_hour": "timezone_hour", "timezone_m": "timezone_minute", "timezone_minute": "timezone_minute",
 }
 
 func unitSpelling(name string) string { return strings.ToLower(name) }
@@ -38,17 +37,21 @@ func unitSpelling(name string) string { return strings.ToLower(name) }
 func timeUnit(name string, t *types.T) (string, error) {
 	unit, ok := timeUnits[unitSpelling(name)]
 	if !ok {
-		return "", pgerror.Newf(pgerror.InvalidParameterValue, "unit \"%s\" not recognized for type %s", unitSpelling(name), t.SQLName)
+		return "", pgerror.Newf(pgerror.InvalidParameterValue, "unit \"%s\" not recognized for type %s",
+			unitSpelling(name), t.SQLName)
 	}
 	return unit, nil
 }
 
 func errUnitUnsupported(name string, t *types.T) error {
-	return pgerror.Newf(pgerror.FeatureNotSupported, "unit \"%s\" not supported for type %s", unitSpelling(name), t.SQLName)
+	return pgerror.Newf(pgerror.FeatureNotSupported, "unit \"%s\" not supported for type %s",
+		unitSpelling(name), t.SQLName)
 }
 
 func defineExtract(d definitions) {
-	for _, t := range []*types.T{types.Date, types.Time, types.TimeTZ, types.Timestamp, types.TimestampTZ, types.Interval} {
+	for _, t := range []*types.T{
+		types.Date, types.Time, types.TimeTZ, types.Timestamp, types.TimestampTZ, types.Interval,
+	} {
 		part := func(ctx *types.Context, a []types.Datum, subject *types.T) (*apd.Decimal, error) {
 			unit, err := timeUnit(a[0].S, subject)
 			if err != nil {
@@ -99,7 +102,8 @@ func defineExtract(d definitions) {
 			if err != nil {
 				return types.DNull, err
 			}
-			if (t == types.Timestamp || t == types.TimestampTZ) && v.Form == apd.Finite && timeUnits[unitSpelling(a[0].S)] == "epoch" {
+			if (t == types.Timestamp || t == types.TimestampTZ) && v.Form == apd.Finite &&
+				timeUnits[unitSpelling(a[0].S)] == "epoch" {
 				// In floats all along: µs are rounded first.
 				const epoch = postgresEpoch * microsPerSecond
 				if a[1].I > math.MaxInt64-epoch {

@@ -58,12 +58,16 @@ func (d definitions) bindRows(signature string, bind func(args []*types.T, ret *
 }
 
 // aggregate defines an aggregate that skips rows with a NULL argument.
-func (d definitions) aggregate(signature string, accumulate func(args []*types.T, ret *types.T) func() types.Accumulator) {
+func (d definitions) aggregate(
+	signature string, accumulate func(args []*types.T, ret *types.T) func() types.Accumulator,
+) {
 	d.add(signature, types.Overload{Kind: types.AggregateFunction, Accumulate: accumulate})
 }
 
 // aggregateNulls defines an aggregate that takes NULLs in.
-func (d definitions) aggregateNulls(signature string, accumulate func(args []*types.T, ret *types.T) func() types.Accumulator) {
+func (d definitions) aggregateNulls(
+	signature string, accumulate func(args []*types.T, ret *types.T) func() types.Accumulator,
+) {
 	d.add(signature, types.Overload{Kind: types.AggregateFunction, Accumulate: accumulate, CalledOnNull: true})
 }
 
@@ -77,9 +81,10 @@ func define() definitions {
 	d := definitions{}
 	for _, group := range []func(definitions){
 		defineStrings, defineBytes, defineRegularExpressions, defineMath, defineNumeric, defineTime, defineTimeFormats,
-		defineJSONBuilding, defineJSON, defineJSONRecords, defineArrays, defineSets, defineSequences, defineSession, defineCatalog,
-		definePrivileges, defineEnums, defineAggregates, defineStatistics, defineOrderedSets, defineHypotheticalSets, defineWindows,
-		defineBitStrings, defineNetworks, defineMoney, defineRanges, defineJSONPaths, defineTextSearch, defineGeometry, defineVectors, defineCitext, defineUUIDs, defineXML,
+		defineJSONBuilding, defineJSON, defineJSONRecords, defineArrays, defineSets, defineSequences, defineSession,
+		defineCatalog, definePrivileges, defineEnums, defineAggregates, defineStatistics, defineOrderedSets,
+		defineHypotheticalSets, defineWindows, defineBitStrings, defineNetworks, defineMoney, defineRanges,
+		defineJSONPaths, defineTextSearch, defineGeometry, defineVectors, defineCitext, defineUUIDs, defineXML,
 	} {
 		group(d)
 	}
@@ -125,9 +130,10 @@ func parseFacts(table string) []fact {
 		}
 		direct, _ := strconv.Atoi(c[14])
 		out = append(out, fact{
-			oid: types.OID(oid), name: c[1], kind: c[2][0], args: splitList(c[3]), variadic: c[4] != "", argNames: splitList(c[6]),
-			ret: c[7], volatility: c[8][0], strict: c[9] != "", setOf: c[10] != "", outs: splitList(c[11]), defaults: c[12],
-			withinGroup: c[13] == "o" || c[13] == "h", directArgs: direct, description: c[15], line: line,
+			oid: types.OID(oid), name: c[1], kind: c[2][0], args: splitList(c[3]), variadic: c[4] != "",
+			argNames: splitList(c[6]), ret: c[7], volatility: c[8][0], strict: c[9] != "", setOf: c[10] != "",
+			outs: splitList(c[11]), defaults: c[12], withinGroup: c[13] == "o" || c[13] == "h", directArgs: direct,
+			description: c[15], line: line,
 		})
 	}
 	return out

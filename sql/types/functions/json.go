@@ -202,14 +202,17 @@ func (e jsonEdit) apply(v *jsonValue, path []types.Datum, level int) (*jsonValue
 	case jsonArray:
 		index, err := strconv.ParseInt(strings.TrimLeft(element, " "), 10, 32)
 		if err != nil {
-			return nil, pgerror.Newf(pgerror.InvalidTextRepresentation, "path element at position %d is not an integer: \"%s\"", level+1, element)
+			return nil, pgerror.Newf(pgerror.InvalidTextRepresentation,
+				"path element at position %d is not an integer: \"%s\"", level+1, element)
 		}
 		return e.applyToArray(v, index, last, path, level)
 	}
 	return v, nil
 }
 
-func (e jsonEdit) applyToObject(v *jsonValue, key string, last bool, path []types.Datum, level int) (*jsonValue, error) {
+func (e jsonEdit) applyToObject(
+	v *jsonValue, key string, last bool, path []types.Datum, level int,
+) (*jsonValue, error) {
 	i := slices.Index(v.keys, key)
 	if !last {
 		if i < 0 {
@@ -235,7 +238,9 @@ func (e jsonEdit) applyToObject(v *jsonValue, key string, last bool, path []type
 	return v.put(key, e.value), nil
 }
 
-func (e jsonEdit) applyToArray(v *jsonValue, index int64, last bool, path []types.Datum, level int) (*jsonValue, error) {
+func (e jsonEdit) applyToArray(
+	v *jsonValue, index int64, last bool, path []types.Datum, level int,
+) (*jsonValue, error) {
 	count := int64(len(v.items))
 	if index < 0 {
 		if -index > count {
@@ -289,7 +294,8 @@ func setLax(_ *types.Context, a []types.Datum) (types.Datum, error) {
 	case "raise_exception":
 		return types.DNull, pgerror.New(pgerror.NullValueNotAllowed, "JSON value must not be null").
 			WithDetail("Exception was raised because null_value_treatment is \"raise_exception\".").
-			WithHint("To avoid, either change the null_value_treatment argument or ensure that an SQL NULL is not passed.")
+			WithHint(
+				"To avoid, either change the null_value_treatment argument or ensure that an SQL NULL is not passed.")
 	case "use_json_null":
 		return editJSON(a[0], a[1].Array(), types.String("null"), edit)
 	case "delete_key":

@@ -167,8 +167,10 @@ func appendJSONRow(b []byte, ctx *types.Context, t *types.T, tuple *types.Tuple,
 // jsonKey appends a value as an object's key: its text output, quoted. Arrays,
 // rows and json can't be keys.
 func jsonKey(b []byte, ctx *types.Context, t *types.T, v types.Datum) ([]byte, error) {
-	if t.Family == types.ArrayFamily || t.Family == types.TupleFamily || t.OID == types.JSONOID || t.OID == types.JSONBOID {
-		return nil, pgerror.New(pgerror.InvalidParameterValue, "key value must be scalar, not array, composite, or json")
+	if t.Family == types.ArrayFamily || t.Family == types.TupleFamily || t.OID == types.JSONOID ||
+		t.OID == types.JSONBOID {
+		return nil, pgerror.New(pgerror.InvalidParameterValue,
+			"key value must be scalar, not array, composite, or json")
 	}
 	if t.OID == types.BooleanOID {
 		return appendJSONString(b, strconv.FormatBool(v.Bool())), nil
@@ -203,8 +205,12 @@ func defineJSONBuilding(d definitions) {
 				return finishJSON(ctx, appendJSON(nil, ctx, args[0], a[0], false), binary)
 			}
 		})
-		d.scalar(prefix+"_build_array()", func(*types.Context, []types.Datum) (types.Datum, error) { return types.String("[]"), nil })
-		d.scalar(prefix+"_build_object()", func(*types.Context, []types.Datum) (types.Datum, error) { return types.String("{}"), nil })
+		d.scalar(prefix+"_build_array()", func(*types.Context, []types.Datum) (types.Datum, error) {
+			return types.String("[]"), nil
+		})
+		d.scalar(prefix+"_build_object()", func(*types.Context, []types.Datum) (types.Datum, error) {
+			return types.String("{}"), nil
+		})
 		d.bind(prefix+"_build_array(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
 			return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 				b := []byte{'['}
@@ -251,9 +257,12 @@ func defineJSONBuilding(d definitions) {
 	})
 }
 
-func buildObject(ctx *types.Context, ts []*types.T, values []types.Datum, binary bool, prefix string) (types.Datum, error) {
+func buildObject(
+	ctx *types.Context, ts []*types.T, values []types.Datum, binary bool, prefix string,
+) (types.Datum, error) {
 	if len(values)%2 != 0 {
-		return types.DNull, pgerror.New(pgerror.InvalidParameterValue, "argument list must have even number of elements").
+		return types.DNull, pgerror.New(pgerror.InvalidParameterValue,
+			"argument list must have even number of elements").
 			WithHint("The arguments of %s() must consist of alternating keys and values.", prefix+"_build_object")
 	}
 	b := []byte{'{'}
@@ -262,7 +271,8 @@ func buildObject(ctx *types.Context, ts []*types.T, values []types.Datum, binary
 			b = append(b, ", "...)
 		}
 		if values[i].Null {
-			e := pgerror.Newf(pgerror.InvalidParameterValue, "argument %d cannot be null", i+1).WithHint("Object keys should be text.")
+			e := pgerror.Newf(pgerror.InvalidParameterValue, "argument %d cannot be null", i+1).
+				WithHint("Object keys should be text.")
 			if binary {
 				e = pgerror.Newf(pgerror.InvalidParameterValue, "argument %d: key must not be null", i+1)
 			}

@@ -87,13 +87,16 @@ func readPathMoment(text, format string) (*types.PathMoment, error) {
 	case days < minimumDate || days >= endDate || timed && days >= endTimestamp/microsPerDay:
 		return nil, errTimestampRange()
 	}
-	m := &types.PathMoment{Type: types.Timestamp, Value: types.Int(days*microsPerDay + micros - int64(offset)*microsPerSecond)}
+	m := &types.PathMoment{
+		Type: types.Timestamp, Value: types.Int(days*microsPerDay + micros - int64(offset)*microsPerSecond),
+	}
 	if zoned {
 		m.Type = types.TimestampTZ
 	} else if !timed {
 		m.Type, m.Value = types.Date, types.Int(days)
 	}
-	m.Text = strings.Trim(string(appendJSONTime(nil, &types.Context{Location: time.FixedZone("", offset)}, m.Type, m.Value)), `"`)
+	m.Text = strings.Trim(
+		string(appendJSONTime(nil, &types.Context{Location: time.FixedZone("", offset)}, m.Type, m.Value)), `"`)
 	if !dated {
 		_, m.Text, _ = strings.Cut(strings.TrimSuffix(m.Text, " BC"), "T")
 		if m.Type, m.Value = types.Time, types.Int(micros); zoned {

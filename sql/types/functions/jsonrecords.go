@@ -52,7 +52,10 @@ func checkRecordType(function string, t *types.T) error {
 		return pgerror.Newf(pgerror.DatatypeMismatch, "first argument of %s must be a row type", function)
 	case len(t.Fields) == 0:
 		return pgerror.Newf(pgerror.FeatureNotSupported, "could not determine row type for result of %s", function).
-			WithHint("Provide a non-null record argument, or call the function in the FROM clause using a column definition list.")
+			WithHint(
+				"Provide a non-null record argument, or call the function in the FROM clause using a column " +
+					"definition list.",
+			)
 	}
 	return nil
 }
@@ -87,7 +90,9 @@ func rowOfObject(ctx *types.Context, t *types.T, base types.Datum, v *jsonValue)
 	return types.TupleOf(tuple), nil
 }
 
-func recordsOf(ctx *types.Context, function string, t *types.T, base types.Datum, text string) (types.RowSource, error) {
+func recordsOf(
+	ctx *types.Context, function string, t *types.T, base types.Datum, text string,
+) (types.RowSource, error) {
 	if err := checkRecordType(function, t); err != nil {
 		return nil, err
 	}
@@ -108,7 +113,8 @@ func recordsOf(ctx *types.Context, function string, t *types.T, base types.Datum
 		item := v.items[next]
 		next++
 		if item.kind != jsonObject {
-			return nil, false, pgerror.Newf(pgerror.InvalidParameterValue, "argument of %s must be an array of objects", function)
+			return nil, false, pgerror.Newf(pgerror.InvalidParameterValue,
+				"argument of %s must be an array of objects", function)
 		}
 		row, err := rowOfObject(ctx, t, base, item)
 		return []types.Datum{row}, err == nil, err
@@ -155,7 +161,8 @@ func fromJSON(ctx *types.Context, t *types.T, base types.Datum, v *jsonValue, ke
 		return types.Parse(ctx, t, v.text)
 	case t.Family == types.ArrayFamily && t.Elem != nil && t.OID != types.Int2VectorOID && t.OID != types.OIDVectorOID:
 		if v.kind != jsonArray {
-			return types.DNull, pgerror.New(pgerror.InvalidTextRepresentation, "expected JSON array").WithHint("See the value of key \"%s\".", key)
+			return types.DNull, pgerror.New(pgerror.InvalidTextRepresentation, "expected JSON array").
+				WithHint("See the value of key \"%s\".", key)
 		}
 		return arrayFromJSON(ctx, t, v, key)
 	case t.Family == types.TupleFamily && v.kind == jsonObject:
@@ -169,7 +176,8 @@ func arrayFromJSON(ctx *types.Context, t *types.T, v *jsonValue, key string) (ty
 	if len(v.items) == 0 {
 		return types.ArrayOf(out), nil
 	}
-	for level := v; level.kind == jsonArray && len(level.items) > 0 && len(out.Dims) < types.MaxDimensions; level = level.items[0] {
+	for level := v; level.kind == jsonArray && len(level.items) > 0 &&
+		len(out.Dims) < types.MaxDimensions; level = level.items[0] {
 		out.Dims, out.Bounds = append(out.Dims, int32(len(level.items))), append(out.Bounds, 1)
 	}
 	bytes := int64(0)

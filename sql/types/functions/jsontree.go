@@ -241,7 +241,8 @@ func (p *jsonParser) escape() (rune, error) {
 		return 0, err
 	}
 	if code == 0 {
-		return 0, pgerror.New(pgerror.UntranslatableCharacter, "unsupported Unicode escape sequence").WithDetail("\\u0000 cannot be converted to text.")
+		return 0, pgerror.New(pgerror.UntranslatableCharacter, "unsupported Unicode escape sequence").
+			WithDetail("\\u0000 cannot be converted to text.")
 	}
 	if code >= 0xd800 && code < 0xdc00 && strings.HasPrefix(p.text[p.at:], `\u`) {
 		p.at += 2

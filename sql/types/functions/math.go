@@ -51,9 +51,10 @@ func defineMath(d definitions) {
 	defineIntegers(d)
 	d.scalar("abs(float4)", float1(math.Abs))
 	for name, f := range map[string]func(float64) float64{
-		"abs": math.Abs, "ceil": math.Ceil, "ceiling": math.Ceil, "floor": math.Floor, "round": math.RoundToEven, "dround": math.RoundToEven,
-		"trunc": math.Trunc, "dtrunc": math.Trunc, "cbrt": math.Cbrt, "radians": func(x float64) float64 { return x * (math.Pi / 180) },
-		"atan": math.Atan, "sinh": math.Sinh, "cosh": math.Cosh, "tanh": math.Tanh, "asinh": math.Asinh,
+		"abs": math.Abs, "ceil": math.Ceil, "ceiling": math.Ceil, "floor": math.Floor, "round": math.RoundToEven,
+		"dround": math.RoundToEven, "trunc": math.Trunc, "dtrunc": math.Trunc, "cbrt": math.Cbrt,
+		"radians": func(x float64) float64 { return x * (math.Pi / 180) }, "atan": math.Atan, "sinh": math.Sinh,
+		"cosh": math.Cosh, "tanh": math.Tanh, "asinh": math.Asinh,
 		"sign": func(x float64) float64 {
 			switch {
 			case x > 0:
@@ -68,9 +69,10 @@ func defineMath(d definitions) {
 	}
 	for name, f := range map[string]func(float64) (float64, error){
 		"degrees": func(x float64) (float64, error) { return checked(x/(math.Pi/180), x) },
-		"sqrt":    squareRoot, "exp": exponential, "dexp": exponential, "ln": naturalLogarithm, "dlog1": naturalLogarithm,
-		"log": decimalLogarithm, "log10": decimalLogarithm, "dlog10": decimalLogarithm,
-		"sin": periodic(math.Sin), "cos": periodic(math.Cos), "tan": periodic(math.Tan),
+		"sqrt":    squareRoot, "exp": exponential, "dexp": exponential, "ln": naturalLogarithm,
+		"dlog1": naturalLogarithm,
+		"log":   decimalLogarithm, "log10": decimalLogarithm, "dlog10": decimalLogarithm, "sin": periodic(math.Sin),
+		"cos": periodic(math.Cos), "tan": periodic(math.Tan),
 		"cot":   periodic(func(x float64) float64 { return 1 / math.Tan(x) }),
 		"asin":  within(-1, 1, math.Asin),
 		"acos":  within(-1, 1, math.Acos),
@@ -101,8 +103,8 @@ func defineMath(d definitions) {
 	d.scalar("setseed(float8)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		seed := a[0].Float()
 		if !(seed >= -1 && seed <= 1) {
-			return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue, "setseed parameter %s is out of allowed range [-1,1]",
-				types.AppendText(nil, ctx, types.Float8, a[0]))
+			return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue,
+				"setseed parameter %s is out of allowed range [-1,1]", types.AppendText(nil, ctx, types.Float8, a[0]))
 		}
 		ctx.Random = rand.New(rand.NewPCG(math.Float64bits(seed), 0x9e3779b97f4a7c15))
 		return types.Datum{}, nil
@@ -321,7 +323,8 @@ func acosd(x float64) float64 {
 
 func defineIntegers(d definitions) {
 	out := func(kind string) error {
-		return pgerror.New(pgerror.NumericValueOutOfRange, map[string]string{"int2": "smallint", "int4": "integer", "int8": "bigint"}[kind]+" out of range")
+		return pgerror.New(pgerror.NumericValueOutOfRange,
+			map[string]string{"int2": "smallint", "int4": "integer", "int8": "bigint"}[kind]+" out of range")
 	}
 	limit := map[string]int64{"int2": math.MinInt16, "int4": math.MinInt32, "int8": math.MinInt64}
 	for kind, lowest := range limit {
@@ -367,7 +370,8 @@ func defineIntegers(d definitions) {
 	d.scalar("factorial(int8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		n := a[0].I
 		if n < 0 {
-			return types.DNull, pgerror.New(pgerror.NumericValueOutOfRange, "factorial of a negative number is undefined")
+			return types.DNull, pgerror.New(pgerror.NumericValueOutOfRange,
+				"factorial of a negative number is undefined")
 		}
 		if n > 32177 {
 			return types.DNull, errNumericOverflow()
@@ -422,37 +426,39 @@ func defineBuckets(d definitions) {
 		bucket := int64(float64(count) * ((x - low) / (high - low)))
 		return types.Int(min(bucket, count-1) + 1), nil
 	})
-	d.scalar("width_bucket(numeric,numeric,numeric,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		x, low, high, count := a[0].Decimal(), a[1].Decimal(), a[2].Decimal(), a[3].I
-		switch {
-		case count <= 0:
-			return types.DNull, errCount()
-		case isNaN(x) || isNaN(low) || isNaN(high):
-			return types.DNull, pgerror.New(invalidWidthBucket, "operand, lower bound, and upper bound cannot be NaN")
-		case low.Form == apd.Infinite || high.Form == apd.Infinite:
-			return types.DNull, pgerror.New(invalidWidthBucket, "lower and upper bounds must be finite")
-		case low.Cmp(high) == 0:
-			return types.DNull, pgerror.New(invalidWidthBucket, "lower bound cannot equal upper bound")
-		}
-		if low.Cmp(high) > 0 {
-			x, low, high = types.NegateNumeric(x), types.NegateNumeric(low), types.NegateNumeric(high)
-		}
-		switch {
-		case x.Cmp(low) < 0:
-			return types.Int(0), nil
-		case x.Cmp(high) >= 0:
-			if count == math.MaxInt32 {
+	d.scalar("width_bucket(numeric,numeric,numeric,int4)",
+		func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+			x, low, high, count := a[0].Decimal(), a[1].Decimal(), a[2].Decimal(), a[3].I
+			switch {
+			case count <= 0:
+				return types.DNull, errCount()
+			case isNaN(x) || isNaN(low) || isNaN(high):
+				return types.DNull,
+					pgerror.New(invalidWidthBucket, "operand, lower bound, and upper bound cannot be NaN")
+			case low.Form == apd.Infinite || high.Form == apd.Infinite:
+				return types.DNull, pgerror.New(invalidWidthBucket, "lower and upper bounds must be finite")
+			case low.Cmp(high) == 0:
+				return types.DNull, pgerror.New(invalidWidthBucket, "lower bound cannot equal upper bound")
+			}
+			if low.Cmp(high) > 0 {
+				x, low, high = types.NegateNumeric(x), types.NegateNumeric(low), types.NegateNumeric(high)
+			}
+			switch {
+			case x.Cmp(low) < 0:
+				return types.Int(0), nil
+			case x.Cmp(high) >= 0:
+				if count == math.MaxInt32 {
+					return types.DNull, pgerror.New(pgerror.NumericValueOutOfRange, "integer out of range")
+				}
+				return types.Int(count + 1), nil
+			}
+			bucket := divideTruncated(multiply(subtract(x, low), apd.New(count, 0)), subtract(high, low))
+			n, err := bucket.Int64()
+			if err != nil {
 				return types.DNull, pgerror.New(pgerror.NumericValueOutOfRange, "integer out of range")
 			}
-			return types.Int(count + 1), nil
-		}
-		bucket := divideTruncated(multiply(subtract(x, low), apd.New(count, 0)), subtract(high, low))
-		n, err := bucket.Int64()
-		if err != nil {
-			return types.DNull, pgerror.New(pgerror.NumericValueOutOfRange, "integer out of range")
-		}
-		return types.Int(n + 1), nil
-	})
+			return types.Int(n + 1), nil
+		})
 	d.bind("width_bucket(anycompatible,anycompatiblearray)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		t := args[0]
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
@@ -464,7 +470,8 @@ func defineBuckets(d definitions) {
 			for low < high {
 				middle := (low + high) / 2
 				if thresholds.Elems[middle].Null {
-					return types.DNull, pgerror.New(pgerror.NullValueNotAllowed, "thresholds array must not contain NULLs")
+					return types.DNull, pgerror.New(pgerror.NullValueNotAllowed,
+						"thresholds array must not contain NULLs")
 				}
 				if types.Compare(t, a[0], thresholds.Elems[middle]) < 0 {
 					high = middle

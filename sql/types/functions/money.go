@@ -12,13 +12,20 @@ func defineMoney(d definitions) {
 	})
 	d.aggregate("sum(money)", always(func() types.Accumulator {
 		add := types.Functions("cash_pl")[0].Eval
-		return &fold{combine: func(ctx *types.Context, a, b types.Datum) (types.Datum, error) { return add(ctx, []types.Datum{a, b}) }}
+		return &fold{
+			combine: func(ctx *types.Context, a, b types.Datum) (types.Datum, error) {
+				return add(ctx, []types.Datum{a, b})
+			},
+		}
 	}))
 }
 
 var (
-	smallNumbers = strings.Fields("zero one two three four five six seven eight nine ten eleven twelve thirteen fourteen fifteen sixteen seventeen eighteen nineteen")
-	tens         = strings.Fields("- - twenty thirty forty fifty sixty seventy eighty ninety")
+	smallNumbers = strings.Fields(
+		"zero one two three four five six seven eight nine ten eleven twelve thirteen fourteen fifteen sixteen " +
+			"seventeen eighteen nineteen",
+	)
+	tens = strings.Fields("- - twenty thirty forty fifty sixty seventy eighty ninety")
 )
 
 // numberInWords names a number below a thousand.
@@ -52,7 +59,8 @@ func amountInWords(cents int64) string {
 	for _, power := range []struct {
 		size uint64
 		name string
-	}{{1e15, " quadrillion "}, {1e12, " trillion "}, {1e9, " billion "}, {1e6, " million "}, {1e3, " thousand "}, {1, ""}} {
+	}{{1e15, " quadrillion "}, {1e12, " trillion "}, {1e9, " billion "}, {1e6, " million "},
+		{1e3, " thousand "}, {1, ""}} {
 		if n := dollars / power.size % 1000; n > 0 {
 			b.WriteString(numberInWords(n) + power.name)
 		}

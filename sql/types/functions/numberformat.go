@@ -13,7 +13,9 @@ import (
 )
 
 // numberPatterns are the patterns of numbers, the longer ones first.
-var numberPatterns = []string{"EEEE", "FM", "MI", "PL", "PR", "RN", "SG", "SP", "TH", ",", ".", "0", "9", "B", "C", "D", "G", "L", "S", "V"}
+var numberPatterns = []string{
+	"EEEE", "FM", "MI", "PL", "PR", "RN", "SG", "SP", "TH", ",", ".", "0", "9", "B", "C", "D", "G", "L", "S", "V",
+}
 
 // numberFormat is a parsed format with what its patterns say of the number.
 type numberFormat struct {
@@ -136,7 +138,9 @@ func (f *numberFormat) take(pattern string) error {
 }
 
 func defineNumberFormats(d definitions) {
-	format := func(a []types.Datum, value func(f *numberFormat) (digits string, scientific string)) (types.Datum, error) {
+	format := func(
+		a []types.Datum, value func(f *numberFormat) (digits string, scientific string),
+	) (types.Datum, error) {
 		if a[1].S == "" {
 			return a[1], nil
 		}
@@ -543,7 +547,8 @@ func (f *numberFormat) parse(input string) (types.Datum, error) {
 		text = "-" + text
 	}
 	if len(r.digits) == 0 || text == "-" {
-		return types.DNull, pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid input syntax for type numeric: \"%s\"", " ")
+		return types.DNull, pgerror.Newf(pgerror.InvalidTextRepresentation,
+			"invalid input syntax for type numeric: \"%s\"", " ")
 	}
 	v, err := types.Parse(&types.Context{}, types.Numeric, text)
 	if err != nil {
@@ -572,7 +577,8 @@ func (r *numberReader) node(n formatNode) {
 	case "":
 		if len(r.rest) > 0 {
 			size := len(n.text)
-			if size == 1 && r.rest[0] != n.text[0] && (r.rest[0] >= '0' && r.rest[0] <= '9' || strings.IndexByte("+-.,", r.rest[0]) >= 0) {
+			if size == 1 && r.rest[0] != n.text[0] &&
+				(r.rest[0] >= '0' && r.rest[0] <= '9' || strings.IndexByte("+-.,", r.rest[0]) >= 0) {
 				return // not the text: leave it to the digits
 			}
 			r.rest = r.rest[min(size, len(r.rest)):]

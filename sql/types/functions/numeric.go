@@ -286,7 +286,9 @@ func defineNumeric(d definitions) {
 		return out, nil
 	}))
 	d.scalar("round(numeric)", decimal1(func(x *apd.Decimal) (*apd.Decimal, error) { return roundTo(x, 0, true), nil }))
-	d.scalar("trunc(numeric)", decimal1(func(x *apd.Decimal) (*apd.Decimal, error) { return roundTo(x, 0, false), nil }))
+	d.scalar("trunc(numeric)", decimal1(func(x *apd.Decimal) (*apd.Decimal, error) {
+		return roundTo(x, 0, false), nil
+	}))
 	for name, round := range map[string]bool{"round": true, "trunc": false} {
 		d.scalar(name+"(numeric,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			// A numeric has at most this many digits before and after its decimal point.

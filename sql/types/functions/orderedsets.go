@@ -23,12 +23,13 @@ func defineOrderedSets(d definitions) {
 		}
 		for _, element := range elements {
 			for _, fractions := range []string{"float8", "_float8"} {
-				d.aggregate(name+"("+fractions+","+element+")", func(args []*types.T, _ *types.T) func() types.Accumulator {
-					t := args[1]
-					return func() types.Accumulator {
-						return &percentile{t: t, continuous: continuous, several: fractions == "_float8"}
-					}
-				})
+				d.aggregate(name+"("+fractions+","+element+")",
+					func(args []*types.T, _ *types.T) func() types.Accumulator {
+						t := args[1]
+						return func() types.Accumulator {
+							return &percentile{t: t, continuous: continuous, several: fractions == "_float8"}
+						}
+					})
 			}
 		}
 	}
@@ -198,7 +199,9 @@ func (p *percentile) at(ctx *types.Context, fraction float64) (types.Datum, erro
 	a, b := low.Interval(), high.Interval()
 	difference := types.IntervalValue{Months: b.Months - a.Months, Days: b.Days - a.Days, Micros: b.Micros - a.Micros}
 	part := divideInterval(difference, 1/share)
-	return types.IntervalOf(types.IntervalValue{Months: a.Months + part.Months, Days: a.Days + part.Days, Micros: a.Micros + part.Micros}), nil
+	return types.IntervalOf(types.IntervalValue{
+		Months: a.Months + part.Months, Days: a.Days + part.Days, Micros: a.Micros + part.Micros,
+	}), nil
 }
 
 func (p *percentile) MemoryBytes() int64 { return int64(unsafe.Sizeof(*p)) + p.bytes }

@@ -43,7 +43,8 @@ func definePrivileges(d definitions) {
 	for _, object := range []string{"text", "oid"} {
 		for _, column := range []string{"text", "int2"} {
 			for _, role := range []string{"", "name,", "oid,"} {
-				d.session("has_column_privilege("+role+object+","+column+",text)", columnPrivilege(role, object, column))
+				d.session("has_column_privilege("+role+object+","+column+",text)",
+					columnPrivilege(role, object, column))
 			}
 		}
 	}
@@ -66,7 +67,9 @@ func definePrivileges(d definitions) {
 }
 
 // roleArgument is the role that is asked about, and the arguments after it.
-func roleArgument(ctx *types.Context, s types.SessionFunctions, kind string, a []types.Datum) (types.OID, []types.Datum, error) {
+func roleArgument(
+	ctx *types.Context, s types.SessionFunctions, kind string, a []types.Datum,
+) (types.OID, []types.Datum, error) {
 	if kind == "oid," {
 		return types.OID(a[0].I), a[1:], nil
 	}
@@ -145,7 +148,9 @@ func privilegeAnswer(ctx *types.Context, s types.SessionFunctions, check types.P
 	return types.Bool(has), nil
 }
 
-func (f privilegeFamily) object(ctx *types.Context, s types.SessionFunctions, kind string, v types.Datum) (types.OID, error) {
+func (f privilegeFamily) object(
+	ctx *types.Context, s types.SessionFunctions, kind string, v types.Datum,
+) (types.OID, error) {
 	if kind == "oid" {
 		return types.OID(v.I), nil
 	}

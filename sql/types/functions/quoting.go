@@ -61,14 +61,15 @@ func defineQuoting(d definitions) {
 		}
 		return formatText(ctx, a[0].S, nil, nil)
 	})
-	d.add("format(text,any)", types.Overload{NullArrayIsEmpty: true, Bind: func(args []*types.T, _ *types.T) types.EvalFunc {
-		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			if a[0].Null {
-				return types.DNull, nil
+	d.add("format(text,any)",
+		types.Overload{NullArrayIsEmpty: true, Bind: func(args []*types.T, _ *types.T) types.EvalFunc {
+			return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+				if a[0].Null {
+					return types.DNull, nil
+				}
+				return formatText(ctx, a[0].S, args[1:], a[1:])
 			}
-			return formatText(ctx, a[0].S, args[1:], a[1:])
-		}
-	}})
+		}})
 	d.scalar("parse_ident(text,bool)", parseIdentifiers)
 }
 
@@ -268,7 +269,8 @@ func (f *formatter) widthArgument() (int, error) {
 	}
 	width, err := strconv.ParseInt(f.types[i].Text(f.ctx, f.values[i]), 10, 32)
 	if err != nil {
-		return 0, pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid input syntax for type %s: \"%s\"", "integer", f.types[i].Text(f.ctx, f.values[i]))
+		return 0, pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid input syntax for type %s: \"%s\"", "integer",
+			f.types[i].Text(f.ctx, f.values[i]))
 	}
 	return int(width), nil
 }
@@ -299,7 +301,8 @@ func parseIdentifiers(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			parts, s = append(parts, part), rest
 		default:
 			end := 0
-			for end < len(s) && (isIdentifierStart(s[end]) || end > 0 && (s[end] == '$' || s[end] >= '0' && s[end] <= '9')) {
+			for end < len(s) &&
+				(isIdentifierStart(s[end]) || end > 0 && (s[end] == '$' || s[end] >= '0' && s[end] <= '9')) {
 				end++
 			}
 			if end == 0 {

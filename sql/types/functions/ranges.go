@@ -8,7 +8,9 @@ import (
 )
 
 func defineRanges(d definitions) {
-	for name, subtype := range map[string]string{"int4": "int4", "int8": "int8", "num": "numeric", "ts": "timestamp", "tstz": "timestamptz", "date": "date"} {
+	for name, subtype := range map[string]string{
+		"int4": "int4", "int8": "int8", "num": "numeric", "ts": "timestamp", "tstz": "timestamptz", "date": "date",
+	} {
 		d.bind(name+"range("+subtype+","+subtype+")", newRange)
 		d.bind(name+"range("+subtype+","+subtype+",text)", newRange)
 		d.bind(name+"multirange()", newMultirange)
@@ -91,14 +93,16 @@ func newRange(_ []*types.T, ret *types.T) types.EvalFunc {
 		flags := "[)"
 		if len(a) == 3 {
 			if a[2].Null {
-				return types.DNull, pgerror.New(pgerror.DataException, "range constructor flags argument must not be null")
+				return types.DNull, pgerror.New(pgerror.DataException,
+					"range constructor flags argument must not be null")
 			}
 			flags = a[2].S
 		}
 		switch flags {
 		case "[]", "[)", "(]", "()":
 		default:
-			return types.DNull, pgerror.New(pgerror.Syntax, "invalid range bound flags").WithHint("Valid values are \"[]\", \"[)\", \"(]\", and \"()\".")
+			return types.DNull, pgerror.New(pgerror.Syntax, "invalid range bound flags").
+				WithHint("Valid values are \"[]\", \"[)\", \"(]\", and \"()\".")
 		}
 		r, err := types.NewRange(ret, types.RangeBound{Value: a[0], Infinite: a[0].Null, Inclusive: flags[0] == '['},
 			types.RangeBound{Value: a[1], Infinite: a[1].Null, Inclusive: flags[1] == ']'})
@@ -115,11 +119,13 @@ func newMultirange(args []*types.T, ret *types.T) types.EvalFunc {
 		case args[0].Family != types.ArrayFamily:
 			ranges = a[0].Ranges()
 		case len(a[0].Array().Dims) > 1:
-			return types.DNull, pgerror.New(pgerror.CardinalityViolation, "multiranges cannot be constructed from multidimensional arrays")
+			return types.DNull, pgerror.New(pgerror.CardinalityViolation,
+				"multiranges cannot be constructed from multidimensional arrays")
 		default:
 			for _, e := range a[0].Array().Elems {
 				if e.Null {
-					return types.DNull, pgerror.New(pgerror.NullValueNotAllowed, "multirange values cannot contain null members")
+					return types.DNull, pgerror.New(pgerror.NullValueNotAllowed,
+						"multirange values cannot contain null members")
 				}
 				ranges = append(ranges, e.Range())
 			}
@@ -130,7 +136,8 @@ func newMultirange(args []*types.T, ret *types.T) types.EvalFunc {
 
 func intersection(t *types.T, a, b types.Datum) types.Datum {
 	if t.Family == types.MultirangeFamily {
-		return types.MultirangeOf(types.NewMultirange(t, types.IntersectRanges(t.Subtype.Subtype, a.Ranges(), b.Ranges())))
+		return types.MultirangeOf(
+			types.NewMultirange(t, types.IntersectRanges(t.Subtype.Subtype, a.Ranges(), b.Ranges())))
 	}
 	if common := types.IntersectRanges(t.Subtype, a.Ranges(), b.Ranges()); len(common) > 0 {
 		return types.RangeOf(common[0])

@@ -144,39 +144,42 @@ func defineRegularExpressions(d definitions) {
 			}
 			return groups(a[0].S, m), nil
 		})
-		d.rows("regexp_matches(text,text"+flags+")", func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
-			p, err := compilePattern(ctx, a[1].S, optional(a, 2, ""))
-			if err != nil {
-				return nil, err
-			}
-			limit := 1
-			if p.global {
-				limit = 0
-			}
-			found, err := p.all(ctx, a[0].S, 0, limit)
-			if err != nil {
-				return nil, err
-			}
-			if len(found) > 0 {
-				const arrayDatums = 3 // An array takes about this much, without its elements.
-				if err := ctx.Reserve(matchesBytes(found, arrayDatums+len(found[0])/2)); err != nil {
+		d.rows("regexp_matches(text,text"+flags+")",
+			func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
+				p, err := compilePattern(ctx, a[1].S, optional(a, 2, ""))
+				if err != nil {
 					return nil, err
 				}
-			}
-			rows := &valueRows{}
-			for _, m := range found {
-				rows.values = append(rows.values, groups(a[0].S, m))
-			}
-			return rows, nil
-		})
-		d.scalar("regexp_split_to_array(text,text"+flags+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			parts, err := splitByPattern(ctx, "regexp_split_to_array()", a)
-			return arrayOf(types.Text, parts), err
-		})
-		d.rows("regexp_split_to_table(text,text"+flags+")", func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
-			parts, err := splitByPattern(ctx, "regexp_split_to_table()", a)
-			return &valueRows{values: parts}, err
-		})
+				limit := 1
+				if p.global {
+					limit = 0
+				}
+				found, err := p.all(ctx, a[0].S, 0, limit)
+				if err != nil {
+					return nil, err
+				}
+				if len(found) > 0 {
+					const arrayDatums = 3 // An array takes about this much, without its elements.
+					if err := ctx.Reserve(matchesBytes(found, arrayDatums+len(found[0])/2)); err != nil {
+						return nil, err
+					}
+				}
+				rows := &valueRows{}
+				for _, m := range found {
+					rows.values = append(rows.values, groups(a[0].S, m))
+				}
+				return rows, nil
+			})
+		d.scalar("regexp_split_to_array(text,text"+flags+")",
+			func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+				parts, err := splitByPattern(ctx, "regexp_split_to_array()", a)
+				return arrayOf(types.Text, parts), err
+			})
+		d.rows("regexp_split_to_table(text,text"+flags+")",
+			func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
+				parts, err := splitByPattern(ctx, "regexp_split_to_table()", a)
+				return &valueRows{values: parts}, err
+			})
 		d.scalar("regexp_like(text,text"+flags+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			p, err := compileSingle(ctx, "regexp_like()", a[1].S, optional(a, 2, ""))
 			if err != nil {
@@ -223,8 +226,12 @@ func defineReplacement(d definitions) {
 	})
 	d.scalar("regexp_replace(text,text,text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		if flags := a[3].S; flags != "" && flags[0] >= '0' && flags[0] <= '9' {
-			return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue, "invalid regular expression option: \"%c\"", flags[0]).
-				WithHint("If you meant to use regexp_replace() with a start parameter, cast the fourth argument to integer explicitly.")
+			return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue,
+				"invalid regular expression option: \"%c\"", flags[0]).
+				WithHint(
+					"If you meant to use regexp_replace() with a start parameter, cast the fourth argument to " +
+						"integer explicitly.",
+				)
 		}
 		n := 1
 		if strings.Contains(a[3].S, "g") {
@@ -342,7 +349,8 @@ func definePositions(d definitions) {
 		endOption := false
 		if len(a) > 4 {
 			if a[4].I != 0 && a[4].I != 1 {
-				return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for parameter \"%s\": %d", "endoption", a[4].I)
+				return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue,
+					"invalid value for parameter \"%s\": %d", "endoption", a[4].I)
 			}
 			endOption = a[4].I == 1
 		}
@@ -363,7 +371,9 @@ func definePositions(d definitions) {
 		}
 		return types.String(a[0].S[m[0]:m[1]]), nil
 	}
-	for _, more := range []string{"", ",int4", ",int4,int4", ",int4,int4,int4", ",int4,int4,int4,text", ",int4,int4,int4,text,int4"} {
+	for _, more := range []string{
+		"", ",int4", ",int4,int4", ",int4,int4,int4", ",int4,int4,int4,text", ",int4,int4,int4,text,int4",
+	} {
 		d.scalar("regexp_instr(text,text"+more+")", instr)
 	}
 	for _, more := range []string{"", ",int4", ",int4,int4", ",int4,int4,text", ",int4,int4,text,int4"} {
@@ -484,7 +494,8 @@ func similarPattern(text, escape string) (string, error) {
 				case 1:
 					out.WriteString("){1,1}(?:")
 				default:
-					return "", pgerror.New("2200C", "SQL regular expression may not contain more than two escape-double-quote separators")
+					return "", pgerror.New("2200C",
+						"SQL regular expression may not contain more than two escape-double-quote separators")
 				}
 				quotes++
 			} else {

@@ -34,14 +34,16 @@ func textOrNull(s string, ok bool, err error) (types.Datum, error) {
 }
 
 func defineSequences(d definitions) {
-	d.session("nextval(regclass)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
-		v, err := s.NextValue(ctx.Ctx, types.OID(a[0].I), ctx.Call)
-		return types.Int(v), err
-	})
-	d.session("currval(regclass)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
-		v, err := s.CurrentValue(ctx.Ctx, types.OID(a[0].I))
-		return types.Int(v), err
-	})
+	d.session("nextval(regclass)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			v, err := s.NextValue(ctx.Ctx, types.OID(a[0].I), ctx.Call)
+			return types.Int(v), err
+		})
+	d.session("currval(regclass)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			v, err := s.CurrentValue(ctx.Ctx, types.OID(a[0].I))
+			return types.Int(v), err
+		})
 	d.session("lastval()", func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 		v, err := s.LastValue(ctx.Ctx)
 		return types.Int(v), err
@@ -52,30 +54,36 @@ func defineSequences(d definitions) {
 	}
 	d.session("setval(regclass,int8)", set)
 	d.session("setval(regclass,int8,bool)", set)
-	d.session("pg_sequence_last_value(regclass)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
-		if err := s.RequireSequenceAccess(ctx.Ctx, types.OID(a[0].I)); err != nil {
-			return types.DNull, err
-		}
-		v, called, err := s.LastSequenceValue(ctx.Ctx, types.OID(a[0].I))
-		if err != nil || !called {
-			return types.DNull, err
-		}
-		return types.Int(v), nil
-	})
-	d.session("pg_sequence_parameters(oid)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
-		p, err := s.SequenceParameters(ctx.Ctx, types.OID(a[0].I))
-		if err != nil {
-			return types.DNull, err
-		}
-		return types.TupleOf(&types.Tuple{
-			Types: []*types.T{types.Int8, types.Int8, types.Int8, types.Int8, types.Boolean, types.Int8, types.OIDType},
-			Elems: []types.Datum{types.Int(p.Start), types.Int(p.Minimum), types.Int(p.Maximum), types.Int(p.Increment), types.Bool(p.Cycle),
-				types.Int(p.Cache), types.Int(int64(p.Type))},
-		}), nil
-	})
-	d.session("pg_get_serial_sequence(text,text)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
-		return textOrNull(s.SerialSequence(ctx.Ctx, a[0].S, a[1].S))
-	})
+	d.session("pg_sequence_last_value(regclass)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			if err := s.RequireSequenceAccess(ctx.Ctx, types.OID(a[0].I)); err != nil {
+				return types.DNull, err
+			}
+			v, called, err := s.LastSequenceValue(ctx.Ctx, types.OID(a[0].I))
+			if err != nil || !called {
+				return types.DNull, err
+			}
+			return types.Int(v), nil
+		})
+	d.session("pg_sequence_parameters(oid)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			p, err := s.SequenceParameters(ctx.Ctx, types.OID(a[0].I))
+			if err != nil {
+				return types.DNull, err
+			}
+			return types.TupleOf(&types.Tuple{
+				Types: []*types.T{types.Int8, types.Int8, types.Int8, types.Int8, types.Boolean, types.Int8,
+					types.OIDType},
+				Elems: []types.Datum{
+					types.Int(p.Start), types.Int(p.Minimum), types.Int(p.Maximum), types.Int(p.Increment),
+					types.Bool(p.Cycle), types.Int(p.Cache), types.Int(int64(p.Type)),
+				},
+			}), nil
+		})
+	d.session("pg_get_serial_sequence(text,text)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			return textOrNull(s.SerialSequence(ctx.Ctx, a[0].S, a[1].S))
+		})
 }
 
 func defineSession(d definitions) {
@@ -95,33 +103,37 @@ func defineIdentity(d definitions) {
 	d.session("session_user()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 		return types.String(s.SessionUser()), nil
 	})
-	d.session("current_database()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
-		return types.String(s.CurrentDatabase()), nil
-	})
-	d.session("current_schema()", func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
-		path, err := s.SearchPath(ctx.Ctx, false)
-		if err != nil || len(path) == 0 {
-			return types.DNull, err
-		}
-		return types.String(path[0]), nil
-	})
-	d.session("current_schemas(bool)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
-		path, err := s.SearchPath(ctx.Ctx, a[0].Bool())
-		if err != nil {
-			return types.DNull, err
-		}
-		elements := make([]types.Datum, len(path))
-		for i, name := range path {
-			elements[i] = types.String(name)
-		}
-		return arrayOf(types.Name, elements), nil
-	})
+	d.session("current_database()",
+		func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+			return types.String(s.CurrentDatabase()), nil
+		})
+	d.session("current_schema()",
+		func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+			path, err := s.SearchPath(ctx.Ctx, false)
+			if err != nil || len(path) == 0 {
+				return types.DNull, err
+			}
+			return types.String(path[0]), nil
+		})
+	d.session("current_schemas(bool)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			path, err := s.SearchPath(ctx.Ctx, a[0].Bool())
+			if err != nil {
+				return types.DNull, err
+			}
+			elements := make([]types.Datum, len(path))
+			for i, name := range path {
+				elements[i] = types.String(name)
+			}
+			return arrayOf(types.Name, elements), nil
+		})
 	d.session("version()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 		return types.String(s.Version()), nil
 	})
-	d.session("current_query()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
-		return types.String(s.CurrentQuery()), nil
-	})
+	d.session("current_query()",
+		func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+			return types.String(s.CurrentQuery()), nil
+		})
 }
 
 func defineSettings(d definitions) {
@@ -137,63 +149,73 @@ func defineSettings(d definitions) {
 	}
 	d.session("current_setting(text)", current)
 	d.session("current_setting(text,bool)", current)
-	d.session("set_config(text,text,bool)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
-		if a[0].Null {
-			return types.DNull, pgerror.New(pgerror.NullValueNotAllowed, "SET requires parameter name")
-		}
-		value, err := s.SetSetting(ctx.Ctx, a[0].S, a[1], !a[2].Null && a[2].Bool())
-		return types.String(value), err
-	})
+	d.session("set_config(text,text,bool)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			if a[0].Null {
+				return types.DNull, pgerror.New(pgerror.NullValueNotAllowed, "SET requires parameter name")
+			}
+			value, err := s.SetSetting(ctx.Ctx, a[0].S, a[1], !a[2].Null && a[2].Bool())
+			return types.String(value), err
+		})
 }
 
 func defineConnection(d definitions) {
-	d.session("pg_backend_pid()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
-		return types.Int(int64(s.BackendPID())), nil
-	})
-	for end, of := range map[string]func(types.SessionFunctions) netip.AddrPort{"client": types.SessionFunctions.ClientAddress, "server": types.SessionFunctions.ServerAddress} {
-		d.session("inet_"+end+"_port()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
-			if !of(s).IsValid() {
-				return types.DNull, nil
-			}
-			return types.Int(int64(of(s).Port())), nil
+	d.session("pg_backend_pid()",
+		func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+			return types.Int(int64(s.BackendPID())), nil
 		})
-		d.session("inet_"+end+"_addr()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
-			if !of(s).IsValid() {
-				return types.DNull, nil
-			}
-			address := of(s).Addr().Unmap()
-			return types.Network{Prefix: netip.PrefixFrom(address, address.BitLen())}.Datum(), nil
-		})
+	for end, of := range map[string]func(types.SessionFunctions) netip.AddrPort{
+		"client": types.SessionFunctions.ClientAddress, "server": types.SessionFunctions.ServerAddress,
+	} {
+		d.session("inet_"+end+"_port()",
+			func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+				if !of(s).IsValid() {
+					return types.DNull, nil
+				}
+				return types.Int(int64(of(s).Port())), nil
+			})
+		d.session("inet_"+end+"_addr()",
+			func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+				if !of(s).IsValid() {
+					return types.DNull, nil
+				}
+				address := of(s).Addr().Unmap()
+				return types.Network{Prefix: netip.PrefixFrom(address, address.BitLen())}.Datum(), nil
+			})
 	}
-	d.session("pg_cancel_backend(int4)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
-		found, err := s.CancelBackend(ctx.Ctx, int32(a[0].I))
-		return backendAnswer(s, a[0].I, found, err)
-	})
-	d.session("pg_terminate_backend(int4,int8)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
-		if a[1].I < 0 {
-			return types.DNull, pgerror.New(pgerror.NumericValueOutOfRange, "\"timeout\" must not be negative")
-		}
-		found, err := s.TerminateBackend(ctx.Ctx, int32(a[0].I))
-		if found && err == nil && a[1].I > 0 {
-			timeout := time.Duration(min(a[1].I, math.MaxInt32)) * time.Millisecond
-			ended, err := s.AwaitTermination(ctx.Ctx, int32(a[0].I), timeout)
-			return types.Bool(ended), err
-		}
-		return backendAnswer(s, a[0].I, found, err)
-	})
+	d.session("pg_cancel_backend(int4)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			found, err := s.CancelBackend(ctx.Ctx, int32(a[0].I))
+			return backendAnswer(s, a[0].I, found, err)
+		})
+	d.session("pg_terminate_backend(int4,int8)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			if a[1].I < 0 {
+				return types.DNull, pgerror.New(pgerror.NumericValueOutOfRange, "\"timeout\" must not be negative")
+			}
+			found, err := s.TerminateBackend(ctx.Ctx, int32(a[0].I))
+			if found && err == nil && a[1].I > 0 {
+				timeout := time.Duration(min(a[1].I, math.MaxInt32)) * time.Millisecond
+				ended, err := s.AwaitTermination(ctx.Ctx, int32(a[0].I), timeout)
+				return types.Bool(ended), err
+			}
+			return backendAnswer(s, a[0].I, found, err)
+		})
 	none := func(*types.Context, []types.Datum) (types.Datum, error) {
 		return arrayOf(types.Int4, nil), nil
 	}
-	d.session("pg_blocking_pids(int4)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
-		pids, err := s.BlockingPIDs(ctx.Ctx, int32(a[0].I))
-		list := make([]types.Datum, len(pids))
-		for i, pid := range pids {
-			list[i] = types.Int(int64(pid))
-		}
-		return arrayOf(types.Int4, list), err
-	})
+	d.session("pg_blocking_pids(int4)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			pids, err := s.BlockingPIDs(ctx.Ctx, int32(a[0].I))
+			list := make([]types.Datum, len(pids))
+			for i, pid := range pids {
+				list[i] = types.Int(int64(pid))
+			}
+			return arrayOf(types.Int4, list), err
+		})
 	d.scalar("pg_safe_snapshot_blocking_pids(int4)", none)
-	d.rows("pg_listening_channels()", func(*types.Context, []types.Datum) (types.RowSource, error) { return &valueRows{}, nil })
+	d.rows("pg_listening_channels()",
+		func(*types.Context, []types.Datum) (types.RowSource, error) { return &valueRows{}, nil })
 }
 
 func backendAnswer(s types.SessionFunctions, pid int64, found bool, err error) (types.Datum, error) {
@@ -237,7 +259,10 @@ func defineTransactions(d definitions) {
 // defineSnapshots defines what is asked of snapshots. There is no current one to be had: a
 // transaction reads as of a time, and nobody has a list of those that run.
 func defineSnapshots(d definitions) {
-	for _, names := range [][]string{{"pg_snapshot", "pg_visible_in_snapshot(xid8,", "pg_current_snapshot()"}, {"txid_snapshot", "txid_visible_in_snapshot(int8,", "txid_current_snapshot()"}} {
+	for _, names := range [][]string{
+		{"pg_snapshot", "pg_visible_in_snapshot(xid8,", "pg_current_snapshot()"},
+		{"txid_snapshot", "txid_visible_in_snapshot(int8,", "txid_current_snapshot()"},
+	} {
 		t := names[0]
 		d.scalar(t+"_xmin("+t+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.Int(int64(a[0].Snapshot().Minimum)), nil
@@ -299,10 +324,11 @@ func defineAdvisoryLocks(d definitions) {
 			}
 		}
 	}
-	d.session("pg_advisory_unlock_all()", func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
-		s.AdvisoryUnlockAll(ctx.Ctx)
-		return types.Datum{}, nil
-	})
+	d.session("pg_advisory_unlock_all()",
+		func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+			s.AdvisoryUnlockAll(ctx.Ctx)
+			return types.Datum{}, nil
+		})
 }
 
 // ownTemporarySchema returns the OID of the session's temporary schema, or 0 if it has none.
@@ -331,10 +357,12 @@ func defineServer(d definitions) {
 	d.scalar("pg_trigger_depth()", zero)
 	d.scalar("pg_last_xact_replay_timestamp()", null)
 	d.scalar("pg_current_logfile()", null)
-	d.scalar("pg_notification_queue_usage()", func(*types.Context, []types.Datum) (types.Datum, error) { return types.Float(0), nil })
-	d.session("pg_postmaster_start_time()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
-		return types.Int(s.ServerStartTime()), nil
-	})
+	d.scalar("pg_notification_queue_usage()",
+		func(*types.Context, []types.Datum) (types.Datum, error) { return types.Float(0), nil })
+	d.session("pg_postmaster_start_time()",
+		func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+			return types.Int(s.ServerStartTime()), nil
+		})
 	defineIndexProperties(d)
 	d.rows("pg_timezone_names()", func(ctx *types.Context, _ []types.Datum) (types.RowSource, error) {
 		rows := &sliceRows{}
@@ -345,8 +373,11 @@ func defineServer(d definitions) {
 			}
 			moment := types.TimeOf(ctx.StatementTime).In(location)
 			abbreviation, offset := moment.Zone()
-			rows.rows = append(rows.rows, []types.Datum{types.String(name), types.String(abbreviation),
-				types.IntervalOf(types.IntervalValue{Micros: int64(offset) * microsPerSecond}), types.Bool(moment.IsDST())})
+			rows.rows = append(rows.rows, []types.Datum{
+				types.String(name), types.String(abbreviation),
+				types.IntervalOf(types.IntervalValue{Micros: int64(offset) * microsPerSecond}),
+				types.Bool(moment.IsDST()),
+			})
 		}
 		return rows, nil
 	})
@@ -358,9 +389,10 @@ func defineServer(d definitions) {
 		}
 		return rows, nil
 	})
-	d.session("pg_conf_load_time()", func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
-		return types.Int(s.SettingsLoadTime()), nil
-	})
+	d.session("pg_conf_load_time()",
+		func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+			return types.Int(s.SettingsLoadTime()), nil
+		})
 }
 
 // defineIndexProperties tells what indexes can do: all are ordered.

@@ -79,23 +79,45 @@ func TestSessionFunctions(t *testing.T) {
 	expect(call(t, ctx, "nextval", []types.Datum{sequence}, types.Regclass), "1")
 	expect(call(t, ctx, "setval", []types.Datum{sequence, types.Int(40)}, types.Regclass, types.Int8), "40")
 	expect(call(t, ctx, "nextval", []types.Datum{sequence}, types.Regclass), "41")
-	expect(call(t, ctx, "setval", []types.Datum{sequence, types.Int(9), types.Bool(false)}, types.Regclass, types.Int8, types.Boolean), "9")
+	expect(
+		call(t, ctx, "setval", []types.Datum{sequence, types.Int(9), types.Bool(false)}, types.Regclass, types.Int8,
+			types.Boolean),
+		"9",
+	)
 	expect(call(t, ctx, "nextval", []types.Datum{sequence}, types.Regclass), "9")
 	expect(call(t, ctx, "current_schema", nil), "public")
 	expect(call(t, ctx, "current_schemas", []types.Datum{types.Bool(true)}, types.Boolean), "{pg_catalog,public}")
 	expect(call(t, ctx, "current_setting", []types.Datum{types.String("autovacuum")}, types.Text), "on")
-	expect(call(t, ctx, "current_setting", []types.Datum{types.String("x.y")}, types.Text), `ERROR unrecognized configuration parameter "x.y"`)
-	expect(call(t, ctx, "current_setting", []types.Datum{types.String("x.y"), types.Bool(true)}, types.Text, types.Boolean), "NULL")
+	expect(call(t, ctx, "current_setting", []types.Datum{types.String("x.y")}, types.Text),
+		`ERROR unrecognized configuration parameter "x.y"`)
+	expect(
+		call(t, ctx, "current_setting", []types.Datum{types.String("x.y"), types.Bool(true)}, types.Text,
+			types.Boolean),
+		"NULL",
+	)
 	table := types.Int(16400)
-	expect(call(t, ctx, "has_table_privilege", []types.Datum{table, types.String("select, Update WITH GRANT OPTION")}, types.OIDType, types.Text), "t")
+	expect(
+		call(t, ctx, "has_table_privilege", []types.Datum{table, types.String("select, Update WITH GRANT OPTION")},
+			types.OIDType, types.Text),
+		"t",
+	)
 	check := session.checks[0]
-	if check.Role != 7 || strings.Join(check.Privileges, " ") != "SELECT UPDATE" || check.WithGrant[0] || !check.WithGrant[1] {
+	if check.Role != 7 || strings.Join(check.Privileges, " ") != "SELECT UPDATE" || check.WithGrant[0] ||
+		!check.WithGrant[1] {
 		t.Errorf("%+v", check)
 	}
-	expect(call(t, ctx, "has_table_privilege", []types.Datum{table, types.String("FLY")}, types.OIDType, types.Text), `ERROR unrecognized privilege type: "FLY"`)
-	expect(call(t, ctx, "has_table_privilege", []types.Datum{types.Int(0), types.String("SELECT")}, types.OIDType, types.Text), "NULL")
-	expect(call(t, ctx, "has_table_privilege", []types.Datum{types.String("bob"), table, types.String("SELECT")}, types.Name, types.OIDType, types.Text),
-		`ERROR role "bob" does not exist`)
+	expect(call(t, ctx, "has_table_privilege", []types.Datum{table, types.String("FLY")}, types.OIDType, types.Text),
+		`ERROR unrecognized privilege type: "FLY"`)
+	expect(
+		call(t, ctx, "has_table_privilege", []types.Datum{types.Int(0), types.String("SELECT")},
+			types.OIDType, types.Text),
+		"NULL",
+	)
+	expect(
+		call(t, ctx, "has_table_privilege", []types.Datum{types.String("bob"), table, types.String("SELECT")},
+			types.Name, types.OIDType, types.Text),
+		`ERROR role "bob" does not exist`,
+	)
 	expect(call(t, newContext(), "lastval", nil), "ERROR function cannot be called outside of a session")
 }
 
@@ -106,8 +128,12 @@ func TestJSONRecords(t *testing.T) {
 		t.Fatal(err)
 	}
 	row := *types.Record
-	row.Fields = []types.Field{{Name: "a", Type: types.Int4}, {Name: "b", Type: types.ArrayTypeOf(types.Text)}, {Name: "c", Type: types.JSONB}}
-	rows, err := bound.BindRows(bound.Args, &row)(newContext(), []types.Datum{types.String(`[{"a": 1, "b": ["x", null]}, {"c": {"z":1,"y":2}, "a": "7"}]`)})
+	row.Fields = []types.Field{
+		{Name: "a", Type: types.Int4}, {Name: "b", Type: types.ArrayTypeOf(types.Text)}, {Name: "c", Type: types.JSONB},
+	}
+	rows, err := bound.BindRows(bound.Args, &row)(newContext(), []types.Datum{
+		types.String(`[{"a": 1, "b": ["x", null]}, {"c": {"z":1,"y":2}, "a": "7"}]`),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

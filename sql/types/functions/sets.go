@@ -35,12 +35,14 @@ func defineSets(d definitions) {
 	}
 	d.rows("generate_series(numeric,numeric)", numericSeries)
 	d.rows("generate_series(numeric,numeric,numeric)", numericSeries)
-	d.rows("generate_series(timestamp,timestamp,interval)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
-		return timeSeries(a, nil)
-	})
-	d.rows("generate_series(timestamptz,timestamptz,interval)", func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
-		return timeSeries(a, locationOf(ctx))
-	})
+	d.rows("generate_series(timestamp,timestamp,interval)",
+		func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
+			return timeSeries(a, nil)
+		})
+	d.rows("generate_series(timestamptz,timestamptz,interval)",
+		func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
+			return timeSeries(a, locationOf(ctx))
+		})
 	d.rows("unnest(anyarray)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
 		return &valueRows{values: a[0].Array().Elems}, nil
 	})

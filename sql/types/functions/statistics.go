@@ -20,7 +20,9 @@ var deviations = map[string]deviation{
 func defineStatistics(d definitions) {
 	for name, kind := range deviations {
 		for _, t := range []string{"int2", "int4", "int8"} {
-			d.aggregate(name+"("+t+")", always(func() types.Accumulator { return &decimalDeviation{deviation: kind, integers: true} }))
+			d.aggregate(name+"("+t+")", always(func() types.Accumulator {
+				return &decimalDeviation{deviation: kind, integers: true}
+			}))
 		}
 		d.aggregate(name+"(numeric)", always(func() types.Accumulator { return &decimalDeviation{deviation: kind} }))
 		for _, t := range []string{"float4", "float8"} {
@@ -201,7 +203,8 @@ func (r *regression) Add(_ *types.Context, a []types.Datum) error {
 		sxx, syy, sxy := r.sxx+dx*dx*scale, r.syy+dy*dy*scale, r.sxy+dx*dy*scale
 		if math.IsInf(sx, 0) || math.IsInf(sxx, 0) || math.IsInf(sy, 0) || math.IsInf(syy, 0) || math.IsInf(sxy, 0) {
 			finite := func(v, previous float64) bool { return !math.IsInf(v, 0) && !math.IsInf(previous, 0) }
-			if (math.IsInf(sx, 0) || math.IsInf(sxx, 0)) && finite(x, r.sx) || (math.IsInf(sy, 0) || math.IsInf(syy, 0)) && finite(y, r.sy) ||
+			if (math.IsInf(sx, 0) || math.IsInf(sxx, 0)) && finite(x, r.sx) ||
+				(math.IsInf(sy, 0) || math.IsInf(syy, 0)) && finite(y, r.sy) ||
 				math.IsInf(sxy, 0) && finite(x, r.sx) && finite(y, r.sy) {
 				return errOverflow()
 			}

@@ -131,7 +131,8 @@ func defineStrings(d definitions) {
 	d.scalar("translate(text,text,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.String(translate(a[0].S, a[1].S, a[2].S)), nil
 	})
-	d.scalar("unistr(text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) { return unescapeUnicode(a[0].S) })
+	d.scalar("unistr(text)",
+		func(_ *types.Context, a []types.Datum) (types.Datum, error) { return unescapeUnicode(a[0].S) })
 	defineNormalization(d)
 	defineQuoting(d)
 }
@@ -314,9 +315,11 @@ func character(_ *types.Context, a []types.Datum) (types.Datum, error) {
 	case code == 0:
 		return types.DNull, pgerror.New(pgerror.ProgramLimitExceeded, "null character not permitted")
 	case code > 0x10ffff:
-		return types.DNull, pgerror.Newf(pgerror.ProgramLimitExceeded, "requested character too large for encoding: %d", code)
+		return types.DNull, pgerror.Newf(pgerror.ProgramLimitExceeded,
+			"requested character too large for encoding: %d", code)
 	case code >= 0xd800 && code <= 0xdfff:
-		return types.DNull, pgerror.Newf(pgerror.ProgramLimitExceeded, "requested character not valid for encoding: %d", code)
+		return types.DNull, pgerror.Newf(pgerror.ProgramLimitExceeded,
+			"requested character not valid for encoding: %d", code)
 	}
 	return types.String(string(rune(code))), nil
 }
@@ -440,7 +443,9 @@ func hexValue(c byte) (byte, bool) {
 
 // changeCase is a function that does so letter by letter, or as its argument's collation says: ICU's know
 // a language's rules, and "C" knows no letters but ASCII's.
-func changeCase(letters func(string) string, byLanguage func(language.Tag, ...cases.Option) cases.Caser) func([]*types.T, *types.T) types.EvalFunc {
+func changeCase(
+	letters func(string) string, byLanguage func(language.Tag, ...cases.Option) cases.Caser,
+) func([]*types.T, *types.T) types.EvalFunc {
 	return func(args []*types.T, _ *types.T) types.EvalFunc {
 		change := letters
 		switch c := args[0].Collation; {

@@ -33,30 +33,36 @@ func (d definitions) configured(name, args string, eval configured) {
 }
 
 func defineTextSearch(d definitions) {
-	d.configured("to_tsvector", "text", func(ctx *types.Context, c *textsearch.Configuration, a []types.Datum) (types.Datum, error) {
-		var document textsearch.Document
-		if err := document.Add(ctx, c, a[0].S); err != nil {
-			return types.DNull, err
-		}
-		return types.DocumentVector(ctx, &document)
-	})
-	for name, syntax := range map[string]textsearch.Syntax{"to_tsquery": textsearch.OperatorSyntax, "plainto_tsquery": textsearch.PlainSyntax,
-		"phraseto_tsquery": textsearch.PhraseSyntax, "websearch_to_tsquery": textsearch.WebSyntax} {
-		d.configured(name, "text", func(ctx *types.Context, c *textsearch.Configuration, a []types.Datum) (types.Datum, error) {
-			return types.ParseTSQuery(ctx, c, syntax, a[0].S)
-		})
-	}
-	for _, t := range []string{"json", "jsonb"} {
-		d.configured("to_tsvector", t, func(ctx *types.Context, c *textsearch.Configuration, a []types.Datum) (types.Datum, error) {
-			return jsonVector(ctx, c, a[0].S, 1<<jsonString)
-		})
-		d.configured(t+"_to_tsvector", t+",jsonb", func(ctx *types.Context, c *textsearch.Configuration, a []types.Datum) (types.Datum, error) {
-			kinds, err := searchedKinds(a[1].S)
-			if err != nil {
+	d.configured("to_tsvector", "text",
+		func(ctx *types.Context, c *textsearch.Configuration, a []types.Datum) (types.Datum, error) {
+			var document textsearch.Document
+			if err := document.Add(ctx, c, a[0].S); err != nil {
 				return types.DNull, err
 			}
-			return jsonVector(ctx, c, a[0].S, kinds)
+			return types.DocumentVector(ctx, &document)
 		})
+	for name, syntax := range map[string]textsearch.Syntax{
+		"to_tsquery": textsearch.OperatorSyntax, "plainto_tsquery": textsearch.PlainSyntax,
+		"phraseto_tsquery": textsearch.PhraseSyntax, "websearch_to_tsquery": textsearch.WebSyntax,
+	} {
+		d.configured(name, "text",
+			func(ctx *types.Context, c *textsearch.Configuration, a []types.Datum) (types.Datum, error) {
+				return types.ParseTSQuery(ctx, c, syntax, a[0].S)
+			})
+	}
+	for _, t := range []string{"json", "jsonb"} {
+		d.configured("to_tsvector", t,
+			func(ctx *types.Context, c *textsearch.Configuration, a []types.Datum) (types.Datum, error) {
+				return jsonVector(ctx, c, a[0].S, 1<<jsonString)
+			})
+		d.configured(t+"_to_tsvector", t+",jsonb",
+			func(ctx *types.Context, c *textsearch.Configuration, a []types.Datum) (types.Datum, error) {
+				kinds, err := searchedKinds(a[1].S)
+				if err != nil {
+					return types.DNull, err
+				}
+				return jsonVector(ctx, c, a[0].S, kinds)
+			})
 	}
 	d.scalar("get_current_ts_config()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 		c, err := ctx.TextSearchConfiguration()
@@ -107,7 +113,8 @@ func searchedKinds(flags string) (int, error) {
 		case "boolean":
 			kinds |= 1 << jsonBool
 		default:
-			return 0, pgerror.Newf(pgerror.InvalidParameterValue, "wrong flag in flag array: \"%s\"", item.text).WithHint(hint)
+			return 0, pgerror.Newf(pgerror.InvalidParameterValue, "wrong flag in flag array: \"%s\"", item.text).
+				WithHint(hint)
 		}
 	}
 	return kinds, nil
@@ -179,7 +186,8 @@ func defineTSVectors(d definitions) {
 	d.scalar("tsvector_cmp(tsvector,tsvector)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(types.Compare(types.TSVector, a[0], a[1]))), nil
 	})
-	vector("strip(tsvector)", func(v textsearch.Vector, _ []types.Datum) (textsearch.Vector, error) { return v.Strip(), nil })
+	vector("strip(tsvector)",
+		func(v textsearch.Vector, _ []types.Datum) (textsearch.Vector, error) { return v.Strip(), nil })
 	setWeight := func(v textsearch.Vector, a []types.Datum) (textsearch.Vector, error) {
 		weight := weightOf(a[0].S)
 		if weight < 0 {
@@ -230,7 +238,8 @@ func defineTSVectors(d definitions) {
 		var lexemes []textsearch.Lexeme
 		for _, word := range words {
 			if word == "" {
-				return types.DNull, pgerror.New(pgerror.ZeroLengthCharacterString, "lexeme array may not contain empty strings")
+				return types.DNull, pgerror.New(pgerror.ZeroLengthCharacterString,
+					"lexeme array may not contain empty strings")
 			}
 			lexemes = append(lexemes, textsearch.Lexeme{Word: word})
 		}
@@ -336,20 +345,22 @@ func defineRanks(d definitions) {
 		"ts_rank": textsearch.Vector.Rank, "ts_rank_cd": textsearch.Vector.RankCovers,
 	} {
 		for _, normalized := range []string{"", ",int4"} {
-			d.scalar(name+"(tsvector,tsquery"+normalized+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-				normalization := append(a[:len(a):len(a)], types.Int(0))[2].I
-				r, err := rank(a[0].TSVector(), ctx, textsearch.DefaultWeights, a[1].TSQuery(), int(normalization))
-				return types.Float(float64(r)), err
-			})
-			d.scalar(name+"(_float4,tsvector,tsquery"+normalized+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-				weights, err := rankWeights(a[0])
-				if err != nil {
-					return types.DNull, err
-				}
-				normalization := append(a[:len(a):len(a)], types.Int(0))[3].I
-				r, err := rank(a[1].TSVector(), ctx, weights, a[2].TSQuery(), int(normalization))
-				return types.Float(float64(r)), err
-			})
+			d.scalar(name+"(tsvector,tsquery"+normalized+")",
+				func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+					normalization := append(a[:len(a):len(a)], types.Int(0))[2].I
+					r, err := rank(a[0].TSVector(), ctx, textsearch.DefaultWeights, a[1].TSQuery(), int(normalization))
+					return types.Float(float64(r)), err
+				})
+			d.scalar(name+"(_float4,tsvector,tsquery"+normalized+")",
+				func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+					weights, err := rankWeights(a[0])
+					if err != nil {
+						return types.DNull, err
+					}
+					normalization := append(a[:len(a):len(a)], types.Int(0))[3].I
+					r, err := rank(a[1].TSVector(), ctx, weights, a[2].TSQuery(), int(normalization))
+					return types.Float(float64(r)), err
+				})
 		}
 	}
 }
@@ -428,7 +439,9 @@ func defineTokens(d definitions) {
 		d.rows("ts_token_type("+t+")", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
 			rows := &sliceRows{}
 			for i, t := range textsearch.TokenTypes {
-				rows.rows = append(rows.rows, []types.Datum{types.Int(int64(i + 1)), types.String(t.Alias), types.String(t.Description)})
+				rows.rows = append(rows.rows, []types.Datum{
+					types.Int(int64(i + 1)), types.String(t.Alias), types.String(t.Description),
+				})
 			}
 			return rows, checkParser(a[0])
 		})
@@ -468,10 +481,14 @@ func debugRows(c *textsearch.Configuration, text string) types.RowSource {
 			return nil, false, nil
 		}
 		about := textsearch.TokenTypes[token.Type-1]
-		row := []types.Datum{types.String(about.Alias), types.String(about.Description), types.String(token.Text), arrayOf(types.Regdictionary, nil), types.DNull, types.DNull}
+		row := []types.Datum{
+			types.String(about.Alias), types.String(about.Description), types.String(token.Text),
+			arrayOf(types.Regdictionary, nil), types.DNull, types.DNull,
+		}
 		if dictionary := c.Dictionary(token.Type); dictionary != nil {
 			oid := types.Int(int64(dictionary.OID))
-			row[3], row[4], row[5] = arrayOf(types.Regdictionary, []types.Datum{oid}), oid, lexemeArray(dictionary, token.Text)
+			row[3], row[4], row[5] = arrayOf(types.Regdictionary,
+				[]types.Datum{oid}), oid, lexemeArray(dictionary, token.Text)
 		}
 		return row, true, nil
 	})

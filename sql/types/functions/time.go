@@ -20,10 +20,13 @@ func defineTime(d definitions) {
 		return types.Int(ctx.StatementTime), nil
 	})
 	// CockroachDB's, for AS OF SYSTEM TIME.
-	d.session("follower_read_timestamp()", func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
-		return types.Int(s.FollowerReadTimestamp(ctx.StatementTime)), nil
+	d.session("follower_read_timestamp()",
+		func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
+			return types.Int(s.FollowerReadTimestamp(ctx.StatementTime)), nil
+		})
+	d.scalar("clock_timestamp()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
+		return types.Int(ctx.ClockTime()), nil
 	})
-	d.scalar("clock_timestamp()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) { return types.Int(ctx.ClockTime()), nil })
 	d.scalar("timeofday()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 		t := types.TimeOf(ctx.ClockTime()).In(locationOf(ctx))
 		return types.String(t.Format("Mon Jan 02 15:04:05.000000 2006 MST")), nil
@@ -68,8 +71,10 @@ func defineAges(d definitions) {
 		days, _ := floorDivide(local, microsPerDay)
 		return days * microsPerDay
 	}
-	d.scalar("age(timestamp,timestamp)", func(_ *types.Context, a []types.Datum) (types.Datum, error) { return age(a[0].I, a[1].I) })
-	d.scalar("age(timestamp)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) { return age(today(ctx), a[0].I) })
+	d.scalar("age(timestamp,timestamp)",
+		func(_ *types.Context, a []types.Datum) (types.Datum, error) { return age(a[0].I, a[1].I) })
+	d.scalar("age(timestamp)",
+		func(ctx *types.Context, a []types.Datum) (types.Datum, error) { return age(today(ctx), a[0].I) })
 	d.scalar("age(timestamptz,timestamptz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		location := locationOf(ctx)
 		return age(toLocal(location, a[0].I), toLocal(location, a[1].I))
@@ -77,7 +82,9 @@ func defineAges(d definitions) {
 	d.scalar("age(timestamptz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return age(today(ctx), toLocal(locationOf(ctx), a[0].I))
 	})
-	d.scalar("age(xid)", func(*types.Context, []types.Datum) (types.Datum, error) { return types.Int(math.MaxInt32), nil })
+	d.scalar("age(xid)", func(*types.Context, []types.Datum) (types.Datum, error) {
+		return types.Int(math.MaxInt32), nil
+	})
 }
 
 // calendarAge is a - b in years, months, days and time, borrowing days from the
@@ -106,7 +113,8 @@ func calendarAge(a, b int64) types.IntervalValue {
 	carry(&month, &year, 12)
 	t := civil{hour: hour, minute: minute, second: second, micros: micros}
 	return types.IntervalValue{
-		Months: int32(sign * (year*monthsPerYear + month)), Days: int32(sign * day), Micros: int64(sign) * t.timeOfDay(),
+		Months: int32(sign * (year*monthsPerYear + month)), Days: int32(sign * day),
+		Micros: int64(sign) * t.timeOfDay(),
 	}
 }
 
@@ -133,7 +141,8 @@ func defineTruncation(d definitions) {
 		case isInfiniteTimestamp(a[2].I):
 			return types.DNull, pgerror.New(pgerror.DatetimeFieldOverflow, "origin out of range")
 		case stride.Months != 0:
-			return types.DNull, pgerror.New(pgerror.FeatureNotSupported, "timestamps cannot be binned into intervals containing months or years")
+			return types.DNull, pgerror.New(pgerror.FeatureNotSupported,
+				"timestamps cannot be binned into intervals containing months or years")
 		}
 		micros, err := sumOfMicros(int64(stride.Days), microsPerDay, stride.Micros)
 		if err != nil {
@@ -257,7 +266,8 @@ func truncateInterval(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		v.Micros -= v.Micros % 1000
 	case "microsecond":
 	case "week":
-		return types.DNull, pgerror.Newf(pgerror.FeatureNotSupported, "unit \"%s\" not supported for type %s", unitSpelling(a[0].S), types.Interval.SQLName).
+		return types.DNull, pgerror.Newf(pgerror.FeatureNotSupported, "unit \"%s\" not supported for type %s",
+			unitSpelling(a[0].S), types.Interval.SQLName).
 			WithDetail("Months usually have fractional weeks.")
 	default:
 		return types.DNull, errUnitUnsupported(a[0].S, types.Interval)
@@ -272,9 +282,11 @@ func defineMaking(d definitions) {
 			y++ // 1 BC is year 0
 		}
 		bad := func() error {
-			return pgerror.Newf(pgerror.DatetimeFieldOverflow, "date field value out of range: %d-%02d-%02d", year, month, day)
+			return pgerror.Newf(pgerror.DatetimeFieldOverflow, "date field value out of range: %d-%02d-%02d",
+				year, month, day)
 		}
-		if year == 0 || year > 10_000_000 || year < -10_000 || month < 1 || month > 12 || day < 1 || day > int64(daysInMonth(int(y), int(month))) {
+		if year == 0 || year > 10_000_000 || year < -10_000 || month < 1 || month > 12 || day < 1 ||
+			day > int64(daysInMonth(int(y), int(month))) {
 			return 0, bad()
 		}
 		days := types.DaysOf(int(y), int(month), int(day))
@@ -284,8 +296,10 @@ func defineMaking(d definitions) {
 		return days, nil
 	}
 	timeOfDay := func(hour, minute int64, second float64) (int64, error) {
-		if hour < 0 || minute < 0 || minute > 59 || !(second >= 0 && second <= 60) || hour > 24 || hour == 24 && (minute > 0 || second > 0) {
-			return 0, pgerror.Newf(pgerror.DatetimeFieldOverflow, "time field value out of range: %d:%02d:%02g", hour, minute, second)
+		if hour < 0 || minute < 0 || minute > 59 || !(second >= 0 && second <= 60) || hour > 24 ||
+			hour == 24 && (minute > 0 || second > 0) {
+			return 0, pgerror.Newf(pgerror.DatetimeFieldOverflow, "time field value out of range: %d:%02d:%02g", hour,
+				minute, second)
 		}
 		return hour*microsPerHour + minute*microsPerMinute + int64(math.RoundToEven(second*microsPerSecond)), nil
 	}
@@ -311,37 +325,43 @@ func defineMaking(d definitions) {
 		micros, err := timeOfDay(a[0].I, a[1].I, a[2].Float())
 		return types.Int(micros), err
 	})
-	d.scalar("make_timestamp(int4,int4,int4,int4,int4,float8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		v, err := timestamp(a)
-		return types.Int(v), err
-	})
-	d.scalar("make_timestamptz(int4,int4,int4,int4,int4,float8)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-		v, err := timestamp(a)
-		if err != nil {
-			return types.DNull, err
-		}
-		return timestampDatum(fromLocal(locationOf(ctx), v))
-	})
-	d.scalar("make_timestamptz(int4,int4,int4,int4,int4,float8,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		v, err := timestamp(a)
-		if err != nil {
-			return types.DNull, err
-		}
-		location, err := types.LocationOfOffset(a[6].S)
-		if err != nil {
-			return types.DNull, err
-		}
-		return timestampDatum(fromLocal(location, v))
-	})
-	d.scalar("make_interval(int4,int4,int4,int4,int4,int4,float8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		seconds := a[6].Float()
-		months, days := a[0].I*monthsPerYear+a[1].I, a[2].I*7+a[3].I
-		if math.IsInf(seconds, 0) || seconds != seconds || int64(int32(months)) != months || int64(int32(days)) != days || math.Abs(seconds) > 9e12 {
-			return types.DNull, pgerror.New(pgerror.DatetimeFieldOverflow, "interval out of range")
-		}
-		micros, err := sumOfMicros(a[4].I*60+a[5].I, microsPerMinute, int64(math.RoundToEven(seconds*microsPerSecond)))
-		return types.IntervalOf(types.IntervalValue{Months: int32(months), Days: int32(days), Micros: micros}), err
-	})
+	d.scalar("make_timestamp(int4,int4,int4,int4,int4,float8)",
+		func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+			v, err := timestamp(a)
+			return types.Int(v), err
+		})
+	d.scalar("make_timestamptz(int4,int4,int4,int4,int4,float8)",
+		func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			v, err := timestamp(a)
+			if err != nil {
+				return types.DNull, err
+			}
+			return timestampDatum(fromLocal(locationOf(ctx), v))
+		})
+	d.scalar("make_timestamptz(int4,int4,int4,int4,int4,float8,text)",
+		func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+			v, err := timestamp(a)
+			if err != nil {
+				return types.DNull, err
+			}
+			location, err := types.LocationOfOffset(a[6].S)
+			if err != nil {
+				return types.DNull, err
+			}
+			return timestampDatum(fromLocal(location, v))
+		})
+	d.scalar("make_interval(int4,int4,int4,int4,int4,int4,float8)",
+		func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+			seconds := a[6].Float()
+			months, days := a[0].I*monthsPerYear+a[1].I, a[2].I*7+a[3].I
+			if math.IsInf(seconds, 0) || seconds != seconds || int64(int32(months)) != months ||
+				int64(int32(days)) != days || math.Abs(seconds) > 9e12 {
+				return types.DNull, pgerror.New(pgerror.DatetimeFieldOverflow, "interval out of range")
+			}
+			micros, err := sumOfMicros(a[4].I*60+a[5].I, microsPerMinute,
+				int64(math.RoundToEven(seconds*microsPerSecond)))
+			return types.IntervalOf(types.IntervalValue{Months: int32(months), Days: int32(days), Micros: micros}), err
+		})
 }
 
 // carry moves whole multiples of size from low to high, such that the two do not have opposite signs.
@@ -396,7 +416,9 @@ func defineJustification(d definitions) {
 	d.scalar("justify_hours(interval)", justify(true, false))
 	d.scalar("justify_days(interval)", justify(false, true))
 	d.scalar("justify_interval(interval)", justify(true, true))
-	d.scalar("isfinite(interval)", func(*types.Context, []types.Datum) (types.Datum, error) { return types.Bool(true), nil })
+	d.scalar("isfinite(interval)", func(*types.Context, []types.Datum) (types.Datum, error) {
+		return types.Bool(true), nil
+	})
 	for _, t := range []*types.T{types.Date, types.Timestamp, types.TimestampTZ} {
 		d.scalar("isfinite("+t.Name+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.Bool(a[0].I != types.InfiniteTime && a[0].I != types.NegativeInfiniteTime), nil
@@ -428,21 +450,22 @@ func defineOverlaps(d definitions) {
 				if t == types.TimeTZ && (second == "interval" || fourth == "interval") {
 					continue
 				}
-				d.scalar("overlaps("+t.Name+","+second+","+t.Name+","+fourth+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-					end1, end2 := a[1], a[3]
-					var err error
-					if second == "interval" {
-						if end1, err = end(ctx, a[0], a[1]); err != nil {
-							return types.DNull, err
+				d.scalar("overlaps("+t.Name+","+second+","+t.Name+","+fourth+")",
+					func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+						end1, end2 := a[1], a[3]
+						var err error
+						if second == "interval" {
+							if end1, err = end(ctx, a[0], a[1]); err != nil {
+								return types.DNull, err
+							}
 						}
-					}
-					if fourth == "interval" {
-						if end2, err = end(ctx, a[2], a[3]); err != nil {
-							return types.DNull, err
+						if fourth == "interval" {
+							if end2, err = end(ctx, a[2], a[3]); err != nil {
+								return types.DNull, err
+							}
 						}
-					}
-					return periodsOverlap(t, a[0], end1, a[2], end2), nil
-				})
+						return periodsOverlap(t, a[0], end1, a[2], end2), nil
+					})
 			}
 		}
 	}
@@ -494,7 +517,8 @@ func defineTimeZones(d definitions) {
 	byOffset := func(a []types.Datum) (*time.Location, error) {
 		v := a[0].Interval()
 		if v.Months != 0 || v.Days != 0 {
-			return nil, pgerror.Newf(pgerror.InvalidParameterValue, "interval time zone \"%s\" must not include months or days",
+			return nil, pgerror.Newf(pgerror.InvalidParameterValue,
+				"interval time zone \"%s\" must not include months or days",
 				types.AppendText(nil, &types.Context{}, types.Interval, a[0]))
 		}
 		if v.Micros < -maxZoneOffset || v.Micros > maxZoneOffset {
@@ -502,7 +526,9 @@ func defineTimeZones(d definitions) {
 		}
 		return time.FixedZone("", int(v.Micros/microsPerSecond)), nil
 	}
-	for first, zone := range map[string]func([]types.Datum) (*time.Location, error){"text": byName, "interval": byOffset} {
+	for first, zone := range map[string]func([]types.Datum) (*time.Location, error){
+		"text": byName, "interval": byOffset,
+	} {
 		d.scalar("timezone("+first+",timestamptz)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			if isInfiniteTimestamp(a[1].I) {
 				return a[1], nil
@@ -531,7 +557,8 @@ func defineTimeZones(d definitions) {
 			micros, old := types.TimeTZParts(a[1].I)
 			offset := offsetAt(location, ctx.TransactionTime)
 			if max(offset, -offset) >= secondsPerDay { // A timetz could not represent it.
-				return types.DNull, pgerror.New(pgerror.InvalidTimeZoneDisplacement, "time zone displacement out of range")
+				return types.DNull, pgerror.New(pgerror.InvalidTimeZoneDisplacement,
+					"time zone displacement out of range")
 			}
 			_, micros = floorDivide(micros+int64(offset-old)*microsPerSecond, microsPerDay)
 			return types.TimeTZOf(micros, offset), nil

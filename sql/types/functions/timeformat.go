@@ -30,9 +30,10 @@ type formatNode struct {
 // timePatterns are the patterns of dates and times in upper case. Those that
 // come later are looked at only if no longer one fits.
 var timePatterns = []string{
-	"A.D.", "A.M.", "AD", "AM", "B.C.", "BC", "CC", "DAY", "DDD", "DD", "DY", "D", "FF1", "FF2", "FF3", "FF4", "FF5", "FF6", "FX",
-	"HH24", "HH12", "HH", "IDDD", "ID", "IW", "IYYY", "IYY", "IY", "I", "J", "MI", "MM", "MONTH", "MON", "MS", "OF", "P.M.", "PM", "Q", "RM",
-	"SSSSS", "SSSS", "SS", "TZH", "TZM", "TZ", "US", "WW", "W", "Y,YYY", "YYYY", "YYY", "YY", "Y",
+	"A.D.", "A.M.", "AD", "AM", "B.C.", "BC", "CC", "DAY", "DDD", "DD", "DY", "D", "FF1", "FF2", "FF3", "FF4", "FF5",
+	"FF6", "FX", "HH24", "HH12", "HH", "IDDD", "ID", "IW", "IYYY", "IYY", "IY", "I", "J", "MI", "MM", "MONTH", "MON",
+	"MS", "OF", "P.M.", "PM", "Q", "RM", "SSSSS", "SSSS", "SS", "TZH", "TZM", "TZ", "US", "WW", "W", "Y,YYY", "YYYY",
+	"YYY", "YY", "Y",
 }
 
 // timePattern finds the longest pattern that s begins with. A name of a month
@@ -43,7 +44,8 @@ func timePattern(s string) string {
 		if len(p) > len(best) && len(s) >= len(p) && s[0]|0x20 == p[0]|0x20 && strings.EqualFold(s[:len(p)], p) {
 			written := s[:len(p)]
 			lower, upper := written == strings.ToLower(p), written == p
-			capital := (p == "DAY" || p == "DY" || p == "MONTH" || p == "MON") && written == p[:1]+strings.ToLower(p[1:])
+			capital := (p == "DAY" || p == "DY" || p == "MONTH" || p == "MON") &&
+				written == p[:1]+strings.ToLower(p[1:])
 			if lower || upper || capital {
 				best = written
 			}
@@ -148,7 +150,10 @@ func appendFormatText(nodes []formatNode, s string) ([]formatNode, string) {
 }
 
 var (
-	monthNames = []string{"January", "February", "March", "April", "May", "June", "July", "August", "September", "October", "November", "December"}
+	monthNames = []string{
+		"January", "February", "March", "April", "May", "June", "July", "August", "September", "October", "November",
+		"December",
+	}
 	dayNames   = []string{"Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday"}
 	romanMonth = []string{"I", "II", "III", "IV", "V", "VI", "VII", "VIII", "IX", "X", "XI", "XII"}
 )
@@ -187,7 +192,8 @@ func defineTimeFormats(d definitions) {
 		m.setTime(v.Micros)
 		return formatMoment(m, a[1].S)
 	})
-	d.scalar("to_date(text,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) { return toDate(a[0].S, a[1].S) })
+	d.scalar("to_date(text,text)",
+		func(_ *types.Context, a []types.Datum) (types.Datum, error) { return toDate(a[0].S, a[1].S) })
 	d.scalar("to_timestamp(text,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return toTimestamp(ctx, a[0].S, a[1].S)
 	})
@@ -285,7 +291,8 @@ func (m moment) shownYear(year int) int {
 
 func isClockPattern(upper string) bool {
 	switch upper {
-	case "HH", "HH12", "HH24", "MI", "SS", "MS", "US", "FF1", "FF2", "FF3", "FF4", "FF5", "FF6", "SSSS", "SSSSS", "AM", "PM", "A.M.", "P.M.":
+	case "HH", "HH12", "HH24", "MI", "SS", "MS", "US", "FF1", "FF2", "FF3", "FF4", "FF5", "FF6", "SSSS", "SSSSS", "AM",
+		"PM", "A.M.", "P.M.":
 		return true
 	}
 	return false

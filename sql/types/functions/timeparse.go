@@ -46,7 +46,10 @@ func errFormat(format string, args ...any) *pgerror.Error {
 // the offset east from UTC in seconds, if the format has one.
 func readMoment(input, format string, strict bool) (days, micros int64, offset int, hasZone bool, err error) {
 	parsed := timeFormatOf(format)
-	r := &timeReader{input: input, rest: input, fixed: parsed.fixed || strict, strict: strict, fields: momentFields{weekday: -1, julian: nothing, secondsOfDay: nothing}}
+	r := &timeReader{
+		input: input, rest: input, fixed: parsed.fixed || strict, strict: strict,
+		fields: momentFields{weekday: -1, julian: nothing, secondsOfDay: nothing},
+	}
 	if err = r.read(parsed.nodes); err != nil {
 		return 0, 0, 0, false, err
 	}
@@ -62,7 +65,8 @@ func readMoment(input, format string, strict bool) (days, micros int64, offset i
 		micros = (micros + unit/2) / unit * unit
 	}
 	if f.hasZone && (f.offsetHours > 15 || f.offsetMinutes > 59) {
-		return 0, 0, 0, false, pgerror.Newf(pgerror.InvalidTimeZoneDisplacement, "time zone displacement out of range: \"%s\"", input)
+		return 0, 0, 0, false, pgerror.Newf(pgerror.InvalidTimeZoneDisplacement,
+			"time zone displacement out of range: \"%s\"", input)
 	}
 	return days, micros, f.offsetSign * (f.offsetHours*3600 + f.offsetMinutes*60), f.hasZone, nil
 }
@@ -216,7 +220,8 @@ func (r *timeReader) integer(n formatNode, next *formatNode, width int) (value, 
 	}
 	v, err := strconv.ParseInt(strings.TrimPrefix(s[:end], "+"), 10, 32)
 	if err != nil {
-		return 0, 0, pgerror.Newf(pgerror.DatetimeFieldOverflow, "value for \"%s\" in source string is out of range", n.pattern).
+		return 0, 0, pgerror.Newf(pgerror.DatetimeFieldOverflow,
+			"value for \"%s\" in source string is out of range", n.pattern).
 			WithDetail("Value must be in the range %d to %d.", -1<<31, 1<<31-1)
 	}
 	r.rest = s[end:]
@@ -351,7 +356,8 @@ func (r *timeReader) dateField(n formatNode, next *formatNode) error {
 	f := &r.fields
 	p := n.upper
 	iso := strings.HasPrefix(p, "I")
-	if iso || strings.HasPrefix(p, "Y") || p == "DDD" || p == "WW" || p == "W" || p == "MM" || p == "DD" || p == "MONTH" || p == "MON" || p == "RM" {
+	if iso || strings.HasPrefix(p, "Y") || p == "DDD" || p == "WW" || p == "W" || p == "MM" || p == "DD" ||
+		p == "MONTH" || p == "MON" || p == "RM" {
 		if f.isoSet && f.iso != iso {
 			return errFormat("invalid combination of date conventions").
 				WithHint("Do not mix Gregorian and ISO week date conventions in a formatting template.")
@@ -374,7 +380,9 @@ func (r *timeReader) dateField(n formatNode, next *formatNode) error {
 		}
 		return set(target, v)
 	}
-	if names := map[string][]string{"MONTH": monthNames, "MON": shortNames(monthNames), "RM": romanMonth}[p]; names != nil {
+	if names := map[string][]string{
+		"MONTH": monthNames, "MON": shortNames(monthNames), "RM": romanMonth,
+	}[p]; names != nil {
 		month, err := r.name(n, names)
 		if err != nil {
 			return err
@@ -487,7 +495,8 @@ func (r *timeReader) timeOfDay() (int64, error) {
 			hour = 0
 		}
 	}
-	if hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 || second > 59 || f.micros < 0 || f.micros >= microsPerSecond {
+	if hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 || second > 59 || f.micros < 0 ||
+		f.micros >= microsPerSecond {
 		return 0, r.outOfRange()
 	}
 	c := civil{hour: hour, minute: minute, second: second, micros: f.micros}

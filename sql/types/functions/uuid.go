@@ -28,11 +28,14 @@ func defineUUIDs(d definitions) {
 		return id, err
 	}))
 	for name, id := range map[string]uuid.UUID{
-		"uuid_nil": uuid.Nil, "uuid_ns_dns": uuid.NameSpaceDNS, "uuid_ns_url": uuid.NameSpaceURL, "uuid_ns_oid": uuid.NameSpaceOID, "uuid_ns_x500": uuid.NameSpaceX500,
+		"uuid_nil": uuid.Nil, "uuid_ns_dns": uuid.NameSpaceDNS, "uuid_ns_url": uuid.NameSpaceURL,
+		"uuid_ns_oid": uuid.NameSpaceOID, "uuid_ns_x500": uuid.NameSpaceX500,
 	} {
 		d.scalar(name+"()", made(func() (uuid.UUID, error) { return id, nil }))
 	}
-	for name, hash := range map[string]func(uuid.UUID, []byte) uuid.UUID{"uuid_generate_v3": uuid.NewMD5, "uuid_generate_v5": uuid.NewSHA1} {
+	for name, hash := range map[string]func(uuid.UUID, []byte) uuid.UUID{
+		"uuid_generate_v3": uuid.NewMD5, "uuid_generate_v5": uuid.NewSHA1,
+	} {
 		d.scalar(name+"(uuid,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			id := hash(uuid.UUID([]byte(a[0].S)), []byte(a[1].S))
 			return types.String(string(id[:])), nil

@@ -37,37 +37,42 @@ func defineWindows(d definitions) {
 			return shifted(p, row, direction, 1, types.DNull), nil
 		})
 		d.window(name+"(anyelement)", shift)
-		d.window(name+"(anyelement,int4)", plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
-			offset := p.Argument(1, row)
-			if offset.Null {
-				return types.DNull, nil
-			}
-			return shifted(p, row, direction, offset.I, types.DNull), nil
-		}))
-		d.window(name+"(anycompatible,int4,anycompatible)", plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
-			offset := p.Argument(1, row)
-			if offset.Null {
-				return types.DNull, nil
-			}
-			return shifted(p, row, direction, offset.I, p.Argument(2, row)), nil
-		}))
+		d.window(name+"(anyelement,int4)",
+			plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
+				offset := p.Argument(1, row)
+				if offset.Null {
+					return types.DNull, nil
+				}
+				return shifted(p, row, direction, offset.I, types.DNull), nil
+			}))
+		d.window(name+"(anycompatible,int4,anycompatible)",
+			plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
+				offset := p.Argument(1, row)
+				if offset.Null {
+					return types.DNull, nil
+				}
+				return shifted(p, row, direction, offset.I, p.Argument(2, row)), nil
+			}))
 	}
-	d.window("first_value(anyelement)", plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
-		return frameValue(p, row, 0), nil
-	}))
-	d.window("last_value(anyelement)", plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
-		return frameValue(p, row, p.FrameRows(row)-1), nil
-	}))
-	d.window("nth_value(anyelement,int4)", plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
-		n := p.Argument(1, row)
-		switch {
-		case n.Null:
-			return types.DNull, nil
-		case n.I <= 0:
-			return types.DNull, pgerror.New("22016", "argument of nth_value must be greater than zero")
-		}
-		return frameValue(p, row, int(n.I)-1), nil
-	}))
+	d.window("first_value(anyelement)",
+		plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
+			return frameValue(p, row, 0), nil
+		}))
+	d.window("last_value(anyelement)",
+		plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
+			return frameValue(p, row, p.FrameRows(row)-1), nil
+		}))
+	d.window("nth_value(anyelement,int4)",
+		plain(func(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
+			n := p.Argument(1, row)
+			switch {
+			case n.Null:
+				return types.DNull, nil
+			case n.I <= 0:
+				return types.DNull, pgerror.New("22016", "argument of nth_value must be greater than zero")
+			}
+			return frameValue(p, row, int(n.I)-1), nil
+		}))
 }
 
 // ntile numbers the buckets of a partition; the first ones are one row longer

@@ -90,25 +90,34 @@ const firstXMLSyntaxOID = 8510
 func xmlSyntax() []types.Overload {
 	list := []types.Overload{
 		{Name: "xmlconcat", Args: []*types.T{types.ArrayTypeOf(types.XML)}, Variadic: true, Eval: concatenateXML},
-		{Name: "xmlelement", Args: []*types.T{types.Int4, types.Any}, Variadic: true, CalledOnNull: true, Volatility: 's', Bind: xmlElement},
-		{Name: "xmlforest", Args: []*types.T{types.Any}, Variadic: true, CalledOnNull: true, Volatility: 's', Bind: xmlForest},
+		{
+			Name: "xmlelement", Args: []*types.T{types.Int4, types.Any}, Variadic: true, CalledOnNull: true,
+			Volatility: 's', Bind: xmlElement,
+		},
+		{
+			Name: "xmlforest", Args: []*types.T{types.Any}, Variadic: true, CalledOnNull: true, Volatility: 's',
+			Bind: xmlForest,
+		},
 		{Name: "xmlpi", Args: []*types.T{types.Text}, Eval: xmlInstruction},
 		{Name: "xmlpi", Args: []*types.T{types.Text, types.Text}, CalledOnNull: true, Eval: xmlInstruction},
 		{Name: "xmlroot", Args: []*types.T{types.XML, types.Text, types.Int4}, CalledOnNull: true, Eval: xmlRoot},
-		{Name: "xmlparse", Args: []*types.T{types.Text, types.Boolean}, Eval: func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			_, err := xml.Parse(a[0].S, a[1].Bool())
-			return a[0], err
-		}},
-		{Name: "xmlserialize", Args: []*types.T{types.XML, types.Boolean}, Return: types.Text, Eval: func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			if _, err := xml.Parse(a[0].S, a[1].Bool()); err != nil {
-				return types.DNull, pgerror.New(pgerror.NotAnXMLDocument, "not an XML document")
-			}
-			return a[0], nil
-		}},
-		{Name: "xml_is_document", Args: []*types.T{types.XML}, Return: types.Boolean, Eval: func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			_, err := xml.Parse(a[0].S, true)
-			return types.Bool(err == nil), nil
-		}},
+		{Name: "xmlparse", Args: []*types.T{types.Text, types.Boolean},
+			Eval: func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+				_, err := xml.Parse(a[0].S, a[1].Bool())
+				return a[0], err
+			}},
+		{Name: "xmlserialize", Args: []*types.T{types.XML, types.Boolean}, Return: types.Text,
+			Eval: func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+				if _, err := xml.Parse(a[0].S, a[1].Bool()); err != nil {
+					return types.DNull, pgerror.New(pgerror.NotAnXMLDocument, "not an XML document")
+				}
+				return a[0], nil
+			}},
+		{Name: "xml_is_document", Args: []*types.T{types.XML}, Return: types.Boolean,
+			Eval: func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+				_, err := xml.Parse(a[0].S, true)
+				return types.Bool(err == nil), nil
+			}},
 	}
 	for i := range list {
 		if list[i].OID = firstXMLSyntaxOID + types.OID(i); list[i].Return == nil {
@@ -220,7 +229,8 @@ func xmlInstruction(_ *types.Context, a []types.Datum) (types.Datum, error) {
 	const invalid = "invalid XML processing instruction"
 	text := a[0].S
 	if strings.EqualFold(text, "xml") {
-		return types.DNull, pgerror.New(pgerror.Syntax, invalid).WithDetail("XML processing instruction target name cannot be \"%s\".", text)
+		return types.DNull, pgerror.New(pgerror.Syntax, invalid).
+			WithDetail("XML processing instruction target name cannot be \"%s\".", text)
 	}
 	if a[0].Null || a[len(a)-1].Null {
 		return types.DNull, nil
@@ -229,7 +239,8 @@ func xmlInstruction(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		text += " " + strings.TrimLeft(a[1].S, " ")
 	}
 	if strings.Contains(text, "?>") {
-		return types.DNull, pgerror.New(pgerror.InvalidXMLInstruction, invalid).WithDetail("XML processing instruction cannot contain \"?>\".")
+		return types.DNull, pgerror.New(pgerror.InvalidXMLInstruction, invalid).
+			WithDetail("XML processing instruction cannot contain \"?>\".")
 	}
 	return types.String("<?" + text + "?>"), nil
 }

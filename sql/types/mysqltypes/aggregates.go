@@ -24,13 +24,28 @@ type state interface {
 }
 
 var aggregates = []aggregate{
-	{"any_value", "s", func(a []*types.T) *types.T { return a[0] }, func() state { return &anyValue{types.DNull} }, plain},
-	{"bit_and", "i", anUnsigned, func() state { return &bitsState{math.MaxUint64, func(a, b uint64) uint64 { return a & b }} }, plain},
-	{"bit_or", "i", anUnsigned, func() state { return &bitsState{0, func(a, b uint64) uint64 { return a | b }} }, plain},
-	{"bit_xor", "i", anUnsigned, func() state { return &bitsState{0, func(a, b uint64) uint64 { return a ^ b }} }, plain},
+	{
+		"any_value", "s", func(a []*types.T) *types.T { return a[0] }, func() state { return &anyValue{types.DNull} },
+		plain,
+	},
+	{
+		"bit_and", "i", anUnsigned,
+		func() state { return &bitsState{math.MaxUint64, func(a, b uint64) uint64 { return a & b }} }, plain,
+	},
+	{
+		"bit_or", "i", anUnsigned, func() state { return &bitsState{0, func(a, b uint64) uint64 { return a | b }} },
+		plain,
+	},
+	{
+		"bit_xor", "i", anUnsigned, func() state { return &bitsState{0, func(a, b uint64) uint64 { return a ^ b }} },
+		plain,
+	},
 	{"group_concat", "ss*", aString, func() state { return &concatenation{} }, plain},
 	{"json_arrayagg", "s", aJSON, func() state { return &collection{all: document{Kind: types.JSONArray}} }, seesNulls},
-	{"json_objectagg", "ss", aJSON, func() state { return &collection{all: document{Kind: types.JSONObject}} }, seesNulls},
+	{
+		"json_objectagg", "ss", aJSON, func() state { return &collection{all: document{Kind: types.JSONObject}} },
+		seesNulls,
+	},
 }
 
 func (a aggregate) accumulate(arguments []*types.T, result *types.T) func() types.Accumulator {

@@ -23,7 +23,10 @@ var calendarFunctions = []function{
 	{"convert_tz", "mss", momentLikeFirst, convertZone, plain},
 	{"date", "m", aDate, func(c *call) types.Datum { return dateDatum(c.moment(0)) }, plain},
 	{"date_format", "ms", aText, func(c *call) types.Datum { return c.formatted(c.moment(0), nil) }, plain},
-	{"datediff", "mm", anInteger, func(c *call) types.Datum { return types.Int(dayNumber(c.moment(0)) - dayNumber(c.moment(1))) }, plain},
+	{
+		"datediff", "mm", anInteger,
+		func(c *call) types.Datum { return types.Int(dayNumber(c.moment(0)) - dayNumber(c.moment(1))) }, plain,
+	},
 	{"day dayofmonth", "m", anInteger, ofMoment(time.Time.Day), plain},
 	{"dayname", "m", aText, func(c *call) types.Datum { return types.String(c.moment(0).Weekday().String()) }, plain},
 	{"dayofweek", "m", anInteger, ofMoment(func(m time.Time) int { return int(m.Weekday()) + 1 }), plain},
@@ -47,7 +50,10 @@ var calendarFunctions = []function{
 	}, plain},
 	{"period_diff", "ii", anInteger, func(c *call) types.Datum { return types.Int(c.period(0) - c.period(1)) }, plain},
 	{"quarter", "m", anInteger, ofMoment(quarter), plain},
-	{"sec_to_time", "n", durationLikeFirst, func(c *call) types.Datum { return c.durationDatum(c.seconds(0, 1e9)) }, plain},
+	{
+		"sec_to_time", "n", durationLikeFirst, func(c *call) types.Datum { return c.durationDatum(c.seconds(0, 1e9)) },
+		plain,
+	},
 	{"second", "m", anInteger, ofDuration(time.Second, 60), plain},
 	{"str_to_date", "ss", always(types.Timestamp), readFormatted, plain},
 	{"time", "m", durationLikeFirst, func(c *call) types.Datum { return c.durationDatum(c.duration(0)) }, plain},
@@ -55,9 +61,17 @@ var calendarFunctions = []function{
 		d := c.duration(0)
 		return c.formatted(time.Unix(0, 0).UTC().Add(d.Abs()), &d)
 	}, plain},
-	{"time_to_sec", "t", anInteger, func(c *call) types.Datum { return types.Int(int64(c.duration(0) / time.Second)) }, plain},
-	{"timediff", "mm", func(a []*types.T) *types.T { return temporalOf(Time, digitsLike(a...)) }, timeDifference, plain},
-	{"timestamp", "m|t", func(a []*types.T) *types.T { return temporalOf(Datetime, digitsLike(a...)) }, func(c *call) types.Datum {
+	{
+		"time_to_sec", "t", anInteger,
+		func(c *call) types.Datum { return types.Int(int64(c.duration(0) / time.Second)) }, plain,
+	},
+	{
+		"timediff", "mm", func(a []*types.T) *types.T { return temporalOf(Time, digitsLike(a...)) }, timeDifference,
+		plain,
+	},
+	{"timestamp", "m|t", func(a []*types.T) *types.T {
+		return temporalOf(Datetime, digitsLike(a...))
+	}, func(c *call) types.Datum {
 		if c.has(1) {
 			return c.within(c.moment(0).Add(c.duration(1)))
 		}
@@ -65,7 +79,10 @@ var calendarFunctions = []function{
 	}, plain},
 	{"timestampdiff", "smm", anInteger, unitsBetween, plain},
 	{"to_days", "m", anInteger, func(c *call) types.Datum { return types.Int(dayNumber(c.moment(0))) }, plain},
-	{"to_seconds", "m", anInteger, func(c *call) types.Datum { return types.Int(c.moment(0).Unix() + unixDay*86400) }, plain},
+	{
+		"to_seconds", "m", anInteger,
+		func(c *call) types.Datum { return types.Int(c.moment(0).Unix() + unixDay*86400) }, plain,
+	},
 	{"week", "m|i", anInteger, func(c *call) types.Datum {
 		_, week := weekOf(c.moment(0), c.optionalInteger(1, 0))
 		return types.Int(int64(week))
@@ -85,7 +102,10 @@ var clockFunctions = []function{
 	{"now current_timestamp localtime localtimestamp", "|i", ofClock(Datetime), present((*call).now), stable},
 	{"curdate current_date", "", aDate, present((*call).now), stable},
 	{"curtime current_time", "|i", ofClock(Time), present((*call).now), stable},
-	{"sysdate", "|i", ofClock(Datetime), present(func(c *call) time.Time { return c.local(c.ctx.ClockTime()) }), volatile},
+	{
+		"sysdate", "|i", ofClock(Datetime), present(func(c *call) time.Time { return c.local(c.ctx.ClockTime()) }),
+		volatile,
+	},
 	{"utc_timestamp", "|i", ofClock(Datetime), present(universal), stable},
 	{"utc_date", "", aDate, present(universal), stable},
 	{"utc_time", "|i", ofClock(Time), present(universal), stable},
@@ -130,7 +150,8 @@ func present(read func(*call) time.Time) func(*call) types.Datum {
 	return func(c *call) types.Datum {
 		digits := c.optionalInteger(0, 0)
 		if digits < 0 || digits > 6 {
-			return c.fail(Error(1426, pgerror.InvalidParameterValue, "Too-big precision %d specified. Maximum is 6.", digits))
+			return c.fail(
+				Error(1426, pgerror.InvalidParameterValue, "Too-big precision %d specified. Maximum is 6.", digits))
 		}
 		return c.within(read(c).Truncate(time.Second / time.Duration(math.Pow10(int(digits)))))
 	}
@@ -177,8 +198,10 @@ type unit struct {
 	months, micros int64
 }
 
-var units = []unit{{"YEAR", 12, 0}, {"MONTH", 1, 0}, {"DAY", 0, 86400e6}, {"HOUR", 0, 3600e6}, {"MINUTE", 0, 60e6}, {"SECOND", 0, 1e6},
-	{"MICROSECOND", 0, 1}, {"QUARTER", 3, 0}, {"WEEK", 0, 7 * 86400e6}}
+var units = []unit{
+	{"YEAR", 12, 0}, {"MONTH", 1, 0}, {"DAY", 0, 86400e6}, {"HOUR", 0, 3600e6}, {"MINUTE", 0, 60e6}, {"SECOND", 0, 1e6},
+	{"MICROSECOND", 0, 1}, {"QUARTER", 3, 0}, {"WEEK", 0, 7 * 86400e6},
+}
 
 // units returns those from the first to the last that an argument names.
 func (c *call) units(i int) []unit {
@@ -295,7 +318,9 @@ func unitsBetween(c *call) types.Datum {
 		from, to, sign = to, from, -1
 	}
 	months := int64(to.Year()-from.Year())*12 + int64(to.Month()-from.Month())
-	if into := func(m time.Time) time.Duration { return m.Sub(midnight(m).AddDate(0, 0, -m.Day())) }; into(to) < into(from) {
+	if into := func(m time.Time) time.Duration {
+		return m.Sub(midnight(m).AddDate(0, 0, -m.Day()))
+	}; into(to) < into(from) {
 		months--
 	}
 	return types.Int(sign * months / u.months)
@@ -314,8 +339,11 @@ func extract(c *call) types.Datum {
 	}
 	_, week := weekOf(m, 0)
 	size := clock.Abs()
-	parts := map[string]int{"YEAR": m.Year(), "MONTH": int(m.Month()), "DAY": days, "QUARTER": quarter(m), "WEEK": week, "HOUR": int(size / time.Hour),
-		"MINUTE": int(size / time.Minute % 60), "SECOND": int(size / time.Second % 60), "MICROSECOND": int(size / time.Microsecond % 1e6)}
+	parts := map[string]int{
+		"YEAR": m.Year(), "MONTH": int(m.Month()), "DAY": days, "QUARTER": quarter(m), "WEEK": week,
+		"HOUR": int(size / time.Hour), "MINUTE": int(size / time.Minute % 60), "SECOND": int(size / time.Second % 60),
+		"MICROSECOND": int(size / time.Microsecond % 1e6),
+	}
 	n := int64(0)
 	for _, u := range in {
 		if n *= 100; u.name == "MICROSECOND" {

@@ -115,8 +115,10 @@ var parameterTypes = map[byte]*types.T{'s': types.Text, 'i': types.Int8, 'n': ty
 	'm': types.Timestamp, 't': types.Interval, 'j': types.Text}
 
 func init() {
-	for _, f := range slices.Concat(conversions, operators, stringFunctions, patternFunctions, numericFunctions, calendarFunctions,
-		clockFunctions, jsonFunctions, otherFunctions) {
+	for _, f := range slices.Concat(
+		conversions, operators, stringFunctions, patternFunctions, numericFunctions, calendarFunctions, clockFunctions,
+		jsonFunctions, otherFunctions,
+	) {
 		o := types.Overload{CalledOnNull: f.traits&seesNulls != 0}
 		o.Bind = func(arguments []*types.T, result *types.T) types.EvalFunc {
 			return evaluator(arguments, result, f.compute)
@@ -130,7 +132,9 @@ func init() {
 		register(f.names, f.parameters, f.result, o)
 	}
 	for _, a := range aggregates {
-		register(a.name, a.parameters, a.result, types.Overload{Kind: types.AggregateFunction, CalledOnNull: a.traits&seesNulls != 0, Accumulate: a.accumulate})
+		register(a.name, a.parameters, a.result, types.Overload{
+			Kind: types.AggregateFunction, CalledOnNull: a.traits&seesNulls != 0, Accumulate: a.accumulate,
+		})
 	}
 }
 
@@ -148,7 +152,8 @@ func register(names, parameters string, result func([]*types.T) *types.T, o type
 	}
 	for name := range strings.FieldsSeq(names) {
 		for n := len(required); n <= len(letters); n++ {
-			o.Name, o.Args, o.Variadic = Prefix+name, slices.Repeat([]*types.T{types.Any}, n), repeats && n == len(letters)
+			o.Name, o.Args, o.Variadic = Prefix+name, slices.Repeat([]*types.T{types.Any}, n), repeats &&
+				n == len(letters)
 			types.Register(o)
 		}
 	}

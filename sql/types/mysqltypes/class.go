@@ -60,10 +60,16 @@ func (c Class) IsTemporal() bool { return c == Date || c == Datetime || c == Tim
 
 // classTypes are the types that values are converted to, converters the functions that do it.
 var (
-	classTypes = [...]*types.T{Integer: types.Int8, Decimal: types.Numeric, Double: types.Float8, Bits: types.Varbit, String: types.Text,
-		Binary: types.Bytea, Date: types.Date, Datetime: types.Timestamp, Time: types.Interval, JSON: types.JSONB, Other: types.Text}
-	converters = [...]string{Integer: "as_signed", Decimal: "as_decimal", Double: "as_double", Bits: "as_unsigned", String: "as_char",
-		Binary: "as_binary", Date: "as_date", Datetime: "as_datetime", Time: "as_time", JSON: "json_of", Other: "as_char"}
+	classTypes = [...]*types.T{
+		Integer: types.Int8, Decimal: types.Numeric, Double: types.Float8, Bits: types.Varbit, String: types.Text,
+		Binary: types.Bytea, Date: types.Date, Datetime: types.Timestamp, Time: types.Interval, JSON: types.JSONB,
+		Other: types.Text,
+	}
+	converters = [...]string{
+		Integer: "as_signed", Decimal: "as_decimal", Double: "as_double", Bits: "as_unsigned", String: "as_char",
+		Binary: "as_binary", Date: "as_date", Datetime: "as_datetime", Time: "as_time", JSON: "json_of",
+		Other: "as_char",
+	}
 )
 
 // Type returns the type that holds all values of the class.

@@ -30,8 +30,10 @@ type ColumnType struct {
 // integerBits are the sizes of the integer types, largeBytes those of the TEXT and BLOB types.
 var (
 	integerBits = map[string]int{"tinyint": 8, "smallint": 16, "mediumint": 24, "int": 32, "bigint": 64}
-	largeBytes  = map[string]int{"tinytext": 1<<8 - 1, "text": 1<<16 - 1, "mediumtext": 1<<24 - 1, "longtext": math.MaxInt32,
-		"tinyblob": 1<<8 - 1, "blob": 1<<16 - 1, "mediumblob": 1<<24 - 1, "longblob": math.MaxInt32}
+	largeBytes  = map[string]int{
+		"tinytext": 1<<8 - 1, "text": 1<<16 - 1, "mediumtext": 1<<24 - 1, "longtext": math.MaxInt32,
+		"tinyblob": 1<<8 - 1, "blob": 1<<16 - 1, "mediumblob": 1<<24 - 1, "longblob": math.MaxInt32,
+	}
 )
 
 // The bounds of TIMESTAMP.
@@ -108,8 +110,11 @@ func ColumnTypeOf(t *types.T) *ColumnType {
 	case ClassOf(t) == Time:
 		return &ColumnType{Name: "time", Scale: digits}
 	}
-	name := map[types.OID]string{types.Int2OID: "smallint", types.Int4OID: "int", types.Int8OID: "bigint", types.NumericOID: "decimal", types.Float4OID: "float",
-		types.Float8OID: "double", types.DateOID: "date", types.ByteaOID: "longblob", types.JSONOID: "json", types.JSONBOID: "json"}[t.OID]
+	name := map[types.OID]string{
+		types.Int2OID: "smallint", types.Int4OID: "int", types.Int8OID: "bigint", types.NumericOID: "decimal",
+		types.Float4OID: "float", types.Float8OID: "double", types.DateOID: "date", types.ByteaOID: "longblob",
+		types.JSONOID: "json", types.JSONBOID: "json",
+	}[t.OID]
 	if ClassOf(t) == String {
 		name = "longtext"
 	}
@@ -281,7 +286,10 @@ func (s *storing) number(c *call) *apd.Decimal {
 	}
 	number, whole := numberPrefix(c.text(0), false)
 	if number == "" {
-		c.warn(Error(1366, pgerror.InvalidTextRepresentation, "Incorrect %s value: '%s' for column '%s'", s.Name, clipped(c.text(0)), s.column))
+		c.warn(
+			Error(1366, pgerror.InvalidTextRepresentation, "Incorrect %s value: '%s' for column '%s'", s.Name,
+				clipped(c.text(0)), s.column),
+		)
 	} else if !whole {
 		s.truncated(c)
 	}
@@ -297,7 +305,8 @@ func (s *storing) integer(c *call) types.Datum {
 	if s.storage.OID == types.BooleanOID {
 		return types.Bool(!s.number(c).IsZero())
 	}
-	if n := c.values[0].I; c.class(0) == Integer && s.storage.Family == types.IntFamily && n >= low && (n < 0 || uint64(n) <= high) {
+	if n := c.values[0].I; c.class(0) == Integer && s.storage.Family == types.IntFamily && n >= low &&
+		(n < 0 || uint64(n) <= high) {
 		return types.Int(n)
 	}
 	d := types.RoundNumeric(s.number(c), 0)
@@ -381,7 +390,10 @@ func (s *storing) temporal(c *call) types.Datum {
 		return c.durationDatum(d)
 	}
 	// There is no zero date to take the place of a wrong one.
-	strict := call{ctx: &types.Context{Location: c.location(), StatementTime: c.ctx.StatementTime}, values: c.values, types: c.types}
+	strict := call{
+		ctx: &types.Context{Location: c.location(), StatementTime: c.ctx.StatementTime}, values: c.values,
+		types: c.types,
+	}
 	m := strict.moment(0)
 	d := momentDatum(m.Round(unit))
 	switch s.storage.OID {
@@ -391,7 +403,10 @@ func (s *storing) temporal(c *call) types.Datum {
 		d.I = types.ToUTC(c.location(), d.I)
 	}
 	if strict.null || s.Name == "timestamp" && (d.I < firstTimestamp || d.I > lastTimestamp) {
-		return c.fail(Error(1292, pgerror.InvalidDatetimeFormat, "Incorrect %s value: '%s' for column '%s'", s.Name, clipped(c.types[0].Text(c.ctx, c.values[0])), s.column))
+		return c.fail(
+			Error(1292, pgerror.InvalidDatetimeFormat, "Incorrect %s value: '%s' for column '%s'", s.Name,
+				clipped(c.types[0].Text(c.ctx, c.values[0])), s.column),
+		)
 	}
 	return d
 }
@@ -400,7 +415,10 @@ func (s *storing) string(c *call) types.Datum {
 	text := c.text(0)
 	binary := ClassOf(s.storage) == Binary
 	if !binary && (!utf8.ValidString(text) || strings.IndexByte(text, 0) >= 0) {
-		return c.fail(Error(1366, pgerror.CharacterNotInRepertoire, "Incorrect string value: '%s' for column '%s'", clipped(text), s.column))
+		return c.fail(
+			Error(1366, pgerror.CharacterNotInRepertoire, "Incorrect string value: '%s' for column '%s'",
+				clipped(text), s.column),
+		)
 	}
 	if s.Name == "char" {
 		text = strings.TrimRight(text, " ")
@@ -428,7 +446,8 @@ func (s *storing) members(c *call) types.Datum {
 	}
 	if digits, whole := numberPrefix(c.text(0), true); !known && whole {
 		number, _ = strconv.ParseUint(digits, 10, 64)
-		known = s.Name == "set" && number>>len(s.Members) == 0 || s.Name == "enum" && number >= 1 && number <= uint64(len(s.Members))
+		known = s.Name == "set" && number>>len(s.Members) == 0 ||
+			s.Name == "enum" && number >= 1 && number <= uint64(len(s.Members))
 	}
 	if !known {
 		s.truncated(c)
@@ -449,7 +468,9 @@ func (t *ColumnType) numberOf(storage *types.T, names string) (number uint64, kn
 			return i
 		}
 		sought := types.String(strings.TrimRight(name, " "))
-		return slices.IndexFunc(t.Members, func(m string) bool { return types.Compare(storage, types.String(m), sought) == 0 })
+		return slices.IndexFunc(t.Members, func(m string) bool {
+			return types.Compare(storage, types.String(m), sought) == 0
+		})
 	}
 	if t.Name == "enum" {
 		number = uint64(place(names) + 1)
@@ -470,7 +491,8 @@ func (t *ColumnType) numberOf(storage *types.T, names string) (number uint64, kn
 // arguments are the value, the type's name and its members.
 func memberNumber(c *call) types.Datum {
 	if c.class(0) != String && c.class(0) != Binary {
-		return c.fail(pgerror.Newf(pgerror.DatatypeMismatch, "a value of type %s is no ENUM or SET", c.types[0].SQLName))
+		return c.fail(
+			pgerror.Newf(pgerror.DatatypeMismatch, "a value of type %s is no ENUM or SET", c.types[0].SQLName))
 	}
 	t := &ColumnType{Name: c.text(1)}
 	for _, member := range c.values[2:] {

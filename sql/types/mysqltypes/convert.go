@@ -73,7 +73,10 @@ func (c *call) text(i int) string {
 // string returns the value of a function that makes a string; a text must be one.
 func (c *call) string(s string) types.Datum {
 	if c.result.OID != types.ByteaOID && (!utf8.ValidString(s) || strings.IndexByte(s, 0) >= 0) {
-		return c.refuse(Error(1300, pgerror.CharacterNotInRepertoire, "Invalid utf8mb4 character string: '%X'", s[:min(len(s), 32)]))
+		return c.refuse(
+			Error(1300, pgerror.CharacterNotInRepertoire, "Invalid utf8mb4 character string: '%X'",
+				s[:min(len(s), 32)]),
+		)
 	}
 	return types.String(s)
 }
@@ -308,7 +311,10 @@ func asDecimal(c *call) types.Datum {
 func asChar(c *call) types.Datum {
 	s := c.text(0)
 	if cut := (characters{}).first(s, c.optionalInteger(1, math.MaxInt64)); cut != s {
-		c.warn(Error(1292, pgerror.StringDataRightTruncation, "Truncated incorrect CHAR(%d) value: '%s'", c.integer(1), clipped(s)))
+		c.warn(
+			Error(1292, pgerror.StringDataRightTruncation, "Truncated incorrect CHAR(%d) value: '%s'",
+				c.integer(1), clipped(s)),
+		)
 		s = cut
 	}
 	return c.string(s)
@@ -318,7 +324,8 @@ func asBinary(c *call) types.Datum {
 	s := c.text(0)
 	n := max(c.optionalInteger(1, int64(len(s))), 0)
 	if n < int64(len(s)) {
-		c.warn(Error(1292, pgerror.StringDataRightTruncation, "Truncated incorrect BINARY(%d) value: '%s'", n, clipped(s)))
+		c.warn(
+			Error(1292, pgerror.StringDataRightTruncation, "Truncated incorrect BINARY(%d) value: '%s'", n, clipped(s)))
 		return types.String(s[:n])
 	}
 	if !c.hasRoom(n) {
@@ -333,7 +340,10 @@ const MaxString = 64 << 20
 // hasRoom reports whether a string of so many bytes may be made; else the value is NULL.
 func (c *call) hasRoom(sizeBytes int64) bool {
 	if sizeBytes > MaxString {
-		c.refuse(Error(1301, pgerror.ProgramLimitExceeded, "Result of a function was larger than max_allowed_packet (%d)", MaxString))
+		c.refuse(
+			Error(1301, pgerror.ProgramLimitExceeded,
+				"Result of a function was larger than max_allowed_packet (%d)", MaxString),
+		)
 	}
 	return !c.null && c.reserve(2*sizeBytes)
 }

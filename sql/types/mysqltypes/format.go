@@ -13,8 +13,11 @@ import (
 // The specifiers of DATE_FORMAT and STR_TO_DATE (section 14.7).
 
 // layouts are the specifiers that Go's layouts have too.
-var layouts = map[byte]string{'a': "Mon", 'b': "Jan", 'c': "1", 'd': "02", 'e': "2", 'h': "03", 'I': "03", 'i': "04", 'j': "002", 'l': "3",
-	'M': "January", 'm': "01", 'p': "PM", 'r': "03:04:05 PM", 'S': "05", 's': "05", 'W': "Monday", 'Y': "2006", 'y': "06"}
+var layouts = map[byte]string{
+	'a': "Mon", 'b': "Jan", 'c': "1", 'd': "02", 'e': "2", 'h': "03", 'I': "03", 'i': "04", 'j': "002", 'l': "3",
+	'M': "January", 'm': "01", 'p': "PM", 'r': "03:04:05 PM", 'S': "05", 's': "05", 'W': "Monday", 'Y': "2006",
+	'y': "06",
+}
 
 // weekModes are those of the specifiers of weeks and of their years.
 var weekModes = map[byte]int64{'U': 0, 'u': 1, 'V': 2, 'v': 3, 'X': 2, 'x': 3}
@@ -137,7 +140,9 @@ func (r *formatReader) name(count int, short bool, nameOf func(int) string) int 
 }
 
 // numberSpecifiers say which of formatReader.parts a specifier of up to two digits is.
-var numberSpecifiers = map[byte]int{'c': 1, 'm': 1, 'd': 2, 'e': 2, 'D': 2, 'H': 3, 'k': 3, 'h': 3, 'I': 3, 'l': 3, 'i': 4, 'S': 5, 's': 5}
+var numberSpecifiers = map[byte]int{
+	'c': 1, 'm': 1, 'd': 2, 'e': 2, 'D': 2, 'H': 3, 'k': 3, 'h': 3, 'I': 3, 'l': 3, 'i': 4, 'S': 5, 's': 5,
+}
 
 func (r *formatReader) specifier(s byte) {
 	if part, ok := numberSpecifiers[s]; ok {
@@ -215,10 +220,14 @@ func readFormatted(c *call) types.Datum {
 	}
 	m, ok := momentOf(r.parts)
 	if !ok || r.failed || r.parts[0] == 0 {
-		return c.refuse(Error(1411, pgerror.InvalidDatetimeFormat, "Incorrect datetime value: '%s' for function str_to_date", clipped(c.text(0))))
+		return c.refuse(
+			Error(1411, pgerror.InvalidDatetimeFormat, "Incorrect datetime value: '%s' for function str_to_date",
+				clipped(c.text(0))),
+		)
 	}
 	if strings.TrimSpace(r.text) != "" {
-		c.warn(Error(1292, pgerror.InvalidDatetimeFormat, "Truncated incorrect datetime value: '%s'", clipped(c.text(0))))
+		c.warn(
+			Error(1292, pgerror.InvalidDatetimeFormat, "Truncated incorrect datetime value: '%s'", clipped(c.text(0))))
 	}
 	return c.within(m.AddDate(0, 0, max(r.yearDay-1, 0)).Add(r.fraction))
 }

@@ -17,13 +17,19 @@ var jsonFunctions = []function{
 	{"json_array", "|s*", aJSON, jsonArray, seesNulls},
 	{"json_array_append", "jss*", aJSON, changing(appendAt), seesNulls},
 	{"json_array_insert", "jss*", aJSON, changing(insertAt), seesNulls},
-	{"json_contains", "jj|s", anInteger, jsonAt(2, func(c *call, v *document) types.Datum { return types.Bool(c.contains(v, c.document(1))) }), plain},
+	{
+		"json_contains", "jj|s", anInteger,
+		jsonAt(2, func(c *call, v *document) types.Datum { return types.Bool(c.contains(v, c.document(1))) }), plain,
+	},
 	{"json_contains_path", "jss*", anInteger, jsonContainsPath, plain},
 	{"json_depth", "j", anInteger, func(c *call) types.Datum { return types.Int(depth(c.document(0))) }, plain},
 	{"json_extract", "js*", aJSON, jsonExtract, plain},
 	{"json_insert", "jss*", aJSON, changing(setAt(true, false)), seesNulls},
 	{"json_keys", "j|s", aJSON, jsonAt(1, jsonKeys), plain},
-	{"json_length", "j|s", anInteger, jsonAt(1, func(_ *call, v *document) types.Datum { return types.Int(int64(len(partsOrSelf(v)))) }), plain},
+	{
+		"json_length", "j|s", anInteger,
+		jsonAt(1, func(_ *call, v *document) types.Datum { return types.Int(int64(len(partsOrSelf(v)))) }), plain,
+	},
 	{"json_memberof", "sj", anInteger, func(c *call) types.Datum {
 		sought := c.jsonOf(0)
 		return types.Bool(slices.ContainsFunc(asArray(c.document(1)).Items, func(v document) bool {
@@ -33,9 +39,18 @@ var jsonFunctions = []function{
 	{"json_merge_patch", "jj*", aJSON, merging((*call).patched), plain},
 	{"json_merge_preserve json_merge", "jj*", aJSON, merging((*call).preserved), plain},
 	{"json_object", "|s*", aJSON, jsonObject, seesNulls},
-	{"json_overlaps", "jj", anInteger, func(c *call) types.Datum { return types.Bool(c.overlaps(c.document(0), c.document(1))) }, plain},
-	{"json_pretty", "j", always(types.Text), func(c *call) types.Datum { return types.String(string(c.appendPretty(nil, c.document(0), "\n"))) }, plain},
-	{"json_quote", "s", always(types.Text), func(c *call) types.Datum { return c.string(string(types.AppendJSONString(nil, c.text(0)))) }, plain},
+	{
+		"json_overlaps", "jj", anInteger,
+		func(c *call) types.Datum { return types.Bool(c.overlaps(c.document(0), c.document(1))) }, plain,
+	},
+	{
+		"json_pretty", "j", always(types.Text),
+		func(c *call) types.Datum { return types.String(string(c.appendPretty(nil, c.document(0), "\n"))) }, plain,
+	},
+	{
+		"json_quote", "s", always(types.Text),
+		func(c *call) types.Datum { return c.string(string(types.AppendJSONString(nil, c.text(0)))) }, plain,
+	},
 	{"json_remove", "js*", aJSON, jsonRemove, plain},
 	{"json_replace", "jss*", aJSON, changing(setAt(false, true)), seesNulls},
 	{"json_search", "jss|ss*", aJSON, jsonSearch, seesNulls},
@@ -65,11 +80,13 @@ func (c *call) document(i int) *document {
 	text := c.text(i)
 	var err error
 	if class := c.class(i); class != String && class != JSON {
-		err = Error(3146, pgerror.DatatypeMismatch, "Invalid data type for JSON data in argument %d; a JSON string or JSON type is required", i+1)
+		err = Error(3146, pgerror.DatatypeMismatch,
+			"Invalid data type for JSON data in argument %d; a JSON string or JSON type is required", i+1)
 	} else if c.types[i].OID != types.JSONBOID {
 		var normal types.Datum
 		if normal, err = types.Parse(c.ctx, types.JSONB, text); pgerror.Code(err) == pgerror.InvalidTextRepresentation {
-			err = Error(3141, pgerror.InvalidTextRepresentation, "Invalid JSON text in argument %d: '%s'", i+1, clipped(text))
+			err = Error(3141, pgerror.InvalidTextRepresentation, "Invalid JSON text in argument %d: '%s'", i+1,
+				clipped(text))
 		}
 		text = normal.S
 	}
@@ -366,7 +383,8 @@ func insertAt(c *call, root *document, p path, value *document) {
 	if last.kind != elementStep {
 		c.fail(Error(3165, pgerror.InvalidJSONSubscript, "A path expression is not a path to a cell in an array"))
 	} else if parent != nil && parent.Kind == types.JSONArray {
-		parent.Items = slices.Insert(parent.Items, max(min(last.from.in(len(parent.Items)), len(parent.Items)), 0), *value)
+		parent.Items = slices.Insert(parent.Items,
+			max(min(last.from.in(len(parent.Items)), len(parent.Items)), 0), *value)
 	}
 }
 
@@ -377,7 +395,8 @@ func jsonRemove(c *call) types.Datum {
 		parent, last := p.parent(c, root)
 		switch {
 		case len(p) == 0:
-			return c.fail(Error(3153, pgerror.InvalidJSONSubscript, "The path expression '$' is not allowed in this context"))
+			return c.fail(
+				Error(3153, pgerror.InvalidJSONSubscript, "The path expression '$' is not allowed in this context"))
 		case parent == nil:
 		case last.kind == memberStep:
 			parent.Fields = slices.DeleteFunc(parent.Fields, func(f types.JSONMember) bool { return f.Key == last.key })
@@ -413,7 +432,9 @@ func (c *call) patched(v, patch *document) *document {
 			break
 		}
 		value := *c.patched(v.Field(f.Key), &f.Value)
-		if v.Fields = slices.DeleteFunc(v.Fields, func(old types.JSONMember) bool { return old.Key == f.Key }); value.Kind != types.JSONNull {
+		if v.Fields = slices.DeleteFunc(v.Fields, func(old types.JSONMember) bool {
+			return old.Key == f.Key
+		}); value.Kind != types.JSONNull {
 			v.Fields = append(v.Fields, types.JSONMember{Key: f.Key, Value: value})
 		}
 	}
@@ -462,8 +483,12 @@ func jsonType(c *call) types.Datum {
 	if v.Kind == types.JSONNumber && !strings.Contains(v.Raw, ".") {
 		return types.String("INTEGER")
 	}
-	return types.String([...]string{types.JSONNull: "NULL", types.JSONString: "STRING", types.JSONNumber: "DOUBLE", types.JSONBoolean: "BOOLEAN",
-		types.JSONArray: "ARRAY", types.JSONObject: "OBJECT"}[v.Kind])
+	return types.String(
+		[...]string{
+			types.JSONNull: "NULL", types.JSONString: "STRING", types.JSONNumber: "DOUBLE",
+			types.JSONBoolean: "BOOLEAN", types.JSONArray: "ARRAY", types.JSONObject: "OBJECT",
+		}[v.Kind],
+	)
 }
 
 func jsonUnquote(c *call) types.Datum {

@@ -49,7 +49,10 @@ const (
 
 var (
 	identifier = regexp.MustCompile(`^` + identifierSyntax + `$`)
-	stepSyntax = regexp.MustCompile(`^\s*(?:\.\s*(\*|` + identifierSyntax + `|"(?:[^"\\]|\\.)*")|\[\s*(\*)\s*\]|\[` + cellSyntax + `(?:to` + cellSyntax + `)?\]|\*\*)\s*`)
+	stepSyntax = regexp.MustCompile(
+		`^\s*(?:\.\s*(\*|` + identifierSyntax + `|"(?:[^"\\]|\\.)*")|\[\s*(\*)\s*\]|\[` + cellSyntax + `(?:to` +
+			cellSyntax + `)?\]|\*\*)\s*`,
+	)
 )
 
 // pathKey writes a key as a step has it.
@@ -113,7 +116,10 @@ func (c *call) path(i int) path {
 func (c *call) exactPath(i int) path {
 	p := c.path(i)
 	if !p.isExact() {
-		c.fail(Error(3149, pgerror.InvalidJSONSubscript, "In this situation, path expressions may not contain the * and ** tokens or an array range"))
+		c.fail(
+			Error(3149, pgerror.InvalidJSONSubscript,
+				"In this situation, path expressions may not contain the * and ** tokens or an array range"),
+		)
 		return nil
 	}
 	return p

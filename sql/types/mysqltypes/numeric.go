@@ -23,7 +23,8 @@ var operators = []function{
 	}, plain},
 	{"unsigned", "n", func(a []*types.T) *types.T { return a[0] }, func(c *call) types.Datum {
 		if c.class(0) == Integer && c.values[0].I < 0 || c.class(0) == Decimal && c.decimal(0).Sign() < 0 {
-			return c.fail(Error(1690, pgerror.NumericValueOutOfRange, "BIGINT UNSIGNED value is out of range: %s", c.text(0)))
+			return c.fail(
+				Error(1690, pgerror.NumericValueOutOfRange, "BIGINT UNSIGNED value is out of range: %s", c.text(0)))
 		}
 		return c.values[0]
 	}, plain},
@@ -56,12 +57,18 @@ var numericFunctions = []function{
 		}
 		return c.finite(math.Atan(c.double(0)))
 	}, plain},
-	{"bit_count", "i", anInteger, func(c *call) types.Datum { return types.Int(int64(bits.OnesCount64(c.castInteger(0)))) }, plain},
+	{
+		"bit_count", "i", anInteger,
+		func(c *call) types.Datum { return types.Int(int64(bits.OnesCount64(c.castInteger(0)))) }, plain,
+	},
 	{"ceil ceiling", "n", wholeLikeFirst, rounding(apd.RoundCeiling, math.Ceil), plain},
 	{"conv", "sii", aText, convertBase, plain},
 	{"cos", "d", aDouble, ofDouble(math.Cos), plain},
 	{"cot", "d", aDouble, ofDouble(func(x float64) float64 { return 1 / math.Tan(x) }), plain},
-	{"crc32", "s", anInteger, func(c *call) types.Datum { return types.Int(int64(crc32.ChecksumIEEE([]byte(c.text(0))))) }, plain},
+	{
+		"crc32", "s", anInteger,
+		func(c *call) types.Datum { return types.Int(int64(crc32.ChecksumIEEE([]byte(c.text(0))))) }, plain,
+	},
 	{"degrees", "d", aDouble, ofDouble(func(x float64) float64 { return x * (180 / math.Pi) }), plain},
 	{"exp", "d", aDouble, ofDouble(math.Exp), plain},
 	{"floor", "n", wholeLikeFirst, rounding(apd.RoundFloor, math.Floor), plain},
@@ -74,7 +81,11 @@ var numericFunctions = []function{
 	{"radians", "d", aDouble, ofDouble(func(x float64) float64 { return x * (math.Pi / 180) }), plain},
 	{"rand", "", aDouble, func(*call) types.Datum { return types.Float(rand.Float64()) }, volatile},
 	{"round", "n|i", sameNumber, rounding(apd.RoundHalfUp, math.RoundToEven), plain},
-	{"sign", "n", anInteger, func(c *call) types.Datum { return types.Int(int64(big.NewFloat(c.finite(c.double(0)).Float()).Sign())) }, plain},
+	{
+		"sign", "n", anInteger,
+		func(c *call) types.Datum { return types.Int(int64(big.NewFloat(c.finite(c.double(0)).Float()).Sign())) },
+		plain,
+	},
 	{"sin", "d", aDouble, ofDouble(math.Sin), plain},
 	{"sqrt", "d", aDouble, ofDouble(math.Sqrt), plain},
 	{"tan", "d", aDouble, ofDouble(math.Tan), plain},
@@ -274,7 +285,8 @@ func roundDecimal(d *apd.Decimal, digits int64, how apd.Rounder) *apd.Decimal {
 // convertBase is CONV; a negative base is one of signed numbers.
 func convertBase(c *call) types.Datum {
 	from, to := c.integer(1), c.integer(2)
-	if valid := func(base int64) bool { return base >= 2 && base <= 36 || base <= -2 && base >= -36 }; !valid(from) || !valid(to) {
+	if valid := func(base int64) bool { return base >= 2 && base <= 36 || base <= -2 && base >= -36 }; !valid(from) ||
+		!valid(to) {
 		return types.DNull
 	}
 	text, negative := strings.CutPrefix(strings.TrimSpace(c.text(0)), "-")

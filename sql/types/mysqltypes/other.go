@@ -28,19 +28,41 @@ var otherFunctions = []function{
 	{"md5", "s", aText, func(c *call) types.Datum { return c.digest(md5.New) }, plain},
 	{"sha sha1", "s", aText, func(c *call) types.Datum { return c.digest(sha1.New) }, plain},
 	{"sha2", "si", aText, func(c *call) types.Datum {
-		return c.digest(map[int64]func() hash.Hash{0: sha256.New, 224: sha256.New224, 256: sha256.New, 384: sha512.New384, 512: sha512.New}[c.integer(1)])
+		return c.digest(
+			map[int64]func() hash.Hash{
+				0: sha256.New, 224: sha256.New224, 256: sha256.New, 384: sha512.New384, 512: sha512.New,
+			}[c.integer(1)],
+		)
 	}, plain},
 
-	{"connection_id", "", anInteger, ofSession(func(c *call, _ Session) types.Datum { return types.Int(int64(c.ctx.Session().BackendPID())) }), stable},
-	{"current_user", "", aText, ofSession(func(c *call, _ Session) types.Datum { return types.String(c.ctx.Session().CurrentUser() + "@%") }), stable},
-	{"user session_user system_user", "", aText, ofSession(func(c *call, _ Session) types.Datum { return types.String(c.ctx.Session().SessionUser() + "@%") }), stable},
+	{
+		"connection_id", "", anInteger,
+		ofSession(func(c *call, _ Session) types.Datum { return types.Int(int64(c.ctx.Session().BackendPID())) }),
+		stable,
+	},
+	{
+		"current_user", "", aText,
+		ofSession(func(c *call, _ Session) types.Datum { return types.String(c.ctx.Session().CurrentUser() + "@%") }),
+		stable,
+	},
+	{
+		"user session_user system_user", "", aText,
+		ofSession(func(c *call, _ Session) types.Datum { return types.String(c.ctx.Session().SessionUser() + "@%") }),
+		stable,
+	},
 	{"database schema", "", aText, ofSession(currentDatabase), stable},
-	{"last_insert_id", "", anInteger, ofSession(func(_ *call, s Session) types.Datum { return types.Int(s.LastInsertID()) }), stable},
+	{
+		"last_insert_id", "", anInteger,
+		ofSession(func(_ *call, s Session) types.Datum { return types.Int(s.LastInsertID()) }), stable,
+	},
 	{"last_insert_id", "i", anInteger, ofSession(func(c *call, s Session) types.Datum {
 		s.SetLastInsertID(c.integer(0))
 		return types.Int(c.integer(0))
 	}), volatile},
-	{"row_count", "", anInteger, ofSession(func(_ *call, s Session) types.Datum { return types.Int(s.RowCount()) }), stable},
+	{
+		"row_count", "", anInteger, ofSession(func(_ *call, s Session) types.Datum { return types.Int(s.RowCount()) }),
+		stable,
+	},
 	{"version", "", aText, func(*call) types.Datum { return types.String(Version) }, stable},
 
 	{"bin_to_uuid", "s|i", aText, func(c *call) types.Datum {
@@ -58,7 +80,9 @@ var otherFunctions = []function{
 	}, plain},
 	{"inet_ntoa", "i", aText, func(c *call) types.Datum {
 		n := c.integer(0)
-		return types.Datum{S: netip.AddrFrom4([4]byte(binary.BigEndian.AppendUint32(nil, uint32(n)))).String(), Null: n>>32 != 0}
+		return types.Datum{
+			S: netip.AddrFrom4([4]byte(binary.BigEndian.AppendUint32(nil, uint32(n)))).String(), Null: n>>32 != 0,
+		}
 	}, plain},
 	{"inet6_aton", "s", someBytes, func(c *call) types.Datum {
 		return types.Datum{S: string(c.address().AsSlice()), Null: !c.address().IsValid()}
@@ -69,7 +93,10 @@ var otherFunctions = []function{
 	}, plain},
 	{"is_ipv4", "s", anInteger, func(c *call) types.Datum { return types.Bool(c.address().Is4()) }, plain},
 	{"is_ipv6", "s", anInteger, func(c *call) types.Datum { return types.Bool(c.address().Is6()) }, plain},
-	{"is_uuid", "s", anInteger, func(c *call) types.Datum { return types.Bool(uuid.Validate(c.text(0)) == nil) }, plain},
+	{
+		"is_uuid", "s", anInteger, func(c *call) types.Datum { return types.Bool(uuid.Validate(c.text(0)) == nil) },
+		plain,
+	},
 	{"sleep", "d", anInteger, sleep, volatile},
 	{"uuid", "", aText, func(c *call) types.Datum {
 		id, err := uuid.NewUUID()
@@ -123,7 +150,10 @@ func (c *call) address() netip.Addr {
 
 func (c *call) ofUUID(value string, err error) types.Datum {
 	if err != nil {
-		return c.fail(Error(1411, pgerror.InvalidTextRepresentation, "Incorrect string value: '%s' for a UUID", clipped(c.text(0))))
+		return c.fail(
+			Error(1411, pgerror.InvalidTextRepresentation, "Incorrect string value: '%s' for a UUID",
+				clipped(c.text(0))),
+		)
 	}
 	return types.String(value)
 }

@@ -70,7 +70,8 @@ func (in characters) like(c *call, s, pattern, escape string) bool {
 // LikeBounds returns strings between which all lie that match a pattern, by bytes and in
 // types.Insensitive: low ≤ s < high. false: the pattern doesn't begin so that there are any.
 func LikeBounds(pattern string) (low, high string, ok bool) {
-	for i := 0; i < len(pattern) && pattern[i] >= ' ' && pattern[i] <= '~' && !strings.ContainsRune(`%_\`, rune(pattern[i])); i++ {
+	for i := 0; i < len(pattern) && pattern[i] >= ' ' && pattern[i] <= '~' &&
+		!strings.ContainsRune(`%_\`, rune(pattern[i])); i++ {
 		// These have a successor that is the same in both orders.
 		if c := pattern[i]; c|0x20 >= 'a' && c|0x20 < 'z' || c >= '0' && c < '9' {
 			low, high, ok = pattern[:i+1], pattern[:i]+string(rune(c+1)), true
@@ -107,7 +108,8 @@ func (c *call) regexp(matchType int) *pattern {
 		return compiled
 	case !isSyntax:
 		c.fail(err)
-	case e.Code == syntax.ErrInvalidPerlOp || e.Code == syntax.ErrInvalidEscape || e.Code == syntax.ErrInvalidNamedCapture:
+	case e.Code == syntax.ErrInvalidPerlOp || e.Code == syntax.ErrInvalidEscape ||
+		e.Code == syntax.ErrInvalidNamedCapture:
 		c.fail(pgerror.Unsupported(clipped(e.Expr) + " in a regular expression"))
 	default:
 		c.fail(Error(3688, pgerror.InvalidRegularExpression, "%s", clipped(err.Error())))

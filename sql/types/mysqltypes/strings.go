@@ -21,7 +21,10 @@ var stringFunctions = []function{
 	{"bin", "i", aText, inBase(2), plain},
 	{"bit_length", "s", anInteger, func(c *call) types.Datum { return types.Int(8 * int64(len(c.text(0)))) }, plain},
 	{"char", "i*", someBytes, bytesOfNumbers, seesNulls},
-	{"char_length character_length", "s", anInteger, func(c *call) types.Datum { return types.Int(c.characters(0).count(c.text(0))) }, plain},
+	{
+		"char_length character_length", "s", anInteger,
+		func(c *call) types.Datum { return types.Int(c.characters(0).count(c.text(0))) }, plain,
+	},
 	{"concat", "s*", aString, func(c *call) types.Datum { return c.joined(0, "") }, plain},
 	{"concat_ws", "ss*", aString, func(c *call) types.Datum {
 		c.null = c.values[0].Null
@@ -39,9 +42,18 @@ var stringFunctions = []function{
 	{"insert", "siis", aString, insertString, plain},
 	{"instr", "ss", anInteger, func(c *call) types.Datum { return c.locate(c.text(1), c.text(0), 1) }, plain},
 	{"lcase lower", "s", likeFirst, inCase(unicode.ToLower), plain},
-	{"left", "si", likeFirst, func(c *call) types.Datum { return types.String(c.characters(0).first(c.text(0), c.integer(1))) }, plain},
-	{"length octet_length", "s", anInteger, func(c *call) types.Datum { return types.Int(int64(len(c.text(0)))) }, plain},
-	{"locate position", "ss|i", anInteger, func(c *call) types.Datum { return c.locate(c.text(0), c.text(1), c.optionalInteger(2, 1)) }, plain},
+	{
+		"left", "si", likeFirst,
+		func(c *call) types.Datum { return types.String(c.characters(0).first(c.text(0), c.integer(1))) }, plain,
+	},
+	{
+		"length octet_length", "s", anInteger, func(c *call) types.Datum { return types.Int(int64(len(c.text(0)))) },
+		plain,
+	},
+	{
+		"locate position", "ss|i", anInteger,
+		func(c *call) types.Datum { return c.locate(c.text(0), c.text(1), c.optionalInteger(2, 1)) }, plain,
+	},
 	{"lpad", "sis", aString, padding(func(s, pad string) string { return pad + s }), plain},
 	{"ltrim", "s|s", likeFirst, trimming(strings.CutPrefix), plain},
 	{"make_set", "is*", func(a []*types.T) *types.T { return aString(a[1:]) }, makeSet, seesNulls},
@@ -59,7 +71,10 @@ var stringFunctions = []function{
 	{"rtrim", "s|s", likeFirst, trimming(strings.CutSuffix), plain},
 	{"soundex", "s", aText, soundex, plain},
 	{"space", "i", aText, func(c *call) types.Datum { return c.repeated(" ", c.integer(0)) }, plain},
-	{"strcmp", "ss", anInteger, func(c *call) types.Datum { return types.Int(int64(c.characters(0, 1).compare(c.text(0), c.text(1)))) }, plain},
+	{
+		"strcmp", "ss", anInteger,
+		func(c *call) types.Datum { return types.Int(int64(c.characters(0, 1).compare(c.text(0), c.text(1)))) }, plain,
+	},
 	{"substring substr mid", "si|i", likeFirst, substring, plain},
 	{"substring_index", "ssi", likeFirst, substringIndex, plain},
 	{"to_base64", "s", aText, toBase64, plain},
@@ -87,7 +102,10 @@ func (c *call) characters(places ...int) characters {
 	if t.OID == types.ByteaOID {
 		return characters{bytes: true}
 	}
-	return characters{insensitive: t == Text || slices.ContainsFunc(ts, func(t *types.T) bool { return t.Collation == types.Insensitive })}
+	return characters{
+		insensitive: t == Text ||
+			slices.ContainsFunc(ts, func(t *types.T) bool { return t.Collation == types.Insensitive }),
+	}
 }
 
 func (in characters) count(s string) int64 {
@@ -200,7 +218,10 @@ func decoded(b []byte, err error) types.Datum { return types.Datum{S: string(b),
 func inBase(base int) func(*call) types.Datum {
 	return func(c *call) types.Datum {
 		if class := c.class(0); class == Decimal || class == Double { // it is read as a string is, up to its point
-			c = &call{ctx: c.ctx, values: []types.Datum{types.Decimal(roundDecimal(c.decimal(0), 0, apd.RoundDown))}, types: []*types.T{types.Numeric}}
+			c = &call{
+				ctx: c.ctx, values: []types.Datum{types.Decimal(roundDecimal(c.decimal(0), 0, apd.RoundDown))},
+				types: []*types.T{types.Numeric},
+			}
 		}
 		return types.String(strconv.FormatUint(c.castInteger(0), base))
 	}
@@ -258,7 +279,8 @@ func field(c *call) types.Datum {
 	for i := 1; c.has(i) && !c.values[0].Null; i++ {
 		switch {
 		case c.values[i].Null:
-		case texts && c.characters(0, i).compare(c.text(0), c.text(i)) == 0, !texts && c.decimal(0).Cmp(c.decimal(i)) == 0:
+		case texts && c.characters(0, i).compare(c.text(0), c.text(i)) == 0, !texts &&
+			c.decimal(0).Cmp(c.decimal(i)) == 0:
 			return types.Int(int64(i))
 		}
 	}

@@ -30,7 +30,8 @@ func dateDatum(m time.Time) types.Datum {
 // durationDatum returns a TIME, cut off at its bounds.
 func (c *call) durationDatum(d time.Duration) types.Datum {
 	if d.Abs() > maxDuration {
-		c.warn(Error(1292, pgerror.DatetimeFieldOverflow, "Truncated incorrect time value: '%s'", formatDuration(d, -1)))
+		c.warn(
+			Error(1292, pgerror.DatetimeFieldOverflow, "Truncated incorrect time value: '%s'", formatDuration(d, -1)))
 		d = max(min(d, maxDuration), -maxDuration)
 	}
 	return types.IntervalOf(types.IntervalValue{Micros: d.Microseconds()})
@@ -95,7 +96,10 @@ func (c *call) momentWithClass(i int) (m time.Time, class Class) {
 		}
 	}
 	if !ok || m.Year() < 0 || m.Year() > maxYear {
-		c.refuse(Error(1292, pgerror.InvalidDatetimeFormat, "Incorrect datetime value: '%s'", clipped(c.types[i].Text(c.ctx, d))))
+		c.refuse(
+			Error(1292, pgerror.InvalidDatetimeFormat, "Incorrect datetime value: '%s'",
+				clipped(c.types[i].Text(c.ctx, d))),
+		)
 		return time.Unix(0, 0).UTC(), Datetime
 	}
 	return m, class
@@ -192,7 +196,8 @@ func splitMoment(s string) (fields []string, rest string) {
 // momentOf returns the moment of a year, month, day, hour, minute and second; false: there is none.
 func momentOf(p [6]int) (time.Time, bool) {
 	m := time.Date(p[0], time.Month(p[1]), p[2], p[3], p[4], p[5], 0, time.UTC)
-	return m, m.Year() == p[0] && int(m.Month()) == p[1] && m.Day() == p[2] && m.Hour() == p[3] && m.Minute() == p[4] && m.Second() == p[5]
+	return m, m.Year() == p[0] && int(m.Month()) == p[1] && m.Day() == p[2] && m.Hour() == p[3] && m.Minute() == p[4] &&
+		m.Second() == p[5]
 }
 
 // cutFraction reads a point and digits, rounded to microseconds.
@@ -294,5 +299,6 @@ func formatDuration(d time.Duration, digits int) string {
 	if d < 0 {
 		sign, d = "-", -d
 	}
-	return fmt.Sprintf("%s%02d:%02d:%02d", sign, d/time.Hour, d/time.Minute%60, d/time.Second%60) + formatFraction(int(d%time.Second/time.Microsecond), digits)
+	return fmt.Sprintf("%s%02d:%02d:%02d", sign, d/time.Hour, d/time.Minute%60, d/time.Second%60) +
+		formatFraction(int(d%time.Second/time.Microsecond), digits)
 }

@@ -30,11 +30,14 @@ const (
 var lastingModes = []string{"STRICT_TRANS_TABLES", "NO_ZERO_IN_DATE", "NO_ZERO_DATE", "ERROR_FOR_DIVISION_BY_ZERO"}
 
 var (
-	modes = map[string]Mode{"ANSI_QUOTES": ANSIQuotes, "PIPES_AS_CONCAT": PipesAsConcat, "NO_BACKSLASH_ESCAPES": NoBackslashEscapes,
-		"HIGH_NOT_PRECEDENCE": HighNotPrecedence, "REAL_AS_FLOAT": RealAsFloat, "NO_AUTO_VALUE_ON_ZERO": ZeroIsValue, "ONLY_FULL_GROUP_BY": AnyValues,
+	modes = map[string]Mode{"ANSI_QUOTES": ANSIQuotes, "PIPES_AS_CONCAT": PipesAsConcat,
+		"NO_BACKSLASH_ESCAPES": NoBackslashEscapes,
+		"HIGH_NOT_PRECEDENCE":  HighNotPrecedence, "REAL_AS_FLOAT": RealAsFloat, "NO_AUTO_VALUE_ON_ZERO": ZeroIsValue,
+		"ONLY_FULL_GROUP_BY":      AnyValues,
 		"NO_UNSIGNED_SUBTRACTION": SignedSubtraction, "ANSI": RealAsFloat | PipesAsConcat | ANSIQuotes | AnyValues,
 		// These hold in any case.
-		"TRADITIONAL": 0, "STRICT_ALL_TABLES": 0, "IGNORE_SPACE": 0, "NO_ENGINE_SUBSTITUTION": 0, "NO_DIR_IN_CREATE": 0, "NO_AUTO_CREATE_USER": 0}
+		"TRADITIONAL": 0, "STRICT_ALL_TABLES": 0, "IGNORE_SPACE": 0, "NO_ENGINE_SUBSTITUTION": 0, "NO_DIR_IN_CREATE": 0,
+		"NO_AUTO_CREATE_USER": 0}
 	lackingModes = []string{"ALLOW_INVALID_DATES", "PAD_CHAR_TO_FULL_LENGTH", "TIME_TRUNCATE_FRACTIONAL"}
 )
 
@@ -61,7 +64,8 @@ func WrongValue(variable, value string) error {
 	if variable == "time_zone" {
 		return Error(1298, pgerror.InvalidParameterValue, "Unknown or incorrect time zone: '%s'", value)
 	}
-	return Error(1231, pgerror.InvalidParameterValue, "Variable '%s' can't be set to the value of '%s'", variable, value)
+	return Error(1231, pgerror.InvalidParameterValue, "Variable '%s' can't be set to the value of '%s'",
+		variable, value)
 }
 
 // IsUTF8 reports whether a character set has no characters but those of UTF-8 in that encoding.
@@ -129,7 +133,10 @@ var Variables = []Variable{
 	{"net_write_timeout", "60", NumberVariable, NoEffect},
 	{"sql_auto_is_null", "0", SwitchVariable, Fixed},
 	{"sql_log_bin", "1", SwitchVariable, NoEffect},
-	{"sql_mode", "ONLY_FULL_GROUP_BY," + strings.Join(lastingModes, ",") + ",NO_ENGINE_SUBSTITUTION", StringVariable, Honoured},
+	{
+		"sql_mode", "ONLY_FULL_GROUP_BY," + strings.Join(lastingModes, ",") + ",NO_ENGINE_SUBSTITUTION", StringVariable,
+		Honoured,
+	},
 	{"sql_notes", "1", SwitchVariable, Honoured},
 	{"sql_safe_updates", "0", SwitchVariable, Fixed},
 	{"system_time_zone", "UTC", StringVariable, Fixed},
@@ -160,7 +167,9 @@ func (v *Variable) Canonical(value string) (string, error) {
 	valid, possible := true, true
 	switch lower := strings.ToLower(value); v.Kind {
 	case SwitchVariable:
-		if value, valid = map[string]string{"1": "1", "on": "1", "true": "1", "0": "0", "off": "0", "false": "0"}[lower]; !valid {
+		if value, valid = map[string]string{
+			"1": "1", "on": "1", "true": "1", "0": "0", "off": "0", "false": "0",
+		}[lower]; !valid {
 			value = lower
 		}
 	case NumberVariable:

@@ -37,23 +37,72 @@ func TestListsTellsAnomaliesApart(t *testing.T) {
 		final   map[int][]int64
 		want    [3]string // at the three levels
 	}{
-		{"good", []Transaction{committed(w(0, 1), w(1, 2)), committed(r(0, 1), r(1, 2), w(0, 3)), unknown(w(0, 4)), aborted(w(1, 5))}, final([]int64{1, 3}, []int64{2}), [3]string{}},
-		{"an unknown one has committed", []Transaction{unknown(w(0, 1)), committed(r(0, 1))}, final([]int64{1}), [3]string{}},
-		{"own writes", []Transaction{committed(w(0, 1), r(0, 1), w(0, 2), r(0, 1, 2))}, final([]int64{1, 2}), [3]string{}},
-		{"G0", []Transaction{committed(w(0, 1), w(1, 2)), committed(w(0, 3), w(1, 4))}, final([]int64{1, 3}, []int64{4, 2}), [3]string{"G0", "G0", "G0"}},
+		{
+			"good",
+			[]Transaction{
+				committed(w(0, 1), w(1, 2)), committed(r(0, 1), r(1, 2), w(0, 3)), unknown(w(0, 4)), aborted(w(1, 5)),
+			},
+			final([]int64{1, 3}, []int64{2}), [3]string{},
+		},
+		{
+			"an unknown one has committed", []Transaction{unknown(w(0, 1)), committed(r(0, 1))}, final([]int64{1}),
+			[3]string{},
+		},
+		{
+			"own writes", []Transaction{committed(w(0, 1), r(0, 1), w(0, 2), r(0, 1, 2))}, final([]int64{1, 2}),
+			[3]string{},
+		},
+		{
+			"G0", []Transaction{committed(w(0, 1), w(1, 2)), committed(w(0, 3), w(1, 4))},
+			final([]int64{1, 3}, []int64{4, 2}), [3]string{"G0", "G0", "G0"},
+		},
 		{"G1a", []Transaction{aborted(w(0, 1)), committed(r(0, 1))}, final(nil), [3]string{"G1a", "G1a", "G1a"}},
-		{"G1b", []Transaction{committed(w(0, 1), w(0, 2)), committed(r(0, 1))}, final([]int64{1, 2}), [3]string{"G1b", "G1b", "G1b"}},
-		{"G1c", []Transaction{committed(w(0, 1), r(1, 2)), committed(w(1, 2), r(0, 1))}, final([]int64{1}, []int64{2}), [3]string{"G1c", "G1c", "G1c"}},
-		{"read skew", []Transaction{committed(w(0, 1), w(1, 2)), committed(r(0), r(1, 2))}, final([]int64{1}, []int64{2}), [3]string{"G-single", "G-single", ""}},
-		{"lost update", []Transaction{committed(r(0), w(0, 1)), committed(r(0), w(0, 2))}, final([]int64{1, 2}), [3]string{"G-single", "G-single", ""}},
-		{"write skew", []Transaction{committed(r(0), w(1, 1)), committed(r(1), w(0, 2))}, final([]int64{2}, []int64{1}), [3]string{"G2", "", ""}},
-		{"long fork", []Transaction{committed(w(0, 1)), committed(w(1, 2)), committed(r(0, 1), r(1)), committed(r(0), r(1, 2))}, final([]int64{1}, []int64{2}), [3]string{"G2", "", ""}},
-		{"an acknowledged write is lost", []Transaction{committed(w(0, 1))}, final(nil), [3]string{"lost write", "lost write", "lost write"}},
-		{"a version is lost", []Transaction{unknown(w(0, 1)), committed(r(0, 1)), committed(w(0, 2))}, final([]int64{2}), [3]string{"lost write", "lost write", "lost write"}},
-		{"undone", []Transaction{aborted(w(0, 1))}, final([]int64{1}), [3]string{"undone write", "undone write", "undone write"}},
-		{"twice", []Transaction{committed(w(0, 1))}, final([]int64{1, 1}), [3]string{"written twice", "written twice", "written twice"}},
+		{
+			"G1b", []Transaction{committed(w(0, 1), w(0, 2)), committed(r(0, 1))}, final([]int64{1, 2}),
+			[3]string{"G1b", "G1b", "G1b"},
+		},
+		{
+			"G1c", []Transaction{committed(w(0, 1), r(1, 2)), committed(w(1, 2), r(0, 1))},
+			final([]int64{1}, []int64{2}), [3]string{"G1c", "G1c", "G1c"},
+		},
+		{
+			"read skew", []Transaction{committed(w(0, 1), w(1, 2)), committed(r(0), r(1, 2))},
+			final([]int64{1}, []int64{2}), [3]string{"G-single", "G-single", ""},
+		},
+		{
+			"lost update", []Transaction{committed(r(0), w(0, 1)), committed(r(0), w(0, 2))}, final([]int64{1, 2}),
+			[3]string{"G-single", "G-single", ""},
+		},
+		{
+			"write skew", []Transaction{committed(r(0), w(1, 1)), committed(r(1), w(0, 2))},
+			final([]int64{2}, []int64{1}), [3]string{"G2", "", ""},
+		},
+		{
+			"long fork",
+			[]Transaction{committed(w(0, 1)), committed(w(1, 2)), committed(r(0, 1), r(1)), committed(r(0), r(1, 2))},
+			final([]int64{1}, []int64{2}), [3]string{"G2", "", ""},
+		},
+		{
+			"an acknowledged write is lost", []Transaction{committed(w(0, 1))}, final(nil),
+			[3]string{"lost write", "lost write", "lost write"},
+		},
+		{
+			"a version is lost", []Transaction{unknown(w(0, 1)), committed(r(0, 1)), committed(w(0, 2))},
+			final([]int64{2}), [3]string{"lost write", "lost write", "lost write"},
+		},
+		{
+			"undone", []Transaction{aborted(w(0, 1))}, final([]int64{1}),
+			[3]string{"undone write", "undone write", "undone write"},
+		},
+		{
+			"twice", []Transaction{committed(w(0, 1))}, final([]int64{1, 1}),
+			[3]string{"written twice", "written twice", "written twice"},
+		},
 		{"from nowhere", nil, final([]int64{7}), [3]string{"out of thin air", "out of thin air", "out of thin air"}},
-		{"blind to itself", []Transaction{committed(w(0, 1), r(0))}, final([]int64{1}), [3]string{"internal", "internal", "internal"}},
+		{
+			"blind to itself", []Transaction{committed(w(0, 1), r(0))}, final([]int64{1}),
+			[3]string{"internal", "internal", "internal"},
+		},
 	} {
 		for level, want := range c.want {
 			a := Lists(c.history, c.final, Level(level))
@@ -65,7 +114,8 @@ func TestListsTellsAnomaliesApart(t *testing.T) {
 }
 
 func TestCyclesAreExplained(t *testing.T) {
-	a := Lists([]Transaction{committed(r(0), w(1, 1)), committed(r(1), w(0, 2))}, final([]int64{2}, []int64{1}), Serializable)
+	a := Lists([]Transaction{committed(r(0), w(1, 1)), committed(r(1), w(0, 2))},
+		final([]int64{2}, []int64{1}), Serializable)
 	want := `G2 (anti-dependencies: write skew):
   transaction 0 (committed, of client 0) read list 0 without 2, appended by transaction 1 (committed, of client 0)
   transaction 1 (committed, of client 0) read list 1 without 1, appended by transaction 0 (committed, of client 0)`
@@ -96,7 +146,10 @@ func TestSet(t *testing.T) {
 		final      []int64
 		want       string
 	}{
-		{[]Insertion{add(1, Committed), add(2, Unknown), add(3, Unknown), add(4, Aborted)}, []SetRead{{[]int64{1}, at(3, 4)}}, []int64{1, 2}, ""},
+		{
+			[]Insertion{add(1, Committed), add(2, Unknown), add(3, Unknown), add(4, Aborted)},
+			[]SetRead{{[]int64{1}, at(3, 4)}}, []int64{1, 2}, "",
+		},
 		{[]Insertion{add(1, Committed)}, nil, nil, "lost element"},
 		{[]Insertion{add(1, Aborted)}, nil, []int64{1}, "resurrected element"},
 		{[]Insertion{add(1, Committed)}, nil, []int64{1, 1}, "inserted twice"},
@@ -117,7 +170,11 @@ func TestMonotonicSequentialLongForkCounter(t *testing.T) {
 		got  *Anomaly
 		want string
 	}{
-		{Monotonic([]Step{{1, ts(1), Committed}, {3, ts(3), Committed}, {2, hlc.Timestamp{}, Unknown}}, []int64{1, 2, 3}), ""},
+		{
+			Monotonic([]Step{{1, ts(1), Committed}, {3, ts(3), Committed}, {2, hlc.Timestamp{}, Unknown}},
+				[]int64{1, 2, 3}),
+			"",
+		},
 		{Monotonic([]Step{{2, ts(1), Committed}, {1, ts(3), Committed}}, []int64{1, 2}), "not monotonic"},
 		{Monotonic([]Step{{1, ts(1), Committed}, {1, ts(3), Committed}}, []int64{1}), "not monotonic"},
 		{Monotonic([]Step{{1, ts(1), Committed}}, nil), "lost value"},

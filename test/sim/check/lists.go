@@ -41,7 +41,9 @@ type edge struct {
 // Lists looks for anomalies that a level does not allow. final are the lists at
 // the end, read when all was over.
 func Lists(history []Transaction, final map[int][]int64, level Level) *Anomaly {
-	l := listHistory{transactions: history, final: final, writers: map[int64]int{}, place: map[int64]int{}, last: map[[2]int]int64{}}
+	l := listHistory{
+		transactions: history, final: final, writers: map[int64]int{}, place: map[int64]int{}, last: map[[2]int]int64{},
+	}
 	for _, look := range []func() *Anomaly{l.index, l.internal, l.dirty, l.versions, l.lost} {
 		if a := look(); a != nil {
 			return a
@@ -139,16 +141,19 @@ func (l *listHistory) dirty() *Anomaly {
 			for _, e := range list {
 				writer, known := l.writers[e]
 				if !known {
-					return found("out of thin air", "%s read element %d in list %d, which no transaction appended", l.name(id), e, o.Key)
+					return found("out of thin air", "%s read element %d in list %d, which no transaction appended",
+						l.name(id), e, o.Key)
 				}
 				if l.transactions[writer].Outcome == Aborted {
-					return found("G1a (aborted read)", "%s read element %d in list %d, which %s appended", l.name(id), e, o.Key, l.name(writer))
+					return found("G1a (aborted read)", "%s read element %d in list %d, which %s appended", l.name(id),
+						e, o.Key, l.name(writer))
 				}
 			}
 			if n := len(list); n > 0 {
 				if writer := l.writers[list[n-1]]; l.last[[2]int{writer, o.Key}] != list[n-1] {
-					return found("G1b (intermediate read)", "%s read list %d up to element %d, after which %s appended %d to it",
-						l.name(id), o.Key, list[n-1], l.name(writer), l.last[[2]int{writer, o.Key}])
+					return found("G1b (intermediate read)",
+						"%s read list %d up to element %d, after which %s appended %d to it", l.name(id), o.Key,
+						list[n-1], l.name(writer), l.last[[2]int{writer, o.Key}])
 				}
 			}
 		}
@@ -186,9 +191,11 @@ func (l *listHistory) lost() *Anomaly {
 			_, there := l.place[o.Append]
 			switch {
 			case t.Outcome == Committed && !there:
-				return found("lost write", "%s appended %d to list %d; in the end it is %v", l.name(id), o.Append, o.Key, l.final[o.Key])
+				return found("lost write", "%s appended %d to list %d; in the end it is %v", l.name(id), o.Append,
+					o.Key, l.final[o.Key])
 			case t.Outcome == Aborted && there:
-				return found("undone write", "%s appended %d to list %d, which has it in the end", l.name(id), o.Append, o.Key)
+				return found("undone write", "%s appended %d to list %d, which has it in the end", l.name(id),
+					o.Append, o.Key)
 			}
 		}
 	}
@@ -221,7 +228,8 @@ func (l *listHistory) edges() [][]edge {
 	for _, key := range sortedKeys(l.final) {
 		list := l.final[key]
 		for i := 1; i < len(list); i++ {
-			add(l.writers[list[i-1]], l.writers[list[i]], writeWrite, "appended %d to list %d before %d was", list[i-1], key, list[i])
+			add(l.writers[list[i-1]], l.writers[list[i]], writeWrite, "appended %d to list %d before %d was",
+				list[i-1], key, list[i])
 		}
 	}
 	for id, t := range l.transactions {

@@ -51,22 +51,27 @@ func Past(writes []PastWrite, reads []PastRead) *Anomaly {
 	for _, r := range reads {
 		for k, got := range r.Values {
 			last := &PastWrite{}
-			n, _ := slices.BinarySearchFunc(byKey[k], r.At.Next(), func(w *PastWrite, at hlc.Timestamp) int { return w.At.Compare(at) })
+			n, _ := slices.BinarySearchFunc(byKey[k], r.At.Next(),
+				func(w *PastWrite, at hlc.Timestamp) int { return w.At.Compare(at) })
 			if n > 0 {
 				last = byKey[k][n-1]
 			}
 			w := byValue[got]
 			switch {
 			case got != 0 && (w == nil || !slices.Contains(w.Keys, k)):
-				return found("out of thin air", "client %d read %d in key %d as of %s: nobody wrote it there", r.Client, got, k, r.At)
+				return found("out of thin air", "client %d read %d in key %d as of %s: nobody wrote it there",
+					r.Client, got, k, r.At)
 			case got != 0 && w.Outcome == Aborted:
-				return found("undone write", "client %d read %d in key %d as of %s: it was rolled back", r.Client, got, k, r.At)
+				return found("undone write", "client %d read %d in key %d as of %s: it was rolled back", r.Client,
+					got, k, r.At)
 			case got != 0 && w.Outcome == Unknown:
 				unknown[k] = sighting{got, r.At}
 			case got != last.Value:
-				return found("another past", "client %d read %d in key %d as of %s: %d was committed at %s", r.Client, got, k, r.At, last.Value, last.At)
+				return found("another past", "client %d read %d in key %d as of %s: %d was committed at %s", r.Client,
+					got, k, r.At, last.Value, last.At)
 			case last.At.Less(unknown[k].at):
-				return found("another past", "client %d read %d in key %d as of %s: %d was there at %s", r.Client, got, k, r.At, unknown[k].value, unknown[k].at)
+				return found("another past", "client %d read %d in key %d as of %s: %d was there at %s", r.Client, got,
+					k, r.At, unknown[k].value, unknown[k].at)
 			}
 		}
 	}

@@ -25,7 +25,8 @@ func Bank(reads []BankRead, total int64) *Anomaly {
 			}
 		}
 		if sum != total {
-			return found("wrong total", "read %d, of client %d, saw %v, in total %d instead of %d", i, r.Client, r.Balances, sum, total)
+			return found("wrong total", "read %d, of client %d, saw %v, in total %d instead of %d", i, r.Client,
+				r.Balances, sum, total)
 		}
 	}
 	return nil
@@ -79,7 +80,8 @@ func Set(insertions []Insertion, reads []SetRead, final []int64) *Anomaly {
 		}
 		for _, i := range insertions {
 			if i.Outcome == Committed && i.End < r.Begin && !seen[i.Element] {
-				return found("stale read", "element %d was acknowledged at %s; a read from %s to %s did not see it", i.Element, i.End, r.Begin, r.End)
+				return found("stale read", "element %d was acknowledged at %s; a read from %s to %s did not see it",
+					i.Element, i.End, r.Begin, r.End)
 			}
 		}
 	}
@@ -106,7 +108,8 @@ func Monotonic(steps []Step, final []int64) *Anomaly {
 	sort.SliceStable(committed, func(i, j int) bool { return committed[i].At.Less(committed[j].At) })
 	for i := 1; i < len(committed); i++ {
 		if before, now := committed[i-1], committed[i]; before.Value >= now.Value {
-			return found("not monotonic", "%d was written at %s, and %d at %s", before.Value, before.At, now.Value, now.At)
+			return found("not monotonic", "%d was written at %s, and %d at %s", before.Value, before.At,
+				now.Value, now.At)
 		}
 	}
 	for _, s := range committed {
@@ -194,7 +197,8 @@ func Counter(counts []Count, final int64) *Anomaly {
 		}
 	}
 	if final < least || final > most {
-		return found("wrong count", "the counter is %d; %d were acknowledged, %d at most can have been counted", final, least, most)
+		return found("wrong count", "the counter is %d; %d were acknowledged, %d at most can have been counted",
+			final, least, most)
 	}
 	return nil
 }

@@ -74,7 +74,10 @@ type Cluster struct {
 // Start starts a cluster, which ends with the test, and waits until the ranges
 // that it begins with have replicas on three nodes, or on the only one.
 func Start(t testing.TB, o Options) *Cluster {
-	c := &Cluster{t: t, options: o, Network: network.New(o.Seed), random: rand.New(rand.NewPCG(o.Seed, 17)), faults: map[string]int{}, leaders: map[leadership]uint64{}}
+	c := &Cluster{
+		t: t, options: o, Network: network.New(o.Seed), random: rand.New(rand.NewPCG(o.Seed, 17)),
+		faults: map[string]int{}, leaders: map[leadership]uint64{},
+	}
 	t.Cleanup(c.Close)
 	for range o.Nodes {
 		c.Join()
@@ -275,7 +278,9 @@ func (c *Cluster) Leaseholder(ctx context.Context, key []byte) (*Machine, bool) 
 	if !ok {
 		return nil, false
 	}
-	response, err := m.Node().Router().Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.LeaseInfo, Key: key}}})
+	response, err := m.Node().Router().Send(ctx, &kvpb.BatchRequest{
+		Requests: []kvpb.Request{{Kind: kvpb.LeaseInfo, Key: key}},
+	})
 	if err != nil || len(response.Ranges) == 0 {
 		return nil, false
 	}

@@ -17,7 +17,9 @@ func put(m *Machine, key, value string) error {
 		ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 		defer cancel()
 		return db.Run(ctx, txn.Options{}, func(ctx context.Context, t *txn.Txn) error {
-			_, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: []byte(key), Value: []byte(value)}}})
+			_, err := t.Send(ctx, &txn.Batch{
+				Requests: []kvpb.Request{{Kind: kvpb.Put, Key: []byte(key), Value: []byte(value)}},
+			})
 			return err
 		})
 	})

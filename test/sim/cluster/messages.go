@@ -54,7 +54,8 @@ func (c *Cluster) watch(from *Machine, messages []raftstore.Message) {
 		case raftpb.MsgApp, raftpb.MsgHeartbeat, raftpb.MsgSnap:
 			led := leadership{messages[i].Range, m.GetTerm()}
 			if other, known := c.leaders[led]; known && other != m.GetFrom() {
-				c.t.Errorf("seed %d: two leaders: replicas %d and %d of range %d, both in term %d", c.options.Seed, other, m.GetFrom(), led.of, led.term)
+				c.t.Errorf("seed %d: two leaders: replicas %d and %d of range %d, both in term %d", c.options.Seed,
+					other, m.GetFrom(), led.of, led.term)
 			}
 			c.leaders[led] = m.GetFrom()
 		case raftpb.MsgVoteResp:

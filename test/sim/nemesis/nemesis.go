@@ -56,8 +56,10 @@ const (
 )
 
 // Hardware are the faults that every cluster must stand.
-var Hardware = []Fault{Kill, KillAll, KillSyncing, KillAgain, KillVoter, Stop, Partition, OneWay, Bridge, SlowLinks, BadMessages, ClockJump, SlowDisk, StalledDisk,
-	SyncError, ScarceDisk, FullDisk, FlippedBit}
+var Hardware = []Fault{
+	Kill, KillAll, KillSyncing, KillAgain, KillVoter, Stop, Partition, OneWay, Bridge, SlowLinks, BadMessages,
+	ClockJump, SlowDisk, StalledDisk, SyncError, ScarceDisk, FullDisk, FlippedBit,
+}
 
 // Operator is what goes on in any cluster.
 var Operator = []Fault{Split, Transfer, Move, Merge}
@@ -181,12 +183,18 @@ func (n *Nemesis) inject(f Fault) {
 		n.cut(f)
 	case SlowLinks:
 		n.eachLink(func(from, to string) {
-			c.Network.SetQuality(from, to, network.Quality{Latency: time.Millisecond, Jitter: time.Duration(1+c.IntN(60)) * time.Millisecond, LossPercent: c.IntN(10)})
+			c.Network.SetQuality(from, to, network.Quality{
+				Latency: time.Millisecond, Jitter: time.Duration(1+c.IntN(60)) * time.Millisecond,
+				LossPercent: c.IntN(10),
+			})
 		})
 		n.last()
 		c.Network.HealAll()
 	case BadMessages:
-		c.SetMessageFaults(cluster.MessageFaults{Lost: c.IntN(25), Doubled: c.IntN(25), Late: c.IntN(25), LateBy: time.Duration(1+c.IntN(400)) * time.Millisecond})
+		c.SetMessageFaults(cluster.MessageFaults{
+			Lost: c.IntN(25), Doubled: c.IntN(25), Late: c.IntN(25),
+			LateBy: time.Duration(1+c.IntN(400)) * time.Millisecond,
+		})
 		n.last()
 		c.SetMessageFaults(cluster.MessageFaults{})
 	case ClockJump:

@@ -65,11 +65,16 @@ var _ net.Conn = (*Conn)(nil)
 
 // connectLocked makes a connection from a process to one that listens.
 func (n *Network) connectLocked(from, to *Host, at string) (near, far *Conn) {
-	there := &half{network: n, link: n.linkLocked(from.name, to.name), writer: from, reader: to, changed: make(chan struct{})}
-	back := &half{network: n, link: n.linkLocked(to.name, from.name), writer: to, reader: from, changed: make(chan struct{})}
+	there := &half{
+		network: n, link: n.linkLocked(from.name, to.name), writer: from, reader: to, changed: make(chan struct{}),
+	}
+	back := &half{
+		network: n, link: n.linkLocked(to.name, from.name), writer: to, reader: from, changed: make(chan struct{}),
+	}
 	n.halves[there], n.halves[back] = struct{}{}, struct{}{}
 	client := address(from.name + ":0")
-	return &Conn{in: back, out: there, local: client, remote: address(at)}, &Conn{in: there, out: back, local: address(at), remote: client}
+	return &Conn{in: back, out: there, local: client, remote: address(at)},
+		&Conn{in: there, out: back, local: address(at), remote: client}
 }
 
 // pause waits until a moment (the zero time: for ever), or a change.

@@ -146,9 +146,11 @@ These figures are of %d runs: %.1f hours of virtual time in %.1f minutes of real
 with others), %d operations judged, %d anomalies.
 
 `, total.runs, total.virtual/3600, total.real/60, total.virtual/3600/max(total.real/60, 1e-9), total.operations, total.anomalies)
-	b.WriteString("| scenario | runs | virtual minutes | real seconds | operations | anomalies |\n|---|---|---|---|---|---|\n")
+	b.WriteString(
+		"| scenario | runs | virtual minutes | real seconds | operations | anomalies |\n|---|---|---|---|---|---|\n")
 	for _, g := range groups {
-		fmt.Fprintf(&b, "| %s | %d | %.1f | %.1f | %d | %d |\n", g.name, g.runs, g.virtual/60, g.real, g.operations, g.anomalies)
+		fmt.Fprintf(&b, "| %s | %d | %.1f | %.1f | %d | %d |\n", g.name, g.runs, g.virtual/60, g.real,
+			g.operations, g.anomalies)
 	}
 	b.WriteString("\n## Operations judged\n\n| workload | operations |\n|---|---|\n")
 	for _, k := range sorted(operations) {
@@ -162,7 +164,8 @@ with others), %d operations judged, %d anomalies.
 	writeFailovers(&b, failovers)
 	writeProcesses(&b, lines)
 	writeRules(&b, lines)
-	b.WriteString("\n## Found and fixed\n\n| when | scenario | seed | what was seen | cause | fix |\n|---|---|---|---|---|---|\n")
+	b.WriteString(
+		"\n## Found and fixed\n\n| when | scenario | seed | what was seen | cause | fix |\n|---|---|---|---|---|---|\n")
 	for l := range strings.Lines(found) {
 		if l = strings.TrimSpace(l); l != "" && !strings.HasPrefix(l, "#") {
 			fmt.Fprintf(&b, "| %s |\n", strings.ReplaceAll(l, "\t", " | "))
@@ -234,7 +237,10 @@ func writeFailovers(b *strings.Builder, all []failover) {
 	if len(all) == 0 {
 		return
 	}
-	b.WriteString("\n## Failover\n\nFrom a fault of the leaseholder until a write that another node's client began afterwards succeeds, in virtual time:\n\n")
+	b.WriteString(
+		"\n## Failover\n\nFrom a fault of the leaseholder until a write that another node's client began afterwards " +
+			"succeeds, in virtual time:\n\n",
+	)
 	b.WriteString("![Failover times](reliability.svg)\n\n| fault | runs | median, s | worst, s |\n|---|---|---|---|\n")
 	for _, f := range all {
 		fmt.Fprintf(b, "| %s | %d | %.2f | %.2f |\n", f.fault, len(f.seconds), f.median, f.worst)
@@ -278,7 +284,10 @@ that differ by up to 440 ms and change at each start, and a disk that fills up. 
 	for _, k := range sorted(operations) {
 		fmt.Fprintf(b, "| %s | %d |\n", k, operations[k])
 	}
-	b.WriteString("\n| fault | times | the slowest client of another node wrote again after, median, s | worst, s |\n|---|---|---|---|\n")
+	b.WriteString(
+		"\n| fault | times | the slowest client of another node wrote again after, median, s | worst, s |\n" +
+			"|---|---|---|---|\n",
+	)
 	measured := map[string]failover{}
 	for _, f := range failovers(lines, func(l *line) string { return l.ProcessFailover }) {
 		measured[f.fault] = f
@@ -300,7 +309,10 @@ func writeRules(b *strings.Builder, lines []line) {
 		}
 		if !header {
 			header = true
-			b.WriteString("\n## Broken rules\n\nEach of these rules of the store (`kv/rule`) is broken by itself (`-tags brokenrules`), and the simulation notices:\n\n")
+			b.WriteString(
+				"\n## Broken rules\n\nEach of these rules of the store (`kv/rule`) is broken by itself (`-tags " +
+					"brokenrules`), and the simulation notices:\n\n",
+			)
 			b.WriteString("| rule | seeds tried | seconds | what was noticed |\n|---|---|---|---|\n")
 		}
 		fmt.Fprintf(b, "| %s | %d | %.1f | %s |\n", l.Rule, l.Seeds, l.Seconds, l.Noticed)
@@ -318,18 +330,29 @@ func draw(all []failover) string {
 	most = math.Ceil(most)
 	height := rowHeight*len(all) + 50
 	var b strings.Builder
-	fmt.Fprintf(&b, "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" font-family=\"sans-serif\" font-size=\"13\">\n", left+width+80, height)
+	fmt.Fprintf(&b,
+		"<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" font-family=\"sans-serif\" "+
+			"font-size=\"13\">\n",
+		left+width+80, height)
 	fmt.Fprintf(&b, "<rect width=\"100%%\" height=\"100%%\" fill=\"white\"/>\n")
 	x := func(s float64) float64 { return left + s/most*width }
 	for s := 0.0; s <= most; s++ {
-		fmt.Fprintf(&b, "<line x1=\"%.1f\" y1=\"20\" x2=\"%.1f\" y2=\"%d\" stroke=\"#ddd\"/><text x=\"%.1f\" y=\"%d\" text-anchor=\"middle\" fill=\"#555\">%.0f s</text>\n", x(s), x(s), height-25, x(s), height-8, s)
+		fmt.Fprintf(&b,
+			"<line x1=\"%.1f\" y1=\"20\" x2=\"%.1f\" y2=\"%d\" stroke=\"#ddd\"/><text x=\"%.1f\" y=\"%d\" "+
+				"text-anchor=\"middle\" fill=\"#555\">%.0f s</text>\n",
+			x(s), x(s), height-25, x(s), height-8, s)
 	}
 	for i, f := range all {
 		y := 26 + i*rowHeight
 		fmt.Fprintf(&b, "<text x=\"%d\" y=\"%d\" text-anchor=\"end\">%s</text>", left-10, y+15, f.fault)
-		fmt.Fprintf(&b, "<rect x=\"%d\" y=\"%d\" width=\"%.1f\" height=\"20\" fill=\"#3b7ea1\"/>", left, y, x(f.median)-left)
-		fmt.Fprintf(&b, "<line x1=\"%.1f\" y1=\"%d\" x2=\"%.1f\" y2=\"%d\" stroke=\"#c4572e\" stroke-width=\"3\"/>\n", x(f.median), y+10, x(f.worst), y+10)
+		fmt.Fprintf(&b, "<rect x=\"%d\" y=\"%d\" width=\"%.1f\" height=\"20\" fill=\"#3b7ea1\"/>", left, y,
+			x(f.median)-left)
+		fmt.Fprintf(&b, "<line x1=\"%.1f\" y1=\"%d\" x2=\"%.1f\" y2=\"%d\" stroke=\"#c4572e\" stroke-width=\"3\"/>\n",
+			x(f.median), y+10, x(f.worst), y+10)
 	}
-	fmt.Fprintf(&b, "<text x=\"%d\" y=\"14\" fill=\"#3b7ea1\">median</text><text x=\"%d\" y=\"14\" fill=\"#c4572e\">worst</text>\n</svg>\n", left, left+60)
+	fmt.Fprintf(&b,
+		"<text x=\"%d\" y=\"14\" fill=\"#3b7ea1\">median</text><text x=\"%d\" y=\"14\" "+
+			"fill=\"#c4572e\">worst</text>\n</svg>\n",
+		left, left+60)
 	return b.String()
 }

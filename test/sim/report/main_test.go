@@ -32,14 +32,18 @@ func TestThePageSaysWhatRunsDid(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"1.00 virtual hours a minute", "| a | 1 | 60.0 | 60.0 | 5 | 0 |", "| kill one | 2 |", "| kill | 2 | 3.50 | 3.50 |",
-		"1 runs, 1.5 minutes, 7 operations judged, 0 anomalies", "| set | 7 |", "| kill one | 2 | 2.50 | 2.50 |", "| disk full | 1 | | |",
-		"| a lease ends | 2 | 1.5 | not linearizable |", "| 2026 | scenario | 7 | seen | cause | fix |"} {
+	for _, want := range []string{
+		"1.00 virtual hours a minute", "| a | 1 | 60.0 | 60.0 | 5 | 0 |", "| kill one | 2 |",
+		"| kill | 2 | 3.50 | 3.50 |", "1 runs, 1.5 minutes, 7 operations judged, 0 anomalies", "| set | 7 |",
+		"| kill one | 2 | 2.50 | 2.50 |", "| disk full | 1 | | |", "| a lease ends | 2 | 1.5 | not linearizable |",
+		"| 2026 | scenario | 7 | seen | cause | fix |",
+	} {
 		if !strings.Contains(string(page), want) {
 			t.Errorf("the page has no %q:\n%s", want, page)
 		}
 	}
-	if chart, err := os.ReadFile(filepath.Join(dir, "page.svg")); err != nil || !strings.Contains(string(chart), "kill") {
+	if chart, err := os.ReadFile(filepath.Join(dir, "page.svg")); err != nil ||
+		!strings.Contains(string(chart), "kill") {
 		t.Errorf("the chart: %v", err)
 	}
 	if err := run(write("bad", "{"), statistics, out); err == nil {

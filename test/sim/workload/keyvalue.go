@@ -62,7 +62,9 @@ func (w *Registers) Operate(ctx context.Context, e *Env, id int, random *rand.Ra
 			}
 			return err
 		case check.Write:
-			_, err := t.Send(ctx, &txn.Batch{Commit: true, Requests: []kvpb.Request{{Kind: kvpb.Put, Key: k, Value: encode(target)}}})
+			_, err := t.Send(ctx, &txn.Batch{
+				Commit: true, Requests: []kvpb.Request{{Kind: kvpb.Put, Key: k, Value: encode(target)}},
+			})
 			return err
 		default:
 			value, err := get(ctx, t, k, kvpb.LockNone)
@@ -176,10 +178,11 @@ func (w *Bank) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) {
 func (w *Bank) audit(ctx context.Context, c *client) {
 	read := check.BankRead{Client: c.id}
 	byScan := c.random.IntN(2) == 0
-	outcome, _ := c.transact(ctx, txn.Options{Isolation: w.Isolation}, func(ctx context.Context, t *txn.Txn) (err error) {
-		read.Balances, err = w.balances(ctx, t, byScan)
-		return err
-	})
+	outcome, _ := c.transact(ctx, txn.Options{Isolation: w.Isolation},
+		func(ctx context.Context, t *txn.Txn) (err error) {
+			read.Balances, err = w.balances(ctx, t, byScan)
+			return err
+		})
 	if outcome == check.Committed {
 		w.reads.add(read)
 	}
@@ -316,7 +319,9 @@ func (w *Set) count(ctx context.Context, c *client) {
 		ctx, cancel := context.WithTimeout(ctx, patience)
 		defer cancel()
 		sent = true
-		_, err := db.NonTransactional().Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Increment, Key: counterKey, Delta: 1}}})
+		_, err := db.NonTransactional().Send(ctx, &kvpb.BatchRequest{
+			Requests: []kvpb.Request{{Kind: kvpb.Increment, Key: counterKey, Delta: 1}},
+		})
 		return err
 	})
 	outcome := outcomeOf(err)
@@ -396,7 +401,10 @@ func forkKey(g int64, i int) []byte  { return key(fmt.Sprintf("order/c%d/%05d", 
 
 // SplitKeys implements Workload.
 func (*Order) SplitKeys() [][]byte {
-	return [][]byte{key("order/a002"), key("order/b"), key("order/b1"), key("order/b2"), key("order/c"), key("order/c1"), key("order/c2")}
+	return [][]byte{
+		key("order/a002"), key("order/b"), key("order/b1"), key("order/b2"), key("order/c"), key("order/c1"),
+		key("order/c2"),
+	}
 }
 
 // Operate implements Workload.

@@ -119,7 +119,9 @@ func (l *Lists) step(ctx context.Context, t *txn.Txn, a *check.Transaction, rand
 		if random.IntN(2) == 0 {
 			direction = kvpb.ReverseScan
 		}
-		r, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: direction, Key: listKey(k), EndKey: listKey(to)}}})
+		r, err := t.Send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{Kind: direction, Key: listKey(k), EndKey: listKey(to)}},
+		})
 		if err != nil {
 			return err
 		}

@@ -49,9 +49,10 @@ const changePause = 300 * time.Millisecond
 
 // Setup implements Workload. Rows with a positive id are only ever added.
 func (*Schema) Setup(ctx context.Context, e *Env) error {
-	return e.exec(ctx,
-		"CREATE TABLE changing (id INT PRIMARY KEY, a INT, b TEXT, c INT NOT NULL DEFAULT 5)",
-		fmt.Sprintf("INSERT INTO changing SELECT -g, g, 'b' || g %% 5, g FROM generate_series(1, %d) g ON CONFLICT DO NOTHING", oldRows))
+	return e.exec(ctx, "CREATE TABLE changing (id INT PRIMARY KEY, a INT, b TEXT, c INT NOT NULL DEFAULT 5)",
+		fmt.Sprintf(
+			"INSERT INTO changing SELECT -g, g, 'b' || g %% 5, g FROM generate_series(1, %d) g ON CONFLICT DO NOTHING",
+			oldRows))
 }
 
 // schemaClients is how many clients change the schema, often at the same time.
@@ -73,23 +74,26 @@ func (w *Schema) Operate(ctx context.Context, e *Env, id int, random *rand.Rand)
 		w.change(ctx, e, c)
 	case n < 30:
 		i := check.Insertion{Element: w.next.Add(1), Interval: check.Interval{Begin: e.now()}}
-		i.Outcome, _ = w.sessions.run(ctx, e, c, []string{"", "BEGIN"}[random.IntN(2)], func(ctx context.Context, conn *pgx.Conn) error {
-			_, err := conn.Exec(ctx, "INSERT INTO changing (id, a, b) VALUES ($1, $2, $3)", i.Element, -i.Element, "new")
-			return err
-		})
+		i.Outcome, _ = w.sessions.run(ctx, e, c, []string{"", "BEGIN"}[random.IntN(2)],
+			func(ctx context.Context, conn *pgx.Conn) error {
+				_, err := conn.Exec(ctx, "INSERT INTO changing (id, a, b) VALUES ($1, $2, $3)", i.Element,
+					-i.Element, "new")
+				return err
+			})
 		i.End = e.now()
 		w.insertions.add(i)
 	default:
 		undo := random.IntN(5) == 0
-		w.sessions.run(ctx, e, c, []string{"", "BEGIN"}[random.IntN(2)], func(ctx context.Context, conn *pgx.Conn) error {
-			if _, err := conn.Exec(ctx, write(random)); err != nil {
-				return err
-			}
-			if undo {
-				return errUndo
-			}
-			return nil
-		})
+		w.sessions.run(ctx, e, c, []string{"", "BEGIN"}[random.IntN(2)],
+			func(ctx context.Context, conn *pgx.Conn) error {
+				if _, err := conn.Exec(ctx, write(random)); err != nil {
+					return err
+				}
+				if undo {
+					return errUndo
+				}
+				return nil
+			})
 	}
 }
 
@@ -97,7 +101,11 @@ func (w *Schema) Operate(ctx context.Context, e *Env, id int, random *rand.Rand)
 func write(random *rand.Rand) string {
 	row, a := -1-random.IntN(oldRows), random.IntN(1_000_000)
 	return []string{
-		fmt.Sprintf("INSERT INTO changing (id, a, b) VALUES (%d, %d, 'again') ON CONFLICT (id) DO UPDATE SET a = excluded.a, b = NULL", row, a),
+		fmt.Sprintf(
+			"INSERT INTO changing (id, a, b) VALUES (%d, %d, 'again') ON CONFLICT (id) DO UPDATE SET a = "+
+				"excluded.a, b = NULL",
+			row, a,
+		),
 		fmt.Sprintf("UPDATE changing SET a = %d WHERE id = %d", a, row),
 		fmt.Sprintf("UPDATE changing SET a = a + 1, c = c - 1 WHERE id BETWEEN %d AND %d", row-5, row),
 		fmt.Sprintf("UPDATE changing SET b = b || 'x', a = NULL WHERE id = %d", row),
@@ -120,7 +128,8 @@ func (w *Schema) change(ctx context.Context, e *Env, c *client) {
 		fmt.Sprintf("ALTER TABLE changing ADD CONSTRAINT changing_%d UNIQUE (a, id)", index),
 		fmt.Sprintf("DROP INDEX changing_%d", index),
 		fmt.Sprintf("ALTER TABLE changing DROP CONSTRAINT IF EXISTS changing_%d", index),
-		fmt.Sprintf("ALTER TABLE changing ADD COLUMN extra%d %s", extra, []string{"INT DEFAULT 7", "INT", "TEXT NOT NULL DEFAULT 'd'"}[random.IntN(3)]),
+		fmt.Sprintf("ALTER TABLE changing ADD COLUMN extra%d %s", extra,
+			[]string{"INT DEFAULT 7", "INT", "TEXT NOT NULL DEFAULT 'd'"}[random.IntN(3)]),
 		fmt.Sprintf("ALTER TABLE changing DROP COLUMN extra%d", extra),
 		fmt.Sprintf("ALTER TABLE changing ALTER COLUMN c TYPE %s", []string{"BIGINT", "INT"}[random.IntN(2)]),
 		"ALTER TABLE changing ALTER COLUMN extra1 TYPE TEXT",
@@ -180,7 +189,8 @@ func (w *Schema) compare(ctx context.Context, e *Env) error {
 		return cluster.ErrDown
 	}
 	var found []string
-	err := n.Catalog().Run(ctx, "compare", catalog.Names{Database: "postgres", SearchPath: []string{"public"}, User: "postgres"}, func(ctx context.Context, x *catalog.Transaction) error {
+	err := n.Catalog().Run(ctx, "compare", catalog.Names{Database: "postgres", SearchPath: []string{"public"},
+		User: "postgres"}, func(ctx context.Context, x *catalog.Transaction) error {
 		relation, err := x.Relation(ctx, catalog.Name{Object: "changing"})
 		if err != nil {
 			return err
@@ -242,7 +252,9 @@ func tableRows(ctx context.Context, t *txn.Txn, table *catalog.Table) ([][]types
 }
 
 // compareIndex returns where an index does not say what the rows say.
-func compareIndex(ctx context.Context, t *txn.Txn, table *catalog.Table, ix *catalog.Index, rows [][]types.Datum) (differences []string, err error) {
+func compareIndex(
+	ctx context.Context, t *txn.Txn, table *catalog.Table, ix *catalog.Index, rows [][]types.Datum,
+) (differences []string, err error) {
 	layout := rowenc.NewLayout(table, ix)
 	expected := map[string][]byte{}
 	for _, row := range rows {
@@ -263,7 +275,8 @@ func compareIndex(ctx context.Context, t *txn.Txn, table *catalog.Table, ix *cat
 		value, there := expected[string(pair.Key)]
 		switch {
 		case !there:
-			differences = append(differences, fmt.Sprintf("index %s has an entry without a row: %s", ix.Name, text(pair)))
+			differences = append(differences,
+				fmt.Sprintf("index %s has an entry without a row: %s", ix.Name, text(pair)))
 		case !bytes.Equal(value, pair.Value):
 			differences = append(differences, fmt.Sprintf("index %s: %s, the row has %x", ix.Name, text(pair), value))
 		}

@@ -87,7 +87,9 @@ func (s *sessions) close() {
 
 // run has a client carry out one transaction: fn, and COMMIT if begin is set. It
 // returns the outcome and the last error.
-func (s *sessions) run(ctx context.Context, e *Env, c *client, begin string, fn func(context.Context, *pgx.Conn) error) (check.Outcome, error) {
+func (s *sessions) run(
+	ctx context.Context, e *Env, c *client, begin string, fn func(context.Context, *pgx.Conn) error,
+) (check.Outcome, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	conn, err := s.session(ctx, e, c)
@@ -215,8 +217,10 @@ func (*SQLBank) SplitKeys() [][]byte { return nil }
 // Setup implements Workload.
 func (w *SQLBank) Setup(ctx context.Context, e *Env) error {
 	for n := range bankTables {
-		err := e.exec(ctx, fmt.Sprintf("CREATE TABLE bank%d (id INT PRIMARY KEY, balance INT NOT NULL CHECK (balance >= 0))", n),
-			fmt.Sprintf("INSERT INTO bank%d SELECT g, %d FROM generate_series(0, %d) g ON CONFLICT DO NOTHING", n, startBalance, bankAccounts-1))
+		err := e.exec(ctx,
+			fmt.Sprintf("CREATE TABLE bank%d (id INT PRIMARY KEY, balance INT NOT NULL CHECK (balance >= 0))", n),
+			fmt.Sprintf("INSERT INTO bank%d SELECT g, %d FROM generate_series(0, %d) g ON CONFLICT DO NOTHING", n,
+				startBalance, bankAccounts-1))
 		if err != nil {
 			return err
 		}
@@ -247,12 +251,14 @@ func (w *SQLBank) Operate(ctx context.Context, e *Env, id int, random *rand.Rand
 	fromTable, toTable := random.IntN(bankTables), random.IntN(bankTables)
 	from, to, amount := random.IntN(bankAccounts), random.IntN(bankAccounts), 1+random.IntN(5)
 	w.sessions.run(ctx, e, c, begin, func(ctx context.Context, conn *pgx.Conn) error {
-		_, err := conn.Exec(ctx, fmt.Sprintf("UPDATE bank%d SET balance = balance - $1 WHERE id = $2", fromTable), amount, from)
+		_, err := conn.Exec(ctx,
+			fmt.Sprintf("UPDATE bank%d SET balance = balance - $1 WHERE id = $2", fromTable), amount, from)
 		if err != nil {
 			return err
 		}
 		linger(random)
-		_, err = conn.Exec(ctx, fmt.Sprintf("UPDATE bank%d SET balance = balance + $1 WHERE id = $2", toTable), amount, to)
+		_, err = conn.Exec(ctx, fmt.Sprintf("UPDATE bank%d SET balance = balance + $1 WHERE id = $2", toTable),
+			amount, to)
 		return err
 	})
 	w.transfers.Add(1)
@@ -260,7 +266,8 @@ func (w *SQLBank) Operate(ctx context.Context, e *Env, id int, random *rand.Rand
 
 func (w *SQLBank) balances(ctx context.Context, conn *pgx.Conn, atOnce bool) (all []int64, err error) {
 	if atOnce {
-		rows, err := conn.Query(ctx, "SELECT balance FROM bank0 UNION ALL SELECT balance FROM bank1 UNION ALL SELECT balance FROM bank2")
+		rows, err := conn.Query(ctx,
+			"SELECT balance FROM bank0 UNION ALL SELECT balance FROM bank1 UNION ALL SELECT balance FROM bank2")
 		if err != nil {
 			return nil, err
 		}
@@ -283,7 +290,8 @@ func (w *SQLBank) balances(ctx context.Context, conn *pgx.Conn, atOnce bool) (al
 // Finish implements Workload.
 func (w *SQLBank) Finish(ctx context.Context, e *Env) error {
 	w.sessions.close()
-	balances, err := e.numbers(ctx, "SELECT balance FROM bank0 UNION ALL SELECT balance FROM bank1 UNION ALL SELECT balance FROM bank2")
+	balances, err := e.numbers(ctx,
+		"SELECT balance FROM bank0 UNION ALL SELECT balance FROM bank1 UNION ALL SELECT balance FROM bank2")
 	w.reads.add(check.BankRead{Balances: balances, Client: -1})
 	return err
 }
@@ -361,7 +369,8 @@ func (w *Constraints) Operate(ctx context.Context, e *Env, id int, random *rand.
 			begin = "BEGIN"
 		}
 		i.Outcome, _ = w.sessions.run(ctx, e, c, begin, func(ctx context.Context, conn *pgx.Conn) error {
-			_, err := conn.Exec(ctx, "INSERT INTO children (id, slot, parent, note) VALUES ($1, $2, $3, 'new')", i.Element, slot, parent)
+			_, err := conn.Exec(ctx, "INSERT INTO children (id, slot, parent, note) VALUES ($1, $2, $3, 'new')",
+				i.Element, slot, parent)
 			return err
 		})
 		i.End = e.now()
@@ -401,12 +410,19 @@ func (w *Constraints) Finish(ctx context.Context, e *Env) (err error) {
 		return err
 	}
 	for what, question := range map[string]string{
-		"slots taken twice":                    "SELECT count(*) FROM (SELECT slot FROM children WHERE slot IS NOT NULL GROUP BY slot HAVING count(*) > 1) d",
-		"children without their parent":        "SELECT count(*) FROM children c WHERE parent IS NOT NULL AND NOT EXISTS (SELECT 1 FROM parents p WHERE p.id = c.parent)",
-		"rows that an index on slot has not":   "SELECT count(*) FROM (SELECT id, slot FROM children) c WHERE slot IS NOT NULL AND id NOT IN (SELECT d.id FROM generate_series(0, 29) g JOIN children d ON d.slot = g)",
-		"rows that an index on parent has not": "SELECT count(*) FROM (SELECT id, parent FROM children) c WHERE parent IS NOT NULL AND id NOT IN (SELECT d.id FROM generate_series(1, 10) g JOIN children d ON d.parent = g)",
-		"rows that an index on note has not":   "SELECT (SELECT count(*) FROM children) - (SELECT count(*) FROM children WHERE note = 'new') - (SELECT count(*) FROM children WHERE note = 'moved')",
-		"rows that only the index on slot has": "SELECT count(*) FROM (SELECT slot FROM children WHERE slot = 3 OR slot = 5 OR slot = 8) i WHERE slot NOT IN (SELECT slot + 0 FROM children WHERE slot IS NOT NULL)",
+		"slots taken twice": "SELECT count(*) FROM (SELECT slot FROM children WHERE slot IS NOT NULL GROUP BY slot " +
+			"HAVING count(*) > 1) d",
+		"children without their parent": "SELECT count(*) FROM children c WHERE parent IS NOT NULL AND NOT EXISTS " +
+			"(SELECT 1 FROM parents p WHERE p.id = c.parent)",
+		"rows that an index on slot has not": "SELECT count(*) FROM (SELECT id, slot FROM children) c WHERE slot IS " +
+			"NOT NULL AND id NOT IN (SELECT d.id FROM generate_series(0, 29) g JOIN children d ON d.slot = g)",
+		"rows that an index on parent has not": "SELECT count(*) FROM (SELECT id, parent FROM children) c WHERE " +
+			"parent IS NOT NULL AND id NOT IN (SELECT d.id FROM generate_series(1, 10) g JOIN children d ON " +
+			"d.parent = g)",
+		"rows that an index on note has not": "SELECT (SELECT count(*) FROM children) - (SELECT count(*) FROM " +
+			"children WHERE note = 'new') - (SELECT count(*) FROM children WHERE note = 'moved')",
+		"rows that only the index on slot has": "SELECT count(*) FROM (SELECT slot FROM children WHERE slot = 3 OR " +
+			"slot = 5 OR slot = 8) i WHERE slot NOT IN (SELECT slot + 0 FROM children WHERE slot IS NOT NULL)",
 	} {
 		counts, err := e.numbers(ctx, question)
 		if err != nil {

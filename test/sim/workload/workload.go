@@ -94,7 +94,9 @@ func (c *client) machine() *cluster.Machine {
 
 // transact runs fn in a transaction until it commits, and returns what the client
 // knows of it. began is called before each attempt.
-func (c *client) transact(ctx context.Context, o txn.Options, fn func(context.Context, *txn.Txn) error) (check.Outcome, *txn.Txn) {
+func (c *client) transact(
+	ctx context.Context, o txn.Options, fn func(context.Context, *txn.Txn) error,
+) (check.Outcome, *txn.Txn) {
 	var last *txn.Txn
 	m := c.machine()
 	err := m.Do(c.eager, func(db *txn.DB) error {
@@ -159,7 +161,9 @@ func put(ctx context.Context, t *txn.Txn, k, value []byte) error {
 }
 
 func scan(ctx context.Context, t *txn.Txn, prefix []byte) ([]kvpb.KeyValue, error) {
-	r, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: prefix, EndKey: keys.PrefixEnd(prefix)}}})
+	r, err := t.Send(ctx, &txn.Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: prefix, EndKey: keys.PrefixEnd(prefix)}},
+	})
 	if err != nil {
 		return nil, err
 	}

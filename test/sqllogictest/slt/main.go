@@ -22,7 +22,8 @@ import (
 )
 
 func main() {
-	dsn := flag.String("dsn", "postgresql://postgres@127.0.0.1:26257/postgres", "`URL` of the server; the user must be allowed to create databases")
+	dsn := flag.String("dsn", "postgresql://postgres@127.0.0.1:26257/postgres",
+		"`URL` of the server; the user must be allowed to create databases")
 	known := flag.String("known", "", "`file` of FILE:LINE that are expected to fail")
 	root := flag.String("root", ".", "`folder` that the names of files in --known begin at")
 	timeout := flag.Duration("timeout", 5*time.Minute, "bound for each statement")
@@ -57,12 +58,14 @@ func main() {
 				}
 				unexpected++
 				if shown++; shown <= *failures {
-					fmt.Printf("%s:%d: %s\n    %s\n", short, f.Line, f.Reason, strings.ReplaceAll(f.SQL, "\n", "\n    "))
+					fmt.Printf("%s:%d: %s\n    %s\n", short, f.Line, f.Reason,
+						strings.ReplaceAll(f.SQL, "\n", "\n    "))
 				}
 			},
 		})
 		total.Add(result)
-		fmt.Printf("%s: %d passed, %d failed, %d skipped in %.1fs\n", short, result.Passed, result.Failed, result.Skipped, time.Since(begin).Seconds())
+		fmt.Printf("%s: %d passed, %d failed, %d skipped in %.1fs\n", short, result.Passed, result.Failed,
+			result.Skipped, time.Since(begin).Seconds())
 		if err != nil {
 			fmt.Printf("%s: %v\n", short, err)
 			unexpected++
