@@ -13,10 +13,9 @@ import (
 	"github.com/cairndb/cairn/kv/rule"
 )
 
-// apply carries out committed entries, in one batch as far as they are plain.
-// What changes the replica itself (split, membership, removal) ends a batch.
-// An error means that the replica can't go on: what replicas do here depends
-// on nothing but the log.
+// apply applies committed entries to the state engine. Consecutive writes share one Pebble batch. A command that
+// changes the replica itself (a split, a merge or a membership change) ends its batch. An error is fatal for the
+// replica, because the outcome of an entry must depend on the log alone.
 func (r *Replica) apply(entries []*raftpb.Entry) error {
 	for len(entries) > 0 {
 		n, err := r.applySome(entries)
@@ -28,7 +27,7 @@ func (r *Replica) apply(entries []*raftpb.Entry) error {
 	return nil
 }
 
-// finished is a proposal of ours whose fate is decided.
+// proposalResult is the outcome of a command that this replica proposed.
 type finished struct {
 	id  uint64
 	err error
@@ -37,7 +36,7 @@ type finished struct {
 func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 	batch := r.store.Engines.State.NewBatch()
 	defer batch.Close()
-	defer r.release() // where a merge fails half-way
+	defer r.release() // Unlock the right-hand replica if a merge fails halfway.
 	var results []finished
 	onlyWrites := true
 	var special *Command
@@ -61,7 +60,7 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 				return 0, err
 			}
 			if c.Table != nil && n > 0 {
-				break // a table goes into State at once: after what came before it
+				break // An SSTable is ingested immediately, so the preceding entries must be committed first.
 			}
 		}
 		n++
@@ -69,13 +68,13 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 		onlyWrites = onlyWrites && c != nil && c.onlyWrites()
 		if c == nil {
 			if change != nil {
-				special = &Command{} // raft's own leaving of a joint configuration
+				special = &Command{} // Raft proposed this entry itself to leave a joint configuration.
 			}
-			continue // a new leader's empty entry
+			continue // This is the empty entry of a new leader.
 		}
 		rejection := r.applyCommand(batch, c)
 		if c.Table != nil && rejection == nil {
-			// Before the batch, which says that it is there.
+			// Ingest before committing the batch, because the batch records the entry as applied.
 			if err := r.store.ingest(r.id, c.Table); err != nil {
 				return 0, err
 			}
@@ -103,7 +102,8 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 		return 0, err
 	}
 	if special != nil && special.Split != nil {
-		// The view is about to be the left part's. The bounds follow, maybe after a long wait.
+		// The applied state of the left-hand range is published below, but its new bounds may follow much later.
+		// Follower reads must not run in between.
 		r.setReplacing(true)
 		defer r.setReplacing(false)
 	}
@@ -136,13 +136,13 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 	return n, nil
 }
 
-// recordApplied adds the applied state to a batch that has the effects of entries.
+// recordApplied adds the applied state to the batch that holds the entries' effects.
 //
-// That is a second search in the memtable, at a place that each range has for itself, and a sole
-// replica leaves it to the journal's next checkpoint where the entries only write. After a crash it
-// applies them again then, over what they and later ones have written. They only set and delete, so
-// that it comes to the same in the end; before that the replica has no lease, nothing is closed
-// (Closed), and nobody is there to be sent a snapshot.
+// That costs a second memtable search, at a different position for each range. A replica on the single-replica fast
+// path therefore defers it to the next journal checkpoint if the entries only write. After a crash it applies those
+// entries again, on top of their own and later effects. The final state is the same, because the entries only set and
+// delete keys. No reader sees an intermediate state: during the replay the replica has no lease, no closed timestamp
+// (see Closed) and no follower that could receive a snapshot.
 func (r *Replica) recordApplied(batch *pebble.Batch, onlyWrites bool) error {
 	if r.unrecorded = r.sole && onlyWrites; r.unrecorded {
 		return nil
@@ -162,7 +162,7 @@ func decodeConfChange(e *raftpb.Entry) (*raftpb.ConfChangeV2, error) {
 	return c, proto.Unmarshal(e.GetData(), c)
 }
 
-// applyCommand adds a command's effects to the batch, or says why it has none.
+// applyCommand adds a command's effects to the batch, or returns the reason for rejecting the command.
 func (r *Replica) applyCommand(batch *pebble.Batch, c *Command) error {
 	if c.lease != nil {
 		if !leaseApplies(r.applied.lease, *c.lease, c.proposer, c.LeaseSequence) {
@@ -171,7 +171,7 @@ func (r *Replica) applyCommand(batch *pebble.Batch, c *Command) error {
 		r.applied.lease = *c.lease
 		r.passedOn.Store(nil)
 		if len(c.passedOn) > 0 && r.holds(c.lease) {
-			// Before the lease can be seen.
+			// Store the handover state before the new lease becomes visible.
 			r.passedOn.Store(&passedOn{lease: c.lease.Sequence, state: bytes.Clone(c.passedOn)})
 		}
 		if r.holds(c.lease) && (r.applied.index <= r.replayTo || r.ofEarlierLife(c, r.applied.term)) {
@@ -180,14 +180,14 @@ func (r *Replica) applyCommand(batch *pebble.Batch, c *Command) error {
 		return nil
 	}
 	if c.LeaseSequence != r.applied.lease.Sequence && !rule.Broken(rule.LeaseCheckedTwice) {
-		return &RejectedError{Cause: "the lease changed hands"}
+		return &RejectedError{Cause: "the lease has changed"}
 	}
 	if err := r.shapeRejection(c); err != nil {
 		return err
 	}
 	r.freezeOrThaw(c)
 	if len(c.Batch) > 0 {
-		// SetRepr shares c.Batch, which belongs to the entry: Apply copies it.
+		// SetRepr aliases c.Batch, which belongs to the log entry. That is safe because Apply copies it.
 		var effects pebble.Batch
 		if err := effects.SetRepr(c.Batch); err != nil {
 			return err
@@ -203,20 +203,20 @@ func (r *Replica) applyCommand(batch *pebble.Batch, c *Command) error {
 	return nil
 }
 
-// ofEarlierLife reports whether a lease of ours, of an entry of a term, was asked
-// for before the store was opened. It may have been in use then, though our log
-// had not got it when we crashed: followers' disks are enough to commit.
+// requestedBeforeRestart reports whether a command that gives this replica the lease, in an entry of the given term,
+// was proposed before the store was opened. Such a lease may have been in use before the restart even though the entry
+// was missing from the local log, because the followers' disks are enough to commit it.
 func (r *Replica) ofEarlierLife(c *Command, term uint64) bool {
 	if c.proposer == r.replicaID {
-		// Nobody leads a term twice: what we have proposed in this life is of terms
-		// that we have led in it.
+		// A replica never leads the same term twice, so everything that it has proposed since the restart is in a term
+		// that it has led since the restart.
 		return r.ledSince == 0 || term < r.ledSince
 	}
 	return r.store.mayHaveUsed(c.lease)
 }
 
-// mayHaveUsed reports whether an earlier life of the store may have used a lease that was
-// given to it, by another clock.
+// mayHaveUsedBeforeRestart reports whether the store may have used a transferred lease before it restarted. The lease's
+// start was read from another node's clock, so the comparison allows for the maximum clock offset.
 func (s *Store) mayHaveUsed(l *Lease) bool {
 	return l.Start.LessEq(s.opened.Add(s.Clock.MaxOffset()))
 }
@@ -231,8 +231,7 @@ func addStatistics(to, delta *kvpb.RangeStatistics, sign int64) {
 	to.LockCount += sign * delta.LockCount
 }
 
-// prepareSpecial adds to the batch what a split, a merge or a change of replicas
-// writes besides the command's own effects.
+// prepareTrigger adds the metadata that a split, a merge or a descriptor change writes to the batch.
 func (r *Replica) prepareSpecial(batch *pebble.Batch, c *Command) error {
 	switch {
 	case c.change != nil:
@@ -251,7 +250,7 @@ func (r *Replica) prepareSpecial(batch *pebble.Batch, c *Command) error {
 	}
 	self, ok := right.ReplicaOn(r.store.Config.Store)
 	if !ok {
-		return errors.New("a split leaves no right replica on this store")
+		return errors.New("the right-hand range of the split has no replica on this store")
 	}
 	lease := r.applied.lease
 	lease.Expiration = lease.Expiration.Max(c.Split.LeaseUntil)
@@ -265,15 +264,15 @@ func (r *Replica) prepareSpecial(batch *pebble.Batch, c *Command) error {
 		index: initialIndex, term: initialTerm, lease: lease, stats: c.Split.RightStats, closed: r.applied.closed})
 }
 
-// finishSpecial makes a split, a merge or a change of replicas known, after its
-// batch is committed.
+// finishTrigger updates the in-memory state for a split, a merge, a descriptor change or a consistency check after the
+// batch has been committed.
 func (r *Replica) finishSpecial(c *Command, change *raftpb.ConfChangeV2) error {
 	switch {
 	case change != nil:
 		if c.change == nil && len(change.GetContext()) > 0 {
-			return nil // rejected: raft must not be told
+			return nil // The change was rejected, so Raft must not apply it.
 		}
-		if r.node != nil { // one that is made later starts from the descriptor
+		if r.node != nil { // A RawNode that is created later starts from the descriptor.
 			r.mu.Lock()
 			r.node.ApplyConfChange(change)
 			r.mu.Unlock()
@@ -313,8 +312,8 @@ func (r *Replica) finishSplit(s *SplitTrigger) error {
 	return nil
 }
 
-// makeRight makes the right range's replica of what the split has written. That is
-// not flushed, see birth.go.
+// createRightReplica creates the right-hand replica from the state that the split has written. That state is not
+// flushed; split_recovery.go explains why this is safe.
 func (r *Replica) makeRight(s *SplitTrigger) (*Replica, error) {
 	r.store.creating.Lock()
 	defer r.store.creating.Unlock()
@@ -323,7 +322,7 @@ func (r *Replica) makeRight(s *SplitTrigger) (*Replica, error) {
 		r.store.Observer.Split(r, right)
 		return right, nil
 	}
-	if r.node == nil && !r.sole { // the store is being opened
+	if r.node == nil && !r.sole { // The store is being opened.
 		right, err := readReplica(r.store, s.Right.Range)
 		if err == nil {
 			r.store.add(right)
@@ -337,11 +336,10 @@ func (r *Replica) makeRight(s *SplitTrigger) (*Replica, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Loading takes a lease of its own store for one of an earlier life; this
-	// one was just inherited from a life that goes on, unless the left's is
-	// revoked as well, or just given to this store.
+	// loadReplica assumes that a lease of its own store predates a restart and revokes it. This lease is still valid if
+	// it was inherited from a valid lease of the left-hand range, or has just been given to this store.
 	r.mu.Lock()
-	first := r.leads() // who campaigns
+	first := r.leads() // The leader of the left-hand range campaigns first.
 	current := r.revoked < r.applied.lease.Sequence
 	r.mu.Unlock()
 	if s.RightLease != nil {
@@ -352,7 +350,8 @@ func (r *Replica) makeRight(s *SplitTrigger) (*Replica, error) {
 		right.revoked = 0
 		right.publish()
 	}
-	// Before it can be found: whoever serves from it needs what the left hands on.
+	// Notify the observer before the replica can be looked up, because serving requests requires the state that the
+	// left-hand range hands over.
 	r.store.Observer.Split(r, right)
 	r.store.add(right)
 	right.startSplitOff(first)
@@ -360,7 +359,7 @@ func (r *Replica) makeRight(s *SplitTrigger) (*Replica, error) {
 	return right, nil
 }
 
-// remove deletes the replica from the store; its range has put it out.
+// remove deletes the replica from the store after it has been removed from its range.
 func (r *Replica) remove() error {
 	d := r.Descriptor()
 	r.store.creating.Lock()
@@ -393,11 +392,11 @@ func (r *Replica) remove() error {
 		return err
 	}
 	if data := spansOf(d)[dataSpan]; large {
-		// It is deleted already, but compactions would read it all to find that out.
+		// The data is already deleted. Excising it saves compactions from reading all of it only to drop it.
 		if err := r.store.Engines.State.Excise(r.store.ctx, pebble.KeyRange{
 			Start: data.from, End: data.to,
 		}); err != nil {
-			r.store.Logger.Warn("a removed replica's tables are left to compactions", "range", r.id, "error", err)
+			r.store.Logger.Warn("failed to excise the SSTables of a removed replica", "range", r.id, "error", err)
 		}
 	}
 	if err := r.deleteLog(); err != nil {
@@ -407,8 +406,7 @@ func (r *Replica) remove() error {
 	return nil
 }
 
-// deleteLog removes the log of a replica that is removed, once nobody writes to
-// it any more.
+// deleteLog waits for pending appends and then deletes the Raft log of a removed replica.
 func (r *Replica) deleteLog() error {
 	if err := r.store.log.drain(); err != nil {
 		return err

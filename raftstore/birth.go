@@ -10,31 +10,29 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// The right part of a split has a replica here as soon as the split is applied,
-// though State has it in a memtable only. From then on that replica promises things of its
-// own: votes, and entries that count for a quorum. They are synced in Log, where nobody
-// looks for them once a crash has taken the split out of State:
+// This file makes splits survive a crash without flushing the state engine.
 //
-//	left's log:   … ─ split ─ …           applied again after the crash, unless a
-//	                    │                 snapshot comes first and passes over it
-//	right's log:        └─ vote, entry …  promised to others
+// The right-hand replica exists as soon as the split is applied, although its state is only in a memtable. From then on
+// it casts votes and acknowledges entries, which are synced to the log engine. If a crash loses the split from the
+// state engine, nothing would look for those promises:
 //
-// So a split notes the birth of the right range in Log, before the replica can be found.
-// Whatever that replica has synced, the note is synced with it. A store that opens
-// applies the left range's log again up to there before it hears of anybody: the
-// note says that this part is committed, and Log has it, since it is truncated only
-// below what State has flushed.
+//	left log:   … ─ split ─ …           reapplied after the crash, unless a
+//	                  │                 snapshot arrives first and skips it
+//	right log:        └─ vote, entry …  promised to other replicas
 //
-// Births are settled in the order in which they came. What an earlier life applied
-// before a birth, merges of other ranges among it, needs only replicas that were
-// born earlier.
+// A split therefore writes a split record to the log engine before the new replica can be looked up. Any sync for that
+// replica also syncs the record. When the store opens, it replays the left-hand log up to the split before it accepts
+// messages. The record proves that this part of the log is committed, and the entries still exist because a log is
+// truncated only below the flushed applied index.
+//
+// Split records are replayed in the order in which they were written. Everything that was applied before a split,
+// including merges of other ranges, depends only on replicas that were created earlier.
 
-// logBirth is the kind of the keys of births in Log, under range 0 and followed by their number
-// in the store's life.
+// logSplitRecord is the key kind of split records in the log engine. They are stored under range 0, followed by a
+// sequence number that restarts when the store opens.
 const logBirth = 'b'
 
-// birth says that the range came to be when its parent's log was applied up to an
-// index.
+// splitRecord records that a range was created when its parent applied the entry at index.
 type birth struct {
 	id, parent kvpb.RangeID
 	index      uint64
@@ -44,8 +42,8 @@ func birthKey(number uint64) []byte {
 	return binary.BigEndian.AppendUint64(logKey(0, logBirth), number)
 }
 
-// noteBirth writes a birth to Log. It is not synced: it need not be there before
-// something that comes after it is.
+// writeSplitRecord writes a split record to the log engine. It does not sync, because the record only has to be durable
+// once a later write is.
 func (s *Store) noteBirth(b birth) error {
 	value := []byte{1}
 	for _, v := range []uint64{uint64(b.id), uint64(b.parent), b.index} {
@@ -73,8 +71,8 @@ func (s *Store) readBirths() (all []birth, err error) {
 	return all, errors.Join(err, iter.Error(), iter.Close())
 }
 
-// settleBirths brings back the replicas that State has lost to a crash, while the
-// store is opened.
+// replaySplits recreates the right-hand replicas that the state engine lost in a crash. It runs while the store is
+// being opened.
 func (s *Store) settleBirths() error {
 	all, err := s.readBirths()
 	if err != nil || len(all) == 0 {
@@ -82,15 +80,14 @@ func (s *Store) settleBirths() error {
 	}
 	lost := false
 	for _, b := range all {
-		// A parent that is not here went later, and that was durable before its log
-		// was deleted.
+		// A missing parent was removed after the split, and the removal was durable before its log was deleted.
 		parent, here := s.Replica(b.parent)
 		if !here || parent.applied.index >= b.index {
 			continue
 		}
 		lost = true
 		if err := parent.catchUp(b.index); err != nil {
-			return fmt.Errorf("range %d, of which range %d was split off: %w", b.parent, b.id, err)
+			return fmt.Errorf("replaying range %d up to the split that created range %d: %w", b.parent, b.id, err)
 		}
 	}
 	if lost {
@@ -101,8 +98,7 @@ func (s *Store) settleBirths() error {
 	return s.Engines.Log.DeleteRange(logKey(0, logBirth), logKey(0, logBirth+1), pebble.NoSync)
 }
 
-// unheard is the Observer of a store that is being opened: who observes it looks
-// at its replicas afterwards.
+// noopObserver is the Observer while the store is being opened. The real observer inspects the replicas afterwards.
 type unheard struct{}
 
 var _ Observer = unheard{}

@@ -14,7 +14,7 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// lastOf returns the end of a replica's log and its term.
+// lastOf returns a replica's last log index and its current term.
 func lastOf(t *testing.T, m *machine, id kvpb.RangeID) (index, term uint64) {
 	t.Helper()
 	r, ok := m.store.Replica(id)
@@ -26,9 +26,9 @@ func lastOf(t *testing.T, m *machine, id kvpb.RangeID) (index, term uint64) {
 	return r.log.last, r.term
 }
 
-// TestBornReplicasKeepTheirPromises: others count on what the right part of a split has
-// synced, though State has lost the split. The store knows of it before it hears
-// from anybody: a snapshot of the left range would pass over the split.
+// TestSplitReplicasKeepTheirPromises crashes the stores so that the state engine loses a split. Other replicas rely on
+// what the right-hand replica has synced, so the store must recreate it before it accepts messages. A snapshot of the
+// left range would skip the split.
 func TestBornReplicasKeepTheirPromises(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(5)
@@ -78,14 +78,14 @@ func TestBornReplicasKeepTheirPromises(t *testing.T) {
 	})
 }
 
-// splitAt splits a range at a key into itself and a new one.
+// splitAt splits a range at a key.
 func splitAt(t *testing.T, machines []*machine, id, right kvpb.RangeID, key string) {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(TickInterval) {
 		r := holder(t, machines, id)
 		s, err := r.NewSplit([]byte("\x04"+key), right, kvpb.RangeStatistics{}, 0)
 		if err != nil {
-			return // it was done by an attempt of which that was not known
+			return // An earlier attempt with an ambiguous result has succeeded.
 		}
 		if err = propose(r, &Command{Split: s}); err == nil {
 			return
@@ -96,9 +96,8 @@ func splitAt(t *testing.T, machines []*machine, id, right kvpb.RangeID, key stri
 	}
 }
 
-// TestPowerFailureWhileRangesSplitAndMerge takes the power from all stores at once, at
-// every so manieth operation on their disks, while ranges are split, written to
-// and merged. What was acknowledged by then is there afterwards.
+// TestPowerFailureWhileRangesSplitAndMerge cuts the power of all stores at once, at every nth disk operation, while
+// ranges are split, written and merged. All acknowledged writes must survive.
 func TestPowerFailureWhileRangesSplitAndMerge(t *testing.T) {
 	step := int64(29)
 	if testing.Short() {
@@ -115,8 +114,7 @@ func TestPowerFailureWhileRangesSplitAndMerge(t *testing.T) {
 	}
 }
 
-// blackout takes pictures of all disks at an operation: what they would hold
-// had the power failed then.
+// blackout clones all disks at a given operation, as a power failure would leave them.
 type blackout struct {
 	at       int64
 	machines []*machine
@@ -129,8 +127,8 @@ func (b *blackout) MaybeError(errorfs.Op) error {
 	if b.count.Add(1) != b.at {
 		return nil
 	}
-	// The pictures are taken one after the other: meanwhile no store may hear what is
-	// not in another's.
+	// The disks are cloned one after another, so stop all messages first. Otherwise one clone could reflect a message
+	// that the sender's clone does not.
 	for _, m := range b.machines {
 		setCut(m.net, m.id, true)
 	}
@@ -182,7 +180,7 @@ func failPower(t *testing.T, at int64) (reached bool) {
 	for _, m := range machines {
 		m.stop()
 	}
-	net.wait.Wait() // what was said after the power had failed was never said
+	net.wait.Wait() // Drop the messages that were sent after the power failure.
 	for i, m := range machines {
 		m.wrap = nil
 		if reached {
@@ -192,7 +190,7 @@ func failPower(t *testing.T, at int64) (reached bool) {
 	for _, m := range machines {
 		m.start()
 	}
-	time.Sleep(10 * time.Second) // for what is in the logs to be applied
+	time.Sleep(10 * time.Second) // Let the stores replay their logs.
 	for _, m := range machines {
 		if r, ok := m.store.Replica(2); ok && r.Frozen() != nil {
 			finishMerge(t, machines, 1, 2)
@@ -225,7 +223,7 @@ func machineOf(machines []*machine, r *Replica) *machine {
 	return nil
 }
 
-// mergeInto has a range subsume the next one.
+// mergeInto merges the range right into its left neighbor.
 func mergeInto(t *testing.T, machines []*machine, left, right kvpb.RangeID) {
 	t.Helper()
 	l, r := holder(t, machines, left), holder(t, machines, right)
@@ -237,7 +235,7 @@ func mergeInto(t *testing.T, machines []*machine, left, right kvpb.RangeID) {
 	finishMerge(t, machines, left, right)
 }
 
-// finishMerge has a range subsume the next one, which is frozen for it.
+// finishMerge completes a merge whose right-hand range is already frozen.
 func finishMerge(t *testing.T, machines []*machine, left, right kvpb.RangeID) {
 	t.Helper()
 	r := holder(t, machines, right)

@@ -16,34 +16,30 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 )
 
-// A change of a range's replicas goes through these steps, each of them one
-// entry of the log that carries the descriptor after it:
+// This file implements membership changes. Each step is one log entry that carries the resulting descriptor:
 //
-//	learners ─→ snapshots, catching up ─→ joint ─→ leave ─→ learners removed
+//	add learners ─→ send snapshots ─→ enter joint configuration ─→ leave it ─→ remove learners
 //
-// New replicas come as learners: they hold the data before they count. Then all
-// that come and go change at once, through a joint configuration, so that a
-// swap never passes through fewer or more voters. Who goes becomes a learner
-// before it is removed: a follower that has not learned yet that the joint
-// configuration ended may still need the vote.
+// New replicas join as learners, so that they have the data before they count towards a quorum. All additions and
+// removals then take effect at once through a joint configuration, so that a swap never passes through a smaller or
+// larger set of voters. An outgoing voter becomes a learner before it is removed, because a follower that does not yet
+// know that the joint configuration has ended may still need its vote.
 //
-// A change whose leaseholder dies is settled by the next one (settle): a joint
-// configuration is left forwards, since all that came had caught up; learners are
-// removed. Only the leader proposes, a change names the generation that it follows,
-// and it takes effect where that is still so: two are never under way at once,
-// whatever leaders come and go.
+// If the leaseholder dies during a change, the next one finishes it (finishChange). It completes a joint configuration,
+// because all incoming voters had caught up, and it removes any learners. Two changes cannot overlap, even across
+// leader changes: only the leader proposes, and a change applies only if the descriptor still has the generation that
+// the change was based on.
 
-// NewSplit returns the trigger that splits the range at key; the right part
-// becomes the range with id right and the given statistics. The caller
-// proposes it in a command, holding off all requests to the range meanwhile. heir is the
-// store that gets the right part's lease, as if it had been transferred at once, if it can
-// lead; 0: it stays where it is.
+// NewSplit returns the trigger that splits the range at key. The right-hand range gets the ID right and the given
+// statistics. The caller proposes the trigger in a command and blocks all requests to the range until it has applied.
+// If rightLeaseholder is not zero and that store can lead, it gets the right-hand lease as if by an immediate transfer.
+// Otherwise the current leaseholder keeps both leases.
 func (r *Replica) NewSplit(
 	key []byte, right kvpb.RangeID, rightStats kvpb.RangeStatistics, heir kvpb.StoreID,
 ) (*SplitTrigger, error) {
 	d := r.Descriptor()
 	if !d.Contains(key) || string(key) == string(d.Start) {
-		return nil, fmt.Errorf("range %d can't be split at %x: it holds [%x, %x)", r.id, key, d.Start, d.End)
+		return nil, fmt.Errorf("range %d cannot be split at %x: its bounds are [%x, %x)", r.id, key, d.Start, d.End)
 	}
 	left := *d
 	left.End = key
@@ -63,27 +59,24 @@ func (r *Replica) NewSplit(
 	return t, nil
 }
 
-// ErrBusy: the range is being changed already.
-var ErrBusy = errors.New("raftstore: the range's replicas are being changed already")
+// ErrBusy reports that another membership change or consistency check of the range is in progress.
+var ErrBusy = errors.New("raftstore: another change of the range is in progress")
 
-// Bounds of a change's parts: how long a new replica may need to have the log
-// once its snapshot is there, how long the undoing of a change that failed, and
-// how long a leaseholder that removes itself waits to see it done.
+// These timeouts bound how long a learner may take to catch up after its snapshot, how long the rollback of a failed
+// change may take, and how long a leaseholder that removes itself waits for its successor to finish.
 const (
 	catchUpTimeout  = 30 * time.Second
 	settleTimeout   = 10 * time.Second
 	handOverTimeout = 10 * time.Second
 )
 
-// ChangeReplicas gives the range voting replicas on the stores of add and takes
-// those on the stores of remove away, in one step: either all of it takes effect or
-// nothing. Stores that have a voter already, or none, are passed over. To be
-// called at the leaseholder, which must lead.
+// ChangeReplicas atomically adds voters on the stores in add and removes the replicas on the stores in remove. It
+// ignores stores that are already in the requested state. It must be called on the leaseholder, which must also be the
+// Raft leader.
 //
-// A leaseholder that is to go itself gives its lease to a replica that comes or
-// stays, and that one ends the change. On an error the range is as it was, or
-// soon will be: what is left of the change is settled by the present leaseholder
-// or the next. ErrBusy says that another change is under way.
+// A leaseholder that removes itself transfers its lease to an incoming or remaining voter, which finishes the change.
+// After an error, the current or the next leaseholder cleans up the partial change. ChangeReplicas returns ErrBusy if
+// another change is in progress.
 func (r *Replica) ChangeReplicas(ctx context.Context, add []kvpb.ReplicaTarget, remove []kvpb.StoreID) error {
 	if !r.changing.TryLock() {
 		return ErrBusy
@@ -103,23 +96,23 @@ func (r *Replica) ChangeReplicas(ctx context.Context, add []kvpb.ReplicaTarget, 
 	return r.switchVoters(ctx, change)
 }
 
-// replicaChange is a change that has something to do.
+// replicaChange is a validated membership change.
 type replicaChange struct {
 	add    []kvpb.ReplicaTarget
 	remove []kvpb.ReplicaDescriptor
-	// self: the replica that carries it out is among remove.
+	// self is set if the replica that carries out the change is being removed.
 	self bool
 }
 
 func (c *replicaChange) none() bool { return len(c.add) == 0 && len(c.remove) == 0 }
 
-// planChange leaves out what is so already, and refuses what makes no sense.
+// planChange validates a change and drops the parts that are already in effect.
 func (r *Replica) planChange(add []kvpb.ReplicaTarget, remove []kvpb.StoreID) (replicaChange, error) {
 	d := r.Descriptor()
 	var c replicaChange
 	for i, t := range add {
 		if slices.Contains(remove, t.Store) {
-			return c, fmt.Errorf("store %d can't get and lose a replica of range %d at once", t.Store, r.id)
+			return c, fmt.Errorf("store %d cannot both gain and lose a replica of range %d", t.Store, r.id)
 		}
 		if slices.ContainsFunc(add[:i], func(o kvpb.ReplicaTarget) bool { return o.Store == t.Store }) {
 			continue
@@ -139,12 +132,12 @@ func (r *Replica) planChange(add []kvpb.ReplicaTarget, remove []kvpb.StoreID) (r
 		}
 	}
 	if left+len(c.add) == 0 {
-		return c, fmt.Errorf("range %d needs a replica", r.id)
+		return c, fmt.Errorf("range %d must keep at least one replica", r.id)
 	}
 	return c, nil
 }
 
-// addLearners adds learners and brings them up to date. Some may be there.
+// addLearners adds learners on the targets that have none yet, and waits until all of them have caught up.
 func (r *Replica) addLearners(ctx context.Context, targets []kvpb.ReplicaTarget) error {
 	if len(targets) == 0 {
 		return nil
@@ -173,18 +166,18 @@ func (r *Replica) addLearners(ctx context.Context, targets []kvpb.ReplicaTarget)
 	return errors.Join(errs...)
 }
 
-// introduction is the first snapshot of a learner, sent by who has added it. Raft wants
-// to send one as well, once the learner's store says that it has nothing: it is
-// told of this one instead.
+// initialSnapshot tracks the first snapshot of a learner, which the replica that added the learner sends. Raft also
+// asks for a snapshot when the learner reports an empty log. That request waits for this snapshot instead of sending a
+// second one.
 type introduction struct {
-	ended chan struct{} // closed when the snapshot has arrived, or won't
-	// index is the snapshot's; 0: it has not arrived. It is set before ended is closed.
+	ended chan struct{} // closed when the snapshot has arrived or failed
+	// index is the snapshot's log index, or zero if it failed. It is set before ended is closed.
 	index uint64
 }
 
-// introduce brings a learner up to date.
+// catchUpLearner sends a learner its initial snapshot and waits until it has caught up.
 func (r *Replica) introduce(ctx context.Context, m kvpb.ReplicaDescriptor) error {
-	if !r.isCaughtUp(m.Replica, 0) { // otherwise it was there, and knows the leader
+	if !r.isCaughtUp(m.Replica, 0) { // Otherwise the learner already exists and knows the leader.
 		first := &introduction{ended: make(chan struct{})}
 		r.mu.Lock()
 		if r.introductions == nil {
@@ -208,8 +201,8 @@ func (r *Replica) introduce(ctx context.Context, m kvpb.ReplicaDescriptor) error
 	return r.waitCaughtUp(ctx, m.Replica)
 }
 
-// introduced waits for the first snapshot of a learner, where one is under way or was
-// a moment ago, and reports whether the learner can go on from it with the log.
+// awaitInitialSnapshot waits for a learner's initial snapshot, if there is one, and reports whether the learner can
+// continue from it with the log.
 func (r *Replica) introduced(id kvpb.ReplicaID) bool {
 	r.mu.Lock()
 	first := r.introductions[id]
@@ -227,17 +220,16 @@ func (r *Replica) introduced(id kvpb.ReplicaID) bool {
 	return first.index > 0 && first.index >= r.log.truncatedIndex
 }
 
-// undoLearners removes what a change that failed has added.
+// undoLearners removes the learners that a failed change has added.
 func (r *Replica) undoLearners() {
 	ctx, cancel := context.WithTimeout(r.store.ctx, settleTimeout)
 	defer cancel()
 	if err := r.settle(ctx, nil); err != nil {
-		r.store.Logger.Debug("a change of replicas is left to be settled", "range", r.id, "error", err)
+		r.store.Logger.Debug("failed to roll back a membership change", "range", r.id, "error", err)
 	}
 }
 
-// switchVoters makes learners voters and voters learners at once, and then
-// removes the latter.
+// switchVoters atomically promotes the incoming learners and demotes the outgoing voters, and then removes the latter.
 func (r *Replica) switchVoters(ctx context.Context, c replicaChange) error {
 	d := r.Descriptor()
 	next := copyDescriptor(d)
@@ -273,11 +265,10 @@ func (r *Replica) switchVoters(ctx context.Context, c replicaChange) error {
 	return r.settle(ctx, nil)
 }
 
-// switchOneByOne does what switchVoters does while the cluster has nodes that
-// know no joint configurations.
+// switchOneByOne replaces switchVoters while the cluster version predates joint configurations.
 func (r *Replica) switchOneByOne(ctx context.Context, c replicaChange) error {
 	if c.self {
-		return errors.New("the leaseholder can't remove itself: transfer the lease first")
+		return errors.New("the leaseholder cannot remove itself: transfer the lease first")
 	}
 	one := func(
 		store kvpb.StoreID, as kvpb.ReplicaType, change func(kvpb.ReplicaDescriptor) []*raftpb.ConfChangeSingle,
@@ -304,8 +295,8 @@ func (r *Replica) switchOneByOne(ctx context.Context, c replicaChange) error {
 	return r.settle(ctx, nil)
 }
 
-// handOver gives the lease of a joint configuration to a replica that comes or
-// stays, since this one goes. The new holder settles the change.
+// transferToSuccessor transfers the lease from this outgoing voter to an incoming or remaining one during a joint
+// configuration. It waits until the new leaseholder has finished the change.
 func (r *Replica) handOver(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, handOverTimeout)
 	defer cancel()
@@ -322,13 +313,13 @@ func (r *Replica) handOver(ctx context.Context) error {
 		return r.removed || !r.Descriptor().IsJoint()
 	})
 	if err != nil {
-		return fmt.Errorf("range %d: the new leaseholder did not end the change of replicas: %w", r.id, err)
+		return fmt.Errorf("range %d: the new leaseholder did not finish the membership change: %w", r.id, err)
 	}
 	return nil
 }
 
-// successor returns the store of the replica that is next to hold the lease:
-// one that comes before one that stays, and the one with most of the log.
+// successor chooses the store of the next leaseholder. It prefers incoming voters to remaining ones, and then the
+// longest log.
 func (r *Replica) successor() (kvpb.StoreID, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -337,8 +328,8 @@ func (r *Replica) successor() (kvpb.StoreID, error) {
 	var bestMatch uint64
 	for _, m := range r.Descriptor().Replicas {
 		p, ok := r.progressLocked(m.Replica)
-		// Raft forgets who was active at each election timeout; whoever asks then, turn
-		// after turn, must not find nobody.
+		// Raft resets RecentActive at each election timeout. Store support also counts, or a caller that always asks
+		// just after the reset would never find a successor.
 		heard := p.RecentActive || support.Given(m.Store) != 0
 		if !ok || !m.Type.VotesNew() || m.Replica == r.replicaID || !heard || r.store.Silent(m.Store) {
 			continue
@@ -349,13 +340,13 @@ func (r *Replica) successor() (kvpb.StoreID, error) {
 		}
 	}
 	if best.Store == 0 {
-		return 0, fmt.Errorf("range %d has no replica that could take the lease over", r.id)
+		return 0, fmt.Errorf("range %d has no replica that can take over the lease", r.id)
 	}
 	return best.Store, nil
 }
 
-// settle ends what is left of a change: it leaves a joint configuration and
-// removes learners, but those on the stores of keep. changing is held.
+// finishChange completes a membership change. It leaves a joint configuration and removes all learners except those on
+// the stores in keep. The caller holds membership.mu.
 func (r *Replica) settle(ctx context.Context, keep []kvpb.ReplicaTarget) error {
 	if d := r.Descriptor(); d.IsJoint() {
 		if self, _ := replicaByID(d, r.replicaID); !self.Type.VotesNew() {
@@ -386,7 +377,7 @@ func (r *Replica) settle(ctx context.Context, keep []kvpb.ReplicaTarget) error {
 	return nil
 }
 
-// isSettled reports whether no change of the replicas is under way.
+// hasOnlyVoters reports whether all replicas are full voters, which means that no membership change is in progress.
 func isSettled(d *kvpb.RangeDescriptor) bool {
 	for _, m := range d.Replicas {
 		if m.Type != kvpb.Voter {
@@ -396,12 +387,11 @@ func isSettled(d *kvpb.RangeDescriptor) bool {
 	return true
 }
 
-// settleTicks is how long a leader leaves an unfinished change alone, in ticks,
-// before it settles it.
+// abandonedChangeTicks is how many ticks a leader waits before it finishes an abandoned membership change.
 const settleTicks = 10
 
-// settleUnfinished is called for each tick at the leader: it settles, in the background,
-// a change that nobody carries out any more.
+// maybeFinishAbandonedChange is called on each tick of the leader. It finishes, in the background, a membership change
+// that no caller is carrying out any more.
 func (r *Replica) settleUnfinished() {
 	if isSettled(r.Descriptor()) {
 		r.unsettled.Store(0)
@@ -419,9 +409,9 @@ func (r *Replica) settleUnfinished() {
 			err = r.settle(ctx, nil)
 		}
 		if err != nil {
-			r.store.Logger.Debug("an unfinished change of replicas is not settled yet", "range", r.id, "error", err)
+			r.store.Logger.Debug("failed to finish an abandoned membership change", "range", r.id, "error", err)
 		} else {
-			r.store.Logger.Info("settled an unfinished change of replicas", "range", r.id)
+			r.store.Logger.Info("finished an abandoned membership change", "range", r.id)
 		}
 	})
 	if !started {
@@ -435,7 +425,7 @@ func copyDescriptor(d *kvpb.RangeDescriptor) *kvpb.RangeDescriptor {
 	return &next
 }
 
-// settleTypes makes the replicas what they are after a joint configuration.
+// leaveJointTypes sets the replica types that apply after the joint configuration.
 func settleTypes(d *kvpb.RangeDescriptor) {
 	for i := range d.Replicas {
 		switch m := &d.Replicas[i]; m.Type {
@@ -457,14 +447,13 @@ func vote(m kvpb.ReplicaDescriptor) []*raftpb.ConfChangeSingle {
 	return []*raftpb.ConfChangeSingle{{Type: raftpb.ConfChangeAddNode.Enum(), NodeId: proto.Uint64(uint64(m.Replica))}}
 }
 
-// changeTo proposes the change to next by one replica, or, without changes,
-// the leaving of a joint configuration.
+// changeTo proposes a change of a single replica that results in the descriptor next. Without changes, it proposes to
+// leave the joint configuration.
 func (r *Replica) changeTo(ctx context.Context, next *kvpb.RangeDescriptor, changes []*raftpb.ConfChangeSingle) error {
 	return r.proposeChange(ctx, next, &raftpb.ConfChangeV2{Changes: changes})
 }
 
-// changeJointly proposes to enter a joint configuration, which lasts until it
-// is left by an entry of its own.
+// changeJointly proposes to enter a joint configuration. A separate entry must leave it.
 func (r *Replica) changeJointly(
 	ctx context.Context, next *kvpb.RangeDescriptor, changes []*raftpb.ConfChangeSingle,
 ) error {
@@ -490,8 +479,7 @@ func (r *Replica) proposeChange(ctx context.Context, next *kvpb.RangeDescriptor,
 	return p.Wait(ctx)
 }
 
-// isCaughtUp reports whether a replica is known to have the log up to index, and
-// more than nothing.
+// isCaughtUp reports whether a replica is known to have a non-empty log that reaches index.
 func (r *Replica) isCaughtUp(id kvpb.ReplicaID, index uint64) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -499,7 +487,7 @@ func (r *Replica) isCaughtUp(id kvpb.ReplicaID, index uint64) bool {
 	return ok && progress.Match > 0 && progress.Match >= index
 }
 
-// waitCaughtUp waits until a replica has all that was committed when it asks.
+// waitCaughtUp waits until a replica has all entries that are applied here at the time of the call.
 func (r *Replica) waitCaughtUp(ctx context.Context, id kvpb.ReplicaID) error {
 	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	defer cancel()
@@ -510,8 +498,8 @@ func (r *Replica) waitCaughtUp(ctx context.Context, id kvpb.ReplicaID) error {
 	return nil
 }
 
-// raftLogger keeps raft's chatter at the debug level; what it calls fatal is a
-// broken invariant.
+// raftLogger logs Raft's informational messages and warnings at the debug level. Raft's fatal errors are broken
+// invariants, so they panic.
 type raftLogger struct{ logger *slog.Logger }
 
 func (l raftLogger) Debug(v ...any)                   { l.debug(v) }
@@ -527,7 +515,7 @@ func (l raftLogger) Fatalf(format string, v ...any)   { panic(fmt.Sprintf(format
 func (l raftLogger) Panic(v ...any)                   { panic(fmt.Sprint(v...)) }
 func (l raftLogger) Panicf(format string, v ...any)   { panic(fmt.Sprintf(format, v...)) }
 
-// Most of it nobody reads, and there are very many replicas: it is not formatted then.
+// debug skips the formatting if debug logging is off, because a store has very many replicas.
 func (l raftLogger) debug(v []any) {
 	if l.logger.Enabled(context.Background(), slog.LevelDebug) {
 		l.logger.Debug(fmt.Sprint(v...))

@@ -25,8 +25,8 @@ func membersOf(d *kvpb.RangeDescriptor) (stores []kvpb.StoreID) {
 	return stores
 }
 
-// awaitMembers waits until the range has settled on voters on the stores, and
-// the others have no replica.
+// awaitMembers waits until the range has only voters, on one of the allowed sets of stores, and no other store has a
+// replica.
 func awaitMembers(t *testing.T, machines []*machine, id kvpb.RangeID, allowed ...[]kvpb.StoreID) []kvpb.StoreID {
 	t.Helper()
 	deadline := time.Now().Add(2 * time.Minute)
@@ -84,7 +84,7 @@ func TestChangeReplicasSwapsInOneStep(t *testing.T) {
 		); err != nil {
 			t.Fatal(err)
 		}
-		// Two learners, joint, leave, two learners removed.
+		// The steps add two learners, enter and leave the joint configuration, and remove two learners.
 		if steps := r.Descriptor().Generation - before.Generation; steps != 6 {
 			t.Errorf("%d steps", steps)
 		}
@@ -131,8 +131,8 @@ func TestChangeReplicasRefusals(t *testing.T) {
 	})
 }
 
-// TestLeaseholderReplacesItself: the lease moves in the joint configuration,
-// and the new holder ends the change.
+// TestLeaseholderReplacesItself checks that the lease moves during the joint configuration and that the new leaseholder
+// finishes the change.
 func TestLeaseholderReplacesItself(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(3)
@@ -150,7 +150,7 @@ func TestLeaseholderReplacesItself(t *testing.T) {
 		}
 		members := []kvpb.StoreID{1, 2, 3, 4}
 		members = slices.DeleteFunc(members, func(s kvpb.StoreID) bool { return s == old })
-		// The old one may not hear that it was put out.
+		// The old leaseholder may not learn that it was removed.
 		awaitMembersOrOutdated(t, machines, 1, members)
 		if now := holder(t, machines, 1).store.Config.Store; now != 4 {
 			t.Errorf("store %d holds the lease", now)
@@ -164,8 +164,7 @@ func TestLeaseholderReplacesItself(t *testing.T) {
 	})
 }
 
-// TestReplicaComesBackToAStore: a store that lost its replica while it was away
-// gets another one without having heard.
+// TestReplicaComesBackToAStore adds a replica to a store that was offline when its previous replica was removed.
 func TestReplicaComesBackToAStore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(4)
@@ -200,9 +199,8 @@ func setCut(net *network, id kvpb.StoreID, cut bool) {
 	net.cut[id] = cut
 }
 
-// TestInterruptedChange ends the life of the leaseholder, or of all stores, at
-// each step of a change: whoever comes next finishes it or takes it back, and
-// nothing that was acknowledged is lost.
+// TestInterruptedChange crashes the leaseholder, or all stores, at each step of a membership change. The next
+// leaseholder must finish or roll back the change without losing an acknowledged write.
 func TestInterruptedChange(t *testing.T) {
 	const steps = 4 // learner, joint, leave, removal
 	for step := int64(1); step <= steps; step++ {
@@ -240,7 +238,7 @@ func interruptChange(t *testing.T, step int64, kind string, self bool) {
 		select {
 		case err := <-done:
 			if err == nil {
-				done <- nil // done, or the rest is the new leaseholder's
+				done <- nil // The change is complete, or the new leaseholder finishes it.
 				goto reached
 			}
 			t.Fatalf("ended at step %d: %v", r.Descriptor().Generation-begin, err)
@@ -263,7 +261,7 @@ reached:
 	<-done
 	up := slices.DeleteFunc(slices.Clone(machines), func(m *machine) bool { return slices.Contains(down, m) })
 	if kind == "gone" {
-		// Those that are left settle it by themselves.
+		// The surviving replicas finish the change by themselves.
 		deadline := time.Now().Add(time.Minute)
 		for !isSettled(holder(t, up, 1).Descriptor()) {
 			if time.Now().After(deadline) {
@@ -293,8 +291,8 @@ reached:
 	stopMachines(machines, net)
 }
 
-// awaitMembersOrOutdated does for the stores what kv/server does for replicas
-// that know no leader: it asks the leaseholder.
+// awaitMembersOrOutdated is like awaitMembers, but also tells leaderless replicas the leaseholder's descriptor, as
+// kv/server does.
 func awaitMembersOrOutdated(
 	t *testing.T, machines []*machine, id kvpb.RangeID, allowed ...[]kvpb.StoreID,
 ) []kvpb.StoreID {
@@ -319,8 +317,8 @@ func awaitMembersOrOutdated(
 	}
 }
 
-// TestChangeRightAfterLeadershipChanged: raft puts an empty entry in the place of a
-// change that comes before the new leader has applied its log.
+// TestChangeRightAfterLeadershipChanged guards against Raft replacing a membership change with an empty entry because
+// the new leader has not applied its log yet.
 func TestChangeRightAfterLeadershipChanged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(5)
@@ -362,8 +360,8 @@ func TestChangeRightAfterLeadershipChanged(t *testing.T) {
 	})
 }
 
-// The last entry of the log ends a joint configuration in which nothing goes without the first
-// replica. The others must remember that it was committed.
+// In this test the last log entry leaves a joint configuration that has no quorum without the first replica. The other
+// replicas must remember across a crash that the entry was committed.
 func TestNewReplicasDoWithoutTheFirstAfterACrashOfAll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(1)

@@ -19,38 +19,35 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// Replicas apply the same commands, so they hold the same. That it is so is
-// checked now and then:
+// This file implements the consistency check, which verifies that all replicas of a range hold the same data:
 //
-//	leaseholder ─ a command that names the check ─→ log ─→ each replica pins its State there
-//	            ←─ reports: position, hash, statistics ──── and hashes it, paced
+//	leaseholder ─ check command ─→ log ─→ each replica takes a Pebble snapshot at that index
+//	            ←─ reports (index, hash, statistics) ─── and hashes it at a limited rate
 //
-// Most replicas are right: one whose hash is alone differs by a corruption or a
-// bug, and is not to be trusted (judge). What is done about it is decided above:
-// kv/server has a follower removed and made anew from the others, and stops a node
-// whose own replica is the one.
+// The majority is assumed to be right. A replica with a different hash has been corrupted by hardware or by a bug (see
+// compareReports). Package kv/server acts on the result: it replaces a divergent follower, and stops the node if the
+// leaseholder itself has diverged.
 
-// Bounds of a check.
+// Limits of consistency checks.
 const (
-	// checkBytesPerSecond is how fast a store hashes, for all checks together.
+	// checkBytesPerSecond is the rate at which a store hashes data, shared by all checks.
 	checkBytesPerSecond = 32 << 20
-	// checksAtOnce are the checks that a store takes part in at a time; others
-	// are declined, since each keeps a state pinned.
+	// maxConcurrentChecks is the number of checks that a store runs at a time. It declines others, because each check
+	// pins a Pebble snapshot.
 	checksAtOnce = 2
-	// checkPatience is how long reports are waited for beyond the time that hashing takes
-	// here.
+	// checkReportTimeout is how long the leaseholder waits for other reports after it has finished its own.
 	checkPatience = 30 * time.Second
 )
 
-// checkReport is what a replica says of itself.
+// checkReport is one replica's result of a consistency check.
 type checkReport struct {
-	check uint64 // of which check; see Command.Check
+	check uint64 // the check's ID; see Command.Check
 	index uint64
-	// sum is the hash of the range's replicated state; empty: it takes part in other
-	// checks, or could not read its state, which problem says.
+	// sum is the hash of the range's replicated state. It is empty if the store declined the check, or if it could not
+	// read the state, in which case problem holds the error.
 	sum     []byte
 	problem string
-	// kept are the statistics as commands have added them up.
+	// kept holds the range statistics that the applied commands have accumulated.
 	kept kvpb.RangeStatistics
 }
 
@@ -71,32 +68,31 @@ func (c *checkReport) decode(b []byte) error {
 	return r.err
 }
 
-// consistencyCheck is a check that this replica, as the leaseholder, asked for.
+// consistencyCheck is a check that this replica started as the leaseholder.
 type consistencyCheck struct {
 	id      uint64
 	reports map[kvpb.ReplicaID]checkReport
-	changed chan struct{} // holds a token when a report has come
-	// measured is what Config.Measure found in this replica's content.
+	changed chan struct{} // signaled when a report arrives
+	// measured holds the statistics that Config.Measure computed from this replica's data.
 	measured kvpb.RangeStatistics
 }
 
-// Verdict is the outcome of a check.
+// CheckResult is the outcome of a consistency check.
 type Verdict struct {
-	// Agreeing replicas have the same content, as most do.
+	// Agreeing replicas have the same data as the majority.
 	Agreeing []kvpb.ReplicaDescriptor
-	// Divergent replicas have another content than most, or can't read theirs.
+	// Divergent replicas differ from the majority or cannot read their data.
 	Divergent []kvpb.ReplicaDescriptor
-	// Unheard replicas have not reported: nothing is known of them.
+	// Unknown replicas did not report a hash, or there was no majority to compare them with.
 	Unheard []kvpb.ReplicaDescriptor
-	// Undecided: contents differ, and none is that of most.
+	// Undecided is set if the hashes differ and none of them has a majority.
 	Undecided bool
-	// Statistics are those that commands have added up to, and Measured what
-	// the leaseholder's content gives, at the same position in the log.
+	// Statistics holds the accumulated range statistics, and Measured those recomputed from the leaseholder's data at
+	// the same log index.
 	Statistics, Measured kvpb.RangeStatistics
 }
 
-// judge compares the replicas' reports. Replicas that can't read their content
-// are divergent whatever the others say.
+// compareReports compares the replicas' reports. A replica that cannot read its data is always divergent.
 func judge(members []kvpb.ReplicaDescriptor, reports map[kvpb.ReplicaID]checkReport) Verdict {
 	var v Verdict
 	votes := map[string]int{}
@@ -113,8 +109,7 @@ func judge(members []kvpb.ReplicaDescriptor, reports map[kvpb.ReplicaID]checkRep
 			most = content
 		}
 	}
-	// Most of those that reported, and at least two: one against another proves
-	// nothing about which of them is right.
+	// A strict majority of the reports is required. One replica against another does not show which of them is right.
 	decided := 2*votes[most] > heard
 	v.Undecided = len(votes) > 1 && !decided
 	for _, m := range members {
@@ -133,17 +128,16 @@ func judge(members []kvpb.ReplicaDescriptor, reports map[kvpb.ReplicaID]checkRep
 	return v
 }
 
-// contentOf is what must be alike.
+// contentOf returns the parts of a report that must be equal on all replicas.
 func contentOf(r checkReport) string {
 	return string(binary.BigEndian.AppendUint64(nil, r.index)) + string(r.sum) + string(r.kept.Append(nil))
 }
 
-// CheckConsistency has all replicas of the range compare what they hold. To be
-// called at the leaseholder. It takes as long as reading the range does at a
-// gentle pace.
+// CheckConsistency compares the data of all replicas of the range. It must be called on the leaseholder, and takes as
+// long as reading the range at checkBytesPerSecond.
 func (r *Replica) CheckConsistency(ctx context.Context) (Verdict, error) {
 	if !r.store.Version.Active(version.ReplicaChecksums) {
-		return Verdict{}, errors.New("not all nodes know of checks of consistency")
+		return Verdict{}, errors.New("consistency checks require a finalized cluster upgrade")
 	}
 	id := r.store.nextID.Add(1)
 	check := &consistencyCheck{id: id, reports: map[kvpb.ReplicaID]checkReport{}, changed: make(chan struct{}, 1)}
@@ -210,7 +204,7 @@ func (r *Replica) awaitReports(
 	return v, nil
 }
 
-// report takes in what a replica says of itself.
+// report records another replica's report, or this replica's own.
 func (r *Replica) report(from kvpb.ReplicaID, report checkReport) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -224,11 +218,11 @@ func (r *Replica) report(from kvpb.ReplicaID, report checkReport) {
 	}
 }
 
-// beginCheck pins State where the check's command was applied, and has it hashed in
-// the background; driving is held.
+// beginCheck takes a Pebble snapshot at the check command's index and hashes it in the background. The caller holds
+// raftMu.
 func (r *Replica) beginCheck(c *Command) {
 	if r.applied.index <= r.replayTo {
-		return // of an earlier life
+		return // The check was started before the store restarted.
 	}
 	d := r.Descriptor()
 	to, ok := replicaByID(d, c.proposer)
@@ -283,7 +277,7 @@ func (r *Replica) sendReport(to kvpb.ReplicaDescriptor, report checkReport) {
 	})
 }
 
-// pinnedRanges are the keys of State that a range's snapshot is about.
+// pinnedRanges returns the spans of the state engine that hold a replica's data and metadata.
 func (r *Replica) pinnedRanges(d *kvpb.RangeDescriptor) []pebble.KeyRange {
 	from, to := keys.ReplicaSpan(int64(r.id))
 	ranges := []pebble.KeyRange{{Start: engine.AppendKey(nil, from), End: engine.AppendKey(nil, to)}}
@@ -293,8 +287,8 @@ func (r *Replica) pinnedRanges(d *kvpb.RangeDescriptor) []pebble.KeyRange {
 	return ranges
 }
 
-// HashContent hashes a range's replicated state. An error that is not the
-// store's end says that the state can't be read.
+// HashContent hashes a range's replicated state. Any error other than the store stopping means that the state is
+// unreadable.
 func (s *Store) HashContent(from engine.Reader, d *kvpb.RangeDescriptor) ([]byte, error) {
 	hash := sha256.New()
 	unpaid := 0
@@ -323,13 +317,13 @@ func (s *Store) HashContent(from engine.Reader, d *kvpb.RangeDescriptor) ([]byte
 	return hash.Sum(nil), nil
 }
 
-// StopDivergent stops the store because its replica of the range, which holds
-// the lease, has another content than most of the range's replicas.
+// StopDivergent stops the store because this replica, which holds the lease, differs from the majority of the range's
+// replicas.
 func (r *Replica) StopDivergent() {
 	r.store.fail(
 		fmt.Errorf(
-			"range %d: this store's replica %d has another content than most of the "+
-				"range's replicas: "+"the disk or the memory may have corrupted it; start the node again, and the "+
+			"range %d: replica %d on this store differs from the majority of the "+
+				"range's replicas: the disk or the memory may have corrupted it; restart the node, and the "+
 				"others will replace the replica",
 			r.id, r.replicaID,
 		),

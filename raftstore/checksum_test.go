@@ -19,7 +19,8 @@ func TestJudge(t *testing.T) {
 	member := func(id int) kvpb.ReplicaDescriptor { return kvpb.ReplicaDescriptor{Replica: kvpb.ReplicaID(id)} }
 	for _, c := range []struct {
 		name string
-		// reports say: a letter for a content, '-' none, '?' takes no part, '!' can't read
+		// reports has one character per replica: a letter for a hash, '-' for no report, '?' for a declined check, and
+		// '!' for a read error.
 		reports                      string
 		agreeing, divergent, unheard []int
 		undecided                    bool
@@ -68,7 +69,7 @@ func TestJudge(t *testing.T) {
 	}
 }
 
-// TestCheckFindsWhatWasChangedBehindAReplicasBack while the range is written to.
+// TestCheckFindsWhatWasChangedBehindAReplicasBack corrupts one replica and checks the range during writes.
 func TestCheckFindsWhatWasChangedBehindAReplicasBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(1)
@@ -138,7 +139,7 @@ func TestCheckFindsWhatWasChangedBehindAReplicasBack(t *testing.T) {
 	})
 }
 
-// corrupt changes a value in a store's State alone.
+// corrupt changes a value in one store's state engine, bypassing Raft.
 func corrupt(t *testing.T, m *machine, key string) {
 	t.Helper()
 	if err := m.store.Engines.State.Set(

@@ -13,38 +13,36 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// atRest drives package closing for the ranges at rest: those whose leases the store
-// holds, and those that others have told it of.
+// sideTransport advances the closed timestamps of idle ranges, which have no Raft commands to carry them. It sends them
+// for the ranges whose leases this store holds, and receives them for the others. See package closedts.
 type atRest struct {
 	store *Store
-	next  hlc.Timestamp // the supporter's; when there is to be told something again
-	// examining: the ranges at rest are looked at after a break of support. Nothing is
-	// closed meanwhile.
+	next  hlc.Timestamp // when to publish next; owned by the supporter's goroutine
+	// examining is set while the idle ranges are rechecked after an interruption of store support. No timestamp is
+	// closed in the meantime.
 	examining atomic.Bool
 
-	// mu is taken after replicas' mu and rangeClosing.mu.
+	// mu is acquired after Replica.mu and rangeClosedTimestamp.mu.
 	mu     sync.Mutex
 	sender *closing.Sender // guarded by mu
-	// view is who supported the store at seen. The leases of the ranges at rest stand
-	// on them.
-	view *liveness.View // guarded by mu; nil: nothing can rest yet
+	// view is the store support as of seen. The leases of the idle ranges depend on that support.
+	view *liveness.View // guarded by mu; no range can become idle while it is nil
 	seen hlc.Timestamp  // guarded by mu
 
 	hearing  sync.RWMutex
-	receiver *closing.Receiver // guarded by hearing
+	receiver *closing.Receiver // guarded by receiverMu
 }
 
-// newAtRest is called once the clock is past all that the store's earlier lives read
-// from it.
+// newSideTransport must be called after the clock has passed every reading from before the restart.
 func newAtRest(s *Store) *atRest {
 	life := s.Clock.Now().WallTime
 	return &atRest{store: s, sender: closing.NewSender(s.Config.Store, life), receiver: closing.NewReceiver(life)}
 }
 
-// closes reports whether timestamps are closed: all nodes write above them.
+// closesTimestamps reports whether the cluster version guarantees that all nodes respect closed timestamps.
 func (s *Store) closes() bool { return s.Version.Active(version.ClosedTimestamps) }
 
-// closable returns up to when timestamps may be closed now.
+// closeTarget returns the highest timestamp that may be closed now.
 func (s *Store) closable() hlc.Timestamp {
 	lag := closing.DefaultLag
 	if s.ClosedLag != nil {
@@ -53,8 +51,8 @@ func (s *Store) closable() hlc.Timestamp {
 	return hlc.Timestamp{WallTime: max(s.Clock.PhysicalNow()-int64(lag), 0)}
 }
 
-// turn closes the ranges at rest. It is called by the supporter after the core's turn:
-// whose support has ended by now is known.
+// publish advances the closed timestamp of the idle ranges and sends it to the other stores. The supporter calls it
+// after each step of the liveness protocol, so any support that has expired by now is known.
 func (c *atRest) turn() {
 	s, now := c.store, c.store.Clock.Now()
 	if now.Less(c.next) || !s.closes() || !s.leaderLeases() {
@@ -62,7 +60,7 @@ func (c *atRest) turn() {
 	}
 	view := s.support.view.Load()
 	if !now.Less(view.Own()) {
-		return // it asks for no support yet
+		return // The store has not asked for support yet.
 	}
 	if c.examining.Load() {
 		c.next = now.Add(TickInterval)
@@ -73,8 +71,8 @@ func (c *atRest) turn() {
 	c.view, c.seen = view, now
 	c.mu.Unlock()
 	if !unbroken {
-		// Not here: there may be very many ranges, and this goroutine keeps the store
-		// supported. What breaks until they are examined is found by the next turn.
+		// Check the ranges in the background, because there may be very many and this goroutine sends the store's
+		// heartbeats. The next call notices any further interruption.
 		c.examining.Store(true)
 		s.spawn(func() {
 			c.examine(view, now)
@@ -83,7 +81,8 @@ func (c *atRest) turn() {
 		c.next = now.Add(TickInterval)
 		return
 	}
-	c.next = now.Add(closing.Interval).Min(s.support.core.Next()) // in step with the beats: one waking for both
+	// Align with the heartbeats, so that one wakeup serves both.
+	c.next = now.Add(closing.Interval).Min(s.support.core.Next())
 	c.mu.Lock()
 	c.sender.Close(s.closable().Min(now))
 	messages := c.sender.Messages(func(id kvpb.StoreID) bool { return view.Given(id) != 0 })
@@ -93,8 +92,8 @@ func (c *atRest) turn() {
 	}
 }
 
-// examine has those ranges stir that no quorum supports any more. What rests meanwhile
-// does so by the new view.
+// examine removes the ranges that have lost the support of a quorum from the side transport. Ranges that become idle in
+// the meantime are checked against the new view.
 func (c *atRest) examine(view *liveness.View, now hlc.Timestamp) {
 	for _, r := range c.store.Replicas() {
 		r.mu.Lock()
@@ -111,7 +110,7 @@ func (c *atRest) send(m *closing.Message) {
 		envelope: envelope{Clock: c.store.Clock.Now(), Closing: m}}})
 }
 
-// hear takes in a message of another store.
+// receive handles a side transport message from another store.
 func (c *atRest) hear(m *closing.Message) {
 	var reply closing.Message
 	var ok bool
@@ -129,8 +128,8 @@ func (c *atRest) hear(m *closing.Message) {
 	}
 }
 
-// rest has a range closed with the others that are at rest, if who supports its leader
-// is known to do so; its mu is held.
+// markIdle adds a range to the side transport if a quorum supports its leader, and reports whether it did. The caller
+// holds r.mu.
 func (c *atRest) rest(r *Replica, d *kvpb.RangeDescriptor, index uint64) bool {
 	now := c.store.Clock.Now()
 	c.mu.Lock()
@@ -148,16 +147,17 @@ func (c *atRest) stir(d *kvpb.RangeDescriptor) hlc.Timestamp {
 	return c.sender.Stir(d)
 }
 
-// rangeClosing is a replica's part, while it holds the lease.
+// rangeClosedTimestamp is the closed timestamp state of a leaseholder.
 type rangeClosing struct {
-	mu            sync.Mutex // taken after Replica.mu
+	mu            sync.Mutex // acquired after Replica.mu
 	closing.Range            // guarded by mu
-	// resting is the range's descriptor since it came to rest; nil: it isn't. Guarded by
-	// mu.
+	// idle is the descriptor with which the range joined the side transport, or nil if the range is active. It is
+	// guarded by mu.
 	resting *kvpb.RangeDescriptor
 }
 
-// stirLocked has the range closed by itself from now on; c.mu is held.
+// markActiveLocked removes the range from the side transport, so that its commands carry the closed timestamp again.
+// The caller holds c.mu.
 func (c *rangeClosing) stirLocked(s *Store) {
 	if c.resting != nil {
 		c.Close(s.atRest.stir(c.resting))
@@ -171,12 +171,11 @@ func (r *Replica) stir() {
 	r.closing.mu.Unlock()
 }
 
-// BeginWrite notes that a command is about to be evaluated under the range's lease that
-// writes at or above a timestamp, and returns the one at or above which it must write:
-// what is below is closed. EndWrite must follow once the command is proposed, or will
-// not be.
+// BeginWrite registers a write at or above ts that is about to be evaluated under the range's lease. It returns the
+// lowest timestamp that the write may use, which is above the closed timestamp. The caller must call EndWrite once the
+// command has been proposed or abandoned.
 func (r *Replica) BeginWrite(ts hlc.Timestamp) (hlc.Timestamp, closing.Write) {
-	// What earlier leaseholders have closed.
+	// Respect the timestamps that earlier leaseholders have closed.
 	if closed := r.view.Load().closed; ts.LessEq(closed) {
 		ts = closed.Next()
 	}
@@ -186,14 +185,14 @@ func (r *Replica) BeginWrite(ts hlc.Timestamp) (hlc.Timestamp, closing.Write) {
 	return r.closing.Begin(ts)
 }
 
-// EndWrite ends what BeginWrite has begun.
+// EndWrite unregisters a write that BeginWrite has registered.
 func (r *Replica) EndWrite(w closing.Write) {
 	r.closing.mu.Lock()
 	r.closing.End(w)
 	r.closing.mu.Unlock()
 }
 
-// closeWith returns what a command closes that is about to be proposed.
+// closedTimestampFor returns the closed timestamp for a command that is about to be proposed.
 func (r *Replica) closeWith(c *Command) hlc.Timestamp {
 	v := r.view.Load()
 	if c.lease != nil || c.LeaseSequence != v.lease.Sequence || !r.holds(&v.lease) || !r.store.closes() {
@@ -205,8 +204,8 @@ func (r *Replica) closeWith(c *Command) hlc.Timestamp {
 	return r.closing.Close(upTo)
 }
 
-// restLocked brings the range to rest if its lease is here: it has had nothing to do
-// for a while. False where that has to wait.
+// markIdleLocked moves an inactive range to the side transport if this replica holds its lease. It returns false if the
+// move is not possible yet and should be retried.
 func (r *Replica) restLocked() bool {
 	v, d := r.view.Load(), r.Descriptor()
 	if !r.leads() || r.leadership.Ended() || !r.holds(&v.lease) || v.lease.Sequence <= r.revoked || v.term != r.term ||
@@ -226,12 +225,12 @@ func (r *Replica) restLocked() bool {
 	return true
 }
 
-// Closed returns the timestamp at and below which this replica has all versions and
-// intents that the range will ever have there (package closing).
+// Closed returns the replica's closed timestamp. The replica has every version and intent that the range will ever have
+// at or below it. See package closedts.
 func (r *Replica) Closed() hlc.Timestamp {
 	v, c := r.view.Load(), r.store.atRest
 	if v.index < r.replayTo && r.isAlone() {
-		return hlc.Timestamp{} // State may be ahead, see recordApplied
+		return hlc.Timestamp{} // The state engine may be ahead of the applied index; see recordApplied.
 	}
 	if r.holds(&v.lease) {
 		return v.closed.Max(r.closedAtRest())
@@ -241,8 +240,8 @@ func (r *Replica) Closed() hlc.Timestamp {
 	return v.closed.Max(c.receiver.Closed(v.lease.Holder.Store, r.id, v.index))
 }
 
-// closedAtRest is for the holder of a lease that may have lost its support: all that was
-// written before the range came to rest is applied.
+// idleClosedTimestamp returns the side transport's closed timestamp on the leaseholder's store. It is valid even if the
+// lease has lost its support, because all writes were applied before the range became idle.
 func (r *Replica) closedAtRest() (closed hlc.Timestamp) {
 	r.closing.mu.Lock()
 	defer r.closing.mu.Unlock()
@@ -255,10 +254,10 @@ func (r *Replica) closedAtRest() (closed hlc.Timestamp) {
 	return closed
 }
 
-// IsWhole reports whether State has what the replica has applied: it is neither being
-// removed, nor split, nor replaced by a snapshot. Who reads without holding the lease takes, in
-// this order, the descriptor, what is closed, the statistics and his view of State; then he asks
-// this, and whether the descriptor is still the same.
+// IsIntact reports whether the state engine matches the replica's applied state, which is not the case while the
+// replica is being removed, split or replaced by a snapshot. A follower read must load the descriptor, the closed
+// timestamp, the statistics and its engine snapshot, in that order. It must then check IsIntact and that the descriptor
+// is unchanged.
 func (r *Replica) IsWhole() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

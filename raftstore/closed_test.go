@@ -11,7 +11,7 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// putNow writes as kv/server does, and returns when.
+// putNow writes a key as kv/server would, and returns the write's timestamp.
 func putNow(t *testing.T, r *Replica, key, value string) hlc.Timestamp {
 	t.Helper()
 	at, w := r.BeginWrite(r.store.Clock.Now())
@@ -31,8 +31,8 @@ func closedOn(t *testing.T, m *machine, id kvpb.RangeID) hlc.Timestamp {
 	return r.Closed()
 }
 
-// awaitClosed waits until all machines know that the past is closed, and fails if that
-// takes longer than it should.
+// awaitClosed waits until all machines have closed a timestamp. It fails if that takes longer than the lag and the
+// slack.
 func awaitClosed(t *testing.T, machines []*machine, id kvpb.RangeID, up hlc.Timestamp) {
 	t.Helper()
 	deadline := up.Add(closing.DefaultLag + closing.Slack)
@@ -46,8 +46,8 @@ func awaitClosed(t *testing.T, machines []*machine, id kvpb.RangeID, up hlc.Time
 	}
 }
 
-// TestTheSleepingPastIsClosed on all stores, without waking anybody; and a store that has
-// not heard of a write that wakes the range does not take what is closed afterwards.
+// TestIdleRangesAreClosed checks that the closed timestamp of a quiesced range advances on all stores without waking
+// it. A store that has missed a write must not accept later closed timestamps.
 func TestTheSleepingPastIsClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(21)
@@ -79,8 +79,8 @@ func TestTheSleepingPastIsClosed(t *testing.T) {
 	})
 }
 
-// TestASuccessorWritesAboveWhatIsClosed: the leaseholder of a range at rest is cut off
-// from one follower but not from the other, gives its lease away, or is killed.
+// TestASuccessorWritesAboveWhatIsClosed partitions the leaseholder of an idle range from one follower, transfers its
+// lease, or kills it. The next leaseholder must write above every closed timestamp.
 func TestASuccessorWritesAboveWhatIsClosed(t *testing.T) {
 	for _, how := range []string{"transfer", "cut", "crash"} {
 		synctest.Test(t, func(t *testing.T) {
@@ -113,7 +113,7 @@ func TestASuccessorWritesAboveWhatIsClosed(t *testing.T) {
 			if at.LessEq(highest) {
 				t.Errorf("%s: it is written at %s, and %s is closed", how, at, highest)
 			}
-			// The old one's word does not reach further than its lease.
+			// The old leaseholder must not close timestamps beyond its lease.
 			for range 100 {
 				if closed := closedOn(t, left[0], 1); at.LessEq(closed) && read(left[0], "a") != "2" {
 					t.Fatalf("%s: %s is closed without the write at %s", how, closed, at)
@@ -132,9 +132,9 @@ func TestASuccessorWritesAboveWhatIsClosed(t *testing.T) {
 	}
 }
 
-// TestAFollowerThatIsSplittingIsNotWhole: it has applied a split and waits to make the right replica, as
-// behind a removal on a slow disk. What is closed by then, and how many intents there are, is of the left
-// part, while its bounds still have the right one, where writes go on.
+// TestSplittingFollowerIsNotIntact blocks a follower after it has applied a split and before it creates the right-hand
+// replica. Its closed timestamp and intent count then describe only the left range, while its bounds still include the
+// right range, which accepts writes.
 func TestAFollowerThatIsSplittingIsNotWhole(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(23)

@@ -9,70 +9,64 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Command is what goes through a range's log: effects that were already
-// evaluated, to be applied alike by each replica. A Command is immutable once
-// it is proposed.
+// Command is the payload of a Raft log entry. It holds effects that the leaseholder has already evaluated, and every
+// replica applies them in the same way. A Command is immutable once it is proposed.
 type Command struct {
-	// Batch is the Pebble batch to apply to State, in its own representation;
-	// nil for none.
+	// Batch is the representation of a Pebble batch to apply to the state engine, or nil.
 	Batch []byte
-	// Table is a sorted table of versions (engine.NewMemoryTable) that goes into State
-	// as it is, below its memtables; nil for none. Such a command has neither Batch nor
-	// anything that reshapes. Reading and writing it again must give the same: a crash
-	// may leave it in State without what came before it in the log, which then comes
-	// first and the table once more.
+	// SSTable is an SSTable of MVCC versions to ingest into the state engine, or nil. A command with an SSTable has no
+	// Batch and does not change the descriptor. The ingestion must be idempotent: a crash can keep the SSTable but lose
+	// earlier entries from the memtable, and the replay then applies those entries and ingests the SSTable again.
 	Table []byte
-	// Stats is what batch and table add to the range's statistics.
+	// Stats is the change that Batch and SSTable make to the range's statistics.
 	Stats kvpb.RangeStatistics
-	// Closed promises that the range takes no more writes at or below it; see package
-	// closing. Propose fills it in.
+	// Closed is the closed timestamp: the range accepts no more writes at or below it. Propose sets it. See package
+	// closedts.
 	Closed hlc.Timestamp
 
-	// Split cuts the range in two; the batch lies in the left one's hands.
+	// Split splits the range in two. Batch is applied as part of the left-hand range.
 	Split *SplitTrigger
-	// Merge has the range subsume the next one, Freeze readies a range for that,
-	// and Thaw, which names a freeze, takes it back. See merge.go.
+	// Merge makes the range subsume its right neighbor. Freeze prepares a range for being subsumed, and Thaw undoes the
+	// freeze with the given log index. See merge.go.
 	Merge  *MergeTrigger
 	Freeze *Freeze
 	Thaw   uint64
-	// Amend replaces the range's descriptor by one with the same bounds and
-	// replicas and the next generation.
+	// Amend replaces the range's descriptor with one that has the same bounds and replicas and the next generation.
 	Amend *kvpb.RangeDescriptor
-	// Check has each replica hash what it holds at this position of the log. It
-	// names the check. See checksum.go.
+	// Check is the ID of a consistency check. Each replica hashes its data at this log index. See consistency.go.
 	Check uint64
 
-	// LeaseSequence is of the lease under which the command was evaluated. It is
-	// applied only while that lease is the current one. Propose fills it in.
+	// LeaseSequence identifies the lease under which the command was evaluated. The command is applied only if that
+	// lease is still the current one.
 	LeaseSequence int64
 
-	id       uint64 // with proposer, names the command to the proposer
+	id       uint64 // together with proposer, identifies the proposal
 	proposer kvpb.ReplicaID
-	lease    *Lease                // a request for the lease: applied if LeaseSequence is current
-	passedOn []byte                // to the holder of lease; see Config.PassOn
-	change   *kvpb.RangeDescriptor // of a configuration change
+	lease    *Lease                // a lease request, which applies if LeaseSequence is current
+	passedOn []byte                // state for the new leaseholder; see Config.Handover
+	change   *kvpb.RangeDescriptor // the descriptor after a membership change
 }
 
-// SplitTrigger says how a range is split. Both descriptors are complete.
+// SplitTrigger describes a split. It holds the complete descriptors of both resulting ranges.
 type SplitTrigger struct {
 	Left, Right kvpb.RangeDescriptor
-	// RightStats are the statistics of the part that goes to Right.
+	// RightStats holds the statistics of the data that moves to Right.
 	RightStats kvpb.RangeStatistics
-	// RightLease is Right's lease; nil: Left's, whose holder serves Right without a pause.
-	// LeaseUntil is then its least expiration, for the time in which he does not yet lead
-	// there.
+	// RightLease is the lease of Right. If it is nil, Right inherits the lease of Left, so that the leaseholder serves
+	// it without a pause. The inherited lease is valid at least until LeaseUntil, which covers the time before the
+	// leaseholder has been elected in Right.
 	RightLease *Lease
 	LeaseUntil hlc.Timestamp
 }
 
-// reshapes reports whether the command changes the replica itself.
+// changesDescriptor reports whether the command is a split, a merge or an amendment of the descriptor.
 func (c *Command) reshapes() bool { return c.Split != nil || c.Merge != nil || c.Amend != nil }
 
-// stands reports whether the command's effects must be in State alone, before
-// those of the next: it reshapes, or looks at State there.
+// endsBatch reports whether the command's effects must be committed to the state engine before the next command is
+// applied, because it changes the descriptor or inspects the state at its index.
 func (c *Command) stands() bool { return c.reshapes() || c.Check != 0 }
 
-// onlyWrites reports whether the command has a batch at most.
+// onlyWrites reports whether the command has no effect other than its Batch.
 func (c *Command) onlyWrites() bool {
 	return !c.stands() && c.lease == nil && c.change == nil && c.Freeze == nil && c.Thaw == 0 && c.Table == nil
 }
@@ -143,22 +137,22 @@ func (c *Command) append(b []byte) []byte {
 		b = protowire.AppendFixed64(b, c.Check)
 	}
 	if c.Split != nil && !c.Split.LeaseUntil.IsEmpty() {
-		// At the very end: a cluster without version.StoreSupport does not know it.
+		// These fields come last, because a cluster without version.StoreSupport does not know them.
 		b = appendTime(b, c.Split.LeaseUntil)
 		if c.Split.RightLease != nil {
 			b = protowire.AppendBytes(b, c.Split.RightLease.append(nil))
 		}
 	}
 	if len(c.passedOn) > 0 {
-		b = protowire.AppendBytes(b, c.passedOn) // as well
+		b = protowire.AppendBytes(b, c.passedOn) // also version-gated
 	}
 	if c.Table != nil {
-		b = protowire.AppendBytes(b, c.Table) // as well: version.SortedTables
+		b = protowire.AppendBytes(b, c.Table) // also version-gated, by version.SortedTables
 	}
 	return b
 }
 
-// cursor reads what append functions wrote; err sticks.
+// cursor decodes the positional encoding. After the first error it returns zero values.
 type cursor struct {
 	b   []byte
 	err error
@@ -285,13 +279,13 @@ func decodeCommand(b []byte) (*Command, error) {
 	return c, r.err
 }
 
-// appliedState is written with each batch of applied commands.
+// appliedState is the state of a replica as of an applied log index. It is written with each batch of applied commands.
 type appliedState struct {
 	index, term uint64
 	lease       Lease
 	stats       kvpb.RangeStatistics
 	closed      hlc.Timestamp
-	frozen      *Freeze // nil: it isn't; immutable
+	frozen      *Freeze // immutable; nil unless the range is frozen for a merge
 }
 
 func (s *appliedState) append(b []byte) []byte {
@@ -317,7 +311,7 @@ func (s *appliedState) decode(b []byte) error {
 	r.message(&s.stats)
 	s.closed = r.time()
 	s.frozen = nil
-	if r.err == nil && len(r.b) > 0 { // the first version ended here
+	if r.err == nil && len(r.b) > 0 { // The first release ended the record here.
 		s.frozen = new(Freeze)
 		s.frozen.decode(r.bytes(), &r)
 	}

@@ -9,18 +9,17 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// heldCommits are a leader's messages that only say how far the log is committed. Raft
-// has one for each follower and commit; each would be answered, and have the follower
-// woken to apply a single entry. The next entries say the same, so a message waits for
-// those, until the next tick at most. It does not wait where the lease or the range itself
-// has changed: others wait for the followers to know.
+// delayedCommits holds a leader's messages that only announce a new commit index. Raft creates one for each follower
+// and commit. Each of them would cause a response and wake the follower to apply a single entry. The next append
+// carries the same information, so the message is delayed until then, but no longer than the next tick. It is sent at
+// once if the lease or the descriptor has changed, because other operations wait for the followers to learn of that.
 type heldCommits struct {
 	messages []*raftpb.Message // at most one for each follower
-	due      bool              // they shall go out
+	due      bool              // the messages should be sent now
 }
 
-// holdLocked keeps a message to another replica back if it can wait, and drops those that
-// it makes superfluous.
+// delayCommitLocked reports whether it has delayed an outgoing message. It also drops any delayed message that m
+// supersedes.
 func (r *Replica) holdLocked(m *raftpb.Message) bool {
 	if m.GetType() != raftpb.MsgApp {
 		return false
@@ -30,7 +29,7 @@ func (r *Replica) holdLocked(m *raftpb.Message) bool {
 	if len(m.GetEntries()) > 0 {
 		return false
 	}
-	// To a follower that does not replicate it is a question.
+	// An empty append to a follower that is not in StateReplicate is a probe, which must not wait.
 	progress, _ := r.progressLocked(kvpb.ReplicaID(m.GetTo()))
 	replicates := progress.State == tracker.StateReplicate
 	if replicates {
@@ -39,7 +38,7 @@ func (r *Replica) holdLocked(m *raftpb.Message) bool {
 	return replicates
 }
 
-// releaseLocked returns the messages that have waited long enough.
+// releaseCommitsLocked returns the delayed messages if they are due.
 func (r *Replica) releaseLocked() (out []Message) {
 	c := &r.commits
 	if !c.due {

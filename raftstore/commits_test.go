@@ -15,8 +15,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// TestFollowersHearOfCommitsWithTheNextEntry: a commit costs no messages of its own while
-// there is more to say, and followers hear of the last one all the same.
+// TestFollowersHearOfCommitsWithTheNextEntry checks that a commit needs no message of its own while more entries
+// follow, and that followers still learn of the last commit.
 func TestFollowersHearOfCommitsWithTheNextEntry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(1)
@@ -38,8 +38,8 @@ func TestFollowersHearOfCommitsWithTheNextEntry(t *testing.T) {
 	})
 }
 
-// TestWhoIsRemovedHearsOfIt: also where the followers' disks are faster than the leader's,
-// so that an entry is committed well before the leader applies it.
+// TestRemovedReplicaLearnsOfItsRemoval gives the leader a slow disk, so that the removal is committed well before the
+// leader applies it.
 func TestWhoIsRemovedHearsOfIt(t *testing.T) {
 	for seed := range uint64(4) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
@@ -50,7 +50,7 @@ func TestWhoIsRemovedHearsOfIt(t *testing.T) {
 
 func removeUnderSlowLeader(t *testing.T, seed uint64) {
 	net := newNetwork(seed)
-	var slow atomic.Int64 // the store whose disk is
+	var slow atomic.Int64 // the store with the slow disk
 	var machines []*machine
 	for i := range 4 {
 		wrap := func(fs vfs.FS) vfs.FS {

@@ -9,23 +9,21 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// A disk that has stopped answering, without an error, takes its store out of
-// the cluster until it is back: what the store leads could go on committing by
-// its followers' disks, and yet never apply. So a store whose disk has not finished an
-// operation for stallAfter says nothing to others, as if it were dead: they
-// elect other leaders, which take the leases when those have run out. It goes on by
-// itself, as a follower, when the disk does.
+// This file detects disk stalls. A leader whose disk hangs without an error could keep committing entries through its
+// followers' disks, but could never apply them. So a store with a disk operation older than stallAfter stops sending
+// messages, as if it were dead. The other stores elect new leaders, which take over the leases when those expire. The
+// store resumes as a follower when its disk recovers.
 
-// Bounds of a stall.
+// stallAfter is the age at which a disk operation counts as a stall, and stallInterval is the shortest time between two
+// checks.
 const (
 	stallAfter    = 2 * time.Second
 	stallInterval = 100 * time.Millisecond
 )
 
-var errStalled = errors.New("the disk does not answer")
+var errStalled = errors.New("the disk is stalled")
 
-// watchDisk notices when the disk stalls, and when it is back; and when there is time for
-// a flush.
+// watchDisk detects the start and the end of disk stalls. It also starts a flush after a burst of writes has ended.
 func (s *Store) watchDisk() {
 	timer := time.NewTimer(stallInterval)
 	defer timer.Stop()
@@ -40,7 +38,7 @@ func (s *Store) watchDisk() {
 		if under {
 			timer.Reset(max(stallAfter-time.Since(operation.Began), stallInterval))
 		} else {
-			timer.Reset(stallAfter) // what begins now is no stall before
+			timer.Reset(stallAfter) // An operation that starts now cannot become a stall sooner.
 			if s.Engines.BurstIsOver() {
 				s.spawn(s.beginFlush)
 			}
@@ -49,27 +47,25 @@ func (s *Store) watchDisk() {
 			continue
 		}
 		if stalled {
-			s.Logger.Error("the disk does not answer; the store is silent until it does, so that others take over",
+			s.Logger.Error("disk stall detected; the store stops sending messages so that other stores take over",
 				"store", s.Config.Store, "operation", operation.String())
 		} else {
-			s.Logger.Info("the disk answers again; the store goes on", "store", s.Config.Store)
+			s.Logger.Info("the disk stall has ended; the store resumes", "store", s.Config.Store)
 		}
 	}
 }
 
-// beginFlush has State flushed, and does not wait for that.
+// beginFlush starts a flush of the state engine without waiting for it.
 func (s *Store) beginFlush() {
 	if _, err := s.Engines.State.AsyncFlush(); err != nil {
-		s.Logger.Warn("can't flush", "error", err)
+		s.Logger.Warn("failed to flush the state engine", "error", err)
 	}
 }
 
-// DiskStalled reports whether the store is silent because its disk does not
-// answer.
+// DiskStalled reports whether the store has stopped sending messages because its disk is stalled.
 func (s *Store) DiskStalled() bool { return s.stalled.Load() }
 
-// silentWhileStalled is a store's Transport: it drops what a store with a stalled
-// disk would say.
+// silentWhileStalled wraps the store's Transport and drops all outgoing messages during a disk stall.
 type silentWhileStalled struct {
 	Transport
 	store *Store

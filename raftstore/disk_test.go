@@ -43,8 +43,8 @@ func (s *stallable) stall() {
 
 func (s *stallable) release() { close(*s.hold.Swap(nil)) }
 
-// TestStalledDiskGivesLeasesUp: others take over within seconds, and the store
-// comes back with its disk.
+// TestStalledDiskGivesLeasesUp checks that other stores take over within seconds, and that the store returns when its
+// disk does.
 func TestStalledDiskGivesLeasesUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(1)
@@ -67,7 +67,7 @@ func TestStalledDiskGivesLeasesUp(t *testing.T) {
 		at := slices.IndexFunc(machines, func(m *machine) bool { return m.store == r.store })
 		disks[at].stall()
 		begin := time.Now()
-		// Something to sync, so that it is noticed.
+		// Cause a sync, so that the stall is noticed.
 		if err := put(r, "b", "1"); err == nil {
 			t.Error("a write was acknowledged that is not applied")
 		}
@@ -95,8 +95,8 @@ func TestStalledDiskGivesLeasesUp(t *testing.T) {
 	})
 }
 
-// TestCorruptFileStopsTheStore: what is read from a block that is not what was
-// written is an error, never a wrong value, and the store stops with a word.
+// TestCorruptFileStopsTheStore checks that reading a corrupt block returns an error, never a wrong value, and stops the
+// store with a message.
 func TestCorruptFileStopsTheStore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(2)
@@ -133,8 +133,8 @@ func TestCorruptFileStopsTheStore(t *testing.T) {
 	})
 }
 
-// corruptTables flips bits in the data of each large table of a directory, behind the
-// first blocks: those have the records without which no store starts.
+// corruptTables flips bits in each large SSTable of a directory. It spares the first blocks, which hold the metadata
+// that the store needs to start.
 func corruptTables(t *testing.T, fs *vfs.MemFS, dir string) {
 	t.Helper()
 	names, err := fs.List(dir)

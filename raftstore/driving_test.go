@@ -9,8 +9,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// TestPanicOfAClientStopsTheStore: a client's goroutine does the store's work, and
-// whoever recovers from its panic can't have the store go on.
+// TestPanicOfAClientStopsTheStore checks that a panic on a client's goroutine during Raft processing stops the store,
+// even if the client recovers.
 func TestPanicOfAClientStopsTheStore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var failed atomic.Bool

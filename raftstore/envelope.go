@@ -9,10 +9,8 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// What a Message carries besides Raft's travels as fields of Raft's protobuf
-// message that Raft does not have: a node that does not know them passes over
-// them, and a message of range 0, which is the stores' own, finds no replica
-// there.
+// The envelope of a Message is encoded as extra fields of Raft's protobuf message. An older node ignores the unknown
+// fields. It also drops store-to-store messages, because they are addressed to range 0, which has no replica.
 const (
 	fieldClock   = 1000
 	fieldPledge  = 1001
@@ -21,19 +19,18 @@ const (
 	fieldClosing = 1004
 )
 
-// envelope is what a Message carries besides Raft's.
+// envelope holds the fields that a Message carries in addition to the Raft message.
 type envelope struct {
-	// Clock is the sender's, read when it was sent.
+	// Clock is the sender's clock reading at the time of sending.
 	Clock hlc.Timestamp
-	// Pledge is, of an answer to a leader, the epoch in which the sender pledges
-	// itself to it; 0: it does not.
+	// FortifyEpoch is set in a response to a leader. It is the support epoch in which the sender fortifies that leader,
+	// or zero if it does not.
 	Pledge uint64
-	// Applied is, of an answer to a heartbeat, how much of the log the sender has
-	// applied.
+	// Applied is the sender's applied index in a heartbeat response.
 	Applied uint64
-	// Support is set in a message between stores, which has no range.
+	// Support is set in a store liveness message, which belongs to no range.
 	Support *liveness.Message
-	// Closing is, too.
+	// Closed is set in a closed timestamp side transport message, which belongs to no range.
 	Closing *closing.Message
 }
 
@@ -61,10 +58,10 @@ func (e *envelope) append(b []byte) []byte {
 	return b
 }
 
-// size returns the length of what append appends.
+// size returns the encoded length of the envelope.
 func (e *envelope) size() int { return len(e.append(make([]byte, 0, 64))) }
 
-// decode reads the fields that Raft does not know.
+// decode reads the envelope from the unknown fields of a Raft message.
 func (e *envelope) decode(unknown []byte) error {
 	for len(unknown) > 0 {
 		number, kind, n := protowire.ConsumeTag(unknown)

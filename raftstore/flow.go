@@ -16,49 +16,47 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// What keeps a slow follower from growing a leader's memory and log, and a fast
-// leader from leaving a slow follower behind:
+// This file implements flow control and log truncation. They keep a slow follower from growing the leader's memory and
+// log without bound, and a fast leader from leaving a slow follower behind:
 //
-//	Propose ─(room?)─→ raft ─(in flight a peer)─→ follower
-//	                    └─→ log ─→ truncated up to what followers have
+//	Propose ─(backpressure)─→ Raft ─(in-flight limit per peer)─→ follower
+//	                           └─→ log ─→ truncated up to the followers' match index
 //
-// Raft bounds what is on its way to each follower. Proposals wait while one that
-// goes forward has fallen behind by more than backlogBytes, and while those of the
-// store have more under way than engine.Memory.InFlight. The log is kept for such a follower, up to
-// maxLogBytes. One that does not go forward for givenUpTicks, though it is
-// heard of, is waited for no more: it will need a snapshot.
+// Raft limits the entries in flight to each follower. Proposals wait while a follower that is making progress is more
+// than backlogBytes behind, and while the store's undecided proposals exceed engine.Memory.InFlight. The log is
+// retained for such a follower up to maxLogBytes. A reachable follower that makes no progress for stuckFollowerTicks no
+// longer holds anything back, and will need a snapshot.
 
-// Bounds of flow.
+// Limits of flow control and log truncation.
 const (
-	// truncateBytes is how large a log grows before its applied part is dropped.
+	// truncateBytes is the log size above which the applied prefix is truncated.
 	truncateBytes = 8 << 20
-	// maxLogBytes is how large it grows for the sake of followers.
+	// maxLogBytes is the log size above which the log is truncated even if followers still need it.
 	maxLogBytes = 64 << 20
-	// backlogBytes is how far a follower may be behind before proposals wait.
+	// backlogBytes is how far a follower may lag before proposals wait.
 	backlogBytes = 16 << 20
-	// watchBytes is the size of a log whose followers are looked at.
+	// watchBytes is the log size above which the leader tracks its followers' progress.
 	watchBytes   = 4 << 20
 	givenUpTicks = 50
-	// flushTicks is how long an idle replica waits for the flush that lets it drop its log and sleep.
+	// flushTicks is how long an idle replica waits before it forces the flush that lets it truncate its log and
+	// quiesce.
 	flushTicks = 50
-	// roomPatience is how long a proposal waits for room. After it the proposal
-	// goes on where a follower is behind, and is rejected where the store is full
-	// of others.
+	// backpressureTimeout is how long a proposal waits for backpressure to end. Afterwards it proceeds if the cause is
+	// a lagging follower, and is rejected if the store has too many bytes in flight.
 	roomPatience = 2 * time.Second
 	roomInterval = 5 * time.Millisecond
 )
 
-// followerWatch is how a follower goes forward.
+// followerWatch tracks whether a follower is making progress.
 type followerWatch struct {
 	match uint64
-	ticks int // since match changed
-	// silent counts the ticks since it was last heard of. Raft's own word for it
-	// is taken back at each check of the quorum.
+	ticks int // since match last changed
+	// silent counts the ticks since the follower was last active. Raft's RecentActive is not enough, because each
+	// quorum check resets it.
 	silent int
 }
 
-// waitForRoom waits until the range's followers have come nearer and the store has
-// less under way.
+// waitForBackpressure waits until the range's followers have caught up and the store has fewer bytes in flight.
 func (r *Replica) waitForRoom(ctx context.Context) error {
 	deadline := time.Now().Add(roomPatience)
 	timer := time.NewTimer(roomInterval)
@@ -67,13 +65,13 @@ func (r *Replica) waitForRoom(ctx context.Context) error {
 		select {
 		case <-timer.C:
 		case <-ctx.Done():
-			return &RejectedError{Cause: "the wait for room in the log ended: " + ctx.Err().Error()}
+			return &RejectedError{Cause: "the wait for replication backpressure was interrupted: " + ctx.Err().Error()}
 		case <-r.store.ctx.Done():
 			return &RejectedError{Cause: "the store is stopped"}
 		}
 		if time.Now().After(deadline) {
 			if r.store.tooMuchInFlight() {
-				return &RejectedError{Cause: "the store has too many writes under way"}
+				return &RejectedError{Cause: "the store has too many writes in flight"}
 			}
 			return nil
 		}
@@ -82,13 +80,12 @@ func (r *Replica) waitForRoom(ctx context.Context) error {
 	return nil
 }
 
-// tooMuchInFlight reports whether proposals must wait because the store has too
-// many undecided ones. One alone may be larger than the bound.
+// tooMuchInFlight reports whether new proposals must wait because the store's undecided proposals exceed their memory
+// budget. A single proposal may be larger than the budget.
 func (s *Store) tooMuchInFlight() bool { return s.inFlight.Load() > s.Engines.Memory.InFlight }
 
-// watchFollowersLocked is called each tick at the leader of a log that is not
-// small. It says up to where followers need the log no more, and notes whether
-// proposals must wait for them.
+// watchFollowersLocked is called on each tick of a leader whose log exceeds watchBytes. It returns the index up to
+// which no follower needs the log, and updates whether proposals must wait for the followers.
 func (r *Replica) watchFollowersLocked() (needed uint64) {
 	last := r.log.last
 	needed = last
@@ -110,15 +107,15 @@ func (r *Replica) watchFollowersLocked() (needed uint64) {
 			w.silent = 0
 		}
 		if w.silent > electionTicks {
-			return // and is forgotten
+			return // The follower is dropped from the map below.
 		}
 		seen = append(seen, id)
 		if w.ticks++; p.Match != w.match || p.Match >= last {
 			w.match, w.ticks = p.Match, 0
 		}
 		if p.State == tracker.StateSnapshot {
-			// It has nothing to do with the log before the snapshot; pins keep what
-			// comes after one that is being sent.
+			// The follower does not need the entries before its snapshot. The pins retain the entries after a snapshot
+			// that is being sent.
 			needed = min(needed, max(p.Match, p.PendingSnapshot))
 			return
 		}
@@ -126,8 +123,8 @@ func (r *Replica) watchFollowersLocked() (needed uint64) {
 			return
 		}
 		needed = min(needed, p.Match)
-		// Otherwise it has not told this leader yet what it has, or waits for its first
-		// snapshot, however long that takes: writers have nothing to wait for.
+		// A match index of zero means that the follower has not answered this leader yet or is waiting for its first
+		// snapshot. That can take long, so writers do not wait for it.
 		if p.Match > 0 {
 			slowest = min(slowest, p.Match)
 		}
@@ -141,7 +138,7 @@ func (r *Replica) watchFollowersLocked() (needed uint64) {
 	return needed
 }
 
-// keepLogShort is called each tick, for a log that is not small.
+// maybeTruncateLog is called on each tick while the log exceeds watchBytes.
 func (r *Replica) keepLogShort(leads bool) {
 	r.mu.Lock()
 	if r.removed {
@@ -165,7 +162,7 @@ func (r *Replica) keepLogShort(leads bool) {
 	if bytes <= truncateBytes || to <= begin || r.truncating.Swap(true) {
 		return
 	}
-	// Not here: whoever ticks must not wait for a disk that is stuck.
+	// Truncate in the background, because the ticking goroutine must not block on a stalled disk.
 	started := r.store.spawn(func() {
 		defer r.truncating.Store(false)
 		r.truncate(to)
@@ -175,7 +172,7 @@ func (r *Replica) keepLogShort(leads bool) {
 	}
 }
 
-// forgetFollowersLocked ends the waiting for followers.
+// forgetFollowersLocked stops tracking the followers and ends any backpressure that they cause.
 func (r *Replica) forgetFollowersLocked() {
 	if r.followers != nil {
 		r.followers = nil
@@ -183,7 +180,7 @@ func (r *Replica) forgetFollowersLocked() {
 	}
 }
 
-// durableState returns what State will have of the replica after a crash.
+// durableState returns the applied state that would survive a crash, which is the one last flushed.
 func (r *Replica) durableState() (durable appliedState, err error) {
 	iter, err := r.store.Engines.State.NewIter(&pebble.IterOptions{OnlyReadGuaranteedDurable: true})
 	if err != nil {
@@ -202,11 +199,11 @@ func (r *Replica) durableState() (durable appliedState, err error) {
 	return durable, err
 }
 
-// truncate drops the log up to an index, as far as State will not need it again.
+// truncate deletes the log up to an index, but not beyond the flushed applied index.
 func (r *Replica) truncate(to uint64) {
 	durable, err := r.durableState()
 	if err != nil {
-		r.store.Logger.Warn("can't read what is flushed", "error", err)
+		r.store.Logger.Warn("failed to read the flushed applied state", "error", err)
 		return
 	}
 	if !r.rewriting.TryLock() {
@@ -225,7 +222,7 @@ func (r *Replica) truncate(to uint64) {
 		stuck := (r.log.bytes > 4*truncateBytes || r.quiet >= flushTicks) && durable.index <= r.log.truncatedIndex
 		r.mu.Unlock()
 		if stuck {
-			// State's memtable has not filled up for long: flush it.
+			// The memtable has not filled up for a long time, so force a flush.
 			r.store.beginFlush()
 		}
 		return
@@ -241,29 +238,28 @@ func (r *Replica) truncate(to uint64) {
 	batch := r.store.Engines.Log.NewBatch()
 	defer batch.Close()
 	_ = batch.Set(logKey(r.id, logTruncated), value, nil)
-	// with what is left from before it was sole
+	// Start at index 0 to include any entries left from before the single-replica fast path.
 	_ = batch.DeleteRange(logEntryKey(r.id, 0), logEntryKey(r.id, to+1), nil)
-	// Not synced: a truncation that is lost is done again. The marker and the
-	// deletion are lost together or not at all.
+	// No sync is needed, because a lost truncation is simply repeated. The batch keeps the marker and the deletion
+	// atomic.
 	if err := r.store.Engines.Log.Commit(batch, pebble.NoSync); err != nil {
-		r.store.Logger.Warn("can't truncate a raft log", "range", r.id, "error", err)
+		r.store.Logger.Warn("failed to truncate a Raft log", "range", r.id, "error", err)
 	}
 }
 
-// entryCaches bounds what the logs of a store's replicas keep in memory, all
-// together: the caches that have not grown for longest go first.
+// entryCaches limits the total size of the Raft entry caches of a store's replicas. The caches that have gone longest
+// without an append are evicted first.
 type entryCaches struct {
-	bytes atomic.Int64 // of all caches
+	bytes atomic.Int64 // total size of all caches
 	clock atomic.Int64 // counts the store's ticks
 
 	mu      sync.Mutex
-	holders map[*Replica]struct{} // guarded by mu; those whose cache may not be empty
+	holders map[*Replica]struct{} // guarded by mu; the replicas whose caches may hold entries
 }
 
-// Bounds of the caches.
+// Eviction of idle entry caches.
 const (
-	// idleCacheTicks is how long an unused cache is kept, and cacheSweepTicks how
-	// often that is looked at.
+	// idleCacheTicks is how long an unused cache is kept, and cacheSweepTicks is the interval between checks.
 	idleCacheTicks  = 100
 	cacheSweepTicks = 50
 )
@@ -284,7 +280,7 @@ func (c *entryCaches) empty() bool {
 	return len(c.holders) == 0
 }
 
-// tick drops caches that have not grown for long.
+// tick evicts the caches that have been idle for idleCacheTicks.
 func (c *entryCaches) tick() {
 	now := c.clock.Add(1)
 	if now%cacheSweepTicks == 0 {
@@ -292,8 +288,7 @@ func (c *entryCaches) tick() {
 	}
 }
 
-// trim drops caches until they are within their bound. To be called with no
-// replica's mutex held.
+// trim evicts caches until their total size is within the bound. The caller must not hold any replica's mutex.
 func (c *entryCaches) trim(bound int64) {
 	if c.bytes.Load() <= bound {
 		return
@@ -304,7 +299,7 @@ func (c *entryCaches) trim(bound int64) {
 	}
 }
 
-// drop drops the caches that were last used at a time that which says.
+// drop evicts the caches whose time of last use satisfies which.
 func (c *entryCaches) drop(which func(used int64) bool) {
 	c.mu.Lock()
 	all := make([]*Replica, 0, len(c.holders))
@@ -315,7 +310,7 @@ func (c *entryCaches) drop(which func(used int64) bool) {
 	for _, r := range all {
 		r.mu.Lock()
 		if which(r.log.usedAt) {
-			if !r.sole { // it became so since it was held, and has dropped what counted
+			if !r.sole { // A replica that has entered the fast path has already dropped the entries that were counted.
 				r.log.dropCache()
 			}
 			c.mu.Lock()

@@ -21,8 +21,7 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// slowLog makes each sync of the store's Log take a while, by virtual time, and
-// counts them.
+// slowLog delays each sync of the log engine in virtual time and counts the syncs.
 func slowLog(took *atomic.Int64, syncs *atomic.Int64) func(vfs.FS) vfs.FS {
 	return func(fs vfs.FS) vfs.FS {
 		return errorfs.Wrap(fs, errorfs.InjectorFunc(func(op errorfs.Op) error {
@@ -40,8 +39,8 @@ func slowLog(took *atomic.Int64, syncs *atomic.Int64) func(vfs.FS) vfs.FS {
 	}
 }
 
-// TestAppendsOfManyRangesShareASync: what gathers while a sync runs goes into
-// the next one, whatever ranges it is of; and it is written once.
+// TestAppendsOfManyRangesShareASync checks group commit: appends of any range that arrive during a sync share the next
+// one, and each is written once.
 func TestAppendsOfManyRangesShareASync(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(1)
@@ -99,7 +98,7 @@ func TestAppendsOfManyRangesShareASync(t *testing.T) {
 	})
 }
 
-// TestSlowFollowerIsWaitedFor: proposals keep its pace, and its log is kept.
+// TestSlowFollowerIsWaitedFor checks that proposals slow down to a follower's pace and that the log is retained for it.
 func TestSlowFollowerIsWaitedFor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(2)
@@ -118,7 +117,7 @@ func TestSlowFollowerIsWaitedFor(t *testing.T) {
 		net.mu.Lock()
 		net.onSnapshot = func(SnapshotHeader) { snapshots.Add(1) }
 		net.mu.Unlock()
-		// 20 MB/s to the slow one.
+		// Limit the link to the slow follower to 20 MB/s.
 		var free time.Time
 		net.mu.Lock()
 		net.pacers = map[kvpb.StoreID]func(int) time.Duration{slow.id: func(bytes int) time.Duration {
@@ -144,7 +143,7 @@ func TestSlowFollowerIsWaitedFor(t *testing.T) {
 			}
 		}
 		if took := time.Since(begin); took < time.Second {
-			t.Errorf("%d MiB took %s: nobody waited", count, took)
+			t.Errorf("%d MiB took %s: there was no backpressure", count, took)
 		}
 		if err := put(holder(t, machines, 1), "a", "2"); err != nil {
 			t.Fatal(err)
@@ -157,8 +156,8 @@ func TestSlowFollowerIsWaitedFor(t *testing.T) {
 	})
 }
 
-// TestNobodyWaitsForAFirstSnapshot: writes go on while a new replica of a range with a
-// large log gets its first snapshot.
+// TestNobodyWaitsForAFirstSnapshot checks that writes continue while a new replica of a range with a large log receives
+// its initial snapshot.
 func TestNobodyWaitsForAFirstSnapshot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(4)
@@ -184,8 +183,8 @@ func TestNobodyWaitsForAFirstSnapshot(t *testing.T) {
 	})
 }
 
-// TestStuckFollowerIsGivenUp: one that is heard of and writes nothing delays
-// proposals for a while only, and the log stays bounded.
+// TestStuckFollowerIsGivenUp checks that a reachable follower that makes no progress delays proposals only temporarily,
+// and that the log stays bounded.
 func TestStuckFollowerIsGivenUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(3)
@@ -281,8 +280,7 @@ func entriesOf(from uint64, count, size int) []*raftpb.Entry {
 	return all
 }
 
-// TestEntryCachesAreBoundedTogether: the caches that have not grown for
-// longest go first, and the entries are read from Log then.
+// TestEntryCachesAreBoundedTogether checks that the least recently appended caches are evicted first.
 func TestEntryCachesAreBoundedTogether(t *testing.T) {
 	const bound = 32 << 20
 	var caches entryCaches
@@ -328,7 +326,7 @@ func TestLogCountsWhatIsBehind(t *testing.T) {
 			t.Errorf("%d bytes are behind %d, not %d", got, index, actual)
 		}
 	}
-	l.appended(entriesOf(160, 1, 100)) // a new leader's
+	l.appended(entriesOf(160, 1, 100)) // A new leader overwrites the tail.
 	if got := l.bytesBehind(160); got != 0 {
 		t.Errorf("%d bytes behind the last", got)
 	}
@@ -338,7 +336,7 @@ func TestLogCountsWhatIsBehind(t *testing.T) {
 	}
 }
 
-// TestLogIsReadInPages: however long it is.
+// TestLogIsReadInPages checks that Entries respects its size limit on a long log.
 func TestLogIsReadInPages(t *testing.T) {
 	engines, err := engine.Open(engine.Options{FS: vfs.NewMem(), Dir: "s", Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
@@ -352,7 +350,7 @@ func TestLogIsReadInPages(t *testing.T) {
 	if err := batch.Commit(pebble.Sync); err != nil {
 		t.Fatal(err)
 	}
-	if err := engines.Log.Flush(); err != nil { // as opening it does
+	if err := engines.Log.Flush(); err != nil { // Opening the engine would flush too.
 		t.Fatal(err)
 	}
 	l, err := loadLog(engines.Log, 1, 11, 7)

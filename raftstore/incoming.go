@@ -17,53 +17,50 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// incomingState is a snapshot's content between its arrival and its place in
-// State. A small one is kept as a batch. A larger one goes into sorted files, so
-// that it never is in memory as a whole, and never passes through a memtable:
-// each part of the range's key space has files of its own, since what lies
-// between the parts belongs to other ranges.
+// incomingState stages the content of a snapshot until it is installed in the state engine. A small snapshot is kept in
+// a Pebble batch. A larger one is written to SSTables, so that it is never entirely in memory and bypasses the
+// memtable. Each of the range's key spans gets its own SSTables, because the keys between the spans belong to other
+// ranges.
 //
-//	stream ─→ batch ─→ (beyond smallSnapshot) files in <store>/incoming ─→ State
+//	stream ─→ batch ─→ (above smallSnapshot) SSTables in <store>/incoming ─→ state engine
 //
-// The files take the place of what was there in one step, with the record of
-// the replica's position in the log among them: after a crash there is the old
-// state or the new one. Until then they belong to nobody, and a store removes all
-// that it finds when it opens.
+// The SSTables, which include the replica's applied state, replace the old data atomically. After a crash the replica
+// therefore has either the old state or the new one. The store deletes any staged files when it opens.
 type incomingState struct {
 	store      *Store
 	descriptor *kvpb.RangeDescriptor
 	spans      []span // spansOf(descriptor)
 
-	batch *pebble.Batch // nil once it has grown too large
+	batch *pebble.Batch // nil after the content has spilled to SSTables
 	files []string
-	// filled says which of spans have a pair.
+	// filled records which of the spans have at least one key.
 	filled [numberOfSpans]bool
-	// writer writes the last of files, which is of spans[part].
+	// writer writes the last of files, which belongs to spans[part].
 	writer *sstable.Writer
 	part   int
-	last   []byte // key of the last pair, to see that they come in order
+	last   []byte // the previous key, to check the order
 }
 
-// Sizes: up to smallSnapshot a snapshot is written like any other batch; a file
-// is ended at incomingFileBytes.
+// A snapshot of up to smallSnapshot bytes is written as a batch. A staged SSTable is closed when it reaches
+// incomingFileBytes.
 const (
 	smallSnapshot     = 1 << 20
 	incomingFileBytes = 64 << 20
 )
 
-// incomingNumber tells the files of incoming snapshots apart.
+// incomingNumber makes the names of staged files unique.
 var incomingNumber atomic.Uint64
 
 func (s *Store) incomingDir() string {
 	return s.Engines.FS.PathJoin(s.Engines.Dir, "incoming")
 }
 
-// scratchPath returns a new path for something of a range that no later life of the store needs.
+// scratchPath returns a new path for a temporary file of a range. The file is deleted when the store next opens.
 func (s *Store) scratchPath(id kvpb.RangeID, extension string) string {
 	return s.Engines.FS.PathJoin(s.incomingDir(), fmt.Sprintf("%d-%d.%s", id, incomingNumber.Add(1), extension))
 }
 
-// clearIncoming removes what snapshots of an earlier life have left.
+// clearIncoming deletes the temporary files left from before the restart.
 func (s *Store) clearIncoming() error {
 	if err := s.Engines.FS.RemoveAll(s.incomingDir()); err != nil {
 		return err
@@ -75,15 +72,14 @@ func (s *Store) newIncomingState(d *kvpb.RangeDescriptor) *incomingState {
 	return &incomingState{store: s, descriptor: d, spans: spansOf(d), batch: s.Engines.State.NewBatch(), part: -1}
 }
 
-// advance notes the next key, and reports whether a part begins with it. Keys come in the order of
-// spans and keys.
+// advance checks that key is in order and within the range, and reports whether it starts a new span.
 func (i *incomingState) advance(key []byte) (changes bool, err error) {
 	part := max(i.part, 0)
 	for part < len(i.spans) && bytes.Compare(i.spans[part].to, key) <= 0 {
 		part++
 	}
 	if part == len(i.spans) || bytes.Compare(key, i.spans[part].from) < 0 {
-		return false, fmt.Errorf("a snapshot of range %d has key %x, which is not its, or not in order",
+		return false, fmt.Errorf("a snapshot of range %d has key %x, which is out of bounds or out of order",
 			i.descriptor.Range, key)
 	}
 	if part == i.part && i.store.Engines.State.Compare(i.last, key) >= 0 {
@@ -95,14 +91,14 @@ func (i *incomingState) advance(key []byte) (changes bool, err error) {
 	return changes, nil
 }
 
-// addTable takes in a file that has all of the range's data from one key to another.
+// addSSTable adds an SSTable that holds all of the range's data from the key first to the key last.
 func (i *incomingState) addTable(first, last []byte, content io.Reader) error {
 	for _, key := range slices.CompactFunc([][]byte{first, last}, bytes.Equal) {
 		if _, err := i.advance(key); err != nil {
 			return err
 		}
 		if i.part != dataSpan {
-			return fmt.Errorf("a snapshot of range %d has a table at key %x, which is not of its data",
+			return fmt.Errorf("a snapshot of range %d has an SSTable at key %x, outside its data span",
 				i.descriptor.Range, key)
 		}
 	}
@@ -119,7 +115,7 @@ func (i *incomingState) addTable(first, last []byte, content io.Reader) error {
 	return i.store.Engines.CopyTable(path, content)
 }
 
-// add takes in a pair.
+// add adds a key-value pair.
 func (i *incomingState) add(key, value []byte) error {
 	changes, err := i.advance(key)
 	if err != nil {
@@ -137,10 +133,10 @@ func (i *incomingState) add(key, value []byte) error {
 	return i.write(i.part, changes, key, value)
 }
 
-// inFiles reports whether more has come than is kept as a batch.
+// inFiles reports whether the content has spilled to SSTables.
 func (i *incomingState) inFiles() bool { return i.batch == nil }
 
-// spill moves the batch into files.
+// spill moves the batch into SSTables.
 func (i *incomingState) spill() error {
 	batch := i.batch
 	i.batch = nil
@@ -164,10 +160,10 @@ func (i *incomingState) spill() error {
 	}
 }
 
-// write adds a pair to the file of a part, which begins with it where changes.
+// write adds a pair to the SSTable of a span. If changes is set, the pair is the first of that span.
 func (i *incomingState) write(part int, changes bool, key, value []byte) error {
-	// Files of the other parts begin with the deletion of all that was there, so
-	// there is one for each.
+	// Only the data span is split into several SSTables. The others have one each, which starts with a range tombstone
+	// for the whole span.
 	full := part == dataSpan && i.writer != nil && i.writer.Raw().EstimatedSize() >= incomingFileBytes
 	if changes || full || i.writer == nil {
 		if err := i.endFile(); err != nil {
@@ -177,7 +173,7 @@ func (i *incomingState) write(part int, changes bool, key, value []byte) error {
 			return err
 		}
 		if changes && part != dataSpan {
-			// The data's old content is excised, that of the other parts deleted.
+			// The old content of the data span is excised instead.
 			if err := i.writer.DeleteRange(i.spans[part].from, i.spans[part].to); err != nil {
 				return err
 			}
@@ -203,10 +199,10 @@ func (i *incomingState) endFile() error {
 	}
 	w := i.writer
 	i.writer = nil
-	return w.Close() // syncs it
+	return w.Close() // Close also syncs the file.
 }
 
-// finish ends the content with the replica's own records.
+// finish adds the replica's descriptor, ID and applied state to the content.
 func (i *incomingState) finish(id kvpb.ReplicaID, applied *appliedState) error {
 	if i.batch != nil {
 		return writeReplica(i.batch, i.descriptor, id, applied)
@@ -235,9 +231,8 @@ func (i *incomingState) finish(id kvpb.ReplicaID, applied *appliedState) error {
 	return i.endFile()
 }
 
-// install puts the content in the place of what the range has in State, durably:
-// old is the descriptor of the replica that is there, nil for none. Nobody else
-// writes to the range meanwhile.
+// install durably replaces the range's data in the state engine. old is the descriptor of the existing replica, or nil
+// if there is none. The caller must prevent concurrent writes to the range.
 func (i *incomingState) install(ctx context.Context, old *kvpb.RangeDescriptor) error {
 	if i.batch != nil {
 		return i.installBatch(old)
@@ -247,7 +242,7 @@ func (i *incomingState) install(ctx context.Context, old *kvpb.RangeDescriptor) 
 		if part == dataSpan || i.filled[part] {
 			continue
 		}
-		// The stream had nothing for this part; State may have.
+		// The snapshot has no keys in this span, but the state engine may have old ones.
 		if empty, err := isEmpty(state, s); err != nil {
 			return err
 		} else if empty {
@@ -263,9 +258,9 @@ func (i *incomingState) install(ctx context.Context, old *kvpb.RangeDescriptor) 
 			return err
 		}
 	}
-	// What is in the memtable of these keys must not wait for the ingestion, nor
-	// everybody else's writes with it. And the files must not outlive, in a crash, what
-	// has made room for them: a split, say.
+	// Flush first for two reasons. An ingestion that overlaps the memtable would block all other writes until it is
+	// flushed. And the ingested files must not survive a crash that loses the change that made room for them, such as a
+	// split.
 	if err := i.store.flusher.flush(); err != nil {
 		return err
 	}
@@ -302,9 +297,8 @@ func (i *incomingState) installBatch(old *kvpb.RangeDescriptor) error {
 	return i.store.flusher.flush()
 }
 
-// clearRest deletes what the replica held outside its new bounds. Where a crash
-// comes before, it stays as garbage that no replica owns; whoever is created there
-// clears it.
+// clearRest deletes the data that the replica held outside its new bounds. If the store crashes first, the data remains
+// as garbage that no replica owns, until a new replica in that span clears it.
 func (i *incomingState) clearRest(old *kvpb.RangeDescriptor) error {
 	batch := i.store.Engines.State.NewBatch()
 	defer batch.Close()
@@ -350,8 +344,8 @@ func isEmpty(from engine.Reader, s span) (bool, error) {
 	return !found, errors.Join(iter.Error(), iter.Close())
 }
 
-// discard removes what is not, and will not be, installed. To be called in any
-// case when the content is not needed any more.
+// discard deletes any content that has not been installed. It must always be called when the content is no longer
+// needed.
 func (i *incomingState) discard() {
 	if i.batch != nil {
 		_ = i.batch.Close()
@@ -363,7 +357,7 @@ func (i *incomingState) discard() {
 	}
 	for _, path := range i.files {
 		if err := i.store.Engines.FS.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			i.store.Logger.Warn("a file of a snapshot stays behind", "path", path, "error", err)
+			i.store.Logger.Warn("failed to delete a temporary snapshot file", "path", path, "error", err)
 		}
 	}
 	i.files = nil

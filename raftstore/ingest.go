@@ -12,8 +12,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// ingest puts a command's table into State, durably. Where the disk has no room it
-// goes through a memtable, whose flush waits for some.
+// ingest durably adds a command's SSTable to the state engine. If the disk is full, it writes the pairs to the memtable
+// instead, whose flush waits for free space.
 func (s *Store) ingest(id kvpb.RangeID, table []byte) error {
 	path := s.scratchPath(id, "sst")
 	err := s.writeFile(path, table)
@@ -24,7 +24,7 @@ func (s *Store) ingest(id kvpb.RangeID, table []byte) error {
 		return nil
 	}
 	if removed := s.Engines.FS.Remove(path); removed != nil && !errors.Is(removed, fs.ErrNotExist) {
-		s.Logger.Warn("a file of a bulk load stays behind", "path", path, "error", removed)
+		s.Logger.Warn("failed to delete a temporary bulk load file", "path", path, "error", removed)
 	}
 	if !errors.Is(err, syscall.ENOSPC) {
 		return err
@@ -43,8 +43,8 @@ func (s *Store) ingestAsBatch(table []byte) error {
 	return batch.Commit(pebble.NoSync)
 }
 
-// writeFile writes a file from copies of the content's parts: a vfs.File may change
-// what it is given, and the content is also an entry of the log.
+// writeFile writes and syncs a file. It copies the content piece by piece, because a vfs.File may modify its argument
+// and the content belongs to a log entry.
 func (s *Store) writeFile(path string, content []byte) error {
 	f, err := s.Engines.FS.Create(path, vfs.WriteCategoryUnspecified)
 	if err != nil {

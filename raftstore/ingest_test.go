@@ -10,7 +10,7 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// putTable proposes a table with the keys prefix0 to prefix9.
+// putTable proposes an SSTable with the keys prefix0 to prefix9.
 func putTable(r *Replica, prefix, value string) error {
 	table := r.store.Engines.NewMemoryTable()
 	for i := range 10 {
@@ -33,8 +33,8 @@ func putTable(r *Replica, prefix, value string) error {
 	return p.Wait(ctx)
 }
 
-// TestTablesSurviveACrash: tables are in State at once, what came before and after
-// them in the log is not. All must be as it was.
+// TestTablesSurviveACrash checks the replay after a crash that keeps ingested SSTables but loses the writes before and
+// after them.
 func TestTablesSurviveACrash(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(1)
@@ -80,7 +80,7 @@ func TestTablesSurviveACrash(t *testing.T) {
 	})
 }
 
-// TestATableThatFindsNoRoom goes through a memtable.
+// TestATableThatFindsNoRoom checks the fallback that writes an SSTable to the memtable.
 func TestATableThatFindsNoRoom(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := newMachines(t, newNetwork(1), 1)[0]

@@ -15,19 +15,21 @@ import (
 	"github.com/cairndb/cairn/kv/rule"
 )
 
-// No follower asks for the entries of a sole replica: once they are applied they are of use after a
-// crash only. So they don't go under their ranges' keys in Log, where thousands of ranges would
-// have as many places in the memtable and compactions would merge what nobody reads. All that
-// the store's sole replicas have for one sync is one record of its journal:
+// This file implements the journal, a write-ahead log that all replicas on the single-replica fast path share.
 //
-//	records ─ checkpoint: State is told how far each range is applied, and flushed ─→ deleted
-//	        └ the store opens: what State lacks goes under its ranges' keys ─────────→ deleted
+// No follower ever reads their entries, so an applied entry is needed only for crash recovery. Storing the entries
+// under each range's own keys would spread writes over thousands of memtable positions, and compactions would merge
+// data that is never read. Instead, all entries of one sync form a single journal record. A record is deleted in one of
+// two ways:
 //
-// What must hold: an entry that the flushed State does not count as applied is in the journal or
-// under its range's keys. Below that the latter may have gaps; logBegin says up to where.
+//   - A checkpoint writes the applied index of each range, flushes the state engine, and deletes the older records.
+//   - When the store opens, it copies the unapplied entries to their ranges' own logs and deletes all records.
+//
+// The invariant is that every entry above the flushed applied index is in the journal or in its range's log. Below that
+// index the range's log may have gaps; logBegin records how far they can reach.
 
-// logJournal is the kind of the keys of the journal's records in Log, under range 0 and followed
-// by their number in the store's life.
+// logJournal is the key kind of journal records in the log engine. They are stored under range 0, followed by a
+// sequence number that restarts when the store opens.
 const logJournal = 'j'
 
 const journalVersion = 1
@@ -36,20 +38,20 @@ func journalKey(number uint64) []byte {
 	return binary.BigEndian.AppendUint64(logKey(0, logJournal), number)
 }
 
-// journal belongs to the log's writer.
+// journal builds the journal records. Only the log writer's goroutine uses it.
 type journal struct {
-	record []byte // the one that is being made
-	next   uint64 // its number
-	// The records from first on have come since the last checkpoint began. They take so many
-	// bytes, and have entries of these replicas.
+	record []byte // the record being built
+	next   uint64 // the sequence number of that record
+	// first is the first record since the last checkpoint began. The records from first on have the total size bytes
+	// and contain entries of replicas.
 	first    uint64
 	bytes    int64
 	replicas []*Replica
-	// checkpointing is set until the records before first are deleted.
+	// checkpointing is set until the records before first have been deleted.
 	checkpointing atomic.Bool
 }
 
-// add puts entries into the record that is being made.
+// add appends entries to the record being built.
 func (j *journal) add(r *Replica, entries []*raftpb.Entry) {
 	if r.journaledUpTo <= j.first {
 		j.replicas = append(j.replicas, r)
@@ -66,10 +68,10 @@ func (j *journal) add(r *Replica, entries []*raftpb.Entry) {
 	}
 }
 
-// keptRecordBytes bounds the memory of a record that is kept for the next.
+// keptRecordBytes is the largest record buffer that is reused.
 const keptRecordBytes = 1 << 20
 
-// write adds the record to a batch for Log, if it has any entries.
+// write adds the record to a batch of the log engine, unless it is empty.
 func (j *journal) write(batch *pebble.Batch) error {
 	if len(j.record) == 0 {
 		return nil
@@ -82,8 +84,8 @@ func (j *journal) write(batch *pebble.Batch) error {
 	return err
 }
 
-// keepShort begins a checkpoint when there is as much as fills most of a memtable of State.
-// All replicas must have been told that their entries are durable.
+// maybeCheckpoint starts a checkpoint when the journal would fill most of a memtable of the state engine. All replicas
+// must have been notified that their entries are durable.
 func (j *journal) keepShort(s *Store) {
 	if j.bytes < s.Engines.Memory.StateTable*3/4 || j.checkpointing.Swap(true) {
 		return
@@ -94,12 +96,13 @@ func (j *journal) keepShort(s *Store) {
 		if err := s.checkpoint(from, to, replicas); err == nil {
 			j.checkpointing.Store(false)
 		} else if !s.isStopped() {
-			s.fail(fmt.Errorf("a checkpoint of the journal: %w", err))
+			s.fail(fmt.Errorf("checkpointing the journal: %w", err))
 		}
 	})
 }
 
-// checkpoint deletes the records [from, to), which have entries of these replicas.
+// checkpoint makes the effects of the records [from, to) durable in the state engine and deletes the records. The
+// records contain entries of the given replicas.
 func (s *Store) checkpoint(from, to uint64, replicas []*Replica) error {
 	for _, r := range replicas {
 		if err := r.applyAndRecord(); err != nil {
@@ -111,30 +114,31 @@ func (s *Store) checkpoint(from, to uint64, replicas []*Replica) error {
 			return err
 		}
 	}
-	// Not synced: records that come back tell of what State has.
+	// No sync is needed, because records that reappear after a crash are already applied.
 	return s.Engines.Log.DeleteRange(journalKey(from), journalKey(to), pebble.NoSync)
 }
 
-// applyAndRecord has State count all as applied that the replica has in the journal.
+// applyAndRecord applies all of the replica's journal entries and writes its applied state.
 func (r *Replica) applyAndRecord() error {
 	r.driving.Lock()
 	defer r.endDriving()
 	if r.store.isStopped() {
 		return errStopped
 	}
-	if r.sole { // otherwise it has applied them
+	if r.sole { // A replica that has left the fast path has already applied them.
 		if err := r.applyDurable(); err != nil {
-			r.store.fail(fmt.Errorf("range %d: %w", r.id, err)) // before anybody else drives
+			r.store.fail(fmt.Errorf("range %d: %w", r.id, err)) // Fail before raftMu is released.
 			return err
 		}
 	}
 	return r.record()
 }
 
-// record tells State how far the replica is applied, unless it knows; driving is held.
+// record writes the replica's applied state if recordApplied has deferred that. The caller holds raftMu.
 func (r *Replica) record() error {
 	r.mu.Lock()
-	removed, v := r.removed, r.view.Load() // applied may be ahead of it, if the store is failing
+	// Use the view, because raftMu.applied may be ahead of the engine if the store is failing.
+	removed, v := r.removed, r.view.Load()
 	r.mu.Unlock()
 	if !r.unrecorded || removed {
 		return nil
@@ -148,25 +152,28 @@ func (r *Replica) record() error {
 	return batch.Commit(pebble.NoSync)
 }
 
-// recordAll spares the next start to apply the journal again. Nobody drives any more.
+// recordAll writes all deferred applied states, so that the next start need not replay the journal. Raft processing
+// must have stopped.
 func (s *Store) recordAll() {
 	for _, r := range s.Replicas() {
 		r.driving.Lock()
 		err := r.record()
 		r.driving.Unlock()
 		if err != nil {
-			s.Logger.Warn("the next start will apply a log again", "range", r.id, "error", err)
+			s.Logger.Warn("failed to write the applied state; the next start will replay the log", "range",
+				r.id, "error", err)
 		}
 	}
 }
 
-// journaled is what is known of a range while the journal is unpacked.
+// journaled is the state of one range while the journal is unpacked.
 type journaled struct {
-	applied uint64   // as State has it; 0 where it has no replica
-	last    logBegin // its last entry in the journal
+	applied uint64   // the applied index in the state engine; 0 if the replica does not exist
+	last    logBegin // the position of the range's last entry in the journal
 }
 
-// unpackJournal empties the journal of the store's earlier life, before its replicas are read.
+// unpackJournal moves the unapplied entries from the journal to their ranges' logs and deletes the journal. It runs
+// before the replicas are loaded.
 func (s *Store) unpackJournal() error {
 	batch := s.Engines.Log.NewBatch()
 	defer batch.Close()
@@ -206,7 +213,7 @@ func (s *Store) unpackJournal() error {
 	return s.Engines.Log.Commit(batch, pebble.Sync)
 }
 
-// eachJournaled calls visit with the journal's entries, in their order; one is valid during the call.
+// eachJournaled calls visit for each journal entry in order. The entry is valid only during the call.
 func (s *Store) eachJournaled(visit func(kvpb.RangeID, *raftpb.Entry) error) error {
 	iter, err := s.Engines.Log.NewIter(&pebble.IterOptions{
 		LowerBound: journalKey(0), UpperBound: journalKey(math.MaxUint64),

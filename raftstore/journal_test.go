@@ -19,10 +19,9 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// TestSoleReplicasLoseNothing: ranges of one store are written to, split, merged, given another
-// replica and left alone again, while State is flushed, the journal checkpointed and the power fails.
-// Each write counts its key up and adds one to its range's statistics: what is lost, or applied
-// twice, shows in one of them.
+// TestFastPathLosesNothing writes, splits, merges, replicates and unreplicates the ranges of one store, with flushes,
+// journal checkpoints and power failures in between. Each write increments its key and its range's statistics, so a
+// lost or duplicated write shows in one of them.
 func TestSoleReplicasLoseNothing(t *testing.T) {
 	seeds := uint64(6)
 	if testing.Short() {
@@ -37,7 +36,7 @@ func TestSoleReplicasLoseNothing(t *testing.T) {
 					counts: map[string]int{}, lastRange: 1,
 				}
 				s.machine = s.machines[0]
-				s.cacheBytes = 1 // for small memtables, and so many checkpoints
+				s.cacheBytes = 1 // Small memtables cause many checkpoints.
 				s.restart()
 				steps := []func(){
 					s.writeSome, s.writeSome, s.writeMuch, s.split, s.split, s.merge, s.flush, s.share, s.restart,
@@ -53,7 +52,7 @@ func TestSoleReplicasLoseNothing(t *testing.T) {
 	}
 }
 
-// soleStore is a machine and what must be on it.
+// soleStore is a machine together with its expected content.
 type soleStore struct {
 	*machine
 	t         *testing.T
@@ -70,7 +69,7 @@ func (s *soleStore) count(m *machine, key string) int {
 	return n
 }
 
-// countUp returns a key's replica and the command for its next write.
+// countUp returns a command that increments a key.
 func (s *soleStore) countUp(key string) *Part {
 	r := holderAt(s.t, s.machines[:1], key)
 	batch := s.store.Engines.State.NewBatch()
@@ -99,7 +98,7 @@ func (s *soleStore) writeSome() {
 	}
 }
 
-// writeMuch takes several checkpoints, after which the journal has nothing of other ranges.
+// writeMuch causes several checkpoints, after which the journal has no entries of other ranges.
 func (s *soleStore) writeMuch() {
 	key := s.key()
 	for range 250 {
@@ -129,7 +128,7 @@ func (s *soleStore) flush() {
 	}
 }
 
-// share gives a range a second replica for a while.
+// share temporarily gives a range a second replica.
 func (s *soleStore) share() {
 	key, other := s.key(), []kvpb.ReplicaTarget{target(s.machines[1])}
 	s.write(key)
@@ -190,7 +189,8 @@ func (s *soleStore) awaitLeases() {
 	holder(s.t, s.machines, 1)
 	for _, r := range s.store.Replicas() {
 		if len(r.Descriptor().Replicas) > 1 {
-			time.Sleep(5 * time.Second) // the other may lead, and this one have to hear what is committed
+			// The other replica may be the leader, and this one has to learn the commit index.
+			time.Sleep(5 * time.Second)
 		}
 	}
 }
@@ -221,7 +221,7 @@ func (s *soleStore) failPower() {
 	s.fs = b.disks[0]
 	s.start()
 	s.awaitLeases()
-	if s.count(s.machine, first) < s.counts[first] { // the last was not acknowledged before
+	if s.count(s.machine, first) < s.counts[first] { // The last write was not acknowledged before the failure.
 		if s.counts[first]--; together {
 			s.counts[second]--
 		}
@@ -254,8 +254,8 @@ func (s *soleStore) check() {
 	}
 }
 
-// TestNothingIsClosedWhileStateIsAhead: after a crash State may have writes that a sole replica does
-// not count as applied, and that it takes back for a moment.
+// TestNothingIsClosedWhileStateIsAhead covers the replay of the journal. The state engine may then hold writes above
+// the applied index, which the replay briefly overwrites with older values.
 func TestNothingIsClosedWhileStateIsAhead(t *testing.T) {
 	self := kvpb.ReplicaDescriptor{Store: 1, Replica: 1}
 	r := &Replica{store: &Store{Config: Config{Store: 1}}, replicaID: 1, replayTo: 20}

@@ -10,45 +10,41 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// A lease names its holder in the range's log, and so who evaluates commands.
-// It is worth something as long as one of two things holds:
+// This file holds the pure functions that make decisions about range leases.
 //
-//   - the holder leads its group, has applied an entry of its term, and a quorum
-//     supports it (raftstore/liveness): a leader lease. It costs nothing to
-//     keep, however many ranges there are.
-//   - its expiration has not come: so a lease that was just given away, or that the right
-//     part of a split has inherited, is good until its holder leads; and so are all
-//     leases while the cluster has nodes that know no support (version.StoreSupport),
-//     extended through the log while requests come in.
+// A lease is recorded in the range's log and names the replica that evaluates commands. It is valid in either of two
+// cases:
 //
-// The decisions are the pure functions of this file.
+//   - Leader lease: the holder is the Raft leader, has applied an entry of its term, and has the support of a quorum
+//     (see package liveness). Maintaining it costs nothing per range.
+//   - Expiration-based lease: its expiration has not passed. This covers a lease that has just been transferred or
+//     inherited in a split, until its holder is elected. While the cluster version predates version.StoreSupport, all
+//     leases are of this kind and are extended through the log as requests arrive.
 //
-// What must hold: two replicas never both serve at the same moment of hybrid
-// time. A lease is used only up to the clocks' maximum offset before its end. A
-// new holder's lease starts after the old one's expiration and after the old
-// leader's support (a leader's clock is past all that earlier leaders relied on, see
-// liveness), or after the old holder gave it away and stopped serving; and a
-// command takes effect only under the lease that it was evaluated under.
+// The invariant is that two replicas never serve at the same hybrid logical time. A holder stops using its lease the
+// maximum clock offset before the lease ends. A new lease starts either after the old holder has transferred it and
+// stopped serving, or after both the old expiration and the end of the old leader's support (a new leader's clock is
+// past all support that earlier leaders relied on). Finally, a command applies only under the lease that it was
+// evaluated under.
 
-// Durations of leases that expire.
+// Durations of expiration-based leases.
 const (
 	LeaseDuration = 3 * time.Second
-	// leaseRenewal is how long before its end a lease in use is extended.
+	// leaseRenewal is how long before its expiration a lease that is in use is extended.
 	leaseRenewal = 1500 * time.Millisecond
 )
 
 // Lease is the right to serve a range's reads and to evaluate its writes.
 type Lease struct {
 	Holder kvpb.ReplicaDescriptor
-	// Start is when earlier leases ended: nothing was read, written or decided
-	// at or above it before this one. It may lie well before the lease was
-	// asked for; the first lease's is zero.
+	// Start is when all earlier leases had ended: no earlier holder read, wrote or decided anything at or above it. It
+	// can be well before the lease was requested, and is zero for a range's first lease.
 	Start hlc.Timestamp
-	// Expiration is how long the lease is good even if its holder does not lead.
-	// It never goes back within a Sequence.
+	// Expiration is the time until which the lease is valid even if its holder is not the leader. It never decreases
+	// within a Sequence.
 	Expiration hlc.Timestamp
-	// Sequence rises when the lease changes hands, and when its holder starts
-	// anew after a restart; extensions keep it.
+	// Sequence increases when the holder changes and when the holder reacquires the lease after a restart. An extension
+	// keeps it.
 	Sequence int64
 }
 
@@ -68,27 +64,26 @@ func (l *Lease) decode(b []byte, outer *cursor) {
 	}
 }
 
-// LeaseState is what a lease is worth at a moment.
+// LeaseState is the validity of a lease at a given time.
 type LeaseState int
 
-// A lease is Usable by its holder; in Stasis by nobody, since clocks differ;
-// Expired for anyone to take who leads.
+// The holder may serve under a usable lease. In stasis, the last maximum clock offset before the end, no replica may
+// serve. An expired lease can be taken by the Raft leader.
 const (
 	LeaseUsable LeaseState = iota
 	LeaseStasis
 	LeaseExpired
 )
 
-// LeaseStatus is a range's lease as a replica sees it at a moment.
+// LeaseStatus is a replica's view of the range's lease at a given time.
 type LeaseStatus struct {
 	Lease
 	State LeaseState
-	// Mine: the replica that was asked holds it and may use it if it is Usable.
+	// Mine is set if this replica holds the lease and may serve under it while State is LeaseUsable.
 	Mine bool
 }
 
-// leaseState says what a lease that is good until the given moment is worth at
-// now.
+// leaseState returns the state at now of a lease that is valid until the given time.
 func leaseState(until, now hlc.Timestamp, maxOffset time.Duration) LeaseState {
 	switch {
 	case until.LessEq(now):
@@ -100,10 +95,9 @@ func leaseState(until, now hlc.Timestamp, maxOffset time.Duration) LeaseState {
 	}
 }
 
-// nextLease returns the lease that the group's leader asks for at now, given the
-// current one. disowned says that the current one is its own but must not be used any
-// more: it was given away in vain, or is of an earlier life. expires says that the
-// lease must do without support.
+// nextLease returns the lease that the Raft leader should request at now. disowned means that the leader holds the
+// current lease but must not use it, because a transfer failed or the lease predates a restart. expires asks for an
+// expiration-based lease.
 func nextLease(current Lease, asker kvpb.ReplicaDescriptor, now hlc.Timestamp, disowned, expires bool) (Lease, error) {
 	next := Lease{Holder: asker, Start: now, Expiration: now, Sequence: current.Sequence + 1}
 	if expires {
@@ -114,8 +108,8 @@ func nextLease(current Lease, asker kvpb.ReplicaDescriptor, now hlc.Timestamp, d
 	case current.Sequence == 0:
 		next.Start = hlc.Timestamp{}
 	case mine && !disowned:
-		// Even where it has run out: nobody else got one meanwhile, or the request
-		// will not apply. So an idle range's reads stay known.
+		// Keep the lease even if it has expired: either no other replica has had it in the meantime, or this request
+		// will be rejected. An idle range thus keeps its timestamp cache.
 		next.Start, next.Sequence = current.Start, current.Sequence
 		next.Expiration = next.Expiration.Max(current.Expiration)
 	case mine:
@@ -126,15 +120,13 @@ func nextLease(current Lease, asker kvpb.ReplicaDescriptor, now hlc.Timestamp, d
 	return next, nil
 }
 
-// transferLease returns the lease that a holder gives to another replica; from
-// now on the holder must not serve.
+// transferLease returns the lease that the holder gives to another replica. The old holder must not serve from now on.
 func transferLease(current Lease, to kvpb.ReplicaDescriptor, now hlc.Timestamp) Lease {
 	return Lease{Holder: to, Start: now, Expiration: now.Add(LeaseDuration), Sequence: current.Sequence + 1}
 }
 
-// leaseApplies says whether a request for a lease takes effect, given the
-// lease at that point of the log, who proposed it, and the sequence that it was
-// made under. All replicas decide alike.
+// leaseApplies decides whether a lease request takes effect. Its inputs are the current lease at that log index, the
+// proposer, and the lease sequence under which the request was made, so all replicas reach the same decision.
 func leaseApplies(current, requested Lease, proposer kvpb.ReplicaID, madeUnder int64) bool {
 	if madeUnder != current.Sequence {
 		return false
@@ -144,7 +136,6 @@ func leaseApplies(current, requested Lease, proposer kvpb.ReplicaID, madeUnder i
 		return byHolder && requested.Holder.Replica == current.Holder.Replica &&
 			current.Expiration.LessEq(requested.Expiration)
 	}
-	// The holder may give its lease away early; anyone else must have seen the
-	// last of its extensions.
+	// The holder may transfer its lease early. Any other replica must start after the latest expiration.
 	return requested.Sequence == current.Sequence+1 && (byHolder || current.Expiration.LessEq(requested.Start))
 }

@@ -16,9 +16,8 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Lease returns what the lease is worth at now, from this replica's view. Where
-// the holder is another replica, that is what the group's log and this replica's
-// pledge say: no more than a guess.
+// Lease returns this replica's view of the lease at now. If another replica holds the lease, the state is only a hint
+// that is derived from the log and from this replica's fortification of the leader.
 func (r *Replica) Lease(now hlc.Timestamp) LeaseStatus {
 	v := r.view.Load()
 	status := LeaseStatus{Lease: v.lease, State: LeaseExpired, Mine: r.holds(&v.lease) && v.lease.Sequence > v.revoked}
@@ -35,8 +34,8 @@ func (r *Replica) Lease(now hlc.Timestamp) LeaseStatus {
 		status.State = LeaseUsable
 	}
 	if status.Mine && status.State == LeaseUsable && !now.Less(r.store.support.view.Load().Own()) {
-		// Whatever is served must lie below what the store has written down. Its disk
-		// does not keep up, or it was just started.
+		// The store may serve only below the support expiration that it has persisted. Its disk is lagging, or it has
+		// just started.
 		status.State = LeaseStasis
 	}
 	if rule.Broken(rule.LeaseEnds) && status.Mine {
@@ -45,9 +44,8 @@ func (r *Replica) Lease(now hlc.Timestamp) LeaseStatus {
 	return status
 }
 
-// supportedBeyond returns the moment up to which the replica leads with the
-// support of a quorum. It looks closer only where what was relied on last does not
-// reach beyond the moment asked for.
+// supportedBeyond returns the time until which a quorum supports this replica as leader. It returns the cached value
+// without locking if that is already beyond moment.
 func (r *Replica) supportedBeyond(moment hlc.Timestamp) hlc.Timestamp {
 	if relied := r.relied.Load(); moment.WallTime < relied {
 		return hlc.Timestamp{WallTime: relied}
@@ -57,9 +55,8 @@ func (r *Replica) supportedBeyond(moment hlc.Timestamp) hlc.Timestamp {
 	return r.relyLocked()
 }
 
-// relyLocked brings the support that the replica relies on up to date. It is not
-// raised before an entry of the term is applied: earlier ones might tell of another
-// lease.
+// relyLocked recomputes the support that the leader relies on. The support is not extended until an entry of the
+// current term has been applied, because an earlier entry might still change the lease.
 func (r *Replica) relyLocked() hlc.Timestamp {
 	if r.leads() && r.leadership.Term == r.term && r.view.Load().term == r.term && !r.removed &&
 		r.store.leaderLeases() {
@@ -70,21 +67,21 @@ func (r *Replica) relyLocked() hlc.Timestamp {
 	return until
 }
 
-// followsHolder reports whether the replica is pledged to the lease's holder.
+// followsHolder reports whether this replica is fortifying the leaseholder as its leader.
 func (r *Replica) followsHolder(l *Lease) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.boundLocked() && r.pledge.Replica == l.Holder.Replica
 }
 
-// leaseAttempt is a request for the lease that several callers may wait for.
+// leaseAttempt is a lease request that several callers can wait for.
 type leaseAttempt struct {
 	done chan struct{}
 	err  error
 }
 
-// AcquireLease gets the lease for this replica, or makes it usable again. It returns nil
-// once the replica holds a usable one. Callers share one request.
+// AcquireLease acquires the lease for this replica or makes it usable again. It returns nil once the replica holds a
+// usable lease. Concurrent callers share one request.
 func (r *Replica) AcquireLease(ctx context.Context) error {
 	r.mu.Lock()
 	a := r.leaseFor
@@ -101,8 +98,8 @@ func (r *Replica) AcquireLease(ctx context.Context) error {
 	return a.err
 }
 
-// attemptLeaseLocked begins an attempt, which outlives a caller that gives up.
-// It returns nil once the store is stopped.
+// attemptLeaseLocked starts a lease request that continues even if its caller gives up. It returns nil if the store is
+// stopped.
 func (r *Replica) attemptLeaseLocked() *leaseAttempt {
 	a := &leaseAttempt{done: make(chan struct{})}
 	started := r.store.spawn(func() {
@@ -119,15 +116,15 @@ func (r *Replica) attemptLeaseLocked() *leaseAttempt {
 	return a
 }
 
-// supportPatience is how long the holder of a lease waits for the support of its
-// followers' stores, and supportPause between two looks.
+// supportTimeout is how long a leaseholder waits for the support of its followers' stores, and supportPollInterval is
+// how often it checks.
 const (
 	supportPatience = 200 * time.Millisecond
 	supportPause    = 5 * time.Millisecond
 )
 
 func (r *Replica) acquireLease(ctx context.Context) error {
-	// In an earlier life the store may have served up to that moment.
+	// Before its restart, the store may have served up to this time.
 	if err := r.store.waitUntil(ctx, r.store.support.quietUntil); err != nil {
 		return &RejectedError{Cause: err.Error()}
 	}
@@ -137,9 +134,9 @@ func (r *Replica) acquireLease(ctx context.Context) error {
 	r.mu.Unlock()
 	switch {
 	case !leads || !votesIn(r.Descriptor(), r.replicaID):
-		return &RejectedError{Cause: "this replica does not lead its group"}
+		return &RejectedError{Cause: "this replica is not the Raft leader"}
 	case !begun:
-		return &RejectedError{Cause: "this replica's leadership has only begun"}
+		return &RejectedError{Cause: "the new Raft leader has not applied an entry of its term yet"}
 	}
 	v := r.view.Load()
 	expires := !r.store.leaderLeases()
@@ -165,8 +162,7 @@ func (r *Replica) acquireLease(ctx context.Context) error {
 	return r.awaitSupport(ctx)
 }
 
-// awaitSupport waits a short while until the lease that the replica has can be
-// used.
+// awaitSupport waits up to supportTimeout for the replica's lease to become usable.
 func (r *Replica) awaitSupport(ctx context.Context) error {
 	usable := func() bool {
 		l := r.Lease(r.store.Clock.Now())
@@ -182,7 +178,7 @@ func (r *Replica) awaitSupport(ctx context.Context) error {
 	return &RejectedError{Cause: "the range's leader is not supported by a quorum"}
 }
 
-// askForPledges has the followers answer at once: their answers carry pledges.
+// requestFortification makes Raft send a round of heartbeats now. The responses fortify the leader.
 func (r *Replica) askForPledges() {
 	r.mu.Lock()
 	r.wakeLocked()
@@ -193,7 +189,7 @@ func (r *Replica) askForPledges() {
 	r.store.sched.enqueue(r)
 }
 
-// awaitChangeable waits until the range's configuration may be changed.
+// awaitChangeable waits until mayChangeLocked allows a membership change.
 func (r *Replica) awaitChangeable(ctx context.Context) error {
 	changeable := func() bool {
 		r.mu.Lock()
@@ -225,8 +221,8 @@ func (s *Store) waitUntil(ctx context.Context, ts hlc.Timestamp) error {
 	}
 }
 
-// ExtendLease extends the lease in the background when it is ours, expires, and
-// is near its end. Cheap when it isn't: to be called for each request.
+// ExtendLease extends an expiration-based lease in the background if it is about to expire. It is cheap otherwise, and
+// the leaseholder calls it for every request.
 func (r *Replica) ExtendLease(now hlc.Timestamp) {
 	l := &r.view.Load().lease
 	if r.store.leaderLeases() || now.Less(l.Expiration.Add(-leaseRenewal)) {
@@ -239,8 +235,8 @@ func (r *Replica) ExtendLease(now hlc.Timestamp) {
 	}
 }
 
-// TransferLease gives the lease, and with it the group's leadership, to the
-// replica on another store. From its call on this replica does not serve.
+// TransferLease transfers the lease and the Raft leadership to the replica on another store. This replica stops serving
+// before the transfer is proposed.
 func (r *Replica) TransferLease(ctx context.Context, to kvpb.StoreID) error {
 	target, ok := r.Descriptor().ReplicaOn(to)
 	if !ok || !target.Type.VotesNew() {
@@ -254,21 +250,19 @@ func (r *Replica) TransferLease(ctx context.Context, to kvpb.StoreID) error {
 	}
 	if !r.takesOver(&target) {
 		return fmt.Errorf(
-			"store %d can't lead range %d at once: it was started a moment ago, is not heard of, or lacks "+
+			"store %d is not ready to lead range %d: it has just started, is unreachable, or is missing "+
 				"much of the log",
 			to, r.id,
 		)
 	}
-	// Before asking what is passed on: if the lease is another one by then, it is not
-	// given away.
+	// Read the lease before collecting the handover state. If the lease changes in between, the transfer is rejected.
 	current := r.view.Load().lease
 	state, done, err := r.passOn(ctx)
 	if err != nil {
 		return err
 	}
 	defer done()
-	// Reading the clock after revoking puts the new lease's start above
-	// everything that was served.
+	// The clock is read after the lease is revoked, so the new lease starts above everything that was served.
 	r.mu.Lock()
 	r.stir()
 	r.revoked = max(r.revoked, current.Sequence)
@@ -289,9 +283,9 @@ func (r *Replica) TransferLease(ctx context.Context, to kvpb.StoreID) error {
 	return nil
 }
 
-// passedOn is what the last holder of a lease has passed on to the next.
+// handoverState is the in-memory state that the previous leaseholder sent with a lease transfer.
 type passedOn struct {
-	lease int64 // its sequence
+	lease int64 // the sequence of the new lease
 	state []byte
 }
 
@@ -302,8 +296,8 @@ func (r *Replica) passOn(ctx context.Context) (state []byte, done func(), err er
 	return r.store.PassOn(ctx, r)
 }
 
-// TakePassedOn returns what the last leaseholder has passed on together with the
-// lease of the sequence, once; otherwise nil.
+// TakeHandover returns the state that was transferred with the lease of the given sequence. It returns nil if there is
+// none or it has already been taken.
 func (r *Replica) TakePassedOn(lease int64) []byte {
 	p := r.passedOn.Load()
 	if p == nil || p.lease != lease || !r.passedOn.CompareAndSwap(p, nil) {
@@ -312,11 +306,10 @@ func (r *Replica) TakePassedOn(lease int64) []byte {
 	return p.state
 }
 
-// successorPatience is how long a holder that wants to give its lease away waits until
-// the other can take it: a beat may have been lost.
+// successorTimeout is how long a lease transfer waits for its target to become ready. It allows for one lost heartbeat.
 const successorPatience = 3 * liveness.Interval / 2
 
-// awaitSuccessor waits a short while until a replica can take over.
+// awaitSuccessor waits up to successorTimeout until a replica can take over.
 func (r *Replica) awaitSuccessor(ctx context.Context, m *kvpb.ReplicaDescriptor) error {
 	r.mu.Lock()
 	r.wakeLocked()
@@ -325,9 +318,8 @@ func (r *Replica) awaitSuccessor(ctx context.Context, m *kvpb.ReplicaDescriptor)
 	return err
 }
 
-// takesOver reports whether a replica can lead as soon as it is asked to. While the
-// store's earlier life may count (isQuiet) it can't: then it neither asks for support nor
-// extends what it has promised.
+// canTakeOver reports whether a replica could become the leader immediately. It cannot during its store's restart wait
+// (see inRestartWait), when the store neither requests nor extends support.
 func (r *Replica) takesOver(m *kvpb.ReplicaDescriptor) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -335,15 +327,14 @@ func (r *Replica) takesOver(m *kvpb.ReplicaDescriptor) bool {
 	return progress.State == tracker.StateReplicate && !r.store.Silent(m.Store)
 }
 
-// Silent reports whether a store that this one shares ranges with can't lead: it is
-// dead, or was started a moment ago.
+// Silent reports whether a store that shares ranges with this one is unable to lead, because it is dead or has just
+// restarted.
 func (s *Store) Silent(id kvpb.StoreID) bool {
 	return id != s.Config.Store && s.leaderLeases() && s.support.view.Load().Silent(id)
 }
 
-// transferLeadership has raft make another replica the leader. Votes for it are
-// let through whatever pledges say, so this replica counts on them no more, in this
-// term: not before the transfer either, nor if it fails (stepDownLocked).
+// transferLeadership asks Raft to make another replica the leader. Votes for the target bypass fortification, so this
+// replica stops relying on its support for the rest of the term, even if the transfer fails (see stepDownLocked).
 func (r *Replica) transferLeadership(to kvpb.ReplicaID) {
 	r.mu.Lock()
 	r.wakeLocked()
@@ -357,8 +348,8 @@ func (r *Replica) transferLeadership(to kvpb.ReplicaID) {
 	r.store.sched.enqueue(r)
 }
 
-// followLease moves the group's leadership to the leaseholder: only a leader
-// can propose, so a leaseholder that doesn't lead can't serve writes.
+// followLease transfers the Raft leadership to the leaseholder. Only the leader can propose, so a leaseholder that is
+// not the leader cannot serve writes.
 func (r *Replica) followLease() {
 	l := r.Lease(r.store.Clock.Now())
 	if l.State == LeaseUsable && l.Holder.Replica != r.replicaID {
@@ -366,9 +357,8 @@ func (r *Replica) followLease() {
 	}
 }
 
-// stepDownLocked gives up a leadership whose support was given up for a transfer
-// that has failed: in a new term it can have support again. Raft steps down where it
-// hears of a higher term, from whomever.
+// stepDownLocked makes the leader step down after a failed leadership transfer, because it can regain support only in a
+// new term. It fakes a message with a higher term, which makes Raft step down whatever the sender.
 func (r *Replica) stepDownLocked() {
 	for _, m := range r.Descriptor().Replicas {
 		if m.Replica != r.replicaID {

@@ -18,7 +18,7 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// Keys of Log: the range's id in 8 bytes, a kind, and for entries the index.
+// A key of the log engine consists of the range ID in 8 bytes, one of these kinds and, for an entry, its index.
 const (
 	logHardState = 'h'
 	logTruncated = 't'
@@ -33,47 +33,45 @@ func logEntryKey(id kvpb.RangeID, index uint64) []byte {
 	return binary.BigEndian.AppendUint64(logKey(id, logEntry), index)
 }
 
-// Each range's log begins behind this index and term, so that a replica without
-// any state (index 0) always differs from one that has the initial state.
+// A new range's log starts after this index and term, so that an uninitialized replica (index 0) always differs from
+// one that has the initial state.
 const (
 	initialIndex = 10
 	initialTerm  = 5
 )
 
-// cacheEntries and cacheBytes bound the newest part of a log that is kept in
-// memory for applying and for followers.
+// cacheEntries and cacheBytes limit the entry cache, which keeps the tail of the log in memory for application and
+// replication.
 const (
 	cacheEntries = 4096
 	cacheBytes   = 4 << 20
 )
 
-// raftLog is raft.Storage for a replica. It shows only what is durable: the
-// replica calls appended when the log writer is done. Guarded by the
-// replica's mutex.
+// raftLog implements raft.Storage for a replica. It exposes only durable entries: the replica calls appended after the
+// log writer has synced them. It is guarded by Replica.mu.
 type raftLog struct {
 	id kvpb.RangeID
 	db *engine.Log
-	// hardState is what was read; nil once Raft has it.
+	// hardState is the state loaded from disk. It is nil once the RawNode has been created.
 	hardState *raftpb.HardState
-	// truncated is the position before the first entry.
+	// truncatedIndex and truncatedTerm are the position before the first entry.
 	truncatedIndex, truncatedTerm uint64
 	last, lastTerm                uint64
-	cache                         []*raftpb.Entry // the newest entries, without gaps, up to last
+	cache                         []*raftpb.Entry // a contiguous tail of the log that ends at last
 	cachedBytes                   int
-	// caches counts what all caches have; owner is the replica, for it. usedAt is
-	// when the cache last grew, by its clock.
+	// caches accounts for this cache under the replica owner. usedAt is the tick of the last append.
 	caches *entryCaches
 	owner  *Replica
 	usedAt int64
-	// appendedBytes counts what was ever appended in this life; marks say how much
-	// it was at some indexes, in order, about every markBytes.
+	// appendedBytes counts the bytes appended since the store was opened. marks records its value at increasing
+	// indexes, about once every markBytes.
 	appendedBytes int64
 	marks         []logMark
 	// bytes estimates the size of the entries on disk.
 	bytes int64
 }
 
-// logMark says that appendedBytes was bytes when index was the last.
+// logMark records the value of appendedBytes when index was the last index.
 type logMark struct {
 	index uint64
 	bytes int64
@@ -83,11 +81,11 @@ const markBytes = 512 << 10
 
 var _ raft.Storage = (*raftLog)(nil)
 
-// logBegin is the position before a log's first entry, as Log has it.
+// logBegin is the persisted position before a log's first entry.
 type logBegin struct {
 	index, term uint64
-	// atMost: the log begins where State is if that is earlier. Entries up to index were in
-	// the journal, and those that State has may be missing.
+	// atMost means that the log starts at the applied index if that is lower. The entries up to index were in the
+	// journal, and the applied ones among them may be missing from the range's log.
 	atMost bool
 }
 
@@ -111,9 +109,9 @@ func readLogBegin(db *engine.Log, id kvpb.RangeID) (logBegin, error) {
 	return begin, err
 }
 
-// loadLog reads a replica's log. applied is the position that State has reached. The log may
-// be behind it, and starts over from there: where its entries were in the journal, or a crash came
-// between taking a snapshot in and noting it here.
+// loadLog loads a replica's log, given the applied position of the state engine. If the log ends before that position,
+// it restarts there. That happens if the entries were in the journal, or after a crash between installing a snapshot
+// and resetting the log.
 func loadLog(db *engine.Log, id kvpb.RangeID, appliedIndex, appliedTerm uint64) (*raftLog, error) {
 	l := &raftLog{id: id, db: db, hardState: &raftpb.HardState{}}
 	if err := get(db, logKey(id, logHardState), func(b []byte) error {
@@ -177,12 +175,13 @@ func loadLog(db *engine.Log, id kvpb.RangeID, appliedIndex, appliedTerm uint64) 
 	return l, nil
 }
 
-// deleteTruncated has Log agree with where the log begins; entries iterates over those that it has.
-// That is not synced: if it is lost it is done again.
+// deleteTruncated deletes the stored entries up to the truncated index and records that index. The iterator entries
+// covers the stored entries. It does not sync, because a lost deletion is simply repeated.
 func (l *raftLog) deleteTruncated(entries *pebble.Iterator) error {
 	batch, end := l.db.NewBatch(), logEntryKey(l.id, l.truncatedIndex+1)
 	defer batch.Close()
-	// A few go one by one: with each span that is deleted Pebble sorts all of a memtable's anew.
+	// Use point tombstones for a few entries, because each range tombstone makes Pebble refragment all those in the
+	// memtable.
 	for entries.First(); entries.Valid() && bytes.Compare(entries.Key(), end) < 0; entries.Next() {
 		if batch.Count() == smallLogEntries {
 			_ = batch.DeleteRange(entries.Key(), end, nil)
@@ -194,8 +193,7 @@ func (l *raftLog) deleteTruncated(entries *pebble.Iterator) error {
 	return errors.Join(entries.Error(), l.db.Commit(batch, pebble.NoSync))
 }
 
-// reached has the hard state agree with what is applied, which Log may have been told of
-// too late.
+// reached advances the hard state to the applied position, because the commit index is persisted lazily.
 func (l *raftLog) reached(appliedIndex, appliedTerm uint64) {
 	if l.hardState.GetCommit() < appliedIndex {
 		l.hardState.Commit = proto.Uint64(appliedIndex)
@@ -205,12 +203,11 @@ func (l *raftLog) reached(appliedIndex, appliedTerm uint64) {
 	}
 }
 
-// errLostState reports that the state database has lost entries that it had flushed.
+// errLostState reports that the state engine has lost entries that it had flushed.
 var errLostState = errors.New("applied entries are missing")
 
-// agrees reports whether the log has the entry that State has reached. It has
-// another one where a crash came before a snapshot that replaced the log was
-// noted here.
+// agrees reports whether the log contains the entry at the applied position. It has a different entry if the store
+// crashed between installing a snapshot and resetting the log.
 func (l *raftLog) agrees(index, term uint64) (bool, error) {
 	if index < l.truncatedIndex {
 		return false, fmt.Errorf("%w: its state is at index %d, but its log begins after index %d",
@@ -232,12 +229,12 @@ func get(db *engine.Log, key []byte, decode func([]byte) error) error {
 	return decode(b)
 }
 
-// reset makes the log begin behind index, without entries.
+// reset deletes all entries and makes the log start after index.
 func (l *raftLog) reset(w *pebble.Batch, index, term uint64) {
 	l.truncatedIndex, l.truncatedTerm, l.last, l.lastTerm = index, term, index, term
 	l.dropCache()
 	l.bytes, l.marks = 0, nil
-	// Errors of a batch in memory come back from its Commit.
+	// Commit reports any error of these in-memory operations.
 	_ = w.DeleteRange(logKey(l.id, logEntry), logKey(l.id, logEntry+1), nil)
 	_ = w.Set(logKey(l.id, logTruncated), l.begin().encode(), nil)
 }
@@ -337,16 +334,16 @@ func (l *raftLog) Term(i uint64) (uint64, error) {
 	return entries[0].GetTerm(), nil
 }
 
-// Snapshot implements raft.Storage. It says only which position a snapshot
-// would have at least; its content is taken when it is sent.
+// Snapshot implements raft.Storage. It returns only a lower bound for the snapshot's position. The data is read when
+// the snapshot is sent.
 func (l *raftLog) Snapshot() (*raftpb.Snapshot, error) {
 	return &raftpb.Snapshot{Metadata: &raftpb.SnapshotMetadata{
 		Index: proto.Uint64(l.truncatedIndex + 1), Term: proto.Uint64(l.truncatedTerm),
 		ConfState: confStateOf(l.owner.Descriptor())}}, nil
 }
 
-// write adds what raft wants persisted to a batch for Log. previousLast is the
-// last index that was written before, durable or not.
+// writeLog adds entries and a hard state to a batch of the log engine. previousLast is the last index of the earlier
+// writes, whether or not they are durable yet.
 func writeLog(
 	w *pebble.Batch, id kvpb.RangeID, entries []*raftpb.Entry, hardState *raftpb.HardState, previousLast uint64,
 ) error {
@@ -360,7 +357,7 @@ func writeLog(
 		}
 	}
 	if n := len(entries); n > 0 {
-		// A new leader's entries replace a longer tail of an old one's.
+		// A new leader's entries may replace a longer suffix from an old leader.
 		if last := entries[n-1].GetIndex(); last < previousLast {
 			if err := w.DeleteRange(logEntryKey(id, last+1), logEntryKey(id, previousLast+1), nil); err != nil {
 				return err
@@ -377,7 +374,7 @@ func writeLog(
 	return w.Set(logKey(id, logHardState), value, nil)
 }
 
-// appended notes entries that are durable now.
+// appended records that entries have become durable.
 func (l *raftLog) appended(entries []*raftpb.Entry) {
 	if len(entries) == 0 {
 		return
@@ -420,14 +417,14 @@ func (l *raftLog) appended(entries []*raftpb.Entry) {
 	}
 	if drop > 0 {
 		l.shrinkCache(0, drop)
-		// The array's front is freed when append has to move what is left.
+		// The front of the array is freed when append next reallocates it.
 		clear(l.cache[:drop])
 		l.cache = l.cache[drop:]
 	}
 }
 
-// journaled is appended for a sole replica's entries. They can't be read from Log, so they stay in
-// the cache until they are passed; they count as proposals that are under way.
+// journaled replaces appended on the single-replica fast path. Journal entries cannot be read back from the log engine,
+// so they stay in the cache until they are applied. They are accounted for as proposals in flight.
 func (l *raftLog) journaled(entries []*raftpb.Entry) {
 	if len(l.cache) == 0 {
 		l.cache = entries
@@ -437,7 +434,7 @@ func (l *raftLog) journaled(entries []*raftpb.Entry) {
 	l.last += uint64(len(entries))
 }
 
-// pass has a sole replica's log begin behind an index that is applied, in memory.
+// dropApplied truncates the in-memory log of a replica on the fast path up to an applied index.
 func (l *raftLog) pass(index uint64) {
 	l.truncatedIndex, l.truncatedTerm, l.bytes, l.marks = index, l.lastTerm, 0, nil
 	if left := int(l.last - index); left == 0 {
@@ -447,15 +444,15 @@ func (l *raftLog) pass(index uint64) {
 	}
 }
 
-// Estimates: of an entry in memory besides its data, of the smallest entry as
-// Entries counts it, and how many entries are too few to matter.
+// entryOverhead estimates the memory of an entry apart from its data, and minEntryBytes is the smallest size that
+// Entries counts. A log of up to smallLogEntries entries is treated as having no size.
 const (
 	entryOverhead   = 128
 	minEntryBytes   = 16
 	smallLogEntries = 256
 )
 
-// shrinkCache counts the entries [from, to) of the cache as gone.
+// shrinkCache subtracts the cached entries [from, to) from the memory accounting.
 func (l *raftLog) shrinkCache(from, to int) {
 	gone := 0
 	for _, e := range l.cache[from:to] {
@@ -467,7 +464,7 @@ func (l *raftLog) shrinkCache(from, to int) {
 	}
 }
 
-// dropCache lets the entries in memory go; they are in Log.
+// dropCache empties the entry cache. The entries remain in the log engine.
 func (l *raftLog) dropCache() {
 	l.shrinkCache(0, len(l.cache))
 	l.cache = nil
@@ -482,14 +479,13 @@ func (l *raftLog) bytesBehind(index uint64) int64 {
 	case index >= l.last:
 		return 0
 	case at == len(l.marks):
-		return min(markBytes, l.bytes) // after the last mark
+		return min(markBytes, l.bytes) // The index is after the last mark.
 	default:
 		return l.appendedBytes - l.marks[at].bytes
 	}
 }
 
-// truncate drops the entries up to index, in memory; the caller has arranged
-// for the same in Log.
+// truncate drops the entries up to index from memory. The caller deletes them from the log engine.
 func (l *raftLog) truncate(index, term uint64) {
 	total := float64(l.last - l.truncatedIndex)
 	l.bytes = int64(float64(l.bytes) * float64(l.last-index) / total)

@@ -13,41 +13,39 @@ import (
 	"github.com/cairndb/cairn/kv/rule"
 )
 
-// appendRequest is what one replica wants in Log, or a barrier, which is closed
-// once everything before it is there.
+// appendRequest is one replica's write to the log engine, or a barrier that is closed once all earlier requests are
+// durable.
 type appendRequest struct {
 	replica      *Replica
-	message      *raftpb.Message // MsgStorageAppend; nil: nothing is to be answered
+	message      *raftpb.Message // the MsgStorageAppend to respond to, or nil
 	entries      []*raftpb.Entry
 	previousLast uint64
-	hardState    *raftpb.HardState // nil: it need not be written
-	sole         bool              // the entries go into the journal
+	hardState    *raftpb.HardState // nil if it need not be written
+	sole         bool              // write the entries to the journal
 	barrier      chan struct{}
 }
 
-// isEmpty reports whether there is nothing to write, nor anything to answer once all
-// that came before is written.
+// isEmpty reports whether the request has nothing to write and no responses that must wait for earlier writes.
 func (a *appendRequest) isEmpty() bool {
 	m := a.message
 	return len(a.entries) == 0 && a.hardState == nil && raft.IsEmptySnap(m.GetSnapshot()) && len(m.GetResponses()) == 0
 }
 
-// hardState is what Raft wants to be durable besides entries. A term and a vote are
-// promises, written at once. How far the log is committed is not: whoever leads finds it
-// out again. It goes along with the next entries, so that a commit costs one fsync, not a
-// second one for having happened. But that the replicas have changed is written at once: who
-// forgets it waits for the votes of the former ones, which may never come. A range's only
-// replica has nobody to wait for, and commits its whole log when it starts: it writes
-// promises only.
+// hardState decides when Raft's HardState must be persisted.
+//
+// A new term or vote is a promise to other replicas and is written immediately. The commit index is not, because any
+// leader can recompute it. It is written with the next entries, so that a commit costs one fsync instead of two. The
+// exception is the commit of a membership change, which is written immediately: a replica that forgot it would wait for
+// votes from former members, which may never come. The only replica of a range commits its whole log when it starts, so
+// it writes only terms and votes.
 type hardState struct {
-	last   *raftpb.HardState // as raft told it last; nil: not yet
-	unsaid bool              // last has not been handed to the log writer
-	term   uint64            // of what has
-	vote   uint64            // of what has
+	last   *raftpb.HardState // the latest state from Raft, or nil
+	unsaid bool              // last has not been handed to the log writer yet
+	term   uint64            // the last term handed to the log writer
+	vote   uint64            // the last vote handed to the log writer
 }
 
-// toWrite takes in a MsgStorageAppend and returns the hard state to be written with
-// it, nil for none.
+// toWrite returns the hard state to write with a MsgStorageAppend, or nil if none is needed.
 func (h *hardState) toWrite(m *raftpb.Message, alone bool) *raftpb.HardState {
 	if m.Term != nil {
 		h.last, h.unsaid = &raftpb.HardState{Term: m.Term, Vote: m.Vote, Commit: m.Commit}, true
@@ -59,14 +57,14 @@ func (h *hardState) toWrite(m *raftpb.Message, alone bool) *raftpb.HardState {
 	return h.say()
 }
 
-// say returns the hard state, which is going to be written.
+// take returns the latest hard state and marks it as written.
 func (h *hardState) say() *raftpb.HardState {
 	h.unsaid, h.term, h.vote = false, h.last.GetTerm(), h.last.GetVote()
 	return h.last
 }
 
-// logWriter writes what all replicas append: whatever has gathered while the
-// last fsync ran goes into one batch with one fsync.
+// logWriter appends to the Raft logs of all replicas with group commit: the requests that arrive during one fsync share
+// the next batch and fsync.
 type logWriter struct {
 	store   *Store
 	wake    chan struct{} // holds at most one token
@@ -74,14 +72,14 @@ type logWriter struct {
 	journal journal
 
 	mu      sync.Mutex
-	pending []appendRequest // guarded by mu; bounded by raft's own limits on what is in flight
+	pending []appendRequest // guarded by mu; bounded by Raft's limits on entries in flight
 }
 
 func newLogWriter(s *Store) *logWriter {
 	return &logWriter{store: s, wake: make(chan struct{}, 1), stop: make(chan struct{})}
 }
 
-// enqueue has requests written, in one batch.
+// enqueue queues requests, which are written atomically in one batch.
 func (w *logWriter) enqueue(requests ...appendRequest) {
 	w.mu.Lock()
 	w.pending = append(w.pending, requests...)
@@ -92,8 +90,8 @@ func (w *logWriter) enqueue(requests ...appendRequest) {
 	}
 }
 
-// drain waits until all that was enqueued before is written, for whoever is
-// going to write to a replica's log by himself. It fails when the store stops.
+// drain waits until all requests queued so far are durable. A caller uses it before it modifies a replica's log
+// directly. It fails if the store stops.
 func (w *logWriter) drain() error {
 	barrier := make(chan struct{})
 	w.enqueue(appendRequest{barrier: barrier})
@@ -131,7 +129,7 @@ func (w *logWriter) run() {
 			if errors.Is(err, syscall.ENOSPC) {
 				w.store.Engines.MarkFull()
 			}
-			w.store.fail(fmt.Errorf("writing the raft log: %w", err))
+			w.store.fail(fmt.Errorf("writing the Raft log: %w", err))
 			return
 		}
 		for _, a := range requests {
@@ -148,7 +146,7 @@ func (w *logWriter) run() {
 	}
 }
 
-// write makes durable what the requests want written.
+// write writes the requests in one synced batch.
 func (w *logWriter) write(requests []appendRequest) error {
 	if rule.Broken(rule.TogetherIsOneWrite) && len(requests) > 1 {
 		return errors.Join(w.write(requests[:1]), w.write(requests[1:]))

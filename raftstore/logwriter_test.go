@@ -6,8 +6,8 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// TestCommitIndexGoesWithEntries: a new term or vote is written at once, a commit index
-// with the entries that come next.
+// TestCommitIndexGoesWithEntries checks that a new term or vote is written immediately, and a commit index only with
+// the next entries.
 func TestCommitIndexGoesWithEntries(t *testing.T) {
 	said := func(term, vote, commit uint64, entries ...*raftpb.Entry) *raftpb.Message {
 		return &raftpb.Message{Term: &term, Vote: &vote, Commit: &commit, Entries: entries}
@@ -16,7 +16,7 @@ func TestCommitIndexGoesWithEntries(t *testing.T) {
 	var h hardState
 	for i, step := range []struct {
 		message *raftpb.Message
-		commit  uint64 // that is written; 0: nothing is
+		commit  uint64 // the commit index written, or 0 for no write
 	}{
 		{said(6, 1, 10), 10},
 		{&raftpb.Message{Entries: []*raftpb.Entry{entry}}, 0},

@@ -14,53 +14,46 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Two neighbouring ranges become one: the left one subsumes the right one.
+// This file implements range merges, in which the left-hand range subsumes its right neighbor.
 //
-//	right's log:  … ─ Freeze ─────────────────────────────── (Thaw) …
-//	                    │ every replica's log has it
-//	left's log:   … ────┴─ Merge ─ applied on each store: right's replica goes, its data are left's
+//	right log:  … ─ Freeze ─────────────────────────────── (Thaw) …
+//	                  │ in the log of every right-hand replica
+//	left log:   … ────┴─ Merge ─ on each store, the left replica takes over the right replica's data
 //
-// kv/server leads through it (kv/server/merge.go); what must hold below:
+// kv/server/merge.go coordinates the steps. This layer maintains the following invariants:
 //
-//  1. A frozen range applies no command but requests for its lease and a Thaw
-//     that names its Freeze. It serves nothing. So its data, statistics and
-//     bounds stay as they are at the Freeze.
-//  2. A Merge names the left range's generation and the right's Freeze. It is
-//     proposed only when every replica of the right range has the Freeze in its
-//     synced log, and the two ranges' replicas are voters on the same stores.
-//     Both sets stay so: any change of the left's raises its generation, so that
-//     the Merge is rejected, and the right's is frozen.
-//  3. Thus a store that applies the Merge has the right replica's log up to the
-//     Freeze, and knows it to be committed. What of it is not applied yet it
-//     applies first. Then one batch takes the right replica out, buries it, adds
-//     its statistics to the left's and widens the left's bounds.
-//  4. A crash that loses the tail of State loses a suffix of these batches: the
-//     left's log is applied again and finds the right's log as it was, since that
-//     is deleted only when State is flushed.
-//  5. A Thaw is proposed only when the Merge can't take effect any more: it was
-//     never proposed, or was rejected, or the left's generation has passed the one
-//     that it names without it (an Amend raises it for that purpose). Whether it
-//     took effect can be told for good: the Merge leaves a mark in the left's data
-//     (keys.MergeMark).
-//  6. A store that was away and gets the merged range as a snapshot has the right
-//     replica still, perhaps from long before. Such a replica is told by its
-//     first key lying in a range of a higher generation, and is taken out with the
-//     snapshot: a range's first key never moves away from it but by a merge.
+//  1. A frozen range serves no requests, and applies only lease requests and the Thaw for its Freeze. Its data,
+//     statistics and bounds therefore do not change.
+//  2. A Merge names the left range's generation and the right range's Freeze. It is proposed only when every right-hand
+//     replica has the Freeze in its synced log and both ranges have voters on the same stores. Neither membership can
+//     change: the right range is frozen, and any change of the left range increases its generation, which rejects the
+//     Merge.
+//  3. A store that applies the Merge thus has the right-hand log up to the Freeze and knows that it is committed. It
+//     first applies any of those entries that are outstanding. One batch then removes the right-hand replica, writes
+//     its tombstone, adds its statistics to the left range and extends the left range's bounds.
+//  4. A crash can lose only a suffix of these batches. The replay of the left-hand log finds the right-hand log intact,
+//     because that log is deleted only after the state engine has been flushed.
+//  5. A Thaw is proposed only when the Merge can no longer apply: it was never proposed, it was rejected, or the left
+//     range's generation has moved on without it (an Amend forces that). Whether a Merge has applied can always be
+//     determined, because it leaves a marker in the left range's data (keys.MergeMark).
+//  6. A store that was offline and receives the merged range as a snapshot still has a right-hand replica, possibly a
+//     very old one. A range loses its start key only through a merge. So a replica whose start key lies in a range with
+//     a higher generation has been subsumed, and it is removed when the snapshot is installed.
 
-// Freeze says what a range is frozen for.
+// Freeze describes the merge for which a range is frozen.
 type Freeze struct {
-	// Index is the command's position in the log, which names the freeze.
+	// Index is the log index of the Freeze command. It identifies the freeze.
 	Index uint64
-	// Left is the range that is to subsume this one, and its generation and
-	// first key then.
+	// Left is the range that will subsume this one. LeftGeneration and LeftStart are its generation and start key at
+	// the time of the freeze.
 	Left           kvpb.RangeID
 	LeftGeneration int64
 	LeftStart      []byte
-	// At is when: nothing was served above it.
+	// At is the time of the freeze. The range has served no request above it.
 	At hlc.Timestamp
 }
 
-// index names the freeze; 0: there is none.
+// index returns the log index of the freeze, or 0 if f is nil.
 func (f *Freeze) index() uint64 {
 	if f == nil {
 		return 0
@@ -86,16 +79,16 @@ func (f *Freeze) decode(b []byte, outer *cursor) {
 	}
 }
 
-// MergeTrigger says how a range subsumes the next one.
+// MergeTrigger describes how a range subsumes its right neighbor.
 type MergeTrigger struct {
-	// Generation is the left range's before.
+	// Generation is the left range's generation before the merge.
 	Generation int64
-	// Left is the left range afterwards, Right the right one as it was frozen.
+	// Left is the descriptor of the merged range, and Right that of the frozen right range.
 	Left, Right kvpb.RangeDescriptor
-	// Frozen names the right range's freeze.
+	// Frozen is the log index of the right range's freeze.
 	Frozen uint64
-	// FrozenAt is when; Since is from when on the node that merges has decided
-	// alone about what the right range held.
+	// FrozenAt is the time of the freeze. Since is the time from which the merging node has been the only one to serve
+	// the right range.
 	FrozenAt, Since hlc.Timestamp
 }
 
@@ -120,8 +113,8 @@ func (m *MergeTrigger) decode(b []byte, outer *cursor) {
 	}
 }
 
-// Aligned reports whether two ranges have voters on the same stores and nothing
-// else: only such can be merged.
+// Aligned reports whether two ranges have only voters, and have them on the same stores. Only aligned ranges can be
+// merged.
 func Aligned(left, right *kvpb.RangeDescriptor) bool {
 	if len(left.Replicas) != len(right.Replicas) {
 		return false
@@ -135,10 +128,9 @@ func Aligned(left, right *kvpb.RangeDescriptor) bool {
 	return true
 }
 
-// NewMerge returns the trigger with which the range subsumes the next one, whose
-// replica here is right. The caller proposes it in a command, holding off
-// requests to the range meanwhile; it has made sure that every replica of the
-// right range has the freeze in its log (HaveAll).
+// NewMerge returns the trigger with which the range subsumes its right neighbor, whose local replica is right. The
+// caller must have checked with ReplicatedToAll that every right-hand replica has the freeze in its log. It proposes
+// the trigger in a command and blocks all requests to the range until it has applied.
 func (r *Replica) NewMerge(right *Replica, since hlc.Timestamp) (*MergeTrigger, error) {
 	left, other, frozen := r.Descriptor(), right.Descriptor(), right.Frozen()
 	switch {
@@ -158,11 +150,11 @@ func (r *Replica) NewMerge(right *Replica, since hlc.Timestamp) (*MergeTrigger, 
 	}, nil
 }
 
-// Frozen returns what the range is frozen for, as applied here; nil: it isn't.
+// Frozen returns the freeze that this replica has applied, or nil if the range is not frozen.
 func (r *Replica) Frozen() *Freeze { return r.view.Load().frozen }
 
-// HaveAll reports whether every replica of the range has its log up to index,
-// synced. False where this replica does not lead.
+// ReplicatedToAll reports whether every replica of the range has synced its log up to index. It returns false if this
+// replica is not the leader.
 func (r *Replica) HaveAll(index uint64) bool {
 	d := r.Descriptor()
 	r.mu.Lock()
@@ -181,8 +173,8 @@ func (r *Replica) HaveAll(index uint64) bool {
 	return true
 }
 
-// Hold keeps others from splitting the range or changing its replicas from here
-// until release is called; false where somebody does so now.
+// Hold prevents other callers from splitting the range or changing its membership until release is called. It returns
+// false if such a change is in progress.
 func (r *Replica) Hold() (release func(), ok bool) {
 	if !r.changing.TryLock() {
 		return nil, false
@@ -190,8 +182,8 @@ func (r *Replica) Hold() (release func(), ok bool) {
 	return r.changing.Unlock, true
 }
 
-// shapeRejection says why a command that changes the range's shape, or meets a
-// frozen range, has no effect; nil where it has.
+// descriptorRejection returns the reason for rejecting a command because the range is frozen or its descriptor has
+// changed. It returns nil if the command can be applied.
 func (r *Replica) shapeRejection(c *Command) error {
 	d := r.Descriptor()
 	frozen := r.applied.frozen.index()
@@ -220,9 +212,9 @@ func (r *Replica) shapeRejection(c *Command) error {
 	return nil
 }
 
-var errRangeChanged = &RejectedError{Cause: "the range changed meanwhile"}
+var errRangeChanged = &RejectedError{Cause: "the range descriptor has changed"}
 
-// freezeOrThaw carries out a command that is not rejected.
+// freezeOrThaw applies the Freeze or Thaw of an accepted command.
 func (r *Replica) freezeOrThaw(c *Command) {
 	switch {
 	case c.Freeze != nil:
@@ -234,9 +226,8 @@ func (r *Replica) freezeOrThaw(c *Command) {
 	}
 }
 
-// prepareMerge brings the right range's replica up to its freeze, and adds to
-// the batch what takes it out. The replica is held (see absorbing) until the
-// batch is committed.
+// prepareMerge applies the right-hand replica's log up to its freeze, and adds the removal of that replica to the
+// batch. It acquires the right-hand replica's raftMu, which unlockSubsumed releases after the batch has been committed.
 func (r *Replica) prepareMerge(batch *pebble.Batch, m *MergeTrigger) error {
 	right, ok := r.store.Replica(m.Right.Range)
 	if !ok {
@@ -263,8 +254,7 @@ func (r *Replica) prepareMerge(batch *pebble.Batch, m *MergeTrigger) error {
 	return nil
 }
 
-// catchUp applies the replica's log up to an index that is known to be
-// committed; driving is held.
+// catchUp applies the replica's log up to an index that is known to be committed. The caller holds raftMu.
 func (r *Replica) catchUp(to uint64) error {
 	for r.applied.index < to {
 		r.mu.Lock()
@@ -283,17 +273,17 @@ func (r *Replica) catchUp(to uint64) error {
 	return nil
 }
 
-// catchUpBytes bounds what is read of a log at once.
+// catchUpBytes limits how much of a log is read at a time.
 const catchUpBytes = 4 << 20
 
-// finishMerge makes a merge known, after its batch is committed.
+// finishMerge updates the in-memory state for a merge after its batch has been committed.
 func (r *Replica) finishMerge(m *MergeTrigger) error {
 	right := r.absorbing
 	right.mu.Lock()
 	right.removed = true
 	right.failProposalsLocked("the range was merged into another")
 	right.mu.Unlock()
-	// Before the new bounds are seen: whoever serves from them needs it.
+	// Notify the observer before the new bounds are visible, because serving them requires the right range's state.
 	r.store.Observer.Merged(r, right, m)
 	r.store.creating.Lock()
 	r.store.mu.Lock()
@@ -303,12 +293,12 @@ func (r *Replica) finishMerge(m *MergeTrigger) error {
 	r.store.creating.Unlock()
 	r.release()
 	r.store.Observer.DescriptorChanged(r)
-	// The log is of use until State can't lose the merge any more.
+	// The right-hand log is needed until the merge has been flushed.
 	r.store.spawn(func() { r.store.deleteLogs([]*Replica{right}) })
 	return nil
 }
 
-// release lets go of the replica that is subsumed.
+// unlockSubsumed releases the raftMu of the replica that is being subsumed, if there is one.
 func (r *Replica) release() {
 	if r.absorbing != nil {
 		r.absorbing.endDriving()
@@ -316,9 +306,9 @@ func (r *Replica) release() {
 	}
 }
 
-// Subsumed tells the replica that a range of another id has the range's first
-// key now: the range was merged into it. The replica goes when the left range's
-// replica here has got there; where there is none, at once.
+// Subsumed tells the replica that another range now contains its start key, which means that its range has been merged
+// away. If the store has a replica of the left neighbor, this replica is removed when that one applies the merge.
+// Otherwise it is removed immediately.
 func (r *Replica) Subsumed(by *kvpb.RangeDescriptor) error {
 	d := r.Descriptor()
 	if by.Range == r.id || by.Generation <= d.Generation || !by.Contains(d.Start) {
@@ -332,16 +322,14 @@ func (r *Replica) Subsumed(by *kvpb.RangeDescriptor) error {
 	return r.discard()
 }
 
-// subsumes reports whether a range's descriptor shows that another range was
-// merged into it, or into one that it was split off: it holds the other's first
-// key, later.
+// subsumes reports whether d proves that the range other has been merged away. That is the case if d is a different
+// range with a higher generation that contains the start key of other.
 func subsumes(d, other *kvpb.RangeDescriptor) bool {
 	return d.Range != other.Range && d.Generation > other.Generation && d.Contains(other.Start)
 }
 
-// takeSubsumed stops the replicas of ranges that a snapshot of a range shows to
-// be subsumed, so that they write nothing more. They are held, until they are
-// dropped or given back.
+// takeSubsumed stops the replicas that a snapshot with the descriptor d subsumes, and returns them with their raftMu
+// held. The caller must pass them to dropSubsumed or resumeSubsumed.
 func (s *Store) takeSubsumed(d *kvpb.RangeDescriptor) (taken []*Replica) {
 	for _, r := range s.Replicas() {
 		if !subsumes(d, r.Descriptor()) {
@@ -364,7 +352,7 @@ func (s *Store) takeSubsumed(d *kvpb.RangeDescriptor) (taken []*Replica) {
 	return taken
 }
 
-// giveBack lets replicas go on where the snapshot was not installed.
+// resumeSubsumed restarts the replicas from takeSubsumed if the snapshot was not installed.
 func (s *Store) giveBack(taken []*Replica) {
 	for _, r := range taken {
 		r.mu.Lock()
@@ -375,8 +363,8 @@ func (s *Store) giveBack(taken []*Replica) {
 	}
 }
 
-// dropSubsumed takes replicas out whose data a snapshot has replaced; creating
-// is held. Where a crash comes before it is durable, load does it again.
+// dropSubsumed removes the replicas whose data a snapshot has replaced. The caller holds creating. If the store crashes
+// before the removal is durable, load repeats it.
 func (s *Store) dropSubsumed(d *kvpb.RangeDescriptor, taken []*Replica) error {
 	if len(taken) == 0 {
 		return nil
@@ -404,8 +392,8 @@ func (s *Store) dropSubsumed(d *kvpb.RangeDescriptor, taken []*Replica) error {
 	return nil
 }
 
-// clearSubsumed adds to the batch what takes a subsumed replica out: its own
-// keys, and the data that lie beyond the range that subsumed it.
+// clearSubsumed adds the removal of a subsumed replica to the batch. It deletes the replica's metadata and any data
+// beyond the end of the subsuming range.
 func clearSubsumed(batch *pebble.Batch, by, d *kvpb.RangeDescriptor, id kvpb.ReplicaID) error {
 	if string(by.End) < string(d.End) {
 		beyond := *d
@@ -420,29 +408,27 @@ func clearSubsumed(batch *pebble.Batch, by, d *kvpb.RangeDescriptor, id kvpb.Rep
 	return bury(batch, d.Range, id)
 }
 
-// deleteLogs deletes the logs of replicas that are taken out, once State can't
-// lose that any more. Where the store stops before, the next start does it
-// (dropDeadLogs).
+// deleteLogs flushes the state engine and then deletes the logs of removed replicas. If the store stops first,
+// dropDeadLogs deletes them at the next start.
 func (s *Store) deleteLogs(gone []*Replica) {
 	if err := s.flusher.flush(); err != nil {
-		s.Logger.Warn("can't flush", "error", err)
+		s.Logger.Warn("failed to flush the state engine", "error", err)
 		return
 	}
 	for _, r := range gone {
 		if err := r.deleteLog(); err != nil && !s.isStopped() {
-			s.Logger.Warn("can't delete a log", "range", r.id, "error", err)
+			s.Logger.Warn("failed to delete a Raft log", "range", r.id, "error", err)
 		}
 	}
 }
 
-// dropSubsumedReplicas does at the start of the store what a crash has kept
-// dropSubsumed from: of two replicas that overlap the one that the other has
-// subsumed goes.
+// dropSubsumedReplicas runs when the store opens and completes a dropSubsumed that a crash has interrupted. Of two
+// overlapping replicas, it removes the one that the other subsumes.
 func (s *Store) dropSubsumedReplicas() error {
 	batch := s.Engines.State.NewBatch()
 	defer batch.Close()
 	var dead []kvpb.RangeID
-	// Nobody else has the store yet.
+	// No lock is needed, because the store is not shared yet.
 	sorted := slices.SortedFunc(maps.Values(s.replicas), func(a, b *Replica) int {
 		return bytes.Compare(a.Descriptor().Start, b.Descriptor().Start)
 	})
@@ -453,7 +439,7 @@ func (s *Store) dropSubsumedReplicas() error {
 			if string(other.Descriptor().Start) >= string(by.End) {
 				break
 			}
-			if subsumes(other.Descriptor(), by) { // they begin with the same key
+			if subsumes(other.Descriptor(), by) { // Both have the same start key.
 				over, gone = other.Descriptor(), r
 			}
 			if !subsumes(over, gone.Descriptor()) || slices.Contains(dead, gone.id) {
@@ -480,8 +466,8 @@ func (s *Store) dropSubsumedReplicas() error {
 	return s.dropDeadLogs(dead)
 }
 
-// dropDeadLogs deletes the logs of replicas that were buried, where a crash came
-// before that. dead are ranges without a replica here.
+// dropDeadLogs deletes the logs that a crash has left behind for the ranges in dead, which have a tombstone but no
+// replica.
 func (s *Store) dropDeadLogs(dead []kvpb.RangeID) error {
 	for _, id := range dead {
 		iter, err := s.Engines.Log.NewIter(&pebble.IterOptions{LowerBound: logKey(id, 0), UpperBound: logKey(id, 0xff)})

@@ -16,7 +16,7 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// propose sends a command through the range's log under its present lease.
+// propose proposes a command under the range's current lease and waits for it.
 func propose(r *Replica, c *Command) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
@@ -41,7 +41,7 @@ func splitRange(t *testing.T, machines []*machine) {
 	}
 }
 
-// together returns both ranges' leaseholders on one store.
+// together moves the leases of both ranges to one store and returns the leaseholders.
 func together(t *testing.T, machines []*machine) (left, right *Replica) {
 	t.Helper()
 	for range 50 {
@@ -57,7 +57,7 @@ func together(t *testing.T, machines []*machine) (left, right *Replica) {
 	return nil, nil
 }
 
-// freezeRange freezes a range for the one before it.
+// freezeRange freezes a range for a merge into its left neighbor.
 func freezeRange(t *testing.T, left, right *Replica) *Freeze {
 	t.Helper()
 	d := left.Descriptor()
@@ -85,7 +85,7 @@ func isRejected(err error) bool {
 	return ok
 }
 
-// awaitMerged waits until range 2 is gone everywhere and range 1 holds all.
+// awaitMerged waits until range 1 has subsumed range 2 on all stores.
 func awaitMerged(t *testing.T, machines []*machine) {
 	t.Helper()
 	deadline := time.Now().Add(time.Minute)
@@ -154,7 +154,7 @@ func TestMergeOnAllStores(t *testing.T) {
 		}
 		waitEqual(t, machines, "z", "after")
 		waitEqual(t, machines, "a", "before")
-		// The right range's logs go.
+		// The right range's logs must be deleted.
 		time.Sleep(5 * time.Second)
 		for _, m := range machines {
 			iter, err := m.store.Engines.Log.NewIter(&pebble.IterOptions{
@@ -210,8 +210,8 @@ func TestThawedRangeGoesOnAndTheMergeIsVoid(t *testing.T) {
 	})
 }
 
-// TestMergeSurvivesCrashes crashes stores at random moments of a merge, with
-// parts of State flushed or not, and goes on with what is left.
+// TestMergeSurvivesCrashes crashes stores at random points of a merge, with or without a flush, and then completes the
+// merge.
 func TestMergeSurvivesCrashes(t *testing.T) {
 	for seed := range uint64(24) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
@@ -272,7 +272,7 @@ func crashMerge(t *testing.T, seed uint64) {
 	if p.Decided() && p.Wait(context.Background()) == nil {
 		awaitMerged(t, machines)
 	}
-	// Where it was lost, it is proposed again: it is the same merge.
+	// If the crash lost the merge, propose the same merge again.
 	for range 20 {
 		left = holder(t, machines, 1)
 		if left.Descriptor().Generation > merge.Generation {
@@ -297,8 +297,8 @@ func crashMerge(t *testing.T, seed uint64) {
 	stopMachines(machines, net)
 }
 
-// TestMergeOfAnAbsentStore: a store that is away during the merge gets it from
-// the log, or from a snapshot that spans the subsumed range.
+// TestMergeOfAnAbsentStore checks that a store that is offline during a merge catches up through the log, or through a
+// snapshot that covers the subsumed range.
 func TestMergeOfAnAbsentStore(t *testing.T) {
 	for _, bySnapshot := range []bool{false, true} {
 		t.Run(fmt.Sprint("by snapshot ", bySnapshot), func(t *testing.T) {
@@ -333,7 +333,7 @@ func TestMergeOfAnAbsentStore(t *testing.T) {
 					t.Fatal(err)
 				}
 				if bySnapshot {
-					time.Sleep(3 * time.Second) // no longer counted as active
+					time.Sleep(3 * time.Second) // Wait until the leader considers the store inactive.
 					for range 24 {
 						if err := put(holder(t, machines, 1), "a", strings.Repeat("x", 1<<20)); err != nil {
 							t.Fatal(err)
@@ -365,8 +365,8 @@ func TestMergeOfAnAbsentStore(t *testing.T) {
 	}
 }
 
-// TestStartDropsASubsumedReplica: a crash came between the snapshot of a range and
-// the end of the replica that it has subsumed.
+// TestStartDropsASubsumedReplica simulates a crash between installing a snapshot and removing the replica that it
+// subsumes.
 func TestStartDropsASubsumedReplica(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(9)
@@ -404,7 +404,7 @@ func TestStartDropsASubsumedReplica(t *testing.T) {
 	})
 }
 
-// setOne writes a descriptor behind the store's back.
+// setOne writes a descriptor directly to the state engine.
 func setOne(m *machine, d *kvpb.RangeDescriptor) error {
 	batch := m.store.Engines.State.NewBatch()
 	defer batch.Close()

@@ -12,13 +12,12 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Message is a Raft message between two replicas of a range, or, of range 0,
-// what two stores have to tell each other.
+// Message is a Raft message between two replicas of a range. If Range is 0, it is a message between two stores.
 type Message struct {
 	Range    kvpb.RangeID
 	From, To kvpb.ReplicaDescriptor
 	Raft     *raftpb.Message
-	// report is there instead of Raft; see checksum.go.
+	// report replaces Raft in the response to a consistency check; see consistency.go.
 	report *checkReport
 	envelope
 }
@@ -29,7 +28,7 @@ func (m *Message) Append(b []byte) ([]byte, error) {
 	b = protowire.AppendBytes(b, m.From.Append(nil))
 	b = protowire.AppendBytes(b, m.To.Append(nil))
 	if m.report != nil {
-		b = protowire.AppendVarint(b, 0) // no message of Raft's is empty
+		b = protowire.AppendVarint(b, 0) // A Raft message is never empty.
 		return protowire.AppendBytes(b, m.report.append(nil)), nil
 	}
 	b = protowire.AppendVarint(b, uint64(proto.Size(m.Raft)+m.size()))
@@ -37,7 +36,7 @@ func (m *Message) Append(b []byte) ([]byte, error) {
 	return m.append(b), err
 }
 
-// DecodeMessage reads what Append wrote and returns the rest of b.
+// DecodeMessage decodes a message that Append has encoded, and returns the rest of b.
 func DecodeMessage(b []byte) (Message, []byte, error) {
 	r := cursor{b: b}
 	m := Message{Range: kvpb.RangeID(r.uint()), Raft: new(raftpb.Message)}
@@ -62,26 +61,24 @@ func DecodeMessage(b []byte) (Message, []byte, error) {
 	return m, r.b, r.err
 }
 
-// Transport carries messages to other stores. Send must not block: it takes
-// the messages over or drops them and says so. Snapshot blocks until the
-// receiver has taken the snapshot in, or failed to.
+// Transport carries messages to other stores. Send must not block: it either takes ownership of the messages, or drops
+// them and returns false. Snapshot blocks until the receiver has accepted the snapshot or has failed.
 type Transport interface {
 	Send(to kvpb.StoreID, messages []Message) bool
 	Snapshot(ctx context.Context, header SnapshotHeader, content io.Reader) error
 }
 
-// SnapshotHeader announces a snapshot.
+// SnapshotHeader precedes the content of a snapshot.
 type SnapshotHeader struct {
 	Descriptor kvpb.RangeDescriptor // as of Index
 	From, To   kvpb.ReplicaDescriptor
 	Index      uint64
 	Term       uint64
-	// Message is Raft's own, nil for a snapshot that precedes the replica's
-	// addition to the range.
+	// Message is Raft's MsgSnap. It is nil for the initial snapshot of a learner.
 	Message *raftpb.Message
-	// Clock is the sender's, where there is a Message.
+	// Clock is the sender's clock reading. It is set only together with Message.
 	Clock hlc.Timestamp
-	// Checksummed: the content ends with its checksum.
+	// Checksummed is set if the content ends with a checksum.
 	Checksummed bool
 }
 
@@ -108,7 +105,7 @@ func (h *SnapshotHeader) Append(b []byte) ([]byte, error) {
 	return b, nil
 }
 
-// Unmarshal reads the wire form into h, which must be zero.
+// Unmarshal decodes the wire form into h, which must be zero.
 func (h *SnapshotHeader) Unmarshal(b []byte) error {
 	r := cursor{b: b}
 	r.message(&h.Descriptor)
@@ -129,7 +126,7 @@ func (h *SnapshotHeader) Unmarshal(b []byte) error {
 			h.Clock = e.Clock
 		}
 	}
-	if r.err == nil && len(r.b) > 0 { // First ends before it
+	if r.err == nil && len(r.b) > 0 { // The first release does not send this byte.
 		h.Checksummed = r.byte() == 1
 	}
 	return r.err

@@ -16,52 +16,48 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// A split makes the right range's replica on each store that applies it. A store
-// that was away meanwhile, and got a snapshot of the left range for the time that
-// it missed, has not applied it: it is a member of the right range, and has no
-// replica of it. It asks for a snapshot then, in raft's own words: it refuses
-// what the leader appends, as a replica with an empty log would.
+// This file handles Raft messages for replicas that do not exist on this store.
 //
-// More often the store is just behind: the new range's first leader asks for votes as
-// soon as it has applied the split, and followers apply it a moment later. What it
-// asked is held until then, so that writers need not wait for its next campaign.
+// A split creates the right-hand replica on each store that applies it. A store that was offline and catches up through
+// a snapshot of the left range skips the split, so it is a member of the right range without having a replica. It then
+// asks for a snapshot in Raft's usual way, by rejecting the leader's appends as a replica with an empty log would.
 //
-// A replica that its range has put out must not come back like that: it has
-// forgotten its votes, and a leader that does not know of its removal would count
-// it. So a removed replica leaves a grave behind, for good.
+// More often the store is only slightly behind: the new range's first candidate requests votes as soon as it has
+// applied the split, and the followers apply it a moment later. The store keeps the vote request until then, so that
+// writers do not have to wait for a second campaign.
+//
+// A replica that was removed from its range must not be recreated in this way. It has forgotten its votes, and a leader
+// that does not know of the removal would count it. A removed replica therefore leaves a permanent tombstone.
 
-// kindGrave is the kind of a replica's own key in State that says which
-// replicas of the range were removed from this store: those with an id below
-// the value, 4 bytes.
+// kindTombstone is the key kind of a replica tombstone in the state engine. Its 4-byte value is a replica ID. All
+// replicas of the range with a lower ID have been removed from this store.
 const kindGrave = 'g'
 
-// How long a leader's messages for a replica that is not here are ignored, for
-// the left range to catch up with a split in the log, and how often the leader
-// is answered then.
+// missingReplicaDelay is how long the store ignores a leader's messages for a missing replica, which gives the left
+// range time to apply a split. missingReplicaInterval is how often it responds afterwards.
 const (
 	missingPatience = 5 * time.Second
 	missingPause    = 5 * time.Second
 )
 
-// missingReplicas are ranges that count on a replica here that is not.
+// missingReplicas tracks the ranges that send messages to a replica that this store does not have.
 type missingReplicas struct {
 	mu      sync.Mutex
 	byRange map[kvpb.RangeID]*missingReplica // guarded by mu
-	held    int                              // guarded by mu; votes in byRange
+	held    int                              // guarded by mu; the number of vote requests in byRange
 }
 
-// maxHeldVotes bounds the requests for votes that are held; more are dropped.
+// maxHeldVotes limits the number of vote requests that are kept. Further ones are dropped.
 const maxHeldVotes = 1024
 
 type missingReplica struct {
 	replica kvpb.ReplicaID
-	vote    *Message // the last request for one; nil: none
-	// since is when it was first written to, answered when its leader was last
-	// answered, last when it was last written to, by the physical clock.
+	vote    *Message // the latest vote request, or nil
+	// These are the physical times of the first message, the last response and the last message.
 	since, answered, last int64
 }
 
-// answers reports whether a leader's message shall be answered.
+// shouldRespond reports whether the store should respond to a leader's message for a missing replica.
 func (m *missingReplicas) answers(id kvpb.RangeID, replica kvpb.ReplicaID, heartbeat bool, now int64) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -70,7 +66,7 @@ func (m *missingReplicas) answers(id kvpb.RangeID, replica kvpb.ReplicaID, heart
 		return false
 	}
 	if !heartbeat {
-		return true // they come after an answered heartbeat
+		return true // Appends only follow a heartbeat response, which is rate limited.
 	}
 	if now-r.answered < int64(missingPause) {
 		return false
@@ -79,7 +75,7 @@ func (m *missingReplicas) answers(id kvpb.RangeID, replica kvpb.ReplicaID, heart
 	return true
 }
 
-// entryLocked returns what is known of a replica that is written to at now.
+// entryLocked returns the entry for a missing replica that has received a message at now, creating it if necessary.
 func (m *missingReplicas) entryLocked(id kvpb.RangeID, replica kvpb.ReplicaID, now int64) *missingReplica {
 	if m.byRange == nil {
 		m.byRange = map[kvpb.RangeID]*missingReplica{}
@@ -94,7 +90,7 @@ func (m *missingReplicas) entryLocked(id kvpb.RangeID, replica kvpb.ReplicaID, n
 	return r
 }
 
-// hold keeps a request for a vote until the replica is found.
+// hold keeps a vote request until the replica has been created.
 func (m *missingReplicas) hold(request *Message, now int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -111,7 +107,7 @@ func (m *missingReplicas) hold(request *Message, now int64) {
 	r.vote = request
 }
 
-// forgetOldLocked drops ranges that nobody writes to any more.
+// forgetOldLocked drops the entries that have not received a message recently.
 func (m *missingReplicas) forgetOldLocked(now int64) {
 	for id, r := range m.byRange {
 		if now-r.last > int64(missingPatience) {
@@ -120,8 +116,7 @@ func (m *missingReplicas) forgetOldLocked(now int64) {
 	}
 }
 
-// found forgets a range whose replica is here, and returns what was held for it;
-// nil for nothing.
+// found drops the entry of a range whose replica now exists, and returns the kept vote request or nil.
 func (m *missingReplicas) found(id kvpb.RangeID) (vote *Message) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -137,14 +132,14 @@ func (m *missingReplicas) forgetLocked(id kvpb.RangeID) (vote *Message) {
 	return vote
 }
 
-// heardForMissing takes in a message for a replica that is not here.
+// handleMissingReplica handles a message for a replica that this store does not have.
 func (s *Store) heardForMissing(m *Message) {
 	kind := m.Raft.GetType()
 	heartbeat := kind == raftpb.MsgHeartbeat
 	if kind == raftpb.MsgPreVote || kind == raftpb.MsgVote {
 		held := *m
 		s.missing.hold(&held, s.Clock.PhysicalNow())
-		if r, ok := s.Replica(m.Range); ok { // since a moment ago
+		if r, ok := s.Replica(m.Range); ok { // The replica has just been created.
 			s.giveHeld(r)
 		}
 		return
@@ -168,19 +163,19 @@ func (s *Store) heardForMissing(m *Message) {
 	s.Transport.Send(m.From.Store, []Message{{Range: m.Range, From: m.To, To: m.From, Raft: answer}})
 }
 
-// giveHeld gives a replica what came before it was here.
+// deliverHeldVote delivers the vote request that arrived before the replica was created.
 func (s *Store) giveHeld(r *Replica) {
 	if vote := s.missing.found(r.id); vote != nil && vote.To.Replica == r.replicaID {
 		r.receive(*vote)
 	}
 }
 
-// bury notes that a replica is removed.
+// writeTombstone records that a replica has been removed.
 func bury(w *pebble.Batch, id kvpb.RangeID, replica kvpb.ReplicaID) error {
 	return setReplica(w, id, kindGrave, binary.BigEndian.AppendUint32(nil, uint32(replica)+1))
 }
 
-// buried reports whether a replica was removed from this store.
+// hasTombstone reports whether a replica has been removed from this store.
 func (s *Store) buried(id kvpb.RangeID, replica kvpb.ReplicaID) (bool, error) {
 	value, closer, err := s.Engines.State.Get(engine.AppendKey(nil, keys.Replica(int64(id), kindGrave)))
 	if errors.Is(err, pebble.ErrNotFound) {
@@ -196,8 +191,8 @@ func (s *Store) buried(id kvpb.RangeID, replica kvpb.ReplicaID) (bool, error) {
 	return uint32(replica) < binary.BigEndian.Uint32(value), nil
 }
 
-// admitMissing says whether a snapshot of raft's may make a replica that is not
-// here, before it is read.
+// admitMissing checks whether a Raft snapshot may create a missing replica. It runs before the snapshot's content is
+// read.
 func (s *Store) admitMissing(h *SnapshotHeader) error {
 	buried, err := s.buried(h.Descriptor.Range, h.To.Replica)
 	if err != nil {

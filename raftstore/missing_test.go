@@ -11,8 +11,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// TestAStoreThatMissedASplitGetsTheRightRange: its left replica learns of the
-// split by a snapshot.
+// TestAStoreThatMissedASplitGetsTheRightRange lets the left-hand replica skip a split by receiving a snapshot.
 func TestAStoreThatMissedASplitGetsTheRightRange(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(5)
@@ -32,7 +31,7 @@ func TestAStoreThatMissedASplitGetsTheRightRange(t *testing.T) {
 		net.mu.Lock()
 		net.cut[away.id] = true
 		net.mu.Unlock()
-		time.Sleep(3 * time.Second) // no longer counted as active
+		time.Sleep(3 * time.Second) // Wait until the leader considers the store inactive.
 		s, err := r.NewSplit([]byte("\x04m"), 2, kvpb.RangeStatistics{}, 0)
 		if err != nil {
 			t.Fatal(err)
@@ -62,7 +61,7 @@ func TestAStoreThatMissedASplitGetsTheRightRange(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		time.Sleep(time.Second) // the log is truncated
+		time.Sleep(time.Second) // Let the leader truncate its log.
 		net.mu.Lock()
 		net.cut[away.id] = false
 		net.mu.Unlock()
@@ -73,7 +72,7 @@ func TestAStoreThatMissedASplitGetsTheRightRange(t *testing.T) {
 				t.Errorf("store %d has no right range", m.id)
 			}
 		}
-		// It counts: the range lives with it and one other.
+		// The new replica must count towards the quorum.
 		for _, m := range machines {
 			if m != away && m.id != holder(t, machines, 2).store.Config.Store {
 				net.mu.Lock()
@@ -134,8 +133,8 @@ func TestARemovedReplicaStaysRemoved(t *testing.T) {
 	})
 }
 
-// TestNewRangesHaveALeaderAtOnce: the first request for votes comes to stores that have
-// not applied the split yet, and is not lost there. Writers wait for its answer.
+// TestNewRangesHaveALeaderAtOnce checks that a vote request is not lost if it arrives before the store has applied the
+// split.
 func TestNewRangesHaveALeaderAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(11)

@@ -10,21 +10,20 @@ import (
 	"time"
 )
 
-// pacer bounds how many bytes a second go through it, all users together. Short
-// bursts go through at once.
+// pacer is a rate limiter for bytes that is shared by all of its callers. It allows short bursts.
 type pacer struct {
-	bytesPerSecond func() int64 // nil: no bound
+	bytesPerSecond func() int64 // nil for no limit
 
-	passed atomic.Int64 // bytes that have asked to go through
+	passed atomic.Int64 // total bytes requested
 
 	mu   sync.Mutex
-	next time.Time // guarded by mu; when what has gone through is paid for
+	next time.Time // guarded by mu; the time at which the bytes so far are within the rate
 }
 
-// pacerBurst is how much may go through at once after a pause.
+// pacerBurst is the burst that is allowed after a pause, as a duration at the full rate.
 const pacerBurst = 10 * time.Millisecond
 
-// wait waits until bytes may go through, or ctx ends.
+// wait blocks until the given number of bytes is within the rate, or ctx ends.
 func (p *pacer) wait(ctx context.Context, bytes int) error {
 	p.passed.Add(int64(bytes))
 	if p.bytesPerSecond == nil {
@@ -40,7 +39,7 @@ func (p *pacer) wait(ctx context.Context, bytes int) error {
 	ahead := p.next.Sub(now)
 	p.mu.Unlock()
 	if ahead <= 0 {
-		// Whoever waits for a processor goes first.
+		// Yield to foreground work.
 		runtime.Gosched()
 		return ctx.Err()
 	}
@@ -54,11 +53,10 @@ func (p *pacer) wait(ctx context.Context, bytes int) error {
 	}
 }
 
-// pacedBytes is how much is read between two questions to the pacer: a fraction of a
-// millisecond's work.
+// pacedBytes is the number of bytes read between two calls of the pacer, which is well under a millisecond of work.
 const pacedBytes = 128 << 10
 
-// reader returns what reads from another at the pacer's pace, until ctx ends.
+// reader returns a reader that is limited by the pacer and fails when ctx ends.
 func (p *pacer) reader(ctx context.Context, from io.Reader) io.Reader {
 	return &pacedReader{ctx: ctx, pacer: p, from: from}
 }
@@ -67,7 +65,7 @@ type pacedReader struct {
 	ctx    context.Context
 	pacer  *pacer
 	from   io.Reader
-	unpaid int // bytes that the pacer has not been asked for
+	unpaid int // bytes not yet reported to the pacer
 }
 
 func (r *pacedReader) Read(b []byte) (int, error) {
@@ -82,8 +80,8 @@ func (r *pacedReader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// poll looks every pause whether a condition holds, which it returns: until it does,
-// or for about as long as patience; without patience, for as long as ctx.
+// poll checks a condition at each interval and reports whether it became true. It gives up after about timeout, or, if
+// timeout is zero, when ctx ends.
 func poll(ctx context.Context, pause, patience time.Duration, condition func() bool) (bool, error) {
 	if condition() {
 		return true, nil
@@ -103,12 +101,12 @@ func poll(ctx context.Context, pause, patience time.Duration, condition func() b
 	return false, nil
 }
 
-// slots bound how many do something at the same time; the others wait in line.
+// semaphore limits the number of concurrent operations.
 type slots chan struct{}
 
-var errCrowded = errors.New("too many others are waiting")
+var errCrowded = errors.New("timed out waiting in the queue")
 
-// acquire waits for a slot for at most patience.
+// acquire waits up to timeout for a free slot.
 func (s slots) acquire(ctx context.Context, patience time.Duration) error {
 	select {
 	case s <- struct{}{}:
@@ -129,22 +127,21 @@ func (s slots) acquire(ctx context.Context, patience time.Duration) error {
 
 func (s slots) release() { <-s }
 
-// flusher flushes State for those who wait until what they wrote is durable:
-// one flush serves all who asked before it began.
+// flusher coalesces flushes of the state engine. One flush serves all callers that arrived before it began.
 type flusher struct {
-	now func() error // flushes
+	now func() error // performs a flush
 
 	mu      sync.Mutex
 	running bool             // guarded by mu
-	waiting []*waitsForFlush // guarded by mu; for the flush after the running one
+	waiting []*waitsForFlush // guarded by mu; callers that need the next flush
 }
 
 type waitsForFlush struct {
-	served chan error    // the flush is done
-	lead   chan struct{} // or: do it yourself, for all who wait
+	served chan error    // receives the result of the flush
+	lead   chan struct{} // signaled if this caller must run the next flush for all waiters
 }
 
-// flush returns when all that was written before its call is durable.
+// flush returns when everything written before the call is durable.
 func (f *flusher) flush() error {
 	f.mu.Lock()
 	if f.running {

@@ -9,26 +9,25 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// Proposal is a command on its way.
+// Proposal is a proposed command whose outcome can be waited for.
 type Proposal struct {
 	replica *Replica
 	done    chan struct{}
 	err     error // valid once done is closed
-	// term and lease are those that it was proposed under: once an entry of a
-	// later term is applied, or a later lease is in force, it takes effect no
-	// more.
+	// term and lease are the Raft term and the lease sequence at the time of the proposal. The command can no longer
+	// apply once an entry of a later term or a later lease has been applied.
 	term  uint64
 	lease int64
-	// sizeBytes is what it takes of the store's room for proposals.
+	// sizeBytes counts against the store's budget for proposals in flight.
 	sizeBytes int64
-	id        uint64 // the command's
-	// onlyWrites: the command has a batch at most.
+	id        uint64 // the command's ID
+	// onlyWrites is set if the command has no effect other than its batch.
 	onlyWrites bool
 	next       *Proposal // in its replica's proposalList
 }
 
-// proposalList has the proposals that are not decided, in the order in which they came. That is
-// the one in which they end, nearly always.
+// proposalList holds the undecided proposals in the order in which they were made. They nearly always finish in that
+// order.
 type proposalList struct{ first, last *Proposal }
 
 func (l *proposalList) empty() bool { return l.first == nil }
@@ -42,7 +41,7 @@ func (l *proposalList) add(p *Proposal) {
 	l.last = p
 }
 
-// remove takes out the proposal of a command; nil where there is none.
+// remove removes and returns the proposal with the given command ID, or returns nil.
 func (l *proposalList) remove(id uint64) *Proposal {
 	var before *Proposal
 	for link := &l.first; *link != nil; before, link = *link, &(*link).next {
@@ -56,7 +55,7 @@ func (l *proposalList) remove(id uint64) *Proposal {
 	return nil
 }
 
-// all is an iter.Seq; the proposal that it yields may be removed.
+// all is an iter.Seq. The loop body may remove the current proposal.
 func (l *proposalList) all(yield func(*Proposal) bool) {
 	for p := l.first; p != nil; {
 		next := p.next
@@ -67,8 +66,7 @@ func (l *proposalList) all(yield func(*Proposal) bool) {
 	}
 }
 
-// Decided reports whether Wait would return at once: the command's fate is
-// known.
+// Decided reports whether the outcome is known, so that Wait would return immediately.
 func (p *Proposal) Decided() bool {
 	select {
 	case <-p.done:
@@ -78,14 +76,13 @@ func (p *Proposal) Decided() bool {
 	}
 }
 
-// Wait returns when the command was applied here, or is known not to be. It
-// returns nil, *RejectedError (not applied, and never will be), or
-// *kvpb.AmbiguousResultError where the replica will not learn it: it was
-// removed, the store stopped, or a snapshot took the place of the log. When ctx
-// ends first the outcome is ambiguous too, and may still be waited for.
+// Wait blocks until the outcome of the command is known. It returns nil if the command was applied on this replica, and
+// *RejectedError if it never will be. It returns *kvpb.AmbiguousResultError if this replica cannot learn the outcome,
+// because it was removed, the store stopped, or a snapshot replaced its log. The result is also ambiguous if ctx ends
+// first, and Wait can then be called again.
 //
-// Whoever waits drives the replica when there is something to do: no worker has to be
-// woken that would wake him in turn.
+// The waiting goroutine does the replica's Raft processing itself. That saves waking a worker, which would then have to
+// wake the waiter.
 func (p *Proposal) Wait(ctx context.Context) error {
 	if p.Decided() {
 		return p.err
@@ -106,18 +103,15 @@ func (p *Proposal) Wait(ctx context.Context) error {
 	}
 }
 
-// RejectedError: the command was not applied because the lease that it was
-// evaluated under is not the current one any more, or the replica does not
-// lead its group. It may be evaluated again by the leaseholder.
+// RejectedError reports that a command was not applied and never will be, for example because the lease has changed or
+// the replica is not the Raft leader. The current leaseholder can safely evaluate the request again.
 type RejectedError struct{ Cause string }
 
 func (e *RejectedError) Error() string { return "rejected: " + e.Cause }
 
-// Propose sends a command through the log. LeaseSequence must be that of the
-// lease under which it was evaluated. It fails with *RejectedError where the
-// replica does not lead.
-//
-// It waits while too much is under way: see waitForRoom.
+// Propose proposes a command to Raft. The command's LeaseSequence must be that of the lease under which it was
+// evaluated. Propose returns *RejectedError if the replica is not the leader. It blocks under backpressure; see
+// waitForBackpressure.
 func (r *Replica) Propose(ctx context.Context, c *Command) (*Proposal, error) {
 	if r.backlogged.Load() || r.store.tooMuchInFlight() {
 		if err := r.waitForRoom(ctx); err != nil {
@@ -137,10 +131,10 @@ func (r *Replica) propose(c *Command, change *raftpb.ConfChangeV2) (*Proposal, e
 	}
 	if change != nil && !r.mayChangeLocked() {
 		r.mu.Unlock()
-		return nil, &RejectedError{Cause: "the range's replicas do not support its leader long enough yet"}
+		return nil, &RejectedError{Cause: "the leader's support is too short for a membership change"}
 	}
 	if change != nil && !votesIn(c.change, r.replicaID) {
-		// Followers that have applied the change are not bound any more.
+		// The leader is removing its own vote. Followers stop fortifying it once they have applied the change.
 		r.leadership.End()
 		r.relyLocked()
 	}
@@ -150,14 +144,13 @@ func (r *Replica) propose(c *Command, change *raftpb.ConfChangeV2) (*Proposal, e
 		return nil, &RejectedError{Cause: err.Error()}
 	}
 	if !sole {
-		// The proposer drives the replica itself when nobody else does: one
-		// hand-off less.
+		// Process the replica on this goroutine if no other one is doing so, which saves a handoff.
 		r.tryDrive()
 	}
 	return p, nil
 }
 
-// newProposal names a command, and returns it as it goes into the log.
+// newProposal assigns the command its ID and closed timestamp, and returns its proposal and its encoding.
 func (r *Replica) newProposal(c *Command) (p *Proposal, data []byte) {
 	c.id, c.proposer, c.Closed = r.store.nextID.Add(1), r.replicaID, r.closeWith(c)
 	data = c.append(make([]byte, 0, len(c.Batch)+len(c.Table)+256))
@@ -167,10 +160,10 @@ func (r *Replica) newProposal(c *Command) (p *Proposal, data []byte) {
 	}, data
 }
 
-// proposeLocked has a command appended to the log.
+// proposeLocked hands a command to Raft, or directly to the log writer on the single-replica fast path.
 func (r *Replica) proposeLocked(p *Proposal, data []byte, change *raftpb.ConfChangeV2) (err error) {
 	if r.sole && r.nodeWanted > 0 {
-		return errors.New("the range is about to get other replicas")
+		return errors.New("a membership change of the range is starting")
 	}
 	if r.sole {
 		r.store.log.enqueue(r.appendSoleLocked(p, data))
@@ -190,7 +183,7 @@ func (r *Replica) proposeLocked(p *Proposal, data []byte, change *raftpb.ConfCha
 	return err
 }
 
-// enterLocked notes that a proposal is on its way.
+// trackProposalLocked registers a proposal as in flight.
 func (r *Replica) enterLocked(p *Proposal) {
 	if r.turn == nil {
 		r.turn = make(chan struct{}, 1)
@@ -200,7 +193,7 @@ func (r *Replica) enterLocked(p *Proposal) {
 	r.store.inFlight.Add(p.sizeBytes)
 }
 
-// endProposalLocked tells a command's fate, if its proposal is still open.
+// endProposalLocked delivers the outcome of a proposal if it is still undecided.
 func (r *Replica) endProposalLocked(id uint64, err error) {
 	if p := r.proposals.remove(id); p != nil {
 		p.err = err
@@ -209,9 +202,9 @@ func (r *Replica) endProposalLocked(id uint64, err error) {
 	}
 }
 
-// rejectOutdatedLocked ends the proposals that can't take effect any more: what
-// their leader appended is either applied by now or was replaced by a later
-// leader's entries, or it finds another lease in force. They are not ambiguous.
+// rejectOutdatedLocked rejects the proposals that can no longer apply. An entry of an earlier term has by now been
+// either applied or overwritten by a later leader, and a command under an earlier lease will be rejected. These
+// outcomes are not ambiguous.
 func (r *Replica) rejectOutdatedLocked() {
 	for p := range r.proposals.all {
 		if p.term < r.applied.term || p.lease < r.applied.lease.Sequence {

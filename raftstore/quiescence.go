@@ -12,57 +12,49 @@ import (
 	"github.com/cairndb/cairn/raftstore/liveness"
 )
 
-// A replica that has nothing to do sleeps: it is not ticked, so that its group
-// exchanges nothing. A store ticks those that are awake, and its work for the
-// others is none.
+// This file implements quiescence and the pacing of elections. A store does not tick a quiesced replica, so an idle
+// Raft group exchanges no messages and costs no processor time.
 //
-//	follower: sleeps while it is bound by its pledge; Raft's election timer stands still
-//	leader:   sleeps when all that are alive have all of the log, know that it is
-//	          committed, and a quorum supports it; the range has come to rest before
-//	          (closed.go)
+//   - A follower quiesces while it fortifies its leader. Its election timer stands still.
+//   - A leader quiesces when all live followers have applied the whole log, a quorum supports it, and the range has
+//     moved to the closed timestamp side transport (closed_timestamp.go).
 //
-// A leader wakes for a proposal, for a message, for a request that its support does not
-// cover, and when a store comes back without which it went to sleep. A follower
-// wakes when its store withdraws its support of the leader's, and then campaigns.
-// When a store dies, or all are started, that would be many at once, and all stores
-// would campaign for the same ranges. So those that somebody wants something of
-// wake at once (Want). The others wait in a line, each in that of the store whose
-// turn it is: of the one that held the lease, or of one that a hash of range and store
-// chooses among those that are alive. So many elections go on at a time
-// (maxElections). What has no leader when a store's line is empty is woken slowly,
-// by whichever store finds it first.
+// A leader unquiesces for a proposal, a message, a request that its support does not cover, or the return of a store
+// that was offline when it quiesced. A follower unquiesces and campaigns when its store withdraws support from the
+// leader's store.
+//
+// When a store dies or the whole cluster starts, that would wake very many replicas, and all stores would campaign for
+// the same ranges. So only the replicas that a request needs unquiesce immediately (see Wake). The others wait in a
+// queue, which limits concurrent elections to maxElections. Each range has a preferred candidate: the last leaseholder,
+// or else a live store chosen by a hash of range and store. A store first wakes the replicas for which it is the
+// preferred candidate, and then, slowly, any others that still have no leader.
 
-// Pace of waking and sleeping, in ticks.
+// These constants pace quiescence and elections. Durations are in ticks.
 const (
-	// maxElections is how many of a store's replicas may look for a leader before
-	// it wakes others that nobody asks for.
+	// maxElections is the number of leaderless replicas above which the store wakes no more queued replicas.
 	maxElections = 400
-	// sweptPerTick is how many of those are woken in a tick whose turn it is not.
+	// nonPreferredPerTick is how many queued replicas are woken per tick if they are not the preferred candidate.
 	sweptPerTick = 10
-	// quietTicks is how long a replica has had nothing to do before it may sleep.
+	// quiesceAfterTicks is how long a replica must be idle before it may quiesce.
 	quietTicks = 5
-	// turnTicks is between the first campaigns of the followers of a dead leader,
-	// campaignPause between the first two campaigns of one of them.
+	// campaignStaggerTicks separates the first campaigns of different followers of a dead leader. campaignPause is the
+	// initial backoff between two campaigns of the same follower.
 	turnTicks     = 2
 	campaignPause = 2
-	// maxCampaignDoublings bounds how often the pause is doubled.
+	// maxCampaignDoublings limits the exponential backoff between campaigns.
 	maxCampaignDoublings = 5
-	// vainTicks is how long a replica without leader stays awake while others
-	// wait to be woken.
+	// leaderlessYieldTicks is how long a leaderless replica keeps campaigning while other replicas are queued.
 	vainTicks = 20
-	// unheardTicks is how long no leader is heard of before open proposals are
-	// given up.
+	// abandonProposalsTicks is how long a replica must be without a leader before it abandons its proposals.
 	unheardTicks = 10
-	// endedTicks is how long a leader that has given up its support waits for what
-	// it did that for. Raft gives a transfer up after its election timeout.
+	// stepDownTicks is how long a leader that has given up its support for a leadership transfer waits before it steps
+	// down. Raft aborts a transfer after one election timeout.
 	endedTicks = electionTicks + 2
-	// campaignTicks is how long a campaign for the lease's sake may take before the
-	// next.
+	// campaignTicks is the interval between the campaigns of a leaseholder whose range has no leader.
 	campaignTicks = 4
 )
 
-// wakeLocked has the replica ticked from now on, for a while at least. Safe
-// to call where it is awake.
+// unquiesceLocked makes the store tick the replica and resets its idle time. It may be called on an active replica.
 func (r *Replica) wakeLocked() {
 	r.quiet = 0
 	if !r.awake && !r.removed {
@@ -71,12 +63,11 @@ func (r *Replica) wakeLocked() {
 	}
 }
 
-// leads reports whether the replica leads its group, as of the last Ready; mu is
-// held.
+// leads reports whether the replica is the Raft leader as of the last Ready. The caller holds mu.
 func (r *Replica) leads() bool { return r.leader == r.replicaID }
 
-// pledgeHoldsLocked reports whether the replica's pledge binds it: not where the
-// leader has lost its vote, which it gave up its support for.
+// fortificationHoldsLocked reports whether the replica's promise to a leader is still binding. It is not if that leader
+// is no longer a voter, because the leader gave up its support before it removed itself.
 func (r *Replica) pledgeHoldsLocked() bool {
 	return r.pledge.Holds(r.store.support.view.Load()) && votesIn(r.Descriptor(), r.pledge.Replica)
 }
@@ -86,14 +77,13 @@ func votesIn(d *kvpb.RangeDescriptor, id kvpb.ReplicaID) bool {
 	return ok && m.Type != kvpb.Learner
 }
 
-// boundLocked reports whether the replica's pledge to the leader that it follows
-// binds it.
+// fortifiesLeaderLocked reports whether the replica is bound by a promise to its current leader.
 func (r *Replica) boundLocked() bool {
 	return r.pledge.Epoch != 0 && r.leader == r.pledge.Replica && r.pledgeHoldsLocked()
 }
 
-// tick is called for each tick while the replica is awake. It returns whether it
-// stays so, and whether it knows no leader.
+// tick is called on each tick of an active replica. It reports whether the replica stays active and whether it is
+// without a leader.
 func (r *Replica) tick() (awake, electing bool) {
 	r.mu.Lock()
 	if r.removed {
@@ -112,7 +102,7 @@ func (r *Replica) tick() (awake, electing bool) {
 	idle, ready := r.isIdleLocked(), r.commits.due || r.hasReadyLocked()
 	if !ready && idle && r.restLocked() && !long && r.maySleepLocked() {
 		r.awake = false
-		r.inbox = nil // it is empty; very many replicas sleep
+		r.inbox = nil // Free the empty slice, because a store has very many quiesced replicas.
 		r.mu.Unlock()
 		return false, false
 	}
@@ -133,8 +123,7 @@ func (r *Replica) tick() (awake, electing bool) {
 	return true, leaderless > 0
 }
 
-// tickRaftLocked moves Raft's clock, as far as the replica's pledge and the
-// store's let it.
+// tickRaftLocked advances Raft's logical clock, unless fortification or the store's restart wait forbids an election.
 func (r *Replica) tickRaftLocked() {
 	if r.leader != 0 {
 		r.leaderless = 0
@@ -153,21 +142,21 @@ func (r *Replica) tickRaftLocked() {
 		}
 		return
 	}
-	// The pledge binds whether or not Raft still knows who leads: a message of a later
-	// term makes it forget, and yet the leader may count on this replica.
+	// Fortification binds even if Raft no longer knows the leader. A message with a later term makes Raft forget it,
+	// but the old leader may still be counting on this replica.
 	if r.pledgeHoldsLocked() || r.store.isQuiet() && !r.isAlone() {
 		return
 	}
 	if r.pledge.Epoch != 0 && r.leader == r.pledge.Replica {
-		// The leader's store is dead: whoever campaigns may have our vote.
+		// The leader's store has lost our support, so any candidate may have our vote.
 		_ = r.node.ForgetLeader()
 		r.leader = 0
 		r.campaignIn = r.firstCampaignLocked()
 	}
 	if r.campaignIn > 0 && r.leader == 0 {
 		if r.campaignIn--; r.campaignIn == 0 {
-			// Longer each time: where many elections go on at once each of them
-			// takes its time, and others' campaigns take it back to the start.
+			// Back off exponentially. With many concurrent elections each one is slow, and a competing campaign would
+			// restart it.
 			pause := int32(campaignPause) << min(r.campaigns, maxCampaignDoublings)
 			r.campaigns++
 			r.campaignIn = pause + rand.Int32N(pause)
@@ -178,30 +167,30 @@ func (r *Replica) tickRaftLocked() {
 	r.node.Tick()
 }
 
-// campaignLocked stands for election, unless the store's earlier life or a
-// pledge forbids it.
+// campaignLocked starts an election, unless fortification or the store's restart wait forbids it.
 func (r *Replica) campaignLocked() {
 	if r.sole || r.pledgeHoldsLocked() || r.store.isQuiet() && !r.isAlone() {
 		return
 	}
-	// An error says that it campaigns or leads already.
+	// An error means that the replica is already a candidate or the leader.
 	_ = r.node.Campaign()
 }
 
-// isAlone reports whether the replica is the range's only one: then nobody
-// counts on its votes, and its lease waits for the store.
+// isAlone reports whether this is the range's only replica. No other replica then depends on its votes, so it may
+// campaign during the restart wait. Its lease still waits.
 func (r *Replica) isAlone() bool {
 	d := r.Descriptor()
 	return len(d.Replicas) == 1 && d.Replicas[0].Replica == r.replicaID
 }
 
-// isQuiet reports whether the store's earlier life may still count.
+// inRestartWait reports whether promises that the store made before its restart may still be in force. See
+// liveness.Core.RestartWaitEnd.
 func (s *Store) isQuiet() bool {
 	return s.support.quietUntil.WallTime > 0 && s.Clock.Now().Less(s.support.quietUntil)
 }
 
-// isIdleLocked reports whether the replica has had nothing to do for a while. It is
-// called once a tick.
+// isIdleLocked reports whether the replica has been idle long enough to quiesce. It must be called exactly once per
+// tick.
 func (r *Replica) isIdleLocked() bool {
 	if !r.proposals.empty() || len(r.inbox) > 0 || r.leaseFor != nil || len(r.pins) > 0 ||
 		r.written != r.log.last || r.view.Load().index != r.log.last {
@@ -209,12 +198,11 @@ func (r *Replica) isIdleLocked() bool {
 		return false
 	}
 	r.quiet++
-	// One that is alone wakes nobody else when it is wanted again.
+	// A range's only replica quiesces immediately, because unquiescing it wakes no other replica.
 	return (r.quiet >= quietTicks || r.isAlone()) && r.store.leaderLeases()
 }
 
-// maySleepLocked reports whether nobody whom an idle replica can reach lacks
-// anything of it.
+// mayQuiesceLocked reports whether an idle replica can quiesce without leaving a reachable peer behind.
 func (r *Replica) maySleepLocked() bool {
 	switch {
 	case r.leads():
@@ -222,14 +210,14 @@ func (r *Replica) maySleepLocked() bool {
 	case r.boundLocked():
 		return true
 	case r.leader == 0 && r.leaderless > vainTicks && r.store.hasForsaken():
-		r.store.forsake(r, false) // others first
+		r.store.forsake(r, false) // Let the queued replicas campaign first.
 		return true
 	}
 	return false
 }
 
-// leaderMaySleepLocked is the leader's part of maySleepLocked. Followers say in their
-// answers to heartbeats how much of the log they have applied.
+// leaderMayQuiesceLocked is mayQuiesceLocked for the leader. Followers report their applied indexes in heartbeat
+// responses.
 func (r *Replica) leaderMaySleepLocked() bool {
 	support, d := r.store.support.view.Load(), r.Descriptor()
 	now := r.store.Clock.Now()
@@ -262,7 +250,7 @@ func (r *Replica) leaderMaySleepLocked() bool {
 	return true
 }
 
-// hasAppliedLocked notes that a follower has applied the log up to an index.
+// hasAppliedLocked records that a follower has applied the log up to index.
 func (r *Replica) hasAppliedLocked(by kvpb.ReplicaID, index uint64) {
 	if index != r.log.last || !r.leads() {
 		return
@@ -275,8 +263,8 @@ func (r *Replica) hasAppliedLocked(by kvpb.ReplicaID, index uint64) {
 	}
 }
 
-// takeInLocked does with a message what must be done before raft gets it, and
-// reports whether raft shall.
+// filterMessageLocked handles quiescence and fortification for an incoming message, and reports whether to pass the
+// message to Raft.
 func (r *Replica) takeInLocked(m *Message) bool {
 	switch m.Raft.GetType() {
 	case raftpb.MsgVote, raftpb.MsgPreVote:
@@ -289,7 +277,7 @@ func (r *Replica) takeInLocked(m *Message) bool {
 			r.hasAppliedLocked(m.From.Replica, m.Applied)
 		}
 	case raftpb.MsgHeartbeat:
-		// Who follows the sender answers, and has nothing else to do.
+		// A follower that fortifies the sender responds without unquiescing.
 		if m.Raft.GetTerm() != r.term || !r.boundLocked() {
 			r.wakeLocked()
 		}
@@ -302,17 +290,17 @@ func (r *Replica) takeInLocked(m *Message) bool {
 	return true
 }
 
-// mayVoteLocked reports whether raft may be asked for a vote.
+// mayVoteLocked reports whether a vote request may be passed to Raft.
 func (r *Replica) mayVoteLocked(m *raftpb.Message) bool {
 	switch candidate := kvpb.ReplicaID(m.GetFrom()); {
 	case r.store.isQuiet():
 		return false
 	case bytes.Equal(m.GetContext(), transferMark):
 		r.wakeLocked()
-		return true // with the leader's leave, see transferLeadership
+		return true // The leader asked for this election; see transferLeadership.
 	case r.store.Clock.Now().Less(r.leadership.Relied()):
-		// The candidate may have lost touch with a group that sleeps: heartbeats tell
-		// it who leads.
+		// The candidate may have lost contact with a quiesced group. Unquiesce, so that heartbeats tell it who the
+		// leader is.
 		r.wakeLocked()
 		return false
 	case r.pledgeHoldsLocked() && r.pledge.Replica != candidate:
@@ -320,20 +308,19 @@ func (r *Replica) mayVoteLocked(m *raftpb.Message) bool {
 	default:
 		r.wakeLocked()
 		if r.pledge.Epoch != 0 && r.leader == r.pledge.Replica {
-			// Raft takes a leader that it heard of within its election timeout to be
-			// alive, and its clock has stood still.
+			// Raft ignores vote requests within an election timeout of the leader's last message, and its clock has
+			// stood still while the replica was quiesced.
 			_ = r.node.ForgetLeader()
 		}
 		return true
 	}
 }
 
-// transferMark is in the context of a vote that a leader has asked its successor to
-// campaign for.
+// transferMark is the context of a vote request that results from a leadership transfer.
 var transferMark = []byte("CampaignTransfer")
 
-// pledgeLocked returns the epoch in which the replica pledges itself to the
-// leader that a message is an answer to, zero where it is none or can't.
+// fortifyLocked fortifies the leader if m is a response to it, and returns the support epoch to send with m. It returns
+// zero for other messages and if the store does not support the leader's store.
 func (r *Replica) pledgeLocked(m *raftpb.Message) uint64 {
 	if t := m.GetType(); t != raftpb.MsgAppResp && t != raftpb.MsgHeartbeatResp {
 		return 0
@@ -347,27 +334,24 @@ func (r *Replica) pledgeLocked(m *raftpb.Message) uint64 {
 		return 0
 	}
 	epoch := r.store.support.view.Load().Given(d.Store)
-	// Whatever it is worth, it ends the pledge to an earlier leader.
+	// Even with a zero epoch, this ends the promise to an earlier leader.
 	r.pledge = liveness.Pledge{Store: d.Store, Replica: leader, Epoch: epoch}
 	return epoch
 }
 
-// giveUpLocked ends the proposals of a replica that was cut off: it leads no
-// more, and hears from nobody what became of them. They are ambiguous; waiting
-// for them would take as long as the cut. But not before the lease has run out,
-// and all that were asked for: whatever this replica evaluates next, it does under
-// a lease or in a term that comes after them in the log, so that it sees them if they
-// took effect.
+// abandonProposalsLocked fails the proposals of a partitioned former leader with an ambiguous result, because it cannot
+// learn their outcome until the partition heals. It first waits until the lease and all requested leases have expired.
+// Any later request on this replica then runs under a lease or term that follows those proposals in the log, and sees
+// their effects if they applied.
 func (r *Replica) giveUpLocked() {
 	until := r.view.Load().lease.Expiration.Max(r.askedUntil).Max(r.leadership.Relied())
 	if until.Less(r.store.Clock.Now()) {
-		r.failProposalsLocked("the range's other replicas can't be heard")
+		r.failProposalsLocked("the range's other replicas are unreachable")
 	}
 }
 
-// campaignForLease stands for election where nobody leads and the lease is
-// ours: the right range of a split begins like that, and its other replicas may
-// come to be after its first campaign.
+// campaignForLease starts an election if this replica holds a usable lease but the range has no leader. The right-hand
+// range of a split starts in that state, and its other replicas may not exist yet at the first campaign.
 func (r *Replica) campaignForLease() {
 	if l := r.Lease(r.store.Clock.Now()); !l.Mine || l.State != LeaseUsable {
 		return
@@ -378,8 +362,8 @@ func (r *Replica) campaignForLease() {
 	r.store.sched.enqueue(r)
 }
 
-// Want has the replica look for a leader at once where it has none that is alive:
-// somebody wants something of its range.
+// Wake makes the replica look for a leader immediately if it has no live one. It is called when a request needs the
+// range.
 func (r *Replica) Want() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -392,22 +376,21 @@ func (r *Replica) Want() {
 	r.wakeLocked()
 }
 
-// firstCampaignLocked returns in how many ticks the replica campaigns.
+// firstCampaignLocked returns the number of ticks until the replica's first campaign.
 func (r *Replica) firstCampaignLocked() int32 {
 	support := r.store.support.view.Load()
 	return 1 + turnTicks*int32(r.turnLocked(func(id kvpb.StoreID) bool { return support.Given(id) != 0 }))
 }
 
-// turnLocked returns how many other voters shall campaign before this one: of those
-// whose stores are alive the last leaseholder is the first, the others follow in an
-// order that differs from range to range and is the same on all stores.
+// campaignRankLocked returns the number of live voters that should campaign before this one. The last leaseholder comes
+// first. The others follow in an order that varies between ranges but is the same on all stores.
 func (r *Replica) turnLocked(alive func(kvpb.StoreID) bool) (before int) {
 	holder := r.view.Load().lease.Holder.Replica
 	place := func(m *kvpb.ReplicaDescriptor) uint64 {
 		if m.Replica == holder {
 			return 0
 		}
-		// The mixing step of splitmix64, over both ids.
+		// Hash both IDs with the mixing step of splitmix64.
 		h := uint64(r.id)*0x9e3779b97f4a7c15 + uint64(m.Store)*0xd1b54a32d192ed03
 		h = (h ^ h>>30) * 0xbf58476d1ce4e5b9
 		h = (h ^ h>>27) * 0x94d049bb133111eb
@@ -424,12 +407,12 @@ func (r *Replica) turnLocked(alive func(kvpb.StoreID) bool) (before int) {
 	return before
 }
 
-// sleepers are a store's replicas by whether they are ticked; guarded by
-// Store.sleeping, which is taken after replicas' mu.
+// wakeQueues holds the replicas that the store's tick loop has yet to pick up. It is guarded by Store.wakeMu, which is
+// acquired after Replica.mu.
 type sleepers struct {
-	woken []*Replica // since the last tick
-	// forsaken are to be woken in turn, others after them where they still have
-	// no leader.
+	woken []*Replica // unquiesced since the last tick
+	// preferred holds the quiesced replicas that are their range's preferred candidate. others are woken after them if
+	// they still have no leader.
 	forsaken, others []*Replica
 }
 
@@ -440,7 +423,7 @@ func (s *Store) addAwake(r *Replica) {
 	s.rouse()
 }
 
-// rouse has the store's ticks go on.
+// resumeTicks restarts the store's tick loop if it is paused.
 func (s *Store) rouse() {
 	select {
 	case s.roused <- struct{}{}:
@@ -448,8 +431,7 @@ func (s *Store) rouse() {
 	}
 }
 
-// allSleep reports whether no replica is to be ticked, besides those of which the ticks
-// know.
+// wakeQueuesEmpty reports whether no replica is waiting to be picked up by the tick loop.
 func (s *Store) allSleep() bool {
 	s.sleeping.Lock()
 	defer s.sleeping.Unlock()
@@ -462,8 +444,7 @@ func (s *Store) hasForsaken() bool {
 	return len(s.sleepers.forsaken)+len(s.sleepers.others) > 0
 }
 
-// forsake puts a sleeping replica in a line of those that are to be woken: in that of
-// those whose turn it is, or in the other.
+// queueWakeup queues a quiesced replica to be woken. If first is set, it joins the queue of preferred candidates.
 func (s *Store) forsake(r *Replica, first bool) {
 	s.sleeping.Lock()
 	if first {
@@ -475,8 +456,7 @@ func (s *Store) forsake(r *Replica, first bool) {
 	s.rouse()
 }
 
-// rouseForsaken has the followers woken whose leader's store is not supported
-// any more.
+// queueLeaderless queues the followers whose leader's store has lost this store's support.
 func (s *Store) rouseForsaken() {
 	support := s.support.view.Load()
 	alive := func(id kvpb.StoreID) bool { return support.Given(id) != 0 }
@@ -489,8 +469,7 @@ func (s *Store) rouseForsaken() {
 	}
 }
 
-// rouseIncomplete has the leaders woken that went to sleep without a store that
-// is back.
+// queueLaggingLeaders queues the leaders that quiesced while one of the stores in back was offline.
 func (s *Store) rouseIncomplete(back []kvpb.StoreID) {
 	for _, r := range s.Replicas() {
 		r.mu.Lock()
@@ -506,7 +485,7 @@ func (s *Store) rouseIncomplete(back []kvpb.StoreID) {
 	}
 }
 
-// tickAwake ticks the replicas that are awake, and wakes some more.
+// tickActive ticks the active replicas, wakes queued ones, and returns those that stay active.
 func (s *Store) tickAwake(awake []*Replica) []*Replica {
 	s.sleeping.Lock()
 	awake = append(awake, s.sleepers.woken...)
@@ -531,9 +510,9 @@ func (s *Store) tickAwake(awake []*Replica) []*Replica {
 	return kept
 }
 
-// roomToWake returns how many replicas may be woken that nobody asks for, given how many
-// look for a leader, and how many still wait for a worker since the last tick. A store
-// that can't keep up with those that are awake would never get them to sleep again.
+// wakeBudget returns how many queued replicas may be woken, given the number of replicas without a leader and the
+// number still waiting for a worker since the last tick. A store that cannot keep up with its active replicas would
+// never get them to quiesce again.
 func roomToWake(elections, waiting int) int {
 	if waiting > maxElections {
 		return 0
@@ -541,7 +520,7 @@ func roomToWake(elections, waiting int) int {
 	return maxElections - elections
 }
 
-// wakeForsaken wakes up to the given number of those that wait to be.
+// wakeQueued wakes up to room queued replicas.
 func (s *Store) wakeForsaken(room int) {
 	swept := 0
 	for room > 0 && swept < sweptPerTick {
@@ -565,8 +544,7 @@ func (s *Store) wakeForsaken(room int) {
 	}
 }
 
-// nextForsaken takes the first of the lines, nil where there is none; first tells
-// that it is its turn.
+// nextWakeup removes and returns the next queued replica, or nil. first reports whether it is the preferred candidate.
 func (s *Store) nextForsaken() (r *Replica, first bool) {
 	s.sleeping.Lock()
 	defer s.sleeping.Unlock()

@@ -22,14 +22,14 @@ func isAwake(m *machine, id kvpb.RangeID) bool {
 	return r.awake
 }
 
-// awaitSleep waits until no replica of the range is awake.
+// awaitSleep waits until all replicas of the range have quiesced.
 func awaitSleep(t *testing.T, machines []*machine, id kvpb.RangeID) {
 	t.Helper()
 	deadline := time.Now().Add(20 * time.Second)
 	for _, m := range machines {
 		for isAwake(m, id) {
 			if time.Now().After(deadline) {
-				t.Fatalf("the replica of store %d does not go to sleep", m.id)
+				t.Fatalf("the replica of store %d does not quiesce", m.id)
 			}
 			time.Sleep(TickInterval)
 		}
@@ -66,7 +66,7 @@ func TestIdleGroupsSleepAndKeepTheirLease(t *testing.T) {
 		}
 		for _, m := range machines {
 			if isAwake(m, 1) {
-				t.Errorf("store %d's replica is awake", m.id)
+				t.Errorf("store %d's replica is not quiesced", m.id)
 			}
 		}
 		waitEqual(t, machines, "a", "1")
@@ -98,8 +98,7 @@ func TestGroupsSleepWhateverTheirLogsHold(t *testing.T) {
 	})
 }
 
-// TestFollowersOfASleepingLeaderTakeOver: it is cut off, or its store is
-// killed.
+// TestQuiescedLeaderIsReplaced partitions or kills the store of a quiesced leader.
 func TestFollowersOfASleepingLeaderTakeOver(t *testing.T) {
 	for seed := range uint64(10) {
 		synctest.Test(t, func(t *testing.T) {
@@ -132,8 +131,8 @@ func TestFollowersOfASleepingLeaderTakeOver(t *testing.T) {
 	}
 }
 
-// TestGroupsSleepWithoutADeadFollower, and bring it up to date when it is back,
-// whether it was cut off or restarted.
+// TestQuiescenceWithADeadFollower checks that a range quiesces without one follower, and catches it up when it returns
+// from a partition or a restart.
 func TestGroupsSleepWithoutADeadFollower(t *testing.T) {
 	for _, restarts := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
@@ -174,7 +173,7 @@ func TestGroupsSleepWithoutADeadFollower(t *testing.T) {
 	}
 }
 
-// TestStoppingInOrderLetsOthersTakeOverAtOnce: supporters are let go.
+// TestStoppingInOrderLetsOthersTakeOverAtOnce checks that a clean shutdown releases the store's supporters.
 func TestStoppingInOrderLetsOthersTakeOverAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(13)
@@ -196,7 +195,7 @@ func TestStoppingInOrderLetsOthersTakeOverAtOnce(t *testing.T) {
 	})
 }
 
-// TestBusyStoreWakesNoOthers: those that are awake come first.
+// TestBusyStoreWakesNoOthers checks that active replicas take priority over queued ones.
 func TestBusyStoreWakesNoOthers(t *testing.T) {
 	for _, c := range []struct{ elections, waiting, room int }{
 		{0, 0, maxElections}, {100, maxElections, maxElections - 100}, {0, maxElections + 1, 0}, {maxElections, 0, 0},

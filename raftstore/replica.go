@@ -23,7 +23,6 @@ import (
 
 // Replica is this store's copy of a range. It is safe for concurrent use.
 type Replica struct {
-	// What each request reads comes first, within one line of the processor's cache.
 	store      *Store
 	id         kvpb.RangeID
 	descriptor atomic.Pointer[kvpb.PackedDescriptor]
@@ -138,14 +137,14 @@ type Replica struct {
 	rewriting engine.Mutex
 }
 
-// view is what readers need of the applied state without a lock.
+// view is an immutable copy of the applied state that readers load without a lock.
 type view struct {
 	appliedState
-	// revoked is Replica.revoked.
+	// revoked is a copy of leaseholderState.revoked.
 	revoked int64
 }
 
-// loadReplica makes a replica of what State and Log have of it.
+// loadReplica loads a replica from the state and log engines and creates its RawNode.
 func loadReplica(s *Store, id kvpb.RangeID) (*Replica, error) {
 	r, err := readReplica(s, id)
 	if err != nil {
@@ -154,8 +153,7 @@ func loadReplica(s *Store, id kvpb.RangeID) (*Replica, error) {
 	return r, r.makeNode()
 }
 
-// readReplica is loadReplica without Raft's part: its log can be applied, and nothing
-// is said to others.
+// readReplica loads a replica without creating its RawNode. The replica can apply its log but sends no messages.
 func readReplica(s *Store, id kvpb.RangeID) (*Replica, error) {
 	r := &Replica{store: s, id: id}
 	d := &kvpb.RangeDescriptor{}
@@ -176,7 +174,7 @@ func readReplica(s *Store, id kvpb.RangeID) (*Replica, error) {
 	}
 	r.describe(d)
 	if r.holds(&r.applied.lease) {
-		r.disownLocked(r.applied.lease.Sequence) // nobody else has the replica yet
+		r.disownLocked(r.applied.lease.Sequence) // No lock is needed, because the replica is not shared yet.
 	}
 	r.publish()
 	s.support.meetAll(d)
@@ -189,10 +187,10 @@ func readReplica(s *Store, id kvpb.RangeID) (*Replica, error) {
 	return r, nil
 }
 
-// maxUncommittedBytes is how much of a range's proposals Raft takes until some are committed.
+// maxUncommittedBytes limits the size of the uncommitted proposals that Raft accepts for one range.
 const maxUncommittedBytes = 64 << 20
 
-// makeNode gives the replica its part in its group, as of what is applied.
+// createRawNode creates the replica's Raft state machine at the applied index.
 func (r *Replica) makeNode() (err error) {
 	r.log.reached(r.applied.index, r.applied.term)
 	r.term = r.log.hardState.GetTerm()
@@ -212,9 +210,9 @@ func (r *Replica) makeNode() (err error) {
 		PreVote:                   true,
 		DisableProposalForwarding: true,
 		StepDownOnRemoval:         true,
-		// A change names the generation that it follows, which is stricter than
-		// raft's check; and raft would put an empty entry in the place of a change
-		// that it holds to be too early, so that its proposer waits in vain.
+		// A membership change names the generation that it is based on, which is stricter than Raft's check. Raft would
+		// also silently replace a change that it considers premature with an empty entry, and the proposer would wait
+		// forever.
 		DisableConfChangeValidation: true,
 		Logger:                      raftLogger{r.store.Logger},
 	})
@@ -231,7 +229,7 @@ func readState(from engine.Reader, id kvpb.RangeID, kind byte, decode func([]byt
 	return decode(append([]byte(nil), value...))
 }
 
-// confStateOf returns the Raft configuration that a descriptor stands for.
+// confStateOf returns the Raft configuration that corresponds to a descriptor.
 func confStateOf(d *kvpb.RangeDescriptor) *raftpb.ConfState {
 	c := &raftpb.ConfState{}
 	joint := d.IsJoint()
@@ -253,26 +251,25 @@ func confStateOf(d *kvpb.RangeDescriptor) *raftpb.ConfState {
 	return c
 }
 
-// publish makes the applied state visible. Called by whoever drives the
-// replica, or before anyone does.
+// publish makes the applied state visible to readers. The caller holds raftMu, or the replica is not shared yet.
 func (r *Replica) publish() {
 	r.view.Store(&view{r.applied, r.revoked})
 	r.noteChanged()
 }
 
-// disownLocked keeps the replica from using a lease that it held in an earlier
-// life, or has learned of by a snapshot: it must ask for the next.
+// disownLocked prevents the replica from using a lease that it held before a restart or learned of through a snapshot.
+// The replica must request a new one.
 func (r *Replica) disownLocked(sequence int64) {
 	r.revoked = max(r.revoked, sequence)
 }
 
-// holds reports whether a lease is this replica's.
+// holds reports whether this replica is the holder of a lease.
 func (r *Replica) holds(l *Lease) bool {
 	return l.Holder.Replica == r.replicaID && l.Holder.Store == r.store.Config.Store
 }
 
-// start begins to drive the replica. A range's only voter needs no votes;
-// others hear of a leader, or campaign when it is their turn.
+// start starts Raft processing. A range's only replica elects itself immediately. Other replicas wait in the wake
+// queues until they hear from a leader or it is their turn to campaign.
 func (r *Replica) start() {
 	if !r.isAlone() {
 		first := r.turnLocked(func(kvpb.StoreID) bool { return true }) == 0
@@ -286,29 +283,28 @@ func (r *Replica) start() {
 	r.store.sched.enqueue(r)
 }
 
-// startSplitOff is start for the right part of a split. Whoever leads the left one, or was
-// given the lease, campaigns for it first. The others do so only if they hear of no leader
-// until raft's timeout: a leader that does not hold the lease can't serve, and has to give
-// its place away.
+// startAfterSplit starts the right-hand replica of a split. The leader of the left range, or the store that was given
+// the lease, campaigns immediately. The others wait for Raft's election timeout, because a leader without the lease
+// cannot serve and would have to transfer its leadership.
 func (r *Replica) startSplitOff(first bool) {
 	r.mu.Lock()
 	if first || r.isAlone() {
 		r.campaignLocked()
-		r.leaderless = 1 // not again at the next tick, see campaignForLease
+		r.leaderless = 1 // Keep campaignForLease from campaigning again on the next tick.
 	}
 	r.wakeLocked()
 	r.mu.Unlock()
 	r.store.sched.enqueue(r)
 }
 
-// setDescriptor makes the range's descriptor known, once it is applied.
+// setDescriptor publishes an applied descriptor and starts requesting support from any new stores in it.
 func (r *Replica) setDescriptor(d *kvpb.RangeDescriptor) {
 	r.describe(d)
 	r.store.support.meetAll(d)
 	r.noteChanged()
 }
 
-// describe has Descriptor return a copy of d.
+// storeDescriptor makes Descriptor return a copy of d.
 func (r *Replica) describe(d *kvpb.RangeDescriptor) {
 	packed := new(kvpb.PackedDescriptor)
 	packed.Pack(d)
@@ -325,7 +321,7 @@ func (r *Replica) NoteHints(h *Hints) {
 	prefetch.Note(&h[2], r.descriptor.Load(), unsafe.Sizeof(kvpb.PackedDescriptor{}))
 }
 
-// Forgotten reports whether Store.Replica returns it no more.
+// Forgotten reports whether the replica has been removed from the store's map.
 func (r *Replica) Forgotten() bool { return r.forgotten.Load() }
 
 // ExpectProposal asks for the memory that a proposal needs.
@@ -334,14 +330,13 @@ func (r *Replica) ExpectProposal() {
 	prefetch.Object(r.log)
 }
 
-// Range returns the range's id.
+// Range returns the range's ID.
 func (r *Replica) Range() kvpb.RangeID { return r.id }
 
-// Descriptor returns the range's descriptor as applied here. It must not be
-// changed.
+// Descriptor returns the descriptor that this replica has applied. The caller must not modify it.
 func (r *Replica) Descriptor() *kvpb.RangeDescriptor { return &r.descriptor.Load().RangeDescriptor }
 
-// Self returns how other replicas name this one.
+// Self returns this replica's entry in the descriptor.
 func (r *Replica) Self() kvpb.ReplicaDescriptor {
 	if d, ok := r.Descriptor().ReplicaOn(r.store.Config.Store); ok {
 		return d
@@ -349,15 +344,13 @@ func (r *Replica) Self() kvpb.ReplicaDescriptor {
 	return kvpb.ReplicaDescriptor{Node: r.store.Node, Store: r.store.Config.Store, Replica: r.replicaID}
 }
 
-// Statistics returns the range's statistics as applied here.
+// Statistics returns the range statistics as of the applied index.
 func (r *Replica) Statistics() kvpb.RangeStatistics { return r.view.Load().stats }
 
-// AppliedIndex returns the position in the log up to which commands took
-// effect here.
+// AppliedIndex returns the index of the last log entry that this replica has applied.
 func (r *Replica) AppliedIndex() uint64 { return r.view.Load().index }
 
-// Leader returns the replica that leads the group as far as known here, and
-// whether it is this one.
+// Leader returns the Raft leader as far as this replica knows, and whether that is this replica.
 func (r *Replica) Leader() (leader kvpb.ReplicaDescriptor, mine bool) {
 	r.mu.Lock()
 	id := r.leader
@@ -370,7 +363,7 @@ func (r *Replica) Leader() (leader kvpb.ReplicaDescriptor, mine bool) {
 	return kvpb.ReplicaDescriptor{}, false
 }
 
-// receive takes in a message of another replica.
+// receive queues a message from another replica. It drops the message if the inbox is full.
 func (r *Replica) receive(m Message) {
 	r.mu.Lock()
 	full := len(r.inbox) > 4096
@@ -383,8 +376,8 @@ func (r *Replica) receive(m Message) {
 	}
 }
 
-// persisted is called by the log writer when what raft wanted written is
-// durable: its answers may go out.
+// persisted is called by the log writer when entries have become durable. It delivers the responses that were waiting
+// for that.
 func (r *Replica) persisted(entries []*raftpb.Entry, answers []*raftpb.Message) {
 	var out []Message
 	r.mu.Lock()
@@ -411,7 +404,7 @@ func (r *Replica) persisted(entries []*raftpb.Entry, answers []*raftpb.Message) 
 	}
 }
 
-// hasReadyLocked reports whether there is something to write, to send or to apply.
+// hasReadyLocked reports whether the replica has anything to write, send or apply.
 func (r *Replica) hasReadyLocked() bool {
 	if r.sole {
 		return r.view.Load().index < r.log.last
@@ -419,15 +412,15 @@ func (r *Replica) hasReadyLocked() bool {
 	return r.node.HasReady()
 }
 
-// eachProgressLocked calls visit with what a leader knows of each replica's log; a sole one
-// knows nothing.
+// eachProgressLocked calls visit with the leader's view of each replica's progress. It does nothing on a follower or on
+// the single-replica fast path.
 func (r *Replica) eachProgressLocked(visit func(kvpb.ReplicaID, tracker.Progress)) {
 	if !r.sole && r.leads() {
 		r.node.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) { visit(kvpb.ReplicaID(id), p) })
 	}
 }
 
-// progressLocked is eachProgressLocked for one replica.
+// progressLocked returns the leader's view of one replica's progress.
 func (r *Replica) progressLocked(of kvpb.ReplicaID) (progress tracker.Progress, known bool) {
 	r.eachProgressLocked(func(id kvpb.ReplicaID, p tracker.Progress) {
 		if id == of {
@@ -437,19 +430,18 @@ func (r *Replica) progressLocked(of kvpb.ReplicaID) (progress tracker.Progress, 
 	return progress, known
 }
 
-// step gives raft a message; mu is held. Errors are about messages that raft
-// has no use for.
+// step passes a message to Raft. The caller holds mu. Raft returns errors only for messages that it ignores.
 func (r *Replica) step(m *raftpb.Message) {
 	if r.sole {
 		return
 	}
 	if err := r.node.Step(m); err != nil && !errors.Is(err, raft.ErrProposalDropped) &&
 		!errors.Is(err, raft.ErrStepPeerNotFound) {
-		r.store.Logger.Debug("raft message not taken", "range", r.id, "type", m.GetType(), "error", err)
+		r.store.Logger.Debug("Raft ignored a message", "range", r.id, "type", m.GetType(), "error", err)
 	}
 }
 
-// appendOutgoingLocked addresses a message of raft's to another replica.
+// appendOutgoingLocked addresses a Raft message, fills in its envelope and appends it to out.
 func (r *Replica) appendOutgoingLocked(out []Message, m *raftpb.Message) []Message {
 	if to, ok := replicaByID(r.Descriptor(), kvpb.ReplicaID(m.GetTo())); ok {
 		e := envelope{Pledge: r.pledgeLocked(m)}
@@ -461,13 +453,13 @@ func (r *Replica) appendOutgoingLocked(out []Message, m *raftpb.Message) []Messa
 	return out
 }
 
-// leaderChangedLocked notes who leads, as of a Ready.
+// leaderChangedLocked records a change of leader that a Ready has reported.
 func (r *Replica) leaderChangedLocked(s *raft.SoftState) {
 	r.leader = kvpb.ReplicaID(s.Lead)
 	if s.RaftState == raft.StateLeader && r.leadership.Term != r.term {
 		r.leadership.Begin(r.term)
 		r.endedTicks = 0
-		r.pledge = liveness.Pledge{} // whoever has elected it is not bound to the earlier leader
+		r.pledge = liveness.Pledge{} // The voters that elected this replica no longer fortify the previous leader.
 		if r.ledSince == 0 {
 			r.ledSince = r.term
 		}
@@ -482,15 +474,15 @@ func (r *Replica) leaderChangedLocked(s *raft.SoftState) {
 	r.wakeLocked()
 }
 
-// mayChangeLocked reports whether the range's configuration may be changed now:
-// the present one must support the leader as long as what it has relied on, so
-// that whoever is elected in the next one has met that support (see liveness).
+// mayChangeLocked reports whether a membership change may be proposed now. The current configuration must support the
+// leader at least as long as any support that it has relied on. That guarantees that a leader elected in the next
+// configuration has a clock beyond that support (see package liveness).
 func (r *Replica) mayChangeLocked() bool {
 	return !r.store.Clock.Now().Less(r.leadership.Relied()) ||
 		r.leadership.Relied().LessEq(r.leadership.Until(r.store.support.view.Load(), r.replicaID, r.Descriptor()))
 }
 
-// send passes messages on to the transport.
+// send hands messages to the transport.
 func (r *Replica) send(messages []Message) {
 	if len(messages) == 0 {
 		return
@@ -522,7 +514,7 @@ func replicaByID(d *kvpb.RangeDescriptor, id kvpb.ReplicaID) (kvpb.ReplicaDescri
 	return kvpb.ReplicaDescriptor{}, false
 }
 
-// drive lets the replica do all that it can do now.
+// process handles all of the replica's pending Raft work.
 func (r *Replica) drive() {
 	r.driving.Lock()
 	defer r.endDriving()
@@ -530,7 +522,7 @@ func (r *Replica) drive() {
 	}
 }
 
-// endDriving lets go of driving, and has a worker do what others have left to its holder.
+// unlockRaft releases raftMu and schedules the replica if another goroutine found it locked in the meantime.
 func (r *Replica) endDriving() {
 	r.driving.Unlock()
 	if r.wanted.Load() {
@@ -538,12 +530,11 @@ func (r *Replica) endDriving() {
 	}
 }
 
-// driveTurns bounds how often one who has come with something of his own drives the
-// replica for others.
+// maxInlineRounds limits how many Readys a client's goroutine handles before it hands over to a worker.
 const driveTurns = 3
 
-// tryDrive is drive, or leaves it to whoever drives now. What then remains is for a
-// worker.
+// tryProcess is like process but does not block. If raftMu is held, its holder does the work. Any work left after
+// maxInlineRounds goes to a worker.
 func (r *Replica) tryDrive() {
 	for range driveTurns {
 		r.wanted.Store(true)
@@ -559,17 +550,18 @@ func (r *Replica) tryDrive() {
 	r.store.sched.enqueue(r)
 }
 
-// passTurn has somebody drive the replica: one who waits for a proposal, or a worker.
+// scheduleProcessing hands the replica's pending work to a goroutine that is waiting for a proposal, or else to a
+// worker.
 func (r *Replica) passTurn() {
 	if r.waiting.Load() > 0 {
 		select {
 		case r.turn <- struct{}{}:
-		default: // it is somebody's already
+		default: // A waiter has already been signaled.
 		}
 		if r.waiting.Load() > 0 {
 			return
 		}
-		// They have all gone since; the last may have seen the token, or not.
+		// All waiters have left in the meantime. The last one may or may not have consumed the signal.
 		select {
 		case <-r.turn:
 		default:
@@ -579,8 +571,8 @@ func (r *Replica) passTurn() {
 	r.store.sched.enqueue(r)
 }
 
-// stopWaiting is for one who waits for a proposal no more. The last hands on a turn that
-// nobody took.
+// stopWaiting unregisters a goroutine that was waiting for a proposal. The last one hands any unconsumed signal to a
+// worker.
 func (r *Replica) stopWaiting() {
 	if r.waiting.Add(-1) > 0 {
 		return
@@ -592,14 +584,13 @@ func (r *Replica) stopWaiting() {
 	}
 }
 
-// driveOnce handles one Ready; driving is held. It reports whether there is more to do.
+// processOnce handles one Ready and reports whether there is more work. The caller holds raftMu.
 func (r *Replica) driveOnce() bool {
 	r.wanted.Store(false)
 	if r.store.isStopped() {
 		return false
 	}
-	// Raft decides now about the snapshots that are here: what it takes is
-	// installed below.
+	// Raft now accepts or ignores each pending snapshot. An accepted one is installed below, and the rest are dropped.
 	defer r.dropSnapshots()
 	drive := r.driveNode
 	if r.sole {
@@ -623,7 +614,7 @@ func (r *Replica) checkAcknowledgedLocked(m *raftpb.Message) error {
 		r.id, r.written, m.GetCommit())
 }
 
-// driveNode is driveOnce for a replica that is not sole.
+// processRawNode is processOnce for a replica that is not on the single-replica fast path.
 func (r *Replica) driveNode() (more bool, err error) {
 	r.mu.Lock()
 	if r.removed {
@@ -658,7 +649,8 @@ func (r *Replica) driveNode() (more bool, err error) {
 	}
 	var toApply *raftpb.Message
 	var toAppend []appendRequest
-	// Once the entries are applied who goes can't be addressed any more.
+	// Send the commit index before applying a membership change, because a removed replica cannot be addressed
+	// afterwards.
 	changes := slices.ContainsFunc(ready.CommittedEntries, func(e *raftpb.Entry) bool {
 		return e.GetType() != raftpb.EntryNormal
 	})
@@ -696,7 +688,7 @@ func (r *Replica) driveNode() (more bool, err error) {
 	for _, a := range toAppend {
 		if a.message.GetSnapshot() != nil && !raft.IsEmptySnap(a.message.GetSnapshot()) {
 			if err := r.installSnapshot(a.message); err != nil {
-				return false, fmt.Errorf("taking in a snapshot: %w", err)
+				return false, fmt.Errorf("installing a snapshot: %w", err)
 			}
 			continue
 		}

@@ -20,34 +20,33 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// A snapshot is all that State has of a range; stream.go has its form.
+// This file sends and receives Raft snapshots, which hold all of a range's replicated state. snapshot_format.go defines
+// their wire format.
 //
-//	State, pinned ─→ pacer ─→ Transport ─→ incomingState ─→ State
+//	Pebble snapshot ─→ pacer ─→ Transport ─→ incomingState ─→ state engine
 //
-// The sender reads from a pinned state of Pebble's, and neither side ever has more than
-// a few buffers of it in memory. A store sends and receives few snapshots at a
-// time, the others wait in line, and all of them share the bytes a second that
-// Config.SnapshotBytesPerSecond allows, so that clients are not starved by ranges
-// that move. One that fails leaves nothing behind.
+// Neither side holds more than a few buffers in memory. A store sends and receives only a few snapshots at a time and
+// queues the others. They share the rate of Config.SnapshotBytesPerSecond, so that rebalancing does not starve clients.
+// A failed snapshot leaves nothing behind.
 //
-// Of large ones a store takes in one at a time. Then the sender's pace holds all the way, and
-// each piece is done with before the next comes. Senders that the receiver holds back fill the
-// network's buffers instead, megabytes at a time, and clients wait for the processors meanwhile.
+// A store receives only one large snapshot at a time. The sender's pacing then governs the whole path, and each piece
+// is processed before the next one arrives. If the receiver throttled several senders instead, they would fill the
+// network buffers with megabytes at a time, and processing those bursts would delay clients.
 
-// Bounds of the snapshots of a store at a time, and how long one waits in line.
+// These constants limit a store's concurrent snapshots and the time that a snapshot waits in the queue.
 const (
 	outgoingSnapshots = 2
 	incomingSnapshots = 4
 	snapshotPatience  = time.Minute
 )
 
-// DefaultSnapshotBytesPerSecond is how fast a store sends ranges.
+// DefaultSnapshotBytesPerSecond is the default rate at which a store sends snapshots.
 const DefaultSnapshotBytesPerSecond = 52 << 20
 
-// span is keys of State in [from, to).
+// span is the keys [from, to) of the state engine.
 type span struct{ from, to []byte }
 
-// Places in what spansOf returns.
+// Indexes into the result of spansOf.
 const (
 	locksSpan = 1
 	dataSpan  = 2
@@ -55,7 +54,7 @@ const (
 	numberOfSpans = 3
 )
 
-// spansOf returns where a range's replicated data lies, in order.
+// spansOf returns the spans of a range's transaction records, locks and data, in that order.
 func spansOf(d *kvpb.RangeDescriptor) []span {
 	records, recordsEnd := keys.TxnRecordSpan(d.Start, d.End)
 	locks, locksEnd := keys.LockSpan(d.Start, d.End)
@@ -80,18 +79,18 @@ func clearReplica(w *pebble.Batch, id kvpb.RangeID) error {
 	return w.DeleteRange(engine.AppendKey(nil, from), engine.AppendKey(nil, to), nil)
 }
 
-// receivedSnapshot is a snapshot that has arrived whole.
+// receivedSnapshot is a snapshot that has been received completely.
 type receivedSnapshot struct {
 	header  SnapshotHeader
 	content *incomingState
 }
 
-// errNoLeader: a snapshot is a leader's to send.
-var errNoLeader = &RejectedError{Cause: "the replica does not lead any more"}
+// errNoLeader is returned if a replica loses its leadership before it can send a snapshot.
+var errNoLeader = &RejectedError{Cause: "the replica is no longer the Raft leader"}
 
-// sendSnapshot sends the range's present state to a replica and returns its index.
-// The log behind it is kept until unpin is called, which is nil after an error. message
-// is raft's, nil where the sender counts on nothing but the replica's coming to be.
+// sendSnapshot sends the range's current state to a replica and returns the snapshot's index. The log after that index
+// is retained until the caller calls unpin, which is nil after an error. message is Raft's MsgSnap, or nil for a
+// learner's initial snapshot.
 func (r *Replica) sendSnapshot(
 	ctx context.Context, to kvpb.ReplicaDescriptor, message *raftpb.Message,
 ) (index uint64, unpin func(), err error) {
@@ -129,7 +128,7 @@ func (r *Replica) sendSnapshot(
 			ConfState: confStateOf(&header.Descriptor)}}
 	}
 	content := pull(func(out io.Writer) error { return writeSnapshot(out, pinned, &header, &applied) })
-	defer content.stop() // before the pinned state is let go
+	defer content.stop() // This must run before the pinned state is closed.
 	if err := r.store.Transport.Snapshot(ctx, header, r.store.sending.reader(ctx, content)); err != nil {
 		unpin()
 		return 0, nil, err
@@ -137,31 +136,31 @@ func (r *Replica) sendSnapshot(
 	return applied.index, unpin, nil
 }
 
-// largeRangeBytes is from which size on disk a range is dealt with table by table.
+// largeRangeBytes is the size on disk from which a range is sent and deleted as whole SSTables.
 const largeRangeBytes = 4 << 20
 
-// isLarge reports whether a range is known to take largeRangeBytes here.
+// isLarge reports whether a range is known to take at least largeRangeBytes on this store.
 func (s *Store) isLarge(d *kvpb.RangeDescriptor) bool {
 	data := spansOf(d)[dataSpan]
 	size, err := s.Engines.State.EstimateDiskUsage(data.from, data.to)
 	return err == nil && size >= largeRangeBytes
 }
 
-// pinState returns the replica's present state, to be read once and closed. It keeps what is
-// excised meanwhile: this replica may lose its leadership and take a snapshot in itself.
+// pinState returns a consistent view of the replica's current state, which the caller reads once and closes. The view
+// survives an excision, because this replica may lose its leadership and receive a snapshot itself.
 func (r *Replica) pinState(d *kvpb.RangeDescriptor) (engine.Reader, error) {
 	s := r.store
 	if !s.isLarge(d) || s.Engines.Full() {
 		return s.Engines.State.NewEventuallyFileOnlySnapshot(r.pinnedRanges(d)), nil
 	}
-	// A checkpoint costs a flush and some files, and leaves the caches to clients.
+	// A Pebble checkpoint costs a flush and a few files, but reading it bypasses the caches that clients use.
 	if err := s.flusher.flush(); err != nil {
 		return nil, err
 	}
 	return s.Engines.Checkpoint(s.scratchPath(r.id, "checkpoint"), r.pinnedRanges(d))
 }
 
-// pinLog keeps the log behind a snapshot's position until unpin.
+// pinLog prevents the truncation of the log after index until unpin is called.
 func (r *Replica) pinLog(index uint64) (unpin func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -174,16 +173,16 @@ func (r *Replica) pinLog(index uint64) (unpin func()) {
 	}
 }
 
-// sendRaftSnapshot sends what raft asked for and tells it how it went.
+// sendRaftSnapshot sends a snapshot that Raft has asked for and reports the outcome to Raft.
 func (r *Replica) sendRaftSnapshot(to kvpb.ReplicaDescriptor, m *raftpb.Message) {
 	status := raft.SnapshotFinish
 	if !r.introduced(to.Replica) {
 		_, unpin, err := r.sendSnapshot(r.store.ctx, to, m)
 		if err != nil {
 			status = raft.SnapshotFailure
-			r.store.Logger.Debug("snapshot not sent", "range", r.id, "to", to.Store, "error", err)
+			r.store.Logger.Debug("failed to send a snapshot", "range", r.id, "to", to.Store, "error", err)
 		} else {
-			defer unpin() // once raft knows that it goes on behind it
+			defer unpin() // Unpin only after Raft knows that the follower continues from the snapshot.
 		}
 	}
 	r.mu.Lock()
@@ -194,9 +193,8 @@ func (r *Replica) sendRaftSnapshot(to kvpb.ReplicaDescriptor, m *raftpb.Message)
 	r.store.sched.enqueue(r)
 }
 
-// HandleSnapshot takes in a snapshot that another store's Transport sends. It
-// returns once the range's replica here has it, or an error where nothing of it
-// will be used. content is closed, if it can be, when the store is.
+// HandleSnapshot receives a snapshot from another store. It returns nil once the snapshot has been handed to the local
+// replica, or an error if none of it will be used. If content is an io.Closer, it is closed when the store closes.
 func (s *Store) HandleSnapshot(ctx context.Context, header SnapshotHeader, content io.Reader) error {
 	if header.To.Store != s.Config.Store {
 		return fmt.Errorf("the snapshot is for store %d, this is store %d", header.To.Store, s.Config.Store)
@@ -206,14 +204,14 @@ func (s *Store) HandleSnapshot(ctx context.Context, header SnapshotHeader, conte
 		return fmt.Errorf("the clock of store %d is too far from that of store %d", header.From.Store, s.Config.Store)
 	}
 	if s.Engines.Full() {
-		return fmt.Errorf("the disk of store %d has no room for range %d", s.Config.Store, id)
+		return fmt.Errorf("the disk of store %d has no space for range %d", s.Config.Store, id)
 	}
 	if _, here := s.Replica(id); !here {
 		s.arriving.Add(1)
 		defer s.arriving.Add(-1)
 	}
 	if err := s.incoming.acquire(ctx, snapshotPatience); err != nil {
-		return fmt.Errorf("store %d takes no snapshot now: %w", s.Config.Store, err)
+		return fmt.Errorf("store %d cannot receive a snapshot now: %w", s.Config.Store, err)
 	}
 	defer s.incoming.release()
 	s.mu.Lock()
@@ -224,7 +222,7 @@ func (s *Store) HandleSnapshot(ctx context.Context, header SnapshotHeader, conte
 	}
 	s.mu.Unlock()
 	if already {
-		return fmt.Errorf("store %d takes in a snapshot of range %d already, or stops", s.Config.Store, id)
+		return fmt.Errorf("store %d is stopping or is already receiving a snapshot of range %d", s.Config.Store, id)
 	}
 	defer func() {
 		s.mu.Lock()
@@ -243,12 +241,11 @@ func (s *Store) HandleSnapshot(ctx context.Context, header SnapshotHeader, conte
 	return s.receiveSnapshot(ctx, header, content)
 }
 
-// Arriving returns how many ranges are about to have a replica here: their
-// snapshots are coming in, or wait in line.
+// Arriving returns the number of new replicas whose snapshots are queued or being received.
 func (s *Store) Arriving() int { return int(s.arriving.Load()) }
 
-// SnapshotBytes returns how many bytes of snapshots the store has sent and taken in
-// since it was opened, those of snapshots under way among them.
+// SnapshotBytes returns the snapshot bytes that the store has sent and received since it was opened, including
+// snapshots in progress.
 func (s *Store) SnapshotBytes() (sent, received int64) {
 	return s.sending.passed.Load(), s.takingIn.passed.Load()
 }
@@ -256,7 +253,7 @@ func (s *Store) SnapshotBytes() (sent, received int64) {
 func (s *Store) receiveSnapshot(ctx context.Context, header SnapshotHeader, content io.Reader) error {
 	if r, here := s.Replica(header.Descriptor.Range); here {
 		if header.Message == nil && r.replicaID == header.To.Replica {
-			return nil // raft's own was faster
+			return nil // A snapshot that Raft asked for has arrived first.
 		}
 	} else if header.Message != nil {
 		if err := s.admitMissing(&header); err != nil {
@@ -281,7 +278,7 @@ func (s *Store) receiveSnapshot(ctx context.Context, header SnapshotHeader, cont
 		received.content.discard()
 		return fmt.Errorf("store %d already has replica %d of range %d", s.Config.Store, r.replicaID, r.id)
 	}
-	// Together, so that whoever drives finds both or neither.
+	// Add both under raftMu, so that Raft processing sees the message only together with its content.
 	r.driving.Lock()
 	r.pendingSnapshots = append(r.pendingSnapshots, received)
 	r.receive(Message{Range: r.id, From: header.From, To: header.To, Raft: header.Message})
@@ -289,8 +286,7 @@ func (s *Store) receiveSnapshot(ctx context.Context, header SnapshotHeader, cont
 	return nil
 }
 
-// dropSnapshots removes what has arrived and raft did not accept; driving is
-// held.
+// dropSnapshots discards the received snapshots that Raft has not accepted. The caller holds raftMu.
 func (r *Replica) dropSnapshots() {
 	for _, p := range r.pendingSnapshots {
 		p.content.discard()
@@ -298,10 +294,9 @@ func (r *Replica) dropSnapshots() {
 	r.pendingSnapshots = nil
 }
 
-// discardOrphans removes replicas that are in a snapshot's way: an earlier one of
-// the range, that was put out while it could not be reached; and those that were
-// sent here and then not made members of their range: a split or another change
-// came between. The snapshot is of a later state.
+// discardOrphans removes outdated replicas that would block a snapshot. One kind is an earlier replica of the same
+// range that was removed while it was unreachable. The other is a replica that received an initial snapshot but never
+// became a member, because a split or another change intervened.
 func (s *Store) discardOrphans(h *SnapshotHeader) error {
 	if r, here := s.Replica(h.Descriptor.Range); here && r.replicaID < h.To.Replica {
 		if err := r.Outdated(&h.Descriptor); err != nil {
@@ -325,23 +320,21 @@ func (s *Store) discardOrphans(h *SnapshotHeader) error {
 	return nil
 }
 
-// isMember reports whether the replica's own state has it among the range's
-// replicas.
+// isMember reports whether the replica's own descriptor lists it.
 func (r *Replica) isMember() bool {
 	_, ok := replicaByID(r.Descriptor(), r.replicaID)
 	return ok
 }
 
-// wasHeard reports whether a leader has written to the replica: then it is, or
-// was, a member, whether or not it has got so far in the log. The leader counts
-// on what it has acknowledged.
+// wasContacted reports whether a leader has contacted the replica. If so, the replica is or was a member even if it has
+// not applied that change yet, and the leader relies on the entries that it has acknowledged.
 func (r *Replica) wasHeard() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.leader != 0 || r.log.last > r.log.truncatedIndex
 }
 
-// discard removes a replica that is not, or no longer, one of its range's.
+// discard removes a replica that is not a member of its range.
 func (r *Replica) discard() error {
 	r.driving.Lock()
 	defer r.endDriving()
@@ -351,13 +344,13 @@ func (r *Replica) discard() error {
 	if removed {
 		return nil
 	}
-	r.store.Logger.Info("discarding a replica that is not of its range", "range", r.id, "replica", r.replicaID)
+	r.store.Logger.Info("removing a replica that is no longer a member of its range", "range", r.id,
+		"replica", r.replicaID)
 	return r.remove()
 }
 
-// Outdated tells the store what the range's descriptor is, as its leaseholder
-// has it: where the replica here is not in it, it is removed. A replica that
-// was taken away while it could not be reached learns of it in no other way.
+// Outdated removes the replica if now, the leaseholder's descriptor of the range, shows that it is no longer a member.
+// A replica that was removed while it was unreachable has no other way to learn that.
 func (r *Replica) Outdated(now *kvpb.RangeDescriptor) error {
 	d := r.Descriptor()
 	if now.Range != r.id || now.Generation < d.Generation || now.Generation == d.Generation && r.isMember() {
@@ -369,8 +362,7 @@ func (r *Replica) Outdated(now *kvpb.RangeDescriptor) error {
 	return r.discard()
 }
 
-// checkOverlap refuses a range that other replicas here are in the way of.
-// Those of ranges that it has subsumed are not.
+// checkOverlap returns an error if a local replica overlaps the range d, unless d subsumes it.
 func (s *Store) checkOverlap(d *kvpb.RangeDescriptor) error {
 	for _, r := range s.Replicas() {
 		other := r.Descriptor()
@@ -382,7 +374,7 @@ func (s *Store) checkOverlap(d *kvpb.RangeDescriptor) error {
 	return nil
 }
 
-// createFromSnapshot makes a replica that was not here.
+// createFromSnapshot creates a new replica from a snapshot.
 func (s *Store) createFromSnapshot(ctx context.Context, received *receivedSnapshot) error {
 	d := &received.header.Descriptor
 	if s.isStopped() {
@@ -399,7 +391,7 @@ func (s *Store) createFromSnapshot(ctx context.Context, received *receivedSnapsh
 	} else if err := s.checkOverlap(d); err != nil {
 		return err
 	}
-	// An earlier replica's log must not be taken for this one's.
+	// Delete any log of an earlier replica, so that the new one does not inherit it.
 	if err := s.Engines.Log.DeleteRange(logKey(d.Range, 0), logKey(d.Range, 0xff), pebble.Sync); err != nil {
 		return err
 	}
@@ -420,18 +412,17 @@ func (s *Store) createFromSnapshot(ctx context.Context, received *receivedSnapsh
 	return nil
 }
 
-// installSnapshot replaces the replica's state by the snapshot that raft has
-// accepted; driving is held.
+// installSnapshot replaces the replica's state with a snapshot that Raft has accepted. The caller holds raftMu.
 func (r *Replica) installSnapshot(m *raftpb.Message) error {
 	index, term := m.GetSnapshot().GetMetadata().GetIndex(), m.GetSnapshot().GetMetadata().GetTerm()
 	at := slices.IndexFunc(r.pendingSnapshots, func(p *receivedSnapshot) bool {
 		return p.header.Index == index && p.header.Term == term
 	})
 	if at < 0 {
-		return fmt.Errorf("raft accepted a snapshot at %d that is not here", index)
+		return fmt.Errorf("the snapshot at index %d that Raft accepted has not been received", index)
 	}
 	received := r.pendingSnapshots[at]
-	// What was to be appended before must not land on top of it.
+	// Earlier appends must not be written on top of the new log.
 	if err := r.store.log.drain(); err != nil {
 		return err
 	}
@@ -478,7 +469,7 @@ func (r *Replica) setReplacing(replacing bool) {
 	r.replacing = replacing
 }
 
-// replaceLog makes the log begin behind a snapshot whose state is in place.
+// replaceLog resets the log to start after an installed snapshot.
 func (r *Replica) replaceLog(m *raftpb.Message, received *receivedSnapshot) error {
 	index := received.header.Index
 	r.rewriting.Lock()
@@ -489,12 +480,11 @@ func (r *Replica) replaceLog(m *raftpb.Message, received *receivedSnapshot) erro
 	r.log.reset(batch, index, received.header.Term)
 	r.written = index
 	if r.holds(&r.applied.lease) {
-		// What was served under it may be of an earlier life, and what is in
-		// flight is not known any more.
+		// The lease may have been used before a restart, and the outcome of the proposals in flight is unknown.
 		r.disownLocked(r.applied.lease.Sequence)
 	}
 	r.publish()
-	r.failProposalsLocked("a snapshot took the place of the replica's log")
+	r.failProposalsLocked("a snapshot replaced the replica's log")
 	r.mu.Unlock()
 	hardState := &raftpb.HardState{Term: m.Term, Vote: m.Vote, Commit: m.Commit}
 	if err := writeLog(batch, r.id, m.GetEntries(), hardState, index); err != nil {

@@ -24,7 +24,7 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// write proposes what fn writes.
+// write proposes the batch that fn fills.
 func write(r *Replica, fn func(*pebble.Batch) error) error {
 	batch := r.store.Engines.State.NewBatch()
 	defer batch.Close()
@@ -42,7 +42,7 @@ func write(r *Replica, fn func(*pebble.Batch) error) error {
 	return p.Wait(ctx)
 }
 
-// fill writes about so many bytes of random values, and some locks.
+// fill writes about sizeBytes of random values, and some locks.
 func fill(t *testing.T, machines []*machine, prefix string, sizeBytes int) {
 	t.Helper()
 	random := rand.New(rand.NewPCG(1, 1))
@@ -71,8 +71,7 @@ func fill(t *testing.T, machines []*machine, prefix string, sizeBytes int) {
 	}
 }
 
-// content returns all that a store has of a range's replicated state, and
-// fails where it has anything else.
+// content returns a store's copy of a range's replicated state. It fails if the store has other data.
 func content(t *testing.T, m *machine, d *kvpb.RangeDescriptor) string {
 	t.Helper()
 	var all strings.Builder
@@ -151,12 +150,12 @@ func TestLargeSnapshotComesInFiles(t *testing.T) {
 	})
 }
 
-// tableKey is that of a row of loadTables.
+// tableKey returns the key of a row that loadTables writes.
 func tableKey(table, row int) []byte {
 	return engine.AppendKey(nil, fmt.Appendf(nil, "\x04t%03d-%03d", table, row))
 }
 
-// loadTables gives a store tables of 64 rows of 16 KiB, which compress to a quarter.
+// loadTables ingests SSTables of 64 rows of 16 KiB each, which compress to a quarter.
 func loadTables(t *testing.T, m *machine, tables int) {
 	t.Helper()
 	random, value := rand.NewChaCha8([32]byte{}), make([]byte, 16<<10)
@@ -175,7 +174,8 @@ func loadTables(t *testing.T, m *machine, tables int) {
 	}
 }
 
-// Tables go as they are, compressed, but for those whose keys were written to since.
+// TestSnapshotSendsWholeTables checks that SSTables are sent compressed and unchanged, unless their keys have been
+// written since.
 func TestSnapshotSendsWholeTables(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(1)
@@ -201,9 +201,8 @@ func TestSnapshotSendsWholeTables(t *testing.T) {
 	})
 }
 
-// TestSlowSnapshotIsSentOnce: while a new replica's snapshot is on its way, longer
-// than its store is patient with a leader that counts on it, and beside writes whose log
-// is not kept for it, raft does not send another one.
+// TestSlowSnapshotIsSentOnce delays an initial snapshot beyond missingReplicaDelay while writes truncate the log. Raft
+// must not send a second snapshot.
 func TestSlowSnapshotIsSentOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(5)
@@ -212,7 +211,7 @@ func TestSlowSnapshotIsSentOnce(t *testing.T) {
 		var snapshots, asked atomic.Int64
 		net.onSnapshot = func(SnapshotHeader) {
 			if snapshots.Add(1) == 1 {
-				time.Sleep(2 * missingPatience) // raft asks only as long as it has the log
+				time.Sleep(2 * missingPatience) // Raft probes the learner only while it still has the log.
 				fill(t, machines, "m", truncateBytes+truncateBytes/2)
 				time.Sleep(2 * missingPatience)
 			}
@@ -238,8 +237,8 @@ func TestSlowSnapshotIsSentOnce(t *testing.T) {
 	})
 }
 
-// TestLaggingReplicaTakesASnapshotOfANarrowerRange: what it has beyond the new
-// bounds, and what was deleted meanwhile, goes; the right range comes by itself.
+// TestLaggingReplicaTakesASnapshotOfANarrowerRange checks that a snapshot removes deleted keys and data beyond the new
+// bounds, and that the right-hand range arrives separately.
 func TestLaggingReplicaTakesASnapshotOfANarrowerRange(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(2)
@@ -290,7 +289,7 @@ func TestLaggingReplicaTakesASnapshotOfANarrowerRange(t *testing.T) {
 	})
 }
 
-// awaitTruncation waits until the log lacks what the store needs.
+// awaitTruncation waits until the log has been truncated beyond the offline store's position.
 func awaitTruncation(t *testing.T, machines []*machine, id kvpb.RangeID, away *machine) {
 	t.Helper()
 	behind, _ := away.store.Replica(id)
@@ -318,13 +317,13 @@ func awaitTruncation(t *testing.T, machines []*machine, id kvpb.RangeID, away *m
 	}
 }
 
-// TestCrashWhileASnapshotComesIn ends the receiver's life at operations on its
-// disk while it takes a snapshot in, as a new replica and as one that lagged.
+// TestCrashWhileASnapshotComesIn crashes a new or a lagging replica at various disk operations while it receives a
+// snapshot.
 func TestCrashWhileASnapshotComesIn(t *testing.T) {
 	for _, lagging := range []bool{false, true} {
 		step := int64(23)
 		if lagging {
-			step = 61 // each takes longer
+			step = 61 // Each run takes longer.
 		}
 		for at := int64(3); at < 340; at += step {
 			reached := false
@@ -363,15 +362,14 @@ func crashAtOperation(t *testing.T, lagging bool, at int64) (reached bool) {
 		awaitTruncation(t, machines[:2], 1, victim)
 	}
 	victim.stop()
-	// From the operation on the victim's disk is what it was then, and it is
-	// not heard any more.
+	// At the chosen operation, clone the victim's disk and partition it.
 	var count atomic.Int64
 	var then atomic.Pointer[vfs.MemFS]
 	real := victim.fs
 	var counting atomic.Bool
 	victim.wrap = func(fs vfs.FS) vfs.FS {
 		return errorfs.Wrap(fs, errorfs.InjectorFunc(func(op errorfs.Op) error {
-			// The log is written to all the time: stores support each other.
+			// Ignore the log engine, which store liveness writes to constantly.
 			if counting.Load() && !strings.Contains(op.Path, "store/log") && count.Add(1) == at {
 				setCut(net, victim.id, true)
 				then.Store(real.CrashClone(vfs.CrashCloneCfg{
@@ -427,7 +425,7 @@ func crashAtOperation(t *testing.T, lagging bool, at int64) (reached bool) {
 	return reached
 }
 
-// stream returns a snapshot as it goes over the wire.
+// stream returns the wire form of a snapshot.
 func stream(t *testing.T, r *Replica, checksummed bool) []byte {
 	t.Helper()
 	var out bytes.Buffer
@@ -491,7 +489,7 @@ func TestBrokenSnapshotsAreRefused(t *testing.T) {
 		if err := receiver.store.HandleSnapshot(ctx, header, bytes.NewReader(whole)); err == nil {
 			t.Error("a cancelled snapshot is taken in")
 		}
-		// As nodes of the first version send it.
+		// A snapshot in the format of the first release must be accepted.
 		old := header
 		old.Checksummed = false
 		if err := receiver.store.HandleSnapshot(

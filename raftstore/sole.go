@@ -12,26 +12,27 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 )
 
-// A leader that is its range's only replica is a quorum by itself: what is durable in its log is
-// committed, and nobody can take its place. Raft's node would say so in two Readys and four
-// messages an entry, from state that no cache of the processor has. So the replica is sole then:
-// it lets the node go, and appends entries of its term by itself.
+// This file implements the single-replica fast path.
 //
-//	     ┌─ elected, alone, all of the log applied ─→┐
-//	with a node                                     sole
-//	     └←─ a new node, elected in the next term ───┘   for a change of replicas
+// A leader that is its range's only replica is a quorum by itself: a durable entry is committed, and no other replica
+// can be elected. A RawNode needs two Readys and four messages per entry to reach that conclusion. So the replica drops
+// its RawNode and appends entries in its term directly:
 //
-// Its entries are those that the node would have made, and go into the journal. A store that opens
-// begins with nodes.
+//	   ┌─ elected, only replica, whole log applied ─→┐
+//	RawNode                                      fast path
+//	   └←─ new RawNode, elected in the next term ────┘   before a membership change
 //
-// Sole replicas of one store can take commands together, all or none:
+// The entries are the same as those that Raft would have created, and are written to the journal (journal.go). After a
+// restart, every replica begins with a RawNode.
 //
-//  1. The entries go into Log in one batch, which a crash keeps or loses as a whole.
-//  2. None of them is rejected where it is applied: that takes another lease or shape of its
-//     range, and all that comes before them in the logs is known to change neither.
+// Replicas on the fast path can also commit commands on several ranges of one store atomically (ProposeAtomically):
+//
+//  1. All entries are written to the log engine in one batch, which a crash keeps or loses as a whole.
+//  2. None of them can be rejected when it is applied. That would require a change of its range's lease or descriptor,
+//     and all preceding entries are known to change neither.
 
-// becomeSoleLocked lets the node go if the replica can do without it. Driving is held, and the
-// node has nothing ready.
+// maybeEnterFastPathLocked drops the RawNode if the replica does not need it. The caller holds raftMu, and the RawNode
+// has no Ready.
 func (r *Replica) becomeSoleLocked() {
 	settled := r.applied.term == r.term && r.applied.index == r.written && r.proposals.empty()
 	if !r.isAlone() || !r.leads() || !settled || r.nodeWanted > 0 || r.leadership.Ended() ||
@@ -43,15 +44,15 @@ func (r *Replica) becomeSoleLocked() {
 	r.sole, r.node, r.commits = true, nil, heldCommits{}
 }
 
-// soleEntry is an entry and what it points to.
+// fastPathEntry combines an entry and the values that it points to in one allocation.
 type soleEntry struct {
 	raftpb.Entry
 	index, term uint64
 	alone       [1]*raftpb.Entry
 }
 
-// appendSoleLocked makes a proposal the next entry. The request must reach the log's writer before
-// mu is let go.
+// appendFastPathLocked turns a proposal into the next log entry. The caller must enqueue the request with the log
+// writer before it releases mu.
 func (r *Replica) appendSoleLocked(p *Proposal, data []byte) appendRequest {
 	r.enterLocked(p)
 	r.written++
@@ -60,8 +61,8 @@ func (r *Replica) appendSoleLocked(p *Proposal, data []byte) appendRequest {
 	return appendRequest{replica: r, entries: e.alone[:], sole: true}
 }
 
-// applyDurable applies all that a sole replica has in the journal; driving is held. One that is
-// removed was merged into another, by a batch that State has.
+// applyDurable applies all durable entries of a replica on the fast path. The caller holds raftMu. A removed replica
+// has nothing to apply, because the merge that removed it has already applied its log.
 func (r *Replica) applyDurable() error {
 	r.mu.Lock()
 	last, removed := r.log.last, r.removed
@@ -75,13 +76,13 @@ func (r *Replica) applyDurable() error {
 	return nil
 }
 
-// driveSole is driveOnce for a sole replica.
+// processFastPath is processOnce for a replica on the fast path.
 func (r *Replica) driveSole() (more bool, err error) {
 	if err := r.applyDurable(); err != nil {
 		return false, err
 	}
 	r.mu.Lock()
-	r.inbox = nil // of replicas that are none any more
+	r.inbox = nil // Any messages are from former members.
 	r.log.pass(r.applied.index)
 	more = !r.removed && r.applied.index < r.log.last
 	ends := !r.removed && r.nodeWanted > 0 && r.applied.index == r.written
@@ -92,16 +93,17 @@ func (r *Replica) driveSole() (more bool, err error) {
 	return more, nil
 }
 
-// endSole gives the replica a node again; driving is held.
+// leaveFastPath gives the replica a RawNode again. The caller holds raftMu.
 func (r *Replica) endSole() error {
-	// Before any entry that follows is written. It need not be durable sooner.
+	// Write the log's start before any later entry. It needs no sync of its own.
 	begin := logBegin{index: r.applied.index, term: r.applied.term, atMost: true}
 	r.rewriting.Lock()
 	err := r.store.Engines.Log.Set(logKey(r.id, logTruncated), begin.encode(), pebble.NoSync)
 	r.rewriting.Unlock()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if err != nil || r.written != begin.index { // the node was not wanted for a moment
+	// The request for a RawNode was withdrawn briefly, and a proposal got in.
+	if err != nil || r.written != begin.index {
 		return err
 	}
 	r.log.hardState = &raftpb.HardState{Term: pointer(r.term), Vote: pointer(uint64(r.replicaID))}
@@ -114,8 +116,8 @@ func (r *Replica) endSole() error {
 	return nil
 }
 
-// wantNode keeps the replica from being sole until release is called. Where it is, this waits
-// until it leads with a node again, and proposals are rejected meanwhile.
+// requireRawNode keeps the replica off the fast path until release is called. If the replica is on the fast path, it
+// waits until a new RawNode has been elected. Proposals are rejected in the meantime.
 func (r *Replica) wantNode(ctx context.Context) (release func(), err error) {
 	r.mu.Lock()
 	r.nodeWanted++
@@ -138,25 +140,24 @@ func (r *Replica) wantNode(ctx context.Context) (release func(), err error) {
 	return release, err
 }
 
-// Part is one range's command among several that are proposed together.
+// RangeCommand is one range's command in a call of ProposeAtomically.
 type Part struct {
 	Replica *Replica
 	Command Command
-	// Proposal is set by ProposeTogether.
+	// Proposal is set by ProposeAtomically.
 	Proposal *Proposal
 
 	data []byte
 }
 
-// ProposeTogether proposes commands that only write, to different ranges, such that all take
-// effect or none. It reports false, and has proposed nothing, where it can't promise that now.
-// It never waits for room. It sorts the parts.
+// ProposeAtomically proposes write-only commands on different ranges so that either all or none of them apply. If it
+// cannot guarantee that now, it proposes nothing and returns false. It never waits for backpressure. It sorts parts.
 func (s *Store) ProposeTogether(parts []*Part) bool {
 	defer s.failOnPanic()
 	if s.tooMuchInFlight() {
 		return false
 	}
-	// Replicas are locked from left to right, as merges do.
+	// Lock the replicas in key order, as merges do.
 	slices.SortFunc(parts, func(a, b *Part) int {
 		return bytes.Compare(a.Replica.Descriptor().Start, b.Replica.Descriptor().Start)
 	})
@@ -183,8 +184,7 @@ func (s *Store) ProposeTogether(parts []*Part) bool {
 	return true
 }
 
-// isCertainLocked reports whether nothing but a crash before it is written could keep a proposal
-// from taking effect.
+// cannotBeRejectedLocked reports whether a proposal is certain to apply once it is durable.
 func (r *Replica) isCertainLocked(p *Proposal) bool {
 	v := r.view.Load()
 	if r.removed || !r.sole || r.nodeWanted > 0 || !p.onlyWrites || p.lease != v.lease.Sequence || v.frozen != nil {
@@ -198,8 +198,8 @@ func (r *Replica) isCertainLocked(p *Proposal) bool {
 	return true
 }
 
-// WaitTogether returns when the proposals of all parts are decided, or ctx ends; each one's Wait
-// tells how. While it waits for one, no worker is woken to apply the others.
+// WaitAll blocks until all proposals are decided or ctx ends. The caller gets each outcome from Proposal.Wait. The
+// caller's goroutine applies all of the commands, so no worker is woken.
 func WaitTogether(ctx context.Context, parts []*Part) {
 	for _, p := range parts {
 		p.Replica.waiting.Add(1)

@@ -13,7 +13,8 @@ func TestTogetherIsAllOrNothing(t *testing.T) {
 		machines := newMachines(t, net, 2)
 		m := machines[0]
 		splitAt(t, machines[:1], 1, 2, "m")
-		// expect proposes a value for a key of each range, the right one under a lease so much older.
+		// expect proposes a write to each range atomically. The right-hand command's lease sequence is reduced by
+		// older.
 		expect := func(taken bool, value string, older int64) {
 			t.Helper()
 			var parts []*Part

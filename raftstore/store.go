@@ -1,37 +1,34 @@
-// Package raftstore keeps a store's replicas: their Raft groups, logs, leases
-// and state, and the mechanics of splits, membership changes and snapshots. It
-// owns all state of a replica and no logic of requests: commands come in as
-// effects that were evaluated above (kv/server).
+// Package raftstore manages the replicas of a store: their Raft groups, logs, leases and applied state, and the
+// mechanics of splits, merges, membership changes and snapshots. It does not evaluate requests. Package kv/server
+// evaluates them and proposes their effects as commands.
 //
-//	Propose ─→ Replica (RawNode) ─┬→ log writer ─ one fsync for all ranges ─→ Log
+//	Propose ─→ Replica (RawNode) ─┬→ log writer ─ one fsync for all ranges ─→ log engine
 //	                              ├→ Transport ─→ other stores
-//	                              └→ apply ─→ State ─→ Proposal.Wait returns
+//	                              └→ apply ─→ state engine ─→ Proposal.Wait returns
 //
-// A few workers drive all replicas; a replica is driven by one of them at a
-// time. Raft's writes go through the log writer asynchronously
-// (AsyncStorageWrites); committed commands are applied by the worker, into a
-// database without a write-ahead log, so that a command costs one fsync. A leader that has no
-// other replica to agree with writes its log without a RawNode (sole.go), into
-// a journal that all such replicas share (journal.go).
+// A store has two Pebble databases (see package engine). The log engine holds the Raft logs and is synced. The state
+// engine holds the applied data and has no write-ahead log, so a command costs one fsync.
 //
-// # Crashes
+// A small pool of workers handles the Raft Readys of all replicas, and Replica.raftMu ensures that only one goroutine
+// processes a replica at a time. Log appends are asynchronous (raft.Config.AsyncStorageWrites). A range with only one
+// replica bypasses Raft (single_replica.go) and writes to a journal that all such ranges share (journal.go).
 //
-// State comes back as of its last flush, Log with all that was synced. Each
-// replica then applies again what its log has beyond State's applied index,
-// which is written in the same batch as the commands' effects (but see recordApplied). So a log may be
-// truncated only below the applied index that is flushed. Creating,
-// receiving and removing replicas make State durable before they
-// return: by a flush, which many share (flusher), or, for a large snapshot, by
-// ingesting its files, which replaces the old content and the replica's records in
-// one step (incoming.go). Only then is the log replaced or deleted; one that does
-// not agree with State at the next start begins anew there. A split flushes nothing: one that is
-// lost with the memtable is applied again when the store opens, and finds the
-// right range's log as it was (birth.go).
+// # Crash recovery
 //
-// # Locks
+// After a crash, the state engine is as of its last flush and the log engine has everything that was synced. Each
+// replica reapplies the entries above its applied index, which is written in the same batch as the commands' effects
+// (recordApplied describes the exception). A log may therefore be truncated only up to the flushed applied index.
 //
-// Order: Replica.mu before Store.mu. Neither is held across I/O on State, the
-// transport or the observer; Replica.mu is held while raft reads its log.
+// Creating a replica, removing one and installing a snapshot make the state engine durable before they return. They use
+// a shared flush (flusher) or, for a large snapshot, an atomic ingestion (snapshot_staging.go). The log is replaced or
+// deleted only afterwards. If it does not match the state engine at the next start, it restarts at the applied index. A
+// split does not flush. If a crash loses it, the store reapplies it when it opens and finds the right-hand log intact
+// (split_recovery.go).
+//
+// # Locking
+//
+// The lock order is Replica.raftMu, Store.creating, Replica.mu, Store.mu. The last two are not held during I/O on the
+// state engine or calls of the transport or the observer. Replica.mu is held while Raft reads the log.
 package raftstore
 
 import (
@@ -60,14 +57,14 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Kinds of a replica's own keys in State, see keys.Replica.
+// Key kinds of a replica's metadata in the state engine; see keys.Replica.
 const (
 	kindApplied    = 'a' // appliedState
 	kindDescriptor = 'd' // range descriptor
-	kindReplica    = 'r' // this store's replica id
+	kindReplica    = 'r' // the ID of this store's replica
 )
 
-// TickInterval is Raft's tick; an election takes ElectionTicks of them.
+// TickInterval is the duration of a Raft tick. The election and heartbeat timeouts are in ticks.
 const (
 	TickInterval   = 100 * time.Millisecond
 	electionTicks  = 10
@@ -75,25 +72,24 @@ const (
 	workers        = 4
 )
 
-// Observer hears what happens to replicas. Its methods are called by the
-// worker that drives the replica: they must not block and must not wait for a
-// proposal.
+// Observer is notified of changes to replicas. Its methods are called during Raft processing, so they must not block or
+// wait for a proposal.
 type Observer interface {
-	// LeaseChanged: a lease with another sequence took effect.
+	// LeaseChanged is called when a lease with a new sequence has been applied.
 	LeaseChanged(r *Replica, old, now Lease)
-	// DescriptorChanged: bounds or replicas changed.
+	// DescriptorChanged is called when the range's bounds or members have changed.
 	DescriptorChanged(r *Replica)
-	// Split: right was split off left, which has its new bounds already. The right
-	// serves once this returns; DescriptorChanged of both follows.
+	// Split is called when right has been split off left, which already has its new bounds. The right replica starts
+	// serving when Split returns. Calls of DescriptorChanged for both replicas follow.
 	Split(left, right *Replica)
-	// Merged: left is about to take right's keys over; nobody serves from them
-	// before it returns.
+	// Merged is called just before left takes over the keys of right. No request for those keys is served until it
+	// returns.
 	Merged(left, right *Replica, m *MergeTrigger)
-	// Removed: the replica is gone from this store.
+	// Removed is called when the replica has been removed from this store.
 	Removed(r *Replica)
 }
 
-// Config is what a store is opened with.
+// Config configures a store.
 type Config struct {
 	Node      kvpb.NodeID
 	Store     kvpb.StoreID
@@ -102,63 +98,62 @@ type Config struct {
 	Transport Transport
 	Observer  Observer
 	Logger    *slog.Logger
-	// Version is what all nodes understand; nil: all that this binary does.
+	// Version is the active cluster version. If it is nil, all features of this binary are active.
 	Version *version.Cluster
-	// SnapshotBytesPerSecond bounds what snapshots send, of all ranges together; it is asked
-	// again and again. nil: DefaultSnapshotBytesPerSecond.
+	// SnapshotBytesPerSecond limits the total rate of outgoing snapshots. It is called repeatedly, so the rate can
+	// change. If it is nil, DefaultSnapshotBytesPerSecond applies.
 	SnapshotBytesPerSecond func() int64
-	// ClosedLag is how far behind the clock timestamps are closed; nil:
-	// closing.DefaultLag. It is called for each proposal.
+	// ClosedLag returns how far the closed timestamp trails the clock. It is called for each proposal. If it is nil,
+	// closedts.DefaultLag applies.
 	ClosedLag func() time.Duration
-	// Measure counts a range's statistics in its content, for checks of
-	// consistency; nil: they are not compared.
+	// Measure computes a range's statistics from its data for a consistency check. If it is nil, the statistics are not
+	// checked.
 	Measure func(from engine.Reader, d *kvpb.RangeDescriptor) (kvpb.RangeStatistics, error)
-	// PassOn is asked before a replica gives its lease away, with what only the
-	// leaseholder knows and the next one shall have (TakePassedOn): best effort, since
-	// a holder that dies passes on nothing. From its return until done is called the
-	// replica must evaluate nothing. nil: nothing is passed on.
+	// Handover is called before a lease transfer. It returns in-memory state, such as unreplicated locks, that the next
+	// leaseholder obtains from TakeHandover. This is best effort, because a leaseholder that dies hands over nothing.
+	// The replica must not evaluate requests between its return and the call of done. It may be nil.
 	PassOn func(context.Context, *Replica) (state []byte, done func(), err error)
-	// Failed is told of a broken invariant or a disk that can't be written:
-	// the store has stopped, the node must.
+	// Failed is called when the store has stopped because of a broken invariant or a failed write. The node must then
+	// stop too.
 	Failed func(error)
 }
 
-// Store is the replicas on one pair of databases.
+// Store manages the replicas in one pair of engines. It is safe for concurrent use.
 type Store struct {
 	Config
 	log   *logWriter
 	sched *scheduler
 	stop  chan struct{}
 	done  sync.WaitGroup
-	// background are snapshots being sent and requests for leases; see spawn.
+	// background tracks the goroutines that spawn has started.
 	background sync.WaitGroup
-	ctx        context.Context // ends at Close
+	ctx        context.Context // canceled by Close
 	cancel     context.CancelFunc
-	nextID     atomic.Uint64 // of commands
-	opened     hlc.Timestamp // when this life began
+	nextID     atomic.Uint64 // the last command ID
+	opened     hlc.Timestamp // when the store was opened
 	missing    missingReplicas
-	// Snapshots: how many at a time, and how fast.
+	// These limit the concurrency and the rate of snapshots.
 	outgoing, incoming, incomingLarge slots
 	sending, takingIn                 pacer
 	arriving                          atomic.Int64 // see Arriving
-	// checks and hashing bound the checks of consistency.
+	// checks and hashing limit the concurrency and the rate of consistency checks.
 	checks   slots
 	hashing  pacer
 	flusher  flusher
 	stalled  atomic.Bool // see disk.go
 	entries  entryCaches
-	inFlight atomic.Int64  // bytes of proposals that are not decided
-	births   atomic.Uint64 // counts what noteBirth has written in this life
-	// creating is held by who makes a replica, from the look whether there is room
-	// for it until it is there, and by who removes one. Taken before mu's.
+	inFlight atomic.Int64  // total bytes of undecided proposals
+	births   atomic.Uint64 // the number of split records written since the store was opened
+	// creating serializes the creation and removal of replicas. It is held from the check for overlapping replicas
+	// until the new one has been added. It is acquired before Replica.mu and Store.mu.
 	creating engine.Mutex
 
 	mu       sync.RWMutex
 	replicas map[kvpb.RangeID]*Replica // guarded by mu
-	// receiving are the ranges of which a snapshot is coming in.
+	// receiving holds the ranges for which a snapshot is being received.
 	receiving map[kvpb.RangeID]bool // guarded by mu
-	// byStart are the replicas by their ranges' start keys, sorted the same in a
-	// slice that is replaced whole; nil while it must be made anew.
+	// byStart indexes the replicas by start key. sorted caches its values, is never modified in place, and is nil if it
+	// must be rebuilt.
 	byStart btree.Map[string, *Replica] // guarded by mu
 	sorted  []*Replica                  // guarded by mu
 	stopped bool                        // guarded by mu
@@ -166,16 +161,16 @@ type Store struct {
 	tally    tally
 	support  *supporter
 	atRest   *atRest
-	failed   atomic.Bool  // the store has stopped by itself
-	awake    atomic.Int64 // replicas that are ticked, as of the last tick
-	sleeping sync.Mutex   // taken after replicas' mu
-	sleepers sleepers     // guarded by sleeping
-	// roused holds a token after sleepers have got another one.
+	failed   atomic.Bool  // set by fail
+	awake    atomic.Int64 // the number of active replicas at the last tick
+	sleeping sync.Mutex   // acquired after Replica.mu
+	sleepers sleepers     // guarded by wakeMu
+	// ticksResumed is signaled when a replica is added to the wake queues.
 	roused chan struct{}
 }
 
-// Open loads the replicas of a store and starts to drive them. The transport
-// may deliver messages to the store from now on.
+// Open loads the replicas of a store and starts Raft processing. The transport may deliver messages once it has
+// returned.
 func Open(c Config) (*Store, error) {
 	s, err := loadStore(c)
 	if err != nil {
@@ -200,7 +195,7 @@ func Open(c Config) (*Store, error) {
 	return s, nil
 }
 
-// loadStore loads the replicas of a store without driving them.
+// loadStore loads the replicas of a store without starting Raft processing.
 func loadStore(c Config) (*Store, error) {
 	s := &Store{
 		Config: c, stop: make(chan struct{}), roused: make(chan struct{}, 1), replicas: map[kvpb.RangeID]*Replica{},
@@ -210,7 +205,7 @@ func loadStore(c Config) (*Store, error) {
 		c.SnapshotBytesPerSecond = func() int64 { return DefaultSnapshotBytesPerSecond }
 	}
 	s.sending.bytesPerSecond = c.SnapshotBytesPerSecond
-	// A little more, so that only several senders together are held back.
+	// Receive slightly faster than one store sends, so that the receiver throttles only concurrent senders.
 	s.takingIn.bytesPerSecond = func() int64 { return c.SnapshotBytesPerSecond() * 5 / 4 }
 	s.outgoing, s.incoming = make(slots, outgoingSnapshots), make(slots, incomingSnapshots)
 	s.incomingLarge = make(slots, 1)
@@ -233,7 +228,7 @@ func loadStore(c Config) (*Store, error) {
 	s.Observer = unheard{}
 	s.atRest = newAtRest(s)
 	if err := s.unpackJournal(); err != nil {
-		return nil, fmt.Errorf("the journal: %w", err)
+		return nil, fmt.Errorf("recovering the journal: %w", err)
 	}
 	if err := s.load(); errors.Is(err, errLostState) {
 		return nil, c.Engines.MarkDamaged(err)
@@ -243,7 +238,7 @@ func loadStore(c Config) (*Store, error) {
 	return s, nil
 }
 
-// load finds the replicas that State knows.
+// load loads all replicas in the state engine and repairs the effects of a crash.
 func (s *Store) load() error {
 	start, end := keys.AllReplicasSpan()
 	iter, err := s.Engines.State.NewIter(&pebble.IterOptions{
@@ -258,7 +253,7 @@ func (s *Store) load() error {
 		if err != nil {
 			return err
 		}
-		// A grave sorts before what is kept of a replica.
+		// A range's tombstone sorts before its replica ID.
 		switch id, kind, ok := keys.DecodeReplica(key); {
 		case ok && kind == kindReplica:
 			ids = append(ids, kvpb.RangeID(id))
@@ -302,13 +297,12 @@ func (s *Store) load() error {
 		return err
 	})
 	for _, r := range all {
-		s.indexLocked(r) // nobody else has the store yet
+		s.indexLocked(r) // No lock is needed, because the store is not shared yet.
 	}
 	return err
 }
 
-// inParallel calls f for 0 to n-1 on all processors. After an error no more is begun than
-// is under way.
+// inParallel calls f for 0 to n-1 on all processors. It starts no further calls after an error.
 func inParallel(n int, f func(i int) error) error {
 	var next atomic.Int64
 	var failed atomic.Bool
@@ -327,7 +321,7 @@ func inParallel(n int, f func(i int) error) error {
 	return errors.Join(errs...)
 }
 
-// indexLocked notes where a replica's range starts.
+// indexLocked adds the replica to byStart under its current start key.
 func (s *Store) indexLocked(r *Replica) {
 	start := string(r.Descriptor().Start)
 	if at, ok := s.byStart.Get(start); ok && at == r {
@@ -346,8 +340,8 @@ func (s *Store) unindexLocked(r *Replica) {
 	}
 }
 
-// Bootstrap makes the first range of a new cluster, with its only replica
-// here, holding the whole key space.
+// Bootstrap creates the first range of a new cluster. The range covers the whole key space and has its only replica on
+// this store.
 func (s *Store) Bootstrap() error {
 	me := kvpb.ReplicaDescriptor{Node: s.Node, Store: s.Config.Store, Replica: 1}
 	d := &kvpb.RangeDescriptor{
@@ -373,7 +367,7 @@ func (s *Store) Bootstrap() error {
 	return nil
 }
 
-// writeReplica writes the state of a replica that is new to the store.
+// writeReplica writes the metadata of a new replica.
 func writeReplica(w *pebble.Batch, d *kvpb.RangeDescriptor, id kvpb.ReplicaID, applied *appliedState) error {
 	if err := setReplica(w, d.Range, kindReplica, binary.BigEndian.AppendUint32(nil, uint32(id))); err != nil {
 		return err
@@ -396,14 +390,14 @@ func (s *Store) add(r *Replica) {
 	r.noteChanged()
 }
 
-// reindex notes where a replica's range starts now.
+// reindex updates byStart after a replica's start key has changed.
 func (s *Store) reindex(r *Replica) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.indexLocked(r)
 }
 
-// forgetLocked takes a replica out of the store.
+// forgetLocked removes a replica from the store's in-memory indexes.
 func (s *Store) forgetLocked(r *Replica) {
 	delete(s.replicas, r.id)
 	r.forgotten.Store(true)
@@ -423,7 +417,7 @@ func (s *Store) Replica(id kvpb.RangeID) (*Replica, bool) {
 func (s *Store) ReplicaFor(key []byte) (*Replica, bool) {
 	var found *Replica
 	s.mu.RLock()
-	// The tree does not keep the key.
+	// The unsafe conversion is safe because the tree does not retain the key.
 	s.byStart.Descend(unsafe.String(unsafe.SliceData(key), len(key)), func(_ string, r *Replica) bool {
 		found = r
 		return false
@@ -435,8 +429,7 @@ func (s *Store) ReplicaFor(key []byte) (*Replica, bool) {
 	return found, true
 }
 
-// Replicas returns all replicas in the order of their keys. The slice must
-// not be changed.
+// Replicas returns all replicas in key order. The caller must not modify the slice.
 func (s *Store) Replicas() []*Replica {
 	s.mu.RLock()
 	sorted := s.sorted
@@ -452,8 +445,7 @@ func (s *Store) Replicas() []*Replica {
 	return s.sorted
 }
 
-// ReplicasFrom returns the first replicas whose ranges start at or behind a key, in the
-// order of their keys: count, or all that there are.
+// ReplicasFrom returns up to count replicas whose ranges start at or after key, in key order.
 func (s *Store) ReplicasFrom(key []byte, count int) (some []*Replica) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -464,8 +456,8 @@ func (s *Store) ReplicasFrom(key []byte, count int) (some []*Replica) {
 	return some
 }
 
-// HandleMessages takes in messages of other stores. A replica that is not here
-// comes to be by a snapshot only.
+// HandleMessages handles messages from other stores. A message never creates a replica; only a snapshot or a split
+// does.
 func (s *Store) HandleMessages(messages []Message) {
 	for i := range messages {
 		m := &messages[i]
@@ -487,11 +479,10 @@ func (s *Store) HandleMessages(messages []Message) {
 	}
 }
 
-// Awake returns how many replicas don't sleep.
+// ActiveReplicas returns the number of replicas that are not quiesced.
 func (s *Store) Awake() int { return int(s.awake.Load()) }
 
-// tick drives Raft's clock, of the replicas that are awake. While all sleep it stands
-// still.
+// tick runs the store's tick loop, which ticks the active replicas. It pauses while all replicas are quiesced.
 func (s *Store) tick() {
 	begun := time.Now()
 	timer := time.NewTimer(TickInterval)
@@ -503,7 +494,7 @@ func (s *Store) tick() {
 			return
 		case <-timer.C:
 		}
-		if !s.stalled.Load() { // otherwise its groups are led by others until the disk is back
+		if !s.stalled.Load() { // During a disk stall, other stores lead the ranges.
 			s.entries.tick()
 			awake = s.tickAwake(awake)
 		}
@@ -524,8 +515,8 @@ func (s *Store) fail(err error) {
 	already := s.stopped
 	s.stopped = true
 	if !already {
-		// Nobody waits for what a failed store will not learn, however long the node
-		// takes to end. The caller may hold a replica's locks.
+		// Fail the proposals now, because the node may take long to shut down. Use a goroutine, because the caller may
+		// hold a replica's locks.
 		s.background.Go(func() {
 			for _, r := range s.Replicas() {
 				r.failProposals("the store has failed")
@@ -535,13 +526,13 @@ func (s *Store) fail(err error) {
 	s.mu.Unlock()
 	if !already {
 		s.failed.Store(true)
-		s.Logger.Error("the store stops", "store", s.Config.Store, "error", err)
+		s.Logger.Error("the store has failed and is stopping", "store", s.Config.Store, "error", err)
 		s.Config.Failed(err)
 	}
 }
 
-// failOnPanic is deferred where clients' goroutines do the store's work. Whoever recovers
-// above must not have the store go on after a broken invariant, with its locks held.
+// failOnPanic is deferred wherever a client's goroutine does the store's work. If a caller recovers from the panic, the
+// store must not continue with a broken invariant and its locks held.
 func (s *Store) failOnPanic() {
 	if p := recover(); p != nil {
 		s.fail(fmt.Errorf("panic: %v\n%s", p, debug.Stack()))
@@ -555,8 +546,7 @@ func (s *Store) isStopped() bool {
 	return s.stopped
 }
 
-// Close stops driving the replicas. Proposals that are still open fail as
-// ambiguous.
+// Close stops Raft processing. Undecided proposals fail with an ambiguous result.
 func (s *Store) Close() {
 	s.mu.Lock()
 	s.stopped = true
@@ -588,11 +578,11 @@ func (s *Store) spawn(fn func()) bool {
 	return true
 }
 
-// scheduler hands replicas that have work to a fixed number of workers.
+// scheduler distributes the replicas that have Raft work over a fixed number of workers.
 type scheduler struct {
 	mu     sync.Mutex
 	ready  sync.Cond
-	queue  []*Replica // guarded by mu; each at most once, see Replica.queued
+	queue  []*Replica // guarded by mu; contains a replica at most once (see Replica.queued)
 	closed bool       // guarded by mu
 }
 
@@ -612,7 +602,7 @@ func (s *scheduler) enqueue(r *Replica) {
 	s.ready.Signal()
 }
 
-// waiting returns how many replicas wait for a worker.
+// waiting returns the number of replicas that are waiting for a worker.
 func (s *scheduler) waiting() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()

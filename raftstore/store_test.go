@@ -21,19 +21,18 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// network joins the stores of a test. It delivers each message on its own
-// after a seeded delay, or loses it.
+// network connects the stores of a test. It delivers each message after a seeded random delay, or drops it.
 type network struct {
 	mu     sync.Mutex
 	random *rand.Rand
 	stores map[kvpb.StoreID]*Store
 	cut    map[kvpb.StoreID]bool
 	loss   float64
-	// pacers say how long so many bytes take to a store.
+	// pacers return the time that a number of bytes takes to reach a store.
 	pacers map[kvpb.StoreID]func(bytes int) time.Duration
-	// onSnapshot is told of each snapshot that is sent; nil for none.
+	// onSnapshot, if set, is called for each snapshot that is sent.
 	onSnapshot func(SnapshotHeader)
-	// drop says which messages get lost; nil for none.
+	// drop, if set, selects messages to drop.
 	drop func(to kvpb.StoreID, m *raftpb.Message) bool
 	wait sync.WaitGroup
 }
@@ -51,7 +50,7 @@ func (e endpoint) Send(to kvpb.StoreID, messages []Message) bool {
 		if n.cut[e.from] || n.cut[to] || n.random.Float64() < n.loss || n.drop != nil && n.drop(to, m.Raft) {
 			continue
 		}
-		// The wire form, so that nothing is shared between stores.
+		// Encode the message, so that stores share no memory.
 		b, err := m.Append(nil)
 		if err != nil {
 			panic(err)
@@ -95,11 +94,11 @@ type machine struct {
 	net *network
 	id  kvpb.StoreID
 	fs  *vfs.MemFS
-	// wrap stands between the store and its disk; nil for nothing.
+	// wrap, if set, wraps the store's file system.
 	wrap       func(vfs.FS) vfs.FS
-	cacheBytes int64 // 0: buffers are as for a large one
+	cacheBytes int64 // 0 selects the largest buffers
 	store      *Store
-	// failed is told why the store has stopped; nil: the test fails.
+	// failed is called when the store fails. If it is nil, the test fails.
 	failed func(error)
 }
 
@@ -135,7 +134,7 @@ func (m *machine) start() {
 	m.net.mu.Unlock()
 }
 
-// crash stops the machine; what was not synced is lost.
+// crash stops the machine and discards unsynced writes.
 func (m *machine) crash() {
 	m.net.mu.Lock()
 	delete(m.net.stores, m.id)
@@ -173,13 +172,13 @@ func newMachines(t *testing.T, net *network, count int) []*machine {
 	return all
 }
 
-// holder returns the store that holds the lease, getting it where need be.
+// holder returns the leaseholder of a range, acquiring the lease if necessary.
 func holder(t *testing.T, machines []*machine, id kvpb.RangeID) *Replica {
 	t.Helper()
 	return holderOf(t, machines, func(s *Store) (*Replica, bool) { return s.Replica(id) })
 }
 
-// holderAt is holder for the range that has a key.
+// holderAt is holder for the range that contains a key.
 func holderAt(t *testing.T, machines []*machine, key string) *Replica {
 	t.Helper()
 	return holderOf(t, machines, func(s *Store) (*Replica, bool) { return s.ReplicaFor([]byte("\x04" + key)) })
@@ -286,8 +285,8 @@ func TestOneReplicaSurvivesACrash(t *testing.T) {
 	})
 }
 
-// TestNoLeaseOfAnEarlierLifeIsUsed: after a crash State may know nothing of the
-// lease that was in use; it comes back from the log.
+// TestLeaseIsNotReusedAfterRestart covers a lease that the state engine loses in a crash and that the log replay
+// restores.
 func TestNoLeaseOfAnEarlierLifeIsUsed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		machines := newMachines(t, newNetwork(1), 1)
@@ -312,9 +311,8 @@ func TestNoLeaseOfAnEarlierLifeIsUsed(t *testing.T) {
 	})
 }
 
-// TestFaults writes through whoever holds the lease while stores crash, links
-// are cut and messages get lost; every acknowledged write must be there in the
-// end, on all replicas.
+// TestFaults writes through the current leaseholder during crashes, partitions and message loss. In the end, all
+// replicas must have every acknowledged write.
 func TestFaults(t *testing.T) {
 	for seed := range uint64(8) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
@@ -356,7 +354,7 @@ func runFaults(t *testing.T, seed uint64) {
 			case err == nil:
 				acknowledged[key] = value
 			case ambiguous(err):
-				delete(acknowledged, key) // either value may be there
+				delete(acknowledged, key) // The key may have either value.
 			}
 		}
 		net.mu.Lock()
@@ -465,9 +463,8 @@ func TestLeaseMovesByTransfer(t *testing.T) {
 	})
 }
 
-// TestProposalsOfACutOffLeaderEnd: the fate of what it proposed is unknown,
-// and that is said soon; a command that took effect all the same is seen once the
-// replica is back.
+// TestProposalsOfACutOffLeaderEnd checks that a partitioned leader soon reports its proposals as ambiguous, and that it
+// sees any that applied once it is back.
 func TestProposalsOfACutOffLeaderEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(6)

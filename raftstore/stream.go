@@ -19,19 +19,19 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// A snapshot goes over the wire as pieces, each with its length before it:
+// The wire format of a snapshot is a sequence of length-prefixed byte strings:
 //
 //	applied state
-//	key, value                                  a pair of State     ┐ any number, in
-//	"", size (8 bytes), first key, last key     and then a table    ┘ the order of keys
-//	"", checksum (4 bytes) of all before
+//	key, value                                  a key-value pair        ┐ any number,
+//	"", size (8 bytes), first key, last key     followed by an SSTable  ┘ in key order
+//	"", checksum (4 bytes) of all preceding bytes
 //
-// The first release knows pairs only (SnapshotHeader.Checksummed is false).
+// The first release sends only key-value pairs (SnapshotHeader.Checksummed is false).
 
 const (
 	checksumBytes  = 4
 	tableSizeBytes = 8
-	// maxPieceBytes bounds a key or value.
+	// maxPieceBytes limits the size of a key or value.
 	maxPieceBytes = 512 << 20
 )
 
@@ -40,15 +40,15 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 // snapshotWriter writes a snapshot.
 type snapshotWriter struct {
 	out *bufio.Writer
-	sum uint32 // of what has left out
+	sum uint32 // the checksum of the bytes flushed from out
 }
 
-// writerFunc is a function as an io.Writer.
+// writerFunc adapts a function to io.Writer.
 type writerFunc func([]byte) (int, error)
 
 func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
 
-// writeSnapshot writes a range as of a pinned state.
+// writeSnapshot writes a range from a consistent view of the state engine.
 func writeSnapshot(out io.Writer, from engine.Reader, h *SnapshotHeader, applied *appliedState) error {
 	w := &snapshotWriter{}
 	w.out = bufio.NewWriter(writerFunc(func(p []byte) (int, error) {
@@ -77,13 +77,14 @@ func writeSnapshot(out io.Writer, from engine.Reader, h *SnapshotHeader, applied
 
 func (w *snapshotWriter) write(pieces ...[]byte) (err error) {
 	for _, piece := range pieces {
-		_, _ = w.out.Write(binary.AppendUvarint(w.out.AvailableBuffer(), uint64(len(piece)))) // an error stays
+		// bufio.Writer repeats an error on the next write.
+		_, _ = w.out.Write(binary.AppendUvarint(w.out.AvailableBuffer(), uint64(len(piece))))
 		_, err = w.out.Write(piece)
 	}
 	return err
 }
 
-// writePairs writes the pairs of a span, but for one that is written already.
+// writePairs writes the pairs of a span, except for the key written, which has already been sent.
 func (w *snapshotWriter) writePairs(from engine.Reader, s span, written []byte) error {
 	pairs, err := from.NewIter(&pebble.IterOptions{LowerBound: s.from, UpperBound: s.to})
 	if err != nil {
@@ -97,7 +98,7 @@ func (w *snapshotWriter) writePairs(from engine.Reader, s span, written []byte) 
 	return errors.Join(err, pairs.Error(), pairs.Close())
 }
 
-// writeTables writes the whole tables of a span, and pairs for what is between them.
+// writeSSTables writes a span as whole SSTables where possible, and as pairs in between.
 func (w *snapshotWriter) writeTables(from *engine.Checkpoint, rest span) error {
 	var written []byte
 	err := from.EachWholeTable(rest.from, rest.to, func(t *engine.WholeTable) error {
@@ -117,13 +118,13 @@ func (w *snapshotWriter) writeTables(from *engine.Checkpoint, rest span) error {
 	return w.writePairs(from, rest, written)
 }
 
-// pulled reads what a function writes. Unlike a pipe it has the two take turns on one thread:
-// nobody is woken, and they never take two processors.
+// pulled is an io.Reader over the output of a function. Unlike with io.Pipe, the reader and the function run as
+// coroutines, so they cause no wakeups and never occupy two processors.
 type pulled struct {
 	next func() ([]byte, bool)
-	stop func() // returns when the function has
+	stop func() // blocks until the function has returned
 	rest []byte
-	err  error // of the function, once it has returned
+	err  error // the function's result
 }
 
 func pull(write func(io.Writer) error) *pulled {
@@ -165,7 +166,7 @@ func (r *snapshotReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// next reads pieces into the given buffers, or larger ones.
+// next reads byte strings into the given buffers, growing them as needed.
 func (r *snapshotReader) next(pieces ...*[]byte) error {
 	for _, piece := range pieces {
 		n, err := binary.ReadUvarint(r.in)
@@ -173,7 +174,7 @@ func (r *snapshotReader) next(pieces ...*[]byte) error {
 			return unexpectedEnd(err)
 		}
 		if n > maxPieceBytes {
-			return fmt.Errorf("a snapshot's pair of %d bytes", n)
+			return fmt.Errorf("a snapshot has an oversized key or value of %d bytes", n)
 		}
 		r.sum = crc32.Update(r.sum, castagnoli, binary.AppendUvarint(r.length[:0], n))
 		*piece = slices.Grow((*piece)[:0], int(n))[:n]
@@ -191,7 +192,7 @@ func unexpectedEnd(err error) error {
 	return err
 }
 
-// readSnapshot takes the stream in, and checks it.
+// readSnapshot reads the stream into received.content and verifies its checksum.
 func (s *Store) readSnapshot(ctx context.Context, received *receivedSnapshot, content io.Reader) error {
 	in := &snapshotReader{in: bufio.NewReader(s.takingIn.reader(ctx, content))}
 	var key, value []byte
@@ -209,7 +210,7 @@ func (s *Store) readSnapshot(ctx context.Context, received *receivedSnapshot, co
 		} else if err != nil {
 			return unexpectedEnd(err)
 		}
-		sum := in.sum // before the pair, which may be the checksum's
+		sum := in.sum // The next pair may be the checksum, which does not cover itself.
 		err := in.next(&key, &value)
 		if err != nil {
 			return err
@@ -217,7 +218,7 @@ func (s *Store) readSnapshot(ctx context.Context, received *receivedSnapshot, co
 		isTable := len(key) == 0 && len(value) == tableSizeBytes
 		if !hasTurn && (isTable || into.inFiles()) {
 			if err := s.incomingLarge.acquire(ctx, snapshotPatience); err != nil {
-				return fmt.Errorf("store %d takes no large snapshot now: %w", s.Config.Store, err)
+				return fmt.Errorf("store %d cannot receive a large snapshot now: %w", s.Config.Store, err)
 			}
 			defer s.incomingLarge.release()
 			hasTurn = true
@@ -228,13 +229,13 @@ func (s *Store) readSnapshot(ctx context.Context, received *receivedSnapshot, co
 		case isTable:
 			var first, last []byte
 			if err = in.next(&first, &last); err == nil {
-				// If it ends early, so does the stream.
+				// A truncated SSTable is detected because the stream then ends early too.
 				err = into.addTable(first, last, io.LimitReader(in, int64(binary.BigEndian.Uint64(value))))
 			}
 		case header.Checksummed && len(value) == checksumBytes && binary.BigEndian.Uint32(value) == sum:
 			return into.finish(header.To.Replica, &applied)
 		default:
-			err = fmt.Errorf("a snapshot of range %d was corrupted on its way", header.Descriptor.Range)
+			err = fmt.Errorf("a snapshot of range %d was corrupted in transit", header.Descriptor.Range)
 		}
 		if err != nil {
 			return err

@@ -20,47 +20,44 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// supporter drives the store's side of the protocol between stores: what its
-// core wants written goes to Log, under range 0, and only then are the messages
-// sent and the view is shown.
+// supporter runs the store liveness protocol (package liveness) for a store. It persists the protocol's records in the
+// log engine under range 0 before it sends the messages and publishes the view that depend on them.
 type supporter struct {
 	store *Store
-	core  *liveness.Core // its goroutine's; before that Open's, afterwards Close's
+	core  *liveness.Core // used by Open, then only by run, then by Close
 	view  atomic.Pointer[liveness.View]
-	// quietUntil is core.QuietUntil.
+	// restartWaitEnd caches core.RestartWaitEnd.
 	quietUntil hlc.Timestamp
 	wake       chan struct{} // holds at most one token
 
 	mu    sync.Mutex
 	inbox []liveness.Message    // guarded by mu; at most supportInbox
-	meet  []kvpb.StoreID        // guarded by mu; to be asked from now on
+	meet  []kvpb.StoreID        // guarded by mu; new stores to request support from
 	met   map[kvpb.StoreID]bool // guarded by mu
 }
 
-// supportInbox bounds the messages that wait: beyond it they are dropped, which a
-// later beat repairs.
+// supportInbox limits the number of queued messages. Further ones are dropped, which the next heartbeat repairs.
 const supportInbox = 4096
 
-// Keys of the stores' records in Log.
+// Key kinds of the store liveness records in the log engine.
 const (
 	supportOwn      = 'm'
-	supportPromised = 'p' // and the other store's id
+	supportPromised = 'p' // followed by the other store's ID
 )
 
 func promiseKey(id kvpb.StoreID) []byte {
 	return binary.BigEndian.AppendUint64(logKey(0, supportPromised), uint64(id))
 }
 
-// openSupport reads what the store must remember, and moves its clock past all
-// that its earlier lives read from it.
+// openSupport loads the persisted liveness state and advances the clock past every reading from before the restart.
 func openSupport(s *Store) (*supporter, error) {
 	state, err := readSupport(s.Engines.Log)
 	if err != nil {
-		return nil, fmt.Errorf("reading the store's promises: %w", err)
+		return nil, fmt.Errorf("reading the store liveness state: %w", err)
 	}
 	p := &supporter{store: s, wake: make(chan struct{}, 1), met: map[kvpb.StoreID]bool{s.Config.Store: true, 0: true}}
 	if now := s.Clock.Now(); !state.Own.Met && now.Less(state.Own.Now) {
-		// The machine's clock was put back, and no other store's can be compared.
+		// The system clock was set back, and the store has no peer whose clock could correct it.
 		s.Clock.Update(state.Own.Until)
 	}
 	s.Clock.Update(state.Own.Now)
@@ -98,20 +95,20 @@ func readSupport(db *engine.Log) (liveness.State, error) {
 	return state, iter.Error()
 }
 
-// leastPause is between two turns that no message asks for: the clock may stand still.
+// leastPause is the shortest timer between two steps. It prevents a busy loop if the clock stands still.
 const leastPause = 10 * time.Millisecond
 
-// pause returns how long there is nothing to do if nobody says anything.
+// pause returns the time until the next step is due if no message arrives.
 func (p *supporter) pause() time.Duration {
 	now := p.store.Clock.Now()
 	closes := p.store.atRest.next
 	if closes.LessEq(now) {
-		closes = now.Add(TickInterval) // nothing can be closed yet
+		closes = now.Add(TickInterval) // No timestamp can be closed yet.
 	}
 	return max(time.Duration(p.core.Next().Min(closes).WallTime-now.WallTime), leastPause)
 }
 
-// run drives the core until the store stops.
+// run runs the protocol until the store stops.
 func (p *supporter) run() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -120,7 +117,7 @@ func (p *supporter) run() {
 			if errors.Is(err, syscall.ENOSPC) {
 				p.store.Engines.MarkFull()
 			}
-			p.store.fail(fmt.Errorf("writing the store's promises: %w", err))
+			p.store.fail(fmt.Errorf("writing the store liveness state: %w", err))
 			return
 		}
 		p.store.atRest.turn()
@@ -138,8 +135,8 @@ func (p *supporter) run() {
 	}
 }
 
-// abandon lets the supporters of a failed store go. Its disk can't be written to any
-// more, perhaps: what is sent holds without it, since nothing is served from now on.
+// abandon releases the supporters of a failed store. It persists nothing, because the disk may be unwritable. The
+// messages are valid regardless, because the store serves no more requests.
 func (p *supporter) abandon() {
 	p.core.Stop(p.store.Clock.Now())
 	ready, _ := p.core.Ready()
@@ -147,7 +144,7 @@ func (p *supporter) abandon() {
 	p.view.Store(p.core.View())
 }
 
-// turn takes in what has come and does what the core wants.
+// step feeds the queued input and the current time to the protocol and handles its output.
 func (p *supporter) turn() error {
 	p.mu.Lock()
 	inbox, meet := p.inbox, p.meet
@@ -174,7 +171,7 @@ func (p *supporter) carryOut() error {
 	}
 	p.view.Store(p.core.View())
 	p.send(ready.Messages)
-	// All replicas are looked at for it, which must not keep the next beat waiting.
+	// These functions visit all replicas, which must not delay the next heartbeat.
 	if len(ready.Withdrawn) > 0 {
 		p.store.spawn(p.store.rouseForsaken)
 	}
@@ -200,7 +197,7 @@ func writeSupport(db *engine.Log, ready *liveness.Ready) error {
 	}
 	batch := db.NewBatch()
 	defer batch.Close()
-	// Errors of a batch in memory come back from its Commit.
+	// Commit reports any error of these in-memory operations.
 	if o := ready.Own; o != nil {
 		b := protowire.AppendVarint([]byte{1}, o.Epoch)
 		b = appendTime(appendTime(b, o.Until), o.Now)
@@ -217,7 +214,7 @@ func writeSupport(db *engine.Log, ready *liveness.Ready) error {
 	return db.Commit(batch, pebble.Sync)
 }
 
-// hear takes in a message of another store.
+// receive queues a liveness message from another store.
 func (p *supporter) hear(m liveness.Message) {
 	p.mu.Lock()
 	if len(p.inbox) < supportInbox {
@@ -235,7 +232,7 @@ func (p *supporter) nudge() {
 	}
 }
 
-// meetAll asks the stores of a range's replicas for support from now on.
+// meetAll starts requesting support from all stores that have a replica of the range.
 func (p *supporter) meetAll(d *kvpb.RangeDescriptor) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -248,26 +245,26 @@ func (p *supporter) meetAll(d *kvpb.RangeDescriptor) {
 	}
 }
 
-// close lets the supporters go, once nothing is served any more.
+// close releases the store's supporters. The store must have stopped serving.
 func (p *supporter) close() {
 	if p.store.failed.Load() {
-		p.abandon() // it was closed before its goroutine could
+		p.abandon() // run may have exited before it noticed the failure.
 		return
 	}
 	p.core.Stop(p.store.Clock.Now())
-	// An error costs the next life a wait.
+	// After an error, the next start only has to wait longer.
 	_ = p.carryOut()
 }
 
-// leaderLeases reports whether leases rest on support: all nodes know it.
+// leaderLeases reports whether the cluster version allows leases that are based on store support.
 func (s *Store) leaderLeases() bool { return s.Version.Active(version.StoreSupport) }
 
-// hearClock moves the clock past a message's, and reports whether the message may be taken in.
-// Like a batch's timestamp (kv/server), it may have been raised on other nodes;
-// only one that no well-kept clock can have brought forth is refused.
+// updateClock advances the clock past a message's timestamp and reports whether the message is acceptable. The
+// timestamp may have been advanced by a third node's clock, so it is refused only if it is more than twice the maximum
+// offset ahead.
 func (s *Store) hearClock(remote hlc.Timestamp) bool {
 	if remote.IsEmpty() {
-		return true // of a node that knows no support
+		return true // The sender predates store liveness.
 	}
 	bound := 2 * s.Clock.MaxOffset()
 	if bound > 0 && time.Duration(remote.WallTime-s.Clock.PhysicalNow()) > bound {

@@ -8,14 +8,12 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// Totals are what the replicas of a store come to.
+// Totals summarizes the replicas of a store.
 type Totals struct {
 	Replicas int
-	// Leaders are those that lead their groups, Leases those of them that hold their
-	// ranges' leases.
+	// Leaders counts the Raft leaders, and Leases those of them that also hold the lease.
 	Leaders, Leases int
-	// LiveBytes and TotalBytes are without and with old versions, as the ranges count
-	// them.
+	// LiveBytes excludes old MVCC versions and TotalBytes includes them. Both come from the range statistics.
 	LiveBytes, TotalBytes int64
 }
 
@@ -41,26 +39,25 @@ func groupOf(d *kvpb.RangeDescriptor) (key groupKey) {
 	return key
 }
 
-// tally keeps a store's totals. Whatever changes a replica's part of them calls
-// noteChanged afterwards, and only the replicas that it was called for are looked at
-// again: however many sleep, they cost nothing.
+// totalsTracker maintains a store's totals incrementally. Any code that changes a replica's contribution calls
+// noteChanged afterwards. Only those replicas are recounted, so quiesced replicas cost nothing.
 type tally struct {
-	counting sync.Mutex                // taken before all others
+	counting sync.Mutex                // acquired before all other locks
 	totals   Totals                    // guarded by counting
 	groups   map[groupKey]ReplicaGroup // guarded by counting
 
-	mu      sync.Mutex // taken after all others
-	changed []*Replica // guarded by mu; each once, see Replica.recount
+	mu      sync.Mutex // acquired after all other locks
+	changed []*Replica // guarded by mu; contains a replica at most once (see Replica.recount)
 }
 
-// part is what one replica adds to the totals.
+// contribution is one replica's share of the totals.
 type part struct {
 	descriptor   *kvpb.RangeDescriptor // nil if the replica is not in the store
 	leads, holds bool
 	live, total  int64
 }
 
-// addLocked adds a replica's part if sign is 1, and subtracts it if sign is -1.
+// addLocked adds a replica's contribution if sign is 1, and subtracts it if sign is -1.
 func (t *tally) addLocked(p *part, sign int) {
 	if p.descriptor == nil {
 		return
@@ -86,7 +83,7 @@ func (t *tally) addLocked(p *part, sign int) {
 	}
 }
 
-// noteChanged has the replica counted anew.
+// noteChanged marks the replica to be recounted.
 func (r *Replica) noteChanged() {
 	if r.recount.Load() || r.recount.Swap(true) {
 		return
@@ -97,7 +94,7 @@ func (r *Replica) noteChanged() {
 	t.mu.Unlock()
 }
 
-// Totals returns what the store's replicas come to now.
+// Totals returns the current totals of the store's replicas.
 func (s *Store) Totals() Totals {
 	t := &s.tally
 	t.counting.Lock()
@@ -115,14 +112,14 @@ func (s *Store) ReplicaGroups() []ReplicaGroup {
 	return slices.Collect(maps.Values(t.groups))
 }
 
-// recountLocked counts the replicas again that have changed.
+// recountLocked recounts the replicas that have changed.
 func (t *tally) recountLocked() {
 	t.mu.Lock()
 	changed := t.changed
 	t.changed = nil
 	t.mu.Unlock()
 	for _, r := range changed {
-		r.recount.Store(false) // before looking: what changes from now on counts again
+		r.recount.Store(false) // Clear the flag first, so that a concurrent change sets it again.
 		now := r.part()
 		t.addLocked(&r.counted, -1)
 		t.addLocked(&now, 1)
@@ -130,7 +127,7 @@ func (t *tally) recountLocked() {
 	}
 }
 
-// part returns what the replica adds to the totals now.
+// contribution returns the replica's current share of the totals.
 func (r *Replica) part() (p part) {
 	if here, ok := r.store.Replica(r.id); !ok || here != r {
 		return p

@@ -13,7 +13,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// countAll returns the store's totals by looking at each replica.
+// countAll computes the store's totals from all replicas.
 func countAll(s *Store) (t Totals) {
 	for _, r := range s.Replicas() {
 		t.Replicas++
@@ -51,8 +51,8 @@ func checkGroups(t *testing.T, s *Store) {
 	}
 }
 
-// TestTotalsAreThoseOfAFullCount while ranges are written to, split, merged and moved,
-// leases change hands and stores crash.
+// TestTotalsAreThoseOfAFullCount checks the incremental totals during writes, splits, merges, rebalancing, lease
+// transfers and crashes.
 func TestTotalsAreThoseOfAFullCount(t *testing.T) {
 	for seed := range uint64(3) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
@@ -96,7 +96,7 @@ func runTotals(t *testing.T, seed uint64) {
 			t.Logf("round %d: %v", round, err)
 		}
 		time.Sleep(time.Duration(random.Int64N(int64(2 * time.Second))))
-		synctest.Wait() // nothing moves until the clock does
+		synctest.Wait() // Nothing changes until the clock advances.
 		for _, m := range machines {
 			got, want := m.store.Totals(), countAll(m.store)
 			if got != want {
@@ -113,8 +113,7 @@ func runTotals(t *testing.T, seed uint64) {
 	stopMachines(machines, net)
 }
 
-// moveReplica exchanges one of the range's replicas, not the leaseholder's, for one on the
-// store that has none.
+// moveReplica moves a replica other than the leaseholder to the store that has none.
 func moveReplica(ctx context.Context, machines []*machine, r *Replica) error {
 	d := r.Descriptor()
 	to := slices.IndexFunc(machines, func(m *machine) bool { _, here := d.ReplicaOn(m.id); return !here })

@@ -6,9 +6,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// TestTurnsDiffer: each of a range's stores has a turn of its own to campaign, all
-// stores have their share of first turns, the leaseholder has the first one, and dead
-// stores and learners have none.
+// TestCampaignRanks checks that each live voter has a distinct rank, that the leaseholder comes first, and that the
+// first ranks are spread evenly over the stores.
 func TestTurnsDiffer(t *testing.T) {
 	const ranges = 3000
 	all := func(kvpb.StoreID) bool { return true }

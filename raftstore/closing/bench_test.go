@@ -6,7 +6,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// BenchmarkWrite is what a write costs its range.
+// BenchmarkWrite measures the cost of tracking one write.
 func BenchmarkWrite(b *testing.B) {
 	var r Range
 	b.ReportAllocs()
@@ -17,7 +17,7 @@ func BenchmarkWrite(b *testing.B) {
 	}
 }
 
-// BenchmarkBeat closes 100,000 ranges at rest, each on three stores, on all of them.
+// BenchmarkBeat measures one side transport round for 100,000 idle ranges with three replicas each.
 func BenchmarkBeat(b *testing.B) {
 	s := NewSender(1, 1)
 	receivers := map[kvpb.StoreID]*Receiver{2: NewReceiver(1), 3: NewReceiver(1)}

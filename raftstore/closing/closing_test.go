@@ -14,8 +14,8 @@ import (
 
 func at(wall int64) hlc.Timestamp { return hlc.Timestamp{WallTime: wall} }
 
-// script runs commands about the ranges of store 1, of which store 2 has replicas.
-// Messages arrive when the script says so.
+// script runs datadriven commands on ranges that store 1 leads and store 2 follows. The script decides when messages
+// are delivered.
 type script struct {
 	ranges   map[kvpb.RangeID]*Range
 	writes   map[string]Write
@@ -137,8 +137,8 @@ func TestScripts(t *testing.T) {
 	})
 }
 
-// TestLargeSetsTravelInParts: nothing is closed before the last part is there, and the
-// parts follow each other without a pause.
+// TestLargeSetsTravelInParts checks that no timestamp is closed before the last part of a large update has arrived, and
+// that the parts are sent without a pause.
 func TestLargeSetsTravelInParts(t *testing.T) {
 	s, r := NewSender(1, 1), NewReceiver(1)
 	const count = 2*maxChanges + 10
@@ -166,8 +166,8 @@ func TestLargeSetsTravelInParts(t *testing.T) {
 // entry is a write in the log of a range.
 type entry struct{ at hlc.Timestamp }
 
-// world is a leaseholder's store with ranges that are written to and rest, a follower's,
-// and a network that loses, doubles and reorders what they tell each other.
+// world simulates a leaseholder's store whose ranges alternate between writes and idleness, a follower's store, and a
+// network that loses, duplicates and reorders messages.
 type world struct {
 	random   *rand.Rand
 	now      int64
@@ -182,7 +182,7 @@ type simulatedRange struct {
 	Range
 	resting bool
 	log     []entry
-	// closedBy is up to when the log's commands close.
+	// closedBy holds the closed timestamp of each log entry.
 	closedBy []hlc.Timestamp
 	writes   []write
 	applied  int // by the follower
@@ -199,14 +199,14 @@ func (w *world) step() {
 	r := w.ranges[w.random.IntN(len(w.ranges))]
 	w.now += w.random.Int64N(3)
 	switch w.random.IntN(12) {
-	case 0, 1: // a write begins, perhaps of a transaction that is old
+	case 0, 1: // A write begins, possibly of an old transaction.
 		if r.resting {
 			r.resting = false
 			r.Close(w.sender.Stir(r.d))
 		}
 		ts, name := r.Begin(at(w.now - w.random.Int64N(3*worldLag)))
 		r.writes = append(r.writes, write{ts, name})
-	case 2, 3, 4: // one is proposed
+	case 2, 3, 4: // A write is proposed.
 		if len(r.writes) == 0 {
 			return
 		}
@@ -215,7 +215,7 @@ func (w *world) step() {
 		r.log, r.closedBy = append(r.log, entry{one.at}), append(r.closedBy, r.Close(at(w.now-worldLag)))
 		r.End(one.name)
 		r.writes = append(r.writes[:i], r.writes[i+1:]...)
-	case 5: // it comes to rest
+	case 5: // The range becomes idle.
 		if !r.resting && !r.Busy() && len(r.log) > 0 {
 			r.resting = true
 			w.sender.Rest(r.d, uint64(len(r.log)))
@@ -258,7 +258,7 @@ func (w *world) deliver() {
 	}
 }
 
-// missing returns a write that a follower lacks although it is closed there.
+// missing returns the follower's closed timestamp and any write at or below it that the follower has not applied.
 func (r *simulatedRange) missing(receiver *Receiver) (closed, lacking hlc.Timestamp) {
 	closed = receiver.Closed(1, r.d.Range, uint64(r.applied))
 	if r.applied > 0 {
@@ -277,8 +277,7 @@ func (r *simulatedRange) missing(receiver *Receiver) (closed, lacking hlc.Timest
 	return closed, hlc.Timestamp{}
 }
 
-// TestFollowersLackNothingThatIsClosed: whatever order writes, rests and messages come
-// in.
+// TestFollowersLackNothingThatIsClosed checks the guarantee for random orders of writes, idle periods and messages.
 func TestFollowersLackNothingThatIsClosed(t *testing.T) {
 	reached := 0
 	for seed := range uint64(500) {

@@ -1,75 +1,66 @@
-// Package closing is how a range's past becomes final, and how the replicas that
-// don't hold the lease learn of it: a timestamp is closed once no write at or below
-// it will come any more. Then each replica that has the log up to there can answer
-// reads of that time by itself.
+// Package closedts implements closed timestamps. A timestamp is closed when the range will accept no more writes at or
+// below it. Any replica that has applied the log far enough can then serve reads at that timestamp without the lease
+// (follower reads).
 //
-//	leaseholder                                             follower
-//	  Range   a write begins above what is closed
-//	          each command closes what is Lag old ───log──→  applied: closed
-//	  Sender  ranges without writes rest: all are
-//	          closed by one message a pair of stores ──────→ Receiver
+//	leaseholder                                                follower
+//	  Range   forwards writes above the closed timestamp;
+//	          each command carries a new one ──────Raft log──→ applied state
+//	  Sender  closes all idle ranges with one message
+//	          per pair of stores ────────────side transport──→ Receiver
 //
-// Range, Sender and Receiver decide and do no I/O; raftstore drives them. None is
-// safe for concurrent use.
+// Range, Sender and Receiver are state machines without I/O, which package raftstore drives. None of them is safe for
+// concurrent use.
 //
-// # What a closed timestamp promises
+// # The guarantee
 //
-// A replica that has applied the log up to the command that closes C, or up to the
-// position at which a range came to rest and was closed up to C, has all versions
-// and intents at or below C that there will ever be. An intent there may still become
-// a version, move up or go: a follower that meets one leaves the read to the
-// leaseholder. So what must hold is:
+// Suppose that a replica has applied the command that closes C, or the index at which an idle range was closed up to C.
+// It then has every version and intent that will ever exist at or below C. Such an intent can still be committed,
+// pushed or aborted, so a follower that meets one leaves the read to the leaseholder. The guarantee rests on these
+// invariants:
 //
-//  1. A write begins above all that is closed (Range.Begin), and nothing is closed at
-//     or above the timestamp of a write that is not in the log yet (Range.Close). It
-//     is in the log before it ends (Range.End), and a command closes what was closed
-//     before it was proposed: so what it closes comes before it in the log.
-//  2. Resolving an intent makes a version at or above the intent's timestamp. The
-//     intent obeyed 1; so did one that a staged commit waits for, wherever its record
-//     is. Pushes only move up. Garbage goes below the threshold that comes with it.
-//  3. Only the leaseholder closes, below its clock. A lease that follows begins above
-//     the clock of the one before it, and its holder writes above its start and above
-//     what its log has closed.
-//  4. The right part of a split begins with what the left one had closed; nothing is
-//     evaluated meanwhile. A range that is frozen for a merge closes nothing above the
-//     moment of its freeze, and what is written to its keys afterwards lies above it.
-//     A snapshot carries what was closed with the state that it is true of.
+//  1. A write starts above the closed timestamp (Range.Begin), and no timestamp is closed at or above a write that has
+//     not been proposed yet (Range.Close). A write is proposed before it ends (Range.End), and a command's closed
+//     timestamp is chosen before the command is proposed. All writes at or below that timestamp therefore precede the
+//     command in the log.
+//  2. Resolving an intent creates a version at or above the intent's timestamp. The intent obeyed rule 1, including an
+//     intent of a staged transaction whose record is on another range. Pushes only increase timestamps. Garbage
+//     collection deletes only below the threshold that the same command sets.
+//  3. Only the leaseholder closes timestamps, and only below its clock. The next lease starts above the previous
+//     holder's clock, and its holder writes above both the lease's start and the closed timestamp in its log.
+//  4. The right-hand range of a split inherits the closed timestamp, and no request is evaluated during the split. A
+//     range that is frozen for a merge closes nothing above the time of the freeze, and later writes to its keys are
+//     above that time. A snapshot carries the closed timestamp of its state.
 //
-// # Ranges at rest
+// # The side transport
 //
-// A range whose leaseholder has nothing in flight comes to rest: the Sender tells the
-// stores of its other replicas, once, at which position of the log. From then on the
-// store closes all ranges that rest with one timestamp, in one message a pair of
-// stores and Interval, however many they are. A range stirs before anything is
-// evaluated or proposed for it: it learns what was closed meanwhile and writes
-// above.
+// When a leaseholder has no writes in flight, its range becomes idle. The Sender tells the other replicas' stores once
+// at which log index that happened. From then on, the store closes all of its idle ranges with a single timestamp, in
+// one message per peer and Interval, however many ranges there are. A range becomes active again before it evaluates or
+// proposes anything. At that point it learns the side transport's closed timestamp and writes above it.
 //
-// A follower may take a range to be at rest that has stirred, and has been written to
-// since. It must not hear then that a later timestamp is closed. So what has changed
-// travels with the timestamp: a message closes something only if it brings the
-// receiver to all that the sender knows, or finds it there. Changes are numbered; a
-// receiver that lacks some does not take the message, and says what it has. What it
-// has been told before stays true: the range stirred above it.
+// A follower may believe that a range is idle although it has become active and accepted writes. It must not apply a
+// later closed timestamp to that range. So the changes to the set of idle ranges travel with the timestamp, and a
+// message closes a timestamp only if it brings the receiver fully up to date. Changes are numbered. A receiver that has
+// missed some ignores the message and responds with the number that it has. Its earlier information stays true, because
+// the range became active above the timestamp that it knows.
 //
-// All of that stands on the lease's being held. A range rests only while a quorum
-// supports its leader (package liveness), and the store closes only after it has seen
-// that all who supported it go on without a break; after a break it looks at each
-// range anew.
+// All of this requires a valid lease. A range stays idle only while a quorum supports its leader (package liveness),
+// and the store closes a timestamp only after it has checked that all of its support has continued without
+// interruption. After an interruption it rechecks each range.
 //
-// The idea of closing with commands, and aside of them for ranges at rest, is
-// CockroachDB's (pkg/kv/kvserver/closedts); there each range is looked at each time.
+// Closing timestamps through both commands and a side transport is CockroachDB's design (pkg/kv/kvserver/closedts).
+// CockroachDB examines every range in each interval.
 package closing
 
 import "time"
 
-// DefaultLag is how far behind the clock timestamps are closed: a transaction that
-// goes on for longer writes above them, and has to look at what it has read again.
+// DefaultLag is how far the closed timestamp trails the clock by default. A transaction that runs longer has its writes
+// pushed above the closed timestamp and must refresh its reads.
 const DefaultLag = 3 * time.Second
 
-// Interval is the time between two messages to a store.
+// Interval is the time between two side transport messages to a store.
 const Interval = 500 * time.Millisecond
 
-// Slack is how much later than after the lag followers know that a timestamp is closed,
-// where nothing goes wrong: a range comes to rest half a second after its last write,
-// and is in the next message then.
+// Slack is the delay, in addition to the lag, until followers of a healthy range know that a timestamp is closed. A
+// range becomes idle half a second after its last write, and is included in the next message.
 const Slack = 1500 * time.Millisecond

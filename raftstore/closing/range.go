@@ -2,17 +2,15 @@ package closing
 
 import "github.com/cairndb/cairn/txn/hlc"
 
-// Range decides up to when one range is closed, for its leaseholder. The zero value
-// has closed nothing.
+// Range tracks the closed timestamp of one range on its leaseholder. The zero value has closed nothing.
 //
-// Writes under way are kept in two groups, of which only the lowest timestamp is
-// known: a group closes when all in it have ended, and the younger one takes its
-// place. So nothing is allocated, and a write holds back the timestamps above it for
-// little longer than it lasts.
+// The writes in flight are tracked in two groups, each of which records only a count and its lowest timestamp. When the
+// older group is empty, the younger one takes its place. This needs no allocation, and a write holds back the closed
+// timestamp only slightly longer than it runs.
 type Range struct {
 	closed hlc.Timestamp
 	groups [2]group
-	older  Write // the group whose writes may be the lowest; the other is above it
+	older  Write // the group with the lower timestamp
 }
 
 type group struct {
@@ -20,11 +18,10 @@ type group struct {
 	count  int32
 }
 
-// Write names the group of a write under way, for End.
+// Write identifies the group of a write in flight, for End.
 type Write int8
 
-// Begin notes a write that wants to be at a timestamp, and returns the one at or
-// above which it must be.
+// Begin registers a write that wants the timestamp ts, and returns the lowest timestamp that it may use.
 func (r *Range) Begin(ts hlc.Timestamp) (hlc.Timestamp, Write) {
 	if ts.LessEq(r.closed) {
 		ts = r.closed.Next()
@@ -41,7 +38,7 @@ func (r *Range) Begin(ts hlc.Timestamp) (hlc.Timestamp, Write) {
 	return ts, at
 }
 
-// End notes that a write is in the log, or never will be.
+// End records that a write has been proposed or abandoned.
 func (r *Range) End(w Write) {
 	r.groups[w].count--
 	if w == r.older && r.groups[w].count == 0 {
@@ -49,11 +46,10 @@ func (r *Range) End(w Write) {
 	}
 }
 
-// Busy reports whether writes are under way.
+// Busy reports whether any write is in flight.
 func (r *Range) Busy() bool { return r.groups[r.older].count > 0 }
 
-// Close closes the range up to a timestamp, or as far as writes under way let it,
-// and returns up to where it is closed.
+// Close advances the closed timestamp towards upTo as far as the writes in flight allow, and returns it.
 func (r *Range) Close(upTo hlc.Timestamp) hlc.Timestamp {
 	if g := &r.groups[r.older]; g.count > 0 && g.lowest.LessEq(upTo) {
 		upTo = g.lowest.Prev()

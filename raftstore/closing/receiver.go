@@ -5,28 +5,26 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Receiver is a store's part for the ranges whose leases other stores hold.
+// Receiver is the receiving side of the side transport. It tracks the idle ranges whose leases other stores hold.
 type Receiver struct {
 	life  int64
 	peers map[kvpb.StoreID]*heard
 }
 
-// heard is what one store has told.
+// senderState is the state received from one store.
 type heard struct {
 	stream  int64
 	version uint64
 	closed  hlc.Timestamp
-	resting map[kvpb.RangeID]uint64 // the position in the log
+	resting map[kvpb.RangeID]uint64 // the log index at which each range became idle
 }
 
-// NewReceiver returns the receiver of a store that has heard nothing in a life, which is
-// as NewSender takes it.
+// NewReceiver returns an empty receiver. The argument incarnation has the same meaning as for NewSender.
 func NewReceiver(life int64) *Receiver {
 	return &Receiver{life: life, peers: map[kvpb.StoreID]*heard{}}
 }
 
-// Step takes in a message that is no answer, and returns the answer. There is none to
-// one of an earlier stream.
+// Step handles a sender's message and returns the response. It returns false for a message of an outdated stream.
 func (r *Receiver) Step(m Message) (answer Message, ok bool) {
 	h := r.peers[m.From]
 	if h == nil || h.stream < m.Stream {
@@ -53,8 +51,8 @@ func (h *heard) take(m *Message) {
 	h.version, h.closed = m.Version, h.closed.Max(m.Closed)
 }
 
-// Closed returns up to when a range is closed as far as a store has said, for a replica
-// that has applied the log up to index; empty where it has said nothing of use.
+// Closed returns the closed timestamp that the store by has announced for a range, for a replica that has applied its
+// log up to index. It returns zero if the range is not idle or the replica is behind.
 func (r *Receiver) Closed(by kvpb.StoreID, id kvpb.RangeID, index uint64) hlc.Timestamp {
 	h := r.peers[by]
 	if h == nil {

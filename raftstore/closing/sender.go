@@ -9,34 +9,32 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Change says that a range has come to rest at a position of its log, or, where that
-// is 0, that it has stirred.
+// Change reports that a range has become idle at a log index. An Index of 0 means that it has become active.
 type Change struct {
 	Range kvpb.RangeID
 	Index uint64
 }
 
-// Message is what a store tells another one of its ranges at rest.
+// Message is a side transport update or the response to one.
 type Message struct {
 	From, To kvpb.StoreID
-	// Stream names the numbering of the changes. It rises when it begins anew: in each
-	// life of the store whose ranges it is about, and of the one that is told.
+	// Stream identifies the numbering of the changes. It increases when either store restarts.
 	Stream int64
-	// Answer: From knows all changes up to Version. Life is its own.
+	// Answer marks a response, which acknowledges all changes up to Version. Incarnation is that of the responding
+	// store.
 	Answer bool
 	Life   int64
-	// Changes are those after After and up to Version, the last of each range.
+	// Changes holds the latest change of each range among the versions in (After, Version].
 	After, Version uint64
 	Changes        []Change
-	// Closed is up to when the ranges at rest are closed; empty where more changes
-	// have to follow first.
+	// Closed is the closed timestamp of the idle ranges. It is zero if further changes must be sent first.
 	Closed hlc.Timestamp
 }
 
-// maxChanges bounds the changes of a message.
+// maxChanges limits the number of changes in one message.
 const maxChanges = 4096
 
-// Sender is a store's part for the ranges whose leases it holds.
+// Sender is the sending side of the side transport. It tracks the idle ranges whose leases the store holds.
 type Sender struct {
 	self   kvpb.StoreID
 	life   int64
@@ -44,28 +42,27 @@ type Sender struct {
 	peers  map[kvpb.StoreID]*stream
 }
 
-// stream is what one other store has to know.
+// stream is the sender's state for one receiving store.
 type stream struct {
 	id      int64
-	life    int64  // of the other store; 0: not known yet
+	life    int64  // of the receiver; 0 if not known yet
 	version uint64 // of the last change
-	known   uint64 // the other store has all changes up to there
+	known   uint64 // the highest version that the receiver has acknowledged
 	changes btree.Map[uint64, Change]
 	byRange map[kvpb.RangeID]uint64 // the version of each range's change
 }
 
-// NewSender returns the sender of a store. life is when that was started, in
-// nanoseconds: a later life has a greater one.
+// NewSender returns a store's sender. incarnation is the store's start time in nanoseconds, and must increase with each
+// restart.
 func NewSender(self kvpb.StoreID, life int64) *Sender {
 	return &Sender{self: self, life: life, peers: map[kvpb.StoreID]*stream{}}
 }
 
-// Rest has a range closed with the others from now on. All of its writes are in the
-// log up to index.
+// MarkIdle adds a range to the side transport. All of its writes are at or below the log index.
 func (s *Sender) Rest(d *kvpb.RangeDescriptor, index uint64) { s.change(d, index) }
 
-// Stir ends that, and returns up to when the range was closed. d is what Rest was
-// given.
+// MarkActive removes a range from the side transport and returns its closed timestamp. d must be the descriptor that
+// was passed to MarkIdle.
 func (s *Sender) Stir(d *kvpb.RangeDescriptor) hlc.Timestamp {
 	s.change(d, 0)
 	return s.closed
@@ -93,14 +90,14 @@ func (p *stream) add(c Change) {
 	p.byRange[c.Range] = p.version
 }
 
-// Closed returns up to when the ranges at rest are closed.
+// Closed returns the closed timestamp of the idle ranges.
 func (s *Sender) Closed() hlc.Timestamp { return s.closed }
 
-// Close closes all ranges at rest up to a timestamp.
+// Close advances the closed timestamp of all idle ranges.
 func (s *Sender) Close(upTo hlc.Timestamp) { s.closed = s.closed.Max(upTo) }
 
-// Messages returns what there is to tell the stores that are alive: those with which a
-// range rests, or that have to hear of one that has stirred.
+// Messages returns an update for each live store that has a replica of an idle range or has yet to learn that a range
+// has become active.
 func (s *Sender) Messages(alive func(kvpb.StoreID) bool) []Message {
 	var all []Message
 	for id, p := range s.peers {
@@ -127,8 +124,8 @@ func (s *Sender) message(to kvpb.StoreID, p *stream) Message {
 	return m
 }
 
-// Step takes in an answer, and returns what there is to tell at once: changes that did
-// not fit before, or all of them to a store that was started anew.
+// Step handles a response. It returns a message to send immediately if changes did not fit into the previous one, or if
+// the receiver has restarted and needs all of them.
 func (s *Sender) Step(m Message) (next Message, more bool) {
 	p := s.peers[m.From]
 	if p == nil || m.Stream != p.id || m.Life < p.life {
@@ -144,7 +141,7 @@ func (s *Sender) Step(m Message) (next Message, more bool) {
 	return s.message(m.From, p), p.known < p.version
 }
 
-// beginAnew is for a store that has forgotten what it knew.
+// restart starts a new stream for a receiver that has lost its state.
 func (p *stream) beginAnew() {
 	old := p.changes
 	*p = stream{id: p.id + 1, life: p.life, byRange: map[kvpb.RangeID]uint64{}}
@@ -156,8 +153,8 @@ func (p *stream) beginAnew() {
 	})
 }
 
-// forget notes what the other store knows, drops what need not be said again, and
-// returns how many changes were news to it.
+// acknowledge records the receiver's version, drops the changes that need not be resent, and returns the number of
+// newly acknowledged changes.
 func (p *stream) forget(version uint64) (news int) {
 	if version <= p.known {
 		return 0

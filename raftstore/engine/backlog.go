@@ -5,31 +5,31 @@ import (
 	"sync/atomic"
 )
 
-// backlog counts what State has in memory only. What a burst of writes leaves there would stay
-// until the memtable is full or somebody needs it flushed, who then pays for it; till then each read
-// searches it, and the logs are kept for it, and applied again after a crash.
+// backlog counts the bytes in the state engine's memtables, so that they can be flushed after a burst of writes.
+// Otherwise they would stay until the memtable fills or some operation has to wait for a flush. Until then every read
+// would search them, and the Raft logs would have to be retained and replayed after a crash.
 type backlog struct {
-	total atomic.Int64 // bytes since State was opened
-	// What total was when the last flush began, at the last look for a burst, and before the last
-	// flush that FlushMost has waited for.
+	total atomic.Int64 // bytes written since the engine was opened
+	// These are the values of total at the start of the last flush, at the last call of BurstIsOver, and before the
+	// last flush that FlushMost waited for.
 	begun, looked, flushed atomic.Int64
 }
 
-// A burst has left at least burstBytes, and is over when less than a calmShare of that has come
-// between two looks.
+// A burst leaves at least burstBytes unflushed. It is over when less than 1/calmShare of those bytes were written
+// between two checks.
 const (
 	burstBytes = 2 << 20
 	calmShare  = 32
 )
 
-// NoteWritten counts bytes that were written to State, for BurstIsOver and FlushMost.
+// NoteWritten counts bytes written to the state engine, for BurstIsOver and FlushMost.
 func (e *Engines) NoteWritten(bytes int) { e.backlog.total.Add(int64(bytes)) }
 
-// negligibleBytes are not worth a flush, and the compaction that follows it.
+// negligibleBytes is the amount of unflushed data that is not worth a flush and the resulting compaction.
 const negligibleBytes = 256 << 10
 
-// FlushMost returns when all but negligibleBytes of what was written to State is in its tables.
-// It may be called for one range after the other.
+// FlushMost returns when at most negligibleBytes of the writes to the state engine are unflushed. It is cheap enough to
+// call once for each of many ranges.
 func (e *Engines) FlushMost(ctx context.Context) error {
 	total := e.backlog.total.Load()
 	if total-e.backlog.flushed.Load() <= negligibleBytes {
@@ -42,7 +42,7 @@ func (e *Engines) FlushMost(ctx context.Context) error {
 	return nil
 }
 
-// Flush returns when all that was written to State before is durable, or with ctx's error.
+// Flush returns when all earlier writes to the state engine are durable, or when ctx ends.
 func (e *Engines) Flush(ctx context.Context) error {
 	flushed, err := e.State.AsyncFlush()
 	if err != nil {
@@ -56,8 +56,8 @@ func (e *Engines) Flush(ctx context.Context) error {
 	}
 }
 
-// BurstIsOver reports, once, that State should be flushed: it has much in memory, and little
-// of that has come since the last call, which was a second or two ago.
+// BurstIsOver reports whether the state engine should be flushed, because its memtables hold much data but little was
+// written since the last call. It returns true once per burst, and should be called every second or two.
 func (e *Engines) BurstIsOver() bool {
 	b := &e.backlog
 	total := b.total.Load()

@@ -8,13 +8,12 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// checkpointCacheBytes is for the blocks of indexes: those of data are not asked for again.
+// checkpointCacheBytes only needs to hold index blocks, because each data block is read once.
 const checkpointCacheBytes = 1 << 20
 
-// Checkpoint returns what a crash would leave of some spans of State now: all that is flushed
-// or ingested. It is for reading much, once, which fills neither State's cache nor the
-// system's. It is made of links to State's tables in dir, which must not exist, and which its
-// Close removes.
+// Checkpoint returns a read-only view of the flushed and ingested data in some spans of the state engine. It is meant
+// for one large sequential read, and bypasses both the block cache and the page cache. It consists of hard links to the
+// SSTables in dir, which must not exist and which Close removes.
 func (e *Engines) Checkpoint(dir string, spans []pebble.KeyRange) (*Checkpoint, error) {
 	restricted := make([]pebble.CheckpointSpan, len(spans))
 	for i, s := range spans {
@@ -35,7 +34,7 @@ func (e *Engines) Checkpoint(dir string, spans []pebble.KeyRange) (*Checkpoint, 
 	return &Checkpoint{DB: db, engines: e, fs: o.FS, dir: dir}, nil
 }
 
-// Checkpoint is a Reader of its own files; see Engines.Checkpoint.
+// Checkpoint is a Reader with its own directory of SSTables. See Engines.Checkpoint.
 type Checkpoint struct {
 	*pebble.DB
 	engines *Engines

@@ -13,8 +13,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// TestCheckpointKeepsWhatWasThere reads a table of many windows back that State has lost since,
-// on a real disk too, which minds how direct reads are aligned.
+// TestCheckpointKeepsWhatWasThere reads back an SSTable of many windows after the state engine has deleted it. It also
+// runs on a real disk, which enforces the alignment of direct reads.
 func TestCheckpointKeepsWhatWasThere(t *testing.T) {
 	must := func(err error) {
 		t.Helper()

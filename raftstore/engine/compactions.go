@@ -7,24 +7,23 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// compactions lets a database run as many compactions at a time as it says that it may.
-// That number also rises by itself, so one that has to wait is looked at again after
-// compactionPause. Pebble's own scheduler does so whether one waits or not, and wakes an
-// idle process ten times a second for each database.
+// compactions is a pebble.CompactionScheduler that grants as many concurrent compactions as the database allows. That
+// limit can rise without notice, so a waiting compaction is reconsidered after compactionPause. Pebble's own scheduler
+// polls even when no compaction is waiting, which wakes an idle process ten times a second per database.
 type compactions struct {
 	db pebble.DBForCompaction // set once, by Register
 
-	mu      sync.Mutex // taken after the database's, and not held when that is called
-	idle    sync.Cond  // granting has ended
-	running int        // guarded by mu; those that may run, until they are Done
-	// waits: the database has, or may have, one that was not let run. Guarded by mu.
+	mu      sync.Mutex // acquired after the database's mutex; not held during calls that take that mutex
+	idle    sync.Cond  // signaled when granting ends
+	running int        // guarded by mu; granted compactions that have not called Done
+	// waits is set if the database may have a compaction that was not granted. It is guarded by mu.
 	waits    bool
 	granting bool        // guarded by mu
 	closed   bool        // guarded by mu
 	look     *time.Timer // guarded by mu; calls grant
 }
 
-// compactionPause is how long a compaction that has to wait is left alone.
+// compactionPause is the time after which a waiting compaction is reconsidered.
 const compactionPause = 100 * time.Millisecond
 
 var _ pebble.CompactionScheduler = (*compactions)(nil)
@@ -77,7 +76,7 @@ func (c *compactions) UpdateGetAllowedWithoutPermission() {
 	}
 }
 
-// lookLocked has grant called after a pause, by a goroutine of its own.
+// lookLocked schedules a call of grant on another goroutine.
 func (c *compactions) lookLocked(pause time.Duration) {
 	if c.look == nil {
 		c.look = time.AfterFunc(pause, c.grant)
@@ -86,23 +85,23 @@ func (c *compactions) lookLocked(pause time.Duration) {
 	}
 }
 
-// grant lets those run that wait, as far as they may.
+// grant starts as many waiting compactions as the limit allows.
 func (c *compactions) grant() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.granting {
-		return // whoever does it looks again at what has changed
+		return // The goroutine that is granting rechecks the limit.
 	}
 	c.granting = true
 	for c.waits && !c.closed && c.db.GetAllowedWithoutPermission() > c.running {
 		c.running++
-		c.waits = false // unless TrySchedule says so again
+		c.waits = false // TrySchedule may set it again.
 		c.mu.Unlock()
 		waiting, _ := c.db.GetWaitingCompaction()
 		runs := waiting && c.db.Schedule(c)
 		c.mu.Lock()
 		if runs {
-			c.waits = true // there may be more
+			c.waits = true // More compactions may be waiting.
 		} else {
 			c.running--
 		}

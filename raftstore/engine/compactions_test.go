@@ -11,8 +11,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// compacting is a database with work for compactions. As Pebble it asks once, and not again
-// while it knows that one waits.
+// compacting is a fake database with compactions to run. Like Pebble, it does not ask again while a compaction is
+// waiting.
 type compacting struct {
 	scheduler pebble.CompactionScheduler
 	allowed   atomic.Int64
@@ -73,7 +73,7 @@ func (d *compacting) ask() {
 	}
 }
 
-// TestCompactionsAllRunAndNotTooMany whatever number is allowed meanwhile.
+// TestCompactionsAllRunAndNotTooMany checks that all compactions run, and never more than a changing limit allows.
 func TestCompactionsAllRunAndNotTooMany(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCompactions()
@@ -111,7 +111,7 @@ func TestCompactionsAllRunAndNotTooMany(t *testing.T) {
 	})
 }
 
-// TestWaitingCompactionRunsWhenMoreAreAllowed though nothing tells of it.
+// TestWaitingCompactionRunsWhenMoreAreAllowed raises the limit without notifying the scheduler.
 func TestWaitingCompactionRunsWhenMoreAreAllowed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCompactions()
@@ -120,7 +120,7 @@ func TestWaitingCompactionRunsWhenMoreAreAllowed(t *testing.T) {
 		d.ask()
 		time.Sleep(time.Minute)
 		if d.most != 0 {
-			t.Error("it runs without leave")
+			t.Error("the compaction runs without permission")
 		}
 		d.allowed.Store(1)
 		time.Sleep(2 * compactionPause)

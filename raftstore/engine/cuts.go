@@ -7,15 +7,15 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// cutBytes is how much lies on the disk between two cuts at least.
+// splitKeyBytes is the minimum size on disk between two split keys.
 const cutBytes = 1 << 20
 
-// Cuts returns ascending keys between start and end, without versions, at which tables begin: who
-// reads with several processors gives each a part. It reads no file.
+// SplitKeys returns ascending keys between start and end that divide the span for a parallel scan. They are the first
+// keys of SSTables, without timestamps. SplitKeys reads no file.
 func (s *State) Cuts(start, end []byte) (cuts [][]byte) {
 	levels, err := s.SSTables(pebble.WithKeyRangeFilter(AppendKey(nil, start), AppendKey(nil, end)))
 	if err != nil {
-		return nil // one part is as correct
+		return nil // A scan without split keys is equally correct.
 	}
 	tables := slices.Concat(levels...)
 	slices.SortFunc(tables, func(a, b pebble.SSTableInfo) int {

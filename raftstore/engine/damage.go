@@ -83,8 +83,8 @@ func (e *Engines) noteCorruption(what string, cause error) {
 	}
 }
 
-// OnCorruption has tell called with a *DamageError when corrupt data is first read, or at once if that has already
-// happened. No read of corrupt data returns before tell does.
+// OnCorruption registers a function that is called with a *DamageError when corrupt data is first read, or immediately
+// if that has already happened. No read of corrupt data returns before tell does.
 func (e *Engines) OnCorruption(tell func(error)) {
 	c := &e.corruption
 	c.Lock()

@@ -1,25 +1,23 @@
-// Package engine is Pebble as Cairn uses it: a store has two databases with
-// distinct types, so that one can't be taken for the other.
+// Package engine configures Pebble for Cairn. A store has two Pebble databases, which have distinct types so that they
+// cannot be confused:
 //
-//	Log    Raft's entries and hard states; each write is synced before it counts
-//	State  what the ranges hold; no write-ahead log: after a crash it is as it
-//	       was at its last flush, and the Raft logs in Log are applied again
+//   - The log engine (Log) holds Raft's entries and hard states. A write counts only once it is synced.
+//   - The state engine (State) holds the ranges' data and has no write-ahead log (WAL). After a crash it is as of its
+//     last flush, and the Raft logs are reapplied.
 //
-// Both writes of a byte to a write-ahead log and its fsync happen once, in
-// Log. State is flushed memtable by memtable in the order of writing, so a
-// crash leaves a prefix of what was applied.
+// Each byte is thus written to a WAL and synced only once. The state engine flushes its memtables in order, so a crash
+// leaves a prefix of the applied commands.
 //
-// Engines also watches the disk: operations that don't end (OldestOperation), room
-// that runs out (Full), data that is not what was written (OnCorruption). What
-// follows from these is its user's to decide.
+// Engines also monitors the disk for stalls (OldestOperation), lack of space (Full) and corruption (OnCorruption). The
+// caller decides how to react.
 //
-// Open refuses a store that has lost durable data, with a DamageError. It checks write-ahead logs and manifests against
-// their watermarks (watermark.go), and SSTables against the manifests and their block checksums (damage.go).
+// Open refuses a store that has lost durable data, with a DamageError. It checks WALs and manifests against their
+// watermarks (watermark.go), and SSTables against the manifests and their block checksums (damage.go).
 //
-// State's keys have the form of Pebble's cockroachkvs package: a key, a zero
-// byte, and for versions a timestamp that sorts newest first. Its comparer
-// knows versions as suffixes, its columnar blocks keep keys and timestamps in
-// columns of their own, and its block properties let scans skip by time.
+// Keys of the state engine use the format of Pebble's cockroachkvs package: the user key, a zero byte, and for an MVCC
+// version a timestamp that sorts newest first. That package's comparer treats the timestamp as a suffix, its columnar
+// blocks store keys and timestamps in separate columns, and its block properties let scans skip blocks by time. Each
+// SSTable has a Bloom filter for point reads.
 package engine
 
 import (
@@ -42,27 +40,26 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// formatVersion is Pebble's format that stores are kept in. A newer binary
-// raises it only when no older one may open the store any more.
+// formatVersion is the Pebble format of both databases. It may be raised only when no older binary can open the store
+// any more.
 const formatVersion = pebble.FormatColumnarBlocks
 
-// Reader is what evaluation reads from: State itself, a snapshot of it, or an
-// indexed batch on top.
+// Reader is the source that request evaluation reads: the state engine, a snapshot of it, or an indexed batch.
 type Reader = pebble.Reader
 
-// Writer is what evaluation writes to: a batch.
+// Writer is the batch that request evaluation writes to.
 type Writer = pebble.Writer
 
-// Log holds Raft's entries and hard states. All that is written to it goes by its own
-// methods. Pebble has writers wait for a mutex while it exchanges its log's file, which may
-// take a sync: here they wait for a Mutex instead.
+// Log is the log engine, which holds Raft's entries and hard states. All writes must use the methods of Log. Pebble
+// blocks writers on a sync.Mutex while it rotates its WAL, which can take a sync. These methods make them wait on a
+// Mutex instead, so that virtual time advances in simulations.
 type Log struct {
 	*pebble.DB
 	writing Mutex
 }
 
-// Commit writes a batch. With pebble.Sync it returns when that is durable; others write
-// meanwhile, and share the sync.
+// Commit writes a batch. With pebble.Sync it returns when the batch is durable. Other writers can proceed in the
+// meantime and share the sync.
 func (l *Log) Commit(b *pebble.Batch, o *pebble.WriteOptions) error {
 	if err := l.apply(b, o); err != nil || !o.Sync {
 		return err
@@ -79,7 +76,7 @@ func (l *Log) apply(b *pebble.Batch, o *pebble.WriteOptions) error {
 	return l.Apply(b, o)
 }
 
-// Set writes one pair.
+// Set writes one key-value pair.
 func (l *Log) Set(key, value []byte, o *pebble.WriteOptions) error {
 	b := l.NewBatch()
 	defer b.Close()
@@ -99,21 +96,20 @@ func (l *Log) DeleteRange(start, end []byte, o *pebble.WriteOptions) error {
 	return l.Commit(b, o)
 }
 
-// State holds what the ranges hold.
+// State is the state engine, which holds the applied data of all ranges.
 type State struct{ *pebble.DB }
 
-// Options are how a store's databases are opened.
+// Options configures a store's databases.
 type Options struct {
 	FS  vfs.FS
 	Dir string
-	// CacheBytes is for cached data; what is buffered on its way follows it, see
-	// MemoryFor. 0: a small cache, buffers as for a large one.
+	// CacheBytes is the size of the block cache. It also determines the sizes of the write buffers; see MemoryFor. Zero
+	// selects a minimal cache and the largest buffers.
 	CacheBytes int64
 	Logger     *slog.Logger
-	// Fatal ends the process where a database can't go on, above all because the log
-	// can't be written or synced: what was to be written must not count as such. So it
-	// must not return, but where nobody hears of the process any more, as in
-	// simulations. nil: it panics.
+	// Fatal ends the process when a database cannot continue, above all when the WAL cannot be written or synced. The
+	// failed write must never be acknowledged, so Fatal may return only if the node has been cut off from all others,
+	// as in simulations. The default panics.
 	Fatal func(error)
 	// MustExist is set if the store is known to have been created, and MustHaveWatermarks if it is known to have been
 	// opened by a binary that maintains watermarks. The absence of these files is then damage.
@@ -123,31 +119,28 @@ type Options struct {
 	RefusesOlderBinaries bool
 }
 
-// Memory bounds what a store buffers, in bytes.
+// Memory holds the limits of a store's buffers, in bytes.
 type Memory struct {
-	// StateTable and LogTable are the sizes of a memtable of State and the log. There
-	// may be stateTables of the first, two of the second.
+	// StateMemtable and LogMemtable are the memtable sizes of the two engines. The state engine has up to
+	// stateMemtables memtables, and the log engine two.
 	StateTable, LogTable int64
-	// Entries is for the log entries that are kept to be sent and applied, InFlight
-	// for proposals that are not decided.
+	// Entries limits the Raft entry caches, and InFlight the undecided proposals.
 	Entries, InFlight int64
 }
 
-// stateTables is how many memtables State has at most, the one that is being
-// filled among them, before writes wait for the disk.
+// stateMemtables is the number of memtables, including the mutable one, at which the state engine stalls writes.
 const stateTables = 4
 
-// stateBlock is the size in bytes of State's blocks. Pebble's buffers for blocks
-// are of this size, and what it keeps to each block costs little at it.
+// stateBlock is the block size of the state engine in bytes. It matches Pebble's block buffers and keeps the overhead
+// per block small.
 const stateBlock = 32 << 10
 
-// MemoryFor returns the bounds for a store with a cache of that size: the largest
-// from 512 MiB on, smaller ones where memory is short.
+// MemoryFor returns the buffer limits for a cache size. They shrink with the cache below 512 MiB.
 func MemoryFor(cacheBytes int64) Memory {
 	if cacheBytes <= 0 {
 		cacheBytes = 1 << 30
 	}
-	// Pebble takes memtables off the cache: all of them must fit.
+	// Pebble subtracts the memtables from the cache, so all of them must fit in it.
 	table := min(max(cacheBytes/8, 8<<20), 64<<20)
 	return Memory{
 		StateTable: table, LogTable: table / 2,
@@ -162,30 +155,29 @@ type Engines struct {
 	State *State
 	FS    vfs.FS
 	Dir   string
-	// Memory bounds what the store buffers.
+	// Memory holds the limits of the store's buffers.
 	Memory Memory
 
 	options Options
 	cache   *pebble.Cache
-	// tables are the options of tables that are made outside State, for it.
+	// tables holds the options for writing SSTables that the state engine will ingest.
 	tables     sstable.WriterOptions
 	watch      diskWatch
 	backlog    backlog
 	reclaimer  *reclaimer
 	watermarks *watermarkFS
-	lock       *pebble.Lock // of Log's directory; it stands for the whole store
+	lock       *pebble.Lock // on the log engine's directory, for the whole store
 	// corruption holds the first error about corrupt data, and the function that OnCorruption was given.
 	corruption struct {
 		Mutex
 		found error
 		tell  func(error)
 	}
-	// full is set while a disk has no room, scarce while it has less than the
-	// reserve; see Full.
+	// full is set after a write has run out of space, and scarce while the free space is below the reserve. See Full.
 	full, scarce atomic.Bool
 }
 
-// LockedError says that another process has the store open.
+// LockedError reports that another process has the store open.
 type LockedError struct{ Dir string }
 
 func (e *LockedError) Error() string {
@@ -233,7 +225,7 @@ func lockStore(fs vfs.FS, dir string) (*pebble.Lock, error) {
 			return nil, err
 		}
 	}
-	// A directory survives a crash once the one that it is in is synced.
+	// A new directory survives a crash only after its parent has been synced.
 	if err := errors.Join(SyncDir(fs, dir), SyncDir(fs, fs.PathDir(dir))); err != nil {
 		return nil, err
 	}
@@ -265,7 +257,7 @@ func (e *Engines) openDatabases() error {
 	}
 	e.State = &State{stateDB}
 	e.tables = stateOptions.MakeWriterOptions(len(stateOptions.Levels)-1, stateDB.TableFormat())
-	// They would wait in memory until the table's end, and be written in one burst.
+	// Value blocks would be buffered until the SSTable is finished and then written in one burst.
 	e.tables.DisableValueBlocks = true
 	return e.verifyAtStart()
 }
@@ -300,26 +292,25 @@ func (e *Engines) stateOptions(o Options) *pebble.Options {
 		L0CompactionThreshold:       2,
 		Logger:                      pebbleLogger{o.Logger, o.Fatal},
 	}
-	// Room comes free once a deletion is flushed.
+	// Flush range tombstones soon, because their space is reclaimed only afterwards.
 	p.FlushDelayDeleteRange = time.Minute
-	// What is ingested is durable when that returns. As a part of the queue of
-	// memtables, without a write-ahead log, it would not be.
+	// An ingestion must be durable when it returns. Without a WAL, one that is queued behind the memtables would not
+	// be.
 	p.Experimental.DisableIngestAsFlushable = func() bool { return true }
-	// A new index lies between others, often within one large table of the last level:
-	// that is split rather than written anew with each table that comes.
+	// A new index often lies within one large SSTable of the last level. Split that SSTable instead of rewriting it for
+	// each ingestion.
 	p.Experimental.IngestSplit = func() bool { return true }
 	p.Experimental.CompactionScheduler = newCompactions()
 	p.EventListener = e.listener(o.Logger)
 	p.EventListener.FlushBegin = func(pebble.FlushInfo) { e.backlog.reset() }
 	for i := range p.Levels {
-		// Point reads seek within one key: filters spare them tables without it.
+		// The Bloom filter lets a point read skip SSTables that do not contain its key.
 		p.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
 		p.Levels[i].BlockSize = stateBlock
-		// An index of one block spares each seek a step.
+		// A single-level index saves each seek one step.
 		p.Levels[i].IndexBlockSize = 8 * stateBlock
 	}
-	// The writer of a table keeps the values of overwritten versions in memory until
-	// its end.
+	// Limit the file size, because an SSTable writer buffers the values of old versions until it finishes.
 	for i := range p.TargetFileSizes {
 		p.TargetFileSizes[i] = min(2<<20<<i, e.Memory.StateTable)
 	}
@@ -327,14 +318,14 @@ func (e *Engines) stateOptions(o Options) *pebble.Options {
 	return p
 }
 
-// listener notices that the disk is full: Pebble tries again by itself, and
-// meanwhile the store refuses writes.
+// listener handles Pebble's events for a full disk and for corruption. Pebble retries its background work on a full
+// disk, and the store refuses writes in the meantime.
 func (e *Engines) listener(logger *slog.Logger) *pebble.EventListener {
 	return &pebble.EventListener{
 		BackgroundError: func(err error) {
 			if errors.Is(err, syscall.ENOSPC) {
 				if !e.full.Swap(true) {
-					logger.Error("the disk is full; writes are refused until there is room", "store", e.Dir)
+					logger.Error("the disk is full; writes are refused until space is freed", "store", e.Dir)
 				}
 				return
 			}
@@ -342,7 +333,7 @@ func (e *Engines) listener(logger *slog.Logger) *pebble.EventListener {
 				e.noteCorruption("a file", err)
 				return
 			}
-			logger.Error("storage works on after an error in the background", "store", e.Dir, "error", err)
+			logger.Error("a flush or compaction failed; the store continues", "store", e.Dir, "error", err)
 		},
 		DataCorruption: func(info pebble.DataCorruptionInfo) {
 			e.noteCorruption(info.Path, info.Details)
@@ -355,8 +346,8 @@ func (e *Engines) listener(logger *slog.Logger) *pebble.EventListener {
 	}
 }
 
-// NewTable returns the writer of a new file of pairs in order, to be ingested
-// into State. Its Close makes it durable.
+// NewSSTable returns a writer for a new SSTable file that the state engine can ingest. Closing the writer syncs the
+// file.
 func (e *Engines) NewTable(path string) (*sstable.Writer, error) {
 	file, err := e.FS.Create(path, vfs.WriteCategoryUnspecified)
 	if err != nil {
@@ -365,7 +356,7 @@ func (e *Engines) NewTable(path string) (*sstable.Writer, error) {
 	return sstable.NewWriter(&uncachedWriter{file: file}, e.tables), nil
 }
 
-// CopyTable makes a durable file of a table's content, to be ingested into State.
+// CopySSTable writes and syncs a file with the content of an SSTable, so that the state engine can ingest it.
 func (e *Engines) CopyTable(path string, content io.Reader) error {
 	file, err := e.FS.Create(path, vfs.WriteCategoryUnspecified)
 	if err != nil {
@@ -379,39 +370,37 @@ func (e *Engines) CopyTable(path string, content io.Reader) error {
 	return w.Finish()
 }
 
-// Compare orders State's keys.
+// Compare compares two keys of the state engine.
 func (*State) Compare(a, b []byte) int { return cockroachkvs.Compare(a, b) }
 
-// OldestOperation returns the operation of the disk that has been under way for
-// longest, false where there is none.
+// OldestOperation returns the longest-running disk operation, or false if none is in progress.
 func (e *Engines) OldestOperation() (DiskOperation, bool) { return e.watch.oldest() }
 
-// Full reports whether a disk has no room, or none beyond its reserve: then
-// the store takes no writes that need more of it.
+// Full reports whether the disk is full or has reached its reserve. The store then refuses writes that need more space.
 func (e *Engines) Full() bool { return e.full.Load() || e.scarce.Load() }
 
-// SetAvailable tells of the room on the disk, for Full.
+// SetAvailable reports the disk's free space, for Full.
 func (e *Engines) SetAvailable(availableBytes, reserveBytes int64, logger *slog.Logger) {
 	scarce := availableBytes < reserveBytes
 	if e.scarce.Swap(scarce) == scarce {
 		return
 	}
 	if scarce {
-		logger.Error("the disk is nearly full; writes are refused until there is room", "store", e.Dir,
+		logger.Error("the disk is nearly full; writes are refused until space is freed", "store", e.Dir,
 			"availableBytes", availableBytes, "reserveBytes", reserveBytes)
 	} else {
-		logger.Info("the disk has room again; writes are taken", "store", e.Dir, "availableBytes", availableBytes)
+		logger.Info("the disk has free space again; writes are accepted", "store", e.Dir, "availableBytes",
+			availableBytes)
 	}
 }
 
-// MarkFull notes that a write found no room.
+// MarkFull records that a write has failed for lack of space.
 func (e *Engines) MarkFull() { e.full.Store(true) }
 
-// quickReplayBytes is how much of Log's write-ahead log a start reads again in no time.
+// quickReplayBytes is the size up to which replaying the log engine's WAL takes negligible time.
 const quickReplayBytes = 2 << 20
 
-// Close flushes both, so that the next start has nothing to apply and little to read
-// again, and closes them.
+// Close flushes and closes both engines, so that the next start has little to replay.
 func (e *Engines) Close() error {
 	err := e.State.Flush()
 	if err == nil && !e.Full() && e.Log.Metrics().WAL.Size > quickReplayBytes {
@@ -448,7 +437,7 @@ func (e *Engines) IsEmpty() (bool, error) {
 	return true, nil
 }
 
-// pebbleLogger keeps Pebble's chatter at the debug level.
+// pebbleLogger logs Pebble's informational messages at the debug level.
 type pebbleLogger struct {
 	*slog.Logger
 	fatal func(error) // see Options
@@ -462,9 +451,9 @@ func (l pebbleLogger) Errorf(format string, args ...any) {
 	l.Error(fmt.Sprintf(format, args...))
 }
 
-// Fatalf ends the process: Pebble calls it where going on could lose data.
+// Fatalf ends the process. Pebble calls it when continuing could lose data.
 func (l pebbleLogger) Fatalf(format string, args ...any) {
-	l.fatal(fmt.Errorf("storage can't go on: %s", fmt.Sprintf(format, args...)))
+	l.fatal(fmt.Errorf("fatal storage error: %s", fmt.Sprintf(format, args...)))
 }
 
 // AppendKey appends the engine key of a key without a version.
@@ -472,13 +461,13 @@ func AppendKey(dst, key []byte) []byte {
 	return append(append(dst, key...), 0)
 }
 
-// AppendVersion appends the engine key of a key's version at ts.
+// AppendVersion appends the engine key of the MVCC version of key at ts.
 func AppendVersion(dst, key []byte, ts hlc.Timestamp) []byte {
 	return cockroachkvs.AppendTimestamp(append(append(dst, key...), 0), uint64(ts.WallTime), uint32(ts.Logical))
 }
 
-// DecodeKey splits an engine key into the key and its version's timestamp,
-// which is zero for keys without a version. The key shares k's memory.
+// DecodeKey splits an engine key into the user key and the timestamp, which is zero for an unversioned key. The
+// returned key aliases k.
 func DecodeKey(k []byte) (key []byte, ts hlc.Timestamp, err error) {
 	key, version, ok := cockroachkvs.DecodeEngineKey(k)
 	if !ok {
@@ -503,7 +492,7 @@ func bigEndian64(b []byte) uint64 {
 		uint64(b[4])<<24 | uint64(b[5])<<16 | uint64(b[6])<<8 | uint64(b[7])
 }
 
-// SamePrefix reports whether the engine key k is of the given key.
+// SamePrefix reports whether the engine key k belongs to the user key key.
 func SamePrefix(k, key []byte) bool {
 	return len(k) > len(key) && k[len(key)] == 0 && bytes.Equal(k[:len(key)], key) &&
 		cockroachkvs.Split(k) == len(key)+1

@@ -94,8 +94,7 @@ func TestCrashKeepsSyncedLogAndAPrefixOfState(t *testing.T) {
 	}
 }
 
-// TestLogThatCantBeSyncedEndsTheProcess: nothing that the disk did not confirm counts
-// as written.
+// TestLogThatCantBeSyncedEndsTheProcess checks that a write whose sync has failed is never acknowledged.
 func TestLogThatCantBeSyncedEndsTheProcess(t *testing.T) {
 	for _, cause := range []error{syscall.EIO, syscall.ENOSPC} {
 		var broken atomic.Bool

@@ -2,11 +2,9 @@
 
 package engine
 
-// Pebble keeps cached blocks and memtables in C's memory. By default the allocator
-// has a pool for each few threads, and keeps in them what was as large as a memtable
-// once. With few pools, and large pieces given back to the system, it holds less that
-// nobody uses. It reads the number of pools once, when a second thread first asks,
-// so that is set before Go starts any.
+// Pebble allocates cached blocks and memtables with malloc. By default, glibc creates several arenas and retains freed
+// memtable-sized chunks in each. One arena and a low mmap threshold keep less unused memory resident. glibc reads the
+// arena limit only once, when a second thread first allocates, so a constructor sets it before Go starts any threads.
 
 // #include <malloc.h>
 //

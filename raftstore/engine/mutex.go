@@ -2,17 +2,16 @@ package engine
 
 import "sync"
 
-// Mutex is a mutex that may be held while something is written or waited for.
-// Its waiters come in the order of asking, and wait on channels: under
-// testing/synctest time stands still for as long as somebody waits for a
-// sync.Mutex, and a simulated disk could take none.
+// Mutex is a fair mutex that may be held during I/O or other waits. Its waiters block on channels. Under
+// testing/synctest, virtual time does not advance while a goroutine waits for a sync.Mutex, so a simulated disk
+// operation under such a mutex would never finish.
 type Mutex struct {
 	mu      sync.Mutex
 	held    bool            // guarded by mu
-	waiting []chan struct{} // guarded by mu; the first gets it next
+	waiting []chan struct{} // guarded by mu; in order of arrival
 }
 
-// Lock waits until the mutex is free and takes it.
+// Lock acquires the mutex, blocking until it is free.
 func (m *Mutex) Lock() {
 	m.mu.Lock()
 	if !m.held {
@@ -26,7 +25,7 @@ func (m *Mutex) Lock() {
 	<-turn
 }
 
-// TryLock takes the mutex if it is free.
+// TryLock acquires the mutex if it is free, and reports whether it did.
 func (m *Mutex) TryLock() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -37,7 +36,7 @@ func (m *Mutex) TryLock() bool {
 	return true
 }
 
-// Unlock hands the mutex to who has waited longest.
+// Unlock releases the mutex to the longest waiter.
 func (m *Mutex) Unlock() {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -10,28 +10,27 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// reclaimer is a file system that gives the room of removed tables back bit by bit. A disk that is
-// told of many free blocks at once does nothing else meanwhile: for a table of 64 MiB the log
-// waited 70 ms. The idea is that of RocksDB's bytes_max_delete_chunk.
+// reclaimer is a file system that frees the space of deleted SSTables gradually. Freeing many blocks at once stalls the
+// disk: deleting a 64 MiB SSTable delayed the Raft log by 70 ms. RocksDB's bytes_max_delete_chunk does the same.
 //
-// A table loses its name at once and is kept open, so that a crash leaves nothing behind.
+// An SSTable is unlinked immediately and kept open while it shrinks, so a crash leaves nothing behind.
 type reclaimer struct {
 	vfs.FS
-	hurry   func() bool       // the room is needed now
-	removed chan removedTable // when it is full, tables go at once
-	owed    atomic.Int64      // bytes of the tables that wait or shrink
+	hurry   func() bool       // reports whether the space is needed immediately
+	removed chan removedTable // if it is full, SSTables are freed immediately
+	owed    atomic.Int64      // total bytes of the SSTables that are queued or shrinking
 	stop    chan struct{}
 	done    sync.WaitGroup
 }
 
-// removedTable is a file that has lost a name.
+// removedTable is an SSTable that has been unlinked but is still open.
 type removedTable struct {
 	vfs.File
 	sizeBytes int64
 }
 
-// So many tables may wait: those of a few ranges. They shrink by reclaimBytes at least every
-// reclaimPause, and so fast that all would be gone within reclaimTime.
+// The queue holds the SSTables of a few ranges. A file shrinks by reclaimBytes at least once per reclaimPause, and fast
+// enough that the whole queue would be freed within reclaimTime.
 const (
 	reclaimQueue = 512
 	reclaimBytes = 256 << 10
@@ -56,7 +55,7 @@ func (r *reclaimer) Remove(name string) error {
 		return r.FS.Remove(name)
 	}
 	info, err := r.Stat(name)
-	if err != nil || info.Sys() == nil || info.Size() <= 2*reclaimBytes { // on no real disk, or small
+	if err != nil || info.Sys() == nil || info.Size() <= 2*reclaimBytes { // The file is small or not on a real disk.
 		return r.FS.Remove(name)
 	}
 	f, err := r.OpenReadWrite(name, vfs.WriteCategoryUnspecified)
@@ -76,13 +75,13 @@ func (r *reclaimer) Remove(name string) error {
 	return err
 }
 
-// release gives back what is left of a table.
+// release frees the rest of an SSTable.
 func (r *reclaimer) release(t removedTable) {
-	_ = t.Close() // nothing of it is wanted
+	_ = t.Close() // The file is being deleted, so an error does not matter.
 	r.owed.Add(-t.sizeBytes)
 }
 
-// shrink cuts a file down, unless it has another name still: in a checkpoint, or a backup.
+// shrink truncates a file step by step, unless a checkpoint or a backup still has a link to it.
 func (r *reclaimer) shrink(f vfs.File) {
 	var stat syscall.Stat_t
 	if syscall.Fstat(int(f.Fd()), &stat) != nil || stat.Nlink > 0 {
@@ -101,7 +100,7 @@ func (r *reclaimer) shrink(f vfs.File) {
 // Unwrap implements vfs.FS.
 func (r *reclaimer) Unwrap() vfs.FS { return r.FS }
 
-// close gives all back at once. Nothing may be removed afterwards.
+// close frees all queued files immediately. Remove must not be called afterwards.
 func (r *reclaimer) close() {
 	close(r.stop)
 	close(r.removed)

@@ -29,7 +29,7 @@ func TestTablesShrinkOnceTheirLastNameIsGone(t *testing.T) {
 		defer r.close()
 		for _, c := range []struct {
 			name  string
-			steps int64 // that are left after three
+			steps int64 // remaining after three steps
 		}{{first, 8}, {second, 5}} {
 			if err := r.Remove(c.name); err != nil {
 				t.Fatal(err)
@@ -53,7 +53,7 @@ func TestTablesShrinkFasterTheMoreWaits(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer watched.Close()
-		const size = 4 << 30 // of a hole
+		const size = 4 << 30 // a sparse file
 		r := newReclaimer(vfs.Default, func() bool { return false })
 		defer r.close()
 		if err := errors.Join(watched.Truncate(size), r.Remove(name)); err != nil {

@@ -7,8 +7,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/sstable"
 )
 
-// MemoryTable is a sorted table for State that is written in memory: pairs in order,
-// then Finish.
+// MemorySSTable builds an SSTable for the state engine in memory. The caller adds the pairs in order and then calls
+// Finish.
 type MemoryTable struct {
 	*sstable.Writer
 	content tableContent
@@ -26,15 +26,14 @@ func (c *tableContent) Write(p []byte) error {
 func (c *tableContent) Finish() error { return nil }
 func (c *tableContent) Abort()        { c.Reset() }
 
-// NewMemoryTable returns an empty table.
+// NewMemorySSTable returns an empty SSTable builder.
 func (e *Engines) NewMemoryTable() *MemoryTable {
 	t := &MemoryTable{}
 	t.Writer = sstable.NewWriter(&t.content, e.tables)
 	return t
 }
 
-// Finish ends the table and returns its content. After an error, or in place of it,
-// Close frees what the table holds.
+// Finish completes the SSTable and returns its content. A caller that abandons the SSTable must call Close instead.
 func (t *MemoryTable) Finish() ([]byte, error) {
 	if err := t.Close(); err != nil {
 		return nil, err
@@ -42,13 +41,12 @@ func (t *MemoryTable) Finish() ([]byte, error) {
 	return t.content.Bytes(), nil
 }
 
-// readerOptions are for reading State's tables outside of it.
+// readerOptions returns the options for reading the state engine's SSTables directly.
 func (e *Engines) readerOptions() sstable.ReaderOptions {
 	return sstable.ReaderOptions{Comparer: e.tables.Comparer, KeySchemas: sstable.MakeKeySchemas(e.tables.KeySchema)}
 }
 
-// EachInTable calls visit with the pairs of a table's content, in order. They are
-// valid during the call.
+// EachInSSTable calls visit for each pair of an SSTable in order. The key and value are valid only during the call.
 func (e *Engines) EachInTable(content []byte, visit func(key, value []byte) error) error {
 	r, err := sstable.NewMemReader(content, e.readerOptions())
 	if err != nil {

@@ -13,32 +13,31 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// A range that moves is read once and written once. In the system's cache it would take
-// the place of what clients use, and finding memory for it costs more than all else that
-// is done with it. So its tables are read directly, and dropped from the cache as soon as
-// they are written, a window at a time.
+// This file keeps Raft snapshots out of the page cache. A range that moves is read once and written once. Caching it
+// would evict the data that clients use, and allocating the pages would cost more than the rest of the transfer. So the
+// sender reads its SSTables with direct I/O, and the receiver drops each written window from the cache.
 
 const (
-	// directAlignment is what memory, offsets and lengths of direct operations are multiples
-	// of, in bytes: the largest block of disks.
+	// directAlignment is the alignment in bytes of buffers, offsets and lengths for direct I/O. It is the largest
+	// common disk block size.
 	directAlignment = 4 << 10
-	// windowBytes is the size of one operation. A sync of the log may have to wait for one.
+	// windowBytes is the size of one read or write. A sync of the Raft log may have to wait for one.
 	windowBytes = 256 << 10
 )
 
-// newWindow returns an empty buffer for direct operations.
+// newWindow returns an empty buffer that is aligned for direct I/O.
 func newWindow() []byte {
 	b := make([]byte, windowBytes+directAlignment)
 	skip := int(-uintptr(unsafe.Pointer(&b[0])) % directAlignment)
 	return b[skip : skip : skip+windowBytes]
 }
 
-// uncachedWriter writes a new table. It syncs as it goes: a disk makes durable all that it was
-// given or nothing, so what gathers there the log's next sync would have to wait for.
+// uncachedWriter writes a new SSTable and syncs it incrementally. A disk flushes all of its pending writes together, so
+// the Raft log's next sync would otherwise wait for the whole file.
 type uncachedWriter struct {
 	file   vfs.File
-	window []byte // what is not written yet
-	// nextSync is as long after the last one as that took: a slow disk gets more at a time.
+	window []byte // buffered data
+	// nextSync leaves a pause after each sync that is as long as the sync took, so a slow disk gets larger writes.
 	nextSync time.Time
 }
 
@@ -58,7 +57,7 @@ func (w *uncachedWriter) Write(p []byte) error {
 	return nil
 }
 
-// readFrom writes all that a reader has.
+// readFrom copies r to the file.
 func (w *uncachedWriter) readFrom(r io.Reader) error {
 	window := copyWindows.Get().(*[windowBytes]byte)
 	defer copyWindows.Put(window)
@@ -102,16 +101,16 @@ func (w *uncachedWriter) Finish() error {
 // Abort implements objstorage.Writable.
 func (w *uncachedWriter) Abort() { _ = w.file.Close() }
 
-// directFS opens tables for being read from their beginning to their end. All of them share
-// a few windows: as many as places are read from by turns.
+// directFS opens SSTables for sequential reading with direct I/O. All files share a few buffers, enough for the
+// positions that an iterator alternates between.
 type directFS struct {
 	vfs.FS
 
 	mu      Mutex
-	windows [16]window // guarded by mu, also while one is filled; the last used comes first
+	windows [16]window // guarded by mu, also during a read; most recently used first
 }
 
-// window is a part of a file.
+// window is a buffered part of a file.
 type window struct {
 	file    string
 	offset  int64
@@ -127,7 +126,7 @@ func (fs *directFS) Open(name string, options ...vfs.OpenOption) (vfs.File, erro
 	return &directFile{File: f, fs: fs, name: name}, nil
 }
 
-// windowLocked returns a file's content from a multiple of windowBytes on.
+// windowLocked returns the window of a file at offset, which is a multiple of windowBytes.
 func (fs *directFS) windowLocked(f *directFile, offset int64) ([]byte, error) {
 	at := slices.IndexFunc(fs.windows[:], func(w window) bool { return w.file == f.name && w.offset == offset })
 	if at < 0 {
@@ -137,7 +136,7 @@ func (fs *directFS) windowLocked(f *directFile, offset int64) ([]byte, error) {
 			w.content = newWindow()
 		}
 		n, err := f.File.ReadAt(w.content[:windowBytes], offset)
-		// Behind the end of a file a second read follows the first, and is not aligned.
+		// After a short read at the end of the file, ReadAt tries a second, unaligned read, whose error is harmless.
 		if err != nil && !errors.Is(err, io.EOF) && n%directAlignment == 0 {
 			return nil, err
 		}
@@ -149,7 +148,7 @@ func (fs *directFS) windowLocked(f *directFile, offset int64) ([]byte, error) {
 	return w.content, nil
 }
 
-// directFile is a table of a directFS.
+// directFile is an SSTable opened through a directFS.
 type directFile struct {
 	vfs.File
 	fs   *directFS

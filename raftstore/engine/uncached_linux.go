@@ -5,16 +5,16 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// These are advice: a file that doesn't take it is as correct.
+// These calls are only hints, so their errors are ignored.
 
-// setDirect has a file's reads go past the system's cache.
+// setDirect makes a file's reads bypass the page cache.
 func setDirect(f vfs.File) {
 	if fd := f.Fd(); fd != vfs.InvalidFd {
 		_, _ = unix.FcntlInt(fd, unix.F_SETFL, unix.O_DIRECT)
 	}
 }
 
-// dropCached has the system's cache forget a file that is synced.
+// dropCached evicts a synced file from the page cache.
 func dropCached(f vfs.File) {
 	if fd := f.Fd(); fd != vfs.InvalidFd {
 		_ = unix.Fadvise(int(fd), 0, 0, unix.FADV_DONTNEED)

@@ -4,7 +4,7 @@ package engine
 
 import "github.com/cockroachdb/pebble/v2/vfs"
 
-// Only Linux is asked to spare its cache.
+// The page cache hints are implemented only for Linux.
 
 func setDirect(vfs.File)  {}
 func dropCached(vfs.File) {}

@@ -12,16 +12,15 @@ import (
 	"github.com/cairndb/cairn/kv/rule"
 )
 
-// diskWatch knows which operations a disk has not finished. What a disk is slow
-// with is what makes data durable; reads come from caches mostly and are not
-// watched.
+// diskWatch tracks the disk operations in progress, to detect stalls. It covers only writes and syncs, because most
+// reads are served from caches.
 type diskWatch struct {
 	mu   sync.Mutex
 	next uint64                   // guarded by mu
-	open map[uint64]DiskOperation // guarded by mu; by when they began
+	open map[uint64]DiskOperation // guarded by mu; by sequence number
 }
 
-// DiskOperation is an operation that a disk has begun.
+// DiskOperation is a disk operation in progress.
 type DiskOperation struct {
 	What, Path string
 	Began      time.Time
@@ -60,9 +59,9 @@ func (w *diskWatch) oldest() (o DiskOperation, ok bool) {
 	return o, ok
 }
 
-// watchedFS notes the operations that write, and ends the process where one of a
-// write-ahead log's has failed: Pebble would go on for a while, and nobody may count on
-// what such a log has said. Pebble compares file systems: it must be a pointer.
+// watchedFS reports write operations to a diskWatch. It also ends the process if a write or sync of a WAL fails,
+// because Pebble would continue for a while with a log whose content is unknown. It must be used as a pointer, because
+// Pebble compares file systems.
 type watchedFS struct {
 	vfs.FS
 	watch *diskWatch
@@ -119,7 +118,7 @@ func (f *watchedFS) Remove(name string) error {
 
 func (f *watchedFS) Unwrap() vfs.FS { return f.FS }
 
-// watchedFile is a file of a watchedFS.
+// watchedFile is a file opened through a watchedFS.
 type watchedFile struct {
 	vfs.File
 	path  string
@@ -127,17 +126,17 @@ type watchedFile struct {
 	fatal func(error)
 }
 
-// written ends the process for an error of a write-ahead log. Where that returns,
-// the process has ended for everybody else, and goes on for itself as if nothing were.
+// written ends the process if err is an error of a WAL. If the fatal function returns, as in simulations, the node has
+// been cut off from all others and continues as if the write had succeeded.
 func (f *watchedFile) written(err error) error {
 	if err == nil || !isWriteAheadLog(f.path) {
 		return err
 	}
 	if errors.Is(err, syscall.ENOSPC) {
-		err = fmt.Errorf("%w; make room on the disk, then start the node again", err)
+		err = fmt.Errorf("%w; free some disk space, then restart the node", err)
 	}
 	if !rule.Broken(rule.SyncErrorsEnd) {
-		f.fatal(fmt.Errorf("raft's log can't be written: %w", err))
+		f.fatal(fmt.Errorf("failed to write the Raft log: %w", err))
 	}
 	return nil
 }

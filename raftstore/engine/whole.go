@@ -15,24 +15,23 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// What nobody has written to for a while lies in tables that have all there is between their
-// first key and their last. Another store can ingest such a file as it is: nothing is
-// decompressed, parsed, built or compressed again. The idea is that of Cassandra's zero-copy
-// streaming (CASSANDRA-14556).
+// This file lets a snapshot send SSTables unchanged. Data that has not been written for a while lies in SSTables that
+// hold everything between their first and last keys. Another store can ingest such a file without decompressing,
+// parsing, rebuilding or recompressing it. Cassandra's zero-copy streaming (CASSANDRA-14556) does the same.
 
-// minWholeBytes is the size from which a table is worth a file of its own.
+// minWholeBytes is the smallest SSTable that is worth sending as a file.
 const minWholeBytes = 128 << 10
 
-// WholeTable is a table of a Checkpoint that needs no other to be understood.
+// WholeSSTable is an SSTable of a Checkpoint whose keys no other SSTable affects.
 type WholeTable struct {
-	First, Last []byte // keys
+	First, Last []byte // the smallest and largest keys
 	SizeBytes   int64
 
 	reader *sstable.Reader
 }
 
-// EachWholeTable calls visit with the whole tables within [from, to), in order. They are valid
-// during the call.
+// EachWholeSSTable calls visit for each whole SSTable within [from, to) in order. The argument is valid only during the
+// call.
 func (c *Checkpoint) EachWholeTable(from, to []byte, visit func(*WholeTable) error) error {
 	levels, err := c.SSTables(pebble.WithKeyRangeFilter(from, to))
 	if err != nil {
@@ -44,7 +43,7 @@ func (c *Checkpoint) EachWholeTable(from, to []byte, visit func(*WholeTable) err
 	})
 	for i := range tables {
 		t := &tables[i]
-		// With one sequence number for all, no key is there twice.
+		// If all keys have the same sequence number, none of them occurs twice.
 		if t.Virtual || t.Size < minWholeBytes || t.SmallestSeqNum != t.LargestSeqNum ||
 			t.Largest.IsExclusiveSentinel() || cockroachkvs.Compare(t.Smallest.UserKey, from) < 0 ||
 			cockroachkvs.Compare(t.Largest.UserKey, to) >= 0 {
@@ -62,7 +61,7 @@ func (c *Checkpoint) EachWholeTable(from, to []byte, visit func(*WholeTable) err
 			})
 		}
 		if pebble.IsCorruptionError(err) {
-			c.engines.noteCorruption(fmt.Sprintf("%s or a table above it", fileOf(t)), err)
+			c.engines.noteCorruption(fmt.Sprintf("%s or an overlapping SSTable", fileOf(t)), err)
 		}
 		if err != nil {
 			return err
@@ -73,7 +72,7 @@ func (c *Checkpoint) EachWholeTable(from, to []byte, visit func(*WholeTable) err
 
 func fileOf(t *pebble.SSTableInfo) string { return t.BackingSSTNum.String() + ".sst" }
 
-// read opens a table's file for the time of a call.
+// read opens an SSTable for the duration of a call.
 func (c *Checkpoint) read(t *pebble.SSTableInfo, use func(*sstable.Reader) error) error {
 	return readTable(c.fs, c.fs.PathJoin(c.dir, fileOf(t)), c.engines.readerOptions(), use)
 }
@@ -96,8 +95,8 @@ func readTable(fs vfs.FS, path string, o sstable.ReaderOptions, use func(*sstabl
 	return use(r)
 }
 
-// liesAlone reports whether no other table says anything about the keys that t spans. Their bounds
-// don't tell: a flush of two rows may span all.
+// liesAlone reports whether no other SSTable has a key or tombstone within the bounds of t. Comparing bounds is not
+// enough, because a flush of just two rows can span the whole key space.
 func (c *Checkpoint) liesAlone(t *pebble.SSTableInfo, tables []pebble.SSTableInfo) (bool, error) {
 	first, last := t.Smallest.UserKey, t.Largest.UserKey
 	for i := range tables {
@@ -118,7 +117,7 @@ func (c *Checkpoint) liesAlone(t *pebble.SSTableInfo, tables []pebble.SSTableInf
 	return true, nil
 }
 
-// touches reports whether a table sets or deletes a key in [first, last].
+// touches reports whether an SSTable sets or deletes a key in [first, last].
 func touches(r *sstable.Reader, first, last []byte) (bool, error) {
 	points, err := r.NewIter(sstable.NoTransforms, nil, nil, sstable.AssertNoBlobHandles)
 	if err != nil {
@@ -138,7 +137,8 @@ func touches(r *sstable.Reader, first, last []byte) (bool, error) {
 	return deletion != nil && cockroachkvs.Compare(deletion.Start, last) <= 0, err
 }
 
-// isIngestible reports whether the one sequence number of a table's keys is 0 in the file.
+// isIngestible reports whether the keys of an SSTable, which all have the same sequence number, are stored with the
+// number 0.
 func isIngestible(r *sstable.Reader) (bool, error) {
 	points, err := r.NewIter(sstable.NoTransforms, nil, nil, sstable.AssertNoBlobHandles)
 	if err != nil {
@@ -161,10 +161,10 @@ func contentBlocks(layout *sstable.Layout) []block.Handle {
 	return blocks
 }
 
-// CopyTo writes the table's file. Its blocks are checked on the way: what a disk has not kept
-// must not spread.
+// CopyTo writes the SSTable's file to w. It verifies the block checksums, so that corruption does not spread to other
+// stores.
 func (t *WholeTable) CopyTo(w io.Writer) error {
-	layout, err := t.reader.Layout() // reads and checks the indexes
+	layout, err := t.reader.Layout() // This reads and verifies the index blocks.
 	if err != nil {
 		return err
 	}

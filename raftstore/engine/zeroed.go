@@ -8,19 +8,18 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// zeroingFS keeps zeroes written ahead of write-ahead logs, as PostgreSQL's wal_init_zero does. Like
-// what is left in a file that it uses again, they are a log's end to Pebble. They spare commits two
-// waits for the disk:
-//   - The sync of a file that has grown writes the file's size as well, and takes twice the processor
-//     time. Pebble has no old files that are large enough for the first hundred megabytes after a start.
-//   - A page of an old file is read before a part of it is written, unless the system's cache has it.
+// zeroingFS writes zeroes ahead of the end of each WAL, as PostgreSQL's wal_init_zero does. Pebble treats them as the
+// end of the log, like the old content of a recycled file. This saves a commit two kinds of disk wait:
+//   - Syncing a file that has grown also writes its size, which doubles the processor time. For the first hundred
+//     megabytes after a start, Pebble has no recycled WALs that are large enough.
+//   - A partial write to a page of a recycled file first reads the page, unless it is cached.
 type zeroingFS struct{ vfs.FS }
 
-// zeroes is what a log is made longer by at a time.
+// zeroes is the amount by which a WAL is extended at a time.
 var zeroes [128 << 10]byte
 
-// bulkBytes is from which size on a write is taken for a part of a larger one, which would get
-// past the zeroes before it is synced.
+// bulkBytes is the size from which a write is assumed to be part of a larger one, which would overtake the zeroes
+// before it is synced.
 const bulkBytes = 16 << 10
 
 func isWriteAheadLog(path string) bool { return strings.HasSuffix(path, ".log") }
@@ -47,12 +46,12 @@ func (fs *zeroingFS) ReuseForWrite(from, to string, category vfs.DiskWriteCatego
 
 func (fs *zeroingFS) Unwrap() vfs.FS { return fs.FS }
 
-// zeroedFile is a write-ahead log of a zeroingFS.
+// zeroedFile is a WAL opened through a zeroingFS.
 type zeroedFile struct {
 	vfs.File
-	written int64 // where the next Write goes
-	zeroed  int64 // up to where zeroes were written
-	size    int64 // of the file when it was opened
+	written int64 // the offset of the next Write
+	zeroed  int64 // the end of the zeroes written so far
+	size    int64 // the file's size when it was opened
 }
 
 func (f *zeroedFile) Write(p []byte) (int, error) {
@@ -62,7 +61,7 @@ func (f *zeroedFile) Write(p []byte) (int, error) {
 		if end < f.size {
 			length = min(length, page)
 		}
-		n, _ := f.WriteAt(zeroes[from%page:length], from) // the log is as good without them
+		n, _ := f.WriteAt(zeroes[from%page:length], from) // The zeroes are only an optimization.
 		f.zeroed = from + int64(n)
 	}
 	n, err := f.File.Write(p)

@@ -28,7 +28,8 @@ func TestSmallWritesRarelyMakeALogGrow(t *testing.T) {
 	}
 }
 
-// Logs that end in zeroes, in torn writes, or have nothing else, are opened crash after crash.
+// TestZeroesHideNothingOfALog reopens the engine after many crashes, with WALs that end in zeroes or torn writes or
+// contain only zeroes.
 func TestZeroesHideNothingOfALog(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	fs := vfs.NewCrashableMem()

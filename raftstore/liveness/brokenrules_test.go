@@ -11,8 +11,8 @@ import (
 	"github.com/cairndb/cairn/kv/rule"
 )
 
-// TestWithRuleBroken is run by test/sim's TestBrokenRulesAreNoticed for each rule of
-// the protocol: the simulation must notice.
+// TestWithRuleBroken checks that the simulation detects the violation of one protocol rule. TestBrokenRulesAreNoticed
+// in test/sim runs it for each rule.
 func TestWithRuleBroken(t *testing.T) {
 	number, err := strconv.Atoi(os.Getenv("CAIRN_SIM_BREAK"))
 	if err != nil {

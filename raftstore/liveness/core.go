@@ -10,53 +10,50 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// How far ahead support is asked for, and how often. A store that dies is
-// supported for at most Duration.
+// A store requests support for Duration ahead, once per Interval. A dead store is supported for at most Duration.
 const (
 	Duration = 2800 * time.Millisecond
 	Interval = time.Second
 )
 
-// Promise is support in an epoch until a moment; Until is zero where there is
-// none.
+// Promise is support in an epoch until a time. Until is zero if there is no support.
 type Promise struct {
 	Epoch uint64
 	Until hlc.Timestamp
 }
 
-// Message is what stores tell each other.
+// Message is a request for support or the response to one.
 type Message struct {
 	From, To kvpb.StoreID
-	// Answer: From tells what it has promised; otherwise From asks. A question
-	// with a zero Until ends all earlier epochs.
+	// Answer marks a response, which states the sender's promise. A request with a zero Until ends all earlier epochs.
 	Answer bool
 	Promise
 	Now hlc.Timestamp // the sender's clock
 }
 
-// Own is what a store must remember of itself.
+// Own is the state that a store persists about its own requests.
 type Own struct {
-	// Epoch is the highest that the store has asked for support in.
+	// Epoch is the highest epoch in which the store has requested support.
 	Epoch uint64
-	// Until is the latest moment that it has asked for: all that was served on
-	// the strength of its support is below.
+	// Until is the latest time for which the store has requested support. All requests served under that support are
+	// below it.
 	Until hlc.Timestamp
-	// Met: it has exchanged messages with other stores, so that its hybrid clock
-	// may have been ahead of its physical one.
+	// Met is set once the store has had a peer. Its hybrid logical clock may then have been ahead of its physical
+	// clock.
 	Met bool
-	// Now is a reading of the clock, never to be gone below.
+	// Now is a clock reading. The clock must not go below it after a restart.
 	Now hlc.Timestamp
 }
 
-// State is what a store must remember: written by Ready's records, given to New.
+// State is the persisted state of the protocol. Ready's records update it, and New starts from it.
 type State struct {
 	Own      Own
 	Promised map[kvpb.StoreID]Promise
 }
 
-// Ready is what a Core wants done: Own (unless nil) and Promised are to be
-// written and synced first, then Core.View holds and Messages may go out. Withdrawn
-// and Regained are stores whose support by this one has ended or begun.
+// Ready is the output of a Core. The caller must first persist and sync Own (unless it is nil) and Promised. Only then
+// may it call Core.View and send Messages. Withdrawn and Regained list the stores that this store has stopped or
+// started supporting.
 type Ready struct {
 	Own       *Own
 	Promised  map[kvpb.StoreID]Promise
@@ -65,9 +62,8 @@ type Ready struct {
 	Regained  []kvpb.StoreID
 }
 
-// Core is one store's side of the protocol. It is not safe for concurrent use.
-// Its callers give it the store's hybrid clock, which never runs backwards and
-// was moved past each message's.
+// Core is one store's side of the protocol. It is not safe for concurrent use. Callers pass readings of the store's
+// hybrid logical clock, which must not go backwards and must have been advanced past each message's clock.
 type Core struct {
 	self       kvpb.StoreID
 	own        Own
@@ -78,21 +74,21 @@ type Core struct {
 	stopped    bool
 }
 
-// peer is what a store has to do with another one.
+// peer is the protocol state for one other store.
 type peer struct {
-	asked uint64  // the epoch to ask in
-	from  Promise // what it has promised
-	given Promise // what it was promised
-	// restored: given is of an earlier life, and is not extended.
+	asked uint64  // the epoch in which to request support
+	from  Promise // the peer's promise to this store
+	given Promise // this store's promise to the peer
+	// restored is set if given predates this store's restart. Such a promise is not extended.
 	restored bool
-	// quiet: the other store's promise to this one is of that kind, as it said last.
+	// restarting is set if the peer's last response showed that it is in its restart wait.
 	quiet bool
-	// unheard: it has said nothing since it was asked last; pinged: what it was
-	// asked for last was only a sign.
+	// unanswered is set if the peer has sent nothing since the last request. pinged is set if that request was only a
+	// ping.
 	unheard, pinged bool
 }
 
-// New returns the core of a store that remembers s.
+// New returns the Core of a store with the persisted state s.
 func New(self kvpb.StoreID, s State) *Core {
 	c := &Core{self: self, own: s.Own, peers: map[kvpb.StoreID]*peer{}}
 	c.own.Epoch++
@@ -109,9 +105,8 @@ func New(self kvpb.StoreID, s State) *Core {
 	return c
 }
 
-// QuietUntil returns the moment before which no replica of the store may vote,
-// campaign, or take a lease: what the store's earlier life did may still count.
-// It never changes.
+// RestartWaitEnd returns the time before which the store's replicas must not vote, campaign or acquire a lease, because
+// promises and leases from before the restart may still be in force. The result never changes.
 func (c *Core) QuietUntil() hlc.Timestamp {
 	if rule.Broken(rule.QuietAfterRestart) {
 		return hlc.Timestamp{}
@@ -119,7 +114,7 @@ func (c *Core) QuietUntil() hlc.Timestamp {
 	return c.quietUntil
 }
 
-// Meet has the core ask another store for support, from now on.
+// Meet starts requesting support from another store.
 func (c *Core) Meet(now hlc.Timestamp, id kvpb.StoreID) {
 	if id == c.self || c.peers[id] != nil || id == 0 {
 		return
@@ -132,11 +127,10 @@ func (c *Core) Meet(now hlc.Timestamp, id kvpb.StoreID) {
 	c.ask(now, id)
 }
 
-// ask asks one peer for support up to what the store asks for at present.
+// ask sends a request for support to one peer.
 //
-// A peer that has said nothing since it was asked last is asked for a sign only, not
-// for support: a store that can't hear must not go on to be supported, and so
-// followed, by those who hear it.
+// A peer that has not answered the previous request is only pinged. Otherwise a store that can send but not receive
+// would stay supported, and its followers would never elect another leader.
 func (c *Core) ask(now hlc.Timestamp, id kvpb.StoreID) {
 	if c.stopped || now.Less(c.quietUntil) || c.own.Until.LessEq(now) {
 		return
@@ -168,7 +162,7 @@ func (c *Core) notePromise(id kvpb.StoreID) {
 	c.out.Promised[id] = c.peers[id].given
 }
 
-// Next returns from when on Tick has something to do, unless a message comes before.
+// Next returns the time at which Tick next has work to do, unless a message arrives first.
 func (c *Core) Next() hlc.Timestamp {
 	next := hlc.Timestamp{WallTime: math.MaxInt64}
 	if !c.stopped {
@@ -182,7 +176,7 @@ func (c *Core) Next() hlc.Timestamp {
 	return next
 }
 
-// Tick is to be called soon after Next at the latest.
+// Tick withdraws expired promises and sends heartbeats. It must be called at Next or shortly afterwards.
 func (c *Core) Tick(now hlc.Timestamp) {
 	for id, p := range c.peers {
 		early := rule.Broken(rule.PromisesLast) && p.given.Until.Add(-Interval).LessEq(now)
@@ -216,7 +210,7 @@ func (c *Core) Tick(now hlc.Timestamp) {
 	}
 }
 
-// Step takes in a message of another store.
+// Step handles a message from another store.
 func (c *Core) Step(now hlc.Timestamp, m Message) {
 	if m.To != c.self || m.From == c.self || m.From == 0 || now.Less(m.Now) {
 		return
@@ -230,17 +224,17 @@ func (c *Core) Step(now hlc.Timestamp, m Message) {
 		c.asked(now, m)
 	}
 	if p.pinged && !p.unheard {
-		c.ask(now, m.From) // it is heard again
+		c.ask(now, m.From) // The peer is reachable again.
 	}
 }
 
-// asked answers a store that asks for support.
+// handleRequest responds to a request for support.
 func (c *Core) asked(now hlc.Timestamp, m Message) {
 	p := c.peers[m.From]
 	until := m.Until.Min(m.Now.Add(Duration))
 	switch {
 	case m.Epoch < p.given.Epoch:
-		// Withdrawn: it has to ask in a later one.
+		// Support in that epoch was withdrawn. The response tells the peer the current epoch.
 	case m.Epoch == p.given.Epoch && p.restored && !rule.Broken(rule.PromisesNotRenewed):
 		c.keeps(now, m.From)
 		return
@@ -254,8 +248,8 @@ func (c *Core) asked(now hlc.Timestamp, m Message) {
 		p.given.Until = until
 		c.notePromise(m.From)
 	default:
-		// It has begun anew, or lets go: all that was served in earlier epochs is
-		// below its clock, and so below this store's.
+		// The peer has restarted or is shutting down. Everything that it served in earlier epochs is below its clock,
+		// and therefore below this store's.
 		if !p.given.Until.IsEmpty() {
 			c.out.Withdrawn = append(c.out.Withdrawn, m.From)
 		}
@@ -269,13 +263,13 @@ func (c *Core) asked(now hlc.Timestamp, m Message) {
 	c.send(Message{To: m.From, Answer: true, Promise: p.given, Now: now})
 }
 
-// keeps tells a store that the promise to it is of this store's earlier life: it is
-// kept, not extended. It is an answer that promises nothing.
+// sendEmptyPromise tells a peer that this store is in its restart wait, during which it keeps its earlier promise but
+// does not extend it.
 func (c *Core) keeps(now hlc.Timestamp, id kvpb.StoreID) {
 	c.send(Message{To: id, Answer: true, Promise: Promise{Epoch: c.peers[id].given.Epoch}, Now: now})
 }
 
-// heard takes in what another store has promised.
+// handleResponse records a peer's promise.
 func (c *Core) heard(now hlc.Timestamp, m Message) {
 	p := c.peers[m.From]
 	switch {
@@ -297,8 +291,8 @@ func (c *Core) heard(now hlc.Timestamp, m Message) {
 	}
 }
 
-// Stop ends the store's part: it serves nothing any more, as of now, and lets
-// its supporters go. Promises that it gave stay.
+// Stop releases the store's supporters. The store must not serve requests from now on. Its own promises remain in
+// force.
 func (c *Core) Stop(now hlc.Timestamp) {
 	if c.stopped {
 		return
@@ -314,8 +308,7 @@ func (c *Core) Stop(now hlc.Timestamp) {
 	}
 }
 
-// Ready returns what is to be done, and that it was asked; ok is false where
-// there is nothing.
+// Ready returns and clears the pending output. ok is false if there is none.
 func (c *Core) Ready() (r Ready, ok bool) {
 	r, c.out = c.out, Ready{}
 	slices.SortFunc(r.Messages, func(a, b Message) int { return int(a.To) - int(b.To) })
@@ -324,8 +317,8 @@ func (c *Core) Ready() (r Ready, ok bool) {
 	return r, r.Own != nil || r.Promised != nil || len(r.Messages)+len(r.Withdrawn)+len(r.Regained) > 0
 }
 
-// View returns what the store may rely on. It must not be called between Ready
-// and the moment when Ready's records are written.
+// View returns the support that the store may rely on. It must not be called after Ready until Ready's records have
+// been persisted.
 func (c *Core) View() *View {
 	v := &View{
 		own: c.own.Until, from: make(map[kvpb.StoreID]Promise, len(c.peers)),
@@ -343,18 +336,17 @@ func (c *Core) View() *View {
 	return v
 }
 
-// View is what a store relies on at a moment. It is immutable.
+// View is an immutable snapshot of the support that a store gives and receives.
 type View struct {
 	own         hlc.Timestamp
 	from, given map[kvpb.StoreID]Promise
 	quiet       []kvpb.StoreID
 }
 
-// Own returns the moment up to which the store supports itself.
+// Own returns the time until which the store supports itself.
 func (v *View) Own() hlc.Timestamp { return v.own }
 
-// From returns the moment up to which another store supports this one in an
-// epoch, zero if it does not.
+// From returns the time until which another store supports this one in an epoch, or zero if it does not.
 func (v *View) From(id kvpb.StoreID, epoch uint64) hlc.Timestamp {
 	if p := v.from[id]; p.Epoch == epoch || rule.Broken(rule.EpochsOfPledges) {
 		return p.Until
@@ -362,8 +354,8 @@ func (v *View) From(id kvpb.StoreID, epoch uint64) hlc.Timestamp {
 	return hlc.Timestamp{}
 }
 
-// Unbroken reports whether all stores that supported this one at a moment, by an earlier
-// view, have done so without a break up to now.
+// Unbroken reports whether every store that supported this one at the time at, according to the view before, has
+// continued to do so until now.
 func (v *View) Unbroken(before *View, at, now hlc.Timestamp) bool {
 	for id, p := range before.from {
 		if at.Less(p.Until) && !now.Less(v.From(id, p.Epoch)) {
@@ -373,16 +365,14 @@ func (v *View) Unbroken(before *View, at, now hlc.Timestamp) bool {
 	return true
 }
 
-// Silent reports whether another store that this one has met has no part in the
-// protocol at present: it does not ask for support, or has said that it only keeps
-// what its earlier life has promised.
+// Silent reports whether a known peer is not taking part in the protocol, because it is not requesting support or is in
+// its restart wait.
 func (v *View) Silent(id kvpb.StoreID) bool {
 	_, met := v.from[id]
 	return met && (v.Given(id) == 0 || slices.Contains(v.quiet, id))
 }
 
-// Given returns the epoch in which this store supports another one, zero if it
-// does not.
+// Given returns the epoch in which this store supports another one, or zero if it does not.
 func (v *View) Given(id kvpb.StoreID) uint64 {
 	if p := v.given[id]; !p.Until.IsEmpty() {
 		return p.Epoch

@@ -10,7 +10,7 @@ import (
 
 func at(d time.Duration) hlc.Timestamp { return hlc.Timestamp{WallTime: int64(time.Hour + d)} }
 
-// ask has store 1 ask c, which is store 2's, and returns the answer.
+// ask sends a request from store 1 to c, the core of store 2, and returns the response.
 func ask(t *testing.T, c *Core, now hlc.Timestamp, p Promise) (answer Promise, answered bool) {
 	t.Helper()
 	c.Step(now, Message{From: 1, To: 2, Promise: p, Now: now})
@@ -67,11 +67,11 @@ func TestRestartKeepsPromises(t *testing.T) {
 		t.Errorf("quiet until %s", c.QuietUntil())
 	}
 	if got, _ := ask(t, c, at(1), Promise{7, at(Duration)}); got != (Promise{Epoch: 7}) {
-		t.Errorf("a promise of an earlier life is extended: %+v", got)
+		t.Errorf("a promise from before the restart is extended: %+v", got)
 	}
 	c.Tick(at(3))
 	if r, ok := c.Ready(); ok && r.Own != nil {
-		t.Error("it asks for support while it has to be quiet")
+		t.Error("it asks for support during its restart wait")
 	}
 	c.Tick(at(9))
 	r, _ := c.Ready()
@@ -83,8 +83,8 @@ func TestRestartKeepsPromises(t *testing.T) {
 	}
 }
 
-// TestKeptPromiseIsKnownAsSuch: what a store has promised in an earlier life counts,
-// but who has it does not take the store for one that can lead.
+// TestKeptPromiseIsKnownAsSuch checks that a promise from before a peer's restart still counts, but that the peer is
+// reported as unable to lead.
 func TestKeptPromiseIsKnownAsSuch(t *testing.T) {
 	c := New(1, State{})
 	c.Meet(at(0), 2)
@@ -111,7 +111,7 @@ func TestKeptPromiseIsKnownAsSuch(t *testing.T) {
 	}
 }
 
-// TestNextIsWhenTheClockMatters: the next beat, or the end of a promise.
+// TestNextIsWhenTheClockMatters checks that Next returns the next heartbeat or the expiration of a promise.
 func TestNextIsWhenTheClockMatters(t *testing.T) {
 	c := New(2, State{})
 	want := func(what string, next hlc.Timestamp) {
@@ -133,9 +133,8 @@ func TestNextIsWhenTheClockMatters(t *testing.T) {
 	want("after the next beat", at(2*Interval))
 }
 
-// TestDeafStoreIsLetGo: a store whose peers' answers are lost asks for no more
-// support than it asked for when it last heard of them, and for all of it once it
-// hears of them again.
+// TestDeafStoreIsLetGo checks that a store that receives no responses stops extending its support, and resumes when
+// responses arrive again.
 func TestDeafStoreIsLetGo(t *testing.T) {
 	deaf, other := New(1, State{}), New(2, State{})
 	deaf.Meet(at(0), 2)
@@ -164,7 +163,7 @@ func TestDeafStoreIsLetGo(t *testing.T) {
 	lost := Interval
 	for now := 2 * Interval; given(); now += Interval {
 		if lost = now; now > 10*Interval {
-			t.Fatal("a store that hears nothing is supported on and on")
+			t.Fatal("a store that receives nothing is still supported")
 		}
 		exchange(now, false)
 	}

@@ -6,25 +6,25 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Pledge is a follower's word to a leader: it votes for nobody else while its
-// store supports the leader's in Epoch. The zero Pledge binds nobody.
+// Fortification is a follower's promise not to vote for another replica while its store supports the leader's store in
+// Epoch. The zero value promises nothing.
 type Pledge struct {
 	Store   kvpb.StoreID
 	Replica kvpb.ReplicaID
 	Epoch   uint64
 }
 
-// Holds reports whether the pledge binds.
+// Holds reports whether the promise is still binding.
 func (p *Pledge) Holds(v *View) bool {
 	return p.Epoch != 0 && v.Given(p.Store) == p.Epoch && !rule.Broken(rule.PledgesBind)
 }
 
-// Leadership is what a leader knows of its term's pledges. The zero value is
-// a leadership of term 0 without pledges.
+// Leadership tracks which followers have fortified a leader in its term. The zero value is term 0 with no
+// fortification.
 type Leadership struct {
 	Term    uint64
 	pledges []followerPledge
-	// relied is the latest moment that was relied on in this term.
+	// relied is the latest end of support that the leader has relied on.
 	relied hlc.Timestamp
 	ended  bool
 }
@@ -34,13 +34,12 @@ type followerPledge struct {
 	epoch   uint64
 }
 
-// Begin starts the leadership of a term. What was relied on in earlier ones
-// stays so.
+// Begin starts a new term. Support that was relied on in earlier terms is remembered.
 func (l *Leadership) Begin(term uint64) {
 	*l = Leadership{Term: term, relied: l.relied}
 }
 
-// Pledged takes in the pledge that an answer of this term carried.
+// Fortified records the epoch from a follower's response in this term.
 func (l *Leadership) Pledged(by kvpb.ReplicaID, epoch uint64) {
 	for i := range l.pledges {
 		if l.pledges[i].replica == by {
@@ -51,7 +50,7 @@ func (l *Leadership) Pledged(by kvpb.ReplicaID, epoch uint64) {
 	l.pledges = append(l.pledges, followerPledge{by, epoch})
 }
 
-// Of returns the epoch of a follower's pledge, zero for none.
+// Of returns the epoch in which a follower has fortified the leader, or zero if it has not.
 func (l *Leadership) Of(replica kvpb.ReplicaID) uint64 {
 	for i := range l.pledges {
 		if l.pledges[i].replica == replica {
@@ -61,22 +60,22 @@ func (l *Leadership) Of(replica kvpb.ReplicaID) uint64 {
 	return 0
 }
 
-// End gives up the support of the term for good: leadership is to be
-// transferred. What was relied on does not count any more.
+// End permanently gives up the support of this term, including any that was relied on. It precedes a leadership
+// transfer.
 func (l *Leadership) End() {
 	if !rule.Broken(rule.TransferEndsSupport) {
 		l.ended, l.relied = true, hlc.Timestamp{}
 	}
 }
 
-// Ended reports whether the term's support was given up.
+// Ended reports whether End has been called in this term.
 func (l *Leadership) Ended() bool { return l.ended }
 
-// Relied returns the latest moment that Rely returned.
+// Relied returns the latest time that Rely has returned.
 func (l *Leadership) Relied() hlc.Timestamp { return l.relied }
 
-// Until returns the moment up to which a quorum of the voters supports the
-// leader in its term; both quorums of a joint configuration.
+// Until returns the time until which a quorum of voters supports the leader in its term. A joint configuration requires
+// both quorums.
 func (l *Leadership) Until(v *View, self kvpb.ReplicaID, d *kvpb.RangeDescriptor) hlc.Timestamp {
 	if l.ended {
 		return hlc.Timestamp{}
@@ -104,7 +103,8 @@ func (l *Leadership) Until(v *View, self kvpb.ReplicaID, d *kvpb.RangeDescriptor
 		if len(sorted) == 0 {
 			return hlc.Timestamp{}
 		}
-		return sorted[len(sorted)/2] // the quorum's last
+		// The slice is in descending order, so a majority supports the leader at least this long.
+		return sorted[len(sorted)/2]
 	}
 	until := untils(kvpb.ReplicaType.VotesNew)
 	if d.IsJoint() {
@@ -113,7 +113,7 @@ func (l *Leadership) Until(v *View, self kvpb.ReplicaID, d *kvpb.RangeDescriptor
 	return until
 }
 
-// Rely is Until, and notes that it is going to be relied on.
+// Rely is like Until, but also records that the leader is going to rely on the result.
 func (l *Leadership) Rely(v *View, self kvpb.ReplicaID, d *kvpb.RangeDescriptor) hlc.Timestamp {
 	if !l.ended {
 		l.relied = l.relied.Max(l.Until(v, self, d))

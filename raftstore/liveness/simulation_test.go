@@ -11,25 +11,24 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// A simulation of stores that share one range, reduced to what leases need of
-// Raft: terms, votes, and a leader's messages with their answers. Whatever
-// stores crash, clocks jump and messages go astray, what a leader serves in a
-// term lies below the beginnings of the leases of all later terms.
+// This file simulates stores that share one range. Raft is reduced to what leases depend on: terms, votes, appends and
+// their responses. Despite crashes, clock jumps and lost messages, every timestamp served in a term must be below the
+// start of all leases of later terms.
 
 const simulatedOffset = 500 * time.Millisecond
 
 type simulation struct {
 	random *rand.Rand
-	// violated says what must not have happened and did.
+	// violated describes the first invariant violation.
 	violated string
 	now      time.Duration
 	stores   []*simulatedStore
 	wire     []wireMessage
 	cut      map[[2]kvpb.StoreID]bool // one way
-	// served and begun are by term.
+	// served and begun hold the highest timestamp served and the start of the lease in each term.
 	served, begun map[uint64]hlc.Timestamp
 	leases        int
-	// One step in so many heals all links, brings a store back, has a fault.
+	// On average, one step in this many heals all links, restarts a store, or injects a fault.
 	heals, revives, fails int
 	planned               []plannedEvent
 }
@@ -40,7 +39,7 @@ func (s *simulation) violate(format string, arguments ...any) {
 	}
 }
 
-// plannedEvent is what a fault has in store for later.
+// plannedEvent is a later step of a fault.
 type plannedEvent struct {
 	at time.Duration
 	do func()
@@ -60,7 +59,7 @@ type wireMessage struct {
 	kind     wireKind
 	term     uint64
 	log      logEnd
-	epoch    uint64 // of a pledge
+	epoch    uint64 // of a fortification
 	transfer bool
 }
 
@@ -90,19 +89,19 @@ type simulatedStore struct {
 	clock *hlc.Clock
 	core  *Core
 	view  *View
-	// What survives a crash.
+	// These fields survive a crash.
 	disk            State
 	term, votedTerm uint64
 	votedFor        kvpb.StoreID
-	log, synced     logEnd // synced is what a crash leaves of a leader's
-	// What does not.
+	log, synced     logEnd // synced is the part of a leader's log that survives a crash
+	// These fields are lost in a crash.
 	leads      bool
 	pledge     Pledge
 	leader     kvpb.StoreID
 	votes      map[kvpb.StoreID]bool
 	appended   map[kvpb.StoreID]bool
 	leadership Leadership
-	holds      bool // began a lease in its term
+	holds      bool // has started a lease in its term
 	nextAppend time.Duration
 	patience   time.Duration
 }
@@ -145,8 +144,7 @@ func (n *simulatedStore) wait() {
 	n.patience = n.s.now + time.Duration(n.s.random.Int64N(int64(time.Second)))
 }
 
-// flush carries out what the core wants. A crash may come before or after the
-// writing.
+// flush handles the core's Ready. The store may crash before or after it persists the records.
 func (n *simulatedStore) flush() {
 	r, ok := n.core.Ready()
 	if !ok {
@@ -227,8 +225,8 @@ func (n *simulatedStore) elect() {
 	n.append()
 }
 
-// append has the followers append an entry. A leader whose followers all have the log
-// may fall asleep: then its lease stands on the stores' support alone.
+// append replicates an entry. A leader whose followers are caught up may then quiesce, so that its lease depends on
+// store support alone.
 func (n *simulatedStore) append() {
 	n.nextAppend = n.s.now + 300*time.Millisecond
 	if len(n.appended) == len(n.s.stores) && n.s.random.IntN(4) == 0 {
@@ -259,7 +257,7 @@ func (n *simulatedStore) receive(m wireMessage) {
 	switch m.kind {
 	case wireVote:
 		if n.leads {
-			n.nextAppend = n.s.now // it is awake: the candidate does not know of it
+			n.nextAppend = n.s.now // Unquiesce, because the candidate does not know of this leader.
 		}
 		if m.term < n.term || n.refuses(m.from, m.transfer) {
 			return
@@ -304,7 +302,7 @@ func (n *simulatedStore) receive(m wireMessage) {
 	}
 }
 
-// serve takes the lease where it may, and serves where it has it.
+// serve acquires the lease if possible, and serves a request if the store holds it.
 func (n *simulatedStore) serve() {
 	now := n.clock.Now()
 	if n.leads && !n.leadership.Ended() && len(n.appended) >= n.s.quorum() {
@@ -363,7 +361,7 @@ func (s *simulation) fault() {
 			}
 		}
 	case 3:
-		if n.up { // in order
+		if n.up { // a clean shutdown
 			n.core.Stop(n.clock.Now())
 			n.holds, n.leads = false, false
 			n.flush()
@@ -372,13 +370,13 @@ func (s *simulation) fault() {
 	case 4, 5:
 		n.skew = time.Duration(s.random.Int64N(int64(simulatedOffset))) - simulatedOffset/2
 	case 6:
-		if s.random.IntN(30) == 0 { // beyond the bound, either way
+		if s.random.IntN(30) == 0 { // beyond the maximum offset in either direction
 			n.skew = time.Duration(s.random.Int64N(int64(20*time.Second))) - 10*time.Second
 		}
 	case 7, 8:
 		o := s.stores[s.random.IntN(len(s.stores))]
 		s.cut[[2]kvpb.StoreID{n.id, o.id}] = true
-	case 9: // one store, one way or both
+	case 9: // Partition one store in one or both directions.
 		kind := s.random.IntN(3)
 		for _, o := range s.stores {
 			if kind != 0 {
@@ -397,9 +395,9 @@ func (s *simulation) fault() {
 	}
 }
 
-// forsake leaves a leader with a bare quorum, until others want to lead; then its
-// last supporters or itself are restarted, at once and with another clock, while the
-// links to them fail. What they have forgotten would let somebody else lead too early.
+// forsake leaves a leader with a bare quorum until other stores campaign. It then restarts the leader or its last
+// supporters with a different clock while their links fail. If they forgot a promise, another store could be elected
+// too early.
 func (s *simulation) forsake() {
 	leader := s.leader()
 	if leader == nil {
@@ -429,8 +427,8 @@ func (s *simulation) forsake() {
 		}})
 }
 
-// isolate has leadership go back and forth, and then cuts the leader off until others
-// have elected another; of those it hears one again before the rest.
+// isolate transfers the leadership back and forth, and then partitions the leader until another one has been elected.
+// One of its links heals before the rest.
 func (s *simulation) isolate() {
 	end := s.now
 	for range s.random.IntN(4) {
@@ -455,7 +453,7 @@ func (s *simulation) isolate() {
 	}})
 }
 
-// leader returns a store that leads, nil where none does.
+// leader returns a store that considers itself the leader, or nil.
 func (s *simulation) leader() *simulatedStore {
 	at := slices.IndexFunc(s.stores, func(n *simulatedStore) bool { return n.up && n.leads })
 	if at < 0 {
@@ -468,7 +466,7 @@ func (s *simulation) separate(a, b *simulatedStore) {
 	s.cut[[2]kvpb.StoreID{a.id, b.id}], s.cut[[2]kvpb.StoreID{b.id, a.id}] = true, true
 }
 
-// restart has a store crash and come back at once, its machine's clock set anew.
+// restart crashes a store and restarts it immediately with a new clock skew.
 func (s *simulation) restart(n *simulatedStore) {
 	n.up = false
 	s.later(50*time.Millisecond, func() {
@@ -480,7 +478,7 @@ func (s *simulation) restart(n *simulatedStore) {
 	})
 }
 
-// transfer has the leader give its leadership away.
+// transfer makes the leader transfer its leadership.
 func (s *simulation) transfer(to *simulatedStore) {
 	for _, n := range s.stores {
 		if n == to || !n.up || !n.leads {
@@ -490,7 +488,7 @@ func (s *simulation) transfer(to *simulatedStore) {
 		n.holds = false
 		s.post(n, wireMessage{kind: wireCampaign, to: to.id, term: n.term})
 		term := n.term
-		s.later(2*time.Second, func() { // it steps down if nothing comes of it
+		s.later(2*time.Second, func() { // The leader steps down if the transfer fails.
 			if n.up && n.term == term && n.leads {
 				n.follow(term+1, 0)
 			}
@@ -539,7 +537,7 @@ func (s *simulation) step() {
 	}
 }
 
-// settle ends all faults. Somebody must have the lease soon.
+// settle ends all faults and checks that some store soon holds the lease.
 func (s *simulation) settle() {
 	s.fails, s.heals, s.revives = 1<<40, 1, 1
 	for _, n := range s.stores {
@@ -552,14 +550,14 @@ func (s *simulation) settle() {
 			}
 		}
 	}
-	s.violate("nobody has the lease %s after all was well", settleTime)
+	s.violate("no store has the lease %s after the faults ended", settleTime)
 }
 
-// settleTime bounds how long a group whose stores are all there goes without a
-// lease: clocks that were beyond the bound must have been caught up with.
+// settleTime is how long a healthy group may be without a lease. It lets the clocks catch up with one that had jumped
+// beyond the maximum offset.
 const settleTime = time.Minute
 
-// simulate runs a simulation and returns it, and what went wrong in it.
+// simulate runs one simulation and returns its final state, including any violation.
 func simulate(seed uint64) *simulation {
 	s := &simulation{random: rand.New(rand.NewPCG(seed, 1)), cut: map[[2]kvpb.StoreID]bool{},
 		served: map[uint64]hlc.Timestamp{}, begun: map[uint64]hlc.Timestamp{},
