@@ -12,37 +12,36 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// A range that nobody serves (most of its replicas are gone or cut off) would
-// have each request to it tried again until patience ends. A breaker makes them
-// fail at once, after the first have tried in vain for a while:
+// This file implements per-range circuit breakers. Without them, every request to a range that has lost its quorum
+// would be retried until the router's timeout. Once requests have failed for a while, the breaker makes further ones
+// fail immediately:
 //
-//	closed ── in vain for tripAfter ──→ open ── a probe succeeds ──→ closed
-//	                                    one request a probeInterval is the probe
+//	closed ── failures for tripAfter ──→ open ── a probe succeeds ──→ closed
+//	                                     one request per probeInterval is let through as a probe
 //
-// Only failures that are known to have had no effect count, and only those open
-// requests are refused that have not been sent: a write whose fate is unknown
-// stays unknown.
+// Only failures that are known to have had no effect count, and only requests that have not been sent are refused. A
+// write with an ambiguous outcome stays ambiguous.
 
-// Times of breakers. A range is without a leaseholder for up to 4 s when a node
-// dies, and for up to 6 s when one dies during a merge.
+// tripAfter must exceed a normal failover. A range has no leaseholder for up to 4 s when a node dies, and for up to 6 s
+// if that happens during a merge.
 const (
 	tripAfter     = 7 * time.Second
 	probeInterval = time.Second
-	// failureGap is how far two failures may be apart to be in a row: without
-	// requests there is no news.
+	// failureGap is the longest time between two failures that count as consecutive. Without requests, the range's
+	// state is unknown.
 	failureGap = 5 * time.Second
 )
 
-// breaker is the state machine for one range.
+// breaker is the circuit breaker of one range.
 type breaker struct {
-	since  time.Time // of the first failure in a row
-	last   time.Time // of the last
-	probed time.Time // when the last probe was let through
+	since  time.Time // the first of the consecutive failures
+	last   time.Time // the latest failure
+	probed time.Time // the latest probe
 	open   bool
 	cause  string
 }
 
-// failed takes in a failure and reports whether requests shall fail at once now.
+// failed records a failure and reports whether the breaker is open.
 func (b *breaker) failed(now time.Time, cause string) bool {
 	if !b.open && now.Sub(b.last) > failureGap {
 		b.since = now
@@ -52,7 +51,7 @@ func (b *breaker) failed(now time.Time, cause string) bool {
 	return b.open
 }
 
-// admits reports whether a request may try.
+// admits reports whether a request may be sent.
 func (b *breaker) admits(now time.Time) bool {
 	if !b.open {
 		return true
@@ -64,8 +63,8 @@ func (b *breaker) admits(now time.Time) bool {
 	return true
 }
 
-// breakers are those of the ranges that failed lately. It is safe for
-// concurrent use, and costs one atomic load where there are none.
+// breakers holds the circuit breakers of the ranges that have failed recently. It is safe for concurrent use, and costs
+// one atomic load while it is empty.
 type breakers struct {
 	some atomic.Int32 // size of byRange
 
@@ -73,11 +72,10 @@ type breakers struct {
 	byRange map[kvpb.RangeID]*breaker // guarded by mu; at most maxBreakers
 }
 
-// maxBreakers bounds the ranges that have one: beyond, ranges without one are
-// tried with patience.
+// maxBreakers limits the number of breakers. Requests to further ranges are retried until the router's timeout.
 const maxBreakers = 4096
 
-// admit returns an error where a request to a range shall not be tried.
+// admit returns an error if the range's breaker refuses the request.
 func (s *breakers) admit(d *kvpb.RangeDescriptor, now time.Time) error {
 	if s.some.Load() == 0 {
 		return nil
@@ -91,8 +89,7 @@ func (s *breakers) admit(d *kvpb.RangeDescriptor, now time.Time) error {
 	return unserved(d, b, now)
 }
 
-// failed notes that all replicas of a range refused, and returns an error once
-// that has gone on for too long.
+// failed records that all replicas of a range have refused a request. It returns an error if the breaker is open.
 func (s *breakers) failed(d *kvpb.RangeDescriptor, now time.Time, cause error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -111,7 +108,7 @@ func (s *breakers) failed(d *kvpb.RangeDescriptor, now time.Time, cause error) e
 		s.byRange[d.Range] = b
 		s.some.Store(int32(len(s.byRange)))
 	}
-	text := "no replica answers"
+	text := "no replica responds"
 	if cause != nil {
 		text = cause.Error()
 	}
@@ -121,8 +118,7 @@ func (s *breakers) failed(d *kvpb.RangeDescriptor, now time.Time, cause error) e
 	return unserved(d, b, now)
 }
 
-// forgetLocked drops the breakers of ranges that nobody has asked for lately:
-// they may not exist any more.
+// forgetLocked drops the breakers of ranges without recent requests, because those ranges may no longer exist.
 func (s *breakers) forgetLocked(now time.Time) {
 	for id, b := range s.byRange {
 		if now.Sub(b.last) > failureGap {
@@ -132,7 +128,7 @@ func (s *breakers) forgetLocked(now time.Time) {
 	s.some.Store(int32(len(s.byRange)))
 }
 
-// succeeded notes that a range is served.
+// succeeded closes a range's breaker.
 func (s *breakers) succeeded(id kvpb.RangeID) {
 	if s.some.Load() == 0 {
 		return
@@ -143,7 +139,7 @@ func (s *breakers) succeeded(id kvpb.RangeID) {
 	s.some.Store(int32(len(s.byRange)))
 }
 
-// openCount returns how many ranges' requests fail at once.
+// openCount returns the number of open breakers.
 func (s *breakers) openCount() (n int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -155,8 +151,7 @@ func (s *breakers) openCount() (n int) {
 	return n
 }
 
-// unserved says which range is not served, since when, and where its replicas
-// are.
+// breakerError returns an error that names the unavailable range, the duration of the outage and the range's nodes.
 func unserved(d *kvpb.RangeDescriptor, b *breaker, now time.Time) error {
 	var nodes []string
 	for _, m := range d.Replicas {
@@ -173,7 +168,7 @@ func unserved(d *kvpb.RangeDescriptor, b *breaker, now time.Time) error {
 	}
 }
 
-// describeSpan says what a range holds, as far as its first key tells.
+// describeSpan describes a range's content, judging by its start key.
 func describeSpan(d *kvpb.RangeDescriptor) string {
 	switch {
 	case string(d.Start) < string(keys.SystemMin):

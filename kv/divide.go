@@ -11,22 +11,22 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// maxParallel bounds how many ranges one batch asks at the same time.
+// maxParallel limits the number of ranges to which one batch is sent concurrently.
 const maxParallel = 16
 
 var errEmptyBatch = &kvpb.Error{Detail: &kvpb.RequestError{Message: "a batch without requests"}, Index: -1}
 
-// Send implements Sender: it divides the batch by ranges and brings each part
-// to its range. A batch that ends a transaction and spans ranges is cut: first
-// everything else, in parallel, then EndTxn. Batches with a bound on keys or
-// bytes visit their ranges one after the other, but for look-ups (areLookUps).
+// Send implements Sender. It splits the batch by range and sends each part to its range, normally in parallel. If the
+// batch ends a transaction and spans ranges, the EndTxn is sent after or alongside the other parts (see sendThenEnd). A
+// batch with a limit on keys or bytes visits its ranges one after another, unless it consists of lookups (see
+// areLookups).
 func (r *Router) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
 	if len(b.Requests) == 0 {
 		return nil, errEmptyBatch
 	}
 	pauses := r.newBackoff()
 	if len(b.Requests) >= 2*fewLookUps && runtime.GOMAXPROCS(0) > 1 && r.areLookUps(b) {
-		// Also on one range, see spread.
+		// Split the lookups even if they are on one range, to use several processors. See spread.
 		response, err := r.sendDivided(ctx, b, &pauses)
 		if _, unsent := err.(*kvpb.UnavailableError); !unsent && !errors.Is(err, errDivideAgain) {
 			return response, err
@@ -35,7 +35,7 @@ func (r *Router) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRes
 	return r.send(ctx, b, &pauses)
 }
 
-// send is Send, as part of a batch whose pauses are counted together.
+// send is Send for a part of a batch that shares the batch's retry backoff.
 func (r *Router) send(ctx context.Context, b *kvpb.BatchRequest, pauses *backoff) (*kvpb.BatchResponse, error) {
 	for {
 		first, err := r.find(ctx, b.Requests[0].Key)
@@ -50,7 +50,7 @@ func (r *Router) send(ctx context.Context, b *kvpb.BatchRequest, pauses *backoff
 				return response, nil
 			}
 		}
-		if unavailable, ok := err.(*kvpb.UnavailableError); ok { // of find: nothing was sent
+		if unavailable, ok := err.(*kvpb.UnavailableError); ok { // The range lookup failed, so nothing was sent.
 			err = r.pause(ctx, pauses, unavailable)
 			if err == nil {
 				continue
@@ -72,8 +72,7 @@ func within(requests []kvpb.Request, d *kvpb.RangeDescriptor) bool {
 	return true
 }
 
-// spanEnd returns the end of a request that works on a span; nil for one that
-// works on a key.
+// spanEnd returns the end key of a span request, or nil for a point request.
 func spanEnd(q *kvpb.Request) []byte {
 	switch q.Kind {
 	case kvpb.Scan, kvpb.ReverseScan, kvpb.DeleteRange, kvpb.ResolveIntentRange, kvpb.RefreshRange, kvpb.GarbageCollect,
@@ -84,7 +83,7 @@ func spanEnd(q *kvpb.Request) []byte {
 	}
 }
 
-// sendDivided sends a batch that spans ranges.
+// sendSplit sends a batch that spans several ranges.
 func (r *Router) sendDivided(ctx context.Context, b *kvpb.BatchRequest, pauses *backoff) (*kvpb.BatchResponse, error) {
 	last := len(b.Requests) - 1
 	if b.Requests[last].Kind == kvpb.EndTxn && last > 0 {
@@ -93,7 +92,7 @@ func (r *Router) sendDivided(ctx context.Context, b *kvpb.BatchRequest, pauses *
 		}
 		return r.sendThenEnd(ctx, b, pauses)
 	}
-	// One moment for all ranges: none may move the reads by itself.
+	// All ranges must read at the same timestamp, so none may forward it by itself.
 	stamped := *b
 	stamped.CanForwardReadTimestamp = false
 	if b.Txn == nil && b.Timestamp.IsEmpty() {
@@ -112,7 +111,7 @@ func (r *Router) sendDivided(ctx context.Context, b *kvpb.BatchRequest, pauses *
 		parts = spread(parts, len(b.Requests))
 	}
 	if len(parts) == 1 {
-		// The ranges have changed between two looks.
+		// The ranges have changed since the caller looked them up.
 		if err := r.pauseAfterMove(ctx, pauses, errDivideAgain); err != nil {
 			return nil, err
 		}
@@ -138,8 +137,9 @@ func spentOnLaterGets(b *kvpb.BatchRequest, response *kvpb.BatchResponse) bool {
 			func(a kvpb.Response) bool { return a.Resume != nil })
 }
 
-// areLookUps reports whether a batch with bounds is several reads without locks, each on one range,
-// as joins and lists of keys send them. With a bound on bytes it may end early anyway.
+// areLookups reports whether a batch with a byte limit consists of several non-locking reads that each lie within one
+// range, as lookup joins and IN lists send them. Such a batch can be sent in parallel, because the byte limit allows it
+// to stop early at any point.
 func (r *Router) areLookUps(b *kvpb.BatchRequest) bool {
 	if len(b.Requests) < 2 || b.TargetBytes == 0 {
 		return false
@@ -160,14 +160,14 @@ func (r *Router) areLookUps(b *kvpb.BatchRequest) bool {
 	return true
 }
 
-// fewLookUps take about as long as handing them to another processor; maxSpread is how many
-// processors those of one batch get.
+// fewLookups is the number of lookups that take about as long as handing them to another processor. maxSpread is the
+// most processors that one batch uses.
 const (
 	fewLookUps = 32
 	maxSpread  = 4
 )
 
-// spread cuts the parts that have more than one processor's share of a batch's look-ups.
+// spread splits the parts that have more than one processor's share of a batch's lookups.
 func spread(parts []*part, lookUps int) (cut []*part) {
 	share := max(fewLookUps, 1+lookUps/min(runtime.GOMAXPROCS(0), maxSpread))
 	for _, p := range parts {
@@ -180,8 +180,8 @@ func spread(parts []*part, lookUps int) (cut []*part) {
 	return cut
 }
 
-// sendLookUps asks all ranges at once, each within its share of the bounds. What was found behind
-// the first scan that has not ended is dropped, and left to be resumed.
+// sendLookups sends all parts in parallel, each with its share of the limits. The results after the first incomplete
+// scan are discarded and returned as resume spans.
 func (r *Router) sendLookUps(
 	ctx context.Context, b *kvpb.BatchRequest, parts []*part, pauses *backoff,
 ) (*kvpb.BatchResponse, error) {
@@ -189,7 +189,8 @@ func (r *Router) sendLookUps(
 	for _, p := range parts {
 		requests += len(p.requests)
 	}
-	if requests > len(b.Requests) || b.MaxKeys > 0 && b.MaxKeys < n { // the first: a range was just split
+	// There are more requests than before if a range has just been split.
+	if requests > len(b.Requests) || b.MaxKeys > 0 && b.MaxKeys < n {
 		return r.sendBounded(ctx, b, pauses)
 	}
 	shared := *b
@@ -209,10 +210,9 @@ func (r *Router) sendLookUps(
 	return response, nil
 }
 
-// sendThenEnd sends the writes of a transaction on other ranges than its
-// record's, then its EndTxn with the writes on that range: those become
-// versions at once, without an intent before. A parallel commit sends both at
-// once (sendWithEnd).
+// sendThenEnd sends a transaction's writes on other ranges first, and then its EndTxn together with the writes on the
+// range of its record. Those become committed versions without first being intents. For a parallel commit, it sends
+// both at once (sendWithEnd).
 func (r *Router) sendThenEnd(ctx context.Context, b *kvpb.BatchRequest, pauses *backoff) (*kvpb.BatchResponse, error) {
 	before, end, err := r.splitEnd(ctx, b)
 	if err != nil {
@@ -256,8 +256,8 @@ func (r *Router) sendThenEnd(ctx context.Context, b *kvpb.BatchRequest, pauses *
 	return response, nil
 }
 
-// splitEnd divides a batch with EndTxn into what must go before it and what
-// goes with it. Neither is empty: the batch spans ranges.
+// splitEnd splits a multi-range batch that ends with EndTxn into the requests that must precede the EndTxn and those
+// that accompany it. Neither part is empty.
 func (r *Router) splitEnd(ctx context.Context, b *kvpb.BatchRequest) (before, end part, err error) {
 	last := len(b.Requests) - 1
 	if end.known, err = r.find(ctx, b.Requests[last].Key); err != nil {
@@ -266,7 +266,7 @@ func (r *Router) splitEnd(ctx context.Context, b *kvpb.BatchRequest) (before, en
 	d := &end.known.descriptor.RangeDescriptor
 	together := true
 	for i := range b.Requests[:last] {
-		// The order of what may overlap must stay.
+		// Requests that may overlap must keep their order.
 		together = together && (isPointWrite(&b.Requests[i]) || !touches(&b.Requests[i], d))
 	}
 	for i := range b.Requests {
@@ -277,7 +277,7 @@ func (r *Router) splitEnd(ctx context.Context, b *kvpb.BatchRequest) (before, en
 		}
 	}
 	if len(before.requests) == 0 {
-		// The ranges have changed between two looks.
+		// The ranges have changed since the caller looked them up.
 		return before, end, errDivideAgain
 	}
 	return before, end, nil
@@ -292,7 +292,7 @@ func isPointWrite(q *kvpb.Request) bool {
 	}
 }
 
-// touches reports whether a request works on keys of a range.
+// touches reports whether a request overlaps a range.
 func touches(q *kvpb.Request, d *kvpb.RangeDescriptor) bool {
 	end := spanEnd(q)
 	if len(end) == 0 {
@@ -301,8 +301,8 @@ func touches(q *kvpb.Request, d *kvpb.RangeDescriptor) bool {
 	return bytes.Compare(q.Key, d.End) < 0 && bytes.Compare(d.Start, end) < 0
 }
 
-// sendBounded carries out the requests one by one, each from range to range in
-// its direction, until the bound is reached.
+// sendBounded sends the requests one by one, each range by range in its scan direction, until the batch's limit is
+// reached.
 func (r *Router) sendBounded(ctx context.Context, b *kvpb.BatchRequest, pauses *backoff) (*kvpb.BatchResponse, error) {
 	total := &kvpb.BatchResponse{Timestamp: b.Timestamp, Responses: make([]kvpb.Response, len(b.Requests))}
 	maxKeys, targetBytes := b.MaxKeys, b.TargetBytes
@@ -342,7 +342,8 @@ func (r *Router) sendBounded(ctx context.Context, b *kvpb.BatchRequest, pauses *
 				targetBytes -= int64(len(row.Key) + len(row.Value))
 			}
 			appendResponse(&total.Responses[i], got)
-			if got.Resume != nil || rest != nil && q.Program != nil { // what ranges have made of their rows stays apart
+			// The results of a pushed-down fragment on different ranges cannot be concatenated.
+			if got.Resume != nil || rest != nil && q.Program != nil {
 				total.Responses[i].Resume = joinResume(part.Kind, got.Resume, rest)
 				maxKeys, targetBytes = exhaust(b, maxKeys, targetBytes)
 				break
@@ -351,15 +352,14 @@ func (r *Router) sendBounded(ctx context.Context, b *kvpb.BatchRequest, pauses *
 				break
 			}
 			q.Key, q.EndKey = rest.Key, rest.EndKey
-			q.Buffer = nil // it has the rows of the range before
+			q.Buffer = nil // The buffer holds the rows of the previous range.
 		}
 	}
 	total.Txn = txn
 	return total, nil
 }
 
-// exhaust marks whichever bound there is as reached: a range stopped early, so
-// that later requests must not run either.
+// exhaust marks the batch's limit as reached. A range has stopped early, so later requests must not run either.
 func exhaust(b *kvpb.BatchRequest, maxKeys, targetBytes int64) (int64, int64) {
 	if b.MaxKeys > 0 {
 		return 0, targetBytes
@@ -369,8 +369,8 @@ func exhaust(b *kvpb.BatchRequest, maxKeys, targetBytes int64) (int64, int64) {
 
 func bounded(q *kvpb.Request) bool { return len(spanEnd(q)) > 0 }
 
-// joinResume returns what is left of a scan: the rest of its range (nil: nothing), and
-// the ranges behind.
+// joinResume returns the resume span of a scan from the rest of the current range (which may be nil) and the span of
+// the following ranges.
 func joinResume(kind kvpb.Kind, left, behind *kvpb.Span) *kvpb.Span {
 	if left == nil {
 		return behind
@@ -386,7 +386,7 @@ func joinResume(kind kvpb.Kind, left, behind *kvpb.Span) *kvpb.Span {
 	return &joined
 }
 
-// firstPart cuts off what a request does on the first range that it visits.
+// firstPart splits a request into the part on the first range that it visits and the rest.
 func (r *Router) firstPart(ctx context.Context, q kvpb.Request) (part kvpb.Request, rest *kvpb.Span, err error) {
 	end := spanEnd(&q)
 	if len(end) == 0 {
@@ -404,8 +404,8 @@ func (r *Router) firstPart(ctx context.Context, q kvpb.Request) (part kvpb.Reque
 		part.EndKey = known.descriptor.End
 		return part, &kvpb.Span{Key: known.descriptor.End, EndKey: end}, nil
 	}
-	// The last range of the span: the one that holds the key before its end.
-	// From the front, since the cache and the directory are ordered by ends.
+	// Find the last range of the span. Search from the front, because the range cache and the meta range are ordered by
+	// end key.
 	from := q.Key
 	for {
 		known, err := r.find(ctx, from)
@@ -424,11 +424,11 @@ func (r *Router) firstPart(ctx context.Context, q kvpb.Request) (part kvpb.Reque
 	}
 }
 
-// part is what of a batch lies in one range.
+// part is the portion of a batch that lies in one range.
 type part struct {
 	known    *cachedRange
 	requests []kvpb.Request
-	indexes  []int // in the divided batch
+	indexes  []int // of the requests in the original batch
 }
 
 func (p *part) add(q kvpb.Request, index int) {
@@ -436,7 +436,7 @@ func (p *part) add(q kvpb.Request, index int) {
 	p.indexes = append(p.indexes, index)
 }
 
-// mapIndex makes an error's index that of the divided batch.
+// mapIndex translates an error's request index to the original batch.
 func (p *part) mapIndex(err error) error {
 	if e, ok := errors.AsType[*kvpb.Error](err); ok && e.Index >= 0 && int(e.Index) < len(p.indexes) {
 		return indexed(err, p.indexes[e.Index])
@@ -444,8 +444,8 @@ func (p *part) mapIndex(err error) error {
 	return err
 }
 
-// visitingOrder returns the places of requests as they come; but of many plain Gets in the order
-// of their keys, so that neighbours find their table and its index open.
+// visitingOrder returns the indexes of the requests in their original order. Many non-locking Gets are sorted by key
+// instead, so that consecutive reads reuse the same SSTable and index block.
 func visitingOrder(requests []kvpb.Request) []int {
 	order, gets := make([]int, len(requests)), len(requests) >= fewLookUps
 	for i := range requests {
@@ -457,18 +457,16 @@ func visitingOrder(requests []kvpb.Request) []int {
 	return order
 }
 
-// divide cuts the batch's requests at the bounds of ranges. Within a part they are in
-// visitingOrder.
+// splitByRange splits the batch's requests at range boundaries. Within each part they are in visitingOrder.
 func (r *Router) divide(ctx context.Context, b *kvpb.BatchRequest) ([]*part, error) {
-	// What an outdated descriptor says of a range is a part of its own: the
-	// replica that gets it will correct us.
+	// An outdated descriptor gets a part of its own. The replica that receives it corrects the cache.
 	type version struct {
 		id         kvpb.RangeID
 		generation int64
 	}
 	var parts []*part
 	byRange := map[version]*part{}
-	var p *part // of the last request
+	var p *part // the part of the previous request
 	for done, i := range visitingOrder(b.Requests) {
 		q := b.Requests[i]
 		end := spanEnd(&q)
@@ -504,8 +502,8 @@ func (r *Router) divide(ctx context.Context, b *kvpb.BatchRequest) ([]*part, err
 	return parts, nil
 }
 
-// sendParts sends the parts in parallel and puts the responses together. It
-// waits for all of them, also after an error: what is under way takes effect.
+// sendParts sends the parts in parallel and combines the responses. It waits for all of them even after an error,
+// because the other parts still take effect.
 func (r *Router) sendParts(
 	ctx context.Context, b *kvpb.BatchRequest, parts []*part, pauses *backoff,
 ) (*kvpb.BatchResponse, error) {
@@ -544,7 +542,7 @@ func (r *Router) sendParts(
 		return nil, err
 	}
 	total := &kvpb.BatchResponse{Txn: b.Txn, Timestamp: b.Timestamp, Responses: make([]kvpb.Response, len(b.Requests))}
-	// A descending scan has its rows from the last range first.
+	// A reverse scan returns the rows of the last range first.
 	order := slices.Clone(parts)
 	byPart := map[*part]*kvpb.BatchResponse{}
 	for i, p := range parts {
@@ -553,7 +551,7 @@ func (r *Router) sendParts(
 		total.Now = total.Now.Max(responses[i].Now)
 	}
 	slices.SortStableFunc(order, func(a, b *part) int {
-		// Not by their starts: that of an outdated descriptor may lie anywhere before.
+		// Sort by end key, because the start key of an outdated descriptor may be arbitrarily low.
 		return bytes.Compare(a.known.descriptor.End, b.known.descriptor.End)
 	})
 	for _, p := range order {
@@ -564,7 +562,7 @@ func (r *Router) sendParts(
 		}
 	}
 	for i := range total.Responses {
-		// Unbounded batches stop early for a request's own bound only.
+		// A batch without limits stops early only because of a request's own limit.
 		if resume := total.Responses[i].Resume; resume != nil {
 			total.Responses[i].Resume = &kvpb.Span{Key: resume.Key, EndKey: b.Requests[i].EndKey}
 		}
@@ -579,12 +577,12 @@ func (r *Router) sendParts(
 	return total, nil
 }
 
-// appendResponse adds what the next range answered to a request.
+// appendResponse adds the next range's response to the combined response of a request.
 func appendResponse(to, next *kvpb.Response) {
 	rows, numKeys, found, resume := to.Rows, to.NumKeys, to.Found, to.Resume
 	*to = *next
 	if resume != nil {
-		// An earlier range stopped early: all that follows is to be visited again.
+		// An earlier range stopped early, so everything after it must be visited again.
 		to.Resume = resume
 	}
 	if len(rows) > 0 {
@@ -594,7 +592,7 @@ func appendResponse(to, next *kvpb.Response) {
 	to.Found = to.Found || found
 }
 
-// worst picks the error that says most about the batch as a whole.
+// worst returns the error that best describes the outcome of the whole batch.
 func worst(failures []error) error {
 	var chosen error
 	rank := func(err error) int {
@@ -631,8 +629,8 @@ func indexed(err error, i int) error {
 	return err
 }
 
-// mergeTxn returns the transaction as two ranges left it: the later
-// timestamps, the sum of observations.
+// mergeTxn combines the transaction states that two ranges returned. It takes the later timestamps and the union of the
+// observed timestamps.
 func mergeTxn(a, b *kvpb.Transaction) *kvpb.Transaction {
 	if a == nil || b == nil || a == b {
 		if b != nil {
@@ -650,7 +648,7 @@ func mergeTxn(a, b *kvpb.Transaction) *kvpb.Transaction {
 	return merged
 }
 
-// observe notes a node's clock in a transaction; the earliest reading counts.
+// observe records a node's clock reading in a transaction. The earliest reading is kept.
 func observe(t *kvpb.Transaction, o kvpb.ObservedTimestamp) {
 	i, found := slices.BinarySearchFunc(t.ObservedTimestamps, o.Node,
 		func(have kvpb.ObservedTimestamp, node kvpb.NodeID) int {

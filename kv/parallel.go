@@ -8,17 +8,17 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// Bounds of what a parallel commit has in flight: the record lists it, and a
-// recovery looks for each. Beyond them a commit takes two rounds.
+// These constants limit the in-flight writes of a parallel commit, because the transaction record lists them and
+// recovery queries each one. A larger commit takes two rounds.
 const (
 	maxInFlightWrites = 1024
 	maxInFlightBytes  = 128 << 10 // of keys
 )
 
-var errLostWrite = errors.New("the answer to a write of the commit was lost")
+var errLostWrite = errors.New("the response to a write of the commit was lost")
 
-// stagedEnd returns the arguments of an EndTxn whose transaction is committed
-// once the writes are there too; nil where they must be there before.
+// stagedEnd returns the EndTxn arguments for a parallel commit with the given writes. It returns nil if the writes must
+// succeed before the EndTxn is sent.
 func stagedEnd(end *kvpb.EndTxnArgs, writes []kvpb.Request) *kvpb.EndTxnArgs {
 	if end == nil || !end.Parallel || len(end.InFlightWrites)+len(writes) > maxInFlightWrites {
 		return nil
@@ -28,7 +28,7 @@ func stagedEnd(end *kvpb.EndTxnArgs, writes []kvpb.Request) *kvpb.EndTxnArgs {
 	size := 0
 	for i := range writes {
 		q := &writes[i]
-		// An increment's result can't be had again.
+		// An increment is not idempotent, so its result cannot be recovered.
 		if !isPointWrite(q) || q.Kind == kvpb.Increment {
 			return nil
 		}
@@ -40,18 +40,15 @@ func stagedEnd(end *kvpb.EndTxnArgs, writes []kvpb.Request) *kvpb.EndTxnArgs {
 	return &staged
 }
 
-// sendWithEnd sends a transaction's EndTxn, with the writes on its record's
-// range, and at the same time the writes on other ranges. If all succeed, the
-// transaction that comes back is Staging, and the response to EndTxn says at
-// which timestamp: it is committed if no range has moved it above (see
-// kv/server/recovery.go).
+// sendWithEnd performs a parallel commit. It sends the EndTxn, with the writes on the record's range, concurrently with
+// the writes on other ranges. If all succeed, the returned transaction is Staging, and the EndTxn response has the
+// staging timestamp. The transaction is committed if no range pushed a write above that timestamp (see
+// kv/server/txn_recovery.go).
 //
-// If something fails after the record was staged, or may have been, the error's
-// transaction is Staging. A write that is refused as too old, or moved up, says
-// that this attempt can't have committed, unless an answer to it was lost
-// before: then it may have been there, the commit recovered by somebody and the
-// intent resolved, and what the repeated write has met is its own version. That
-// is an *kvpb.AmbiguousResultError.
+// If a request fails after the record was or may have been staged, the error's transaction is Staging. A write that is
+// pushed or refused as too old normally proves that this attempt did not commit. That is not true if an earlier
+// response to the write was lost. The first write may have succeeded, another transaction may have recovered the commit
+// and resolved the intent, and the retry may have met its own version. The result is then *kvpb.AmbiguousResultError.
 func (r *Router) sendWithEnd(
 	ctx context.Context, b *kvpb.BatchRequest, beside, end *part, pauses *backoff,
 ) (*kvpb.BatchResponse, error) {
@@ -93,12 +90,12 @@ func (r *Router) sendWithEnd(
 	}, nil
 }
 
-// stagedError marks the error of a parallel commit whose record may be staged.
+// stagedError marks the error of a parallel commit whose record may have been staged.
 func (r *Router) stagedError(b *kvpb.BatchRequest, err, endErr error, ended *kvpb.BatchResponse) error {
 	refusal, refused := errors.AsType[*kvpb.Error](endErr)
 	if refused && !errors.As(refusal.Detail, new(*kvpb.AmbiguousResultError)) &&
 		(refusal.Txn == nil || refusal.Txn.Status != kvpb.Staging) {
-		return err // EndTxn was not carried out
+		return err // The EndTxn was not applied.
 	}
 	e, ok := errors.AsType[*kvpb.Error](err)
 	if !ok {

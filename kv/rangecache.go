@@ -10,10 +10,9 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// cachedRange is what the router knows of a range. It is immutable; news
-// replace it.
+// cachedRange is an immutable entry of the range cache.
 type cachedRange struct {
-	leaseholder kvpb.ReplicaDescriptor // zero: unknown
+	leaseholder kvpb.ReplicaDescriptor // zero if unknown
 	descriptor  kvpb.PackedDescriptor
 }
 
@@ -23,8 +22,8 @@ func newCachedRange(d *kvpb.RangeDescriptor, leaseholder kvpb.ReplicaDescriptor)
 	return r
 }
 
-// keyHead is the first bytes of a key, filled up with zeroes. Where the heads of two keys
-// differ they are in the keys' order.
+// keyHead is the first 16 bytes of a key, padded with zeroes. If the heads of two keys differ, they sort as the keys
+// do.
 type keyHead struct{ high, low uint64 }
 
 func headOf(key []byte) keyHead {
@@ -35,17 +34,16 @@ func headOf(key []byte) keyHead {
 
 func (h keyHead) less(o keyHead) bool { return h.high < o.high || h.high == o.high && h.low < o.low }
 
-// rangeCache knows ranges by their keys, none overlapping another. All of it
-// is a hint: the replica that is asked knows better, and says so. It is safe
-// for concurrent use.
+// rangeCache maps keys to range descriptors and leaseholders. Its entries do not overlap. They are only hints, because
+// the replica that receives a request corrects an outdated one. It is safe for concurrent use.
 //
-// With thousands of ranges a look-up costs what it reads of memory that no cache of the
-// processor has. So they lie in a sorted array, which news have to move, and not in a tree;
-// and a search begins in an index that is small enough to stay in a cache.
+// With thousands of ranges, CPU cache misses dominate a lookup. The entries are therefore kept in a sorted array
+// instead of a tree, although that makes updates slower, and a search starts in an index that is small enough to stay
+// in the CPU cache.
 type rangeCache struct {
 	mu       sync.RWMutex
-	ranges   []rangeEntry // guarded by mu; by their keys
-	index    []keyHead    // guarded by mu; the end of each indexStep'th range
+	ranges   []rangeEntry // guarded by mu; in key order
+	index    []keyHead    // guarded by mu; the end key of every indexStep-th range
 	expecter Expecter     // guarded by mu; is told of what look-ups find; nil: nobody
 }
 
@@ -63,13 +61,13 @@ type Expecter interface {
 	Expect(kvpb.RangeID)
 }
 
-// afterLocked returns the place of the first range that ends after key.
+// afterLocked returns the position of the first range that ends after key.
 func (c *rangeCache) afterLocked(key []byte) int {
 	head := headOf(key)
 	step := sort.Search(len(c.index), func(i int) bool { return !c.index[i].less(head) })
 	low, high := step*indexStep, len(c.ranges)
 	if step < len(c.index) && c.index[step] != head {
-		// From left to right: reads that don't depend on each other are made at once.
+		// Search linearly, because the processor can issue these independent loads in parallel.
 		high = low + indexStep - 1
 		for low < high && c.ranges[low].end.less(head) {
 			low++
@@ -90,7 +88,7 @@ func (c *rangeCache) afterLocked(key []byte) int {
 	return low
 }
 
-// lookup returns the range that holds key, nil if none is known.
+// lookup returns the cached range that contains key, or nil.
 func (c *rangeCache) lookup(key []byte) *cachedRange {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -113,9 +111,8 @@ func (c *rangeCache) lookupLocked(key []byte) (place int, found *cachedRange) {
 	return place, nil
 }
 
-// insert takes in news and returns what is known of the range afterwards; nil
-// if something newer is known of its keys. A zero leaseholder leaves a known
-// one of the same generation alone.
+// insert adds a range to the cache and returns its entry. It returns nil if the cache has a newer descriptor for any of
+// its keys. A zero leaseholder keeps the cached leaseholder of the same generation.
 func (c *rangeCache) insert(info kvpb.RangeInfo) *cachedRange {
 	d := &info.Descriptor
 	if len(d.Replicas) == 0 || bytes.Compare(d.Start, d.End) >= 0 {
@@ -139,7 +136,7 @@ func (c *rangeCache) insert(info kvpb.RangeInfo) *cachedRange {
 	return fresh
 }
 
-// replaceLocked is slices.Replace for ranges.
+// replaceLocked is slices.Replace on ranges. It also updates the index.
 func (c *rangeCache) replaceLocked(from, to int, with ...rangeEntry) {
 	moved := len(with) != to-from
 	c.ranges = slices.Replace(c.ranges, from, to, with...)
@@ -152,7 +149,7 @@ func (c *rangeCache) replaceLocked(from, to int, with ...rangeEntry) {
 	}
 }
 
-// evict forgets what is known of a range, if it still is that.
+// evict removes an entry unless it has been replaced in the meantime.
 func (c *rangeCache) evict(r *cachedRange) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -161,8 +158,8 @@ func (c *rangeCache) evict(r *cachedRange) {
 	}
 }
 
-// setLeaseholder notes who holds a range's lease (zero: unknown), if the range
-// is still what it was, and returns what is known then.
+// setLeaseholder updates a range's leaseholder (zero for unknown) if its descriptor is unchanged, and returns the
+// current entry.
 func (c *rangeCache) setLeaseholder(r *cachedRange, leaseholder kvpb.ReplicaDescriptor) *cachedRange {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -18,38 +18,32 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// RouterConfig is what a Router stands on.
+// RouterConfig configures a Router.
 type RouterConfig struct {
 	Node  kvpb.NodeID
 	Local Sender // this node's kv/server; may be set later with SetLocal
-	// Remote returns the sender of another node, false if it isn't known.
+	// Remote returns the sender for another node, or false if the node is unknown.
 	Remote func(kvpb.NodeID) (Sender, bool)
-	// FirstRange returns the best known descriptor of the range that holds the
-	// directory of ranges.
+	// FirstRange returns the best known descriptor of the first range, which holds the meta records.
 	FirstRange func() (kvpb.RangeDescriptor, bool)
 	Clock      *hlc.Clock
-	Logger     *slog.Logger // nil: none
-	// ClosedLag is how old a moment is, at least, that replicas without the lease may
-	// answer reads of; nil: all reads go to the leaseholders.
+	Logger     *slog.Logger // may be nil
+	// ClosedLag returns the minimum age of a timestamp for a follower read. If it is nil, all reads go to the
+	// leaseholder.
 	ClosedLag func() time.Duration
-	// Distance says how far another node is away; nil: all are as far.
+	// Distance returns the relative distance to another node. If it is nil, all nodes are equally far.
 	Distance func(kvpb.NodeID) float64
-	// Patience is how long a batch is tried again while its range is
-	// unavailable; 0: 30 s.
+	// RetryTimeout is how long a batch is retried while its range is unavailable. The default is 30 s.
 	Patience time.Duration
 }
 
-// Router is a Sender that brings each batch to the leaseholders of the ranges
-// that its keys lie in; reads of the past go to the nearest replicas, and from there to
-// the leaseholder if need be. It tries again by itself where nothing can have
-// happened: another replica holds the lease, the range was split or has moved,
-// a node can't be reached, the range has no leader for a moment.
+// Router is a Sender that routes each batch to the leaseholders of its ranges, like CockroachDB's DistSender. A
+// historical read goes to the nearest replica first. The router retries a batch when it is known to have had no effect:
+// the lease is elsewhere, the range has split or moved, a node is unreachable, or the range has no leader yet.
 //
-// Errors, besides what the replicas say (*kvpb.Error): *kvpb.Error with
-// *kvpb.UnavailableError when patience is exhausted or a range was not served for
-// a while (see breaker), with
-// *kvpb.AmbiguousResultError when a write that must not be repeated was lost on
-// its way, or the context's.
+// Send returns a replica's *kvpb.Error, the context's error, or a *kvpb.Error with one of these details:
+//   - *kvpb.UnavailableError if the retries time out or the range's circuit breaker is open.
+//   - *kvpb.AmbiguousResultError if the response to a write that cannot be retried safely was lost.
 type Router struct {
 	config   RouterConfig
 	local    atomic.Pointer[Sender]
@@ -57,7 +51,7 @@ type Router struct {
 	breakers breakers
 }
 
-// NewRouter returns a router that knows no range yet.
+// NewRouter returns a router with an empty range cache.
 func NewRouter(c RouterConfig) *Router {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
@@ -72,7 +66,7 @@ func NewRouter(c RouterConfig) *Router {
 	return r
 }
 
-// SetLocal says who serves the ranges of this node.
+// SetLocal sets the sender that serves this node's ranges.
 func (r *Router) SetLocal(s Sender) {
 	r.local.Store(&s)
 	r.cache.mu.Lock()
@@ -80,29 +74,27 @@ func (r *Router) SetLocal(s Sender) {
 	r.cache.expecter, _ = s.(Expecter)
 }
 
-// Unserved returns how many ranges were not served for so long that requests to
-// them fail at once.
+// OpenBreakers returns the number of ranges whose circuit breakers are open.
 func (r *Router) Unserved() int { return r.breakers.openCount() }
 
-// Learn takes in news about ranges from elsewhere.
+// Learn adds range descriptors and leaseholders to the range cache.
 func (r *Router) Learn(infos ...kvpb.RangeInfo) {
 	for _, info := range infos {
 		r.cache.insert(info)
 	}
 }
 
-// errDivideAgain: the range does not hold all the keys of the batch any more;
-// nothing took effect.
+// errResplit means that the batch had no effect and must be split by range again.
 var errDivideAgain = errors.New("the range has changed")
 
-// Place is the keys of a span that one range holds, and the node that serves it; 0: not known.
+// Place is the part of a span that lies in one range, with the range's leaseholder node, or 0 if that is unknown.
 type Place struct {
 	kvpb.Span
 	Node kvpb.NodeID
 }
 
-// Places divides a span by what this node has heard of its ranges. Each key is in exactly one place,
-// also where what was heard is of different times and overlaps; all else may have changed.
+// Places splits a span by the cached range boundaries. Each key is in exactly one place, even if the cache changes
+// during the call. The boundaries and nodes may be outdated.
 func (r *Router) Places(ctx context.Context, span kvpb.Span) ([]Place, error) {
 	var places []Place
 	for bytes.Compare(span.Key, span.EndKey) < 0 {
@@ -119,7 +111,7 @@ func (r *Router) Places(ctx context.Context, span kvpb.Span) ([]Place, error) {
 	return places, nil
 }
 
-// find returns the range that holds key.
+// find returns the range that contains key, from the cache or from the meta range.
 func (r *Router) find(ctx context.Context, key []byte) (*cachedRange, error) {
 	if known := r.cache.lookup(key); known != nil {
 		return known, nil
@@ -135,7 +127,7 @@ func (r *Router) find(ctx context.Context, key []byte) (*cachedRange, error) {
 		if string(key) < string(keys.MetaMax) {
 			return newCachedRange(&first, kvpb.ReplicaDescriptor{}), nil
 		}
-		// The descriptor is from before a split; the directory knows better.
+		// The first range's descriptor predates a split, so consult the meta range.
 	}
 	found, current, err := r.readDirectory(ctx, key, r.config.Clock.Now().Add(-directoryLag))
 	if err == nil && !current {
@@ -147,14 +139,12 @@ func (r *Router) find(ctx context.Context, key []byte) (*cachedRange, error) {
 	return found, err
 }
 
-// directoryLag is how far in the past the directory is read at first. It is written to
-// whenever a range changes, and a read of the present waits for all those writes
-// that are under way behind the key.
+// metaLag is how far in the past the meta range is read first. Every range change writes to it, and a current read
+// would wait for all such writes in flight after the key.
 const directoryLag = 100 * time.Millisecond
 
-// readDirectory returns the range that held a key at a timestamp (zero: now), as the
-// directory has it; nil for none. current is false where nothing is known by that, or
-// something newer of a part of the range.
+// readMeta looks up the range that contained key at a timestamp (zero for now) in the meta range. It returns nil if
+// there is none. current is false if nothing was found or the cache has a newer descriptor for a part of the range.
 func (r *Router) readDirectory(
 	ctx context.Context, key []byte, at hlc.Timestamp,
 ) (found *cachedRange, current bool, err error) {
@@ -167,9 +157,9 @@ func (r *Router) readDirectory(
 	if err != nil {
 		return nil, false, err
 	}
-	// Among the entries that hold the key, the one of the highest generation: the
-	// others are of ranges that were merged away, and will be removed.
-	var next *kvpb.RangeDescriptor // the first after the key, or that holds it
+	// Of the records that contain the key, use the one with the highest generation. The others belong to ranges that
+	// were merged away, and will be deleted.
+	var next *kvpb.RangeDescriptor // the first range that ends after the key
 	for _, row := range response.Responses[0].Rows {
 		var d kvpb.RangeDescriptor
 		if err := d.Unmarshal(row.Value); err != nil {
@@ -178,8 +168,8 @@ func (r *Router) readDirectory(
 		known := r.cache.insert(kvpb.RangeInfo{Descriptor: d})
 		if d.Contains(key) && (found == nil || found.descriptor.Generation < d.Generation) {
 			if found, current = known, known != nil; found == nil {
-				// Something newer is known of a part of it; whoever we ask there
-				// knows the rest.
+				// The cache has a newer descriptor for a part of the range. The replica that we ask will correct the
+				// rest.
 				found = newCachedRange(&d, kvpb.ReplicaDescriptor{})
 			}
 		}
@@ -194,11 +184,11 @@ func (r *Router) readDirectory(
 	return found, current, nil
 }
 
-// askBeside finds a range that the directory does not tell of: it was just split, and
-// the part behind it has published itself first. Both are on the same stores, and
-// these know what they have. It returns nil where they don't.
+// askNeighbor finds a range that is missing from the meta range because it has just been split and the right-hand range
+// has published its descriptor first. Both have replicas on the same stores, so it asks those. It returns nil if none
+// of them knows the range.
 func (r *Router) askBeside(ctx context.Context, key []byte, next *kvpb.RangeDescriptor) *cachedRange {
-	// Without a range's id it is for the one that holds the key.
+	// A batch without a range ID goes to whichever replica contains the key.
 	question := &kvpb.BatchRequest{
 		Header: kvpb.Header{Gateway: r.config.Node}, Requests: []kvpb.Request{{Kind: kvpb.LeaseInfo, Key: key}},
 	}
@@ -221,22 +211,21 @@ func (r *Router) askBeside(ctx context.Context, key []byte, next *kvpb.RangeDesc
 	return nil
 }
 
-// backoff spaces attempts.
+// backoff is the retry state of a batch.
 type backoff struct {
 	wait time.Duration
 	end  time.Time
-	// lost: an attempt may have taken effect without our hearing of it, and the
-	// batch was sent again.
+	// lost is set if the batch was resent after an attempt whose outcome is unknown.
 	lost bool
 }
 
 func (r *Router) newBackoff() backoff { return backoff{} }
 
-// maxPause is the mean of the pauses once there were a few: a client waits that
-// much longer than a range is unavailable.
+// maxPause is the mean backoff after the first few retries. A client waits about this much longer than a range is
+// unavailable.
 const maxPause = 150 * time.Millisecond
 
-// pause waits before the next attempt; it fails when ctx or patience ends.
+// pause waits before the next attempt. It fails if ctx ends or RetryTimeout has passed.
 func (r *Router) pause(ctx context.Context, b *backoff, cause error) error {
 	now := time.Now()
 	if b.end.IsZero() {
@@ -263,13 +252,13 @@ func (r *Router) unavailable(cause error) error {
 	return &kvpb.Error{Detail: &kvpb.UnavailableError{Cause: cause.Error()}, Index: -1, Now: r.config.Clock.Now()}
 }
 
-// attempts is the order in which a range's replicas are asked.
+// attempts is the order in which a range's replicas are tried.
 type attempts struct {
 	replicas []kvpb.ReplicaDescriptor
 	tried    int
 }
 
-// readsPast reports whether a batch reads what any replica may know for good by now.
+// canUseFollower reports whether a batch only reads at a timestamp that is probably closed.
 func (r *Router) readsPast(b *kvpb.BatchRequest) bool {
 	if r.config.ClosedLag == nil || !b.OnlyReads() {
 		return false
@@ -281,9 +270,8 @@ func (r *Router) readsPast(b *kvpb.BatchRequest) bool {
 	return !at.IsEmpty() && at.WallTime+int64(r.config.ClosedLag()) <= r.config.Clock.PhysicalNow()
 }
 
-// nearest is order for a batch that any replica may answer: this node's own comes first.
-// Where it has none it is the nearest node's, and of those that are as far the
-// leaseholder.
+// nearest returns the order of replicas for a follower read. The local replica comes first. Without one, the replicas
+// are sorted by distance, with the leaseholder first among equals.
 func (r *Router) nearest(known *cachedRange) attempts {
 	a := r.order(known)
 	own := slices.IndexFunc(a.replicas, func(d kvpb.ReplicaDescriptor) bool { return d.Node == r.config.Node })
@@ -332,7 +320,7 @@ func (a *attempts) next() (kvpb.ReplicaDescriptor, bool) {
 	return a.replicas[a.tried-1], true
 }
 
-// prefer makes d the next to be asked; false if it was asked already.
+// prefer makes d the next replica to try. It returns false if d has already been tried.
 func (a *attempts) prefer(d kvpb.ReplicaDescriptor) bool {
 	for i, have := range a.replicas {
 		if have.Store != d.Store {
@@ -350,12 +338,12 @@ func (a *attempts) prefer(d kvpb.ReplicaDescriptor) bool {
 	return true
 }
 
-// notSent is implemented by errors of senders that say that nothing was sent.
+// notSent is implemented by sender errors that guarantee that nothing was sent.
 type notSent interface{ NotSent() bool }
 
 var errUnknownNode = &kvpb.UnavailableError{Cause: "the node of the replica is not known"}
 
-// sendTo sends to one replica's node. sent is false if nothing can have arrived.
+// sendTo sends a batch to one replica's node. sent is false if the batch cannot have arrived.
 func (r *Router) sendTo(
 	ctx context.Context, d kvpb.ReplicaDescriptor, b *kvpb.BatchRequest,
 ) (response *kvpb.BatchResponse, sent bool, err error) {
@@ -380,9 +368,8 @@ func (r *Router) sendTo(
 	return response, true, err
 }
 
-// sendToRange brings a batch, all of whose keys lie in a range, to the range's
-// leaseholder, or to another replica that can answer it: also while nobody holds the
-// lease.
+// sendToRange sends a single-range batch to the leaseholder. A follower read may be served by any replica, even while
+// the range has no leaseholder.
 func (r *Router) sendToRange(
 	ctx context.Context, b *kvpb.BatchRequest, known *cachedRange, pauses *backoff,
 ) (*kvpb.BatchResponse, error) {
@@ -405,7 +392,7 @@ func (r *Router) sendToRange(
 	for {
 		replica, more := order.next()
 		if !more {
-			// Everybody refused: the range may have moved away altogether.
+			// All replicas refused, so the range may have moved to other nodes.
 			r.cache.evict(known)
 			if err := r.breakers.failed(&known.descriptor.RangeDescriptor, time.Now(), last); err != nil {
 				return nil, r.unavailable(err)
@@ -423,7 +410,7 @@ func (r *Router) sendToRange(
 				kvpb.MeterOf(ctx).Waited.Add(int64(response.Waited))
 			}
 			if routed.AnyReplica {
-				return response, nil // it says nothing of the lease
+				return response, nil // A follower read says nothing about the lease.
 			}
 			r.breakers.succeeded(known.descriptor.Range)
 			if known.leaseholder.Store != replica.Store {
@@ -438,7 +425,7 @@ func (r *Router) sendToRange(
 				return nil, err
 			}
 			if err := ctx.Err(); err != nil {
-				return nil, err // a canceled batch is unavailable everywhere
+				return nil, err // Every replica would report a canceled batch as unavailable.
 			}
 			continue
 		}
@@ -461,15 +448,13 @@ func (r *Router) sendToRange(
 	}
 }
 
-// refused decides what to do about what a replica said: nil to ask the next
-// one of order.
+// handleReplicaError handles a replica's error. It returns nil if the next replica should be tried.
 func (r *Router) refused(
 	ctx context.Context, e *kvpb.Error, b *kvpb.BatchRequest, known *cachedRange, order *attempts, pauses *backoff,
 ) error {
 	switch detail := e.Detail.(type) {
 	case *kvpb.NotLeaseholderError:
-		// If the range has changed, its leaseholder knows what has become of the
-		// keys.
+		// If the range has changed, its leaseholder knows which range now has the keys.
 		r.Learn(kvpb.RangeInfo{Descriptor: detail.Descriptor, Leaseholder: detail.Leaseholder})
 		if detail.Leaseholder.Store != 0 && order.prefer(detail.Leaseholder) {
 			r.cache.setLeaseholder(known, detail.Leaseholder)
@@ -480,9 +465,8 @@ func (r *Router) refused(
 	case *kvpb.RangeKeyMismatchError:
 		r.cache.evict(known)
 		r.Learn(detail.Ranges...)
-		// Who learns what has become of the keys asks there at once: beside many
-		// splits of one range he is behind several of them. News that are outdated
-		// themselves lead nowhere.
+		// Retry immediately if the error taught us a newer descriptor, because during many splits of one range the
+		// cache is several steps behind. Otherwise the error's information is outdated too, so back off.
 		if now := r.cache.lookup(detail.Requested.Key); now != nil &&
 			now.descriptor.Generation > known.descriptor.Generation && ctx.Err() == nil {
 			return errDivideAgain
@@ -504,7 +488,7 @@ func (r *Router) refused(
 	}
 }
 
-// pauseAfterMove lets the first few corrections pass at once.
+// pauseAfterMove is like pause, but does not wait before the first retry.
 func (r *Router) pauseAfterMove(ctx context.Context, pauses *backoff, cause error) error {
 	if err := ctx.Err(); err != nil {
 		return err
@@ -524,9 +508,9 @@ func (r *Router) ambiguous(cause error) error {
 	}
 }
 
-// repeatable reports whether a batch whose fate is unknown can be sent again:
-// it writes nothing, or only what carries a sequence number of a transaction
-// (a replica knows those again) or is of the protocol's own idempotent kinds.
+// isIdempotent reports whether a batch with an unknown outcome can be sent again. That is the case for reads, for
+// writes with a transaction sequence number, which a replica recognizes, and for the idempotent requests of the
+// transaction protocol.
 func repeatable(b *kvpb.BatchRequest) bool {
 	for i := range b.Requests {
 		switch q := &b.Requests[i]; q.Kind {

@@ -1,10 +1,11 @@
 // Package kv routes batches of requests to the ranges that hold their keys.
 //
-//	txn → Router (this package) ─┬→ kv/server of this node   (a plain call)
-//	                             └→ kv/rpc → kv/server of another node
+//	txn → Router (this package) ─┬→ kv/server on this node   (a function call)
+//	                             └→ kv/rpc → kv/server on another node
 //
-// Router, RPC client and server all are a Sender, so each can stand where
-// another does. txn imports this package; it imports the vocabulary only.
+// The router, the RPC client and the server all implement Sender, so they are interchangeable. The router finds a key's
+// range in its cache (range_cache.go) or in the meta range, which stores each range's descriptor under its end key. It
+// splits batches that span ranges (send.go), and retries them as leases and replicas move (router.go).
 package kv
 
 import (
@@ -13,9 +14,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// Sender carries out a batch. It returns *kvpb.Error for what a replica
-// refused. The batch must not be changed before Send returns; a Sender may be
-// used concurrently.
+// Sender executes a batch. It returns a *kvpb.Error if a replica refuses it. The caller must not modify the batch until
+// Send returns. A Sender is safe for concurrent use.
 type Sender interface {
 	Send(context.Context, *kvpb.BatchRequest) (*kvpb.BatchResponse, error)
 }

@@ -6,17 +6,16 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// Committer is a node's own Sender where it can commit on several ranges in one phase, if it has
-// their only replicas: a database on one node does not pay for being cut into ranges.
+// Committer is implemented by a local Sender that can commit a transaction on several ranges in one phase if it has
+// their only replicas. A single-node database then pays nothing for being split into ranges.
 type Committer interface {
-	// CommitTogether carries out a batch of Put and Delete that ends with the transaction's commit.
-	// ranges has, for each request, the range that is thought to hold its key. Without a response
-	// and without an error it has done nothing.
+	// CommitLocal executes a batch of Put and Delete requests that ends with the transaction's commit. ranges holds the
+	// presumed range of each request. If it returns neither a response nor an error, it has done nothing.
 	CommitTogether(ctx context.Context, b *kvpb.BatchRequest, ranges []kvpb.RangeID) (*kvpb.BatchResponse, error)
 }
 
-// commitTogether sends a batch that ends a transaction to the node's Committer. Without a response
-// and without an error it is still to be sent.
+// commitLocal tries to commit a batch through the local Committer. If it returns neither a response nor an error, the
+// batch must be sent in the usual way.
 func (r *Router) commitTogether(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
 	last := len(b.Requests) - 1
 	end, local := b.Requests[last].EndTxn, r.local.Load()
@@ -46,7 +45,7 @@ func (r *Router) commitTogether(ctx context.Context, b *kvpb.BatchRequest) (*kvp
 	return committer.CommitTogether(ctx, b, ranges)
 }
 
-// hasAlone reports whether a range is known to have no replica but this node's.
+// isLocalOnly reports whether the cached descriptor shows that a range's only replica is on this node.
 func (r *Router) hasAlone(known *cachedRange) bool {
 	return known != nil && len(known.descriptor.Replicas) == 1 && known.descriptor.Replicas[0].Node == r.config.Node
 }

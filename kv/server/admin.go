@@ -21,7 +21,7 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// admin carries out a request that operates on a range as a whole.
+// admin executes a request that operates on a whole range.
 func (s *Server) admin(ctx context.Context, r *replica, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
 	if err := shapeOf(b).err; err != nil {
 		return nil, err
@@ -73,7 +73,7 @@ func (s *Server) admin(ctx context.Context, r *replica, b *kvpb.BatchRequest) (*
 		{Descriptor: *r.raft.Descriptor(), Leaseholder: r.raft.Lease(response.Now).Holder},
 	}
 	if q.Kind == kvpb.AdminSplit {
-		// Who asks knows the new range, too, and need not look it up.
+		// Return the new range too, which saves the caller a lookup.
 		if right, ok := s.store.ReplicaFor(q.Admin.SplitKey); ok && right != r.raft {
 			response.Ranges = append(response.Ranges, kvpb.RangeInfo{
 				Descriptor: *right.Descriptor(), Leaseholder: right.Lease(response.Now).Holder,
@@ -89,10 +89,9 @@ func (r *replica) statistics() *kvpb.RangeStatistics {
 	return &stats
 }
 
-// commit evaluates a change of the range by the server itself under latches,
-// and replicates it. evaluate fills the command's effects in, except that
-// batch goes with it; without effects nothing is proposed. It is called again where
-// the command was not taken: a range that was just split off has no leader for a moment.
+// commit evaluates and replicates an internal change of the range under latches. evaluate writes to batch and sets any
+// trigger in the command. If it does neither, nothing is proposed. A rejected command is evaluated again, because a
+// range that has just been split off briefly has no leader.
 func (r *replica) commit(
 	ctx context.Context, latches []concurrency.Latch, evaluate func(batch *pebble.Batch, c *raftstore.Command) error,
 ) error {
@@ -125,12 +124,12 @@ func (r *replica) tryCommit(
 	}()
 	batch := r.server.Engines.State.NewBatch()
 	defer batch.Close()
-	// What is closed meanwhile lies below the time that evaluate finds on the clock.
+	// Keep the closed timestamp below any clock reading that evaluate takes.
 	_, write := r.raft.BeginWrite(r.server.Clock.Now())
 	defer r.raft.EndWrite(write)
 	now := r.raft.Lease(r.server.Clock.Now())
 	if !now.Mine || now.State != raftstore.LeaseUsable || now.Sequence != lease.Sequence {
-		return &raftstore.RejectedError{Cause: "the lease changed hands"}
+		return &raftstore.RejectedError{Cause: "the lease has changed"}
 	}
 	c := &raftstore.Command{LeaseSequence: lease.Sequence}
 	if err := evaluate(batch, c); err != nil {
@@ -151,7 +150,7 @@ func (r *replica) tryCommit(
 	return err
 }
 
-// adminSplit splits the range at key, if it does not begin there already.
+// adminSplit splits the range at key. If the range already starts there, it only makes the boundary sticky.
 func (s *Server) adminSplit(ctx context.Context, r *replica, key []byte) error {
 	d := r.raft.Descriptor()
 	switch {
@@ -160,22 +159,22 @@ func (s *Server) adminSplit(ctx context.Context, r *replica, key []byte) error {
 	case bytes.Equal(key, d.Start):
 		return s.stick(ctx, r, key, true)
 	case bytes.Compare(key, keys.SystemMin) < 0:
-		return malformed("the directory of ranges can't be split")
+		return malformed("the meta range cannot be split")
 	case !d.Contains(key):
-		// The caller finds out which range holds it.
+		// The router will find the range that contains the key.
 		return &kvpb.RangeKeyMismatchError{Requested: kvpb.Span{Key: key}, Ranges: []kvpb.RangeInfo{{Descriptor: *d}}}
 	}
 	return s.splitAt(ctx, r, key, true)
 }
 
-// splitAt splits a range at a key, with nothing known of its parts yet.
+// splitAt allocates a range ID, computes the left-hand statistics and splits the range at key.
 func (s *Server) splitAt(ctx context.Context, r *replica, key []byte, sticky bool) error {
 	id, err := s.allocateRangeID(ctx)
 	if err != nil {
 		return err
 	}
-	// What is left of the key is measured before anybody must wait for it; what
-	// is written there meanwhile is counted on the wrong side.
+	// Measure the left side before taking the latches, so that requests do not wait for the scan. Writes in the
+	// meantime may be attributed to the wrong side.
 	left, err := mvcc.Statistics(s.Engines.State, r.raft.Descriptor().Start, key)
 	if err != nil {
 		return err
@@ -183,16 +182,15 @@ func (s *Server) splitAt(ctx context.Context, r *replica, key []byte, sticky boo
 	return s.split(ctx, r, id, key, left, sticky)
 }
 
-// split splits the range at key; id is for the right part, left are the
-// statistics of what is before the key. sticky says that somebody asked for
-// the bound.
+// split splits the range at key. id is the new right-hand range's ID, and left holds the statistics of the data before
+// key. A sticky boundary was requested by a user and is not merged automatically.
 func (s *Server) split(
 	ctx context.Context, r *replica, id kvpb.RangeID, key []byte, left kvpb.RangeStatistics, sticky bool,
 ) error {
 	var news splitNews
 	var done *raftstore.SplitTrigger
 	err := r.commit(ctx, everything(), func(batch *pebble.Batch, c *raftstore.Command) error {
-		s.withdraw(&news) // of an attempt that was not taken
+		s.withdraw(&news) // Undo an earlier attempt that was rejected.
 		done = nil
 		d := r.raft.Descriptor()
 		if bytes.Equal(key, d.Start) {
@@ -220,15 +218,14 @@ func (s *Server) split(
 	return err
 }
 
-// splitNews is a split of a range that the directory has. Who splits it writes both parts
-// there at once, which is less than the queue has to do for each of them; that one
-// takes over where it does not succeed.
+// splitMetaUpdate is the meta range update for a split. The splitting goroutine writes both descriptors in one batch,
+// which is cheaper than having the publish queue write each of them. The queue takes over if that fails.
 type splitNews struct {
-	whole *kvpb.RangeDescriptor // nil: it is the queue's from the start
+	whole *kvpb.RangeDescriptor // nil if the queue is responsible
 	parts *raftstore.SplitTrigger
 }
 
-// announce keeps the queue from publishing what a split is about to make.
+// claimMetaUpdate keeps the publish queue from publishing the descriptors of a split.
 func (s *Server) announce(n *splitNews, whole *kvpb.RangeDescriptor, parts *raftstore.SplitTrigger) {
 	if s.queues.isPublished(whole) {
 		n.whole, n.parts = whole, parts
@@ -236,7 +233,7 @@ func (s *Server) announce(n *splitNews, whole *kvpb.RangeDescriptor, parts *raft
 	}
 }
 
-// withdraw leaves the split to the queue.
+// releaseMetaUpdate leaves the publication of a split to the queue.
 func (s *Server) withdraw(n *splitNews) {
 	if n.whole != nil {
 		s.queues.unpublish(n.parts.Left.Range, n.parts.Right.Range)
@@ -244,7 +241,7 @@ func (s *Server) withdraw(n *splitNews) {
 	}
 }
 
-// publishPatience is how long a split waits for the directory.
+// publishTimeout is how long a split waits for its meta range update.
 const publishPatience = time.Second
 
 func (s *Server) publishSplit(ctx context.Context, n *splitNews) error {
@@ -263,8 +260,8 @@ func (s *Server) publishSplit(ctx context.Context, n *splitNews) error {
 	return err
 }
 
-// rightStatistics is what a split leaves to the right range. Locks are counted
-// exactly: reads rely on there being none.
+// rightStatistics returns the statistics of the right-hand range. It counts intents exactly, because reads skip the
+// intent lookup if the count is zero.
 func (s *Server) rightStatistics(
 	d *kvpb.RangeDescriptor, key []byte, total, left kvpb.RangeStatistics,
 ) (kvpb.RangeStatistics, error) {
@@ -280,7 +277,8 @@ func (s *Server) rightStatistics(
 	}, err
 }
 
-// copyRangeState gives the right range what is kept under the range's start.
+// copyRangeState copies the abort span and the GC threshold, which are stored under the range's start key, to the
+// right-hand range.
 func (s *Server) copyRangeState(batch *pebble.Batch, start, right []byte) error {
 	state := s.Engines.State
 	err := eachAbortMarker(state, start, func(id kvpb.TxnID, value []byte) error {
@@ -296,16 +294,16 @@ func (s *Server) copyRangeState(batch *pebble.Batch, start, right []byte) error 
 	return batch.Set(engine.AppendKey(nil, keys.GCThreshold(right)), appendTimestamp(nil, threshold), nil)
 }
 
-// rangeIDs are ids for new ranges that the store has set aside: the counter is one
-// key for the whole cluster. What is left when the node stops is never used.
+// rangeIDs is a block of range IDs that the store has reserved, because the whole cluster shares one counter. IDs that
+// are left when the node stops are never used.
 type rangeIDs struct {
-	asking chan struct{} // holds a token while somebody asks for more
+	asking chan struct{} // held while a new block is being reserved
 
 	mu        sync.Mutex
 	next, end kvpb.RangeID // guarded by mu; [next, end)
 }
 
-// rangeIDsAtOnce is how many ids a store sets aside at a time.
+// rangeIDsAtOnce is the size of a reserved block.
 const rangeIDsAtOnce = 64
 
 func (r *rangeIDs) take() (id kvpb.RangeID, ok bool) {
@@ -318,8 +316,7 @@ func (r *rangeIDs) take() (id kvpb.RangeID, ok bool) {
 	return r.next - 1, true
 }
 
-// allocateRangeID returns an id that no range has had. The first range, which
-// is older than the counter, has 1.
+// allocateRangeID returns an unused range ID. The first range predates the counter and has the ID 1.
 func (s *Server) allocateRangeID(ctx context.Context) (kvpb.RangeID, error) {
 	if id, ok := s.rangeIDs.take(); ok {
 		return id, nil
@@ -356,10 +353,10 @@ func (s *Server) reserveRangeIDs(ctx context.Context, skip int64) (kvpb.RangeID,
 	return kvpb.RangeID(response.Responses[0].Int+2) - rangeIDsAtOnce, nil
 }
 
-// changeReplicas makes targets the range's replicas.
+// changeReplicas changes the range's voters to targets.
 func (s *Server) changeReplicas(ctx context.Context, r *replica, targets []kvpb.ReplicaTarget) error {
 	if len(targets) == 0 {
-		return malformed("a range needs a replica")
+		return malformed("a range needs at least one replica")
 	}
 	wanted := map[kvpb.StoreID]bool{}
 	for _, t := range targets {
@@ -377,7 +374,7 @@ func (s *Server) changeReplicas(ctx context.Context, r *replica, targets []kvpb.
 	return nil
 }
 
-// unavailable makes an error of raftstore's one that the router tries again.
+// unavailable converts a raftstore error to one that the router retries, unless it is ambiguous.
 func unavailable(err error) error {
 	if _, ok := errors.AsType[*kvpb.AmbiguousResultError](err); ok {
 		return err
@@ -385,14 +382,13 @@ func unavailable(err error) error {
 	return &kvpb.UnavailableError{Cause: err.Error()}
 }
 
-// transferLease gives the lease to another store; meanwhile requests are sent
-// away.
+// transferLease transfers the lease to another store. Requests are redirected in the meantime.
 func (s *Server) transferLease(ctx context.Context, r *replica, to kvpb.StoreID) error {
 	if to == s.Store {
 		return nil
 	}
 	if r.transferring.Swap(true) {
-		return &kvpb.UnavailableError{Cause: "the lease is being transferred already"}
+		return &kvpb.UnavailableError{Cause: "the lease is already being transferred"}
 	}
 	defer r.transferring.Store(false)
 	if err := r.raft.TransferLease(ctx, to); err != nil {
@@ -401,7 +397,7 @@ func (s *Server) transferLease(ctx context.Context, r *replica, to kvpb.StoreID)
 	return nil
 }
 
-// checksum hashes what the replicas of a range have in common.
+// checksum hashes a range's replicated state.
 func (s *Server) checksum(d *kvpb.RangeDescriptor) ([]byte, error) {
 	snapshot := s.Engines.State.NewSnapshot()
 	defer snapshot.Close()

@@ -16,15 +16,15 @@ import (
 	"github.com/cairndb/cairn/raftstore"
 )
 
-// placement asks kv/allocator where the replicas and leases of the store's
-// ranges belong, by what the node's directory knows of the others.
+// placement feeds the gossiped state of the cluster to kv/allocator, which decides where the replicas and leases of
+// this store's ranges belong.
 type placement struct {
 	mu      sync.Mutex
-	picture *allocator.Picture // guarded by mu; nil: to be made anew
-	at      int64              // guarded by mu; wall time of the picture
-	round   uint64             // guarded by mu; counts the pictures
-	// done are actions that the stores' own figures may not show yet.
-	done []*doneAction // guarded by mu, as are they
+	picture *allocator.Picture // guarded by mu; nil if it must be rebuilt
+	at      int64              // guarded by mu; the wall time at which the view was built
+	round   uint64             // guarded by mu; counts the rebuilds
+	// done holds the actions that the gossiped store statistics may not reflect yet.
+	done []*doneAction // guarded by mu, including the elements
 	// unheardSince is the wall time at which each member was first found to have sent no heartbeat.
 	unheardSince map[kvpb.NodeID]int64 // guarded by mu
 }
@@ -37,26 +37,25 @@ func (p *placement) unheardForLocked(id kvpb.NodeID, now int64) time.Duration {
 	return time.Duration(now - p.unheardSince[id])
 }
 
-// doneAction is an action of this store's, from its beginning on.
+// doneAction is an allocator action that this store has started.
 type doneAction struct {
-	began, at int64 // at: when it was carried out; 0: it is under way
+	began, at int64 // wall times; at is 0 until the action has completed
 	moved     allocator.Range
 	allocator.Action
 }
 
-// How old a picture gets; how long the figures of stores that don't say when they
-// were taken need to show an action: the next heartbeat, and the exchange that
-// carries it here; and how long a replica that was put out may take to go.
+// viewAge is how long a cluster view is reused. actionAge is how long an action takes to show in statistics without a
+// timestamp, which needs a heartbeat and a gossip exchange. leaveAge is how long a removed replica may take to be
+// deleted.
 const (
 	pictureAge = int64(time.Second)
 	actionAge  = int64(3 * time.Second)
 	leaveAge   = int64(time.Second)
 )
 
-// unseen returns what of the action the stores' figures don't show yet. figures
-// is when they were taken; a replica counts at its new store from when its
-// snapshot begins. What they do show must not be counted twice: the stores would
-// seem uneven, and replicas go round for ever.
+// unseen returns the part of the action that the store statistics do not reflect yet. figures holds the time of each
+// store's statistics. A new replica counts at its store from the start of its snapshot. Counting an action twice would
+// make the stores look unbalanced and move replicas in circles.
 func (d *doneAction) unseen(figures map[kvpb.StoreID]int64, now int64) allocator.Action {
 	if d.at != 0 && now-d.at >= 2*actionAge {
 		return allocator.Action{}
@@ -91,7 +90,7 @@ func (d *doneAction) unseen(figures map[kvpb.StoreID]int64, now int64) allocator
 	return left
 }
 
-// look calls f with the present picture.
+// withClusterView calls f with the allocator's current view of the cluster.
 func (s *Server) look(f func(*allocator.Picture)) {
 	p := &s.placement
 	now := s.Clock.PhysicalNow()
@@ -113,7 +112,7 @@ func (s *Server) look(f func(*allocator.Picture)) {
 	f(p.picture)
 }
 
-// figuresAt returns when the figures of each store were taken, as far as they say.
+// statisticsTimes returns the time at which each store took its gossiped statistics, if it reported one.
 func (s *Server) figuresAt() map[kvpb.StoreID]int64 {
 	figures := map[kvpb.StoreID]int64{}
 	if s.Directory != nil {
@@ -126,7 +125,7 @@ func (s *Server) figuresAt() map[kvpb.StoreID]int64 {
 	return figures
 }
 
-// begin has the picture show an action that is about to be carried out.
+// beginAction adds an action that is about to start to the cluster view.
 func (s *Server) begin(r allocator.Range, a allocator.Action) *doneAction {
 	p := &s.placement
 	p.mu.Lock()
@@ -139,7 +138,7 @@ func (s *Server) begin(r allocator.Range, a allocator.Action) *doneAction {
 	return d
 }
 
-// end notes whether an action was carried out.
+// endAction records the outcome of an action.
 func (s *Server) end(d *doneAction, err error) {
 	p := &s.placement
 	p.mu.Lock()
@@ -150,7 +149,7 @@ func (s *Server) end(d *doneAction, err error) {
 	}
 }
 
-// lookAgain has the next question answered by what the directory knows then.
+// invalidate makes the next use rebuild the cluster view.
 func (p *placement) lookAgain() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -169,7 +168,7 @@ func (s *Server) options(round uint64) allocator.Options {
 	return o
 }
 
-// snapshotRate returns how many bytes of ranges a store sends in a second.
+// snapshotRate returns the rate limit for outgoing snapshots in bytes per second.
 func (s *Server) snapshotRate() int64 {
 	if s.Directory == nil {
 		return raftstore.DefaultSnapshotBytesPerSecond
@@ -184,7 +183,7 @@ func (s *Server) stores() []allocator.Store {
 	}
 	var all []allocator.Store
 	for _, n := range s.Directory.Nodes() {
-		// A locality was checked where it was given; one that can't be read is none.
+		// The locality was validated by its own node. Treat an invalid one as empty.
 		locality, _ := allocator.ParseLocality(n.Locality)
 		for _, store := range n.Stores {
 			all = append(all, allocator.Store{
@@ -211,7 +210,7 @@ func (s *Server) stores() []allocator.Store {
 	return all
 }
 
-// placed returns a range as the allocator looks at it, served from here.
+// allocatorRange describes a range for the allocator, with this store as the leaseholder.
 func (s *Server) placed(raft *raftstore.Replica) allocator.Range {
 	d, stats := raft.Descriptor(), raft.Statistics()
 	return allocator.Range{
@@ -220,15 +219,14 @@ func (s *Server) placed(raft *raftstore.Replica) allocator.Range {
 	}
 }
 
-// planReplicas is the next change of a range's replicas, as its leaseholder on
-// this store sees it.
+// planReplicas returns the next membership change that the allocator wants for a range.
 func (s *Server) planReplicas(raft *raftstore.Replica) (a allocator.Action) {
 	r := s.placed(raft)
 	s.look(func(p *allocator.Picture) { a = p.Plan(&r) })
 	return a
 }
 
-// carryOut does what the allocator wants.
+// carryOut executes an allocator action.
 func (s *Server) carryOut(ctx context.Context, r *replica, a allocator.Action) error {
 	moved := s.placed(r.raft)
 	switch a.Kind {
@@ -238,7 +236,7 @@ func (s *Server) carryOut(ctx context.Context, r *replica, a allocator.Action) e
 		s.end(d, err)
 		return err
 	case allocator.Finish:
-		// An empty change settles what an earlier one left.
+		// An empty change finishes an interrupted one.
 		if err := r.raft.ChangeReplicas(ctx, nil, nil); err != nil {
 			return err
 		}
@@ -285,15 +283,14 @@ func (s *Server) refuseLeavingTargets(ctx context.Context, targets []kvpb.Replic
 	return nil
 }
 
-// leasePacing is how long other stores' counts need to follow leases that were
-// given away.
+// leasePacing is how long the other stores' lease counts take to reflect a transfer.
 const leasePacing = 3 * time.Second
 
-// leaseLook bounds from below how often all ranges are looked at in vain to spread
-// their leases: one costs that much.
+// leaseScanCost is the pause per replica after a scan that found no lease to transfer. It limits the processor time of
+// such scans.
 const leaseLook = 100 * time.Microsecond
 
-// runLeases spreads the leases, where there are some to spare.
+// runLeases runs the lease rebalancer.
 func (s *Server) runLeases(ctx context.Context) {
 	var next []byte
 	for pause := queueInterval; sleep(ctx, pause) == nil; {
@@ -301,13 +298,12 @@ func (s *Server) runLeases(ctx context.Context) {
 	}
 }
 
-// spreadLeases gives leases away where this store has clearly more or more load
-// than others that could hold them, or is about to leave. It looks at the ranges in
-// the order of their keys, beginning at one, until it has given away as many as it may
-// before the others know, or has seen all. It returns where and when to go on.
+// rebalanceLeases transfers leases away if this store has clearly more leases or load than its peers, or is being
+// decommissioned. It scans the ranges in key order, starting at from, until it has seen all of them or has used its
+// budget of transfers. It returns where and after how long to continue.
 func (s *Server) spreadLeases(ctx context.Context, from []byte) (next []byte, pause time.Duration) {
 	if s.draining.Load() {
-		return from, queueInterval // see Drain
+		return from, queueInterval // Drain transfers the leases.
 	}
 	budget, spares, leaves := 0, false, false
 	s.look(func(p *allocator.Picture) {
@@ -324,7 +320,7 @@ func (s *Server) spreadLeases(ctx context.Context, from []byte) (next []byte, pa
 			if from == nil {
 				break
 			}
-			from = nil // the round goes on at the beginning
+			from = nil // Wrap around to the first range.
 		}
 		for _, raft := range some {
 			from = keys.Next(raft.Descriptor().Start)
@@ -343,8 +339,8 @@ func (s *Server) spreadLeases(ctx context.Context, from []byte) (next []byte, pa
 	return from, max(queueInterval, time.Duration(s.store.Totals().Replicas)*leaseLook)
 }
 
-// giveLease gives a range's lease away if this store holds it and another one should, and
-// reports whether it tried to.
+// maybeTransferLease transfers a range's lease if this store holds it and the allocator prefers another store. It
+// reports whether it tried.
 func (s *Server) giveLease(ctx context.Context, raft *raftstore.Replica) (tried bool) {
 	if l := raft.Lease(s.Clock.Now()); !l.Mine || l.State != raftstore.LeaseUsable {
 		return false
@@ -358,7 +354,7 @@ func (s *Server) giveLease(ctx context.Context, raft *raftstore.Replica) (tried 
 	r := s.take(raft)
 	defer r.leave()
 	if err := s.carryOut(ctx, r, a); err != nil {
-		s.Logger.Debug("a lease was not given away", "range", raft.Range(), "error", err)
+		s.Logger.Debug("failed to transfer a lease", "range", raft.Range(), "error", err)
 	}
 	return true
 }
@@ -369,14 +365,13 @@ func (s *Server) planLease(raft *raftstore.Replica) (a allocator.Action) {
 	return a
 }
 
-// heirPause is how long a range must have been served from here, and nobody written to it,
-// before another store may get the right part's lease by a split: transactions have a record
-// by then, or have ended.
+// splitLeaseIdle is how long a range must have been leased here without writes before a split may give the right-hand
+// lease to another store. By then, its transactions have either ended or written a record.
 const heirPause = 3 * time.Second
 
-// heir returns the store that shall have the lease of a range that is about to be split
-// off, 0 for this one: what is split into very many ranges need not have their leases
-// moved afterwards. It stays here while there may be something that only this store knows.
+// rightLeaseholder returns the store that should get the right-hand lease of a split, or 0 for this store. Spreading
+// leases at the split saves transferring them later when a table is split into very many ranges. The lease stays here
+// if this store may have unreplicated locks or transaction state.
 func (s *Server) heir(r *replica, right kvpb.RangeID) kvpb.StoreID {
 	now := s.Clock.Now()
 	if now.Add(-heirPause).Less(r.raft.Lease(now).Start) || r.load.unwritten(now.Time()) < heirPause ||
@@ -389,15 +384,15 @@ func (s *Server) heir(r *replica, right kvpb.RangeID) kvpb.StoreID {
 	return a.Lease
 }
 
-// noteHeir has the picture show the lease that a split has given to another store.
+// noteRightLease adds the lease that a split has given to another store to the cluster view.
 func (s *Server) noteHeir(t *raftstore.SplitTrigger) {
 	if t.RightLease != nil {
 		to := allocator.Action{Kind: allocator.TransferLease, Lease: t.RightLease.Holder.Store}
-		s.end(s.begin(allocator.Range{ID: t.Right.Range}, to), nil) // nobody has one less
+		s.end(s.begin(allocator.Range{ID: t.Right.Range}, to), nil) // No store loses a lease.
 	}
 }
 
-// leased calls f for those of the replicas whose lease this store holds.
+// leased calls f for each of the replicas whose lease this store holds, until f returns false.
 func (s *Server) leased(all []*raftstore.Replica, f func(*raftstore.Replica) (goOn bool)) {
 	for _, raft := range all {
 		if l := raft.Lease(s.Clock.Now()); l.Mine && l.State != raftstore.LeaseExpired && !f(raft) {
@@ -406,17 +401,16 @@ func (s *Server) leased(all []*raftstore.Replica, f func(*raftstore.Replica) (go
 	}
 }
 
-// drainPause is between two attempts to give away what could not be given.
+// drainPause is the time between two attempts to transfer the remaining leases.
 const drainPause = 20 * time.Millisecond
 
-// Drain gives all leases away, those of ranges that are used first, as far as other live
-// nodes can take them, until none is left that could be given or ctx ends. From then on this store keeps
-// no lease that another can take.
+// Drain transfers all leases that other live nodes can take, starting with the active ranges. It returns when none is
+// left or ctx ends. From then on the store transfers away any lease that it gets.
 func (s *Server) Drain(ctx context.Context) error {
 	s.draining.Store(true)
 	s.placement.lookAgain()
-	// given are ranges whose lease was given away. A lease that is revoked and not
-	// taken yet is nobody's; this store must not go before another leads.
+	// given holds the ranges whose leases have been transferred. The store must keep running until another replica has
+	// become their Raft leader.
 	given := map[kvpb.RangeID]*raftstore.Replica{}
 	for {
 		var failed error
@@ -441,7 +435,7 @@ func (s *Server) Drain(ctx context.Context) error {
 		s.leased(s.store.Replicas(), give)
 		for id, raft := range given {
 			if _, leads := raft.Leader(); leads {
-				failed = errors.Join(failed, fmt.Errorf("range %d is still led from here", id))
+				failed = errors.Join(failed, fmt.Errorf("this store is still the Raft leader of range %d", id))
 			} else {
 				delete(given, id)
 			}
@@ -458,8 +452,7 @@ func (s *Server) Drain(ctx context.Context) error {
 	}
 }
 
-// LeasesToMove counts the leases that another store could hold: what Drain has
-// before it.
+// LeasesToMove returns the number of leases that Drain would transfer.
 func (s *Server) LeasesToMove() int {
 	n := 0
 	s.leased(s.store.Replicas(), func(raft *raftstore.Replica) bool {

@@ -5,27 +5,23 @@ import (
 	"time"
 )
 
-// A range that grows faster than it can be split holds back who makes it grow:
-// beyond holdBackPart times the size at which it is split, a batch that may need
-// room waits for a split, for holdBack at most, and longer where the range is
-// larger still. So its size is bounded by the rate of writing, and a client
-// notices a delay and no error. What lets it shrink passes: deletions, rollbacks,
-// resolutions, garbage collection. So does everything where a range can't be
-// split, because it is one key.
+// A range that grows faster than it can be split applies backpressure to its writers. Above backpressureFactor times
+// the split size, a batch that adds data waits for a split. It waits up to backpressureDelay, and longer if the range
+// is larger still. Clients see a delay but no error. Deletions, rollbacks, intent resolution and garbage collection are
+// not delayed, and neither are writes to a range that cannot be split because it has only one key.
 const (
 	holdBackPart  = 2
 	holdBack      = 2 * time.Second
 	holdBackPause = 10 * time.Millisecond
 )
 
-// overgrown returns how many times the range exceeds the size from which on
-// writes are held back; 0: it doesn't.
+// overgrown returns the range's size as a multiple of the backpressure threshold, rounded down.
 func (r *replica) overgrown() int64 {
 	stats := r.raft.Statistics()
 	return (stats.KeyBytes + stats.ValueBytes) / (holdBackPart * r.server.MaxRangeBytes)
 }
 
-// holdBack waits until the range is split, as long as may be.
+// applyBackpressure waits until the range has been split or the maximum delay has passed.
 func (r *replica) holdBack(ctx context.Context) {
 	times := r.overgrown()
 	if times == 0 {

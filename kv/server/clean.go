@@ -17,39 +17,38 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// gcState is what the cleaning queue remembers of a range.
+// gcState is the GC queue's state for one range.
 type gcState struct {
-	// next is when the range is looked at again, by the clock's wall time.
+	// next and nextRecords are the wall times of the next GC pass and the next check of transaction records.
 	next, nextRecords atomic.Int64
-	// index is the position in the log after the last pass.
+	// index is the applied index after the last pass.
 	index atomic.Uint64
-	// remaining is how much garbage was too young then.
+	// remaining is the amount of garbage that was too recent to collect in the last pass.
 	remaining atomic.Int64
-	// due is the wall time that the threshold must reach for a pass to find something.
+	// due is the wall time that the GC threshold must reach before a pass can collect anything.
 	due atomic.Int64
 }
 
-// Intervals of cleaning.
+// Intervals of garbage collection.
 const (
-	gcPause        = time.Minute      // between two turns on one range
-	recordsPause   = 10 * time.Second // between two looks at a range's records
-	noRecordsPause = time.Minute      // where it has none
-	// recordAge is how long a transaction's record outlives its end, and
-	// markerAge an abort marker its abort: for whoever still asks.
+	gcPause        = time.Minute      // between two passes over a range
+	recordsPause   = 10 * time.Second // between two checks of a range's transaction records
+	noRecordsPause = time.Minute      // the same if the range had no records
+	// recordAge is how long a finished transaction's record is kept, and markerAge how long an abort span entry is
+	// kept, for late requests.
 	recordAge = 20 * time.Second
 	markerAge = time.Hour
-	// readsAge is how long the timestamp cache of an idle range is kept.
+	// readsAge is the age at which timestamp cache entries are folded into the low-water mark.
 	readsAge = time.Minute
 )
 
-// wantsCleaning reports whether a range that is served from here has something
-// to be cleaned.
+// wantsCleaning reports whether a range that is leased here is due for the GC queue.
 func (s *Server) wantsCleaning(r *replica, now hlc.Timestamp) bool {
 	return r.gc.nextRecords.Load() <= now.WallTime || s.wantsGC(r, now)
 }
 
-// cleanRange collects the garbage of a range that is served from here, or, if
-// nobody serves it any more, led from here.
+// cleanRange garbage collects a range whose lease this store holds. If the lease has expired, the Raft leader acquires
+// it for that purpose.
 func (s *Server) cleanRange(ctx context.Context, id kvpb.RangeID) (again time.Duration, err error) {
 	raft, ok := s.store.Replica(id)
 	if !ok {
@@ -78,14 +77,14 @@ func (s *Server) cleanRange(ctx context.Context, id kvpb.RangeID) (again time.Du
 		s.logCleaning("garbage", raft, s.cleanVersions(ctx, r, now))
 		pause := s.gcPause(r)
 		if idle {
-			// No new garbage comes; what is there is old enough then, in one go.
+			// An idle range gets no new garbage, so wait until all of it is old enough for one pass.
 			pause = s.ttl(r)
 		}
 		r.gc.next.Store(now.WallTime + int64(pause))
 		r.gc.index.Store(raft.AppliedIndex())
 	}
 	if r.gc.remaining.Load() > 0 {
-		// Too young still.
+		// Some garbage is still too recent.
 		if again = s.gcPause(r); unused {
 			again = s.ttl(r)
 		}
@@ -93,15 +92,15 @@ func (s *Server) cleanRange(ctx context.Context, id kvpb.RangeID) (again time.Du
 	return again, nil
 }
 
-// considerGarbage has a range cleaned that no requests come to: they would have seen
-// to it (pulse). unserved: nobody holds its lease.
+// considerGarbage queues an inactive range for garbage collection. trackLoad does that for active ranges. leaseExpired
+// is set if no store holds the lease.
 func (s *Server) considerGarbage(raft *raftstore.Replica, unserved bool, now hlc.Timestamp) {
 	if stats := raft.Statistics(); stats.VersionCount <= stats.LiveCount {
 		return
 	}
 	r := s.present(raft)
 	if r == nil {
-		// What was written last is old enough then.
+		// After one TTL, even the latest garbage is old enough.
 		s.queues.clean.addAbsent(raft.Range(), s.ttlOf(raft.Descriptor()))
 		return
 	}
@@ -113,16 +112,16 @@ func (s *Server) considerGarbage(raft *raftstore.Replica, unserved bool, now hlc
 
 func (s *Server) logCleaning(what string, raft *raftstore.Replica, err error) {
 	if err != nil && s.ctx.Err() == nil {
-		s.Logger.Debug("cleaning will go on later", "what", what, "range", raft.Range(), "error", err)
+		s.Logger.Debug("garbage collection failed and will be retried", "what", what, "range", raft.Range(),
+			"error", err)
 	}
 }
 
-// cleanBatch is how many records are dealt with in one go.
+// cleanBatch is the number of records that are processed at a time.
 const cleanBatch = 1000
 
-// cleanRecords removes records of transactions that ended a while ago, after
-// resolving the intents that they still list, aborts abandoned ones, and
-// removes old abort markers.
+// cleanRecords deletes the records of long-finished transactions after resolving the intents that they list. It also
+// aborts abandoned transactions and deletes old abort span entries.
 func (s *Server) cleanRecords(ctx context.Context, r *replica, now hlc.Timestamp) error {
 	d := r.raft.Descriptor()
 	from, end := keys.TxnRecordSpan(d.Start, d.End)
@@ -138,8 +137,8 @@ func (s *Server) cleanRecords(ctx context.Context, r *replica, now hlc.Timestamp
 			return err
 		}
 		for _, t := range old.pending {
-			// Where it is abandoned it is aborted, or its commit recovered. Its intents are found by whom
-			// they are in the way of; the record stays for them until the next turn.
+			// The push aborts an abandoned transaction or recovers its parallel commit. Its intents are resolved by the
+			// requests that meet them, for which the record stays until the next pass.
 			args := &kvpb.PushArgs{Pushee: t.TxnMeta, Type: kvpb.PushTouch}
 			if _, err := s.push(ctx, kvpb.PushTxn, args); err != nil && ctx.Err() != nil {
 				return err
@@ -155,15 +154,14 @@ func (s *Server) cleanRecords(ctx context.Context, r *replica, now hlc.Timestamp
 	}
 }
 
-// oldEntries are what there is to clean among a range's records.
+// oldEntries holds the expired transaction records and abort span entries of a range.
 type oldEntries struct {
 	ended, pending []*kvpb.Transaction
 	markers        [][]byte
-	met            bool // there are records, old or not
+	met            bool // the range has records of any age
 }
 
-// oldRecords finds records and markers that have had their time, and where to
-// go on looking.
+// oldRecords returns a batch of expired records and abort span entries, and the key at which to continue.
 func (s *Server) oldRecords(from, end []byte, now hlc.Timestamp) (old oldEntries, next []byte, err error) {
 	iter, err := s.Engines.State.NewIter(&pebble.IterOptions{KeyTypes: pebble.IterKeyTypePointsOnly,
 		LowerBound: engine.AppendKey(nil, from), UpperBound: engine.AppendKey(nil, end)})
@@ -204,8 +202,8 @@ func (s *Server) oldRecords(from, end []byte, now hlc.Timestamp) (old oldEntries
 	return old, nil, iter.Error()
 }
 
-// localKind returns the kind of a key under a range's keys (see keys): records
-// and abort markers end in a transaction's id.
+// localKind returns the kind byte of a range-local key (see package keys). Transaction records and abort span entries
+// end with a transaction ID.
 func localKind(key []byte) byte {
 	if n := len(key) - len(kvpb.TxnID{}) - 1; n > 0 {
 		return key[n]
@@ -213,8 +211,7 @@ func localKind(key []byte) byte {
 	return 0
 }
 
-// removeRecords resolves what ended transactions' records list, and removes the
-// records.
+// removeRecords resolves the intents of finished transactions and deletes their records.
 func (s *Server) removeRecords(ctx context.Context, r *replica, ended []*kvpb.Transaction) error {
 	if len(ended) == 0 {
 		return nil

@@ -12,26 +12,26 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// DefaultCheckInterval is how often each range's replicas are compared.
+// DefaultCheckInterval is the default time between two consistency checks of a range.
 const DefaultCheckInterval = 24 * time.Hour
 
-// considerCheck has a range's replicas compared at some time within the interval,
-// if that is not arranged yet: after a start not all at once.
+// considerCheck schedules a range's consistency check unless it is already queued. It picks a random time within the
+// interval, so that the checks after a start are spread out.
 func (s *Server) considerCheck(id kvpb.RangeID) {
 	if s.CheckInterval > 0 {
 		s.queues.check.addAbsent(id, time.Duration(rand.Int64N(int64(s.CheckInterval))))
 	}
 }
 
-// checkRange has the replicas of a range that this store holds the lease of
-// compared, puts right what differs, and puts the range back for the next time.
+// checkRange runs the consistency check of a range whose lease this store holds, repairs any divergence, and schedules
+// the next check.
 func (s *Server) checkRange(ctx context.Context, id kvpb.RangeID) (again time.Duration, err error) {
 	raft, ok := s.store.Replica(id)
 	if !ok {
 		return 0, nil
 	}
 	if l := raft.Lease(s.Clock.Now()); !l.Mine || l.State != raftstore.LeaseUsable {
-		return 0, nil // the next holder's to do
+		return 0, nil // The next leaseholder checks the range.
 	}
 	if !s.Version.Active(version.ReplicaChecksums) {
 		return s.CheckInterval, nil
@@ -41,27 +41,26 @@ func (s *Server) checkRange(ctx context.Context, id kvpb.RangeID) (again time.Du
 		return 0, err
 	}
 	if err := s.repair(ctx, raft, &verdict); err != nil {
-		s.Logger.Error("a replica that differs from the others stays for now", "range", id, "error", err)
+		s.Logger.Error("failed to remove an inconsistent replica", "range", id, "error", err)
 		return 0, err
 	}
 	return s.CheckInterval, nil
 }
 
-// repair acts on the verdict of a check: replicas that differ from most are
-// removed, and made anew from the others as any range with too few replicas is. Where
-// this replica is the one, the node stops: what it answers can't be trusted.
+// repair acts on the result of a consistency check. It removes divergent replicas, which the replicate queue then
+// replaces. If this replica has diverged, it stops the node, whose responses cannot be trusted.
 func (s *Server) repair(ctx context.Context, raft *raftstore.Replica, v *raftstore.Verdict) error {
 	d := raft.Descriptor()
 	if v.Undecided {
 		s.divergent.Add(1)
-		s.Logger.Error("the replicas of a range differ, and none has the content of most", "range", d.Range,
-			"unheard or differing", v.Unheard, "unreadable", v.Divergent)
+		s.Logger.Error("consistency check failed: the replicas differ and there is no majority", "range", d.Range,
+			"unknown", v.Unheard, "unreadable", v.Divergent)
 	}
 	self := raft.Self()
 	var remove []kvpb.StoreID
 	for _, m := range v.Divergent {
 		s.divergent.Add(1)
-		s.Logger.Error("a replica has another content than most of its range's replicas", "range", d.Range,
+		s.Logger.Error("consistency check failed: a replica differs from the majority", "range", d.Range,
 			"store", m.Store, "node", m.Node, "replica", m.Replica)
 		if m.Replica == self.Replica {
 			if len(v.Agreeing) > 0 {
@@ -75,16 +74,15 @@ func (s *Server) repair(ctx context.Context, raft *raftstore.Replica, v *raftsto
 		if err := raft.ChangeReplicas(ctx, nil, remove); err != nil {
 			return err
 		}
-		s.Logger.Info("removed replicas that differed", "range", d.Range, "stores", remove)
+		s.Logger.Info("removed inconsistent replicas", "range", d.Range, "stores", remove)
 		s.queues.notice(d.Range)
 		return nil
 	}
 	return s.correctStatistics(ctx, raft, v)
 }
 
-// correctStatistics makes the range's statistics what its content gave, where
-// they have drifted: by splits beside writes, or by a bug. Both were taken at one
-// position in the log, so their difference holds later, too.
+// correctStatistics corrects range statistics that have drifted from the data, because of writes during a split or
+// because of a bug. Both figures were taken at the same log index, so their difference is still valid.
 func (s *Server) correctStatistics(ctx context.Context, raft *raftstore.Replica, v *raftstore.Verdict) error {
 	if v.Measured == (kvpb.RangeStatistics{}) {
 		return nil
@@ -100,10 +98,10 @@ func (s *Server) correctStatistics(ctx context.Context, raft *raftstore.Replica,
 		return nil
 	}
 	if drift.LockCount != 0 {
-		s.Logger.Error("a range's number of locks was counted wrong", "range", raft.Range(), "counted", have.LockCount,
-			"found", want.LockCount)
+		s.Logger.Error("the intent count in the range statistics is wrong", "range", raft.Range(), "counted",
+			have.LockCount, "found", want.LockCount)
 	} else {
-		s.Logger.Info("a range's statistics have drifted; they are put right", "range", raft.Range(), "drift", drift)
+		s.Logger.Info("correcting drifted range statistics", "range", raft.Range(), "drift", drift)
 	}
 	lease := raft.Lease(s.Clock.Now())
 	p, err := raft.Propose(ctx, &raftstore.Command{LeaseSequence: lease.Sequence, Stats: drift})
@@ -113,7 +111,7 @@ func (s *Server) correctStatistics(ctx context.Context, raft *raftstore.Replica,
 	return p.Wait(ctx)
 }
 
-// measure counts a range's statistics in its content.
+// measure computes a range's statistics from its data.
 func measure(from engine.Reader, d *kvpb.RangeDescriptor) (kvpb.RangeStatistics, error) {
 	return mvcc.Statistics(from, d.Start, d.End)
 }

@@ -7,18 +7,16 @@ import (
 	"github.com/cairndb/cairn/kv/mvcc"
 )
 
-// counters is what the store remembers of counters that are stored ahead of the values
-// taken from them (kvpb.Draw), whatever range they are on. It needs to hear of nothing
-// else: each draw finds the version that is stored, under the key's latch, and what is
-// remembered holds for that version alone. Whoever else comes to lead the range stores
-// another one before it gives out a value.
+// counters caches the current values of sequences for the whole store. A sequence's stored value runs ahead of the
+// values that have been allocated, so most allocations need no write. The cache needs no invalidation: each allocation
+// reads the stored MVCC version under the key's latch, and a cache entry is valid only for that version. Any other
+// leaseholder writes a new version before it allocates a value.
 type counters struct {
 	mu    sync.Mutex
 	known map[string]mvcc.Counter // guarded by mu
 }
 
-// maxCounters bounds what is remembered; some values of a counter that is forgotten are
-// skipped.
+// maxCounters limits the size of the cache. An evicted sequence skips some values.
 const maxCounters = 100_000
 
 func (c *counters) of(key []byte) mvcc.Counter {
@@ -42,8 +40,8 @@ func (c *counters) keep(key []byte, now mvcc.Counter) {
 	c.known[string(key)] = now
 }
 
-// draw evaluates Draw. What it remembers before the write is applied is of a version that
-// is not there until then.
+// allocateSequence allocates sequence values. It may update the cache before its write is applied, because the entry
+// refers to a version that does not exist until then.
 func (x *execution) draw(r *kvpb.Request, a *kvpb.Response) error {
 	now, taken, ahead, err := x.writer.Draw(r.Key, r.Draw, x.server.counters.of(r.Key))
 	if err != nil {

@@ -9,45 +9,41 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// endedTransactions remembers, for a store's leaseholders, what they decided
-// about transactions without leaving a record: which of them ended, so that a
-// late request does not bring one back and a repeated commit is not carried out
-// twice, and how far pushers moved the timestamps of others. What was decided
-// under earlier leases is known as far as it was passed on (handover.go); a
-// transaction that was heard of before that (replica.since) and has no record
-// can't get one.
+// endedTransactions remembers the outcomes and pushes of transactions that have no record, for all leaseholders of a
+// store. It prevents a late request from resurrecting a finished transaction, and a retried commit from being applied
+// twice. Outcomes from earlier leases are known only if they were handed over (handover.go). A transaction without a
+// record that began before the known history (replica.since) can no longer create one.
 //
-// It forgets by generations: a transaction that was anchored before the last of
-// what was dropped counts as ended.
+// Entries are evicted a generation at a time. A transaction that began no later than the last evicted one is treated as
+// finished.
 type endedTransactions struct {
 	mu         sync.Mutex
 	young, old endedGeneration // guarded by mu
-	// forgotten is the latest time of TxnMeta.Heard of a dropped end, pushedTo the
-	// latest of a dropped push.
+	// forgotten is the latest TxnMeta.Heard of an evicted outcome, and pushedTo the latest timestamp of an evicted
+	// push.
 	forgotten, pushedTo hlc.Timestamp // guarded by mu
-	// waited is when a push first met a transaction without a record.
+	// waited holds the time of the first push of each transaction that has no record.
 	waited map[kvpb.TxnID]time.Time // guarded by mu
 }
 
-// maxEnded bounds a generation of ends, maxPushed one of pushes and waits.
+// maxEnded limits the outcomes in a generation, and maxPushed the pushes and the waits.
 const (
 	maxEnded  = 512 << 10
 	maxPushed = 16 << 10
 )
 
-// endKind is how a transaction ended, as far as is known.
+// endKind is the known outcome of a transaction.
 type endKind int8
 
 const (
 	endedAborted endKind = iota + 1
 	endedCommitted
-	// endedSomehow: a command that ends it may have taken effect or not, and
-	// nobody will be told.
+	// endedAmbiguous means that the command that ends the transaction had an ambiguous result.
 	endedSomehow
 )
 
-// ending is how a transaction ended and, without padding, its timestamp then. A commit may have
-// moved that up, and its coordinator may not have heard the answer.
+// outcome is a transaction's endKind and final timestamp, laid out without padding. The timestamp is needed because a
+// commit may have been pushed and its response lost.
 type ending struct {
 	wallTime int64
 	logical  int32
@@ -55,11 +51,11 @@ type ending struct {
 }
 
 type endedGeneration struct {
-	// ended has the first 8 bytes of ids, which are random.
+	// ended is keyed by the first 8 bytes of the transaction ID, which are random.
 	ended  map[uint64]ending
-	heard  hlc.Timestamp // the latest time of TxnMeta.Heard in ended
+	heard  hlc.Timestamp // the latest TxnMeta.Heard in ended
 	pushed map[kvpb.TxnID]hlc.Timestamp
-	push   hlc.Timestamp // the latest in pushed
+	push   hlc.Timestamp // the latest timestamp in pushed
 }
 
 func shortID(id kvpb.TxnID) uint64 { return binary.BigEndian.Uint64(id[:]) }
@@ -77,7 +73,7 @@ func (e *endedTransactions) roomLocked() *endedGeneration {
 	return g
 }
 
-// end notes that the transaction has ended.
+// end records the outcome of a transaction.
 func (e *endedTransactions) end(t *kvpb.TxnMeta, how endKind) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -89,7 +85,7 @@ func (e *endedTransactions) end(t *kvpb.TxnMeta, how endKind) {
 	delete(e.waited, t.ID)
 }
 
-// push notes that the transaction must commit at or above ts.
+// push records that a transaction must commit at or above ts.
 func (e *endedTransactions) push(t *kvpb.TxnMeta, ts hlc.Timestamp) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -98,8 +94,8 @@ func (e *endedTransactions) push(t *kvpb.TxnMeta, ts hlc.Timestamp) {
 	g.push = g.push.Max(ts)
 }
 
-// fate returns how a transaction has ended that left no record, 0 where it is not known to have,
-// and where it has committed, when.
+// outcome returns how a transaction without a record has ended, or 0 if that is unknown. For a committed one it also
+// returns the commit timestamp.
 func (e *endedTransactions) fate(id kvpb.TxnID) (endKind, hlc.Timestamp) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -110,9 +106,8 @@ func (e *endedTransactions) fate(id kvpb.TxnID) (endKind, hlc.Timestamp) {
 	return end.how, hlc.Timestamp{WallTime: end.wallTime, Logical: end.logical}
 }
 
-// mayRecord reports whether a transaction that has no record may still get one,
-// and the least timestamp that it may commit at. since is that of the range
-// that it is anchored in.
+// mayRecord reports whether a transaction without a record may still create one, and its minimum commit timestamp.
+// since is replica.since of the transaction's anchor range.
 func (e *endedTransactions) mayRecord(t *kvpb.TxnMeta, since hlc.Timestamp) (may bool, least hlc.Timestamp) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -125,22 +120,21 @@ func (e *endedTransactions) mayRecord(t *kvpb.TxnMeta, since hlc.Timestamp) (may
 	}
 	least = e.young.pushed[t.ID].Max(e.old.pushed[t.ID])
 	if t.MinTimestamp.LessEq(e.pushedTo) {
-		// It may have been among those that are forgotten.
+		// Its push may have been evicted.
 		least = least.Max(e.pushedTo)
 	}
 	return true, least
 }
 
-// forgets returns a moment: what was decided of a transaction that was heard of at or
-// before it may be forgotten, so that it counts as ended.
+// evictedThrough returns the time up to which outcomes may have been evicted. A transaction that began at or before it
+// is treated as finished.
 func (e *endedTransactions) forgets() hlc.Timestamp {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.forgotten
 }
 
-// firstWait returns since when pushers have waited for a transaction that has
-// no record.
+// firstWait returns the time at which a pusher first waited for a transaction without a record.
 func (e *endedTransactions) firstWait(id kvpb.TxnID, now time.Time) time.Time {
 	e.mu.Lock()
 	defer e.mu.Unlock()

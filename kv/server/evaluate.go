@@ -18,8 +18,7 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// answer is a response with room for what most batches need, in one
-// allocation.
+// answer combines a batch response and the response of a single request in one allocation.
 type answer struct {
 	response kvpb.BatchResponse
 	one      [1]kvpb.Response
@@ -35,9 +34,8 @@ func (x *execution) newResponse() *kvpb.BatchResponse {
 	return &kvpb.BatchResponse{Responses: make([]kvpb.Response, n)}
 }
 
-// attempt evaluates the batch under its latches and replicates what it writes.
-// On success latches may be dropped. On an ambiguous outcome it has handed the
-// guard over to whoever waits for the proposal.
+// attempt evaluates the batch under its latches and replicates its writes. After success the caller may release the
+// latches. After an ambiguous result, a background goroutine has taken over the guard (see detach).
 func (x *execution) attempt(ctx context.Context) (*kvpb.BatchResponse, error) {
 	x.effects.reset()
 	response := x.newResponse()
@@ -55,7 +53,7 @@ func (x *execution) attempt(ctx context.Context) (*kvpb.BatchResponse, error) {
 	return response, nil
 }
 
-// complete adds to the requests' answers what is to be said of the whole batch.
+// complete fills in the batch-level fields of the response.
 func (x *execution) complete(response *kvpb.BatchResponse) {
 	response.Txn = x.txn
 	if x.txn == nil {
@@ -71,12 +69,11 @@ func (x *execution) complete(response *kvpb.BatchResponse) {
 	}
 }
 
-// open fixes the view that the batch reads, and checks that the replica still
-// may serve from it.
+// open pins the engine view that the batch reads, and then checks that the replica may still serve the batch.
 func (x *execution) open(from pebble.Reader, hasLocks bool) error {
 	r := x.replica
 	var known bool
-	if hasLocks && !(x.shape.overlaps && x.shape.txnWrites) { // or its own intents count too
+	if hasLocks && !(x.shape.overlaps && x.shape.txnWrites) { // An overlapping batch must also see its own new intents.
 		x.lockedKeys, known = r.intents.narrow(x.lockedKeys[:0], x, r.lockCount)
 	}
 	x.reader = mvcc.NewReader(from, hasLocks)
@@ -106,15 +103,14 @@ func (x *execution) open(from pebble.Reader, hasLocks bool) error {
 	return nil
 }
 
-// checkLease checks that the lease that the batch is evaluated under is still
-// in force, and is at the batch's timestamps.
+// checkLease checks that the batch's lease is still current and covers the batch's timestamps.
 func (x *execution) checkLease() error {
 	l := x.replica.raft.Lease(x.server.Clock.Now().Max(x.readAt).Max(x.writeAt))
 	if rule.Broken(rule.LeaseCheckedTwice) {
 		return nil
 	}
 	if !l.Mine || l.State != raftstore.LeaseUsable || l.Sequence != x.lease.Sequence {
-		return &raftstore.RejectedError{Cause: "the lease changed hands"}
+		return &raftstore.RejectedError{Cause: "the lease has changed"}
 	}
 	return nil
 }
@@ -134,8 +130,7 @@ func (x *execution) closeReader(err error) error {
 // readOnly evaluates a batch without writes.
 func (x *execution) readOnly() (err error) {
 	defer func() { err = x.closeReader(err) }()
-	// The latches are held: an intent that is in the way was applied before and
-	// is counted.
+	// The latches are held, so any conflicting intent has been applied and counted.
 	if err := x.open(x.server.Engines.State, x.replica.lockCount() != 0); err != nil {
 		return err
 	}
@@ -163,8 +158,8 @@ func (x *execution) readOnly() (err error) {
 	return nil
 }
 
-// postponesGet reports whether a request lies behind the batch's GetBytes, and answers it if so. It must be called for
-// the requests in their order.
+// postponesGet reports whether the batch's GetBytes limit was reached before request i, and if so gives it a resume
+// span. It must be called for the requests in order.
 func (x *execution) postponesGet(i int) bool {
 	if x.batch.GetBytes == 0 {
 		return false
@@ -181,12 +176,12 @@ func (x *execution) postponesGet(i int) bool {
 	return x.answers[i].Resume != nil
 }
 
-// errMetLock: a bounded read has come to a key that another transaction has locked.
+// errMetLock means that a limited read has reached a key that another transaction has locked.
 var errMetLock = errors.New("a key that was read is locked")
 
-// bounded reports whether the batch's scans may end before their spans do. Such ones
-// wait for locks on the keys that they come to, others for all in their spans at once.
-// Those that skip what is locked wait for nothing, and must say what they would lock.
+// bounded reports whether the batch's scans may stop before the end of their spans. Such scans wait only for locks on
+// the keys that they reach, while others wait for all locks in their spans up front. A SKIP LOCKED scan never waits,
+// and must declare its whole span.
 func (x *execution) bounded() bool {
 	return x.batch.MaxKeys > 0 && !x.shape.writes && x.batch.Wait != kvpb.WaitSkip
 }
@@ -200,8 +195,8 @@ func (x *execution) meetsLocksLate(r *kvpb.Request) bool {
 	return x.bounded() && len(r.EndKey) > 0
 }
 
-// meetsLock reports whether a locking read of a bounded batch has come to a key that it
-// must wait for. Intents it finds by itself.
+// meetsLock reports whether a locking read in a bounded batch has reached an unreplicated lock that it must wait for.
+// The read itself detects intents.
 func (x *execution) meetsLock(i int, err error) bool {
 	r, a := &x.batch.Requests[i], &x.answers[i]
 	if len(r.EndKey) == 0 || r.Lock == kvpb.LockNone {
@@ -218,7 +213,7 @@ func (x *execution) meetsLock(i int, err error) bool {
 		span.EndKey = a.Resume.Key
 	}
 	if string(span.Key) == string(span.EndKey) {
-		return false // it has read nothing
+		return false // The request has read nothing.
 	}
 	key := x.guard.Meets(concurrency.LockAccess{Span: span, Strength: r.Lock})
 	if key != nil {
@@ -227,10 +222,9 @@ func (x *execution) meetsLock(i int, err error) bool {
 	return key != nil
 }
 
-// lockRefused gives a transaction the lock on a row whose newest version it could not
-// see. It comes again, with its reads refreshed or, at ReadCommitted, with a new
-// snapshot of its statement: without the lock it would find the row changed again,
-// however often it had stood in the queue. A Snapshot transaction can't move.
+// lockAfterWriteTooOld locks a row for a locking read that failed because the row has a newer version. The transaction
+// retries after refreshing its reads or, at ReadCommitted, with a new statement snapshot. Without the lock, it could
+// find the row changed again on every retry. A Snapshot transaction cannot retry, so it gets no lock.
 func (x *execution) lockRefused(i int, err error) {
 	r := &x.batch.Requests[i]
 	if x.txn == nil || x.txn.Isolation == kvpb.Snapshot || r.Lock == kvpb.LockNone || x.batch.Wait == kvpb.WaitSkip {
@@ -248,7 +242,7 @@ func (x *execution) readOptions(r *kvpb.Request) *mvcc.ReadOptions {
 		Txn: x.txn, Sequence: r.Sequence,
 		Newest: r.Lock != kvpb.LockNone, KeyShare: r.Lock == kvpb.LockKeyShare, Existence: r.ReturnKeys,
 	}
-	if x.guard != nil { // a follower read has none
+	if x.guard != nil { // A follower read has no guard.
 		x.reads.Pusher = x.guard
 	}
 	if (r.Lock != kvpb.LockNone || x.batch.VisibleOnly) && x.batch.Wait == kvpb.WaitSkip {
@@ -257,7 +251,7 @@ func (x *execution) readOptions(r *kvpb.Request) *mvcc.ReadOptions {
 	return &x.reads
 }
 
-// read evaluates a request that writes nothing.
+// read evaluates a read-only request.
 func (x *execution) read(i int) error {
 	r, a := &x.batch.Requests[i], &x.answers[i]
 	var err error
@@ -291,7 +285,7 @@ func (x *execution) read(i int) error {
 func (x *execution) refresh(r *kvpb.Request) error {
 	switch {
 	case r.RefreshFrom.Less(*x.replica.gcThreshold.Load()):
-		// A deletion since then may have been collected.
+		// A tombstone written since then may have been garbage collected.
 		return &kvpb.TransactionRetryError{Reason: kvpb.RetryRefreshFailed, Key: r.Key}
 	case r.Kind == kvpb.Refresh && r.ReturnKeys:
 		return x.reader.RefreshExistence(r.Key, x.id, r.RefreshFrom, x.readAt)
@@ -302,7 +296,7 @@ func (x *execution) refresh(r *kvpb.Request) error {
 	}
 }
 
-// exhausted reports whether a bound of the batch is used up.
+// exhausted reports whether the batch has reached its limit on keys or bytes.
 func (x *execution) exhausted() bool {
 	return x.batch.MaxKeys > 0 && x.keysLeft <= 0 || x.batch.TargetBytes > 0 && x.bytesLeft <= 0
 }
@@ -340,8 +334,8 @@ func (x *execution) scan(r *kvpb.Request, a *kvpb.Response) error {
 	return nil
 }
 
-// noteReads marks in the timestamp cache what the batch has read. Conditional
-// writes that succeed need no mark: they leave an intent or a version.
+// noteReads adds the batch's reads to the timestamp cache. A successful conditional write needs no entry, because it
+// leaves an intent or a version.
 func (x *execution) noteReads() {
 	if rule.Broken(rule.WritesAboveReads) {
 		return
@@ -371,21 +365,20 @@ func (x *execution) noteReads() {
 			continue
 		}
 		if len(r.EndKey) > 0 && string(span.Key) >= string(span.EndKey) {
-			continue // nothing was scanned
+			continue // Nothing was scanned.
 		}
 		x.replica.reads.add(span, x.readAt, x.id)
 	}
 }
 
-// takeLocks tells the lock table of locking reads.
+// takeLocks adds the locks of locking reads to the lock table.
 func (x *execution) takeLocks() {
 	for _, l := range x.effects.locked {
 		x.replica.locks.LockAcquired(&x.txn.TxnMeta, l.key, l.strength, l.sequence, false)
 	}
 }
 
-// propose evaluates a batch with writes and proposes their effects; nil where there are
-// none.
+// propose evaluates a batch with writes and proposes its effects. It returns nil if there are none.
 func (x *execution) propose(ctx context.Context) (*raftstore.Proposal, error) {
 	if x.shape.txnWrites {
 		defer x.replica.raft.EndWrite(x.beginWrite())
@@ -410,20 +403,21 @@ func (x *execution) propose(ctx context.Context) (*raftstore.Proposal, error) {
 	return x.replica.raft.Propose(ctx, &command)
 }
 
-// beginWrite moves the writes above what is closed, and keeps it so until EndWrite.
+// beginWrite forwards the write timestamp above the closed timestamp, and holds the closed timestamp below it until
+// EndWrite.
 func (x *execution) beginWrite() closing.Write {
 	from, write := x.replica.raft.BeginWrite(x.writeAt)
 	if x.writeAt.Less(from) {
-		// To the present, not just above what is closed by now: a transaction that has
-		// to look at its reads again shall not have to with its next write.
+		// Move to the current time rather than just above the closed timestamp. Otherwise the transaction would have to
+		// refresh its reads again after its next write.
 		x.writeAt = x.server.Clock.Now()
 	}
 	return write
 }
 
-// underLease ties a command to the lease, unless its timestamp has moved up beyond that's end.
+// underLease binds a command to the lease. It fails if the write timestamp has been pushed beyond the lease's end.
 func (x *execution) underLease(c *raftstore.Command) error {
-	x.server.Clock.Update(x.writeAt) // what is served lies below the clock
+	x.server.Clock.Update(x.writeAt) // Every served timestamp must be below the clock.
 	c.LeaseSequence = x.lease.Sequence
 	return x.checkLease()
 }
@@ -448,16 +442,16 @@ func (x *execution) write(ctx context.Context) error {
 	return x.await(ctx, proposal)
 }
 
-// await waits until the batch's command is applied, and tells its effects.
+// await waits until the batch's command has been applied, and then updates the in-memory state.
 func (x *execution) await(ctx context.Context, proposal *raftstore.Proposal) error {
 	err := proposal.Wait(ctx)
 	if err != nil && ctx.Err() != nil {
 		if !proposal.Decided() {
-			// Nobody may evaluate on top of what may still be applied.
+			// Keep the latches, because no request may be evaluated while the command might still apply.
 			x.handOver(proposal)
 			return err
 		}
-		err = proposal.Wait(context.Background()) // at once
+		err = proposal.Wait(context.Background()) // This returns immediately.
 	}
 	if err != nil {
 		x.failed(err)
@@ -467,21 +461,20 @@ func (x *execution) await(ctx context.Context, proposal *raftstore.Proposal) err
 	return nil
 }
 
-// failed takes note of a proposal that was not applied, or may have been.
+// failed handles a proposal that was rejected or is ambiguous.
 func (x *execution) failed(err error) {
 	if _, rejected := errors.AsType[*raftstore.RejectedError](err); rejected {
 		return
 	}
 	x.replica.intents.forget()
 	if ended := x.effects.ended; ended != nil {
-		// It may have left no record, and the lease may go on: whoever asks must not
-		// take it for a transaction that was never ended here.
+		// The transaction may have ended without a record, and the lease may continue. A later request must not
+		// conclude that it never ended here.
 		x.replica.ended(&ended.TxnMeta, endedSomehow)
 	}
 }
 
-// handOver leaves the guard, and the telling of the effects, to a goroutine
-// that waits for the proposal's fate.
+// detach hands the guard and the batch's effects to a goroutine that waits for the proposal's outcome.
 func (x *execution) handOver(proposal *raftstore.Proposal) {
 	s := x.server
 	rest := &execution{server: x.server, replica: x.replica, txn: x.txn, id: x.id,
@@ -502,7 +495,7 @@ func (x *execution) handOver(proposal *raftstore.Proposal) {
 	}()
 }
 
-// raiseAboveReads moves the write timestamp above all reads of what is written.
+// raiseAboveReads forwards the write timestamp above the timestamp cache entries of the written keys.
 func (x *execution) raiseAboveReads() error {
 	for i := range x.batch.Requests {
 		r := &x.batch.Requests[i]
@@ -515,26 +508,24 @@ func (x *execution) raiseAboveReads() error {
 	}
 	if x.txn == nil && x.readAt.Less(x.writeAt) {
 		if x.shape.reads {
-			return &forwardError{x.writeAt} // needs latches at the later timestamp
+			return &forwardError{x.writeAt} // The reads need latches at the later timestamp.
 		}
 		x.readAt = x.writeAt
 	}
 	return nil
 }
 
-// noteFailedCondition marks the read that a failed condition is.
+// noteFailedCondition adds a failed conditional write to the timestamp cache, because it acts as a read.
 func (x *execution) noteFailedCondition(err error) {
 	if at, ok := errors.AsType[*requestError](err); ok {
 		x.replica.reads.add(spanOf(&x.batch.Requests[at.index]), x.readAt, x.id)
 	}
 }
 
-// maxEvaluations bounds how often writes are evaluated anew because their own
-// timestamp had to move.
+// maxEvaluations limits how often a batch is reevaluated because its write timestamp was forwarded.
 const maxEvaluations = 100
 
-// evaluateWrites evaluates the batch until its write timestamp holds for all of
-// it.
+// evaluateWrites evaluates the batch, repeatedly if necessary, until all writes succeed at one timestamp.
 func (x *execution) evaluateWrites(c *raftstore.Command) error {
 	for range maxEvaluations {
 		if err := x.closeWriter(nil); err != nil {
@@ -560,18 +551,17 @@ func (x *execution) evaluateWrites(c *raftstore.Command) error {
 		x.effects.reset()
 		clear(x.answers)
 		if x.txn == nil && x.shape.reads {
-			return &forwardError{x.writeAt} // needs latches at the later timestamp
+			return &forwardError{x.writeAt} // The reads need latches at the later timestamp.
 		}
 		if x.txn == nil {
 			x.readAt = x.writeAt
 		}
 	}
-	return &kvpb.UnavailableError{Cause: "the batch's timestamp does not settle"}
+	return &kvpb.UnavailableError{Cause: "the batch's timestamp was pushed too many times"}
 }
 
-// canRaise reports whether a write that is too old may simply move up: it does
-// not depend on what it read. A transaction's reads are refreshed when it
-// commits.
+// canRaise reports whether a write that is too old can simply be retried at a later timestamp, because it does not
+// depend on a read. The transaction's earlier reads are refreshed at commit.
 func (x *execution) canRaise(err error) bool {
 	if x.txn == nil {
 		return true
@@ -617,9 +607,8 @@ func (x *execution) openWriter() error {
 	return nil
 }
 
-// conditionsAt is the timestamp at which conditions are evaluated: where a
-// serializable transaction reads, but where a weaker one writes, since that is
-// when its constraints must hold.
+// conditionsAt returns the timestamp at which conditions are evaluated. That is the read timestamp for a serializable
+// transaction, and the write timestamp at weaker levels, because constraints must hold at that time.
 func (x *execution) conditionsAt() hlc.Timestamp {
 	if x.txn != nil && x.txn.Isolation.IsWeak() {
 		return x.writeAt
@@ -640,7 +629,7 @@ func (x *execution) closeWriter(err error) error {
 	return err
 }
 
-// evaluateOnce evaluates all requests at the present timestamps.
+// evaluateOnce evaluates all requests at the current timestamps.
 func (x *execution) evaluateOnce() error {
 	x.keysLeft, x.bytesLeft, x.intentsLeft = x.batch.MaxKeys, x.batch.TargetBytes, maxResolveRange
 	x.writer.Direct = x.commit != nil
@@ -649,7 +638,7 @@ func (x *execution) evaluateOnce() error {
 			return err
 		}
 		x.writer.Txn, x.writer.Timestamp, x.writer.ReadTimestamp = x.txn, x.writeAt, x.conditionsAt()
-		// Writes of a staging commit are provisional like those in flight.
+		// The writes of a staging commit must be intents, like its in-flight writes.
 		x.writer.Direct = x.shape.end.Commit && len(x.shape.end.InFlightWrites) == 0
 	}
 	for i := range x.batch.Requests {
@@ -704,7 +693,7 @@ func (x *execution) evaluate(i int) (err error) {
 	}
 }
 
-// addTable evaluates AddTable or Backfill into the table that the command takes along.
+// addSSTable evaluates an SSTable ingestion or an index backfill into the SSTable that the command carries.
 func (x *execution) addTable(r *kvpb.Request, a *kvpb.Response) error {
 	x.table = nil
 	table := x.server.Engines.NewMemoryTable()
@@ -714,7 +703,7 @@ func (x *execution) addTable(r *kvpb.Request, a *kvpb.Response) error {
 	}
 	n, err := add(table.Set, r.Value, spanOf(r), r.RefreshFrom)
 	if err != nil || n == 0 {
-		_ = table.Close() // it has no error but of what was added
+		_ = table.Close() // Close can only repeat the error from add.
 		return err
 	}
 	a.NumKeys = n
@@ -722,8 +711,7 @@ func (x *execution) addTable(r *kvpb.Request, a *kvpb.Response) error {
 	return err
 }
 
-// Bounds of what one DeleteRange removes on a range, and reads for that: the
-// rest is in Resume.
+// These constants limit the keys and bytes that one DeleteRange processes. It returns a resume span for the rest.
 const (
 	maxDeleteRange      = 10_000
 	maxDeleteRangeBytes = 8 << 20
@@ -736,7 +724,7 @@ func (x *execution) deleteRange(r *kvpb.Request, a *kvpb.Response) error {
 		return nil
 	}
 	o := x.readOptions(r)
-	// What an earlier attempt of the request itself deleted is found again.
+	// Read below the request's own sequence number, so that a retry finds the keys that its first attempt deleted.
 	o.Newest, o.Sequence = true, r.Sequence-1
 	x.bound(o)
 	if o.MaxKeys <= 0 || o.MaxKeys > maxDeleteRange {
@@ -758,18 +746,19 @@ func (x *execution) deleteRange(r *kvpb.Request, a *kvpb.Response) error {
 	return nil
 }
 
-// Bounds of the intents that the ResolveIntentRanges of one batch resolve, and of
-// what they write for that: the rest is in Resume.
+// These constants limit the intents that the ResolveIntentRange requests of one batch resolve, and the bytes that they
+// write. They return resume spans for the rest.
 const (
 	maxResolveRange      = 4000
 	maxResolveRangeBytes = 4 << 20
 )
 
+// resolveIntents performs intent resolution: it commits, aborts or pushes a transaction's intents on a key or a span.
 func (x *execution) resolveIntents(r *kvpb.Request, a *kvpb.Response) error {
 	var err error
 	args := r.Resolve
 	if node := args.PendingAt.Node; node != 0 && node != x.server.Node {
-		// Another clock says nothing here.
+		// A reading of another node's clock means nothing here.
 		own := *args
 		own.PendingAt = kvpb.ObservedTimestamp{}
 		args = &own
@@ -786,7 +775,7 @@ func (x *execution) resolveIntents(r *kvpb.Request, a *kvpb.Response) error {
 	span := spanOf(r)
 	if a.Resume != nil {
 		if span.EndKey = a.Resume.Key; bytes.Equal(span.Key, span.EndKey) {
-			return nil // others have used the bounds up
+			return nil // Earlier requests have used up the limits.
 		}
 	}
 	x.effects.resolved = append(x.effects.resolved, resolution{r.Resolve, span})
@@ -796,8 +785,8 @@ func (x *execution) resolveIntents(r *kvpb.Request, a *kvpb.Response) error {
 	return nil
 }
 
-// applied tells the rest of the server what a batch's effects are, under its
-// latches.
+// applied updates the intent set, the lock table and the transaction outcomes after a batch has been applied. The
+// batch's latches are still held.
 func (x *execution) applied() {
 	r := x.replica
 	r.intents.applied(x.lease.Sequence, x.writer.Laid, x.writer.Gone)

@@ -7,17 +7,15 @@ import (
 	"github.com/cairndb/cairn/raftstore"
 )
 
-// follow answers a batch of plain reads although the range's lease is elsewhere: where
-// all that the reads may see is closed (raftstore/closing), nothing of it can change any
-// more, and they need neither latches nor a mark in the timestamp cache. nil where the
-// leaseholder must answer.
+// followerRead serves a batch of non-locking reads on a replica without the lease. If all timestamps that the reads can
+// see are closed (package closedts), their results cannot change, so they need neither latches nor a timestamp cache
+// entry. It returns nil if the leaseholder must serve the batch.
 //
-// What a read can be uncertain about must be closed too, and all of it counts: which
-// values came after the reader began is known by the leaseholders' clocks, not by this
-// node's.
+// The whole uncertainty interval must be closed too, and applies in full. An observed timestamp of this node cannot
+// shorten it, because the values were written by the leaseholder's clock.
 //
-// An intent that is in the way may be of a transaction that has committed: what became
-// of it is not in the log up to here. So the leaseholder finds out, and has it resolved.
+// An intent may belong to a committed transaction whose outcome is not in the applied log. The leaseholder must then
+// serve the read and resolve the intent.
 func (x *execution) follow() (*kvpb.BatchResponse, error) {
 	s, r := x.server, x.replica
 	limit := x.readAt
@@ -35,7 +33,7 @@ func (x *execution) follow() (*kvpb.BatchResponse, error) {
 		return nil, nil
 	}
 	defer func() { _ = x.closeReader(nil) }()
-	// Intents that come later lie above what is read.
+	// Any later intent is above the read timestamp.
 	x.reader = mvcc.NewReader(s.Engines.State, r.lockCount() != 0)
 	if err := x.reader.Open(); err != nil {
 		return nil, err
@@ -43,7 +41,7 @@ func (x *execution) follow() (*kvpb.BatchResponse, error) {
 	if !r.raft.IsWhole() || r.raft.Descriptor() != d || s.checkBounds(d, x.batch) != nil {
 		return nil, nil
 	}
-	// It rises with the command that removes what is below.
+	// The command that deletes old versions also raises the stored threshold.
 	threshold, err := loadGCThreshold(s.Engines.State, d.Start)
 	if err != nil {
 		return nil, err

@@ -14,29 +14,27 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Garbage collection removes versions that no read at or above a range's
-// threshold can see. The threshold follows the clock at the distance that
-// kv/retention's policy asks for, and stops at protected timestamps. Reads below
-// it are refused.
+// This file implements MVCC garbage collection, which deletes the versions that no read at or above the range's GC
+// threshold can see. The threshold trails the clock by the TTL of the kv/retention policy, and stops at protected
+// timestamps. Reads below it are refused.
 //
-// A protection is seen by every collection after it was verified: the range
-// then refuses collections by a policy that was loaded before the record was
-// written (replica.protectedAt), and those by a policy that was loaded before
-// its lease began: what an earlier leaseholder has promised is older.
+// Once a protected timestamp has been verified, every later collection respects it. The range refuses a collection
+// whose policy was loaded before the protection was written (replica.protectedAt). It also refuses one whose policy was
+// loaded before the lease began, which covers the protections that earlier leaseholders verified.
 
-// retentionPolicy is the policy as the node knows it, for all its ranges.
+// retentionPolicy is the node's cached retention policy.
 type retentionPolicy struct {
-	loading sync.Mutex // held while it is loaded: one at a time
+	loading sync.Mutex // serializes loads
 	policy  atomic.Pointer[retention.Policy]
 }
 
-// policyAge is how old a policy may be: how long a new TTL takes to show.
+// policyAge is how long a policy is cached, and thus how long a new TTL takes to apply.
 const policyAge = 20 * time.Second
 
-// policyLoad bounds a load.
+// policyLoad is the timeout for loading the policy.
 const policyLoad = 10 * time.Second
 
-// policyFor returns a policy that is new enough for collecting a range's garbage.
+// policyFor returns a policy that is recent enough to collect the range's garbage.
 func (s *Server) policyFor(ctx context.Context, r *replica) (*retention.Policy, error) {
 	at := r.lastProtected().Max(r.raft.Lease(s.Clock.Now()).Start)
 	s.retention.loading.Lock()
@@ -56,7 +54,7 @@ func (s *Server) policyFor(ctx context.Context, r *replica) (*retention.Policy, 
 	return policy, nil
 }
 
-// ttl returns how long the range's versions are kept, as last heard.
+// ttl returns the range's GC TTL according to the cached policy.
 func (s *Server) ttl(r *replica) time.Duration { return s.ttlOf(r.raft.Descriptor()) }
 
 func (s *Server) ttlOf(d *kvpb.RangeDescriptor) time.Duration {
@@ -72,11 +70,10 @@ func rangeSpan(r *replica) kvpb.Span {
 	return kvpb.Span{Key: d.Start, EndKey: d.End}
 }
 
-// gcPause is the time between two turns on a range.
+// gcPause returns the time between two GC passes over a range.
 func (s *Server) gcPause(r *replica) time.Duration { return min(gcPause, s.ttl(r)) }
 
-// wantsGC reports whether a range has so much garbage that a pass is worth it:
-// a pass reads all of it.
+// wantsGC reports whether a range has enough garbage to justify a pass, which reads the whole range.
 func (s *Server) wantsGC(r *replica, now hlc.Timestamp) bool {
 	if now.WallTime < r.gc.next.Load() {
 		return false
@@ -88,7 +85,7 @@ func (s *Server) wantsGC(r *replica, now hlc.Timestamp) bool {
 	case versions <= 0:
 		return false
 	case r.gc.index.Load() != 0 && r.gc.index.Load() == r.raft.AppliedIndex() && r.gc.remaining.Load() == 0:
-		return false // nothing has happened since the last pass
+		return false // The range has not changed since the last pass.
 	case dead < smallGarbage && versions < fewVersions || dead < stats.LiveBytes/garbageShare:
 		return now.WallTime >= max(r.gc.next.Load(), s.queues.started)+int64(s.ttl(r))
 	default:
@@ -96,23 +93,23 @@ func (s *Server) wantsGC(r *replica, now hlc.Timestamp) bool {
 	}
 }
 
-// Garbage below the first two, or that part of what lives, is left alone for longer.
+// Collection is postponed if the garbage is below both smallGarbage bytes and fewVersions versions, or below
+// 1/garbageShare of the live bytes.
 const (
 	smallGarbage = 1 << 20
 	fewVersions  = 1000
 	garbageShare = 100
 )
 
-// gcChunk is how many versions are looked at in one go, and chunkPause the time
-// between two: clients want the processor, and their writes wait behind what is removed.
+// gcChunk is the number of versions examined at a time, and chunkPause is the pause between chunks. They leave
+// processor time for clients, whose writes wait behind each deletion.
 const (
 	gcChunk    = 2000
 	chunkPause = 10 * time.Millisecond
 )
 
-// cleanVersions removes the versions that are older than is asked for. It finds
-// them without latches and then has each stretch of keys collected by a request,
-// so that writes wait for short stretches only.
+// cleanVersions deletes the versions below the policy's threshold. It searches for them without latches and sends a
+// GarbageCollect request for each chunk, so that writes are blocked only briefly.
 func (s *Server) cleanVersions(ctx context.Context, r *replica, now hlc.Timestamp) error {
 	policy, err := s.policyFor(ctx, r)
 	if err != nil {
@@ -124,7 +121,8 @@ func (s *Server) cleanVersions(ctx context.Context, r *replica, now hlc.Timestam
 		return nil
 	}
 	if threshold.WallTime < r.gc.due.Load() {
-		r.gc.remaining.Store(max(r.gc.remaining.Load(), 1)) // or nobody had asked
+		// Keep the range in the queue even if no pass has counted its garbage.
+		r.gc.remaining.Store(max(r.gc.remaining.Load(), 1))
 		return nil
 	}
 	due, remaining := now, int64(0)
@@ -150,7 +148,7 @@ func (s *Server) cleanVersions(ctx context.Context, r *replica, now hlc.Timestam
 		if g.Resume == nil {
 			r.gc.due.Store(due.WallTime)
 			r.gc.remaining.Store(remaining)
-			return sleep(ctx, chunkPause) // the next range follows
+			return sleep(ctx, chunkPause) // Pause before the next range too.
 		}
 		span.Key = g.Resume
 		if err := sleep(ctx, chunkPause); err != nil {
@@ -159,16 +157,16 @@ func (s *Server) cleanVersions(ctx context.Context, r *replica, now hlc.Timestam
 	}
 }
 
-// maxGarbage bounds the versions that one GarbageCollect looks at.
+// maxGarbage limits the versions that one GarbageCollect request examines.
 const maxGarbage = 10_000
 
 func (x *execution) collectGarbage(r *kvpb.Request, a *kvpb.Response) error {
 	threshold := r.RefreshFrom
 	if !threshold.Less(x.began) {
-		return malformed("garbage is collected in the past only")
+		return malformed("the GC threshold must be in the past")
 	}
-	// Reads check the threshold after their view is fixed, so that none misses
-	// what is removed from now on.
+	// Raise the threshold before deleting. A read checks it after pinning its view, so it cannot miss a deleted
+	// version.
 	if !x.replica.advanceGC(threshold, x.readAt, x.lease.Start) {
 		return errPolicyOutdated
 	}
@@ -183,15 +181,15 @@ func (x *execution) collectGarbage(r *kvpb.Request, a *kvpb.Response) error {
 	return x.replica.writeGCThreshold(x.writer.Batch)
 }
 
-var errPolicyOutdated = &kvpb.UnavailableError{Cause: "what must be kept has to be read anew"}
+var errPolicyOutdated = &kvpb.UnavailableError{Cause: "the retention policy is outdated and must be reloaded"}
 
 func (r *replica) writeGCThreshold(w engine.Writer) error {
 	return w.Set(engine.AppendKey(nil, keys.GCThreshold(r.raft.Descriptor().Start)),
 		appendTimestamp(nil, *r.gcThreshold.Load()), nil)
 }
 
-// advanceGC raises the threshold for a collection by a policy that was loaded
-// at loadedAt, unless there may be a protection that it has not seen.
+// advanceGC raises the GC threshold for a collection whose policy was loaded at loadedAt. It returns false if that
+// policy may have missed a protected timestamp.
 func (r *replica) advanceGC(threshold, loadedAt, leaseStart hlc.Timestamp) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -202,8 +200,7 @@ func (r *replica) advanceGC(threshold, loadedAt, leaseStart hlc.Timestamp) bool 
 	return true
 }
 
-// protect makes sure that collections from now on know of what was written at a
-// timestamp, and returns up to where there were some.
+// protect makes later collections use a policy that was loaded after written. It returns the current GC threshold.
 func (r *replica) protect(written hlc.Timestamp) hlc.Timestamp {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -217,11 +214,11 @@ func (r *replica) lastProtected() hlc.Timestamp {
 	return r.protectedAt
 }
 
-// verifyProtection carries out a VerifyProtection.
+// verifyProtection evaluates a VerifyProtection request.
 func (x *execution) verifyProtection(r *kvpb.Request) error {
 	if threshold := x.replica.protect(x.readAt); r.RefreshFrom.Less(threshold) {
 		return &kvpb.BatchTimestampBeforeGCError{Timestamp: r.RefreshFrom, Threshold: threshold}
 	}
-	// The promise counts if a lease that follows begins later.
+	// The guarantee holds only if the next lease starts later.
 	return x.checkLease()
 }

@@ -17,37 +17,35 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// A lease that is given away takes along what clients would miss: the row locks
-// that locking reads took, and what was decided about transactions that are anchored on
-// the range and have no record. A holder that dies passes on nothing. Locks are lost
-// then, which weakens no isolation level, and transactions that nobody can vouch for end
+// This file hands unreplicated state to the next leaseholder during a lease transfer: the row locks of locking reads,
+// and the outcomes of transactions that are anchored on the range and have no record. A leaseholder that dies hands
+// over nothing. Its locks are then lost, which weakens no isolation level, and transactions whose state is unknown fail
 // with 40001.
 //
-//	locks (concurrency.HandOver), since, then a kvpb.Transaction for each that is known
+//	locks (concurrency.HandOver), since, then a kvpb.Transaction for each known transaction
 //
-// All that was decided about transactions heard of after since is among them. A Pending
-// one may still commit, at or above its WriteTimestamp, whenever it was heard of; a Committed
-// one has, at its WriteTimestamp; of a Staging one it is not known whether it has.
+// The list includes every decision about a transaction that began after since. A Pending transaction may still commit
+// at or above its WriteTimestamp, whenever it began. A Committed one committed at its WriteTimestamp. Staging means
+// that the outcome is ambiguous.
 
-// decision is what a leaseholder has decided about a transaction without leaving a
-// record; how is 0 where it was only pushed.
+// decision is a leaseholder's decision about a transaction without a record. how is 0 if the transaction was only
+// pushed.
 type decision struct {
 	txn   kvpb.TxnID
 	heard hlc.Timestamp
 	how   endKind
 }
 
-// decisions are the latest of a range's, for the next leaseholder. (Its own are with
-// the store: endedTransactions.)
+// decisions holds a range's most recent decisions for a lease transfer. The leaseholder itself uses the store-wide
+// endedTransactions.
 type decisions struct {
 	mu     sync.Mutex
-	latest []decision    // guarded by mu; only appended to, since the parts of a split share it
-	since  hlc.Timestamp // guarded by mu; those on transactions heard of later are all in latest
+	latest []decision    // guarded by mu; append-only, because both sides of a split share the array
+	since  hlc.Timestamp // guarded by mu; latest is complete for transactions that began after this time
 }
 
-// maxDecisions bounds those of a range. A transaction can't go on under the next lease
-// if it has no locks, and as many that were heard of later have ended before it, or one that
-// was heard of recordAge later.
+// maxDecisions limits the decisions kept per range. A transaction without locks cannot survive a lease transfer if that
+// many younger transactions, or one that is recordAge younger, have already ended.
 const maxDecisions = 128
 
 func (d *decisions) add(t *kvpb.TxnMeta, how endKind) {
@@ -65,7 +63,7 @@ func (d *decisions) add(t *kvpb.TxnMeta, how endKind) {
 	d.latest = append(d.latest, decision{t.ID, t.Heard(), how})
 }
 
-// dropLocked forgets the first n.
+// dropLocked evicts the oldest n decisions.
 func (d *decisions) dropLocked(n int) {
 	for _, dropped := range d.latest[:n] {
 		d.since = d.since.Max(dropped.heard)
@@ -73,8 +71,7 @@ func (d *decisions) dropLocked(n int) {
 	d.latest = d.latest[n:]
 }
 
-// restart forgets all, for a lease about whose transactions somebody else has decided up
-// to since.
+// restart discards all decisions, because another leaseholder has made the decisions up to since.
 func (d *decisions) restart(since hlc.Timestamp) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -87,7 +84,7 @@ func (d *decisions) raise(since hlc.Timestamp) {
 	d.since = d.since.Max(since)
 }
 
-// join adds those of another range.
+// join adds the decisions of another range.
 func (d *decisions) join(other *decisions) {
 	latest, since := other.all()
 	d.mu.Lock()
@@ -96,7 +93,7 @@ func (d *decisions) join(other *decisions) {
 	d.dropLocked(max(len(d.latest)-maxDecisions, 0))
 }
 
-// heard returns when the last transaction was heard of that there is a decision on.
+// heard returns the latest TxnMeta.Heard of any decided transaction.
 func (d *decisions) heard() hlc.Timestamp {
 	latest, heard := d.all()
 	for _, known := range latest {
@@ -105,19 +102,19 @@ func (d *decisions) heard() hlc.Timestamp {
 	return heard
 }
 
-// all returns what must not be changed.
+// all returns the decisions, which the caller must not modify.
 func (d *decisions) all() (latest []decision, since hlc.Timestamp) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return slices.Clip(d.latest), d.since
 }
 
-// splitDecisions gives the right part of a split, which begins at start, what the left one
-// knows; nil: another store serves it.
+// splitDecisions copies the decisions to the right-hand replica of a split, which begins at start. right is nil if
+// another store gets its lease.
 func (r *replica) splitDecisions(start []byte, right *replica) {
 	r.mu.Lock()
 	under, upTo, since := r.decidedUnder, r.decidedUpTo, r.since.Load()
-	r.decidedUpTo = start // what comes back may have been elsewhere
+	r.decidedUpTo = start // Keys that a later merge brings back may have been served by another store.
 	r.mu.Unlock()
 	if right == nil {
 		return
@@ -129,32 +126,31 @@ func (r *replica) splitDecisions(start []byte, right *replica) {
 	right.since.Store(since)
 }
 
-// ended notes how a transaction has ended that is anchored on the range.
+// ended records the outcome of a transaction that is anchored on the range.
 func (r *replica) ended(t *kvpb.TxnMeta, how endKind) {
 	r.server.ended.end(t, how)
 	r.decisions.add(t, how)
 }
 
-// pushed notes that such a transaction, which has no record, must commit at or above ts.
+// pushed records that an anchored transaction without a record must commit at or above ts.
 func (r *replica) pushed(t *kvpb.TxnMeta, ts hlc.Timestamp) {
 	r.server.ended.push(t, ts)
 	r.decisions.add(t, 0)
 }
 
-// passOnPatience bounds how long a transfer of a lease keeps new requests waiting
-// for those that are under way.
+// handoverTimeout limits how long a lease transfer blocks new requests while it waits for running ones.
 const passOnPatience = time.Second
 
-// spared are transactions that the last leaseholder vouches for: they were open, and had
-// no record, when it gave the lease away. Each with the least timestamp that it may
-// commit at.
+// survivors holds the transactions that were open and had no record when the previous leaseholder transferred the
+// lease, each with its minimum commit timestamp.
 type spared map[kvpb.TxnID]hlc.Timestamp
 
-// passOn implements raftstore.Config.PassOn. What it returns stays true while
-// nothing is evaluated.
+// collectHandover implements raftstore.Config.Handover. It latches the whole range, so that the state stays valid until
+// done is called.
 func (s *Server) passOn(ctx context.Context, raft *raftstore.Replica) (state []byte, done func(), err error) {
 	if rule.Broken(rule.LeaseCheckedTwice) {
-		return nil, func() {}, nil // requests under way would find the lease gone
+		// Let running requests see the lease change, so that the injected fault has an effect.
+		return nil, func() {}, nil
 	}
 	r := s.take(raft)
 	ctx, cancel := context.WithTimeout(ctx, passOnPatience)
@@ -162,7 +158,7 @@ func (s *Server) passOn(ctx context.Context, raft *raftstore.Replica) (state []b
 	guard, err := r.locks.Sequence(ctx, nil, concurrency.Request{Latches: everything(), NoLockTable: true})
 	if err != nil {
 		r.leave()
-		return nil, nil, fmt.Errorf("requests are under way on range %d: %w", raft.Range(), err)
+		return nil, nil, fmt.Errorf("waiting for running requests on range %d: %w", raft.Range(), err)
 	}
 	done = func() {
 		r.locks.Finish(guard)
@@ -170,7 +166,8 @@ func (s *Server) passOn(ctx context.Context, raft *raftstore.Replica) (state []b
 	}
 	d, l := raft.Descriptor(), raft.Lease(s.Clock.Now())
 	if l.Mine {
-		if err := r.prepare(&l.Lease, d); err != nil { // it may have been told something that is to be passed on
+		// The replica may have received a handover that it has not loaded yet.
+		if err := r.prepare(&l.Lease, d); err != nil {
 			done()
 			return nil, nil, err
 		}
@@ -195,7 +192,8 @@ func (s *Server) passOn(ctx context.Context, raft *raftstore.Replica) (state []b
 		case endedAborted:
 			tell(t, kvpb.Aborted, hlc.Timestamp{})
 		case endedCommitted:
-			_, at := s.ended.fate(t.ID) // zero where it is forgotten: then it was heard of before since
+			// The timestamp is zero after an eviction, but the transaction then predates since.
+			_, at := s.ended.fate(t.ID)
 			tell(t, kvpb.Committed, at)
 		case endedSomehow:
 			tell(t, kvpb.Staging, hlc.Timestamp{})
@@ -213,19 +211,18 @@ func (s *Server) passOn(ctx context.Context, raft *raftstore.Replica) (state []b
 	return state, done, nil
 }
 
-// decides reports whether this replica, in this life, is the one that decides under a lease.
-// A leader may give away a lease that it does not hold, of a store that has died: it does
-// not know what was decided there.
+// decides reports whether this replica has been serving under the lease since its last restart. A Raft leader can
+// transfer the lease of a dead store, and does not know that store's decisions.
 func (r *replica) decides(l *raftstore.Lease) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.decidedUnder == l.Sequence
 }
 
-var errPassedOn = errors.New("malformed state of the last leaseholder")
+var errPassedOn = errors.New("malformed lease handover state")
 
-// takeOver takes in what the last leaseholder has passed on, and returns from when on
-// it has told all that was decided.
+// takeOver loads the previous leaseholder's handover state, and returns the time after which its decisions are
+// complete.
 func (r *replica) takeOver(state []byte) (since hlc.Timestamp, err error) {
 	held, n := protowire.ConsumeBytes(state)
 	if n < 0 {
@@ -271,8 +268,7 @@ func (r *replica) takeOver(state []byte) (since hlc.Timestamp, err error) {
 	return since, r.locks.TakeOver(held)
 }
 
-// spare makes the transactions that another range of this store was told of this
-// one's as well.
+// addSurvivors adds the survivors of another range of this store, after a split or a merge.
 func (r *replica) spare(other *replica) {
 	more := other.spared.Load()
 	if more == nil {
@@ -290,9 +286,8 @@ func (r *replica) spare(other *replica) {
 	r.spared.Store(&all)
 }
 
-// mayRecord reports whether a transaction that is anchored on the range and has no
-// record may still get one, and the least timestamp that it may commit at. since is
-// replica.since as the request has found it.
+// mayRecord reports whether an anchored transaction without a record may still create one, and its minimum commit
+// timestamp. since is the value of replica.since that the request was sequenced with.
 func (r *replica) mayRecord(t *kvpb.TxnMeta, since hlc.Timestamp) (may bool, least hlc.Timestamp) {
 	if open := r.spared.Load(); open != nil {
 		if before, ok := (*open)[t.ID]; ok {

@@ -12,32 +12,27 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// intentKeys knows, for the leaseholder of a range, which keys have intents, so
-// that State is asked for those only: a key that was locked again and again has
-// as many dead entries in a memtable, and all of them are passed to find that
-// there is nothing.
+// intentKeys is the leaseholder's in-memory set of the keys that have intents, so that the state engine is searched
+// only for those. A frequently locked key has many tombstones in the memtable, and a search would skip all of them only
+// to find nothing.
 //
-// It may name keys that have no intent any more, never the other way round, as
-// far as those are concerned who must see them: a command's intents are entered
-// after it is applied and before its latches are dropped and it is answered;
-// what it removes goes out after it is applied. So whoever asks under his
-// latches, and fixes his view of State afterwards, is told of each intent that
-// he must see. One that is laid meanwhile, which his latches allow above his
-// timestamp, has not been acknowledged when he began.
+// The set may contain keys whose intents are gone, but it never lacks an intent that a request must see. A command adds
+// its intents after it is applied and before it releases its latches, and removes resolved ones after it is applied. A
+// request that consults the set under its latches and then pins its engine view therefore sees every intent that it
+// must. An intent that is written concurrently is above its timestamp and was not acknowledged when the request began.
 //
-// It is loaded from State with each new lease. What was evaluated under another
-// lease is not entered: it was applied before and found in State, or is not
-// applied at all. When there are too many keys it knows nothing, until the range
-// has no intents at all.
+// The set is reloaded from the state engine for each new lease. Commands of other leases are ignored, because they were
+// either applied before the load or never will be. If there are too many keys, the set is disabled until the range has
+// no intents.
 type intentKeys struct {
 	mu       sync.Mutex
-	lease    int64                 // guarded by mu; sequence of the lease that it was loaded for
-	complete bool                  // guarded by mu; otherwise keys is empty
-	keys     *btree.BTreeG[[]byte] // guarded by mu; the keys are never changed
-	bytes    int                   // guarded by mu; of keys
+	lease    int64                 // guarded by mu; the sequence of the lease that the set was loaded for
+	complete bool                  // guarded by mu; if it is false, the set is disabled and empty
+	keys     *btree.BTreeG[[]byte] // guarded by mu; the keys are immutable
+	bytes    int                   // guarded by mu; the total size of keys
 }
 
-// Bounds of a range's set.
+// Limits of a range's intent set.
 const (
 	maxIntentKeys  = 16 << 10
 	maxIntentBytes = 1 << 20
@@ -49,7 +44,7 @@ func newKeySet() *btree.BTreeG[[]byte] {
 		btree.Options{NoLocks: true})
 }
 
-// load takes the place of what was known, for a lease.
+// load reloads the set for a lease.
 func (k *intentKeys) load(lease int64, from engine.Reader, d *kvpb.RangeDescriptor) error {
 	found, all, err := mvcc.LockedKeys(from, d.Start, d.End, maxIntentKeys)
 	if err != nil {
@@ -81,8 +76,7 @@ func (k *intentKeys) forgetLocked() {
 	k.complete, k.keys, k.bytes = false, newKeySet(), 0
 }
 
-// forget makes it know nothing until the next lease: a command may take effect
-// whose fate this replica does not learn.
+// forget disables the set until the next lease. It is called when a command with an ambiguous outcome may still apply.
 func (k *intentKeys) forget() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -90,16 +84,15 @@ func (k *intentKeys) forget() {
 	k.forgetLocked()
 }
 
-// canReload reports whether State has all that is known, or is to be known, of the
-// keys: not after forget, for the lease that the range is ready for.
+// canReload reports whether the set could be rebuilt from the state engine for the lease ready. That is not the case
+// after forget.
 func (k *intentKeys) canReload(ready int64) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return k.lease == ready
 }
 
-// applied enters what a command has done that was evaluated under a lease. It
-// is called under the command's latches.
+// applied records the intents that a command has written and removed under a lease. The command's latches must be held.
 func (k *intentKeys) applied(lease int64, laid, gone [][]byte) {
 	if len(laid) == 0 && len(gone) == 0 {
 		return
@@ -114,11 +107,11 @@ func (k *intentKeys) applied(lease int64, laid, gone [][]byte) {
 			k.bytes -= len(old)
 		}
 	}
-	// Last, so that a key of both stays.
+	// Add last, so that a key that is in both lists stays in the set.
 	k.addLocked(laid)
 }
 
-// split drops the keys at and after the start of the range on the right.
+// split removes the keys of the right-hand range, which begins at start.
 func (k *intentKeys) split(start []byte) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -136,18 +129,17 @@ func (k *intentKeys) split(start []byte) {
 	}
 }
 
-// maxNarrowed bounds the keys that one batch's look-ups are narrowed to.
+// maxNarrowed limits the number of intent keys that narrow returns for one batch.
 const maxNarrowed = 64
 
-// narrow appends to locked, in ascending order, all keys of the batch that have
-// an intent. known is false where that is not known or they are too many.
-// intents returns how many there are on the range, as applied.
+// narrow appends the batch's keys that have intents to locked, in ascending order. known is false if the set is
+// disabled or there are too many. intents returns the range's applied intent count.
 func (k *intentKeys) narrow(locked [][]byte, x *execution, intents func() int64) (_ [][]byte, known bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if !k.complete {
-		// Whoever lays one from now on, or has and has not entered it yet, waits
-		// for the mutex: those are counted or come after.
+		// The set can be enabled again if the range has no intents. A concurrent writer is either already counted, or
+		// adds its intents after this mutex is released.
 		if k.lease != x.lease.Sequence || intents() != 0 {
 			return locked, false
 		}

@@ -9,27 +9,27 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// loadMeter smooths a range's requests a second.
+// loadMeter computes a moving average of a range's requests per second.
 type loadMeter struct {
-	reads, writes atomic.Int64 // in all
-	// sample gets the requests while the range has too many; nil: it has not.
+	reads, writes atomic.Int64 // total requests
+	// sample samples the requests for load-based splitting. It is nil unless the range is overloaded.
 	sample atomic.Pointer[splitSample]
 
 	mu                   sync.Mutex
-	at                   time.Time // guarded by mu; of the last turn
-	used                 time.Time // guarded by mu; when requests were last found
-	wrote                time.Time // guarded by mu; when writes were last found, also where it was split off
+	at                   time.Time // guarded by mu; the time of the last update
+	used                 time.Time // guarded by mu; the last update that found new requests
+	wrote                time.Time // guarded by mu; the last update that found new writes, inherited in a split
 	readRate, writeRate  float64   // guarded by mu
-	readTotal, writtenTo int64     // guarded by mu; at the last turn
+	readTotal, writtenTo int64     // guarded by mu; the totals at the last update
 }
 
-// requestRates are requests a second, smoothed.
+// requestRates holds moving averages of requests per second.
 type requestRates struct{ reads, writes float64 }
 
-// loadMemory is the time constant of the rates.
+// loadMemory is the time constant of the moving averages.
 const loadMemory = 30 * time.Second
 
-// turn returns the rates, brought up to now.
+// update brings the rates up to now and returns them.
 func (m *loadMeter) turn(now time.Time) (reads, writes float64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -59,7 +59,7 @@ func (m *loadMeter) noteWritesLocked(now time.Time) {
 	}
 }
 
-// unwritten returns for how long nothing was written, to a second.
+// unwritten returns the time since the last write, accurate to about a second.
 func (m *loadMeter) unwritten(now time.Time) time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -67,7 +67,7 @@ func (m *loadMeter) unwritten(now time.Time) time.Duration {
 	return now.Sub(m.wrote)
 }
 
-// splitOff has the right part of a split know when its keys were written to.
+// splitOff copies the time of the last write to the right-hand range of a split.
 func (m *loadMeter) splitOff(left *loadMeter, now time.Time) {
 	wrote := now.Add(-left.unwritten(now))
 	m.mu.Lock()
@@ -75,14 +75,14 @@ func (m *loadMeter) splitOff(left *loadMeter, now time.Time) {
 	m.mu.Unlock()
 }
 
-// rates returns the rates as of the last turn.
+// rates returns the rates as of the last update.
 func (m *loadMeter) rates() (reads, writes float64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.readRate, m.writeRate
 }
 
-// unused is how long ago the last request was found.
+// unused returns the time since the last request.
 func (m *loadMeter) unused(now time.Time) time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -101,15 +101,15 @@ func (r *replica) noteRequest(b *kvpb.BatchRequest, writes bool) {
 	}
 }
 
-// activeFor is how long after its last request a range is looked at, and has a
-// replica here.
+// activeFor is how long after its last request a range keeps its in-memory state.
 const activeFor = 2 * readsAge
 
-// slowestPulse is by how many times less often very many ranges are looked at.
+// maxLoadSlowdown is the largest factor by which trackLoad runs less often when very many ranges are active.
 const slowestPulse = 10
 
-// pulse looks once a second, if they are few, at the ranges that have requests: their load, and
-// what those leave behind. It lets go of those that have none any more.
+// trackLoad updates the request rate of each active range, queues ranges for load-based splitting or garbage
+// collection, and evicts the in-memory state of idle ranges. It runs once per second, and less often when many ranges
+// are active.
 func (s *Server) pulse(ctx context.Context) {
 	ticker := time.NewTicker(queueInterval)
 	defer ticker.Stop()
@@ -128,12 +128,12 @@ func (s *Server) pulse(ctx context.Context) {
 			served.reads, served.writes = served.reads+reads, served.writes+writes
 			if r.load.unused(now.Time()) > activeFor {
 				if s.letGoOf(r) {
-					s.queues.notice(r.raft.Range()) // for the garbage that it leaves
+					s.queues.notice(r.raft.Range()) // The range may have garbage left.
 				}
 				continue
 			}
 			if r.load.reads.Load()+r.load.writes.Load() == 0 {
-				continue // a split or a queue has made it
+				continue // A split or a queue activated the range, not a request.
 			}
 			serves := isServed(r.raft, r.raft.Lease(now))
 			s.considerLoad(r, reads, writes, now.Time(), serves && helps)

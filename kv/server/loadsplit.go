@@ -11,43 +11,38 @@ import (
 	"github.com/cairndb/cairn/raftstore"
 )
 
-// A range with a high load is split, so that a part of it can move to another
-// node. A split is not free: what was one range's transaction may then span two.
-// So the bound is high (Config.SplitRate): at the default a range takes half a
-// core or more. Where there is no other node to move a part to, nothing is split
-// by load.
+// This file implements load-based splitting. A busy range is split so that one part can move to another node. That has
+// a cost, because a transaction on one range may then span two. The threshold (Config.SplitRate) is therefore high: by
+// default a range must use about half a core. Nothing is split by load if there is no other node.
 //
-// Where to split is found from a sample of the requests (splitSample): some of
-// their keys are candidates, and for each the requests that come after are
-// counted: those wholly to its left, those to its right, and those that it would
-// cut. A key that divides the requests well and cuts few is taken. One key that
-// gets all of them has all to one side, whatever the candidate, and is left alone.
+// The split key comes from a sample of the requests (splitSample). Some of their keys become candidates, and for each
+// one the sample counts the later requests that lie to its left, lie to its right, or span it. The best candidate
+// balances the two sides and is spanned by few requests. A single hot key has all requests on one side of every
+// candidate, so it causes no split.
 
-// writeWeight is how many reads a write counts as: it is replicated.
+// writeWeight is the number of reads that a write counts as, because writes are replicated.
 const writeWeight = 4
 
-// weightedLoad is what a range's rates come to.
+// weightedLoad combines a range's read and write rates.
 func weightedLoad(reads, writes float64) float64 { return reads + writeWeight*writes }
 
-// Bounds of sampling.
+// Parameters of the sampling.
 const (
-	// splitCandidates is how many keys are considered at a time.
+	// splitCandidates is the number of candidate keys.
 	splitCandidates = 20
-	// sampleTime is how long a range is sampled before it is split, and
-	// sampleAgain how long until it is sampled anew where no key was found.
+	// sampleTime is how long a range is sampled before it is split. sampleAgain is the pause before the next sample.
 	sampleTime  = 10 * time.Second
 	sampleAgain = time.Minute
-	// enoughRequests must have been counted for a candidate.
+	// enoughRequests is the minimum number of requests counted for a candidate.
 	enoughRequests = 100
-	// A candidate with a larger part of the requests cut, or with a larger
-	// difference between its sides, is no good.
+	// A candidate is rejected if more than maxCut of the requests span it, or if its sides differ by more than
+	// maxImbalance.
 	maxCut       = 0.2
 	maxImbalance = 0.6
 )
 
-// splitSample finds a key to split a range at from the requests that it is
-// shown. It is safe for concurrent use; a request that finds it busy is not
-// counted.
+// splitSample chooses a split key from a stream of requests. It is safe for concurrent use. A request is not counted if
+// another one holds the mutex.
 type splitSample struct {
 	mu         sync.Mutex
 	random     *rand.Rand       // guarded by mu
@@ -55,7 +50,7 @@ type splitSample struct {
 	candidates []splitCandidate // guarded by mu; at most splitCandidates
 }
 
-// splitCandidate is a key with the requests since it was chosen.
+// splitCandidate is a key and the counts of the requests since it was chosen.
 type splitCandidate struct {
 	key              []byte
 	left, right, cut int
@@ -65,7 +60,7 @@ func newSplitSample(seed uint64) *splitSample {
 	return &splitSample{random: rand.New(rand.NewPCG(seed, 1))}
 }
 
-// add shows it a request on a span.
+// add counts a request on a span.
 func (s *splitSample) add(span kvpb.Span) {
 	if !s.mu.TryLock() {
 		return
@@ -83,8 +78,7 @@ func (s *splitSample) add(span kvpb.Span) {
 		}
 	}
 	s.seen++
-	// Each request's key is a candidate with the same probability (Vitter's
-	// algorithm R).
+	// Reservoir sampling (Vitter's algorithm R) makes every request's key equally likely to be a candidate.
 	c := splitCandidate{key: keys.SplitPoint(span.Key)}
 	if len(s.candidates) < splitCandidates {
 		s.candidates = append(s.candidates, c)
@@ -93,7 +87,7 @@ func (s *splitSample) add(span kvpb.Span) {
 	}
 }
 
-// key returns the best key, nil if none is good.
+// key returns the best candidate, or nil if none is acceptable.
 func (s *splitSample) key(d *kvpb.RangeDescriptor) []byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -116,15 +110,14 @@ func (s *splitSample) key(d *kvpb.RangeDescriptor) []byte {
 	return bytes.Clone(best)
 }
 
-// loadSplit decides when a range is sampled and split. It is used by pulse only.
+// loadSplit decides when a range is sampled and split. Only trackLoad uses it.
 type loadSplit struct {
-	began time.Time // of the sample, zero: there is none
-	after time.Time // no earlier than that is a sample taken
+	began time.Time // the start of the current sample, or zero
+	after time.Time // the earliest start of the next sample
 }
 
-// turn takes in the range's load, and whether splitting it would help. It says
-// whether the requests shall be sampled from now on, and whether the sample is
-// ripe: then the range is split at its key, or sampled anew later.
+// step advances the state machine with the range's load and whether a split would help. sample reports whether requests
+// should be sampled, and ripe whether the sample is complete.
 func (l *loadSplit) turn(now time.Time, load, bound float64, helps bool) (sample, ripe bool) {
 	switch {
 	case bound <= 0 || load < bound || !helps:
@@ -143,8 +136,7 @@ func (l *loadSplit) turn(now time.Time, load, bound float64, helps bool) (sample
 	}
 }
 
-// considerLoad samples a range's requests where it has too many, and has it
-// split at the key that the sample gives.
+// considerLoad starts sampling an overloaded range, and queues a split when the sample yields a key.
 func (s *Server) considerLoad(r *replica, reads, writes float64, now time.Time, helps bool) {
 	sample, ripe := r.loadSplit.turn(now, weightedLoad(reads, writes), s.SplitRate, helps)
 	present := r.load.sample.Load()
@@ -177,7 +169,7 @@ func (s *Server) loadCanMove() bool {
 	return live > 1
 }
 
-// isServed reports whether requests are served from here.
+// isServed reports whether this replica currently serves the range's requests.
 func isServed(raft *raftstore.Replica, l raftstore.LeaseStatus) bool {
 	return l.Mine && l.State == raftstore.LeaseUsable && raft.Frozen() == nil
 }

@@ -2,9 +2,9 @@ package server
 
 import "github.com/cairndb/cairn/kv/concurrency"
 
-// Locks returns the locks that this store's leaseholders know of, at most
-// limit: what locking reads took, and the intents that somebody met, with those
-// who wait. It is a picture for people; nothing stands still for it.
+// Locks returns up to limit entries of the lock tables of this store's leaseholders, with their waiters. They include
+// unreplicated locks and the intents that a request has met. The result is meant for diagnostics and is not a
+// consistent snapshot.
 func (s *Server) Locks(limit int) []concurrency.WaitingLock {
 	s.mu.RLock()
 	replicas := make([]*replica, 0, len(s.replicas))

@@ -19,71 +19,68 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// The leaseholder of the left of two ranges merges them (raftstore/merge.go has
-// what must hold below):
+// This file coordinates range merges. raftstore/merge.go states the invariants of the layer below. The left range's
+// leaseholder performs these steps:
 //
-//	gather   the right range's replicas onto the left's stores, its lease here
-//	freeze   the right range, under a latch on all of it: it serves nothing more
-//	wait     until every replica of it has the freeze in its log
-//	merge    in the left's log, under a latch on all of it
+//	colocate  move the right range's replicas to the left range's stores, and its lease to this store
+//	freeze    freeze the right range under a latch on all of its keys
+//	wait      until every right-hand replica has the freeze in its log
+//	merge     propose the merge in the left range's log under a latch on all of its keys
 //
-// It has both leases then, so that what only a leaseholder knows passes over in
-// memory: the locks, and up to when the right range was read. What else the right
-// range's leaseholder of before decided lies before the start of its lease here.
+// Because one store holds both leases, the right range's unreplicated locks and timestamp cache move in memory. Any
+// decision of an earlier right-hand leaseholder predates this store's lease.
 //
-// When it dies in between, the right range stays frozen. Its leaseholder asks the
-// left's after a while what has become of the merge (settle): that one looks for
-// the mark that a merge leaves, and where there is none raises its generation, so
-// that none can happen any more. Then the right range is thawed.
+// If the coordinator dies, the right range stays frozen. After a while its leaseholder asks the left range for the
+// outcome (resolveMerge). The left range looks for the merge marker. If there is none, it increments its generation, so
+// that the merge can no longer apply, and the right range is thawed.
 //
-// A client's request to the frozen range is sent away and comes again: to it the
-// merge is a pause of some milliseconds.
+// The router retries requests to a frozen range, so clients see a merge as a pause of a few milliseconds.
 
-// Patiences of a merge.
+// Timeouts of a merge.
 const (
-	// freezePatience is how long all replicas may need to have the freeze.
+	// freezeTimeout is how long the coordinator waits for all replicas to have the freeze.
 	freezePatience = time.Second
 	freezePoll     = 5 * time.Millisecond
-	// settleAfter is how long a range is frozen before its leaseholder asks.
+	// resolveMergeAfter is how long a range stays frozen before its leaseholder asks for the merge's outcome.
 	settleAfter = 3 * time.Second
-	// thawTries bounds how often a merge that failed tries to thaw by itself.
+	// thawTries limits how often the coordinator of a failed merge tries to thaw the range.
 	thawTries = 5
-	// markAge is how long the mark of a merge is kept: for replicas of the
-	// subsumed range that could still form a quorum and know nothing of it.
+	// markAge is how long a merge marker is kept. It serves replicas of the subsumed range that missed the merge and
+	// could still form a quorum.
 	markAge = 7 * 24 * time.Hour
 )
 
-// errMerging sends a request to a frozen range away; the router tries again.
+// errMerging refuses a request to a frozen range. The router retries it.
 var errMerging = &kvpb.UnavailableError{Cause: "the range is being merged"}
 
-// everything is a latch on all keys of a range.
+// wholeRangeLatch returns a write latch on all keys of a range.
 func everything() []concurrency.Latch {
 	return []concurrency.Latch{{Span: kvpb.Span{Key: []byte{keys.LocalPrefix}, EndKey: keys.Max}, Write: true}}
 }
 
-// adminMerge takes the bound at key away, if the range ends there.
+// adminMerge merges the range with its right neighbor if their boundary is at key.
 func (s *Server) adminMerge(ctx context.Context, r *replica, key []byte) error {
 	d := r.raft.Descriptor()
 	switch {
 	case d.Contains(key) && !bytes.Equal(d.Start, key):
 		return nil
 	case !bytes.Equal(d.End, key):
-		return malformed("the range does not end at the bound that shall go")
+		return malformed("the range does not end at the boundary to be removed")
 	case !mayMergeAt(key):
-		return malformed("the ranges of the system's own keys can't be merged")
+		return malformed("system ranges cannot be merged")
 	case !s.Version.Active(version.Merges):
-		return malformed("ranges can't be merged before all nodes are upgraded")
+		return malformed("range merges require a finalized cluster upgrade")
 	}
 	return s.merge(ctx, r)
 }
 
-// mayMergeAt reports whether a bound between ranges may ever go: those of the
-// directory and of the system's keys stay.
+// mayMergeAt reports whether a range boundary may be removed. The boundaries of the meta and system ranges are
+// permanent.
 func mayMergeAt(key []byte) bool {
 	return bytes.Compare(keys.TableMin, key) < 0 && bytes.Compare(key, keys.Max) < 0
 }
 
-// merge has the range subsume the next one.
+// merge makes the range subsume its right neighbor.
 func (s *Server) merge(ctx context.Context, r *replica) error {
 	release, ok := r.raft.Hold()
 	if !ok {
@@ -110,8 +107,8 @@ func (s *Server) merge(ctx context.Context, r *replica) error {
 	return s.publish(ctx, r.raft)
 }
 
-// gather brings the next range's replicas and its lease to where the range's
-// are, and returns its replica here, taken.
+// colocate moves the right neighbor's replicas and lease to the stores of this range. It returns the neighbor's local
+// replica, which the caller must release.
 func (s *Server) gather(ctx context.Context, r *replica) (*replica, error) {
 	left := r.raft.Descriptor()
 	for range 4 {
@@ -129,7 +126,7 @@ func (s *Server) gather(ctx context.Context, r *replica) (*replica, error) {
 			return nil, &kvpb.UnavailableError{Cause: "the range's replicas are being changed"}
 		case !raftstore.Aligned(left, d):
 			request.Kind, request.Admin = kvpb.AdminChangeReplicas, &kvpb.AdminArgs{}
-			// The first becomes the leaseholder where the present one goes.
+			// The first target gets the lease if the current leaseholder is removed.
 			request.Admin.Targets = []kvpb.ReplicaTarget{{Node: s.Node, Store: s.Store}}
 			for _, m := range left.Replicas {
 				if m.Store != s.Store {
@@ -153,7 +150,7 @@ func (s *Server) gather(ctx context.Context, r *replica) (*replica, error) {
 			return nil, err
 		}
 	}
-	return nil, &kvpb.UnavailableError{Cause: "the next range does not come to rest here"}
+	return nil, &kvpb.UnavailableError{Cause: "the next range could not be moved to this store"}
 }
 
 // leaseInfo asks a range's leaseholder for its descriptor and statistics.
@@ -165,15 +162,14 @@ func (s *Server) leaseInfo(ctx context.Context, key []byte) (kvpb.RangeInfo, kvp
 		return kvpb.RangeInfo{}, kvpb.RangeStatistics{}, err
 	case len(response.Ranges) == 0 || response.Responses[0].Stats == nil:
 		return kvpb.RangeInfo{}, kvpb.RangeStatistics{},
-			&kvpb.UnavailableError{Cause: "a range does not say what it is"}
+			&kvpb.UnavailableError{Cause: "the range did not return its descriptor and statistics"}
 	}
 	return response.Ranges[0], *response.Responses[0].Stats, nil
 }
 
-// freeze stops the next range. since is from when on this node has decided
-// alone about what it holds.
+// freeze freezes the right-hand range. since is the time from which this node has been its only leaseholder.
 func (s *Server) freeze(ctx context.Context, r, right *replica) (_ *raftstore.Freeze, since hlc.Timestamp, err error) {
-	// Whatever happens to this merge, somebody looks after the range.
+	// Schedule the recovery first, so that the range is thawed even if this merge is interrupted.
 	s.queues.merge.addAfter(right.raft.Range(), settleAfter)
 	left := r.raft.Descriptor()
 	err = right.commit(ctx, everything(), func(_ *pebble.Batch, c *raftstore.Command) error {
@@ -190,13 +186,12 @@ func (s *Server) freeze(ctx context.Context, r, right *replica) (_ *raftstore.Fr
 	}
 	frozen := right.raft.Frozen()
 	if frozen == nil || frozen.Left != left.Range || frozen.LeftGeneration != left.Generation {
-		return nil, since, &kvpb.UnavailableError{Cause: "the next range was thawed meanwhile"}
+		return nil, since, &kvpb.UnavailableError{Cause: "the next range has been thawed"}
 	}
 	return frozen, since, nil
 }
 
-// subsume waits until the right range's replicas are ready and proposes the
-// merge.
+// subsume waits until all right-hand replicas have the freeze, and then proposes the merge.
 func (s *Server) subsume(ctx context.Context, r, right *replica, frozen *raftstore.Freeze, since hlc.Timestamp) error {
 	deadline := time.Now().Add(freezePatience)
 	for !right.raft.HaveAll(frozen.Index) {
@@ -212,14 +207,13 @@ func (s *Server) subsume(ctx context.Context, r, right *replica, frozen *raftsto
 			return &kvpb.UnavailableError{Cause: err.Error()}
 		}
 		if now := right.raft.Frozen(); now == nil || now.Index != frozen.Index {
-			return &kvpb.UnavailableError{Cause: "the next range was thawed meanwhile"}
+			return &kvpb.UnavailableError{Cause: "the next range has been thawed"}
 		}
 		return s.joinRangeState(batch, &c.Merge.Left, &c.Merge.Right, c.Merge.FrozenAt)
 	})
 }
 
-// thaw takes a freeze back whose merge can't happen any more. Where it fails,
-// the queue tries on.
+// thaw undoes a freeze whose merge can no longer apply. If it fails, the merge queue retries.
 func (s *Server) thaw(right *replica, index uint64) {
 	for range thawTries {
 		err := right.commit(s.ctx, nil, func(_ *pebble.Batch, c *raftstore.Command) error {
@@ -234,8 +228,7 @@ func (s *Server) thaw(right *replica, index uint64) {
 	}
 }
 
-// joinRangeState gives the merged range what is kept under the right range's
-// start, and leaves the mark of the merge.
+// joinRangeState moves the right range's abort span and GC threshold to the merged range, and writes the merge marker.
 func (s *Server) joinRangeState(batch *pebble.Batch, left, right *kvpb.RangeDescriptor, at hlc.Timestamp) error {
 	state := s.Engines.State
 	err := eachAbortMarker(state, right.Start, func(id kvpb.TxnID, value []byte) error {
@@ -273,7 +266,7 @@ func (s *Server) joinRangeState(batch *pebble.Batch, left, right *kvpb.RangeDesc
 		binary.BigEndian.AppendUint64(nil, uint64(at.WallTime)), nil)
 }
 
-// dropOldMarks removes the marks of merges long ago.
+// dropOldMarks deletes the merge markers that are older than markAge.
 func (s *Server) dropOldMarks(batch *pebble.Batch, start []byte, now hlc.Timestamp) error {
 	from, to := keys.MergeMarks(start)
 	iter, err := s.Engines.State.NewIter(&pebble.IterOptions{KeyTypes: pebble.IterKeyTypePointsOnly,
@@ -294,7 +287,7 @@ func (s *Server) dropOldMarks(batch *pebble.Batch, start []byte, now hlc.Timesta
 	return iter.Error()
 }
 
-// merged reports whether the range has subsumed another one, by the mark.
+// merged reports whether the range that starts at start has a merge marker for the range id.
 func (s *Server) merged(start []byte, id kvpb.RangeID) (bool, error) {
 	_, closer, err := s.Engines.State.Get(engine.AppendKey(nil, keys.MergeMark(start, int64(id))))
 	if errors.Is(err, pebble.ErrNotFound) {
@@ -313,27 +306,25 @@ func (s *Server) Merged(leftRaft, rightRaft *raftstore.Replica, m *raftstore.Mer
 		left, right := s.take(leftRaft), s.take(rightRaft)
 		defer left.leave()
 		defer right.leave()
-		// Nothing is evaluated on either range now: the merge holds a latch on the
-		// left one, and the right one is frozen.
+		// Neither range is evaluating requests, because the merge latches the left one and the right one is frozen.
 		left.reads.add(kvpb.Span{Key: m.Right.Start, EndKey: m.Right.End}, m.FrozenAt, kvpb.TxnID{})
 		left.inherit(m.Since, m.Left.End)
 		left.spare(right)
 		left.decisions.join(&right.decisions)
-		left.protect(s.Clock.Now()) // whatever the right one has promised is older
+		left.protect(s.Clock.Now()) // This covers every protected timestamp that the right range has verified.
 		right.locks.Split(m.Right.Start, &left.locks)
 		left.intents.forget()
 		left.ready.Store(0)
 		if err := left.prepare(&l.Lease, &m.Left); err != nil {
-			s.Failed(fmt.Errorf("range %d: taking range %d over: %w", m.Left.Range, m.Right.Range, err))
+			s.Failed(fmt.Errorf("range %d: subsuming range %d: %w", m.Left.Range, m.Right.Range, err))
 		}
 	}
 	s.forgetReplica(rightRaft)
 	s.queues.notice(leftRaft.Range())
 }
 
-// decidesSince returns from when on this leaseholder has decided alone about
-// all that the range holds, given the start of its lease: parts of the range may
-// have come under it by a merge later.
+// decidesSince returns the time from which this store has been the only leaseholder of all the range's keys. That is
+// the lease's start, or later if a merge has added keys.
 func (r *replica) decidesSince(start hlc.Timestamp) hlc.Timestamp {
 	if inherited := r.inherited.Load(); inherited != nil {
 		return start.Max(*inherited)
@@ -341,8 +332,8 @@ func (r *replica) decidesSince(start hlc.Timestamp) hlc.Timestamp {
 	return start
 }
 
-// inherit notes that the range goes up to end now, and that this leaseholder has decided
-// alone about what is new since a moment.
+// inherit records that a merge has extended the range to end, and that this store has served the new keys since the
+// given time.
 func (r *replica) inherit(since hlc.Timestamp, end []byte) {
 	since = r.decidesSince(since)
 	r.inherited.Store(&since)
@@ -351,9 +342,8 @@ func (r *replica) inherit(since hlc.Timestamp, end []byte) {
 	r.mu.Unlock()
 }
 
-// adminSettleMerge answers the leaseholder of a frozen range: whether the range
-// that holds the key of the request has subsumed it. If not, it never will under
-// the freeze that is asked about.
+// adminSettleMerge tells the leaseholder of a frozen range whether the range that contains key has subsumed it. If it
+// has not, it never will under that freeze.
 func (s *Server) adminSettleMerge(
 	ctx context.Context, r *replica, key []byte, args *kvpb.AdminArgs,
 ) (merged bool, err error) {
@@ -368,8 +358,7 @@ func (s *Server) adminSettleMerge(
 			return merged, err
 		}
 		if d.Range != args.Left || d.Generation != args.Generation {
-			// What was proposed under that generation has no effect any more: it had
-			// its effect before, or never.
+			// A merge for that generation can no longer apply, so the marker is final.
 			merged, err = s.merged(key, args.Range)
 			return merged, err
 		}
@@ -388,14 +377,14 @@ func (s *Server) adminSettleMerge(
 	}
 }
 
-// amended returns the descriptor's next generation.
+// amended returns a copy of the descriptor with the next generation.
 func amended(d *kvpb.RangeDescriptor) *kvpb.RangeDescriptor {
 	next := *d
 	next.Generation++
 	return &next
 }
 
-// settle finds out what has become of the merge that a range is frozen for.
+// resolveMerge determines the outcome of the merge for which a range is frozen, and then removes or thaws the range.
 func (s *Server) settle(ctx context.Context, r *replica) (again time.Duration, err error) {
 	frozen := r.raft.Frozen()
 	if frozen == nil {
@@ -418,22 +407,21 @@ func (s *Server) settle(ctx context.Context, r *replica) (again time.Duration, e
 		if len(response.Ranges) > 0 {
 			err = r.raft.Subsumed(&response.Ranges[0].Descriptor)
 		}
-		return settleAfter, err // it goes when the left range's replica here gets there
+		return settleAfter, err // The replica is removed when the local left-hand replica applies the merge.
 	}
 	s.thaw(r, frozen.Index)
 	return settleAfter, nil
 }
 
-// adminUnsplit takes back that the range's first key was asked for.
+// adminUnsplit clears the sticky flag of the range's start key, so that the range may be merged.
 func (s *Server) adminUnsplit(ctx context.Context, r *replica, key []byte) error {
 	if !s.Version.Active(version.Merges) {
-		return malformed("bounds of ranges can't be given up before all nodes are upgraded")
+		return malformed("UNSPLIT requires a finalized cluster upgrade")
 	}
 	return s.stick(ctx, r, key, false)
 }
 
-// stick notes whether a bound was asked for; a key that is no range's first is
-// passed over.
+// stick sets or clears the sticky flag. It does nothing if key is not the range's start key.
 func (s *Server) stick(ctx context.Context, r *replica, key []byte, sticky bool) error {
 	err := r.commit(ctx, nil, func(_ *pebble.Batch, c *raftstore.Command) error {
 		if d := r.raft.Descriptor(); bytes.Equal(d.Start, key) && d.Sticky != sticky {
@@ -448,22 +436,21 @@ func (s *Server) stick(ctx context.Context, r *replica, key []byte, sticky bool)
 	return s.publish(ctx, r.raft)
 }
 
-// Merges are for ranges that stay small: together below a part of the size at
-// which they would be split, and with a load far below that at which they would
-// be.
+// Two ranges are merged only if their combined size is below 1/mergeSizePart of the split size, and their combined load
+// is below 1/mergeLoadPart of the split threshold.
 const (
 	mergeSizePart = 2
 	mergeLoadPart = 4
 )
 
-// mayMerge reports whether a range may be merged with the next one, by what is
-// known of both: sizes in bytes, the load as weightedLoad gives it.
+// mayMerge reports whether two adjacent ranges may be merged, given their combined size in bytes and their combined
+// weightedLoad.
 func mayMerge(left, right *kvpb.RangeDescriptor, bytes int64, load float64, maxBytes int64, splitRate float64) bool {
 	return string(left.End) == string(right.Start) && mayMergeAt(right.Start) && !right.Sticky &&
 		bytes < maxBytes/mergeSizePart && (splitRate <= 0 || load < splitRate/mergeLoadPart)
 }
 
-// considerMerge has a range looked at that might subsume the next one.
+// considerMerge adds a range to the merge queue if it is frozen or might subsume its right neighbor.
 func (s *Server) considerMerge(raft *raftstore.Replica) {
 	switch d, stats := raft.Descriptor(), raft.Statistics(); {
 	case raft.Frozen() != nil:
@@ -484,8 +471,8 @@ func (s *Server) considerMerge(raft *raftstore.Replica) {
 	}
 }
 
-// keepMerged merges a range with the next one where both are small and cold,
-// and settles what a merge has left behind.
+// processMerge is the merge queue's work. It merges a small, cold range with its right neighbor, or resolves an
+// interrupted merge.
 func (s *Server) keepMerged(ctx context.Context, id kvpb.RangeID) (again time.Duration, err error) {
 	process := s.ledRange(func(ctx context.Context, r *replica) (err error) {
 		if r.raft.Frozen() != nil {

@@ -8,29 +8,29 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// pointReads are the latest reads of single keys, of all ranges of a store: a table of a fixed
-// size, so that neither its memory nor what a look-up costs depends on how many ranges there are.
-// It is safe for concurrent use, and its zero value knows no read.
+// pointReads is the part of the timestamp cache that holds point reads. It is a fixed-size, set-associative table that
+// all ranges of a store share, so its memory and its lookup cost do not depend on the number of ranges. It is safe for
+// concurrent use, and its zero value is empty.
 //
-// A key's hash names its set and its tag there. Keys with one tag count as read together, and all
-// keys of a set as read when the latest one was that had to make room. Both round up, which is safe.
+// A key's hash selects a set and a tag. Keys with the same tag share an entry, and an evicted entry raises the floor of
+// its whole set. Both can only overstate a read timestamp, which is safe.
 type pointReads [pointSets]pointSet
 
-// The table takes 4 MiB. At 50,000 reads a second it forgets those of 3 s ago, which
-// no write may go below anyway (closing.DefaultLag).
+// The table takes 4 MiB. At 50,000 reads per second it holds the last 3 s, and no write may go further back than that
+// anyway (closedts.DefaultLag).
 const (
 	pointSets = 32 << 10
 	pointWays = 4
 )
 
-// pointSet fills two lines of the processor's cache.
+// pointSet occupies two CPU cache lines.
 type pointSet struct {
 	mu        sync.Mutex
 	forgotten pointRead            // guarded by mu
 	ways      [pointWays]pointRead // guarded by mu
 }
 
-// pointRead is a read and the tag of its key, without padding.
+// pointRead is a read and its key's tag, laid out without padding.
 type pointRead struct {
 	wallTime int64
 	logical  int32
@@ -60,7 +60,7 @@ func (t *pointReads) expect(key []byte) {
 	prefetch.Object(set)
 }
 
-// add notes a read of a key.
+// add records a read of a key.
 func (t *pointReads) add(key []byte, r read) {
 	set, tag := t.place(key)
 	set.mu.Lock()
@@ -81,7 +81,7 @@ func (t *pointReads) add(key []byte, r read) {
 	oldest.raise(r)
 }
 
-// latest returns the latest read of a key, or a later one.
+// latest returns an upper bound for the latest read of a key.
 func (t *pointReads) latest(key []byte) read {
 	set, tag := t.place(key)
 	set.mu.Lock()

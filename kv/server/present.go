@@ -11,28 +11,23 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// A store may have very many ranges, of which few are used. The server has a
-// replica (its part of one) for these only:
+// A store may have very many ranges, of which only a few are active. The server keeps its in-memory state (replica)
+// only for those. acquire creates it, and it is evicted activeFor after the last request.
 //
-//	take ─→ used ─ leave ─→ activeFor later, nothing of its own left ─→ let go
-//
-// What goes can be had again. From State: the intents, the abort markers and the
-// threshold of garbage collection, as for a new lease (prepare); nothing is in
-// flight while nobody uses the replica, so State has all of it. From lettingGo: up
-// to when the range was read, protected and merged into, and of whom it has decided. That is one bound for all
-// ranges that were let go, at least activeFor old, which is the rounding up that the
-// timestamp cache does anyway. Locks that only memory has can't be had again:
-// a replica with any stays.
+// An evicted replica can be rebuilt. The intents, the abort span and the GC threshold are reloaded from the state
+// engine, as for a new lease (prepare). That is complete because an unused replica has no command in flight. The
+// timestamp cache and the other bounds are restored from evictedBounds, which holds one maximum for all evicted ranges.
+// It is at least activeFor old, so it rounds up no more than the timestamp cache does anyway. Unreplicated locks cannot
+// be rebuilt, so a replica that has any is not evicted.
 
-// lettingGo is what must stay known of the ranges that were let go, all together.
+// evictedBounds holds upper bounds for the in-memory state of all evicted replicas.
 type lettingGo struct {
-	// read is the latest moment at which one of them was read, protected that of a
-	// protection, and inherited that of replica.inherited. decided is when the last
-	// transaction was heard of about which one of them has decided something.
+	// These are the maximums of the latest read, replica.protectedAt, replica.inherited, and TxnMeta.Heard of the last
+	// decided transaction.
 	read, protected, inherited, decided hlc.Timestamp
 }
 
-// take returns the server's part of a replica, for use until leave.
+// acquire returns the in-memory state of a replica, creating it if necessary. The caller must call release.
 func (s *Server) take(raft *raftstore.Replica) *replica {
 	if r := s.present(raft); r != nil {
 		return r
@@ -51,7 +46,7 @@ func (s *Server) take(raft *raftstore.Replica) *replica {
 	return r
 }
 
-// present is take where the range was used lately, otherwise nil.
+// acquireIfActive is like acquire, but returns nil instead of creating the state.
 func (s *Server) present(raft *raftstore.Replica) *replica {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -109,10 +104,10 @@ func (s *Server) dropLocked(r *replica) {
 	r.raft.Serving = nil
 }
 
-// leave ends a use.
+// release ends a use that acquire has begun.
 func (r *replica) leave() { r.users.Add(-1) }
 
-// used returns the replicas of the ranges that were used lately.
+// activeReplicas returns the replicas that currently have in-memory state.
 func (s *Server) used() []*replica {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -129,7 +124,7 @@ func (s *Server) countUsed() int {
 	return len(s.replicas)
 }
 
-// letGoOf lets a replica go, unless it is in use or has what can't be had again.
+// evict drops a replica's in-memory state, unless it is in use or cannot be rebuilt.
 func (s *Server) letGoOf(r *replica) (gone bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -147,8 +142,7 @@ func (s *Server) letGoOf(r *replica) (gone bool) {
 	return true
 }
 
-// forgetReplica drops the server's part of a replica that is gone, and sends away
-// who waits there.
+// forgetReplica drops the in-memory state of a removed replica and redirects the requests that wait for its locks.
 func (s *Server) forgetReplica(raft *raftstore.Replica) {
 	s.mu.Lock()
 	r, _ := raft.Serving.(*replica)
@@ -162,7 +156,7 @@ func (s *Server) forgetReplica(raft *raftstore.Replica) {
 	}
 }
 
-// rate returns the requests a second of a range; those that nobody uses have none.
+// rate returns a range's requests per second, which is zero for an inactive range.
 func (s *Server) rate(id kvpb.RangeID) float64 {
 	s.mu.RLock()
 	r := s.replicas[id]

@@ -14,10 +14,11 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// purgeBytes is how much one Purge removes: it reads that, to keep the range's statistics exact.
+// purgeBytes limits the data that one Purge request removes. It must read that data to keep the range statistics exact.
 const purgeBytes = 2 << 20
 
-// purge answers a kvpb.Purge. It is a garbage collection, and bound by the same policy.
+// purge evaluates a Purge request, which deletes a part of a dropped table or index with a range tombstone. It obeys
+// the same retention policy as garbage collection.
 func (s *Server) purge(ctx context.Context, r *replica, b *kvpb.BatchRequest, a *kvpb.Response) error {
 	q, now := &b.Requests[0], s.Clock.Now()
 	if bytes.Compare(q.Key, q.Value) >= 0 {

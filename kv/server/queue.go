@@ -10,55 +10,53 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// workQueue is the ranges that one kind of work waits for, each at most once. It
-// costs what has to be done, whatever the number of ranges.
+// workQueue is a queue of ranges that need one kind of background work. It holds each range at most once, and its cost
+// depends only on the queued work.
 //
 //	add ─→ due now ─┐
-//	again, retry ───┴→ by time ─→ workers (a fixed number) ─→ process
+//	again, retry ───┴→ ordered by time ─→ a fixed number of workers ─→ process
 //
-// A range that is added while it is worked on is worked on once more afterwards.
-// What fails is tried again after a pause that doubles. It is safe for
-// concurrent use; process may add to the queue itself.
+// A range that is added while it is being processed is processed again afterwards. Failed work is retried with
+// exponential backoff. The queue is safe for concurrent use, and process may add to it.
 type workQueue struct {
 	name string
-	// process does the work for a range. A positive again puts the range back
-	// for that long from now.
+	// process does the work for a range. If again is positive, the range is queued again with that delay.
 	process func(ctx context.Context, id kvpb.RangeID) (again time.Duration, err error)
-	// pace is the least time between two beginnings of work; 0: none.
+	// pace is the minimum time between the starts of two items, or 0.
 	pace time.Duration
 	wake chan struct{} // holds at most one token
 
 	mu      sync.Mutex
 	entries map[kvpb.RangeID]*queued // guarded by mu
-	order   queueOrder               // guarded by mu; those that wait
-	next    time.Time                // guarded by mu; the earliest next beginning
+	order   queueOrder               // guarded by mu; the waiting items
+	next    time.Time                // guarded by mu; the earliest start of the next item
 	running int                      // guarded by mu
 	done    int64                    // guarded by mu
 	failed  int64                    // guarded by mu
 }
 
-// queued is a range in a workQueue.
+// queued is an item of a workQueue.
 type queued struct {
 	id       kvpb.RangeID
 	at       time.Time // when it is due
-	index    int       // in order; -1: worked on
-	again    bool      // was added while it was worked on
-	failures int       // in a row
+	index    int       // the position in order, or -1 while it is being processed
+	again    bool      // it was added while being processed
+	failures int       // consecutive failures
 }
 
-// Pauses of a range whose work failed.
+// firstRetry and lastRetry are the initial and the maximum backoff after a failure.
 const (
 	firstRetry = 500 * time.Millisecond
 	lastRetry  = 30 * time.Second
 )
 
-// QueueStatistics are a queue's totals since the start.
+// QueueStatistics holds a queue's current size and its totals since the store was opened.
 type QueueStatistics struct {
 	Name string
-	// Pending counts the ranges that wait, those for a later time among them.
+	// Pending counts the waiting ranges, including those that are not due yet.
 	Pending int
 	Running int
-	// Done and Failed count pieces of work; what fails is tried again.
+	// Done and Failed count attempts. A failed one is retried.
 	Done, Failed int64
 }
 
@@ -70,10 +68,10 @@ func newWorkQueue(
 	}
 }
 
-// add makes a range due now.
+// add queues a range for immediate processing.
 func (q *workQueue) add(id kvpb.RangeID) { q.addAt(id, time.Time{}) }
 
-// addAfter makes a range due in a while, or earlier where it is due earlier.
+// addAfter queues a range with a delay. If it is already queued, the earlier time applies.
 func (q *workQueue) addAfter(id kvpb.RangeID, wait time.Duration) { q.addAt(id, time.Now().Add(wait)) }
 
 func (q *workQueue) addAt(id kvpb.RangeID, at time.Time) {
@@ -87,7 +85,7 @@ func (q *workQueue) addAt(id kvpb.RangeID, at time.Time) {
 	case e.index < 0:
 		e.again = true
 	case e.failures > 0:
-		// It has its time already, and more of the same helps nothing.
+		// The range is backing off after a failure, so keep its time.
 	case at.Before(e.at):
 		e.at = at
 		heap.Fix(&q.order, e.index)
@@ -96,7 +94,7 @@ func (q *workQueue) addAt(id kvpb.RangeID, at time.Time) {
 	q.signal()
 }
 
-// addAbsent makes a range due in a while, unless it waits already.
+// addAbsent queues a range with a delay unless it is already queued.
 func (q *workQueue) addAbsent(id kvpb.RangeID, wait time.Duration) {
 	q.mu.Lock()
 	_, present := q.entries[id]
@@ -106,7 +104,7 @@ func (q *workQueue) addAbsent(id kvpb.RangeID, wait time.Duration) {
 	}
 }
 
-// remove forgets a range that is not here any more.
+// remove removes a waiting range from the queue.
 func (q *workQueue) remove(id kvpb.RangeID) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -125,7 +123,7 @@ func (q *workQueue) signal() {
 	}
 }
 
-// take returns a range that is due, or how long it is until one is.
+// take returns the next item if one is due. Otherwise it returns the time until one is, or -1 if the queue is empty.
 func (q *workQueue) take(now time.Time) (e *queued, wait time.Duration) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -146,7 +144,7 @@ func (q *workQueue) take(now time.Time) (e *queued, wait time.Duration) {
 	return e, 0
 }
 
-// finish takes in how the work on a range went.
+// finish records the result of processing an item.
 func (q *workQueue) finish(e *queued, again time.Duration, failed bool, now time.Time) {
 	q.mu.Lock()
 	q.running--
@@ -155,7 +153,7 @@ func (q *workQueue) finish(e *queued, again time.Duration, failed bool, now time
 		q.failed++
 		wait := min(firstRetry<<min(e.failures, 10), lastRetry)
 		e.failures++
-		// Spread, so that what failed together doesn't come back together.
+		// Add jitter, so that items that failed together are not retried together.
 		e.at = now.Add(wait/2 + rand.N(wait))
 	case e.again:
 		q.done++
@@ -174,12 +172,12 @@ func (q *workQueue) finish(e *queued, again time.Duration, failed bool, now time
 	q.signal()
 }
 
-// work does what is due until ctx ends. Several may do so side by side.
+// work processes items until ctx ends. Several goroutines may call it.
 func (q *workQueue) work(ctx context.Context) {
 	for {
 		e, wait := q.take(time.Now())
 		if e != nil {
-			q.signal() // another worker looks whether there is more
+			q.signal() // Let another worker check for more items.
 			again, err := q.process(ctx, e.id)
 			q.finish(e, again, err != nil, time.Now())
 			if ctx.Err() != nil {
@@ -213,7 +211,7 @@ func (q *workQueue) statistics() QueueStatistics {
 	return QueueStatistics{Name: q.name, Pending: len(q.order), Running: q.running, Done: q.done, Failed: q.failed}
 }
 
-// queueOrder is a heap of those that wait, the next one first.
+// queueOrder is a heap of the waiting items, ordered by due time.
 type queueOrder []*queued
 
 func (o queueOrder) Len() int           { return len(o) }

@@ -16,57 +16,54 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// What keeps the ranges in shape is done by queues that know only the ranges
-// that have something to be done:
+// This file runs the replica queues, which split, merge, replicate, publish, garbage collect and check ranges. A queue
+// holds only the ranges that need its work:
 //
-//	Observer, requests ─→ notice ─┐
-//	sweep: all ranges, slowly ────┴→ consider ─→ workQueues ─→ split, replicate, publish, merge, clean
-//	pulse: ranges with requests, once a second ─────┘
+//	Observer events, requests ─→ notice ─┐
+//	scanReplicas: all ranges, slowly ────┴→ consider ─→ work queues
+//	trackLoad: active ranges, once per second ──────────┘
 //
-// Events bring a range to consider at once. The sweep finds what has no event,
-// what an event was lost of, and what a restart forgot: the death of a store, an
-// uneven cluster. While it finds something it looks at sweepChunk ranges a second;
-// once a whole round has found nothing, at calmChunk. So a store of a hundred is always
-// looked at each second, one of 100,000 within 9 minutes, and what the death of a
-// store has left to do begins as soon as the first of its ranges is met. Looking
-// allocates nothing for a range that nobody uses.
+// An event makes the store consider its range immediately. The scanner finds work that has no event, such as a dead
+// store or an unbalanced cluster, and work that a restart has forgotten. It examines scanChunk ranges per second while
+// it finds work, and idleScanChunk after a full round without any. A store with a hundred ranges is thus scanned every
+// second, and one with 100,000 within 9 minutes. The scan speeds up as soon as it meets the first range of a dead
+// store. Considering an inactive range allocates nothing.
 
-// Paces of looking at ranges.
+// Pacing of the replica scanner.
 const (
-	// queueInterval is how often sweep and pulse run.
+	// queueInterval is how often scanReplicas and trackLoad run.
 	queueInterval = time.Second
-	// sweepChunk and calmChunk bound the ranges that one sweep looks at.
+	// scanChunk and idleScanChunk limit the ranges that the scanner examines per interval.
 	sweepChunk = 1000
 	calmChunk  = 200
-	// Moves that only even stores out begin in one of balanceTurns turns, balanceTurn apart.
+	// Rebalancing moves are spread over balanceTurns slots, which are balanceTurn apart.
 	balanceTurns = 7
 	balanceTurn  = 300 * time.Millisecond
 )
 
-// queueTimeout bounds one piece of work on one range, but for copying it. That may take
-// slowestCopy times as long as by itself: others come first, and share the pace.
+// queueTimeout limits one piece of work on a range. Sending a snapshot may additionally take slowestCopy times its
+// nominal duration, because it may be queued and share the rate limit.
 const (
 	queueTimeout = time.Minute
 	slowestCopy  = 10
 )
 
-// queues is what waits to be done for the store's ranges.
+// queues holds the replica queues and the state that feeds them.
 type queues struct {
 	split, merge, replicate, publish, clean, check *workQueue
-	// looks holds a token while there are noticed ranges.
+	// looks is signaled when noticed is not empty.
 	looks chan struct{}
 
 	mu        sync.Mutex
-	noticed   map[kvpb.RangeID]struct{} // guarded by mu; to be considered at once
-	published map[kvpb.RangeID]int64    // guarded by mu; generation of the descriptor that is in the directory
-	orphaned  map[kvpb.RangeID]int64    // guarded by mu; since when no leader is known, by the clock's wall time
-	// reshaped is when ranges were split or merged, by the clock's wall time: those
-	// that may still be too young to be merged, and others.
+	noticed   map[kvpb.RangeID]struct{} // guarded by mu; ranges to consider immediately
+	published map[kvpb.RangeID]int64    // guarded by mu; the descriptor generation in the meta range
+	orphaned  map[kvpb.RangeID]int64    // guarded by mu; the wall time since which the range has had no known leader
+	// reshaped holds the wall time of each range's last split or merge. Entries are removed lazily.
 	reshaped map[kvpb.RangeID]int64 // guarded by mu
 
-	started int64 // wall time of the store's start
+	started int64 // the wall time at which the store was opened
 
-	asked atomic.Int64 // wall time of the last question about a membership
+	asked atomic.Int64 // the wall time of the last membership query
 }
 
 func (q *queues) init(s *Server) {
@@ -88,7 +85,7 @@ func (q *queues) all() []*workQueue {
 	return []*workQueue{q.split, q.merge, q.replicate, q.publish, q.clean, q.check}
 }
 
-// Queues returns the totals of the queues that keep the ranges in shape.
+// Queues returns the statistics of the replica queues.
 func (s *Server) Queues() []QueueStatistics {
 	var all []QueueStatistics
 	for _, q := range s.queues.all() {
@@ -97,7 +94,7 @@ func (s *Server) Queues() []QueueStatistics {
 	return all
 }
 
-// notice has a range considered soon.
+// notice makes the scanner consider a range soon.
 func (q *queues) notice(id kvpb.RangeID) {
 	q.mu.Lock()
 	q.noticed[id] = struct{}{}
@@ -116,7 +113,7 @@ func (q *queues) takeNoticed() map[kvpb.RangeID]struct{} {
 	return taken
 }
 
-// forget drops what is known of a range that is not here any more.
+// forget drops all state of a removed range.
 func (q *queues) forget(id kvpb.RangeID) {
 	for _, w := range q.all() {
 		w.remove(id)
@@ -143,8 +140,8 @@ func (q *queues) setPublished(all ...*kvpb.RangeDescriptor) {
 	}
 }
 
-// unpublish has ranges published anew: the directory may not have what setPublished has
-// said.
+// unpublish queues ranges to be published again, because the meta range may not have the descriptors that setPublished
+// recorded.
 func (q *queues) unpublish(ids ...kvpb.RangeID) {
 	q.mu.Lock()
 	for _, id := range ids {
@@ -156,7 +153,7 @@ func (q *queues) unpublish(ids ...kvpb.RangeID) {
 	}
 }
 
-// noteReshaped notes that ranges were split or merged.
+// noteReshaped records the time of a split or a merge.
 func (q *queues) noteReshaped(now int64, ids ...kvpb.RangeID) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -165,8 +162,8 @@ func (q *queues) noteReshaped(now int64, ids ...kvpb.RangeID) {
 	}
 }
 
-// unsettledFor returns how much longer a range must be left alone, given how long that
-// is after it was split or merged, or the store was started.
+// mergeDelay returns how much longer a range must wait to be merged. after is the minimum time since its last split or
+// merge and since the store was opened.
 func (q *queues) unsettledFor(id kvpb.RangeID, now int64, after time.Duration) time.Duration {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -177,8 +174,8 @@ func (q *queues) unsettledFor(id kvpb.RangeID, now int64, after time.Duration) t
 	return time.Duration(max(wait, 0))
 }
 
-// Concurrency of the queues: snapshots are paced by raftstore, and a directory
-// with many news is written in parallel.
+// These are the numbers of workers per queue. Package raftstore paces snapshots separately, and publishing is parallel
+// because many ranges can change at once.
 const (
 	splitWorkers     = 2
 	mergeWorkers     = 1
@@ -188,7 +185,7 @@ const (
 	checkWorkers     = 1
 )
 
-// mergePace keeps merges, which nothing waits for, from being many at once.
+// mergePace limits the rate of merges, which are never urgent.
 const mergePace = 20 * time.Millisecond
 
 func (s *Server) startQueues() {
@@ -208,11 +205,11 @@ func (s *Server) startQueues() {
 	start(1, s.runLeases)
 }
 
-// sweep looks at all ranges by and by, and at noticed ones at once.
+// scanReplicas is the replica scanner. It considers all ranges in turn, and noticed ones immediately.
 func (s *Server) sweep(ctx context.Context) {
 	ticker := time.NewTicker(queueInterval)
 	defer ticker.Stop()
-	var next []byte // where the round goes on
+	var next []byte // the key at which the round continues
 	restless, found := true, false
 	for {
 		select {
@@ -245,10 +242,9 @@ func (s *Server) sweep(ctx context.Context) {
 	}
 }
 
-// consider finds out what there is to do for a range, by what is in memory.
-// Idle ranges may have no lease: their leader gets one when there is something
-// to do. It reports whether there may be more like it: the range has no leader, or its
-// replicas are not where they should be.
+// consider adds a range to the queues that have work for it, using only in-memory state. An idle range may have no
+// lease, in which case its leader acquires one for the work. consider reports whether the scan should speed up, because
+// the range has no leader or misplaced replicas.
 func (s *Server) consider(raft *raftstore.Replica) (restless bool) {
 	now := s.Clock.Now()
 	q := &s.queues
@@ -277,7 +273,7 @@ func (s *Server) consider(raft *raftstore.Replica) (restless bool) {
 	switch {
 	case a.None():
 	case a.Urgency == allocator.Balance:
-		// Behind all repairs, and not all at the moment when a node is heard to have joined.
+		// Rebalance after any repairs, and do not start all moves at once when a node joins.
 		q.replicate.addAfter(d.Range, time.Duration(d.Range%balanceTurns)*balanceTurn)
 	default:
 		q.replicate.add(d.Range)
@@ -286,7 +282,7 @@ func (s *Server) consider(raft *raftstore.Replica) (restless bool) {
 	return !a.None()
 }
 
-// ledRange is led for work that needs what serves the range's requests.
+// onLeaderReplica is like onLeader for work that needs the range's in-memory state.
 func (s *Server) ledRange(
 	work func(context.Context, *replica) error,
 ) func(context.Context, kvpb.RangeID) (time.Duration, error) {
@@ -297,8 +293,8 @@ func (s *Server) ledRange(
 	})
 }
 
-// led makes the process of a queue: it gets ranges that this replica leads, and that
-// nobody else holds the lease of.
+// onLeader returns a queue's process function. It runs work only if this replica is the Raft leader and no other
+// replica holds the lease.
 func (s *Server) led(
 	work func(context.Context, *raftstore.Replica) error,
 ) func(context.Context, kvpb.RangeID) (time.Duration, error) {
@@ -319,13 +315,13 @@ func (s *Server) led(
 		defer cancel()
 		err := work(ctx, raft)
 		if err != nil && s.ctx.Err() == nil {
-			s.Logger.Debug("a queue will try again", "range", id, "error", err)
+			s.Logger.Debug("a replica queue failed and will retry", "range", id, "error", err)
 		}
 		return 0, err
 	}
 }
 
-// noticeSize has a range split that has outgrown its size.
+// noticeSize queues a split if the range has exceeded the maximum size.
 func (s *Server) noticeSize(r *replica) {
 	if s.tooLarge(r.raft) && !r.noticed.Swap(true) {
 		s.queues.split.add(r.raft.Range())
@@ -337,7 +333,7 @@ func (s *Server) tooLarge(raft *raftstore.Replica) bool {
 	return stats.KeyBytes+stats.ValueBytes > s.MaxRangeBytes
 }
 
-// keepSize splits a range that is too large, or has too many requests.
+// processSplit is the split queue's work. It splits a range by load or by size.
 func (s *Server) keepSize(ctx context.Context, r *replica) error {
 	if key := r.splitKey.Swap(nil); key != nil {
 		if err := s.splitLoad(ctx, r, *key); err != nil {
@@ -356,7 +352,7 @@ func (s *Server) keepSize(ctx context.Context, r *replica) error {
 	return s.splitLarge(ctx, r)
 }
 
-// keepReplicas makes the range's replicas what they should be, step by step.
+// processReplicate is the replicate queue's work. It applies the allocator's membership changes one at a time.
 func (s *Server) keepReplicas(ctx context.Context, r *replica) error {
 	for ctx.Err() == nil {
 		change := s.planReplicas(r.raft)
@@ -370,20 +366,19 @@ func (s *Server) keepReplicas(ctx context.Context, r *replica) error {
 			return err
 		}
 		if change.Kind == allocator.TransferLease {
-			return nil // the next leaseholder goes on
+			return nil // The next leaseholder continues.
 		}
 	}
 	return ctx.Err()
 }
 
-// orphanAge is how long a replica knows no leader before it asks whether it is
-// still one of its range's.
+// orphanAge is how long a replica must be without a leader before it asks whether it is still a member of its range.
 const orphanAge = 20 * time.Second
 
-// orphanPause is between two such questions, and bounds one.
+// orphanPause is the minimum time between two such queries, and the timeout of each.
 const orphanPause = 2 * time.Second
 
-// led notes that a range has a leader.
+// noteLeader records that a range has a leader.
 func (q *queues) led(id kvpb.RangeID) {
 	q.mu.Lock()
 	if len(q.orphaned) > 0 {
@@ -392,8 +387,8 @@ func (q *queues) led(id kvpb.RangeID) {
 	q.mu.Unlock()
 }
 
-// checkMembership has a replica that knows no leader for long ask whether its
-// range has put it out unheard.
+// checkMembership makes a replica that has long been without a leader ask whether it was removed while it was
+// unreachable.
 func (s *Server) checkMembership(raft *raftstore.Replica, led bool, now int64) {
 	q := &s.queues
 	if led {
@@ -407,16 +402,16 @@ func (s *Server) checkMembership(raft *raftstore.Replica, led bool, now int64) {
 	}
 	q.mu.Unlock()
 	if !known || now-since < int64(orphanAge) || now-q.asked.Load() < int64(orphanPause) {
-		return // one at a time: in an outage all ranges have no leader
+		return // Limit the rate of queries, because no range has a leader during an outage.
 	}
 	q.asked.Store(now)
 	q.mu.Lock()
-	q.orphaned[raft.Range()] = now // ask again after as long
+	q.orphaned[raft.Range()] = now // Ask again after another orphanAge.
 	q.mu.Unlock()
 	s.work.Go(func() { s.askMembership(raft) })
 }
 
-// askMembership removes a replica that its range has put out.
+// askMembership asks the leaseholder for the range's descriptor, and removes the replica if it is no longer a member.
 func (s *Server) askMembership(raft *raftstore.Replica) {
 	ctx, cancel := context.WithTimeout(s.ctx, orphanPause)
 	defer cancel()
@@ -427,14 +422,14 @@ func (s *Server) askMembership(raft *raftstore.Replica) {
 	}
 	now := &response.Ranges[0].Descriptor
 	if err := errors.Join(raft.Outdated(now), raft.Subsumed(now)); err != nil {
-		s.Logger.Error("a replica can't be removed", "range", raft.Range(), "error", err)
+		s.Logger.Error("failed to remove an outdated replica", "range", raft.Range(), "error", err)
 	}
 }
 
-// splitPause is how long a range that could not be split is left alone.
+// splitPause is the backoff for a range that could not be split.
 const splitPause = 2 * time.Minute
 
-// splitLarge splits a range in the middle, and again while it is too large.
+// splitLarge splits a range in the middle until it is within the maximum size.
 func (s *Server) splitLarge(ctx context.Context, r *replica) error {
 	for s.tooLarge(r.raft) {
 		d := r.raft.Descriptor()
@@ -446,8 +441,7 @@ func (s *Server) splitLarge(ctx context.Context, r *replica) error {
 		key, left, err := mvcc.SplitKey(s.Engines.State, d.Start, d.End, keys.SystemMin,
 			min(stats.KeyBytes+stats.ValueBytes, 2*s.MaxRangeBytes))
 		if err != nil || key == nil {
-			// One key that is larger than a range can't be split; looking reads all
-			// of it.
+			// A range with a single huge key cannot be split, and each attempt reads all of it.
 			r.splitAfter.Store(s.Clock.PhysicalNow() + int64(splitPause))
 			return err
 		}
@@ -461,11 +455,11 @@ func (s *Server) splitLarge(ctx context.Context, r *replica) error {
 	return nil
 }
 
-// splitLoad splits a range at the key that its requests have given.
+// splitLoad splits a range at the key that load-based sampling has chosen.
 func (s *Server) splitLoad(ctx context.Context, r *replica, key []byte) error {
 	d := r.raft.Descriptor()
 	if !d.Contains(key) || bytes.Equal(d.Start, key) {
-		return nil // it was split meanwhile
+		return nil // The range has been split in the meantime.
 	}
 	if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil {
 		return err
@@ -476,15 +470,15 @@ func (s *Server) splitLoad(ctx context.Context, r *replica, key []byte) error {
 	return s.publish(ctx, r.raft)
 }
 
-// tellFirstRange tells the node's directory where the first range is.
+// gossipFirstRange gossips the replica's descriptor if it belongs to the first range.
 func (s *Server) tellFirstRange(raft *raftstore.Replica) {
 	if d := raft.Descriptor(); s.Directory != nil && bytes.Equal(d.Start, keys.Min) {
 		s.Directory.SetFirstRange(d)
 	}
 }
 
-// publish writes the range's descriptor to the directory of ranges, unless a
-// newer one is there, and removes entries of ranges that it has subsumed.
+// publish writes the range's descriptor to the meta range unless a newer one is there, and deletes the records of the
+// ranges that it has subsumed.
 func (s *Server) publish(ctx context.Context, raft *raftstore.Replica) error {
 	for ctx.Err() == nil {
 		d := raft.Descriptor()
@@ -509,9 +503,8 @@ func (s *Server) publish(ctx context.Context, raft *raftstore.Replica) error {
 	return ctx.Err()
 }
 
-// clearEntries removes the directory's older entries of ranges that end within
-// a range, and returns the entry at its end: its value, and whether it is as
-// new.
+// clearEntries deletes the older meta records whose end keys lie within a range. It returns the record at the range's
+// own end key, and whether that is at least as new as d.
 func (s *Server) clearEntries(ctx context.Context, d *kvpb.RangeDescriptor) (present []byte, newer bool, err error) {
 	key := keys.Meta(d.End)
 	rest := &kvpb.Span{Key: keys.Meta(keys.Next(d.Start)), EndKey: keys.Next(key)}
@@ -542,51 +535,46 @@ func (s *Server) clearEntries(ctx context.Context, d *kvpb.RangeDescriptor) (pre
 	return present, newer, nil
 }
 
-// maxStaleEntries bounds the entries of the directory that are read at once.
+// maxStaleEntries limits the meta records that are read at a time.
 const maxStaleEntries = 1000
 
-// replaceEntry replaces an entry of the directory; nil is none.
+// replaceEntry conditionally replaces a meta record. A nil value means that there is no record.
 func (s *Server) replaceEntry(ctx context.Context, key, present, value []byte) error {
 	_, err := s.Router.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Gateway: s.Node},
 		Requests: []kvpb.Request{{Kind: kvpb.ConditionalPut, Key: key, Value: value, Expected: present}}})
 	return err
 }
 
-// Statistics are a store's totals.
+// Statistics summarizes a store.
 type Statistics struct {
-	Ranges int // replicas here
-	// Arriving are ranges that are about to have a replica here.
+	Ranges int // the number of replicas
+	// Arriving counts the new replicas whose snapshots are being received.
 	Arriving int
-	// Leaders are the replicas here that lead their groups, Leases those of them that
-	// hold their ranges' leases.
+	// Leaders counts the Raft leaders, and Leases those of them that also hold the lease.
 	Leaders, Leases int
-	Awake           int // replicas that don't sleep: they exchange messages with others
-	Used            int // ranges that had requests here lately
+	Awake           int // replicas that are not quiesced
+	Used            int // ranges with recent requests
 	// Underreplicated and Unavailable are the results of Server.Replication.
 	Underreplicated, Unavailable int
-	// LiveBytes and TotalBytes are of all replicas here, without and with old
-	// versions, as the ranges count them.
+	// LiveBytes and TotalBytes are the logical sizes of all replicas without and with old MVCC versions.
 	LiveBytes, TotalBytes int64
-	// Reads and Writes are the requests a second that were served here, smoothed.
+	// Reads and Writes are moving averages of the requests per second.
 	Reads, Writes float64
-	// DiskBytes is what the databases take on the disk.
+	// DiskBytes is the disk space that both engines use.
 	DiskBytes                     int64
-	CapacityBytes, AvailableBytes int64 // of the disk; 0: unknown
-	// Divergent counts the replicas that were found, since the start, to differ from
-	// the others of ranges that are led from here.
+	CapacityBytes, AvailableBytes int64 // of the disk; 0 if unknown
+	// Divergent counts the inconsistent replicas that this store's consistency checks have found since it was opened.
 	Divergent int64
-	// Followed counts the batches of reads, since the start, that were answered here
-	// although another store held the range's lease.
+	// FollowerReads counts the batches that were served as follower reads since the store was opened.
 	Followed int64
-	// SnapshotsSent and SnapshotsReceived are the bytes of replicas that have moved
-	// since the start, as they go.
+	// SnapshotsSent and SnapshotsReceived are the snapshot bytes since the store was opened, including snapshots in
+	// progress.
 	SnapshotsSent, SnapshotsReceived int64
-	// DiskStalled: the disk does not answer, and the store is silent until it does.
+	// DiskStalled is set while the store sends no messages because its disk is stalled.
 	DiskStalled bool
 }
 
-// Statistics returns the store's totals. It costs the same however many ranges there are
-// that nobody uses.
+// Statistics returns the store's statistics. Its cost does not depend on the number of idle ranges.
 func (s *Server) Statistics() Statistics {
 	totals := s.store.Totals()
 	t := Statistics{

@@ -7,52 +7,45 @@ import (
 	"github.com/cairndb/cairn/kv/rule"
 )
 
-// A commit that spans ranges takes one round of replication: the coordinator
-// sends the writes to their ranges and, at the same time, EndTxn with the list
-// of those on other ranges than the record's (the writes in flight).
+// This file implements parallel commits and their recovery. A multi-range commit takes one round of replication: the
+// coordinator sends the writes and the EndTxn concurrently. The EndTxn lists the in-flight writes, which are those on
+// other ranges than the record's.
 //
 //	EndTxn ── record: STAGING at ts, in flight {b, c} ──┐
-//	Put b  ── intent at or below ts ────────────────────┼→ committed, from this moment on
-//	Put c  ── intent at or below ts ────────────────────┘   (implicitly: nobody wrote it down)
-//	EndTxn again, in the background ── record: COMMITTED (explicitly) ── intents resolved
+//	Put b  ── intent at or below ts ────────────────────┼→ implicitly committed
+//	Put c  ── intent at or below ts ────────────────────┘
+//	second EndTxn, in the background ── record: COMMITTED (explicitly) ── intents resolved
 //
-// The transaction is committed if and only if its record is STAGING and each
-// write in flight is an intent of the record's epoch, at its sequence number,
-// at or below the record's timestamp; or the record is COMMITTED. So:
+// The transaction is committed if and only if its record is COMMITTED, or its record is STAGING and every in-flight
+// write has an intent with the record's epoch and the write's sequence number at or below the record's timestamp. It
+// follows that:
 //
-//   - No intent of a staging transaction is resolved before its record is
-//     COMMITTED or ABORTED: the proof would be gone.
-//   - Nobody but its coordinator changes a STAGING record, except through
-//     recovery, which looks for the writes first. A coordinator does so only
-//     where the attempt is known to have failed: one of the writes was refused
-//     for a reason that stays (a newer version, a later read), so that it can't
-//     be at or below the timestamp any more. Otherwise it has the fate settled
-//     by recovery too.
-//   - Whoever finds a write missing has seen to it that it stays so: the key
-//     counts as read at the record's timestamp (QueryIntent), and a write that
-//     comes late lands above. Two recoveries of one attempt can't disagree: one
-//     that finds everything has looked before the other that finds a write
-//     missing could, and then only because the intent was resolved, after the
-//     record had been decided.
-//   - A decision names the epoch and timestamp that it is about (RecoverTxn).
-//     If the coordinator has staged anew meanwhile, the decision is void.
+//   - No intent of a staging transaction may be resolved before its record is COMMITTED or ABORTED, because that would
+//     destroy the evidence.
+//   - Only the coordinator and recovery, which first queries the writes, may change a STAGING record. The coordinator
+//     does so only if a write was refused for a permanent reason (a newer version or a later read), so that it can
+//     never succeed at or below the timestamp. Otherwise it runs recovery too.
+//   - A recovery that finds a write missing also prevents it. QueryIntent adds the key to the timestamp cache at the
+//     record's timestamp, so a late write lands above it. Two recoveries of one attempt therefore cannot disagree. If
+//     one finds all writes, the other can miss one only after intent resolution, when the record is already final.
+//   - RecoverTxn names the epoch and timestamp that it has examined. It has no effect if the coordinator has staged
+//     another attempt since.
 
-// stagingError asks for the recovery of a transaction's commit before the batch
-// goes on. It never leaves the server.
+// stagingError means that a staging transaction must be recovered before the batch can continue. It is never returned
+// to a client.
 type stagingError struct{ record *kvpb.Transaction }
 
 func (e *stagingError) Error() string {
 	return "transaction " + e.record.ID.Short() + " may or may not have committed"
 }
 
-// maxRecoveries bounds how often one batch has commits recovered.
+// maxRecoveries limits the recoveries that one batch runs.
 const maxRecoveries = 32
 
-// queriesAtOnce is how many writes in flight are looked for in one batch.
+// queriesAtOnce is the number of in-flight writes that one batch queries.
 const queriesAtOnce = 128
 
-// stage writes the record of a transaction that is committed once its writes in
-// flight are all there.
+// stage writes the STAGING record of a parallel commit.
 func (x *execution) stage(end *kvpb.EndTxnArgs, a *kvpb.Response) error {
 	t := x.ownTxn()
 	t.Status = kvpb.Staging
@@ -63,9 +56,8 @@ func (x *execution) stage(end *kvpb.EndTxnArgs, a *kvpb.Response) error {
 	return x.putRecord(record)
 }
 
-// recoverStaging learns whether a staging transaction has committed, and has
-// that written into its record. Afterwards the record is another one: decided,
-// or staged anew by its coordinator.
+// recoverStaging determines whether a staging transaction has committed and finalizes its record. Afterwards the record
+// is either final or has been staged again by its coordinator.
 func (s *Server) recoverStaging(ctx context.Context, record *kvpb.Transaction) error {
 	decision := kvpb.RecoverCommit
 	rest := record.InFlightWrites
@@ -96,8 +88,8 @@ func (s *Server) recoverStaging(ctx context.Context, record *kvpb.Transaction) e
 	return err
 }
 
-// queryIntent looks for a transaction's write, and sees to it that it is never
-// laid if it is not there.
+// queryIntent reports whether a transaction's write exists. If it does not, the timestamp cache prevents it from ever
+// being written at that timestamp.
 func (x *execution) queryIntent(r *kvpb.Request, a *kvpb.Response) error {
 	intent, err := x.reader.IntentAt(r.Key)
 	if err != nil {
@@ -111,7 +103,7 @@ func (x *execution) queryIntent(r *kvpb.Request, a *kvpb.Response) error {
 	return nil
 }
 
-// recoverTxn carries out a RecoverTxn.
+// recoverTxn evaluates a RecoverTxn request.
 func (x *execution) recoverTxn(r *kvpb.Request, a *kvpb.Response) error {
 	p := r.Push
 	record, err := x.server.loadRecord(&p.Pushee)
@@ -141,14 +133,14 @@ func (x *execution) recoverTxn(r *kvpb.Request, a *kvpb.Response) error {
 		record.Status = kvpb.Aborted
 	}
 	record.InFlightWrites = nil
-	record.LastHeartbeat = x.began // when it ended
+	record.LastHeartbeat = x.began // Record when the transaction ended.
 	a.Txn, a.Found = record, true
 	x.effects.ended = record
 	return x.putRecord(record)
 }
 
-// settleUnrecorded settles a transaction that has no record: if its commit has
-// not been carried out here, it never will be.
+// settleUnrecorded determines the outcome of a transaction without a record. If it has not committed yet, it is
+// aborted.
 func (x *execution) settleUnrecorded(meta *kvpb.TxnMeta, a *kvpb.Response) error {
 	t := &kvpb.Transaction{TxnMeta: *meta, Status: kvpb.Aborted}
 	a.Txn = t

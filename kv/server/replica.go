@@ -20,56 +20,51 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// replica is what serving a range needs besides its replicated state. It is
-// kept in memory only, and in use while the replica holds the lease. It is let go when
-// nobody has used the range for a while: see present.go for what that asks of
-// whatever is kept here.
+// replica is the in-memory state that a leaseholder needs to serve a range. It is evicted when the range has been idle
+// for a while. active_replicas.go explains how each field is rebuilt, which any new field must also allow.
 type replica struct {
-	// What each request uses comes first; see Expect.
 	server *Server
 	raft   *raftstore.Replica
-	users  atomic.Int32 // from take to leave; raised under Server.mu, or by who uses it
-	// transferring: the lease is being given away.
+	users  atomic.Int32 // counts acquire minus release; incremented under Server.mu or by a current user
+	// transferring is set during a lease transfer.
 	transferring atomic.Bool
-	// ready is the sequence of the lease for which what comes from State is loaded.
+	// ready is the sequence of the lease for which prepare has loaded the state.
 	ready       atomic.Int64
-	abortedSize atomic.Int64 // of aborted
+	abortedSize atomic.Int64 // the size of aborted
 	gcThreshold atomic.Pointer[hlc.Timestamp]
-	// inherited: see decidesSince; nil: nothing was merged in under this lease.
+	// inherited is the time from which this store has served the keys that a merge added, or nil. See decidesSince.
 	inherited atomic.Pointer[hlc.Timestamp]
-	// since: all that was decided about transactions heard of later, and without a
-	// record, is known to this store. Set for the lease decidedUnder, and the range as it
-	// ended at decidedUpTo.
+	// since is the time after which this store knows the outcome of every transaction without a record. It is valid for
+	// the lease decidedUnder and the keys up to decidedUpTo.
 	since atomic.Pointer[hlc.Timestamp]
 	reads timestampCache
 	locks concurrency.Manager
 	load  loadMeter
 
-	// intents is what the range has of them.
+	// intents is the set of keys that have intents.
 	intents intentKeys
 
 	mu      sync.Mutex
-	aborted map[kvpb.TxnID]struct{} // guarded by mu; what the abort markers say
-	// protectedAt is when the last protection was written that the range was
-	// asked about; guarded by mu. See garbage.go.
+	aborted map[kvpb.TxnID]struct{} // guarded by mu; a cache of the abort span
+	// protectedAt is when the last verified protected timestamp was written. It is guarded by mu. See garbage.go.
 	protectedAt hlc.Timestamp
 
-	// What the queues know of the range; they run one at a time for each.
-	noticed atomic.Bool // the range was given to the queue because it is too large
+	// The following fields belong to the queues, each of which processes a range on one goroutine at a time.
+	noticed atomic.Bool // the range is in the split queue because of its size
 	gc      gcState
-	// spared: see handover.go; nil: none.
+	// survivors may be nil. See handover.go.
 	spared       atomic.Pointer[spared]
 	decisions    decisions
 	decidedUnder int64  // guarded by mu
 	decidedUpTo  []byte // guarded by mu
 	loadSplit    loadSplit
-	// splitKey is where the range shall be split because of its load.
+	// splitKey is the key that load-based splitting has chosen.
 	splitKey atomic.Pointer[[]byte]
-	// splitAfter is when a split is tried again, by the clock's wall time.
+	// splitAfter is the wall time before which no split is attempted.
 	splitAfter atomic.Int64
 }
 
-// noTime is shared by all that point to a zero timestamp.
+// noTime is a shared zero timestamp, which must not be modified.
 var noTime hlc.Timestamp
 
 func newReplica(s *Server, raft *raftstore.Replica, known *lettingGo) *replica {
@@ -87,16 +82,15 @@ func newReplica(s *Server, raft *raftstore.Replica, known *lettingGo) *replica {
 	return r
 }
 
-// Bounds of trying again while leadership or the lease moves.
+// These constants bound the retries while the leadership or the lease is moving.
 const (
 	leaseBackoff    = 5 * time.Millisecond
 	maxLeaseBackoff = 100 * time.Millisecond
 	leasePatience   = 2 * time.Second
 )
 
-// serve makes sure that the replica may serve at a timestamp: that it holds a
-// lease, usable at the later of the clock and ts, and has its state for it.
-// Otherwise it returns *kvpb.NotLeaseholderError or *kvpb.UnavailableError.
+// serve ensures that the replica holds a lease that is usable at the later of the clock and ts, and has loaded its
+// state for that lease. Otherwise it returns *kvpb.NotLeaseholderError or *kvpb.UnavailableError.
 func (r *replica) serve(ctx context.Context, ts hlc.Timestamp) (raftstore.LeaseStatus, error) {
 	backoff := leaseBackoff
 	var deadline time.Time
@@ -137,8 +131,8 @@ func (r *replica) serve(ctx context.Context, ts hlc.Timestamp) (raftstore.LeaseS
 	}
 }
 
-// redirect returns the error for a range whose lease is not here, nil where
-// this replica may try to get it.
+// redirect returns the error that sends a request to another replica, or nil if this replica may try to acquire the
+// lease.
 func (r *replica) redirect(l *raftstore.LeaseStatus, now hlc.Timestamp) error {
 	d := r.raft.Descriptor()
 	self := r.raft.Self()
@@ -172,13 +166,12 @@ func sleep(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// prepare readies the replica for a lease that is new to it, or a range that d
-// describes anew.
+// prepare loads the in-memory state for a new lease, or for the new descriptor d after a merge.
 func (r *replica) prepare(l *raftstore.Lease, d *kvpb.RangeDescriptor) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.ready.Load() >= l.Sequence {
-		return nil // a later one's state stays: whoever is still at this one is refused
+		return nil // Keep the state of a later lease. A request under the earlier one will be refused.
 	}
 	start := d.Start
 	state := r.server.Engines.State
@@ -207,8 +200,7 @@ func (r *replica) prepare(l *raftstore.Lease, d *kvpb.RangeDescriptor) error {
 	return nil
 }
 
-// prepareDecisions finds out from when on the store knows all that was decided about
-// transactions without a record.
+// prepareDecisions determines the time after which the store knows the outcomes of all transactions without a record.
 func (r *replica) prepareDecisions(l *raftstore.Lease, d *kvpb.RangeDescriptor) error {
 	since := l.Start
 	if state := r.raft.TakePassedOn(l.Sequence); state != nil {
@@ -217,8 +209,7 @@ func (r *replica) prepareDecisions(l *raftstore.Lease, d *kvpb.RangeDescriptor) 
 			return err
 		}
 	} else if r.decidedUnder > 0 && l.Sequence <= r.decidedUnder+1 && bytes.Compare(d.End, r.decidedUpTo) <= 0 {
-		// Nobody else had a lease meanwhile, nor has a snapshot brought the range's merge
-		// with another one.
+		// No other store has held the lease in between, and no snapshot has extended the range through a merge.
 		since = *r.since.Load()
 	} else {
 		_, known := r.decisions.all()
@@ -232,7 +223,7 @@ func (r *replica) prepareDecisions(l *raftstore.Lease, d *kvpb.RangeDescriptor) 
 	return nil
 }
 
-// lockCount returns how many intents the range has, as applied.
+// lockCount returns the range's intent count as of the applied index.
 func (r *replica) lockCount() int64 { return r.raft.Statistics().LockCount }
 
 func (r *replica) raiseGCThreshold(ts hlc.Timestamp) {
@@ -244,8 +235,8 @@ func (r *replica) raiseGCThreshold(ts hlc.Timestamp) {
 	}
 }
 
-// knowsAborted reports whether the range knows the transaction to be aborted:
-// its intents here may be gone, so it must not read on.
+// knowsAborted reports whether the transaction is in the range's abort span. Its intents here may have been removed, so
+// it must not read any more.
 func (r *replica) knowsAborted(id kvpb.TxnID) bool {
 	if r.abortedSize.Load() == 0 {
 		return false
@@ -270,8 +261,8 @@ func (r *replica) setAborted(id kvpb.TxnID, aborted bool) {
 	r.abortedSize.Store(int64(len(r.aborted)))
 }
 
-// eachAbortMarker calls fn for the abort markers of the range that starts at
-// start; value is when it was set (a timestamp's wall time).
+// eachAbortSpanEntry calls fn for each entry of the abort span of the range that starts at start. The value is the wall
+// time at which the entry was written.
 func eachAbortMarker(from engine.Reader, start []byte, fn func(id kvpb.TxnID, value []byte) error) error {
 	low, high := keys.AbortMarkers(start)
 	iter, err := from.NewIter(&pebble.IterOptions{KeyTypes: pebble.IterKeyTypePointsOnly,
@@ -307,7 +298,7 @@ func loadAbortMarkers(from engine.Reader, start []byte) (map[kvpb.TxnID]struct{}
 	return found, err
 }
 
-// A GC threshold is stored as the wall time and the logical part, 12 bytes.
+// loadGCThreshold reads a range's GC threshold, which is stored as a 12-byte timestamp.
 func loadGCThreshold(from engine.Reader, start []byte) (ts hlc.Timestamp, err error) {
 	value, closer, err := from.Get(engine.AppendKey(nil, keys.GCThreshold(start)))
 	if errors.Is(err, pebble.ErrNotFound) {

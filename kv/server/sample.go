@@ -8,10 +8,10 @@ import (
 	"github.com/cairndb/cairn/kv/mvcc"
 )
 
-// samplePart is the size in bytes of the parts that Sample picks, before compression.
+// samplePart is the uncompressed size in bytes of the key spans that Sample picks.
 const samplePart = 64 << 10
 
-// sample answers a kvpb.Sample.
+// sample evaluates a Sample request, which picks random key spans for table statistics.
 func (s *Server) sample(ctx context.Context, r *replica, q *kvpb.Request, a *kvpb.Response) error {
 	d := r.raft.Descriptor()
 	start, end := q.Key, q.Value
@@ -26,9 +26,10 @@ func (s *Server) sample(ctx context.Context, r *replica, q *kvpb.Request, a *kvp
 	whole := string(start) == string(d.Start) && string(end) == string(d.End)
 	usage := mvcc.DiskUsage(s.Engines.State)
 	if whole && rangeBytes <= samplePart {
-		// It is one part, and the disk would take long to say the size of the block that it is in.
+		// The range is a single part. Pebble's estimate would be slow and would only return the size of the enclosing
+		// block.
 		usage = func(_, _ []byte) (uint64, error) { return rangeBytes, nil }
-	} else if err := s.Engines.FlushMost(ctx); err != nil { // what is in memory only has no size yet
+	} else if err := s.Engines.FlushMost(ctx); err != nil { // Pebble's size estimates ignore the memtables.
 		return err
 	}
 	size, err := usage(start, end)

@@ -14,8 +14,7 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Send implements kv.Sender for the ranges of this store. All requests must lie
-// on one of them.
+// Send implements kv.Sender for the ranges of this store. All requests of the batch must be on one range.
 func (s *Server) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
 	if len(b.Requests) == 0 {
 		return &kvpb.BatchResponse{Txn: b.Txn, Now: s.Clock.Now()}, nil
@@ -52,7 +51,7 @@ func (s *Server) send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRes
 	return response, nil
 }
 
-// refusal is what the batch fails with, and where its transaction was moved to before.
+// refusal converts err to the batch's error, including any forwarding of the transaction's timestamps.
 func (x *execution) refusal(err error) *kvpb.Error {
 	e := *x.server.wrap(x.batch, err)
 	if x.copied {
@@ -64,7 +63,7 @@ func (x *execution) refusal(err error) *kvpb.Error {
 
 var errStopping = &kvpb.UnavailableError{Cause: "the node is stopping"}
 
-// requestError is an error of one request of a batch.
+// requestError attributes an error to one request of a batch.
 type requestError struct {
 	index int
 	err   error
@@ -73,7 +72,7 @@ type requestError struct {
 func (e *requestError) Error() string { return e.err.Error() }
 func (e *requestError) Unwrap() error { return e.err }
 
-// wrap makes a *kvpb.Error of what a batch failed with.
+// wrap converts a batch's error to a *kvpb.Error.
 func (s *Server) wrap(b *kvpb.BatchRequest, err error) *kvpb.Error {
 	if e, ok := errors.AsType[*kvpb.Error](err); ok {
 		return e
@@ -84,7 +83,7 @@ func (s *Server) wrap(b *kvpb.BatchRequest, err error) *kvpb.Error {
 	}
 	switch {
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
-		// Nothing was proposed: that would be an AmbiguousResultError.
+		// Nothing was proposed, or the error would be an AmbiguousResultError.
 		e.Detail = &kvpb.UnavailableError{Cause: err.Error()}
 	default:
 		if rejected, ok := errors.AsType[*raftstore.RejectedError](err); ok {
@@ -94,7 +93,7 @@ func (s *Server) wrap(b *kvpb.BatchRequest, err error) *kvpb.Error {
 	return e
 }
 
-// find returns the replica that a batch is for, taken.
+// find acquires the replica to which a batch is addressed.
 func (s *Server) find(b *kvpb.BatchRequest) (*replica, error) {
 	s.points.expect(b.Requests[0].Key)
 	if b.Range != 0 {
@@ -120,7 +119,8 @@ func (s *Server) find(b *kvpb.BatchRequest) (*replica, error) {
 	return s.take(raft), nil
 }
 
-// gone says that a range is not here: where it was merged into another, which.
+// gone returns the error for a range without a local replica. If the range was merged away, the error names the range
+// that subsumed it.
 func (s *Server) gone(b *kvpb.BatchRequest) error {
 	if key := b.Requests[0].Key; len(key) > 0 {
 		if raft, ok := s.store.ReplicaFor(key); ok && raft.Descriptor().Generation > b.Generation {
@@ -150,56 +150,54 @@ func (s *Server) checkBounds(d *kvpb.RangeDescriptor, b *kvpb.BatchRequest) erro
 	return nil
 }
 
-// execution is one batch under way. It is pooled.
+// execution is the state of one running batch. It is pooled.
 type execution struct {
 	server  *Server
 	replica *replica
 	batch   *kvpb.BatchRequest
 	shape   batchShape
-	// commit is what the batch is a share of; nil: it stands alone.
+	// commit is the multi-range local commit that the batch is a part of, or nil.
 	commit *commit
 
-	// txn is the transaction as it stands: the batch's own until it must change,
-	// then a copy. nil for a non-transactional batch.
+	// txn is the current state of the transaction, or nil for a non-transactional batch. It is the batch's own until
+	// ownTxn copies it.
 	txn    *kvpb.Transaction
 	copied bool
 	id     kvpb.TxnID // of txn
-	// readAt and writeAt are its timestamps; the same for a non-transactional
-	// batch.
+	// readAt and writeAt are the read and write timestamps. They are equal for a non-transactional batch.
 	readAt, writeAt hlc.Timestamp
-	limit           hlc.Timestamp // the transaction's uncertainty limit, zero for none
+	limit           hlc.Timestamp // the transaction's uncertainty limit, or zero
 	localLimit      hlc.Timestamp
-	began           hlc.Timestamp // the clock at the beginning
+	began           hlc.Timestamp // the clock reading at the start
 	lease           raftstore.LeaseStatus
 	since           *hlc.Timestamp // see replica.since
 	guard           *concurrency.Guard
 	request         concurrency.Request
-	// met are the locked keys that a bounded read has come to, see bounded.
+	// met holds the locked keys that a limited read has reached. See bounded.
 	met [][]byte
 
-	// resolvesAtEnd: there may be intents that EndTxn resolves; the latches for
-	// that are taken.
+	// resolvesAtEnd is set if the EndTxn may resolve intents and has latched them.
 	resolvesAtEnd bool
-	hasLocks      bool                // there may be intents on the range
-	lockedKeys    [][]byte            // of the batch; see intentKeys.narrow
-	writtenKeys   map[string]struct{} // see written; nil: not made
+	hasLocks      bool                // the range may have intents
+	lockedKeys    [][]byte            // the batch's keys with intents; see intentKeys.narrow
+	writtenKeys   map[string]struct{} // built lazily by written
 
 	reader  *mvcc.Reader
 	writer  mvcc.Writer
-	table   []byte // that AddTable made
+	table   []byte // the SSTable that addSSTable has built
 	answers []kvpb.Response
 	effects effects
-	record  *kvpb.Transaction // at EndTxn: what the record says; nil for none
+	record  *kvpb.Transaction // the transaction record that EndTxn found, or nil
 	reads   mvcc.ReadOptions
-	// What is left of the batch's bounds, and of maxResolveRange.
+	// These are the remainders of the batch's limits and of maxResolveRange.
 	keysLeft, bytesLeft, intentsLeft int64
 	gotBytes                         int64 // see postponesGet
 }
 
-// effects are what is to be told once a batch's writes are applied.
+// effects holds the changes to in-memory state that follow once a batch has been applied.
 type effects struct {
-	ended    *kvpb.Transaction // by EndTxn or a push
-	pushed   *kvpb.Transaction // still pending
+	ended    *kvpb.Transaction // finished by EndTxn or by a push
+	pushed   *kvpb.Transaction // pushed but still pending
 	resolved []resolution
 	locked   []lockTaken
 	aborted  []abortChange
@@ -249,10 +247,10 @@ func (x *execution) release() {
 	executions.Put(x)
 }
 
-// maxForwards bounds how often one batch moves its own timestamp up.
+// maxForwards limits how often one batch forwards its own timestamp.
 const maxForwards = 50
 
-// run carries the batch out.
+// run executes the batch. It retries after lock conflicts, timestamp changes, lease changes and pushes.
 func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 	if err := x.begin(); err != nil {
 		return nil, err
@@ -279,7 +277,7 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 			return response, nil
 		}
 		if errors.Is(err, errMetLock) {
-			continue // the guard keeps its places in the queues
+			continue // The guard keeps its positions in the lock wait queues.
 		}
 		if conflict, ok := errors.AsType[*kvpb.LockConflictError](err); ok {
 			x.met = x.met[:0]
@@ -293,13 +291,13 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 			continue
 		}
 		if forwards < maxForwards && x.forward(err) {
-			// The guard keeps its places in the queues.
+			// The guard keeps its positions in the lock wait queues.
 			forwards++
 			continue
 		}
 		x.finish()
 		if rejected, ok := errors.AsType[*raftstore.RejectedError](err); ok {
-			// Not applied: evaluated again under the lease that is current then.
+			// The command was not applied, so evaluate the batch again under the current lease.
 			if patience.IsZero() {
 				patience = time.Now().Add(leasePatience)
 			} else if time.Now().After(patience) || x.server.ctx.Err() != nil {
@@ -316,7 +314,7 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 				return nil, err
 			}
 			if recoveries++; recoveries > maxRecoveries {
-				return nil, &kvpb.UnavailableError{Cause: "the transaction's commit does not settle"}
+				return nil, &kvpb.UnavailableError{Cause: "the transaction's commit could not be recovered"}
 			}
 			x.began = x.server.Clock.Now()
 			continue
@@ -338,13 +336,13 @@ func (x *execution) finish() {
 	x.guard = nil
 }
 
-// begin takes the batch's timestamps and moves the clock past them.
+// begin initializes the batch's timestamps and advances the clock past them.
 func (x *execution) begin() error {
 	s, b := x.server, x.batch
 	if err := x.shape.err; err != nil {
 		return err
 	}
-	// What is served lies below the clock.
+	// Every served timestamp must be below the clock.
 	s.Clock.Update(x.shape.latest)
 	x.txn = b.Txn
 	if b.Txn == nil {
@@ -360,8 +358,7 @@ func (x *execution) begin() error {
 	} else {
 		x.id = b.Txn.ID
 		x.readAt, x.writeAt = b.Txn.ReadTimestamp, b.Txn.WriteTimestamp.Max(b.Txn.ReadTimestamp)
-		// A lease that follows must begin after all that is decided here of the
-		// transaction: see endedTransactions.
+		// The next lease must start after every decision about this transaction. See endedTransactions.
 		if err := s.passClock(x.writeAt.Max(b.Txn.Anchored)); err != nil {
 			return err
 		}
@@ -374,11 +371,9 @@ func (x *execution) begin() error {
 	return nil
 }
 
-// passClock moves the clock past a batch's timestamp. That is no reading of a
-// clock: it may have been raised on other nodes by a lease's start, a read or a
-// push, each below the fastest clock, but on a way that took time. Only one that no
-// well-kept clock can have brought forth is refused; the clocks themselves are
-// compared by the nodes' exchanges.
+// advanceClock advances the clock past a batch's timestamp. The timestamp is not a direct clock reading, because a
+// lease start, a read or a push on a third node may have raised it. It is therefore refused only if it is more than
+// twice the maximum offset ahead. The nodes compare their actual clocks separately.
 func (s *Server) passClock(ts hlc.Timestamp) error {
 	bound := 2 * s.Clock.MaxOffset()
 	if ahead := time.Duration(ts.WallTime - s.Clock.PhysicalNow()); bound > 0 && ahead > bound {
@@ -390,14 +385,13 @@ func (s *Server) passClock(ts hlc.Timestamp) error {
 	return nil
 }
 
-// sequence checks the lease and takes latches and queues for locks. Splits and
-// merges wait for those of others; one may come first while the batch waits for
-// its own. What was said of the range before is not so then: which keys are its,
-// and since when this node has decided alone about them. Two batches must not
-// judge one transaction by different answers to that.
+// sequence checks the lease, acquires the latches and waits for conflicting locks. A split or a merge may apply while
+// the batch waits. That changes the range's bounds and its known transaction history, so sequence then starts again.
+// Two batches must never judge one transaction by different histories.
 func (x *execution) sequence(ctx context.Context) error {
 	for {
-		// In this order: whoever sees a merge's bounds sees what it handed on.
+		// Load the descriptor first. A request that sees a merge's new bounds then also sees the state that the merge
+		// inherited.
 		d := x.replica.raft.Descriptor()
 		lease, err := x.replica.serve(ctx, x.readAt.Max(x.writeAt))
 		if err != nil {
@@ -423,8 +417,8 @@ func (x *execution) sequence(ctx context.Context) error {
 	}
 }
 
-// observe sets the limits of uncertainty on this node. What was written under
-// this lease after the transaction first saw the node's clock is not uncertain.
+// observe computes the uncertainty limits. A value that was written under this lease after the transaction first
+// observed this node's clock is not uncertain.
 func (x *execution) observe() {
 	x.limit, x.localLimit = hlc.Timestamp{}, hlc.Timestamp{}
 	if x.txn == nil || x.txn.UncertaintyLimit.LessEq(x.readAt) || rule.Broken(rule.ReadsDoubt) {
@@ -455,7 +449,7 @@ func insertObserved(all []kvpb.ObservedTimestamp, o kvpb.ObservedTimestamp) []kv
 	return all
 }
 
-// ownTxn returns the transaction for changing it.
+// ownTxn returns a private copy of the transaction that may be modified.
 func (x *execution) ownTxn() *kvpb.Transaction {
 	if !x.copied {
 		x.txn, x.copied = x.txn.Clone(), true
@@ -463,8 +457,7 @@ func (x *execution) ownTxn() *kvpb.Transaction {
 	return x.txn
 }
 
-// forward reports whether the batch may be carried out again at a later
-// timestamp because of err, and moves it there.
+// forward reports whether the batch can be retried at a later timestamp after err, and if so forwards its timestamps.
 func (x *execution) forward(err error) bool {
 	var to hlc.Timestamp
 	if e, ok := errors.AsType[*kvpb.WriteTooOldError](err); ok {
@@ -476,8 +469,7 @@ func (x *execution) forward(err error) bool {
 	} else {
 		return false
 	}
-	// What is served lies below the clock: a lease that is given away begins
-	// above it.
+	// Every served timestamp must be below the clock, because a transferred lease starts at the clock's reading.
 	x.server.Clock.Update(to)
 	if x.txn == nil {
 		if !x.batch.Timestamp.IsEmpty() && !x.shape.writes {
@@ -497,8 +489,7 @@ func (x *execution) forward(err error) bool {
 	return true
 }
 
-// forwardError asks for the batch to be carried out again at a later timestamp.
-// It never leaves the server.
+// forwardError means that the batch must be evaluated again at a later timestamp. It is never returned to a client.
 type forwardError struct{ to hlc.Timestamp }
 
 func (e *forwardError) Error() string { return "the batch must move to " + e.to.String() }

@@ -1,22 +1,24 @@
-// Package server serves the ranges of a node's store: it evaluates requests at
-// the leaseholder, replicates their effects, and keeps the ranges in shape.
+// Package server serves the ranges of a store. It evaluates requests on the leaseholder, replicates their effects, and
+// runs the background queues that maintain the ranges.
 //
-//	Send ─→ lease ─→ latches and locks (kv/concurrency) ─→ lease, bounds again
-//	          ─→ evaluate (kv/mvcc) ─┬→ reads: timestamp cache ─→ answer
-//	                                 └→ writes: Propose (raftstore) ─ applied ─→ locks told ─→ answer
-//	queues: split, replicate, spread leases, publish descriptors, collect garbage
+//	Send ─→ check lease ─→ latches and locks (kv/concurrency) ─→ recheck lease and bounds
+//	          ─→ evaluate (kv/mvcc) ─┬→ reads: update timestamp cache ─→ respond
+//	                                 └→ writes: Propose (raftstore) ─→ update lock table ─→ respond
 //
-// Reads of a time that is closed are answered by any replica (follower.go). For all
-// others this must hold: the replica holds a usable lease
-// at the later of the clock and the request's timestamps, both when it begins
-// and after its view of State is fixed under its latches; its keys lie in the
-// range then; no write lands below a read (timestampCache), and no transaction
-// that has ended comes back (endedTransactions). Latches are held until a
-// proposal's fate is known, whoever still waits for it: evaluation must see all
-// that was proposed before.
+// Any replica can serve a read at a closed timestamp (follower_read.go). All other requests obey these invariants:
 //
-// Locks: Server.mu and replica.mu guard short sections without I/O. Server.mu is
-// taken first.
+//   - The replica holds a lease that is usable at the later of the clock and the request's timestamps, and the range
+//     contains the request's keys. Both are checked at the start, and again after the request has pinned its engine
+//     view under its latches.
+//   - No write lands below an earlier read (timestampCache).
+//   - No finished transaction is resurrected (endedTransactions).
+//   - Latches are held until a proposal's outcome is known, even if the client has gone, because evaluation must see
+//     everything that was proposed before.
+//
+// A request passes through send.go, batch_validation.go and evaluate.go. Transaction records and pushes are in
+// transactions.go, and parallel commit recovery is in txn_recovery.go. The background work starts in replica_queues.go.
+//
+// Server.mu is acquired before replica.mu. Both guard short sections.
 package server
 
 import (
@@ -39,7 +41,7 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Config is what a server is opened with.
+// Config configures a server.
 type Config struct {
 	Node      kvpb.NodeID
 	Store     kvpb.StoreID
@@ -47,40 +49,38 @@ type Config struct {
 	Clock     *hlc.Clock
 	Transport raftstore.Transport
 	Logger    *slog.Logger
-	// Router reaches all ranges, this store's among them: for pushes, resolution
-	// of intents, the allocation of range ids and the publication of
-	// descriptors. It may call Send as soon as Open has returned.
+	// Router reaches all ranges, including this store's. The server uses it for pushes, intent resolution, range ID
+	// allocation and meta range updates. It may call Send as soon as Open has returned.
 	Router kv.Sender
-	// Directory knows the live nodes and their stores, and is told where the
-	// first range is.
+	// Directory provides the gossiped state of all nodes. The server gossips the first range's descriptor through it.
 	Directory *cluster.Directory
-	// Version is what all nodes understand; nil: all that this binary does.
+	// Version is the active cluster version. If it is nil, all features of this binary are active.
 	Version *version.Cluster
-	// MaxRangeBytes is the size at which a range is split; 0: DefaultMaxRangeBytes.
+	// MaxRangeBytes is the size at which a range is split. The default is DefaultMaxRangeBytes.
 	MaxRangeBytes int64
-	// GCTTL is how long overwritten versions can still be read where the database
-	// does not say (gc_ttl); 0: DefaultGCTTL.
+	// GCTTL is how long overwritten versions stay readable unless their database sets gc_ttl. The default is
+	// DefaultGCTTL.
 	GCTTL time.Duration
-	// ReplaceDeadAfter is how long a node must be silent before its replicas are
-	// made anew elsewhere; 0: 5 minutes.
+	// ReplaceDeadAfter is how long a node must be unreachable before its replicas are replaced. The default is 5
+	// minutes.
 	ReplaceDeadAfter time.Duration
-	// MergeAfter is how long a range must not have been split or merged before
-	// it is merged with a neighbour; 0: 5 minutes, negative: never.
+	// MergeAfter is the minimum time after a split or merge before a range is merged automatically. The default is 5
+	// minutes, and a negative value disables automatic merges.
 	MergeAfter time.Duration
-	// SplitRate is the requests a second from which on a range is split by load,
-	// where a write counts as four; 0: 10,000, negative: never.
+	// SplitRate is the number of requests per second at which a range is split by load. A write counts as four
+	// requests. The default is 10,000, and a negative value disables load-based splitting.
 	SplitRate float64
-	// CheckInterval is how often each range's replicas are compared with each
-	// other; 0: DefaultCheckInterval, negative: never.
+	// CheckInterval is the time between two consistency checks of a range. The default is DefaultCheckInterval, and a
+	// negative value disables the checks.
 	CheckInterval time.Duration
-	// ClosedLag is how far behind the clock timestamps are closed, so that all replicas
-	// can read there; nil: closing.DefaultLag. It is called for each write.
+	// ClosedLag returns how far the closed timestamp trails the clock. It is called for each write. If it is nil,
+	// closedts.DefaultLag applies.
 	ClosedLag func() time.Duration
 	// LastKnownRange is a range ID up to which all IDs count as used, whatever the cluster's counter says. The counter
 	// can have gone back after a recovery from the loss of quorum.
 	LastKnownRange kvpb.RangeID
-	// Failed is told of a broken invariant or a disk that can't be written: the
-	// store has stopped, the node must.
+	// Failed is called when the store has stopped because of a broken invariant or a failed write. The node must then
+	// stop too.
 	Failed func(error)
 }
 
@@ -99,40 +99,38 @@ type Server struct {
 	store    *raftstore.Store
 	ended    endedTransactions
 	recorded recordFilter
-	// finished is for meeting intents of ended transactions, on whatever range they
-	// were anchored.
+	// finished caches the outcomes of transactions, wherever they were anchored, for requests that meet their intents.
 	finished *concurrency.Finished
-	points   *pointReads // of all replicas' timestamp caches
+	points   *pointReads // shared by the timestamp caches of all replicas
 	recent   *[recentRanges]recentRange
 
 	mu sync.RWMutex
-	// replicas are those of ranges that were used lately.
+	// replicas holds the in-memory state of the active ranges.
 	replicas map[kvpb.RangeID]*replica // guarded by mu
 	letGo    lettingGo                 // guarded by mu
 
-	// serving is held for reading by each request, for writing once Close waits
-	// for them to end.
+	// serving is read-locked by each request. Close write-locks it to wait for them.
 	serving sync.RWMutex
 
-	ctx       context.Context // ends at Close
+	ctx       context.Context // canceled by Close
 	cancel    context.CancelFunc
 	work      sync.WaitGroup // all goroutines
 	queues    queues
 	retention retentionPolicy
-	// draining: no lease is kept that another store can take.
+	// draining is set once the store transfers away all leases that it can.
 	draining  atomic.Bool
 	placement placement
 	rangeIDs  rangeIDs
 	counters  counters
-	served    atomic.Pointer[requestRates] // of all ranges together
-	divergent atomic.Int64                 // replicas found to differ from the others, since the start
-	followed  atomic.Int64                 // batches that were answered without the lease
+	served    atomic.Pointer[requestRates] // summed over all ranges
+	divergent atomic.Int64                 // inconsistent replicas found since the store was opened
+	followed  atomic.Int64                 // batches served as follower reads
 }
 
 var _ kv.Sender = (*Server)(nil)
 var _ raftstore.Observer = (*Server)(nil)
 
-// Open loads the store's replicas and serves them; its queues run from now on.
+// Open loads the store's replicas, starts serving them, and starts the queues.
 func Open(c Config) (*Server, error) {
 	if c.MaxRangeBytes <= 0 {
 		c.MaxRangeBytes = DefaultMaxRangeBytes
@@ -179,10 +177,10 @@ func Open(c Config) (*Server, error) {
 	return s, nil
 }
 
-// Bootstrap makes the first range of a new cluster, on this store.
+// Bootstrap creates the first range of a new cluster on this store.
 func (s *Server) Bootstrap(context.Context) error {
 	if len(s.store.Replicas()) > 0 {
-		return errors.New("the store belongs to a cluster already")
+		return errors.New("the store already belongs to a cluster")
 	}
 	if err := s.store.Bootstrap(); err != nil {
 		return err
@@ -196,22 +194,21 @@ func (s *Server) Bootstrap(context.Context) error {
 // Report describes the store's replicas for a recovery from the loss of quorum.
 func (s *Server) Report() raftstore.StoreReport { return s.store.Report() }
 
-// HandleMessages takes in Raft messages of other stores.
+// HandleMessages handles Raft messages from other stores.
 func (s *Server) HandleMessages(m []raftstore.Message) { s.store.HandleMessages(m) }
 
-// HandleSnapshot takes in a snapshot that another store sends.
+// HandleSnapshot receives a snapshot from another store.
 func (s *Server) HandleSnapshot(ctx context.Context, h raftstore.SnapshotHeader, content io.Reader) error {
 	return s.store.HandleSnapshot(ctx, h, content)
 }
 
-// Close stops the queues and the replicas, and returns when all goroutines
-// have ended. Requests that are under way fail. The engines stay open: they are
-// the caller's.
+// Close stops the queues and the replicas and waits for all goroutines. Running requests fail. The caller remains
+// responsible for closing the engines.
 func (s *Server) Close() {
 	s.cancel()
-	s.store.Close() // proposals fail
+	s.store.Close() // This fails all proposals.
 	for !s.serving.TryLock() {
-		// Whoever waits for a lock goes.
+		// Make the requests that wait for locks give up.
 		for _, r := range s.used() {
 			r.locks.LeaseLost()
 		}
@@ -220,8 +217,7 @@ func (s *Server) Close() {
 	s.work.Wait()
 }
 
-// closePause is how long Close waits before it looks again whether requests
-// are still under way.
+// closePause is how often Close checks whether requests are still running.
 const closePause = time.Millisecond
 
 // LeaseChanged implements raftstore.Observer.
@@ -248,14 +244,15 @@ func (s *Server) Split(leftRaft, rightRaft *raftstore.Replica) {
 	s.queues.noteReshaped(s.Clock.PhysicalNow(), leftRaft.Range(), rightRaft.Range())
 	left := s.present(leftRaft)
 	if left == nil {
-		return // nor has the right one anything that must be known
+		return // An inactive range has no in-memory state to hand over.
 	}
 	defer left.leave()
 	start := rightRaft.Descriptor().Start
 	left.intents.split(start)
 	if rightRaft.Lease(s.Clock.Now()).Holder.Store != s.Store {
 		left.splitDecisions(start, nil)
-		left.locks.Split(start, nil) // the next lease here begins above all else that is known
+		// Nothing else is needed, because a later lease on this store starts above all that is known here.
+		left.locks.Split(start, nil)
 		return
 	}
 	right := s.take(rightRaft)
@@ -297,14 +294,15 @@ func (s *Server) push(ctx context.Context, kind kvpb.Kind, args *kvpb.PushArgs) 
 	return response.Responses[0].Txn, nil
 }
 
-// maxResolveRequests bounds the requests of one batch of resolutions.
+// maxResolveRequests limits the size of one intent resolution batch.
 const maxResolveRequests = 100
 
 // Resolve implements concurrency.Pusher.
 func (p pusher) Resolve(ctx context.Context, spans []kvpb.Span, txn *kvpb.Transaction, pendingAt hlc.Timestamp) error {
 	requests := appendResolutions(nil, spans, txn, txn.Status == kvpb.Aborted)
 	if txn.Status == kvpb.Pending && len(requests) > 0 {
-		requests[0].Resolve.PendingAt = kvpb.ObservedTimestamp{Node: p.s.Node, Timestamp: pendingAt} // they share it
+		// All requests share these arguments.
+		requests[0].Resolve.PendingAt = kvpb.ObservedTimestamp{Node: p.s.Node, Timestamp: pendingAt}
 	}
 	return p.s.sendResolutions(ctx, requests)
 }
@@ -323,8 +321,7 @@ func appendResolutions(requests []kvpb.Request, spans []kvpb.Span, txn *kvpb.Tra
 	return requests
 }
 
-// sendResolutions sends resolutions in batches, and again for what is left of
-// spans with many intents.
+// sendResolutions sends intent resolution requests in batches, and follows their resume spans.
 func (s *Server) sendResolutions(ctx context.Context, requests []kvpb.Request) error {
 	for len(requests) > 0 {
 		n := min(len(requests), maxResolveRequests)

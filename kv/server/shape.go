@@ -10,24 +10,24 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// batchShape is what can be said of a batch before it is evaluated.
+// batchInfo holds the properties of a batch that are known before it is evaluated.
 type batchShape struct {
-	err       error // it is malformed
-	writes    bool  // it may change State
-	grows     bool  // it adds to the data of tables, and so may need room on the disk
-	reads     bool  // it has reads that don't lock
-	overlaps  bool  // a later request may touch what an earlier one wrote
+	err       error // set if the batch is malformed
+	writes    bool  // it may write to the state engine
+	grows     bool  // it adds table data, and so may need disk space
+	reads     bool  // it has non-locking reads
+	overlaps  bool  // a request may touch a key that an earlier one wrote
 	end       *kvpb.EndTxnArgs
-	push      *kvpb.PushArgs // of its only request, a PushTxn
-	txnWrites bool           // it has writes to keys
-	// touchesKeys: it reads or writes keys as of its timestamps.
+	push      *kvpb.PushArgs // set if its only request is a PushTxn
+	txnWrites bool           // it writes MVCC versions or intents
+	// touchesKeys is set if it reads or writes keys at its timestamps.
 	touchesKeys bool
 	resolves    bool // it resolves intents
-	// latest is the latest timestamp that a push or resolution brings along.
+	// latest is the highest timestamp in its pushes and intent resolutions.
 	latest hlc.Timestamp
 }
 
-// isWrite reports whether the kind writes keys for a transaction.
+// isWrite reports whether requests of the kind write MVCC keys.
 func isWrite(k kvpb.Kind) bool { return k >= kvpb.Put && k <= kvpb.Increment || k == kvpb.Draw }
 
 func isResolution(k kvpb.Kind) bool { return k == kvpb.ResolveIntent || k == kvpb.ResolveIntentRange }
@@ -83,12 +83,12 @@ func (s *batchShape) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
 	case isWrite(k):
 		s.writes, s.txnWrites, s.touchesKeys = true, true, true
 		if k == kvpb.Draw && (r.Draw == nil || len(b.Requests) > 1 || b.Txn != nil) {
-			return malformed("a draw stands alone in its batch, without a transaction")
+			return malformed("a sequence allocation must be alone in a non-transactional batch")
 		}
 		deletes := k == kvpb.Delete || k == kvpb.DeleteRange || k == kvpb.ConditionalPut && r.Value == nil ||
 			k == kvpb.Draw && r.Draw.Count == 0
-		// What the cluster keeps of itself is small and lives off the disk's reserve:
-		// without leases on the schema nobody could read either.
+		// System keys are small and may use the disk's reserve. Without catalog leases, for example, even reads would
+		// fail.
 		s.grows = s.grows || !deletes && r.Key[0] >= keys.TablePrefix
 		if b.Txn != nil && len(b.Txn.Key) == 0 {
 			return malformed("a transaction writes without an anchor")
@@ -107,12 +107,12 @@ func (s *batchShape) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
 	case k == kvpb.HeartbeatTxn:
 		s.writes = true
 		if b.Txn == nil || len(b.Requests) > 1 {
-			return malformed("HeartbeatTxn stands alone in a transaction's batch")
+			return malformed("HeartbeatTxn must be alone in a transactional batch")
 		}
 	case k == kvpb.PushTxn, k == kvpb.QueryTxn, k == kvpb.QueryIntent, k == kvpb.RecoverTxn:
 		s.writes = k == kvpb.PushTxn || k == kvpb.RecoverTxn
 		if r.Push == nil || len(b.Requests) > 1 && k != kvpb.QueryIntent {
-			return malformed("a push stands alone in its batch")
+			return malformed("a push must be alone in its batch")
 		}
 		if k == kvpb.PushTxn {
 			s.push = r.Push
@@ -132,17 +132,17 @@ func (s *batchShape) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
 	case k == kvpb.GarbageCollect:
 		s.writes = true
 		if len(b.Requests) > 1 {
-			return malformed("GarbageCollect stands alone in its batch")
+			return malformed("GarbageCollect must be alone in its batch")
 		}
 	case k == kvpb.AddTable, k == kvpb.Backfill:
-		// A backfill writes below what is closed: nobody reads there.
+		// A backfill may write below the closed timestamp, because no transaction reads the new index yet.
 		s.writes, s.txnWrites, s.touchesKeys, s.grows = true, k == kvpb.AddTable, true, true
 		if len(b.Requests) > 1 || b.Txn != nil {
-			return malformed("a table stands alone in its batch, without a transaction")
+			return malformed("an SSTable ingestion must be alone in a non-transactional batch")
 		}
 	case isAdmin(k):
 		if len(b.Requests) > 1 {
-			return malformed("an admin request stands alone in its batch")
+			return malformed("an admin request must be alone in its batch")
 		}
 	default:
 		return malformed("the request's kind is not supported")
@@ -150,10 +150,9 @@ func (s *batchShape) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
 	return nil
 }
 
-// overlap reports whether a request touches keys that an earlier one wrote or
-// resolved: an intent that is resolved twice must count once.
-// Large batches of single keys in rising order, as bulk writes are, are told
-// without comparing all with all.
+// overlap reports whether a request touches a key that an earlier request wrote or resolved. Such a batch must read its
+// own writes, for example so that an intent that is resolved twice is counted once. Batches in ascending key order, as
+// bulk writes are, take linear time.
 func overlap(requests []kvpb.Request) bool {
 	rising := true
 	for i := 1; i < len(requests) && rising; i++ {
@@ -187,7 +186,7 @@ func overlap(requests []kvpb.Request) bool {
 	return false
 }
 
-// hashOverlap is overlap for many requests; spans count as overlapping.
+// hashOverlap is overlap for large batches. It assumes that any span request overlaps.
 func hashOverlap(requests []kvpb.Request) bool {
 	seen := make(map[string]struct{}, len(requests))
 	for i := range requests {
@@ -222,14 +221,14 @@ func touch(a, b kvpb.Span) bool {
 	return bytes.Compare(a.Key, b.EndKey) < 0 && bytes.Compare(b.Key, a.EndKey) < 0
 }
 
-// declare says what the batch is going to touch.
+// declare computes the latches and locks that the batch needs.
 func (x *execution) declare() {
 	q := &x.request
 	clear(q.Latches)
 	clear(q.Locks)
 	q.Latches, q.Locks = q.Latches[:0], q.Locks[:0]
 	q.Txn, q.Wait, q.LockTimeout, q.Yields = x.txn, x.batch.Wait, x.batch.LockTimeout, x.batch.Yields
-	// A pushee must move out of the uncertainty interval too.
+	// A pushed transaction must also be moved out of the uncertainty interval.
 	q.Timestamp, q.UncertaintyLimit = x.readAt, x.limit
 	for i := range x.batch.Requests {
 		r := &x.batch.Requests[i]
@@ -272,8 +271,8 @@ func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span
 		q.Locks = append(q.Locks, concurrency.LockAccess{Span: span, Strength: strength})
 	case k == kvpb.EndTxn:
 		latch(recordSpan(&x.txn.TxnMeta), true, hlc.Timestamp{})
-		// Without any intent on the range the transaction has none here: its own
-		// were applied before it ends. One that stages resolves nothing yet.
+		// The transaction's intents were applied before its EndTxn, so a range without intents has none to resolve. A
+		// staging commit resolves nothing yet.
 		x.resolvesAtEnd = x.replica.lockCount() != 0 && len(r.EndTxn.InFlightWrites) == 0
 		if !x.resolvesAtEnd {
 			return
@@ -295,7 +294,7 @@ func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span
 	case k == kvpb.Refresh, k == kvpb.RefreshRange:
 		latch(span, false, x.readAt)
 	case k == kvpb.GarbageCollect:
-		// Keeps writes away, not reads: what goes is below all that they may see.
+		// This latch blocks writes but not reads, which cannot see the deleted versions.
 		latch(span, true, hlc.MaxTimestamp)
 	case k == kvpb.AddTable:
 		latch(span, true, x.writeAt)
@@ -305,11 +304,11 @@ func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span
 	}
 }
 
-// appendReadLocks adds what a read of the span waits for.
+// appendReadLocks appends the lock table accesses of a read.
 func appendReadLocks(locks []concurrency.LockAccess, r *kvpb.Request, span kvpb.Span) []concurrency.LockAccess {
 	locks = append(locks, concurrency.LockAccess{Span: span, Strength: r.Lock})
 	if r.Lock == kvpb.LockKeyShare && !r.ReturnKeys {
-		// It shares the row with one who updates it, but must see the update.
+		// A KEY SHARE lock is compatible with a non-key update, but the read must still see that update.
 		locks = append(locks, concurrency.LockAccess{Span: span})
 	}
 	return locks
@@ -323,9 +322,8 @@ func recordSpan(t *kvpb.TxnMeta) kvpb.Span {
 // maxResolveAtEnd bounds the intents that EndTxn resolves in its own batch.
 const maxResolveAtEnd = 512
 
-// resolvesHere reports whether EndTxn resolves one of its count lock spans
-// together with the record: keys of the record's range, if they are not too
-// many.
+// resolvesHere reports whether an EndTxn with count lock spans resolves the span s in its own batch. It does so for
+// single keys on the record's range, if there are not too many.
 func resolvesHere(d *kvpb.RangeDescriptor, s kvpb.Span, count int) bool {
 	return len(s.EndKey) == 0 && count <= maxResolveAtEnd && d.Contains(s.Key)
 }

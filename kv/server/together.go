@@ -14,12 +14,12 @@ import (
 
 var _ kv.Committer = (*Server)(nil)
 
-// CommitTogether implements kv.Committer. It is a one-phase commit on several ranges: under the
-// latches of all, the range of the record says whether and when the transaction commits, the writes
-// become versions at that timestamp, and raftstore has all commands take effect or none.
+// CommitLocal implements kv.Committer with a one-phase commit on several ranges. It latches all of them, and the anchor
+// range decides whether and at which timestamp the transaction commits. The writes become versions at that timestamp,
+// and raftstore applies either all commands or none.
 //
-// It waits for no latch or lock, since it holds those of other ranges meanwhile. Whatever is
-// unusual is left to the commit that works everywhere.
+// It never waits for a latch or a lock, because it already holds latches on other ranges. In any unusual case it falls
+// back to the general commit protocol.
 func (s *Server) CommitTogether(
 	ctx context.Context, b *kvpb.BatchRequest, ranges []kvpb.RangeID,
 ) (*kvpb.BatchResponse, error) {
@@ -36,7 +36,7 @@ func (s *Server) CommitTogether(
 	anchor := c.shares[0].execution
 	proposed, err := c.propose()
 	if retry, ok := errors.AsType[*kvpb.TransactionRetryError](err); ok && retry.Reason == kvpb.RetrySerializable {
-		return nil, anchor.refusal(retry) // it comes again when it has refreshed its reads
+		return nil, anchor.refusal(retry) // The coordinator retries after refreshing its reads.
 	}
 	if !proposed {
 		return nil, nil
@@ -56,19 +56,19 @@ func (s *Server) CommitTogether(
 	return response, nil
 }
 
-// commit is a CommitTogether under way. It is pooled, and its shares with it.
+// commit is the state of a CommitLocal call. It is pooled together with its sub-batches.
 type commit struct {
-	shares []*share // that of the record's range first
+	shares []*share // the anchor range's comes first
 	parts  []*raftstore.Part
-	// near is the share that was looked for last: keys come in order.
+	// near is the index of the last match. It speeds up the search, because keys arrive in order.
 	near int
 }
 
-// share is what a commit does on one range.
+// subBatch is the part of a local commit on one range.
 type share struct {
-	*execution // nil until the range is found
+	*execution // nil until the replica has been acquired
 	requests   kvpb.BatchRequest
-	places     []int // of the requests in the whole batch
+	places     []int // the requests' indexes in the whole batch
 	responses  []kvpb.Response
 	writing    closing.Write
 	part       raftstore.Part
@@ -76,7 +76,7 @@ type share struct {
 
 var commits = sync.Pool{New: func() any { return new(commit) }}
 
-// find returns the share that something holds for, nil for none.
+// find returns a sub-batch that satisfies holds, or nil.
 func (c *commit) find(holds func(*share) bool) *share {
 	for range c.shares {
 		if holds(c.shares[c.near]) {
@@ -87,7 +87,7 @@ func (c *commit) find(holds func(*share) bool) *share {
 	return nil
 }
 
-// shareOf returns the share of a range, which it makes if need be.
+// subBatchOf returns the sub-batch for a range, creating it if necessary.
 func (c *commit) shareOf(id kvpb.RangeID, header *kvpb.Header) *share {
 	if h := c.find(func(h *share) bool { return h.requests.Range == id }); h != nil {
 		return h
@@ -111,7 +111,7 @@ func (c *commit) divide(b *kvpb.BatchRequest, ranges []kvpb.RangeID) {
 	}
 }
 
-// sequence takes the latches on all ranges, and reports whether it could.
+// sequence acquires the latches on all ranges and reports whether it succeeded.
 func (c *commit) sequence(ctx context.Context, s *Server) bool {
 	for _, h := range c.shares {
 		r, err := s.find(&h.requests)
@@ -131,7 +131,7 @@ func (c *commit) sequence(ctx context.Context, s *Server) bool {
 	return !slices.ContainsFunc(c.shares, func(h *share) bool { return h.sequence(ctx) != nil })
 }
 
-// writes reports whether the commit writes a key; c may be nil.
+// writes reports whether the commit writes a key. c may be nil.
 func (c *commit) writes(key []byte) bool {
 	if c == nil {
 		return false
@@ -140,7 +140,7 @@ func (c *commit) writes(key []byte) bool {
 	return h != nil && h.written(key)
 }
 
-// propose evaluates the shares and proposes their effects. Otherwise nothing has happened.
+// propose evaluates the sub-batches and proposes their effects atomically. If proposed is false, nothing has changed.
 func (c *commit) propose() (proposed bool, err error) {
 	anchor := c.shares[0]
 	for _, h := range c.shares {
@@ -180,7 +180,7 @@ func (c *commit) propose() (proposed bool, err error) {
 	return anchor.server.store.ProposeTogether(c.parts), nil
 }
 
-// release lets go of the latches and the ranges.
+// release releases the latches and the replicas.
 func (c *commit) release() {
 	for _, h := range c.shares {
 		if x := h.execution; x != nil {

@@ -18,12 +18,10 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// A transaction counts as abandoned when its record has not been heartbeaten
-// for recordExpiry, or, without a record, when it is older than that and a
-// pusher has waited for firstHeartbeat: a transaction that holds locks sends
-// its first heartbeat within a second. Where the node of its coordinator is
-// known to be in a later life, it is abandoned at once; where that node has been
-// silent for silentExpiry, as soon as the record is as old.
+// A transaction is abandoned if its record has had no heartbeat for recordExpiry. One without a record must be at least
+// that old, and a pusher must have waited firstHeartbeat for it, because a transaction with locks sends its first
+// heartbeat within a second. A transaction is abandoned immediately if its coordinator has restarted, and after
+// silentExpiry if its coordinator has been unreachable that long.
 const (
 	recordExpiry   = 5 * time.Second
 	firstHeartbeat = 2500 * time.Millisecond
@@ -34,7 +32,7 @@ func recordKey(t *kvpb.TxnMeta) []byte {
 	return engine.AppendKey(nil, keys.TxnRecord(t.Key, t.ID))
 }
 
-// loadRecord reads a transaction's record, nil where there is none.
+// loadRecord reads a transaction's record, or returns nil if there is none.
 func (s *Server) loadRecord(t *kvpb.TxnMeta) (*kvpb.Transaction, error) {
 	value, closer, err := s.Engines.State.Get(recordKey(t))
 	if errors.Is(err, pebble.ErrNotFound) {
@@ -48,9 +46,9 @@ func (s *Server) loadRecord(t *kvpb.TxnMeta) (*kvpb.Transaction, error) {
 	return record, record.Unmarshal(append([]byte(nil), value...))
 }
 
-// recordFilter knows of most transactions that this store has written no record of them, which
-// spares their commits a look into State. For each hash of an id it has the wall time at which a
-// record was last written. It is safe for concurrent use.
+// recordFilter proves for most transactions that this store has not written their records, which saves a read at
+// commit. It maps a hash of the transaction ID to the wall time of the last record written. It is safe for concurrent
+// use.
 type recordFilter [1 << 12]atomic.Int64
 
 func (f *recordFilter) of(id kvpb.TxnID) *atomic.Int64 {
@@ -63,9 +61,9 @@ func (f *recordFilter) add(id kvpb.TxnID, now hlc.Timestamp) {
 	}
 }
 
-// ownRecord reads the record of the batch's transaction, nil where there is none. Whoever writes
-// one has his clock past the moment when the transaction was first heard of, and so is the start of
-// each lease that follows.
+// ownRecord reads the record of the batch's transaction, or returns nil. It skips the read if the transaction began
+// during this lease and the filter has no later write. That is safe because a record is written only after the clock,
+// and hence the start of any later lease, has passed TxnMeta.Heard.
 func (x *execution) ownRecord() (*kvpb.Transaction, error) {
 	if heard := x.txn.Heard(); x.lease.Start.Less(heard) && x.server.recorded.of(x.id).Load() < heard.WallTime {
 		return nil, nil
@@ -83,8 +81,8 @@ func (x *execution) putRecord(t *kvpb.Transaction) error {
 	return x.writer.Batch.Set(recordKey(&t.TxnMeta), t.Append(nil), nil)
 }
 
-// prepareEnd decides whether the transaction may end as EndTxn wants, and at
-// which timestamp it commits, before its last writes are evaluated.
+// prepareEnd decides whether the transaction may end as requested and determines its commit timestamp. It runs before
+// the batch's writes are evaluated.
 func (x *execution) prepareEnd() error {
 	end := x.shape.end
 	var err error
@@ -97,7 +95,7 @@ func (x *execution) prepareEnd() error {
 			return &kvpb.TransactionStatusError{Status: kvpb.Committed}
 		case kvpb.Staging:
 			if !end.Commit && x.record.Epoch == x.txn.Epoch {
-				// Whether it has committed lies with its writes in flight.
+				// The transaction may be implicitly committed, depending on its in-flight writes.
 				return &stagingError{x.record}
 			}
 			x.writeAt = x.writeAt.Max(x.record.WriteTimestamp)
@@ -139,7 +137,7 @@ func (x *execution) prepareEnd() error {
 		return &kvpb.TransactionRetryError{Reason: kvpb.RetrySerializable, At: x.writeAt}
 	}
 	if x.shape.reads {
-		return &forwardError{x.writeAt} // needs latches at the later timestamp
+		return &forwardError{x.writeAt} // The reads need latches at the later timestamp.
 	}
 	x.readAt = x.writeAt
 	t := x.ownTxn()
@@ -147,8 +145,8 @@ func (x *execution) prepareEnd() error {
 	return nil
 }
 
-// endTxn ends the transaction. Its intents on this range, if they are few, are
-// resolved in the same batch; a record stays only where others remain.
+// endTxn commits or aborts the transaction. It resolves a limited number of intents on this range in the same batch,
+// and keeps a record only if other intents remain.
 func (x *execution) endTxn(r *kvpb.Request, a *kvpb.Response) error {
 	t := x.ownTxn()
 	t.Status = kvpb.Aborted
@@ -167,15 +165,15 @@ func (x *execution) endTxn(r *kvpb.Request, a *kvpb.Response) error {
 		here := d.ContainsSpan(span)
 		switch {
 		case here && len(span.EndKey) == 0 && x.written(span.Key):
-			// It became a version in this batch.
+			// This batch has written the key as a committed version.
 		case here && !x.hasLocks:
-			// An in-memory lock at most.
+			// The span can have only an unreplicated lock.
 		case here && x.resolvesAtEnd && resolvesHere(d, span, len(spans)):
 			if _, err := x.writer.Resolve(span.Key, args); err != nil {
 				return err
 			}
 		case !here && len(span.EndKey) == 0 && x.commit.writes(span.Key):
-			continue // it becomes a version on its range
+			continue // The local commit writes the key as a committed version on its own range.
 		default:
 			rest = append(rest, span)
 			continue
@@ -192,7 +190,7 @@ func (x *execution) endTxn(r *kvpb.Request, a *kvpb.Response) error {
 	}
 	switch {
 	case len(rest) > 0:
-		t.LastHeartbeat = x.began // when it ended
+		t.LastHeartbeat = x.began // Record when the transaction ended.
 		return x.putRecord(t)
 	case x.record != nil:
 		return x.writer.Batch.Delete(recordKey(&t.TxnMeta), nil)
@@ -200,7 +198,7 @@ func (x *execution) endTxn(r *kvpb.Request, a *kvpb.Response) error {
 	return nil
 }
 
-// heartbeat makes or refreshes the transaction's record.
+// heartbeat creates the transaction's record or updates its heartbeat.
 func (x *execution) heartbeat(a *kvpb.Response) error {
 	record, err := x.server.loadRecord(&x.txn.TxnMeta)
 	if err != nil {
@@ -226,7 +224,7 @@ func (x *execution) heartbeat(a *kvpb.Response) error {
 		return nil
 	}
 	if record.Epoch < x.txn.Epoch {
-		// The coordinator goes on: what the epoch before has staged has failed.
+		// The coordinator has restarted the transaction, so any commit staged by the previous epoch has failed.
 		record.Status, record.LockSpans, record.InFlightWrites = kvpb.Pending, nil, nil
 		record.Epoch, record.ReadTimestamp = x.txn.Epoch, x.txn.ReadTimestamp
 		record.WriteTimestamp = record.WriteTimestamp.Max(x.txn.WriteTimestamp)
@@ -235,7 +233,7 @@ func (x *execution) heartbeat(a *kvpb.Response) error {
 	return x.putRecord(record)
 }
 
-// pushee returns a transaction as its record, or the lack of one, tells.
+// pushee returns the state of a transaction from its record, or infers it if there is none.
 func (x *execution) pushee(meta *kvpb.TxnMeta) (t *kvpb.Transaction, recorded bool, err error) {
 	record, err := x.server.loadRecord(meta)
 	if err != nil {
@@ -252,14 +250,15 @@ func (x *execution) pushee(meta *kvpb.TxnMeta) (t *kvpb.Transaction, recorded bo
 	t = &kvpb.Transaction{TxnMeta: *meta}
 	may, least := x.replica.mayRecord(meta, *x.since)
 	if !may {
-		// Whatever it was, no intent of it is needed any more.
+		// The transaction has finished. If it committed, all of its intents have been resolved, so any remaining one
+		// can be removed.
 		t.Status = kvpb.Aborted
 	}
 	t.WriteTimestamp = t.WriteTimestamp.Max(least)
 	return t, false, nil
 }
 
-// abandoned reports whether nobody drives the transaction any more.
+// abandoned reports whether the transaction's coordinator is presumed dead.
 func (x *execution) abandoned(t *kvpb.Transaction, recorded bool) bool {
 	if rule.Broken(rule.AliveIsLeftAlone) {
 		return true
@@ -279,9 +278,8 @@ func (x *execution) abandoned(t *kvpb.Transaction, recorded bool) bool {
 	return wall.Sub(x.server.ended.firstWait(t.ID, wall)) > firstHeartbeat
 }
 
-// coordinator reports whether the node that drives the transaction has been
-// started since the transaction began, and whether it has been silent for a
-// while.
+// coordinator reports whether the transaction's gateway node has restarted since the transaction began, and whether it
+// has been unreachable for silentExpiry.
 func (s *Server) coordinator(t *kvpb.TxnMeta) (restarted, silent bool) {
 	if s.Directory == nil || t.Gateway == 0 {
 		return false, false
@@ -294,7 +292,7 @@ func (s *Server) coordinator(t *kvpb.TxnMeta) (restarted, silent bool) {
 	return restarted, node.Silent > silentExpiry
 }
 
-// pushTxn carries out a push, or fails with *kvpb.TransactionPushError.
+// pushTxn evaluates a PushTxn request. It returns *kvpb.TransactionPushError if the pusher must wait.
 func (x *execution) pushTxn(r *kvpb.Request, a *kvpb.Response) error {
 	p := r.Push
 	t, recorded, err := x.pushee(&p.Pushee)
@@ -307,9 +305,9 @@ func (x *execution) pushTxn(r *kvpb.Request, a *kvpb.Response) error {
 	case t.Status == kvpb.Committed, t.Status == kvpb.Aborted:
 		return nil
 	case p.Type == kvpb.PushTimestamp && p.PushTo.Less(t.WriteTimestamp) && !(staging && p.Uncertain):
-		// It commits above, if it does: to the pusher it is one that was pushed.
+		// The transaction can only commit above the pusher, so the push has already succeeded.
 		if !recorded && p.Pushee.WriteTimestamp.Less(t.WriteTimestamp) {
-			// Perhaps only because pushes were forgotten: from now on it must.
+			// Its timestamp may be high only because pushes were evicted. Record it, so that it is binding.
 			x.replica.pushed(&t.TxnMeta, t.WriteTimestamp)
 		}
 		t.Status = kvpb.Pending
@@ -321,7 +319,7 @@ func (x *execution) pushTxn(r *kvpb.Request, a *kvpb.Response) error {
 		abort = true
 	case p.Force, p.Type != kvpb.PushTouch && p.Pusher.Priority > t.Priority:
 	case !abort && !staging && t.Isolation.IsWeak():
-		// It reads elsewhere: a later commit costs it nothing.
+		// At a weak isolation level, a later commit timestamp requires no refresh.
 	case !abort && !staging && t.Priority <= p.Pusher.Priority:
 		// Readers do not wait for an open transaction. The writer refreshes its reads when it commits, as it would
 		// if its writes were still buffered. It raises its priority if readers keep it from committing.
@@ -337,7 +335,7 @@ func (x *execution) pushTxn(r *kvpb.Request, a *kvpb.Response) error {
 		if recorded {
 			return x.putRecord(t)
 		}
-		return nil // remembered in memory: see endedTransactions
+		return nil // The abort is recorded only in memory; see endedTransactions.
 	}
 	t.WriteTimestamp = p.PushTo.Next()
 	if recorded {
@@ -349,8 +347,8 @@ func (x *execution) pushTxn(r *kvpb.Request, a *kvpb.Response) error {
 	return nil
 }
 
-// waitForPush waits in the range's transaction wait queue. Neither a response
-// nor an error: push again.
+// waitForPush waits in the range's transaction wait queue. If it returns neither a response nor an error, the caller
+// must push again.
 func (x *execution) waitForPush(ctx context.Context, _ *kvpb.TransactionPushError) (*kvpb.BatchResponse, error) {
 	query := func(ctx context.Context, args *kvpb.PushArgs) (*kvpb.Transaction, []concurrency.Waiter, error) {
 		response, err := x.server.Router.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Gateway: x.server.Node},
@@ -376,7 +374,7 @@ func (x *execution) waitForPush(ctx context.Context, _ *kvpb.TransactionPushErro
 	return &kvpb.BatchResponse{Now: x.server.Clock.Now(), Responses: []kvpb.Response{{Txn: t}}}, nil
 }
 
-// queryTxn says how the transaction stands and who waits for it.
+// queryTxn returns a transaction's state and the transactions that wait for it, for deadlock detection.
 func (x *execution) queryTxn(r *kvpb.Request, a *kvpb.Response) error {
 	t, _, err := x.pushee(&r.Push.Pushee)
 	a.Txn = t
@@ -389,9 +387,8 @@ func (x *execution) queryTxn(r *kvpb.Request, a *kvpb.Response) error {
 	return err
 }
 
-// markAborted sets or clears the range's abort marker for a transaction. With
-// Poison one is set, if intents were removed: the transaction would not see
-// its own writes any more.
+// updateAbortSpan adds a transaction to the range's abort span or removes it. It is added if args.Poison is set and
+// intents were removed, because the transaction would otherwise no longer see its own writes.
 func (x *execution) markAborted(args *kvpb.ResolveArgs, removed bool) error {
 	id := args.Txn.ID
 	known := x.replica.knowsAborted(id)

@@ -9,29 +9,27 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// timestampCache knows, for the leaseholder of a range, at which timestamps
-// keys were read, so that no write lands below a read. It forgets by rounding
-// up: what it has forgotten counts as read at its low water.
+// timestampCache records the latest timestamp at which each key of a range was read, so that the leaseholder can push
+// writes above earlier reads. Evicted reads raise a low-water mark that applies to all keys.
 //
-// Reads of single keys are with the store. Those of spans go into the younger of two
-// generations. When that is full the older one is dropped, and the low water rises to the latest
-// read in it: so a large transaction that reads what it writes does not push itself.
+// Point reads go to the store-wide pointReads. Span reads go to the younger of two generations. When that is full, the
+// older one is evicted. Keeping two prevents a large transaction that reads what it writes from pushing itself.
 type timestampCache struct {
 	points *pointReads
 
 	mu       sync.Mutex
-	latest   hlc.Timestamp      // guarded by mu; of all reads, and the low water
+	latest   hlc.Timestamp      // guarded by mu; the maximum of all reads and the low-water mark
 	lowWater read               // guarded by mu
-	spans    [2]*readGeneration // guarded by mu; the younger first; nil: empty
+	spans    [2]*readGeneration // guarded by mu; the younger first; nil if empty
 }
 
-// maxSpanBounds bounds a generation.
+// maxSpanBounds limits the size of a generation.
 const maxSpanBounds = 8 << 10
 
-// reader is the shortID of a transaction; zero for none, or several.
+// reader is the shortID of the reading transaction, or zero if there is none or several.
 type reader uint64
 
-// read is the latest read of something.
+// read is the timestamp and the transaction of a read.
 type read struct {
 	at hlc.Timestamp
 	by reader
@@ -51,21 +49,21 @@ func (r read) later(s read) read {
 	return r
 }
 
-// readGeneration holds reads of spans as the bounds of adjoining intervals: a bound's read holds
-// from its key to the next bound's.
+// readGeneration stores span reads as the start keys of adjacent intervals. Each read applies from its key up to the
+// next key.
 type readGeneration struct {
 	bounds btree.Map[string, read]
 	latest read
 }
 
-// raise makes everything count as read at ts.
+// raise raises the low-water mark to ts.
 func (c *timestampCache) raise(ts hlc.Timestamp) {
 	c.mu.Lock()
 	c.lowWater, c.latest = c.lowWater.later(read{at: ts}), c.latest.Max(ts)
 	c.mu.Unlock()
 }
 
-// trim drops generations without a read after ts.
+// trim evicts the generations whose reads are all before ts.
 func (c *timestampCache) trim(ts hlc.Timestamp) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -76,14 +74,14 @@ func (c *timestampCache) trim(ts hlc.Timestamp) {
 	}
 }
 
-// handOn returns the latest timestamp in the cache.
+// maxTimestamp returns the highest timestamp in the cache.
 func (c *timestampCache) handOn() hlc.Timestamp {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.latest
 }
 
-// rotateLocked makes room.
+// rotateLocked evicts the older generation and starts a new one.
 func (c *timestampCache) rotateLocked() {
 	if old := c.spans[1]; old != nil {
 		c.lowWater = c.lowWater.later(old.latest)
@@ -91,7 +89,7 @@ func (c *timestampCache) rotateLocked() {
 	c.spans[0], c.spans[1] = nil, c.spans[0]
 }
 
-// add notes a read of span at ts by a transaction, a zero id for none.
+// add records a read of span at ts. id is the reading transaction, or zero.
 func (c *timestampCache) add(span kvpb.Span, ts hlc.Timestamp, id kvpb.TxnID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -113,7 +111,7 @@ func (c *timestampCache) add(span kvpb.Span, ts hlc.Timestamp, id kvpb.TxnID) {
 	c.spans[0].add(string(span.Key), string(span.EndKey), r)
 }
 
-// boundAt returns what holds at key: the last bound at or before it.
+// boundAt returns the read of the interval that contains key.
 func (g *readGeneration) boundAt(key string) (r read) {
 	g.bounds.Descend(key, func(_ string, held read) bool {
 		r = held
@@ -155,14 +153,14 @@ func (g *readGeneration) add(start, end string, r read) {
 	}
 }
 
-// floor returns the timestamp that a write of key must be at or above, as far
-// as reads go. A transaction may write at the timestamp of its own read.
+// floor returns the lowest timestamp at which the earlier reads allow a write of key. A transaction may write at the
+// timestamp of its own read.
 func (c *timestampCache) floor(key []byte, id kvpb.TxnID) hlc.Timestamp {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r := c.points.latest(key)
 	if c.latest.Less(r.at) {
-		r = read{at: c.latest} // what the store has forgotten was another range's
+		r = read{at: c.latest} // The shared table's floor comes from another range's read.
 	}
 	r = r.later(c.lowWater)
 	for _, g := range c.spans {
@@ -180,8 +178,7 @@ func (r read) floor(id kvpb.TxnID) hlc.Timestamp {
 	return r.at.Next()
 }
 
-// spanFloor is floor for all keys of a span. Point reads count wherever they
-// are: span writes are rare.
+// spanFloor is floor for a span. It conservatively uses the range's latest read, because span writes are rare.
 func (c *timestampCache) spanFloor(span kvpb.Span) hlc.Timestamp {
 	return read{at: c.handOn()}.floor(kvpb.TxnID{})
 }
