@@ -41,24 +41,16 @@ func (h keyHead) less(o keyHead) bool { return h.high < o.high || h.high == o.hi
 // instead of a tree, although that makes updates slower, and a search starts in an index that is small enough to stay
 // in the CPU cache.
 type rangeCache struct {
-	mu       sync.RWMutex
-	ranges   []rangeEntry // guarded by mu; in key order
-	index    []keyHead    // guarded by mu; the end key of every indexStep-th range
-	expecter Expecter     // guarded by mu; is told of what look-ups find; nil: nobody
+	mu     sync.RWMutex
+	ranges []rangeEntry // guarded by mu; in key order
+	index  []keyHead    // guarded by mu; the end key of every indexStep-th range
 }
 
 const indexStep = 16
 
 type rangeEntry struct {
 	end keyHead // of descriptor.End
-	id  kvpb.RangeID
 	*cachedRange
-}
-
-// Expecter is a node's own Sender where it gains by hearing of a batch a moment before it comes.
-type Expecter interface {
-	// Expect says that a batch for a range may follow. It must not block.
-	Expect(kvpb.RangeID)
 }
 
 // afterLocked returns the position of the first range that ends after key.
@@ -101,11 +93,7 @@ func (c *rangeCache) lookupLocked(key []byte) (place int, found *cachedRange) {
 		return place, nil
 	}
 	r := &c.ranges[place]
-	start := r.descriptor.Start
-	if c.expecter != nil {
-		c.expecter.Expect(r.id) // while start is on its way
-	}
-	if bytes.Compare(start, key) <= 0 {
+	if bytes.Compare(r.descriptor.Start, key) <= 0 {
 		return place, r.cachedRange
 	}
 	return place, nil
@@ -132,7 +120,7 @@ func (c *rangeCache) insert(info kvpb.RangeInfo) *cachedRange {
 			return nil
 		}
 	}
-	c.replaceLocked(from, to, rangeEntry{headOf(d.End), d.Range, fresh})
+	c.replaceLocked(from, to, rangeEntry{headOf(d.End), fresh})
 	return fresh
 }
 

@@ -67,12 +67,7 @@ func NewRouter(c RouterConfig) *Router {
 }
 
 // SetLocal sets the sender that serves this node's ranges.
-func (r *Router) SetLocal(s Sender) {
-	r.local.Store(&s)
-	r.cache.mu.Lock()
-	defer r.cache.mu.Unlock()
-	r.cache.expecter, _ = s.(Expecter)
-}
+func (r *Router) SetLocal(s Sender) { r.local.Store(&s) }
 
 // OpenBreakers returns the number of ranges whose circuit breakers are open.
 func (r *Router) Unserved() int { return r.breakers.openCount() }

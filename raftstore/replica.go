@@ -7,7 +7,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"unsafe"
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
@@ -17,7 +16,6 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/raftstore/liveness"
-	"github.com/cairndb/cairn/raftstore/prefetch"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -31,7 +29,6 @@ type Replica struct {
 	// Serving belongs to the store's Observer, which guards it: its own part of the replica.
 	Serving   any
 	replicaID kvpb.ReplicaID
-	forgotten atomic.Bool
 
 	queued  atomic.Bool // stands in the scheduler's queue
 	recount atomic.Bool // stands in tally.changed
@@ -309,25 +306,6 @@ func (r *Replica) describe(d *kvpb.RangeDescriptor) {
 	packed := new(kvpb.PackedDescriptor)
 	packed.Pack(d)
 	r.descriptor.Store(packed)
-}
-
-// Hints tell of the memory that has a replica's bounds and lease.
-type Hints [3]prefetch.Hint
-
-// NoteHints brings hints up to date.
-func (r *Replica) NoteHints(h *Hints) {
-	prefetch.Note(&h[0], r, unsafe.Offsetof(r.queued))
-	prefetch.Note(&h[1], r.view.Load(), unsafe.Sizeof(view{}))
-	prefetch.Note(&h[2], r.descriptor.Load(), unsafe.Sizeof(kvpb.PackedDescriptor{}))
-}
-
-// Forgotten reports whether the replica has been removed from the store's map.
-func (r *Replica) Forgotten() bool { return r.forgotten.Load() }
-
-// ExpectProposal asks for the memory that a proposal needs.
-func (r *Replica) ExpectProposal() {
-	prefetch.Object(r)
-	prefetch.Object(r.log)
 }
 
 // Range returns the range's ID.

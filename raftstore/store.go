@@ -400,7 +400,6 @@ func (s *Store) reindex(r *Replica) {
 // forgetLocked removes a replica from the store's in-memory indexes.
 func (s *Store) forgetLocked(r *Replica) {
 	delete(s.replicas, r.id)
-	r.forgotten.Store(true)
 	s.unindexLocked(r)
 	r.noteChanged()
 }

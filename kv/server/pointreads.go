@@ -4,7 +4,6 @@ import (
 	"hash/maphash"
 	"sync"
 
-	"github.com/cairndb/cairn/raftstore/prefetch"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -52,12 +51,6 @@ var keySeed = maphash.MakeSeed()
 func (t *pointReads) place(key []byte) (set *pointSet, tag uint32) {
 	hash := maphash.Bytes(keySeed, key)
 	return &t[hash%pointSets], uint32(hash >> 32)
-}
-
-// expect says that a key is about to be added or looked up.
-func (t *pointReads) expect(key []byte) {
-	set, _ := t.place(key)
-	prefetch.Object(set)
 }
 
 // add records a read of a key.

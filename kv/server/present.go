@@ -1,13 +1,8 @@
 package server
 
 import (
-	"sync/atomic"
-	"unsafe"
-
-	"github.com/cairndb/cairn/kv"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
-	"github.com/cairndb/cairn/raftstore/prefetch"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -57,49 +52,7 @@ func (s *Server) present(raft *raftstore.Replica) *replica {
 	return r
 }
 
-// recentRange is the shortest way to the range that was used last of those whose ids have one
-// remainder. With thousands of ranges each step of a longer one reads memory that no cache of the
-// processor has.
-type recentRange struct {
-	replica atomic.Pointer[replica] // may be nil, or outdated
-	hints   raftstore.Hints
-}
-
-const recentRanges = 1 << 14
-
-func (s *Server) recentOf(id kvpb.RangeID) *recentRange { return &s.recent[uint64(id)%recentRanges] }
-
-var _ kv.Expecter = (*Server)(nil)
-
-// Expect implements kv.Expecter: it asks for the memory that every request to the range uses.
-func (s *Server) Expect(id kvpb.RangeID) {
-	recent := s.recentOf(id)
-	if r := recent.replica.Load(); r != nil {
-		prefetch.Front(r, unsafe.Offsetof(r.load)+unsafe.Offsetof(r.load.mu))
-		for i := range recent.hints {
-			recent.hints[i].Follow()
-		}
-	}
-}
-
-// takeByID is take for the store's replica of a range; nil where it has none.
-func (s *Server) takeByID(id kvpb.RangeID) *replica {
-	recent := s.recentOf(id)
-	r := recent.replica.Load()
-	if r != nil && r.raft.Range() == id && !r.raft.Forgotten() {
-		r = s.take(r.raft)
-	} else if raft, ok := s.store.Replica(id); ok {
-		r = s.take(raft)
-		recent.replica.Store(r)
-	} else {
-		return nil
-	}
-	r.raft.NoteHints(&recent.hints)
-	return r
-}
-
 func (s *Server) dropLocked(r *replica) {
-	s.recentOf(r.raft.Range()).replica.CompareAndSwap(r, nil)
 	delete(s.replicas, r.raft.Range())
 	r.raft.Serving = nil
 }

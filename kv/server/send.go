@@ -95,19 +95,12 @@ func (s *Server) wrap(b *kvpb.BatchRequest, err error) *kvpb.Error {
 
 // find acquires the replica to which a batch is addressed.
 func (s *Server) find(b *kvpb.BatchRequest) (*replica, error) {
-	s.points.expect(b.Requests[0].Key)
 	if b.Range != 0 {
-		if b.Gateway != s.Node {
-			s.Expect(b.Range) // otherwise the router has
-		}
-		r := s.takeByID(b.Range)
-		if r == nil {
+		raft, ok := s.store.Replica(b.Range)
+		if !ok {
 			return nil, s.gone(b)
 		}
-		if !isRead(b.Requests[0].Kind) {
-			r.raft.ExpectProposal()
-		}
-		return r, nil
+		return s.take(raft), nil
 	}
 	if len(b.Requests[0].Key) == 0 {
 		return nil, &requestError{0, malformed("a request without a key")}

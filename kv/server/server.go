@@ -102,7 +102,6 @@ type Server struct {
 	// finished caches the outcomes of transactions, wherever they were anchored, for requests that meet their intents.
 	finished *concurrency.Finished
 	points   *pointReads // shared by the timestamp caches of all replicas
-	recent   *[recentRanges]recentRange
 
 	mu sync.RWMutex
 	// replicas holds the in-memory state of the active ranges.
@@ -151,7 +150,7 @@ func Open(c Config) (*Server, error) {
 		c.CheckInterval = DefaultCheckInterval
 	}
 	s := &Server{
-		Config: c, finished: concurrency.NewFinished(), points: new(pointReads), recent: new([recentRanges]recentRange),
+		Config: c, finished: concurrency.NewFinished(), points: new(pointReads),
 		replicas: map[kvpb.RangeID]*replica{},
 	}
 	s.rangeIDs.asking = make(chan struct{}, 1)
