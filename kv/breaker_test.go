@@ -19,7 +19,7 @@ func TestBreaker(t *testing.T) {
 	type step struct {
 		at   time.Duration
 		do   string // fail or ask
-		want bool   // open; admitted
+		want bool   // whether the breaker is open (fail) or admits the request (ask)
 	}
 	for what, steps := range map[string][]step{
 		"a leaseholder dies": {

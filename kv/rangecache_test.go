@@ -9,8 +9,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// TestRangeCacheFindsWhatItHas compares look-ups with a search of all ranges, while news split,
-// merge and evict them. Half of the keys differ only behind their heads.
+// TestRangeCacheFindsWhatItHas compares lookups with a linear search during splits, merges and evictions. Half of the
+// keys differ only after their first 16 bytes.
 func TestRangeCacheFindsWhatItHas(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	key := func(n int) []byte {

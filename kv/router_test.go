@@ -18,15 +18,15 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// fakeCluster is ranges on three nodes that keep plain values.
+// fakeCluster simulates ranges with unversioned values on three nodes.
 type fakeCluster struct {
 	mu     sync.Mutex
 	values map[string]string
 	ranges []*fakeRange
-	log    []string // what arrived, as "node:range kinds"
-	// fail, if set, may answer in a node's place.
+	log    []string // the received batches, as "node:range kinds"
+	// fail, if set, can inject an error for a batch.
 	fail func(node kvpb.NodeID, b *kvpb.BatchRequest) error
-	// closed is up to when followers answer.
+	// closed is the closed timestamp for follower reads.
 	closed hlc.Timestamp
 }
 
@@ -59,7 +59,7 @@ func (c *fakeCluster) publish(d *kvpb.RangeDescriptor) {
 	c.values[string(keys.Meta(d.End))] = string(d.Append(nil))
 }
 
-// split cuts a range; the directory hears of it only if told.
+// split splits a range, and updates the meta range only if published is set.
 func (c *fakeCluster) split(at string, published bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -223,8 +223,8 @@ func table(t *testing.T) (*fakeCluster, *Router) {
 	return c, r
 }
 
-// TestWritesGoWithTheEndUnlessTheirOrderMatters: a read on the record's range
-// may be about what the batch writes there.
+// TestWritesGoWithTheEndUnlessTheirOrderMatters covers a read on the record's range that may depend on the batch's
+// writes there.
 func TestWritesGoWithTheEndUnlessTheirOrderMatters(t *testing.T) {
 	c, r := table(t)
 	put := func(key string) kvpb.Request {
@@ -297,7 +297,7 @@ func TestScansAreDividedAndPutTogether(t *testing.T) {
 		}
 	}
 	c.takeLog()
-	// A bound counts over the whole batch.
+	// A limit applies to the whole batch.
 	got, err := r.Send(t.Context(), &kvpb.BatchRequest{Header: kvpb.Header{MaxKeys: 4}, Requests: []kvpb.Request{
 		{Kind: kvpb.Scan, Key: []byte("\x04c"), EndKey: []byte("\x04f")},
 		{Kind: kvpb.Get, Key: []byte("\x04i")},
@@ -426,8 +426,8 @@ func TestPatienceEnds(t *testing.T) {
 	})
 }
 
-// TestOutdatedNewsLeaveTime: a replica that is behind says where the keys were for a
-// moment, and the directory has not heard of them yet. Nobody asks the two without a pause.
+// TestOutdatedDescriptorsBackOff covers a lagging replica that returns an outdated descriptor while the meta range is
+// outdated too. The router must not alternate between them without a pause.
 func TestOutdatedNewsLeaveTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, r := table(t)
@@ -507,8 +507,8 @@ func (s constantSender) Send(context.Context, *kvpb.BatchRequest) (*kvpb.BatchRe
 	return s.response, nil
 }
 
-// TestThePastIsReadNearby: plain reads that are old enough go to this node's replica, or
-// to the nearest, and say nothing of who holds the lease.
+// TestFollowerReadRouting checks that old non-locking reads go to the local or the nearest replica and do not change
+// the cached leaseholder.
 func TestThePastIsReadNearby(t *testing.T) {
 	c := newFakeCluster("\x04m") // node 1 holds the lease of the first range, 2 that of the second
 	key := []byte("\x04a")
@@ -575,11 +575,11 @@ func TestThePastIsReadNearby(t *testing.T) {
 	}
 }
 
-// TestDirectoryIsReadInThePastFirst: a look-up waits for no change of other ranges,
-// and still finds what has only just been published.
+// TestMetaIsReadInThePastFirst checks that a range lookup does not wait for other ranges' changes, and still finds a
+// descriptor that has just been published.
 func TestDirectoryIsReadInThePastFirst(t *testing.T) {
 	c := newFakeCluster("\x04m")
-	var looks []time.Duration // how long ago the directory was read
+	var looks []time.Duration // the age of each meta read
 	fresh := map[string]string{}
 	c.fail = func(_ kvpb.NodeID, b *kvpb.BatchRequest) error {
 		if b.Requests[0].Kind != kvpb.Scan {
@@ -605,7 +605,7 @@ func TestDirectoryIsReadInThePastFirst(t *testing.T) {
 	}
 }
 
-// TestLookUpsVisitEachRangeOnce, and whatever their bound they yield all rows, in the order asked.
+// TestLookUpsVisitEachRangeOnce also checks that lookups return all rows in request order, whatever their limit.
 func TestLookUpsVisitEachRangeOnce(t *testing.T) {
 	c, r := table(t)
 	for _, bound := range []int64{100, 6, 3, 2, 1} {
@@ -642,7 +642,7 @@ func TestLookUpsVisitEachRangeOnce(t *testing.T) {
 	}
 }
 
-// TestNewsOfRangesOverlap: the router knows [e,f), and the directory still says [d,g).
+// TestOverlappingDescriptors covers a cache that has [e,f) while the meta range still has [d,g).
 func TestNewsOfRangesOverlap(t *testing.T) {
 	c, r := table(t)
 	c.split("\x04e", false)

@@ -44,14 +44,13 @@ func TestLeavingNodeGetsNoReplica(t *testing.T) {
 	})
 }
 
-// TestActionsAreNotCountedTwice: what was done is added to the stores' figures until
-// those show it, and no longer.
+// TestActionsAreNotCountedTwice checks that an action is added to the store statistics only until they reflect it.
 func TestActionsAreNotCountedTwice(t *testing.T) {
 	const second = int64(time.Second)
 	move := allocator.Action{Kind: allocator.Change, Add: []kvpb.ReplicaTarget{{Store: 4}}, Remove: []kvpb.StoreID{1}}
 	for _, test := range []struct {
 		name            string
-		done            int64 // 0: under way
+		done            int64 // 0 while in progress
 		added, removed  int64 // when the stores' figures were taken
 		now             int64
 		counted, leaves int

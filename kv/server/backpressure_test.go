@@ -10,8 +10,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// TestOvergrownRangeHoldsWritesBack: while splits fail, writes are delayed and
-// deletions are not; when they succeed again, nothing is.
+// TestOvergrownRangeHoldsWritesBack checks that writes, but not deletions, are delayed while splits fail, and that the
+// delay ends after a split.
 func TestOvergrownRangeHoldsWritesBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Minute)
@@ -35,7 +35,7 @@ func TestOvergrownRangeHoldsWritesBack(t *testing.T) {
 		}
 		raft, _ := n.server.store.ReplicaFor([]byte("\x04k"))
 		r := n.server.take(raft)
-		// Splits do not keep up.
+		// Prevent splits.
 		release := n.server.queues.split.block()
 		for i := range 22 {
 			send(kvpb.Put, fmt.Sprintf("\x04k%03d", i))
@@ -51,7 +51,7 @@ func TestOvergrownRangeHoldsWritesBack(t *testing.T) {
 		if took := send(kvpb.Put, "\x04k101"); took > 100*time.Millisecond {
 			t.Errorf("a write after the split took %s", took)
 		}
-		// One key that is too large is not waited for.
+		// A range with one huge key causes no backpressure.
 		for range 50 {
 			send(kvpb.Put, "\x04x")
 		}
@@ -63,7 +63,7 @@ func TestOvergrownRangeHoldsWritesBack(t *testing.T) {
 	})
 }
 
-// block keeps a queue from beginning anything until release is called.
+// block prevents a queue from starting any work until release is called.
 func (q *workQueue) block() (release func()) {
 	q.mu.Lock()
 	q.next = time.Now().Add(time.Hour)

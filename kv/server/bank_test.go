@@ -19,10 +19,9 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// The bank moves money between accounts on several ranges, through all nodes,
-// while nodes crash, are cut off, and leases move. What must hold: every scan
-// of all accounts finds the same total; every transfer that was acknowledged
-// happened, once.
+// The bank workload transfers money between accounts on several ranges through all nodes, during crashes, partitions
+// and lease transfers. Every scan of the accounts must find the same total, and every acknowledged transfer must have
+// happened exactly once.
 
 const (
 	accounts       = 12
@@ -46,7 +45,7 @@ type bank struct {
 	acknowledged, ambiguous [accounts]atomic.Int64
 	transfers, audits       atomic.Int64
 	opened                  hlc.Timestamp
-	followed                atomic.Int64 // as of the last look
+	followed                atomic.Int64 // follower reads as of the last check
 }
 
 // transfer moves an amount and counts it, in one transaction.
@@ -63,10 +62,10 @@ func (b *bank) transfer(ctx context.Context, n *testNode, random *rand.Rand) {
 	counted := kvpb.LockNone
 	level := []kvpb.Isolation{kvpb.Serializable, kvpb.Serializable, kvpb.Snapshot, kvpb.ReadCommitted}[random.IntN(4)]
 	if level.IsWeak() {
-		// Below Serializable locks are what keeps updates from being lost.
+		// Below Serializable, only locks prevent lost updates.
 		lock, counted = kvpb.LockUpdate, kvpb.LockUpdate
 	}
-	early := random.IntN(4) == 0 // writes become intents before the commit
+	early := random.IntN(4) == 0 // flush the writes as intents before the commit
 	err := n.db.Run(ctx, txn.Options{Name: "transfer", Isolation: level}, func(ctx context.Context, t *txn.Txn) error {
 		got, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{
 			{Kind: kvpb.Get, Key: account(from), Lock: lock}, {Kind: kvpb.Get, Key: account(to), Lock: lock},
@@ -101,7 +100,7 @@ func (b *bank) transfer(ctx context.Context, n *testNode, random *rand.Rand) {
 	}
 }
 
-// audit adds all accounts up, as they are or as they were a while ago.
+// audit sums all accounts, either now or at a past timestamp.
 func (b *bank) audit(ctx context.Context, n *testNode, ago time.Duration) {
 	var total int64
 	o := txn.Options{Name: "audit", ReadOnly: true}
@@ -233,8 +232,8 @@ func runBank(t *testing.T, seed uint64) {
 	c.stopAll()
 }
 
-// faults is how many things go wrong in a test: one where it shall be short, as
-// under the race detector, which makes it take twenty times as long.
+// faults returns the number of faults to inject. A short test gets one, because the race detector makes it twenty times
+// slower.
 func faults() int {
 	if testing.Short() {
 		return 1
@@ -242,7 +241,7 @@ func faults() int {
 	return 6
 }
 
-// disturb lets things go wrong, one after the other.
+// disturb injects random faults, one at a time.
 func (c *testCluster) disturb(ctx context.Context, random *rand.Rand, rounds int) {
 	for range rounds {
 		running := c.running()

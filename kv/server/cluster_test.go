@@ -17,7 +17,7 @@ import (
 	"github.com/cairndb/cairn/kv/mvcc"
 )
 
-// gossip lets the nodes hear of each other twice a second until stop.
+// gossip exchanges the nodes' states twice a second until stop is called.
 func (c *testCluster) gossip() (stop func()) {
 	c.beat()
 	done := make(chan struct{})
@@ -37,7 +37,7 @@ func (c *testCluster) gossip() (stop func()) {
 	return func() { close(done); ended.Wait() }
 }
 
-// ranges returns the descriptors in the directory of ranges, in order.
+// ranges returns the descriptors in the meta range, in order.
 func (c *testCluster) ranges(ctx context.Context) []kvpb.RangeDescriptor {
 	c.t.Helper()
 	r, err := c.Send(ctx, &kvpb.BatchRequest{
@@ -78,7 +78,7 @@ func (c *testCluster) appliedAlike(id kvpb.RangeID) bool {
 	return len(slices.Compact(indexes)) <= 1
 }
 
-// published reports whether the directory has the same ranges as the stores.
+// published reports whether the meta range matches the stores' descriptors.
 func (c *testCluster) published(ctx context.Context) bool {
 	for _, d := range c.ranges(ctx) {
 		for _, n := range c.running() {
@@ -90,8 +90,7 @@ func (c *testCluster) published(ctx context.Context) bool {
 	return true
 }
 
-// replicated reports whether the directory covers all keys with ranges of
-// count voters each.
+// replicated reports whether the meta range covers all keys with ranges that have count voters.
 func (c *testCluster) replicated(ctx context.Context, count int) bool {
 	var end = keys.Min
 	for _, d := range c.ranges(ctx) {
@@ -114,7 +113,7 @@ func (c *testCluster) checkReplicas(ctx context.Context) {
 	c.t.Helper()
 	c.await("the directory tells of the ranges as they are", time.Minute, func() bool { return c.published(ctx) })
 	for _, d := range c.ranges(ctx) {
-		// Nothing is half done then, and no time passes until all is looked at.
+		// All goroutines are then idle, and virtual time stands still during the comparison.
 		c.await("the replicas have applied the same", time.Minute, func() bool {
 			synctest.Wait()
 			return c.appliedAlike(d.Range)
@@ -135,7 +134,7 @@ func (c *testCluster) checkReplicas(ctx context.Context) {
 			if err != nil {
 				c.t.Fatal(err)
 			}
-			// Writes beside a split may be counted on its wrong side; locks never.
+			// Writes during a split may be attributed to the wrong side, but intents never are.
 			kept := raft.Statistics()
 			near := func(a, b int64) bool { return max(a, b)-min(a, b) <= 10 }
 			if kept.LockCount != actual.LockCount || !near(kept.LiveCount, actual.LiveCount) ||
@@ -197,8 +196,8 @@ func TestThreeStoresReplicateSplitAndSpread(t *testing.T) {
 	})
 }
 
-// TestNothingAcknowledgedIsLost writes rows while nodes crash, are cut off, and
-// leases move; each row once, some of them through intents on several ranges.
+// TestNothingAcknowledgedIsLost inserts rows during crashes, partitions and lease transfers. Some are written as
+// intents on several ranges.
 func TestNothingAcknowledgedIsLost(t *testing.T) {
 	for seed := range uint64(1) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
@@ -260,7 +259,7 @@ func runLossTest(t *testing.T, seed uint64) {
 	c.stopAll()
 }
 
-// insert writes a row that must not be there yet, in one phase.
+// insert writes a new row with a one-phase commit.
 func (c *testCluster) insert(ctx context.Context, key, value string) error {
 	nodes := c.running()
 	if len(nodes) == 0 {

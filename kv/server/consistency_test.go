@@ -14,9 +14,8 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// TestCorruptedReplicasAreReplaced: what was changed behind a replica's back is
-// found and does not stay: a follower is made anew, a leaseholder's node stops and
-// its replica is made anew when it is back.
+// TestCorruptedReplicasAreReplaced checks that a corrupted follower is replaced, and that a corrupted leaseholder stops
+// its node and is replaced after the restart.
 func TestCorruptedReplicasAreReplaced(t *testing.T) {
 	for _, leaseholder := range []bool{false, true} {
 		t.Run(fmt.Sprintf("leaseholder %t", leaseholder), func(t *testing.T) {

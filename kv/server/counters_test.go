@@ -8,8 +8,8 @@ import (
 	"github.com/cairndb/cairn/kv/mvcc"
 )
 
-// TestCountersAreStoredAhead: most draws write nothing, none gives a value twice whatever
-// is forgotten, and what is written to the counter otherwise holds.
+// TestCountersAreStoredAhead checks that most sequence allocations need no write, that no value is returned twice after
+// the cache is lost, and that direct writes to the counter take effect.
 func TestCountersAreStoredAhead(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		key := []byte("\x04counter")
@@ -26,7 +26,7 @@ func TestCountersAreStoredAhead(t *testing.T) {
 				c.t.Fatal(err)
 			}
 		}
-		writes := 0 // each leaves 32 values ahead
+		writes := 0 // Each write reserves 32 further values.
 		for i := range int64(100) {
 			if last, taken := draw(kvpb.DrawArgs{Count: 1, Step: 1, Limit: 1000}); last != i+1 || taken != 1 {
 				c.t.Fatalf("draw %d: %d, %d", i, last, taken)
@@ -66,7 +66,7 @@ func TestCountersAreStoredAhead(t *testing.T) {
 				c.t.Errorf("%s: %d values up to %d, not %d up to %d", step.what, taken, last, step.taken, step.last)
 			}
 		}
-		// What is stored lies within the limit: it is where a crash leaves the counter.
+		// The stored value must be within the limit, because the sequence continues from it after a crash.
 		n.server.counters = counters{known: map[string]mvcc.Counter{}}
 		if last, _ := draw(kvpb.DrawArgs{Step: -3}); last != -3 {
 			c.t.Errorf("a crash at the limit leaves %d", last)

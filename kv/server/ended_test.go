@@ -24,8 +24,7 @@ func (n *testNode) locksAt(key string) int64 {
 	return raft.Statistics().LockCount
 }
 
-// TestIntentsOfEndedTransactionsAreInNobodysWay: a transaction with many intents
-// has ended, and none of them is resolved yet.
+// TestEndedIntentsDoNotBlock checks requests against the many unresolved intents of a finished transaction.
 func TestIntentsOfEndedTransactionsAreInNobodysWay(t *testing.T) {
 	for _, commit := range []bool{true, false} {
 		t.Run(fmt.Sprint("commit=", commit), func(t *testing.T) { withOneStore(t, nil, intentsInNobodysWay(commit)) })
@@ -74,8 +73,7 @@ func intentsInNobodysWay(commit bool) func(c *testCluster, n *testNode, ctx cont
 		if got := scan(kvpb.ReverseScan); got != want {
 			c.t.Fatalf("a reverse scan found %d rows, want %d", got, want)
 		}
-		// The end was learned by one push on the store, not one for each range, not
-		// to speak of each key.
+		// One push must be enough for the whole store, rather than one per range or per key.
 		if took := time.Since(began); took > 2*concurrency.PushDelay {
 			c.t.Errorf("the scans took %s", took)
 		}
@@ -83,7 +81,7 @@ func intentsInNobodysWay(commit bool) func(c *testCluster, n *testNode, ctx cont
 			c.t.Errorf("%d intents are left of %d: readers have resolved some", left, keys)
 		}
 
-		// Writers replace them, locking reads take them.
+		// Writers replace the intents, and locking reads resolve them.
 		y := newTxn(n, 2, "\x04n000")
 		y.Sequence = 1000 // as read does
 		value := must[string](c.t)(c.read(ctx, y, "\x04n002", func(b *kvpb.BatchRequest) {
@@ -102,7 +100,7 @@ func intentsInNobodysWay(commit bool) func(c *testCluster, n *testNode, ctx cont
 			c.t.Errorf("%d intents are left on the range, want %d", left, keys/2-2)
 		}
 
-		// What is resolved in the end is what has been read.
+		// The final intent resolution must agree with what was read.
 		for _, span := range x.LockSpans[1:] {
 			if err := n.server.sendResolutions(
 				ctx, appendResolutions(nil, []kvpb.Span{span}, ended, false),
@@ -119,8 +117,8 @@ func intentsInNobodysWay(commit bool) func(c *testCluster, n *testNode, ctx cont
 	}
 }
 
-// TestWaitersLearnOfTheEndAtOnce: whoever waits for a lock of a transaction goes
-// on when somebody else on the store learns that it has ended.
+// TestWaitersLearnOfTheEndAtOnce checks that all waiters for a transaction's locks proceed as soon as one request on
+// the store learns that it has finished.
 func TestWaitersLearnOfTheEndAtOnce(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		c.split(ctx, "\x04m")

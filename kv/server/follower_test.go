@@ -22,7 +22,7 @@ func threeNodes(t *testing.T) (c *testCluster, stop func()) {
 	return c, func() { beats(); c.stopAll() }
 }
 
-// followed returns how many reads all nodes have answered without the lease.
+// followed returns the total number of follower reads.
 func (c *testCluster) followed() (n int64) {
 	for _, node := range c.running() {
 		n += node.server.followed.Load()
@@ -40,7 +40,7 @@ func (n *testNode) getAsOf(t *testing.T, key string, at hlc.Timestamp) string {
 	return string(got[0].Value)
 }
 
-// expectAsOf reads a key on all nodes, and counts what those without the lease answered.
+// expectAsOf reads a key on all nodes and checks how many of the reads followers served.
 func (c *testCluster) expectAsOf(t *testing.T, what, key string, at hlc.Timestamp, want string, byFollowers int64) {
 	t.Helper()
 	before := c.followed()
@@ -54,8 +54,7 @@ func (c *testCluster) expectAsOf(t *testing.T, what, key string, at hlc.Timestam
 	}
 }
 
-// TestFollowersReadThePast: each node answers reads of what is closed by itself, without
-// a quorum too.
+// TestFollowerReads checks that each node serves reads at a closed timestamp locally, even without a quorum.
 func TestFollowersReadThePast(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, stop := threeNodes(t)
@@ -84,7 +83,7 @@ func TestFollowersReadThePast(t *testing.T) {
 	})
 }
 
-// TestFollowersLeaveIntentsToTheLeaseholder: what became of one is not in their log.
+// TestFollowersLeaveIntentsToTheLeaseholder covers intents whose outcome is not in the followers' log.
 func TestFollowersLeaveIntentsToTheLeaseholder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, stop := threeNodes(t)
@@ -104,7 +103,7 @@ func TestFollowersLeaveIntentsToTheLeaseholder(t *testing.T) {
 		time.Sleep(closing.DefaultLag + closing.Slack)
 		c.expectAsOf(t, "beside an intent", "\x04b", laid, "", 2)
 		c.expectAsOf(t, "before an intent", "\x04a", writer.MinTimestamp.Prev(), "", 2)
-		// The record is elsewhere for all that followers know: the commit leaves the intent.
+		// Anchor the transaction on another key, so that the commit leaves the intent unresolved.
 		writer.Key = []byte("\x04c")
 		send(kvpb.Request{
 			Kind: kvpb.EndTxn, Key: writer.Key,
@@ -117,7 +116,7 @@ func TestFollowersLeaveIntentsToTheLeaseholder(t *testing.T) {
 	})
 }
 
-// TestWritesGoAboveWhatIsClosed: a transaction that began long ago.
+// TestWritesGoAboveWhatIsClosed checks that an old transaction commits above the closed timestamp.
 func TestWritesGoAboveWhatIsClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, stop := threeNodes(t)
@@ -156,7 +155,7 @@ func TestWritesGoAboveWhatIsClosed(t *testing.T) {
 	})
 }
 
-// TestFollowersKeepToTheGCThreshold that their leaseholder has set.
+// TestFollowersKeepToTheGCThreshold checks that follower reads below the GC threshold fail.
 func TestFollowersKeepToTheGCThreshold(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, stop := threeNodes(t)
@@ -191,8 +190,7 @@ func TestFollowersKeepToTheGCThreshold(t *testing.T) {
 	})
 }
 
-// refreshCounter counts the batches that look at what was read again, and has time pass
-// with each.
+// refreshCounter counts refresh batches and advances the time with each.
 type refreshCounter struct {
 	kv.Sender
 	pass      func()
@@ -207,7 +205,7 @@ func (c *refreshCounter) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.
 	return c.Sender.Send(ctx, b)
 }
 
-// TestLongTransactionsLookAtTheirReadsOnce: what is closed moves on meanwhile.
+// TestLongTransactionsRefreshOnce checks that one refresh is enough although the closed timestamp keeps advancing.
 func TestLongTransactionsLookAtTheirReadsOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, stop := threeNodes(t)

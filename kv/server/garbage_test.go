@@ -44,7 +44,7 @@ func (n *testNode) getAt(ctx context.Context, key string, at hlc.Timestamp) (str
 	return string(r.Responses[0].Value), nil
 }
 
-// work lets time pass while a key is used.
+// work keeps a range active for the duration d.
 func (c *testCluster) work(ctx context.Context, key string, d time.Duration) {
 	c.t.Helper()
 	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(time.Second) {
@@ -88,7 +88,7 @@ func TestProtectedVersionsStay(t *testing.T) {
 			if versions := raft.Statistics().VersionCount; versions > 500 {
 				c.t.Errorf("%d versions", versions)
 			}
-			// Too late.
+			// It is now too late to protect the timestamp.
 			_, err = retention.Protect(ctx, n.router, span, at, "a test", time.Now().Add(time.Hour))
 			detail[*kvpb.BatchTimestampBeforeGCError](c.t, err)
 			if p, err := retention.Load(ctx, n.router, n.clock.Now(), time.Hour); err != nil ||
@@ -98,9 +98,8 @@ func TestProtectedVersionsStay(t *testing.T) {
 		})
 }
 
-// TestNoCollectionMissesAProtection: a collection by a policy that was loaded
-// before the record is refused once the range was asked, and after a lease
-// change.
+// TestNoCollectionMissesAProtection checks that a collection whose policy predates a protection is refused, both after
+// the range has verified the protection and after a lease change.
 func TestNoCollectionMissesAProtection(t *testing.T) {
 	withRoutedStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		for i := range 3 {
@@ -132,7 +131,8 @@ func TestNoCollectionMissesAProtection(t *testing.T) {
 		if n.server.take(raft).advanceGC(loaded, loaded, loaded.Next()) {
 			c.t.Error("a policy from before the lease is taken")
 		}
-		if err := collect(n.clock.Now()); err != nil { // one that has seen it; what it asks for is its own
+		// A newer policy is accepted, and is responsible for its own threshold.
+		if err := collect(n.clock.Now()); err != nil {
 			c.t.Error(err)
 		}
 	})
@@ -183,7 +183,7 @@ func TestTablesHaveTheirOwnTTL(t *testing.T) {
 		})
 }
 
-// TestIdleRangesAreCleaned: nobody has used the range for long.
+// TestIdleRangesAreCleaned checks garbage collection of a range without recent requests.
 func TestIdleRangesAreCleaned(t *testing.T) {
 	withRoutedStore(t, func(c *Config) { c.GCTTL = 5 * time.Minute },
 		func(c *testCluster, n *testNode, ctx context.Context) {

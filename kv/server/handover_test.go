@@ -13,8 +13,7 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// TestRowLocksFollowTheLease: what a locking read took is kept when the range is
-// served from elsewhere.
+// TestRowLocksFollowTheLease checks that unreplicated locks survive a lease transfer.
 func TestRowLocksFollowTheLease(t *testing.T) {
 	withRoutedCluster(t, func(t *testing.T, ctx context.Context, c *testCluster) {
 		nodes := c.running()
@@ -44,8 +43,7 @@ func TestRowLocksFollowTheLease(t *testing.T) {
 	})
 }
 
-// TestWhoWaitsStaysOpen: a transaction whose first lock is still to come goes on when
-// the range is served from elsewhere.
+// TestWaitingTransactionSurvivesTransfer covers a transaction that is still waiting for its first lock.
 func TestWhoWaitsStaysOpen(t *testing.T) {
 	withRoutedCluster(t, func(t *testing.T, ctx context.Context, c *testCluster) {
 		const key = "\x04k"
@@ -77,7 +75,7 @@ func (c *testCluster) transferLease(ctx context.Context, key string, to kvpb.Sto
 		{Kind: kvpb.AdminTransferLease, Key: []byte(key), Admin: &kvpb.AdminArgs{Store: to}}}}))
 }
 
-// leaseholder returns the store that serves key, 0 for none.
+// leaseholder returns the store that holds the lease for key, or 0.
 func (c *testCluster) leaseholder(key string) kvpb.StoreID {
 	for _, n := range c.running() {
 		if raft, ok := n.server.store.ReplicaFor([]byte(key)); ok {
@@ -89,8 +87,8 @@ func (c *testCluster) leaseholder(key string) kvpb.StoreID {
 	return 0
 }
 
-// TestASettledCommitSaysWhen: a commit has moved up, and its answer was lost. Its coordinator
-// learns when it took effect, also from the next leaseholder.
+// TestRecoveredCommitHasItsTimestamp covers a pushed commit whose response was lost. The coordinator must learn the
+// actual commit timestamp, even from the next leaseholder.
 func TestASettledCommitSaysWhen(t *testing.T) {
 	withRoutedCluster(t, func(t *testing.T, ctx context.Context, c *testCluster) {
 		const key = "\x04k"
@@ -121,8 +119,8 @@ func TestASettledCommitSaysWhen(t *testing.T) {
 	})
 }
 
-// TestDecisionsFollowTheLease: what was decided about a transaction that has no record
-// is the same whoever serves the range, and nothing is decided by that it has moved.
+// TestDecisionsFollowTheLease checks that a lease transfer neither changes nor decides the outcome of a transaction
+// without a record.
 func TestDecisionsFollowTheLease(t *testing.T) {
 	withRoutedCluster(t, func(t *testing.T, ctx context.Context, c *testCluster) {
 		node := c.running()[0]
@@ -141,13 +139,13 @@ func TestDecisionsFollowTheLease(t *testing.T) {
 				}},
 			}))
 		}
-		others := func() { // more than are remembered
+		others := func() { // Commit more transactions than the range remembers.
 			for i := range maxDecisions + 1 {
 				must[*kvpb.BatchResponse](t)(
 					c.Send(ctx, commitBatch(newTxn(node, 'o', key), key, fmt.Sprint("other", i))))
 			}
 		}
-		for _, far := range []bool{false, true} { // the lease moves twice
+		for _, far := range []bool{false, true} { // If far is set, the lease moves twice.
 			move := func() {
 				c.transferLease(ctx, key, 2)
 				if far {
@@ -203,15 +201,15 @@ func TestDecisionsFollowTheLease(t *testing.T) {
 	})
 }
 
-// TestNobodyVouchesForAnothersDecisions: a leader that gives away a lease which it does
-// not hold knows nothing of what the holder, which has died, decided in memory.
+// TestNoHandoverForADeadHolder checks that a leader that transfers a dead store's lease claims no knowledge of that
+// store's in-memory decisions.
 func TestNobodyVouchesForAnothersDecisions(t *testing.T) {
 	withRoutedCluster(t, func(t *testing.T, ctx context.Context, c *testCluster) {
 		const key = "\x04k"
 		c.transferLease(ctx, key, 1)
 		aborted := must[*kvpb.Transaction](t)(c.lay(ctx, newTxn(c.running()[0], 'a', key), key, "a"))
 		c.transferLease(ctx, key, 2)
-		time.Sleep(raftstore.LeaseDuration) // it would keep others from the lease
+		time.Sleep(raftstore.LeaseDuration) // Let the transferred lease's expiration pass.
 		pusher := newTxn(c.running()[0], 'p', key)
 		pusher.Priority = 10
 		must[*kvpb.BatchResponse](t)(c.Send(ctx, &kvpb.BatchRequest{
@@ -241,8 +239,7 @@ func TestNobodyVouchesForAnothersDecisions(t *testing.T) {
 	})
 }
 
-// TestWhatWasForgottenStaysDecided: a store that has decided about very many transactions
-// answers for some by a bound. The next leaseholder answers the same.
+// TestEvictedOutcomesSurviveTransfer checks that the next leaseholder applies the same bounds to evicted transactions.
 func TestWhatWasForgottenStaysDecided(t *testing.T) {
 	withRoutedCluster(t, func(t *testing.T, ctx context.Context, c *testCluster) {
 		first := c.running()[0]
@@ -286,8 +283,8 @@ func TestWhatWasForgottenStaysDecided(t *testing.T) {
 	})
 }
 
-// TestNobodyIsSparedByAnEarlierLease: other leaseholders may have decided since, of the
-// range or of one that was merged into it unseen.
+// TestSurvivorsOfAnEarlierLeaseAreDropped covers the cases in which another leaseholder may have made decisions since,
+// for this range or for one that was merged into it.
 func TestNobodyIsSparedByAnEarlierLease(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		if err := c.put(ctx, "\x04k", "1"); err != nil {
@@ -302,7 +299,7 @@ func TestNobodyIsSparedByAnEarlierLease(t *testing.T) {
 			end      string
 			may      bool
 		}{{2, "\x04m", true}, {3, "\x04l", true}, {4, "\x04m", false}, {5, "\x04m", true}, {7, "\x04m", false}} {
-			// the sixth was another's
+			// Another store held lease 6.
 			r.spared.Store(&spared{x.ID: {}})
 			d := &kvpb.RangeDescriptor{End: []byte(step.end)}
 			if err := r.prepareDecisions(

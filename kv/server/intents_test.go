@@ -8,8 +8,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// TestIntentKeysNeverForgetOne compares the set with the intents that commands
-// have laid: what is known must hold all of a batch's.
+// TestIntentKeysNeverForgetOne compares the set with a model. Whenever the set claims to know a batch's intents, it
+// must list all of them.
 func TestIntentKeysNeverForgetOne(t *testing.T) {
 	random := rand.New(rand.NewPCG(4, 2))
 	var k intentKeys
@@ -20,7 +20,7 @@ func TestIntentKeysNeverForgetOne(t *testing.T) {
 	known := 0
 	for range 10_000 {
 		switch random.IntN(600) {
-		case 0: // too many at once
+		case 0: // Exceed the limit.
 			if random.IntN(6) > 0 {
 				break
 			}
@@ -30,14 +30,14 @@ func TestIntentKeysNeverForgetOne(t *testing.T) {
 				present[string(laid[i])] = true
 			}
 			k.applied(1, laid, nil)
-		case 1, 4, 5: // all resolved
+		case 1, 4, 5: // Resolve all intents.
 			var gone [][]byte
 			for p := range present {
 				gone = append(gone, []byte(p))
 			}
 			clear(present)
 			k.applied(1, nil, gone)
-		case 2: // of another lease: neither counts
+		case 2: // Commands of another lease are ignored.
 			k.applied(2, [][]byte{key()}, [][]byte{key()})
 		case 3:
 			start := key()

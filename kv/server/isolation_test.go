@@ -13,7 +13,7 @@ import (
 
 var weakLevels = map[string]kvpb.Isolation{"snapshot": kvpb.Snapshot, "read committed": kvpb.ReadCommitted}
 
-// weakTest is a transaction below Serializable and others beside it.
+// weakTest is the fixture for a transaction below Serializable and concurrent requests.
 type weakTest struct {
 	t     *testing.T
 	c     *testCluster
@@ -68,7 +68,7 @@ func (w *weakTest) write(key, value string) {
 	}
 }
 
-// loseLocks does to the locks in memory what a move of the lease does.
+// loseLocks drops the unreplicated locks, as the loss of the lease does.
 func (w *weakTest) loseLocks(key string) {
 	raft, ok := w.n.server.store.ReplicaFor([]byte(key))
 	if !ok {
@@ -77,8 +77,8 @@ func (w *weakTest) loseLocks(key string) {
 	w.n.server.take(raft).locks.LeaseLost()
 }
 
-// TestWeakTransactionsCommitAboveTheirReads: what they have only read may change,
-// and others' reads may push them.
+// TestWeakTransactionsCommitAboveTheirReads checks that such a transaction commits although keys that it only read have
+// changed and other reads have pushed it.
 func TestWeakTransactionsCommitAboveTheirReads(t *testing.T) {
 	atWeakLevels(t, func(w *weakTest) {
 		w.write("\x04a", "1")
@@ -87,7 +87,7 @@ func TestWeakTransactionsCommitAboveTheirReads(t *testing.T) {
 		w.send(x, lockingGet("\x04a", kvpb.LockNone))
 		w.write("\x04a", "2")
 		w.send(x, lockingGet("\x04b", kvpb.LockUpdate), put("\x04b", "2"))
-		if got := w.c.get(w.ctx, "\x04b"); got != "1" { // a mark above x
+		if got := w.c.get(w.ctx, "\x04b"); got != "1" { // This read pushes x.
 			w.t.Errorf("a reader finds %q", got)
 		}
 		if err := x.Commit(w.ctx); err != nil {
@@ -99,8 +99,8 @@ func TestWeakTransactionsCommitAboveTheirReads(t *testing.T) {
 	})
 }
 
-// TestLostLocksAreNoticed: a row lock that was lost, with the row changed since,
-// fails the commit, whether the row is written or only locked.
+// TestLostLocksAreNoticed checks that the commit fails if a row lock was lost and the row has changed since, whether
+// the transaction wrote the row or only locked it.
 func TestLostLocksAreNoticed(t *testing.T) {
 	for name, written := range map[string]string{"written": "\x04a", "locked": "\x04b"} {
 		t.Run(name, func(t *testing.T) {
@@ -110,7 +110,7 @@ func TestLostLocksAreNoticed(t *testing.T) {
 				w.send(x, lockingGet("\x04a", kvpb.LockUpdate))
 				w.loseLocks("\x04a")
 				w.write("\x04a", "2")
-				w.c.get(w.ctx, written) // so that x commits above
+				w.c.get(w.ctx, written) // This read pushes x.
 				w.send(x, put(written, "3"))
 				err := x.Commit(w.ctx)
 				retry, ok := errors.AsType[*kvpb.TransactionRetryError](err)
@@ -128,8 +128,8 @@ func TestLostLocksAreNoticed(t *testing.T) {
 	}
 }
 
-// TestLocksThatAreLostInVain: where nobody came between, losing them costs
-// nothing; nor do changes that a shared lock lets pass.
+// TestHarmlessLockLoss checks that losing a lock is harmless if the row is unchanged, or has changed in a way that a
+// shared lock allows.
 func TestLocksThatAreLostInVain(t *testing.T) {
 	atWeakLevels(t, func(w *weakTest) {
 		w.write("\x04a", "1")
@@ -154,12 +154,12 @@ func TestLocksThatAreLostInVain(t *testing.T) {
 	})
 }
 
-// TestReadersPushWeakWriters: they wait for no intent of theirs, and harm none.
+// TestReadersPushWeakWriters checks that readers neither wait for nor abort a writer below Serializable.
 func TestReadersPushWeakWriters(t *testing.T) {
 	atWeakLevels(t, func(w *weakTest) {
 		w.write("\x04a", "1")
 		x := w.begin()
-		large := put("\x04large", string(make([]byte, 5<<20))) // has the buffer laid down
+		large := put("\x04large", string(make([]byte, 5<<20))) // large enough to flush the write buffer
 		w.send(x, put("\x04a", "2"), large)
 		began := time.Now()
 		if got := w.c.get(w.ctx, "\x04a"); got != "1" {
@@ -177,9 +177,8 @@ func TestReadersPushWeakWriters(t *testing.T) {
 	})
 }
 
-// TestStatementsStartAgain: a ReadCommitted statement that wants a row changed
-// since its snapshot gets its lock and can be run again; a Snapshot transaction
-// fails, with what happened to the row.
+// TestStatementsStartAgain locks a row that has changed since the snapshot. A ReadCommitted statement gets the lock and
+// can be retried. A Snapshot transaction fails with the reason.
 func TestStatementsStartAgain(t *testing.T) {
 	atWeakLevels(t, func(w *weakTest) {
 		w.write("\x04a", "1")
@@ -187,7 +186,7 @@ func TestStatementsStartAgain(t *testing.T) {
 		x := w.begin()
 		before := x.Savepoint()
 		w.send(x, lockingGet("\x04b", kvpb.LockNone))
-		w.write("\x04b", "2") // so that the statement's reads can't move
+		w.write("\x04b", "2") // Prevent a refresh of the statement's reads.
 		w.write("\x04a", "2")
 		_, err := x.Send(w.ctx, &txn.Batch{Requests: []kvpb.Request{lockingGet("\x04a", kvpb.LockUpdate)}})
 		retry, ok := errors.AsType[*kvpb.TransactionRetryError](err)

@@ -19,7 +19,7 @@ func TestSplitSample(t *testing.T) {
 		what      string
 		requests  int
 		request   func() kvpb.Span
-		low, high int // where the split is to be; both 0: nowhere
+		low, high int // the expected bounds of the split key; both 0 for no split
 	}{
 		{"even", 5000, func() kvpb.Span { return point(random.IntN(1000)) }, 200, 800},
 		{"one key", 5000, func() kvpb.Span { return point(500) }, 0, 0},
@@ -74,14 +74,14 @@ func TestLoadSplitTurns(t *testing.T) {
 		sample, ripe bool
 	}{
 		{0, 50, true, false, false},
-		{1, 150, false, false, false}, // nowhere to go
+		{1, 150, false, false, false}, // no other node
 		{2, 150, true, true, false},
 		{5, 150, true, true, false},
-		{6, 50, true, false, false}, // it was a moment's
+		{6, 50, true, false, false}, // a short spike
 		{7, 150, true, true, false},
 		{12, 150, true, true, false},
 		{17, 150, true, false, true},
-		{18, 150, true, false, false}, // not again at once
+		{18, 150, true, false, false}, // backing off
 		{76, 150, true, false, false},
 		{77, 150, true, true, false},
 	} {
@@ -95,8 +95,7 @@ func TestLoadSplitTurns(t *testing.T) {
 	}
 }
 
-// TestSplitByLoad: a busy range is split where its requests are, on a cluster
-// of several nodes only.
+// TestSplitByLoad checks that a busy range is split among its requests, and only if there are several nodes.
 func TestSplitByLoad(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Minute)

@@ -44,10 +44,10 @@ func splitAt(ctx context.Context, n *testNode, key []byte) error {
 	return err
 }
 
-// mergeAt takes the bound at key away.
+// mergeAt removes the range boundary at key.
 func mergeAt(ctx context.Context, n *testNode, key []byte) error {
 	before := append([]byte(nil), key...)
-	before[len(before)-1]-- // no bound lies in between
+	before[len(before)-1]-- // No other boundary lies in between.
 	_, err := n.router.Send(ctx, &kvpb.BatchRequest{
 		Requests: []kvpb.Request{{Kind: kvpb.AdminMerge, Key: before, Admin: &kvpb.AdminArgs{SplitKey: key}}},
 	})
@@ -69,7 +69,7 @@ func routedCluster(t *testing.T, ctx context.Context, config func(*Config)) (c *
 	return c, stop
 }
 
-// withRoutedCluster has a test use a routedCluster under virtual time.
+// withRoutedCluster runs a test on a routedCluster under virtual time.
 func withRoutedCluster(t *testing.T, test func(t *testing.T, ctx context.Context, c *testCluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -144,8 +144,7 @@ func TestMergeWhileClientsWrite(t *testing.T) {
 	})
 }
 
-// TestAbandonedMergeIsSettled: the range that a dead leaseholder has frozen is
-// served again.
+// TestAbandonedMergeIsSettled checks that a range that a dead coordinator has frozen is thawed.
 func TestAbandonedMergeIsSettled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Minute)
@@ -202,9 +201,8 @@ func TestAbandonedMergeIsSettled(t *testing.T) {
 	})
 }
 
-// TestCommitThatWaitsForAMerge is judged by what the merge has brought, like
-// everything after it: by then a push has found that the transaction can't
-// commit any more, and its intents elsewhere go.
+// TestCommitThatWaitsForAMerge checks that a commit that was blocked by a merge is evaluated with the merged range's
+// transaction history. A push may already have aborted the transaction by that history and removed its other intents.
 func TestCommitThatWaitsForAMerge(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newTestCluster(t, nil)
@@ -241,7 +239,7 @@ func TestCommitThatWaitsForAMerge(t *testing.T) {
 			_, err := n.router.Send(ctx, commitBatch(x, "\x04a", "1", "\x04b", "1"))
 			ended <- err
 		}()
-		synctest.Wait() // it waits for latches
+		synctest.Wait() // The commit now waits for latches.
 		err = left.commit(ctx, nil, func(batch *pebble.Batch, command *raftstore.Command) (err error) {
 			if command.Merge, err = left.raft.NewMerge(right.raft, since); err != nil {
 				return err
@@ -265,7 +263,7 @@ func TestCommitThatWaitsForAMerge(t *testing.T) {
 	})
 }
 
-// TestSmallColdRangesAreMerged, but not at bounds that somebody asked for.
+// TestSmallColdRangesAreMerged also checks that sticky boundaries are kept.
 func TestSmallColdRangesAreMerged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Hour)
@@ -283,7 +281,7 @@ func TestSmallColdRangesAreMerged(t *testing.T) {
 			t.Fatal(err)
 		}
 		c.await("ranges were split by size", time.Minute, func() bool { return len(c.ranges(ctx)) > 5 })
-		// Most rows go, for good once their garbage is collected.
+		// Delete most rows. The ranges shrink once the garbage is collected.
 		for i := range 300 {
 			if _, err := c.Send(ctx, &kvpb.BatchRequest{
 				Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: fmt.Appendf(nil, "\x04k%04d", i)}},

@@ -10,7 +10,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// isPresent reports whether the server has a replica of the range that has a key.
+// isPresent reports whether the range that contains key has in-memory state.
 func (n *testNode) isPresent(key string) bool {
 	raft, _ := n.server.store.ReplicaFor([]byte(key))
 	r := n.server.present(raft)
@@ -20,8 +20,7 @@ func (n *testNode) isPresent(key string) bool {
 	return r != nil
 }
 
-// TestReadsStayKnownWhenAReplicaIsLetGo: no write lands below a read, however long
-// nobody has used the range.
+// TestReadsSurviveEviction checks that no write lands below a read after the range's in-memory state has been evicted.
 func TestReadsStayKnownWhenAReplicaIsLetGo(t *testing.T) {
 	withRoutedStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		if err := c.put(ctx, "\x04a", "1"); err != nil {
@@ -54,7 +53,7 @@ func TestReadsStayKnownWhenAReplicaIsLetGo(t *testing.T) {
 	})
 }
 
-// TestAReplicaWithLocksStays: those of locking reads are in memory only.
+// TestAReplicaWithLocksStays checks that a replica with unreplicated locks is not evicted.
 func TestAReplicaWithLocksStays(t *testing.T) {
 	withRoutedStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		if err := c.put(ctx, "\x04a", "1"); err != nil {
@@ -74,7 +73,7 @@ func TestAReplicaWithLocksStays(t *testing.T) {
 	})
 }
 
-// TestLettingGoBesideRequests: two requests never meet two sets of latches.
+// TestEvictionDuringRequests checks that concurrent requests never use two different latch managers for one range.
 func TestLettingGoBesideRequests(t *testing.T) {
 	withRoutedStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		const clients, increments = 4, 200

@@ -12,7 +12,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// queueLog notes what a queue works on.
+// queueLog records the ranges that a queue processes.
 type queueLog struct {
 	mu   sync.Mutex
 	seen []kvpb.RangeID
@@ -24,7 +24,7 @@ func (l *queueLog) add(id kvpb.RangeID) {
 	l.seen = append(l.seen, id)
 }
 
-// all returns what was worked on so far.
+// all returns the ranges processed so far.
 func (l *queueLog) all() []kvpb.RangeID {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -78,7 +78,7 @@ func TestQueueWorksOnARangeOnceHoweverOftenItWasAdded(t *testing.T) {
 		synctest.Wait()
 		for range 5 {
 			q.add(2)
-			q.add(1) // it is worked on: once more afterwards
+			q.add(1) // Range 1 is being processed, so it runs once more afterwards.
 		}
 		close(release)
 		synctest.Wait()
@@ -108,7 +108,7 @@ func TestQueueTriesAgainWhatFailed(t *testing.T) {
 		if l.count(1) != 1 || l.count(2) != 1 {
 			t.Errorf("worked on %v", l.all())
 		}
-		q.add(1) // has its time already
+		q.add(1) // The range keeps its backoff.
 		synctest.Wait()
 		if l.count(1) != 1 {
 			t.Errorf("a failed range was worked on at once")
@@ -135,7 +135,7 @@ func TestQueueKeepsTimes(t *testing.T) {
 	}, func(q *workQueue) {
 		q.addAfter(1, 5*time.Second)
 		q.addAfter(2, time.Hour)
-		q.addAfter(2, 20*time.Second) // earlier counts
+		q.addAfter(2, 20*time.Second) // The earliest time applies.
 		q.addAfter(2, time.Hour)
 		synctest.Wait()
 		if len(l.all()) != 0 {

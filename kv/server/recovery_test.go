@@ -16,15 +16,15 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// recoveryScript plays the parts of a parallel commit one by one, in any order,
-// on one store with the ranges [.., m) and [m, ..).
+// recoveryScript runs the steps of a parallel commit individually and in any order, on one store with the ranges [..,
+// m) and [m, ..).
 type recoveryScript struct {
 	c    *testCluster
 	n    *testNode
 	txns map[string]*kvpb.Transaction
-	// staged are the transactions as EndTxn was sent with them.
+	// staged holds each transaction as it was sent with its staging EndTxn.
 	staged map[string]*kvpb.Transaction
-	// waiting are the outcomes of commands that were begun with "go".
+	// waiting holds the results of the commands that were started with "go".
 	waiting map[string]chan string
 }
 
@@ -216,8 +216,7 @@ func statusName(s kvpb.TxnStatus) string {
 	return [...]string{"pending", "STAGING", "committed", "aborted"}[s]
 }
 
-// send sends requests, and says how it went in words that don't depend on
-// timestamps.
+// send sends requests and describes the result without timestamps.
 func (s *recoveryScript) send(ctx context.Context, x *kvpb.Transaction, requests ...kvpb.Request) string {
 	attempt, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
@@ -251,8 +250,7 @@ func (s *recoveryScript) send(ctx context.Context, x *kvpb.Transaction, requests
 	return strings.Join(out, ", ")
 }
 
-// TestOnlyTheNamedAttemptIsDecided: a decision about an earlier staging leaves a
-// later one alone.
+// TestOnlyTheNamedAttemptIsDecided checks that the recovery of an earlier staging attempt does not affect a later one.
 func TestOnlyTheNamedAttemptIsDecided(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		x := newTxn(n, 1, "\x04a")
@@ -279,8 +277,8 @@ func TestOnlyTheNamedAttemptIsDecided(t *testing.T) {
 	})
 }
 
-// TestALeaseMoveSparesWhatWasAnchoredAfterIt: a transaction that is older than
-// the lease may commit if no range can have heard of it before.
+// TestTransactionAnchoredAfterLeaseMayCommit checks that a transaction that is older than the lease may commit if it
+// was anchored after the lease began.
 func TestALeaseMoveSparesWhatWasAnchoredAfterIt(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		var e endedTransactions
@@ -300,8 +298,7 @@ func TestALeaseMoveSparesWhatWasAnchoredAfterIt(t *testing.T) {
 				c.t.Errorf("%+v: %v", test, may)
 			}
 		}
-		// What was decided moves the clock past the anchoring: a lease that follows
-		// begins after it.
+		// A decision advances the clock past the anchor time, so the next lease starts after it.
 		x := newTxn(n, 1, "\x04a")
 		x.Anchored = n.clock.Now().Add(20 * time.Millisecond)
 		must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{

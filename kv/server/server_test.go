@@ -24,22 +24,21 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// testCluster is servers in one process, joined by a network in memory. It is
-// also their router: it tries the servers until one serves.
+// testCluster runs servers in one process, connected by an in-memory network. It also acts as a router that tries each
+// server in turn.
 type testCluster struct {
 	t      testing.TB
 	fs     func() *vfs.MemFS
 	wait   sync.WaitGroup
 	mu     sync.Mutex
 	random *rand.Rand                 // guarded by mu
-	nodes  map[kvpb.StoreID]*testNode // guarded by mu; those that run
+	nodes  map[kvpb.StoreID]*testNode // guarded by mu; the running nodes
 	cut    map[kvpb.StoreID]bool      // guarded by mu
-	// arrivals is when the last message from one store to another arrives. Messages
-	// between two stores keep their order, as on the connection that they have: Raft
-	// takes one that overtakes another for a gap, and waits for a tick.
+	// arrivals holds the arrival time of the last message between each pair of stores. Messages stay in order, as on a
+	// real connection, because Raft treats reordering as a gap and waits for a tick.
 	arrivals map[[2]kvpb.StoreID]time.Time // guarded by mu
 	config   func(*Config)
-	// routers: each node has a router of its own, and its transactions go by it.
+	// If routers is set, each node has its own router for its transactions.
 	routers bool
 }
 
@@ -52,7 +51,7 @@ type testNode struct {
 	clock     *hlc.Clock
 	router    *kv.Router
 	db        *txn.DB
-	// life ends when the node stops, and with it what its clients wait for.
+	// life is canceled when the node stops, which ends its clients' waits.
 	life    context.Context
 	endLife context.CancelFunc
 }
@@ -72,7 +71,7 @@ func testLogger() *slog.Logger {
 	return slog.New(slog.DiscardHandler)
 }
 
-// start starts a node; fs is its disk, nil for a new one.
+// start starts a node on the disk fs, or on a new disk if fs is nil.
 func (c *testCluster) start(id kvpb.StoreID, fs *vfs.MemFS) *testNode {
 	c.t.Helper()
 	if fs == nil {
@@ -116,7 +115,7 @@ func (c *testCluster) start(id kvpb.StoreID, fs *vfs.MemFS) *testNode {
 	return n
 }
 
-// beat lets all running nodes hear of each other.
+// beat exchanges the states of all running nodes.
 func (c *testCluster) beat() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -228,8 +227,8 @@ func (e endpoint) Snapshot(ctx context.Context, h raftstore.SnapshotHeader, cont
 	return n.server.HandleSnapshot(ctx, h, content)
 }
 
-// wire is a kv.Sender from one node to another, over bytes. A cut loses answers
-// as well as requests, and so does the end of either node.
+// wire is a kv.Sender that encodes batches between two nodes. A partition or the death of either node loses responses
+// as well as requests.
 type wire struct {
 	c    *testCluster
 	from *testNode
@@ -274,7 +273,7 @@ func (w wire) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRespon
 	return received, received.Unmarshal(response.Append(nil))
 }
 
-// Send implements kv.Sender: it asks one server after the other.
+// Send implements kv.Sender by trying each server in turn.
 func (c *testCluster) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
 	for {
 		last := error(&kvpb.UnavailableError{Cause: "no node runs"})
@@ -377,7 +376,7 @@ func TestOneStoreServes(t *testing.T) {
 		t.Fatalf("read %q", got)
 	}
 
-	// One phase: neither a record nor an intent is left.
+	// A one-phase commit leaves neither a record nor an intent.
 	x := newTxn(n, 1, "\x04b")
 	response, err := c.Send(ctx, commitBatch(x, "\x04b", "2", "\x04c", "3"))
 	if err != nil {
@@ -394,7 +393,7 @@ func TestOneStoreServes(t *testing.T) {
 		t.Fatalf("statistics %+v", stats)
 	}
 
-	// Sent again it is not carried out again.
+	// A replayed commit is not applied again.
 	if err := c.put(ctx, "\x04b", "later"); err != nil {
 		t.Fatal(err)
 	}
@@ -404,7 +403,7 @@ func TestOneStoreServes(t *testing.T) {
 		t.Fatalf("a repeated commit was carried out twice: %q", got)
 	}
 
-	// Intents: laid, seen by their own transaction only, committed.
+	// Intents are visible only to their own transaction until it commits.
 	y := newTxn(n, 2, "\x04d")
 	response, err = c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: y}, Requests: []kvpb.Request{
 		{Kind: kvpb.Put, Key: []byte("\x04d"), Value: []byte("4"), Sequence: 1},
@@ -423,8 +422,7 @@ func TestOneStoreServes(t *testing.T) {
 		{Kind: kvpb.EndTxn, Key: y.Key, EndTxn: &kvpb.EndTxnArgs{Commit: true,
 			LockSpans: []kvpb.Span{{Key: []byte("\x04d")}, {Key: []byte("\x04a")}}}}}})
 	if err != nil {
-		// Its write was pushed above the earlier reads; that is the coordinator's to
-		// repair.
+		// The write was pushed above the earlier reads, so the coordinator must refresh.
 		retry := detail[*kvpb.TransactionRetryError](t, err)
 		y = y.Clone()
 		y.ReadTimestamp, y.WriteTimestamp = retry.At, retry.At

@@ -14,9 +14,9 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// TestWritersBesideManySplits: a client's write takes a few round trips at most while
-// the ranges all around are split: it waits for no campaign, no descriptor that
-// is yet to be published, and no retry. Time is virtual, a message takes up to 1 ms.
+// TestWritersBesideManySplits checks that a write takes only a few round trips while the surrounding ranges are being
+// split. It must not wait for an election, a meta update or a retry backoff. A message takes up to 1 ms of virtual
+// time.
 func TestWritersBesideManySplits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Minute)
@@ -68,8 +68,8 @@ func TestWritersBesideManySplits(t *testing.T) {
 	})
 }
 
-// TestDirectoryHasWhatSplitsMake: at once after one split, soon after many that were in
-// each other's way.
+// TestSplitsUpdateMeta checks that the meta range is current immediately after one split, and soon after many
+// concurrent ones.
 func TestDirectoryHasWhatSplitsMake(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Minute)
@@ -116,25 +116,24 @@ func TestDirectoryHasWhatSplitsMake(t *testing.T) {
 	})
 }
 
-// TestASplitGivesTheLeaseToWhomItBelongs: a range that nobody writes to is split into many,
-// whose leases are spread from the start; one that somebody has locked something in is
-// served from where it was.
+// TestSplitsSpreadLeases checks that the leases of an idle range's splits are spread from the start, and that a range
+// with locks keeps its leaseholder.
 func TestASplitGivesTheLeaseToWhomItBelongs(t *testing.T) {
 	withRoutedCluster(t, func(t *testing.T, ctx context.Context, c *testCluster) {
-		c.split(ctx, "\x04a") // the directory before it is written to by each split
+		c.split(ctx, "\x04a") // Split off the meta range, which every split writes to.
 		time.Sleep(2 * heirPause)
 		const pieces = 60
 		key := func(i int) string { return fmt.Sprintf("\x04k%02d", i) }
 		held := map[kvpb.StoreID]int{}
-		for i := pieces - 1; i >= 0; i-- { // each from the range on the left, which stays
+		for i := pieces - 1; i >= 0; i-- { // Always split the leftmost range, whose lease stays.
 			c.split(ctx, key(i))
 			response := must[*kvpb.BatchResponse](t)(c.Send(ctx, &kvpb.BatchRequest{
 				Requests: []kvpb.Request{{Kind: kvpb.LeaseInfo, Key: []byte(key(i))}},
 			}))
 			held[response.Ranges[0].Leaseholder.Store]++
-			time.Sleep(100 * time.Millisecond) // too short for leases to be moved
+			time.Sleep(100 * time.Millisecond) // too short for the lease rebalancer
 		}
-		// Who serves the left part does not vouch for what others decide on the right ones.
+		// The left leaseholder must not claim to know the decisions of the right-hand ranges.
 		first := c.running()[c.leaseholder("\x04a")-1].server
 		raft, _ := first.store.ReplicaFor([]byte("\x04a"))
 		left := first.take(raft)

@@ -11,9 +11,8 @@ import (
 
 func at(wall int64) hlc.Timestamp { return hlc.Timestamp{WallTime: wall} }
 
-// TestTimestampCacheNeverForgetsDownwards compares the cache with a list of all
-// reads: it may say later, never earlier, and exactly as late while it has
-// forgotten nothing.
+// TestTimestampCacheNeverForgetsDownwards compares the cache with a list of all reads. Its answer may be later but
+// never earlier, and must be exact until it evicts an entry.
 func TestTimestampCacheNeverForgetsDownwards(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	key := func() []byte { return fmt.Appendf(nil, "k%03d", random.IntN(60)) }
@@ -59,7 +58,7 @@ func TestTimestampCacheNeverForgetsDownwards(t *testing.T) {
 	}
 }
 
-// tooManyPoints leave no set of the table without a read that it has forgotten.
+// tooManyPoints is enough reads to cause an eviction in every set of the table.
 const tooManyPoints = 10 * pointWays * pointSets
 
 func TestWhatIsForgottenOfSingleKeysIsRoundedUp(t *testing.T) {
@@ -105,8 +104,8 @@ func TestReadsOfSpansAreBounded(t *testing.T) {
 	}
 }
 
-// TestALargeTransactionDoesNotPushItself: what is forgotten of its reads still
-// counts as its own, until another's read at that time is forgotten too.
+// TestALargeTransactionDoesNotPushItself checks that a transaction's evicted reads still count as its own, until
+// another transaction's read at the same timestamp is evicted too.
 func TestALargeTransactionDoesNotPushItself(t *testing.T) {
 	cache := timestampCache{points: new(pointReads)}
 	mine, other := kvpb.TxnID{1}, kvpb.TxnID{2}
@@ -122,7 +121,7 @@ func TestALargeTransactionDoesNotPushItself(t *testing.T) {
 	if got := cache.floor([]byte("0"), other); got != at(5).Next() {
 		t.Errorf("another may write at %s", got)
 	}
-	// As a read that is rounded up to where only ours are known.
+	// Add another transaction's read at the same timestamp.
 	cache.add(kvpb.Span{Key: []byte("x")}, at(5), other)
 	if got := cache.floor([]byte("x"), mine); got != at(5).Next() {
 		t.Errorf("it may write at %s over another's read", got)

@@ -20,9 +20,8 @@ func addTable(since hlc.Timestamp, pairs ...string) *kvpb.BatchRequest {
 	return &kvpb.BatchRequest{Requests: []kvpb.Request{r}}
 }
 
-// TestTablesAreWrites: they are seen above what was read, count in the statistics
-// (withOneStore compares them with the content), refuse keys that are there, and can be
-// sent again.
+// TestTablesAreWrites checks that an ingested SSTable lands above earlier reads, counts in the statistics (withOneStore
+// verifies them), refuses existing keys, and is idempotent.
 func TestTablesAreWrites(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		send := func(b *kvpb.BatchRequest) error {
@@ -49,7 +48,7 @@ func TestTablesAreWrites(t *testing.T) {
 		if v := found.Responses[0].Value; v != nil {
 			c.t.Errorf("%q appeared below a read", v)
 		}
-		// Between those that are there, and on top of one that was deleted.
+		// Ingest between existing keys and on top of a deleted one.
 		if err := send(&kvpb.BatchRequest{
 			Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: []byte("\x04c")}},
 		}); err != nil {
@@ -82,8 +81,8 @@ func TestTablesAreWrites(t *testing.T) {
 	})
 }
 
-// TestBackfillsYield: what was written or deleted since the time of a backfill stands,
-// what is older does not.
+// TestBackfillsYield checks that writes and deletions after a backfill's timestamp take precedence over it, and older
+// ones do not.
 func TestBackfillsYield(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		send := func(requests ...kvpb.Request) error {

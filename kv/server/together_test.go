@@ -9,8 +9,8 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// TestOneStoreCommitsInOnePhase: one entry a range, no intent and no lock left, and above what
-// somebody has read meanwhile.
+// TestOneStoreCommitsInOnePhase checks that a local commit takes one entry per range, leaves no intent or lock, and
+// lands above concurrent reads.
 func TestOneStoreCommitsInOnePhase(t *testing.T) {
 	withRoutedStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		const left, right = "\x04a", "\x04z"

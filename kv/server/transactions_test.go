@@ -116,7 +116,7 @@ func TestReaderAboveIsNotWrittenBelow(t *testing.T) {
 		if x.WriteTimestamp.LessEq(old.WriteTimestamp) || x.ReadTimestamp != old.ReadTimestamp {
 			c.t.Fatalf("the write stands at %s, the read at %s", x.WriteTimestamp, x.ReadTimestamp)
 		}
-		// A span that was read, too.
+		// The same holds for a span read.
 		old = newTxn(n, 2, "\x04b")
 		must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{
 			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: []byte("\x04b"), EndKey: []byte("\x04d")}},
@@ -125,7 +125,7 @@ func TestReaderAboveIsNotWrittenBelow(t *testing.T) {
 		if y.WriteTimestamp.LessEq(old.WriteTimestamp) {
 			c.t.Fatal("a write landed below a scan")
 		}
-		// Its own reads are in nobody's way.
+		// A transaction's own reads do not push it.
 		z := newTxn(n, 3, "\x04z")
 		must[string](c.t)(c.read(ctx, z, "\x04z", nil))
 		if z2 := must[*kvpb.Transaction](c.t)(c.lay(ctx, z, "\x04z", "1")); z2.WriteTimestamp != z.WriteTimestamp {
@@ -155,8 +155,7 @@ func TestAbandonedTransactionGivesWay(t *testing.T) {
 	})
 }
 
-// TestCoordinatorsThatAreGoneGiveWayAtOnce: nobody waits long for a transaction
-// whose node was started anew, or has fallen silent.
+// TestDeadCoordinatorsAreAbortedQuickly covers transactions whose gateway has restarted or is unreachable.
 func TestCoordinatorsThatAreGoneGiveWayAtOnce(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		wait := func(name byte, key string, far cluster.Node) time.Duration {
@@ -266,7 +265,7 @@ func TestLockingReads(t *testing.T) {
 		if rows := r.Responses[0].Rows; len(rows) != 2 || string(rows[1].Key) != "\x04c" {
 			c.t.Fatalf("rows %v", rows)
 		}
-		// A plain read does not wait for a lock that has no intent.
+		// A non-locking read does not wait for an unreplicated lock.
 		if got := c.get(ctx, "\x04b"); got != "0" {
 			c.t.Fatal(got)
 		}
@@ -295,7 +294,7 @@ func TestCommitOverTwoRangesLeavesARecordUntilItIsCleaned(t *testing.T) {
 		if len(x.LockSpans) != 1 || string(x.LockSpans[0].Key) != "\x04z" {
 			c.t.Fatalf("left to resolve: %v", x.LockSpans)
 		}
-		// Who meets the intent learns from the record that it is committed.
+		// A reader that meets the intent learns from the record that it is committed.
 		if got := c.get(ctx, "\x04z") + c.get(ctx, "\x04a"); got != "21" {
 			c.t.Fatalf("read %q", got)
 		}
@@ -365,7 +364,7 @@ func TestIncrementAndConditions(t *testing.T) {
 		if err := put(nil, []byte("1")); err != nil {
 			c.t.Fatal(err)
 		}
-		// Several requests on one key see each other, and all or none happen.
+		// Requests on the same key see each other's writes, and the batch is atomic.
 		_, err := c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{
 			{Kind: kvpb.Put, Key: []byte("\x04k"), Value: []byte("3")},
 			{Kind: kvpb.ConditionalPut, Key: []byte("\x04k"), Value: []byte("4"), Expected: []byte("9")}}})
@@ -388,7 +387,7 @@ func TestFullStoreTakesDeletionsOnly(t *testing.T) {
 		detail[*kvpb.StoreFullError](c.t, c.put(ctx, "\x04a", "2"))
 		_, err := c.Send(ctx, commitBatch(newTxn(n, 2, "\x04c"), "\x04c", "1"))
 		detail[*kvpb.StoreFullError](c.t, err)
-		// The cluster's own records are kept: reading takes a lease on the schema.
+		// System keys stay writable, because even reading needs a catalog lease.
 		if err := c.put(ctx, string(keys.LeasePrefix)+"1", "1"); err != nil {
 			c.t.Error(err)
 		}

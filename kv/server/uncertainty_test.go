@@ -9,10 +9,9 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// TestReadersDontPushAheadOfTheClocks: a writer whose intents lie in a reader's
-// uncertainty interval lets itself be pushed, and the reader goes on with what was
-// there; but neither the writer nor the node's clock gets ahead of the time, or the
-// next reader's interval would begin where this one's ends.
+// TestReadersDontPushAheadOfTheClocks pushes a writer whose intents are in a reader's uncertainty interval. The reader
+// sees the old values. Neither the writer nor the node's clock may move ahead of real time, or each reader's interval
+// would start where the previous one ended.
 func TestReadersDontPushAheadOfTheClocks(t *testing.T) {
 	atWeakLevels(t, func(w *weakTest) {
 		w.write("\x04a", "1")
@@ -60,7 +59,7 @@ func TestReadersDontPushAheadOfTheClocks(t *testing.T) {
 			}); err != nil {
 				w.t.Fatal(err)
 			}
-			look() // the commit came after the reader had begun: there is no doubt about it
+			look() // The commit began after the reader did, so it is not uncertain.
 			before = after
 			if err := reader.Commit(w.ctx); err != nil {
 				w.t.Error(err)

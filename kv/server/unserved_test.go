@@ -10,9 +10,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// TestRangeWithoutQuorumFailsFast: two of three replicas are cut off. Reads and
-// writes end with a clear error, after the first at once, and go on when the
-// nodes are back.
+// TestRangeWithoutQuorumFailsFast partitions two of three replicas. Requests must fail with a clear error, immediately
+// once the breaker is open, and succeed again when the nodes return.
 func TestRangeWithoutQuorumFailsFast(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Minute)
