@@ -5,7 +5,7 @@ VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unk
 LDFLAGS  := -X github.com/cairndb/cairn/cmd/node.Version=$(VERSION)
 # The packages that `make test` runs with the race detector. They share memory between goroutines and do not import the
 # two SQL grammars, which take minutes to build with the detector. `make long-test` adds the packages that do.
-RACE     := ./raftstore ./raftstore/closing ./raftstore/engine ./kv/server ./kv ./kv/cluster ./kv/concurrency ./kv/rpc \
+RACE     := ./raftstore ./raftstore/closedts ./raftstore/engine ./kv/server ./kv ./kv/cluster ./kv/concurrency ./kv/rpc \
             ./txn ./txn/hlc ./sql/catalog ./sql/jobs
 RACE_SQL := ./txn/retry ./pgwire ./sql/exec
 # These tests move much data with few goroutines. The detector makes them take minutes, and sees their code in others.
@@ -13,10 +13,10 @@ RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFin
 RACE_SKIP := $(RACE_SKIP)|TestCrashWhileASnapshotComesIn|TestWritersBesideManySplits|TestNobodyWaitsForAFirstSnapshot
 RACE_SKIP := $(RACE_SKIP)|TestRangeCacheFindsWhatItHas|TestBreakersAreBounded|TestLoader|TestDamageIsNeverSilent
 # These are the slowest of the others with the detector, so only `make long-test` runs them with it.
-RACE_LONG := |TestBank|TestNothingAcknowledgedIsLost|TestSoleReplicasLoseNothing|TestBrokenSnapshotsAreRefused
+RACE_LONG := |TestBank|TestNothingAcknowledgedIsLost|TestFastPathLosesNothing|TestBrokenSnapshotsAreRefused
 RACE_LONG := $(RACE_LONG)|TestTotalsAreThoseOfAFullCount|TestMergeSurvivesCrashes|TestFaults|TestInterruptedChange
 RACE_LONG := $(RACE_LONG)|TestMergeOfAnAbsentStore|TestSlowSnapshotIsSentOnce|TestLaggingReplicaTakesASnapshot
-RACE_LONG := $(RACE_LONG)|TestIdleGroupsSleep|TestPowerFailureWhileRanges|TestThreeStoresReplicateSplitAndSpread
+RACE_LONG := $(RACE_LONG)|TestQuiescedRangesKeep|TestPowerFailureWhileRanges|TestThreeStoresReplicateSplitAndSpread
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol random-transactions random-queries random-concurrency random-functions each-function

@@ -86,7 +86,7 @@ func (s *breakers) admit(d *kvpb.RangeDescriptor, now time.Time) error {
 	if b == nil || b.admits(now) {
 		return nil
 	}
-	return unserved(d, b, now)
+	return breakerError(d, b, now)
 }
 
 // failed records that all replicas of a range have refused a request. It returns an error if the breaker is open.
@@ -115,7 +115,7 @@ func (s *breakers) failed(d *kvpb.RangeDescriptor, now time.Time, cause error) e
 	if !b.failed(now, text) {
 		return nil
 	}
-	return unserved(d, b, now)
+	return breakerError(d, b, now)
 }
 
 // forgetLocked drops the breakers of ranges without recent requests, because those ranges may no longer exist.
@@ -152,7 +152,7 @@ func (s *breakers) openCount() (n int) {
 }
 
 // breakerError returns an error that names the unavailable range, the duration of the outage and the range's nodes.
-func unserved(d *kvpb.RangeDescriptor, b *breaker, now time.Time) error {
+func breakerError(d *kvpb.RangeDescriptor, b *breaker, now time.Time) error {
 	var nodes []string
 	for _, m := range d.Replicas {
 		nodes = append(nodes, fmt.Sprint(m.Node))

@@ -122,16 +122,16 @@ func TestUnservedRangeFailsFastAndHeals(t *testing.T) {
 		if probes := sender.tries.Load() - before; probes > 3 {
 			t.Errorf("%d tries", probes)
 		}
-		if r.Unserved() != 1 {
-			t.Errorf("%d ranges are unserved", r.Unserved())
+		if r.OpenBreakers() != 1 {
+			t.Errorf("%d ranges are unserved", r.OpenBreakers())
 		}
 		sender.healed.Store(true)
 		time.Sleep(probeInterval)
 		if _, err := send(); err != nil {
 			t.Errorf("after it healed: %v", err)
 		}
-		if r.Unserved() != 0 {
-			t.Errorf("%d ranges are unserved", r.Unserved())
+		if r.OpenBreakers() != 0 {
+			t.Errorf("%d ranges are unserved", r.OpenBreakers())
 		}
 	})
 }

@@ -12,9 +12,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -34,7 +34,7 @@ type RouterConfig struct {
 	// Distance returns the relative distance to another node. If it is nil, all nodes are equally far.
 	Distance func(kvpb.NodeID) float64
 	// RetryTimeout is how long a batch is retried while its range is unavailable. The default is 30 s.
-	Patience time.Duration
+	RetryTimeout time.Duration
 }
 
 // Router is a Sender that routes each batch to the leaseholders of its ranges, like CockroachDB's DistSender. A
@@ -56,8 +56,8 @@ func NewRouter(c RouterConfig) *Router {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	if c.Patience == 0 {
-		c.Patience = 30 * time.Second
+	if c.RetryTimeout == 0 {
+		c.RetryTimeout = 30 * time.Second
 	}
 	r := &Router{config: c, cache: &rangeCache{}}
 	if c.Local != nil {
@@ -70,7 +70,7 @@ func NewRouter(c RouterConfig) *Router {
 func (r *Router) SetLocal(s Sender) { r.local.Store(&s) }
 
 // OpenBreakers returns the number of ranges whose circuit breakers are open.
-func (r *Router) Unserved() int { return r.breakers.openCount() }
+func (r *Router) OpenBreakers() int { return r.breakers.openCount() }
 
 // Learn adds range descriptors and leaseholders to the range cache.
 func (r *Router) Learn(infos ...kvpb.RangeInfo) {
@@ -80,7 +80,7 @@ func (r *Router) Learn(infos ...kvpb.RangeInfo) {
 }
 
 // errResplit means that the batch had no effect and must be split by range again.
-var errDivideAgain = errors.New("the range has changed")
+var errResplit = errors.New("the range has changed")
 
 // Place is the part of a span that lies in one range, with the range's leaseholder node, or 0 if that is unknown.
 type Place struct {
@@ -124,9 +124,9 @@ func (r *Router) find(ctx context.Context, key []byte) (*cachedRange, error) {
 		}
 		// The first range's descriptor predates a split, so consult the meta range.
 	}
-	found, current, err := r.readDirectory(ctx, key, r.config.Clock.Now().Add(-directoryLag))
+	found, current, err := r.readMeta(ctx, key, r.config.Clock.Now().Add(-metaLag))
 	if err == nil && !current {
-		found, _, err = r.readDirectory(ctx, key, hlc.Timestamp{})
+		found, _, err = r.readMeta(ctx, key, hlc.Timestamp{})
 	}
 	if err == nil && found == nil {
 		return nil, &kvpb.UnavailableError{Cause: fmt.Sprintf("no range is known to hold key %x", key)}
@@ -136,11 +136,11 @@ func (r *Router) find(ctx context.Context, key []byte) (*cachedRange, error) {
 
 // metaLag is how far in the past the meta range is read first. Every range change writes to it, and a current read
 // would wait for all such writes in flight after the key.
-const directoryLag = 100 * time.Millisecond
+const metaLag = 100 * time.Millisecond
 
 // readMeta looks up the range that contained key at a timestamp (zero for now) in the meta range. It returns nil if
 // there is none. current is false if nothing was found or the cache has a newer descriptor for a part of the range.
-func (r *Router) readDirectory(
+func (r *Router) readMeta(
 	ctx context.Context, key []byte, at hlc.Timestamp,
 ) (found *cachedRange, current bool, err error) {
 	response, err := r.Send(ctx, &kvpb.BatchRequest{
@@ -173,7 +173,7 @@ func (r *Router) readDirectory(
 		}
 	}
 	if found == nil && next != nil {
-		found = r.askBeside(ctx, key, next)
+		found = r.askNeighbor(ctx, key, next)
 		return found, found != nil, nil
 	}
 	return found, current, nil
@@ -182,7 +182,7 @@ func (r *Router) readDirectory(
 // askNeighbor finds a range that is missing from the meta range because it has just been split and the right-hand range
 // has published its descriptor first. Both have replicas on the same stores, so it asks those. It returns nil if none
 // of them knows the range.
-func (r *Router) askBeside(ctx context.Context, key []byte, next *kvpb.RangeDescriptor) *cachedRange {
+func (r *Router) askNeighbor(ctx context.Context, key []byte, next *kvpb.RangeDescriptor) *cachedRange {
 	// A batch without a range ID goes to whichever replica contains the key.
 	question := &kvpb.BatchRequest{
 		Header: kvpb.Header{Gateway: r.config.Node}, Requests: []kvpb.Request{{Kind: kvpb.LeaseInfo, Key: key}},
@@ -192,8 +192,8 @@ func (r *Router) askBeside(ctx context.Context, key []byte, next *kvpb.RangeDesc
 		response, _, err := r.sendTo(ctx, replica, question)
 		if err == nil && len(response.Ranges) > 0 {
 			info = response.Ranges[0]
-		} else if elsewhere, ok := errors.AsType[*kvpb.NotLeaseholderError](err); ok {
-			info = kvpb.RangeInfo{Descriptor: elsewhere.Descriptor, Leaseholder: elsewhere.Leaseholder}
+		} else if redirect, ok := errors.AsType[*kvpb.NotLeaseholderError](err); ok {
+			info = kvpb.RangeInfo{Descriptor: redirect.Descriptor, Leaseholder: redirect.Leaseholder}
 		}
 		if !info.Descriptor.Contains(key) {
 			continue
@@ -224,7 +224,7 @@ const maxPause = 150 * time.Millisecond
 func (r *Router) pause(ctx context.Context, b *backoff, cause error) error {
 	now := time.Now()
 	if b.end.IsZero() {
-		b.end, b.wait = now.Add(r.config.Patience), 5*time.Millisecond
+		b.end, b.wait = now.Add(r.config.RetryTimeout), 5*time.Millisecond
 	}
 	if now.After(b.end) {
 		return r.unavailable(cause)
@@ -254,7 +254,7 @@ type attempts struct {
 }
 
 // canUseFollower reports whether a batch only reads at a timestamp that is probably closed.
-func (r *Router) readsPast(b *kvpb.BatchRequest) bool {
+func (r *Router) canUseFollower(b *kvpb.BatchRequest) bool {
 	if r.config.ClosedLag == nil || !b.OnlyReads() {
 		return false
 	}
@@ -369,7 +369,7 @@ func (r *Router) sendToRange(
 	ctx context.Context, b *kvpb.BatchRequest, known *cachedRange, pauses *backoff,
 ) (*kvpb.BatchResponse, error) {
 	routed := *b
-	routed.AnyReplica = r.readsPast(b)
+	routed.AnyReplica = r.canUseFollower(b)
 	var order attempts
 	if routed.AnyReplica {
 		order = r.nearest(known)
@@ -395,7 +395,7 @@ func (r *Router) sendToRange(
 			if err := r.pause(ctx, pauses, last); err != nil {
 				return nil, err
 			}
-			return nil, errDivideAgain
+			return nil, errResplit
 		}
 		response, sent, err := r.sendTo(ctx, replica, &routed)
 		if err == nil {
@@ -416,7 +416,7 @@ func (r *Router) sendToRange(
 		last = err
 		if detail, ok := errors.AsType[*kvpb.Error](err); ok {
 			r.config.Clock.Update(detail.Now)
-			if err := r.refused(ctx, detail, &routed, known, &order, pauses); err != nil {
+			if err := r.handleReplicaError(ctx, detail, &routed, known, &order, pauses); err != nil {
 				return nil, err
 			}
 			if err := ctx.Err(); err != nil {
@@ -430,7 +430,7 @@ func (r *Router) sendToRange(
 			}
 			continue
 		}
-		if !repeatable(&routed) && !rule.Broken(rule.UnknownIsNotRepeated) {
+		if !isIdempotent(&routed) && !faultinject.Broken(faultinject.UnknownIsNotRepeated) {
 			return nil, r.ambiguous(err)
 		}
 		pauses.lost = true
@@ -444,7 +444,7 @@ func (r *Router) sendToRange(
 }
 
 // handleReplicaError handles a replica's error. It returns nil if the next replica should be tried.
-func (r *Router) refused(
+func (r *Router) handleReplicaError(
 	ctx context.Context, e *kvpb.Error, b *kvpb.BatchRequest, known *cachedRange, order *attempts, pauses *backoff,
 ) error {
 	switch detail := e.Detail.(type) {
@@ -464,16 +464,16 @@ func (r *Router) refused(
 		// cache is several steps behind. Otherwise the error's information is outdated too, so back off.
 		if now := r.cache.lookup(detail.Requested.Key); now != nil &&
 			now.descriptor.Generation > known.descriptor.Generation && ctx.Err() == nil {
-			return errDivideAgain
+			return errResplit
 		}
 		if err := r.pauseAfterMove(ctx, pauses, detail); err != nil {
 			return err
 		}
-		return errDivideAgain
+		return errResplit
 	case *kvpb.UnavailableError:
 		return nil
 	case *kvpb.AmbiguousResultError:
-		if !repeatable(b) {
+		if !isIdempotent(b) {
 			return e
 		}
 		pauses.lost = true
@@ -489,7 +489,7 @@ func (r *Router) pauseAfterMove(ctx context.Context, pauses *backoff, cause erro
 		return err
 	}
 	if pauses.end.IsZero() {
-		pauses.end, pauses.wait = time.Now().Add(r.config.Patience), time.Millisecond
+		pauses.end, pauses.wait = time.Now().Add(r.config.RetryTimeout), time.Millisecond
 		return nil
 	}
 	return r.pause(ctx, pauses, cause)
@@ -506,7 +506,7 @@ func (r *Router) ambiguous(cause error) error {
 // isIdempotent reports whether a batch with an unknown outcome can be sent again. That is the case for reads, for
 // writes with a transaction sequence number, which a replica recognizes, and for the idempotent requests of the
 // transaction protocol.
-func repeatable(b *kvpb.BatchRequest) bool {
+func isIdempotent(b *kvpb.BatchRequest) bool {
 	for i := range b.Requests {
 		switch q := &b.Requests[i]; q.Kind {
 		case kvpb.Put, kvpb.Delete:

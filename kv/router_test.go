@@ -398,7 +398,7 @@ func TestLostBatches(t *testing.T) {
 	})
 }
 
-func TestPatienceEnds(t *testing.T) {
+func TestRetryTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, r := table(t)
 		c.fail = func(kvpb.NodeID, *kvpb.BatchRequest) error { return refused{} }
@@ -428,7 +428,7 @@ func TestPatienceEnds(t *testing.T) {
 
 // TestOutdatedDescriptorsBackOff covers a lagging replica that returns an outdated descriptor while the meta range is
 // outdated too. The router must not alternate between them without a pause.
-func TestOutdatedNewsLeaveTime(t *testing.T) {
+func TestOutdatedDescriptorsBackOff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, r := table(t)
 		c.ranges[2].descriptor.Generation++
@@ -509,7 +509,7 @@ func (s constantSender) Send(context.Context, *kvpb.BatchRequest) (*kvpb.BatchRe
 
 // TestFollowerReadRouting checks that old non-locking reads go to the local or the nearest replica and do not change
 // the cached leaseholder.
-func TestThePastIsReadNearby(t *testing.T) {
+func TestFollowerReadRouting(t *testing.T) {
 	c := newFakeCluster("\x04m") // node 1 holds the lease of the first range, 2 that of the second
 	key := []byte("\x04a")
 	now := hlc.Timestamp{WallTime: hlc.SystemClock()}
@@ -577,7 +577,7 @@ func TestThePastIsReadNearby(t *testing.T) {
 
 // TestMetaIsReadInThePastFirst checks that a range lookup does not wait for other ranges' changes, and still finds a
 // descriptor that has just been published.
-func TestDirectoryIsReadInThePastFirst(t *testing.T) {
+func TestMetaIsReadInThePastFirst(t *testing.T) {
 	c := newFakeCluster("\x04m")
 	var looks []time.Duration // the age of each meta read
 	fresh := map[string]string{}
@@ -600,7 +600,7 @@ func TestDirectoryIsReadInThePastFirst(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(looks) != 2 || looks[0] < directoryLag || looks[1] != 0 {
+	if len(looks) != 2 || looks[0] < metaLag || looks[1] != 0 {
 		t.Errorf("the directory was read as of %v ago", looks)
 	}
 }
@@ -643,7 +643,7 @@ func TestLookUpsVisitEachRangeOnce(t *testing.T) {
 }
 
 // TestOverlappingDescriptors covers a cache that has [e,f) while the meta range still has [d,g).
-func TestNewsOfRangesOverlap(t *testing.T) {
+func TestOverlappingDescriptors(t *testing.T) {
 	c, r := table(t)
 	c.split("\x04e", false)
 	c.split("\x04f", false)

@@ -9,8 +9,8 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rule"
 )
 
 // apply applies committed entries to the state engine. Consecutive writes share one Pebble batch. A command that
@@ -18,7 +18,7 @@ import (
 // replica, because the outcome of an entry must depend on the log alone.
 func (r *Replica) apply(entries []*raftpb.Entry) error {
 	for len(entries) > 0 {
-		n, err := r.applySome(entries)
+		n, err := r.applyBatch(entries)
 		if err != nil {
 			return err
 		}
@@ -28,24 +28,24 @@ func (r *Replica) apply(entries []*raftpb.Entry) error {
 }
 
 // proposalResult is the outcome of a command that this replica proposed.
-type finished struct {
+type proposalResult struct {
 	id  uint64
 	err error
 }
 
-func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
+func (r *Replica) applyBatch(entries []*raftpb.Entry) (n int, err error) {
 	batch := r.store.Engines.State.NewBatch()
 	defer batch.Close()
-	defer r.release() // Unlock the right-hand replica if a merge fails halfway.
-	var results []finished
+	defer r.unlockSubsumed() // Unlock the right-hand replica if a merge fails halfway.
+	var results []proposalResult
 	onlyWrites := true
 	var special *Command
 	var change *raftpb.ConfChangeV2
-	before, beforeTerm, beforeFrozen := r.applied.lease, r.applied.term, r.applied.frozen
+	before, beforeTerm, beforeFrozen := r.raftMu.applied.lease, r.raftMu.applied.term, r.raftMu.applied.frozen
 	for n < len(entries) && special == nil {
 		e := entries[n]
-		if e.GetIndex() != r.applied.index+1 {
-			return 0, fmt.Errorf("entry %d follows %d", e.GetIndex(), r.applied.index)
+		if e.GetIndex() != r.raftMu.applied.index+1 {
+			return 0, fmt.Errorf("entry %d follows %d", e.GetIndex(), r.raftMu.applied.index)
 		}
 		data := e.GetData()
 		if e.GetType() != raftpb.EntryNormal {
@@ -59,12 +59,12 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 			if c, err = decodeCommand(data); err != nil {
 				return 0, err
 			}
-			if c.Table != nil && n > 0 {
+			if c.SSTable != nil && n > 0 {
 				break // An SSTable is ingested immediately, so the preceding entries must be committed first.
 			}
 		}
 		n++
-		r.applied.index, r.applied.term = e.GetIndex(), e.GetTerm()
+		r.raftMu.applied.index, r.raftMu.applied.term = e.GetIndex(), e.GetTerm()
 		onlyWrites = onlyWrites && c != nil && c.onlyWrites()
 		if c == nil {
 			if change != nil {
@@ -73,16 +73,16 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 			continue // This is the empty entry of a new leader.
 		}
 		rejection := r.applyCommand(batch, c)
-		if c.Table != nil && rejection == nil {
+		if c.SSTable != nil && rejection == nil {
 			// Ingest before committing the batch, because the batch records the entry as applied.
-			if err := r.store.ingest(r.id, c.Table); err != nil {
+			if err := r.store.ingest(r.id, c.SSTable); err != nil {
 				return 0, err
 			}
 		}
 		if c.proposer == r.replicaID {
-			results = append(results, finished{id: c.id, err: rejection})
+			results = append(results, proposalResult{id: c.id, err: rejection})
 		}
-		if change != nil || rejection == nil && c.stands() {
+		if change != nil || rejection == nil && c.endsBatch() {
 			if rejection != nil {
 				c.change, c.Split, c.Merge, c.Amend = nil, nil, nil, nil
 			}
@@ -90,7 +90,7 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 		}
 	}
 	if special != nil {
-		if err := r.prepareSpecial(batch, special); err != nil {
+		if err := r.prepareTrigger(batch, special); err != nil {
 			return 0, err
 		}
 	}
@@ -108,21 +108,21 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 		defer r.setReplacing(false)
 	}
 	r.mu.Lock()
-	r.disownLocked(r.replayed)
+	r.disownLocked(r.raftMu.replayed)
 	r.publish()
-	if special != nil || r.applied.lease.Sequence != before.Sequence || r.applied.frozen != beforeFrozen {
-		r.commits.due = len(r.commits.messages) > 0
+	if special != nil || r.raftMu.applied.lease.Sequence != before.Sequence || r.raftMu.applied.frozen != beforeFrozen {
+		r.mu.commits.due = len(r.mu.commits.messages) > 0
 	}
 	r.mu.Unlock()
-	if r.applied.lease.Sequence != before.Sequence {
-		r.store.Observer.LeaseChanged(r, before, r.applied.lease)
+	if r.raftMu.applied.lease.Sequence != before.Sequence {
+		r.store.Observer.LeaseChanged(r, before, r.raftMu.applied.lease)
 	}
 	if special != nil {
-		if err := r.finishSpecial(special, change); err != nil {
+		if err := r.finishTrigger(special, change); err != nil {
 			return 0, err
 		}
 	}
-	outdated := r.applied.term != beforeTerm || r.applied.lease.Sequence != before.Sequence
+	outdated := r.raftMu.applied.term != beforeTerm || r.raftMu.applied.lease.Sequence != before.Sequence
 	if len(results) > 0 || outdated {
 		r.mu.Lock()
 		for _, f := range results {
@@ -144,10 +144,10 @@ func (r *Replica) applySome(entries []*raftpb.Entry) (n int, err error) {
 // delete keys. No reader sees an intermediate state: during the replay the replica has no lease, no closed timestamp
 // (see Closed) and no follower that could receive a snapshot.
 func (r *Replica) recordApplied(batch *pebble.Batch, onlyWrites bool) error {
-	if r.unrecorded = r.sole && onlyWrites; r.unrecorded {
+	if r.raftMu.unrecorded = r.fastPath.active && onlyWrites; r.raftMu.unrecorded {
 		return nil
 	}
-	return setReplica(batch, r.id, kindApplied, r.applied.append(nil))
+	return setReplica(batch, r.id, kindApplied, r.raftMu.applied.append(nil))
 }
 
 func decodeConfChange(e *raftpb.Entry) (*raftpb.ConfChangeV2, error) {
@@ -165,24 +165,25 @@ func decodeConfChange(e *raftpb.Entry) (*raftpb.ConfChangeV2, error) {
 // applyCommand adds a command's effects to the batch, or returns the reason for rejecting the command.
 func (r *Replica) applyCommand(batch *pebble.Batch, c *Command) error {
 	if c.lease != nil {
-		if !leaseApplies(r.applied.lease, *c.lease, c.proposer, c.LeaseSequence) {
+		if !leaseApplies(r.raftMu.applied.lease, *c.lease, c.proposer, c.LeaseSequence) {
 			return &RejectedError{Cause: "another replica got the lease"}
 		}
-		r.applied.lease = *c.lease
-		r.passedOn.Store(nil)
-		if len(c.passedOn) > 0 && r.holds(c.lease) {
+		r.raftMu.applied.lease = *c.lease
+		r.leasing.handover.Store(nil)
+		if len(c.handover) > 0 && r.holds(c.lease) {
 			// Store the handover state before the new lease becomes visible.
-			r.passedOn.Store(&passedOn{lease: c.lease.Sequence, state: bytes.Clone(c.passedOn)})
+			r.leasing.handover.Store(&handoverState{lease: c.lease.Sequence, state: bytes.Clone(c.handover)})
 		}
-		if r.holds(c.lease) && (r.applied.index <= r.replayTo || r.ofEarlierLife(c, r.applied.term)) {
-			r.replayed = c.lease.Sequence
+		if r.holds(c.lease) &&
+			(r.raftMu.applied.index <= r.replayTo || r.requestedBeforeRestart(c, r.raftMu.applied.term)) {
+			r.raftMu.replayed = c.lease.Sequence
 		}
 		return nil
 	}
-	if c.LeaseSequence != r.applied.lease.Sequence && !rule.Broken(rule.LeaseCheckedTwice) {
+	if c.LeaseSequence != r.raftMu.applied.lease.Sequence && !faultinject.Broken(faultinject.LeaseCheckedTwice) {
 		return &RejectedError{Cause: "the lease has changed"}
 	}
-	if err := r.shapeRejection(c); err != nil {
+	if err := r.descriptorRejection(c); err != nil {
 		return err
 	}
 	r.freezeOrThaw(c)
@@ -196,9 +197,9 @@ func (r *Replica) applyCommand(batch *pebble.Batch, c *Command) error {
 			return err
 		}
 	}
-	addStatistics(&r.applied.stats, &c.Stats, 1)
-	if r.applied.closed.Less(c.Closed) {
-		r.applied.closed = c.Closed
+	addStatistics(&r.raftMu.applied.stats, &c.Stats, 1)
+	if r.raftMu.applied.closed.Less(c.Closed) {
+		r.raftMu.applied.closed = c.Closed
 	}
 	return nil
 }
@@ -206,18 +207,18 @@ func (r *Replica) applyCommand(batch *pebble.Batch, c *Command) error {
 // requestedBeforeRestart reports whether a command that gives this replica the lease, in an entry of the given term,
 // was proposed before the store was opened. Such a lease may have been in use before the restart even though the entry
 // was missing from the local log, because the followers' disks are enough to commit it.
-func (r *Replica) ofEarlierLife(c *Command, term uint64) bool {
+func (r *Replica) requestedBeforeRestart(c *Command, term uint64) bool {
 	if c.proposer == r.replicaID {
 		// A replica never leads the same term twice, so everything that it has proposed since the restart is in a term
 		// that it has led since the restart.
-		return r.ledSince == 0 || term < r.ledSince
+		return r.leasing.firstTermLed == 0 || term < r.leasing.firstTermLed
 	}
-	return r.store.mayHaveUsed(c.lease)
+	return r.store.mayHaveUsedBeforeRestart(c.lease)
 }
 
 // mayHaveUsedBeforeRestart reports whether the store may have used a transferred lease before it restarted. The lease's
 // start was read from another node's clock, so the comparison allows for the maximum clock offset.
-func (s *Store) mayHaveUsed(l *Lease) bool {
+func (s *Store) mayHaveUsedBeforeRestart(l *Lease) bool {
 	return l.Start.LessEq(s.opened.Add(s.Clock.MaxOffset()))
 }
 
@@ -232,7 +233,7 @@ func addStatistics(to, delta *kvpb.RangeStatistics, sign int64) {
 }
 
 // prepareTrigger adds the metadata that a split, a merge or a descriptor change writes to the batch.
-func (r *Replica) prepareSpecial(batch *pebble.Batch, c *Command) error {
+func (r *Replica) prepareTrigger(batch *pebble.Batch, c *Command) error {
 	switch {
 	case c.change != nil:
 		return setReplica(batch, r.id, kindDescriptor, c.change.Append(nil))
@@ -244,7 +245,7 @@ func (r *Replica) prepareSpecial(batch *pebble.Batch, c *Command) error {
 		return nil
 	}
 	left, right := &c.Split.Left, &c.Split.Right
-	addStatistics(&r.applied.stats, &c.Split.RightStats, -1)
+	addStatistics(&r.raftMu.applied.stats, &c.Split.RightStats, -1)
 	if err := setReplica(batch, r.id, kindDescriptor, left.Append(nil)); err != nil {
 		return err
 	}
@@ -252,7 +253,7 @@ func (r *Replica) prepareSpecial(batch *pebble.Batch, c *Command) error {
 	if !ok {
 		return errors.New("the right-hand range of the split has no replica on this store")
 	}
-	lease := r.applied.lease
+	lease := r.raftMu.applied.lease
 	lease.Expiration = lease.Expiration.Max(c.Split.LeaseUntil)
 	if c.Split.RightLease != nil {
 		lease = *c.Split.RightLease
@@ -261,20 +262,21 @@ func (r *Replica) prepareSpecial(batch *pebble.Batch, c *Command) error {
 		lease.Holder = holder
 	}
 	return writeReplica(batch, right, self.Replica, &appliedState{
-		index: initialIndex, term: initialTerm, lease: lease, stats: c.Split.RightStats, closed: r.applied.closed})
+		index: initialIndex, term: initialTerm, lease: lease, stats: c.Split.RightStats,
+		closed: r.raftMu.applied.closed})
 }
 
 // finishTrigger updates the in-memory state for a split, a merge, a descriptor change or a consistency check after the
 // batch has been committed.
-func (r *Replica) finishSpecial(c *Command, change *raftpb.ConfChangeV2) error {
+func (r *Replica) finishTrigger(c *Command, change *raftpb.ConfChangeV2) error {
 	switch {
 	case change != nil:
 		if c.change == nil && len(change.GetContext()) > 0 {
 			return nil // The change was rejected, so Raft must not apply it.
 		}
-		if r.node != nil { // A RawNode that is created later starts from the descriptor.
+		if r.mu.node != nil { // A RawNode that is created later starts from the descriptor.
 			r.mu.Lock()
-			r.node.ApplyConfChange(change)
+			r.mu.node.ApplyConfChange(change)
 			r.mu.Unlock()
 		}
 		if c.change == nil {
@@ -291,7 +293,7 @@ func (r *Replica) finishSpecial(c *Command, change *raftpb.ConfChangeV2) error {
 	case c.Merge != nil:
 		return r.finishMerge(c.Merge)
 	case c.Amend != nil:
-		r.describe(c.Amend)
+		r.storeDescriptor(c.Amend)
 		r.store.Observer.DescriptorChanged(r)
 		return nil
 	case c.Check != 0:
@@ -302,72 +304,15 @@ func (r *Replica) finishSpecial(c *Command, change *raftpb.ConfChangeV2) error {
 	}
 }
 
-func (r *Replica) finishSplit(s *SplitTrigger) error {
-	right, err := r.makeRight(s)
-	if err != nil {
-		return err
-	}
-	r.store.Observer.DescriptorChanged(r)
-	r.store.Observer.DescriptorChanged(right)
-	return nil
-}
-
-// createRightReplica creates the right-hand replica from the state that the split has written. That state is not
-// flushed; split_recovery.go explains why this is safe.
-func (r *Replica) makeRight(s *SplitTrigger) (*Replica, error) {
-	r.store.creating.Lock()
-	defer r.store.creating.Unlock()
-	r.describe(&s.Left)
-	if right, ok := r.store.Replica(s.Right.Range); ok {
-		r.store.Observer.Split(r, right)
-		return right, nil
-	}
-	if r.node == nil && !r.sole { // The store is being opened.
-		right, err := readReplica(r.store, s.Right.Range)
-		if err == nil {
-			r.store.add(right)
-		}
-		return right, err
-	}
-	if err := r.store.noteBirth(birth{id: s.Right.Range, parent: r.id, index: r.applied.index}); err != nil {
-		return nil, err
-	}
-	right, err := loadReplica(r.store, s.Right.Range)
-	if err != nil {
-		return nil, err
-	}
-	// loadReplica assumes that a lease of its own store predates a restart and revokes it. This lease is still valid if
-	// it was inherited from a valid lease of the left-hand range, or has just been given to this store.
-	r.mu.Lock()
-	first := r.leads() // The leader of the left-hand range campaigns first.
-	current := r.revoked < r.applied.lease.Sequence
-	r.mu.Unlock()
-	if s.RightLease != nil {
-		first = right.holds(s.RightLease)
-		current = r.applied.index > r.replayTo && !r.store.mayHaveUsed(s.RightLease)
-	}
-	if current {
-		right.revoked = 0
-		right.publish()
-	}
-	// Notify the observer before the replica can be looked up, because serving requests requires the state that the
-	// left-hand range hands over.
-	r.store.Observer.Split(r, right)
-	r.store.add(right)
-	right.startSplitOff(first)
-	r.store.giveHeld(right)
-	return right, nil
-}
-
 // remove deletes the replica from the store after it has been removed from its range.
 func (r *Replica) remove() error {
 	d := r.Descriptor()
 	r.store.creating.Lock()
 	defer r.store.creating.Unlock()
 	r.mu.Lock()
-	r.removed = true
-	r.stir()
-	r.log.dropCache()
+	r.mu.removed = true
+	r.markActive()
+	r.mu.log.dropCache()
 	r.failProposalsLocked("the replica was removed")
 	r.mu.Unlock()
 	r.store.mu.Lock()
@@ -382,7 +327,7 @@ func (r *Replica) remove() error {
 	if err := clearReplica(batch, r.id); err != nil {
 		return err
 	}
-	if err := bury(batch, r.id, r.replicaID); err != nil {
+	if err := writeTombstone(batch, r.id, r.replicaID); err != nil {
 		return err
 	}
 	if err := batch.Commit(pebble.NoSync); err != nil {
@@ -411,7 +356,7 @@ func (r *Replica) deleteLog() error {
 	if err := r.store.log.drain(); err != nil {
 		return err
 	}
-	r.rewriting.Lock()
-	defer r.rewriting.Unlock()
+	r.flow.rewriteMu.Lock()
+	defer r.flow.rewriteMu.Unlock()
 	return r.store.Engines.Log.DeleteRange(logKey(r.id, 0), logKey(r.id, 0xff), pebble.Sync)
 }

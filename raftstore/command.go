@@ -17,7 +17,7 @@ type Command struct {
 	// SSTable is an SSTable of MVCC versions to ingest into the state engine, or nil. A command with an SSTable has no
 	// Batch and does not change the descriptor. The ingestion must be idempotent: a crash can keep the SSTable but lose
 	// earlier entries from the memtable, and the replay then applies those entries and ingests the SSTable again.
-	Table []byte
+	SSTable []byte
 	// Stats is the change that Batch and SSTable make to the range's statistics.
 	Stats kvpb.RangeStatistics
 	// Closed is the closed timestamp: the range accepts no more writes at or below it. Propose sets it. See package
@@ -43,7 +43,7 @@ type Command struct {
 	id       uint64 // together with proposer, identifies the proposal
 	proposer kvpb.ReplicaID
 	lease    *Lease                // a lease request, which applies if LeaseSequence is current
-	passedOn []byte                // state for the new leaseholder; see Config.Handover
+	handover []byte                // state for the new leaseholder; see Config.Handover
 	change   *kvpb.RangeDescriptor // the descriptor after a membership change
 }
 
@@ -60,15 +60,15 @@ type SplitTrigger struct {
 }
 
 // changesDescriptor reports whether the command is a split, a merge or an amendment of the descriptor.
-func (c *Command) reshapes() bool { return c.Split != nil || c.Merge != nil || c.Amend != nil }
+func (c *Command) changesDescriptor() bool { return c.Split != nil || c.Merge != nil || c.Amend != nil }
 
 // endsBatch reports whether the command's effects must be committed to the state engine before the next command is
 // applied, because it changes the descriptor or inspects the state at its index.
-func (c *Command) stands() bool { return c.reshapes() || c.Check != 0 }
+func (c *Command) endsBatch() bool { return c.changesDescriptor() || c.Check != 0 }
 
 // onlyWrites reports whether the command has no effect other than its Batch.
 func (c *Command) onlyWrites() bool {
-	return !c.stands() && c.lease == nil && c.change == nil && c.Freeze == nil && c.Thaw == 0 && c.Table == nil
+	return !c.endsBatch() && c.lease == nil && c.change == nil && c.Freeze == nil && c.Thaw == 0 && c.SSTable == nil
 }
 
 var errMalformed = errors.New("raftstore: malformed record")
@@ -143,11 +143,11 @@ func (c *Command) append(b []byte) []byte {
 			b = protowire.AppendBytes(b, c.Split.RightLease.append(nil))
 		}
 	}
-	if len(c.passedOn) > 0 {
-		b = protowire.AppendBytes(b, c.passedOn) // also version-gated
+	if len(c.handover) > 0 {
+		b = protowire.AppendBytes(b, c.handover) // also version-gated
 	}
-	if c.Table != nil {
-		b = protowire.AppendBytes(b, c.Table) // also version-gated, by version.SortedTables
+	if c.SSTable != nil {
+		b = protowire.AppendBytes(b, c.SSTable) // also version-gated, by version.SortedTables
 	}
 	return b
 }
@@ -268,10 +268,10 @@ func decodeCommand(b []byte) (*Command, error) {
 		}
 	}
 	if c.lease != nil && r.err == nil && len(r.b) > 0 {
-		c.passedOn = r.bytes()
+		c.handover = r.bytes()
 	}
 	if c.Split == nil && c.lease == nil && r.err == nil && len(r.b) > 0 {
-		c.Table = r.bytes()
+		c.SSTable = r.bytes()
 	}
 	if r.err == nil && len(r.b) > 0 {
 		r.fail()

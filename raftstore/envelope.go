@@ -4,7 +4,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/raftstore/closing"
+	"github.com/cairndb/cairn/raftstore/closedts"
 	"github.com/cairndb/cairn/raftstore/liveness"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -12,11 +12,11 @@ import (
 // The envelope of a Message is encoded as extra fields of Raft's protobuf message. An older node ignores the unknown
 // fields. It also drops store-to-store messages, because they are addressed to range 0, which has no replica.
 const (
-	fieldClock   = 1000
-	fieldPledge  = 1001
-	fieldSupport = 1002
-	fieldApplied = 1003
-	fieldClosing = 1004
+	fieldClock        = 1000
+	fieldFortifyEpoch = 1001
+	fieldSupport      = 1002
+	fieldApplied      = 1003
+	fieldClosed       = 1004
 )
 
 // envelope holds the fields that a Message carries in addition to the Raft message.
@@ -25,13 +25,13 @@ type envelope struct {
 	Clock hlc.Timestamp
 	// FortifyEpoch is set in a response to a leader. It is the support epoch in which the sender fortifies that leader,
 	// or zero if it does not.
-	Pledge uint64
+	FortifyEpoch uint64
 	// Applied is the sender's applied index in a heartbeat response.
 	Applied uint64
 	// Support is set in a store liveness message, which belongs to no range.
 	Support *liveness.Message
 	// Closed is set in a closed timestamp side transport message, which belongs to no range.
-	Closing *closing.Message
+	Closed *closedts.Message
 }
 
 func (e *envelope) append(b []byte) []byte {
@@ -39,9 +39,9 @@ func (e *envelope) append(b []byte) []byte {
 		b = protowire.AppendTag(b, fieldClock, protowire.BytesType)
 		b = protowire.AppendBytes(b, appendTime(make([]byte, 0, 16), e.Clock))
 	}
-	if e.Pledge != 0 {
-		b = protowire.AppendTag(b, fieldPledge, protowire.VarintType)
-		b = protowire.AppendVarint(b, e.Pledge)
+	if e.FortifyEpoch != 0 {
+		b = protowire.AppendTag(b, fieldFortifyEpoch, protowire.VarintType)
+		b = protowire.AppendVarint(b, e.FortifyEpoch)
 	}
 	if e.Applied != 0 {
 		b = protowire.AppendTag(b, fieldApplied, protowire.VarintType)
@@ -51,8 +51,8 @@ func (e *envelope) append(b []byte) []byte {
 		b = protowire.AppendTag(b, fieldSupport, protowire.BytesType)
 		b = protowire.AppendBytes(b, appendSupport(nil, s))
 	}
-	if c := e.Closing; c != nil {
-		b = protowire.AppendTag(b, fieldClosing, protowire.BytesType)
+	if c := e.Closed; c != nil {
+		b = protowire.AppendTag(b, fieldClosed, protowire.BytesType)
 		b = protowire.AppendBytes(b, appendClosing(nil, c))
 	}
 	return b
@@ -78,16 +78,16 @@ func (e *envelope) decode(unknown []byte) error {
 		case number == fieldClock && kind == protowire.BytesType:
 			r = cursor{b: r.bytes()}
 			e.Clock = r.time()
-		case number == fieldPledge && kind == protowire.VarintType:
-			e.Pledge = r.uint()
+		case number == fieldFortifyEpoch && kind == protowire.VarintType:
+			e.FortifyEpoch = r.uint()
 		case number == fieldApplied && kind == protowire.VarintType:
 			e.Applied = r.uint()
 		case number == fieldSupport && kind == protowire.BytesType:
 			r = cursor{b: r.bytes()}
 			e.Support = r.support()
-		case number == fieldClosing && kind == protowire.BytesType:
+		case number == fieldClosed && kind == protowire.BytesType:
 			r = cursor{b: r.bytes()}
-			e.Closing = r.closing()
+			e.Closed = r.closing()
 		}
 		if r.err != nil {
 			return r.err
@@ -116,7 +116,7 @@ func (c *cursor) support() *liveness.Message {
 	return m
 }
 
-func appendClosing(b []byte, m *closing.Message) []byte {
+func appendClosing(b []byte, m *closedts.Message) []byte {
 	var kind byte
 	if m.Answer {
 		kind = 1
@@ -125,7 +125,7 @@ func appendClosing(b []byte, m *closing.Message) []byte {
 	b = protowire.AppendVarint(b, uint64(m.From))
 	b = protowire.AppendVarint(b, uint64(m.To))
 	b = protowire.AppendFixed64(b, uint64(m.Stream))
-	b = protowire.AppendFixed64(b, uint64(m.Life))
+	b = protowire.AppendFixed64(b, uint64(m.Incarnation))
 	b = protowire.AppendVarint(b, m.After)
 	b = protowire.AppendVarint(b, m.Version)
 	b = appendTime(b, m.Closed)
@@ -137,13 +137,13 @@ func appendClosing(b []byte, m *closing.Message) []byte {
 	return b
 }
 
-func (c *cursor) closing() *closing.Message {
-	m := &closing.Message{Answer: c.byte() == 1, From: kvpb.StoreID(c.uint()), To: kvpb.StoreID(c.uint())}
-	m.Stream, m.Life = int64(c.fixed()), int64(c.fixed())
+func (c *cursor) closing() *closedts.Message {
+	m := &closedts.Message{Answer: c.byte() == 1, From: kvpb.StoreID(c.uint()), To: kvpb.StoreID(c.uint())}
+	m.Stream, m.Incarnation = int64(c.fixed()), int64(c.fixed())
 	m.After, m.Version = c.uint(), c.uint()
 	m.Closed = c.time()
 	for n := c.uint(); n > 0 && c.err == nil; n-- {
-		m.Changes = append(m.Changes, closing.Change{Range: kvpb.RangeID(c.uint()), Index: c.uint()})
+		m.Changes = append(m.Changes, closedts.Change{Range: kvpb.RangeID(c.uint()), Index: c.uint()})
 	}
 	return m
 }

@@ -36,7 +36,7 @@ func (s *Store) ingest(id kvpb.RangeID, table []byte) error {
 func (s *Store) ingestAsBatch(table []byte) error {
 	batch := s.Engines.State.NewBatch()
 	defer batch.Close()
-	err := s.Engines.EachInTable(table, func(key, value []byte) error { return batch.Set(key, value, nil) })
+	err := s.Engines.EachInSSTable(table, func(key, value []byte) error { return batch.Set(key, value, nil) })
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,7 @@ import (
 
 // putTable proposes an SSTable with the keys prefix0 to prefix9.
 func putTable(r *Replica, prefix, value string) error {
-	table := r.store.Engines.NewMemoryTable()
+	table := r.store.Engines.NewMemorySSTable()
 	for i := range 10 {
 		if err := table.Set(
 			engine.AppendKey(nil, fmt.Appendf([]byte("\x04"), "%s%d", prefix, i)), []byte(value),
@@ -26,7 +26,7 @@ func putTable(r *Replica, prefix, value string) error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
 	defer cancel()
-	p, err := r.Propose(ctx, &Command{Table: content, LeaseSequence: r.Lease(r.store.Clock.Now()).Sequence})
+	p, err := r.Propose(ctx, &Command{SSTable: content, LeaseSequence: r.Lease(r.store.Clock.Now()).Sequence})
 	if err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func TestTablesSurviveACrash(t *testing.T) {
 func TestATableThatFindsNoRoom(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := newMachines(t, newNetwork(1), 1)[0]
-		content := m.store.Engines.NewMemoryTable()
+		content := m.store.Engines.NewMemorySSTable()
 		if err := content.Set(engine.AppendKey(nil, []byte("\x04k")), []byte("v")); err != nil {
 			t.Fatal(err)
 		}

@@ -11,8 +11,8 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rule"
 )
 
 // This file implements the journal, a write-ahead log that all replicas on the single-replica fast path share.
@@ -53,10 +53,10 @@ type journal struct {
 
 // add appends entries to the record being built.
 func (j *journal) add(r *Replica, entries []*raftpb.Entry) {
-	if r.journaledUpTo <= j.first {
+	if r.fastPath.journaledUpTo <= j.first {
 		j.replicas = append(j.replicas, r)
 	}
-	r.journaledUpTo = j.next + 1
+	r.fastPath.journaledUpTo = j.next + 1
 	if len(j.record) == 0 {
 		j.record = append(j.record, journalVersion)
 	}
@@ -86,8 +86,8 @@ func (j *journal) write(batch *pebble.Batch) error {
 
 // maybeCheckpoint starts a checkpoint when the journal would fill most of a memtable of the state engine. All replicas
 // must have been notified that their entries are durable.
-func (j *journal) keepShort(s *Store) {
-	if j.bytes < s.Engines.Memory.StateTable*3/4 || j.checkpointing.Swap(true) {
+func (j *journal) maybeCheckpoint(s *Store) {
+	if j.bytes < s.Engines.Memory.StateMemtable*3/4 || j.checkpointing.Swap(true) {
 		return
 	}
 	from, to, replicas := j.first, j.next, j.replicas
@@ -109,7 +109,7 @@ func (s *Store) checkpoint(from, to uint64, replicas []*Replica) error {
 			return fmt.Errorf("range %d: %w", r.id, err)
 		}
 	}
-	if !rule.Broken(rule.LogKeepsUnflushed) {
+	if !faultinject.Broken(faultinject.LogKeepsUnflushed) {
 		if err := s.Engines.Flush(s.ctx); err != nil {
 			return err
 		}
@@ -120,12 +120,12 @@ func (s *Store) checkpoint(from, to uint64, replicas []*Replica) error {
 
 // applyAndRecord applies all of the replica's journal entries and writes its applied state.
 func (r *Replica) applyAndRecord() error {
-	r.driving.Lock()
-	defer r.endDriving()
+	r.raftMu.Lock()
+	defer r.unlockRaft()
 	if r.store.isStopped() {
 		return errStopped
 	}
-	if r.sole { // A replica that has left the fast path has already applied them.
+	if r.fastPath.active { // A replica that has left the fast path has already applied them.
 		if err := r.applyDurable(); err != nil {
 			r.store.fail(fmt.Errorf("range %d: %w", r.id, err)) // Fail before raftMu is released.
 			return err
@@ -138,12 +138,12 @@ func (r *Replica) applyAndRecord() error {
 func (r *Replica) record() error {
 	r.mu.Lock()
 	// Use the view, because raftMu.applied may be ahead of the engine if the store is failing.
-	removed, v := r.removed, r.view.Load()
+	removed, v := r.mu.removed, r.view.Load()
 	r.mu.Unlock()
-	if !r.unrecorded || removed {
+	if !r.raftMu.unrecorded || removed {
 		return nil
 	}
-	r.unrecorded = false
+	r.raftMu.unrecorded = false
 	batch := r.store.Engines.State.NewBatch()
 	defer batch.Close()
 	if err := setReplica(batch, r.id, kindApplied, v.appliedState.append(nil)); err != nil {
@@ -156,9 +156,9 @@ func (r *Replica) record() error {
 // must have stopped.
 func (s *Store) recordAll() {
 	for _, r := range s.Replicas() {
-		r.driving.Lock()
+		r.raftMu.Lock()
 		err := r.record()
-		r.driving.Unlock()
+		r.raftMu.Unlock()
 		if err != nil {
 			s.Logger.Warn("failed to write the applied state; the next start will replay the log", "range",
 				r.id, "error", err)

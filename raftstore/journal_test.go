@@ -22,7 +22,7 @@ import (
 // TestFastPathLosesNothing writes, splits, merges, replicates and unreplicates the ranges of one store, with flushes,
 // journal checkpoints and power failures in between. Each write increments its key and its range's statistics, so a
 // lost or duplicated write shows in one of them.
-func TestSoleReplicasLoseNothing(t *testing.T) {
+func TestFastPathLosesNothing(t *testing.T) {
 	seeds := uint64(6)
 	if testing.Short() {
 		seeds = 2
@@ -31,7 +31,7 @@ func TestSoleReplicasLoseNothing(t *testing.T) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				net := newNetwork(seed)
-				s := &soleStore{
+				s := &fastPathStore{
 					t: t, random: rand.New(rand.NewPCG(seed, 1)), machines: newMachines(t, net, 2),
 					counts: map[string]int{}, lastRange: 1,
 				}
@@ -52,8 +52,8 @@ func TestSoleReplicasLoseNothing(t *testing.T) {
 	}
 }
 
-// soleStore is a machine together with its expected content.
-type soleStore struct {
+// fastPathStore is a machine together with its expected content.
+type fastPathStore struct {
 	*machine
 	t         *testing.T
 	random    *rand.Rand
@@ -62,21 +62,21 @@ type soleStore struct {
 	lastRange kvpb.RangeID
 }
 
-func (s *soleStore) key() string { return string(rune('a' + s.random.IntN(26))) }
+func (s *fastPathStore) key() string { return string(rune('a' + s.random.IntN(26))) }
 
-func (s *soleStore) count(m *machine, key string) int {
+func (s *fastPathStore) count(m *machine, key string) int {
 	n, _ := strconv.Atoi(strings.TrimSpace(read(m, key)))
 	return n
 }
 
 // countUp returns a command that increments a key.
-func (s *soleStore) countUp(key string) *Part {
+func (s *fastPathStore) countUp(key string) *RangeCommand {
 	r := holderAt(s.t, s.machines[:1], key)
 	batch := s.store.Engines.State.NewBatch()
 	s.counts[key]++
 	_ = batch.Set(engine.AppendKey(nil, []byte("\x04"+key)),
 		fmt.Append(nil, s.counts[key], strings.Repeat(" ", s.random.IntN(1<<s.random.IntN(21)))), nil)
-	return &Part{
+	return &RangeCommand{
 		Replica: r,
 		Command: Command{
 			Batch: batch.Repr(), Stats: kvpb.RangeStatistics{LiveCount: 1},
@@ -85,21 +85,21 @@ func (s *soleStore) countUp(key string) *Part {
 	}
 }
 
-func (s *soleStore) write(key string) {
+func (s *fastPathStore) write(key string) {
 	part := s.countUp(key)
 	if err := propose(part.Replica, &part.Command); err != nil {
 		s.t.Fatal(err)
 	}
 }
 
-func (s *soleStore) writeSome() {
+func (s *fastPathStore) writeSome() {
 	for range s.random.IntN(60) {
 		s.write(s.key())
 	}
 }
 
 // writeMuch causes several checkpoints, after which the journal has no entries of other ranges.
-func (s *soleStore) writeMuch() {
+func (s *fastPathStore) writeMuch() {
 	key := s.key()
 	for range 250 {
 		s.write(key)
@@ -107,7 +107,7 @@ func (s *soleStore) writeMuch() {
 	}
 }
 
-func (s *soleStore) split() {
+func (s *fastPathStore) split() {
 	key := s.key()
 	if d := holderAt(s.t, s.machines[:1], key).Descriptor(); string(d.Start) != "\x04"+key {
 		s.lastRange++
@@ -115,21 +115,21 @@ func (s *soleStore) split() {
 	}
 }
 
-func (s *soleStore) merge() {
+func (s *fastPathStore) merge() {
 	if all := s.store.Replicas(); len(all) > 1 {
 		left := s.random.IntN(len(all) - 1)
 		mergeInto(s.t, s.machines[:1], all[left].id, all[left+1].id)
 	}
 }
 
-func (s *soleStore) flush() {
+func (s *fastPathStore) flush() {
 	if err := s.store.Engines.State.Flush(); err != nil {
 		s.t.Fatal(err)
 	}
 }
 
 // share temporarily gives a range a second replica.
-func (s *soleStore) share() {
+func (s *fastPathStore) share() {
 	key, other := s.key(), []kvpb.ReplicaTarget{target(s.machines[1])}
 	s.write(key)
 	if err := holderAt(s.t, s.machines[:1], key).ChangeReplicas(s.t.Context(), other, nil); err != nil {
@@ -144,7 +144,7 @@ func (s *soleStore) share() {
 	}
 	shared, _ := s.store.ReplicaFor([]byte("\x04" + key))
 	shared.mu.Lock()
-	_, err := shared.log.Entries(shared.log.truncatedIndex+1, shared.log.last+1, math.MaxUint64)
+	_, err := shared.mu.log.Entries(shared.mu.log.truncatedIndex+1, shared.mu.log.last+1, math.MaxUint64)
 	shared.mu.Unlock()
 	if err != nil {
 		s.t.Fatalf("what a follower may ask for: %v", err)
@@ -165,7 +165,7 @@ func (s *soleStore) share() {
 	}
 }
 
-func (s *soleStore) restart() {
+func (s *fastPathStore) restart() {
 	s.stop()
 	s.start()
 	for _, r := range s.store.Replicas() {
@@ -176,13 +176,13 @@ func (s *soleStore) restart() {
 	s.awaitLeases()
 }
 
-func (s *soleStore) crash() {
+func (s *fastPathStore) crash() {
 	s.machine.crash()
 	s.start()
 	s.awaitLeases()
 }
 
-func (s *soleStore) awaitLeases() {
+func (s *fastPathStore) awaitLeases() {
 	for key := 'a'; key <= 'z'; key++ {
 		holderAt(s.t, s.machines, string(key))
 	}
@@ -196,7 +196,7 @@ func (s *soleStore) awaitLeases() {
 }
 
 // failPower writes two keys at a time until the power fails at some operation of the disk.
-func (s *soleStore) failPower() {
+func (s *fastPathStore) failPower() {
 	b := &blackout{at: -1, machines: s.machines[:1]}
 	s.wrap = func(fs vfs.FS) vfs.FS { return errorfs.Wrap(fs, b) }
 	s.restart()
@@ -211,11 +211,11 @@ func (s *soleStore) failPower() {
 			s.write(first)
 			continue
 		}
-		parts := []*Part{s.countUp(first), s.countUp(second)}
-		if !s.store.ProposeTogether(parts) {
+		parts := []*RangeCommand{s.countUp(first), s.countUp(second)}
+		if !s.store.ProposeAtomically(parts) {
 			s.t.Fatal("sole replicas refuse what comes together")
 		}
-		WaitTogether(s.t.Context(), parts)
+		WaitAll(s.t.Context(), parts)
 	}
 	s.stop()
 	s.fs = b.disks[0]
@@ -228,7 +228,7 @@ func (s *soleStore) failPower() {
 	}
 }
 
-func (s *soleStore) check() {
+func (s *fastPathStore) check() {
 	s.t.Helper()
 	synctest.Wait()
 	var writes, counted int64
@@ -249,7 +249,7 @@ func (s *soleStore) check() {
 		journaled += int64(len(e.Data))
 		return nil
 	})
-	if err != nil || journaled > 2*s.store.Engines.Memory.StateTable {
+	if err != nil || journaled > 2*s.store.Engines.Memory.StateMemtable {
 		s.t.Fatalf("the journal has %d bytes: %v", journaled, err)
 	}
 }
@@ -259,7 +259,7 @@ func (s *soleStore) check() {
 func TestNothingIsClosedWhileStateIsAhead(t *testing.T) {
 	self := kvpb.ReplicaDescriptor{Store: 1, Replica: 1}
 	r := &Replica{store: &Store{Config: Config{Store: 1}}, replicaID: 1, replayTo: 20}
-	r.describe(&kvpb.RangeDescriptor{Replicas: []kvpb.ReplicaDescriptor{self}})
+	r.storeDescriptor(&kvpb.RangeDescriptor{Replicas: []kvpb.ReplicaDescriptor{self}})
 	for index, want := range map[uint64]hlc.Timestamp{19: {}, 20: at(time.Second)} {
 		r.view.Store(&view{
 			appliedState: appliedState{index: index, lease: Lease{Holder: self}, closed: at(time.Second)},

@@ -10,7 +10,7 @@ import (
 
 func at(d time.Duration) hlc.Timestamp { return hlc.Timestamp{WallTime: int64(time.Hour + d)} }
 
-func TestLeasesAskedForBeforeOpeningAreOfAnEarlierLife(t *testing.T) {
+func TestRequestedBeforeRestart(t *testing.T) {
 	const offset = 50 * time.Millisecond
 	opened := at(0)
 	for _, c := range []struct {
@@ -29,9 +29,9 @@ func TestLeasesAskedForBeforeOpeningAreOfAnEarlierLife(t *testing.T) {
 		{"given to us perhaps before", 2, 7, 9, at(offset), true},
 		{"given to us since", 2, 0, 9, at(offset + 1), false},
 	} {
-		r := &Replica{replicaID: 1, ledSince: c.ledSince, store: &Store{
+		r := &Replica{replicaID: 1, leasing: leaseholderState{firstTermLed: c.ledSince}, store: &Store{
 			Config: Config{Clock: hlc.NewClock(func() int64 { return opened.WallTime }, offset)}, opened: opened}}
-		if got := r.ofEarlierLife(
+		if got := r.requestedBeforeRestart(
 			&Command{proposer: c.proposer, lease: &Lease{Start: c.start}}, c.term,
 		); got != c.want {
 			t.Errorf("%s: %t", c.name, got)

@@ -4,17 +4,38 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore/liveness"
 	"github.com/cairndb/cairn/txn/hlc"
 )
+
+// leaseholderState is a replica's in-memory state for acquiring, holding and transferring the lease. The fields that
+// are not atomic are guarded by Replica.mu.
+type leaseholderState struct {
+	// leadership tracks the support for the last term in which this replica was the leader.
+	leadership liveness.Leadership
+	// relied caches the wall time of leadership.Relied, so that requests need no lock.
+	relied atomic.Int64
+	// attempt is the lease request in flight, or nil.
+	attempt *leaseAttempt
+	// requestedUntil is the latest expiration that this replica has requested for itself.
+	requestedUntil hlc.Timestamp
+	// revoked is the sequence of the last lease that this replica must not use, because it has transferred that lease
+	// or held it before a restart.
+	revoked int64
+	// firstTermLed is the first term in which this replica was the leader after the restart, or 0.
+	firstTermLed uint64
+	// handover is the state that came with the current lease. It is nil if there was none or it has been taken.
+	handover atomic.Pointer[handoverState]
+}
 
 // Lease returns this replica's view of the lease at now. If another replica holds the lease, the state is only a hint
 // that is derived from the log and from this replica's fortification of the leader.
@@ -38,7 +59,7 @@ func (r *Replica) Lease(now hlc.Timestamp) LeaseStatus {
 		// just started.
 		status.State = LeaseStasis
 	}
-	if rule.Broken(rule.LeaseEnds) && status.Mine {
+	if faultinject.Broken(faultinject.LeaseEnds) && status.Mine {
 		status.State = LeaseUsable
 	}
 	return status
@@ -47,7 +68,7 @@ func (r *Replica) Lease(now hlc.Timestamp) LeaseStatus {
 // supportedBeyond returns the time until which a quorum supports this replica as leader. It returns the cached value
 // without locking if that is already beyond moment.
 func (r *Replica) supportedBeyond(moment hlc.Timestamp) hlc.Timestamp {
-	if relied := r.relied.Load(); moment.WallTime < relied {
+	if relied := r.leasing.relied.Load(); moment.WallTime < relied {
 		return hlc.Timestamp{WallTime: relied}
 	}
 	r.mu.Lock()
@@ -58,12 +79,12 @@ func (r *Replica) supportedBeyond(moment hlc.Timestamp) hlc.Timestamp {
 // relyLocked recomputes the support that the leader relies on. The support is not extended until an entry of the
 // current term has been applied, because an earlier entry might still change the lease.
 func (r *Replica) relyLocked() hlc.Timestamp {
-	if r.leads() && r.leadership.Term == r.term && r.view.Load().term == r.term && !r.removed &&
+	if r.leads() && r.leasing.leadership.Term == r.mu.term && r.view.Load().term == r.mu.term && !r.mu.removed &&
 		r.store.leaderLeases() {
-		r.leadership.Rely(r.store.support.view.Load(), r.replicaID, r.Descriptor())
+		r.leasing.leadership.Rely(r.store.support.view.Load(), r.replicaID, r.Descriptor())
 	}
-	until := r.leadership.Relied()
-	r.relied.Store(until.WallTime)
+	until := r.leasing.leadership.Relied()
+	r.leasing.relied.Store(until.WallTime)
 	return until
 }
 
@@ -71,7 +92,7 @@ func (r *Replica) relyLocked() hlc.Timestamp {
 func (r *Replica) followsHolder(l *Lease) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.boundLocked() && r.pledge.Replica == l.Holder.Replica
+	return r.fortifiesLeaderLocked() && r.election.fortification.Replica == l.Holder.Replica
 }
 
 // leaseAttempt is a lease request that several callers can wait for.
@@ -84,7 +105,7 @@ type leaseAttempt struct {
 // usable lease. Concurrent callers share one request.
 func (r *Replica) AcquireLease(ctx context.Context) error {
 	r.mu.Lock()
-	a := r.leaseFor
+	a := r.leasing.attempt
 	if a == nil {
 		if a = r.attemptLeaseLocked(); a == nil {
 			r.mu.Unlock()
@@ -105,32 +126,32 @@ func (r *Replica) attemptLeaseLocked() *leaseAttempt {
 	started := r.store.spawn(func() {
 		a.err = r.acquireLease(r.store.ctx)
 		r.mu.Lock()
-		r.leaseFor = nil
+		r.leasing.attempt = nil
 		r.mu.Unlock()
 		close(a.done)
 	})
 	if !started {
 		return nil
 	}
-	r.leaseFor = a
+	r.leasing.attempt = a
 	return a
 }
 
 // supportTimeout is how long a leaseholder waits for the support of its followers' stores, and supportPollInterval is
 // how often it checks.
 const (
-	supportPatience = 200 * time.Millisecond
-	supportPause    = 5 * time.Millisecond
+	supportTimeout      = 200 * time.Millisecond
+	supportPollInterval = 5 * time.Millisecond
 )
 
 func (r *Replica) acquireLease(ctx context.Context) error {
 	// Before its restart, the store may have served up to this time.
-	if err := r.store.waitUntil(ctx, r.store.support.quietUntil); err != nil {
+	if err := r.store.waitUntil(ctx, r.store.support.restartWaitEnd); err != nil {
 		return &RejectedError{Cause: err.Error()}
 	}
 	r.mu.Lock()
-	leads, begun := r.leads(), r.view.Load().term == r.term
-	r.wakeLocked()
+	leads, begun := r.leads(), r.view.Load().term == r.mu.term
+	r.unquiesceLocked()
 	r.mu.Unlock()
 	switch {
 	case !leads || !votesIn(r.Descriptor(), r.replicaID):
@@ -148,7 +169,7 @@ func (r *Replica) acquireLease(ctx context.Context) error {
 		}
 		if expires {
 			r.mu.Lock()
-			r.askedUntil = r.askedUntil.Max(next.Expiration)
+			r.leasing.requestedUntil = r.leasing.requestedUntil.Max(next.Expiration)
 			r.mu.Unlock()
 		}
 		p, err := r.propose(&Command{LeaseSequence: v.lease.Sequence, lease: &next}, nil)
@@ -171,19 +192,19 @@ func (r *Replica) awaitSupport(ctx context.Context) error {
 	if usable() {
 		return nil
 	}
-	r.askForPledges()
-	if ok, err := poll(ctx, supportPause, supportPatience, usable); ok || err != nil {
+	r.requestFortification()
+	if ok, err := poll(ctx, supportPollInterval, supportTimeout, usable); ok || err != nil {
 		return err
 	}
 	return &RejectedError{Cause: "the range's leader is not supported by a quorum"}
 }
 
 // requestFortification makes Raft send a round of heartbeats now. The responses fortify the leader.
-func (r *Replica) askForPledges() {
+func (r *Replica) requestFortification() {
 	r.mu.Lock()
-	r.wakeLocked()
-	if r.leads() && !r.removed && !r.sole {
-		r.node.ReadIndex(binary.BigEndian.AppendUint64(nil, r.store.nextID.Add(1)))
+	r.unquiesceLocked()
+	if r.leads() && !r.mu.removed && !r.fastPath.active {
+		r.mu.node.ReadIndex(binary.BigEndian.AppendUint64(nil, r.store.nextID.Add(1)))
 	}
 	r.mu.Unlock()
 	r.store.sched.enqueue(r)
@@ -199,8 +220,8 @@ func (r *Replica) awaitChangeable(ctx context.Context) error {
 	if changeable() {
 		return nil
 	}
-	r.askForPledges()
-	_, err := poll(ctx, supportPause, 0, changeable)
+	r.requestFortification()
+	_, err := poll(ctx, supportPollInterval, 0, changeable)
 	return err
 }
 
@@ -230,7 +251,7 @@ func (r *Replica) ExtendLease(now hlc.Timestamp) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.leaseFor == nil {
+	if r.leasing.attempt == nil {
 		r.attemptLeaseLocked()
 	}
 }
@@ -248,7 +269,7 @@ func (r *Replica) TransferLease(ctx context.Context, to kvpb.StoreID) error {
 	if err := r.awaitSuccessor(ctx, &target); err != nil {
 		return err
 	}
-	if !r.takesOver(&target) {
+	if !r.canTakeOver(&target) {
 		return fmt.Errorf(
 			"store %d is not ready to lead range %d: it has just started, is unreachable, or is missing "+
 				"much of the log",
@@ -257,22 +278,22 @@ func (r *Replica) TransferLease(ctx context.Context, to kvpb.StoreID) error {
 	}
 	// Read the lease before collecting the handover state. If the lease changes in between, the transfer is rejected.
 	current := r.view.Load().lease
-	state, done, err := r.passOn(ctx)
+	state, done, err := r.collectHandover(ctx)
 	if err != nil {
 		return err
 	}
 	defer done()
 	// The clock is read after the lease is revoked, so the new lease starts above everything that was served.
 	r.mu.Lock()
-	r.stir()
-	r.revoked = max(r.revoked, current.Sequence)
+	r.markActive()
+	r.leasing.revoked = max(r.leasing.revoked, current.Sequence)
 	v := *r.view.Load()
-	v.revoked = r.revoked
+	v.revoked = r.leasing.revoked
 	r.view.Store(&v)
 	r.noteChanged()
 	r.mu.Unlock()
 	next := transferLease(current, target, r.store.Clock.Now())
-	p, err := r.propose(&Command{LeaseSequence: current.Sequence, lease: &next, passedOn: state}, nil)
+	p, err := r.propose(&Command{LeaseSequence: current.Sequence, lease: &next, handover: state}, nil)
 	if err != nil {
 		return err
 	}
@@ -284,43 +305,43 @@ func (r *Replica) TransferLease(ctx context.Context, to kvpb.StoreID) error {
 }
 
 // handoverState is the in-memory state that the previous leaseholder sent with a lease transfer.
-type passedOn struct {
+type handoverState struct {
 	lease int64 // the sequence of the new lease
 	state []byte
 }
 
-func (r *Replica) passOn(ctx context.Context) (state []byte, done func(), err error) {
-	if r.store.PassOn == nil || !r.store.Version.Active(version.PassedOnState) {
+func (r *Replica) collectHandover(ctx context.Context) (state []byte, done func(), err error) {
+	if r.store.Handover == nil || !r.store.Version.Active(version.PassedOnState) {
 		return nil, func() {}, nil
 	}
-	return r.store.PassOn(ctx, r)
+	return r.store.Handover(ctx, r)
 }
 
 // TakeHandover returns the state that was transferred with the lease of the given sequence. It returns nil if there is
 // none or it has already been taken.
-func (r *Replica) TakePassedOn(lease int64) []byte {
-	p := r.passedOn.Load()
-	if p == nil || p.lease != lease || !r.passedOn.CompareAndSwap(p, nil) {
+func (r *Replica) TakeHandover(lease int64) []byte {
+	p := r.leasing.handover.Load()
+	if p == nil || p.lease != lease || !r.leasing.handover.CompareAndSwap(p, nil) {
 		return nil
 	}
 	return p.state
 }
 
 // successorTimeout is how long a lease transfer waits for its target to become ready. It allows for one lost heartbeat.
-const successorPatience = 3 * liveness.Interval / 2
+const successorTimeout = 3 * liveness.Interval / 2
 
 // awaitSuccessor waits up to successorTimeout until a replica can take over.
 func (r *Replica) awaitSuccessor(ctx context.Context, m *kvpb.ReplicaDescriptor) error {
 	r.mu.Lock()
-	r.wakeLocked()
+	r.unquiesceLocked()
 	r.mu.Unlock()
-	_, err := poll(ctx, supportPause, successorPatience, func() bool { return r.takesOver(m) })
+	_, err := poll(ctx, supportPollInterval, successorTimeout, func() bool { return r.canTakeOver(m) })
 	return err
 }
 
 // canTakeOver reports whether a replica could become the leader immediately. It cannot during its store's restart wait
 // (see inRestartWait), when the store neither requests nor extends support.
-func (r *Replica) takesOver(m *kvpb.ReplicaDescriptor) bool {
+func (r *Replica) canTakeOver(m *kvpb.ReplicaDescriptor) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	progress, _ := r.progressLocked(m.Replica)
@@ -337,12 +358,12 @@ func (s *Store) Silent(id kvpb.StoreID) bool {
 // replica stops relying on its support for the rest of the term, even if the transfer fails (see stepDownLocked).
 func (r *Replica) transferLeadership(to kvpb.ReplicaID) {
 	r.mu.Lock()
-	r.wakeLocked()
-	if r.leads() && !r.sole {
-		r.stir()
-		r.leadership.End()
+	r.unquiesceLocked()
+	if r.leads() && !r.fastPath.active {
+		r.markActive()
+		r.leasing.leadership.End()
 		r.relyLocked()
-		r.node.TransferLeader(uint64(to))
+		r.mu.node.TransferLeader(uint64(to))
 	}
 	r.mu.Unlock()
 	r.store.sched.enqueue(r)
@@ -363,8 +384,8 @@ func (r *Replica) stepDownLocked() {
 	for _, m := range r.Descriptor().Replicas {
 		if m.Replica != r.replicaID {
 			r.step(&raftpb.Message{Type: raftpb.MsgHeartbeatResp.Enum(), From: pointer(uint64(m.Replica)),
-				To: pointer(uint64(r.replicaID)), Term: pointer(r.term + 1)})
-			r.campaignIn = 1
+				To: pointer(uint64(r.replicaID)), Term: pointer(r.mu.term + 1)})
+			r.election.campaignIn = 1
 			return
 		}
 	}

@@ -435,7 +435,7 @@ func (l *raftLog) journaled(entries []*raftpb.Entry) {
 }
 
 // dropApplied truncates the in-memory log of a replica on the fast path up to an applied index.
-func (l *raftLog) pass(index uint64) {
+func (l *raftLog) dropApplied(index uint64) {
 	l.truncatedIndex, l.truncatedTerm, l.bytes, l.marks = index, l.lastTerm, 0, nil
 	if left := int(l.last - index); left == 0 {
 		l.cache = nil

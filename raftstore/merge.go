@@ -155,15 +155,15 @@ func (r *Replica) Frozen() *Freeze { return r.view.Load().frozen }
 
 // ReplicatedToAll reports whether every replica of the range has synced its log up to index. It returns false if this
 // replica is not the leader.
-func (r *Replica) HaveAll(index uint64) bool {
+func (r *Replica) ReplicatedToAll(index uint64) bool {
 	d := r.Descriptor()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.removed || r.leader != r.replicaID {
+	if r.mu.removed || r.mu.leader != r.replicaID {
 		return false
 	}
-	if r.sole {
-		return r.log.last >= index
+	if r.fastPath.active {
+		return r.mu.log.last >= index
 	}
 	for _, m := range d.Replicas {
 		if p, ok := r.progressLocked(m.Replica); !ok || p.Match < index {
@@ -176,17 +176,17 @@ func (r *Replica) HaveAll(index uint64) bool {
 // Hold prevents other callers from splitting the range or changing its membership until release is called. It returns
 // false if such a change is in progress.
 func (r *Replica) Hold() (release func(), ok bool) {
-	if !r.changing.TryLock() {
+	if !r.membership.mu.TryLock() {
 		return nil, false
 	}
-	return r.changing.Unlock, true
+	return r.membership.mu.Unlock, true
 }
 
 // descriptorRejection returns the reason for rejecting a command because the range is frozen or its descriptor has
 // changed. It returns nil if the command can be applied.
-func (r *Replica) shapeRejection(c *Command) error {
+func (r *Replica) descriptorRejection(c *Command) error {
 	d := r.Descriptor()
-	frozen := r.applied.frozen.index()
+	frozen := r.raftMu.applied.frozen.index()
 	next := func(generation int64) error {
 		if generation != d.Generation+1 {
 			return errRangeChanged
@@ -219,10 +219,10 @@ func (r *Replica) freezeOrThaw(c *Command) {
 	switch {
 	case c.Freeze != nil:
 		frozen := *c.Freeze
-		frozen.Index = r.applied.index
-		r.applied.frozen = &frozen
+		frozen.Index = r.raftMu.applied.index
+		r.raftMu.applied.frozen = &frozen
 	case c.Thaw != 0:
-		r.applied.frozen = nil
+		r.raftMu.applied.frozen = nil
 	}
 }
 
@@ -233,12 +233,12 @@ func (r *Replica) prepareMerge(batch *pebble.Batch, m *MergeTrigger) error {
 	if !ok {
 		return fmt.Errorf("range %d, which is to be subsumed, has no replica on this store", m.Right.Range)
 	}
-	right.driving.Lock()
-	r.absorbing = right
+	right.raftMu.Lock()
+	r.raftMu.subsumed = right
 	if err := right.catchUp(m.Frozen); err != nil {
 		return fmt.Errorf("range %d, which is to be subsumed: %w", right.id, err)
 	}
-	if right.applied.frozen.index() != m.Frozen {
+	if right.raftMu.applied.frozen.index() != m.Frozen {
 		return fmt.Errorf("range %d, which is to be subsumed, is not frozen at %d", right.id, m.Frozen)
 	}
 	if err := setReplica(batch, r.id, kindDescriptor, m.Left.Append(nil)); err != nil {
@@ -247,18 +247,18 @@ func (r *Replica) prepareMerge(batch *pebble.Batch, m *MergeTrigger) error {
 	if err := clearReplica(batch, right.id); err != nil {
 		return err
 	}
-	if err := bury(batch, right.id, right.replicaID); err != nil {
+	if err := writeTombstone(batch, right.id, right.replicaID); err != nil {
 		return err
 	}
-	addStatistics(&r.applied.stats, &right.applied.stats, 1)
+	addStatistics(&r.raftMu.applied.stats, &right.raftMu.applied.stats, 1)
 	return nil
 }
 
 // catchUp applies the replica's log up to an index that is known to be committed. The caller holds raftMu.
 func (r *Replica) catchUp(to uint64) error {
-	for r.applied.index < to {
+	for r.raftMu.applied.index < to {
 		r.mu.Lock()
-		entries, err := r.log.Entries(r.applied.index+1, to+1, catchUpBytes)
+		entries, err := r.mu.log.Entries(r.raftMu.applied.index+1, to+1, catchUpBytes)
 		r.mu.Unlock()
 		if err != nil {
 			return err
@@ -278,9 +278,9 @@ const catchUpBytes = 4 << 20
 
 // finishMerge updates the in-memory state for a merge after its batch has been committed.
 func (r *Replica) finishMerge(m *MergeTrigger) error {
-	right := r.absorbing
+	right := r.raftMu.subsumed
 	right.mu.Lock()
-	right.removed = true
+	right.mu.removed = true
 	right.failProposalsLocked("the range was merged into another")
 	right.mu.Unlock()
 	// Notify the observer before the new bounds are visible, because serving them requires the right range's state.
@@ -288,10 +288,10 @@ func (r *Replica) finishMerge(m *MergeTrigger) error {
 	r.store.creating.Lock()
 	r.store.mu.Lock()
 	r.store.forgetLocked(right)
-	r.describe(&m.Left)
+	r.storeDescriptor(&m.Left)
 	r.store.mu.Unlock()
 	r.store.creating.Unlock()
-	r.release()
+	r.unlockSubsumed()
 	r.store.Observer.DescriptorChanged(r)
 	// The right-hand log is needed until the merge has been flushed.
 	r.store.spawn(func() { r.store.deleteLogs([]*Replica{right}) })
@@ -299,10 +299,10 @@ func (r *Replica) finishMerge(m *MergeTrigger) error {
 }
 
 // unlockSubsumed releases the raftMu of the replica that is being subsumed, if there is one.
-func (r *Replica) release() {
-	if r.absorbing != nil {
-		r.absorbing.endDriving()
-		r.absorbing = nil
+func (r *Replica) unlockSubsumed() {
+	if r.raftMu.subsumed != nil {
+		r.raftMu.subsumed.unlockRaft()
+		r.raftMu.subsumed = nil
 	}
 }
 
@@ -335,16 +335,16 @@ func (s *Store) takeSubsumed(d *kvpb.RangeDescriptor) (taken []*Replica) {
 		if !subsumes(d, r.Descriptor()) {
 			continue
 		}
-		r.driving.Lock()
+		r.raftMu.Lock()
 		r.mu.Lock()
-		gone := r.removed
+		gone := r.mu.removed
 		if !gone {
-			r.removed = true
+			r.mu.removed = true
 			r.failProposalsLocked("the range was merged into another")
 		}
 		r.mu.Unlock()
 		if gone {
-			r.endDriving()
+			r.unlockRaft()
 			continue
 		}
 		taken = append(taken, r)
@@ -353,12 +353,12 @@ func (s *Store) takeSubsumed(d *kvpb.RangeDescriptor) (taken []*Replica) {
 }
 
 // resumeSubsumed restarts the replicas from takeSubsumed if the snapshot was not installed.
-func (s *Store) giveBack(taken []*Replica) {
+func (s *Store) resumeSubsumed(taken []*Replica) {
 	for _, r := range taken {
 		r.mu.Lock()
-		r.removed = false
+		r.mu.removed = false
 		r.mu.Unlock()
-		r.driving.Unlock()
+		r.raftMu.Unlock()
 		s.sched.enqueue(r)
 	}
 }
@@ -385,7 +385,7 @@ func (s *Store) dropSubsumed(d *kvpb.RangeDescriptor, taken []*Replica) error {
 	}
 	s.mu.Unlock()
 	for _, r := range taken {
-		r.endDriving()
+		r.unlockRaft()
 		s.Observer.Removed(r)
 	}
 	s.spawn(func() { s.deleteLogs(taken) })
@@ -405,7 +405,7 @@ func clearSubsumed(batch *pebble.Batch, by, d *kvpb.RangeDescriptor, id kvpb.Rep
 	if err := clearReplica(batch, d.Range); err != nil {
 		return err
 	}
-	return bury(batch, d.Range, id)
+	return writeTombstone(batch, d.Range, id)
 }
 
 // deleteLogs flushes the state engine and then deletes the logs of removed replicas. If the store stops first,

@@ -73,7 +73,7 @@ func freezeRange(t *testing.T, left, right *Replica) *Freeze {
 // awaitAll waits until all replicas of a range have the log up to index.
 func awaitAll(t *testing.T, r *Replica, index uint64) {
 	t.Helper()
-	for deadline := time.Now().Add(10 * time.Second); !r.HaveAll(index); time.Sleep(10 * time.Millisecond) {
+	for deadline := time.Now().Add(10 * time.Second); !r.ReplicatedToAll(index); time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatal("not all replicas have the freeze")
 		}

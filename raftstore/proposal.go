@@ -89,14 +89,14 @@ func (p *Proposal) Wait(ctx context.Context) error {
 	}
 	r := p.replica
 	defer r.store.failOnPanic()
-	r.waiting.Add(1)
+	r.handoff.waiters.Add(1)
 	defer r.stopWaiting()
 	for {
 		select {
 		case <-p.done:
 			return p.err
-		case <-r.turn:
-			r.tryDrive()
+		case <-r.handoff.signal:
+			r.tryProcess()
 		case <-ctx.Done():
 			return &kvpb.AmbiguousResultError{Cause: "the wait for replication ended: " + ctx.Err().Error()}
 		}
@@ -113,8 +113,8 @@ func (e *RejectedError) Error() string { return "rejected: " + e.Cause }
 // evaluated. Propose returns *RejectedError if the replica is not the leader. It blocks under backpressure; see
 // waitForBackpressure.
 func (r *Replica) Propose(ctx context.Context, c *Command) (*Proposal, error) {
-	if r.backlogged.Load() || r.store.tooMuchInFlight() {
-		if err := r.waitForRoom(ctx); err != nil {
+	if r.flow.backlogged.Load() || r.store.tooMuchInFlight() {
+		if err := r.waitForBackpressure(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -125,7 +125,7 @@ func (r *Replica) propose(c *Command, change *raftpb.ConfChangeV2) (*Proposal, e
 	defer r.store.failOnPanic()
 	p, data := r.newProposal(c)
 	r.mu.Lock()
-	if r.removed || r.store.isStopped() {
+	if r.mu.removed || r.store.isStopped() {
 		r.mu.Unlock()
 		return nil, &RejectedError{Cause: "the replica is stopped"}
 	}
@@ -135,25 +135,25 @@ func (r *Replica) propose(c *Command, change *raftpb.ConfChangeV2) (*Proposal, e
 	}
 	if change != nil && !votesIn(c.change, r.replicaID) {
 		// The leader is removing its own vote. Followers stop fortifying it once they have applied the change.
-		r.leadership.End()
+		r.leasing.leadership.End()
 		r.relyLocked()
 	}
-	sole, err := r.sole, r.proposeLocked(p, data, change)
+	fastPath, err := r.fastPath.active, r.proposeLocked(p, data, change)
 	r.mu.Unlock()
 	if err != nil {
 		return nil, &RejectedError{Cause: err.Error()}
 	}
-	if !sole {
+	if !fastPath {
 		// Process the replica on this goroutine if no other one is doing so, which saves a handoff.
-		r.tryDrive()
+		r.tryProcess()
 	}
 	return p, nil
 }
 
 // newProposal assigns the command its ID and closed timestamp, and returns its proposal and its encoding.
 func (r *Replica) newProposal(c *Command) (p *Proposal, data []byte) {
-	c.id, c.proposer, c.Closed = r.store.nextID.Add(1), r.replicaID, r.closeWith(c)
-	data = c.append(make([]byte, 0, len(c.Batch)+len(c.Table)+256))
+	c.id, c.proposer, c.Closed = r.store.nextID.Add(1), r.replicaID, r.closedTimestampFor(c)
+	data = c.append(make([]byte, 0, len(c.Batch)+len(c.SSTable)+256))
 	return &Proposal{
 		replica: r, done: make(chan struct{}), lease: c.LeaseSequence, sizeBytes: int64(len(data)), id: c.id,
 		onlyWrites: c.onlyWrites(),
@@ -162,40 +162,40 @@ func (r *Replica) newProposal(c *Command) (p *Proposal, data []byte) {
 
 // proposeLocked hands a command to Raft, or directly to the log writer on the single-replica fast path.
 func (r *Replica) proposeLocked(p *Proposal, data []byte, change *raftpb.ConfChangeV2) (err error) {
-	if r.sole && r.nodeWanted > 0 {
+	if r.fastPath.active && r.fastPath.rawNodeWanted > 0 {
 		return errors.New("a membership change of the range is starting")
 	}
-	if r.sole {
-		r.store.log.enqueue(r.appendSoleLocked(p, data))
+	if r.fastPath.active {
+		r.store.log.enqueue(r.appendFastPathLocked(p, data))
 		return nil
 	}
-	r.wakeLocked()
-	r.stir()
+	r.unquiesceLocked()
+	r.markActive()
 	if change != nil {
 		change.Context = data
-		err = r.node.ProposeConfChange(change)
+		err = r.mu.node.ProposeConfChange(change)
 	} else {
-		err = r.node.Propose(data)
+		err = r.mu.node.Propose(data)
 	}
 	if err == nil {
-		r.enterLocked(p)
+		r.trackProposalLocked(p)
 	}
 	return err
 }
 
 // trackProposalLocked registers a proposal as in flight.
-func (r *Replica) enterLocked(p *Proposal) {
-	if r.turn == nil {
-		r.turn = make(chan struct{}, 1)
+func (r *Replica) trackProposalLocked(p *Proposal) {
+	if r.handoff.signal == nil {
+		r.handoff.signal = make(chan struct{}, 1)
 	}
-	p.term = r.term
-	r.proposals.add(p)
+	p.term = r.mu.term
+	r.mu.proposals.add(p)
 	r.store.inFlight.Add(p.sizeBytes)
 }
 
 // endProposalLocked delivers the outcome of a proposal if it is still undecided.
 func (r *Replica) endProposalLocked(id uint64, err error) {
-	if p := r.proposals.remove(id); p != nil {
+	if p := r.mu.proposals.remove(id); p != nil {
 		p.err = err
 		close(p.done)
 		r.store.inFlight.Add(-p.sizeBytes)
@@ -206,8 +206,8 @@ func (r *Replica) endProposalLocked(id uint64, err error) {
 // either applied or overwritten by a later leader, and a command under an earlier lease will be rejected. These
 // outcomes are not ambiguous.
 func (r *Replica) rejectOutdatedLocked() {
-	for p := range r.proposals.all {
-		if p.term < r.applied.term || p.lease < r.applied.lease.Sequence {
+	for p := range r.mu.proposals.all {
+		if p.term < r.raftMu.applied.term || p.lease < r.raftMu.applied.lease.Sequence {
 			r.endProposalLocked(p.id, &RejectedError{Cause: "the range's leader or leaseholder changed"})
 		}
 	}
@@ -220,7 +220,7 @@ func (r *Replica) failProposals(cause string) {
 }
 
 func (r *Replica) failProposalsLocked(cause string) {
-	for p := range r.proposals.all {
+	for p := range r.mu.proposals.all {
 		r.endProposalLocked(p.id, &kvpb.AmbiguousResultError{Cause: cause})
 	}
 }

@@ -12,22 +12,22 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-func isAwake(m *machine, id kvpb.RangeID) bool {
+func isActive(m *machine, id kvpb.RangeID) bool {
 	r, ok := m.store.Replica(id)
 	if !ok {
 		return false
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.awake
+	return r.quiescence.active
 }
 
-// awaitSleep waits until all replicas of the range have quiesced.
-func awaitSleep(t *testing.T, machines []*machine, id kvpb.RangeID) {
+// awaitQuiescence waits until all replicas of the range have quiesced.
+func awaitQuiescence(t *testing.T, machines []*machine, id kvpb.RangeID) {
 	t.Helper()
 	deadline := time.Now().Add(20 * time.Second)
 	for _, m := range machines {
-		for isAwake(m, id) {
+		for isActive(m, id) {
 			if time.Now().After(deadline) {
 				t.Fatalf("the replica of store %d does not quiesce", m.id)
 			}
@@ -46,7 +46,7 @@ func others(machines []*machine, r *Replica) []*machine {
 	return all
 }
 
-func TestIdleGroupsSleepAndKeepTheirLease(t *testing.T) {
+func TestQuiescedRangesKeepTheirLease(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(11)
 		machines := newMachines(t, net, 3)
@@ -55,9 +55,9 @@ func TestIdleGroupsSleepAndKeepTheirLease(t *testing.T) {
 		if err := put(r, "a", "1"); err != nil {
 			t.Fatal(err)
 		}
-		awaitSleep(t, machines, 1)
+		awaitQuiescence(t, machines, 1)
 		r.mu.Lock()
-		entries := r.log.last
+		entries := r.mu.log.last
 		r.mu.Unlock()
 		before := r.Lease(r.store.Clock.Now())
 		time.Sleep(time.Hour)
@@ -65,14 +65,14 @@ func TestIdleGroupsSleepAndKeepTheirLease(t *testing.T) {
 			t.Errorf("an hour later the lease is %+v", l)
 		}
 		for _, m := range machines {
-			if isAwake(m, 1) {
+			if isActive(m, 1) {
 				t.Errorf("store %d's replica is not quiesced", m.id)
 			}
 		}
 		waitEqual(t, machines, "a", "1")
 		r.mu.Lock()
-		if r.log.last != entries {
-			t.Errorf("the log has grown by %d entries", r.log.last-entries)
+		if r.mu.log.last != entries {
+			t.Errorf("the log has grown by %d entries", r.mu.log.last-entries)
 		}
 		r.mu.Unlock()
 		if err := put(r, "a", "2"); err != nil {
@@ -83,7 +83,7 @@ func TestIdleGroupsSleepAndKeepTheirLease(t *testing.T) {
 	})
 }
 
-func TestGroupsSleepWhateverTheirLogsHold(t *testing.T) {
+func TestQuiescenceWithLargeLogs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(11)
 		machines := newMachines(t, net, 3)
@@ -93,13 +93,13 @@ func TestGroupsSleepWhateverTheirLogsHold(t *testing.T) {
 			if err := put(holder(t, machines, 1), "a", string(make([]byte, truncateBytes/3))); err != nil {
 				t.Fatal(err)
 			}
-			awaitSleep(t, machines, 1)
+			awaitQuiescence(t, machines, 1)
 		}
 	})
 }
 
 // TestQuiescedLeaderIsReplaced partitions or kills the store of a quiesced leader.
-func TestFollowersOfASleepingLeaderTakeOver(t *testing.T) {
+func TestQuiescedLeaderIsReplaced(t *testing.T) {
 	for seed := range uint64(10) {
 		synctest.Test(t, func(t *testing.T) {
 			net := newNetwork(seed)
@@ -109,7 +109,7 @@ func TestFollowersOfASleepingLeaderTakeOver(t *testing.T) {
 			if err := put(r, "a", "1"); err != nil {
 				t.Fatal(err)
 			}
-			awaitSleep(t, machines, 1)
+			awaitQuiescence(t, machines, 1)
 			time.Sleep(time.Duration(seed) * 100 * time.Millisecond)
 			begin := time.Now()
 			setCut(net, r.store.Config.Store, true)
@@ -125,7 +125,7 @@ func TestFollowersOfASleepingLeaderTakeOver(t *testing.T) {
 			}
 			setCut(net, r.store.Config.Store, false)
 			waitEqual(t, machines, "a", "2")
-			awaitSleep(t, machines, 1)
+			awaitQuiescence(t, machines, 1)
 			stopMachines(machines, net)
 		})
 	}
@@ -133,7 +133,7 @@ func TestFollowersOfASleepingLeaderTakeOver(t *testing.T) {
 
 // TestQuiescenceWithADeadFollower checks that a range quiesces without one follower, and catches it up when it returns
 // from a partition or a restart.
-func TestGroupsSleepWithoutADeadFollower(t *testing.T) {
+func TestQuiescenceWithADeadFollower(t *testing.T) {
 	for _, restarts := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			net := newNetwork(12)
@@ -156,7 +156,7 @@ func TestGroupsSleepWithoutADeadFollower(t *testing.T) {
 				}
 			}
 			time.Sleep(5 * time.Second)
-			awaitSleep(t, up, 1)
+			awaitQuiescence(t, up, 1)
 			time.Sleep(time.Minute)
 			if restarts {
 				away.start()
@@ -164,7 +164,7 @@ func TestGroupsSleepWithoutADeadFollower(t *testing.T) {
 				setCut(net, away.id, false)
 			}
 			waitEqual(t, machines, "a", "1")
-			awaitSleep(t, machines, 1)
+			awaitQuiescence(t, machines, 1)
 			if holder(t, machines, 1) != r {
 				t.Error("the lease has moved")
 			}
@@ -180,7 +180,7 @@ func TestStoppingInOrderLetsOthersTakeOverAtOnce(t *testing.T) {
 		machines := newMachines(t, net, 3)
 		replicate(t, machines, 1)
 		r := holder(t, machines, 1)
-		awaitSleep(t, machines, 1)
+		awaitQuiescence(t, machines, 1)
 		left := others(machines, r)
 		begin := time.Now()
 		r.store.Close()
@@ -200,7 +200,7 @@ func TestBusyStoreWakesNoOthers(t *testing.T) {
 	for _, c := range []struct{ elections, waiting, room int }{
 		{0, 0, maxElections}, {100, maxElections, maxElections - 100}, {0, maxElections + 1, 0}, {maxElections, 0, 0},
 	} {
-		if room := roomToWake(c.elections, c.waiting); room != c.room {
+		if room := wakeBudget(c.elections, c.waiting); room != c.room {
 			t.Errorf("with %d elections and %d that wait %d are woken, not %d", c.elections, c.waiting, room, c.room)
 		}
 	}
@@ -212,7 +212,7 @@ func TestEnvelopesTravel(t *testing.T) {
 	for _, e := range []envelope{
 		{},
 		{Clock: ts(7)},
-		{Clock: ts(7), Pledge: 300, Applied: 1 << 40},
+		{Clock: ts(7), FortifyEpoch: 300, Applied: 1 << 40},
 		{
 			Clock:   ts(9),
 			Support: &liveness.Message{From: 1, To: 2, Promise: liveness.Promise{Epoch: 3, Until: ts(10)}, Now: ts(9)},
@@ -226,7 +226,7 @@ func TestEnvelopesTravel(t *testing.T) {
 			t.Fatal(err)
 		}
 		got, rest, err := DecodeMessage(append(b[len("before"):], "after"...))
-		if err != nil || string(rest) != "after" || got.Clock != e.Clock || got.Pledge != e.Pledge ||
+		if err != nil || string(rest) != "after" || got.Clock != e.Clock || got.FortifyEpoch != e.FortifyEpoch ||
 			got.Applied != e.Applied || got.Raft.GetTerm() != 5 || len(got.Raft.ProtoReflect().GetUnknown()) > 0 {
 			t.Errorf("%+v came as %+v, %q, %v", e, got.envelope, rest, err)
 		}

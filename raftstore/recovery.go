@@ -73,7 +73,7 @@ func discardReplica(e *engine.Engines, state *pebble.Batch, discard Discard) err
 		return ErrPlanOutdated
 	}
 	return errors.Join(clearRange(state, d), clearReplica(state, d.Range),
-		bury(state, d.Range, discard.Replica.Replica))
+		writeTombstone(state, d.Range, discard.Replica.Replica))
 }
 
 func recoverRange(e *engine.Engines, state, log *pebble.Batch, r *RangeRecovery) error {

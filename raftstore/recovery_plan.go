@@ -39,7 +39,7 @@ func (s *Store) Report() StoreReport {
 	for _, r := range s.Replicas() {
 		replica := ReplicaReport{Descriptor: *r.Descriptor(), Self: r.Self(), Closed: r.Closed()}
 		r.mu.Lock()
-		replica.LastTerm, replica.LastIndex = r.log.lastTerm, r.log.last
+		replica.LastTerm, replica.LastIndex = r.mu.log.lastTerm, r.mu.log.last
 		r.mu.Unlock()
 		report.Replicas = append(report.Replicas, replica)
 	}

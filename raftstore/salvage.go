@@ -31,9 +31,9 @@ func CheckSalvaged(c Config) (closed hlc.Timestamp, err error) {
 		if !bytes.Equal(d.Start, covered) {
 			break
 		}
-		covered, closed = d.End, closed.Max(r.applied.closed)
-		for next := r.applied.index + 1; next <= r.log.last; {
-			entries, err := r.log.Entries(next, r.log.last+1, catchUpBytes)
+		covered, closed = d.End, closed.Max(r.raftMu.applied.closed)
+		for next := r.raftMu.applied.index + 1; next <= r.mu.log.last; {
+			entries, err := r.mu.log.Entries(next, r.mu.log.last+1, catchUpBytes)
 			if err != nil {
 				return closed, err
 			}

@@ -35,9 +35,9 @@ import (
 
 // These constants limit a store's concurrent snapshots and the time that a snapshot waits in the queue.
 const (
-	outgoingSnapshots = 2
-	incomingSnapshots = 4
-	snapshotPatience  = time.Minute
+	outgoingSnapshots    = 2
+	incomingSnapshots    = 4
+	snapshotQueueTimeout = time.Minute
 )
 
 // DefaultSnapshotBytesPerSecond is the default rate at which a store sends snapshots.
@@ -94,7 +94,7 @@ var errNoLeader = &RejectedError{Cause: "the replica is no longer the Raft leade
 func (r *Replica) sendSnapshot(
 	ctx context.Context, to kvpb.ReplicaDescriptor, message *raftpb.Message,
 ) (index uint64, unpin func(), err error) {
-	if err := r.store.outgoing.acquire(ctx, snapshotPatience); err != nil {
+	if err := r.store.outgoing.acquire(ctx, snapshotQueueTimeout); err != nil {
 		return 0, nil, err
 	}
 	defer r.store.outgoing.release()
@@ -129,7 +129,7 @@ func (r *Replica) sendSnapshot(
 	}
 	content := pull(func(out io.Writer) error { return writeSnapshot(out, pinned, &header, &applied) })
 	defer content.stop() // This must run before the pinned state is closed.
-	if err := r.store.Transport.Snapshot(ctx, header, r.store.sending.reader(ctx, content)); err != nil {
+	if err := r.store.Transport.Snapshot(ctx, header, r.store.sendingPacer.reader(ctx, content)); err != nil {
 		unpin()
 		return 0, nil, err
 	}
@@ -164,19 +164,19 @@ func (r *Replica) pinState(d *kvpb.RangeDescriptor) (engine.Reader, error) {
 func (r *Replica) pinLog(index uint64) (unpin func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.pins = append(r.pins, index)
+	r.flow.pins = append(r.flow.pins, index)
 	return func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		at := slices.Index(r.pins, index)
-		r.pins = slices.Delete(r.pins, at, at+1)
+		at := slices.Index(r.flow.pins, index)
+		r.flow.pins = slices.Delete(r.flow.pins, at, at+1)
 	}
 }
 
 // sendRaftSnapshot sends a snapshot that Raft has asked for and reports the outcome to Raft.
 func (r *Replica) sendRaftSnapshot(to kvpb.ReplicaDescriptor, m *raftpb.Message) {
 	status := raft.SnapshotFinish
-	if !r.introduced(to.Replica) {
+	if !r.awaitInitialSnapshot(to.Replica) {
 		_, unpin, err := r.sendSnapshot(r.store.ctx, to, m)
 		if err != nil {
 			status = raft.SnapshotFailure
@@ -186,8 +186,8 @@ func (r *Replica) sendRaftSnapshot(to kvpb.ReplicaDescriptor, m *raftpb.Message)
 		}
 	}
 	r.mu.Lock()
-	if !r.sole {
-		r.node.ReportSnapshot(m.GetTo(), status)
+	if !r.fastPath.active {
+		r.mu.node.ReportSnapshot(m.GetTo(), status)
 	}
 	r.mu.Unlock()
 	r.store.sched.enqueue(r)
@@ -200,7 +200,7 @@ func (s *Store) HandleSnapshot(ctx context.Context, header SnapshotHeader, conte
 		return fmt.Errorf("the snapshot is for store %d, this is store %d", header.To.Store, s.Config.Store)
 	}
 	id := header.Descriptor.Range
-	if !s.hearClock(header.Clock) {
+	if !s.updateClock(header.Clock) {
 		return fmt.Errorf("the clock of store %d is too far from that of store %d", header.From.Store, s.Config.Store)
 	}
 	if s.Engines.Full() {
@@ -210,7 +210,7 @@ func (s *Store) HandleSnapshot(ctx context.Context, header SnapshotHeader, conte
 		s.arriving.Add(1)
 		defer s.arriving.Add(-1)
 	}
-	if err := s.incoming.acquire(ctx, snapshotPatience); err != nil {
+	if err := s.incoming.acquire(ctx, snapshotQueueTimeout); err != nil {
 		return fmt.Errorf("store %d cannot receive a snapshot now: %w", s.Config.Store, err)
 	}
 	defer s.incoming.release()
@@ -247,7 +247,7 @@ func (s *Store) Arriving() int { return int(s.arriving.Load()) }
 // SnapshotBytes returns the snapshot bytes that the store has sent and received since it was opened, including
 // snapshots in progress.
 func (s *Store) SnapshotBytes() (sent, received int64) {
-	return s.sending.passed.Load(), s.takingIn.passed.Load()
+	return s.sendingPacer.passed.Load(), s.receivingPacer.passed.Load()
 }
 
 func (s *Store) receiveSnapshot(ctx context.Context, header SnapshotHeader, content io.Reader) error {
@@ -279,19 +279,19 @@ func (s *Store) receiveSnapshot(ctx context.Context, header SnapshotHeader, cont
 		return fmt.Errorf("store %d already has replica %d of range %d", s.Config.Store, r.replicaID, r.id)
 	}
 	// Add both under raftMu, so that Raft processing sees the message only together with its content.
-	r.driving.Lock()
-	r.pendingSnapshots = append(r.pendingSnapshots, received)
+	r.raftMu.Lock()
+	r.raftMu.pendingSnapshots = append(r.raftMu.pendingSnapshots, received)
 	r.receive(Message{Range: r.id, From: header.From, To: header.To, Raft: header.Message})
-	r.endDriving()
+	r.unlockRaft()
 	return nil
 }
 
 // dropSnapshots discards the received snapshots that Raft has not accepted. The caller holds raftMu.
 func (r *Replica) dropSnapshots() {
-	for _, p := range r.pendingSnapshots {
+	for _, p := range r.raftMu.pendingSnapshots {
 		p.content.discard()
 	}
-	r.pendingSnapshots = nil
+	r.raftMu.pendingSnapshots = nil
 }
 
 // discardOrphans removes outdated replicas that would block a snapshot. One kind is an earlier replica of the same
@@ -311,7 +311,7 @@ func (s *Store) discardOrphans(h *SnapshotHeader) error {
 		if bytes.Compare(d.Start, h.Descriptor.End) >= 0 || bytes.Compare(h.Descriptor.Start, d.End) >= 0 {
 			continue
 		}
-		if d.Generation <= h.Descriptor.Generation && !r.isMember() && !r.wasHeard() {
+		if d.Generation <= h.Descriptor.Generation && !r.isMember() && !r.wasContacted() {
 			if err := r.discard(); err != nil {
 				return err
 			}
@@ -328,18 +328,18 @@ func (r *Replica) isMember() bool {
 
 // wasContacted reports whether a leader has contacted the replica. If so, the replica is or was a member even if it has
 // not applied that change yet, and the leader relies on the entries that it has acknowledged.
-func (r *Replica) wasHeard() bool {
+func (r *Replica) wasContacted() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.leader != 0 || r.log.last > r.log.truncatedIndex
+	return r.mu.leader != 0 || r.mu.log.last > r.mu.log.truncatedIndex
 }
 
 // discard removes a replica that is not a member of its range.
 func (r *Replica) discard() error {
-	r.driving.Lock()
-	defer r.endDriving()
+	r.raftMu.Lock()
+	defer r.unlockRaft()
 	r.mu.Lock()
-	removed := r.removed
+	removed := r.mu.removed
 	r.mu.Unlock()
 	if removed {
 		return nil
@@ -381,7 +381,7 @@ func (s *Store) createFromSnapshot(ctx context.Context, received *receivedSnapsh
 		return errors.New("the store is stopped")
 	}
 	taken := s.takeSubsumed(d)
-	defer func() { s.giveBack(taken) }()
+	defer func() { s.resumeSubsumed(taken) }()
 	s.creating.Lock()
 	defer s.creating.Unlock()
 	if received.header.Message != nil {
@@ -408,27 +408,27 @@ func (s *Store) createFromSnapshot(ctx context.Context, received *receivedSnapsh
 	}
 	s.add(r)
 	r.start()
-	s.giveHeld(r)
+	s.deliverHeldVote(r)
 	return nil
 }
 
 // installSnapshot replaces the replica's state with a snapshot that Raft has accepted. The caller holds raftMu.
 func (r *Replica) installSnapshot(m *raftpb.Message) error {
 	index, term := m.GetSnapshot().GetMetadata().GetIndex(), m.GetSnapshot().GetMetadata().GetTerm()
-	at := slices.IndexFunc(r.pendingSnapshots, func(p *receivedSnapshot) bool {
+	at := slices.IndexFunc(r.raftMu.pendingSnapshots, func(p *receivedSnapshot) bool {
 		return p.header.Index == index && p.header.Term == term
 	})
 	if at < 0 {
 		return fmt.Errorf("the snapshot at index %d that Raft accepted has not been received", index)
 	}
-	received := r.pendingSnapshots[at]
+	received := r.raftMu.pendingSnapshots[at]
 	// Earlier appends must not be written on top of the new log.
 	if err := r.store.log.drain(); err != nil {
 		return err
 	}
 	d := &received.header.Descriptor
 	taken := r.store.takeSubsumed(d)
-	defer func() { r.store.giveBack(taken) }()
+	defer func() { r.store.resumeSubsumed(taken) }()
 	r.setReplacing(true)
 	defer r.setReplacing(false)
 	if err := received.content.install(r.store.ctx, r.Descriptor()); err != nil {
@@ -441,8 +441,8 @@ func (r *Replica) installSnapshot(m *raftpb.Message) error {
 		return err
 	}
 	taken = nil
-	before := r.applied.lease
-	if err := readState(r.store.Engines.State, r.id, kindApplied, r.applied.decode); err != nil {
+	before := r.raftMu.applied.lease
+	if err := readState(r.store.Engines.State, r.id, kindApplied, r.raftMu.applied.decode); err != nil {
 		return err
 	}
 	if err := r.replaceLog(m, received); err != nil {
@@ -452,12 +452,12 @@ func (r *Replica) installSnapshot(m *raftpb.Message) error {
 	r.store.reindex(r)
 	if n := len(m.GetEntries()); n > 0 {
 		r.mu.Lock()
-		r.written = m.GetEntries()[n-1].GetIndex()
+		r.mu.written = m.GetEntries()[n-1].GetIndex()
 		r.mu.Unlock()
 	}
 	r.persisted(m.GetEntries(), m.GetResponses())
-	if r.applied.lease.Sequence != before.Sequence {
-		r.store.Observer.LeaseChanged(r, before, r.applied.lease)
+	if r.raftMu.applied.lease.Sequence != before.Sequence {
+		r.store.Observer.LeaseChanged(r, before, r.raftMu.applied.lease)
 	}
 	r.store.Observer.DescriptorChanged(r)
 	return nil
@@ -466,22 +466,22 @@ func (r *Replica) installSnapshot(m *raftpb.Message) error {
 func (r *Replica) setReplacing(replacing bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.replacing = replacing
+	r.mu.replacing = replacing
 }
 
 // replaceLog resets the log to start after an installed snapshot.
 func (r *Replica) replaceLog(m *raftpb.Message, received *receivedSnapshot) error {
 	index := received.header.Index
-	r.rewriting.Lock()
-	defer r.rewriting.Unlock()
+	r.flow.rewriteMu.Lock()
+	defer r.flow.rewriteMu.Unlock()
 	batch := r.store.Engines.Log.NewBatch()
 	defer batch.Close()
 	r.mu.Lock()
-	r.log.reset(batch, index, received.header.Term)
-	r.written = index
-	if r.holds(&r.applied.lease) {
+	r.mu.log.reset(batch, index, received.header.Term)
+	r.mu.written = index
+	if r.holds(&r.raftMu.applied.lease) {
 		// The lease may have been used before a restart, and the outcome of the proposals in flight is unknown.
-		r.disownLocked(r.applied.lease.Sequence)
+		r.disownLocked(r.raftMu.applied.lease.Sequence)
 	}
 	r.publish()
 	r.failProposalsLocked("a snapshot replaced the replica's log")

@@ -160,7 +160,7 @@ func loadTables(t *testing.T, m *machine, tables int) {
 	t.Helper()
 	random, value := rand.NewChaCha8([32]byte{}), make([]byte, 16<<10)
 	for table := range tables {
-		w := m.store.Engines.NewMemoryTable()
+		w := m.store.Engines.NewMemorySSTable()
 		for row := range 64 {
 			random.Read(value[:4<<10])
 			if err := w.Set(tableKey(table, 2*row), value); err != nil {
@@ -211,9 +211,9 @@ func TestSlowSnapshotIsSentOnce(t *testing.T) {
 		var snapshots, asked atomic.Int64
 		net.onSnapshot = func(SnapshotHeader) {
 			if snapshots.Add(1) == 1 {
-				time.Sleep(2 * missingPatience) // Raft probes the learner only while it still has the log.
+				time.Sleep(2 * missingReplicaDelay) // Raft probes the learner only while it still has the log.
 				fill(t, machines, "m", truncateBytes+truncateBytes/2)
-				time.Sleep(2 * missingPatience)
+				time.Sleep(2 * missingReplicaDelay)
 			}
 		}
 		net.drop = func(to kvpb.StoreID, m *raftpb.Message) bool {
@@ -228,7 +228,7 @@ func TestSlowSnapshotIsSentOnce(t *testing.T) {
 		}
 		put(holder(t, machines, 1), "y", "1")
 		waitEqual(t, machines, "y", "1")
-		time.Sleep(2 * missingPatience)
+		time.Sleep(2 * missingReplicaDelay)
 		if n := snapshots.Load(); n != 1 {
 			t.Errorf("%d snapshots were sent", n)
 		}
@@ -304,7 +304,7 @@ func awaitTruncation(t *testing.T, machines []*machine, id kvpb.RangeID, away *m
 			}
 			r, _ := m.store.Replica(id)
 			r.mu.Lock()
-			truncated := r.log.truncatedIndex
+			truncated := r.mu.log.truncatedIndex
 			r.mu.Unlock()
 			if _, leads := r.Leader(); leads && truncated > behind.AppliedIndex() {
 				return
@@ -435,7 +435,7 @@ func stream(t *testing.T, r *Replica, checksummed bool) []byte {
 	}
 	defer pinned.Close()
 	if err := writeSnapshot(
-		&out, pinned, &SnapshotHeader{Descriptor: *r.Descriptor(), Checksummed: checksummed}, &r.applied,
+		&out, pinned, &SnapshotHeader{Descriptor: *r.Descriptor(), Checksummed: checksummed}, &r.raftMu.applied,
 	); err != nil {
 		t.Fatal(err)
 	}
@@ -452,8 +452,9 @@ func TestBrokenSnapshotsAreRefused(t *testing.T) {
 		whole := stream(t, r, true)
 		header := SnapshotHeader{
 			Descriptor: *r.Descriptor(), From: r.Self(), Checksummed: true,
-			To: kvpb.ReplicaDescriptor{Node: 2, Store: 2, Replica: 7, Type: kvpb.Learner}, Index: r.applied.index,
-			Term: r.applied.term,
+			To:    kvpb.ReplicaDescriptor{Node: 2, Store: 2, Replica: 7, Type: kvpb.Learner},
+			Index: r.raftMu.applied.index,
+			Term:  r.raftMu.applied.term,
 		}
 		receiver := machines[1]
 		refused := func(what string, content io.Reader) {

@@ -112,7 +112,7 @@ type Config struct {
 	// Handover is called before a lease transfer. It returns in-memory state, such as unreplicated locks, that the next
 	// leaseholder obtains from TakeHandover. This is best effort, because a leaseholder that dies hands over nothing.
 	// The replica must not evaluate requests between its return and the call of done. It may be nil.
-	PassOn func(context.Context, *Replica) (state []byte, done func(), err error)
+	Handover func(context.Context, *Replica) (state []byte, done func(), err error)
 	// Failed is called when the store has stopped because of a broken invariant or a failed write. The node must then
 	// stop too.
 	Failed func(error)
@@ -133,17 +133,17 @@ type Store struct {
 	opened     hlc.Timestamp // when the store was opened
 	missing    missingReplicas
 	// These limit the concurrency and the rate of snapshots.
-	outgoing, incoming, incomingLarge slots
-	sending, takingIn                 pacer
+	outgoing, incoming, incomingLarge semaphore
+	sendingPacer, receivingPacer      pacer
 	arriving                          atomic.Int64 // see Arriving
 	// checks and hashing limit the concurrency and the rate of consistency checks.
-	checks   slots
-	hashing  pacer
-	flusher  flusher
-	stalled  atomic.Bool // see disk.go
-	entries  entryCaches
-	inFlight atomic.Int64  // total bytes of undecided proposals
-	births   atomic.Uint64 // the number of split records written since the store was opened
+	checks       semaphore
+	hashing      pacer
+	flusher      flusher
+	stalled      atomic.Bool // see disk.go
+	entries      entryCaches
+	inFlight     atomic.Int64  // total bytes of undecided proposals
+	splitRecords atomic.Uint64 // the number of split records written since the store was opened
 	// creating serializes the creation and removal of replicas. It is held from the check for overlapping replicas
 	// until the new one has been added. It is acquired before Replica.mu and Store.mu.
 	creating engine.Mutex
@@ -158,15 +158,15 @@ type Store struct {
 	sorted  []*Replica                  // guarded by mu
 	stopped bool                        // guarded by mu
 
-	tally    tally
-	support  *supporter
-	atRest   *atRest
-	failed   atomic.Bool  // set by fail
-	awake    atomic.Int64 // the number of active replicas at the last tick
-	sleeping sync.Mutex   // acquired after Replica.mu
-	sleepers sleepers     // guarded by wakeMu
+	totals        totalsTracker
+	support       *supporter
+	sideTransport *sideTransport
+	failed        atomic.Bool  // set by fail
+	active        atomic.Int64 // the number of active replicas at the last tick
+	wakeMu        sync.Mutex   // acquired after Replica.mu
+	wakeQueues    wakeQueues   // guarded by wakeMu
 	// ticksResumed is signaled when a replica is added to the wake queues.
-	roused chan struct{}
+	ticksResumed chan struct{}
 }
 
 // Open loads the replicas of a store and starts Raft processing. The transport may deliver messages once it has
@@ -177,7 +177,7 @@ func Open(c Config) (*Store, error) {
 		return nil, err
 	}
 	s.Observer = c.Observer
-	if err := s.support.turn(); err != nil {
+	if err := s.support.step(); err != nil {
 		return nil, err
 	}
 	c.Engines.OnCorruption(s.fail)
@@ -198,21 +198,23 @@ func Open(c Config) (*Store, error) {
 // loadStore loads the replicas of a store without starting Raft processing.
 func loadStore(c Config) (*Store, error) {
 	s := &Store{
-		Config: c, stop: make(chan struct{}), roused: make(chan struct{}, 1), replicas: map[kvpb.RangeID]*Replica{},
+		Config: c, stop: make(chan struct{}), ticksResumed: make(chan struct{}, 1),
+		replicas: map[kvpb.RangeID]*Replica{},
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	if c.SnapshotBytesPerSecond == nil {
 		c.SnapshotBytesPerSecond = func() int64 { return DefaultSnapshotBytesPerSecond }
 	}
-	s.sending.bytesPerSecond = c.SnapshotBytesPerSecond
+	s.sendingPacer.bytesPerSecond = c.SnapshotBytesPerSecond
 	// Receive slightly faster than one store sends, so that the receiver throttles only concurrent senders.
-	s.takingIn.bytesPerSecond = func() int64 { return c.SnapshotBytesPerSecond() * 5 / 4 }
-	s.outgoing, s.incoming = make(slots, outgoingSnapshots), make(slots, incomingSnapshots)
-	s.incomingLarge = make(slots, 1)
-	s.tally.groups = map[groupKey]ReplicaGroup{}
+	s.receivingPacer.bytesPerSecond = func() int64 { return c.SnapshotBytesPerSecond() * 5 / 4 }
+	s.outgoing, s.incoming = make(semaphore, outgoingSnapshots), make(semaphore, incomingSnapshots)
+	s.incomingLarge = make(semaphore, 1)
+	s.totals.groups = map[groupKey]ReplicaGroup{}
 	s.receiving = map[kvpb.RangeID]bool{}
 	s.Transport = silentWhileStalled{Transport: c.Transport, store: s}
-	s.checks, s.hashing.bytesPerSecond = make(slots, checksAtOnce), func() int64 { return checkBytesPerSecond }
+	s.checks, s.hashing.bytesPerSecond = make(semaphore,
+		maxConcurrentChecks), func() int64 { return checkBytesPerSecond }
 	s.flusher.now = c.Engines.State.Flush
 	if err := s.clearIncoming(); err != nil {
 		return nil, err
@@ -225,8 +227,8 @@ func loadStore(c Config) (*Store, error) {
 	if s.support, err = openSupport(s); err != nil {
 		return nil, err
 	}
-	s.Observer = unheard{}
-	s.atRest = newAtRest(s)
+	s.Observer = noopObserver{}
+	s.sideTransport = newSideTransport(s)
 	if err := s.unpackJournal(); err != nil {
 		return nil, fmt.Errorf("recovering the journal: %w", err)
 	}
@@ -260,7 +262,7 @@ func (s *Store) load() error {
 			if n := len(dead); n > 0 && dead[n-1] == kvpb.RangeID(id) {
 				dead = dead[:n-1]
 			}
-		case ok && kind == kindGrave:
+		case ok && kind == kindTombstone:
 			dead = append(dead, kvpb.RangeID(id))
 		}
 	}
@@ -283,7 +285,7 @@ func (s *Store) load() error {
 	for _, r := range read {
 		s.replicas[r.id] = r
 	}
-	if err := s.settleBirths(); err != nil {
+	if err := s.replaySplits(); err != nil {
 		return err
 	}
 	if err := s.dropSubsumedReplicas(); err != nil {
@@ -291,7 +293,7 @@ func (s *Store) load() error {
 	}
 	all := slices.Collect(maps.Values(s.replicas))
 	err = inParallel(len(all), func(i int) (err error) {
-		if err = all[i].makeNode(); err != nil {
+		if err = all[i].createRawNode(); err != nil {
 			err = fmt.Errorf("range %d: %w", all[i].id, err)
 		}
 		return err
@@ -461,15 +463,15 @@ func (s *Store) HandleMessages(messages []Message) {
 	for i := range messages {
 		m := &messages[i]
 		// A message for another store is meant for one that had this address before, for example a damaged one.
-		if m.To.Store != s.Config.Store || !s.hearClock(m.Clock) {
+		if m.To.Store != s.Config.Store || !s.updateClock(m.Clock) {
 			continue
 		}
 		if m.Support != nil {
-			s.support.hear(*m.Support)
-		} else if m.Closing != nil {
-			s.atRest.hear(m.Closing)
+			s.support.receive(*m.Support)
+		} else if m.Closed != nil {
+			s.sideTransport.receive(m.Closed)
 		} else if r, ok := s.Replica(m.Range); !ok {
-			s.heardForMissing(m)
+			s.handleMissingReplica(m)
 		} else if m.To.Replica == r.replicaID && m.report != nil {
 			r.report(m.From.Replica, *m.report)
 		} else if m.To.Replica == r.replicaID {
@@ -479,14 +481,14 @@ func (s *Store) HandleMessages(messages []Message) {
 }
 
 // ActiveReplicas returns the number of replicas that are not quiesced.
-func (s *Store) Awake() int { return int(s.awake.Load()) }
+func (s *Store) ActiveReplicas() int { return int(s.active.Load()) }
 
 // tick runs the store's tick loop, which ticks the active replicas. It pauses while all replicas are quiesced.
 func (s *Store) tick() {
 	begun := time.Now()
 	timer := time.NewTimer(TickInterval)
 	defer timer.Stop()
-	var awake []*Replica
+	var active []*Replica
 	for {
 		select {
 		case <-s.stop:
@@ -495,13 +497,13 @@ func (s *Store) tick() {
 		}
 		if !s.stalled.Load() { // During a disk stall, other stores lead the ranges.
 			s.entries.tick()
-			awake = s.tickAwake(awake)
+			active = s.tickActive(active)
 		}
-		if len(awake) == 0 && s.allSleep() && s.entries.empty() {
+		if len(active) == 0 && s.wakeQueuesEmpty() && s.entries.empty() {
 			select {
 			case <-s.stop:
 				return
-			case <-s.roused:
+			case <-s.ticksResumed:
 			}
 		}
 		timer.Reset(TickInterval - time.Since(begun)%TickInterval)
@@ -575,62 +577,6 @@ func (s *Store) spawn(fn func()) bool {
 	}
 	s.background.Go(fn)
 	return true
-}
-
-// scheduler distributes the replicas that have Raft work over a fixed number of workers.
-type scheduler struct {
-	mu     sync.Mutex
-	ready  sync.Cond
-	queue  []*Replica // guarded by mu; contains a replica at most once (see Replica.queued)
-	closed bool       // guarded by mu
-}
-
-func newScheduler() *scheduler {
-	s := &scheduler{}
-	s.ready.L = &s.mu
-	return s
-}
-
-func (s *scheduler) enqueue(r *Replica) {
-	if r.queued.Swap(true) {
-		return
-	}
-	s.mu.Lock()
-	s.queue = append(s.queue, r)
-	s.mu.Unlock()
-	s.ready.Signal()
-}
-
-// waiting returns the number of replicas that are waiting for a worker.
-func (s *scheduler) waiting() int {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return len(s.queue)
-}
-
-func (s *scheduler) close() {
-	s.mu.Lock()
-	s.closed = true
-	s.mu.Unlock()
-	s.ready.Broadcast()
-}
-
-func (s *scheduler) work() {
-	for {
-		s.mu.Lock()
-		for len(s.queue) == 0 && !s.closed {
-			s.ready.Wait()
-		}
-		if s.closed {
-			s.mu.Unlock()
-			return
-		}
-		r := s.queue[0]
-		s.queue = s.queue[1:]
-		s.mu.Unlock()
-		r.queued.Store(false)
-		r.drive()
-	}
 }
 
 // waitContext waits until done is closed or ctx ends.

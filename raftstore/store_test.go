@@ -115,9 +115,10 @@ func (m *machine) start() {
 		m.t.Fatal(err)
 	}
 	m.store, err = Open(Config{
-		Node: kvpb.NodeID(m.id), Store: m.id, Engines: engines, Transport: endpoint{m.net, m.id}, Observer: unheard{},
-		Clock:  hlc.NewClock(hlc.SystemClock, 50*time.Millisecond),
-		Logger: slog.New(slog.DiscardHandler),
+		Node: kvpb.NodeID(m.id), Store: m.id, Engines: engines, Transport: endpoint{m.net, m.id},
+		Observer: noopObserver{},
+		Clock:    hlc.NewClock(hlc.SystemClock, 50*time.Millisecond),
+		Logger:   slog.New(slog.DiscardHandler),
 		Failed: func(err error) {
 			if m.failed != nil {
 				m.failed(err)
@@ -287,7 +288,7 @@ func TestOneReplicaSurvivesACrash(t *testing.T) {
 
 // TestLeaseIsNotReusedAfterRestart covers a lease that the state engine loses in a crash and that the log replay
 // restores.
-func TestNoLeaseOfAnEarlierLifeIsUsed(t *testing.T) {
+func TestLeaseIsNotReusedAfterRestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		machines := newMachines(t, newNetwork(1), 1)
 		if err := put(holder(t, machines, 1), "k", "v"); err != nil {

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 )
@@ -41,24 +42,32 @@ func groupOf(d *kvpb.RangeDescriptor) (key groupKey) {
 
 // totalsTracker maintains a store's totals incrementally. Any code that changes a replica's contribution calls
 // noteChanged afterwards. Only those replicas are recounted, so quiesced replicas cost nothing.
-type tally struct {
+type totalsTracker struct {
 	counting sync.Mutex                // acquired before all other locks
 	totals   Totals                    // guarded by counting
 	groups   map[groupKey]ReplicaGroup // guarded by counting
 
 	mu      sync.Mutex // acquired after all other locks
-	changed []*Replica // guarded by mu; contains a replica at most once (see Replica.recount)
+	changed []*Replica // guarded by mu; contains a replica at most once (see replicaTotals.recount)
+}
+
+// replicaTotals is a replica's entry in the totalsTracker.
+type replicaTotals struct {
+	// recount is set while the replica is in totalsTracker.changed.
+	recount atomic.Bool
+	// counted is the contribution that the totals include. It is guarded by totalsTracker.counting.
+	counted contribution
 }
 
 // contribution is one replica's share of the totals.
-type part struct {
+type contribution struct {
 	descriptor   *kvpb.RangeDescriptor // nil if the replica is not in the store
 	leads, holds bool
 	live, total  int64
 }
 
 // addLocked adds a replica's contribution if sign is 1, and subtracts it if sign is -1.
-func (t *tally) addLocked(p *part, sign int) {
+func (t *totalsTracker) addLocked(p *contribution, sign int) {
 	if p.descriptor == nil {
 		return
 	}
@@ -85,10 +94,10 @@ func (t *tally) addLocked(p *part, sign int) {
 
 // noteChanged marks the replica to be recounted.
 func (r *Replica) noteChanged() {
-	if r.recount.Load() || r.recount.Swap(true) {
+	if r.totals.recount.Load() || r.totals.recount.Swap(true) {
 		return
 	}
-	t := &r.store.tally
+	t := &r.store.totals
 	t.mu.Lock()
 	t.changed = append(t.changed, r)
 	t.mu.Unlock()
@@ -96,7 +105,7 @@ func (r *Replica) noteChanged() {
 
 // Totals returns the current totals of the store's replicas.
 func (s *Store) Totals() Totals {
-	t := &s.tally
+	t := &s.totals
 	t.counting.Lock()
 	defer t.counting.Unlock()
 	t.recountLocked()
@@ -105,7 +114,7 @@ func (s *Store) Totals() Totals {
 
 // ReplicaGroups returns the groups of the store's ranges, in no particular order.
 func (s *Store) ReplicaGroups() []ReplicaGroup {
-	t := &s.tally
+	t := &s.totals
 	t.counting.Lock()
 	defer t.counting.Unlock()
 	t.recountLocked()
@@ -113,22 +122,22 @@ func (s *Store) ReplicaGroups() []ReplicaGroup {
 }
 
 // recountLocked recounts the replicas that have changed.
-func (t *tally) recountLocked() {
+func (t *totalsTracker) recountLocked() {
 	t.mu.Lock()
 	changed := t.changed
 	t.changed = nil
 	t.mu.Unlock()
 	for _, r := range changed {
-		r.recount.Store(false) // Clear the flag first, so that a concurrent change sets it again.
-		now := r.part()
-		t.addLocked(&r.counted, -1)
+		r.totals.recount.Store(false) // Clear the flag first, so that a concurrent change sets it again.
+		now := r.contribution()
+		t.addLocked(&r.totals.counted, -1)
 		t.addLocked(&now, 1)
-		r.counted = now
+		r.totals.counted = now
 	}
 }
 
 // contribution returns the replica's current share of the totals.
-func (r *Replica) part() (p part) {
+func (r *Replica) contribution() (p contribution) {
 	if here, ok := r.store.Replica(r.id); !ok || here != r {
 		return p
 	}

@@ -5,8 +5,8 @@ import (
 	"context"
 	"errors"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -175,7 +175,7 @@ func (t *Txn) refreshTo(ctx context.Context, to hlc.Timestamp) error {
 // refreshSpans checks that nothing in the spans has changed between two
 // timestamps.
 func (t *Txn) refreshSpans(ctx context.Context, spans []kvpb.Span, from, to hlc.Timestamp) error {
-	if len(spans) == 0 || rule.Broken(rule.RefreshLooks) {
+	if len(spans) == 0 || faultinject.Broken(faultinject.RefreshLooks) {
 		return nil
 	}
 	spans = mergeSpans(spans)

@@ -50,7 +50,7 @@ func BenchmarkIdleRanges(b *testing.B) {
 	}
 	idleExec(b, d.Nodes[0], "CREATE TABLE pieces (id INT PRIMARY KEY)")
 	awaitAll(b, d, "the first ranges sleep", func(s *server.Statistics) bool {
-		return s.Ranges > 0 && s.Underreplicated == 0 && s.Awake == 0
+		return s.Ranges > 0 && s.Underreplicated == 0 && s.Unquiesced == 0
 	})
 	before, resident := heapBytes(), residentBytes(b)
 
@@ -60,7 +60,7 @@ func BenchmarkIdleRanges(b *testing.B) {
 	b.ReportMetric((processTime(b)-used).Seconds()*1000/float64(count), "cpu-ms/split")
 	// A few are always awake: the system's own, and those whose replicas are being compared.
 	awaitAll(b, d, "all ranges sleep", func(s *server.Statistics) bool {
-		return s.Ranges > count && s.Awake <= 3+count/5000
+		return s.Ranges > count && s.Unquiesced <= 3+count/5000
 	})
 	slept := time.Since(begin)
 	awaitAll(b, d, "nobody uses them", func(s *server.Statistics) bool { return s.Used < 100+count/50 })
@@ -87,7 +87,7 @@ func BenchmarkIdleRanges(b *testing.B) {
 	// their own.
 	others := d.Nodes[:2]
 	awaitAll(b, &Demo{Nodes: others}, "the others lead all ranges", func(s *server.Statistics) bool {
-		return others[0].statistics().Leaders+others[1].statistics().Leaders > count && s.Awake <= 3+count/5000
+		return others[0].statistics().Leaders+others[1].statistics().Leaders > count && s.Unquiesced <= 3+count/5000
 	})
 	again := config(2)
 	again.Join = []string{d.Nodes[0].rpcAddress}

@@ -37,7 +37,7 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 		return float64(n.statistics().Leaders)
 	})
 	gauge("cairn_replicas_awake", "Replicas that don't sleep: of ranges that are written to, or look for a leader.",
-		func() float64 { return float64(n.statistics().Awake) })
+		func() float64 { return float64(n.statistics().Unquiesced) })
 	gauge("cairn_ranges_used", "Ranges that this node had requests for lately.", func() float64 {
 		return float64(n.statistics().Used)
 	})
@@ -53,7 +53,7 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 		func() float64 { return float64(n.statistics().Divergent) })
 	counter("cairn_follower_reads_total",
 		"Reads of the past that this node answered for ranges whose lease another one held.",
-		func() float64 { return float64(n.statistics().Followed) })
+		func() float64 { return float64(n.statistics().FollowerReads) })
 	counter("cairn_snapshot_sent_bytes_total", "Bytes of replicas that this node has sent to others.",
 		func() float64 { return float64(n.statistics().SnapshotsSent) })
 	counter("cairn_snapshot_received_bytes_total",
@@ -72,7 +72,7 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 		"Ranges that this node could not reach for so long that requests to them fail at once.", func() float64 {
 			select {
 			case <-n.serving:
-				return float64(n.router.Unserved())
+				return float64(n.router.OpenBreakers())
 			default:
 				return 0
 			}

@@ -10,7 +10,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
-	"github.com/cairndb/cairn/raftstore/closing"
+	"github.com/cairndb/cairn/raftstore/closedts"
 )
 
 // settingsRequest changes a setting of the cluster, or shows all: without a name.
@@ -59,7 +59,7 @@ func (n *Node) handleSettings(ctx context.Context, r *settingsRequest) (*setting
 	}
 	defaults := cluster.Settings{
 		ReplicationFactor: allocator.DefaultReplicationFactor, TimeUntilDead: allocator.DefaultTimeUntilDead,
-		FollowerReadLag: closing.DefaultLag, SnapshotRate: raftstore.DefaultSnapshotBytesPerSecond,
+		FollowerReadLag: closedts.DefaultLag, SnapshotRate: raftstore.DefaultSnapshotBytesPerSecond,
 	}
 	var all []Setting
 	for _, name := range cluster.SettingNames {
@@ -71,12 +71,12 @@ func (n *Node) handleSettings(ctx context.Context, r *settingsRequest) (*setting
 // closedLag is how old a moment must be for all replicas to answer reads of it. It costs
 // an atomic load.
 func (n *Node) closedLag() time.Duration {
-	return cmp.Or(time.Duration(n.followerReadLag.Load()), closing.DefaultLag)
+	return cmp.Or(time.Duration(n.followerReadLag.Load()), closedts.DefaultLag)
 }
 
 // followerReadAge is how old a moment must be for all replicas to know that they can
 // answer reads of it, where nothing goes wrong.
-func (n *Node) followerReadAge() time.Duration { return n.closedLag() + closing.Slack }
+func (n *Node) followerReadAge() time.Duration { return n.closedLag() + closedts.Slack }
 
 // distance says how far another node is away, by both localities.
 func (n *Node) distance(to kvpb.NodeID) float64 {

@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"math"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -59,7 +59,7 @@ func (i *Intent) settle(status kvpb.TxnStatus, ended *kvpb.TxnMeta, ignored []kv
 	if status != kvpb.Committed || i.Txn.Epoch != ended.Epoch || ended.WriteTimestamp.Less(i.Txn.WriteTimestamp) {
 		return s
 	}
-	if rule.Broken(rule.RolledBackIsGone) {
+	if faultinject.Broken(faultinject.RolledBackIsGone) {
 		ignored = nil
 	}
 	s.value, s.version = i.at(math.MaxInt32, ignored)

@@ -8,9 +8,9 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -219,7 +219,7 @@ func (o *ReadOptions) sees(i *Intent) (value []byte, own, conflict bool, err err
 		return nil, false, false, nil
 	}
 	if i.Txn.WriteTimestamp.LessEq(o.Timestamp) {
-		return nil, false, !rule.Broken(rule.ReadsWaitForIntents), nil
+		return nil, false, !faultinject.Broken(faultinject.ReadsWaitForIntents), nil
 	}
 	// It may have been committed before this transaction began.
 	uncertain := i.Txn.WriteTimestamp.LessEq(o.UncertaintyLimit) && (i.Local.IsEmpty() || i.Local.LessEq(o.LocalLimit))

@@ -7,9 +7,9 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -164,7 +164,7 @@ func (w *Writer) inspect(key []byte, sequence int32, reading bool) (current, err
 			Key: bytes.Clone(key), Timestamp: w.Timestamp, Actual: c.own.Txn.WriteTimestamp,
 		}
 	case c.exists && reading && !seesOwn && w.ReadTimestamp.Less(c.at),
-		c.exists && c.own == nil && w.Timestamp.LessEq(c.at) && !rule.Broken(rule.WriteTooOld):
+		c.exists && c.own == nil && w.Timestamp.LessEq(c.at) && !faultinject.Broken(faultinject.WriteTooOld):
 		return c, &kvpb.WriteTooOldError{Key: bytes.Clone(key), Timestamp: w.Timestamp, Actual: c.at.Next()}
 	}
 	return c, nil

@@ -11,10 +11,10 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/cairndb/cairn/kv/concurrency"
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
-	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
@@ -23,7 +23,7 @@ import (
 
 // admin executes a request that operates on a whole range.
 func (s *Server) admin(ctx context.Context, r *replica, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
-	if err := shapeOf(b).err; err != nil {
+	if err := inspectBatch(b).err; err != nil {
 		return nil, err
 	}
 	q := &b.Requests[0]
@@ -85,7 +85,7 @@ func (s *Server) admin(ctx context.Context, r *replica, b *kvpb.BatchRequest) (*
 
 func (r *replica) statistics() *kvpb.RangeStatistics {
 	stats := r.raft.Statistics()
-	stats.Reads, stats.Writes = r.load.turn(r.server.Clock.Now().Time())
+	stats.Reads, stats.Writes = r.load.update(r.server.Clock.Now().Time())
 	return &stats
 }
 
@@ -95,10 +95,10 @@ func (r *replica) statistics() *kvpb.RangeStatistics {
 func (r *replica) commit(
 	ctx context.Context, latches []concurrency.Latch, evaluate func(batch *pebble.Batch, c *raftstore.Command) error,
 ) error {
-	patience := time.Now().Add(leasePatience)
+	deadline := time.Now().Add(leaseTimeout)
 	for backoff := leaseBackoff; ; backoff = min(2*backoff, maxLeaseBackoff) {
 		err := r.tryCommit(ctx, latches, evaluate)
-		if _, rejected := errors.AsType[*raftstore.RejectedError](err); !rejected || time.Now().After(patience) ||
+		if _, rejected := errors.AsType[*raftstore.RejectedError](err); !rejected || time.Now().After(deadline) ||
 			sleep(ctx, backoff) != nil {
 			return err
 		}
@@ -145,7 +145,7 @@ func (r *replica) tryCommit(
 	}
 	err = proposal.Wait(ctx)
 	if err != nil && ctx.Err() != nil && !proposal.Decided() {
-		x.handOver(proposal)
+		x.detach(proposal)
 	}
 	return err
 }
@@ -187,10 +187,10 @@ func (s *Server) splitAt(ctx context.Context, r *replica, key []byte, sticky boo
 func (s *Server) split(
 	ctx context.Context, r *replica, id kvpb.RangeID, key []byte, left kvpb.RangeStatistics, sticky bool,
 ) error {
-	var news splitNews
+	var update splitMetaUpdate
 	var done *raftstore.SplitTrigger
-	err := r.commit(ctx, everything(), func(batch *pebble.Batch, c *raftstore.Command) error {
-		s.withdraw(&news) // Undo an earlier attempt that was rejected.
+	err := r.commit(ctx, wholeRangeLatch(), func(batch *pebble.Batch, c *raftstore.Command) error {
+		s.releaseMetaUpdate(&update) // Undo an earlier attempt that was rejected.
 		done = nil
 		d := r.raft.Descriptor()
 		if bytes.Equal(key, d.Start) {
@@ -200,33 +200,33 @@ func (s *Server) split(
 		if err != nil {
 			return err
 		}
-		if c.Split, err = r.raft.NewSplit(key, id, right, s.heir(r, id)); err != nil {
+		if c.Split, err = r.raft.NewSplit(key, id, right, s.rightLeaseholder(r, id)); err != nil {
 			return &kvpb.UnavailableError{Cause: err.Error()}
 		}
 		c.Split.Right.Sticky = sticky
 		done = c.Split
-		s.announce(&news, d, c.Split)
+		s.claimMetaUpdate(&update, d, c.Split)
 		return s.copyRangeState(batch, d.Start, key)
 	})
 	if err == nil && done != nil {
-		s.noteHeir(done)
+		s.noteRightLease(done)
 		s.Logger.Info("split a range", "range", r.raft.Range(), "new", id, "at", fmt.Sprintf("%x", key))
 	}
-	if err != nil || s.publishSplit(ctx, &news) != nil {
-		s.withdraw(&news)
+	if err != nil || s.publishSplit(ctx, &update) != nil {
+		s.releaseMetaUpdate(&update)
 	}
 	return err
 }
 
 // splitMetaUpdate is the meta range update for a split. The splitting goroutine writes both descriptors in one batch,
 // which is cheaper than having the publish queue write each of them. The queue takes over if that fails.
-type splitNews struct {
+type splitMetaUpdate struct {
 	whole *kvpb.RangeDescriptor // nil if the queue is responsible
 	parts *raftstore.SplitTrigger
 }
 
 // claimMetaUpdate keeps the publish queue from publishing the descriptors of a split.
-func (s *Server) announce(n *splitNews, whole *kvpb.RangeDescriptor, parts *raftstore.SplitTrigger) {
+func (s *Server) claimMetaUpdate(n *splitMetaUpdate, whole *kvpb.RangeDescriptor, parts *raftstore.SplitTrigger) {
 	if s.queues.isPublished(whole) {
 		n.whole, n.parts = whole, parts
 		s.queues.setPublished(&parts.Left, &parts.Right)
@@ -234,7 +234,7 @@ func (s *Server) announce(n *splitNews, whole *kvpb.RangeDescriptor, parts *raft
 }
 
 // releaseMetaUpdate leaves the publication of a split to the queue.
-func (s *Server) withdraw(n *splitNews) {
+func (s *Server) releaseMetaUpdate(n *splitMetaUpdate) {
 	if n.whole != nil {
 		s.queues.unpublish(n.parts.Left.Range, n.parts.Right.Range)
 		n.whole = nil
@@ -242,13 +242,13 @@ func (s *Server) withdraw(n *splitNews) {
 }
 
 // publishTimeout is how long a split waits for its meta range update.
-const publishPatience = time.Second
+const publishTimeout = time.Second
 
-func (s *Server) publishSplit(ctx context.Context, n *splitNews) error {
+func (s *Server) publishSplit(ctx context.Context, n *splitMetaUpdate) error {
 	if n.whole == nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, publishPatience)
+	ctx, cancel := context.WithTimeout(ctx, publishTimeout)
 	defer cancel()
 	_, err := s.Router.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Gateway: s.Node}, Requests: []kvpb.Request{
 		{Kind: kvpb.ConditionalPut, Key: keys.Meta(n.parts.Left.End), Value: n.parts.Left.Append(nil)},
@@ -266,7 +266,7 @@ func (s *Server) rightStatistics(
 	d *kvpb.RangeDescriptor, key []byte, total, left kvpb.RangeStatistics,
 ) (kvpb.RangeStatistics, error) {
 	locks, err := mvcc.CountLocks(s.Engines.State, key, d.End)
-	if rule.Broken(rule.SplitHandsOnLocks) {
+	if faultinject.Broken(faultinject.SplitHandsOnLocks) {
 		locks = 0
 	}
 	return kvpb.RangeStatistics{
@@ -281,7 +281,7 @@ func (s *Server) rightStatistics(
 // right-hand range.
 func (s *Server) copyRangeState(batch *pebble.Batch, start, right []byte) error {
 	state := s.Engines.State
-	err := eachAbortMarker(state, start, func(id kvpb.TxnID, value []byte) error {
+	err := eachAbortSpanEntry(state, start, func(id kvpb.TxnID, value []byte) error {
 		return batch.Set(engine.AppendKey(nil, keys.AbortMarker(right, id)), value, nil)
 	})
 	if err != nil {

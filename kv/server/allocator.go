@@ -19,10 +19,10 @@ import (
 // placement feeds the gossiped state of the cluster to kv/allocator, which decides where the replicas and leases of
 // this store's ranges belong.
 type placement struct {
-	mu      sync.Mutex
-	picture *allocator.Picture // guarded by mu; nil if it must be rebuilt
-	at      int64              // guarded by mu; the wall time at which the view was built
-	round   uint64             // guarded by mu; counts the rebuilds
+	mu    sync.Mutex
+	view  *allocator.Picture // guarded by mu; nil if it must be rebuilt
+	at    int64              // guarded by mu; the wall time at which the view was built
+	round uint64             // guarded by mu; counts the rebuilds
 	// done holds the actions that the gossiped store statistics may not reflect yet.
 	done []*doneAction // guarded by mu, including the elements
 	// unheardSince is the wall time at which each member was first found to have sent no heartbeat.
@@ -48,9 +48,9 @@ type doneAction struct {
 // timestamp, which needs a heartbeat and a gossip exchange. leaveAge is how long a removed replica may take to be
 // deleted.
 const (
-	pictureAge = int64(time.Second)
-	actionAge  = int64(3 * time.Second)
-	leaveAge   = int64(time.Second)
+	viewAge   = int64(time.Second)
+	actionAge = int64(3 * time.Second)
+	leaveAge  = int64(time.Second)
 )
 
 // unseen returns the part of the action that the store statistics do not reflect yet. figures holds the time of each
@@ -75,7 +75,7 @@ func (d *doneAction) unseen(figures map[kvpb.StoreID]int64, now int64) allocator
 	}
 	left.Add, left.Remove = nil, nil
 	for _, t := range d.Add {
-		if !shown(t.Store, d.began+pictureAge/2) {
+		if !shown(t.Store, d.began+viewAge/2) {
 			left.Add = append(left.Add, t)
 		}
 	}
@@ -91,29 +91,29 @@ func (d *doneAction) unseen(figures map[kvpb.StoreID]int64, now int64) allocator
 }
 
 // withClusterView calls f with the allocator's current view of the cluster.
-func (s *Server) look(f func(*allocator.Picture)) {
+func (s *Server) withClusterView(f func(*allocator.Picture)) {
 	p := &s.placement
 	now := s.Clock.PhysicalNow()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.picture == nil || now-p.at >= pictureAge || now < p.at {
+	if p.view == nil || now-p.at >= viewAge || now < p.at {
 		p.at = now
 		p.round++
-		p.picture = allocator.NewPicture(s.stores(), s.options(p.round))
-		figures := s.figuresAt()
+		p.view = allocator.NewPicture(s.stores(), s.options(p.round))
+		figures := s.statisticsTimes()
 		p.done = slices.DeleteFunc(p.done, func(d *doneAction) bool {
 			left := d.unseen(figures, now)
 			if !left.None() {
-				p.picture.Applied(&d.moved, left)
+				p.view.Applied(&d.moved, left)
 			}
 			return left.None() && d.at != 0
 		})
 	}
-	f(p.picture)
+	f(p.view)
 }
 
 // statisticsTimes returns the time at which each store took its gossiped statistics, if it reported one.
-func (s *Server) figuresAt() map[kvpb.StoreID]int64 {
+func (s *Server) statisticsTimes() map[kvpb.StoreID]int64 {
 	figures := map[kvpb.StoreID]int64{}
 	if s.Directory != nil {
 		for _, n := range s.Directory.Nodes() {
@@ -126,34 +126,34 @@ func (s *Server) figuresAt() map[kvpb.StoreID]int64 {
 }
 
 // beginAction adds an action that is about to start to the cluster view.
-func (s *Server) begin(r allocator.Range, a allocator.Action) *doneAction {
+func (s *Server) beginAction(r allocator.Range, a allocator.Action) *doneAction {
 	p := &s.placement
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	d := &doneAction{began: s.Clock.PhysicalNow(), moved: r, Action: a}
 	p.done = append(p.done, d)
-	if p.picture != nil {
-		p.picture.Applied(&r, a)
+	if p.view != nil {
+		p.view.Applied(&r, a)
 	}
 	return d
 }
 
 // endAction records the outcome of an action.
-func (s *Server) end(d *doneAction, err error) {
+func (s *Server) endAction(d *doneAction, err error) {
 	p := &s.placement
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if d.at = s.Clock.PhysicalNow(); err != nil {
 		p.done = slices.DeleteFunc(p.done, func(other *doneAction) bool { return other == d })
-		p.picture = nil
+		p.view = nil
 	}
 }
 
 // invalidate makes the next use rebuild the cluster view.
-func (p *placement) lookAgain() {
+func (p *placement) invalidate() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.picture = nil
+	p.view = nil
 }
 
 func (s *Server) options(round uint64) allocator.Options {
@@ -211,7 +211,7 @@ func (s *Server) stores() []allocator.Store {
 }
 
 // allocatorRange describes a range for the allocator, with this store as the leaseholder.
-func (s *Server) placed(raft *raftstore.Replica) allocator.Range {
+func (s *Server) allocatorRange(raft *raftstore.Replica) allocator.Range {
 	d, stats := raft.Descriptor(), raft.Statistics()
 	return allocator.Range{
 		ID: d.Range, Replicas: d.Replicas, Leaseholder: s.Store, Bytes: stats.KeyBytes + stats.ValueBytes,
@@ -221,19 +221,19 @@ func (s *Server) placed(raft *raftstore.Replica) allocator.Range {
 
 // planReplicas returns the next membership change that the allocator wants for a range.
 func (s *Server) planReplicas(raft *raftstore.Replica) (a allocator.Action) {
-	r := s.placed(raft)
-	s.look(func(p *allocator.Picture) { a = p.Plan(&r) })
+	r := s.allocatorRange(raft)
+	s.withClusterView(func(p *allocator.Picture) { a = p.Plan(&r) })
 	return a
 }
 
 // carryOut executes an allocator action.
 func (s *Server) carryOut(ctx context.Context, r *replica, a allocator.Action) error {
-	moved := s.placed(r.raft)
+	moved := s.allocatorRange(r.raft)
 	switch a.Kind {
 	case allocator.TransferLease:
-		d := s.begin(moved, a)
+		d := s.beginAction(moved, a)
 		err := s.transferLease(ctx, r, a.Lease)
-		s.end(d, err)
+		s.endAction(d, err)
 		return err
 	case allocator.Finish:
 		// An empty change finishes an interrupted one.
@@ -244,9 +244,9 @@ func (s *Server) carryOut(ctx context.Context, r *replica, a allocator.Action) e
 		if err := s.refuseLeavingTargets(ctx, a.Add); err != nil {
 			return err
 		}
-		d := s.begin(moved, a)
+		d := s.beginAction(moved, a)
 		err := r.raft.ChangeReplicas(ctx, a.Add, a.Remove)
-		if s.end(d, err); err != nil {
+		if s.endAction(d, err); err != nil {
 			return err
 		}
 		var added []kvpb.StoreID
@@ -288,25 +288,25 @@ const leasePacing = 3 * time.Second
 
 // leaseScanCost is the pause per replica after a scan that found no lease to transfer. It limits the processor time of
 // such scans.
-const leaseLook = 100 * time.Microsecond
+const leaseScanCost = 100 * time.Microsecond
 
 // runLeases runs the lease rebalancer.
 func (s *Server) runLeases(ctx context.Context) {
 	var next []byte
 	for pause := queueInterval; sleep(ctx, pause) == nil; {
-		next, pause = s.spreadLeases(ctx, next)
+		next, pause = s.rebalanceLeases(ctx, next)
 	}
 }
 
 // rebalanceLeases transfers leases away if this store has clearly more leases or load than its peers, or is being
 // decommissioned. It scans the ranges in key order, starting at from, until it has seen all of them or has used its
 // budget of transfers. It returns where and after how long to continue.
-func (s *Server) spreadLeases(ctx context.Context, from []byte) (next []byte, pause time.Duration) {
+func (s *Server) rebalanceLeases(ctx context.Context, from []byte) (next []byte, pause time.Duration) {
 	if s.draining.Load() {
 		return from, queueInterval // Drain transfers the leases.
 	}
 	budget, spares, leaves := 0, false, false
-	s.look(func(p *allocator.Picture) {
+	s.withClusterView(func(p *allocator.Picture) {
 		budget, spares, leaves = p.LeaseBudget(
 			s.Store), p.SparesLeases(s.Store), p.State(s.Store) == allocator.Decommissioning
 	})
@@ -315,7 +315,7 @@ func (s *Server) spreadLeases(ctx context.Context, from []byte) (next []byte, pa
 	}
 	gave := false
 	for left := s.store.Totals().Replicas; left > 0; {
-		some := s.store.ReplicasFrom(from, min(left, sweepChunk))
+		some := s.store.ReplicasFrom(from, min(left, scanChunk))
 		if left -= len(some); len(some) == 0 {
 			if from == nil {
 				break
@@ -324,7 +324,7 @@ func (s *Server) spreadLeases(ctx context.Context, from []byte) (next []byte, pa
 		}
 		for _, raft := range some {
 			from = keys.Next(raft.Descriptor().Start)
-			if s.giveLease(ctx, raft) {
+			if s.maybeTransferLease(ctx, raft) {
 				gave = true
 				budget--
 			}
@@ -336,12 +336,12 @@ func (s *Server) spreadLeases(ctx context.Context, from []byte) (next []byte, pa
 	if gave {
 		return from, leasePacing
 	}
-	return from, max(queueInterval, time.Duration(s.store.Totals().Replicas)*leaseLook)
+	return from, max(queueInterval, time.Duration(s.store.Totals().Replicas)*leaseScanCost)
 }
 
 // maybeTransferLease transfers a range's lease if this store holds it and the allocator prefers another store. It
 // reports whether it tried.
-func (s *Server) giveLease(ctx context.Context, raft *raftstore.Replica) (tried bool) {
+func (s *Server) maybeTransferLease(ctx context.Context, raft *raftstore.Replica) (tried bool) {
 	if l := raft.Lease(s.Clock.Now()); !l.Mine || l.State != raftstore.LeaseUsable {
 		return false
 	}
@@ -351,8 +351,8 @@ func (s *Server) giveLease(ctx context.Context, raft *raftstore.Replica) (tried 
 	}
 	ctx, cancel := context.WithTimeout(ctx, queueTimeout)
 	defer cancel()
-	r := s.take(raft)
-	defer r.leave()
+	r := s.acquire(raft)
+	defer r.release()
 	if err := s.carryOut(ctx, r, a); err != nil {
 		s.Logger.Debug("failed to transfer a lease", "range", raft.Range(), "error", err)
 	}
@@ -360,35 +360,35 @@ func (s *Server) giveLease(ctx context.Context, raft *raftstore.Replica) (tried 
 }
 
 func (s *Server) planLease(raft *raftstore.Replica) (a allocator.Action) {
-	r := s.placed(raft)
-	s.look(func(p *allocator.Picture) { a = p.PlanLease(&r) })
+	r := s.allocatorRange(raft)
+	s.withClusterView(func(p *allocator.Picture) { a = p.PlanLease(&r) })
 	return a
 }
 
 // splitLeaseIdle is how long a range must have been leased here without writes before a split may give the right-hand
 // lease to another store. By then, its transactions have either ended or written a record.
-const heirPause = 3 * time.Second
+const splitLeaseIdle = 3 * time.Second
 
 // rightLeaseholder returns the store that should get the right-hand lease of a split, or 0 for this store. Spreading
 // leases at the split saves transferring them later when a table is split into very many ranges. The lease stays here
 // if this store may have unreplicated locks or transaction state.
-func (s *Server) heir(r *replica, right kvpb.RangeID) kvpb.StoreID {
+func (s *Server) rightLeaseholder(r *replica, right kvpb.RangeID) kvpb.StoreID {
 	now := s.Clock.Now()
-	if now.Add(-heirPause).Less(r.raft.Lease(now).Start) || r.load.unwritten(now.Time()) < heirPause ||
+	if now.Add(-splitLeaseIdle).Less(r.raft.Lease(now).Start) || r.load.unwritten(now.Time()) < splitLeaseIdle ||
 		!r.locks.Empty() {
 		return 0
 	}
 	x := allocator.Range{ID: right, Replicas: r.raft.Descriptor().Replicas, Leaseholder: s.Store}
 	var a allocator.Action
-	s.look(func(p *allocator.Picture) { a = p.PlanLease(&x) })
+	s.withClusterView(func(p *allocator.Picture) { a = p.PlanLease(&x) })
 	return a.Lease
 }
 
 // noteRightLease adds the lease that a split has given to another store to the cluster view.
-func (s *Server) noteHeir(t *raftstore.SplitTrigger) {
+func (s *Server) noteRightLease(t *raftstore.SplitTrigger) {
 	if t.RightLease != nil {
 		to := allocator.Action{Kind: allocator.TransferLease, Lease: t.RightLease.Holder.Store}
-		s.end(s.begin(allocator.Range{ID: t.Right.Range}, to), nil) // No store loses a lease.
+		s.endAction(s.beginAction(allocator.Range{ID: t.Right.Range}, to), nil) // No store loses a lease.
 	}
 }
 
@@ -408,7 +408,7 @@ const drainPause = 20 * time.Millisecond
 // left or ctx ends. From then on the store transfers away any lease that it gets.
 func (s *Server) Drain(ctx context.Context) error {
 	s.draining.Store(true)
-	s.placement.lookAgain()
+	s.placement.invalidate()
 	// given holds the ranges whose leases have been transferred. The store must keep running until another replica has
 	// become their Raft leader.
 	given := map[kvpb.RangeID]*raftstore.Replica{}
@@ -420,15 +420,15 @@ func (s *Server) Drain(ctx context.Context) error {
 				return ctx.Err() == nil
 			}
 			given[raft.Range()] = raft
-			r := s.take(raft)
+			r := s.acquire(raft)
 			if err := s.carryOut(ctx, r, a); err != nil {
 				failed = err
 			}
-			r.leave()
+			r.release()
 			return ctx.Err() == nil
 		}
 		var used []*raftstore.Replica
-		for _, r := range s.used() {
+		for _, r := range s.activeReplicas() {
 			used = append(used, r.raft)
 		}
 		s.leased(used, give)

@@ -34,13 +34,13 @@ func TestOvergrownRangeHoldsWritesBack(t *testing.T) {
 			return time.Since(begin)
 		}
 		raft, _ := n.server.store.ReplicaFor([]byte("\x04k"))
-		r := n.server.take(raft)
+		r := n.server.acquire(raft)
 		// Prevent splits.
 		release := n.server.queues.split.block()
 		for i := range 22 {
 			send(kvpb.Put, fmt.Sprintf("\x04k%03d", i))
 		}
-		if took := send(kvpb.Put, "\x04k100"); took < holdBack {
+		if took := send(kvpb.Put, "\x04k100"); took < backpressureDelay {
 			t.Errorf("a write to a range of %d bytes took %s", r.raft.Statistics().ValueBytes, took)
 		}
 		if took := send(kvpb.Delete, "\x04k001"); took > 100*time.Millisecond {

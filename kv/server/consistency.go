@@ -36,11 +36,11 @@ func (s *Server) checkRange(ctx context.Context, id kvpb.RangeID) (again time.Du
 	if !s.Version.Active(version.ReplicaChecksums) {
 		return s.CheckInterval, nil
 	}
-	verdict, err := raft.CheckConsistency(ctx)
+	result, err := raft.CheckConsistency(ctx)
 	if err != nil {
 		return 0, err
 	}
-	if err := s.repair(ctx, raft, &verdict); err != nil {
+	if err := s.repair(ctx, raft, &result); err != nil {
 		s.Logger.Error("failed to remove an inconsistent replica", "range", id, "error", err)
 		return 0, err
 	}
@@ -49,12 +49,12 @@ func (s *Server) checkRange(ctx context.Context, id kvpb.RangeID) (again time.Du
 
 // repair acts on the result of a consistency check. It removes divergent replicas, which the replicate queue then
 // replaces. If this replica has diverged, it stops the node, whose responses cannot be trusted.
-func (s *Server) repair(ctx context.Context, raft *raftstore.Replica, v *raftstore.Verdict) error {
+func (s *Server) repair(ctx context.Context, raft *raftstore.Replica, v *raftstore.CheckResult) error {
 	d := raft.Descriptor()
 	if v.Undecided {
 		s.divergent.Add(1)
 		s.Logger.Error("consistency check failed: the replicas differ and there is no majority", "range", d.Range,
-			"unknown", v.Unheard, "unreadable", v.Divergent)
+			"unknown", v.Unknown, "unreadable", v.Divergent)
 	}
 	self := raft.Self()
 	var remove []kvpb.StoreID
@@ -83,7 +83,7 @@ func (s *Server) repair(ctx context.Context, raft *raftstore.Replica, v *raftsto
 
 // correctStatistics corrects range statistics that have drifted from the data, because of writes during a split or
 // because of a bug. Both figures were taken at the same log index, so their difference is still valid.
-func (s *Server) correctStatistics(ctx context.Context, raft *raftstore.Replica, v *raftstore.Verdict) error {
+func (s *Server) correctStatistics(ctx context.Context, raft *raftstore.Replica, v *raftstore.CheckResult) error {
 	if v.Measured == (kvpb.RangeStatistics{}) {
 		return nil
 	}

@@ -10,11 +10,11 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/cairndb/cairn/kv/concurrency"
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
-	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/raftstore"
-	"github.com/cairndb/cairn/raftstore/closing"
+	"github.com/cairndb/cairn/raftstore/closedts"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -41,7 +41,7 @@ func (x *execution) attempt(ctx context.Context) (*kvpb.BatchResponse, error) {
 	response := x.newResponse()
 	x.answers = response.Responses
 	var err error
-	if x.shape.writes {
+	if x.info.writes {
 		err = x.write(ctx)
 	} else {
 		err = x.readOnly()
@@ -73,7 +73,7 @@ func (x *execution) complete(response *kvpb.BatchResponse) {
 func (x *execution) open(from pebble.Reader, hasLocks bool) error {
 	r := x.replica
 	var known bool
-	if hasLocks && !(x.shape.overlaps && x.shape.txnWrites) { // An overlapping batch must also see its own new intents.
+	if hasLocks && !(x.info.overlaps && x.info.txnWrites) { // An overlapping batch must also see its own new intents.
 		x.lockedKeys, known = r.intents.narrow(x.lockedKeys[:0], x, r.lockCount)
 	}
 	x.reader = mvcc.NewReader(from, hasLocks)
@@ -93,11 +93,11 @@ func (x *execution) open(from pebble.Reader, hasLocks bool) error {
 	if r.raft.Frozen() != nil {
 		return errMerging
 	}
-	if threshold := *r.gcThreshold.Load(); !threshold.IsEmpty() && x.readAt.Less(threshold) && x.shape.touchesKeys {
+	if threshold := *r.gcThreshold.Load(); !threshold.IsEmpty() && x.readAt.Less(threshold) && x.info.touchesKeys {
 		return &kvpb.BatchTimestampBeforeGCError{Timestamp: x.readAt, Threshold: threshold}
 	}
-	if x.txn != nil && r.knowsAborted(x.id) && !rule.Broken(rule.AbortedStaysAborted) &&
-		!(x.shape.end != nil && !x.shape.end.Commit) {
+	if x.txn != nil && r.knowsAborted(x.id) && !faultinject.Broken(faultinject.AbortedStaysAborted) &&
+		!(x.info.end != nil && !x.info.end.Commit) {
 		return &kvpb.TransactionAbortedError{Reason: kvpb.AbortSpanRecord}
 	}
 	return nil
@@ -106,7 +106,7 @@ func (x *execution) open(from pebble.Reader, hasLocks bool) error {
 // checkLease checks that the batch's lease is still current and covers the batch's timestamps.
 func (x *execution) checkLease() error {
 	l := x.replica.raft.Lease(x.server.Clock.Now().Max(x.readAt).Max(x.writeAt))
-	if rule.Broken(rule.LeaseCheckedTwice) {
+	if faultinject.Broken(faultinject.LeaseCheckedTwice) {
 		return nil
 	}
 	if !l.Mine || l.State != raftstore.LeaseUsable || l.Sequence != x.lease.Sequence {
@@ -149,7 +149,7 @@ func (x *execution) readOnly() (err error) {
 			return err
 		}
 		if err != nil {
-			x.lockRefused(i, err)
+			x.lockAfterWriteTooOld(i, err)
 			return &requestError{i, err}
 		}
 	}
@@ -183,7 +183,7 @@ var errMetLock = errors.New("a key that was read is locked")
 // the keys that they reach, while others wait for all locks in their spans up front. A SKIP LOCKED scan never waits,
 // and must declare its whole span.
 func (x *execution) bounded() bool {
-	return x.batch.MaxKeys > 0 && !x.shape.writes && x.batch.Wait != kvpb.WaitSkip
+	return x.batch.MaxKeys > 0 && !x.info.writes && x.batch.Wait != kvpb.WaitSkip
 }
 
 // meetsLocksLate reports whether a read declares only the locks that an earlier evaluation has met (x.met), instead
@@ -225,7 +225,7 @@ func (x *execution) meetsLock(i int, err error) bool {
 // lockAfterWriteTooOld locks a row for a locking read that failed because the row has a newer version. The transaction
 // retries after refreshing its reads or, at ReadCommitted, with a new statement snapshot. Without the lock, it could
 // find the row changed again on every retry. A Snapshot transaction cannot retry, so it gets no lock.
-func (x *execution) lockRefused(i int, err error) {
+func (x *execution) lockAfterWriteTooOld(i int, err error) {
 	r := &x.batch.Requests[i]
 	if x.txn == nil || x.txn.Isolation == kvpb.Snapshot || r.Lock == kvpb.LockNone || x.batch.Wait == kvpb.WaitSkip {
 		return
@@ -337,7 +337,7 @@ func (x *execution) scan(r *kvpb.Request, a *kvpb.Response) error {
 // noteReads adds the batch's reads to the timestamp cache. A successful conditional write needs no entry, because it
 // leaves an intent or a version.
 func (x *execution) noteReads() {
-	if rule.Broken(rule.WritesAboveReads) {
+	if faultinject.Broken(faultinject.WritesAboveReads) {
 		return
 	}
 	if x.isCoarse() {
@@ -380,7 +380,7 @@ func (x *execution) takeLocks() {
 
 // propose evaluates a batch with writes and proposes its effects. It returns nil if there are none.
 func (x *execution) propose(ctx context.Context) (*raftstore.Proposal, error) {
-	if x.shape.txnWrites {
+	if x.info.txnWrites {
 		defer x.replica.raft.EndWrite(x.beginWrite())
 	}
 	if err := x.raiseAboveReads(); err != nil {
@@ -394,7 +394,7 @@ func (x *execution) propose(ctx context.Context) (*raftstore.Proposal, error) {
 		}
 		return nil, err
 	}
-	if len(command.Batch) == 0 && len(command.Table) == 0 {
+	if len(command.Batch) == 0 && len(command.SSTable) == 0 {
 		return nil, nil
 	}
 	if err := x.underLease(&command); err != nil {
@@ -405,7 +405,7 @@ func (x *execution) propose(ctx context.Context) (*raftstore.Proposal, error) {
 
 // beginWrite forwards the write timestamp above the closed timestamp, and holds the closed timestamp below it until
 // EndWrite.
-func (x *execution) beginWrite() closing.Write {
+func (x *execution) beginWrite() closedts.Write {
 	from, write := x.replica.raft.BeginWrite(x.writeAt)
 	if x.writeAt.Less(from) {
 		// Move to the current time rather than just above the closed timestamp. Otherwise the transaction would have to
@@ -433,10 +433,10 @@ func (x *execution) write(ctx context.Context) error {
 		return x.closeWriter(nil)
 	}
 	if err := x.closeWriter(nil); err != nil {
-		x.handOver(proposal)
+		x.detach(proposal)
 		return &kvpb.AmbiguousResultError{Cause: err.Error()}
 	}
-	if rule.Broken(rule.LatchesUntilApplied) {
+	if faultinject.Broken(faultinject.LatchesUntilApplied) {
 		x.finish()
 	}
 	return x.await(ctx, proposal)
@@ -448,7 +448,7 @@ func (x *execution) await(ctx context.Context, proposal *raftstore.Proposal) err
 	if err != nil && ctx.Err() != nil {
 		if !proposal.Decided() {
 			// Keep the latches, because no request may be evaluated while the command might still apply.
-			x.handOver(proposal)
+			x.detach(proposal)
 			return err
 		}
 		err = proposal.Wait(context.Background()) // This returns immediately.
@@ -470,12 +470,12 @@ func (x *execution) failed(err error) {
 	if ended := x.effects.ended; ended != nil {
 		// The transaction may have ended without a record, and the lease may continue. A later request must not
 		// conclude that it never ended here.
-		x.replica.ended(&ended.TxnMeta, endedSomehow)
+		x.replica.ended(&ended.TxnMeta, endedAmbiguous)
 	}
 }
 
 // detach hands the guard and the batch's effects to a goroutine that waits for the proposal's outcome.
-func (x *execution) handOver(proposal *raftstore.Proposal) {
+func (x *execution) detach(proposal *raftstore.Proposal) {
 	s := x.server
 	rest := &execution{server: x.server, replica: x.replica, txn: x.txn, id: x.id,
 		readAt: x.readAt, writeAt: x.writeAt, lease: x.lease, guard: x.guard, effects: x.effects}
@@ -485,7 +485,7 @@ func (x *execution) handOver(proposal *raftstore.Proposal) {
 	rest.replica.users.Add(1)
 	go func() {
 		defer s.work.Done()
-		defer rest.replica.leave()
+		defer rest.replica.release()
 		defer rest.finish()
 		if err := proposal.Wait(context.Background()); err == nil {
 			rest.applied()
@@ -507,7 +507,7 @@ func (x *execution) raiseAboveReads() error {
 		}
 	}
 	if x.txn == nil && x.readAt.Less(x.writeAt) {
-		if x.shape.reads {
+		if x.info.reads {
 			return &forwardError{x.writeAt} // The reads need latches at the later timestamp.
 		}
 		x.readAt = x.writeAt
@@ -539,7 +539,7 @@ func (x *execution) evaluateWrites(c *raftstore.Command) error {
 			for _, s := range x.writer.Settled {
 				x.effects.resolved = append(x.effects.resolved, resolution{s.Args, kvpb.Span{Key: s.Key}})
 			}
-			c.Batch, c.Table, c.Stats = nonEmpty(x.writer.Batch), x.table, x.writer.Stats
+			c.Batch, c.SSTable, c.Stats = nonEmpty(x.writer.Batch), x.sstable, x.writer.Stats
 			x.noteReads()
 			return nil
 		}
@@ -550,7 +550,7 @@ func (x *execution) evaluateWrites(c *raftstore.Command) error {
 		x.writeAt = x.writeAt.Max(old.Actual)
 		x.effects.reset()
 		clear(x.answers)
-		if x.txn == nil && x.shape.reads {
+		if x.txn == nil && x.info.reads {
 			return &forwardError{x.writeAt} // The reads need latches at the later timestamp.
 		}
 		if x.txn == nil {
@@ -594,7 +594,7 @@ func (x *execution) openWriter() error {
 	hasLocks := x.replica.lockCount() != 0
 	x.hasLocks = hasLocks
 	var from pebble.Reader = state
-	if x.shape.overlaps {
+	if x.info.overlaps {
 		w.Batch = state.NewIndexedBatch()
 		from, hasLocks = w.Batch, true
 	} else {
@@ -633,19 +633,19 @@ func (x *execution) closeWriter(err error) error {
 func (x *execution) evaluateOnce() error {
 	x.keysLeft, x.bytesLeft, x.intentsLeft = x.batch.MaxKeys, x.batch.TargetBytes, maxResolveRange
 	x.writer.Direct = x.commit != nil
-	if x.shape.end != nil {
+	if x.info.end != nil {
 		if err := x.prepareEnd(); err != nil {
 			return err
 		}
 		x.writer.Txn, x.writer.Timestamp, x.writer.ReadTimestamp = x.txn, x.writeAt, x.conditionsAt()
 		// The writes of a staging commit must be intents, like its in-flight writes.
-		x.writer.Direct = x.shape.end.Commit && len(x.shape.end.InFlightWrites) == 0
+		x.writer.Direct = x.info.end.Commit && len(x.info.end.InFlightWrites) == 0
 	}
 	for i := range x.batch.Requests {
 		if err := x.evaluate(i); err != nil {
 			return &requestError{i, err}
 		}
-		if x.shape.overlaps {
+		if x.info.overlaps {
 			if err := x.reader.Renew(); err != nil {
 				return err
 			}
@@ -671,7 +671,7 @@ func (x *execution) evaluate(i int) (err error) {
 		a.Int, err = w.Increment(r.Key, r.Delta, r.Sequence)
 		return err
 	case kvpb.Draw:
-		return x.draw(r, a)
+		return x.allocateSequence(r, a)
 	case kvpb.DeleteRange:
 		return x.deleteRange(r, a)
 	case kvpb.EndTxn:
@@ -687,16 +687,16 @@ func (x *execution) evaluate(i int) (err error) {
 	case kvpb.GarbageCollect:
 		return x.collectGarbage(r, a)
 	case kvpb.AddTable, kvpb.Backfill:
-		return x.addTable(r, a)
+		return x.addSSTable(r, a)
 	default:
 		return x.read(i)
 	}
 }
 
 // addSSTable evaluates an SSTable ingestion or an index backfill into the SSTable that the command carries.
-func (x *execution) addTable(r *kvpb.Request, a *kvpb.Response) error {
-	x.table = nil
-	table := x.server.Engines.NewMemoryTable()
+func (x *execution) addSSTable(r *kvpb.Request, a *kvpb.Response) error {
+	x.sstable = nil
+	table := x.server.Engines.NewMemorySSTable()
 	add := x.writer.AddTable
 	if r.Kind == kvpb.Backfill {
 		add = x.writer.Backfill
@@ -707,7 +707,7 @@ func (x *execution) addTable(r *kvpb.Request, a *kvpb.Response) error {
 		return err
 	}
 	a.NumKeys = n
-	x.table, err = table.Finish()
+	x.sstable, err = table.Finish()
 	return err
 }
 
@@ -780,7 +780,7 @@ func (x *execution) resolveIntents(r *kvpb.Request, a *kvpb.Response) error {
 	}
 	x.effects.resolved = append(x.effects.resolved, resolution{r.Resolve, span})
 	if r.Resolve.Status == kvpb.Aborted {
-		return x.markAborted(r.Resolve, a.Found || a.NumKeys > 0)
+		return x.updateAbortSpan(r.Resolve, a.Found || a.NumKeys > 0)
 	}
 	return nil
 }

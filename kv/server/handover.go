@@ -11,8 +11,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/cairndb/cairn/kv/concurrency"
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -139,30 +139,30 @@ func (r *replica) pushed(t *kvpb.TxnMeta, ts hlc.Timestamp) {
 }
 
 // handoverTimeout limits how long a lease transfer blocks new requests while it waits for running ones.
-const passOnPatience = time.Second
+const handoverTimeout = time.Second
 
 // survivors holds the transactions that were open and had no record when the previous leaseholder transferred the
 // lease, each with its minimum commit timestamp.
-type spared map[kvpb.TxnID]hlc.Timestamp
+type survivors map[kvpb.TxnID]hlc.Timestamp
 
 // collectHandover implements raftstore.Config.Handover. It latches the whole range, so that the state stays valid until
 // done is called.
-func (s *Server) passOn(ctx context.Context, raft *raftstore.Replica) (state []byte, done func(), err error) {
-	if rule.Broken(rule.LeaseCheckedTwice) {
+func (s *Server) collectHandover(ctx context.Context, raft *raftstore.Replica) (state []byte, done func(), err error) {
+	if faultinject.Broken(faultinject.LeaseCheckedTwice) {
 		// Let running requests see the lease change, so that the injected fault has an effect.
 		return nil, func() {}, nil
 	}
-	r := s.take(raft)
-	ctx, cancel := context.WithTimeout(ctx, passOnPatience)
+	r := s.acquire(raft)
+	ctx, cancel := context.WithTimeout(ctx, handoverTimeout)
 	defer cancel()
-	guard, err := r.locks.Sequence(ctx, nil, concurrency.Request{Latches: everything(), NoLockTable: true})
+	guard, err := r.locks.Sequence(ctx, nil, concurrency.Request{Latches: wholeRangeLatch(), NoLockTable: true})
 	if err != nil {
-		r.leave()
+		r.release()
 		return nil, nil, fmt.Errorf("waiting for running requests on range %d: %w", raft.Range(), err)
 	}
 	done = func() {
 		r.locks.Finish(guard)
-		r.leave()
+		r.release()
 	}
 	d, l := raft.Descriptor(), raft.Lease(s.Clock.Now())
 	if l.Mine {
@@ -177,7 +177,7 @@ func (s *Server) passOn(ctx context.Context, raft *raftstore.Replica) (state []b
 	}
 	held, txns := r.locks.HandOver()
 	latest, since := r.decisions.all()
-	since = since.Max(s.ended.forgets())
+	since = since.Max(s.ended.evictedThrough())
 	state = protowire.AppendBytes(nil, held)
 	state = protowire.AppendBytes(state, appendTimestamp(nil, since))
 	tell := func(t kvpb.TxnMeta, status kvpb.TxnStatus, at hlc.Timestamp) {
@@ -193,9 +193,9 @@ func (s *Server) passOn(ctx context.Context, raft *raftstore.Replica) (state []b
 			tell(t, kvpb.Aborted, hlc.Timestamp{})
 		case endedCommitted:
 			// The timestamp is zero after an eviction, but the transaction then predates since.
-			_, at := s.ended.fate(t.ID)
+			_, at := s.ended.outcome(t.ID)
 			tell(t, kvpb.Committed, at)
-		case endedSomehow:
+		case endedAmbiguous:
 			tell(t, kvpb.Staging, hlc.Timestamp{})
 		default:
 			txns = append(txns, t)
@@ -219,29 +219,29 @@ func (r *replica) decides(l *raftstore.Lease) bool {
 	return r.decidedUnder == l.Sequence
 }
 
-var errPassedOn = errors.New("malformed lease handover state")
+var errMalformedHandover = errors.New("malformed lease handover state")
 
 // takeOver loads the previous leaseholder's handover state, and returns the time after which its decisions are
 // complete.
 func (r *replica) takeOver(state []byte) (since hlc.Timestamp, err error) {
 	held, n := protowire.ConsumeBytes(state)
 	if n < 0 {
-		return since, errPassedOn
+		return since, errMalformedHandover
 	}
 	state = state[n:]
 	bound, n := protowire.ConsumeBytes(state)
 	if n < 0 {
-		return since, errPassedOn
+		return since, errMalformedHandover
 	}
 	if since, err = decodeTimestamp(bound); err != nil {
 		return since, err
 	}
 	r.decisions.restart(since)
-	open := spared{}
+	open := survivors{}
 	for state = state[n:]; len(state) > 0; state = state[n:] {
 		var known []byte
 		if known, n = protowire.ConsumeBytes(state); n < 0 {
-			return since, errPassedOn
+			return since, errMalformedHandover
 		}
 		var t kvpb.Transaction
 		if err := t.Unmarshal(known); err != nil {
@@ -253,7 +253,7 @@ func (r *replica) takeOver(state []byte) (since hlc.Timestamp, err error) {
 		case kvpb.Committed:
 			r.ended(&t.TxnMeta, endedCommitted)
 		case kvpb.Staging:
-			r.ended(&t.TxnMeta, endedSomehow)
+			r.ended(&t.TxnMeta, endedAmbiguous)
 		default:
 			open[t.ID] = t.WriteTimestamp
 			if !t.WriteTimestamp.IsEmpty() {
@@ -261,7 +261,7 @@ func (r *replica) takeOver(state []byte) (since hlc.Timestamp, err error) {
 			}
 		}
 	}
-	r.spared.Store(&open)
+	r.survivors.Store(&open)
 	if len(held) == 0 {
 		return since, nil
 	}
@@ -269,13 +269,13 @@ func (r *replica) takeOver(state []byte) (since hlc.Timestamp, err error) {
 }
 
 // addSurvivors adds the survivors of another range of this store, after a split or a merge.
-func (r *replica) spare(other *replica) {
-	more := other.spared.Load()
+func (r *replica) addSurvivors(other *replica) {
+	more := other.survivors.Load()
 	if more == nil {
 		return
 	}
-	all := spared{}
-	if known := r.spared.Load(); known != nil {
+	all := survivors{}
+	if known := r.survivors.Load(); known != nil {
 		for id, least := range *known {
 			all[id] = least
 		}
@@ -283,13 +283,13 @@ func (r *replica) spare(other *replica) {
 	for id, least := range *more {
 		all[id] = all[id].Max(least)
 	}
-	r.spared.Store(&all)
+	r.survivors.Store(&all)
 }
 
 // mayRecord reports whether an anchored transaction without a record may still create one, and its minimum commit
 // timestamp. since is the value of replica.since that the request was sequenced with.
 func (r *replica) mayRecord(t *kvpb.TxnMeta, since hlc.Timestamp) (may bool, least hlc.Timestamp) {
-	if open := r.spared.Load(); open != nil {
+	if open := r.survivors.Load(); open != nil {
 		if before, ok := (*open)[t.ID]; ok {
 			may, least = r.server.ended.mayRecord(t, hlc.Timestamp{})
 			return may, least.Max(before)

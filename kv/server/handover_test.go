@@ -44,7 +44,7 @@ func TestRowLocksFollowTheLease(t *testing.T) {
 }
 
 // TestWaitingTransactionSurvivesTransfer covers a transaction that is still waiting for its first lock.
-func TestWhoWaitsStaysOpen(t *testing.T) {
+func TestWaitingTransactionSurvivesTransfer(t *testing.T) {
 	withRoutedCluster(t, func(t *testing.T, ctx context.Context, c *testCluster) {
 		const key = "\x04k"
 		if err := c.put(ctx, key, "1"); err != nil {
@@ -89,7 +89,7 @@ func (c *testCluster) leaseholder(key string) kvpb.StoreID {
 
 // TestRecoveredCommitHasItsTimestamp covers a pushed commit whose response was lost. The coordinator must learn the
 // actual commit timestamp, even from the next leaseholder.
-func TestASettledCommitSaysWhen(t *testing.T) {
+func TestRecoveredCommitHasItsTimestamp(t *testing.T) {
 	withRoutedCluster(t, func(t *testing.T, ctx context.Context, c *testCluster) {
 		const key = "\x04k"
 		if err := c.put(ctx, key, "0"); err != nil {
@@ -159,7 +159,7 @@ func TestDecisionsFollowTheLease(t *testing.T) {
 			must[*kvpb.BatchResponse](t)(c.Send(ctx, commitBatch(onItsWay, key, "a")))
 
 			c.transferLease(ctx, key, 1)
-			hasWritten := must[*kvpb.Transaction](t)(c.lay(ctx, newTxn(node, 'b', key), key, "b"))
+			hasWritten := must[*kvpb.Transaction](t)(c.writeIntents(ctx, newTxn(node, 'b', key), key, "b"))
 			move()
 			must[*kvpb.Transaction](t)(c.end(ctx, hasWritten, true))
 
@@ -174,14 +174,14 @@ func TestDecisionsFollowTheLease(t *testing.T) {
 			}
 
 			c.transferLease(ctx, key, 1)
-			aborted := must[*kvpb.Transaction](t)(c.lay(ctx, newTxn(node, 'e', key), key, "e"))
+			aborted := must[*kvpb.Transaction](t)(c.writeIntents(ctx, newTxn(node, 'e', key), key, "e"))
 			push(aborted, kvpb.PushAbort, hlc.Timestamp{})
 			move()
 			_, err = c.end(ctx, aborted, true)
 			detail[*kvpb.TransactionAbortedError](t, err)
 
 			c.transferLease(ctx, key, 1)
-			pushed := must[*kvpb.Transaction](t)(c.lay(ctx, newTxn(node, 'f', key), key, "f"))
+			pushed := must[*kvpb.Transaction](t)(c.writeIntents(ctx, newTxn(node, 'f', key), key, "f"))
 			to := pushed.WriteTimestamp.Add(time.Millisecond)
 			push(pushed, kvpb.PushTimestamp, to)
 			move()
@@ -203,11 +203,11 @@ func TestDecisionsFollowTheLease(t *testing.T) {
 
 // TestNoHandoverForADeadHolder checks that a leader that transfers a dead store's lease claims no knowledge of that
 // store's in-memory decisions.
-func TestNobodyVouchesForAnothersDecisions(t *testing.T) {
+func TestNoHandoverForADeadHolder(t *testing.T) {
 	withRoutedCluster(t, func(t *testing.T, ctx context.Context, c *testCluster) {
 		const key = "\x04k"
 		c.transferLease(ctx, key, 1)
-		aborted := must[*kvpb.Transaction](t)(c.lay(ctx, newTxn(c.running()[0], 'a', key), key, "a"))
+		aborted := must[*kvpb.Transaction](t)(c.writeIntents(ctx, newTxn(c.running()[0], 'a', key), key, "a"))
 		c.transferLease(ctx, key, 2)
 		time.Sleep(raftstore.LeaseDuration) // Let the transferred lease's expiration pass.
 		pusher := newTxn(c.running()[0], 'p', key)
@@ -240,7 +240,7 @@ func TestNobodyVouchesForAnothersDecisions(t *testing.T) {
 }
 
 // TestEvictedOutcomesSurviveTransfer checks that the next leaseholder applies the same bounds to evicted transactions.
-func TestWhatWasForgottenStaysDecided(t *testing.T) {
+func TestEvictedOutcomesSurviveTransfer(t *testing.T) {
 	withRoutedCluster(t, func(t *testing.T, ctx context.Context, c *testCluster) {
 		first := c.running()[0]
 		const key = "\x04k"
@@ -256,7 +256,7 @@ func TestWhatWasForgottenStaysDecided(t *testing.T) {
 		}
 
 		c.transferLease(ctx, key, 1)
-		aborted := must[*kvpb.Transaction](t)(c.lay(ctx, newTxn(first, 'a', key), key, "a"))
+		aborted := must[*kvpb.Transaction](t)(c.writeIntents(ctx, newTxn(first, 'a', key), key, "a"))
 		ended.mu.Lock()
 		ended.forgotten = first.clock.Now()
 		ended.mu.Unlock()
@@ -268,7 +268,7 @@ func TestWhatWasForgottenStaysDecided(t *testing.T) {
 		detail[*kvpb.TransactionAbortedError](t, err)
 
 		c.transferLease(ctx, key, 1)
-		pushed := must[*kvpb.Transaction](t)(c.lay(ctx, newTxn(first, 'b', key), key, "b"))
+		pushed := must[*kvpb.Transaction](t)(c.writeIntents(ctx, newTxn(first, 'b', key), key, "b"))
 		bound := pushed.WriteTimestamp.Add(time.Millisecond)
 		ended.mu.Lock()
 		ended.pushedTo = bound
@@ -285,14 +285,14 @@ func TestWhatWasForgottenStaysDecided(t *testing.T) {
 
 // TestSurvivorsOfAnEarlierLeaseAreDropped covers the cases in which another leaseholder may have made decisions since,
 // for this range or for one that was merged into it.
-func TestNobodyIsSparedByAnEarlierLease(t *testing.T) {
+func TestSurvivorsOfAnEarlierLeaseAreDropped(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		if err := c.put(ctx, "\x04k", "1"); err != nil {
 			c.t.Fatal(err)
 		}
 		x := newTxn(n, 'a', "\x04k")
 		raft, _ := n.server.store.ReplicaFor(x.Key)
-		r := newReplica(n.server, raft, &lettingGo{})
+		r := newReplica(n.server, raft, &evictedBounds{})
 		r.decidedUnder, r.decidedUpTo = 1, []byte("\x04m")
 		for _, step := range []struct {
 			sequence int64
@@ -300,7 +300,7 @@ func TestNobodyIsSparedByAnEarlierLease(t *testing.T) {
 			may      bool
 		}{{2, "\x04m", true}, {3, "\x04l", true}, {4, "\x04m", false}, {5, "\x04m", true}, {7, "\x04m", false}} {
 			// Another store held lease 6.
-			r.spared.Store(&spared{x.ID: {}})
+			r.survivors.Store(&survivors{x.ID: {}})
 			d := &kvpb.RangeDescriptor{End: []byte(step.end)}
 			if err := r.prepareDecisions(
 				&raftstore.Lease{Sequence: step.sequence, Start: n.clock.Now()}, d,

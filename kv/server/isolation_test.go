@@ -74,7 +74,7 @@ func (w *weakTest) loseLocks(key string) {
 	if !ok {
 		w.t.Fatal("no replica")
 	}
-	w.n.server.take(raft).locks.LeaseLost()
+	w.n.server.acquire(raft).locks.LeaseLost()
 }
 
 // TestWeakTransactionsCommitAboveTheirReads checks that such a transaction commits although keys that it only read have
@@ -130,7 +130,7 @@ func TestLostLocksAreNoticed(t *testing.T) {
 
 // TestHarmlessLockLoss checks that losing a lock is harmless if the row is unchanged, or has changed in a way that a
 // shared lock allows.
-func TestLocksThatAreLostInVain(t *testing.T) {
+func TestHarmlessLockLoss(t *testing.T) {
 	atWeakLevels(t, func(w *weakTest) {
 		w.write("\x04a", "1")
 		w.write("\x04parent", "1")

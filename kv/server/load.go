@@ -30,7 +30,7 @@ type requestRates struct{ reads, writes float64 }
 const loadMemory = 30 * time.Second
 
 // update brings the rates up to now and returns them.
-func (m *loadMeter) turn(now time.Time) (reads, writes float64) {
+func (m *loadMeter) update(now time.Time) (reads, writes float64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.at.IsZero() {
@@ -105,12 +105,12 @@ func (r *replica) noteRequest(b *kvpb.BatchRequest, writes bool) {
 const activeFor = 2 * readsAge
 
 // maxLoadSlowdown is the largest factor by which trackLoad runs less often when very many ranges are active.
-const slowestPulse = 10
+const maxLoadSlowdown = 10
 
 // trackLoad updates the request rate of each active range, queues ranges for load-based splitting or garbage
 // collection, and evicts the in-memory state of idle ranges. It runs once per second, and less often when many ranges
 // are active.
-func (s *Server) pulse(ctx context.Context) {
+func (s *Server) trackLoad(ctx context.Context) {
 	ticker := time.NewTicker(queueInterval)
 	defer ticker.Stop()
 	for {
@@ -121,13 +121,13 @@ func (s *Server) pulse(ctx context.Context) {
 		}
 		now, helps := s.Clock.Now(), s.loadCanMove()
 		var served requestRates
-		used := s.used()
-		ticker.Reset(s.Clock.InStep(queueInterval * time.Duration(min(1+len(used)/sweepChunk, slowestPulse))))
+		used := s.activeReplicas()
+		ticker.Reset(s.Clock.InStep(queueInterval * time.Duration(min(1+len(used)/scanChunk, maxLoadSlowdown))))
 		for _, r := range used {
-			reads, writes := r.load.turn(now.Time())
+			reads, writes := r.load.update(now.Time())
 			served.reads, served.writes = served.reads+reads, served.writes+writes
 			if r.load.unused(now.Time()) > activeFor {
-				if s.letGoOf(r) {
+				if s.evict(r) {
 					s.queues.notice(r.raft.Range()) // The range may have garbage left.
 				}
 				continue

@@ -10,7 +10,7 @@ import (
 // visibleOnly reports whether r is a locking read that concerns only the keys that its snapshot shows. See
 // kvpb.Header.VisibleOnly.
 func (x *execution) visibleOnly(r *kvpb.Request) bool {
-	return x.batch.VisibleOnly && r.Lock != kvpb.LockNone && !x.shape.writes
+	return x.batch.VisibleOnly && r.Lock != kvpb.LockNone && !x.info.writes
 }
 
 // lockVisible evaluates a locking read under VisibleOnly. It returns errMetLock if the request must first wait for

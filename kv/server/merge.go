@@ -39,10 +39,10 @@ import (
 // Timeouts of a merge.
 const (
 	// freezeTimeout is how long the coordinator waits for all replicas to have the freeze.
-	freezePatience = time.Second
-	freezePoll     = 5 * time.Millisecond
+	freezeTimeout = time.Second
+	freezePoll    = 5 * time.Millisecond
 	// resolveMergeAfter is how long a range stays frozen before its leaseholder asks for the merge's outcome.
-	settleAfter = 3 * time.Second
+	resolveMergeAfter = 3 * time.Second
 	// thawTries limits how often the coordinator of a failed merge tries to thaw the range.
 	thawTries = 5
 	// markAge is how long a merge marker is kept. It serves replicas of the subsumed range that missed the merge and
@@ -54,7 +54,7 @@ const (
 var errMerging = &kvpb.UnavailableError{Cause: "the range is being merged"}
 
 // wholeRangeLatch returns a write latch on all keys of a range.
-func everything() []concurrency.Latch {
+func wholeRangeLatch() []concurrency.Latch {
 	return []concurrency.Latch{{Span: kvpb.Span{Key: []byte{keys.LocalPrefix}, EndKey: keys.Max}, Write: true}}
 }
 
@@ -87,11 +87,11 @@ func (s *Server) merge(ctx context.Context, r *replica) error {
 		return unavailable(raftstore.ErrBusy)
 	}
 	defer release()
-	right, err := s.gather(ctx, r)
+	right, err := s.colocate(ctx, r)
 	if err != nil {
 		return err
 	}
-	defer right.leave()
+	defer right.release()
 	frozen, since, err := s.freeze(ctx, r, right)
 	if err != nil {
 		return err
@@ -109,7 +109,7 @@ func (s *Server) merge(ctx context.Context, r *replica) error {
 
 // colocate moves the right neighbor's replicas and lease to the stores of this range. It returns the neighbor's local
 // replica, which the caller must release.
-func (s *Server) gather(ctx context.Context, r *replica) (*replica, error) {
+func (s *Server) colocate(ctx context.Context, r *replica) (*replica, error) {
 	left := r.raft.Descriptor()
 	for range 4 {
 		info, _, err := s.leaseInfo(ctx, left.End)
@@ -141,7 +141,7 @@ func (s *Server) gather(ctx context.Context, r *replica) (*replica, error) {
 			if !ok {
 				return nil, &kvpb.UnavailableError{Cause: "the next range has no replica here yet"}
 			}
-			return s.take(raft), nil
+			return s.acquire(raft), nil
 		}
 		_, err = s.Router.Send(ctx, &kvpb.BatchRequest{
 			Header: kvpb.Header{Gateway: s.Node}, Requests: []kvpb.Request{request},
@@ -170,9 +170,9 @@ func (s *Server) leaseInfo(ctx context.Context, key []byte) (kvpb.RangeInfo, kvp
 // freeze freezes the right-hand range. since is the time from which this node has been its only leaseholder.
 func (s *Server) freeze(ctx context.Context, r, right *replica) (_ *raftstore.Freeze, since hlc.Timestamp, err error) {
 	// Schedule the recovery first, so that the range is thawed even if this merge is interrupted.
-	s.queues.merge.addAfter(right.raft.Range(), settleAfter)
+	s.queues.merge.addAfter(right.raft.Range(), resolveMergeAfter)
 	left := r.raft.Descriptor()
-	err = right.commit(ctx, everything(), func(_ *pebble.Batch, c *raftstore.Command) error {
+	err = right.commit(ctx, wholeRangeLatch(), func(_ *pebble.Batch, c *raftstore.Command) error {
 		if !raftstore.Aligned(left, right.raft.Descriptor()) {
 			return &kvpb.UnavailableError{Cause: "the next range's replicas are being changed"}
 		}
@@ -193,8 +193,8 @@ func (s *Server) freeze(ctx context.Context, r, right *replica) (_ *raftstore.Fr
 
 // subsume waits until all right-hand replicas have the freeze, and then proposes the merge.
 func (s *Server) subsume(ctx context.Context, r, right *replica, frozen *raftstore.Freeze, since hlc.Timestamp) error {
-	deadline := time.Now().Add(freezePatience)
-	for !right.raft.HaveAll(frozen.Index) {
+	deadline := time.Now().Add(freezeTimeout)
+	for !right.raft.ReplicatedToAll(frozen.Index) {
 		if time.Now().After(deadline) {
 			return &kvpb.UnavailableError{Cause: "not all replicas of the next range can be reached"}
 		}
@@ -202,7 +202,7 @@ func (s *Server) subsume(ctx context.Context, r, right *replica, frozen *raftsto
 			return &kvpb.UnavailableError{Cause: err.Error()}
 		}
 	}
-	return r.commit(ctx, everything(), func(batch *pebble.Batch, c *raftstore.Command) (err error) {
+	return r.commit(ctx, wholeRangeLatch(), func(batch *pebble.Batch, c *raftstore.Command) (err error) {
 		if c.Merge, err = r.raft.NewMerge(right.raft, since); err != nil {
 			return &kvpb.UnavailableError{Cause: err.Error()}
 		}
@@ -231,7 +231,7 @@ func (s *Server) thaw(right *replica, index uint64) {
 // joinRangeState moves the right range's abort span and GC threshold to the merged range, and writes the merge marker.
 func (s *Server) joinRangeState(batch *pebble.Batch, left, right *kvpb.RangeDescriptor, at hlc.Timestamp) error {
 	state := s.Engines.State
-	err := eachAbortMarker(state, right.Start, func(id kvpb.TxnID, value []byte) error {
+	err := eachAbortSpanEntry(state, right.Start, func(id kvpb.TxnID, value []byte) error {
 		return batch.Set(engine.AppendKey(nil, keys.AbortMarker(left.Start, id)), bytes.Clone(value), nil)
 	})
 	if err != nil {
@@ -303,13 +303,13 @@ func (s *Server) merged(start []byte, id kvpb.RangeID) (bool, error) {
 func (s *Server) Merged(leftRaft, rightRaft *raftstore.Replica, m *raftstore.MergeTrigger) {
 	s.queues.noteReshaped(s.Clock.PhysicalNow(), leftRaft.Range())
 	if l := leftRaft.Lease(s.Clock.Now()); l.Mine {
-		left, right := s.take(leftRaft), s.take(rightRaft)
-		defer left.leave()
-		defer right.leave()
+		left, right := s.acquire(leftRaft), s.acquire(rightRaft)
+		defer left.release()
+		defer right.release()
 		// Neither range is evaluating requests, because the merge latches the left one and the right one is frozen.
 		left.reads.add(kvpb.Span{Key: m.Right.Start, EndKey: m.Right.End}, m.FrozenAt, kvpb.TxnID{})
 		left.inherit(m.Since, m.Left.End)
-		left.spare(right)
+		left.addSurvivors(right)
 		left.decisions.join(&right.decisions)
 		left.protect(s.Clock.Now()) // This covers every protected timestamp that the right range has verified.
 		right.locks.Split(m.Right.Start, &left.locks)
@@ -385,13 +385,13 @@ func amended(d *kvpb.RangeDescriptor) *kvpb.RangeDescriptor {
 }
 
 // resolveMerge determines the outcome of the merge for which a range is frozen, and then removes or thaws the range.
-func (s *Server) settle(ctx context.Context, r *replica) (again time.Duration, err error) {
+func (s *Server) resolveMerge(ctx context.Context, r *replica) (again time.Duration, err error) {
 	frozen := r.raft.Frozen()
 	if frozen == nil {
 		return 0, nil
 	}
-	if age := time.Duration(s.Clock.PhysicalNow() - frozen.At.WallTime); age < settleAfter {
-		return settleAfter - age, nil
+	if age := time.Duration(s.Clock.PhysicalNow() - frozen.At.WallTime); age < resolveMergeAfter {
+		return resolveMergeAfter - age, nil
 	}
 	if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil {
 		return 0, err
@@ -407,10 +407,10 @@ func (s *Server) settle(ctx context.Context, r *replica) (again time.Duration, e
 		if len(response.Ranges) > 0 {
 			err = r.raft.Subsumed(&response.Ranges[0].Descriptor)
 		}
-		return settleAfter, err // The replica is removed when the local left-hand replica applies the merge.
+		return resolveMergeAfter, err // The replica is removed when the local left-hand replica applies the merge.
 	}
 	s.thaw(r, frozen.Index)
-	return settleAfter, nil
+	return resolveMergeAfter, nil
 }
 
 // adminUnsplit clears the sticky flag of the range's start key, so that the range may be merged.
@@ -454,7 +454,7 @@ func mayMerge(left, right *kvpb.RangeDescriptor, bytes int64, load float64, maxB
 func (s *Server) considerMerge(raft *raftstore.Replica) {
 	switch d, stats := raft.Descriptor(), raft.Statistics(); {
 	case raft.Frozen() != nil:
-		s.queues.merge.addAfter(d.Range, settleAfter)
+		s.queues.merge.addAfter(d.Range, resolveMergeAfter)
 	case s.MergeAfter < 0 || !mayMergeAt(d.End) || stats.KeyBytes+stats.ValueBytes >= s.MaxRangeBytes/mergeSizePart ||
 		!s.Version.Active(version.Merges):
 	default:
@@ -473,16 +473,16 @@ func (s *Server) considerMerge(raft *raftstore.Replica) {
 
 // processMerge is the merge queue's work. It merges a small, cold range with its right neighbor, or resolves an
 // interrupted merge.
-func (s *Server) keepMerged(ctx context.Context, id kvpb.RangeID) (again time.Duration, err error) {
-	process := s.ledRange(func(ctx context.Context, r *replica) (err error) {
+func (s *Server) processMerge(ctx context.Context, id kvpb.RangeID) (again time.Duration, err error) {
+	process := s.onLeaderReplica(func(ctx context.Context, r *replica) (err error) {
 		if r.raft.Frozen() != nil {
-			again, err = s.settle(ctx, r)
+			again, err = s.resolveMerge(ctx, r)
 			return err
 		}
 		if s.MergeAfter < 0 {
 			return nil
 		}
-		if again = s.queues.unsettledFor(id, s.Clock.PhysicalNow(), s.MergeAfter); again > 0 {
+		if again = s.queues.mergeDelay(id, s.Clock.PhysicalNow(), s.MergeAfter); again > 0 {
 			return nil
 		}
 		mine := r.statistics()

@@ -166,8 +166,8 @@ func TestAbandonedMergeIsSettled(t *testing.T) {
 			t.Fatal(err)
 		}
 		raft, _ := first.server.store.ReplicaFor([]byte("\x04a"))
-		left := first.server.take(raft)
-		right, err := first.server.gather(ctx, left)
+		left := first.server.acquire(raft)
+		right, err := first.server.colocate(ctx, left)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -219,8 +219,8 @@ func TestCommitThatWaitsForAMerge(t *testing.T) {
 		}
 		x := newTxn(n, 'x', "\x04a")
 		raft, _ := n.server.store.ReplicaFor([]byte("\x04a"))
-		left := n.server.take(raft)
-		right, err := n.server.gather(ctx, left)
+		left := n.server.acquire(raft)
+		right, err := n.server.colocate(ctx, left)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -230,7 +230,7 @@ func TestCommitThatWaitsForAMerge(t *testing.T) {
 		}
 		// The right range came to this node after the transaction had begun.
 		since := n.clock.Now()
-		guard, err := left.locks.Sequence(ctx, nil, concurrency.Request{Latches: everything(), NoLockTable: true})
+		guard, err := left.locks.Sequence(ctx, nil, concurrency.Request{Latches: wholeRangeLatch(), NoLockTable: true})
 		if err != nil {
 			t.Fatal(err)
 		}

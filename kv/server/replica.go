@@ -12,9 +12,9 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/cairndb/cairn/kv/concurrency"
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -46,14 +46,14 @@ type replica struct {
 
 	mu      sync.Mutex
 	aborted map[kvpb.TxnID]struct{} // guarded by mu; a cache of the abort span
-	// protectedAt is when the last verified protected timestamp was written. It is guarded by mu. See garbage.go.
+	// protectedAt is when the last verified protected timestamp was written. It is guarded by mu. See mvcc_gc.go.
 	protectedAt hlc.Timestamp
 
 	// The following fields belong to the queues, each of which processes a range on one goroutine at a time.
 	noticed atomic.Bool // the range is in the split queue because of its size
 	gc      gcState
 	// survivors may be nil. See handover.go.
-	spared       atomic.Pointer[spared]
+	survivors    atomic.Pointer[survivors]
 	decisions    decisions
 	decidedUnder int64  // guarded by mu
 	decidedUpTo  []byte // guarded by mu
@@ -67,7 +67,7 @@ type replica struct {
 // noTime is a shared zero timestamp, which must not be modified.
 var noTime hlc.Timestamp
 
-func newReplica(s *Server, raft *raftstore.Replica, known *lettingGo) *replica {
+func newReplica(s *Server, raft *raftstore.Replica, known *evictedBounds) *replica {
 	r := &replica{server: s, raft: raft, protectedAt: known.protected}
 	r.reads.points = s.points
 	r.locks.Init(concurrency.Config{Pusher: pusher{s}, Clock: s.Clock, Logger: s.Logger, Finished: s.finished})
@@ -86,7 +86,7 @@ func newReplica(s *Server, raft *raftstore.Replica, known *lettingGo) *replica {
 const (
 	leaseBackoff    = 5 * time.Millisecond
 	maxLeaseBackoff = 100 * time.Millisecond
-	leasePatience   = 2 * time.Second
+	leaseTimeout    = 2 * time.Second
 )
 
 // serve ensures that the replica holds a lease that is usable at the later of the clock and ts, and has loaded its
@@ -120,7 +120,7 @@ func (r *replica) serve(ctx context.Context, ts hlc.Timestamp) (raftstore.LeaseS
 			return l, &kvpb.UnavailableError{Cause: "the range's lease was not obtained in time"}
 		}
 		if deadline.IsZero() {
-			deadline = time.Now().Add(leasePatience)
+			deadline = time.Now().Add(leaseTimeout)
 		} else if time.Now().After(deadline) {
 			return l, &kvpb.UnavailableError{Cause: err.Error()}
 		}
@@ -148,7 +148,7 @@ func (r *replica) redirect(l *raftstore.LeaseStatus, now hlc.Timestamp) error {
 	}
 	leader, leads := r.raft.Leader()
 	if !leads && len(d.Replicas) > 1 {
-		r.raft.Want()
+		r.raft.Wake()
 		return &kvpb.NotLeaseholderError{Descriptor: *d, Leaseholder: leader}
 	}
 	return nil
@@ -175,7 +175,7 @@ func (r *replica) prepare(l *raftstore.Lease, d *kvpb.RangeDescriptor) error {
 	}
 	start := d.Start
 	state := r.server.Engines.State
-	aborted, err := loadAbortMarkers(state, start)
+	aborted, err := loadAbortSpan(state, start)
 	if err != nil {
 		return err
 	}
@@ -190,7 +190,7 @@ func (r *replica) prepare(l *raftstore.Lease, d *kvpb.RangeDescriptor) error {
 	r.abortedSize.Store(int64(len(aborted)))
 	r.raiseGCThreshold(threshold)
 	r.server.Clock.Update(l.Start)
-	if !rule.Broken(rule.NewLeaseAboveReads) {
+	if !faultinject.Broken(faultinject.NewLeaseAboveReads) {
 		r.reads.raise(l.Start)
 	}
 	if err := r.prepareDecisions(l, d); err != nil {
@@ -203,7 +203,7 @@ func (r *replica) prepare(l *raftstore.Lease, d *kvpb.RangeDescriptor) error {
 // prepareDecisions determines the time after which the store knows the outcomes of all transactions without a record.
 func (r *replica) prepareDecisions(l *raftstore.Lease, d *kvpb.RangeDescriptor) error {
 	since := l.Start
-	if state := r.raft.TakePassedOn(l.Sequence); state != nil {
+	if state := r.raft.TakeHandover(l.Sequence); state != nil {
 		var err error
 		if since, err = r.takeOver(state); err != nil {
 			return err
@@ -214,7 +214,7 @@ func (r *replica) prepareDecisions(l *raftstore.Lease, d *kvpb.RangeDescriptor) 
 	} else {
 		_, known := r.decisions.all()
 		r.decisions.restart(known)
-		r.spared.Store(nil)
+		r.survivors.Store(nil)
 	}
 	since = r.decidesSince(since)
 	r.decisions.raise(since)
@@ -263,7 +263,7 @@ func (r *replica) setAborted(id kvpb.TxnID, aborted bool) {
 
 // eachAbortSpanEntry calls fn for each entry of the abort span of the range that starts at start. The value is the wall
 // time at which the entry was written.
-func eachAbortMarker(from engine.Reader, start []byte, fn func(id kvpb.TxnID, value []byte) error) error {
+func eachAbortSpanEntry(from engine.Reader, start []byte, fn func(id kvpb.TxnID, value []byte) error) error {
 	low, high := keys.AbortMarkers(start)
 	iter, err := from.NewIter(&pebble.IterOptions{KeyTypes: pebble.IterKeyTypePointsOnly,
 		LowerBound: engine.AppendKey(nil, low), UpperBound: engine.AppendKey(nil, high)})
@@ -286,9 +286,9 @@ func eachAbortMarker(from engine.Reader, start []byte, fn func(id kvpb.TxnID, va
 	return iter.Error()
 }
 
-func loadAbortMarkers(from engine.Reader, start []byte) (map[kvpb.TxnID]struct{}, error) {
+func loadAbortSpan(from engine.Reader, start []byte) (map[kvpb.TxnID]struct{}, error) {
 	var found map[kvpb.TxnID]struct{}
-	err := eachAbortMarker(from, start, func(id kvpb.TxnID, _ []byte) error {
+	err := eachAbortSpanEntry(from, start, func(id kvpb.TxnID, _ []byte) error {
 		if found == nil {
 			found = map[kvpb.TxnID]struct{}{}
 		}

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/concurrency"
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
-	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -38,7 +38,7 @@ func (s *Server) send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRes
 	if err != nil {
 		return nil, err
 	}
-	defer r.leave()
+	defer r.release()
 	if isAdmin(b.Requests[0].Kind) {
 		return s.admin(ctx, r, b)
 	}
@@ -100,7 +100,7 @@ func (s *Server) find(b *kvpb.BatchRequest) (*replica, error) {
 		if !ok {
 			return nil, s.gone(b)
 		}
-		return s.take(raft), nil
+		return s.acquire(raft), nil
 	}
 	if len(b.Requests[0].Key) == 0 {
 		return nil, &requestError{0, malformed("a request without a key")}
@@ -109,7 +109,7 @@ func (s *Server) find(b *kvpb.BatchRequest) (*replica, error) {
 	if !ok {
 		return nil, &kvpb.RangeKeyMismatchError{Requested: spanOf(&b.Requests[0])}
 	}
-	return s.take(raft), nil
+	return s.acquire(raft), nil
 }
 
 // gone returns the error for a range without a local replica. If the range was merged away, the error names the range
@@ -148,7 +148,7 @@ type execution struct {
 	server  *Server
 	replica *replica
 	batch   *kvpb.BatchRequest
-	shape   batchShape
+	info    batchInfo
 	// commit is the multi-range local commit that the batch is a part of, or nil.
 	commit *commit
 
@@ -177,7 +177,7 @@ type execution struct {
 
 	reader  *mvcc.Reader
 	writer  mvcc.Writer
-	table   []byte // the SSTable that addSSTable has built
+	sstable []byte // the SSTable that addSSTable has built
 	answers []kvpb.Response
 	effects effects
 	record  *kvpb.Transaction // the transaction record that EndTxn found, or nil
@@ -223,7 +223,7 @@ var executions = sync.Pool{New: func() any { return new(execution) }}
 func newExecution(s *Server, r *replica, b *kvpb.BatchRequest) *execution {
 	x := executions.Get().(*execution)
 	x.server, x.replica, x.batch = s, r, b
-	x.shape = shapeOf(b)
+	x.info = inspectBatch(b)
 	return x
 }
 
@@ -248,15 +248,15 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 	if err := x.begin(); err != nil {
 		return nil, err
 	}
-	if x.shape.grows {
-		x.replica.holdBack(ctx)
+	if x.info.grows {
+		x.replica.applyBackpressure(ctx)
 	}
 	if x.batch.AnyReplica {
-		if response, err := x.follow(); response != nil || err != nil {
+		if response, err := x.followerRead(); response != nil || err != nil {
 			return response, err
 		}
 	}
-	var patience time.Time
+	var deadline time.Time
 	backoff := leaseBackoff
 	recoveries := 0
 	for forwards := 0; ; {
@@ -291,9 +291,9 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 		x.finish()
 		if rejected, ok := errors.AsType[*raftstore.RejectedError](err); ok {
 			// The command was not applied, so evaluate the batch again under the current lease.
-			if patience.IsZero() {
-				patience = time.Now().Add(leasePatience)
-			} else if time.Now().After(patience) || x.server.ctx.Err() != nil {
+			if deadline.IsZero() {
+				deadline = time.Now().Add(leaseTimeout)
+			} else if time.Now().After(deadline) || x.server.ctx.Err() != nil {
 				return nil, &kvpb.UnavailableError{Cause: rejected.Cause}
 			}
 			if err := sleep(ctx, backoff); err != nil {
@@ -312,8 +312,8 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 			x.began = x.server.Clock.Now()
 			continue
 		}
-		if alive, ok := errors.AsType[*kvpb.TransactionPushError](err); ok && x.shape.push != nil &&
-			x.shape.push.Type != kvpb.PushTouch {
+		if alive, ok := errors.AsType[*kvpb.TransactionPushError](err); ok && x.info.push != nil &&
+			x.info.push.Type != kvpb.PushTouch {
 			response, err := x.waitForPush(ctx, alive)
 			if response != nil || err != nil {
 				return response, err
@@ -332,15 +332,15 @@ func (x *execution) finish() {
 // begin initializes the batch's timestamps and advances the clock past them.
 func (x *execution) begin() error {
 	s, b := x.server, x.batch
-	if err := x.shape.err; err != nil {
+	if err := x.info.err; err != nil {
 		return err
 	}
 	// Every served timestamp must be below the clock.
-	s.Clock.Update(x.shape.latest)
+	s.Clock.Update(x.info.latest)
 	x.txn = b.Txn
 	if b.Txn == nil {
 		x.readAt = b.Timestamp
-		if err := s.passClock(x.readAt); err != nil {
+		if err := s.advanceClock(x.readAt); err != nil {
 			return err
 		}
 		x.began = s.Clock.Now()
@@ -352,22 +352,22 @@ func (x *execution) begin() error {
 		x.id = b.Txn.ID
 		x.readAt, x.writeAt = b.Txn.ReadTimestamp, b.Txn.WriteTimestamp.Max(b.Txn.ReadTimestamp)
 		// The next lease must start after every decision about this transaction. See endedTransactions.
-		if err := s.passClock(x.writeAt.Max(b.Txn.Anchored)); err != nil {
+		if err := s.advanceClock(x.writeAt.Max(b.Txn.Anchored)); err != nil {
 			return err
 		}
 		x.began = s.Clock.Now()
 	}
-	if x.shape.grows && s.Engines.Full() {
+	if x.info.grows && s.Engines.Full() {
 		return &kvpb.StoreFullError{Store: s.Store}
 	}
-	x.replica.noteRequest(b, x.shape.writes)
+	x.replica.noteRequest(b, x.info.writes)
 	return nil
 }
 
 // advanceClock advances the clock past a batch's timestamp. The timestamp is not a direct clock reading, because a
 // lease start, a read or a push on a third node may have raised it. It is therefore refused only if it is more than
 // twice the maximum offset ahead. The nodes compare their actual clocks separately.
-func (s *Server) passClock(ts hlc.Timestamp) error {
+func (s *Server) advanceClock(ts hlc.Timestamp) error {
 	bound := 2 * s.Clock.MaxOffset()
 	if ahead := time.Duration(ts.WallTime - s.Clock.PhysicalNow()); bound > 0 && ahead > bound {
 		return &kvpb.RequestError{
@@ -414,7 +414,7 @@ func (x *execution) sequence(ctx context.Context) error {
 // observed this node's clock is not uncertain.
 func (x *execution) observe() {
 	x.limit, x.localLimit = hlc.Timestamp{}, hlc.Timestamp{}
-	if x.txn == nil || x.txn.UncertaintyLimit.LessEq(x.readAt) || rule.Broken(rule.ReadsDoubt) {
+	if x.txn == nil || x.txn.UncertaintyLimit.LessEq(x.readAt) || faultinject.Broken(faultinject.ReadsDoubt) {
 		return
 	}
 	x.limit = x.txn.UncertaintyLimit
@@ -465,7 +465,7 @@ func (x *execution) forward(err error) bool {
 	// Every served timestamp must be below the clock, because a transferred lease starts at the clock's reading.
 	x.server.Clock.Update(to)
 	if x.txn == nil {
-		if !x.batch.Timestamp.IsEmpty() && !x.shape.writes {
+		if !x.batch.Timestamp.IsEmpty() && !x.info.writes {
 			return false
 		}
 		x.readAt = x.readAt.Max(to)

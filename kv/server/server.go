@@ -33,8 +33,8 @@ import (
 	"github.com/cairndb/cairn/kv"
 	"github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/concurrency"
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
@@ -106,7 +106,7 @@ type Server struct {
 	mu sync.RWMutex
 	// replicas holds the in-memory state of the active ranges.
 	replicas map[kvpb.RangeID]*replica // guarded by mu
-	letGo    lettingGo                 // guarded by mu
+	evicted  evictedBounds             // guarded by mu
 
 	// serving is read-locked by each request. Close write-locks it to wait for them.
 	serving sync.RWMutex
@@ -117,13 +117,13 @@ type Server struct {
 	queues    queues
 	retention retentionPolicy
 	// draining is set once the store transfers away all leases that it can.
-	draining  atomic.Bool
-	placement placement
-	rangeIDs  rangeIDs
-	counters  counters
-	served    atomic.Pointer[requestRates] // summed over all ranges
-	divergent atomic.Int64                 // inconsistent replicas found since the store was opened
-	followed  atomic.Int64                 // batches served as follower reads
+	draining      atomic.Bool
+	placement     placement
+	rangeIDs      rangeIDs
+	counters      counters
+	served        atomic.Pointer[requestRates] // summed over all ranges
+	divergent     atomic.Int64                 // inconsistent replicas found since the store was opened
+	followerReads atomic.Int64                 // batches served as follower reads
 }
 
 var _ kv.Sender = (*Server)(nil)
@@ -160,7 +160,8 @@ func Open(c Config) (*Server, error) {
 	s.queues.init(s)
 	store, err := raftstore.Open(raftstore.Config{
 		Node: c.Node, Store: c.Store, Engines: c.Engines, Clock: c.Clock, Transport: c.Transport,
-		Observer: s, Logger: c.Logger, Failed: c.Failed, Version: c.Version, Measure: measure, PassOn: s.passOn,
+		Observer: s, Logger: c.Logger, Failed: c.Failed, Version: c.Version, Measure: measure,
+		Handover:               s.collectHandover,
 		ClosedLag:              c.ClosedLag,
 		SnapshotBytesPerSecond: s.snapshotRate,
 	})
@@ -170,7 +171,7 @@ func Open(c Config) (*Server, error) {
 	}
 	s.store = store
 	for _, r := range store.Replicas() {
-		s.tellFirstRange(r)
+		s.gossipFirstRange(r)
 	}
 	s.startQueues()
 	return s, nil
@@ -185,7 +186,7 @@ func (s *Server) Bootstrap(context.Context) error {
 		return err
 	}
 	for _, r := range s.store.Replicas() {
-		s.tellFirstRange(r)
+		s.gossipFirstRange(r)
 	}
 	return nil
 }
@@ -208,7 +209,7 @@ func (s *Server) Close() {
 	s.store.Close() // This fails all proposals.
 	for !s.serving.TryLock() {
 		// Make the requests that wait for locks give up.
-		for _, r := range s.used() {
+		for _, r := range s.activeReplicas() {
 			r.locks.LeaseLost()
 		}
 		time.Sleep(closePause)
@@ -223,10 +224,10 @@ const closePause = time.Millisecond
 func (s *Server) LeaseChanged(raft *raftstore.Replica, _, now raftstore.Lease) {
 	self := raft.Self()
 	if now.Holder.Replica != self.Replica || now.Holder.Store != self.Store {
-		if r := s.present(raft); r != nil {
+		if r := s.acquireIfActive(raft); r != nil {
 			r.locks.LeaseLost()
-			r.spared.Store(nil)
-			r.leave()
+			r.survivors.Store(nil)
+			r.release()
 		}
 	}
 	s.queues.notice(raft.Range())
@@ -234,18 +235,18 @@ func (s *Server) LeaseChanged(raft *raftstore.Replica, _, now raftstore.Lease) {
 
 // DescriptorChanged implements raftstore.Observer.
 func (s *Server) DescriptorChanged(raft *raftstore.Replica) {
-	s.tellFirstRange(raft)
+	s.gossipFirstRange(raft)
 	s.queues.notice(raft.Range())
 }
 
 // Split implements raftstore.Observer.
 func (s *Server) Split(leftRaft, rightRaft *raftstore.Replica) {
 	s.queues.noteReshaped(s.Clock.PhysicalNow(), leftRaft.Range(), rightRaft.Range())
-	left := s.present(leftRaft)
+	left := s.acquireIfActive(leftRaft)
 	if left == nil {
 		return // An inactive range has no in-memory state to hand over.
 	}
-	defer left.leave()
+	defer left.release()
 	start := rightRaft.Descriptor().Start
 	left.intents.split(start)
 	if rightRaft.Lease(s.Clock.Now()).Holder.Store != s.Store {
@@ -254,13 +255,13 @@ func (s *Server) Split(leftRaft, rightRaft *raftstore.Replica) {
 		left.locks.Split(start, nil)
 		return
 	}
-	right := s.take(rightRaft)
-	defer right.leave()
-	if !rule.Broken(rule.SplitHandsOnReads) {
-		right.reads.raise(left.reads.handOn())
+	right := s.acquire(rightRaft)
+	defer right.release()
+	if !faultinject.Broken(faultinject.SplitHandsOnReads) {
+		right.reads.raise(left.reads.maxTimestamp())
 		right.inherited.Store(left.inherited.Load())
 	}
-	right.spare(left)
+	right.addSurvivors(left)
 	left.splitDecisions(start, right)
 	right.protect(left.lastProtected())
 	right.load.splitOff(&left.load, s.Clock.Now().Time())

@@ -18,7 +18,7 @@ import (
 	"github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
-	"github.com/cairndb/cairn/raftstore/closing"
+	"github.com/cairndb/cairn/raftstore/closedts"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -97,7 +97,7 @@ func (c *testCluster) start(id kvpb.StoreID, fs *vfs.MemFS) *testNode {
 	if c.routers {
 		n.router = kv.NewRouter(kv.RouterConfig{
 			Node: kvpb.NodeID(id), FirstRange: n.directory.FirstRange, Clock: n.clock,
-			ClosedLag: func() time.Duration { return closing.DefaultLag },
+			ClosedLag: func() time.Duration { return closedts.DefaultLag },
 			Remote:    func(to kvpb.NodeID) (kv.Sender, bool) { return wire{c, n, kvpb.StoreID(to)}, true },
 		})
 		configuration.Router = n.router

@@ -70,7 +70,7 @@ func TestWritersBesideManySplits(t *testing.T) {
 
 // TestSplitsUpdateMeta checks that the meta range is current immediately after one split, and soon after many
 // concurrent ones.
-func TestDirectoryHasWhatSplitsMake(t *testing.T) {
+func TestSplitsUpdateMeta(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Minute)
 		defer cancel()
@@ -118,10 +118,10 @@ func TestDirectoryHasWhatSplitsMake(t *testing.T) {
 
 // TestSplitsSpreadLeases checks that the leases of an idle range's splits are spread from the start, and that a range
 // with locks keeps its leaseholder.
-func TestASplitGivesTheLeaseToWhomItBelongs(t *testing.T) {
+func TestSplitsSpreadLeases(t *testing.T) {
 	withRoutedCluster(t, func(t *testing.T, ctx context.Context, c *testCluster) {
 		c.split(ctx, "\x04a") // Split off the meta range, which every split writes to.
-		time.Sleep(2 * heirPause)
+		time.Sleep(2 * splitLeaseIdle)
 		const pieces = 60
 		key := func(i int) string { return fmt.Sprintf("\x04k%02d", i) }
 		held := map[kvpb.StoreID]int{}
@@ -136,13 +136,13 @@ func TestASplitGivesTheLeaseToWhomItBelongs(t *testing.T) {
 		// The left leaseholder must not claim to know the decisions of the right-hand ranges.
 		first := c.running()[c.leaseholder("\x04a")-1].server
 		raft, _ := first.store.ReplicaFor([]byte("\x04a"))
-		left := first.take(raft)
+		left := first.acquire(raft)
 		left.mu.Lock()
 		if upTo := string(left.decidedUpTo); upTo > key(0) {
 			t.Errorf("its holder vouches for all up to %q", upTo)
 		}
 		left.mu.Unlock()
-		left.leave()
+		left.release()
 		for _, n := range c.running() {
 			if held[n.id] < pieces/6 {
 				t.Errorf("store %d was given %d of %d ranges", n.id, held[n.id], pieces)

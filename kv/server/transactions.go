@@ -11,9 +11,9 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/cairndb/cairn/kv/concurrency"
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -84,7 +84,7 @@ func (x *execution) putRecord(t *kvpb.Transaction) error {
 // prepareEnd decides whether the transaction may end as requested and determines its commit timestamp. It runs before
 // the batch's writes are evaluated.
 func (x *execution) prepareEnd() error {
-	end := x.shape.end
+	end := x.info.end
 	var err error
 	if x.record, err = x.ownRecord(); err != nil {
 		return err
@@ -100,7 +100,7 @@ func (x *execution) prepareEnd() error {
 			}
 			x.writeAt = x.writeAt.Max(x.record.WriteTimestamp)
 		case kvpb.Aborted:
-			if end.Commit && !rule.Broken(rule.AbortedStaysAborted) {
+			if end.Commit && !faultinject.Broken(faultinject.AbortedStaysAborted) {
 				return &kvpb.TransactionAbortedError{Reason: kvpb.AbortPushed}
 			}
 		default:
@@ -109,10 +109,10 @@ func (x *execution) prepareEnd() error {
 	} else {
 		may, least := x.replica.mayRecord(&x.txn.TxnMeta, *x.since)
 		if !may {
-			if how, _ := x.server.ended.fate(x.id); how == endedCommitted {
+			if how, _ := x.server.ended.outcome(x.id); how == endedCommitted {
 				return &kvpb.TransactionStatusError{Status: kvpb.Committed}
 			}
-			if end.Commit && !rule.Broken(rule.AbortedStaysAborted) {
+			if end.Commit && !faultinject.Broken(faultinject.AbortedStaysAborted) {
 				return &kvpb.TransactionAbortedError{Reason: kvpb.AbortPushed}
 			}
 		}
@@ -130,13 +130,13 @@ func (x *execution) prepareEnd() error {
 		}
 		return &kvpb.TransactionRetryError{Reason: kvpb.RetrySerializable, At: x.writeAt}
 	}
-	if x.readAt == x.writeAt || rule.Broken(rule.CommitWhereItReads) {
+	if x.readAt == x.writeAt || faultinject.Broken(faultinject.CommitWhereItReads) {
 		return nil
 	}
 	if !x.batch.CanForwardReadTimestamp {
 		return &kvpb.TransactionRetryError{Reason: kvpb.RetrySerializable, At: x.writeAt}
 	}
-	if x.shape.reads {
+	if x.info.reads {
 		return &forwardError{x.writeAt} // The reads need latches at the later timestamp.
 	}
 	x.readAt = x.writeAt
@@ -184,7 +184,7 @@ func (x *execution) endTxn(r *kvpb.Request, a *kvpb.Response) error {
 	x.effects.ended = t
 	a.Txn = t
 	if t.Status == kvpb.Aborted {
-		if err := x.markAborted(args, false); err != nil {
+		if err := x.updateAbortSpan(args, false); err != nil {
 			return err
 		}
 	}
@@ -210,7 +210,7 @@ func (x *execution) heartbeat(a *kvpb.Response) error {
 		record.LockSpans, record.InFlightWrites, record.ObservedTimestamps = nil, nil, nil
 		if !may {
 			record.Status = kvpb.Aborted
-			if how, at := x.server.ended.fate(x.id); how == endedCommitted {
+			if how, at := x.server.ended.outcome(x.id); how == endedCommitted {
 				record.Status, record.WriteTimestamp = kvpb.Committed, record.WriteTimestamp.Max(at)
 			}
 			a.Txn = record
@@ -260,7 +260,7 @@ func (x *execution) pushee(meta *kvpb.TxnMeta) (t *kvpb.Transaction, recorded bo
 
 // abandoned reports whether the transaction's coordinator is presumed dead.
 func (x *execution) abandoned(t *kvpb.Transaction, recorded bool) bool {
-	if rule.Broken(rule.AliveIsLeftAlone) {
+	if faultinject.Broken(faultinject.AliveIsLeftAlone) {
 		return true
 	}
 	now := x.began.WallTime
@@ -366,7 +366,7 @@ func (x *execution) waitForPush(ctx context.Context, _ *kvpb.TransactionPushErro
 		}
 		return a.Txn, waiters, nil
 	}
-	t, err := x.replica.locks.WaitForPush(ctx, x.shape.push, query)
+	t, err := x.replica.locks.WaitForPush(ctx, x.info.push, query)
 	if err != nil || t == nil {
 		x.began = x.server.Clock.Now()
 		return nil, err
@@ -389,7 +389,7 @@ func (x *execution) queryTxn(r *kvpb.Request, a *kvpb.Response) error {
 
 // updateAbortSpan adds a transaction to the range's abort span or removes it. It is added if args.Poison is set and
 // intents were removed, because the transaction would otherwise no longer see its own writes.
-func (x *execution) markAborted(args *kvpb.ResolveArgs, removed bool) error {
+func (x *execution) updateAbortSpan(args *kvpb.ResolveArgs, removed bool) error {
 	id := args.Txn.ID
 	known := x.replica.knowsAborted(id)
 	if args.Poison == known || args.Poison && !removed {

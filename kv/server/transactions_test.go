@@ -31,8 +31,10 @@ func withOneStore(t *testing.T, config func(*Config), test func(c *testCluster, 
 	})
 }
 
-// lay writes intents.
-func (c *testCluster) lay(ctx context.Context, x *kvpb.Transaction, pairs ...string) (*kvpb.Transaction, error) {
+// writeIntents writes intents.
+func (c *testCluster) writeIntents(
+	ctx context.Context, x *kvpb.Transaction, pairs ...string,
+) (*kvpb.Transaction, error) {
 	b := &kvpb.BatchRequest{Header: kvpb.Header{Txn: x}}
 	x = x.Clone()
 	for i := 0; i < len(pairs); i += 2 {
@@ -89,7 +91,7 @@ func must[T any](t testing.TB) func(v T, err error) T {
 
 func TestReaderWaitsForTheWriterBelowIt(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
-		x := must[*kvpb.Transaction](c.t)(c.lay(ctx, newTxn(n, 1, "\x04a"), "\x04a", "x"))
+		x := must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, newTxn(n, 1, "\x04a"), "\x04a", "x"))
 		results := make(chan string)
 		go func() {
 			value, err := c.read(ctx, nil, "\x04a", nil)
@@ -112,7 +114,7 @@ func TestReaderAboveIsNotWrittenBelow(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		old := newTxn(n, 1, "\x04a")
 		_ = c.get(ctx, "\x04a")
-		x := must[*kvpb.Transaction](c.t)(c.lay(ctx, old, "\x04a", "x"))
+		x := must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, old, "\x04a", "x"))
 		if x.WriteTimestamp.LessEq(old.WriteTimestamp) || x.ReadTimestamp != old.ReadTimestamp {
 			c.t.Fatalf("the write stands at %s, the read at %s", x.WriteTimestamp, x.ReadTimestamp)
 		}
@@ -121,14 +123,16 @@ func TestReaderAboveIsNotWrittenBelow(t *testing.T) {
 		must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{
 			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: []byte("\x04b"), EndKey: []byte("\x04d")}},
 		}))
-		y := must[*kvpb.Transaction](c.t)(c.lay(ctx, old, "\x04c", "y"))
+		y := must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, old, "\x04c", "y"))
 		if y.WriteTimestamp.LessEq(old.WriteTimestamp) {
 			c.t.Fatal("a write landed below a scan")
 		}
 		// A transaction's own reads do not push it.
 		z := newTxn(n, 3, "\x04z")
 		must[string](c.t)(c.read(ctx, z, "\x04z", nil))
-		if z2 := must[*kvpb.Transaction](c.t)(c.lay(ctx, z, "\x04z", "1")); z2.WriteTimestamp != z.WriteTimestamp {
+		if z2 := must[*kvpb.Transaction](c.t)(
+			c.writeIntents(ctx, z, "\x04z", "1"),
+		); z2.WriteTimestamp != z.WriteTimestamp {
 			c.t.Fatal("a transaction pushed itself")
 		}
 		for _, t := range []*kvpb.Transaction{x, y} {
@@ -139,7 +143,7 @@ func TestReaderAboveIsNotWrittenBelow(t *testing.T) {
 
 func TestAbandonedTransactionGivesWay(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
-		x := must[*kvpb.Transaction](c.t)(c.lay(ctx, newTxn(n, 1, "\x04a"), "\x04a", "x"))
+		x := must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, newTxn(n, 1, "\x04a"), "\x04a", "x"))
 		begin := time.Now()
 		if err := c.put(ctx, "\x04a", "y"); err != nil {
 			c.t.Fatal(err)
@@ -156,13 +160,13 @@ func TestAbandonedTransactionGivesWay(t *testing.T) {
 }
 
 // TestDeadCoordinatorsAreAbortedQuickly covers transactions whose gateway has restarted or is unreachable.
-func TestCoordinatorsThatAreGoneGiveWayAtOnce(t *testing.T) {
+func TestDeadCoordinatorsAreAbortedQuickly(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
 		wait := func(name byte, key string, far cluster.Node) time.Duration {
 			n.directory.Learn([]cluster.Node{far}, nil)
 			x := newTxn(n, name, key)
 			x.Gateway = far.ID
-			must[*kvpb.Transaction](c.t)(c.lay(ctx, x, key, "x"))
+			must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, x, key, "x"))
 			if far.Incarnation > 1 {
 				time.Sleep(time.Millisecond)
 				far.StartedAt, far.Heartbeat = time.Now(), 2
@@ -185,7 +189,7 @@ func TestCoordinatorsThatAreGoneGiveWayAtOnce(t *testing.T) {
 
 func TestHeartbeatsKeepATransaction(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
-		x := must[*kvpb.Transaction](c.t)(c.lay(ctx, newTxn(n, 1, "\x04a"), "\x04a", "x"))
+		x := must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, newTxn(n, 1, "\x04a"), "\x04a", "x"))
 		done := make(chan error)
 		go func() { done <- c.put(ctx, "\x04a", "y") }()
 		for range 20 {
@@ -214,19 +218,19 @@ func TestHeartbeatsKeepATransaction(t *testing.T) {
 
 func TestDeadlockAbortsTheYounger(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
-		x := must[*kvpb.Transaction](c.t)(c.lay(ctx, newTxn(n, 1, "\x04a"), "\x04a", "x"))
+		x := must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, newTxn(n, 1, "\x04a"), "\x04a", "x"))
 		time.Sleep(time.Millisecond)
-		y := must[*kvpb.Transaction](c.t)(c.lay(ctx, newTxn(n, 2, "\x04b"), "\x04b", "y"))
+		y := must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, newTxn(n, 2, "\x04b"), "\x04b", "y"))
 		younger := make(chan error, 1)
 		begin := time.Now()
 		go func() {
-			_, err := c.lay(ctx, y, "\x04a", "y")
+			_, err := c.writeIntents(ctx, y, "\x04a", "y")
 			if err != nil {
 				_, _ = c.end(ctx, y, false)
 			}
 			younger <- err
 		}()
-		x, err := c.lay(ctx, x, "\x04b", "x")
+		x, err := c.writeIntents(ctx, x, "\x04b", "x")
 		if err != nil {
 			c.t.Fatalf("the older one failed: %v", err)
 		}
@@ -287,8 +291,8 @@ func TestCommitOverTwoRangesLeavesARecordUntilItIsCleaned(t *testing.T) {
 		}); err != nil {
 			c.t.Fatal(err)
 		}
-		x := must[*kvpb.Transaction](c.t)(c.lay(ctx, newTxn(n, 1, "\x04a"), "\x04a", "1"))
-		x = must[*kvpb.Transaction](c.t)(c.lay(ctx, x, "\x04z", "2"))
+		x := must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, newTxn(n, 1, "\x04a"), "\x04a", "1"))
+		x = must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, x, "\x04z", "2"))
 		x.LockSpans = []kvpb.Span{{Key: []byte("\x04a")}, {Key: []byte("\x04z")}}
 		x = must[*kvpb.Transaction](c.t)(c.end(ctx, x, true))
 		if len(x.LockSpans) != 1 || string(x.LockSpans[0].Key) != "\x04z" {
@@ -382,7 +386,7 @@ func TestFullStoreTakesDeletionsOnly(t *testing.T) {
 		if err := c.put(ctx, "\x04a", "1"); err != nil {
 			c.t.Fatal(err)
 		}
-		x := must[*kvpb.Transaction](c.t)(c.lay(ctx, newTxn(n, 1, "\x04b"), "\x04b", "1"))
+		x := must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, newTxn(n, 1, "\x04b"), "\x04b", "1"))
 		n.engines.MarkFull()
 		detail[*kvpb.StoreFullError](c.t, c.put(ctx, "\x04a", "2"))
 		_, err := c.Send(ctx, commitBatch(newTxn(n, 2, "\x04c"), "\x04c", "1"))
@@ -438,8 +442,8 @@ func TestMalformedBatchesAreRefused(t *testing.T) {
 
 func TestAnIntentIsResolvedOnce(t *testing.T) {
 	withOneStore(t, nil, func(c *testCluster, n *testNode, ctx context.Context) {
-		x := must[*kvpb.Transaction](c.t)(c.lay(ctx, newTxn(n, 1, "\x04a"), "\x04a", "1"))
-		y := must[*kvpb.Transaction](c.t)(c.lay(ctx, newTxn(n, 2, "\x04b"), "\x04b", "2"))
+		x := must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, newTxn(n, 1, "\x04a"), "\x04a", "1"))
+		y := must[*kvpb.Transaction](c.t)(c.writeIntents(ctx, newTxn(n, 2, "\x04b"), "\x04b", "2"))
 		args := &kvpb.ResolveArgs{Txn: x.TxnMeta, Status: kvpb.Aborted}
 		resolve := kvpb.Request{Kind: kvpb.ResolveIntent, Key: []byte("\x04a"), Resolve: args}
 		must[*kvpb.BatchResponse](c.t)(c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{resolve, resolve}}))

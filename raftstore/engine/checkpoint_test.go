@@ -33,7 +33,7 @@ func TestCheckpointKeepsWhatWasThere(t *testing.T) {
 	for dir, fs := range map[string]vfs.FS{"s": vfs.NewMem(), t.TempDir(): vfs.Default} {
 		e := open(t, fs, dir)
 		table, kept := fs.PathJoin(dir, "new.sst"), fs.PathJoin(dir, "kept")
-		w, err := e.NewTable(table)
+		w, err := e.NewSSTable(table)
 		must(err)
 		for i := range pairs {
 			must(w.Set(key(i), value(i)))
@@ -76,7 +76,7 @@ func TestWholeTableThatIsCorruptIsNotCopied(t *testing.T) {
 	e := open(t, vfs.NewMem(), "s")
 	defer e.Close()
 	key := func(i byte) []byte { return AppendKey(nil, []byte{'k', i}) }
-	table, value := e.NewMemoryTable(), make([]byte, stateBlock)
+	table, value := e.NewMemorySSTable(), make([]byte, stateBlock)
 	for i := range byte(10) {
 		rand.NewChaCha8([32]byte{i}).Read(value)
 		must(table.Set(key(i), value))
@@ -84,14 +84,14 @@ func TestWholeTableThatIsCorruptIsNotCopied(t *testing.T) {
 	content, err := table.Finish()
 	must(err)
 	content[len(content)/2] ^= 0xff
-	must(e.CopyTable("s/new.sst", bytes.NewReader(content)))
+	must(e.CopySSTable("s/new.sst", bytes.NewReader(content)))
 	must(e.State.Ingest(context.Background(), []string{"s/new.sst"}))
 	c, err := e.Checkpoint("s/kept", []pebble.KeyRange{{Start: key(0), End: key(10)}})
 	must(err)
 	defer c.Close()
 	var told error
 	e.OnCorruption(func(err error) { told = err })
-	err = c.EachWholeTable(key(0), key(10), func(t *WholeTable) error { return t.CopyTo(io.Discard) })
+	err = c.EachWholeSSTable(key(0), key(10), func(t *WholeSSTable) error { return t.CopyTo(io.Discard) })
 	if err == nil || told == nil {
 		t.Errorf("the copy ends with %v, the store is told %v", err, told)
 	}

@@ -123,13 +123,13 @@ type Options struct {
 type Memory struct {
 	// StateMemtable and LogMemtable are the memtable sizes of the two engines. The state engine has up to
 	// stateMemtables memtables, and the log engine two.
-	StateTable, LogTable int64
+	StateMemtable, LogMemtable int64
 	// Entries limits the Raft entry caches, and InFlight the undecided proposals.
 	Entries, InFlight int64
 }
 
 // stateMemtables is the number of memtables, including the mutable one, at which the state engine stalls writes.
-const stateTables = 4
+const stateMemtables = 4
 
 // stateBlock is the block size of the state engine in bytes. It matches Pebble's block buffers and keeps the overhead
 // per block small.
@@ -143,7 +143,7 @@ func MemoryFor(cacheBytes int64) Memory {
 	// Pebble subtracts the memtables from the cache, so all of them must fit in it.
 	table := min(max(cacheBytes/8, 8<<20), 64<<20)
 	return Memory{
-		StateTable: table, LogTable: table / 2,
+		StateMemtable: table, LogMemtable: table / 2,
 		Entries:  min(max(cacheBytes/4, 8<<20), 128<<20),
 		InFlight: min(max(cacheBytes, 32<<20), 256<<20),
 	}
@@ -267,7 +267,7 @@ func (e *Engines) logOptions(o Options) *pebble.Options {
 		FS:                    o.FS,
 		Cache:                 e.cache,
 		FormatMajorVersion:    formatVersion,
-		MemTableSize:          uint64(e.Memory.LogTable),
+		MemTableSize:          uint64(e.Memory.LogMemtable),
 		L0CompactionThreshold: 4,
 		Logger:                pebbleLogger{o.Logger, o.Fatal},
 	}
@@ -287,8 +287,8 @@ func (e *Engines) stateOptions(o Options) *pebble.Options {
 		BlockPropertyCollectors:     cockroachkvs.BlockPropertyCollectors,
 		FormatMajorVersion:          formatVersion,
 		DisableWAL:                  true,
-		MemTableSize:                uint64(e.Memory.StateTable),
-		MemTableStopWritesThreshold: stateTables,
+		MemTableSize:                uint64(e.Memory.StateMemtable),
+		MemTableStopWritesThreshold: stateMemtables,
 		L0CompactionThreshold:       2,
 		Logger:                      pebbleLogger{o.Logger, o.Fatal},
 	}
@@ -312,7 +312,7 @@ func (e *Engines) stateOptions(o Options) *pebble.Options {
 	}
 	// Limit the file size, because an SSTable writer buffers the values of old versions until it finishes.
 	for i := range p.TargetFileSizes {
-		p.TargetFileSizes[i] = min(2<<20<<i, e.Memory.StateTable)
+		p.TargetFileSizes[i] = min(2<<20<<i, e.Memory.StateMemtable)
 	}
 	p.EnsureDefaults()
 	return p
@@ -348,7 +348,7 @@ func (e *Engines) listener(logger *slog.Logger) *pebble.EventListener {
 
 // NewSSTable returns a writer for a new SSTable file that the state engine can ingest. Closing the writer syncs the
 // file.
-func (e *Engines) NewTable(path string) (*sstable.Writer, error) {
+func (e *Engines) NewSSTable(path string) (*sstable.Writer, error) {
 	file, err := e.FS.Create(path, vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return nil, err
@@ -357,7 +357,7 @@ func (e *Engines) NewTable(path string) (*sstable.Writer, error) {
 }
 
 // CopySSTable writes and syncs a file with the content of an SSTable, so that the state engine can ingest it.
-func (e *Engines) CopyTable(path string, content io.Reader) error {
+func (e *Engines) CopySSTable(path string, content io.Reader) error {
 	file, err := e.FS.Create(path, vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return err

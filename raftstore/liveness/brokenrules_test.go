@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/cairndb/cairn/kv/rule"
+	"github.com/cairndb/cairn/kv/faultinject"
 )
 
 // TestWithRuleBroken checks that the simulation detects the violation of one protocol rule. TestBrokenRulesAreNoticed
@@ -18,8 +18,8 @@ func TestWithRuleBroken(t *testing.T) {
 	if err != nil {
 		t.Skip("run by test/sim")
 	}
-	rule.Break(rule.Rule(number))
-	defer rule.Keep()
+	faultinject.Break(faultinject.Rule(number))
+	defer faultinject.Keep()
 	for seed := range uint64(2000) {
 		fmt.Printf("trying seed %d\n", seed)
 		if s := simulate(seed); s.violated != "" {

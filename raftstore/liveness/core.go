@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -65,13 +65,13 @@ type Ready struct {
 // Core is one store's side of the protocol. It is not safe for concurrent use. Callers pass readings of the store's
 // hybrid logical clock, which must not go backwards and must have been advanced past each message's clock.
 type Core struct {
-	self       kvpb.StoreID
-	own        Own
-	quietUntil hlc.Timestamp
-	peers      map[kvpb.StoreID]*peer
-	nextBeat   hlc.Timestamp
-	out        Ready
-	stopped    bool
+	self           kvpb.StoreID
+	own            Own
+	restartWaitEnd hlc.Timestamp
+	peers          map[kvpb.StoreID]*peer
+	nextBeat       hlc.Timestamp
+	out            Ready
+	stopped        bool
 }
 
 // peer is the protocol state for one other store.
@@ -82,10 +82,10 @@ type peer struct {
 	// restored is set if given predates this store's restart. Such a promise is not extended.
 	restored bool
 	// restarting is set if the peer's last response showed that it is in its restart wait.
-	quiet bool
+	restarting bool
 	// unanswered is set if the peer has sent nothing since the last request. pinged is set if that request was only a
 	// ping.
-	unheard, pinged bool
+	unanswered, pinged bool
 }
 
 // New returns the Core of a store with the persisted state s.
@@ -93,25 +93,25 @@ func New(self kvpb.StoreID, s State) *Core {
 	c := &Core{self: self, own: s.Own, peers: map[kvpb.StoreID]*peer{}}
 	c.own.Epoch++
 	if c.own.Met {
-		c.quietUntil = c.own.Until
+		c.restartWaitEnd = c.own.Until
 	}
 	for id, p := range s.Promised {
-		if rule.Broken(rule.PromisesPersist) {
+		if faultinject.Broken(faultinject.PromisesPersist) {
 			break
 		}
 		c.peers[id] = &peer{asked: c.own.Epoch, given: p, restored: !p.Until.IsEmpty()}
-		c.quietUntil = c.quietUntil.Max(p.Until)
+		c.restartWaitEnd = c.restartWaitEnd.Max(p.Until)
 	}
 	return c
 }
 
 // RestartWaitEnd returns the time before which the store's replicas must not vote, campaign or acquire a lease, because
 // promises and leases from before the restart may still be in force. The result never changes.
-func (c *Core) QuietUntil() hlc.Timestamp {
-	if rule.Broken(rule.QuietAfterRestart) {
+func (c *Core) RestartWaitEnd() hlc.Timestamp {
+	if faultinject.Broken(faultinject.QuietAfterRestart) {
 		return hlc.Timestamp{}
 	}
-	return c.quietUntil
+	return c.restartWaitEnd
 }
 
 // Meet starts requesting support from another store.
@@ -132,15 +132,15 @@ func (c *Core) Meet(now hlc.Timestamp, id kvpb.StoreID) {
 // A peer that has not answered the previous request is only pinged. Otherwise a store that can send but not receive
 // would stay supported, and its followers would never elect another leader.
 func (c *Core) ask(now hlc.Timestamp, id kvpb.StoreID) {
-	if c.stopped || now.Less(c.quietUntil) || c.own.Until.LessEq(now) {
+	if c.stopped || now.Less(c.restartWaitEnd) || c.own.Until.LessEq(now) {
 		return
 	}
 	p := c.peers[id]
 	m := Message{To: id, Promise: Promise{p.asked, c.own.Until}, Now: now}
-	if p.pinged = p.unheard; p.pinged {
+	if p.pinged = p.unanswered; p.pinged {
 		m.Until = hlc.Timestamp{}
 	}
-	p.unheard = true
+	p.unanswered = true
 	c.send(m)
 }
 
@@ -179,10 +179,10 @@ func (c *Core) Next() hlc.Timestamp {
 // Tick withdraws expired promises and sends heartbeats. It must be called at Next or shortly afterwards.
 func (c *Core) Tick(now hlc.Timestamp) {
 	for id, p := range c.peers {
-		early := rule.Broken(rule.PromisesLast) && p.given.Until.Add(-Interval).LessEq(now)
+		early := faultinject.Broken(faultinject.PromisesLast) && p.given.Until.Add(-Interval).LessEq(now)
 		if !p.given.Until.IsEmpty() && (p.given.Until.LessEq(now) || early) {
 			p.given = Promise{Epoch: p.given.Epoch + 1}
-			if rule.Broken(rule.EpochEnds) {
+			if faultinject.Broken(faultinject.EpochEnds) {
 				p.given.Epoch--
 			}
 			p.restored = false
@@ -193,11 +193,11 @@ func (c *Core) Tick(now hlc.Timestamp) {
 	if c.stopped || now.Less(c.nextBeat) {
 		return
 	}
-	if now.Less(c.quietUntil) {
-		c.nextBeat = now.Add(Interval).Min(c.quietUntil)
+	if now.Less(c.restartWaitEnd) {
+		c.nextBeat = now.Add(Interval).Min(c.restartWaitEnd)
 		for id, p := range c.peers {
 			if p.restored {
-				c.keeps(now, id)
+				c.sendEmptyPromise(now, id)
 			}
 		}
 		return
@@ -217,26 +217,26 @@ func (c *Core) Step(now hlc.Timestamp, m Message) {
 	}
 	c.Meet(now, m.From)
 	p := c.peers[m.From]
-	p.unheard = false
+	p.unanswered = false
 	if m.Answer {
-		c.heard(now, m)
+		c.handleResponse(now, m)
 	} else {
-		c.asked(now, m)
+		c.handleRequest(now, m)
 	}
-	if p.pinged && !p.unheard {
+	if p.pinged && !p.unanswered {
 		c.ask(now, m.From) // The peer is reachable again.
 	}
 }
 
 // handleRequest responds to a request for support.
-func (c *Core) asked(now hlc.Timestamp, m Message) {
+func (c *Core) handleRequest(now hlc.Timestamp, m Message) {
 	p := c.peers[m.From]
 	until := m.Until.Min(m.Now.Add(Duration))
 	switch {
 	case m.Epoch < p.given.Epoch:
 		// Support in that epoch was withdrawn. The response tells the peer the current epoch.
-	case m.Epoch == p.given.Epoch && p.restored && !rule.Broken(rule.PromisesNotRenewed):
-		c.keeps(now, m.From)
+	case m.Epoch == p.given.Epoch && p.restored && !faultinject.Broken(faultinject.PromisesNotRenewed):
+		c.sendEmptyPromise(now, m.From)
 		return
 	case m.Epoch == p.given.Epoch:
 		if until.LessEq(now.Max(p.given.Until)) {
@@ -265,12 +265,12 @@ func (c *Core) asked(now hlc.Timestamp, m Message) {
 
 // sendEmptyPromise tells a peer that this store is in its restart wait, during which it keeps its earlier promise but
 // does not extend it.
-func (c *Core) keeps(now hlc.Timestamp, id kvpb.StoreID) {
+func (c *Core) sendEmptyPromise(now hlc.Timestamp, id kvpb.StoreID) {
 	c.send(Message{To: id, Answer: true, Promise: Promise{Epoch: c.peers[id].given.Epoch}, Now: now})
 }
 
 // handleResponse records a peer's promise.
-func (c *Core) heard(now hlc.Timestamp, m Message) {
+func (c *Core) handleResponse(now hlc.Timestamp, m Message) {
 	p := c.peers[m.From]
 	switch {
 	case m.Epoch == p.asked && !m.Until.IsEmpty():
@@ -278,9 +278,9 @@ func (c *Core) heard(now hlc.Timestamp, m Message) {
 			p.from = Promise{Epoch: m.Epoch}
 		}
 		p.from.Until = p.from.Until.Max(m.Until)
-		p.quiet = false
+		p.restarting = false
 	case m.Epoch == p.asked:
-		p.quiet = true
+		p.restarting = true
 	case m.Epoch > p.asked:
 		p.asked, p.from = m.Epoch, Promise{}
 		if p.asked > c.own.Epoch {
@@ -299,7 +299,7 @@ func (c *Core) Stop(now hlc.Timestamp) {
 	}
 	c.stopped = true
 	c.own.Epoch++
-	if c.quietUntil.LessEq(now) {
+	if c.restartWaitEnd.LessEq(now) {
 		c.own.Until = now
 	}
 	c.noteOwn(now)
@@ -329,8 +329,8 @@ func (c *Core) View() *View {
 	}
 	for id, p := range c.peers {
 		v.from[id], v.given[id] = p.from, p.given
-		if p.quiet {
-			v.quiet = append(v.quiet, id)
+		if p.restarting {
+			v.restarting = append(v.restarting, id)
 		}
 	}
 	return v
@@ -340,7 +340,7 @@ func (c *Core) View() *View {
 type View struct {
 	own         hlc.Timestamp
 	from, given map[kvpb.StoreID]Promise
-	quiet       []kvpb.StoreID
+	restarting  []kvpb.StoreID
 }
 
 // Own returns the time until which the store supports itself.
@@ -348,7 +348,7 @@ func (v *View) Own() hlc.Timestamp { return v.own }
 
 // From returns the time until which another store supports this one in an epoch, or zero if it does not.
 func (v *View) From(id kvpb.StoreID, epoch uint64) hlc.Timestamp {
-	if p := v.from[id]; p.Epoch == epoch || rule.Broken(rule.EpochsOfPledges) {
+	if p := v.from[id]; p.Epoch == epoch || faultinject.Broken(faultinject.EpochsOfPledges) {
 		return p.Until
 	}
 	return hlc.Timestamp{}
@@ -369,7 +369,7 @@ func (v *View) Unbroken(before *View, at, now hlc.Timestamp) bool {
 // its restart wait.
 func (v *View) Silent(id kvpb.StoreID) bool {
 	_, met := v.from[id]
-	return met && (v.Given(id) == 0 || slices.Contains(v.quiet, id))
+	return met && (v.Given(id) == 0 || slices.Contains(v.restarting, id))
 }
 
 // Given returns the epoch in which this store supports another one, or zero if it does not.

@@ -63,8 +63,8 @@ func TestPromises(t *testing.T) {
 
 func TestRestartKeepsPromises(t *testing.T) {
 	c := New(2, State{Own: Own{Epoch: 4, Until: at(2), Met: true}, Promised: map[kvpb.StoreID]Promise{1: {7, at(9)}}})
-	if c.QuietUntil() != at(9) {
-		t.Errorf("quiet until %s", c.QuietUntil())
+	if c.RestartWaitEnd() != at(9) {
+		t.Errorf("quiet until %s", c.RestartWaitEnd())
 	}
 	if got, _ := ask(t, c, at(1), Promise{7, at(Duration)}); got != (Promise{Epoch: 7}) {
 		t.Errorf("a promise from before the restart is extended: %+v", got)
@@ -178,7 +178,7 @@ func TestDeafStoreIsLetGo(t *testing.T) {
 }
 
 func TestAStoreAloneDoesNotWait(t *testing.T) {
-	if q := New(1, State{Own: Own{Epoch: 4, Until: at(2)}}).QuietUntil(); !q.IsEmpty() {
+	if q := New(1, State{Own: Own{Epoch: 4, Until: at(2)}}).RestartWaitEnd(); !q.IsEmpty() {
 		t.Errorf("quiet until %s", q)
 	}
 }
@@ -227,7 +227,7 @@ func TestUntilTakesTheQuorum(t *testing.T) {
 		var l Leadership
 		l.Begin(5)
 		for id, epoch := range c.pledges {
-			l.Pledged(id, epoch)
+			l.Fortified(id, epoch)
 		}
 		if got := l.Until(v, 1, &kvpb.RangeDescriptor{Replicas: c.replicas}); got != c.want {
 			t.Errorf("%s: %s", c.name, got)

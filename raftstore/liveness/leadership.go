@@ -1,35 +1,35 @@
 package liveness
 
 import (
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Fortification is a follower's promise not to vote for another replica while its store supports the leader's store in
 // Epoch. The zero value promises nothing.
-type Pledge struct {
+type Fortification struct {
 	Store   kvpb.StoreID
 	Replica kvpb.ReplicaID
 	Epoch   uint64
 }
 
 // Holds reports whether the promise is still binding.
-func (p *Pledge) Holds(v *View) bool {
-	return p.Epoch != 0 && v.Given(p.Store) == p.Epoch && !rule.Broken(rule.PledgesBind)
+func (p *Fortification) Holds(v *View) bool {
+	return p.Epoch != 0 && v.Given(p.Store) == p.Epoch && !faultinject.Broken(faultinject.PledgesBind)
 }
 
 // Leadership tracks which followers have fortified a leader in its term. The zero value is term 0 with no
 // fortification.
 type Leadership struct {
-	Term    uint64
-	pledges []followerPledge
+	Term       uint64
+	fortifiers []fortifier
 	// relied is the latest end of support that the leader has relied on.
 	relied hlc.Timestamp
 	ended  bool
 }
 
-type followerPledge struct {
+type fortifier struct {
 	replica kvpb.ReplicaID
 	epoch   uint64
 }
@@ -40,21 +40,21 @@ func (l *Leadership) Begin(term uint64) {
 }
 
 // Fortified records the epoch from a follower's response in this term.
-func (l *Leadership) Pledged(by kvpb.ReplicaID, epoch uint64) {
-	for i := range l.pledges {
-		if l.pledges[i].replica == by {
-			l.pledges[i].epoch = epoch
+func (l *Leadership) Fortified(by kvpb.ReplicaID, epoch uint64) {
+	for i := range l.fortifiers {
+		if l.fortifiers[i].replica == by {
+			l.fortifiers[i].epoch = epoch
 			return
 		}
 	}
-	l.pledges = append(l.pledges, followerPledge{by, epoch})
+	l.fortifiers = append(l.fortifiers, fortifier{by, epoch})
 }
 
 // Of returns the epoch in which a follower has fortified the leader, or zero if it has not.
 func (l *Leadership) Of(replica kvpb.ReplicaID) uint64 {
-	for i := range l.pledges {
-		if l.pledges[i].replica == replica {
-			return l.pledges[i].epoch
+	for i := range l.fortifiers {
+		if l.fortifiers[i].replica == replica {
+			return l.fortifiers[i].epoch
 		}
 	}
 	return 0
@@ -63,7 +63,7 @@ func (l *Leadership) Of(replica kvpb.ReplicaID) uint64 {
 // End permanently gives up the support of this term, including any that was relied on. It precedes a leadership
 // transfer.
 func (l *Leadership) End() {
-	if !rule.Broken(rule.TransferEndsSupport) {
+	if !faultinject.Broken(faultinject.TransferEndsSupport) {
 		l.ended, l.relied = true, hlc.Timestamp{}
 	}
 }

@@ -95,15 +95,15 @@ type simulatedStore struct {
 	votedFor        kvpb.StoreID
 	log, synced     logEnd // synced is the part of a leader's log that survives a crash
 	// These fields are lost in a crash.
-	leads      bool
-	pledge     Pledge
-	leader     kvpb.StoreID
-	votes      map[kvpb.StoreID]bool
-	appended   map[kvpb.StoreID]bool
-	leadership Leadership
-	holds      bool // has started a lease in its term
-	nextAppend time.Duration
-	patience   time.Duration
+	leads           bool
+	fortification   Fortification
+	leader          kvpb.StoreID
+	votes           map[kvpb.StoreID]bool
+	appended        map[kvpb.StoreID]bool
+	leadership      Leadership
+	holds           bool // has started a lease in its term
+	nextAppend      time.Duration
+	electionTimeout time.Duration
 }
 
 func (s *simulation) descriptor() *kvpb.RangeDescriptor {
@@ -124,7 +124,7 @@ func (n *simulatedStore) open() {
 	n.clock.Update(n.disk.Own.Now)
 	n.core = New(n.id, copyState(n.disk))
 	n.view = n.core.View()
-	n.leads, n.pledge, n.leader, n.leadership, n.holds = false, Pledge{}, 0, Leadership{}, false
+	n.leads, n.fortification, n.leader, n.leadership, n.holds = false, Fortification{}, 0, Leadership{}, false
 	n.log = n.synced
 	for _, o := range n.s.stores {
 		n.core.Meet(n.clock.Now(), o.id)
@@ -141,7 +141,7 @@ func copyState(s State) State {
 }
 
 func (n *simulatedStore) wait() {
-	n.patience = n.s.now + time.Duration(n.s.random.Int64N(int64(time.Second)))
+	n.electionTimeout = n.s.now + time.Duration(n.s.random.Int64N(int64(time.Second)))
 }
 
 // flush handles the core's Ready. The store may crash before or after it persists the records.
@@ -219,7 +219,7 @@ func (n *simulatedStore) elect() {
 	if n.leads || n.votedTerm != n.term || n.votedFor != n.id || len(n.votes) < n.s.quorum() {
 		return
 	}
-	n.leads, n.leader, n.pledge = true, n.id, Pledge{}
+	n.leads, n.leader, n.fortification = true, n.id, Fortification{}
 	n.leadership.Begin(n.term)
 	n.appended = map[kvpb.StoreID]bool{n.id: true}
 	n.append()
@@ -242,8 +242,9 @@ func (n *simulatedStore) append() {
 
 func (n *simulatedStore) refuses(candidate kvpb.StoreID, transfer bool) bool {
 	now := n.clock.Now()
-	return now.Less(n.core.QuietUntil()) ||
-		!transfer && (n.pledge.Holds(n.view) && n.pledge.Store != candidate || now.Less(n.leadership.Relied()))
+	return now.Less(n.core.RestartWaitEnd()) ||
+		!transfer &&
+			(n.fortification.Holds(n.view) && n.fortification.Store != candidate || now.Less(n.leadership.Relied()))
 }
 
 func (n *simulatedStore) receive(m wireMessage) {
@@ -286,17 +287,17 @@ func (n *simulatedStore) receive(m wireMessage) {
 		n.synced = n.log
 		n.wait()
 		epoch := n.view.Given(m.from)
-		n.pledge = Pledge{Store: m.from, Replica: kvpb.ReplicaID(m.from), Epoch: epoch}
+		n.fortification = Fortification{Store: m.from, Replica: kvpb.ReplicaID(m.from), Epoch: epoch}
 		n.s.post(n, wireMessage{kind: wireAppended, to: m.from, term: m.term, epoch: epoch})
 	case wireAppended:
 		if m.term > n.term {
 			n.follow(m.term, 0)
 		} else if m.term == n.term && n.leads {
-			n.leadership.Pledged(kvpb.ReplicaID(m.from), m.epoch)
+			n.leadership.Fortified(kvpb.ReplicaID(m.from), m.epoch)
 			n.appended[m.from] = true
 		}
 	case wireCampaign:
-		if m.term == n.term && n.clock.Now().Compare(n.core.QuietUntil()) > 0 {
+		if m.term == n.term && n.clock.Now().Compare(n.core.RestartWaitEnd()) > 0 {
 			n.campaign(true)
 		}
 	}
@@ -341,9 +342,9 @@ func (n *simulatedStore) turn() {
 	if n.leads && n.s.now >= n.nextAppend {
 		n.append()
 	}
-	quiet := n.clock.Now().Less(n.core.QuietUntil())
-	free := !n.pledge.Holds(n.view) && !n.clock.Now().Less(n.leadership.Relied())
-	if !n.leads && !quiet && free && n.s.now > n.patience {
+	quiet := n.clock.Now().Less(n.core.RestartWaitEnd())
+	free := !n.fortification.Holds(n.view) && !n.clock.Now().Less(n.leadership.Relied())
+	if !n.leads && !quiet && free && n.s.now > n.electionTimeout {
 		n.campaign(false)
 	}
 	n.serve()

@@ -5,8 +5,8 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
@@ -223,7 +223,7 @@ func (k *keyChecks) run(ctx context.Context) error {
 	if len(k.missing)+len(k.gone)+len(k.unique) == 0 {
 		return nil
 	}
-	if rule.Broken(rule.ForeignKeysChecked) {
+	if faultinject.Broken(faultinject.ForeignKeysChecked) {
 		k.reset()
 		return nil
 	}

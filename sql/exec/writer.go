@@ -5,8 +5,8 @@ import (
 	"context"
 	"errors"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/rule"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/rowenc"
@@ -238,7 +238,7 @@ func (w *tableWriter) add(l *rowenc.Layout, key []byte, row []types.Datum) error
 			return err
 		}
 	}
-	if !l.MustBeUnique(row) || rule.Broken(rule.UniqueChecked) {
+	if !l.MustBeUnique(row) || faultinject.Broken(faultinject.UniqueChecked) {
 		w.request(kvpb.Put, key, value)
 		return nil
 	}
@@ -252,7 +252,7 @@ func (w *tableWriter) add(l *rowenc.Layout, key []byte, row []types.Datum) error
 
 // adds reports whether new entries are written to an index.
 func adds(ix *catalog.Index) bool {
-	return ix.State == catalog.Public || ix.State == catalog.WriteOnly && !rule.Broken(rule.IndexesFollow)
+	return ix.State == catalog.Public || ix.State == catalog.WriteOnly && !faultinject.Broken(faultinject.IndexesFollow)
 }
 
 // insert writes a new row.

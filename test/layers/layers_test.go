@@ -13,7 +13,7 @@ import (
 const module = "github.com/cairndb/cairn/"
 
 // vocabulary are leaves that everyone may import.
-var vocabulary = []string{"txn/hlc", "kv/keys", "kv/kvpb", "kv/rule", "kv/version"}
+var vocabulary = []string{"txn/hlc", "kv/keys", "kv/kvpb", "kv/faultinject", "kv/version"}
 
 // allowed says for each package which others of the project it may import, in
 // production code, besides the vocabulary. A trailing /... stands for a whole
@@ -63,14 +63,14 @@ var allowed = map[string][]string{
 	"kv/rpc":             {"kv", "raftstore"},
 	"kv/cluster":         {"kv", "raftstore"},
 	"kv/allocator/...":   {"kv/allocator"},
-	"raftstore":          {"raftstore/closing", "raftstore/engine", "raftstore/liveness"},
-	"raftstore/closing":  {},
+	"raftstore":          {"raftstore/closedts", "raftstore/engine", "raftstore/liveness"},
+	"raftstore/closedts": {},
 	"raftstore/engine":   {},
 	"raftstore/liveness": {"raftstore/engine"},
 	"txn/hlc":            {},
 	"kv/keys":            {},
 	"kv/kvpb":            {},
-	"kv/rule":            {},
+	"kv/faultinject":     {},
 	"kv/version":         {},
 	"test/...":           {"cmd/...", "test/...", "pgwire", "sql/...", "txn", "kv/...", "raftstore/..."},
 }

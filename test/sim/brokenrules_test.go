@@ -13,14 +13,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cairndb/cairn/kv/rule"
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/test/sim/nemesis"
 	"github.com/cairndb/cairn/test/sim/workload"
 )
 
 // brokenRule says which scenario shows that a rule is broken.
 type brokenRule struct {
-	rule     rule.Rule
+	rule     faultinject.Rule
 	scenario Scenario
 }
 
@@ -117,34 +117,34 @@ func elections(w func() workload.Workload) Scenario {
 }
 
 var brokenRules = []brokenRule{
-	{rule.WritesAboveReads, busy(1, lists)},
-	{rule.ReadsDoubt, leisurely(oneRegister)},
+	{faultinject.WritesAboveReads, busy(1, lists)},
+	{faultinject.ReadsDoubt, leisurely(oneRegister)},
 	// With several nodes, whose logs then contradict each other, a run may take many minutes to end.
-	{rule.SyncBeforeAcknowledging, brief(alone(hard(set, nemesis.KillAll)))},
-	{rule.LeaseEnds, hard(registers, nemesis.Stop, nemesis.Partition, nemesis.OneWay)},
-	{rule.NewLeaseAboveReads, busy(3, lists, nemesis.Transfer, nemesis.Split)},
-	{rule.LeaseCheckedTwice, restless(counter)},
-	{rule.RefreshLooks, busy(1, lists)},
-	{rule.CommitWhereItReads, busy(1, lists)},
-	{rule.SplitHandsOnLocks, busy(1, manyLists, nemesis.Split)},
-	{rule.SplitHandsOnReads, busy(1, slowLists, nemesis.Split)},
-	{rule.WriteTooOld, leisurely(oneRegister)},
-	{rule.ReadsWaitForIntents, busy(1, bank)},
-	{rule.AbortedStaysAborted, crowded(hard(slowestLists, nemesis.Stop, nemesis.Partition))},
-	{rule.AliveIsLeftAlone, busy(1, patient)},
-	{rule.RolledBackIsGone, busy(1, lists)},
-	{rule.LatchesUntilApplied, busy(3, lists)},
-	{rule.UnknownIsNotRepeated, hard(set, nemesis.Kill, nemesis.Stop)},
-	{rule.SnapshotCarriesLocks, crowded(busy(4, slowLists, nemesis.Move, nemesis.Transfer))},
-	{rule.LogKeepsUnflushed, hard(large, nemesis.KillAll)},
-	{rule.UniqueChecked, busy(1, constraints)},
-	{rule.ForeignKeysChecked, busy(1, constraints)},
-	{rule.RecoveryLooks, hard(lists, nemesis.Kill, nemesis.Stop, nemesis.Split, nemesis.Transfer)},
-	{rule.FollowersReadWhatIsClosed, cutOff(past)},
-	{rule.IndexesFollow, busy(3, schema)},
-	{rule.SyncErrorsEnd, hard(set, nemesis.SyncError, nemesis.KillAll)},
-	{rule.VotesPersist, elections(registers)},
-	{rule.TogetherIsOneWrite, alone(hard(bank, nemesis.Split, nemesis.KillSyncing))},
+	{faultinject.SyncBeforeAcknowledging, brief(alone(hard(set, nemesis.KillAll)))},
+	{faultinject.LeaseEnds, hard(registers, nemesis.Stop, nemesis.Partition, nemesis.OneWay)},
+	{faultinject.NewLeaseAboveReads, busy(3, lists, nemesis.Transfer, nemesis.Split)},
+	{faultinject.LeaseCheckedTwice, restless(counter)},
+	{faultinject.RefreshLooks, busy(1, lists)},
+	{faultinject.CommitWhereItReads, busy(1, lists)},
+	{faultinject.SplitHandsOnLocks, busy(1, manyLists, nemesis.Split)},
+	{faultinject.SplitHandsOnReads, busy(1, slowLists, nemesis.Split)},
+	{faultinject.WriteTooOld, leisurely(oneRegister)},
+	{faultinject.ReadsWaitForIntents, busy(1, bank)},
+	{faultinject.AbortedStaysAborted, crowded(hard(slowestLists, nemesis.Stop, nemesis.Partition))},
+	{faultinject.AliveIsLeftAlone, busy(1, patient)},
+	{faultinject.RolledBackIsGone, busy(1, lists)},
+	{faultinject.LatchesUntilApplied, busy(3, lists)},
+	{faultinject.UnknownIsNotRepeated, hard(set, nemesis.Kill, nemesis.Stop)},
+	{faultinject.SnapshotCarriesLocks, crowded(busy(4, slowLists, nemesis.Move, nemesis.Transfer))},
+	{faultinject.LogKeepsUnflushed, hard(large, nemesis.KillAll)},
+	{faultinject.UniqueChecked, busy(1, constraints)},
+	{faultinject.ForeignKeysChecked, busy(1, constraints)},
+	{faultinject.RecoveryLooks, hard(lists, nemesis.Kill, nemesis.Stop, nemesis.Split, nemesis.Transfer)},
+	{faultinject.FollowersReadWhatIsClosed, cutOff(past)},
+	{faultinject.IndexesFollow, busy(3, schema)},
+	{faultinject.SyncErrorsEnd, hard(set, nemesis.SyncError, nemesis.KillAll)},
+	{faultinject.VotesPersist, elections(registers)},
+	{faultinject.TogetherIsOneWrite, alone(hard(bank, nemesis.Split, nemesis.KillSyncing))},
 }
 
 // breakVariable names the rule that a child process breaks.
@@ -159,16 +159,16 @@ func TestWithRuleBroken(t *testing.T) {
 	}
 	at := slices.IndexFunc(brokenRules, func(b brokenRule) bool { return int(b.rule) == number })
 	if at < 0 {
-		t.Fatalf("no scenario for rule %d (%s)", number, rule.Rule(number))
+		t.Fatalf("no scenario for rule %d (%s)", number, faultinject.Rule(number))
 	}
 	b := brokenRules[at]
-	b.scenario.Name = "broken: " + b.rule.String()
-	b.scenario.Prepared = func() { rule.Break(b.rule) }
+	b.scenario.Name = "broken: " + b.faultinject.String()
+	b.scenario.Prepared = func() { faultinject.Break(b.rule) }
 	go exitOnFailure(t)
 	for seed := range uint64(seedsTried) {
 		fmt.Printf("trying seed %d\n", seed+1)
 		Run(t, b.scenario, seed+1)
-		rule.Keep()
+		faultinject.Keep()
 		if t.Failed() {
 			return
 		}
@@ -192,7 +192,7 @@ func exitOnFailure(t *testing.T) {
 // a checker complains, the cluster does not come back, or a node stops because of
 // what it finds.
 func TestBrokenRulesAreNoticed(t *testing.T) {
-	for _, r := range rule.All() {
+	for _, r := range faultinject.All() {
 		t.Run(r.String(), func(t *testing.T) {
 			t.Parallel()
 			began := time.Now()
@@ -226,7 +226,7 @@ const ruleTimeout = 8 * time.Minute
 
 // withBrokenRule runs the scenario of a rule in another process: of the whole cluster,
 // or of the support protocol by itself.
-func withBrokenRule(t *testing.T, r rule.Rule) (out string, failed bool) {
+func withBrokenRule(t *testing.T, r faultinject.Rule) (out string, failed bool) {
 	ctx, cancel := context.WithTimeout(context.Background(), ruleTimeout)
 	defer cancel()
 	c := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestWithRuleBroken$", "-test.v")

@@ -310,8 +310,8 @@ func writeRules(b *strings.Builder, lines []line) {
 		if !header {
 			header = true
 			b.WriteString(
-				"\n## Broken rules\n\nEach of these rules of the store (`kv/rule`) is broken by itself (`-tags " +
-					"brokenrules`), and the simulation notices:\n\n",
+				"\n## Broken rules\n\nEach of these rules of the store (`kv/faultinject`) is broken by " +
+					"itself (`-tags " + "brokenrules`), and the simulation notices:\n\n",
 			)
 			b.WriteString("| rule | seeds tried | seconds | what was noticed |\n|---|---|---|---|\n")
 		}

@@ -1,0 +1,51 @@
+package kv
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+)
+
+// Committer is implemented by a local Sender that can commit a transaction on several ranges in one phase if it has
+// their only replicas. A single-node database then pays nothing for being split into ranges.
+type Committer interface {
+	// CommitLocal executes a batch of Put and Delete requests that ends with the transaction's commit. ranges holds the
+	// presumed range of each request. If it returns neither a response nor an error, it has done nothing.
+	CommitLocal(ctx context.Context, b *kvpb.BatchRequest, ranges []kvpb.RangeID) (*kvpb.BatchResponse, error)
+}
+
+// commitLocal tries to commit a batch through the local Committer. If it returns neither a response nor an error, the
+// batch must be sent in the usual way.
+func (r *Router) commitLocal(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
+	last := len(b.Requests) - 1
+	end, local := b.Requests[last].EndTxn, r.local.Load()
+	if local == nil || end == nil || !end.Commit || !end.Parallel || len(end.InFlightWrites) > 0 {
+		return nil, nil
+	}
+	committer, can := (*local).(Committer)
+	known := r.cache.lookup(b.Requests[last].Key)
+	if !can || !r.isLocalOnly(known) {
+		return nil, nil
+	}
+	ranges := make([]kvpb.RangeID, len(b.Requests))
+	ranges[last] = known.descriptor.Range
+	for i := range b.Requests[:last] {
+		q := &b.Requests[i]
+		if q.Kind != kvpb.Put && q.Kind != kvpb.Delete {
+			return nil, nil
+		}
+		if !known.descriptor.Contains(q.Key) {
+			var err error
+			if known, err = r.find(ctx, q.Key); err != nil || !r.isLocalOnly(known) {
+				return nil, err
+			}
+		}
+		ranges[i] = known.descriptor.Range
+	}
+	return committer.CommitLocal(ctx, b, ranges)
+}
+
+// isLocalOnly reports whether the cached descriptor shows that a range's only replica is on this node.
+func (r *Router) isLocalOnly(known *cachedRange) bool {
+	return known != nil && len(known.descriptor.Replicas) == 1 && known.descriptor.Replicas[0].Node == r.config.Node
+}

@@ -1,6 +1,0 @@
-//go:build !brokenrules
-
-package rule
-
-// Broken reports whether a rule is to be broken: never, in this build.
-func Broken(Rule) bool { return false }

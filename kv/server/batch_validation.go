@@ -1,0 +1,352 @@
+package server
+
+import (
+	"bytes"
+
+	"github.com/cairndb/cairn/kv/concurrency"
+	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/txn/hlc"
+)
+
+// batchInfo holds the properties of a batch that are known before it is evaluated.
+type batchInfo struct {
+	err       error // set if the batch is malformed
+	writes    bool  // it may write to the state engine
+	grows     bool  // it adds table data, and so may need disk space
+	reads     bool  // it has non-locking reads
+	overlaps  bool  // a request may touch a key that an earlier one wrote
+	end       *kvpb.EndTxnArgs
+	push      *kvpb.PushArgs // set if its only request is a PushTxn
+	txnWrites bool           // it writes MVCC versions or intents
+	// touchesKeys is set if it reads or writes keys at its timestamps.
+	touchesKeys bool
+	resolves    bool // it resolves intents
+	// latest is the highest timestamp in its pushes and intent resolutions.
+	latest hlc.Timestamp
+}
+
+// isWrite reports whether requests of the kind write MVCC keys.
+func isWrite(k kvpb.Kind) bool { return k >= kvpb.Put && k <= kvpb.Increment || k == kvpb.Draw }
+
+func isResolution(k kvpb.Kind) bool { return k == kvpb.ResolveIntent || k == kvpb.ResolveIntentRange }
+
+func isAdmin(k kvpb.Kind) bool {
+	return k >= kvpb.AdminSplit && k <= kvpb.AdminUnsplit || k == kvpb.Sample || k == kvpb.Purge
+}
+
+func isRead(k kvpb.Kind) bool { return k >= kvpb.Get && k <= kvpb.ReverseScan }
+
+// takesSpan reports whether the kind works on a span of keys.
+func takesSpan(k kvpb.Kind) bool {
+	switch k {
+	case kvpb.Scan, kvpb.ReverseScan, kvpb.DeleteRange, kvpb.ResolveIntentRange, kvpb.RefreshRange, kvpb.GarbageCollect,
+		kvpb.AddTable, kvpb.VerifyProtection, kvpb.Backfill:
+		return true
+	}
+	return false
+}
+
+func malformed(message string) error { return &kvpb.RequestError{Message: message} }
+
+func inspectBatch(b *kvpb.BatchRequest) batchInfo {
+	var s batchInfo
+	for i := range b.Requests {
+		r := &b.Requests[i]
+		if err := s.add(b, r, i); err != nil {
+			s.err = &requestError{i, err}
+			return s
+		}
+	}
+	if (s.txnWrites || s.resolves) && len(b.Requests) > 1 {
+		s.overlaps = overlap(b.Requests)
+	}
+	return s
+}
+
+func (s *batchInfo) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
+	switch {
+	case len(r.Key) == 0:
+		return malformed("a request without a key")
+	case takesSpan(r.Kind) && bytes.Compare(r.Key, r.EndKey) >= 0:
+		return malformed("a request for an empty span")
+	case !takesSpan(r.Kind) && len(r.EndKey) > 0:
+		return malformed("a request for one key has an end key")
+	}
+	switch k := r.Kind; {
+	case isRead(k):
+		s.touchesKeys, s.reads = true, s.reads || r.Lock == kvpb.LockNone
+		if r.Lock != kvpb.LockNone && b.Txn == nil {
+			return malformed("a locking read without a transaction")
+		}
+	case isWrite(k):
+		s.writes, s.txnWrites, s.touchesKeys = true, true, true
+		if k == kvpb.Draw && (r.Draw == nil || len(b.Requests) > 1 || b.Txn != nil) {
+			return malformed("a sequence allocation must be alone in a non-transactional batch")
+		}
+		deletes := k == kvpb.Delete || k == kvpb.DeleteRange || k == kvpb.ConditionalPut && r.Value == nil ||
+			k == kvpb.Draw && r.Draw.Count == 0
+		// System keys are small and may use the disk's reserve. Without catalog leases, for example, even reads would
+		// fail.
+		s.grows = s.grows || !deletes && r.Key[0] >= keys.TablePrefix
+		if b.Txn != nil && len(b.Txn.Key) == 0 {
+			return malformed("a transaction writes without an anchor")
+		}
+	case k == kvpb.EndTxn:
+		s.writes, s.end = true, r.EndTxn
+		if b.Txn == nil || r.EndTxn == nil || i != len(b.Requests)-1 {
+			return malformed("EndTxn must end a transaction's last batch")
+		}
+		if !r.EndTxn.Commit && s.txnWrites {
+			return malformed("a rollback with writes")
+		}
+		if len(r.EndTxn.InFlightWrites) > 0 && !r.EndTxn.Commit {
+			return malformed("a rollback with writes in flight")
+		}
+	case k == kvpb.HeartbeatTxn:
+		s.writes = true
+		if b.Txn == nil || len(b.Requests) > 1 {
+			return malformed("HeartbeatTxn must be alone in a transactional batch")
+		}
+	case k == kvpb.PushTxn, k == kvpb.QueryTxn, k == kvpb.QueryIntent, k == kvpb.RecoverTxn:
+		s.writes = k == kvpb.PushTxn || k == kvpb.RecoverTxn
+		if r.Push == nil || len(b.Requests) > 1 && k != kvpb.QueryIntent {
+			return malformed("a push must be alone in its batch")
+		}
+		if k == kvpb.PushTxn {
+			s.push = r.Push
+		}
+		s.latest = s.latest.Max(r.Push.PushTo).Max(r.Push.Pushee.WriteTimestamp).Max(r.Push.Pushee.Heard())
+	case k == kvpb.ResolveIntent, k == kvpb.ResolveIntentRange:
+		s.writes, s.resolves = true, true
+		if r.Resolve == nil {
+			return malformed("a resolution without arguments")
+		}
+		s.latest = s.latest.Max(r.Resolve.Txn.WriteTimestamp)
+	case k == kvpb.Refresh, k == kvpb.RefreshRange:
+		if b.Txn == nil {
+			return malformed("a refresh without a transaction")
+		}
+	case k == kvpb.VerifyProtection:
+	case k == kvpb.GarbageCollect:
+		s.writes = true
+		if len(b.Requests) > 1 {
+			return malformed("GarbageCollect must be alone in its batch")
+		}
+	case k == kvpb.AddTable, k == kvpb.Backfill:
+		// A backfill may write below the closed timestamp, because no transaction reads the new index yet.
+		s.writes, s.txnWrites, s.touchesKeys, s.grows = true, k == kvpb.AddTable, true, true
+		if len(b.Requests) > 1 || b.Txn != nil {
+			return malformed("an SSTable ingestion must be alone in a non-transactional batch")
+		}
+	case isAdmin(k):
+		if len(b.Requests) > 1 {
+			return malformed("an admin request must be alone in its batch")
+		}
+	default:
+		return malformed("the request's kind is not supported")
+	}
+	return nil
+}
+
+// overlap reports whether a request touches a key that an earlier request wrote or resolved. Such a batch must read its
+// own writes, for example so that an intent that is resolved twice is counted once. Batches in ascending key order, as
+// bulk writes are, take linear time.
+func overlap(requests []kvpb.Request) bool {
+	rising := true
+	for i := 1; i < len(requests) && rising; i++ {
+		if requests[i].Kind == kvpb.EndTxn {
+			continue
+		}
+		before := &requests[i-1]
+		end := before.EndKey
+		if len(end) == 0 {
+			rising = bytes.Compare(before.Key, requests[i].Key) < 0
+		} else {
+			rising = bytes.Compare(end, requests[i].Key) <= 0
+		}
+	}
+	if rising {
+		return false
+	}
+	if len(requests) > 64 {
+		return hashOverlap(requests)
+	}
+	for i := range requests {
+		if !isWrite(requests[i].Kind) && !isResolution(requests[i].Kind) {
+			continue
+		}
+		for j := i + 1; j < len(requests); j++ {
+			if requests[j].Kind != kvpb.EndTxn && touch(spanOf(&requests[i]), spanOf(&requests[j])) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// hashOverlap is overlap for large batches. It assumes that any span request overlaps.
+func hashOverlap(requests []kvpb.Request) bool {
+	seen := make(map[string]struct{}, len(requests))
+	for i := range requests {
+		r := &requests[i]
+		if r.Kind == kvpb.EndTxn {
+			continue
+		}
+		if len(r.EndKey) > 0 {
+			return true
+		}
+		if _, again := seen[string(r.Key)]; again {
+			return true
+		}
+		if isWrite(r.Kind) || isResolution(r.Kind) {
+			seen[string(r.Key)] = struct{}{}
+		}
+	}
+	return false
+}
+
+// touch reports whether two spans have a key in common.
+func touch(a, b kvpb.Span) bool {
+	if len(a.EndKey) == 0 {
+		if len(b.EndKey) == 0 {
+			return bytes.Equal(a.Key, b.Key)
+		}
+		return bytes.Compare(b.Key, a.Key) <= 0 && bytes.Compare(a.Key, b.EndKey) < 0
+	}
+	if len(b.EndKey) == 0 {
+		return touch(b, a)
+	}
+	return bytes.Compare(a.Key, b.EndKey) < 0 && bytes.Compare(b.Key, a.EndKey) < 0
+}
+
+// declare computes the latches and locks that the batch needs.
+func (x *execution) declare() {
+	q := &x.request
+	clear(q.Latches)
+	clear(q.Locks)
+	q.Latches, q.Locks = q.Latches[:0], q.Locks[:0]
+	q.Txn, q.Wait, q.LockTimeout, q.Yields = x.txn, x.batch.Wait, x.batch.LockTimeout, x.batch.Yields
+	// A pushed transaction must also be moved out of the uncertainty interval.
+	q.Timestamp, q.UncertaintyLimit = x.readAt, x.limit
+	for i := range x.batch.Requests {
+		r := &x.batch.Requests[i]
+		x.declareRequest(q, r, spanOf(r))
+	}
+	if x.isCoarse() {
+		clear(q.Latches)
+		q.Latches = append(q.Latches[:0], concurrency.Latch{Span: kvpb.Cover(x.batch.Requests), Timestamp: x.readAt})
+	}
+	q.NoLockTable, q.AtOnce = len(q.Locks) == 0, x.commit != nil
+}
+
+func (x *execution) isCoarse() bool { return x.batch.Coarse && x.batch.OnlyReads() }
+
+func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span kvpb.Span) {
+	latch := func(span kvpb.Span, write bool, ts hlc.Timestamp) {
+		q.Latches = append(q.Latches, concurrency.Latch{Span: span, Write: write, Timestamp: ts})
+	}
+	switch k := r.Kind; {
+	case isRead(k):
+		latch(span, r.Lock != kvpb.LockNone, x.readAt)
+		if faultinject.Broken(faultinject.ReadsWaitForIntents) && r.Lock == kvpb.LockNone {
+			return
+		}
+		if !x.meetsLocksLate(r) {
+			q.Locks = appendReadLocks(q.Locks, r, span)
+			return
+		}
+		for _, key := range x.met {
+			if s := (kvpb.Span{Key: key}); touch(s, span) {
+				q.Locks = appendReadLocks(q.Locks, r, s)
+			}
+		}
+	case isWrite(k):
+		latch(span, true, x.writeAt)
+		strength := kvpb.LockUpdate
+		if r.Lock != kvpb.LockNone {
+			strength = r.Lock
+		}
+		q.Locks = append(q.Locks, concurrency.LockAccess{Span: span, Strength: strength})
+	case k == kvpb.EndTxn:
+		latch(recordSpan(&x.txn.TxnMeta), true, hlc.Timestamp{})
+		// The transaction's intents were applied before its EndTxn, so a range without intents has none to resolve. A
+		// staging commit resolves nothing yet.
+		x.resolvesAtEnd = x.replica.lockCount() != 0 && len(r.EndTxn.InFlightWrites) == 0
+		if !x.resolvesAtEnd {
+			return
+		}
+		d := x.replica.raft.Descriptor()
+		for _, s := range r.EndTxn.LockSpans {
+			if resolvesHere(d, s, len(r.EndTxn.LockSpans)) && !x.written(s.Key) {
+				latch(s, true, x.txn.MinTimestamp)
+			}
+		}
+	case k == kvpb.HeartbeatTxn:
+		latch(recordSpan(&x.txn.TxnMeta), true, hlc.Timestamp{})
+	case k == kvpb.PushTxn, k == kvpb.QueryTxn, k == kvpb.RecoverTxn:
+		latch(recordSpan(&r.Push.Pushee), k != kvpb.QueryTxn, hlc.Timestamp{})
+	case k == kvpb.QueryIntent:
+		latch(span, true, hlc.Timestamp{})
+	case k == kvpb.ResolveIntent, k == kvpb.ResolveIntentRange:
+		latch(span, true, r.Resolve.Txn.MinTimestamp)
+	case k == kvpb.Refresh, k == kvpb.RefreshRange:
+		latch(span, false, x.readAt)
+	case k == kvpb.GarbageCollect:
+		// This latch blocks writes but not reads, which cannot see the deleted versions.
+		latch(span, true, hlc.MaxTimestamp)
+	case k == kvpb.AddTable:
+		latch(span, true, x.writeAt)
+	case k == kvpb.Backfill:
+		latch(span, true, r.RefreshFrom)
+		q.Locks = append(q.Locks, concurrency.LockAccess{Span: span})
+	}
+}
+
+// appendReadLocks appends the lock table accesses of a read.
+func appendReadLocks(locks []concurrency.LockAccess, r *kvpb.Request, span kvpb.Span) []concurrency.LockAccess {
+	locks = append(locks, concurrency.LockAccess{Span: span, Strength: r.Lock})
+	if r.Lock == kvpb.LockKeyShare && !r.ReturnKeys {
+		// A KEY SHARE lock is compatible with a non-key update, but the read must still see that update.
+		locks = append(locks, concurrency.LockAccess{Span: span})
+	}
+	return locks
+}
+
+// recordSpan returns the latch key of a transaction's record.
+func recordSpan(t *kvpb.TxnMeta) kvpb.Span {
+	return kvpb.Span{Key: keys.TxnRecord(t.Key, t.ID)}
+}
+
+// maxResolveAtEnd bounds the intents that EndTxn resolves in its own batch.
+const maxResolveAtEnd = 512
+
+// resolvesHere reports whether an EndTxn with count lock spans resolves the span s in its own batch. It does so for
+// single keys on the record's range, if there are not too many.
+func resolvesHere(d *kvpb.RangeDescriptor, s kvpb.Span, count int) bool {
+	return len(s.EndKey) == 0 && count <= maxResolveAtEnd && d.Contains(s.Key)
+}
+
+// written reports whether the batch itself writes key.
+func (x *execution) written(key []byte) bool {
+	requests := x.batch.Requests
+	if len(requests) > 32 && x.writtenKeys == nil {
+		x.writtenKeys = make(map[string]struct{}, len(requests))
+		for i := range requests {
+			if r := &requests[i]; isWrite(r.Kind) && len(r.EndKey) == 0 {
+				x.writtenKeys[string(r.Key)] = struct{}{}
+			}
+		}
+	}
+	if x.writtenKeys != nil {
+		_, ok := x.writtenKeys[string(key)]
+		return ok
+	}
+	for i := range requests {
+		if r := &requests[i]; isWrite(r.Kind) && len(r.EndKey) == 0 && string(r.Key) == string(key) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,175 @@
+package server
+
+import (
+	"bytes"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/raftstore"
+)
+
+// This file implements load-based splitting. A busy range is split so that one part can move to another node. That has
+// a cost, because a transaction on one range may then span two. The threshold (Config.SplitRate) is therefore high: by
+// default a range must use about half a core. Nothing is split by load if there is no other node.
+//
+// The split key comes from a sample of the requests (splitSample). Some of their keys become candidates, and for each
+// one the sample counts the later requests that lie to its left, lie to its right, or span it. The best candidate
+// balances the two sides and is spanned by few requests. A single hot key has all requests on one side of every
+// candidate, so it causes no split.
+
+// writeWeight is the number of reads that a write counts as, because writes are replicated.
+const writeWeight = 4
+
+// weightedLoad combines a range's read and write rates.
+func weightedLoad(reads, writes float64) float64 { return reads + writeWeight*writes }
+
+// Parameters of the sampling.
+const (
+	// splitCandidates is the number of candidate keys.
+	splitCandidates = 20
+	// sampleTime is how long a range is sampled before it is split. sampleAgain is the pause before the next sample.
+	sampleTime  = 10 * time.Second
+	sampleAgain = time.Minute
+	// enoughRequests is the minimum number of requests counted for a candidate.
+	enoughRequests = 100
+	// A candidate is rejected if more than maxCut of the requests span it, or if its sides differ by more than
+	// maxImbalance.
+	maxCut       = 0.2
+	maxImbalance = 0.6
+)
+
+// splitSample chooses a split key from a stream of requests. It is safe for concurrent use. A request is not counted if
+// another one holds the mutex.
+type splitSample struct {
+	mu         sync.Mutex
+	random     *rand.Rand       // guarded by mu
+	seen       int              // guarded by mu
+	candidates []splitCandidate // guarded by mu; at most splitCandidates
+}
+
+// splitCandidate is a key and the counts of the requests since it was chosen.
+type splitCandidate struct {
+	key              []byte
+	left, right, cut int
+}
+
+func newSplitSample(seed uint64) *splitSample {
+	return &splitSample{random: rand.New(rand.NewPCG(seed, 1))}
+}
+
+// add counts a request on a span.
+func (s *splitSample) add(span kvpb.Span) {
+	if !s.mu.TryLock() {
+		return
+	}
+	defer s.mu.Unlock()
+	for i := range s.candidates {
+		c := &s.candidates[i]
+		switch before := bytes.Compare(span.Key, c.key) < 0; {
+		case !before:
+			c.right++
+		case len(span.EndKey) == 0 || bytes.Compare(span.EndKey, c.key) <= 0:
+			c.left++
+		default:
+			c.cut++
+		}
+	}
+	s.seen++
+	// Reservoir sampling (Vitter's algorithm R) makes every request's key equally likely to be a candidate.
+	c := splitCandidate{key: keys.SplitPoint(span.Key)}
+	if len(s.candidates) < splitCandidates {
+		s.candidates = append(s.candidates, c)
+	} else if at := s.random.IntN(s.seen); at < splitCandidates {
+		s.candidates[at] = c
+	}
+}
+
+// key returns the best candidate, or nil if none is acceptable.
+func (s *splitSample) key(d *kvpb.RangeDescriptor) []byte {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var best []byte
+	bestScore := 2.0
+	for _, c := range s.candidates {
+		total := float64(c.left + c.right + c.cut)
+		if total < enoughRequests || !d.Contains(c.key) || bytes.Equal(c.key, d.Start) ||
+			bytes.Compare(c.key, keys.SystemMin) < 0 {
+			continue
+		}
+		cut, imbalance := float64(c.cut)/total, float64(max(c.left, c.right)-min(c.left, c.right))/total
+		if cut > maxCut || imbalance > maxImbalance {
+			continue
+		}
+		if score := cut + imbalance; score < bestScore {
+			best, bestScore = c.key, score
+		}
+	}
+	return bytes.Clone(best)
+}
+
+// loadSplit decides when a range is sampled and split. Only trackLoad uses it.
+type loadSplit struct {
+	began time.Time // the start of the current sample, or zero
+	after time.Time // the earliest start of the next sample
+}
+
+// step advances the state machine with the range's load and whether a split would help. sample reports whether requests
+// should be sampled, and ripe whether the sample is complete.
+func (l *loadSplit) step(now time.Time, load, bound float64, helps bool) (sample, ripe bool) {
+	switch {
+	case bound <= 0 || load < bound || !helps:
+		l.began = time.Time{}
+		return false, false
+	case now.Before(l.after):
+		return false, false
+	case l.began.IsZero():
+		l.began = now
+		return true, false
+	case now.Sub(l.began) < sampleTime:
+		return true, false
+	default:
+		l.began, l.after = time.Time{}, now.Add(sampleAgain)
+		return false, true
+	}
+}
+
+// considerLoad starts sampling an overloaded range, and queues a split when the sample yields a key.
+func (s *Server) considerLoad(r *replica, reads, writes float64, now time.Time, helps bool) {
+	sample, ripe := r.loadSplit.step(now, weightedLoad(reads, writes), s.SplitRate, helps)
+	present := r.load.sample.Load()
+	switch {
+	case ripe && present != nil:
+		if key := present.key(r.raft.Descriptor()); key != nil {
+			r.splitKey.Store(&key)
+			s.queues.split.add(r.raft.Range())
+		}
+		r.load.sample.Store(nil)
+	case sample && present == nil:
+		r.load.sample.Store(newSplitSample(rand.Uint64()))
+	case !sample && present != nil:
+		r.load.sample.Store(nil)
+	}
+}
+
+// loadCanMove reports whether there is another node that a part of a range could
+// move to.
+func (s *Server) loadCanMove() bool {
+	if s.Directory == nil || s.SplitRate <= 0 {
+		return false
+	}
+	live := 0
+	for _, n := range s.Directory.Nodes() {
+		if n.Live && !n.Draining {
+			live++
+		}
+	}
+	return live > 1
+}
+
+// isServed reports whether this replica currently serves the range's requests.
+func isServed(raft *raftstore.Replica, l raftstore.LeaseStatus) bool {
+	return l.Mine && l.State == raftstore.LeaseUsable && raft.Frozen() == nil
+}

@@ -1,0 +1,159 @@
+package server
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/kvpb"
+)
+
+// This file implements parallel commits and their recovery. A multi-range commit takes one round of replication: the
+// coordinator sends the writes and the EndTxn concurrently. The EndTxn lists the in-flight writes, which are those on
+// other ranges than the record's.
+//
+//	EndTxn ── record: STAGING at ts, in flight {b, c} ──┐
+//	Put b  ── intent at or below ts ────────────────────┼→ implicitly committed
+//	Put c  ── intent at or below ts ────────────────────┘
+//	second EndTxn, in the background ── record: COMMITTED (explicitly) ── intents resolved
+//
+// The transaction is committed if and only if its record is COMMITTED, or its record is STAGING and every in-flight
+// write has an intent with the record's epoch and the write's sequence number at or below the record's timestamp. It
+// follows that:
+//
+//   - No intent of a staging transaction may be resolved before its record is COMMITTED or ABORTED, because that would
+//     destroy the evidence.
+//   - Only the coordinator and recovery, which first queries the writes, may change a STAGING record. The coordinator
+//     does so only if a write was refused for a permanent reason (a newer version or a later read), so that it can
+//     never succeed at or below the timestamp. Otherwise it runs recovery too.
+//   - A recovery that finds a write missing also prevents it. QueryIntent adds the key to the timestamp cache at the
+//     record's timestamp, so a late write lands above it. Two recoveries of one attempt therefore cannot disagree. If
+//     one finds all writes, the other can miss one only after intent resolution, when the record is already final.
+//   - RecoverTxn names the epoch and timestamp that it has examined. It has no effect if the coordinator has staged
+//     another attempt since.
+
+// stagingError means that a staging transaction must be recovered before the batch can continue. It is never returned
+// to a client.
+type stagingError struct{ record *kvpb.Transaction }
+
+func (e *stagingError) Error() string {
+	return "transaction " + e.record.ID.Short() + " may or may not have committed"
+}
+
+// maxRecoveries limits the recoveries that one batch runs.
+const maxRecoveries = 32
+
+// queriesAtOnce is the number of in-flight writes that one batch queries.
+const queriesAtOnce = 128
+
+// stage writes the STAGING record of a parallel commit.
+func (x *execution) stage(end *kvpb.EndTxnArgs, a *kvpb.Response) error {
+	t := x.ownTxn()
+	t.Status = kvpb.Staging
+	t.LastHeartbeat = x.began
+	record := t.Clone()
+	record.LockSpans, record.InFlightWrites, record.ObservedTimestamps = end.LockSpans, end.InFlightWrites, nil
+	a.Txn = t
+	return x.putRecord(record)
+}
+
+// recoverStaging determines whether a staging transaction has committed and finalizes its record. Afterwards the record
+// is either final or has been staged again by its coordinator.
+func (s *Server) recoverStaging(ctx context.Context, record *kvpb.Transaction) error {
+	decision := kvpb.RecoverCommit
+	rest := record.InFlightWrites
+	if faultinject.Broken(faultinject.RecoveryLooks) {
+		rest = nil
+	}
+	for len(rest) > 0 && decision == kvpb.RecoverCommit {
+		n := min(len(rest), queriesAtOnce)
+		b := &kvpb.BatchRequest{Header: kvpb.Header{Gateway: s.Node}, Requests: make([]kvpb.Request, n)}
+		for i, w := range rest[:n] {
+			want := record.TxnMeta
+			want.Sequence = w.Sequence
+			b.Requests[i] = kvpb.Request{Kind: kvpb.QueryIntent, Key: w.Key, Push: &kvpb.PushArgs{Pushee: want}}
+		}
+		response, err := s.Router.Send(ctx, b)
+		if err != nil {
+			return err
+		}
+		for i := range response.Responses {
+			if !response.Responses[i].Found {
+				decision = kvpb.RecoverAbort
+			}
+		}
+		rest = rest[n:]
+	}
+	_, err := s.Router.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Gateway: s.Node}, Requests: []kvpb.Request{
+		{Kind: kvpb.RecoverTxn, Key: record.Key, Push: &kvpb.PushArgs{Pushee: record.TxnMeta, Recover: decision}}}})
+	return err
+}
+
+// queryIntent reports whether a transaction's write exists. If it does not, the timestamp cache prevents it from ever
+// being written at that timestamp.
+func (x *execution) queryIntent(r *kvpb.Request, a *kvpb.Response) error {
+	intent, err := x.reader.IntentAt(r.Key)
+	if err != nil {
+		return err
+	}
+	want := &r.Push.Pushee
+	a.Found = intent != nil && intent.Has(want)
+	if !a.Found {
+		x.replica.reads.add(kvpb.Span{Key: r.Key}, want.WriteTimestamp, kvpb.TxnID{})
+	}
+	return nil
+}
+
+// recoverTxn evaluates a RecoverTxn request.
+func (x *execution) recoverTxn(r *kvpb.Request, a *kvpb.Response) error {
+	p := r.Push
+	record, err := x.server.loadRecord(&p.Pushee)
+	if err != nil {
+		return err
+	}
+	switch {
+	case record == nil && p.Recover == kvpb.RecoverSettle:
+		return x.settleUnrecorded(&p.Pushee, a)
+	case record == nil:
+		a.Txn, _, err = x.pushee(&p.Pushee)
+		return err
+	case record.Status == kvpb.Committed, record.Status == kvpb.Aborted:
+		a.Txn, a.Found = record, true
+		return nil
+	case p.Recover == kvpb.RecoverSettle && record.Status == kvpb.Staging:
+		return &stagingError{record}
+	case p.Recover == kvpb.RecoverSettle:
+		record.Status = kvpb.Aborted
+	case record.Status == kvpb.Pending || record.Epoch != p.Pushee.Epoch ||
+		record.WriteTimestamp != p.Pushee.WriteTimestamp:
+		a.Txn = record
+		return nil
+	case p.Recover == kvpb.RecoverCommit:
+		record.Status = kvpb.Committed
+	default:
+		record.Status = kvpb.Aborted
+	}
+	record.InFlightWrites = nil
+	record.LastHeartbeat = x.began // Record when the transaction ended.
+	a.Txn, a.Found = record, true
+	x.effects.ended = record
+	return x.putRecord(record)
+}
+
+// settleUnrecorded determines the outcome of a transaction without a record. If it has not committed yet, it is
+// aborted.
+func (x *execution) settleUnrecorded(meta *kvpb.TxnMeta, a *kvpb.Response) error {
+	t := &kvpb.Transaction{TxnMeta: *meta, Status: kvpb.Aborted}
+	a.Txn = t
+	if may, _ := x.replica.mayRecord(meta, *x.since); may {
+		a.Found = true
+		x.effects.ended = t
+		return nil
+	}
+	switch how, at := x.server.ended.outcome(meta.ID); how {
+	case endedCommitted:
+		t.Status, t.WriteTimestamp, a.Found = kvpb.Committed, t.WriteTimestamp.Max(at), true
+	case endedAborted:
+		a.Found = true
+	}
+	return nil
+}

@@ -1,0 +1,71 @@
+package engine
+
+import (
+	"bytes"
+
+	"github.com/cockroachdb/pebble/v2/objstorage"
+	"github.com/cockroachdb/pebble/v2/sstable"
+)
+
+// MemorySSTable builds an SSTable for the state engine in memory. The caller adds the pairs in order and then calls
+// Finish.
+type MemorySSTable struct {
+	*sstable.Writer
+	content tableContent
+}
+
+type tableContent struct{ bytes.Buffer }
+
+var _ objstorage.Writable = (*tableContent)(nil)
+
+func (c *tableContent) Write(p []byte) error {
+	_, err := c.Buffer.Write(p)
+	return err
+}
+
+func (c *tableContent) Finish() error { return nil }
+func (c *tableContent) Abort()        { c.Reset() }
+
+// NewMemorySSTable returns an empty SSTable builder.
+func (e *Engines) NewMemorySSTable() *MemorySSTable {
+	t := &MemorySSTable{}
+	t.Writer = sstable.NewWriter(&t.content, e.tables)
+	return t
+}
+
+// Finish completes the SSTable and returns its content. A caller that abandons the SSTable must call Close instead.
+func (t *MemorySSTable) Finish() ([]byte, error) {
+	if err := t.Close(); err != nil {
+		return nil, err
+	}
+	return t.content.Bytes(), nil
+}
+
+// readerOptions returns the options for reading the state engine's SSTables directly.
+func (e *Engines) readerOptions() sstable.ReaderOptions {
+	return sstable.ReaderOptions{Comparer: e.tables.Comparer, KeySchemas: sstable.MakeKeySchemas(e.tables.KeySchema)}
+}
+
+// EachInSSTable calls visit for each pair of an SSTable in order. The key and value are valid only during the call.
+func (e *Engines) EachInSSTable(content []byte, visit func(key, value []byte) error) error {
+	r, err := sstable.NewMemReader(content, e.readerOptions())
+	if err != nil {
+		return err
+	}
+	defer r.Close()
+	iter, err := r.NewIter(sstable.NoTransforms, nil, nil, sstable.AssertNoBlobHandles)
+	if err != nil {
+		return err
+	}
+	defer iter.Close()
+	for kv := iter.First(); kv != nil; kv = iter.Next() {
+		value, _, err := kv.Value(nil)
+		if err != nil {
+			return err
+		}
+		if err := visit(kv.K.UserKey, value); err != nil {
+			return err
+		}
+	}
+	return iter.Error()
+}

@@ -1,0 +1,275 @@
+package raftstore
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+	"go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/raftstore/liveness"
+	"github.com/cairndb/cairn/txn/hlc"
+)
+
+// supporter runs the store liveness protocol (package liveness) for a store. It persists the protocol's records in the
+// log engine under range 0 before it sends the messages and publishes the view that depend on them.
+type supporter struct {
+	store *Store
+	core  *liveness.Core // used by Open, then only by run, then by Close
+	view  atomic.Pointer[liveness.View]
+	// restartWaitEnd caches core.RestartWaitEnd.
+	restartWaitEnd hlc.Timestamp
+	wake           chan struct{} // holds at most one token
+
+	mu    sync.Mutex
+	inbox []liveness.Message    // guarded by mu; at most supportInbox
+	meet  []kvpb.StoreID        // guarded by mu; new stores to request support from
+	met   map[kvpb.StoreID]bool // guarded by mu
+}
+
+// supportInbox limits the number of queued messages. Further ones are dropped, which the next heartbeat repairs.
+const supportInbox = 4096
+
+// Key kinds of the store liveness records in the log engine.
+const (
+	supportOwn      = 'm'
+	supportPromised = 'p' // followed by the other store's ID
+)
+
+func promiseKey(id kvpb.StoreID) []byte {
+	return binary.BigEndian.AppendUint64(logKey(0, supportPromised), uint64(id))
+}
+
+// openSupport loads the persisted liveness state and advances the clock past every reading from before the restart.
+func openSupport(s *Store) (*supporter, error) {
+	state, err := readSupport(s.Engines.Log)
+	if err != nil {
+		return nil, fmt.Errorf("reading the store liveness state: %w", err)
+	}
+	p := &supporter{store: s, wake: make(chan struct{}, 1), met: map[kvpb.StoreID]bool{s.Config.Store: true, 0: true}}
+	if now := s.Clock.Now(); !state.Own.Met && now.Less(state.Own.Now) {
+		// The system clock was set back, and the store has no peer whose clock could correct it.
+		s.Clock.Update(state.Own.Until)
+	}
+	s.Clock.Update(state.Own.Now)
+	p.core = liveness.New(s.Config.Store, state)
+	p.restartWaitEnd = p.core.RestartWaitEnd()
+	p.view.Store(p.core.View())
+	return p, nil
+}
+
+func readSupport(db *engine.Log) (liveness.State, error) {
+	state := liveness.State{Promised: map[kvpb.StoreID]liveness.Promise{}}
+	iter, err := db.NewIter(&pebble.IterOptions{LowerBound: logKey(0, 0), UpperBound: logKey(0, 0xff)})
+	if err != nil {
+		return state, err
+	}
+	defer iter.Close()
+	for iter.First(); iter.Valid(); iter.Next() {
+		key, r := iter.Key(), cursor{b: iter.Value()}
+		if r.byte() != 1 {
+			return state, errMalformed
+		}
+		switch {
+		case len(key) == 9 && key[8] == supportOwn:
+			state.Own.Epoch, state.Own.Until, state.Own.Now = r.uint(), r.time(), r.time()
+			state.Own.Met = r.byte() == 1
+		case len(key) == 17 && key[8] == supportPromised:
+			p := liveness.Promise{Epoch: r.uint()}
+			p.Until = r.time()
+			state.Promised[kvpb.StoreID(binary.BigEndian.Uint64(key[9:]))] = p
+		}
+		if r.err != nil {
+			return state, r.err
+		}
+	}
+	return state, iter.Error()
+}
+
+// leastPause is the shortest timer between two steps. It prevents a busy loop if the clock stands still.
+const leastPause = 10 * time.Millisecond
+
+// pause returns the time until the next step is due if no message arrives.
+func (p *supporter) pause() time.Duration {
+	now := p.store.Clock.Now()
+	closes := p.store.sideTransport.next
+	if closes.LessEq(now) {
+		closes = now.Add(TickInterval) // No timestamp can be closed yet.
+	}
+	return max(time.Duration(p.core.Next().Min(closes).WallTime-now.WallTime), leastPause)
+}
+
+// run runs the protocol until the store stops.
+func (p *supporter) run() {
+	timer := time.NewTimer(0)
+	defer timer.Stop()
+	for {
+		if err := p.step(); err != nil {
+			if errors.Is(err, syscall.ENOSPC) {
+				p.store.Engines.MarkFull()
+			}
+			p.store.fail(fmt.Errorf("writing the store liveness state: %w", err))
+			return
+		}
+		p.store.sideTransport.publish()
+		timer.Reset(p.pause())
+		select {
+		case <-p.store.stop:
+			return
+		case <-timer.C:
+		case <-p.wake:
+		}
+		if p.store.failed.Load() {
+			p.abandon()
+			return
+		}
+	}
+}
+
+// abandon releases the supporters of a failed store. It persists nothing, because the disk may be unwritable. The
+// messages are valid regardless, because the store serves no more requests.
+func (p *supporter) abandon() {
+	p.core.Stop(p.store.Clock.Now())
+	ready, _ := p.core.Ready()
+	p.send(ready.Messages)
+	p.view.Store(p.core.View())
+}
+
+// step feeds the queued input and the current time to the protocol and handles its output.
+func (p *supporter) step() error {
+	p.mu.Lock()
+	inbox, meet := p.inbox, p.meet
+	p.inbox, p.meet = nil, nil
+	p.mu.Unlock()
+	clock := p.store.Clock
+	for _, id := range meet {
+		p.core.Meet(clock.Now(), id)
+	}
+	for _, m := range inbox {
+		p.core.Step(clock.Now(), m)
+	}
+	p.core.Tick(clock.Now())
+	return p.handleReady()
+}
+
+func (p *supporter) handleReady() error {
+	ready, ok := p.core.Ready()
+	if !ok {
+		return nil
+	}
+	if err := writeSupport(p.store.Engines.Log, &ready); err != nil {
+		return err
+	}
+	p.view.Store(p.core.View())
+	p.send(ready.Messages)
+	// These functions visit all replicas, which must not delay the next heartbeat.
+	if len(ready.Withdrawn) > 0 {
+		p.store.spawn(p.store.queueLeaderless)
+	}
+	if len(ready.Regained) > 0 {
+		p.store.spawn(func() { p.store.queueLaggingLeaders(ready.Regained) })
+	}
+	return nil
+}
+
+func (p *supporter) send(messages []liveness.Message) {
+	for i := range messages {
+		m := &messages[i]
+		p.store.Transport.Send(m.To, []Message{{
+			From: kvpb.ReplicaDescriptor{Store: m.From}, To: kvpb.ReplicaDescriptor{Store: m.To},
+			Raft:     &raftpb.Message{},
+			envelope: envelope{Clock: m.Now, Support: m}}})
+	}
+}
+
+func writeSupport(db *engine.Log, ready *liveness.Ready) error {
+	if ready.Own == nil && len(ready.Promised) == 0 {
+		return nil
+	}
+	batch := db.NewBatch()
+	defer batch.Close()
+	// Commit reports any error of these in-memory operations.
+	if o := ready.Own; o != nil {
+		b := protowire.AppendVarint([]byte{1}, o.Epoch)
+		b = appendTime(appendTime(b, o.Until), o.Now)
+		var met byte
+		if o.Met {
+			met = 1
+		}
+		_ = batch.Set(logKey(0, supportOwn), append(b, met), nil)
+	}
+	for id, promise := range ready.Promised {
+		b := appendTime(protowire.AppendVarint([]byte{1}, promise.Epoch), promise.Until)
+		_ = batch.Set(promiseKey(id), b, nil)
+	}
+	return db.Commit(batch, pebble.Sync)
+}
+
+// receive queues a liveness message from another store.
+func (p *supporter) receive(m liveness.Message) {
+	p.mu.Lock()
+	if len(p.inbox) < supportInbox {
+		p.inbox = append(p.inbox, m)
+	}
+	p.met[m.From] = true
+	p.mu.Unlock()
+	p.nudge()
+}
+
+func (p *supporter) nudge() {
+	select {
+	case p.wake <- struct{}{}:
+	default:
+	}
+}
+
+// meetAll starts requesting support from all stores that have a replica of the range.
+func (p *supporter) meetAll(d *kvpb.RangeDescriptor) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, m := range d.Replicas {
+		if !p.met[m.Store] {
+			p.met[m.Store] = true
+			p.meet = append(p.meet, m.Store)
+			p.nudge()
+		}
+	}
+}
+
+// close releases the store's supporters. The store must have stopped serving.
+func (p *supporter) close() {
+	if p.store.failed.Load() {
+		p.abandon() // run may have exited before it noticed the failure.
+		return
+	}
+	p.core.Stop(p.store.Clock.Now())
+	// After an error, the next start only has to wait longer.
+	_ = p.handleReady()
+}
+
+// leaderLeases reports whether the cluster version allows leases that are based on store support.
+func (s *Store) leaderLeases() bool { return s.Version.Active(version.StoreSupport) }
+
+// updateClock advances the clock past a message's timestamp and reports whether the message is acceptable. The
+// timestamp may have been advanced by a third node's clock, so it is refused only if it is more than twice the maximum
+// offset ahead.
+func (s *Store) updateClock(remote hlc.Timestamp) bool {
+	if remote.IsEmpty() {
+		return true // The sender predates store liveness.
+	}
+	bound := 2 * s.Clock.MaxOffset()
+	if bound > 0 && time.Duration(remote.WallTime-s.Clock.PhysicalNow()) > bound {
+		return false
+	}
+	s.Clock.Update(remote)
+	return true
+}
