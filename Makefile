@@ -7,7 +7,7 @@ LDFLAGS  := -X github.com/cairndb/cairn/cmd/node.Version=$(VERSION)
 # two SQL grammars, which take minutes to build with the detector. `make long-test` adds the packages that do.
 RACE     := ./raftstore ./raftstore/closedts ./raftstore/engine ./kv/server ./kv ./kv/cluster ./kv/concurrency ./kv/rpc \
             ./txn ./txn/hlc ./sql/catalog ./sql/jobs
-RACE_SQL := ./txn/retry ./pgwire ./sql/exec
+RACE_SQL := ./txn/retry ./pgwire ./sql ./sql/exec
 # These tests move much data with few goroutines. The detector makes them take minutes, and sees their code in others.
 RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFindsWhatWasChanged|TestJoins|TestSpill$$
 RACE_SKIP := $(RACE_SKIP)|TestCrashWhileASnapshotComesIn|TestWritersBesideManySplits|TestNobodyWaitsForAFirstSnapshot
@@ -201,7 +201,7 @@ bench-fourth-node: ## how fast CAIRN_BENCH_MIB of data (1,024) go to a node that
 	$(GO) test -run '^$$' -bench FourthNode -benchtime 1x -timeout 2h ./test/cluster
 
 bench-analysis: ## what clients notice of statistics being collected
-	$(GO) test -run '^$$' -bench BesideAnalysis -benchtime 1x -v ./pgwire
+	$(GO) test -run '^$$' -bench BesideAnalysis -benchtime 1x -v ./sql
 
 bench-dialects: build ## the same statements in MySQL's dialect and in PostgreSQL's by turns
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run '^$$' -bench Dialects ./test/mysql

@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/pgwire/hba"
+	"github.com/cairndb/cairn/test/sqltest"
 )
 
 func TestThrottle(t *testing.T) {
@@ -44,8 +45,8 @@ func TestThrottle(t *testing.T) {
 }
 
 // logIn connects without encryption, and returns the SQLSTATE if that fails.
-func (s *stack) logIn(t *testing.T, user string) (*pgconn.PgConn, string) {
-	c, err := pgconn.Connect(t.Context(), "postgres://"+user+"@"+s.address+"/postgres?sslmode=disable")
+func logIn(t *testing.T, s *sqltest.Node, user string) (*pgconn.PgConn, string) {
+	c, err := pgconn.Connect(t.Context(), "postgres://"+user+"@"+s.Address+"/postgres?sslmode=disable")
 	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return nil, e.Code
 	} else if err != nil {
@@ -56,12 +57,12 @@ func (s *stack) logIn(t *testing.T, user string) (*pgconn.PgConn, string) {
 }
 
 func TestSilentSocketsKeepNobodyOut(t *testing.T) {
-	s := newStack(t, func(c *Config) { c.MaxConnections = reservedConnections + 2 })
-	script(t, s.connect(t, ""), "create role app login -> CREATE ROLE")
+	s := startNode(t, func(c *Config) { c.MaxConnections = reservedConnections + 2 })
+	sqltest.Script(t, s.Connect(t, ""), "create role app login -> CREATE ROLE")
 	dropped := make(chan struct{}, 2*maxLogins)
 	const excess = 100
 	for range maxLogins + excess {
-		conn, err := net.Dial("tcp", s.address)
+		conn, err := net.Dial("tcp", s.Address)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -74,7 +75,7 @@ func TestSilentSocketsKeepNobodyOut(t *testing.T) {
 	for i, c := range []struct{ user, want string }{
 		{"app", ""}, {"app", "53300"}, {"postgres", ""}, {"postgres", ""}, {"postgres", ""}, {"postgres", "53300"},
 	} {
-		if _, got := s.logIn(t, c.user); got != c.want {
+		if _, got := logIn(t, s, c.user); got != c.want {
 			t.Errorf("login %d as %s: got %q, want %q", i, c.user, got, c.want)
 		}
 	}
@@ -98,7 +99,7 @@ func TestPasswordMessagesAreSmall(t *testing.T) {
 	if _, err := p.frontend.Receive(); err != nil {
 		t.Fatal(err)
 	}
-	// The error must come without the body.
+	// The server must report the error without waiting for the message body.
 	if _, err := p.conn.Write(binary.BigEndian.AppendUint32([]byte{'p'}, 64<<20)); err != nil {
 		t.Fatal(err)
 	}

@@ -23,14 +23,15 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/test/sqltest"
 )
 
-// fakeEngine lets "app" in, to sessions that answer statements like
-// "rows 3", "error", "copy in" and "copy out".
+// fakeEngine accepts the user "app". Its sessions understand commands such as "rows 3", "error", "in" and "out" instead
+// of SQL.
 type fakeEngine struct {
 	sessions  []*fakeSession
 	cancelled chan [2]int32
-	idle      time.Duration // of new sessions
+	idle      time.Duration // idle timeout of new sessions
 }
 
 func (e *fakeEngine) Role(_ context.Context, name string) (*catalog.Role, []string, error) {
@@ -114,7 +115,7 @@ func (s *fakeSession) Query(text string) error {
 	case "panic":
 		panic("as asked for")
 	case "terminate":
-		// A statement that ends with its session, after it has sent a row.
+		// The session is terminated after the statement has sent a row.
 		s.client.Columns(fakeColumns, nil)
 		_ = s.rows(0, 1, nil)
 		s.Terminate(shuttingDown())
@@ -243,7 +244,7 @@ func (c *countingConn) Write(b []byte) (int, error) {
 	return c.Conn.Write(b)
 }
 
-// peer is a client over a pipe.
+// peer is a client that is connected to a server through an in-memory pipe.
 type peer struct {
 	rules atomic.Pointer[hba.Rules]
 	*testing.T
@@ -274,7 +275,7 @@ func newPeer(t *testing.T) *peer {
 	}
 	p.frontend = pgproto3.NewFrontend(pgproto3.NewChunkReader(client), client)
 	p.rules.Store(&hba.Insecure)
-	p.pgwire = newServer(Config{Rules: func() hba.Rules { return *p.rules.Load() }, Logger: testLogger()}, p.engine)
+	p.pgwire = newServer(Config{Rules: func() hba.Rules { return *p.rules.Load() }, Logger: sqltest.Logger()}, p.engine)
 	p.pgwire.welcome(p.server)
 	_ = client.SetDeadline(time.Now().Add(20 * time.Second))
 	t.Cleanup(func() {
@@ -298,7 +299,8 @@ func (p *peer) send(messages ...pgproto3.FrontendMessage) {
 	}
 }
 
-// expect reads messages and compares them, each as one word or more.
+// expect reads messages and compares their descriptions (see describeMessage) with the list in want, which is separated
+// by "; ".
 func (p *peer) expect(want string) {
 	p.Helper()
 	for _, w := range strings.Split(want, "; ") {
@@ -343,7 +345,7 @@ func (p *peer) start() {
 	p.expect("AuthenticationOk; server_version=15; key 7 11; ready I")
 }
 
-// closed makes sure that the server ended the connection.
+// closed checks that the server has closed the connection without sending anything more.
 func (p *peer) closed() {
 	p.Helper()
 	if b, err := io.ReadAll(p.conn); err != nil || len(b) > 0 {
@@ -478,7 +480,7 @@ func TestCopy(t *testing.T) {
 	p.expect("COPY 5; ready I")
 	p.send(&pgproto3.Query{String: "in"}, &pgproto3.CopyFail{Message: "changed my mind"})
 	p.expect("CopyInResponse; ERROR 57014; ready I")
-	// What the client still sends after an error of the server is ignored.
+	// COPY data that the client sends after the server has reported an error is ignored.
 	p.send(&pgproto3.Query{String: "in"}, &pgproto3.CopyData{Data: []byte("bad")},
 		&pgproto3.CopyData{Data: []byte("more")}, &pgproto3.CopyDone{}, &pgproto3.Query{String: "rows 1"})
 	p.expect("CopyInResponse; ERROR 22P04; ready I; columns 1 format 0; row 1; SELECT 1; ready I")

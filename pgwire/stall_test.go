@@ -5,14 +5,16 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgproto3"
+
+	"github.com/cairndb/cairn/test/sqltest"
 )
 
-// TestStalledClient stops a client in the middle of a statement that holds a lock. Whatever ends the statement must
-// release the lock without the client's help.
+// TestStalledClient has a client stop reading or writing in the middle of a statement that holds a lock. A cancel
+// request, a termination or a timeout must release the lock without the client's help.
 func TestStalledClient(t *testing.T) {
-	s := newStack(t, nil)
-	other := s.connect(t, "")
-	code(t, other, "create table t(k int primary key); insert into t values (1)")
+	s := startNode(t, nil)
+	other := s.Connect(t, "")
+	sqltest.Run(t, other, "create table t(k int primary key); insert into t values (1)")
 	const endless = "select repeat('x', 1000) from generate_series(1, 1000000000)"
 	endings := []struct{ name, setting, signal, code string }{
 		{"cancel", "0", "pg_cancel_backend", "57014"},
@@ -22,8 +24,8 @@ func TestStalledClient(t *testing.T) {
 	for _, statement := range []string{endless, "copy (" + endless + ") to stdout", "copy t from stdin"} {
 		for _, ending := range endings {
 			t.Run(ending.name+"/"+statement[:8], func(t *testing.T) {
-				c := s.connect(t, "")
-				code(t, c, "begin; select from t for update; set statement_timeout = "+ending.setting)
+				c := s.Connect(t, "")
+				sqltest.Run(t, c, "begin; select from t for update; set statement_timeout = "+ending.setting)
 				frontend := c.PgConn().Frontend()
 				frontend.Send(&pgproto3.Query{String: statement})
 				if err := frontend.Flush(); err != nil {
@@ -35,9 +37,10 @@ func TestStalledClient(t *testing.T) {
 				}
 				if ending.signal != "" {
 					// The pause lets the socket's buffers fill. The outcome must be the same if they have not.
-					code(t, other, fmt.Sprintf("select pg_sleep(0.1); select %s(%d)", ending.signal, c.PgConn().PID()))
+					sqltest.Run(t, other,
+						fmt.Sprintf("select pg_sleep(0.1); select %s(%d)", ending.signal, c.PgConn().PID()))
 				}
-				script(t, other, "set lock_timeout = '1min'; select from t for update -> SELECT 1")
+				sqltest.Script(t, other, "set lock_timeout = '1min'; select from t for update -> SELECT 1")
 				for m := first; ; {
 					switch m := m.(type) {
 					case *pgproto3.CommandComplete, *pgproto3.ReadyForQuery:

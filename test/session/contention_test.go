@@ -1,8 +1,7 @@
-package node
+package session
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"reflect"
@@ -13,133 +12,35 @@ import (
 	"testing"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 	"go.uber.org/goleak"
+
+	"github.com/cairndb/cairn/cmd/node"
 )
 
-// client is one session of a test about several.
-type client struct {
-	t    *testing.T
-	conn *pgx.Conn
-	pid  uint32
-}
-
-func connect(t *testing.T, n *Node, name string) *client {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
-	defer cancel()
-	conn, err := pgx.Connect(ctx, n.URL()+"?sslmode=disable&application_name="+name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { conn.Close(context.Background()) })
-	return &client{t, conn, conn.PgConn().PID()}
-}
-
-// try runs statements and returns their error.
-func (c *client) try(sql string) error {
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
-	defer cancel()
-	_, err := c.conn.PgConn().Exec(ctx, sql).ReadAll()
-	return err
-}
-
-func (c *client) run(sql string) {
-	c.t.Helper()
-	if err := c.try(sql); err != nil {
-		c.t.Fatalf("%s: %v", sql, err)
-	}
-}
-
-// begin runs statements in the background; the channel yields their error.
-func (c *client) begin(sql string) <-chan error {
-	done := make(chan error, 1)
-	go func() { done <- c.try(sql) }()
-	return done
-}
-
-// text returns the rows of a query, columns with | between.
-func (c *client) text(sql string) string {
-	c.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
-	defer cancel()
-	results, err := c.conn.PgConn().Exec(ctx, sql).ReadAll()
-	if err != nil {
-		c.t.Fatalf("%s: %v", sql, err)
-	}
-	var lines []string
-	for _, row := range results[len(results)-1].Rows {
-		var cells []string
-		for _, cell := range row {
-			cells = append(cells, string(cell))
-		}
-		lines = append(lines, strings.Join(cells, "|"))
-	}
-	return strings.Join(lines, "\n")
-}
-
-// awaitBlocked waits until a session waits for a lock.
-func awaitBlocked(t *testing.T, observer *client, blocked *client) {
-	t.Helper()
-	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(5 * time.Millisecond) {
-		if observer.text(fmt.Sprintf("SELECT cardinality(pg_blocking_pids(%d))", blocked.pid)) != "0" {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("process %d does not wait", blocked.pid)
-		}
-	}
-}
-
-func wait(t *testing.T, what string, done <-chan error) error {
-	t.Helper()
-	select {
-	case err := <-done:
-		return err
-	case <-time.After(20 * time.Second):
-		t.Fatalf("%s does not end", what)
-		return nil
-	}
-}
-
-func code(err error) string {
-	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
-		return e.Code
-	}
-	return fmt.Sprint(err)
-}
-
-func detail(err error) string {
-	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
-		return e.Detail
-	}
-	return ""
-}
-
-// TestContention has sessions on three nodes wait for each other's locks, on
-// tables whose ranges' leases are spread. Each part has rows of its own.
+// TestContention runs subtests in which sessions on three nodes wait for each other's locks. The subtests share one
+// cluster, whose leases are spread over the nodes, and each uses its own rows.
 func TestContention(t *testing.T) {
 	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
-	d, err := StartDemo(context.Background(), 3, slog.New(slog.DiscardHandler))
+	d, err := node.StartDemo(context.Background(), 3, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Run("parts", func(t *testing.T) {
-		connect(t, d.Nodes[0], "setup").run(`CREATE TABLE parent (id INT PRIMARY KEY, code INT UNIQUE, balance INT NOT NULL DEFAULT 0);
+		connect(t, d.Nodes[0], "setup").run(`CREATE TABLE parent (id INT PRIMARY KEY, code INT UNIQUE,
+			balance INT NOT NULL DEFAULT 0);
 			CREATE TABLE child (id INT PRIMARY KEY, parent INT REFERENCES parent);
 			INSERT INTO parent SELECT n, n, 0 FROM generate_series(1, 30) n`)
-		for _, part := range []func(*testing.T, *Demo){
+		for _, part := range []func(*testing.T, *node.Demo){
 			foreignKeysShareRowsWithUpdates, rowLocksConflictAsInPostgreSQL, errorsNameTheBlocker,
 			locksAreShownOnEveryNode, savepointsReleaseLocks, deadlocksAreFound, deadlockOfThree, timeoutsWhileWaiting,
-			advisoryLocksHoldOnAllNodes, advisoryDeadlocksAreFound, manyWaitForOneRow, longLockingReadsAreRepeated,
-			limitedReadsWaitForWhatTheyReturn, tableLocksConflictAsInPostgreSQL, aDeadlockOfTableLocksEndsOne,
-			whoWaitedForATableSeesIt, nobodySlipsPastALock, schemaChangesFollowEachOther,
-			deadlocksThroughTablesAreFound, schemaChangesKeepToTheLockTimeout, schemaChangesQueue,
+			advisoryLocksHoldOnAllNodes, advisoryDeadlocksAreFound, manyWaitForOneRow, longLockingReadsAreRetried,
+			limitedReadsWaitForWhatTheyReturn, tableLocksConflictAsInPostgreSQL, tableLockDeadlockAbortsOne,
+			tableLockWaiterSeesCommit, tableLocksExcludeWriters, schemaChangesFollowEachOther,
+			deadlocksThroughTablesAreFound, schemaChangesObeyLockTimeout, schemaChangesQueue,
 			indexBuildsDontDeadlock, plansShowWaits, newObjectsAreKnownOnAllNodes, lockingCursorsFollowUpdates,
-			refreshesDoNotConflictWithWriters, transactionModesApplyInPipelines, thePastHasThePrivilegesOfThePresent,
-			aDemotedSuperuserLosesItsPowers, aNameDoesNotPassPrivilegesOn, connectionLimitsCountAllNodes,
-			lockErrorsHideKeys, cairnsOwnStatementsLendNoPrivileges,
+			refreshesDoNotConflictWithWriters, transactionModesApplyInPipelines, historicalReadsUseCurrentPrivileges,
+			demotedSuperuserLosesPowers, reusedRoleNameGainsNothing, connectionLimitsCountAllNodes,
+			lockErrorsHideKeys, extensionStatementsDoNotEscalate,
 		} {
 			name := runtime.FuncForPC(reflect.ValueOf(part).Pointer()).Name()
 			t.Run(name[strings.LastIndexByte(name, '.')+1:], func(t *testing.T) { part(t, d) })
@@ -150,11 +51,11 @@ func TestContention(t *testing.T) {
 	}
 }
 
-func foreignKeysShareRowsWithUpdates(t *testing.T, d *Demo) {
+func foreignKeysShareRowsWithUpdates(t *testing.T, d *node.Demo) {
 	a, b := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b")
 	a.run("BEGIN; UPDATE parent SET balance = balance + 1 WHERE id = 1")
-	b.run("BEGIN; INSERT INTO child VALUES (1, 1)") // not kept waiting by a
-	a.run("COMMIT")                                 // nor a by b
+	b.run("BEGIN; INSERT INTO child VALUES (1, 1)") // does not wait for a
+	a.run("COMMIT")                                 // does not wait for b
 	if err := a.try("SET lock_timeout = '100ms'; DELETE FROM parent WHERE id = 1"); code(err) != "55P03" {
 		t.Errorf("a referenced row was deleted: %v", err)
 	}
@@ -170,10 +71,8 @@ func foreignKeysShareRowsWithUpdates(t *testing.T, d *Demo) {
 	}
 }
 
-// rowLocksConflictAsInPostgreSQL holds PostgreSQL's table of row locks: for
-// each mode held, what else
-// can be had.
-func rowLocksConflictAsInPostgreSQL(t *testing.T, d *Demo) {
+// rowLocksConflictAsInPostgreSQL checks each pair of row lock modes against PostgreSQL's conflict table.
+func rowLocksConflictAsInPostgreSQL(t *testing.T, d *node.Demo) {
 	a, b := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[2], "b")
 	modes := []string{"KEY SHARE", "SHARE", "NO KEY UPDATE", "UPDATE"}
 	for held, row := range []string{"...x", "..xx", ".xxx", "xxxx"} {
@@ -195,7 +94,7 @@ func rowLocksConflictAsInPostgreSQL(t *testing.T, d *Demo) {
 	}
 }
 
-func errorsNameTheBlocker(t *testing.T, d *Demo) {
+func errorsNameTheBlocker(t *testing.T, d *node.Demo) {
 	a, b := connect(t, d.Nodes[0], "holder"), connect(t, d.Nodes[1], "waiter")
 	a.run("BEGIN; UPDATE parent SET balance = 7 WHERE id = 3")
 	for _, statement := range []string{
@@ -204,7 +103,8 @@ func errorsNameTheBlocker(t *testing.T, d *Demo) {
 	} {
 		err := b.try(statement)
 		want := fmt.Sprintf(`Key: table "parent", index "parent_pkey", (id)=(3).
-Blocked by process %d (application "holder", user "postgres", node 1, idle in transaction): BEGIN; UPDATE parent SET balance = 7 WHERE id = 3`, a.pid)
+Blocked by process %d (application "holder", user "postgres", node 1, idle in transaction): `+
+			"BEGIN; UPDATE parent SET balance = 7 WHERE id = 3", a.pid)
 		if code(err) != "55P03" || detail(err) != want {
 			t.Errorf("%s: %v\n%s", statement, err, detail(err))
 		}
@@ -212,7 +112,7 @@ Blocked by process %d (application "holder", user "postgres", node 1, idle in tr
 	a.run("ROLLBACK")
 }
 
-func locksAreShownOnEveryNode(t *testing.T, d *Demo) {
+func locksAreShownOnEveryNode(t *testing.T, d *node.Demo) {
 	a, b, c := connect(t, d.Nodes[0], "first"), connect(t, d.Nodes[1], "second"), connect(t, d.Nodes[2], "third")
 	o := connect(t, d.Nodes[2], "observer")
 	a.run("BEGIN; UPDATE parent SET balance = 7 WHERE id = 4")
@@ -231,11 +131,14 @@ func locksAreShownOnEveryNode(t *testing.T, d *Demo) {
 		"SELECT application_name, state, wait_event_type, wait_event FROM pg_stat_activity WHERE application_name IN "+
 			"('first', 'second', 'third') ORDER BY 1",
 	),
-		"first|idle in transaction|Client|ClientRead\nsecond|active|Lock|transactionid\nthird|active|Lock|tuple"; got != want {
+		"first|idle in transaction|Client|ClientRead\n"+
+			"second|active|Lock|transactionid\nthird|active|Lock|tuple"; got != want {
 		t.Errorf("pg_stat_activity: %s", got)
 	}
-	if got, want := o.text(`SELECT a.application_name, l.locktype, l.relation::regclass, l.mode, l.granted, l.waitstart IS NOT NULL
-			FROM pg_locks l JOIN pg_stat_activity a USING (pid) WHERE l.locktype IN ('tuple', 'transactionid') AND a.application_name <> 'observer' ORDER BY 1, 2, 5`),
+	if got, want := o.text(`SELECT a.application_name, l.locktype, l.relation::regclass, l.mode, l.granted,
+		l.waitstart IS NOT NULL
+			FROM pg_locks l JOIN pg_stat_activity a USING (pid) WHERE l.locktype IN ('tuple', 'transactionid')
+			AND a.application_name <> 'observer' ORDER BY 1, 2, 5`),
 		`first|transactionid||ExclusiveLock|t|f
 second|transactionid||ShareLock|f|t
 second|transactionid||ExclusiveLock|t|f
@@ -244,17 +147,23 @@ third|transactionid||ExclusiveLock|t|f
 third|tuple|parent|ExclusiveLock|f|t`; got != want {
 		t.Errorf("pg_locks: %s", got)
 	}
-	// The query of PostgreSQL's wiki.
-	if got, want := o.text(`SELECT blocked_locks.pid AS blocked_pid, blocked_activity.application_name, blocking_locks.pid AS blocking_pid,
+	// This is the lock monitoring query from PostgreSQL's wiki.
+	if got, want := o.text(`SELECT blocked_locks.pid AS blocked_pid, blocked_activity.application_name,
+		blocking_locks.pid AS blocking_pid,
 			blocking_activity.application_name, blocking_activity.query AS current_statement_in_blocking_process
 		FROM pg_catalog.pg_locks blocked_locks
 		JOIN pg_catalog.pg_stat_activity blocked_activity ON blocked_activity.pid = blocked_locks.pid
 		JOIN pg_catalog.pg_locks blocking_locks ON blocking_locks.locktype = blocked_locks.locktype
-			AND blocking_locks.database IS NOT DISTINCT FROM blocked_locks.database AND blocking_locks.relation IS NOT DISTINCT FROM blocked_locks.relation
-			AND blocking_locks.page IS NOT DISTINCT FROM blocked_locks.page AND blocking_locks.tuple IS NOT DISTINCT FROM blocked_locks.tuple
-			AND blocking_locks.virtualxid IS NOT DISTINCT FROM blocked_locks.virtualxid AND blocking_locks.transactionid IS NOT DISTINCT FROM blocked_locks.transactionid
-			AND blocking_locks.classid IS NOT DISTINCT FROM blocked_locks.classid AND blocking_locks.objid IS NOT DISTINCT FROM blocked_locks.objid
-			AND blocking_locks.objsubid IS NOT DISTINCT FROM blocked_locks.objsubid AND blocking_locks.pid != blocked_locks.pid
+			AND blocking_locks.database IS NOT DISTINCT FROM blocked_locks.database
+			AND blocking_locks.relation IS NOT DISTINCT FROM blocked_locks.relation
+			AND blocking_locks.page IS NOT DISTINCT FROM blocked_locks.page AND blocking_locks.tuple IS NOT DISTINCT
+			FROM blocked_locks.tuple
+			AND blocking_locks.virtualxid IS NOT DISTINCT FROM blocked_locks.virtualxid
+			AND blocking_locks.transactionid IS NOT DISTINCT FROM blocked_locks.transactionid
+			AND blocking_locks.classid IS NOT DISTINCT FROM blocked_locks.classid
+			AND blocking_locks.objid IS NOT DISTINCT FROM blocked_locks.objid
+			AND blocking_locks.objsubid IS NOT DISTINCT FROM blocked_locks.objsubid
+			AND blocking_locks.pid != blocked_locks.pid
 		JOIN pg_catalog.pg_stat_activity blocking_activity ON blocking_activity.pid = blocking_locks.pid
 		WHERE NOT blocked_locks.granted ORDER BY 2`),
 		fmt.Sprintf("%d|second|%d|first|BEGIN; UPDATE parent SET balance = 7 WHERE id = 4\n%d|third|%d|second|UPDATE "+
@@ -262,7 +171,7 @@ third|tuple|parent|ExclusiveLock|f|t`; got != want {
 			b.pid, a.pid, c.pid, b.pid); got != want {
 		t.Errorf("the blocking tree: %s", got)
 	}
-	// Cancelled from other nodes: by a function, by a cancel request.
+	// Cancel the waiters from other nodes, one with pg_cancel_backend and one with a cancel request.
 	if got := o.text(fmt.Sprintf("SELECT pg_cancel_backend(%d)", b.pid)); got != "t" {
 		t.Errorf("pg_cancel_backend: %s", got)
 	}
@@ -278,10 +187,10 @@ third|tuple|parent|ExclusiveLock|f|t`; got != want {
 	if got := o.text(fmt.Sprintf("SELECT pg_terminate_backend(%d)", a.pid)); got != "t" {
 		t.Errorf("pg_terminate_backend: %s", got)
 	}
-	b.run("SET lock_timeout = '10s'; UPDATE parent SET balance = 8 WHERE id = 4") // a's lock is gone
+	b.run("SET lock_timeout = '10s'; UPDATE parent SET balance = 8 WHERE id = 4") // a's lock has been released
 }
 
-// deadlocks are two sessions' statements, in turn, that end in one.
+// deadlocks lists the statements of two sessions that deadlock when they are run alternately.
 var deadlocks = map[string][2][]string{
 	"rows": {
 		{"UPDATE parent SET balance = 1 WHERE id = 10", "UPDATE parent SET balance = 1 WHERE id = 11"},
@@ -297,9 +206,9 @@ var deadlocks = map[string][2][]string{
 		{"INSERT INTO child VALUES (211, 14)", "SELECT 1 FROM parent WHERE id = 13 FOR UPDATE"}},
 }
 
-// deadlocksAreFound has deadlocks across ranges and nodes, and looks at who
-// must give way, how soon, and what it is told.
-func deadlocksAreFound(t *testing.T, d *Demo) {
+// deadlocksAreFound creates deadlocks across ranges and nodes. It checks which transaction is aborted and the detail of
+// its error, and logs how long detection takes.
+func deadlocksAreFound(t *testing.T, d *node.Demo) {
 	connect(t, d.Nodes[0], "setup").run("ALTER TABLE parent SPLIT AT VALUES (11), (202)")
 	account := regexp.MustCompile(`^Process (\d+) waits for ShareLock on transaction \d+; blocked by process (\d+)\.
 Process (\d+) waits for ShareLock on transaction \d+; blocked by process (\d+)\.
@@ -348,7 +257,7 @@ It waits for table "parent", index "parent_(pkey|code_key)", \((id|code)\)=\(\d+
 	}
 }
 
-func deadlockOfThree(t *testing.T, d *Demo) {
+func deadlockOfThree(t *testing.T, d *node.Demo) {
 	var clients [3]*client
 	var done [3]<-chan error
 	o := connect(t, d.Nodes[0], "observer")
@@ -356,7 +265,7 @@ func deadlockOfThree(t *testing.T, d *Demo) {
 		clients[i] = connect(t, d.Nodes[i], "of-three")
 		clients[i].run(fmt.Sprintf("BEGIN; UPDATE parent SET balance = 1 WHERE id = %d", 20+i))
 	}
-	for _, i := range []int{1, 2, 0} { // the oldest closes the circle
+	for _, i := range []int{1, 2, 0} { // the oldest transaction closes the cycle
 		if i == 0 {
 			awaitBlocked(t, o, clients[1])
 			awaitBlocked(t, o, clients[2])
@@ -380,9 +289,8 @@ func deadlockOfThree(t *testing.T, d *Demo) {
 	clients[0].run("COMMIT")
 }
 
-// timeoutsWhileWaiting has statement_timeout and cancel requests come while
-// a statement, or its commit, waits for a lock.
-func timeoutsWhileWaiting(t *testing.T, d *Demo) {
+// timeoutsWhileWaiting checks that timeouts interrupt a statement, or its commit, while it waits for a lock.
+func timeoutsWhileWaiting(t *testing.T, d *node.Demo) {
 	a, b := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b")
 	a.run("BEGIN; SELECT 1 FROM parent WHERE id = 5 FOR UPDATE")
 	b.run("SET statement_timeout = '80ms'")
@@ -401,15 +309,15 @@ func timeoutsWhileWaiting(t *testing.T, d *Demo) {
 	b.run("SET lock_timeout = 0")
 	a.run("ROLLBACK")
 	a.run("SET idle_in_transaction_session_timeout = '100ms'; BEGIN; SELECT 1 FROM parent WHERE id = 5 FOR UPDATE")
-	b.run("UPDATE parent SET balance = 1 WHERE id = 5") // once a has been thrown out
+	b.run("UPDATE parent SET balance = 1 WHERE id = 5") // succeeds once a's session has been terminated
 	if err := a.try("SELECT 1"); code(err) != "25P03" {
 		t.Errorf("idle_in_transaction_session_timeout: %v", err)
 	}
 }
 
-// savepointsReleaseLocks has ROLLBACK TO give up the locks taken since, and no
-// others, however they were taken.
-func savepointsReleaseLocks(t *testing.T, d *Demo) {
+// savepointsReleaseLocks checks that ROLLBACK TO releases exactly the locks acquired since the savepoint, whichever
+// statements acquired them.
+func savepointsReleaseLocks(t *testing.T, d *node.Demo) {
 	a, b := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b")
 	a.run(
 		"BEGIN; SELECT 1 FROM parent WHERE id = 6 FOR KEY SHARE; SELECT 1 FROM parent WHERE id = 7 FOR " +
@@ -426,7 +334,7 @@ func savepointsReleaseLocks(t *testing.T, d *Demo) {
 		{"SELECT 1 FROM parent WHERE id = 8 FOR UPDATE NOWAIT", false},
 		{"SELECT 1 FROM parent WHERE id = 9 FOR UPDATE NOWAIT", false},
 		{"SELECT 1 FROM parent WHERE id = 7 FOR KEY SHARE NOWAIT", true},
-		{"SELECT 1 FROM parent WHERE id = 6 FOR SHARE NOWAIT", false}, // the weaker one is held still
+		{"SELECT 1 FROM parent WHERE id = 6 FOR SHARE NOWAIT", false}, // the weaker lock is still held
 		{"SELECT 1 FROM parent WHERE id = 6 FOR UPDATE NOWAIT", true},
 	} {
 		if err := b.try(test.statement); (code(err) == "55P03") != test.held || err != nil && !test.held {
@@ -436,9 +344,9 @@ func savepointsReleaseLocks(t *testing.T, d *Demo) {
 	a.run("COMMIT")
 }
 
-// manyWaitForOneRow has transactions that did something before wait in a long queue.
-// Each finds the row changed when its turn comes, and must get it all the same.
-func manyWaitForOneRow(t *testing.T, d *Demo) {
+// manyWaitForOneRow queues many transactions, which have already done other work, for one row. Each finds the row
+// changed when its turn comes, and must still be able to update it.
+func manyWaitForOneRow(t *testing.T, d *node.Demo) {
 	connect(t, d.Nodes[0], "setup").run(
 		"CREATE TABLE busy (id INT PRIMARY KEY, n INT); INSERT INTO busy SELECT n, 0 FROM generate_series(0, 16) n")
 	const rounds = 8
@@ -467,9 +375,9 @@ func manyWaitForOneRow(t *testing.T, d *Demo) {
 	}
 }
 
-// longLockingReadsAreRepeated has READ COMMITTED lock more rows than are held back
-// from the client, and meet one at the end that has changed.
-func longLockingReadsAreRepeated(t *testing.T, d *Demo) {
+// longLockingReadsAreRetried runs a READ COMMITTED locking query whose result exceeds the output buffer, and whose last
+// rows include one that was updated concurrently.
+func longLockingReadsAreRetried(t *testing.T, d *node.Demo) {
 	a, b, o := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b"), connect(t, d.Nodes[2], "observer")
 	a.run(
 		"CREATE TABLE long (id INT PRIMARY KEY, text TEXT); INSERT INTO long SELECT n, repeat('x', 200) FROM " +
@@ -489,9 +397,9 @@ func longLockingReadsAreRepeated(t *testing.T, d *Demo) {
 	b.run("COMMIT")
 }
 
-// limitedReadsWaitForWhatTheyReturn has readers who want one row of a queue, beside
-// others who hold the rows after it.
-func limitedReadsWaitForWhatTheyReturn(t *testing.T, d *Demo) {
+// limitedReadsWaitForWhatTheyReturn checks that a read with LIMIT 1 waits only for a lock on the row that it returns,
+// and not for locks on later rows.
+func limitedReadsWaitForWhatTheyReturn(t *testing.T, d *node.Demo) {
 	a, b, c, o := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b"), connect(t, d.Nodes[2], "c"), connect(t,
 		d.Nodes[2], "observer")
 	a.run("CREATE TABLE jobs (id INT PRIMARY KEY); INSERT INTO jobs SELECT generate_series(1, 4)")
@@ -517,9 +425,9 @@ func limitedReadsWaitForWhatTheyReturn(t *testing.T, d *Demo) {
 	}
 }
 
-// schemaChangesQueue: several sessions change one table's schema, and each waits for the
-// others. None of them is in another's way for good.
-func schemaChangesQueue(t *testing.T, d *Demo) {
+// schemaChangesQueue checks that concurrent schema changes of one table wait for each other, and that all of them
+// finish.
+func schemaChangesQueue(t *testing.T, d *node.Demo) {
 	connect(t, d.Nodes[0], "setup").run(
 		"CREATE TABLE queued (id INT PRIMARY KEY, a INT); INSERT INTO queued SELECT n, n FROM " +
 			"generate_series(1, 1200) n",
@@ -552,9 +460,9 @@ func schemaChangesQueue(t *testing.T, d *Demo) {
 	connect(t, d.Nodes[1], "end").run("DROP TABLE queued")
 }
 
-// indexBuildsDontDeadlock: the build of an index waits for a transaction that wants to
-// change the table itself.
-func indexBuildsDontDeadlock(t *testing.T, d *Demo) {
+// indexBuildsDontDeadlock checks the case in which an index build waits for a transaction that then alters the same
+// table.
+func indexBuildsDontDeadlock(t *testing.T, d *node.Demo) {
 	a, b := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b")
 	a.run(
 		"CREATE TABLE built (id INT PRIMARY KEY, a INT); INSERT INTO built SELECT n, n FROM generate_series(1, 1200) n")
@@ -578,11 +486,11 @@ func indexBuildsDontDeadlock(t *testing.T, d *Demo) {
 	c.run("DROP TABLE built")
 }
 
-func plansShowWaits(t *testing.T, d *Demo) {
+func plansShowWaits(t *testing.T, d *node.Demo) {
 	holder, observer := connect(t, d.Nodes[0], "holder"), connect(t, d.Nodes[0], "observer")
 	holder.run("CREATE TABLE explained (id INT PRIMARY KEY); INSERT INTO explained VALUES (1)")
 	const lock = "SELECT * FROM explained WHERE id = 1 FOR UPDATE"
-	for _, n := range d.Nodes { // the leaseholder, and others
+	for _, n := range d.Nodes { // both the leaseholder and the other nodes
 		waiter := connect(t, n, "waiter")
 		holder.run("BEGIN; " + lock)
 		results := waiter.conn.PgConn().Exec(t.Context(), "EXPLAIN ANALYZE "+lock)

@@ -1,4 +1,4 @@
-package pgwire
+package sql_test
 
 import (
 	"fmt"
@@ -14,8 +14,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// estimated are queries over the tables of loadShop whose results the planner must know
-// about how large they are.
+// estimated lists queries over the tables of loadShop whose row counts the planner should estimate well.
 var estimated = []string{
 	// equality: frequent, rare and missing values, keys
 	"SELECT * FROM customers WHERE city = 'city 0'",
@@ -56,7 +55,7 @@ var estimated = []string{
 	"SELECT * FROM orders WHERE extract(month FROM made) = 5",
 	"SELECT * FROM customers WHERE length(city) = 6",
 	"SELECT * FROM orders WHERE amount * 2 > 500",
-	// several conditions, independent and not
+	// several conditions, on independent and on correlated columns
 	"SELECT * FROM customers WHERE city = 'city 3' AND vip",
 	"SELECT * FROM customers WHERE city = 'city 3' AND country = 'country 3'",
 	"SELECT * FROM customers WHERE city = 'city 30' AND country = 'country 10'",
@@ -89,7 +88,7 @@ var estimated = []string{
 	"SELECT \"order\", count(*) FROM items GROUP BY \"order\"",
 }
 
-// loadShop fills tables with skewed values that depend on each other.
+// loadShop creates tables with skewed and correlated data.
 func loadShop(t testing.TB, c *pgx.Conn) {
 	t.Helper()
 	random := rand.New(rand.NewPCG(1, 2))
@@ -165,10 +164,10 @@ func loadShop(t testing.TB, c *pgx.Conn) {
 
 var planLine = regexp.MustCompile(`rows=(\d+) width=\d+\) \(actual.* rows=(\d+) loops=1\)`)
 
-// TestEstimates: the planner's estimates are right within a factor of two for half of the
-// queries, and far off for few.
+// TestEstimates checks that the planner's row estimates are within a factor of two for half of the queries, and far off
+// for only a few.
 func TestEstimates(t *testing.T) {
-	c := newStack(t, nil).connect(t, "")
+	c := startNode(t).Connect(t, "")
 	loadShop(t, c)
 	var factors []float64
 	for _, q := range estimated {
@@ -195,70 +194,10 @@ func TestEstimates(t *testing.T) {
 	}
 }
 
-// explained returns the lines of a statement's plan.
-func explained(t *testing.T, c *pgx.Conn, text string) string {
-	t.Helper()
-	rows, err := c.Query(t.Context(), "EXPLAIN (COSTS OFF) "+text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	lines, err := pgx.CollectRows(rows, pgx.RowTo[string])
-	if err != nil {
-		t.Fatalf("%s: %v", text, err)
-	}
-	return strings.Join(lines, "\n")
-}
-
-// TestAnalyzeByItself: a table that was filled is analyzed without being asked for, and
-// statements are planned anew by what was learned.
-func TestAnalyzeByItself(t *testing.T) {
-	s := newStack(t, nil)
-	c := s.connect(t, "")
-	for _, text := range []string{
-		"CREATE TABLE facts (id INT PRIMARY KEY, kind INT, value TEXT)",
-		"CREATE INDEX facts_kind ON facts (kind)",
-		"INSERT INTO facts SELECT i, CASE WHEN i < 10 THEN i ELSE 100 END, 'x' FROM generate_series(0, 4999) AS i",
-		"PREPARE q (int) AS SELECT * FROM facts WHERE kind = $1",
-	} {
-		if _, err := c.Exec(t.Context(), text); err != nil {
-			t.Fatalf("%s: %v", text, err)
-		}
-	}
-	deadline := time.Now().Add(time.Minute)
-	for {
-		var times, live int
-		var common string
-		err := c.QueryRow(t.Context(),
-			"SELECT autoanalyze_count, n_live_tup FROM pg_stat_user_tables WHERE relname = 'facts'").Scan(&times, &live)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if times > 0 {
-			if live != 5000 {
-				t.Errorf("%d rows are known", live)
-			}
-			if err := c.QueryRow(t.Context(),
-				"SELECT most_common_vals::text FROM pg_stats WHERE tablename = 'facts' AND attname = 'kind'").Scan(
-				&common); err != nil || common != "{100}" {
-				t.Errorf("common values %s, %v", common, err)
-			}
-			break
-		}
-		if time.Now().After(deadline) {
-			t.Fatal("nobody analyzed the table")
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
-	rare, frequent := explained(t, c, "EXECUTE q (3)"), explained(t, c, "EXECUTE q (100)")
-	if !strings.Contains(rare, "facts_kind") || !strings.Contains(frequent, "Seq Scan") {
-		t.Errorf("rare values are found by\n%s\nfrequent ones by\n%s", rare, frequent)
-	}
-}
-
-// TestStatisticsObjects: what CREATE STATISTICS asks for corrects the estimates of columns
-// that depend on each other, and the catalogs show it as PostgreSQL does.
+// TestStatisticsObjects checks that CREATE STATISTICS improves the estimates for correlated columns, and that the
+// system catalogs show the statistics object as PostgreSQL does.
 func TestStatisticsObjects(t *testing.T) {
-	c := newStack(t, nil).connect(t, "")
+	c := startNode(t).Connect(t, "")
 	execute := func(text string) {
 		t.Helper()
 		if _, err := c.Exec(t.Context(), text); err != nil {
@@ -300,43 +239,4 @@ func TestStatisticsObjects(t *testing.T) {
 		!strings.Contains(err.Error(), "42704") {
 		t.Errorf("the statistics object outlived its column: %v", err)
 	}
-}
-
-// TestAnalyzeLargeTable: of a large table parts are read, which tell nearly the same.
-func TestAnalyzeLargeTable(t *testing.T) {
-	c := newStack(t, nil).connect(t, "")
-	if _, err := c.Exec(t.Context(), "CREATE TABLE large (id INT PRIMARY KEY, part INT, name TEXT)"); err != nil {
-		t.Fatal(err)
-	}
-	const count = 400_000
-	rows := pgx.CopyFromSlice(count, func(i int) ([]any, error) {
-		return []any{i, i * 7919 % 1000, fmt.Sprint("name ", i/10)}, nil
-	})
-	if _, err := c.CopyFrom(t.Context(), pgx.Identifier{"large"}, []string{"id", "part", "name"}, rows); err != nil {
-		t.Fatal(err)
-	}
-	began := time.Now()
-	if _, err := c.Exec(t.Context(), "ANALYZE large"); err != nil {
-		t.Fatal(err)
-	}
-	t.Logf("analyzed in %s", time.Since(began))
-	near := func(what, query string, want, factor float64) {
-		t.Helper()
-		var got float64
-		if err := c.QueryRow(t.Context(), query).Scan(&got); err != nil {
-			t.Fatalf("%s: %v", query, err)
-		}
-		t.Logf("%s: %g of %g", what, got, want)
-		if got/want > factor || want/got > factor {
-			t.Errorf("%s is %g, not about %g", what, got, want)
-		}
-	}
-	near("the number of rows", "SELECT reltuples FROM pg_class WHERE relname = 'large'", count, 1.1)
-	near("the number of ids", "SELECT -n_distinct FROM pg_stats WHERE tablename = 'large' AND attname = 'id'", 1, 1.2)
-	near("the number of parts", "SELECT n_distinct FROM pg_stats WHERE tablename = 'large' AND attname = 'part'",
-		1000, 1.1)
-	near("the number of names", "SELECT n_distinct FROM pg_stats WHERE tablename = 'large' AND attname = 'name'",
-		-0.1, 1.3)
-	near("the median",
-		"SELECT (histogram_bounds)[51]::int FROM pg_stats WHERE tablename = 'large' AND attname = 'id'", count/2, 1.1)
 }

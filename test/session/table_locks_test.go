@@ -1,4 +1,4 @@
-package node
+package session
 
 import (
 	"fmt"
@@ -7,6 +7,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/cairndb/cairn/cmd/node"
 )
 
 var tableModes = []string{
@@ -14,9 +16,9 @@ var tableModes = []string{
 	"ACCESS EXCLUSIVE",
 }
 
-// tableLocksConflictAsInPostgreSQL holds PostgreSQL's table of table locks, for LOCK
-// TABLE and for the statements that take the first three modes.
-func tableLocksConflictAsInPostgreSQL(t *testing.T, d *Demo) {
+// tableLocksConflictAsInPostgreSQL checks each pair of table lock modes against PostgreSQL's conflict table, both for
+// LOCK TABLE and for the statements that implicitly take the three weakest modes.
+func tableLocksConflictAsInPostgreSQL(t *testing.T, d *node.Demo) {
 	a, b := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[2], "b")
 	a.run("CREATE TABLE locked (id INT PRIMARY KEY, v INT); INSERT INTO locked VALUES (1, 1)")
 	statements := []string{
@@ -41,7 +43,7 @@ func tableLocksConflictAsInPostgreSQL(t *testing.T, d *Demo) {
 		}
 		a.run("ROLLBACK")
 	}
-	// A transaction that was there first is waited for, whatever it does.
+	// LOCK TABLE also waits for the implicit lock of a transaction that used the table earlier.
 	for i, statement := range statements {
 		b.run("BEGIN; " + statement)
 		for mode, mark := range []string{".......x", "......xx", "....xxxx"}[i] {
@@ -58,9 +60,9 @@ func tableLocksConflictAsInPostgreSQL(t *testing.T, d *Demo) {
 	a.run("ROLLBACK")
 }
 
-// aDeadlockOfTableLocksEndsOne has one of two fail, not begin anew without the table
-// that it had locked.
-func aDeadlockOfTableLocksEndsOne(t *testing.T, d *Demo) {
+// tableLockDeadlockAbortsOne checks that a deadlock of two LOCK TABLE statements fails one transaction. It must not be
+// retried internally, because it would lose the table lock that it already held.
+func tableLockDeadlockAbortsOne(t *testing.T, d *node.Demo) {
 	a, b, o := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b"), connect(t, d.Nodes[2], "observer")
 	a.run("CREATE TABLE first (); CREATE TABLE second ()")
 	a.run("BEGIN")
@@ -79,8 +81,9 @@ func aDeadlockOfTableLocksEndsOne(t *testing.T, d *Demo) {
 	b.run("ROLLBACK")
 }
 
-// whoWaitedForATableSeesIt has a lock's holder change what the waiter reads.
-func whoWaitedForATableSeesIt(t *testing.T, d *Demo) {
+// tableLockWaiterSeesCommit checks that a transaction that waited for a table lock sees the rows that the previous
+// holder committed.
+func tableLockWaiterSeesCommit(t *testing.T, d *node.Demo) {
 	a, b, o := connect(t, d.Nodes[1], "a"), connect(t, d.Nodes[2], "b"), connect(t, d.Nodes[0], "observer")
 	a.run("CREATE TABLE counted (n INT PRIMARY KEY)")
 	for i, level := range []string{"READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"} {
@@ -107,9 +110,9 @@ func whoWaitedForATableSeesIt(t *testing.T, d *Demo) {
 	}
 }
 
-// deadlocksThroughTablesAreFound has schema changes and locks on tables close a
-// circle with rows.
-func deadlocksThroughTablesAreFound(t *testing.T, d *Demo) {
+// deadlocksThroughTablesAreFound checks deadlocks that involve both row locks and the table locks of schema changes or
+// LOCK TABLE.
+func deadlocksThroughTablesAreFound(t *testing.T, d *node.Demo) {
 	connect(t, d.Nodes[0], "setup").run(
 		"CREATE TABLE changed (id INT PRIMARY KEY); CREATE TABLE changed2 (id INT PRIMARY KEY)")
 	account := regexp.MustCompile(
@@ -150,8 +153,8 @@ func deadlocksThroughTablesAreFound(t *testing.T, d *Demo) {
 	}
 }
 
-// schemaChangesKeepToTheLockTimeout has one wait for a user of its table.
-func schemaChangesKeepToTheLockTimeout(t *testing.T, d *Demo) {
+// schemaChangesObeyLockTimeout checks that lock_timeout ends a schema change that waits for a reader of its table.
+func schemaChangesObeyLockTimeout(t *testing.T, d *node.Demo) {
 	a, b := connect(t, d.Nodes[1], "user"), connect(t, d.Nodes[0], "b")
 	b.run("CREATE TABLE used (id INT PRIMARY KEY)")
 	a.run("BEGIN; SELECT * FROM used")
@@ -163,9 +166,9 @@ func schemaChangesKeepToTheLockTimeout(t *testing.T, d *Demo) {
 	b.run("ALTER TABLE used ADD COLUMN c INT")
 }
 
-// nobodySlipsPastALock has writers on all nodes use a table, most of them before
-// anybody has locked it, and lockers count its rows twice under the lock.
-func nobodySlipsPastALock(t *testing.T, d *Demo) {
+// tableLocksExcludeWriters runs writers on all nodes, most of which begin before the table is first locked. Other
+// sessions lock the table and count its rows twice, and the counts must agree.
+func tableLocksExcludeWriters(t *testing.T, d *node.Demo) {
 	setup := connect(t, d.Nodes[0], "setup")
 	var writers, lockers []*client
 	for i := range 6 {

@@ -1,4 +1,4 @@
-package pgwire
+package sql_test
 
 import (
 	"fmt"
@@ -8,8 +8,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// texts are statements with places for literals, and lists of literals for them. The
-// first of each list are good ones; they make the plan that the others meet.
+// texts lists statements with placeholders, and lists of literals to substitute for them. The first list of each
+// statement is valid. It produces the cached plan that the later lists are run against.
 var texts = []struct {
 	text   string
 	values [][]string
@@ -271,12 +271,12 @@ var texts = []struct {
 	{"select k from t where k = ?::int8 or k = ?::text::int", [][]string{{"1", "'2'"}, {"'2'", "3"}, {"'a'", "'b'"}}},
 }
 
-// TestTextsOfOneShape runs texts that differ in their literals one after the other,
-// and each also in a way that has nothing of the others to use. Rows, names, types,
-// tags and errors must be the same.
-func TestTextsOfOneShape(t *testing.T) {
-	s := newStack(t, nil)
-	c := s.connect(t, "")
+// TestAutoParameterization runs queries that differ only in their literals, so that they share a cached plan, and runs
+// each again in a form that bypasses the caches. The rows, column names, types, command tags and errors must be the
+// same.
+func TestAutoParameterization(t *testing.T) {
+	s := startNode(t)
+	c := s.Connect(t, "")
 	pg := c.PgConn()
 	change := func(text string) {
 		t.Helper()
@@ -285,17 +285,22 @@ func TestTextsOfOneShape(t *testing.T) {
 		}
 	}
 	change(
-		`create table t(k int primary key, small smallint default 7, big bigint, n numeric(6,2), name text, v3 varchar(3), d date, ts timestamptz, i interval, b bool, a int[], oid_ oid, check (big < 1000000))`,
+		`create table t(k int primary key, small smallint default 7, big bigint, n numeric(6,2), name text,
+			v3 varchar(3), d date, ts timestamptz, i interval, b bool, a int[], oid_ oid, check (big < 1000000))`,
 	)
 	change(`insert into t values (1, 1, 10, 1.5, 'one', 'a', '2024-01-02', '2024-01-02', '1 day', true, '{1,2}', 1),
-		(2, 2, 20, 2.25, 'two', 'b', '2024-01-03', '2024-01-03', '2 days', false, '{3}', 2), (3, 3, 30, 3, 'it''s', null, null, null, null, null, null, null)`)
+		(2, 2, 20, 2.25, 'two', 'b', '2024-01-03', '2024-01-03', '2 days', false, '{3}', 2), (3, 3, 30, 3, 'it''s',
+		null, null, null, null, null, null, null)`)
 	change("create index on t(name)")
 	change("create view v as select k + 10 as x from t where k < 3")
 	change(
-		`create table u(k int primary key, j jsonb, raw bytea, id uuid, f float8, r real, c char(4), at time(0), zoned timetz, ts timestamp(0), names text[], span interval day, twice int generated always as (k * 2) stored)`,
+		`create table u(k int primary key, j jsonb, raw bytea, id uuid, f float8, r real, c char(4), at time(0),
+			zoned timetz, ts timestamp(0), names text[], span interval day,
+			twice int generated always as (k * 2) stored)`,
 	)
 	change(
-		`insert into u values (10, '{"b": 2}', 'x', 'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a12', 8, 8, 'q', null, null, null, '{z}'), (15, '1', '', null, 7, 7, 'x', null, null, null, '{}')`,
+		`insert into u values (10, '{"b": 2}', 'x', 'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a12', 8, 8, 'q', null, null,
+			null, '{z}'), (15, '1', '', null, 7, 7, 'x', null, null, null, '{}')`,
 	)
 	change("create index on u(c)")
 	run := func(text string) string {
@@ -326,12 +331,12 @@ func TestTextsOfOneShape(t *testing.T) {
 					}
 					got := run(text)
 					if round == 0 && i == 0 {
-						got = run(text) // the shape is known from now on
+						got = run(text) // The fingerprint is now in the statement cache.
 					}
-					// A remark that never came before makes it a text of its own.
+					// A unique comment gives the query a fingerprint of its own.
 					unique++
 					if want := run(fmt.Sprintf("%s\n--%d", text, unique)); got != want {
-						t.Errorf("%s\nafter others of its shape: %s\nby itself: %s", text, got, want)
+						t.Errorf("%s\nwith the cached plan: %s\nuncached: %s", text, got, want)
 					}
 				}
 			}
@@ -339,9 +344,8 @@ func TestTextsOfOneShape(t *testing.T) {
 	}
 }
 
-// outcome is all that a client can see of results.
-// outcome is what came of a text of one statement. Whether columns were described before
-// an error doesn't matter.
+// outcome describes the client-visible result of a single statement. It ignores whether columns were described before
+// an error.
 func outcome(results []*pgconn.Result, err error) string {
 	var b strings.Builder
 	if err != nil {

@@ -1,4 +1,4 @@
-package pgwire
+package sql_test
 
 import (
 	"context"
@@ -16,11 +16,12 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/sqltest"
 	"github.com/cairndb/cairn/txn"
 )
 
-// lines is COPY data for (k int, v text), with so many rows that they are loaded past
-// the transaction.
+// lines returns COPY data for a table (k int, v text), with keys in [from, to). The rows are wide enough for a few
+// thousand of them to be bulk-loaded as SSTables.
 func lines(from, to int) string {
 	var b strings.Builder
 	for i := from; i < to; i++ {
@@ -41,11 +42,12 @@ func copyIn(t testing.TB, c *pgx.Conn, table, data string) string {
 	return tag.String()
 }
 
-// rowsUnder counts the pairs of a table, whatever its descriptor says of them.
-func (s *stack) rowsUnder(t *testing.T, table uint32) (n int) {
+// rowsUnder counts all key-value pairs under a table's prefix, including those of indexes that its descriptor no longer
+// lists.
+func rowsUnder(t *testing.T, s *sqltest.Node, table uint32) (n int) {
 	t.Helper()
 	span := kvpb.Span{Key: keys.Table(table), EndKey: keys.PrefixEnd(keys.Table(table))}
-	err := s.db.Run(t.Context(), txn.Options{ReadOnly: true}, func(ctx context.Context, x *txn.Txn) error {
+	err := s.DB.Run(t.Context(), txn.Options{ReadOnly: true}, func(ctx context.Context, x *txn.Txn) error {
 		found, err := x.Send(ctx, &txn.Batch{
 			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}},
 		})
@@ -60,23 +62,24 @@ func (s *stack) rowsUnder(t *testing.T, table uint32) (n int) {
 	return n
 }
 
-// TestLoads: a COPY into a table that the transaction made or emptied is seen by the
-// transaction alone until it commits, and never if it doesn't.
+// TestLoads checks a bulk load into a table that the same transaction created or truncated. Other sessions see the rows
+// only after the commit, and never after a rollback.
 func TestLoads(t *testing.T) {
-	s := newStack(t, nil)
-	c, other := s.connect(t, ""), s.connect(t, "")
+	s := startNode(t)
+	c, other := s.Connect(t, ""), s.Connect(t, "")
 	const rows = 5000
 	sum := fmt.Sprintf("(%d,%d,%d)", rows, rows*(rows-1)/2, rows)
-	script(t, c,
-		`create table t(k int primary key, v text); create index on t(v); insert into t values (-1, 'old') -> INSERT 0 1`)
+	sqltest.Script(t, c,
+		"create table t(k int primary key, v text); create index on t(v); "+
+			"insert into t values (-1, 'old') -> INSERT 0 1")
 	id := uint32(tableOf(t, s, c, "t").ID)
 	for _, level := range []string{"serializable", "read committed", "repeatable read"} {
 		t.Run(level, func(t *testing.T) {
-			code(t, c, "begin isolation level "+level+"; select count(*) from pg_class; truncate t")
+			sqltest.Run(t, c, "begin isolation level "+level+"; select count(*) from pg_class; truncate t")
 			if got := copyIn(t, c, "t", lines(0, rows)); got != "COPY 5000" {
 				t.Fatal(got)
 			}
-			script(t, c, `
+			sqltest.Script(t, c, `
 				select count(*), sum(k), count(v) from t -> `+sum+`
 				savepoint a -> SAVEPOINT
 				insert into t values (1, 'again') -> 23505
@@ -87,39 +90,39 @@ func TestLoads(t *testing.T) {
 				select count(*) from t where v like '3 %' -> (713)
 				rollback to a -> ROLLBACK
 				select count(*), sum(k), count(v) from t -> `+sum)
-			code(t, c, "rollback")
-			script(t, c, "select * from t -> (-1,old)")
+			sqltest.Run(t, c, "rollback")
+			sqltest.Script(t, c, "select * from t -> (-1,old)")
 		})
 	}
-	// What was given up is cleared.
+	// The data of the loads that were rolled back is eventually deleted.
 	deadline := time.Now().Add(30 * time.Second)
-	for s.rowsUnder(t, id) != 2 {
+	for rowsUnder(t, s, id) != 2 {
 		if time.Now().After(deadline) {
-			t.Fatalf("%d pairs are left", s.rowsUnder(t, id))
+			t.Fatalf("%d pairs are left", rowsUnder(t, s, id))
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
 
-	// Others see nothing until the commit, and then all.
-	code(t, c, "begin; create table u(k int primary key, v text)")
+	// Other sessions see no rows before the commit, and all rows after it.
+	sqltest.Run(t, c, "begin; create table u(k int primary key, v text)")
 	if got := copyIn(t, c, "u", lines(0, rows)); got != "COPY 5000" {
 		t.Fatal(got)
 	}
-	if got := code(t, other, "select count(*) from u"); got != "42P01" {
+	if got := sqltest.Run(t, other, "select count(*) from u"); got != "42P01" {
 		t.Error(got)
 	}
-	script(t, c, "commit -> COMMIT")
-	script(t, other, `
+	sqltest.Script(t, c, "commit -> COMMIT")
+	sqltest.Script(t, other, `
 		select count(*), sum(k), count(v) from u -> `+sum+`
 		insert into u values (0, '') -> 23505
 		insert into u values (-5, '') -> INSERT 0 1`)
 
-	// A savepoint before the load takes it back, one after it does not.
-	code(t, c, "begin; truncate u; savepoint a")
+	// Rolling back to a savepoint before the load undoes it. Rolling back to a later one does not.
+	sqltest.Run(t, c, "begin; truncate u; savepoint a")
 	if got := copyIn(t, c, "u", lines(0, rows)); got != "COPY 5000" {
 		t.Fatal(got)
 	}
-	script(t, c, `
+	sqltest.Script(t, c, `
 		rollback to a -> ROLLBACK
 		select count(*) from u -> (0)`)
 	if got := copyIn(t, c, "u", lines(10, 20+rows)); got != "COPY 5010" {
@@ -128,63 +131,64 @@ func TestLoads(t *testing.T) {
 	if got := copyIn(t, c, "u", lines(0, 10)); got != "COPY 10" {
 		t.Fatal(got)
 	}
-	script(t, c, `
+	sqltest.Script(t, c, `
 		savepoint b -> SAVEPOINT
 		delete from u where k >= 5000 -> DELETE 20
 		commit -> COMMIT`)
-	script(t, other, "select count(*), sum(k), count(v) from u -> "+sum)
+	sqltest.Script(t, other, "select count(*), sum(k), count(v) from u -> "+sum)
 
-	// Keys that come twice are found wherever they lie.
+	// Duplicate keys are detected wherever they occur in the input.
 	for _, data := range []string{
 		lines(0, rows) + lines(7, 8), lines(7, 8) + lines(0, rows), lines(0, 60_000) + lines(7, 8),
 	} {
-		code(t, c, "begin; truncate u")
+		sqltest.Run(t, c, "begin; truncate u")
 		if got := copyIn(
 			t, c, "u", data,
 		); got != `23505 duplicate key value violates unique constraint "u_pkey" Key (k)=(7) already exists.` {
 			t.Error(got)
 		}
-		script(t, c, "rollback -> ROLLBACK")
+		sqltest.Script(t, c, "rollback -> ROLLBACK")
 	}
-	script(t, other, "select count(*), sum(k), count(v) from u -> "+sum)
+	sqltest.Script(t, other, "select count(*), sum(k), count(v) from u -> "+sum)
 }
 
-// TestLoadsOfTablesInUse: a COPY by itself into a table that others use gives what one
-// through the transaction would.
+// TestLoadsOfTablesInUse checks that an autocommit bulk load into a table that other sessions use has the same result
+// as transactional writes would.
 func TestLoadsOfTablesInUse(t *testing.T) {
-	s := newStack(t, nil)
-	c, other := s.connect(t, ""), s.connect(t, "")
+	s := startNode(t)
+	c, other := s.Connect(t, ""), s.Connect(t, "")
 	const rows = 5000
-	code(t, c, "create table t(k int primary key, v text); create index on t(v); insert into t values (-1, 'old')")
+	sqltest.Run(t, c,
+		"create table t(k int primary key, v text); create index on t(v); insert into t values (-1, 'old')")
 	if got := copyIn(t, c, "t", lines(0, rows)); got != "COPY 5000" {
 		t.Fatal(got)
 	}
 	sum := fmt.Sprintf("(%d,%d,%d)", rows+1, rows*(rows-1)/2-1, rows+1)
-	script(t, other, `
+	sqltest.Script(t, other, `
 		select count(*), sum(k), count(v) from t -> `+sum+`
 		select k from t where v = 'old' -> (-1)
 		select count(*) from t where v like '3 %' -> (714)`)
-	code(t, c, "truncate t; insert into t values (17, 'old')")
+	sqltest.Run(t, c, "truncate t; insert into t values (17, 'old')")
 	if got := copyIn(
 		t, c, "t", lines(0, rows),
 	); got != `23505 duplicate key value violates unique constraint "t_pkey" Key (k)=(17) already exists.` {
 		t.Error(got)
 	}
-	script(t, other, "select * from t -> (17,old)")
+	sqltest.Script(t, other, "select * from t -> (17,old)")
 
-	// Somebody who has read the table and does not go on is not waited for.
-	code(t, c, "truncate t; insert into t values (-1, 'old')")
-	code(t, other, "begin; select * from t")
+	// The load does not wait for an idle transaction that has read the table.
+	sqltest.Run(t, c, "truncate t; insert into t values (-1, 'old')")
+	sqltest.Run(t, other, "begin; select * from t")
 	if got := copyIn(t, c, "t", lines(0, rows)); got != "COPY 5000" {
 		t.Fatal(got)
 	}
-	script(t, other, `
+	sqltest.Script(t, other, `
 		select count(*) from t -> (1)
 		commit -> COMMIT
 		select count(*), sum(k), count(v) from t -> `+sum)
 
-	// Writers beside it lose nothing.
-	code(t, c, "truncate t")
+	// No row of a concurrent writer is lost.
+	sqltest.Run(t, c, "truncate t")
 	stop := make(chan struct{})
 	written := 0
 	var writer sync.WaitGroup
@@ -210,12 +214,12 @@ func TestLoadsOfTablesInUse(t *testing.T) {
 	if got != "COPY 50000" {
 		t.Fatal(got)
 	}
-	script(t, c,
+	sqltest.Script(t, c,
 		fmt.Sprintf("select count(*), count(v), (select count(*) from t where v = 'beside') from t -> (%d,%[1]d,%d)",
 			10*rows+written, written))
 }
 
-// endingWith is a COPY's data that ends only once wait returns.
+// endingWith is a reader of COPY data that calls wait before it reports the end of the data.
 type endingWith struct {
 	io.Reader
 	wait func()
@@ -229,17 +233,17 @@ func (r *endingWith) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// TestLoadsBesideEachOther: COPYs into one table do not run into a deadlock.
-func TestLoadsBesideEachOther(t *testing.T) {
-	s := newStack(t, nil)
-	c := s.connect(t, "")
+// TestConcurrentLoads checks that concurrent COPY statements into one table do not deadlock.
+func TestConcurrentLoads(t *testing.T) {
+	s := startNode(t)
+	c := s.Connect(t, "")
 	const rows = 5000
-	code(t, c, "create table t(k int primary key, v text)")
+	sqltest.Run(t, c, "create table t(k int primary key, v text)")
 	var sent, done sync.WaitGroup
 	results := make([]string, 3)
 	sent.Add(len(results))
 	for i := range results {
-		other := s.connect(t, "")
+		other := s.Connect(t, "")
 		done.Go(func() {
 			data := &endingWith{strings.NewReader(lines(i*rows, (i+1)*rows)), func() { sent.Done(); sent.Wait() }}
 			tag, err := other.PgConn().CopyFrom(context.Background(), data, "copy t from stdin")
@@ -252,59 +256,59 @@ func TestLoadsBesideEachOther(t *testing.T) {
 			t.Error(got)
 		}
 	}
-	script(t, c, fmt.Sprintf("select count(*) from t -> (%d)", 3*rows))
+	sqltest.Script(t, c, fmt.Sprintf("select count(*) from t -> (%d)", 3*rows))
 }
 
-// TestLoadsAtWeakLevels: neither a load's rows nor those of others are lost below
-// SERIALIZABLE.
+// TestLoadsAtWeakLevels checks that neither loaded rows nor concurrently written rows are lost at isolation levels
+// below SERIALIZABLE.
 func TestLoadsAtWeakLevels(t *testing.T) {
-	s := newStack(t, nil)
-	c, other := s.connect(t, ""), s.connect(t, "")
+	s := startNode(t)
+	c, other := s.Connect(t, ""), s.Connect(t, "")
 	const rows = 5000
-	code(t, c, "create table t(k int primary key, v text); create table u(k int)")
+	sqltest.Run(t, c, "create table t(k int primary key, v text); create table u(k int)")
 	for _, level := range []string{"read committed", "repeatable read"} {
-		code(t, c, "truncate t; insert into t values (-1, ''); set default_transaction_isolation = '"+level+"'")
-		code(t, other, "begin; select * from t")
+		sqltest.Run(t, c, "truncate t; insert into t values (-1, ''); set default_transaction_isolation = '"+level+"'")
+		sqltest.Run(t, other, "begin; select * from t")
 		if got := copyIn(t, c, "t", lines(0, rows)); got != "COPY 5000" {
 			t.Fatal(got)
 		}
-		script(t, c, "select count(*) from t -> (5001)")
-		code(t, other, "commit")
+		sqltest.Script(t, c, "select count(*) from t -> (5001)")
+		sqltest.Run(t, other, "commit")
 
-		// Who has an older snapshot must not write to what the table was.
-		code(t, c, "truncate t; set default_transaction_isolation = 'serializable'")
-		code(t, other, "begin isolation level "+level+"; select * from u")
+		// A transaction with a snapshot from before the load must not write to the table's old storage.
+		sqltest.Run(t, c, "truncate t; set default_transaction_isolation = 'serializable'")
+		sqltest.Run(t, other, "begin isolation level "+level+"; select * from u")
 		if got := copyIn(t, c, "t", lines(0, rows)); got != "COPY 5000" {
 			t.Fatal(got)
 		}
-		got, want := code(t, other, "insert into t values (-2, '')")+code(t, other, "commit"), "5001"
+		got, want := sqltest.Run(t, other, "insert into t values (-2, '')")+sqltest.Run(t, other, "commit"), "5001"
 		if strings.Contains(got, "40001") {
 			want = "5000"
 		}
-		if n := all(t, c, "select count(*) from t"); n != want {
+		if n := sqltest.Rows(t, c, "select count(*) from t"); n != want {
 			t.Errorf("%s: %s rows after %s", level, n, got)
 		}
 	}
 }
 
-// TestIndexBuiltBesideWriters: an index that is built while rows come, go and change has
-// an entry for each row that is there in the end, and no other.
+// TestIndexBuiltBesideWriters checks that an index built during concurrent inserts, updates and deletes ends up with
+// exactly one entry for each row.
 func TestIndexBuiltBesideWriters(t *testing.T) {
-	s := newStack(t, nil)
-	c := s.connect(t, "")
+	s := startNode(t)
+	c := s.Connect(t, "")
 	const rows = 10_000
-	code(t, c, "create table t(k int primary key, v int, w text)")
-	script(t, c,
+	sqltest.Run(t, c, "create table t(k int primary key, v int, w text)")
+	sqltest.Script(t, c,
 		fmt.Sprintf("insert into t select i, i * 7919 %% 10007, 'x' from generate_series(1, %d) i -> INSERT 0 %d",
 			rows, rows))
 	var id uint32
-	if _, err := fmt.Sscan(all(t, c, "select 't'::regclass::oid"), &id); err != nil {
+	if _, err := fmt.Sscan(sqltest.Rows(t, c, "select 't'::regclass::oid"), &id); err != nil {
 		t.Fatal(err)
 	}
 	done := make(chan struct{})
 	var writers sync.WaitGroup
 	for seed := range uint64(3) {
-		w := s.connect(t, "")
+		w := s.Connect(t, "")
 		random := rand.New(rand.NewPCG(1, seed))
 		writers.Go(func() {
 			for {
@@ -336,19 +340,19 @@ func TestIndexBuiltBesideWriters(t *testing.T) {
 	for _, statement := range []string{
 		"create index a on t(v)", "create index b on t(w, v) include (k)", "create unique index c on t(v, k)",
 	} {
-		if got := code(t, c, statement); got != "CREATE INDEX" {
+		if got := sqltest.Run(t, c, statement); got != "CREATE INDEX" {
 			t.Errorf("%s: %s", statement, got)
 		}
 	}
 	close(done)
 	writers.Wait()
 	var count int
-	if _, err := fmt.Sscan(all(t, c, "select count(*) from t"), &count); err != nil {
+	if _, err := fmt.Sscan(sqltest.Rows(t, c, "select count(*) from t"), &count); err != nil {
 		t.Fatal(err)
 	}
-	if got := s.rowsUnder(t, id); got != 4*count {
+	if got := rowsUnder(t, s, id); got != 4*count {
 		t.Errorf("%d pairs for %d rows with three indexes", got, count)
 	}
-	// Through the index each row is found by what it has in the table.
-	script(t, c, fmt.Sprintf("select count(*) from t x join t y on y.v = x.v and y.k = x.k -> (%d)", count))
+	// A lookup in the index finds every row by its current value.
+	sqltest.Script(t, c, fmt.Sprintf("select count(*) from t x join t y on y.v = x.v and y.k = x.k -> (%d)", count))
 }

@@ -1,14 +1,16 @@
-package node
+package session
 
 import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/cairndb/cairn/cmd/node"
 )
 
-// advisoryLocksHoldOnAllNodes has PostgreSQL's rules of advisory locks: counted,
-// for the session or the transaction, exclusive or shared.
-func advisoryLocksHoldOnAllNodes(t *testing.T, d *Demo) {
+// advisoryLocksHoldOnAllNodes checks PostgreSQL's rules for advisory locks across nodes: acquisitions are counted, last
+// for the session or the transaction, and are exclusive or shared.
+func advisoryLocksHoldOnAllNodes(t *testing.T, d *node.Demo) {
 	a, b := connect(t, d.Nodes[1], "a"), connect(t, d.Nodes[2], "b")
 	expect := func(c *client, want, sql string) {
 		t.Helper()
@@ -26,14 +28,14 @@ func advisoryLocksHoldOnAllNodes(t *testing.T, d *Demo) {
 	expect(b, "t|t", tries)
 	a.run("SELECT pg_advisory_lock_shared(1)")
 	expect(b, "f|t", tries)
-	// Both at once, given up one by one.
+	// A session can hold a lock in both modes, and releases each mode separately.
 	a.run("SELECT pg_advisory_lock(1)")
 	expect(b, "f|f", tries)
 	expect(a, "t", "SELECT pg_advisory_unlock(1)")
 	expect(b, "f|t", tries)
 	a.run("DISCARD ALL")
 	expect(b, "t|t", tries)
-	// Two numbers are another lock than one.
+	// A key of two integers never names the same lock as a key of one.
 	a.run(
 		"BEGIN; SELECT pg_advisory_xact_lock(0, 1); SAVEPOINT s; SELECT pg_advisory_xact_lock(2), " +
 			"pg_advisory_lock(3); ROLLBACK TO s",
@@ -43,7 +45,7 @@ func advisoryLocksHoldOnAllNodes(t *testing.T, d *Demo) {
 			"pg_try_advisory_xact_lock(3)")
 	a.run("ROLLBACK")
 	expect(b, "t|f", "SELECT pg_try_advisory_xact_lock(0, 1), pg_try_advisory_xact_lock(3)")
-	// Who waited sees what was committed under the lock.
+	// A session that waited for the lock sees what the previous holder committed.
 	a.run(
 		"SELECT pg_advisory_unlock_all(); BEGIN; SELECT pg_advisory_xact_lock(4); UPDATE parent SET balance = 77 " +
 			"WHERE id = 1",
@@ -60,9 +62,9 @@ func advisoryLocksHoldOnAllNodes(t *testing.T, d *Demo) {
 	b.run("COMMIT")
 }
 
-// advisoryDeadlocksAreFound has circles through advisory locks, which outlast the
-// transaction that waits, and rows.
-func advisoryDeadlocksAreFound(t *testing.T, d *Demo) {
+// advisoryDeadlocksAreFound checks deadlocks that involve both a row lock and an advisory lock, which may outlast the
+// waiting transaction.
+func advisoryDeadlocksAreFound(t *testing.T, d *node.Demo) {
 	for _, function := range []string{"pg_advisory_lock", "pg_advisory_xact_lock"} {
 		old, young, o := connect(t, d.Nodes[1], "old"), connect(t, d.Nodes[2], "young"), connect(t,
 			d.Nodes[0], "observer")

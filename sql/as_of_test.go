@@ -1,4 +1,4 @@
-package pgwire
+package sql_test
 
 import (
 	"context"
@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// refused checks that an error has a SQLSTATE and says something.
+// refused checks that err has the given SQLSTATE and that its message contains says.
 func refused(t *testing.T, what string, err error, code, says string) {
 	t.Helper()
 	e, ok := errors.AsType[*pgconn.PgError](err)
@@ -20,12 +20,12 @@ func refused(t *testing.T, what string, err error, code, says string) {
 	}
 }
 
-// TestAsOfSystemTime: queries and transactions of the past see its rows and its
-// schema, by each way to say when.
+// TestAsOfSystemTime checks that historical queries and transactions see the rows and the schema of their timestamp,
+// for each way of writing the timestamp.
 func TestAsOfSystemTime(t *testing.T) {
-	s := newStack(t, nil)
+	s := startNode(t)
 	ctx := context.Background()
-	conn := s.connect(t, "")
+	conn := s.Connect(t, "")
 	run := func(text string) {
 		t.Helper()
 		if _, err := conn.Exec(ctx, text, pgx.QueryExecModeSimpleProtocol); err != nil {
@@ -34,7 +34,7 @@ func TestAsOfSystemTime(t *testing.T) {
 	}
 	now := func() (text, nanoseconds string) {
 		t.Helper()
-		// What follows is later by the clock, too.
+		// Let the clock advance, so that earlier writes have a lower timestamp.
 		time.Sleep(2 * time.Millisecond)
 		if err := conn.QueryRow(
 			ctx,
@@ -111,7 +111,7 @@ func TestAsOfSystemTime(t *testing.T) {
 		t.Errorf("after SET TRANSACTION: %d, %v", got, err)
 	}
 	run("COMMIT")
-	// A text and a pipeline return to the present.
+	// Later statements of the same query string or pipeline read current data again.
 	run("SELECT * FROM past AS OF SYSTEM TIME '" + first + "'; INSERT INTO past VALUES ('now')")
 	batch := &pgx.Batch{}
 	batch.Queue("SELECT count(*) FROM past AS OF SYSTEM TIME now() - interval '1 microsecond'")
@@ -128,11 +128,11 @@ func TestAsOfSystemTime(t *testing.T) {
 	}
 }
 
-// TestAsOfSystemTimeRefusals: what can't be said is refused by name.
+// TestAsOfSystemTimeRefusals checks the errors for invalid and unsupported uses of AS OF SYSTEM TIME.
 func TestAsOfSystemTimeRefusals(t *testing.T) {
-	s := newStack(t, nil)
+	s := startNode(t)
 	ctx := context.Background()
-	conn := s.connect(t, "")
+	conn := s.Connect(t, "")
 	if _, err := conn.Exec(ctx, "CREATE TABLE past (id INT)"); err != nil {
 		t.Fatal(err)
 	}
@@ -170,7 +170,7 @@ func TestAsOfSystemTimeRefusals(t *testing.T) {
 	}
 	_, err := conn.Exec(ctx, "SELECT * FROM past AS OF SYSTEM TIME $1", "-1s")
 	refused(t, "a parameter", err, "0A000", "a parameter in AS OF SYSTEM TIME")
-	// Strings and comments that mention it are what they are.
+	// The clause is not recognized within string literals and comments.
 	var text string
 	if err := conn.QueryRow(ctx,
 		"SELECT 'as of system time ''-1s''' /* AS OF SYSTEM TIME '-1s' */").Scan(&text); err != nil ||

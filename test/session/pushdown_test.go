@@ -1,4 +1,4 @@
-package node
+package session
 
 import (
 	"context"
@@ -10,10 +10,12 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/cairndb/cairn/cmd/node"
 )
 
-// bytesMoved returns the plan of a query with what it did, and how many bytes its scans
-// have moved between nodes and read.
+// bytesMoved returns the EXPLAIN ANALYZE output of a query, the bytes that its scans sent between nodes, and the bytes
+// that they read.
 func bytesMoved(t *testing.T, conn *pgx.Conn, query string) (plan string, moved, read int64) {
 	t.Helper()
 	rows, err := conn.Query(context.Background(), "EXPLAIN ANALYZE "+query)
@@ -35,9 +37,10 @@ func bytesMoved(t *testing.T, conn *pgx.Conn, query string) (plan string, moved,
 	return plan, sum(`Between Nodes: bytes=(\d+)`), sum(`KV Reads: pairs=\d+ bytes=(\d+)`)
 }
 
-// TestNodesWorkOnTheirOwnRows has three nodes answer for a table that lies on all of them.
-func TestNodesWorkOnTheirOwnRows(t *testing.T) {
-	d, err := StartDemo(context.Background(), 3, slog.New(slog.DiscardHandler))
+// TestPushdownToLeaseholders checks that filters and aggregates run on the nodes that hold the rows, for a table that
+// is spread over three nodes.
+func TestPushdownToLeaseholders(t *testing.T) {
+	d, err := node.StartDemo(context.Background(), 3, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,10 +53,11 @@ func TestNodesWorkOnTheirOwnRows(t *testing.T) {
 		"CREATE TABLE readings (id int PRIMARY KEY, place int, value numeric(10,2), level int, remark text)")
 	execute(t, d.Nodes[0], `ALTER TABLE readings SPLIT AT VALUES (10000), (20000)`)
 	execute(t, d.Nodes[0],
-		`INSERT INTO readings SELECT i, i % 7, i / 100.0, nullif(i % 1000, 0), repeat('x', 100) FROM generate_series(1, 30000) i`)
+		`INSERT INTO readings SELECT i, i % 7, i / 100.0, nullif(i % 1000, 0), repeat('x', 100)
+			FROM generate_series(1, 30000) i`)
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	asked := 0 // queries for which others were asked: all or, if one node leads all ranges, two of three
+	asked := 0 // queries that involved other nodes: all, or two thirds if one node has all leases
 	for _, n := range d.Nodes {
 		conn, err := pgx.Connect(ctx, n.URL()+"?sslmode=disable")
 		if err != nil {
@@ -67,7 +71,7 @@ func TestNodesWorkOnTheirOwnRows(t *testing.T) {
 		}
 		for _, q := range []struct {
 			query string
-			share int64 // of the bytes read that may move: one in so many
+			share int64 // at most 1/share of the bytes read may be sent between nodes
 		}{
 			{
 				"SELECT string_agg(id::text, ',' ORDER BY id) FROM readings WHERE value = 123.45 OR level = 999 " +
@@ -79,7 +83,8 @@ func TestNodesWorkOnTheirOwnRows(t *testing.T) {
 					"max(remark), bool_or(level > 998)) FROM readings WHERE id % 2 = 0",
 				100,
 			},
-			{`SELECT string_agg(concat_ws(' ', place, n, s, a, l, v), ', ' ORDER BY place) FROM (SELECT place, count(*) n, sum(level) s, avg(level) a, max(remark) l,
+			{`SELECT string_agg(concat_ws(' ', place, n, s, a, l, v), ', ' ORDER BY place) FROM (SELECT place,
+				count(*) n, sum(level) s, avg(level) a, max(remark) l,
 				sum(value * 2) FILTER (WHERE id > 29990) v FROM readings GROUP BY place) g`, 100},
 		} {
 			got := ask(q.query)
@@ -95,7 +100,8 @@ func TestNodesWorkOnTheirOwnRows(t *testing.T) {
 			if moved > 0 {
 				asked++
 			}
-			// Who has written to the table works on the rows himself.
+			// A transaction that has written to the table evaluates the query on its own node, which gives a result to
+			// compare with.
 			if _, err := conn.Exec(
 				ctx, "BEGIN; UPDATE readings SET level = level WHERE id IN (1, 10001, 20001)",
 			); err != nil {
@@ -118,9 +124,9 @@ func TestNodesWorkOnTheirOwnRows(t *testing.T) {
 		}
 	}
 	if asked < 6 {
-		t.Errorf("others were asked for %d queries only", asked)
+		t.Errorf("only %d queries involved other nodes", asked)
 	}
-	// An index with columns that nobody asks for.
+	// Read through an index that includes columns that the query does not need.
 	execute(t, d.Nodes[0], "CREATE INDEX ON readings (place) INCLUDE (value, remark)")
 	for _, n := range d.Nodes {
 		if got := query(t, n, "SELECT (100 * sum(value))::bigint FROM readings WHERE place = 3"); got != 64292143 {

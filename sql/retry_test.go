@@ -1,4 +1,4 @@
-package pgwire
+package sql_test
 
 import (
 	"context"
@@ -6,20 +6,21 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/cairndb/cairn/test/sqltest"
 )
 
-// TestStatementsThatFailAtCommitRunAgain: in a transaction of its own a
-// statement whose reads are outdated when it commits is run again, unseen, in
-// both protocols.
-func TestStatementsThatFailAtCommitRunAgain(t *testing.T) {
-	s := newStack(t, nil)
+// TestStatementRetryAtCommit checks that an autocommit statement whose reads are stale at commit time is retried
+// without the client noticing, in both the simple and the extended protocol.
+func TestStatementRetryAtCommit(t *testing.T) {
+	s := startNode(t)
 	ctx := context.Background()
 	const clients, times = 4, 25
 	for name, mode := range map[string]pgx.QueryExecMode{
 		"extended": pgx.QueryExecModeExec, "prepared": pgx.QueryExecModeCacheStatement,
 		"simple": pgx.QueryExecModeSimpleProtocol,
 	} {
-		first := s.connect(t, "")
+		first := s.Connect(t, "")
 		if _, err := first.Exec(
 			ctx, "DROP TABLE IF EXISTS counted; CREATE TABLE counted (id INT PRIMARY KEY)",
 			pgx.QueryExecModeSimpleProtocol,
@@ -28,7 +29,7 @@ func TestStatementsThatFailAtCommitRunAgain(t *testing.T) {
 		}
 		var done sync.WaitGroup
 		for range clients {
-			conn := s.connect(t, "")
+			conn := s.Connect(t, "")
 			done.Go(func() {
 				for range times {
 					if _, err := conn.Exec(ctx, "INSERT INTO counted SELECT count(*) FROM counted", mode); err != nil {
@@ -46,12 +47,12 @@ func TestStatementsThatFailAtCommitRunAgain(t *testing.T) {
 	}
 }
 
-// TestPipelinesRunAgain: so are several statements before one Sync, as one
-// transaction; their answers come in order and once.
-func TestPipelinesRunAgain(t *testing.T) {
-	s := newStack(t, nil)
+// TestPipelineRetry checks that several statements before one Sync are retried as one transaction, and that the client
+// receives each response once and in order.
+func TestPipelineRetry(t *testing.T) {
+	s := startNode(t)
 	ctx := context.Background()
-	first := s.connect(t, "")
+	first := s.Connect(t, "")
 	if _, err := first.Exec(
 		ctx, "CREATE TABLE counted (id INT PRIMARY KEY); CREATE TABLE written (id INT PRIMARY KEY, text TEXT)",
 		pgx.QueryExecModeSimpleProtocol,
@@ -61,7 +62,7 @@ func TestPipelinesRunAgain(t *testing.T) {
 	const clients, times = 4, 25
 	var done sync.WaitGroup
 	for client := range clients {
-		conn := s.connect(t, "")
+		conn := s.Connect(t, "")
 		done.Go(func() {
 			for n := range times {
 				batch := &pgx.Batch{}
@@ -96,12 +97,12 @@ func TestPipelinesRunAgain(t *testing.T) {
 	}
 }
 
-// TestReadCommittedDoesNotFail: transactions of several statements on the same
-// rows wait for each other and never have to be repeated by the client.
+// TestReadCommittedDoesNotFail checks that READ COMMITTED transactions that update the same rows wait for each other,
+// and never return a serialization failure to the client.
 func TestReadCommittedDoesNotFail(t *testing.T) {
-	s := newStack(t, nil)
+	s := startNode(t)
 	ctx := context.Background()
-	first := s.connect(t, "")
+	first := s.Connect(t, "")
 	if _, err := first.Exec(
 		ctx,
 		"CREATE TABLE counters (id INT PRIMARY KEY, n INT, last INT UNIQUE); INSERT INTO counters VALUES (1, 0, 1), "+
@@ -113,7 +114,7 @@ func TestReadCommittedDoesNotFail(t *testing.T) {
 	const clients, times = 8, 15
 	var done sync.WaitGroup
 	for range clients {
-		conn := s.connect(t, "")
+		conn := s.Connect(t, "")
 		done.Go(func() {
 			for range times {
 				err := pgx.BeginTxFunc(ctx, conn, pgx.TxOptions{IsoLevel: pgx.ReadCommitted}, func(tx pgx.Tx) error {
@@ -148,11 +149,11 @@ func TestReadCommittedDoesNotFail(t *testing.T) {
 	}
 }
 
-// TestResultsBuffer: how much is held back is a setting.
+// TestResultsBuffer checks the limits of results_buffer_size, and a result that is larger than the buffer.
 func TestResultsBuffer(t *testing.T) {
-	s := newStack(t, nil)
-	c := s.connect(t, "")
-	script(t, c, `
+	s := startNode(t)
+	c := s.Connect(t, "")
+	sqltest.Script(t, c, `
 		show results_buffer_size -> (64kB)
 		set results_buffer_size = '1MB' -> SET
 		show results_buffer_size -> (1MB)

@@ -1,10 +1,14 @@
-package node
+package session
 
-import "testing"
+import (
+	"testing"
 
-// schemaChangesFollowEachOther has one transaction change a table in ways that don't lock
-// it, and then in ways that do. So migrations work.
-func schemaChangesFollowEachOther(t *testing.T, d *Demo) {
+	"github.com/cairndb/cairn/cmd/node"
+)
+
+// schemaChangesFollowEachOther runs, in one transaction, schema changes that do not lock a table followed by changes
+// that do, as migrations commonly do.
+func schemaChangesFollowEachOther(t *testing.T, d *node.Demo) {
 	c := connect(t, d.Nodes[1], "migration")
 	c.run(
 		"CREATE TABLE moved (id INT PRIMARY KEY, n INT); INSERT INTO moved VALUES (1, 2); CREATE VIEW first_view AS " +
@@ -27,13 +31,15 @@ func schemaChangesFollowEachOther(t *testing.T, d *Demo) {
 	}
 	c.run(`BEGIN; COMMENT ON TABLE moved IS 'a'; CREATE INDEX by_n ON moved (n);
 		SAVEPOINT s; COMMENT ON TABLE moved IS 'b'; ALTER TABLE moved DROP n; ROLLBACK TO s;
-		CREATE INDEX by_n_again ON moved (n, id); COMMENT ON COLUMN moved.n IS 'c'; INSERT INTO moved VALUES (2, 3); COMMIT`)
+		CREATE INDEX by_n_again ON moved (n, id); COMMENT ON COLUMN moved.n IS 'c'; INSERT INTO moved VALUES (2, 3);
+		COMMIT`)
 	o := connect(t, d.Nodes[2], "observer")
 	if got := o.text(`SELECT obj_description('moved'::regclass), col_description('moved'::regclass, 2),
-		(SELECT count(*) FROM pg_index WHERE indrelid = 'moved'::regclass AND indisvalid), (SELECT id FROM moved WHERE n = 3)`); got != "a|c|3|2" {
+		(SELECT count(*) FROM pg_index WHERE indrelid = 'moved'::regclass AND indisvalid), (SELECT id FROM moved
+		WHERE n = 3)`); got != "a|c|3|2" {
 		t.Errorf("afterwards: %s", got)
 	}
-	// Another session changes the table's privileges meanwhile, which takes no lock.
+	// Meanwhile another session changes the table's privileges, which takes no lock.
 	c.run("BEGIN; COMMENT ON TABLE moved IS 'd'")
 	o.run("GRANT SELECT ON moved TO PUBLIC")
 	c.run("COMMIT")

@@ -1,4 +1,4 @@
-package pgwire
+package sql_test
 
 import (
 	"context"
@@ -15,25 +15,26 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/test/sqltest"
 	"github.com/cairndb/cairn/txn"
 )
 
-// damager writes pairs of a table through the KV layer, bypassing its indexes and constraints.
+// damager writes key-value pairs of a table through the KV layer, bypassing its indexes and constraints.
 type damager struct {
 	*testing.T
-	stack *stack
+	node  *sqltest.Node
 	table *catalog.Table
 }
 
-func newDamager(t *testing.T, s *stack, c *pgx.Conn, table string) damager {
-	id, err := strconv.Atoi(all(t, c, "select '"+table+"'::regclass::oid"))
+func newDamager(t *testing.T, s *sqltest.Node, c *pgx.Conn, table string) damager {
+	id, err := strconv.Atoi(sqltest.Rows(t, c, "select '"+table+"'::regclass::oid"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return damager{t, s, s.catalog.Table(catalog.ID(id))}
+	return damager{t, s, s.Catalog.Table(catalog.ID(id))}
 }
 
-// entry encodes a row for an index. The values are ints or nil, and include those of computed columns.
+// entry encodes a row as an entry of an index. The values are ints or nil, and include those of index expressions.
 func (d damager) entry(index string, values ...any) (key, value []byte) {
 	row := slices.Repeat([]types.Datum{types.DNull}, len(d.table.Columns))
 	for i, v := range values {
@@ -49,7 +50,7 @@ func (d damager) entry(index string, values ...any) (key, value []byte) {
 }
 
 func (d damager) send(r kvpb.Request) {
-	err := d.stack.db.Run(d.Context(), txn.Options{Name: "damage"}, func(ctx context.Context, t *txn.Txn) error {
+	err := d.node.DB.Run(d.Context(), txn.Options{Name: "damage"}, func(ctx context.Context, t *txn.Txn) error {
 		_, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{r}})
 		return err
 	})
@@ -71,9 +72,9 @@ func (d damager) remove(index string, values ...any) {
 const problems = "select object, kind, key from cairn.check() order by 1, 2, 3"
 
 func TestReindexRepairsWhatCheckFinds(t *testing.T) {
-	s := newStack(t, nil)
-	c := s.connect(t, "")
-	script(t, c, `
+	s := startNode(t)
+	c := s.Connect(t, "")
+	sqltest.Script(t, c, `
 		create table t(k int primary key, u int unique, v int, w int) -> CREATE TABLE
 		create index covering on t(v) include (w) -> CREATE INDEX
 		create index doubled on t((v * 2)) -> CREATE INDEX
@@ -94,7 +95,7 @@ func TestReindexRepairsWhatCheckFinds(t *testing.T) {
 			"partial,dangling_entry,(k)=(20);partial,missing_entry,(k)=(7);" +
 			"t_u_key,dangling_entry,(k)=(3);t_u_key,dangling_entry,(k)=(5000);" +
 			"t_u_key,missing_entry,(k)=(2090);t_u_key,missing_entry,(k)=(4)"
-		script(t, c, fmt.Sprintf(`
+		sqltest.Script(t, c, fmt.Sprintf(`
 			%[1]s -> (%[2]s)
 			begin; reindex table t -> REINDEX
 			%[1]s -> ()
@@ -107,9 +108,9 @@ func TestReindexRepairsWhatCheckFinds(t *testing.T) {
 }
 
 func TestCheckGoesOnAfterInvalidDefinitions(t *testing.T) {
-	s := newStack(t, nil)
-	c := s.connect(t, "")
-	script(t, c, `
+	s := startNode(t)
+	c := s.Connect(t, "")
+	sqltest.Script(t, c, `
 		create table t(k int primary key, v int check (v > 0)) -> CREATE TABLE
 		create index broken on t((v + 1)); create index doubled on t((v * 2)) -> CREATE INDEX
 		insert into t values (1, 1) -> INSERT 0 1`)
@@ -121,17 +122,17 @@ func TestCheckGoesOnAfterInvalidDefinitions(t *testing.T) {
 			return nil
 		})
 	}
-	if err := s.catalog.Run(t.Context(), "damage", catalog.Names{}, damage); err != nil {
+	if err := s.Catalog.Run(t.Context(), "damage", catalog.Names{}, damage); err != nil {
 		t.Fatal(err)
 	}
-	script(t, c, problems+` -> (broken,unreadable,;doubled,missing_entry,(k)=(1);t_v_check,unreadable,)`)
+	sqltest.Script(t, c, problems+` -> (broken,unreadable,;doubled,missing_entry,(k)=(1);t_v_check,unreadable,)`)
 }
 
 // TestCheckOnAnOlderSnapshot checks that an index which is newer than the snapshot is not reported as damaged.
 func TestCheckOnAnOlderSnapshot(t *testing.T) {
-	s := newStack(t, nil)
-	c, other := s.connect(t, ""), s.connect(t, "")
-	script(t, c, `
+	s := startNode(t)
+	c, other := s.Connect(t, ""), s.Connect(t, "")
+	sqltest.Script(t, c, `
 		create table unrelated(); create table parent(k int primary key, u int unique, v int) -> CREATE TABLE
 		create table child(u int references parent(u)) -> CREATE TABLE
 		insert into parent values (1, 1, 1); insert into child values (1) -> INSERT 0 1`)
@@ -139,17 +140,18 @@ func TestCheckOnAnOlderSnapshot(t *testing.T) {
 		"reindex table parent -> REINDEX", "alter table parent alter v type int using v + 1 -> ALTER TABLE",
 	} {
 		for _, table := range []string{"parent", "child"} {
-			script(t, c, "begin isolation level repeatable read; select count(*) from unrelated -> (0)")
-			script(t, other, change)
-			script(t, c, "select * from cairn.check('"+table+"') -> 40001\nrollback -> ROLLBACK\n"+problems+" -> ()")
+			sqltest.Script(t, c, "begin isolation level repeatable read; select count(*) from unrelated -> (0)")
+			sqltest.Script(t, other, change)
+			sqltest.Script(t, c,
+				"select * from cairn.check('"+table+"') -> 40001\nrollback -> ROLLBACK\n"+problems+" -> ()")
 		}
 	}
 }
 
 func TestCheckFindsViolatedConstraints(t *testing.T) {
-	s := newStack(t, nil)
-	c := s.connect(t, "")
-	script(t, c, `
+	s := startNode(t)
+	c := s.Connect(t, "")
+	sqltest.Script(t, c, `
 		create domain small as int check (value < 100) -> CREATE DOMAIN
 		create table parent(k bigint primary key); insert into parent values (1) -> INSERT 0 1
 		create table t(k int primary key, n int not null, p int check (p > 0), d small, f int references parent, `+
@@ -163,12 +165,12 @@ func TestCheckFindsViolatedConstraints(t *testing.T) {
 	d.put("t_later_key", row...)
 	key, _ := d.entry("t_pkey", 3)
 	d.send(kvpb.Request{Kind: kvpb.Put, Key: key, Value: []byte("garbage")})
-	script(t, c, fmt.Sprintf(`
+	sqltest.Script(t, c, fmt.Sprintf(`
 		%s -> (d,domain,(k)=(2);n,not_null,(k)=(2);t_f_fkey,foreign_key,(k)=(2);t_later_key,unique,(k)=(2);`+
 		`t_p_check,check,(k)=(2);t_pkey,unreadable,%x;t_u_key,unique,(k)=(2))
 		select * from cairn.check('parent') -> ()`, problems, key))
 	d.send(kvpb.Request{Kind: kvpb.Delete, Key: key})
-	script(t, c, `
+	sqltest.Script(t, c, `
 		reindex index t_u_key -> 23505
 		reindex index t_later_key -> 23505
 		reindex index concurrently t_u_key -> 23505
@@ -182,9 +184,9 @@ func TestCheckFindsViolatedConstraints(t *testing.T) {
 }
 
 func TestReindexBesideWriters(t *testing.T) {
-	s := newStack(t, nil)
-	c := s.connect(t, "")
-	script(t, c, `
+	s := startNode(t)
+	c := s.Connect(t, "")
+	sqltest.Script(t, c, `
 		create table t(k int primary key, u int unique, v int); create index on t((v + 1)) where v > 5 -> CREATE INDEX
 		create table child(u int references t(u) on delete cascade) -> CREATE TABLE
 		insert into t select i, i, i from generate_series(1, 1200) i -> INSERT 0 1200`)
@@ -197,7 +199,7 @@ func TestReindexBesideWriters(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	var writers sync.WaitGroup
 	for seed := range uint64(2) {
-		w, random := s.connect(t, ""), rand.New(rand.NewPCG(1, seed))
+		w, random := s.Connect(t, ""), rand.New(rand.NewPCG(1, seed))
 		writers.Go(func() {
 			for ctx.Err() == nil {
 				// Each writer has its own rows, so that none of the statements may fail.
@@ -210,9 +212,9 @@ func TestReindexBesideWriters(t *testing.T) {
 		})
 	}
 	for range 2 {
-		script(t, c, "reindex table concurrently t -> REINDEX\n"+problems+" -> ()")
+		sqltest.Script(t, c, "reindex table concurrently t -> REINDEX\n"+problems+" -> ()")
 	}
 	stop()
 	writers.Wait()
-	script(t, c, problems+" -> ()\nselect count(*) from pg_index where indrelid = 't'::regclass -> (3)")
+	sqltest.Script(t, c, problems+" -> ()\nselect count(*) from pg_index where indrelid = 't'::regclass -> (3)")
 }

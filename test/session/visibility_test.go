@@ -1,14 +1,16 @@
-package node
+package session
 
 import (
 	"fmt"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/cairndb/cairn/cmd/node"
 )
 
 // newObjectsAreKnownOnAllNodes checks that a new table hides an older one of the same name as soon as it is committed.
-func newObjectsAreKnownOnAllNodes(t *testing.T, d *Demo) {
+func newObjectsAreKnownOnAllNodes(t *testing.T, d *node.Demo) {
 	a, b := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b")
 	a.run("CREATE SCHEMA near; CREATE SCHEMA far")
 	b.run("SET search_path = near, far")
@@ -24,7 +26,7 @@ func newObjectsAreKnownOnAllNodes(t *testing.T, d *Demo) {
 
 // lockingCursorsFollowUpdates checks that a READ COMMITTED cursor returns the newest version of a row that it waited
 // for. At least one of the nodes is not the leaseholder, so the update is within its clock uncertainty.
-func lockingCursorsFollowUpdates(t *testing.T, d *Demo) {
+func lockingCursorsFollowUpdates(t *testing.T, d *node.Demo) {
 	o := connect(t, d.Nodes[0], "observer")
 	o.run("CREATE TABLE followed (id int PRIMARY KEY, v int); INSERT INTO followed VALUES (1, 0), (2, 0)")
 	for i, n := range d.Nodes {
@@ -42,8 +44,9 @@ func lockingCursorsFollowUpdates(t *testing.T, d *Demo) {
 	}
 }
 
-// refreshesDoNotConflictWithWriters has a reader push a refresh past a write to the table that it has read.
-func refreshesDoNotConflictWithWriters(t *testing.T, d *Demo) {
+// refreshesDoNotConflictWithWriters checks that REFRESH MATERIALIZED VIEW survives being pushed past a write to its
+// source table.
+func refreshesDoNotConflictWithWriters(t *testing.T, d *node.Demo) {
 	a, b := connect(t, d.Nodes[0], "a"), connect(t, d.Nodes[1], "b")
 	a.run(`CREATE TABLE source (id int PRIMARY KEY, v int); INSERT INTO source VALUES (1, 1);
 		CREATE MATERIALIZED VIEW copied AS TABLE source; CREATE UNIQUE INDEX ON copied (id)`)
@@ -58,7 +61,7 @@ func refreshesDoNotConflictWithWriters(t *testing.T, d *Demo) {
 }
 
 // transactionModesApplyInPipelines checks SET TRANSACTION in the implicit transaction of several Execute messages.
-func transactionModesApplyInPipelines(t *testing.T, d *Demo) {
+func transactionModesApplyInPipelines(t *testing.T, d *node.Demo) {
 	a := connect(t, d.Nodes[0], "a")
 	a.run("CREATE TABLE piped (id int)")
 	var batch pgx.Batch

@@ -1,4 +1,4 @@
-package node
+package session
 
 import (
 	"context"
@@ -7,10 +7,12 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/cairndb/cairn/cmd/node"
 )
 
 // logIn connects as a role.
-func logIn(t *testing.T, n *Node, role string) (*client, error) {
+func logIn(t *testing.T, n *node.Node, role string) (*client, error) {
 	conn, err := pgx.Connect(t.Context(), n.URL()+"?sslmode=disable&user="+role)
 	if err != nil {
 		return nil, err
@@ -19,7 +21,7 @@ func logIn(t *testing.T, n *Node, role string) (*client, error) {
 	return &client{t, conn, conn.PgConn().PID()}, nil
 }
 
-func mustLogIn(t *testing.T, n *Node, role string) *client {
+func mustLogIn(t *testing.T, n *node.Node, role string) *client {
 	t.Helper()
 	c, err := logIn(t, n, role)
 	if err != nil {
@@ -37,8 +39,8 @@ func (c *client) fails(sql, sqlState string) error {
 	return err
 }
 
-// thePastHasThePrivilegesOfThePresent tries to read with AS OF SYSTEM TIME what the user could read at that time.
-func thePastHasThePrivilegesOfThePresent(t *testing.T, d *Demo) {
+// historicalReadsUseCurrentPrivileges checks that AS OF SYSTEM TIME does not bring back a revoked privilege.
+func historicalReadsUseCurrentPrivileges(t *testing.T, d *node.Demo) {
 	admin := connect(t, d.Nodes[0], "admin")
 	admin.run(`CREATE ROLE historian LOGIN SUPERUSER; CREATE ROLE archive; GRANT archive TO historian;
 		CREATE TABLE revoked (v int); CREATE TABLE filtered (v int); CREATE TABLE dropped (v int);
@@ -72,8 +74,8 @@ func thePastHasThePrivilegesOfThePresent(t *testing.T, d *Demo) {
 	admin.run("SELECT * FROM dropped" + past)
 }
 
-// aDemotedSuperuserLosesItsPowers checks the powers that are not privileges on objects, in a session that stays open.
-func aDemotedSuperuserLosesItsPowers(t *testing.T, d *Demo) {
+// demotedSuperuserLosesPowers checks the powers that are not privileges on objects, in a session that stays open.
+func demotedSuperuserLosesPowers(t *testing.T, d *node.Demo) {
 	admin := connect(t, d.Nodes[0], "admin")
 	admin.run("CREATE ROLE demoted LOGIN SUPERUSER; CREATE ROLE bystander LOGIN")
 	user, other := mustLogIn(t, d.Nodes[1], "demoted"), mustLogIn(t, d.Nodes[2], "bystander")
@@ -95,8 +97,9 @@ func aDemotedSuperuserLosesItsPowers(t *testing.T, d *Demo) {
 	user.fails(cancel(admin), "42501")
 }
 
-// aNameDoesNotPassPrivilegesOn gives the name of a session's role, and of a grantee, to another role.
-func aNameDoesNotPassPrivilegesOn(t *testing.T, d *Demo) {
+// reusedRoleNameGainsNothing gives the name of a session's role, and of a grantee, to a new role, and checks that no
+// privileges pass along with the name.
+func reusedRoleNameGainsNothing(t *testing.T, d *node.Demo) {
 	admin, rival := connect(t, d.Nodes[0], "admin"), connect(t, d.Nodes[2], "rival")
 	admin.run("CREATE ROLE reused LOGIN; CREATE TABLE granted_late ()")
 	user := mustLogIn(t, d.Nodes[1], "reused")
@@ -108,7 +111,7 @@ func aNameDoesNotPassPrivilegesOn(t *testing.T, d *Demo) {
 	rival.fails("COMMIT", "40001")
 }
 
-func connectionLimitsCountAllNodes(t *testing.T, d *Demo) {
+func connectionLimitsCountAllNodes(t *testing.T, d *node.Demo) {
 	connect(t, d.Nodes[0], "admin").run("CREATE ROLE limited LOGIN CONNECTION LIMIT 2")
 	mustLogIn(t, d.Nodes[0], "limited")
 	mustLogIn(t, d.Nodes[1], "limited")
@@ -117,8 +120,8 @@ func connectionLimitsCountAllNodes(t *testing.T, d *Demo) {
 	}
 }
 
-// lockErrorsHideKeys checks the detail that Cairn adds to errors about conflicts.
-func lockErrorsHideKeys(t *testing.T, d *Demo) {
+// lockErrorsHideKeys checks that the detail of a lock conflict error omits key values that the user may not read.
+func lockErrorsHideKeys(t *testing.T, d *node.Demo) {
 	admin := connect(t, d.Nodes[0], "admin")
 	admin.run(`CREATE ROLE blind LOGIN; CREATE TABLE cards (number text PRIMARY KEY, uses int);
 		INSERT INTO cards VALUES ('4111', 0); GRANT UPDATE ON cards TO blind`)
@@ -131,8 +134,8 @@ func lockErrorsHideKeys(t *testing.T, d *Demo) {
 	admin.run("ROLLBACK")
 }
 
-// cairnsOwnStatementsLendNoPrivileges covers statements that PostgreSQL lacks.
-func cairnsOwnStatementsLendNoPrivileges(t *testing.T, d *Demo) {
+// extensionStatementsDoNotEscalate checks that statements which PostgreSQL lacks cannot be used to gain privileges.
+func extensionStatementsDoNotEscalate(t *testing.T, d *node.Demo) {
 	admin := connect(t, d.Nodes[0], "admin")
 	admin.run(`CREATE ROLE borrower LOGIN; CREATE SCHEMA borrowed AUTHORIZATION borrower;
 		CREATE TABLE shared (id int PRIMARY KEY, v int); INSERT INTO shared VALUES (1, 1);

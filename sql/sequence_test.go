@@ -1,0 +1,21 @@
+package sql_test
+
+import (
+	"testing"
+
+	"github.com/cairndb/cairn/test/sqltest"
+)
+
+// TestAlteredSequenceBesideOthers checks that no value is committed twice when a session takes values of a sequence
+// that another one has altered through its identity column, which does not lock the sequence.
+func TestAlteredSequenceBesideOthers(t *testing.T) {
+	s := startNode(t)
+	altering, other := s.Connect(t, ""), s.Connect(t, "")
+	sqltest.Run(t, other, "create table t (id int generated always as identity)")
+	sqltest.Script(t, altering,
+		"begin; alter table t alter id set increment 2 -> ALTER TABLE\nselect nextval('t_id_seq') -> (1)")
+	sqltest.Script(t, other, "select nextval('t_id_seq') -> (1)")
+	sqltest.Script(t, altering, "commit -> 40001\nbegin; alter table t alter id set increment 10 -> ALTER TABLE")
+	sqltest.Script(t, other, "select nextval('t_id_seq') -> (2)")
+	sqltest.Script(t, altering, "commit -> COMMIT\nselect nextval('t_id_seq') -> (12)")
+}
