@@ -255,7 +255,7 @@ type attempts struct {
 
 // canUseFollower reports whether a batch only reads at a timestamp that is probably closed.
 func (r *Router) canUseFollower(b *kvpb.BatchRequest) bool {
-	if r.config.ClosedLag == nil || !b.OnlyReads() {
+	if r.config.ClosedLag == nil || !b.IsNonLockingRead() {
 		return false
 	}
 	at := b.Timestamp
@@ -401,8 +401,8 @@ func (r *Router) sendToRange(
 		if err == nil {
 			r.config.Clock.Update(response.Now)
 			r.Learn(response.Ranges...)
-			if response.Waited > 0 && kvpb.MeterOf(ctx) != nil {
-				kvpb.MeterOf(ctx).Waited.Add(int64(response.Waited))
+			if response.LockWaitTime > 0 && kvpb.MeterOf(ctx) != nil {
+				kvpb.MeterOf(ctx).LockWaitNanos.Add(int64(response.LockWaitTime))
 			}
 			if routed.AnyReplica {
 				return response, nil // A follower read says nothing about the lease.
@@ -513,7 +513,7 @@ func isIdempotent(b *kvpb.BatchRequest) bool {
 			if b.Txn == nil {
 				return false
 			}
-		case kvpb.ConditionalPut, kvpb.DeleteRange, kvpb.Increment, kvpb.Draw:
+		case kvpb.ConditionalPut, kvpb.DeleteRange, kvpb.Increment, kvpb.AllocateSequence:
 			return false
 		case kvpb.EndTxn:
 			if q.EndTxn == nil || q.EndTxn.Commit {

@@ -76,7 +76,7 @@ func within(requests []kvpb.Request, d *kvpb.RangeDescriptor) bool {
 func spanEnd(q *kvpb.Request) []byte {
 	switch q.Kind {
 	case kvpb.Scan, kvpb.ReverseScan, kvpb.DeleteRange, kvpb.ResolveIntentRange, kvpb.RefreshRange, kvpb.GarbageCollect,
-		kvpb.AddTable, kvpb.VerifyProtection, kvpb.Backfill:
+		kvpb.AddSSTable, kvpb.VerifyProtection, kvpb.Backfill:
 		return q.EndKey
 	default:
 		return nil
@@ -147,7 +147,7 @@ func (r *Router) areLookups(b *kvpb.BatchRequest) bool {
 	var known *cachedRange
 	for i := range b.Requests {
 		q := &b.Requests[i]
-		if q.Kind != kvpb.Get && q.Kind != kvpb.Scan || q.Lock != kvpb.LockNone || q.Program != nil {
+		if q.Kind != kvpb.Get && q.Kind != kvpb.Scan || q.Lock != kvpb.LockNone || q.Fragment != nil {
 			return false
 		}
 		if known == nil || !known.descriptor.Contains(q.Key) {
@@ -343,7 +343,7 @@ func (r *Router) sendBounded(ctx context.Context, b *kvpb.BatchRequest, pauses *
 			}
 			appendResponse(&total.Responses[i], got)
 			// The results of a pushed-down fragment on different ranges cannot be concatenated.
-			if got.Resume != nil || rest != nil && q.Program != nil {
+			if got.Resume != nil || rest != nil && q.Fragment != nil {
 				total.Responses[i].Resume = joinResume(part.Kind, got.Resume, rest)
 				maxKeys, targetBytes = exhaust(b, maxKeys, targetBytes)
 				break
@@ -488,7 +488,7 @@ func (r *Router) splitByRange(ctx context.Context, b *kvpb.BatchRequest) ([]*par
 			cut := q
 			over := len(end) == 0 || bytes.Compare(end, known.descriptor.End) <= 0
 			if !over {
-				q.Program = nil
+				q.Fragment = nil
 				cut = q
 				cut.EndKey = known.descriptor.End
 			}

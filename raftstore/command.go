@@ -147,7 +147,7 @@ func (c *Command) append(b []byte) []byte {
 		b = protowire.AppendBytes(b, c.handover) // also version-gated
 	}
 	if c.SSTable != nil {
-		b = protowire.AppendBytes(b, c.SSTable) // also version-gated, by version.SortedTables
+		b = protowire.AppendBytes(b, c.SSTable) // also version-gated, by version.SSTableIngestion
 	}
 	return b
 }

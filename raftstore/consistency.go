@@ -136,7 +136,7 @@ func contentOf(r checkReport) string {
 // CheckConsistency compares the data of all replicas of the range. It must be called on the leaseholder, and takes as
 // long as reading the range at checkBytesPerSecond.
 func (r *Replica) CheckConsistency(ctx context.Context) (CheckResult, error) {
-	if !r.store.Version.Active(version.ReplicaChecksums) {
+	if !r.store.Version.Active(version.ConsistencyChecks) {
 		return CheckResult{}, errors.New("consistency checks require a finalized cluster upgrade")
 	}
 	id := r.store.nextID.Add(1)

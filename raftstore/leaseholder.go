@@ -311,7 +311,7 @@ type handoverState struct {
 }
 
 func (r *Replica) collectHandover(ctx context.Context) (state []byte, done func(), err error) {
-	if r.store.Handover == nil || !r.store.Version.Active(version.PassedOnState) {
+	if r.store.Handover == nil || !r.store.Version.Active(version.LeaseHandover) {
 		return nil, func() {}, nil
 	}
 	return r.store.Handover(ctx, r)

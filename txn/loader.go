@@ -57,10 +57,10 @@ const (
 )
 
 // CanLoad reports whether all nodes understand what a Loader sends.
-func (db *DB) CanLoad() bool { return db.config.Version.Active(version.SortedTables) }
+func (db *DB) CanLoad() bool { return db.config.Version.Active(version.SSTableIngestion) }
 
-// CanDraw reports whether all nodes understand kvpb.Draw.
-func (db *DB) CanDraw() bool { return db.config.Version.Active(version.Draws) }
+// CanDraw reports whether all nodes understand kvpb.AllocateSequence.
+func (db *DB) CanDraw() bool { return db.config.Version.Active(version.SequenceAllocation) }
 
 // CanPurge reports whether all nodes understand kvpb.Purge.
 func (db *DB) CanPurge() bool { return db.config.Version.Active(version.Purges) }
@@ -223,7 +223,7 @@ func (l *Loader) send(ctx context.Context, pairs []byte) error {
 	b := &kvpb.BatchRequest{
 		Header: kvpb.Header{Timestamp: now, Gateway: l.db.config.Node},
 		Requests: []kvpb.Request{
-			{Kind: kvpb.AddTable, Key: first, EndKey: keys.Next(last), Value: pairs, RefreshFrom: now},
+			{Kind: kvpb.AddSSTable, Key: first, EndKey: keys.Next(last), Value: pairs, RefreshFrom: now},
 		},
 	}
 	if !l.at.IsEmpty() {

@@ -19,7 +19,7 @@ type Part struct {
 }
 
 // CanSample reports whether all nodes understand Sample.
-func (db *DB) CanSample() bool { return db.config.Version.Active(version.Samples) }
+func (db *DB) CanSample() bool { return db.config.Version.Active(version.Sampling) }
 
 // Sample returns the size of a span on disk, in bytes, and one small part of it for each
 // space of them; none where space is 0. A part's chance to be returned is proportional to

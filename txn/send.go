@@ -176,7 +176,7 @@ func classify(requests []kvpb.Request) requestKinds {
 // header is what a batch's requests to the ranges have in common.
 func (b *Batch) header() kvpb.Header {
 	return kvpb.Header{Wait: b.Wait, LockTimeout: b.LockTimeout, MaxKeys: b.MaxKeys, TargetBytes: b.TargetBytes,
-		GetBytes: b.GetBytes, VisibleOnly: b.VisibleOnly, PassUpdates: b.PassUpdates}
+		GetBytes: b.GetBytes, VisibleOnly: b.VisibleOnly, IgnoreUpdates: b.PassUpdates}
 }
 
 // plan is which requests of a batch go to the ranges.
@@ -228,8 +228,8 @@ func (t *Txn) planLocked(b *Batch, kinds requestKinds) plan {
 		default:
 			q.Sequence = p.visible
 			send = *q
-			if q.Program != nil && t.buffer.touches(kvpb.Span{Key: q.Key, EndKey: q.EndKey}) {
-				send.Program = nil // the rows are put together here
+			if q.Fragment != nil && t.buffer.touches(kvpb.Span{Key: q.Key, EndKey: q.EndKey}) {
+				send.Fragment = nil // the rows are put together here
 			}
 		}
 		p.source[i] = len(p.requests)
@@ -411,7 +411,7 @@ func (p *plan) mapIndex(err error) error {
 // readSpans returns what the requests have read, as far as they came; coarse: and what is between.
 func readSpans(requests []kvpb.Request, responses []kvpb.Response, coarse bool) []kvpb.Span {
 	if coarse && len(requests) > 0 {
-		return []kvpb.Span{kvpb.Cover(requests)}
+		return []kvpb.Span{kvpb.BoundingSpan(requests)}
 	}
 	spans := make([]kvpb.Span, 0, len(requests))
 	for i := range requests {
@@ -491,7 +491,7 @@ func (t *Txn) overlayLocked(q *kvpb.Request, a *kvpb.Response, visible int32, bo
 		a.Rows, a.NumKeys, a.Resume = nil, 0, &kvpb.Span{Key: q.Key, EndKey: q.EndKey}
 		return 0
 	}
-	if a.Block != nil {
+	if a.FragmentResult != nil {
 		return left - a.NumKeys // the buffer has none of the keys
 	}
 	a.Rows = t.buffer.merge(a.Rows, scanned(q, a), reverse, visible)

@@ -392,7 +392,7 @@ func (n *Node) exchangeWith(ctx context.Context, address string) {
 	case err == nil && r.Refused != nil:
 		n.fail(hint(errors.New(r.Refused.Message), "%s", r.Refused.Hint))
 	case err == nil:
-		n.dialer.Answered(address)
+		n.dialer.MarkResponsive(address)
 		if err := n.offsets.note(address, asked, r.Clock, n.clock.PhysicalNow()); err != nil {
 			n.fail(err)
 			return
@@ -403,7 +403,7 @@ func (n *Node) exchangeWith(ctx context.Context, address string) {
 	case ctx.Err() != nil:
 		// A node that has fallen silent without closing its connections: calls
 		// that wait for it must fail, and none be made until it answers again.
-		n.dialer.Hangup(address)
+		n.dialer.MarkUnresponsive(address)
 	}
 	n.offsets.forget(address)
 }

@@ -115,7 +115,7 @@ func (n *Node) identify(conn net.Conn) rpc.Identity {
 			return rpc.Administrator
 		}
 	}
-	return rpc.Stranger
+	return rpc.Unauthenticated
 }
 
 // isAdministrator reports whether an HTTP request may see the process's internals.

@@ -116,12 +116,12 @@ const (
 	// RefreshFrom can see → NumKeys. The batch's timestamp is as of when its sender
 	// knows what must be kept.
 	GarbageCollect
-	// AddTable writes the pairs of Value (AppendPair), whose keys ascend, as far as
+	// AddSSTable writes the pairs of Value (AppendPair), whose keys ascend, as far as
 	// they lie in [Key, EndKey), past memtables and by itself. It is for many pairs of
 	// which nobody knows yet: nobody may have locks or intents on the keys. One that
 	// has a live value is a ConditionFailedError, unless it was written at or after
 	// RefreshFrom, by an earlier attempt. The batch has no transaction.
-	AddTable
+	AddSSTable
 
 	// AdminSplit splits the range of Key at Admin.SplitKey. Idempotent.
 	AdminSplit
@@ -165,14 +165,14 @@ const (
 	// Rows: all is to be read. Sizes are rough.
 	Sample
 
-	// Draw takes up to Draw.Count values of the counter at Key, an integer as
+	// AllocateSequence takes up to Draw.Count values of the counter at Key, an integer as
 	// Increment has it → Int, the last one taken, and NumKeys, how many. What is
 	// stored lies ahead of what was taken, and where that ends only the leaseholder
 	// remembers: so most draws write nothing, and after a crash, or under another
 	// leaseholder, the values up to the stored one are skipped. Whatever else is
 	// written to Key holds. With a Count of 0 → Int, the value taken last, and
 	// NumKeys, how many are stored ahead. The batch has no transaction.
-	Draw
+	AllocateSequence
 
 	// Purge removes all versions of the first keys from Key to Value, which nobody has had a use
 	// for since RefreshFrom (empty: ever) → Value, the key to go on with. That is Key where these keys have
@@ -219,11 +219,11 @@ type Request struct {
 	Expected   []byte
 	Delta      int64
 
-	// Program, where a Scan or ReverseScan has one, is what its sender does with the rows
+	// Fragment, where a Scan or ReverseScan has one, is what its sender does with the rows
 	// (sql/exec has the form). Whoever doesn't know it returns them: no sender may rely on a
 	// Block. Rows of several ranges don't come together then, but one after the other
 	// through Resume; the batch needs a bound for that.
-	Program []byte
+	Fragment []byte
 
 	// Buffer, where a Scan or ReverseScan has one, is what Rows may be made in: it is
 	// not to be used until the response is there, and the rows are lost with its next
@@ -235,11 +235,11 @@ type Request struct {
 	Push        *PushArgs
 	Resolve     *ResolveArgs
 	Admin       *AdminArgs
-	Draw        *DrawArgs
+	Allocate    *AllocateArgs
 }
 
-// DrawArgs completes a Draw request: values are Step apart, and none lies past Limit.
-type DrawArgs struct {
+// AllocateArgs completes a Draw request: values are Step apart, and none lies past Limit.
+type AllocateArgs struct {
 	Count, Step, Limit int64
 	// Cycle begins again with First where none is left.
 	Cycle bool
@@ -399,7 +399,7 @@ type Header struct {
 	CanForwardReadTimestamp bool
 	Gateway                 NodeID
 	// AnyReplica lets a replica without the lease answer, if it can. Filled in by the
-	// router, for batches that OnlyReads.
+	// router, for batches that IsNonLockingRead.
 	AnyReplica bool
 	// Coarse: the batch has only reads without locks, and may count as a read of all from its first
 	// key to its last (Cover): that is noted in less time than its many keys.
@@ -408,9 +408,9 @@ type Header struct {
 	// timestamp. Other keys are neither locked nor waited for, and their newer versions are no conflict. A node that
 	// does not know the field locks more than necessary, which is safe.
 	VisibleOnly bool
-	// PassUpdates, with VisibleOnly, says that a row's key cannot have changed unless the row was deleted. A newer
+	// IgnoreUpdates, with VisibleOnly, says that a row's key cannot have changed unless the row was deleted. A newer
 	// version is then no conflict for a read with LockKeyShare, which returns the version of its snapshot.
-	PassUpdates bool
+	IgnoreUpdates bool
 	// Yields marks a request for a lock on an object, such as a table, whose names differ only in their last byte. The
 	// requester can give up its place and ask again, so it is the first choice to break a deadlock. See CanYield.
 	Yields bool
@@ -424,9 +424,9 @@ type BatchRequest struct {
 	Requests []Request
 }
 
-// OnlyReads reports whether the batch reads and does nothing else, for nobody who has
+// IsNonLockingRead reports whether the batch reads and does nothing else, for nobody who has
 // locked or written anything: so its answer depends on nothing but its timestamps.
-func (b *BatchRequest) OnlyReads() bool {
+func (b *BatchRequest) IsNonLockingRead() bool {
 	if b.Txn != nil && len(b.Txn.Key) > 0 {
 		return false
 	}
@@ -450,9 +450,9 @@ type Response struct {
 	Txn       *Transaction
 	Waiting   []TxnMeta // QueryTxn: those that wait for the queried transaction
 	// Waits has what each of Waiting waits for; shorter where that is not known.
-	Waits []LockWait
-	Stats *RangeStatistics
-	Block []byte // what a Program has made of the rows
+	Waits          []LockWait
+	Stats          *RangeStatistics
+	FragmentResult []byte // what a Program has made of the rows
 }
 
 // BatchResponse answers a BatchRequest.
@@ -467,8 +467,8 @@ type BatchResponse struct {
 	// Ranges tells the router of newer descriptors and leaseholders.
 	Ranges    []RangeInfo
 	Responses []Response
-	// Waited is how long the batch has waited at its range for others' locks.
-	Waited time.Duration
+	// LockWaitTime is how long the batch has waited at its range for others' locks.
+	LockWaitTime time.Duration
 }
 
 // RangeInfo is news about a range for range caches.
@@ -486,8 +486,8 @@ type RangeStatistics struct {
 	Reads, Writes          float64 // requests a second, smoothed; not replicated
 }
 
-// Cover returns the smallest span that has the keys of all requests, of which there is one at least.
-func Cover(requests []Request) Span {
+// BoundingSpan returns the smallest span that has the keys of all requests, of which there is one at least.
+func BoundingSpan(requests []Request) Span {
 	first, last, end := requests[0].Key, requests[0].Key, []byte(nil)
 	for i := range requests {
 		q := &requests[i]

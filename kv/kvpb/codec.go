@@ -548,9 +548,9 @@ func (m *Request) Append(b []byte) []byte {
 	if m.Admin != nil {
 		b = putMessage(b, 14, m.Admin.Append)
 	}
-	b = putBytes(b, 15, m.Program)
-	if m.Draw != nil {
-		b = putMessage(b, 16, m.Draw.Append)
+	b = putBytes(b, 15, m.Fragment)
+	if m.Allocate != nil {
+		b = putMessage(b, 16, m.Allocate.Append)
 	}
 	return b
 }
@@ -592,17 +592,17 @@ func (m *Request) Unmarshal(b []byte) error {
 			m.Admin = new(AdminArgs)
 			err = m.Admin.Unmarshal(f.bytes)
 		case 15:
-			m.Program = f.bytes
+			m.Fragment = f.bytes
 		case 16:
-			m.Draw = new(DrawArgs)
-			err = m.Draw.Unmarshal(f.bytes)
+			m.Allocate = new(AllocateArgs)
+			err = m.Allocate.Unmarshal(f.bytes)
 		}
 		return err
 	})
 }
 
 // Append appends the wire form of m to b.
-func (m *DrawArgs) Append(b []byte) []byte {
+func (m *AllocateArgs) Append(b []byte) []byte {
 	b = putInt(b, 1, m.Count)
 	b = putInt(b, 2, m.Step)
 	b = putInt(b, 3, m.Limit)
@@ -611,7 +611,7 @@ func (m *DrawArgs) Append(b []byte) []byte {
 }
 
 // Unmarshal reads the wire form into m, which must be zero.
-func (m *DrawArgs) Unmarshal(b []byte) error {
+func (m *AllocateArgs) Unmarshal(b []byte) error {
 	return readFields(b, func(f field) error {
 		switch f.number {
 		case 1:
@@ -646,7 +646,7 @@ func (m *Header) Append(b []byte) []byte {
 	b = putBool(b, 11, m.AnyReplica)
 	b = putBool(b, 12, m.Coarse)
 	b = putBool(b, 13, m.VisibleOnly)
-	b = putBool(b, 14, m.PassUpdates)
+	b = putBool(b, 14, m.IgnoreUpdates)
 	b = putBool(b, 15, m.Yields)
 	b = putInt(b, 16, m.GetBytes)
 	return b
@@ -684,7 +684,7 @@ func (m *Header) Unmarshal(b []byte) error {
 		case 13:
 			m.VisibleOnly = f.value != 0
 		case 14:
-			m.PassUpdates = f.value != 0
+			m.IgnoreUpdates = f.value != 0
 		case 15:
 			m.Yields = f.value != 0
 		case 16:
@@ -783,7 +783,7 @@ func (m *Response) Append(b []byte) []byte {
 	for i := range m.Waits {
 		b = putMessage(b, 11, m.Waits[i].Append)
 	}
-	b = putBytes(b, 12, m.Block)
+	b = putBytes(b, 12, m.FragmentResult)
 	return b
 }
 
@@ -820,7 +820,7 @@ func (m *Response) Unmarshal(b []byte) error {
 			m.Waits = append(m.Waits, LockWait{})
 			err = m.Waits[len(m.Waits)-1].Unmarshal(f.bytes)
 		case 12:
-			m.Block = f.bytes
+			m.FragmentResult = f.bytes
 		}
 		return err
 	})
@@ -839,7 +839,7 @@ func (m *BatchResponse) Append(b []byte) []byte {
 	for i := range m.Responses {
 		b = putMessage(b, 5, m.Responses[i].Append)
 	}
-	return putInt(b, 6, m.Waited)
+	return putInt(b, 6, m.LockWaitTime)
 }
 
 // Unmarshal reads the wire form into m, which must be zero.
@@ -860,7 +860,7 @@ func (m *BatchResponse) Unmarshal(b []byte) error {
 			m.Responses = append(m.Responses, Response{})
 			err = m.Responses[len(m.Responses)-1].Unmarshal(f.bytes)
 		case 6:
-			m.Waited = time.Duration(f.int())
+			m.LockWaitTime = time.Duration(f.int())
 		}
 		return err
 	})

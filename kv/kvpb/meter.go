@@ -7,10 +7,10 @@ import (
 
 // Meter adds up what batches cost on their way. It is safe for concurrent use.
 type Meter struct {
-	// Moved is bytes between nodes: requests and responses, as they are on the wire.
-	Moved atomic.Int64
-	// Waited is nanoseconds of waiting for others' locks.
-	Waited atomic.Int64
+	// NetworkBytes is bytes between nodes: requests and responses, as they are on the wire.
+	NetworkBytes atomic.Int64
+	// LockWaitNanos is nanoseconds of waiting for others' locks.
+	LockWaitNanos atomic.Int64
 }
 
 type meterKey struct{}

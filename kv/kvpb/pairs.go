@@ -12,22 +12,22 @@ func AppendPair(b, key, value []byte) []byte {
 	return append(append(b, key...), value...)
 }
 
-var errPairs = errors.New("kvpb: malformed pairs")
+var errMalformedPairs = errors.New("kvpb: malformed pairs")
 
 // NextPair takes the first pair off what AppendPair made, which must not be empty.
 // Key and value share b's memory.
 func NextPair(b []byte) (key, value, rest []byte, err error) {
 	keyBytes, n := binary.Uvarint(b)
 	if n <= 0 {
-		return nil, nil, nil, errPairs
+		return nil, nil, nil, errMalformedPairs
 	}
 	valueBytes, m := binary.Uvarint(b[n:])
 	if m <= 0 {
-		return nil, nil, nil, errPairs
+		return nil, nil, nil, errMalformedPairs
 	}
 	b = b[n+m:]
 	if keyBytes > uint64(len(b)) || valueBytes > uint64(len(b))-keyBytes {
-		return nil, nil, nil, errPairs
+		return nil, nil, nil, errMalformedPairs
 	}
 	end := keyBytes + valueBytes
 	return b[:keyBytes:keyBytes], b[keyBytes:end:end], b[end:], nil

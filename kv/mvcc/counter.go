@@ -24,7 +24,7 @@ const storedAhead = 32
 
 // Draw takes values of a counter, of which known is what an earlier call returned, if any
 // did. It returns how many it took, and how many more can be taken without a write.
-func (w *Writer) Draw(key []byte, a *kvpb.DrawArgs, known Counter) (now Counter, taken, ahead int64, err error) {
+func (w *Writer) Draw(key []byte, a *kvpb.AllocateArgs, known Counter) (now Counter, taken, ahead int64, err error) {
 	if a.Step == 0 {
 		return now, 0, 0, &kvpb.RequestError{Message: "a counter without a step"}
 	}

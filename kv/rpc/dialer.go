@@ -24,25 +24,25 @@ const dialTimeout = 3 * time.Second
 // Dialer keeps connections to other nodes. A connection carries one call at a
 // time; idle ones are kept for the next call.
 type Dialer struct {
-	dial  DialFunc
-	pool  *drpcpool.Pool[string, caller]
-	lines *drpcpool.Pool[string, *line]
+	dial         DialFunc
+	pool         *drpcpool.Pool[string, unaryConn]
+	batchStreams *drpcpool.Pool[string, *batchStream]
 
-	mu     sync.Mutex
-	open   map[string]map[*trackedConn]struct{} // guarded by mu; by address
-	silent map[string]bool                      // guarded by mu; see Hangup
-	closed bool                                 // guarded by mu
+	mu           sync.Mutex
+	open         map[string]map[*trackedConn]struct{} // guarded by mu; by address
+	unresponsive map[string]bool                      // guarded by mu; see Hangup
+	closed       bool                                 // guarded by mu
 }
 
 // NewDialer returns a Dialer that connects with dial.
 func NewDialer(dial DialFunc) *Dialer {
 	kept := drpcpool.Options{Expiration: time.Minute, KeyCapacity: 64}
 	return &Dialer{
-		dial:   dial,
-		pool:   drpcpool.New[string, caller](kept),
-		lines:  drpcpool.New[string, *line](kept),
-		open:   map[string]map[*trackedConn]struct{}{},
-		silent: map[string]bool{},
+		dial:         dial,
+		pool:         drpcpool.New[string, unaryConn](kept),
+		batchStreams: drpcpool.New[string, *batchStream](kept),
+		open:         map[string]map[*trackedConn]struct{}{},
+		unresponsive: map[string]bool{},
 	}
 }
 
@@ -60,12 +60,12 @@ func (c *trackedConn) Close() error {
 	return c.Conn.Close()
 }
 
-// caller is a connection for calls, one at a time.
-type caller struct{ *drpcconn.Conn }
+// unaryConn is a connection for calls, one at a time.
+type unaryConn struct{ *drpcconn.Conn }
 
 // Invoke implements drpc.Conn. drpc's own ends a call as soon as it has the answer, and tells
 // the other side; this one reads on to that side's end, which comes with the answer.
-func (c caller) Invoke(ctx context.Context, name string, encoding drpc.Encoding, in, out drpc.Message) error {
+func (c unaryConn) Invoke(ctx context.Context, name string, encoding drpc.Encoding, in, out drpc.Message) error {
 	stream, err := c.NewStream(ctx, name, encoding)
 	if err != nil {
 		return err
@@ -86,10 +86,10 @@ func (c caller) Invoke(ctx context.Context, name string, encoding drpc.Encoding,
 	return nil
 }
 
-// dialCaller opens a connection for the pool.
-func (d *Dialer) dialCaller(ctx context.Context, address string) (caller, error) {
+// dialUnary opens a connection for the pool.
+func (d *Dialer) dialUnary(ctx context.Context, address string) (unaryConn, error) {
 	conn, err := d.connect(ctx, address, true)
-	return caller{conn}, err
+	return unaryConn{conn}, err
 }
 
 // connect opens one connection, outside the pool, for calls or for a stream.
@@ -130,37 +130,37 @@ func (e *ConnectError) Unwrap() error { return e.Cause }
 // NotSent says that nothing can have arrived: routers may try elsewhere.
 func (e *ConnectError) NotSent() bool { return true }
 
-// to returns a connection of the pool that dials on its first use.
-func (d *Dialer) to(ctx context.Context, address string) drpc.Conn {
-	return d.pool.Get(ctx, address, d.dialCaller)
+// pooledConn returns a connection of the pool that dials on its first use.
+func (d *Dialer) pooledConn(ctx context.Context, address string) drpc.Conn {
+	return d.pool.Get(ctx, address, d.dialUnary)
 }
 
-// errSilent: the node does not answer, though its machine may still take
+// errUnresponsive: the node does not answer, though its machine may still take
 // connections.
-var errSilent = errors.New("the node has fallen silent")
+var errUnresponsive = errors.New("the node has fallen silent")
 
-// Hangup closes all connections to an address, so that calls on them fail:
+// MarkUnresponsive closes all connections to an address, so that calls on them fail:
 // for a node that has fallen silent without closing them itself. From then on
 // its Sender refuses batches, with nothing sent, until Answered is called: a
 // batch that is sent to a silent node is lost and of unknown fate.
-func (d *Dialer) Hangup(address string) {
+func (d *Dialer) MarkUnresponsive(address string) {
 	d.mu.Lock()
-	d.silent[address] = true
+	d.unresponsive[address] = true
 	d.mu.Unlock()
 	d.disconnect(address)
 }
 
-// Answered says that the node at an address has answered a call.
-func (d *Dialer) Answered(address string) {
+// MarkResponsive says that the node at an address has answered a call.
+func (d *Dialer) MarkResponsive(address string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	delete(d.silent, address)
+	delete(d.unresponsive, address)
 }
 
-func (d *Dialer) isSilent(address string) bool {
+func (d *Dialer) isUnresponsive(address string) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.silent[address]
+	return d.unresponsive[address]
 }
 
 // disconnect closes all connections to an address.
@@ -186,7 +186,7 @@ func (d *Dialer) Close() error {
 	for _, a := range addresses {
 		d.disconnect(a)
 	}
-	return errors.Join(d.pool.Close(), d.lines.Close())
+	return errors.Join(d.pool.Close(), d.batchStreams.Close())
 }
 
 // Call makes a JSON call to the handler that Handle registered under name. An
@@ -199,7 +199,7 @@ func Call[Request, Result any](
 		return nil, err
 	}
 	var out frame
-	if err := d.to(ctx, address).Invoke(ctx, jsonPrefix+name, frames{}, &frame{body}, &out); err != nil {
+	if err := d.pooledConn(ctx, address).Invoke(ctx, jsonPrefix+name, frameEncoding{}, &frame{body}, &out); err != nil {
 		return nil, err
 	}
 	result := new(Result)

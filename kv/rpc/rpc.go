@@ -43,17 +43,19 @@ func managerOptions(calls bool) drpcmanager.Options {
 // frame is a message that is already bytes.
 type frame struct{ bytes []byte }
 
-// frames is the drpc encoding of *frame. Unmarshal copies, over what the frame has had
+// frameEncoding is the drpc encoding of *frame. Unmarshal copies, over what the frame has had
 // before: drpc uses the buffer again.
-type frames struct{}
+type frameEncoding struct{}
 
-func (frames) Marshal(m drpc.Message) ([]byte, error) { return m.(*frame).bytes, nil }
+func (frameEncoding) Marshal(m drpc.Message) ([]byte, error) { return m.(*frame).bytes, nil }
 
 // MarshalAppend spares drpc a copy. It passes an empty buffer, which is what this has returned
 // the last time, and only reads the result.
-func (frames) MarshalAppend(_ []byte, m drpc.Message) ([]byte, error) { return m.(*frame).bytes, nil }
+func (frameEncoding) MarshalAppend(_ []byte, m drpc.Message) ([]byte, error) {
+	return m.(*frame).bytes, nil
+}
 
-func (frames) Unmarshal(b []byte, m drpc.Message) error {
+func (frameEncoding) Unmarshal(b []byte, m drpc.Message) error {
 	f := m.(*frame)
 	f.bytes = append(f.bytes[:0], b...)
 	return nil

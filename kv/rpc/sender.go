@@ -20,16 +20,16 @@ func (d *Dialer) Sender(address string) kv.Sender { return nodeSender{d, address
 // Send implements kv.Sender. An error that is neither *kvpb.Error nor
 // *ConnectError leaves open whether the batch took effect.
 func (n nodeSender) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
-	if n.dialer.isSilent(n.address) {
-		return nil, &ConnectError{Address: n.address, Cause: errSilent}
+	if n.dialer.isUnresponsive(n.address) {
+		return nil, &ConnectError{Address: n.address, Cause: errUnresponsive}
 	}
-	request := b.Append(make([]byte, 0, usualBatchBytes))
+	request := b.Append(make([]byte, 0, typicalBatchBytes))
 	tag, body, err := n.dialer.exchange(ctx, n.address, request)
 	if err != nil {
 		return nil, err
 	}
 	if m := kvpb.MeterOf(ctx); m != nil {
-		m.Moved.Add(int64(len(request) + 1 + len(body)))
+		m.NetworkBytes.Add(int64(len(request) + 1 + len(body)))
 	}
 	switch tag {
 	case tagResponse:

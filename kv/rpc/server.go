@@ -17,8 +17,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// ranges are what serves batches and Raft traffic.
-type ranges struct {
+// kvHandler are what serves batches and Raft traffic.
+type kvHandler struct {
 	sender kv.Sender
 	raft   RaftHandler
 }
@@ -28,15 +28,15 @@ type Identity int
 
 // The identities.
 const (
-	Stranger      Identity = iota // may make no call
-	Administrator                 // may manage the cluster, but cannot reach ranges or act as a member
-	Node                          // may make every call
+	Unauthenticated Identity = iota // may make no call
+	Administrator                   // may manage the cluster, but cannot reach ranges or act as a member
+	Node                            // may make every call
 )
 
 // Server answers other nodes and cairn's commands. Handlers are registered before Serve, except for those of HandleKV.
 type Server struct {
 	identify func(net.Conn) Identity
-	ranges   atomic.Pointer[ranges] // nil until the node serves ranges
+	kv       atomic.Pointer[kvHandler] // nil until the node serves ranges
 	json     map[string]jsonHandler
 }
 
@@ -67,7 +67,7 @@ func Handle[Request, Result any](
 // HandleKV registers what serves batches and Raft traffic.
 // Calls may be coming already: others know the address from before a restart.
 func (s *Server) HandleKV(sender kv.Sender, raft RaftHandler) {
-	s.ranges.Store(&ranges{sender, raft})
+	s.kv.Store(&kvHandler{sender, raft})
 }
 
 // Serve accepts connections until ctx ends, and returns when all calls did.
@@ -91,22 +91,22 @@ func (s *Server) HandleRPC(stream drpc.Stream, name string) error {
 	if conn, ok := transport.(net.Conn); !ok || s.identify(conn) < required {
 		return fmt.Errorf("permission denied for %s", name)
 	}
-	switch r := s.ranges.Load(); {
+	switch r := s.kv.Load(); {
 	case isJSON:
-		return s.call(stream, handler.handle)
+		return s.serveJSON(stream, handler.handle)
 	case name == methodBatch && r != nil:
-		return r.batches(stream)
+		return r.serveBatches(stream)
 	case name == methodRaft && r != nil:
-		return r.raftMessages(stream)
+		return r.serveRaftMessages(stream)
 	case name == methodSnapshot && r != nil:
-		return r.snapshot(stream)
+		return r.serveSnapshot(stream)
 	}
 	return fmt.Errorf("this node does not answer %s (yet)", name)
 }
 
-func (s *Server) call(stream drpc.Stream, handler func(context.Context, []byte) (any, error)) error {
+func (s *Server) serveJSON(stream drpc.Stream, handler func(context.Context, []byte) (any, error)) error {
 	var in frame
-	if err := stream.MsgRecv(&in, frames{}); err != nil {
+	if err := stream.MsgRecv(&in, frameEncoding{}); err != nil {
 		return err
 	}
 	var r reply
@@ -121,7 +121,7 @@ func (s *Server) call(stream drpc.Stream, handler func(context.Context, []byte) 
 	if err != nil {
 		return err
 	}
-	return stream.MsgSend(&frame{body}, frames{})
+	return stream.MsgSend(&frame{body}, frameEncoding{})
 }
 
 // A batch is answered with one of these bytes and what it announces.
@@ -132,25 +132,25 @@ const (
 	staysOpen = 0x80
 )
 
-// usualBatchBytes is room for most batches and answers.
-const usualBatchBytes = 384
+// typicalBatchBytes is room for most batches and answers.
+const typicalBatchBytes = 384
 
-// batches answers the batches of a stream.
-func (r *ranges) batches(stream drpc.Stream) error {
+// serveBatches answers the batches of a stream.
+func (r *kvHandler) serveBatches(stream drpc.Stream) error {
 	metadata, _ := drpcmetadata.Get(stream.Context())
 	if _, asked := metadata[keepOpen]; !asked {
-		return r.batch(stream, 0)
+		return r.serveBatch(stream, 0)
 	}
 	for {
-		if err := r.batch(stream, staysOpen); err != nil {
+		if err := r.serveBatch(stream, staysOpen); err != nil {
 			return err
 		}
 	}
 }
 
-func (r *ranges) batch(stream drpc.Stream, flags byte) error {
+func (r *kvHandler) serveBatch(stream drpc.Stream, flags byte) error {
 	var in frame
-	if err := stream.MsgRecv(&in, frames{}); err != nil {
+	if err := stream.MsgRecv(&in, frameEncoding{}); err != nil {
 		return err
 	}
 	request := new(kvpb.BatchRequest)
@@ -163,8 +163,8 @@ func (r *ranges) batch(stream drpc.Stream, flags byte) error {
 		if !ok {
 			return err
 		}
-		return stream.MsgSend(&frame{detail.Append([]byte{tagError | flags})}, frames{})
+		return stream.MsgSend(&frame{detail.Append([]byte{tagError | flags})}, frameEncoding{})
 	}
-	return stream.MsgSend(&frame{response.Append(append(make([]byte, 0, usualBatchBytes), tagResponse|flags))},
-		frames{})
+	return stream.MsgSend(&frame{response.Append(append(make([]byte, 0, typicalBatchBytes), tagResponse|flags))},
+		frameEncoding{})
 }

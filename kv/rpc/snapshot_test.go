@@ -14,20 +14,20 @@ import (
 	"github.com/cairndb/cairn/raftstore"
 )
 
-// snapshots takes snapshots in as a function says.
-type snapshots func(content io.Reader) error
+// snapshotHandler takes snapshots in as a function says.
+type snapshotHandler func(content io.Reader) error
 
-func (snapshots) HandleMessages([]raftstore.Message) {}
+func (snapshotHandler) HandleMessages([]raftstore.Message) {}
 
-func (s snapshots) HandleSnapshot(_ context.Context, _ raftstore.SnapshotHeader, content io.Reader) error {
+func (s snapshotHandler) HandleSnapshot(_ context.Context, _ raftstore.SnapshotHeader, content io.Reader) error {
 	return s(content)
 }
 
-// TestSnapshotThatIsNotWantedEnds: a store that refuses a snapshot, or has no use for the
+// TestRejectedSnapshotDoesNotBlockSender: a store that refuses a snapshot, or has no use for the
 // rest of it, does not leave the sender waiting, however much there is to send.
-func TestSnapshotThatIsNotWantedEnds(t *testing.T) {
+func TestRejectedSnapshotDoesNotBlockSender(t *testing.T) {
 	refused := errors.New("no room for it")
-	for name, takeIn := range map[string]snapshots{
+	for name, handler := range map[string]snapshotHandler{
 		"at once": func(io.Reader) error { return refused },
 		"in between": func(content io.Reader) error {
 			_, _ = io.CopyN(io.Discard, content, 3*chunkBytes)
@@ -42,7 +42,7 @@ func TestSnapshotThatIsNotWantedEnds(t *testing.T) {
 				t.Fatal(err)
 			}
 			server := NewServer(func(net.Conn) Identity { return Node })
-			server.HandleKV(echo{}, takeIn)
+			server.HandleKV(echo{}, handler)
 			ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 			served := make(chan error)
 			go func() { served <- server.Serve(ctx, listener) }()
@@ -53,7 +53,7 @@ func TestSnapshotThatIsNotWantedEnds(t *testing.T) {
 				func(kvpb.StoreID) (string, bool) { return listener.Addr().String(), true },
 				slog.New(slog.DiscardHandler))
 			err = transport.Snapshot(ctx, raftstore.SnapshotHeader{}, io.LimitReader(endless{}, 64<<20))
-			if wanted := takeIn(strings.NewReader("")) == nil; wanted && err != nil ||
+			if wanted := handler(strings.NewReader("")) == nil; wanted && err != nil ||
 				!wanted && (err == nil || !strings.Contains(err.Error(), refused.Error())) {
 				t.Errorf("the sender was told: %v", err)
 			}

@@ -24,34 +24,34 @@ type RaftHandler interface {
 // Bounds of a peer's queue of Raft messages. Beyond them messages are dropped,
 // which Raft repairs.
 const (
-	queueMessages = 8192
-	chunkBytes    = 128 << 10
-	// redial is how long a peer that could not be reached is left alone.
-	redial = 200 * time.Millisecond
-	// farewell is how long Close lets what is queued be sent.
-	farewell = 300 * time.Millisecond
+	maxQueuedMessages = 8192
+	chunkBytes        = 128 << 10
+	// redialDelay is how long a peer that could not be reached is left alone.
+	redialDelay = 200 * time.Millisecond
+	// drainTimeout is how long Close lets what is queued be sent.
+	drainTimeout = 300 * time.Millisecond
 )
 
 // Transport sends Raft messages to other stores: one stream and one goroutine
 // a peer; what gathers while a write runs goes out in the next one. What stores
 // support each other with has a stream of its own: it must not wait behind bulk.
 type Transport struct {
-	dialer  *Dialer
-	address func(kvpb.StoreID) (string, bool)
-	logger  *slog.Logger
-	ctx     context.Context
-	cancel  context.CancelFunc
-	leaving chan struct{} // closed by Close
-	closed  sync.Once
-	done    sync.WaitGroup
+	dialer    *Dialer
+	address   func(kvpb.StoreID) (string, bool)
+	logger    *slog.Logger
+	ctx       context.Context
+	cancel    context.CancelFunc
+	closing   chan struct{} // closed by Close
+	closeOnce sync.Once
+	done      sync.WaitGroup
 
 	mu    sync.Mutex
 	peers map[peerKey]*peer // guarded by mu
 }
 
 type peerKey struct {
-	store  kvpb.StoreID
-	urgent bool
+	store    kvpb.StoreID
+	liveness bool
 }
 
 var _ raftstore.Transport = (*Transport)(nil)
@@ -60,14 +60,14 @@ type peer struct {
 	wake chan struct{} // holds at most one token
 
 	mu    sync.Mutex
-	queue []raftstore.Message // guarded by mu; at most queueMessages
+	queue []raftstore.Message // guarded by mu; at most maxQueuedMessages
 }
 
 // NewTransport returns a transport that finds stores with address.
 func NewTransport(dialer *Dialer, address func(kvpb.StoreID) (string, bool), logger *slog.Logger) *Transport {
 	ctx, cancel := context.WithCancel(context.Background())
 	return &Transport{
-		dialer: dialer, address: address, logger: logger, ctx: ctx, cancel: cancel, leaving: make(chan struct{}),
+		dialer: dialer, address: address, logger: logger, ctx: ctx, cancel: cancel, closing: make(chan struct{}),
 		peers: map[peerKey]*peer{},
 	}
 }
@@ -75,20 +75,20 @@ func NewTransport(dialer *Dialer, address func(kvpb.StoreID) (string, bool), log
 // Close sends what is queued, as far as peers take it at once, ends all streams and
 // waits for their goroutines: a store's last word saves the others a wait.
 func (t *Transport) Close() {
-	t.closed.Do(func() {
+	t.closeOnce.Do(func() {
 		t.mu.Lock()
-		close(t.leaving)
+		close(t.closing)
 		t.mu.Unlock()
 	})
-	late := time.AfterFunc(farewell, t.cancel)
+	late := time.AfterFunc(drainTimeout, t.cancel)
 	defer late.Stop()
 	t.done.Wait()
 	t.cancel()
 }
 
-func (t *Transport) isLeaving() bool {
+func (t *Transport) isClosing() bool {
 	select {
-	case <-t.leaving:
+	case <-t.closing:
 		return true
 	default:
 		return false
@@ -104,7 +104,7 @@ func (t *Transport) Send(to kvpb.StoreID, messages []raftstore.Message) bool {
 	t.mu.Lock()
 	p := t.peers[key]
 	if p == nil {
-		if t.isLeaving() {
+		if t.isClosing() {
 			t.mu.Unlock()
 			return false
 		}
@@ -116,7 +116,7 @@ func (t *Transport) Send(to kvpb.StoreID, messages []raftstore.Message) bool {
 	t.mu.Unlock()
 
 	p.mu.Lock()
-	room := len(p.queue)+len(messages) <= queueMessages
+	room := len(p.queue)+len(messages) <= maxQueuedMessages
 	if room {
 		p.queue = append(p.queue, messages...)
 	}
@@ -138,14 +138,14 @@ func (p *peer) take() []raftstore.Message {
 
 // run sends a peer's messages until the transport is closed.
 func (t *Transport) run(to kvpb.StoreID, p *peer) {
-	for !t.isLeaving() {
-		if err := t.stream(to, p); err != nil && !t.isLeaving() {
+	for !t.isClosing() {
+		if err := t.stream(to, p); err != nil && !t.isClosing() {
 			t.logger.Debug("raft stream ended", "store", to, "error", err)
 		}
 		p.take() // what could not be sent is dropped: Raft sends again
 		select {
-		case <-t.leaving:
-		case <-time.After(redial):
+		case <-t.closing:
+		case <-time.After(redialDelay):
 		}
 	}
 }
@@ -160,7 +160,7 @@ func (t *Transport) stream(to kvpb.StoreID, p *peer) error {
 		return err
 	}
 	defer conn.Close()
-	stream, err := conn.NewStream(t.ctx, methodRaft, frames{})
+	stream, err := conn.NewStream(t.ctx, methodRaft, frameEncoding{})
 	if err != nil {
 		return err
 	}
@@ -171,7 +171,7 @@ func (t *Transport) stream(to kvpb.StoreID, p *peer) error {
 		case <-stream.Context().Done():
 			return stream.Context().Err()
 		case <-p.wake:
-		case <-t.leaving:
+		case <-t.closing:
 			last = true
 		}
 		for _, m := range p.take() {
@@ -179,14 +179,14 @@ func (t *Transport) stream(to kvpb.StoreID, p *peer) error {
 				return err
 			}
 			if len(buffer) >= chunkBytes {
-				if err := stream.MsgSend(&frame{buffer}, frames{}); err != nil {
+				if err := stream.MsgSend(&frame{buffer}, frameEncoding{}); err != nil {
 					return err
 				}
 				buffer = buffer[:0]
 			}
 		}
 		if len(buffer) > 0 {
-			if err := stream.MsgSend(&frame{buffer}, frames{}); err != nil {
+			if err := stream.MsgSend(&frame{buffer}, frameEncoding{}); err != nil {
 				return err
 			}
 			buffer = buffer[:0]
@@ -207,7 +207,7 @@ func (t *Transport) Snapshot(ctx context.Context, header raftstore.SnapshotHeade
 		return err
 	}
 	defer conn.Close()
-	stream, err := conn.NewStream(ctx, methodSnapshot, frames{})
+	stream, err := conn.NewStream(ctx, methodSnapshot, frameEncoding{})
 	if err != nil {
 		return err
 	}
@@ -238,7 +238,7 @@ func (t *Transport) Snapshot(ctx context.Context, header raftstore.SnapshotHeade
 		return err
 	}
 	var out frame
-	if err := stream.MsgRecv(&out, frames{}); err != nil {
+	if err := stream.MsgRecv(&out, frameEncoding{}); err != nil {
 		return err
 	}
 	if len(out.bytes) > 0 { // of a node that does not end the stream then
@@ -249,17 +249,17 @@ func (t *Transport) Snapshot(ctx context.Context, header raftstore.SnapshotHeade
 
 // sendPart sends a part of a snapshot, or returns why the receiver wants no more.
 func sendPart(stream drpc.Stream, part []byte) error {
-	err := stream.MsgSend(&frame{part}, frames{})
+	err := stream.MsgSend(&frame{part}, frameEncoding{})
 	if errors.Is(err, io.EOF) { // the receiver has ended the stream
-		return stream.MsgRecv(&frame{}, frames{})
+		return stream.MsgRecv(&frame{}, frameEncoding{})
 	}
 	return err
 }
 
-func (r *ranges) raftMessages(stream drpc.Stream) error {
+func (r *kvHandler) serveRaftMessages(stream drpc.Stream) error {
 	for {
 		var in frame
-		if err := stream.MsgRecv(&in, frames{}); err != nil {
+		if err := stream.MsgRecv(&in, frameEncoding{}); err != nil {
 			if errors.Is(err, io.EOF) {
 				return nil
 			}
@@ -278,9 +278,9 @@ func (r *ranges) raftMessages(stream drpc.Stream) error {
 	}
 }
 
-func (r *ranges) snapshot(stream drpc.Stream) error {
+func (r *kvHandler) serveSnapshot(stream drpc.Stream) error {
 	var in frame
-	if err := stream.MsgRecv(&in, frames{}); err != nil {
+	if err := stream.MsgRecv(&in, frameEncoding{}); err != nil {
 		return err
 	}
 	var header raftstore.SnapshotHeader
@@ -296,7 +296,7 @@ func (r *ranges) snapshot(stream drpc.Stream) error {
 	if _, err := io.Copy(io.Discard, content); err != nil { // what was not needed
 		return err
 	}
-	return stream.MsgSend(&frame{}, frames{})
+	return stream.MsgSend(&frame{}, frameEncoding{})
 }
 
 // chunkReader reads the chunks of a stream up to its end.
@@ -304,17 +304,17 @@ type chunkReader struct {
 	stream drpc.Stream
 	chunk  frame
 	rest   []byte // of chunk
-	// silence ends the stream where nothing comes: the sender is gone, or stopped.
-	silence *time.Timer
+	// timeout ends the stream where nothing comes: the sender is gone, or stopped.
+	timeout *time.Timer
 }
 
-// chunkPatience is how long the next chunk of a snapshot may take.
-const chunkPatience = 30 * time.Second
+// chunkTimeout is how long the next chunk of a snapshot may take.
+const chunkTimeout = 30 * time.Second
 
 func newChunkReader(stream drpc.Stream) *chunkReader {
 	r := &chunkReader{stream: stream}
-	r.silence = time.AfterFunc(chunkPatience, func() { r.Close() })
-	r.silence.Stop()
+	r.timeout = time.AfterFunc(chunkTimeout, func() { r.Close() })
+	r.timeout.Stop()
 	return r
 }
 
@@ -323,9 +323,9 @@ func (r *chunkReader) Close() error { return r.stream.Close() }
 
 func (r *chunkReader) Read(p []byte) (int, error) {
 	for len(r.rest) == 0 {
-		r.silence.Reset(chunkPatience)
-		err := r.stream.MsgRecv(&r.chunk, frames{})
-		r.silence.Stop()
+		r.timeout.Reset(chunkTimeout)
+		err := r.stream.MsgRecv(&r.chunk, frameEncoding{})
+		r.timeout.Stop()
 		if err != nil {
 			return 0, err // io.EOF where the sender closed in order
 		}

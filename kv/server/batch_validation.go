@@ -28,7 +28,9 @@ type batchInfo struct {
 }
 
 // isWrite reports whether requests of the kind write MVCC keys.
-func isWrite(k kvpb.Kind) bool { return k >= kvpb.Put && k <= kvpb.Increment || k == kvpb.Draw }
+func isWrite(k kvpb.Kind) bool {
+	return k >= kvpb.Put && k <= kvpb.Increment || k == kvpb.AllocateSequence
+}
 
 func isResolution(k kvpb.Kind) bool { return k == kvpb.ResolveIntent || k == kvpb.ResolveIntentRange }
 
@@ -42,7 +44,7 @@ func isRead(k kvpb.Kind) bool { return k >= kvpb.Get && k <= kvpb.ReverseScan }
 func takesSpan(k kvpb.Kind) bool {
 	switch k {
 	case kvpb.Scan, kvpb.ReverseScan, kvpb.DeleteRange, kvpb.ResolveIntentRange, kvpb.RefreshRange, kvpb.GarbageCollect,
-		kvpb.AddTable, kvpb.VerifyProtection, kvpb.Backfill:
+		kvpb.AddSSTable, kvpb.VerifyProtection, kvpb.Backfill:
 		return true
 	}
 	return false
@@ -82,11 +84,11 @@ func (s *batchInfo) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
 		}
 	case isWrite(k):
 		s.writes, s.txnWrites, s.touchesKeys = true, true, true
-		if k == kvpb.Draw && (r.Draw == nil || len(b.Requests) > 1 || b.Txn != nil) {
+		if k == kvpb.AllocateSequence && (r.Allocate == nil || len(b.Requests) > 1 || b.Txn != nil) {
 			return malformed("a sequence allocation must be alone in a non-transactional batch")
 		}
 		deletes := k == kvpb.Delete || k == kvpb.DeleteRange || k == kvpb.ConditionalPut && r.Value == nil ||
-			k == kvpb.Draw && r.Draw.Count == 0
+			k == kvpb.AllocateSequence && r.Allocate.Count == 0
 		// System keys are small and may use the disk's reserve. Without catalog leases, for example, even reads would
 		// fail.
 		s.grows = s.grows || !deletes && r.Key[0] >= keys.TablePrefix
@@ -134,9 +136,9 @@ func (s *batchInfo) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
 		if len(b.Requests) > 1 {
 			return malformed("GarbageCollect must be alone in its batch")
 		}
-	case k == kvpb.AddTable, k == kvpb.Backfill:
+	case k == kvpb.AddSSTable, k == kvpb.Backfill:
 		// A backfill may write below the closed timestamp, because no transaction reads the new index yet.
-		s.writes, s.txnWrites, s.touchesKeys, s.grows = true, k == kvpb.AddTable, true, true
+		s.writes, s.txnWrites, s.touchesKeys, s.grows = true, k == kvpb.AddSSTable, true, true
 		if len(b.Requests) > 1 || b.Txn != nil {
 			return malformed("an SSTable ingestion must be alone in a non-transactional batch")
 		}
@@ -236,12 +238,14 @@ func (x *execution) declare() {
 	}
 	if x.isCoarse() {
 		clear(q.Latches)
-		q.Latches = append(q.Latches[:0], concurrency.Latch{Span: kvpb.Cover(x.batch.Requests), Timestamp: x.readAt})
+		q.Latches = append(q.Latches[:0], concurrency.Latch{
+			Span: kvpb.BoundingSpan(x.batch.Requests), Timestamp: x.readAt,
+		})
 	}
 	q.NoLockTable, q.AtOnce = len(q.Locks) == 0, x.commit != nil
 }
 
-func (x *execution) isCoarse() bool { return x.batch.Coarse && x.batch.OnlyReads() }
+func (x *execution) isCoarse() bool { return x.batch.Coarse && x.batch.IsNonLockingRead() }
 
 func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span kvpb.Span) {
 	latch := func(span kvpb.Span, write bool, ts hlc.Timestamp) {
@@ -296,7 +300,7 @@ func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span
 	case k == kvpb.GarbageCollect:
 		// This latch blocks writes but not reads, which cannot see the deleted versions.
 		latch(span, true, hlc.MaxTimestamp)
-	case k == kvpb.AddTable:
+	case k == kvpb.AddSSTable:
 		latch(span, true, x.writeAt)
 	case k == kvpb.Backfill:
 		latch(span, true, r.RefreshFrom)

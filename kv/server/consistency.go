@@ -33,7 +33,7 @@ func (s *Server) checkRange(ctx context.Context, id kvpb.RangeID) (again time.Du
 	if l := raft.Lease(s.Clock.Now()); !l.Mine || l.State != raftstore.LeaseUsable {
 		return 0, nil // The next leaseholder checks the range.
 	}
-	if !s.Version.Active(version.ReplicaChecksums) {
+	if !s.Version.Active(version.ConsistencyChecks) {
 		return s.CheckInterval, nil
 	}
 	result, err := raft.CheckConsistency(ctx)

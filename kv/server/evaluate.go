@@ -63,7 +63,7 @@ func (x *execution) complete(response *kvpb.BatchResponse) {
 		t.ReadTimestamp, t.WriteTimestamp = x.readAt, x.writeAt
 		response.Txn = t
 	}
-	response.Now, response.Waited = x.server.Clock.Now(), x.guard.Waited()
+	response.Now, response.LockWaitTime = x.server.Clock.Now(), x.guard.Waited()
 	if d := x.replica.raft.Descriptor(); x.batch.Generation != 0 && x.batch.Generation < d.Generation {
 		response.Ranges = []kvpb.RangeInfo{{Descriptor: *d, Leaseholder: x.replica.raft.Self()}}
 	}
@@ -341,7 +341,7 @@ func (x *execution) noteReads() {
 		return
 	}
 	if x.isCoarse() {
-		x.replica.reads.add(kvpb.Cover(x.batch.Requests), x.readAt, x.id)
+		x.replica.reads.add(kvpb.BoundingSpan(x.batch.Requests), x.readAt, x.id)
 		return
 	}
 	for i := range x.batch.Requests {
@@ -500,7 +500,7 @@ func (x *execution) raiseAboveReads() error {
 	for i := range x.batch.Requests {
 		r := &x.batch.Requests[i]
 		switch {
-		case r.Kind == kvpb.DeleteRange, r.Kind == kvpb.AddTable:
+		case r.Kind == kvpb.DeleteRange, r.Kind == kvpb.AddSSTable:
 			x.writeAt = x.writeAt.Max(x.replica.reads.spanFloor(spanOf(r)))
 		case isWrite(r.Kind):
 			x.writeAt = x.writeAt.Max(x.replica.reads.floor(r.Key, x.id))
@@ -670,7 +670,7 @@ func (x *execution) evaluate(i int) (err error) {
 	case kvpb.Increment:
 		a.Int, err = w.Increment(r.Key, r.Delta, r.Sequence)
 		return err
-	case kvpb.Draw:
+	case kvpb.AllocateSequence:
 		return x.allocateSequence(r, a)
 	case kvpb.DeleteRange:
 		return x.deleteRange(r, a)
@@ -686,7 +686,7 @@ func (x *execution) evaluate(i int) (err error) {
 		return x.resolveIntents(r, a)
 	case kvpb.GarbageCollect:
 		return x.collectGarbage(r, a)
-	case kvpb.AddTable, kvpb.Backfill:
+	case kvpb.AddSSTable, kvpb.Backfill:
 		return x.addSSTable(r, a)
 	default:
 		return x.read(i)

@@ -22,7 +22,7 @@ func (x *execution) followerRead() (*kvpb.BatchResponse, error) {
 	if x.txn != nil {
 		limit = limit.Max(x.txn.UncertaintyLimit)
 	}
-	if !x.batch.OnlyReads() {
+	if !x.batch.IsNonLockingRead() {
 		return nil, nil
 	}
 	if l := r.raft.Lease(x.began.Max(x.readAt)); l.Mine && l.State == raftstore.LeaseUsable {

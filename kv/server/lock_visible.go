@@ -53,7 +53,7 @@ func (x *execution) lockAfterReading(r *kvpb.Request, a *kvpb.Response) error {
 	lock := func(key []byte) (locked bool, err error) {
 		value, _, err := x.reader.Get(key, x.readOptions(r))
 		if old, ok := errors.AsType[*kvpb.WriteTooOldError](err); ok && r.Lock == kvpb.LockKeyShare &&
-			x.batch.PassUpdates {
+			x.batch.IgnoreUpdates {
 			if old.Deleted || x.reader.RefreshExistence(key, x.id, x.readAt, old.Actual) != nil {
 				return false, err
 			}

@@ -43,11 +43,11 @@ func (c *counters) keep(key []byte, now mvcc.Counter) {
 // allocateSequence allocates sequence values. It may update the cache before its write is applied, because the entry
 // refers to a version that does not exist until then.
 func (x *execution) allocateSequence(r *kvpb.Request, a *kvpb.Response) error {
-	now, taken, ahead, err := x.writer.Draw(r.Key, r.Draw, x.server.counters.of(r.Key))
+	now, taken, ahead, err := x.writer.Draw(r.Key, r.Allocate, x.server.counters.of(r.Key))
 	if err != nil {
 		return err
 	}
-	if a.Int, a.NumKeys = now.Last, taken; r.Draw.Count == 0 {
+	if a.Int, a.NumKeys = now.Last, taken; r.Allocate.Count == 0 {
 		a.NumKeys = ahead
 		return nil
 	}

@@ -12,7 +12,8 @@ import (
 
 func addTable(since hlc.Timestamp, pairs ...string) *kvpb.BatchRequest {
 	r := kvpb.Request{
-		Kind: kvpb.AddTable, Key: []byte(pairs[0]), EndKey: append([]byte(pairs[len(pairs)-2]), 0), RefreshFrom: since,
+		Kind: kvpb.AddSSTable, Key: []byte(pairs[0]), EndKey: append([]byte(pairs[len(pairs)-2]), 0),
+		RefreshFrom: since,
 	}
 	for i := 0; i < len(pairs); i += 2 {
 		r.Value = kvpb.AppendPair(r.Value, []byte(pairs[i]), []byte(pairs[i+1]))

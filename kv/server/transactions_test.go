@@ -425,7 +425,7 @@ func TestMalformedBatchesAreRefused(t *testing.T) {
 			{{Kind: kvpb.PushTxn, Key: key}},
 			{{Kind: kvpb.ResolveIntent, Key: key}},
 			{{Kind: kvpb.RecoverTxn, Key: key}},
-			{{Kind: kvpb.AddTable, Key: key, EndKey: end}},
+			{{Kind: kvpb.AddSSTable, Key: key, EndKey: end}},
 			{{Kind: kvpb.AdminSplit, Key: key}},
 			{{Kind: kvpb.AdminSplit, Key: []byte("\x02"), Admin: &kvpb.AdminArgs{SplitKey: []byte("\x02x")}}},
 			{{Kind: kvpb.Kind(200), Key: key}},

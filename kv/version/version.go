@@ -74,18 +74,18 @@ const (
 	ClosedTimestamps = Second
 	// TableLocks: nodes lock, for their running transactions, the tables that are marked.
 	TableLocks = Second
-	// ReplicaChecksums: replicas hash themselves at one applied index.
-	ReplicaChecksums = Second
-	// PassedOnState: a lease that is given away brings along what was in memory.
-	PassedOnState = Second
-	// SortedTables: commands carry sorted tables, for bulk loads.
-	SortedTables = Second
-	// Samples: ranges pick parts of themselves for statistics.
-	Samples = Second
+	// ConsistencyChecks: replicas hash themselves at one applied index.
+	ConsistencyChecks = Second
+	// LeaseHandover: a lease that is given away brings along what was in memory.
+	LeaseHandover = Second
+	// SSTableIngestion: commands carry sorted tables, for bulk loads.
+	SSTableIngestion = Second
+	// Sampling: ranges pick parts of themselves for statistics.
+	Sampling = Second
 	// Functions: descriptors of functions that users make.
 	Functions = Second
-	// Draws: counters are stored ahead of the values taken from them.
-	Draws = Second
+	// SequenceAllocation: counters are stored ahead of the values taken from them.
+	SequenceAllocation = Second
 	// Purges: what was dropped is removed span by span.
 	Purges = Second
 	// Collations: keys of texts in a language's order.

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestBinariesAreRefusedWhereTheyCannotLive(t *testing.T) {
+func TestIncompatibleBinariesAreRefused(t *testing.T) {
 	for _, c := range []struct {
 		own, oldest, cluster Version
 		says                 string // "" if it can live there
@@ -32,7 +32,7 @@ func TestBinariesAreRefusedWhereTheyCannotLive(t *testing.T) {
 	}
 }
 
-func TestTheVersionOnlyRises(t *testing.T) {
+func TestVersionNeverDecreases(t *testing.T) {
 	c := NewCluster(0)
 	if c.Version() != First || c.Active(Second) {
 		t.Errorf("a new cluster has version %d", c.Version())

@@ -84,7 +84,7 @@ type reserved struct {
 }
 
 // NewSequenceState returns the state of a new session; s is the database's
-// non-transactional sender, and canDraw reports whether all nodes understand kvpb.Draw.
+// non-transactional sender, and canDraw reports whether all nodes understand kvpb.AllocateSequence.
 func NewSequenceState(s counters, canDraw func() bool) *SequenceState {
 	return &SequenceState{sender: s, canDraw: canDraw, cached: map[ID]*reserved{}}
 }
@@ -125,7 +125,7 @@ func (s *SequenceState) reserve(ctx context.Context, q *Sequence, r *reserved, r
 	if q.Increment < 0 {
 		first, end = end, first
 	}
-	args := kvpb.DrawArgs{
+	args := kvpb.AllocateArgs{
 		Count: count, Step: q.Increment, Limit: q.counterOf(end), Cycle: q.Cycle, First: q.counterOf(first),
 	}
 	// If the counter cannot represent an end of the sequence, cycling would happen too early or at the wrong value.
@@ -151,7 +151,7 @@ func (s *SequenceState) reserve(ctx context.Context, q *Sequence, r *reserved, r
 }
 
 // take draws values from the sequence's private or shared counter.
-func (s *SequenceState) take(ctx context.Context, q *Sequence, a *kvpb.DrawArgs) (last, taken int64, err error) {
+func (s *SequenceState) take(ctx context.Context, q *Sequence, a *kvpb.AllocateArgs) (last, taken int64, err error) {
 	switch {
 	case q.draft != nil:
 		last, taken = q.draft.take(a)
@@ -175,8 +175,8 @@ func counterOverflow(q *Sequence) error {
 		WithHint("Use ALTER SEQUENCE ... RESTART WITH to continue from a closer value.")
 }
 
-func (s *SequenceState) draw(ctx context.Context, q *Sequence, a *kvpb.DrawArgs) (last, taken int64, err error) {
-	response, err := advanceCounter(ctx, s.sender, kvpb.Request{Kind: kvpb.Draw, Key: q.Key(), Draw: a})
+func (s *SequenceState) draw(ctx context.Context, q *Sequence, a *kvpb.AllocateArgs) (last, taken int64, err error) {
+	response, err := advanceCounter(ctx, s.sender, kvpb.Request{Kind: kvpb.AllocateSequence, Key: q.Key(), Allocate: a})
 	if err != nil {
 		return 0, 0, err
 	}
@@ -186,7 +186,7 @@ func (s *SequenceState) draw(ctx context.Context, q *Sequence, a *kvpb.DrawArgs)
 // drawByComparison is draw, of one value, as long as there may be nodes that don't know
 // how to.
 func (s *SequenceState) drawByComparison(
-	ctx context.Context, q *Sequence, a *kvpb.DrawArgs,
+	ctx context.Context, q *Sequence, a *kvpb.AllocateArgs,
 ) (last, taken int64, err error) {
 	for {
 		response, err := s.send(ctx, kvpb.Request{Kind: kvpb.Get, Key: q.Key()})
@@ -310,7 +310,7 @@ func (s *SequenceState) Skip(ctx context.Context, q *Sequence, value int64) erro
 		}
 		return nil
 	}
-	_, _, err := s.draw(ctx, q, &kvpb.DrawArgs{Count: math.MaxInt64, Step: q.Increment, Limit: limit})
+	_, _, err := s.draw(ctx, q, &kvpb.AllocateArgs{Count: math.MaxInt64, Step: q.Increment, Limit: limit})
 	return err
 }
 
@@ -334,7 +334,7 @@ func (s *SequenceState) position(ctx context.Context, q *Sequence) (position, er
 	}
 	var counter int64
 	if s.canDraw() {
-		counter, _, err = s.draw(ctx, q, &kvpb.DrawArgs{Step: q.Increment})
+		counter, _, err = s.draw(ctx, q, &kvpb.AllocateArgs{Step: q.Increment})
 	} else if stored, failed := s.send(ctx, kvpb.Request{Kind: kvpb.Get, Key: q.Key()}); failed == nil {
 		counter = decodeCounter(stored.Value)
 	} else {

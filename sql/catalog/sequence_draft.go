@@ -24,7 +24,7 @@ type sequenceDraft struct {
 }
 
 // take is a draw of one value.
-func (d *sequenceDraft) take(a *kvpb.DrawArgs) (last, taken int64) {
+func (d *sequenceDraft) take(a *kvpb.AllocateArgs) (last, taken int64) {
 	switch room := subtract(a.Limit, d.counter); {
 	case a.Step > 0 && room >= a.Step || a.Step < 0 && room <= a.Step:
 		d.position = position{d.counter + a.Step, true}
@@ -68,7 +68,7 @@ func (x *Transaction) publishDraft(ctx context.Context, s *SequenceState, q *Seq
 		return nil
 	case d.counter != d.start && d.counter > d.start == d.ascends:
 		// If the commit fails after this, the sequence merely has a gap.
-		args := &kvpb.DrawArgs{Count: 1, Step: d.counter - d.start, Limit: d.counter}
+		args := &kvpb.AllocateArgs{Count: 1, Step: d.counter - d.start, Limit: d.counter}
 		last, taken, err := s.draw(ctx, q, args)
 		if err == nil && (taken == 0 || last != d.counter) {
 			err = pgerror.Newf(pgerror.SerializationFailure,

@@ -185,7 +185,9 @@ func (f *fetcher) ofExecution() *work {
 	}
 	if w.execution != f.rt.execution {
 		w.execution = f.rt.execution
-		for _, count := range []*atomic.Int64{&w.pairs, &w.bytes, &w.blocks, &w.sieved, &w.Moved, &w.Waited} {
+		for _, count := range []*atomic.Int64{
+			&w.pairs, &w.bytes, &w.blocks, &w.sieved, &w.NetworkBytes, &w.LockWaitNanos,
+		} {
 			count.Store(0)
 		}
 	}
@@ -195,7 +197,8 @@ func (f *fetcher) ofExecution() *work {
 func (f *fetcher) reads() *opt.Reads {
 	w := f.ofExecution()
 	return &opt.Reads{
-		Pairs: w.pairs.Load(), Bytes: w.bytes.Load(), Moved: w.Moved.Load(), Waited: time.Duration(w.Waited.Load()),
+		Pairs: w.pairs.Load(), Bytes: w.bytes.Load(), Moved: w.NetworkBytes.Load(),
+		Waited: time.Duration(w.LockWaitNanos.Load()),
 	}
 }
 
@@ -223,10 +226,10 @@ func (f *fetcher) prepare() {
 	}
 	for i := 0; i < len(f.spans) && i < limit && (f.spans[i].end == nil) == points; i++ {
 		s := f.spans[i]
-		r := kvpb.Request{Kind: kvpb.Scan, Lock: strength, Key: s.start, EndKey: s.end, Program: f.program}
+		r := kvpb.Request{Kind: kvpb.Scan, Lock: strength, Key: s.start, EndKey: s.end, Fragment: f.program}
 		switch {
 		case points:
-			r.Kind, r.Program = kvpb.Get, nil
+			r.Kind, r.Fragment = kvpb.Get, nil
 		case f.reverse:
 			r.Kind = kvpb.ReverseScan
 		}
@@ -291,7 +294,7 @@ func (f *fetcher) take(responses []kvpb.Response) error {
 			}
 			continue
 		}
-		f.block = r.Block
+		f.block = r.FragmentResult
 		if sent == 1 && len(r.Rows) > maxKeptPage {
 			f.page, f.borrowed = r.Rows, true
 		} else {
@@ -330,7 +333,7 @@ func (f *fetcher) bytesOf(responses []kvpb.Response) int64 {
 		for k := range r.Rows {
 			bytes += len(r.Rows[k].Key) + len(r.Rows[k].Value)
 		}
-		bytes += len(r.Block)
+		bytes += len(r.FragmentResult)
 	}
 	return int64(bytes)
 }
@@ -345,10 +348,10 @@ func (f *fetcher) count(responses []kvpb.Response) {
 		if r.Value != nil {
 			to.pairs.Add(1)
 		}
-		if r.Block != nil {
+		if r.FragmentResult != nil {
 			to.blocks.Add(1)
 			to.pairs.Add(r.NumKeys)
-			to.bytes.Add(r.Int - int64(len(r.Block)))
+			to.bytes.Add(r.Int - int64(len(r.FragmentResult)))
 		}
 	}
 }

@@ -42,7 +42,7 @@ const programMemory = 4 * pageBytes
 func (l *Leaseholder) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
 	programs := false
 	for i := range b.Requests {
-		if q := &b.Requests[i]; len(q.Program) > 0 {
+		if q := &b.Requests[i]; len(q.Fragment) > 0 {
 			programs = true
 			if q.Buffer, _ = l.buffers.Get().(*kvpb.Buffer); q.Buffer == nil {
 				q.Buffer = &kvpb.Buffer{}
@@ -55,7 +55,7 @@ func (l *Leaseholder) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.Bat
 	}
 	for i := range b.Requests {
 		q, a := &b.Requests[i], &response.Responses[i]
-		if len(q.Program) > 0 && replaceRows(ctx, q.Program, a) {
+		if len(q.Fragment) > 0 && replaceRows(ctx, q.Fragment, a) {
 			l.buffers.Put(q.Buffer)
 		}
 	}
@@ -75,7 +75,7 @@ func replaceRows(ctx context.Context, program []byte, a *kvpb.Response) bool {
 	if err != nil || int64(len(block)) >= bytes {
 		return false
 	}
-	a.Block, a.Int, a.NumKeys, a.Rows = block, bytes, int64(len(a.Rows)), nil
+	a.FragmentResult, a.Int, a.NumKeys, a.Rows = block, bytes, int64(len(a.Rows)), nil
 	return true
 }
 

@@ -23,9 +23,9 @@ type counted struct {
 func (c counted) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
 	response, err := c.Leaseholder.Send(ctx, b)
 	for i := range b.Requests {
-		if len(b.Requests[i].Program) > 0 {
+		if len(b.Requests[i].Fragment) > 0 {
 			c.asked.Add(1)
-			if err == nil && response.Responses[i].Block != nil {
+			if err == nil && response.Responses[i].FragmentResult != nil {
 				c.blocks.Add(1)
 			}
 		}
@@ -54,7 +54,7 @@ type programmed struct{ *fakeTxn }
 func (p programmed) Send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error) {
 	responses, err := p.fakeTxn.Send(ctx, b)
 	for i := range responses {
-		if program := b.Requests[i].Program; len(program) > 0 {
+		if program := b.Requests[i].Fragment; len(program) > 0 {
 			replaceRows(ctx, program, &responses[i])
 		}
 	}

@@ -9,10 +9,10 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// TestHangup: a call to a node that takes connections and never answers ends
+// TestUnresponsiveNode: a call to a node that takes connections and never answers ends
 // when the node is given up; batches are then refused unsent until the node
 // has answered again.
-func TestHangup(t *testing.T) {
+func TestUnresponsiveNode(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -39,7 +39,7 @@ func TestHangup(t *testing.T) {
 	<-dialed
 	// The connection may be in use only after it was dialed.
 	for {
-		d.Hangup(address)
+		d.MarkUnresponsive(address)
 		select {
 		case err = <-lost:
 		default:
@@ -53,7 +53,7 @@ func TestHangup(t *testing.T) {
 	if err := send(); !notSent(err) {
 		t.Errorf("a batch for a silent node: %v", err)
 	}
-	d.Answered(address)
+	d.MarkResponsive(address)
 	// It is tried again. The first try may still get the connection that was
 	// closed, if the pool has not noticed, and fails at once.
 	for tried := false; !tried; {
@@ -65,7 +65,7 @@ func TestHangup(t *testing.T) {
 		}
 	}
 	for {
-		d.Hangup(address)
+		d.MarkUnresponsive(address)
 		select {
 		case <-lost:
 			return

@@ -9,11 +9,11 @@ import (
 	"storj.io/drpc/drpcmetadata"
 )
 
-// line is a connection for batches, one at a time. They share a stream, since beginning and
+// batchStream is a connection for batches, one at a time. They share a stream, since beginning and
 // ending one wakes more goroutines than a batch does. The stream's metadata asks for that
 // (keepOpen), and each answer says whether it is so (staysOpen): the first release ends a stream
 // with its first answer.
-type line struct {
+type batchStream struct {
 	*drpcconn.Conn
 	stream drpc.Stream // nil: the next batch begins one
 }
@@ -25,13 +25,13 @@ func (d *Dialer) exchange(ctx context.Context, address string, request []byte) (
 	if err := ctx.Err(); err != nil {
 		return 0, nil, err
 	}
-	l, ok := d.lines.Take(address)
+	l, ok := d.batchStreams.Take(address)
 	if !ok {
 		conn, err := d.connect(ctx, address, true)
 		if err != nil {
 			return 0, nil, err
 		}
-		l = &line{Conn: conn}
+		l = &batchStream{Conn: conn}
 	}
 	// The other node learns that nobody waits any more by losing the connection.
 	keep := context.AfterFunc(ctx, func() { _ = l.Close() })
@@ -41,7 +41,7 @@ func (d *Dialer) exchange(ctx context.Context, address string, request []byte) (
 		l.stream = nil
 	}
 	if keep() {
-		d.lines.Put(address, l)
+		d.batchStreams.Put(address, l)
 	} else if err != nil {
 		err = ctx.Err()
 	}
@@ -51,19 +51,19 @@ func (d *Dialer) exchange(ctx context.Context, address string, request []byte) (
 	return answer[0] &^ staysOpen, answer[1:], nil
 }
 
-func (l *line) exchange(request []byte) ([]byte, error) {
+func (l *batchStream) exchange(request []byte) ([]byte, error) {
 	if l.stream == nil {
-		stream, err := l.NewStream(drpcmetadata.Add(context.Background(), keepOpen, ""), methodBatch, frames{})
+		stream, err := l.NewStream(drpcmetadata.Add(context.Background(), keepOpen, ""), methodBatch, frameEncoding{})
 		if err != nil {
 			return nil, err
 		}
 		l.stream = stream
 	}
-	if err := l.stream.MsgSend(&frame{request}, frames{}); err != nil {
+	if err := l.stream.MsgSend(&frame{request}, frameEncoding{}); err != nil {
 		return nil, err
 	}
 	var answer frame
-	if err := l.stream.MsgRecv(&answer, frames{}); err != nil {
+	if err := l.stream.MsgRecv(&answer, frameEncoding{}); err != nil {
 		return nil, err
 	}
 	if len(answer.bytes) == 0 {
@@ -73,6 +73,6 @@ func (l *line) exchange(request []byte) ([]byte, error) {
 }
 
 // Unblocked implements drpcpool.Conn: a line in the pool has no batch under way.
-func (*line) Unblocked() <-chan struct{} { return unblocked }
+func (*batchStream) Unblocked() <-chan struct{} { return unblocked }
 
 var unblocked = func() chan struct{} { c := make(chan struct{}); close(c); return c }()
