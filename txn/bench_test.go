@@ -8,7 +8,7 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// instantSender answers everything at once, with what the coordinator needs.
+// instantSender answers every batch immediately with a minimal response.
 type instantSender struct{}
 
 func (instantSender) Send(_ context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
@@ -22,7 +22,7 @@ func benchmarkDB(b *testing.B) *DB {
 	return db
 }
 
-// BenchmarkOnePutCommit is what the coordinator adds to an autocommit write.
+// BenchmarkOnePutCommit measures the coordinator's overhead for an autocommit write.
 func BenchmarkOnePutCommit(b *testing.B) {
 	db := benchmarkDB(b)
 	key, value := []byte("\x04table/00000001"), make([]byte, 100)
@@ -36,7 +36,7 @@ func BenchmarkOnePutCommit(b *testing.B) {
 	}
 }
 
-// BenchmarkPointRead is what the coordinator adds to an autocommit read.
+// BenchmarkPointRead measures the coordinator's overhead for an autocommit read.
 func BenchmarkPointRead(b *testing.B) {
 	db := benchmarkDB(b)
 	key := []byte("\x04table/00000001")

@@ -9,23 +9,22 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// bufferedValue is a value that the transaction gave to a key; nil: deleted.
+// bufferedValue is one write of a key. A nil value is a deletion.
 type bufferedValue struct {
 	sequence int32
 	value    []byte
 }
 
-// bufferedKey is a key with the values that can still become visible, oldest
-// first.
+// bufferedKey holds the writes of a key that a read or a savepoint may still need, oldest first.
 type bufferedKey struct {
 	key      []byte
 	versions []bufferedValue
-	first    [1]bufferedValue // room for the usual case
-	// weak: every write of it said that the row's key stays (LockNoKeyUpdate).
+	first    [1]bufferedValue // inline storage for the common case of one write
+	// weak is set if every write of the key was a non-key update (LockNoKeyUpdate).
 	weak bool
 }
 
-// at returns what a read up to a sequence number sees.
+// at returns the write that a read at the given sequence number sees.
 func (k *bufferedKey) at(sequence int32) (bufferedValue, bool) {
 	for i := len(k.versions) - 1; i >= 0; i-- {
 		if k.versions[i].sequence <= sequence {
@@ -35,15 +34,15 @@ func (k *bufferedKey) at(sequence int32) (bufferedValue, bool) {
 	return bufferedValue{}, false
 }
 
-// writeBuffer holds writes that no range has seen. Its zero value is empty.
+// writeBuffer holds the writes that have not been sent to any range. Its zero value is empty.
 type writeBuffer struct {
-	keys      *btree.BTreeG[*bufferedKey] // nil while there never was one
+	keys      *btree.BTreeG[*bufferedKey] // nil until the first write
 	sizeBytes int
-	hint      btree.PathHint // of keys: those of a batch lie together, and in order
+	hint      btree.PathHint // speeds up searches, because a batch's keys are adjacent and ordered
 }
 
-// bufferedOverhead is what a key takes beside its bytes: itself, its place in the
-// tree, and what the allocator rounds up.
+// bufferedOverhead estimates the memory of a buffered key apart from its bytes, including its tree slot and allocator
+// rounding.
 const bufferedOverhead = 160
 
 func (b *writeBuffer) empty() bool { return b.keys == nil || b.keys.Len() == 0 }
@@ -56,8 +55,8 @@ func (b *writeBuffer) get(key []byte) *bufferedKey {
 	return k
 }
 
-// put notes a write. Versions after keepUpTo that it hides are forgotten: no
-// read and no savepoint goes back to them. weak says that the row's key stays.
+// put buffers a write. It overwrites the previous write of the key if that is after keepUpTo, because no read view or
+// savepoint can need it. weak marks a non-key update.
 func (b *writeBuffer) put(key, value []byte, sequence, keepUpTo int32, weak bool) {
 	if b.keys == nil {
 		b.keys = btree.NewBTreeGOptions(func(a, b *bufferedKey) bool { return bytes.Compare(a.key, b.key) < 0 },
@@ -82,7 +81,7 @@ func (b *writeBuffer) put(key, value []byte, sequence, keepUpTo int32, weak bool
 	b.sizeBytes += len(value) + bufferedOverhead/2
 }
 
-// rollback forgets all writes after a sequence number.
+// rollback discards all writes after a sequence number.
 func (b *writeBuffer) rollback(sequence int32) {
 	if b.empty() {
 		return
@@ -136,8 +135,7 @@ func (b *writeBuffer) touches(span kvpb.Span) bool {
 	return found
 }
 
-// appendRequests appends the writes that lay the buffer down when it is
-// committed: the newest version of each key.
+// appendRequests appends the requests that write the buffer at commit, which are the newest write of each key.
 func (b *writeBuffer) appendRequests(requests []kvpb.Request) []kvpb.Request {
 	if b.empty() {
 		return requests
@@ -150,9 +148,8 @@ func (b *writeBuffer) appendRequests(requests []kvpb.Request) []kvpb.Request {
 	return requests
 }
 
-// part returns the writes of some keys with all their versions, from a key on (nil:
-// the first), and the key after them; nil: there is none. But for one key
-// that is larger, it keeps to the bounds of a flight's batch.
+// part returns the requests for all writes of some keys, starting at from (nil for the first key), and the key at which
+// to continue, or nil. The result is within the limits of a flush batch unless a single key exceeds them.
 func (b *writeBuffer) part(from []byte) (requests []kvpb.Request, next []byte) {
 	size := 0
 	b.keys.Ascend(&bufferedKey{key: from}, func(k *bufferedKey) bool {
@@ -191,8 +188,7 @@ func (k *bufferedKey) appendWrites(requests []kvpb.Request, versions []bufferedV
 	return requests
 }
 
-// merge puts the buffer's writes up to a sequence number over the rows of a
-// scan of span, which are in its direction.
+// merge overlays the buffered writes up to a sequence number on the rows of a scan of span. The rows are in scan order.
 func (b *writeBuffer) merge(rows []kvpb.KeyValue, span kvpb.Span, reverse bool, sequence int32) []kvpb.KeyValue {
 	if !b.touches(span) {
 		return rows

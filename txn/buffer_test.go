@@ -12,7 +12,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// model is a write buffer as a list of all writes.
+// model represents a write buffer as a list of all writes.
 type model []struct {
 	key, value string
 	sequence   int32
@@ -46,7 +46,7 @@ func TestBufferAgainstModel(t *testing.T) {
 			switch random.IntN(8) {
 			case 0: // a savepoint or a step
 				keepUpTo = sequence
-			case 1: // back to it
+			case 1: // roll back to it
 				b.rollback(keepUpTo)
 				m = slices.DeleteFunc(m, func(w struct {
 					key, value string
@@ -110,7 +110,7 @@ func checkMerge(t *testing.T, seed uint64, b *writeBuffer, m model, random *rand
 func TestBufferKeepsWhatCanStillBeSeen(t *testing.T) {
 	var b writeBuffer
 	b.put([]byte("k"), []byte("1"), 1, 0, false)
-	b.put([]byte("k"), []byte("2"), 2, 0, false) // nobody can see 1 any more
+	b.put([]byte("k"), []byte("2"), 2, 0, false) // overwrites 1, which no read can see
 	b.put([]byte("k"), []byte("3"), 3, 2, false) // a savepoint at 2
 	b.put([]byte("k"), nil, 4, 2, false)
 	var got []string

@@ -12,56 +12,53 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Claims are one client's locks on names: they have nothing to do with what its
-// transactions read and write, and outlast them. Advisory locks are made of them.
+// SessionLocks holds one client's session-level locks, from which advisory locks are built. They are independent of the
+// client's transactions and outlast them.
 //
-// They are intents of a transaction that never commits. So they are replicated
-// and survive every node but the client's own, are given up when that one dies,
-// wait in the same queues as rows do, and leave nothing behind. A key has one
-// intent only, so each shared claim has a key of its own behind the name's:
+// The locks are intents of a transaction that never commits. They are therefore replicated, survive the death of any
+// node but the gateway, are released when the gateway dies, wait in the same queues as row locks, and leave no data
+// behind. A key can have only one intent, so each shared lock uses its own key under the lock's name:
 //
-//	exclusive: intent on name, and nobody else's on name + id
-//	shared:    lock in memory on name, intent on name + id
+//	exclusive: an intent on name, and no other transaction's intent on name + id
+//	shared:    an unreplicated lock on name, and an intent on name + id
 //
-// Each is one batch on one range (keys.SplitPoint), which has all or nothing. The
-// lock in memory keeps the queue fair; where it is lost the intent is found.
+// Each acquisition is one atomic batch on one range (see keys.SplitPoint). The unreplicated lock keeps the wait queue
+// fair. If it is lost, the intent still excludes writers.
 //
-// A Claims belongs to one client, which makes one call after the other; others may
-// call Transaction and Lost.
+// The client must make its calls one at a time. Other goroutines may call Transaction and Lost.
 type Claims struct {
 	db *DB
 
 	mu   sync.Mutex
-	t    *Txn              // holds them; nil before the first; guarded by mu
+	t    *Txn              // guarded by mu; the transaction that holds the locks, or nil
 	held map[string]*claim // guarded by mu
-	rest *time.Timer       // ends t, which holds nothing; guarded by mu
+	rest *time.Timer       // guarded by mu; ends t after it has held nothing for a while
 }
 
-// claim is how a name is held.
+// lockModes records the modes in which a name is locked.
 type claim struct{ exclusive, shared bool }
 
-// claimsRest is how long the transaction is kept for the next claim. Its record
-// costs a command, as the claim does.
+// sessionTxnLinger is how long the idle transaction is kept for the next lock, because creating its record costs a Raft
+// command.
 const claimsRest = 2 * time.Second
 
-// ClaimOptions say how to wait for a claim.
+// SessionLockOptions specifies a lock's mode and how to wait for it.
 type ClaimOptions struct {
 	Shared  bool
 	Wait    kvpb.WaitPolicy // WaitBlock or WaitError
-	Timeout time.Duration   // 0: none
-	// Beside is the client's open transaction, which others may be waiting for; may
-	// be nil.
+	Timeout time.Duration   // 0 for no timeout
+	// Companion is the client's open transaction, or nil. Other transactions may be waiting for it, which matters for
+	// deadlock detection.
 	Beside *Txn
 }
 
-// NewClaims returns a client that has claimed nothing.
+// NewSessionLocks returns an empty set of locks for one client.
 func (db *DB) NewClaims() *Claims { return &Claims{db: db, held: map[string]*claim{}} }
 
-// ErrClaimsLost says that the claims of a client that could not be heard of for a
-// while were given up.
+// ErrSessionLocksLost reports that a client's locks were released because its gateway was unreachable for too long.
 var ErrClaimsLost = errors.New("the client's locks were lost")
 
-// Lost reports whether the claims were given up since the first was made.
+// Lost reports whether the locks that the client holds have been lost.
 func (c *Claims) Lost() bool {
 	c.mu.Lock()
 	t, any := c.t, len(c.held) > 0
@@ -69,7 +66,7 @@ func (c *Claims) Lost() bool {
 	return any && t.Status() == kvpb.Aborted
 }
 
-// Transaction names the transaction that holds the claims; zero: there is none.
+// Transaction returns the ID of the transaction that holds the locks, or zero if there is none.
 func (c *Claims) Transaction() kvpb.TxnID {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -79,10 +76,9 @@ func (c *Claims) Transaction() kvpb.TxnID {
 	return c.t.ID()
 }
 
-// Acquire claims a name; what is claimed already it has at once. Names have the
-// form of keys.Advisory. Errors: *kvpb.LockNotAvailableError,
-// *kvpb.TransactionAbortedError where the claim would close a circle of waiting
-// clients, and ErrClaimsLost. All other claims stay.
+// Acquire locks a name, which must have the form of keys.Advisory. It does not wait if the client already holds the
+// lock. It returns *kvpb.LockNotAvailableError, *kvpb.TransactionAbortedError for a deadlock, or ErrSessionLocksLost. A
+// failure does not release the client's other locks.
 func (c *Claims) Acquire(ctx context.Context, name []byte, o ClaimOptions) error {
 	t, err := c.holder(ctx, name)
 	if err != nil {
@@ -113,7 +109,7 @@ func (c *Claims) Acquire(ctx context.Context, name []byte, o ClaimOptions) error
 		&kvpb.BatchRequest{Header: kvpb.Header{Wait: o.Wait, LockTimeout: o.Timeout}, Requests: requests}, maxRefreshes)
 	if err != nil {
 		if _, refused := errors.AsType[*kvpb.LockNotAvailableError](err); !refused && !c.holds(name) {
-			// It may be there all the same, or come.
+			// The intent may have been written, or may still arrive.
 			c.giveUp(context.WithoutCancel(ctx), t, []kvpb.Span{{Key: name}, {Key: own}})
 		}
 		c.takeRest()
@@ -136,8 +132,8 @@ func (c *Claims) holds(name []byte) bool {
 	return c.held[string(name)] != nil
 }
 
-// holder returns the transaction that holds the claims, which has a record.
-// Without one it would count as ended once the range's lease has moved.
+// holder returns the transaction that holds the locks. It creates the transaction's record first, because a transaction
+// without one may be considered finished after a lease change.
 func (c *Claims) holder(ctx context.Context, name []byte) (*Txn, error) {
 	c.mu.Lock()
 	if c.rest != nil {
@@ -168,11 +164,11 @@ func (c *Claims) holder(ctx context.Context, name []byte) (*Txn, error) {
 		if err != nil {
 			return nil, err
 		}
-		// The range's lease has moved meanwhile.
+		// The range's lease has changed, so try again with a new transaction.
 	}
 }
 
-// Release gives a claim up. It waits a moment for the range to know.
+// Release releases a lock. It waits briefly until the range has applied that.
 func (c *Claims) Release(ctx context.Context, name []byte, shared bool) {
 	c.mu.Lock()
 	h, t := c.held[string(name)], c.t
@@ -198,7 +194,7 @@ func (c *Claims) Release(ctx context.Context, name []byte, shared bool) {
 	c.takeRest()
 }
 
-// giveUp removes the intents and locks of t on spans.
+// giveUp removes the intents and locks of t on the spans.
 func (c *Claims) giveUp(ctx context.Context, t *Txn, spans []kvpb.Span) {
 	t.mu.Lock()
 	given := *t.txn
@@ -207,7 +203,7 @@ func (c *Claims) giveUp(ctx context.Context, t *Txn, spans []kvpb.Span) {
 	awaitRelease(ctx, c.db.release(&given, spans))
 }
 
-// takeRest has the transaction end in a while if it holds nothing.
+// endWhenIdle schedules the end of the transaction if it holds no locks.
 func (c *Claims) takeRest() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -233,7 +229,7 @@ func (c *Claims) takeRest() {
 	c.rest = timer
 }
 
-// Close gives everything up.
+// Close releases all locks.
 func (c *Claims) Close(ctx context.Context) {
 	c.mu.Lock()
 	t := c.t
@@ -251,12 +247,12 @@ func (c *Claims) Close(ctx context.Context) {
 
 func (c *Claims) end(ctx context.Context, t *Txn) {
 	if err := t.Rollback(ctx); err != nil {
-		c.db.config.Logger.Debug("claims are still being given up", "error", err)
+		c.db.config.Logger.Debug("session locks are still being released", "error", err)
 	}
 }
 
-// SetCompanion says which other transaction holds locks for the same client as t:
-// deadlocks through it are found. nil: none does.
+// SetCompanion names another transaction that holds locks for the same client as t, so that deadlock detection treats
+// the two as one. A nil argument clears it.
 func (t *Txn) SetCompanion(other *Txn) {
 	var companions []kvpb.TxnMeta
 	if other != nil {
@@ -273,7 +269,7 @@ func (t *Txn) SetCompanion(other *Txn) {
 	}
 }
 
-// Accompany has t know of the claims of its client.
+// Accompany makes the transaction that holds the session's locks the companion of t.
 func (c *Claims) Accompany(t *Txn) {
 	c.mu.Lock()
 	holder := c.t

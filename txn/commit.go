@@ -11,16 +11,15 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 )
 
-// Commit commits the transaction. Errors: a *kvpb.TransactionRetryError or
-// *kvpb.TransactionAbortedError, after which it can be restarted;
-// *kvpb.AmbiguousResultError when it is not known, and can't be, whether it has
-// committed; others leave it uncommitted.
+// Commit commits the transaction. After a *kvpb.TransactionRetryError or *kvpb.TransactionAbortedError it can be
+// restarted. A *kvpb.AmbiguousResultError means that the outcome cannot be determined. After any other error the
+// transaction has not committed.
 func (t *Txn) Commit(ctx context.Context) error {
 	_, err := t.commitWith(ctx, &Batch{})
 	return err
 }
 
-// commitWith commits with a batch of point writes.
+// commitWith commits the transaction together with a batch of point writes.
 func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	t.mu.Lock()
 	if err := t.usableLocked(); err != nil {
@@ -40,7 +39,7 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	if !ok {
 		t.undoLocked(start)
 		t.mu.Unlock()
-		// Conditions on keys that the same batch writes: one after the other.
+		// The batch has conditions on keys that it also writes, so buffer it first and commit afterwards.
 		before := *b
 		before.Commit = false
 		responses, err := t.sendBuffered(ctx, &before)
@@ -65,7 +64,7 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 				t.locks.add(kvpb.Span{Key: requests[i].Key})
 			}
 		}
-		t.laid = laid // not yet: see exchange
+		t.laid = laid // No new intents exist yet, which lets exchange allow a server-side refresh.
 	}
 	end := kvpb.Request{Kind: kvpb.EndTxn, Key: t.txn.Key, Sequence: t.sequence, EndTxn: &kvpb.EndTxnArgs{
 		Commit: true, LockSpans: mergeSpans(t.locks.spans), Deadline: t.deadline,
@@ -110,8 +109,7 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	return responses, nil
 }
 
-// maxCommitBytes bounds what is sent together with the end; more than that is
-// laid down before.
+// maxCommitBytes limits the writes that are sent with the EndTxn. A larger buffer is flushed as intents first.
 const maxCommitBytes = 8 << 20
 
 func requestBytes(requests []kvpb.Request) (sum int) {
@@ -121,7 +119,7 @@ func requestBytes(requests []kvpb.Request) (sum int) {
 	return sum
 }
 
-// commitLarge commits once all writes are intents.
+// commitLarge flushes all writes as intents and then commits.
 func (t *Txn) commitLarge(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	var responses []kvpb.Response
 	if len(b.Requests) > 0 {
@@ -138,13 +136,12 @@ func (t *Txn) commitLarge(ctx context.Context, b *Batch) ([]kvpb.Response, error
 	return responses, t.Commit(ctx)
 }
 
-// maxLinear is up to how many requests are compared with each other.
+// maxLinear is the largest batch in which duplicate keys are found by comparing all pairs.
 const maxLinear = 16
 
-// gatherLocked returns a batch's writes to keys that the buffer does not know,
-// to be sent as they are, with their places in the batch (nil: all, in order);
-// the others are buffered. ok is false if two of them are about one key, or a
-// condition on a buffered key fails.
+// gatherLocked returns the batch's writes to keys that are not in the buffer, which can be sent unchanged, and their
+// indexes in the batch (nil if that is all of them). It buffers the other writes. ok is false if two writes have the
+// same key or a condition on a buffered key fails.
 func (t *Txn) gatherLocked(b *Batch, responses []kvpb.Response) (direct []kvpb.Request, places []int, ok bool) {
 	if len(b.Requests) == 0 {
 		return nil, nil, true
@@ -192,11 +189,9 @@ func (t *Txn) gatherLocked(b *Batch, responses []kvpb.Response) (direct []kvpb.R
 	return direct, places, true
 }
 
-// finish sends the writes and the end. The first attempts are one batch: on one
-// range it is a single command, on several a parallel commit, which takes one
-// round of replication and comes back Staging. If others' reads keep moving it
-// up, the writes are laid down as intents, which stops them, and the end
-// follows.
+// finish sends the writes and the EndTxn. It first tries a single batch, which is a one-phase commit on one range and a
+// parallel commit on several. If concurrent reads keep pushing the transaction, it writes the intents first, which
+// stops the pushes, and then sends the EndTxn.
 func (t *Txn) finish(
 	ctx context.Context, header kvpb.Header, requests []kvpb.Request, end kvpb.Request,
 ) ([]kvpb.Response, *kvpb.Transaction, error) {
@@ -211,7 +206,7 @@ func (t *Txn) finish(
 		if ended.Status != kvpb.Staging || response.Txn.WriteTimestamp.LessEq(ended.WriteTimestamp) {
 			return response.Responses, ended, nil
 		}
-		// A write was moved above where the record is staged: not committed.
+		// A write was pushed above the staging timestamp, so the transaction is not committed.
 		got = response.Responses[:len(requests)]
 	} else if e, ok := errors.AsType[*kvpb.Error](err); !ok {
 		return nil, nil, err
@@ -244,8 +239,7 @@ func endedTxn(response *kvpb.BatchResponse) *kvpb.Transaction {
 	return response.Txn
 }
 
-// refreshWrites moves the reads, or what must hold of them, up to where the
-// writes were pushed.
+// refreshWrites refreshes the reads up to the write timestamp. Below Serializable, it validates only the locking reads.
 func (t *Txn) refreshWrites(ctx context.Context) error {
 	t.mu.Lock()
 	to := t.txn.WriteTimestamp
@@ -256,10 +250,8 @@ func (t *Txn) refreshWrites(ctx context.Context) error {
 	return t.refreshTo(ctx, to)
 }
 
-// commitReads commits a transaction that has written nothing: its reads all
-// hold at its read timestamp already. No record says that it has ended, so its
-// locks are released before it returns. It is called with t.mu held and unlocks
-// it.
+// commitReads commits a transaction without writes, whose reads are all valid at its read timestamp. No record shows
+// that it has ended, so it releases its locks before it returns. It is called with t.mu held and unlocks it.
 func (t *Txn) commitReads(ctx context.Context) error {
 	if !t.deadline.IsEmpty() && t.deadline.Less(t.txn.ReadTimestamp) {
 		at := t.txn.ReadTimestamp
@@ -289,19 +281,18 @@ func (t *Txn) commitReads(ctx context.Context) error {
 	return nil
 }
 
-// commitFailure is why a commit failed, and what the batch was.
+// commitFailure describes a failed commit and its batch.
 type commitFailure struct {
 	err             error
-	start, laidUpTo int32 // sequence numbers: before the batch, of the last intent
+	start, laidUpTo int32 // the sequence numbers before the batch and of the last intent
 	directs         int
 	places          []int
 }
 
-// open reports whether the transaction may have committed all the same, or may
-// yet: the answer was lost, or the record is staged and a write failed for a
-// reason that may pass. Where a write was refused for being too old it can't be
-// at or below the staged timestamp any more; one whose condition failed was not
-// sent twice, and no later write has its sequence number.
+// mayHaveCommitted reports whether the transaction may have committed or may still commit. That is the case if the
+// response was lost, or if the record is staged and a write failed for a transient reason. A write that was too old can
+// never succeed at the staging timestamp. A write whose condition failed was not sent twice, and no later write has its
+// sequence number.
 func (f *commitFailure) open() bool {
 	e, replied := errors.AsType[*kvpb.Error](f.err)
 	if !replied {
@@ -318,7 +309,7 @@ func (f *commitFailure) open() bool {
 	}
 }
 
-// mapped returns the failure with the index of the batch's request.
+// mapped returns the error with its index translated to the caller's batch.
 func (f *commitFailure) mapped() error {
 	e, replied := errors.AsType[*kvpb.Error](f.err)
 	if !replied || e.Index < 0 {
@@ -334,14 +325,12 @@ func (f *commitFailure) mapped() error {
 	return withIndex(e, index)
 }
 
-// settlePatience bounds how long a commit with an unknown outcome keeps its
-// caller, also one whose context has ended: until then another replica may
-// have taken over and can tell.
+// settleTimeout limits how long a commit with an unknown outcome blocks its caller, even after its context has ended.
+// It is long enough for another replica to take over the lease and report the outcome.
 const settlePatience = 6 * time.Second
 
-// settle learns how a commit went that may have taken effect, and sees to it
-// that it has not where it hasn't. nil: it has committed.
-// *kvpb.AmbiguousResultError is for when nobody can tell.
+// settle determines the outcome of an ambiguous commit, and aborts the transaction if it has not committed. It returns
+// nil if it has, and *kvpb.AmbiguousResultError if the outcome cannot be determined.
 func (t *Txn) settle(ctx context.Context, f *commitFailure) error {
 	t.mu.Lock()
 	present, spans := t.txn, mergeSpans(t.locks.spans)
@@ -381,8 +370,7 @@ func (t *Txn) settle(ctx context.Context, f *commitFailure) error {
 	t.ended = true
 	t.db.heartbeats.remove(t)
 	t.mu.Unlock()
-	// If it has not committed, it must not linger. If it has, this changes
-	// nothing.
+	// Abort the transaction in case it has not committed. This has no effect if it has.
 	t.db.abort(present, spans)
 	if e, replied := errors.AsType[*kvpb.Error](f.err); !replied ||
 		!errors.As(e.Detail, new(*kvpb.AmbiguousResultError)) {
@@ -391,19 +379,17 @@ func (t *Txn) settle(ctx context.Context, f *commitFailure) error {
 	return f.err
 }
 
-// commitFailed makes the transaction what it was before a commit that has not
-// taken effect, and returns what to tell. It is called with t.mu held and
-// unlocks it.
+// commitFailed restores the transaction's state after a commit that has certainly failed, and returns the error for the
+// caller. It is called with t.mu held and unlocks it.
 func (t *Txn) commitFailed(ctx context.Context, f *commitFailure) error {
 	t.committing = false
-	// What the batch wrote must not count if the transaction goes on; the
-	// buffer's earlier writes are sent again.
+	// Ignore the batch's writes if the transaction continues. Earlier buffered writes will be sent again.
 	t.laidUpTo = max(f.laidUpTo, t.sequence)
 	t.undoLocked(f.start)
 	readAt := t.txn.ReadTimestamp
 	t.mu.Unlock()
 	if condition, ok := errors.AsType[*kvpb.ConditionFailedError](f.err); ok {
-		// That is a read too; its range may have moved it up before it failed.
+		// A failed condition is a read. The range may have forwarded its timestamp.
 		if e, ok := errors.AsType[*kvpb.Error](f.err); ok && e.Txn != nil {
 			readAt = readAt.Max(e.Txn.ReadTimestamp)
 		}
@@ -414,16 +400,16 @@ func (t *Txn) commitFailed(ctx context.Context, f *commitFailure) error {
 	return t.fail(f.mapped())
 }
 
-// isVerdict reports whether an error is one of the coordinator's own: nothing
-// was left open.
+// isDefiniteFailure reports whether an error that the coordinator produced proves that the transaction has not
+// committed.
 func isVerdict(err error) bool {
 	return errors.As(err, new(*kvpb.TransactionRetryError)) || errors.As(err, new(*kvpb.TransactionAbortedError))
 }
 
-// releasePatience bounds how long the release of locks keeps the caller.
+// releaseTimeout limits how long a caller waits for its locks to be released.
 const releasePatience = time.Second
 
-// awaitRelease waits a moment for locks to be released.
+// awaitRelease waits up to releaseTimeout for locks to be released.
 func awaitRelease(ctx context.Context, done <-chan struct{}) {
 	select {
 	case <-done:
@@ -439,9 +425,8 @@ func awaitRelease(ctx context.Context, done <-chan struct{}) {
 	}
 }
 
-// Rollback ends the transaction without effect. It waits a moment for its locks
-// to be released; what takes longer goes on in the background. It returns nil
-// unless ctx has ended.
+// Rollback aborts the transaction. It waits briefly for its locks to be released, which otherwise continues in the
+// background. It returns nil unless ctx has ended.
 func (t *Txn) Rollback(ctx context.Context) error {
 	t.mu.Lock()
 	if t.ended {

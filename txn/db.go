@@ -16,18 +16,17 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Config is what a DB stands on.
+// Config configures a DB.
 type Config struct {
 	Sender kv.Sender // usually the node's kv.Router
 	Clock  *hlc.Clock
-	Node   kvpb.NodeID  // the gateway: this node
-	Logger *slog.Logger // nil: none
-	// Version says what all nodes understand; nil: all that this one does.
+	Node   kvpb.NodeID  // this node, the gateway
+	Logger *slog.Logger // may be nil
+	// Version is the active cluster version. If it is nil, all features of this binary are active.
 	Version *version.Cluster
 	// ClockPeers are asked by the clock barrier. If it is nil, the barrier always waits.
 	ClockPeers ClockPeers
-	// BufferBytes bounds the writes that a transaction keeps before it lays them
-	// down; 0: 4 MiB.
+	// BufferBytes is the size at which a transaction's write buffer is flushed as intents. The default is 4 MiB.
 	BufferBytes int
 }
 
@@ -38,7 +37,7 @@ type DB struct {
 	heartbeats heartbeats
 	resolver   resolver
 	barrier    barrier
-	flights    sync.WaitGroup // of all transactions
+	flights    sync.WaitGroup // the background flushes of all transactions
 }
 
 // NewDB returns a DB whose background work runs until Close.
@@ -55,9 +54,8 @@ func NewDB(c Config) *DB {
 	return db
 }
 
-// Close stops the background work. Transactions that are still open are no
-// longer reported as alive; locks that are still to be released are found and
-// released by whoever meets them.
+// Close stops the background work. Open transactions no longer send heartbeats, and any remaining locks are cleaned up
+// by the requests that meet them.
 func (db *DB) Close() {
 	db.heartbeats.stop()
 	db.resolver.stop()
@@ -68,11 +66,10 @@ func (db *DB) Close() {
 // Clock returns the node's clock.
 func (db *DB) Clock() *hlc.Clock { return db.config.Clock }
 
-// Version says what all nodes understand; it may be nil, which is everything.
+// Version returns the active cluster version. A nil result means that all features are active.
 func (db *DB) Version() *version.Cluster { return db.config.Version }
 
-// NonTransactional returns a sender for batches outside of transactions:
-// counters, splits.
+// NonTransactional returns a sender for batches outside any transaction, such as sequence allocations and splits.
 func (db *DB) NonTransactional() kv.Sender { return db.config.Sender }
 
 // newID returns a random UUID (version 4).
@@ -85,13 +82,13 @@ func newID() kvpb.TxnID {
 	return id
 }
 
-// maxRetryWait bounds the pause before Run tries again.
+// maxRetryWait is the longest backoff between two attempts of Run.
 const maxRetryWait = 100 * time.Millisecond
 
-// Run calls fn with a new transaction and commits it. Errors for which
-// IsRetryable holds make it start again, for as long as ctx lasts, so fn must
-// be idempotent in what it does besides. fn may commit by itself. Any other
-// error rolls back and is returned. If ctx comes from OnBehalfOf, so is a deadlock.
+// Run calls fn in a new transaction and commits it, unless fn has done so. After a retryable error (see IsRetryable) it
+// restarts the transaction and calls fn again for as long as ctx lasts, so any side effects of fn must be idempotent.
+// After any other error it rolls back and returns the error. If ctx comes from OnBehalfOf, a deadlock is not retried
+// either.
 func (db *DB) Run(ctx context.Context, o Options, fn func(context.Context, *Txn) error) error {
 	t := db.Begin(o)
 	wait := time.Millisecond
@@ -108,7 +105,7 @@ func (db *DB) Run(ctx context.Context, o Options, fn func(context.Context, *Txn)
 			return nil
 		}
 		if !IsRetryable(err) || ctx.Err() != nil || t.isEnded() || parent != nil && IsDeadlock(err) {
-			// The caller's context may have ended; the locks must go all the same.
+			// Release the locks even if the caller's context has ended.
 			if rollbackErr := t.Rollback(context.WithoutCancel(ctx)); rollbackErr != nil {
 				db.config.Logger.Debug("a transaction could not be rolled back", "error", rollbackErr)
 			}

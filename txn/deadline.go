@@ -8,18 +8,17 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// DeadlineKeeper knows why a transaction has a deadline, and may put it off.
+// DeadlineKeeper can extend a transaction's commit deadline, for example by renewing a catalog lease.
 type DeadlineKeeper interface {
-	// ExtendDeadline returns a deadline at or after the given moment. An error says
-	// that the transaction can't commit as late as that. It is called by the one
-	// who commits.
+	// ExtendDeadline returns a deadline at or after the given time, or an error if the transaction cannot commit that
+	// late. It is called on the committing goroutine.
 	ExtendDeadline(ctx context.Context, past hlc.Timestamp) (hlc.Timestamp, error)
 }
 
-// maxExtensions bounds how often a commit has its deadline put off.
+// maxExtensions limits how often one commit extends its deadline.
 const maxExtensions = 3
 
-// missedDeadline returns the moment at which a commit was refused for its deadline.
+// missedDeadline returns the timestamp at which a commit was refused for exceeding its deadline.
 func missedDeadline(err error) (at hlc.Timestamp, missed bool) {
 	e, ok := errors.AsType[*kvpb.Error](err)
 	if !ok {
@@ -36,8 +35,7 @@ func missedDeadline(err error) (at hlc.Timestamp, missed bool) {
 	return at, true
 }
 
-// extendDeadline puts the deadline off beyond the moment at which a commit missed
-// it. It returns the new one; ok is false where that is not possible.
+// extendDeadline extends the deadline to at least at and returns it. ok is false if that is not possible.
 func (t *Txn) extendDeadline(ctx context.Context, at hlc.Timestamp) (deadline hlc.Timestamp, ok bool) {
 	t.mu.Lock()
 	keeper := t.keeper
@@ -55,8 +53,8 @@ func (t *Txn) extendDeadline(ctx context.Context, at hlc.Timestamp) (deadline hl
 	return deadline, true
 }
 
-// end sends the end of a transaction whose writes are laid down. It is tried again
-// with a later deadline where the last one was missed.
+// end sends the EndTxn of a transaction whose writes are all intents. If the commit misses its deadline, it extends the
+// deadline and tries again.
 func (t *Txn) end(ctx context.Context, end *kvpb.Request) (*kvpb.Transaction, error) {
 	refreshes := 0
 	if t.options.Isolation.IsWeak() {
@@ -88,7 +86,7 @@ func (t *Txn) end(ctx context.Context, end *kvpb.Request) (*kvpb.Transaction, er
 
 // resistPushes raises the priority in the transaction's record, so that readers wait for the commit instead of pushing
 // it again. Otherwise a steady stream of readers could starve a transaction whose refresh takes long. The transaction
-// takes no more locks, so the higher priority aborts nobody.
+// takes no more locks, so the higher priority aborts no other transaction.
 func (t *Txn) resistPushes(ctx context.Context) error {
 	t.mu.Lock()
 	t.changeLocked().Priority = t.options.Priority + 1
@@ -104,13 +102,13 @@ func (t *Txn) resistPushes(ctx context.Context) error {
 	return nil
 }
 
-// putOff is extendDeadline for the request that ends the transaction.
+// extendEndDeadline extends the deadline and updates the EndTxn request.
 func (t *Txn) putOff(ctx context.Context, end *kvpb.Request, at hlc.Timestamp) bool {
 	deadline, ok := t.extendDeadline(ctx, at)
 	if !ok {
 		return false
 	}
-	// Whoever has the earlier request may still read it.
+	// Copy the arguments, because the earlier request may still be in use.
 	args := *end.EndTxn
 	args.Deadline = deadline
 	end.EndTxn = &args

@@ -1,30 +1,26 @@
-// Package txn coordinates transactions: it is the side of the protocol that
-// sits with the SQL session and speaks to the ranges through a kv.Sender.
+// Package txn is the transaction coordinator. It runs on the gateway node next to the SQL session, and sends requests
+// to the ranges through a kv.Sender.
 //
-//	sql ─→ Txn.Send ─┬─ writes → buffer (buffer.go)
-//	                 ├─ reads ──→ ranges, buffer merged in ──→ read spans (refresh.go)
-//	                 └─ commit ─→ buffer + EndTxn in one batch, which on several
-//	                              ranges is a parallel commit (commit.go)
-//	DB: heartbeats of those that hold locks, release of locks after the end
+//	sql ─→ Txn.Send ─┬─ writes ─→ write buffer (buffer.go)
+//	                 ├─ reads ──→ ranges, merged with the buffer ─→ read spans (refresh.go)
+//	                 └─ commit ─→ buffer and EndTxn in one batch: a one-phase commit on
+//	                              one range, a parallel commit on several (commit.go)
+//	DB: heartbeats (heartbeat.go) and asynchronous intent resolution (intent_resolver.go)
 //
-// A transaction reads at one timestamp and writes at another, at or above it.
-// At Serializable it commits when the two are the same; below that only what its
-// locking reads found must hold until it writes (isolation.go). What pushes the write timestamp up
-// (somebody read what is written, a newer version, a push) or makes the read
-// timestamp useless (a value within clock uncertainty) is repaired here by a
-// refresh: if nothing that was read has changed up to the later timestamp, the
-// transaction might as well have begun there. Otherwise it must be retried:
-// IsRetryable, Restart. A transaction that must not fail removes its uncertainty first (barrier.go).
+// A transaction has a read timestamp and a write timestamp at or above it. At Serializable, it can commit only when the
+// two are equal. At weaker levels, only its locking reads must still be valid at the write timestamp (isolation.go). A
+// later read, a newer version or a push can raise the write timestamp, and a value in the uncertainty interval can
+// invalidate the read timestamp. The coordinator then refreshes: if none of its reads has changed up to the later
+// timestamp, it moves the read timestamp there. Otherwise the transaction must be retried (IsRetryable, Restart). A
+// transaction that must not fail removes its uncertainty first (barrier.go).
 //
-// Writes stay in the coordinator until the commit. A transaction whose writes
-// lie on one range thus costs one replicated command, and leaves neither record
-// nor intents on the way. Conditional writes lock their key when they are made,
-// so that their condition still holds at the end. A buffer that grows beyond
-// its bound is laid down as intents in the background (pipeline.go).
+// Writes are buffered until the commit. A transaction that writes to one range therefore costs one Raft command and
+// creates neither a record nor intents. A conditional write locks its key immediately, so that its condition still
+// holds at commit. A buffer that exceeds its limit is flushed as intents in the background (pipeline.go).
 //
 // Each statement has a read view (view.go), which it passes with its reads. Reads without one see the writes up to the
-// last Step, and all writes before the first Step.
+// last Step, or all writes if there has been no Step.
 //
-// A Txn may be used by several goroutines for reading at the same time. Whoever
-// writes, commits, steps or restarts must be alone.
+// Several goroutines may read through a Txn concurrently. Writing, committing, stepping and restarting require
+// exclusive use.
 package txn

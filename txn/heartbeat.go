@@ -9,27 +9,26 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// Heartbeats keep a transaction's record fresh while it may hold locks, so that
-// those who wait for it know that somebody drives it. Every transaction gets
-// its first one within a second of its first lock: kv/server counts on that.
+// The coordinator heartbeats a transaction's record while the transaction may hold locks, so that waiters know that it
+// is not abandoned. Package kv/server relies on the first heartbeat being sent within a second of the first lock.
 const (
 	heartbeatTick    = 500 * time.Millisecond
 	heartbeatEvery   = 2 // ticks
 	heartbeatTimeout = 3 * time.Second
 	heartbeatsAtOnce = 64
-	// So many ticks without a transaction, and there are none until the next one.
+	// The ticker pauses after this many ticks without a transaction.
 	restingAfter = 10
 )
 
-// heartbeatState is a transaction's place among those that are heartbeaten.
+// heartbeatState is a transaction's entry in the list of heartbeats.
 type heartbeatState struct {
 	listed     bool
-	due        int64 // tick
-	under      bool  // one is under way
+	due        int64 // the tick of the next heartbeat
+	under      bool  // a heartbeat is in flight
 	prev, next *Txn
 }
 
-// heartbeats are the transactions of a DB that may hold locks.
+// heartbeats lists the transactions of a DB that may hold locks, and sends their heartbeats.
 type heartbeats struct {
 	cancel context.CancelFunc
 	work   sync.WaitGroup
@@ -37,8 +36,8 @@ type heartbeats struct {
 	mu      sync.Mutex
 	first   *Txn          // guarded by mu
 	tick    int64         // guarded by mu
-	empty   int           // guarded by mu; ticks since there was a transaction
-	resting chan struct{} // guarded by mu; closed when there is one again; nil: ticks go on
+	empty   int           // guarded by mu; ticks since the list was last non-empty
+	resting chan struct{} // guarded by mu; non-nil while the ticker is paused, and closed to resume it
 }
 
 func (h *heartbeats) start(db *DB) {
@@ -101,7 +100,7 @@ func (h *heartbeats) add(t *Txn) {
 	}
 	h.first = t
 	if h.resting != nil {
-		s.due-- // a whole tick passes before the next one is counted
+		s.due-- // The restarted ticker waits a whole tick first.
 		close(h.resting)
 		h.resting = nil
 	}
@@ -125,8 +124,8 @@ func (h *heartbeats) remove(t *Txn) {
 	s.listed, s.prev, s.next = false, nil, nil
 }
 
-// due counts a tick and returns whose heartbeat it is time for; or, where there has been
-// no transaction for long, what to wait for before the next tick.
+// due counts a tick and returns the transactions that need a heartbeat. If the list has been empty for long, it instead
+// returns a channel to wait on before the next tick.
 func (h *heartbeats) due() (due []*Txn, resting chan struct{}) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -179,7 +178,7 @@ func (t *Txn) sendHeartbeat(ctx context.Context) {
 	t.abandon()
 }
 
-// beat makes or refreshes the transaction's record, and returns it.
+// beat sends a heartbeat, which creates or updates the transaction's record, and returns the record.
 func (t *Txn) beat(ctx context.Context) (*kvpb.Transaction, error) {
 	t.mu.Lock()
 	present := t.txn

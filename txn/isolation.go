@@ -12,46 +12,41 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// The levels below Serializable.
+// This file implements the isolation levels below Serializable, which are called weak here.
 //
-// A weak transaction commits above the timestamp that it read at without
-// refreshing its reads. What its locking reads have found (rows to be updated,
-// keys that must stay for a foreign key's sake, keys that must be free) has to
-// hold until the commit all the same. The locks that see to that are in the
-// leaseholder's memory and are lost when the lease moves. So each such key is
-// remembered here with the timestamp at which it was read, and the commit checks
-// that nothing came in between: for keys that are written too, the write itself
-// does (Request.RefreshFrom), others are refreshed, just these keys. As long as
-// no lock is lost that never fails.
+// A weak transaction commits above its read timestamp without refreshing its reads. The results of its locking reads
+// must nevertheless hold until the commit: rows to be updated, parent rows of foreign keys, and keys that must stay
+// unused. The locks that protect them are unreplicated and can be lost with a lease. So the coordinator remembers each
+// locked key with its read timestamp, and the commit verifies that the key has not changed since. A write of the key
+// performs that check itself (Request.RefreshFrom), and the other keys are refreshed. The check never fails unless a
+// lock was lost.
 //
-//	locking read ─→ held ─┬─ key is written → Put with RefreshFrom
-//	                      └─ otherwise ─────→ Refresh ─→ EndTxn with HoldUntil
+//	locking read ─→ held ─┬─ key is written ─→ Put with RefreshFrom
+//	                      └─ otherwise ──────→ Refresh ─→ EndTxn with HoldUntil
 
-// heldRead is what a locking read has found and must find again.
+// heldRead is a read that must still be valid at commit.
 type heldRead struct {
-	span kvpb.Span // a key; a span only of the system's keys
+	span kvpb.Span // a single key, except for reads of system keys
 	at   hlc.Timestamp
-	// existence: only that there is a value must stay so.
+	// existence is set if only the existence of the key must be preserved.
 	existence bool
-	// system: not locked, but of the schema; it must hold for those that change it.
+	// system marks a non-locking read of the catalog. It is validated only if the transaction changes the catalog.
 	system bool
-	mark   int32 // the savepoints taken before
+	mark   int32 // the number of savepoints before the read
 }
 
-// maxHeldBytes bounds the memory of what is held one by one. Beyond it, keys are
-// condensed to spans: what others write between them makes the commit fail, too.
+// maxHeldBytes limits the memory for tracking individual keys. Beyond it, the keys are condensed to spans, and another
+// transaction's write between them also fails the commit.
 const maxHeldBytes = 8 << 20
 
-// held is all that a weak transaction's locking reads have found, in the order
-// of reading.
+// held holds the reads of a weak transaction that must be validated, in the order in which they were made.
 type held struct {
 	reads     []heldRead
 	sizeBytes int
 	condensed spanSet
-	at        hlc.Timestamp // of condensed
+	at        hlc.Timestamp // the earliest read timestamp in condensed
 	mark      int32         // counts savepoints
-	// until is up to when what is not written is known to hold; empty: there is
-	// nothing of the sort.
+	// until is the timestamp up to which the unwritten keys are known to be unchanged. It is zero if there are none.
 	until hlc.Timestamp
 }
 
@@ -70,7 +65,7 @@ func (h *held) add(r heldRead) {
 	h.reads, h.sizeBytes = nil, 0
 }
 
-// rollback forgets what was read after a savepoint.
+// rollback discards the reads after a savepoint.
 func (h *held) rollback(mark int32) {
 	n := len(h.reads)
 	for n > 0 && h.reads[n-1].mark >= mark {
@@ -80,11 +75,10 @@ func (h *held) rollback(mark int32) {
 	h.reads = h.reads[:n]
 }
 
-// lockChecks are held reads by key, for writes to check that the locks that were
-// held on their keys were never lost.
+// lockChecks holds the held reads sorted by key, so that a write can verify that its key's lock was never lost.
 type lockChecks []heldRead
 
-// checks returns what is held now.
+// checks returns a sorted copy of the held reads.
 func (h *held) checks() lockChecks {
 	if len(h.reads) < 2 {
 		return slices.Clone(h.reads)
@@ -94,7 +88,7 @@ func (h *held) checks() lockChecks {
 	return sorted
 }
 
-// stamp has the writes among requests check their keys.
+// stamp sets RefreshFrom in each write whose key was read under a lock.
 func (c lockChecks) stamp(requests []kvpb.Request) {
 	if len(c) == 0 {
 		return
@@ -116,7 +110,7 @@ func (c lockChecks) stamp(requests []kvpb.Request) {
 	}
 }
 
-// forget drops the keys that have become intents.
+// forget drops the keys that are being flushed as intents, which protect them from now on.
 func (h *held) forget(written *writeBuffer) {
 	kept := h.reads[:0]
 	h.sizeBytes = 0
@@ -130,8 +124,7 @@ func (h *held) forget(written *writeBuffer) {
 	h.reads = kept
 }
 
-// unwritten returns what no write checks, as requests that refresh it, and the
-// earliest time at which any of it was read.
+// unwritten returns refresh requests for the held reads that no write validates, and their earliest read timestamp.
 func (h *held) unwritten(written *writeBuffer) (requests []kvpb.Request, least hlc.Timestamp) {
 	add := func(span kvpb.Span, at hlc.Timestamp, existence bool) {
 		q := kvpb.Request{
@@ -161,8 +154,8 @@ func (h *held) unwritten(written *writeBuffer) (requests []kvpb.Request, least h
 	return requests, least
 }
 
-// holdLocked notes what the locking reads among requests have found at readAt. locksAbsent says that a key
-// without a value was locked as well.
+// holdLocked records the results of the locking reads among requests, which were made at readAt. locksAbsent is set if
+// a missing key was locked too.
 func (t *Txn) holdLocked(requests []kvpb.Request, responses []kvpb.Response, locksAbsent bool, readAt hlc.Timestamp) {
 	for i := range requests {
 		q, a := &requests[i], &responses[i]
@@ -184,11 +177,10 @@ func (t *Txn) holdLocked(requests []kvpb.Request, responses []kvpb.Response, loc
 	}
 }
 
-// maxHeldRequests bounds one batch of refreshes.
+// maxHeldRequests limits the size of one refresh batch.
 const maxHeldRequests = 4096
 
-// holdTo makes sure that what the locking reads have found holds up to a
-// timestamp, and moves the writes there.
+// holdTo validates the held reads up to a timestamp and moves the write timestamp there.
 func (t *Txn) holdTo(ctx context.Context, to hlc.Timestamp) error {
 	t.mu.Lock()
 	requests, least := t.held.unwritten(&t.buffer)
@@ -227,20 +219,20 @@ func (t *Txn) holdTo(ctx context.Context, to hlc.Timestamp) error {
 	return nil
 }
 
-// move moves the transaction to where what failed with e can be tried again, if
-// its level and what it has read allow that.
+// move forwards the transaction to a timestamp at which the request that failed with e can be retried, if the isolation
+// level and the earlier reads allow it.
 func (t *Txn) move(ctx context.Context, e *kvpb.Error, to hlc.Timestamp) error {
 	old, tooOld := e.Detail.(*kvpb.WriteTooOldError)
 	switch {
 	case !t.options.Isolation.IsWeak():
 	case tooOld && t.options.Isolation == kvpb.Snapshot && !t.followsSchema(old.Key):
-		return e // its snapshot stays where it is
+		return e // A Snapshot transaction cannot move its snapshot.
 	case !tooOld && !errors.As(e.Detail, new(*kvpb.UncertaintyError)):
 		return t.holdTo(ctx, to)
 	}
 	err := t.refreshTo(ctx, to)
 	if retry, ok := errors.AsType[*kvpb.TransactionRetryError](err); ok && tooOld {
-		// It wanted to lock a row that was changed: that is what to tell.
+		// Report the concurrent update of the row, rather than the failed refresh.
 		told := tooOldRetry(old)
 		told.Conflict = retry.Conflict
 		return told
@@ -248,9 +240,8 @@ func (t *Txn) move(ctx context.Context, e *kvpb.Error, to hlc.Timestamp) error {
 	return err
 }
 
-// followsSchema reports whether a Snapshot transaction that wants to lock key may
-// move its snapshot, if it has read nothing that changed: where it changes the
-// schema, the steps of that are transactions of their own, which it must see.
+// followsSchema reports whether a Snapshot transaction that wants to lock key may refresh its snapshot. A schema change
+// may, because its steps run in separate transactions whose results it must see.
 func (t *Txn) followsSchema(key []byte) bool {
 	if bytes.Compare(key, keys.TableMin) < 0 {
 		return true
@@ -260,8 +251,7 @@ func (t *Txn) followsSchema(key []byte) bool {
 	return t.buffer.touches(kvpb.Span{Key: []byte{}, EndKey: keys.TableMin})
 }
 
-// tooOldRetry is the error of a transaction that may not lock what it has not
-// seen.
+// tooOldRetry returns the error for locking a row that has changed since the snapshot.
 func tooOldRetry(e *kvpb.WriteTooOldError) *kvpb.TransactionRetryError {
 	reason := kvpb.RetryUpdated
 	if e.Deleted {
@@ -270,8 +260,7 @@ func tooOldRetry(e *kvpb.WriteTooOldError) *kvpb.TransactionRetryError {
 	return &kvpb.TransactionRetryError{Reason: reason, Key: e.Key, At: e.Actual}
 }
 
-// exchangeLatest sends a batch of reads that must see what is committed by now,
-// whatever the transaction's snapshot is.
+// exchangeLatest sends a batch of reads that must see all committed data, regardless of the transaction's snapshot.
 func (t *Txn) exchangeLatest(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, hlc.Timestamp, error) {
 	var to hlc.Timestamp
 	for attempt := 0; ; attempt++ {
@@ -295,7 +284,7 @@ func (t *Txn) exchangeLatest(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.B
 				t.adoptLocked(response.Txn)
 				readAt = readAt.Max(response.Txn.ReadTimestamp)
 			}
-			// What was found must not be newer than the commit.
+			// The transaction must not commit below the data that it has seen.
 			if t.txn.WriteTimestamp.Less(readAt) {
 				t.changeLocked().WriteTimestamp = readAt
 			}
@@ -314,7 +303,7 @@ func (t *Txn) exchangeLatest(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.B
 	}
 }
 
-// sees gives c the limits of uncertainty of one that begins to read now.
+// resetUncertainty gives c the uncertainty interval of a snapshot that is taken now.
 func (t *Txn) sees(c *kvpb.Transaction, now hlc.Timestamp) {
 	c.UncertaintyLimit = c.ReadTimestamp.Max(now).Add(t.db.config.Clock.MaxOffset())
 	c.ObservedTimestamps = nil
@@ -323,8 +312,8 @@ func (t *Txn) sees(c *kvpb.Transaction, now hlc.Timestamp) {
 	}
 }
 
-// BeginStatement is Step for a statement of the client. It gives a ReadCommitted
-// transaction a new snapshot, and a Snapshot one its only one.
+// BeginStatement is Step for a client's statement. It takes a new snapshot at ReadCommitted, and the transaction's only
+// snapshot for the first statement at Snapshot.
 func (t *Txn) BeginStatement() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -340,7 +329,7 @@ func (t *Txn) BeginStatement() {
 	}
 }
 
-// renewLocked takes a new snapshot, at or above a timestamp.
+// renewLocked takes a new snapshot at or above least.
 func (t *Txn) renewLocked(least hlc.Timestamp) {
 	now := t.db.config.Clock.Now()
 	c := t.txn
@@ -387,9 +376,8 @@ func (t *Txn) CanRestartStatement(err error) bool {
 	return t.usableLocked() == nil
 }
 
-// RestartStatement undoes what a statement has written since s, which was taken
-// after its BeginStatement, and takes a new snapshot for it. Its locks stay, so
-// that it gets further than before.
+// RestartStatement undoes a statement's writes since s, which was taken after its BeginStatement, and takes a new
+// snapshot. The statement keeps its locks, so that each retry gets further.
 func (t *Txn) RestartStatement(s Savepoint) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

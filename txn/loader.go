@@ -13,76 +13,73 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Loader writes many pairs past transactions: sorted tables that go into the ranges as
-// they are, without intents, locks or a memtable. It is for keys that nobody reads or
-// writes until a transaction that commits later says that they are there, and that are
-// cleared if none does: rows and entries under new ids of indexes. That transaction
-// must call MoveToPresent between the load and its commit, and before it reads what was
-// loaded itself.
+// Loader bulk-ingests key-value pairs as SSTables, outside any transaction and without intents or locks. Use it only
+// for an index ID that no committed descriptor refers to yet. The data becomes visible when a transaction commits that
+// descriptor, and a cleanup job deletes it if none does. That transaction must call MoveToPresent after the load,
+// before it commits or reads the data.
 //
-//	Add ─→ pairs, sorted where they don't come so ─→ one AddTable at a time ─→ ranges
+//	Add ─→ buffer, sorted if necessary ─→ one ingestion request at a time ─→ ranges
 //
-// With NewBackfiller others may write to the index meanwhile, as long as nobody reads it.
+// A Loader from NewBackfiller allows concurrent writes to the index, but no reads.
 //
-// A Loader is for the keys of one index and belongs to one goroutine. Its errors are
-// those of the ranges; a key that comes twice is a *kvpb.ConditionFailedError.
+// A Loader handles the keys of one index and is not safe for concurrent use. It returns the ranges' errors, and a
+// *kvpb.ConditionFailedError for a duplicate key.
 type Loader struct {
 	db *DB
-	// pairs are those not sent yet, as kvpb.AppendPair has them.
+	// pairs holds the unsent pairs in the encoding of kvpb.AppendPair.
 	pairs []byte
-	// last is where the last of pairs begins. While ascending, pairs are in order, and
-	// order is empty.
+	// last is the offset of the last pair. While ascending is set, the pairs are sorted and order is empty.
 	last      int
 	ascending bool
 	order     []loadedPair
-	spare     []byte     // another buffer
-	flight    chan error // of the request under way; nil: there is none
+	spare     []byte     // the second buffer, for double buffering
+	flight    chan error // the result of the request in flight, or nil
 
-	// at, if set, is when a backfill's versions are from; since is when the first of
-	// pairs was read.
+	// at is the timestamp of a backfill's versions, or zero. since is the timestamp at which the first of pairs was
+	// read.
 	at, since hlc.Timestamp
 }
 
-// loadedPair is a pair among unsorted ones.
+// loadedPair is the sort entry of a pair.
 type loadedPair struct {
-	image uint64 // of the key behind the prefix that all have: most keys differ there
-	at    uint32 // in Loader.pairs
+	image uint64 // the first 8 bytes after the common prefix, in which most keys differ
+	at    uint32 // the offset in Loader.pairs
 }
 
-// A Loader sends tables of loadTableBytes. Pairs that don't come in order are sorted
-// up to loadSortBytes at a time: the tables of several such runs overlap.
+// A Loader sends SSTables of loadTableBytes. It sorts unordered input in runs of loadSortBytes, so the SSTables of
+// different runs overlap.
 const (
 	loadTableBytes = 4 << 20
 	loadSortBytes  = 8 << 20
 )
 
-// CanLoad reports whether all nodes understand what a Loader sends.
+// CanLoad reports whether the cluster version supports SSTable ingestion.
 func (db *DB) CanLoad() bool { return db.config.Version.Active(version.SSTableIngestion) }
 
-// CanDraw reports whether all nodes understand kvpb.AllocateSequence.
+// CanDraw reports whether the cluster version supports allocating sequence values at the leaseholder.
 func (db *DB) CanDraw() bool { return db.config.Version.Active(version.SequenceAllocation) }
 
-// CanPurge reports whether all nodes understand kvpb.Purge.
+// CanPurge reports whether the cluster version supports kvpb.Purge.
 func (db *DB) CanPurge() bool { return db.config.Version.Active(version.Purges) }
 
 // NewLoader returns a Loader. Finish or Close must be called.
 func (db *DB) NewLoader() *Loader { return &Loader{db: db, ascending: true} }
 
-// NewBackfiller returns a Loader for an index that all writers keep up since a time, at:
-// what they have written or deleted since then stands against what is loaded. Pairs may
-// be of rows as of any later time; ReadAt tells it. Keys must not be able to come twice.
+// NewBackfiller returns a Loader for an index that all writers have maintained since the timestamp at. Their writes and
+// deletions take precedence over the loaded pairs. The pairs may be read at any later timestamp, which the caller
+// reports with ReadAt. The keys must be unique.
 func (db *DB) NewBackfiller(at hlc.Timestamp) *Loader {
 	return &Loader{db: db, ascending: true, at: at}
 }
 
-// ReadAt tells when the pairs to be added next were read.
+// ReadAt sets the timestamp at which the following pairs were read.
 func (l *Loader) ReadAt(ts hlc.Timestamp) {
 	if len(l.pairs) == 0 {
 		l.since = ts
 	}
 }
 
-// Add takes a copy of a pair.
+// Add copies a pair into the buffer.
 func (l *Loader) Add(ctx context.Context, key, value []byte) error {
 	at := len(l.pairs)
 	if at > 0 && l.ascending {
@@ -101,7 +98,7 @@ func (l *Loader) Add(ctx context.Context, key, value []byte) error {
 	return l.flush(ctx)
 }
 
-// Finish sends what is left and waits until all is there.
+// Finish sends the remaining pairs and waits until all have been ingested.
 func (l *Loader) Finish(ctx context.Context) error {
 	err := l.flush(ctx)
 	if waited := l.wait(); err == nil {
@@ -110,7 +107,7 @@ func (l *Loader) Finish(ctx context.Context) error {
 	return err
 }
 
-// Close waits for what is under way. To be called where Finish is not.
+// Close waits for the request in flight. It must be called if Finish is not.
 func (l *Loader) Close() { _ = l.wait() }
 
 func (l *Loader) wait() error {
@@ -122,7 +119,7 @@ func (l *Loader) wait() error {
 	return err
 }
 
-// flush sends all pairs; the last request stays under way.
+// flush sends all buffered pairs without waiting for the last request.
 func (l *Loader) flush(ctx context.Context) error {
 	if len(l.pairs) == 0 {
 		return nil
@@ -153,7 +150,7 @@ func (l *Loader) flush(ctx context.Context) error {
 			if err := l.send(ctx, table); err != nil {
 				return err
 			}
-			table = make([]byte, 0, loadTableBytes+64) // the other is being sent
+			table = make([]byte, 0, loadTableBytes+64) // The previous buffer is still in use.
 		}
 		table = kvpb.AppendPair(table, key, value)
 	}
@@ -161,7 +158,7 @@ func (l *Loader) flush(ctx context.Context) error {
 	return l.send(ctx, table)
 }
 
-// sort makes order the order of pairs' keys.
+// sort fills order with the pairs in key order.
 func (l *Loader) sort() error {
 	first, _, _, err := kvpb.NextPair(l.pairs)
 	if err != nil {
@@ -179,7 +176,7 @@ func (l *Loader) sort() error {
 		}
 	}
 	keyAt := func(at uint32) []byte {
-		key, _, _, _ := kvpb.NextPair(l.pairs[at:]) // it was read before
+		key, _, _, _ := kvpb.NextPair(l.pairs[at:]) // The pair has already been decoded once without an error.
 		return key[common:]
 	}
 	for at := 0; at < len(l.pairs); {
@@ -201,8 +198,7 @@ func (l *Loader) sort() error {
 	return nil
 }
 
-// send sends sorted pairs once the request before is done. They must stay as they are
-// until the next send.
+// send waits for the previous request and then sends sorted pairs. They must not be modified until the next send.
 func (l *Loader) send(ctx context.Context, pairs []byte) error {
 	if err := l.wait(); err != nil {
 		return err
@@ -217,8 +213,7 @@ func (l *Loader) send(ctx context.Context, pairs []byte) error {
 			return err
 		}
 	}
-	// What was sent before lies below the clock: so a range can tell an earlier attempt
-	// of the request from another pair of the same key.
+	// Earlier requests are below the clock, so a range can distinguish a retry of this request from a duplicate key.
 	now := l.db.config.Clock.Now()
 	b := &kvpb.BatchRequest{
 		Header: kvpb.Header{Timestamp: now, Gateway: l.db.config.Node},
@@ -238,10 +233,8 @@ func (l *Loader) send(ctx context.Context, pairs []byte) error {
 	return nil
 }
 
-// MoveToPresent moves the transaction past all that this node knows to have happened,
-// as after a Loader's Finish: it commits later, and reads what is there by now. Where
-// what it has read has changed it must be restarted. A Snapshot transaction goes on
-// reading where it did.
+// MoveToPresent moves the transaction's timestamps to the node's current time, for example after a Loader has finished.
+// It fails with a retryable error if earlier reads have changed. A Snapshot transaction moves only its write timestamp.
 func (t *Txn) MoveToPresent(ctx context.Context) error {
 	now := t.db.config.Clock.Now()
 	t.mu.Lock()
@@ -250,7 +243,7 @@ func (t *Txn) MoveToPresent(ctx context.Context) error {
 		return err
 	}
 	if t.options.Isolation.IsWeak() {
-		// A ReadCommitted one reads anew with its next statement.
+		// A ReadCommitted transaction takes a new snapshot for its next statement.
 		c := t.changeLocked()
 		c.WriteTimestamp = c.WriteTimestamp.Max(now)
 		t.mu.Unlock()

@@ -8,20 +8,18 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// Locks that are to be given up before the transaction ends: ROLLBACK TO
-// releases what was locked since its savepoint, as in PostgreSQL. A lock is
-// known at its range by the sequence number of the read that took it, so that a
-// stronger lock goes while a weaker one from before stays. Intents stay until
-// the end.
+// This file releases locks before the end of a transaction. As in PostgreSQL, ROLLBACK TO releases the locks that were
+// taken since the savepoint. A range identifies a lock by the sequence number of the read that took it, so it can
+// release a stronger lock and keep an earlier, weaker one. Intents stay until the transaction ends.
 
-// LockMark is a moment for ReleaseLocks.
+// LockMark is a point in a transaction to which ReleaseLocks can return.
 type LockMark struct {
 	sequence int32
 	epoch    int32
 	id       kvpb.TxnID
 }
 
-// lockLog has what was locked since the first mark, in order.
+// lockLog lists the locks that were taken since the first mark.
 type lockLog struct {
 	on      bool
 	entries []loggedLock
@@ -42,17 +40,17 @@ func (l *lockLog) add(span kvpb.Span, sequence int32) {
 	}
 }
 
-// MarkLocks marks the present moment for ReleaseLocks.
+// MarkLocks returns a mark for ReleaseLocks.
 func (t *Txn) MarkLocks() LockMark {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.lockLog.on = true
-	t.sequence++ // what was locked before has a lower number
+	t.sequence++ // Earlier locks must have lower sequence numbers.
 	return LockMark{sequence: t.sequence, epoch: t.txn.Epoch, id: t.txn.ID}
 }
 
-// ReleaseLocks gives up the locks that reads have taken since a mark, and begins
-// a statement. It waits a moment for the ranges to know. What was read stays read.
+// ReleaseLocks releases the locks that reads have taken since a mark, and begins a statement. It waits briefly for the
+// ranges to release them. The reads themselves are still validated at commit.
 func (t *Txn) ReleaseLocks(ctx context.Context, m LockMark) {
 	t.mu.Lock()
 	if t.ended || m.id != t.txn.ID || m.epoch != t.txn.Epoch {
@@ -68,7 +66,7 @@ func (t *Txn) ReleaseLocks(ctx context.Context, m LockMark) {
 		return l.sequence >= m.sequence
 	})
 	released := kvpb.SequenceRange{Start: m.sequence, End: t.sequence}
-	t.sequence++ // what is locked from now on has a higher number
+	t.sequence++ // Later locks must have higher sequence numbers.
 	if t.stepping {
 		t.readSequence = t.sequence
 	}
@@ -99,7 +97,7 @@ func (t *Txn) sendRelease(
 		n := min(len(requests), resolverBatch)
 		b := &kvpb.BatchRequest{Header: kvpb.Header{Gateway: t.db.config.Node}, Requests: requests[:n:n]}
 		if _, err := t.db.config.Sender.Send(ctx, b); err != nil {
-			// They last until the transaction's end then.
+			// The locks then last until the transaction ends.
 			t.db.config.Logger.Debug("locks could not be released", "error", err)
 			break
 		}

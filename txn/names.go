@@ -10,18 +10,18 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// NameLock is a lock on a key that never has a value: it stands for something
-// else, as a table. Locks on names conflict as those on rows do.
+// NameLock is a lock on a key that never has a value and only represents an object, such as a table. Name locks
+// conflict in the same way as row locks.
 type NameLock struct {
 	Key      []byte
 	Strength kvpb.LockStrength
 }
 
-// NameOptions say how names are locked.
+// NameOptions specifies how to wait for name locks.
 type NameOptions struct {
 	Wait    kvpb.WaitPolicy // WaitBlock or WaitError
-	Timeout time.Duration   // 0: none
-	// Await only waits until the locks could be had.
+	Timeout time.Duration   // 0 for no timeout
+	// Await waits until the locks are available, without taking them.
 	Await bool
 	// Yields says that the caller can ask again after a deadlock. See kvpb.Header.
 	Yields bool
@@ -56,7 +56,7 @@ func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) er
 	}
 	present := *t.txn
 	t.mu.Unlock()
-	// There is nothing to read. At the present time nothing is in the way of that.
+	// The keys have no values. Reading at the current time avoids any timestamp conflict.
 	present.ReadTimestamp = present.ReadTimestamp.Max(t.db.config.Clock.Now())
 	present.WriteTimestamp, present.UncertaintyLimit = present.WriteTimestamp.Max(
 		present.ReadTimestamp), hlc.Timestamp{}
@@ -124,6 +124,6 @@ func (t *Txn) releaseLateNames() {
 	}
 	c := *t.txn
 	t.mu.Unlock()
-	c.Status = kvpb.Aborted // names have no intents, so the status only says that the locks go
+	c.Status = kvpb.Aborted // Names have no intents, so this status only releases the locks.
 	t.db.release(&c, spans)
 }

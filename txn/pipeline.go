@@ -8,36 +8,33 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// A buffer that is full becomes a flight: its writes are laid down as intents in
-// the background, while the transaction goes on with an empty buffer.
+// This file pipelines large transactions. A full write buffer is flushed as intents in the background, while the
+// transaction continues with an empty one.
 //
-//	buffer ──full──→ flight ─→ ranges: intents
-//	                  └ requests that touch its keys wait for it; so does the commit
+//	buffer ──full──→ pipelined flush ─→ intents on the ranges
+//	                  └ the commit, and requests that touch its keys, wait for it
 //
-// There are at most maxFlights of them, so that a transaction keeps a bounded
-// number of its writes in memory. Whatever one fails with ends the transaction:
-// the next who asks is told, and only Restart and Rollback are left.
+// At most maxFlushes run at a time, which bounds the transaction's memory. If a flush fails, the next call returns the
+// error, and the transaction can only be restarted or rolled back.
 
 const (
 	maxFlights = 2
-	// maxFlightBatch bounds the bytes of one batch of a flight, but for a single
-	// write that is larger, and maxFlightWrites its writes: each costs the range
-	// some hundred bytes for as long as the batch is under way.
+	// maxFlushBatch limits the bytes in one batch of a flush, unless a single write is larger. maxFlushWrites limits
+	// the writes, each of which costs the range a few hundred bytes while the batch runs.
 	maxFlightBatch  = 1 << 20
 	maxFlightWrites = 2048
 )
 
-// flight is writes on their way. Its buffer is not changed any more.
+// pipelinedFlush is a write buffer that is being flushed. The buffer is immutable.
 type flight struct {
 	buffer writeBuffer
 	cancel context.CancelFunc
 	done   chan struct{}
 }
 
-// launch lays the buffer down in the background. Each key's versions go with it
-// as far as a savepoint or a read may still want them. It waits while there are
-// too many flights, or where one has the same keys: a key's writes must arrive
-// in order.
+// startFlush flushes the buffer in the background, including the older writes of each key that a savepoint or a read
+// view may need. It first waits if there are too many flushes, or if one has the same keys, because the writes of a key
+// must arrive in order.
 func (t *Txn) launch(ctx context.Context) error {
 	if err := t.land(ctx, func(flights []*flight) bool {
 		return len(flights) >= maxFlights ||
@@ -57,7 +54,7 @@ func (t *Txn) launch(ctx context.Context) error {
 	t.held.forget(&t.buffer)
 	f := &flight{buffer: t.buffer, done: make(chan struct{})}
 	t.buffer.reset()
-	// What the statement's end does to its context is not the writes' business.
+	// The flush must outlive the statement's context.
 	var flying context.Context
 	flying, f.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	t.flights = append(t.flights, f)
@@ -75,7 +72,7 @@ func (t *Txn) launch(ctx context.Context) error {
 	return nil
 }
 
-// fly sends the buffer's writes, in batches of a bounded size.
+// sendFlush sends a buffer's writes in batches of limited size.
 func (t *Txn) fly(ctx context.Context, b *writeBuffer, checks lockChecks) error {
 	requests, next := b.part(nil)
 	for {
@@ -90,8 +87,7 @@ func (t *Txn) fly(ctx context.Context, b *writeBuffer, checks lockChecks) error 
 	}
 }
 
-// crash ends the transaction's attempt for a flight's sake, unless it has ended
-// by itself.
+// flushFailed fails the transaction after a failed flush, unless that attempt has already ended.
 func (t *Txn) crash(id kvpb.TxnID, epoch int32, err error) {
 	t.mu.Lock()
 	over := t.ended || t.failed != nil || t.txn.ID != id || t.txn.Epoch != epoch
@@ -105,15 +101,15 @@ func (t *Txn) crash(id kvpb.TxnID, epoch int32, err error) {
 	if t.failed == nil && !t.ended {
 		t.failed = err
 	}
-	if t.victim { // the lost writes may be older than any savepoint
+	if t.victim { // The lost writes may predate every savepoint.
 		t.victim = false
 		t.abandon()
 		t.mu.Lock()
 	}
 }
 
-// land waits until the flights are no longer as stated, the oldest first. It
-// returns why the transaction has failed, if it has.
+// awaitFlushes waits for flushes, oldest first, until while returns false. It returns the transaction's error if it has
+// failed.
 func (t *Txn) land(ctx context.Context, while func([]*flight) bool) error {
 	for {
 		t.mu.Lock()
@@ -143,13 +139,13 @@ func (t *Txn) land(ctx context.Context, while func([]*flight) bool) error {
 	}
 }
 
-// landAll waits for all flights.
+// awaitAllFlushes waits for all flushes.
 func (t *Txn) landAll(ctx context.Context) error {
 	return t.land(ctx, func([]*flight) bool { return true })
 }
 
-// landTouched waits for the flights that have writes in what the requests work
-// on: the ranges must have them before the requests come.
+// awaitOverlappingFlushes waits for the flushes that write keys that the requests access, because the ranges must have
+// those writes first.
 func (t *Txn) landTouched(ctx context.Context, requests []kvpb.Request) error {
 	return t.land(ctx, func(flights []*flight) bool {
 		for _, f := range flights {
@@ -165,8 +161,7 @@ func (t *Txn) landTouched(ctx context.Context, requests []kvpb.Request) error {
 	})
 }
 
-// callOff cancels the flights and waits for their end: what they still lay
-// would come after the transaction's end.
+// cancelFlushes cancels the flushes and waits for them, so that no intent is written after the transaction has ended.
 func (t *Txn) callOff() {
 	t.mu.Lock()
 	flights := t.flights

@@ -13,11 +13,10 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// rangeDouble answers batches as a range would that has nothing, and keeps
-// writes back until they are let through.
+// rangeDouble responds like an empty range, and can block writes.
 type rangeDouble struct {
 	mu      sync.Mutex
-	hold    chan struct{}        // guarded by mu; nil: nothing is held
+	hold    chan struct{}        // guarded by mu; nil if writes are not blocked
 	batches []*kvpb.BatchRequest // guarded by mu
 	answer  func(*kvpb.BatchRequest) (*kvpb.BatchResponse, error)
 }
@@ -92,7 +91,7 @@ func TestFlightsAreInTheBackgroundAndBounded(t *testing.T) {
 		synctest.Wait()
 		select {
 		case <-more:
-			t.Error("there are too many flights")
+			t.Error("there are too many concurrent flushes")
 		default:
 		}
 		close(d.hold)
@@ -177,7 +176,7 @@ func TestAFailedFlightEndsTheTransaction(t *testing.T) {
 
 func TestRollbackCallsFlightsOff(t *testing.T) {
 	withDouble(t, func(d *rangeDouble, db *DB) {
-		d.hold = make(chan struct{}) // never let through
+		d.hold = make(chan struct{}) // never closed
 		x := db.Begin(Options{})
 		putLarge(t, x, "\x04k")
 		began := time.Now()
@@ -193,8 +192,7 @@ func TestRollbackCallsFlightsOff(t *testing.T) {
 	})
 }
 
-// TestWhatACommitsFailureLeavesOpen: after which errors the coordinator has to
-// find out whether it has committed.
+// TestMayHaveCommitted checks after which errors the coordinator must determine whether the transaction has committed.
 func TestWhatACommitsFailureLeavesOpen(t *testing.T) {
 	staged := &kvpb.Transaction{Status: kvpb.Staging}
 	for name, test := range map[string]struct {
@@ -221,7 +219,8 @@ func TestWhatACommitsFailureLeavesOpen(t *testing.T) {
 	}
 }
 
-// TestALostCommitIsSettled: the range knows what has become of it.
+// TestALostCommitIsSettled checks that the coordinator asks the range for the outcome of a commit whose response was
+// lost.
 func TestALostCommitIsSettled(t *testing.T) {
 	for status, want := range map[kvpb.TxnStatus]string{
 		kvpb.Committed: "committed", kvpb.Aborted: "aborted", kvpb.Pending: "unknown",

@@ -10,11 +10,11 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// maxRefreshes bounds how often one batch is sent again after a refresh.
+// maxRefreshes limits how often one batch is retried after a refresh.
 const maxRefreshes = 8
 
-// movesTo returns the timestamp that a transaction must move to before what
-// failed with e can be tried again.
+// movesTo returns the timestamp to which the transaction must move before the request that failed with e can be
+// retried.
 func movesTo(e *kvpb.Error) (hlc.Timestamp, bool) {
 	switch d := e.Detail.(type) {
 	case *kvpb.UncertaintyError:
@@ -35,10 +35,9 @@ func movesTo(e *kvpb.Error) (hlc.Timestamp, bool) {
 	}
 }
 
-// exchange sends a batch as of the transaction's present state, and again after
-// a refresh where that helps, at most refreshes times. It returns the response
-// and the timestamp at which its reads were made. The error is as the ranges
-// gave it, except that a refresh that failed is a TransactionRetryError.
+// exchange sends a batch with the transaction's current state. After a timestamp conflict it refreshes and retries, at
+// most refreshes times. It returns the response and the timestamp of its reads. It returns the ranges' errors
+// unchanged, and a TransactionRetryError if a refresh fails.
 func (t *Txn) exchange(
 	ctx context.Context, b *kvpb.BatchRequest, refreshes int,
 ) (*kvpb.BatchResponse, hlc.Timestamp, error) {
@@ -48,8 +47,8 @@ func (t *Txn) exchange(
 		b.Gateway, b.LockTimeout = t.db.config.Node, cmp.Or(b.LockTimeout, t.lockTimeout)
 		b.CanForwardReadTimestamp = t.reads.empty() && t.inFlight == 0 && !t.laid && t.options.AsOf.IsEmpty()
 		if t.options.Isolation.IsWeak() {
-			// A statement of ReadCommitted may move its snapshot while it has read
-			// nothing, Snapshot its only one during its first statement.
+			// The server may move the snapshot if nothing has been read at it, which at Snapshot is allowed only during
+			// the first statement.
 			b.CanForwardReadTimestamp = t.reads.empty() && t.inFlight == 0 &&
 				(t.options.Isolation == kvpb.ReadCommitted || t.begun <= 1)
 			if end := b.Requests[len(b.Requests)-1].EndTxn; end != nil {
@@ -91,8 +90,8 @@ func (t *Txn) exchange(
 	}
 }
 
-// adoptLocked takes over what a range says of the transaction: a later write
-// timestamp, clocks observed. The read timestamp moves only with what was read.
+// adoptLocked takes a later write timestamp and new observed timestamps from a range's response. The read timestamp
+// moves only in record and refreshTo.
 func (t *Txn) adoptLocked(now *kvpb.Transaction) {
 	if now == t.txn || now.ID != t.txn.ID || now.Epoch != t.txn.Epoch {
 		return
@@ -109,11 +108,11 @@ func (t *Txn) adoptLocked(now *kvpb.Transaction) {
 	}
 }
 
-// record notes what was read at readAt. If the transaction has moved up since,
-// by another goroutine's refresh, the spans are refreshed up to there first.
+// record adds spans that were read at readAt to the refresh spans. If another goroutine's refresh has moved the
+// transaction since, it first refreshes the spans up to there.
 func (t *Txn) record(ctx context.Context, spans []kvpb.Span, readAt hlc.Timestamp) error {
 	if !t.options.AsOf.IsEmpty() {
-		return nil // it never moves
+		return nil // A historical transaction never refreshes.
 	}
 	for {
 		t.mu.Lock()
@@ -144,7 +143,7 @@ func (t *Txn) record(ctx context.Context, spans []kvpb.Span, readAt hlc.Timestam
 	}
 }
 
-// refreshTo moves the transaction's reads up, if they would be the same there.
+// refreshTo moves the read timestamp forward if none of the transaction's reads has changed.
 func (t *Txn) refreshTo(ctx context.Context, to hlc.Timestamp) error {
 	for {
 		t.mu.Lock()
@@ -168,7 +167,7 @@ func (t *Txn) refreshTo(ctx context.Context, to hlc.Timestamp) error {
 			t.mu.Unlock()
 			return nil
 		}
-		t.mu.Unlock() // another goroutine has read or refreshed meanwhile
+		t.mu.Unlock() // Another goroutine has read or refreshed in the meantime, so try again.
 	}
 }
 
@@ -205,8 +204,8 @@ func (t *Txn) refreshSpans(ctx context.Context, spans []kvpb.Span, from, to hlc.
 	return nil
 }
 
-// fail judges an error that Send or Commit is about to return: after some, the
-// transaction can only be restarted or rolled back.
+// fail processes an error that Send or Commit is about to return. After a retryable error, the transaction can only be
+// restarted or rolled back.
 func (t *Txn) fail(err error) error {
 	e, ok := errors.AsType[*kvpb.Error](err)
 	detail := err
@@ -235,13 +234,13 @@ func (t *Txn) fail(err error) error {
 	defer t.mu.Unlock()
 	retry, ok := errors.AsType[*kvpb.TransactionRetryError](err)
 	if ok && t.options.Isolation == kvpb.ReadCommitted && retry.Reason != kvpb.RetryLockLost {
-		// The statement may be run again: see RestartStatement.
+		// Only the statement must be retried; see RestartStatement.
 		t.restartAt = t.restartAt.Max(retry.At)
 		return err
 	}
 	t.failed = err
 	if ok && t.txn.WriteTimestamp.Less(retry.At) {
-		t.changeLocked().WriteTimestamp = retry.At // where Restart begins
+		t.changeLocked().WriteTimestamp = retry.At // Restart begins at this timestamp.
 	}
 	return err
 }

@@ -9,49 +9,44 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// The resolver finishes what a transaction leaves behind, in the background:
+// This file implements asynchronous intent resolution, which cleans up after a finished transaction:
 //
 //	parallel commit ─→ record: COMMITTED ─┐
-//	rollback ────────→ record: ABORTED ───┼→ locks released, several transactions in a batch ─→ done
-//	commit ───────────────────────────────┘      └→ spans with many intents: one after the other
+//	rollback ────────→ record: ABORTED ───┼→ resolve intents, batched across transactions ─→ done
+//	commit ───────────────────────────────┘      └→ spans with many intents: paced, one at a time
 //
-// Its queues are bounded: when one is full the one who adds to it does the work
-// himself, so that transactions can't end faster than they are cleaned up after.
-// What can't be released now is found by whoever meets it, and by the range of
-// the record, which looks for ended transactions.
+// The queues are bounded. If one is full, the caller does the work itself, so transactions cannot finish faster than
+// they are cleaned up. Any intent that is left is resolved by the next request that meets it, or by the GC queue of the
+// record's range.
 const (
 	resolverQueue   = 4096
 	resolverWorkers = 4
 	resolverBatch   = 200 // spans
 	resolverTimeout = 10 * time.Second
-	// recordWorkers is how many records are told of their transaction's end at
-	// the same time.
+	// recordWorkers is the number of transaction records that are finalized concurrently.
 	recordWorkers = 16
-	// longQueue bounds the transactions with spans of many intents that wait for
-	// their turn. longPause is between two of their batches, which have longBatch
-	// spans: together they may be a whole table, and each batch keeps others off its
-	// spans.
+	// longQueue limits the queue of spans with many intents. They are resolved in batches of longBatch spans with
+	// longPause in between, because they may cover a whole table and each batch blocks other requests.
 	longQueue = 256
 	longPause = 2 * time.Millisecond
 	longBatch = 16
 )
 
-// ending says what a transaction's record must be told before its locks are
-// released.
+// recordUpdate is the final status that a transaction's record needs before its intents can be resolved.
 type ending uint8
 
 const (
 	endNothing ending = iota
 	endAborted
-	endCommitted // it is staged
+	endCommitted // the record is staged
 )
 
-// release is work for the resolver.
+// release is the cleanup of one finished transaction.
 type release struct {
-	txn   *kvpb.Transaction // ended; immutable
+	txn   *kvpb.Transaction // immutable
 	spans []kvpb.Span
 	end   ending
-	done  chan struct{} // closed at the end
+	done  chan struct{} // closed when the cleanup is over
 }
 
 type resolver struct {
@@ -64,7 +59,7 @@ type resolver struct {
 	work    sync.WaitGroup
 }
 
-// longRelease is what is left of spans with many intents.
+// longRelease holds the resume spans of resolutions that had too many intents for one request.
 type longRelease struct {
 	requests []kvpb.Request
 	done     []chan struct{}
@@ -166,7 +161,7 @@ func (r *resolver) run() {
 	}
 }
 
-// do releases what a few transactions have left.
+// do resolves the intents and locks of several transactions.
 func (r *resolver) do(batch []*release) {
 	var requests []kvpb.Request
 	done := make([]chan struct{}, 0, len(batch))
@@ -202,8 +197,7 @@ func (r *resolver) do(batch []*release) {
 	}
 }
 
-// resolve sends some resolutions, and returns what is left of spans that had
-// too many intents for one request.
+// resolve sends a batch of intent resolutions and returns requests for their resume spans.
 func (r *resolver) resolve(requests []kvpb.Request) (rest []kvpb.Request, ok bool) {
 	ctx, cancel := context.WithTimeout(r.ctx, resolverTimeout)
 	defer cancel()
@@ -211,7 +205,7 @@ func (r *resolver) resolve(requests []kvpb.Request) (rest []kvpb.Request, ok boo
 		Header: kvpb.Header{Gateway: r.db.config.Node}, Requests: requests,
 	})
 	if err != nil {
-		r.db.config.Logger.Debug("locks of ended transactions could not be released", "error", err)
+		r.db.config.Logger.Debug("failed to resolve the intents of finished transactions", "error", err)
 		return nil, false
 	}
 	for i := range requests {
@@ -235,8 +229,7 @@ func (r *resolver) runLong() {
 	}
 }
 
-// doLong resolves spans with many intents piece by piece, with pauses, so that
-// others' writes get their turn.
+// doLong resolves spans with many intents in batches, and pauses in between to let other writes through.
 func (r *resolver) doLong(l *longRelease) {
 	defer l.end()
 	pause := time.NewTimer(0)
@@ -263,8 +256,8 @@ func (l *longRelease) end() {
 	}
 }
 
-// endRecord tells a transaction's record of its end, and leaves in w the spans
-// that its range has not dealt with by itself.
+// endRecord finalizes a transaction's record, and leaves in w the spans that the record's range has not resolved
+// itself.
 func (r *resolver) endRecord(w *release) {
 	ctx, cancel := context.WithTimeout(r.ctx, resolverTimeout)
 	defer cancel()
@@ -277,11 +270,11 @@ func (r *resolver) endRecord(w *release) {
 	})
 	if err != nil {
 		if status, ok := errors.AsType[*kvpb.TransactionStatusError](err); ok && status.Status == w.txn.Status {
-			return // somebody was faster; the spans are ours to release all the same
+			return // A recovery has finalized the record first. The spans must still be resolved.
 		}
-		// It may have committed (its outcome was unknown), or be unreachable:
-		// only its record can say.
-		r.db.config.Logger.Debug("a transaction's record could not be told of its end", "transaction",
+		// Do not resolve anything. The transaction may have committed after an ambiguous result, or its record may be
+		// unreachable.
+		r.db.config.Logger.Debug("failed to finalize a transaction record", "transaction",
 			w.txn.ID.Short(), "error", err)
 		w.spans = nil
 		return
@@ -292,10 +285,10 @@ func (r *resolver) endRecord(w *release) {
 	}
 }
 
-// closed is the channel of work that there was none of.
+// closed is an already closed channel, for a cleanup that has nothing to do.
 var closed = func() chan struct{} { c := make(chan struct{}); close(c); return c }()
 
-// release gives up the locks of a transaction that has ended on the spans.
+// release resolves a finished transaction's intents and locks on the spans in the background.
 func (db *DB) release(ended *kvpb.Transaction, spans []kvpb.Span) <-chan struct{} {
 	if len(spans) == 0 {
 		return closed
@@ -305,7 +298,7 @@ func (db *DB) release(ended *kvpb.Transaction, spans []kvpb.Span) <-chan struct{
 	return w.done
 }
 
-// abort ends a transaction that may have laid intents, at its record.
+// abort aborts the record of a transaction that may have intents, and then resolves them in the background.
 func (db *DB) abort(t *kvpb.Transaction, spans []kvpb.Span) <-chan struct{} {
 	if len(spans) == 0 || t.Key == nil {
 		return closed
@@ -317,14 +310,13 @@ func (db *DB) abort(t *kvpb.Transaction, spans []kvpb.Span) <-chan struct{} {
 	return w.done
 }
 
-// makeExplicit has the record of a transaction that is committed by its writes
-// in flight say so, and then releases its locks.
+// makeExplicit marks the record of an implicitly committed transaction as COMMITTED, and then resolves its intents.
 func (db *DB) makeExplicit(committed *kvpb.Transaction, spans []kvpb.Span) {
 	db.resolver.add(&release{txn: committed, spans: spans, end: endCommitted})
 }
 
-// abandon gives up what an aborted transaction holds. It is called with t.mu
-// held and unlocks it: adding to a full queue means doing the work.
+// abandon starts the cleanup of an aborted transaction. It is called with t.mu held and unlocks it, because adding to a
+// full queue does the work synchronously.
 func (t *Txn) abandon() {
 	t.status = kvpb.Aborted
 	t.db.heartbeats.remove(t)

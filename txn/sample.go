@@ -9,21 +9,20 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 )
 
-// Part is a span of keys that stands for others.
+// Part is a sampled key span.
 type Part struct {
 	kvpb.Span
-	// Bytes is the part's size on disk, roughly, Weight how many parts like it it stands
-	// for.
+	// Bytes is the span's approximate size on disk, and Weight is the number of similar spans that it represents.
 	Bytes  int64
 	Weight float64
 }
 
-// CanSample reports whether all nodes understand Sample.
+// CanSample reports whether the cluster version supports Sample requests.
 func (db *DB) CanSample() bool { return db.config.Version.Active(version.Sampling) }
 
-// Sample returns the size of a span on disk, in bytes, and one small part of it for each
-// space of them; none where space is 0. A part's chance to be returned is proportional to
-// its size, but the same is returned as long as nothing changes. It reads none of the rows.
+// Sample returns the size of a span on disk in bytes, and one small part of it for every space bytes. It returns no
+// parts if space is 0. A part is chosen with a probability proportional to its size, and the choice is repeatable while
+// the data is unchanged. Sample reads no rows.
 func (db *DB) Sample(ctx context.Context, span kvpb.Span, space int64) (parts []Part, size int64, err error) {
 	for key := span.Key; bytes.Compare(key, span.EndKey) < 0; {
 		response, err := db.config.Sender.Send(ctx, &kvpb.BatchRequest{
@@ -35,7 +34,7 @@ func (db *DB) Sample(ctx context.Context, span kvpb.Span, space int64) (parts []
 		found := &response.Responses[0]
 		size += found.Int
 		if len(response.Ranges) == 0 || bytes.Compare(response.Ranges[0].Descriptor.End, key) <= 0 {
-			return nil, 0, &kvpb.RequestError{Message: "a sample of a range that does not say where it ends"}
+			return nil, 0, &kvpb.RequestError{Message: "a sample response lacks the range's end key"}
 		}
 		end := response.Ranges[0].Descriptor.End
 		if bytes.Compare(end, span.EndKey) > 0 {
@@ -51,7 +50,7 @@ func (db *DB) Sample(ctx context.Context, span kvpb.Span, space int64) (parts []
 			p := Part{
 				Span: kvpb.Span{Key: row.Key, EndKey: row.Value[8:]}, Bytes: int64(binary.BigEndian.Uint64(row.Value)),
 			}
-			p.Weight = float64(space) / float64(max(p.Bytes, 1)) // large ones are picked more often
+			p.Weight = float64(space) / float64(max(p.Bytes, 1)) // Large parts are chosen more often.
 			if n := len(parts); n > 0 && bytes.Equal(parts[n-1].Key, p.Key) {
 				parts[n-1].Weight += p.Weight
 				continue

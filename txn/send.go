@@ -12,13 +12,12 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Batch is what a transaction is asked to do in one go.
+// Batch is a list of requests that a transaction executes together.
 type Batch struct {
-	// Requests are of the kinds Get, Scan, ReverseScan, Put, ConditionalPut,
-	// Delete, DeleteRange and Increment. Send fills in their Sequence. Keys and
-	// values are kept until the transaction ends and must not be changed. Reads
-	// don't see the batch's own writes; conditional writes and increments do.
-	// Delete's response has no Found: it does not look.
+	// Requests may be of the kinds Get, Scan, ReverseScan, Put, ConditionalPut, Delete, DeleteRange and Increment. Send
+	// sets their Sequence. Their keys and values are retained until the transaction ends and must not be modified.
+	// Reads do not see the batch's own writes, but conditional writes and increments do. A Delete is blind, so its
+	// response does not set Found.
 	Requests    []kvpb.Request
 	Wait        kvpb.WaitPolicy
 	LockTimeout time.Duration
@@ -26,31 +25,29 @@ type Batch struct {
 	View *View
 	// AllWrites makes the batch's reads see all of the transaction's writes so far, including those after the view.
 	AllWrites bool
-	// Latest has the batch, of reads only, see what is committed by now, whatever
-	// the snapshot of a transaction below Serializable is: for constraints.
+	// Latest makes a read-only batch see all committed data, regardless of the snapshot of a transaction below
+	// Serializable. Constraint checks use it.
 	Latest bool
 	// Untracked keeps the batch's reads from being validated when the transaction moves to a later timestamp. The
 	// caller must read again what it relies on, or be able to tolerate a stale value. The batch must not write.
 	Untracked bool
-	// Coarse: the batch is one of very many look-ups in one index. Until the transaction writes or
-	// locks, it counts as a scan of all between its keys: see kvpb.Header.
+	// Coarse marks one of very many batches of lookups in one index. Until the transaction writes or locks, it is
+	// tracked as a scan from its first to its last key. See kvpb.Header.
 	Coarse bool
 	// VisibleOnly restricts locking reads to the keys that the snapshot shows. For both, see kvpb.Header.
 	VisibleOnly, PassUpdates bool
-	// MaxKeys and TargetBytes bound what scans return, as in kvpb.Header.
+	// MaxKeys and TargetBytes limit the results of scans, as in kvpb.Header.
 	MaxKeys, TargetBytes int64
 	// GetBytes bounds a batch of Gets, as in kvpb.Header. The Gets that have a Resume are always the last ones.
 	GetBytes int64
-	// Commit commits with the batch: in one round trip where it only writes.
+	// Commit commits the transaction with the batch. That takes one round trip if the batch only writes.
 	Commit bool
 }
 
-// Send carries out a batch and returns the responses, one a request. Errors:
-// *kvpb.Error with the cause, whose Index tells the request; nothing of the
-// batch has been written then. After a *kvpb.TransactionRetryError or
-// *kvpb.TransactionAbortedError (see IsRetryable) the transaction can only be
-// restarted or rolled back; after others it can go on. With Commit, the errors
-// of Commit.
+// Send executes a batch and returns one response per request. An error is a *kvpb.Error whose Index identifies the
+// request, and none of the batch's writes has then taken effect. After a *kvpb.TransactionRetryError or
+// *kvpb.TransactionAbortedError (see IsRetryable), the transaction can only be restarted or rolled back. After other
+// errors it can continue. With Commit, Send also returns the errors of Commit.
 func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	if len(b.Requests) == 0 {
 		if b.Commit {
@@ -61,7 +58,7 @@ func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	kinds := classify(b.Requests)
 	if kinds.other {
 		return nil, &kvpb.Error{
-			Detail: &kvpb.RequestError{Message: "a request that a transaction can't carry"}, Index: -1,
+			Detail: &kvpb.RequestError{Message: "a transaction cannot contain this kind of request"}, Index: -1,
 		}
 	}
 	if t.options.ReadOnly && kinds.writes() {
@@ -93,8 +90,8 @@ func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	return t.sendBuffered(ctx, b)
 }
 
-// readOnce carries out a transaction that is one batch of plain reads. done is
-// false if there is more to it.
+// readOnce is the fast path for a transaction that consists of one batch of non-locking reads. done is false if it does
+// not apply.
 func (t *Txn) readOnce(ctx context.Context, b *Batch) (responses []kvpb.Response, done bool, err error) {
 	t.mu.Lock()
 	if t.usableLocked() != nil || !t.reads.empty() || !t.buffer.empty() || !t.locks.empty() || !t.deadline.IsEmpty() {
@@ -115,8 +112,8 @@ func (t *Txn) readOnce(ctx context.Context, b *Batch) (responses []kvpb.Response
 	return response.Responses, true, nil
 }
 
-// sendEach carries out a batch with a DeleteRange in it request by request, so
-// that each finds what those before it have done.
+// sendEach executes a batch that contains a DeleteRange one request at a time, so that each sees the effects of the
+// earlier ones.
 func (t *Txn) sendEach(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	t.mu.Lock()
 	start := t.sequence
@@ -146,7 +143,7 @@ func withIndex(err error, i int) error {
 	return err
 }
 
-// requestKinds says what sorts of requests are in a batch.
+// requestKinds records which kinds of requests a batch contains.
 type requestKinds struct {
 	reads, locks, puts, conditions, ranges, other bool
 }
@@ -173,21 +170,21 @@ func classify(requests []kvpb.Request) requestKinds {
 	return k
 }
 
-// header is what a batch's requests to the ranges have in common.
+// header returns the header of the batch's KV requests.
 func (b *Batch) header() kvpb.Header {
 	return kvpb.Header{Wait: b.Wait, LockTimeout: b.LockTimeout, MaxKeys: b.MaxKeys, TargetBytes: b.TargetBytes,
 		GetBytes: b.GetBytes, VisibleOnly: b.VisibleOnly, IgnoreUpdates: b.PassUpdates}
 }
 
-// plan is which requests of a batch go to the ranges.
+// plan lists the requests of a batch that must be sent to the ranges.
 type plan struct {
 	requests []kvpb.Request
-	source   []int // for each of the batch's: its place in requests, -1: none; nil: all as they are
+	source   []int // for each request of the batch, its index in requests or -1; nil if all are sent unchanged
 	visible  int32
 }
 
-// planLocked decides what must be sent. Conditional writes and increments
-// become locking reads, checked in apply.
+// planLocked decides which requests must be sent. Conditional writes and increments are sent as locking reads, which
+// applyLocked then evaluates.
 func (t *Txn) planLocked(b *Batch, kinds requestKinds) plan {
 	p := plan{visible: t.visibleLocked()}
 	switch {
@@ -229,7 +226,7 @@ func (t *Txn) planLocked(b *Batch, kinds requestKinds) plan {
 			q.Sequence = p.visible
 			send = *q
 			if q.Fragment != nil && t.buffer.touches(kvpb.Span{Key: q.Key, EndKey: q.EndKey}) {
-				send.Fragment = nil // the rows are put together here
+				send.Fragment = nil // The gateway must merge the rows with the write buffer first.
 			}
 		}
 		p.source[i] = len(p.requests)
@@ -238,8 +235,8 @@ func (t *Txn) planLocked(b *Batch, kinds requestKinds) plan {
 	return p
 }
 
-// anchorLocked gives the transaction a place for its record, and has the DB
-// tell that it is alive, before the first lock can exist.
+// anchorLocked chooses the key of the transaction's record and starts its heartbeats. It must be called before the
+// first lock is requested.
 func (t *Txn) anchorLocked(key []byte) {
 	if t.txn.Key == nil {
 		c := t.changeLocked()
@@ -248,7 +245,7 @@ func (t *Txn) anchorLocked(key []byte) {
 	t.db.heartbeats.add(t)
 }
 
-// lockBeforeLocked notes the locks that requests are going to take.
+// lockBeforeLocked records the locks that the requests are about to take.
 func (t *Txn) lockBeforeLocked(requests []kvpb.Request) {
 	for i := range requests {
 		q := &requests[i]
@@ -268,12 +265,10 @@ func (t *Txn) lockBeforeLocked(requests []kvpb.Request) {
 	}
 }
 
-// maxLockedKeys is up to how many keys a locking scan's locks are listed one by
-// one.
+// maxLockedKeys is the largest number of a locking scan's keys that are tracked individually instead of as a span.
 const maxLockedKeys = 32
 
-// lockAfterLocked notes the locks that scans have taken, or, where they failed,
-// may have taken.
+// lockAfterLocked records the locks that scans have taken, or may have taken if they failed.
 func (t *Txn) lockAfterLocked(requests []kvpb.Request, responses []kvpb.Response) {
 	for i := range requests {
 		q := &requests[i]
@@ -292,7 +287,7 @@ func (t *Txn) lockAfterLocked(requests []kvpb.Request, responses []kvpb.Response
 	}
 }
 
-// sendBuffered carries out reads and point writes.
+// sendBuffered executes reads and point writes.
 func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	t.mu.Lock()
 	if err := t.usableLocked(); err != nil {
@@ -344,7 +339,8 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		if err != nil {
 			retry, ok := errors.AsType[*kvpb.TransactionRetryError](err)
 			if ok && !weak && !kinds.locks && retry.Reason == kvpb.RetryUpdated {
-				retry.Reason = kvpb.RetryRefreshFailed // no row was updated: a key that was read as free has been taken
+				// No row was updated. A key that was read as unused has been inserted.
+				retry.Reason = kvpb.RetryRefreshFailed
 			}
 			return nil, t.fail(p.mapIndex(err))
 		}
@@ -394,7 +390,7 @@ func (b *Batch) inOrder(responses []kvpb.Response) []kvpb.Response {
 	return responses
 }
 
-// mapIndex makes an error's index that of the batch's request.
+// mapIndex translates an error's request index to the caller's batch.
 func (p *plan) mapIndex(err error) error {
 	e, ok := err.(*kvpb.Error)
 	if !ok || p.source == nil || e.Index < 0 {
@@ -408,7 +404,8 @@ func (p *plan) mapIndex(err error) error {
 	return err
 }
 
-// readSpans returns what the requests have read, as far as they came; coarse: and what is between.
+// readSpans returns the spans that the requests have actually read. If coarse is set, it returns one span that covers
+// them all.
 func readSpans(requests []kvpb.Request, responses []kvpb.Response, coarse bool) []kvpb.Span {
 	if coarse && len(requests) > 0 {
 		return []kvpb.Span{kvpb.BoundingSpan(requests)}
@@ -429,8 +426,7 @@ func readSpans(requests []kvpb.Request, responses []kvpb.Response, coarse bool) 
 	return spans
 }
 
-// scanned returns the part of a scan's span that its response is about; it is
-// empty if the scan did not run.
+// scanned returns the part of a scan's span that its response covers, which is empty if the scan did not run.
 func scanned(q *kvpb.Request, a *kvpb.Response) kvpb.Span {
 	s := kvpb.Span{Key: q.Key, EndKey: q.EndKey}
 	if a.Resume != nil {
@@ -443,8 +439,8 @@ func scanned(q *kvpb.Request, a *kvpb.Response) kvpb.Span {
 	return s
 }
 
-// applyLocked makes the batch's responses of what the ranges answered and the
-// buffer, and buffers its writes: all or, with an error, none.
+// applyLocked merges the ranges' responses with the write buffer, and buffers the batch's writes. After an error, none
+// of them is buffered.
 func (t *Txn) applyLocked(b *Batch, p *plan, got []kvpb.Response) ([]kvpb.Response, error) {
 	start := t.sequence
 	responses := make([]kvpb.Response, len(b.Requests))
@@ -484,7 +480,7 @@ func (t *Txn) readLocked(q *kvpb.Request, a, from *kvpb.Response, visible int32)
 	}
 }
 
-// overlayLocked puts the buffer over a scan's rows, within the bound on keys.
+// overlayLocked overlays the write buffer on a scan's rows, and returns the remainder of the key limit.
 func (t *Txn) overlayLocked(q *kvpb.Request, a *kvpb.Response, visible int32, bounded bool, left int64) int64 {
 	reverse := q.Kind == kvpb.ReverseScan
 	if bounded && left <= 0 {
@@ -492,11 +488,11 @@ func (t *Txn) overlayLocked(q *kvpb.Request, a *kvpb.Response, visible int32, bo
 		return 0
 	}
 	if a.FragmentResult != nil {
-		return left - a.NumKeys // the buffer has none of the keys
+		return left - a.NumKeys // The buffer has no keys in the span.
 	}
 	a.Rows = t.buffer.merge(a.Rows, scanned(q, a), reverse, visible)
 	if bounded && int64(len(a.Rows)) > left {
-		first := a.Rows[left].Key // that does not fit
+		first := a.Rows[left].Key // the first row beyond the limit
 		a.Resume = &kvpb.Span{Key: q.Key, EndKey: q.EndKey}
 		if reverse {
 			a.Resume.EndKey = append(bytes.Clone(first), 0)
@@ -509,8 +505,8 @@ func (t *Txn) overlayLocked(q *kvpb.Request, a *kvpb.Response, visible int32, bo
 	return left - a.NumKeys
 }
 
-// writeLocked buffers one write. from is the locking read that a condition or
-// increment became, nil if the buffer knows the key.
+// writeLocked buffers one write. from is the response of the locking read for a condition or an increment. It is nil if
+// the key is already buffered.
 func (t *Txn) writeLocked(q *kvpb.Request, a, from *kvpb.Response) error {
 	value := q.Value
 	switch q.Kind {
@@ -562,8 +558,8 @@ func increment(q *kvpb.Request, present []byte) (int64, error) {
 	return now + q.Delta, nil
 }
 
-// deleteRange carries out one DeleteRange, on the ranges: the keys need not
-// come here. What the buffer has in its span is laid down first.
+// deleteRange executes a DeleteRange on the ranges, so the keys need not be sent to the gateway. Buffered writes in its
+// span are flushed first.
 func (t *Txn) deleteRange(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	q := &b.Requests[0]
 	t.mu.Lock()
@@ -613,7 +609,7 @@ func (t *Txn) deleteRange(ctx context.Context, b *Batch) ([]kvpb.Response, error
 	}
 }
 
-// deletePart carries out a DeleteRange as far as the ranges do it in one go.
+// deletePart sends one DeleteRange request, which may return a resume span.
 func (t *Txn) deletePart(ctx context.Context, b *Batch) (*kvpb.Response, error) {
 	response, readAt, err := t.exchange(ctx, &kvpb.BatchRequest{Header: b.header(), Requests: b.Requests}, maxRefreshes)
 	if err != nil {
@@ -625,7 +621,7 @@ func (t *Txn) deletePart(ctx context.Context, b *Batch) (*kvpb.Response, error) 
 	return &response.Responses[0], nil
 }
 
-// flush lays the buffer down as intents, and returns when they are there.
+// flush writes the buffer as intents and waits for them.
 func (t *Txn) flush(ctx context.Context) error {
 	if err := t.launch(ctx); err != nil {
 		return err
@@ -633,12 +629,11 @@ func (t *Txn) flush(ctx context.Context) error {
 	return t.landAll(ctx)
 }
 
-// layLocked notes that writes are about to become intents, the first of them on
-// a key.
+// beginIntentsLocked records that intents are about to be written. first becomes the anchor key if there is none.
 func (t *Txn) layLocked(first []byte) {
 	if t.txn.Key == nil || t.txn.Sequence != t.sequence {
 		t.changeLocked().Sequence = t.sequence
-		if t.txn.Key == nil { // a copy of our own
+		if t.txn.Key == nil { // t.txn is a private copy here.
 			t.txn.Key, t.txn.Anchored = first, t.db.config.Clock.Now()
 		}
 	}
@@ -646,8 +641,8 @@ func (t *Txn) layLocked(first []byte) {
 	t.laid, t.laidUpTo = true, t.sequence
 }
 
-// unambiguous makes an unknown outcome of writes before the commit what it is
-// to the caller: a failure. They only count if the transaction commits.
+// unambiguous turns an ambiguous result of writes before the commit into a plain failure, because the writes take
+// effect only if the transaction commits.
 func unambiguous(err error) error {
 	if e, ok := err.(*kvpb.Error); ok {
 		if a, ok := e.Detail.(*kvpb.AmbiguousResultError); ok {

@@ -8,20 +8,19 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// spanSet is keys and spans in the order of their arrival. Over its bound it is
-// condensed: neighbours become one span that covers more than was added, which
-// is safe for its users. Bytes of keys are shared with the caller and must not
-// change.
+// spanSet is a list of keys and spans with a size limit. Above the limit it is condensed by joining neighbors into
+// wider spans, which is safe for both refreshes and intent resolution. It aliases the callers' keys, which must not be
+// modified.
 type spanSet struct {
 	spans     []kvpb.Span
 	sizeBytes int
 	version   int // counts changes
-	// bound on sizeBytes; 0: maxSpanSetBytes.
+	// bound limits sizeBytes. The default is maxSpanSetBytes.
 	bound int
 }
 
-// The bound on what is locked keeps records and the batches that end
-// transactions small; what is read stays here, and is worth precision.
+// The limit on lock spans keeps transaction records and EndTxn requests small. Read spans stay on the gateway, so they
+// can be more precise.
 const (
 	maxSpanSetBytes = 256 << 10
 	maxReadBytes    = 2 << 20
@@ -46,8 +45,8 @@ func (s *spanSet) add(span kvpb.Span) {
 	}
 }
 
-// joinedKeys is how many neighbours addBuffer joins: what has so many keys is
-// condensed sooner or later, and sorting them again and again costs more.
+// joinedKeys is the number of adjacent keys that addBuffer joins for a large buffer. The set would be condensed anyway,
+// and repeated sorting costs more.
 const joinedKeys = 32
 
 // isLarge reports whether the key of a value must be listed as a span of its own. Resolving an intent rewrites its
@@ -55,7 +54,7 @@ const joinedKeys = 32
 // one Raft command.
 func isLarge(v bufferedValue) bool { return len(v.value) > 8<<10 }
 
-// addBuffer adds the keys of a buffer that is laid down as a flight.
+// addBuffer adds the keys of a buffer that is being flushed.
 func (s *spanSet) addBuffer(b *writeBuffer) {
 	many := b.keys.Len() > maxLinear*joinedKeys
 	var span kvpb.Span
@@ -86,19 +85,19 @@ func (s *spanSet) empty() bool { return len(s.spans) == 0 }
 
 func (s *spanSet) reset() { *s = spanSet{version: s.version + 1, bound: s.bound} }
 
-// endsWith reports whether key was added last: a cheap way to keep
-// what is locked and then written from being listed twice.
+// endsWith reports whether key was the last one added. It cheaply avoids a duplicate for a key that is locked and then
+// written.
 func (s *spanSet) endsWith(key []byte) bool {
 	n := len(s.spans)
 	return n > 0 && len(s.spans[n-1].EndKey) == 0 && bytes.Equal(s.spans[n-1].Key, key)
 }
 
-// condense merges what overlaps, then neighbours until half the bound is free.
+// condense merges overlapping spans, and then joins neighbors until the set is at half its limit.
 func (s *spanSet) condense() {
 	s.spans = mergeSpans(s.spans)
 	s.measure()
 	for s.sizeBytes > s.maxBytes()/2 {
-		// Pairs of neighbours, so that what lies close together stays so.
+		// Join pairs of neighbors, which keeps the spans as narrow as possible.
 		before := len(s.spans)
 		joined := s.spans[:0]
 		for i := 0; i < before; i++ {
@@ -117,10 +116,9 @@ func (s *spanSet) condense() {
 	}
 }
 
-// mayJoin reports whether two spans may become one. Those of the system's keys
-// may not: between them lie leases and node records, which change all the time,
-// so that a schema change that also writes many rows would never be refreshed.
-// Transactions have few of them.
+// mayJoin reports whether two spans may be joined. Spans of system keys may not, because leases and node records lie
+// between them and change constantly. A schema change that also writes many rows could then never refresh. Transactions
+// have few such spans.
 func mayJoin(a, b *kvpb.Span) bool {
 	table := func(key []byte) bool { return bytes.Compare(key, keys.TableMin) >= 0 }
 	return table(a.Key) && table(b.Key)
@@ -140,7 +138,7 @@ func endOf(s *kvpb.Span) []byte {
 	return keys.Next(s.Key)
 }
 
-// mergeSpans returns the spans sorted, with those merged that overlap.
+// mergeSpans returns the spans sorted, with overlapping ones merged.
 func mergeSpans(spans []kvpb.Span) []kvpb.Span {
 	if len(spans) < 2 {
 		return spans
@@ -152,7 +150,7 @@ func mergeSpans(spans []kvpb.Span) []kvpb.Span {
 		last := &merged[len(merged)-1]
 		switch {
 		case bytes.Equal(last.Key, span.Key) && len(span.EndKey) == 0:
-			// The same key again, or the first of a span.
+			// The key repeats the previous key or the start of the previous span.
 		case bytes.Equal(last.Key, span.Key) && len(last.EndKey) == 0:
 			last.EndKey = span.EndKey
 		case len(last.EndKey) > 0 && bytes.Compare(span.Key, last.EndKey) < 0:

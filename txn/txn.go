@@ -11,59 +11,58 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Options say what a transaction shall be. The zero value is a serializable
-// transaction that may write.
+// Options configures a transaction. The zero value is a serializable read-write transaction.
 type Options struct {
-	Name      string // for people: logs, and pg_stat_activity one day
+	Name      string // for logs
 	Isolation kvpb.Isolation
-	// ReadOnly transactions refuse writes with *kvpb.RequestError; the caller
-	// refuses them first, in its own words.
+	// A ReadOnly transaction refuses writes with *kvpb.RequestError. The SQL layer checks first and returns its own
+	// error.
 	ReadOnly bool
-	// Priority above another's wins conflicts at once. 0 is everybody's.
+	// A transaction with a higher Priority wins conflicts without waiting. The default is 0.
 	Priority int32
-	// AsOf makes a read-only transaction at a past time.
+	// AsOf makes the transaction a read-only historical read at that timestamp.
 	AsOf hlc.Timestamp
 	// Snapshot is the read timestamp of another transaction that is still running, for this one to share. Unlike AsOf
 	// it leaves the transaction free to write. It has no uncertainty interval, and Restart abandons it.
 	Snapshot hlc.Timestamp
 }
 
-// Txn is a transaction. See the package comment for who may use it when.
+// Txn is a transaction. The package comment describes its concurrency rules.
 type Txn struct {
 	db      *DB
 	options Options
 
 	mu sync.Mutex
-	// txn is the transaction as the ranges are told of it. It is immutable:
-	// changes replace it. Guarded by mu, as is all that follows.
+	// txn is the state that is sent to the ranges. It is immutable, so changeLocked replaces it. It and all following
+	// fields are guarded by mu.
 	txn    *kvpb.Transaction
 	status kvpb.TxnStatus
-	failed error // why only Restart and Rollback are left
+	failed error // if set, only Restart and Rollback are allowed
 	// victim says that failed is a deadlock in which the transaction gave up its wait, but not its locks. It has a
 	// savepoint, and RollbackTo recovers from the error.
 	victim bool
 	ended  bool
-	// committing: the commit is under way or its outcome is unknown.
+	// committing is set while the commit is running or its outcome is unknown.
 	committing bool
 
 	sequence     int32 // of the last write
 	stepping     bool
-	readSequence int32 // reads see writes up to here, once stepping
-	savepoint    int32 // the last savepoint taken
+	readSequence int32 // the last write that reads see, once stepping is set
+	savepoint    int32 // the sequence number of the last savepoint
 	// snapshot is shared by the views of the current ReadCommitted statement; nil if none has been taken.
 	snapshot *snapshot
 	pinned   bool // see PinSnapshot
 
 	buffer writeBuffer
-	// reads is what was read at txn.ReadTimestamp.
+	// reads holds the spans that a refresh must check. They were read at txn.ReadTimestamp.
 	reads spanSet
-	// locks is where the ranges may hold locks of ours; laid says that intents
-	// may be among them, laidUpTo the last sequence number of one.
+	// locks holds the spans in which the transaction may have locks. hasIntents is set if they may include intents, and
+	// lastIntentSeq is the sequence number of the last intent.
 	locks    spanSet
 	lockLog  lockLog
 	laid     bool
 	laidUpTo int32
-	inFlight int // batches under way
+	inFlight int // the number of batches in flight
 	flights  []*flight
 
 	// names has the strongest lock that LockNames has requested on each name. lateNames are the names that it has
@@ -73,29 +72,29 @@ type Txn struct {
 	lockTimeout time.Duration
 
 	deadline hlc.Timestamp
-	keeper   DeadlineKeeper // of the deadline; may be nil
+	keeper   DeadlineKeeper // extends the deadline; may be nil
 	commit   hlc.Timestamp
 
-	held held // of the levels below Serializable
-	// sent: a range has heard of the transaction since it began or was restarted.
+	held held // used below Serializable
+	// sent is set once a request has been sent since the start or the last restart.
 	sent bool
-	// begun counts BeginStatement.
+	// begun counts the calls of BeginStatement.
 	begun int
-	// restartAt is where a statement that failed may be run again.
+	// restartAt is the lowest timestamp at which a failed statement may be retried.
 	restartAt hlc.Timestamp
 
 	heartbeat heartbeatState // guarded by db.heartbeats.mu
 
-	// Room for what a short transaction needs, used by Begin only.
+	// These fields let Begin avoid allocations.
 	initial  kvpb.Transaction
 	observed [1]kvpb.ObservedTimestamp
 }
 
-// Begin begins a transaction. Nothing is sent.
+// Begin begins a transaction without sending any request.
 func (db *DB) Begin(o Options) *Txn {
 	t := &Txn{db: db, options: o, reads: spanSet{bound: maxReadBytes}}
 	if !o.AsOf.IsEmpty() {
-		// It reads at one moment and writes nothing: all levels are the same.
+		// All isolation levels behave alike for a historical read.
 		t.options.ReadOnly, t.options.Isolation = true, kvpb.Serializable
 	}
 	t.txn = &t.initial
@@ -108,8 +107,7 @@ func (db *DB) Begin(o Options) *Txn {
 	return t
 }
 
-// start gives the transaction an identity and its timestamps. observed is room
-// for one.
+// start assigns the transaction's ID and timestamps. observed provides storage for one observed timestamp.
 func (t *Txn) start(observed []kvpb.ObservedTimestamp) {
 	now := t.db.config.Clock.Now()
 	read, limit := now, now.Add(t.db.config.Clock.MaxOffset())
@@ -124,14 +122,15 @@ func (t *Txn) start(observed []kvpb.ObservedTimestamp) {
 		Name: t.options.Name, ReadTimestamp: read, UncertaintyLimit: limit,
 	}
 	if t.options.AsOf.IsEmpty() && t.db.config.Node != 0 {
-		// What this node's leases take in after now began after us.
+		// Any value that this node's leaseholders write from now on is concurrent with the transaction, and so not
+		// uncertain.
 		observed[0] = kvpb.ObservedTimestamp{Node: t.db.config.Node, Timestamp: now}
 		t.txn.ObservedTimestamps = observed[:1:1]
 	}
 }
 
-// changeLocked returns a copy of the transaction's state that has become the
-// present one, to be changed before the mutex is given up.
+// changeLocked replaces the transaction's state with a copy and returns it. The caller may modify the copy until it
+// releases mu.
 func (t *Txn) changeLocked() *kvpb.Transaction {
 	c := *t.txn
 	t.txn = &c
@@ -157,7 +156,7 @@ func (t *Txn) usableLocked() error {
 	}
 }
 
-// visibleLocked is the sequence number up to which reads see own writes.
+// visibleLocked returns the sequence number of the last own write that reads see.
 func (t *Txn) visibleLocked() int32 {
 	if t.stepping {
 		return t.readSequence
@@ -165,9 +164,8 @@ func (t *Txn) visibleLocked() int32 {
 	return t.sequence
 }
 
-// Step begins a statement, or a part of one: reads from now on see the writes
-// made so far, and none that follow, until the next Step. In a ReadCommitted
-// transaction they also see what others have committed by now.
+// Step begins a statement or a part of one. Until the next Step, reads see the transaction's earlier writes but not its
+// later ones. At ReadCommitted they also get a new snapshot.
 func (t *Txn) Step() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -177,7 +175,7 @@ func (t *Txn) Step() {
 	}
 }
 
-// Savepoint is a moment within a transaction.
+// Savepoint is a point in a transaction to which RollbackTo can return.
 type Savepoint struct {
 	sequence int32
 	epoch    int32
@@ -185,8 +183,8 @@ type Savepoint struct {
 	id       kvpb.TxnID
 }
 
-// Savepoint marks the present moment for RollbackTo. It stays valid until the
-// transaction ends or restarts; one need not release it.
+// Savepoint returns a savepoint for RollbackTo. It stays valid until the transaction ends or restarts, and need not be
+// released.
 func (t *Txn) Savepoint() Savepoint {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -195,9 +193,8 @@ func (t *Txn) Savepoint() Savepoint {
 	return Savepoint{sequence: t.sequence, epoch: t.txn.Epoch, mark: t.held.mark, id: t.txn.ID}
 }
 
-// RollbackTo undoes all writes made since s, and begins a statement. What was
-// read stays read, what was locked stays locked. It fails with the error of a
-// transaction that must be restarted. A deadlock is no such error if MarkLocks was called before it.
+// RollbackTo undoes all writes since s and begins a statement. It keeps the transaction's read spans and locks. It
+// fails if the transaction must be restarted, except after a deadlock if MarkLocks was called before.
 func (t *Txn) RollbackTo(_ context.Context, s Savepoint) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -225,7 +222,7 @@ func (t *Txn) undoLocked(sequence int32) {
 	}
 }
 
-// ignore adds a range that ends after all others, and swallows those within.
+// ignore appends a sequence range that ends after all others, and merges those that it overlaps.
 func ignore(ranges []kvpb.SequenceRange, r kvpb.SequenceRange) []kvpb.SequenceRange {
 	ranges = slices.Clone(ranges)
 	for len(ranges) > 0 && ranges[len(ranges)-1].End >= r.Start-1 {
@@ -235,10 +232,8 @@ func ignore(ranges []kvpb.SequenceRange, r kvpb.SequenceRange) []kvpb.SequenceRa
 	return append(ranges, r)
 }
 
-// Restart begins the transaction again after an error for which IsRetryable
-// holds: at a later timestamp, without any of its reads and writes. Locks are
-// kept where the transaction's identity could be kept, so that it has better
-// luck this time.
+// Restart starts the transaction again at a later timestamp after a retryable error, and discards its reads and writes.
+// Unless the transaction was aborted, it keeps its ID and its locks, which makes the retry more likely to succeed.
 func (t *Txn) Restart() {
 	t.callOff()
 	t.mu.Lock()
@@ -257,7 +252,7 @@ func (t *Txn) Restart() {
 	t.reads.reset()
 	t.held, t.sent, t.begun, t.restartAt = held{}, false, 0, hlc.Timestamp{}
 	if aborted {
-		// The old one's locks were given up when the error came.
+		// The aborted transaction's locks were released when the error occurred.
 		t.txn = new(kvpb.Transaction)
 		t.locks.reset()
 		t.laid, t.names = false, nil
@@ -274,10 +269,9 @@ func (t *Txn) Restart() {
 	c.ObservedTimestamps = nil
 }
 
-// SetDeadline bounds the commit timestamp: later it is a
-// *kvpb.TransactionRetryError with RetryDeadline. The zero value takes the
-// bound away. A keeper, unless nil, is asked for a later deadline by a commit that
-// comes too late.
+// SetDeadline sets the latest allowed commit timestamp, or removes the limit if deadline is zero. A later commit asks
+// keeper, unless it is nil, to extend the deadline. If that fails, it returns a *kvpb.TransactionRetryError with
+// RetryDeadline.
 func (t *Txn) SetDeadline(deadline hlc.Timestamp, keeper DeadlineKeeper) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -292,15 +286,14 @@ func (t *Txn) SetLockTimeout(timeout time.Duration) {
 	t.lockTimeout = timeout
 }
 
-// ReadTimestamp returns the timestamp at which the transaction reads. It may
-// move up with each Send.
+// ReadTimestamp returns the transaction's read timestamp, which any Send may advance.
 func (t *Txn) ReadTimestamp() hlc.Timestamp {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.txn.ReadTimestamp
 }
 
-// CommitTimestamp returns when the transaction took effect, after Commit.
+// CommitTimestamp returns the commit timestamp after a successful Commit.
 func (t *Txn) CommitTimestamp() hlc.Timestamp {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -314,17 +307,17 @@ func (t *Txn) ID() kvpb.TxnID {
 	return t.txn.ID
 }
 
-// HasWrites reports whether there is anything to commit besides locks.
+// HasWrites reports whether the transaction has any writes.
 func (t *Txn) HasWrites() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return !t.buffer.empty() || t.laid
 }
 
-// Options returns what Begin was given.
+// Options returns the transaction's options.
 func (t *Txn) Options() Options { return t.options }
 
-// Status returns Pending, Committed or Aborted, as far as this side knows.
+// Status returns Pending, Committed or Aborted, as far as the coordinator knows.
 func (t *Txn) Status() kvpb.TxnStatus {
 	t.mu.Lock()
 	defer t.mu.Unlock()

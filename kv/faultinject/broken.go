@@ -6,13 +6,13 @@ import "sync/atomic"
 
 var broken atomic.Int32
 
-// Break breaks a rule in the whole process, and none other, until Keep.
+// Break makes the whole process violate one rule until Keep is called.
 func Break(r Rule) { broken.Store(int32(r)) }
 
-// Keep has all rules kept again.
+// Keep ends the violation that Break has started.
 func Keep() { broken.Store(int32(none)) }
 
-// Broken reports whether a rule is to be broken.
+// Broken reports whether a rule should be violated.
 func Broken(r Rule) bool { return broken.Load() == int32(r) }
 
 // All returns all rules.

@@ -2,5 +2,5 @@
 
 package faultinject
 
-// Broken reports whether a rule is to be broken: never, in this build.
+// Broken reports whether a rule should be violated, which is never the case in this build.
 func Broken(Rule) bool { return false }

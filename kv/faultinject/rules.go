@@ -1,171 +1,165 @@
-// Package rule names the rules that keep the store correct, and lets the
-// simulation break one of them, to show that its checkers would notice.
+// Package faultinject lets the simulation violate one of the store's correctness rules on purpose, to prove that its
+// checkers would detect the bug. This is a form of mutation testing.
 //
-//	kv/server, raftstore, txn, …: if rule.Broken(rule.WritesAboveReads) { … }
-//	test/sim, with -tags brokenrules: rule.Break(rule.WritesAboveReads) ─→ run ─→ a checker must complain
+//	in the code under test:            if faultinject.Broken(faultinject.WritesAboveReads) { … }
+//	in test/sim (-tags brokenrules):   faultinject.Break(faultinject.WritesAboveReads), then run a workload
 //
-// In the usual build Broken is the constant false: the conditions are compiled
-// away. It is a leaf; everyone may import it.
+// In a normal build, Broken is the constant false, so the compiler removes the conditions. Any package may import this
+// one.
 package faultinject
 
-// Rule is something that must always hold.
+// Rule is a correctness rule that can be violated.
 type Rule int32
 
-// The rules. Each comment says what happens where the rule is broken.
+// Each comment states a rule, and then what happens if it is broken.
 const (
 	none Rule = iota
-	// WritesAboveReads: reads are noted in the timestamp cache, and writes go
-	// above them. Broken: they are not noted.
+	// WritesAboveReads requires reads to enter the timestamp cache, so that writes are pushed above them. If it is
+	// broken, reads are not recorded.
 	WritesAboveReads
-	// ReadsDoubt: a value that may have been written before the reader began,
-	// though its timestamp is later, is uncertain. Broken: it is not seen.
+	// ReadsCheckUncertainty requires a read to report a value in its uncertainty interval. If it is broken, the read
+	// ignores the value.
 	ReadsDoubt
-	// SyncBeforeAcknowledging: Raft answers for what is on the disk. Broken: the
-	// log is not synced.
+	// SyncBeforeAcknowledging requires a replica to sync entries before it acknowledges them. If it is broken, the log
+	// is not synced.
 	SyncBeforeAcknowledging
-	// LeaseEnds: a leaseholder that may have been replaced does not serve. Broken:
-	// it does, for as long as nobody has told it.
+	// LeaseEnds requires a leaseholder to stop serving when its lease may have ended. If it is broken, it serves until
+	// it learns of a new lease.
 	LeaseEnds
-	// NewLeaseAboveReads: a new leaseholder writes above all that the old one may
-	// have read. Broken: it starts with an empty timestamp cache.
+	// NewLeaseAboveReads requires a new leaseholder to write above all reads of the previous one. If it is broken, its
+	// timestamp cache starts empty.
 	NewLeaseAboveReads
-	// LeaseCheckedTwice: after a request has waited for its latches, the lease is
-	// looked at again, and once more where its command is applied. Broken: neither.
+	// LeaseCheckedTwice requires the lease to be checked after a request has acquired its latches, and again when its
+	// command is applied. If it is broken, both checks are skipped.
 	LeaseCheckedTwice
-	// RefreshLooks: a transaction's reads move up only if nothing has changed
-	// there. Broken: nobody looks.
+	// RefreshChecksReads allows a transaction's read timestamp to advance only if its reads are unchanged. If it is
+	// broken, every refresh succeeds.
 	RefreshLooks
-	// CommitWhereItReads: a serializable transaction commits at the timestamp
-	// that it reads at. Broken: above it, too.
+	// CommitAtReadTimestamp requires a serializable transaction to commit at its read timestamp. If it is broken, it
+	// may commit later.
 	CommitWhereItReads
-	// SplitHandsOnLocks: the right part of a split has its intents. Broken: it
-	// believes that it has none.
+	// SplitKeepsIntents requires the right-hand range of a split to count its intents. If it is broken, the count is
+	// zero.
 	SplitHandsOnLocks
-	// SplitHandsOnReads: the right part of a split knows what was read there.
-	// Broken: it doesn't.
+	// SplitKeepsReads requires the right-hand range of a split to inherit the timestamp cache. If it is broken, its
+	// cache starts empty.
 	SplitHandsOnReads
-	// WriteTooOld: a write goes above the newest version. Broken: it goes where it
-	// was asked for.
+	// WriteTooOld requires a write to land above the key's newest version. If it is broken, the write keeps its
+	// timestamp.
 	WriteTooOld
-	// ReadsWaitForIntents: a read that finds another transaction's intent at or
-	// below its timestamp finds out what became of it. Broken: it passes by.
+	// ReadsWaitForIntents requires a read to determine the outcome of an intent at or below its timestamp. If it is
+	// broken, the read ignores the intent.
 	ReadsWaitForIntents
-	// AbortedStaysAborted: a transaction whose record says that it was aborted
-	// can't commit. Broken: it does.
+	// AbortedStaysAborted prevents a transaction with an aborted record from committing. If it is broken, it commits.
 	AbortedStaysAborted
-	// AliveIsLeftAlone: a transaction that is heartbeaten is not aborted by
-	// whoever waits for it. Broken: it is.
+	// LiveTxnsAreNotAborted prevents a waiter from aborting a transaction that sends heartbeats. If it is broken, every
+	// transaction counts as abandoned.
 	AliveIsLeftAlone
-	// RolledBackIsGone: what was rolled back to a savepoint is not committed.
-	// Broken: intents that were laid before come back.
+	// RolledBackIsGone prevents writes that were rolled back to a savepoint from committing. If it is broken, their
+	// intents commit.
 	RolledBackIsGone
-	// LatchesUntilApplied: who writes keeps others away until the write is
-	// applied. Broken: until it is proposed.
+	// LatchesUntilApplied requires a writer to hold its latches until its command is applied. If it is broken, it
+	// releases them when it proposes.
 	LatchesUntilApplied
-	// UnknownIsNotRepeated: a write that may have taken effect is not sent again,
-	// unless the receiver knows it again. Broken: it is.
+	// AmbiguousIsNotRetried forbids resending a write with an unknown outcome unless it is idempotent. If it is broken,
+	// the router resends it.
 	UnknownIsNotRepeated
-	// SnapshotCarriesLocks: a snapshot of a range has its intents. Broken: it has
-	// none.
+	// SnapshotCarriesLocks requires a Raft snapshot to include the range's intents. If it is broken, they are omitted.
 	SnapshotCarriesLocks
-	// LogKeepsUnflushed: a log is cut off only below what State has flushed.
-	// Broken: below what was applied.
+	// LogKeepsUnflushed allows a log to be truncated only up to the flushed applied index. If it is broken, it is
+	// truncated up to the applied index.
 	LogKeepsUnflushed
-	// UniqueChecked: an INSERT looks whether the key is taken. Broken: it
-	// overwrites.
+	// UniqueChecked requires an INSERT to check that its key is unused. If it is broken, it overwrites the key.
 	UniqueChecked
-	// ForeignKeysChecked: a row refers to one that is there. Broken: to any.
+	// ForeignKeysChecked requires a referenced row to exist. If it is broken, the check is skipped.
 	ForeignKeysChecked
-	// RecoveryLooks: whoever decides about a transaction whose coordinator is gone
-	// in the middle of a parallel commit looks for its writes. Broken: it commits.
+	// RecoveryChecksWrites requires the recovery of a parallel commit to query the in-flight writes. If it is broken,
+	// it always commits.
 	RecoveryLooks
-	// FollowersReadWhatIsClosed: a replica without the lease answers a read only if no
-	// write at or below its timestamp can come any more. Broken: it answers all that it
-	// is asked.
+	// FollowerReadsAreClosed allows a follower read only at a closed timestamp. If it is broken, followers serve any
+	// timestamp.
 	FollowersReadWhatIsClosed
-	// VotesPersist: a replica remembers over a crash whom it has voted for. Broken:
-	// it has forgotten that it voted.
+	// VotesPersist requires a replica to remember its vote across a crash. If it is broken, the vote is not persisted.
 	VotesPersist
-	// IndexesFollow: writers keep an index up to date from before it is filled with the
-	// rows that are there. Broken: only when it is done.
+	// WritersMaintainNewIndexes requires writers to maintain an index before its backfill starts. If it is broken, they
+	// start only when the backfill is complete.
 	IndexesFollow
-	// SyncErrorsEnd: a node whose log can't be synced ends. Broken: it goes on as if
-	// it had been.
+	// SyncErrorsAreFatal requires a node to exit if it cannot sync its log. If it is broken, the node ignores the
+	// error.
 	SyncErrorsEnd
 
-	// The rules of the support protocol (raftstore/liveness), which its own
-	// simulation must see broken.
+	// The following rules belong to the store liveness protocol. The simulation in raftstore/liveness must detect their
+	// violation.
 
-	// PromisesLast: a store supports another one until the moment that it has
-	// promised. Broken: not quite.
+	// PromisesLast requires a store to support a peer until the promised time. If it is broken, it withdraws early.
 	PromisesLast
-	// PromisesPersist: promises outlive a restart. Broken: they are forgotten.
+	// PromisesPersist requires promises to survive a restart. If it is broken, they are forgotten.
 	PromisesPersist
-	// PromisesNotRenewed: what an earlier life has promised is kept, not extended: the
-	// pledges that rested on it are forgotten. Broken: it is extended.
+	// PromisesNotRenewed forbids extending a promise from before a restart, because the fortifications that depended on
+	// it are forgotten. If it is broken, the promise is extended.
 	PromisesNotRenewed
-	// EpochEnds: support that was withdrawn begins anew in another epoch. Broken: in
-	// the same one, so that old pledges count again.
+	// EpochEnds requires a new epoch after support has been withdrawn. If it is broken, the epoch is reused and old
+	// fortifications count again.
 	EpochEnds
-	// EpochsOfPledges: a pledge counts in its epoch only. Broken: in all.
+	// FortificationHasEpoch makes a fortification count only in its own epoch. If it is broken, it counts in all
+	// epochs.
 	EpochsOfPledges
-	// QuietAfterRestart: while an earlier life's promises last nobody votes or
-	// campaigns on the store. Broken: they do.
+	// WaitAfterRestart forbids voting and campaigning during a store's restart wait. If it is broken, there is no wait.
 	QuietAfterRestart
-	// PledgesBind: a follower that is pledged to a leader votes for nobody else and
-	// does not campaign. Broken: it does.
+	// FortificationBinds forbids a fortifying follower to campaign or to vote for another replica. If it is broken, it
+	// does both.
 	PledgesBind
-	// TransferEndsSupport: who gives its leadership away relies on its followers no
-	// more. Broken: it does.
+	// TransferEndsSupport requires a leader to stop relying on its support when it transfers its leadership. If it is
+	// broken, it continues to.
 	TransferEndsSupport
-	// TogetherIsOneWrite: commands that are proposed together go into the log in one batch.
-	// Broken: one after the other.
+	// LocalCommitIsOneWrite requires the commands of a multi-range local commit to be logged in one batch. If it is
+	// broken, they are written separately.
 	TogetherIsOneWrite
 	count
 )
 
-// OfSupport reports whether it is a rule of the support protocol.
+// OfSupport reports whether the rule belongs to the store liveness protocol.
 func (r Rule) OfSupport() bool { return r >= PromisesLast && r <= TransferEndsSupport }
 
 var names = [count]string{
 	WritesAboveReads:          "writes go above reads",
-	ReadsDoubt:                "reads doubt what may have been before them",
+	ReadsDoubt:                "reads check their uncertainty interval",
 	SyncBeforeAcknowledging:   "synced before acknowledged",
 	LeaseEnds:                 "a lease ends",
-	NewLeaseAboveReads:        "a new lease begins above what was read",
+	NewLeaseAboveReads:        "a new lease starts above earlier reads",
 	LeaseCheckedTwice:         "the lease is checked after waiting, and when applied",
-	RefreshLooks:              "a refresh looks",
-	CommitWhereItReads:        "serializable commits are where the reads are",
-	SplitHandsOnLocks:         "a split hands locks on",
-	SplitHandsOnReads:         "a split hands reads on",
+	RefreshLooks:              "a refresh checks the reads",
+	CommitWhereItReads:        "serializable transactions commit at their read timestamp",
+	SplitHandsOnLocks:         "a split keeps the intent count",
+	SplitHandsOnReads:         "a split keeps the timestamp cache",
 	WriteTooOld:               "writes go above versions",
-	ReadsWaitForIntents:       "reads ask about intents",
+	ReadsWaitForIntents:       "reads resolve conflicting intents",
 	AbortedStaysAborted:       "aborted stays aborted",
-	AliveIsLeftAlone:          "who is alive is left alone",
-	RolledBackIsGone:          "rolled back is gone",
+	AliveIsLeftAlone:          "live transactions are not aborted",
+	RolledBackIsGone:          "rolled-back writes do not commit",
 	LatchesUntilApplied:       "latches until applied",
-	UnknownIsNotRepeated:      "what may have happened is not done again",
+	UnknownIsNotRepeated:      "ambiguous writes are not retried",
 	SnapshotCarriesLocks:      "a snapshot carries locks",
-	LogKeepsUnflushed:         "the log keeps what is not flushed",
+	LogKeepsUnflushed:         "the log keeps unflushed entries",
 	UniqueChecked:             "unique is checked",
 	ForeignKeysChecked:        "foreign keys are checked",
-	RecoveryLooks:             "recovery looks for the writes",
-	FollowersReadWhatIsClosed: "followers read what is closed",
+	RecoveryLooks:             "commit recovery checks the in-flight writes",
+	FollowersReadWhatIsClosed: "follower reads stay below the closed timestamp",
 	VotesPersist:              "votes persist",
-	SyncErrorsEnd:             "a node whose disk fails to sync ends",
+	SyncErrorsEnd:             "a failed sync stops the node",
 	PromisesLast:              "promises of support last",
 	PromisesPersist:           "promises of support persist",
-	PromisesNotRenewed:        "promises of an earlier life are not extended",
-	EpochEnds:                 "withdrawn support begins anew",
-	EpochsOfPledges:           "a pledge counts in its epoch",
-	QuietAfterRestart:         "a restarted store is quiet at first",
-	PledgesBind:               "pledges bind",
+	PromisesNotRenewed:        "promises from before a restart are not extended",
+	EpochEnds:                 "withdrawn support ends its epoch",
+	EpochsOfPledges:           "fortification counts only in its epoch",
+	QuietAfterRestart:         "a restarted store waits before it votes",
+	PledgesBind:               "fortification is binding",
 	TransferEndsSupport:       "a transfer ends support",
-	IndexesFollow:             "indexes follow while they are built",
-	TogetherIsOneWrite:        "what is proposed together is written together",
+	IndexesFollow:             "writers maintain an index during its backfill",
+	TogetherIsOneWrite:        "a local commit is logged atomically",
 }
 
-// String returns the rule in a few words.
+// String returns a short description of the rule.
 func (r Rule) String() string {
 	if r <= none || r >= count {
 		return "no rule"

@@ -117,7 +117,7 @@ func TestLogThatCantBeSyncedEndsTheProcess(t *testing.T) {
 		}
 		broken.Store(true)
 		_ = e.Log.Set([]byte("b"), nil, pebble.Sync)
-		if fatal == nil || strings.Contains(fatal.Error(), "make room") != (cause == syscall.ENOSPC) {
+		if fatal == nil || strings.Contains(fatal.Error(), "free some disk space") != (cause == syscall.ENOSPC) {
 			t.Errorf("%v: the process was ended with %v", cause, fatal)
 		}
 		broken.Store(false)

@@ -1,9 +1,7 @@
-// Package hlc is the hybrid logical clock of a node: physical time that never
-// runs backwards and that moves forward with every message received, so that
-// causally related events have increasing timestamps (Kulkarni et al.,
-// "Logical Physical Clocks and Consistent Snapshots in Globally Distributed
-// Databases", 2014). Everyone may import it; it imports only the standard
-// library.
+// Package hlc implements a node's hybrid logical clock (HLC). It follows physical time, never runs backwards, and
+// advances with every message received, so that causally related events have increasing timestamps (Kulkarni et al.,
+// "Logical Physical Clocks and Consistent Snapshots in Globally Distributed Databases", 2014). Any package may import
+// it.
 package hlc
 
 import (
@@ -12,8 +10,8 @@ import (
 	"time"
 )
 
-// PhysicalClock returns nanoseconds since the Unix epoch. A node gets its
-// physical clock from outside, so that tests and simulations own time.
+// PhysicalClock returns nanoseconds since the Unix epoch. It is injected, so that tests and simulations can control
+// time.
 type PhysicalClock func() int64
 
 // SystemClock is the machine's wall clock.
@@ -25,12 +23,11 @@ type Clock struct {
 	maxOffset time.Duration
 
 	mu   sync.Mutex
-	last Timestamp // guarded by mu; the latest timestamp given out or seen
+	last Timestamp // guarded by mu; the latest timestamp returned or received
 }
 
-// NewClock returns a clock over physical. maxOffset is the largest difference
-// between two nodes' physical clocks at which the cluster's reads stay
-// linearizable; zero switches the check of remote timestamps off.
+// NewClock returns a clock that is based on physical. maxOffset is the largest difference between two nodes' physical
+// clocks at which reads stay linearizable. Zero disables the check of remote timestamps.
 func NewClock(physical PhysicalClock, maxOffset time.Duration) *Clock {
 	return &Clock{physical: physical, maxOffset: maxOffset}
 }
@@ -41,14 +38,13 @@ func (c *Clock) MaxOffset() time.Duration { return c.maxOffset }
 // PhysicalNow returns the physical clock's reading in nanoseconds.
 func (c *Clock) PhysicalNow() int64 { return c.physical() }
 
-// InStep returns a pause of about one period that ends at a multiple of it. Chores that pause so are done
-// at one waking, and waking is most of what a node at rest spends.
+// InStep returns a delay of about one period that ends at a multiple of the period. Periodic tasks that use it share
+// one wakeup, and wakeups are most of an idle node's processor time.
 func (c *Clock) InStep(period time.Duration) time.Duration {
 	return period + period/2 - (time.Duration(c.physical())+period/2)%period
 }
 
-// Now returns a timestamp later than every timestamp that the clock gave out
-// or was told of before.
+// Now returns a timestamp later than every timestamp that the clock has returned or received.
 func (c *Clock) Now() Timestamp {
 	wall := c.physical()
 	c.mu.Lock()
@@ -71,7 +67,7 @@ func (c *Clock) Update(remote Timestamp) {
 	}
 }
 
-// OffsetError says that a remote clock is further ahead than the bound allows.
+// OffsetError reports that a remote clock is further ahead than the maximum offset.
 type OffsetError struct {
 	Remote Timestamp
 	Ahead  time.Duration

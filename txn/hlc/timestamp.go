@@ -45,8 +45,7 @@ func (t Timestamp) Next() Timestamp {
 	return Timestamp{WallTime: t.WallTime, Logical: t.Logical + 1}
 }
 
-// Prev returns the largest Timestamp before t. The zero Timestamp has none;
-// asking for it is a broken invariant.
+// Prev returns the largest Timestamp before t. It panics for the zero Timestamp.
 func (t Timestamp) Prev() Timestamp {
 	switch {
 	case t.Logical > 0:

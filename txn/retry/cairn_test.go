@@ -21,8 +21,7 @@ import (
 	"github.com/cairndb/cairn/txn/retry"
 )
 
-// TestAgainstCairn has many clients add to one counter, reading it first, which
-// makes most of them conflict.
+// TestAgainstCairn lets many clients read and increment one counter, so that most of their transactions conflict.
 func TestAgainstCairn(t *testing.T) {
 	d, err := node.StartDemo(t.Context(), 1, slog.New(slog.DiscardHandler))
 	if err != nil {
@@ -114,7 +113,7 @@ func TestAgainstCairn(t *testing.T) {
 	if !errors.Is(err, retry.ErrUnknownOutcome) || calls != 1 {
 		t.Errorf("%d calls: %v", calls, err)
 	}
-	for count(2) != 1 { // it was committed all the same
+	for count(2) != 1 { // The transaction has committed nevertheless.
 		if ctx.Err() != nil {
 			t.Fatal("the commit did not come through")
 		}
@@ -126,8 +125,7 @@ func address(url string) string {
 	return host[:strings.Index(host, "/")]
 }
 
-// cutAtCommit passes one connection on to a server, up to and with a COMMIT,
-// whose answer gets lost.
+// cutAtCommit proxies one connection up to and including a COMMIT, and drops the response.
 func cutAtCommit(t *testing.T, to string) string {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -156,7 +154,7 @@ func cutAtCommit(t *testing.T, to string) string {
 			}
 			commits := bytes.Contains(buffer[:n], []byte("commit"))
 			if commits {
-				client.Close() // before the answer can be there
+				client.Close() // Close before the response can arrive.
 			}
 			if _, err := server.Write(buffer[:n]); err != nil {
 				return

@@ -8,13 +8,12 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// PgxBeginner begins pgx's transactions: a *pgxpool.Pool, a *pgx.Conn or a
-// *pgxpool.Conn. A connection that was lost is replaced by a pool only.
+// PgxBeginner is a *pgxpool.Pool, a *pgx.Conn or a *pgxpool.Conn. Only a pool replaces a lost connection.
 type PgxBeginner interface {
 	BeginTx(context.Context, pgx.TxOptions) (pgx.Tx, error)
 }
 
-// SQLBeginner begins database/sql's transactions: a *sql.DB or a *sql.Conn.
+// SQLBeginner is a *sql.DB or a *sql.Conn.
 type SQLBeginner interface {
 	BeginTx(context.Context, *sql.TxOptions) (*sql.Tx, error)
 }
@@ -27,18 +26,17 @@ func (t pgxTransaction) rollback(ctx context.Context) error { return t.Rollback(
 
 type sqlTransaction struct{ *sql.Tx }
 
-func (t sqlTransaction) lost() bool                     { return false } // Commit tells by itself
+func (t sqlTransaction) lost() bool                     { return false } // Commit detects a lost connection.
 func (t sqlTransaction) commit(context.Context) error   { return t.Commit() }
 func (t sqlTransaction) rollback(context.Context) error { return t.Rollback() }
 
-// isRolledBack reports whether COMMIT was answered with ROLLBACK: the function
-// has hidden an error of the database.
+// isRolledBack reports whether the server answered COMMIT with ROLLBACK, which means that the function ignored a
+// database error.
 func isRolledBack(err error) bool { return errors.Is(err, pgx.ErrTxCommitRollback) }
 
-// Pgx runs fn in a transaction of db and commits it, again and again as the
-// package comment says. fn must neither commit nor roll back. Errors: fn's own;
-// the server's; *UnknownOutcomeError; the context's, with the last attempt's
-// behind it.
+// Pgx runs fn in a transaction of db and commits it, with retries as described in the package comment. fn must neither
+// commit nor roll back. Pgx returns fn's error, the server's error, an *UnknownOutcomeError, or the context's error
+// wrapped together with that of the last attempt.
 func Pgx(ctx context.Context, db PgxBeginner, o Options, fn func(pgx.Tx) error) error {
 	options := pgx.TxOptions{IsoLevel: map[Isolation]pgx.TxIsoLevel{
 		ReadCommitted: pgx.ReadCommitted, RepeatableRead: pgx.RepeatableRead,
@@ -52,8 +50,8 @@ func Pgx(ctx context.Context, db PgxBeginner, o Options, fn func(pgx.Tx) error) 
 	}, func(t pgxTransaction) error { return fn(t.Tx) })
 }
 
-// SQL is Pgx for database/sql, with any driver whose errors tell their SQLSTATE
-// (SQLState() string), as those of pgx's stdlib and of lib/pq do.
+// SQL is like Pgx for database/sql. It works with any driver whose errors have a SQLState() string method, such as
+// pgx's stdlib and lib/pq.
 func SQL(ctx context.Context, db SQLBeginner, o Options, fn func(*sql.Tx) error) error {
 	options := &sql.TxOptions{ReadOnly: o.ReadOnly, Isolation: map[Isolation]sql.IsolationLevel{
 		ReadCommitted: sql.LevelReadCommitted, RepeatableRead: sql.LevelRepeatableRead,

@@ -1,30 +1,25 @@
-// Package retry runs client transactions against Cairn, or PostgreSQL, again
-// when the server says that they must be: with 40001 (serialization_failure) or
-// 40P01 (deadlock_detected). It is for programs that use pgx or database/sql,
-// and imports nothing of the server.
+// Package retry runs a client's transaction against Cairn or PostgreSQL, and retries it if the server returns 40001
+// (serialization_failure) or 40P01 (deadlock_detected). It is meant for applications that use pgx or database/sql, and
+// imports no server code.
 //
 //	err := retry.Pgx(ctx, pool, retry.Options{}, func(tx pgx.Tx) error {
 //		_, err := tx.Exec(ctx, "UPDATE accounts SET balance = balance - 10 WHERE id = 1")
 //		return err
 //	})
 //
-// What it does with a transaction's end:
+// A transaction ends as follows:
 //
-//	the function returns nil     → COMMIT
-//	the function returns an error
-//	or panics                    → ROLLBACK; 40001, 40P01: again after a pause
-//	COMMIT is refused            → nothing was committed; 40001, 40P01: again
-//	COMMIT's answer is lost, or
-//	is 40003                     → UnknownOutcomeError, and not again: it may have
-//	                               been committed, and twice is worse than never
+//   - If the function returns nil, the transaction is committed.
+//   - If it returns an error or panics, the transaction is rolled back. After 40001 or 40P01 it is retried.
+//   - If the server refuses the COMMIT, nothing was committed. After 40001 or 40P01 the transaction is retried.
+//   - If the response to COMMIT is lost or is 40003, the result is an UnknownOutcomeError. The transaction is not
+//     retried, because it may have committed.
 //
-// The pauses grow exponentially with full jitter (M. Brooker, "Exponential
-// Backoff and Jitter"), so that transactions that met once don't meet again. No
-// savepoints are used: a retry is a new transaction with a new snapshot.
+// Retries use exponential backoff with full jitter (M. Brooker, "Exponential Backoff and Jitter"), so that conflicting
+// transactions do not collide again. No savepoints are used: each retry is a new transaction with a new snapshot.
 //
-// The function must return the database's errors as they are or wrapped with
-// %w, and must be ready to run several times: what it changes besides the
-// transaction's rows stays changed. Everything here is safe for concurrent use.
+// The function must return database errors unchanged or wrapped with %w. It must be safe to run several times, because
+// its effects outside the database are not rolled back. The package is safe for concurrent use.
 package retry
 
 import (
@@ -36,10 +31,10 @@ import (
 	"time"
 )
 
-// Isolation is a transaction's level.
+// Isolation is a transaction isolation level.
 type Isolation uint8
 
-// Default is what the session or the database says; Cairn's is Serializable.
+// Default uses the session's default level, which in Cairn is Serializable unless it has been changed.
 const (
 	Default Isolation = iota
 	ReadCommitted
@@ -47,39 +42,37 @@ const (
 	Serializable
 )
 
-// Options say how a transaction is run. The zero value is right for most.
+// Options configures a transaction and its retries. The zero value suits most uses.
 type Options struct {
 	Isolation Isolation
 	ReadOnly  bool
-	// Attempts bounds how often the function runs; 0: as often as the context
-	// allows, which then should have a deadline.
+	// Attempts limits how often the function runs. If it is 0, only the context limits the retries, so it should have a
+	// deadline.
 	Attempts int
-	// FirstPause bounds the pause before the second attempt, and is doubled with
-	// each one, up to LongestPause. The pause is a random part of that. 0: 2 ms
-	// and 1 s.
+	// FirstPause is the maximum backoff before the second attempt. It doubles with each attempt up to LongestPause, and
+	// the actual pause is a random fraction of it. The defaults are 2 ms and 1 s.
 	FirstPause, LongestPause time.Duration
-	// Idempotent says that it does no harm if the transaction is committed twice:
-	// then an unknown outcome is a reason to run it again, too.
+	// Idempotent declares that committing the transaction twice is harmless, so that it is also retried after an
+	// unknown outcome.
 	Idempotent bool
-	// OnRetry, if it is set, is told of each attempt that failed and is going to
-	// be made again: for logs and metrics.
+	// OnRetry, if set, is called before each retry, for example for logging or metrics.
 	OnRetry func(Attempt)
 }
 
-// Attempt is an attempt that is followed by another one.
+// Attempt describes a failed attempt that will be retried.
 type Attempt struct {
-	Number int // from 1
+	Number int // starting at 1
 	Err    error
 	Pause  time.Duration // before the next one
 }
 
-// ErrUnknownOutcome is what errors.Is finds in an UnknownOutcomeError.
+// ErrUnknownOutcome matches an UnknownOutcomeError in errors.Is.
 var ErrUnknownOutcome = errors.New("it is not known whether the transaction was committed")
 
-// UnknownOutcomeError says that the transaction may have been committed: look
-// whether its changes are there before running it again.
+// UnknownOutcomeError reports that the transaction may have committed. Check whether its changes are visible before
+// running it again.
 type UnknownOutcomeError struct {
-	Err error // what happened instead of an answer to COMMIT
+	Err error // the error that occurred during COMMIT
 }
 
 func (e *UnknownOutcomeError) Error() string { return ErrUnknownOutcome.Error() + ": " + e.Err.Error() }
@@ -90,22 +83,21 @@ func (e *UnknownOutcomeError) Unwrap() error { return e.Err }
 // Is reports whether target is ErrUnknownOutcome.
 func (e *UnknownOutcomeError) Is(target error) bool { return target == ErrUnknownOutcome }
 
-// SQLSTATEs that say what became of a transaction.
+// These SQLSTATEs describe the outcome of a transaction.
 const (
 	serializationFailure  = "40001"
 	deadlockDetected      = "40P01"
 	completionUnknown     = "40003"
 	resolutionUnknown     = "08007"
 	connectionExceptions  = "08"
-	operatorInterventions = "57P" // the server goes down
+	operatorInterventions = "57P" // the server is shutting down
 	rollbackPatience      = 5 * time.Second
 	defaultFirstPause     = 2 * time.Millisecond
 	defaultLongestPause   = time.Second
 	maxDoublings          = 30
 )
 
-// sqlState returns the SQLSTATE of a server's error, "" for other errors. pgx's
-// and pq's errors have one.
+// sqlState returns the SQLSTATE of a server error from pgx or pq, and "" for other errors.
 func sqlState(err error) string {
 	var e interface{ SQLState() string }
 	if errors.As(err, &e) {
@@ -114,8 +106,8 @@ func sqlState(err error) string {
 	return ""
 }
 
-// IsRetryable reports whether err says that the transaction was not committed
-// and may succeed if it is run again from its beginning.
+// IsRetryable reports whether err means that the transaction did not commit and may succeed if it is retried from the
+// start.
 func IsRetryable(err error) bool {
 	if errors.Is(err, ErrUnknownOutcome) {
 		return false
@@ -124,10 +116,10 @@ func IsRetryable(err error) bool {
 	return state == serializationFailure || state == deadlockDetected
 }
 
-// errLost is for a function that hid the loss of its connection.
+// errLost is returned if the function ignored the loss of its connection.
 var errLost = errors.New("the connection was lost before COMMIT: nothing was committed")
 
-// commitOutcome judges the error of a COMMIT that was called for.
+// commitOutcome classifies the error of a COMMIT.
 func commitOutcome(err error) error {
 	switch state := sqlState(err); {
 	case err == nil:
@@ -136,16 +128,16 @@ func commitOutcome(err error) error {
 		len(state) == 5 && (state[:2] == connectionExceptions || state[:3] == operatorInterventions):
 		return &UnknownOutcomeError{err}
 	case state != "":
-		return err // the server has refused it
+		return err // The server has refused the commit.
 	case errors.Is(err, sql.ErrTxDone), isRolledBack(err):
-		return err // it was not sent, or the server has rolled back
+		return err // COMMIT was not sent, or the server has rolled back.
 	}
-	// pgx calls errors safe to retry that come after COMMIT was sent ("conn
-	// closed"), so that these don't tell either.
+	// pgx marks some errors as safe to retry although COMMIT was already sent ("conn closed"), so those are ambiguous
+	// too.
 	return &UnknownOutcomeError{err}
 }
 
-// transaction is what the drivers' have in common.
+// transaction abstracts the transactions of the two drivers.
 type transaction interface {
 	// lost reports whether the connection is known to be lost.
 	lost() bool
@@ -153,8 +145,7 @@ type transaction interface {
 	rollback(context.Context) error
 }
 
-// run runs fn in transactions until one is committed or there is no sense in
-// another one.
+// run runs fn in new transactions until one commits or fails with an error that is not retryable.
 func run[T transaction](
 	ctx context.Context, o Options, begin func(context.Context) (T, error), fn func(T) error,
 ) error {
@@ -164,7 +155,7 @@ func run[T transaction](
 			return err
 		}
 		if o.Attempts > 0 && number >= o.Attempts {
-			return fmt.Errorf("given up after %d attempts: %w", number, err)
+			return fmt.Errorf("gave up after %d attempts: %w", number, err)
 		}
 		pause := o.pause(number)
 		if o.OnRetry != nil {
@@ -199,8 +190,7 @@ func (o *Options) pause(number int) time.Duration {
 	return rand.N(bound + 1)
 }
 
-// once runs fn in one transaction. It is rolled back however fn ends, unless it
-// is committed.
+// once runs fn in one transaction, and rolls it back unless it commits.
 func once[T transaction](ctx context.Context, begin func(context.Context) (T, error), fn func(T) error) error {
 	tx, err := begin(ctx)
 	if err != nil {
@@ -211,8 +201,8 @@ func once[T transaction](ctx context.Context, begin func(context.Context) (T, er
 		if ended {
 			return
 		}
-		// The caller's context may have ended; locks must go all the same. If the
-		// connection is lost, the server rolls back by itself.
+		// Release the locks even if the caller's context has ended. If the connection is lost, the server rolls back by
+		// itself.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), rollbackPatience)
 		defer cancel()
 		_ = tx.rollback(ctx)
@@ -224,7 +214,7 @@ func once[T transaction](ctx context.Context, begin func(context.Context) (T, er
 		return err
 	}
 	if err := ctx.Err(); err != nil {
-		return err // so that an error of the context below comes from COMMIT itself
+		return err // Any context error below then comes from the COMMIT itself.
 	}
 	if tx.lost() {
 		return errLost

@@ -16,7 +16,7 @@ import (
 
 func state(code string) error { return fmt.Errorf("wrapped: %w", &pgconn.PgError{Code: code}) }
 
-// fake is a transaction whose end the test decides.
+// fake is a transaction whose outcome the test controls.
 type fake struct {
 	onCommit             error
 	commits, rollbacks   int
