@@ -430,7 +430,7 @@ func (r *Router) sendToRange(
 			}
 			continue
 		}
-		if !isIdempotent(&routed) && !faultinject.Broken(faultinject.UnknownIsNotRepeated) {
+		if !isIdempotent(&routed) && !faultinject.Broken(faultinject.AmbiguousIsNotRetried) {
 			return nil, r.ambiguous(err)
 		}
 		pauses.lost = true

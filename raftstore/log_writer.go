@@ -148,7 +148,7 @@ func (w *logWriter) run() {
 
 // write writes the requests in one synced batch.
 func (w *logWriter) write(requests []appendRequest) error {
-	if faultinject.Broken(faultinject.TogetherIsOneWrite) && len(requests) > 1 {
+	if faultinject.Broken(faultinject.LocalCommitIsOneWrite) && len(requests) > 1 {
 		return errors.Join(w.write(requests[:1]), w.write(requests[1:]))
 	}
 	batch := w.store.Engines.Log.NewBatch()

@@ -20,7 +20,7 @@ import (
 // was taken for the session and for the transaction; so does the list here. What
 // it names is claimed (txn.Claims) as long as it is in the list.
 type advisoryLocks struct {
-	claims *txn.Claims // nil before the first
+	claims *txn.SessionLocks // nil before the first
 	taken  []advisoryTaking
 	serial int64 // of the last taking
 	bytes  int64 // the part of Session.held that taken takes
@@ -60,10 +60,10 @@ func (s *Session) AdvisoryLock(ctx context.Context, request types.AdvisoryLock) 
 	if !slices.ContainsFunc(a.taken, func(t advisoryTaking) bool { return t.lock == lock }) {
 		if a.claims == nil {
 			s.mu.Lock()
-			a.claims = s.server.config.DB.NewClaims()
+			a.claims = s.server.config.DB.NewSessionLocks()
 			s.mu.Unlock()
 		}
-		o := txn.ClaimOptions{Shared: lock.Shared, Timeout: s.current.lockTimeout, Beside: s.tx.kv}
+		o := txn.SessionLockOptions{Shared: lock.Shared, Timeout: s.current.lockTimeout, Companion: s.tx.kv}
 		if request.Try {
 			o.Wait, o.Timeout = kvpb.WaitError, 0
 		}

@@ -127,7 +127,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 		reported: make(map[string]string), memory: exec.NewMemory(server.config.MaxSQLMemory/2, server.memory),
 		state: "idle",
 	}
-	s.sequences = catalog.NewSequenceState(server.config.DB.NonTransactional(), server.config.DB.CanDraw)
+	s.sequences = catalog.NewSequenceState(server.config.DB.NonTransactional(), server.config.DB.CanAllocateSequences)
 	s.ctx, s.cancel = context.WithCancelCause(context.Background())
 	s.backendStart = server.now()
 	s.stateChange, s.queryStart, s.xactStart = s.backendStart, s.backendStart, noTime

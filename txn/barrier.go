@@ -134,7 +134,8 @@ func (t *Txn) Certain() bool {
 func (t *Txn) CanTakeSnapshot() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.reads.empty() && !t.pinned && (t.options.Isolation == kvpb.ReadCommitted || t.buffer.empty() && !t.laid)
+	return t.reads.empty() && !t.pinned &&
+		(t.options.Isolation == kvpb.ReadCommitted || t.buffer.empty() && !t.hasIntents)
 }
 
 // RemoveUncertainty passes the clock barrier and moves the snapshot above it. From then on no non-locking read at this

@@ -157,12 +157,12 @@ func (b *writeBuffer) part(from []byte) (requests []kvpb.Request, next []byte) {
 		for i := range k.versions {
 			more += len(k.key) + len(k.versions[i].value)
 		}
-		if len(requests) > 0 && (len(requests)+len(k.versions) > maxFlightWrites || size+more > maxFlightBatch) {
+		if len(requests) > 0 && (len(requests)+len(k.versions) > maxFlushWrites || size+more > maxFlushBatch) {
 			next = k.key
 			return false
 		}
 		if requests == nil {
-			requests = make([]kvpb.Request, 0, min(b.keys.Len(), maxFlightWrites))
+			requests = make([]kvpb.Request, 0, min(b.keys.Len(), maxFlushWrites))
 		}
 		requests = k.appendWrites(requests, k.versions)
 		size += more

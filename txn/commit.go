@@ -26,7 +26,7 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 		t.mu.Unlock()
 		return nil, err
 	}
-	if len(t.flights) > 0 || t.buffer.sizeBytes+requestBytes(b.Requests) > maxCommitBytes {
+	if len(t.flushes) > 0 || t.buffer.sizeBytes+requestBytes(b.Requests) > maxCommitBytes {
 		t.mu.Unlock()
 		return t.commitLarge(ctx, b)
 	}
@@ -52,19 +52,19 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	if len(requests) > 0 && len(t.held.reads) > 0 {
 		t.held.checks().stamp(requests)
 	}
-	if len(requests) == 0 && !t.laid {
+	if len(requests) == 0 && !t.hasIntents {
 		return responses, t.commitReads(ctx)
 	}
 	t.committing = true
-	laid, laidUpTo := t.laid, t.laidUpTo
+	hadIntents, lastIntentSeq := t.hasIntents, t.lastIntentSeq
 	if len(requests) > 0 {
-		t.layLocked(requests[0].Key)
+		t.beginIntentsLocked(requests[0].Key)
 		for i := range requests {
 			if !t.locks.endsWith(requests[i].Key) {
 				t.locks.add(kvpb.Span{Key: requests[i].Key})
 			}
 		}
-		t.laid = laid // No new intents exist yet, which lets exchange allow a server-side refresh.
+		t.hasIntents = hadIntents // No new intents exist yet, which lets exchange allow a server-side refresh.
 	}
 	end := kvpb.Request{Kind: kvpb.EndTxn, Key: t.txn.Key, Sequence: t.sequence, EndTxn: &kvpb.EndTxnArgs{
 		Commit: true, LockSpans: mergeSpans(t.locks.spans), Deadline: t.deadline,
@@ -77,9 +77,11 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	defer t.releaseLateNames()
 	t.mu.Lock()
 	if err != nil {
-		t.laid = true
-		failure := commitFailure{err: err, start: start, laidUpTo: laidUpTo, directs: len(direct), places: places}
-		if !failure.open() {
+		t.hasIntents = true
+		failure := commitFailure{
+			err: err, start: start, lastIntentSeq: lastIntentSeq, directs: len(direct), places: places,
+		}
+		if !failure.mayHaveCommitted() {
 			return nil, t.commitFailed(ctx, &failure)
 		}
 		t.mu.Unlock()
@@ -211,7 +213,7 @@ func (t *Txn) finish(
 	} else if e, ok := errors.AsType[*kvpb.Error](err); !ok {
 		return nil, nil, err
 	} else if at, missed := missedDeadline(e); missed {
-		if !t.putOff(ctx, &end, at) {
+		if !t.extendEndDeadline(ctx, &end, at) {
 			return nil, nil, err
 		}
 	} else if _, movable := movesTo(e); !movable {
@@ -219,14 +221,14 @@ func (t *Txn) finish(
 	}
 	end.EndTxn.Parallel = false
 	t.mu.Lock()
-	t.laid = t.laid || len(requests) > 0
+	t.hasIntents = t.hasIntents || len(requests) > 0
 	t.mu.Unlock()
 	if len(requests) > 0 && got == nil {
-		laid, _, err := t.exchange(ctx, &kvpb.BatchRequest{Header: header, Requests: requests}, maxRefreshes)
+		written, _, err := t.exchange(ctx, &kvpb.BatchRequest{Header: header, Requests: requests}, maxRefreshes)
 		if err != nil {
 			return nil, nil, err
 		}
-		got = laid.Responses
+		got = written.Responses
 	}
 	ended, err := t.end(ctx, &end)
 	return got, ended, err
@@ -283,20 +285,20 @@ func (t *Txn) commitReads(ctx context.Context) error {
 
 // commitFailure describes a failed commit and its batch.
 type commitFailure struct {
-	err             error
-	start, laidUpTo int32 // the sequence numbers before the batch and of the last intent
-	directs         int
-	places          []int
+	err                  error
+	start, lastIntentSeq int32 // the sequence numbers before the batch and of the last intent
+	directs              int
+	places               []int
 }
 
 // mayHaveCommitted reports whether the transaction may have committed or may still commit. That is the case if the
 // response was lost, or if the record is staged and a write failed for a transient reason. A write that was too old can
 // never succeed at the staging timestamp. A write whose condition failed was not sent twice, and no later write has its
 // sequence number.
-func (f *commitFailure) open() bool {
+func (f *commitFailure) mayHaveCommitted() bool {
 	e, replied := errors.AsType[*kvpb.Error](f.err)
 	if !replied {
-		return !isVerdict(f.err)
+		return !isDefiniteFailure(f.err)
 	}
 	switch e.Detail.(type) {
 	case *kvpb.AmbiguousResultError:
@@ -327,7 +329,7 @@ func (f *commitFailure) mapped() error {
 
 // settleTimeout limits how long a commit with an unknown outcome blocks its caller, even after its context has ended.
 // It is long enough for another replica to take over the lease and report the outcome.
-const settlePatience = 6 * time.Second
+const settleTimeout = 6 * time.Second
 
 // settle determines the outcome of an ambiguous commit, and aborts the transaction if it has not committed. It returns
 // nil if it has, and *kvpb.AmbiguousResultError if the outcome cannot be determined.
@@ -335,9 +337,9 @@ func (t *Txn) settle(ctx context.Context, f *commitFailure) error {
 	t.mu.Lock()
 	present, spans := t.txn, mergeSpans(t.locks.spans)
 	t.mu.Unlock()
-	patience, cancel := context.WithTimeout(context.WithoutCancel(ctx), settlePatience)
+	settleCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), settleTimeout)
 	defer cancel()
-	response, err := t.db.config.Sender.Send(patience, &kvpb.BatchRequest{
+	response, err := t.db.config.Sender.Send(settleCtx, &kvpb.BatchRequest{
 		Header: kvpb.Header{Gateway: t.db.config.Node},
 		Requests: []kvpb.Request{{Kind: kvpb.RecoverTxn, Key: present.Key,
 			Push: &kvpb.PushArgs{Pushee: present.TxnMeta, Recover: kvpb.RecoverSettle}}},
@@ -384,7 +386,7 @@ func (t *Txn) settle(ctx context.Context, f *commitFailure) error {
 func (t *Txn) commitFailed(ctx context.Context, f *commitFailure) error {
 	t.committing = false
 	// Ignore the batch's writes if the transaction continues. Earlier buffered writes will be sent again.
-	t.laidUpTo = max(f.laidUpTo, t.sequence)
+	t.lastIntentSeq = max(f.lastIntentSeq, t.sequence)
 	t.undoLocked(f.start)
 	readAt := t.txn.ReadTimestamp
 	t.mu.Unlock()
@@ -402,12 +404,12 @@ func (t *Txn) commitFailed(ctx context.Context, f *commitFailure) error {
 
 // isDefiniteFailure reports whether an error that the coordinator produced proves that the transaction has not
 // committed.
-func isVerdict(err error) bool {
+func isDefiniteFailure(err error) bool {
 	return errors.As(err, new(*kvpb.TransactionRetryError)) || errors.As(err, new(*kvpb.TransactionAbortedError))
 }
 
 // releaseTimeout limits how long a caller waits for its locks to be released.
-const releasePatience = time.Second
+const releaseTimeout = time.Second
 
 // awaitRelease waits up to releaseTimeout for locks to be released.
 func awaitRelease(ctx context.Context, done <-chan struct{}) {
@@ -416,7 +418,7 @@ func awaitRelease(ctx context.Context, done <-chan struct{}) {
 		return
 	default:
 	}
-	timer := time.NewTimer(releasePatience)
+	timer := time.NewTimer(releaseTimeout)
 	defer timer.Stop()
 	select {
 	case <-done:
@@ -433,9 +435,9 @@ func (t *Txn) Rollback(ctx context.Context) error {
 		t.mu.Unlock()
 		return nil
 	}
-	if len(t.flights) > 0 {
+	if len(t.flushes) > 0 {
 		t.mu.Unlock()
-		t.callOff()
+		t.cancelFlushes()
 		t.mu.Lock()
 	}
 	wasAborted := t.status == kvpb.Aborted
@@ -446,13 +448,13 @@ func (t *Txn) Rollback(ctx context.Context) error {
 	t.reads.reset()
 	t.db.heartbeats.remove(t)
 	spans := mergeSpans(t.locks.spans)
-	laid := t.laid
+	hasIntents := t.hasIntents
 	t.mu.Unlock()
 	if wasAborted || len(spans) == 0 {
 		return nil
 	}
 	var done <-chan struct{}
-	if laid {
+	if hasIntents {
 		done = t.db.abort(c, spans)
 	} else {
 		done = t.db.release(c, spans)

@@ -37,7 +37,7 @@ type DB struct {
 	heartbeats heartbeats
 	resolver   resolver
 	barrier    barrier
-	flights    sync.WaitGroup // the background flushes of all transactions
+	flushes    sync.WaitGroup // the background flushes of all transactions
 }
 
 // NewDB returns a DB whose background work runs until Close.
@@ -59,7 +59,7 @@ func NewDB(c Config) *DB {
 func (db *DB) Close() {
 	db.heartbeats.stop()
 	db.resolver.stop()
-	db.flights.Wait()
+	db.flushes.Wait()
 	db.barrier.rounds.Wait()
 }
 

@@ -78,7 +78,7 @@ func (t *Txn) end(ctx context.Context, end *kvpb.Request) (*kvpb.Transaction, er
 			}
 		}
 		at, missed := missedDeadline(err)
-		if extensions++; !missed || extensions > maxExtensions || !t.putOff(ctx, end, at) {
+		if extensions++; !missed || extensions > maxExtensions || !t.extendEndDeadline(ctx, end, at) {
 			return nil, err
 		}
 	}
@@ -103,7 +103,7 @@ func (t *Txn) resistPushes(ctx context.Context) error {
 }
 
 // extendEndDeadline extends the deadline and updates the EndTxn request.
-func (t *Txn) putOff(ctx context.Context, end *kvpb.Request, at hlc.Timestamp) bool {
+func (t *Txn) extendEndDeadline(ctx context.Context, end *kvpb.Request, at hlc.Timestamp) bool {
 	deadline, ok := t.extendDeadline(ctx, at)
 	if !ok {
 		return false

@@ -17,14 +17,14 @@ const (
 	heartbeatTimeout = 3 * time.Second
 	heartbeatsAtOnce = 64
 	// The ticker pauses after this many ticks without a transaction.
-	restingAfter = 10
+	pauseAfterTicks = 10
 )
 
 // heartbeatState is a transaction's entry in the list of heartbeats.
 type heartbeatState struct {
 	listed     bool
 	due        int64 // the tick of the next heartbeat
-	under      bool  // a heartbeat is in flight
+	inFlight   bool  // a heartbeat is in flight
 	prev, next *Txn
 }
 
@@ -33,11 +33,11 @@ type heartbeats struct {
 	cancel context.CancelFunc
 	work   sync.WaitGroup
 
-	mu      sync.Mutex
-	first   *Txn          // guarded by mu
-	tick    int64         // guarded by mu
-	empty   int           // guarded by mu; ticks since the list was last non-empty
-	resting chan struct{} // guarded by mu; non-nil while the ticker is paused, and closed to resume it
+	mu     sync.Mutex
+	first  *Txn          // guarded by mu
+	tick   int64         // guarded by mu
+	empty  int           // guarded by mu; ticks since the list was last non-empty
+	paused chan struct{} // guarded by mu; non-nil while the ticker is paused, and closed to resume it
 }
 
 func (h *heartbeats) start(db *DB) {
@@ -53,11 +53,11 @@ func (h *heartbeats) start(db *DB) {
 			case <-ctx.Done():
 				return
 			}
-			due, resting := h.due()
-			if resting != nil {
+			due, paused := h.due()
+			if paused != nil {
 				ticker.Stop()
 				select {
-				case <-resting:
+				case <-paused:
 				case <-ctx.Done():
 					return
 				}
@@ -73,7 +73,7 @@ func (h *heartbeats) start(db *DB) {
 					defer func() { <-slots }()
 					t.sendHeartbeat(ctx)
 					h.mu.Lock()
-					t.heartbeat.under = false
+					t.heartbeat.inFlight = false
 					h.mu.Unlock()
 				})
 			}
@@ -99,10 +99,10 @@ func (h *heartbeats) add(t *Txn) {
 		h.first.heartbeat.prev = t
 	}
 	h.first = t
-	if h.resting != nil {
+	if h.paused != nil {
 		s.due-- // The restarted ticker waits a whole tick first.
-		close(h.resting)
-		h.resting = nil
+		close(h.paused)
+		h.paused = nil
 	}
 }
 
@@ -126,19 +126,19 @@ func (h *heartbeats) remove(t *Txn) {
 
 // due counts a tick and returns the transactions that need a heartbeat. If the list has been empty for long, it instead
 // returns a channel to wait on before the next tick.
-func (h *heartbeats) due() (due []*Txn, resting chan struct{}) {
+func (h *heartbeats) due() (due []*Txn, paused chan struct{}) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.tick++
 	if h.empty++; h.first != nil {
 		h.empty = 0
-	} else if h.empty >= restingAfter {
-		h.empty, h.resting = 0, make(chan struct{})
-		return nil, h.resting
+	} else if h.empty >= pauseAfterTicks {
+		h.empty, h.paused = 0, make(chan struct{})
+		return nil, h.paused
 	}
 	for t := h.first; t != nil; t = t.heartbeat.next {
-		if s := &t.heartbeat; s.due <= h.tick && !s.under {
-			s.due, s.under = h.tick+heartbeatEvery, true
+		if s := &t.heartbeat; s.due <= h.tick && !s.inFlight {
+			s.due, s.inFlight = h.tick+heartbeatEvery, true
 			due = append(due, t)
 		}
 	}

@@ -269,7 +269,7 @@ func (t *Txn) exchangeLatest(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.B
 		c := *t.txn
 		c.ReadTimestamp = c.ReadTimestamp.Max(now).Max(to)
 		c.WriteTimestamp = c.WriteTimestamp.Max(c.ReadTimestamp)
-		t.sees(&c, now)
+		t.resetUncertainty(&c, now)
 		b.LockTimeout = cmp.Or(b.LockTimeout, t.lockTimeout)
 		t.sent = true
 		t.inFlight++
@@ -304,7 +304,7 @@ func (t *Txn) exchangeLatest(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.B
 }
 
 // resetUncertainty gives c the uncertainty interval of a snapshot that is taken now.
-func (t *Txn) sees(c *kvpb.Transaction, now hlc.Timestamp) {
+func (t *Txn) resetUncertainty(c *kvpb.Transaction, now hlc.Timestamp) {
 	c.UncertaintyLimit = c.ReadTimestamp.Max(now).Add(t.db.config.Clock.MaxOffset())
 	c.ObservedTimestamps = nil
 	if node := t.db.config.Node; node != 0 {
@@ -343,7 +343,7 @@ func (t *Txn) renewLocked(least hlc.Timestamp) {
 		observed[0].Timestamp = now
 		c.UncertaintyLimit = c.ReadTimestamp.Add(t.db.config.Clock.MaxOffset())
 	} else {
-		t.sees(c, now)
+		t.resetUncertainty(c, now)
 	}
 	t.reads.reset()
 }
@@ -355,10 +355,10 @@ func (t *Txn) Renew() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.usableLocked() != nil || t.pinned || !t.options.AsOf.IsEmpty() || !t.reads.empty() ||
-		t.inFlight > len(t.flights) {
+		t.inFlight > len(t.flushes) {
 		return
 	}
-	untouched := t.buffer.empty() && !t.laid && len(t.held.reads) == 0 && t.begun <= 1
+	untouched := t.buffer.empty() && !t.hasIntents && len(t.held.reads) == 0 && t.begun <= 1
 	if untouched || t.options.Isolation == kvpb.ReadCommitted {
 		t.renewLocked(hlc.Timestamp{})
 	}

@@ -33,7 +33,7 @@ type Loader struct {
 	ascending bool
 	order     []loadedPair
 	spare     []byte     // the second buffer, for double buffering
-	flight    chan error // the result of the request in flight, or nil
+	pending   chan error // the result of the request in flight, or nil
 
 	// at is the timestamp of a backfill's versions, or zero. since is the timestamp at which the first of pairs was
 	// read.
@@ -56,8 +56,10 @@ const (
 // CanLoad reports whether the cluster version supports SSTable ingestion.
 func (db *DB) CanLoad() bool { return db.config.Version.Active(version.SSTableIngestion) }
 
-// CanDraw reports whether the cluster version supports allocating sequence values at the leaseholder.
-func (db *DB) CanDraw() bool { return db.config.Version.Active(version.SequenceAllocation) }
+// CanAllocateSequences reports whether the cluster version supports allocating sequence values at the leaseholder.
+func (db *DB) CanAllocateSequences() bool {
+	return db.config.Version.Active(version.SequenceAllocation)
+}
 
 // CanPurge reports whether the cluster version supports kvpb.Purge.
 func (db *DB) CanPurge() bool { return db.config.Version.Active(version.Purges) }
@@ -111,11 +113,11 @@ func (l *Loader) Finish(ctx context.Context) error {
 func (l *Loader) Close() { _ = l.wait() }
 
 func (l *Loader) wait() error {
-	if l.flight == nil {
+	if l.pending == nil {
 		return nil
 	}
-	err := <-l.flight
-	l.flight = nil
+	err := <-l.pending
+	l.pending = nil
 	return err
 }
 
@@ -224,11 +226,11 @@ func (l *Loader) send(ctx context.Context, pairs []byte) error {
 	if !l.at.IsEmpty() {
 		b.Timestamp, b.Requests[0].Kind, b.Requests[0].RefreshFrom = l.since, kvpb.Backfill, l.at
 	}
-	flight := make(chan error, 1)
-	l.flight = flight
-	l.db.flights.Go(func() {
+	result := make(chan error, 1)
+	l.pending = result
+	l.db.flushes.Go(func() {
 		_, err := l.db.config.Sender.Send(ctx, b)
-		flight <- err
+		result <- err
 	})
 	return nil
 }

@@ -18,15 +18,15 @@ import (
 // error, and the transaction can only be restarted or rolled back.
 
 const (
-	maxFlights = 2
+	maxFlushes = 2
 	// maxFlushBatch limits the bytes in one batch of a flush, unless a single write is larger. maxFlushWrites limits
 	// the writes, each of which costs the range a few hundred bytes while the batch runs.
-	maxFlightBatch  = 1 << 20
-	maxFlightWrites = 2048
+	maxFlushBatch  = 1 << 20
+	maxFlushWrites = 2048
 )
 
 // pipelinedFlush is a write buffer that is being flushed. The buffer is immutable.
-type flight struct {
+type pipelinedFlush struct {
 	buffer writeBuffer
 	cancel context.CancelFunc
 	done   chan struct{}
@@ -35,10 +35,10 @@ type flight struct {
 // startFlush flushes the buffer in the background, including the older writes of each key that a savepoint or a read
 // view may need. It first waits if there are too many flushes, or if one has the same keys, because the writes of a key
 // must arrive in order.
-func (t *Txn) launch(ctx context.Context) error {
-	if err := t.land(ctx, func(flights []*flight) bool {
-		return len(flights) >= maxFlights ||
-			slices.ContainsFunc(flights, func(f *flight) bool { return f.buffer.shares(&t.buffer) })
+func (t *Txn) startFlush(ctx context.Context) error {
+	if err := t.awaitFlushes(ctx, func(flushes []*pipelinedFlush) bool {
+		return len(flushes) >= maxFlushes ||
+			slices.ContainsFunc(flushes, func(f *pipelinedFlush) bool { return f.buffer.shares(&t.buffer) })
 	}); err != nil {
 		return err
 	}
@@ -48,32 +48,32 @@ func (t *Txn) launch(ctx context.Context) error {
 		return nil
 	}
 	first, _ := t.buffer.keys.Min()
-	t.layLocked(first.key)
+	t.beginIntentsLocked(first.key)
 	t.locks.addBuffer(&t.buffer)
 	checks := t.held.checks()
 	t.held.forget(&t.buffer)
-	f := &flight{buffer: t.buffer, done: make(chan struct{})}
+	f := &pipelinedFlush{buffer: t.buffer, done: make(chan struct{})}
 	t.buffer.reset()
 	// The flush must outlive the statement's context.
-	var flying context.Context
-	flying, f.cancel = context.WithCancel(context.WithoutCancel(ctx))
-	t.flights = append(t.flights, f)
+	var flushCtx context.Context
+	flushCtx, f.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	t.flushes = append(t.flushes, f)
 	id, epoch := t.txn.ID, t.txn.Epoch
 	t.mu.Unlock()
 	stop := context.AfterFunc(t.db.resolver.ctx, f.cancel)
-	t.db.flights.Go(func() {
+	t.db.flushes.Go(func() {
 		defer close(f.done)
 		defer f.cancel()
 		defer stop()
-		if err := t.fly(flying, &f.buffer, checks); err != nil {
-			t.crash(id, epoch, err)
+		if err := t.sendFlush(flushCtx, &f.buffer, checks); err != nil {
+			t.flushFailed(id, epoch, err)
 		}
 	})
 	return nil
 }
 
 // sendFlush sends a buffer's writes in batches of limited size.
-func (t *Txn) fly(ctx context.Context, b *writeBuffer, checks lockChecks) error {
+func (t *Txn) sendFlush(ctx context.Context, b *writeBuffer, checks lockChecks) error {
 	requests, next := b.part(nil)
 	for {
 		checks.stamp(requests)
@@ -88,7 +88,7 @@ func (t *Txn) fly(ctx context.Context, b *writeBuffer, checks lockChecks) error 
 }
 
 // flushFailed fails the transaction after a failed flush, unless that attempt has already ended.
-func (t *Txn) crash(id kvpb.TxnID, epoch int32, err error) {
+func (t *Txn) flushFailed(id kvpb.TxnID, epoch int32, err error) {
 	t.mu.Lock()
 	over := t.ended || t.failed != nil || t.txn.ID != id || t.txn.Epoch != epoch
 	t.mu.Unlock()
@@ -110,10 +110,10 @@ func (t *Txn) crash(id kvpb.TxnID, epoch int32, err error) {
 
 // awaitFlushes waits for flushes, oldest first, until while returns false. It returns the transaction's error if it has
 // failed.
-func (t *Txn) land(ctx context.Context, while func([]*flight) bool) error {
+func (t *Txn) awaitFlushes(ctx context.Context, while func([]*pipelinedFlush) bool) error {
 	for {
 		t.mu.Lock()
-		t.flights = slices.DeleteFunc(t.flights, func(f *flight) bool {
+		t.flushes = slices.DeleteFunc(t.flushes, func(f *pipelinedFlush) bool {
 			select {
 			case <-f.done:
 				return true
@@ -125,11 +125,11 @@ func (t *Txn) land(ctx context.Context, while func([]*flight) bool) error {
 			defer t.mu.Unlock()
 			return t.failed
 		}
-		if len(t.flights) == 0 || !while(t.flights) {
+		if len(t.flushes) == 0 || !while(t.flushes) {
 			t.mu.Unlock()
 			return nil
 		}
-		oldest := t.flights[0]
+		oldest := t.flushes[0]
 		t.mu.Unlock()
 		select {
 		case <-oldest.done:
@@ -140,15 +140,15 @@ func (t *Txn) land(ctx context.Context, while func([]*flight) bool) error {
 }
 
 // awaitAllFlushes waits for all flushes.
-func (t *Txn) landAll(ctx context.Context) error {
-	return t.land(ctx, func([]*flight) bool { return true })
+func (t *Txn) awaitAllFlushes(ctx context.Context) error {
+	return t.awaitFlushes(ctx, func([]*pipelinedFlush) bool { return true })
 }
 
 // awaitOverlappingFlushes waits for the flushes that write keys that the requests access, because the ranges must have
 // those writes first.
-func (t *Txn) landTouched(ctx context.Context, requests []kvpb.Request) error {
-	return t.land(ctx, func(flights []*flight) bool {
-		for _, f := range flights {
+func (t *Txn) awaitOverlappingFlushes(ctx context.Context, requests []kvpb.Request) error {
+	return t.awaitFlushes(ctx, func(flushes []*pipelinedFlush) bool {
+		for _, f := range flushes {
 			for i := range requests {
 				q := &requests[i]
 				if len(q.EndKey) > 0 && f.buffer.touches(kvpb.Span{Key: q.Key, EndKey: q.EndKey}) ||
@@ -162,15 +162,15 @@ func (t *Txn) landTouched(ctx context.Context, requests []kvpb.Request) error {
 }
 
 // cancelFlushes cancels the flushes and waits for them, so that no intent is written after the transaction has ended.
-func (t *Txn) callOff() {
+func (t *Txn) cancelFlushes() {
 	t.mu.Lock()
-	flights := t.flights
-	t.flights = nil
+	flushes := t.flushes
+	t.flushes = nil
 	t.mu.Unlock()
-	for _, f := range flights {
+	for _, f := range flushes {
 		f.cancel()
 	}
-	for _, f := range flights {
+	for _, f := range flushes {
 		<-f.done
 	}
 }

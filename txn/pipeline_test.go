@@ -79,11 +79,11 @@ func putLarge(t *testing.T, x *Txn, key string) {
 	}
 }
 
-func TestFlightsAreInTheBackgroundAndBounded(t *testing.T) {
+func TestFlushesAreAsynchronousAndBounded(t *testing.T) {
 	withDouble(t, func(d *rangeDouble, db *DB) {
 		d.hold = make(chan struct{})
 		x := db.Begin(Options{})
-		for i := range maxFlights {
+		for i := range maxFlushes {
 			putLarge(t, x, fmt.Sprint("\x04k", i)) // returns at once
 		}
 		more := make(chan struct{})
@@ -99,13 +99,13 @@ func TestFlightsAreInTheBackgroundAndBounded(t *testing.T) {
 		if err := x.Commit(context.Background()); err != nil {
 			t.Fatal(err)
 		}
-		if n := d.count(kvpb.Put); n != maxFlights+1 {
+		if n := d.count(kvpb.Put); n != maxFlushes+1 {
 			t.Errorf("%d batches of writes", n)
 		}
 	})
 }
 
-func TestReadsWaitForTheFlightsTheyTouch(t *testing.T) {
+func TestReadsWaitForOverlappingFlushes(t *testing.T) {
 	withDouble(t, func(d *rangeDouble, db *DB) {
 		d.hold = make(chan struct{})
 		x := db.Begin(Options{})
@@ -148,7 +148,7 @@ func TestReadsWaitForTheFlightsTheyTouch(t *testing.T) {
 	})
 }
 
-func TestAFailedFlightEndsTheTransaction(t *testing.T) {
+func TestFailedFlushFailsTheTransaction(t *testing.T) {
 	withDouble(t, func(d *rangeDouble, db *DB) {
 		d.answer = func(b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
 			if b.Requests[0].Kind == kvpb.Put {
@@ -174,7 +174,7 @@ func TestAFailedFlightEndsTheTransaction(t *testing.T) {
 	})
 }
 
-func TestRollbackCallsFlightsOff(t *testing.T) {
+func TestRollbackCancelsFlushes(t *testing.T) {
 	withDouble(t, func(d *rangeDouble, db *DB) {
 		d.hold = make(chan struct{}) // never closed
 		x := db.Begin(Options{})
@@ -193,7 +193,7 @@ func TestRollbackCallsFlightsOff(t *testing.T) {
 }
 
 // TestMayHaveCommitted checks after which errors the coordinator must determine whether the transaction has committed.
-func TestWhatACommitsFailureLeavesOpen(t *testing.T) {
+func TestMayHaveCommitted(t *testing.T) {
 	staged := &kvpb.Transaction{Status: kvpb.Staging}
 	for name, test := range map[string]struct {
 		err  error
@@ -213,7 +213,7 @@ func TestWhatACommitsFailureLeavesOpen(t *testing.T) {
 		"not to be reached, one range": {err: &kvpb.Error{Detail: &kvpb.UnavailableError{}}},
 	} {
 		f := commitFailure{err: test.err}
-		if got := f.open(); got != test.open {
+		if got := f.mayHaveCommitted(); got != test.open {
 			t.Errorf("%s: %v", name, got)
 		}
 	}

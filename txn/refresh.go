@@ -45,7 +45,7 @@ func (t *Txn) exchange(
 		t.mu.Lock()
 		b.Txn = t.txn
 		b.Gateway, b.LockTimeout = t.db.config.Node, cmp.Or(b.LockTimeout, t.lockTimeout)
-		b.CanForwardReadTimestamp = t.reads.empty() && t.inFlight == 0 && !t.laid && t.options.AsOf.IsEmpty()
+		b.CanForwardReadTimestamp = t.reads.empty() && t.inFlight == 0 && !t.hasIntents && t.options.AsOf.IsEmpty()
 		if t.options.Isolation.IsWeak() {
 			// The server may move the snapshot if nothing has been read at it, which at Snapshot is allowed only during
 			// the first statement.
@@ -174,7 +174,7 @@ func (t *Txn) refreshTo(ctx context.Context, to hlc.Timestamp) error {
 // refreshSpans checks that nothing in the spans has changed between two
 // timestamps.
 func (t *Txn) refreshSpans(ctx context.Context, spans []kvpb.Span, from, to hlc.Timestamp) error {
-	if len(spans) == 0 || faultinject.Broken(faultinject.RefreshLooks) {
+	if len(spans) == 0 || faultinject.Broken(faultinject.RefreshChecksReads) {
 		return nil
 	}
 	spans = mergeSpans(spans)

@@ -294,9 +294,9 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		t.mu.Unlock()
 		return nil, err
 	}
-	if len(t.flights) > 0 {
+	if len(t.flushes) > 0 {
 		t.mu.Unlock()
-		if err := t.landTouched(ctx, b.Requests); err != nil {
+		if err := t.awaitOverlappingFlushes(ctx, b.Requests); err != nil {
 			return nil, err
 		}
 		t.mu.Lock()
@@ -371,7 +371,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		return nil, err
 	}
 	if full {
-		err = t.launch(ctx)
+		err = t.startFlush(ctx)
 	}
 	return b.inOrder(responses), err
 }
@@ -569,7 +569,7 @@ func (t *Txn) deleteRange(ctx context.Context, b *Batch) ([]kvpb.Response, error
 	if err != nil {
 		return nil, err
 	}
-	if err := t.landTouched(ctx, b.Requests); err != nil {
+	if err := t.awaitOverlappingFlushes(ctx, b.Requests); err != nil {
 		return nil, err
 	}
 	if overlap {
@@ -589,7 +589,7 @@ func (t *Txn) deleteRange(ctx context.Context, b *Batch) ([]kvpb.Response, error
 		one := *b
 		one.Requests = []kvpb.Request{left}
 		t.lockBeforeLocked(one.Requests)
-		t.laid, t.laidUpTo = true, t.sequence
+		t.hasIntents, t.lastIntentSeq = true, t.sequence
 		t.changeLocked().Sequence = t.sequence
 		t.mu.Unlock()
 		got, err := t.deletePart(ctx, &one)
@@ -623,14 +623,14 @@ func (t *Txn) deletePart(ctx context.Context, b *Batch) (*kvpb.Response, error) 
 
 // flush writes the buffer as intents and waits for them.
 func (t *Txn) flush(ctx context.Context) error {
-	if err := t.launch(ctx); err != nil {
+	if err := t.startFlush(ctx); err != nil {
 		return err
 	}
-	return t.landAll(ctx)
+	return t.awaitAllFlushes(ctx)
 }
 
 // beginIntentsLocked records that intents are about to be written. first becomes the anchor key if there is none.
-func (t *Txn) layLocked(first []byte) {
+func (t *Txn) beginIntentsLocked(first []byte) {
 	if t.txn.Key == nil || t.txn.Sequence != t.sequence {
 		t.changeLocked().Sequence = t.sequence
 		if t.txn.Key == nil { // t.txn is a private copy here.
@@ -638,7 +638,7 @@ func (t *Txn) layLocked(first []byte) {
 		}
 	}
 	t.db.heartbeats.add(t)
-	t.laid, t.laidUpTo = true, t.sequence
+	t.hasIntents, t.lastIntentSeq = true, t.sequence
 }
 
 // unambiguous turns an ambiguous result of writes before the commit into a plain failure, because the writes take

@@ -58,12 +58,12 @@ type Txn struct {
 	reads spanSet
 	// locks holds the spans in which the transaction may have locks. hasIntents is set if they may include intents, and
 	// lastIntentSeq is the sequence number of the last intent.
-	locks    spanSet
-	lockLog  lockLog
-	laid     bool
-	laidUpTo int32
-	inFlight int // the number of batches in flight
-	flights  []*flight
+	locks         spanSet
+	lockLog       lockLog
+	hasIntents    bool
+	lastIntentSeq int32
+	inFlight      int // the number of batches in flight
+	flushes       []*pipelinedFlush
 
 	// names has the strongest lock that LockNames has requested on each name. lateNames are the names that it has
 	// requested during the commit.
@@ -216,7 +216,7 @@ func (t *Txn) RollbackTo(_ context.Context, s Savepoint) error {
 // undoLocked undoes all writes after a sequence number.
 func (t *Txn) undoLocked(sequence int32) {
 	t.buffer.rollback(sequence)
-	if t.laidUpTo > sequence && t.sequence > sequence {
+	if t.lastIntentSeq > sequence && t.sequence > sequence {
 		c := t.changeLocked()
 		c.IgnoredSeqNums = ignore(c.IgnoredSeqNums, kvpb.SequenceRange{Start: sequence + 1, End: t.sequence})
 	}
@@ -235,7 +235,7 @@ func ignore(ranges []kvpb.SequenceRange, r kvpb.SequenceRange) []kvpb.SequenceRa
 // Restart starts the transaction again at a later timestamp after a retryable error, and discards its reads and writes.
 // Unless the transaction was aborted, it keeps its ID and its locks, which makes the retry more likely to succeed.
 func (t *Txn) Restart() {
-	t.callOff()
+	t.cancelFlushes()
 	t.mu.Lock()
 	if t.victim {
 		t.victim = false
@@ -245,7 +245,7 @@ func (t *Txn) Restart() {
 	defer t.mu.Unlock()
 	aborted := t.status == kvpb.Aborted || errors.As(t.failed, new(*kvpb.TransactionAbortedError))
 	t.failed, t.ended, t.committing, t.status = nil, false, false, kvpb.Pending
-	t.sequence, t.readSequence, t.savepoint, t.laidUpTo = 0, 0, 0, 0
+	t.sequence, t.readSequence, t.savepoint, t.lastIntentSeq = 0, 0, 0, 0
 	t.snapshot, t.pinned = nil, false
 	t.buffer.reset()
 	t.lockLog = lockLog{}
@@ -255,7 +255,7 @@ func (t *Txn) Restart() {
 		// The aborted transaction's locks were released when the error occurred.
 		t.txn = new(kvpb.Transaction)
 		t.locks.reset()
-		t.laid, t.names = false, nil
+		t.hasIntents, t.names = false, nil
 		t.start(make([]kvpb.ObservedTimestamp, 1))
 		return
 	}
@@ -311,7 +311,7 @@ func (t *Txn) ID() kvpb.TxnID {
 func (t *Txn) HasWrites() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return !t.buffer.empty() || t.laid
+	return !t.buffer.empty() || t.hasIntents
 }
 
 // Options returns the transaction's options.

@@ -19,7 +19,7 @@ const (
 	WritesAboveReads
 	// ReadsCheckUncertainty requires a read to report a value in its uncertainty interval. If it is broken, the read
 	// ignores the value.
-	ReadsDoubt
+	ReadsCheckUncertainty
 	// SyncBeforeAcknowledging requires a replica to sync entries before it acknowledges them. If it is broken, the log
 	// is not synced.
 	SyncBeforeAcknowledging
@@ -34,16 +34,16 @@ const (
 	LeaseCheckedTwice
 	// RefreshChecksReads allows a transaction's read timestamp to advance only if its reads are unchanged. If it is
 	// broken, every refresh succeeds.
-	RefreshLooks
+	RefreshChecksReads
 	// CommitAtReadTimestamp requires a serializable transaction to commit at its read timestamp. If it is broken, it
 	// may commit later.
-	CommitWhereItReads
+	CommitAtReadTimestamp
 	// SplitKeepsIntents requires the right-hand range of a split to count its intents. If it is broken, the count is
 	// zero.
-	SplitHandsOnLocks
+	SplitKeepsIntents
 	// SplitKeepsReads requires the right-hand range of a split to inherit the timestamp cache. If it is broken, its
 	// cache starts empty.
-	SplitHandsOnReads
+	SplitKeepsReads
 	// WriteTooOld requires a write to land above the key's newest version. If it is broken, the write keeps its
 	// timestamp.
 	WriteTooOld
@@ -54,7 +54,7 @@ const (
 	AbortedStaysAborted
 	// LiveTxnsAreNotAborted prevents a waiter from aborting a transaction that sends heartbeats. If it is broken, every
 	// transaction counts as abandoned.
-	AliveIsLeftAlone
+	LiveTxnsAreNotAborted
 	// RolledBackIsGone prevents writes that were rolled back to a savepoint from committing. If it is broken, their
 	// intents commit.
 	RolledBackIsGone
@@ -63,7 +63,7 @@ const (
 	LatchesUntilApplied
 	// AmbiguousIsNotRetried forbids resending a write with an unknown outcome unless it is idempotent. If it is broken,
 	// the router resends it.
-	UnknownIsNotRepeated
+	AmbiguousIsNotRetried
 	// SnapshotCarriesLocks requires a Raft snapshot to include the range's intents. If it is broken, they are omitted.
 	SnapshotCarriesLocks
 	// LogKeepsUnflushed allows a log to be truncated only up to the flushed applied index. If it is broken, it is
@@ -75,18 +75,18 @@ const (
 	ForeignKeysChecked
 	// RecoveryChecksWrites requires the recovery of a parallel commit to query the in-flight writes. If it is broken,
 	// it always commits.
-	RecoveryLooks
+	RecoveryChecksWrites
 	// FollowerReadsAreClosed allows a follower read only at a closed timestamp. If it is broken, followers serve any
 	// timestamp.
-	FollowersReadWhatIsClosed
+	FollowerReadsAreClosed
 	// VotesPersist requires a replica to remember its vote across a crash. If it is broken, the vote is not persisted.
 	VotesPersist
 	// WritersMaintainNewIndexes requires writers to maintain an index before its backfill starts. If it is broken, they
 	// start only when the backfill is complete.
-	IndexesFollow
+	WritersMaintainNewIndexes
 	// SyncErrorsAreFatal requires a node to exit if it cannot sync its log. If it is broken, the node ignores the
 	// error.
-	SyncErrorsEnd
+	SyncErrorsAreFatal
 
 	// The following rules belong to the store liveness protocol. The simulation in raftstore/liveness must detect their
 	// violation.
@@ -103,18 +103,18 @@ const (
 	EpochEnds
 	// FortificationHasEpoch makes a fortification count only in its own epoch. If it is broken, it counts in all
 	// epochs.
-	EpochsOfPledges
+	FortificationHasEpoch
 	// WaitAfterRestart forbids voting and campaigning during a store's restart wait. If it is broken, there is no wait.
-	QuietAfterRestart
+	WaitAfterRestart
 	// FortificationBinds forbids a fortifying follower to campaign or to vote for another replica. If it is broken, it
 	// does both.
-	PledgesBind
+	FortificationBinds
 	// TransferEndsSupport requires a leader to stop relying on its support when it transfers its leadership. If it is
 	// broken, it continues to.
 	TransferEndsSupport
 	// LocalCommitIsOneWrite requires the commands of a multi-range local commit to be logged in one batch. If it is
 	// broken, they are written separately.
-	TogetherIsOneWrite
+	LocalCommitIsOneWrite
 	count
 )
 
@@ -123,40 +123,40 @@ func (r Rule) OfSupport() bool { return r >= PromisesLast && r <= TransferEndsSu
 
 var names = [count]string{
 	WritesAboveReads:          "writes go above reads",
-	ReadsDoubt:                "reads check their uncertainty interval",
+	ReadsCheckUncertainty:     "reads check their uncertainty interval",
 	SyncBeforeAcknowledging:   "synced before acknowledged",
 	LeaseEnds:                 "a lease ends",
 	NewLeaseAboveReads:        "a new lease starts above earlier reads",
 	LeaseCheckedTwice:         "the lease is checked after waiting, and when applied",
-	RefreshLooks:              "a refresh checks the reads",
-	CommitWhereItReads:        "serializable transactions commit at their read timestamp",
-	SplitHandsOnLocks:         "a split keeps the intent count",
-	SplitHandsOnReads:         "a split keeps the timestamp cache",
+	RefreshChecksReads:        "a refresh checks the reads",
+	CommitAtReadTimestamp:     "serializable transactions commit at their read timestamp",
+	SplitKeepsIntents:         "a split keeps the intent count",
+	SplitKeepsReads:           "a split keeps the timestamp cache",
 	WriteTooOld:               "writes go above versions",
 	ReadsWaitForIntents:       "reads resolve conflicting intents",
 	AbortedStaysAborted:       "aborted stays aborted",
-	AliveIsLeftAlone:          "live transactions are not aborted",
+	LiveTxnsAreNotAborted:     "live transactions are not aborted",
 	RolledBackIsGone:          "rolled-back writes do not commit",
 	LatchesUntilApplied:       "latches until applied",
-	UnknownIsNotRepeated:      "ambiguous writes are not retried",
+	AmbiguousIsNotRetried:     "ambiguous writes are not retried",
 	SnapshotCarriesLocks:      "a snapshot carries locks",
 	LogKeepsUnflushed:         "the log keeps unflushed entries",
 	UniqueChecked:             "unique is checked",
 	ForeignKeysChecked:        "foreign keys are checked",
-	RecoveryLooks:             "commit recovery checks the in-flight writes",
-	FollowersReadWhatIsClosed: "follower reads stay below the closed timestamp",
+	RecoveryChecksWrites:      "commit recovery checks the in-flight writes",
+	FollowerReadsAreClosed:    "follower reads stay below the closed timestamp",
 	VotesPersist:              "votes persist",
-	SyncErrorsEnd:             "a failed sync stops the node",
+	SyncErrorsAreFatal:        "a failed sync stops the node",
 	PromisesLast:              "promises of support last",
 	PromisesPersist:           "promises of support persist",
 	PromisesNotRenewed:        "promises from before a restart are not extended",
 	EpochEnds:                 "withdrawn support ends its epoch",
-	EpochsOfPledges:           "fortification counts only in its epoch",
-	QuietAfterRestart:         "a restarted store waits before it votes",
-	PledgesBind:               "fortification is binding",
+	FortificationHasEpoch:     "fortification counts only in its epoch",
+	WaitAfterRestart:          "a restarted store waits before it votes",
+	FortificationBinds:        "fortification is binding",
 	TransferEndsSupport:       "a transfer ends support",
-	IndexesFollow:             "writers maintain an index during its backfill",
-	TogetherIsOneWrite:        "a local commit is logged atomically",
+	WritersMaintainNewIndexes: "writers maintain an index during its backfill",
+	LocalCommitIsOneWrite:     "a local commit is logged atomically",
 }
 
 // String returns a short description of the rule.

@@ -266,7 +266,7 @@ func (s *Server) rightStatistics(
 	d *kvpb.RangeDescriptor, key []byte, total, left kvpb.RangeStatistics,
 ) (kvpb.RangeStatistics, error) {
 	locks, err := mvcc.CountLocks(s.Engines.State, key, d.End)
-	if faultinject.Broken(faultinject.SplitHandsOnLocks) {
+	if faultinject.Broken(faultinject.SplitKeepsIntents) {
 		locks = 0
 	}
 	return kvpb.RangeStatistics{

@@ -29,7 +29,7 @@ func (x *execution) followerRead() (*kvpb.BatchResponse, error) {
 		return nil, nil
 	}
 	d := r.raft.Descriptor()
-	if r.raft.Closed().Less(limit) && !faultinject.Broken(faultinject.FollowersReadWhatIsClosed) {
+	if r.raft.Closed().Less(limit) && !faultinject.Broken(faultinject.FollowerReadsAreClosed) {
 		return nil, nil
 	}
 	defer func() { _ = x.closeReader(nil) }()

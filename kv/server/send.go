@@ -414,7 +414,8 @@ func (x *execution) sequence(ctx context.Context) error {
 // observed this node's clock is not uncertain.
 func (x *execution) observe() {
 	x.limit, x.localLimit = hlc.Timestamp{}, hlc.Timestamp{}
-	if x.txn == nil || x.txn.UncertaintyLimit.LessEq(x.readAt) || faultinject.Broken(faultinject.ReadsDoubt) {
+	if x.txn == nil || x.txn.UncertaintyLimit.LessEq(x.readAt) ||
+		faultinject.Broken(faultinject.ReadsCheckUncertainty) {
 		return
 	}
 	x.limit = x.txn.UncertaintyLimit

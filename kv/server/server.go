@@ -257,7 +257,7 @@ func (s *Server) Split(leftRaft, rightRaft *raftstore.Replica) {
 	}
 	right := s.acquire(rightRaft)
 	defer right.release()
-	if !faultinject.Broken(faultinject.SplitHandsOnReads) {
+	if !faultinject.Broken(faultinject.SplitKeepsReads) {
 		right.reads.raise(left.reads.maxTimestamp())
 		right.inherited.Store(left.inherited.Load())
 	}

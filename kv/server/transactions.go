@@ -130,7 +130,7 @@ func (x *execution) prepareEnd() error {
 		}
 		return &kvpb.TransactionRetryError{Reason: kvpb.RetrySerializable, At: x.writeAt}
 	}
-	if x.readAt == x.writeAt || faultinject.Broken(faultinject.CommitWhereItReads) {
+	if x.readAt == x.writeAt || faultinject.Broken(faultinject.CommitAtReadTimestamp) {
 		return nil
 	}
 	if !x.batch.CanForwardReadTimestamp {
@@ -260,7 +260,7 @@ func (x *execution) pushee(meta *kvpb.TxnMeta) (t *kvpb.Transaction, recorded bo
 
 // abandoned reports whether the transaction's coordinator is presumed dead.
 func (x *execution) abandoned(t *kvpb.Transaction, recorded bool) bool {
-	if faultinject.Broken(faultinject.AliveIsLeftAlone) {
+	if faultinject.Broken(faultinject.LiveTxnsAreNotAborted) {
 		return true
 	}
 	now := x.began.WallTime

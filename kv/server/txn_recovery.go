@@ -61,7 +61,7 @@ func (x *execution) stage(end *kvpb.EndTxnArgs, a *kvpb.Response) error {
 func (s *Server) recoverStaging(ctx context.Context, record *kvpb.Transaction) error {
 	decision := kvpb.RecoverCommit
 	rest := record.InFlightWrites
-	if faultinject.Broken(faultinject.RecoveryLooks) {
+	if faultinject.Broken(faultinject.RecoveryChecksWrites) {
 		rest = nil
 	}
 	for len(rest) > 0 && decision == kvpb.RecoverCommit {

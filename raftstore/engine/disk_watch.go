@@ -135,7 +135,7 @@ func (f *watchedFile) written(err error) error {
 	if errors.Is(err, syscall.ENOSPC) {
 		err = fmt.Errorf("%w; free some disk space, then restart the node", err)
 	}
-	if !faultinject.Broken(faultinject.SyncErrorsEnd) {
+	if !faultinject.Broken(faultinject.SyncErrorsAreFatal) {
 		f.fatal(fmt.Errorf("failed to write the Raft log: %w", err))
 	}
 	return nil

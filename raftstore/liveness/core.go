@@ -108,7 +108,7 @@ func New(self kvpb.StoreID, s State) *Core {
 // RestartWaitEnd returns the time before which the store's replicas must not vote, campaign or acquire a lease, because
 // promises and leases from before the restart may still be in force. The result never changes.
 func (c *Core) RestartWaitEnd() hlc.Timestamp {
-	if faultinject.Broken(faultinject.QuietAfterRestart) {
+	if faultinject.Broken(faultinject.WaitAfterRestart) {
 		return hlc.Timestamp{}
 	}
 	return c.restartWaitEnd
@@ -348,7 +348,7 @@ func (v *View) Own() hlc.Timestamp { return v.own }
 
 // From returns the time until which another store supports this one in an epoch, or zero if it does not.
 func (v *View) From(id kvpb.StoreID, epoch uint64) hlc.Timestamp {
-	if p := v.from[id]; p.Epoch == epoch || faultinject.Broken(faultinject.EpochsOfPledges) {
+	if p := v.from[id]; p.Epoch == epoch || faultinject.Broken(faultinject.FortificationHasEpoch) {
 		return p.Until
 	}
 	return hlc.Timestamp{}

@@ -16,7 +16,7 @@ type Fortification struct {
 
 // Holds reports whether the promise is still binding.
 func (p *Fortification) Holds(v *View) bool {
-	return p.Epoch != 0 && v.Given(p.Store) == p.Epoch && !faultinject.Broken(faultinject.PledgesBind)
+	return p.Epoch != 0 && v.Given(p.Store) == p.Epoch && !faultinject.Broken(faultinject.FortificationBinds)
 }
 
 // Leadership tracks which followers have fortified a leader in its term. The zero value is term 0 with no

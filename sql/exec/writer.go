@@ -252,7 +252,8 @@ func (w *tableWriter) add(l *rowenc.Layout, key []byte, row []types.Datum) error
 
 // adds reports whether new entries are written to an index.
 func adds(ix *catalog.Index) bool {
-	return ix.State == catalog.Public || ix.State == catalog.WriteOnly && !faultinject.Broken(faultinject.IndexesFollow)
+	return ix.State == catalog.Public ||
+		ix.State == catalog.WriteOnly && !faultinject.Broken(faultinject.WritersMaintainNewIndexes)
 }
 
 // insert writes a new row.

@@ -352,7 +352,7 @@ func (env *Env) alterSequenceOf(ctx context.Context, q *catalog.Sequence, option
 	if err := env.changeSequence(ctx, q, options, false); err != nil {
 		return err
 	}
-	state := catalog.NewSequenceState(env.DB.NonTransactional(), env.DB.CanDraw)
+	state := catalog.NewSequenceState(env.DB.NonTransactional(), env.DB.CanAllocateSequences)
 	value, called, err := state.Stored(ctx, old)
 	if err != nil {
 		return err

@@ -91,7 +91,7 @@ const (
 	resolutionUnknown     = "08007"
 	connectionExceptions  = "08"
 	operatorInterventions = "57P" // the server is shutting down
-	rollbackPatience      = 5 * time.Second
+	rollbackTimeout       = 5 * time.Second
 	defaultFirstPause     = 2 * time.Millisecond
 	defaultLongestPause   = time.Second
 	maxDoublings          = 30
@@ -203,7 +203,7 @@ func once[T transaction](ctx context.Context, begin func(context.Context) (T, er
 		}
 		// Release the locks even if the caller's context has ended. If the connection is lost, the server rolls back by
 		// itself.
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), rollbackPatience)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), rollbackTimeout)
 		defer cancel()
 		_ = tx.rollback(ctx)
 	}()

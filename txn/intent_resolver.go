@@ -33,10 +33,10 @@ const (
 )
 
 // recordUpdate is the final status that a transaction's record needs before its intents can be resolved.
-type ending uint8
+type recordUpdate uint8
 
 const (
-	endNothing ending = iota
+	endNothing recordUpdate = iota
 	endAborted
 	endCommitted // the record is staged
 )
@@ -45,7 +45,7 @@ const (
 type release struct {
 	txn   *kvpb.Transaction // immutable
 	spans []kvpb.Span
-	end   ending
+	end   recordUpdate
 	done  chan struct{} // closed when the cleanup is over
 }
 

@@ -91,7 +91,7 @@ func (t *Txn) sendRelease(
 		}
 		requests = append(requests, kvpb.Request{Kind: kind, Key: s.Key, EndKey: s.EndKey, Resolve: args})
 	}
-	ctx, cancel := context.WithTimeout(ctx, releasePatience)
+	ctx, cancel := context.WithTimeout(ctx, releaseTimeout)
 	defer cancel()
 	for len(requests) > 0 {
 		n := min(len(requests), resolverBatch)

@@ -26,40 +26,42 @@ import (
 // fair. If it is lost, the intent still excludes writers.
 //
 // The client must make its calls one at a time. Other goroutines may call Transaction and Lost.
-type Claims struct {
+type SessionLocks struct {
 	db *DB
 
-	mu   sync.Mutex
-	t    *Txn              // guarded by mu; the transaction that holds the locks, or nil
-	held map[string]*claim // guarded by mu
-	rest *time.Timer       // guarded by mu; ends t after it has held nothing for a while
+	mu        sync.Mutex
+	t         *Txn                  // guarded by mu; the transaction that holds the locks, or nil
+	held      map[string]*lockModes // guarded by mu
+	idleTimer *time.Timer           // guarded by mu; ends t after it has held nothing for a while
 }
 
 // lockModes records the modes in which a name is locked.
-type claim struct{ exclusive, shared bool }
+type lockModes struct{ exclusive, shared bool }
 
 // sessionTxnLinger is how long the idle transaction is kept for the next lock, because creating its record costs a Raft
 // command.
-const claimsRest = 2 * time.Second
+const sessionTxnLinger = 2 * time.Second
 
 // SessionLockOptions specifies a lock's mode and how to wait for it.
-type ClaimOptions struct {
+type SessionLockOptions struct {
 	Shared  bool
 	Wait    kvpb.WaitPolicy // WaitBlock or WaitError
 	Timeout time.Duration   // 0 for no timeout
 	// Companion is the client's open transaction, or nil. Other transactions may be waiting for it, which matters for
 	// deadlock detection.
-	Beside *Txn
+	Companion *Txn
 }
 
 // NewSessionLocks returns an empty set of locks for one client.
-func (db *DB) NewClaims() *Claims { return &Claims{db: db, held: map[string]*claim{}} }
+func (db *DB) NewSessionLocks() *SessionLocks {
+	return &SessionLocks{db: db, held: map[string]*lockModes{}}
+}
 
 // ErrSessionLocksLost reports that a client's locks were released because its gateway was unreachable for too long.
-var ErrClaimsLost = errors.New("the client's locks were lost")
+var ErrSessionLocksLost = errors.New("the client's locks were lost")
 
 // Lost reports whether the locks that the client holds have been lost.
-func (c *Claims) Lost() bool {
+func (c *SessionLocks) Lost() bool {
 	c.mu.Lock()
 	t, any := c.t, len(c.held) > 0
 	c.mu.Unlock()
@@ -67,7 +69,7 @@ func (c *Claims) Lost() bool {
 }
 
 // Transaction returns the ID of the transaction that holds the locks, or zero if there is none.
-func (c *Claims) Transaction() kvpb.TxnID {
+func (c *SessionLocks) Transaction() kvpb.TxnID {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.t == nil {
@@ -79,7 +81,7 @@ func (c *Claims) Transaction() kvpb.TxnID {
 // Acquire locks a name, which must have the form of keys.Advisory. It does not wait if the client already holds the
 // lock. It returns *kvpb.LockNotAvailableError, *kvpb.TransactionAbortedError for a deadlock, or ErrSessionLocksLost. A
 // failure does not release the client's other locks.
-func (c *Claims) Acquire(ctx context.Context, name []byte, o ClaimOptions) error {
+func (c *SessionLocks) Acquire(ctx context.Context, name []byte, o SessionLockOptions) error {
 	t, err := c.holder(ctx, name)
 	if err != nil {
 		return err
@@ -99,11 +101,11 @@ func (c *Claims) Acquire(ctx context.Context, name []byte, o ClaimOptions) error
 	for i := range requests {
 		requests[i].Sequence = t.sequence
 	}
-	t.layLocked(name)
+	t.beginIntentsLocked(name)
 	t.locks.add(kvpb.Span{Key: name})
 	t.locks.add(kvpb.Span{Key: own})
 	t.mu.Unlock()
-	t.SetCompanion(o.Beside)
+	t.SetCompanion(o.Companion)
 	defer t.SetCompanion(nil)
 	_, _, err = t.exchange(ctx,
 		&kvpb.BatchRequest{Header: kvpb.Header{Wait: o.Wait, LockTimeout: o.Timeout}, Requests: requests}, maxRefreshes)
@@ -112,21 +114,21 @@ func (c *Claims) Acquire(ctx context.Context, name []byte, o ClaimOptions) error
 			// The intent may have been written, or may still arrive.
 			c.giveUp(context.WithoutCancel(ctx), t, []kvpb.Span{{Key: name}, {Key: own}})
 		}
-		c.takeRest()
+		c.endWhenIdle()
 		return err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	h := c.held[string(name)]
 	if h == nil {
-		h = &claim{}
+		h = &lockModes{}
 		c.held[string(name)] = h
 	}
 	h.shared, h.exclusive = h.shared || o.Shared, h.exclusive || !o.Shared
 	return nil
 }
 
-func (c *Claims) holds(name []byte) bool {
+func (c *SessionLocks) holds(name []byte) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.held[string(name)] != nil
@@ -134,11 +136,11 @@ func (c *Claims) holds(name []byte) bool {
 
 // holder returns the transaction that holds the locks. It creates the transaction's record first, because a transaction
 // without one may be considered finished after a lease change.
-func (c *Claims) holder(ctx context.Context, name []byte) (*Txn, error) {
+func (c *SessionLocks) holder(ctx context.Context, name []byte) (*Txn, error) {
 	c.mu.Lock()
-	if c.rest != nil {
-		c.rest.Stop()
-		c.rest = nil
+	if c.idleTimer != nil {
+		c.idleTimer.Stop()
+		c.idleTimer = nil
 	}
 	t, idle := c.t, len(c.held) == 0
 	c.mu.Unlock()
@@ -146,7 +148,7 @@ func (c *Claims) holder(ctx context.Context, name []byte) (*Txn, error) {
 		return t, nil
 	}
 	if !idle {
-		return nil, ErrClaimsLost
+		return nil, ErrSessionLocksLost
 	}
 	for {
 		t = c.db.Begin(Options{Name: "claims"})
@@ -169,7 +171,7 @@ func (c *Claims) holder(ctx context.Context, name []byte) (*Txn, error) {
 }
 
 // Release releases a lock. It waits briefly until the range has applied that.
-func (c *Claims) Release(ctx context.Context, name []byte, shared bool) {
+func (c *SessionLocks) Release(ctx context.Context, name []byte, shared bool) {
 	c.mu.Lock()
 	h, t := c.held[string(name)], c.t
 	if h == nil {
@@ -191,11 +193,11 @@ func (c *Claims) Release(ctx context.Context, name []byte, shared bool) {
 	}
 	c.mu.Unlock()
 	c.giveUp(ctx, t, spans)
-	c.takeRest()
+	c.endWhenIdle()
 }
 
 // giveUp removes the intents and locks of t on the spans.
-func (c *Claims) giveUp(ctx context.Context, t *Txn, spans []kvpb.Span) {
+func (c *SessionLocks) giveUp(ctx context.Context, t *Txn, spans []kvpb.Span) {
 	t.mu.Lock()
 	given := *t.txn
 	t.mu.Unlock()
@@ -204,10 +206,10 @@ func (c *Claims) giveUp(ctx context.Context, t *Txn, spans []kvpb.Span) {
 }
 
 // endWhenIdle schedules the end of the transaction if it holds no locks.
-func (c *Claims) takeRest() {
+func (c *SessionLocks) endWhenIdle() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.held) > 0 || c.rest != nil || c.t == nil {
+	if len(c.held) > 0 || c.idleTimer != nil || c.t == nil {
 		return
 	}
 	c.t.mu.Lock()
@@ -215,29 +217,29 @@ func (c *Claims) takeRest() {
 	c.t.locks.add(kvpb.Span{Key: c.t.txn.Key})
 	c.t.mu.Unlock()
 	var timer *time.Timer
-	timer = time.AfterFunc(claimsRest, func() {
+	timer = time.AfterFunc(sessionTxnLinger, func() {
 		c.mu.Lock()
-		t, over := c.t, c.rest == timer
+		t, over := c.t, c.idleTimer == timer
 		if over {
-			c.t, c.rest = nil, nil
+			c.t, c.idleTimer = nil, nil
 		}
 		c.mu.Unlock()
 		if over {
 			c.end(context.Background(), t)
 		}
 	})
-	c.rest = timer
+	c.idleTimer = timer
 }
 
 // Close releases all locks.
-func (c *Claims) Close(ctx context.Context) {
+func (c *SessionLocks) Close(ctx context.Context) {
 	c.mu.Lock()
 	t := c.t
 	c.t = nil
 	clear(c.held)
-	if c.rest != nil {
-		c.rest.Stop()
-		c.rest = nil
+	if c.idleTimer != nil {
+		c.idleTimer.Stop()
+		c.idleTimer = nil
 	}
 	c.mu.Unlock()
 	if t != nil {
@@ -245,7 +247,7 @@ func (c *Claims) Close(ctx context.Context) {
 	}
 }
 
-func (c *Claims) end(ctx context.Context, t *Txn) {
+func (c *SessionLocks) end(ctx context.Context, t *Txn) {
 	if err := t.Rollback(ctx); err != nil {
 		c.db.config.Logger.Debug("session locks are still being released", "error", err)
 	}
@@ -270,7 +272,7 @@ func (t *Txn) SetCompanion(other *Txn) {
 }
 
 // Accompany makes the transaction that holds the session's locks the companion of t.
-func (c *Claims) Accompany(t *Txn) {
+func (c *SessionLocks) Accompany(t *Txn) {
 	c.mu.Lock()
 	holder := c.t
 	if len(c.held) == 0 {
