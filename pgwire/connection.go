@@ -16,8 +16,8 @@ import (
 	"github.com/jackc/pgproto3/v2"
 
 	"github.com/cairndb/cairn/sql"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -449,7 +449,7 @@ func (c *connection) describe(f *fields) error {
 // What follows makes a connection the session's sql.Client.
 
 // Columns implements sql.Client.
-func (c *connection) Columns(columns []opt.ResultColumn, formats []int16) {
+func (c *connection) Columns(columns []plan.ResultColumn, formats []int16) {
 	c.writer.columns(columns, formats)
 	c.chargeOutput()
 }

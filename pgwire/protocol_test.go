@@ -19,8 +19,8 @@ import (
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 	"github.com/cairndb/cairn/test/sqltest"
@@ -74,7 +74,7 @@ type fakeSession struct {
 	terminated atomic.Pointer[pgerror.Error]
 }
 
-var fakeColumns = []opt.ResultColumn{{Name: "n", Type: types.Int4}}
+var fakeColumns = []plan.ResultColumn{{Name: "n", Type: types.Int4}}
 
 func (s *fakeSession) ProcessID() int32 { return 7 }
 func (s *fakeSession) Secret() int32    { return 11 }

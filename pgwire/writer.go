@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgproto3/v2"
 
 	"github.com/cairndb/cairn/sql"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -221,7 +221,7 @@ func response(severity string, e *pgerror.Error) *pgproto3.ErrorResponse {
 	return r
 }
 
-func (w *writer) columns(columns []opt.ResultColumn, formats []int16) {
+func (w *writer) columns(columns []plan.ResultColumn, formats []int16) {
 	w.description = w.description[:0]
 	r := sql.Rows{Formats: formats}
 	for i := range columns {

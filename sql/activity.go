@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -72,7 +72,7 @@ func (s *Session) IsUpdatable(ctx context.Context, v *catalog.View) (bool, error
 	if err != nil {
 		return false, err
 	}
-	return opt.NotUpdatable(s.describingContext(ctx, frozen), v) == "", nil
+	return bind.NotUpdatable(s.describingContext(ctx, frozen), v) == "", nil
 }
 
 // plain is a value without its unit, as pg_settings shows it.

@@ -1,8 +1,8 @@
 package sql
 
 import (
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -12,7 +12,7 @@ import (
 // points, or until there is too much of it.
 type Client interface {
 	// Columns announces the columns of the rows to come (RowDescription).
-	Columns(columns []opt.ResultColumn, formats []int16)
+	Columns(columns []plan.ResultColumn, formats []int16)
 	// Rows sends rows. The error is that of the connection.
 	Rows(r *Rows) error
 	// Complete ends a statement.
@@ -58,7 +58,7 @@ type Client interface {
 // Rows are the rows [Begin, End) of a batch. It is valid during the call only.
 type Rows struct {
 	Types     *types.Context
-	Columns   []opt.ResultColumn
+	Columns   []plan.ResultColumn
 	Positions []int   // of each column in Batch.Columns
 	Formats   []int16 // as in Bind: none (text), one for all, or one each
 	Batch     *vector.Batch
@@ -103,7 +103,7 @@ type BindArguments struct {
 type Description struct {
 	Parameters []*types.T // of a statement
 	// Columns are nil for what returns no rows.
-	Columns []opt.ResultColumn
+	Columns []plan.ResultColumn
 	Formats []int16 // of a portal
 	// ColumnsFailed is set beside an error that concerns only the columns, so that the parameters are still sent.
 	ColumnsFailed bool

@@ -6,9 +6,9 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 )
 
 // checkDeferred checks what the transaction owes to constraints that are immediate now; at
@@ -113,7 +113,7 @@ func (s *Session) deferrable(ctx context.Context, name parser.TableName, deferre
 // session reads, or that has pending constraint checks.
 func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 	var read []*catalog.Table
-	var plans []*opt.Plan
+	var plans []*plan.Plan
 	for _, p := range s.portals {
 		// As in PostgreSQL, a query's portal uses its tables until it is closed, even after its last row.
 		if c := p.prepared.cached; c != nil && (p.query != nil || p.done && !p.held && !p.failed && c.plan.ReadOnly) {
@@ -183,7 +183,7 @@ func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 
 // refuseIndexesInUse returns error 55006 if one of the plans of the session's open portals reads one of the indexes.
 func (s *Session) refuseIndexesInUse(
-	ctx context.Context, plans []*opt.Plan, what string, names ...parser.TableName,
+	ctx context.Context, plans []*plan.Plan, what string, names ...parser.TableName,
 ) error {
 	for _, n := range names {
 		name := catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name}
@@ -191,7 +191,7 @@ func (s *Session) refuseIndexesInUse(
 		if err != nil {
 			return err
 		}
-		if t != nil && slices.ContainsFunc(plans, func(p *opt.Plan) bool { return readsIndex(p.Root, t, ix) }) {
+		if t != nil && slices.ContainsFunc(plans, func(p *plan.Plan) bool { return readsIndex(p.Root, t, ix) }) {
 			return pgerror.Newf(pgerror.ObjectInUse,
 				"cannot %s %q because it is being used by active queries in this session", what, ix.Name)
 		}
@@ -200,16 +200,16 @@ func (s *Session) refuseIndexesInUse(
 }
 
 // readsIndex reports whether a plan reads a secondary index.
-func readsIndex(n opt.Node, t *catalog.Table, ix *catalog.Index) bool {
+func readsIndex(n plan.Node, t *catalog.Table, ix *catalog.Index) bool {
 	reads := false
 	switch n := n.(type) {
-	case *opt.Scan:
+	case *plan.Scan:
 		reads = n.Table.ID == t.ID && n.Index.ID == ix.ID
-	case *opt.LookupJoin:
+	case *plan.LookupJoin:
 		reads = n.Table.ID == t.ID && n.Index.ID == ix.ID
 	}
 	return reads && ix.ID != t.Primary.ID ||
-		slices.ContainsFunc(n.Inputs(), func(input opt.Node) bool { return readsIndex(input, t, ix) })
+		slices.ContainsFunc(n.Inputs(), func(input plan.Node) bool { return readsIndex(input, t, ix) })
 }
 
 // referencedByDroppedKeys returns the tables referenced by those foreign keys of r that a statement drops by name.

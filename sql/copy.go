@@ -10,9 +10,10 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/functions"
@@ -79,7 +80,7 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyForm
 	var table *catalog.Table
 	var columns []*catalog.Column
 	var ids []catalog.ColumnID
-	plan, _, _, err := s.planAndLock(ctx, func(r catalog.Resolver) (_ *opt.Plan, err error) {
+	insert, _, _, err := s.planAndLock(ctx, func(r catalog.Resolver) (_ *plan.Plan, err error) {
 		if table, err = s.copyTarget(ctx, n.Table, r); err != nil {
 			return nil, err
 		}
@@ -93,12 +94,12 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyForm
 		for i, c := range columns {
 			ids[i] = c.ID
 		}
-		return opt.BuildCopyFrom(s.planContext(ctx, r, p.text, nil), table, ids, n.Where)
+		return planner.BuildCopyFrom(s.planContext(ctx, r, p.text, nil), table, ids, n.Where)
 	})
 	if err != nil {
 		return 0, err
 	}
-	if err := s.checkPlanWritable(ctx, plan, "COPY FROM"); err != nil {
+	if err := s.checkPlanWritable(ctx, insert, "COPY FROM"); err != nil {
 		return 0, err
 	}
 	s.tx.consumed = true
@@ -106,8 +107,8 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyForm
 		return 0, err
 	}
 	in := &copyInput{session: s, format: format, table: table, columns: columns}
-	rows, err := s.feed(ctx, plan, in, func(t *catalog.Table) (*opt.Plan, error) {
-		return opt.BuildCopyFrom(s.planContext(ctx, s.tx.catalog, p.text, nil), t, ids, n.Where)
+	rows, err := s.feed(ctx, insert, in, func(t *catalog.Table) (*plan.Plan, error) {
+		return planner.BuildCopyFrom(s.planContext(ctx, s.tx.catalog, p.text, nil), t, ids, n.Where)
 	})
 	if err != nil {
 		return 0, in.locate(s.failure(ctx, err))
@@ -139,7 +140,7 @@ const copyLoadBytes = 256 << 10
 // feed runs the insertion. Much data for a table with few rows goes past the transaction,
 // by the plan that replan makes for the table as that wants it.
 func (s *Session) feed(
-	ctx context.Context, plan *opt.Plan, in *copyInput, replan func(*catalog.Table) (*opt.Plan, error),
+	ctx context.Context, plan *plan.Plan, in *copyInput, replan func(*catalog.Table) (*plan.Plan, error),
 ) (int64, error) {
 	s.tx.statements++
 	defer s.held.Release(&in.bytes)
@@ -662,7 +663,7 @@ func resultless(n parser.Node) string {
 }
 
 func (s *Session) sendCopy(
-	ctx context.Context, q *exec.Query, columns []opt.ResultColumn, names []string, format *copyFormat,
+	ctx context.Context, q *exec.Query, columns []plan.ResultColumn, names []string, format *copyFormat,
 ) (int64, error) {
 	s.client.CopyOut(len(columns), format.binary)
 	if format.binary {
@@ -710,7 +711,7 @@ func (s *Session) sendCopy(
 }
 
 // sendBinaryCopy is sendCopy for the binary format.
-func (s *Session) sendBinaryCopy(ctx context.Context, q *exec.Query, columns []opt.ResultColumn) (int64, error) {
+func (s *Session) sendBinaryCopy(ctx context.Context, q *exec.Query, columns []plan.ResultColumn) (int64, error) {
 	var out binaryOutput
 	// As in PostgreSQL, the header shares a message with the first row, because clients count one row per message.
 	header := slices.Clone(out.header())

@@ -8,9 +8,9 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -111,7 +111,7 @@ func (s *Session) runDeclare(
 func checkCursorOptions(n *parser.DeclareCursor) error {
 	locking := ""
 	if query, ok := n.Query.(*parser.Select); ok && len(query.Locks) > 0 {
-		locking = strings.TrimPrefix(writingName(query, &opt.Plan{Tag: opt.TagSelect}), "SELECT ")
+		locking = strings.TrimPrefix(writingName(query, &plan.Plan{Tag: plan.TagSelect}), "SELECT ")
 	}
 	switch {
 	case n.Scroll && n.NoScroll:
@@ -411,7 +411,7 @@ func (s *Session) fetchAt(ctx context.Context, p *portal, n int64, emit func([]t
 	return 1, emit(row[:len(p.columns)])
 }
 
-// currentKey is an opt.CurrentKey.
+// currentKey is a bind.CurrentKey.
 func (s *Session) currentKey(name string, table *catalog.Table) ([]types.Datum, error) {
 	p := s.portals[name]
 	if p == nil {
@@ -421,7 +421,7 @@ func (s *Session) currentKey(name string, table *catalog.Table) ([]types.Datum, 
 		return nil, pgerror.Unsupported("WHERE CURRENT OF a portal that was not made by DECLARE CURSOR")
 	}
 	c := p.prepared.cached
-	at := slices.IndexFunc(c.plan.Columns[len(p.columns):], func(c opt.ResultColumn) bool {
+	at := slices.IndexFunc(c.plan.Columns[len(p.columns):], func(c plan.ResultColumn) bool {
 		return c.Table == table.ID
 	})
 	switch {

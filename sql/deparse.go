@@ -5,11 +5,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -29,7 +30,7 @@ func (s *Session) Expression(
 	}
 	isStored := func(p catalog.Policy) bool { return stored != "" && (p.Using == stored || p.Check == stored) }
 	if table != nil && slices.ContainsFunc(table.Policies, isStored) {
-		text, err := opt.DeparsePolicy(s.planContext(ctx, s.tx.catalog, "", nil), stored, pretty)
+		text, err := bind.DeparsePolicy(s.planContext(ctx, s.tx.catalog, "", nil), stored, pretty)
 		return text, err == nil, err
 	}
 	text, err := s.deparsed(ctx, stored, table, pretty)
@@ -39,11 +40,11 @@ func (s *Session) Expression(
 // deparsed prints an expression of the catalog as it reads in this session:
 // with names qualified only where they must be.
 func (s *Session) deparsed(ctx context.Context, stored string, table *catalog.Table, pretty bool) (string, error) {
-	return s.deparsedBy(ctx, opt.DeparseFor, stored, table, pretty)
+	return s.deparsedBy(ctx, bind.DeparseFor, stored, table, pretty)
 }
 
-// deparseFunc is opt.DeparseFor or opt.DeparseIndexKey.
-type deparseFunc func(session *opt.Context, s opt.Scalar, names func(opt.ColumnID) string, pretty bool) string
+// deparseFunc is bind.DeparseFor or bind.DeparseIndexKey.
+type deparseFunc func(session *bind.Context, s plan.Scalar, names func(plan.ColumnID) string, pretty bool) string
 
 func (s *Session) deparsedBy(
 	ctx context.Context, deparse deparseFunc, stored string, table *catalog.Table, pretty bool,
@@ -53,11 +54,11 @@ func (s *Session) deparsedBy(
 		return storedUnlessTransient(stored, err)
 	}
 	c := s.describingContext(ctx, s.tx.catalog)
-	scalar, _, err := opt.BindTableExpression(c, table, e, nil, "expressions")
+	scalar, _, err := bind.TableExpression(c, table, e, nil, "expressions")
 	if err != nil {
 		return storedUnlessTransient(stored, err)
 	}
-	return deparse(c, scalar, func(id opt.ColumnID) string {
+	return deparse(c, scalar, func(id plan.ColumnID) string {
 		if table != nil {
 			if table.ID == 0 {
 				return "VALUE" // of a domain
@@ -81,16 +82,16 @@ func storedUnlessTransient(stored string, err error) (string, error) {
 }
 
 func (s *Session) deparsedQuery(ctx context.Context, q parser.Query, columns []string, pretty bool) (string, error) {
-	style := opt.PlainQuery
+	style := bind.PlainQuery
 	if pretty {
-		style = opt.PrettyQuery
+		style = bind.PrettyQuery
 	}
-	text, err := opt.DeparseQuery(s.describingContext(ctx, s.tx.catalog), q, style, columns...)
+	text, err := bind.DeparseQuery(s.describingContext(ctx, s.tx.catalog), q, style, columns...)
 	return text + ";", err
 }
 
 // describingContext is planContext for stored SQL that is bound only to be described, which needs no privileges.
-func (s *Session) describingContext(ctx context.Context, r catalog.Resolver) *opt.Context {
+func (s *Session) describingContext(ctx context.Context, r catalog.Resolver) *bind.Context {
 	c := s.planContext(ctx, r, "", nil)
 	c.Rights = nil
 	return c
@@ -113,7 +114,7 @@ func (s *Session) PrimaryKeysUsed(ctx context.Context, query string) ([]catalog.
 	if err != nil {
 		return nil, err
 	}
-	return opt.PrimaryKeysUsed(s.describingContext(ctx, frozen), q)
+	return bind.PrimaryKeysUsed(s.describingContext(ctx, frozen), q)
 }
 
 // functionArguments prints the parameters of a function as pg_get_function_arguments does. If identity is set, it omits

@@ -13,7 +13,7 @@ import (
 // diagnostics are the notes, the warnings and the error of the last statement in MySQL's dialect. Its methods
 // are safe for concurrent use: the parts of a query warn side by side.
 type diagnostics struct {
-	// strict is opt.Plan.Strict of the statement that runs.
+	// strict is plan.Plan.Strict of the statement that runs.
 	strict atomic.Bool
 
 	mu sync.Mutex // guards the fields below

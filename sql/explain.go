@@ -6,14 +6,15 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/explain"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
 // explainColumns returns the one result column of EXPLAIN, whose type depends on the FORMAT option.
-func explainColumns(n *parser.Explain) []opt.ResultColumn {
+func explainColumns(n *parser.Explain) []plan.ResultColumn {
 	column := textColumn("QUERY PLAN")
 	for _, o := range n.Options {
 		if o.Name != "format" {
@@ -28,11 +29,11 @@ func explainColumns(n *parser.Explain) []opt.ResultColumn {
 			column.Type = types.Text
 		}
 	}
-	return []opt.ResultColumn{column}
+	return []plan.ResultColumn{column}
 }
 
 // explainOptions reads EXPLAIN's options.
-func explainOptions(list []parser.Option, text string) (o opt.ExplainOptions, err error) {
+func explainOptions(list []parser.Option, text string) (o explain.Options, err error) {
 	o.Costs, o.Timing = true, true
 	summary, measured := false, ""
 	for _, w := range list {
@@ -67,11 +68,11 @@ func explainOptions(list []parser.Option, text string) (o opt.ExplainOptions, er
 			switch lower(w.Value) {
 			case "text":
 			case "json":
-				o.Format = opt.JSONFormat
+				o.Format = explain.JSONFormat
 			case "yaml":
-				o.Format = opt.YAMLFormat
+				o.Format = explain.YAMLFormat
 			case "xml":
-				o.Format = opt.XMLFormat
+				o.Format = explain.XMLFormat
 			default:
 				return o, pgerror.Newf(pgerror.InvalidParameterValue,
 					"unrecognized value for EXPLAIN option \"%s\": \"%s\"", w.Name, w.Value).
@@ -133,7 +134,7 @@ func (s *Session) runExplain(
 		return err
 	}
 	options.Planning = time.Since(began)
-	var stats func(opt.Node) *opt.ActualStats
+	var stats func(plan.Node) *plan.ActualStats
 	if options.Analyze {
 		if stats, err = s.measure(ctx, c.plan, parameters, &options); err != nil {
 			return err
@@ -146,9 +147,9 @@ func (s *Session) runExplain(
 		if err != nil {
 			return err
 		}
-		options.Distribution = func(n opt.Node) [][2]string { return q.Distribution(ctx, n) }
+		options.Distribution = func(n plan.Node) [][2]string { return q.Distribution(ctx, n) }
 	}
-	lines, err := opt.Explain(&opt.Context{Ctx: ctx, Types: &s.types}, c.plan, options, stats)
+	lines, err := explain.Print(ctx, s.types.Budget, c.plan, options, stats)
 	if err != nil {
 		return err
 	}
@@ -163,8 +164,8 @@ func (s *Session) runExplain(
 
 // measure runs a plan and keeps what its nodes did.
 func (s *Session) measure(
-	ctx context.Context, plan *opt.Plan, parameters []types.Datum, o *opt.ExplainOptions,
-) (func(opt.Node) *opt.ActualStats, error) {
+	ctx context.Context, plan *plan.Plan, parameters []types.Datum, o *explain.Options,
+) (func(plan.Node) *plan.ActualStats, error) {
 	if err := s.beginStatement(ctx); err != nil {
 		return nil, err
 	}

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -860,7 +860,7 @@ func (s *Session) indexColumn(ctx context.Context, t *catalog.Table, id catalog.
 	if c.Computed == "" {
 		return types.QuoteIdentifier(c.Name), nil
 	}
-	return s.deparsedBy(ctx, opt.DeparseIndexKey, c.Computed, t, pretty)
+	return s.deparsedBy(ctx, bind.DeparseIndexKey, c.Computed, t, pretty)
 }
 
 func (s *Session) constraintDefinition(ctx context.Context, c constraint, pretty bool) (string, error) {

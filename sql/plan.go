@@ -7,19 +7,22 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/explain"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner"
 	"github.com/cairndb/cairn/sql/types"
 )
 
 // cachedPlan is a plan with what it was made under. It is immutable.
 type cachedPlan struct {
-	plan   *opt.Plan
+	plan   *plan.Plan
 	tables []*catalog.Table
 	// uses are those that it writes or locks rows of.
 	uses []catalog.TableUse
@@ -41,7 +44,7 @@ type cachedPlan struct {
 // do without.
 type planNames struct {
 	database, user, searchPath, temporary string
-	disabled                              opt.Methods
+	disabled                              plan.Methods
 }
 
 // prepared is a statement of one session: named, unnamed, or of a simple
@@ -55,7 +58,7 @@ type prepared struct {
 	fromSQL    bool       // PREPARE made it
 	declared   []*types.T // parameter types as the client gave them
 	parameters []*types.T
-	columns    []opt.ResultColumn // nil: returns no rows
+	columns    []plan.ResultColumn // nil: returns no rows
 	// checked: parameters and columns are known.
 	checked bool
 	// genericRuns and customRuns count the executions with the cached plan and with a plan of their own.
@@ -153,12 +156,12 @@ func (s *Session) currentType(t *types.T) *types.T {
 // planContext is what opt needs to plan a statement of this session.
 func (s *Session) planContext(
 	ctx context.Context, resolver catalog.Resolver, text string, parameters []*types.T,
-) *opt.Context {
+) *bind.Context {
 	parameters = slices.Clone(parameters)
 	for i, t := range parameters {
 		parameters[i] = s.currentType(t)
 	}
-	return &opt.Context{Ctx: ctx, Resolver: resolver, Types: &s.types, ParameterTypes: parameters, Text: text,
+	return &bind.Context{Ctx: ctx, Resolver: resolver, Types: &s.types, ParameterTypes: parameters, Text: text,
 		StoredGrammar: postgres.StoredGrammar, BodyGrammar: postgres.Grammar, MySQLGrammar: mysql.Grammar(0),
 		ParseExpression: s.parseExpression, Rights: s.rightsOf, Disabled: s.current.disabled, CurrentKey: s.currentKey,
 		Variable: s.variable, List: s.list}
@@ -183,7 +186,7 @@ func (s *Session) refuseParameters(ctx context.Context, n parser.Node, text stri
 	}
 	c := s.planContext(ctx, s.tx.catalog, text, nil)
 	c.NoParameters = true
-	if _, err := opt.Build(c, n); err != nil {
+	if _, err := planner.Build(c, n); err != nil {
 		return err
 	}
 	return pgerror.New(pgerror.UndefinedParameter, "there is no parameter $1")
@@ -203,25 +206,25 @@ func (s *Session) buildOpenPlan(
 		n = declared.Query
 	}
 	analyzed := s.server.config.Catalog.StatisticsEpoch()
-	plan, r, uses, err := s.planAndLock(ctx, func(r catalog.Resolver) (*opt.Plan, error) {
+	built, r, uses, err := s.planAndLock(ctx, func(r catalog.Resolver) (*plan.Plan, error) {
 		planning := s.planContext(ctx, r, text, parameters)
-		planning.Open, planning.Values, planning.Cursor = open, values, cursor
-		return opt.Build(planning, n)
+		planning.AutoParameters, planning.Values, planning.Cursor = open, values, cursor
+		return planner.Build(planning, n)
 	})
 	if err != nil {
 		return nil, err
 	}
-	c := &cachedPlan{plan: plan, tables: r.tables, uses: uses, names: s.planNames()}
+	c := &cachedPlan{plan: built, tables: r.tables, uses: uses, names: s.planNames()}
 	c.analyzed.Store(analyzed)
 	// Whether a partial index has what is looked for depends on them.
-	c.literal = plan.Literal ||
-		len(open) > 0 && plan.Tag != opt.TagInsert &&
+	c.literal = built.DependsOnLiterals ||
+		len(open) > 0 && built.Tag != plan.TagInsert &&
 			slices.ContainsFunc(r.tables, func(t *catalog.Table) bool { return len(t.ComputedColumns()) > 0 })
-	for _, name := range plan.Settings {
+	for _, name := range built.Settings {
 		c.settings = append(c.settings, s.settingValue(name))
 	}
 	if r.uncommitted {
-		copied := *plan
+		copied := *built
 		copied.Epoch = 0
 		c.plan = &copied
 	}
@@ -267,13 +270,13 @@ func (s *Session) boundAlike(c *cachedPlan) bool {
 // PostgreSQL, it neither evaluates constant expressions nor checks privileges on relations.
 func (s *Session) describe(
 	ctx context.Context, n parser.Node, text string, parameters []*types.T,
-) ([]opt.ResultColumn, []*types.T, error) {
+) ([]plan.ResultColumn, []*types.T, error) {
 	if err := s.openSchema(ctx); err != nil {
 		return nil, nil, err
 	}
 	c := s.planContext(ctx, s.tx.catalog, text, parameters)
 	c.DescribeOnly = true
-	plan, err := opt.Build(c, n)
+	plan, err := planner.Build(c, n)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -348,7 +351,7 @@ const enoughAgreed = 5
 // that may be worth it; nil: the statement's will do.
 func (s *Session) planForValues(ctx context.Context, p *portal) (*exec.Prepared, error) {
 	c := p.prepared.cached
-	if !c.plan.Varies || c.agreed.Load() >= enoughAgreed {
+	if !c.plan.ParameterSensitive || c.agreed.Load() >= enoughAgreed {
 		return nil, nil
 	}
 	custom, err := s.planStatement(ctx, p.prepared, p.parameters)
@@ -364,13 +367,12 @@ func (s *Session) planForValues(ctx context.Context, p *portal) (*exec.Prepared,
 }
 
 // samePlan reports whether EXPLAIN prints two plans alike. Plans that are too large to print count as different.
-func (s *Session) samePlan(ctx context.Context, a, b *opt.Plan) bool {
-	c := &opt.Context{Ctx: ctx, Types: &s.types}
-	first, err := opt.Explain(c, a, opt.ExplainOptions{}, nil)
+func (s *Session) samePlan(ctx context.Context, a, b *plan.Plan) bool {
+	first, err := explain.Print(ctx, s.types.Budget, a, explain.Options{}, nil)
 	if err != nil {
 		return false
 	}
-	second, err := opt.Explain(c, b, opt.ExplainOptions{}, nil)
+	second, err := explain.Print(ctx, s.types.Budget, b, explain.Options{}, nil)
 	return err == nil && slices.Equal(first, second)
 }
 
@@ -385,7 +387,7 @@ func (s *Session) planAsCursor(ctx context.Context, p *portal) (*exec.Prepared, 
 	if !s.usable(c) {
 		// Drivers set a row limit to fetch a single row too, so the plan is kept unless it depends on the parameters.
 		var values []types.Datum
-		if p.prepared.cached.plan.Varies {
+		if p.prepared.cached.plan.ParameterSensitive {
 			values = p.parameters
 		}
 		var err error
@@ -419,18 +421,18 @@ func (s *Session) adopt(p *prepared, c *cachedPlan) error {
 }
 
 // resultColumns are the columns that the client sees, nil if there are no rows.
-func resultColumns(p *opt.Plan) []opt.ResultColumn {
-	if len(p.Columns) == 0 && p.Tag != opt.TagSelect {
+func resultColumns(p *plan.Plan) []plan.ResultColumn {
+	if len(p.Columns) == 0 && p.Tag != plan.TagSelect {
 		return nil
 	}
 	if p.Columns == nil {
-		return []opt.ResultColumn{}
+		return []plan.ResultColumn{}
 	}
 	return p.Columns[:len(p.Columns)-p.RowKeys]
 }
 
-func sameColumns(a, b []opt.ResultColumn) bool {
-	return slices.EqualFunc(a, b, func(a, b opt.ResultColumn) bool { return a.Name == b.Name && a.Type.Equal(b.Type) })
+func sameColumns(a, b []plan.ResultColumn) bool {
+	return slices.EqualFunc(a, b, func(a, b plan.ResultColumn) bool { return a.Name == b.Name && a.Type.Equal(b.Type) })
 }
 
 func typesKey(list []*types.T) string {

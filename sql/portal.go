@@ -5,11 +5,12 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -23,7 +24,7 @@ type portal struct {
 	prepared   *prepared
 	parameters []types.Datum
 	formats    []int16
-	columns    []opt.ResultColumn
+	columns    []plan.ResultColumn
 
 	executable *exec.Prepared
 	shared     bool // executable is that of prepared
@@ -127,7 +128,7 @@ func (s *Session) runExecutable(ctx context.Context, p *portal) error {
 	s.tx.statements++
 	s.beginRun(p.prepared.cached.plan)
 	p.command = CommandTag{Name: tagNames[p.prepared.cached.plan.Tag], Counted: true}
-	if p.prepared.cached.plan.Tag == opt.TagInsert {
+	if p.prepared.cached.plan.Tag == plan.TagInsert {
 		p.command.Name = "INSERT 0"
 	}
 	s.fillEnv(&p.env)
@@ -174,7 +175,7 @@ func (s *Session) startBoundQueries(ctx context.Context, except *portal) {
 
 // startAnnounced starts a portal of the simple protocol, and passes its columns to announce. As in PostgreSQL, a
 // statement that writes announces them only when it has succeeded.
-func (s *Session) startAnnounced(ctx context.Context, p *portal, announce func([]opt.ResultColumn)) (err error) {
+func (s *Session) startAnnounced(ctx context.Context, p *portal, announce func([]plan.ResultColumn)) (err error) {
 	if err := s.startPortal(ctx, p); err != nil || p.columns == nil {
 		return err
 	}
@@ -192,7 +193,7 @@ func (s *Session) startAnnounced(ctx context.Context, p *portal, announce func([
 }
 
 // beginRun forgets what an attempt before has left.
-func (s *Session) beginRun(plan *opt.Plan) {
+func (s *Session) beginRun(plan *plan.Plan) {
 	s.diagnostics.beginRun(plan.Strict)
 	s.inserts.drawn, s.inserts.skipping, s.inserts.largest = s.inserts.drawn[:0], nil, 0
 }
@@ -210,17 +211,17 @@ func (s *Session) fillEnv(e *exec.Env) {
 // boundExpression binds a default, check or generated column for the executor.
 func (s *Session) boundExpression(
 	ctx context.Context, table *catalog.Table, text string, want *types.T,
-) (opt.Scalar, error) {
+) (plan.Scalar, error) {
 	e, err := s.parseExpression(text)
 	if err != nil {
 		return nil, err
 	}
-	scalar, _, err := opt.BindTableExpression(s.planContext(ctx, s.tx.catalog, text, nil), table, e, want,
+	scalar, _, err := bind.TableExpression(s.planContext(ctx, s.tx.catalog, text, nil), table, e, want,
 		"expressions")
 	if err != nil || want == nil {
 		return scalar, err
 	}
-	return opt.DomainOf(s.planContext(ctx, s.tx.catalog, text, nil), scalar, want)
+	return bind.DomainOf(s.planContext(ctx, s.tx.catalog, text, nil), scalar, want)
 }
 
 // runPortal sends the next rows, at most limit unless that is 0; suspended:
@@ -303,7 +304,7 @@ const maxReadAhead = 16 << 20
 // the snapshot.
 func (s *Session) mayRepeat(p *portal) bool {
 	c := p.prepared.cached
-	return len(c.uses) > 0 && c.plan.Tag == opt.TagSelect && levelOf(s.tx.isolation) == kvpb.ReadCommitted
+	return len(c.uses) > 0 && c.plan.Tag == plan.TagSelect && levelOf(s.tx.isolation) == kvpb.ReadCommitted
 }
 
 // stopPortal ends the execution; the portal stays.
@@ -372,14 +373,14 @@ func (s *Session) failPortals(after int64) {
 }
 
 var tagNames = [...]string{
-	opt.TagSelect: "SELECT", opt.TagInsert: "INSERT", opt.TagUpdate: "UPDATE", opt.TagDelete: "DELETE",
-	opt.TagMerge: "MERGE",
+	plan.TagSelect: "SELECT", plan.TagInsert: "INSERT", plan.TagUpdate: "UPDATE", plan.TagDelete: "DELETE",
+	plan.TagMerge: "MERGE",
 }
 
 // writingName is how PostgreSQL calls a statement that a read-only transaction
 // may not run.
-func writingName(n parser.Node, plan *opt.Plan) string {
-	if q, ok := n.(*parser.Select); ok && plan.Tag == opt.TagSelect && len(q.Locks) > 0 {
+func writingName(n parser.Node, p *plan.Plan) string {
+	if q, ok := n.(*parser.Select); ok && p.Tag == plan.TagSelect && len(q.Locks) > 0 {
 		switch q.Locks[0].Strength {
 		case parser.ForKeyShare:
 			return "SELECT FOR KEY SHARE"
@@ -391,7 +392,7 @@ func writingName(n parser.Node, plan *opt.Plan) string {
 			return "SELECT FOR UPDATE"
 		}
 	}
-	return tagNames[plan.Tag]
+	return tagNames[p.Tag]
 }
 
 // tag is the command tag of the last run. It counts the rows that this run returned, if the statement returns any.
@@ -440,7 +441,7 @@ type output struct {
 	// If stores is set, the rows are kept in stored instead of being sent. It is nil until there is a row.
 	stores        bool
 	stored        *exec.RowList
-	storedColumns []opt.ResultColumn
+	storedColumns []plan.ResultColumn
 	count         int64
 }
 
@@ -453,14 +454,14 @@ func (o *output) reset() {
 }
 
 // columns announces columns, in the simple protocol.
-func (o *output) columns(columns []opt.ResultColumn) {
+func (o *output) columns(columns []plan.ResultColumn) {
 	if o.describe {
 		o.session.client.Columns(columns, nil)
 	}
 }
 
 // rows sends rows that are at hand.
-func (o *output) rows(columns []opt.ResultColumn, rows [][]types.Datum) error {
+func (o *output) rows(columns []plan.ResultColumn, rows [][]types.Datum) error {
 	if len(rows) == 0 {
 		return nil
 	}
@@ -495,7 +496,7 @@ func (o *output) rows(columns []opt.ResultColumn, rows [][]types.Datum) error {
 	return nil
 }
 
-func (o *output) store(columns []opt.ResultColumn, kinds []*types.T, rows [][]types.Datum) error {
+func (o *output) store(columns []plan.ResultColumn, kinds []*types.T, rows [][]types.Datum) error {
 	if s := o.session; o.stored == nil {
 		env := &exec.Env{Memory: s.memory, Disk: s.server.config.Disk, DiskLimit: s.current.tempFileLimit}
 		o.stored, o.storedColumns = exec.NewRowList(env, kinds), columns
@@ -531,7 +532,7 @@ func (s *Session) internalQuery(ctx context.Context, n parser.Node) (rows [][]ty
 
 // collect runs a plan and returns its rows.
 func (s *Session) collect(
-	ctx context.Context, plan *opt.Plan, parameters []types.Datum,
+	ctx context.Context, plan *plan.Plan, parameters []types.Datum,
 ) (rows [][]types.Datum, affected int64, err error) {
 	s.tx.kv.Step()
 	s.diagnostics.strict.Store(plan.Strict)

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -105,7 +105,7 @@ func (s *Session) check(ctx context.Context, p *prepared) (err error) {
 // describeUtility returns the columns and parameters of a statement that opt does not plan.
 func (s *Session) describeUtility(
 	ctx context.Context, p *prepared,
-) (columns []opt.ResultColumn, parameters []*types.T, err error) {
+) (columns []plan.ResultColumn, parameters []*types.T, err error) {
 	var query parser.Node // the part of the statement that gives its parameters their types
 	switch n := p.statement.AST.(type) {
 	case *parser.Show:
@@ -131,7 +131,7 @@ func (s *Session) describeUtility(
 
 // indirectColumns returns the present columns of the statement or cursor that an EXECUTE or FETCH names, or nil if it
 // does not exist. For other statements it returns their own columns.
-func (s *Session) indirectColumns(p *prepared) []opt.ResultColumn {
+func (s *Session) indirectColumns(p *prepared) []plan.ResultColumn {
 	switch n := p.statement.AST.(type) {
 	case *parser.Execute:
 		if q := s.prepared[n.Name]; q != nil && q.name != "" {
@@ -147,7 +147,9 @@ func (s *Session) indirectColumns(p *prepared) []opt.ResultColumn {
 	return nil
 }
 
-func textColumn(name string) opt.ResultColumn { return opt.ResultColumn{Name: name, Type: types.Text} }
+func textColumn(name string) plan.ResultColumn {
+	return plan.ResultColumn{Name: name, Type: types.Text}
+}
 
 // DescribeStatement answers Describe of a statement.
 func (s *Session) DescribeStatement(name []byte) (d Description, err error) {
@@ -285,7 +287,7 @@ func (s *Session) checkLockingQuery(p *prepared) error {
 }
 
 // checkResultFormats refuses a list of formats that does not fit the columns.
-func checkResultFormats(formats []int16, columns []opt.ResultColumn) error {
+func checkResultFormats(formats []int16, columns []plan.ResultColumn) error {
 	if n := len(formats); n > 1 && columns != nil && n != len(columns) {
 		return pgerror.Newf(pgerror.ProtocolViolation,
 			"bind message has %d result formats but query has %d columns", n, len(columns))

@@ -16,11 +16,11 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 	"github.com/cairndb/cairn/txn"
@@ -74,7 +74,7 @@ type Session struct {
 	// These are method values for exec.Env, made once so that statements need not allocate them.
 	changed        func(*catalog.Changes)
 	actAsFunc      func(role string) (restore func())
-	bindExpression func(ctx context.Context, table *catalog.Table, text string, want *types.T) (opt.Scalar, error)
+	bindExpression func(ctx context.Context, table *catalog.Table, text string, want *types.T) (plan.Scalar, error)
 	// appliedNames is where the session's names lead to at present.
 	appliedNames planNames
 	// texts are statements of the simple protocol; literals are those of the text that
@@ -519,7 +519,7 @@ func (s *Session) runSimple(ctx context.Context, p *prepared, several bool) (Com
 		}
 	}()
 	err := s.repeating(ctx, func() { s.resetPortal(portal) }, func() error {
-		if err := s.startAnnounced(ctx, portal, func(c []opt.ResultColumn) { s.client.Columns(c, nil) }); err != nil {
+		if err := s.startAnnounced(ctx, portal, func(c []plan.ResultColumn) { s.client.Columns(c, nil) }); err != nil {
 			return err
 		}
 		_, err := s.runPortal(ctx, portal, 0)

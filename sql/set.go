@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
@@ -368,15 +368,15 @@ func (s *Session) showSetting(name string) (*setting, error) {
 	return nil, err
 }
 
-func (s *Session) showColumns(name string) ([]opt.ResultColumn, error) {
+func (s *Session) showColumns(name string) ([]plan.ResultColumn, error) {
 	if name == "all" {
-		return []opt.ResultColumn{textColumn("name"), textColumn("setting"), textColumn("description")}, nil
+		return []plan.ResultColumn{textColumn("name"), textColumn("setting"), textColumn("description")}, nil
 	}
 	g, err := s.showSetting(name)
 	if err != nil {
 		return nil, err
 	}
-	return []opt.ResultColumn{textColumn(g.name)}, nil
+	return []plan.ResultColumn{textColumn(g.name)}, nil
 }
 
 // runShow runs SHOW.

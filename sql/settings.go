@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -41,21 +41,21 @@ type settings struct {
 	// mysql: that is the dialect. backslashes: the client has asked to be told that they escape in it.
 	mysql, backslashes bool
 	// disabled are the planner's methods that are off.
-	disabled opt.Methods
+	disabled plan.Methods
 }
 
 // methodSettings are the settings that turn off methods of the planner.
-var methodSettings = map[string]opt.Methods{
-	"enable_seqscan":          opt.SequentialScans,
-	"enable_indexscan":        opt.IndexScans,
-	"enable_indexonlyscan":    opt.IndexOnlyScans,
-	"enable_bitmapscan":       opt.CombinedScans,
-	"enable_hashjoin":         opt.HashJoins,
-	"enable_mergejoin":        opt.MergeJoins,
-	"enable_nestloop":         opt.NestedLoops,
-	"enable_sort":             opt.Sorts,
-	"enable_incremental_sort": opt.IncrementalSorts,
-	"enable_hashagg":          opt.HashAggregates,
+var methodSettings = map[string]plan.Methods{
+	"enable_seqscan":          plan.SequentialScans,
+	"enable_indexscan":        plan.IndexScans,
+	"enable_indexonlyscan":    plan.IndexOnlyScans,
+	"enable_bitmapscan":       plan.CombinedScans,
+	"enable_hashjoin":         plan.HashJoins,
+	"enable_mergejoin":        plan.MergeJoins,
+	"enable_nestloop":         plan.NestedLoops,
+	"enable_sort":             plan.Sorts,
+	"enable_incremental_sort": plan.IncrementalSorts,
+	"enable_hashagg":          plan.HashAggregates,
 }
 
 // messageLevels are the levels of client_min_messages, rising.

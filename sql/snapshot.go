@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -181,7 +181,7 @@ func (s *Session) pastTime(ctx context.Context, e parser.Expression) (at hlc.Tim
 	err = s.server.read(ctx, s.names(), func(x *catalog.Transaction) error {
 		planning := s.planContext(ctx, x, s.query, nil)
 		planning.Rights = nil // it reads no relations, and there is no transaction yet that knows of rights
-		scalar, _, err := opt.BindTableExpression(planning, nil, e, nil, "AS OF SYSTEM TIME")
+		scalar, _, err := bind.TableExpression(planning, nil, e, nil, "AS OF SYSTEM TIME")
 		if err != nil {
 			return err
 		}

@@ -8,16 +8,17 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner"
 )
 
 // planAndLock builds a plan and takes the table locks that it needs. If a schema change commits while it waits for one
 // of them, it builds the plan again.
 func (s *Session) planAndLock(
-	ctx context.Context, build func(catalog.Resolver) (*opt.Plan, error),
-) (*opt.Plan, *recorder, []catalog.TableUse, error) {
+	ctx context.Context, build func(catalog.Resolver) (*plan.Plan, error),
+) (*plan.Plan, *recorder, []catalog.TableUse, error) {
 	for {
 		r := &recorder{Resolver: s.tx.catalog}
 		plan, err := build(r)
@@ -58,31 +59,31 @@ func (u *tableUses) add(id catalog.ID, mode catalog.TableMode) {
 	}
 }
 
-func (u *tableUses) visit(n opt.Node) (err error) {
-	locks := func(t *catalog.Table, l opt.Locking) {
+func (u *tableUses) visit(n plan.Node) (err error) {
+	locks := func(t *catalog.Table, l plan.Locking) {
 		if l.Strength != kvpb.LockNone {
 			u.add(t.ID, catalog.RowShare)
 		}
 	}
 	switch n := n.(type) {
-	case *opt.Insert:
+	case *plan.Insert:
 		u.writes(n.Table, anyColumn)
 		if n.OnConflict != nil && len(n.OnConflict.Set) > 0 {
 			err = u.removesKeys(n.Table, false, func(id catalog.ColumnID) bool {
-				return slices.ContainsFunc(n.OnConflict.Set, func(v opt.ColumnValue) bool { return v.Column == id })
+				return slices.ContainsFunc(n.OnConflict.Set, func(v plan.ColumnValue) bool { return v.Column == id })
 			})
 		}
-	case *opt.Update:
+	case *plan.Update:
 		u.writes(n.Table, n.Assigns)
 		err = u.removesKeys(n.Table, false, n.Assigns)
-	case *opt.Delete:
+	case *plan.Delete:
 		u.add(n.Table.ID, catalog.RowExclusive)
 		err = u.removesKeys(n.Table, true, anyColumn)
-	case *opt.Scan:
+	case *plan.Scan:
 		locks(n.Table, n.Lock)
-	case *opt.IndexJoin:
+	case *plan.IndexJoin:
 		locks(n.Table, n.Lock)
-	case *opt.LockRows:
+	case *plan.LockRows:
 		for _, t := range n.Tables {
 			locks(t.Table, t.Lock)
 		}
@@ -268,7 +269,7 @@ func (s *Session) lockedBy(
 		}
 		c := s.planContext(ctx, below, "", nil)
 		c.LockPrivileges = oneOf
-		_, err := opt.Build(c, query)
+		_, err := planner.Build(c, query)
 		return below.tables, err
 	default:
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot lock relation %q", r.Head().Name).

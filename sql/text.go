@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -106,7 +106,7 @@ func (e *textEntry) findOpen(text string, l *postgres.Literals) {
 	isOpen := make([]bool, len(l.List))
 	// With several statements places in the later ones would depend on the literals.
 	if len(e.list) == 1 {
-		for _, k := range opt.OpenConstants(e.list[0].AST) {
+		for _, k := range bind.ParameterizableConstants(e.list[0].AST) {
 			index, negative := l.Find(text, k)
 			if index < 0 || isOpen[index] {
 				continue
@@ -261,7 +261,7 @@ func isAboutText(err error) bool {
 
 // readLiterals makes the portal's parameters of the text's open literals.
 func (s *Session) readLiterals(p *portal) error {
-	open := p.prepared.cached.plan.Open
+	open := p.prepared.cached.plan.AutoParameters
 	p.parameters = p.parameters[:0]
 	for i := range open {
 		d, err := s.literal(p.prepared.open.sources[open[i].Number])
@@ -278,7 +278,7 @@ func (s *Session) readLiterals(p *portal) error {
 
 // checkConstants works out what the text says of constants alone.
 func (s *Session) checkConstants(ctx context.Context, p *portal) error {
-	constants := p.prepared.cached.plan.Constants
+	constants := p.prepared.cached.plan.ConstantExpressions
 	if len(constants) == 0 {
 		return nil
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -578,7 +578,7 @@ func (s *Session) checkWritableIn(ctx context.Context, schema catalog.ID, what s
 }
 
 // checkPlanWritable is checkWritableIn for each table that a plan changes or locks.
-func (s *Session) checkPlanWritable(ctx context.Context, plan *opt.Plan, what string) error {
+func (s *Session) checkPlanWritable(ctx context.Context, plan *plan.Plan, what string) error {
 	for _, t := range plan.Written {
 		if err := s.checkWritableIn(ctx, t.Schema, what); err != nil {
 			return err

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 )
 
 // A read-only transaction must not fail because of clock uncertainty. There are two ways to ensure that:
@@ -27,7 +27,7 @@ func (s *Session) secureSnapshot(ctx context.Context, p *portal) error {
 	if !c.plan.ReadOnly {
 		// A read-only transaction writes only temporary tables. A locking query that is fetched in parts cannot be
 		// retried once it has returned rows.
-		if s.tx.readOnly || c.plan.Tag == opt.TagSelect && (p.cursor != nil || p.limited) {
+		if s.tx.readOnly || c.plan.Tag == plan.TagSelect && (p.cursor != nil || p.limited) {
 			return s.takeCertainSnapshot(ctx)
 		}
 		return nil

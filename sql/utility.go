@@ -6,9 +6,9 @@ import (
 	"math"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/schemachange"
@@ -257,12 +257,12 @@ func (s *Session) evaluate(ctx context.Context, e parser.Expression, t *types.T)
 		return types.Parse(&s.types, t, from.Text(&s.types, d))
 	}
 	s.open()
-	scalar, _, err := opt.BindTableExpression(s.planContext(ctx, s.tx.catalog, s.query, nil), nil, e, t,
+	scalar, _, err := bind.TableExpression(s.planContext(ctx, s.tx.catalog, s.query, nil), nil, e, t,
 		"EXECUTE parameters")
 	if err != nil {
 		return types.Datum{}, err
 	}
-	if scalar, err = opt.DomainOf(s.planContext(ctx, s.tx.catalog, s.query, nil), scalar, t); err != nil {
+	if scalar, err = bind.DomainOf(s.planContext(ctx, s.tx.catalog, s.query, nil), scalar, t); err != nil {
 		return types.Datum{}, err
 	}
 	env := &exec.Env{}

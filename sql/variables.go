@@ -59,7 +59,7 @@ func (s *Session) systemValue(v *mysqltypes.Variable) string {
 	return v.Default
 }
 
-// variable is opt.Context.Variable.
+// variable is bind.Context.Variable.
 func (s *Session) variable(e *parser.Variable) (types.Datum, *types.T, error) {
 	if !e.System {
 		if v, ok := s.variables.user[e.Name]; ok {
@@ -81,7 +81,7 @@ func (s *Session) variable(e *parser.Variable) (types.Datum, *types.T, error) {
 	return types.String(s.systemValue(v)), mysqltypes.Text, nil
 }
 
-// list is opt.Context.List.
+// list is bind.Context.List.
 func (s *Session) list(ctx context.Context, wanted *parser.Listing) (_ []types.Field, _ [][]types.Datum, err error) {
 	var l *mysqlcatalog.Listing
 	switch wanted.What {

@@ -238,9 +238,9 @@ func (p Privileges) Names() (names []string) {
 	return names
 }
 
-// ColumnsOf returns the columns of a table or view, including the dropped and hidden ones, so that the column with ID n
-// is at index n-1. It returns nil for other descriptors.
-func ColumnsOf(d Descriptor) []Column {
+// ColumnIDsOf returns the columns of a table or view, including the dropped and hidden ones, so that the column with ID
+// n is at index n-1. It returns nil for other descriptors.
+func ColumnIDsOf(d Descriptor) []Column {
 	switch d := d.(type) {
 	case *Table:
 		return d.Columns
@@ -254,7 +254,7 @@ func ColumnsOf(d Descriptor) []Column {
 // They may be changed if the descriptor is a clone.
 func ACLsOf(d Descriptor) []*ACL {
 	all := []*ACL{&d.Head().Grants}
-	columns := ColumnsOf(d)
+	columns := ColumnIDsOf(d)
 	for i := range columns {
 		if !columns[i].Dropped && columns[i].Grants != nil {
 			all = append(all, &columns[i].Grants)

@@ -196,7 +196,7 @@ func (r *Rights) On(d Descriptor) (may, mayGrant Privileges) {
 // OnColumn is On for a column of a table or view. It includes the privileges on the whole relation.
 func (r *Rights) OnColumn(d Descriptor, column ColumnID) (may, mayGrant Privileges) {
 	may, mayGrant = r.On(d)
-	if columns := ColumnsOf(r.current(d)); column > 0 && int(column) <= len(columns) && !columns[column-1].Dropped {
+	if columns := ColumnIDsOf(r.current(d)); column > 0 && int(column) <= len(columns) && !columns[column-1].Dropped {
 		own, ownGrantable := r.granted(columns[column-1].Grants)
 		may, mayGrant = may|own, mayGrant|ownGrantable
 	}
@@ -206,7 +206,7 @@ func (r *Rights) OnColumn(d Descriptor, column ColumnID) (may, mayGrant Privileg
 // OnAnyColumn returns the union of the role's privileges on a relation and on each of its columns.
 func (r *Rights) OnAnyColumn(d Descriptor) (may, mayGrant Privileges) {
 	may, mayGrant = r.On(d)
-	for _, c := range ColumnsOf(r.current(d)) {
+	for _, c := range ColumnIDsOf(r.current(d)) {
 		if !c.Dropped {
 			own, ownGrantable := r.granted(c.Grants)
 			may, mayGrant = may|own, mayGrant|ownGrantable

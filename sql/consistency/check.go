@@ -9,9 +9,9 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
@@ -48,7 +48,7 @@ type Problem struct {
 // Checker checks tables. It belongs to one goroutine.
 type Checker struct {
 	// Binding resolves the stored expressions of tables, and Env reads rows and evaluates these expressions.
-	Binding *opt.Context
+	Binding *bind.Context
 	Env     *exec.Env
 	// Report receives each problem. If it returns an error, the check ends with that error.
 	Report func(Problem) error

@@ -4,10 +4,11 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -73,7 +74,7 @@ func (x *constraintCheck) addCheck(ctx context.Context, check *catalog.Check) er
 	if err != nil {
 		return err
 	}
-	scalar, columns, err := opt.BindTableExpression(x.Binding, x.table, parsed, types.Boolean, "check constraints")
+	scalar, columns, err := bind.TableExpression(x.Binding, x.table, parsed, types.Boolean, "check constraints")
 	if err != nil {
 		return err
 	}
@@ -82,7 +83,7 @@ func (x *constraintCheck) addCheck(ctx context.Context, check *catalog.Check) er
 }
 
 func (x *constraintCheck) addDomain(ctx context.Context, column *catalog.Column) error {
-	scalar, err := opt.ValidatedDomainOf(x.Binding, &opt.Variable{ID: opt.ColumnID(column.ID), T: column.Type})
+	scalar, err := bind.ValidatedDomainOf(x.Binding, &plan.Variable{ID: plan.ColumnID(column.ID), T: column.Type})
 	if err != nil {
 		return err
 	}
@@ -90,12 +91,12 @@ func (x *constraintCheck) addDomain(ctx context.Context, column *catalog.Column)
 		scalar)
 }
 
-func (x *constraintCheck) addCondition(ctx context.Context, c condition, scalar opt.Scalar) (err error) {
-	ids, columnTypes := make([]opt.ColumnID, len(c.columns)), make([]*types.T, len(c.columns))
+func (x *constraintCheck) addCondition(ctx context.Context, c condition, scalar plan.Scalar) (err error) {
+	ids, columnTypes := make([]plan.ColumnID, len(c.columns)), make([]*types.T, len(c.columns))
 	for i, id := range c.columns {
-		ids[i], columnTypes[i] = opt.ColumnID(id), x.table.Column(id).Type
+		ids[i], columnTypes[i] = plan.ColumnID(id), x.table.Column(id).Type
 	}
-	if c.evaluator, err = exec.NewEvaluator(ctx, x.Env, ids, columnTypes, []opt.Scalar{scalar}); err == nil {
+	if c.evaluator, err = exec.NewEvaluator(ctx, x.Env, ids, columnTypes, []plan.Scalar{scalar}); err == nil {
 		x.conditions = append(x.conditions, c)
 	}
 	return err

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -28,7 +28,7 @@ func (c *tableCheck) newIndexCheck(ctx context.Context, ix *catalog.Index) (*ind
 	// Only this index's expressions are bound, because those of another may be damaged.
 	alone := catalog.Clone(c.table)
 	alone.RemoveIndexes(func(other *catalog.Index) bool { return other.ID != ix.ID })
-	computed, err := opt.TableComputed(c.Binding, alone)
+	computed, err := bind.IndexExpressions(c.Binding, alone)
 	if err != nil {
 		return nil, err
 	}

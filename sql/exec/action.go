@@ -6,8 +6,8 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -142,7 +142,7 @@ func (k *keyChecks) newCascade(ctx context.Context, m *KeyMapper, action catalog
 	if err := k.prepareValues(ctx, c, m); err != nil {
 		return nil, err
 	}
-	var expressions []opt.Scalar
+	var expressions []plan.Scalar
 	for i := range t.Columns {
 		column := &t.Columns[i]
 		if column.Dropped || column.Generated == "" {
@@ -179,9 +179,9 @@ func (k *keyChecks) newCascade(ctx context.Context, m *KeyMapper, action catalog
 	if len(expressions) == 0 {
 		return c, nil
 	}
-	ids, ts := make([]opt.ColumnID, len(t.Columns)), make([]*types.T, len(t.Columns))
+	ids, ts := make([]plan.ColumnID, len(t.Columns)), make([]*types.T, len(t.Columns))
 	for i := range t.Columns {
-		if ids[i], ts[i] = opt.ColumnID(i+1), t.Columns[i].Type; ts[i] == nil {
+		if ids[i], ts[i] = plan.ColumnID(i+1), t.Columns[i].Type; ts[i] == nil {
 			ts[i] = types.Unknown // a dropped one
 		}
 	}
@@ -192,7 +192,7 @@ func (k *keyChecks) newCascade(ctx context.Context, m *KeyMapper, action catalog
 
 // prepareValues sets up how a cascade computes the new values of the constraint's columns.
 func (k *keyChecks) prepareValues(ctx context.Context, c *cascade, m *KeyMapper) (err error) {
-	var defaults []opt.Scalar
+	var defaults []plan.Scalar
 	for i, id := range c.fk.Columns {
 		column := &c.table.Columns[id-1]
 		switch c.action {
@@ -209,7 +209,7 @@ func (k *keyChecks) prepareValues(ctx context.Context, c *cascade, m *KeyMapper)
 			if err != nil {
 				return err
 			}
-			var e opt.Scalar = &opt.Constant{Value: types.DNull, T: column.Type}
+			var e plan.Scalar = &plan.Constant{Value: types.DNull, T: column.Type}
 			if text != "" {
 				if e, err = k.bind(ctx, c.table, text, column.Type); err != nil {
 					return err
@@ -224,7 +224,7 @@ func (k *keyChecks) prepareValues(ctx context.Context, c *cascade, m *KeyMapper)
 	return err
 }
 
-func (k *keyChecks) bind(ctx context.Context, t *catalog.Table, text string, want *types.T) (opt.Scalar, error) {
+func (k *keyChecks) bind(ctx context.Context, t *catalog.Table, text string, want *types.T) (plan.Scalar, error) {
 	if k.rt.env.BindExpression == nil {
 		return nil, internalf("a referential action needs %q to be bound", text)
 	}
@@ -232,16 +232,16 @@ func (k *keyChecks) bind(ctx context.Context, t *catalog.Table, text string, wan
 }
 
 // computedColumns binds the columns that only the table's indexes have.
-func (k *keyChecks) computedColumns(ctx context.Context, t *catalog.Table) ([]opt.ColumnValue, error) {
-	var computed []opt.ColumnValue
+func (k *keyChecks) computedColumns(ctx context.Context, t *catalog.Table) ([]plan.ColumnValue, error) {
+	var computed []plan.ColumnValue
 	for _, c := range t.ComputedColumns() {
 		e, err := k.bind(ctx, t, c.Computed, nil)
 		if err != nil {
 			return nil, err
 		}
-		computed = append(computed, opt.ColumnValue{Column: c.ID, Value: e})
+		computed = append(computed, plan.ColumnValue{Column: c.ID, Value: e})
 	}
-	opt.GuardByPredicates(t, computed)
+	plan.GuardByPredicates(t, computed)
 	return computed, nil
 }
 

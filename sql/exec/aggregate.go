@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -60,7 +60,7 @@ type aggregateItem struct {
 	groups []int32
 }
 
-func (b *builder) aggregate(n *opt.Aggregate) (Operator, schema, error) {
+func (b *builder) aggregate(n *plan.Aggregate) (Operator, schema, error) {
 	op, s, err := b.build(n.Input)
 	if err != nil {
 		return nil, nil, err
@@ -82,7 +82,7 @@ func (b *builder) aggregate(n *opt.Aggregate) (Operator, schema, error) {
 	}
 	sets := n.GroupingSets
 	if len(sets) == 0 {
-		sets = [][]opt.ColumnID{n.GroupBy}
+		sets = [][]plan.ColumnID{n.GroupBy}
 	}
 	a.ordered = n.Ordered && len(n.GroupingSets) == 0 && len(n.GroupBy) > 0
 	for i := range n.Aggregates {
@@ -123,23 +123,25 @@ func (b *builder) aggregate(n *opt.Aggregate) (Operator, schema, error) {
 }
 
 // withAbsentKeys returns an aggregate whose direct arguments see NULL for the keys that a grouping set leaves out.
-func withAbsentKeys(item opt.AggregateItem, keys schema, absent []int) *opt.AggregateItem {
+func withAbsentKeys(item plan.AggregateItem, keys schema, absent []int) *plan.AggregateItem {
 	item.Direct = slices.Clone(item.Direct)
 	for i := range item.Direct {
 		for _, k := range absent {
-			null := &opt.Constant{Value: types.DNull, T: keys[k].t}
-			item.Direct[i] = &opt.Let{ID: keys[k].id, Value: null, Body: item.Direct[i]}
+			null := &plan.Constant{Value: types.DNull, T: keys[k].t}
+			item.Direct[i] = &plan.Let{ID: keys[k].id, Value: null, Body: item.Direct[i]}
 		}
 	}
 	return &item
 }
 
 // sortsRows reports whether an aggregate needs its rows in an order, or different.
-func sortsRows(n *opt.AggregateItem) bool { return len(n.OrderBy) > 0 || n.Distinct }
+func sortsRows(n *plan.AggregateItem) bool { return len(n.OrderBy) > 0 || n.Distinct }
 
 // aggregateItem compiles an aggregate over the groups of a store. hashed: there may be
 // many groups at a time.
-func (b *builder) aggregateItem(n *opt.AggregateItem, s schema, groups *rowStore, hashed bool) (*aggregateItem, error) {
+func (b *builder) aggregateItem(
+	n *plan.AggregateItem, s schema, groups *rowStore, hashed bool,
+) (*aggregateItem, error) {
 	item := &aggregateItem{filter: -1}
 	if n.Filter != 0 {
 		if item.filter = s.find(n.Filter); item.filter < 0 {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
@@ -58,7 +58,7 @@ func accounts() (*catalog.Table, *instantTxn) {
 	return t, f
 }
 
-func runPrepared(b *testing.B, f *instantTxn, plan *opt.Plan, parameters ...types.Datum) {
+func runPrepared(b *testing.B, f *instantTxn, plan *plan.Plan, parameters ...types.Datum) {
 	b.Helper()
 	prepared, err := Prepare(plan)
 	if err != nil {
@@ -93,9 +93,9 @@ func runPrepared(b *testing.B, f *instantTxn, plan *opt.Plan, parameters ...type
 	}
 }
 
-func byKey(p *planning, t *catalog.Table) *opt.Scan {
+func byKey(p *planning, t *catalog.Table) *plan.Scan {
 	s := p.scan(t, &t.Primary)
-	s.Spans = []opt.Span{{Equal: []opt.Scalar{&opt.Parameter{Index: 1, T: types.Int4}}}}
+	s.Spans = []plan.Span{{Equal: []plan.Scalar{&plan.Parameter{Index: 1, T: types.Int4}}}}
 	return s
 }
 
@@ -114,14 +114,14 @@ func BenchmarkPointUpdate(b *testing.B) {
 	p := &planning{}
 	s := byKey(p, t)
 	balance := p.column("abalance", types.Int4)
-	u := &opt.Update{
-		Table: t, Old: s.Columns, New: append([]opt.TableColumn(nil), s.Columns...),
-		Input: &opt.Project{
+	u := &plan.Update{
+		Table: t, Old: s.Columns, New: append([]plan.TableColumn(nil), s.Columns...),
+		Input: &plan.Project{
 			Input: s, Keep: s.Output(),
-			Items: []opt.Item{{
+			Items: []plan.Item{{
 				ID: balance,
 				Value: callOf(operator("int4pl", types.Int4, types.Int4, types.Int4), p.variable(s.Columns[2].ID),
-					&opt.Parameter{Index: 2, T: types.Int4}),
+					&plan.Parameter{Index: 2, T: types.Int4}),
 			}},
 		},
 	}
@@ -136,8 +136,8 @@ func BenchmarkInsert(b *testing.B) {
 	t, f := accounts()
 	p := &planning{}
 	ins := insertPlan(p, t, []types.Datum{i(1), i(1), i(1), text("")})
-	for k := range ins.Input.(*opt.Values).Rows[0] {
-		ins.Input.(*opt.Values).Rows[0][k] = &opt.Parameter{Index: k + 1, T: t.Columns[k].Type}
+	for k := range ins.Input.(*plan.Values).Rows[0] {
+		ins.Input.(*plan.Values).Rows[0][k] = &plan.Parameter{Index: k + 1, T: t.Columns[k].Type}
 	}
 	plan := p.plan(ins)
 	plan.Columns = nil
@@ -151,20 +151,20 @@ func BenchmarkScanAggregate(b *testing.B) {
 	p := &planning{}
 	s := p.scan(t, &t.Primary)
 	s.Columns = s.Columns[:3]
-	s.Filter = []opt.Scalar{
+	s.Filter = []plan.Scalar{
 		callOf(operator("int4ge", types.Boolean, types.Int4, types.Int4), p.variable(s.Columns[0].ID),
-			&opt.Constant{Value: i(0), T: types.Int4}),
+			&plan.Constant{Value: i(0), T: types.Int4}),
 	}
 	sum := p.column("sum", types.Int8)
-	runPrepared(b, f, p.plan(&opt.Aggregate{
-		Input: s, GroupBy: []opt.ColumnID{s.Columns[1].ID},
-		Aggregates: []opt.AggregateItem{{
+	runPrepared(b, f, p.plan(&plan.Aggregate{
+		Input: s, GroupBy: []plan.ColumnID{s.Columns[1].ID},
+		Aggregates: []plan.AggregateItem{{
 			ID: sum,
 			Function: &types.Bound{
 				Overload: &types.Overload{Name: "sum", Kind: types.AggregateFunction}, Args: []*types.T{types.Int4},
 				Return: types.Int8,
 			},
-			Arguments: []opt.ColumnID{s.Columns[2].ID},
+			Arguments: []plan.ColumnID{s.Columns[2].ID},
 		}},
 	}))
 }

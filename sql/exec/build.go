@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -13,14 +13,14 @@ import (
 // builder turns the nodes of one plan into operators.
 type builder struct {
 	rt   *runtime
-	plan *opt.Plan
+	plan *plan.Plan
 	// frames are the outer columns that were met, one list for each plan that is
 	// being built within another.
-	frames [][]opt.ColumnID
-	// common and work find what CommonScan and WorkScan read.
-	common map[*opt.CommonTable]*commonTable
-	work   map[*opt.WorkTable]*workTable
-	stats  map[opt.Node]*measured
+	frames [][]plan.ColumnID
+	// common and work find what CTEScan and WorkScan read.
+	common map[*plan.CTE]*commonTable
+	work   map[*plan.WorkTable]*workTable
+	stats  map[plan.Node]*measured
 	// writes: a node that writes was built; volatile: a volatile function was.
 	writes, volatile bool
 	// depth counts the With queries around: their rows are not "affected".
@@ -35,7 +35,7 @@ type builder struct {
 }
 
 // noteOuter records the use of a column that the input doesn't have.
-func (b *builder) noteOuter(id opt.ColumnID) {
+func (b *builder) noteOuter(id plan.ColumnID) {
 	if len(b.frames) == 0 {
 		b.frames = append(b.frames, nil)
 	}
@@ -54,7 +54,7 @@ func (b *builder) allKnown() error {
 }
 
 // inner runs build and returns the outer columns that what it built uses.
-func (b *builder) inner(build func() error) ([]opt.ColumnID, error) {
+func (b *builder) inner(build func() error) ([]plan.ColumnID, error) {
 	if len(b.frames) == 0 {
 		b.frames = append(b.frames, nil)
 	}
@@ -66,7 +66,7 @@ func (b *builder) inner(build func() error) ([]opt.ColumnID, error) {
 }
 
 // use says where a column comes from that an inner plan uses.
-func (b *builder) use(id opt.ColumnID, s schema) outerUse {
+func (b *builder) use(id plan.ColumnID, s schema) outerUse {
 	i := s.find(id)
 	if i < 0 {
 		b.noteOuter(id)
@@ -75,7 +75,7 @@ func (b *builder) use(id opt.ColumnID, s schema) outerUse {
 }
 
 // typeOf returns the type of a column of the plan.
-func (b *builder) typeOf(id opt.ColumnID) *types.T {
+func (b *builder) typeOf(id plan.ColumnID) *types.T {
 	if b.plan != nil && int(id) <= len(b.plan.Metadata) && id > 0 {
 		return b.plan.Metadata[id-1].Type
 	}
@@ -83,7 +83,7 @@ func (b *builder) typeOf(id opt.ColumnID) *types.T {
 }
 
 // schemaOf makes a schema of columns by the plan's metadata.
-func (b *builder) schemaOf(ids []opt.ColumnID) schema {
+func (b *builder) schemaOf(ids []plan.ColumnID) schema {
 	s := make(schema, len(ids))
 	for i, id := range ids {
 		s[i] = column{id, b.typeOf(id)}
@@ -92,7 +92,7 @@ func (b *builder) schemaOf(ids []opt.ColumnID) schema {
 }
 
 // build turns a node and what is below it into operators.
-func (b *builder) build(n opt.Node) (Operator, schema, error) {
+func (b *builder) build(n plan.Node) (Operator, schema, error) {
 	demand, bounded := b.demand, b.bounded
 	b.demand, b.bounded = demandOnInputs(n, demand), false
 	op, s, err := b.node(n)
@@ -101,7 +101,7 @@ func (b *builder) build(n opt.Node) (Operator, schema, error) {
 		return nil, nil, err
 	}
 	if b.stats == nil {
-		b.stats = map[opt.Node]*measured{}
+		b.stats = map[plan.Node]*measured{}
 	}
 	m := &measured{rt: b.rt, op: op, repeats: repeatsValues(n)}
 	b.columns += len(s)
@@ -110,63 +110,63 @@ func (b *builder) build(n opt.Node) (Operator, schema, error) {
 	return m, s, nil
 }
 
-func (b *builder) node(n opt.Node) (Operator, schema, error) {
+func (b *builder) node(n plan.Node) (Operator, schema, error) {
 	switch n := n.(type) {
-	case *opt.Scan:
+	case *plan.Scan:
 		return b.scan(n)
-	case *opt.IndexJoin:
+	case *plan.IndexJoin:
 		return b.indexJoin(n)
-	case *opt.LookupJoin:
+	case *plan.LookupJoin:
 		return b.lookupJoin(n)
-	case *opt.VirtualScan:
+	case *plan.VirtualScan:
 		return b.virtualScan(n)
-	case *opt.Values:
+	case *plan.Values:
 		return b.values(n)
 	case *broadcastJoin:
 		return b.broadcastJoin(n)
-	case *opt.Input:
+	case *plan.Input:
 		s := make(schema, len(n.Columns))
 		for i, id := range n.Columns {
 			s[i] = column{id, n.Types[i]}
 		}
 		return &input{rt: b.rt}, s, nil
-	case *opt.Filter:
+	case *plan.Filter:
 		return b.filter(n)
-	case *opt.Project:
+	case *plan.Project:
 		return b.project(n)
-	case *opt.Join:
+	case *plan.Join:
 		return b.join(n)
-	case *opt.Aggregate:
+	case *plan.Aggregate:
 		return b.aggregate(n)
-	case *opt.DistinctRows:
+	case *plan.DistinctRows:
 		return b.distinctRows(n)
-	case *opt.Sort:
+	case *plan.Sort:
 		return b.sort(n)
-	case *opt.Limit:
+	case *plan.Limit:
 		return b.limit(n)
-	case *opt.SetOperation:
+	case *plan.SetOperation:
 		return b.setOperation(n)
-	case *opt.Window:
+	case *plan.Window:
 		return b.window(n)
-	case *opt.ProjectSet:
+	case *plan.ProjectSet:
 		return b.projectSet(n)
-	case *opt.FunctionScan:
+	case *plan.FunctionScan:
 		return b.functionScan(n)
-	case *opt.With:
+	case *plan.With:
 		return b.with(n)
-	case *opt.CommonScan:
+	case *plan.CTEScan:
 		return b.commonScan(n)
-	case *opt.RecursiveUnion:
+	case *plan.RecursiveUnion:
 		return b.recursiveUnion(n)
-	case *opt.WorkScan:
+	case *plan.WorkScan:
 		return b.workScan(n)
-	case *opt.LockRows:
+	case *plan.LockRows:
 		return b.lockRows(n)
-	case *opt.Insert:
+	case *plan.Insert:
 		return b.insert(n)
-	case *opt.Update:
+	case *plan.Update:
 		return b.update(n)
-	case *opt.Delete:
+	case *plan.Delete:
 		return b.delete(n)
 	}
 	return nil, nil, internalf("unknown node %T", n)
@@ -175,7 +175,7 @@ func (b *builder) node(n opt.Node) (Operator, schema, error) {
 // measured wraps each operator. It holds back a laterError, splits oversized batches, and counts the operator's rows if
 // the execution asks for statistics.
 type measured struct {
-	opt.ActualStats
+	plan.ActualStats
 	rt        *runtime
 	op        Operator
 	execution uint64
@@ -195,7 +195,7 @@ func (m *measured) Open(ctx context.Context) error {
 		return m.op.Open(ctx)
 	}
 	if m.execution != m.rt.execution {
-		m.ActualStats, m.execution = opt.ActualStats{}, m.rt.execution
+		m.ActualStats, m.execution = plan.ActualStats{}, m.rt.execution
 	}
 	m.Loops++
 	m.started = false
@@ -258,7 +258,7 @@ func (m *measured) Close() error {
 	if d, ok := m.op.(interface{ details() []string }); ok && m.rt.env.Statistics && m.started {
 		m.Extra = d.details()
 	}
-	if r, ok := m.op.(interface{ reads() *opt.Reads }); ok && m.rt.env.Statistics && m.started {
+	if r, ok := m.op.(interface{ reads() *plan.ReadStats }); ok && m.rt.env.Statistics && m.started {
 		m.Reads = r.reads()
 	}
 	return m.op.Close()

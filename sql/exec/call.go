@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -248,7 +248,7 @@ func (c *relabeled) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 }
 
 // call compiles a call, with a kernel where there is one.
-func (b *builder) call(f *types.Bound, arguments []opt.Scalar, s schema) (scalar, error) {
+func (b *builder) call(f *types.Bound, arguments []plan.Scalar, s schema) (scalar, error) {
 	compiled, err := b.scalars(arguments, s)
 	if err != nil {
 		return nil, err
@@ -257,7 +257,7 @@ func (b *builder) call(f *types.Bound, arguments []opt.Scalar, s schema) (scalar
 }
 
 // apply is call with compiled arguments.
-func (b *builder) apply(f *types.Bound, compiled []scalar, arguments []opt.Scalar) scalar {
+func (b *builder) apply(f *types.Bound, compiled []scalar, arguments []plan.Scalar) scalar {
 	name := procedureName(f)
 	b.volatile = b.volatile || f.Volatility == 'v'
 	b.effects.noteCall(f, arguments)
@@ -287,7 +287,7 @@ func procedureName(f *types.Bound) string {
 	return f.Name
 }
 
-func (b *builder) cast(e *opt.Cast, s schema) (scalar, error) {
+func (b *builder) cast(e *plan.Cast, s schema) (scalar, error) {
 	input, err := b.scalar(e.Input, s)
 	if err != nil {
 		return nil, err

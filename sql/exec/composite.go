@@ -3,15 +3,15 @@ package exec
 import (
 	"slices"
 
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
 // maxArrayElements is as in PostgreSQL: 1 GB of 8-byte values.
 const maxArrayElements = 1<<27 - 1
 
-func arrayOf(e *opt.ArrayOf) types.EvalFunc {
+func arrayOf(e *plan.ArrayOf) types.EvalFunc {
 	elem := e.T.Elem
 	if !e.Nested {
 		isNull := func(d types.Datum) bool { return d.Null }
@@ -74,7 +74,7 @@ func differentDimensions() error {
 		"multidimensional arrays must have array expressions with matching dimensions")
 }
 
-func rowOf(e *opt.RowOf) types.EvalFunc {
+func rowOf(e *plan.RowOf) types.EvalFunc {
 	ts := make([]*types.T, len(e.Fields))
 	for i, f := range e.Fields {
 		ts[i] = f.Type()
@@ -84,7 +84,7 @@ func rowOf(e *opt.RowOf) types.EvalFunc {
 	}
 }
 
-func fieldOf(e *opt.Field) types.EvalFunc {
+func fieldOf(e *plan.Field) types.EvalFunc {
 	return func(_ *types.Context, args []types.Datum) (types.Datum, error) {
 		if args[0].Null {
 			return types.DNull, nil
@@ -99,11 +99,11 @@ func fieldOf(e *opt.Field) types.EvalFunc {
 
 // subscript compiles array[…]: its arguments are the array, then for each
 // index its low (of slices) and high bound.
-func (b *builder) subscript(e *opt.Subscript, s schema) (scalar, error) {
-	arguments := []opt.Scalar{e.Array}
+func (b *builder) subscript(e *plan.Subscript, s schema) (scalar, error) {
+	arguments := []plan.Scalar{e.Array}
 	var has []bool // for each bound in turn, whether it is there
 	for _, x := range e.Indexes {
-		for _, bound := range []opt.Scalar{x.Low, x.High} {
+		for _, bound := range []plan.Scalar{x.Low, x.High} {
 			has = append(has, bound != nil)
 			if bound != nil {
 				arguments = append(arguments, bound)

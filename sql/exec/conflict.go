@@ -6,8 +6,8 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
@@ -25,7 +25,7 @@ import (
 // concurrent inserters of one key wait for each other.
 type upsert struct {
 	*insert
-	conflict *opt.OnConflict
+	conflict *plan.OnConflict
 	arbiters []*rowenc.Layout
 	strength kvpb.LockStrength
 	// views are the check options of views, which apply only to the rows that are written.
@@ -73,10 +73,10 @@ type setColumn struct {
 	value   scalar
 }
 
-func (b *builder) upsert(n *opt.Insert, i *insert, s schema) (Operator, schema, error) {
+func (b *builder) upsert(n *plan.Insert, i *insert, s schema) (Operator, schema, error) {
 	t, c := n.Table, n.OnConflict
-	u := &upsert{insert: i, conflict: c, views: i.constraints.take(func(k *opt.Check) bool { return k.View }),
-		policies: i.constraints.take(func(k *opt.Check) bool { return k.AfterConflict }), strength: conflictLock(t, c),
+	u := &upsert{insert: i, conflict: c, views: i.constraints.take(func(k *plan.Check) bool { return k.View }),
+		policies: i.constraints.take(func(k *plan.Check) bool { return k.AfterConflict }), strength: conflictLock(t, c),
 		entries: map[string]conflictEntry{}, cached: account{rt: b.rt}}
 	i.writer.observe = u.noteWrite
 	arbiters := c.Arbiters
@@ -99,7 +99,7 @@ func (b *builder) upsert(n *opt.Insert, i *insert, s schema) (Operator, schema, 
 }
 
 // conflictLock returns the strength with which a conflicting row is locked before it is updated or replaced.
-func conflictLock(t *catalog.Table, c *opt.OnConflict) kvpb.LockStrength {
+func conflictLock(t *catalog.Table, c *plan.OnConflict) kvpb.LockStrength {
 	var assigned []catalog.ColumnID
 	for _, v := range c.Set {
 		assigned = append(assigned, v.Column)
@@ -117,7 +117,7 @@ func assignsKey(t *catalog.Table, columns []catalog.ColumnID) bool {
 	})
 }
 
-func (b *builder) conflictUpdate(n *opt.Insert, i *insert, s schema) (*conflictUpdate, error) {
+func (b *builder) conflictUpdate(n *plan.Insert, i *insert, s schema) (*conflictUpdate, error) {
 	t, c := n.Table, n.OnConflict
 	existing, wanted := tableSchema(t, c.Existing)
 	u := &conflictUpdate{existing: newVectors(existing.types()), final: make([]*vector.Vector, len(t.Columns)),

@@ -17,7 +17,7 @@ import (
 // any other error unchanged.
 func (u *upsert) tolerate(err error, row []types.Datum) error {
 	e, ok := errors.AsType[*pgerror.Error](err)
-	if !ok || !u.conflict.Tolerant || e.Code != pgerror.CheckViolation && e.Code != pgerror.ForeignKeyViolation {
+	if !ok || !u.conflict.SkipViolations || e.Code != pgerror.CheckViolation && e.Code != pgerror.ForeignKeyViolation {
 		return err
 	}
 	u.notInserted(row)
@@ -61,7 +61,7 @@ func (u *upsert) notInserted(row []types.Datum) {
 // violates one. own are the row's own arbiter keys, to which it may refer.
 func (u *upsert) checkReferencesNow(ctx context.Context, row []types.Datum, own [][]byte) error {
 	k := &u.rt.keyChecks
-	for i := 0; u.conflict.Tolerant && i < len(u.table.ForeignKeys); i++ {
+	for i := 0; u.conflict.SkipViolations && i < len(u.table.ForeignKeys); i++ {
 		fk := &u.table.ForeignKeys[i]
 		values := valuesOf(row, fk.Columns)
 		if !k.enforced(fk) || slices.ContainsFunc(values, func(d types.Datum) bool { return d.Null }) {

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -46,28 +46,28 @@ func (d demand) allOrNext() demand {
 
 // demandOnInputs derives the demand on the inputs of a node from the demand on the node. Limit, With and the right
 // side of a Join refine it when they are built.
-func demandOnInputs(n opt.Node, d demand) demand {
+func demandOnInputs(n plan.Node, d demand) demand {
 	switch n := n.(type) {
-	case *opt.Insert, *opt.Update, *opt.Delete, *opt.Window:
+	case *plan.Insert, *plan.Update, *plan.Delete, *plan.Window:
 		return nil
-	case *opt.Sort:
+	case *plan.Sort:
 		if n.Presorted == 0 {
 			return nil
 		}
 		return d.allOrNext()
-	case *opt.Aggregate:
+	case *plan.Aggregate:
 		if !n.Ordered {
 			return nil
 		}
 		return d.allOrNext()
-	case *opt.Join, *opt.LookupJoin, *opt.ProjectSet, *opt.RecursiveUnion:
+	case *plan.Join, *plan.LookupJoin, *plan.ProjectSet, *plan.RecursiveUnion:
 		return d.allOrNext()
 	}
 	return d // Each input row produces at most one output row.
 }
 
 // buildFor builds a node whose consumer has the given demand.
-func (b *builder) buildFor(d demand, n opt.Node) (Operator, schema, error) {
+func (b *builder) buildFor(d demand, n plan.Node) (Operator, schema, error) {
 	outer := b.demand
 	defer func() { b.demand = outer }()
 	b.demand = d
@@ -87,20 +87,20 @@ type effects struct {
 // statelessFunctions are volatile, but no other call can tell when or how often they were called.
 var statelessFunctions = []string{
 	"random", "gen_random_uuid", "gen_random_bytes", "uuid_generate_v1", "uuid_generate_v1mc", "uuid_generate_v4",
-	"clock_timestamp", "timeofday", "cairn_row_id", "mysql_rand", "mysql_uuid", "mysql_sysdate", opt.RowSecurityCheck,
+	"clock_timestamp", "timeofday", "cairn_row_id", "mysql_rand", "mysql_uuid", "mysql_sysdate", plan.RowSecurityCheck,
 }
 
 // hasEffects reports whether an expression advances a sequence or changes other state, so that it must not be
 // evaluated twice for a row.
-func hasEffects(e opt.Scalar) bool {
-	return opt.AnyCall(e, func(f *types.Bound) bool {
+func hasEffects(e plan.Scalar) bool {
+	return plan.AnyCall(e, func(f *types.Bound) bool {
 		return f.Volatility == 'v' && !slices.Contains(statelessFunctions, f.Name)
 	})
 }
 
 // noteCall records a call of a function. Calls that advance different sequences do not observe each other, so that
 // a bulk INSERT can allocate the values of its serial columns for a whole batch.
-func (e *effects) noteCall(f *types.Bound, arguments []opt.Scalar) {
+func (e *effects) noteCall(f *types.Bound, arguments []plan.Scalar) {
 	if f.Volatility != 'v' {
 		return
 	}
@@ -109,12 +109,12 @@ func (e *effects) noteCall(f *types.Bound, arguments []opt.Scalar) {
 		return
 	}
 	e.lasting++
-	if e.ordered || f.Name != "nextval" && f.Name != opt.AutoIncrement {
+	if e.ordered || f.Name != "nextval" && f.Name != plan.AutoIncrement {
 		e.ordered = true
 		return
 	}
 	var sequence types.OID
-	if k, ok := arguments[0].(*opt.Constant); ok && f.Name == "nextval" {
+	if k, ok := arguments[0].(*plan.Constant); ok && f.Name == "nextval" {
 		sequence = types.OID(k.Value.I)
 	}
 	e.ordered = slices.ContainsFunc(e.sequences, func(other types.OID) bool {

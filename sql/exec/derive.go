@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -26,24 +26,24 @@ type Derivation struct {
 	absent []*catalog.Index
 }
 
-// NewDerivation compiles what opt.TableComputed bound; nil where there is nothing to
+// NewDerivation compiles what bind.IndexExpressions bound; nil where there is nothing to
 // compute.
-func NewDerivation(ctx context.Context, env *Env, t *catalog.Table, computed []opt.ColumnValue) (*Derivation, error) {
+func NewDerivation(ctx context.Context, env *Env, t *catalog.Table, computed []plan.ColumnValue) (*Derivation, error) {
 	if len(computed) == 0 {
 		return nil, nil
 	}
 	d := &Derivation{table: t}
 	d.use(env)
-	var ids []opt.ColumnID
+	var ids []plan.ColumnID
 	var columnTypes []*types.T
-	var expressions []opt.Scalar
+	var expressions []plan.Scalar
 	seen := map[catalog.ColumnID]bool{}
 	for _, c := range computed {
 		d.columns, expressions = append(d.columns, c.Column), append(expressions, c.Value)
 		for _, id := range t.Column(c.Column).Uses {
 			if !seen[id] {
 				seen[id] = true
-				d.used, ids, columnTypes = append(d.used, id), append(ids, opt.ColumnID(id)), append(columnTypes,
+				d.used, ids, columnTypes = append(d.used, id), append(ids, plan.ColumnID(id)), append(columnTypes,
 					t.Column(id).Type)
 			}
 		}

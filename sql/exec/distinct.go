@@ -3,7 +3,7 @@ package exec
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -140,7 +140,7 @@ type distinctRows struct {
 	ordered bool
 }
 
-func (b *builder) distinctRows(n *opt.DistinctRows) (Operator, schema, error) {
+func (b *builder) distinctRows(n *plan.DistinctRows) (Operator, schema, error) {
 	op, s, err := b.build(n.Input)
 	if err != nil {
 		return nil, nil, err
@@ -213,7 +213,7 @@ func (d *distinctRows) Close() error {
 // Rows that the table has no room for are put aside on both sides.
 type setOperation struct {
 	rt          *runtime
-	operator    opt.SetOperator
+	operator    plan.SetOperator
 	all         bool
 	left, right Operator
 	leftColumns []int
@@ -239,7 +239,7 @@ const (
 	leftSide
 )
 
-func (b *builder) setOperation(n *opt.SetOperation) (Operator, schema, error) {
+func (b *builder) setOperation(n *plan.SetOperation) (Operator, schema, error) {
 	left, leftSchema, err := b.build(n.Left)
 	if err != nil {
 		return nil, nil, err
@@ -257,7 +257,7 @@ func (b *builder) setOperation(n *opt.SetOperation) (Operator, schema, error) {
 	}
 	s := b.schemaOf(n.Columns)
 	switch {
-	case n.Operator != opt.Union:
+	case n.Operator != plan.Union:
 		o.store = newRowStore(b.rt, s.types())
 		o.store.slot += 8 // counts
 		o.table = newHashTable(o.store, firstNumbers(len(s)))
@@ -288,7 +288,7 @@ func (o *setOperation) Open(ctx context.Context) error {
 	o.reset()
 	o.onRight, o.built = false, false
 	// UNION opens its right side when it gets there, because opening evaluates expressions.
-	if err := o.left.Open(ctx); err != nil || o.operator == opt.Union {
+	if err := o.left.Open(ctx); err != nil || o.operator == plan.Union {
 		return err
 	}
 	return o.right.Open(ctx)
@@ -296,7 +296,7 @@ func (o *setOperation) Open(ctx context.Context) error {
 
 func (o *setOperation) Next(ctx context.Context) (*vector.Batch, error) {
 	switch {
-	case o.operator != opt.Union:
+	case o.operator != plan.Union:
 		return o.nextCounted(ctx)
 	case o.all:
 		return o.both(ctx)
@@ -429,7 +429,7 @@ func (o *setOperation) filter(b *vector.Batch) error {
 			}
 		case o.rest.active:
 			o.late.add(i, hashes[n])
-		case o.operator == opt.Except:
+		case o.operator == plan.Except:
 			o.selection = append(o.selection, int32(i))
 			if !o.all {
 				// The next one like it is not passed on.
@@ -452,7 +452,7 @@ func (o *setOperation) filter(b *vector.Batch) error {
 // store.
 func (o *setOperation) passes(row int32) bool {
 	count := &o.counts[row]
-	if o.operator == opt.Except {
+	if o.operator == plan.Except {
 		if o.all && *count > 0 {
 			*count--
 			return false

@@ -1,8 +1,8 @@
-// Package exec runs plans: it turns the nodes of an opt.Plan into operators
+// Package exec runs plans: it turns the nodes of a plan.Plan into operators
 // that pass batches of column vectors on, and expressions into kernels over
 // such vectors.
 //
-//	opt.Plan → Prepare → Prepared → Start(Env) → Query: Open, Next…, Close
+//	plan.Plan → Prepare → Prepared → Start(Env) → Query: Open, Next…, Close
 //
 //	                 Query
 //	                   │ pulls batches (sql/vector)

@@ -3,8 +3,8 @@ package exec
 import (
 	"slices"
 
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -50,26 +50,26 @@ func (p *domainPart) of(whole types.Datum) error {
 	return nil
 }
 
-func (b *builder) domainValue(e *opt.DomainValue, s schema) (scalar, error) {
+func (b *builder) domainValue(e *plan.DomainValue, s schema) (scalar, error) {
 	input, err := b.scalar(e.Input, s)
 	if err != nil {
 		return nil, err
 	}
 	d := &domainValue{rt: b.rt, input: input, t: e.T, notNull: e.NotNull}
 	for _, k := range e.Checks {
-		check, err := b.scalar(k.Expr, schema{{opt.DomainColumn, e.T}})
+		check, err := b.scalar(k.Expr, schema{{plan.DomainColumn, e.T}})
 		if err != nil {
 			return nil, err
 		}
 		d.checks, d.names = append(d.checks, check), append(d.names, k.Name)
 	}
-	for i, part := range slices.Concat([]opt.Scalar{e.Elements}, e.Fields) {
+	for i, part := range slices.Concat([]plan.Scalar{e.Elements}, e.Fields) {
 		if part == nil {
 			continue
 		}
 		bounded := b.bounded
 		b.bounded = false // The elements of one array cannot be retried separately.
-		check, err := b.scalar(part, schema{{opt.DomainColumn, part.Type()}})
+		check, err := b.scalar(part, schema{{plan.DomainColumn, part.Type()}})
 		b.bounded = bounded
 		if err != nil {
 			return nil, err

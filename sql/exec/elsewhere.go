@@ -13,7 +13,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
@@ -21,7 +21,7 @@ import (
 
 // readsMany reports whether a scan is expected to read so many rows that a program is worth
 // its own bytes.
-func readsMany(n *opt.Scan) bool { return n.Cost-n.Startup >= firstPageRows }
+func readsMany(n *plan.Scan) bool { return n.Cost-n.Startup >= firstPageRows }
 
 // worthAsking reports whether there are many rows, and other nodes have some of them.
 func (s *scan) worthAsking(ctx context.Context) bool {
@@ -66,7 +66,7 @@ func (s *scan) elsewhere(grouped bool) string {
 
 // Distribution says where the rows of a plan's node lie and what may be done with them there, as
 // names and values for EXPLAIN (DISTSQL). The query must not have been opened.
-func (q *Query) Distribution(ctx context.Context, n opt.Node) (lines [][2]string) {
+func (q *Query) Distribution(ctx context.Context, n plan.Node) (lines [][2]string) {
 	m := q.prepared.stats[n]
 	if m == nil || m.rt.env.Parts == nil {
 		return nil
@@ -103,8 +103,8 @@ func (q *Query) Distribution(ctx context.Context, n opt.Node) (lines [][2]string
 
 // isSmall reports whether the joins' right sides are expected to be small enough to be sent.
 func (d *delegation) isSmall() bool {
-	return !slices.ContainsFunc(d.stages, func(n opt.Node) bool {
-		j, ok := n.(*opt.Join)
+	return !slices.ContainsFunc(d.stages, func(n plan.Node) bool {
+		j, ok := n.(*plan.Join)
 		return ok && j.Right.Estimated().Rows > maxBroadcastRows
 	})
 }
@@ -131,8 +131,8 @@ func (p *program) marshal() []byte {
 // the aggregate reads its input.
 type delegation struct {
 	aggregate *aggregate
-	node      *opt.Aggregate
-	stages    []opt.Node  // between the scan and it, from below
+	node      *plan.Aggregate
+	stages    []plan.Node // between the scan and it, from below
 	joins     []*hashJoin // among them, from above
 	scan      *scan
 	below     []*measured      // the scan and what is above it
@@ -157,7 +157,7 @@ type delegated struct {
 const maxAskers = 8
 
 // delegation returns how an aggregate can be divided; nil: it can't.
-func (b *builder) delegation(n *opt.Aggregate, a *aggregate) *delegation {
+func (b *builder) delegation(n *plan.Aggregate, a *aggregate) *delegation {
 	if a.ordered || len(n.GroupingSets) > 0 {
 		return nil
 	}
@@ -171,7 +171,7 @@ func (b *builder) delegation(n *opt.Aggregate, a *aggregate) *delegation {
 			return nil
 		}
 	}
-	leaf, ok := input.(*opt.Scan)
+	leaf, ok := input.(*plan.Scan)
 	if !ok || !readsMany(leaf) || leaf.Limit > 0 || len(n.GroupBy) > 0 && 2*n.Rows > leaf.Rows {
 		return nil
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 	"github.com/cairndb/cairn/txn"
@@ -36,7 +36,7 @@ type Env struct {
 	Isolation kvpb.Isolation
 	// Parameters are $1, $2, …, in the plan's parameter types.
 	Parameters []types.Datum
-	// Input feeds opt.Input: batches of its columns, nil at the end.
+	// Input feeds plan.Input: batches of its columns, nil at the end.
 	Input func(ctx context.Context) (*vector.Batch, error)
 	// NewLoader, if set, has Insert write its rows past Txn, by one Loader an index: the
 	// table's indexes have ids that nobody else knows of. Txn must be moved to the
@@ -50,9 +50,9 @@ type Env struct {
 	DiskLimit   int64
 	LockTimeout time.Duration // 0: none
 	// BindExpression binds the text of a default, check or generated column of a
-	// table (opt.BindTableExpression does it; Variables have the ids of the table's
+	// table (bind.TableExpression does it; Variables have the ids of the table's
 	// columns). Referential actions need it for tables that the plan doesn't name.
-	BindExpression func(ctx context.Context, table *catalog.Table, text string, want *types.T) (opt.Scalar, error)
+	BindExpression func(ctx context.Context, table *catalog.Table, text string, want *types.T) (plan.Scalar, error)
 	// ActAs makes a role the current user until its result is called. Referential actions evaluate the expressions of
 	// a table as its owner. It is nil if there is no session.
 	ActAs func(role string) (restore func())
@@ -163,7 +163,7 @@ func (rt *runtime) endCall() {
 }
 
 // setOuter makes d the value of an outer column.
-func (rt *runtime) setOuter(id opt.ColumnID, d types.Datum) {
+func (rt *runtime) setOuter(id plan.ColumnID, d types.Datum) {
 	for int(id) >= len(rt.outer) {
 		rt.outer = append(rt.outer, types.DNull)
 	}
@@ -172,7 +172,7 @@ func (rt *runtime) setOuter(id opt.ColumnID, d types.Datum) {
 }
 
 // outerValue returns the value of an outer column.
-func (rt *runtime) outerValue(id opt.ColumnID) types.Datum {
+func (rt *runtime) outerValue(id plan.ColumnID) types.Datum {
 	if int(id) >= len(rt.outer) {
 		return types.DNull
 	}

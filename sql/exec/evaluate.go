@@ -3,15 +3,15 @@ package exec
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
 
 // EvalScalar evaluates an expression without columns: a default, a constant
 // of a DDL statement, the argument of EXECUTE.
-func EvalScalar(ctx context.Context, env *Env, s opt.Scalar) (types.Datum, error) {
-	e, err := NewEvaluator(ctx, env, nil, nil, []opt.Scalar{s})
+func EvalScalar(ctx context.Context, env *Env, s plan.Scalar) (types.Datum, error) {
+	e, err := NewEvaluator(ctx, env, nil, nil, []plan.Scalar{s})
 	if err != nil {
 		return types.Datum{}, err
 	}
@@ -35,7 +35,7 @@ type Evaluator struct {
 // NewEvaluator compiles expressions whose Variables are columns, of the given
 // types.
 func NewEvaluator(
-	ctx context.Context, env *Env, columns []opt.ColumnID, columnTypes []*types.T, expressions []opt.Scalar,
+	ctx context.Context, env *Env, columns []plan.ColumnID, columnTypes []*types.T, expressions []plan.Scalar,
 ) (*Evaluator, error) {
 	rt := &runtime{env: env, ctx: ctx, execution: 1, outerVersion: 1}
 	rt.memory.rt = rt

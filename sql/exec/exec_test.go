@@ -12,8 +12,8 @@ import (
 	"github.com/cockroachdb/apd/v3"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
@@ -33,15 +33,15 @@ func users(c *fakeCatalog) *catalog.Table {
 	return t
 }
 
-func insertPlan(p *planning, t *catalog.Table, rows ...[]types.Datum) *opt.Insert {
+func insertPlan(p *planning, t *catalog.Table, rows ...[]types.Datum) *plan.Insert {
 	var ts []*types.T
 	for _, c := range t.Columns {
 		ts = append(ts, c.Type)
 	}
 	v := p.values(ts, rows...)
-	ins := &opt.Insert{Input: v, Table: t}
+	ins := &plan.Insert{Input: v, Table: t}
 	for k, id := range v.Columns {
-		ins.Row = append(ins.Row, opt.TableColumn{ID: id, Column: catalog.ColumnID(k + 1)})
+		ins.Row = append(ins.Row, plan.TableColumn{ID: id, Column: catalog.ColumnID(k + 1)})
 	}
 	return ins
 }
@@ -104,15 +104,15 @@ func TestInsertScanUpdateDelete(t *testing.T) {
 	p = &planning{}
 	age, id := p.column("age", types.Int4), p.column("id", types.Int4)
 	name := p.column("name", types.Text)
-	join := &opt.IndexJoin{
-		Table: table, PrimaryKey: []opt.ColumnID{id}, Keep: []opt.ColumnID{age},
-		Columns: []opt.TableColumn{{ID: name, Column: 2}},
-		Input: &opt.Scan{
+	join := &plan.IndexJoin{
+		Table: table, PrimaryKey: []plan.ColumnID{id}, Keep: []plan.ColumnID{age},
+		Columns: []plan.TableColumn{{ID: name, Column: 2}},
+		Input: &plan.Scan{
 			Table: table, Index: &table.Indexes[1], Reverse: true,
-			Columns: []opt.TableColumn{{ID: age, Column: 4}, {ID: id, Column: 1}},
-			Spans: []opt.Span{
-				{Low: &opt.Bound{Value: &opt.Constant{Value: i(20), T: types.Int4}}},
-				{High: &opt.Bound{Value: &opt.Constant{Value: i(20), T: types.Int4}, Inclusive: true}},
+			Columns: []plan.TableColumn{{ID: age, Column: 4}, {ID: id, Column: 1}},
+			Spans: []plan.Span{
+				{Low: &plan.Bound{Value: &plan.Constant{Value: i(20), T: types.Int4}}},
+				{High: &plan.Bound{Value: &plan.Constant{Value: i(20), T: types.Int4}, Inclusive: true}},
 			},
 		},
 	}
@@ -127,18 +127,18 @@ func TestInsertScanUpdateDelete(t *testing.T) {
 	p = &planning{}
 	s = p.scan(table, &table.Primary)
 	newAge := p.column("age", types.Int4)
-	s.Filter = []opt.Scalar{
+	s.Filter = []plan.Scalar{
 		callOf(operator("int4ge", types.Boolean, types.Int4, types.Int4), p.variable(s.Columns[3].ID),
-			&opt.Constant{Value: i(30), T: types.Int4}),
+			&plan.Constant{Value: i(30), T: types.Int4}),
 	}
-	up := &opt.Update{
+	up := &plan.Update{
 		Table: table, Old: s.Columns, New: slices.Clone(s.Columns),
-		Input: &opt.Project{
+		Input: &plan.Project{
 			Input: s, Keep: s.Output(),
-			Items: []opt.Item{{
+			Items: []plan.Item{{
 				ID: newAge,
 				Value: callOf(operator("int4pl", types.Int4, types.Int4, types.Int4), p.variable(s.Columns[3].ID),
-					&opt.Constant{Value: i(1), T: types.Int4}),
+					&plan.Constant{Value: i(1), T: types.Int4}),
 			}},
 		},
 	}
@@ -171,12 +171,13 @@ func TestInsertScanUpdateDelete(t *testing.T) {
 
 	p = &planning{}
 	s = p.scan(table, &table.Primary)
-	s.Spans = []opt.Span{
-		{Equal: []opt.Scalar{&opt.Constant{Value: i(5), T: types.Int4}}},
-		{Equal: []opt.Scalar{&opt.Constant{Value: i(1), T: types.Int4}}},
-		{Equal: []opt.Scalar{&opt.Constant{Value: i(1), T: types.Int4}}},
+	s.Spans = []plan.Span{
+		{Equal: []plan.Scalar{&plan.Constant{Value: i(5), T: types.Int4}}},
+		{Equal: []plan.Scalar{&plan.Constant{Value: i(1), T: types.Int4}}},
+		{Equal: []plan.Scalar{&plan.Constant{Value: i(1), T: types.Int4}}},
 	}
-	if _, n, err := collect(t, env, p.plan(&opt.Delete{Input: s, Table: table, Old: s.Columns})); err != nil || n != 2 {
+	if _, n, err := collect(t, env, p.plan(&plan.Delete{Input: s, Table: table, Old: s.Columns})); err != nil ||
+		n != 2 {
 		t.Fatal(n, err)
 	}
 	if n := f.live(table, &table.Primary) + f.live(table, &table.Indexes[0]) +
@@ -186,7 +187,7 @@ func TestInsertScanUpdateDelete(t *testing.T) {
 }
 
 // violation runs a plan that must fail and returns the error in one line.
-func violation(t *testing.T, env *Env, p *opt.Plan) string {
+func violation(t *testing.T, env *Env, p *plan.Plan) string {
 	t.Helper()
 	_, _, err := collect(t, env, p)
 	e, ok := errors.AsType[*pgerror.Error](err)
@@ -225,10 +226,10 @@ func TestConstraintViolations(t *testing.T) {
 	} {
 		p := &planning{}
 		ins := insertPlan(p, table, test.row)
-		ins.Checks = []opt.Check{{
+		ins.Checks = []plan.Check{{
 			Name: "users_age_check",
 			Expr: callOf(operator("int4ge", types.Boolean, types.Int4, types.Int4), p.variable(ins.Row[3].ID),
-				&opt.Constant{Value: i(0), T: types.Int4}),
+				&plan.Constant{Value: i(0), T: types.Int4}),
 		}}
 		if got := violation(t, env, p.plan(ins)); got != test.want {
 			t.Errorf("got  %s\nwant %s", got, test.want)
@@ -249,12 +250,12 @@ func orders(c *fakeCatalog, u *catalog.Table, onDelete, onUpdate catalog.Action)
 	return o
 }
 
-func deletePlan(p *planning, table *catalog.Table, ids ...int64) *opt.Delete {
+func deletePlan(p *planning, table *catalog.Table, ids ...int64) *plan.Delete {
 	s := p.scan(table, &table.Primary)
 	for _, id := range ids {
-		s.Spans = append(s.Spans, opt.Span{Equal: []opt.Scalar{&opt.Constant{Value: i(id), T: types.Int4}}})
+		s.Spans = append(s.Spans, plan.Span{Equal: []plan.Scalar{&plan.Constant{Value: i(id), T: types.Int4}}})
 	}
-	return &opt.Delete{Input: s, Table: table, Old: s.Columns}
+	return &plan.Delete{Input: s, Table: table, Old: s.Columns}
 }
 
 func contents(t *testing.T, env *Env, table *catalog.Table) string {
@@ -354,15 +355,15 @@ func TestJoins(t *testing.T) {
 	}
 	for _, sizes := range [][2]int{{0, 0}, {0, 5}, {5, 0}, {7, 9}, {100, 60}, {2500, 40}, {40, 2500}} {
 		left, right := side(sizes[0]), side(sizes[1])
-		for kind := opt.Inner; kind <= opt.Anti; kind++ {
-			for _, method := range []opt.JoinMethod{opt.Hash, opt.Merge, opt.NestedLoop} {
+		for kind := plan.Inner; kind <= plan.Anti; kind++ {
+			for _, method := range []plan.JoinMethod{plan.Hash, plan.Merge, plan.NestedLoop} {
 				for variant := range 3 { // plain; with a residual condition; NULLs equal
 					p := &planning{}
 					l, r := p.values(ts, left...), p.values(ts, right...)
-					j := &opt.Join{Kind: kind, Method: method, Left: l, Right: r}
+					j := &plan.Join{Kind: kind, Method: method, Left: l, Right: r}
 					equal := callOf(operator("int4eq", types.Boolean, types.Int4, types.Int4), p.variable(l.Columns[0]),
 						p.variable(r.Columns[0]))
-					if method == opt.NestedLoop {
+					if method == plan.NestedLoop {
 						if variant == 2 {
 							continue
 						}
@@ -385,7 +386,7 @@ func TestJoins(t *testing.T) {
 					})
 					got := strings.Split(show(rows), "\n")
 					expected := strings.Split(show(want), "\n")
-					if kind != opt.Full && kind != opt.Right {
+					if kind != plan.Full && kind != plan.Right {
 						// The left side's order is kept.
 						if !slices.IsSortedFunc(rows, func(a, b []types.Datum) int {
 							return cmpOrder(left, a[1].I, b[1].I)
@@ -412,7 +413,7 @@ func cmpOrder(left [][]types.Datum, a, b int64) int {
 	return at(a) - at(b)
 }
 
-func naiveJoin(kind opt.JoinKind, left, right [][]types.Datum, match func(a, b []types.Datum) bool) [][]types.Datum {
+func naiveJoin(kind plan.JoinKind, left, right [][]types.Datum, match func(a, b []types.Datum) bool) [][]types.Datum {
 	var out [][]types.Datum
 	null := []types.Datum{types.DNull, types.DNull}
 	matched := make([]bool, len(right))
@@ -423,20 +424,20 @@ func naiveJoin(kind opt.JoinKind, left, right [][]types.Datum, match func(a, b [
 				continue
 			}
 			matched[k] = true
-			if kind != opt.Semi && kind != opt.Anti {
+			if kind != plan.Semi && kind != plan.Anti {
 				out = append(out, append(slices.Clone(l), r...))
 			}
 			any = true
 		}
 		switch {
-		case kind == opt.Semi && any, kind == opt.Anti && !any:
+		case kind == plan.Semi && any, kind == plan.Anti && !any:
 			out = append(out, l)
-		case !any && (kind == opt.Left || kind == opt.Full):
+		case !any && (kind == plan.Left || kind == plan.Full):
 			out = append(out, append(slices.Clone(l), null...))
 		}
 	}
 	for k, r := range right {
-		if !matched[k] && (kind == opt.Right || kind == opt.Full) {
+		if !matched[k] && (kind == plan.Right || kind == plan.Full) {
 			out = append(out, append(slices.Clone(null), r...))
 		}
 	}
@@ -478,12 +479,12 @@ func TestIndexStates(t *testing.T) {
 	f.Step()
 	p := &planning{}
 	s := p.scan(table, &table.Primary)
-	s.Spans = []opt.Span{{Equal: []opt.Scalar{&opt.Constant{Value: i(1), T: types.Int4}}}}
+	s.Spans = []plan.Span{{Equal: []plan.Scalar{&plan.Constant{Value: i(1), T: types.Int4}}}}
 	v := p.column("v", types.Int4)
-	u := &opt.Update{
-		Table: table, Old: s.Columns, New: []opt.TableColumn{s.Columns[0], {ID: v, Column: 2}},
-		Input: &opt.Project{
-			Input: s, Keep: s.Output(), Items: []opt.Item{{ID: v, Value: &opt.Constant{Value: i(11), T: types.Int4}}},
+	u := &plan.Update{
+		Table: table, Old: s.Columns, New: []plan.TableColumn{s.Columns[0], {ID: v, Column: 2}},
+		Input: &plan.Project{
+			Input: s, Keep: s.Output(), Items: []plan.Item{{ID: v, Value: &plan.Constant{Value: i(11), T: types.Int4}}},
 		},
 	}
 	if _, _, err := collect(t, env, p.plan(u)); err != nil {

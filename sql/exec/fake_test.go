@@ -9,7 +9,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
@@ -199,35 +199,35 @@ func addIndex(t *catalog.Table, name string, unique bool, columns ...catalog.Col
 }
 
 // planning makes plans by hand.
-type planning struct{ metadata []opt.ColumnMetadata }
+type planning struct{ metadata []plan.ColumnMetadata }
 
-func (p *planning) column(name string, t *types.T) opt.ColumnID {
-	p.metadata = append(p.metadata, opt.ColumnMetadata{Name: name, Type: t})
-	return opt.ColumnID(len(p.metadata))
+func (p *planning) column(name string, t *types.T) plan.ColumnID {
+	p.metadata = append(p.metadata, plan.ColumnMetadata{Name: name, Type: t})
+	return plan.ColumnID(len(p.metadata))
 }
 
-func (p *planning) variable(id opt.ColumnID) *opt.Variable {
-	return &opt.Variable{ID: id, T: p.metadata[id-1].Type}
+func (p *planning) variable(id plan.ColumnID) *plan.Variable {
+	return &plan.Variable{ID: id, T: p.metadata[id-1].Type}
 }
 
-func (p *planning) scan(t *catalog.Table, ix *catalog.Index) *opt.Scan {
-	s := &opt.Scan{Table: t, Index: ix}
+func (p *planning) scan(t *catalog.Table, ix *catalog.Index) *plan.Scan {
+	s := &plan.Scan{Table: t, Index: ix}
 	for _, c := range t.StoredColumns() {
-		s.Columns = append(s.Columns, opt.TableColumn{ID: p.column(c.Name, c.Type), Column: c.ID})
+		s.Columns = append(s.Columns, plan.TableColumn{ID: p.column(c.Name, c.Type), Column: c.ID})
 	}
 	return s
 }
 
 // values makes a VALUES of constants.
-func (p *planning) values(ts []*types.T, rows ...[]types.Datum) *opt.Values {
-	v := &opt.Values{}
+func (p *planning) values(ts []*types.T, rows ...[]types.Datum) *plan.Values {
+	v := &plan.Values{}
 	for i, t := range ts {
 		v.Columns = append(v.Columns, p.column(string(rune('a'+i)), t))
 	}
 	for _, row := range rows {
-		var es []opt.Scalar
+		var es []plan.Scalar
 		for i, d := range row {
-			es = append(es, &opt.Constant{Value: d, T: ts[i]})
+			es = append(es, &plan.Constant{Value: d, T: ts[i]})
 		}
 		v.Rows = append(v.Rows, es)
 	}
@@ -235,14 +235,14 @@ func (p *planning) values(ts []*types.T, rows ...[]types.Datum) *opt.Values {
 }
 
 // plan finishes a plan that returns the columns of its root.
-func (p *planning) plan(root opt.Node) *opt.Plan {
-	plan := &opt.Plan{Root: root, Metadata: p.metadata}
+func (p *planning) plan(root plan.Node) *plan.Plan {
+	whole := &plan.Plan{Root: root, Metadata: p.metadata}
 	for _, id := range root.Output() {
-		plan.Columns = append(plan.Columns, opt.ResultColumn{
+		whole.Columns = append(whole.Columns, plan.ResultColumn{
 			ID: id, Name: p.metadata[id-1].Name, Type: p.metadata[id-1].Type,
 		})
 	}
-	return plan
+	return whole
 }
 
 func testEnv(f *fakeTxn, c *fakeCatalog) *Env {
@@ -254,12 +254,12 @@ func operator(procedure string, ret *types.T, args ...*types.T) *types.Bound {
 	return &types.Bound{Overload: &types.Overload{Name: procedure, Procedure: procedure}, Args: args, Return: ret}
 }
 
-func callOf(f *types.Bound, args ...opt.Scalar) *opt.Call {
-	return &opt.Call{Function: f, Arguments: args}
+func callOf(f *types.Bound, args ...plan.Scalar) *plan.Call {
+	return &plan.Call{Function: f, Arguments: args}
 }
 
 // collect runs a plan and returns its rows.
-func collect(t testing.TB, env *Env, p *opt.Plan) ([][]types.Datum, int64, error) {
+func collect(t testing.TB, env *Env, p *plan.Plan) ([][]types.Datum, int64, error) {
 	t.Helper()
 	prepared, err := Prepare(p)
 	if err != nil {
@@ -299,8 +299,8 @@ func collectPrepared(t testing.TB, env *Env, p *Prepared) ([][]types.Datum, int6
 	}
 }
 
-func hasVirtual(n opt.Node) bool {
-	if _, ok := n.(*opt.VirtualScan); ok {
+func hasVirtual(n plan.Node) bool {
+	if _, ok := n.(*plan.VirtualScan); ok {
 		return true
 	}
 	for _, i := range n.Inputs() {

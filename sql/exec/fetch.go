@@ -8,8 +8,8 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -35,7 +35,7 @@ type fetcher struct {
 	reverse bool
 	// latest: what is committed by now, whatever the snapshot is.
 	latest bool
-	lock   opt.Locking
+	lock   plan.Locking
 	// Below SERIALIZABLE a statement locks only the rows that it returns or changes. If statementRows is set, the
 	// fetcher therefore ignores the keys that are not in the snapshot. If filtered is set as well, a filter may still
 	// reject rows, so the fetcher locks none and leaves that to targetLocks.
@@ -194,11 +194,11 @@ func (f *fetcher) ofExecution() *work {
 	return w
 }
 
-func (f *fetcher) reads() *opt.Reads {
+func (f *fetcher) reads() *plan.ReadStats {
 	w := f.ofExecution()
-	return &opt.Reads{
-		Pairs: w.pairs.Load(), Bytes: w.bytes.Load(), Moved: w.NetworkBytes.Load(),
-		Waited: time.Duration(w.LockWaitNanos.Load()),
+	return &plan.ReadStats{
+		Pairs: w.pairs.Load(), Bytes: w.bytes.Load(), NetworkBytes: w.NetworkBytes.Load(),
+		LockWait: time.Duration(w.LockWaitNanos.Load()),
 	}
 }
 

@@ -8,33 +8,33 @@ import (
 
 	"github.com/cockroachdb/apd/v3"
 
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
 // frame is a window frame, with its offsets evaluated.
 type frame struct {
 	rt          *runtime
-	mode        opt.FrameMode
+	mode        plan.FrameMode
 	start, end  frameBound
-	exclude     opt.FrameExclusion
+	exclude     plan.FrameExclusion
 	order       []sortKey
 	plus, minus *types.Bound // of RANGE with offsets: order column ± offset
 	sumType     *types.T
 }
 
 type frameBound struct {
-	kind   opt.BoundKind
+	kind   plan.BoundKind
 	offset scalar
 	t      *types.T // of offset
 	value  types.Datum
 }
 
-func (b *builder) frame(f *opt.Frame, order []sortKey, s schema) (*frame, error) {
+func (b *builder) frame(f *plan.Frame, order []sortKey, s schema) (*frame, error) {
 	out := &frame{rt: b.rt, mode: f.Mode, exclude: f.Exclude, order: order}
 	for _, bound := range []struct {
-		from *opt.FrameBound
+		from *plan.FrameBound
 		to   *frameBound
 	}{{&f.Start, &out.start}, {&f.End, &out.end}} {
 		bound.to.kind = bound.from.Kind
@@ -46,7 +46,7 @@ func (b *builder) frame(f *opt.Frame, order []sortKey, s schema) (*frame, error)
 		if bound.to.offset, err = b.scalar(bound.from.Offset, nil); err != nil {
 			return nil, err
 		}
-		if f.Mode != opt.RangeFrame {
+		if f.Mode != plan.RangeFrame {
 			continue
 		}
 		if len(order) != 1 {
@@ -82,7 +82,7 @@ func (f *frame) open() error {
 			return pgerror.Newf(pgerror.NullValueNotAllowed, "frame %s offset must not be null", bound.name)
 		}
 		if negative(d) || isNaN(bound.b.t, d) {
-			if f.mode == opt.RangeFrame {
+			if f.mode == plan.RangeFrame {
 				return pgerror.New("22013", "invalid preceding or following size in window function")
 			}
 			return pgerror.Newf("22013", "frame %s offset must not be negative", bound.name)
@@ -122,12 +122,12 @@ func (f *frame) bounds(p *partitionRows, row int) (start, end int, err error) {
 func (f *frame) edge(p *partitionRows, row int, b *frameBound, first bool) (int, error) {
 	n := p.length
 	switch b.kind {
-	case opt.UnboundedPreceding:
+	case plan.UnboundedPreceding:
 		return 0, nil
-	case opt.UnboundedFollowing:
+	case plan.UnboundedFollowing:
 		return n, nil
-	case opt.CurrentRow:
-		if f.mode == opt.RowsFrame {
+	case plan.CurrentRow:
+		if f.mode == plan.RowsFrame {
 			if first {
 				return row, nil
 			}
@@ -140,9 +140,9 @@ func (f *frame) edge(p *partitionRows, row int, b *frameBound, first bool) (int,
 		return end, nil
 	}
 	switch f.mode {
-	case opt.RowsFrame:
+	case plan.RowsFrame:
 		return f.rowsEdge(row, n, b, first), nil
-	case opt.GroupsFrame:
+	case plan.GroupsFrame:
 		return f.groupsEdge(p, row, b, first), nil
 	default:
 		return f.rangeEdge(p, row, b, first)
@@ -151,7 +151,7 @@ func (f *frame) edge(p *partitionRows, row int, b *frameBound, first bool) (int,
 
 // away moves at by an offset, within [0, n].
 func away(at, n int, b *frameBound) int {
-	if b.kind == opt.Preceding {
+	if b.kind == plan.Preceding {
 		if b.value.I > int64(at) {
 			return -1
 		}
@@ -194,7 +194,7 @@ func (f *frame) rangeEdge(p *partitionRows, row int, b *frameBound, first bool) 
 		return end, nil
 	}
 	operator := f.minus
-	if (b.kind == opt.Following) != key.descending {
+	if (b.kind == plan.Following) != key.descending {
 		operator = f.plus
 	}
 	limit, err := operator.Call(f.rt.env.Types, []types.Datum{value, b.value})

@@ -3,11 +3,11 @@ package exec
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-func (b *builder) join(n *opt.Join) (Operator, schema, error) {
+func (b *builder) join(n *plan.Join) (Operator, schema, error) {
 	left, leftSchema, err := b.build(n.Left)
 	if err != nil {
 		return nil, nil, err
@@ -36,10 +36,10 @@ func (b *builder) join(n *opt.Join) (Operator, schema, error) {
 		return nil, nil, err
 	}
 	if lateral || n.Lateral {
-		if n.Kind == opt.Right || n.Kind == opt.Full {
+		if n.Kind == plan.Right || n.Kind == plan.Full {
 			return nil, nil, internalf("a lateral right or full join")
 		}
-		if p.pace = b.paceSince(before); p.pace.lasting && (n.Kind == opt.Semi || n.Kind == opt.Anti) {
+		if p.pace = b.paceSince(before); p.pace.lasting && (n.Kind == plan.Semi || n.Kind == plan.Anti) {
 			p.pace.demand = nextRowOnly
 		}
 		j := &lateralJoin{rt: b.rt, left: left, right: right, pairs: p, outer: outer}
@@ -49,12 +49,12 @@ func (b *builder) join(n *opt.Join) (Operator, schema, error) {
 		}
 		return j, out, nil
 	}
-	if (n.Kind == opt.Semi || n.Kind == opt.Anti) && len(n.On) == 0 {
+	if (n.Kind == plan.Semi || n.Kind == plan.Anti) && len(n.On) == 0 {
 		p.right = nil // nobody looks at them
 	}
 	base := storedJoin{
 		kind: n.Kind, left: left, right: right, pairs: p, nullEqual: n.NullEqual,
-		nullAware: n.NullAware && n.Kind == opt.Anti,
+		nullAware: n.NullAware && n.Kind == plan.Anti,
 	}
 	if base.leftKeys, err = leftSchema.positions(n.EqualLeft); err != nil {
 		return nil, nil, err
@@ -62,7 +62,7 @@ func (b *builder) join(n *opt.Join) (Operator, schema, error) {
 	if base.rightKeys, err = rightSchema.positions(n.EqualRight); err != nil {
 		return nil, nil, err
 	}
-	if n.Method == opt.Merge && len(n.EqualLeft) > 0 && !base.nullAware {
+	if n.Method == plan.Merge && len(n.EqualLeft) > 0 && !base.nullAware {
 		var key schema
 		for _, p := range base.rightKeys {
 			key = append(key, rightSchema[p])
@@ -86,7 +86,7 @@ func (b *builder) join(n *opt.Join) (Operator, schema, error) {
 	j := &hashJoin{
 		storedJoin: base, rt: b.rt, store: store, table: table,
 		rest: newPartitions(b.rt, rightSchema.types(), leftSchema.types()), blocks: blocks{account: account{rt: b.rt}},
-		firstDecides: (n.Kind == opt.Semi || n.Kind == opt.Anti) && len(n.On) == 0, rightSchema: rightSchema,
+		firstDecides: (n.Kind == plan.Semi || n.Kind == plan.Anti) && len(n.On) == 0, rightSchema: rightSchema,
 	}
 	j.sieved = b.sievedColumns(n, j)
 	b.inAnyOrder(n.Right)
@@ -94,11 +94,11 @@ func (b *builder) join(n *opt.Join) (Operator, schema, error) {
 }
 
 // demandOnRight returns the demand on the right side of a join, given the demand on its left side.
-func demandOnRight(n *opt.Join, left demand) demand {
+func demandOnRight(n *plan.Join, left demand) demand {
 	switch {
-	case n.Lateral && (n.Kind == opt.Semi || n.Kind == opt.Anti):
+	case n.Lateral && (n.Kind == plan.Semi || n.Kind == plan.Anti):
 		return nextRowOnly
-	case n.Lateral || n.Method == opt.Merge:
+	case n.Lateral || n.Method == plan.Merge:
 		return left
 	}
 	return nil // It is stored before the first row is joined.
@@ -106,7 +106,7 @@ func demandOnRight(n *opt.Join, left demand) demand {
 
 // storedJoin is what joins share that keep rows of the right side.
 type storedJoin struct {
-	kind                 opt.JoinKind
+	kind                 plan.JoinKind
 	left, right          Operator
 	pairs                *pairs
 	leftKeys, rightKeys  []int
@@ -265,7 +265,7 @@ func (j *hashJoin) build(ctx context.Context) error {
 			return err
 		}
 	}
-	if j.kind == opt.Right || j.kind == opt.Full {
+	if j.kind == plan.Right || j.kind == plan.Full {
 		if err := j.store.account.grow(int64(j.store.length / 8)); err != nil {
 			return err
 		}
@@ -350,7 +350,7 @@ func (j *hashJoin) keepLeft(ctx context.Context) error {
 		rows.rows.reset()
 	}
 	k.active, k.batch = true, &vector.Batch{Columns: newVectors(ts)}
-	if j.kind != opt.Inner && j.kind != opt.Right {
+	if j.kind != plan.Inner && j.kind != plan.Right {
 		if err := k.account.grow(k.left.rows / 8); err != nil {
 			return err
 		}
@@ -402,7 +402,7 @@ func (j *hashJoin) prepare(ctx context.Context) error {
 	if !j.spilled {
 		j.handDownSieves()
 	}
-	j.drained = j.store.length == 0 && (j.kind == opt.Inner || j.kind == opt.Right || j.kind == opt.Semi)
+	j.drained = j.store.length == 0 && (j.kind == plan.Inner || j.kind == plan.Right || j.kind == plan.Semi)
 	return nil
 }
 
@@ -458,7 +458,7 @@ func (j *hashJoin) startBatch(b *vector.Batch) {
 // addCandidates adds pairs until there is no room or the batch is done.
 func (j *hashJoin) addCandidates() (done bool) {
 	// One match of an earlier block says all about a row of these.
-	decided := j.pairs.leftMarks != nil && (j.kind == opt.Semi || j.kind == opt.Anti)
+	decided := j.pairs.leftMarks != nil && (j.kind == plan.Semi || j.kind == plan.Anti)
 	for ; j.row < j.input.Length; j.row++ {
 		if decided && !j.begun && j.pairs.hasMatched(j.row) {
 			continue
@@ -516,7 +516,7 @@ func (j *hashJoin) following(i int) int32 {
 
 // unmatched returns right rows that no left row matched, nil at the end.
 func (j *hashJoin) unmatched() *vector.Batch {
-	if j.kind != opt.Right && j.kind != opt.Full {
+	if j.kind != plan.Right && j.kind != plan.Full {
 		return nil
 	}
 	for ; j.lone < j.store.length && !j.pairs.full(); j.lone++ {

@@ -3,7 +3,7 @@ package exec
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/vector"
 )
 
@@ -42,7 +42,7 @@ func (j *mergeJoin) Open(ctx context.Context) error {
 	return j.right.Open(ctx)
 }
 
-func (j *mergeJoin) keepsRight() bool { return j.kind == opt.Right || j.kind == opt.Full }
+func (j *mergeJoin) keepsRight() bool { return j.kind == plan.Right || j.kind == plan.Full }
 
 // nextGroup reads the right rows of the next key.
 func (j *mergeJoin) nextGroup(ctx context.Context) error {

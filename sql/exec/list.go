@@ -3,7 +3,7 @@ package exec
 import (
 	"slices"
 
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -159,7 +159,7 @@ func (e *inSet) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 
 // inList compiles IN: a set where that is possible, else comparisons one after
 // the other.
-func (b *builder) inList(e *opt.InList, s schema) (scalar, error) {
+func (b *builder) inList(e *plan.InList, s schema) (scalar, error) {
 	left, err := b.scalar(e.Left, s)
 	if err != nil {
 		return nil, err
@@ -178,7 +178,7 @@ func (b *builder) inList(e *opt.InList, s schema) (scalar, error) {
 	shared := &fixedVector{}
 	any := &logic{or: true}
 	for i, item := range items {
-		any.arguments = append(any.arguments, b.apply(e.Equal, []scalar{shared, item}, []opt.Scalar{
+		any.arguments = append(any.arguments, b.apply(e.Equal, []scalar{shared, item}, []plan.Scalar{
 			e.Left, e.Items[i],
 		}))
 	}
@@ -226,7 +226,7 @@ type anyAll struct {
 	set       valueSet
 }
 
-func (b *builder) anyAll(e *opt.AnyAll, s schema) (scalar, error) {
+func (b *builder) anyAll(e *plan.AnyAll, s schema) (scalar, error) {
 	left, err := b.scalar(e.Left, s)
 	if err != nil {
 		return nil, err

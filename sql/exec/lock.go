@@ -6,7 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
@@ -18,14 +18,14 @@ type rowLocker struct {
 	rt      *runtime
 	table   *catalog.Table
 	primary *rowenc.Layout
-	lock    opt.Locking
+	lock    plan.Locking
 	batch   txn.Batch
 	row     []types.Datum
 	decoder *rowenc.Decoder // of entries of index
 	index   *rowenc.Layout
 }
 
-func newRowLocker(rt *runtime, t *catalog.Table, l opt.Locking) *rowLocker {
+func newRowLocker(rt *runtime, t *catalog.Table, l plan.Locking) *rowLocker {
 	return &rowLocker{
 		rt: rt, table: t, primary: rowenc.NewLayout(t, &t.Primary), lock: l, row: make([]types.Datum, len(t.Columns)),
 	}
@@ -134,8 +134,8 @@ type targetLocks struct {
 	keys       [][]byte
 }
 
-func newTargetLocks(rt *runtime, t *catalog.Table, input opt.Node, strength kvpb.LockStrength) *targetLocks {
-	l := &targetLocks{locker: newRowLocker(rt, t, opt.Locking{}), strength: strength}
+func newTargetLocks(rt *runtime, t *catalog.Table, input plan.Node, strength kvpb.LockStrength) *targetLocks {
+	l := &targetLocks{locker: newRowLocker(rt, t, plan.Locking{}), strength: strength}
 	l.scanned, l.filtered = comesLocked(input)
 	return l
 }
@@ -169,13 +169,13 @@ func (l *targetLocks) take(ctx context.Context, r *rowReader, b *vector.Batch) e
 }
 
 // comesLocked reports whether the scan that yields the rows of a plan has a lock, and whether it has a filter.
-func comesLocked(n opt.Node) (locked, filtered bool) {
+func comesLocked(n plan.Node) (locked, filtered bool) {
 	switch x := n.(type) {
-	case *opt.Scan:
+	case *plan.Scan:
 		return x.Lock.Strength != kvpb.LockNone, len(x.Filter) > 0
-	case *opt.IndexJoin:
+	case *plan.IndexJoin:
 		return x.Lock.Strength != kvpb.LockNone, len(x.Filter) > 0
-	case *opt.Project:
+	case *plan.Project:
 		return comesLocked(x.Input)
 	default:
 		return false, false
@@ -195,7 +195,7 @@ type lockedTable struct {
 	keys   []int // positions of the primary key's columns
 }
 
-func (b *builder) lockRows(n *opt.LockRows) (Operator, schema, error) {
+func (b *builder) lockRows(n *plan.LockRows) (Operator, schema, error) {
 	op, s, err := b.build(n.Input)
 	if err != nil {
 		return nil, nil, err

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -24,8 +24,8 @@ type recheckingLock struct {
 	columns   []*vector.Vector // replace those at positions if a row has changed
 }
 
-func (b *builder) recheckingLock(n *opt.LockRows, l *lockRows, s schema) (Operator, schema, error) {
-	r := &recheckingLock{lockRows: l, rt: b.rt, reader: newRowLocker(b.rt, n.Tables[0].Table, opt.Locking{})}
+func (b *builder) recheckingLock(n *plan.LockRows, l *lockRows, s schema) (Operator, schema, error) {
+	r := &recheckingLock{lockRows: l, rt: b.rt, reader: newRowLocker(b.rt, n.Tables[0].Table, plan.Locking{})}
 	var err error
 	if r.positions, err = s.positions(n.Rechecked); err != nil {
 		return nil, nil, err

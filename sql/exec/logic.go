@@ -1,7 +1,7 @@
 package exec
 
 import (
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -140,7 +140,7 @@ func tupleNulls(t *types.Tuple, null bool) bool {
 
 type isTruth struct {
 	argument scalar
-	truth    opt.Truth
+	truth    plan.Truth
 	negated  bool
 	out      vector.Vector
 }
@@ -155,9 +155,9 @@ func (e *isTruth) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 		i := r.at(n)
 		is := false
 		switch e.truth {
-		case opt.True:
+		case plan.True:
 			is = !v.Null(i) && v.Ints[i] != 0
-		case opt.False:
+		case plan.False:
 			is = !v.Null(i) && v.Ints[i] == 0
 		default:
 			is = v.Null(i)
@@ -184,7 +184,7 @@ type fixedVector struct{ v *vector.Vector }
 
 func (f *fixedVector) eval(*vector.Batch, rows) (*vector.Vector, error) { return f.v, nil }
 
-func (b *builder) distinct(e *opt.Distinct, s schema) (scalar, error) {
+func (b *builder) distinct(e *plan.Distinct, s schema) (scalar, error) {
 	left, err := b.scalar(e.Left, s)
 	if err != nil {
 		return nil, err
@@ -194,7 +194,7 @@ func (b *builder) distinct(e *opt.Distinct, s schema) (scalar, error) {
 		return nil, err
 	}
 	d := &distinctFrom{left: &fixedVector{}, right: &fixedVector{}, a: left, b: right, negated: e.Negated}
-	d.equal = b.apply(e.Equal, []scalar{d.left, d.right}, []opt.Scalar{e.Left, e.Right})
+	d.equal = b.apply(e.Equal, []scalar{d.left, d.right}, []plan.Scalar{e.Left, e.Right})
 	return d, nil
 }
 
@@ -235,7 +235,7 @@ type nullIf struct {
 	t           *types.T
 }
 
-func (b *builder) nullIf(e *opt.NullIf, s schema) (scalar, error) {
+func (b *builder) nullIf(e *plan.NullIf, s schema) (scalar, error) {
 	left, err := b.scalar(e.Left, s)
 	if err != nil {
 		return nil, err
@@ -245,7 +245,7 @@ func (b *builder) nullIf(e *opt.NullIf, s schema) (scalar, error) {
 		return nil, err
 	}
 	n := &nullIf{left: left, t: e.Left.Type()}
-	n.equal = b.apply(e.Equal, []scalar{&n.value, right}, []opt.Scalar{e.Left, e.Right})
+	n.equal = b.apply(e.Equal, []scalar{&n.value, right}, []plan.Scalar{e.Left, e.Right})
 	return n, nil
 }
 
@@ -280,7 +280,7 @@ type caseWhen struct {
 	open, taken         []int32
 }
 
-func (b *builder) caseOf(e *opt.Case, s schema) (scalar, error) {
+func (b *builder) caseOf(e *plan.Case, s schema) (scalar, error) {
 	c := &caseWhen{t: e.T}
 	for _, w := range e.Whens {
 		condition, err := b.scalar(w.Condition, s)
@@ -415,14 +415,14 @@ func (e *extremum) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	return &e.out, nil
 }
 
-// let is opt.Let: it evaluates body over the batch with one more column.
+// let is plan.Let: it evaluates body over the batch with one more column.
 type let struct {
 	value, body scalar
 	position    int
 	batch       vector.Batch
 }
 
-func (b *builder) let(e *opt.Let, s schema) (scalar, error) {
+func (b *builder) let(e *plan.Let, s schema) (scalar, error) {
 	value, err := b.scalar(e.Value, s)
 	if err != nil {
 		return nil, err

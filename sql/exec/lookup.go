@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -14,7 +14,7 @@ import (
 // What it reads stands in its batches where the input's row stands.
 type indexJoin struct {
 	*lookUps
-	node      *opt.IndexJoin
+	node      *plan.IndexJoin
 	decoder   *rowenc.Decoder
 	keep      []int
 	filter    []scalar
@@ -26,10 +26,10 @@ type indexJoin struct {
 	out       vector.Batch
 }
 
-func (b *builder) indexJoin(n *opt.IndexJoin) (Operator, schema, error) {
-	key := make([]opt.Scalar, len(n.PrimaryKey))
+func (b *builder) indexJoin(n *plan.IndexJoin) (Operator, schema, error) {
+	key := make([]plan.Scalar, len(n.PrimaryKey))
 	for i, id := range n.PrimaryKey {
-		key[i] = &opt.Variable{ID: id, T: n.Table.Column(n.Table.Primary.Columns[i].Column).Type}
+		key[i] = &plan.Variable{ID: id, T: n.Table.Column(n.Table.Primary.Columns[i].Column).Type}
 	}
 	l, s, err := b.lookUps(n.Input, key, n.Table, &n.Table.Primary, n.Lock)
 	if err != nil {
@@ -124,7 +124,7 @@ type lookupJoin struct {
 	next    int           // its row whose candidates are being added
 }
 
-func (b *builder) lookupJoin(n *opt.LookupJoin) (Operator, schema, error) {
+func (b *builder) lookupJoin(n *plan.LookupJoin) (Operator, schema, error) {
 	l, s, err := b.lookUps(n.Input, n.Equal, n.Table, n.Index, n.Lock)
 	if err != nil {
 		return nil, nil, err

@@ -10,7 +10,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
@@ -60,7 +60,7 @@ const (
 )
 
 func (b *builder) lookUps(
-	input opt.Node, key []opt.Scalar, t *catalog.Table, ix *catalog.Index, lock opt.Locking,
+	input plan.Node, key []plan.Scalar, t *catalog.Table, ix *catalog.Index, lock plan.Locking,
 ) (*lookUps, schema, error) {
 	op, s, err := b.build(input)
 	if err != nil {
@@ -73,7 +73,7 @@ func (b *builder) lookUps(
 		l.input.pace = b.lockingPace()
 	}
 	if lock.Strength != kvpb.LockNone && ix.ID != t.Primary.ID {
-		l.locker, l.fetcher.lock = newRowLocker(b.rt, t, lock), opt.Locking{}
+		l.locker, l.fetcher.lock = newRowLocker(b.rt, t, lock), plan.Locking{}
 	}
 	l.key, err = b.scalars(key, s)
 	return l, s, err
@@ -258,7 +258,7 @@ func (l *lookUps) lockPage(ctx context.Context) error {
 
 func (l *lookUps) pause() { l.fetcher.stopAhead() }
 
-func (l *lookUps) reads() *opt.Reads { return l.fetcher.reads() }
+func (l *lookUps) reads() *plan.ReadStats { return l.fetcher.reads() }
 
 func (l *lookUps) Close() error {
 	l.fetcher.close()

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -19,7 +19,7 @@ type sortKey struct {
 	nullsFirst bool
 }
 
-func sortKeys(keys []opt.OrderKey, s schema) ([]sortKey, error) {
+func sortKeys(keys []plan.OrderKey, s schema) ([]sortKey, error) {
 	out := make([]sortKey, len(keys))
 	for i, k := range keys {
 		p := s.find(k.ID)

@@ -3,7 +3,7 @@ package exec
 import (
 	"cmp"
 
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/vector"
 )
 
@@ -21,7 +21,7 @@ import (
 // A place says at first only which rows it is of: flush copies what the condition
 // needs, and all else for the places that it lets through, column by column.
 type pairs struct {
-	kind opt.JoinKind
+	kind plan.JoinKind
 	on   []scalar
 	// unknownPasses: the only condition is the comparison of NOT IN, and a pair
 	// for which it is unknown counts as a match.
@@ -62,7 +62,7 @@ type pairs struct {
 }
 
 // pairs makes the join of two schemas and returns the schema of its batches.
-func (b *builder) pairs(kind opt.JoinKind, left, right schema, on []opt.Scalar) (*pairs, schema, error) {
+func (b *builder) pairs(kind plan.JoinKind, left, right schema, on []plan.Scalar) (*pairs, schema, error) {
 	both := left.plus(right)
 	before := b.effects
 	compiled, err := b.conditions(on, both)
@@ -75,7 +75,7 @@ func (b *builder) pairs(kind opt.JoinKind, left, right schema, on []opt.Scalar) 
 	}
 	p.pace = b.paceSince(before)
 	for _, condition := range on {
-		for _, id := range opt.ColumnsOf(condition) {
+		for _, id := range plan.ColumnIDsOf(condition) {
 			if i := both.find(id); i >= 0 {
 				p.compared[i] = true
 			}
@@ -158,7 +158,7 @@ func (p *pairs) place(b *vector.Batch, i int, end bool, right int32) int {
 func (p *pairs) end(b *vector.Batch, i, n int) {
 	// Nothing depends on rows without a match where only pairs are wanted, but Semi
 	// must know where the next row begins.
-	if p.kind != opt.Inner && p.kind != opt.Right {
+	if p.kind != plan.Inner && p.kind != plan.Right {
 		p.place(b, i, true, int32(n))
 	}
 }
@@ -180,7 +180,7 @@ func (p *pairs) fill(r rows, compared bool) {
 	}
 }
 
-func (p *pairs) yieldsRight() bool { return p.kind != opt.Semi && p.kind != opt.Anti }
+func (p *pairs) yieldsRight() bool { return p.kind != plan.Semi && p.kind != plan.Anti }
 
 // loneRight adds a right row that had no match, with NULLs on the left.
 func (p *pairs) loneRight(s *rowStore, row int) {
@@ -241,7 +241,7 @@ func (p *pairs) flush() (*vector.Batch, error) {
 	if p.store != nil {
 		prepareVectors(p.right, p.n)
 	}
-	if p.kind == opt.Inner && len(p.on) == 0 {
+	if p.kind == plan.Inner && len(p.on) == 0 {
 		p.fill(rows{n: p.n}, false)
 		p.out.Length, p.out.Selection = p.n, nil
 		p.empty()
@@ -350,7 +350,7 @@ func (p *pairs) choose(passed rows) {
 			if p.leftMarks != nil {
 				lone = p.endOfBlock(int(p.rightRow[i]))
 			}
-			if lone && p.kind != opt.Semi {
+			if lone && p.kind != plan.Semi {
 				p.selection = append(p.selection, int32(i))
 			}
 			p.matched = false
@@ -358,7 +358,7 @@ func (p *pairs) choose(passed rows) {
 			if p.marks != nil && p.rightRow[i] >= 0 {
 				p.marks[p.rightRow[i]>>6] |= 1 << (p.rightRow[i] & 63)
 			}
-			if p.kind == opt.Semi && !p.matched || p.kind != opt.Semi && p.kind != opt.Anti {
+			if p.kind == plan.Semi && !p.matched || p.kind != plan.Semi && p.kind != plan.Anti {
 				p.selection = append(p.selection, int32(i))
 			}
 			p.matched = true

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -26,37 +26,37 @@ type program struct {
 	Table   catalog.ID `json:"table"`
 	// Columns are those of the table that are read or are in a key, with their ids and
 	// types only.
-	Columns []catalog.Column  `json:"columns"`
-	Primary catalog.Index     `json:"primary"`
-	Index   catalog.Index     `json:"index"`
-	Reads   []opt.TableColumn `json:"reads"`
-	Filter  []*expression     `json:"filter,omitempty"`
-	Sieves  []sieve           `json:"sieves,omitempty"`
+	Columns []catalog.Column   `json:"columns"`
+	Primary catalog.Index      `json:"primary"`
+	Index   catalog.Index      `json:"index"`
+	Reads   []plan.TableColumn `json:"reads"`
+	Filter  []*expression      `json:"filter,omitempty"`
+	Sieves  []sieve            `json:"sieves,omitempty"`
 	// With Aggregated, GroupBy and Partials are an Aggregate above Stages, which are above the scan.
-	Stages     []stage        `json:"stages,omitempty"`
-	Aggregated bool           `json:"aggregated,omitempty"`
-	GroupBy    []opt.ColumnID `json:"groupBy,omitempty"`
-	Partials   []partial      `json:"partials,omitempty"`
+	Stages     []stage         `json:"stages,omitempty"`
+	Aggregated bool            `json:"aggregated,omitempty"`
+	GroupBy    []plan.ColumnID `json:"groupBy,omitempty"`
+	Partials   []partial       `json:"partials,omitempty"`
 }
 
-// partial is an opt.AggregateItem. Its column's id is its place, counted down from -1: plans
+// partial is a plan.AggregateItem. Its column's id is its place, counted down from -1: plans
 // have no such ids.
 type partial struct {
-	Function  *overload      `json:"function"`
-	Arguments []opt.ColumnID `json:"arguments,omitempty"`
-	Filter    opt.ColumnID   `json:"filter,omitempty"`
+	Function  *overload       `json:"function"`
+	Arguments []plan.ColumnID `json:"arguments,omitempty"`
+	Filter    plan.ColumnID   `json:"filter,omitempty"`
 }
 
-// expression is an opt.Scalar.
+// expression is a plan.Scalar.
 type expression struct {
 	Is        form                `json:"is"`
 	Arguments []*expression       `json:"arguments,omitempty"`
-	Column    opt.ColumnID        `json:"column,omitempty"`
+	Column    plan.ColumnID       `json:"column,omitempty"`
 	Type      *catalog.StoredType `json:"type,omitempty"`
 	Value     []byte              `json:"value,omitempty"` // as rowenc.AppendValue writes it
 	Null      bool                `json:"null,omitempty"`
 	Function  *overload           `json:"function,omitempty"`
-	Truth     opt.Truth           `json:"truth,omitempty"`
+	Truth     plan.Truth          `json:"truth,omitempty"`
 	// Flag is what the Scalar has in the way of a boolean: Negated, Least, All.
 	Flag bool `json:"flag,omitempty"`
 }
@@ -118,7 +118,7 @@ func newProgram(s *scan, d *delegation) *program {
 	return out
 }
 
-func (p *programmer) scan(n *opt.Scan) *program {
+func (p *programmer) scan(n *plan.Scan) *program {
 	p.columns, _ = tableSchema(n.Table, n.Columns)
 	needed := map[catalog.ColumnID]bool{}
 	for _, c := range n.Columns {
@@ -189,7 +189,7 @@ func (p *programmer) function(f *types.Bound) *overload {
 	return o
 }
 
-func (p *programmer) expressions(list []opt.Scalar) []*expression {
+func (p *programmer) expressions(list []plan.Scalar) []*expression {
 	out := make([]*expression, len(list))
 	for i, e := range list {
 		out[i] = p.expression(e)
@@ -198,7 +198,7 @@ func (p *programmer) expressions(list []opt.Scalar) []*expression {
 }
 
 // value makes an expression of what e is throughout this execution.
-func (p *programmer) value(e opt.Scalar) *expression {
+func (p *programmer) value(e plan.Scalar) *expression {
 	t := p.storedType(e.Type())
 	x := &expression{Is: constantForm, Type: &t}
 	compiled, err := p.b.scalar(e, nil)
@@ -214,7 +214,7 @@ func (p *programmer) value(e opt.Scalar) *expression {
 	return x
 }
 
-func (p *programmer) expression(e opt.Scalar) *expression {
+func (p *programmer) expression(e plan.Scalar) *expression {
 	if p.stays {
 		return nil
 	}
@@ -224,7 +224,7 @@ func (p *programmer) expression(e opt.Scalar) *expression {
 	// The leaseholder has the default settings, on which the immutable output of floats and bytea depends.
 	if settings := p.b.rt.env.Types; settings.ExtraFloatDigits < 0 || settings.ByteaEscape {
 		switch e.(type) {
-		case *opt.Cast, *opt.Call:
+		case *plan.Cast, *plan.Call:
 			if p.stays = e.Type().Category == 'S' || e.Type().Family == types.ArrayFamily; p.stays {
 				return nil
 			}
@@ -232,34 +232,34 @@ func (p *programmer) expression(e opt.Scalar) *expression {
 	}
 	x := &expression{}
 	switch e := e.(type) {
-	case *opt.Variable:
+	case *plan.Variable:
 		if p.columns.find(e.ID) < 0 {
 			return p.value(e) // of an outer query
 		}
 		t := p.storedType(e.T)
 		x.Is, x.Column, x.Type = columnForm, e.ID, &t
-	case *opt.Call:
+	case *plan.Call:
 		x.Is, x.Function, x.Arguments = callForm, p.function(e.Function), p.expressions(e.Arguments)
-	case *opt.Cast:
+	case *plan.Cast:
 		// Who asks for a cast matters to those that change a value to fit a modifier.
 		p.stays = e.Cast.Volatility != 'i' || e.Cast.To.Typmod >= 0 && !e.Cast.Relabel
 		t := p.storedType(e.Cast.To)
 		x.Is, x.Type, x.Arguments = castForm, &t, []*expression{p.expression(e.Input)}
-	case *opt.And:
+	case *plan.And:
 		x.Is, x.Arguments = andForm, p.expressions(e.Arguments)
-	case *opt.Or:
+	case *plan.Or:
 		x.Is, x.Arguments = orForm, p.expressions(e.Arguments)
-	case *opt.Not:
+	case *plan.Not:
 		x.Is, x.Arguments = notForm, []*expression{p.expression(e.Argument)}
-	case *opt.IsNull:
+	case *plan.IsNull:
 		x.Is, x.Flag, x.Arguments = isNullForm, e.Negated, []*expression{p.expression(e.Argument)}
-	case *opt.IsTruth:
+	case *plan.IsTruth:
 		x.Is, x.Truth, x.Flag, x.Arguments = isTruthForm, e.Value, e.Negated, []*expression{p.expression(e.Argument)}
-	case *opt.Distinct:
+	case *plan.Distinct:
 		x.Is, x.Function, x.Flag, x.Arguments = distinctForm, p.function(e.Equal), e.Negated, []*expression{
 			p.expression(e.Left), p.expression(e.Right),
 		}
-	case *opt.Case:
+	case *plan.Case:
 		t := p.storedType(e.T)
 		x.Is, x.Type = caseForm, &t
 		for _, w := range e.Whens {
@@ -268,16 +268,16 @@ func (p *programmer) expression(e opt.Scalar) *expression {
 		if e.Else != nil {
 			x.Arguments = append(x.Arguments, p.expression(e.Else))
 		}
-	case *opt.Coalesce:
+	case *plan.Coalesce:
 		t := p.storedType(e.T)
 		x.Is, x.Type, x.Arguments = coalesceForm, &t, p.expressions(e.Arguments)
-	case *opt.Extremum:
+	case *plan.Extremum:
 		t := p.storedType(e.T)
 		x.Is, x.Type, x.Flag, x.Arguments = extremumForm, &t, e.Least, p.expressions(e.Arguments)
-	case *opt.InList:
+	case *plan.InList:
 		x.Is, x.Function, x.Flag = inListForm, p.function(e.Equal), e.Negated
 		x.Arguments = append([]*expression{p.expression(e.Left)}, p.expressions(e.Items)...)
-	case *opt.AnyAll:
+	case *plan.AnyAll:
 		x.Is, x.Function, x.Flag, x.Arguments = anyAllForm, p.function(e.Operator), e.All, []*expression{
 			p.expression(e.Left), p.expression(e.Array),
 		}
@@ -288,7 +288,7 @@ func (p *programmer) expression(e opt.Scalar) *expression {
 }
 
 // plan returns what a program says as a plan, and its scan and stages.
-func (p *program) plan() (*opt.Plan, []opt.Node, error) {
+func (p *program) plan() (*plan.Plan, []plan.Node, error) {
 	table := &catalog.Table{Primary: p.Primary}
 	table.ID = p.Table
 	for _, c := range p.Columns {
@@ -313,8 +313,8 @@ func (p *program) plan() (*opt.Plan, []opt.Node, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	scan := &opt.Scan{Table: table, Index: &p.Index, Columns: p.Reads, Filter: filter}
-	out, below := &opt.Plan{Root: scan, ReadOnly: true}, []opt.Node{scan}
+	scan := &plan.Scan{Table: table, Index: &p.Index, Columns: p.Reads, Filter: filter}
+	out, below := &plan.Plan{Root: scan, ReadOnly: true}, []plan.Node{scan}
 	for _, s := range p.Sieves {
 		if s.Column < 0 || s.Column >= len(p.Reads) || kindOf(table.Column(p.Reads[s.Column].Column).Type) != intKind ||
 			len(s.Words) < 8 {
@@ -333,7 +333,7 @@ func (p *program) plan() (*opt.Plan, []opt.Node, error) {
 		}
 	}
 	for _, id := range out.Root.Output() {
-		out.Columns = append(out.Columns, opt.ResultColumn{ID: id})
+		out.Columns = append(out.Columns, plan.ResultColumn{ID: id})
 	}
 	return out, below, nil
 }
@@ -356,15 +356,15 @@ func (p *program) columnIDs() []catalog.ColumnID {
 }
 
 // aggregate returns what a program has above its stages.
-func (p *program) aggregate(input opt.Node) (opt.Node, error) {
-	out := &opt.Aggregate{Input: input, GroupBy: p.GroupBy}
+func (p *program) aggregate(input plan.Node) (plan.Node, error) {
+	out := &plan.Aggregate{Input: input, GroupBy: p.GroupBy}
 	for i, item := range p.Partials {
 		f, err := item.Function.bound()
 		if err != nil {
 			return nil, err
 		}
-		out.Aggregates = append(out.Aggregates, opt.AggregateItem{
-			ID: opt.ColumnID(-1 - i), Function: f, Arguments: item.Arguments, Filter: item.Filter,
+		out.Aggregates = append(out.Aggregates, plan.AggregateItem{
+			ID: plan.ColumnID(-1 - i), Function: f, Arguments: item.Arguments, Filter: item.Filter,
 		})
 	}
 	return out, nil
@@ -391,8 +391,8 @@ func typeOfStored(s *catalog.StoredType) (*types.T, error) {
 	return nil, fmt.Errorf("a program with an unknown type")
 }
 
-func scalarsOf(list []*expression) ([]opt.Scalar, error) {
-	out := make([]opt.Scalar, len(list))
+func scalarsOf(list []*expression) ([]plan.Scalar, error) {
+	out := make([]plan.Scalar, len(list))
 	for i, x := range list {
 		var err error
 		if out[i], err = x.scalar(); err != nil {
@@ -423,7 +423,7 @@ var leastArguments = map[form]int{
 }
 
 // scalar is the reverse of programmer.expression.
-func (x *expression) scalar() (opt.Scalar, error) {
+func (x *expression) scalar() (plan.Scalar, error) {
 	if x == nil || len(x.Arguments) < leastArguments[x.Is] {
 		return nil, errMissingPart
 	}
@@ -448,46 +448,46 @@ func (x *expression) scalar() (opt.Scalar, error) {
 		if !x.Null {
 			d, err = rowenc.DecodeValue(x.Value, t)
 		}
-		return &opt.Constant{Value: d, T: t}, err
+		return &plan.Constant{Value: d, T: t}, err
 	case columnForm:
-		return &opt.Variable{ID: x.Column, T: t}, nil
+		return &plan.Variable{ID: x.Column, T: t}, nil
 	case callForm:
-		return &opt.Call{Function: f, Arguments: arguments}, nil
+		return &plan.Call{Function: f, Arguments: arguments}, nil
 	case castForm:
 		c, ok := types.FindCast(arguments[0].Type(), t, types.ExplicitCast)
 		if !ok {
 			return nil, fmt.Errorf("a program with an unknown cast")
 		}
-		return &opt.Cast{Input: arguments[0], Cast: c}, nil
+		return &plan.Cast{Input: arguments[0], Cast: c}, nil
 	case andForm:
-		return &opt.And{Arguments: arguments}, nil
+		return &plan.And{Arguments: arguments}, nil
 	case orForm:
-		return &opt.Or{Arguments: arguments}, nil
+		return &plan.Or{Arguments: arguments}, nil
 	case notForm:
-		return &opt.Not{Argument: arguments[0]}, nil
+		return &plan.Not{Argument: arguments[0]}, nil
 	case isNullForm:
-		return &opt.IsNull{Argument: arguments[0], Negated: x.Flag}, nil
+		return &plan.IsNull{Argument: arguments[0], Negated: x.Flag}, nil
 	case isTruthForm:
-		return &opt.IsTruth{Argument: arguments[0], Value: x.Truth, Negated: x.Flag}, nil
+		return &plan.IsTruth{Argument: arguments[0], Value: x.Truth, Negated: x.Flag}, nil
 	case distinctForm:
-		return &opt.Distinct{Left: arguments[0], Right: arguments[1], Equal: f, Negated: x.Flag}, nil
+		return &plan.Distinct{Left: arguments[0], Right: arguments[1], Equal: f, Negated: x.Flag}, nil
 	case caseForm:
-		c := &opt.Case{T: t}
+		c := &plan.Case{T: t}
 		for ; len(arguments) > 1; arguments = arguments[2:] {
-			c.Whens = append(c.Whens, opt.When{Condition: arguments[0], Result: arguments[1]})
+			c.Whens = append(c.Whens, plan.When{Condition: arguments[0], Result: arguments[1]})
 		}
 		if len(arguments) > 0 {
 			c.Else = arguments[0]
 		}
 		return c, nil
 	case coalesceForm:
-		return &opt.Coalesce{Arguments: arguments, T: t}, nil
+		return &plan.Coalesce{Arguments: arguments, T: t}, nil
 	case extremumForm:
-		return &opt.Extremum{Arguments: arguments, Least: x.Flag, T: t}, nil
+		return &plan.Extremum{Arguments: arguments, Least: x.Flag, T: t}, nil
 	case inListForm:
-		return &opt.InList{Left: arguments[0], Items: arguments[1:], Equal: f, Negated: x.Flag}, nil
+		return &plan.InList{Left: arguments[0], Items: arguments[1:], Equal: f, Negated: x.Flag}, nil
 	case anyAllForm:
-		return &opt.AnyAll{Left: arguments[0], Array: arguments[1], Operator: f, All: x.Flag}, nil
+		return &plan.AnyAll{Left: arguments[0], Array: arguments[1], Operator: f, All: x.Flag}, nil
 	}
 	return nil, fmt.Errorf("a program with an unknown expression %d", x.Is)
 }

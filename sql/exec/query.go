@@ -5,17 +5,17 @@ import (
 	"errors"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
 
 // Prepared is a plan made ready to run, any number of times but one at a time.
 type Prepared struct {
-	plan  *opt.Plan
+	plan  *plan.Plan
 	rt    *runtime
 	root  Operator
-	stats map[opt.Node]*measured
+	stats map[plan.Node]*measured
 	query Query
 	// positions of the plan's result columns in root's batches.
 	positions []int
@@ -24,7 +24,7 @@ type Prepared struct {
 }
 
 // Prepare compiles a plan. The plan is not changed and may be shared.
-func Prepare(p *opt.Plan) (*Prepared, error) {
+func Prepare(p *plan.Plan) (*Prepared, error) {
 	rt := &runtime{largeValues: &largeValues{}}
 	rt.memory.rt = rt
 	b := &builder{rt: rt, plan: p, demand: func() int { return rt.expected }}
@@ -50,7 +50,7 @@ func Prepare(p *opt.Plan) (*Prepared, error) {
 }
 
 // Plan returns the plan.
-func (p *Prepared) Plan() *opt.Plan { return p.plan }
+func (p *Prepared) Plan() *plan.Plan { return p.plan }
 
 // Start returns the query of one execution, to be opened, read and closed; the
 // last one should be closed. The Query is valid until the next Start. While a
@@ -86,7 +86,7 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 }
 
 // Build is Prepare and Start, for a plan that is run once.
-func Build(ctx context.Context, env *Env, p *opt.Plan) (*Query, error) {
+func Build(ctx context.Context, env *Env, p *plan.Plan) (*Query, error) {
 	prepared, err := Prepare(p)
 	if err != nil {
 		return nil, err
@@ -319,7 +319,7 @@ func (q *Query) RowsAffected() int64 { return q.prepared.rt.affected }
 
 // Actual returns what was measured of a node where Env.Statistics asked for
 // it, nil if it never ran.
-func (q *Query) Actual(n opt.Node) *opt.ActualStats {
+func (q *Query) Actual(n plan.Node) *plan.ActualStats {
 	m := q.prepared.stats[n]
 	if m == nil || m.Loops == 0 {
 		return nil

@@ -11,7 +11,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 )
 
 var (
@@ -192,19 +192,20 @@ func inRanges(nth int) func(context.Context, kvpb.Span) []Part {
 // TestRandomWays runs each query in all ways that there are: the rows must be the same.
 func TestRandomWays(t *testing.T) {
 	d := newDrawing(t)
-	const indexes, hashed = opt.IndexScans | opt.IndexOnlyScans | opt.CombinedScans, opt.NestedLoops | opt.MergeJoins
+	const indexes, hashed = plan.IndexScans | plan.IndexOnlyScans | plan.CombinedScans, plan.NestedLoops |
+		plan.MergeJoins
 	ways := []struct {
 		name      string
-		disabled  opt.Methods
+		disabled  plan.Methods
 		batchRows int
 		memory    int64 // 0: any amount
 		nthIsHere int   // 0: one range
 	}{
 		{name: "as planned"},
 		{name: "hash joins, no indexes", disabled: hashed | indexes},
-		{name: "merge joins, sorted groups", disabled: opt.HashJoins | opt.NestedLoops | opt.HashAggregates},
-		{name: "nested loops, indexes", disabled: opt.HashJoins | opt.MergeJoins | opt.SequentialScans},
-		{name: "nested loops, little memory", memory: 384 << 10, disabled: opt.HashJoins | opt.MergeJoins},
+		{name: "merge joins, sorted groups", disabled: plan.HashJoins | plan.NestedLoops | plan.HashAggregates},
+		{name: "nested loops, indexes", disabled: plan.HashJoins | plan.MergeJoins | plan.SequentialScans},
+		{name: "nested loops, little memory", memory: 384 << 10, disabled: plan.HashJoins | plan.MergeJoins},
 		{name: "batches of 1", batchRows: 1},
 		{name: "batches of 3", batchRows: 3, disabled: hashed},
 		{name: "little memory", memory: 384 << 10, disabled: hashed},

@@ -9,7 +9,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -167,7 +167,7 @@ func (r *referencing) findEqual(
 func (r *referencing) throughIndex(
 	ctx context.Context, page []kvpb.KeyValue, origin []int32, lock kvpb.LockStrength, each foundRow,
 ) error {
-	locker := newRowLocker(r.rt, r.table, opt.Locking{Strength: lock})
+	locker := newRowLocker(r.rt, r.table, plan.Locking{Strength: lock})
 	primary := make([][]byte, len(page))
 	for i := range page {
 		var err error
@@ -232,7 +232,7 @@ func (r *referencing) findInAll(ctx context.Context, wanted [][]types.Datum,
 	for n, key := range slices.Backward(encoded) {
 		positions[string(key)] = n
 	}
-	locker := newRowLocker(r.rt, r.table, opt.Locking{Strength: lock})
+	locker := newRowLocker(r.rt, r.table, plan.Locking{Strength: lock})
 	prefix := locker.primary.Prefix()
 	f := fetcher{rt: r.rt, table: r.table, account: account{rt: r.rt}, latest: true}
 	defer f.close()

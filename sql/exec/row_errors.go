@@ -3,8 +3,8 @@ package exec
 import (
 	"errors"
 
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -51,7 +51,7 @@ func rowsThenError(b *vector.Batch, err error) (*vector.Batch, error) {
 
 // retryable compiles expressions for an operator that evaluates them again row by row after a failure. They may
 // fail with errBatchTooLarge.
-func (b *builder) retryable(es []opt.Scalar, s schema) ([]scalar, error) {
+func (b *builder) retryable(es []plan.Scalar, s schema) ([]scalar, error) {
 	outer := b.bounded
 	defer func() { b.bounded = outer }()
 	b.bounded = true
@@ -60,7 +60,7 @@ func (b *builder) retryable(es []opt.Scalar, s schema) ([]scalar, error) {
 
 // conditions compiles the conditions of a filter or a join. Conditions that advance a sequence run row by row,
 // because they could not be evaluated a second time.
-func (b *builder) conditions(es []opt.Scalar, s schema) ([]scalar, error) {
+func (b *builder) conditions(es []plan.Scalar, s schema) ([]scalar, error) {
 	sequences := len(b.effects.sequences)
 	compiled, err := b.retryable(es, s)
 	b.effects.ordered = b.effects.ordered || len(b.effects.sequences) > sequences

@@ -1,7 +1,7 @@
 package exec
 
 import (
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -150,7 +150,7 @@ func (p *parameter) eval(_ *vector.Batch, r rows) (*vector.Vector, error) {
 // outerColumn is a column of an outer query.
 type outerColumn struct {
 	rt      *runtime
-	id      opt.ColumnID
+	id      plan.ColumnID
 	t       *types.T
 	version uint64
 	b       broadcast
@@ -218,7 +218,7 @@ func (o *once) eval(_ *vector.Batch, r rows) (*vector.Vector, error) {
 }
 
 // scalars compiles expressions over the columns of s.
-func (b *builder) scalars(es []opt.Scalar, s schema) ([]scalar, error) {
+func (b *builder) scalars(es []plan.Scalar, s schema) ([]scalar, error) {
 	if len(es) == 0 {
 		return nil, nil
 	}
@@ -234,13 +234,13 @@ func (b *builder) scalars(es []opt.Scalar, s schema) ([]scalar, error) {
 
 // scalar compiles an expression over the columns of s; other columns are those
 // of outer queries.
-func (b *builder) scalar(e opt.Scalar, s schema) (scalar, error) {
+func (b *builder) scalar(e plan.Scalar, s schema) (scalar, error) {
 	switch e := e.(type) {
-	case *opt.Constant:
+	case *plan.Constant:
 		return &constant{d: e.Value, t: e.T, meter: b.meter(&b.singles)}, nil
-	case *opt.Parameter:
+	case *plan.Parameter:
 		return &parameter{rt: b.rt, index: e.Index, t: e.T, meter: b.meter(&b.singles)}, nil
-	case *opt.Variable:
+	case *plan.Variable:
 		if i := s.find(e.ID); i >= 0 {
 			return &variable{i}, nil
 		}
@@ -252,7 +252,7 @@ func (b *builder) scalar(e opt.Scalar, s schema) (scalar, error) {
 		return nil, err
 	}
 	switch e.(type) {
-	case *opt.Call, *opt.Cast, *opt.ArrayOf, *opt.RowOf, *opt.Coalesce, *opt.Case:
+	case *plan.Call, *plan.Cast, *plan.ArrayOf, *plan.RowOf, *plan.Coalesce, *plan.Case:
 		if fixed(e) {
 			return &once{rt: b.rt, s: compiled, t: e.Type(), meter: b.meter(&b.singles)}, nil
 		}
@@ -260,59 +260,59 @@ func (b *builder) scalar(e opt.Scalar, s schema) (scalar, error) {
 	return b.metered(compiled), nil
 }
 
-func (b *builder) operation(e opt.Scalar, s schema) (scalar, error) {
+func (b *builder) operation(e plan.Scalar, s schema) (scalar, error) {
 	switch e := e.(type) {
-	case *opt.Call:
+	case *plan.Call:
 		return b.call(e.Function, e.Arguments, s)
-	case *opt.Cast:
+	case *plan.Cast:
 		return b.cast(e, s)
-	case *opt.And:
+	case *plan.And:
 		arguments, err := b.scalars(e.Arguments, s)
 		return &logic{arguments: arguments}, err
-	case *opt.Or:
+	case *plan.Or:
 		arguments, err := b.scalars(e.Arguments, s)
 		return &logic{arguments: arguments, or: true}, err
-	case *opt.Not:
+	case *plan.Not:
 		argument, err := b.scalar(e.Argument, s)
 		return &not{argument: argument}, err
-	case *opt.IsNull:
+	case *plan.IsNull:
 		argument, err := b.scalar(e.Argument, s)
 		return &isNull{argument: argument, negated: e.Negated}, err
-	case *opt.IsTruth:
+	case *plan.IsTruth:
 		argument, err := b.scalar(e.Argument, s)
 		return &isTruth{argument: argument, truth: e.Value, negated: e.Negated}, err
-	case *opt.Distinct:
+	case *plan.Distinct:
 		return b.distinct(e, s)
-	case *opt.NullIf:
+	case *plan.NullIf:
 		return b.nullIf(e, s)
-	case *opt.Let:
+	case *plan.Let:
 		return b.let(e, s)
-	case *opt.Case:
+	case *plan.Case:
 		return b.caseOf(e, s)
-	case *opt.Coalesce:
+	case *plan.Coalesce:
 		arguments, err := b.scalars(e.Arguments, s)
 		return &coalesce{arguments: arguments, t: e.T}, err
-	case *opt.Extremum:
+	case *plan.Extremum:
 		arguments, err := b.scalars(e.Arguments, s)
 		return &extremum{arguments: arguments, t: e.T, least: e.Least}, err
-	case *opt.InList:
+	case *plan.InList:
 		return b.inList(e, s)
-	case *opt.AnyAll:
+	case *plan.AnyAll:
 		return b.anyAll(e, s)
-	case *opt.ArrayOf:
+	case *plan.ArrayOf:
 		elements, err := b.scalars(e.Elements, s)
 		return &perRow{rt: b.rt, t: e.T, arguments: elements, bounded: b.bounded, compute: arrayOf(e)}, err
-	case *opt.RowOf:
+	case *plan.RowOf:
 		fields, err := b.scalars(e.Fields, s)
 		return &perRow{rt: b.rt, t: e.T, arguments: fields, bounded: b.bounded, compute: rowOf(e)}, err
-	case *opt.Field:
+	case *plan.Field:
 		row, err := b.scalar(e.Row, s)
 		return &perRow{rt: b.rt, t: e.T, arguments: []scalar{row}, bounded: b.bounded, compute: fieldOf(e)}, err
-	case *opt.Subscript:
+	case *plan.Subscript:
 		return b.subscript(e, s)
-	case *opt.DomainValue:
+	case *plan.DomainValue:
 		return b.domainValue(e, s)
-	case *opt.Subquery:
+	case *plan.Subquery:
 		return b.subquery(e, s)
 	}
 	return nil, internalf("unknown expression %T", e)
@@ -320,8 +320,8 @@ func (b *builder) operation(e opt.Scalar, s schema) (scalar, error) {
 
 // fixed reports whether an expression has the same value throughout an
 // execution: no columns, no volatile functions, no subqueries.
-func fixed(e opt.Scalar) bool {
-	all := func(es []opt.Scalar) bool {
+func fixed(e plan.Scalar) bool {
+	all := func(es []plan.Scalar) bool {
 		for _, e := range es {
 			if !fixed(e) {
 				return false
@@ -330,29 +330,29 @@ func fixed(e opt.Scalar) bool {
 		return true
 	}
 	switch e := e.(type) {
-	case *opt.Constant, *opt.Parameter:
+	case *plan.Constant, *plan.Parameter:
 		return true
-	case *opt.Call:
+	case *plan.Call:
 		return e.Function.Volatility != 'v' && all(e.Arguments)
-	case *opt.Cast:
+	case *plan.Cast:
 		return fixed(e.Input)
-	case *opt.And:
+	case *plan.And:
 		return all(e.Arguments)
-	case *opt.Or:
+	case *plan.Or:
 		return all(e.Arguments)
-	case *opt.Not:
+	case *plan.Not:
 		return fixed(e.Argument)
-	case *opt.IsNull:
+	case *plan.IsNull:
 		return fixed(e.Argument)
-	case *opt.IsTruth:
+	case *plan.IsTruth:
 		return fixed(e.Argument)
-	case *opt.ArrayOf:
+	case *plan.ArrayOf:
 		return all(e.Elements)
-	case *opt.RowOf:
+	case *plan.RowOf:
 		return all(e.Fields)
-	case *opt.Coalesce:
+	case *plan.Coalesce:
 		return all(e.Arguments)
-	case *opt.Case:
+	case *plan.Case:
 		for _, w := range e.Whens {
 			if !fixed(w.Condition) || !fixed(w.Result) {
 				return false

@@ -8,7 +8,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
@@ -17,7 +17,7 @@ import (
 // scan reads spans of an index and decodes the wanted columns.
 type scan struct {
 	rt       *runtime
-	node     *opt.Scan
+	node     *plan.Scan
 	layout   *rowenc.Layout
 	decoder  *rowenc.Decoder
 	spans    []indexSpan
@@ -48,7 +48,7 @@ type scan struct {
 	batch   *scanned // that Next returns while nobody reads ahead
 	ahead   scanAhead
 	// projection is the node above, whose items those who read ahead compute as well; nil: none.
-	projection *opt.Project
+	projection *plan.Project
 }
 
 // scanned is a batch that a scan has made, with its memory.
@@ -64,7 +64,7 @@ type scanned struct {
 func newScanned(ts []*types.T) *scanned { return &scanned{columns: newVectors(ts)} }
 
 // tableSchema is the schema of some columns of a table, and their ids there.
-func tableSchema(t *catalog.Table, columns []opt.TableColumn) (schema, []catalog.ColumnID) {
+func tableSchema(t *catalog.Table, columns []plan.TableColumn) (schema, []catalog.ColumnID) {
 	s := make(schema, len(columns))
 	ids := make([]catalog.ColumnID, len(columns))
 	for i, c := range columns {
@@ -74,7 +74,7 @@ func tableSchema(t *catalog.Table, columns []opt.TableColumn) (schema, []catalog
 	return s, ids
 }
 
-func (b *builder) scan(n *opt.Scan) (Operator, schema, error) {
+func (b *builder) scan(n *plan.Scan) (Operator, schema, error) {
 	s, wanted := tableSchema(n.Table, n.Columns)
 	op := &scan{rt: b.rt, node: n, layout: rowenc.NewLayout(n.Table, n.Index), types: s.types()}
 	var err error
@@ -89,7 +89,7 @@ func (b *builder) scan(n *opt.Scan) (Operator, schema, error) {
 	}
 	for _, condition := range n.Filter {
 		var on []int
-		for _, id := range opt.ColumnsOf(condition) {
+		for _, id := range plan.ColumnIDsOf(condition) {
 			if i := s.find(id); i >= 0 {
 				on = append(on, i)
 			}
@@ -107,7 +107,7 @@ func (b *builder) scan(n *opt.Scan) (Operator, schema, error) {
 	if n.Lock.Strength != kvpb.LockNone && n.Index.ID != n.Table.Primary.ID {
 		// The row is locked, not the index's entry.
 		op.locker = newRowLocker(b.rt, n.Table, n.Lock)
-		op.fetcher.lock = opt.Locking{}
+		op.fetcher.lock = plan.Locking{}
 	}
 	return op, s, nil
 }
@@ -155,7 +155,7 @@ func (s *scan) Open(ctx context.Context) error {
 	if s.node.Reverse {
 		slices.Reverse(s.ranges)
 	}
-	first := s.node.Expected
+	first := s.node.LimitHint
 	if s.left > 0 && len(s.filter) == 0 {
 		first = s.left
 	} else if l := s.limit; l != nil && l.left > 0 && len(s.filter) == 0 {
@@ -321,10 +321,10 @@ func (s *scan) readBlock(ctx context.Context, out *scanned) error {
 	return nil
 }
 
-func (s *scan) reads() *opt.Reads {
+func (s *scan) reads() *plan.ReadStats {
 	r := s.fetcher.reads()
 	if s.fetcher.done.blocks.Load() > 0 {
-		r.Elsewhere = s.elsewhere(s.grouped)
+		r.Remote = s.elsewhere(s.grouped)
 	}
 	return r
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 )
 
 // scanAhead is how a long scan reads, decodes and filters in a goroutine of its own,
@@ -172,7 +172,7 @@ func (s *scan) itemsApart() (items []scalar) {
 	}
 	columns, _ := tableSchema(s.node.Table, s.node.Columns)
 	for _, item := range s.projection.Items {
-		if opt.HasSubquery(item.Value) {
+		if plan.HasSubquery(item.Value) {
 			return nil
 		}
 		compiled, err := (&builder{rt: s.rt, bounded: true}).scalar(item.Value, columns)

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/vector"
 )
 
@@ -15,27 +15,27 @@ import (
 
 // inAnyOrder tells the scan and the look-ups that feed a node that all rows of the node are going to
 // be read, and that their order doesn't matter.
-func (b *builder) inAnyOrder(n opt.Node) {
+func (b *builder) inAnyOrder(n plan.Node) {
 	switch n := n.(type) {
-	case *opt.Scan:
+	case *plan.Scan:
 		b.stats[n].op.(*scan).anyOrder = !b.volatile && n.Cost-n.Startup >= minSievedRows
-	case *opt.LookupJoin:
+	case *plan.LookupJoin:
 		b.stats[n].op.(*lookupJoin).anyOrder = !b.volatile && n.Lock.Strength == kvpb.LockNone
 		b.inAnyOrder(n.Input)
-	case *opt.IndexJoin:
+	case *plan.IndexJoin:
 		b.stats[n].op.(*indexJoin).anyOrder = !b.volatile && n.Lock.Strength == kvpb.LockNone
 		b.inAnyOrder(n.Input)
-	case *opt.Project, *opt.Filter:
+	case *plan.Project, *plan.Filter:
 		b.inAnyOrder(n.Inputs()[0])
-	case *opt.Join:
-		if n.Method != opt.Merge {
+	case *plan.Join:
+		if n.Method != plan.Merge {
 			b.inAnyOrder(n.Left)
 		}
 	}
 }
 
 // mindsOrder reports whether the order of its rows may show in an aggregate's result.
-func mindsOrder(n opt.AggregateItem) bool { return partialsOf(n.Function) == nil }
+func mindsOrder(n plan.AggregateItem) bool { return partialsOf(n.Function) == nil }
 
 // readerBytes is the memory that must be there for each reader.
 const readerBytes = 8 * pageBytes

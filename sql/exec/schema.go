@@ -1,15 +1,15 @@
 package exec
 
 import (
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
 
 // column is a column of an operator's batches.
 type column struct {
-	id opt.ColumnID
+	id plan.ColumnID
 	t  *types.T
 }
 
@@ -17,7 +17,7 @@ type column struct {
 type schema []column
 
 // find returns the position of a column, -1 if it is not there.
-func (s schema) find(id opt.ColumnID) int {
+func (s schema) find(id plan.ColumnID) int {
 	for i := range s {
 		if s[i].id == id {
 			return i
@@ -35,7 +35,7 @@ func (s schema) types() []*types.T {
 }
 
 // positions returns where columns are.
-func (s schema) positions(ids []opt.ColumnID) ([]int, error) {
+func (s schema) positions(ids []plan.ColumnID) ([]int, error) {
 	positions := make([]int, len(ids))
 	for i, id := range ids {
 		if positions[i] = s.find(id); positions[i] < 0 {

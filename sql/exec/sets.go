@@ -3,7 +3,7 @@ package exec
 import (
 	"context"
 
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -21,7 +21,7 @@ type setCall struct {
 	memory    valueMemory // of source
 }
 
-func (b *builder) setCalls(items []opt.SetItem, s schema) ([]*setCall, schema, error) {
+func (b *builder) setCalls(items []plan.SetItem, s schema) ([]*setCall, schema, error) {
 	var calls []*setCall
 	var out schema
 	for i := range items {
@@ -140,7 +140,7 @@ type projectSet struct {
 	out   *vector.Batch
 }
 
-func (b *builder) projectSet(n *opt.ProjectSet) (Operator, schema, error) {
+func (b *builder) projectSet(n *plan.ProjectSet) (Operator, schema, error) {
 	op, s, err := b.build(n.Input)
 	if err != nil {
 		return nil, nil, err
@@ -240,7 +240,7 @@ type functionScan struct {
 	out         *vector.Batch
 }
 
-func (b *builder) functionScan(n *opt.FunctionScan) (Operator, schema, error) {
+func (b *builder) functionScan(n *plan.FunctionScan) (Operator, schema, error) {
 	calls, s, err := b.setCalls(n.Sets, nil)
 	if err != nil {
 		return nil, nil, err

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/vector"
 )
 
@@ -59,8 +59,8 @@ type sievedColumn struct {
 }
 
 // sievedColumns returns what a hash join makes sieves for, once its sides are built.
-func (b *builder) sievedColumns(n *opt.Join, j *hashJoin) (all []sievedColumn) {
-	dropsLeft := n.Kind == opt.Inner || n.Kind == opt.Semi || n.Kind == opt.Right
+func (b *builder) sievedColumns(n *plan.Join, j *hashJoin) (all []sievedColumn) {
+	dropsLeft := n.Kind == plan.Inner || n.Kind == plan.Semi || n.Kind == plan.Right
 	if !dropsLeft || n.NullEqual || b.volatile || 2*n.Rows > n.Left.Estimated().Rows {
 		return nil
 	}
@@ -81,24 +81,24 @@ func (b *builder) sievedColumns(n *opt.Join, j *hashJoin) (all []sievedColumn) {
 
 // sourceOf returns the scan that a column comes from, if rows that it leaves out are only missed
 // as the rows of n with their values; otherwise nil.
-func sourceOf(n opt.Node, id opt.ColumnID) *opt.Scan {
+func sourceOf(n plan.Node, id plan.ColumnID) *plan.Scan {
 	if !slices.Contains(n.Output(), id) {
 		return nil
 	}
 	switch n := n.(type) {
-	case *opt.Scan:
+	case *plan.Scan:
 		return n
-	case *opt.Project, *opt.Filter, *opt.LookupJoin, *opt.IndexJoin:
+	case *plan.Project, *plan.Filter, *plan.LookupJoin, *plan.IndexJoin:
 		return sourceOf(n.Inputs()[0], id)
-	case *opt.Aggregate:
+	case *plan.Aggregate:
 		if len(n.GroupingSets) == 0 {
 			return sourceOf(n.Input, id)
 		}
-	case *opt.Join:
-		if n.Kind == opt.Inner && n.Method == opt.Hash && !n.Lateral && !slices.Contains(n.Left.Output(), id) {
+	case *plan.Join:
+		if n.Kind == plan.Inner && n.Method == plan.Hash && !n.Lateral && !slices.Contains(n.Left.Output(), id) {
 			return sourceOf(n.Right, id)
 		}
-		if n.Kind != opt.Right && n.Kind != opt.Full {
+		if n.Kind != plan.Right && n.Kind != plan.Full {
 			return sourceOf(n.Left, id)
 		}
 	}

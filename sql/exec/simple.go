@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -26,7 +26,7 @@ type values struct {
 	out  *vector.Batch
 }
 
-func (b *builder) values(n *opt.Values) (Operator, schema, error) {
+func (b *builder) values(n *plan.Values) (Operator, schema, error) {
 	s := b.schemaOf(n.Columns)
 	v := &values{rt: b.rt, rows: make([][]cell, len(n.Rows)), out: &vector.Batch{}}
 	before := b.effects
@@ -34,7 +34,7 @@ func (b *builder) values(n *opt.Values) (Operator, schema, error) {
 	for i, row := range n.Rows {
 		cells := slab[i*len(n.Columns) : (i+1)*len(n.Columns)]
 		for c, e := range row {
-			if constant, ok := e.(*opt.Constant); ok {
+			if constant, ok := e.(*plan.Constant); ok {
 				cells[c].d = constant.Value
 				continue
 			}
@@ -116,7 +116,7 @@ type filter struct {
 	out        vector.Batch
 }
 
-func (b *builder) filter(n *opt.Filter) (Operator, schema, error) {
+func (b *builder) filter(n *plan.Filter) (Operator, schema, error) {
 	op, s, err := b.build(n.Input)
 	if err != nil {
 		return nil, nil, err
@@ -152,7 +152,7 @@ type project struct {
 	out    vector.Batch
 }
 
-func (b *builder) project(n *opt.Project) (Operator, schema, error) {
+func (b *builder) project(n *plan.Project) (Operator, schema, error) {
 	op, s, err := b.build(n.Input)
 	if err != nil {
 		return nil, nil, err
@@ -165,7 +165,7 @@ func (b *builder) project(n *opt.Project) (Operator, schema, error) {
 	for _, i := range p.keep {
 		out = append(out, s[i])
 	}
-	values := make([]opt.Scalar, len(n.Items))
+	values := make([]plan.Scalar, len(n.Items))
 	for i, item := range n.Items {
 		values[i], out = item.Value, append(out, column{item.ID, item.Value.Type()})
 	}
@@ -238,7 +238,7 @@ type limit struct {
 	out           vector.Batch
 }
 
-func (b *builder) limit(n *opt.Limit) (Operator, schema, error) {
+func (b *builder) limit(n *plan.Limit) (Operator, schema, error) {
 	l := &limit{demand: b.demand}
 	op, s, err := b.buildFor(l.demandOnInput, n.Input)
 	if err != nil {
@@ -249,7 +249,7 @@ func (b *builder) limit(n *opt.Limit) (Operator, schema, error) {
 		p.limit = l
 	}
 	for _, bound := range []struct {
-		e  opt.Scalar
+		e  plan.Scalar
 		to *scalar
 	}{{n.Count, &l.count}, {n.Offset, &l.offset}} {
 		if bound.e == nil {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"strconv"
 
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/vector"
 )
 
@@ -27,7 +27,7 @@ type sorter struct {
 	picked    []int32
 }
 
-func (b *builder) sort(n *opt.Sort) (Operator, schema, error) {
+func (b *builder) sort(n *plan.Sort) (Operator, schema, error) {
 	op, s, err := b.build(n.Input)
 	if err != nil {
 		return nil, nil, err

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/keys"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -13,7 +13,7 @@ import (
 // keySpan is keys to read: [start, end), or only start if end is nil.
 type keySpan struct{ start, end []byte }
 
-// indexSpan is an opt.Span, compiled.
+// indexSpan is a plan.Span, compiled.
 type indexSpan struct {
 	equal                       []scalar
 	nullEqual                   []bool
@@ -21,7 +21,7 @@ type indexSpan struct {
 	lowInclusive, highInclusive bool
 }
 
-func (b *builder) spans(spans []opt.Span) ([]indexSpan, error) {
+func (b *builder) spans(spans []plan.Span) ([]indexSpan, error) {
 	out := make([]indexSpan, len(spans))
 	for i := range spans {
 		from, to := &spans[i], &out[i]

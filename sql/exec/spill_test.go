@@ -14,8 +14,8 @@ import (
 	"github.com/cockroachdb/apd/v3"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -289,17 +289,17 @@ func TestSpoolKeepsTwoRows(t *testing.T) {
 func TestLargeGroupIsAccounted(t *testing.T) {
 	for _, ordered := range []bool{false, true} {
 		p := &planning{}
-		in := &opt.Input{
-			Columns: []opt.ColumnID{p.column("k", types.Int8), p.column("v", types.Int8)},
+		in := &plan.Input{
+			Columns: []plan.ColumnID{p.column("k", types.Int8), p.column("v", types.Int8)},
 			Types:   []*types.T{types.Int8, types.Int8},
 		}
 		gather, err := types.ResolveFunction("array_agg", []*types.T{types.Int8}, nil, false)
 		if err != nil {
 			t.Fatal(err)
 		}
-		group := &opt.Aggregate{
+		group := &plan.Aggregate{
 			Input: in, GroupBy: in.Columns[:1], Ordered: ordered,
-			Aggregates: []opt.AggregateItem{
+			Aggregates: []plan.AggregateItem{
 				{ID: p.column("all", gather.Return), Function: gather, Arguments: in.Columns[1:]},
 			},
 		}
@@ -343,11 +343,11 @@ func TestSpillIsExplained(t *testing.T) {
 		},
 	} {
 		s.env.Memory, s.env.Disk = NewMemory(test.limit, nil), memoryDisk(t)
-		plan, err := s.plan(test.query)
+		planned, err := s.plan(test.query)
 		if err != nil {
 			t.Fatal(err)
 		}
-		q, err := Build(context.Background(), s.env, plan)
+		q, err := Build(context.Background(), s.env, planned)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -358,8 +358,8 @@ func TestSpillIsExplained(t *testing.T) {
 			t.Fatal(err)
 		}
 		var lines []string
-		var visit func(opt.Node)
-		visit = func(n opt.Node) {
+		var visit func(plan.Node)
+		visit = func(n plan.Node) {
 			if actual := q.Actual(n); actual != nil {
 				lines = append(lines, actual.Extra...)
 			}
@@ -367,7 +367,7 @@ func TestSpillIsExplained(t *testing.T) {
 				visit(in)
 			}
 		}
-		visit(plan.Root)
+		visit(planned.Root)
 		if got := strings.Join(lines, "\n"); !regexp.MustCompile("^" + test.want + "$").MatchString(got) {
 			t.Errorf("%s: got %q, want %s", test.query, got, test.want)
 		}

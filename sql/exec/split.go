@@ -1,7 +1,7 @@
 package exec
 
 import (
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -11,10 +11,10 @@ import (
 // for a cancel request. The batches of the operators that can repeat values are therefore split.
 
 // repeatsValues reports whether the operator of a node can put one large value into many rows or columns of a batch.
-func repeatsValues(n opt.Node) bool {
+func repeatsValues(n plan.Node) bool {
 	switch n.(type) {
-	case *opt.Project, *opt.ProjectSet, *opt.FunctionScan, *opt.Values, *opt.Window, *opt.Aggregate,
-		*opt.Join, *opt.LookupJoin, *broadcastJoin:
+	case *plan.Project, *plan.ProjectSet, *plan.FunctionScan, *plan.Values, *plan.Window, *plan.Aggregate,
+		*plan.Join, *plan.LookupJoin, *broadcastJoin:
 		return true
 	}
 	return false

@@ -10,11 +10,13 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner"
 	"github.com/cairndb/cairn/sql/statistics"
 	"github.com/cairndb/cairn/sql/types"
 	_ "github.com/cairndb/cairn/sql/types/functions" // registers them
@@ -61,13 +63,14 @@ type session struct {
 	txn      *fakeTxn
 	env      *Env
 	tables   catalog.ID
-	disabled opt.Methods
+	disabled plan.Methods
 }
 
 func newSession() *session {
 	s := &session{catalog: &fakeCatalog{}, txn: newFakeTxn(), tables: 100}
 	s.env = testEnv(s.txn, s.catalog)
-	s.env.BindExpression = func(ctx context.Context, t *catalog.Table, text string, want *types.T) (opt.Scalar, error) {
+	s.env.BindExpression = func(ctx context.Context, t *catalog.Table, text string,
+		want *types.T) (plan.Scalar, error) {
 		e, err := parseExpression(text)
 		if err != nil {
 			return nil, err
@@ -76,25 +79,25 @@ func newSession() *session {
 		if want != types.Boolean {
 			what = "column generation expressions"
 		}
-		bound, _, err := opt.BindTableExpression(s.planning(text), t, e, want, what)
+		bound, _, err := bind.TableExpression(s.planning(text), t, e, want, what)
 		return bound, err
 	}
 	return s
 }
 
-func (s *session) planning(text string) *opt.Context {
-	return &opt.Context{
+func (s *session) planning(text string) *bind.Context {
+	return &bind.Context{
 		Ctx: context.Background(), Resolver: s.catalog, Types: s.env.Types, StoredGrammar: postgres.Grammar,
 		ParseExpression: parseExpression, Text: text, Disabled: s.disabled,
 	}
 }
 
-func (s *session) plan(text string) (*opt.Plan, error) {
+func (s *session) plan(text string) (*plan.Plan, error) {
 	statements, err := postgres.Parse(text)
 	if err != nil {
 		return nil, err
 	}
-	return opt.Build(s.planning(text), statements[0].AST)
+	return planner.Build(s.planning(text), statements[0].AST)
 }
 
 // run carries a statement out; writes of failed ones are taken back.
@@ -111,11 +114,11 @@ func (s *session) run(t *testing.T, text string) string {
 
 // execute plans and runs a statement in the transaction of s.env.
 func (s *session) execute(t *testing.T, text string) (string, error) {
-	plan, err := s.plan(text)
+	planned, err := s.plan(text)
 	if err != nil {
 		return "", err
 	}
-	prepared, err := Prepare(plan)
+	prepared, err := Prepare(planned)
 	if err != nil {
 		return "", err
 	}
@@ -132,12 +135,12 @@ func (s *session) execute(t *testing.T, text string) (string, error) {
 			if d.Null {
 				b.WriteByte('-')
 			} else {
-				b.Write(types.AppendText(nil, s.env.Types, plan.Columns[k].Type, d))
+				b.Write(types.AppendText(nil, s.env.Types, planned.Columns[k].Type, d))
 			}
 		}
 		b.WriteByte('\n')
 	}
-	if plan.Tag != opt.TagSelect {
+	if planned.Tag != plan.TagSelect {
 		fmt.Fprintf(&b, "%d rows\n", n)
 	}
 	return b.String(), nil

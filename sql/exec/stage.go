@@ -5,44 +5,44 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/vector"
 )
 
 // stage is a node of a plan between a program's scan and its aggregate: a hash join with Join, a
 // Filter with only Conditions, otherwise a Project.
 type stage struct {
-	Keep       []opt.ColumnID   `json:"keep,omitempty"`
+	Keep       []plan.ColumnID  `json:"keep,omitempty"`
 	Computed   []computedColumn `json:"computed,omitempty"`
 	Conditions []*expression    `json:"conditions,omitempty"`
 	Join       *broadcastJoin   `json:"join,omitempty"`
 }
 
-// computedColumn is an opt.Item.
+// computedColumn is a plan.Item.
 type computedColumn struct {
-	ID    opt.ColumnID `json:"id"`
-	Value *expression  `json:"value"`
+	ID    plan.ColumnID `json:"id"`
+	Value *expression   `json:"value"`
 }
 
 // broadcastJoin is a hash join whose right side goes along to all who have rows of the left one. As a
 // node of a plan it is that side.
 type broadcastJoin struct {
-	Kind       opt.JoinKind         `json:"kind"`
-	EqualLeft  []opt.ColumnID       `json:"equalLeft"`
-	EqualRight []opt.ColumnID       `json:"equalRight"`
-	Columns    []opt.ColumnID       `json:"columns"`
+	Kind       plan.JoinKind        `json:"kind"`
+	EqualLeft  []plan.ColumnID      `json:"equalLeft"`
+	EqualRight []plan.ColumnID      `json:"equalRight"`
+	Columns    []plan.ColumnID      `json:"columns"`
 	Types      []catalog.StoredType `json:"types"`
 	Chunks     []byte               `json:"chunks"`
 }
 
-// Output implements opt.Node.
-func (n *broadcastJoin) Output() []opt.ColumnID { return n.Columns }
+// Output implements plan.Node.
+func (n *broadcastJoin) Output() []plan.ColumnID { return n.Columns }
 
-// Inputs implements opt.Node.
-func (*broadcastJoin) Inputs() []opt.Node { return nil }
+// Inputs implements plan.Node.
+func (*broadcastJoin) Inputs() []plan.Node { return nil }
 
-// Estimated implements opt.Node.
-func (*broadcastJoin) Estimated() *opt.Estimate { return &opt.Estimate{} }
+// Estimated implements plan.Node.
+func (*broadcastJoin) Estimated() *plan.Estimate { return &plan.Estimate{} }
 
 // A program goes with the request for each page. It takes along at most so many bytes of sieves and
 // rows, and so many rows for one join.
@@ -52,23 +52,23 @@ const (
 )
 
 // isStage reports whether a node can work on each part of its first input by itself.
-func isStage(n opt.Node) bool {
+func isStage(n plan.Node) bool {
 	switch n := n.(type) {
-	case *opt.Project, *opt.Filter:
+	case *plan.Project, *plan.Filter:
 		return true
-	case *opt.Join:
-		return n.Method == opt.Hash && !n.Lateral && !n.NullAware && !n.NullEqual && n.Kind != opt.Right &&
-			n.Kind != opt.Full
+	case *plan.Join:
+		return n.Method == plan.Hash && !n.Lateral && !n.NullAware && !n.NullEqual && n.Kind != plan.Right &&
+			n.Kind != plan.Full
 	}
 	return false
 }
 
 // stage makes the next stage of a program of a node and its operator.
-func (p *programmer) stage(n opt.Node, op Operator) (s stage) {
+func (p *programmer) stage(n plan.Node, op Operator) (s stage) {
 	switch n := n.(type) {
-	case *opt.Filter:
+	case *plan.Filter:
 		s.Keep, s.Conditions = n.Output(), p.expressions(n.Conditions)
-	case *opt.Project:
+	case *plan.Project:
 		s.Keep = n.Keep
 		for _, item := range n.Items {
 			s.Computed = append(s.Computed, computedColumn{item.ID, p.expression(item.Value)})
@@ -76,7 +76,7 @@ func (p *programmer) stage(n opt.Node, op Operator) (s stage) {
 		for _, item := range n.Items {
 			p.columns = append(p.columns, column{item.ID, item.Value.Type()})
 		}
-	case *opt.Join:
+	case *plan.Join:
 		j := op.(*hashJoin)
 		s.Join = &broadcastJoin{Kind: n.Kind, EqualLeft: n.EqualLeft, EqualRight: n.EqualRight}
 		for _, c := range j.rightSchema {
@@ -115,7 +115,7 @@ func appendChunks(b []byte, s *rowStore) []byte {
 }
 
 // node is the reverse of programmer.stage.
-func (s *stage) node(input opt.Node) (opt.Node, error) {
+func (s *stage) node(input plan.Node) (plan.Node, error) {
 	conditions, err := scalarsOf(s.Conditions)
 	switch j := s.Join; {
 	case err != nil:
@@ -123,20 +123,20 @@ func (s *stage) node(input opt.Node) (opt.Node, error) {
 	case j != nil && (len(j.Columns) != len(j.Types) || len(j.EqualLeft) != len(j.EqualRight)):
 		return nil, errMissingPart
 	case j != nil:
-		return &opt.Join{
-			Kind: j.Kind, Method: opt.Hash, Left: input, Right: j, EqualLeft: j.EqualLeft, EqualRight: j.EqualRight,
+		return &plan.Join{
+			Kind: j.Kind, Method: plan.Hash, Left: input, Right: j, EqualLeft: j.EqualLeft, EqualRight: j.EqualRight,
 			On: conditions,
 		}, nil
 	case len(conditions) > 0:
-		return &opt.Filter{Input: input, Conditions: conditions}, nil
+		return &plan.Filter{Input: input, Conditions: conditions}, nil
 	}
-	project := &opt.Project{Input: input, Keep: s.Keep}
+	project := &plan.Project{Input: input, Keep: s.Keep}
 	for _, c := range s.Computed {
 		value, err := c.Value.scalar()
 		if err != nil {
 			return nil, err
 		}
-		project.Items = append(project.Items, opt.Item{ID: c.ID, Value: value})
+		project.Items = append(project.Items, plan.Item{ID: c.ID, Value: value})
 	}
 	return project, nil
 }

@@ -4,8 +4,8 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
@@ -16,7 +16,7 @@ const maxCachedResults = 10000
 
 // outerUse is a column of an outer query that an inner plan uses.
 type outerUse struct {
-	id       opt.ColumnID
+	id       plan.ColumnID
 	position int // in the batch; -1: it is an outer column here too, and set already
 	t        *types.T
 }
@@ -25,7 +25,7 @@ type outerUse struct {
 // has no outer columns or has been run with the same values before.
 type subquery struct {
 	rt     *runtime
-	kind   opt.SubqueryKind
+	kind   plan.SubqueryKind
 	t      *types.T
 	query  Operator
 	column int  // of One and Rows
@@ -35,7 +35,7 @@ type subquery struct {
 	volatile bool
 
 	left         []scalar // of Any and All
-	placeholders []opt.ColumnID
+	placeholders []plan.ColumnID
 	comparison   scalar
 
 	// hashed says that Any is an equality over a column of a query that is run
@@ -58,7 +58,7 @@ type subquery struct {
 	leftRows  []*vector.Vector
 }
 
-func (b *builder) subquery(e *opt.Subquery, s schema) (scalar, error) {
+func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 	q := &subquery{rt: b.rt, kind: e.Kind, t: e.T, placeholders: e.Placeholders}
 	var inner schema
 	var err error
@@ -66,8 +66,8 @@ func (b *builder) subquery(e *opt.Subquery, s schema) (scalar, error) {
 	b.volatile = false
 	uses, err := b.inner(func() error {
 		var d demand
-		if e.Kind == opt.Exists || e.Kind == opt.All ||
-			e.Kind == opt.Any && (len(e.Outer) > 0 || !isEquality(e.Comparison)) {
+		if e.Kind == plan.Exists || e.Kind == plan.All ||
+			e.Kind == plan.Any && (len(e.Outer) > 0 || !isEquality(e.Comparison)) {
 			d = nextRowOnly
 		}
 		if q.query, inner, err = b.buildFor(d, e.Query); err != nil {
@@ -97,7 +97,7 @@ func (b *builder) subquery(e *opt.Subquery, s schema) (scalar, error) {
 	if q.left, err = b.scalars(e.Left, s); err != nil {
 		return nil, err
 	}
-	if e.Kind == opt.One || e.Kind == opt.Rows {
+	if e.Kind == plan.One || e.Kind == plan.Rows {
 		if len(e.Columns) != 1 {
 			return nil, internalf("a scalar subquery of %d columns", len(e.Columns))
 		}
@@ -106,19 +106,19 @@ func (b *builder) subquery(e *opt.Subquery, s schema) (scalar, error) {
 		}
 		q.nested = inner[q.column].t.OID == e.T.OID
 	}
-	if e.Kind == opt.Any && len(q.outer) == 0 {
+	if e.Kind == plan.Any && len(q.outer) == 0 {
 		q.setUpHash(e, inner)
 	}
 	return q, nil
 }
 
 // isEquality reports whether the comparison of ANY is "=", for which PostgreSQL reads all rows into a hash table.
-func isEquality(comparison opt.Scalar) bool {
-	call, ok := comparison.(*opt.Call)
+func isEquality(comparison plan.Scalar) bool {
+	call, ok := comparison.(*plan.Call)
 	return ok && call.Function.Name == "="
 }
 
-func containsID(ids []opt.ColumnID, id opt.ColumnID) bool {
+func containsID(ids []plan.ColumnID, id plan.ColumnID) bool {
 	for _, i := range ids {
 		if i == id {
 			return true
@@ -128,13 +128,13 @@ func containsID(ids []opt.ColumnID, id opt.ColumnID) bool {
 }
 
 // setUpHash recognizes placeholder = column.
-func (q *subquery) setUpHash(e *opt.Subquery, inner schema) {
-	call, ok := e.Comparison.(*opt.Call)
+func (q *subquery) setUpHash(e *plan.Subquery, inner schema) {
+	call, ok := e.Comparison.(*plan.Call)
 	if !ok || len(e.Left) != 1 || len(call.Arguments) != 2 || !hashable(call.Function, e.Left[0].Type()) {
 		return
 	}
-	left, ok1 := call.Arguments[0].(*opt.Variable)
-	right, ok2 := call.Arguments[1].(*opt.Variable)
+	left, ok1 := call.Arguments[0].(*plan.Variable)
+	right, ok2 := call.Arguments[1].(*plan.Variable)
 	if !ok1 || !ok2 || left.ID != e.Placeholders[0] || inner.find(right.ID) < 0 || kindOf(right.T) != kindOf(left.T) {
 		return
 	}
@@ -269,15 +269,15 @@ func (q *subquery) run() (types.Datum, error) {
 			break
 		}
 		switch q.kind {
-		case opt.Exists:
+		case plan.Exists:
 			return types.Bool(true), nil
-		case opt.One:
+		case plan.One:
 			if count += b.Length; count > 1 {
 				return types.Datum{}, pgerror.New(pgerror.CardinalityViolation,
 					"more than one row returned by a subquery used as an expression")
 			}
 			result = b.Columns[q.column].Datum(b.Row(0))
-		case opt.Rows:
+		case plan.Rows:
 			for n := range b.Length {
 				elems = append(elems, b.Columns[q.column].Datum(b.Row(n)))
 			}
@@ -293,24 +293,24 @@ func (q *subquery) run() (types.Datum, error) {
 				switch i := b.Row(n); {
 				case v.Null(i):
 					null = true
-				case (v.Ints[i] != 0) == (q.kind == opt.Any):
-					return types.Bool(q.kind == opt.Any), nil
+				case (v.Ints[i] != 0) == (q.kind == plan.Any):
+					return types.Bool(q.kind == plan.Any), nil
 				}
 			}
 		}
 	}
 	switch q.kind {
-	case opt.Exists:
+	case plan.Exists:
 		return types.Bool(false), nil
-	case opt.One:
+	case plan.One:
 		return result, nil
-	case opt.Rows:
+	case plan.Rows:
 		return rowsArray(q.t, q.nested, elems)
 	}
 	if null {
 		return types.DNull, nil
 	}
-	return types.Bool(q.kind == opt.All), nil
+	return types.Bool(q.kind == plan.All), nil
 }
 
 // rowsArray makes ARRAY(SELECT …) of the rows. If nested is set, they are arrays, and become one array with
@@ -327,7 +327,7 @@ func rowsArray(t *types.T, nested bool, elems []types.Datum) (types.Datum, error
 		if len(elems[0].Array().Elems) == 0 {
 			return types.DNull, pgerror.New(pgerror.ArraySubscriptError, "cannot accumulate empty arrays")
 		}
-		return arrayOf(&opt.ArrayOf{T: t, Nested: true})(nil, elems)
+		return arrayOf(&plan.ArrayOf{T: t, Nested: true})(nil, elems)
 	}
 	array.Dims, array.Bounds, array.Elems = []int32{int32(len(elems))}, []int32{1}, elems
 	return types.ArrayOf(array), nil

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -33,7 +33,7 @@ type virtualConstraint struct {
 	values []scalar
 }
 
-func (b *builder) virtualScan(n *opt.VirtualScan) (Operator, schema, error) {
+func (b *builder) virtualScan(n *plan.VirtualScan) (Operator, schema, error) {
 	s, ids := tableSchema(n.Table, n.Columns)
 	v := &virtualScan{rt: b.rt, table: n.Table, store: newRowStore(b.rt, s.types()), row: make([]types.Datum, len(s)),
 		out: &vector.Batch{Columns: newVectors(s.types())}}

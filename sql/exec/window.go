@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -48,7 +48,7 @@ type windowItem struct {
 	frame     *frame
 }
 
-func (b *builder) window(n *opt.Window) (Operator, schema, error) {
+func (b *builder) window(n *plan.Window) (Operator, schema, error) {
 	op, s, err := b.build(n.Input)
 	if err != nil {
 		return nil, nil, err
@@ -435,16 +435,16 @@ func (v *windowView) setFrame(row int) {
 	}
 	v.frameRow = row
 	v.runs = [3]interval{{start, max(start, end)}}
-	if f.exclude == opt.ExcludeNone {
+	if f.exclude == plan.ExcludeNone {
 		return
 	}
 	peerStart, peerEnd := v.Peers(row)
 	switch f.exclude {
-	case opt.ExcludeCurrentRow:
+	case plan.ExcludeCurrentRow:
 		v.cut(row, row+1, row, row)
-	case opt.ExcludeGroup:
+	case plan.ExcludeGroup:
 		v.cut(peerStart, peerEnd, row, row)
-	case opt.ExcludeTies:
+	case plan.ExcludeTies:
 		v.cut(peerStart, peerEnd, row, row+1)
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -61,26 +61,26 @@ type with struct {
 	tables []*commonTable
 }
 
-func (b *builder) with(n *opt.With) (Operator, schema, error) {
+func (b *builder) with(n *plan.With) (Operator, schema, error) {
 	w := &with{}
 	if b.common == nil {
-		b.common = map[*opt.CommonTable]*commonTable{}
+		b.common = map[*plan.CTE]*commonTable{}
 	}
-	for _, t := range n.Tables {
+	for _, t := range n.CTEs {
 		outside := b.writes
 		b.writes = false
-		if !t.Counts {
+		if !t.SetsRowCount {
 			b.depth++
 		}
 		c := &commonTable{}
 		query, s, err := b.buildFor(func() int { return c.demand.rows() }, t.Query)
-		if !t.Counts {
+		if !t.SetsRowCount {
 			b.depth--
 		}
 		if err != nil {
 			return nil, nil, err
 		}
-		c.query, c.writes, c.eager = query, b.writes, t.Counts
+		c.query, c.writes, c.eager = query, b.writes, t.SetsRowCount
 		b.writes = b.writes || outside
 		if c.columns, err = s.positions(t.Columns); err != nil {
 			return nil, nil, err
@@ -149,10 +149,10 @@ type commonScan struct {
 	out    *vector.Batch
 }
 
-func (b *builder) commonScan(n *opt.CommonScan) (Operator, schema, error) {
-	t := b.common[n.Table]
+func (b *builder) commonScan(n *plan.CTEScan) (Operator, schema, error) {
+	t := b.common[n.CTE]
 	if t == nil {
-		return nil, nil, internalf("common table %q is read outside of its WITH", n.Table.Name)
+		return nil, nil, internalf("common table %q is read outside of its WITH", n.CTE.Name)
 	}
 	s := make(schema, len(n.Columns))
 	for i, id := range n.Columns {
@@ -215,11 +215,11 @@ type recursiveUnion struct {
 	out           vector.Batch
 }
 
-func (b *builder) recursiveUnion(n *opt.RecursiveUnion) (Operator, schema, error) {
+func (b *builder) recursiveUnion(n *plan.RecursiveUnion) (Operator, schema, error) {
 	s := b.schemaOf(n.Columns)
 	work := &workTable{newSpool(b.rt, s.types())}
 	if b.work == nil {
-		b.work = map[*opt.WorkTable]*workTable{}
+		b.work = map[*plan.WorkTable]*workTable{}
 	}
 	b.work[n.Work] = work
 	initial, initialSchema, err := b.build(n.Initial)
@@ -333,7 +333,7 @@ type workScan struct {
 	out  *vector.Batch
 }
 
-func (b *builder) workScan(n *opt.WorkScan) (Operator, schema, error) {
+func (b *builder) workScan(n *plan.WorkScan) (Operator, schema, error) {
 	w := b.work[n.Work]
 	if w == nil {
 		return nil, nil, internalf("work table %q is read outside of its query", n.Work.Name)

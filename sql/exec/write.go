@@ -5,8 +5,8 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -17,7 +17,7 @@ type rowReader struct {
 	row       []types.Datum
 }
 
-func newRowReader(t *catalog.Table, columns []opt.TableColumn, s schema) (*rowReader, error) {
+func newRowReader(t *catalog.Table, columns []plan.TableColumn, s schema) (*rowReader, error) {
 	r := &rowReader{positions: make([]int, len(t.Columns)), row: make([]types.Datum, len(t.Columns))}
 	for i := range r.positions {
 		r.positions[i] = -1
@@ -50,12 +50,12 @@ type constraints struct {
 	reader  *rowReader
 	notNull []int // ordinals
 	checks  []scalar
-	sources []opt.Check        // of checks
-	given   []catalog.ColumnID // see opt.Insert
+	sources []plan.Check       // of checks
+	given   []catalog.ColumnID // see plan.Insert
 }
 
 func (b *builder) constraints(
-	t *catalog.Table, reader *rowReader, checks []opt.Check, given []catalog.ColumnID, s schema,
+	t *catalog.Table, reader *rowReader, checks []plan.Check, given []catalog.ColumnID, s schema,
 ) (*constraints, error) {
 	c := &constraints{rt: b.rt, table: t, reader: reader, given: given}
 	for i := range t.Columns {
@@ -74,7 +74,7 @@ func (b *builder) constraints(
 }
 
 // take moves some of c's checks to the result.
-func (c *constraints) take(which func(*opt.Check) bool) *constraints {
+func (c *constraints) take(which func(*plan.Check) bool) *constraints {
 	taken := &constraints{rt: c.rt, table: c.table, reader: c.reader, given: c.given}
 	own := *c
 	own.checks, own.sources = nil, nil
@@ -137,7 +137,7 @@ func (c *constraints) test(ctx context.Context, b *vector.Batch) error {
 }
 
 // violation is the error for a row that doesn't meet a check.
-func (c *constraints) violation(ctx context.Context, k *opt.Check, row []types.Datum) error {
+func (c *constraints) violation(ctx context.Context, k *plan.Check, row []types.Datum) error {
 	detail := failingRow(ctx, c.rt, c.table, row, c.given)
 	if !k.View {
 		return checkViolation(ctx, c.rt, c.table, k.Name, detail)
@@ -175,20 +175,22 @@ type insert struct {
 	counts      bool
 }
 
-func (b *builder) insert(n *opt.Insert) (Operator, schema, error) {
+func (b *builder) insert(n *plan.Insert) (Operator, schema, error) {
 	op, s, err := b.build(n.Input)
 	if err != nil {
 		return nil, nil, err
 	}
 	b.writes = true
 	i := &insert{Operator: op, rt: b.rt, table: n.Table, counts: b.depth == 0}
-	if i.writer, err = b.tableWriter(n.Table, n.Computed, n.OnConflict != nil && n.OnConflict.Update); err != nil {
+	if i.writer, err = b.tableWriter(
+		n.Table, n.IndexExpressions, n.OnConflict != nil && n.OnConflict.Update,
+	); err != nil {
 		return nil, nil, err
 	}
 	if i.reader, err = newRowReader(n.Table, n.Row, s); err != nil {
 		return nil, nil, err
 	}
-	if i.constraints, err = b.constraints(n.Table, i.reader, n.Checks, n.Given, s); err != nil {
+	if i.constraints, err = b.constraints(n.Table, i.reader, n.Checks, n.Supplied, s); err != nil {
 		return nil, nil, err
 	}
 	if n.OnConflict != nil {
@@ -244,14 +246,14 @@ type update struct {
 	counts      bool
 }
 
-func (b *builder) update(n *opt.Update) (Operator, schema, error) {
+func (b *builder) update(n *plan.Update) (Operator, schema, error) {
 	op, s, err := b.build(n.Input)
 	if err != nil {
 		return nil, nil, err
 	}
 	b.writes = true
 	u := &update{Operator: op, rt: b.rt, table: n.Table, counts: b.depth == 0}
-	if u.writer, err = b.tableWriter(n.Table, n.Computed, true); err != nil {
+	if u.writer, err = b.tableWriter(n.Table, n.IndexExpressions, true); err != nil {
 		return nil, nil, err
 	}
 	if u.old, err = newRowReader(n.Table, n.Old, s); err != nil {
@@ -260,7 +262,7 @@ func (b *builder) update(n *opt.Update) (Operator, schema, error) {
 	if u.new, err = newRowReader(n.Table, n.New, s); err != nil {
 		return nil, nil, err
 	}
-	if u.constraints, err = b.constraints(n.Table, u.new, n.Checks, n.Given, s); err != nil {
+	if u.constraints, err = b.constraints(n.Table, u.new, n.Checks, n.Supplied, s); err != nil {
 		return nil, nil, err
 	}
 	// What stays as it is has been checked when it came, or is not proven yet.
@@ -332,14 +334,14 @@ type remove struct {
 	counts     bool
 }
 
-func (b *builder) delete(n *opt.Delete) (Operator, schema, error) {
+func (b *builder) delete(n *plan.Delete) (Operator, schema, error) {
 	op, s, err := b.build(n.Input)
 	if err != nil {
 		return nil, nil, err
 	}
 	b.writes = true
 	d := &remove{Operator: op, rt: b.rt, table: n.Table, counts: b.depth == 0}
-	if d.writer, err = b.tableWriter(n.Table, n.Computed, true); err != nil {
+	if d.writer, err = b.tableWriter(n.Table, n.IndexExpressions, true); err != nil {
 		return nil, nil, err
 	}
 	if d.old, err = newRowReader(n.Table, n.Old, s); err != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
@@ -63,7 +63,7 @@ type uniqueCheck struct {
 	values  int
 }
 
-func newTableWriter(rt *runtime, t *catalog.Table, computed []opt.ColumnValue) (*tableWriter, error) {
+func newTableWriter(rt *runtime, t *catalog.Table, computed []plan.ColumnValue) (*tableWriter, error) {
 	w := &tableWriter{
 		rt: rt, table: t, primary: rowenc.NewLayout(t, &t.Primary), account: account{rt: rt},
 		changes: catalog.Changes{Table: t.ID},
@@ -79,7 +79,7 @@ func newTableWriter(rt *runtime, t *catalog.Table, computed []opt.ColumnValue) (
 }
 
 // tableWriter returns the writer for one node of the plan. modifies says that the node updates or deletes rows.
-func (b *builder) tableWriter(t *catalog.Table, computed []opt.ColumnValue, modifies bool) (*tableWriter, error) {
+func (b *builder) tableWriter(t *catalog.Table, computed []plan.ColumnValue, modifies bool) (*tableWriter, error) {
 	w, err := newTableWriter(b.rt, t, computed)
 	if err != nil {
 		return nil, err

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
@@ -15,45 +16,45 @@ const maxSpans = 10000
 
 // constraint is what a condition says about one column.
 type constraint struct {
-	column ColumnID
+	column plan.ColumnID
 	// equal are the values that it may have; null: it is NULL.
-	equal []Scalar
+	equal []plan.Scalar
 	null  bool
 	// low and high are a range's ends.
-	low, high *Bound
+	low, high *plan.Bound
 	// exact: the condition says nothing else, so a span can take its place.
 	exact bool
 }
 
 // constrain reads a condition as a constraint on a column of own; nil if it is
 // none.
-func (o *optimizer) constrain(c Scalar, own columnSet) *constraint {
-	o.poll()
+func (o *optimizer) constrain(c plan.Scalar, own plan.ColumnSet) *constraint {
+	o.Poll()
 	switch x := c.(type) {
-	case *Call:
+	case *plan.Call:
 		return o.constrainCall(x, own)
-	case *InList:
+	case *plan.InList:
 		return o.constrainIn(x, own)
-	case *AnyAll:
+	case *plan.AnyAll:
 		return o.constrainArray(x, own)
-	case *IsNull:
+	case *plan.IsNull:
 		// Of a row it is also true where all fields are NULL.
-		if v, ok := x.Argument.(*Variable); ok && !x.Negated && own.has(v.ID) && v.T.Family != types.TupleFamily {
+		if v, ok := x.Argument.(*plan.Variable); ok && !x.Negated && own.Has(v.ID) && v.T.Family != types.TupleFamily {
 			return &constraint{column: v.ID, null: true, exact: true}
 		}
-	case *Variable:
-		if own.has(x.ID) && x.T.OID == types.BooleanOID {
-			return &constraint{column: x.ID, equal: []Scalar{boolean(true)}, exact: true}
+	case *plan.Variable:
+		if own.Has(x.ID) && x.T.OID == types.BooleanOID {
+			return &constraint{column: x.ID, equal: []plan.Scalar{plan.BoolConstant(true)}, exact: true}
 		}
-	case *Not:
-		if v, ok := x.Argument.(*Variable); ok && own.has(v.ID) && v.T.OID == types.BooleanOID {
-			return &constraint{column: v.ID, equal: []Scalar{boolean(false)}, exact: true}
+	case *plan.Not:
+		if v, ok := x.Argument.(*plan.Variable); ok && own.Has(v.ID) && v.T.OID == types.BooleanOID {
+			return &constraint{column: v.ID, equal: []plan.Scalar{plan.BoolConstant(false)}, exact: true}
 		}
-	case *Distinct:
+	case *plan.Distinct:
 		if l := indexedColumn(x.Left, own); l != nil && x.Negated && o.usableValue(x.Right, own) &&
 			l.T.OID == x.Right.Type().OID {
-			if k, ok := x.Right.(*Constant); ok && !k.Value.Null {
-				return &constraint{column: l.ID, equal: []Scalar{x.Right}, exact: true}
+			if k, ok := x.Right.(*plan.Constant); ok && !k.Value.Null {
+				return &constraint{column: l.ID, equal: []plan.Scalar{x.Right}, exact: true}
 			}
 		}
 	}
@@ -61,19 +62,19 @@ func (o *optimizer) constrain(c Scalar, own columnSet) *constraint {
 }
 
 // indexedColumn sees a column through casts that keep the order of an index.
-func indexedColumn(s Scalar, own columnSet) *Variable {
+func indexedColumn(s plan.Scalar, own plan.ColumnSet) *plan.Variable {
 	switch x := s.(type) {
-	case *Variable:
-		if own.has(x.ID) {
+	case *plan.Variable:
+		if own.Has(x.ID) {
 			return x
 		}
-	case *Cast:
-		v, ok := x.Input.(*Variable)
-		if !ok || !own.has(v.ID) {
+	case *plan.Cast:
+		v, ok := x.Input.(*plan.Variable)
+		if !ok || !own.Has(v.ID) {
 			return nil
 		}
-		if sameTexts(v.T, x.Cast.To) && x.Cast.To.Typmod == -1 ||
-			isInteger(v.T) && isInteger(x.Cast.To) && v.T.Size <= x.Cast.To.Size {
+		if plan.SameTextOrder(v.T, x.Cast.To) && x.Cast.To.Typmod == -1 ||
+			plan.IsInteger(v.T) && plan.IsInteger(x.Cast.To) && v.T.Size <= x.Cast.To.Size {
 			return v
 		}
 		if v.T.OID == types.OIDTypeOID && x.Cast.Relabel || x.Cast.Relabel && x.Cast.To.OID == types.OIDTypeOID {
@@ -83,22 +84,13 @@ func indexedColumn(s Scalar, own columnSet) *Variable {
 	return nil
 }
 
-// sameTexts reports whether two types have the same texts in the same order.
-func sameTexts(a, b *types.T) bool { return isText(a) && isText(b) && a.CollatesLike(b) }
-
-func isText(t *types.T) bool { return t.OID == types.TextOID || t.OID == types.VarcharOID }
-
-func isInteger(t *types.T) bool {
-	return t.OID == types.Int2OID || t.OID == types.Int4OID || t.OID == types.Int8OID
-}
-
 // usableValue: s has one value while the table is scanned.
-func (o *optimizer) usableValue(s Scalar, own columnSet) bool {
-	o.poll()
-	return !columnsOf(s).intersects(own) && !isVolatile(s)
+func (o *optimizer) usableValue(s plan.Scalar, own plan.ColumnSet) bool {
+	o.Poll()
+	return !plan.ColumnsOf(s).Intersects(own) && !plan.IsVolatile(s)
 }
 
-func (o *optimizer) constrainCall(x *Call, own columnSet) *constraint {
+func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint {
 	if len(x.Arguments) == 2 && x.Function.Name == mysqltypes.Prefix+"like" {
 		return lenientLikePrefix(x, own)
 	}
@@ -125,13 +117,13 @@ func (o *optimizer) constrainCall(x *Call, own columnSet) *constraint {
 		if v == nil {
 			return nil
 		}
-		return &constraint{column: column.ID, equal: []Scalar{v}, exact: exact}
+		return &constraint{column: column.ID, equal: []plan.Scalar{v}, exact: exact}
 	case "<", "<=", ">", ">=":
 		v, exact := o.adaptBound(value, column.T)
 		if v == nil {
 			return nil
 		}
-		bound := &Bound{Value: v, Inclusive: !exact || name == "<=" || name == ">="}
+		bound := &plan.Bound{Value: v, Inclusive: !exact || name == "<=" || name == ">="}
 		if name[0] == '<' {
 			return &constraint{column: column.ID, high: bound, exact: exact}
 		}
@@ -143,17 +135,18 @@ func (o *optimizer) constrainCall(x *Call, own columnSet) *constraint {
 }
 
 // likePrefix: LIKE 'abc%' holds values from 'abc' to before 'abd'.
-func likePrefix(x *Call, column *Variable, value Scalar) *constraint {
-	k, ok := value.(*Constant)
-	if !ok || k.Value.Null || !sameTexts(column.T, types.Text) || !isText(k.T) ||
-		indexedColumn(x.Arguments[0], columnSetOf(column.ID)) == nil {
+func likePrefix(x *plan.Call, column *plan.Variable, value plan.Scalar) *constraint {
+	k, ok := value.(*plan.Constant)
+	if !ok || k.Value.Null || !plan.SameTextOrder(column.T, types.Text) || !plan.IsText(k.T) ||
+		indexedColumn(x.Arguments[0], plan.ColumnSetOf(column.ID)) == nil {
 		return nil
 	}
 	pattern := k.Value.S
 	i := strings.IndexAny(pattern, `%_\`)
 	if i < 0 {
 		return &constraint{
-			column: column.ID, equal: []Scalar{&Constant{Value: k.Value, T: column.T.WithTypmod(-1)}}, exact: true,
+			column: column.ID, equal: []plan.Scalar{&plan.Constant{Value: k.Value, T: column.T.WithTypmod(-1)}},
+			exact: true,
 		}
 	}
 	if i == 0 || pattern[i] == '\\' {
@@ -162,7 +155,9 @@ func likePrefix(x *Call, column *Variable, value Scalar) *constraint {
 	prefix := pattern[:i]
 	c := &constraint{
 		column: column.ID,
-		low:    &Bound{Value: &Constant{Value: types.String(prefix), T: column.T.WithTypmod(-1)}, Inclusive: true},
+		low: &plan.Bound{
+			Value: &plan.Constant{Value: types.String(prefix), T: column.T.WithTypmod(-1)}, Inclusive: true,
+		},
 	}
 	next := []byte(prefix)
 	for len(next) > 0 && next[len(next)-1] >= 0x7f {
@@ -170,17 +165,17 @@ func likePrefix(x *Call, column *Variable, value Scalar) *constraint {
 	}
 	if len(next) > 0 {
 		next[len(next)-1]++
-		c.high = &Bound{Value: &Constant{Value: types.String(string(next)), T: column.T.WithTypmod(-1)}}
+		c.high = &plan.Bound{Value: &plan.Constant{Value: types.String(string(next)), T: column.T.WithTypmod(-1)}}
 	}
 	return c
 }
 
 // lenientLikePrefix is likePrefix for a LIKE that may ignore case.
-func lenientLikePrefix(x *Call, own columnSet) *constraint {
-	column, isColumn := x.Arguments[0].(*Variable)
-	k, isConstant := x.Arguments[1].(*Constant)
-	if !isColumn || !isConstant || indexedColumn(column, own) == nil || !isText(column.T) || k.Value.Null ||
-		classOf(k) != mysqltypes.String || k.T.ExplicitCollation ||
+func lenientLikePrefix(x *plan.Call, own plan.ColumnSet) *constraint {
+	column, isColumn := x.Arguments[0].(*plan.Variable)
+	k, isConstant := x.Arguments[1].(*plan.Constant)
+	if !isColumn || !isConstant || indexedColumn(column, own) == nil || !plan.IsText(column.T) || k.Value.Null ||
+		mysqltypes.ClassOf(k.T) != mysqltypes.String || k.T.ExplicitCollation ||
 		column.T.Collation != nil && column.T.Collation != types.Insensitive {
 		return nil
 	}
@@ -190,19 +185,19 @@ func lenientLikePrefix(x *Call, own columnSet) *constraint {
 	}
 	t := column.T.WithTypmod(-1)
 	return &constraint{
-		column: column.ID, low: &Bound{Value: &Constant{Value: types.String(low), T: t}, Inclusive: true},
-		high: &Bound{Value: &Constant{Value: types.String(high), T: t}},
+		column: column.ID, low: &plan.Bound{Value: &plan.Constant{Value: types.String(low), T: t}, Inclusive: true},
+		high: &plan.Bound{Value: &plan.Constant{Value: types.String(high), T: t}},
 	}
 }
 
-func (o *optimizer) constrainIn(x *InList, own columnSet) *constraint {
+func (o *optimizer) constrainIn(x *plan.InList, own plan.ColumnSet) *constraint {
 	column := indexedColumn(x.Left, own)
 	if column == nil || x.Negated {
 		return nil
 	}
 	c := &constraint{column: column.ID, exact: true}
 	for _, i := range x.Items {
-		if k, ok := i.(*Constant); ok && k.Value.Null {
+		if k, ok := i.(*plan.Constant); ok && k.Value.Null {
 			continue // never equal; what it makes unknown is not true either
 		}
 		if !o.usableValue(i, own) {
@@ -219,22 +214,22 @@ func (o *optimizer) constrainIn(x *InList, own columnSet) *constraint {
 }
 
 // constrainArray reads column = ANY (constant array) as IN.
-func (o *optimizer) constrainArray(x *AnyAll, own columnSet) *constraint {
+func (o *optimizer) constrainArray(x *plan.AnyAll, own plan.ColumnSet) *constraint {
 	column := indexedColumn(x.Left, own)
 	if column == nil || x.All || x.Operator.Name != "=" {
 		return nil
 	}
-	var items []Scalar
+	var items []plan.Scalar
 	switch a := x.Array.(type) {
-	case *Constant:
+	case *plan.Constant:
 		if a.Value.Null {
 			return nil
 		}
 		array := a.Value.Array()
 		for _, d := range array.Elems {
-			items = append(items, &Constant{Value: d, T: a.T.Elem})
+			items = append(items, &plan.Constant{Value: d, T: a.T.Elem})
 		}
-	case *ArrayOf:
+	case *plan.ArrayOf:
 		if a.Nested {
 			return nil
 		}
@@ -242,7 +237,7 @@ func (o *optimizer) constrainArray(x *AnyAll, own columnSet) *constraint {
 	default:
 		return nil
 	}
-	return o.constrainIn(&InList{Left: x.Left, Items: items}, own)
+	return o.constrainIn(&plan.InList{Left: x.Left, Items: items}, own)
 }
 
 var integerLimits = map[types.OID][2]int64{
@@ -254,32 +249,34 @@ var integerLimits = map[types.OID][2]int64{
 // adapt gives a value that is compared with a column the column's type. A value
 // that the type can't hold becomes NULL, which matches nothing. nil: it can't be
 // adapted.
-func (o *optimizer) adapt(value Scalar, t *types.T) (Scalar, bool) {
-	o.poll()
+func (o *optimizer) adapt(value plan.Scalar, t *types.T) (plan.Scalar, bool) {
+	o.Poll()
 	from, plain := value.Type(), t.WithTypmod(-1)
 	switch {
 	case from.OID == t.OID:
 		return value, true
-	case isText(from) && isText(t):
+	case plan.IsText(from) && plan.IsText(t):
 		return o.relabel(value, plain), true
 	case t.OID == types.OIDTypeOID && from.Family == types.IntFamily && isRegType(from), isRegType(t) &&
 		from.OID == types.OIDTypeOID:
 		return o.relabel(value, plain), true
-	case isInteger(from) && isInteger(t):
+	case plan.IsInteger(from) && plan.IsInteger(t):
 		limits := integerLimits[t.OID]
 		if from.Size <= t.Size {
 			return o.relabel(value, plain), true
 		}
-		if k, ok := value.(*Constant); ok {
+		if k, ok := value.(*plan.Constant); ok {
 			if k.Value.Null || k.Value.I < limits[0] || k.Value.I > limits[1] {
-				return &Constant{Value: types.DNull, T: plain}, true
+				return &plan.Constant{Value: types.DNull, T: plain}, true
 			}
-			return &Constant{Value: k.Value, T: plain}, true
+			return &plan.Constant{Value: k.Value, T: plain}, true
 		}
-		within := &And{
-			Arguments: []Scalar{o.compareInteger(">=", value, limits[0]), o.compareInteger("<=", value, limits[1])},
+		within := &plan.And{
+			Arguments: []plan.Scalar{
+				o.compareInteger(">=", value, limits[0]), o.compareInteger("<=", value, limits[1]),
+			},
 		}
-		return &Case{Whens: []When{{Condition: within, Result: o.relabel(value, plain)}}, T: plain}, true
+		return &plan.Case{Whens: []plan.When{{Condition: within, Result: o.relabel(value, plain)}}, T: plain}, true
 	}
 	return nil, false
 }
@@ -295,48 +292,48 @@ func isRegType(t *types.T) bool {
 
 // adaptBound is adapt for an end of a range; a value that the type can't hold
 // becomes the type's own limit, and then the condition must be checked as well.
-func (o *optimizer) adaptBound(value Scalar, t *types.T) (Scalar, bool) {
+func (o *optimizer) adaptBound(value plan.Scalar, t *types.T) (plan.Scalar, bool) {
 	from := value.Type()
-	if !isInteger(from) || !isInteger(t) || from.Size <= t.Size {
+	if !plan.IsInteger(from) || !plan.IsInteger(t) || from.Size <= t.Size {
 		return o.adapt(value, t)
 	}
 	plain := t.WithTypmod(-1)
 	limits := integerLimits[t.OID]
-	if k, ok := value.(*Constant); ok && !k.Value.Null {
+	if k, ok := value.(*plan.Constant); ok && !k.Value.Null {
 		v := min(max(k.Value.I, limits[0]), limits[1])
-		return &Constant{Value: types.Int(v), T: plain}, v == k.Value.I
+		return &plan.Constant{Value: types.Int(v), T: plain}, v == k.Value.I
 	}
-	limit := func(v int64) Scalar { return &Constant{Value: types.Int(v), T: plain} }
-	return &Case{Whens: []When{
+	limit := func(v int64) plan.Scalar { return &plan.Constant{Value: types.Int(v), T: plain} }
+	return &plan.Case{Whens: []plan.When{
 		{Condition: o.compareInteger("<", value, limits[0]), Result: limit(limits[0])},
 		{Condition: o.compareInteger(">", value, limits[1]), Result: limit(limits[1])},
 	}, Else: o.relabel(value, plain), T: plain}, false
 }
 
-func (o *optimizer) compareInteger(operator string, value Scalar, limit int64) Scalar {
-	call, err := o.operator(operator, value, &Constant{Value: types.Int(limit), T: types.Int8}, -1)
+func (o *optimizer) compareInteger(operator string, value plan.Scalar, limit int64) plan.Scalar {
+	call, err := o.binder.Operator(operator, value, &plan.Constant{Value: types.Int(limit), T: types.Int8})
 	if err != nil {
-		return nullBoolean()
+		return plan.NullBoolConstant()
 	}
 	return call
 }
 
 // relabel casts between types whose values look the same.
-func (o *optimizer) relabel(value Scalar, t *types.T) Scalar {
-	if k, ok := value.(*Constant); ok {
-		return &Constant{Value: k.Value, T: t}
+func (o *optimizer) relabel(value plan.Scalar, t *types.T) plan.Scalar {
+	if k, ok := value.(*plan.Constant); ok {
+		return &plan.Constant{Value: k.Value, T: t}
 	}
 	cast, ok := types.FindCast(value.Type(), t, types.ExplicitCast)
 	if !ok {
 		return value
 	}
-	return &Cast{Input: value, Cast: cast, Implicit: true}
+	return &plan.Cast{Input: value, Cast: cast, Implicit: true}
 }
 
 // path is a way to read a table: an index, what of it, and what is left to check.
 type path struct {
 	index *catalog.Index
-	spans []Span
+	spans []plan.Span
 	// used tells which conditions the spans take the place of.
 	used []bool
 	// equal is how many key columns have one value in all spans.
@@ -348,11 +345,11 @@ type path struct {
 }
 
 // constraintsOf reads conditions as constraints on a table's columns.
-func (o *optimizer) constraintsOf(columns []TableColumn, conditions []Scalar) []*constraint {
+func (o *optimizer) constraintsOf(columns []plan.TableColumn, conditions []plan.Scalar) []*constraint {
 	if len(conditions) == 0 {
 		return nil
 	}
-	own := columnSetOf(tableColumnIDs(columns)...)
+	own := plan.ColumnSetOf(plan.TableColumnIDs(columns)...)
 	constraints := make([]*constraint, len(conditions))
 	for i, c := range conditions {
 		constraints[i] = o.constrain(c, own)
@@ -361,17 +358,19 @@ func (o *optimizer) constraintsOf(columns []TableColumn, conditions []Scalar) []
 }
 
 // pathFor finds the spans of an index that hold all rows that meet conditions.
-func (o *optimizer) pathFor(scan *Scan, ix *catalog.Index, conditions []Scalar, constraints []*constraint) *path {
-	o.poll()
+func (o *optimizer) pathFor(
+	scan *plan.Scan, ix *catalog.Index, conditions []plan.Scalar, constraints []*constraint,
+) *path {
+	o.Poll()
 	p := &path{index: ix, used: make([]bool, len(conditions))}
 	columns, seen := o.throughIndex(scan, ix, conditions)
 	if len(columns) > len(scan.Columns) {
 		constraints = o.constraintsOf(columns, seen)
 	}
-	spans := []Span{{}}
+	spans := []plan.Span{{}}
 	single := true
 	for _, key := range ix.Columns {
-		id := columnOf(columns, key.Column)
+		id := plan.FindColumn(columns, key.Column)
 		if id == 0 {
 			break
 		}
@@ -409,12 +408,12 @@ func (o *optimizer) pathFor(scan *Scan, ix *catalog.Index, conditions []Scalar, 
 	return p
 }
 
-func hasNullEqual(spans []Span) bool {
-	return slices.ContainsFunc(spans, func(s Span) bool { return slices.Contains(s.NullEqual, true) })
+func hasNullEqual(spans []plan.Span) bool {
+	return slices.ContainsFunc(spans, func(s plan.Span) bool { return slices.Contains(s.NullEqual, true) })
 }
 
 // pickEqual chooses the equality on a column with the fewest values.
-func pickEqual(constraints []*constraint, id ColumnID) int {
+func pickEqual(constraints []*constraint, id plan.ColumnID) int {
 	best := -1
 	for i, c := range constraints {
 		if c == nil || c.column != id || c.low != nil || c.high != nil {
@@ -427,15 +426,15 @@ func pickEqual(constraints []*constraint, id ColumnID) int {
 	return best
 }
 
-func extendSpans(spans []Span, c *constraint) []Span {
+func extendSpans(spans []plan.Span, c *constraint) []plan.Span {
 	values := c.equal
 	if c.null {
-		values = []Scalar{&Constant{Value: types.DNull, T: types.Unknown}}
+		values = []plan.Scalar{&plan.Constant{Value: types.DNull, T: types.Unknown}}
 	}
-	out := make([]Span, 0, len(spans)*len(values))
+	out := make([]plan.Span, 0, len(spans)*len(values))
 	for _, s := range spans {
 		for _, v := range values {
-			n := Span{Equal: append(slices.Clone(s.Equal), v)}
+			n := plan.Span{Equal: append(slices.Clone(s.Equal), v)}
 			if c.null || s.NullEqual != nil {
 				n.NullEqual = append(slices.Clone(s.NullEqual), make([]bool, len(n.Equal)-len(s.NullEqual))...)
 				n.NullEqual[len(n.Equal)-1] = c.null
@@ -448,8 +447,8 @@ func extendSpans(spans []Span, c *constraint) []Span {
 
 // addRange puts the ranges of a column into the spans. Of several ends on one
 // side the first counts; the others are still checked.
-func addRange(spans []Span, constraints []*constraint, id ColumnID, used []bool) bool {
-	var low, high *Bound
+func addRange(spans []plan.Span, constraints []*constraint, id plan.ColumnID, used []bool) bool {
+	var low, high *plan.Bound
 	for i, c := range constraints {
 		if c == nil || c.column != id {
 			continue
@@ -473,16 +472,16 @@ func addRange(spans []Span, constraints []*constraint, id ColumnID, used []bool)
 }
 
 // pathOfOr takes the spans of each arm of an OR.
-func (o *optimizer) pathOfOr(scan *Scan, ix *catalog.Index, conditions []Scalar) *path {
+func (o *optimizer) pathOfOr(scan *plan.Scan, ix *catalog.Index, conditions []plan.Scalar) *path {
 	for i, c := range conditions {
-		or, ok := c.(*Or)
+		or, ok := c.(*plan.Or)
 		if !ok {
 			continue
 		}
 		p := &path{index: ix, used: make([]bool, len(conditions)), columns: len(ix.Columns)}
 		exact := true
 		for _, arm := range or.Arguments {
-			list := conjuncts(arm, nil)
+			list := plan.Conjuncts(arm, nil)
 			inner := o.pathFor(scan, ix, list, o.constraintsOf(scan.Columns, list))
 			if inner.columns == 0 {
 				p = nil
@@ -502,14 +501,16 @@ func (o *optimizer) pathOfOr(scan *Scan, ix *catalog.Index, conditions []Scalar)
 }
 
 // order is the order in which an index is read.
-func (o *optimizer) indexOrder(scan *Scan, ix *catalog.Index, reverse bool) []OrderKey {
-	var keys []OrderKey
+func (o *optimizer) indexOrder(scan *plan.Scan, ix *catalog.Index, reverse bool) []plan.OrderKey {
+	var keys []plan.OrderKey
 	add := func(c catalog.IndexColumn) bool {
-		id := columnOf(scan.Columns, c.Column)
+		id := plan.FindColumn(scan.Columns, c.Column)
 		if id == 0 {
 			return false
 		}
-		keys = append(keys, OrderKey{ID: id, Descending: c.Descending != reverse, NullsFirst: c.Descending != reverse})
+		keys = append(keys, plan.OrderKey{
+			ID: id, Descending: c.Descending != reverse, NullsFirst: c.Descending != reverse,
+		})
 		return true
 	}
 	for _, c := range ix.Columns {
@@ -528,7 +529,7 @@ func (o *optimizer) indexOrder(scan *Scan, ix *catalog.Index, reverse bool) []Or
 }
 
 // offerScans offers the indexes that a table can be read by.
-func (o *optimizer) offerScans(c *choice, g *group, scan *Scan) {
+func (o *optimizer) offerScans(c *choice, g *group, scan *plan.Scan) {
 	constraints := o.constraintsOf(scan.Columns, scan.Filter)
 	for _, ix := range o.indexesFor(scan, scan.Filter) {
 		p := o.pathFor(scan, ix, scan.Filter, constraints)
@@ -549,22 +550,22 @@ func (o *optimizer) offerScans(c *choice, g *group, scan *Scan) {
 }
 
 // pathConstants are the columns that have one value in all spans of a path.
-func pathConstants(scan *Scan, p *path) columnSet {
-	var set columnSet
+func pathConstants(scan *plan.Scan, p *path) plan.ColumnSet {
+	var set plan.ColumnSet
 	for i := range p.equal {
-		if id := columnOf(scan.Columns, p.index.Columns[i].Column); id != 0 {
-			set.add(id)
+		if id := plan.FindColumn(scan.Columns, p.index.Columns[i].Column); id != 0 {
+			set.Add(id)
 		}
 	}
 	return set
 }
 
 // scanRows estimates how many of a table's rows a scan yields.
-func (o *optimizer) scanRows(scan *Scan) float64 {
+func (o *optimizer) scanRows(scan *plan.Scan) float64 {
 	rows := o.tableRows(scan.Table) * o.selectivity(scan.Filter)
 	if len(scan.Filter) > 0 && rows > 1.5 {
-		fixed := addConstants(columnSet{}, scan.Filter)
-		if !fixed.empty() && o.isUnique(scan, fixed) {
+		fixed := plan.WithConstantColumns(plan.ColumnSet{}, scan.Filter)
+		if !fixed.Empty() && o.IsUnique(scan, fixed) {
 			return 1
 		}
 	}
@@ -572,11 +573,13 @@ func (o *optimizer) scanRows(scan *Scan) float64 {
 }
 
 // covers reports whether an index has all columns of a scan.
-func covers(scan *Scan, ix *catalog.Index) bool {
+func covers(scan *plan.Scan, ix *catalog.Index) bool {
 	if ix.Encoding == catalog.PrimaryEncoding {
 		return true
 	}
-	return !slices.ContainsFunc(scan.Columns, func(c TableColumn) bool { return !indexHas(scan.Table, ix, c.Column) })
+	return !slices.ContainsFunc(scan.Columns, func(c plan.TableColumn) bool {
+		return !plan.IndexHas(scan.Table, ix, c.Column)
+	})
 }
 
 // fewRows are so few that it hardly matters how they are read.
@@ -584,9 +587,9 @@ const fewRows = 1000
 
 // scanBy builds the scan of a path, with a join to the row where the index
 // lacks columns.
-func (o *optimizer) scanBy(g *group, scan *Scan, p *path, reverse bool, r *required) Node {
-	s := &Scan{Table: scan.Table, Index: p.index, Spans: p.spans, Reverse: reverse, Lock: scan.Lock}
-	var filter []Scalar
+func (o *optimizer) scanBy(g *group, scan *plan.Scan, p *path, reverse bool, r *required) plan.Node {
+	s := &plan.Scan{Table: scan.Table, Index: p.index, Spans: p.spans, Reverse: reverse, Lock: scan.Lock}
+	var filter []plan.Scalar
 	for i, c := range scan.Filter {
 		if !p.used[i] {
 			filter = append(filter, c)
@@ -607,20 +610,20 @@ func (o *optimizer) scanBy(g *group, scan *Scan, p *path, reverse bool, r *requi
 		return o.fetchRows(scan, s, filter, fetched, spanCost, rows)
 	}
 	s.Columns, s.Filter = scan.Columns, filter
-	width, method := 1.0, IndexScans
+	width, method := 1.0, plan.IndexScans
 	switch {
 	case p.index.Encoding != catalog.PrimaryEncoding:
-		width, method = 0.8, IndexOnlyScans
+		width, method = 0.8, plan.IndexOnlyScans
 		if p.spans == nil && len(r.order) == 0 && fetched < fewRows {
 			width = 1.01 // nothing is saved that would be worth another order of the rows
 		}
 	case p.spans == nil:
-		method = SequentialScans
+		method = plan.SequentialScans
 	}
 	off := o.penalty(method)
 	costed(s, rows, off+startCost, off+startCost+spanCost+fetched*width)
 	if r.fraction < 1 && rows*r.fraction >= 1 {
-		s.Expected = int64(rows * r.fraction)
+		s.LimitHint = int64(rows * r.fraction)
 	}
 	return s
 }
@@ -628,9 +631,9 @@ func (o *optimizer) scanBy(g *group, scan *Scan, p *path, reverse bool, r *requi
 // splitFetched splits conditions into those that are checked on the entries of an index
 // and those that wait for the row: they need columns that are missing, or may fail where
 // one of these doesn't hold.
-func splitFetched(conditions []Scalar, missing columnSet) (entry, row []Scalar) {
+func splitFetched(conditions []plan.Scalar, missing plan.ColumnSet) (entry, row []plan.Scalar) {
 	for _, c := range conditions {
-		if columnsOf(c).intersects(missing) || len(row) > 0 && mayFail(c) {
+		if plan.ColumnsOf(c).Intersects(missing) || len(row) > 0 && mayFail(c) {
 			row = append(row, c)
 		} else {
 			entry = append(entry, c)
@@ -640,22 +643,22 @@ func splitFetched(conditions []Scalar, missing columnSet) (entry, row []Scalar) 
 }
 
 // fetchRows reads an index that lacks columns, and the rows it points to.
-func (o *optimizer) fetchRows(scan, s *Scan, filter []Scalar, fetched, spanCost, rows float64) Node {
-	join := &IndexJoin{Table: scan.Table, Lock: scan.Lock}
-	s.Lock = Locking{}
+func (o *optimizer) fetchRows(scan, s *plan.Scan, filter []plan.Scalar, fetched, spanCost, rows float64) plan.Node {
+	join := &plan.IndexJoin{Table: scan.Table, Lock: scan.Lock}
+	s.Lock = plan.Locking{}
 	for _, c := range scan.Columns {
-		if indexHas(scan.Table, s.Index, c.Column) {
+		if plan.IndexHas(scan.Table, s.Index, c.Column) {
 			s.Columns = append(s.Columns, c)
 			join.Keep = append(join.Keep, c.ID)
 		} else {
 			join.Columns = append(join.Columns, c)
 		}
 	}
-	missing := columnSetOf(tableColumnIDs(join.Columns)...)
+	missing := plan.ColumnSetOf(plan.TableColumnIDs(join.Columns)...)
 	s.Filter, join.Filter = splitFetched(filter, missing)
 	join.PrimaryKey, s.Columns = o.primaryKey(scan.Table, s.Columns)
 	found := fetched * o.selectivity(s.Filter)
-	off := o.penalty(IndexScans)
+	off := o.penalty(plan.IndexScans)
 	costed(s, found, off+startCost, off+startCost+spanCost+fetched*0.8)
 	join.Input = s
 	return costed(join, rows, s.Startup+startCost, s.Cost+startCost+found*lookupCost)
@@ -663,16 +666,16 @@ func (o *optimizer) fetchRows(scan, s *Scan, filter []Scalar, fetched, spanCost,
 
 // offerByArray reads column = ANY (array) where the array is not known yet: its
 // elements, without duplicates, are looked up in an index.
-func (o *optimizer) offerByArray(c *choice, g *group, scan *Scan) {
-	var own columnSet
+func (o *optimizer) offerByArray(c *choice, g *group, scan *plan.Scan) {
+	var own plan.ColumnSet
 	for i, f := range scan.Filter {
-		x, ok := f.(*AnyAll)
+		x, ok := f.(*plan.AnyAll)
 		if !ok || x.All || x.Operator.Name != "=" || scan.Lock.Strength != 0 {
 			continue
 		}
-		own = columnSetOf(tableColumnIDs(scan.Columns)...)
+		own = plan.ColumnSetOf(plan.TableColumnIDs(scan.Columns)...)
 		column := indexedColumn(x.Left, own)
-		if _, constant := x.Array.(*Constant); column == nil || constant || !columnsOf(x.Array).empty() ||
+		if _, constant := x.Array.(*plan.Constant); column == nil || constant || !plan.ColumnsOf(x.Array).Empty() ||
 			!o.usableValue(x.Array, own) || !indexBeginsWith(scan, column.ID) {
 			continue
 		}
@@ -680,16 +683,20 @@ func (o *optimizer) offerByArray(c *choice, g *group, scan *Scan) {
 		if err != nil {
 			continue
 		}
-		id := o.newColumn("unnest", x.Array.Type().Elem, columnLabel{})
+		id := o.NewColumn("unnest", x.Array.Type().Elem)
 		elements := costed(
-			&FunctionScan{Sets: []SetItem{{Function: unnest, Arguments: []Scalar{x.Array}, Columns: []ColumnID{id}}}},
+			&plan.FunctionScan{
+				Sets: []plan.SetItem{
+					{Function: unnest, Arguments: []plan.Scalar{x.Array}, Columns: []plan.ColumnID{id}},
+				},
+			},
 			10, 0, 10)
-		distinct := costed(&DistinctRows{Input: elements, On: []ColumnID{id}}, 10, 0, 20)
+		distinct := costed(&plan.DistinctRows{Input: elements, On: []plan.ColumnID{id}}, 10, 0, 20)
 		rest := *scan
 		rest.Filter = append(slices.Clone(scan.Filter[:i]), scan.Filter[i+1:]...)
-		equal := &Call{Function: x.Operator, Arguments: []Scalar{x.Left, o.variable(id)}, Operator: "="}
+		equal := &plan.Call{Function: x.Operator, Arguments: []plan.Scalar{x.Left, o.Variable(id)}, Operator: "="}
 		for _, ix := range o.indexesFor(scan, rest.Filter) {
-			if n := o.lookupBy(Inner, distinct, &rest, ix, []Scalar{equal}, o.rowsOf(g)); n != nil {
+			if n := o.lookupBy(plan.Inner, distinct, &rest, ix, []plan.Scalar{equal}, o.rowsOf(g)); n != nil {
 				c.offer(n)
 			}
 		}
@@ -700,9 +707,9 @@ func (o *optimizer) offerByArray(c *choice, g *group, scan *Scan) {
 const virtualRows = 100.0
 
 // planVirtual passes equalities on lookup columns to a virtual table.
-func (o *optimizer) planVirtual(g *group, x *VirtualScan) Node {
+func (o *optimizer) planVirtual(g *group, x *plan.VirtualScan) plan.Node {
 	c := *x
-	own := columnSetOf(tableColumnIDs(x.Columns)...)
+	own := plan.ColumnSetOf(plan.TableColumnIDs(x.Columns)...)
 	rows := virtualRows
 	for _, f := range x.Filter {
 		k := o.constrain(f, own)
@@ -711,7 +718,7 @@ func (o *optimizer) planVirtual(g *group, x *VirtualScan) Node {
 		}
 		for _, column := range x.Columns {
 			if column.ID == k.column && slices.Contains(x.Table.Virtual.Lookups, column.Column) {
-				c.Constraints = append(c.Constraints, VirtualConstraint{Column: column.Column, Values: k.equal})
+				c.Constraints = append(c.Constraints, plan.VirtualConstraint{Column: column.Column, Values: k.equal})
 				rows = float64(len(k.equal))
 			}
 		}

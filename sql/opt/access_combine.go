@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/plan"
 )
 
 // maxArms bounds for how many arms of an OR indexes are looked for.
@@ -12,12 +13,12 @@ const maxArms = 100
 
 // offerCombined offers to read a table by several indexes: the keys that each finds
 // are put together, and then the rows are fetched.
-func (o *optimizer) offerCombined(c *choice, g *group, scan *Scan, constraints []*constraint) {
+func (o *optimizer) offerCombined(c *choice, g *group, scan *plan.Scan, constraints []*constraint) {
 	if len(scan.Filter) == 0 || len(scan.Table.Indexes) == 0 {
 		return
 	}
 	for i, f := range scan.Filter {
-		if or, ok := f.(*Or); ok && len(or.Arguments) <= maxArms {
+		if or, ok := f.(*plan.Or); ok && len(or.Arguments) <= maxArms {
 			o.offerUnion(c, g, scan, i, or)
 		}
 	}
@@ -26,31 +27,31 @@ func (o *optimizer) offerCombined(c *choice, g *group, scan *Scan, constraints [
 
 // keyScan reads the primary key of the rows that meet conditions; nil: no index is
 // made for them.
-func (o *optimizer) keyScan(scan *Scan, conditions []Scalar) (Node, []ColumnID) {
+func (o *optimizer) keyScan(scan *plan.Scan, conditions []plan.Scalar) (plan.Node, []plan.ColumnID) {
 	constraints := o.constraintsOf(scan.Columns, conditions)
-	if !slices.ContainsFunc(readableIndexes(scan.Table), func(ix *catalog.Index) bool {
-		first := columnOf(scan.Columns, ix.Columns[0].Column)
+	if !slices.ContainsFunc(plan.ReadableIndexes(scan.Table), func(ix *catalog.Index) bool {
+		first := plan.FindColumn(scan.Columns, ix.Columns[0].Column)
 		return first != 0 &&
 			slices.ContainsFunc(constraints, func(k *constraint) bool { return k != nil && k.column == first })
 	}) {
 		return nil, nil
 	}
-	used := columnsOf(conditions...)
-	columns := slices.DeleteFunc(slices.Clone(scan.Columns), func(c TableColumn) bool {
-		return !used.has(c.ID) && !scan.Table.Primary.IsKeyColumn(c.Column)
+	used := plan.ColumnsOf(conditions...)
+	columns := slices.DeleteFunc(slices.Clone(scan.Columns), func(c plan.TableColumn) bool {
+		return !used.Has(c.ID) && !scan.Table.Primary.IsKeyColumn(c.Column)
 	})
-	keys := &Scan{Table: scan.Table, Filter: conditions, Without: scan.Without}
-	var key []ColumnID
+	keys := &plan.Scan{Table: scan.Table, Filter: conditions, IgnoredIndexes: scan.IgnoredIndexes}
+	var key []plan.ColumnID
 	key, keys.Columns = o.primaryKey(scan.Table, columns)
 	return o.best(o.groupOf(keys), everything), key
 }
 
 // offerUnion reads the rows of an OR arm by arm.
-func (o *optimizer) offerUnion(c *choice, g *group, scan *Scan, at int, or *Or) {
-	var union Node
-	var ids []ColumnID
+func (o *optimizer) offerUnion(c *choice, g *group, scan *plan.Scan, at int, or *plan.Or) {
+	var union plan.Node
+	var ids []plan.ColumnID
 	for _, arm := range or.Arguments {
-		n, key := o.keyScan(scan, conjuncts(arm, nil))
+		n, key := o.keyScan(scan, plan.Conjuncts(arm, nil))
 		if n == nil || c.hopeless(n.Estimated().Startup, n.Estimated().Cost) {
 			return
 		}
@@ -58,24 +59,28 @@ func (o *optimizer) offerUnion(c *choice, g *group, scan *Scan, at int, or *Or) 
 			union, ids = n, key
 			continue
 		}
-		s := &SetOperation{Operator: Union, All: true, Left: union, Right: n, LeftColumns: ids, RightColumns: key}
+		s := &plan.SetOperation{
+			Operator: plan.Union, All: true, Left: union, Right: n, LeftColumns: ids, RightColumns: key,
+		}
 		for _, id := range key {
-			s.Columns = append(s.Columns, o.newColumn(o.metadata[id-1].Name, o.typeOf(id), columnLabel{}))
+			s.Columns = append(s.Columns, o.NewColumn(o.Metadata[id-1].Name, o.TypeOf(id)))
 		}
 		l, r := union.Estimated(), n.Estimated()
 		union, ids = costed(s, l.Rows+r.Rows, l.Startup, l.Cost+r.Cost), s.Columns
 	}
 	e := union.Estimated()
-	distinct := costed(&DistinctRows{Input: union, On: ids}, e.Rows, e.Startup, e.Cost+e.Rows*aggregateCost)
+	distinct := costed(&plan.DistinctRows{Input: union, On: ids}, e.Rows, e.Startup, e.Cost+e.Rows*aggregateCost)
 	rest := slices.Delete(slices.Clone(scan.Filter), at, at+1)
 	o.offerFetch(c, g, scan, distinct, ids, rest)
 }
 
 // offerFetch fetches the rows of keys that were found by several indexes.
-func (o *optimizer) offerFetch(c *choice, g *group, scan *Scan, keys Node, ids []ColumnID, filter []Scalar) {
+func (o *optimizer) offerFetch(
+	c *choice, g *group, scan *plan.Scan, keys plan.Node, ids []plan.ColumnID, filter []plan.Scalar,
+) {
 	e := keys.Estimated()
-	off := o.penalty(CombinedScans)
-	n := &IndexJoin{
+	off := o.penalty(plan.CombinedScans)
+	n := &plan.IndexJoin{
 		Input: keys, Table: scan.Table, PrimaryKey: ids, Columns: scan.Columns, Filter: filter, Lock: scan.Lock,
 	}
 	c.offer(costed(n, o.rowsOf(g), off+e.Startup+startCost, off+e.Cost+startCost+e.Rows*lookupCost))
@@ -83,7 +88,7 @@ func (o *optimizer) offerFetch(c *choice, g *group, scan *Scan, keys Node, ids [
 
 // offerIntersection reads the keys that two indexes have in common, each by one value:
 // then both come sorted by the rest of the entry, the primary key.
-func (o *optimizer) offerIntersection(c *choice, g *group, scan *Scan, constraints []*constraint) {
+func (o *optimizer) offerIntersection(c *choice, g *group, scan *plan.Scan, constraints []*constraint) {
 	type found struct {
 		ix        *catalog.Index
 		condition int
@@ -97,7 +102,7 @@ func (o *optimizer) offerIntersection(c *choice, g *group, scan *Scan, constrain
 		}
 		for _, ix := range o.indexesFor(scan, nil) {
 			if !ix.Unique && len(ix.Columns) == 1 && ix.Encoding != catalog.PrimaryEncoding &&
-				columnOf(scan.Columns, ix.Columns[0].Column) == k.column {
+				plan.FindColumn(scan.Columns, ix.Columns[0].Column) == k.column {
 				all = append(all, found{ix, i, rows / o.distinctValues(scan.Table, ix.Columns[0].Column, rows)})
 				break
 			}
@@ -107,14 +112,14 @@ func (o *optimizer) offerIntersection(c *choice, g *group, scan *Scan, constrain
 		return
 	}
 	slices.SortStableFunc(all, func(a, b found) int { return int(math.Copysign(1, a.rows-b.rows)) })
-	join := &Join{Kind: Inner, Method: Merge}
+	join := &plan.Join{Kind: plan.Inner, Method: plan.Merge}
 	for side, f := range all[:2] {
-		s := &Scan{Table: scan.Table, Index: f.ix, Spans: extendSpans([]Span{{}}, constraints[f.condition])}
-		var key []ColumnID
+		s := &plan.Scan{Table: scan.Table, Index: f.ix, Spans: extendSpans([]plan.Span{{}}, constraints[f.condition])}
+		var key []plan.ColumnID
 		for _, k := range scan.Table.Primary.Columns {
 			column := scan.Table.Column(k.Column)
-			id := o.newColumn(column.Name, column.Type, columnLabel{})
-			key, s.Columns = append(key, id), append(s.Columns, TableColumn{ID: id, Column: k.Column})
+			id := o.NewColumn(column.Name, column.Type)
+			key, s.Columns = append(key, id), append(s.Columns, plan.TableColumn{ID: id, Column: k.Column})
 		}
 		costed(s, f.rows, startCost, startCost+f.rows*0.8)
 		if side == 0 {

@@ -3,6 +3,7 @@ package opt
 import (
 	"slices"
 
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -10,14 +11,14 @@ import (
 // indexes and statistics can answer. Adding an interval to a date gives such a timestamp:
 //
 //	day < date '2026-01-01' + interval '1 month'   →   day < date '2026-02-01'
-func (o *optimizer) compareDates(c Scalar) Scalar {
-	call, ok := c.(*Call)
+func (o *optimizer) compareDates(c plan.Scalar) plan.Scalar {
+	call, ok := c.(*plan.Call)
 	if !ok || len(call.Arguments) != 2 || !call.Function.IsOperator() ||
 		!slices.Contains([]string{"=", "<>", "<", "<=", ">", ">="}, call.Function.Name) {
 		return c
 	}
 	for side, argument := range call.Arguments {
-		moment, ok := argument.(*Constant)
+		moment, ok := argument.(*plan.Constant)
 		if !ok || moment.T.OID != types.TimestampOID || call.Arguments[1-side].Type().OID != types.DateOID {
 			continue
 		}
@@ -35,11 +36,11 @@ func (o *optimizer) compareDates(c Scalar) Scalar {
 }
 
 // castConstant returns a constant as one of another type: NULL where it can't be.
-func (o *optimizer) castConstant(k *Constant, to *types.T) *Constant {
+func (o *optimizer) castConstant(k *plan.Constant, to *types.T) *plan.Constant {
 	if cast, ok := types.FindCast(k.T, to, types.ExplicitCast); ok {
-		if d, err := cast.Eval(o.types, k.Value); err == nil {
-			return &Constant{Value: d, T: to}
+		if d, err := cast.Eval(o.logical.Types, k.Value); err == nil {
+			return &plan.Constant{Value: d, T: to}
 		}
 	}
-	return &Constant{Value: types.DNull, T: to}
+	return &plan.Constant{Value: types.DNull, T: to}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/statistics"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -45,9 +46,9 @@ func sortCost(rows float64) float64 { return rows * math.Log2(rows+2) * 0.1 }
 
 // readStatistics reads what is known of the tables that the statement reads.
 func (o *optimizer) readStatistics() error {
-	o.statistics = make(map[catalog.ID]*statistics.Table, len(o.estimates))
-	for id, t := range o.estimates {
-		s, err := o.c.Resolver.Statistics(o.ctx, t)
+	o.statistics = make(map[catalog.ID]*statistics.Table, len(o.logical.Tables))
+	for id, t := range o.logical.Tables {
+		s, err := o.options.Resolver.Statistics(o.Context(), t)
 		if err != nil {
 			return err
 		}
@@ -66,8 +67,8 @@ func (o *optimizer) tableRows(t *catalog.Table) float64 {
 }
 
 // known returns what is known of the values of a plan's column; nil for nothing.
-func (o *optimizer) known(id ColumnID) *statistics.Column {
-	m := &o.metadata[id-1]
+func (o *optimizer) known(id plan.ColumnID) *statistics.Column {
+	m := &o.Metadata[id-1]
 	if m.Table == 0 {
 		return nil
 	}
@@ -83,7 +84,7 @@ func (o *optimizer) distinctValues(t *catalog.Table, column catalog.ColumnID, ro
 	if c := o.statistics[t.ID].Column(uint32(column)); c != nil {
 		return math.Max(1, c.Distinct)
 	}
-	for _, ix := range readableIndexes(t) {
+	for _, ix := range plan.ReadableIndexes(t) {
 		if ix.Unique && len(ix.Columns) == 1 && ix.Columns[0].Column == column {
 			return math.Max(1, rows)
 		}
@@ -93,10 +94,10 @@ func (o *optimizer) distinctValues(t *catalog.Table, column catalog.ColumnID, ro
 
 // distinctOf estimates the distinct values of a plan's column by the table it
 // comes from, 0 if it comes from none.
-func (o *optimizer) distinctOf(id ColumnID) float64 {
-	o.poll()
-	m := o.metadata[id-1]
-	if t := o.estimates[m.Table]; t != nil {
+func (o *optimizer) distinctOf(id plan.ColumnID) float64 {
+	o.Poll()
+	m := o.Metadata[id-1]
+	if t := o.logical.Tables[m.Table]; t != nil {
 		return o.distinctValues(t, m.Attribute, o.tableRows(t))
 	}
 	return 0
@@ -106,7 +107,7 @@ func (o *optimizer) distinctOf(id ColumnID) float64 {
 // have; exact: it is known, not guessed as if they had nothing to do with each other.
 func (o *optimizer) distinctTogether(t *catalog.Table, columns []catalog.ColumnID) (distinct float64, exact bool) {
 	rows := o.tableRows(t)
-	for _, ix := range readableIndexes(t) {
+	for _, ix := range plan.ReadableIndexes(t) {
 		if ix.Unique &&
 			!slices.ContainsFunc(ix.Columns, func(k catalog.IndexColumn) bool {
 				return !slices.Contains(columns, k.Column)
@@ -129,26 +130,26 @@ func (o *optimizer) distinctTogether(t *catalog.Table, columns []catalog.ColumnI
 
 // restriction is what conditions say together about one column.
 type restriction struct {
-	column ColumnID
+	column plan.ColumnID
 	// equal are the values that it may have, where only some are named: listed.
-	equal     []Scalar
+	equal     []plan.Scalar
 	listed    bool
 	null      bool
-	low, high []*Bound
+	low, high []*plan.Bound
 	prefix    bool // the bounds are those of LIKE
 }
 
 // restrict reads a condition as a restriction; nil if it is none or says more.
-func (o *optimizer) restrict(c Scalar) *restriction {
-	o.poll()
-	own := columnSet{}
-	used := columnsOf(c)
-	for _, id := range used.ids() {
-		if o.metadata[id-1].Table != 0 {
-			own.add(id)
+func (o *optimizer) restrict(c plan.Scalar) *restriction {
+	o.Poll()
+	own := plan.ColumnSet{}
+	used := plan.ColumnsOf(c)
+	for _, id := range used.IDs() {
+		if o.Metadata[id-1].Table != 0 {
+			own.Add(id)
 		}
 	}
-	if own.empty() {
+	if own.Empty() {
 		return nil
 	}
 	k := o.constrain(c, own)
@@ -160,34 +161,34 @@ func (o *optimizer) restrict(c Scalar) *restriction {
 		listed: k.low == nil && k.high == nil && !k.null,
 	}
 	if k.low != nil {
-		r.low = []*Bound{k.low}
+		r.low = []*plan.Bound{k.low}
 	}
 	if k.high != nil {
-		r.high = []*Bound{k.high}
+		r.high = []*plan.Bound{k.high}
 	}
 	return r
 }
 
-func isPattern(c Scalar) bool {
-	call, ok := c.(*Call)
+func isPattern(c plan.Scalar) bool {
+	call, ok := c.(*plan.Call)
 	return ok && call.Function.Name == "~~"
 }
 
 // isPrefix: the condition is LIKE 'abc%', or LIKE without a wildcard.
-func isPrefix(c Scalar) bool {
-	k, ok := c.(*Call).Arguments[1].(*Constant)
+func isPrefix(c plan.Scalar) bool {
+	k, ok := c.(*plan.Call).Arguments[1].(*plan.Constant)
 	return ok && !strings.ContainsAny(strings.TrimSuffix(k.Value.S, "%"), `%_\`)
 }
 
 // selectivity estimates the share of rows that meet all conditions.
-func (o *optimizer) selectivity(conditions []Scalar) float64 {
+func (o *optimizer) selectivity(conditions []plan.Scalar) float64 {
 	share := 1.0
 	var restrictions []*restriction
-	var pairs [][2]ColumnID
+	var pairs [][2]plan.ColumnID
 	for _, c := range conditions {
-		for _, c := range conjuncts(c, nil) {
+		for _, c := range plan.Conjuncts(c, nil) {
 			if a, b, ok := o.columnPair(c); ok {
-				pairs = append(pairs, [2]ColumnID{a, b})
+				pairs = append(pairs, [2]plan.ColumnID{a, b})
 			} else if r := o.restrict(c); r != nil {
 				restrictions = addRestriction(restrictions, r)
 			} else {
@@ -225,13 +226,13 @@ func (o *optimizer) restrictedShare(list []*restriction) float64 {
 	for _, r := range list {
 		one := o.columnShare(r)
 		share *= one
-		if m := &o.metadata[r.column-1]; r.listed && m.Table != 0 {
+		if m := &o.Metadata[r.column-1]; r.listed && m.Table != 0 {
 			listed[m.Table] = append(listed[m.Table], m.Attribute)
 			least = math.Min(least, one)
 		}
 	}
 	for id, columns := range listed {
-		if t := o.estimates[id]; t != nil && len(columns) > 1 {
+		if t := o.logical.Tables[id]; t != nil && len(columns) > 1 {
 			share = math.Min(share*o.dependence(t, columns), math.Max(share, least))
 		}
 	}
@@ -244,7 +245,7 @@ func (o *optimizer) commonShare(list []*restriction) (share float64, rest []*res
 	if len(list) < 2 {
 		return 1, list
 	}
-	m := &o.metadata[list[0].column-1]
+	m := &o.Metadata[list[0].column-1]
 	s := o.statistics[m.Table]
 	if s == nil {
 		return 1, list
@@ -254,7 +255,7 @@ func (o *optimizer) commonShare(list []*restriction) (share float64, rest []*res
 			continue
 		}
 		covered := func(r *restriction) bool {
-			m := &o.metadata[r.column-1]
+			m := &o.Metadata[r.column-1]
 			return o.statistics[m.Table] == s && slices.Contains(g.Columns, uint32(m.Attribute)) &&
 				o.known(r.column) != nil && o.isForeseen(r)
 		}
@@ -270,11 +271,11 @@ func (o *optimizer) commonShare(list []*restriction) (share float64, rest []*res
 
 // isForeseen reports whether all that a restriction says can be told now.
 func (o *optimizer) isForeseen(r *restriction) bool {
-	unknown := func(s Scalar) bool {
+	unknown := func(s plan.Scalar) bool {
 		_, ok := o.foreseen(s)
 		return !ok
 	}
-	bound := func(b *Bound) bool { return unknown(b.Value) }
+	bound := func(b *plan.Bound) bool { return unknown(b.Value) }
 	return !slices.ContainsFunc(r.equal, unknown) && !slices.ContainsFunc(r.low, bound) &&
 		!slices.ContainsFunc(r.high, bound)
 }
@@ -311,14 +312,15 @@ func (o *optimizer) admits(r *restriction, t *types.T, v types.Datum) bool {
 	if v.Null || r.null {
 		return v.Null && r.null
 	}
-	compare := func(s Scalar) (int, bool) {
+	compare := func(s plan.Scalar) (int, bool) {
 		k, ok := o.foreseen(s)
 		if !ok || k.Value.Null || !sameOrder(k.T, t) {
 			return 0, false
 		}
 		return types.Compare(t, v, k.Value), true
 	}
-	if r.listed && !slices.ContainsFunc(r.equal, func(s Scalar) bool { d, ok := compare(s); return ok && d == 0 }) {
+	if r.listed &&
+		!slices.ContainsFunc(r.equal, func(s plan.Scalar) bool { d, ok := compare(s); return ok && d == 0 }) {
 		return false
 	}
 	for _, b := range r.low {
@@ -341,12 +343,12 @@ const worthPlanning = 1000
 // noteVariance notes it where restrictions keep few rows or many, as the values of
 // parameters may be.
 func (o *optimizer) noteVariance(list []*restriction) {
-	if o.varies || len(o.parameters) == 0 || len(o.c.Values) > 0 {
+	if o.varies || len(o.logical.Plan.Parameters) == 0 || len(o.options.Values) > 0 {
 		return
 	}
 	open, most := false, math.Inf(1)
 	for _, r := range list {
-		known, t := o.known(r.column), o.estimates[o.metadata[r.column-1].Table]
+		known, t := o.known(r.column), o.logical.Tables[o.Metadata[r.column-1].Table]
 		if known == nil || t == nil {
 			continue
 		}
@@ -372,13 +374,13 @@ func (o *optimizer) noteVariance(list []*restriction) {
 
 // hasParameter reports whether values are those of parameters.
 func (r *restriction) hasParameter() bool {
-	has := func(s Scalar) bool {
-		return anyScalar(s, func(x Scalar) bool {
-			_, ok := x.(*Parameter)
+	has := func(s plan.Scalar) bool {
+		return plan.AnyScalar(s, func(x plan.Scalar) bool {
+			_, ok := x.(*plan.Parameter)
 			return ok
 		})
 	}
-	bound := func(b *Bound) bool { return has(b.Value) }
+	bound := func(b *plan.Bound) bool { return has(b.Value) }
 	return slices.ContainsFunc(r.equal, has) || slices.ContainsFunc(r.low, bound) || slices.ContainsFunc(r.high, bound)
 }
 
@@ -413,7 +415,7 @@ func (o *optimizer) largestGroup(t *catalog.Table, columns []catalog.ColumnID) [
 			best = ids
 		}
 	}
-	for _, ix := range readableIndexes(t) {
+	for _, ix := range plan.ReadableIndexes(t) {
 		if ix.Unique {
 			ids := make([]catalog.ColumnID, len(ix.Columns))
 			for i, k := range ix.Columns {
@@ -461,7 +463,7 @@ func (o *optimizer) columnShare(r *restriction) float64 {
 }
 
 // valueShare estimates the share of rows in which a column has a value.
-func (o *optimizer) valueShare(id ColumnID, known *statistics.Column, value Scalar) float64 {
+func (o *optimizer) valueShare(id plan.ColumnID, known *statistics.Column, value plan.Scalar) float64 {
 	if known == nil {
 		return 1 / math.Max(defaultDistinct, o.distinctOf(id))
 	}
@@ -477,7 +479,7 @@ func (o *optimizer) valueShare(id ColumnID, known *statistics.Column, value Scal
 }
 
 // rangeShare estimates the share of rows whose value lies between bounds.
-func (o *optimizer) rangeShare(known *statistics.Column, low, high []*Bound) float64 {
+func (o *optimizer) rangeShare(known *statistics.Column, low, high []*plan.Bound) float64 {
 	if known == nil {
 		switch {
 		case len(low) > 0 && len(high) > 0:
@@ -514,46 +516,48 @@ func (o *optimizer) rangeShare(known *statistics.Column, low, high []*Bound) flo
 
 // share estimates the share of rows that meet a condition that restricts no column by
 // itself.
-func (o *optimizer) share(c Scalar) float64 {
-	o.poll()
+func (o *optimizer) share(c plan.Scalar) float64 {
+	o.Poll()
 	switch x := c.(type) {
-	case *And:
+	case *plan.And:
 		return o.selectivity(x.Arguments)
-	case *Or:
+	case *plan.Or:
 		none := 1.0
 		for _, a := range x.Arguments {
-			none *= 1 - o.selectivity([]Scalar{a})
+			none *= 1 - o.selectivity([]plan.Scalar{a})
 		}
 		if left, ok := o.impliedShares[x]; ok {
 			return math.Min(1, (1-none)/left)
 		}
 		return 1 - none
-	case *Not:
-		return math.Max(0.05, 1-o.selectivity([]Scalar{x.Argument}))
-	case *IsNull:
+	case *plan.Not:
+		return math.Max(0.05, 1-o.selectivity([]plan.Scalar{x.Argument}))
+	case *plan.IsNull:
 		return o.notNullShare(x)
-	case *InList:
+	case *plan.InList:
 		if x.Negated {
-			return math.Max(0, 1-o.selectivity([]Scalar{&InList{Left: x.Left, Items: x.Items, Equal: x.Equal}}))
+			return math.Max(0, 1-o.selectivity([]plan.Scalar{
+				&plan.InList{Left: x.Left, Items: x.Items, Equal: x.Equal},
+			}))
 		}
-	case *Constant:
-		if isTrue(x) {
+	case *plan.Constant:
+		if plan.IsTrue(x) {
 			return 1
 		}
 		return 0
-	case *Subquery:
+	case *plan.Subquery:
 		return 0.5
 	}
 	if share, ok := o.triedShare(c); ok {
 		return share
 	}
 	switch x := c.(type) {
-	case *Call:
+	case *plan.Call:
 		return o.callShare(x)
-	case *InList:
+	case *plan.InList:
 		return math.Min(0.8, float64(len(x.Items))/defaultDistinct)
-	case *AnyAll:
-		if v, ok := x.Left.(*Variable); ok && !x.All && x.Operator.Name == "=" && o.known(v.ID) != nil {
+	case *plan.AnyAll:
+		if v, ok := x.Left.(*plan.Variable); ok && !x.All && x.Operator.Name == "=" && o.known(v.ID) != nil {
 			return math.Min(0.5, 10*o.known(v.ID).EqualUnknown())
 		}
 		return pattern
@@ -562,7 +566,7 @@ func (o *optimizer) share(c Scalar) float64 {
 }
 
 // callShare is for calls of which nothing is known but their names.
-func (o *optimizer) callShare(x *Call) float64 {
+func (o *optimizer) callShare(x *plan.Call) float64 {
 	if len(x.Arguments) != 2 {
 		return otherwise
 	}
@@ -585,9 +589,9 @@ func (o *optimizer) callShare(x *Call) float64 {
 	return otherwise
 }
 
-func (o *optimizer) notNullShare(x *IsNull) float64 {
+func (o *optimizer) notNullShare(x *plan.IsNull) float64 {
 	null := nullShare
-	if v, ok := x.Argument.(*Variable); ok {
+	if v, ok := x.Argument.(*plan.Variable); ok {
 		if known := o.known(v.ID); known != nil {
 			null = known.NullShare
 		}
@@ -599,7 +603,7 @@ func (o *optimizer) notNullShare(x *IsNull) float64 {
 }
 
 // spanRows estimates how many entries of an index lie in spans.
-func (o *optimizer) spanRows(scan *Scan, ix *catalog.Index, spans []Span, tableRows float64) float64 {
+func (o *optimizer) spanRows(scan *plan.Scan, ix *catalog.Index, spans []plan.Span, tableRows float64) float64 {
 	total := 0.0
 	looked := spans[:min(len(spans), maxEstimated)]
 	for i := range looked {
@@ -611,24 +615,24 @@ func (o *optimizer) spanRows(scan *Scan, ix *catalog.Index, spans []Span, tableR
 		var restrictions []*restriction
 		share := 1.0 // by what only the index has: expressions
 		for n, v := range s.Equal {
-			id := columnOf(scan.Columns, ix.Columns[n].Column)
+			id := plan.FindColumn(scan.Columns, ix.Columns[n].Column)
 			if id == 0 {
 				share /= defaultDistinct
 				continue
 			}
-			r := &restriction{column: id, equal: []Scalar{v}, listed: true}
+			r := &restriction{column: id, equal: []plan.Scalar{v}, listed: true}
 			if s.NullEqual != nil && s.NullEqual[n] {
 				r.null, r.listed = true, false
 			}
 			restrictions = append(restrictions, r)
 		}
 		if s.Low != nil || s.High != nil {
-			r := &restriction{column: columnOf(scan.Columns, ix.Columns[len(s.Equal)].Column)}
+			r := &restriction{column: plan.FindColumn(scan.Columns, ix.Columns[len(s.Equal)].Column)}
 			if s.Low != nil {
-				r.low = []*Bound{s.Low}
+				r.low = []*plan.Bound{s.Low}
 			}
 			if s.High != nil {
-				r.high = []*Bound{s.High}
+				r.high = []*plan.Bound{s.High}
 			}
 			if r.column == 0 {
 				share *= o.rangeShare(nil, r.low, r.high)

@@ -5,14 +5,15 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/statistics"
 	"github.com/cairndb/cairn/sql/types"
 )
 
 // columnPair reads a condition as an equality of two columns of tables, seen through
 // casts.
-func (o *optimizer) columnPair(c Scalar) (a, b ColumnID, ok bool) {
-	call, ok := c.(*Call)
+func (o *optimizer) columnPair(c plan.Scalar) (a, b plan.ColumnID, ok bool) {
+	call, ok := c.(*plan.Call)
 	if !ok || len(call.Arguments) != 2 || call.Function.Name != "=" || !call.Function.IsOperator() {
 		return 0, 0, false
 	}
@@ -22,29 +23,29 @@ func (o *optimizer) columnPair(c Scalar) (a, b ColumnID, ok bool) {
 
 // tableColumn returns the column that an expression is, but for a cast; 0 if it is none
 // of a table.
-func (o *optimizer) tableColumn(s Scalar) ColumnID {
-	if c, ok := s.(*Cast); ok {
+func (o *optimizer) tableColumn(s plan.Scalar) plan.ColumnID {
+	if c, ok := s.(*plan.Cast); ok {
 		s = c.Input
 	}
-	if v, ok := s.(*Variable); ok && o.estimates[o.metadata[v.ID-1].Table] != nil {
+	if v, ok := s.(*plan.Variable); ok && o.logical.Tables[o.Metadata[v.ID-1].Table] != nil {
 		return v.ID
 	}
 	return 0
 }
 
 // pairShare estimates the share of all pairs of rows in which columns are equal.
-func (o *optimizer) pairShare(pairs [][2]ColumnID) float64 {
-	o.poll()
+func (o *optimizer) pairShare(pairs [][2]plan.ColumnID) float64 {
+	o.Poll()
 	share := 1.0
 	for len(pairs) > 0 {
 		// Those between the same two tables are looked at together: a key of several columns.
 		tables := o.tablesOf(pairs[0])
-		var rest, same [][2]ColumnID
+		var rest, same [][2]plan.ColumnID
 		for _, p := range pairs {
 			if now := o.tablesOf(p); now == tables {
 				same = append(same, p)
 			} else if now[0] == tables[1] && now[1] == tables[0] {
-				same = append(same, [2]ColumnID{p[1], p[0]})
+				same = append(same, [2]plan.ColumnID{p[1], p[0]})
 			} else {
 				rest = append(rest, p)
 			}
@@ -62,12 +63,12 @@ func (o *optimizer) pairShare(pairs [][2]ColumnID) float64 {
 	return share
 }
 
-func (o *optimizer) tablesOf(p [2]ColumnID) [2]catalog.ID {
-	return [2]catalog.ID{o.metadata[p[0]-1].Table, o.metadata[p[1]-1].Table}
+func (o *optimizer) tablesOf(p [2]plan.ColumnID) [2]catalog.ID {
+	return [2]catalog.ID{o.Metadata[p[0]-1].Table, o.Metadata[p[1]-1].Table}
 }
 
 // equalPairs is pairShare for one pair.
-func (o *optimizer) equalPairs(a, b ColumnID) float64 {
+func (o *optimizer) equalPairs(a, b plan.ColumnID) float64 {
 	ka, kb := o.known(a), o.known(b)
 	if ka != nil && kb != nil && sameOrder(ka.Type, kb.Type) {
 		return statistics.EqualPairs(ka, kb)
@@ -77,14 +78,14 @@ func (o *optimizer) equalPairs(a, b ColumnID) float64 {
 
 // keyShare is pairShare by the numbers of combinations on both sides, 0 where they are
 // not known.
-func (o *optimizer) keyShare(tables [2]catalog.ID, pairs [][2]ColumnID) float64 {
+func (o *optimizer) keyShare(tables [2]catalog.ID, pairs [][2]plan.ColumnID) float64 {
 	most := 0.0
 	for side, id := range tables {
 		columns := make([]catalog.ColumnID, len(pairs))
 		for i, p := range pairs {
-			columns[i] = o.metadata[p[side]-1].Attribute
+			columns[i] = o.Metadata[p[side]-1].Attribute
 		}
-		if distinct, exact := o.distinctTogether(o.estimates[id], columns); exact {
+		if distinct, exact := o.distinctTogether(o.logical.Tables[id], columns); exact {
 			most = math.Max(most, distinct)
 		}
 	}
@@ -95,22 +96,22 @@ func (o *optimizer) keyShare(tables [2]catalog.ID, pairs [][2]ColumnID) float64 
 }
 
 // joinRows estimates the result of a join.
-func (o *optimizer) joinRows(kind JoinKind, left, right Node, on []Scalar) float64 {
-	o.poll()
+func (o *optimizer) joinRows(kind plan.JoinKind, left, right plan.Node, on []plan.Scalar) float64 {
+	o.Poll()
 	l, r := math.Max(left.Estimated().Rows, 0), math.Max(right.Estimated().Rows, 0)
 	switch kind {
-	case Semi:
+	case plan.Semi:
 		return l * o.matchedShare(left, right, on)
-	case Anti:
+	case plan.Anti:
 		return l * math.Max(0.01, 1-o.matchedShare(left, right, on))
 	}
 	rows := l * r * o.selectivity(on)
 	switch kind {
-	case Left:
+	case plan.Left:
 		rows = math.Max(rows, l)
-	case Right:
+	case plan.Right:
 		rows = math.Max(rows, r)
-	case Full:
+	case plan.Full:
 		rows = math.Max(rows, l+r)
 	}
 	return rows
@@ -118,20 +119,20 @@ func (o *optimizer) joinRows(kind JoinKind, left, right Node, on []Scalar) float
 
 // matchedShare estimates the share of the left side's rows that have a match on the
 // right one.
-func (o *optimizer) matchedShare(left, right Node, on []Scalar) float64 {
+func (o *optimizer) matchedShare(left, right plan.Node, on []plan.Scalar) float64 {
 	r := right.Estimated().Rows
-	outer := columnSetOf(left.Output()...)
-	share, rest := 1.0, []Scalar(nil)
+	outer := plan.ColumnSetOf(left.Output()...)
+	share, rest := 1.0, []plan.Scalar(nil)
 	for _, c := range on {
 		a, b, ok := o.columnPair(c)
-		if ok && !outer.has(a) {
+		if ok && !outer.Has(a) {
 			a, b = b, a
 		}
-		if !ok || !outer.has(a) || outer.has(b) {
+		if !ok || !outer.Has(a) || outer.Has(b) {
 			rest = append(rest, c)
 			continue
 		}
-		distinct := o.distinctAmong([]ColumnID{b}, right, r)
+		distinct := o.distinctAmong([]plan.ColumnID{b}, right, r)
 		if ka, kb := o.known(a), o.known(b); ka != nil && kb != nil && sameOrder(ka.Type, kb.Type) {
 			share = math.Min(share, statistics.MatchedShare(ka, kb, distinct))
 		} else {
@@ -147,14 +148,14 @@ func (o *optimizer) matchedShare(left, right Node, on []Scalar) float64 {
 
 // distinctAmong estimates how many combinations of values some columns have in so many
 // rows of a plan.
-func (o *optimizer) distinctAmong(columns []ColumnID, input Node, rows float64) float64 {
+func (o *optimizer) distinctAmong(columns []plan.ColumnID, input plan.Node, rows float64) float64 {
 	tables := map[catalog.ID][]catalog.ColumnID{}
 	total := 1.0
-	var add func(id ColumnID)
-	add = func(id ColumnID) {
-		if t := o.metadata[id-1].Table; o.estimates[t] != nil {
-			if !slices.Contains(tables[t], o.metadata[id-1].Attribute) {
-				tables[t] = append(tables[t], o.metadata[id-1].Attribute)
+	var add func(id plan.ColumnID)
+	add = func(id plan.ColumnID) {
+		if t := o.Metadata[id-1].Table; o.logical.Tables[t] != nil {
+			if !slices.Contains(tables[t], o.Metadata[id-1].Attribute) {
+				tables[t] = append(tables[t], o.Metadata[id-1].Attribute)
 			}
 			return
 		}
@@ -163,12 +164,12 @@ func (o *optimizer) distinctAmong(columns []ColumnID, input Node, rows float64) 
 			total *= defaultDistinct
 			return
 		}
-		used := columnsOf(value)
-		if n, ok := o.triedDistinct(value, used.ids()); ok {
+		used := plan.ColumnsOf(value)
+		if n, ok := o.triedDistinct(value, used.IDs()); ok {
 			total *= n
 			return
 		}
-		for _, id := range used.ids() {
+		for _, id := range used.IDs() {
 			add(id)
 		}
 	}
@@ -176,7 +177,7 @@ func (o *optimizer) distinctAmong(columns []ColumnID, input Node, rows float64) 
 		add(id)
 	}
 	for id, list := range tables {
-		t := o.estimates[id]
+		t := o.logical.Tables[id]
 		distinct, _ := o.distinctTogether(t, list)
 		total *= math.Max(1, statistics.DistinctAmong(distinct, o.tableRows(t), rows))
 	}
@@ -184,8 +185,8 @@ func (o *optimizer) distinctAmong(columns []ColumnID, input Node, rows float64) 
 }
 
 // definitionOf finds the expression that a column below a node is; nil if it is none.
-func definitionOf(n Node, id ColumnID) Scalar {
-	if p, ok := n.(*Project); ok {
+func definitionOf(n plan.Node, id plan.ColumnID) plan.Scalar {
+	if p, ok := n.(*plan.Project); ok {
 		for _, i := range p.Items {
 			if i.ID == id {
 				return i.Value
@@ -202,8 +203,8 @@ func definitionOf(n Node, id ColumnID) Scalar {
 
 // triedDistinct counts the values that an expression of one column has for the column's
 // known values; false where nearly each gives another.
-func (o *optimizer) triedDistinct(s Scalar, columns []ColumnID) (float64, bool) {
-	if _, plain := s.(*Variable); plain || len(columns) != 1 || HasSubquery(s) || isVolatile(s) {
+func (o *optimizer) triedDistinct(s plan.Scalar, columns []plan.ColumnID) (float64, bool) {
+	if _, plain := s.(*plan.Variable); plain || len(columns) != 1 || plan.HasSubquery(s) || plan.IsVolatile(s) {
 		return 0, len(columns) == 0
 	}
 	known := o.known(columns[0])
@@ -213,7 +214,7 @@ func (o *optimizer) triedDistinct(s Scalar, columns []ColumnID) (float64, bool) 
 	seen := map[uint64]bool{}
 	tried := slices.Concat(known.Common, known.Bounds)
 	for _, v := range tried {
-		k, ok := o.withValue(s, columns[0], known.Type, v).(*Constant)
+		k, ok := o.withValue(s, columns[0], known.Type, v).(*plan.Constant)
 		if !ok {
 			return 0, false
 		}

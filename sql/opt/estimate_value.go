@@ -3,62 +3,63 @@ package opt
 import (
 	"math"
 
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
 // sameOrder: values of the two types compare as they are.
 func sameOrder(a, b *types.T) bool {
-	return a.OID == b.OID || isText(a) && isText(b) || isInteger(a) && isInteger(b)
+	return a.OID == b.OID || plan.IsText(a) && plan.IsText(b) || plan.IsInteger(a) && plan.IsInteger(b)
 }
 
 // foreseen returns the value that an expression will most probably have, if that can be
 // told now.
-func (o *optimizer) foreseen(s Scalar) (*Constant, bool) {
-	if k, ok := s.(*Constant); ok {
+func (o *optimizer) foreseen(s plan.Scalar) (*plan.Constant, bool) {
+	if k, ok := s.(*plan.Constant); ok {
 		return k, true
 	}
-	if anyScalar(s, func(x Scalar) bool {
+	if plan.AnyScalar(s, func(x plan.Scalar) bool {
 		switch x.(type) {
-		case *Variable, *Subquery:
+		case *plan.Variable, *plan.Subquery:
 			return true
 		}
 		return false
 	}) {
 		return nil, false
 	}
-	k, ok := o.foresee(s).(*Constant)
+	k, ok := o.foresee(s).(*plan.Constant)
 	return k, ok
 }
 
 // foresee evaluates what depends on constants only, as fold does, but also what may
 // change until the plan is run, as now() does.
-func (o *optimizer) foresee(s Scalar) Scalar {
-	x := o.fold(mapChildren(s, o.foresee, func(n Node) Node { return n }))
+func (o *optimizer) foresee(s plan.Scalar) plan.Scalar {
+	x := o.binder.Fold(plan.MapChildren(s, o.foresee, func(n plan.Node) plan.Node { return n }))
 	switch e := x.(type) {
-	case *Parameter:
-		if e.Index <= len(o.c.Values) {
-			return &Constant{Value: o.c.Values[e.Index-1], T: e.T}
+	case *plan.Parameter:
+		if e.Index <= len(o.options.Values) {
+			return &plan.Constant{Value: o.options.Values[e.Index-1], T: e.T}
 		}
-	case *Call:
+	case *plan.Call:
 		f := e.Function
-		if f.Volatility != 's' || f.Eval == nil || f.Kind != types.ScalarFunction || !allConstant(e.Arguments) ||
+		if f.Volatility != 's' || f.Eval == nil || f.Kind != types.ScalarFunction || !plan.AllConstant(e.Arguments) ||
 			!f.IsOperator() && !isClock(f.Name) {
 			return x
 		}
 		args := make([]types.Datum, len(e.Arguments))
 		for i, a := range e.Arguments {
-			args[i] = a.(*Constant).Value
+			args[i] = a.(*plan.Constant).Value
 			if args[i].Null {
-				return &Constant{Value: types.DNull, T: f.Return}
+				return &plan.Constant{Value: types.DNull, T: f.Return}
 			}
 		}
-		if d, err := f.Call(o.types, args); err == nil {
-			return &Constant{Value: d, T: f.Return}
+		if d, err := f.Call(o.logical.Types, args); err == nil {
+			return &plan.Constant{Value: d, T: f.Return}
 		}
-	case *Cast:
-		if k, ok := e.Input.(*Constant); ok && e.Cast.Volatility == 's' && !k.Value.Null {
-			if d, err := e.Cast.Eval(o.types, k.Value); err == nil {
-				return &Constant{Value: d, T: e.Cast.To}
+	case *plan.Cast:
+		if k, ok := e.Input.(*plan.Constant); ok && e.Cast.Volatility == 's' && !k.Value.Null {
+			if d, err := e.Cast.Eval(o.logical.Types, k.Value); err == nil {
+				return &plan.Constant{Value: d, T: e.Cast.To}
 			}
 		}
 	}
@@ -76,10 +77,10 @@ func isClock(name string) bool {
 
 // triedShare estimates a condition on one column by trying it on the values that are
 // known; false if it can't be tried.
-func (o *optimizer) triedShare(c Scalar) (float64, bool) {
-	used := columnsOf(c)
-	ids := used.ids()
-	if len(ids) != 1 || HasSubquery(c) || isVolatile(c) {
+func (o *optimizer) triedShare(c plan.Scalar) (float64, bool) {
+	used := plan.ColumnsOf(c)
+	ids := used.IDs()
+	if len(ids) != 1 || plan.HasSubquery(c) || plan.IsVolatile(c) {
 		return 0, false
 	}
 	known := o.known(ids[0])
@@ -118,16 +119,16 @@ func (o *optimizer) triedShare(c Scalar) (float64, bool) {
 
 // meets tries a condition on a value of its only column; ok is false if that can't be
 // told now.
-func (o *optimizer) meets(c Scalar, id ColumnID, t *types.T, v types.Datum) (met, ok bool) {
-	k, ok := o.withValue(c, id, t, v).(*Constant)
+func (o *optimizer) meets(c plan.Scalar, id plan.ColumnID, t *types.T, v types.Datum) (met, ok bool) {
+	k, ok := o.withValue(c, id, t, v).(*plan.Constant)
 	return ok && !k.Value.Null && k.Value.Bool(), ok
 }
 
 // withValue evaluates an expression for a value of a column.
-func (o *optimizer) withValue(s Scalar, id ColumnID, t *types.T, v types.Datum) Scalar {
-	return o.foresee(mapScalar(s, func(x Scalar) Scalar {
-		if column, ok := x.(*Variable); ok && column.ID == id {
-			return &Constant{Value: v, T: t}
+func (o *optimizer) withValue(s plan.Scalar, id plan.ColumnID, t *types.T, v types.Datum) plan.Scalar {
+	return o.foresee(plan.MapScalar(s, func(x plan.Scalar) plan.Scalar {
+		if column, ok := x.(*plan.Variable); ok && column.ID == id {
+			return &plan.Constant{Value: v, T: t}
 		}
 		return nil
 	}))

@@ -3,6 +3,7 @@ package opt
 import (
 	"slices"
 
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -12,36 +13,36 @@ import (
 
 // mayFail reports whether evaluating s can be an error for some row. An overflow of a sum
 // or a product is taken to be out of question.
-func mayFail(s Scalar) bool {
-	return anyScalar(s, func(x Scalar) bool {
+func mayFail(s plan.Scalar) bool {
+	return plan.AnyScalar(s, func(x plan.Scalar) bool {
 		switch e := x.(type) {
-		case *Call:
+		case *plan.Call:
 			return callMayFail(e)
-		case *Cast:
-			return !e.Cast.Relabel && !isText(e.Cast.To) &&
+		case *plan.Cast:
+			return !e.Cast.Relabel && !plan.IsText(e.Cast.To) &&
 				!types.CanCast(e.Input.Type(), e.Cast.To, types.ImplicitCast)
-		case *Subquery:
-			return e.Kind == One // of several rows
-		case *DomainValue:
+		case *plan.Subquery:
+			return e.Kind == plan.One // of several rows
+		case *plan.DomainValue:
 			return true
 		}
 		return false
 	})
 }
 
-func callMayFail(c *Call) bool {
+func callMayFail(c *plan.Call) bool {
 	switch c.Function.Name {
 	case "=", "<>", "<", "<=", ">", ">=", "+", "-", "*", "||", "~~", "!~~", "~~*", "!~~*", "->", "->>", "@>", "<@",
 		"&&", "lower", "upper", "length", "char_length", "btrim", "abs", "date_part", "extract", "date_trunc":
 		return false
 	case "/", "%":
-		divisor, ok := c.Arguments[len(c.Arguments)-1].(*Constant)
+		divisor, ok := c.Arguments[len(c.Arguments)-1].(*plan.Constant)
 		return !ok || !divisor.Value.Null && isZero(divisor)
 	}
 	return true
 }
 
-func isZero(k *Constant) bool {
+func isZero(k *plan.Constant) bool {
 	switch k.T.Family {
 	case types.IntFamily:
 		return k.Value.I == 0
@@ -54,31 +55,35 @@ func isZero(k *Constant) bool {
 }
 
 // queryMayFail is mayFail for all that a query computes.
-func queryMayFail(n Node) bool { return anyNodeScalar(n, mayFail) }
+func queryMayFail(n plan.Node) bool { return plan.AnyNodeScalar(n, mayFail) }
 
 // guardedKey returns a join key that is computed only for rows that meet the join's conditions on the key's own side,
 // if it can fail. For other rows it is NULL, which matches nothing. For example, d <> 0 guards the key 10 / d in
 // a LEFT JOIN b ON a.d <> 0 AND b.id = 10 / a.d.
-func guardedKey(key Scalar, conditions []Scalar, side columnSet) Scalar {
-	guards, _ := split(conditions, func(c Scalar) bool { return columnsOf(c).within(side) && notVolatile(c) })
+func guardedKey(key plan.Scalar, conditions []plan.Scalar, side plan.ColumnSet) plan.Scalar {
+	guards, _ := plan.Partition(conditions, func(c plan.Scalar) bool {
+		return plan.ColumnsOf(c).SubsetOf(side) && notVolatile(c)
+	})
 	if len(guards) == 0 || !mayFail(key) {
 		return key
 	}
-	return &Case{Whens: []When{{Condition: conjunction(cheapestFirst(guards)), Result: key}}, T: key.Type()}
+	return &plan.Case{
+		Whens: []plan.When{{Condition: plan.Conjunction(cheapestFirst(guards)), Result: key}}, T: key.Type(),
+	}
 }
 
 // cheapestFirst puts conditions into the order in which they are checked: those with the
 // fewest calls first, otherwise as they are written. People rely on it, for PostgreSQL
 // does so: d <> 0 guards 1/d > 0 wherever it stands.
-func cheapestFirst(conditions []Scalar) []Scalar {
+func cheapestFirst(conditions []plan.Scalar) []plan.Scalar {
 	if len(conditions) < 2 {
 		return conditions
 	}
-	costs := make(map[Scalar]int, len(conditions))
+	costs := make(map[plan.Scalar]int, len(conditions))
 	for _, c := range conditions {
-		costs[c] = callsIn(c)
+		costs[c] = plan.EvaluationCost(c)
 	}
-	byCost := func(a, b Scalar) int { return costs[a] - costs[b] }
+	byCost := func(a, b plan.Scalar) int { return costs[a] - costs[b] }
 	if slices.IsSortedFunc(conditions, byCost) {
 		return conditions
 	}
@@ -87,25 +92,25 @@ func cheapestFirst(conditions []Scalar) []Scalar {
 	return sorted
 }
 
-// subqueryCalls is what a subquery counts among calls.
-const subqueryCalls = 1000
-
-func callsIn(s Scalar) int {
-	n := 0
-	switch x := s.(type) {
-	case *Call, *Distinct, *NullIf:
-		n = 1
-	case *Cast:
-		if !x.Cast.Relabel {
-			n = 1
-		}
-	case *InList:
-		n = max(1, len(x.Items)/2)
-	case *AnyAll:
-		n = 5
-	case *Subquery:
-		n = subqueryCalls
+// failureIn returns the error of the first expression of constants that failed while
+// the statement was bound and is still in the tree. It is the statement's, even if
+// no row would come to it: PostgreSQL's planner works constants out as well.
+func failureIn(n plan.Node, failures map[plan.Scalar]error) (err error) {
+	if len(failures) == 0 {
+		return nil
 	}
-	scalarChildren(s, func(x Scalar) { n += callsIn(x) })
-	return n
+	var visit func(plan.Scalar)
+	visit = func(s plan.Scalar) {
+		if err == nil {
+			err = failures[s]
+		}
+		plan.VisitChildren(s, visit)
+	}
+	plan.VisitNodeScalars(n, visit)
+	for _, in := range n.Inputs() {
+		if err == nil {
+			err = failureIn(in, failures)
+		}
+	}
+	return err
 }

@@ -1,6 +1,10 @@
 package opt
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/plan"
+)
 
 // maxRelations bounds how many relations one joinGraph has.
 const maxRelations = 62
@@ -17,14 +21,14 @@ func (s relationSet) within(t relationSet) bool { return s&^t == 0 }
 // edges of their own.
 type joinGraph struct {
 	relations []*group
-	outputs   []columnSet
+	outputs   []plan.ColumnSet
 	edges     []joinEdge
 	classes   int // how many classes of equal columns there are
 }
 
 // joinEdge is a join, or a condition of an inner join.
 type joinEdge struct {
-	kind       JoinKind
+	kind       plan.JoinKind
 	nullAware  bool
 	conditions []joinCondition
 	// class numbers the equalities of inner joins that follow from each other, of which
@@ -43,24 +47,24 @@ type conflictRule struct{ any, all relationSet }
 
 // joinCondition is a condition of a join.
 type joinCondition struct {
-	value Scalar
+	value plan.Scalar
 	// a and b are the sides of an equality that hash tables and sorted rows can
 	// find, over relations ofA and ofB; else nil.
-	a, b     Scalar
+	a, b     plan.Scalar
 	ofA, ofB relationSet
 }
 
 // relationsIn counts the relations that a tree of joins has, up to a limit.
-func relationsIn(n Node, limit int) int {
+func relationsIn(n plan.Node, limit int) int {
 	switch x := n.(type) {
-	case *Join:
+	case *plan.Join:
 		if !x.Lateral && limit > 0 {
 			l := relationsIn(x.Left, limit-1)
 			return l + relationsIn(x.Right, limit-l)
 		}
-	case *joinGroup:
+	case *plan.JoinGroup:
 		total := 0
-		for _, in := range x.inputs {
+		for _, in := range x.Members {
 			total += relationsIn(in, limit-total)
 		}
 		return total
@@ -70,10 +74,10 @@ func relationsIn(n Node, limit int) int {
 
 // add puts a tree into the graph that may take room relations, and returns those
 // that it has. What doesn't fit is planned by itself.
-func (g *joinGraph) add(o *optimizer, n Node, room int) relationSet {
+func (g *joinGraph) add(o *optimizer, n plan.Node, room int) relationSet {
 	fits := relationsIn(n, room+1) <= room
 	switch x := n.(type) {
-	case *Join:
+	case *plan.Join:
 		if x.Lateral || !fits && len(g.relations) > 0 {
 			break
 		}
@@ -92,7 +96,7 @@ func (g *joinGraph) add(o *optimizer, n Node, room int) relationSet {
 			kind: x.Kind, nullAware: x.NullAware, conditions: g.conditions(o, x.On), left: left, right: right,
 		})
 		return left | right
-	case *joinGroup:
+	case *plan.JoinGroup:
 		if fits || len(g.relations) == 0 {
 			return g.addInner(o, x, fits, room)
 		}
@@ -100,32 +104,32 @@ func (g *joinGraph) add(o *optimizer, n Node, room int) relationSet {
 	return g.addRelation(o, n)
 }
 
-func (g *joinGraph) addRelation(o *optimizer, n Node) relationSet {
+func (g *joinGraph) addRelation(o *optimizer, n plan.Node) relationSet {
 	in := o.groupOf(n)
 	g.relations = append(g.relations, in)
-	g.outputs = append(g.outputs, columnSetOf(n.Output()...))
+	g.outputs = append(g.outputs, plan.ColumnSetOf(n.Output()...))
 	return 1 << (len(g.relations) - 1)
 }
 
 // relationsOf are those whose columns an expression uses.
-func (g *joinGraph) relationsOf(s Scalar) relationSet {
+func (g *joinGraph) relationsOf(s plan.Scalar) relationSet {
 	var set relationSet
-	used := columnsOf(s)
+	used := plan.ColumnsOf(s)
 	for i, out := range g.outputs {
-		if used.intersects(out) {
+		if used.Intersects(out) {
 			set |= 1 << i
 		}
 	}
 	return set
 }
 
-func (g *joinGraph) conditions(o *optimizer, on []Scalar) []joinCondition {
+func (g *joinGraph) conditions(o *optimizer, on []plan.Scalar) []joinCondition {
 	list := make([]joinCondition, len(on))
 	for i, c := range on {
 		list[i].value = o.planScalar(c)
-		call, ok := c.(*Call)
+		call, ok := c.(*plan.Call)
 		if !ok || len(call.Arguments) != 2 || call.Function.Name != "=" || !call.Function.IsOperator() ||
-			!call.Function.Hashable || isVolatile(c) || HasSubquery(c) {
+			!call.Function.Hashable || plan.IsVolatile(c) || plan.HasSubquery(c) {
 			continue
 		}
 		ofA, ofB := g.relationsOf(call.Arguments[0]), g.relationsOf(call.Arguments[1])
@@ -141,18 +145,18 @@ func (g *joinGraph) conditions(o *optimizer, on []Scalar) []joinCondition {
 
 // addInner adds inner joins: their conditions, each where all that it needs is
 // there for the first time, as in a tree that joins one input after the other.
-func (g *joinGraph) addInner(o *optimizer, x *joinGroup, fits bool, room int) relationSet {
-	sets := make([]relationSet, len(x.inputs))
-	for i, in := range x.inputs {
+func (g *joinGraph) addInner(o *optimizer, x *plan.JoinGroup, fits bool, room int) relationSet {
+	sets := make([]relationSet, len(x.Members))
+	for i, in := range x.Members {
 		if fits {
 			sets[i] = g.add(o, in, room)
 		} else {
 			sets[i] = g.addRelation(o, in)
 		}
 	}
-	conditions, classes := g.conditions(o, x.on), g.classesOf(o, x.on)
+	conditions, classes := g.conditions(o, x.On), g.classesOf(o, x.On)
 	uses := make([]relationSet, len(conditions))
-	for i, c := range x.on {
+	for i, c := range x.On {
 		uses[i] = g.relationsOf(c)
 	}
 	done, placed := sets[0], make([]bool, len(sets))
@@ -167,7 +171,7 @@ func (g *joinGraph) addInner(o *optimizer, x *joinGroup, fits bool, room int) re
 				connected = true
 			}
 		}
-		for _, l := range x.links {
+		for _, l := range x.Links {
 			if a, b := sets[l[0]], sets[l[1]]; a == sets[next] && b.within(done) || b == sets[next] && a.within(done) {
 				g.connect(joinEdge{left: done, right: sets[next], eligible: a&-a | b&-b})
 				connected = true
@@ -181,36 +185,36 @@ func (g *joinGraph) addInner(o *optimizer, x *joinGroup, fits bool, room int) re
 	return done
 }
 
-// classesOf returns the class of each condition of a joinGroup.
-func (g *joinGraph) classesOf(o *optimizer, on []Scalar) []int {
+// classesOf returns the class of each condition of a JoinGroup.
+func (g *joinGraph) classesOf(o *optimizer, on []plan.Scalar) []int {
 	numbers := make([]int, len(on))
-	equalities := make([]*equality, len(on))
+	equalities := make([]*plan.Equality, len(on))
 	var equal equalColumns
 	for i, c := range on {
-		if e := readEquality(c); e != nil && e.right != nil {
+		if e := plan.ParseEquality(c); e != nil && e.Right != nil {
 			equalities[i] = e
-			equal.unite(e.left.ID, e.right.ID)
-			o.equals.unite(e.left.ID, e.right.ID)
+			equal.unite(e.Left.ID, e.Right.ID)
+			o.equals.unite(e.Left.ID, e.Right.ID)
 		}
 	}
-	members := map[ColumnID]*columnSet{}
+	members := map[plan.ColumnID]*plan.ColumnSet{}
 	for _, e := range equalities {
 		if e != nil {
-			class := equal.find(e.left.ID)
+			class := equal.find(e.Left.ID)
 			if members[class] == nil {
-				members[class] = &columnSet{}
+				members[class] = &plan.ColumnSet{}
 			}
-			members[class].add(e.left.ID)
-			members[class].add(e.right.ID)
+			members[class].Add(e.Left.ID)
+			members[class].Add(e.Right.ID)
 		}
 	}
-	known := map[ColumnID]int{}
+	known := map[plan.ColumnID]int{}
 	for i, e := range equalities {
 		if e == nil {
 			continue
 		}
-		class := equal.find(e.left.ID)
-		if known[class] == 0 && len(members[class].ids()) <= maxClass {
+		class := equal.find(e.Left.ID)
+		if known[class] == 0 && len(members[class].IDs()) <= maxClass {
 			g.classes++
 			known[class] = g.classes
 		}
@@ -220,7 +224,7 @@ func (g *joinGraph) classesOf(o *optimizer, on []Scalar) []int {
 }
 
 // nextInput is one that a condition connects with what is there, if there is one.
-func (g *joinGraph) nextInput(x *joinGroup, sets, uses []relationSet, placed []bool, done relationSet) int {
+func (g *joinGraph) nextInput(x *plan.JoinGroup, sets, uses []relationSet, placed []bool, done relationSet) int {
 	for i, set := range sets {
 		if placed[i] {
 			continue
@@ -228,7 +232,7 @@ func (g *joinGraph) nextInput(x *joinGroup, sets, uses []relationSet, placed []b
 		if slices.ContainsFunc(uses, func(u relationSet) bool {
 			return u&set != 0 && u&done != 0 && u.within(done|set)
 		}) ||
-			slices.ContainsFunc(x.links, func(l [2]int) bool {
+			slices.ContainsFunc(x.Links, func(l [2]int) bool {
 				return l[0] == i && placed[l[1]] || l[1] == i && placed[l[0]]
 			}) {
 			return i
@@ -256,14 +260,14 @@ func (g *joinGraph) connect(e joinEdge) {
 			if !g.associative(below, &e) {
 				e.rules = append(e.rules, conflictRule{any: below.right, all: below.left})
 			}
-			if below.kind == Full || e.kind == Full {
+			if below.kind == plan.Full || e.kind == plan.Full {
 				e.rules = append(e.rules, conflictRule{any: below.left, all: below.right})
 			}
 		case all.within(e.right):
 			if !g.associative(&e, below) {
 				e.rules = append(e.rules, conflictRule{any: below.left, all: below.right})
 			}
-			if below.kind != Inner || e.kind != Inner {
+			if below.kind != plan.Inner || e.kind != plan.Inner {
 				e.rules = append(e.rules, conflictRule{any: below.right, all: below.left})
 			}
 		}
@@ -285,16 +289,16 @@ func (g *joinGraph) connect(e joinEdge) {
 // associative: (1 a 2) b 3 = 1 a (2 b 3), where a compares 1 with 2 and b 2 with 3.
 func (g *joinGraph) associative(a, b *joinEdge) bool {
 	switch a.kind {
-	case Inner:
-		return b.kind != Full && b.kind != Right
-	case Left:
-		if b.kind != Left {
+	case plan.Inner:
+		return b.kind != plan.Full && b.kind != plan.Right
+	case plan.Left:
+		if b.kind != plan.Left {
 			return false
 		}
-		var middle columnSet
+		var middle plan.ColumnSet
 		for i, out := range g.outputs {
 			if a.right&b.left&(1<<i) != 0 {
-				middle.union(out)
+				middle.Union(out)
 			}
 		}
 		return slices.ContainsFunc(b.conditions, func(c joinCondition) bool { return rejectsNulls(c.value, middle) })
@@ -317,10 +321,10 @@ func (g *joinGraph) crossing(left, right relationSet) (edges []*joinEdge, exchan
 		if !e.eligible.within(set) || e.eligible.within(left) || e.eligible.within(right) {
 			continue
 		}
-		if !e.holds(set) || len(edges) > 0 && (e.kind != Inner || edges[0].kind != Inner) {
+		if !e.holds(set) || len(edges) > 0 && (e.kind != plan.Inner || edges[0].kind != plan.Inner) {
 			return nil, false, false
 		}
-		if e.kind != Inner {
+		if e.kind != plan.Inner {
 			l, r := e.eligible&e.left, e.eligible&e.right
 			switch {
 			case l.within(left) && r.within(right):

@@ -5,14 +5,15 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/plan"
 )
 
 // offerLookup looks up, for each row of the left side, entries of an index of the
 // right side's table. That keeps the left side's order.
 func (o *optimizer) offerLookup(c *choice, g *group, p *joinPair) {
-	scan, ok := p.right.node.(*Scan)
-	if !ok || p.nullAware || p.kind == Right || p.kind == Full || scan.Lock.Strength != 0 ||
-		slices.ContainsFunc(p.on, HasSubquery) {
+	scan, ok := p.right.node.(*plan.Scan)
+	if !ok || p.nullAware || p.kind == plan.Right || p.kind == plan.Full || scan.Lock.Strength != 0 ||
+		slices.ContainsFunc(p.on, plan.HasSubquery) {
 		return
 	}
 	if len(c.order) > 0 && p.left.hasKeys(c.order) {
@@ -22,8 +23,8 @@ func (o *optimizer) offerLookup(c *choice, g *group, p *joinPair) {
 }
 
 // offerLookupFrom is offerLookup for a plan of the left side.
-func (o *optimizer) offerLookupFrom(c *choice, g *group, p *joinPair, left Node) {
-	scan := p.right.node.(*Scan)
+func (o *optimizer) offerLookupFrom(c *choice, g *group, p *joinPair, left plan.Node) {
+	scan := p.right.node.(*plan.Scan)
 	l := left.Estimated()
 	if c.hopeless(l.Startup, l.Cost+startCost+l.Rows*lookupCost) {
 		return
@@ -37,30 +38,32 @@ func (o *optimizer) offerLookupFrom(c *choice, g *group, p *joinPair, left Node)
 
 // lookupBy looks up entries of one index, with rows results; nil if none of its
 // first columns equals something of the left side.
-func (o *optimizer) lookupBy(kind JoinKind, left Node, scan *Scan, ix *catalog.Index, on []Scalar, rows float64) Node {
-	outer := columnSetOf(left.Output()...)
+func (o *optimizer) lookupBy(
+	kind plan.JoinKind, left plan.Node, scan *plan.Scan, ix *catalog.Index, on []plan.Scalar, rows float64,
+) plan.Node {
+	outer := plan.ColumnSetOf(left.Output()...)
 	conditions := append(slices.Clone(on), scan.Filter...)
 	columns, seen := o.throughIndex(scan, ix, conditions)
-	own := columnSetOf(tableColumnIDs(columns)...)
-	j := &LookupJoin{Kind: kind, Input: left, Table: scan.Table, Index: ix}
+	own := plan.ColumnSetOf(plan.TableColumnIDs(columns)...)
+	j := &plan.LookupJoin{Kind: kind, Input: left, Table: scan.Table, Index: ix}
 	used := make([]bool, len(conditions))
 	joined := false
 	for _, key := range ix.Columns {
-		id := columnOf(columns, key.Column)
+		id := plan.FindColumn(columns, key.Column)
 		at := -1
-		var value Scalar
+		var value plan.Scalar
 		for i, c := range seen {
 			if id == 0 {
 				break
 			}
-			if l, ok := c.(*InList); ok && len(l.Items) != 1 {
+			if l, ok := c.(*plan.InList); ok && len(l.Items) != 1 {
 				continue
 			}
 			k := o.constrain(c, own)
 			if k == nil || k.column != id || len(k.equal) != 1 || k.null || !k.exact {
 				continue
 			}
-			if at < 0 || columnsOf(k.equal[0]).intersects(outer) {
+			if at < 0 || plan.ColumnsOf(k.equal[0]).Intersects(outer) {
 				at, value = i, k.equal[0]
 			}
 		}
@@ -68,14 +71,14 @@ func (o *optimizer) lookupBy(kind JoinKind, left Node, scan *Scan, ix *catalog.I
 			break
 		}
 		used[at] = true
-		joined = joined || columnsOf(value).intersects(outer)
+		joined = joined || plan.ColumnsOf(value).Intersects(outer)
 		j.Equal = append(j.Equal, value)
 	}
 	if !joined {
 		return nil
 	}
 	j.Unique = ix.Unique && len(j.Equal) == len(ix.Columns)
-	var rest []Scalar
+	var rest []plan.Scalar
 	for i, c := range conditions {
 		if !used[i] {
 			rest = append(rest, c)
@@ -89,50 +92,50 @@ func (o *optimizer) lookupBy(kind JoinKind, left Node, scan *Scan, ix *catalog.I
 
 // finishLookup adds the columns and the remaining conditions, with a join to the
 // rows where the index lacks columns.
-func (o *optimizer) finishLookup(j *LookupJoin, scan *Scan, rest []Scalar, rows float64) Node {
+func (o *optimizer) finishLookup(j *plan.LookupJoin, scan *plan.Scan, rest []plan.Scalar, rows float64) plan.Node {
 	l := j.Input.Estimated()
 	tableRows := o.tableRows(scan.Table)
-	matches := o.spanRows(scan, j.Index, []Span{{Equal: j.Equal}}, tableRows)
+	matches := o.spanRows(scan, j.Index, []plan.Span{{Equal: j.Equal}}, tableRows)
 	if j.Unique {
 		matches = 1
 	}
 	found := l.Rows * math.Max(matches, 0.1)
-	off := o.penalty(NestedLoops | IndexScans)
+	off := o.penalty(plan.NestedLoops | plan.IndexScans)
 	startup, total := off+l.Startup+startCost, off+l.Cost+startCost+l.Rows*lookupCost+found
 	if covers(scan, j.Index) {
 		j.Columns, j.On = scan.Columns, rest
 		return costed(j, rows, startup, total)
 	}
-	if j.Kind != Inner {
+	if j.Kind != plan.Inner {
 		return nil
 	}
-	fetch := &IndexJoin{Table: scan.Table}
+	fetch := &plan.IndexJoin{Table: scan.Table}
 	for _, c := range scan.Columns {
-		if indexHas(scan.Table, j.Index, c.Column) {
+		if plan.IndexHas(scan.Table, j.Index, c.Column) {
 			j.Columns = append(j.Columns, c)
 		} else {
 			fetch.Columns = append(fetch.Columns, c)
 		}
 	}
 	fetch.PrimaryKey, j.Columns = o.primaryKey(scan.Table, j.Columns)
-	missing := columnSetOf(tableColumnIDs(fetch.Columns)...)
+	missing := plan.ColumnSetOf(plan.TableColumnIDs(fetch.Columns)...)
 	j.On, fetch.Filter = splitFetched(rest, missing)
 	costed(j, found, startup, total)
 	fetch.Input = j
-	fetch.Keep = uniqueIDs(j.Output())
+	fetch.Keep = plan.UniqueIDs(j.Output())
 	return costed(fetch, rows, startup+startCost, total+startCost+found*lookupCost)
 }
 
 // primaryKey returns the ids of a table's primary key, and the columns read with
 // those added that were not among them.
-func (o *optimizer) primaryKey(t *catalog.Table, read []TableColumn) ([]ColumnID, []TableColumn) {
-	var key []ColumnID
+func (o *optimizer) primaryKey(t *catalog.Table, read []plan.TableColumn) ([]plan.ColumnID, []plan.TableColumn) {
+	var key []plan.ColumnID
 	for _, k := range t.Primary.Columns {
-		id := columnOf(read, k.Column)
+		id := plan.FindColumn(read, k.Column)
 		if id == 0 {
 			column := t.Column(k.Column)
-			id = o.newColumn(column.Name, column.Type, columnLabel{})
-			read = append(read, TableColumn{ID: id, Column: k.Column})
+			id = o.NewColumn(column.Name, column.Type)
+			read = append(read, plan.TableColumn{ID: id, Column: k.Column})
 		}
 		key = append(key, id)
 	}

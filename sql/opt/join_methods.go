@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -13,14 +14,14 @@ func (o *optimizer) offerJoins(c *choice, g *group) {
 		o.offerLookup(c, g, p)
 		o.offerHash(c, g, p, p.kind)
 		switch p.kind {
-		case Inner:
+		case plan.Inner:
 			o.offerLookup(c, g, p.exchanged())
-			o.offerHash(c, g, p.exchanged(), Inner)
-		case Left:
-			o.offerHash(c, g, p.exchanged(), Right)
-		case Full:
-			o.offerHash(c, g, p.exchanged(), Full)
-		case Semi:
+			o.offerHash(c, g, p.exchanged(), plan.Inner)
+		case plan.Left:
+			o.offerHash(c, g, p.exchanged(), plan.Right)
+		case plan.Full:
+			o.offerHash(c, g, p.exchanged(), plan.Full)
+		case plan.Semi:
 			o.offerDistinctRight(c, g, p)
 		}
 		o.offerMerge(c, g, p)
@@ -38,57 +39,48 @@ func (p *joinPair) exchanged() *joinPair {
 
 // comparedForms returns two sides of an equality as hash tables and merges compare
 // them, which have the same kind of values. ok is false if there is no such form.
-func (o *optimizer) comparedForms(l, r Scalar) (a, b Scalar, ok bool) {
+func (o *optimizer) comparedForms(l, r plan.Scalar) (a, b plan.Scalar, ok bool) {
 	lt, rt := l.Type(), r.Type()
-	if lt.OID == rt.OID || isText(lt) && isText(rt) {
-		return stripText(l), stripText(r), true
+	if lt.OID == rt.OID || plan.IsText(lt) && plan.IsText(rt) {
+		return plan.StripTextCast(l), plan.StripTextCast(r), true
 	}
-	if cast, found := types.FindCast(lt, rt, types.ImplicitCast); found && isInteger(lt) && isInteger(rt) {
-		return o.fold(&Cast{Input: l, Cast: cast, Implicit: true}), r, true
+	if cast, found := types.FindCast(lt, rt, types.ImplicitCast); found && plan.IsInteger(lt) && plan.IsInteger(rt) {
+		return o.binder.Fold(&plan.Cast{Input: l, Cast: cast, Implicit: true}), r, true
 	}
-	if cast, found := types.FindCast(rt, lt, types.ImplicitCast); found && isInteger(lt) && isInteger(rt) {
-		return l, o.fold(&Cast{Input: r, Cast: cast, Implicit: true}), true
+	if cast, found := types.FindCast(rt, lt, types.ImplicitCast); found && plan.IsInteger(lt) && plan.IsInteger(rt) {
+		return l, o.binder.Fold(&plan.Cast{Input: r, Cast: cast, Implicit: true}), true
 	}
 	return nil, nil, false
 }
 
-// stripText takes the cast from varchar to text off: both hash and compare as
-// bytes.
-func stripText(s Scalar) Scalar {
-	if c, ok := s.(*Cast); ok && c.Implicit && sameTexts(c.Input.Type(), c.Cast.To) && c.Cast.To.Typmod == -1 {
-		return c.Input
-	}
-	return s
-}
-
 // offerHash builds a hash table of the right side.
-func (o *optimizer) offerHash(c *choice, g *group, p *joinPair, kind JoinKind) {
+func (o *optimizer) offerHash(c *choice, g *group, p *joinPair, kind plan.JoinKind) {
 	if len(p.equalLeft) == 0 || p.nullAware && (len(p.rest) > 0 || len(p.equalLeft) != 1) {
 		return
 	}
 	left, right := o.best(p.left, required{fraction: c.fraction}), o.best(p.right, everything)
 	l, r := left.Estimated(), right.Estimated()
-	off := o.penalty(HashJoins)
+	off := o.penalty(plan.HashJoins)
 	startup := off + l.Startup + r.Cost + r.Rows*hashCost
 	total := startup + l.Cost - l.Startup + l.Rows*probeCost + g.rows*0.1
 	if c.hopeless(startup, total) {
 		return
 	}
-	j := &Join{Kind: kind, Method: Hash, On: p.rest, NullAware: p.nullAware}
-	lp, rp := newProjector(o.binder, left), newProjector(o.binder, right)
+	j := &plan.Join{Kind: kind, Method: plan.Hash, On: p.rest, NullAware: p.nullAware}
+	lp, rp := o.NewProjector(left), o.NewProjector(right)
 	for i := range p.equalLeft {
-		j.EqualLeft = append(j.EqualLeft, lp.column(guardedKey(p.equalLeft[i], p.rest, lp.has)))
-		j.EqualRight = append(j.EqualRight, rp.column(guardedKey(p.equalRight[i], p.rest, rp.has)))
+		j.EqualLeft = append(j.EqualLeft, lp.Column(guardedKey(p.equalLeft[i], p.rest, lp.Available)))
+		j.EqualRight = append(j.EqualRight, rp.Column(guardedKey(p.equalRight[i], p.rest, rp.Available)))
 	}
 	j.Left, j.Right = o.projected(lp), o.projected(rp)
 	c.offer(costed(j, g.rows, startup, total))
 }
 
 // projected is a projector's node with an estimate.
-func (o *optimizer) projected(p *projector) Node {
-	n := p.finish()
-	if n != p.input {
-		e := p.input.Estimated()
+func (o *optimizer) projected(p *plan.Projector) plan.Node {
+	n := p.Finish()
+	if n != p.Input {
+		e := p.Input.Estimated()
 		costed(n, e.Rows, e.Startup, e.Cost+e.Rows*0.05)
 	}
 	return n
@@ -100,16 +92,16 @@ func (o *optimizer) offerMerge(c *choice, g *group, p *joinPair) {
 	if p.nullAware || len(p.equalLeft) == 0 {
 		return
 	}
-	var left, right []OrderKey
+	var left, right []plan.OrderKey
 	for i := range p.equalLeft {
 		l, r := comparedColumn(p.equalLeft[i]), comparedColumn(p.equalRight[i])
 		if l == 0 || r == 0 {
 			return
 		}
-		left, right = append(left, OrderKey{ID: l}), append(right, OrderKey{ID: r})
+		left, right = append(left, plan.OrderKey{ID: l}), append(right, plan.OrderKey{ID: r})
 	}
 	for _, order := range o.mergeOrders(c, p, left, right) {
-		lo, ro := make([]OrderKey, len(order)), make([]OrderKey, len(order))
+		lo, ro := make([]plan.OrderKey, len(order)), make([]plan.OrderKey, len(order))
 		for i, k := range order {
 			lo[i], ro[i] = left[k], right[k]
 		}
@@ -117,12 +109,14 @@ func (o *optimizer) offerMerge(c *choice, g *group, p *joinPair) {
 	}
 }
 
-func (o *optimizer) offerMergeBy(c *choice, g *group, p *joinPair, left, right []OrderKey) {
-	j := &Join{Kind: p.kind, Method: Merge, On: p.rest, EqualLeft: keyColumns(left), EqualRight: keyColumns(right)}
+func (o *optimizer) offerMergeBy(c *choice, g *group, p *joinPair, left, right []plan.OrderKey) {
+	j := &plan.Join{
+		Kind: p.kind, Method: plan.Merge, On: p.rest, EqualLeft: keyColumns(left), EqualRight: keyColumns(right),
+	}
 	j.Left = o.best(p.left, required{order: left, fraction: c.fraction})
 	j.Right = o.best(p.right, required{order: right, fraction: c.fraction})
 	l, r := j.Left.Estimated(), j.Right.Estimated()
-	off := o.penalty(MergeJoins)
+	off := o.penalty(plan.MergeJoins)
 	startup := off + l.Startup + r.Startup
 	total := off + l.Cost + r.Cost + (l.Rows+r.Rows)*mergeCost + g.rows*0.1
 	if !c.hopeless(startup, total) {
@@ -132,23 +126,23 @@ func (o *optimizer) offerMergeBy(c *choice, g *group, p *joinPair, left, right [
 
 // comparedColumn is the column that one side of an equality is, 0 if it is none:
 // integers of all sizes compare with each other as they are.
-func comparedColumn(s Scalar) ColumnID {
-	if k, ok := s.(*Cast); ok && k.Implicit && isInteger(k.Input.Type()) && isInteger(k.Cast.To) {
+func comparedColumn(s plan.Scalar) plan.ColumnID {
+	if k, ok := s.(*plan.Cast); ok && k.Implicit && plan.IsInteger(k.Input.Type()) && plan.IsInteger(k.Cast.To) {
 		s = k.Input
 	}
-	if v, ok := s.(*Variable); ok {
+	if v, ok := s.(*plan.Variable); ok {
 		return v.ID
 	}
 	return 0
 }
 
 // mergeOrders returns permutations of the equal columns.
-func (o *optimizer) mergeOrders(c *choice, p *joinPair, left, right []OrderKey) [][]int {
+func (o *optimizer) mergeOrders(c *choice, p *joinPair, left, right []plan.OrderKey) [][]int {
 	var orders [][]int
-	add := func(keys []OrderKey, side []OrderKey) {
+	add := func(keys []plan.OrderKey, side []plan.OrderKey) {
 		var order []int
 		for _, k := range keys {
-			at := slices.IndexFunc(side, func(s OrderKey) bool { return o.equals.same(s.ID, k.ID) })
+			at := slices.IndexFunc(side, func(s plan.OrderKey) bool { return o.equals.same(s.ID, k.ID) })
 			if at < 0 || k.Descending || slices.Contains(order, at) {
 				break
 			}
@@ -176,7 +170,7 @@ func (o *optimizer) mergeOrders(c *choice, p *joinPair, left, right []OrderKey) 
 	for _, keys := range o.naturalOrders(p.right) {
 		add(keys, right)
 	}
-	if o.c.Disabled&(HashJoins|NestedLoops) != 0 {
+	if o.options.Disabled&(plan.HashJoins|plan.NestedLoops) != 0 {
 		add(nil, left)
 	}
 	return orders
@@ -185,32 +179,32 @@ func (o *optimizer) mergeOrders(c *choice, p *joinPair, left, right []OrderKey) 
 // offerLoop compares all pairs of rows, with the right side's kept. Where hashing
 // does it, that is safer: there may be more rows than expected.
 func (o *optimizer) offerLoop(c *choice, g *group, p *joinPair) {
-	if len(p.equalLeft) > 0 && o.c.Disabled&HashJoins == 0 && !p.nullAware {
+	if len(p.equalLeft) > 0 && o.options.Disabled&plan.HashJoins == 0 && !p.nullAware {
 		return
 	}
 	left, right := o.best(p.left, required{fraction: c.fraction}), o.best(p.right, everything)
 	kind := p.kind
-	if l, r := left.Estimated(), right.Estimated(); kind == Inner && l.Rows < r.Rows && c.fraction == 1 {
+	if l, r := left.Estimated(), right.Estimated(); kind == plan.Inner && l.Rows < r.Rows && c.fraction == 1 {
 		left, right = right, left
 	}
 	l, r := left.Estimated(), right.Estimated()
-	off := o.penalty(NestedLoops)
+	off := o.penalty(plan.NestedLoops)
 	startup := off + l.Startup + r.Cost
 	total := startup + l.Cost - l.Startup + math.Max(1, l.Rows)*math.Max(1, r.Rows)*compare + g.rows*0.1
 	if c.hopeless(startup, total) {
 		return
 	}
-	j := &Join{Kind: kind, Method: NestedLoop, Left: left, Right: right, On: p.on, NullAware: p.nullAware}
+	j := &plan.Join{Kind: kind, Method: plan.NestedLoop, Left: left, Right: right, On: p.on, NullAware: p.nullAware}
 	c.offer(costed(j, g.rows, startup, total))
 }
 
 // offerDistinctRight looks up the left side's rows of a semi join for each distinct
 // value of the right side: where that is small and the left side has an index.
 func (o *optimizer) offerDistinctRight(c *choice, g *group, p *joinPair) {
-	if _, ok := p.left.node.(*Scan); !ok || len(p.rest) > 0 || len(p.equalRight) == 0 {
+	if _, ok := p.left.node.(*plan.Scan); !ok || len(p.rest) > 0 || len(p.equalRight) == 0 {
 		return
 	}
-	var keys []ColumnID
+	var keys []plan.ColumnID
 	for _, s := range p.equalRight {
 		id := comparedColumn(s)
 		if id == 0 {
@@ -224,8 +218,9 @@ func (o *optimizer) offerDistinctRight(c *choice, g *group, p *joinPair) {
 	if c.hopeless(e.Startup, e.Cost+rows*lookupCost) {
 		return
 	}
-	distinct := costed(&DistinctRows{Input: right, On: uniqueIDs(keys)}, rows, e.Startup, e.Cost+e.Rows*aggregateCost)
-	x := &joinPair{kind: Inner, left: p.right, right: p.left, on: p.on}
+	distinct := costed(&plan.DistinctRows{Input: right, On: plan.UniqueIDs(keys)}, rows, e.Startup,
+		e.Cost+e.Rows*aggregateCost)
+	x := &joinPair{kind: plan.Inner, left: p.right, right: p.left, on: p.on}
 	o.offerLookupFrom(c, g, x, distinct)
 }
 
@@ -233,7 +228,7 @@ func (o *optimizer) offerDistinctRight(c *choice, g *group, p *joinPair) {
 // matches it: where that is more than a table and an index finds the rows, such as
 // the groups of an aggregate.
 func (o *optimizer) offerRestricted(c *choice, g *group, p *joinPair) {
-	if p.kind == Full || p.nullAware || len(p.equalLeft) == 0 || p.right.node == nil {
+	if p.kind == plan.Full || p.nullAware || len(p.equalLeft) == 0 || p.right.node == nil {
 		return
 	}
 	left := o.best(p.left, required{fraction: c.fraction})
@@ -249,18 +244,19 @@ func (o *optimizer) offerRestricted(c *choice, g *group, p *joinPair) {
 	o.offerReduced(c, g, p, left)
 	matching := o.groupOf(o.push(p.right.node, p.on))
 	need := everything
-	if p.kind == Semi || p.kind == Anti {
+	if p.kind == plan.Semi || p.kind == plan.Anti {
 		need.fraction = part(1, o.rowsOf(matching))
 	}
 	right := o.best(matching, need)
 	if need.fraction < 1 {
 		e := right.Estimated()
-		right = costed(&Limit{Input: limitScan(right, 1), Count: &Constant{Value: types.Int(1), T: types.Int8}}, 1,
+		right = costed(
+			&plan.Limit{Input: limitScan(right, 1), Count: &plan.Constant{Value: types.Int(1), T: types.Int8}}, 1,
 			e.Startup, need.costOf(e.Startup, e.Cost))
 	}
 	r := right.Estimated()
-	off := o.penalty(NestedLoops)
-	j := &Join{Kind: p.kind, Method: NestedLoop, Left: left, Right: right, Lateral: true}
+	off := o.penalty(plan.NestedLoops)
+	j := &plan.Join{Kind: p.kind, Method: plan.NestedLoop, Left: left, Right: right, Lateral: true}
 	c.offer(costed(j, g.rows, off+l.Startup+r.Startup, off+l.Cost+math.Max(1, l.Rows)*r.Cost+g.rows*0.1))
 }
 
@@ -272,38 +268,38 @@ const maxReplanning = 2
 // the left side, or there would be fewer of them to sort.
 func (o *optimizer) restrictable(p *joinPair) bool {
 	switch p.right.node.(type) {
-	case *Scan:
-		if p.kind == Inner {
+	case *plan.Scan:
+		if p.kind == plan.Inner {
 			return false // that is a lookup
 		}
-	case *Aggregate, *DistinctRows, *Project, *Filter, *Window, *SetOperation:
+	case *plan.Aggregate, *plan.DistinctRows, *plan.Project, *plan.Filter, *plan.Window, *plan.SetOperation:
 	default:
 		return false
 	}
-	if slices.ContainsFunc(p.on, HasSubquery) || !rerunnable(p.right.node) {
+	if slices.ContainsFunc(p.on, plan.HasSubquery) || !rerunnable(p.right.node) {
 		return false
 	}
-	return sorts(p.right.node) || slices.ContainsFunc(p.equalRight, func(s Scalar) bool {
+	return sorts(p.right.node) || slices.ContainsFunc(p.equalRight, func(s plan.Scalar) bool {
 		id := comparedColumn(s)
 		return id != 0 && indexBeginsWith(p.right.node, id)
 	})
 }
 
-func sorts(n Node) bool {
+func sorts(n plan.Node) bool {
 	switch n.(type) {
-	case *Sort, *Window:
+	case *plan.Sort, *plan.Window:
 		return true
 	}
 	return slices.ContainsFunc(n.Inputs(), sorts)
 }
 
 // rerunnable: conditions can be pushed into a tree that was planned before.
-func rerunnable(n Node) bool {
+func rerunnable(n plan.Node) bool {
 	switch n.(type) {
-	case *With, *RecursiveUnion, *WorkScan, *CommonScan:
+	case *plan.With, *plan.RecursiveUnion, *plan.WorkScan, *plan.CTEScan:
 		return false
 	}
 	found := false
-	nodeScalars(n, func(s Scalar) { found = found || HasSubquery(s) || isVolatile(s) })
-	return !found && !slices.ContainsFunc(n.Inputs(), func(in Node) bool { return !rerunnable(in) })
+	plan.VisitNodeScalars(n, func(s plan.Scalar) { found = found || plan.HasSubquery(s) || plan.IsVolatile(s) })
+	return !found && !slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return !rerunnable(in) })
 }

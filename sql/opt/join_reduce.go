@@ -1,6 +1,10 @@
 package opt
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/plan"
+)
 
 // fewRestrictions is up to how many left rows running the right side for each is the simpler plan.
 const fewRestrictions = 32
@@ -10,60 +14,61 @@ const fewRestrictions = 32
 // Magic", SIGMOD 1996).
 //
 //	left ⋈ group(table)   →   WITH outer_rows AS left: outer_rows ⋈ group(table ⋉ outer_rows)
-func (o *optimizer) offerReduced(c *choice, g *group, p *joinPair, left Node) {
+func (o *optimizer) offerReduced(c *choice, g *group, p *joinPair, left plan.Node) {
 	l := left.Estimated()
-	if _, plain := p.right.node.(*Scan); plain || p.kind == Right || c.fraction < 1 || l.Rows <= fewRestrictions {
+	if _, plain := p.right.node.(*plan.Scan); plain || p.kind == plan.Right || c.fraction < 1 ||
+		l.Rows <= fewRestrictions {
 		return
 	}
-	outer := &CommonTable{Name: "outer_rows", Query: left, Columns: uniqueIDs(left.Output())}
-	keys, copies := &CommonScan{Table: outer}, map[ColumnID]Scalar{}
+	outer := &plan.CTE{Name: "outer_rows", Query: left, Columns: plan.UniqueIDs(left.Output())}
+	keys, copies := &plan.CTEScan{CTE: outer}, map[plan.ColumnID]plan.Scalar{}
 	for _, id := range outer.Columns {
-		m := o.metadata[id-1]
-		again := o.newColumn(m.Name, m.Type, columnLabel{})
-		o.metadata[again-1] = m // for estimates
-		keys.Columns, copies[id] = append(keys.Columns, again), o.variable(again)
+		m := o.Metadata[id-1]
+		again := o.NewColumn(m.Name, m.Type)
+		o.Metadata[again-1] = m // for estimates
+		keys.Columns, copies[id] = append(keys.Columns, again), o.Variable(again)
 	}
-	var on []Scalar
-	var compared columnSet
+	var on []plan.Scalar
+	var compared plan.ColumnSet
 	for _, condition := range p.on {
 		if !slices.Contains(p.rest, condition) && !mayFail(condition) {
-			on = append(on, substitute(condition, copies))
-			used := columnsOf(condition)
-			compared.addAll(slices.DeleteFunc(used.ids(), func(id ColumnID) bool { return copies[id] != nil }))
+			on = append(on, plan.Substitute(condition, copies))
+			used := plan.ColumnsOf(condition)
+			compared.AddAll(slices.DeleteFunc(used.IDs(), func(id plan.ColumnID) bool { return copies[id] != nil }))
 		}
 	}
-	reduced := atSource(p.right.node, compared, func(table Node) Node {
-		return &Join{Kind: Semi, Method: NestedLoop, Left: table, Right: keys, On: on}
+	reduced := atSource(p.right.node, compared, func(table plan.Node) plan.Node {
+		return &plan.Join{Kind: plan.Semi, Method: plan.NestedLoop, Left: table, Right: keys, On: on}
 	})
-	if reduced == nil || compared.empty() {
+	if reduced == nil || compared.Empty() {
 		return
 	}
 	pair, joined := *p, choice{o: o, required: everything}
-	pair.left, pair.right = o.groupOf(&CommonScan{Table: outer, Columns: outer.Columns}), o.groupOf(reduced)
+	pair.left, pair.right = o.groupOf(&plan.CTEScan{CTE: outer, Columns: outer.Columns}), o.groupOf(reduced)
 	o.offerHash(&joined, g, &pair, p.kind)
 	e := joined.plan.Estimated()
-	c.offer(costed(&With{Tables: []*CommonTable{outer}, Input: joined.plan}, e.Rows, l.Cost+e.Startup, l.Cost+e.Cost))
+	c.offer(costed(&plan.With{CTEs: []*plan.CTE{outer}, Input: joined.plan}, e.Rows, l.Cost+e.Startup, l.Cost+e.Cost))
 }
 
 // atSource returns a tree in which the scan that some columns come from is changed; nil unless
 // there is one, and leaving rows out there by their values does the same as leaving them out above.
-func atSource(n Node, columns columnSet, change func(Node) Node) Node {
+func atSource(n plan.Node, columns plan.ColumnSet, change func(plan.Node) plan.Node) plan.Node {
 	switch x := n.(type) {
-	case *Scan:
-		if columns.within(columnSetOf(x.Output()...)) {
+	case *plan.Scan:
+		if columns.SubsetOf(plan.ColumnSetOf(x.Output()...)) {
 			return change(x)
 		}
 		return nil
-	case *Aggregate:
+	case *plan.Aggregate:
 		if len(x.GroupingSets) > 0 {
 			return nil
 		}
-	case *Project, *Filter, *joinGroup:
+	case *plan.Project, *plan.Filter, *plan.JoinGroup:
 	default:
 		return nil
 	}
 	found := false
-	changed := mapNode(n, func(in Node) Node {
+	changed := plan.MapNode(n, func(in plan.Node) plan.Node {
 		if below := atSource(in, columns, change); below != nil {
 			found, in = true, below
 		}

@@ -1,6 +1,10 @@
 package opt
 
-import "math"
+import (
+	"math"
+
+	"github.com/cairndb/cairn/sql/plan"
+)
 
 // maxExhaustive is up to how many relations all orders are looked at; beyond, the
 // cheapest pair is joined first, then the next.
@@ -8,17 +12,17 @@ const maxExhaustive = 8
 
 // joinPair is one way to join a set of relations: its last join.
 type joinPair struct {
-	kind        JoinKind
+	kind        plan.JoinKind
 	nullAware   bool
 	left, right *group
-	on          []Scalar
+	on          []plan.Scalar
 	// Of on, equalLeft and equalRight are pairwise equal, rest is the rest.
-	equalLeft, equalRight, rest []Scalar
+	equalLeft, equalRight, rest []plan.Scalar
 }
 
 // joinedGroup puts a tree of joins into the memo: groups for all sets of relations
 // that can be joined first.
-func (o *optimizer) joinedGroup(n Node) *group {
+func (o *optimizer) joinedGroup(n plan.Node) *group {
 	g := &joinGraph{}
 	all := g.add(o, n, maxRelations)
 	if len(g.relations) == 1 {
@@ -71,9 +75,9 @@ func (g *joinGraph) join(o *optimizer, to, left, right *group, a, b relationSet,
 	}
 	p.on, p.rest = cheapestFirst(p.on), cheapestFirst(p.rest)
 	if to == nil {
-		to = &group{rows: o.joinRows(p.kind, o.counted(left), o.counted(right), p.on), output: left.columns().clone()}
-		if p.kind != Semi && p.kind != Anti {
-			to.output.union(right.columns())
+		to = &group{rows: o.joinRows(p.kind, o.counted(left), o.counted(right), p.on), output: left.columns().Clone()}
+		if p.kind != plan.Semi && p.kind != plan.Anti {
+			to.output.Union(right.columns())
 		}
 	}
 	to.pairs = append(to.pairs, p)

@@ -1,90 +1,97 @@
 package opt
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/plan"
+)
 
 // computeLate takes what a join's sides compute above the join. PostgreSQL does so, too:
 // a value that can't be computed must not matter for rows that the join drops, and what
 // is joined below a side's projection can change places with the other side then.
-func (o *optimizer) computeLate(j *Join) Node {
-	top := &Project{}
-	anything := func(Scalar) bool { return true }
-	var right columnSet
+func (o *optimizer) computeLate(j *plan.Join) plan.Node {
+	top := &plan.Project{}
+	anything := func(plan.Scalar) bool { return true }
+	var right plan.ColumnSet
 	switch j.Kind {
-	case Inner:
+	case plan.Inner:
 		right = o.takeItems(j, &j.Right, top, anything)
-	case Left:
+	case plan.Left:
 		// A missing row has NULL in its own columns, and in nothing else for sure.
-		var own columnSet
-		producedWithin(j.Right, &own)
-		right = o.takeItems(j, &j.Right, top, func(s Scalar) bool {
-			v, ok := s.(*Variable)
-			return ok && own.has(v.ID)
+		var own plan.ColumnSet
+		plan.AddProducedColumns(j.Right, &own)
+		right = o.takeItems(j, &j.Right, top, func(s plan.Scalar) bool {
+			v, ok := s.(*plan.Variable)
+			return ok && own.Has(v.ID)
 		})
-	case Semi, Anti:
-		o.takeItems(j, &j.Right, &Project{}, anything)
+	case plan.Semi, plan.Anti:
+		o.takeItems(j, &j.Right, &plan.Project{}, anything)
 	}
 	left := o.takeItems(j, &j.Left, top, anything)
 	if len(top.Items) == 0 {
 		return j
 	}
-	left.union(right)
-	top.Input, top.Keep = j, left.ids()
+	left.Union(right)
+	top.Input, top.Keep = j, left.IDs()
 	return top
 }
 
 // takeItems moves those computed columns of a side to top that may be computed there. It
 // returns the other columns that the side had.
-func (o *optimizer) takeItems(j *Join, side *Node, top *Project, may func(Scalar) bool) columnSet {
-	rest := columnSetOf((*side).Output()...)
-	p, ok := (*side).(*Project)
-	if !ok || j.Kind == Full || slices.ContainsFunc(p.Items, func(i Item) bool { return isVolatile(i.Value) }) {
+func (o *optimizer) takeItems(
+	j *plan.Join, side *plan.Node, top *plan.Project, may func(plan.Scalar) bool,
+) plan.ColumnSet {
+	rest := plan.ColumnSetOf((*side).Output()...)
+	p, ok := (*side).(*plan.Project)
+	if !ok || j.Kind == plan.Full ||
+		slices.ContainsFunc(p.Items, func(i plan.Item) bool { return plan.IsVolatile(i.Value) }) {
 		return rest
 	}
 	for {
-		in, ok := p.Input.(*Project)
+		in, ok := p.Input.(*plan.Project)
 		if !ok {
 			break
 		}
-		merged, ok := o.mergeProjects(p, in).(*Project)
+		merged, ok := o.mergeProjects(p, in).(*plan.Project)
 		if !ok {
 			break
 		}
 		p = merged
 	}
-	var needed columnSet // where they are
+	var needed plan.ColumnSet // where they are
 	if j.Lateral {
-		needed = freeColumns(j.Right)
+		needed = plan.FreeColumns(j.Right)
 	}
 	for _, c := range j.On {
-		if j.NullAware || isVolatile(c) {
-			needed.union(columnsOf(c))
+		if j.NullAware || plan.IsVolatile(c) {
+			needed.Union(plan.ColumnsOf(c))
 		}
 	}
-	used := columnsOf(j.On...) // by what takes the place of the column
+	used := plan.ColumnsOf(j.On...) // by what takes the place of the column
 	for _, i := range top.Items {
-		addColumns(&used, i.Value)
+		plan.AddColumns(&used, i.Value)
 	}
-	values := map[ColumnID]Scalar{}
-	var stay []Item
+	values := map[plan.ColumnID]plan.Scalar{}
+	var stay []plan.Item
 	for _, i := range p.Items {
-		if needed.has(i.ID) || !may(i.Value) || used.has(i.ID) && HasSubquery(i.Value) {
+		if needed.Has(i.ID) || !may(i.Value) || used.Has(i.ID) && plan.HasSubquery(i.Value) {
 			stay = append(stay, i)
 			continue
 		}
 		values[i.ID] = i.Value
-		rest.remove(i.ID)
+		rest.Remove(i.ID)
 	}
-	grows := func(s Scalar) bool { return growsTooMuch(s, values) }
+	grows := func(s plan.Scalar) bool { return growsTooMuch(s, values) }
 	if len(values) == 0 || slices.ContainsFunc(j.On, grows) ||
-		slices.ContainsFunc(top.Items, func(i Item) bool { return grows(i.Value) }) {
-		return columnSetOf((*side).Output()...)
+		slices.ContainsFunc(top.Items, func(i plan.Item) bool { return grows(i.Value) }) {
+		return plan.ColumnSetOf((*side).Output()...)
 	}
 	if *side = p.Input; len(stay) > 0 {
-		*side = &Project{Input: p.Input, Keep: uniqueIDs(p.Input.Output()), Items: stay}
+		*side = &plan.Project{Input: p.Input, Keep: plan.UniqueIDs(p.Input.Output()), Items: stay}
 	}
-	moved := func(s Scalar) Scalar { return o.refold(substitute(s, values)) }
-	j.On, _ = mapList(j.On, moved)
-	top.Items, _ = mapItems(top.Items, moved) // a lateral side computes with the other one
+	moved := func(s plan.Scalar) plan.Scalar { return o.refold(plan.Substitute(s, values)) }
+	j.On, _ = plan.MapList(j.On, moved)
+	top.Items, _ = plan.MapItems(top.Items, moved) // a lateral side computes with the other one
 	for _, i := range p.Items {
 		if values[i.ID] != nil {
 			top.Items = append(top.Items, i)
@@ -94,35 +101,57 @@ func (o *optimizer) takeItems(j *Join, side *Node, top *Project, may func(Scalar
 }
 
 // filterBelow checks conditions before a projection computes anything.
-func (o *optimizer) filterBelow(n Node, conditions []Scalar) Node {
-	p, ok := n.(*Project)
+func (o *optimizer) filterBelow(n plan.Node, conditions []plan.Scalar) plan.Node {
+	p, ok := n.(*plan.Project)
 	if !ok {
-		return filtered(n, conditions)
+		return plan.WithFilter(n, conditions)
 	}
-	below, above := p.translate(o, conditions)
+	below, above := o.translate(p, conditions)
 	if len(below) == 0 {
-		return filtered(n, above)
+		return plan.WithFilter(n, above)
 	}
-	return filtered(&Project{Input: o.filterBelow(p.Input, below), Keep: p.Keep, Items: p.Items}, above)
+	return plan.WithFilter(&plan.Project{Input: o.filterBelow(p.Input, below), Keep: p.Keep, Items: p.Items}, above)
 }
 
 // translate returns conditions on a projection's columns as conditions on its input, and
 // those that must wait for what is computed once.
-func (x *Project) translate(o *optimizer, conditions []Scalar) (below, above []Scalar) {
-	values := map[ColumnID]Scalar{}
-	var opaque columnSet
+func (o *optimizer) translate(x *plan.Project, conditions []plan.Scalar) (below, above []plan.Scalar) {
+	values := map[plan.ColumnID]plan.Scalar{}
+	var opaque plan.ColumnSet
 	for _, i := range x.Items {
-		if isVolatile(i.Value) || HasSubquery(i.Value) {
-			opaque.add(i.ID)
+		if plan.IsVolatile(i.Value) || plan.HasSubquery(i.Value) {
+			opaque.Add(i.ID)
 		} else {
 			values[i.ID] = i.Value
 		}
 	}
-	translatable, above := split(conditions, func(c Scalar) bool {
-		return notVolatile(c) && !columnsOf(c).intersects(opaque) && !growsTooMuch(c, values)
+	translatable, above := plan.Partition(conditions, func(c plan.Scalar) bool {
+		return notVolatile(c) && !plan.ColumnsOf(c).Intersects(opaque) && !growsTooMuch(c, values)
 	})
 	for _, c := range translatable {
-		below = conjuncts(o.refold(substitute(c, values)), below)
+		below = plan.Conjuncts(o.refold(plan.Substitute(c, values)), below)
 	}
 	return below, above
+}
+
+// maxSubstitutionGrowth bounds the nodes that a rewrite may add by copying the expressions of a projection.
+const maxSubstitutionGrowth = 1000
+
+// growsTooMuch reports whether substituting values in s would copy so much that repeated substitution, as through
+// nested subqueries in FROM, could take exponential time.
+func growsTooMuch(s plan.Scalar, values map[plan.ColumnID]plan.Scalar) bool {
+	var seen plan.ColumnSet
+	growth := 0
+	return plan.TooHighToSubstitute(s) || plan.AnyScalar(s, func(x plan.Scalar) bool {
+		if v, ok := x.(*plan.Variable); ok && values[v.ID] != nil {
+			if seen.Has(v.ID) {
+				growth += plan.SizeOf(values[v.ID], maxSubstitutionGrowth+1) - 1
+			}
+			if !seen.Has(v.ID) && plan.TooHighToSubstitute(values[v.ID]) {
+				return true
+			}
+			seen.Add(v.ID)
+		}
+		return growth > maxSubstitutionGrowth
+	})
 }

@@ -3,6 +3,8 @@ package opt
 import (
 	"math"
 	"slices"
+
+	"github.com/cairndb/cairn/sql/plan"
 )
 
 // group is a set of expressions that yield the same rows: a node of the normalized
@@ -12,15 +14,15 @@ import (
 type group struct {
 	// node is the expression of the normalized tree. Its inputs are inputs, not the
 	// nodes below it. Nil: the group joins relations, in one of pairs.
-	node   Node
+	node   plan.Node
 	inputs []*group
 	pairs  []*joinPair
-	output columnSet
+	output plan.ColumnSet
 	// rows is how many there probably are, less than zero until somebody asks.
 	rows    float64
 	winners []winner
 	// orders are those that it may have without sorting, once ordersKnown.
-	orders      [][]OrderKey
+	orders      [][]plan.OrderKey
 	ordersKnown bool
 	// Most groups have one input and one requirement: these are their places.
 	firstInput  [1]*group
@@ -30,14 +32,14 @@ type group struct {
 // winner is the cheapest plan for a requirement.
 type winner struct {
 	required
-	plan Node
+	plan plan.Node
 }
 
 // required is what the node above wants: rows sorted by order, and how large a
 // part of them it will read (0 < fraction ≤ 1): a plan that yields its first rows
 // soon may be better then than one that has all of them first.
 type required struct {
-	order    []OrderKey
+	order    []plan.OrderKey
 	fraction float64
 }
 
@@ -53,27 +55,27 @@ func part(rows, all float64) float64 {
 }
 
 // groupOf puts a normalized tree into the memo.
-func (o *optimizer) groupOf(n Node) *group {
-	o.poll()
+func (o *optimizer) groupOf(n plan.Node) *group {
+	o.Poll()
 	switch x := n.(type) {
-	case *joinGroup:
+	case *plan.JoinGroup:
 		return o.joinedGroup(n)
-	case *Join:
+	case *plan.Join:
 		if !x.Lateral {
 			return o.joinedGroup(n)
 		}
-	case *Scan, *VirtualScan:
+	case *plan.Scan, *plan.VirtualScan:
 		return &group{node: n, rows: -1}
-	case *With:
+	case *plan.With:
 		// Who reads the tables asks for their sizes.
-		for _, t := range x.Tables {
+		for _, t := range x.CTEs {
 			t.Query = o.best(o.groupOf(t.Query), everything)
 		}
 		return &group{node: x, inputs: []*group{o.groupOf(x.Input)}, rows: -1}
 	}
 	g := &group{rows: -1}
 	g.inputs = g.firstInput[:0]
-	g.node = mapNode(n, func(in Node) Node {
+	g.node = plan.MapNode(n, func(in plan.Node) plan.Node {
 		g.inputs = append(g.inputs, o.groupOf(in))
 		return in
 	}, o.planScalar)
@@ -81,21 +83,21 @@ func (o *optimizer) groupOf(n Node) *group {
 }
 
 // columns are what all plans of the group yield; they may yield more.
-func (g *group) columns() columnSet {
-	if g.output.words == nil && g.node != nil {
-		g.output = columnSetOf(g.node.Output()...)
+func (g *group) columns() plan.ColumnSet {
+	if g.output.Empty() && g.node != nil {
+		g.output = plan.ColumnSetOf(g.node.Output()...)
 	}
 	return g.output
 }
 
 // best returns the cheapest plan of a group that meets a requirement.
-func (o *optimizer) best(g *group, r required) Node {
+func (o *optimizer) best(g *group, r required) plan.Node {
 	for i := range g.winners {
 		if w := &g.winners[i]; w.fraction == r.fraction && slices.Equal(w.order, r.order) {
 			return w.plan
 		}
 	}
-	o.charge(nodeBytes / 4)
+	o.Charge(plan.NodeBytes / 4)
 	c := choice{o: o, required: r}
 	if g.node == nil {
 		o.offerJoins(&c, g)
@@ -113,7 +115,7 @@ func (o *optimizer) best(g *group, r required) Node {
 type choice struct {
 	o *optimizer
 	required
-	plan Node
+	plan plan.Node
 	cost float64
 }
 
@@ -129,8 +131,8 @@ func (c *choice) hopeless(startup, total float64) bool {
 }
 
 // offer takes a plan, sorted if need be, where it is the cheapest so far.
-func (c *choice) offer(n Node) {
-	c.o.poll()
+func (c *choice) offer(n plan.Node) {
+	c.o.Poll()
 	if len(c.order) > 0 {
 		n = c.o.sorted(n, c.order, c.fraction)
 	}
@@ -142,15 +144,15 @@ func (c *choice) offer(n Node) {
 
 // sorted returns the rows of a plan in an order, sorting them only as far as they
 // aren't.
-func (o *optimizer) sorted(n Node, order []OrderKey, fraction float64) Node {
+func (o *optimizer) sorted(n plan.Node, order []plan.OrderKey, fraction float64) plan.Node {
 	keys, constants := o.provided(n)
 	if o.ordered(keys, constants, order, n) {
 		return n
 	}
-	s := &Sort{Input: n, Keys: order}
+	s := &plan.Sort{Input: n, Keys: order}
 	in := n.Estimated()
-	off := o.penalty(Sorts)
-	if o.c.Disabled&IncrementalSorts == 0 {
+	off := o.penalty(plan.Sorts)
+	if o.options.Disabled&plan.IncrementalSorts == 0 {
 		for k := len(order) - 1; k > 0; k-- {
 			if o.ordered(keys, constants, order[:k], n) {
 				s.Presorted = k
@@ -168,8 +170,8 @@ func (o *optimizer) sorted(n Node, order []OrderKey, fraction float64) Node {
 	return costed(s, in.Rows, off+work, off+work+in.Rows*0.05)
 }
 
-func keyColumns(keys []OrderKey) []ColumnID {
-	ids := make([]ColumnID, len(keys))
+func keyColumns(keys []plan.OrderKey) []plan.ColumnID {
+	ids := make([]plan.ColumnID, len(keys))
 	for i, k := range keys {
 		ids[i] = k.ID
 	}
@@ -178,7 +180,19 @@ func keyColumns(keys []OrderKey) []ColumnID {
 
 // costed sets what the planner expects of a node: startup is the cost until its
 // first row.
-func costed(n Node, rows, startup, total float64) Node {
-	*n.Estimated() = Estimate{Rows: rows, Startup: startup, Cost: total}
+func costed(n plan.Node, rows, startup, total float64) plan.Node {
+	*n.Estimated() = plan.Estimate{Rows: rows, Startup: startup, Cost: total}
 	return n
+}
+
+// disabledCost is what a method costs on top that is turned off.
+const disabledCost = 1e10
+
+// penalty is what methods cost on top for being turned off.
+func (o *optimizer) penalty(m plan.Methods) float64 {
+	cost := 0.0
+	for off := o.options.Disabled & m; off != 0; off &= off - 1 {
+		cost += disabledCost
+	}
+	return cost
 }

@@ -1,41 +1,45 @@
 package opt
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/plan"
+)
 
 // provided returns the keys that a planned node's rows are sorted by, and the
 // columns that have one value in all of them.
-func (o *optimizer) provided(n Node) ([]OrderKey, columnSet) {
-	o.poll()
+func (o *optimizer) provided(n plan.Node) ([]plan.OrderKey, plan.ColumnSet) {
+	o.Poll()
 	switch x := n.(type) {
-	case *Scan:
+	case *plan.Scan:
 		p := &path{index: x.Index, equal: equalPrefix(x.Spans)}
 		return o.indexOrder(x, x.Index, x.Reverse), pathConstants(x, p)
-	case *IndexJoin:
+	case *plan.IndexJoin:
 		return o.provided(x.Input)
-	case *LookupJoin:
+	case *plan.LookupJoin:
 		return o.provided(x.Input)
-	case *Join:
+	case *plan.Join:
 		// What keeps rows in memory may write them to disk, and in another order then.
-		if x.Lateral || x.Method == Merge && x.Kind != Right && x.Kind != Full {
+		if x.Lateral || x.Method == plan.Merge && x.Kind != plan.Right && x.Kind != plan.Full {
 			return o.provided(x.Left)
 		}
-	case *Filter:
+	case *plan.Filter:
 		keys, constants := o.provided(x.Input)
-		return keys, addConstants(constants, x.Conditions)
-	case *Project:
+		return keys, plan.WithConstantColumns(constants, x.Conditions)
+	case *plan.Project:
 		return providedByProject(o, x)
-	case *Sort:
+	case *plan.Sort:
 		_, constants := o.provided(x.Input)
 		return x.Keys, constants
-	case *Limit:
+	case *plan.Limit:
 		return o.provided(x.Input)
-	case *LockRows:
+	case *plan.LockRows:
 		return o.provided(x.Input)
-	case *DistinctRows:
+	case *plan.DistinctRows:
 		if x.Ordered {
 			return o.provided(x.Input)
 		}
-	case *Aggregate:
+	case *plan.Aggregate:
 		if x.Ordered {
 			keys, constants := o.provided(x.Input)
 			for i, k := range keys {
@@ -46,34 +50,34 @@ func (o *optimizer) provided(n Node) ([]OrderKey, columnSet) {
 			}
 			return keys, constants
 		}
-	case *With:
+	case *plan.With:
 		return o.provided(x.Input)
 	}
-	return nil, columnSet{}
+	return nil, plan.ColumnSet{}
 }
 
-func providedByProject(o *optimizer, x *Project) ([]OrderKey, columnSet) {
+func providedByProject(o *optimizer, x *plan.Project) ([]plan.OrderKey, plan.ColumnSet) {
 	keys, constants := o.provided(x.Input)
-	renamed := map[ColumnID]ColumnID{}
-	constants = constants.clone()
+	renamed := map[plan.ColumnID]plan.ColumnID{}
+	constants = constants.Clone()
 	for _, i := range x.Items {
-		if v, ok := i.Value.(*Variable); ok {
+		if v, ok := i.Value.(*plan.Variable); ok {
 			renamed[v.ID] = i.ID
-			if constants.has(v.ID) {
-				constants.add(i.ID)
+			if constants.Has(v.ID) {
+				constants.Add(i.ID)
 			}
 		}
-		if _, ok := i.Value.(*Constant); ok {
-			constants.add(i.ID)
+		if _, ok := i.Value.(*plan.Constant); ok {
+			constants.Add(i.ID)
 		}
 	}
-	var out []OrderKey
+	var out []plan.OrderKey
 	for _, k := range keys {
 		switch {
 		case slices.Contains(x.Keep, k.ID):
 		case renamed[k.ID] != 0:
 			k.ID = renamed[k.ID]
-		case constants.has(k.ID):
+		case constants.Has(k.ID):
 			continue
 		default:
 			return out, constants
@@ -84,7 +88,7 @@ func providedByProject(o *optimizer, x *Project) ([]OrderKey, columnSet) {
 }
 
 // equalPrefix is how many key columns have the same value in all spans.
-func equalPrefix(spans []Span) int {
+func equalPrefix(spans []plan.Span) int {
 	if len(spans) == 0 {
 		return 0
 	}
@@ -92,7 +96,7 @@ func equalPrefix(spans []Span) int {
 	for _, s := range spans[1:] {
 		n = min(n, len(s.Equal))
 		for i := range n {
-			if !equalScalar(s.Equal[i], spans[0].Equal[i]) {
+			if !plan.EqualScalars(s.Equal[i], spans[0].Equal[i]) {
 				n = i
 				break
 			}
@@ -101,30 +105,21 @@ func equalPrefix(spans []Span) int {
 	return n
 }
 
-// addConstants adds the columns that conditions fix to one value.
-func addConstants(constants columnSet, conditions []Scalar) columnSet {
-	out := constants.clone()
-	for _, c := range conditions {
-		if e := readEquality(c); e != nil && e.right == nil {
-			out.add(e.left.ID)
-		}
-	}
-	return out
-}
-
 // ordered reports whether rows sorted by provided keys are sorted by the
 // required ones: columns of one value don't count, and NULLs' place doesn't
 // where there are none.
-func (o *optimizer) ordered(provided []OrderKey, constants columnSet, required []OrderKey, n Node) bool {
-	o.poll()
+func (o *optimizer) ordered(
+	provided []plan.OrderKey, constants plan.ColumnSet, required []plan.OrderKey, n plan.Node,
+) bool {
+	o.Poll()
 	i := 0
-	var seen columnSet
+	var seen plan.ColumnSet
 	for _, want := range required {
-		if constants.has(want.ID) || seen.has(o.equals.find(want.ID)) {
+		if constants.Has(want.ID) || seen.Has(o.equals.find(want.ID)) {
 			continue
 		}
 		for i < len(provided) && !o.equals.same(provided[i].ID, want.ID) &&
-			(constants.has(provided[i].ID) || seen.has(o.equals.find(provided[i].ID))) {
+			(constants.Has(provided[i].ID) || seen.Has(o.equals.find(provided[i].ID))) {
 			i++
 		}
 		if i == len(provided) || !o.equals.same(provided[i].ID, want.ID) {
@@ -136,8 +131,8 @@ func (o *optimizer) ordered(provided []OrderKey, constants columnSet, required [
 			have.NullsFirst != want.NullsFirst && !planColumnNeverNull(n, have.ID) {
 			return false
 		}
-		seen.add(have.ID)
-		seen.add(o.equals.find(have.ID))
+		seen.Add(have.ID)
+		seen.Add(o.equals.find(have.ID))
 		i++
 	}
 	return true
@@ -145,14 +140,14 @@ func (o *optimizer) ordered(provided []OrderKey, constants columnSet, required [
 
 // keyIsCovered reports whether the columns seen, with the constant ones, have
 // the primary key of a table that is scanned alone.
-func keyIsCovered(n Node, seen, constants columnSet) bool {
+func keyIsCovered(n plan.Node, seen, constants plan.ColumnSet) bool {
 	scan := scanBelow(n)
 	if scan == nil {
 		return false
 	}
 	for _, k := range scan.Table.Primary.Columns {
-		id := columnOf(scan.Columns, k.Column)
-		if id == 0 || !seen.has(id) && !constants.has(id) {
+		id := plan.FindColumn(scan.Columns, k.Column)
+		if id == 0 || !seen.Has(id) && !constants.Has(id) {
 			return false
 		}
 	}
@@ -160,45 +155,45 @@ func keyIsCovered(n Node, seen, constants columnSet) bool {
 }
 
 // scanBelow is the one scan whose rows a node passes on one by one.
-func scanBelow(n Node) *Scan {
+func scanBelow(n plan.Node) *plan.Scan {
 	switch x := n.(type) {
-	case *Scan:
+	case *plan.Scan:
 		return x
-	case *IndexJoin:
+	case *plan.IndexJoin:
 		return scanBelow(x.Input)
-	case *Filter:
+	case *plan.Filter:
 		return scanBelow(x.Input)
-	case *Project:
+	case *plan.Project:
 		return scanBelow(x.Input)
 	}
 	return nil
 }
 
-func planColumnNeverNull(n Node, id ColumnID) bool {
+func planColumnNeverNull(n plan.Node, id plan.ColumnID) bool {
 	switch x := n.(type) {
-	case *IndexJoin:
+	case *plan.IndexJoin:
 		return planColumnNeverNull(x.Input, id)
-	case *LookupJoin:
+	case *plan.LookupJoin:
 		return planColumnNeverNull(x.Input, id)
-	case *LockRows:
+	case *plan.LockRows:
 		return planColumnNeverNull(x.Input, id)
-	case *Project:
+	case *plan.Project:
 		for _, i := range x.Items {
 			if i.ID == id {
-				v, ok := i.Value.(*Variable)
+				v, ok := i.Value.(*plan.Variable)
 				return ok && planColumnNeverNull(x.Input, v.ID)
 			}
 		}
 		return planColumnNeverNull(x.Input, id)
 	}
-	return columnNeverNull(n, id)
+	return plan.ColumnNeverNull(n, id)
 }
 
 // maxOrders bounds how many orders of a group are looked at.
 const maxOrders = 6
 
 // naturalOrders are orders that a group may have without sorting: those of indexes.
-func (o *optimizer) naturalOrders(g *group) [][]OrderKey {
+func (o *optimizer) naturalOrders(g *group) [][]plan.OrderKey {
 	if !g.ordersKnown {
 		g.orders = o.findOrders(g)
 		g.orders, g.ordersKnown = g.orders[:min(len(g.orders), maxOrders)], true
@@ -206,44 +201,46 @@ func (o *optimizer) naturalOrders(g *group) [][]OrderKey {
 	return g.orders
 }
 
-func (o *optimizer) findOrders(g *group) [][]OrderKey {
+func (o *optimizer) findOrders(g *group) [][]plan.OrderKey {
 	switch x := g.node.(type) {
 	case nil:
 		return slices.Concat(o.naturalOrders(g.pairs[0].left), o.naturalOrders(g.pairs[0].right))
-	case *Scan:
-		constants := addConstants(columnSet{}, x.Filter)
-		var orders [][]OrderKey
-		for _, ix := range readableIndexes(x.Table) {
+	case *plan.Scan:
+		constants := plan.WithConstantColumns(plan.ColumnSet{}, x.Filter)
+		var orders [][]plan.OrderKey
+		for _, ix := range plan.ReadableIndexes(x.Table) {
 			if !covers(x, ix) {
 				continue
 			}
-			keys := slices.DeleteFunc(o.indexOrder(x, ix, false), func(k OrderKey) bool { return constants.has(k.ID) })
+			keys := slices.DeleteFunc(o.indexOrder(x, ix, false), func(k plan.OrderKey) bool {
+				return constants.Has(k.ID)
+			})
 			if len(keys) > 0 {
 				orders = append(orders, keys)
 			}
 		}
 		return orders
-	case *Filter:
+	case *plan.Filter:
 		return o.naturalOrders(g.inputs[0])
-	case *Project:
+	case *plan.Project:
 		return renamedOrders(o.naturalOrders(g.inputs[0]), x)
-	case *Aggregate, *DistinctRows:
+	case *plan.Aggregate, *plan.DistinctRows:
 		// One that groups what comes sorted.
 		if keys, _ := o.provided(o.best(g, everything)); len(keys) > 0 {
-			return [][]OrderKey{keys}
+			return [][]plan.OrderKey{keys}
 		}
 	}
 	return nil
 }
 
 // renamedOrders gives orders the names that columns have above a projection.
-func renamedOrders(orders [][]OrderKey, x *Project) [][]OrderKey {
-	out := make([][]OrderKey, len(orders))
+func renamedOrders(orders [][]plan.OrderKey, x *plan.Project) [][]plan.OrderKey {
+	out := make([][]plan.OrderKey, len(orders))
 	for i, keys := range orders {
 		out[i] = slices.Clone(keys)
 		for k, key := range keys {
-			at := slices.IndexFunc(x.Items, func(item Item) bool {
-				v, ok := item.Value.(*Variable)
+			at := slices.IndexFunc(x.Items, func(item plan.Item) bool {
+				v, ok := item.Value.(*plan.Variable)
 				return ok && v.ID == key.ID
 			})
 			if at >= 0 && !slices.Contains(x.Keep, key.ID) {

@@ -5,113 +5,115 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
 // offerNode offers all ways to run a node of the normalized tree.
 func (o *optimizer) offerNode(c *choice, g *group) {
 	switch x := g.node.(type) {
-	case *Scan:
+	case *plan.Scan:
 		o.offerScans(c, g, x)
-	case *VirtualScan:
+	case *plan.VirtualScan:
 		c.offer(o.planVirtual(g, x))
-	case *Filter:
+	case *plan.Filter:
 		in := o.best(g.inputs[0], c.required)
 		e := in.Estimated()
 		c.offer(
-			costed(&Filter{Input: in, Conditions: cheapestFirst(x.Conditions)}, o.rowsOf(g), e.Startup,
+			costed(&plan.Filter{Input: in, Conditions: cheapestFirst(x.Conditions)}, o.rowsOf(g), e.Startup,
 				e.Cost+e.Rows*0.1),
 		)
-	case *Project:
+	case *plan.Project:
 		o.offerProject(c, g, x)
-	case *Join:
+	case *plan.Join:
 		o.offerLateral(c, g, x)
-	case *Aggregate:
+	case *plan.Aggregate:
 		o.offerAggregates(c, g, x)
-	case *DistinctRows:
+	case *plan.DistinctRows:
 		o.offerDistinct(c, g, x)
-	case *Sort:
+	case *plan.Sort:
 		c.offer(o.best(g.inputs[0], required{order: x.Keys, fraction: c.fraction}))
-	case *Limit:
+	case *plan.Limit:
 		c.offer(o.planLimit(g, x))
-	case *LockRows:
+	case *plan.LockRows:
 		c.offer(o.planLock(c, g, x))
-	case *Update:
-		c.offer(o.planChange(g, x.Old, x.scanLock()))
-	case *Delete:
+	case *plan.Update:
+		c.offer(o.planChange(g, x.Old, scanLock(x)))
+	case *plan.Delete:
 		c.offer(o.planChange(g, x.Old, kvpb.LockUpdate))
-	case *Window:
+	case *plan.Window:
 		in := o.best(g.inputs[0], everything)
 		n := *x
 		n.Input = in
 		e := in.Estimated()
 		startup := e.Cost + sortCost(e.Rows)
 		c.offer(costed(&n, e.Rows, startup, startup+e.Rows))
-	case *With:
+	case *plan.With:
 		in := o.best(g.inputs[0], c.required)
 		e := *in.Estimated()
-		for _, t := range x.Tables {
+		for _, t := range x.CTEs {
 			e.Startup, e.Cost = e.Startup+t.Query.Estimated().Cost, e.Cost+t.Query.Estimated().Cost
 		}
-		c.offer(costed(&With{Tables: x.Tables, Input: in}, e.Rows, e.Startup, e.Cost))
+		c.offer(costed(&plan.With{CTEs: x.CTEs, Input: in}, e.Rows, e.Startup, e.Cost))
 	default:
 		c.offer(o.planOther(g))
 	}
 }
 
 // withBest returns a group's node over the best plans of its inputs.
-func (o *optimizer) withBest(g *group) Node {
+func (o *optimizer) withBest(g *group) plan.Node {
 	i := -1
-	return mapNode(g.node, func(Node) Node { i++; return o.best(g.inputs[i], everything) }, keepScalar)
+	return plan.MapNode(g.node, func(plan.Node) plan.Node { i++; return o.best(g.inputs[i], everything) }, keepScalar)
 }
 
 // planOther plans what offers no choice.
-func (o *optimizer) planOther(g *group) Node {
+func (o *optimizer) planOther(g *group) plan.Node {
 	n := o.withBest(g)
 	rows, cost := o.rowsOf(g), 0.0
 	for _, in := range n.Inputs() {
 		cost += in.Estimated().Cost
 	}
 	startup := cost
-	if s, ok := n.(*SetOperation); ok && s.Operator == Union && s.All {
+	if s, ok := n.(*plan.SetOperation); ok && s.Operator == plan.Union && s.All {
 		startup = s.Left.Estimated().Startup
 	}
 	return costed(n, rows, startup, cost+rows*0.1)
 }
 
 // planScalar plans the subqueries in an expression, each once.
-func (o *optimizer) planScalar(s Scalar) Scalar {
-	o.poll()
-	if !HasSubquery(s) {
+func (o *optimizer) planScalar(s plan.Scalar) plan.Scalar {
+	o.Poll()
+	if !plan.HasSubquery(s) {
 		return s
 	}
-	e, ok := s.(*Subquery)
+	e, ok := s.(*plan.Subquery)
 	if !ok {
-		return mapChildren(s, o.planScalar, nil)
+		return plan.MapChildren(s, o.planScalar, nil)
 	}
 	if planned := o.planned[e]; planned != nil {
 		return planned
 	}
-	planned := mapChildren(e, o.planScalar, func(Node) Node { return o.planSubquery(e) }).(*Subquery)
+	planned := plan.MapChildren(e, o.planScalar, func(plan.Node) plan.Node {
+		return o.planSubquery(e)
+	}).(*plan.Subquery)
 	if o.planned == nil {
-		o.planned = map[*Subquery]*Subquery{}
+		o.planned = map[*plan.Subquery]*plan.Subquery{}
 	}
 	o.planned[e], o.planned[planned] = planned, planned
 	return planned
 }
 
 // planSubquery plans the query of a subquery that was not joined.
-func (o *optimizer) planSubquery(e *Subquery) Node {
+func (o *optimizer) planSubquery(e *plan.Subquery) plan.Node {
 	wanted := slices.Clone(e.Columns)
 	if e.Comparison != nil {
-		c := columnsOf(e.Comparison)
-		wanted = append(wanted, c.ids()...)
+		c := plan.ColumnsOf(e.Comparison)
+		wanted = append(wanted, c.IDs()...)
 	}
-	q := o.prune(o.push(o.normalizedQuery(e), nil), columnSetOf(wanted...))
+	q := o.prune(o.push(o.normalizedQuery(e), nil), plan.ColumnSetOf(wanted...))
 	g := o.groupOf(q)
 	need := everything
-	if e.Kind == Exists {
+	if e.Kind == plan.Exists {
 		need.fraction = part(1, o.rowsOf(g))
 	}
 	return o.best(g, need)
@@ -119,19 +121,19 @@ func (o *optimizer) planSubquery(e *Subquery) Node {
 
 // offerProject asks for an order below where all its columns are passed on, maybe
 // under another name.
-func (o *optimizer) offerProject(c *choice, g *group, x *Project) {
+func (o *optimizer) offerProject(c *choice, g *group, x *plan.Project) {
 	below := required{fraction: c.fraction}
 	for _, k := range c.order {
 		for _, i := range x.Items {
 			if i.ID == k.ID {
 				k.ID = 0
-				if v, ok := i.Value.(*Variable); ok {
+				if v, ok := i.Value.(*plan.Variable); ok {
 					k.ID = v.ID
 				}
 				break
 			}
 		}
-		if k.ID == 0 || !g.inputs[0].columns().has(k.ID) {
+		if k.ID == 0 || !g.inputs[0].columns().Has(k.ID) {
 			below.order = nil
 			break
 		}
@@ -139,23 +141,23 @@ func (o *optimizer) offerProject(c *choice, g *group, x *Project) {
 	}
 	in := o.best(g.inputs[0], below)
 	e := in.Estimated()
-	p := o.rejoinTargets(&Project{Input: in, Keep: x.Keep, Items: x.Items})
+	p := o.rejoinTargets(&plan.Project{Input: in, Keep: x.Keep, Items: x.Items})
 	c.offer(costed(p, e.Rows, e.Startup, e.Cost+e.Rows*0.05*float64(len(x.Items))))
 }
 
 // rejoinTargets computes a select list from left to right in one projection, if its volatile targets were postponed
 // until after a sort that is not needed. Then current_setting sees an earlier set_config of its row, as in PostgreSQL.
 // It returns any other projection as it is.
-func (o *optimizer) rejoinTargets(late *Project) *Project {
-	early, ok := late.Input.(*Project)
-	isPostponed := func(i Item) bool { return o.targetPlaces[i.ID] > 0 && isVolatile(i.Value) }
+func (o *optimizer) rejoinTargets(late *plan.Project) *plan.Project {
+	early, ok := late.Input.(*plan.Project)
+	isPostponed := func(i plan.Item) bool { return o.logical.TargetPositions[i.ID] > 0 && plan.IsVolatile(i.Value) }
 	if !ok || !slices.ContainsFunc(late.Items, isPostponed) {
 		return late
 	}
-	joined := &Project{Input: early.Input, Keep: slices.Clone(late.Keep)}
+	joined := &plan.Project{Input: early.Input, Keep: slices.Clone(late.Keep)}
 	for _, i := range early.Items {
-		readsIt := func(l Item) bool { return columnsOf(l.Value).has(i.ID) }
-		if isVolatile(i.Value) || slices.ContainsFunc(late.Items, readsIt) {
+		readsIt := func(l plan.Item) bool { return plan.ColumnsOf(l.Value).Has(i.ID) }
+		if plan.IsVolatile(i.Value) || slices.ContainsFunc(late.Items, readsIt) {
 			return late
 		}
 		if at := slices.Index(joined.Keep, i.ID); at >= 0 {
@@ -163,34 +165,36 @@ func (o *optimizer) rejoinTargets(late *Project) *Project {
 		}
 	}
 	joined.Items = append(joined.Items, late.Items...)
-	slices.SortStableFunc(joined.Items, func(a, b Item) int { return o.targetPlaces[a.ID] - o.targetPlaces[b.ID] })
+	slices.SortStableFunc(joined.Items, func(a, b plan.Item) int {
+		return o.logical.TargetPositions[a.ID] - o.logical.TargetPositions[b.ID]
+	})
 	return joined
 }
 
 // offerLateral runs the right side once for each left row.
-func (o *optimizer) offerLateral(c *choice, g *group, x *Join) {
+func (o *optimizer) offerLateral(c *choice, g *group, x *plan.Join) {
 	below := required{fraction: c.fraction}
 	if g.inputs[0].hasKeys(c.order) {
 		below.order = c.order
 	}
 	n := *x
-	n.Method, n.Left, n.Right = NestedLoop, o.best(g.inputs[0], below), o.best(g.inputs[1], everything)
+	n.Method, n.Left, n.Right = plan.NestedLoop, o.best(g.inputs[0], below), o.best(g.inputs[1], everything)
 	l, r := n.Left.Estimated(), n.Right.Estimated()
 	c.offer(costed(&n, o.rowsOf(g), l.Startup+r.Startup, l.Cost+math.Max(1, l.Rows)*r.Cost))
 }
 
 // hasKeys reports whether a group yields the columns of an order.
-func (g *group) hasKeys(order []OrderKey) bool {
-	return !slices.ContainsFunc(order, func(k OrderKey) bool { return !g.columns().has(k.ID) })
+func (g *group) hasKeys(order []plan.OrderKey) bool {
+	return !slices.ContainsFunc(order, func(k plan.OrderKey) bool { return !g.columns().Has(k.ID) })
 }
 
 // offerAggregates groups by hashing, or rows that come sorted as they come.
-func (o *optimizer) offerAggregates(c *choice, g *group, x *Aggregate) {
+func (o *optimizer) offerAggregates(c *choice, g *group, x *plan.Aggregate) {
 	if n := o.planExtrema(x); n != nil {
 		c.offer(n)
 	}
 	grouped := len(x.GroupBy) > 0 && len(x.GroupingSets) == 0
-	offer := func(in Node) {
+	offer := func(in plan.Node) {
 		n := *x
 		n.Input = in
 		n.Ordered = grouped && o.groupedTogether(in, x.GroupBy)
@@ -201,7 +205,7 @@ func (o *optimizer) offerAggregates(c *choice, g *group, x *Aggregate) {
 		}
 		startup := e.Cost + e.Rows*aggregateCost
 		if grouped {
-			startup += o.penalty(HashAggregates)
+			startup += o.penalty(plan.HashAggregates)
 		}
 		c.offer(costed(&n, rows, startup, startup+rows*0.1))
 	}
@@ -214,8 +218,8 @@ func (o *optimizer) offerAggregates(c *choice, g *group, x *Aggregate) {
 }
 
 // offerDistinct is offerAggregates for DISTINCT. That with ON has its order already.
-func (o *optimizer) offerDistinct(c *choice, g *group, x *DistinctRows) {
-	offer := func(in Node, ordered bool) {
+func (o *optimizer) offerDistinct(c *choice, g *group, x *plan.DistinctRows) {
+	offer := func(in plan.Node, ordered bool) {
 		n := *x
 		n.Input, n.Ordered = in, ordered
 		e, rows := in.Estimated(), o.rowsOf(g)
@@ -223,7 +227,7 @@ func (o *optimizer) offerDistinct(c *choice, g *group, x *DistinctRows) {
 			c.offer(costed(&n, rows, e.Startup, e.Cost+e.Rows*orderedCost))
 			return
 		}
-		off := o.penalty(HashAggregates)
+		off := o.penalty(plan.HashAggregates)
 		c.offer(costed(&n, rows, off+e.Startup, off+e.Cost+e.Rows*aggregateCost))
 	}
 	if x.Ordered {
@@ -239,42 +243,42 @@ func (o *optimizer) offerDistinct(c *choice, g *group, x *DistinctRows) {
 
 // groupingOrders are orders in which equal groups of some columns stand together
 // and that may cost little or be of use above.
-func (o *optimizer) groupingOrders(in *group, columns []ColumnID, wanted []OrderKey) [][]OrderKey {
-	var orders [][]OrderKey
-	set := columnSetOf(columns...)
-	complete := func(keys []OrderKey) {
-		left := set.clone()
-		var order []OrderKey
+func (o *optimizer) groupingOrders(in *group, columns []plan.ColumnID, wanted []plan.OrderKey) [][]plan.OrderKey {
+	var orders [][]plan.OrderKey
+	set := plan.ColumnSetOf(columns...)
+	complete := func(keys []plan.OrderKey) {
+		left := set.Clone()
+		var order []plan.OrderKey
 		for _, k := range keys {
-			if left.has(k.ID) {
-				left.remove(k.ID)
+			if left.Has(k.ID) {
+				left.Remove(k.ID)
 				order = append(order, k)
 			}
 		}
 		for _, id := range columns {
-			if left.has(id) {
-				left.remove(id)
-				order = append(order, OrderKey{ID: id})
+			if left.Has(id) {
+				left.Remove(id)
+				order = append(order, plan.OrderKey{ID: id})
 			}
 		}
 		if len(order) > 0 &&
-			!slices.ContainsFunc(orders, func(other []OrderKey) bool { return slices.Equal(order, other) }) {
+			!slices.ContainsFunc(orders, func(other []plan.OrderKey) bool { return slices.Equal(order, other) }) {
 			orders = append(orders, order)
 		}
 	}
-	if len(wanted) > 0 && set.has(wanted[0].ID) {
+	if len(wanted) > 0 && set.Has(wanted[0].ID) {
 		complete(wanted)
 	}
 	for _, keys := range o.naturalOrders(in) {
 		n := 0
-		for n < len(keys) && set.has(keys[n].ID) {
+		for n < len(keys) && set.Has(keys[n].ID) {
 			n++
 		}
 		if n == len(columns) {
 			complete(keys[:n])
 		}
 	}
-	if o.c.Disabled&HashAggregates != 0 {
+	if o.options.Disabled&plan.HashAggregates != 0 {
 		complete(nil)
 	}
 	return orders
@@ -282,33 +286,33 @@ func (o *optimizer) groupingOrders(in *group, columns []ColumnID, wanted []Order
 
 // groupedTogether reports whether rows that are equal in some columns stand
 // together: the input is sorted by just these.
-func (o *optimizer) groupedTogether(n Node, columns []ColumnID) bool {
+func (o *optimizer) groupedTogether(n plan.Node, columns []plan.ColumnID) bool {
 	keys, constants := o.provided(n)
-	left := columnSetOf(columns...)
-	left.subtract(constants)
+	left := plan.ColumnSetOf(columns...)
+	left.Subtract(constants)
 	for _, k := range keys {
-		if left.empty() {
+		if left.Empty() {
 			return true
 		}
-		if !left.has(k.ID) {
-			if constants.has(k.ID) {
+		if !left.Has(k.ID) {
+			if constants.Has(k.ID) {
 				continue
 			}
 			return false
 		}
-		left.remove(k.ID)
+		left.Remove(k.ID)
 	}
-	return left.empty()
+	return left.Empty()
 }
 
 // planExtrema reads each of min(x), max(y), … from the end of an index; nil: there is
 // none that begins so.
-func (o *optimizer) planExtrema(x *Aggregate) Node {
-	scan, ok := x.Input.(*Scan)
+func (o *optimizer) planExtrema(x *plan.Aggregate) plan.Node {
+	scan, ok := x.Input.(*plan.Scan)
 	if !ok || len(x.GroupBy) > 0 || len(x.GroupingSets) > 0 {
 		return nil
 	}
-	var all Node
+	var all plan.Node
 	for _, a := range x.Aggregates {
 		n := o.planExtremum(scan, a)
 		if n == nil {
@@ -316,74 +320,56 @@ func (o *optimizer) planExtrema(x *Aggregate) Node {
 		}
 		if all != nil {
 			l, r := all.Estimated(), n.Estimated()
-			n = costed(&Join{Kind: Inner, Method: NestedLoop, Left: all, Right: n}, 1, l.Cost+r.Cost, l.Cost+r.Cost)
+			n = costed(&plan.Join{Kind: plan.Inner, Method: plan.NestedLoop, Left: all, Right: n}, 1, l.Cost+r.Cost,
+				l.Cost+r.Cost)
 		}
 		all = n
 	}
 	return all
 }
 
-func (o *optimizer) planExtremum(scan *Scan, a AggregateItem) Node {
+func (o *optimizer) planExtremum(scan *plan.Scan, a plan.AggregateItem) plan.Node {
 	if a.Function.Name != "min" && a.Function.Name != "max" || len(a.Arguments) != 1 || a.Filter != 0 ||
-		!columnOfID(scan.Columns, a.Arguments[0]) {
+		!plan.ContainsColumn(scan.Columns, a.Arguments[0]) {
 		return nil
 	}
 	c := *scan
 	id := a.Arguments[0]
-	if !columnNeverNull(scan, id) {
-		c.Filter = append(slices.Clone(scan.Filter), &IsNull{Argument: o.variable(id), Negated: true})
+	if !plan.ColumnNeverNull(scan, id) {
+		c.Filter = append(slices.Clone(scan.Filter), &plan.IsNull{Argument: o.Variable(id), Negated: true})
 	}
-	used := withScalars(columnSetOf(id), c.Filter)
+	used := withScalars(plan.ColumnSetOf(id), c.Filter)
 	c.Columns = keepColumns(scan.Columns, used)
-	key := OrderKey{ID: id, Descending: a.Function.Name == "max", NullsFirst: a.Function.Name == "max"}
+	key := plan.OrderKey{ID: id, Descending: a.Function.Name == "max", NullsFirst: a.Function.Name == "max"}
 	g := o.groupOf(&c)
-	in := o.best(g, required{order: []OrderKey{key}, fraction: part(1, o.rowsOf(g))})
-	if _, sorts := in.(*Sort); sorts {
+	in := o.best(g, required{order: []plan.OrderKey{key}, fraction: part(1, o.rowsOf(g))})
+	if _, sorts := in.(*plan.Sort); sorts {
 		return nil
 	}
 	e := in.Estimated()
 	cost := e.Startup + (e.Cost-e.Startup)*part(1, e.Rows)
-	limit := &Limit{Input: limitScan(in, 1), Count: &Constant{Value: types.Int(1), T: types.Int8}}
+	limit := &plan.Limit{Input: limitScan(in, 1), Count: &plan.Constant{Value: types.Int(1), T: types.Int8}}
 	costed(limit, 1, cost, cost)
-	return costed(&Aggregate{Input: limit, Aggregates: []AggregateItem{a}}, 1, cost, cost)
+	return costed(&plan.Aggregate{Input: limit, Aggregates: []plan.AggregateItem{a}}, 1, cost, cost)
 }
 
-// constantLimit is the number of rows that a Limit reads, if it is known.
-func constantLimit(x *Limit) (int64, bool) {
-	total := int64(0)
-	for _, s := range []Scalar{x.Count, x.Offset} {
-		if s == nil {
-			if s == x.Count {
-				return 0, false
-			}
-			continue
-		}
-		k, ok := s.(*Constant)
-		if !ok || k.Value.Null || k.Value.I < 0 || k.Value.I > math.MaxInt32 {
-			return 0, false
-		}
-		total += k.Value.I
-	}
-	return total, true
-}
-
-// limitOf is constantLimit with a guess where it isn't known.
-func limitOf(x *Limit) float64 {
-	if n, known := constantLimit(x); known {
+// limitOf is ConstantLimit with a guess where it isn't known.
+func limitOf(x *plan.Limit) float64 {
+	if n, known := plan.ConstantLimit(x); known {
 		return float64(n)
 	}
 	return 100
 }
 
-func (o *optimizer) planLimit(g *group, x *Limit) Node {
+func (o *optimizer) planLimit(g *group, x *plan.Limit) plan.Node {
 	need := everything
 	if x.Count != nil {
 		need.fraction = part(limitOf(x), o.rowsOf(g.inputs[0]))
 	}
 	in := o.best(g.inputs[0], need)
-	n, known := constantLimit(x)
+	n, known := plan.ConstantLimit(x)
 	known = known && !x.WithTies
-	if l, ok := g.inputs[0].node.(*LockRows); ok && x.Count != nil && (!known || !locksWanted(in)) {
+	if l, ok := g.inputs[0].node.(*plan.LockRows); ok && x.Count != nil && (!known || !locksWanted(in)) {
 		in = lockAbove(l, o.best(g.inputs[0].inputs[0], need))
 	}
 	if known && n > 0 {
@@ -397,24 +383,24 @@ func (o *optimizer) planLimit(g *group, x *Limit) Node {
 
 // limitScan stops a scan or sort after so many rows where every row it yields
 // reaches the limit above.
-func limitScan(n Node, limit int64) Node {
+func limitScan(n plan.Node, limit int64) plan.Node {
 	switch x := n.(type) {
-	case *Scan:
+	case *plan.Scan:
 		c := *x
 		c.Limit = limit
-		c.Expected = 0
+		c.LimitHint = 0
 		return &c
-	case *Sort:
+	case *plan.Sort:
 		c := *x
 		c.Limit = limit
 		return &c
-	case *IndexJoin:
+	case *plan.IndexJoin:
 		if len(x.Filter) == 0 {
 			c := *x
 			c.Input = limitScan(x.Input, limit)
 			return &c
 		}
-	case *Project:
+	case *plan.Project:
 		c := *x
 		c.Input = limitScan(x.Input, limit)
 		return &c
@@ -423,7 +409,7 @@ func limitScan(n Node, limit int64) Node {
 }
 
 // planLock lets a scan lock the rows itself where that locks no others.
-func (o *optimizer) planLock(c *choice, g *group, x *LockRows) Node {
+func (o *optimizer) planLock(c *choice, g *group, x *plan.LockRows) plan.Node {
 	in := o.best(g.inputs[0], c.required)
 	if len(x.Tables) == 1 && x.Recheck == nil {
 		if locked, ok := lockScan(in, x.Tables[0]); ok {
@@ -434,7 +420,7 @@ func (o *optimizer) planLock(c *choice, g *group, x *LockRows) Node {
 }
 
 // lockAbove locks rows when they have been read.
-func lockAbove(x *LockRows, in Node) Node {
+func lockAbove(x *plan.LockRows, in plan.Node) plan.Node {
 	n := *x
 	n.Input = in
 	e := in.Estimated()
@@ -443,36 +429,36 @@ func lockAbove(x *LockRows, in Node) Node {
 
 // locksWanted reports whether a plan that locks rows where it reads them locks no more of
 // them than a limit lets through, see limitScan.
-func locksWanted(n Node) bool {
+func locksWanted(n plan.Node) bool {
 	switch x := n.(type) {
-	case *Scan:
+	case *plan.Scan:
 		return true
-	case *IndexJoin:
-		_, plain := x.Input.(*Scan)
+	case *plan.IndexJoin:
+		_, plain := x.Input.(*plan.Scan)
 		return plain && x.Lock.Wait != kvpb.WaitSkip // for those that it skips, there must be others
-	case *Project:
+	case *plan.Project:
 		return locksWanted(x.Input)
 	}
 	return false
 }
 
 // lockScan sets the lock of the one scan below a node that only passes rows on.
-func lockScan(n Node, t LockedTable) (Node, bool) {
+func lockScan(n plan.Node, t plan.LockedTable) (plan.Node, bool) {
 	switch x := n.(type) {
-	case *Scan:
+	case *plan.Scan:
 		// Only the primary index has the rows' locks.
-		if x.Table == t.Table && len(x.Filter) == 0 && x.Index == &x.Table.Primary && x.readsAny(t.Keys) {
+		if x.Table == t.Table && len(x.Filter) == 0 && x.Index == &x.Table.Primary && readsAny(x, t.Keys) {
 			c := *x
 			c.Lock = t.Lock
 			return &c, true
 		}
-	case *IndexJoin:
-		if x.Table == t.Table && len(x.Filter) == 0 && x.fetchesAny(t.Keys) {
+	case *plan.IndexJoin:
+		if x.Table == t.Table && len(x.Filter) == 0 && fetchesAny(x, t.Keys) {
 			c := *x
 			c.Lock = t.Lock
 			return &c, true
 		}
-	case *Project:
+	case *plan.Project:
 		if in, ok := lockScan(x.Input, t); ok {
 			c := *x
 			c.Input = in
@@ -484,42 +470,19 @@ func lockScan(n Node, t LockedTable) (Node, bool) {
 
 // readsAny and fetchesAny tell a table from others of the query, and from itself under
 // another name, by its columns.
-func (x *Scan) readsAny(ids []ColumnID) bool {
-	return slices.ContainsFunc(ids, func(id ColumnID) bool { return columnOfID(x.Columns, id) })
+func readsAny(x *plan.Scan, ids []plan.ColumnID) bool {
+	return slices.ContainsFunc(ids, func(id plan.ColumnID) bool { return plan.ContainsColumn(x.Columns, id) })
 }
 
-func (x *IndexJoin) fetchesAny(ids []ColumnID) bool {
-	return slices.ContainsFunc(ids, func(id ColumnID) bool {
-		return slices.Contains(x.PrimaryKey, id) || columnOfID(x.Columns, id)
+func fetchesAny(x *plan.IndexJoin, ids []plan.ColumnID) bool {
+	return slices.ContainsFunc(ids, func(id plan.ColumnID) bool {
+		return slices.Contains(x.PrimaryKey, id) || plan.ContainsColumn(x.Columns, id)
 	})
-}
-
-// Assigns reports whether the statement may give a column another value.
-func (x *Update) Assigns(column catalog.ColumnID) bool {
-	for i, c := range x.New {
-		if c.Column == column {
-			return c.ID != x.Old[i].ID
-		}
-	}
-	return false
-}
-
-// AssignedKeys returns the assigned columns that a foreign key could reference. As in PostgreSQL, a row is locked FOR
-// UPDATE if one of them changes, and FOR NO KEY UPDATE otherwise.
-func (x *Update) AssignedKeys() (columns []catalog.ColumnID) {
-	for _, ix := range append(x.Table.PublicIndexes(), &x.Table.Primary) {
-		for _, c := range ix.Columns {
-			if ix.Unique && ix.Predicate == 0 && x.Assigns(c.Column) && !slices.Contains(columns, c.Column) {
-				columns = append(columns, c.Column)
-			}
-		}
-	}
-	return columns
 }
 
 // scanLock returns the lock that the statement can take while it reads its rows. There is none if the strength depends
 // on the row.
-func (x *Update) scanLock() kvpb.LockStrength {
+func scanLock(x *plan.Update) kvpb.LockStrength {
 	if len(x.AssignedKeys()) > 0 {
 		return kvpb.LockNone
 	}
@@ -527,9 +490,9 @@ func (x *Update) scanLock() kvpb.LockStrength {
 }
 
 // planChange plans an Update or Delete of rows with the columns old.
-func (o *optimizer) planChange(g *group, old []TableColumn, strength kvpb.LockStrength) Node {
-	in := lockTarget(o.best(g.inputs[0], everything), tableColumnIDs(old), strength)
-	n := mapNode(g.node, func(Node) Node { return in }, keepScalar)
+func (o *optimizer) planChange(g *group, old []plan.TableColumn, strength kvpb.LockStrength) plan.Node {
+	in := lockTarget(o.best(g.inputs[0], everything), plan.TableColumnIDs(old), strength)
+	n := plan.MapNode(g.node, func(plan.Node) plan.Node { return in }, keepScalar)
 	e := in.Estimated()
 	return costed(n, e.Rows, e.Startup, e.Cost+e.Rows*lookupCost)
 }
@@ -537,21 +500,21 @@ func (o *optimizer) planChange(g *group, old []TableColumn, strength kvpb.LockSt
 // lockTarget locks the rows that a statement is about to change when they are
 // read, where few of them are read in vain: a later write then can't fail for
 // somebody else's.
-func lockTarget(n Node, old []ColumnID, strength kvpb.LockStrength) Node {
+func lockTarget(n plan.Node, old []plan.ColumnID, strength kvpb.LockStrength) plan.Node {
 	switch x := n.(type) {
-	case *Scan:
-		if x.Spans != nil && x.Index == &x.Table.Primary && x.readsAny(old) {
+	case *plan.Scan:
+		if x.Spans != nil && x.Index == &x.Table.Primary && readsAny(x, old) {
 			c := *x
-			c.Lock = Locking{Strength: strength}
+			c.Lock = plan.Locking{Strength: strength}
 			return &c
 		}
-	case *IndexJoin:
-		if x.fetchesAny(old) {
+	case *plan.IndexJoin:
+		if fetchesAny(x, old) {
 			c := *x
-			c.Lock = Locking{Strength: strength}
+			c.Lock = plan.Locking{Strength: strength}
 			return &c
 		}
-	case *Project:
+	case *plan.Project:
 		c := *x
 		c.Input = lockTarget(x.Input, old, strength)
 		return &c

@@ -3,130 +3,130 @@ package opt
 import (
 	"slices"
 
-	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/plan"
 )
 
 // prune cuts away what nobody needs: columns of scans, computed columns,
 // aggregates. needed are the columns that those above want.
-func (o *optimizer) prune(n Node, needed columnSet) Node {
-	o.poll()
+func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) plan.Node {
+	o.Poll()
 	switch x := n.(type) {
-	case *Scan:
+	case *plan.Scan:
 		c := *x
 		need := withScalars(needed, x.Filter)
 		c.Columns = keepColumns(x.Columns, need)
 		return &c
-	case *VirtualScan:
+	case *plan.VirtualScan:
 		c := *x
 		c.Columns = keepColumns(x.Columns, withScalars(needed, x.Filter))
 		return &c
-	case *Filter:
-		return &Filter{Input: o.prune(x.Input, withScalars(needed, x.Conditions)), Conditions: x.Conditions}
-	case *Project:
+	case *plan.Filter:
+		return &plan.Filter{Input: o.prune(x.Input, withScalars(needed, x.Conditions)), Conditions: x.Conditions}
+	case *plan.Project:
 		return o.pruneProject(x, needed)
-	case *Join:
+	case *plan.Join:
 		if o.addsNothing(x, needed) {
 			return o.prune(x.Left, needed)
 		}
 		need := withScalars(needed, x.On)
 		c := *x
 		if x.Lateral {
-			need.union(freeColumns(x.Right))
+			need.Union(plan.FreeColumns(x.Right))
 		}
 		if x.NullAware {
-			need.union(columnsOf(x.On...))
+			need.Union(plan.ColumnsOf(x.On...))
 		}
 		c.Left, c.Right = o.prune(x.Left, need), o.prune(x.Right, need)
 		return &c
-	case *joinGroup:
+	case *plan.JoinGroup:
 		if fewer := o.withoutReferenced(x, needed); fewer != x {
 			return o.prune(fewer, needed)
 		}
-		need := withScalars(needed, x.on)
-		c := &joinGroup{on: x.on, links: x.links}
-		for _, in := range x.inputs {
-			c.inputs = append(c.inputs, o.prune(in, need))
+		need := withScalars(needed, x.On)
+		c := &plan.JoinGroup{On: x.On, Links: x.Links}
+		for _, in := range x.Members {
+			c.Members = append(c.Members, o.prune(in, need))
 		}
 		return c
-	case *Aggregate:
+	case *plan.Aggregate:
 		return o.pruneAggregate(x, needed)
-	case *DistinctRows:
-		if o.isUnique(x.Input, columnSetOf(x.On...)) {
+	case *plan.DistinctRows:
+		if o.IsUnique(x.Input, plan.ColumnSetOf(x.On...)) {
 			return o.prune(x.Input, needed)
 		}
 		c := *x
-		need := needed.clone()
-		need.addAll(x.On)
+		need := needed.Clone()
+		need.AddAll(x.On)
 		c.Input = o.prune(x.Input, need)
 		return &c
-	case *Sort:
+	case *plan.Sort:
 		c := *x
 		c.Input = o.prune(x.Input, withKeys(needed, x.Keys))
 		return &c
-	case *Limit:
+	case *plan.Limit:
 		c := *x
 		c.Input = o.prune(x.Input, withKeys(needed, x.Keys))
 		return &c
-	case *SetOperation:
+	case *plan.SetOperation:
 		return o.pruneSetOperation(x, needed)
-	case *Window:
+	case *plan.Window:
 		return o.pruneWindow(x, needed)
-	case *ProjectSet:
-		need := needed.clone()
+	case *plan.ProjectSet:
+		need := needed.Clone()
 		for _, s := range x.Sets {
 			need = withScalars(need, s.Arguments)
 			if s.Scalar != nil {
-				addColumns(&need, s.Scalar)
+				plan.AddColumns(&need, s.Scalar)
 			}
 		}
 		c := *x
 		c.Input = o.prune(x.Input, need)
 		return &c
-	case *With:
-		for _, t := range x.Tables {
-			t.Query = o.prune(t.Query, columnSetOf(t.Columns...))
+	case *plan.With:
+		for _, t := range x.CTEs {
+			t.Query = o.prune(t.Query, plan.ColumnSetOf(t.Columns...))
 		}
-		return &With{Tables: x.Tables, Input: o.prune(x.Input, needed)}
-	case *RecursiveUnion:
+		return &plan.With{CTEs: x.CTEs, Input: o.prune(x.Input, needed)}
+	case *plan.RecursiveUnion:
 		c := *x
-		c.Initial = o.prune(x.Initial, columnSetOf(x.InitialColumns...))
-		c.Step = o.prune(x.Step, columnSetOf(x.StepColumns...))
+		c.Initial = o.prune(x.Initial, plan.ColumnSetOf(x.InitialColumns...))
+		c.Step = o.prune(x.Step, plan.ColumnSetOf(x.StepColumns...))
 		return &c
-	case *LockRows:
-		need := needed.clone()
+	case *plan.LockRows:
+		need := needed.Clone()
 		for _, t := range x.Tables {
-			need.addAll(t.Keys)
+			need.AddAll(t.Keys)
 		}
-		need.addAll(x.Rechecked)
+		need.AddAll(x.Rechecked)
 		c := *x
 		c.Input = o.prune(x.Input, need)
 		return &c
-	case *Insert, *Update, *Delete:
+	case *plan.Insert, *plan.Update, *plan.Delete:
 		return o.pruneChange(n, needed)
 	}
 	return n
 }
 
 // pruneChange keeps what a node that changes rows needs of its input.
-func (o *optimizer) pruneChange(n Node, needed columnSet) Node {
-	need := needed.clone()
+func (o *optimizer) pruneChange(n plan.Node, needed plan.ColumnSet) plan.Node {
+	need := needed.Clone()
 	switch x := n.(type) {
-	case *Insert:
-		need.addAll(tableColumnIDs(x.Row))
+	case *plan.Insert:
+		need.AddAll(plan.TableColumnIDs(x.Row))
 		for _, k := range x.Checks {
-			addColumns(&need, k.Expr)
+			plan.AddColumns(&need, k.Expr)
 		}
 		c := *x
 		c.Input = o.prune(x.Input, need)
 		return &c
-	case *Update:
-		need.addAll(tableColumnIDs(x.Old))
-		need.addAll(tableColumnIDs(x.New))
+	case *plan.Update:
+		need.AddAll(plan.TableColumnIDs(x.Old))
+		need.AddAll(plan.TableColumnIDs(x.New))
 		c := *x
 		c.Input = o.prune(x.Input, need)
 		return &c
-	case *Delete:
-		need.addAll(tableColumnIDs(x.Old))
+	case *plan.Delete:
+		need.AddAll(plan.TableColumnIDs(x.Old))
 		c := *x
 		c.Input = o.prune(x.Input, need)
 		return &c
@@ -134,53 +134,53 @@ func (o *optimizer) pruneChange(n Node, needed columnSet) Node {
 	return n
 }
 
-func withScalars(needed columnSet, list []Scalar) columnSet {
-	need := needed.clone()
+func withScalars(needed plan.ColumnSet, list []plan.Scalar) plan.ColumnSet {
+	need := needed.Clone()
 	for _, s := range list {
-		addColumns(&need, s)
+		plan.AddColumns(&need, s)
 	}
 	return need
 }
 
-func withKeys(needed columnSet, keys []OrderKey) columnSet {
-	need := needed.clone()
+func withKeys(needed plan.ColumnSet, keys []plan.OrderKey) plan.ColumnSet {
+	need := needed.Clone()
 	for _, k := range keys {
-		need.add(k.ID)
+		need.Add(k.ID)
 	}
 	return need
 }
 
 // keepColumns keeps those columns of a table that are needed.
-func keepColumns(columns []TableColumn, needed columnSet) []TableColumn {
-	kept := make([]TableColumn, 0, len(columns))
+func keepColumns(columns []plan.TableColumn, needed plan.ColumnSet) []plan.TableColumn {
+	kept := make([]plan.TableColumn, 0, len(columns))
 	for _, c := range columns {
-		if needed.has(c.ID) {
+		if needed.Has(c.ID) {
 			kept = append(kept, c)
 		}
 	}
 	return kept
 }
 
-func (o *optimizer) pruneProject(x *Project, needed columnSet) Node {
-	c := &Project{}
-	need := columnSet{}
+func (o *optimizer) pruneProject(x *plan.Project, needed plan.ColumnSet) plan.Node {
+	c := &plan.Project{}
+	need := plan.ColumnSet{}
 	for _, i := range x.Items {
-		if needed.has(i.ID) || isVolatile(i.Value) {
+		if needed.Has(i.ID) || plan.IsVolatile(i.Value) {
 			c.Items = append(c.Items, i)
-			addColumns(&need, i.Value)
+			plan.AddColumns(&need, i.Value)
 		}
 	}
-	output := columnSetOf(x.Input.Output()...)
+	output := plan.ColumnSetOf(x.Input.Output()...)
 	for _, id := range x.Keep {
-		if needed.has(id) {
+		if needed.Has(id) {
 			c.Keep = append(c.Keep, id)
-			need.add(id)
+			need.Add(id)
 		}
 	}
 	// What items take from outer queries is not the input's.
-	for _, id := range need.ids() {
-		if !output.has(id) {
-			need.remove(id)
+	for _, id := range need.IDs() {
+		if !output.Has(id) {
+			need.Remove(id)
 		}
 	}
 	c.Input = o.prune(x.Input, need)
@@ -188,7 +188,7 @@ func (o *optimizer) pruneProject(x *Project, needed columnSet) Node {
 		return c.Input
 	}
 	// A projection of a projection that only this one reads is one.
-	if in, ok := c.Input.(*Project); ok {
+	if in, ok := c.Input.(*plan.Project); ok {
 		if merged := o.mergeProjects(c, in); merged != nil {
 			return merged
 		}
@@ -198,39 +198,39 @@ func (o *optimizer) pruneProject(x *Project, needed columnSet) Node {
 
 // mergeProjects computes two projections in one where no value is computed more
 // often for it; nil: it doesn't do.
-func (o *optimizer) mergeProjects(above, below *Project) Node {
-	uses := map[ColumnID]int{}
+func (o *optimizer) mergeProjects(above, below *plan.Project) plan.Node {
+	uses := map[plan.ColumnID]int{}
 	for _, id := range above.Keep {
 		uses[id]++
 	}
 	for _, i := range above.Items {
-		if HasSubquery(i.Value) {
+		if plan.HasSubquery(i.Value) {
 			return nil
 		}
-		var walk func(Scalar)
-		walk = func(s Scalar) {
-			if v, ok := s.(*Variable); ok {
+		var walk func(plan.Scalar)
+		walk = func(s plan.Scalar) {
+			if v, ok := s.(*plan.Variable); ok {
 				uses[v.ID]++
 			}
-			scalarChildren(s, walk)
+			plan.VisitChildren(s, walk)
 		}
 		walk(i.Value)
 	}
-	values := map[ColumnID]Scalar{}
-	merged := &Project{Input: below.Input}
+	values := map[plan.ColumnID]plan.Scalar{}
+	merged := &plan.Project{Input: below.Input}
 	for _, i := range below.Items {
-		if o.poll(); isVolatile(i.Value) || HasSubquery(i.Value) || tooHigh(i.Value) {
+		if o.Poll(); plan.IsVolatile(i.Value) || plan.HasSubquery(i.Value) || plan.TooHighToSubstitute(i.Value) {
 			return nil
 		}
 		if slices.Contains(above.Keep, i.ID) {
 			merged.Items = append(merged.Items, i)
 			if uses[i.ID] > 1 {
-				if _, simple := i.Value.(*Variable); !simple {
+				if _, simple := i.Value.(*plan.Variable); !simple {
 					return nil
 				}
 			}
-		} else if _, simple := i.Value.(*Variable); uses[i.ID] > 1 && !simple {
-			if _, constant := i.Value.(*Constant); !constant {
+		} else if _, simple := i.Value.(*plan.Variable); uses[i.ID] > 1 && !simple {
+			if _, constant := i.Value.(*plan.Constant); !constant {
 				return nil
 			}
 		}
@@ -242,32 +242,32 @@ func (o *optimizer) mergeProjects(above, below *Project) Node {
 		}
 	}
 	for _, i := range above.Items {
-		merged.Items = append(merged.Items, Item{ID: i.ID, Value: o.refold(substitute(i.Value, values))})
+		merged.Items = append(merged.Items, plan.Item{ID: i.ID, Value: o.refold(plan.Substitute(i.Value, values))})
 	}
 	return merged
 }
 
-func (o *optimizer) pruneAggregate(x *Aggregate, needed columnSet) Node {
+func (o *optimizer) pruneAggregate(x *plan.Aggregate, needed plan.ColumnSet) plan.Node {
 	c := *x
 	c.Aggregates = nil
-	need := columnSetOf(x.GroupBy...)
+	need := plan.ColumnSetOf(x.GroupBy...)
 	for _, a := range x.Aggregates {
-		if !needed.has(a.ID) &&
+		if !needed.Has(a.ID) &&
 			!(len(x.GroupBy) == 0 && len(c.Aggregates) == 0 && a.ID == x.Aggregates[len(x.Aggregates)-1].ID) {
 			continue
 		}
 		c.Aggregates = append(c.Aggregates, a)
-		need.addAll(a.Arguments)
+		need.AddAll(a.Arguments)
 		need = withKeys(need, a.OrderBy)
 		if a.Filter != 0 {
-			need.add(a.Filter)
+			need.Add(a.Filter)
 		}
 	}
-	if !needed.has(x.GroupingID) {
+	if !needed.Has(x.GroupingID) {
 		c.GroupingID = 0
 	}
 	if len(x.GroupingSets) == 0 && len(x.GroupBy) > 0 {
-		if len(c.Aggregates) == 0 && o.isUnique(x.Input, need) {
+		if len(c.Aggregates) == 0 && o.IsUnique(x.Input, need) {
 			return o.prune(x.Input, needed)
 		}
 		c.GroupBy = o.neededGroups(x, needed)
@@ -276,23 +276,23 @@ func (o *optimizer) pruneAggregate(x *Aggregate, needed columnSet) Node {
 	return &c
 }
 
-func (o *optimizer) pruneWindow(x *Window, needed columnSet) Node {
+func (o *optimizer) pruneWindow(x *plan.Window, needed plan.ColumnSet) plan.Node {
 	c := *x
 	c.Functions = nil
-	need := needed.clone()
+	need := needed.Clone()
 	for _, f := range x.Functions {
-		if needed.has(f.ID) {
+		if needed.Has(f.ID) {
 			c.Functions = append(c.Functions, f)
-			need.addAll(f.Arguments)
+			need.AddAll(f.Arguments)
 			if f.Filter != 0 {
-				need.add(f.Filter)
+				need.Add(f.Filter)
 			}
 		}
 	}
 	if len(c.Functions) == 0 {
 		return o.prune(x.Input, needed)
 	}
-	need.addAll(x.PartitionBy)
+	need.AddAll(x.PartitionBy)
 	need = withKeys(need, x.OrderBy)
 	c.Input = o.prune(x.Input, need)
 	return &c
@@ -300,26 +300,19 @@ func (o *optimizer) pruneWindow(x *Window, needed columnSet) Node {
 
 // pruneSetOperation drops columns of UNION ALL only: the others compare whole
 // rows.
-func (o *optimizer) pruneSetOperation(x *SetOperation, needed columnSet) Node {
+func (o *optimizer) pruneSetOperation(x *plan.SetOperation, needed plan.ColumnSet) plan.Node {
 	c := *x
-	if x.Operator == Union && x.All {
+	if x.Operator == plan.Union && x.All {
 		c.Columns, c.LeftColumns, c.RightColumns = nil, nil, nil
 		for i, id := range x.Columns {
-			if needed.has(id) {
+			if needed.Has(id) {
 				c.Columns = append(c.Columns, id)
 				c.LeftColumns = append(c.LeftColumns, x.LeftColumns[i])
 				c.RightColumns = append(c.RightColumns, x.RightColumns[i])
 			}
 		}
 	}
-	c.Left = o.prune(x.Left, columnSetOf(c.LeftColumns...))
-	c.Right = o.prune(x.Right, columnSetOf(c.RightColumns...))
+	c.Left = o.prune(x.Left, plan.ColumnSetOf(c.LeftColumns...))
+	c.Right = o.prune(x.Right, plan.ColumnSetOf(c.RightColumns...))
 	return &c
-}
-
-// indexHas reports whether an index's entries hold a column: see
-// rowenc.Layout.Contains.
-func indexHas(t *catalog.Table, ix *catalog.Index, column catalog.ColumnID) bool {
-	return ix.Encoding == catalog.PrimaryEncoding || ix.IsKeyColumn(column) || slices.Contains(ix.Stored, column) ||
-		t.Primary.IsKeyColumn(column)
 }

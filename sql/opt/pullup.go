@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -21,34 +22,34 @@ const (
 
 // pullUp takes the conditions that refer to outer columns out of a normalized
 // query, for a join to check them. It returns the rest, which then is independent.
-func (o *optimizer) pullUp(n Node, e exactness) (Node, []Scalar, bool) {
-	o.poll()
-	if free := freeColumns(n); free.empty() {
+func (o *optimizer) pullUp(n plan.Node, e exactness) (plan.Node, []plan.Scalar, bool) {
+	o.Poll()
+	if free := plan.FreeColumns(n); free.Empty() {
 		return n, nil, true
 	}
 	switch x := n.(type) {
-	case *Filter:
+	case *plan.Filter:
 		return o.pullUpFilter(x, e)
-	case *Project:
+	case *plan.Project:
 		inner, on, ok := o.pullUp(x.Input, e)
 		if !ok {
 			return nil, nil, false
 		}
-		own := columnSetOf(inner.Output()...)
-		p := &Project{Input: inner, Keep: uniqueIDs(inner.Output())}
+		own := plan.ColumnSetOf(inner.Output()...)
+		p := &plan.Project{Input: inner, Keep: plan.UniqueIDs(inner.Output())}
 		for _, i := range x.Items {
-			if columnsOf(i.Value).within(own) {
+			if plan.ColumnsOf(i.Value).SubsetOf(own) {
 				p.Items = append(p.Items, i)
 			} else if e != anyRow {
 				return nil, nil, false
 			}
 		}
 		return p, on, true
-	case *Sort:
+	case *plan.Sort:
 		if e != allRows { // aggregates may see the order
 			return o.pullUp(x.Input, e)
 		}
-	case *DistinctRows:
+	case *plan.DistinctRows:
 		if e == anyRow || !x.Ordered && e == anyCopies {
 			return o.pullUp(x.Input, e)
 		}
@@ -56,28 +57,31 @@ func (o *optimizer) pullUp(n Node, e exactness) (Node, []Scalar, bool) {
 			break
 		}
 		if grouped, on, ok := o.pullUpEqualities(x.Input); ok {
-			return &DistinctRows{Input: grouped.Input, On: uniqueIDs(concat(x.On, grouped.GroupBy))}, on, true
+			return &plan.DistinctRows{
+				Input: grouped.Input, On: plan.UniqueIDs(plan.ConcatIDs(x.On, grouped.GroupBy)),
+			}, on, true
 		}
-	case *Aggregate:
+	case *plan.Aggregate:
 		if len(x.GroupBy) == 0 || len(x.GroupingSets) > 0 || slices.ContainsFunc(x.Aggregates, needsOwnGroup) {
 			break
 		}
 		if grouped, on, ok := o.pullUpEqualities(x.Input); ok {
-			return &Aggregate{
-				Input: grouped.Input, GroupBy: uniqueIDs(concat(x.GroupBy, grouped.GroupBy)), Aggregates: x.Aggregates,
+			return &plan.Aggregate{
+				Input: grouped.Input, GroupBy: plan.UniqueIDs(plan.ConcatIDs(x.GroupBy, grouped.GroupBy)),
+				Aggregates: x.Aggregates,
 			}, on, true
 		}
-	case *Window:
+	case *plan.Window:
 		if grouped, on, ok := o.pullUpEqualities(x.Input); ok {
-			w := &Window{
-				Input: grouped.Input, PartitionBy: uniqueIDs(concat(grouped.GroupBy, x.PartitionBy)),
+			w := &plan.Window{
+				Input: grouped.Input, PartitionBy: plan.UniqueIDs(plan.ConcatIDs(grouped.GroupBy, x.PartitionBy)),
 				OrderBy: x.OrderBy, Functions: x.Functions,
 			}
-			free := freeColumns(w)
-			return w, on, free.empty()
+			free := plan.FreeColumns(w)
+			return w, on, free.Empty()
 		}
-	case *Limit:
-		count, known := constantLimit(x)
+	case *plan.Limit:
+		count, known := plan.ConstantLimit(x)
 		if !known || count == 0 {
 			break
 		}
@@ -85,9 +89,9 @@ func (o *optimizer) pullUp(n Node, e exactness) (Node, []Scalar, bool) {
 			return o.pullUp(x.Input, e)
 		}
 		return o.pullUpLimit(x, count)
-	case *SetOperation:
+	case *plan.SetOperation:
 		return o.pullUpSetOperation(x)
-	case *Join:
+	case *plan.Join:
 		return o.pullUpJoin(x, e)
 	}
 	return nil, nil, false
@@ -95,7 +99,7 @@ func (o *optimizer) pullUp(n Node, e exactness) (Node, []Scalar, bool) {
 
 // pullUpEqualities is pullUp below a node that works on groups of rows: it may work on those of
 // all outer rows at once if each group is of one value of what is compared. See groupByCorrelation.
-func (o *optimizer) pullUpEqualities(n Node) (*Aggregate, []Scalar, bool) {
+func (o *optimizer) pullUpEqualities(n plan.Node) (*plan.Aggregate, []plan.Scalar, bool) {
 	inner, on, ok := o.pullUp(n, allRows)
 	if !ok {
 		return nil, nil, false
@@ -105,16 +109,16 @@ func (o *optimizer) pullUpEqualities(n Node) (*Aggregate, []Scalar, bool) {
 
 // pullUpUnindexed is pullUpEqualities for rows that each outer row would have to search all of:
 // something is compared, and no index has it.
-func (o *optimizer) pullUpUnindexed(n Node) (*Aggregate, []Scalar, bool) {
+func (o *optimizer) pullUpUnindexed(n plan.Node) (*plan.Aggregate, []plan.Scalar, bool) {
 	grouped, on, ok := o.pullUpEqualities(n)
 	if !ok || len(on) == 0 || queryMayFail(n) { // for rows that nobody searches for
 		return nil, nil, false
 	}
-	compared := columnSetOf(grouped.GroupBy...)
-	if p, ok := grouped.Input.(*Project); ok {
+	compared := plan.ColumnSetOf(grouped.GroupBy...)
+	if p, ok := grouped.Input.(*plan.Project); ok {
 		for _, item := range p.Items {
-			if used := columnsOf(item.Value); compared.has(item.ID) {
-				compared.addAll(used.ids())
+			if used := plan.ColumnsOf(item.Value); compared.Has(item.ID) {
+				compared.AddAll(used.IDs())
 			}
 		}
 	}
@@ -123,60 +127,63 @@ func (o *optimizer) pullUpUnindexed(n Node) (*Aggregate, []Scalar, bool) {
 
 // pullUpLimit is pullUp for a LIMIT that ends with a row's number. Rows are counted for each value of
 // what is compared; not where an index may find those few without reading the others.
-func (o *optimizer) pullUpLimit(x *Limit, last int64) (Node, []Scalar, bool) {
-	input, order := x.Input, []OrderKey(nil)
-	if sorted, ok := input.(*Sort); ok {
+func (o *optimizer) pullUpLimit(x *plan.Limit, last int64) (plan.Node, []plan.Scalar, bool) {
+	input, order := x.Input, []plan.OrderKey(nil)
+	if sorted, ok := input.(*plan.Sort); ok {
 		input, order = sorted.Input, sorted.Keys
 	}
 	grouped, on, ok := o.pullUpUnindexed(input)
 	if !ok || len(order) == 0 && x.WithTies || len(order) > 0 && indexBeginsWith(input, order[0].ID) {
 		return nil, nil, false
 	}
-	count, rows := x.Count.(*Constant).Value.I, grouped.Input
+	count, rows := x.Count.(*plan.Constant).Value.I, grouped.Input
 	if count == 0 {
 		return nil, nil, false
 	}
 	if last > 1 || x.WithTies {
-		w := &Window{Input: rows, PartitionBy: grouped.GroupBy, OrderBy: order}
+		w := &plan.Window{Input: rows, PartitionBy: grouped.GroupBy, OrderBy: order}
 		number := o.countIn(w, "row_number")
 		place := number
 		if x.WithTies {
 			place = o.countIn(w, "rank")
 		}
-		rows, order = &Filter{
-			Input: w, Conditions: []Scalar{o.compareCount(number, ">", last-count), o.compareCount(place, "<=", last)},
+		rows, order = &plan.Filter{
+			Input:      w,
+			Conditions: []plan.Scalar{o.compareCount(number, ">", last-count), o.compareCount(place, "<=", last)},
 		}, nil
 	}
 	if count == 1 && !x.WithTies {
 		rows = firstOfEach(rows, grouped.GroupBy, order)
 	}
-	free := freeColumns(rows)
-	return rows, on, free.empty()
+	free := plan.FreeColumns(rows)
+	return rows, on, free.Empty()
 }
 
 // firstOfEach is DISTINCT ON some columns.
-func firstOfEach(n Node, on []ColumnID, order []OrderKey) Node {
-	var keys []OrderKey
+func firstOfEach(n plan.Node, on []plan.ColumnID, order []plan.OrderKey) plan.Node {
+	var keys []plan.OrderKey
 	for _, id := range on {
-		keys = append(keys, OrderKey{ID: id})
+		keys = append(keys, plan.OrderKey{ID: id})
 	}
-	return &DistinctRows{Input: &Sort{Input: n, Keys: uniqueKeys(append(keys, order...))}, On: on, Ordered: true}
+	return &plan.DistinctRows{
+		Input: &plan.Sort{Input: n, Keys: plan.UniqueKeys(append(keys, order...))}, On: on, Ordered: true,
+	}
 }
 
 // countIn adds a built-in function that counts rows to a window, and returns its column.
-func (o *optimizer) countIn(w *Window, name string) ColumnID {
-	id := o.newColumn(name, types.Int8, columnLabel{})
-	w.Functions = append(w.Functions, WindowItem{
+func (o *optimizer) countIn(w *plan.Window, name string) plan.ColumnID {
+	id := o.NewColumn(name, types.Int8)
+	w.Functions = append(w.Functions, plan.WindowItem{
 		ID: id, Function: builtIn(types.ResolveFunction(name, nil, nil, false)),
-		Frame: Frame{End: FrameBound{Kind: CurrentRow}},
+		Frame: plan.Frame{End: plan.FrameBound{Kind: plan.CurrentRow}},
 	})
 	return id
 }
 
 // compareCount compares a column of type bigint with a number.
-func (o *optimizer) compareCount(id ColumnID, operator string, n int64) Scalar {
-	return &Call{Function: builtIn(types.ResolveOperator(operator, types.Int8, types.Int8)), Operator: operator,
-		Arguments: []Scalar{o.variable(id), &Constant{Value: types.Int(n), T: types.Int8}}}
+func (o *optimizer) compareCount(id plan.ColumnID, operator string, n int64) plan.Scalar {
+	return &plan.Call{Function: builtIn(types.ResolveOperator(operator, types.Int8, types.Int8)), Operator: operator,
+		Arguments: []plan.Scalar{o.Variable(id), &plan.Constant{Value: types.Int(n), T: types.Int8}}}
 }
 
 // builtIn returns a function that can't be missing, whatever the statement says.
@@ -189,42 +196,42 @@ func builtIn(f *types.Bound, err error) *types.Bound {
 
 // pullUpSetOperation is pullUp where both sides search for the same outer values: what they compare
 // these with becomes a part of their rows.
-func (o *optimizer) pullUpSetOperation(x *SetOperation) (Node, []Scalar, bool) {
+func (o *optimizer) pullUpSetOperation(x *plan.SetOperation) (plan.Node, []plan.Scalar, bool) {
 	left, leftOn, leftOK := o.pullUpUnindexed(x.Left)
 	right, rightOn, rightOK := o.pullUpUnindexed(x.Right)
 	if !leftOK || !rightOK || len(leftOn) != len(rightOn) {
 		return nil, nil, false
 	}
-	s := &SetOperation{
+	s := &plan.SetOperation{
 		Operator: x.Operator, All: x.All, Left: left.Input, Right: right.Input, Columns: slices.Clone(x.Columns),
 		LeftColumns: slices.Clone(x.LeftColumns), RightColumns: slices.Clone(x.RightColumns),
 	}
-	var on []Scalar
+	var on []plan.Scalar
 	for i, c := range leftOn {
-		l, leftOuter, _ := o.correlation(c, columnSetOf(left.GroupBy...))
-		r, rightOuter, _ := o.correlation(rightOn[i], columnSetOf(right.GroupBy...))
-		if !equalScalar(leftOuter, rightOuter) || !l.Type().Equal(r.Type()) || o.binder.comparable(l.Type(), 0) != nil {
+		l, leftOuter, _ := o.correlation(c, plan.ColumnSetOf(left.GroupBy...))
+		r, rightOuter, _ := o.correlation(rightOn[i], plan.ColumnSetOf(right.GroupBy...))
+		if !plan.EqualScalars(leftOuter, rightOuter) || !l.Type().Equal(r.Type()) || !o.binder.HasEquality(l.Type()) {
 			return nil, nil, false
 		}
-		leftID, rightID := l.(*Variable).ID, r.(*Variable).ID
-		id := o.newColumn(o.metadata[leftID-1].Name, l.Type(), columnLabel{})
+		leftID, rightID := l.(*plan.Variable).ID, r.(*plan.Variable).ID
+		id := o.NewColumn(o.Metadata[leftID-1].Name, l.Type())
 		s.Columns, s.LeftColumns, s.RightColumns = append(s.Columns, id), append(s.LeftColumns, leftID), append(
 			s.RightColumns, rightID)
-		on = append(on, substitute(c, map[ColumnID]Scalar{leftID: o.variable(id)}))
+		on = append(on, plan.Substitute(c, map[plan.ColumnID]plan.Scalar{leftID: o.Variable(id)}))
 	}
-	free := freeColumns(s)
-	return s, on, free.empty()
+	free := plan.FreeColumns(s)
+	return s, on, free.Empty()
 }
 
 // isIndexed reports whether one of some columns is among an index's.
-func isIndexed(n Node, columns columnSet) bool {
-	s, ok := n.(*Scan)
+func isIndexed(n plan.Node, columns plan.ColumnSet) bool {
+	s, ok := n.(*plan.Scan)
 	if !ok {
-		return slices.ContainsFunc(n.Inputs(), func(in Node) bool { return isIndexed(in, columns) })
+		return slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return isIndexed(in, columns) })
 	}
 	for _, ix := range append([]*catalog.Index{&s.Table.Primary}, s.Table.PublicIndexes()...) {
 		for _, key := range ix.Columns {
-			if id := columnOf(s.Columns, key.Column); id != 0 && columns.has(id) {
+			if id := plan.FindColumn(s.Columns, key.Column); id != 0 && columns.Has(id) {
 				return true
 			}
 		}
@@ -232,46 +239,47 @@ func isIndexed(n Node, columns columnSet) bool {
 	return false
 }
 
-func (o *optimizer) pullUpFilter(x *Filter, e exactness) (Node, []Scalar, bool) {
+func (o *optimizer) pullUpFilter(x *plan.Filter, e exactness) (plan.Node, []plan.Scalar, bool) {
 	if e == anyRow {
 		e = anyCopies // the conditions look at the columns
 	}
-	if j, ok := x.Input.(*Join); ok && (j.Kind == Semi || j.Kind == Anti || j.Kind == Left) && !j.Lateral {
+	if j, ok := x.Input.(*plan.Join); ok && (j.Kind == plan.Semi || j.Kind == plan.Anti || j.Kind == plan.Left) &&
+		!j.Lateral {
 		// On the left side they may tell what an outer column equals.
-		right := columnSetOf(j.Right.Output()...)
-		below, above := split(x.Conditions, func(c Scalar) bool {
-			return !HasSubquery(c) && !columnsOf(c).intersects(right)
+		right := plan.ColumnSetOf(j.Right.Output()...)
+		below, above := plan.Partition(x.Conditions, func(c plan.Scalar) bool {
+			return !plan.HasSubquery(c) && !plan.ColumnsOf(c).Intersects(right)
 		})
 		if len(below) > 0 {
 			c := *j
-			c.Left = &Filter{Input: j.Left, Conditions: below}
+			c.Left = &plan.Filter{Input: j.Left, Conditions: below}
 			if len(above) == 0 {
 				return o.pullUpJoin(&c, e)
 			}
-			x = &Filter{Input: &c, Conditions: above}
+			x = &plan.Filter{Input: &c, Conditions: above}
 		}
 	}
 	inner, on, ok := o.pullUp(x.Input, e)
 	if !ok {
 		return nil, nil, false
 	}
-	own := columnSetOf(inner.Output()...)
-	var rest []Scalar
+	own := plan.ColumnSetOf(inner.Output()...)
+	var rest []plan.Scalar
 	for _, c := range x.Conditions {
 		switch {
-		case columnsOf(c).within(own):
+		case plan.ColumnsOf(c).SubsetOf(own):
 			rest = append(rest, c)
-		case HasSubquery(c):
+		case plan.HasSubquery(c):
 			return nil, nil, false
 		default:
 			on = append(on, c)
 		}
 	}
-	return filtered(inner, rest), on, true
+	return plan.WithFilter(inner, rest), on, true
 }
 
-func (o *optimizer) pullUpJoin(x *Join, e exactness) (Node, []Scalar, bool) {
-	if x.Lateral || x.NullAware || x.Kind == Full {
+func (o *optimizer) pullUpJoin(x *plan.Join, e exactness) (plan.Node, []plan.Scalar, bool) {
+	if x.Lateral || x.NullAware || x.Kind == plan.Full {
 		return nil, nil, false
 	}
 	sideRows := e
@@ -283,70 +291,65 @@ func (o *optimizer) pullUpJoin(x *Join, e exactness) (Node, []Scalar, bool) {
 		return nil, nil, false
 	}
 	right, conditions := x.Right, slices.Clone(x.On)
-	if x.Kind == Inner || x.Kind == Semi || x.Kind == Anti {
+	if x.Kind == plan.Inner || x.Kind == plan.Semi || x.Kind == plan.Anti {
 		rightRows := sideRows
-		if x.Kind != Inner {
+		if x.Kind != plan.Inner {
 			rightRows = anyCopies
 		}
-		var more []Scalar
+		var more []plan.Scalar
 		if right, more, ok = o.pullUp(x.Right, rightRows); !ok {
 			return nil, nil, false
 		}
 		conditions = append(conditions, more...)
-	} else if free := freeColumns(right); !free.empty() {
+	} else if free := plan.FreeColumns(right); !free.Empty() {
 		return nil, nil, false
 	}
-	j := &Join{Kind: x.Kind, Method: NestedLoop, Left: left, Right: right}
-	own := columnSetOf(concat(left.Output(), right.Output())...)
+	j := &plan.Join{Kind: x.Kind, Method: plan.NestedLoop, Left: left, Right: right}
+	own := plan.ColumnSetOf(plan.ConcatIDs(left.Output(), right.Output())...)
 	known := correlated(on, own)
-	var outer []Scalar
+	var outer []plan.Scalar
 	for _, c := range conditions {
-		if columnsOf(c).within(own) {
+		if plan.ColumnsOf(c).SubsetOf(own) {
 			j.On = append(j.On, c)
 			continue
 		}
-		if x.Kind != Inner {
+		if x.Kind != plan.Inner {
 			// What an outer column equals can stand for it.
-			c = substitute(c, known)
+			c = plan.Substitute(c, known)
 		}
 		switch {
-		case columnsOf(c).within(own):
+		case plan.ColumnsOf(c).SubsetOf(own):
 			j.On = append(j.On, c)
-		case HasSubquery(c):
+		case plan.HasSubquery(c):
 			return nil, nil, false
 		default:
 			outer = append(outer, c)
 		}
 	}
-	if len(outer) > 0 && x.Kind != Inner {
-		if x.Kind != Semi || e == allRows {
+	if len(outer) > 0 && x.Kind != plan.Inner {
+		if x.Kind != plan.Semi || e == allRows {
 			return nil, nil, false
 		}
 		// Only copies tell an inner join from a semi join.
-		j.Kind = Inner
+		j.Kind = plan.Inner
 	}
 	return j, append(on, outer...), true
 }
 
 // correlated returns, for outer columns that conditions equal with own ones of the
 // same type, the latter.
-func correlated(on []Scalar, own columnSet) map[ColumnID]Scalar {
-	known := map[ColumnID]Scalar{}
+func correlated(on []plan.Scalar, own plan.ColumnSet) map[plan.ColumnID]plan.Scalar {
+	known := map[plan.ColumnID]plan.Scalar{}
 	for _, c := range on {
-		q := readEquality(c)
-		if q == nil || q.right == nil || q.left.T.OID != q.right.T.OID || !equalMeansSame(q.left.T) {
+		q := plan.ParseEquality(c)
+		if q == nil || q.Right == nil || q.Left.T.OID != q.Right.T.OID || !plan.EqualityIsIdentity(q.Left.T) {
 			continue
 		}
-		if own.has(q.left.ID) && !own.has(q.right.ID) {
-			known[q.right.ID] = q.left
-		} else if own.has(q.right.ID) && !own.has(q.left.ID) {
-			known[q.left.ID] = q.right
+		if own.Has(q.Left.ID) && !own.Has(q.Right.ID) {
+			known[q.Right.ID] = q.Left
+		} else if own.Has(q.Right.ID) && !own.Has(q.Left.ID) {
+			known[q.Left.ID] = q.Right
 		}
 	}
 	return known
-}
-
-// equalMeansSame: values of the type that are equal look the same, too.
-func equalMeansSame(t *types.T) bool {
-	return isInteger(t) || isText(t) || t.OID == types.DateOID || t.OID == types.UUIDOID || t.OID == types.BooleanOID
 }

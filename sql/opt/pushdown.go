@@ -3,272 +3,235 @@ package opt
 import (
 	"slices"
 
-	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/plan"
 )
 
-// joinGroup is inner joins before their order is chosen. It exists only while
-// a plan is made.
-type joinGroup struct {
-	Estimate
-	inputs []Node
-	on     []Scalar
-	// links are pairs of inputs that are joined by columns which have one constant
-	// value in both: there is no condition left that says so.
-	links [][2]int
-}
-
-// maxGroup bounds how many inputs a joinGroup has: of more, some are a group of
+// maxGroup bounds how many inputs a JoinGroup has: of more, some are a group of
 // their own.
 const maxGroup = 32
 
-// Output returns the columns of all inputs.
-func (n *joinGroup) Output() []ColumnID {
-	var ids []ColumnID
-	for _, in := range n.inputs {
-		ids = append(ids, in.Output()...)
-	}
-	return ids
-}
-
-// Inputs returns the relations to be joined.
-func (n *joinGroup) Inputs() []Node { return n.inputs }
-
 // emptyNode yields no rows of n's columns.
-func emptyNode(n Node) Node { return &Values{Columns: uniqueIDs(n.Output())} }
-
-// filtered puts conditions above a node.
-func filtered(n Node, conditions []Scalar) Node {
-	if len(conditions) == 0 {
-		return n
-	}
-	return &Filter{Input: n, Conditions: conditions}
-}
+func emptyNode(n plan.Node) plan.Node { return &plan.Values{Columns: plan.UniqueIDs(n.Output())} }
 
 // push moves conditions into a tree, as far down as they hold the same rows back.
 // Every condition in is checked somewhere in the result.
-func (o *optimizer) push(n Node, conditions []Scalar) Node {
-	o.poll()
-	if slices.ContainsFunc(conditions, isNeverTrue) {
+func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) plan.Node {
+	o.Poll()
+	if slices.ContainsFunc(conditions, plan.IsNeverTrue) {
 		return emptyNode(n)
 	}
 	switch x := n.(type) {
-	case *joinGroup:
+	case *plan.JoinGroup:
 		return o.pushGroup(x, conditions)
-	case *Filter:
+	case *plan.Filter:
 		return o.push(x.Input, append(slices.Clone(x.Conditions), conditions...))
-	case *Project:
+	case *plan.Project:
 		return o.pushProject(x, conditions)
-	case *Join:
+	case *plan.Join:
 		return o.pushJoin(x, conditions)
-	case *Scan:
-		own, above := split(conditions, func(c Scalar) bool { return !HasSubquery(c) && !isVolatile(c) })
+	case *plan.Scan:
+		own, above := plan.Partition(conditions, func(c plan.Scalar) bool {
+			return !plan.HasSubquery(c) && !plan.IsVolatile(c)
+		})
 		for i, c := range own {
 			own[i] = o.compareDates(c)
 		}
 		if len(own) > 0 {
 			c := *x
 			c.Filter = append(slices.Clone(x.Filter), own...)
-			return filtered(&c, above)
+			return plan.WithFilter(&c, above)
 		}
-		return filtered(x, above)
-	case *VirtualScan:
-		own, above := split(conditions, func(c Scalar) bool { return !HasSubquery(c) && !isVolatile(c) })
+		return plan.WithFilter(x, above)
+	case *plan.VirtualScan:
+		own, above := plan.Partition(conditions, func(c plan.Scalar) bool {
+			return !plan.HasSubquery(c) && !plan.IsVolatile(c)
+		})
 		if len(own) > 0 {
 			c := *x
 			c.Filter = append(slices.Clone(x.Filter), own...)
-			return filtered(&c, above)
+			return plan.WithFilter(&c, above)
 		}
-		return filtered(x, above)
-	case *Sort:
-		below, above := split(conditions, notVolatile)
-		return filtered(&Sort{Input: o.push(x.Input, below), Keys: x.Keys}, above)
-	case *Limit:
+		return plan.WithFilter(x, above)
+	case *plan.Sort:
+		below, above := plan.Partition(conditions, notVolatile)
+		return plan.WithFilter(&plan.Sort{Input: o.push(x.Input, below), Keys: x.Keys}, above)
+	case *plan.Limit:
 		if x.Barrier {
-			below, above := split(conditions, isLeakproof)
-			return filtered(barrier(o.push(x.Input, below)), above)
+			below, above := plan.Partition(conditions, plan.IsLeakproof)
+			return plan.WithFilter(plan.NewBarrier(o.push(x.Input, below)), above)
 		}
-	case *LockRows: // Rows that the query drops are not locked.
-		below, above := split(conditions, notVolatile)
+	case *plan.LockRows: // Rows that the query drops are not locked.
+		below, above := plan.Partition(conditions, notVolatile)
 		lock := *x
 		lock.Input = o.push(x.Input, below)
-		return filtered(&lock, above)
-	case *Aggregate:
-		groups := columnSetOf(x.GroupBy...)
-		below, above := split(conditions, func(c Scalar) bool {
-			used := columnsOf(c)
-			return len(x.GroupingSets) == 0 && notVolatile(c) && !used.empty() && used.intersects(groups) &&
-				!used.intersects(outputsBut(x, groups))
+		return plan.WithFilter(&lock, above)
+	case *plan.Aggregate:
+		groups := plan.ColumnSetOf(x.GroupBy...)
+		below, above := plan.Partition(conditions, func(c plan.Scalar) bool {
+			used := plan.ColumnsOf(c)
+			return len(x.GroupingSets) == 0 && notVolatile(c) && !used.Empty() && used.Intersects(groups) &&
+				!used.Intersects(outputsBut(x, groups))
 		})
 		c := *x
 		c.Input = o.push(x.Input, below)
-		return filtered(&c, above)
-	case *DistinctRows:
-		on := columnSetOf(x.On...)
-		below, above := split(conditions, func(c Scalar) bool {
-			return notVolatile(c) && !columnsOf(c).intersects(outputsBut(x, on))
+		return plan.WithFilter(&c, above)
+	case *plan.DistinctRows:
+		on := plan.ColumnSetOf(x.On...)
+		below, above := plan.Partition(conditions, func(c plan.Scalar) bool {
+			return notVolatile(c) && !plan.ColumnsOf(c).Intersects(outputsBut(x, on))
 		})
 		c := *x
 		c.Input = o.push(x.Input, below)
-		return filtered(&c, above)
-	case *Window:
-		partition := columnSetOf(x.PartitionBy...)
-		below, above := split(conditions, func(c Scalar) bool {
-			return notVolatile(c) && !columnsOf(c).intersects(outputsBut(x, partition))
+		return plan.WithFilter(&c, above)
+	case *plan.Window:
+		partition := plan.ColumnSetOf(x.PartitionBy...)
+		below, above := plan.Partition(conditions, func(c plan.Scalar) bool {
+			return notVolatile(c) && !plan.ColumnsOf(c).Intersects(outputsBut(x, partition))
 		})
 		c := *x
 		c.Input = o.push(x.Input, below)
-		return filtered(&c, above)
-	case *ProjectSet:
-		sets := columnSetOf(setColumns(x.Sets)...)
-		below, above := split(conditions, func(c Scalar) bool {
-			return notVolatile(c) && !columnsOf(c).intersects(sets)
+		return plan.WithFilter(&c, above)
+	case *plan.ProjectSet:
+		sets := plan.ColumnSetOf(plan.SetColumns(x.Sets)...)
+		below, above := plan.Partition(conditions, func(c plan.Scalar) bool {
+			return notVolatile(c) && !plan.ColumnsOf(c).Intersects(sets)
 		})
 		c := *x
 		c.Input = o.push(x.Input, below)
-		return filtered(&c, above)
-	case *SetOperation:
+		return plan.WithFilter(&c, above)
+	case *plan.SetOperation:
 		return o.pushSetOperation(x, conditions)
-	case *With:
-		for _, t := range x.Tables {
+	case *plan.With:
+		for _, t := range x.CTEs {
 			t.Query = o.push(t.Query, nil)
 		}
-		return &With{Tables: x.Tables, Input: o.push(x.Input, conditions)}
+		return &plan.With{CTEs: x.CTEs, Input: o.push(x.Input, conditions)}
 	}
-	return filtered(mapNode(n, func(in Node) Node { return o.push(in, nil) }, keepScalar), conditions)
+	return plan.WithFilter(plan.MapNode(n, func(in plan.Node) plan.Node { return o.push(in, nil) }, keepScalar),
+		conditions)
 }
 
-func notVolatile(c Scalar) bool { return !isVolatile(c) }
+func notVolatile(c plan.Scalar) bool { return !plan.IsVolatile(c) }
 
 // outputsBut are a node's columns without some.
-func outputsBut(n Node, but columnSet) columnSet {
-	out := columnSetOf(n.Output()...)
-	out.subtract(but)
+func outputsBut(n plan.Node, but plan.ColumnSet) plan.ColumnSet {
+	out := plan.ColumnSetOf(n.Output()...)
+	out.Subtract(but)
 	return out
 }
 
-func split(list []Scalar, f func(Scalar) bool) (yes, no []Scalar) {
-	for _, c := range list {
-		if f(c) {
-			yes = append(yes, c)
-		} else {
-			no = append(no, c)
-		}
-	}
-	return yes, no
-}
-
-// substitute replaces columns by expressions.
-func substitute(s Scalar, values map[ColumnID]Scalar) Scalar {
-	return mapScalar(s, func(x Scalar) Scalar {
-		if v, ok := x.(*Variable); ok {
-			if r := values[v.ID]; r != nil {
-				return r
-			}
-		}
-		return nil
-	})
-}
-
-func (o *optimizer) pushProject(x *Project, conditions []Scalar) Node {
-	below, above := x.translate(o, conditions)
-	return filtered(&Project{Input: o.push(x.Input, below), Keep: x.Keep, Items: x.Items}, above)
+func (o *optimizer) pushProject(x *plan.Project, conditions []plan.Scalar) plan.Node {
+	below, above := o.translate(x, conditions)
+	return plan.WithFilter(&plan.Project{Input: o.push(x.Input, below), Keep: x.Keep, Items: x.Items}, above)
 }
 
 // refold folds constants again after columns were replaced.
-func (o *optimizer) refold(s Scalar) Scalar {
-	o.poll()
-	var all func(Scalar) Scalar
-	all = func(x Scalar) Scalar {
-		return o.fold(mapChildren(x, all, func(n Node) Node { return n }))
+func (o *optimizer) refold(s plan.Scalar) plan.Scalar {
+	o.Poll()
+	var all func(plan.Scalar) plan.Scalar
+	all = func(x plan.Scalar) plan.Scalar {
+		return o.binder.Fold(plan.MapChildren(x, all, func(n plan.Node) plan.Node { return n }))
 	}
 	return all(s)
 }
 
-func (o *optimizer) pushSetOperation(x *SetOperation, conditions []Scalar) Node {
-	below, above := split(conditions, notVolatile)
-	side := func(n Node, columns []ColumnID, conditions []Scalar) Node {
-		values := map[ColumnID]Scalar{}
+func (o *optimizer) pushSetOperation(x *plan.SetOperation, conditions []plan.Scalar) plan.Node {
+	below, above := plan.Partition(conditions, notVolatile)
+	side := func(n plan.Node, columns []plan.ColumnID, conditions []plan.Scalar) plan.Node {
+		values := map[plan.ColumnID]plan.Scalar{}
 		for i, id := range x.Columns {
-			values[id] = o.variable(columns[i])
+			values[id] = o.Variable(columns[i])
 		}
-		list := make([]Scalar, len(conditions))
+		list := make([]plan.Scalar, len(conditions))
 		for i, c := range conditions {
-			list[i] = substitute(c, values)
+			list[i] = plan.Substitute(c, values)
 		}
 		return o.push(n, list)
 	}
 	right := below
-	if x.Operator == Except {
+	if x.Operator == plan.Except {
 		// A condition may hold for 1.0 and not for 1.00, which takes it away.
-		right, _ = split(below, func(c Scalar) bool {
-			used := columnsOf(c)
-			return !slices.ContainsFunc(used.ids(), func(id ColumnID) bool { return !equalMeansSame(o.typeOf(id)) })
+		right, _ = plan.Partition(below, func(c plan.Scalar) bool {
+			used := plan.ColumnsOf(c)
+			return !slices.ContainsFunc(used.IDs(), func(id plan.ColumnID) bool {
+				return !plan.EqualityIsIdentity(o.TypeOf(id))
+			})
 		})
 	}
 	c := *x
 	c.Left, c.Right = side(x.Left, x.LeftColumns, below), side(x.Right, x.RightColumns, right)
-	return filtered(&c, above)
+	return plan.WithFilter(&c, above)
 }
 
-func (o *optimizer) pushJoin(x *Join, conditions []Scalar) Node {
-	left, right := columnSetOf(x.Left.Output()...), columnSetOf(x.Right.Output()...)
+func (o *optimizer) pushJoin(x *plan.Join, conditions []plan.Scalar) plan.Node {
+	left, right := plan.ColumnSetOf(x.Left.Output()...), plan.ColumnSetOf(x.Right.Output()...)
 	switch x.Kind {
-	case Inner:
+	case plan.Inner:
 		if x.Lateral {
 			return o.pushLateral(x, conditions, right)
 		}
 		return o.pushInner(x, conditions)
-	case Left:
+	case plan.Left:
 		// A condition that no row of NULLs meets makes it an inner join.
-		if slices.ContainsFunc(conditions, func(c Scalar) bool { return rejectsNulls(c, right) }) {
+		if slices.ContainsFunc(conditions, func(c plan.Scalar) bool { return rejectsNulls(c, right) }) {
 			return o.push(
-				&Join{Kind: Inner, Method: NestedLoop, Left: x.Left, Right: x.Right, On: x.On, Lateral: x.Lateral},
+				&plan.Join{
+					Kind: plan.Inner, Method: plan.NestedLoop, Left: x.Left, Right: x.Right, On: x.On,
+					Lateral: x.Lateral,
+				},
 				conditions)
 		}
-		toLeft, above := split(conditions, func(c Scalar) bool {
-			return notVolatile(c) && !columnsOf(c).intersects(right)
+		toLeft, above := plan.Partition(conditions, func(c plan.Scalar) bool {
+			return notVolatile(c) && !plan.ColumnsOf(c).Intersects(right)
 		})
-		toRight, on := split(x.On, func(c Scalar) bool {
-			return notVolatile(c) && !columnsOf(c).intersects(left)
+		toRight, on := plan.Partition(x.On, func(c plan.Scalar) bool {
+			return notVolatile(c) && !plan.ColumnsOf(c).Intersects(left)
 		})
-		return filtered(
-			&Join{
-				Kind: Left, Method: NestedLoop, Left: o.push(x.Left, toLeft), Right: o.push(x.Right, toRight), On: on,
+		return plan.WithFilter(
+			&plan.Join{
+				Kind: plan.Left, Method: plan.NestedLoop, Left: o.push(x.Left, toLeft), Right: o.push(x.Right, toRight),
+				On:      on,
 				Lateral: x.Lateral,
 			},
 			above,
 		)
-	case Semi, Anti:
-		if x.Kind == Semi && !x.Lateral && o.isUnique(x.Right, equalTo(columnSetOf(x.Left.Output()...), x.On)) {
+	case plan.Semi, plan.Anti:
+		if x.Kind == plan.Semi && !x.Lateral &&
+			o.IsUnique(x.Right, plan.EqualTo(plan.ColumnSetOf(x.Left.Output()...), x.On)) {
 			// With one match at most it is an inner join, which has more orders.
-			return o.push(&Join{Kind: Inner, Method: NestedLoop, Left: x.Left, Right: x.Right, On: x.On}, conditions)
+			return o.push(&plan.Join{Kind: plan.Inner, Method: plan.NestedLoop, Left: x.Left, Right: x.Right, On: x.On},
+				conditions)
 		}
-		toLeft, above := split(conditions, notVolatile)
-		toRight, on := split(x.On, func(c Scalar) bool {
-			return notVolatile(c) && !columnsOf(c).intersects(left) && !columnsOf(c).empty()
+		toLeft, above := plan.Partition(conditions, notVolatile)
+		toRight, on := plan.Partition(x.On, func(c plan.Scalar) bool {
+			return notVolatile(c) && !plan.ColumnsOf(c).Intersects(left) && !plan.ColumnsOf(c).Empty()
 		})
-		if x.Kind == Semi {
-			var more []Scalar
-			more, on = split(on, func(c Scalar) bool { return notVolatile(c) && !columnsOf(c).intersects(right) })
+		if x.Kind == plan.Semi {
+			var more []plan.Scalar
+			more, on = plan.Partition(on, func(c plan.Scalar) bool {
+				return notVolatile(c) && !plan.ColumnsOf(c).Intersects(right)
+			})
 			toLeft = append(toLeft, more...)
 		}
 		c := *x
 		c.Left, c.Right, c.On = o.push(x.Left, toLeft), o.push(x.Right, toRight), on
-		return filtered(&c, above)
+		return plan.WithFilter(&c, above)
 	}
 	c := *x
 	c.Left, c.Right = o.push(x.Left, nil), o.push(x.Right, nil)
-	return filtered(&c, conditions)
+	return plan.WithFilter(&c, conditions)
 }
 
 // pushLateral: the right side is run for each row of the left side.
-func (o *optimizer) pushLateral(x *Join, conditions []Scalar, right columnSet) Node {
+func (o *optimizer) pushLateral(x *plan.Join, conditions []plan.Scalar, right plan.ColumnSet) plan.Node {
 	all := append(slices.Clone(x.On), conditions...)
-	toLeft, rest := split(all, func(c Scalar) bool { return notVolatile(c) && !columnsOf(c).intersects(right) })
-	toRight, rest := split(rest, func(c Scalar) bool { return notVolatile(c) })
-	return filtered(
-		&Join{
-			Kind: Inner, Method: NestedLoop, Left: o.push(x.Left, toLeft), Right: o.push(x.Right, toRight),
+	toLeft, rest := plan.Partition(all, func(c plan.Scalar) bool {
+		return notVolatile(c) && !plan.ColumnsOf(c).Intersects(right)
+	})
+	toRight, rest := plan.Partition(rest, func(c plan.Scalar) bool { return notVolatile(c) })
+	return plan.WithFilter(
+		&plan.Join{
+			Kind: plan.Inner, Method: plan.NestedLoop, Left: o.push(x.Left, toLeft), Right: o.push(x.Right, toRight),
 			Lateral: true,
 		},
 		rest,
@@ -276,34 +239,34 @@ func (o *optimizer) pushLateral(x *Join, conditions []Scalar, right columnSet) N
 }
 
 // pushInner collects a tree of inner joins into a group.
-func (o *optimizer) pushInner(x *Join, conditions []Scalar) Node {
+func (o *optimizer) pushInner(x *plan.Join, conditions []plan.Scalar) plan.Node {
 	inputs, all := flattenInner(x, conditions)
-	if slices.ContainsFunc(all, isNeverTrue) {
+	if slices.ContainsFunc(all, plan.IsNeverTrue) {
 		return emptyNode(x)
 	}
 	if len(inputs) == 1 {
 		return o.push(inputs[0], all)
 	}
 	all, implied := o.closeEqualities(all)
-	outputs := make([]columnSet, len(inputs))
+	outputs := make([]plan.ColumnSet, len(inputs))
 	for i, in := range inputs {
-		outputs[i] = columnSetOf(in.Output()...)
+		outputs[i] = plan.ColumnSetOf(in.Output()...)
 	}
-	touched := func(c Scalar) []int {
+	touched := func(c plan.Scalar) []int {
 		var list []int
-		used := columnsOf(c)
+		used := plan.ColumnsOf(c)
 		for i := range inputs {
-			if used.intersects(outputs[i]) {
+			if used.Intersects(outputs[i]) {
 				list = append(list, i)
 			}
 		}
 		return list
 	}
-	pushed := make([][]Scalar, len(inputs))
-	g := &joinGroup{}
-	var above []Scalar
+	pushed := make([][]plan.Scalar, len(inputs))
+	g := &plan.JoinGroup{}
+	var above []plan.Scalar
 	for _, c := range all {
-		if isVolatile(c) {
+		if plan.IsVolatile(c) {
 			above = append(above, c)
 			continue
 		}
@@ -320,8 +283,8 @@ func (o *optimizer) pushInner(x *Join, conditions []Scalar) Node {
 					pushed[list[0]] = append(pushed[list[0]], part)
 					continue
 				}
-				g.on = append(g.on, part)
-				if or, ok := part.(*Or); ok {
+				g.On = append(g.On, part)
+				if or, ok := part.(*plan.Or); ok {
 					for _, i := range list {
 						pushed[i] = append(pushed[i], o.impliedFor(or, outputs[i])...)
 					}
@@ -331,49 +294,49 @@ func (o *optimizer) pushInner(x *Join, conditions []Scalar) Node {
 	}
 	for _, c := range implied {
 		if list := touched(c); len(list) == 2 {
-			g.links = append(g.links, [2]int{list[0], list[1]})
+			g.Links = append(g.Links, [2]int{list[0], list[1]})
 		}
 	}
 	for i, in := range inputs {
-		g.inputs = append(g.inputs, o.push(in, pushed[i]))
+		g.Members = append(g.Members, o.push(in, pushed[i]))
 	}
-	return filtered(g.bounded(), above)
+	return plan.WithFilter(boundedGroup(g), above)
 }
 
 // pushGroup moves more conditions into a group that was made before.
-func (o *optimizer) pushGroup(x *joinGroup, conditions []Scalar) Node {
-	g := &joinGroup{on: x.on, links: x.links}
-	for _, in := range x.inputs {
-		own := columnSetOf(in.Output()...)
+func (o *optimizer) pushGroup(x *plan.JoinGroup, conditions []plan.Scalar) plan.Node {
+	g := &plan.JoinGroup{On: x.On, Links: x.Links}
+	for _, in := range x.Members {
+		own := plan.ColumnSetOf(in.Output()...)
 		others := outputsBut(x, own)
-		var below []Scalar
-		below, conditions = split(conditions, func(c Scalar) bool {
-			return notVolatile(c) && columnsOf(c).intersects(own) && !columnsOf(c).intersects(others)
+		var below []plan.Scalar
+		below, conditions = plan.Partition(conditions, func(c plan.Scalar) bool {
+			return notVolatile(c) && plan.ColumnsOf(c).Intersects(own) && !plan.ColumnsOf(c).Intersects(others)
 		})
-		g.inputs = append(g.inputs, o.push(in, below))
+		g.Members = append(g.Members, o.push(in, below))
 	}
-	return filtered(g, conditions)
+	return plan.WithFilter(g, conditions)
 }
 
 // flattenInner returns what a tree of inner joins joins, and all its conditions.
 // Outer joins whose missing rows no condition lets pass are inner joins, too.
-func flattenInner(x *Join, conditions []Scalar) ([]Node, []Scalar) {
-	var inputs []Node
+func flattenInner(x *plan.Join, conditions []plan.Scalar) ([]plan.Node, []plan.Scalar) {
+	var inputs []plan.Node
 	all := slices.Clone(conditions)
-	var flatten func(Node)
-	flatten = func(n Node) {
+	var flatten func(plan.Node)
+	flatten = func(n plan.Node) {
 		switch j := n.(type) {
-		case *Join:
-			if j.Kind == Inner && !j.Lateral {
+		case *plan.Join:
+			if j.Kind == plan.Inner && !j.Lateral {
 				for _, c := range j.On {
-					all = conjuncts(c, all)
+					all = plan.Conjuncts(c, all)
 				}
 				flatten(j.Left)
 				flatten(j.Right)
 				return
 			}
-		case *Filter:
-			if in, ok := j.Input.(*Join); ok && in.Kind == Inner && !in.Lateral {
+		case *plan.Filter:
+			if in, ok := j.Input.(*plan.Join); ok && in.Kind == plan.Inner && !in.Lateral {
 				all = append(all, j.Conditions...)
 				flatten(in)
 				return
@@ -383,19 +346,19 @@ func flattenInner(x *Join, conditions []Scalar) ([]Node, []Scalar) {
 	}
 	flatten(x)
 	for i := 0; i < len(inputs); i++ {
-		j, ok := inputs[i].(*Join)
-		if !ok || j.Kind != Left || j.Lateral {
+		j, ok := inputs[i].(*plan.Join)
+		if !ok || j.Kind != plan.Left || j.Lateral {
 			continue
 		}
-		right := columnSetOf(j.Right.Output()...)
-		if slices.ContainsFunc(all, func(c Scalar) bool { return rejectsNulls(c, right) }) {
+		right := plan.ColumnSetOf(j.Right.Output()...)
+		if slices.ContainsFunc(all, func(c plan.Scalar) bool { return rejectsNulls(c, right) }) {
 			inputs = slices.Delete(inputs, i, i+1)
-			flatten(&Join{Kind: Inner, Method: NestedLoop, Left: j.Left, Right: j.Right, On: j.On})
+			flatten(&plan.Join{Kind: plan.Inner, Method: plan.NestedLoop, Left: j.Left, Right: j.Right, On: j.On})
 			i = -1
 		}
 	}
 	for i := 0; i < len(inputs) && len(inputs) > 1; i++ {
-		if isEmptyRow(inputs[i]) { // of a FROM-less subquery
+		if plan.IsEmptyRow(inputs[i]) { // of a FROM-less subquery
 			inputs = slices.Delete(inputs, i, i+1)
 			i--
 		}
@@ -404,53 +367,55 @@ func flattenInner(x *Join, conditions []Scalar) ([]Node, []Scalar) {
 }
 
 // bounded makes groups of their own of what is too much for one.
-func (g *joinGroup) bounded() *joinGroup {
-	if len(g.inputs) > maxGroup {
-		g = g.connected()
+func boundedGroup(g *plan.JoinGroup) *plan.JoinGroup {
+	if len(g.Members) > maxGroup {
+		g = connectedGroup(g)
 	}
-	for len(g.inputs) > maxGroup {
-		inner := &joinGroup{inputs: g.inputs[:maxGroup]}
-		have := columnSetOf(inner.Output()...)
-		rest := columnSet{}
-		for _, in := range g.inputs[maxGroup:] {
-			rest.addAll(in.Output())
+	for len(g.Members) > maxGroup {
+		inner := &plan.JoinGroup{Members: g.Members[:maxGroup]}
+		have := plan.ColumnSetOf(inner.Output()...)
+		rest := plan.ColumnSet{}
+		for _, in := range g.Members[maxGroup:] {
+			rest.AddAll(in.Output())
 		}
-		inner.on, g.on = split(g.on, func(c Scalar) bool {
-			return !columnsOf(c).intersects(rest) && columnsOf(c).intersects(have)
+		inner.On, g.On = plan.Partition(g.On, func(c plan.Scalar) bool {
+			return !plan.ColumnsOf(c).Intersects(rest) && plan.ColumnsOf(c).Intersects(have)
 		})
 		var links [][2]int
-		for _, l := range g.links {
+		for _, l := range g.Links {
 			if l[1] < maxGroup {
-				inner.links = append(inner.links, l)
+				inner.Links = append(inner.Links, l)
 			} else {
 				links = append(links, [2]int{max(l[0]-maxGroup+1, 0), l[1] - maxGroup + 1})
 			}
 		}
-		g = &joinGroup{inputs: append([]Node{inner}, g.inputs[maxGroup:]...), on: g.on, links: links}
+		g = &plan.JoinGroup{Members: append([]plan.Node{inner}, g.Members[maxGroup:]...), On: g.On, Links: links}
 	}
 	return g
 }
 
 // connected puts the inputs into an order in which each is joined with one before it,
 // as far as the conditions allow.
-func (g *joinGroup) connected() *joinGroup {
-	uses := make([]columnSet, len(g.on))
-	for i, c := range g.on {
-		uses[i] = columnsOf(c)
+func connectedGroup(g *plan.JoinGroup) *plan.JoinGroup {
+	uses := make([]plan.ColumnSet, len(g.On))
+	for i, c := range g.On {
+		uses[i] = plan.ColumnsOf(c)
 	}
-	places := make([]int, len(g.inputs)) // in the new order, from 1
-	var have columnSet
+	places := make([]int, len(g.Members)) // in the new order, from 1
+	var have plan.ColumnSet
 	joined := func(i int) bool {
-		own := columnSetOf(g.inputs[i].Output()...)
-		return slices.ContainsFunc(uses, func(u columnSet) bool { return u.intersects(own) && u.intersects(have) }) ||
-			slices.ContainsFunc(g.links, func(l [2]int) bool {
+		own := plan.ColumnSetOf(g.Members[i].Output()...)
+		return slices.ContainsFunc(uses, func(u plan.ColumnSet) bool {
+			return u.Intersects(own) && u.Intersects(have)
+		}) ||
+			slices.ContainsFunc(g.Links, func(l [2]int) bool {
 				return l[0] == i && places[l[1]] > 0 || l[1] == i && places[l[0]] > 0
 			})
 	}
-	out := &joinGroup{on: g.on}
-	for range g.inputs {
+	out := &plan.JoinGroup{On: g.On}
+	for range g.Members {
 		next := -1
-		for i := range g.inputs {
+		for i := range g.Members {
 			if places[i] == 0 && (next < 0 || joined(i)) {
 				next = i
 				if joined(i) {
@@ -458,46 +423,46 @@ func (g *joinGroup) connected() *joinGroup {
 				}
 			}
 		}
-		out.inputs = append(out.inputs, g.inputs[next])
-		places[next] = len(out.inputs)
-		have.addAll(g.inputs[next].Output())
+		out.Members = append(out.Members, g.Members[next])
+		places[next] = len(out.Members)
+		have.AddAll(g.Members[next].Output())
 	}
-	for _, l := range g.links {
+	for _, l := range g.Links {
 		a, b := places[l[0]]-1, places[l[1]]-1
-		out.links = append(out.links, [2]int{min(a, b), max(a, b)})
+		out.Links = append(out.Links, [2]int{min(a, b), max(a, b)})
 	}
 	return out
 }
 
 // factorOr takes out of an OR what all its arms have in common:
 // (a AND b) OR (a AND c) → a AND (b OR c).
-func (o *optimizer) factorOr(c Scalar) []Scalar {
-	o.poll()
-	or, ok := c.(*Or)
+func (o *optimizer) factorOr(c plan.Scalar) []plan.Scalar {
+	o.Poll()
+	or, ok := c.(*plan.Or)
 	if !ok {
-		return []Scalar{c}
+		return []plan.Scalar{c}
 	}
-	common := conjuncts(or.Arguments[0], nil)
+	common := plan.Conjuncts(or.Arguments[0], nil)
 	for _, arm := range or.Arguments[1:] {
-		list := conjuncts(arm, nil)
-		common, _ = split(common, func(x Scalar) bool {
-			return slices.ContainsFunc(list, func(y Scalar) bool { return equalScalar(x, y) })
+		list := plan.Conjuncts(arm, nil)
+		common, _ = plan.Partition(common, func(x plan.Scalar) bool {
+			return slices.ContainsFunc(list, func(y plan.Scalar) bool { return plan.EqualScalars(x, y) })
 		})
 	}
 	if len(common) == 0 {
-		return []Scalar{c}
+		return []plan.Scalar{c}
 	}
-	arms := make([]Scalar, len(or.Arguments))
+	arms := make([]plan.Scalar, len(or.Arguments))
 	for i, arm := range or.Arguments {
-		_, rest := split(conjuncts(arm, nil), func(x Scalar) bool {
-			return slices.ContainsFunc(common, func(y Scalar) bool { return equalScalar(x, y) })
+		_, rest := plan.Partition(plan.Conjuncts(arm, nil), func(x plan.Scalar) bool {
+			return slices.ContainsFunc(common, func(y plan.Scalar) bool { return plan.EqualScalars(x, y) })
 		})
-		arms[i] = conjunction(rest)
+		arms[i] = plan.Conjunction(rest)
 		if arms[i] == nil {
 			return common
 		}
 	}
-	return append(common, o.fold(&Or{Arguments: arms}))
+	return append(common, o.binder.Fold(&plan.Or{Arguments: arms}))
 }
 
 // worthImplying is up to which share of a table's rows an implied condition keeps that
@@ -510,8 +475,8 @@ const worthImplying = 0.9
 //
 // The OR itself must still be checked. How many rows it keeps is estimated with regard to
 // what has been left out before.
-func (o *optimizer) impliedFor(or *Or, own columnSet) []Scalar {
-	o.poll()
+func (o *optimizer) impliedFor(or *plan.Or, own plan.ColumnSet) []plan.Scalar {
+	o.Poll()
 	about := aboutOnly(or, own)
 	if about == nil {
 		return nil
@@ -522,7 +487,7 @@ func (o *optimizer) impliedFor(or *Or, own columnSet) []Scalar {
 		return nil
 	}
 	if o.impliedShares == nil {
-		o.impliedShares = map[*Or]float64{}
+		o.impliedShares = map[*plan.Or]float64{}
 	}
 	if before, ok := o.impliedShares[or]; ok {
 		share *= before
@@ -533,10 +498,10 @@ func (o *optimizer) impliedFor(or *Or, own columnSet) []Scalar {
 
 // aboutOnly is the part of a condition that only uses some columns; nil: it says nothing
 // about them. What may fail is left to the condition, which other ones may guard.
-func aboutOnly(c Scalar, own columnSet) Scalar {
-	or, ok := c.(*Or)
-	if used := columnsOf(c); used.within(own) {
-		if used.empty() || isVolatile(c) || HasSubquery(c) || mayFail(c) {
+func aboutOnly(c plan.Scalar, own plan.ColumnSet) plan.Scalar {
+	or, ok := c.(*plan.Or)
+	if used := plan.ColumnsOf(c); used.SubsetOf(own) {
+		if used.Empty() || plan.IsVolatile(c) || plan.HasSubquery(c) || mayFail(c) {
 			return nil
 		}
 		return c
@@ -544,61 +509,59 @@ func aboutOnly(c Scalar, own columnSet) Scalar {
 	if !ok {
 		return nil
 	}
-	var arms []Scalar
+	var arms []plan.Scalar
 	for _, arm := range or.Arguments {
-		var parts []Scalar
-		for _, part := range conjuncts(arm, nil) {
+		var parts []plan.Scalar
+		for _, part := range plan.Conjuncts(arm, nil) {
 			if about := aboutOnly(part, own); about != nil {
 				parts = append(parts, about)
 			}
 		}
-		switch about := conjunction(parts).(type) {
+		switch about := plan.Conjunction(parts).(type) {
 		case nil:
 			return nil
-		case *Or:
+		case *plan.Or:
 			arms = append(arms, about.Arguments...)
 		default:
 			arms = append(arms, about)
 		}
 	}
-	return &Or{Arguments: arms}
+	return &plan.Or{Arguments: arms}
 }
 
 // rejectsNulls reports whether a condition can't be true for a row whose columns
 // of the set are all NULL.
-func rejectsNulls(c Scalar, columns columnSet) bool {
+func rejectsNulls(c plan.Scalar, columns plan.ColumnSet) bool {
 	switch x := c.(type) {
-	case *Call:
-		return isStrict(x) && slices.ContainsFunc(x.Arguments, func(a Scalar) bool { return nullWith(a, columns) })
-	case *And:
-		return slices.ContainsFunc(x.Arguments, func(a Scalar) bool { return rejectsNulls(a, columns) })
-	case *Or:
-		return !slices.ContainsFunc(x.Arguments, func(a Scalar) bool { return !rejectsNulls(a, columns) })
-	case *IsNull:
+	case *plan.Call:
+		return plan.IsStrict(x) &&
+			slices.ContainsFunc(x.Arguments, func(a plan.Scalar) bool { return nullWith(a, columns) })
+	case *plan.And:
+		return slices.ContainsFunc(x.Arguments, func(a plan.Scalar) bool { return rejectsNulls(a, columns) })
+	case *plan.Or:
+		return !slices.ContainsFunc(x.Arguments, func(a plan.Scalar) bool { return !rejectsNulls(a, columns) })
+	case *plan.IsNull:
 		return x.Negated && nullWith(x.Argument, columns)
-	case *InList:
+	case *plan.InList:
 		return nullWith(x.Left, columns)
-	case *AnyAll:
+	case *plan.AnyAll:
 		return !x.All && nullWith(x.Left, columns)
-	case *Variable:
-		return columns.has(x.ID)
+	case *plan.Variable:
+		return columns.Has(x.ID)
 	}
 	return false
 }
 
-func isStrict(c *Call) bool {
-	return !c.Function.CalledOnNull && c.Function.Kind == types.ScalarFunction
-}
-
 // nullWith reports whether s is NULL where the columns are.
-func nullWith(s Scalar, columns columnSet) bool {
+func nullWith(s plan.Scalar, columns plan.ColumnSet) bool {
 	switch x := s.(type) {
-	case *Variable:
-		return columns.has(x.ID)
-	case *Cast:
+	case *plan.Variable:
+		return columns.Has(x.ID)
+	case *plan.Cast:
 		return nullWith(x.Input, columns)
-	case *Call:
-		return isStrict(x) && slices.ContainsFunc(x.Arguments, func(a Scalar) bool { return nullWith(a, columns) })
+	case *plan.Call:
+		return plan.IsStrict(x) &&
+			slices.ContainsFunc(x.Arguments, func(a plan.Scalar) bool { return nullWith(a, columns) })
 	}
 	return false
 }

@@ -4,27 +4,28 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/plan"
 )
 
 // addsNothing reports whether a left join only passes its left side on: each row
 // has one match at most, and nobody needs what it has.
-func (o *optimizer) addsNothing(x *Join, needed columnSet) bool {
-	if x.Kind != Left || x.Lateral || columnSetOf(x.Right.Output()...).intersects(needed) ||
-		slices.ContainsFunc(x.On, isVolatile) || nodeIsVolatile(x.Right) {
+func (o *optimizer) addsNothing(x *plan.Join, needed plan.ColumnSet) bool {
+	if x.Kind != plan.Left || x.Lateral || plan.ColumnSetOf(x.Right.Output()...).Intersects(needed) ||
+		slices.ContainsFunc(x.On, plan.IsVolatile) || plan.NodeIsVolatile(x.Right) {
 		return false
 	}
-	return o.isUnique(x.Right, equalTo(columnSetOf(x.Left.Output()...), x.On))
+	return o.IsUnique(x.Right, plan.EqualTo(plan.ColumnSetOf(x.Left.Output()...), x.On))
 }
 
 // neededGroups leaves out columns of GROUP BY that nobody needs and that the others
 // determine.
-func (o *optimizer) neededGroups(x *Aggregate, needed columnSet) []ColumnID {
+func (o *optimizer) neededGroups(x *plan.Aggregate, needed plan.ColumnSet) []plan.ColumnID {
 	groups := slices.Clone(x.GroupBy)
 	for i := len(groups) - 1; i >= 0 && len(groups) > 1; i-- {
-		if id := groups[i]; !needed.has(id) {
-			others := columnSetOf(groups...)
-			others.remove(id)
-			if o.determines(x.Input, others, id) {
+		if id := groups[i]; !needed.Has(id) {
+			others := plan.ColumnSetOf(groups...)
+			others.Remove(id)
+			if o.Determines(x.Input, others, id) {
 				groups = slices.Delete(groups, i, i+1)
 			}
 		}
@@ -34,22 +35,22 @@ func (o *optimizer) neededGroups(x *Aggregate, needed columnSet) []ColumnID {
 
 // withoutReferenced leaves out of a group a table that another one of it refers to
 // with a foreign key, where nothing but the key is wanted of it: the row is there.
-func (o *optimizer) withoutReferenced(g *joinGroup, needed columnSet) *joinGroup {
-	if len(g.links) > 0 {
+func (o *optimizer) withoutReferenced(g *plan.JoinGroup, needed plan.ColumnSet) *plan.JoinGroup {
+	if len(g.Links) > 0 {
 		return g
 	}
-	for i, in := range g.inputs {
-		scan, ok := in.(*Scan)
+	for i, in := range g.Members {
+		scan, ok := in.(*plan.Scan)
 		if !ok || len(scan.Filter) > 0 || scan.Lock.Strength != 0 || len(scan.Table.ReferencedBy) == 0 {
 			continue
 		}
-		own := columnSetOf(tableColumnIDs(scan.Columns)...)
-		if own.intersects(needed) {
+		own := plan.ColumnSetOf(plan.TableColumnIDs(scan.Columns)...)
+		if own.Intersects(needed) {
 			continue
 		}
-		about, rest := split(g.on, func(c Scalar) bool { return columnsOf(c).intersects(own) })
-		for k, other := range g.inputs {
-			from, ok := other.(*Scan)
+		about, rest := plan.Partition(g.On, func(c plan.Scalar) bool { return plan.ColumnsOf(c).Intersects(own) })
+		for k, other := range g.Members {
+			from, ok := other.(*plan.Scan)
 			if !ok || k == i || !refersTo(from, scan, about) {
 				continue
 			}
@@ -57,41 +58,41 @@ func (o *optimizer) withoutReferenced(g *joinGroup, needed columnSet) *joinGroup
 			filter := slices.Clone(from.Filter)
 			for _, c := range about {
 				for _, id := range columnsOfScan(from, c) {
-					if !columnNeverNull(from, id) {
-						filter = append(filter, &IsNull{Argument: o.variable(id), Negated: true})
+					if !plan.ColumnNeverNull(from, id) {
+						filter = append(filter, &plan.IsNull{Argument: o.Variable(id), Negated: true})
 					}
 				}
 			}
 			referring := *from
 			referring.Filter = filter
-			inputs := slices.Clone(g.inputs)
+			inputs := slices.Clone(g.Members)
 			inputs[k] = &referring
-			return &joinGroup{inputs: slices.Delete(inputs, i, i+1), on: rest}
+			return &plan.JoinGroup{Members: slices.Delete(inputs, i, i+1), On: rest}
 		}
 	}
 	return g
 }
 
-func columnsOfScan(scan *Scan, c Scalar) []ColumnID {
-	used := columnsOf(c)
-	return slices.DeleteFunc(used.ids(), func(id ColumnID) bool { return !columnOfID(scan.Columns, id) })
+func columnsOfScan(scan *plan.Scan, c plan.Scalar) []plan.ColumnID {
+	used := plan.ColumnsOf(c)
+	return slices.DeleteFunc(used.IDs(), func(id plan.ColumnID) bool { return !plan.ContainsColumn(scan.Columns, id) })
 }
 
 // refersTo reports whether conditions are just the equality of a foreign key's
 // columns in one table with those that they refer to in another.
-func refersTo(from, to *Scan, on []Scalar) bool {
+func refersTo(from, to *plan.Scan, on []plan.Scalar) bool {
 	pairs := map[catalog.ColumnID]catalog.ColumnID{}
 	for _, c := range on {
-		e := readEquality(c)
-		if e == nil || e.right == nil || e.left.T.OID != e.right.T.OID {
+		e := plan.ParseEquality(c)
+		if e == nil || e.Right == nil || e.Left.T.OID != e.Right.T.OID {
 			return false
 		}
-		l, r := e.left.ID, e.right.ID
-		if columnOfID(to.Columns, l) {
+		l, r := e.Left.ID, e.Right.ID
+		if plan.ContainsColumn(to.Columns, l) {
 			l, r = r, l
 		}
-		i := slices.IndexFunc(from.Columns, func(c TableColumn) bool { return c.ID == l })
-		j := slices.IndexFunc(to.Columns, func(c TableColumn) bool { return c.ID == r })
+		i := slices.IndexFunc(from.Columns, func(c plan.TableColumn) bool { return c.ID == l })
+		j := slices.IndexFunc(to.Columns, func(c plan.TableColumn) bool { return c.ID == r })
 		if i < 0 || j < 0 {
 			return false
 		}

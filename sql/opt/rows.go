@@ -1,6 +1,10 @@
 package opt
 
-import "math"
+import (
+	"math"
+
+	"github.com/cairndb/cairn/sql/plan"
+)
 
 // rowsOf estimates how many rows a group yields.
 func (o *optimizer) rowsOf(g *group) float64 {
@@ -11,88 +15,88 @@ func (o *optimizer) rowsOf(g *group) float64 {
 }
 
 // counted is a group as a node whose rows are estimated.
-func (o *optimizer) counted(g *group) Node {
+func (o *optimizer) counted(g *group) plan.Node {
 	o.rowsOf(g)
 	return g
 }
 
 // Output returns the columns that all plans of the group have.
-func (g *group) Output() []ColumnID {
+func (g *group) Output() []plan.ColumnID {
 	columns := g.columns()
-	return columns.ids()
+	return columns.IDs()
 }
 
 // Inputs returns the node of the normalized tree, or what is joined.
-func (g *group) Inputs() []Node {
+func (g *group) Inputs() []plan.Node {
 	if g.node != nil {
-		return []Node{g.node}
+		return []plan.Node{g.node}
 	}
-	return []Node{g.pairs[0].left, g.pairs[0].right}
+	return []plan.Node{g.pairs[0].left, g.pairs[0].right}
 }
 
 // Estimated returns the rows that are expected.
-func (g *group) Estimated() *Estimate { return &Estimate{Rows: g.rows} }
+func (g *group) Estimated() *plan.Estimate { return &plan.Estimate{Rows: g.rows} }
 
 func (o *optimizer) estimateRows(g *group) float64 {
-	o.poll()
+	o.Poll()
 	if len(g.inputs) == 0 {
 		return o.leafRows(g.node)
 	}
 	rows := o.rowsOf(g.inputs[0])
 	switch x := g.node.(type) {
-	case *Filter:
+	case *plan.Filter:
 		return rows * o.selectivity(x.Conditions)
-	case *Join:
+	case *plan.Join:
 		return o.joinRows(x.Kind, o.counted(g.inputs[0]), o.counted(g.inputs[1]), x.On)
-	case *Aggregate:
+	case *plan.Aggregate:
 		if len(x.GroupBy) == 0 {
 			return math.Max(1, float64(len(x.GroupingSets)))
 		}
 		return o.distinctAmong(x.GroupBy, g.inputs[0], rows) * math.Max(1, float64(len(x.GroupingSets)))
-	case *DistinctRows:
+	case *plan.DistinctRows:
 		return o.distinctAmong(x.On, g.inputs[0], rows)
-	case *Limit:
+	case *plan.Limit:
 		if x.Count != nil {
 			return math.Min(rows, limitOf(x))
 		}
-	case *ProjectSet:
+	case *plan.ProjectSet:
 		return rows * o.setRows(x.Sets)
-	case *SetOperation:
+	case *plan.SetOperation:
 		other := o.rowsOf(g.inputs[1])
 		switch x.Operator {
-		case Union:
+		case plan.Union:
 			return rows + other
-		case Intersect:
+		case plan.Intersect:
 			return math.Min(rows, other) / 2
 		}
 		return rows / 2
-	case *RecursiveUnion:
+	case *plan.RecursiveUnion:
 		return rows * 10
 	}
 	return rows
 }
 
 // leafRows is estimateRows for what has no inputs.
-func (o *optimizer) leafRows(n Node) float64 {
+func (o *optimizer) leafRows(n plan.Node) float64 {
 	switch x := n.(type) {
-	case *Scan:
+	case *plan.Scan:
 		return o.scanRows(x)
-	case *VirtualScan:
+	case *plan.VirtualScan:
 		return math.Max(1, virtualRows*o.selectivity(x.Filter))
-	case *Values:
+	case *plan.Values:
 		return float64(len(x.Rows))
-	case *FunctionScan:
+	case *plan.FunctionScan:
 		return o.setRows(x.Sets)
-	case *CommonScan:
-		return x.Table.Query.Estimated().Rows
-	case *WorkScan:
+	case *plan.CTEScan:
+		return x.CTE.Query.Estimated().Rows
+	case *plan.WorkScan:
 		return 100
 	}
 	return defaultRows
 }
 
 // setRows estimates what functions that return sets yield.
-func (o *optimizer) setRows(sets []SetItem) float64 {
+func (o *optimizer) setRows(sets []plan.SetItem) float64 {
 	rows := 1.0
 	for _, s := range sets {
 		if s.Scalar != nil {
@@ -100,9 +104,9 @@ func (o *optimizer) setRows(sets []SetItem) float64 {
 		}
 		n := 100.0
 		if s.Function.Name == "generate_series" && len(s.Arguments) >= 2 {
-			low, ok := s.Arguments[0].(*Constant)
-			high, ok2 := s.Arguments[1].(*Constant)
-			if ok && ok2 && isInteger(low.T) && isInteger(high.T) {
+			low, ok := s.Arguments[0].(*plan.Constant)
+			high, ok2 := s.Arguments[1].(*plan.Constant)
+			if ok && ok2 && plan.IsInteger(low.T) && plan.IsInteger(high.T) {
 				n = math.Max(1, float64(high.Value.I)-float64(low.Value.I)+1)
 			}
 		}

@@ -1,5 +1,5 @@
 // Package parser holds Cairn's neutral syntax tree, which its front ends
-// produce (parser/postgres, parser/mysql) and binding (sql/opt), DDL (sql/catalog) and the
+// produce (parser/postgres, parser/mysql) and binding (sql/bind), DDL (sql/catalog) and the
 // session (sql) consume. Nodes are immutable once made: plans and statements
 // are cached and shared between sessions.
 //

@@ -5,10 +5,11 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -207,8 +208,8 @@ func (d *dependents) addViews(ctx context.Context, env *Env, views []*catalog.Vi
 // dropGroupedViews drops the views that group by the table's primary key and select other columns, because they are
 // invalid without that key. It is error 2BP01 if there are any and cascade is not set. what describes the key.
 func (a *alteration) dropGroupedViews(ctx context.Context, what string, cascade bool) error {
-	views, err := a.env.viewsWhere(ctx, a.table, func(c *opt.Context, query parser.Query) (bool, error) {
-		tables, err := opt.PrimaryKeysUsed(c, query)
+	views, err := a.env.viewsWhere(ctx, a.table, func(c *bind.Context, query parser.Query) (bool, error) {
+		tables, err := bind.PrimaryKeysUsed(c, query)
 		return slices.Contains(tables, a.table.ID), err
 	})
 	if err != nil || len(views) == 0 {
@@ -433,7 +434,7 @@ func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) erro
 		return err
 	}
 	from := column.Type
-	var value opt.Scalar
+	var value plan.Scalar
 	if c.Using != nil {
 		b, err := env.bindExpression(ctx, a.old, c.Using, to, "transform expressions")
 		if err != nil {
@@ -454,14 +455,14 @@ func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) erro
 				WithHint("You might need to specify \"USING %s::%s\".", quote(column.Name), to.String())
 		}
 		if !sameStored(from, to) {
-			value = &opt.Cast{Input: &opt.Variable{ID: opt.ColumnID(column.ID), T: from}, Cast: cast}
+			value = &plan.Cast{Input: &plan.Variable{ID: plan.ColumnID(column.ID), T: from}, Cast: cast}
 		}
 	}
 	if to.HasDomain() && catalog.StoredTypeOf(to) != catalog.StoredTypeOf(from) {
 		if value == nil {
-			value = &opt.Variable{ID: opt.ColumnID(column.ID), T: from}
+			value = &plan.Variable{ID: plan.ColumnID(column.ID), T: from}
 		}
-		if value, err = opt.DomainOf(env.storedContext(ctx), value, to); err != nil {
+		if value, err = bind.DomainOf(env.storedContext(ctx), value, to); err != nil {
 			return err
 		}
 	}
@@ -471,7 +472,7 @@ func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) erro
 
 // retype gives a column a type, which was written as name. Its rows get a value, unless that is nil.
 func (a *alteration) retype(
-	ctx context.Context, column *catalog.Column, to *types.T, value opt.Scalar, name *parser.TypeName,
+	ctx context.Context, column *catalog.Column, to *types.T, value plan.Scalar, name *parser.TypeName,
 ) error {
 	t, env := a.table, a.env
 	if value != nil {

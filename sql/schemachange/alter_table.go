@@ -5,10 +5,11 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -42,7 +43,7 @@ type alteration struct {
 // from the new ones where after is set.
 type columnValue struct {
 	column catalog.ColumnID
-	value  opt.Scalar
+	value  plan.Scalar
 	after  bool
 }
 
@@ -361,7 +362,7 @@ func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error 
 	column, env := a.table.Column(id), a.env
 	if column.Type.HasDomain() && column.Generated == "" && column.OwnedSequence == 0 {
 		// Whatever rows there are get a value that the domain has to allow.
-		value, err := opt.ColumnDefault(env.storedContext(ctx), a.table, column)
+		value, err := bind.ColumnDefault(env.storedContext(ctx), a.table, column)
 		if err != nil {
 			return err
 		}
@@ -389,7 +390,7 @@ func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error 
 		if err != nil {
 			return err
 		}
-		if opt.Volatility(b.scalar) == 'v' {
+		if plan.Volatility(b.scalar) == 'v' {
 			a.rewrite = true
 			a.set = append(a.set, columnValue{id, b.scalar, false})
 			return nil
@@ -767,11 +768,12 @@ func (a *alteration) rewriteViews(ctx context.Context) ([]rewrittenSQL, error) {
 	if slices.EqualFunc(before, after, func(b, c *catalog.Column) bool { return b.ID == c.ID }) {
 		return nil, nil
 	}
-	layout := make([]opt.LayoutColumn, len(after))
+	layout := make([]bind.LayoutColumn, len(after))
 	for i, c := range after {
-		layout[i] = opt.LayoutColumn{Name: c.Name, Added: a.old.Column(c.ID) == nil}
+		layout[i] = bind.LayoutColumn{Name: c.Name, Added: a.old.Column(c.ID) == nil}
 	}
-	return a.env.rewriteDependents(ctx, opt.Renaming{ColumnOf: a.table.ID, Layout: layout}, []catalog.Relation{a.table})
+	return a.env.rewriteDependents(ctx, bind.Renaming{ColumnOf: a.table.ID, Layout: layout},
+		[]catalog.Relation{a.table})
 }
 
 // followRenumbering updates the statement's copies of other tables, which are written last, with the new IDs of the
@@ -841,7 +843,7 @@ func (a *alteration) rewriteRows(ctx context.Context, own bool) error {
 // transform returns how old rows become new ones.
 func (a *alteration) transform(ctx context.Context) (func(row []types.Datum) error, error) {
 	env, t := a.env, a.table
-	var before, after []opt.Scalar
+	var before, after []plan.Scalar
 	var beforeIDs, afterIDs []catalog.ColumnID
 	var numbered []catalog.ColumnID
 	for _, s := range a.set {

@@ -9,9 +9,9 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
@@ -121,7 +121,7 @@ func (b *build) change(row []types.Datum) error {
 
 // derivation returns what computes the columns that only a table's indexes have.
 func (env *Env) derivation(ctx context.Context, t *catalog.Table) (*exec.Derivation, error) {
-	computed, err := opt.TableComputed(env.storedContext(ctx), t)
+	computed, err := bind.IndexExpressions(env.storedContext(ctx), t)
 	if err != nil {
 		return nil, err
 	}

@@ -7,9 +7,9 @@ import (
 
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -292,7 +292,7 @@ func (c *tableChange) bindDefaults(ctx context.Context) error {
 				)
 			}
 		}
-		if opt.Volatility(withoutAssignmentCast(b.scalar)) != 'i' {
+		if plan.Volatility(withoutAssignmentCast(b.scalar)) != 'i' {
 			return pgerror.New(pgerror.InvalidObjectDefinition, "generation expression is not immutable")
 		}
 		column.Generated = b.text
@@ -303,8 +303,8 @@ func (c *tableChange) bindDefaults(ctx context.Context) error {
 
 // withoutAssignmentCast removes the conversion of an expression to its column's type, which PostgreSQL does not require
 // to be immutable.
-func withoutAssignmentCast(s opt.Scalar) opt.Scalar {
-	if cast, ok := s.(*opt.Cast); ok && cast.Implicit {
+func withoutAssignmentCast(s plan.Scalar) plan.Scalar {
+	if cast, ok := s.(*plan.Cast); ok && cast.Implicit {
 		return cast.Input
 	}
 	return s

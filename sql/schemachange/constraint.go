@@ -7,9 +7,9 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -109,8 +109,8 @@ func inOrderOfUse(b bound) (columns []catalog.ColumnID) {
 			columns = append(columns, id)
 		}
 	}
-	opt.Walk(b.scalar, func(s opt.Scalar) {
-		if v, ok := s.(*opt.Variable); ok && slices.Contains(b.columns, catalog.ColumnID(v.ID)) {
+	plan.Walk(b.scalar, func(s plan.Scalar) {
+		if v, ok := s.(*plan.Variable); ok && slices.Contains(b.columns, catalog.ColumnID(v.ID)) {
 			add(catalog.ColumnID(v.ID))
 		}
 	})

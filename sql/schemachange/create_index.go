@@ -7,10 +7,11 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -160,7 +161,7 @@ func (env *Env) newIndex(ctx context.Context, t *catalog.Table, s *parser.Create
 		}
 		name := column.Name
 		if column.Computed != "" {
-			name = opt.IndexExpressionName(e.Expression)
+			name = bind.IndexExpressionName(e.Expression)
 		}
 		names = append(names, unusedName(names, name))
 		key := catalog.IndexColumn{Column: column.ID, Descending: e.Descending, NullsFirst: e.NullsFirst}
@@ -230,7 +231,7 @@ func (c *tableChange) indexExpression(ctx context.Context, e parser.Expression) 
 	if err != nil {
 		return nil, err
 	}
-	if v, ok := b.scalar.(*opt.Variable); ok {
+	if v, ok := b.scalar.(*plan.Variable); ok {
 		return c.table.Column(catalog.ColumnID(v.ID)), nil
 	}
 	if err := requireIndexExpression(e, b, "expression"); err != nil {
@@ -264,7 +265,7 @@ func requireIndexExpression(e parser.Expression, b bound, part string) error {
 }
 
 func requireImmutable(b bound, part string) error {
-	if opt.Volatility(b.scalar) != 'i' {
+	if plan.Volatility(b.scalar) != 'i' {
 		return pgerror.Newf(pgerror.InvalidObjectDefinition, "functions in index %s must be marked IMMUTABLE", part)
 	}
 	return nil
@@ -283,8 +284,8 @@ func (c *tableChange) computedColumn(b bound) *catalog.Column {
 // describeComputed stores how a computed column is written, now that the table's columns
 // have the names that they have.
 func (env *Env) describeComputed(t *catalog.Table, column *catalog.Column, b bound) {
-	column.Computed, column.Uses, column.Bare = b.text, b.columns, opt.IsBareCall(b.scalar)
-	column.Name = opt.DeparsePretty(b.scalar, func(id opt.ColumnID) string {
+	column.Computed, column.Uses, column.Bare = b.text, b.columns, bind.IsBareCall(b.scalar)
+	column.Name = bind.DeparsePretty(b.scalar, func(id plan.ColumnID) string {
 		return quote(t.Column(catalog.ColumnID(id)).Name)
 	})
 	if !column.Bare {

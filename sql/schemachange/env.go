@@ -6,13 +6,14 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -44,8 +45,8 @@ func nameOf(t parser.TableName) catalog.Name {
 func display(t parser.TableName) string { return nameOf(t).String() }
 
 // planContext returns what binding needs.
-func (env *Env) planContext(ctx context.Context) *opt.Context {
-	return &opt.Context{
+func (env *Env) planContext(ctx context.Context) *bind.Context {
+	return &bind.Context{
 		Ctx: ctx, Resolver: env.Catalog, Types: env.Types, Text: env.Text,
 		StoredGrammar:   postgres.StoredGrammar,
 		ParseExpression: ParseExpression,
@@ -57,7 +58,7 @@ func (env *Env) planContext(ctx context.Context) *opt.Context {
 
 // storedContext is planContext for text of the catalog: errors have no
 // positions in it.
-func (env *Env) storedContext(ctx context.Context) *opt.Context {
+func (env *Env) storedContext(ctx context.Context) *bind.Context {
 	c := env.planContext(ctx)
 	c.Text = ""
 	return c
@@ -78,7 +79,7 @@ func ParseExpression(text string) (parser.Expression, error) {
 }
 
 // evaluate computes an expression without columns.
-func (env *Env) evaluate(ctx context.Context, s opt.Scalar) (types.Datum, error) {
+func (env *Env) evaluate(ctx context.Context, s plan.Scalar) (types.Datum, error) {
 	return exec.EvalScalar(ctx, env.execution(), s)
 }
 
@@ -328,7 +329,7 @@ func serialOf(t *parser.TypeName) *types.T {
 
 // bound is a bound expression of a table, with its text to be stored.
 type bound struct {
-	scalar  opt.Scalar
+	scalar  plan.Scalar
 	columns []catalog.ColumnID
 	text    string
 }
@@ -341,18 +342,18 @@ func (env *Env) bindExpression(
 }
 
 func (env *Env) bindWith(
-	c *opt.Context, table *catalog.Table, e parser.Expression, want *types.T, what string,
+	c *bind.Context, table *catalog.Table, e parser.Expression, want *types.T, what string,
 ) (bound, error) {
-	s, columns, err := opt.BindTableExpression(c, table, e, want, what)
+	s, columns, err := bind.TableExpression(c, table, e, want, what)
 	if err != nil {
 		return bound{}, err
 	}
-	if (what == "check constraints" || strings.HasPrefix(what, "index ")) && opt.UsesWholeRow(s) {
+	if (what == "check constraints" || strings.HasPrefix(what, "index ")) && plan.UsesWholeRow(s) {
 		// The stored text would list today's columns, without their names.
 		return bound{}, pgerror.Unsupported("a reference to the whole row in " + what).
 			WithHint("Name the columns instead.")
 	}
-	text := opt.DeparseStored(s, func(id opt.ColumnID) string {
+	text := bind.DeparseStored(s, func(id plan.ColumnID) string {
 		if table == nil {
 			return ""
 		}
@@ -360,7 +361,7 @@ func (env *Env) bindWith(
 			return quote(column.Name)
 		}
 		return ""
-	}, opt.Renaming{})
+	}, bind.Renaming{})
 	slices.Sort(columns)
 	return bound{s, slices.Compact(columns), text}, nil
 }

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -90,7 +90,7 @@ func (env *Env) checkBody(ctx context.Context, f *catalog.Function) error {
 	if env.SkipFunctionBodies {
 		return nil
 	}
-	return opt.CheckFunction(env.storedContext(ctx), f)
+	return bind.CheckFunction(env.storedContext(ctx), f)
 }
 
 // functionLike finds the function with the name, schema and parameters of f.

@@ -231,7 +231,7 @@ func (env *Env) addColumnPrivilege(
 			return err
 		}
 	}
-	columns := catalog.ColumnsOf(d)
+	columns := catalog.ColumnIDsOf(d)
 	for _, name := range p.Columns {
 		i := slices.IndexFunc(columns, func(c catalog.Column) bool {
 			return c.Name == name && !c.Dropped && !c.Hidden && c.State == catalog.Public
@@ -267,7 +267,7 @@ func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descript
 		}
 		changes[0] = env.grantable(s, d, catalog.GrantsOf(d), whole, strconv.Quote(h.Name), len(s.Privileges) == 0)
 	}
-	for _, c := range catalog.ColumnsOf(d) {
+	for _, c := range catalog.ColumnIDsOf(d) {
 		acl := slices.Concat(catalog.GrantsOf(d), c.Grants)
 		if implied := whole & catalog.ColumnPrivileges; s.Revoke && implied != 0 && columns[c.ID] == 0 {
 			// Revoking a privilege on a relation revokes it on each column too.
@@ -294,7 +294,7 @@ func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descript
 			if column == 0 {
 				*acl, n.Head().Granted = catalog.GrantsOf(n), true
 			} else {
-				acl = &catalog.ColumnsOf(n)[column-1].Grants
+				acl = &catalog.ColumnIDsOf(n)[column-1].Grants
 			}
 			if *acl, err = changeACL(*acl, s, grantees, g.Grantor, n.Head().Owner, g.Privileges); err != nil {
 				return err

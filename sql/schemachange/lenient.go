@@ -10,11 +10,12 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
@@ -387,9 +388,9 @@ func (a *alteration) redeclare(ctx context.Context, column *catalog.Column, d *p
 	if before != nil && len(now.Members) > len(before.Members) {
 		now.Members = now.Members[:len(before.Members)]
 	}
-	var value opt.Scalar
+	var value plan.Scalar
 	if !(same || sameStored(from, to)) || now.IsNarrower() && !reflect.DeepEqual(before, &now) {
-		value = opt.Stored(&opt.Variable{ID: opt.ColumnID(column.ID), T: from}, &catalog.Column{
+		value = bind.Stored(&plan.Variable{ID: plan.ColumnID(column.ID), T: from}, &catalog.Column{
 			Name: column.Name, Type: to, Declared: d.Declared,
 		})
 	}
@@ -470,7 +471,7 @@ func (a *alteration) restartAutoIncrement(ctx context.Context, wanted int64) err
 }
 
 // spelled returns what a column of a view or a new table keeps of its query's label, nil for nothing.
-func spelled(name string, c opt.ResultColumn) *mysqltypes.Declaration {
+func spelled(name string, c plan.ResultColumn) *mysqltypes.Declaration {
 	if c.Label == name || !strings.EqualFold(c.Label, name) {
 		return nil
 	}

@@ -216,7 +216,7 @@ func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []st
 		for _, o := range statisticsOwnedBy(d, role) {
 			lines = append(lines, "owner of statistics object "+quote(o.Name))
 		}
-		for _, c := range catalog.ColumnsOf(d) {
+		for _, c := range catalog.ColumnIDsOf(d) {
 			if !c.Dropped && h.Owner != role && c.Grants.Mentions(role) {
 				lines = append(lines, "privileges for column "+quote(c.Name)+" of "+env.describe(ctx, d))
 			}

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -128,7 +128,7 @@ func (env *Env) policyText(ctx context.Context, t *catalog.Table, condition pars
 	}
 	c := env.planContext(ctx)
 	c.Text = "" // PostgreSQL reports no positions in a policy.
-	text, err := opt.DeparseQuery(c, query, opt.StoredQuery)
+	text, err := bind.DeparseQuery(c, query, bind.StoredQuery)
 	if e, ok := err.(*pgerror.Error); ok {
 		worded := *e
 		worded.Message = strings.NewReplacer("argument of WHERE", "argument of POLICY",
@@ -216,7 +216,7 @@ func (env *Env) policiesUsing(ctx context.Context, t *catalog.Table, column stri
 				if err != nil {
 					return nil, err
 				}
-				if uses, err := opt.QueryUsesColumn(env.storedContext(ctx), query, t.ID, column); err != nil {
+				if uses, err := bind.QueryUsesColumn(env.storedContext(ctx), query, t.ID, column); err != nil {
 					return nil, err
 				} else if uses {
 					found = append(found, policyName{owner, p.Name})

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -89,7 +89,7 @@ func (env *Env) move(ctx context.Context, r catalog.Relation, name string, schem
 			return err
 		}
 	}
-	renaming := opt.Renaming{Relations: map[catalog.ID]catalog.Name{r.Head().ID: {Schema: to.Name, Object: name}}}
+	renaming := bind.Renaming{Relations: map[catalog.ID]catalog.Name{r.Head().ID: {Schema: to.Name, Object: name}}}
 	return env.withRenaming(ctx, renaming, []catalog.Relation{r}, func() error {
 		n := catalog.Clone[catalog.Descriptor](r)
 		if err := env.Catalog.Rename(ctx, n, name, schema); err != nil {
@@ -205,7 +205,7 @@ func (env *Env) renameColumn(ctx context.Context, s *parser.Rename) error {
 
 // storeRenamedColumn stores a clone of a table or view with a renamed column, and makes stored SQL follow.
 func (env *Env) storeRenamedColumn(ctx context.Context, n catalog.Relation, s *parser.Rename) error {
-	r := opt.Renaming{ColumnOf: n.Head().ID, Column: s.Name, NewColumn: s.NewName}
+	r := bind.Renaming{ColumnOf: n.Head().ID, Column: s.Name, NewColumn: s.NewName}
 	return env.withRenaming(ctx, r, []catalog.Relation{n}, func() error { return env.Catalog.Write(ctx, n) })
 }
 
@@ -297,7 +297,7 @@ func (env *Env) renameSchema(ctx context.Context, s *parser.Rename) error {
 	if err != nil {
 		return err
 	}
-	renaming := opt.Renaming{Relations: map[catalog.ID]catalog.Name{}}
+	renaming := bind.Renaming{Relations: map[catalog.ID]catalog.Name{}}
 	for _, r := range relations {
 		renaming.Relations[r.Head().ID] = catalog.Name{Schema: s.NewName, Object: r.Head().Name}
 	}

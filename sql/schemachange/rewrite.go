@@ -7,8 +7,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -147,11 +147,11 @@ func (env *Env) checkNotNull(ctx context.Context, t *catalog.Table, own bool, co
 }
 
 // evaluator computes expressions over the rows of a table.
-func (env *Env) evaluator(ctx context.Context, t *catalog.Table, expressions ...opt.Scalar) (*exec.Evaluator, error) {
-	columns := make([]opt.ColumnID, len(t.Columns))
+func (env *Env) evaluator(ctx context.Context, t *catalog.Table, expressions ...plan.Scalar) (*exec.Evaluator, error) {
+	columns := make([]plan.ColumnID, len(t.Columns))
 	columnTypes := make([]*types.T, len(t.Columns))
 	for i := range t.Columns {
-		columns[i], columnTypes[i] = opt.ColumnID(t.Columns[i].ID), t.Columns[i].Type
+		columns[i], columnTypes[i] = plan.ColumnID(t.Columns[i].ID), t.Columns[i].Type
 	}
 	return exec.NewEvaluator(ctx, env.execution(), columns, columnTypes, expressions)
 }

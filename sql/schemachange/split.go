@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/rowenc"
@@ -52,7 +52,7 @@ func (env *Env) splitAt(ctx context.Context, s *parser.SplitAt) error {
 		}
 		values := make([]types.Datum, len(row))
 		for i, e := range row {
-			value, _, err := opt.BindTableExpression(c, nil, e, t.Column(ix.Columns[i].Column).Type, "SPLIT AT")
+			value, _, err := bind.TableExpression(c, nil, e, t.Column(ix.Columns[i].Column).Type, "SPLIT AT")
 			if err != nil {
 				return err
 			}

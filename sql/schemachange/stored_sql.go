@@ -4,10 +4,11 @@ import (
 	"context"
 	"reflect"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 )
 
 // The catalog stores defaults, checks, generated columns, index expressions and views as SQL text with qualified names.
@@ -17,7 +18,7 @@ import (
 // withRenaming runs change, which renames the given objects as r describes, and makes the stored SQL of the objects and
 // of everything that depends on them follow.
 func (env *Env) withRenaming(
-	ctx context.Context, r opt.Renaming, objects []catalog.Relation, change func() error,
+	ctx context.Context, r bind.Renaming, objects []catalog.Relation, change func() error,
 ) error {
 	rewritten, err := env.rewriteDependents(ctx, r, objects)
 	if err != nil {
@@ -39,7 +40,7 @@ type rewrittenSQL struct {
 // rewriteDependents computes the new texts of the objects and their direct and indirect dependents, and locks the
 // tables among them whose texts change.
 func (env *Env) rewriteDependents(
-	ctx context.Context, r opt.Renaming, objects []catalog.Relation,
+	ctx context.Context, r bind.Renaming, objects []catalog.Relation,
 ) ([]rewrittenSQL, error) {
 	var ids []catalog.ID
 	seen := map[catalog.ID]bool{}
@@ -85,7 +86,7 @@ func (env *Env) rewriteDependents(
 }
 
 // rewriteSQL returns the texts of d that a renaming changes, with their new forms.
-func (env *Env) rewriteSQL(ctx context.Context, d catalog.Relation, r opt.Renaming) (map[string]string, error) {
+func (env *Env) rewriteSQL(ctx context.Context, d catalog.Relation, r bind.Renaming) (map[string]string, error) {
 	if v, ok := d.(*catalog.View); ok && v.Orphaned {
 		return nil, nil // It cannot be bound.
 	}
@@ -102,7 +103,7 @@ func (env *Env) rewriteSQL(ctx context.Context, d catalog.Relation, r opt.Renami
 		if !s.IsQuery && r.Types == nil && (s.Over == nil || s.Over.ID != r.ColumnOf || r.NewColumn == "") {
 			continue
 		}
-		before, err := env.printSQL(ctx, d, s, opt.Renaming{})
+		before, err := env.printSQL(ctx, d, s, bind.Renaming{})
 		if err != nil {
 			return nil, err
 		}
@@ -139,24 +140,26 @@ func dependsOnLayout(d catalog.Relation) (depends bool, _ error) {
 }
 
 // printSQL binds a stored text of d and prints it with new names.
-func (env *Env) printSQL(ctx context.Context, d catalog.Relation, s catalog.StoredSQL, r opt.Renaming) (string, error) {
+func (env *Env) printSQL(
+	ctx context.Context, d catalog.Relation, s catalog.StoredSQL, r bind.Renaming,
+) (string, error) {
 	c := env.storedContext(ctx)
 	if s.IsQuery {
 		query, err := parseStoredQuery(*s.Text)
 		if err != nil {
 			return "", err
 		}
-		return opt.DeparseRenamedQuery(c, query, r)
+		return bind.DeparseRenamedQuery(c, query, r)
 	}
 	e, err := ParseExpression(*s.Text)
 	if err != nil {
 		return "", err
 	}
-	scalar, _, err := opt.BindTableExpression(c, s.Over, e, nil, "expressions")
+	scalar, _, err := bind.TableExpression(c, s.Over, e, nil, "expressions")
 	if err != nil {
 		return "", err
 	}
-	return opt.DeparseStored(scalar, func(id opt.ColumnID) string {
+	return bind.DeparseStored(scalar, func(id plan.ColumnID) string {
 		name := s.Over.Columns[id-1].Name
 		switch {
 		case d.Kind() == catalog.TypeKind:
@@ -206,7 +209,7 @@ func (env *Env) storeRewritten(ctx context.Context, rewritten []rewrittenSQL) er
 	}
 	for _, d := range verify {
 		for _, s := range catalog.StoredSQLOf(d) {
-			if _, err := env.printSQL(ctx, d, s, opt.Renaming{}); err != nil && pgerror.Code(err)[:2] == "42" {
+			if _, err := env.printSQL(ctx, d, s, bind.Renaming{}); err != nil && pgerror.Code(err)[:2] == "42" {
 				return pgerror.Newf(pgerror.FeatureNotSupported, "cannot adapt %s to the new name",
 					env.describe(ctx, d)).
 					WithDetail("Its definition could no longer be read: %v.", err).

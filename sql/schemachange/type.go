@@ -6,10 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -456,7 +457,7 @@ func (env *Env) addDomainCheck(ctx context.Context, t *catalog.Type, k *parser.C
 			pgerror.New(pgerror.InvalidObjectDefinition, "check constraints for domains cannot be marked NO INHERIT"),
 			k.Position)
 	}
-	scalar, _, err := opt.BindTableExpression(env.planContext(ctx), t.ValueTable(), k.Expression, types.Boolean,
+	scalar, _, err := bind.TableExpression(env.planContext(ctx), t.ValueTable(), k.Expression, types.Boolean,
 		"check constraints")
 	if err != nil {
 		return err
@@ -466,7 +467,7 @@ func (env *Env) addDomainCheck(ctx context.Context, t *catalog.Type, k *parser.C
 	}
 	check := catalog.Check{
 		Name: k.Name, NotValid: k.NotValid,
-		Expr: opt.DeparseStored(scalar, func(opt.ColumnID) string { return "VALUE" }, opt.Renaming{}),
+		Expr: bind.DeparseStored(scalar, func(plan.ColumnID) string { return "VALUE" }, bind.Renaming{}),
 	}
 	if check.Name != "" && taken(check.Name) {
 		return pgerror.Newf(pgerror.DuplicateObject, "constraint %q for domain %q already exists", check.Name, t.Name)
@@ -670,7 +671,7 @@ func (env *Env) moveType(ctx context.Context, t *catalog.Type, name string, sche
 // renameInType stores a clone of a type that has another name, schema, label or attribute name, and makes the stored
 // SQL that uses the type follow.
 func (env *Env) renameInType(ctx context.Context, t *catalog.Type) error {
-	r := opt.Renaming{Types: env.Catalog.TypeSet().With(map[catalog.ID]catalog.Descriptor{t.ID: t})}
+	r := bind.Renaming{Types: env.Catalog.TypeSet().With(map[catalog.ID]catalog.Descriptor{t.ID: t})}
 	return env.withRenaming(ctx, r, []catalog.Relation{t}, func() error { return env.Catalog.Write(ctx, t) })
 }
 

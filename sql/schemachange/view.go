@@ -6,11 +6,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -84,19 +86,19 @@ func (env *Env) storeReplaced(ctx context.Context, old, v *catalog.View) error {
 	if len(v.Columns) == len(old.Columns) {
 		return write()
 	}
-	layout := make([]opt.LayoutColumn, len(v.Columns))
+	layout := make([]bind.LayoutColumn, len(v.Columns))
 	for i, c := range v.Columns {
-		layout[i] = opt.LayoutColumn{Name: c.Name, Added: i >= len(old.Columns)}
+		layout[i] = bind.LayoutColumn{Name: c.Name, Added: i >= len(old.Columns)}
 	}
-	return env.withRenaming(ctx, opt.Renaming{ColumnOf: v.ID, Layout: layout}, []catalog.Relation{v}, write)
+	return env.withRenaming(ctx, bind.Renaming{ColumnOf: v.ID, Layout: layout}, []catalog.Relation{v}, write)
 }
 
 // describeQuery returns the columns of a query. It evaluates nothing and does not require the query's materialized
 // views to be populated, because the query may never run.
-func (env *Env) describeQuery(ctx context.Context, query parser.Query) (*opt.Plan, error) {
+func (env *Env) describeQuery(ctx context.Context, query parser.Query) (*plan.Plan, error) {
 	c := env.planContext(ctx)
 	c.DescribeOnly = true
-	return opt.Build(c, query)
+	return planner.Build(c, query)
 }
 
 // bindView binds a view's query and returns its columns, text and dependencies.
@@ -133,12 +135,12 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 			ID: catalog.ColumnID(i + 1), Name: name, Type: t, Declared: spelled(name, column),
 		})
 	}
-	if v.Query, err = opt.DeparseQuery(env.planContext(ctx), s.Query, opt.StoredQuery); err != nil {
+	if v.Query, err = bind.DeparseQuery(env.planContext(ctx), s.Query, bind.StoredQuery); err != nil {
 		return nil, err
 	}
 	stored, err := viewQuery(v)
 	if err == nil {
-		_, err = opt.DeparseQuery(env.storedContext(ctx), stored, opt.StoredQuery)
+		_, err = bind.DeparseQuery(env.storedContext(ctx), stored, bind.StoredQuery)
 	}
 	if strings.HasPrefix(pgerror.Code(err), "42") {
 		return nil, pgerror.Unsupported("this query in a view").
@@ -185,7 +187,7 @@ func (env *Env) setViewOptions(ctx context.Context, v *catalog.View, options []p
 		return err
 	}
 	if v.Check != "" {
-		if why := opt.NotUpdatable(env.storedContext(ctx), v); why != "" {
+		if why := bind.NotUpdatable(env.storedContext(ctx), v); why != "" {
 			return pgerror.New(pgerror.FeatureNotSupported,
 				"WITH CHECK OPTION is supported only on automatically updatable views").WithHint("%s", why)
 		}
@@ -338,14 +340,14 @@ func parseStoredQuery(text string) (parser.Query, error) {
 
 // viewsUsing returns the views that use a column of a table.
 func (env *Env) viewsUsing(ctx context.Context, t *catalog.Table, column catalog.ColumnID) ([]*catalog.View, error) {
-	return env.viewsWhere(ctx, t, func(c *opt.Context, query parser.Query) (bool, error) {
-		return opt.QueryUsesColumn(c, query, t.ID, t.Column(column).Name)
+	return env.viewsWhere(ctx, t, func(c *bind.Context, query parser.Query) (bool, error) {
+		return bind.QueryUsesColumn(c, query, t.ID, t.Column(column).Name)
 	})
 }
 
 // viewsWhere returns the views that read a table and whose queries pass a test.
 func (env *Env) viewsWhere(
-	ctx context.Context, t *catalog.Table, test func(*opt.Context, parser.Query) (bool, error),
+	ctx context.Context, t *catalog.Table, test func(*bind.Context, parser.Query) (bool, error),
 ) (views []*catalog.View, err error) {
 	for _, id := range t.Dependents {
 		r, err := env.Catalog.RelationByID(ctx, id)

@@ -118,7 +118,7 @@ func columnGrants(public bool) systemtable.Definition {
 		for _, d := range r.grantedRelations() {
 			owner := d.Head().Owner
 			whole := slices.Clip(r.grantRows(nil, catalog.GrantsOf(d), owner, catalog.ColumnPrivileges, public))
-			for _, c := range catalog.ColumnsOf(d) {
+			for _, c := range catalog.ColumnIDsOf(d) {
 				if c.Dropped || c.Hidden || c.State != catalog.Public {
 					continue
 				}

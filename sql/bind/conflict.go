@@ -1,0 +1,276 @@
+package bind
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+)
+
+// onConflict binds ON CONFLICT. Expressions refer to the existing row by name, optionally qualified with schema.
+func (x *insertion) onConflict(node *plan.Insert, schema, name string) error {
+	b, e := x.b, x.e.OnConflict
+	out := &plan.OnConflict{Update: e.Update, InOrder: e.InOrder, Replace: e.Replace, SkipViolations: x.e.Tolerant}
+	arbiters, err := x.arbiters(e)
+	if err != nil {
+		return err
+	}
+	out.Arbiters = arbiters
+	x.readArbiters(arbiters)
+	node.OnConflict = out
+	if !e.Update && !e.Replace {
+		return nil
+	}
+	if len(arbiters) == 0 && !e.InOrder {
+		return b.fail(e.Position, pgerror.Syntax,
+			"ON CONFLICT DO UPDATE requires inference specification or constraint name").
+			WithHint("For example, ON CONFLICT (column_name).")
+	}
+	for _, c := range x.table.StoredColumns() {
+		out.Existing = append(out.Existing, plan.TableColumn{ID: b.NewColumn(c.Name, c.Type), Column: c.ID})
+	}
+	if e.Replace {
+		if x.view != nil && len(x.view.conditions) > 0 {
+			// The row that is replaced could be one that the view hides.
+			return pgerror.Unsupported("REPLACE into a view that has a WHERE clause")
+		}
+		return nil
+	}
+	s := &space{parent: x.s.parent, common: x.s.common, place: placeUpdate}
+	existing := x.relationOver(s, name, out.Existing)
+	excluded := &relation{name: "excluded", nameVisible: true, columns: x.relationOver(s, "excluded", x.row).columns}
+	if x.view != nil {
+		for _, k := range x.view.conditions {
+			visible := &plan.IsTruth{Argument: x.view.over(b, k.Expr, out.Existing), Value: plan.True}
+			out.Visible = append(out.Visible, plan.Check{Name: k.Name, View: true, Expr: visible})
+		}
+	}
+	existing.schema = schema
+	s.relations, excluded.columnsVisible = []*relation{existing, excluded}, !e.InOrder
+	assigned, err := x.view.assignments(b, e.Set, plan.TagInsert, x.storage().lenient)
+	if err != nil {
+		return err
+	}
+	set, err := b.assignments(s, x.table, out.Existing, assigned, x.storage())
+	if err != nil {
+		return err
+	}
+	x.use.assign(set)
+	if out.Set, err = b.touched(x.table, out.Existing, set); err != nil {
+		return err
+	}
+	if e.Where != nil {
+		s.place = placeWhere
+		if out.Where, err = b.boolean(s, e.Where, "WHERE"); err != nil {
+			return err
+		}
+	}
+	return x.conflictGenerated(out)
+}
+
+// readArbiters records the key columns of the arbiters as read, because the statement reveals whether a key exists.
+func (x *insertion) readArbiters(arbiters []*catalog.Index) {
+	for _, ix := range arbiters {
+		x.use.need |= catalog.MaySelect
+		for _, c := range x.table.VisibleColumns() {
+			if ix.IsKeyColumn(c.ID) || x.table.UsesColumn(ix, c.ID) && !slices.Contains(ix.Stored, c.ID) {
+				x.use.add(catalog.MaySelect, c.ID)
+			}
+		}
+	}
+}
+
+// conflictGenerated adds the generated columns that depend on what is set.
+func (x *insertion) conflictGenerated(out *plan.OnConflict) error {
+	b := x.b
+	row := slices.Clone(out.Existing)
+	values := map[plan.ColumnID]plan.Scalar{}
+	for _, v := range out.Set {
+		values[plan.FindColumn(row, v.Column)] = v.Value
+	}
+	for _, c := range x.table.StoredColumns() {
+		if c.Generated == "" {
+			continue
+		}
+		g, err := b.expressionOver(x.table, c.Generated, row, "column generation expressions")
+		if err != nil {
+			return err
+		}
+		if g, err = b.assign(g, c, parser.NoPosition); err != nil {
+			return err
+		}
+		g = plan.MapScalar(g, func(s plan.Scalar) plan.Scalar {
+			if v, ok := s.(*plan.Variable); ok {
+				return values[v.ID]
+			}
+			return nil
+		})
+		out.Set = append(out.Set, plan.ColumnValue{Column: c.ID, Value: g})
+	}
+	return nil
+}
+
+// arbiters finds the unique indexes that ON CONFLICT names.
+func (x *insertion) arbiters(e *parser.OnConflict) (found []*catalog.Index, err error) {
+	b, t := x.b, x.table
+	unique := []*catalog.Index{}
+	if t.HasPrimaryKey() {
+		unique = append(unique, &t.Primary)
+	}
+	for _, ix := range t.PublicIndexes() {
+		if ix.Unique || ix.Deferrable {
+			unique = append(unique, ix)
+		}
+	}
+	defer func() {
+		if slices.ContainsFunc(found, func(ix *catalog.Index) bool { return ix.Deferrable }) {
+			found, err = nil, pgerror.New(pgerror.ObjectNotInPrerequisiteState,
+				"ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters")
+		}
+	}()
+	if e.Constraint != "" {
+		if x.view != nil {
+			return nil, pgerror.Newf(pgerror.UndefinedObject, "constraint %q for table %q does not exist", e.Constraint,
+				x.view.view.Name)
+		}
+		for _, ix := range unique {
+			if ix.Name == e.Constraint && (ix.Constraint || ix.Primary) {
+				return []*catalog.Index{ix}, nil
+			}
+		}
+		return nil, pgerror.Newf(pgerror.UndefinedObject, "constraint %q for table %q does not exist",
+			e.Constraint, t.Name)
+	}
+	if len(e.Elements) == 0 {
+		for _, ix := range unique { // any may be met
+			if ix.Deferrable {
+				return []*catalog.Index{ix}, nil
+			}
+		}
+		return nil, nil
+	}
+	s, row := x.conflictSpace()
+	var columns []catalog.ColumnID
+	var expressions []plan.Scalar
+	for _, k := range e.Elements {
+		if x.view != nil && k.Expression == nil {
+			k.Expression = &parser.ColumnReference{Position: k.Position, Names: []string{k.Column}}
+		}
+		if k.Expression != nil {
+			v, err := b.scalar(s, k.Expression)
+			if err != nil {
+				return nil, err
+			}
+			if own, ok := v.(*plan.Variable); ok {
+				columns = append(columns,
+					row[slices.IndexFunc(row, func(c plan.TableColumn) bool { return c.ID == own.ID })].Column)
+				continue
+			}
+			expressions = append(expressions, v)
+			continue
+		}
+		c := t.ColumnNamed(k.Column)
+		if c == nil {
+			return nil, b.fail(k.Position, pgerror.UndefinedColumn, "column %q does not exist", k.Column)
+		}
+		if !slices.Contains(columns, c.ID) {
+			columns = append(columns, c.ID)
+		}
+	}
+	var where plan.Scalar
+	if e.Predicate != nil {
+		if where, err = b.boolean(s, e.Predicate, "WHERE"); err != nil {
+			return nil, err
+		}
+	}
+	for _, ix := range unique {
+		covers, err := x.coversConflict(ix, columns, expressions, where, row)
+		if err != nil {
+			return nil, err
+		}
+		if covers {
+			found = append(found, ix)
+		}
+	}
+	if len(found) == 0 {
+		return nil, pgerror.New(pgerror.InvalidColumnReference,
+			"there is no unique or exclusion constraint matching the ON CONFLICT specification")
+	}
+	return found, nil
+}
+
+// separateColumns gives each column of the proposed row an ID of its own. In INSERT … SELECT g, g two columns start out
+// with one, but DO UPDATE can give them different values.
+func (x *insertion) separateColumns() {
+	b := x.b
+	p := b.NewProjector(x.node)
+	var seen plan.ColumnSet
+	for i, c := range x.row {
+		if seen.Has(c.ID) {
+			column := x.table.Column(c.Column)
+			x.row[i].ID = b.NewColumn(column.Name, b.TypeOf(c.ID))
+			p.Items = append(p.Items, plan.Item{ID: x.row[i].ID, Value: b.Variable(c.ID)})
+		}
+		seen.Add(c.ID)
+	}
+	x.node = p.Finish()
+}
+
+// coversConflict reports whether a unique index is what the elements and the condition
+// of ON CONFLICT mean. row has the plan's ids of the table's columns.
+func (x *insertion) coversConflict(
+	ix *catalog.Index, columns []catalog.ColumnID, expressions []plan.Scalar, where plan.Scalar, row []plan.TableColumn,
+) (bool, error) {
+	b, t := x.b, x.table
+	var own []plan.Scalar
+	plain := 0
+	for _, k := range ix.Columns {
+		c := t.Column(k.Column)
+		if c.Computed == "" {
+			if !slices.Contains(columns, k.Column) {
+				return false, nil
+			}
+			plain++
+			continue
+		}
+		v, err := b.expressionOver(t, c.Computed, row, "index expressions")
+		if err != nil {
+			return false, err
+		}
+		if !slices.ContainsFunc(expressions, func(e plan.Scalar) bool { return plan.EqualScalars(e, v) }) {
+			return false, nil
+		}
+		own = append(own, v)
+	}
+	if plain != len(columns) || slices.ContainsFunc(expressions, func(e plan.Scalar) bool {
+		return !slices.ContainsFunc(own, func(v plan.Scalar) bool { return plan.EqualScalars(e, v) })
+	}) {
+		return false, nil
+	}
+	if ix.Predicate == 0 {
+		return true, nil
+	}
+	predicate, err := b.expressionOver(t, t.Column(ix.Predicate).Computed, row, "index predicates")
+	if err != nil {
+		return false, err
+	}
+	return b.Implies(plan.Conjuncts(where, nil), predicate, Binder{b}), nil
+}
+
+// conflictSpace lets ON CONFLICT's target name the table's columns, under ids of their
+// own.
+func (x *insertion) conflictSpace() (*space, []plan.TableColumn) {
+	b := x.b
+	s := &space{parent: x.s.parent, common: x.s.common, place: place{name: "ON CONFLICT"}}
+	var row []plan.TableColumn
+	for _, c := range x.table.StoredColumns() {
+		row = append(row, plan.TableColumn{ID: b.NewColumn(c.Name, c.Type), Column: c.ID})
+	}
+	s.relations = []*relation{b.rowRelation(s, x.table, x.table.Name, row)}
+	if x.view != nil {
+		s.relations = []*relation{x.view.relationOver(b, x.view.view.Name, row)}
+	}
+	return s, row
+}

@@ -1,0 +1,273 @@
+package bind
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
+)
+
+// What lenient statements write to columns, and what holds for columns that were declared in MySQL's
+// dialect, whoever writes to them.
+
+// tableColumnOf returns the column of a table that x is, nil if it is none.
+func (b *binder) tableColumnOf(x plan.Scalar) *catalog.Column {
+	v, ok := x.(*plan.Variable)
+	if !ok || v.ID == 0 {
+		return nil
+	}
+	m := b.Metadata[v.ID-1]
+	if t := b.estimates[m.Table]; t != nil {
+		return t.Column(m.Attribute)
+	}
+	return nil
+}
+
+// storage says how a statement's values become those of columns.
+type storage struct{ lenient, tolerant bool }
+
+// store is assign that may be lenient.
+func (b *binder) store(how storage, v plan.Scalar, c *catalog.Column, at parser.Position) (_ plan.Scalar, err error) {
+	if !how.lenient {
+		return b.assign(v, c, at)
+	}
+	t, class := c.MySQLType(), mysqltypes.ClassOf(c.Type)
+	if class.IsNumber() {
+		v = precise(v)
+	}
+	switch {
+	case t == nil && classOf(v) == mysqltypes.String:
+		v, err = b.mustCoerce(v, c.Type.WithTypmod(-1), types.ExplicitCast, at)
+	case isTypeless(v) && class == mysqltypes.JSON:
+		v, err = b.mustCoerce(v, c.Type, types.ImplicitCast, at)
+	case isTypeless(v):
+		v, err = b.mustCoerce(v, c.Type.WithTypmod(-1), types.ImplicitCast, at)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if t == nil || !how.tolerant && t.TakesAsCast(v.Type(), c.Type) {
+		return b.assign(v, c, at)
+	}
+	if v, err = b.typedIfOpen(v); err != nil {
+		return nil, err
+	}
+	return b.asDomain(b.fold(storeCall(v, c, how.tolerant)), c.Type)
+}
+
+// storeCall converts a value for a column that has a MySQLType. Where tolerant, a NULL that the column
+// must not have is a warning too.
+func storeCall(v plan.Scalar, c *catalog.Column, tolerant bool) *plan.Call {
+	t, to := c.MySQLType(), c.Type.AsDomain(nil)
+	store := t.Store(c.Name, v.Type(), to)
+	eval := store
+	if zero := t.Zero(to); tolerant && c.NotNull && c.OwnedSequence == 0 && !zero.Null {
+		eval = func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
+			if values[0].Null {
+				return zero, ctx.Warn(
+					mysqltypes.Error(1048, pgerror.NotNullViolation, "Column '%s' cannot be null", c.Name))
+			}
+			return store(ctx, values)
+		}
+	}
+	volatility := byte('i')
+	if to.OID == types.TimestampTZOID || v.Type().OID == types.TimestampTZOID || classOf(v) == mysqltypes.Time {
+		volatility = 's'
+	}
+	return plan.InternalCall("store", volatility, to, []plan.Scalar{v}, eval)
+}
+
+// Stored converts a value for a column that was declared in MySQL's dialect, as an assignment there does.
+func Stored(v plan.Scalar, c *catalog.Column) plan.Scalar { return storeCall(v, c, false) }
+
+// declaredChecks keep values out of columns that their types to the engine have, and the declared ones don't.
+func (b *binder) declaredChecks(t *catalog.Table, row []plan.TableColumn) (checks []plan.Check) {
+	for _, r := range row {
+		if c := t.Column(r.Column); c != nil && c.Declared != nil && c.Declared.Type.IsNarrower() {
+			checks = append(checks, plan.Check{
+				Name: c.Name,
+				Expr: plan.InternalCall("fits", 's', types.Boolean, []plan.Scalar{b.Variable(r.ID)},
+					c.Declared.Type.Check(c.Name, c.Type)),
+			})
+		}
+	}
+	return checks
+}
+
+// autoIncrement is the value of a column with a sequence, where a lenient INSERT gives it one or NULL.
+func (b *binder) autoIncrement(c *catalog.Column, given plan.Scalar) (_ plan.Scalar, err error) {
+	if given, err = b.mustCoerce(given, types.Int8, types.AssignmentCast, parser.NoPosition); err != nil {
+		return nil, err
+	}
+	return b.assign(plan.InternalCall(plan.AutoIncrement, 'v', types.Int8, []plan.Scalar{given},
+		func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
+			session, err := mysqltypes.SessionOf(ctx)
+			if err != nil {
+				return types.DNull, err
+			}
+			n, err := session.AutoIncrement(types.OID(c.OwnedSequence), values[0], ctx.Call)
+			return types.Int(n), err
+		}), c, parser.NoPosition)
+}
+
+// touched adds to what an update sets the columns that get its time if the row changes.
+func (b *binder) touched(t *catalog.Table, old []plan.TableColumn, set []plan.ColumnValue) ([]plan.ColumnValue, error) {
+	assigned := set
+	for _, c := range t.VisibleColumns() {
+		if c.Declared == nil || !c.Declared.OnUpdate ||
+			slices.ContainsFunc(assigned, func(v plan.ColumnValue) bool { return v.Column == c.ID }) {
+			continue
+		}
+		now, err := b.callNamed(mysqltypes.Prefix+"now", integer(int64(c.Declared.Type.Scale)))
+		if err != nil {
+			return nil, err
+		}
+		if now, err = b.assign(now, c, parser.NoPosition); err != nil {
+			return nil, err
+		}
+		value := &plan.Case{
+			Whens: []plan.When{{Condition: b.changes(old, assigned), Result: now}},
+			Else:  b.Variable(plan.FindColumn(old, c.ID)),
+			T:     c.Type,
+		}
+		set = append(slices.Clip(set), plan.ColumnValue{Column: c.ID, Value: value})
+	}
+	return set, nil
+}
+
+// changes is true where one of the new values is not the old one, be it in the case of a letter only.
+func (b *binder) changes(old []plan.TableColumn, set []plan.ColumnValue) plan.Scalar {
+	var pairs []plan.Scalar
+	var plain []*types.T
+	for _, v := range set {
+		if v.Value = withoutLastInsertID(v.Value); plan.IsVolatile(v.Value) {
+			return plan.BoolConstant(true)
+		}
+		before := b.Variable(plan.FindColumn(old, v.Column))
+		pairs, plain = append(pairs, before, v.Value), append(plain, before.T.WithCollation(nil, false))
+	}
+	return plan.InternalCall("changes", 'i', types.Boolean, pairs,
+		func(_ *types.Context, values []types.Datum) (types.Datum, error) {
+			for i, t := range plain {
+				if x, y := values[2*i], values[2*i+1]; x.Null != y.Null || !x.Null && types.Compare(t, x, y) != 0 {
+					return types.Bool(true), nil
+				}
+			}
+			return types.Bool(false), nil
+		})
+}
+
+// maxAssignedCalls bounds what a value grows to as those of earlier assignments are put into it.
+const maxAssignedCalls = 100_000
+
+// assignInOrder binds assignments to a row of which each sees those before it.
+func (b *binder) assignInOrder(
+	s *space, t *catalog.Table, old []plan.TableColumn, list []parser.Assignment, how storage,
+) (set []plan.ColumnValue, _ error) {
+	current := map[plan.ColumnID]plan.Scalar{}
+	for _, a := range list {
+		c, err := b.assignable(t, a.Columns[0])
+		if err != nil {
+			return nil, err
+		}
+		v, err := b.assignedValue(s, t, c, a.Value)
+		if err == nil {
+			v, err = b.store(how, v, c, leftmost(a.Value))
+		}
+		if err != nil {
+			return nil, err
+		}
+		for _, id := range plan.ColumnsOf(v).IDs() {
+			if current[id] != nil && plan.IsVolatile(current[id]) {
+				return nil, b.unsupported(a.Position, "an assignment that uses the volatile value of an earlier one")
+			}
+		}
+		if v = plan.Substitute(v, current); plan.EvaluationCost(v) > maxAssignedCalls {
+			return nil, b.fail(a.Position, pgerror.StatementTooComplex,
+				"too many assignments use the values of earlier ones")
+		}
+		current[plan.FindColumn(old, c.ID)] = v
+		set = append(slices.DeleteFunc(set, func(o plan.ColumnValue) bool { return o.Column == c.ID }),
+			plan.ColumnValue{Column: c.ID, Value: v})
+	}
+	for i, v := range set {
+		if c := t.Column(v.Column); c.OwnedSequence != 0 &&
+			!plan.EqualScalars(withoutLastInsertID(v.Value), b.Variable(plan.FindColumn(old, c.ID))) {
+			set[i].Value = skipped(c, v.Value)
+		}
+	}
+	return set, nil
+}
+
+// skipped is the new value of a column with a sequence, which goes on behind it.
+func skipped(c *catalog.Column, value plan.Scalar) plan.Scalar {
+	return plan.InternalCall("skipped", 's', c.Type, []plan.Scalar{value},
+		func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
+			n := values[0].I
+			if !values[0].Null && c.Type.Family == types.DecimalFamily {
+				n, _ = values[0].Decimal().Int64()
+			}
+			session, err := mysqltypes.SessionOf(ctx)
+			if err == nil && n > 0 && !values[0].Null {
+				_, err = session.AutoIncrement(types.OID(c.OwnedSequence), types.Int(n), ctx.Call)
+			}
+			return values[0], err
+		})
+}
+
+// withoutLastInsertID returns the column of LAST_INSERT_ID(column), which is assigned to it to learn the key of
+// a row that is met; else x.
+func withoutLastInsertID(x plan.Scalar) plan.Scalar {
+	inner := x
+	for cast, ok := inner.(*plan.Cast); ok; cast, ok = inner.(*plan.Cast) {
+		inner = cast.Input
+	}
+	if c, ok := inner.(*plan.Call); ok && c.Function.Name == mysqltypes.Prefix+"last_insert_id" &&
+		len(c.Arguments) == 1 && c.Arguments[0].Type().Equal(x.Type()) {
+		return c.Arguments[0]
+	}
+	return x
+}
+
+// hint has a scan do without the indexes that hints rule out.
+func (b *binder) hint(scan *plan.Scan, e *parser.TableReference) error {
+	if len(e.Hints) == 0 {
+		return nil
+	}
+	if scan == nil {
+		return b.unsupported(e.Position, "an index hint for what is no table")
+	}
+	var used []catalog.IndexID
+	limited := false
+	for _, h := range e.Hints {
+		if limited = limited || !h.Ignore; h.Force {
+			b.c.Disabled |= plan.SequentialScans
+		}
+		for _, name := range h.Keys {
+			switch ix := scan.Table.KeyNamed(name); {
+			case ix == nil:
+				return b.positioned(
+					mysqltypes.Error(1176, pgerror.UndefinedObject, "Key '%s' doesn't exist in table '%s'",
+						name, e.Name),
+					e.Position,
+				)
+			case h.Ignore && ix.Primary:
+				return b.unsupported(e.Position, "IGNORE INDEX (PRIMARY)")
+			case h.Ignore:
+				scan.IgnoredIndexes = append(scan.IgnoredIndexes, ix.ID)
+			default:
+				used = append(used, ix.ID)
+			}
+		}
+	}
+	for _, ix := range scan.Table.PublicIndexes() {
+		if limited && !slices.Contains(used, ix.ID) {
+			scan.IgnoredIndexes = append(scan.IgnoredIndexes, ix.ID)
+		}
+	}
+	return nil
+}

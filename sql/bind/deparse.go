@@ -1,0 +1,650 @@
+package bind
+
+import (
+	"bytes"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// Deparse prints an expression as PostgreSQL's ruleutils do ("(amount >
+// (0)::numeric)", "'pending'::character varying"): what the catalog stores of
+// defaults and checks. names gives the columns' names, as they are to be printed.
+func Deparse(s plan.Scalar, names func(plan.ColumnID) string) string {
+	d := &deparser{names: names}
+	d.expression(s, false)
+	return string(d.b)
+}
+
+// DeparsePretty is Deparse with the parentheses that are needed only ("amount >
+// 0::numeric"), as psql shows it.
+func DeparsePretty(s plan.Scalar, names func(plan.ColumnID) string) string {
+	d := &deparser{names: names, pretty: true, lines: true}
+	d.expression(s, false)
+	return string(d.b)
+}
+
+// DeparseFor is Deparse, or DeparsePretty, for a session to show. Constants follow its settings, and names are
+// qualified where its search path does not lead to them.
+func DeparseFor(session *Context, s plan.Scalar, names func(plan.ColumnID) string, pretty bool) string {
+	d := &deparser{names: names, pretty: pretty, lines: true, session: session}
+	d.expression(s, false)
+	return string(d.b)
+}
+
+// deparser prints expressions. It follows PostgreSQL's ruleutils.c in what it
+// prints of casts and parentheses.
+type deparser struct {
+	b     []byte
+	names func(plan.ColumnID) string
+	// session is the session that the text is shown to. If it is nil, constants of the reg* types are printed as OIDs.
+	session *Context
+	// pretty writes needed parentheses only; lines breaks lines, which are
+	// indented by level.
+	pretty, lines bool
+	level         int
+	// query prints a subquery of an expression, nil: "(SELECT …)" as such.
+	query func(*deparser, *plan.Subquery)
+	// call prints the aggregate or window function whose result a column is.
+	call func(*deparser, plan.ColumnID) bool
+	// trace is what was bound, for queries.
+	trace   *trace
+	printer *queryPrinter
+	// qualify prints every relation and user-defined type with its schema.
+	qualify  bool
+	renaming Renaming
+	// onlyCondition prints nothing of a query but its WHERE clause. inSubquery counts the subqueries being printed.
+	onlyCondition bool
+	inSubquery    int
+	// printed collects the columns that have been printed, and printedFields the fields that were selected from rows.
+	printed       plan.ColumnSet
+	printedFields []*types.Field
+}
+
+func (d *deparser) text(s string) { d.b = append(d.b, s...) }
+
+// Steps of indentation, as in ruleutils.c.
+const (
+	indentClause = 8
+	indentJoin   = 4
+	indentColumn = 4
+)
+
+// keyword begins a new line with a word, if lines are broken: before and after
+// change the level around it, plus is for this line only.
+func (d *deparser) keyword(word string, before, after, plus int) {
+	if !d.lines {
+		d.text(word)
+		return
+	}
+	d.level += before
+	d.b = bytes.TrimRight(d.b, " ")
+	d.text("\n" + strings.Repeat(" ", max(d.level, 0)+plus) + word)
+	d.level = max(d.level+after, 0)
+}
+
+// open and closing are the parentheses that only the plain style writes.
+func (d *deparser) open() {
+	if !d.pretty {
+		d.text("(")
+	}
+}
+
+func (d *deparser) close() {
+	if !d.pretty {
+		d.text(")")
+	}
+}
+
+// operand prints what stands within parent, in parentheses where the pretty
+// style needs them.
+func (d *deparser) operand(s plan.Scalar, parent plan.Scalar, implicit, left bool) {
+	if d.pretty && !d.simple(s, parent, left) {
+		d.text("(")
+		d.expression(s, implicit)
+		d.text(")")
+		return
+	}
+	d.expression(s, implicit)
+}
+
+func (d *deparser) parenthesized(s plan.Scalar) {
+	d.text("(")
+	d.expression(s, false)
+	d.text(")")
+}
+
+func isOperatorCall(s plan.Scalar) bool {
+	c, ok := s.(*plan.Call)
+	return ok && c.Operator != "" && c.Function.IsOperator()
+}
+
+// simple is isSimpleNode of ruleutils.c.
+func (d *deparser) simple(s, parent plan.Scalar, left bool) bool {
+	switch x := s.(type) {
+	case *plan.Call:
+		if !isOperatorCall(x) {
+			return true
+		}
+		if isOperatorCall(parent) {
+			return simpleOperand(x.Operator, parent.(*plan.Call).Operator, left)
+		}
+		return loose(parent)
+	case *plan.Subquery, *plan.IsNull, *plan.IsTruth, *plan.Distinct, *plan.InList, *plan.AnyAll:
+		return loose(parent)
+	case *plan.And:
+		switch parent.(type) {
+		case *plan.And, *plan.Or:
+			return true
+		case *plan.Not:
+			return false
+		}
+		return loose(parent)
+	case *plan.Not:
+		switch parent.(type) {
+		case *plan.And, *plan.Or:
+			return true
+		case *plan.Not:
+			return false
+		}
+		return loose(parent)
+	case *plan.Or:
+		switch parent.(type) {
+		case *plan.Or:
+			return true
+		case *plan.And, *plan.Not:
+			return false
+		}
+		return loose(parent)
+	case *plan.Cast:
+		return !x.Collate
+	}
+	return true
+}
+
+// simpleOperand: a + b * c needs no parentheses, nor a + b + c.
+func simpleOperand(inner, outer string, left bool) bool {
+	low := func(o string) bool { return o == "+" || o == "-" }
+	high := func(o string) bool { return o == "*" || o == "/" || o == "%" }
+	switch {
+	case high(inner) && low(outer):
+		return true
+	case low(inner) && low(outer), high(inner) && high(outer):
+		return left
+	}
+	return false
+}
+
+// loose: what separates its operands by itself.
+func loose(parent plan.Scalar) bool {
+	switch x := parent.(type) {
+	case *plan.Call:
+		return !isOperatorCall(x)
+	case *plan.And, *plan.Or, *plan.Not, *plan.Subscript, *plan.ArrayOf, *plan.RowOf, *plan.Coalesce, *plan.Extremum,
+		*plan.NullIf, *plan.Case, *plan.Let:
+		return true
+	}
+	return false
+}
+
+func (d *deparser) list(list []plan.Scalar, implicit bool) {
+	for i, s := range list {
+		if i > 0 {
+			d.text(", ")
+		}
+		d.expression(s, implicit)
+	}
+}
+
+func (d *deparser) joined(list []plan.Scalar, parent plan.Scalar, word string) {
+	d.open()
+	for i, s := range list {
+		if i > 0 {
+			d.text(word)
+		}
+		d.operand(s, parent, false, i == 0)
+	}
+	d.close()
+}
+
+// expression prints s; implicit: casts that nobody wrote are printed too.
+func (d *deparser) expression(s plan.Scalar, implicit bool) {
+	switch x := s.(type) {
+	case *plan.Constant:
+		d.constant(x, true)
+	case *plan.Variable:
+		if d.trace != nil {
+			d.printed.Add(x.ID)
+		}
+		if name, ok := d.trace.nameOf(x); ok {
+			d.text(d.printer.columnName(name))
+		} else if d.call == nil || !d.call(d, x.ID) {
+			d.text(d.names(x.ID))
+		}
+	case *plan.Parameter:
+		d.text("$" + strconv.Itoa(x.Index))
+	case *plan.Call:
+		if x.Function.Name == shapeSubscript {
+			d.subscript(&plan.Subscript{Array: x.Arguments[0], Indexes: []plan.SubscriptIndex{{High: x.Arguments[1]}}})
+			break
+		}
+		d.function(x)
+	case *plan.Cast:
+		d.cast(x, implicit)
+	case *plan.And:
+		d.joined(x.Arguments, x, " AND ")
+	case *plan.Or:
+		if x.RowComparison != nil {
+			d.rowComparison(x.RowComparison)
+			break
+		}
+		d.joined(x.Arguments, x, " OR ")
+	case *plan.Not:
+		d.open()
+		d.text("NOT ")
+		d.operand(x.Argument, x, false, false)
+		d.close()
+	case *plan.IsNull:
+		d.test(x.Argument, x, " IS "+not(x.Negated)+"NULL")
+	case *plan.IsTruth:
+		d.test(x.Argument, x, " IS "+not(x.Negated)+[...]string{"FALSE", "TRUE", "UNKNOWN"}[x.Value])
+	case *plan.Distinct:
+		if x.Negated {
+			d.open()
+			d.text("NOT ")
+			defer d.close()
+			if d.pretty {
+				d.text("(")
+				defer d.text(")")
+			}
+		}
+		d.open()
+		d.operand(d.argument(x.Left, x.Equal, 0), x, true, true)
+		d.text(" IS DISTINCT FROM ")
+		d.operand(d.argument(x.Right, x.Equal, 1), x, true, false)
+		d.close()
+	case *plan.NullIf:
+		d.text("NULLIF(")
+		d.list([]plan.Scalar{x.Left, x.Right}, true)
+		d.text(")")
+	case *plan.Case:
+		d.caseOf(x)
+	case *plan.Let:
+		d.let(x)
+	case *plan.Coalesce:
+		if name, ok := d.trace.mergedName(x); ok {
+			d.text(types.QuoteIdentifier(name))
+			break
+		}
+		d.text("COALESCE(")
+		d.list(x.Arguments, true)
+		d.text(")")
+	case *plan.Extremum:
+		d.text(map[bool]string{true: "LEAST(", false: "GREATEST("}[x.Least])
+		d.list(x.Arguments, true)
+		d.text(")")
+	case *plan.InList:
+		d.inList(x)
+	case *plan.AnyAll:
+		d.open()
+		d.operand(d.argument(x.Left, x.Operator, 0), x, true, true)
+		d.text(" " + d.operatorName(x.Written, x.Operator) + map[bool]string{true: " ALL (", false: " ANY ("}[x.All])
+		d.operand(x.Array, x, true, false)
+		d.text(")")
+		d.close()
+	case *plan.ArrayOf:
+		d.array(x)
+	case *plan.RowOf:
+		if x.WholeRowOf != nil && d.trace != nil {
+			d.text(types.QuoteIdentifier(d.printer.aliasOf(x.WholeRowOf.(*relation))))
+			if x.Star {
+				d.text(".*")
+			}
+			break
+		}
+		d.text("ROW(")
+		d.list(x.Fields, true)
+		d.text(")")
+	case *plan.Field:
+		switch x.Row.(type) {
+		case *plan.Field, *plan.Subscript:
+			d.expression(x.Row, false)
+		default:
+			d.parenthesized(x.Row)
+		}
+		d.text("." + d.fieldName(x))
+	case *plan.Subscript:
+		d.subscript(x)
+	case *plan.DomainValue:
+		d.domainValue(x)
+	case *plan.Subquery:
+		d.subquery(x)
+	}
+}
+
+// domainValue prints a cast to a domain, without the conversion to the domain's base type that it includes.
+func (d *deparser) domainValue(x *plan.DomainValue) {
+	input := x.Input
+	if x.T.Domain != 0 && input.Type().Domain == x.T.Domain {
+		switch in := input.(type) {
+		case *plan.Cast:
+			if !in.Collate {
+				input = in.Input
+			}
+		case *plan.Constant:
+			input = &plan.Constant{Value: in.Value, T: in.T.AsDomain(nil).WithTypmod(-1)}
+		}
+	}
+	if x.T.Domain == 0 && input.Type().DeclaredOID() == x.T.DeclaredOID() {
+		// The domains are those of elements or fields, and the input is printed with its type.
+		switch in := input.(type) {
+		case *plan.Constant:
+			d.expression(in, false)
+			return
+		case *plan.Cast:
+			d.expression(in, true)
+			return
+		}
+	}
+	d.parenthesized(input)
+	d.text("::" + d.typeName(x.T))
+}
+
+func not(negated bool) string {
+	if negated {
+		return "NOT "
+	}
+	return ""
+}
+
+func (d *deparser) fieldName(x *plan.Field) string {
+	if t := d.current(x.Row.Type()); x.Index < len(t.Fields) {
+		d.printedFields = append(d.printedFields, &t.Fields[x.Index])
+		return types.QuoteIdentifier(t.Fields[x.Index].Name)
+	}
+	return "f" + strconv.Itoa(x.Index+1)
+}
+
+func (d *deparser) test(argument, parent plan.Scalar, words string) {
+	d.open()
+	d.operand(argument, parent, true, false)
+	d.text(words)
+	d.close()
+}
+
+// quote prints a string literal.
+func quote(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
+
+// deparseContext prints constants in a form that any settings read back.
+var deparseContext = &types.Context{}
+
+// constant prints a literal; typed: with its type where that isn't plain.
+func (d *deparser) constant(k *plan.Constant, typed bool) {
+	name := d.typeName(k.T)
+	if k.T.OID == types.UnknownOID && (!k.Value.Null || d.session == nil) {
+		typed = false
+	}
+	if k.Value.Null {
+		d.text("NULL")
+		if typed {
+			d.text("::" + name)
+		}
+		return
+	}
+	context := deparseContext
+	if d.session != nil {
+		context = d.session.Types
+	}
+	text := string(types.AppendText(nil, context, d.current(k.T), d.currentValue(k.Value)))
+	label := true
+	switch k.T.OID {
+	case types.Int4OID:
+		label = text[0] == '-'
+		if label {
+			text = quote(text)
+		}
+	case types.NumericOID:
+		float := text[0] >= '0' && text[0] <= '9' && strings.ContainsAny(text, "eE.")
+		label = !float || k.T.Typmod >= 0
+		if !float {
+			text = quote(text)
+		}
+	case types.BooleanOID:
+		label = false
+		text = map[bool]string{true: "true", false: "false"}[k.Value.Bool()]
+	default:
+		text = quote(text)
+	}
+	d.text(text)
+	if typed && label {
+		d.text("::" + name)
+	}
+}
+
+// keywordOf returns the keyword that a call was written as.
+func keywordOf(s plan.Scalar) (string, bool) {
+	c, ok := s.(*plan.Call)
+	if !ok || c.Operator == "" || c.Function.IsOperator() || len(c.Arguments) > 0 {
+		return "", false
+	}
+	return c.Operator, true
+}
+
+func (d *deparser) cast(x *plan.Cast, implicit bool) {
+	if x.Collate {
+		d.open()
+		d.operand(x.Input, x, implicit, true)
+		d.text(" COLLATE " + types.QuoteIdentifier(x.Cast.To.Collation.String()))
+		d.close()
+		return
+	}
+	if word, ok := keywordOf(x.Input); ok && x.Implicit {
+		d.text(word)
+		return
+	}
+	if x.Implicit && (!implicit || x.Input.Type().OID == x.Cast.To.OID) {
+		d.expression(x.Input, implicit)
+		return
+	}
+	t := x.Cast.To
+	if x.Implicit {
+		t = t.WithTypmod(-1)
+	}
+	if k, ok := x.Input.(*plan.Constant); ok && k.T.OID == t.OID && k.T.Typmod == -1 {
+		d.constant(k, false)
+	} else if row, ok := x.Input.(*plan.RowOf); ok && row.WholeRowOf == nil && t.IsNamedRow() {
+		d.expression(d.withFieldCasts(row, t), false)
+	} else {
+		d.open()
+		d.castInput(x)
+		d.close()
+	}
+	d.text("::" + d.typeName(t))
+}
+
+// withFieldCasts returns a row with the casts that PostgreSQL shows when it converts the fields to a composite type.
+func (d *deparser) withFieldCasts(row *plan.RowOf, to *types.T) *plan.RowOf {
+	if d.session == nil || len(row.Fields) != len(to.Fields) {
+		return row
+	}
+	fields := slices.Clone(row.Fields)
+	for i, f := range to.Fields {
+		if fields[i].Type().OID != f.Type.OID && !isUnknown(fields[i]) {
+			fields[i] = &plan.Cast{Input: fields[i], Cast: &types.BoundCast{To: f.Type}}
+		}
+	}
+	return &plan.RowOf{Fields: fields, T: row.T}
+}
+
+// castInput prints what is cast; in the pretty style anything with operators is
+// in parentheses.
+func (d *deparser) castInput(x *plan.Cast) {
+	if d.pretty {
+		switch in := x.Input.(type) {
+		case *plan.Call, *plan.Cast:
+			if !d.simple(in, x, true) {
+				d.text("(")
+				d.expression(in, false)
+				d.text(")")
+				return
+			}
+		case *plan.And, *plan.Or, *plan.Not, *plan.IsNull, *plan.IsTruth, *plan.Distinct, *plan.InList, *plan.AnyAll:
+			d.text("(")
+			d.expression(in, false)
+			d.text(")")
+			return
+		}
+	}
+	d.expression(x.Input, false)
+}
+
+// let prints a Let. In stored expressions it is always the operand of a simple CASE; the other form appears only
+// in EXPLAIN.
+func (d *deparser) let(x *plan.Let) {
+	if c, ok := x.Body.(*plan.Case); ok && c.Operand != nil {
+		d.caseOf(&plan.Case{Whens: c.Whens, Else: c.Else, T: c.T, Operand: x.Value})
+		return
+	}
+	d.text("(LET " + d.names(x.ID) + " = ")
+	d.expression(x.Value, false)
+	d.text(" IN ")
+	d.expression(x.Body, false)
+	d.text(")")
+}
+
+func (d *deparser) caseOf(x *plan.Case) {
+	space := func() {
+		if !d.lines {
+			d.text(" ")
+		}
+	}
+	d.keyword("CASE", 0, indentColumn, 0)
+	if x.Operand != nil {
+		d.text(" ")
+		d.expression(x.Operand, true)
+	}
+	for _, w := range x.Whens {
+		space()
+		d.keyword("WHEN ", 0, 0, 0)
+		condition := w.Condition
+		if c, ok := condition.(*plan.Call); ok && x.Operand != nil && len(c.Arguments) == 2 {
+			condition = c.Arguments[1]
+		}
+		d.expression(condition, false)
+		d.text(" THEN ")
+		d.expression(w.Result, true)
+	}
+	space()
+	d.keyword("ELSE ", 0, 0, 0)
+	if x.Else != nil {
+		d.expression(x.Else, true)
+	} else {
+		d.text("NULL::" + d.typeName(x.T))
+	}
+	space()
+	d.keyword("END", -indentColumn, 0, 0)
+}
+
+// inList prints IN as PostgreSQL stores it: = ANY (ARRAY[…]).
+func (d *deparser) inList(x *plan.InList) {
+	t := types.ArrayTypeOf(x.Left.Type().WithTypmod(-1))
+	if t == nil {
+		t = x.Left.Type()
+	}
+	left := x.Left
+	if c, ok := left.(*plan.Cast); ok && c.Implicit {
+		// An operator for two types, such as smallint = integer, needs no cast.
+		equal, err := types.ResolveOperator("=", c.Input.Type(), left.Type())
+		if err == nil && equal.Args[0].OID == c.Input.Type().OID && c.Input.Type().OID != left.Type().OID {
+			left = c.Input
+		}
+	}
+	d.open()
+	d.operand(d.argument(left, x.Equal, 0), x, true, true)
+	if x.Negated {
+		d.text(" " + d.operatorName("<>", x.Equal) + " ALL (")
+	} else {
+		d.text(" " + d.operatorName("=", x.Equal) + " ANY (")
+	}
+	d.expression(&plan.ArrayOf{Elements: x.Items, T: t}, true)
+	d.text(")")
+	d.close()
+}
+
+func (d *deparser) array(x *plan.ArrayOf) {
+	if len(x.Elements) == 0 {
+		d.text("ARRAY[]::" + d.typeName(x.T))
+		return
+	}
+	// An implicit cast of all elements is printed as one of the array.
+	if inner, ok := castElements(x.Elements); ok && (x.CastAsWhole || x.Elements[0].(*plan.Cast).Implicit) {
+		d.open()
+		d.text("ARRAY[")
+		d.list(inner, true)
+		d.text("]")
+		d.close()
+		d.text("::" + d.typeName(x.T.WithTypmod(-1)))
+		return
+	}
+	d.text("ARRAY[")
+	d.list(x.Elements, true)
+	d.text("]")
+}
+
+func castElements(list []plan.Scalar) ([]plan.Scalar, bool) {
+	inner := make([]plan.Scalar, len(list))
+	for i, s := range list {
+		c, ok := s.(*plan.Cast)
+		if !ok || c.Input.Type().OID == c.Cast.To.OID || i > 0 && c.Input.Type().OID != inner[0].Type().OID {
+			return nil, false
+		}
+		inner[i] = c.Input
+	}
+	return inner, true
+}
+
+func (d *deparser) subscript(x *plan.Subscript) {
+	switch array := x.Array.(type) {
+	case *plan.Field:
+		d.expression(array, false)
+	case *plan.Variable:
+		if d.trace.isCall(array.ID) || d.names(array.ID) == "VALUE" {
+			d.parenthesized(array)
+		} else {
+			d.expression(array, false)
+		}
+	default:
+		d.parenthesized(array)
+	}
+	for _, i := range x.Indexes {
+		d.text("[")
+		if i.Low != nil {
+			d.expression(i.Low, false)
+		}
+		if x.Slice {
+			d.text(":")
+		}
+		if i.High != nil {
+			d.expression(i.High, false)
+		}
+		d.text("]")
+	}
+}
+
+func (d *deparser) subquery(x *plan.Subquery) {
+	if d.query != nil {
+		d.query(d, x)
+		return
+	}
+	switch x.Kind {
+	case plan.Exists:
+		d.text("EXISTS(SubPlan)")
+	case plan.Any, plan.All:
+		d.text("(hashed SubPlan)")
+	default:
+		d.text("(SubPlan)")
+	}
+}

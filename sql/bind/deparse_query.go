@@ -1,0 +1,960 @@
+package bind
+
+import (
+	"bytes"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// trace keeps what the binder made of a tree, to print it again with names and
+// types resolved.
+type trace struct {
+	scalars    map[parser.Expression]plan.Scalar
+	calls      map[plan.ColumnID]*parser.Call
+	subqueries map[*plan.Subquery]*parser.Subquery
+	selects    map[*parser.Select]*tracedSelect
+	aggregates map[plan.ColumnID]*aggregateCall
+	windows    map[plan.ColumnID]*windowCall
+	groupings  map[plan.ColumnID]*groupingCall
+	sets       map[plan.ColumnID]plan.SetItem
+	relations  map[parser.TableExpression]tracedRelation
+	// names are those of references to columns through the alias of a join.
+	names map[*plan.Variable]columnName
+	// items are the items of FROM that have or need a name, and owners the items that the columns belong to.
+	items  map[parser.TableExpression]*relation
+	owners map[plan.ColumnID]*relation
+	// merged are the columns of FULL JOIN … USING.
+	merged map[*plan.Coalesce]mergedColumn
+	// rows are those of VALUES, converted to the types of their columns.
+	rows map[*parser.Values][][]plan.Scalar
+	// positions are the columns, from 1, that the keys in ORDER BY of a set operation name.
+	positions map[parser.Expression]int
+	// joins are all joins of the query.
+	joins []*parser.Join
+	// outputs are the column names of each item of FROM that is not a join, after its aliases.
+	outputs map[parser.TableExpression][]string
+	// unqualified are the names that were looked up without a relation's name.
+	unqualified []string
+	// wholeRows are the names of the items of FROM whose whole row is used.
+	wholeRows []string
+	// rowTypes are the types of those rows. Every value that is derived from a row shares the Fields of its type.
+	rowTypes map[*relation][]*types.T
+	// groupedByKey are the tables with a column that may be selected only because their primary key is in GROUP BY.
+	groupedByKey []catalog.ID
+}
+
+// tracedSelect is what a SELECT was bound to.
+type tracedSelect struct {
+	targets []target
+	visible int
+	where   plan.Scalar
+	having  plan.Scalar
+	order   []orderKey
+	on      []int
+	// windows are the entries of the WINDOW clause.
+	windows map[*parser.Window]*windowCall
+	// out is the query's result, with the types that its context gave it.
+	out *query
+}
+
+// tracedRelation is what an item of FROM was bound to. relation is nil for a CTE. columns are those of a relation
+// before aliases apply, with their IDs in variables; those that a NATURAL join compares; or a function's.
+type tracedRelation struct {
+	relation  catalog.Relation
+	columns   []string
+	variables []plan.ColumnID
+	item      *relation
+	// functions are those of FROM, sets what they were bound to.
+	functions []parser.FunctionItem
+	sets      []plan.SetItem
+}
+
+func newTrace() *trace {
+	return &trace{
+		names: map[*plan.Variable]columnName{}, items: map[parser.TableExpression]*relation{},
+		owners: map[plan.ColumnID]*relation{}, merged: map[*plan.Coalesce]mergedColumn{},
+		rows: map[*parser.Values][][]plan.Scalar{}, positions: map[parser.Expression]int{},
+		scalars: map[parser.Expression]plan.Scalar{}, calls: map[plan.ColumnID]*parser.Call{},
+		subqueries: map[*plan.Subquery]*parser.Subquery{}, selects: map[*parser.Select]*tracedSelect{},
+		aggregates: map[plan.ColumnID]*aggregateCall{}, windows: map[plan.ColumnID]*windowCall{},
+		groupings: map[plan.ColumnID]*groupingCall{}, sets: map[plan.ColumnID]plan.SetItem{},
+		relations: map[parser.TableExpression]tracedRelation{}, outputs: map[parser.TableExpression][]string{},
+		rowTypes: map[*relation][]*types.T{},
+	}
+}
+
+// recordOutputs keeps the column names of an item of FROM. t may be nil.
+func (t *trace) recordOutputs(e parser.TableExpression, relations []*relation) {
+	if t == nil {
+		return
+	}
+	var names []string
+	for _, r := range relations {
+		t.items[e] = r
+		for _, c := range r.columns {
+			if v, ok := c.value.(*plan.Variable); ok {
+				t.owners[v.ID] = r
+			}
+			if !c.hidden {
+				names = append(names, c.name)
+			}
+		}
+	}
+	t.outputs[e] = names
+}
+
+// recordColumns keeps the visible columns of a relation in FROM. t may be nil.
+func (t *trace) recordColumns(e *parser.TableReference, r *relation) {
+	if t == nil {
+		return
+	}
+	traced := t.relations[e]
+	traced.item = r
+	for _, c := range r.columns {
+		if v, ok := c.value.(*plan.Variable); ok && !c.hidden {
+			traced.columns, traced.variables = append(traced.columns, c.name), append(traced.variables, v.ID)
+		}
+	}
+	t.relations[e] = traced
+}
+
+// recordWholeRow keeps a use of the whole row of an item of FROM. t may be nil.
+func (t *trace) recordWholeRow(r *relation, row *types.T) {
+	if t != nil {
+		t.wholeRows, t.rowTypes[r] = append(t.wholeRows, r.name), append(t.rowTypes[r], row)
+	}
+}
+
+// record keeps a SELECT before it is rewritten for grouping.
+func (t *trace) record(q *selection) error {
+	s := &tracedSelect{visible: q.visible, where: q.where, having: q.having, order: q.order, on: q.on,
+		windows: q.s.boundWindows}
+	for i, x := range q.targets {
+		if q.options.keepUnknown && i < q.visible {
+			s.targets = append(s.targets, x)
+			continue
+		}
+		v, err := q.b.textIfUnknown(x.value, x.position)
+		if err != nil {
+			return err
+		}
+		x.value = v
+		s.targets = append(s.targets, x)
+	}
+	t.selects[q.e] = s
+	for _, a := range q.s.aggregates {
+		t.aggregates[a.id] = a
+	}
+	for _, w := range q.s.windows {
+		t.windows[w.id] = w
+	}
+	for _, g := range q.s.groupings {
+		t.groupings[g.id] = g
+	}
+	for _, c := range q.s.sets {
+		for _, id := range c.item.Columns {
+			t.sets[id] = c.item
+		}
+	}
+	return nil
+}
+
+// QueryStyle is how a query is printed.
+type QueryStyle uint8
+
+// The styles. Names of relations are qualified outside the search path, and all of them in what is stored.
+const (
+	PlainQuery  QueryStyle = iota
+	PrettyQuery            // with few parentheses
+	StoredQuery
+)
+
+// DeparseQuery prints a query as pg_get_viewdef does, without the semicolon. columns, if given, are the names of the
+// columns instead of those that the query gives them.
+func DeparseQuery(c *Context, query parser.Query, style QueryStyle, columns ...string) (string, error) {
+	if style == StoredQuery {
+		return deparseQuery(c, query, &deparser{qualify: true}, columns)
+	}
+	return deparseQuery(c, query, &deparser{pretty: style == PrettyQuery, session: c}, columns)
+}
+
+// DeparsePolicy prints a condition in the form of catalog.Policy.Using as pg_get_expr does.
+func DeparsePolicy(c *Context, stored string, pretty bool) (string, error) {
+	statements, err := c.StoredGrammar.Parse(stored)
+	if err != nil {
+		return "", err
+	}
+	d := &deparser{pretty: pretty, session: c, onlyCondition: true}
+	return deparseQuery(c, statements[0].AST.(parser.Query), d, nil)
+}
+
+// deparseQuery binds a query and prints it with d. It may change the aliases in the query.
+func deparseQuery(c *Context, query parser.Query, d *deparser, columns []string) (string, error) {
+	return withBinder(c, func(b *binder) (string, error) { return b.deparseQuery(query, d, columns) })
+}
+
+func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string) (string, error) {
+	b.keep = true
+	b.trace = newTrace()
+	b.opaqueViews = !d.qualify || !isLenient(query)
+	if _, err := b.query(&space{place: placeSelect, top: true}, query, queryOptions{}); err != nil {
+		return "", err
+	}
+	if len(b.parameters) > 0 {
+		return "", pgerror.New(pgerror.UndefinedParameter, "there is no parameter $1")
+	}
+	b.trace.rename(query, columns)
+	d.lines, d.trace = true, b.trace
+	p := &queryPrinter{deparser: d, binder: b, aliases: map[*relation]string{}}
+	d.names = func(id plan.ColumnID) string {
+		if d.onlyCondition && d.inSubquery == 0 {
+			return types.QuoteIdentifier(b.label(id).column)
+		}
+		return p.columnName(columnName{b.trace.owners[id], b.label(id).column})
+	}
+	d.call = (*deparser).traced
+	d.query = (*deparser).sublink
+	d.printer = p
+	if d.renaming.Layout != nil {
+		p.followLayout()
+	} else {
+		p.followRenamedColumn()
+	}
+	if p.err != nil {
+		return "", p.err
+	}
+	if d.onlyCondition {
+		e := query.(*parser.Select)
+		table := e.From[0].(*parser.TableReference)
+		p.aliases[b.trace.items[table]], p.inScope = table.Name, []string{table.Name}
+		p.expression(b.trace.selects[e].where, false)
+		return string(d.b), p.err
+	}
+	var names []string
+	if _, ok := query.(*parser.SetOperation); ok {
+		names = p.outputNames(query)
+	}
+	err := p.query(query, names, true)
+	return string(d.b), err
+}
+
+// rename names the columns of a query.
+func (t *trace) rename(q parser.Query, columns []string) {
+	for {
+		x, ok := q.(*parser.SetOperation)
+		if !ok {
+			break
+		}
+		q = x.Left
+	}
+	if e, ok := q.(*parser.Select); ok && t.selects[e] != nil {
+		s := t.selects[e]
+		for i := range min(s.visible, len(columns)) {
+			s.targets[i].name = columns[i]
+		}
+	}
+}
+
+// queryPrinter prints queries; the first error sticks.
+type queryPrinter struct {
+	*deparser
+	binder *binder
+	err    error
+	// aliases are the names that the items of FROM are printed with. inScope has those of the query being printed and
+	// of the queries around it.
+	aliases map[*relation]string
+	inScope []string
+}
+
+// names are what the columns are called where the query itself doesn't say;
+// visible: they are seen outside, so every name is written.
+func (p *queryPrinter) query(q parser.Node, names []string, visible bool) error {
+	level, inScope := p.level, p.inScope
+	switch x := q.(type) {
+	case *parser.Select:
+		p.chooseAliases(x.From...)
+		p.with(x.With)
+		p.selectQuery(x, names, visible)
+	case *parser.SetOperation:
+		p.with(x.With)
+		p.setOperation(x, names, visible)
+		p.setTail(&x.Tail)
+	case *parser.Values:
+		p.with(x.With)
+		p.values(x)
+		p.setTail(&x.Tail)
+	default:
+		p.err = pgerror.Unsupported("this kind of query in a view")
+	}
+	p.level, p.inScope = level, inScope
+	return p.err
+}
+
+func (p *queryPrinter) with(w *parser.With) {
+	if w == nil {
+		return
+	}
+	p.level += indentClause
+	p.text(" ")
+	separator := "WITH "
+	if w.Recursive {
+		separator = "WITH RECURSIVE "
+	}
+	for _, t := range w.Tables {
+		p.text(separator + types.QuoteIdentifier(t.Name))
+		separator = ", "
+		if len(t.Columns) > 0 {
+			p.text("(" + quoteAll(t.Columns) + ")")
+		}
+		p.text(" AS ")
+		switch t.Materialized {
+		case parser.MaterializeAlways:
+			p.text("MATERIALIZED ")
+		case parser.MaterializeNever:
+			p.text("NOT MATERIALIZED ")
+		}
+		p.text("(")
+		p.keyword("", 0, 0, 0)
+		if err := p.query(t.Query, nil, true); err != nil {
+			return
+		}
+		p.keyword("", 0, 0, 0)
+		p.text(")")
+		p.tracks(t)
+	}
+	p.level -= indentClause
+	p.keyword("", 0, 0, 0)
+}
+
+// tracks prints SEARCH and CYCLE.
+func (p *queryPrinter) tracks(t *parser.CommonTable) {
+	if s := t.Search; s != nil {
+		p.text(
+			map[bool]string{false: " SEARCH DEPTH FIRST BY ", true: " SEARCH BREADTH FIRST BY "}[s.Breadth] +
+				quoteAll(s.Columns) + " SET " + types.QuoteIdentifier(s.Sequence),
+		)
+	}
+	if c := t.Cycle; c != nil {
+		p.text(" CYCLE " + quoteAll(c.Columns) + " SET " + types.QuoteIdentifier(c.Mark))
+		value, dflt := p.trace.scalars[c.Value], p.trace.scalars[c.Default]
+		if !isLiteral(value, true) || !isLiteral(dflt, false) {
+			p.text(" TO ")
+			p.expression(value, true)
+			p.text(" DEFAULT ")
+			p.expression(dflt, true)
+		}
+		p.text(" USING " + types.QuoteIdentifier(c.Path))
+	}
+}
+
+// isLiteral reports whether s is the given boolean.
+func isLiteral(s plan.Scalar, value bool) bool {
+	k, ok := s.(*plan.Constant)
+	return ok && k.T.OID == types.BooleanOID && !k.Value.Null && k.Value.Bool() == value
+}
+
+func quoteAll(names []string) string {
+	quoted := make([]string, len(names))
+	for i, n := range names {
+		quoted[i] = types.QuoteIdentifier(n)
+	}
+	return strings.Join(quoted, ", ")
+}
+
+// outputNames are the names of a set operation's columns: those of its first
+// query.
+func (p *queryPrinter) outputNames(q parser.Query) []string {
+	for {
+		x, ok := q.(*parser.SetOperation)
+		if !ok {
+			break
+		}
+		q = x.Left
+	}
+	e, ok := q.(*parser.Select)
+	if !ok || p.trace.selects[e] == nil {
+		return nil
+	}
+	s := p.trace.selects[e]
+	var names []string
+	for _, t := range s.targets[:s.visible] {
+		names = append(names, t.name)
+	}
+	return names
+}
+
+func (p *queryPrinter) selectQuery(e *parser.Select, names []string, visible bool) {
+	s := p.trace.selects[e]
+	if s == nil {
+		p.err = pgerror.New(pgerror.Internal, "a query was not bound")
+		return
+	}
+	p.level += indentClause
+	p.text(" SELECT")
+	if e.Distinct {
+		p.text(" DISTINCT")
+	}
+	if len(s.on) > 0 {
+		p.text(" DISTINCT ON (")
+		for i, t := range s.distinctOn() {
+			if i > 0 {
+				p.text(", ")
+			}
+			p.sortExpression(s.targets[t].value)
+		}
+		p.text(")")
+	}
+	p.targets(s, names, visible)
+	p.from(e.From)
+	if s.where != nil {
+		p.keyword(" WHERE ", -indentClause, indentClause, 1)
+		p.expression(s.where, false)
+	}
+	p.groups(e, s)
+	if s.having != nil {
+		p.keyword(" HAVING ", -indentClause, indentClause, 0)
+		p.expression(s.having, false)
+	}
+	for i, w := range e.Windows {
+		if i == 0 {
+			p.keyword(" WINDOW ", -indentClause, indentClause, 1)
+		} else {
+			p.text(", ")
+		}
+		p.text(types.QuoteIdentifier(w.Name) + " AS ")
+		p.window(w, s.windows[w])
+	}
+	if len(s.order) > 0 {
+		p.keyword(" ORDER BY ", -indentClause, indentClause, 1)
+		for i, k := range s.order {
+			if i > 0 {
+				p.text(", ")
+			}
+			p.sortExpression(s.targets[k.target].value)
+			p.direction(k.descending, k.nullsFirst)
+		}
+	}
+	p.limits(&e.Tail)
+	for _, l := range e.Locks {
+		p.keyword(" "+lockName(l.Strength), -indentClause, indentClause, 0)
+		for i, of := range l.Of {
+			p.text(map[bool]string{true: " OF ", false: ", "}[i == 0] +
+				types.QuoteIdentifier(p.lockedAlias(e.From, of.Name)))
+		}
+		p.text([...]string{"", " NOWAIT", " SKIP LOCKED"}[l.Wait])
+	}
+}
+
+func (p *queryPrinter) direction(descending, nullsFirst bool) {
+	if descending {
+		p.text(" DESC")
+	}
+	if nullsFirst != descending {
+		p.text(map[bool]string{true: " NULLS FIRST", false: " NULLS LAST"}[nullsFirst])
+	}
+}
+
+// sortExpression prints a key of ORDER BY, GROUP BY or DISTINCT ON.
+func (p *queryPrinter) sortExpression(s plan.Scalar) {
+	if _, isColumn := p.columnOf(s); isColumn {
+		p.expression(s, true)
+		return
+	}
+	if k, ok := s.(*plan.Constant); ok {
+		// A bare number would be a position.
+		p.constant(k, false)
+		p.text("::" + p.typeName(k.T))
+		return
+	}
+	v, isVariable := s.(*plan.Variable)
+	parentheses := p.pretty || isFunctionCall(s) || isVariable && p.trace.groupings[v.ID] == nil
+	if parentheses {
+		p.text("(")
+	}
+	p.expression(s, true)
+	if parentheses {
+		p.text(")")
+	}
+}
+
+// isCall reports whether a column is the result of a call. t may be nil.
+func (t *trace) isCall(id plan.ColumnID) bool {
+	if t == nil {
+		return false
+	}
+	_, set := t.sets[id]
+	return t.aggregates[id] != nil || t.windows[id] != nil || t.groupings[id] != nil || set
+}
+
+// distinctOn are the targets of DISTINCT ON, those of ORDER BY first.
+func (s *tracedSelect) distinctOn() []int {
+	var out []int
+	for _, k := range s.order {
+		if slices.Contains(s.on, k.target) {
+			out = append(out, k.target)
+		}
+	}
+	for _, t := range s.on {
+		if !slices.Contains(out, t) {
+			out = append(out, t)
+		}
+	}
+	return out
+}
+
+func (p *queryPrinter) targets(s *tracedSelect, names []string, visible bool) {
+	list := s.targets[:s.visible]
+	separator := " "
+	for i, t := range list {
+		p.text(separator)
+		separator = ", "
+		value := t.value
+		if s.out != nil && isUnknown(value) && s.out.columns[i].value != nil {
+			value = s.out.columns[i].value
+		}
+		printed := p.deparser.b
+		p.deparser.b = nil
+		p.expression(value, true)
+		name, own := t.name, noName
+		if i < len(names) {
+			name = names[i]
+		}
+		if column, ok := p.columnOf(value); ok {
+			own = column
+		} else if visible || p.qualify && printsAsCast(value) { // A cast would give the column the name of its type.
+			own = ""
+		}
+		if name != own {
+			p.text(" AS " + types.QuoteIdentifier(name))
+		}
+		text := string(p.deparser.b)
+		p.deparser.b = printed
+		if !strings.HasPrefix(text, "\n") && i > 0 {
+			p.keyword("", -indentClause, indentClause, indentColumn)
+		} else if strings.HasPrefix(text, "\n") {
+			p.deparser.b = bytes.TrimRight(p.deparser.b, " ")
+		}
+		p.text(text)
+	}
+}
+
+// printsAsCast reports whether a constant is printed with a cast to its type.
+func printsAsCast(s plan.Scalar) bool {
+	k, ok := s.(*plan.Constant)
+	return ok && strings.Contains(Deparse(k, nil), "::")
+}
+
+func (p *queryPrinter) groups(e *parser.Select, s *tracedSelect) {
+	if len(e.GroupBy) == 0 {
+		return
+	}
+	p.keyword(" GROUP BY ", -indentClause, indentClause, 1)
+	if e.GroupByDistinct {
+		p.text("DISTINCT ")
+	}
+	for i, g := range e.GroupBy {
+		if i > 0 {
+			p.text(", ")
+		}
+		p.group(g, s)
+	}
+}
+
+func (p *queryPrinter) group(e parser.Expression, s *tracedSelect) {
+	list := func(items []parser.Expression) {
+		p.text("(")
+		for i, x := range items {
+			if i > 0 {
+				p.text(", ")
+			}
+			p.group(x, s)
+		}
+		p.text(")")
+	}
+	switch x := e.(type) {
+	case *parser.GroupingSet:
+		if x.Kind == parser.SetsGroupingSet {
+			p.groupingSets(x, s)
+			return
+		}
+		p.text([...]string{"", "", "ROLLUP", "CUBE", "GROUPING SETS "}[x.Kind])
+		list(x.Elements)
+		return
+	case *parser.Row:
+		if !x.Explicit {
+			list(x.Elements)
+			return
+		}
+	case *parser.Constant:
+		if x.Kind == parser.IntegerConstant && int(x.Int) >= 1 && int(x.Int) <= s.visible {
+			p.sortExpression(s.targets[x.Int-1].value)
+			return
+		}
+	}
+	if v := p.trace.scalars[e]; v != nil {
+		p.sortExpression(v)
+		return
+	}
+	if r, ok := e.(*parser.ColumnReference); ok && len(r.Names) == 1 {
+		for _, t := range s.targets[:s.visible] {
+			if t.name == r.Names[0] {
+				p.sortExpression(t.value)
+				return
+			}
+		}
+	}
+	p.err = pgerror.Unsupported("this GROUP BY in a view")
+}
+
+// groupingSets prints GROUPING SETS, where each set stands in parentheses.
+func (p *queryPrinter) groupingSets(x *parser.GroupingSet, s *tracedSelect) {
+	p.text("GROUPING SETS (")
+	for i, e := range x.Elements {
+		if i > 0 {
+			p.text(", ")
+		}
+		switch e.(type) {
+		case *parser.GroupingSet, *parser.Row:
+			p.group(e, s)
+		default:
+			p.text("(")
+			p.group(e, s)
+			p.text(")")
+		}
+	}
+	p.text(")")
+}
+
+func (p *queryPrinter) limits(t *parser.Tail) {
+	if t.Offset != nil {
+		p.keyword(" OFFSET ", -indentClause, indentClause, 0)
+		p.expression(p.trace.scalars[t.Offset], false)
+	}
+	if t.Limit == nil {
+		return
+	}
+	if t.WithTies {
+		p.keyword(" FETCH FIRST ", -indentClause, indentClause, 0)
+		p.text("(")
+		p.expression(p.trace.scalars[t.Limit], false)
+		p.text(") ROWS WITH TIES")
+		return
+	}
+	p.keyword(" LIMIT ", -indentClause, indentClause, 0)
+	p.expression(p.trace.scalars[t.Limit], false)
+}
+
+// setTail prints ORDER BY of a set operation, by position, and LIMIT.
+func (p *queryPrinter) setTail(t *parser.Tail) {
+	for i, o := range t.OrderBy {
+		if i == 0 {
+			p.keyword(" ORDER BY ", -indentClause, indentClause, 1)
+		} else {
+			p.text(", ")
+		}
+		p.text(strconv.Itoa(p.trace.positions[o.Expression]))
+		p.direction(o.Descending, o.NullsFirst)
+	}
+	p.limits(t)
+}
+
+func (p *queryPrinter) values(x *parser.Values) {
+	p.text(" VALUES ")
+	for i, r := range p.trace.rows[x] {
+		if i > 0 {
+			p.text(", ")
+		}
+		p.text("(")
+		for j, e := range r {
+			if j > 0 {
+				p.text(",")
+			}
+			v, err := p.binder.textIfUnknown(e, parser.NoPosition)
+			if err != nil {
+				p.err = err
+				return
+			}
+			p.expression(v, false)
+		}
+		p.text(")")
+	}
+}
+
+func (p *queryPrinter) setOperation(x *parser.SetOperation, names []string, visible bool) {
+	left, isSet := x.Left.(*parser.SetOperation)
+	if isSet && !hasTail(left) && (left.Operator != x.Operator || left.All != x.All) {
+		p.text("(")
+		p.keyword("", indentClause, 0, 0)
+		p.setOperation(left, names, visible)
+		p.keyword(") ", -indentClause, 0, 0)
+	} else {
+		p.operand(x.Left, names, visible)
+		p.keyword("", 0, 0, 0)
+	}
+	p.text(setOperatorNames[x.Operator] + " ")
+	if x.All {
+		p.text("ALL ")
+	}
+	if right, ok := x.Right.(*parser.SetOperation); ok && !hasTail(right) {
+		p.text("(")
+		p.keyword("", indentClause, 0, 0)
+		p.setOperation(right, names, false)
+		p.level -= indentClause
+		p.keyword(")", 0, 0, 0)
+		return
+	}
+	p.keyword("", 0, 0, 0)
+	p.operand(x.Right, names, false)
+}
+
+// operand prints one side of a set operation; clauses of its own put it in
+// parentheses.
+func (p *queryPrinter) operand(q parser.Query, names []string, visible bool) {
+	if inner, ok := q.(*parser.SetOperation); ok && !hasTail(q) {
+		p.setOperation(inner, names, visible)
+		return
+	}
+	if hasTail(q) {
+		p.text("(")
+	}
+	if p.query(q, names, visible) != nil {
+		return
+	}
+	if hasTail(q) {
+		p.text(")")
+	}
+}
+
+func hasTail(q parser.Query) bool {
+	tail := func(w *parser.With, t *parser.Tail) bool {
+		return w != nil || len(t.OrderBy) > 0 || t.Limit != nil || t.Offset != nil || len(t.Locks) > 0
+	}
+	switch x := q.(type) {
+	case *parser.Select:
+		return tail(x.With, &x.Tail)
+	case *parser.SetOperation:
+		return tail(x.With, &x.Tail)
+	case *parser.Values:
+		return tail(x.With, &x.Tail)
+	}
+	return false
+}
+
+// traced prints the call whose result a column is.
+func (d *deparser) traced(id plan.ColumnID) bool {
+	if a := d.trace.aggregates[id]; a != nil {
+		d.aggregate(a)
+		return true
+	}
+	if w := d.trace.windows[id]; w != nil {
+		d.windowCall(w)
+		return true
+	}
+	if g := d.trace.groupings[id]; g != nil {
+		d.text("GROUPING(")
+		d.list(g.arguments, true)
+		d.text(")")
+		return true
+	}
+	if s, ok := d.trace.sets[id]; ok {
+		if len(s.Columns) > 1 {
+			d.text("(")
+			defer d.text(")." + types.QuoteIdentifier(s.Function.ReturnNames[slices.Index(s.Columns, id)]))
+		}
+		d.function(&plan.Call{Function: s.Function, Arguments: s.Arguments, Syntax: writtenCall(d.trace.calls[id])})
+		return true
+	}
+	return false
+}
+
+func (d *deparser) aggregate(a *aggregateCall) {
+	d.text(d.functionName(a.function) + "(")
+	if a.distinct {
+		d.text("DISTINCT ")
+	}
+	keys := func() {
+		d.text("ORDER BY ")
+		d.sortKeys(a.order)
+	}
+	switch {
+	case a.call.WithinGroup:
+		d.list(a.direct, true)
+		d.text(") WITHIN GROUP (")
+		keys()
+	case a.call.Star:
+		d.text("*")
+	default:
+		d.arguments(&plan.Call{Function: a.function, Arguments: a.arguments})
+		if len(a.order) > 0 {
+			d.text(" ")
+			keys()
+		}
+	}
+	d.text(")")
+	if a.filter != nil {
+		d.text(" FILTER (WHERE ")
+		d.expression(a.filter, false)
+		d.text(")")
+	}
+}
+
+func (d *deparser) sortKeys(keys []sortKey) {
+	for i, k := range keys {
+		if i > 0 {
+			d.text(", ")
+		}
+		d.printer.sortExpression(k.value)
+		d.printer.direction(k.descending, k.nullsFirst)
+	}
+}
+
+func (d *deparser) windowCall(w *windowCall) {
+	d.text(d.functionName(w.function) + "(")
+	if w.call.Star {
+		d.text("*")
+	}
+	d.arguments(&plan.Call{Function: w.function, Arguments: w.arguments})
+	d.text(")")
+	if w.filter != nil {
+		d.text(" FILTER (WHERE ")
+		d.expression(w.filter, false)
+		d.text(")")
+	}
+	d.text(" OVER ")
+	if over := w.call.Over; over.Name != "" && over.Reference == "" {
+		d.text(types.QuoteIdentifier(over.Name))
+	} else {
+		d.window(over, w)
+	}
+}
+
+// window prints the parts of a window that were written in it, and not those of the window that it refers to.
+func (d *deparser) window(written *parser.Window, w *windowCall) {
+	d.text("(")
+	separator := ""
+	if written.Reference != "" {
+		d.text(types.QuoteIdentifier(written.Reference))
+		separator = " "
+	}
+	if len(written.PartitionBy) > 0 {
+		d.text("PARTITION BY ")
+		for i, x := range w.partition {
+			if i > 0 {
+				d.text(", ")
+			}
+			d.printer.sortExpression(x)
+		}
+		separator = " "
+	}
+	if len(written.OrderBy) > 0 {
+		d.text(separator + "ORDER BY ")
+		d.sortKeys(w.order)
+		separator = " "
+	}
+	if f := w.frame; written.Frame != nil {
+		d.text(separator + [...]string{"RANGE ", "ROWS ", "GROUPS "}[f.Mode])
+		if written.Frame.StartOnly {
+			d.frameBound(f.Start)
+		} else {
+			d.text("BETWEEN ")
+			d.frameBound(f.Start)
+			d.text(" AND ")
+			d.frameBound(f.End)
+		}
+		d.text([...]string{"", " EXCLUDE CURRENT ROW", " EXCLUDE GROUP", " EXCLUDE TIES"}[f.Exclude])
+	}
+	d.text(")")
+}
+
+func (d *deparser) frameBound(b plan.FrameBound) {
+	if b.Offset != nil {
+		d.expression(b.Offset, false)
+		d.text(" ")
+	}
+	d.text([...]string{"UNBOUNDED PRECEDING", "PRECEDING", "CURRENT ROW", "FOLLOWING", "UNBOUNDED FOLLOWING"}[b.Kind])
+}
+
+// sublink prints a subquery within an expression.
+func (d *deparser) sublink(x *plan.Subquery) {
+	e := d.trace.subqueries[x]
+	if e == nil {
+		d.printer.err = pgerror.Unsupported("this subquery in a view")
+		return
+	}
+	if x.Kind == plan.Rows {
+		d.text("ARRAY")
+	}
+	left, operator := d.comparedWith(x, e.Operator)
+	d.text("(")
+	if len(x.Left) > 0 {
+		if len(x.Left) > 1 {
+			d.text("(")
+		}
+		d.list(left, true)
+		if len(x.Left) > 1 {
+			d.text(")")
+		}
+	}
+	parentheses := true
+	switch x.Kind {
+	case plan.Exists:
+		d.text("EXISTS ")
+	case plan.Any:
+		if operator == "=" {
+			d.text(" IN ")
+		} else {
+			d.text(" " + operator + " ANY ")
+		}
+	case plan.All:
+		d.text(" " + operator + " ALL ")
+	default:
+		parentheses = false
+	}
+	if parentheses {
+		d.text("(")
+	}
+	d.inSubquery++
+	defer func() { d.inSubquery-- }()
+	if d.printer.query(e.Query, nil, false) != nil {
+		return
+	}
+	d.text(")")
+	if parentheses {
+		d.text(")")
+	}
+}
+
+// comparedWith returns the left side of ANY or ALL with the casts that its comparison applies, and the operator's name.
+func (d *deparser) comparedWith(x *plan.Subquery, operator string) (left []plan.Scalar, name string) {
+	left, name = slices.Clone(x.Left), operator
+	comparisons := []plan.Scalar{x.Comparison}
+	if and, ok := x.Comparison.(*plan.And); ok {
+		comparisons = and.Arguments
+	}
+	for i, comparison := range comparisons {
+		call, ok := comparison.(*plan.Call)
+		if !ok || len(comparisons) != len(left) {
+			break
+		}
+		if c, ok := call.Arguments[0].(*plan.Cast); ok {
+			left[i] = &plan.Cast{Input: left[i], Cast: c.Cast, Implicit: true}
+		}
+		left[i], name = d.argument(left[i], call.Function, 0), d.operatorName(operator, call.Function)
+	}
+	return left, name
+}
+
+// writtenCall returns e for Call.written, or nil if it is not a call in PostgreSQL's dialect.
+func writtenCall(e parser.Expression) *parser.Call {
+	if call, ok := e.(*parser.Call); ok && call != nil && !call.Lenient {
+		return call
+	}
+	return nil
+}

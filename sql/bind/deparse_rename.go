@@ -1,0 +1,191 @@
+package bind
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// Renaming describes the names that objects are about to get. Stored SQL follows a rename by being bound under the
+// catalog as it is before the rename, and printed with the names of a Renaming. The zero value renames nothing.
+type Renaming struct {
+	// Types has the user-defined types after the rename, with their labels and attributes; nil if they do not change.
+	Types *catalog.TypeSet
+	// Relations maps relations to their new schema and name.
+	Relations map[catalog.ID]catalog.Name
+	// ColumnOf is a relation whose column Column becomes NewColumn, or whose list of columns becomes Layout because
+	// columns are added, moved or dropped. The query must not use the dropped ones.
+	ColumnOf          catalog.ID
+	Column, NewColumn string
+	Layout            []LayoutColumn
+}
+
+// DeparseStored prints an expression in the form that the catalog stores. It is Deparse, except that user-defined types
+// are always qualified, so that the text means the same under every search path.
+func DeparseStored(s plan.Scalar, names func(plan.ColumnID) string, r Renaming) string {
+	d := &deparser{names: names, qualify: true, renaming: r}
+	d.expression(s, false)
+	return string(d.b)
+}
+
+// DeparseRenamedQuery is DeparseQuery in the style StoredQuery, with new names.
+func DeparseRenamedQuery(c *Context, query parser.Query, r Renaming) (string, error) {
+	return deparseQuery(c, query, &deparser{qualify: true, renaming: r}, nil)
+}
+
+// current returns t as it is after the renaming.
+func (d *deparser) current(t *types.T) *types.T {
+	if d.renaming.Types == nil {
+		return t
+	}
+	return d.renaming.Types.Current(t)
+}
+
+// typeName returns the name of a type in a cast or a declaration.
+func (d *deparser) typeName(t *types.T) string {
+	if d.session != nil {
+		return catalog.ShownTypeName(d.session.Ctx, d.session.Resolver, t)
+	}
+	t = d.current(t)
+	if name := t.Declared(); !d.qualify || t.UserSchema() != catalog.PublicSchemaName {
+		return name
+	}
+	return catalog.PublicSchemaName + "." + t.Declared()
+}
+
+// currentValue returns a constant whose arrays and rows, which carry their types, have the types after the renaming.
+func (d *deparser) currentValue(v types.Datum) types.Datum {
+	if d.renaming.Types == nil {
+		return v
+	}
+	elements := func(list []types.Datum) []types.Datum {
+		list = slices.Clone(list)
+		for i := range list {
+			list[i] = d.currentValue(list[i])
+		}
+		return list
+	}
+	switch x := v.Ref.(type) {
+	case *types.Array:
+		a := *x
+		a.Elem, a.Elems = d.current(x.Elem), elements(x.Elems)
+		return types.ArrayOf(&a)
+	case *types.Tuple:
+		row := *x
+		row.Types, row.Elems = slices.Clone(x.Types), elements(x.Elems)
+		for i, t := range row.Types {
+			row.Types[i] = d.current(t)
+		}
+		return types.TupleOf(&row)
+	}
+	return v
+}
+
+// QueryUsesColumn reports whether a query refers to a column of a relation, other than as part of its whole row.
+func QueryUsesColumn(c *Context, query parser.Query, relation catalog.ID, column string) (bool, error) {
+	d := &deparser{}
+	if _, err := deparseQuery(c, query, d, nil); err != nil {
+		return false, err
+	}
+	for reference, traced := range d.trace.referencesTo(relation) {
+		at := slices.Index(traced.columns, column)
+		if at < 0 {
+			continue
+		}
+		name := column
+		if a := reference.Alias; a != nil && at < len(a.Columns) {
+			name = a.Columns[at]
+		}
+		if d.printed.Has(traced.variables[at]) || d.trace.joinsOn(reference, name) {
+			return true, nil
+		}
+		for _, row := range d.trace.rowTypes[traced.item] {
+			if slices.Contains(d.printedFields, &row.Fields[at]) {
+				return true, nil
+			}
+		}
+	}
+	return false, nil
+}
+
+// PrimaryKeysUsed returns the tables whose primary keys a query needs, because it groups by one and selects other
+// columns of its table.
+func PrimaryKeysUsed(c *Context, query parser.Query) ([]catalog.ID, error) {
+	d := &deparser{}
+	if _, err := deparseQuery(c, query, d, nil); err != nil {
+		return nil, err
+	}
+	return slices.Compact(slices.Sorted(slices.Values(d.trace.groupedByKey))), nil
+}
+
+// referencesTo yields the items of FROM that name a relation.
+func (t *trace) referencesTo(relation catalog.ID) iter.Seq2[*parser.TableReference, tracedRelation] {
+	return func(yield func(*parser.TableReference, tracedRelation) bool) {
+		for e, traced := range t.relations {
+			reference, ok := e.(*parser.TableReference)
+			if ok && traced.relation != nil && traced.relation.Head().ID == relation && !yield(reference, traced) {
+				return
+			}
+		}
+	}
+}
+
+// joinsOn reports whether an item of FROM is part of a NATURAL or USING join on a column name.
+func (t *trace) joinsOn(item parser.TableExpression, name string) bool {
+	return slices.ContainsFunc(t.joins, func(j *parser.Join) bool {
+		return (slices.Contains(j.Using, name) || slices.Contains(t.relations[j].columns, name)) &&
+			joinContains(j, item)
+	})
+}
+
+func joinContains(e, item parser.TableExpression) bool {
+	j, isJoin := e.(*parser.Join)
+	return e == item || isJoin && (joinContains(j.Left, item) || joinContains(j.Right, item))
+}
+
+// followRenamedColumn makes a traced query follow the renaming of a column.
+//
+// Normally the references to a renamed column get the new name. That is not possible if the query depends on the name
+// in other ways, as with JOIN … USING. Then the relation gets a list of column aliases that keeps the old name, which
+// is also what PostgreSQL prints.
+func (p *queryPrinter) followRenamedColumn() {
+	r := p.renaming
+	for reference, traced := range p.trace.referencesTo(r.ColumnOf) {
+		aliases, at := columnAliases(reference.Alias), slices.Index(traced.columns, r.Column)
+		if at < 0 {
+			continue
+		}
+		for _, row := range p.trace.rowTypes[traced.item] {
+			row.Fields[at].Name = r.NewColumn // Aliases do not apply to the fields of the whole row.
+		}
+		switch {
+		case at < len(aliases): // The query calls the column by an alias.
+		case p.dependsOnColumnNames(reference) || slices.Contains(aliases, r.NewColumn):
+			setColumnAliases(reference, slices.Concat(aliases, traced.columns[len(aliases):at+1]))
+		default:
+			p.binder.label(traced.variables[at]).column = r.NewColumn
+		}
+	}
+}
+
+// dependsOnColumnNames reports whether the query may reach the renamed column, or come to reach it, other than by a
+// qualified reference. For example, a column that is renamed to t would capture the whole row in to_jsonb(t).
+func (p *queryPrinter) dependsOnColumnNames(item parser.TableExpression) bool {
+	r := p.renaming
+	for _, name := range p.trace.names {
+		if name.column == r.Column || name.column == r.NewColumn {
+			return true
+		}
+	}
+	return slices.Contains(p.trace.unqualified, r.NewColumn) ||
+		p.trace.joinsOn(item, r.Column) || p.trace.joinsOn(item, r.NewColumn) || p.trace.inAliasedJoin(item)
+}
+
+// inAliasedJoin reports whether an item of FROM is part of a join that has an alias, which hides the item's own name.
+func (t *trace) inAliasedJoin(item parser.TableExpression) bool {
+	return slices.ContainsFunc(t.joins, func(j *parser.Join) bool { return j.Alias != nil && joinContains(j, item) })
+}

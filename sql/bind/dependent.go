@@ -1,0 +1,82 @@
+package bind
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
+)
+
+// determined returns the columns that have one value in each group of a lenient SELECT: by unique
+// keys and by equalities, as in section 14.19.4 of MySQL's manual.
+func (q *selection) determined(grouped []plan.ColumnID) plan.ColumnSet {
+	known := plan.ColumnSetOf(grouped...)
+	var equalities []*plan.Call
+	var collect func(n plan.Node)
+	collect = func(n plan.Node) {
+		var conditions []plan.Scalar
+		switch x := n.(type) {
+		case *plan.Filter:
+			conditions = x.Conditions
+		case *plan.Join:
+			conditions = x.On
+		}
+		for _, c := range conditions {
+			if call, ok := c.(*plan.Call); ok && call.Function.Name == "=" {
+				equalities = append(equalities, call)
+			}
+		}
+		for _, in := range n.Inputs() {
+			collect(in)
+		}
+	}
+	collect(q.node)
+	isKnown := func(ids []plan.ColumnID) bool {
+		return !slices.ContainsFunc(ids, func(id plan.ColumnID) bool { return !known.Has(id) })
+	}
+	for before := -1; before != len(known.IDs()); {
+		before = len(known.IDs())
+		for _, e := range equalities {
+			for i, side := range e.Arguments {
+				if v, ok := plan.StripTextCast(side).(*plan.Variable); ok &&
+					isKnown(plan.ColumnsOf(e.Arguments[1-i]).IDs()) {
+					known.Add(v.ID)
+				}
+			}
+		}
+		for _, r := range q.s.mentioned {
+			if r.scan != nil &&
+				slices.ContainsFunc(r.table.Keys(), func(ix *catalog.Index) bool {
+					return isKeyOf(r.scan, ix, known)
+				}) {
+				known.AddAll(r.scan.Output())
+			}
+		}
+	}
+	return known
+}
+
+// isKeyOf reports whether some columns tell the rows of a scan apart by an index.
+func isKeyOf(scan *plan.Scan, ix *catalog.Index, columns plan.ColumnSet) bool {
+	return ix.Unique && ix.Predicate == 0 && !slices.ContainsFunc(ix.Columns, func(c catalog.IndexColumn) bool {
+		return !scan.Table.Column(c.Column).NeverNull() || !columns.Has(plan.FindColumn(scan.Columns, c.Column))
+	})
+}
+
+// anyValue has an aggregation yield a column's value of any row of each group.
+func (q *selection) anyValue(node *plan.Aggregate, v *plan.Variable) (plan.Scalar, error) {
+	f, err := types.ResolveFunction(mysqltypes.Prefix+"any_value", []*types.T{v.T}, nil, false)
+	if err != nil {
+		return nil, err
+	}
+	for _, a := range node.Aggregates {
+		if a.Function.Overload == f.Overload && a.Arguments[0] == v.ID {
+			return q.b.Variable(a.ID), nil
+		}
+	}
+	id := q.b.newColumn(q.b.Metadata[v.ID-1].Name, v.T, columnLabel{space: q.s, aggregate: true})
+	node.Aggregates = append(node.Aggregates, plan.AggregateItem{ID: id, Function: f, Arguments: []plan.ColumnID{v.ID}})
+	return q.b.Variable(id), nil
+}

@@ -1,0 +1,113 @@
+package bind
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// asDomain makes v, which has the type below a domain, a value of t, the domain, and so its elements
+// and fields; without any domain it is returned as it is.
+func (b *binder) asDomain(v plan.Scalar, t *types.T) (plan.Scalar, error) {
+	if !t.HasDomain() {
+		return v, nil
+	}
+	if x, ok := v.(*plan.Variable); ok && catalog.StoredTypeOf(x.T) == catalog.StoredTypeOf(t) &&
+		int(x.ID) <= len(b.Metadata) && b.Metadata[x.ID-1].Table != 0 {
+		return v, nil // it was checked when it was stored
+	}
+	return b.domainValue(v, t)
+}
+
+// domainPart checks a part of a value; nil: there is nothing to check.
+func (b *binder) domainPart(t *types.T) (plan.Scalar, error) {
+	if t == nil || !t.HasDomain() {
+		return nil, nil
+	}
+	return b.domainValue(&plan.Variable{ID: plan.DomainColumn, T: t}, t)
+}
+
+func (b *binder) domainValue(v plan.Scalar, t *types.T) (_ plan.Scalar, err error) {
+	d := &plan.DomainValue{Input: v, T: t, Fields: make([]plan.Scalar, len(t.Fields))}
+	if d.Elements, err = b.domainPart(t.Elem); err != nil {
+		return nil, err
+	}
+	for i, f := range t.Fields {
+		if d.Fields[i], err = b.domainPart(f.Type); err != nil {
+			return nil, err
+		}
+	}
+	stored := *b.c
+	stored.Text, stored.ParameterTypes, stored.AutoParameters, stored.Rights = "", nil, nil, nil
+	for id := t.Domain; id != 0; {
+		r, err := b.c.Resolver.RelationByID(b.ctx, catalog.ID(id))
+		if err != nil {
+			return nil, err
+		}
+		domain, ok := r.(*catalog.Type)
+		if !ok {
+			break
+		}
+		b.used(domain)
+		d.NotNull = d.NotNull || domain.NotNull
+		checks := domain.Checks
+		if b.validatedOnly {
+			checks = slices.DeleteFunc(slices.Clone(checks), func(k catalog.Check) bool { return k.NotValid })
+		}
+		own := make([]plan.Check, len(checks))
+		for i, k := range checks {
+			e, err := b.c.ParseExpression(k.Expr)
+			if err != nil {
+				return nil, err
+			}
+			own[i].Name = k.Name
+			if own[i].Expr, err = b.bindCondition(&stored, domain.ValueTable(), e, "check constraints"); err != nil {
+				return nil, err
+			}
+		}
+		slices.SortFunc(own, func(a, b plan.Check) int { return strings.Compare(a.Name, b.Name) })
+		d.Checks = append(own, d.Checks...)
+		id = domain.Base.Domain
+	}
+	return d, nil
+}
+
+// DomainOf makes an expression of the type below a domain a value of the domain, for
+// schema changes.
+func DomainOf(c *Context, s plan.Scalar, domain *types.T) (plan.Scalar, error) {
+	return withBinder(c, func(b *binder) (plan.Scalar, error) { return b.asDomain(s, domain) })
+}
+
+// ValidatedDomainOf checks a stored value against those constraints of its type's domains that are not NOT VALID.
+func ValidatedDomainOf(c *Context, s plan.Scalar) (plan.Scalar, error) {
+	return withBinder(c, func(b *binder) (plan.Scalar, error) {
+		b.validatedOnly = true
+		return b.domainValue(s, s.Type())
+	})
+}
+
+// ColumnDefault binds the value that a column of a table gets where none is given.
+func ColumnDefault(c *Context, t *catalog.Table, column *catalog.Column) (plan.Scalar, error) {
+	return withBinder(c, func(b *binder) (plan.Scalar, error) { return b.defaultValue(t, column) })
+}
+
+// inputOf returns the columns of COPY's input as values of the table's columns.
+func (b *binder) inputOf(input *plan.Input, columns []*catalog.Column) (plan.Node, []plan.ColumnID, error) {
+	p := b.NewProjector(input)
+	values := slices.Clone(input.Columns)
+	for i, c := range columns {
+		if !c.Type.HasDomain() {
+			continue
+		}
+		v, err := b.assign(b.Variable(input.Columns[i]), c, parser.NoPosition)
+		if err != nil {
+			return nil, nil, err
+		}
+		values[i] = p.Named(v, c.Name)
+	}
+	return p.Finish(), values, nil
+}

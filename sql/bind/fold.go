@@ -1,0 +1,305 @@
+package bind
+
+import (
+	"errors"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// ConstantFold evaluates what in s depends on nothing but constants. It returns s itself if that exceeds a limit.
+func ConstantFold(c *Context, s plan.Scalar) plan.Scalar {
+	folded, err := withBinder(c, func(b *binder) (plan.Scalar, error) {
+		var all func(plan.Scalar) plan.Scalar
+		all = func(x plan.Scalar) plan.Scalar {
+			return b.fold(plan.MapChildren(x, all, func(n plan.Node) plan.Node { return n }))
+		}
+		return all(s), nil
+	})
+	if err != nil {
+		return s
+	}
+	return folded
+}
+
+// fold evaluates one node whose children are folded already. What fails is left as
+// it is, and noted: it may be part of a branch that falls away.
+func (b *binder) fold(s plan.Scalar) plan.Scalar {
+	if b.keep {
+		return s
+	}
+	b.Poll()
+	folded := b.foldNode(s)
+	if k, ok := folded.(*plan.Constant); ok && folded != s {
+		b.Charge(k.Value.Size())
+	}
+	if folded != s && dropsOperands(s, folded) {
+		b.discarded = append(b.discarded, s)
+	}
+	return folded
+}
+
+// dropsOperands reports whether folding s may have dropped an operand that is not a constant.
+func dropsOperands(s, folded plan.Scalar) bool {
+	switch e := s.(type) {
+	case *plan.Case, *plan.Coalesce:
+		return true
+	case *plan.Call:
+		return !plan.AllConstant(e.Arguments)
+	case *plan.And, *plan.Or:
+		_, constant := folded.(*plan.Constant)
+		return constant
+	}
+	return false
+}
+
+func (b *binder) foldNode(s plan.Scalar) plan.Scalar {
+	switch e := s.(type) {
+	case *plan.Call:
+		return b.foldCall(e)
+	case *plan.Cast:
+		k, ok := e.Input.(*plan.Constant)
+		if !ok || e.Cast.Volatility != 'i' && e.Cast.Volatility != 0 || k.T.OID == types.UnknownOID && !k.Value.Null {
+			return s
+		}
+		env := *b.types
+		env.Budget, env.Reservation = foldingBudget{}, nil
+		d, err := e.Cast.Eval(&env, k.Value)
+		if err != nil {
+			if err != errTooLargeToFold {
+				b.noteFailure(s, err)
+			}
+			return s
+		}
+		b.noteOutputSettings(k.T, e.Cast.To)
+		return &plan.Constant{Value: d, T: e.Cast.To, Position: k.Position}
+	case *plan.And:
+		return foldAnd(e)
+	case *plan.Or:
+		return foldOr(e)
+	case *plan.Not:
+		if k, ok := e.Argument.(*plan.Constant); ok {
+			if k.Value.Null {
+				return plan.NullBoolConstant()
+			}
+			return plan.BoolConstant(!k.Value.Bool())
+		}
+	case *plan.IsNull:
+		if k, ok := e.Argument.(*plan.Constant); ok && k.T.Family != types.TupleFamily {
+			return plan.BoolConstant(k.Value.Null != e.Negated)
+		}
+	case *plan.ArrayOf:
+		return plan.FoldArray(e)
+	case *plan.Coalesce:
+		return foldCoalesce(e)
+	case *plan.Case:
+		return foldCase(e)
+	}
+	return s
+}
+
+func (b *binder) foldCall(e *plan.Call) plan.Scalar {
+	f := e.Function
+	if f.Kind != types.ScalarFunction || f.Volatility == 'v' || f.Volatility == 's' || f.Eval == nil {
+		return e
+	}
+	if !f.CalledOnNull {
+		for _, a := range e.Arguments {
+			if k, ok := a.(*plan.Constant); ok && k.Value.Null {
+				return &plan.Constant{Value: types.DNull, T: f.Return}
+			}
+		}
+	}
+	if !plan.AllConstant(e.Arguments) {
+		return e
+	}
+	args := make([]types.Datum, len(e.Arguments))
+	for i, a := range e.Arguments {
+		args[i] = a.(*plan.Constant).Value
+	}
+	env := *b.types
+	env.Warn = func(*pgerror.Error) error { return errWarns }
+	env.Budget, env.Reservation = foldingBudget{}, nil
+	d, err := f.Call(&env, args)
+	if err != nil {
+		if err != errWarns && err != errTooLargeToFold {
+			b.noteFailure(e, err)
+		}
+		return e
+	}
+	if d.Size() > types.SmallValueBytes {
+		return e
+	}
+	if f.Return.OID == types.CstringOID && len(e.Arguments) == 1 {
+		b.noteOutputSettings(e.Arguments[0].Type(), types.Text)
+	}
+	return &plan.Constant{Value: d, T: f.Return}
+}
+
+// noteOutputSettings records the setting on which a folded conversion depends although it is declared immutable,
+// because sessions share plans.
+func (b *binder) noteOutputSettings(from, to *types.T) {
+	if from.Family == types.ArrayFamily && to.Family == types.ArrayFamily {
+		from, to = from.Elem, to.Elem
+	}
+	switch {
+	case to.Category != 'S':
+	case from.Family == types.FloatFamily, from.Category == 'G':
+		b.sensitive("extra_float_digits")
+	case from.OID == types.ByteaOID:
+		b.sensitive("bytea_output")
+	}
+}
+
+// errWarns keeps a call from being folded that has something to say each time that it runs.
+var errWarns = errors.New("the call has a warning")
+
+// errTooLargeToFold leaves a call that needs much memory to the executor, which charges it to the session. A constant
+// would stay in the plan cache, where its size is not accounted for.
+var errTooLargeToFold = errors.New("the call needs too much memory to be folded")
+
+// foldingBudget is a types.Budget that refuses every large value.
+type foldingBudget struct{}
+
+func (foldingBudget) Grow(int64) error { return errTooLargeToFold }
+func (foldingBudget) Shrink(int64)     {}
+
+func (b *binder) noteFailure(s plan.Scalar, err error) {
+	if b.failures == nil {
+		b.failures = map[plan.Scalar]error{}
+	}
+	b.failures[s] = err
+}
+
+// openConstants appends what fold would have worked out if it had known the open
+// literals.
+func openConstants(n plan.Node, found []plan.Scalar) []plan.Scalar {
+	var visit func(plan.Scalar)
+	visit = func(s plan.Scalar) {
+		switch e := s.(type) {
+		case *plan.Case, *plan.Coalesce, *plan.Subquery, *plan.Let:
+			return // they may not come to their parts
+		case *plan.Cast:
+			if !e.Cast.Relabel && e.Cast.Volatility != 's' && e.Cast.Volatility != 'v' && isOpen(e.Input) {
+				found = append(found, s)
+				return
+			}
+		case *plan.Call:
+			if e.Function.Volatility == 'i' && isOpen(s) {
+				found = append(found, s)
+				return
+			}
+		}
+		plan.VisitChildren(s, visit)
+	}
+	plan.VisitNodeScalars(n, visit)
+	for _, in := range n.Inputs() {
+		found = openConstants(in, found)
+	}
+	return found
+}
+
+// isOpen reports whether s is made of constants and at least one open literal.
+func isOpen(s plan.Scalar) bool {
+	open := plan.AnyScalar(s, func(x plan.Scalar) bool { _, ok := x.(*plan.Parameter); return ok })
+	return open && plan.IsConstant(s) && !plan.HasSubquery(s)
+}
+
+func foldAnd(e *plan.And) plan.Scalar {
+	var rest []plan.Scalar
+	for _, a := range e.Arguments {
+		k, ok := a.(*plan.Constant)
+		switch {
+		case ok && !k.Value.Null && !k.Value.Bool():
+			return plan.BoolConstant(false)
+		case ok && !k.Value.Null:
+		default:
+			if inner, ok := a.(*plan.And); ok {
+				rest = append(rest, inner.Arguments...)
+			} else {
+				rest = append(rest, a)
+			}
+		}
+	}
+	switch len(rest) {
+	case 0:
+		return plan.BoolConstant(true)
+	case 1:
+		return rest[0]
+	}
+	return &plan.And{Arguments: rest}
+}
+
+func foldOr(e *plan.Or) plan.Scalar {
+	var rest []plan.Scalar
+	for _, a := range e.Arguments {
+		k, ok := a.(*plan.Constant)
+		switch {
+		case ok && !k.Value.Null && k.Value.Bool():
+			return plan.BoolConstant(true)
+		case ok && !k.Value.Null:
+		default:
+			if inner, ok := a.(*plan.Or); ok {
+				rest = append(rest, inner.Arguments...)
+			} else {
+				rest = append(rest, a)
+			}
+		}
+	}
+	switch len(rest) {
+	case 0:
+		return plan.BoolConstant(false)
+	case 1:
+		return rest[0]
+	}
+	return &plan.Or{Arguments: rest}
+}
+
+func foldCoalesce(e *plan.Coalesce) plan.Scalar {
+	var rest []plan.Scalar
+	for _, a := range e.Arguments {
+		k, ok := a.(*plan.Constant)
+		if ok && k.Value.Null {
+			continue
+		}
+		rest = append(rest, a)
+		if ok {
+			break
+		}
+	}
+	switch len(rest) {
+	case 0:
+		return &plan.Constant{Value: types.DNull, T: e.T}
+	case 1:
+		return rest[0]
+	case len(e.Arguments):
+		return e
+	}
+	return &plan.Coalesce{Arguments: rest, T: e.T}
+}
+
+func foldCase(e *plan.Case) plan.Scalar {
+	var whens []plan.When
+	last := e.Else
+	for _, w := range e.Whens {
+		if plan.IsNeverTrue(w.Condition) {
+			continue
+		}
+		if plan.IsTrue(w.Condition) {
+			last = w.Result
+			break
+		}
+		whens = append(whens, w)
+	}
+	if len(whens) == 0 {
+		if last == nil {
+			return &plan.Constant{Value: types.DNull, T: e.T}
+		}
+		return last
+	}
+	if len(whens) == len(e.Whens) {
+		return e
+	}
+	return &plan.Case{Whens: whens, Else: last, T: e.T}
+}

@@ -1,0 +1,649 @@
+package bind
+
+import (
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// maxViewDepth bounds views within views.
+const maxViewDepth = 64
+
+// from binds a FROM clause: its items come into view of s. nil for none.
+func (b *binder) from(s *space, list []parser.TableExpression) (plan.Node, error) {
+	var node plan.Node
+	defer func(depth int) { b.Depth = depth }(b.Depth)
+	for _, item := range list {
+		b.Descend(0) // The items become a chain of joins.
+		n, relations, err := b.tableExpression(s, item)
+		if err != nil {
+			return nil, err
+		}
+		if err := b.addRelations(s, relations); err != nil {
+			return nil, err
+		}
+		setLateral(relations, true, true)
+		if node == nil {
+			node = n
+		} else {
+			node = plan.NewJoin(plan.Inner, node, n, nil)
+		}
+	}
+	setLateral(s.relations, false, true)
+	return node, nil
+}
+
+func setLateral(list []*relation, only, allowed bool) {
+	for _, r := range list {
+		r.lateralOnly, r.lateralAllowed = only, allowed
+	}
+}
+
+func (b *binder) tableExpression(s *space, e parser.TableExpression) (plan.Node, []*relation, error) {
+	b.Descend(plan.NodeBytes)
+	defer b.Ascend()
+	var node plan.Node
+	var relations []*relation
+	var err error
+	switch x := e.(type) {
+	case *parser.TableReference:
+		if node, relations, err = b.tableReference(s, x); err == nil && x.Sample != nil {
+			node, err = b.sample(s, x, node, relations[0])
+		} else if err == nil {
+			err = b.hint(relations[0].scan, x)
+		}
+	case *parser.SubqueryReference:
+		node, relations, err = b.subqueryReference(s, x)
+	case *parser.FunctionReference:
+		node, relations, err = b.functionReference(s, x)
+	case *parser.Listing:
+		node, relations, err = b.listing(s, x)
+	case *parser.Join:
+		return b.join(s, x)
+	default:
+		err = pgerror.Unsupported("this kind of item in FROM")
+	}
+	s.mentioned = append(s.mentioned, relations...)
+	b.trace.recordOutputs(e, relations)
+	return node, relations, err
+}
+
+func (b *binder) tableReference(s *space, e *parser.TableReference) (plan.Node, []*relation, error) {
+	name := e.Name
+	if e.Alias != nil {
+		name = e.Alias.Name
+	}
+	if e.Schema == "" {
+		if table := s.common.find(e.Name); table != nil {
+			if err := b.bindCommon(table); err != nil {
+				return nil, nil, err
+			}
+			return b.commonReference(s, table, e, name)
+		}
+	}
+	found, err := b.resolve(e.TableName)
+	if err != nil {
+		return nil, nil, err
+	}
+	need, command := catalog.MaySelect, catalog.SelectCommand
+	if len(locksOf(s.locks, name)) > 0 {
+		need, command = need|catalog.MayUpdate, catalog.UpdateCommand
+	}
+	use, err := b.use(found, need)
+	if err != nil {
+		return nil, nil, err
+	}
+	if b.trace != nil {
+		b.trace.relations[e] = tracedRelation{relation: found}
+	}
+	switch d := found.(type) {
+	case *catalog.Table:
+		if d.Query != "" && len(locksOf(s.locks, name)) > 0 {
+			return nil, nil, pgerror.Newf(pgerror.WrongObjectType, "cannot lock rows in materialized view %q", d.Name)
+		}
+		if d.Unpopulated && !b.keep && !b.c.DescribeOnly {
+			return nil, nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+				"materialized view %q has not been populated", d.Name).
+				WithHint("Use the REFRESH MATERIALIZED VIEW command.")
+		}
+		node, r := b.tableRelation(s, d, name, s.writable)
+		use.attach(r)
+		if use.security != nil {
+			node = use.visibleRows(r.scan)
+			if err := b.filterRows(use, command); err != nil {
+				return nil, nil, err
+			}
+		}
+		b.trace.recordColumns(e, r)
+		if e.Alias == nil {
+			r.schema = b.schemaName(d, e.Schema)
+		}
+		if err := b.aliasStoredColumns(r, e.Alias); err != nil {
+			return nil, nil, err
+		}
+		return node, []*relation{r}, nil
+	case *catalog.View:
+		q, err := b.view(d, locksOf(s.locks, name))
+		if err != nil {
+			return nil, nil, err
+		}
+		r := b.queryRelation(s, name, q)
+		use.attach(r)
+		b.trace.recordColumns(e, r)
+		if e.Alias == nil {
+			r.schema = b.schemaName(d, e.Schema)
+		}
+		return q.node, []*relation{r}, b.aliasStoredColumns(r, e.Alias)
+	case *catalog.Sequence:
+		q, err := b.sequence(d)
+		if err != nil {
+			return nil, nil, err
+		}
+		r := b.queryRelation(s, name, q)
+		r.sequence = true
+		return q.node, []*relation{r}, b.aliasStoredColumns(r, e.Alias)
+	}
+	return nil, nil, b.fail(e.Position, pgerror.WrongObjectType, "cannot open relation %q", e.Name)
+}
+
+// resolve finds a relation, or fails with a position.
+func (b *binder) resolve(n parser.TableName) (catalog.Relation, error) {
+	name := catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name}
+	if n.Schema != "" {
+		if err := b.requireSchema(n.Schema, n.Position); err != nil {
+			return nil, err
+		}
+	}
+	found, err := b.c.Resolver.Relation(b.ctx, name)
+	if err != nil && pgerror.Code(err) != pgerror.InvalidSchemaName {
+		return nil, b.positioned(err, n.Position)
+	}
+	if found == nil {
+		err := b.positioned(catalog.UndefinedTable(name), n.Position)
+		if e, ok := errors.AsType[*pgerror.Error](err); ok && n.Schema == "" &&
+			slices.ContainsFunc(b.later, func(t *parser.CommonTable) bool { return t.Name == n.Name }) {
+			return nil, e.WithDetail(
+				"There is a WITH item named %q, but it cannot be referenced from this part of the query.", n.Name).
+				WithHint("Use WITH RECURSIVE, or re-order the WITH items to remove forward references.")
+		}
+		return nil, err
+	}
+	b.used(found)
+	return found, nil
+}
+
+func (b *binder) schemaName(r catalog.Relation, written string) string {
+	if written != "" {
+		return written
+	}
+	if schema, err := b.c.Resolver.SchemaByID(b.ctx, r.SchemaOf()); err == nil && schema != nil {
+		return schema.Name
+	}
+	return ""
+}
+
+// tableRelation reads all of a table's columns: the visible ones and, with
+// stored, those that only writers know.
+func (b *binder) tableRelation(s *space, t *catalog.Table, name string, stored bool) (plan.Node, *relation) {
+	r := &relation{name: name, table: t, nameVisible: true, columnsVisible: true}
+	columns := make([]plan.TableColumn, 0, len(t.Columns))
+	for i := range t.Columns {
+		c := &t.Columns[i]
+		if c.Dropped || c.Computed != "" || c.State != catalog.Public && !stored {
+			continue
+		}
+		id := b.newColumn(c.Name, c.Type, columnLabel{space: s, relation: name, column: c.Name})
+		m := &b.Metadata[id-1]
+		m.SetSource(t, c.ID)
+		m.Relation = name
+		columns = append(columns, plan.TableColumn{ID: id, Column: c.ID})
+		if c.State == catalog.Public {
+			r.columns = append(r.columns, relationColumn{
+				name: c.Name, label: c.Spelling(), value: b.Variable(id), hidden: c.Hidden,
+			})
+		}
+	}
+	r.arrange()
+	if b.estimates == nil {
+		b.estimates = map[catalog.ID]*catalog.Table{}
+	}
+	b.estimates[t.ID] = t
+	b.volatile.note(t)
+	if t.IsVirtual() {
+		return &plan.VirtualScan{Table: t, Columns: columns}, r
+	}
+	r.scan = &plan.Scan{Table: t, Index: &t.Primary, Columns: columns}
+	return r.scan, r
+}
+
+// arrange puts the columns of a table in the order of *.
+func (r *relation) arrange() {
+	if t := r.table; t.Order != nil {
+		slices.SortFunc(r.columns, func(a, b relationColumn) int {
+			return t.Place(t.ColumnNamed(a.name).ID) - t.Place(t.ColumnNamed(b.name).ID)
+		})
+	}
+}
+
+// queryRelation brings a query's columns into view.
+func (b *binder) queryRelation(s *space, name string, q *query) *relation {
+	r := &relation{name: name, nameVisible: true, columnsVisible: true, query: true, locked: q.locked}
+	if b.trace != nil {
+		// Names are printed by id: each level needs ids of its own.
+		p := &plan.Project{Input: q.node}
+		for i, c := range q.columns {
+			id := b.NewColumn(c.name, b.TypeOf(c.id))
+			p.Items = append(p.Items, plan.Item{ID: id, Value: b.Variable(c.id)})
+			q.columns[i].id = id
+		}
+		q.node = p
+	}
+	var seen plan.ColumnSet
+	for _, c := range q.columns {
+		if first := b.Variable(c.id); seen.Has(c.id) { // one may be grouped by without the other
+			c.id = b.NewColumn(c.name, first.T)
+			q.node = &plan.Project{
+				Input: q.node, Keep: plan.UniqueIDs(q.node.Output()), Items: []plan.Item{{ID: c.id, Value: first}},
+			}
+		}
+		seen.Add(c.id)
+		*b.label(c.id) = columnLabel{space: s, relation: name, column: c.name}
+		r.columns = append(r.columns, relationColumn{name: c.name, label: c.label, value: b.Variable(c.id)})
+	}
+	return r
+}
+
+// aliasStoredColumns is aliasColumns for a table, view or sequence, whose whole row keeps the original names.
+func (b *binder) aliasStoredColumns(r *relation, alias *parser.Alias) error {
+	if len(columnAliases(alias)) > 0 {
+		for _, c := range r.columns {
+			if !c.hidden {
+				r.fields = append(r.fields, c.name)
+			}
+		}
+	}
+	return b.aliasColumns(r, alias)
+}
+
+// aliasColumns renames a relation's columns.
+func (b *binder) aliasColumns(r *relation, alias *parser.Alias) error {
+	if alias == nil || len(alias.Columns) == 0 {
+		return nil
+	}
+	visible := 0
+	for i := range r.columns {
+		if r.columns[i].hidden {
+			continue
+		}
+		if visible < len(alias.Columns) {
+			r.columns[i].name, r.columns[i].label = alias.Columns[visible], ""
+			if v, ok := r.columns[i].value.(*plan.Variable); ok {
+				b.label(v.ID).column = r.columns[i].name
+			}
+		}
+		visible++
+	}
+	if len(alias.Columns) > visible {
+		return pgerror.Newf(pgerror.InvalidColumnReference,
+			"table %q has %d columns available but %d columns specified", r.name, visible, len(alias.Columns))
+	}
+	return nil
+}
+
+// view expands a view, with locks on the rows that it is made of.
+func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
+	if b.opaqueViews {
+		return b.viewColumns(v), nil
+	}
+	if b.viewDepth >= maxViewDepth {
+		return nil, pgerror.Newf(pgerror.StatementTooComplex, "views are nested too deeply at view %q", v.Name)
+	}
+	statements, err := b.parse(b.c.StoredGrammar, v.Query)
+	if err != nil {
+		return nil, err
+	}
+	if len(statements) != 1 {
+		return nil, pgerror.Newf(pgerror.DataCorrupted, "view %q has no query", v.Name)
+	}
+	body, ok := statements[0].AST.(parser.Query)
+	if !ok {
+		return nil, pgerror.Newf(pgerror.DataCorrupted, "view %q has no query", v.Name)
+	}
+	leave := b.enterStored(roleOf(v))
+	b.viewDepth++
+	q, err := b.query(&space{place: placeSelect}, body, queryOptions{locks: locks})
+	leave()
+	b.viewDepth--
+	if err != nil {
+		return nil, err
+	}
+	if v.SecurityBarrier() {
+		q.node = plan.NewBarrier(q.node)
+	}
+	for i := range q.columns {
+		if i < len(v.Columns) {
+			q.columns[i].name, q.columns[i].label = v.Columns[i].Name, v.Columns[i].Spelling()
+		}
+	}
+	return q, nil
+}
+
+// viewColumns returns a query with the columns of a view and no rows.
+func (b *binder) viewColumns(v *catalog.View) *query {
+	node := &plan.Values{}
+	q := &query{node: node}
+	for _, c := range v.Columns {
+		id := b.NewColumn(c.Name, c.Type)
+		node.Columns = append(node.Columns, id)
+		q.columns = append(q.columns, queryColumn{name: c.Name, label: c.Spelling(), id: id})
+	}
+	return q
+}
+
+// sequence makes the row that a sequence has as a relation.
+func (b *binder) sequence(d *catalog.Sequence) (*query, error) {
+	called := plan.InternalCall("is_called", 'v', types.Boolean, nil,
+		func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
+			_, called, err := ctx.Session().LastSequenceValue(ctx.Ctx, types.OID(d.ID))
+			return types.Bool(called), err
+		})
+	stored := plan.InternalCall("last_value", 'v', types.Int8, nil,
+		func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
+			value, _, err := ctx.Session().LastSequenceValue(ctx.Ctx, types.OID(d.ID))
+			return types.Int(value), err
+		})
+	zero := &plan.Constant{Value: types.Int(0), T: types.Int8}
+	values := []plan.Scalar{stored, zero, called}
+	q := &query{}
+	p := &plan.Project{Input: plan.EmptyRow()}
+	for i, name := range []string{"last_value", "log_cnt", "is_called"} {
+		id := b.NewColumn(name, values[i].Type())
+		p.Items = append(p.Items, plan.Item{ID: id, Value: values[i]})
+		q.columns = append(q.columns, queryColumn{name: name, id: id})
+	}
+	q.node = p
+	return q, nil
+}
+
+// callNamed is a call of a built-in function.
+func (b *binder) callNamed(name string, arguments ...plan.Scalar) (plan.Scalar, error) {
+	at := make([]parser.Position, len(arguments))
+	for i := range at {
+		at[i] = parser.NoPosition
+	}
+	arguments, bound, err := b.resolveCall(name, &parser.Call{Position: parser.NoPosition, Names: []string{name}},
+		arguments, at)
+	if err != nil {
+		return nil, err
+	}
+	return &plan.Call{Function: bound, Arguments: arguments}, nil
+}
+
+func (b *binder) subqueryReference(s *space, e *parser.SubqueryReference) (plan.Node, []*relation, error) {
+	name := ""
+	if e.Alias != nil {
+		name = e.Alias.Name
+	}
+	before := s.lateralActive
+	s.lateralActive = e.Lateral
+	q, err := b.query(s.nested(), e.Query, queryOptions{locks: locksOf(s.locks, name)})
+	s.lateralActive = before
+	if err != nil {
+		return nil, nil, err
+	}
+	r := b.queryRelation(s, name, q)
+	r.nameVisible = e.Alias != nil
+	return q.node, []*relation{r}, b.aliasColumns(r, e.Alias)
+}
+
+func (b *binder) join(s *space, e *parser.Join) (plan.Node, []*relation, error) {
+	if b.trace != nil {
+		b.trace.joins = append(b.trace.joins, e)
+	}
+	side := func(e parser.TableExpression, nullable bool) (plan.Node, []*relation, error) {
+		before := b.around.nullableSides
+		defer func() { b.around.nullableSides = before }()
+		if nullable {
+			b.around.nullableSides++
+		}
+		return b.tableExpression(s, e)
+	}
+	left, leftRelations, err := side(e.Left, e.Kind == parser.RightJoin || e.Kind == parser.FullJoin)
+	if err != nil {
+		return nil, nil, err
+	}
+	// The left side is in view of LATERAL items of the right side.
+	setLateral(leftRelations, true, e.Kind == parser.InnerJoin || e.Kind == parser.LeftJoin)
+	outside := s.relations
+	s.relations = append(slices.Clone(outside), leftRelations...)
+	right, rightRelations, err := side(e.Right, e.Kind == parser.LeftJoin || e.Kind == parser.FullJoin)
+	s.relations = outside
+	if err != nil {
+		return nil, nil, err
+	}
+	// Names must be unique within the join already.
+	inner := &space{parent: s.parent, common: s.common, place: placeJoin}
+	if err := b.addRelations(inner, leftRelations); err != nil {
+		return nil, nil, err
+	}
+	if err := b.addRelations(inner, rightRelations); err != nil {
+		return nil, nil, err
+	}
+	setLateral(inner.relations, false, true)
+	kind := [...]plan.JoinKind{plan.Inner, plan.Left, plan.Right, plan.Full}[e.Kind]
+	merged, on, err := b.joinUsing(inner, e, kind, leftRelations, rightRelations)
+	if err != nil {
+		return nil, nil, err
+	}
+	if e.On != nil {
+		s.relations = inner.relations
+		place := s.place
+		s.place = placeJoin
+		condition, err := b.boolean(s, e.On, "JOIN/ON")
+		s.relations, s.place = outside, place
+		if err != nil {
+			return nil, nil, err
+		}
+		on = plan.Conjuncts(condition, on)
+	}
+	node := plan.NewJoin(kind, left, right, on)
+	if node.Lateral && (kind == plan.Right || kind == plan.Full) {
+		return nil, nil, b.unsupported(e.Position, "LATERAL in a RIGHT or FULL JOIN")
+	}
+	if kind == plan.Right || kind == plan.Full {
+		b.markNullable(s, &node.Left, leftRelations)
+	}
+	if kind == plan.Left || kind == plan.Full {
+		b.markNullable(s, &node.Right, rightRelations)
+	}
+	relations, err := b.joinRelations(e, merged, leftRelations, rightRelations)
+	if err == nil && b.trace != nil && e.Alias != nil {
+		b.trace.items[e] = relations[0]
+	}
+	return node, relations, err
+}
+
+// markNullable tells the relations of one side of an outer join that they may have no row.
+func (b *binder) markNullable(s *space, side *plan.Node, relations []*relation) {
+	nested := map[*relation]bool{}
+	for _, r := range relations {
+		if nested[r] = r.nullable; r.nullable {
+			continue
+		}
+		r.nullable, r.witness = true, sync.OnceValue(func() plan.ColumnID {
+			if r.scan != nil {
+				return primaryKeyOf(r.scan)[0]
+			}
+			id := b.newColumn("present", types.Boolean, columnLabel{space: s, relation: r.name, column: "*"})
+			for _, inner := range relations { // theirs must be there to be passed on
+				if nested[inner] {
+					inner.witness()
+				}
+			}
+			*side = &plan.Project{
+				Input: *side, Keep: plan.UniqueIDs((*side).Output()),
+				Items: []plan.Item{{ID: id, Value: plan.BoolConstant(true)}},
+			}
+			return id
+		})
+	}
+}
+
+// joinRelations is what a join brings into view: both sides by their names, and
+// all columns by the join itself, merged ones once and first.
+func (b *binder) joinRelations(e *parser.Join, merged []relationColumn, left, right []*relation) ([]*relation, error) {
+	isMerged := func(name string) bool {
+		return slices.ContainsFunc(merged, func(c relationColumn) bool { return c.name == name })
+	}
+	whole := &relation{columnsVisible: true, columns: slices.Clone(merged)}
+	for _, side := range [][]*relation{left, right} {
+		for _, r := range side {
+			if !r.columnsVisible {
+				continue
+			}
+			for _, c := range r.columns {
+				if !isMerged(c.name) {
+					whole.columns = append(whole.columns, c)
+				}
+			}
+		}
+	}
+	if e.Alias != nil {
+		whole.name, whole.nameVisible = e.Alias.Name, true
+		visible := 0
+		for i := range whole.columns {
+			if !whole.columns[i].hidden && visible < len(e.Alias.Columns) {
+				whole.columns[i].name = e.Alias.Columns[visible]
+				visible++
+			}
+		}
+		if visible < len(e.Alias.Columns) {
+			return nil, b.fail(parser.NoPosition, pgerror.InvalidColumnReference,
+				"join expression %q has %d columns available but %d columns specified", whole.name, visible,
+				len(e.Alias.Columns))
+		}
+		return []*relation{whole}, nil
+	}
+	all := append(slices.Clone(left), right...)
+	for _, r := range all {
+		r.columnsVisible = false
+	}
+	all = append(all, whole)
+	if e.UsingAlias != "" {
+		if slices.ContainsFunc(all, func(r *relation) bool { return r.nameVisible && r.name == e.UsingAlias }) {
+			return nil, pgerror.Newf(pgerror.DuplicateAlias, "table name %q specified more than once", e.UsingAlias)
+		}
+		all = append(all, &relation{name: e.UsingAlias, nameVisible: true, columns: merged})
+	}
+	return all, nil
+}
+
+// joinUsing makes the merged columns of USING and NATURAL, and their conditions.
+func (b *binder) joinUsing(
+	inner *space, e *parser.Join, kind plan.JoinKind, left, right []*relation,
+) ([]relationColumn, []plan.Scalar, error) {
+	names := e.Using
+	if e.Natural {
+		names = commonNames(left, right)
+		if b.trace != nil {
+			b.trace.relations[e] = tracedRelation{columns: names}
+		}
+	}
+	var merged []relationColumn
+	var on []plan.Scalar
+	for i, name := range names {
+		if slices.Contains(names[:i], name) {
+			return nil, nil, pgerror.Newf(pgerror.DuplicateColumn,
+				"column name %q appears more than once in USING clause", name)
+		}
+		l, err := b.usingColumn(left, name, "left")
+		if err != nil {
+			return nil, nil, err
+		}
+		r, err := b.usingColumn(right, name, "right")
+		if err != nil {
+			return nil, nil, err
+		}
+		a, err := b.alternatives(e.Lenient, "JOIN/USING", []plan.Scalar{l, r}, []parser.Position{
+			parser.NoPosition, parser.NoPosition,
+		})
+		if err != nil {
+			return nil, nil, err
+		}
+		equal, err := b.binaryOf("=", l, r, &parser.Binary{Position: parser.NoPosition, Lenient: e.Lenient})
+		if err != nil {
+			return nil, nil, err
+		}
+		on = append(on, equal)
+		lc, rc, t := a.list[0], a.list[1], a.t
+		value := lc
+		switch kind {
+		case plan.Inner:
+			if lc != l && rc == r && !e.Lenient { // The side that needs no conversion keeps its looks: 1.0, not 1.
+				value = rc
+			}
+		case plan.Right:
+			value = rc
+		case plan.Full:
+			either := &plan.Coalesce{Arguments: []plan.Scalar{lc, rc}, T: t}
+			if value = either; b.trace != nil && !e.Lenient {
+				b.trace.merged[either] = mergedColumn{e, name}
+			}
+		}
+		merged = append(merged, relationColumn{name: name, value: value})
+	}
+	return merged, on, nil
+}
+
+func commonNames(left, right []*relation) []string {
+	var names []string
+	for _, l := range left {
+		if !l.columnsVisible {
+			continue
+		}
+		for _, c := range l.columns {
+			if c.hidden {
+				continue
+			}
+			for _, r := range right {
+				if !r.columnsVisible {
+					continue
+				}
+				if i := slices.IndexFunc(r.columns, func(o relationColumn) bool {
+					return o.name == c.name && !o.hidden
+				}); i >= 0 {
+					names = append(names, c.name)
+				}
+			}
+		}
+	}
+	return names
+}
+
+func (b *binder) usingColumn(side []*relation, name, which string) (plan.Scalar, error) {
+	var found plan.Scalar
+	for _, r := range side {
+		if !r.columnsVisible {
+			continue
+		}
+		v, n := r.column(name)
+		if n > 1 || n == 1 && found != nil {
+			return nil, pgerror.Newf(pgerror.AmbiguousColumn,
+				"common column name %q appears more than once in %s table", name, which)
+		}
+		if n == 1 {
+			found = v
+		}
+	}
+	if found == nil {
+		return nil, pgerror.Newf(pgerror.UndefinedColumn,
+			"column %q specified in USING clause does not exist in %s table", name, which)
+	}
+	return found, nil
+}

@@ -1,0 +1,66 @@
+package bind
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// hypotheticalSet returns the aggregate of a name that is one like rank(…) WITHIN GROUP;
+// nil: there is none.
+func hypotheticalSet(name string) *types.Overload {
+	overloads := types.Functions(name)
+	if i := slices.IndexFunc(overloads, func(o *types.Overload) bool { return o.Hypothetical != nil }); i >= 0 {
+		return overloads[i]
+	}
+	return nil
+}
+
+// matchHypothetical gives each direct argument and what it is compared with one type.
+// values are the direct arguments, so many, and then those of ORDER BY.
+func (b *binder) matchHypothetical(
+	name string, e *parser.Call, values []plan.Scalar, direct int, at []parser.Position,
+) error {
+	if direct != len(values)-direct {
+		ts := make([]*types.T, len(values))
+		for i, v := range values {
+			ts[i] = v.Type()
+		}
+		return b.fail(e.Position, pgerror.UndefinedFunction, "function %s(%s) does not exist", name,
+			types.ArgumentList(ts, nil)).
+			WithHint(
+				"To use the hypothetical-set aggregate %s, the number of hypothetical direct arguments (here %d) "+
+					"must match the number of ordering columns (here %d).",
+				name, direct, len(values)-direct,
+			)
+	}
+	for i := range direct {
+		t, err := types.UnifyTypes("WITHIN GROUP", []*types.T{values[direct+i].Type(), values[i].Type()})
+		if err != nil {
+			return b.positioned(err, at[i])
+		}
+		for _, n := range []int{i, direct + i} {
+			if values[n], err = b.mustCoerce(values[n], t.WithTypmod(-1), types.ImplicitCast, at[n]); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// accumulatingHypothetical returns the bound aggregate with accumulators for an order.
+func accumulatingHypothetical(bound *types.Bound, direct int, order []sortKey) *types.Bound {
+	if bound.Hypothetical == nil {
+		return bound
+	}
+	directions := make([]types.Direction, len(order))
+	for i, k := range order {
+		directions[i] = types.Direction{Descending: k.descending, NullsFirst: k.nullsFirst}
+	}
+	own := *bound
+	own.NewAccumulator = bound.Hypothetical(bound.Args[:direct], directions)
+	return &own
+}

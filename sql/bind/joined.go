@@ -1,0 +1,174 @@
+package bind
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
+)
+
+// A joined UPDATE or DELETE names its targets among the relations of a FROM clause. It is one
+// statement for each of them, all over the same snapshot.
+
+// joinedRows is the rows of such a statement, for one of its targets.
+type joinedRows struct {
+	s    *space
+	node plan.Node
+}
+
+func (b *binder) joinedRows(
+	outer *space, from []parser.TableExpression, where parser.Expression, tail *parser.Tail,
+) (j joinedRows, err error) {
+	j.s = &space{common: outer.common, top: true, writable: true}
+	if j.node, err = b.from(j.s, from); err != nil {
+		return j, err
+	}
+	if j.node, err = b.where(j.s, j.node, where); err != nil {
+		return j, err
+	}
+	j.node, err = b.firstRows(j.s, j.node, tail)
+	return j, err
+}
+
+// firstRows adds ORDER BY and LIMIT to the rows that are to be changed.
+func (b *binder) firstRows(s *space, node plan.Node, tail *parser.Tail) (plan.Node, error) {
+	var order []sortKey
+	s.place = place{name: "ORDER BY"}
+	for _, o := range tail.OrderBy {
+		v, err := b.orderValue(s, o)
+		if err == nil {
+			v, err = b.insensitive(v)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if err := b.sortable(v.Type(), o); err != nil {
+			return nil, err
+		}
+		order = append(order, sortKey{value: v, descending: o.Descending, nullsFirst: o.NullsFirst})
+	}
+	if len(order) > 0 {
+		p := b.NewProjector(node)
+		keys := orderKeys(p, order)
+		node = &plan.Sort{Input: p.Finish(), Keys: keys}
+	}
+	return b.limit(s, tail, node, nil)
+}
+
+// changeJoined binds the change of each target. first are the rows for the first of them.
+func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error), targets []parser.TableName,
+	need catalog.Privileges,
+	change func(j joinedRows, r *relation) (plan.Node, error)) (*query, error) {
+	all := &plan.With{Input: &plan.Values{}}
+	var changed []catalog.ID
+	for i, name := range targets {
+		j, err := first, error(nil)
+		if i > 0 {
+			if j, err = again(); err != nil {
+				return nil, err
+			}
+		}
+		r, err := b.relationNamed(j.s, name.Schema, name.Name, name.Position)
+		switch {
+		case err != nil:
+			return nil, err
+		case r == nil:
+			return nil, b.positioned(
+				mysqltypes.Error(1109, pgerror.UndefinedTable,
+					"Unknown table '%s' among those of the statement", name.Name),
+				name.Position,
+			)
+		case r.scan == nil || r.table.Query != "":
+			return nil, b.unsupported(name.Position, "changing a view or a subquery together with other relations")
+		case slices.Contains(changed, r.table.ID):
+			return nil, b.unsupported(name.Position, "changing one table under two names")
+		}
+		if r.use.security != nil {
+			return nil, b.unsupported(name.Position, "this form of UPDATE or DELETE with row-level security")
+		}
+		r.use.need |= need
+		b.changed = append(b.changed, r.table)
+		if changed = append(changed, r.table.ID); r.nullable {
+			j.node = &plan.Filter{
+				Input:      j.node,
+				Conditions: []plan.Scalar{&plan.IsNull{Argument: b.Variable(r.witness()), Negated: true}},
+			}
+		}
+		node, err := change(j, r)
+		if err != nil || len(targets) == 1 {
+			return &query{node: node}, err
+		}
+		all.CTEs = append(all.CTEs, &plan.CTE{Name: name.Name, Query: node, SetsRowCount: true})
+	}
+	return &query{node: all}, nil
+}
+
+func (b *binder) updateJoined(s *space, e *parser.Update) (*query, error) {
+	rows := func() (joinedRows, error) { return b.joinedRows(s, e.From, e.Where, &e.Tail) }
+	first, err := rows()
+	if err != nil {
+		return nil, err
+	}
+	var targets []parser.TableName
+	assigned := map[string][]parser.Assignment{}
+	for _, a := range e.Set {
+		name, err := b.ownerOf(first.s, a.Columns[0])
+		if err != nil {
+			return nil, err
+		}
+		if assigned[name] == nil {
+			targets = append(targets, parser.TableName{Position: a.Position, Name: name})
+		}
+		assigned[name] = append(assigned[name], a)
+	}
+	return b.changeJoined(first, rows, targets, catalog.MayUpdate, func(j joinedRows, r *relation) (plan.Node, error) {
+		j.s.place = placeUpdate
+		set, err := b.assignInOrder(j.s, r.table, r.scan.Columns, assigned[r.name], storage{lenient: true})
+		if err != nil {
+			return nil, err
+		}
+		out, err := b.updateOf(r.use, j.node, r.scan.Columns, set)
+		if err != nil {
+			return nil, err
+		}
+		out.Dedupe = len(j.s.mentioned) > 1
+		return out, nil
+	})
+}
+
+// ownerOf returns the name of the relation that an assigned column is of.
+func (b *binder) ownerOf(s *space, c parser.InsertColumn) (owner string, _ error) {
+	if c.Table != "" {
+		return c.Table, nil
+	}
+	for _, r := range s.mentioned {
+		if _, n := r.column(c.Name); n > 0 && owner != "" {
+			return "", b.fail(c.Position, pgerror.AmbiguousColumn, "column reference %q is ambiguous", c.Name)
+		} else if n > 0 {
+			owner = r.name
+		}
+	}
+	if owner == "" {
+		return "", b.unknownColumn(s, "", c.Name, c.Position)
+	}
+	return owner, nil
+}
+
+func (b *binder) deleteJoined(s *space, e *parser.Delete) (*query, error) {
+	rows := func() (joinedRows, error) { return b.joinedRows(s, e.Using, e.Where, &e.Tail) }
+	first, err := rows()
+	if err != nil {
+		return nil, err
+	}
+	return b.changeJoined(first, rows, e.Targets, catalog.MayDelete,
+		func(j joinedRows, r *relation) (plan.Node, error) {
+			computed, err := tableComputed(b.c, r.table)
+			return &plan.Delete{
+				Input: j.node, Table: r.table, Old: r.scan.Columns, IndexExpressions: computed,
+				Dedupe: len(j.s.mentioned) > 1,
+			}, err
+		})
+}

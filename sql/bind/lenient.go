@@ -1,0 +1,693 @@
+package bind
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
+)
+
+// Lenient nodes (see sql/parser) are bound to the same operators as others, over operands that have
+// been converted to types which these take. So indexes, kernels and rules serve both, and what is
+// deparsed of them means the same in PostgreSQL's dialect:
+//
+//	name = 5        →  mysql_as_double(name) = 5
+//	id = '5'        →  id = 5
+//	price / n * 2   →  mysql_rescale(mysql_divide(price, n) * 2, 6)
+
+const (
+	rescale         = mysqltypes.Prefix + "rescale"
+	checkedUnsigned = mysqltypes.Prefix + "unsigned"
+)
+
+func classOf(x plan.Scalar) mysqltypes.Class { return mysqltypes.ClassOf(x.Type()) }
+
+// isTypeless reports whether x is NULL or a parameter, which take the type of what they meet. Other
+// untyped values are strings.
+func isTypeless(x plan.Scalar) bool {
+	switch e := x.(type) {
+	case *plan.Constant:
+		return e.Value.Null && isUnknown(x)
+	case *plan.Parameter:
+		return e.Literal == nil && isUnknown(x)
+	}
+	return false
+}
+
+// asTypedSince returns a parameter with the type that another use has given it since it was bound.
+func (b *binder) asTypedSince(x plan.Scalar) plan.Scalar {
+	if p, ok := x.(*plan.Parameter); ok && isTypeless(x) && b.parameters[p.Index-1] != nil {
+		return &plan.Parameter{Index: p.Index, T: b.parameters[p.Index-1]}
+	}
+	return x
+}
+
+// callFolded is a call of a built-in function, worked out if that can be.
+func (b *binder) callFolded(name string, arguments ...plan.Scalar) (_ plan.Scalar, err error) {
+	for i := range arguments {
+		if arguments[i], err = b.typedIfOpen(arguments[i]); err != nil {
+			return nil, err
+		}
+	}
+	call, err := b.callNamed(name, arguments...)
+	if err != nil {
+		return nil, err
+	}
+	return b.fold(call), nil
+}
+
+// typedIfOpen makes text of an open literal without a type.
+func (b *binder) typedIfOpen(x plan.Scalar) (plan.Scalar, error) {
+	if p, ok := x.(*plan.Parameter); ok && p.Literal != nil {
+		return b.textIfUnknown(x, parser.NoPosition)
+	}
+	return x, nil
+}
+
+// convert makes x a value of a class. Within that its type stays, if operators take it.
+func (b *binder) convert(x plan.Scalar, to mysqltypes.Class) (_ plan.Scalar, err error) {
+	if x = b.asTypedSince(x); to.IsNumber() {
+		if x, err = b.memberNumber(x); err != nil {
+			return nil, err
+		}
+	}
+	from, t := classOf(x), x.Type()
+	switch {
+	case isTypeless(x):
+		return b.mustCoerce(x, to.Type(), types.ImplicitCast, parser.NoPosition)
+	case t.OID == types.BooleanOID && to.IsNumber():
+		if x, err = b.mustCoerce(x, types.Int4, types.ExplicitCast, parser.NoPosition); err != nil {
+			return nil, err
+		}
+		return b.convert(x, to)
+	case from == to && t.OID != types.JSONOID && t.OID != types.TimeOID:
+		return x, nil
+	case from < to && to.IsNumber(), from == mysqltypes.Date && to == mysqltypes.Datetime:
+		return b.mustCoerce(x, to.Type(), types.ExplicitCast, parser.NoPosition)
+	}
+	return b.callFolded(to.Converter(), x)
+}
+
+// memberNumber is what a column of an ENUM or a SET is as a number; anything else stays.
+func (b *binder) memberNumber(x plan.Scalar) (plan.Scalar, error) {
+	c := b.tableColumnOf(x)
+	if c == nil || c.Declared == nil || len(c.Declared.Type.Members) == 0 {
+		return x, nil
+	}
+	arguments := []plan.Scalar{x}
+	for _, word := range append([]string{c.Declared.Type.Name}, c.Declared.Type.Members...) {
+		arguments = append(arguments, &plan.Constant{Value: types.String(word), T: types.Text})
+	}
+	return b.callNamed(mysqltypes.Prefix+"member_number", arguments...)
+}
+
+// orderValue binds what an item of ORDER BY sorts by.
+func (b *binder) orderValue(s *space, o parser.OrderItem) (plan.Scalar, error) {
+	v, err := b.scalar(s, o.Expression)
+	if err != nil || !o.Lenient {
+		return v, err
+	}
+	return b.memberNumber(v)
+}
+
+// isWritten reports whether x is untyped, or a parameter that is a string.
+func isWritten(x plan.Scalar) bool {
+	_, isParameter := x.(*plan.Parameter)
+	return isUnknown(x) || isParameter && plan.IsText(x.Type()) && x.Type().Collation == nil
+}
+
+// insensitive gives a written string the type of those that come from no column.
+func (b *binder) insensitive(x plan.Scalar) (_ plan.Scalar, err error) {
+	if !isWritten(x) {
+		return x, nil
+	}
+	if x, err = b.textIfUnknown(x, parser.NoPosition); err != nil {
+		return nil, err
+	}
+	cast, _ := types.FindCast(x.Type(), mysqltypes.Text, types.ImplicitCast)
+	return b.fold(&plan.Cast{Input: x, Cast: cast, Collate: true}), nil
+}
+
+// nonZero is x as a condition.
+func (b *binder) nonZero(x plan.Scalar, at parser.Position) (_ plan.Scalar, err error) {
+	if x.Type().OID == types.BooleanOID || isTypeless(x) {
+		return b.asBoolean(x, "a condition", at)
+	}
+	if x, err = b.convert(precise(x), mysqltypes.NumberClass(x.Type())); err != nil {
+		return nil, err
+	}
+	call, err := b.operator("<>", x, integer(0), at)
+	if err != nil {
+		return nil, err
+	}
+	return b.fold(call), nil
+}
+
+// meet converts what is going to be compared, if that is lenient; rows field by field.
+func (b *binder) meet(lenient bool, left, right plan.Scalar) (l, r plan.Scalar, err error) {
+	if !lenient {
+		return left, right, nil
+	}
+	left, right = b.asTypedSince(left), b.asTypedSince(right)
+	leftRow, leftIsRow := plan.RowConstructor(left)
+	rightRow, rightIsRow := plan.RowConstructor(right)
+	switch {
+	case leftIsRow != rightIsRow:
+		return nil, nil, mysqltypes.Error(1241, pgerror.Syntax, "a row is compared with a single value")
+	case leftIsRow:
+		x, y := *leftRow, *rightRow
+		x.Fields, y.Fields, err = b.meetAll(x.Fields, y.Fields)
+		return &x, &y, err
+	case isTypeless(left) || isUnknown(left) && !isUnknown(right):
+		r, l, err = b.meetValue(right, left)
+		return l, r, err
+	}
+	return b.meetValue(left, right)
+}
+
+func (b *binder) meetAll(left, right []plan.Scalar) (l, r []plan.Scalar, err error) {
+	l, r = slices.Clone(left), slices.Clone(right)
+	for i := 0; i < min(len(l), len(r)) && err == nil; i++ {
+		l[i], r[i], err = b.meet(true, l[i], r[i])
+	}
+	return l, r, err
+}
+
+// meetValue is meet where x is untyped only if value is.
+func (b *binder) meetValue(x, value plan.Scalar) (_, _ plan.Scalar, err error) {
+	if x, err = b.insensitive(x); err != nil {
+		return nil, nil, err
+	}
+	own, other := classOf(x), classOf(value)
+	switch {
+	case isTypeless(value) && own != mysqltypes.JSON, own == mysqltypes.Other && (isUnknown(value) || other == own):
+		return x, value, nil
+	case x.Type().OID == types.BooleanOID && value.Type().OID == types.BooleanOID:
+		return x, value, nil
+	case own == mysqltypes.String && other == own:
+		return b.meetStrings(x, value)
+	case isUnknown(value):
+		if exact := b.exactly(value, x.Type()); exact != nil {
+			return precise(x), exact, nil
+		}
+	}
+	as := mysqltypes.ComparedAs(own, other)
+	if x, err = b.convert(precise(x), as); err != nil {
+		return nil, nil, err
+	}
+	if value, err = b.convert(precise(value), as); err != nil {
+		return nil, nil, err
+	}
+	return x, value, nil
+}
+
+// meetStrings lets the collation of a column go before that of what is made of literals.
+func (b *binder) meetStrings(x, y plan.Scalar) (_, _ plan.Scalar, err error) {
+	yields := func(s plan.Scalar) bool {
+		return !isUnknown(s) && !s.Type().ExplicitCollation && plan.IsConstant(s) && !plan.HasSubquery(s)
+	}
+	switch {
+	case b.keep || isUnknown(y) || yields(x) == yields(y):
+	case yields(x):
+		x, err = b.mustCoerce(x, types.Text.CollatedAs(y.Type()), types.ImplicitCast, parser.NoPosition)
+	default:
+		y, err = b.mustCoerce(y, types.Text.CollatedAs(x.Type()), types.ImplicitCast, parser.NoPosition)
+	}
+	return x, y, err
+}
+
+// exactly returns a string literal as a value that can be compared with those of a type, nil if it is none.
+func (b *binder) exactly(literal plan.Scalar, with *types.T) plan.Scalar {
+	read := mysqltypes.Exactly(with)
+	k, _ := literal.(*plan.Constant)
+	open, isOpen := literal.(*plan.Parameter)
+	if isOpen {
+		k = open.Literal
+	}
+	if read == nil || k == nil {
+		return nil
+	}
+	d, err := read.Eval(b.types, k.Value)
+	switch {
+	case err != nil:
+		b.dependsOnLiterals = b.dependsOnLiterals || isOpen
+		return nil
+	case isOpen:
+		b.parameters, b.open = append(b.parameters, read.To), append(b.open, plan.AutoParameter{
+			Number: b.open[open.Index-1].Number, Read: read,
+		})
+		return &plan.Parameter{Index: len(b.parameters), T: read.To}
+	}
+	return &plan.Constant{Value: d, T: read.To}
+}
+
+// precise returns a number with the digits that are computed with, which may be more than are shown.
+func precise(x plan.Scalar) plan.Scalar {
+	if c, ok := x.(*plan.Call); ok && c.Function.Name == rescale {
+		return c.Arguments[0]
+	}
+	return x
+}
+
+// shownScale returns how many digits a number shows behind its point; false: that is not fixed.
+func shownScale(x plan.Scalar) (int, bool) {
+	switch e := x.(type) {
+	case *plan.Constant:
+		if e.Value.Null {
+			return 0, true
+		}
+		if e.T.Family == types.DecimalFamily {
+			return min(max(int(-e.Value.Decimal().Exponent), 0), mysqltypes.MaxScale), true
+		}
+	case *plan.Cast:
+		if e.Cast.To.Typmod < 0 && e.Cast.From.Family == types.IntFamily {
+			return 0, true
+		}
+	}
+	return mysqltypes.ScaleOf(x.Type())
+}
+
+// widestScale is the largest shownScale.
+func widestScale(list ...plan.Scalar) (widest int, known bool) {
+	for _, x := range list {
+		scale, ok := shownScale(x)
+		if !ok {
+			return 0, false
+		}
+		widest = max(widest, scale)
+	}
+	return widest, true
+}
+
+// withScale returns a call whose type says the scale that its values have.
+func withScale(x plan.Scalar, scale int) plan.Scalar {
+	c, ok := x.(*plan.Call)
+	if !ok || c.Type().Family != types.DecimalFamily {
+		return x
+	}
+	typed, f := *c, *c.Function
+	f.Return, typed.Function = mysqltypes.DecimalOf(mysqltypes.MaxPrecision, scale), &f
+	return &typed
+}
+
+// rescaled is a decimal as it is shown. The call is not folded, so that precise can undo it.
+func (b *binder) rescaled(x plan.Scalar, scale int) (plan.Scalar, error) {
+	if x.Type().Family != types.DecimalFamily {
+		return x, nil
+	}
+	scale = min(scale, mysqltypes.MaxScale)
+	if own, ok := shownScale(x); ok && own == scale && scale < mysqltypes.MaxScale {
+		return x, nil
+	}
+	call, err := b.callNamed(rescale, x, integer(int64(scale)))
+	return withScale(call, scale), err
+}
+
+// arithmetic binds a lenient + - * or /; left is nil for a sign.
+func (b *binder) arithmetic(operator string, left, right plan.Scalar, at parser.Position) (_ plan.Scalar, err error) {
+	operands := []plan.Scalar{right}
+	if left != nil {
+		operands = []plan.Scalar{left, right}
+	}
+	scale, known := widestScale(operands...)
+	leftScale, leftKnown := shownScale(operands[0])
+	switch operator {
+	case "*":
+		rightScale, _ := shownScale(right)
+		scale = leftScale + rightScale
+	case "/":
+		scale, known = leftScale+mysqltypes.DivisionIncrement, leftKnown
+	}
+	class, exact, err := b.convertOperands(operator, operands)
+	if err != nil {
+		return nil, err
+	}
+	var result plan.Scalar
+	switch {
+	case operator == "/" && !known && class == mysqltypes.Decimal:
+		return b.callFolded(mysqltypes.Prefix+"quotient", operands...)
+	case operator == "/":
+		result, err = b.callFolded(mysqltypes.Prefix+"divide", operands...)
+	case left == nil:
+		result, err = b.operator(operator, nil, operands[0], at)
+	default:
+		result, err = b.operator(operator, operands[0], operands[1], at)
+	}
+	switch {
+	case err != nil:
+		return nil, err
+	case !known || class != mysqltypes.Decimal:
+		return b.fold(result), nil
+	case exact && operator != "/" && scale <= mysqltypes.MaxScale:
+		return withScale(b.fold(result), scale), nil
+	}
+	return b.rescaled(b.fold(result), scale)
+}
+
+// isUnsigned reports whether x is an integer of a type that has no negative ones.
+func (b *binder) isUnsigned(x plan.Scalar) bool {
+	if c := b.tableColumnOf(x); c != nil {
+		return c.Declared != nil && c.Declared.Type.Unsigned && strings.HasSuffix(c.Declared.Type.Name, "int")
+	}
+	switch e := x.(type) {
+	case *plan.Cast:
+		return e.Cast.From.Family == types.IntFamily && classOf(x) != mysqltypes.Double && b.isUnsigned(e.Input)
+	case *plan.Call:
+		if name := e.Function.Name; name == checkedUnsigned ||
+			(name == "+" || name == "*") && classOf(x) == mysqltypes.Integer &&
+				slices.ContainsFunc(e.Arguments, b.isUnsigned) {
+			return true
+		}
+	}
+	return x.Type().Equal(mysqltypes.Unsigned)
+}
+
+// mayLeaveUnsigned reports whether arithmetic is unsigned and may have a negative result, which is an error.
+func (b *binder) mayLeaveUnsigned(operator string, operands ...plan.Scalar) bool {
+	unsigned, negative := false, operator == "-"
+	for _, x := range operands {
+		k, _ := x.(*plan.Constant)
+		if p, ok := x.(*plan.Parameter); ok {
+			k = p.Literal // whose sign belongs to the text's shape
+		}
+		switch {
+		case b.isUnsigned(x):
+			unsigned = true
+		case classOf(x) != mysqltypes.Integer && !isTypeless(x):
+			return false
+		case k == nil || k.Value.I <= 0:
+			negative = true
+		}
+	}
+	return unsigned && negative && operator != "/"
+}
+
+// convertOperands brings those of arithmetic to its class; exact: all show the digits that they have.
+func (b *binder) convertOperands(
+	operator string, operands []plan.Scalar,
+) (class mysqltypes.Class, exact bool, err error) {
+	for _, x := range operands {
+		if _, parameter := x.(*plan.Parameter); !isTypeless(x) {
+			class = max(class, mysqltypes.NumberClass(x.Type()))
+		} else if parameter && operator == "*" {
+			class = max(class, mysqltypes.Decimal) // factors seldom are whole
+		}
+	}
+	if operator == "/" {
+		class = max(class, mysqltypes.Decimal)
+	}
+	exact = true
+	for i, x := range operands {
+		exact = exact && precise(x) == x
+		if operands[i], err = b.convert(precise(x), class); err != nil {
+			return class, exact, err
+		}
+	}
+	// One of 64 bits makes the result so.
+	if last := len(operands) - 1; class == mysqltypes.Integer && operands[0].Type().OID != types.Int8OID ||
+		operands[last].Type().OID == types.Float4OID {
+		operands[last], err = b.mustCoerce(operands[last], class.Type(), types.ExplicitCast, parser.NoPosition)
+	}
+	return class, exact, err
+}
+
+// alternatives are values of which one is chosen, converted to a common type.
+type alternatives struct {
+	list []plan.Scalar
+	t    *types.T
+	// scale is the one that the chosen value shows, if scaled.
+	scale  int
+	scaled bool
+}
+
+// alternatives is unify that may be lenient.
+func (b *binder) alternatives(
+	lenient bool, what string, list []plan.Scalar, at []parser.Position,
+) (a alternatives, err error) {
+	var classes []mysqltypes.Class
+	for _, x := range list {
+		if lenient && !isTypeless(x) {
+			classes = append(classes, classOf(x))
+		}
+	}
+	if len(classes) > 0 {
+		class := mysqltypes.CommonClass(classes)
+		if class == mysqltypes.Decimal {
+			a.scale, a.scaled = widestScale(list...)
+		}
+		if list, err = b.convertAll(list, class); err != nil {
+			return a, err
+		}
+	}
+	a.list, a.t, err = b.unify(what, list, at)
+	return a, err
+}
+
+func (b *binder) convertAll(list []plan.Scalar, class mysqltypes.Class) (_ []plan.Scalar, err error) {
+	list = slices.Clone(list)
+	typed := slices.IndexFunc(list, func(x plan.Scalar) bool { return !isWritten(x) })
+	alike := typed >= 0 && classOf(list[typed]) == class &&
+		!slices.ContainsFunc(list, func(x plan.Scalar) bool {
+			return !isTypeless(x) && x.Type().OID != list[typed].Type().OID
+		})
+	for i, x := range list {
+		switch {
+		case typed < 0 && !isTypeless(x):
+			list[i], err = b.insensitive(x)
+		case alike || isTypeless(x):
+			list[i] = precise(x)
+		case class == mysqltypes.Other:
+			list[i], err = b.convert(x, mysqltypes.String)
+		case class.IsNumber():
+			list[i], err = b.convert(precise(x), class)
+		default:
+			list[i], err = b.convert(x, class)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return list, nil
+}
+
+// chosen returns what is one of the alternatives, as it is shown.
+func (b *binder) chosen(a alternatives, x plan.Scalar) (plan.Scalar, error) {
+	if !a.scaled {
+		return x, nil
+	}
+	return b.rescaled(x, a.scale)
+}
+
+// lenientExtremum is GREATEST and LEAST that are NULL if any argument is.
+func (b *binder) lenientExtremum(e *plan.Extremum) plan.Scalar {
+	nulls := make([]plan.Scalar, len(e.Arguments))
+	for i, a := range e.Arguments {
+		nulls[i] = b.fold(&plan.IsNull{Argument: a})
+	}
+	return b.fold(&plan.Case{
+		Whens: []plan.When{
+			{Condition: b.fold(&plan.Or{Arguments: nulls}), Result: &plan.Constant{Value: types.DNull, T: e.T}},
+		},
+		Else: e, T: e.T,
+	})
+}
+
+// lenientArguments converts those of a lenient call.
+func (b *binder) lenientArguments(name string, values []plan.Scalar) (err error) {
+	overloads := types.Functions(name)
+	for i, x := range values {
+		var wanted *types.T
+		if len(overloads) > 0 && overloads[0].ParameterType != nil {
+			wanted = overloads[0].ParameterType(i)
+		}
+		_, parameter := x.(*plan.Parameter)
+		switch {
+		case wanted != nil && isTypeless(x) && parameter:
+			x, err = b.mustCoerce(x, wanted, types.ImplicitCast, parser.NoPosition)
+		case wanted != nil && mysqltypes.ClassOf(wanted).IsNumber():
+			x, err = b.memberNumber(precise(x))
+		case name == "sum":
+			x, err = b.convert(precise(x), mysqltypes.NumberClass(x.Type()))
+			if err == nil && x.Type().OID == types.Float4OID {
+				x, err = b.mustCoerce(x, types.Float8, types.ExplicitCast, parser.NoPosition)
+			}
+		case strings.HasPrefix(name, "stddev_") || strings.HasPrefix(name, "var_"):
+			x, err = b.convert(precise(x), mysqltypes.Double)
+		case name == "min" || name == "max":
+			if x, err = b.insensitive(x); err == nil {
+				x, err = b.convert(x, classOf(x))
+			}
+		case (name == "lag" || name == "lead" || name == "nth_value" || name == "ntile") &&
+			i == min(1, len(values)-1) && x.Type().OID == types.Int8OID:
+			x, err = b.mustCoerce(x, types.Int4, types.ExplicitCast, parser.NoPosition)
+		}
+		if err != nil {
+			return err
+		}
+		if values[i], err = b.typedIfOpen(x); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// lenientResult gives the decimal value of a lenient call its scale, which its arguments tell.
+func (b *binder) lenientResult(e *parser.Call, x plan.Scalar) (plan.Scalar, error) {
+	arguments := b.written[e]
+	delete(b.written, e)
+	if x.Type().Family != types.DecimalFamily || len(arguments) == 0 {
+		return x, nil
+	}
+	scale, known := 0, false
+	switch strings.TrimPrefix(e.Names[len(e.Names)-1], mysqltypes.Prefix) {
+	case "sum", "min", "max", "abs", "lag", "lead", "first_value", "last_value", "nth_value":
+		scale, known = shownScale(arguments[0])
+	case "mod":
+		scale, known = widestScale(arguments...)
+	case "round", "truncate", "as_decimal":
+		known = len(arguments) == 1
+		if k, ok := arguments[len(arguments)-1].(*plan.Constant); ok && !known && k.T.Family == types.IntFamily {
+			scale, known = int(min(max(k.Value.I, 0), mysqltypes.MaxScale)), true
+		}
+		if known {
+			return withScale(x, scale), nil
+		}
+	}
+	if !known {
+		return x, nil
+	}
+	return b.rescaled(x, scale)
+}
+
+// callArguments binds those of a call, and says where each begins.
+func (b *binder) callArguments(s *space, e *parser.Call) ([]plan.Scalar, []parser.Position, error) {
+	values, at, err := b.scalars(s, e.Arguments)
+	if err != nil || !e.Lenient {
+		return values, at, err
+	}
+	if b.written == nil {
+		b.written = map[*parser.Call][]plan.Scalar{}
+	}
+	b.written[e] = slices.Clone(values)
+	return values, at, b.lenientArguments(e.Names[len(e.Names)-1], values)
+}
+
+// sessionVariable binds @name: a plan with its value holds for this moment only.
+func (b *binder) sessionVariable(e *parser.Variable) (plan.Scalar, error) {
+	if b.c.Variable == nil {
+		return nil, b.unsupported(e.Position, "a variable in a definition")
+	}
+	b.uncacheable = true
+	d, t, err := b.c.Variable(e)
+	if err != nil {
+		return nil, b.positioned(err, e.Position)
+	}
+	return &plan.Constant{Value: d, T: t}, nil
+}
+
+// listing binds what SHOW shows, likewise.
+func (b *binder) listing(s *space, e *parser.Listing) (plan.Node, []*relation, error) {
+	if b.c.List == nil {
+		return nil, nil, b.unsupported(e.Position, "SHOW in a definition")
+	}
+	b.uncacheable = true
+	fields, rows, err := b.c.List(b.ctx, e)
+	if err != nil {
+		return nil, nil, b.positioned(err, e.Position)
+	}
+	node := &plan.Values{}
+	q := &query{node: node}
+	for _, f := range fields {
+		node.Columns = append(node.Columns, b.NewColumn(f.Name, f.Type))
+		q.columns = append(q.columns, queryColumn{
+			name: strings.ToLower(f.Name), label: f.Name, id: node.Columns[len(q.columns)],
+		})
+	}
+	for _, row := range rows {
+		values := make([]plan.Scalar, len(row))
+		for i, d := range row {
+			values[i] = &plan.Constant{Value: d, T: fields[i].Type}
+		}
+		node.Rows = append(node.Rows, values)
+	}
+	r := b.queryRelation(s, "", q)
+	if e.Subject >= 0 {
+		r.columns = append(r.columns, relationColumn{
+			name: parser.ListingSubject, value: r.columns[e.Subject].value, hidden: true,
+		})
+	}
+	return q.node, []*relation{r}, nil
+}
+
+// present gives the results of a lenient query the names and types that the client is told: MySQL has
+// neither booleans nor times with a zone.
+func (b *binder) present(q *query) (err error) {
+	p := b.NewProjector(q.node)
+	for i := range q.columns {
+		c := &q.columns[i]
+		if c.label != "" {
+			c.name = c.label
+		}
+		x := plan.Scalar(b.Variable(c.id))
+		switch t := x.Type(); t.OID {
+		case types.BooleanOID:
+			x, err = b.convert(x, mysqltypes.Integer)
+		case types.TimestampTZOID:
+			x, err = b.mustCoerce(x, types.Timestamp.WithTypmod(t.Typmod), types.ExplicitCast, c.position)
+		default:
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		c.id = p.Named(x, c.name)
+	}
+	q.node = p.Finish()
+	return nil
+}
+
+func isLenient(q parser.Query) bool {
+	switch e := q.(type) {
+	case *parser.Select:
+		return e.Lenient
+	case *parser.SetOperation:
+		return e.Lenient
+	case *parser.Values:
+		return e.Lenient
+	}
+	return false
+}
+
+// widened is the type of a lenient recursive query's column, where x is its first value.
+func widened(x plan.Scalar) *types.T {
+	switch t := x.Type(); {
+	case isUnknown(x):
+		return mysqltypes.Text
+	case t.OID == types.Int2OID || t.OID == types.Int4OID:
+		return types.Int8
+	case classOf(x) == mysqltypes.String:
+		return types.Text.CollatedAs(t)
+	}
+	return x.Type()
+}
+
+// storeColumns converts the columns of a query to some types, as an assignment would.
+func (b *binder) storeColumns(q *query, ts []*types.T) error {
+	p := b.NewProjector(q.node)
+	for i := range q.columns {
+		c := &q.columns[i]
+		v, err := b.store(storage{lenient: true}, b.valueOfColumn(c),
+			&catalog.Column{Name: c.name, Type: ts[i]}, c.position)
+		if err != nil {
+			return err
+		}
+		c.value, c.id = v, p.Named(v, c.name)
+	}
+	q.node = p.Finish()
+	return nil
+}

@@ -1,0 +1,190 @@
+package bind
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/plan"
+)
+
+// relationUse is one reference of a statement to a table, view or sequence, with the privileges that it requires. It
+// corresponds to the permission fields of PostgreSQL's RangeTblEntry. Name resolution records each column that is read,
+// wherever the reference stands, and checkPrivileges tests all uses when the statement has been bound.
+type relationUse struct {
+	relation catalog.Relation
+	// role is whose privileges count: "" for the current user, or the owner of the view that has the reference.
+	role string
+	need catalog.Privileges
+	// The columns that are read, that INSERT gives values, and that UPDATE assigns.
+	selected, inserted, updated []catalog.ColumnID
+
+	// above and below link the use of an updatable view that a statement changes with that of the view's relation.
+	// base is, for each column of such a view, the table's column that it stands for, or nil.
+	above, below *relationUse
+	base         []*catalog.Column
+	// security is set if row-level security applies.
+	security *rowSecurity
+}
+
+// use records a reference to a relation.
+func (b *binder) use(r catalog.Relation, need catalog.Privileges) (*relationUse, error) {
+	u := &relationUse{relation: r, role: b.as, need: need}
+	b.uses = append(b.uses, u)
+	return u, b.secure(u)
+}
+
+// attach makes references to the columns of r, which must not have aliases yet, count as reads of u.
+func (u *relationUse) attach(r *relation) {
+	r.use = u
+	for i := range r.columns {
+		c := &r.columns[i]
+		c.use, c.id = u, catalog.ColumnID(i+1)
+		if t, ok := u.relation.(*catalog.Table); ok {
+			c.id = t.ColumnNamed(c.name).ID
+		}
+	}
+}
+
+// read returns the column's value for a reference in the statement.
+func (c *relationColumn) read() plan.Scalar {
+	if c.use != nil {
+		c.use.read(c.id)
+	}
+	return c.value
+}
+
+func (u *relationUse) read(column catalog.ColumnID) {
+	u.need |= catalog.MaySelect
+	if !slices.Contains(u.selected, column) {
+		u.selected = append(u.selected, column)
+	}
+}
+
+// add records that the statement reads a column of the table or gives it a value, in u and in the uses below it. kind
+// is MaySelect, MayInsert or MayUpdate.
+func (u *relationUse) add(kind catalog.Privileges, column catalog.ColumnID) {
+	for ; u != nil; u = u.below {
+		list := &u.selected
+		if kind == catalog.MayInsert {
+			list = &u.inserted
+		} else if kind == catalog.MayUpdate {
+			list = &u.updated
+		}
+		if u.below == nil {
+			*list = append(*list, column)
+		}
+		for i, c := range u.base {
+			if c != nil && c.ID == column {
+				*list = append(*list, catalog.ColumnID(i+1))
+			}
+		}
+	}
+}
+
+func (u *relationUse) assign(set []plan.ColumnValue) {
+	for _, v := range set {
+		u.add(catalog.MayUpdate, v.Column)
+	}
+}
+
+// needs returns the privileges that the use requires. The relation below an updatable view needs the same as the view,
+// so the view's own references to it require SELECT only if the statement reads the view.
+func (u *relationUse) needs() catalog.Privileges {
+	for u.above != nil {
+		u = u.above
+	}
+	return u.need
+}
+
+// bottom returns the use of the table that a statement changes through u.
+func (u *relationUse) bottom() *relationUse {
+	for u.below != nil {
+		u = u.below
+	}
+	return u
+}
+
+// checkPrivileges returns error 42501 for the first reference that its role may not make.
+func (b *binder) checkPrivileges() error {
+	if b.c.Rights == nil {
+		return nil
+	}
+	for _, u := range b.uses {
+		if u.role != "" {
+			user, err := b.c.Rights(b.ctx, "")
+			if err == nil {
+				err = user.RequireUnchanged(u.relation)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		rights, err := b.c.Rights(b.ctx, u.role)
+		if err != nil {
+			return err
+		}
+		if anyOf := b.c.LockPrivileges; anyOf != 0 {
+			if err := rights.Require(u.relation, anyOf); err != nil {
+				return err
+			}
+			continue
+		}
+		for _, required := range []struct {
+			privilege catalog.Privileges
+			columns   []catalog.ColumnID
+		}{
+			{catalog.MaySelect, u.selected}, {catalog.MayInsert, u.inserted}, {catalog.MayUpdate, u.updated},
+			{catalog.MayDelete, nil},
+		} {
+			if u.needs()&required.privilege == 0 {
+				continue
+			}
+			if err := rights.RequireColumns(u.relation, required.privilege, required.columns); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// require returns error 42501 unless the current user has a privilege on a schema or function.
+func (b *binder) require(d catalog.Descriptor, need catalog.Privileges) error {
+	if b.c.Rights == nil {
+		return nil
+	}
+	rights, err := b.c.Rights(b.ctx, "")
+	if err != nil {
+		return err
+	}
+	return rights.Require(d, need)
+}
+
+// requireSchema checks that the user may look up names in a schema, if there is one of that name. The names in stored
+// SQL were checked when it was stored.
+func (b *binder) requireSchema(name string, at parser.Position) error {
+	if b.c.Rights == nil || b.stored || name == "" {
+		return nil
+	}
+	schema, err := b.c.Resolver.SchemaNamed(b.ctx, name)
+	if err != nil || schema == nil {
+		return err
+	}
+	return b.positioned(b.require(schema, catalog.MayUse), at)
+}
+
+// enterStored prepares for binding SQL that the catalog stores, whose references to relations are those of the given
+// role. The caller must call the result afterwards.
+func (b *binder) enterStored(role string) (leave func()) {
+	text, trace, as, stored := b.text, b.trace, b.as, b.stored
+	b.text, b.trace, b.as, b.stored = "", nil, role, true
+	return func() { b.text, b.trace, b.as, b.stored = text, trace, as, stored }
+}
+
+// roleOf returns the role whose privileges count for the relations in a view's query.
+func roleOf(v *catalog.View) string {
+	if v.SecurityInvoker() {
+		return ""
+	}
+	return v.Owner
+}

@@ -1,0 +1,278 @@
+package bind
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// Row-level security adds two kinds of conditions to a statement; see "Policies Applied by Command Type" in the
+// PostgreSQL manual. Existing rows are filtered behind a security barrier, and new rows are checked before any
+// constraint is:
+//
+//	Update ← Filter (check new rows) ← Project ← Filter (WHERE) ← barrier ← Filter (USING) ← Scan
+
+// rowSecurity is the row-level security of one use of a table.
+type rowSecurity struct {
+	table    *catalog.Table
+	role     string
+	policies []catalog.Policy
+	// barrier stands above scan, if the use has one. Its conditions are added later, because they depend on whether
+	// the statement turns out to read the rows that it changes.
+	barrier *plan.Limit
+	scan    *plan.Scan
+}
+
+// secure sets u.security if u is a use of a table whose rows are restricted for its role.
+func (b *binder) secure(u *relationUse) error {
+	t, ok := u.relation.(*catalog.Table)
+	if !ok || b.c.Rights == nil || b.c.DescribeOnly || b.keep {
+		return nil
+	}
+	rights, err := b.c.Rights(b.ctx, u.role)
+	if err != nil || !rights.Restricted(t) {
+		return err
+	}
+	b.sensitive("row_security")
+	if enabled, _ := b.types.Setting("row_security"); enabled == "off" {
+		e := pgerror.Newf(pgerror.InsufficientPrivilege,
+			"query would be affected by row-level security policy for table %q", t.Name)
+		if rights.Owns(t) {
+			e = e.WithHint("To disable the policy for the table's owner, use ALTER TABLE NO FORCE ROW LEVEL SECURITY.")
+		}
+		return e
+	}
+	u.security = &rowSecurity{table: t, role: u.role, policies: rights.Policies(t)}
+	for _, p := range u.security.policies {
+		// The subquery would read the past as well, and so honor permissions that have been deleted since.
+		forReads := p.Command == catalog.SelectCommand || p.Command == catalog.AllCommands
+		if rights.ReadsPast() && forReads && len(p.DependsOn) > 0 {
+			return pgerror.Newf(pgerror.InsufficientPrivilege,
+				"permission denied to read the past of table %q", t.Name).
+				WithDetail("Policy %q reads other rows, which may have changed since.", p.Name)
+		}
+	}
+	slices.SortFunc(u.security.policies, func(p, q catalog.Policy) int { return strings.Compare(p.Name, q.Name) })
+	return nil
+}
+
+// visibleRows returns the node through which a statement reads a scan of the use's table. If rows are restricted, it
+// yields none until filterRows has been called.
+func (u *relationUse) visibleRows(scan *plan.Scan) plan.Node {
+	if u.security == nil {
+		return scan
+	}
+	u.security.scan, u.security.barrier = scan, plan.NewBarrier(&plan.Filter{
+		Input: scan, Conditions: []plan.Scalar{plan.BoolConstant(false)},
+	})
+	return u.security.barrier
+}
+
+// commandsOf returns a command, and SELECT as well if the statement reads the rows that it uses.
+func (u *relationUse) commandsOf(command catalog.PolicyCommand) []catalog.PolicyCommand {
+	if command != catalog.SelectCommand && u.needs()&catalog.MaySelect != 0 {
+		return []catalog.PolicyCommand{command, catalog.SelectCommand}
+	}
+	return []catalog.PolicyCommand{command}
+}
+
+// filterRows limits visibleRows to the rows that the policies let a command use.
+func (b *binder) filterRows(u *relationUse, command catalog.PolicyCommand) error {
+	s := u.bottom().security
+	if s == nil {
+		return nil
+	}
+	conditions, err := b.policyConditions(s, u.commandsOf(command), false, s.scan.Columns)
+	if err != nil {
+		return err
+	}
+	f := &plan.Filter{Input: s.scan}
+	for _, c := range conditions {
+		f.Conditions = plan.Conjuncts(c.condition, f.Conditions)
+	}
+	s.barrier.Input = f
+	if !slices.ContainsFunc(f.Conditions, func(c plan.Scalar) bool {
+		return plan.HasSubquery(c) || plan.IsVolatile(c)
+	}) {
+		s.barrier.InScan, b.hasBarriersInScans = true, true
+	}
+	return nil
+}
+
+// checkNewRows returns calls that raise error 42501 for a row that a command may not write.
+func (b *binder) checkNewRows(
+	u *relationUse, command catalog.PolicyCommand, row []plan.TableColumn,
+) ([]plan.Scalar, error) {
+	s := u.bottom().security
+	if s == nil {
+		return nil, nil
+	}
+	conditions, err := b.policyConditions(s, u.commandsOf(command), true, row)
+	return s.enforce(conditions, "new row violates row-level security policy%s for table %q"), err
+}
+
+// checkTargetRows returns calls that raise error 42501 for an existing row that a command may not use. MERGE and ON
+// CONFLICT cannot skip such a row. subject is how the error calls it. The row passes if unless, which may be nil,
+// holds.
+func (b *binder) checkTargetRows(
+	u *relationUse, command catalog.PolicyCommand, row []plan.TableColumn, subject string, unless plan.Scalar,
+) ([]plan.Scalar, error) {
+	s := u.bottom().security
+	if s == nil {
+		return nil, nil
+	}
+	conditions, err := b.policyConditions(s, u.commandsOf(command), false, row)
+	for i := range conditions {
+		if unless != nil {
+			conditions[i].condition = &plan.Or{Arguments: []plan.Scalar{conditions[i].condition, unless}}
+		}
+	}
+	return s.enforce(conditions, subject+" violates row-level security policy%s (USING expression) for table %q"), err
+}
+
+func (s *rowSecurity) enforce(conditions []policyCondition, format string) (calls []plan.Scalar) {
+	for _, c := range conditions {
+		policy := ""
+		if c.policy != "" {
+			policy = fmt.Sprintf(" %q", c.policy)
+		}
+		check := func(_ *types.Context, arguments []types.Datum) (types.Datum, error) {
+			if arguments[0].Null || !arguments[0].Bool() {
+				return types.DNull, pgerror.Newf(pgerror.InsufficientPrivilege, format, policy, s.table.Name)
+			}
+			return types.Bool(true), nil
+		}
+		calls = append(calls,
+			plan.InternalCall(plan.RowSecurityCheck, 'v', types.Boolean, []plan.Scalar{c.condition}, check))
+	}
+	return calls
+}
+
+// policyCondition is the condition of one restrictive policy, or the disjunction of the permissive ones, which has no
+// name.
+type policyCondition struct {
+	policy    string
+	condition plan.Scalar
+}
+
+// policyConditions binds, over a row, all that the policies of some commands require of an existing or a new row.
+func (b *binder) policyConditions(
+	s *rowSecurity, commands []catalog.PolicyCommand, isNew bool, row []plan.TableColumn,
+) (all []policyCondition, _ error) {
+	var before []plan.Scalar
+	for _, command := range commands {
+		var permissive []plan.Scalar
+		var restrictive []policyCondition
+		for _, p := range s.policies {
+			text := p.Using
+			if isNew && command != catalog.SelectCommand {
+				text = cmp.Or(p.Check, p.Using)
+			}
+			if text == "" || p.Command != command && p.Command != catalog.AllCommands {
+				continue
+			}
+			condition, err := b.policyCondition(s, &p, text, row)
+			if err != nil {
+				return nil, err
+			}
+			if p.Restrictive {
+				restrictive = append(restrictive, policyCondition{p.Name, condition})
+			} else {
+				permissive = append(permissive, condition)
+			}
+		}
+		either := policyCondition{condition: plan.BoolConstant(false)}
+		if len(permissive) == 1 {
+			either.condition = permissive[0]
+		} else if len(permissive) > 1 {
+			either.condition = b.fold(&plan.Or{Arguments: permissive})
+		}
+		for _, c := range append([]policyCondition{either}, restrictive...) {
+			// A policy for ALL commands is often all that two commands have.
+			if !slices.ContainsFunc(before, func(other plan.Scalar) bool {
+				return plan.EqualScalars(other, c.condition)
+			}) {
+				all, before = append(all, c), append(before, c.condition)
+			}
+		}
+	}
+	return all, nil
+}
+
+// policyCondition binds one stored condition. Its own references to the row need no privilege, but its subqueries are
+// checked and restricted like any others.
+func (b *binder) policyCondition(
+	s *rowSecurity, p *catalog.Policy, text string, row []plan.TableColumn,
+) (plan.Scalar, error) {
+	if len(p.DependsOn) > 0 && slices.Contains(b.policyTables, s.table.ID) || len(b.policyTables) >= maxViewDepth {
+		return nil, pgerror.Newf(pgerror.InvalidObjectDefinition,
+			"infinite recursion detected in policy for relation %q", s.table.Name)
+	}
+	statements, err := b.parse(b.c.StoredGrammar, text)
+	if err != nil {
+		return nil, err
+	}
+	query := statements[0].AST.(*parser.Select)
+	from := query.From[0].(*parser.TableReference)
+	r := &relation{name: from.Name, schema: from.Schema, table: s.table, nameVisible: true, columnsVisible: true}
+	if from.Alias != nil {
+		r.name = from.Alias.Name
+	}
+	for _, c := range row {
+		if column := s.table.Column(c.Column); column != nil && column.State == catalog.Public {
+			r.columns = append(r.columns, relationColumn{
+				name: column.Name, value: b.Variable(c.ID), hidden: column.Hidden,
+			})
+		}
+	}
+	r.arrange()
+	defer b.enterStored(s.role)()
+	b.policyTables = append(b.policyTables, s.table.ID)
+	defer func() { b.policyTables = b.policyTables[:len(b.policyTables)-1] }()
+	return b.boolean(&space{place: placeWhere, relations: []*relation{r}}, query.Where, "POLICY")
+}
+
+// secureUpdate makes an UPDATE check its new rows.
+func (b *binder) secureUpdate(u *relationUse, update *plan.Update) error {
+	checks, err := b.checkNewRows(u, catalog.UpdateCommand, update.New)
+	update.Input = plan.WithFilter(update.Input, checks)
+	return err
+}
+
+// secure makes an INSERT check its proposed rows, and with ON CONFLICT DO UPDATE the existing and the updated ones.
+func (x *insertion) secure(insert *plan.Insert) error {
+	b, u, c := x.b, x.use, insert.OnConflict
+	if x.merges {
+		u = &relationUse{need: catalog.MayInsert, security: u.security}
+	}
+	if u.bottom().security != nil && c != nil && (c.Replace || c.InOrder && c.Update) {
+		return pgerror.Unsupported("REPLACE or ON DUPLICATE KEY UPDATE with row-level security")
+	}
+	checks, err := b.checkNewRows(u, catalog.InsertCommand, insert.Row)
+	if insert.Input = plan.WithFilter(insert.Input, checks); err != nil || c == nil || !c.Update {
+		return err
+	}
+	// PostgreSQL evaluates WHERE first, even for a row that the user may not see. Cairn does so only if that is safe.
+	var skipped plan.Scalar
+	if c.Where != nil && plan.IsLeakproof(c.Where) {
+		skipped = &plan.IsTruth{Argument: c.Where, Value: plan.True, Negated: true}
+	}
+	if checks, err = b.checkTargetRows(u, catalog.UpdateCommand, c.Existing, "new row", skipped); err != nil {
+		return err
+	}
+	for i, check := range checks {
+		c.Visible = slices.Insert(c.Visible, i, plan.Check{Expr: check})
+	}
+	checks, err = b.checkNewRows(u, catalog.UpdateCommand, insert.Row)
+	for _, check := range checks {
+		insert.Checks = append(insert.Checks, plan.Check{Expr: check, AfterConflict: true})
+	}
+	return err
+}

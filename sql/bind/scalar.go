@@ -1,0 +1,892 @@
+package bind
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// scalar binds an expression. Untyped literals and parameters that its own
+// structure gives no type stay of type unknown.
+func (b *binder) scalar(s *space, e parser.Expression) (plan.Scalar, error) {
+	b.Descend(plan.ScalarBytes)
+	r, err := b.scalarNode(s, e)
+	b.Ascend()
+	if err != nil {
+		return nil, err
+	}
+	if b.trace != nil {
+		b.trace.scalars[e] = r
+	}
+	return r, nil
+}
+
+func (b *binder) scalarNode(s *space, e parser.Expression) (plan.Scalar, error) {
+	switch x := e.(type) {
+	case *parser.Constant:
+		return b.constant(x)
+	case *parser.ColumnReference:
+		return b.columnReference(s, x)
+	case *parser.Parameter:
+		return b.parameter(x)
+	case *parser.Binary:
+		return b.binary(s, x)
+	case *parser.Logical:
+		return b.logical(s, x)
+	case *parser.Test:
+		return b.test(s, x)
+	case *parser.Distinct:
+		return b.distinct(s, x)
+	case *parser.NullIf:
+		return b.nullIf(s, x)
+	case *parser.Between:
+		return b.between(s, x)
+	case *parser.Like:
+		return b.like(s, x)
+	case *parser.In:
+		return b.in(s, x)
+	case *parser.AnyAll:
+		return b.anyAll(s, x)
+	case *parser.Subquery:
+		return b.subquery(s, x)
+	case *parser.Call:
+		return b.call(s, x)
+	case *parser.Keyword:
+		return b.keyword(x)
+	case *parser.Cast:
+		return b.cast(s, x)
+	case *parser.Collate:
+		return b.collate(s, x)
+	case *parser.Case:
+		return b.caseOf(s, x)
+	case *parser.Variable:
+		return b.sessionVariable(x)
+	case *parser.Coalesce:
+		return b.coalesce(s, x)
+	case *parser.MinMax:
+		return b.extremum(s, x)
+	case *parser.Array:
+		return b.array(s, x, nil)
+	case *parser.Row:
+		return b.row(s, x)
+	case *parser.Indirection:
+		return b.indirection(s, x)
+	case *parser.Default:
+		return nil, b.fail(x.Position, pgerror.Syntax, "DEFAULT is not allowed in this context")
+	case *parser.Grouping:
+		return b.grouping(s, x)
+	case *parser.GroupingSet:
+		return nil, b.fail(x.Position, pgerror.Syntax, "grouping sets are not allowed here")
+	case nil:
+		return nil, pgerror.New(pgerror.Internal, "an expression is missing")
+	}
+	return nil, b.unsupported(e.At(), "this kind of expression")
+}
+
+func (b *binder) coalesce(s *space, e *parser.Coalesce) (plan.Scalar, error) {
+	sets := len(s.sets)
+	list, at, err := b.scalars(s, e.Arguments)
+	if err == nil {
+		err = b.refuseSets(s, sets, "COALESCE")
+	}
+	if err != nil {
+		return nil, err
+	}
+	a, err := b.alternatives(e.Lenient, "COALESCE", list, at)
+	if err != nil {
+		return nil, err
+	}
+	return b.chosen(a, b.fold(&plan.Coalesce{Arguments: a.list, T: a.t}))
+}
+
+func (b *binder) extremum(s *space, e *parser.MinMax) (plan.Scalar, error) {
+	what := "GREATEST"
+	if e.Least {
+		what = "LEAST"
+	}
+	list, at, err := b.scalars(s, e.Arguments)
+	if err != nil {
+		return nil, err
+	}
+	a, err := b.alternatives(e.Lenient, what, list, at)
+	if err != nil {
+		return nil, err
+	}
+	if !hasOrder(a.t) {
+		return nil, pgerror.Newf(pgerror.UndefinedFunction,
+			"could not identify a comparison function for type %s", a.t.String())
+	}
+	out := &plan.Extremum{Arguments: a.list, Least: e.Least, T: a.t}
+	if e.Lenient {
+		return b.chosen(a, b.lenientExtremum(out))
+	}
+	return out, nil
+}
+
+// scalars binds a list, and says where each begins.
+func (b *binder) scalars(s *space, list []parser.Expression) ([]plan.Scalar, []parser.Position, error) {
+	out := make([]plan.Scalar, len(list))
+	at := make([]parser.Position, len(list))
+	for i, e := range list {
+		x, err := b.scalar(s, e)
+		if err != nil {
+			return nil, nil, err
+		}
+		out[i], at[i] = x, leftmost(e)
+	}
+	return out, at, nil
+}
+
+func (b *binder) constant(k *parser.Constant) (plan.Scalar, error) {
+	out := &plan.Constant{Position: k.Position}
+	switch k.Kind {
+	case parser.NullConstant:
+		out.T, out.Value = types.Unknown, types.DNull
+	case parser.BoolConstant:
+		out.T, out.Value = types.Boolean, types.Bool(k.Text == "true")
+	case parser.IntegerConstant:
+		out.T, out.Value = types.Int4, types.Int(int64(k.Int))
+	case parser.NumberConstant:
+		text := strings.ReplaceAll(k.Text, "_", "")
+		if v, err := strconv.ParseInt(text, 10, 64); err == nil {
+			out.T, out.Value = types.Int8, types.Int(v)
+			if v == int64(int32(v)) {
+				out.T = types.Int4 // the least integer, as the grammar reads it
+			}
+			break
+		}
+		d, err := types.Parse(b.types, types.Numeric, text)
+		if err != nil {
+			return nil, b.positioned(err, k.Position)
+		}
+		out.T, out.Value = types.Numeric, d
+	case parser.StringConstant:
+		out.T, out.Value = types.Unknown, types.String(k.Text)
+	default:
+		d, err := types.Parse(b.types, types.Bit, k.Text)
+		if err != nil {
+			return nil, b.positioned(err, k.Position)
+		}
+		out.T, out.Value = types.Bit, d
+	}
+	if number, ok := b.c.AutoParameters[k]; ok {
+		return b.openLiteral(out, number), nil
+	}
+	return out, nil
+}
+
+func (b *binder) parameter(p *parser.Parameter) (plan.Scalar, error) {
+	if b.arguments != nil && p.Number >= 1 && p.Number <= len(b.arguments) {
+		return b.arguments[p.Number-1], nil
+	}
+	if p.Number < 1 || p.Number > 65535 || b.c.NoParameters || b.arguments != nil {
+		return nil, b.fail(p.Position, pgerror.UndefinedParameter, "there is no parameter $%d", p.Number)
+	}
+	for len(b.parameters) < p.Number {
+		b.parameters = append(b.parameters, nil)
+	}
+	t := types.Unknown
+	// What the client declared is its type from the start; what was inferred
+	// elsewhere is not: each use must agree with it.
+	if p.Number <= len(b.c.ParameterTypes) && b.parameters[p.Number-1] != nil {
+		if d := b.c.ParameterTypes[p.Number-1]; d != nil && d.OID != types.UnknownOID {
+			t = d
+		}
+	}
+	if t == types.Unknown && b.parameters[p.Number-1] != nil {
+		t = b.parameters[p.Number-1]
+	}
+	return &plan.Parameter{Index: p.Number, T: t}, nil
+}
+
+func (b *binder) binary(s *space, e *parser.Binary) (plan.Scalar, error) {
+	if e.Schema != "" && !types.HasOperator(e.Schema, e.Operator) {
+		return nil, b.fail(e.Position, pgerror.UndefinedFunction, "operator does not exist: %s.%s",
+			e.Schema, e.Operator)
+	}
+	if e.Left == nil {
+		right, err := b.scalar(s, e.Right)
+		if err != nil {
+			return nil, err
+		}
+		if e.Lenient {
+			return b.arithmetic(e.Operator, nil, right, e.Position)
+		}
+		call, err := b.operator(e.Operator, nil, right, e.Position, leftmost(e.Right))
+		if err != nil {
+			return nil, err
+		}
+		return b.fold(call), nil
+	}
+	if q, ok := e.Right.(*parser.Subquery); ok && isRowExpression(e.Left) && q.Kind == parser.ScalarSubquery {
+		return b.rowSubquery(s, e, q)
+	}
+	left, err := b.scalar(s, e.Left)
+	if err != nil {
+		return nil, err
+	}
+	right, err := b.scalar(s, e.Right)
+	if err != nil {
+		return nil, err
+	}
+	return b.binaryOf(e.Operator, left, right, e)
+}
+
+func (b *binder) binaryOf(operator string, left, right plan.Scalar, e *parser.Binary) (plan.Scalar, error) {
+	if e.Lenient && strings.Contains("+-*/", operator) {
+		result, err := b.arithmetic(operator, left, right, e.Position)
+		if err != nil || e.Signed || !b.mayLeaveUnsigned(operator, left, right) {
+			return result, err
+		}
+		return b.callFolded(checkedUnsigned, result)
+	}
+	left, right, err := b.meet(e.Lenient, left, right)
+	if err != nil {
+		return nil, err
+	}
+	if l, ok := plan.RowConstructor(left); ok {
+		if r, ok := plan.RowConstructor(right); ok {
+			return b.compareRows(operator, l.Fields, r.Fields, e.Position)
+		}
+	}
+	call, err := b.operator(operator, left, right, e.Position, leftmost(e.Left), leftmost(e.Right))
+	if err != nil {
+		return nil, err
+	}
+	return b.fold(call), nil
+}
+
+func isRowExpression(e parser.Expression) bool {
+	_, ok := e.(*parser.Row)
+	return ok
+}
+
+// compareRows compares two rows by their fields: = and <> by all of them, the
+// others by the first that differs.
+func (b *binder) compareRows(operator string, l, r []plan.Scalar, at parser.Position) (plan.Scalar, error) {
+	if len(l) != len(r) {
+		return nil, b.fail(at, pgerror.Syntax, "unequal number of entries in row expressions")
+	}
+	if len(l) == 0 {
+		return nil, b.fail(at, pgerror.FeatureNotSupported, "cannot compare rows of zero length")
+	}
+	each := func(operator string) ([]plan.Scalar, error) {
+		out := make([]plan.Scalar, len(l))
+		for i := range l {
+			c, err := b.operator(operator, l[i], r[i], at)
+			if err != nil {
+				return out, err
+			}
+			if c.Type().OID != types.BooleanOID {
+				return out, b.fail(at, pgerror.DatatypeMismatch,
+					"row comparison operator must yield type boolean, not type %s", c.Type().String())
+			}
+			out[i] = b.fold(c)
+		}
+		return out, nil
+	}
+	switch operator {
+	case "=":
+		list, err := each("=")
+		if err != nil {
+			return nil, err
+		}
+		return b.fold(&plan.And{Arguments: list}), nil
+	case "<>", "!=":
+		list, err := each("<>")
+		if err != nil {
+			return nil, err
+		}
+		return b.fold(&plan.Or{Arguments: list}), nil
+	case "<", "<=", ">", ">=", "~<~", "~<=~", "~>~", "~>=~":
+	default:
+		list, err := each(operator)
+		if err != nil || len(list) == 1 {
+			return list[0], err
+		}
+		return nil, b.fail(at, pgerror.FeatureNotSupported,
+			"could not determine interpretation of row comparison operator %s", operator).
+			WithHint("Row comparison operators must be associated with btree operator families.")
+	}
+	shared := sharing{b: b}
+	l, r = slices.Clone(l), slices.Clone(r)
+	for i := range len(l) - 1 {
+		l[i], r[i] = shared.operand(l[i]), shared.operand(r[i])
+	}
+	strict := strings.Replace(operator, "=", "", 1)
+	less, err := each(strict)
+	if err != nil {
+		return nil, err
+	}
+	equal, err := each("=")
+	if err != nil {
+		return nil, err
+	}
+	last, err := each(operator)
+	if err != nil {
+		return nil, err
+	}
+	// a < c OR (a = c AND (b < d OR …)), where only the last field may be equal.
+	result := last[len(l)-1]
+	for i := len(l) - 2; i >= 0; i-- {
+		result = b.fold(&plan.Or{
+			Arguments: []plan.Scalar{less[i], b.fold(&plan.And{Arguments: []plan.Scalar{equal[i], result}})},
+		})
+	}
+	if or, ok := result.(*plan.Or); ok && b.keep {
+		or.RowComparison = last
+	}
+	return shared.finish(result, nil)
+}
+
+func (b *binder) logical(s *space, e *parser.Logical) (plan.Scalar, error) {
+	what := [...]string{"AND", "OR", "NOT"}[e.Operator]
+	list := make([]plan.Scalar, len(e.Arguments))
+	for i, a := range e.Arguments {
+		x, err := b.boolean(s, a, what)
+		if err != nil {
+			return nil, err
+		}
+		list[i] = x
+	}
+	switch e.Operator {
+	case parser.And:
+		return b.fold(&plan.And{Arguments: list}), nil
+	case parser.Or:
+		return b.fold(&plan.Or{Arguments: list}), nil
+	}
+	return b.negate(list[0]), nil
+}
+
+// negate is NOT, moved inside where that changes nothing.
+func (b *binder) negate(x plan.Scalar) plan.Scalar {
+	if !b.keep {
+		switch e := x.(type) {
+		case *plan.IsNull:
+			if e.Argument.Type().Family != types.TupleFamily {
+				return &plan.IsNull{Argument: e.Argument, Negated: !e.Negated}
+			}
+		case *plan.IsTruth:
+			return &plan.IsTruth{Argument: e.Argument, Value: e.Value, Negated: !e.Negated}
+		case *plan.InList:
+			return &plan.InList{Left: e.Left, Items: e.Items, Equal: e.Equal, Negated: !e.Negated}
+		case *plan.Distinct:
+			return &plan.Distinct{Left: e.Left, Right: e.Right, Equal: e.Equal, Negated: !e.Negated}
+		case *plan.Not:
+			return e.Argument
+		}
+	}
+	return b.fold(&plan.Not{Argument: x})
+}
+
+func (b *binder) test(s *space, e *parser.Test) (plan.Scalar, error) {
+	if e.Kind == parser.IsNull || e.Kind == parser.IsNonZero {
+		x, err := b.scalar(s, e.Argument)
+		if err != nil {
+			return nil, err
+		}
+		if e.Kind == parser.IsNonZero {
+			return b.nonZero(x, e.Position)
+		}
+		return b.fold(&plan.IsNull{Argument: x, Negated: e.Not}), nil
+	}
+	what := [...]string{"", "IS TRUE", "IS FALSE", "IS UNKNOWN"}[e.Kind]
+	if e.Not {
+		what = strings.Replace(what, "IS ", "IS NOT ", 1)
+	}
+	x, err := b.boolean(s, e.Argument, what)
+	if err != nil {
+		return nil, err
+	}
+	values := [...]plan.Truth{plan.Unknown, plan.True, plan.False, plan.Unknown}
+	return &plan.IsTruth{Argument: x, Value: values[e.Kind], Negated: e.Not}, nil
+}
+
+func (b *binder) pair(s *space, l, r parser.Expression) (plan.Scalar, plan.Scalar, error) {
+	left, err := b.scalar(s, l)
+	if err != nil {
+		return nil, nil, err
+	}
+	right, err := b.scalar(s, r)
+	return left, right, err
+}
+
+func (b *binder) distinct(s *space, e *parser.Distinct) (plan.Scalar, error) {
+	left, right, err := b.pair(s, e.Left, e.Right)
+	if err == nil {
+		left, right, err = b.meet(e.Lenient, left, right)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if l, ok := plan.RowConstructor(left); ok {
+		if r, ok := plan.RowConstructor(right); ok {
+			if len(l.Fields) != len(r.Fields) {
+				return nil, b.fail(e.Position, pgerror.Syntax, "unequal number of entries in row expressions")
+			}
+			list := make([]plan.Scalar, len(l.Fields))
+			for i := range l.Fields {
+				if list[i], err = b.distinctOf(l.Fields[i], r.Fields[i], e.Not, e); err != nil {
+					return nil, err
+				}
+			}
+			if e.Not {
+				return b.fold(&plan.And{Arguments: list}), nil
+			}
+			return b.fold(&plan.Or{Arguments: list}), nil
+		}
+	}
+	return b.distinctOf(left, right, e.Not, e)
+}
+
+func (b *binder) distinctOf(left, right plan.Scalar, not bool, e *parser.Distinct) (plan.Scalar, error) {
+	// IS DISTINCT FROM NULL is a test for NULL, but of a row that would look at the fields.
+	if k, ok := right.(*plan.Constant); ok && k.Value.Null && left.Type().Family != types.TupleFamily {
+		return b.fold(&plan.IsNull{Argument: left, Negated: !not}), nil
+	}
+	if k, ok := left.(*plan.Constant); ok && k.Value.Null && right.Type().Family != types.TupleFamily {
+		return b.fold(&plan.IsNull{Argument: right, Negated: !not}), nil
+	}
+	c, err := b.operator("=", left, right, e.Position, leftmost(e.Left), leftmost(e.Right))
+	if err != nil {
+		return nil, err
+	}
+	return &plan.Distinct{Left: c.Arguments[0], Right: c.Arguments[1], Equal: c.Function, Negated: not}, nil
+}
+
+func (b *binder) nullIf(s *space, e *parser.NullIf) (plan.Scalar, error) {
+	value, right, err := b.pair(s, e.Left, e.Right)
+	if err != nil {
+		return nil, err
+	}
+	if !e.Lenient {
+		return b.nullIfOf(value, right, e)
+	}
+	shared := sharing{b: b}
+	return shared.finish(b.nullIfOf(shared.operand(value), right, e))
+}
+
+// nullIfOf binds NULLIF. In MySQL's dialect it may use value twice.
+func (b *binder) nullIfOf(value, right plan.Scalar, e *parser.NullIf) (plan.Scalar, error) {
+	left, right, err := b.meet(e.Lenient, value, right)
+	if err != nil {
+		return nil, err
+	}
+	c, err := b.operator("=", left, right, e.Position, leftmost(e.Left), leftmost(e.Right))
+	if err != nil {
+		return nil, err
+	}
+	if e.Lenient && !isTypeless(value) && c.Arguments[0].Type() != value.Type() { // the value stays what it was
+		if value, err = b.insensitive(value); err != nil {
+			return nil, err
+		}
+		null := plan.When{Condition: b.fold(c), Result: &plan.Constant{Value: types.DNull, T: value.Type()}}
+		return b.fold(&plan.Case{Whens: []plan.When{null}, Else: value, T: value.Type()}), nil
+	}
+	return &plan.NullIf{Left: c.Arguments[0], Right: c.Arguments[1], Equal: c.Function}, nil
+}
+
+func (b *binder) between(s *space, e *parser.Between) (plan.Scalar, error) {
+	x, err := b.scalar(s, e.Argument)
+	if err != nil {
+		return nil, err
+	}
+	low, high, err := b.pair(s, e.Low, e.High)
+	if err != nil {
+		return nil, err
+	}
+	shared := sharing{b: b}
+	// PostgreSQL defines BETWEEN by its expansion, and calls a volatile operand once for each comparison.
+	reused := func(x plan.Scalar) plan.Scalar {
+		if plan.IsVolatile(x) {
+			return shared.repeated(x)
+		}
+		return shared.operand(x)
+	}
+	if x = reused(x); e.Symmetric {
+		low, high = reused(low), reused(high)
+	}
+	within := func(low, high plan.Scalar) (plan.Scalar, error) {
+		lower, upper, both := ">=", "<=", func(l []plan.Scalar) plan.Scalar { return b.fold(&plan.And{Arguments: l}) }
+		if e.Not {
+			lower, upper, both = "<", ">", func(l []plan.Scalar) plan.Scalar { return b.fold(&plan.Or{Arguments: l}) }
+		}
+		compare := func(operator string, bound plan.Scalar, at parser.Expression) (plan.Scalar, error) {
+			return b.binaryOf(operator, x, bound, &parser.Binary{
+				Position: e.Position, Left: e.Argument, Right: at, Lenient: e.Lenient,
+			})
+		}
+		l, err := compare(lower, low, e.Low)
+		if err != nil {
+			return nil, err
+		}
+		h, err := compare(upper, high, e.High)
+		if err != nil {
+			return nil, err
+		}
+		return both([]plan.Scalar{l, h}), nil
+	}
+	one, err := within(low, high)
+	if err != nil || !e.Symmetric {
+		return shared.finish(one, err)
+	}
+	two, err := within(high, low)
+	if err != nil {
+		return nil, err
+	}
+	if e.Not {
+		return shared.finish(b.fold(&plan.And{Arguments: []plan.Scalar{one, two}}), nil)
+	}
+	return shared.finish(b.fold(&plan.Or{Arguments: []plan.Scalar{one, two}}), nil)
+}
+
+func (b *binder) like(s *space, e *parser.Like) (plan.Scalar, error) {
+	left, right, err := b.pair(s, e.Left, e.Right)
+	if err != nil {
+		return nil, err
+	}
+	operator := [...]string{"~~", "~~*", "~"}[e.Kind]
+	if e.Not {
+		operator = "!" + operator
+	}
+	return b.binaryOf(operator, left, right, &parser.Binary{Position: e.Position, Left: e.Left, Right: e.Right})
+}
+
+func (b *binder) in(s *space, e *parser.In) (plan.Scalar, error) {
+	left, err := b.scalar(s, e.Left)
+	if err != nil {
+		return nil, err
+	}
+	items, at, err := b.scalars(s, e.List)
+	if err != nil {
+		return nil, err
+	}
+	shared := sharing{b: b}
+	hasColumns := func(x plan.Scalar) bool { return !plan.ColumnsOf(x).Empty() }
+	if e.Lenient || !b.keep && !plan.IsVolatile(left) ||
+		b.keep && (len(items) == 1 || !slices.ContainsFunc(items, hasColumns)) {
+		return shared.finish(b.inValues(shared.operand(left), items, e, at))
+	}
+	// PostgreSQL calls a volatile operand once for all items without columns, and again for each other item.
+	// That is also the form in which it prints the list.
+	_, isRow := plan.RowConstructor(shared.repeated(left))
+	together, apart := plan.Partition(items, func(x plan.Scalar) bool { return !isRow && !hasColumns(x) })
+	groups := slices.Collect(slices.Chunk(items, 1))
+	if len(together) > 1 {
+		groups = slices.AppendSeq([][]plan.Scalar{together}, slices.Chunk(apart, 1))
+	}
+	tests := make([]plan.Scalar, len(groups))
+	for i, group := range groups {
+		if tests[i], err = b.inValues(left, group, e, at); err != nil {
+			return nil, err
+		}
+	}
+	if e.Not {
+		return shared.finish(b.fold(&plan.And{Arguments: tests}), nil)
+	}
+	return shared.finish(b.fold(&plan.Or{Arguments: tests}), nil)
+}
+
+// inValues binds IN over a list. It may use left several times.
+func (b *binder) inValues(
+	left plan.Scalar, items []plan.Scalar, e *parser.In, at []parser.Position,
+) (_ plan.Scalar, err error) {
+	alike := true
+	if e.Lenient {
+		lefts, converted, err := b.meetAll(slices.Repeat([]plan.Scalar{left}, len(items)), items)
+		if err != nil {
+			return nil, err
+		}
+		if alike = !slices.ContainsFunc(lefts, func(x plan.Scalar) bool {
+			return !plan.EqualScalars(x, lefts[0])
+		}); alike {
+			left, items = lefts[0], converted
+		}
+	}
+	if _, ok := plan.RowConstructor(left); !ok && len(items) > 1 && alike {
+		ts := []*types.T{left.Type()}
+		for _, x := range items {
+			ts = append(ts, x.Type())
+		}
+		if t, err := types.UnifyTypes("IN", ts); err == nil && t.Family != types.TupleFamily {
+			if r, err := b.inList(left, items, t, e, at); r != nil || err != nil {
+				return r, err
+			}
+		}
+	}
+	operator, list := "=", make([]plan.Scalar, len(items))
+	if e.Not {
+		operator = "<>"
+	}
+	for i, x := range items {
+		if list[i], err = b.binaryOf(operator, left, x, &parser.Binary{
+			Position: e.Position, Left: e.Left, Right: e.List[i], Lenient: !alike,
+		}); err != nil {
+			return nil, err
+		}
+	}
+	if len(list) == 1 {
+		return list[0], nil
+	}
+	if e.Not {
+		return b.fold(&plan.And{Arguments: list}), nil
+	}
+	return b.fold(&plan.Or{Arguments: list}), nil
+}
+
+// inList binds IN where all items have a common type with the left side.
+func (b *binder) inList(
+	left plan.Scalar, items []plan.Scalar, t *types.T, e *parser.In, at []parser.Position,
+) (plan.Scalar, error) {
+	equal, err := types.ResolveOperator("=", t, t)
+	if err != nil {
+		return nil, nil //nolint:nilerr // the form with ORs words the error
+	}
+	convert := func(x plan.Scalar, p parser.Position) (plan.Scalar, error) {
+		y, err := b.mustCoerce(x, t.WithTypmod(-1), types.ImplicitCast, p)
+		if err != nil {
+			return nil, err
+		}
+		return b.mustCoerce(y, equal.Args[0], types.ImplicitCast, p)
+	}
+	l, err := convert(left, leftmost(e.Left))
+	if err != nil {
+		return nil, err
+	}
+	list := make([]plan.Scalar, len(items))
+	for i, x := range items {
+		if list[i], err = convert(x, at[i]); err != nil {
+			return nil, err
+		}
+	}
+	return &plan.InList{Left: l, Items: list, Equal: equal, Negated: e.Not}, nil
+}
+
+func (b *binder) anyAll(s *space, e *parser.AnyAll) (plan.Scalar, error) {
+	left, array, err := b.pair(s, e.Left, e.Array)
+	if err != nil {
+		return nil, err
+	}
+	if isUnknown(array) {
+		elem := left.Type()
+		if elem.OID == types.UnknownOID {
+			elem = types.Text
+		} else if bound, err := types.ResolveOperator(e.Operator, elem, types.Unknown); err == nil {
+			elem = bound.Args[1]
+		}
+		t := types.ArrayTypeOf(elem.WithTypmod(-1))
+		if t == nil {
+			return nil, b.fail(e.Position, pgerror.UndefinedObject, "could not find array type for data type %s",
+				elem.String())
+		}
+		if array, err = b.mustCoerce(array, t, types.ImplicitCast, leftmost(e.Array)); err != nil {
+			return nil, err
+		}
+	}
+	at := array.Type()
+	if at.Elem == nil {
+		return nil, b.fail(e.Position, pgerror.WrongObjectType, "op ANY/ALL (array) requires array on right side")
+	}
+	bound, err := types.ResolveOperator(e.Operator, left.Type(), at.Elem)
+	if err != nil {
+		return nil, b.positioned(err, e.Position)
+	}
+	if bound.Return.OID != types.BooleanOID {
+		return nil, b.fail(e.Position, pgerror.WrongObjectType, "op ANY/ALL (array) requires operator to yield boolean")
+	}
+	if left, err = b.mustCoerce(left, bound.Args[0], types.ImplicitCast, leftmost(e.Left)); err != nil {
+		return nil, err
+	}
+	if !sameType(at.Elem, bound.Args[1]) {
+		t := types.ArrayTypeOf(bound.Args[1])
+		if t == nil {
+			return nil, b.fail(e.Position, pgerror.UndefinedObject, "could not find array type for data type %s",
+				bound.Args[1].String())
+		}
+		if array, err = b.mustCoerce(array, t, types.ImplicitCast, leftmost(e.Array)); err != nil {
+			return nil, err
+		}
+	}
+	return &plan.AnyAll{Left: left, Array: array, Operator: bound, Written: e.Operator, All: e.All}, nil
+}
+
+// keywordFunctions are the functions behind SQL's keywords, where their names
+// differ, and the type that the value has.
+var keywordTypes = map[string]*types.T{
+	"current_date": types.Date, "current_time": types.TimeTZ, "current_timestamp": types.TimestampTZ,
+	"localtime": types.Time, "localtimestamp": types.Timestamp,
+}
+
+func (b *binder) keyword(e *parser.Keyword) (plan.Scalar, error) {
+	name := e.Name
+	if t, ok := keywordTypes[name]; ok {
+		now, err := types.ResolveFunction("now", nil, nil, false)
+		if err != nil {
+			return nil, b.positioned(err, e.Position)
+		}
+		x := &plan.Call{Function: now, Position: b.at(e.Position), Operator: strings.ToUpper(name)}
+		if e.Precision >= 0 {
+			t = t.WithTypmod(e.Precision)
+			x.Operator += "(" + strconv.Itoa(int(e.Precision)) + ")"
+		}
+		if sameType(x.Type(), t) {
+			return x, nil
+		}
+		cast, ok := types.FindCast(x.Type(), t, types.ExplicitCast)
+		if !ok {
+			return nil, b.unsupported(e.Position, strings.ToUpper(name))
+		}
+		return &plan.Cast{Input: x, Cast: cast, Implicit: true, Position: b.at(e.Position)}, nil
+	}
+	switch name {
+	case "current_role", "user":
+		name = "current_user"
+	case "current_catalog":
+		name = "current_database"
+	}
+	f, err := types.ResolveFunction(name, nil, nil, false)
+	if err != nil {
+		return nil, b.positioned(err, e.Position)
+	}
+	return &plan.Call{Function: f, Position: b.at(e.Position), Operator: strings.ToUpper(e.Name)}, nil
+}
+
+func (b *binder) cast(s *space, e *parser.Cast) (plan.Scalar, error) {
+	t, err := b.castType(e.Type)
+	if err != nil {
+		return nil, err
+	}
+	var x plan.Scalar
+	if a, ok := e.Argument.(*parser.Array); ok && t.Elem != nil {
+		if x, err = b.array(s, a, t); err != nil {
+			return nil, err
+		}
+		if array, ok := x.(*plan.ArrayOf); ok && b.text == "" {
+			array.CastAsWhole = true // Stored SQL has this form only for an array that was cast implicitly.
+		}
+	} else if x, err = b.scalar(s, e.Argument); err != nil {
+		return nil, err
+	}
+	at := e.Position
+	if at == parser.NoPosition {
+		at = e.Type.Position
+	}
+	return b.explicitCast(x, t, at)
+}
+
+func (b *binder) explicitCast(x plan.Scalar, t *types.T, at parser.Position) (plan.Scalar, error) {
+	if t.Collation == nil {
+		t = t.CollatedAs(x.Type())
+	}
+	r, ok, err := b.coerce(x, t, types.ExplicitCast, at)
+	if err != nil {
+		return nil, err
+	}
+	if !ok {
+		return nil, b.fail(at, pgerror.CannotCoerce, "cannot cast type %s to %s", x.Type().WithTypmod(-1).String(),
+			t.WithTypmod(-1).String())
+	}
+	if r.Type().Domain != 0 && t.Domain == 0 {
+		cast, _ := types.FindCast(r.Type(), t, types.ExplicitCast)
+		r = &plan.Cast{Input: r, Cast: cast}
+	}
+	return b.asDomain(r, t)
+}
+
+func (b *binder) collate(s *space, e *parser.Collate) (plan.Scalar, error) {
+	x, err := b.scalar(s, e.Argument)
+	if err != nil {
+		return nil, err
+	}
+	if x, err = b.textIfUnknown(x, leftmost(e.Argument)); err != nil {
+		return nil, err
+	}
+	t, err := x.Type().Collate(e.Names)
+	if err != nil {
+		return nil, b.positioned(err, e.Position)
+	}
+	t = t.WithCollation(t.Collation, true)
+	if v, ok := x.(*plan.Variable); ok && !b.keep && !b.c.Definition && t.CollatesLike(v.T) {
+		return &plan.Variable{ID: v.ID, T: t, Position: v.Position}, nil // indexes have it
+	}
+	cast, _ := types.FindCast(x.Type(), t, types.ImplicitCast)
+	return b.fold(&plan.Cast{Input: x, Cast: cast, Collate: true}), nil
+}
+
+func (b *binder) caseOf(s *space, e *parser.Case) (plan.Scalar, error) {
+	sets := len(s.sets)
+	var argument plan.Scalar
+	var err error
+	if e.Argument != nil {
+		if argument, err = b.scalar(s, e.Argument); err != nil {
+			return nil, err
+		}
+		if e.Lenient {
+			argument, err = b.insensitive(argument)
+		} else {
+			argument, err = b.textIfUnknown(argument, leftmost(e.Argument))
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	shared := sharing{b: b}
+	if _, isRow := plan.RowConstructor(argument); isRow || e.Lenient && argument != nil {
+		argument = shared.operand(argument)
+	} else if argument != nil {
+		argument = shared.value(argument)
+	}
+	whens := make([]plan.When, len(e.Whens))
+	var results []plan.Scalar
+	var at []parser.Position
+	for i, w := range e.Whens {
+		var condition plan.Scalar
+		if argument == nil {
+			condition, err = b.boolean(s, w.Condition, "CASE/WHEN")
+		} else if condition, err = b.scalar(s, w.Condition); err == nil {
+			condition, err = b.binaryOf("=", argument, condition, &parser.Binary{
+				Position: w.Position, Left: e.Argument, Right: w.Condition, Lenient: e.Lenient,
+			})
+		}
+		if err != nil {
+			return nil, err
+		}
+		result, err := b.scalar(s, w.Result)
+		if err != nil {
+			return nil, err
+		}
+		whens[i].Condition = condition
+		results, at = append(results, result), append(at, leftmost(w.Result))
+	}
+	// PostgreSQL begins with ELSE when it looks for the common type.
+	var last plan.Scalar = &plan.Constant{Value: types.DNull, T: types.Unknown}
+	if e.Else != nil {
+		if last, err = b.scalar(s, e.Else); err != nil {
+			return nil, err
+		}
+	}
+	if err := b.refuseSets(s, sets, "CASE"); err != nil {
+		return nil, err
+	}
+	a, err := b.alternatives(e.Lenient, "CASE", append([]plan.Scalar{last}, results...),
+		append([]parser.Position{leftmost(e.Else)}, at...))
+	if err != nil {
+		return nil, err
+	}
+	for i := range whens {
+		whens[i].Result = a.list[i+1]
+	}
+	out := &plan.Case{Whens: whens, T: a.t}
+	if b.keep && !e.Lenient {
+		out.Operand = argument
+	}
+	if e.Else != nil {
+		out.Else = a.list[0]
+	}
+	return shared.finish(b.chosen(a, b.fold(out)))
+}

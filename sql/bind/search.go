@@ -1,0 +1,287 @@
+package bind
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+)
+
+// track is a column that SEARCH or CYCLE adds to a recursive table. Both clauses
+// are short for columns that the query could carry along itself:
+//
+//	first   over the columns of the non-recursive term
+//	next    over those of the recursive term, with the column's value of the row before
+type track struct {
+	name        string
+	first, next parser.Expression
+}
+
+// checkTracks checks the names in SEARCH and CYCLE, as far as they can be without
+// the query.
+func (b *binder) checkTracks(t *parser.CommonTable, recursive bool) error {
+	if t.Search == nil && t.Cycle == nil {
+		return nil
+	}
+	union, ok := t.Query.(*parser.SetOperation)
+	if !recursive || !ok || union.Operator != parser.Union {
+		return b.fail(t.Position, pgerror.Syntax, "WITH query is not recursive")
+	}
+	for _, side := range []struct {
+		name  string
+		query parser.Query
+	}{{"left", union.Left}, {"right", union.Right}} {
+		if _, ok := side.query.(*parser.SetOperation); ok {
+			return pgerror.Newf(pgerror.Syntax,
+				"with a SEARCH or CYCLE clause, the %s side of the UNION must be a SELECT", side.name)
+		}
+	}
+	return nil
+}
+
+// tracksOf makes the columns of a table's clauses, whose own columns have names.
+func (b *binder) tracksOf(t *parser.CommonTable, names []string) ([]track, error) {
+	row := func(columns []string, before ...parser.Expression) parser.Expression {
+		r := &parser.Row{Position: parser.NoPosition, Explicit: true, Elements: before}
+		for _, c := range columns {
+			r.Elements = append(r.Elements, namedColumn(c))
+		}
+		return r
+	}
+	listed := func(clause string, columns []string, at parser.Position) error {
+		for i, c := range columns {
+			if !slices.Contains(names, c) {
+				return b.fail(at, pgerror.Syntax, "%s column %q not in WITH query column list", clause, c)
+			}
+			if slices.Contains(columns[:i], c) {
+				return b.fail(at, pgerror.DuplicateColumn, "%s column %q specified more than once", clause, c)
+			}
+		}
+		return nil
+	}
+	unused := func(what, name string, at parser.Position) error {
+		if slices.Contains(names, name) {
+			return b.fail(at, pgerror.Syntax, "%s column name %q already used in WITH query column list", what, name)
+		}
+		return nil
+	}
+	// path is the list of the rows so far.
+	path := func(name string, columns []string) track {
+		return track{name, &parser.Array{Position: parser.NoPosition, Elements: []parser.Expression{row(columns)}},
+			&parser.Binary{Position: parser.NoPosition, Operator: "||", Left: namedColumn(name), Right: row(columns)}}
+	}
+	var tracks []track
+	if s := t.Search; s != nil {
+		if err := listed("search", s.Columns, s.Position); err != nil {
+			return nil, err
+		}
+		if err := unused("search sequence", s.Sequence, s.Position); err != nil {
+			return nil, err
+		}
+		if s.Breadth {
+			number := func(text string) parser.Expression {
+				return &parser.Cast{
+					Position: parser.NoPosition,
+					Argument: &parser.Constant{Position: parser.NoPosition, Kind: parser.NumberConstant, Text: text},
+					Type:     &parser.TypeName{Names: []string{"int8"}},
+				}
+			}
+			depth := &parser.Indirection{
+				Position: parser.NoPosition, Argument: namedColumn(s.Sequence),
+				Steps: []parser.IndirectionStep{{Field: "f1"}},
+			}
+			tracks = append(tracks, track{
+				s.Sequence, row(s.Columns, number("0")),
+				row(s.Columns, &parser.Binary{
+					Position: parser.NoPosition, Operator: "+", Left: depth, Right: number("1"),
+				}),
+			})
+		} else {
+			tracks = append(tracks, path(s.Sequence, s.Columns))
+		}
+	}
+	if c := t.Cycle; c != nil {
+		marks, at, err := b.scalars(&space{place: placeSelect}, []parser.Expression{c.Value, c.Default})
+		if err == nil {
+			marks, _, err = b.unify("CYCLE", marks, at)
+		}
+		if err == nil {
+			err = b.comparable(marks[0].Type(), parser.NoPosition)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if b.trace != nil {
+			b.trace.scalars[c.Value], b.trace.scalars[c.Default] = marks[0], marks[1]
+		}
+		if err := listed("cycle", c.Columns, c.Position); err != nil {
+			return nil, err
+		}
+		if err := unused("cycle mark", c.Mark, c.Position); err != nil {
+			return nil, err
+		}
+		if err := unused("cycle path", c.Path, c.Position); err != nil {
+			return nil, err
+		}
+		if c.Mark == c.Path {
+			return nil, b.fail(c.Position, pgerror.Syntax,
+				"cycle mark column name and cycle path column name are the same")
+		}
+		if t.Search != nil {
+			for _, o := range [][2]string{{c.Mark, "mark"}, {c.Path, "path"}} {
+				if o[0] == t.Search.Sequence {
+					return nil, b.fail(t.Search.Position, pgerror.Syntax,
+						"search sequence column name and cycle %s column name are the same", o[1])
+				}
+			}
+		}
+		// The mark is of the type that both values have together.
+		mark := func(seen parser.Expression) parser.Expression {
+			return &parser.Case{
+				Position: parser.NoPosition, Whens: []parser.When{{Condition: seen, Result: c.Value}}, Else: c.Default,
+			}
+		}
+		never := &parser.Constant{Position: parser.NoPosition, Kind: parser.BoolConstant, Text: "false"}
+		tracks = append(tracks,
+			track{
+				c.Mark, mark(never),
+				mark(&parser.AnyAll{
+					Position: parser.NoPosition, Operator: "=", Left: row(c.Columns), Array: namedColumn(c.Path),
+				}),
+			},
+			path(c.Path, c.Columns))
+	}
+	return tracks, nil
+}
+
+func namedColumn(name string) *parser.ColumnReference {
+	return &parser.ColumnReference{Position: parser.NoPosition, Names: []string{name}}
+}
+
+// startTracks adds the columns of SEARCH and CYCLE to the non-recursive term. It
+// returns the recursive term with what these columns were in the row before.
+func (b *binder) startTracks(
+	s *space, bound *boundTable, union *parser.SetOperation, left *query,
+) (parser.Query, error) {
+	t := bound.parsed
+	names := make([]string, len(left.columns))
+	for i, c := range left.columns {
+		names[i] = c.name
+	}
+	var err error
+	if bound.tracks, err = b.tracksOf(t, names); err != nil {
+		return nil, err
+	}
+	own := slices.Clone(left.columns)
+	if err := b.addTracks(s, bound, left, own, func(k track) parser.Expression { return k.first }); err != nil {
+		return nil, err
+	}
+	step, ok := union.Right.(*parser.Select)
+	if !ok {
+		return nil, pgerror.New(pgerror.FeatureNotSupported,
+			"with a SEARCH or CYCLE clause, the right side of the UNION must be a SELECT")
+	}
+	name := ""
+	for _, e := range step.From {
+		if name == "" {
+			name = referenceTo(t.Name, e)
+		}
+	}
+	if name == "" {
+		bound.recursive, bound.columns, bound.work, bound.around = inStep, own, &plan.WorkTable{Name: t.Name}, b.around
+		if _, err := b.operand(s, step); err != nil {
+			return nil, err
+		}
+		if !bound.referenced {
+			return nil, b.fail(t.Position, pgerror.Syntax, "WITH query is not recursive")
+		}
+		return nil, pgerror.Newf(pgerror.FeatureNotSupported,
+			"with a SEARCH or CYCLE clause, the recursive reference to WITH query %q must be at the top level of its "+
+				"right-hand SELECT",
+			t.Name)
+	}
+	tracked := *step
+	tracked.Targets = slices.Clone(step.Targets)
+	for _, k := range bound.tracks {
+		tracked.Targets = append(tracked.Targets, parser.Target{Position: parser.NoPosition, Alias: k.name,
+			Expression: &parser.ColumnReference{Position: parser.NoPosition, Names: []string{name, k.name}}})
+	}
+	return &tracked, nil
+}
+
+// referenceTo returns the name by which an item of FROM refers to a table of WITH,
+// "" if it doesn't.
+func referenceTo(table string, e parser.TableExpression) string {
+	switch x := e.(type) {
+	case *parser.TableReference:
+		switch {
+		case x.Schema != "" || x.Name != table:
+			return ""
+		case x.Alias != nil:
+			return x.Alias.Name
+		}
+		return table
+	case *parser.Join:
+		if name := referenceTo(table, x.Left); name != "" {
+			return name
+		}
+		return referenceTo(table, x.Right)
+	}
+	return ""
+}
+
+// continueTracks computes the columns of SEARCH and CYCLE in the recursive term,
+// which does not go on from rows that close a cycle.
+func (b *binder) continueTracks(s *space, bound *boundTable, right *query) error {
+	if len(right.columns) != len(bound.columns) {
+		return b.fail(parser.NoPosition, pgerror.Syntax, "each UNION query must have the same number of columns")
+	}
+	columns := slices.Clone(right.columns)
+	for i := range columns {
+		columns[i].name = bound.columns[i].name
+	}
+	right.columns = right.columns[:len(columns)-len(bound.tracks)]
+	if c := bound.parsed.Cycle; c != nil {
+		inner := b.spaceOf(s, bound.parsed.Name, columns)
+		open, err := b.boolean(inner,
+			&parser.Binary{Position: parser.NoPosition, Operator: "<>", Left: namedColumn(c.Mark), Right: c.Value},
+			"WHERE")
+		if err != nil {
+			return err
+		}
+		right.node = &plan.Filter{Input: right.node, Conditions: plan.Conjuncts(open, nil)}
+	}
+	return b.addTracks(s, bound, right, columns, func(k track) parser.Expression { return k.next })
+}
+
+// addTracks adds the tracked columns to a query, computed over columns.
+func (b *binder) addTracks(
+	s *space, bound *boundTable, q *query, columns []queryColumn, value func(track) parser.Expression,
+) error {
+	inner := b.spaceOf(s, bound.parsed.Name, columns)
+	p := b.NewProjector(q.node)
+	for _, k := range bound.tracks {
+		v, err := b.scalar(inner, value(k))
+		if err != nil {
+			return err
+		}
+		if v, err = b.textIfUnknown(v, parser.NoPosition); err != nil {
+			return err
+		}
+		q.columns = append(q.columns, queryColumn{name: k.name, id: p.Named(v, k.name), position: parser.NoPosition})
+	}
+	q.node = p.Finish()
+	return nil
+}
+
+// spaceOf is a query level that sees a query's columns by name.
+func (b *binder) spaceOf(s *space, name string, columns []queryColumn) *space {
+	inner := &space{parent: s.parent, common: s.common, place: placeSelect}
+	r := &relation{name: name, nameVisible: true, columnsVisible: true}
+	for _, c := range columns {
+		r.columns = append(r.columns, relationColumn{name: c.name, value: b.Variable(c.id)})
+	}
+	inner.relations = []*relation{r}
+	return inner
+}

@@ -1,0 +1,686 @@
+package bind
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// query binds any query in a fresh space.
+func (b *binder) query(s *space, e parser.Node, o queryOptions) (*query, error) {
+	b.Descend(plan.NodeBytes)
+	defer b.Ascend()
+	switch x := e.(type) {
+	case *parser.Select:
+		return b.withTables(s, x.With, func() (*query, error) { return b.selectQuery(s, x, o) })
+	case *parser.SetOperation:
+		return b.withTables(s, x.With, func() (*query, error) { return b.setOperation(s, x, o) })
+	case *parser.Values:
+		return b.withTables(s, x.With, func() (*query, error) { return b.valuesQuery(s, x, o) })
+	}
+	return nil, pgerror.Unsupported("this kind of query")
+}
+
+// selection is a SELECT while it is being bound.
+type selection struct {
+	b       *binder
+	s       *space
+	e       *parser.Select
+	options queryOptions
+	node    plan.Node
+	// targets are the select list, and behind it what only ORDER BY and the like
+	// need.
+	targets []target
+	visible int // of targets
+	where   plan.Scalar
+	having  plan.Scalar
+	groups  []plan.Scalar
+	// groupTargets has, for each of groups, its index in targets.
+	groupTargets []int
+	sets         [][]int // grouping sets, by index in groups; nil: none
+	grouped      bool
+	order        []orderKey
+	on           []int // DISTINCT ON, by target
+	// discardedAbove and discardedInKeys are the parts of binder.discarded that belong to the clauses which are
+	// evaluated after grouping, and to GROUP BY.
+	discardedAbove, discardedInKeys []plan.Scalar
+}
+
+// target is an item of a select list.
+type target struct {
+	queryColumn
+	expression parser.Expression
+	discarded  []plan.Scalar // its part of binder.discarded
+}
+
+// orderKey is a key of ORDER BY, by target.
+type orderKey struct {
+	target                 int
+	descending, nullsFirst bool
+}
+
+func (b *binder) selectQuery(s *space, e *parser.Select, o queryOptions) (*query, error) {
+	q := &selection{b: b, s: s, e: e, options: o}
+	for _, step := range []struct {
+		bind      func() error
+		discarded *[]plan.Scalar
+	}{
+		{q.bindFrom, nil}, {q.bindTargets, &q.discardedAbove}, {q.bindWhere, nil}, {q.bindHaving, &q.discardedAbove},
+		{q.bindOrder, &q.discardedAbove}, {q.bindGroups, &q.discardedInKeys}, {q.bindDistinct, &q.discardedAbove},
+	} {
+		before := len(b.discarded)
+		if err := step.bind(); err != nil {
+			return nil, err
+		}
+		if step.discarded != nil {
+			*step.discarded = append(*step.discarded, b.discarded[before:]...)
+		}
+	}
+	if err := q.checkWindows(); err != nil {
+		return nil, err
+	}
+	if b.trace != nil {
+		if err := b.trace.record(q); err != nil {
+			return nil, err
+		}
+	}
+	if err := q.group(); err != nil {
+		return nil, err
+	}
+	q.windows()
+	q.node = projectSets(q.node, q.s.sets)
+	return q.finish()
+}
+
+func (q *selection) bindFrom() error {
+	q.s.locks = slices.Concat(q.e.Locks, q.options.locks)
+	node, err := q.b.from(q.s, q.e.From)
+	if err != nil {
+		return err
+	}
+	if node == nil {
+		node = plan.EmptyRow()
+	}
+	q.node = node
+	q.s.named = q.e.Windows
+	return nil
+}
+
+func (q *selection) bindTargets() error {
+	q.s.place = placeSelect
+	for i := range q.e.Targets {
+		t := &q.e.Targets[i]
+		before := len(q.b.discarded)
+		columns, err := q.b.targetColumns(q.s, t)
+		if err != nil {
+			return err
+		}
+		discarded := slices.Clone(q.b.discarded[before:])
+		for _, c := range columns {
+			q.targets = append(q.targets, target{queryColumn: c, expression: t.Expression, discarded: discarded})
+		}
+		if err := q.checkTargets(); err != nil {
+			return err
+		}
+	}
+	q.visible = len(q.targets)
+	for i := 0; q.e.Lenient && !q.options.keepUnknown && i < q.visible; i++ {
+		var err error
+		if q.targets[i].value, err = q.b.insensitive(q.targets[i].value); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// targetColumns binds an item of a select list or RETURNING: stars are several
+// columns.
+func (b *binder) targetColumns(s *space, t *parser.Target) ([]queryColumn, error) {
+	if r, ok := t.Expression.(*parser.ColumnReference); ok && r.Star {
+		columns, _, err := b.star(s, r)
+		b.Charge(int64(len(columns)) * plan.ScalarBytes)
+		return columns, err
+	}
+	if i, ok := t.Expression.(*parser.Indirection); ok && len(i.Steps) > 0 && i.Steps[len(i.Steps)-1].Star {
+		return b.starOfRow(s, i)
+	}
+	v, err := b.scalar(s, t.Expression)
+	if err != nil {
+		return nil, err
+	}
+	name := t.Alias
+	if name == "" {
+		name = expressionName(t.Expression)
+		if q, ok := v.(*plan.Subquery); ok && q.Kind == plan.One && name == "?column?" && q.Name != "" {
+			name = q.Name
+		}
+	}
+	return []queryColumn{{name: name, label: t.Label, value: v, position: leftmost(t.Expression)}}, nil
+}
+
+// starOfRow expands (row).*.
+func (b *binder) starOfRow(s *space, e *parser.Indirection) ([]queryColumn, error) {
+	inner := e.Argument
+	if len(e.Steps) > 1 {
+		inner = &parser.Indirection{Position: e.Position, Argument: e.Argument, Steps: e.Steps[:len(e.Steps)-1]}
+	}
+	v, err := b.rowOperand(s, inner)
+	if err != nil {
+		return nil, err
+	}
+	t := v.Type()
+	if t.Family != types.TupleFamily || len(t.Fields) == 0 {
+		return nil, b.fail(e.Position, pgerror.WrongObjectType, "type %s is not composite", t.String())
+	}
+	b.Charge(int64(len(t.Fields)) * plan.ScalarBytes)
+	columns := make([]queryColumn, len(t.Fields))
+	for i, f := range t.Fields {
+		x, err := b.field(v, f.Name, e.Position)
+		if err != nil {
+			return nil, err
+		}
+		columns[i] = queryColumn{name: f.Name, value: x, position: e.Position}
+	}
+	return columns, nil
+}
+
+func (q *selection) bindWhere() error {
+	if q.e.Where == nil {
+		return nil
+	}
+	return q.s.within(placeWhere, func() (err error) {
+		q.where, err = q.b.boolean(q.s, q.e.Where, "WHERE")
+		return err
+	})
+}
+
+func (q *selection) bindHaving() error {
+	if q.e.Lenient { // for the clauses after this one too
+		q.s.targets = q.targets[:q.visible:q.visible]
+	}
+	if q.e.Having == nil {
+		return nil
+	}
+	q.s.preferred = func(name string) bool {
+		return !slices.ContainsFunc(q.e.GroupBy, func(e parser.Expression) bool {
+			_, ok := e.(*parser.ColumnReference)
+			return ok && expressionName(e) == name
+		})
+	}
+	defer func() { q.s.preferred = nil }()
+	return q.s.within(placeHaving, func() (err error) {
+		q.having, err = q.b.boolean(q.s, q.e.Having, "HAVING")
+		isWindow := func(id plan.ColumnID) bool { return q.b.label(id).window && q.b.label(id).space == q.s }
+		// by the name of a target
+		if err == nil && q.e.Lenient && slices.ContainsFunc(plan.ColumnsOf(q.having).IDs(), isWindow) {
+			err = q.b.fail(leftmost(q.e.Having), pgerror.WindowingError, "window functions are not allowed in HAVING")
+		}
+		return err
+	})
+}
+
+// targetOf finds or adds the target that an expression of ORDER BY, GROUP BY or
+// DISTINCT ON means: an output column's name, its number, or an expression.
+func (q *selection) targetOf(e parser.Expression, p place, preferInput bool) (int, error) {
+	b := q.b
+	if r, ok := e.(*parser.ColumnReference); ok && len(r.Names) == 1 && !r.Star {
+		i, err := q.targetNamed(r, p, preferInput)
+		if err != nil || i >= 0 {
+			return i, err
+		}
+	}
+	if k, ok := e.(*parser.Constant); ok {
+		if k.Kind != parser.IntegerConstant {
+			return 0, b.fail(k.Position, pgerror.Syntax, "non-integer constant in %s", p.name)
+		}
+		if k.Int < 1 || int(k.Int) > q.visible {
+			return 0, b.fail(k.Position, pgerror.InvalidColumnReference, "%s position %d is not in select list",
+				p.name, k.Int)
+		}
+		return int(k.Int) - 1, nil
+	}
+	before := q.s.place
+	q.s.place = p
+	v, err := b.scalar(q.s, e)
+	q.s.place = before
+	if err != nil {
+		return 0, err
+	}
+	return q.targetWith(v, e), q.checkTargets()
+}
+
+func (q *selection) checkTargets() error {
+	if len(q.targets) > maxTargets {
+		return pgerror.Newf(pgerror.TooManyColumns, "target lists can have at most %d entries", maxTargets)
+	}
+	return nil
+}
+
+// targetWith finds or adds the target that has the value of an expression.
+func (q *selection) targetWith(v plan.Scalar, e parser.Expression) int {
+	for i := range q.targets {
+		if plan.EqualScalars(q.targets[i].value, v) {
+			return i
+		}
+	}
+	q.targets = append(q.targets, target{
+		queryColumn: queryColumn{name: expressionName(e), value: v, position: leftmost(e)}, expression: e,
+	})
+	return len(q.targets) - 1
+}
+
+// targetNamed finds an output column by name, -1 if there is none. In GROUP BY
+// a column of FROM goes first.
+func (q *selection) targetNamed(r *parser.ColumnReference, p place, preferInput bool) (int, error) {
+	name := r.Names[0]
+	if preferInput {
+		for _, x := range q.s.relations {
+			if _, n := x.column(name); n > 0 && x.columnsVisible {
+				return -1, nil
+			}
+		}
+	}
+	found := -1
+	for i := range q.visible {
+		if q.targets[i].name != name {
+			continue
+		}
+		if found >= 0 && !plan.EqualScalars(q.targets[i].value, q.targets[found].value) {
+			return 0, q.b.fail(r.Position, pgerror.AmbiguousColumn, "%s %q is ambiguous", p.name, name)
+		}
+		if found < 0 {
+			found = i
+		}
+	}
+	return found, nil
+}
+
+// textTarget gives a target without a type one, for sorting and grouping.
+func (q *selection) textTarget(i int) error {
+	t := &q.targets[i]
+	v, err := q.b.textIfUnknown(t.value, t.position)
+	t.value = v
+	return err
+}
+
+func (q *selection) bindOrder() error {
+	for _, o := range q.e.OrderBy {
+		i, err := q.targetOf(o.Expression, placeOrderBy, false)
+		if err != nil {
+			return err
+		}
+		if q.e.Lenient {
+			v, err := q.b.memberNumber(q.targets[i].value)
+			if err != nil {
+				return err
+			}
+			if v != q.targets[i].value {
+				i = q.targetWith(v, o.Expression)
+			}
+		}
+		if err := q.textTarget(i); err != nil {
+			return err
+		}
+		if err := q.b.sortable(q.targets[i].value.Type(), o); err != nil {
+			return err
+		}
+		q.order = append(q.order, orderKey{target: i, descending: o.Descending, nullsFirst: o.NullsFirst})
+	}
+	return nil
+}
+
+// hasOrder reports whether values of the type have an order.
+func hasOrder(t *types.T) bool {
+	if t.Family == types.TupleFamily || t.Family == types.ArrayFamily {
+		return t.HasOrder()
+	}
+	_, err := types.ResolveOperator("<", t, t)
+	return err == nil && !t.IsGeometric()
+}
+
+// sortable refuses types without an order, and operators that are none.
+func (b *binder) sortable(t *types.T, o parser.OrderItem) error {
+	if o.Using != "" && o.Using != "<" && o.Using != ">" {
+		return b.fail(o.UsingPosition, pgerror.WrongObjectType,
+			"operator %s is not a valid ordering operator", o.Using).
+			WithHint("Ordering operators must be \"<\" or \">\" members of btree operator families.")
+	}
+	at := leftmost(o.Expression)
+	if err := t.Collation.Conflict(); err != nil {
+		return b.positioned(err, at)
+	}
+	if !hasOrder(t) {
+		return b.fail(at, pgerror.UndefinedFunction, "could not identify an ordering operator for type %s", t.String()).
+			WithHint("Use an explicit ordering operator or modify the query.")
+	}
+	return nil
+}
+
+func (q *selection) bindDistinct() error {
+	if q.e.Distinct {
+		for _, k := range q.order {
+			if k.target >= q.visible && !(q.e.Lenient && (q.e.AnyValues || q.isOfVisible(q.targets[k.target].value))) {
+				return q.b.fail(q.targets[k.target].position, pgerror.InvalidColumnReference,
+					"for SELECT DISTINCT, ORDER BY expressions must appear in select list")
+			}
+		}
+		for i := range q.visible {
+			if err := q.textTarget(i); err != nil {
+				return err
+			}
+			if err := q.b.comparable(q.targets[i].value.Type(), q.targets[i].position); err != nil {
+				return err
+			}
+		}
+	}
+	for _, e := range q.e.DistinctOn {
+		i, err := q.targetOf(e, placeDistinct, false)
+		if err != nil {
+			return err
+		}
+		if err := q.textTarget(i); err != nil {
+			return err
+		}
+		if !slices.Contains(q.on, i) {
+			q.on = append(q.on, i)
+		}
+	}
+	// Its expressions must be the first of ORDER BY, in any order.
+	seen := 0
+	for _, k := range q.order {
+		if slices.Contains(q.on, k.target) {
+			seen++
+			continue
+		}
+		if len(q.on) > 0 && seen < len(q.on) {
+			return q.b.fail(leftmost(q.e.DistinctOn[0]), pgerror.InvalidColumnReference,
+				"SELECT DISTINCT ON expressions must match initial ORDER BY expressions")
+		}
+		break
+	}
+	return nil
+}
+
+// isOfVisible reports whether a value is made of those of the select list alone.
+func (q *selection) isOfVisible(v plan.Scalar) bool {
+	rest := plan.MapScalar(v, func(x plan.Scalar) plan.Scalar {
+		if slices.ContainsFunc(q.targets[:q.visible], func(t target) bool { return plan.EqualScalars(t.value, x) }) {
+			return &plan.Constant{Value: types.DNull, T: x.Type()}
+		}
+		return nil
+	})
+	return len(plan.ColumnsOf(rest).IDs()) == 0
+}
+
+// comparable refuses types without equality.
+func (b *binder) comparable(t *types.T, at parser.Position) error {
+	if err := t.Collation.Conflict(); err != nil {
+		return b.positioned(err, at)
+	}
+	if t.Family == types.TupleFamily || t.Family == types.ArrayFamily {
+		return b.positioned(t.RequireEquality(), at)
+	}
+	if _, err := types.ResolveOperator("=", t, t); err != nil || t.IsGeometric() {
+		return b.fail(at, pgerror.UndefinedFunction, "could not identify an equality operator for type %s", t.String())
+	}
+	return nil
+}
+
+// checkWindows reports mistakes in the WINDOW clause, whether or not a call uses the window.
+func (q *selection) checkWindows() error {
+	for i, w := range q.e.Windows {
+		for _, o := range q.e.Windows[:i] {
+			if o.Name == w.Name {
+				return q.b.fail(w.Position, pgerror.WindowingError, "window %q is already defined", w.Name)
+			}
+		}
+		if err := q.b.namedWindow(q.s, w, &windowCall{}, map[string]bool{w.Name: true}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// windows adds the window functions.
+func (q *selection) windows() {
+	rest := q.s.windows
+	for len(rest) > 0 {
+		first := rest[0]
+		var same, other []*windowCall
+		for _, w := range rest {
+			if sameWindow(first, w) {
+				same = append(same, w)
+			} else {
+				other = append(other, w)
+			}
+		}
+		rest = other
+		filters := make([]plan.Scalar, len(same))
+		for i, w := range same {
+			filters[i] = w.filter
+		}
+		guards := q.projectFilters(filters)
+		p := q.b.NewProjector(q.node)
+		node := &plan.Window{}
+		for _, v := range first.partition {
+			node.PartitionBy = append(node.PartitionBy, p.Column(v))
+		}
+		node.OrderBy = orderKeys(p, first.order)
+		for i, w := range same {
+			item := plan.WindowItem{ID: w.id, Function: w.function, Frame: w.frame, Filter: guards[i]}
+			for _, a := range w.arguments {
+				item.Arguments = append(item.Arguments, p.Guarded(a, guards[i]))
+			}
+			node.Functions = append(node.Functions, item)
+		}
+		node.Input = p.Finish()
+		q.node = node
+	}
+}
+
+func sameWindow(a, c *windowCall) bool {
+	if !plan.EqualLists(a.partition, c.partition) || len(a.order) != len(c.order) {
+		return false
+	}
+	for i := range a.order {
+		if !plan.EqualScalars(a.order[i].value, c.order[i].value) || a.order[i].descending != c.order[i].descending ||
+			a.order[i].nullsFirst != c.order[i].nullsFirst {
+			return false
+		}
+	}
+	return true
+}
+
+// projectSets adds the set-returning functions of a select list.
+func projectSets(input plan.Node, sets []*setCall) plan.Node {
+	for level := 0; len(sets) > 0; level++ {
+		node := &plan.ProjectSet{Input: input}
+		var above []*setCall
+		for _, c := range sets {
+			if c.level == level {
+				node.Sets = append(node.Sets, c.item)
+			} else {
+				above = append(above, c)
+			}
+		}
+		if sets = above; len(node.Sets) > 0 {
+			input = node
+		}
+	}
+	return input
+}
+
+// finish projects the targets, sorts, removes duplicates and limits.
+func (q *selection) finish() (*query, error) {
+	b := q.b
+	for i := range q.visible {
+		if q.options.keepUnknown {
+			break
+		}
+		if err := q.textTarget(i); err != nil {
+			return nil, err
+		}
+	}
+	ids := make([]plan.ColumnID, len(q.targets))
+	late := q.postponedTargets()
+	q.project(ids, func(i int) bool { return !late[i] })
+	keys := make([]plan.OrderKey, len(q.order))
+	for i, k := range q.order {
+		keys[i] = plan.OrderKey{ID: ids[k.target], Descending: k.descending, NullsFirst: k.nullsFirst}
+	}
+	if q.e.Distinct {
+		q.node = &plan.DistinctRows{Input: q.node, On: plan.UniqueIDs(ids[:q.visible])}
+	}
+	if len(q.on) > 0 {
+		on := make([]plan.ColumnID, len(q.on))
+		for i, t := range q.on {
+			on[i] = ids[t]
+		}
+		on = plan.UniqueIDs(on)
+		// Sorting brings equal ones together: those of ORDER BY, then the rest.
+		sorted := slices.Clone(keys)
+		for _, id := range on {
+			if !slices.ContainsFunc(sorted, func(k plan.OrderKey) bool { return k.ID == id }) {
+				sorted = append(sorted, plan.OrderKey{ID: id})
+			}
+		}
+		q.node = &plan.DistinctRows{
+			Input: &plan.Sort{Input: q.node, Keys: plan.UniqueKeys(sorted)}, On: on, Ordered: true,
+		}
+	} else if len(keys) > 0 {
+		q.node = &plan.Sort{Input: q.node, Keys: plan.UniqueKeys(keys)}
+	}
+	if slices.Contains(late, true) {
+		q.project(ids, func(i int) bool { return late[i] })
+		q.node.(*plan.Project).AfterSort = true
+		if b.targetPlaces == nil {
+			b.targetPlaces = map[plan.ColumnID]int{}
+		}
+		for i, id := range ids {
+			if b.targetPlaces[id] == 0 { // Otherwise a subquery or an earlier target has computed it.
+				b.targetPlaces[id] = i + 1
+			}
+		}
+	}
+	locked, err := q.lock()
+	if err == nil {
+		err = q.addRecheck(ids[:q.visible])
+	}
+	if err != nil {
+		return nil, err
+	}
+	node, err := b.limit(q.s, &q.e.Tail, q.node, keys)
+	if err != nil {
+		return nil, err
+	}
+	out := &query{node: node, locked: locked, sources: q.sources()}
+	for i := range q.visible {
+		c := q.targets[i].queryColumn
+		c.id = ids[i]
+		out.columns = append(out.columns, c)
+	}
+	if b.trace != nil {
+		b.trace.selects[q.e].out = out
+	}
+	return out, nil
+}
+
+// postponedTargets reports for each target whether it is computed after ORDER BY, as in PostgreSQL: volatile
+// functions then run in the order of the result, and neither they nor subqueries run for rows beyond a LIMIT.
+func (q *selection) postponedTargets() []bool {
+	late := make([]bool, len(q.targets))
+	if len(q.order) == 0 || q.e.Distinct || q.e.Lenient || q.b.trace != nil {
+		return late
+	}
+	for i, t := range q.targets {
+		isKey := slices.Contains(q.on, i) ||
+			slices.ContainsFunc(q.order, func(k orderKey) bool { return k.target == i })
+		late[i] = !isKey && (plan.IsVolatile(t.value) || q.e.Limit != nil && plan.HasSubquery(t.value))
+	}
+	return late
+}
+
+// project computes some of the targets and stores their columns in ids.
+func (q *selection) project(ids []plan.ColumnID, wanted func(target int) bool) {
+	p := q.b.NewProjector(q.node)
+	for i, t := range q.targets {
+		if wanted(i) {
+			ids[i] = p.Named(t.value, t.name)
+		}
+		if plan.IsVolatile(t.value) {
+			p.AfterVolatile = len(p.Items)
+		}
+	}
+	if len(p.Items) > 0 {
+		q.node = p.Finish()
+	}
+}
+
+// limit adds LIMIT and OFFSET.
+func (b *binder) limit(s *space, t *parser.Tail, node plan.Node, keys []plan.OrderKey) (plan.Node, error) {
+	if t.Limit == nil && t.Offset == nil && !t.WithTies {
+		return node, nil
+	}
+	bound := func(e parser.Expression, p place) (plan.Scalar, error) {
+		if e == nil {
+			return nil, nil
+		}
+		before := s.place
+		s.place = p
+		v, err := b.scalar(s, e)
+		s.place = before
+		if err != nil {
+			return nil, err
+		}
+		r, ok, err := b.coerce(v, types.Int8, types.AssignmentCast, leftmost(e))
+		if err != nil {
+			return nil, err
+		}
+		if !ok {
+			return nil, b.fail(leftmost(e), pgerror.DatatypeMismatch, "argument of %s must be type bigint, not type %s",
+				p.name, v.Type().String())
+		}
+		if b.levelOf(s, plan.ColumnsOf(r)) == s {
+			return nil, b.fail(leftmost(e), pgerror.InvalidColumnReference,
+				"argument of %s must not contain variables", p.name)
+		}
+		if k, ok := r.(*plan.Constant); ok && k.Value.Null {
+			return nil, nil
+		}
+		return r, nil
+	}
+	offset, err := bound(t.Offset, placeOffset)
+	if err != nil {
+		return nil, err
+	}
+	count, err := bound(t.Limit, placeLimit)
+	if err != nil {
+		return nil, err
+	}
+	if count == nil && t.WithTies {
+		return nil, pgerror.New(pgerror.InvalidRowCountInLimit,
+			"row count cannot be null in FETCH FIRST ... WITH TIES clause")
+	}
+	if count == nil && offset == nil {
+		return node, nil
+	}
+	if t.WithTies && len(t.OrderBy) == 0 {
+		return nil, pgerror.New(pgerror.Syntax, "WITH TIES cannot be specified without ORDER BY clause")
+	}
+	l := &plan.Limit{Input: node, Count: count, Offset: offset, WithTies: t.WithTies}
+	if t.WithTies {
+		l.Keys = keys
+	}
+	return l, nil
+}
+
+func orderKeys(p *plan.Projector, keys []sortKey) []plan.OrderKey {
+	var out []plan.OrderKey
+	for _, k := range keys {
+		out = append(out, plan.OrderKey{ID: p.Column(k.value), Descending: k.descending, NullsFirst: k.nullsFirst})
+	}
+	return plan.UniqueKeys(out)
+}

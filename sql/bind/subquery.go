@@ -1,0 +1,165 @@
+package bind
+
+import (
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// nested is the space of a query within an expression of s.
+func (s *space) nested() *space {
+	return &space{parent: s, common: s.common, place: placeSelect}
+}
+
+func (b *binder) subquery(s *space, e *parser.Subquery) (plan.Scalar, error) {
+	b.subqueryAt = e.Position
+	b.around.subqueries++
+	defer func() { b.around.subqueries-- }()
+	// Names inside an aggregate's argument that belong to inner queries may be
+	// aggregated there.
+	q, err := b.query(s.nested(), e.Query, queryOptions{})
+	if err != nil {
+		return nil, err
+	}
+	out := &plan.Subquery{Query: q.node, T: types.Boolean}
+	for _, c := range q.columns {
+		out.Columns = append(out.Columns, c.id)
+	}
+	switch e.Kind {
+	case parser.ExistsSubquery:
+		out.Kind, out.Columns = plan.Exists, nil
+		if p, ok := q.node.(*plan.Project); ok && !b.keep {
+			out.Query = p.Input // The select list is not evaluated, even if it is volatile.
+		}
+	case parser.ScalarSubquery, parser.ArraySubquery:
+		if len(q.columns) != 1 {
+			return nil, b.fail(e.Position, pgerror.Syntax, "subquery must return only one column")
+		}
+		out.T, out.Name = b.TypeOf(q.columns[0].id), q.columns[0].name
+		if e.Kind == parser.ArraySubquery {
+			out.Kind = plan.Rows
+			t := types.ArrayTypeOf(out.T)
+			if t == nil {
+				return nil, b.fail(e.Position, pgerror.UndefinedObject, "could not find array type for data type %s",
+					out.T.String())
+			}
+			out.T = t
+		}
+	default:
+		out.Kind = plan.Any
+		if e.Kind == parser.AllSubquery {
+			out.Kind = plan.All
+		}
+		left, err := b.scalar(s, e.Left)
+		if err != nil {
+			return nil, err
+		}
+		if err := b.compareSubquery(out, left, e); err != nil {
+			return nil, err
+		}
+	}
+	out.Outer = plan.OuterColumns(out.Query, out.Comparison, out.Placeholders)
+	if b.trace != nil {
+		b.trace.subqueries[out] = e
+	}
+	return out, nil
+}
+
+// compareSubquery sets up the comparison of ANY and ALL.
+func (b *binder) compareSubquery(out *plan.Subquery, left plan.Scalar, e *parser.Subquery) error {
+	operator, at := e.Operator, e.Position
+	list := []plan.Scalar{left}
+	row, isRow := plan.RowConstructor(left)
+	if isRow {
+		list = row.Fields
+	}
+	switch {
+	case len(list) < len(out.Columns):
+		return b.fail(at, pgerror.Syntax, "subquery has too many columns")
+	case len(list) > len(out.Columns):
+		return b.fail(at, pgerror.Syntax, "subquery has too few columns")
+	}
+	right := make([]plan.Scalar, len(list))
+	placeholders := make([]plan.Scalar, len(list))
+	for i := range list {
+		column := b.Variable(out.Columns[i])
+		value, converted, err := b.meet(e.Lenient, list[i], column)
+		if err != nil {
+			return err
+		}
+		if right[i] = converted; converted != column && b.trace != nil {
+			return b.unsupported(at, "in a view, a comparison with a subquery of another type")
+		}
+		if isUnknown(value) {
+			r, err := b.mustCoerce(value, right[i].Type().WithTypmod(-1), types.ImplicitCast, at)
+			if err != nil {
+				return err
+			}
+			value = r
+		}
+		id := b.NewColumn("", value.Type())
+		out.Left = append(out.Left, value)
+		out.Placeholders = append(out.Placeholders, id)
+		placeholders[i] = b.Variable(id)
+	}
+	var err error
+	if isRow {
+		out.Comparison, err = b.compareRows(operator, placeholders, right, at)
+		return err
+	}
+	c, err := b.operator(operator, placeholders[0], right[0], at)
+	if err != nil {
+		return err
+	}
+	if c.Type().OID != types.BooleanOID {
+		return b.fail(at, pgerror.WrongObjectType, "operator %s must return type boolean", operator)
+	}
+	out.Comparison = c
+	return nil
+}
+
+// rowSubquery is (a, b) op (SELECT …) with a query of one row.
+func (b *binder) rowSubquery(s *space, e *parser.Binary, sub *parser.Subquery) (plan.Scalar, error) {
+	left, err := b.scalar(s, e.Left)
+	if err != nil {
+		return nil, err
+	}
+	q, err := b.query(s.nested(), sub.Query, queryOptions{})
+	if err != nil {
+		return nil, err
+	}
+	row := left.(*plan.RowOf)
+	switch {
+	case len(row.Fields) < len(q.columns):
+		return nil, b.fail(e.Position, pgerror.Syntax, "subquery has too many columns")
+	case len(row.Fields) > len(q.columns):
+		return nil, b.fail(e.Position, pgerror.Syntax, "subquery has too few columns")
+	}
+	value := b.rowOfQuery(q)
+	shared := sharing{b: b}
+	result := shared.operand(value)
+	fields := make([]plan.Scalar, len(row.Fields))
+	for i := range fields {
+		fields[i] = &plan.Field{Row: result, Index: i, T: value.T.Fields[i].Type}
+	}
+	return shared.finish(b.binaryOf(e.Operator, row, &plan.RowOf{Fields: fields, T: value.T}, e))
+}
+
+// rowOfQuery is the one row of a query as a row value.
+func (b *binder) rowOfQuery(q *query) *plan.Subquery {
+	var fields []types.Field
+	var values []plan.Scalar
+	for _, c := range q.columns {
+		fields = append(fields, types.Field{Name: c.name, Type: b.TypeOf(c.id)})
+		values = append(values, b.Variable(c.id))
+	}
+	t := rowType(fields)
+	id := b.NewColumn("row", t)
+	out := &plan.Subquery{
+		Query:   &plan.Project{Input: q.node, Items: []plan.Item{{ID: id, Value: &plan.RowOf{Fields: values, T: t}}}},
+		Columns: []plan.ColumnID{id}, T: t,
+	}
+	out.Outer = plan.OuterColumns(out.Query, nil, nil)
+	return out
+}

@@ -1,0 +1,153 @@
+package bind
+
+import (
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// TableExpression binds a default, a check or the expression of a generated
+// column of a table. The ids of its Variables are the table's catalog.ColumnIDs;
+// those it refers to are returned. want is the type that it must have after an
+// assignment cast, nil for any. what is how PostgreSQL names the place in errors:
+// "DEFAULT expressions", "check constraints", "column generation expressions",
+// "index expressions". Defaults (of a nil table as well) see no columns.
+func TableExpression(
+	c *Context, table *catalog.Table, expression parser.Expression, want *types.T, what string,
+) (plan.Scalar, []catalog.ColumnID, error) {
+	var used []catalog.ColumnID
+	s, err := withBinder(c, func(b *binder) (s plan.Scalar, err error) {
+		s, used, err = b.bindTableExpression(table, expression, want, what)
+		return s, err
+	})
+	return s, used, err
+}
+
+// IndexExpressions binds the columns that only indexes have (catalog.Column.Computed) as
+// TableExpression does: who writes rows computes them.
+func IndexExpressions(c *Context, table *catalog.Table) ([]plan.ColumnValue, error) {
+	return tableComputed(c, table)
+}
+
+// tableComputed binds the columns that only indexes have, over the ids of the table's
+// columns.
+func tableComputed(c *Context, t *catalog.Table) ([]plan.ColumnValue, error) {
+	columns := t.ComputedColumns()
+	if len(columns) == 0 {
+		return nil, nil
+	}
+	stored := *c
+	stored.Text, stored.ParameterTypes, stored.AutoParameters, stored.Rights = "", nil, nil, nil
+	out := make([]plan.ColumnValue, len(columns))
+	for i, column := range columns {
+		e, err := c.ParseExpression(column.Computed)
+		if err != nil {
+			return nil, err
+		}
+		v, _, err := TableExpression(&stored, t, e, nil, "index expressions")
+		if err != nil {
+			return nil, err
+		}
+		out[i] = plan.ColumnValue{Column: column.ID, Value: v}
+	}
+	plan.GuardByPredicates(t, out)
+	return out, nil
+}
+
+// IndexExpressionName is the name that a key of an index gets from its expression; ""
+// for none.
+func IndexExpressionName(e parser.Expression) string {
+	name, _ := nameStrength(e)
+	return name
+}
+
+// bindCondition binds a condition over a table's columns with a binder of its own, which continues within b's limits.
+func (b *binder) bindCondition(
+	c *Context, table *catalog.Table, e parser.Expression, what string,
+) (plan.Scalar, error) {
+	return withBinder(c, func(inner *binder) (plan.Scalar, error) {
+		inner.Nest(&b.Limits)
+		s, _, err := inner.bindTableExpression(table, e, types.Boolean, what)
+		inner.Unnest(&b.Limits)
+		return s, err
+	})
+}
+
+func (b *binder) bindTableExpression(
+	table *catalog.Table, e parser.Expression, want *types.T, what string,
+) (plan.Scalar, []catalog.ColumnID, error) {
+	b.keep = true
+	s := &space{place: place{name: what}}
+	used := &plan.ColumnSet{}
+	if table != nil && what != "DEFAULT expressions" {
+		s.catalogTable = table
+		r := &relation{name: table.Name, table: table, nameVisible: true, columnsVisible: true}
+		for i := range table.Columns {
+			column := &table.Columns[i]
+			// Ids of the plan and of the catalog are the same here.
+			id := b.newColumn(column.Name, column.Type, columnLabel{
+				space: s, relation: table.Name, column: column.Name,
+			})
+			if !column.Dropped && column.Computed == "" {
+				r.columns = append(r.columns, relationColumn{
+					name: column.Name, value: b.Variable(id), hidden: column.Hidden,
+				})
+			}
+		}
+		s.relations = []*relation{r}
+	} else if r := firstColumn(e); r != nil {
+		return nil, nil, b.fail(r.Position, pgerror.FeatureNotSupported,
+			"cannot use column reference in DEFAULT expression")
+	}
+	v, err := b.scalar(s, e)
+	if err != nil {
+		return nil, nil, err
+	}
+	if plan.HasSubquery(v) {
+		word := what
+		if what == "check constraints" {
+			word = "check constraint"
+		} else if n := len(what); n > 0 && what[n-1] == 's' {
+			word = what[:n-1]
+		}
+		return nil, nil, b.fail(b.subqueryAt, pgerror.FeatureNotSupported, "cannot use subquery in %s", word)
+	}
+	if want != nil {
+		if v, err = b.coerceTableExpression(v, want, leftmost(e), what); err != nil {
+			return nil, nil, err
+		}
+	} else if v, err = b.textIfUnknown(v, leftmost(e)); err != nil {
+		return nil, nil, err
+	}
+	if len(b.parameters) > len(b.c.ParameterTypes) {
+		return nil, nil, pgerror.New(pgerror.UndefinedParameter, "there is no parameter $1")
+	}
+	plan.AddColumns(used, v)
+	var columns []catalog.ColumnID
+	for _, id := range used.IDs() {
+		columns = append(columns, catalog.ColumnID(id))
+	}
+	return v, columns, nil
+}
+
+// expressionOver binds an expression of the catalog over a row's columns.
+func (b *binder) expressionOver(
+	t *catalog.Table, expr string, row []plan.TableColumn, what string,
+) (plan.Scalar, error) {
+	defer b.enterStored(b.as)()
+	e, err := b.c.ParseExpression(expr)
+	if err != nil {
+		return nil, err
+	}
+	s := &space{place: place{name: what}, catalogTable: t}
+	r := &relation{name: t.Name, table: t, nameVisible: true, columnsVisible: true}
+	for _, c := range row {
+		if column := t.Column(c.Column); column != nil && c.ID != 0 {
+			r.columns = append(r.columns, relationColumn{name: column.Name, value: b.Variable(c.ID)})
+		}
+	}
+	s.relations = []*relation{r}
+	return b.scalar(s, e)
+}

@@ -1,0 +1,434 @@
+package bind
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// isUnknown reports whether an expression has no type yet: a literal, NULL or a
+// parameter.
+func isUnknown(s plan.Scalar) bool { return s.Type().OID == types.UnknownOID }
+
+// leftmost is where an expression begins, as PostgreSQL counts: its leftmost part.
+func leftmost(e parser.Expression) parser.Position {
+	least := func(p parser.Position, more ...parser.Expression) parser.Position {
+		for _, x := range more {
+			if x == nil {
+				continue
+			}
+			if q := leftmost(x); q >= 0 && (p < 0 || q < p) {
+				p = q
+			}
+		}
+		return p
+	}
+	switch x := e.(type) {
+	case nil:
+		return parser.NoPosition
+	case *parser.Binary:
+		return least(x.Position, x.Left)
+	case *parser.Logical:
+		return least(x.Position, x.Arguments...)
+	case *parser.Test:
+		return least(x.Position, x.Argument)
+	case *parser.Distinct:
+		return least(x.Position, x.Left)
+	case *parser.NullIf:
+		return x.Position
+	case *parser.Between:
+		return least(x.Position, x.Argument)
+	case *parser.Like:
+		return least(x.Position, x.Left)
+	case *parser.In:
+		return least(x.Position, x.Left)
+	case *parser.AnyAll:
+		return least(x.Position, x.Left)
+	case *parser.Subquery:
+		return least(x.Position, x.Left)
+	case *parser.Cast:
+		return least(x.Position, x.Argument)
+	case *parser.Collate:
+		return least(x.Position, x.Argument)
+	case *parser.Indirection:
+		return least(x.Position, x.Argument)
+	}
+	return e.At()
+}
+
+// coerce converts s to a type where the context allows it; ok is false where it
+// doesn't. Errors are those of literals.
+func (b *binder) coerce(
+	s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
+) (result plan.Scalar, ok bool, err error) {
+	from := s.Type()
+	if row, ok := s.(*plan.RowOf); ok && to.IsNamedRow() && from.Name != to.Name {
+		if s, err = b.typeFields(row, to, context, at); err != nil {
+			return nil, false, err
+		}
+	}
+	if sameType(from, to) {
+		return s, true, nil
+	}
+	if to.IsPolymorphic() || to.OID == types.AnyOID {
+		return s, true, nil
+	}
+	switch x := s.(type) {
+	case *plan.Constant:
+		if from.OID == types.UnknownOID {
+			read := to
+			if b.keep && context == types.AssignmentCast {
+				read = to.WithTypmod(-1) // DEFAULT '0' of a numeric(5, 2) stays that, and 0.00 is for the rows
+			}
+			k, err := b.literal(x, read, context, at)
+			if err != nil || sameType(read, to) {
+				return k, err == nil, err
+			}
+			return b.coerce(k, to, context, at)
+		}
+	case *plan.Parameter:
+		if x.Literal != nil && from.OID == types.UnknownOID {
+			p, err := b.openAs(x, to, context, at)
+			return p, err == nil, err
+		}
+		if from.OID == types.UnknownOID {
+			p, err := b.parameterAs(x, to, at)
+			if err != nil {
+				return nil, false, err
+			}
+			return b.coerce(p, to, context, at)
+		}
+	case *plan.ArrayOf:
+		if to.Family == types.ArrayFamily && to.Elem != nil && to.OID != types.Int2VectorOID &&
+			to.OID != types.OIDVectorOID {
+			if r, ok, err := b.coerceArray(x, to, context, at); ok || err != nil {
+				return r, ok, err
+			}
+		}
+	}
+	if to.OID == types.RecordOID && !to.IsNamedRow() && from.Family == types.TupleFamily {
+		return s, true, nil
+	}
+	cast, found := types.FindCast(from, to, context)
+	if !found {
+		return nil, false, nil
+	}
+	return b.fold(&plan.Cast{
+		Input: s, Cast: cast, Implicit: context != types.ExplicitCast, Position: b.at(at),
+	}), true, nil
+}
+
+// typeFields gives those of a row that have no type the one that they are going to be cast to.
+func (b *binder) typeFields(
+	row *plan.RowOf, to *types.T, context types.CastContext, at parser.Position,
+) (_ plan.Scalar, err error) {
+	typed := *row
+	typed.Fields = slices.Clone(row.Fields)
+	for i, f := range row.Fields[:min(len(row.Fields), len(to.Fields))] {
+		if isUnknown(f) {
+			if typed.Fields[i], err = b.mustCoerce(f, to.Fields[i].Type, context, at); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return &typed, nil
+}
+
+// coerceArray converts the elements of ARRAY[…], so that their literals get a type.
+func (b *binder) coerceArray(
+	x *plan.ArrayOf, to *types.T, context types.CastContext, at parser.Position,
+) (plan.Scalar, bool, error) {
+	if len(x.Elements) == 0 {
+		return &plan.ArrayOf{T: to}, true, nil
+	}
+	elem := to.Elem
+	if x.Nested {
+		elem = to
+	}
+	elements := make([]plan.Scalar, len(x.Elements))
+	for i, e := range x.Elements {
+		c, ok, err := b.coerce(e, elem, context, at)
+		if !ok || err != nil {
+			return nil, false, err
+		}
+		elements[i] = c
+	}
+	return &plan.ArrayOf{Elements: elements, T: to, Nested: x.Nested}, true, nil
+}
+
+// sameType reports whether a value of type from is one of to as it is.
+func sameType(from, to *types.T) bool {
+	return from == to ||
+		from.OID == to.OID && (to.Typmod == -1 || from.Typmod == to.Typmod) && from.CollatesLike(to) &&
+			(from.Name == to.Name || !to.IsNamedRow())
+}
+
+// literal gives an untyped literal its type: the type's input function reads it
+// now, so that a bad one is an error with a position.
+func (b *binder) literal(
+	k *plan.Constant, to *types.T, context types.CastContext, at parser.Position,
+) (plan.Scalar, error) {
+	if k.Value.Null {
+		return &plan.Constant{Value: types.DNull, T: to}, nil
+	}
+	if k.Position > 0 {
+		at = k.Position
+	}
+	b.noteLiteral(to, k.Value.S)
+	if to.OID == types.RegclassOID {
+		if err := b.requireSchema(types.SchemaOfName(k.Value.S), at); err != nil {
+			return nil, err
+		}
+	}
+	o := plan.NewAutoParameter(to, context)
+	if o.Read == nil {
+		return nil, b.fail(at, pgerror.CannotCoerce, "cannot cast type unknown to %s", to.WithTypmod(-1).String())
+	}
+	d, err := o.Read.Eval(b.types, k.Value)
+	if err != nil {
+		if b.isNewLabel(to, k.Value.S) {
+			err = pgerror.Newf(pgerror.UnsafeNewEnumValue, "unsafe use of new value %q of enum type %s",
+				k.Value.S, to.SQLName).
+				WithHint("New enum values must be committed before they can be used.")
+		}
+		return nil, b.positioned(err, at)
+	}
+	if o.Fit != nil {
+		if d, err = o.Fit.Eval(b.types, d); err != nil {
+			return nil, err
+		}
+	}
+	b.Charge(max(d.Size()-int64(len(k.Value.S)), 0)) // The text has been charged with the statement.
+	if context != types.ExplicitCast {
+		to = to.WithTypmod(-1) // nobody wrote the modifier
+	}
+	return &plan.Constant{Value: d, T: to, Position: k.Position}, nil
+}
+
+// isNewLabel reports whether this transaction has added a label to an enum: values may have
+// it when all know of it.
+func (b *binder) isNewLabel(t *types.T, label string) bool {
+	if t.OID < types.OID(catalog.FirstUserID) {
+		return false
+	}
+	r, err := b.c.Resolver.RelationByID(b.ctx, catalog.ID(t.OID))
+	enum, ok := r.(*catalog.Type)
+	return err == nil && ok && slices.ContainsFunc(enum.Labels, func(l types.EnumLabel) bool { return l.Name == label })
+}
+
+// noteLiteral keeps track of what the value of a literal depends on.
+func (b *binder) noteLiteral(t *types.T, text string) {
+	base := t
+	for base.Elem != nil {
+		base = base.Elem
+	}
+	switch base.OID {
+	case types.DateOID, types.TimestampOID, types.TimestampTZOID, types.TimeOID, types.TimeTZOID:
+		b.sensitive("DateStyle")
+		b.sensitive("TimeZone")
+		lower := strings.ToLower(text)
+		for _, word := range []string{"now", "today", "tomorrow", "yesterday"} {
+			if strings.Contains(lower, word) {
+				b.uncacheable = true
+			}
+		}
+		if base.OID == types.TimeTZOID {
+			b.uncacheable = true // its zone's offset is today's
+		}
+	case types.XMLOID:
+		b.sensitive("xmloption")
+	case types.IntervalOID:
+		b.sensitive("IntervalStyle")
+	case types.RegclassOID, types.RegprocOID, types.RegprocedureOID, types.RegtypeOID, types.RegroleOID,
+		types.RegnamespaceOID:
+		b.sensitive("search_path")
+	}
+}
+
+// parameterAs gives a parameter the type of its context.
+func (b *binder) parameterAs(p *plan.Parameter, to *types.T, at parser.Position) (plan.Scalar, error) {
+	base := to.WithTypmod(-1).WithCollation(nil, false)
+	known := b.parameters[p.Index-1]
+	if known == nil {
+		b.parameters[p.Index-1] = base
+	} else if known.OID != base.OID {
+		return nil, b.fail(at, ambiguousParameter, "inconsistent types deduced for parameter $%d", p.Index).
+			WithDetail("%s versus %s", known.String(), base.String())
+	}
+	return &plan.Parameter{Index: p.Index, T: base}, nil
+}
+
+// mustCoerce is coerce where failing is PostgreSQL's "cannot cast".
+func (b *binder) mustCoerce(
+	s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
+) (plan.Scalar, error) {
+	r, ok, err := b.coerce(s, to, context, at)
+	if err != nil {
+		return nil, err
+	}
+	if !ok {
+		return nil, b.fail(at, pgerror.CannotCoerce, "cannot cast type %s to %s", s.Type().WithTypmod(-1).String(),
+			to.WithTypmod(-1).String())
+	}
+	return r, nil
+}
+
+// coerceList converts expressions to a type that was chosen for all of them.
+func (b *binder) coerceList(list []plan.Scalar, to *types.T, at []parser.Position) ([]plan.Scalar, error) {
+	out := make([]plan.Scalar, len(list))
+	for i, s := range list {
+		r, err := b.mustCoerce(s, to, types.ImplicitCast, at[i])
+		if err != nil {
+			return nil, err
+		}
+		out[i] = r
+	}
+	return out, nil
+}
+
+// unify finds the common type of expressions and converts them to it.
+func (b *binder) unify(what string, list []plan.Scalar, at []parser.Position) ([]plan.Scalar, *types.T, error) {
+	ts := make([]*types.T, len(list))
+	for i, s := range list {
+		ts[i] = s.Type()
+	}
+	t, err := types.UnifyTypes(what, ts)
+	if err != nil {
+		return nil, nil, b.positioned(err, b.mismatch(ts, at))
+	}
+	out, err := b.coerceList(list, t, at)
+	return out, t, err
+}
+
+// mismatch is the place of the first type that differs from the first known one.
+func (b *binder) mismatch(ts []*types.T, at []parser.Position) parser.Position {
+	var first *types.T
+	for i, t := range ts {
+		if t.OID == types.UnknownOID {
+			continue
+		}
+		if first == nil {
+			first = t
+		} else if t.Category != first.Category {
+			return at[i]
+		}
+	}
+	return parser.NoPosition
+}
+
+// textIfUnknown makes what got no type from its context text.
+func (b *binder) textIfUnknown(s plan.Scalar, at parser.Position) (plan.Scalar, error) {
+	if !isUnknown(s) {
+		return s, nil
+	}
+	return b.mustCoerce(s, types.Text, types.ImplicitCast, at)
+}
+
+// boolean binds a condition.
+func (b *binder) boolean(s *space, e parser.Expression, what string) (plan.Scalar, error) {
+	x, err := b.scalar(s, e)
+	if err != nil {
+		return nil, err
+	}
+	return b.asBoolean(x, what, leftmost(e))
+}
+
+func (b *binder) asBoolean(x plan.Scalar, what string, at parser.Position) (plan.Scalar, error) {
+	r, ok, err := b.coerce(x, types.Boolean, types.ImplicitCast, at)
+	if err != nil {
+		return nil, err
+	}
+	if !ok {
+		return nil, b.fail(at, pgerror.DatatypeMismatch, "argument of %s must be type boolean, not type %s", what,
+			x.Type().WithTypmod(-1).String())
+	}
+	return r, nil
+}
+
+// operator binds a binary operator, or a prefix one where left is nil.
+func (b *binder) operator(
+	name string, left, right plan.Scalar, at parser.Position, places ...parser.Position,
+) (*plan.Call, error) {
+	var lt *types.T
+	if left != nil {
+		lt = left.Type()
+	}
+	bound, err := types.ResolveOperator(name, lt, right.Type())
+	if err != nil {
+		return nil, b.positioned(err, at)
+	}
+	arguments := []plan.Scalar{right}
+	if left != nil {
+		arguments = []plan.Scalar{left, right}
+	}
+	for i := range arguments {
+		p := at
+		if i < len(places) {
+			p = places[i]
+		}
+		if arguments[i], err = b.mustCoerce(arguments[i], bound.Args[i], types.ImplicitCast, p); err != nil {
+			return nil, err
+		}
+	}
+	return &plan.Call{Function: bound, Arguments: arguments, Position: b.at(at), Operator: name}, nil
+}
+
+// typeName resolves a type's name.
+func (b *binder) typeName(t *parser.TypeName) (*types.T, error) {
+	if t.Percent {
+		return nil, b.unsupported(t.Position, "%TYPE")
+	}
+	modifiers := make([]int32, 0, len(t.Modifiers))
+	for _, m := range t.Modifiers {
+		k, ok := m.(*parser.Constant)
+		if !ok || k.Kind != parser.IntegerConstant {
+			return nil, b.fail(t.Position, pgerror.Syntax, "type modifiers must be simple constants or identifiers")
+		}
+		modifiers = append(modifiers, k.Int)
+	}
+	if len(t.Names) == 2 && b.text != "" { // stored texts were checked when they were stored
+		if err := b.requireSchema(t.Names[0], t.Position); err != nil {
+			return nil, err
+		}
+	}
+	r, err := catalog.TypeNamed(b.ctx, b.c.Resolver, t.Names, modifiers, t.ArrayDepth)
+	if err != nil {
+		return nil, b.positioned(err, t.Position)
+	}
+	return r, nil
+}
+
+// castType is typeName for a cast, which may also name the row type of a table or a view: a record with
+// its columns. What is stored can't have one.
+func (b *binder) castType(n *parser.TypeName) (*types.T, error) {
+	t, err := b.typeName(n)
+	if pgerror.Code(err) != pgerror.FeatureNotSupported || b.keep || n.ArrayDepth+len(n.Modifiers) > 0 {
+		return t, err
+	}
+	name := parser.TableName{Name: n.Names[len(n.Names)-1], Schema: strings.Join(n.Names[:len(n.Names)-1], ".")}
+	var columns []catalog.Column
+	switch r, _ := b.resolve(name); r := r.(type) {
+	case *catalog.Table:
+		columns = r.Columns
+	case *catalog.View:
+		columns = r.Columns
+	default:
+		return nil, err
+	}
+	t = rowType(nil)
+	t.Name, t.SQLName = name.Name, types.QuoteIdentifier(name.Name)
+	for _, c := range columns {
+		if !c.Dropped && !c.Hidden && c.State == catalog.Public {
+			t.Fields = append(t.Fields, types.Field{Name: c.Name, Type: c.Type})
+		}
+	}
+	return t, nil
+}
+
+// ambiguousParameter is SQLSTATE 42P08.
+const ambiguousParameter = "42P08"

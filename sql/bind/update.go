@@ -1,0 +1,528 @@
+package bind
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// changedRows binds the rows that UPDATE and DELETE work on: the target table,
+// joined with the other relations, where the condition holds.
+func (b *binder) changedRows(
+	s *space, target *writeTarget, name parser.TableName, alias *parser.Alias, from []parser.TableExpression,
+	where parser.Expression,
+) (plan.Node, *plan.Scan, error) {
+	t, view, visible := target.table, target.view, name.Name
+	if alias != nil {
+		visible = alias.Name
+	}
+	var r *relation
+	var node plan.Node
+	if view != nil {
+		r = view.relation
+		r.name = visible
+		node = view.rows
+	} else {
+		_, r = b.tableRelation(s, t, visible, true)
+		target.use.attach(r)
+		node = target.use.visibleRows(r.scan)
+	}
+	if alias == nil {
+		r.schema = b.schemaName(t, name.Schema)
+	}
+	if err := b.aliasColumns(r, alias); err != nil {
+		return nil, nil, err
+	}
+	if err := b.addRelations(s, []*relation{r}); err != nil {
+		return nil, nil, err
+	}
+	// FROM may not refer to the target, not even with LATERAL.
+	setLateral(s.relations, true, false)
+	other, err := b.from(s, from)
+	if err != nil {
+		return nil, nil, err
+	}
+	setLateral(s.relations, false, true)
+	if other != nil {
+		node = plan.NewJoin(plan.Inner, node, other, nil)
+	}
+	node, err = b.where(s, node, where)
+	return node, r.scan, err
+}
+
+// where adds the condition of an UPDATE or a DELETE, which may be nil.
+func (b *binder) where(s *space, node plan.Node, where parser.Expression) (plan.Node, error) {
+	if where == nil {
+		return node, nil
+	}
+	s.place = placeWhere
+	condition, err := b.boolean(s, where, "WHERE")
+	if err != nil {
+		return nil, err
+	}
+	return &plan.Filter{Input: node, Conditions: plan.Conjuncts(condition, nil)}, nil
+}
+
+// update binds UPDATE. s is nil at the top of a statement.
+func (b *binder) update(s *space, e *parser.Update) (*query, error) {
+	if s == nil {
+		s = &space{top: true}
+	}
+	b.writes = true
+	return b.withTables(s, e.With, func() (*query, error) {
+		if e.Joined {
+			return b.updateJoined(s, e)
+		}
+		target, err := b.target(s, e.Table, catalog.MayUpdate, plan.TagUpdate)
+		if err != nil {
+			return nil, err
+		}
+		t, view := target.table, target.view
+		node, scan, err := b.changedRows(s, target, e.Table, e.Alias, e.From, e.Where)
+		if err == nil {
+			node, err = b.currentOf(e.Cursor, node, scan, view)
+		}
+		if err == nil {
+			node, err = b.firstRows(s, node, &e.Tail)
+		}
+		if err != nil {
+			return nil, err
+		}
+		s.place = placeUpdate
+		assigned, err := view.assignments(b, e.Set, plan.TagUpdate, e.Lenient)
+		if err != nil {
+			return nil, err
+		}
+		set, err := b.assignments(s, t, scan.Columns, assigned, storage{lenient: e.Lenient})
+		if err != nil {
+			return nil, err
+		}
+		out, err := b.updateOf(target.use, node, scan.Columns, set)
+		if err != nil {
+			return nil, err
+		}
+		out.Dedupe = len(e.From) > 0
+		out.Checks = append(out.Checks, view.checksOf(b, out.New)...)
+		b.showNewRow(s, scan, out.New)
+		q, err := b.returning(s, out, e.Returning)
+		if err != nil {
+			return nil, err
+		}
+		return q, cmp.Or(b.filterRows(target.use, catalog.UpdateCommand), b.secureUpdate(target.use, out))
+	})
+}
+
+// updateOf is the UPDATE of rows that node yields, with the columns old and new values for
+// some.
+func (b *binder) updateOf(
+	use *relationUse, node plan.Node, old []plan.TableColumn, set []plan.ColumnValue,
+) (*plan.Update, error) {
+	use.assign(set)
+	t := use.bottom().relation.(*catalog.Table)
+	out := &plan.Update{Table: t, Old: old, New: slices.Clone(old), Supplied: use.bottom().updated}
+	var err error
+	if out.IndexExpressions, err = tableComputed(b.c, t); err != nil {
+		return nil, err
+	}
+	if set, err = b.touched(t, old, set); err != nil {
+		return nil, err
+	}
+	p := b.NewProjector(b.drawOnce(node, set))
+	// Volatile functions are called in the order of the table's columns, as in PostgreSQL.
+	slices.SortStableFunc(set, func(a, c plan.ColumnValue) int { return int(a.Column) - int(c.Column) })
+	for _, v := range set {
+		i := slices.IndexFunc(out.New, func(c plan.TableColumn) bool { return c.Column == v.Column })
+		id := b.NewColumn(t.Column(v.Column).Name, v.Value.Type())
+		p.Items = append(p.Items, plan.Item{ID: id, Value: v.Value})
+		out.New[i].ID = id
+	}
+	out.Input = p.Finish()
+	var changed plan.ColumnSet
+	for i := range out.New {
+		if out.New[i].ID != out.Old[i].ID {
+			changed.Add(out.New[i].ID)
+		}
+	}
+	depends := func(v plan.Scalar) bool { return plan.ColumnsOf(v).Intersects(changed) }
+	if err := b.generate(t, out.New, &out.Input, depends); err != nil {
+		return nil, err
+	}
+	if out.Checks, err = b.checks(t, out.New); err != nil {
+		return nil, err
+	}
+	out.Checks = slices.DeleteFunc(out.Checks, func(k plan.Check) bool {
+		used := plan.ColumnsOf(k.Expr)
+		// What isn't proven of the old row must hold of the new one.
+		if slices.ContainsFunc(t.Checks, func(c catalog.Check) bool { return c.Name == k.Name && c.NotValid }) {
+			return false
+		}
+		for i := range out.New {
+			if out.New[i].ID != out.Old[i].ID && used.Has(out.New[i].ID) {
+				return false
+			}
+		}
+		return true
+	})
+	return out, nil
+}
+
+// drawOnce computes the volatile subqueries of SET (a, b) = (SELECT …) beforehand, and changes set: all
+// columns must be of one run.
+func (b *binder) drawOnce(node plan.Node, set []plan.ColumnValue) plan.Node {
+	p, drawn := b.NewProjector(node), map[plan.Scalar]plan.ColumnID{}
+	for i := range set {
+		set[i].Value = plan.MapScalar(set[i].Value, func(s plan.Scalar) plan.Scalar {
+			q, ok := s.(*plan.Subquery)
+			if !ok {
+				return nil
+			}
+			if q.T.Family != types.TupleFamily || !plan.IsVolatile(q) {
+				return q
+			}
+			if drawn[q] == 0 {
+				drawn[q] = p.Column(q)
+			}
+			return b.Variable(drawn[q])
+		})
+	}
+	return p.Finish()
+}
+
+// showNewRow makes the target's names mean the new values, for RETURNING.
+func (b *binder) showNewRow(s *space, scan *plan.Scan, row []plan.TableColumn) {
+	fresh := map[plan.ColumnID]plan.ColumnID{}
+	for i, c := range scan.Columns {
+		fresh[c.ID] = row[i].ID
+		if m := &b.Metadata[row[i].ID-1]; m.Table == 0 {
+			m.SetSource(scan.Table, c.Column)
+		}
+	}
+	for _, r := range s.relations {
+		for i := range r.columns {
+			r.columns[i].value = plan.MapScalar(r.columns[i].value, func(s plan.Scalar) plan.Scalar {
+				if v, ok := s.(*plan.Variable); ok && fresh[v.ID] != 0 {
+					return b.Variable(fresh[v.ID])
+				}
+				return nil
+			})
+		}
+	}
+}
+
+// assignments binds SET of UPDATE and ON CONFLICT DO UPDATE.
+func (b *binder) assignments(
+	s *space, t *catalog.Table, old []plan.TableColumn, list []parser.Assignment, how storage,
+) ([]plan.ColumnValue, error) {
+	if how.lenient {
+		return b.assignInOrder(s, t, old, list, how)
+	}
+	var out []plan.ColumnValue
+	parts := map[catalog.ColumnID]bool{} // columns of which parts are assigned
+	add := func(target parser.InsertColumn, c *catalog.Column, v plan.Scalar, at parser.Position) error {
+		before := slices.IndexFunc(out, func(o plan.ColumnValue) bool { return o.Column == c.ID })
+		if len(target.Steps) > 0 {
+			old, ok := b.valueOf(s, t, c)
+			if before >= 0 {
+				old, ok = out[before].Value, parts[c.ID]
+			}
+			if ok {
+				v, err := b.assignPart(s, old, target, c, v, at)
+				if before >= 0 {
+					out[before].Value = v
+				} else {
+					out, parts[c.ID] = append(out, plan.ColumnValue{Column: c.ID, Value: v}), true
+				}
+				return err
+			}
+		}
+		if before >= 0 {
+			return b.fail(parser.NoPosition, pgerror.Syntax, "multiple assignments to same column %q", target.Name)
+		}
+		v, err := b.assign(v, c, at)
+		out = append(out, plan.ColumnValue{Column: c.ID, Value: v})
+		return err
+	}
+	one := func(target parser.InsertColumn, e parser.Expression) error {
+		c, err := b.assignable(t, target)
+		if err != nil {
+			return err
+		}
+		v, err := b.assignedValue(s, t, c, e)
+		if err != nil {
+			return err
+		}
+		return add(target, c, v, leftmost(e))
+	}
+	for _, a := range list {
+		if !a.Multiple {
+			if err := one(a.Columns[0], a.Value); err != nil {
+				return nil, err
+			}
+			continue
+		}
+		row, ok := a.Value.(*parser.Row)
+		if !ok || len(row.Elements) != len(a.Columns) || slices.ContainsFunc(row.Elements, isStar) {
+			if err := b.assignRow(s, t, &a, add); err != nil {
+				return nil, err
+			}
+			continue
+		}
+		for i, target := range a.Columns { // any may be DEFAULT
+			if err := one(target, row.Elements[i]); err != nil {
+				return nil, err
+			}
+		}
+	}
+	for i, o := range out {
+		if parts[o.Column] {
+			var err error
+			if out[i].Value, err = b.asDomain(o.Value, t.Column(o.Column).Type); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return out, nil
+}
+
+// assignedValue binds the value of one column, DEFAULT as well.
+func (b *binder) assignedValue(
+	s *space, t *catalog.Table, c *catalog.Column, e parser.Expression,
+) (plan.Scalar, error) {
+	if _, ok := e.(*parser.Default); ok {
+		if c.Generated != "" {
+			return b.expressionOverTarget(s, t, c)
+		}
+		return b.defaultValue(t, c)
+	}
+	if err := mayBeUpdated(c); err != nil {
+		return nil, err
+	}
+	return b.scalar(s, e)
+}
+
+// mayBeUpdated refuses values for columns that compute theirs.
+func mayBeUpdated(c *catalog.Column) error {
+	detail := ""
+	switch {
+	case c.Generated != "":
+		detail = "Column %q is a generated column."
+	case c.Identity == catalog.IdentityAlways:
+		detail = "Column %q is an identity column defined as GENERATED ALWAYS."
+	}
+	if detail != "" {
+		return pgerror.Newf(pgerror.GeneratedAlways, "column %q can only be updated to DEFAULT", c.Name).
+			WithDetail(detail, c.Name)
+	}
+	return nil
+}
+
+// expressionOverTarget is a generated column set to DEFAULT: what it has.
+func (b *binder) expressionOverTarget(s *space, t *catalog.Table, c *catalog.Column) (plan.Scalar, error) {
+	for _, r := range s.relations {
+		if r.table == t {
+			if v, n := r.column(c.Name); n == 1 {
+				return v, nil
+			}
+		}
+	}
+	return nil, pgerror.Unsupported("setting this generated column to DEFAULT")
+}
+
+// assignRow is (a, b) = (SELECT …) and = ROW(x.*).
+func (b *binder) assignRow(
+	s *space, t *catalog.Table, a *parser.Assignment,
+	add func(parser.InsertColumn, *catalog.Column, plan.Scalar, parser.Position) error,
+) (err error) {
+	var values []plan.Scalar
+	at := leftmost(a.Value)
+	switch e := a.Value.(type) {
+	case *parser.Row:
+		if values, _, err = b.expanded(s, e.Elements); err != nil {
+			return err
+		}
+	case *parser.Subquery:
+		q, err := b.query(s.nested(), e.Query, queryOptions{})
+		if err != nil {
+			return err
+		}
+		row := b.rowOfQuery(q)
+		for i, f := range row.T.Fields {
+			values = append(values, &plan.Field{Row: row, Index: i, T: f.Type})
+		}
+	default:
+		return b.fail(at, pgerror.FeatureNotSupported,
+			"source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression")
+	}
+	if len(values) != len(a.Columns) {
+		return b.fail(at, pgerror.Syntax, "number of columns does not match number of values")
+	}
+	for i, target := range a.Columns {
+		c, err := b.assignable(t, target)
+		if err != nil {
+			return err
+		}
+		if err := cmp.Or(mayBeUpdated(c), add(target, c, values[i], at)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// delete binds DELETE. s is nil at the top of a statement.
+func (b *binder) delete(s *space, e *parser.Delete) (*query, error) {
+	if s == nil {
+		s = &space{top: true}
+	}
+	b.writes = true
+	return b.withTables(s, e.With, func() (*query, error) {
+		if len(e.Targets) > 0 {
+			return b.deleteJoined(s, e)
+		}
+		target, err := b.target(s, e.Table, catalog.MayDelete, plan.TagDelete)
+		if err != nil {
+			return nil, err
+		}
+		t, view := target.table, target.view
+		node, scan, err := b.changedRows(s, target, e.Table, e.Alias, e.Using, e.Where)
+		if err == nil {
+			node, err = b.currentOf(e.Cursor, node, scan, view)
+		}
+		if err == nil {
+			node, err = b.firstRows(s, node, &e.Tail)
+		}
+		if err != nil {
+			return nil, err
+		}
+		computed, err := tableComputed(b.c, t)
+		if err != nil {
+			return nil, err
+		}
+		out := &plan.Delete{
+			Input: node, Table: t, Old: scan.Columns, IndexExpressions: computed, Dedupe: len(e.Using) > 0,
+		}
+		q, err := b.returning(s, out, e.Returning)
+		if err != nil {
+			return nil, err
+		}
+		return q, b.filterRows(target.use, catalog.DeleteCommand)
+	})
+}
+
+func (b *binder) copyFrom(
+	table *catalog.Table, columns []catalog.ColumnID, where parser.Expression,
+) (plan.Logical, error) {
+	b.text = ""
+	b.writes, b.changed = true, []*catalog.Table{table}
+	b.used(table)
+	use, err := b.use(table, catalog.MayInsert)
+	if err != nil {
+		return plan.Logical{}, err
+	}
+	if use.security != nil {
+		return plan.Logical{},
+			pgerror.New(pgerror.FeatureNotSupported, "COPY FROM not supported with row-level security").
+				WithHint("Use INSERT statements instead.")
+	}
+	x := &insertion{b: b, s: &space{}, e: &parser.Insert{Overriding: parser.OverridingSystem}, table: table, use: use}
+	input := &plan.Input{}
+	if len(columns) == 0 {
+		x.columns = table.VisibleColumns()
+	}
+	for _, id := range columns {
+		column := table.Column(id)
+		if column == nil {
+			return plan.Logical{},
+				pgerror.Newf(pgerror.Internal, "COPY into a column that table %q doesn't have", table.Name)
+		}
+		x.columns = append(x.columns, column)
+	}
+	x.columns = slices.DeleteFunc(slices.Clone(x.columns), func(c *catalog.Column) bool {
+		return len(columns) == 0 && c.Generated != ""
+	})
+	for _, column := range x.columns {
+		if column.Generated != "" {
+			return plan.Logical{},
+				pgerror.Newf(pgerror.InvalidColumnReference, "column %q is a generated column", column.Name).
+					WithDetail("Generated columns cannot be used in COPY.")
+		}
+		id := b.NewColumn(column.Name, column.Type)
+		input.Columns = append(input.Columns, id)
+		input.Types = append(input.Types, column.Type)
+	}
+	if x.node, x.values, err = b.inputOf(input, x.columns); err != nil {
+		return plan.Logical{}, err
+	}
+	q, err := x.finish()
+	if err != nil {
+		return plan.Logical{}, err
+	}
+	if where != nil {
+		if err := b.copyWhere(q.node.(*plan.Insert), where); err != nil {
+			return plan.Logical{}, err
+		}
+	}
+	return b.logicalPlan(&plan.Plan{Tag: plan.TagInsert}, q.node)
+}
+
+// copyWhere lets COPY insert only the rows for which a condition holds, defaults filled in.
+func (b *binder) copyWhere(insert *plan.Insert, where parser.Expression) error {
+	const what = "COPY FROM WHERE conditions"
+	// The condition has the restrictions of a table's expressions.
+	if _, err := b.bindCondition(b.c, insert.Table, where, what); err != nil {
+		return err
+	}
+	s := &space{place: place{name: what}}
+	s.relations = []*relation{b.rowRelation(s, insert.Table, insert.Table.Name, insert.Row)}
+	condition, err := b.boolean(s, where, "WHERE")
+	if err != nil {
+		return err
+	}
+	insert.Input = &plan.Filter{Input: insert.Input, Conditions: []plan.Scalar{condition}}
+	return nil
+}
+
+func (b *binder) coerceTableExpression(
+	v plan.Scalar, want *types.T, at parser.Position, what string,
+) (plan.Scalar, error) {
+	switch what {
+	case "check constraints":
+		return b.asBoolean(v, "CHECK", at)
+	case "index predicates", "COPY FROM WHERE conditions":
+		return b.asBoolean(v, "WHERE", at)
+	}
+	r, ok, err := b.coerce(v, want, types.AssignmentCast, at)
+	if err == nil && !ok {
+		err = b.fail(at, pgerror.DatatypeMismatch, "default expression is of type %s but the column is of type %s",
+			v.Type().String(), want.String()).
+			WithHint("You will need to rewrite or cast the expression.")
+	}
+	return r, err
+}
+
+// firstColumn finds a column reference outside of subqueries by its outermost
+// forms; nil if there is none.
+func firstColumn(e parser.Expression) *parser.ColumnReference {
+	switch x := e.(type) {
+	case *parser.ColumnReference:
+		return x
+	case *parser.Binary:
+		if r := firstColumn(x.Left); r != nil {
+			return r
+		}
+		return firstColumn(x.Right)
+	case *parser.Cast:
+		return firstColumn(x.Argument)
+	case *parser.Call:
+		for _, a := range x.Arguments {
+			if r := firstColumn(a); r != nil {
+				return r
+			}
+		}
+	}
+	return nil
+}

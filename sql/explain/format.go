@@ -1,0 +1,188 @@
+package explain
+
+import (
+	"encoding/json"
+	"encoding/xml"
+	"fmt"
+	"strings"
+	"time"
+)
+
+// property is a named part of an explained plan as the formats for programs have
+// it: a value as JSON writes it, one object, or a list of them.
+type property struct {
+	name  string
+	value string
+	inner []object
+	list  bool
+}
+
+// object is a list of properties in PostgreSQL's order.
+type object []property
+
+func (o *object) text(name, value string) {
+	if value == "" {
+		return
+	}
+	var quoted strings.Builder
+	encoder := json.NewEncoder(&quoted)
+	encoder.SetEscapeHTML(false)
+	_ = encoder.Encode(value) // strings always can be
+	*o = append(*o, property{name: name, value: strings.TrimSpace(quoted.String())})
+}
+
+func (o *object) number(name, format string, value any) {
+	*o = append(*o, property{name: name, value: fmt.Sprintf(format, value)})
+}
+
+func (o *object) time(name string, d time.Duration) {
+	*o = append(*o, property{name: name, value: milliseconds(d)})
+}
+
+// document is the whole plan.
+func (e *explainer) document(root *explained) object {
+	top := object{{name: "Plan", inner: []object{e.object(root)}}}
+	if e.o.Summary {
+		if e.o.Planning > 0 {
+			top.time("Planning Time", e.o.Planning)
+		}
+		if e.o.Execution > 0 {
+			top.time("Execution Time", e.o.Execution)
+		}
+	}
+	return top
+}
+
+func (e *explainer) object(x *explained) object {
+	var o object
+	o.text("Node Type", x.kind)
+	o.text("Subplan Name", x.label)
+	o.text("Index Name", x.index)
+	o.text("Relation Name", x.relation)
+	if x.node != nil && e.o.Costs {
+		est := x.node.Estimated()
+		o.number("Startup Cost", "%.2f", est.Startup)
+		o.number("Total Cost", "%.2f", est.Cost)
+		o.number("Plan Rows", "%.0f", max(est.Rows, 1))
+		o.number("Plan Width", "%d", e.width(x.node))
+	}
+	s := e.actual(x)
+	measured := s != nil && e.o.Analyze
+	if measured {
+		loops := max(s.Loops, 1)
+		if e.o.Timing {
+			o.time("Actual Startup Time", s.Startup)
+			o.time("Actual Total Time", s.Total/time.Duration(loops))
+		}
+		o.number("Actual Rows", "%d", s.Rows/loops)
+		o.number("Actual Loops", "%d", s.Loops)
+	}
+	for _, l := range e.properties(x) {
+		o.text(l[0], l[1])
+	}
+	if measured {
+		for _, l := range e.reads(s) {
+			o.text(l[0], l[1])
+		}
+	}
+	if len(x.children) > 0 {
+		plans := property{name: "Plans", list: true}
+		for _, c := range x.children {
+			plans.inner = append(plans.inner, e.object(c))
+		}
+		o = append(o, plans)
+	}
+	return o
+}
+
+func (o object) format(f Format) string {
+	var b strings.Builder
+	switch f {
+	case YAMLFormat:
+		b.WriteString("- ")
+		o.yaml(&b, "  ")
+	case XMLFormat:
+		b.WriteString("<explain xmlns=\"http://www.postgresql.org/2009/explain\">\n  <Query>\n")
+		o.xml(&b, "    ")
+		b.WriteString("  </Query>\n</explain>")
+	default:
+		b.WriteString("[\n  ")
+		o.json(&b, "  ")
+		b.WriteString("\n]")
+	}
+	return strings.TrimSuffix(b.String(), "\n")
+}
+
+func (o object) json(b *strings.Builder, indent string) {
+	b.WriteString("{")
+	for i, p := range o {
+		if i > 0 {
+			b.WriteString(",")
+		}
+		fmt.Fprintf(b, "\n%s  \"%s\": ", indent, p.name)
+		switch {
+		case p.list:
+			b.WriteString("[")
+			for j, in := range p.inner {
+				if j > 0 {
+					b.WriteString(",")
+				}
+				b.WriteString("\n    " + indent)
+				in.json(b, indent+"    ")
+			}
+			b.WriteString("\n  " + indent + "]")
+		case p.inner != nil:
+			p.inner[0].json(b, indent+"  ")
+		default:
+			b.WriteString(p.value)
+		}
+	}
+	b.WriteString("\n" + indent + "}")
+}
+
+// yaml writes an object whose first line is begun already; the others begin with
+// indent.
+func (o object) yaml(b *strings.Builder, indent string) {
+	for i, p := range o {
+		if i > 0 {
+			b.WriteString(indent)
+		}
+		b.WriteString(p.name + ": " + p.value + "\n")
+		for _, in := range p.inner {
+			b.WriteString(indent + "  ")
+			if p.list {
+				b.WriteString("- ")
+				in.yaml(b, indent+"    ")
+			} else {
+				in.yaml(b, indent+"  ")
+			}
+		}
+	}
+}
+
+func (o object) xml(b *strings.Builder, indent string) {
+	for _, p := range o {
+		name := strings.ReplaceAll(p.name, " ", "-")
+		if p.inner == nil {
+			value := p.value
+			if strings.HasPrefix(value, `"`) {
+				_ = json.Unmarshal([]byte(p.value), &value) // it was marshalled from a string
+			}
+			fmt.Fprintf(b, "%s<%s>", indent, name)
+			_ = xml.EscapeText(b, []byte(value)) // builders don't fail
+			fmt.Fprintf(b, "</%s>\n", name)
+			continue
+		}
+		fmt.Fprintf(b, "%s<%s>\n", indent, name)
+		for _, in := range p.inner {
+			if p.list {
+				b.WriteString(indent + "  <Plan>\n")
+				in.xml(b, indent+"    ")
+				b.WriteString(indent + "  </Plan>\n")
+			} else {
+				in.xml(b, indent+"  ")
+			}
+		}
+		fmt.Fprintf(b, "%s</%s>\n", indent, name)
+	}
+}

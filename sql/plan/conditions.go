@@ -1,0 +1,106 @@
+package plan
+
+import "github.com/cairndb/cairn/sql/types"
+
+// Conjuncts splits a condition at its ANDs.
+func Conjuncts(s Scalar, list []Scalar) []Scalar {
+	if and, ok := s.(*And); ok {
+		for _, x := range and.Arguments {
+			list = Conjuncts(x, list)
+		}
+		return list
+	}
+	if s == nil || IsTrue(s) {
+		return list
+	}
+	return append(list, s)
+}
+
+// Conjunction is the opposite of conjuncts; nil for none.
+func Conjunction(list []Scalar) Scalar {
+	switch len(list) {
+	case 0:
+		return nil
+	case 1:
+		return list[0]
+	}
+	return &And{Arguments: list}
+}
+
+func Partition(list []Scalar, f func(Scalar) bool) (yes, no []Scalar) {
+	for _, c := range list {
+		if f(c) {
+			yes = append(yes, c)
+		} else {
+			no = append(no, c)
+		}
+	}
+	return yes, no
+}
+
+// Equality is a condition column = column, or column = constant.
+type Equality struct {
+	Call  *Call
+	Left  *Variable
+	Right *Variable // nil: a constant
+}
+
+// ParseEquality returns what a condition says about the equality of columns of one
+// type; nil: nothing.
+func ParseEquality(c Scalar) *Equality {
+	call, ok := c.(*Call)
+	if !ok || call.Function.Name != "=" || len(call.Arguments) != 2 || !call.Function.IsOperator() {
+		return nil
+	}
+	l, _ := StripTextCast(call.Arguments[0]).(*Variable)
+	r, _ := StripTextCast(call.Arguments[1]).(*Variable)
+	if l == nil && r != nil && call.Arguments[0].Type().OID == call.Arguments[1].Type().OID {
+		l, r = r, nil
+		call = &Call{Function: call.Function, Arguments: []Scalar{call.Arguments[1], call.Arguments[0]}, Operator: "="}
+	}
+	switch {
+	case l == nil:
+		return nil
+	case r != nil:
+		if call.Arguments[0].Type().OID != call.Arguments[1].Type().OID {
+			return nil
+		}
+	case !IsConstant(call.Arguments[1]) || HasSubquery(call.Arguments[1]):
+		return nil
+	}
+	return &Equality{Call: call, Left: l, Right: r}
+}
+
+// WithConstantColumns adds the columns that conditions fix to one value.
+func WithConstantColumns(constants ColumnSet, conditions []Scalar) ColumnSet {
+	out := constants.Clone()
+	for _, c := range conditions {
+		if e := ParseEquality(c); e != nil && e.Right == nil {
+			out.Add(e.Left.ID)
+		}
+	}
+	return out
+}
+
+// StripTextCast takes the cast from varchar to text off: both hash and compare as
+// bytes.
+func StripTextCast(s Scalar) Scalar {
+	if c, ok := s.(*Cast); ok && c.Implicit && SameTextOrder(c.Input.Type(), c.Cast.To) && c.Cast.To.Typmod == -1 {
+		return c.Input
+	}
+	return s
+}
+
+// SameTextOrder reports whether two types have the same texts in the same order.
+func SameTextOrder(a, b *types.T) bool { return IsText(a) && IsText(b) && a.CollatesLike(b) }
+
+func IsText(t *types.T) bool { return t.OID == types.TextOID || t.OID == types.VarcharOID }
+
+func IsInteger(t *types.T) bool {
+	return t.OID == types.Int2OID || t.OID == types.Int4OID || t.OID == types.Int8OID
+}
+
+// EqualityIsIdentity: values of the type that are equal look the same, too.
+func EqualityIsIdentity(t *types.T) bool {
+	return IsInteger(t) || IsText(t) || t.OID == types.DateOID || t.OID == types.UUIDOID || t.OID == types.BooleanOID
+}

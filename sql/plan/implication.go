@@ -1,0 +1,156 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// Operators resolves and evaluates operators for Implies. The binder implements it.
+type Operators interface {
+	// Operator returns a call of the named binary operator, with implicit casts of its operands.
+	Operator(name string, left, right Scalar) (*Call, error)
+	// Fold evaluates one node of an expression if it can. The node's operands must have been folded already.
+	Fold(Scalar) Scalar
+}
+
+// Implies reports whether predicate is certain to be true for every row for which all conditions are true. It may
+// answer false although the implication holds. Compare predicate_implied_by in PostgreSQL.
+func (b *Builder) Implies(conditions []Scalar, predicate Scalar, operators Operators) bool {
+	return prover{b, operators}.implied(predicate, conditions)
+}
+
+// prover holds the state of one call of Implies.
+type prover struct {
+	*Builder
+	Operators
+}
+
+// implied reports whether a predicate surely is true where all conditions are.
+func (r prover) implied(predicate Scalar, conditions []Scalar) bool {
+	if IsTrue(predicate) {
+		return true
+	}
+	switch x := predicate.(type) {
+	case *And:
+		return !slices.ContainsFunc(x.Arguments, func(p Scalar) bool { return !r.implied(p, conditions) })
+	case *Or:
+		if slices.ContainsFunc(x.Arguments, func(p Scalar) bool { return r.implied(p, conditions) }) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(conditions, func(c Scalar) bool { return r.impliedBy(predicate, c) })
+}
+
+func (r prover) impliedBy(predicate, c Scalar) bool {
+	r.Poll()
+	if EqualScalars(predicate, c) {
+		return true
+	}
+	switch x := c.(type) {
+	case *And:
+		return r.implied(predicate, x.Arguments)
+	case *Or:
+		return !slices.ContainsFunc(x.Arguments, func(arm Scalar) bool { return !r.implied(predicate, []Scalar{arm}) })
+	case *InList:
+		if !x.Negated && len(x.Items) > 0 {
+			return !slices.ContainsFunc(x.Items, func(item Scalar) bool {
+				equal, err := r.Operator("=", x.Left, item)
+				return err != nil || !r.implied(predicate, []Scalar{equal})
+			})
+		}
+	}
+	switch p := predicate.(type) {
+	case *IsNull:
+		return p.Negated && p.Argument.Type().Family != types.TupleFamily && needsValue(c, p.Argument)
+	case *InList:
+		// x = 1 implies x IN (1, 2).
+		return !p.Negated && slices.ContainsFunc(p.Items, func(item Scalar) bool {
+			equal, err := r.Operator("=", p.Left, item)
+			return err == nil && r.impliedBy(equal, c)
+		})
+	}
+	return r.comparisonImplied(predicate, c)
+}
+
+// needsValue reports whether a condition can only be true where an expression is not
+// NULL.
+func needsValue(c, value Scalar) bool {
+	needs := func(s Scalar) bool { return needsValue(s, value) }
+	switch x := c.(type) {
+	case *And:
+		return slices.ContainsFunc(x.Arguments, needs)
+	case *Or:
+		return !slices.ContainsFunc(x.Arguments, func(s Scalar) bool { return !needs(s) })
+	case *IsNull:
+		return x.Negated && isNullWith(x.Argument, value)
+	case *AnyAll:
+		return !x.All && isNullWith(x.Left, value)
+	}
+	return isNullWith(c, value)
+}
+
+// isNullWith reports whether an expression is NULL wherever another one is.
+func isNullWith(s, value Scalar) bool {
+	if EqualScalars(s, value) {
+		return true
+	}
+	switch x := s.(type) {
+	case *Call:
+		return IsStrict(x) && slices.ContainsFunc(x.Arguments, func(a Scalar) bool { return isNullWith(a, value) })
+	case *Cast:
+		return isNullWith(x.Input, value)
+	case *Not:
+		return isNullWith(x.Argument, value)
+	case *InList:
+		return isNullWith(x.Left, value)
+	}
+	return false
+}
+
+// comparison splits a comparison with a constant, which is put on the right.
+func comparison(s Scalar) (value Scalar, operator string, constant *Constant) {
+	c, ok := s.(*Call)
+	if !ok || len(c.Arguments) != 2 || !c.Function.IsOperator() {
+		return nil, "", nil
+	}
+	flipped, ok := map[string]string{"=": "=", "<>": "<>", "<": ">", "<=": ">=", ">": "<", ">=": "<="}[c.Function.Name]
+	if !ok {
+		return nil, "", nil
+	}
+	if k, ok := c.Arguments[1].(*Constant); ok && !k.Value.Null {
+		return c.Arguments[0], c.Function.Name, k
+	}
+	if k, ok := c.Arguments[0].(*Constant); ok && !k.Value.Null {
+		return c.Arguments[1], flipped, k
+	}
+	return nil, "", nil
+}
+
+// implications says how constants must compare for x A a to imply x B b: a ? b.
+var implications = map[[2]string]string{
+	{"=", "="}: "=", {"=", "<>"}: "<>", {"=", "<"}: "<", {"=", "<="}: "<=", {"=", ">"}: ">", {"=", ">="}: ">=",
+	{"<", "<"}: "<=", {"<", "<="}: "<=", {"<", "<>"}: "<=",
+	{"<=", "<"}: "<", {"<=", "<="}: "<=", {"<=", "<>"}: "<",
+	{">", ">"}: ">=", {">", ">="}: ">=", {">", "<>"}: ">=",
+	{">=", ">"}: ">", {">=", ">="}: ">=", {">=", "<>"}: ">",
+}
+
+func (r prover) comparisonImplied(predicate, c Scalar) bool {
+	x, a, left := comparison(c)
+	y, b, right := comparison(predicate)
+	if x == nil || y == nil || !EqualScalars(x, y) {
+		return false
+	}
+	needed, ok := implications[[2]string{a, b}]
+	if !ok {
+		return false
+	}
+	call, err := r.Operator(needed, left, right)
+	if err != nil {
+		return false
+	}
+	var fold func(Scalar) Scalar
+	fold = func(s Scalar) Scalar { return r.Fold(MapChildren(s, fold, func(n Node) Node { return n })) }
+	return IsTrue(fold(call))
+}

@@ -1,0 +1,107 @@
+package plan
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// The work of binding and planning is not proportional to the statement's text: views, functions and * expand, and some
+// rewrites compare everything with everything. The binder and the optimizer therefore call poll in their loops, charge
+// for the parts that they make, and count how deeply they recurse.
+//
+// When a limit is exceeded, they unwind with a panic that withBinder turns into an error, as encoding/json does. Most
+// functions of the optimizer cannot fail otherwise, and some callers in the binder discard errors to try an
+// alternative.
+
+// The memory that a part of a plan takes, including the copies that the optimizer makes of it.
+const (
+	ScalarBytes = 160
+	ColumnBytes = 400
+	NodeBytes   = 1000
+	// GroupingSetBytes does not include the keys and the aggregates of the set.
+	GroupingSetBytes = 4000
+)
+
+const (
+	// planningAllowance is the memory that a statement may use without asking the session's budget.
+	planningAllowance = 1 << 20
+	// maxDepth bounds the nesting of expressions and plan nodes after views and functions have been expanded. The
+	// functions that walk a plan are recursive, and a stack overflow would end the process.
+	maxDepth = 6000
+)
+
+// limitExceeded is the value of the panic that ends planning.
+type limitExceeded struct{ err error }
+
+// Limits bounds the time, the memory and the recursion depth of binding, optimizing or explaining one statement. It is
+// used by one goroutine, between Begin and End, and must not be copied after Begin.
+type Limits struct {
+	ctx    context.Context
+	memory types.Account
+	// Depth is the current nesting depth. A caller may save it and restore it instead of calling Ascend.
+	Depth int
+}
+
+// Begin starts to enforce the limits. budget may be nil for unlimited memory. The caller must defer End.
+func (l *Limits) Begin(ctx context.Context, budget types.Budget) {
+	l.ctx, l.memory = ctx, types.Account{Budget: budget, Allowance: planningAllowance}
+}
+
+// End returns the charged memory to the budget. If a limit was exceeded, it recovers from the panic and sets *err to
+// error 53200, error 54001 or the context's error. It must be deferred directly.
+func (l *Limits) End(err *error) {
+	l.memory.Clear()
+	switch r := recover().(type) {
+	case nil:
+	case limitExceeded:
+		*err = r.err
+	default:
+		panic(r)
+	}
+}
+
+// Nest makes l, which has not been charged yet, continue within the remaining memory and depth of outer.
+func (l *Limits) Nest(outer *Limits) {
+	l.Depth, l.memory = outer.Depth, types.Account{Budget: &outer.memory}
+}
+
+// Unnest moves the charges of l to outer, which was passed to Nest.
+func (l *Limits) Unnest(outer *Limits) {
+	used := l.memory.Used()
+	l.memory.Clear()
+	outer.Charge(used)
+}
+
+// Context returns the context that was passed to Begin.
+func (l *Limits) Context() context.Context { return l.ctx }
+
+// Charged returns the number of bytes charged so far.
+func (l *Limits) Charged() int64 { return l.memory.Used() }
+
+// Poll ends planning if the statement has been canceled.
+func (l *Limits) Poll() {
+	if err := l.ctx.Err(); err != nil {
+		panic(limitExceeded{err})
+	}
+}
+
+// Charge is poll for a step that adds bytes to the plan.
+func (l *Limits) Charge(bytes int64) {
+	l.Poll()
+	if err := l.memory.Grow(bytes); err != nil {
+		panic(limitExceeded{err})
+	}
+}
+
+// Descend is charge for a step that goes one level down in a tree. The caller must call ascend afterwards.
+func (l *Limits) Descend(bytes int64) {
+	l.Charge(bytes)
+	if l.Depth++; l.Depth > maxDepth {
+		panic(limitExceeded{pgerror.New(pgerror.StatementTooComplex, "stack depth limit exceeded").
+			WithDetail("The statement is nested more than %d levels deep.", maxDepth)})
+	}
+}
+
+func (l *Limits) Ascend() { l.Depth-- }

@@ -1,0 +1,378 @@
+package plan
+
+import "slices"
+
+// VisitNodeScalars calls visit for the expressions that belong to the node itself.
+func VisitNodeScalars(n Node, visit func(Scalar)) {
+	mapped := func(s Scalar) Scalar { visit(s); return s }
+	MapNode(n, func(in Node) Node { return in }, mapped)
+}
+
+// mapNodeScalars rebuilds a tree with f applied to all its expressions.
+func mapNodeScalars(n Node, f func(Scalar) Scalar) Node {
+	return MapNode(n, func(in Node) Node { return mapNodeScalars(in, f) }, f)
+}
+
+func mapSpans(spans []Span, f func(Scalar) Scalar) ([]Span, bool) {
+	changed := false
+	out := make([]Span, len(spans))
+	bound := func(b *Bound) *Bound {
+		if b == nil {
+			return nil
+		}
+		if v := f(b.Value); v != b.Value {
+			changed = true
+			return &Bound{Value: v, Inclusive: b.Inclusive}
+		}
+		return b
+	}
+	for i, s := range spans {
+		list, ok := MapList(s.Equal, f)
+		changed = changed || ok
+		out[i] = Span{Equal: list, NullEqual: s.NullEqual, Low: bound(s.Low), High: bound(s.High)}
+	}
+	if !changed {
+		return spans, false
+	}
+	return out, true
+}
+
+func mapSets(sets []SetItem, f func(Scalar) Scalar) ([]SetItem, bool) {
+	changed := false
+	out := make([]SetItem, len(sets))
+	for i, s := range sets {
+		list, ok := MapList(s.Arguments, f)
+		changed = changed || ok
+		out[i] = s
+		out[i].Arguments = list
+		if s.Scalar != nil {
+			out[i].Scalar = f(s.Scalar)
+			changed = changed || out[i].Scalar != s.Scalar
+		}
+	}
+	if !changed {
+		return sets, false
+	}
+	return out, true
+}
+
+func MapItems(items []Item, f func(Scalar) Scalar) ([]Item, bool) {
+	var out []Item
+	for i, x := range items {
+		if v := f(x.Value); v != x.Value {
+			if out == nil {
+				out = slices.Clone(items)
+			}
+			out[i].Value = v
+		}
+	}
+	if out == nil {
+		return items, false
+	}
+	return out, true
+}
+
+// MapNode rebuilds a node with input applied to the nodes below and f to its
+// own expressions. A node that doesn't change is returned itself.
+func MapNode(n Node, input func(Node) Node, f func(Scalar) Scalar) Node {
+	maybe := func(s Scalar) Scalar {
+		if s == nil {
+			return nil
+		}
+		return f(s)
+	}
+	switch x := n.(type) {
+	case *Scan:
+		spans, a := mapSpans(x.Spans, f)
+		filter, b := MapList(x.Filter, f)
+		if a || b {
+			c := *x
+			c.Spans, c.Filter = spans, filter
+			return &c
+		}
+	case *IndexJoin:
+		in := input(x.Input)
+		filter, ok := MapList(x.Filter, f)
+		if ok || in != x.Input {
+			c := *x
+			c.Input, c.Filter = in, filter
+			return &c
+		}
+	case *LookupJoin:
+		in := input(x.Input)
+		equal, a := MapList(x.Equal, f)
+		on, b := MapList(x.On, f)
+		if a || b || in != x.Input {
+			c := *x
+			c.Input, c.Equal, c.On = in, equal, on
+			return &c
+		}
+	case *VirtualScan:
+		changed := false
+		constraints := make([]VirtualConstraint, len(x.Constraints))
+		for i, k := range x.Constraints {
+			list, ok := MapList(k.Values, f)
+			constraints[i] = VirtualConstraint{Column: k.Column, Values: list}
+			changed = changed || ok
+		}
+		filter, ok := MapList(x.Filter, f)
+		if ok || changed {
+			c := *x
+			c.Constraints, c.Filter = constraints, filter
+			return &c
+		}
+	case *Values:
+		var rows [][]Scalar
+		for i, r := range x.Rows {
+			if list, ok := MapList(r, f); ok {
+				if rows == nil {
+					rows = slices.Clone(x.Rows)
+				}
+				rows[i] = list
+			}
+		}
+		if rows != nil {
+			c := *x
+			c.Rows = rows
+			return &c
+		}
+	case *Filter:
+		in := input(x.Input)
+		list, ok := MapList(x.Conditions, f)
+		if ok || in != x.Input {
+			c := *x
+			c.Input, c.Conditions = in, list
+			return &c
+		}
+	case *Project:
+		in := input(x.Input)
+		items, ok := MapItems(x.Items, f)
+		if ok || in != x.Input {
+			c := *x
+			c.Input, c.Items = in, items
+			return &c
+		}
+	case *Join:
+		l, r := input(x.Left), input(x.Right)
+		on, ok := MapList(x.On, f)
+		if ok || l != x.Left || r != x.Right {
+			c := *x
+			c.Left, c.Right, c.On = l, r, on
+			return &c
+		}
+	case *JoinGroup:
+		inputs := make([]Node, len(x.Members))
+		for i, in := range x.Members {
+			inputs[i] = input(in)
+		}
+		if on, ok := MapList(x.On, f); ok || !slices.Equal(inputs, x.Members) {
+			c := *x
+			c.Members, c.On = inputs, on
+			return &c
+		}
+	case *Aggregate:
+		in := input(x.Input)
+		changed := false
+		items := make([]AggregateItem, len(x.Aggregates))
+		for i, a := range x.Aggregates {
+			list, ok := MapList(a.Direct, f)
+			items[i] = a
+			items[i].Direct = list
+			changed = changed || ok
+		}
+		if changed || in != x.Input {
+			c := *x
+			c.Input, c.Aggregates = in, items
+			return &c
+		}
+	case *Limit:
+		in, count, offset := input(x.Input), maybe(x.Count), maybe(x.Offset)
+		if in != x.Input || count != x.Count || offset != x.Offset {
+			c := *x
+			c.Input, c.Count, c.Offset = in, count, offset
+			return &c
+		}
+	case *Window:
+		in := input(x.Input)
+		changed := false
+		items := make([]WindowItem, len(x.Functions))
+		for i, w := range x.Functions {
+			items[i] = w
+			items[i].Frame.Start.Offset, items[i].Frame.End.Offset = maybe(
+				w.Frame.Start.Offset), maybe(w.Frame.End.Offset)
+			changed = changed || items[i].Frame != w.Frame
+		}
+		if changed || in != x.Input {
+			c := *x
+			c.Input, c.Functions = in, items
+			return &c
+		}
+	case *LockRows:
+		if in, recheck := input(x.Input), maybe(x.Recheck); in != x.Input || recheck != x.Recheck {
+			c := *x
+			c.Input, c.Recheck = in, recheck
+			return &c
+		}
+	case *ProjectSet:
+		in := input(x.Input)
+		sets, ok := mapSets(x.Sets, f)
+		if ok || in != x.Input {
+			c := *x
+			c.Input, c.Sets = in, sets
+			return &c
+		}
+	case *FunctionScan:
+		if sets, ok := mapSets(x.Sets, f); ok {
+			c := *x
+			c.Sets = sets
+			return &c
+		}
+	case *Insert:
+		return mapInsert(x, input, f)
+	case *Update:
+		in := input(x.Input)
+		checks, ok := mapChecks(x.Checks, f)
+		if ok || in != x.Input {
+			c := *x
+			c.Input, c.Checks = in, checks
+			return &c
+		}
+	default:
+		return mapInputs(n, input)
+	}
+	return n
+}
+
+// mapInputs is MapNode for nodes without expressions.
+func mapInputs(n Node, input func(Node) Node) Node {
+	switch x := n.(type) {
+	case *DistinctRows:
+		if in := input(x.Input); in != x.Input {
+			c := *x
+			c.Input = in
+			return &c
+		}
+	case *Sort:
+		if in := input(x.Input); in != x.Input {
+			c := *x
+			c.Input = in
+			return &c
+		}
+	case *SetOperation:
+		if l, r := input(x.Left), input(x.Right); l != x.Left || r != x.Right {
+			c := *x
+			c.Left, c.Right = l, r
+			return &c
+		}
+	case *RecursiveUnion:
+		if l, r := input(x.Initial), input(x.Step); l != x.Initial || r != x.Step {
+			c := *x
+			c.Initial, c.Step = l, r
+			return &c
+		}
+	case *With:
+		// Common tables are shared with the nodes that scan them: they change in
+		// place. They belong to the plan that is being made.
+		for _, t := range x.CTEs {
+			t.Query = input(t.Query)
+		}
+		if in := input(x.Input); in != x.Input {
+			c := *x
+			c.Input = in
+			return &c
+		}
+	case *Delete:
+		if in := input(x.Input); in != x.Input {
+			c := *x
+			c.Input = in
+			return &c
+		}
+	}
+	return n
+}
+
+func mapChecks(checks []Check, f func(Scalar) Scalar) ([]Check, bool) {
+	if len(checks) == 0 {
+		return nil, false
+	}
+	changed := false
+	out := make([]Check, len(checks))
+	for i, k := range checks {
+		out[i] = k
+		out[i].Expr = f(k.Expr)
+		changed = changed || out[i].Expr != k.Expr
+	}
+	if !changed {
+		return checks, false
+	}
+	return out, true
+}
+
+func mapInsert(x *Insert, input func(Node) Node, f func(Scalar) Scalar) Node {
+	in := input(x.Input)
+	checks, changed := mapChecks(x.Checks, f)
+	conflict := x.OnConflict
+	if conflict != nil {
+		c := *conflict
+		var ok bool
+		c.Visible, ok = mapChecks(conflict.Visible, f)
+		c.Set = make([]ColumnValue, len(conflict.Set))
+		for i, v := range conflict.Set {
+			c.Set[i] = ColumnValue{Column: v.Column, Value: f(v.Value)}
+			ok = ok || c.Set[i].Value != v.Value
+		}
+		if conflict.Where != nil {
+			c.Where = f(conflict.Where)
+			ok = ok || c.Where != conflict.Where
+		}
+		if ok {
+			conflict = &c
+		}
+	}
+	if changed || in != x.Input || conflict != x.OnConflict {
+		c := *x
+		c.Input, c.Checks, c.OnConflict = in, checks, conflict
+		return &c
+	}
+	return x
+}
+
+// producedHere adds the columns that come into being in the node itself, those
+// that only its expressions see included.
+func producedHere(n Node, set *ColumnSet) {
+	switch x := n.(type) {
+	case *Filter, *Join, *DistinctRows, *Sort, *Limit, *LockRows, *Update, *Delete, *With:
+	case *Insert:
+		if x.OnConflict != nil {
+			for _, c := range x.OnConflict.Existing {
+				set.Add(c.ID)
+			}
+		}
+	default:
+		set.AddAll(n.Output())
+	}
+}
+
+// FreeColumns are the columns that a tree refers to and does not produce.
+func FreeColumns(n Node) ColumnSet {
+	var used, produced ColumnSet
+	collectColumns(n, &used, &produced)
+	used.Subtract(produced)
+	return used
+}
+
+func collectColumns(n Node, used, produced *ColumnSet) {
+	VisitNodeScalars(n, func(s Scalar) { AddColumns(used, s) })
+	producedHere(n, produced)
+	for _, in := range n.Inputs() {
+		collectColumns(in, used, produced)
+	}
+}
+
+// AddProducedColumns adds the columns that come into being in a tree.
+func AddProducedColumns(n Node, set *ColumnSet) {
+	producedHere(n, set)
+	for _, in := range n.Inputs() {
+		AddProducedColumns(in, set)
+	}
+}

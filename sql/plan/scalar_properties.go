@@ -1,0 +1,218 @@
+package plan
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// UsesWholeRow reports whether an expression refers to the whole row of a relation.
+func UsesWholeRow(s Scalar) bool {
+	return AnyScalar(s, func(x Scalar) bool {
+		r, ok := x.(*RowOf)
+		return ok && r.WholeRowOf != nil
+	})
+}
+
+// Volatility returns the highest volatility of the functions, operators and casts in s: 'i', 's' or 'v'. As in
+// PostgreSQL, the constraints of a domain and the comparisons of GREATEST and LEAST count as immutable.
+func Volatility(s Scalar) byte {
+	highest := byte('i')
+	AnyScalar(s, func(x Scalar) bool {
+		highest = max(highest, ownVolatility(x))
+		return highest == 'v'
+	})
+	return highest
+}
+
+// ownVolatility returns the volatility of one node without its operands.
+func ownVolatility(s Scalar) byte {
+	switch e := s.(type) {
+	case *Call:
+		return callVolatility(e)
+	case *Cast:
+		return e.Cast.Volatility
+	case *Distinct:
+		return e.Equal.Volatility
+	case *NullIf:
+		return e.Equal.Volatility
+	case *InList:
+		return e.Equal.Volatility
+	case *AnyAll:
+		return e.Operator.Volatility
+	}
+	return 'i'
+}
+
+// callVolatility returns the volatility of a called function. Some are declared stable only because they cast arguments
+// of any type to text. PostgreSQL inlines these, so that name || id is immutable for an integer id.
+func callVolatility(e *Call) byte {
+	switch cmp.Or(e.Function.Procedure, e.Function.Name) {
+	case "textanycat", "anytextcat", "quote_literal", "quote_nullable":
+		for _, a := range e.Arguments {
+			if cast, ok := types.FindCast(a.Type(), types.Text, types.ExplicitCast); !ok || cast.Volatility != 'i' {
+				return e.Function.Volatility
+			}
+		}
+		return 'i'
+	}
+	return e.Function.Volatility
+}
+
+// IsVolatile reports whether evaluating s once more or less may be noticed.
+func IsVolatile(s Scalar) bool {
+	return AnyCall(s, func(f *types.Bound) bool { return f.Volatility == 'v' })
+}
+
+func NodeIsVolatile(n Node) bool { return AnyNodeScalar(n, IsVolatile) || locksRows(n) }
+
+func locksRows(n Node) bool {
+	if _, ok := n.(*LockRows); ok {
+		return true
+	}
+	for _, in := range n.Inputs() {
+		if locksRows(in) {
+			return true
+		}
+	}
+	return false
+}
+
+// AnyCall reports whether s, or a subquery in it, calls a function for which test is true.
+func AnyCall(s Scalar, test func(*types.Bound) bool) bool {
+	return AnyScalar(s, func(x Scalar) bool {
+		c, ok := x.(*Call)
+		return ok && test(c.Function)
+	})
+}
+
+// HasSubquery reports whether there is one within s.
+func HasSubquery(s Scalar) bool {
+	return AnyScalar(s, func(x Scalar) bool { _, ok := x.(*Subquery); return ok })
+}
+
+// IsConstant reports whether s has the same value for all rows of a statement:
+// it has no columns and is not volatile.
+func IsConstant(s Scalar) bool { return ColumnsOf(s).Empty() && !IsVolatile(s) }
+
+func AllConstant(list []Scalar) bool {
+	for _, s := range list {
+		if _, ok := s.(*Constant); !ok {
+			return false
+		}
+	}
+	return true
+}
+
+func IsTrue(s Scalar) bool {
+	c, ok := s.(*Constant)
+	return ok && !c.Value.Null && c.T.Family == types.BoolFamily && c.Value.Bool()
+}
+
+// IsNeverTrue: the constants FALSE and NULL.
+func IsNeverTrue(s Scalar) bool {
+	c, ok := s.(*Constant)
+	return ok && (c.Value.Null || c.T.Family == types.BoolFamily && !c.Value.Bool())
+}
+
+func IsStrict(c *Call) bool {
+	return !c.Function.CalledOnNull && c.Function.Kind == types.ScalarFunction
+}
+
+// SizeOf returns the number of nodes in s, including those of subqueries. It stops counting above limit.
+func SizeOf(s Scalar, limit int) (size int) {
+	AnyScalar(s, func(Scalar) bool {
+		size++
+		return size > limit
+	})
+	return size
+}
+
+// HeightOf returns the number of levels in s, not counting those in the queries of subqueries.
+func HeightOf(s Scalar) (height int) {
+	VisitChildren(s, func(x Scalar) { height = max(height, HeightOf(x)) })
+	return height + 1
+}
+
+// TooHighToSubstitute reports whether a value is too high to be substituted in another expression. Repeated
+// substitution could otherwise make a tree of any height.
+func TooHighToSubstitute(s Scalar) bool { return HeightOf(s) > maxSubstitutedHeight }
+
+// subqueryEvaluationCost is what a subquery counts among calls.
+const subqueryEvaluationCost = 1000
+
+func EvaluationCost(s Scalar) int {
+	n := 0
+	switch x := s.(type) {
+	case *Call, *Distinct, *NullIf:
+		n = 1
+	case *Cast:
+		if !x.Cast.Relabel {
+			n = 1
+		}
+	case *InList:
+		n = max(1, len(x.Items)/2)
+	case *AnyAll:
+		n = 5
+	case *Subquery:
+		n = subqueryEvaluationCost
+	}
+	VisitChildren(s, func(x Scalar) { n += EvaluationCost(x) })
+	return n
+}
+
+// IsLeakproof reports whether evaluating a condition reveals nothing about a row but the condition's result. That holds
+// for comparisons of columns with each other and with values that do not depend on the row.
+func IsLeakproof(s Scalar) bool {
+	all := func(list ...Scalar) bool {
+		return !slices.ContainsFunc(list, func(x Scalar) bool { return !IsLeakproof(x) })
+	}
+	switch e := s.(type) {
+	case *Variable:
+		return true
+	case *And:
+		return all(e.Arguments...)
+	case *Or:
+		return all(e.Arguments...)
+	case *Not:
+		return all(e.Argument)
+	case *IsNull:
+		return all(e.Argument)
+	case *IsTruth:
+		return all(e.Argument)
+	}
+	if used := ColumnsOf(s); used.Empty() {
+		return !IsVolatile(s) && !HasSubquery(s)
+	}
+	switch e := s.(type) {
+	case *Cast:
+		from, to := e.Input.Type(), e.Cast.To
+		widens := from.Family == types.IntFamily && to.Family == types.IntFamily && from.Size <= to.Size &&
+			from.Category == 'N' && to.Category == 'N'
+		return (e.Cast.Relabel && to.Typmod < 0 || widens) && all(e.Input)
+	case *Call:
+		return comparesSafely(e.Function) && all(e.Arguments...)
+	case *InList:
+		return comparesSafely(e.Equal) && all(e.Left) && all(e.Items...)
+	case *AnyAll:
+		return comparesSafely(e.Operator) && all(e.Left, e.Array)
+	}
+	return false
+}
+
+// comparesSafely reports whether a function is a comparison that cannot fail. One of arrays or rows can, and so can one
+// that converts an operand, as that of a date with a timestamp does.
+func comparesSafely(f *types.Bound) bool {
+	if !slices.Contains([]string{"=", "<>", "<", "<=", ">", ">="}, f.Name) || len(f.Args) != 2 {
+		return false
+	}
+	left, right := f.Args[0], f.Args[1]
+	if left.Family == types.ArrayFamily || left.Family == types.TupleFamily {
+		return false
+	}
+	return left.OID == right.OID || left.Category == right.Category && (left.Category == 'N' || left.Category == 'S')
+}
+
+// maxSubstitutedHeight is the height of the highest expression that takes part in a substitution.
+const maxSubstitutedHeight = 500

@@ -1,0 +1,46 @@
+// Package planner turns a parsed statement into a plan by running the binder and then the optimizer:
+//
+//	parser.Node → sql/bind → plan.Logical → sql/opt → plan.Plan → sql/exec, sql/explain
+//
+// It is the only package that needs both of them.
+package planner
+
+import (
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/opt"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/plan"
+)
+
+// Build plans a parser.Query, *parser.Insert, *parser.Update, *parser.Delete or *parser.Merge. Except for those of the
+// Resolver and the context, errors are *pgerror.Error values with PostgreSQL's wording and a position.
+func Build(c *bind.Context, statement parser.Node) (*plan.Plan, error) {
+	return build(c, func(b bind.Binder) (plan.Logical, error) { return b.Statement(statement) })
+}
+
+// BuildCopyFrom plans COPY table (columns) FROM as an Insert over an Input that has the columns in the given order, or
+// all visible columns if none are given. where may be nil.
+func BuildCopyFrom(
+	c *bind.Context, table *catalog.Table, columns []catalog.ColumnID, where parser.Expression,
+) (*plan.Plan, error) {
+	return build(c, func(b bind.Binder) (plan.Logical, error) { return b.CopyFrom(table, columns, where) })
+}
+
+func build(c *bind.Context, bindStatement func(bind.Binder) (plan.Logical, error)) (*plan.Plan, error) {
+	return bind.With(c, func(b bind.Binder) (*plan.Plan, error) {
+		logical, err := bindStatement(b)
+		if err != nil {
+			return nil, err
+		}
+		if c.DescribeOnly {
+			return logical.Plan, nil
+		}
+		options := opt.Options{Resolver: c.Resolver, Disabled: c.Disabled, Values: c.Values}
+		if err := opt.Optimize(logical, b, options); err != nil {
+			return nil, err
+		}
+		b.Finish(logical.Plan)
+		return logical.Plan, nil
+	})
+}
