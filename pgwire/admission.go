@@ -11,13 +11,14 @@ import (
 )
 
 const (
-	// reservedConnections is how many of the sessions only superusers may have (superuser_reserved_connections).
+	// reservedConnections is the number of session slots that only superusers may use, like
+	// superuser_reserved_connections.
 	reservedConnections = 3
 	// maxLogins limits the connections that have not logged in yet. They do not count as sessions.
 	maxLogins = 2048
 	// maxLoginBytes limits what a client may send before it has logged in, including the TLS handshake.
 	maxLoginBytes = 64 << 10
-	// loginPatience is how long a client may have kept the server waiting before a newer connection can take its place.
+	// loginStallTimeout is how long a client may keep the server waiting before a newer connection can take its slot.
 	loginPatience = 500 * time.Millisecond
 )
 
@@ -28,12 +29,12 @@ var errLoginTooLarge = errors.New("the client sent too much data before it logge
 type login struct {
 	net.Conn
 	server *Server
-	ctx    context.Context // ends when the login times out, is dropped or is over
+	ctx    context.Context // canceled when the login times out, is dropped or has finished
 	cancel context.CancelFunc
 	// budget is how many more bytes the client may send. Only the connection's goroutine uses it.
 	budget int
-	// waited is the length of all finished waits, and waitingSince is when the current one began, or 0. Both are
-	// durations, the second since the server's start.
+	// waited is the total duration of the finished waits. waitingSince is when the current wait began, as a duration
+	// since the server's start, or 0 if there is none.
 	waited, waitingSince atomic.Int64
 }
 
@@ -54,13 +55,13 @@ func (l *login) Read(p []byte) (int, error) {
 // unlimited is the budget of a client that has logged in.
 const unlimited = -1
 
-// wait begins a wait that is the client's fault, and returns the function that ends it.
+// wait begins a wait that counts against the client, and returns the function that ends it.
 func (l *login) wait() (end func()) {
 	l.waitingSince.Store(int64(time.Since(l.server.started)))
 	return func() { l.waited.Add(int64(time.Since(l.server.started)) - l.waitingSince.Swap(0)) }
 }
 
-// pause delays a client that has had too many failures.
+// pause delays a client that has had too many failed attempts.
 func (l *login) pause(d time.Duration) error {
 	if d == 0 {
 		return nil
@@ -74,7 +75,8 @@ func (l *login) pause(d time.Duration) error {
 	}
 }
 
-// stalled returns how long the client has kept the server waiting, or 0 if it is the server's turn.
+// stalled returns how long the client has kept the server waiting in total, or 0 if the server is not waiting for it
+// now.
 func (l *login) stalled(now time.Duration) time.Duration {
 	since := l.waitingSince.Load()
 	if since == 0 {
@@ -83,16 +85,16 @@ func (l *login) stalled(now time.Duration) time.Duration {
 	return time.Duration(l.waited.Load()-since) + now
 }
 
-// makeRoom returns when fewer than maxLogins connections are logging in, or when the server stops. It drops the client
-// that has stalled the longest, so that silent sockets delay other clients only briefly. Meanwhile new connections wait
-// in the kernel's queue.
+// waitForLoginSlot returns when fewer than maxLogins connections are logging in, or when the server stops. It drops the
+// client that has stalled the longest, so that silent sockets delay other clients only briefly. Meanwhile new
+// connections wait in the kernel's queue.
 func (s *Server) makeRoom(ctx context.Context) {
 	for ctx.Err() == nil && !s.draining.Load() && !s.dropStalledLogin() {
 		time.Sleep(loginPatience / 100)
 	}
 }
 
-// dropStalledLogin drops a client if that is necessary and possible, and reports whether there is room for another.
+// dropStalledLogin drops a client if that is necessary and possible, and reports whether a login slot is free.
 func (s *Server) dropStalledLogin() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -38,7 +38,7 @@ func (c *connection) authenticate(r *startupRequest) (*catalog.Role, error) {
 	case rule.ClientCert == hba.VerifyFull && name != r.user:
 		return nil, pgerror.Newf(pgerror.InvalidAuthorization,
 			"certificate authentication failed for user \"%s\"", r.user).
-			WithDetail("The certificate is that of \"%s\".", name)
+			WithDetail("The certificate belongs to \"%s\".", name)
 	case r.method == hba.Password:
 		if err := c.checkPassword(client, role); err != nil {
 			return nil, err
@@ -70,7 +70,7 @@ func (c *connection) refusal(client hba.Client, rule *hba.Rule) error {
 	return e
 }
 
-// certifiedName returns the common name of the client's certificate, or false if it has shown none.
+// certifiedName returns the common name of the client's verified certificate, or false if there is none.
 func (c *connection) certifiedName() (string, bool) {
 	if secure, ok := c.conn.(*tls.Conn); ok {
 		if chains := secure.ConnectionState().VerifiedChains; len(chains) > 0 {

@@ -21,73 +21,61 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// session is what the connection needs of a *sql.Session. Errors that clients
-// see are *pgerror.Error; a session has already put its transaction into the
-// state that follows from an error when it returns it.
+// session is the part of *sql.Session that a connection uses; see there for the methods. Tests substitute a fake.
+//
+// Errors for the client are of type *pgerror.Error. When a method returns an error, the session has already failed its
+// transaction.
 type session interface {
 	ProcessID() int32
 	Secret() int32
-	// Status is the byte of ReadyForQuery: I, T or E.
 	Status() byte
 	Query(text string) error
 	Parse(name, text string, parameters []types.OID) error
 	Bind(portal, statement []byte, a *sql.BindArguments) error
 	DescribeStatement(name []byte) (sql.Description, error)
 	DescribePortal(name []byte) (sql.Description, error)
-	// Execute runs a portal for at most limit rows, 0: all.
 	Execute(portal []byte, limit int64) error
 	CloseStatement(name []byte)
 	ClosePortal(name []byte)
-	// Sync ends the implicit transaction.
 	Sync() error
-	// Fail tells of an error of the protocol.
 	Fail()
-	// Changed calls report with the parameters that clients are told of and that
-	// changed since the last call.
 	Changed(report func(name, value string))
-	// IdleTimeout is how long the session may wait for the client in its present
-	// state, 0: for ever, and what to say then.
 	IdleTimeout() (time.Duration, *pgerror.Error)
-	// ResultsBuffer is how many bytes of output to hold back; 0: as many as usual.
 	ResultsBuffer() int
-	// Memory is the account to which the connection charges its large buffers.
 	Memory() *types.Account
-	// StatementContext ends when the running statement is canceled, times out or is terminated.
 	StatementContext() context.Context
-	// Terminated is why the session must end, nil while it needn't.
 	Terminated() *pgerror.Error
 	Terminate(reason *pgerror.Error)
 	Close()
 }
 
-// connection is one client: its stream and the state of the protocol.
+// connection is the socket and the protocol state of one client.
 type connection struct {
 	server *Server
 	conn   net.Conn
 	login  *login
-	// serverCertificate is what the server showed in the TLS handshake, or nil without encryption.
+	// serverCertificate is the certificate that the server presented in the TLS handshake, or nil without encryption.
 	serverCertificate *x509.Certificate
 	reader            *reader
 	writer            writer
 	logger            *slog.Logger
-	// session is nil until the client is let in; others than the connection's
-	// goroutine find it in shared.
+	// session is nil until the client has logged in. Other goroutines must use shared instead.
 	session session
 	shared  atomic.Pointer[session]
 
 	bind     sql.BindArguments
-	skipping bool // until the next Sync, after an error
+	skipping bool // messages are discarded until the next Sync, after an error
 	hasLimit bool // a read deadline is set
-	// atRest: the last message either way was ReadyForQuery.
+	// afterReady is set if the last message in either direction was ReadyForQuery.
 	atRest bool
 	// idleUntil is when the session's idle timeout expires, or zero if none is running.
 	idleUntil time.Time
-	// aborted is set when a request failed in a terminated session. The FATAL error is then the request's only answer:
-	// clients would take a ReadyForQuery without a preceding error for success.
+	// aborted is set when a request failed in a terminated session. The FATAL error is then the request's only
+	// response, because clients would interpret a ReadyForQuery without a preceding error as success.
 	aborted bool
 }
 
-// run serves the connection to its end.
+// run serves the connection until it ends.
 func (c *connection) run() {
 	defer func() { _ = c.conn.Close() }()
 	var reason *pgerror.Error
@@ -111,16 +99,16 @@ func (c *connection) run() {
 func (c *connection) recovering(fn func()) (e *pgerror.Error) {
 	defer func() {
 		if r := recover(); r != nil {
-			c.logger.Error("a connection failed", "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
+			c.logger.Error("connection handler panicked", "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
 			e = pgerror.Newf(pgerror.Internal, "internal error: %v", r).
-				WithHint("Please report this, with the statement that led to it.")
+				WithHint("Please report this error with the statement that caused it.")
 		}
 	}()
 	fn()
 	return nil
 }
 
-// fatal sends the last message.
+// fatal sends a FATAL error, which is the connection's last message.
 func (c *connection) fatal(e *pgerror.Error) {
 	_ = c.conn.SetWriteDeadline(time.Now().Add(lastWriteTimeout))
 	c.writer.dropUnfinished()
@@ -134,7 +122,8 @@ const (
 	// terminationGrace is how long a terminated session keeps its locks for a client that is slow to accept the answer
 	// to a finished statement.
 	terminationGrace = 250 * time.Millisecond
-	// maxPipelinedBytes bounds the answers that wait for a Sync or Flush. It exceeds the largest results_buffer_size.
+	// maxPipelinedBytes limits the responses that are buffered until a Sync or Flush. It exceeds the largest
+	// results_buffer_size.
 	maxPipelinedBytes = 2 << 20
 )
 
@@ -162,7 +151,7 @@ func (c *connection) serve() *pgerror.Error {
 	return nil
 }
 
-// read waits for a message, no longer than the session's settings allow.
+// read waits for the next message, subject to the session's idle timeouts.
 func (c *connection) read() (byte, []byte, error) {
 	if !c.reader.buffered() {
 		limit := time.Duration(0)
@@ -188,7 +177,7 @@ func (c *connection) read() (byte, []byte, error) {
 	return c.reader.next()
 }
 
-// idle reports whether the client waits for nothing and has nothing open.
+// idle reports whether the connection has no request in progress and no open transaction block.
 func (c *connection) idle() bool { return c.atRest && c.session.Status() == 'I' }
 
 var errDraining = errors.New("draining")
@@ -223,18 +212,18 @@ func (c *connection) readFailed(err error) (ends bool, reason *pgerror.Error) {
 			_, reason = c.session.IdleTimeout()
 			return true, reason
 		}
-		// Drain has woken the connection. The next read decides whether it may go on.
+		// Drain has woken the connection. The next read decides whether it may continue.
 		c.hasLimit = true
 		return false, nil
 	case errors.Is(err, io.EOF) && c.session.Status() == 'I':
-		c.logger.Debug("client left without a farewell")
+		c.logger.Debug("client disconnected without a Terminate message")
 	default:
 		c.logger.Info("connection lost", "error", err)
 	}
 	return true, nil
 }
 
-// ready tells the client that it may send the next statement.
+// ready reports changed settings, sends ReadyForQuery and flushes the output.
 func (c *connection) ready() {
 	if c.aborted {
 		return
@@ -246,8 +235,8 @@ func (c *connection) ready() {
 	c.atRest = true
 }
 
-// failed answers with an error. In the extended protocol the error is sent at once, because the messages up to the
-// next Sync are skipped, including a Flush for whose answer the client waits.
+// failed responds with an error. In the extended protocol the error is flushed at once, because the messages up to the
+// next Sync are skipped, including a Flush on which the client may be waiting.
 func (c *connection) failed(extended bool, err error) {
 	c.skipping = extended
 	e, ok := errors.AsType[*pgerror.Error](err)
@@ -257,7 +246,7 @@ func (c *connection) failed(extended bool, err error) {
 	c.session.Fail()
 	c.writer.dropUnfinished()
 	c.aborted = c.session.Terminated() != nil
-	// The FATAL error takes the place of the statement's own, unless it would hide that a commit may have succeeded.
+	// The FATAL error replaces the statement's own, unless it would hide that a commit may have succeeded.
 	if !c.aborted || e.Code == pgerror.StatementCompletionUnknown {
 		c.writer.failure("ERROR", e)
 	}
@@ -266,7 +255,7 @@ func (c *connection) failed(extended bool, err error) {
 	}
 }
 
-// dispatch answers a message; false ends the connection.
+// dispatch handles one message. It returns false if the connection must end.
 func (c *connection) dispatch(kind byte, body []byte) bool {
 	c.atRest = false
 	switch kind {
@@ -280,7 +269,7 @@ func (c *connection) dispatch(kind byte, body []byte) bool {
 		c.ready()
 		return true
 	case 'd', 'c', 'f':
-		// Left over from a COPY that failed.
+		// These messages are left over from a COPY that failed.
 		return true
 	}
 	if c.skipping {
@@ -319,7 +308,7 @@ func malformed(message string) *pgerror.Error {
 	return pgerror.Newf(pgerror.ProtocolViolation, "invalid message format: %s", message)
 }
 
-// extended answers a message of the extended protocol.
+// extended handles a Parse, Bind, Execute, Describe or Close message.
 func (c *connection) extended(kind byte, body []byte) error {
 	f := fields{body: body}
 	switch kind {
@@ -375,7 +364,7 @@ func (c *connection) parse(f *fields) error {
 func (c *connection) bindPortal(f *fields) error {
 	portal, statement := f.text(), f.text()
 	a := &c.bind
-	defer func() { clear(a.Parameters) }() // They would keep the buffer of a large message alive.
+	defer func() { clear(a.Parameters) }() // The parameters would keep the buffer of a large message alive.
 	a.ParameterFormats, a.Parameters, a.ResultFormats = a.ParameterFormats[:0], a.Parameters[:0], a.ResultFormats[:0]
 	for range f.uint16() {
 		a.ParameterFormats = append(a.ParameterFormats, int16(f.uint16()))
@@ -445,8 +434,6 @@ func (c *connection) describe(f *fields) error {
 	c.writer.columns(d.Columns, d.Formats)
 	return nil
 }
-
-// What follows makes a connection the session's sql.Client.
 
 // Columns implements sql.Client.
 func (c *connection) Columns(columns []plan.ResultColumn, formats []int16) {

@@ -26,7 +26,7 @@ func (c *connection) CopyIn(columns int, binary bool) error {
 	return c.Flush()
 }
 
-// copyFormats are the format codes of COPY's data.
+// copyFormats returns the format codes for CopyInResponse and CopyOutResponse.
 func copyFormats(columns int, binary bool) (overall byte, codes []uint16) {
 	codes = make([]uint16, columns)
 	if binary {
@@ -88,7 +88,7 @@ func (c *connection) readDuring(ctx context.Context) (kind byte, body []byte, er
 	return 0, nil, ctx.Err()
 }
 
-// lostInCopy ends a session whose client vanished amid its data.
+// lostInCopy terminates a session whose connection broke during COPY FROM STDIN.
 func (c *connection) lostInCopy(err error) error {
 	e, ok := errors.AsType[*pgerror.Error](err)
 	if !ok {

@@ -1,20 +1,29 @@
-// Package pgwire serves PostgreSQL's wire protocol, version 3: connections,
-// TLS, authentication, the simple and the extended protocol, COPY, cancel
-// requests. What statements mean is the business of package sql.
+// Package pgwire serves version 3 of PostgreSQL's wire protocol: connections, TLS, authentication, the simple and
+// extended query protocols, COPY and cancel requests. It does not interpret SQL; each connection passes its statements
+// to a sql.Session.
 //
-//	net.Conn → reader (frames) → connection (protocol state) → sql.Session
-//	net.Conn ← writer (one buffer, one flush a Sync) ← rows, tags, errors ←┘
+//	net.Conn → reader (framing) → connection (protocol state) → sql.Session
+//	net.Conn ← writer (one buffer, one flush per Sync) ← rows, tags, errors ←┘
 //
-// Each connection has one goroutine, which also waits for the client while it
-// is idle. Messages are bounded; a broken one ends the connection, a too
-// large one is skipped and answered with an error.
+// # Limits
 //
-// Before a client has logged in, its input, its time and the number of such clients are limited (admission.go). The
-// rules of package hba decide how it authenticates.
+// Messages have a maximum size. A message that is too large is skipped and answered with an error, whereas broken
+// framing ends the connection. Before a client has logged in, its input, its time and the number of such clients are
+// limited.
 //
-// A statement that waits for its client, to send rows or to receive COPY data, stops waiting when it is canceled,
-// times out or is terminated. When a request fails in a terminated session, the FATAL error is its only answer.
+// # Concurrency
 //
-// A connection's Drain and Close come from other goroutines: they only set
-// deadlines, cancel the session's statement and close the socket.
+// Each connection has one goroutine, which reads the client's messages and runs its statements. Server.Drain and
+// Server.Close run on other goroutines, and only set deadlines, terminate sessions and close sockets.
+//
+// A statement that waits for its client, to send rows or to receive COPY data, stops waiting when it is canceled, times
+// out or is terminated. When a request fails in a terminated session, the FATAL error is its only response.
+//
+// # Files
+//
+//   - server.go accepts connections, and drains and closes them.
+//   - startup.go negotiates TLS and reads the startup packet. admission.go limits logins and sessions.
+//   - authenticate.go applies the rules of package hba. scram.go checks passwords, and throttle.go slows down guessing.
+//   - connection.go is the message loop. client.go and copy.go implement sql.Client.
+//   - reader.go frames and decodes messages. writer.go and rows.go encode and buffer them.
 package pgwire

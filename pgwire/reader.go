@@ -10,27 +10,27 @@ import (
 )
 
 const (
-	// MaxBodyLen bounds the body of a message that is taken, in bytes: a little
-	// more than the longest statement.
+	// MaxBodyLen is the length in bytes of the largest message body that is accepted. It is slightly more than the
+	// longest statement.
 	MaxBodyLen = 65 << 20
-	// maxDeclaredLen is PostgreSQL's bound (PQ_LARGE_MESSAGE_LIMIT): a larger
-	// length is no message, the stream is out of step.
+	// maxDeclaredLen is PostgreSQL's PQ_LARGE_MESSAGE_LIMIT. A larger length means that the framing is broken.
 	maxDeclaredLen   = 0x3fffffff - 1
 	initialReadBytes = 8 << 10
 	keptReadBytes    = 256 << 10
 )
 
-// reader cuts the client's stream into messages. A message's body lies in the
-// reader's buffer until the next call.
+// reader splits the client's stream into messages. A message's body points into the reader's buffer, and is valid until
+// the next call.
 type reader struct {
 	source     io.Reader
 	buffer     []byte
-	begin, end int // what was read and not yet handed out
+	begin, end int // the part of buffer that has been received but not yet returned
 	// skipped is a message that is too large, of which unread bytes remain to be discarded. A deadline may interrupt
 	// the discarding, and the next call continues it.
 	skipped *tooLarge
 	unread  int
-	// memory is nil until there is a session. charged is the part of it that a large buffer takes.
+	// memory is the session's account, or nil before there is a session. charged is the amount charged for a large
+	// buffer.
 	memory  *types.Account
 	charged int64
 }
@@ -39,7 +39,7 @@ func newReader(source io.Reader) *reader {
 	return &reader{source: source, buffer: make([]byte, initialReadBytes)}
 }
 
-// tooLarge is a message that was skipped.
+// tooLarge is the error for a message that was skipped because of its size.
 type tooLarge struct {
 	kind   byte
 	length int
@@ -53,17 +53,17 @@ func (e *tooLarge) response() *pgerror.Error {
 	if e.noMemory != nil {
 		return e.noMemory
 	}
-	return pgerror.Newf(pgerror.ProgramLimitExceeded, "message of %d bytes is too large; at most %d are taken",
+	return pgerror.Newf(pgerror.ProgramLimitExceeded, "message of %d bytes is too large; the limit is %d bytes",
 		e.length, MaxBodyLen).
 		WithHint("Load large data with COPY, or in several statements.")
 }
 
-// outOfStep is a stream that can't be followed any further.
+// protocolViolation returns the error for a stream that cannot be interpreted any further.
 func outOfStep(format string, args ...any) *pgerror.Error {
 	return pgerror.Newf(pgerror.ProtocolViolation, format, args...)
 }
 
-// fill makes at least n bytes available. io.EOF only if there are none at all.
+// fill reads until at least n bytes are buffered. It returns io.EOF only if the stream ends with an empty buffer.
 func (r *reader) fill(n int) error {
 	if r.end-r.begin >= n {
 		return nil
@@ -75,7 +75,7 @@ func (r *reader) fill(n int) error {
 	}
 	for r.end < n {
 		if r.end == len(r.buffer) {
-			// The buffer grows with what has come, not with what was announced.
+			// The buffer grows with the data that has arrived, not with the length that the client announced.
 			grown := make([]byte, min(2*len(r.buffer), max(n, initialReadBytes)))
 			copy(grown, r.buffer[:r.end])
 			r.buffer = grown
@@ -104,7 +104,7 @@ func (r *reader) reserve(length int) *pgerror.Error {
 	return e
 }
 
-// release gives up the buffer of a large message that has been handed out. That buffer holds nothing else, because fill
+// release frees the buffer of a large message that has been processed. That buffer holds nothing else, because fill
 // does not grow it beyond the message.
 func (r *reader) release() {
 	if r.charged > 0 && r.begin == r.end {
@@ -121,7 +121,7 @@ func (r *reader) peek() byte {
 	return r.buffer[r.begin]
 }
 
-// buffered reports whether a whole message is there already.
+// buffered reports whether a complete message is in the buffer.
 func (r *reader) buffered() bool {
 	if r.end-r.begin < 5 {
 		return false
@@ -129,8 +129,8 @@ func (r *reader) buffered() bool {
 	return r.end-r.begin >= 1+int(binary.BigEndian.Uint32(r.buffer[r.begin+1:]))
 }
 
-// next returns a message. *tooLarge: it was skipped, the stream goes on. A
-// *pgerror.Error: the stream is out of step.
+// next returns the next message. After a *tooLarge error the message has been skipped and reading can continue. A
+// *pgerror.Error means that the framing is broken.
 func (r *reader) next() (kind byte, body []byte, err error) {
 	if r.skipped != nil {
 		return 0, nil, r.skip()
@@ -179,8 +179,7 @@ func (r *reader) skip() error {
 	return skipped
 }
 
-// startup returns the body of a message without a type, as connections begin
-// with; its length is bounded as in PostgreSQL.
+// startup returns the body of a startup packet, which has no type byte. Its length is limited as in PostgreSQL.
 func (r *reader) startup() ([]byte, error) {
 	if err := r.fill(4); err != nil {
 		return nil, err
@@ -223,8 +222,7 @@ func isFrontendMessage(kind byte) bool {
 	return false
 }
 
-// fields reads the parts of a message's body; after the first part that is
-// not there all are empty and ok is false.
+// fields decodes the fields of a message body. Once a field is missing, broken is set and the results are zero values.
 type fields struct {
 	body   []byte
 	broken bool
@@ -240,7 +238,7 @@ func (f *fields) bytes(n int) []byte {
 	return b
 }
 
-// text returns a string that ends with a zero byte.
+// text reads a null-terminated string.
 func (f *fields) text() []byte {
 	for i, c := range f.body {
 		if c == 0 {
@@ -274,5 +272,5 @@ func (f *fields) int32() int32 {
 	return 0
 }
 
-// whole reports whether all parts were there, and nothing else.
+// whole reports whether all fields were present and no bytes are left over.
 func (f *fields) whole() bool { return !f.broken && len(f.body) == 0 }

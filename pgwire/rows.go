@@ -10,7 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// OIDs of types whose values need no formatting.
+// These are the OIDs of the types that have a fast path in writer.value.
 const (
 	oidInt8    types.OID = 20
 	oidInt2    types.OID = 21
@@ -21,8 +21,7 @@ const (
 	oidVarchar types.OID = 1043
 )
 
-// rows appends a DataRow for each row. Output leaves between rows when there
-// is much of it.
+// rows appends a DataRow message for each row. It flushes the output between rows when the buffer is full.
 func (w *writer) rows(ctx context.Context, r *sql.Rows) error {
 	for n := r.Begin; n < r.End; n++ {
 		row := r.Batch.Row(n)
@@ -35,7 +34,8 @@ func (w *writer) rows(ctx context.Context, r *sql.Rows) error {
 				continue
 			}
 			err := w.value(r, i, v, row)
-			if err == nil && w.charged > 0 { // A row of many large values takes long.
+			// Check for cancellation, because a row of many large values takes long to format.
+			if err == nil && w.charged > 0 {
 				err = ctx.Err()
 			}
 			if err != nil {

@@ -15,8 +15,8 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// The SASL mechanisms (RFC 7677). The second binds the exchange to the server's certificate (RFC 5929), so that the
-// client detects a relay that has a different one.
+// These are the SASL mechanisms (RFC 7677). The second binds the exchange to the server's certificate (RFC 5929), so
+// that the client detects a man in the middle with a different certificate.
 const (
 	scramMechanism     = "SCRAM-SHA-256"
 	scramPlusMechanism = "SCRAM-SHA-256-PLUS"
@@ -93,8 +93,8 @@ func (c *connection) chooseMechanism(credentials scram.StoredCredentials) (*scra
 	return server.NewConversationWithChannelBinding(binding), first, nil
 }
 
-// mockCredentials stands in for a missing password. Like a real salt, its salt is the same at every attempt and on
-// every node, so that a client cannot tell which roles exist.
+// mockCredentials returns credentials for a role that has no password or does not exist. Like a real salt, their salt
+// is the same at every attempt and on every node, so that a client cannot tell which roles exist.
 func (s *Server) mockCredentials(user string) scram.StoredCredentials {
 	h := hmac.New(sha256.New, []byte(s.config.SaltKey))
 	h.Write([]byte(user))

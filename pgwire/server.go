@@ -17,7 +17,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Config is what a Server is made of. The server calls the functions for each connection, so their results may change.
+// Config configures a Server. The server calls the functions for each connection, so their results may change.
 type Config struct {
 	SQL *sql.Server
 	// TLS returns the configuration for encryption, which has exactly one certificate. If TLS is nil, encryption is not
@@ -34,10 +34,10 @@ type Config struct {
 	MaxConnections int
 }
 
-// DefaultMaxConnections is the bound where none is given.
+// DefaultMaxConnections is the default for Config.MaxConnections.
 const DefaultMaxConnections = 10000
 
-// Server serves PostgreSQL's protocol on listeners.
+// Server serves PostgreSQL's protocol on one or more listeners. It is safe for concurrent use.
 type Server struct {
 	config   Config
 	engine   engine
@@ -47,16 +47,16 @@ type Server struct {
 
 	mu          sync.Mutex // guards the fields below
 	connections map[*connection]struct{}
-	logins      map[*login]struct{} // of the connections that have not been admitted yet
-	sessions    int                 // how many connections have been admitted
+	logins      map[*login]struct{} // the connections that have not been admitted yet
+	sessions    int                 // the number of admitted connections
 	listeners   map[net.Listener]struct{}
 	closed      bool
-	left        chan struct{} // closed when a connection left, and made anew
+	left        chan struct{} // closed and replaced whenever a connection ends
 
 	running sync.WaitGroup
 }
 
-// engine is what the server needs of a *sql.Server.
+// engine is the part of *sql.Server that the server uses. Tests substitute a fake.
 type engine interface {
 	Role(ctx context.Context, name string) (role *catalog.Role, groups []string, err error)
 	Connect(r sql.ConnectRequest, client sql.Client) (session, error)
@@ -73,7 +73,7 @@ func (e sqlEngine) Connect(r sql.ConnectRequest, client sql.Client) (session, er
 	return s, nil
 }
 
-// NewServer returns a server; Serve starts it.
+// NewServer returns a server. It accepts no connections until Serve is called.
 func NewServer(c Config) *Server { return newServer(c, sqlEngine{c.SQL}) }
 
 func newServer(c Config, e engine) *Server {
@@ -88,8 +88,8 @@ func newServer(c Config, e engine) *Server {
 		listeners: make(map[net.Listener]struct{}), left: make(chan struct{})}
 }
 
-// Serve accepts connections until ctx ends, Drain or Close is called (then it
-// returns nil), or the listener fails. It closes the listener.
+// Serve accepts connections until ctx ends, the listener is closed, or Drain or Close is called. It retries after other
+// errors of the listener, and closes the listener before it returns.
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	s.mu.Lock()
 	if s.closed || s.draining.Load() {
@@ -115,8 +115,8 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 		case ctx.Err() != nil || s.draining.Load() || errors.Is(err, net.ErrClosed):
 			return nil
 		default:
-			// Out of file descriptors, mostly: those who are here may leave.
-			s.config.Logger.Warn("can't accept a connection", "error", err)
+			// The usual cause is a lack of file descriptors, which ends when other clients disconnect.
+			s.config.Logger.Warn("failed to accept a SQL connection", "error", err)
 			select {
 			case <-ctx.Done():
 				return nil
@@ -128,6 +128,7 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 
 const acceptPause = 100 * time.Millisecond
 
+// startConnection registers an accepted socket and starts its goroutine.
 func (s *Server) welcome(conn net.Conn) {
 	l := &login{Conn: conn, server: s, budget: maxLoginBytes}
 	c := &connection{server: s, conn: conn, login: l, reader: newReader(l),
@@ -155,17 +156,16 @@ func (s *Server) welcome(conn net.Conn) {
 	})
 }
 
-// Drain accepts no more connections and lets the clients end their
-// transactions; those that are idle are sent away (57P01). When ctx ends it
-// cancels what still runs. It returns when no client is left, or with ctx's
-// error.
+// Drain stops accepting connections and lets clients finish their transactions. Idle clients are disconnected with
+// error 57P01. Drain returns nil when no client is left. If ctx ends first, it terminates the remaining sessions and
+// returns ctx's error.
 func (s *Server) Drain(ctx context.Context) error {
 	s.draining.Store(true)
 	s.mu.Lock()
 	for l := range s.listeners {
 		_ = l.Close()
 	}
-	// Wake those that wait for their client.
+	// Wake the connections that are waiting for their clients.
 	for c := range s.connections {
 		_ = c.conn.SetReadDeadline(time.Now())
 	}
@@ -186,7 +186,7 @@ func (s *Server) Drain(ctx context.Context) error {
 	}
 }
 
-// terminate ends all sessions, as soon as their statement notices.
+// terminate terminates all sessions and cancels all logins, without waiting for them.
 func (s *Server) terminate(reason *pgerror.Error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -201,10 +201,10 @@ func (s *Server) terminate(reason *pgerror.Error) {
 	}
 }
 
-// closeTimeout is how long connections may take to say farewell.
+// closeTimeout is how long Close lets connections send their FATAL errors before it closes their sockets.
 const closeTimeout = time.Second
 
-// Close ends all connections and returns when they are gone.
+// Close terminates all connections and waits for their goroutines.
 func (s *Server) Close() {
 	s.draining.Store(true)
 	s.mu.Lock()

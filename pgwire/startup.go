@@ -18,18 +18,18 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Codes that stand where a version would.
+// These request codes take the place of the protocol version in a startup packet.
 const (
 	sslRequest    = 80877103
 	cancelRequest = 80877102
 	gssRequest    = 80877104
 )
 
-// startupTimeout bounds the time until a client is let in
-// (authentication_timeout).
+// startupTimeout limits the time until a client has logged in, like authentication_timeout.
 const startupTimeout = time.Minute
 
-// start brings a connection up to its first ReadyForQuery; false: it ended.
+// start negotiates encryption, authenticates the client and opens its session. It returns false if the connection must
+// end.
 func (c *connection) start() bool {
 	defer c.login.cancel()
 	_ = c.conn.SetDeadline(time.Now().Add(startupTimeout))
@@ -45,7 +45,7 @@ func (c *connection) start() bool {
 		if e, ok := errors.AsType[*pgerror.Error](err); ok {
 			c.fatal(e)
 		} else {
-			c.logger.Debug("connection ended before it began", "error", err)
+			c.logger.Debug("connection closed during startup", "error", err)
 		}
 		return false
 	}
@@ -53,15 +53,15 @@ func (c *connection) start() bool {
 	return true
 }
 
-// startupRequest is the startup message.
+// startupRequest holds the contents of the StartupMessage.
 type startupRequest struct {
 	user, database string
 	settings       []sql.StartupSetting
 	method         hba.Method // how the client was asked to authenticate, once that is known
 }
 
-// negotiate answers what may come before the startup message, and reads that.
-// Nil: the connection was for something else.
+// negotiate handles encryption requests and then reads the StartupMessage. It returns nil if the connection carried a
+// CancelRequest instead.
 func (c *connection) negotiate() (*startupRequest, error) {
 	for encrypted, asked := false, false; ; {
 		body, err := c.reader.startup()
@@ -93,7 +93,7 @@ func (c *connection) negotiate() (*startupRequest, error) {
 	}
 }
 
-// encrypt answers an SSLRequest.
+// encrypt answers an SSLRequest, and reports whether the connection is now encrypted.
 func (c *connection) encrypt() (bool, error) {
 	if c.server.config.TLS == nil {
 		_, err := c.conn.Write([]byte{'N'})
@@ -113,14 +113,13 @@ func (c *connection) encrypt() (bool, error) {
 		return false, err
 	}
 	c.server.mu.Lock()
-	c.conn = secure // others look at it, to set deadlines
+	c.conn = secure // Other goroutines read c.conn to set deadlines.
 	c.server.mu.Unlock()
 	c.reader.source, c.writer.sink, c.serverCertificate = secure, secure, config.Certificates[0].Leaf
 	return true, nil
 }
 
-// startupMessage reads the parameters, and lowers the protocol's minor version
-// to ours.
+// startupMessage reads the startup parameters. It downgrades a newer minor protocol version to 3.0.
 func (c *connection) startupMessage(minor uint32, body []byte) (*startupRequest, error) {
 	r := &startupRequest{}
 	var unknown []string
@@ -170,7 +169,7 @@ func (c *connection) startupMessage(minor uint32, body []byte) (*startupRequest,
 	return r, nil
 }
 
-// negotiateVersion says that 3.0 is spoken, and which options are unknown.
+// negotiateVersion sends NegotiateProtocolVersion with version 3.0 and the unrecognized protocol options.
 func (c *connection) negotiateVersion(unknown []string) {
 	at := c.writer.begin('v')
 	c.writer.out = binary.BigEndian.AppendUint32(c.writer.out, 3<<16)
@@ -181,8 +180,8 @@ func (c *connection) negotiateVersion(unknown []string) {
 	c.writer.end(at)
 }
 
-// parseOptions reads the startup parameter options: -c name=value and
-// --name=value, with backslashes before spaces.
+// parseOptions parses the startup parameter "options", which consists of "-c name=value" and "--name=value". A
+// backslash escapes the next character, such as a space.
 func parseOptions(text string) ([]sql.StartupSetting, error) {
 	var words []string
 	var word strings.Builder

@@ -14,7 +14,7 @@ const (
 	freeFailures = 10
 	// failureInterval is the time between the answers to further attempts.
 	failureInterval = time.Second
-	// maxLoginDelay is the longest that an attempt waits for its turn. Attempts beyond that are refused.
+	// maxLoginDelay is the longest that an attempt is delayed. Attempts that would wait longer are refused.
 	maxLoginDelay = 5 * time.Second
 )
 
@@ -28,8 +28,8 @@ type throttle struct {
 	forgiven [1 << 16]time.Duration
 }
 
-// attempt records the outcome of a password check at the time now, which is measured from any fixed moment. It returns
-// how long to delay the answer, or false if the outcome must be withheld. Neither depends on the outcome, so a client
+// attempt records the outcome of a password check at the time now, which is measured from any fixed origin. It returns
+// how long to delay the response, or false if the outcome must be withheld. Neither depends on the outcome, so a client
 // learns nothing by giving up early.
 func (t *throttle) attempt(c hba.Client, succeeded bool, now time.Duration) (delay time.Duration, allowed bool) {
 	key := struct {

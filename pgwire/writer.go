@@ -16,21 +16,19 @@ import (
 )
 
 const (
-	// flushBytes is how much output gathers before it is sent without being
-	// asked for, until the session says how much shall be (results_buffer_size):
-	// until then a statement can be repeated unnoticed.
+	// flushBytes is the default size at which buffered output is sent in the middle of a statement. Until then the
+	// session can retry the statement transparently. The session's results_buffer_size overrides it.
 	flushBytes     = 64 << 10
 	keptWriteBytes = 256 << 10
 )
 
-// writer gathers the messages to the client in one buffer. After an error of
-// the connection it swallows everything.
+// writer collects the messages to the client in one buffer. After a write error it discards all output.
 type writer struct {
 	sink io.Writer
 	out  []byte
-	left int64 // bytes that left already
+	left int64 // the number of bytes that have already been sent
 	err  error
-	// heldBytes is the session's word for flushBytes; 0: it has not spoken.
+	// bufferBytes is the session's results_buffer_size, or 0 to use flushBytes.
 	heldBytes int
 	// unfinished is the offset in out just after the type of a message that is still being written, or 0.
 	unfinished int
@@ -39,7 +37,8 @@ type writer struct {
 	pending chan error
 	// description is reused for RowDescriptions.
 	description []pgproto3.FieldDescription
-	// memory is nil until there is a session. charged is the part of it that a large buffer takes.
+	// memory is the session's account, or nil before there is a session. charged is the amount charged for a large
+	// buffer.
 	memory  *types.Account
 	charged int64
 }
@@ -116,7 +115,7 @@ func (w *writer) awaitPending(ctx context.Context) error {
 	return w.err
 }
 
-// full reports whether the buffer has reached the size that may be held back.
+// full reports whether the buffer has reached the size at which it must be sent.
 func (w *writer) full() bool { return len(w.out) >= cmp.Or(w.heldBytes, flushBytes) }
 
 // flushIfFull calls flushDuring if the buffer is full.
@@ -127,7 +126,7 @@ func (w *writer) flushIfFull(ctx context.Context) error {
 	return w.err
 }
 
-// output returns a copy of what lies between two marks.
+// output returns a copy of the output between two marks, or false if some of it has been sent.
 func (w *writer) output(from, to int64) ([]byte, bool) {
 	if from < w.left || to > w.mark() || from > to {
 		return nil, false
@@ -145,7 +144,7 @@ func (w *writer) rewind(mark int64) bool {
 	return true
 }
 
-// send appends a message of pgproto3.
+// send appends a message, using pgproto3 to encode it.
 func (w *writer) send(m pgproto3.BackendMessage) {
 	out, err := m.Encode(w.out)
 	if err != nil {
@@ -157,7 +156,7 @@ func (w *writer) send(m pgproto3.BackendMessage) {
 	w.out = out
 }
 
-// begin starts a message; end sets its length.
+// begin starts a message and returns the offset of its length field, which end fills in.
 func (w *writer) begin(kind byte) int {
 	w.out = append(w.out, kind, 0, 0, 0, 0)
 	w.unfinished = len(w.out) - 4
@@ -176,7 +175,7 @@ func (w *writer) dropUnfinished() {
 	}
 }
 
-// bare is a message without a body.
+// bare appends a message without a body.
 func (w *writer) bare(kind byte) { w.out = append(w.out, kind, 0, 0, 0, 4) }
 
 func (w *writer) ready(status byte) { w.out = append(w.out, 'Z', 0, 0, 0, 5, status) }

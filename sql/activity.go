@@ -12,7 +12,7 @@ import (
 
 var _ catalog.SessionState = (*Session)(nil)
 
-// Settings implements catalog.SessionState: the rows of pg_settings.
+// Settings implements catalog.SessionState. It returns the rows of pg_settings.
 func (s *Session) Settings() []catalog.Setting {
 	list := make([]catalog.Setting, 0, len(settingList))
 	for _, g := range settingList {
@@ -75,7 +75,7 @@ func (s *Session) IsUpdatable(ctx context.Context, v *catalog.View) (bool, error
 	return bind.NotUpdatable(s.describingContext(ctx, frozen), v) == "", nil
 }
 
-// plain is a value without its unit, as pg_settings shows it.
+// WithoutUnit converts a value to a number in the parameter's base unit, as pg_settings shows it.
 func (g *setting) plain(value string) string {
 	if g.unit == "" {
 		return value
@@ -90,7 +90,7 @@ func (g *setting) plain(value string) string {
 	return formatUnits(roundToEven(n), "")
 }
 
-// Activity implements catalog.SessionState: the rows of pg_stat_activity, of all nodes.
+// Activity implements catalog.SessionState. It returns the rows of pg_stat_activity for all nodes.
 func (s *Session) Activity(ctx context.Context) []catalog.Activity {
 	sessions := s.server.picture(ctx).sessions
 	rights := s.observerRights(ctx)
@@ -100,11 +100,11 @@ func (s *Session) Activity(ctx context.Context) []catalog.Activity {
 	return sessions
 }
 
-// hiddenQuery stands for statements of others.
+// hiddenQuery replaces the statements of sessions that the current user may not inspect.
 const hiddenQuery = "<insufficient privilege>"
 
-// hideActivity removes what the current user may not know about a session: all but its identity, unless the user has
-// the privileges of the session's role or of pg_read_all_stats.
+// hideActivity clears all fields of a session except its identity, unless the observer has the privileges of the
+// session's role or of pg_read_all_stats.
 func hideActivity(rights *catalog.Rights, a *catalog.Activity) {
 	if rights != nil && (rights.Has(a.User) || rights.Has(catalog.ReadAllStats)) {
 		return
@@ -116,7 +116,7 @@ func hideActivity(rights *catalog.Rights, a *catalog.Activity) {
 	}
 }
 
-// observerRights returns the current user's rights, or nil if they are not known. It does not use the session's
+// observerRights returns the current user's rights, or nil if they cannot be read. It does not use the session's
 // transaction, which may have failed.
 func (s *Session) observerRights(ctx context.Context) (rights *catalog.Rights) {
 	_ = s.server.read(ctx, s.names(), func(x *catalog.Transaction) (err error) {
@@ -126,7 +126,7 @@ func (s *Session) observerRights(ctx context.Context) (rights *catalog.Rights) {
 	return rights
 }
 
-// Locks implements catalog.SessionState: the rows of pg_locks, of all nodes.
+// Locks implements catalog.SessionState. It returns the rows of pg_locks for all nodes.
 func (s *Session) Locks(ctx context.Context) []catalog.Lock {
 	return s.server.picture(ctx).rows()
 }

@@ -34,7 +34,7 @@ type advisoryTaking struct {
 	serial      int64
 }
 
-// advisoryLock names a lock as the functions do.
+// advisoryLock qualifies the key of an advisory lock function with the current database.
 func (s *Session) advisoryLock(l types.AdvisoryLock) catalog.AdvisoryLock {
 	s.open()
 	named := catalog.AdvisoryLock{Form: l.Form, Number: l.Number, Shared: l.Shared}
@@ -75,13 +75,13 @@ func (s *Session) AdvisoryLock(ctx context.Context, request types.AdvisoryLock) 
 			if ctx.Err() != nil {
 				return false, err
 			}
-			// Not an error of the session's transaction: to run that again is no remedy.
+			// The error must not look retryable, because retrying the session's transaction would not help.
 			e := clientError(err)
 			s.nameBlockers(ctx, err, e)
 			return false, e
 		}
 		a.claims.Accompany(s.tx.kv)
-		// Who had the lock before may have committed since the transaction began.
+		// The previous holder of the lock may have committed after this transaction began.
 		s.tx.kv.Renew()
 	}
 	a.serial++
@@ -155,14 +155,14 @@ func (s *Session) closeAdvisory() {
 	}
 }
 
-// checkAdvisory ends a session whose locks were given up because its node could
-// not be heard of: it must not go on as if it had them.
+// checkAdvisory terminates the session if its advisory locks expired because its node was unreachable. The session must
+// not continue as if it still held them.
 func (s *Session) checkAdvisory() error {
 	if s.advisory.claims == nil || !s.advisory.claims.Lost() {
 		return nil
 	}
 	e := pgerror.New(pgerror.AdminShutdown, "terminating connection because its advisory locks were lost").
-		WithDetail("The node was cut off from the others for so long that the locks were given to whoever waited.")
+		WithDetail("The node was unreachable for so long that the locks expired.")
 	s.Terminate(e)
 	return e
 }
@@ -192,8 +192,8 @@ func advisoryMode(l catalog.AdvisoryLock) string {
 	return "ExclusiveLock"
 }
 
-// describeAdvisory names an advisory lock as PostgreSQL does: the database, the
-// number's halves, and how it was written. "" for other keys.
+// describeAdvisory formats the key of an advisory lock as PostgreSQL does: the database, the two halves of the number,
+// and whether it was given as one or two integers. It returns "" for other keys.
 func describeAdvisory(key []byte) string {
 	database, form, number, ok := keys.DecodeAdvisory(key)
 	if !ok {

@@ -12,7 +12,8 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// runVacuum is VACUUM, which needs nothing done, and ANALYZE.
+// runVacuum runs ANALYZE and VACUUM. VACUUM only checks and locks its tables, because old row versions are
+// garbage-collected by the KV layer.
 func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, error) {
 	tag := "VACUUM"
 	wanted := n.Analyze || n.AlsoAnalyze
@@ -34,7 +35,7 @@ func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, erro
 		if err == nil && locked && wanted {
 			err = s.analyze(ctx, &requests[i])
 		}
-		if err == nil && s.tx.autoCommits() { // one table is locked at a time, as in PostgreSQL
+		if err == nil && s.tx.autoCommits() { // As in PostgreSQL, only one table is locked at a time.
 			err = s.tx.catalog.ReleaseLocks(ctx, before)
 		}
 		if err != nil {
@@ -44,8 +45,8 @@ func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, erro
 	return tag, nil
 }
 
-// lockForMaintenance takes ShareUpdateExclusive on the table of a request, and gives the request the table as it is
-// then. It returns false if the table is to be skipped.
+// lockForMaintenance takes a ShareUpdateExclusive lock on the table of a request, and updates the request to the
+// table's descriptor at that point. It returns false if the table must be skipped.
 func (s *Session) lockForMaintenance(ctx context.Context, n *parser.Vacuum, r *analyze.Request) (bool, error) {
 	x := s.tx.catalog
 	if n.SkipLocked {
@@ -74,8 +75,7 @@ func (s *Session) lockForMaintenance(ctx context.Context, n *parser.Vacuum, r *a
 	return true, nil
 }
 
-// analyzed returns the tables, and their columns, that a statement names; all tables
-// where it names none.
+// vacuumTargets returns the tables and columns that a VACUUM or ANALYZE names, or all tables if it names none.
 func (s *Session) analyzed(ctx context.Context, n *parser.Vacuum) ([]analyze.Request, error) {
 	var requests []analyze.Request
 	for i := range n.Tables {
@@ -128,8 +128,8 @@ func (s *Session) analyzed(ctx context.Context, n *parser.Vacuum) ([]analyze.Req
 	return requests, nil
 }
 
-// maintains reports whether the user may analyze a table: as the owner of it or of the
-// database. Others are warned.
+// mayMaintain reports whether the current user owns the table or the database, and may therefore analyze the table. If
+// not, it sends a warning.
 func (s *Session) maintains(ctx context.Context, t *catalog.Table, n *parser.Vacuum) (bool, error) {
 	rights, err := s.Rights(ctx)
 	if err != nil || rights.Owns(t) || rights.Owns(s.tx.catalog.CurrentDatabase()) {
@@ -147,8 +147,8 @@ func maintenanceVerb(n *parser.Vacuum) string {
 	return "vacuum"
 }
 
-// analyze looks at a table for the planner. A statement by itself reads a snapshot that
-// stays out of everybody's way; in a block it sees what the transaction has done.
+// analyze collects a table's statistics for the planner. An autocommit statement reads a historical snapshot, which
+// does not conflict with writers. In a transaction block, the statistics include the transaction's own writes.
 func (s *Session) analyze(ctx context.Context, r *analyze.Request) error {
 	c := s.server.config
 	target, err := strconv.Atoi(s.current.get(settingTable["default_statistics_target"]))
@@ -157,7 +157,8 @@ func (s *Session) analyze(ctx context.Context, r *analyze.Request) error {
 	}
 	r.Target, r.DB = target, c.DB
 	if !s.tx.catalog.Owns(r.Table.ID) {
-		if err := s.server.tallies.store(ctx, r.Table.ID); err != nil { // they are no news afterwards
+		// Earlier changes must not count toward the next automatic analysis.
+		if err := s.server.tallies.store(ctx, r.Table.ID); err != nil {
 			return err
 		}
 	}

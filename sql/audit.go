@@ -4,17 +4,17 @@ import (
 	"github.com/cairndb/cairn/sql/parser/postgres"
 )
 
-// The audit log records each schema change, GRANT and REVOKE when it has run, whether it succeeded or not. A later
+// The audit log records each schema change, GRANT and REVOKE after it has run, whether it succeeded or not. A later
 // record with the same process ID says how its transaction ended. Package pgwire adds the logins.
 
-// auditDefinition records a statement that runDefinition has run.
+// auditDDL records a statement that runDDL has run.
 func (s *Session) auditDefinition(p *prepared, err error) {
 	if s.server.config.Audit == nil {
 		return
 	}
 	outcome := "executed"
 	if err != nil {
-		// The message of an error may quote a value.
+		// Only the SQLSTATE is logged, because the message may quote a value.
 		outcome = "failed with " + string(clientError(err).Code)
 	} else {
 		s.tx.audited++
@@ -23,7 +23,7 @@ func (s *Session) auditDefinition(p *prepared, err error) {
 		"database", s.request.Database, "statement", p.dialect.redact(p.statement.Text), "outcome", outcome)
 }
 
-// auditUndo records a rollback to a savepoint, after which only the first kept of the audited statements remain.
+// auditUndo records a rollback to a savepoint. kept is the number of audited statements that remain in effect.
 func (s *Session) auditUndo(kept int) {
 	s.server.config.Audit.Info("transaction", "pid", s.pid, "user", s.request.User,
 		"outcome", "rolled back to a savepoint", "statements", s.tx.audited-kept)

@@ -10,21 +10,22 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// inserts is what a session knows of the rows that its statements have written.
+// inserts is the state behind AUTO_INCREMENT, LAST_INSERT_ID() and ROW_COUNT().
 type inserts struct {
 	lastID, rowCount int64
-	// drawn are the first values that the running statement has drawn for rows that it inserts.
+	// generated holds the first AUTO_INCREMENT values that the running statement has generated.
 	drawn []int64
-	// Of the batch that is being computed: how many rows are left, and whether one has drawn.
+	// left is the number of rows that remain in the current batch, and generating is set once one of its rows has
+	// needed a generated value.
 	left    int
 	drawing bool
-	// skipping is a sequence that must still be told of the largest value that rows have been given. That
-	// is a synced write, so it is done once for a batch.
+	// skipping is a sequence that must still be advanced past largest, the largest explicit value inserted so far.
+	// Advancing it is a synced write, so that is done once per batch.
 	skipping *catalog.Sequence
 	largest  int64
 }
 
-// AutoIncrement implements mysqltypes.Session. Who may insert needs no right to the sequence.
+// AutoIncrement implements mysqltypes.Session. A user who may insert into the table needs no privilege on the sequence.
 func (s *Session) AutoIncrement(sequence types.OID, given types.Datum, call types.Call) (n int64, err error) {
 	ctx, x := s.types.Ctx, &s.inserts
 	q, err := s.sequence(ctx, sequence)
@@ -54,6 +55,7 @@ func (s *Session) AutoIncrement(sequence types.OID, given types.Datum, call type
 	return n, err
 }
 
+// skipGiven advances the sequence past the explicit values that have been inserted.
 func (s *Session) skipGiven(ctx context.Context) error {
 	x := &s.inserts
 	q, largest := x.skipping, x.largest
@@ -63,14 +65,14 @@ func (s *Session) skipGiven(ctx context.Context) error {
 	return s.sequences.Skip(ctx, q, largest)
 }
 
-// notInserted is exec.Env.NotInserted.
+// notInserted implements exec.Env.NotInserted. It forgets a generated value whose row was not inserted after all.
 func (x *inserts) notInserted(value int64) {
 	if i := slices.Index(x.drawn, value); i >= 0 {
 		x.drawn = slices.Delete(x.drawn, i, i+1)
 	}
 }
 
-// ended notes that a portal has run to its end.
+// afterRun updates ROW_COUNT() and LAST_INSERT_ID() when a portal has run to completion.
 func (s *Session) ended(ctx context.Context, p *portal) error {
 	x := &s.inserts
 	if x.rowCount = p.affected; p.columns != nil {

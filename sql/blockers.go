@@ -14,15 +14,13 @@ import (
 	"github.com/cairndb/cairn/sql/rowenc"
 )
 
-// maxShownStatement is how much of a blocker's statement an error shows, in
-// bytes.
+// maxShownStatement is the length in bytes at which an error's detail truncates a blocker's statement.
 const maxShownStatement = 1024
 
-// nameBlockers adds to the DETAIL of an error about a conflict what the client
-// needs to find the other side: the key, and the blocker's process, application
-// and statement. For a deadlock it is PostgreSQL's account of who waits for
-// whom, with that behind it. The nodes of the blockers are asked for a moment
-// only; what is not known is left out.
+// describeBlockers adds information about the other side of a conflict to the DETAIL of e: the key, and the blocking
+// process with its application name and statement. For a deadlock it adds PostgreSQL's description of the wait cycle,
+// followed by that information for each member. It waits only briefly for other nodes, and omits what they do not
+// report in time.
 func (s *Session) nameBlockers(ctx context.Context, err error, e *pgerror.Error) {
 	var key []byte
 	var blocker kvpb.TxnMeta
@@ -45,7 +43,7 @@ func (s *Session) nameBlockers(ctx context.Context, err error, e *pgerror.Error)
 	var lines []string
 	if e.Code == pgerror.DeadlockDetected && len(cycle) > 0 {
 		lines = s.describeCycle(ctx, cycle)
-		e.Detail = "" // what it says otherwise is in them
+		e.Detail = "" // The lines about the cycle replace the generic detail.
 	} else {
 		if text := s.describeKey(ctx, key); text != "" {
 			lines = append(lines, "Key: "+text+".")
@@ -55,7 +53,7 @@ func (s *Session) nameBlockers(ctx context.Context, err error, e *pgerror.Error)
 				lines = append(lines, "Blocked by "+describeProcess(&a, blocker.Gateway))
 			} else {
 				lines = append(lines,
-					fmt.Sprintf("Blocked by transaction %s of node %d, which is not open any more.", blocker.ID.Short(),
+					fmt.Sprintf("Blocked by transaction %s of node %d, which has since ended.", blocker.ID.Short(),
 						blocker.Gateway))
 			}
 		}
@@ -66,7 +64,7 @@ func (s *Session) nameBlockers(ctx context.Context, err error, e *pgerror.Error)
 	e.Detail = strings.Join(lines, "\n")
 }
 
-// findTransaction asks the transaction's node for its session.
+// findTransaction asks a transaction's gateway node for the session that runs it.
 func (s *Session) findTransaction(ctx context.Context, t kvpb.TxnMeta) (catalog.Activity, bool) {
 	a, err := s.server.ask(ctx, t.Gateway, &PeerRequest{Transaction: t.ID.String()})
 	if err != nil || len(a.Sessions) == 0 {
@@ -77,7 +75,7 @@ func (s *Session) findTransaction(ctx context.Context, t kvpb.TxnMeta) (catalog.
 	return found, true
 }
 
-// describeProcess is "process 5 (application "psql", …): SELECT 1".
+// describeProcess formats a session, for example `process 5 (application "psql", user "app", node 1): SELECT 1`.
 func describeProcess(a *catalog.Activity, node kvpb.NodeID) string {
 	statement := strings.Join(strings.Fields(a.Query), " ")
 	if len(statement) > maxShownStatement {
@@ -93,8 +91,8 @@ func describeProcess(a *catalog.Activity, node kvpb.NodeID) string {
 		state, statement)
 }
 
-// describeKey is `table "t", index "t_pkey", (id)=(5)`, and "" for what belongs
-// to no table that still exists. The values are left out unless the user may see them.
+// describeKey formats a KV key, for example `table "t", index "t_pkey", (id)=(5)`. It returns "" if the key belongs to
+// no existing table. The column values are omitted unless the user may read them.
 func (s *Session) describeKey(ctx context.Context, key []byte) string {
 	if text := describeAdvisory(key); text != "" {
 		return text
@@ -126,8 +124,8 @@ func (s *Session) describeKey(ctx context.Context, key []byte) string {
 	return text
 }
 
-// describeWait says what a transaction waits for, as PostgreSQL does: who wants a
-// row waits for the transaction that has it.
+// describeWait names the lock that a transaction waits for. As in PostgreSQL, a wait for a row is reported as a wait
+// for the transaction that holds the row.
 func (s *Session) describeWait(edge *kvpb.WaitEdge, waiter *catalog.Activity) string {
 	if text := describeAdvisory(edge.Wait.Key); text != "" {
 		return advisoryMode(catalog.AdvisoryLock{Shared: edge.Wait.Strength == kvpb.LockShare}) + " on " + text
@@ -143,8 +141,8 @@ func (s *Session) describeWait(edge *kvpb.WaitEdge, waiter *catalog.Activity) st
 	return fmt.Sprintf("ShareLock on transaction %d", catalog.TransactionNumber(edge.Holder.ID.String()))
 }
 
-// describeCycle tells of a deadlock: first as PostgreSQL does, then what each
-// one runs and waits for.
+// describeCycle describes a deadlock. It returns PostgreSQL's lines about the waits, followed by the statement and the
+// awaited key of each process.
 func (s *Session) describeCycle(ctx context.Context, cycle []kvpb.WaitEdge) []string {
 	var waits, processes []string
 	sessions := map[kvpb.TxnID]catalog.Activity{}
@@ -152,8 +150,7 @@ func (s *Session) describeCycle(ctx context.Context, cycle []kvpb.WaitEdge) []st
 		a, known := sessions[t.ID]
 		if !known {
 			a, _ = s.findTransaction(ctx, t)
-			// It was waiting when the cycle was found. Now that the cycle is broken it
-			// may have gone on.
+			// The session was waiting when the cycle was detected, although it may have continued since.
 			a.State, a.Ended = "active", false
 			sessions[t.ID] = a
 		}

@@ -2,8 +2,8 @@ package sql
 
 import "sync"
 
-// cache is a map for all sessions of a node, bounded by the number and the total size of its entries. When it is full,
-// entries that were not used lately make room. It is safe for concurrent use.
+// cache is a map that all sessions of a node share, bounded by the number and the total size of its entries. When it is
+// full, it evicts entries that were not used recently (second-chance eviction). It is safe for concurrent use.
 type cache[K, V comparable] struct {
 	mu      sync.Mutex // guards the fields below
 	entries map[K]*cacheEntry[V]
@@ -33,7 +33,7 @@ func (c *cache[K, V]) get(key K) (value V) {
 	return value
 }
 
-// put stores a value that takes the given bytes together with its key, unless it is too large.
+// put stores a value, unless it is too large. bytes is the size of the value and its key.
 func (c *cache[K, V]) put(key K, value V, bytes int64) {
 	if bytes > maxCacheEntryBytes {
 		return
@@ -67,8 +67,8 @@ func (c *cache[K, V]) removeLocked(key K) {
 	}
 }
 
-// evictLocked frees an eighth of both limits. It visits the entries in the random order of maps, and spares those that
-// were used since its last visit as far as there are others.
+// evictLocked evicts entries until the cache is an eighth below both limits. It visits them in random map order, and
+// spares those that were used since its previous visit as long as there are others.
 func (c *cache[K, V]) evictLocked() {
 	for range 2 {
 		for key, e := range c.entries {

@@ -128,8 +128,8 @@ func (s *Session) tablesToCheck(ctx context.Context, id catalog.ID) (tables []*c
 	return tables, nil
 }
 
-// requireCurrentStorage fails with 40001 if the snapshot is older than an index of t or of a table that t references.
-// Such an index would look damaged, and skipping it would hide real damage.
+// requireCurrentStorage fails with 40001 if the snapshot is older than an index of table or of a table that it
+// references. Such an index would look damaged, and skipping it would hide real damage.
 func (s *Session) requireCurrentStorage(ctx context.Context, t *catalog.Table) error {
 	for _, key := range t.ForeignKeys {
 		if err := s.tx.catalog.RequireCurrentStorage(ctx, key.ReferencedTable); err != nil {

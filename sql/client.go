@@ -7,70 +7,67 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// Client is a session's connection as the session writes to it. What is
-// written stays in a buffer until the connection flushes it at the protocol's
-// points, or until there is too much of it.
+// Client is the connection to which a session writes its output. The output is buffered until the protocol requires a
+// flush or the buffer is full. As long as it is buffered, the session can discard it and retry the statement.
 type Client interface {
-	// Columns announces the columns of the rows to come (RowDescription).
+	// Columns describes the columns of the rows that follow (RowDescription).
 	Columns(columns []plan.ResultColumn, formats []int16)
-	// Rows sends rows. The error is that of the connection.
+	// Rows sends rows (DataRow).
 	Rows(r *Rows) error
-	// Complete ends a statement.
+	// Complete reports the end of a statement (CommandComplete).
 	Complete(tag CommandTag)
-	// Empty is the answer to an empty statement.
+	// Empty answers an empty statement (EmptyQueryResponse).
 	Empty()
-	// Suspended says that a portal has more rows than were asked for.
+	// Suspended reports that a portal has reached the row limit of Execute (PortalSuspended).
 	Suspended()
-	// Notice sends a message beside the result; severity is WARNING, NOTICE,
-	// INFO, LOG or DEBUG.
+	// Notice sends a NoticeResponse. severity is WARNING, NOTICE, INFO, LOG or DEBUG.
 	Notice(severity string, e *pgerror.Error)
 
-	// Flush sends what was written so far, during a statement. The statement cannot be retried afterwards.
+	// Flush sends the buffered output in the middle of a statement. The statement cannot be retried afterwards.
 	Flush() error
 
-	// Mark is where the output stands; Rewind takes back what was written since,
-	// unless some of it has left, and reports whether it could.
+	// Mark returns the current position in the output stream. Rewind discards the output after a mark and returns true,
+	// unless some of that output has already been sent.
 	Mark() int64
 	Rewind(mark int64) bool
-	// Output returns a copy of what was written between two marks, unless some of
-	// it has left; Put writes such a copy.
+	// Output returns a copy of the output between two marks, or false if some of it has already been sent. Put appends
+	// such a copy to the output.
 	Output(from, to int64) ([]byte, bool)
 	Put(output []byte)
-	// SyncFollows reports whether the client's next message is a Sync, so that
-	// the statement about to run may commit. It does not wait for the message.
+	// SyncFollows reports whether the client's next message is a Sync, in which case the statement that is about to run
+	// may commit. It does not wait for the message to arrive.
 	SyncFollows() bool
 
-	// Interrupt wakes the connection if it waits to read from or write to its client, so that it looks at Terminated.
-	// It is safe for concurrent use.
+	// Interrupt wakes the connection if it is blocked on a read or write, so that it checks Session.Terminated. It is
+	// safe for concurrent use.
 	Interrupt()
 
-	// CopyIn asks the client for the data of COPY FROM STDIN; CopyInData returns
-	// a piece of it, which is valid until the next call, io.EOF at its end, and a
-	// *pgerror.Error if the client gives up.
+	// CopyIn asks the client for the data of COPY FROM STDIN. CopyInData returns the next piece, which is valid until
+	// the next call. It returns io.EOF at the end of the data, and a *pgerror.Error if the client aborts.
 	CopyIn(columns int, binary bool) error
 	CopyInData() ([]byte, error)
-	// CopyOut begins the data of COPY TO STDOUT; each row is one CopyOutData.
+	// CopyOut begins the output of COPY TO STDOUT, CopyOutData sends one row, and CopyOutDone ends the output.
 	CopyOut(columns int, binary bool)
 	CopyOutData(row []byte) error
 	CopyOutDone()
 }
 
-// Rows are the rows [Begin, End) of a batch. It is valid during the call only.
+// Rows describes the rows [Begin, End) of a batch. It is valid only during the call of Client.Rows.
 type Rows struct {
 	Types     *types.Context
 	Columns   []plan.ResultColumn
-	Positions []int   // of each column in Batch.Columns
-	Formats   []int16 // as in Bind: none (text), one for all, or one each
+	Positions []int   // the index in Batch.Columns of each result column
+	Formats   []int16 // as in Bind: empty for text, one for all columns, or one per column
 	Batch     *vector.Batch
 
 	Begin, End int
 
-	// session and portal are set for the rows of a query. See Release.
+	// tx and portal are set for the rows of a query. See Release.
 	session *Session
 	portal  *portal
 }
 
-// Format returns the format of column i: 0 is text, 1 binary.
+// Format returns the format of column i: 0 for text or 1 for binary.
 func (r *Rows) Format(i int) int16 { return formatOf(r.Formats, i) }
 
 func formatOf(formats []int16, i int) int16 {
@@ -84,27 +81,27 @@ func formatOf(formats []int16, i int) int16 {
 	}
 }
 
-// CommandTag is what a statement answers with: "INSERT 0 3", "BEGIN".
+// CommandTag is the tag of a CommandComplete message, for example "INSERT 0 3" or "BEGIN".
 type CommandTag struct {
 	Name    string
 	Rows    int64
-	Counted bool // Rows is part of it
+	Counted bool // whether the tag includes Rows
 }
 
-// BindArguments are what a Bind message holds. The slices are valid during
-// the call only.
+// BindArguments holds the contents of a Bind message. The slices are valid only during the call of Session.Bind.
 type BindArguments struct {
 	ParameterFormats []int16
-	Parameters       [][]byte // nil: NULL
+	Parameters       [][]byte // a nil element is NULL
 	ResultFormats    []int16
 }
 
 // Description is the answer to Describe.
 type Description struct {
-	Parameters []*types.T // of a statement
-	// Columns are nil for what returns no rows.
+	Parameters []*types.T // set only for a statement
+	// Columns is nil if the statement returns no rows.
 	Columns []plan.ResultColumn
-	Formats []int16 // of a portal
-	// ColumnsFailed is set beside an error that concerns only the columns, so that the parameters are still sent.
+	Formats []int16 // set only for a portal
+	// ColumnsFailed is set if the accompanying error concerns only the columns. The connection then still describes the
+	// parameters before it reports the error.
 	ColumnsFailed bool
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// checkDeferred checks what the transaction owes to constraints that are immediate now; at
-// its end: to all.
+// checkDeferred runs the pending checks of the constraints that are now immediate, or of all constraints if atEnd is
+// set.
 func (s *Session) checkDeferred(ctx context.Context, atEnd bool) error {
 	if s.tx.deferred.IsEmpty() {
 		return nil
@@ -22,7 +22,7 @@ func (s *Session) checkDeferred(ctx context.Context, atEnd bool) error {
 	return s.tx.deferred.Check(ctx, &env, atEnd)
 }
 
-// runSetConstraints is SET CONSTRAINTS.
+// runSetConstraints runs SET CONSTRAINTS.
 func (s *Session) runSetConstraints(ctx context.Context, n *parser.SetConstraints) error {
 	if s.tx.state != inBlock && !s.tx.several {
 		s.notice("WARNING",
@@ -31,7 +31,7 @@ func (s *Session) runSetConstraints(ctx context.Context, n *parser.SetConstraint
 	if err := s.openSchema(ctx); err != nil {
 		return err
 	}
-	var constraints []catalog.ID // nil stands for ALL
+	var constraints []catalog.ID // nil means ALL
 	if len(n.Names) > 0 {
 		constraints = []catalog.ID{}
 	}
@@ -49,8 +49,8 @@ func (s *Session) runSetConstraints(ctx context.Context, n *parser.SetConstraint
 	return s.checkDeferred(ctx, false)
 }
 
-// deferrable finds the deferrable constraints of a name in the first schema that has a constraint of that name. If they
-// are to be deferred, one that is not deferrable is error 42809.
+// findDeferrable returns the deferrable constraints with the given name, from the first schema that has any constraint
+// of that name. If deferred is set, it returns error 42809 for a constraint that is not deferrable.
 func (s *Session) deferrable(ctx context.Context, name parser.TableName, deferred bool) ([]catalog.ID, error) {
 	x := s.tx.catalog
 	schemas, err := x.SearchPath(ctx)

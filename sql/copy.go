@@ -20,7 +20,7 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// runCopy is COPY.
+// runCopy runs COPY.
 func (s *Session) runCopy(ctx context.Context, n *parser.Copy, p *prepared) (CommandTag, error) {
 	tag := CommandTag{Name: "COPY", Counted: true}
 	switch {
@@ -42,7 +42,7 @@ func (s *Session) runCopy(ctx context.Context, n *parser.Copy, p *prepared) (Com
 	return tag, err
 }
 
-// copyColumns finds the columns of a COPY: those named, or all.
+// copyColumns resolves the column list of a COPY. An empty list means all visible columns that are not generated.
 func copyColumns(t *catalog.Table, names []string, from bool) ([]*catalog.Column, error) {
 	var columns []*catalog.Column
 	if len(names) == 0 {
@@ -72,7 +72,7 @@ func copyColumns(t *catalog.Table, names []string, from bool) ([]*catalog.Column
 	return columns, nil
 }
 
-// copyFrom is COPY table FROM STDIN.
+// copyFrom runs COPY table FROM STDIN and returns the number of rows.
 func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyFormat, p *prepared) (int64, error) {
 	if err := s.beginStatement(ctx); err != nil {
 		return 0, err
@@ -116,7 +116,7 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyForm
 	return rows, nil
 }
 
-// copyTarget finds the table of COPY FROM.
+// copyTarget resolves the table of a COPY FROM.
 func (s *Session) copyTarget(ctx context.Context, name *parser.TableName, r catalog.Resolver) (*catalog.Table, error) {
 	relation, err := s.resolveRelation(ctx, name, r.Relation)
 	if err != nil {
@@ -134,11 +134,12 @@ func (s *Session) copyTarget(ctx context.Context, name *parser.TableName, r cata
 	return table, nil
 }
 
-// copyLoadBytes is how much data is worth a load past the transaction.
+// bulkLoadBytes is the amount of input from which a bulk load is worthwhile.
 const copyLoadBytes = 256 << 10
 
-// feed runs the insertion. Much data for a table with few rows goes past the transaction,
-// by the plan that replan makes for the table as that wants it.
+// runCopyInsert runs the plan that inserts the rows of a COPY FROM. A large input for a nearly empty table is
+// bulk-loaded as SSTables instead of being written through the transaction. The load writes to new indexes, so replan
+// is called to make a plan for the table descriptor that has them.
 func (s *Session) feed(
 	ctx context.Context, plan *plan.Plan, in *copyInput, replan func(*catalog.Table) (*plan.Plan, error),
 ) (int64, error) {
@@ -170,11 +171,11 @@ func (s *Session) feed(
 	}
 	if err != nil {
 		if e, ok := errors.AsType[*pgerror.Error](err); ok && load != nil && e.Code == pgerror.UniqueViolation {
-			in.first = 0 // found when the rows were sorted: nobody knows which lines they were
+			in.first = 0 // The duplicate was found while sorting, when line numbers were no longer known.
 		}
 		return 0, err
 	}
-	// The client may end its data with \. and go on talking.
+	// The client may send more data after the end marker \., which must be read and ignored.
 	return rows, in.finish()
 }
 
@@ -184,26 +185,26 @@ type copyInput struct {
 	format  *copyFormat
 	table   *catalog.Table
 	columns []*catalog.Column
-	batch   *vector.Batch // being filled
-	// ahead are the batches that readAhead has parsed, and failure is the error that follows them.
+	batch   *vector.Batch // the batch that is being filled
+	// ahead holds the batches that ReadAhead has parsed, and failure is the error that follows them.
 	ahead    []copyBatch
 	failure  error
-	received int64 // bytes
-	// parsed is the size of the values of all rows so far, and rowBytes that of the row that is being read.
+	received int64 // bytes received from the client
+	// parsed is the size of the values of all rows so far, and rowBytes is that of the current row.
 	parsed, rowBytes int64
-	bytes            int64 // the part of Session.held that data and the values parsed from it take
+	bytes            int64 // the memory charged for data and for the values parsed from it
 
-	data   []byte // what came and was not yet read
-	ended  bool   // the client sent all
-	closed bool   // \. was seen: what comes after it is ignored
-	line   int64  // lines read
-	// first and last are the lines of the last batch's rows.
+	data   []byte // input that has been received but not yet parsed
+	ended  bool   // the client has sent all its data
+	closed bool   // the end marker \. has been seen, and further input is ignored
+	line   int64  // the number of lines read
+	// first and last are the line numbers of the batch that Next returned last.
 	first, last int64
 	scanner     copyScanner
-	started     bool // the binary format's header was read
+	started     bool // the header of the binary format has been read
 }
 
-// copyBatch is a batch of parsed rows with the numbers of its first and last line.
+// parsedBatch is a batch of parsed rows with the numbers of its first and last lines.
 type copyBatch struct {
 	rows        *vector.Batch
 	first, last int64
@@ -217,7 +218,7 @@ func (in *copyInput) types() []*types.T {
 	return list
 }
 
-// more asks the client for more data.
+// more waits for the next piece of data from the client.
 func (in *copyInput) more() error {
 	piece, err := in.session.client.CopyInData()
 	if errors.Is(err, io.EOF) {
@@ -245,11 +246,11 @@ func (in *copyInput) more() error {
 	return nil
 }
 
-// maxCopyLine bounds a line of data.
+// maxLineBytes limits the length of a line, or of a field in the binary format.
 const maxCopyLine = 256 << 20
 
-// readAhead reports whether the client has enough data for a load. It parses the rows while it waits for them, so
-// that a malformed row is reported without further data from the client.
+// ReadAhead reports whether the client has enough data for a bulk load. It parses the rows as they arrive, so that a
+// malformed row is reported without waiting for more data. Next returns the parsed rows and any error.
 func (in *copyInput) readAhead(ctx context.Context) bool {
 	for !in.hasMuchData() {
 		var b copyBatch
@@ -264,12 +265,13 @@ func (in *copyInput) readAhead(ctx context.Context) bool {
 	return in.hasMuchData()
 }
 
-// hasMuchData also considers the parsed values, which can be much larger than their text.
+// hasMuchData reports whether the input justifies a bulk load. It also considers the parsed values, which can be much
+// larger than their text.
 func (in *copyInput) hasMuchData() bool {
 	return in.received >= copyLoadBytes || in.parsed >= vector.MaxBytes
 }
 
-// next is exec.Env.Input.
+// Next returns the next batch of rows, or nil at the end of the data. The batch is valid until the next call.
 func (in *copyInput) next(ctx context.Context) (*vector.Batch, error) {
 	var b copyBatch
 	if len(in.ahead) > 0 {
@@ -318,7 +320,7 @@ func (in *copyInput) parse(ctx context.Context) (copyBatch, error) {
 	return copyBatch{in.batch, first, last}, nil
 }
 
-// rowInto puts the next row into the batch; false at the end.
+// rowInto parses the next row into the batch. It returns false at the end of the data.
 func (in *copyInput) rowInto(row int) (bool, error) {
 	if in.format.binary {
 		return in.binaryRow(row)
@@ -330,7 +332,7 @@ func (in *copyInput) rowInto(row int) (bool, error) {
 	return true, in.fill(row, fields)
 }
 
-// row returns the next row's fields; false at the end.
+// row returns the fields of the next row, or false at the end of the data.
 func (in *copyInput) row() ([]copyField, bool, error) {
 	for {
 		if in.closed || in.ended && len(in.data) == 0 {
@@ -371,8 +373,7 @@ func (in *copyInput) row() ([]copyField, bool, error) {
 	}
 }
 
-// consume moves on to the next line; what was cut out of this one stays valid
-// until more data is asked for.
+// consume advances to the next line. The fields of the previous line stay valid until more data is received.
 func (in *copyInput) consume(n int) {
 	in.data = in.data[n:]
 	in.scanner.reset()
@@ -414,7 +415,7 @@ func (in *copyInput) checkHeader(line []byte) error {
 	return nil
 }
 
-// fill puts a row's values into the batch.
+// fill converts the fields of a row to their columns' types and stores them in the batch.
 func (in *copyInput) fill(row int, fields []copyField) error {
 	if len(in.columns) == 0 && len(in.scanner.line) == 0 {
 		return nil // A row without columns is an empty line, which otherwise has one empty field.
@@ -463,7 +464,7 @@ func (in *copyInput) fill(row int, fields []copyField) error {
 	return nil
 }
 
-// at tells where in the data an error is, as PostgreSQL's CONTEXT does.
+// at adds a position in the data to an error, in the format of PostgreSQL's CONTEXT line.
 func (in *copyInput) at(err error, line int64, column string, text []byte) error {
 	e := *clientError(err)
 	if e.Where != "" {
@@ -479,7 +480,7 @@ func (in *copyInput) at(err error, line int64, column string, text []byte) error
 	return &e
 }
 
-// locate tells of an error of the insertion, in which rows it arose.
+// Locate adds the line numbers of the last batch to an error that occurred while that batch was inserted.
 func (in *copyInput) locate(e *pgerror.Error) error {
 	if e.Where != "" || in.first == 0 {
 		return e
@@ -493,7 +494,7 @@ func (in *copyInput) locate(e *pgerror.Error) error {
 	return &copied
 }
 
-// shortened is a text of at most 100 bytes, as PostgreSQL shows it.
+// shortened truncates text to 100 bytes, as PostgreSQL does in an error's context.
 func shortened(text []byte) string {
 	const most = 100
 	for len(text) > 0 && (text[len(text)-1] == '\n' || text[len(text)-1] == '\r') {
@@ -509,7 +510,7 @@ func shortened(text []byte) string {
 	return string(text[:end]) + "..."
 }
 
-// finish reads the rest of what the client sends.
+// Finish reads and discards the rest of the client's data.
 func (in *copyInput) finish() error {
 	for !in.ended {
 		if err := in.more(); err != nil {
@@ -520,7 +521,7 @@ func (in *copyInput) finish() error {
 	return nil
 }
 
-// checkText refuses what is not UTF-8, and zero bytes.
+// CheckClientText returns error 22021 if text from a client is not valid UTF-8 or contains a zero byte.
 func checkText(b []byte) error {
 	for i := 0; i < len(b); {
 		if b[i] < 0x80 {
@@ -543,7 +544,7 @@ func checkText(b []byte) error {
 	return nil
 }
 
-// sequenceLength is how many bytes the character should have.
+// sequenceLength returns the length of the UTF-8 sequence that begins with the given byte.
 func sequenceLength(first byte) int {
 	switch {
 	case first >= 0xf0 && first < 0xf8:
@@ -556,7 +557,7 @@ func sequenceLength(first byte) int {
 	return 1
 }
 
-// copyTo is COPY … TO STDOUT.
+// copyTo runs COPY TO STDOUT and returns the number of rows.
 func (s *Session) copyTo(ctx context.Context, n *parser.Copy, format *copyFormat, p *prepared) (int64, error) {
 	query, names, err := s.copyQuery(ctx, n, format)
 	if err != nil {
@@ -598,7 +599,7 @@ func (s *Session) copyTo(ctx context.Context, n *parser.Copy, format *copyFormat
 	return s.sendCopy(ctx, q, columns, names, format)
 }
 
-// copyQuery makes the query of COPY table TO.
+// copyQuery returns the query of a COPY TO. For a table it builds a SELECT, and also returns the column names.
 func (s *Session) copyQuery(ctx context.Context, n *parser.Copy, format *copyFormat) (parser.Node, []string, error) {
 	if n.Table == nil {
 		if !isPlanned(n.Query) {
@@ -643,7 +644,7 @@ func (s *Session) copyQuery(ctx context.Context, n *parser.Copy, format *copyFor
 	return q, names, nil
 }
 
-// resultless names a data-modifying query without RETURNING.
+// resultless returns the command name of a data-modifying statement without RETURNING, and "" for other statements.
 func resultless(n parser.Node) string {
 	switch q := n.(type) {
 	case *parser.Insert:

@@ -9,19 +9,18 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// COPY's binary format: a signature, a word of flags and a header extension;
-// then rows, each a count of fields and the fields' binary forms behind their
-// lengths; then a count of -1.
+// COPY's binary format begins with a signature, a flags word and a header extension. Each row is a field count followed
+// by length-prefixed values in binary format. A field count of -1 ends the data.
 
 const (
 	binarySignature = "PGCOPY\n\xff\r\n\x00"
-	// binaryOIDs is the flag of a file with OIDs, which PostgreSQL no longer reads
-	// either; the other high flags are critical to readers, too.
+	// binaryOIDs is the flag of a file with OIDs, which PostgreSQL no longer reads either. binaryCritical covers the
+	// flags that a reader must not ignore.
 	binaryOIDs     = 1 << 16
 	binaryCritical = 0xffff0000
 )
 
-// badBinary is the error of malformed binary data.
+// badBinary returns the error for malformed binary data in the current row.
 func (in *copyInput) badBinary(message string) error {
 	return in.at(pgerror.New(pgerror.BadCopyFileFormat, message), in.line, "", nil)
 }
@@ -30,7 +29,7 @@ func badBinaryHeader(message string) error {
 	return pgerror.New(pgerror.BadCopyFileFormat, message)
 }
 
-// take returns the next n bytes of the data; false where it ends before.
+// take returns the next n bytes of the data, or false if the data ends earlier.
 func (in *copyInput) take(n int) ([]byte, bool, error) {
 	for len(in.data) < n && !in.ended {
 		if err := in.more(); err != nil {
@@ -45,7 +44,7 @@ func (in *copyInput) take(n int) ([]byte, bool, error) {
 	return b, true, nil
 }
 
-// binaryHeader reads what stands before the first row.
+// binaryHeader reads and validates the file header.
 func (in *copyInput) binaryHeader() error {
 	in.started = true
 	signature, ok, err := in.take(len(binarySignature))
@@ -80,7 +79,7 @@ func (in *copyInput) binaryHeader() error {
 	return err
 }
 
-// binaryRow puts the next row into the batch; false at the end.
+// binaryRow parses the next row into the batch. It returns false at the end of the data.
 func (in *copyInput) binaryRow(row int) (bool, error) {
 	if !in.started {
 		if err := in.binaryHeader(); err != nil {
@@ -159,8 +158,8 @@ func (in *copyInput) binaryField(row, i int) error {
 	return nil
 }
 
-// coerce fits a value to the modifiers of its column, as assignment does: the
-// binary form does not know them.
+// coerce applies the type modifier of column i to a value, as an assignment does. Binary input does not do that by
+// itself.
 func (in *copyInput) coerce(i int, d types.Datum) (types.Datum, error) {
 	t := in.columns[i].Type
 	cast, ok := types.FindCast(t.WithTypmod(-1), t, types.AssignmentCast)
@@ -170,7 +169,7 @@ func (in *copyInput) coerce(i int, d types.Datum) (types.Datum, error) {
 	return cast.Eval(&in.session.types, d)
 }
 
-// binaryOutput writes COPY TO's binary format.
+// binaryOutput builds the messages of COPY TO in the binary format.
 type binaryOutput struct{ row []byte }
 
 func (o *binaryOutput) header() []byte {

@@ -11,7 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/types/functions"
 )
 
-// headerMode is COPY's HEADER.
+// headerMode is the value of the HEADER option.
 type headerMode uint8
 
 const (
@@ -20,7 +20,7 @@ const (
 	matchHeader
 )
 
-// copyFormat is the form of COPY's data.
+// Format holds the options of a COPY statement that describe its data.
 type copyFormat struct {
 	csv       bool
 	binary    bool
@@ -29,14 +29,15 @@ type copyFormat struct {
 	header    headerMode
 	quote     byte
 	escape    byte
-	encoding  string // of one byte a character; "": the server's
+	encoding  string // a single-byte encoding, or "" for UTF-8
 
 	forceQuote, forceNotNull, forceNull          []string
 	forceQuoteAll                                bool
 	quotedColumns, notNullColumns, nullIfColumns []bool
 }
 
-// readCopyOptions reads and checks COPY's options, in PostgreSQL's order.
+// ParseOptions reads and validates the options of a COPY statement. It checks them in the same order as PostgreSQL, so
+// that it reports the same error. text is the query string to which error positions refer.
 func readCopyOptions(n *parser.Copy, text string) (*copyFormat, error) {
 	f := &copyFormat{}
 	given := make(map[string]parser.Option)
@@ -113,7 +114,7 @@ func (f *copyFormat) option(o parser.Option, at int32) error {
 				WithPosition(at)
 		}
 	case "freeze":
-		// Cairn's rows need no freezing.
+		// FREEZE is accepted and ignored, because Cairn has no tuple freezing.
 		if _, ok := parseBool(o.Value); o.HasValue && !ok {
 			return pgerror.New(pgerror.Syntax, "freeze requires a Boolean value")
 		}
@@ -159,6 +160,7 @@ func (f *copyFormat) option(o parser.Option, at int32) error {
 	return nil
 }
 
+// check rejects combinations of options that are invalid.
 func (f *copyFormat) check(from, hasQuote, hasEscape bool) error {
 	unsupported := func(text string) error { return pgerror.New(pgerror.FeatureNotSupported, text) }
 	switch {
@@ -195,6 +197,7 @@ func (f *copyFormat) check(from, hasQuote, hasEscape bool) error {
 	return nil
 }
 
+// Resolve is ResolveNames for the columns of a table.
 func (f *copyFormat) resolve(t *catalog.Table, columns []*catalog.Column) error {
 	names := make([]string, len(columns))
 	for i, c := range columns {
@@ -203,8 +206,8 @@ func (f *copyFormat) resolve(t *catalog.Table, columns []*catalog.Column) error 
 	return f.resolveNames(names, t)
 }
 
-// resolveNames finds the columns of FORCE_QUOTE and its like; t is nil for a
-// query.
+// ResolveNames looks up the columns of FORCE_QUOTE, FORCE_NOT_NULL and FORCE_NULL among the names of the copied
+// columns. t is nil if a query is copied.
 func (f *copyFormat) resolveNames(names []string, t *catalog.Table) error {
 	find := func(what string, list []string) ([]bool, error) {
 		if list == nil {
@@ -249,14 +252,14 @@ func (f *copyFormat) recode(convert func(s, encoding string) (string, error), da
 
 func marked(list []bool, i int) bool { return i < len(list) && list[i] }
 
-// copyField is a field of a line.
+// field is one field of a line, with quotes and escapes removed.
 type copyField struct {
 	text   []byte
-	null   bool // it is the null string, and was not quoted
+	null   bool // the field is unquoted and matches the null string
 	quoted bool
 }
 
-// isNull reports whether a field of a column is NULL.
+// isNull reports whether a field is NULL, taking FORCE_NOT_NULL and FORCE_NULL into account.
 func (f *copyFormat) isNull(field copyField, column int) bool {
 	if field.null {
 		return !marked(f.notNullColumns, column)
@@ -264,12 +267,12 @@ func (f *copyFormat) isNull(field copyField, column int) bool {
 	return field.quoted && marked(f.nullIfColumns, column) && string(field.text) == f.null
 }
 
-// copyScanner finds lines, and cuts them into fields. What it returns is
-// valid until the next call.
+// scanner splits text or CSV data into lines and fields. Its results are valid until the next call.
 type copyScanner struct {
-	line []byte // without its end
-	end  bool   // the line is \.
-	// position and quoted are where the search for the line's end stands.
+	line []byte // without the line terminator
+	end  bool   // the line is the end marker \.
+	// position, inQuotes and escaped are the state of the search for the end of the line, which resumes when more data
+	// has arrived.
 	position int
 	inQuotes bool
 	escaped  bool
@@ -280,8 +283,8 @@ type copyScanner struct {
 
 func (s *copyScanner) reset() { s.position, s.inQuotes, s.escaped = 0, false, false }
 
-// scan looks for the end of the line at the beginning of data and returns how
-// many bytes it takes with its end; not complete: more data is needed.
+// scan finds the end of the first line of data, and returns the line's length including its terminator. If complete is
+// false, more data is needed. last says that no more data will come.
 func (s *copyScanner) scan(f *copyFormat, data []byte, last bool) (used int, complete bool, err error) {
 	s.end = false
 	stop := -1
@@ -301,7 +304,7 @@ func (s *copyScanner) scan(f *copyFormat, data []byte, last bool) (used int, com
 				s.position = i
 				break
 			}
-			s.position = i + 2 // a backslash takes what follows with it
+			s.position = i + 2 // skip the escaped character
 		}
 	} else {
 		for ; s.position < len(data); s.position++ {
@@ -340,11 +343,11 @@ func (s *copyScanner) scan(f *copyFormat, data []byte, last bool) (used int, com
 	return used, true, nil
 }
 
-// fields cuts the line that scan found.
+// fields splits the line that scan has found.
 func (s *copyScanner) fields(f *copyFormat) ([]copyField, error) {
 	s.list, s.buffer = s.list[:0], s.buffer[:0]
 	if cap(s.buffer) < len(s.line) {
-		// Fields point into the buffer: it must not move.
+		// The fields point into the buffer, so it must not be reallocated while they are appended.
 		s.buffer = make([]byte, 0, 2*len(s.line))
 	}
 	if f.csv {
@@ -368,7 +371,7 @@ func (s *copyScanner) fields(f *copyFormat) ([]copyField, error) {
 	}
 }
 
-// escapedField reads a field with backslashes and returns where it ends.
+// escapedField reads a text field that contains backslashes, and returns the offset of its end.
 func (s *copyScanner) escapedField(f *copyFormat, line []byte) int {
 	begin := len(s.buffer)
 	i := 0
@@ -418,7 +421,7 @@ func (s *copyScanner) escapedField(f *copyFormat, line []byte) int {
 		}
 		s.buffer = append(s.buffer, c)
 	}
-	// The null string is compared before backslashes are read.
+	// The null string is compared with the raw field, before escapes are processed.
 	s.list = append(s.list, copyField{
 		text: s.buffer[begin:len(s.buffer):len(s.buffer)], null: string(line[:i]) == f.null,
 	})
@@ -474,7 +477,7 @@ func (s *copyScanner) csvFields(f *copyFormat) ([]copyField, error) {
 	}
 }
 
-// appendField appends a field of COPY TO, after its delimiter.
+// appendField appends a field of COPY TO, preceded by a delimiter unless it is the first.
 func (f *copyFormat) appendField(row, value []byte, column int, null bool, columns int) []byte {
 	if column > 0 {
 		row = append(row, f.delimiter)

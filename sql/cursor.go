@@ -15,39 +15,39 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// cursor is what DECLARE adds to a portal: a position, and the rows read so far
-// where it may go back or outlive its transaction.
+// cursor is the state that FETCH and MOVE need in addition to a portal's. It has the position and, if the cursor can
+// scroll backward or outlive its transaction, the rows read so far.
 type cursor struct {
 	hold     bool
 	binary   bool
-	declared bool // DECLARE made the portal, not Bind
-	noScroll bool // declared so: it never goes back
+	declared bool // the portal was created by DECLARE, not by Bind
+	noScroll bool // the cursor never moves backward
 	keep     keeping
-	rows     *exec.RowList // kept ones, from the first; nil: none
-	// position is the row the cursor stands on, from 1; 0: before the first;
-	// one more than there are: after the last.
+	rows     *exec.RowList // the retained rows, starting with the first; nil if there are none
+	// position is the number of the current row, counted from 1. It is 0 before the first row, and the row count plus
+	// one after the last.
 	position int64
-	current  []types.Datum // that row, with its keys behind it; nil: none
-	read     int64         // rows that came from the query
-	failed   bool          // the query has ended in an error
-	ended    bool          // the query has no more
+	current  []types.Datum // the current row followed by its key columns, or nil
+	read     int64         // the number of rows read from the query
+	failed   bool          // the query has failed
+	ended    bool          // the query has no more rows
 }
 
-// keeping says whether a cursor keeps the rows that were read, to go back to.
+// retention says whether a cursor retains the rows that it has read, so that it can return to them.
 type keeping uint8
 
-// Cursors declared with neither SCROLL nor NO SCROLL can go back as long as
-// there are few rows, as simple ones can in PostgreSQL.
+// keepFew is for cursors declared with neither SCROLL nor NO SCROLL. In PostgreSQL such a cursor can move backward if
+// its plan is simple. In Cairn it can as long as it has read only a few rows.
 const (
 	keepFew keeping = iota
 	keepAll
 	keepNone
 )
 
-// fewRowsBytes is how much keepFew keeps.
+// fewRowsBytes is the size up to which keepFew retains rows.
 const fewRowsBytes = 1 << 20
 
-// runDeclare is DECLARE CURSOR.
+// runDeclare runs DECLARE CURSOR.
 func (s *Session) runDeclare(
 	ctx context.Context, n *parser.DeclareCursor, p *prepared, parameters []types.Datum,
 ) error {
@@ -81,7 +81,7 @@ func (s *Session) runDeclare(
 		return err
 	}
 	portal := s.newPortal(n.Name, q, parameters, nil)
-	noScroll := n.NoScroll || !n.Scroll && !c.plan.ReadOnly // A cursor that locks rows cannot go back.
+	noScroll := n.NoScroll || !n.Scroll && !c.plan.ReadOnly // A cursor that locks rows cannot move backward.
 	portal.cursor = &cursor{declared: true, hold: n.Hold, binary: n.Binary, noScroll: noScroll}
 	portal.created = s.queryStart
 	switch {
@@ -131,7 +131,7 @@ func checkCursorOptions(n *parser.DeclareCursor) error {
 	return nil
 }
 
-// makeCursor lets FETCH and MOVE continue a portal that Bind made, from the row at which Execute left it.
+// makeCursor lets FETCH and MOVE continue a portal that Bind created, from the row at which Execute left it.
 func (s *Session) makeCursor(ctx context.Context, p *portal) error {
 	if err := p.checkRunnable(); err != nil || p.cursor != nil {
 		return err
@@ -153,7 +153,7 @@ func (s *Session) makeCursor(ctx context.Context, p *portal) error {
 	return nil
 }
 
-// holdCursors reads the cursors that outlive the transaction to their end.
+// materializeHoldable reads all remaining rows of the WITH HOLD cursors, because their transaction is about to commit.
 func (s *Session) holdCursors(ctx context.Context) error {
 	for _, p := range s.portals {
 		if !p.holdable() || p.held {
@@ -174,7 +174,7 @@ func (s *Session) holdCursors(ctx context.Context) error {
 // holdable reports whether the portal is a cursor that outlives its transaction if that commits.
 func (p *portal) holdable() bool { return p.cursor != nil && p.cursor.hold && !p.cursor.failed }
 
-// readRow takes the next row of the query; nil at the end.
+// readRow reads the next row of the cursor's query, and retains it if necessary. It returns nil at the end.
 func (s *Session) readRow(ctx context.Context, p *portal) (_ []types.Datum, err error) {
 	c := p.cursor
 	if c.failed {
@@ -227,7 +227,7 @@ func (s *Session) readRow(ctx context.Context, p *portal) (_ []types.Datum, err 
 	return row, nil
 }
 
-// forget drops the rows that were kept: the cursor goes forward only.
+// forget drops the retained rows. The cursor can then only move forward.
 func (c *cursor) forget() {
 	if c.rows != nil {
 		c.rows.Close()
@@ -240,7 +240,7 @@ func errForwardOnly() error {
 		WithHint("Declare it with SCROLL option to enable backward scan.")
 }
 
-// row returns row n (from 1) of a cursor, nil past the end.
+// row returns row n of a cursor, counted from 1, or nil if there is no such row.
 func (s *Session) row(ctx context.Context, p *portal, n int64) ([]types.Datum, error) {
 	c := p.cursor
 	if n < 1 {
@@ -260,8 +260,8 @@ func (s *Session) row(ctx context.Context, p *portal, n int64) ([]types.Datum, e
 	}
 }
 
-// fetch moves a cursor and returns the rows it passes. PostgreSQL's rules
-// (PortalRunFetch): forward n, or backward for a negative n.
+// fetch moves a cursor n rows forward, or backward if n is negative, and passes each row to emit. It follows
+// PostgreSQL's PortalRunFetch.
 func (s *Session) fetch(
 	ctx context.Context, p *portal, n int64, emit func([]types.Datum) error,
 ) (count int64, err error) {
@@ -299,7 +299,7 @@ func (s *Session) fetch(
 	return count, nil
 }
 
-// runFetch is FETCH and MOVE.
+// runFetch runs FETCH and MOVE.
 func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (CommandTag, error) {
 	tag := CommandTag{Name: "FETCH", Counted: true}
 	if n.Move {
@@ -318,7 +318,7 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 		out.formats = []int16{1}
 	}
 	var rows [][]types.Datum
-	var bytes int64 // of rows
+	var bytes int64 // the size of rows
 	// As in PostgreSQL, the columns are not described if the fetch fails before any rows are sent.
 	send := func() error {
 		if describe {
@@ -371,8 +371,7 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 	return tag, send()
 }
 
-// fetchRelative is FORWARD and BACKWARD; a count of 0 fetches the present row
-// again.
+// fetchRelative implements FORWARD and BACKWARD. A count of 0 fetches the current row again.
 func (s *Session) fetchRelative(
 	ctx context.Context, p *portal, n int64, emit func([]types.Datum) error,
 ) (int64, error) {
@@ -394,7 +393,7 @@ func (s *Session) toEnd(ctx context.Context, p *portal) error {
 	return nil
 }
 
-// fetchAt moves a cursor to a row and fetches it.
+// fetchAt moves a cursor to row n and passes that row to emit.
 func (s *Session) fetchAt(ctx context.Context, p *portal, n int64, emit func([]types.Datum) error) (int64, error) {
 	c := p.cursor
 	row, err := s.row(ctx, p, n)
@@ -411,7 +410,7 @@ func (s *Session) fetchAt(ctx context.Context, p *portal, n int64, emit func([]t
 	return 1, emit(row[:len(p.columns)])
 }
 
-// currentKey is a bind.CurrentKey.
+// currentKey returns the primary key of a cursor's current row in a table, for WHERE CURRENT OF.
 func (s *Session) currentKey(name string, table *catalog.Table) ([]types.Datum, error) {
 	p := s.portals[name]
 	if p == nil {
@@ -441,7 +440,7 @@ func (s *Session) currentKey(name string, table *catalog.Table) ([]types.Datum, 
 	return p.cursor.current[len(p.columns)+at:], nil
 }
 
-// runCursor is Execute on a cursor's portal: it goes on from where it stands.
+// runCursor handles Execute for a cursor's portal. It continues from the cursor's position.
 func (s *Session) runCursor(ctx context.Context, p *portal, limit int64) (suspended bool, err error) {
 	out := &output{session: s, formats: p.formats}
 	if limit == 0 {
@@ -453,7 +452,7 @@ func (s *Session) runCursor(ctx context.Context, p *portal, limit int64) (suspen
 	return err == nil && p.count == limit, err
 }
 
-// runCloseCursor is CLOSE.
+// runCloseCursor runs CLOSE.
 func (s *Session) runCloseCursor(n *parser.CloseCursor) (string, error) {
 	if n.Name == "" {
 		s.closePortals(func(p *portal) bool { return !p.running })

@@ -10,13 +10,14 @@ import (
 )
 
 const (
-	// vacateTimeout is how long DROP DATABASE waits for other sessions to leave, as in PostgreSQL.
+	// vacateTimeout is how long DROP DATABASE waits for other sessions to disconnect, as in PostgreSQL.
 	vacateTimeout = 5 * time.Second
-	// sessionPollInterval is how often a statement that waits for sessions to end asks whether they have.
+	// sessionPollInterval is how often a statement that waits for sessions to end checks whether they have.
 	sessionPollInterval = 20 * time.Millisecond
 )
 
-// vacateDatabase is schemachange.Env.VacateDatabase.
+// vacateDatabase waits until no session on any node uses a database, and terminates such sessions if force is set. It
+// returns error 55006 if some remain.
 func (s *Session) vacateDatabase(ctx context.Context, name string, force bool) error {
 	var sessions []catalog.Activity
 	vacant, err := poll(ctx, vacateTimeout, func() (bool, error) {

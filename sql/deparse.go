@@ -14,8 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Expression implements types.SessionFunctions. What the system catalogs yield
-// as an expression is its SQL text.
+// Expression implements pg_get_expr. The system catalogs represent a stored expression by its SQL text.
 func (s *Session) Expression(
 	ctx context.Context, stored string, relation types.OID, pretty bool,
 ) (string, bool, error) {
@@ -37,13 +36,12 @@ func (s *Session) Expression(
 	return text, err == nil, err
 }
 
-// deparsed prints an expression of the catalog as it reads in this session:
-// with names qualified only where they must be.
+// deparsed prints a stored expression for this session. Names are qualified only if the search path requires it.
 func (s *Session) deparsed(ctx context.Context, stored string, table *catalog.Table, pretty bool) (string, error) {
 	return s.deparsedBy(ctx, bind.DeparseFor, stored, table, pretty)
 }
 
-// deparseFunc is bind.DeparseFor or bind.DeparseIndexKey.
+// deparseFunc prints a bound expression. It is bind.DeparseFor or bind.DeparseIndexKey.
 type deparseFunc func(session *bind.Context, s plan.Scalar, names func(plan.ColumnID) string, pretty bool) string
 
 func (s *Session) deparsedBy(
@@ -61,7 +59,7 @@ func (s *Session) deparsedBy(
 	return deparse(c, scalar, func(id plan.ColumnID) string {
 		if table != nil {
 			if table.ID == 0 {
-				return "VALUE" // of a domain
+				return "VALUE" // The table stands for the value of a domain.
 			}
 			if c := table.Column(catalog.ColumnID(id)); c != nil {
 				return types.QuoteIdentifier(c.Name)
@@ -71,9 +69,9 @@ func (s *Session) deparsedBy(
 	}, pretty), nil
 }
 
-// storedUnlessTransient handles an error in binding stored SQL. If the text itself is at fault, as that of a view whose
-// table was dropped in MySQL's dialect, it is shown as it is. Other errors, such as a lock timeout, are returned,
-// because the stored text has OIDs in the place of names and must not end up in a dump by accident.
+// storedUnlessTransient handles an error in binding stored SQL. If the text itself is at fault, as in a view whose
+// table no longer exists, the text is returned unchanged. Other errors, such as a lock timeout, are returned, because
+// the stored text has OIDs in place of names and must not end up in a dump by accident.
 func storedUnlessTransient(stored string, err error) (string, error) {
 	if code := pgerror.Code(err); strings.HasPrefix(code, "42") || code == pgerror.FeatureNotSupported {
 		return stored, nil
@@ -97,7 +95,8 @@ func (s *Session) describingContext(ctx context.Context, r catalog.Resolver) *bi
 	return c
 }
 
-// PrimaryKeysUsed implements catalog.SessionState.
+// PrimaryKeysUsed implements catalog.SessionState. It returns the primary keys on which the GROUP BY clauses of a
+// stored query depend.
 func (s *Session) PrimaryKeysUsed(ctx context.Context, query string) ([]catalog.ID, error) {
 	if !strings.Contains(query, "GROUP BY") {
 		return nil, nil

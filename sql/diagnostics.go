@@ -10,14 +10,14 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// diagnostics are the notes, the warnings and the error of the last statement in MySQL's dialect. Its methods
-// are safe for concurrent use: the parts of a query warn side by side.
+// diagnostics is MySQL's diagnostics area: the notes, warnings and error of the last statement. It is safe for
+// concurrent use, because the parallel workers of a query can all raise warnings.
 type diagnostics struct {
-	// strict is plan.Plan.Strict of the statement that runs.
+	// strict is set if the running statement treats warnings as errors (plan.Plan.Strict).
 	strict atomic.Bool
 
 	mu sync.Mutex // guards the fields below
-	// conditions are those of the last statement, earlier those of the one before it.
+	// conditions belongs to the last statement, and earlier to the one before it.
 	conditions, earlier []condition
 }
 
@@ -27,7 +27,7 @@ type condition struct {
 	unsent bool
 }
 
-// maxConditions is how many are kept of a statement, as by default in MySQL.
+// maxConditions is the number of conditions kept per statement, which is MySQL's default.
 const maxConditions = 1024
 
 func (d *diagnostics) add(c condition) {
@@ -44,7 +44,7 @@ func (d *diagnostics) clear() {
 	d.conditions, d.earlier = nil, d.conditions
 }
 
-// beginRun forgets the warnings of planning and of an attempt before.
+// beginRun discards the warnings from planning and from an earlier attempt of the statement.
 func (d *diagnostics) beginRun(strict bool) {
 	d.strict.Store(strict)
 	d.mu.Lock()
@@ -52,7 +52,7 @@ func (d *diagnostics) beginRun(strict bool) {
 	d.conditions = slices.DeleteFunc(d.conditions, func(c condition) bool { return c.unsent })
 }
 
-// warn is types.Context.Warn.
+// warn implements types.Context.Warn. It records a warning, or returns it as an error in strict mode.
 func (d *diagnostics) warn(e *pgerror.Error) error {
 	if d.strict.Load() {
 		return e
@@ -61,7 +61,7 @@ func (d *diagnostics) warn(e *pgerror.Error) error {
 	return nil
 }
 
-// list is SHOW WARNINGS or SHOW ERRORS, of the last statement or the one before.
+// list returns the result of SHOW WARNINGS or SHOW ERRORS, for the last statement or the one before it.
 func (d *diagnostics) list(errorsOnly, earlier bool) *mysqlcatalog.Listing {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -77,7 +77,7 @@ func (d *diagnostics) list(errorsOnly, earlier bool) *mysqlcatalog.Listing {
 	return l
 }
 
-// maxSentWarnings is how many the client gets unasked.
+// maxSentWarnings is the number of a statement's warnings that are sent to the client as notices.
 const maxSentWarnings = 10
 
 func (s *Session) sendWarnings() {
@@ -97,7 +97,7 @@ func (s *Session) sendWarnings() {
 	}
 }
 
-// note says what of a statement has no effect, unless sql_notes is off.
+// note tells the client that part of a statement has no effect, unless sql_notes is off.
 func (s *Session) note(e *pgerror.Error) {
 	if s.variables.system["sql_notes"] != "0" {
 		s.diagnostics.add(condition{level: "Note", Error: e})

@@ -14,14 +14,14 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// The dialect decides two things: which front end reads a text, which a prepared statement keeps; and
-// where transactions begin and end, which is the session's at the time. In MySQL's:
+// The dialect determines two things. First, it selects the parser; a prepared statement keeps the dialect in which it
+// was parsed. Second, the session's current dialect determines where transactions begin and end. In MySQL mode:
 //
-//   - each statement of a text outside a block commits by itself, unless autocommit is off;
-//   - DDL, BEGIN and LOCK TABLES commit the block that is open;
-//   - a statement that fails is undone, and its block goes on.
+//   - Each statement outside a transaction block commits by itself, unless autocommit is off.
+//   - DDL, BEGIN and LOCK TABLES commit the open block.
+//   - A failed statement is rolled back, but its block continues.
 
-// dialect is how a text is read; the zero value is PostgreSQL's.
+// dialect says how SQL text is parsed. The zero value is PostgreSQL's dialect.
 type dialect struct {
 	mysql bool
 	mode  mysqltypes.Mode
@@ -33,20 +33,22 @@ func (s *Session) dialect() dialect {
 		return dialect{}
 	}
 	mode := s.variables.mode
-	// Drivers refuse a server that says so, but psql must know to find the end of a statement.
+	// Drivers reject a server that reports standard_conforming_strings = off. It is therefore reported only to clients
+	// that ask for it, and to psql, which needs it to find the end of a statement.
 	if mode&mysqltypes.NoBackslashEscapes == 0 && (v.backslashes || v.applicationName == "psql") {
 		mode |= mysqltypes.EscapesKnown
 	}
 	return dialect{true, mode}
 }
 
-// asksForBackslashes reports whether a setting's value is one that only MySQL's dialect takes.
+// asksForBackslashes reports whether an assignment turns standard_conforming_strings off, which only MySQL mode allows.
 func asksForBackslashes(g *setting, text string) bool {
 	on, ok := parseBool(text)
 	return g.name == "standard_conforming_strings" && ok && !on
 }
 
-// mark is what the keys of the dialect's texts begin with; neither a text nor a shape does.
+// keyPrefix returns the prefix of the dialect's keys in the statement cache. No query string or fingerprint begins with
+// such a prefix.
 func (d dialect) mark() string {
 	if !d.mysql {
 		return ""
@@ -54,7 +56,7 @@ func (d dialect) mark() string {
 	return string([]byte{0, 'm', byte(d.mode), byte(d.mode >> 8)})
 }
 
-// grammar returns the dialect's front end.
+// grammar returns the dialect's parser.
 func (d dialect) grammar() parser.Grammar {
 	if d.mysql {
 		return mysql.Grammar(d.mode)
@@ -62,12 +64,13 @@ func (d dialect) grammar() parser.Grammar {
 	return postgres.Grammar
 }
 
-// parse reads a text in the session's dialect. The trees of a large text are charged until the end of the message.
+// parse parses a query string in the session's dialect. The syntax trees of a large one are charged to the session
+// until the end of the protocol message.
 func (s *Session) parse(text string) ([]parser.Statement, error) {
 	d := s.dialect()
 	if len(text) <= parser.SmallText {
 		if d.mysql {
-			return s.mysqlParser.Parse(text, d.mode) // A new parser takes longer to make than to run.
+			return s.mysqlParser.Parse(text, d.mode) // Creating a parser takes longer than running it.
 		}
 		return postgres.Parse(text)
 	}
@@ -78,7 +81,7 @@ func (s *Session) parse(text string) ([]parser.Statement, error) {
 	return list, s.held.Resize(&s.queryBytes, d.grammar().TreeBytes(text)+int64(len(list))*statementBytes)
 }
 
-// scan finds the shape and the literals of a text.
+// scan computes the fingerprint of a query string and finds its literals.
 func (s *Session) scan(text string) {
 	if d := s.dialect(); d.mysql {
 		mysql.Scan(&s.literals, d.mark(), text, d.mode)
@@ -89,7 +92,8 @@ func (s *Session) scan(text string) {
 
 var settingDialect = regexp.MustCompile(`^(?i)SET\s+(SESSION\s+)?dialect\s*(=|TO)\s*['"]?\w+['"]?\s*;`)
 
-// dialectSwitch returns the length of a SET dialect that a text begins with, if something follows it.
+// dialectSwitch returns the length of the SET dialect statement at the start of a query string, if more text follows
+// it. Otherwise it returns 0.
 func dialectSwitch(text string) int {
 	own := strings.TrimLeft(text, " \t\r\n")
 	if len(own) < 3 || !strings.EqualFold(own[:3], "SET") {
@@ -101,7 +105,8 @@ func dialectSwitch(text string) int {
 	return 0
 }
 
-// admit begins a statement in MySQL's dialect, before its first attempt.
+// beforeStatement applies MySQL's implicit commits and autocommit setting. It is called before the first attempt of
+// each statement in MySQL mode.
 func (s *Session) admit(ctx context.Context, p *prepared) error {
 	if !p.statement.Diagnostic {
 		s.diagnostics.clear()
@@ -133,7 +138,7 @@ func (s *Session) admit(ctx context.Context, p *prepared) error {
 	return nil
 }
 
-// commitImplicitly commits, and leaves the session as a statement outside a block finds it.
+// commitImplicitly commits the transaction and begins an implicit one for the current statement.
 func (s *Session) commitImplicitly(ctx context.Context) error {
 	if _, err := s.runEnd(ctx, &parser.Transaction{Kind: parser.Commit}); err != nil {
 		return err
@@ -144,7 +149,8 @@ func (s *Session) commitImplicitly(ctx context.Context) error {
 	return nil
 }
 
-// markStatement notes what an error of the statement that begins is to return to.
+// markStatement creates the implicit savepoint to which a block returns if the next statement fails. It does nothing
+// outside MySQL mode.
 func (s *Session) markStatement(p *prepared) {
 	if !s.current.mysql || s.tx.state != inBlock {
 		return
@@ -156,7 +162,7 @@ func (s *Session) markStatement(p *prepared) {
 	}
 }
 
-// conclude ends a statement in MySQL's dialect that has succeeded.
+// afterStatement is called after each successful statement in MySQL mode.
 func (s *Session) conclude(p *prepared) {
 	s.tx.marked = false
 	if _, executes := p.statement.AST.(*parser.Execute); !executes && !p.planned() {
@@ -165,7 +171,8 @@ func (s *Session) conclude(p *prepared) {
 	s.sendWarnings()
 }
 
-// survives undoes the statement that has failed, and reports whether its block goes on.
+// undoStatement rolls back a failed statement, and reports whether its transaction block can continue. That is only
+// possible in MySQL mode.
 func (s *Session) survives(e *pgerror.Error) bool {
 	marked := s.tx.marked
 	s.tx.marked = false
@@ -184,7 +191,7 @@ func (s *Session) survives(e *pgerror.Error) bool {
 	return s.returnTo(context.Background(), s.tx.statement) == nil
 }
 
-// runLockTables is LOCK TABLES and UNLOCK TABLES, for which admit has committed.
+// runLockTables runs LOCK TABLES and UNLOCK TABLES. beforeStatement has already committed the previous transaction.
 func (s *Session) runLockTables(ctx context.Context, n *parser.LockTables) (string, error) {
 	if len(n.Locks) == 0 {
 		return "UNLOCK TABLES", nil
@@ -199,8 +206,8 @@ func (s *Session) runLockTables(ctx context.Context, n *parser.LockTables) (stri
 	return "LOCK TABLES", nil
 }
 
-// runUse is USE. The name of the connection's database, where no schema has it, leads back to the search
-// path that the session began with.
+// runUse runs USE, which selects a schema. If no schema has the name but the connection's database does, it restores
+// the session's initial search path.
 func (s *Session) runUse(ctx context.Context, n *parser.Use) error {
 	if err := s.openSchema(ctx); err != nil {
 		return err
@@ -216,7 +223,7 @@ func (s *Session) runUse(ctx context.Context, n *parser.Use) error {
 	default:
 		return pgerror.Newf(pgerror.InvalidSchemaName, "Unknown database '%s'", n.Schema).
 			WithHint(
-				"A database of MySQL's is a schema of the one that you are connected to: CREATE DATABASE makes it.")
+				"In MySQL mode, a database is a schema of the connected database. Create it with CREATE DATABASE.")
 	}
 	return nil
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// clientError turns any error of the layers below into what the client sees.
+// clientError converts an error of any lower layer to an error with a SQLSTATE.
 func clientError(err error) *pgerror.Error {
 	if e, ok := errors.AsType[*pgerror.Error](err); ok {
 		return e
@@ -26,17 +26,17 @@ func clientError(err error) *pgerror.Error {
 	}
 	if e, ok := errors.AsType[*kvpb.AmbiguousResultError](err); ok {
 		return pgerror.New(pgerror.StatementCompletionUnknown, "it is not known whether the transaction was committed").
-			WithDetail("%s", e.Cause).WithHint("Look whether its changes are there before you repeat it.")
+			WithDetail("%s", e.Cause).WithHint("Check whether its changes are visible before you retry it.")
 	}
 	if e, ok := errors.AsType[*kvpb.StoreFullError](err); ok {
 		return pgerror.New(pgerror.DiskFull, "could not write: no space left on device").
-			WithDetail("Store %d takes only deletions until there is room again.", e.Store).
+			WithDetail("Store %d is full and accepts only deletions.", e.Store).
 			WithHint("Free disk space, delete data or add a node.")
 	}
 	if e, ok := errors.AsType[*kvpb.BatchTimestampBeforeGCError](err); ok {
 		const layout = "2006-01-02 15:04:05.999999-07"
 		return pgerror.New(pgerror.SnapshotTooOld, "snapshot too old").
-			WithDetail("It is of %s; of the time before %s only the newest rows are kept.",
+			WithDetail("The snapshot is from %s, but row versions from before %s have been garbage-collected.",
 				e.Timestamp.Time().Format(layout), e.Threshold.Time().Format(layout))
 	}
 	if e, ok := errors.AsType[*kvpb.RequestError](err); ok {
@@ -52,13 +52,13 @@ func clientError(err error) *pgerror.Error {
 		return statementTimeout
 	}
 	if e, ok := errors.AsType[*kvpb.UnavailableError](err); ok {
-		return pgerror.New(pgerror.CannotConnectNow, "part of the data can't be reached now").WithDetail("%s", e.Cause).
-			WithHint("Most of the nodes that hold it are down or cut off. Try again.")
+		return pgerror.New(pgerror.CannotConnectNow, "part of the data is unavailable").WithDetail("%s", e.Cause).
+			WithHint("A majority of its replicas is down or unreachable. Try again later.")
 	}
 	return pgerror.New(pgerror.Internal, err.Error())
 }
 
-// What ends statements from outside, as the causes of their contexts, and sessions.
+// These errors end a statement or a session from outside. Those for statements are the causes of canceled contexts.
 var (
 	statementTimeout = pgerror.New(pgerror.QueryCanceled, "canceling statement due to statement timeout")
 	userRequest      = pgerror.New(pgerror.QueryCanceled, "canceling statement due to user request")
@@ -71,8 +71,7 @@ var (
 
 const retryHint = "The transaction might succeed if retried."
 
-// transactionError words the errors after which a transaction must start
-// again; nil for others.
+// transactionError converts the errors after which a transaction must be retried. It returns nil for other errors.
 func transactionError(err error) *pgerror.Error {
 	concurrentUpdate := func(format string, args ...any) *pgerror.Error {
 		return pgerror.New(pgerror.SerializationFailure, "could not serialize access due to concurrent update").
@@ -117,7 +116,7 @@ func conflicting(t kvpb.TxnMeta) string {
 	if t.ID.IsZero() {
 		return ""
 	}
-	return fmt.Sprintf(" The other one is transaction %s of node %d.", t.ID.Short(), t.Gateway)
+	return fmt.Sprintf(" The conflicting transaction is %s on node %d.", t.ID.Short(), t.Gateway)
 }
 
 // isAmbiguous reports whether the outcome of a commit is unknown.

@@ -32,7 +32,7 @@ func explainColumns(n *parser.Explain) []plan.ResultColumn {
 	return []plan.ResultColumn{column}
 }
 
-// explainOptions reads EXPLAIN's options.
+// explainOptions reads the options of EXPLAIN.
 func explainOptions(list []parser.Option, text string) (o explain.Options, err error) {
 	o.Costs, o.Timing = true, true
 	summary, measured := false, ""
@@ -63,7 +63,7 @@ func explainOptions(list []parser.Option, text string) (o explain.Options, err e
 		case "distsql":
 			o.DistSQL = on
 		case "wal", "settings":
-			// They add lines about things that Cairn has not.
+			// These options are accepted and ignored, because Cairn has nothing to report for them.
 		case "format":
 			switch lower(w.Value) {
 			case "text":
@@ -92,7 +92,7 @@ func explainOptions(list []parser.Option, text string) (o explain.Options, err e
 	return o, nil
 }
 
-// runExplain is EXPLAIN.
+// runExplain runs EXPLAIN.
 func (s *Session) runExplain(
 	ctx context.Context, n *parser.Explain, p *prepared, parameters []types.Datum, out *output,
 ) error {
@@ -162,7 +162,8 @@ func (s *Session) runExplain(
 	return out.rows(columns, rows)
 }
 
-// measure runs a plan and keeps what its nodes did.
+// runWithStatistics runs a plan for EXPLAIN ANALYZE. It returns a function that yields the runtime statistics of each
+// plan node.
 func (s *Session) measure(
 	ctx context.Context, plan *plan.Plan, parameters []types.Datum, o *explain.Options,
 ) (func(plan.Node) *plan.ActualStats, error) {

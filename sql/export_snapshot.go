@@ -10,9 +10,10 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// A snapshot is a timestamp, so any node can read at it. Its identifier nevertheless names only the exporting session,
-// whose node the importing session asks for the timestamp. An identifier therefore stops working when the exporting
-// transaction ends, as in PostgreSQL, and a client cannot make one up to read at a time of its choice.
+// A snapshot is a timestamp, so any node can read at it. The identifier of an exported snapshot nevertheless names only
+// the exporting session, and the importing session asks that session's node for the timestamp. As in PostgreSQL, an
+// identifier therefore stops working when the exporting transaction ends, and a client cannot forge one to read at a
+// time of its choice.
 
 // snapshotIDFormat prints the process ID of the exporting session, a random number and a serial number.
 const snapshotIDFormat = "%08X-%08X-%d"
@@ -58,7 +59,7 @@ func (s *Session) ExportSnapshot(ctx context.Context) (string, error) {
 	return id, nil
 }
 
-// maxExportedSnapshots bounds the memory that a transaction's exported snapshots take.
+// maxExportedSnapshots limits the memory for a transaction's exported snapshots.
 const maxExportedSnapshots = 1000
 
 // exportedSnapshot returns a snapshot that a session of this node has exported, or nil if its transaction has ended.
@@ -115,7 +116,7 @@ func (s *Session) importSnapshot(ctx context.Context, id string) error {
 	} else {
 		s.tx.imported = snapshot.Timestamp
 	}
-	s.tx.statements++ // A retry of the next statement must not begin the transaction again, with another snapshot.
+	s.tx.statements++ // A retry of the next statement must not restart the transaction with another snapshot.
 	return s.openSchema(ctx)
 }
 

@@ -13,8 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// What follows makes a Session the types.SessionFunctions of its expressions:
-// sequences, settings, the connection. The objects' part is in objects.go.
+// sequence returns the sequence with the given OID, without locking it.
 
 func (s *Session) sequence(ctx context.Context, id types.OID) (*catalog.Sequence, error) {
 	s.open()
@@ -32,14 +31,14 @@ func (s *Session) sequence(ctx context.Context, id types.OID) (*catalog.Sequence
 	return q, nil
 }
 
-// lockSequence is sequence for a function that changes the sequence's value.
+// lockSequence returns a sequence and locks it, for a function that changes its value.
 func (s *Session) lockSequence(ctx context.Context, id types.OID) (*catalog.Sequence, error) {
 	q, err := s.sequence(ctx, id)
 	if err != nil {
 		return nil, err
 	}
 	if q, err = s.tx.catalog.UseSequence(ctx, q); err == nil && q == nil {
-		return s.sequence(ctx, id) // which fails
+		return s.sequence(ctx, id) // The sequence was dropped, so this returns an error.
 	}
 	return q, err
 }
@@ -241,7 +240,7 @@ func (s *Session) Version() string {
 // FollowerReadTimestamp implements types.SessionFunctions.
 func (s *Session) FollowerReadTimestamp(statement int64) int64 {
 	if s.server.config.FollowerReadAge == nil {
-		return statement - 1 // AS OF SYSTEM TIME takes the past only
+		return statement - 1 // AS OF SYSTEM TIME requires a time in the past.
 	}
 	return statement - s.server.config.FollowerReadAge().Microseconds()
 }
@@ -265,8 +264,7 @@ func (s *Session) CurrentQuery() string { return s.query }
 func (s *Session) TransactionID(context.Context) (uint64, error) {
 	s.open()
 	if s.tx.number == 0 {
-		// Numbers rise within a node, and its place in the number makes them the
-		// cluster's.
+		// The counter increases on each node, and the node ID in the low bits makes the value unique in the cluster.
 		s.tx.number = (uint64(s.server.started)>>20+s.server.numbers.Add(1))<<11 | uint64(s.server.config.Node)&0x7ff
 	}
 	return s.tx.number, nil
@@ -300,8 +298,8 @@ func (s *Session) AwaitTermination(ctx context.Context, pid int32, timeout time.
 	return ended, err
 }
 
-// signalBackend sends a signal to a session on any node, and reports whether the session exists. The two phrases
-// complete the messages that refuse it.
+// signalBackend sends a signal to a session on any node, and reports whether it was delivered. superuserAction and
+// whose complete the two "permission denied" messages.
 func (s *Session) signalBackend(ctx context.Context, pid int32, signal, superuserAction, whose string) (bool, error) {
 	if pid <= 0 {
 		return false, nil
@@ -310,8 +308,9 @@ func (s *Session) signalBackend(ctx context.Context, pid int32, signal, superuse
 	defer cancel()
 	ask := func(r *PeerRequest) *PeerAnswer {
 		a, err := s.server.ask(asking, nodeOf(pid), r)
-		if err != nil { // A node that is gone has no sessions.
-			s.server.config.Logger.Debug("a signal could not be passed on", "node", nodeOf(pid), "error", err)
+		if err != nil { // An unreachable node is treated as having no sessions.
+			s.server.config.Logger.Debug("failed to forward a signal to another node", "node", nodeOf(pid),
+				"error", err)
 			return &PeerAnswer{}
 		}
 		return a
@@ -348,8 +347,9 @@ func (s *Session) Notice(severity, code, message string) {
 	s.notice(severity, pgerror.New(code, message))
 }
 
-// splitQualified reads a name as the reg* types do: parts with dots between,
-// quoted where needed.
+// splitQualified splits a possibly qualified and quoted name at its dots, as the reg* types do. It is stricter than the
+// splitter for type names in package types, because it rejects empty quoted names and unquoted names that contain white
+// space.
 func splitQualified(text string) ([]string, bool) {
 	var parts []string
 	rest := strings.TrimSpace(text)

@@ -11,16 +11,16 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 )
 
-// picture is what the cluster's nodes tell of their sessions and locks at about
-// one moment. Between the answers of two nodes a lock may have passed from one
-// to another.
+// lockSnapshot holds the sessions and locks that the cluster's nodes reported at about the same time. It is not atomic:
+// a lock may change hands between the answers of two nodes.
 type picture struct {
 	sessions []catalog.Activity
 	locks    []LockedKey
-	// open has the sessions' places by their open transactions.
+	// open maps the ID of each open transaction to the index of its session.
 	open map[string]int
 }
 
+// lockSnapshot collects the sessions and locks of all nodes, and sets the wait event of each blocked session.
 func (s *Server) picture(ctx context.Context) *picture {
 	a := s.askAll(ctx, &PeerRequest{Sessions: true, Locks: maxShownLocks})
 	p := &picture{sessions: a.Sessions, locks: a.Locks, open: make(map[string]int, len(a.Sessions))}
@@ -52,7 +52,7 @@ func (s *Server) picture(ctx context.Context) *picture {
 	return p
 }
 
-// of returns the session that has a transaction open, nil if none does.
+// sessionOf returns the session that has a transaction open, or nil if there is none.
 func (p *picture) of(transaction string) *catalog.Activity {
 	if i, ok := p.open[transaction]; ok {
 		return &p.sessions[i]
@@ -60,14 +60,14 @@ func (p *picture) of(transaction string) *catalog.Activity {
 	return nil
 }
 
-// isTableLock reports whether a key is locked for a table as a whole.
+// isTableLock reports whether a key represents a lock on a whole table.
 func isTableLock(key []byte) bool {
 	_, index, _, ok := keys.DecodeIndex(key)
 	return ok && index == 0
 }
 
-// queued reports whether a waiter stands behind another one: in PostgreSQL it
-// then waits for the lock on the row's place, which the first waiter has.
+// queued reports whether a waiter is queued behind another waiter. In PostgreSQL it would then wait for the tuple lock,
+// which the first waiter holds.
 func (k *LockedKey) queued(w *WaitingLock) bool {
 	for _, other := range k.Waiters {
 		if other.Transaction != w.Transaction && slices.Contains(w.BlockedBy, other.Transaction) {
@@ -77,7 +77,7 @@ func (k *LockedKey) queued(w *WaitingLock) bool {
 	return false
 }
 
-// blocking returns who is in the way of a session.
+// blocking returns the process IDs of the sessions that block a session.
 func (p *picture) blocking(pid int32) []int32 {
 	var pids []int32
 	for i := range p.locks {
@@ -95,12 +95,11 @@ func (p *picture) blocking(pid int32) []int32 {
 	return pids
 }
 
-// tupleModes are PostgreSQL's names of the locks on a row's place.
+// tupleModes holds PostgreSQL's tuple lock mode for each row lock strength.
 var tupleModes = [...]string{"", "AccessShareLock", "RowShareLock", "ExclusiveLock", "AccessExclusiveLock"}
 
-// rows returns the picture as pg_locks shows it. As in PostgreSQL, a row lock
-// without a queue is no row of its own; who waits for it waits for its holder's
-// transaction, and who stands behind that one for the row's place.
+// rows returns the rows of pg_locks. As in PostgreSQL, a row lock without waiters is not listed. The first waiter is
+// shown as waiting for the holder's transaction, and later ones as waiting for the tuple lock.
 func (p *picture) rows() []catalog.Lock {
 	var rows []catalog.Lock
 	for i := range p.sessions {
@@ -141,7 +140,7 @@ func (p *picture) rows() []catalog.Lock {
 	return rows
 }
 
-// waiter adds what a waiter waits for.
+// appendWaiter appends the pg_locks rows of one waiter.
 func (p *picture) waiter(
 	rows []catalog.Lock, k *LockedKey, w *WaitingLock, table catalog.ID, isRow bool,
 ) []catalog.Lock {

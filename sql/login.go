@@ -14,8 +14,8 @@ import (
 // connectTimeout bounds how long a new session waits for the catalog.
 const connectTimeout = 30 * time.Second
 
-// login checks that an authenticated user may have the session, and applies the session's first settings. The session
-// must be registered with the server, so that concurrent logins count each other.
+// login checks that an authenticated user may open the session, and applies the session's initial settings. The session
+// must already be registered with the server, so that concurrent logins count each other.
 func (s *Session) login() error {
 	ctx, cancel := context.WithTimeout(s.ctx, connectTimeout)
 	defer cancel()
@@ -78,8 +78,8 @@ func (s *Session) checkLogin(ctx context.Context, x *catalog.Transaction) (*cata
 	return role, database, s.checkConnectionLimits(ctx, role, database)
 }
 
-// checkConnectionLimits enforces CONNECTION LIMIT over all nodes that answer. As in PostgreSQL, superusers are exempt,
-// and two logins that compete for the last place may both be refused.
+// checkConnectionLimits enforces CONNECTION LIMIT across all nodes that answer. As in PostgreSQL, superusers are
+// exempt, and two logins that compete for the last slot may both be refused.
 func (s *Session) checkConnectionLimits(ctx context.Context, role *catalog.Role, database *catalog.Database) error {
 	if role.Superuser || role.ConnLimit < 0 && database.ConnLimit == nil {
 		return nil
@@ -117,7 +117,7 @@ func (s *Session) assignAtLogin(ctx context.Context, x *catalog.Transaction, nam
 			return err
 		}
 	}
-	value := "off" // Whether that is allowed depends on the dialect, which may be set later.
+	value := "off" // Whether this value is allowed depends on the dialect, which may be set later.
 	if !asksForBackslashes(g, text) {
 		if value, err = g.canonical(text); err != nil {
 			return err
@@ -127,8 +127,8 @@ func (s *Session) assignAtLogin(ctx context.Context, x *catalog.Transaction, nam
 	return nil
 }
 
-// changeDefaults is schemachange.Env.ChangeSettings. As in PostgreSQL, RESET ALL keeps the settings that the user may
-// not change.
+// changeDefaults applies ALTER ROLE or ALTER DATABASE ... SET and RESET to a list of stored defaults. As in PostgreSQL,
+// RESET ALL keeps the settings that the user may not change.
 func (s *Session) changeDefaults(ctx context.Context, old catalog.Settings, n *parser.Set) (catalog.Settings, error) {
 	if n.Modes != nil {
 		return nil, pgerror.Unsupported("a transaction mode as a default").

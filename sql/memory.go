@@ -8,17 +8,17 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Session.held accounts for everything that a client can make its session keep: messages, syntax trees, prepared
-// statements, portals, savepoints, settings, variables and advisory locks. Each holder remembers its own part. Running
-// queries take their memory from the same budget.
+// Session.account covers everything that a client can make its session retain: messages, syntax trees, prepared
+// statements, portals, savepoints, settings, variables and advisory locks. Each of these objects records how many bytes
+// are charged for it. Running queries take their memory from the same budget, Session.memory.
 
 const (
-	// sessionAllowance is what a session may keep without asking the budget. It lets small statements, such as ROLLBACK
-	// or pg_cancel_backend, run while other sessions have exhausted the node's memory.
+	// sessionAllowance is the memory that a session may use without charging the budget. It lets small statements, such
+	// as ROLLBACK or pg_cancel_backend, run while other sessions have exhausted the node's memory.
 	sessionAllowance = 1 << 20
-	// maxIdleBytes bounds what a session keeps only to run statements faster the next time.
+	// maxIdleBytes limits the plans and operators that a session caches for later executions.
 	maxIdleBytes = 8 << 20
-	// maxShownQuery is the length in bytes at which pg_stat_activity cuts a statement.
+	// maxShownQuery is the length in bytes at which pg_stat_activity truncates a statement.
 	maxShownQuery = 64 << 10
 	// maxSettingLength bounds the value of a built-in setting, because such values are parsed and copied to many
 	// places.
@@ -27,7 +27,7 @@ const (
 	maxCustomSettings = 10_000
 )
 
-// The memory of objects, without the texts and values in them.
+// These are the estimated sizes of objects in bytes, excluding their strings and values.
 const (
 	statementBytes    = 512
 	portalBytes       = 1024
@@ -39,7 +39,7 @@ const (
 // Memory returns the account to which the connection charges its buffers. Only the session's goroutine may use it.
 func (s *Session) Memory() *types.Account { return &s.held }
 
-// keepStatement registers a prepared statement under its name, in place of any other.
+// add registers a prepared statement under its name, replacing any other of that name.
 func (s *Session) keepStatement(p *prepared) error {
 	p.kept, p.treeBytes = true, int64(len(p.name))+p.sourceBytes()
 	if err := s.chargeStatement(p, p.cached); err != nil {
@@ -50,7 +50,7 @@ func (s *Session) keepStatement(p *prepared) error {
 	return nil
 }
 
-// sourceBytes returns the size of a statement's tree and of the query string that it keeps alive.
+// sourceBytes returns the size of a statement's syntax tree and of the query string that it keeps alive.
 func (p *prepared) sourceBytes() int64 {
 	if len(p.text) <= maxCachedText {
 		return cachedTreeBytes(p.statement.Text) + int64(len(p.text))
@@ -58,7 +58,7 @@ func (p *prepared) sourceBytes() int64 {
 	return statementBytes + p.dialect.grammar().TreeBytes(p.statement.Text) + int64(len(p.text)-len(p.statement.Text))
 }
 
-// chargeStatement charges a prepared statement that has the given plan, which may be nil.
+// charge charges the memory of a prepared statement with the given plan, which may be nil.
 func (s *Session) chargeStatement(p *prepared, c *cachedPlan) error {
 	if p.treeBytes == 0 {
 		return nil
@@ -70,14 +70,14 @@ func (s *Session) chargeStatement(p *prepared, c *cachedPlan) error {
 	return s.held.Resize(&p.bytes, bytes)
 }
 
-// forgetStatement removes a prepared statement, if it exists.
+// remove removes a prepared statement, if it exists.
 func (s *Session) forgetStatement(name string) {
 	p := s.prepared[name]
 	if p == nil {
 		return
 	}
 	delete(s.prepared, name)
-	// Named portals are charged for their statement anyway. The unnamed one takes the charge over.
+	// Named portals are already charged for their statement. The unnamed portal inherits the charge.
 	if portal := s.portals[""]; portal != nil && portal.prepared == p {
 		portal.inherited, p.bytes = p.bytes, 0
 	}
@@ -86,7 +86,7 @@ func (s *Session) forgetStatement(name string) {
 	p.kept, p.treeBytes, p.idleBytes = false, 0, 0
 }
 
-// chargePortal charges a portal that outlives the current message for what it keeps at present.
+// charge charges the current memory use of a portal that outlives the current protocol message.
 func (s *Session) chargePortal(p *portal) error {
 	bytes := portalBytes + int64(len(p.name)) + parameterBytes(p.parameters)
 	if p.name != "" {
@@ -113,14 +113,14 @@ func parameterBytes(parameters []types.Datum) (bytes int64) {
 	return bytes
 }
 
-// noteIdle records the size of a statement whose operators have finished and are kept for its next execution. They
-// still refer to the parameters of the last one.
+// noteIdle records the size of a statement whose operators have finished and are cached for its next execution. They
+// still refer to the parameters of the last execution.
 func (s *Session) noteIdle(p *prepared, parameters []types.Datum) {
 	if !p.kept {
 		return
 	}
 	bytes := p.executable.Bytes() + parameterBytes(parameters)
-	if p.treeBytes == 0 { // The statement is one of Session.texts, whose plan is not charged elsewhere.
+	if p.treeBytes == 0 { // The statement belongs to a cached simple query, whose plan is not charged elsewhere.
 		bytes += p.executable.Plan().Bytes
 	}
 	s.idleBytes += bytes - p.idleBytes
@@ -154,7 +154,7 @@ func shownText(text string) string {
 	return strings.Clone(strings.ToValidUTF8(text[:maxShownQuery], ""))
 }
 
-// settingsSize returns the memory of the settings in force and of the names of custom settings.
+// size returns the memory used by the current values and by the names of custom settings.
 func (s *Session) settingsSize() int64 {
 	bytes := s.current.bytes + s.customSettingBytes
 	if s.lasting != s.current {
@@ -163,7 +163,7 @@ func (s *Session) settingsSize() int64 {
 	return bytes
 }
 
-// reserveSetting charges for a value that is about to be set. applySettings gives back what was not needed.
+// reserve charges the memory of a value that is about to be set. Session.applySettings releases any excess.
 func (s *Session) reserveSetting(g *setting, value string) error {
 	if len(value) > maxSettingLength && !isCustomSetting(g.name) {
 		return pgerror.Newf(pgerror.ProgramLimitExceeded, "value for parameter \"%s\" is longer than %d bytes", g.name,
@@ -176,7 +176,7 @@ func (s *Session) reserveSetting(g *setting, value string) error {
 	return cmp.Or(s.types.Ctx.Err(), s.held.Resize(&s.settingsBytes, s.settingsSize()+settingSize(g.name, value)))
 }
 
-// chargeSavepoint charges a savepoint that is about to be added. It keeps the settings of its time alive.
+// chargeSavepoint charges a savepoint that is about to be added, including the settings that it keeps alive.
 func (s *Session) chargeSavepoint(p *savepoint) error {
 	bytes := savepointBytes + int64(len(p.name))
 	if n := len(s.tx.savepoints); n == 0 || s.tx.savepoints[n-1].current != p.current {

@@ -16,7 +16,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// ObjectByName implements types.SessionFunctions.
+// ObjectByName implements the input functions of regclass, regtype, regnamespace and regrole.
 func (s *Session) ObjectByName(ctx context.Context, reg *types.T, name string) (types.OID, bool, error) {
 	s.open()
 	if n, err := strconv.ParseUint(strings.TrimSpace(name), 10, 32); err == nil {
@@ -66,7 +66,7 @@ func (s *Session) ObjectByName(ctx context.Context, reg *types.T, name string) (
 	return 0, false, nil
 }
 
-// relationOID finds a relation, an index or the entry of a composite type in pg_class.
+// relationOID resolves the name of anything that has a row in pg_class: a relation, an index or a composite type.
 func (s *Session) relationOID(ctx context.Context, n catalog.Name) (types.OID, bool, error) {
 	r, err := s.tx.catalog.Unlocked().Relation(ctx, n)
 	if err != nil {
@@ -92,7 +92,7 @@ func (s *Session) relationOID(ctx context.Context, n catalog.Name) (types.OID, b
 	return types.OID(t.RelationID), true, nil
 }
 
-// compositeName returns the name of the composite type with an entry in pg_class, as regclass prints it.
+// compositeName returns the name of the composite type with the given pg_class OID, as regclass prints it.
 func (s *Session) compositeName(ctx context.Context, relation types.OID) (string, bool, error) {
 	all, err := s.tx.catalog.Types(ctx)
 	i := slices.IndexFunc(all, func(t *catalog.Type) bool {
@@ -109,10 +109,10 @@ func (s *Session) compositeName(ctx context.Context, relation types.OID) (string
 	return name, err == nil, err
 }
 
-// found is a relation or an index of the current database.
+// classObject is a relation or an index of the current database.
 type found struct {
 	relation catalog.Relation
-	index    *catalog.Index // of relation, a *catalog.Table
+	index    *catalog.Index // If set, the object is this index, and relation is its table.
 }
 
 func (f found) name() string {
@@ -122,7 +122,7 @@ func (f found) name() string {
 	return f.relation.Head().Name
 }
 
-// object finds a relation, or an index, by its OID.
+// object finds a relation or an index by its OID.
 func (s *Session) object(ctx context.Context, oid types.OID) (f found, ok bool, err error) {
 	s.open()
 	r, err := s.tx.catalog.Unlocked().RelationByID(ctx, catalog.ID(oid))
@@ -157,7 +157,7 @@ func indexOf(t *catalog.Table, oid catalog.ID) *catalog.Index {
 	return nil
 }
 
-// ObjectName implements types.SessionFunctions.
+// ObjectName implements the output functions of regclass, regtype, regnamespace and regrole.
 func (s *Session) ObjectName(ctx context.Context, reg *types.T, object types.OID) (string, bool, error) {
 	s.open()
 	switch reg.OID {
@@ -190,8 +190,7 @@ func (s *Session) ObjectName(ctx context.Context, reg *types.T, object types.OID
 	return "", false, nil
 }
 
-// relationName is a relation's name, qualified where the search path does not
-// lead to it.
+// relationName returns a relation's quoted name, which is qualified unless the relation is visible in the search path.
 func (s *Session) relationName(ctx context.Context, f found) (string, error) {
 	visible, err := s.visible(ctx, f)
 	if err != nil || visible {
@@ -208,7 +207,7 @@ func (s *Session) qualifiedName(ctx context.Context, f found) (string, error) {
 	return types.QuoteIdentifier(schema.Name) + "." + types.QuoteIdentifier(f.name()), nil
 }
 
-// visible reports whether the search path leads to the object.
+// visible reports whether the object's unqualified name resolves to the object.
 func (s *Session) visible(ctx context.Context, f found) (bool, error) {
 	n := catalog.Name{Object: f.name()}
 	if f.index != nil {
@@ -219,7 +218,8 @@ func (s *Session) visible(ctx context.Context, f found) (bool, error) {
 	return r != nil && r.Head().ID == f.relation.Head().ID, err
 }
 
-// ObjectVisible implements types.SessionFunctions.
+// ObjectVisible implements pg_table_is_visible and the related functions. system names the system catalog to which the
+// OID belongs.
 func (s *Session) ObjectVisible(
 	ctx context.Context, system string, object types.OID,
 ) (visible, exists bool, err error) {
@@ -230,7 +230,7 @@ func (s *Session) ObjectVisible(
 			return false, false, err
 		}
 		if !ok {
-			return s.typeVisible(ctx, object) // a composite one has a row there, too
+			return s.typeVisible(ctx, object) // A composite type also has a row in pg_class.
 		}
 		visible, err = s.visible(ctx, f)
 		return visible, true, err
@@ -254,11 +254,11 @@ func (s *Session) ObjectVisible(
 		_, ok := types.OperatorByOID(object)
 		return ok, ok, nil
 	}
-	// What else there is belongs to pg_catalog, which is always searched.
+	// Objects of all other kinds are in pg_catalog, which is always searched.
 	return true, true, nil
 }
 
-// functionMade returns the function that a user made with an OID, nil if there is none.
+// userFunction returns the user-defined function with the given OID, or nil if there is none.
 func (s *Session) functionMade(ctx context.Context, oid types.OID) (*catalog.Function, error) {
 	s.open()
 	r, err := s.tx.catalog.Unlocked().RelationByID(ctx, catalog.ID(oid))
@@ -266,7 +266,7 @@ func (s *Session) functionMade(ctx context.Context, oid types.OID) (*catalog.Fun
 	return f, err
 }
 
-// typeVisible reports whether the search path leads to a type that a user made.
+// typeVisible reports whether a user-defined type is visible in the search path.
 func (s *Session) typeVisible(ctx context.Context, oid types.OID) (visible, exists bool, err error) {
 	s.open()
 	all, err := s.tx.catalog.Types(ctx)
@@ -282,7 +282,8 @@ func (s *Session) typeVisible(ctx context.Context, oid types.OID) (visible, exis
 	return false, false, nil
 }
 
-// Comment implements types.SessionFunctions.
+// Comment implements obj_description, col_description and shobj_description. If system is empty, it tries each system
+// catalog in turn.
 func (s *Session) Comment(ctx context.Context, system string, object types.OID, column int32) (string, bool, error) {
 	s.open()
 	x := s.tx.catalog
@@ -364,7 +365,7 @@ func attributesOf(r catalog.Relation) (columns []*catalog.Column) {
 	return columns
 }
 
-// shared finds a database or role by its OID.
+// sharedObject finds a database or a role by its OID. It returns nil if there is none.
 func (s *Session) shared(ctx context.Context, object types.OID) (catalog.Descriptor, error) {
 	s.open()
 	databases, err := s.tx.catalog.Databases(ctx)
@@ -388,7 +389,7 @@ func (s *Session) shared(ctx context.Context, object types.OID) (catalog.Descrip
 	return nil, nil
 }
 
-// HasPrivilege implements types.SessionFunctions.
+// HasPrivilege implements has_table_privilege, the related functions, and pg_has_role.
 func (s *Session) HasPrivilege(ctx context.Context, check types.PrivilegeCheck) (has, exists bool, err error) {
 	s.open()
 	var object catalog.Descriptor
@@ -489,7 +490,8 @@ func checkedPrivileges(
 	return rights.On(object)
 }
 
-// hasRole is pg_has_role. MEMBER asks whether a role may become the other, USAGE whether it has its privileges.
+// hasRole implements pg_has_role. MEMBER asks whether r may SET ROLE to the other role, and USAGE whether it inherits
+// that role's privileges.
 func (s *Session) hasRole(ctx context.Context, r *catalog.Role, of string, check types.PrivilegeCheck) (bool, error) {
 	rights, err := s.tx.catalog.Rights(ctx, r.Name)
 	has := r.Superuser
@@ -527,7 +529,7 @@ func hasCheckedColumn(r catalog.Relation, check types.PrivilegeCheck) (bool, err
 		check.ColumnName, r.Head().Name)
 }
 
-// RoleName implements types.SessionFunctions.
+// RoleName returns the name of the role with the given OID, or false if there is none.
 func (s *Session) RoleName(ctx context.Context, role types.OID) (string, bool, error) {
 	d, err := s.shared(ctx, role)
 	if err != nil {
@@ -539,7 +541,7 @@ func (s *Session) RoleName(ctx context.Context, role types.OID) (string, bool, e
 	return "", false, nil
 }
 
-// RoleByName implements types.SessionFunctions.
+// RoleByName returns the OID of a role, or false if there is none.
 func (s *Session) RoleByName(ctx context.Context, name string) (types.OID, bool, error) {
 	s.open()
 	r, err := s.tx.catalog.RoleNamed(ctx, name)
@@ -549,7 +551,7 @@ func (s *Session) RoleByName(ctx context.Context, name string) (types.OID, bool,
 	return types.OID(r.ID), true, nil
 }
 
-// DatabaseName implements types.SessionFunctions.
+// DatabaseName returns the name of the database with the given OID, or false if there is none.
 func (s *Session) DatabaseName(ctx context.Context, database types.OID) (string, bool, error) {
 	d, err := s.shared(ctx, database)
 	if err != nil {
@@ -561,7 +563,7 @@ func (s *Session) DatabaseName(ctx context.Context, database types.OID) (string,
 	return "", false, nil
 }
 
-// DatabaseByName implements types.SessionFunctions.
+// DatabaseByName returns the OID of a database, or false if there is none.
 func (s *Session) DatabaseByName(ctx context.Context, name string) (types.OID, bool, error) {
 	s.open()
 	d, err := s.tx.catalog.DatabaseNamed(ctx, name)
@@ -571,7 +573,7 @@ func (s *Session) DatabaseByName(ctx context.Context, name string) (types.OID, b
 	return types.OID(d.ID), true, nil
 }
 
-// SerialSequence implements types.SessionFunctions.
+// SerialSequence implements pg_get_serial_sequence.
 func (s *Session) SerialSequence(ctx context.Context, table, column string) (string, bool, error) {
 	oid, ok, err := s.ObjectByName(ctx, types.Regclass, table)
 	if err != nil {
@@ -588,7 +590,7 @@ func (s *Session) SerialSequence(ctx context.Context, table, column string) (str
 	}
 	t, ok := r.(*catalog.Table)
 	if !ok {
-		return "", false, nil // columns of views have none
+		return "", false, nil // Only the columns of tables own sequences.
 	}
 	c := t.ColumnNamed(column)
 	if c == nil {
@@ -605,23 +607,21 @@ func (s *Session) SerialSequence(ctx context.Context, table, column string) (str
 	return name, err == nil, err
 }
 
-// RelationSize implements types.SessionFunctions. Sizes of single relations
-// are not known: ranges count their bytes, and tables share none but may be
-// small. It is 0 for what exists.
+// RelationSize implements pg_relation_size and the related functions. It returns 0 for every existing relation, because
+// sizes are tracked only per range.
 func (s *Session) RelationSize(ctx context.Context, relation types.OID, _ types.SizePart) (int64, bool, error) {
 	_, ok, err := s.object(ctx, relation)
 	return 0, ok, err
 }
 
-// DatabaseSize implements types.SessionFunctions; see RelationSize.
+// DatabaseSize implements pg_database_size. Like RelationSize, it returns 0.
 func (s *Session) DatabaseSize(ctx context.Context, database types.OID) (int64, bool, error) {
 	d, err := s.shared(ctx, database)
 	_, ok := d.(*catalog.Database)
 	return 0, ok, err
 }
 
-// constraint is a constraint of a table, found by its OID: one of the fields
-// is set.
+// constraint is a constraint that was found by its OID. Exactly one of index, check and foreign is set.
 type constraint struct {
 	table   *catalog.Table
 	index   *catalog.Index
@@ -685,7 +685,7 @@ func (s *Session) constraint(ctx context.Context, oid types.OID) (c constraint, 
 	return constraint{}, false, nil
 }
 
-// Definition implements types.SessionFunctions.
+// Definition implements pg_get_indexdef, pg_get_viewdef, pg_get_constraintdef and the related functions.
 func (s *Session) Definition(ctx context.Context, request types.DefinitionRequest) (string, bool, error) {
 	switch request.Kind {
 	case types.IndexDefinition:
@@ -735,7 +735,7 @@ func (s *Session) Definition(ctx context.Context, request types.DefinitionReques
 	return "", false, nil
 }
 
-// statisticsDefinition is the CREATE STATISTICS of an object, or its columns only.
+// statisticsDefinition prints the CREATE STATISTICS statement of a statistics object, or only its columns.
 func (s *Session) statisticsDefinition(ctx context.Context, request types.DefinitionRequest) (string, bool, error) {
 	s.open()
 	relations, err := s.tx.catalog.Relations(ctx)
@@ -838,7 +838,7 @@ func (s *Session) indexDefinition(ctx context.Context, f found, column int, pret
 		for i, setting := range x.Parameters {
 			name, value, _ := strings.Cut(setting, "=")
 			if types.QuoteIdentifier(value) != value {
-				value = "'" + value + "'" // Validation has left no quotes in it.
+				value = "'" + value + "'" // A validated value contains no quotes.
 			}
 			settings[i] = name + "=" + value
 		}
@@ -854,7 +854,7 @@ func (s *Session) indexDefinition(ctx context.Context, f found, column int, pret
 	return b.String(), nil
 }
 
-// indexColumn prints a column of an index as CREATE INDEX has it.
+// indexColumn prints an index column or expression as it appears in CREATE INDEX.
 func (s *Session) indexColumn(ctx context.Context, t *catalog.Table, id catalog.ColumnID, pretty bool) (string, error) {
 	c := t.Column(id)
 	if c.Computed == "" {

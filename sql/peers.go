@@ -10,43 +10,42 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Peers reaches the SQL layers of the cluster's other nodes. It is safe for
-// concurrent use.
+// Peers sends requests to the SQL layers of the cluster's other nodes. It is safe for concurrent use.
 type Peers interface {
-	// Nodes returns the other nodes that seem to be alive.
+	// Nodes returns the other nodes that appear to be live.
 	Nodes() []kvpb.NodeID
-	// Ask has a node answer (Server.Answer).
+	// Ask calls Server.Answer on another node.
 	Ask(context.Context, kvpb.NodeID, *PeerRequest) (*PeerAnswer, error)
 }
 
-// PeerRequest is what one node's SQL layer asks another's. It travels as JSON;
-// fields that a node doesn't know are ignored.
+// PeerRequest is a request from one node's SQL layer to another's. It is sent as JSON, and a node ignores fields that
+// it does not know.
 type PeerRequest struct {
 	// Sessions asks for all sessions.
 	Sessions bool `json:"sessions,omitempty"`
-	// Transaction asks for the session of one transaction.
+	// Transaction asks for the session that runs the transaction with this ID.
 	Transaction string `json:"transaction,omitempty"`
-	// Locks asks for at most so many locked keys of the node's ranges.
+	// Locks asks for up to this many locked keys of the node's ranges.
 	Locks int `json:"locks,omitempty"`
-	// Schema asks the node to look for changes of the schema: somebody waits for that.
+	// Schema asks the node to refresh its catalog cache now, because a schema change is waiting for it.
 	Schema bool `json:"schema,omitempty"`
-	// Snapshot asks for the snapshot with this identifier that the session with process id PID has exported.
+	// Snapshot asks for the snapshot with this identifier that the session with process ID PID has exported.
 	Snapshot string `json:"snapshot,omitempty"`
-	// Signal is to be sent to the session with process id PID: signalCancel or
-	// signalTerminate, if Secret is its secret, or By may do that.
+	// Signal is signalCancel or signalTerminate, for the session with process ID PID. It is delivered if Secret is the
+	// session's secret key. If By is set, it is instead delivered if By is the session's user or Superuser is set.
 	Signal    string `json:"signal,omitempty"`
 	PID       int32  `json:"pid,omitempty"`
 	Secret    int32  `json:"secret,omitempty"`
-	By        string `json:"by,omitempty"` // a role that the sender may act for
+	By        string `json:"by,omitempty"` // a role whose privileges the sender has
 	Superuser bool   `json:"superuser,omitempty"`
 }
 
-// PeerAnswer answers a PeerRequest.
+// PeerAnswer is the response to a PeerRequest.
 type PeerAnswer struct {
 	Sessions []catalog.Activity `json:"sessions,omitempty"`
 	Locks    []LockedKey        `json:"locks,omitempty"`
 	Snapshot *ExportedSnapshot  `json:"snapshot,omitempty"`
-	// Found: the signal's session is there. Refused: By may not send it.
+	// Found is set if the target of a signal exists, and Refused if the sender may not signal it.
 	Found   bool `json:"found,omitempty"`
 	Refused bool `json:"refused,omitempty"`
 }
@@ -69,8 +68,8 @@ type LockHolder struct {
 type WaitingLock struct {
 	Transaction string            `json:"transaction"`
 	Strength    kvpb.LockStrength `json:"strength"`
-	Since       int64             `json:"since"` // Unix time, ns
-	// BlockedBy are the transactions in its way: holders, then those before it.
+	Since       int64             `json:"since"` // in nanoseconds since the Unix epoch
+	// BlockedBy lists the conflicting transactions: first the holders, then the earlier waiters.
 	BlockedBy []string `json:"blockedBy,omitempty"`
 }
 
@@ -79,15 +78,15 @@ const (
 	signalTerminate = "terminate"
 )
 
-// Bounds of what nodes tell each other about sessions.
+// These limit the requests that nodes send each other about sessions.
 const (
-	peerTimeout     = 2 * time.Second        // for what was asked for
-	blockerPatience = 250 * time.Millisecond // for details of an error
+	peerTimeout     = 2 * time.Second        // for information that the client has asked for
+	blockerPatience = 250 * time.Millisecond // for the detail of an error
 	snapshotTimeout = 10 * time.Second       // for an exported snapshot, without which a dump fails
 	maxShownLocks   = 10_000
 )
 
-// Answer answers another node.
+// Answer serves a request from another node. It is safe for concurrent use.
 func (s *Server) Answer(r *PeerRequest) *PeerAnswer {
 	a := &PeerAnswer{}
 	if r.Sessions || r.Transaction != "" {
@@ -115,8 +114,8 @@ func (s *Server) Answer(r *PeerRequest) *PeerAnswer {
 	return a
 }
 
-// remindPeers has the other nodes look for changes of the schema. One call at a time
-// is under way.
+// notifyPeers asks the other nodes, in the background, to refresh their catalog caches. It does nothing if an earlier
+// call is still in progress.
 func (s *Server) remindPeers() {
 	if s.config.Peers == nil || !s.reminding.CompareAndSwap(false, true) {
 		return
@@ -127,7 +126,7 @@ func (s *Server) remindPeers() {
 	})
 }
 
-// signal carries out the signal of a request.
+// signal delivers the signal of a request, if the sender is authorized.
 func (s *Server) signal(r *PeerRequest, a *PeerAnswer) {
 	session := s.session(r.PID)
 	if session == nil {
@@ -151,10 +150,10 @@ func (s *Server) signal(r *PeerRequest, a *PeerAnswer) {
 	session.Cancel()
 }
 
-// nodeOf returns the node of a session's process id.
+// nodeOf returns the node that is encoded in a session's process ID.
 func nodeOf(pid int32) kvpb.NodeID { return kvpb.NodeID(pid >> 20 & 0x7ff) }
 
-// ask has the node of some id answer; the own one without a call.
+// ask sends a request to one node. A request to the local node needs no RPC.
 func (s *Server) ask(ctx context.Context, node kvpb.NodeID, r *PeerRequest) (*PeerAnswer, error) {
 	if node == s.config.Node || s.config.Peers == nil {
 		return s.Answer(r), nil
@@ -162,8 +161,8 @@ func (s *Server) ask(ctx context.Context, node kvpb.NodeID, r *PeerRequest) (*Pe
 	return s.config.Peers.Ask(ctx, node, r)
 }
 
-// askAll has all nodes answer at once and puts together what comes. Nodes that
-// don't answer in time are left out.
+// askAll sends a request to all nodes concurrently, and merges the sessions and locks in their answers. Nodes that do
+// not answer in time are omitted.
 func (s *Server) askAll(ctx context.Context, r *PeerRequest) *PeerAnswer {
 	all := s.Answer(r)
 	if s.config.Peers == nil {
@@ -177,7 +176,7 @@ func (s *Server) askAll(ctx context.Context, r *PeerRequest) *PeerAnswer {
 		asked.Go(func() {
 			a, err := s.config.Peers.Ask(ctx, node, r)
 			if err != nil {
-				s.config.Logger.Debug("a node did not tell of its sessions", "node", node, "error", err)
+				s.config.Logger.Debug("failed to list the sessions of another node", "node", node, "error", err)
 				return
 			}
 			mu.Lock()
@@ -189,12 +188,12 @@ func (s *Server) askAll(ctx context.Context, r *PeerRequest) *PeerAnswer {
 	return all
 }
 
-// Cancel cancels the running statement of the session with the process id and
-// secret, if there is one, on whichever node it is.
+// Cancel handles a CancelRequest. It cancels the running statement of the session with the given process ID and secret
+// key, on any node.
 func (s *Server) Cancel(pid, secret int32) {
 	ctx, cancel := context.WithTimeout(context.Background(), peerTimeout)
 	defer cancel()
 	if _, err := s.ask(ctx, nodeOf(pid), &PeerRequest{Signal: signalCancel, PID: pid, Secret: secret}); err != nil {
-		s.config.Logger.Debug("a cancel request could not be passed on", "node", nodeOf(pid), "error", err)
+		s.config.Logger.Debug("failed to forward a cancel request to another node", "node", nodeOf(pid), "error", err)
 	}
 }

@@ -8,38 +8,38 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// A client of the extended protocol may send several Executes before one Sync.
-// Without a block they are one transaction, which may turn out to have to start
-// again at any of them, or at its commit. As long as nothing of their output has
-// left, they are run again, one by one, and what other messages have answered in
-// between is put back in its place:
+// A client of the extended protocol may send several Execute messages before one Sync. Outside a transaction block they
+// form one implicit transaction, which may need a retry at any of them or at its commit. As long as none of their
+// output has been sent, the session runs them again in order. The responses to the other messages between them are
+// copied back into place:
 //
 //	output:  BindComplete │ rows, CommandComplete │ BindComplete │ rows, …
 //	          (kept)        step 1, run again        (kept)        step 2, …
 
-// pipelineStep is a statement of an implicit transaction that others follow.
+// pipelineStep is a completed statement of a pipeline.
 type pipelineStep struct {
 	prepared   *prepared
 	parameters []types.Datum
 	formats    []int16
-	begin, end int64 // of its output: see Client.Mark
+	begin, end int64 // the position of its output; see Client.Mark
 }
 
-// Bounds of what is kept to be run again.
+// These limit the size of a pipeline that can be retried.
 const (
 	maxPipelineSteps = 1000
 	maxPipelineBytes = 1 << 20
 )
 
-// pipeline is what an implicit transaction has run so far.
+// pipeline records the statements that an implicit transaction has run so far.
 type pipeline struct {
 	steps     []pipelineStep
 	sizeBytes int
-	// broken: something was run that can't be run again.
+	// broken is set once the transaction has run a statement that cannot be replayed.
 	broken bool
 }
 
-// remember notes that a portal was run to its end, with its output from begin on.
+// remember records a portal that has been executed, and whose output lies between the marks begin and end. whole says
+// that it ran to completion without a row limit.
 func (l *pipeline) remember(s *Session, p *portal, begin int64, whole bool) {
 	if l.broken {
 		return
@@ -62,15 +62,14 @@ func (l *pipeline) remember(s *Session, p *portal, begin int64, whole bool) {
 	l.steps = append(l.steps, step)
 }
 
-// replaying runs an implicit transaction of several statements again, because err
-// ended it, and then rest, whose output begins at mark. It returns err if that
-// can't help.
+// retryPipeline retries an implicit transaction that has failed with err. It replays the recorded statements and then
+// calls rest, whose output began at mark. It returns err if a retry is not possible.
 func (s *Session) replaying(ctx context.Context, err error, mark int64, rest func() error) error {
 	steps := s.tx.pipeline.steps
 	if s.tx.state != implicit || s.tx.pipeline.broken || len(steps) == 0 {
 		return err
 	}
-	between := make([][]byte, len(steps)) // what follows each step
+	between := make([][]byte, len(steps)) // the output that follows each step
 	for i := range steps {
 		end := mark
 		if i+1 < len(steps) {

@@ -20,66 +20,67 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// cachedPlan is a plan with what it was made under. It is immutable.
+// cachedPlan is an entry of the plan cache: a plan and the conditions under which it is valid. Sessions share it, so
+// only its atomic fields may change.
 type cachedPlan struct {
 	plan   *plan.Plan
 	tables []*catalog.Table
-	// uses are those that it writes or locks rows of.
+	// uses lists the tables that the plan writes or locks rows in.
 	uses []catalog.TableUse
-	// names is where the session's names led to, settings the values of
-	// plan.Settings.
+	// names is the name resolution context in which the plan was bound, and settings holds the values that the settings
+	// in plan.Settings had.
 	names    planNames
 	settings []string
-	// agreed is how many plans in a row that were made for certain values were the same.
+	// sameAsGeneric counts the consecutive custom plans that were identical to this generic plan.
 	agreed atomic.Int32
-	// analyzed is up to which Manager.StatisticsEpoch nothing new was learned of tables.
+	// statisticsEpoch is the latest Manager.StatisticsEpoch at which the statistics of tables were known to be
+	// unchanged.
 	analyzed atomic.Uint64
-	// streams says that a result has outgrown the connection's buffer. See secureSnapshot.
+	// streams is set once a result of the plan has outgrown the connection's buffer. See secureSnapshot.
 	streams atomic.Bool
-	// literal: another plan may be better for the values of the text's own literals.
+	// needsLiterals is set for an auto-parameterized plan if planning with the actual literals may give a better one.
 	literal bool
 }
 
-// planNames are the parts of a session that decide what names mean, and what plans
-// do without.
+// planNames is the session state that determines name resolution and the enabled planner methods.
 type planNames struct {
 	database, user, searchPath, temporary string
 	disabled                              plan.Methods
 }
 
-// prepared is a statement of one session: named, unnamed, or of a simple
-// query's text that came again.
+// prepared is a statement of one session: a named or unnamed prepared statement, or a statement of a simple query.
 type prepared struct {
 	name       string
-	text       string // the text that the statement's positions refer to
+	text       string // the query string to which the statement's positions refer
 	statement  parser.Statement
-	dialect    dialect    // that it was read in
-	made       int64      // when, a timestamptz
-	fromSQL    bool       // PREPARE made it
-	declared   []*types.T // parameter types as the client gave them
+	dialect    dialect    // the dialect in which it was parsed
+	made       int64      // a timestamptz
+	fromSQL    bool       // created by PREPARE
+	declared   []*types.T // the parameter types that the client gave
 	parameters []*types.T
-	columns    []plan.ResultColumn // nil: returns no rows
-	// checked: parameters and columns are known.
+	columns    []plan.ResultColumn // nil if the statement returns no rows
+	// described is set once parameters and columns are known.
 	checked bool
-	// genericRuns and customRuns count the executions with the cached plan and with a plan of their own.
+	// genericRuns and customRuns count the executions with the generic plan and with a custom plan.
 	genericRuns, customRuns int64
 
-	// open is set for a text that stands for all of its shape: the values of its open
-	// literals are those of the text that runs.
+	// template is set for an auto-parameterized statement, which serves all queries with its fingerprint. Its
+	// parameters take their values from the literals of the running query.
 	open *textEntry
 
 	cached     *cachedPlan
-	executable *exec.Prepared // of cached
-	busy       bool           // a portal runs executable
+	executable *exec.Prepared // the operators of cached
+	busy       bool           // a portal is using executable
 	cursorPlan *cachedPlan    // see planAsCursor
 
-	// kept is set while the statement is in Session.prepared or Session.texts. treeBytes is the size of one in
-	// Session.prepared without its plan. bytes and idleBytes are its parts of Session.held and Session.idleBytes.
+	// kept is set while preparedStatements refers to the statement. treeBytes is the size of a prepared statement
+	// without its plan, and 0 for a statement of a simple query. bytes is the amount charged to the session's account,
+	// and idleBytes the statement's share of preparedStatements.idleBytes.
 	kept                        bool
 	treeBytes, bytes, idleBytes int64
 }
 
-// planned reports whether the statement is one that opt plans.
+// planned reports whether the statement goes through the planner, as opposed to being a utility statement.
 func (p *prepared) planned() bool { return isPlanned(p.statement.AST) }
 
 func isPlanned(n parser.Node) bool {
@@ -91,11 +92,11 @@ func isPlanned(n parser.Node) bool {
 	return false
 }
 
-// recorder is a resolver that notes which tables a plan is made with.
+// recorder is a resolver that records the tables that a plan depends on.
 type recorder struct {
 	catalog.Resolver
 	tables []*catalog.Table
-	// uncommitted: one of them was changed by this transaction.
+	// uncommitted is set if the current transaction has changed one of the resolved relations.
 	uncommitted bool
 }
 
@@ -135,7 +136,7 @@ func (r *recorder) TableByID(ctx context.Context, id catalog.ID) (*catalog.Table
 	return t, err
 }
 
-// cacheText is what the plan cache knows the statement by.
+// cacheText returns the text by which the plan cache identifies the statement.
 func (p *prepared) cacheText() string {
 	if p.open != nil {
 		return p.open.key
@@ -143,8 +144,8 @@ func (p *prepared) cacheText() string {
 	return p.statement.Text
 }
 
-// currentType returns a type that a prepared statement has kept as the catalog defines it now: an enum may have other
-// labels than when the statement was prepared. t may be nil.
+// currentType returns the current definition of a type that a prepared statement refers to. For example, an enum may
+// have gained labels since the statement was prepared. t may be nil.
 func (s *Session) currentType(t *types.T) *types.T {
 	if t == nil || !catalog.IsUserDefined(t) {
 		return t
@@ -153,7 +154,7 @@ func (s *Session) currentType(t *types.T) *types.T {
 	return s.tx.catalog.TypeSet().Current(t)
 }
 
-// planContext is what opt needs to plan a statement of this session.
+// planContext returns the context in which a statement of this session is bound and optimized.
 func (s *Session) planContext(
 	ctx context.Context, resolver catalog.Resolver, text string, parameters []*types.T,
 ) *bind.Context {
@@ -167,8 +168,8 @@ func (s *Session) planContext(
 		Variable: s.variable, List: s.list}
 }
 
-// buildPlan plans a tree, or the query of a DECLARE CURSOR, for one execution with the given parameter values. It
-// returns error 42P02 if the tree refers to a parameter that has no value.
+// buildPlan plans a statement, or the query of a DECLARE CURSOR, for one execution with the given parameter values. It
+// returns error 42P02 if the statement refers to a parameter that has no value.
 func (s *Session) buildPlan(
 	ctx context.Context, n parser.Node, text string, declared []*types.T, values []types.Datum,
 ) (*cachedPlan, error) {
@@ -179,7 +180,7 @@ func (s *Session) buildPlan(
 	return c, err
 }
 
-// refuseParameters returns error 42P02 with the position of the first parameter in a tree.
+// refuseParameters returns error 42P02 with the position of the first parameter in a statement.
 func (s *Session) refuseParameters(ctx context.Context, n parser.Node, text string) error {
 	if cursor, ok := n.(*parser.DeclareCursor); ok {
 		n = cursor.Query
@@ -192,8 +193,8 @@ func (s *Session) refuseParameters(ctx context.Context, n parser.Node, text stri
 	return pgerror.New(pgerror.UndefinedParameter, "there is no parameter $1")
 }
 
-// buildOpenPlan plans a tree some of whose constants are open. values are those that the
-// plan's parameters will have, if that is known.
+// buildParameterizedPlan plans a statement in which the constants in open are treated as parameters. values holds the
+// parameter values for a custom plan, and is nil for a generic plan.
 func (s *Session) buildOpenPlan(
 	ctx context.Context, n parser.Node, text string, parameters []*types.T, open map[*parser.Constant]int,
 	values []types.Datum,
@@ -216,7 +217,7 @@ func (s *Session) buildOpenPlan(
 	}
 	c := &cachedPlan{plan: built, tables: r.tables, uses: uses, names: s.planNames()}
 	c.analyzed.Store(analyzed)
-	// Whether a partial index has what is looked for depends on them.
+	// Whether a partial index or an expression index applies can depend on the literals.
 	c.literal = built.DependsOnLiterals ||
 		len(open) > 0 && built.Tag != plan.TagInsert &&
 			slices.ContainsFunc(r.tables, func(t *catalog.Table) bool { return len(t.ComputedColumns()) > 0 })
@@ -246,10 +247,10 @@ func (s *Session) planNames() planNames {
 	}
 }
 
-// usable reports whether a plan holds for the session as it is.
+// planIsValid reports whether the session can still use a cached plan, which may be nil.
 func (s *Session) usable(c *cachedPlan) bool { return s.boundAlike(c) && s.stillAnalyzed(c) }
 
-// boundAlike reports whether the schema and the settings under which a plan was bound are still the session's.
+// bindingIsCurrent reports whether the schema and the settings under which a plan was bound are still the session's.
 func (s *Session) boundAlike(c *cachedPlan) bool {
 	epoch := s.server.config.Catalog.Epoch()
 	if s.tx.catalog != nil {
@@ -288,7 +289,7 @@ func errResultTypeChanged() error {
 		WithOrigin(pgerror.StaleResultType)
 }
 
-// stillAnalyzed reports whether what is known of a plan's tables is what it was made by.
+// statisticsAreCurrent reports whether none of a plan's tables has been analyzed since the plan was made.
 func (s *Session) stillAnalyzed(c *cachedPlan) bool {
 	m := s.server.config.Catalog
 	before, now := c.analyzed.Load(), m.StatisticsEpoch()
@@ -302,7 +303,8 @@ func (s *Session) stillAnalyzed(c *cachedPlan) bool {
 	return true
 }
 
-// currentPlan makes sure that p has a plan that holds now.
+// ensurePlan gives p a valid generic plan, and takes the table locks that the plan needs. It tries the statement's own
+// plan, then the node's plan cache, and plans the statement only if neither is valid.
 func (s *Session) currentPlan(ctx context.Context, p *prepared) error {
 	if err := s.openSchema(ctx); err != nil {
 		return err
@@ -325,13 +327,13 @@ func (s *Session) currentPlan(ctx context.Context, p *prepared) error {
 		return err
 	}
 	if c.plan.Epoch != 0 && len(p.statement.Text) <= maxCachedText {
-		// The key refers to the whole query string.
+		// The key keeps the whole query string alive.
 		s.server.plans.put(key, c, c.plan.Bytes+int64(len(p.text)+len(key.names.searchPath)+len(key.types)))
 	}
 	return s.adopt(p, c)
 }
 
-// planStatement plans a statement, for certain values of its parameters if there are any.
+// planStatement makes a custom plan for the given parameter values, or a generic plan if values is nil.
 func (s *Session) planStatement(ctx context.Context, p *prepared, values []types.Datum) (*cachedPlan, error) {
 	types, open := p.declared, map[*parser.Constant]int(nil)
 	switch {
@@ -343,12 +345,12 @@ func (s *Session) planStatement(ctx context.Context, p *prepared, values []types
 	return s.buildOpenPlan(ctx, p.statement.AST, p.text, types, open, values)
 }
 
-// enoughAgreed is after how many plans for certain values that were no others the plan for
-// all values is taken to be good enough.
+// genericPlanThreshold is the number of consecutive custom plans that must equal the generic plan before custom
+// planning stops.
 const enoughAgreed = 5
 
-// planForValues returns operators of a plan that is made for the portal's parameters, where
-// that may be worth it; nil: the statement's will do.
+// customPlan plans a portal's statement for its parameter values and returns the operators. It returns nil if the
+// generic plan is good enough.
 func (s *Session) planForValues(ctx context.Context, p *portal) (*exec.Prepared, error) {
 	c := p.prepared.cached
 	if !c.plan.ParameterSensitive || c.agreed.Load() >= enoughAgreed {
@@ -366,7 +368,8 @@ func (s *Session) planForValues(ctx context.Context, p *portal) (*exec.Prepared,
 	return exec.Prepare(custom.plan)
 }
 
-// samePlan reports whether EXPLAIN prints two plans alike. Plans that are too large to print count as different.
+// samePlan reports whether two plans have the same EXPLAIN output. Plans that are too large to print count as
+// different.
 func (s *Session) samePlan(ctx context.Context, a, b *plan.Plan) bool {
 	first, err := explain.Print(ctx, s.types.Budget, a, explain.Options{}, nil)
 	if err != nil {
@@ -376,8 +379,8 @@ func (s *Session) samePlan(ctx context.Context, a, b *plan.Plan) bool {
 	return err == nil && slices.Equal(first, second)
 }
 
-// planAsCursor returns operators for a portal that locks rows and is fetched in parts. Like a cursor, it cannot start
-// again when it meets a concurrently updated row, so it needs a cursor's plan, which rechecks such a row.
+// planAsCursor returns operators for a portal that locks rows and is fetched in parts. Like a cursor, it cannot be
+// retried when it meets a concurrently updated row, so it needs a cursor's plan, which rechecks such a row.
 func (s *Session) planAsCursor(ctx context.Context, p *portal) (*exec.Prepared, error) {
 	query, ok := p.prepared.statement.AST.(*parser.Select)
 	if !ok || len(query.Locks) == 0 || p.prepared.open != nil {
@@ -385,7 +388,8 @@ func (s *Session) planAsCursor(ctx context.Context, p *portal) (*exec.Prepared, 
 	}
 	c := p.prepared.cursorPlan
 	if !s.usable(c) {
-		// Drivers set a row limit to fetch a single row too, so the plan is kept unless it depends on the parameters.
+		// Drivers also set a row limit to fetch a single row, so the plan is cached unless it depends on the
+		// parameters.
 		var values []types.Datum
 		if p.prepared.cached.plan.ParameterSensitive {
 			values = p.parameters
@@ -402,7 +406,8 @@ func (s *Session) planAsCursor(ctx context.Context, p *portal) (*exec.Prepared, 
 	return exec.Prepare(c.plan)
 }
 
-// adopt makes c the plan of p.
+// setPlan makes c the generic plan of p. It returns error 0A000 if the result columns differ from those that the client
+// was told.
 func (s *Session) adopt(p *prepared, c *cachedPlan) error {
 	columns := resultColumns(c.plan)
 	if p.checked && !sameColumns(p.columns, columns) {
@@ -420,7 +425,7 @@ func (s *Session) adopt(p *prepared, c *cachedPlan) error {
 	return nil
 }
 
-// resultColumns are the columns that the client sees, nil if there are no rows.
+// resultColumns returns the columns that the client sees, or nil if the plan returns no rows.
 func resultColumns(p *plan.Plan) []plan.ResultColumn {
 	if len(p.Columns) == 0 && p.Tag != plan.TagSelect {
 		return nil
@@ -449,7 +454,7 @@ func typesKey(list []*types.T) string {
 	return b.String()
 }
 
-// planKey says for which statements a plan is.
+// planKey is the key of the node's plan cache.
 type planKey struct {
 	text    string
 	dialect dialect

@@ -15,11 +15,11 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// portal is one execution of a statement that may be interrupted: what Bind
-// makes, and DECLARE CURSOR.
+// portal is one execution of a statement, which can be suspended and resumed. Bind and DECLARE CURSOR create portals,
+// and each planned statement of a simple query runs in a temporary one.
 type portal struct {
 	name       string
-	serial     int64 // in the order of their making
+	serial     int64 // increases in the order of creation
 	created    int64 // a timestamptz
 	prepared   *prepared
 	parameters []types.Datum
@@ -27,33 +27,34 @@ type portal struct {
 	columns    []plan.ResultColumn
 
 	executable *exec.Prepared
-	shared     bool // executable is that of prepared
+	shared     bool // executable belongs to prepared
 	env        exec.Env
 	query      *exec.Query
-	started    bool // it has its snapshot
-	opened     bool // query.Open was called
+	started    bool // the portal has taken its snapshot
+	opened     bool // query.Open has been called
 	done       bool
-	batch      *vector.Batch // rows from next on are still to be sent
+	batch      *vector.Batch // its rows from next on have not been sent yet
 	next       int
-	count      int64 // rows of the last run
-	sent       int64 // rows of all runs
+	count      int64 // rows returned by the last run
+	sent       int64 // rows returned by all runs
 	affected   int64
-	command    CommandTag // without its row count
+	command    CommandTag // without the row count
 	// running is set while the portal's utility statement runs, and failed once a run has ended in an error.
 	running, failed bool
 
-	// limited is set if the client fetches the rows in parts. For optimistic, see secureSnapshot.
+	// limited is set if the client fetches the rows in parts. See secureSnapshot for optimistic.
 	limited, optimistic bool
 
-	simple bool    // of the simple protocol, which has no parameters
-	cursor *cursor // of DECLARE CURSOR
-	held   bool    // it outlived its transaction
+	simple bool    // belongs to the simple protocol, which has no parameters
+	cursor *cursor // set for a cursor
+	held   bool    // the portal survives the end of a transaction
 
-	// statementBytes is the size of prepared. bytes and inherited are the portal's parts of Session.held.
+	// statementBytes is the size of prepared. bytes is the memory charged for the portal, and inherited is the charge
+	// that it took over from a statement that was removed.
 	statementBytes, bytes, inherited int64
 }
 
-// newPortal returns a portal that is not started nor known by its name.
+// create returns a new portal, which is neither started nor registered under its name.
 func (s *Session) newPortal(name string, p *prepared, parameters []types.Datum, formats []int16) *portal {
 	made := s.free
 	if made != nil && name == "" {
@@ -68,7 +69,7 @@ func (s *Session) newPortal(name string, p *prepared, parameters []types.Datum, 
 	return made
 }
 
-// startPortal begins the execution.
+// startPortal takes the statement's snapshot, chooses a plan and starts its operators.
 func (s *Session) startPortal(ctx context.Context, p *portal) error {
 	if err := s.beginStatement(ctx); err != nil {
 		return err
@@ -120,7 +121,7 @@ func (s *Session) startPortal(ctx context.Context, p *portal) error {
 	return s.runExecutable(ctx, p)
 }
 
-// runExecutable begins a statement of the transaction with p.executable.
+// runExecutable starts p.executable as a statement of the transaction.
 func (s *Session) runExecutable(ctx context.Context, p *portal) error {
 	if err := s.secureSnapshot(ctx, p); err != nil {
 		return err
@@ -150,9 +151,9 @@ func (p *portal) open(ctx context.Context) error {
 	return p.query.Open(ctx)
 }
 
-// startBoundQueries fixes the snapshots of the queries that were bound but not executed yet, except for one portal that
-// is about to run. PostgreSQL does so in Bind. Cairn waits until something else happens in the transaction, because a
-// query that starts in Execute can still be retried.
+// startBoundQueries takes the snapshots of the queries that have been bound but not executed yet, except for one portal
+// that is about to run. PostgreSQL does so in Bind. Cairn waits until something else happens in the transaction,
+// because a query that starts in Execute can still be retried.
 func (s *Session) startBoundQueries(ctx context.Context, except *portal) {
 	if s.tx.state == failedBlock {
 		return
@@ -166,15 +167,15 @@ func (s *Session) startBoundQueries(ctx context.Context, except *portal) {
 			continue
 		}
 		if err := cmp.Or(s.startPortal(ctx, p), s.chargePortal(p)); err != nil {
-			s.resetPortal(p) // Its Execute meets the error again and reports it.
+			s.resetPortal(p) // Its Execute will get the same error and report it.
 			continue
 		}
 		s.tx.kv.PinSnapshot()
 	}
 }
 
-// startAnnounced starts a portal of the simple protocol, and passes its columns to announce. As in PostgreSQL, a
-// statement that writes announces them only when it has succeeded.
+// startAnnounced starts a portal and passes its columns to announce. As in PostgreSQL, a statement that writes
+// announces them only after it has succeeded.
 func (s *Session) startAnnounced(ctx context.Context, p *portal, announce func([]plan.ResultColumn)) (err error) {
 	if err := s.startPortal(ctx, p); err != nil || p.columns == nil {
 		return err
@@ -192,12 +193,13 @@ func (s *Session) startAnnounced(ctx context.Context, p *portal, announce func([
 	return nil
 }
 
-// beginRun forgets what an attempt before has left.
+// beforeRun discards the warnings and generated values of an earlier attempt of the statement.
 func (s *Session) beginRun(plan *plan.Plan) {
 	s.diagnostics.beginRun(plan.Strict)
 	s.inserts.drawn, s.inserts.skipping, s.inserts.largest = s.inserts.drawn[:0], nil, 0
 }
 
+// fillEnv gives the executor the session's transaction, settings and callbacks. It does not allocate.
 func (s *Session) fillEnv(e *exec.Env) {
 	e.Txn, e.Types, e.Resolver, e.Session, e.Memory, e.LockTimeout, e.BindExpression = s.tx.kv, &s.types, s.tx.catalog,
 		s, s.memory, s.current.lockTimeout, s.bindExpression
@@ -208,7 +210,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.Parts, e.Cuts = s.server.config.Parts, s.server.config.Cuts
 }
 
-// boundExpression binds a default, check or generated column for the executor.
+// bindExpression binds a default, a check constraint or a generated column for the executor.
 func (s *Session) boundExpression(
 	ctx context.Context, table *catalog.Table, text string, want *types.T,
 ) (plan.Scalar, error) {
@@ -224,8 +226,8 @@ func (s *Session) boundExpression(
 	return bind.DomainOf(s.planContext(ctx, s.tx.catalog, text, nil), scalar, want)
 }
 
-// runPortal sends the next rows, at most limit unless that is 0; suspended:
-// there may be more.
+// runPortal sends the next rows of a started portal, at most limit unless that is 0. suspended is set if it stopped at
+// the limit.
 func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspended bool, err error) {
 	if p.cursor != nil {
 		return s.runCursor(ctx, p, limit)
@@ -295,19 +297,18 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 	return false, nil
 }
 
-// maxReadAhead is how many bytes of rows a query at READ COMMITTED locks before it
-// returns the first. As long as nothing is returned it can be run again with a new
-// snapshot when it meets a row that has changed.
+// maxReadAhead is the size of the rows that a READ COMMITTED query locks before it returns the first one. Until it
+// returns a row, the query can be retried with a new snapshot if it meets a concurrently updated row.
 const maxReadAhead = 16 << 20
 
-// mayRepeat reports whether a portal locks rows that others may have changed since
-// the snapshot.
+// mayRetryLockingRead reports whether a portal is a READ COMMITTED query that locks rows, which other transactions may
+// have changed since its snapshot.
 func (s *Session) mayRepeat(p *portal) bool {
 	c := p.prepared.cached
 	return len(c.uses) > 0 && c.plan.Tag == plan.TagSelect && levelOf(s.tx.isolation) == kvpb.ReadCommitted
 }
 
-// stopPortal ends the execution; the portal stays.
+// stop ends a portal's execution and releases its operators. The portal keeps its name.
 func (s *Session) stopPortal(p *portal) error {
 	var err error
 	if p.query != nil {
@@ -322,7 +323,7 @@ func (s *Session) stopPortal(p *portal) error {
 	return err
 }
 
-// resetPortal makes the portal as Bind left it.
+// reset returns a portal to the state in which Bind left it.
 func (s *Session) resetPortal(p *portal) {
 	_ = s.stopPortal(p)
 	if p.cursor != nil {
@@ -332,7 +333,7 @@ func (s *Session) resetPortal(p *portal) {
 	p.started, p.done, p.count, p.sent, p.affected = false, false, 0, 0, 0
 }
 
-// closePortal ends a portal.
+// close stops a portal and removes it.
 func (s *Session) closePortal(p *portal) {
 	_ = s.stopPortal(p)
 	if p.cursor != nil {
@@ -344,7 +345,7 @@ func (s *Session) closePortal(p *portal) {
 		delete(s.portals, p.name)
 	}
 	if p.name == "" && p.cursor == nil && cap(p.parameters) <= maxKeptParameters {
-		// Values may be large; the slice is kept, they aren't.
+		// The slice is reused, but the values are dropped because they may be large.
 		clear(p.parameters)
 		*p = portal{parameters: p.parameters[:0], formats: p.formats[:0]}
 		s.free = p
@@ -361,8 +362,8 @@ func (s *Session) closePortals(which func(*portal) bool) {
 	}
 }
 
-// failPortals stops the transaction's portals whose serial number is greater than after. As in PostgreSQL they keep
-// their names until the client rolls back.
+// fail stops the transaction's portals whose serial number is greater than after. As in PostgreSQL, they keep their
+// names until the client rolls back.
 func (s *Session) failPortals(after int64) {
 	for _, p := range s.portals {
 		if !p.held && p.serial > after {
@@ -377,8 +378,7 @@ var tagNames = [...]string{
 	plan.TagMerge: "MERGE",
 }
 
-// writingName is how PostgreSQL calls a statement that a read-only transaction
-// may not run.
+// writingName returns PostgreSQL's name for a statement in the error of a read-only transaction.
 func writingName(n parser.Node, p *plan.Plan) string {
 	if q, ok := n.(*parser.Select); ok && p.Tag == plan.TagSelect && len(q.Locks) > 0 {
 		switch q.Locks[0].Strength {
@@ -395,7 +395,7 @@ func writingName(n parser.Node, p *plan.Plan) string {
 	return tagNames[p.Tag]
 }
 
-// tag is the command tag of the last run. It counts the rows that this run returned, if the statement returns any.
+// tag returns the command tag of the last run. If the statement returns rows, the tag counts those of that run.
 func (p *portal) tag() CommandTag {
 	tag := p.command
 	if tag.Rows = p.affected; p.columns != nil {
@@ -433,12 +433,12 @@ func (s *Session) runUtilityPortal(ctx context.Context, p *portal, store bool) (
 	return tag, nil
 }
 
-// output is where a utility statement's rows go.
+// output receives the rows of a utility statement.
 type output struct {
 	session  *Session
-	describe bool // the simple protocol: columns come first
+	describe bool // set in the simple protocol, where a RowDescription precedes the rows
 	formats  []int16
-	// If stores is set, the rows are kept in stored instead of being sent. It is nil until there is a row.
+	// If stores is set, the rows are collected in stored instead of being sent. stored is nil until there is a row.
 	stores        bool
 	stored        *exec.RowList
 	storedColumns []plan.ResultColumn
@@ -453,14 +453,14 @@ func (o *output) reset() {
 	o.stored, o.count = nil, 0
 }
 
-// columns announces columns, in the simple protocol.
+// columns sends a RowDescription, if the protocol requires one.
 func (o *output) columns(columns []plan.ResultColumn) {
 	if o.describe {
 		o.session.client.Columns(columns, nil)
 	}
 }
 
-// rows sends rows that are at hand.
+// rows sends or stores rows that have already been computed.
 func (o *output) rows(columns []plan.ResultColumn, rows [][]types.Datum) error {
 	if len(rows) == 0 {
 		return nil
@@ -510,15 +510,14 @@ func (o *output) store(columns []plan.ResultColumn, kinds []*types.T, rows [][]t
 	return nil
 }
 
-// internalQueryAs is internalQuery with the rights of a role.
+// internalQueryAs is internalQuery with the privileges of another role.
 func (s *Session) internalQueryAs(ctx context.Context, role string, n parser.Node) (affected int64, err error) {
 	defer s.actAs(role)()
 	_, affected, err = s.internalQuery(ctx, n)
 	return affected, err
 }
 
-// internalQuery runs a tree as a statement of the transaction, for the
-// session itself and for schema changes.
+// internalQuery runs a statement in the session's transaction on behalf of a schema change, and returns its rows.
 func (s *Session) internalQuery(ctx context.Context, n parser.Node) (rows [][]types.Datum, affected int64, err error) {
 	if !isPlanned(n) {
 		return nil, 0, pgerror.New(pgerror.Internal, "an internal statement that is not a query")

@@ -12,8 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// extended runs a step of the extended protocol; an error fails the
-// transaction.
+// runExtended runs the work for one message of the extended protocol. An error fails the transaction.
 func (s *Session) extended(text string, step func(ctx context.Context) error) error {
 	ctx := s.begin(text)
 	defer s.end()
@@ -27,8 +26,8 @@ func (s *Session) extended(text string, step func(ctx context.Context) error) er
 	return s.failed(s.failure(ctx, err))
 }
 
-// Parse prepares a statement under a name; "" is the unnamed one, which is
-// replaced. Parameter types that are 0 or missing are inferred.
+// Parse handles a Parse message. The name "" denotes the unnamed statement, which is replaced; any other name that is
+// in use is error 42P05. Parameter types that are 0 or missing are inferred.
 func (s *Session) Parse(name, text string, parameters []types.OID) error {
 	return s.extended(text, func(ctx context.Context) error {
 		if name == "" {
@@ -87,7 +86,7 @@ func duplicateStatement(name string) error {
 	return pgerror.Newf(pgerror.DuplicatePreparedStatement, "prepared statement \"%s\" already exists", name)
 }
 
-// check finds out a statement's parameters and columns.
+// describePrepared determines a statement's parameter types and result columns.
 func (s *Session) check(ctx context.Context, p *prepared) (err error) {
 	if p.statement.AST == nil || p.checked {
 		return nil
@@ -95,14 +94,14 @@ func (s *Session) check(ctx context.Context, p *prepared) (err error) {
 	if !p.planned() {
 		p.columns, p.parameters, err = s.describeUtility(ctx, p)
 	} else if err = s.currentPlan(ctx, p); err != nil && isAboutText(err) {
-		// An error of planning, such as that of 1/0, belongs to Bind, which plans the statement again.
+		// A planning error, such as that of 1/0, is reported by Bind, which plans the statement again.
 		p.columns, p.parameters, err = s.describe(ctx, p.statement.AST, p.text, p.declared)
 	}
 	p.checked = err == nil
 	return err
 }
 
-// describeUtility returns the columns and parameters of a statement that opt does not plan.
+// describeUtility returns the columns and parameter types of a utility statement.
 func (s *Session) describeUtility(
 	ctx context.Context, p *prepared,
 ) (columns []plan.ResultColumn, parameters []*types.T, err error) {
@@ -129,7 +128,7 @@ func (s *Session) describeUtility(
 	return columns, parameters, err
 }
 
-// indirectColumns returns the present columns of the statement or cursor that an EXECUTE or FETCH names, or nil if it
+// indirectColumns returns the current columns of the statement or cursor that an EXECUTE or FETCH names, or nil if it
 // does not exist. For other statements it returns their own columns.
 func (s *Session) indirectColumns(p *prepared) []plan.ResultColumn {
 	switch n := p.statement.AST.(type) {
@@ -151,7 +150,7 @@ func textColumn(name string) plan.ResultColumn {
 	return plan.ResultColumn{Name: name, Type: types.Text}
 }
 
-// DescribeStatement answers Describe of a statement.
+// DescribeStatement handles a Describe message for a prepared statement. It returns error 26000 if there is none.
 func (s *Session) DescribeStatement(name []byte) (d Description, err error) {
 	p, err := s.statement(name)
 	if err != nil {
@@ -182,7 +181,7 @@ func (s *Session) DescribeStatement(name []byte) (d Description, err error) {
 	return Description{Parameters: p.parameters, Columns: p.columns, ColumnsFailed: err != nil}, err
 }
 
-// DescribePortal answers Describe of a portal.
+// DescribePortal handles a Describe message for a portal. It returns error 34000 if there is none.
 func (s *Session) DescribePortal(name []byte) (d Description, err error) {
 	p, err := s.portal(name)
 	if err != nil {
@@ -194,7 +193,7 @@ func (s *Session) DescribePortal(name []byte) (d Description, err error) {
 	return Description{Columns: p.columns, Formats: p.formats}, nil
 }
 
-// refuse fails the transaction with an error.
+// refuse fails the transaction with an error that occurred outside a running statement.
 func (s *Session) refuse(err error) error {
 	return s.failed(clientError(err))
 }
@@ -221,17 +220,18 @@ func (s *Session) portal(name []byte) (*portal, error) {
 	return nil, pgerror.Newf(pgerror.InvalidCursorName, "portal \"%s\" does not exist", name)
 }
 
-// CloseStatement forgets a statement; it need not exist.
+// CloseStatement handles a Close message for a prepared statement, which need not exist.
 func (s *Session) CloseStatement(name []byte) { s.forgetStatement(string(name)) }
 
-// ClosePortal closes a portal; it need not exist.
+// ClosePortal handles a Close message for a portal, which need not exist.
 func (s *Session) ClosePortal(name []byte) {
 	if p := s.portals[string(name)]; p != nil {
 		s.closePortal(p)
 	}
 }
 
-// Bind makes a portal of a statement and its parameters. It plans the statement again if the schema has changed.
+// Bind handles a Bind message, which creates a portal from a statement and its parameter values. It replans the
+// statement if the schema has changed.
 func (s *Session) Bind(portalName, statementName []byte, a *BindArguments) error {
 	p, err := s.statement(statementName)
 	if err != nil {
@@ -256,8 +256,8 @@ func (s *Session) Bind(portalName, statementName []byte, a *BindArguments) error
 	return err
 }
 
-// bindInterruptibly is bind under statement_timeout and cancel requests. Short parameters are read without a timer,
-// because that cannot take long. An error fails the transaction.
+// bindInterruptibly calls bind subject to statement_timeout and cancel requests. Short parameters are read without a
+// timer, because that cannot take long. An error fails the transaction.
 func (s *Session) bindInterruptibly(portalName []byte, p *prepared, a *BindArguments) error {
 	const shortBytes = 1024
 	bytes := 0
@@ -281,7 +281,7 @@ func (s *Session) checkLockingQuery(p *prepared) error {
 		return nil
 	}
 	if s.temporary.schema != "" {
-		return nil // The rows may be those of temporary tables, which Execute finds out.
+		return nil // The rows may belong to temporary tables, which Execute checks.
 	}
 	return s.checkWritable(writingName(query, p.cached.plan))
 }
@@ -340,7 +340,7 @@ func (s *Session) bind(portalName []byte, p *prepared, a *BindArguments) error {
 	return nil
 }
 
-// parameterError says which parameter is wrong.
+// parameterError adds the parameter's number to the context of an error.
 func parameterError(err error, portal string, i int) error {
 	e := clientError(err)
 	copied := *e
@@ -352,7 +352,7 @@ func parameterError(err error, portal string, i int) error {
 	return &copied
 }
 
-// parameter reads a value in one of the two formats.
+// parseParameter reads a parameter value in text (0) or binary (1) format.
 func (s *Session) parameter(t *types.T, value []byte, format int16) (types.Datum, error) {
 	switch {
 	case value == nil:
@@ -372,7 +372,7 @@ func (s *Session) parameter(t *types.T, value []byte, format int16) (types.Datum
 	return types.Parse(&s.types, t, string(value))
 }
 
-// shortInteger reads an integer of up to nine digits.
+// ShortInteger parses an integer of up to nine digits without allocating. It returns false for any other text.
 func shortInteger(b []byte) (int64, bool) {
 	negative := len(b) > 0 && b[0] == '-'
 	if negative {
@@ -394,8 +394,8 @@ func shortInteger(b []byte) (int64, bool) {
 	return n, true
 }
 
-// Execute runs a portal, for at most limit rows unless that is 0. In an
-// implicit transaction that ends with it, it commits.
+// Execute handles an Execute message. It runs a portal for at most limit rows, or to completion if limit is 0. If a
+// Sync follows, it also commits an implicit transaction, so that a failed commit can still be retried.
 func (s *Session) Execute(name []byte, limit int64) error {
 	defer func() { s.preparing = 0 }()
 	p, err := s.portal(name)
@@ -429,13 +429,14 @@ func (s *Session) Execute(name []byte, limit int64) error {
 	})
 }
 
+// execute runs a portal, with transaction retries. last says that it is the last statement of an implicit transaction.
 func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool) error {
 	if err := p.checkRunnable(); err != nil {
 		return err
 	}
 	mysql := s.current.mysql
 	if mysql && !p.started && p.cursor == nil {
-		if !p.prepared.planned() { // it may commit, before it runs or as it does
+		if !p.prepared.planned() { // The statement may commit before or while it runs, which must not close its portal.
 			p.held = true
 			defer func() { p.held = false }()
 		}
@@ -490,6 +491,7 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 	return err
 }
 
+// executeOnce runs a portal within one attempt of the transaction.
 func (s *Session) executeOnce(ctx context.Context, p *portal, limit int64) (suspended bool, err error) {
 	if !p.started {
 		if err := s.statementAsOf(ctx, p.prepared); err != nil {
@@ -532,7 +534,8 @@ func (s *Session) executeOnce(ctx context.Context, p *portal, limit int64) (susp
 	return suspended, err
 }
 
-// Sync ends the implicit transaction. Its commit can be canceled and is subject to statement_timeout.
+// Sync handles a Sync message, which commits the implicit transaction. The commit can be canceled and is subject to
+// statement_timeout.
 func (s *Session) Sync() error {
 	s.preparing = 0
 	if s.tx.state != implicit {

@@ -9,7 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Rights returns the rights of the current user. It implements catalog.SessionState.
+// Rights implements catalog.SessionState. It returns the rights of the current user.
 func (s *Session) Rights(ctx context.Context) (*catalog.Rights, error) { return s.rightsOf(ctx, "") }
 
 // rightsOf returns the rights of a role, or of the current user if role is empty.
@@ -18,7 +18,7 @@ func (s *Session) rightsOf(ctx context.Context, role string) (*catalog.Rights, e
 	return s.tx.catalog.Rights(ctx, cmp.Or(role, s.CurrentUser()))
 }
 
-// require returns error 42501 unless the current user has at least one of some privileges on an object.
+// require returns error 42501 unless the current user has at least one of the given privileges on an object.
 func (s *Session) require(ctx context.Context, d catalog.Descriptor, anyOf catalog.Privileges) error {
 	rights, err := s.Rights(ctx)
 	if err != nil {
@@ -27,7 +27,7 @@ func (s *Session) require(ctx context.Context, d catalog.Descriptor, anyOf catal
 	return rights.Require(d, anyOf)
 }
 
-// requireSchema returns error 42501 if a schema of the name exists and the current user may not use it.
+// requireSchema returns error 42501 if the named schema exists and the current user may not use it.
 func (s *Session) requireSchema(ctx context.Context, name string) error {
 	if name == "" {
 		return nil
@@ -48,7 +48,7 @@ func (s *Session) requireRole(ctx context.Context, role, message string) error {
 	return err
 }
 
-// identities are the roles that a session has logged in as or has switched to.
+// identities records the IDs of the roles that a session has logged in as or has switched to.
 //
 // Sessions, grants and cached plans refer to roles by name. If a role is dropped or renamed and another one takes its
 // name, a session that is still open would get the new role's privileges, so it is terminated instead.
@@ -95,9 +95,10 @@ func (s *Session) RowSecurityActive(ctx context.Context, table types.OID) (bool,
 	return ok && rights.Restricted(t), err
 }
 
-// actAs makes role the current user while the session runs expressions that role has written, on behalf of another
-// user. PostgreSQL calls this a security-restricted operation. The caller must call the result afterwards, which also
-// restores the settings: the expressions could otherwise change search_path and capture the user's later statements.
+// actAs makes role the current user while the session evaluates expressions that role has written, on behalf of another
+// user. PostgreSQL calls this a security-restricted operation. The caller must call restore afterwards, which also
+// restores the settings, because the expressions could otherwise change search_path and capture the user's later
+// statements.
 func (s *Session) actAs(role string) (restore func()) {
 	acting, current, lasting := s.acting, s.current, s.lasting
 	s.acting = role

@@ -23,53 +23,54 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// PostgresVersion is the version of PostgreSQL whose behaviour sessions show.
+// PostgresVersion is the version of PostgreSQL that sessions report and emulate.
 const PostgresVersion = "15.18"
 
-// Config is what a Server is made of.
+// Config holds the dependencies and limits of a Server.
 type Config struct {
 	DB      *txn.DB
 	Catalog *catalog.Manager
-	// Jobs runs what schema changes leave to be done; nil: they refuse what needs
-	// it.
+	// Jobs runs the background work of schema changes. If it is nil, schema changes that need a job fail.
 	Jobs      *jobs.Registry
 	Clock     *hlc.Clock
 	Node      kvpb.NodeID
 	ClusterID string
-	Version   string // Cairn's
+	Version   string // Cairn's own version
 	Logger    *slog.Logger
 	// Audit receives a record of each schema change, GRANT and REVOKE. It may be nil.
 	Audit *slog.Logger
 	// TLS is set if clients can encrypt their connections. It is the value of the setting "ssl".
 	TLS bool
-	// Peers reaches the other nodes; nil: there are none.
+	// Peers reaches the other nodes. It is nil if there are none.
 	Peers Peers
-	// FollowerReadAge is how old a moment must be for all replicas to answer reads of it;
-	// nil: one is as good as the other.
+	// FollowerReadAge returns how old a timestamp must be for any replica to serve reads at it. It may be nil if there
+	// are no followers.
 	FollowerReadAge func() time.Duration
-	// Locks returns locks of this node's ranges, at most so many; nil: none.
+	// Locks returns up to limit locked keys of this node's ranges. It may be nil.
 	Locks func(limit int) []LockedKey
-	// Parts divides a span of keys by the nodes that serve them; nil: this one serves all.
+	// Parts divides a key span by the nodes that hold its leases. If it is nil, this node serves all keys.
 	Parts func(context.Context, kvpb.Span) []exec.Part
-	// Cuts is that of exec.Env.
+	// Cuts returns split keys for a parallel scan of a key span. It is passed to the executor and may be nil.
 	Cuts func(start, end []byte) [][]byte
-	// MaxSQLMemory bounds the memory of all queries, in bytes; 0: no bound.
+	// MaxSQLMemory limits the total memory of all queries and sessions, in bytes. One session may use half of it. 0
+	// means no limit.
 	MaxSQLMemory int64
-	// Disk takes what has no room there; nil: queries fail instead.
+	// Disk holds the temporary files of queries that spill. If it is nil, such queries fail.
 	Disk *exec.Disk
 }
 
-// Server is the SQL layer of a node.
+// Server is the SQL layer of a node. It owns the sessions and the state that they share, such as the statement cache
+// and the plan cache. It is safe for concurrent use.
 type Server struct {
 	config     Config
 	memory     *exec.Memory
 	plans      cache[planKey, *cachedPlan]
 	texts      textCache
-	standard   *settings // the defaults
-	started    int64     // timestamptz
+	standard   *settings // the default settings
+	started    int64     // a timestamptz
 	statements atomic.Int64
-	numbers    atomic.Uint64 // transactions' numbers
-	reminding  atomic.Bool   // see remindPeers
+	numbers    atomic.Uint64 // the counter behind txid_current
+	reminding  atomic.Bool   // see notifyPeers
 	reminders  sync.WaitGroup
 	tallies    tallies
 
@@ -79,7 +80,7 @@ type Server struct {
 	closed   bool
 }
 
-// NewServer returns a server.
+// NewServer returns a server, which the caller must eventually close.
 func NewServer(c Config) (*Server, error) {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
@@ -92,28 +93,29 @@ func NewServer(c Config) (*Server, error) {
 	return s, nil
 }
 
-// now is the present moment as a timestamptz.
+// now returns the current time as a timestamptz.
 func (s *Server) now() int64 {
 	return s.config.Clock.PhysicalNow()/1000 - unixToPostgresMicros
 }
 
-// unixToPostgresMicros is 2000-01-01 in µs of Unix.
+// unixToPostgresMicros is PostgreSQL's epoch, 2000-01-01, in microseconds since the Unix epoch.
 const unixToPostgresMicros = 946684800 * 1e6
 
-// Sessions returns how many sessions there are.
+// Sessions returns the number of open sessions.
 func (s *Server) Sessions() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return len(s.sessions)
 }
 
-// MemoryBytes returns how much memory queries use.
+// MemoryBytes returns the memory that is charged to queries and sessions.
 func (s *Server) MemoryBytes() int64 { return s.memory.Used() }
 
-// Statements returns how many statements were begun.
+// Statements returns the number of statements begun so far. A statement of the extended protocol counts once for each
+// message that does work for it.
 func (s *Server) Statements() int64 { return s.statements.Load() }
 
-// Close ends all sessions' statements; the connections are pgwire's to close.
+// Close terminates all sessions and stops the server's background work. Package pgwire closes the connections.
 func (s *Server) Close() {
 	s.mu.Lock()
 	s.closed = true
@@ -129,8 +131,8 @@ func (s *Server) Close() {
 	s.tallies.close()
 }
 
-// Role returns a role for authentication, or nil if there is none, and the names of itself and of all roles that it is
-// a member of. The role has no password if that has expired.
+// Role returns a role for authentication, or nil if there is none. groups holds its name and the names of all roles
+// that it is a member of. An expired password is removed from the result.
 func (s *Server) Role(ctx context.Context, name string) (role *catalog.Role, groups []string, err error) {
 	err = s.read(ctx, catalog.Names{Database: catalog.DefaultDatabaseName}, func(x *catalog.Transaction) error {
 		if role, err = x.RoleNamed(ctx, name); role != nil {
@@ -145,7 +147,7 @@ func (s *Server) Role(ctx context.Context, name string) (role *catalog.Role, gro
 	return role, groups, err
 }
 
-// read runs fn over the schema as it is now.
+// read runs fn in a new read-only transaction that sees the current schema.
 func (s *Server) read(ctx context.Context, names catalog.Names, fn func(*catalog.Transaction) error) error {
 	err := s.config.DB.Run(ctx, txn.Options{Name: "session", ReadOnly: true},
 		func(ctx context.Context, t *txn.Txn) error {
@@ -159,19 +161,19 @@ func (s *Server) read(ctx context.Context, names catalog.Names, fn func(*catalog
 	return nil
 }
 
-// StartupSetting is a setting that the client asked for when it connected.
+// StartupSetting is a setting from the client's startup packet.
 type StartupSetting struct{ Name, Value string }
 
-// ConnectRequest says who wants a session. The user is authenticated already.
+// ConnectRequest describes the client of a new session. The user has already been authenticated.
 type ConnectRequest struct {
 	User, Database               string
 	Settings                     []StartupSetting
 	ClientAddress, ServerAddress netip.AddrPort
 }
 
-// Connect begins a session: 3D000 where the database doesn't exist, 28000
-// where the role doesn't, and the errors of settings. The session ends with
-// Close.
+// Connect opens a session, which the caller must close. It returns error 28000 if the role does not exist or may not
+// log in, 3D000 if the database does not exist, 42501 without the CONNECT privilege, 53300 if a connection limit is
+// reached, or the error of an invalid setting.
 func (s *Server) Connect(r ConnectRequest, client Client) (*Session, error) {
 	session := newSession(s, r, client)
 	if err := s.register(session); err != nil {
@@ -184,7 +186,7 @@ func (s *Server) Connect(r ConnectRequest, client Client) (*Session, error) {
 	return session, nil
 }
 
-// register gives a session its process ID and secret key, and makes it visible to others.
+// register gives a session its process ID and secret key, and makes it visible to other sessions.
 func (s *Server) register(session *Session) error {
 	var secret [4]byte
 	if _, err := rand.Read(secret[:]); err != nil {
@@ -197,8 +199,8 @@ func (s *Server) register(session *Session) error {
 		return pgerror.New(pgerror.CannotConnectNow, "the database system is shutting down")
 	}
 	for {
-		// Process ids are unique in the cluster as long as there are fewer than
-		// 2,048 nodes, and are not given out again soon.
+		// A process ID consists of 11 bits of the node ID and a 20-bit counter. It is unique in the cluster as long as
+		// node IDs are below 2,048, and is not reused soon.
 		s.lastPID = (s.lastPID + 1) & (1<<20 - 1)
 		session.pid = int32(s.config.Node&0x7ff)<<20 | s.lastPID
 		if _, taken := s.sessions[session.pid]; !taken && session.pid != 0 {

@@ -141,7 +141,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	return s
 }
 
-// noTime is a timestamp that isn't known.
+// noTime represents an unknown timestamptz.
 const noTime = -1 << 63
 
 func (s *Session) names() catalog.Names {
@@ -151,13 +151,13 @@ func (s *Session) names() catalog.Names {
 	}
 }
 
-// ProcessID is the session's id in BackendKeyData.
+// ProcessID returns the session's process ID, as sent in BackendKeyData.
 func (s *Session) ProcessID() int32 { return s.pid }
 
-// Secret is what a cancel request must know.
+// Secret returns the secret key that a cancel request must present.
 func (s *Session) Secret() int32 { return s.secret }
 
-// Status is the byte of ReadyForQuery: I, T or E.
+// Status returns the transaction status for ReadyForQuery: 'I' (idle), 'T' (in a block) or 'E' (in a failed block).
 func (s *Session) Status() byte {
 	switch s.tx.state {
 	case inBlock:
@@ -169,8 +169,7 @@ func (s *Session) Status() byte {
 	}
 }
 
-// Cancel cancels the statement that runs, if one does. It is safe for
-// concurrent use.
+// Cancel cancels the running statement, if there is one. It is safe for concurrent use.
 func (s *Session) Cancel() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -179,8 +178,8 @@ func (s *Session) Cancel() {
 	}
 }
 
-// Terminate ends the session as soon as its statement notices. It is safe
-// for concurrent use.
+// Terminate cancels the running statement and makes the connection end the session with the given FATAL error. It is
+// safe for concurrent use.
 func (s *Session) Terminate(reason *pgerror.Error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -193,10 +192,11 @@ func (s *Session) Terminate(reason *pgerror.Error) {
 // StatementContext returns a context that ends when the running statement is canceled, times out or is terminated.
 func (s *Session) StatementContext() context.Context { return s.types.Ctx }
 
-// Terminated returns why the session must end, nil while it needn't.
+// Terminated returns the reason given to Terminate, or nil if the session has not been terminated.
 func (s *Session) Terminated() *pgerror.Error { return s.terminated.Load() }
 
-// Close ends the session: what it has not committed is rolled back.
+// Close ends the session. It rolls back the open transaction, and releases the session's locks, temporary tables and
+// memory.
 func (s *Session) Close() {
 	s.closePortals(func(*portal) bool { return true })
 	s.rollback()
@@ -210,8 +210,8 @@ func (s *Session) Close() {
 	s.cancel(context.Canceled)
 }
 
-// IdleTimeout is how long the session may wait for its client in its present
-// state, 0: for ever, and what to say when the time is over.
+// IdleTimeout returns how long the session may wait for its client in its current state, or 0 if there is no limit, and
+// the error to report when that time has passed.
 func (s *Session) IdleTimeout() (time.Duration, *pgerror.Error) {
 	if s.tx.state == inBlock || s.tx.state == failedBlock {
 		return s.current.idleTransaction, idleInTransactionTimeout
@@ -219,8 +219,8 @@ func (s *Session) IdleTimeout() (time.Duration, *pgerror.Error) {
 	return s.current.idleSession, idleSessionTimeout
 }
 
-// begin marks the beginning of a statement: its time, what pg_stat_activity
-// shows, and a context that cancel requests end.
+// beginRequest begins the work for a protocol message. It sets the statement timestamp, updates pg_stat_activity and
+// starts the statement timeout. Cancel requests cancel the returned context.
 func (s *Session) begin(text string) context.Context {
 	s.server.statements.Add(1)
 	now := s.server.now()
@@ -242,7 +242,8 @@ func (s *Session) begin(text string) context.Context {
 	return s.ctx
 }
 
-// remainingTimeout returns what Parse, Bind and Describe have left of statement_timeout, or 0 if there is no timeout.
+// remainingTimeout returns the part of a statement timeout that Parse, Bind and Describe have not used, or 0 if there
+// is no timeout.
 func (s *Session) remainingTimeout() time.Duration {
 	if s.current.statementTimeout == 0 {
 		return 0
@@ -278,7 +279,7 @@ func (s *Session) setTimeoutLocked(after time.Duration) {
 	s.timeout = timer
 }
 
-// end marks the end of a statement.
+// endRequest ends the work that beginRequest began.
 func (s *Session) end() {
 	s.held.Release(&s.queryBytes)
 	s.held.Release(&s.rowBytes)
@@ -302,15 +303,15 @@ func (s *Session) end() {
 	s.types.Ctx = s.ctx
 }
 
-// guard runs a part of a statement. A panic in it becomes an error of the
-// session, which ends: whatever it held may be broken.
+// catchPanic calls fn and turns a panic into an error. A panic also terminates the session, whose state may be
+// inconsistent.
 func (s *Session) guard(fn func() error) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			s.server.config.Logger.Error("a statement failed with a panic", "panic", fmt.Sprint(r),
+			s.server.config.Logger.Error("statement panicked", "panic", fmt.Sprint(r),
 				"statement", s.dialect().redact(s.query), "stack", string(debug.Stack()))
 			e := pgerror.Newf(pgerror.Internal, "internal error: %v", r).
-				WithHint("The session ends. Please report this with the statement that led to it.")
+				WithHint("The session is terminated. Please report this error with the statement that caused it.")
 			s.Terminate(e)
 			err = e
 		}
@@ -318,8 +319,8 @@ func (s *Session) guard(fn func() error) (err error) {
 	return fn()
 }
 
-// failure turns an error of a statement into the one that the client sees;
-// what comes of a cancelled context is told by its cause.
+// statementError converts a statement's error to the one that the client sees. If ctx was canceled, its cause says
+// whether that was due to a cancel request, a timeout or termination.
 func (s *Session) failure(ctx context.Context, err error) *pgerror.Error {
 	if e, ok := errors.AsType[*pgerror.Error](err); ok && e.Code != pgerror.QueryCanceled {
 		s.nameBlockers(ctx, err, e)
@@ -335,14 +336,15 @@ func (s *Session) failure(ctx context.Context, err error) *pgerror.Error {
 	return e
 }
 
-// Fail tells of an error of the protocol: the transaction fails, but for a block in MySQL's dialect.
+// Fail reports a protocol error to the session. It fails the transaction, unless the dialect lets a transaction block
+// continue after errors.
 func (s *Session) Fail() {
 	if !s.current.mysql || s.tx.state != inBlock {
 		s.fail()
 	}
 }
 
-// failed ends a statement with an error, and returns it as the client is to see it.
+// failStatement ends a statement with an error, and returns the error in the form that the client sees.
 func (s *Session) failed(e *pgerror.Error) error {
 	numbered := s.current.mysql
 	if !s.survives(e) {
@@ -357,7 +359,7 @@ func (s *Session) failed(e *pgerror.Error) error {
 	return mysqltypes.Numbered(e)
 }
 
-// fail puts the transaction into the state that follows from an error.
+// failTransaction rolls back an implicit transaction, or puts a transaction block into the failed state.
 func (s *Session) fail() {
 	switch s.tx.state {
 	case implicit, idle:
@@ -366,18 +368,20 @@ func (s *Session) fail() {
 		recoverable := s.abortSubtransaction()
 		s.tx.state, s.tx.failedAt = failedBlock, s.portalSerial
 		if !recoverable {
-			// Settings return at once, so that ROLLBACK is not subject to a statement_timeout that it would undo.
+			// The settings are restored at once, so that ROLLBACK is not subject to a statement_timeout that it would
+			// undo.
 			s.current, s.lasting = s.tx.beforeCurrent, s.tx.beforeLasting
 			s.applySettings()
 			s.failPortals(0)
-			// Nothing can bring it back: others needn't wait for its locks.
+			// The transaction cannot recover, so other sessions need not wait for its locks until the client rolls
+			// back.
 			s.release()
 		}
 	}
 }
 
-// Query runs a text of the simple protocol: statements without a block are
-// one implicit transaction.
+// Query handles a Query message of the simple protocol. Consecutive statements outside a transaction block form one
+// implicit transaction.
 func (s *Session) Query(text string) error {
 	s.preparing = 0
 	ctx := s.begin(text)
@@ -393,7 +397,8 @@ func (s *Session) Query(text string) error {
 	return s.failed(s.failure(ctx, err))
 }
 
-// runText runs a text, each part of it in the dialect that holds when it is reached.
+// runQueryString runs all statements of a query string. If a statement changes the dialect, the rest of the string is
+// parsed in the new one.
 func (s *Session) runText(ctx context.Context, text string) error {
 	for {
 		part := text
@@ -407,13 +412,15 @@ func (s *Session) runText(ctx context.Context, text string) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		text = strings.Repeat(" ", utf8.RuneCountInString(text[:end])) + text[end:] // so that positions stay
+		// The padding keeps error positions relative to the original string.
+		text = strings.Repeat(" ", utf8.RuneCountInString(text[:end])) + text[end:]
 		s.query = text
 		s.restartTimeout()
 	}
 }
 
-// runPart runs the statements of a text as long as the dialect stays, and returns where the others begin.
+// runInDialect runs the statements of a query string until the dialect changes, and returns the offset of the first
+// statement that it did not run.
 func (s *Session) runPart(ctx context.Context, text string) (end int, _ error) {
 	list, err := s.statementsOf(text)
 	if err != nil {
@@ -425,7 +432,7 @@ func (s *Session) runPart(ctx context.Context, text string) (end int, _ error) {
 		}
 		s.client.Empty()
 	} else {
-		s.ClosePortal(nil) // The statements take the place of the unnamed portal.
+		s.ClosePortal(nil) // The statements replace the unnamed portal.
 	}
 	for begin := 0; begin < len(list); {
 		if begin > 0 {
@@ -448,9 +455,9 @@ func (s *Session) runPart(ctx context.Context, text string) (end int, _ error) {
 	return len(text), nil
 }
 
-// runUnit runs the statements that fail, and are repeated, together: all up to
-// the end of an implicit transaction, or one of a block. It returns how many
-// they were. several says whether their query string has more than one statement.
+// runRetryUnit runs the leading statements of list that fail and are retried together: all up to the end of an implicit
+// transaction, or one statement of a transaction block. It returns their number. several says whether their query
+// string has more than one statement.
 func (s *Session) runUnit(ctx context.Context, list []*prepared, several bool) (n int, err error) {
 	if s.current.mysql {
 		list = list[:1]
@@ -481,7 +488,7 @@ func (s *Session) runUnit(ctx context.Context, list []*prepared, several bool) (
 			}
 			s.client.Complete(tag)
 			if s.tx.state != implicit {
-				// A block began or ended: what came before it stands.
+				// A block has begun or ended, so the statements so far must not be retried with later ones.
 				return nil
 			}
 		}
@@ -498,7 +505,7 @@ func (s *Session) runSimple(ctx context.Context, p *prepared, several bool) (Com
 		return CommandTag{}, err
 	}
 	if s.tx.state == idle {
-		s.tx.prepare(s) // the text's transaction before may have had other modes
+		s.tx.prepare(s) // An earlier transaction of the query string may have had other modes.
 		s.tx.state = implicit
 	}
 	s.tx.several, s.tx.followed = several && s.tx.state == implicit, false
@@ -509,12 +516,12 @@ func (s *Session) runSimple(ctx context.Context, p *prepared, several bool) (Com
 	if !p.planned() {
 		return s.runUtility(ctx, p, nil, &output{session: s, describe: true})
 	}
-	p.checked = false // nobody has been told of its columns yet
+	p.checked = false // The client has not been told the columns yet, so they may change.
 	portal := s.newPortal("", p, nil, nil)
 	portal.simple = true
 	defer func() {
 		s.closePortal(portal)
-		if !p.kept { // A query string may have any number of statements, so their plans must not add up.
+		if !p.kept { // A query string may have any number of statements, so their plans must not accumulate.
 			p.cached, p.executable = nil, nil
 		}
 	}()
@@ -531,7 +538,7 @@ func (s *Session) runSimple(ctx context.Context, p *prepared, several bool) (Com
 	return portal.tag(), s.endAsOf(ctx, p)
 }
 
-// checkFailed refuses all but the ends of a failed block.
+// checkFailed returns error 25P02 in a failed block, unless the statement ends the block or rolls back to a savepoint.
 func (s *Session) checkFailed(ast parser.Node) error {
 	if s.tx.state != failedBlock {
 		return nil
@@ -550,12 +557,11 @@ func errInFailedBlock() error {
 		"current transaction is aborted, commands ignored until end of transaction block")
 }
 
-// ResultsBuffer is how many bytes of output are to be held back until they are
-// asked for.
+// ResultsBuffer returns the value of results_buffer_size in bytes, which is how much output the connection should
+// buffer before it sends any.
 func (s *Session) ResultsBuffer() int { return s.current.resultsBuffer }
 
-// Changed calls report with the parameters of which clients are told and
-// which changed since the last call.
+// Changed calls report for each ParameterStatus setting whose value has changed since the previous call.
 func (s *Session) Changed(report func(name, value string)) {
 	if s.checked == s.current {
 		return
@@ -574,7 +580,7 @@ func (s *Session) Changed(report func(name, value string)) {
 	s.shownName = s.current.applicationName
 }
 
-// notice sends a message beside the result, if the client wants such ones.
+// notice sends a notice to the client, unless client_min_messages suppresses it.
 func (s *Session) notice(severity string, e *pgerror.Error) {
 	level := slices.Index(messageLevels, lower(severity))
 	if severity != "INFO" && level >= 0 && level < s.current.minMessages {

@@ -16,13 +16,14 @@ import (
 
 var searchPathSetting = &setting{name: "search_path", standard: `"$user", public`}
 
-// isCustomSetting reports whether a name is one of an extension or an application, which have two or more parts.
+// IsCustom reports whether a name is that of a custom parameter, such as "app.user", which has two or more parts.
 func isCustomSetting(name string) bool { return strings.Contains(name, ".") }
 
 var customSettingName = regexp.MustCompile(
 	`^([A-Za-z_[:^ascii:]][\w$[:^ascii:]]*\.)+[A-Za-z_[:^ascii:]][\w$[:^ascii:]]*$`)
 
-// settingToAssign is findSetting for a name that is about to get a value, which creates a custom setting.
+// FindForAssignment is like Find, but also accepts any valid name of a custom parameter, because assigning a value
+// creates one.
 func settingToAssign(name string) (*setting, error) {
 	g, err := findSetting(name)
 	switch {
@@ -35,7 +36,7 @@ func settingToAssign(name string) (*setting, error) {
 	return &setting{name: name, kind: "string", context: "user"}, nil
 }
 
-// settable refuses settings that sessions can't change.
+// Settable returns error 55P02 if a session cannot change the parameter.
 func (g *setting) settable() error {
 	switch g.context {
 	case "internal":
@@ -52,7 +53,7 @@ func (g *setting) settable() error {
 	return nil
 }
 
-// namesRole reports whether the setting is that of SET ROLE or SET SESSION AUTHORIZATION, which setRole must assign.
+// NamesRole reports whether the parameter is that of SET ROLE or SET SESSION AUTHORIZATION.
 func (g *setting) namesRole() bool { return g.name == "role" || g.name == "session_authorization" }
 
 // authorizeSetting returns an error unless the current user may change a setting. Every way to change one calls it:
@@ -122,7 +123,7 @@ func (s *Session) runSetModes(ctx context.Context, n *parser.Set) error {
 		if s.tx.state != inBlock && !s.tx.several {
 			s.notice("WARNING",
 				pgerror.New(pgerror.NoActiveSQLTransaction, "SET TRANSACTION can only be used in transaction blocks"))
-			// It takes effect all the same, for the statements that follow before a Sync.
+			// It nevertheless applies to the statements that follow before the next Sync.
 		}
 		return s.setModes(ctx, n.Modes)
 	}
@@ -139,7 +140,7 @@ func (s *Session) runSetModes(ctx context.Context, n *parser.Set) error {
 	return nil
 }
 
-// assign gives a setting a value and returns it as SHOW prints it.
+// assign validates and sets the value of a setting, and returns the value as SHOW prints it.
 func (s *Session) assign(g *setting, text string, local bool) (string, error) {
 	switch g.name {
 	case "transaction_isolation":
@@ -250,7 +251,7 @@ func (s *Session) become(g *setting, role *catalog.Role, local bool) {
 	s.put(settingTable["is_superuser"], onOff(role.Superuser), local)
 }
 
-// put stores a value that is canonical.
+// put stores and applies a value that is already in canonical form. local is set for SET LOCAL.
 func (s *Session) put(g *setting, value string, local bool) {
 	if isCustomSetting(g.name) && !s.customSettings[lower(g.name)] {
 		s.customSettings[lower(g.name)] = true
@@ -268,7 +269,7 @@ func (s *Session) put(g *setting, value string, local bool) {
 	s.applySettings()
 }
 
-// resetSetting returns a setting to what it was when the session began.
+// resetSetting restores the value that a setting had when the session began.
 func (s *Session) resetSetting(g *setting, local bool) error {
 	switch g.name {
 	case "transaction_isolation", "transaction_read_only", "transaction_deferrable":
@@ -289,7 +290,7 @@ func (s *Session) resetSetting(g *setting, local bool) error {
 	return nil
 }
 
-// resetAll is RESET ALL. Who the session is stays.
+// resetAll implements RESET ALL, which leaves the session's role unchanged.
 func (s *Session) resetAll() error {
 	next := s.initial
 	for _, name := range []string{"session_authorization", "role", "is_superuser"} {
@@ -303,7 +304,8 @@ func (s *Session) resetAll() error {
 	return nil
 }
 
-// applySettings carries the settings in force to where they work.
+// applySettings copies the current settings to the evaluation context and to name resolution. It must be called after
+// each change of settings.
 func (s *Session) applySettings() {
 	s.held.Trim(&s.settingsBytes, s.settingsSize())
 	v := s.current
@@ -317,7 +319,7 @@ func (s *Session) applySettings() {
 		v.dateOrder, v.intervalStyle, v.extraFloatDigits, v.byteaEscape
 }
 
-// applyNames tells the transaction where names lead to.
+// applyNames passes the current search path, user and temporary schema to the transaction's catalog.
 func (s *Session) applyNames() {
 	s.appliedNames = s.planNames()
 	if s.tx.catalog != nil {
@@ -325,7 +327,7 @@ func (s *Session) applyNames() {
 	}
 }
 
-// show returns a setting as SHOW prints it.
+// show returns the value of a setting as SHOW prints it.
 func (s *Session) show(g *setting) string {
 	modes := s.tx.state != idle
 	switch g.name {
@@ -356,7 +358,7 @@ func (s *Session) show(g *setting) string {
 	return s.current.get(g)
 }
 
-// showName finds what SHOW names; special spellings come as their settings.
+// find returns the built-in parameter with the given name, or a custom parameter that the session has set.
 func (s *Session) showSetting(name string) (*setting, error) {
 	g, err := findSetting(name)
 	if err == nil {
@@ -406,7 +408,7 @@ func (s *Session) runShow(n *parser.Show, out *output) error {
 	return out.rows(columns, rows)
 }
 
-// runDiscard is DISCARD.
+// runDiscard runs DISCARD.
 func (s *Session) runDiscard(ctx context.Context, target string) (string, error) {
 	switch target {
 	case "all":

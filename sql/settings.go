@@ -14,21 +14,20 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// settings are the values of a session's settings. They are immutable: SET
-// makes new ones, and a transaction that is rolled back returns to the old.
+// Values holds a value for every parameter. It is immutable: SET makes a new Values, and a rollback returns to the old
+// one.
 type settings struct {
-	// values holds those that differ from the default, by lower-case name, as SHOW
-	// prints them.
+	// values holds the values that have been set, by lower-case name, as SHOW prints them.
 	values map[string]string
-	bytes  int64 // of values
+	bytes  int64 // the size of values
 
-	// What values mean, for those that have an effect here.
+	// The remaining fields are the parsed values of the parameters that Cairn acts on.
 	statementTimeout, lockTimeout time.Duration
 	idleTransaction, idleSession  time.Duration
 	minMessages                   int
 	isolation                     string
-	resultsBuffer                 int   // bytes
-	tempFileLimit                 int64 // bytes of a query, 0: none
+	resultsBuffer                 int   // in bytes
+	tempFileLimit                 int64 // in bytes per query; 0 means no limit
 	readOnly, deferrable          bool
 	searchPath                    []string
 	location                      *time.Location
@@ -38,13 +37,14 @@ type settings struct {
 	extraFloatDigits              types.ExtraFloatDigits
 	byteaEscape                   bool
 	applicationName               string
-	// mysql: that is the dialect. backslashes: the client has asked to be told that they escape in it.
+	// MySQL is set if the dialect is MySQL's. BackslashEscapes is set if the client has turned
+	// standard_conforming_strings off, which only that dialect allows.
 	mysql, backslashes bool
-	// disabled are the planner's methods that are off.
+	// Disabled holds the planner methods that the enable_* parameters turn off.
 	disabled plan.Methods
 }
 
-// methodSettings are the settings that turn off methods of the planner.
+// methodSettings maps the enable_* parameters to the planner methods that they control.
 var methodSettings = map[string]plan.Methods{
 	"enable_seqscan":          plan.SequentialScans,
 	"enable_indexscan":        plan.IndexScans,
@@ -58,11 +58,11 @@ var methodSettings = map[string]plan.Methods{
 	"enable_hashagg":          plan.HashAggregates,
 }
 
-// messageLevels are the levels of client_min_messages, rising.
+// MessageLevels lists the levels of client_min_messages in ascending order.
 var messageLevels = []string{"debug5", "debug4", "debug3", "debug2", "debug1", "log", "info", "notice", "warning",
 	"error"}
 
-// standardSettings are the defaults.
+// Defaults returns the default values of all parameters.
 func standardSettings() *settings {
 	v := &settings{values: map[string]string{}}
 	for _, g := range settingList {
@@ -73,7 +73,7 @@ func standardSettings() *settings {
 	return v
 }
 
-// get returns a value as SHOW prints it.
+// Get returns the value of a parameter as SHOW prints it.
 func (v *settings) get(g *setting) string {
 	if value, ok := v.values[strings.ToLower(g.name)]; ok {
 		return value
@@ -81,7 +81,7 @@ func (v *settings) get(g *setting) string {
 	return g.standard
 }
 
-// with returns settings in which one has another value, which is canonical.
+// With returns a copy of v in which one parameter has another value. The value must be in canonical form.
 func (v *settings) with(g *setting, value string) *settings {
 	n := *v
 	n.values = maps.Clone(v.values)
@@ -97,9 +97,10 @@ func (v *settings) with(g *setting, value string) *settings {
 	return &n
 }
 
+// Size estimates the memory of a named value in bytes.
 func settingSize(name, value string) int64 { return settingBytes + int64(len(name)+len(value)) }
 
-// installSettings says what settings do.
+// installHooks sets the read and apply functions of the parameters that have them.
 func installSettings() {
 	apply := func(name string, f func(v *settings, value string)) { settingTable[strings.ToLower(name)].apply = f }
 	read := func(name string, f func(text string) (string, error)) { settingTable[strings.ToLower(name)].read = f }
@@ -123,7 +124,7 @@ func installSettings() {
 	apply(tempFiles.name, func(v *settings, value string) {
 		kilobytes, _ := tempFiles.readNumber(value)
 		if v.tempFileLimit = max(int64(kilobytes)<<10, 0); kilobytes == 0 {
-			v.tempFileLimit = 1 // nothing fits
+			v.tempFileLimit = 1 // 0 forbids temporary files, so use a limit that no file fits in.
 		}
 	})
 	apply("client_min_messages", func(v *settings, value string) { v.minMessages = slices.Index(messageLevels, value) })
@@ -176,7 +177,7 @@ func installSettings() {
 	})
 	apply("TimeZone", func(v *settings, value string) { _, v.location, _ = loadZone(value) })
 	read("application_name", func(text string) (string, error) {
-		// As PostgreSQL: what isn't printable ASCII becomes a question mark.
+		// As in PostgreSQL, each byte that is not printable ASCII becomes a question mark.
 		b := []byte(text)
 		for i, c := range b {
 			if c < 32 || c > 126 {
@@ -187,6 +188,7 @@ func installSettings() {
 	})
 }
 
+// ReadEncoding validates a client encoding. It returns an error for any encoding other than UTF-8.
 func readEncoding(text string) (string, error) {
 	var letters strings.Builder
 	for _, c := range strings.ToLower(text) {
@@ -206,7 +208,7 @@ func readEncoding(text string) (string, error) {
 	return "", settingTable["client_encoding"].invalid(text)
 }
 
-// dateStyleNames and dateOrderNames are as SHOW prints them.
+// dateStyleNames and dateOrderNames are spelled as SHOW prints them.
 var (
 	dateStyleNames = []string{"ISO", "Postgres", "SQL", "German"}
 	dateOrderNames = []string{"MDY", "DMY", "YMD"}
@@ -223,8 +225,8 @@ func readTextSearchConfiguration(text string) (string, error) {
 	return "pg_catalog." + types.Regconfig.Text(nil, d), nil
 }
 
-// readDateStyle reads a value of DateStyle. If text names only the style or only the order, the other is taken from
-// current.
+// ReadDateStyle returns the canonical form of a DateStyle value. If text names only the style or only the order, the
+// other is taken from current.
 func readDateStyle(text, current string) (string, error) {
 	style, unchangedOrder, _ := strings.Cut(current, ", ")
 	order := ""
@@ -280,7 +282,7 @@ func applyDateStyle(v *settings, value string) {
 	v.dateOrder = types.DateOrder(max(0, slices.Index(dateOrderNames, order)))
 }
 
-// splitIdentifiers reads a list of names, quoted where needed.
+// splitIdentifiers splits a comma-separated list of possibly quoted names.
 func splitIdentifiers(text string) ([]string, bool) {
 	var names []string
 	rest := strings.TrimSpace(text)
@@ -332,7 +334,7 @@ func splitIdentifiers(text string) ([]string, bool) {
 	}
 }
 
-// settingText turns the values of SET into the text of one value.
+// Text converts the arguments of a SET statement to the text of one value.
 func settingText(g *setting, values []parser.Expression) (string, error) {
 	list := g.name == "search_path" || g.name == "DateStyle" || g.name == "temp_tablespaces"
 	if len(values) > 1 && !list {

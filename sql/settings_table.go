@@ -12,54 +12,50 @@ import (
 	"github.com/cairndb/cairn/sql/schemachange"
 )
 
-// settingsText has the facts about PostgreSQL's settings; what Cairn makes of
-// each is in this package's code.
+// settingsText describes PostgreSQL's parameters, one per line. Their effects in Cairn are defined by installHooks and
+// onlyValues.
 //
 //go:embed settings.tsv
 var settingsText string
 
-// setting is a run-time parameter.
+// Parameter describes a run-time parameter. Callers must not modify it.
 type setting struct {
-	name        string // as SHOW and pg_settings write it
-	standard    string // the default, as SHOW prints it
-	unit        string // "ms", "s", "min", "kB", "8kB", "B"; "": none
+	name        string // spelled as in SHOW and pg_settings
+	standard    string // as SHOW prints it
+	unit        string // "ms", "s", "min", "B", "kB", "8kB", or "" for none
 	category    string
 	description string
-	context     string // who may change it: user, superuser, internal, postmaster …
-	kind        string // bool, integer, real, enum, string
+	context     string // who may change it: "user", "superuser", "internal", "postmaster", and so on
+	kind        string // "bool", "integer", "real", "enum" or "string"
 	minimum     string
 	maximum     string
-	choices     []string // of an enum
-	// reported: the client is told of each change (ParameterStatus).
+	choices     []string // the values of an enum
+	// reported is set if the client is sent a ParameterStatus message for each change.
 	reported bool
-	// hidden ones are not in SHOW ALL.
+	// Hidden parameters are omitted from SHOW ALL and pg_settings.
 	hidden bool
-	// only lists the values that keep the meaning of statements as it is; nil: all
-	// valid ones do, or are honoured.
+	// only lists the accepted values, if other valid values would require behavior that Cairn lacks.
 	only []string
-	// read turns a value as written into the one that SHOW prints; nil: as the
-	// kind says.
+	// read converts a value to its canonical form. If it is nil, Kind determines the conversion.
 	read func(text string) (string, error)
-	// apply puts the value where it has its effect; nil: nowhere.
+	// apply stores the parsed value in its field of Values. It is nil if there is no such field.
 	apply func(v *settings, value string)
 }
 
-// settingTable holds all settings by lower-case name; settingList in the order
-// of their names.
+// byName holds all built-in parameters by lower-case name, and sorted holds them in the order of their names.
 var (
 	settingTable = make(map[string]*setting)
 	settingList  []*setting
 )
 
-// reportedSettings are those of PostgreSQL 15, in its order.
+// Reported lists the parameters for which PostgreSQL 15 sends ParameterStatus messages, in its order.
 var reportedSettings = []string{
 	"application_name", "client_encoding", "DateStyle", "default_transaction_read_only", "in_hot_standby",
 	"integer_datetimes", "IntervalStyle", "is_superuser", "server_encoding", "server_version", "session_authorization",
 	"standard_conforming_strings", "TimeZone",
 }
 
-// onlyValues lists settings whose other values would change what statements
-// mean, in ways that Cairn does not have.
+// onlyValues lists the accepted values of parameters whose other values would require behavior that Cairn lacks.
 var onlyValues = map[string][]string{
 	"backslash_quote":             {"safe_encoding", "on"},
 	"default_with_oids":           {"off"},
@@ -111,14 +107,14 @@ func init() {
 	settingList = append(settingList, &setting{
 		name: "results_buffer_size", standard: "64", unit: "kB",
 		category: "Client Connection Defaults / Statement Behavior",
-		description: "Sets how much of a statement's result is held back, so that the server can repeat the " +
-			"statement unnoticed.",
+		description: "Sets how much of a result is buffered before it is sent. Until then the server can retry the " +
+			"statement transparently.",
 		context: "user", kind: "integer", minimum: "16", maximum: "1024", hidden: true,
 	})
 	settingList = append(settingList, &setting{
 		name: catalog.DialectSetting, standard: catalog.Dialects[0],
 		category:    "Client Connection Defaults / Statement Behavior",
-		description: "Sets the dialect of SQL that statements are in.", context: "user", kind: "enum",
+		description: "Sets the SQL dialect in which statements are parsed.", context: "user", kind: "enum",
 		choices: catalog.Dialects, hidden: true,
 	})
 	for _, threshold := range [][3]string{
@@ -153,8 +149,7 @@ func init() {
 	}
 }
 
-// findSetting returns a setting by its name in any case; 42704 if there is
-// none.
+// Find returns a built-in parameter by its case-insensitive name, or error 42704 if there is none.
 func findSetting(name string) (*setting, error) {
 	if g, ok := settingTable[name]; ok {
 		return g, nil
@@ -163,14 +158,15 @@ func findSetting(name string) (*setting, error) {
 		return g, nil
 	}
 	if strings.EqualFold(name, schemachange.GCTTLSetting) {
-		return nil, pgerror.Newf(pgerror.CantChangeRuntimeParam, "parameter \"%s\" is a database's, not a session's",
+		return nil, pgerror.Newf(pgerror.CantChangeRuntimeParam, "parameter \"%s\" can only be set for a database",
 			schemachange.GCTTLSetting).
-			WithHint("Say ALTER DATABASE name SET gc_ttl = '4h'.")
+			WithHint("Use ALTER DATABASE name SET gc_ttl = '4h'.")
 	}
 	return nil, pgerror.Newf(pgerror.UndefinedObject, "unrecognized configuration parameter \"%s\"", name)
 }
 
-// canonical returns the value as SHOW prints it, or says why it can't be.
+// Canonical validates a value and returns it as SHOW prints it. It returns error 22023 for an invalid value, and 0A000
+// for one that Cairn does not support.
 func (g *setting) canonical(text string) (string, error) {
 	value := text
 	var err error
@@ -203,7 +199,8 @@ func (g *setting) invalid(text string) *pgerror.Error {
 	return pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for parameter \"%s\": \"%s\"", g.name, text)
 }
 
-// parseBool reads PostgreSQL's booleans: unambiguous beginnings of words.
+// ParseBool reads a Boolean as PostgreSQL does, which accepts any unambiguous prefix of true, false, yes, no, on and
+// off, as well as 1 and 0.
 func parseBool(text string) (value, ok bool) {
 	t := strings.ToLower(strings.TrimSpace(text))
 	if t == "" {
@@ -218,6 +215,7 @@ func parseBool(text string) (value, ok bool) {
 	return false, false
 }
 
+// OnOff returns the canonical form of a Boolean value.
 func onOff(on bool) string {
 	if on {
 		return "on"
@@ -231,7 +229,7 @@ func (g *setting) readChoice(text string) (string, error) {
 			return c, nil
 		}
 	}
-	// Booleans stand for on and off where these are choices.
+	// Any spelling of a Boolean is accepted if on and off are among the choices.
 	if on, ok := parseBool(text); ok && slices.Contains(g.choices, onOff(on)) {
 		return onOff(on), nil
 	}
@@ -239,8 +237,7 @@ func (g *setting) readChoice(text string) (string, error) {
 	return "", e.WithHint("Available values: %s.", strings.Join(g.choices, ", "))
 }
 
-// unitFactors lists, for each base, units from large to small with their size
-// in the base.
+// unitFactors lists, for each base unit, the accepted units from large to small with their size in the base unit.
 var unitFactors = map[string][]struct {
 	name string
 	size float64
@@ -254,7 +251,7 @@ var unitFactors = map[string][]struct {
 	"MB":  {{"TB", 1 << 20}, {"GB", 1 << 10}, {"MB", 1}, {"kB", 1. / 1024}},
 }
 
-// readNumber reads a number with an optional unit, in the setting's unit.
+// readNumber reads a number with an optional unit, and converts it to the parameter's base unit.
 func (g *setting) readNumber(text string) (float64, error) {
 	t := strings.TrimSpace(text)
 	end := len(t)
@@ -343,7 +340,8 @@ func (g *setting) readReal(text string) (string, error) {
 	return formatReal(v, g.unit), nil
 }
 
-// formatReal prints six significant digits, in the largest unit that makes the number whole or else in the smallest.
+// formatReal prints six significant digits, in the largest unit that makes the number an integer, or else in the
+// smallest.
 func formatReal(v float64, unit string) string {
 	scaled, name := v, ""
 	for _, u := range unitFactors[unit] {
@@ -357,7 +355,7 @@ func formatReal(v float64, unit string) string {
 	return strconv.FormatFloat(scaled, 'g', 6, 64) + name
 }
 
-// formatUnits prints a number in the largest unit that leaves it whole.
+// formatUnits prints a number in the largest unit in which it is an integer.
 func formatUnits(n int64, unit string) string {
 	if unit == "" || n <= 0 {
 		return strconv.FormatInt(n, 10)

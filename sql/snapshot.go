@@ -18,8 +18,8 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// levelOf returns the level at which a transaction is carried out. READ
-// UNCOMMITTED is READ COMMITTED, as in PostgreSQL.
+// isolationLevel converts the name of an isolation level. As in PostgreSQL, READ UNCOMMITTED behaves like READ
+// COMMITTED.
 func levelOf(isolation string) kvpb.Isolation {
 	switch isolation {
 	case "repeatable read":
@@ -31,8 +31,8 @@ func levelOf(isolation string) kvpb.Isolation {
 	}
 }
 
-// openSchema makes sure that the transaction has begun below, and sees the schema
-// of its time.
+// openSchema ensures that the KV transaction has begun and that the catalog shows the schema at its timestamp. It fails
+// if the session has lost its advisory locks or its role has been replaced.
 func (s *Session) openSchema(ctx context.Context) error {
 	if err := s.checkAdvisory(); err != nil {
 		return err
@@ -47,8 +47,8 @@ func (s *Session) openSchema(ctx context.Context) error {
 	return s.checkIdentity(ctx)
 }
 
-// beginStatement begins a statement of the transaction, which is opened. At READ
-// COMMITTED it gets a new snapshot, of the schema too. Open portals keep their own read views.
+// beginStatement begins a statement, and the transaction if necessary. At READ COMMITTED the statement gets a new
+// snapshot of both the data and the schema. Open portals keep their own read views.
 func (s *Session) beginStatement(ctx context.Context) error {
 	if err := s.openSchema(ctx); err != nil {
 		return err
@@ -60,13 +60,13 @@ func (s *Session) beginStatement(ctx context.Context) error {
 	return nil
 }
 
-// maxStatementRepeats bounds how often a READ COMMITTED statement is run again.
+// maxStatementRetries limits the retries of one READ COMMITTED statement.
 const maxStatementRepeats = 10_000
 
-// repeating runs a statement, and at READ COMMITTED again when rows that it wants
-// to change or lock were changed since its snapshot: from a new snapshot, with the
-// locks it has got so far, as long as nothing of it was sent. That is what takes
-// the place of PostgreSQL's re-evaluation of single rows. stop ends an attempt.
+// withStatementRetry runs a statement. At READ COMMITTED it retries the statement if a row that it wants to change or
+// lock has changed since its snapshot, provided that none of its output has been sent. A retry takes a new snapshot and
+// keeps the locks acquired so far. This replaces PostgreSQL's re-evaluation of single rows (EvalPlanQual). stop is
+// called to clean up after each attempt that is retried.
 func (s *Session) repeating(ctx context.Context, stop func(), run func() error) error {
 	if levelOf(s.tx.isolation) != kvpb.ReadCommitted || s.tx.state == failedBlock {
 		return run()
@@ -93,10 +93,9 @@ func (s *Session) repeating(ctx context.Context, stop func(), run func() error) 
 	}
 }
 
-// settleDeferrable waits until a SERIALIZABLE READ ONLY DEFERRABLE transaction
-// has a snapshot that holds all that was committed when it began, and that
-// nothing can make uncertain: it reads there without ever failing, and without a
-// mark that a writer of today could run into.
+// waitForSafeSnapshot returns the timestamp for a SERIALIZABLE READ ONLY DEFERRABLE transaction that begins at now. The
+// timestamp is one maximum clock offset later, so it covers every earlier commit and has no uncertainty interval. The
+// function waits until that time has passed, after which reads at it cannot fail and do not push current writers.
 func (s *Session) settleDeferrable(now hlc.Timestamp) hlc.Timestamp {
 	clock := s.server.config.Clock
 	at := now.Add(clock.MaxOffset())
@@ -110,12 +109,12 @@ func (s *Session) settleDeferrable(now hlc.Timestamp) hlc.Timestamp {
 		case <-timer.C:
 		case <-s.types.Ctx.Done():
 			timer.Stop()
-			return at // the statement fails by itself
+			return at // The statement will fail because its context has ended.
 		}
 	}
 }
 
-// setAsOf makes the transaction one that reads the past.
+// setAsOf makes the transaction a historical, read-only one at the timestamp that e evaluates to.
 func (s *Session) setAsOf(ctx context.Context, e parser.Expression) error {
 	at, err := s.pastTime(ctx, e)
 	if err != nil {
@@ -132,8 +131,8 @@ func (s *Session) setAsOf(ctx context.Context, e parser.Expression) error {
 	return nil
 }
 
-// statementAsOf is setAsOf for AS OF SYSTEM TIME of a query, which is a
-// transaction of its own unless its transaction is at that very time.
+// statementAsOf applies the AS OF SYSTEM TIME clause of a query, if it has one. Such a query must be a transaction of
+// its own, unless its transaction already reads at the same timestamp.
 func (s *Session) statementAsOf(ctx context.Context, p *prepared) error {
 	e := p.statement.AsOf
 	if e == nil {
@@ -141,13 +140,13 @@ func (s *Session) statementAsOf(ctx context.Context, p *prepared) error {
 	}
 	if s.tx.state != inBlock && s.tx.statements == 0 {
 		if !s.tx.asOf.IsEmpty() {
-			return nil // since it was parsed
+			return nil // Parse has already set the timestamp.
 		}
 		if s.tx.state == idle {
 			s.tx.prepare(s)
 			s.tx.state = implicit
 		}
-		s.release() // it may have planned something
+		s.release() // Planning may have begun a KV transaction at the current time.
 		return s.setAsOf(ctx, e)
 	}
 	at, err := s.pastTime(ctx, e)
@@ -162,8 +161,8 @@ func (s *Session) statementAsOf(ctx context.Context, p *prepared) error {
 		WithHint("Begin the transaction with BEGIN AS OF SYSTEM TIME …, or run the query by itself.")
 }
 
-// endAsOf ends the transaction of a query with AS OF SYSTEM TIME, so that what
-// follows it in a pipeline or a text reads the present.
+// endAsOf commits the implicit transaction of a query with AS OF SYSTEM TIME, so that later statements of the pipeline
+// or query string read current data.
 func (s *Session) endAsOf(ctx context.Context, p *prepared) error {
 	if p.statement.AsOf == nil || s.tx.state != implicit {
 		return nil
@@ -171,16 +170,16 @@ func (s *Session) endAsOf(ctx context.Context, p *prepared) error {
 	return s.commit(ctx)
 }
 
-// pastTime evaluates the operand of AS OF SYSTEM TIME: a timestamp, an interval
-// that is negative, or a number of nanoseconds since 1970 with the logical part
-// of the clock after the point. Strings hold one of these.
+// evalAsOf evaluates the operand of AS OF SYSTEM TIME. It is a timestamp, a negative interval, a number of nanoseconds
+// since 1970 with the clock's logical component after the decimal point, or a string that contains one of these.
 func (s *Session) pastTime(ctx context.Context, e parser.Expression) (at hlc.Timestamp, err error) {
 	var value types.Datum
 	var kind *types.T
-	// A transaction of its own: that of the session begins at the time to be found.
+	// Use a separate transaction, because the session's cannot begin until its timestamp is known.
 	err = s.server.read(ctx, s.names(), func(x *catalog.Transaction) error {
 		planning := s.planContext(ctx, x, s.query, nil)
-		planning.Rights = nil // it reads no relations, and there is no transaction yet that knows of rights
+		// The expression reads no relations, and looking up rights would begin the session's transaction.
+		planning.Rights = nil
 		scalar, _, err := bind.TableExpression(planning, nil, e, nil, "AS OF SYSTEM TIME")
 		if err != nil {
 			return err
@@ -193,7 +192,7 @@ func (s *Session) pastTime(ctx context.Context, e parser.Expression) (at hlc.Tim
 	if err != nil {
 		if pe, ok := errors.AsType[*pgerror.Error](err); ok {
 			copied := *pe
-			copied.Position = 0 // it is of another text
+			copied.Position = 0 // The position refers to a different string than the client's.
 			return at, &copied
 		}
 		return at, err
@@ -214,7 +213,7 @@ func (s *Session) pastTime(ctx context.Context, e parser.Expression) (at hlc.Tim
 	return at, nil
 }
 
-// timestampOf makes a value that AS OF SYSTEM TIME was given a timestamp.
+// timestampOf converts the value of an AS OF SYSTEM TIME operand to a clock timestamp.
 func (s *Session) timestampOf(t *types.T, d types.Datum) (hlc.Timestamp, error) {
 	wrong := func() error {
 		return pgerror.Newf(pgerror.DatatypeMismatch,
@@ -256,7 +255,7 @@ func (s *Session) timestampOf(t *types.T, d types.Datum) (hlc.Timestamp, error) 
 	}
 }
 
-// timestampText reads a string: a number, an interval or a timestamp.
+// timestampText converts a string that contains a number, a timestamp or an interval.
 func (s *Session) timestampText(text string) (hlc.Timestamp, error) {
 	text = strings.TrimSpace(text)
 	if at, ok := decimalTimestamp(text); ok {
@@ -273,8 +272,7 @@ func (s *Session) timestampText(text string) (hlc.Timestamp, error) {
 	return s.ago(interval)
 }
 
-// ago returns the time that lies an interval, which is negative, after the
-// statement's.
+// timestampAgo adds a negative interval to the statement timestamp.
 func (s *Session) ago(interval types.Datum) (hlc.Timestamp, error) {
 	moment, err := types.AddIntervalTZ(&s.types, s.types.StatementTime, interval.Interval())
 	if err != nil {
@@ -287,9 +285,9 @@ func (s *Session) ago(interval types.Datum) (hlc.Timestamp, error) {
 	return wallTime(moment)
 }
 
-// wallTime makes a clock's timestamp of a timestamptz.
+// wallTime converts a timestamptz to a clock timestamp. Values that are out of range are clamped.
 func wallTime(micros int64) (hlc.Timestamp, error) {
-	const epoch = 946_684_800 * 1_000_000 // 2000-01-01 since 1970, in µs
+	const epoch = 946_684_800 * 1_000_000 // 2000-01-01 in microseconds since 1970
 	unix := micros + epoch
 	switch {
 	case micros > math.MaxInt64-epoch || unix > math.MaxInt64/1000:
@@ -300,12 +298,12 @@ func wallTime(micros int64) (hlc.Timestamp, error) {
 	return hlc.Timestamp{WallTime: unix * 1000}, nil
 }
 
-// decimalTimestamp reads nanoseconds since 1970 and, after a point, the logical
-// part in ten digits.
+// decimalTimestamp parses nanoseconds since 1970, optionally followed by a decimal point and ten digits of the logical
+// component.
 func decimalTimestamp(text string) (at hlc.Timestamp, ok bool) {
 	whole, fraction, _ := strings.Cut(text, ".")
 	wall, err := strconv.ParseInt(whole, 10, 64)
-	// Less than a minute of 1970 is a year, or a slip.
+	// A number within the first minute of 1970 is more likely a year or a mistake.
 	if err != nil || wall < int64(time.Minute) || len(fraction) > 10 {
 		return at, false
 	}

@@ -35,7 +35,7 @@ func (s *Session) planAndLock(
 	}
 }
 
-// tableUses collects the tables that a plan writes or locks rows of, with PostgreSQL's lock modes. That includes the
+// tableUses collects the tables that a plan writes or locks rows in, with PostgreSQL's lock modes. That includes the
 // tables that its foreign keys check, and those that their actions change.
 type tableUses struct {
 	ctx      context.Context
@@ -146,9 +146,9 @@ func (u *tableUses) removesKeys(t *catalog.Table, deletes bool, assigned func(ca
 	return nil
 }
 
-// yielding runs a statement that takes strong table locks. Other sessions queue behind such a request while it waits,
-// which can close a cycle of waits. The statement is then undone and run again behind them, so that, as in PostgreSQL,
-// no transaction fails merely because of the order of a queue.
+// withLockYield runs a statement that takes strong table locks. Other sessions queue behind such a request while it
+// waits, which can close a cycle of waits. The statement is then undone and retried behind them, so that, as in
+// PostgreSQL, no transaction fails merely because of the order of a queue.
 func (s *Session) yielding(ctx context.Context, run func() error) error {
 	before, output := s.savepoint(""), s.client.Mark()
 	for attempt := 0; ; attempt++ {
@@ -162,7 +162,8 @@ func (s *Session) yielding(ctx context.Context, run func() error) error {
 		if s.tx.state = state; failed != nil {
 			return err
 		}
-		// If the transaction held the table before, the cycle may be a real one, which its youngest member must break.
+		// If the transaction already held a lock on the table, the cycle may be a real deadlock, which its youngest
+		// member must break.
 		table, _, _, _ := keys.DecodeIndex(deadlock.Cycle[0].Wait.Key)
 		younger := func(e kvpb.WaitEdge) bool {
 			return deadlock.Cycle[0].Waiter.MinTimestamp.Less(e.Waiter.MinTimestamp)
@@ -170,14 +171,14 @@ func (s *Session) yielding(ctx context.Context, run func() error) error {
 		if s.tx.catalog.Holds(catalog.ID(table)) && (attempt > 0 || !slices.ContainsFunc(deadlock.Cycle, younger)) {
 			return err
 		}
-		s.client.Rewind(output) // its notices, if they have not left
+		s.client.Rewind(output) // Discard the attempt's notices, unless they have been sent.
 		if err := pause(ctx, attempt); err != nil {
 			return err
 		}
 	}
 }
 
-// runLock is LOCK TABLE.
+// runLock runs LOCK TABLE.
 func (s *Session) runLock(ctx context.Context, n *parser.LockTable) error {
 	if err := s.requireBlock("LOCK TABLE"); err != nil {
 		return err
@@ -186,7 +187,7 @@ func (s *Session) runLock(ctx context.Context, n *parser.LockTable) error {
 	if err := s.openSchema(ctx); err != nil {
 		return err
 	}
-	s.tx.statements++ // what comes next can't begin the transaction anew: that gives up its locks
+	s.tx.statements++ // A later statement must not restart the transaction, because that would release the locks.
 	if n.NoWait {
 		s.tx.catalog.SetLockWait(kvpb.WaitError, 0)
 		defer s.tx.catalog.SetLockWait(kvpb.WaitBlock, s.current.lockTimeout)
@@ -206,7 +207,8 @@ func (s *Session) runLock(ctx context.Context, n *parser.LockTable) error {
 
 func (s *Session) lockTable(ctx context.Context, name *parser.TableName, mode catalog.TableMode) error {
 	for {
-		// The table is resolved without a lock, because two sessions that used it first would wait for each other.
+		// The name is resolved without a lock, because two sessions that both held a weak lock would deadlock when they
+		// upgrade it.
 		r, err := s.resolveRelation(ctx, name, s.tx.catalog.Unlocked().Relation)
 		if err != nil {
 			return err
@@ -214,7 +216,7 @@ func (s *Session) lockTable(ctx context.Context, name *parser.TableName, mode ca
 		if err := s.lockRelation(ctx, r, name, mode); err != nil {
 			return err
 		}
-		// The name may lead to another relation after a wait.
+		// After a wait, the name may resolve to another relation.
 		if now, err := s.relationOf(ctx, name); err != nil || now.Head().ID == r.Head().ID {
 			return err
 		}
@@ -248,15 +250,15 @@ func (s *Session) lockRelation(
 	return nil
 }
 
-// lockedBy returns the tables that LOCK TABLE of a relation is about: those below a
-// view, on each of which its owner needs one of the given privileges.
+// lockedBy returns the tables that LOCK TABLE locks for a relation. For a view these are the underlying tables, on each
+// of which the view's owner needs one of the given privileges.
 func (s *Session) lockedBy(
 	ctx context.Context, r catalog.Relation, name *parser.TableName, oneOf catalog.Privileges,
 ) ([]*catalog.Table, error) {
 	switch r := r.(type) {
 	case *catalog.Table:
 		if r.IsVirtual() {
-			return nil, nil // nobody changes them by statements
+			return nil, nil // Statements cannot modify virtual tables.
 		}
 		return []*catalog.Table{r}, nil
 	case *catalog.View:

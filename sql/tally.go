@@ -12,33 +12,34 @@ import (
 )
 
 const (
-	// tallyPause is how long changes of rows are gathered before they are stored; tallyHaste
-	// where a table may be due for an analysis.
+	// flushInterval is how long row modification counts accumulate before they are stored. urgentFlushInterval applies
+	// instead if a table may be due for automatic analysis.
 	tallyPause = 30 * time.Second
 	tallyHaste = time.Second
-	// tallyTimeout bounds the storing.
+	// flushTimeout limits the time for storing the counts.
 	tallyTimeout = 10 * time.Second
 )
 
-// tallies gathers how many rows the node's sessions have changed, stores it now and then,
-// and has tables analyzed that changed much. A node that writes nothing does nothing.
+// changeCounter drives automatic statistics collection (auto-analyze). It counts the rows that the node's sessions have
+// modified, periodically adds the counts to the catalog, and creates an ANALYZE job for each table that has changed
+// enough. It does no work on a node without writes.
 type tallies struct {
 	server *Server
 
 	mu      sync.Mutex // guards the fields below
 	pending map[catalog.ID]*catalog.Changes
-	// left is how many rows of a table may change until it is due, as far as is known.
+	// left holds, for each table, how many more rows could change before it is due for analysis, as of the last flush.
 	left    map[catalog.ID]int64
-	timer   *time.Timer // runs store; nil: nothing is pending
-	hurried bool        // the timer has the short pause
+	timer   *time.Timer // calls run; nil if no counts are pending
+	hurried bool        // the timer uses urgentFlushInterval
 	closed  bool
 	storing sync.WaitGroup
 }
 
-// maxTallies bounds of how many tables left is kept.
+// maxTrackedTables limits the size of changeCounter.left.
 const maxTallies = 10_000
 
-// add takes in what a transaction has committed.
+// add records the changes of a committed transaction.
 func (t *tallies) add(changes []catalog.Changes) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -58,19 +59,20 @@ func (t *tallies) add(changes []catalog.Changes) {
 		}
 		known.Add(c)
 		left := max(t.left[c.Table], leastCount)
-		// Small transactions make a small table due all the time, and seldom change what it is like.
+		// A small table is constantly due because of small transactions, which rarely change its statistics. Only a
+		// large transaction or strong growth therefore causes an early flush.
 		due = due || c.Rows() > left || known.Inserted > hastyGrowth*left
 	}
 	t.schedule(due)
 }
 
-// leastCount is how many changes it takes at least for a table to be counted early.
+// minUrgentChanges is the smallest threshold of changed rows for an early flush.
 const leastCount = 50
 
-// hastyGrowth is by how many times what makes it due a table must grow to be counted early.
+// urgentGrowth is the multiple of its threshold by which a table must grow to cause an early flush.
 const hastyGrowth = 5
 
-// schedule has what is pending stored after a while.
+// schedule starts the flush timer, or shortens it if a table is due. The caller must hold mu.
 func (t *tallies) schedule(due bool) {
 	switch {
 	case t.timer == nil:
@@ -91,11 +93,12 @@ func (t *tallies) run() {
 	ctx, cancel := context.WithTimeout(context.Background(), tallyTimeout)
 	defer cancel()
 	if err := t.store(ctx, 0); err != nil {
-		t.server.config.Logger.Warn("counting changed rows failed", "error", err)
+		t.server.config.Logger.Warn("failed to store row modification counts", "error", err)
 	}
 }
 
-// store stores what is pending. One table may be about to be analyzed anyway.
+// flush stores the pending counts and creates jobs for the tables that are due. It creates none for the table analyzed,
+// which the caller is about to analyze.
 func (t *tallies) store(ctx context.Context, analyzed catalog.ID) error {
 	t.mu.Lock()
 	pending := make([]*catalog.Changes, 0, len(t.pending))
@@ -138,13 +141,13 @@ func (t *tallies) store(ctx context.Context, analyzed catalog.ID) error {
 	}
 	for id, n := range left {
 		if t.left[id] = n; manual(id) {
-			t.left[id] = math.MaxInt32 // It is never due, so its changes need not be stored early.
+			t.left[id] = math.MaxInt32 // The table is never due, so its counts need no early flush.
 		}
 	}
 	return nil
 }
 
-// close stores no more, and waits for what is under way.
+// close stops the timer and waits for a flush that is in progress.
 func (t *tallies) close() {
 	t.mu.Lock()
 	t.closed = true
@@ -156,7 +159,7 @@ func (t *tallies) close() {
 	t.storing.Wait()
 }
 
-// countChanges notes what the transaction did to a table's rows.
+// countChanges adds to the transaction's row modification counts.
 func (s *Session) countChanges(c *catalog.Changes) {
 	for i := range s.tx.changed {
 		if known := &s.tx.changed[i]; known.Table == c.Table {

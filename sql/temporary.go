@@ -6,12 +6,12 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// temporary is what a session has for its temporary relations: a schema that the first one
-// makes, and the jobs that drop such schemas once they are released.
+// temporary tracks a session's temporary relations. schema is created together with the first of them. Each of the jobs
+// drops such a schema once the session releases the job.
 type temporary struct {
 	schema string
 	jobs   []int64
-	// onCommit: a table may have to be emptied or dropped by commits.
+	// onCommit is set if a table may have an ON COMMIT DELETE ROWS or ON COMMIT DROP action.
 	onCommit bool
 }
 
@@ -20,7 +20,7 @@ func (s *Session) beginTemporary(schema string, job int64) {
 	s.applyNames()
 }
 
-// commitTemporary does what ON COMMIT says.
+// commitTemporary runs the ON COMMIT actions of temporary tables.
 func (s *Session) commitTemporary(ctx context.Context) error {
 	if !s.temporary.onCommit || !s.tx.kv.HasWrites() {
 		return nil
@@ -28,7 +28,7 @@ func (s *Session) commitTemporary(ctx context.Context) error {
 	return s.schemaEnv("").EndTemporary(ctx)
 }
 
-// discardTemporary is DISCARD TEMP. Like DROP TABLE, it is undone by a rollback.
+// discardTemporary runs DISCARD TEMP. Like DROP TABLE, it is undone by a rollback.
 func (s *Session) discardTemporary(ctx context.Context) error {
 	if s.temporary.schema == "" {
 		return nil
@@ -46,7 +46,7 @@ func (s *Session) discardTemporary(ctx context.Context) error {
 	return s.schemaEnv("").DiscardTemporary(txn.OnBehalfOf(ctx, s.tx.kv))
 }
 
-// endTemporary gives up the temporary relations, which a job drops.
+// endTemporary releases the jobs that drop the session's temporary relations.
 func (s *Session) endTemporary() {
 	for _, job := range s.temporary.jobs {
 		s.server.config.Jobs.Release(context.Background(), job)

@@ -13,70 +13,73 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Clients of the simple protocol send the same statements again and again with
-// other values in them. Such texts have one shape, and what was found out of one of
-// them serves all:
+// The statement cache and auto-parameterization.
+//
+// Clients of the simple protocol send the same statements repeatedly with different literals. Such queries have the
+// same fingerprint, and share one syntax tree, plan and set of operators:
 //
 //	UPDATE t SET v = v + 3 WHERE k = 17 ─┐
 //	UPDATE t SET v = v + 4 WHERE k = 18 ─┴─ UPDATE t SET v = v + ␀i WHERE k = ␀i → tree, plan, operators
 //
-// A plan doesn't know the values of open literals, so it holds for all of them.
-// Literals that a plan may depend on are fixed: they belong to the key.
+// A literal is either open or fixed. An open literal becomes a parameter, so the plan is valid for all its values. A
+// literal on which binding or planning may depend is fixed, which means that it is part of the cache key.
 
-// maxCachedText is the length in bytes of the longest text whose tree and plan are shared.
+// maxCachedText is the length in bytes of the longest query string whose syntax tree and plan are cached.
 const maxCachedText = parser.SmallText
 
-// textCache holds syntax trees by their text, or by their shape.
+// statementCache holds the syntax trees of a node, keyed by query string or by fingerprint.
 type textCache struct {
 	statements  cache[string, *textEntry]
 	expressions cache[string, parser.Expression]
 }
 
-// cachedTreeBytes estimates the memory of a text with its tree. It need not be exact, so it serves both dialects.
+// cachedTreeBytes estimates the memory of a query string with its syntax tree. It need not be exact, so it serves both
+// dialects.
 func cachedTreeBytes(text string) int64 { return statementBytes + 40*int64(len(text)) }
 
-// textEntry is what is known of a text, or of all texts of a shape. It is
+// statementEntry is the cached result of parsing a query string, or all query strings with one fingerprint. It is
 // immutable.
 type textEntry struct {
 	key string
-	// fixed are the literals whose texts belong to the key, after their shape. The
-	// entry of the shape alone has no list, and leads there.
+	// fixed holds the indexes of the fixed literals, whose text follows the fingerprint in the key. If there are any,
+	// the entry for the bare fingerprint has no list, and only says how to build the full key.
 	fixed []int
 	list  []parser.Statement
-	// open are the constants whose values are those of the text that runs, each with
-	// its place in sources.
+	// open maps each auto-parameterized constant in the tree to its index in sources.
 	open    map[*parser.Constant]int
 	sources []literalSource
 }
 
-// literalSource is a literal of a text, with the sign that the constant has.
+// literalSource identifies a literal of a query string. negative is set if the parser folded a minus sign into the
+// constant.
 type literalSource struct {
 	index    int
 	negative bool
 }
 
-// frontEnd reads a text in some dialect.
+// parseFunc parses a query string in some dialect.
 type frontEnd func(text string) ([]parser.Statement, error)
 
-// parse returns a text's statements; mark is that of its dialect.
-func (c *textCache) parse(mark, text string, parse frontEnd) ([]parser.Statement, error) {
+// parse returns the statements of a query string, which it caches by its exact text. prefix is the key prefix of its
+// dialect.
+func (c *textCache) parse(prefix, text string, parse frontEnd) ([]parser.Statement, error) {
 	if len(text) > maxCachedText {
 		return parse(text)
 	}
-	if e := c.statements.get(mark + text); e != nil {
+	if e := c.statements.get(prefix + text); e != nil {
 		return e.list, nil
 	}
 	list, err := parse(text)
 	if err != nil {
 		return nil, err
 	}
-	key := mark + text
+	key := prefix + text
 	c.statements.put(key, &textEntry{key: key, list: list}, cachedTreeBytes(text))
 	return list, nil
 }
 
-// shaped returns what is known of texts like this one; again: one was asked for
-// before.
+// lookupFingerprint returns the entry for the fingerprint and fixed literals of a query string, and creates it if
+// necessary. again is set if the entry already existed.
 func (c *textCache) shaped(text string, l *postgres.Literals, parse frontEnd) (e *textEntry, again bool, err error) {
 	shape := string(l.Shape)
 	if e = c.statements.get(shape); e != nil && e.list == nil {
@@ -101,10 +104,11 @@ func (c *textCache) shaped(text string, l *postgres.Literals, parse frontEnd) (e
 	return e, false, nil
 }
 
-// findOpen finds out which of the text's literals are open and which are fixed.
+// findOpen classifies the literals of a query string as open or fixed.
 func (e *textEntry) findOpen(text string, l *postgres.Literals) {
 	isOpen := make([]bool, len(l.List))
-	// With several statements places in the later ones would depend on the literals.
+	// All literals of a multi-statement query are fixed, because positions in later statements depend on the lengths of
+	// earlier literals.
 	if len(e.list) == 1 {
 		for _, k := range bind.ParameterizableConstants(e.list[0].AST) {
 			index, negative := l.Find(text, k)
@@ -126,7 +130,7 @@ func (e *textEntry) findOpen(text string, l *postgres.Literals) {
 	}
 }
 
-// appendFixed makes the key of texts that also have certain literals in common.
+// appendFixed appends the text of the fixed literals to a cache key.
 func appendFixed(key []byte, text string, l *postgres.Literals, fixed []int) []byte {
 	for _, i := range fixed {
 		key = append(append(key, 0, 0), text[l.List[i].Begin:l.List[i].End]...)
@@ -134,7 +138,7 @@ func appendFixed(key []byte, text string, l *postgres.Literals, fixed []int) []b
 	return key
 }
 
-// parseExpression parses an expression, as the catalog stores defaults and checks.
+// parseExpression parses an expression that the catalog stores as text, such as a default or a check constraint.
 func (s *Session) parseExpression(text string) (parser.Expression, error) {
 	expressions := &s.server.texts.expressions
 	e := expressions.get(text)
@@ -157,20 +161,20 @@ func (s *Session) parseExpression(text string) (parser.Expression, error) {
 	return e, nil
 }
 
-// maxSessionTexts bounds the texts that a session keeps statements of.
+// maxCachedQueries limits the number of simple queries for which a session caches statements.
 const maxSessionTexts = 256
 
-// maxKeptStatements bounds the statements of a text whose plans a session keeps.
+// maxKeptStatements is the largest number of statements in a query string for which a session caches plans.
 const maxKeptStatements = 16
 
-// sessionText is what a session keeps of a text, or of all texts of a shape.
+// cachedQuery holds a session's statements for all simple queries with one cache key.
 type sessionText struct {
-	fixed []int // as in textEntry
+	fixed []int // as in statementEntry
 	list  []*prepared
 }
 
-// statementsOf returns the statements of a simple query. For a text whose like came
-// before they are those of that time, with their plans.
+// simpleStatements returns the statements of a simple query. If the session has cached a query with the same key, they
+// already have plans and operators. A query is cached in the session once the node has seen its key twice.
 func (s *Session) statementsOf(text string) ([]*prepared, error) {
 	if len(text) > maxCachedText {
 		list, err := s.parse(text)
@@ -208,7 +212,7 @@ func (s *Session) statementsOf(text string) ([]*prepared, error) {
 	return list, nil
 }
 
-// preparedOf makes statements of a text ready to be prepared.
+// newPrepared wraps parsed statements for execution. e is their cache entry if they may be auto-parameterized, or nil.
 func (s *Session) preparedOf(text string, statements []parser.Statement, e *textEntry) []*prepared {
 	list := make([]*prepared, 0, len(statements))
 	for _, st := range statements {
@@ -224,8 +228,8 @@ func (s *Session) preparedOf(text string, statements []parser.Statement, e *text
 	return list
 }
 
-// planPortal makes sure that a portal has a plan, and gives it the values of its
-// text's open literals.
+// planPortal ensures that a portal's statement has a plan. For an auto-parameterized statement it also sets the
+// portal's parameters from the literals of the running query.
 func (s *Session) planPortal(ctx context.Context, p *portal) error {
 	shape := p.prepared.open
 	err := s.currentPlan(ctx, p.prepared)
@@ -235,22 +239,23 @@ func (s *Session) planPortal(ctx context.Context, p *portal) error {
 	if err == nil && !p.prepared.cached.literal && s.readLiterals(p) == nil && s.checkConstants(ctx, p) == nil {
 		return nil
 	}
-	// What is wrong with this text is said in its own words, and with its own places.
+	// Plan the query's own text instead, so that the plan fits its literals and an error has the right wording and
+	// position.
 	list, wrong := s.parse(s.query)
 	if wrong != nil {
 		return wrong
 	}
 	p.prepared, p.parameters = s.preparedOf(s.query, list, nil)[0], p.parameters[:0]
 	if wrong = s.currentPlan(ctx, p.prepared); wrong == nil && err != nil {
-		// The text that the shape is known by is a bad one.
+		// The error came from the query that created the cache entry, so evict the entry.
 		s.server.texts.statements.forget(shape.key, shape)
 		delete(s.texts, shape.key)
 	}
 	return wrong
 }
 
-// isAboutText reports whether an error of planning may be one of the statement's
-// words: not of waiting for locks, nor of the layers below.
+// isStatementError reports whether a planning error may be caused by the statement's text, as opposed to a lock wait,
+// cancellation or a lower layer.
 func isAboutText(err error) bool {
 	switch pgerror.Code(err)[:2] {
 	case "40", "55", "57", "XX":
@@ -259,7 +264,7 @@ func isAboutText(err error) bool {
 	return true
 }
 
-// readLiterals makes the portal's parameters of the text's open literals.
+// readLiterals sets the portal's parameters from the open literals of the running query.
 func (s *Session) readLiterals(p *portal) error {
 	open := p.prepared.cached.plan.AutoParameters
 	p.parameters = p.parameters[:0]
@@ -276,7 +281,8 @@ func (s *Session) readLiterals(p *portal) error {
 	return nil
 }
 
-// checkConstants works out what the text says of constants alone.
+// checkConstants evaluates the expressions that depend only on open literals, to find the errors that constant folding
+// would have raised.
 func (s *Session) checkConstants(ctx context.Context, p *portal) error {
 	constants := p.prepared.cached.plan.ConstantExpressions
 	if len(constants) == 0 {
@@ -291,7 +297,7 @@ func (s *Session) checkConstants(ctx context.Context, p *portal) error {
 	return err
 }
 
-// literal returns the number or the string of a literal of the text that runs.
+// literal returns the value of a number or string literal of the running query.
 func (s *Session) literal(from literalSource) (types.Datum, error) {
 	l := s.literals.List[from.index]
 	text := l.Text(s.query)

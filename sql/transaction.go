@@ -17,11 +17,11 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// transactionState is where a session stands between BEGIN and COMMIT.
+// transactionState is the state of a session's transaction, as in PostgreSQL.
 type transactionState uint8
 
-// Outside a block a session is idle, or in the implicit transaction of a
-// statement or of several up to a Sync.
+// Outside a transaction block, a session is either idle or in an implicit transaction, which lasts until the end of the
+// query string or the next Sync.
 const (
 	idle transactionState = iota
 	implicit
@@ -29,45 +29,44 @@ const (
 	failedBlock
 )
 
-// transaction is the session's transaction. kv and catalog are nil until a
-// statement needs them.
+// transaction is the state of a session's SQL transaction. kv and catalog are nil until a statement needs them.
 type transaction struct {
 	state   transactionState
 	kv      *txn.Txn
 	catalog *catalog.Transaction
 
-	isolation            string // as asked for
+	isolation            string // the level as the client named it
 	readOnly, deferrable bool
-	asOf                 hlc.Timestamp // AS OF SYSTEM TIME, zero for the present
+	asOf                 hlc.Timestamp // the timestamp of AS OF SYSTEM TIME, if any
 	imported             hlc.Timestamp // the snapshot of SET TRANSACTION SNAPSHOT, if any
 	pipeline             pipeline
 	savepoints           []savepoint
-	// beforeCurrent and beforeLasting are the settings to return to.
+	// settingsBefore holds the settings that a rollback restores.
 	beforeCurrent, beforeLasting *settings
-	// statements counts those that ran in it so far.
+	// statements counts the statements that have run in the transaction.
 	statements int
-	// consumed: it took data from the client, which can't be asked for again.
+	// consumedInput is set once the transaction has read COPY data from the client, which makes a retry impossible.
 	consumed bool
-	// retried says that it, or one of its statements, has been retried.
+	// retried is set if the transaction or one of its statements has been retried.
 	retried bool
-	// defining: it ran DDL.
+	// ranDDL is set if the transaction has run a schema change.
 	defining bool
-	// audited counts its statements in the audit log that succeeded and have not been undone.
+	// audited counts the statements in the audit log that succeeded and have not been undone.
 	audited int
-	// several is set in the implicit transaction of a query string with more than one statement, which counts as a
-	// block.
+	// multiStatement is set in the implicit transaction of a query string with more than one statement, which counts as
+	// a transaction block.
 	several bool
-	// pipelined is set once an Execute message has run in an implicit transaction, and followed while one runs
-	// that further statements may follow before the Sync.
+	// pipelined is set once an Execute message has run in an implicit transaction. moreFollows is set while an Execute
+	// runs that is not known to be the last before the Sync.
 	pipelined, followed bool
-	// failedAt is the serial number of the last portal that was made before the block failed.
+	// failedAt is the serial number of the last portal that was created before the block failed.
 	failedAt int64
 	number   uint64
-	// lost is the error after which a failed block cannot return to its savepoints.
+	// undoErr is set if a failed block could not return to its last savepoint. ROLLBACK TO then reports it.
 	lost error
-	// changed is what it did to tables' rows.
+	// changed holds the row modification counts by table, for auto-analyze.
 	changed []catalog.Changes
-	// deferred is what it owes to constraints at its end.
+	// deferred holds the pending checks of deferred constraints.
 	deferred exec.Deferred
 	// statement is what an error returns to, if marked: see markStatement.
 	statement savepoint
@@ -76,10 +75,10 @@ type transaction struct {
 	lockedTables bool
 }
 
-// savepoint is what ROLLBACK TO returns to. They are in the order of their
-// making; of two with the same name the later one is found.
+// savepoint is the state that ROLLBACK TO restores. Of two savepoints with the same name, the later one hides the
+// earlier.
 type savepoint struct {
-	bytes            int64 // its part of Session.held
+	bytes            int64 // the memory charged for the savepoint
 	name             string
 	kv               txn.Savepoint
 	locks            txn.LockMark
@@ -87,13 +86,14 @@ type savepoint struct {
 	tableLocks       catalog.LockMark
 	current, lasting *settings
 	readOnly         bool
-	portals          int64 // serial of the last portal before it
-	advisory         int64 // serial of the last advisory lock before it
+	portals          int64 // the serial number of the last portal created before it
+	advisory         int64 // the serial number of the last advisory lock acquired before it
 	constraints      exec.DeferredSavepoint
 	audited          int
 }
 
-// prepare notes what holds before a transaction begins.
+// initTransaction sets the modes of the next transaction from the session's defaults, and clears the state of the
+// previous one.
 func (t *transaction) prepare(s *Session) {
 	v := s.current
 	t.isolation, t.readOnly, t.deferrable = v.isolation, v.readOnly, v.deferrable
@@ -113,7 +113,8 @@ func (t *transaction) autoCommits() bool {
 	return t.state == implicit && !t.several && !t.pipelined && !t.followed
 }
 
-// open makes sure that the transaction has begun below.
+// ensureTxn begins the KV transaction and its view of the catalog, unless they exist. Outside a block it starts an
+// implicit transaction.
 func (s *Session) open() {
 	if s.tx.kv != nil {
 		return
@@ -133,8 +134,8 @@ func (s *Session) open() {
 	s.introduce()
 }
 
-// introduce shows others the transaction's locks, and has it know who else holds
-// locks for the session.
+// publishLocks makes the transaction's table locks visible in pg_locks. It also associates the transaction with the
+// session's advisory locks, so that deadlock detection treats them as one holder.
 func (s *Session) introduce() {
 	s.openCatalog.Store(s.tx.catalog)
 	if s.advisory.claims != nil {
@@ -142,8 +143,8 @@ func (s *Session) introduce() {
 	}
 }
 
-// commit ends the transaction. After an error it still stands, to be
-// repeated or rolled back.
+// commit commits the transaction. After an error the transaction is still open, and the caller must retry it or roll it
+// back.
 func (s *Session) commit(ctx context.Context) error {
 	if err := s.holdCursors(ctx); err != nil {
 		return err
@@ -156,7 +157,7 @@ func (s *Session) commit(ctx context.Context) error {
 		if err := s.commitTemporary(ctx); err != nil {
 			return err
 		}
-		// They read no more, but may be run again if this fails.
+		// These portals are stopped but not closed, because a retry runs them again if the commit fails.
 		for _, p := range s.portals {
 			if ended(p) {
 				_ = s.stopPortal(p)
@@ -168,7 +169,7 @@ func (s *Session) commit(ctx context.Context) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		// The commit may wait for locks, so it must be interruptible. Commit then finds out whether it took effect.
+		// The commit may wait for locks, so it must be interruptible. Commit then determines whether it took effect.
 		s.tx.kv.SetLockTimeout(s.current.lockTimeout)
 		if err := s.tx.kv.Commit(ctx); err != nil {
 			if isAmbiguous(err) {
@@ -191,7 +192,7 @@ func (s *Session) commit(ctx context.Context) error {
 	return nil
 }
 
-// rollback ends the transaction without its effects.
+// rollback rolls back the transaction, closes its portals and restores the settings.
 func (s *Session) rollback() {
 	s.closePortals(func(p *portal) bool { return !p.held })
 	s.release()
@@ -201,14 +202,14 @@ func (s *Session) rollback() {
 	s.settle()
 }
 
-// release gives up the transaction below, with its locks.
+// rollbackKV rolls back the KV transaction and releases its locks, without changing the SQL transaction state.
 func (s *Session) release() {
 	s.auditEnd("rolled back")
 	if s.tx.kv == nil {
 		return
 	}
 	ctx := context.Background()
-	// In this order: what the catalog undoes may be locked by the transaction.
+	// The KV transaction is rolled back first, because it may hold locks on keys that the catalog must clean up.
 	if err := s.tx.kv.Rollback(ctx); err != nil {
 		s.server.config.Logger.Debug("rollback failed", "error", err)
 	}
@@ -218,6 +219,7 @@ func (s *Session) release() {
 	s.releaseAdvisory(0, false)
 }
 
+// finishTransaction returns the session to the idle state after a commit or a rollback.
 func (s *Session) settle() {
 	s.tx.deferred.Forget()
 	if s.tx.kv != nil {
@@ -239,9 +241,8 @@ const (
 	maxBackoff   = 50 * time.Millisecond
 )
 
-// retrying runs a part of a transaction, and all over again when it fails with
-// an error that this mends: as long as it is all that the transaction did and
-// nothing of it was sent.
+// withTransactionRetry calls fn, and restarts the transaction and calls fn again after a retryable error. It retries
+// only if fn has done all of the transaction's work so far and none of its output has been sent.
 func (s *Session) retrying(ctx context.Context, fn func() error) error {
 	alone := s.tx.statements == 0 && s.tx.state != failedBlock && len(s.tx.savepoints) == 0 &&
 		!(s.tx.state == implicit && s.tx.pipelined)
@@ -269,14 +270,13 @@ func (s *Session) retrying(ctx context.Context, fn func() error) error {
 	}
 }
 
-// deadlocked reports whether err is a deadlock that the next attempt would run into
-// as well: the session holds locks that outlast its transaction.
+// deadlockPersists reports whether err is a deadlock that a retry could run into again, because the session holds
+// advisory locks that outlast the transaction.
 func (s *Session) deadlocked(err error) bool {
 	return txn.IsDeadlock(err) && len(s.advisory.taken) > 0
 }
 
-// pause waits a while before attempt is repeated, longer from time to time and
-// never the same.
+// backoff sleeps before a retry, with exponential backoff and random jitter. The first retry is immediate.
 func pause(ctx context.Context, attempt int) error {
 	if attempt == 0 {
 		return nil
@@ -292,7 +292,7 @@ func pause(ctx context.Context, attempt int) error {
 	}
 }
 
-// restart makes the transaction as it was before its first statement.
+// restartTransaction returns the transaction to its state before the first statement, for a retry.
 func (s *Session) restart(state transactionState) {
 	s.auditEnd("rolled back for a retry")
 	for _, p := range s.portals {
@@ -328,7 +328,7 @@ func (s *Session) restart(state transactionState) {
 	s.introduce()
 }
 
-// runTransaction runs BEGIN, COMMIT, SAVEPOINT and their like.
+// runTransaction runs a transaction control statement, such as BEGIN, COMMIT or SAVEPOINT.
 func (s *Session) runTransaction(ctx context.Context, t *parser.Transaction) (tag string, err error) {
 	switch t.Kind {
 	case parser.Begin:
@@ -361,7 +361,7 @@ func (s *Session) runBegin(ctx context.Context, t *parser.Transaction) (string, 
 	return tag, nil
 }
 
-// setModes sets the modes of the running transaction.
+// setModes sets the modes of the current transaction, for BEGIN and SET TRANSACTION.
 func (s *Session) setModes(ctx context.Context, m *parser.TransactionModes) error {
 	if m.Isolation != "" {
 		if s.tx.kv != nil && m.Isolation != s.tx.isolation {
@@ -393,6 +393,7 @@ func (s *Session) setModes(ctx context.Context, m *parser.TransactionModes) erro
 	return nil
 }
 
+// runEnd runs COMMIT and ROLLBACK.
 func (s *Session) runEnd(ctx context.Context, t *parser.Transaction) (string, error) {
 	tag := "COMMIT"
 	if t.Kind == parser.Rollback {
@@ -435,6 +436,7 @@ func (s *Session) runEnd(ctx context.Context, t *parser.Transaction) (string, er
 	return tag, nil
 }
 
+// requireBlock returns error 25P01 outside a transaction block.
 func (s *Session) requireBlock(what string) error {
 	if s.tx.state != inBlock && s.tx.state != failedBlock && !s.tx.several {
 		return pgerror.Newf(pgerror.NoActiveSQLTransaction, "%s can only be used in transaction blocks", what)
@@ -442,8 +444,8 @@ func (s *Session) requireBlock(what string) error {
 	return nil
 }
 
-// forbidBlock refuses a statement that cannot share its transaction with others. If the statement may run, it commits
-// as soon as it ends, even if no Sync follows it.
+// forbidBlock returns error 25001 for a statement that cannot share its transaction with others, unless it is alone.
+// The statement then commits as soon as it ends, even if no Sync follows it.
 func (s *Session) forbidBlock(what string) error {
 	switch {
 	case s.tx.state == inBlock || s.tx.several:
@@ -531,13 +533,13 @@ func (s *Session) abortSubtransaction() bool {
 	return s.tx.lost == nil
 }
 
-// returnTo undoes what the block has done since a savepoint, and closes the portals that it has made since.
+// returnTo undoes the block's work since a savepoint, and closes the portals created since then.
 func (s *Session) returnTo(ctx context.Context, to savepoint) error {
 	s.closePortals(func(p *portal) bool { return !p.held && p.serial > to.portals })
 	return s.undoTo(ctx, to)
 }
 
-// undoTo undoes the writes, locks and settings since a savepoint. No portal made after it may still be running.
+// undoTo undoes the writes, locks and settings since a savepoint. No portal created after it may still be running.
 func (s *Session) undoTo(ctx context.Context, to savepoint) error {
 	if err := s.tx.kv.RollbackTo(ctx, to.kv); err != nil {
 		return err
@@ -558,7 +560,7 @@ func (s *Session) undoTo(ctx context.Context, to savepoint) error {
 	return nil
 }
 
-// checkWritable refuses what writes in a transaction that is READ ONLY.
+// checkWritable returns error 25006 in a READ ONLY transaction. what names the statement.
 func (s *Session) checkWritable(what string) error {
 	if s.tx.readOnly {
 		return pgerror.Newf(pgerror.ReadOnlySQLTransaction, "cannot execute %s in a read-only transaction", what)

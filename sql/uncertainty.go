@@ -11,16 +11,16 @@ import (
 //
 //   - The snapshot is taken behind the clock barrier (txn.Txn.RemoveUncertainty), which costs a round trip to the other
 //     nodes.
-//   - The statement runs optimistically and its output is held back, so that the session can retry it unnoticed. The
-//     retry takes the barrier.
+//   - The statement runs optimistically while its output is buffered, so that the session can retry it transparently.
+//     The retry takes the barrier.
 //
-// The second way is free, so a statement uses it if it has a snapshot of its own and a small result. If the result
-// outgrows the connection's buffer after all, the statement is retried before any of it is sent.
+// The second way usually costs nothing, so a statement uses it if it has a snapshot of its own and a small estimated
+// result. If the result outgrows the connection's buffer after all, the statement is retried before any of it is sent.
 
 // maxOptimisticRows is the largest estimated result for which a statement runs optimistically.
 const maxOptimisticRows = 1000
 
-// secureSnapshot chooses between the two ways for a portal that is about to start.
+// secureSnapshot decides whether a portal that is about to start runs optimistically or takes the clock barrier.
 func (s *Session) secureSnapshot(ctx context.Context, p *portal) error {
 	c := p.prepared.cached
 	p.optimistic = false
@@ -52,9 +52,9 @@ func (s *Session) takeCertainSnapshot(ctx context.Context) error {
 	return s.tx.kv.RemoveUncertainty(ctx)
 }
 
-// keepReadOnlySafe is called when a statement that could have written has ended. If it was the first one of a
-// transaction that goes on, and has changed nothing, the transaction may still turn out to be read-only. This is the
-// last moment at which it can move behind the barrier, because the statement can still be retried.
+// keepReadOnlySafe is called after a statement that could have written. If that was the first statement of a longer
+// transaction and changed nothing, the transaction may still turn out to be read-only. This is its last chance to take
+// the clock barrier, because the statement can still be retried.
 func (s *Session) keepReadOnlySafe(ctx context.Context, p *portal) error {
 	if p.affected > 0 || p.sent > 0 || s.tx.statements > 1 || s.tx.autoCommits() || len(s.tx.savepoints) > 0 ||
 		s.tx.kv.Options().Isolation == kvpb.ReadCommitted || s.tx.kv.HasWrites() {
@@ -63,8 +63,8 @@ func (s *Session) keepReadOnlySafe(ctx context.Context, p *portal) error {
 	return s.tx.kv.RemoveUncertainty(ctx)
 }
 
-// releaseOutput is called before the client gets rows of the running statement while more may follow. It returns a
-// retryable error if the statement runs optimistically and could still fail.
+// releaseOutput is called before rows of the running statement are sent while more may follow. It returns a retryable
+// error if the statement runs optimistically and could still fail.
 func (s *Session) releaseOutput(p *portal) error {
 	if p.optimistic = p.optimistic && !s.tx.kv.Certain() && !s.tx.kv.RemoveUncertaintyIfAlone(); !p.optimistic {
 		return nil
@@ -73,8 +73,8 @@ func (s *Session) releaseOutput(p *portal) error {
 	return &kvpb.TransactionRetryError{Reason: kvpb.RetrySerializable}
 }
 
-// Release must be called before rows leave the connection's buffer during Client.Rows. If it returns an error, they
-// must stay there, and Client.Rows returns the error.
+// Release must be called before Client.Rows sends buffered rows to the client. If it returns an error, the rows must
+// stay in the buffer, and Client.Rows must return the error.
 func (r *Rows) Release() error {
 	if r.session == nil {
 		return nil

@@ -18,7 +18,7 @@ import (
 
 func named(name string, err error) (CommandTag, error) { return CommandTag{Name: name}, err }
 
-// runUtility runs a statement that opt does not plan, and returns its command tag.
+// runUtility runs a statement that does not go through the planner, and returns its command tag.
 func (s *Session) runUtility(
 	ctx context.Context, p *prepared, parameters []types.Datum, out *output,
 ) (CommandTag, error) {
@@ -68,7 +68,7 @@ func (s *Session) runUtility(
 		return named("LOCK TABLE", s.runLock(ctx, n))
 	case *parser.Listen:
 		if n.Kind == "unlisten" {
-			// There is nothing to stop listening to; pools send it to clean up.
+			// LISTEN is not supported, but connection pools send UNLISTEN to reset a session.
 			return named("UNLISTEN", nil)
 		}
 		return named("", pgerror.Unsupported(strings.ToUpper(n.Kind)))
@@ -85,7 +85,7 @@ func (s *Session) runUtility(
 	}
 }
 
-// definitionName is about the command of a definition: "CREATE TABLE".
+// ddlName derives an approximate command name, such as "CREATE TABLE", from the type of a DDL statement.
 func definitionName(n parser.Node) string {
 	if d, ok := n.(*parser.Definitions); ok {
 		return d.Tag
@@ -101,7 +101,7 @@ func definitionName(n parser.Node) string {
 	return strings.ToUpper(b.String())
 }
 
-// runDefinition runs DDL.
+// runDDL runs a schema change and returns its command tag.
 func (s *Session) runDefinition(ctx context.Context, p *prepared) (string, error) {
 	n := p.statement.AST
 	if err := s.checkWritable(definitionName(n)); err != nil {
@@ -155,6 +155,7 @@ func (s *Session) runDefinition(ctx context.Context, p *prepared) (string, error
 	return tag, err
 }
 
+// schemaEnv returns the environment for a schema change. text is the query string to which error positions refer.
 func (s *Session) schemaEnv(text string) *schemachange.Env {
 	return &schemachange.Env{
 		Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB,
@@ -166,7 +167,7 @@ func (s *Session) schemaEnv(text string) *schemachange.Env {
 	}
 }
 
-// runPrepare is PREPARE.
+// runPrepare runs PREPARE.
 func (s *Session) runPrepare(ctx context.Context, p *prepared, n *parser.Prepare) error {
 	if !isPlanned(n.Query) {
 		return pgerror.Unsupported("PREPARE of this statement")
@@ -192,7 +193,7 @@ func (s *Session) runPrepare(ctx context.Context, p *prepared, n *parser.Prepare
 	return s.keepStatement(q)
 }
 
-// resolveType resolves a type as written.
+// resolveType resolves a type name with its modifiers.
 func (s *Session) resolveType(ctx context.Context, n *parser.TypeName) (*types.T, error) {
 	var modifiers []int32
 	for _, m := range n.Modifiers {
@@ -208,7 +209,7 @@ func (s *Session) resolveType(ctx context.Context, n *parser.TypeName) (*types.T
 	return catalog.TypeNamed(ctx, s.tx.catalog, n.Names, modifiers, n.ArrayDepth)
 }
 
-// runExecute is EXECUTE.
+// runExecute runs EXECUTE.
 func (s *Session) runExecute(ctx context.Context, n *parser.Execute, out *output) (CommandTag, error) {
 	p := s.prepared[n.Name]
 	if p == nil || n.Name == "" {
@@ -247,9 +248,9 @@ func (s *Session) runExecute(ctx context.Context, n *parser.Execute, out *output
 	return portal.tag(), err
 }
 
-// evaluate computes an expression without columns, as a value of type t.
+// evaluate computes an argument of EXECUTE as a value of type t.
 func (s *Session) evaluate(ctx context.Context, e parser.Expression, t *types.T) (types.Datum, error) {
-	if v, ok := e.(*parser.Variable); ok { // it has no type that binds
+	if v, ok := e.(*parser.Variable); ok { // A user variable has no static type, so it is converted through text.
 		d, from, err := s.variable(v)
 		if err != nil || d.Null {
 			return d, err
@@ -282,7 +283,7 @@ func (s *Session) runDeallocate(n *parser.Deallocate) (string, error) {
 	return "DEALLOCATE", nil
 }
 
-// deallocateAll forgets all prepared statements except the unnamed one, which SQL cannot refer to.
+// removeNamed removes all prepared statements except the unnamed one, which SQL cannot refer to.
 func (s *Session) deallocateAll() {
 	for name := range s.prepared {
 		if name != "" {
@@ -291,7 +292,7 @@ func (s *Session) deallocateAll() {
 	}
 }
 
-// relationOf finds a relation that must exist.
+// relationOf resolves and locks a relation, or returns error 42P01.
 func (s *Session) relationOf(ctx context.Context, n *parser.TableName) (catalog.Relation, error) {
 	if err := s.openSchema(ctx); err != nil {
 		return nil, err
@@ -299,7 +300,7 @@ func (s *Session) relationOf(ctx context.Context, n *parser.TableName) (catalog.
 	return s.resolveRelation(ctx, n, s.tx.catalog.Relation)
 }
 
-// resolveRelation is relationOf with the given way to look the name up.
+// resolveRelation is like relationOf, but uses lookUp to resolve the name.
 func (s *Session) resolveRelation(
 	ctx context.Context, n *parser.TableName, lookUp func(context.Context, catalog.Name) (catalog.Relation, error),
 ) (catalog.Relation, error) {
@@ -317,7 +318,8 @@ func (s *Session) resolveRelation(
 	return r, nil
 }
 
-// checkRelations says whether what a statement of maintenance is about exists.
+// checkMaintenance runs a maintenance statement that needs no work in Cairn. It only checks that the named relations
+// exist, or the privilege for CHECKPOINT.
 func (s *Session) checkRelations(ctx context.Context, n *parser.Maintenance) error {
 	if n.Tag == "CHECKPOINT" {
 		return s.requireRole(ctx, catalog.Checkpoint,

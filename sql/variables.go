@@ -13,17 +13,17 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// variables are those of MySQL's dialect. Unlike settings they are no part of transactions.
+// variables holds MySQL's user and system variables. Unlike settings, they are not transactional.
 type variables struct {
 	user  map[string]typedValue
-	bytes int64 // the part of Session.held that user takes
-	// system has those that were set, as mysqltypes.Variable.Canonical writes them.
+	bytes int64 // the memory charged for user
+	// system holds the system variables that have been set, in the form of mysqltypes.Variable.Canonical.
 	system map[string]string
 
-	// What some of them mean.
+	// These are the parsed values of sql_mode, autocommit and foreign_key_checks.
 	mode                    mysqltypes.Mode
 	manualCommit, waiveKeys bool
-	// next are the modes of SET TRANSACTION outside of one, which are for the next.
+	// next holds the modes of a SET TRANSACTION outside a transaction, which apply to the next one.
 	next *parser.TransactionModes
 }
 
@@ -32,7 +32,7 @@ type typedValue struct {
 	t     *types.T
 }
 
-// maxUserVariables bounds how many a session has.
+// maxUserVariables limits the number of user variables in a session.
 const maxUserVariables = 10_000
 
 func systemVariable(name string) (*mysqltypes.Variable, error) {
@@ -40,10 +40,10 @@ func systemVariable(name string) (*mysqltypes.Variable, error) {
 		return v, nil
 	}
 	return nil, mysqltypes.Error(1193, pgerror.UndefinedObject, "Unknown system variable '%s'", name).
-		WithHint("SHOW VARIABLES lists those that there are.")
+		WithHint("SHOW VARIABLES lists the available variables.")
 }
 
-// systemValue returns that of a system variable.
+// systemValue returns the current value of a system variable.
 func (s *Session) systemValue(v *mysqltypes.Variable) string {
 	switch v.Name {
 	case "transaction_isolation":
@@ -59,7 +59,7 @@ func (s *Session) systemValue(v *mysqltypes.Variable) string {
 	return v.Default
 }
 
-// variable is bind.Context.Variable.
+// variable returns the value and type of a user or system variable, for the binder.
 func (s *Session) variable(e *parser.Variable) (types.Datum, *types.T, error) {
 	if !e.System {
 		if v, ok := s.variables.user[e.Name]; ok {
@@ -81,7 +81,7 @@ func (s *Session) variable(e *parser.Variable) (types.Datum, *types.T, error) {
 	return types.String(s.systemValue(v)), mysqltypes.Text, nil
 }
 
-// list is bind.Context.List.
+// list returns the columns and rows of one of MySQL's SHOW statements, for the binder.
 func (s *Session) list(ctx context.Context, wanted *parser.Listing) (_ []types.Field, _ [][]types.Datum, err error) {
 	var l *mysqlcatalog.Listing
 	switch wanted.What {
@@ -104,7 +104,7 @@ func (s *Session) list(ctx context.Context, wanted *parser.Listing) (_ []types.F
 	return l.Fields, l.Rows, nil
 }
 
-// runSetVariables is MySQL's SET, which computes all values before it assigns any.
+// runSetVariables runs MySQL's SET, which evaluates all values before it assigns any.
 func (s *Session) runSetVariables(
 	ctx context.Context, n *parser.SetVariables, p *prepared, parameters []types.Datum,
 ) error {
@@ -168,7 +168,7 @@ func (s *Session) setVariable(ctx context.Context, which parser.Variable, to typ
 	return nil
 }
 
-// honour carries the new value of a system variable to where it works.
+// applyVariable makes the new value of a system variable take effect, in most cases by changing the equivalent setting.
 func (s *Session) honour(ctx context.Context, v *mysqltypes.Variable, value string) error {
 	setting := func(name, text string) error {
 		g := settingTable[name]
@@ -195,8 +195,8 @@ func (s *Session) honour(ctx context.Context, v *mysqltypes.Variable, value stri
 		if s.variables.mode, s.checked = mode, nil; mode&mysqltypes.Lax != 0 {
 			s.note(
 				pgerror.New(pgerror.SuccessfulCompletion,
-					"also without a strict sql_mode, zero dates and values that don't fit their columns are refused; "+
-						"those for generated columns are computed anew"),
+					"zero dates and values that do not fit their columns are rejected even without a strict sql_mode; "+
+						"values given for generated columns are recomputed"),
 			)
 		}
 	case "time_zone":
@@ -223,7 +223,7 @@ func (s *Session) honour(ctx context.Context, v *mysqltypes.Variable, value stri
 	return nil
 }
 
-// putForGood is put that no rollback undoes.
+// putPermanently changes a setting so that no rollback undoes the change.
 func (s *Session) putForGood(g *setting, value string) {
 	s.put(g, value, false)
 	s.tx.beforeCurrent, s.tx.beforeLasting = s.tx.beforeCurrent.with(g, value), s.tx.beforeLasting.with(g, value)
@@ -233,7 +233,7 @@ func (s *Session) putForGood(g *setting, value string) {
 	}
 }
 
-// waivesKeys is exec.Env.WaiveKeys.
+// skipsForeignKeyChecks reports whether foreign_key_checks = 0 is in effect.
 func (s *Session) waivesKeys() bool { return s.variables.waiveKeys && s.current.mysql }
 
 // GroupConcatLimit implements mysqltypes.Session.

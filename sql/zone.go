@@ -11,9 +11,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// loadZone returns a time zone by what SET TIME ZONE takes: what
-// types.LoadLocation knows, hours east of Greenwich, or LOCAL.
-// The name returned is what SHOW prints.
+// loadZone resolves an argument of SET TIME ZONE: a name that types.LoadLocation accepts, a number of hours east of
+// Greenwich, or LOCAL. It also returns the name that SHOW prints.
 func loadZone(text string) (string, *time.Location, error) {
 	t := strings.TrimSpace(text)
 	if t == "" || strings.EqualFold(t, "local") || strings.EqualFold(t, "default") {
@@ -33,7 +32,7 @@ func loadZone(text string) (string, *time.Location, error) {
 	return strings.ToUpper(t), l, nil
 }
 
-// clockOffset reads +05:30, as an interval would be.
+// clockOffset parses an offset such as +05:30 and returns it in seconds.
 func clockOffset(text string) (int, bool) {
 	sign := 1
 	switch {
@@ -60,7 +59,7 @@ func clockOffset(text string) (int, bool) {
 	return sign * seconds, true
 }
 
-// offsetZone names a fixed offset as PostgreSQL does: <+05:30>-05:30.
+// offsetZone returns a zone with a fixed offset and PostgreSQL's name for it, for example <+05:30>-05:30.
 func offsetZone(seconds int) (string, *time.Location, error) {
 	east, west := clock(seconds), clock(-seconds)
 	return fmt.Sprintf("<%s>%s", east, west), time.FixedZone(east, seconds), nil
