@@ -20,7 +20,7 @@ RACE_LONG := $(RACE_LONG)|TestQuiescedRangesKeep|TestPowerFailureWhileRanges|Tes
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol random-transactions random-queries random-concurrency random-functions each-function
-.PHONY: background-checks long-test broken-rules damage-test statement-limits
+.PHONY: generate background-checks long-test broken-rules damage-test statement-limits
 .PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-analysis bench-dialects profile clean allocator-sim
 
 help: ## show this list
@@ -150,6 +150,9 @@ fuzz: ## each fuzz target in turn (DURATION=1m); what fails is kept in its testd
 
 allocator-sim: ## simulate the allocator at full size (minutes) and write docs/allocator.md
 	CAIRN_ALLOCATOR_DOC=$(CURDIR)/docs $(GO) test ./kv/allocator/simulator -count=1 -timeout 60m -run TestDocument -v
+
+generate: ## regenerate the .pb.go files from the .proto files
+	$(GO) run ./kv/wire/protogen
 
 lint: ## gofmt, go vet, staticcheck
 	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); [ -z "$$unformatted" ] || { echo "not gofmt'ed: $$unformatted"; exit 1; }

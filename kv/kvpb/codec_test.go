@@ -1,13 +1,19 @@
 package kvpb
 
 import (
+	"encoding/hex"
+	"encoding/json"
+	"errors"
 	"math/rand/v2"
+	"os"
 	"reflect"
+	"strings"
 	"testing"
+
+	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// fill sets every field that v has to a random value that is not zero, so
-// that a field which the codec forgets shows.
+// fill sets every field of v to a random non-zero value, so that a round trip detects any field that is not encoded.
 func fill(r *rand.Rand, v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Bool:
@@ -39,7 +45,7 @@ func fill(r *rand.Rand, v reflect.Value) {
 		}
 	case reflect.Pointer:
 		if v.Type() == reflect.TypeFor[*Buffer]() {
-			return // it stays within a node
+			return // Request.Buffer is never encoded.
 		}
 		v.Set(reflect.New(v.Type().Elem()))
 		fill(r, v.Elem())
@@ -57,16 +63,69 @@ type message interface {
 	Unmarshal([]byte) error
 }
 
-func TestEveryFieldSurvivesTheWire(t *testing.T) {
+// details returns a zero value of each alternative of Error.Detail.
+func details() []message {
+	return []message{
+		new(NotLeaseholderError), new(RangeNotFoundError), new(RangeKeyMismatchError), new(WriteTooOldError),
+		new(UncertaintyError), new(TransactionRetryError), new(TransactionAbortedError), new(TransactionStatusError),
+		new(TransactionPushError), new(LockNotAvailableError), new(ConditionFailedError), new(AmbiguousResultError),
+		new(UnavailableError), new(StoreFullError), new(BatchTimestampBeforeGCError), new(RequestError),
+	}
+}
+
+// TestGoldenEncodings pins the bytes that earlier releases store and send. Each paragraph of the file has a type, its
+// encoding and its value. An error is encoded as the Detail of an Error.
+func TestGoldenEncodings(t *testing.T) {
+	types := map[string]reflect.Type{}
+	for _, m := range append(details(), new(RangeDescriptor), new(Transaction), new(BatchRequest), new(BatchResponse),
+		new(ResolveArgs), new(KeyValue)) {
+		types[reflect.TypeOf(m).Elem().Name()] = reflect.TypeOf(m).Elem()
+	}
+	golden, err := os.ReadFile("testdata/golden")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for paragraph := range strings.SplitSeq(strings.TrimSpace(string(golden)), "\n\n") {
+		lines := strings.Split(paragraph, "\n")
+		name, encoded, value := lines[0], lines[1], lines[2]
+		want := reflect.New(types[name]).Interface().(message)
+		if err := json.Unmarshal([]byte(value), want); err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		if detail, ok := want.(error); ok {
+			want = &Error{Detail: detail, Index: -1}
+		}
+		b := want.Append(nil)
+		if hex.EncodeToString(b) != encoded {
+			t.Errorf("%s is encoded as %x, want %s", name, b, encoded)
+		}
+		got := reflect.New(reflect.TypeOf(want).Elem()).Interface().(message)
+		if err := got.Unmarshal(b); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%s is decoded as %+v, %v, want %+v", name, got, err, want)
+		}
+	}
+}
+
+func TestForeignErrorIsSentAsText(t *testing.T) {
+	e := Error{Detail: errors.New("text"), Index: 2, Txn: &Transaction{Name: "t"}, Now: hlc.Timestamp{WallTime: 5}}
+	b := e.Append(nil)
+	if want := "080412050a001201741a080500000000000000220474657874"; hex.EncodeToString(b) != want {
+		t.Errorf("encoded as %x, want %s", b, want)
+	}
+	e.Detail = &RequestError{Message: "text"}
+	var got Error
+	if err := got.Unmarshal(b); err != nil || !reflect.DeepEqual(got, e) {
+		t.Errorf("decoded as %+v, %v", got, err)
+	}
+}
+
+func TestEveryFieldRoundTrips(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 50 {
 		messages := []message{
 			new(BatchRequest), new(BatchResponse), new(RangeDescriptor), new(Transaction), new(RangeStatistics),
 		}
-		for _, kind := range details {
-			messages = append(messages, kind())
-		}
-		for _, m := range messages {
+		for _, m := range append(messages, details()...) {
 			fill(r, reflect.ValueOf(m).Elem())
 			got := reflect.New(reflect.TypeOf(m).Elem()).Interface().(message)
 			if err := got.Unmarshal(m.Append(nil)); err != nil {
@@ -75,7 +134,7 @@ func TestEveryFieldSurvivesTheWire(t *testing.T) {
 			if !reflect.DeepEqual(m, got) {
 				t.Fatalf("%T: sent %+v, got %+v", m, m, got)
 			}
-			if d, ok := m.(detail); ok {
+			if d, ok := m.(error); ok {
 				e := &Error{Detail: d, Index: -1}
 				var back Error
 				if err := back.Unmarshal(e.Append(nil)); err != nil || !reflect.DeepEqual(e, &back) {
@@ -86,7 +145,7 @@ func TestEveryFieldSurvivesTheWire(t *testing.T) {
 	}
 }
 
-func TestNilAndEmptyValuesStayApart(t *testing.T) {
+func TestNilAndEmptyValuesAreDistinct(t *testing.T) {
 	in := &Request{Kind: ConditionalPut, Key: []byte("k"), Value: []byte{}}
 	var out Request
 	if err := out.Unmarshal(in.Append(nil)); err != nil {

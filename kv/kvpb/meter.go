@@ -5,11 +5,11 @@ import (
 	"sync/atomic"
 )
 
-// Meter adds up what batches cost on their way. It is safe for concurrent use.
+// Meter accumulates the network traffic and the lock wait time of batches. It is safe for concurrent use.
 type Meter struct {
-	// NetworkBytes is bytes between nodes: requests and responses, as they are on the wire.
+	// NetworkBytes is the encoded size of the requests and responses that were sent between nodes.
 	NetworkBytes atomic.Int64
-	// LockWaitNanos is nanoseconds of waiting for others' locks.
+	// LockWaitNanos is the time spent waiting for the locks of other transactions.
 	LockWaitNanos atomic.Int64
 }
 
@@ -20,7 +20,7 @@ func WithMeter(ctx context.Context, m *Meter) context.Context {
 	return context.WithValue(ctx, meterKey{}, m)
 }
 
-// MeterOf returns a context's Meter, nil for none.
+// MeterOf returns the context's Meter, or nil if it has none.
 func MeterOf(ctx context.Context) *Meter {
 	m, _ := ctx.Value(meterKey{}).(*Meter)
 	return m

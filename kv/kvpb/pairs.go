@@ -5,7 +5,7 @@ import (
 	"errors"
 )
 
-// AppendPair appends a key and its value to an AddTable's Value.
+// AppendPair appends a key and its value to the Value of an AddSSTable or Backfill request.
 func AppendPair(b, key, value []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(len(key)))
 	b = binary.AppendUvarint(b, uint64(len(value)))
@@ -14,8 +14,7 @@ func AppendPair(b, key, value []byte) []byte {
 
 var errMalformedPairs = errors.New("kvpb: malformed pairs")
 
-// NextPair takes the first pair off what AppendPair made, which must not be empty.
-// Key and value share b's memory.
+// NextPair decodes the first pair in b, which is a non-empty result of AppendPair. The results alias b.
 func NextPair(b []byte) (key, value, rest []byte, err error) {
 	keyBytes, n := binary.Uvarint(b)
 	if n <= 0 {

@@ -13,7 +13,7 @@ import (
 const module = "github.com/cairndb/cairn/"
 
 // vocabulary are leaves that everyone may import.
-var vocabulary = []string{"txn/hlc", "kv/keys", "kv/kvpb", "kv/faultinject", "kv/version"}
+var vocabulary = []string{"txn/hlc", "kv/keys", "kv/kvpb", "kv/faultinject", "kv/version", "kv/wire"}
 
 // allowed says for each package which others of the project it may import, in
 // production code, besides the vocabulary. A trailing /... stands for a whole
@@ -75,6 +75,7 @@ var allowed = map[string][]string{
 	"kv/keys":            {},
 	"kv/kvpb":            {},
 	"kv/faultinject":     {},
+	"kv/wire/...":        {},
 	"kv/version":         {},
 	"test/...":           {"cmd/...", "test/...", "pgwire", "sql/...", "txn", "kv/...", "raftstore/..."},
 }
