@@ -1,39 +1,35 @@
-// Package allocator decides where the replicas and the lease of a range belong.
-// It is a pure function of a picture of the cluster: stores with their state,
-// fill, counts and load on one side, one range on the other. It does no I/O,
-// starts no goroutine, reads no clock. kv/server asks it and carries the answer
-// out; kv/allocator/simulator asks it for a thousand nodes and a million ranges.
+// Package allocator decides which stores should hold a range's replicas and its lease. Its decisions are pure functions
+// of the range and of a ClusterView, which holds the state, disk usage, replica counts and load of all stores. The
+// package performs no I/O, starts no goroutines and reads no clock. Package kv/server carries out its decisions, and
+// kv/allocator/simulator tests them with a thousand nodes and a million ranges.
 //
-//	stores of the directory ─→ NewPicture ─→ Picture
-//	range + Picture ─→ Plan      ─→ Action: add, remove, swap replicas; or first move the lease
-//	range + Picture ─→ PlanLease ─→ Action: move the lease
-//	Action carried out ─→ Picture.Applied, until the stores' next figures arrive
+//	gossiped stores ─→ NewClusterView ─→ ClusterView
+//	range + ClusterView ─→ Plan      ─→ Action: add, remove or swap replicas, or first transfer the lease
+//	range + ClusterView ─→ PlanLease ─→ Action: transfer the lease
+//	completed Action ─→ ClusterView.Applied, until the stores report new metrics
 //
-// # Rules, the more urgent first
+// # Rules, in order of priority
 //
-//  1. A range without a quorum is left alone: nothing can be decided there.
-//  2. An unfinished change is finished before another begins.
-//  3. Replicas on dead stores (silent for longer than TimeUntilDead), then on
-//     decommissioning ones, are swapped for new ones elsewhere.
-//  4. Too few voters become more, too many become fewer.
-//  5. Replicas leave stores that are nearly full.
-//  6. Replicas spread over the localities as widely as the nodes allow, so that
-//     the loss of any one region, zone or rack leaves a quorum where that is
-//     possible at all; no later rule makes that worse.
-//  7. Counts of replicas, fullness of disks and load are evened out.
+//  1. A range without a quorum is not changed, because it cannot commit a change.
+//  2. An unfinished change is completed before another begins.
+//  3. Replicas on dead stores (unreachable for longer than TimeUntilDead) are replaced, and then those on
+//     decommissioning stores.
+//  4. Voters are added or removed to match the replication factor.
+//  5. Replicas are moved off stores that are nearly full.
+//  6. Replicas are spread over localities as widely as possible, so that a range survives the loss of one region, zone
+//     or rack wherever the cluster allows it. No later rule reduces this diversity.
+//  7. Replica counts, disk usage and load are balanced.
 //
-// Never two replicas of a range on one node; nothing new on a store that is
-// silent, was so lately, drains, is being decommissioned or is nearly full.
+// A range never has two replicas on one node. No replica is added to a store that is suspect, draining, decommissioning
+// or nearly full.
 //
 // # Why it converges
 //
-// A move to even something out needs a gap between its source and its target
-// that is wider than what the move itself can invert, and wider than a share of
-// the mean, so each such move lowers the sum of squares of what it evens out
-// and none is ever taken back. Rules that contradict each other are ranked: a
-// later one may not open a gap that an earlier one would close. What many
-// stores decide at once by the same picture is thinned out (Picture.turn), so
-// that a store that joins empty is filled, not flooded.
+// A rebalancing move requires a difference between its source and its target that exceeds both a fraction of the mean
+// and the amount that the move could reverse. Each move therefore reduces the sum of squares of the quantity that it
+// balances, and no move is undone. Where rules conflict, a later rule may not create an imbalance that an earlier rule
+// would correct. Many stores decide at the same time from the same metrics, so decisions are sampled
+// (ClusterView.sampled) to keep them from overloading a store that has just joined.
 package allocator
 
 import (
@@ -47,38 +43,37 @@ type Store struct {
 	ID       kvpb.StoreID
 	Node     kvpb.NodeID
 	Locality Locality
-	// CapacityBytes and AvailableBytes are of the disk; capacity 0: unknown, then
-	// the store counts as empty.
+	// CapacityBytes and AvailableBytes describe the disk. If the capacity is 0, it is unknown and the store counts as
+	// empty.
 	CapacityBytes, AvailableBytes int64
 	Ranges, Leases                int
-	// Load is requests a second that the store's leases serve.
+	// Load is the number of requests per second on the ranges whose leases the store holds.
 	Load float64
 
 	Live bool
-	// Silent is how long ago the node was last heard of.
+	// Silent is the time since the node's last heartbeat.
 	Silent time.Duration
-	// Unsteady: the node was silent a short while ago.
+	// Unsteady is true if the node has recently returned from an outage.
 	Unsteady        bool
 	Draining        bool
 	Decommissioning bool
-	// Decommissioned: the node will not come back.
+	// Decommissioned is true if the node has been removed permanently.
 	Decommissioned bool
 }
 
-// State is what a store is good for.
+// State classifies a store for placement decisions.
 type State uint8
 
-// States. Replicas may be placed on, and leases be given to, Healthy stores only.
+// Only Healthy stores receive new replicas and leases.
 const (
 	Healthy State = iota
-	// Suspect stores are silent, or were so lately, or are not known: what is
-	// there stays there.
+	// Suspect stores are unreachable, were recently unreachable, or are unknown. Their replicas are not moved.
 	Suspect
-	// Draining stores are about to stop for a while: leases leave them.
+	// Draining stores are about to stop temporarily. Their leases are moved.
 	Draining
-	// Decommissioning stores are about to leave: leases and replicas do.
+	// Decommissioning stores are about to be removed. Their leases and replicas are moved.
 	Decommissioning
-	// Dead stores are silent for long: their replicas are made anew elsewhere.
+	// Dead stores have been unreachable for longer than TimeUntilDead. Their replicas are re-replicated.
 	Dead
 )
 
@@ -87,39 +82,37 @@ func (s State) String() string {
 	return [...]string{"healthy", "suspect", "draining", "decommissioning", "dead"}[s]
 }
 
-// Options are the cluster's settings.
+// Options holds the cluster settings that affect placement.
 type Options struct {
-	// ReplicationFactor is how many voters a range has once there are as many
-	// nodes; odd; 0: 3.
+	// ReplicationFactor is the number of voters that a range has if there are enough nodes. It must be odd. Zero
+	// selects the default.
 	ReplicationFactor int
-	// TimeUntilDead is how long a node is silent before its replicas are
-	// replaced; 0: 5 minutes.
+	// TimeUntilDead is how long a node must be unreachable before its replicas are replaced. Zero selects the default.
 	TimeUntilDead time.Duration
-	// Round numbers the pictures, so that what is thinned out by chance gets
-	// another chance in the next.
+	// Round numbers the views. It seeds the sampling, so that a range that is skipped in one view can be chosen in the
+	// next.
 	Round uint64
 }
 
-// Defaults of Options.
+// These are the defaults of Options.
 const (
 	DefaultReplicationFactor = 3
 	DefaultTimeUntilDead     = 5 * time.Minute
 )
 
-// What is even enough, and what is full.
+// These thresholds define when stores are balanced and when they are full.
 const (
-	// evenShare of the mean is how far two stores' counts may differ before a
-	// replica or lease moves; never less than evenCount.
+	// The replica or lease counts of two stores may differ by evenShare of the mean, but at least by evenCount, before
+	// anything moves.
 	evenShare = 0.10
 	evenCount = 3
-	// evenLoadShare of the mean is how far two stores' loads may differ; loads
-	// below minLoad requests a second are not worth a move.
+	// The loads of two stores may differ by evenLoadShare of the mean. Loads below minLoad requests per second are not
+	// rebalanced.
 	evenLoadShare = 0.25
 	minLoad       = 50.0
-	// evenFullness is how far two disks' fullness may differ.
+	// evenFullness is the tolerated difference between the used fractions of two disks.
 	evenFullness = 0.10
-	// nearlyFull is where a store takes no new replicas; overfull is where it
-	// sheds them.
+	// A store above nearlyFull receives no new replicas. A store above overfull has its replicas moved away.
 	nearlyFull = 0.85
 	overfull   = 0.90
 )
@@ -131,22 +124,22 @@ type Range struct {
 	// Leaseholder is the store that holds the lease.
 	Leaseholder kvpb.StoreID
 	Bytes       int64
-	// Load is requests a second.
+	// Load is the number of requests per second.
 	Load float64
 }
 
-// Kind is what an action does.
+// Kind is the type of an Action.
 type Kind uint8
 
-// Kinds of actions.
+// These are the kinds of actions.
 const (
-	// Nothing is to be done.
+	// Nothing means that no action is needed or possible.
 	Nothing Kind = iota
-	// Finish an unfinished change of the replicas.
+	// Finish completes an unfinished replica change.
 	Finish
-	// Change the replicas in one step: add Add, remove Remove.
+	// Change atomically adds the replicas in Add and removes those in Remove.
 	Change
-	// TransferLease to Lease.
+	// TransferLease transfers the lease to the store Lease.
 	TransferLease
 )
 
@@ -155,16 +148,16 @@ func (k Kind) String() string {
 	return [...]string{"nothing", "finish", "change", "transfer lease"}[k]
 }
 
-// Urgency ranks actions: those of a lower one wait for those of a higher.
+// Urgency is the priority of an action. More urgent actions run first.
 type Urgency uint8
 
-// Urgencies, the least first.
+// These are the urgencies in ascending order.
 const (
-	// Balance can wait.
+	// Balance is for rebalancing, which can wait.
 	Balance Urgency = iota
-	// Evacuate: an operator waits for it.
+	// Evacuate is for draining and decommissioning, which an operator waits for.
 	Evacuate
-	// Repair: data has fewer copies than it should.
+	// Repair is for ranges that have the wrong number of healthy replicas.
 	Repair
 )
 
@@ -175,7 +168,7 @@ type Action struct {
 	Add     []kvpb.ReplicaTarget
 	Remove  []kvpb.StoreID
 	Lease   kvpb.StoreID
-	// Reason is why, in words.
+	// Reason explains the decision for logs and operators.
 	Reason string
 }
 

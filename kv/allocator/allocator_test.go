@@ -12,8 +12,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// TestScripts runs testdata: "stores" gives a picture, one store a line;
-// "plan" and "lease" ask about ranges, one a line.
+// TestScripts runs the files in testdata. "stores" defines a cluster with one store per line. "plan" and "lease" print
+// the decisions for one range per line.
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		var p *Picture
@@ -208,7 +208,7 @@ func TestLocalities(t *testing.T) {
 	}
 }
 
-// BenchmarkPlan asks about one range of a balanced cluster of 1,000 nodes.
+// BenchmarkPlan plans one range in a balanced cluster of 1,000 nodes.
 func BenchmarkPlan(b *testing.B) {
 	p, ranges := benchmarkPicture()
 	b.ReportAllocs()

@@ -7,8 +7,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// PlanLease returns whether a range's lease should move, as its leaseholder sees
-// it. It keeps nothing of r.
+// PlanLease decides whether the leaseholder of r should transfer its lease. It does not retain r.
 func (p *Picture) PlanLease(r *Range) Action {
 	at, known := p.byID[r.Leaseholder]
 	if !known || len(r.Replicas) < 2 || len(r.Replicas) > maxVoters {
@@ -57,8 +56,8 @@ func (p *Picture) SparesLeases(id kvpb.StoreID) bool {
 	})
 }
 
-// leaseByCount gives the lease to a store that has clearly fewer, unless that
-// would become one of those with too much load by it.
+// leaseByCount transfers the lease to a store that has significantly fewer leases, unless that would overload the
+// store.
 func (x *plan) leaseByCount(holder *store, gap int) Action {
 	to := x.bestHolder(func(s *store) bool {
 		load := s.Load + x.r.Load
@@ -74,8 +73,8 @@ func (x *plan) leaseByCount(holder *store, gap int) Action {
 	}
 }
 
-// leaseByLoad gives the lease of a range with a fair share of an overloaded
-// store's load to one with less, as far as their numbers stay even.
+// leaseByLoad transfers the lease from an overloaded store to a less loaded one, if the range has a significant load
+// and the lease counts stay balanced.
 func (x *plan) leaseByLoad(holder *store) Action {
 	if !x.overloaded(holder) || x.r.Load < x.meanLoad/1000 {
 		return Action{}
@@ -97,20 +96,21 @@ func (x *plan) leaseByLoad(holder *store) Action {
 	}
 }
 
-// overloaded reports whether a store serves clearly more than the mean.
+// overloaded reports whether a store's load is significantly above the mean.
 func (p *Picture) overloaded(s *store) bool {
 	return s.Load > p.meanLoad*(1+evenLoadShare/2)+minLoad
 }
 
-// relieves reports whether moving the range's lease from one store to another
-// brings their loads nearer to each other and keeps their numbers even.
+// relieves reports whether transferring the range's lease reduces the difference in load between two stores while
+// keeping their lease counts balanced.
 func (x *plan) relieves(from, to *store) bool {
 	return to.ID != from.ID && to.Load+x.r.Load < from.Load-x.r.Load/4 &&
 		from.Load-to.Load > x.meanLoad*evenLoadShare && to.Load+x.r.Load/2 < max(x.meanLoad, x.r.Load) &&
 		to.Leases < from.Leases+max(x.evenLeases()-2, 1)
 }
 
-// loadShare thins out what goes to a store with little load.
+// loadShare returns the probability with which a range moves to the underloaded store to. It keeps concurrent decisions
+// from overloading that store.
 func (x *plan) loadShare(to *store) float64 {
 	if x.meanLoad <= 0 {
 		return 1

@@ -5,17 +5,17 @@ import (
 	"strings"
 )
 
-// Tier is one step of a locality, as region=eu.
+// Tier is one level of a locality, such as region=eu.
 type Tier struct{ Key, Value string }
 
-// Locality is where a node is, from wide to narrow. Nodes that share a tier
-// (and all before it) fail together when it does.
+// Locality is the location of a node, from the widest tier to the narrowest. Nodes whose localities share a prefix can
+// fail together.
 type Locality []Tier
 
-// maxTiers bounds a locality.
+// maxTiers is the maximum number of tiers in a locality.
 const maxTiers = 16
 
-// ParseLocality reads key=value,…; an empty text is no locality.
+// ParseLocality parses a comma-separated list of key=value tiers. An empty string yields a nil locality.
 func ParseLocality(text string) (Locality, error) {
 	if text == "" {
 		return nil, nil
@@ -24,7 +24,8 @@ func ParseLocality(text string) (Locality, error) {
 	for _, part := range strings.Split(text, ",") {
 		key, value, found := strings.Cut(part, "=")
 		if !found || !isWord(key) || !isWord(value) {
-			return nil, fmt.Errorf("%q is no locality: write tiers from wide to narrow, as in region=eu,zone=a", text)
+			return nil, fmt.Errorf("invalid locality %q: list its tiers from wide to narrow, as in region=eu,zone=a",
+				text)
 		}
 		for _, t := range l {
 			if t.Key == key {
@@ -49,7 +50,7 @@ func isWord(text string) bool {
 	return text != ""
 }
 
-// String writes what ParseLocality reads.
+// String returns the form that ParseLocality accepts.
 func (l Locality) String() string {
 	var b strings.Builder
 	for i, t := range l {
@@ -61,10 +62,9 @@ func (l Locality) String() string {
 	return b.String()
 }
 
-// Diversity says how little two localities have in common: 1 if they differ in
-// their first tier, 0 if they are the same, and in between by the tier in which
-// they part. It is an ultrametric: of three localities the two smaller
-// diversities never exceed the largest.
+// Diversity measures the distance between two localities. It is 1 if their first tiers differ and 0 if they are equal.
+// In between, it is larger the earlier they differ. It is an ultrametric: Diversity(a, c) ≤ max(Diversity(a, b),
+// Diversity(b, c)).
 func Diversity(a, b Locality) float64 {
 	tiers := max(len(a), len(b))
 	for i := range tiers {

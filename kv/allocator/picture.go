@@ -7,57 +7,54 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// store is a Store with what follows from it.
+// store is a Store with derived values.
 type store struct {
 	Store
 	state State
 	group int32
-	// fullness is the used share of the disk.
+	// fullness is the used fraction of the disk.
 	fullness float64
-	// position is where the store stands in its group's order; -1: it takes
-	// nothing.
+	// position is the store's index in its group's order, or -1 if it accepts no replicas.
 	position int32
 }
 
-// group is the stores of one locality.
+// group holds the stores of one locality.
 type group struct {
 	locality Locality
-	// order has the stores that may take replicas, those with the fewest first.
+	// order lists the stores that accept replicas, by ascending replica count.
 	order []int32
-	// nodes is how many nodes those are on.
+	// nodes is the number of nodes that those stores are on.
 	nodes int
 }
 
-// Picture is the cluster as a store sees it at one moment. It is not safe for
-// concurrent use.
+// ClusterView is a snapshot of the metrics of all stores, as one store knows them. It is not safe for concurrent use.
 type Picture struct {
 	options Options
-	stores  []store // by id
+	stores  []store // ordered by ID
 	byID    map[kvpb.StoreID]int32
 	groups  []group
-	// diversity is between two groups: [a*len(groups)+b].
+	// diversity[a*len(groups)+b] is the diversity of the groups a and b.
 	diversity []float32
-	// widest is the sum of the pairs' diversities that n replicas can reach.
+	// widest[n] is the largest sum of pairwise diversities that n replicas can have.
 	widest []float32
 
-	staying int // nodes that are neither dead nor about to leave
-	takers  int // stores that take replicas
-	// Means over the stores that take replicas.
+	staying int // number of nodes that are neither dead nor decommissioning
+	takers  int // number of stores that accept replicas
+	// These are the means over the stores that accept replicas.
 	meanRanges, meanLeases, meanLoad float64
-	// givers is how many leases the stores with too many may give away before the
-	// next picture, all together.
+	// givers is the sum of the lease budgets of all stores that have more leases than the mean.
 	givers float64
-	// fewestRanges and emptiest are the least of a store that takes replicas.
+	// fewestRanges and emptiest are the minimums over the stores that accept replicas.
 	fewestRanges int
 	emptiest     float64
 
-	scratch plan // of the question that is being answered
+	scratch plan // reused by each call to Plan and PlanLease
 }
 
-// maxVoters bounds how many replicas of a range are looked at.
+// maxVoters is the maximum number of replicas of a range that the allocator handles.
 const maxVoters = 16
 
-// NewPicture returns the picture of a cluster with the stores.
+// NewClusterView returns a view of the cluster that consists of stores.
 func NewPicture(stores []Store, o Options) *Picture {
 	if o.ReplicationFactor <= 0 {
 		o.ReplicationFactor = DefaultReplicationFactor
@@ -99,13 +96,13 @@ func fullnessOf(s *Store) float64 {
 	return 1 - float64(s.AvailableBytes)/float64(s.CapacityBytes)
 }
 
-// takes reports whether new replicas may be placed on the store.
+// acceptsReplicas reports whether new replicas may be placed on the store.
 func (s *store) takes() bool { return s.state == Healthy && s.fullness < nearlyFull }
 
-// answers reports whether the store can vote now.
+// canVote reports whether the store's replicas can currently vote.
 func (s *store) answers() bool { return s.Live && s.state != Dead }
 
-// group sorts the stores into their localities.
+// group groups the stores by locality.
 func (p *Picture) group() {
 	byLocality := map[string]int32{}
 	for i := range p.stores {
@@ -143,7 +140,7 @@ func (p *Picture) group() {
 	}
 }
 
-// count works out the means.
+// count computes the means and other totals.
 func (p *Picture) count() {
 	staying := map[kvpb.NodeID]bool{}
 	leases, load := 0, 0.0
@@ -172,12 +169,11 @@ func (p *Picture) count() {
 	}
 }
 
-// leaseBudget is how many leases a store may give away by one picture, to even
-// their numbers out.
+// leaseBudget implements LeaseBudget.
 func (p *Picture) leaseBudget(s *store) int { return max(1, int(float64(s.Leases)-p.meanLeases)/8) }
 
-// LeaseBudget is how many leases a store may give away by this picture, to even
-// out numbers and load: what others see of it comes with the next.
+// LeaseBudget returns how many leases a store may transfer for rebalancing on the basis of this view. It is limited
+// because other stores see the effect only in their next view.
 func (p *Picture) LeaseBudget(id kvpb.StoreID) int {
 	if i, known := p.byID[id]; known {
 		return p.leaseBudget(&p.stores[i])
@@ -185,8 +181,8 @@ func (p *Picture) LeaseBudget(id kvpb.StoreID) int {
 	return 1
 }
 
-// reach works out how widely n replicas can be spread. Taking the group that
-// adds most, again and again, is best because diversity is an ultrametric.
+// computeWidest fills in p.widest. Greedily choosing the group that adds the most diversity is optimal, because
+// diversity is an ultrametric.
 func (p *Picture) reach() {
 	p.widest = make([]float32, maxVoters+1)
 	left := make([]int, len(p.groups))
@@ -217,12 +213,12 @@ func (p *Picture) reach() {
 
 func (p *Picture) between(a, b int32) float32 { return p.diversity[int(a)*len(p.groups)+int(b)] }
 
-// evenRanges is the gap between two stores' counts of replicas that is closed.
+// evenRanges returns the smallest difference in replica counts that causes rebalancing.
 func (p *Picture) evenRanges() int { return max(evenCount, int(evenShare*p.meanRanges)) }
 
 func (p *Picture) evenLeases() int { return max(evenCount-1, int(evenShare*p.meanLeases)) }
 
-// State returns what a store is good for. An unknown one is Suspect.
+// State returns the state of a store. An unknown store is Suspect.
 func (p *Picture) State(id kvpb.StoreID) State {
 	if i, known := p.byID[id]; known {
 		return p.stores[i].state
@@ -230,9 +226,8 @@ func (p *Picture) State(id kvpb.StoreID) State {
 	return Suspect
 }
 
-// Wanted returns how many voters a range should have that has some now. It is
-// odd, and never falls because nodes have died: then it is made anew when
-// there are nodes for it.
+// Wanted returns how many voters a range should have, given its current number. The result is odd. A range that has
+// three voters is not shrunk because nodes have died. It is repaired when enough nodes are available again.
 func (p *Picture) Wanted(voters int) int {
 	n := min(p.options.ReplicationFactor, p.staying)
 	if n%2 == 0 {
@@ -244,13 +239,13 @@ func (p *Picture) Wanted(voters int) int {
 	return max(n, 1)
 }
 
-// turn thins out what many stores decide at once by the same picture: it is
-// true for about share of the ranges, and for others by the next picture.
+// sampled selects about the fraction share of all ranges, and a different subset in each round. It limits the combined
+// effect of decisions that many stores make from the same metrics.
 func (p *Picture) turn(id kvpb.RangeID, share float64) bool {
 	return share >= 1 || float64(p.mix(id)>>11)/(1<<53) < share
 }
 
-// mix is a hash of a range and the picture's round (splitmix64).
+// mix hashes a range ID and the view's round with splitmix64.
 func (p *Picture) mix(id kvpb.RangeID) uint64 {
 	x := uint64(id)*0x9e3779b97f4a7c15 + p.options.Round*0xd1342543de82ef95
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
@@ -258,8 +253,8 @@ func (p *Picture) mix(id kvpb.RangeID) uint64 {
 	return x ^ x>>31
 }
 
-// Applied changes the picture by an action that was carried out for a range,
-// until the stores' own figures say so.
+// Applied updates the view with an action that was carried out for r. That keeps the view accurate until the stores
+// report new metrics.
 func (p *Picture) Applied(r *Range, a Action) {
 	for _, t := range a.Add {
 		p.adjust(t.Store, 1, r.Bytes)

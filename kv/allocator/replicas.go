@@ -8,10 +8,10 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// member is a replica of the range that is looked at.
+// member is a replica of the range that is being planned.
 type member struct {
 	kvpb.ReplicaDescriptor
-	// store is nil where the picture doesn't know it.
+	// store is nil if the view does not contain the replica's store.
 	store *store
 	// near is the sum of the diversities to the other members.
 	near float32
@@ -24,17 +24,16 @@ func (m *member) state() State {
 	return m.store.state
 }
 
-// plan is what Plan works on: one range in one picture.
+// plan holds the working state for planning one range.
 type plan struct {
 	*Picture
 	r       *Range
 	members [maxVoters]member
-	voters  []member // members that vote, a part of the array
-	spread  float32  // sum of the pairs' diversities
+	voters  []member // prefix of members that holds the voters
+	spread  float32  // sum of the voters' pairwise diversities
 }
 
-// Plan returns the next change of a range's replicas, as its leaseholder should
-// carry it out. It keeps nothing of r.
+// Plan returns the next replica change that the leaseholder of r should carry out. It does not retain r.
 func (p *Picture) Plan(r *Range) Action {
 	x := &p.scratch
 	*x = plan{Picture: p, r: r}
@@ -65,7 +64,7 @@ func (p *Picture) Plan(r *Range) Action {
 	return x.balance()
 }
 
-// look fills in what is known of the range's replicas.
+// loadVoters fills in the range's voters and their diversities.
 func (x *plan) look() {
 	for i, d := range x.r.Replicas {
 		x.members[i] = member{ReplicaDescriptor: d}
@@ -85,8 +84,8 @@ func (x *plan) look() {
 	}
 }
 
-// gain is what a replica in group g would add to the range's spread, if the
-// voter with the index without were not there; -1: all are.
+// gain returns the diversity that a replica in group g would add if the voter at index without were removed. If without
+// is -1, no voter is removed.
 func (x *plan) gain(g int32, without int) float32 {
 	sum := float32(0)
 	for i := range x.voters {
@@ -97,11 +96,9 @@ func (x *plan) gain(g int32, without int) float32 {
 	return sum
 }
 
-// first returns the best store of a group for a new replica: one with few
-// replicas, not more than most, on a node that has none of the range's. The node
-// of the voter with the index without may be used again, but not its store.
-// Among those with about as few each range has its own, so that not all ranges
-// that move at once choose the same.
+// first returns a store of the group g for a new replica. It prefers stores with few replicas and accepts none with
+// more than most. The store must satisfy suits. Among stores with similar counts the choice depends on the range ID, so
+// that ranges that move at the same time choose different stores.
 func (x *plan) first(g *group, without, most int, fits func(*store) bool) *store {
 	limit := min(most, x.stores[g.order[0]].Ranges+x.evenRanges()/4)
 	few := sort.Search(len(g.order), func(i int) bool { return x.stores[g.order[i]].Ranges > limit })
@@ -125,8 +122,8 @@ func (x *plan) first(g *group, without, most int, fits func(*store) bool) *store
 	return nil
 }
 
-// suits reports whether a store can take a replica of the range, if the voter
-// with the index without goes.
+// suits reports whether a store can receive a replica of the range if the voter at index without is removed. The store
+// must not have a replica, and its node must not have any other than the one that is removed.
 func (x *plan) suits(s *store, without int, fits func(*store) bool) bool {
 	for i := range x.voters {
 		if m := &x.voters[i]; m.Store == s.ID || i != without && m.Node == s.Node {
@@ -136,9 +133,8 @@ func (x *plan) suits(s *store, without int, fits func(*store) bool) bool {
 	return s.takes() && (fits == nil || fits(s))
 }
 
-// widestTarget returns the store that spreads the range best when the voter
-// with the index without goes (-1: none does), the one with the fewest
-// replicas among equals.
+// widestTarget returns the store that maximizes the range's diversity if the voter at index without is removed, and the
+// diversity that it adds. Ties go to the store with the fewest replicas. If without is -1, no voter is removed.
 func (x *plan) widestTarget(without int, fits func(*store) bool) (*store, float32) {
 	var best *store
 	most := float32(0)
@@ -159,20 +155,20 @@ func (x *plan) widestTarget(without int, fits func(*store) bool) (*store, float3
 	return best, most
 }
 
-// anyCount is more replicas than a store has.
+// anyCount is larger than any store's replica count.
 const anyCount = 1 << 60
 
-// tiny is less than any difference between sums of diversities.
+// tiny is the tolerance for comparing sums of diversities.
 const tiny = 1e-4
 
 func targetOf(s *store) kvpb.ReplicaTarget { return kvpb.ReplicaTarget{Node: s.Node, Store: s.ID} }
 
-// repair replaces what is dead or leaves, and sets the number of voters right.
+// repair replaces replicas on dead and decommissioning stores and corrects the number of voters.
 func (x *plan) repair(answering int) (Action, bool) {
 	wanted := x.Wanted(len(x.voters))
 	leaving, which := -1, Healthy
 	for i := range x.voters {
-		// The leaseholder's own comes last: by then others can take the lease.
+		// The leaseholder's replica is replaced last, when the new replicas can take over the lease.
 		s := x.voters[i].state()
 		if (s == Dead || s == Decommissioning) &&
 			(s > which || s == which && x.voters[leaving].Store == x.r.Leaseholder) {
@@ -187,14 +183,14 @@ func (x *plan) repair(answering int) (Action, bool) {
 	case len(x.voters) < wanted:
 		return x.add(wanted)
 	}
-	// An even number is as easily lost as the next smaller odd one.
+	// An even number of voters tolerates no more failures than the next smaller odd number.
 	if len(x.voters)%2 == 0 {
 		return x.removeOne(wanted, answering), true
 	}
 	return Action{}, false
 }
 
-// replace swaps a voter that is dead or leaves for a new one.
+// replace swaps a voter on a dead or decommissioning store for a new one.
 func (x *plan) replace(leaving int, state State) (Action, bool) {
 	m := &x.voters[leaving]
 	urgency := Repair
@@ -216,12 +212,11 @@ func (x *plan) replace(leaving int, state State) (Action, bool) {
 	}, true
 }
 
-// moveLease moves the lease so that the next leaseholder can take the replica
-// away that the present one can't: its own.
+// moveLease transfers the lease. A leaseholder cannot remove its own replica, so this precedes the removal.
 func (x *plan) moveLease(urgency Urgency, reason string) Action {
 	to := x.bestHolder(nil)
 	for i := 0; i < len(x.voters) && to == nil && urgency > Balance; i++ {
-		// One that was silent lately is better than one that leaves.
+		// A store that was recently unreachable is better than one that is shutting down.
 		if s := x.voters[i].store; s != nil && s.Live && s.state == Suspect && s.ID != x.r.Leaseholder {
 			to = s
 		}
@@ -232,8 +227,7 @@ func (x *plan) moveLease(urgency Urgency, reason string) Action {
 	return Action{Kind: TransferLease, Urgency: urgency, Lease: to.ID, Reason: reason}
 }
 
-// bestHolder returns the voters' healthy store with the fewest leases, other
-// than the leaseholder's.
+// bestHolder returns the healthy voter with the fewest leases, other than the leaseholder.
 func (x *plan) bestHolder(fits func(*store) bool) *store {
 	var best *store
 	for i := range x.voters {
@@ -246,8 +240,7 @@ func (x *plan) bestHolder(fits func(*store) bool) *store {
 	return best
 }
 
-// add raises the number of voters, all in one step: a number in between would
-// be even.
+// add adds all missing voters in one step, because an intermediate configuration would have an even number.
 func (x *plan) add(wanted int) (Action, bool) {
 	a := Action{Kind: Change, Urgency: Repair, Reason: fmt.Sprintf("%d voters of %d", len(x.voters), wanted)}
 	have := len(x.voters)
@@ -269,13 +262,13 @@ func (x *plan) add(wanted int) (Action, bool) {
 	case len(a.Add) == 0:
 		return Action{Reason: a.Reason + ", and no other store can take one"}, true
 	case have%2 == 1 && len(a.Add) == 1:
-		// One more would not survive more.
+		// A single additional voter would not tolerate more failures.
 		return Action{Reason: a.Reason + ", and too few stores can take one"}, true
 	}
 	return a, true
 }
 
-// removeOne takes the voter away that is missed least; with two too many, two.
+// removeOne removes the least valuable voter. It removes more if that is needed to reach an odd number.
 func (x *plan) removeOne(wanted, answering int) Action {
 	a := Action{Kind: Change, Urgency: Repair, Reason: fmt.Sprintf("%d voters of %d", len(x.voters), wanted)}
 	for len(x.voters) > wanted || len(x.voters)%2 == 0 && len(x.voters) > 1 {
@@ -293,7 +286,7 @@ func (x *plan) removeOne(wanted, answering int) Action {
 			answering--
 		}
 		if 2*answering <= len(x.voters)-1 {
-			break // what is left would have no quorum
+			break // The remaining voters would have no quorum.
 		}
 		a.Remove = append(a.Remove, m.Store)
 		copy(x.voters[worst:], x.voters[worst+1:])
@@ -319,7 +312,7 @@ func (x *plan) recount() {
 	}
 }
 
-// missedLess reports whether the voter a is missed less than b.
+// lessValuable reports whether voter a should be removed before voter b.
 func (x *plan) missedLess(a, b int) bool {
 	m, n := &x.voters[a], &x.voters[b]
 	if r, s := worth(m), worth(n); r != s {
@@ -340,7 +333,7 @@ func (x *plan) missedLess(a, b int) bool {
 	return m.Store < n.Store
 }
 
-// worth ranks what a voter on a store in the state counts for.
+// worth ranks a voter by the state of its store.
 func worth(m *member) int {
 	switch m.state() {
 	case Dead:
@@ -355,8 +348,7 @@ func worth(m *member) int {
 	return 4
 }
 
-// balance moves one replica to where it does better. Ranges with a voter that
-// may be lost are left alone.
+// balance moves one replica to a better store. It does not change a range that has a suspect or dead voter.
 func (x *plan) balance() Action {
 	for i := range x.voters {
 		if s := x.voters[i].state(); s == Suspect || s == Dead {
@@ -383,7 +375,7 @@ func (x *plan) balance() Action {
 	return Action{}
 }
 
-// swap exchanges the voter with the index for a replica on another store.
+// swap replaces the voter at index leaving with a replica on the store to.
 func (x *plan) swap(leaving int, to *store, reason string) Action {
 	from := x.voters[leaving].Store
 	if from == x.r.Leaseholder {
@@ -392,8 +384,8 @@ func (x *plan) swap(leaving int, to *store, reason string) Action {
 	return Action{Kind: Change, Add: []kvpb.ReplicaTarget{targetOf(to)}, Remove: []kvpb.StoreID{from}, Reason: reason}
 }
 
-// bestSwap returns the store with the fewest replicas, not more than most, that
-// fits and can take the place of a voter without narrowing the range's spread.
+// bestSwap returns the store with the fewest replicas that can replace a voter without reducing the range's diversity.
+// The store must satisfy fits and have at most most replicas.
 func (x *plan) bestSwap(leaving, most int, fits func(*store) bool) *store {
 	var best *store
 	near := x.voters[leaving].near - tiny
@@ -433,7 +425,7 @@ func (x *plan) fitsAfter(s *store) bool {
 	return s.CapacityBytes <= 0 || s.fullness+float64(x.r.Bytes)/float64(s.CapacityBytes) < nearlyFull
 }
 
-// spreadOut moves a replica to a locality that has less of the range.
+// spreadOut moves a replica so that the range's diversity increases.
 func (x *plan) spreadOut() (Action, bool) {
 	leaving, most := -1, float32(tiny)
 	var to *store
@@ -450,14 +442,14 @@ func (x *plan) spreadOut() (Action, bool) {
 		fmt.Sprintf("store %d is farther from the other replicas than store %d", to.ID, x.voters[leaving].Store)), true
 }
 
-// evenCounts moves a replica from a store with many to one with few.
+// evenCounts moves a replica from a store with many replicas to one with few.
 func (x *plan) evenCounts() (Action, bool) {
 	gap := x.evenRanges()
 	leaving := -1
 	var to *store
 	widest := 0
-	// Leaseholders decide at the same time. Among equals each takes from the voter behind its
-	// own, or all would empty one store, and have to fill it again.
+	// Leaseholders decide concurrently. Each breaks ties by starting at the voter after its own, because otherwise all
+	// of them would empty the same store and then have to refill it.
 	holder := slices.IndexFunc(x.voters, func(m member) bool { return m.Store == x.r.Leaseholder })
 	for step := range x.voters {
 		i := (holder + 1 + step) % len(x.voters)
@@ -478,8 +470,7 @@ func (x *plan) evenCounts() (Action, bool) {
 			to.ID, to.Ranges)), true
 }
 
-// evenDisks moves a replica from a full disk to an empty one, as far as the
-// stores' counts stay even.
+// evenDisks moves a replica from a fuller disk to an emptier one, if the replica counts stay balanced.
 func (x *plan) evenDisks() (Action, bool) {
 	for i := range x.voters {
 		from := x.voters[i].store
@@ -502,9 +493,8 @@ func (x *plan) evenDisks() (Action, bool) {
 	return Action{}, false
 }
 
-// followLoad gives a range of an overloaded leaseholder a replica on a store
-// with less load, where none of its own can take the lease; PlanLease moves the
-// lease there next.
+// followLoad moves a replica to a less loaded store if the leaseholder is overloaded and no existing replica can take
+// the lease. PlanLease then transfers the lease to the new replica.
 func (x *plan) followLoad() (Action, bool) {
 	at, known := x.byID[x.r.Leaseholder]
 	if !known || x.r.Load < x.meanLoad/1000 {

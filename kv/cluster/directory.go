@@ -1,21 +1,18 @@
-// Package cluster is what a node knows of the others: who they are, where
-// they listen, whether they are alive, how full their stores are, and where
-// the first range is.
+// Package cluster implements gossip and cluster membership. It tracks the addresses, liveness and store metrics of all
+// nodes, and the location of the first range.
 //
-// Each node owns one record, counts its Heartbeat up once a second, and
-// exchanges records with a few peers: a digest goes out, newer records come
-// back (anti-entropy, as in Van Renesse et al., "Astrolabe", 2003). A node is
-// alive to us while its heartbeat keeps rising within our own clock's
-// sight; nobody's wall clock is compared.
+// Each node owns one record, increments its Heartbeat once per second, and exchanges records with a few peers: it sends
+// a digest and receives the records that are newer (anti-entropy, as in Van Renesse et al., "Astrolabe", 2003). A peer
+// is live while its heartbeat keeps increasing, as measured by the local clock. The wall clocks of different nodes are
+// never compared.
 //
 //	cmd/node ticks ─→ Directory.Beat ─→ Exchange over kv/rpc ─→ peer's Directory.Answer
 //	                          Directory.Learn  ←──────────────────────┘
 //
-// Beside the nodes' own records travels one value that belongs to nobody: the
-// cluster's State, with its version, who is leaving it, and its settings. The key
-// space has the authority on it; the newest copy that is heard of counts here.
+// Gossip also carries the cluster's State: its version, members and settings. The authoritative copy is in the key
+// space, and each node caches the newest copy that it has received.
 //
-// Directory does no I/O. It is safe for concurrent use.
+// A Directory performs no I/O. It is safe for concurrent use.
 package cluster
 
 import (
@@ -27,26 +24,24 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 )
 
-// UnsteadyFor is how long a node that was silent and is back counts as unsteady:
-// nothing is moved to it meanwhile.
+// UnsteadyFor is how long a node counts as unsteady after it returns from an outage. The allocator moves no replicas or
+// leases to an unsteady node.
 const UnsteadyFor = 30 * time.Second
 
-// DeadAfter is how long a node's heartbeat may stand still before the node
-// counts as not alive.
+// DeadAfter is how long a node remains live after its heartbeat last increased.
 const DeadAfter = 4 * time.Second
 
 // Store is a store's size and load as its node last reported it.
 type Store struct {
 	ID kvpb.StoreID `json:"id"`
-	// At is when the figures were taken, wall time of the node's clock in nanoseconds;
-	// 0: an older binary's.
+	// At is the node's wall time in nanoseconds when the metrics were collected. Older binaries leave it 0.
 	At             int64 `json:"at,omitempty"`
 	CapacityBytes  int64 `json:"capacityBytes"`
 	AvailableBytes int64 `json:"availableBytes"`
 	UsedBytes      int64 `json:"usedBytes"`
 	Ranges         int   `json:"ranges"`
 	Leases         int   `json:"leases"`
-	// Reads and Writes are requests a second, smoothed.
+	// Reads and Writes are moving averages in requests per second.
 	Reads  float64 `json:"reads,omitempty"`
 	Writes float64 `json:"writes,omitempty"`
 }
@@ -54,8 +49,8 @@ type Store struct {
 // Node is a node's record. Only the node itself changes it.
 type Node struct {
 	ID kvpb.NodeID `json:"id"`
-	// Incarnation is the node's wall clock in nanoseconds when it started.
-	// Heartbeat counts up within it. Later records have the greater pair.
+	// Incarnation is the node's wall time in nanoseconds when it started. Heartbeat increases within an incarnation.
+	// Records are ordered by the pair.
 	Incarnation int64  `json:"incarnation"`
 	Heartbeat   int64  `json:"heartbeat"`
 	RPCAddress  string `json:"rpcAddress"`
@@ -63,12 +58,12 @@ type Node struct {
 	HTTPAddress string `json:"httpAddress"`
 	Locality    string `json:"locality,omitempty"`
 	Version     string `json:"version"`
-	// Binary is what the node can live with; the first release does not say.
+	// Binary is the range of cluster versions that the node supports. The first release leaves it zero.
 	Binary version.Binary `json:"binary"`
 	// Accepted is the version of the oldest binary that may still be started on the
 	// node's store.
 	Accepted version.Version `json:"accepted,omitempty"`
-	// StartedAt is by the node's own clock, as its transactions' timestamps are.
+	// StartedAt is measured by the node's own clock, like the timestamps of its transactions.
 	StartedAt time.Time `json:"startedAt"`
 	Draining  bool      `json:"draining,omitempty"`
 	Stores    []Store   `json:"stores"`
@@ -78,51 +73,47 @@ func (n *Node) newerThan(incarnation, heartbeat int64) bool {
 	return n.Incarnation > incarnation || n.Incarnation == incarnation && n.Heartbeat > heartbeat
 }
 
-// Seen is one line of a digest: how new a record its sender has.
+// Seen is an entry of a digest. It identifies the newest record that the sender has of one node.
 type Seen struct {
 	ID          kvpb.NodeID `json:"id"`
 	Incarnation int64       `json:"incarnation"`
 	Heartbeat   int64       `json:"heartbeat"`
 }
 
-// ExchangeRequest is what a node sends to a peer.
+// ExchangeRequest is a gossip request.
 type ExchangeRequest struct {
 	ClusterID string `json:"clusterId"`
 	From      Node   `json:"from"`
 	Digest    []Seen `json:"digest"`
-	// FirstRange is the sender's best knowledge of the range that holds the
-	// directory of ranges; nil if it has none.
+	// FirstRange is the sender's newest descriptor of the range that holds the range directory, or nil.
 	FirstRange *kvpb.RangeDescriptor `json:"firstRange,omitempty"`
-	// StateGeneration is of the cluster's state that the sender knows.
+	// StateGeneration is the generation of the sender's copy of the cluster state.
 	StateGeneration int64 `json:"stateGeneration,omitempty"`
 }
 
 // ExchangeResponse has the records that are newer than the request's digest.
 type ExchangeResponse struct {
 	ClusterID string `json:"clusterId"`
-	// Clock is what the peer's physical clock read when it answered, in
-	// nanoseconds; 0: it does not say.
+	// Clock is the peer's physical time in nanoseconds when it answered. Older binaries leave it 0.
 	Clock      int64                 `json:"clock,omitempty"`
 	Nodes      []Node                `json:"nodes"`
 	FirstRange *kvpb.RangeDescriptor `json:"firstRange,omitempty"`
-	// State is the cluster's, where the request's is older; StateGeneration is its
-	// generation in any case.
+	// StateGeneration is always set. State is set only if the sender's copy is older.
 	StateGeneration int64  `json:"stateGeneration,omitempty"`
 	State           *State `json:"state,omitempty"`
-	// Refused says why the sender can't be a node of the cluster, with what to do;
-	// then the rest is empty.
+	// Refused explains why the sender cannot be a member of the cluster. If it is set, the other fields are empty.
 	Refused *RefusedError `json:"refused,omitempty"`
 }
 
 type entry struct {
 	node Node
-	// risen is when the record last got newer, by the directory's own clock.
+	// risen is the local time at which a newer record last arrived.
 	risen time.Time
-	// steady is when a node that was silent counts as steady again.
+	// steady is the time at which the node stops being unsteady.
 	steady time.Time
 }
 
-// Directory is the node's knowledge of the cluster.
+// Directory is a node's gossiped view of the cluster.
 type Directory struct {
 	clusterID string
 	now       func() time.Time
@@ -145,10 +136,10 @@ func NewDirectory(clusterID string, self Node, now func() time.Time) *Directory 
 	return d
 }
 
-// ClusterID returns the id of the cluster, as text.
+// ClusterID returns the cluster's ID as a string.
 func (d *Directory) ClusterID() string { return d.clusterID }
 
-// Beat raises the node's own heartbeat, with change applied to its record.
+// Beat applies change, if it is not nil, to the node's own record and increments the heartbeat.
 func (d *Directory) Beat(change func(*Node)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -159,7 +150,7 @@ func (d *Directory) Beat(change func(*Node)) {
 	d.self.Heartbeat++
 }
 
-// Request returns what to send to a peer now.
+// Request returns the next gossip request to send to a peer.
 func (d *Directory) Request() *ExchangeRequest {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -173,8 +164,8 @@ func (d *Directory) Request() *ExchangeRequest {
 	return r
 }
 
-// Answer takes a peer's request in and returns what it lacks. The caller has
-// checked the cluster id.
+// Answer processes a peer's request and returns the records that the peer lacks. The caller must have checked the
+// cluster ID.
 func (d *Directory) Answer(r *ExchangeRequest) *ExchangeResponse {
 	d.Learn([]Node{r.From}, r.FirstRange)
 	d.mu.Lock()
@@ -200,8 +191,8 @@ func (d *Directory) Answer(r *ExchangeRequest) *ExchangeResponse {
 	return response
 }
 
-// Learn takes in records and what a peer knows of the first range. Older ones
-// than those known change nothing.
+// Learn merges node records and a descriptor of the first range into the directory. It ignores those that are older
+// than the ones it has.
 func (d *Directory) Learn(nodes []Node, firstRange *kvpb.RangeDescriptor) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -209,8 +200,8 @@ func (d *Directory) Learn(nodes []Node, firstRange *kvpb.RangeDescriptor) {
 	for _, n := range nodes {
 		if n.ID == d.self.ID {
 			if n.newerThan(d.self.Incarnation, d.self.Heartbeat) {
-				// Of an earlier life, in which the node's clock was ahead of now:
-				// others would take nothing from this life for news.
+				// The record is from before a restart, when this node's clock was ahead of its current time. Continue
+				// from that record, because peers would otherwise ignore all new ones.
 				d.self.Incarnation, d.self.Heartbeat = n.Incarnation, n.Heartbeat+1
 			}
 			continue
@@ -218,8 +209,7 @@ func (d *Directory) Learn(nodes []Node, firstRange *kvpb.RangeDescriptor) {
 		e := d.peers[n.ID]
 		switch {
 		case e == nil:
-			// Heard of, but not yet heard from: alive until its heartbeat has
-			// had its time to rise.
+			// A node that was learned of indirectly counts as live until its heartbeat has had time to increase.
 			d.peers[n.ID] = &entry{node: n, risen: now}
 		case n.newerThan(e.node.Incarnation, e.node.Heartbeat):
 			if now.Sub(e.risen) >= DeadAfter {
@@ -236,8 +226,8 @@ func (d *Directory) Learn(nodes []Node, firstRange *kvpb.RangeDescriptor) {
 	d.setFirstRangeLocked(firstRange)
 }
 
-// LearnState takes in the cluster's state and reports whether it is newer than
-// the known one. It must not be changed afterwards.
+// LearnState caches s if it is newer than the cached cluster state, and reports whether it was. The caller must not
+// modify s afterwards.
 func (d *Directory) LearnState(s *State) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -248,15 +238,14 @@ func (d *Directory) LearnState(s *State) bool {
 	return true
 }
 
-// State returns the cluster's state as it is known here.
+// State returns the cached cluster state.
 func (d *Directory) State() *State {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.state
 }
 
-// SetFirstRange tells of the first range's descriptor; an older generation
-// than the known one changes nothing.
+// SetFirstRange records the first range's descriptor, unless a newer generation is already known.
 func (d *Directory) SetFirstRange(descriptor *kvpb.RangeDescriptor) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -279,15 +268,15 @@ func (d *Directory) FirstRange() (kvpb.RangeDescriptor, bool) {
 	return *d.firstRange, true
 }
 
-// Status is a node's record with what this node makes of it.
+// Status is a node's record together with this node's assessment of it.
 type Status struct {
 	Node
 	Live bool `json:"live"`
-	// Silent is how long ago the heartbeat last rose.
+	// Silent is the time since the heartbeat last increased.
 	Silent time.Duration `json:"silent"`
-	// Unsteady: the node was silent not long ago.
+	// Unsteady is true if the node returned from an outage less than UnsteadyFor ago.
 	Unsteady bool `json:"unsteady,omitempty"`
-	// Membership is what the cluster has decided about the node.
+	// Membership is the node's membership according to the cluster state.
 	Membership Membership `json:"membership,omitempty"`
 }
 
@@ -299,7 +288,7 @@ func (d *Directory) statusLocked(e *entry, now time.Time) Status {
 	}
 }
 
-// Nodes returns all known nodes, this one included, by id.
+// Nodes returns all known nodes, including this one, ordered by ID.
 func (d *Directory) Nodes() []Status {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -339,7 +328,7 @@ func (d *Directory) ClockPeers() (addresses []string, complete bool) {
 	return addresses, missing == 0 || missing == 1 && replicated
 }
 
-// Status returns what is known of one node; false if it was never heard of.
+// Status returns the status of one node, or false if the node is unknown.
 func (d *Directory) Status(id kvpb.NodeID) (Status, bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -381,8 +370,7 @@ func (d *Directory) NodeOf(store kvpb.StoreID) (kvpb.NodeID, bool) {
 	return id, ok
 }
 
-// Live reports whether a node's heartbeat has risen lately. A node that was
-// never heard of is not alive.
+// Live reports whether a node's heartbeat has increased within DeadAfter. An unknown node is not live.
 func (d *Directory) Live(id kvpb.NodeID) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()

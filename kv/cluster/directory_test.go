@@ -52,7 +52,7 @@ func TestNodeIsAliveWhileItsHeartbeatRises(t *testing.T) {
 		}
 	}
 	clock.t = clock.t.Add(DeadAfter / 2)
-	exchange(a, b) // the same heartbeat again is no sign of life
+	exchange(a, b) // An unchanged heartbeat does not keep the node live.
 	clock.t = clock.t.Add(DeadAfter / 2)
 	if a.Live(2) {
 		t.Fatal("node 2 stands still, yet counts as alive")
@@ -80,8 +80,8 @@ func TestRestartedNodeReplacesItsOldRecord(t *testing.T) {
 	}
 }
 
-// TestRestartWithAClockSetBack: the new life's records are news to the others
-// although its clock reads less than the old one's did.
+// TestRestartWithAClockSetBack checks that peers accept a node's records after a restart, even if its clock has moved
+// backwards.
 func TestRestartWithAClockSetBack(t *testing.T) {
 	clock := &fakeClock{}
 	a := newNode(1, clock)

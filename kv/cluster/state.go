@@ -17,57 +17,53 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 )
 
-// Membership is what the cluster has decided about a node, whether or not it
-// lives.
+// Membership is a node's administrative state. It is independent of liveness.
 type Membership string
 
-// Memberships. A node is Active from its first start. Decommissioning nodes lose
-// their replicas and leases to others; Decommissioned ones have none, or have
-// lost them, and are refused permanently.
+// A node is Active from its first start. A Decommissioning node is having its replicas and leases moved to other nodes.
+// A Decommissioned node has no replicas, or has lost them, and can never rejoin.
 const (
 	Active          Membership = ""
 	Decommissioning Membership = "decommissioning"
 	Decommissioned  Membership = "decommissioned"
 )
 
-// Member is what the cluster keeps of a node.
+// Member is the cluster's durable record of a node.
 type Member struct {
 	Membership Membership `json:"membership,omitempty"`
-	// Binary is what the node was last started with.
+	// Binary describes the binary that the node was last started with.
 	Binary version.Binary `json:"binary"`
-	// RPCAddress is where it listened then.
+	// RPCAddress is the node's address at that start.
 	RPCAddress string `json:"rpcAddress,omitempty"`
 	// Store is the node's store, or 0 if an older binary wrote the record.
 	Store kvpb.StoreID `json:"store,omitempty"`
 }
 
-// Settings hold for the whole cluster.
+// Settings are the cluster-wide settings. A zero field selects the default.
 type Settings struct {
-	// ReplicationFactor is how many voters a range has; 0: 3.
+	// ReplicationFactor is the number of voters of each range. The default is 3.
 	ReplicationFactor int `json:"replicationFactor,omitempty"`
-	// TimeUntilDead is how long a node is silent before its replicas are made
-	// anew; 0: 5 minutes.
+	// TimeUntilDead is how long a node must be unreachable before its replicas are re-replicated. The default is 5
+	// minutes.
 	TimeUntilDead time.Duration `json:"timeUntilDead,omitempty"`
-	// FollowerReadLag is how old a moment must be for all replicas to answer reads of it;
-	// 0: 3 s.
+	// FollowerReadLag is how far the closed timestamp trails the clock. The default is 3 s.
 	FollowerReadLag time.Duration `json:"followerReadLag,omitempty"`
-	// SnapshotRate is how many bytes a second a store sends of ranges that move; 0: 52 MiB.
+	// SnapshotRate limits the snapshots that a store sends, in bytes per second. The default is 52 MiB/s.
 	SnapshotRate int64 `json:"snapshotRate,omitempty"`
-	// HoldVersion keeps the cluster's version from rising by itself.
+	// HoldVersion prevents the automatic finalization of an upgrade.
 	HoldVersion bool `json:"holdVersion,omitempty"`
 }
 
-// State is what all nodes of a cluster share and must not forget. It is one
-// value under keys.ClusterState, which is replaced as a whole and only by the
-// next generation: so changes that exclude each other (a node joins, another
-// binary is refused) are ordered. Copies travel with the exchange between
-// nodes. A State is immutable once it is shared.
+// State is the durable state that all nodes of a cluster share. It is a single value under keys.ClusterState that is
+// only ever replaced by its next generation. That serializes conflicting changes, such as a node joining with an old
+// binary while the cluster version is being raised. Copies are spread by gossip. A State is immutable once it is
+// shared.
 type State struct {
-	// Generation counts the changes; 0: a cluster of version.First, which has none.
+	// Generation counts the changes. It is 0 in a cluster at version.First, which stores no state.
 	Generation int64           `json:"generation"`
 	Version    version.Version `json:"version"`
-	// Target is what the version is about to rise to: all nodes run a binary for
-	// it, and none may go back to an older one.
+	// Target is the version that the cluster is being upgraded to. All nodes run a binary that supports it, and no node
+	// may be downgraded.
 	Target   version.Version        `json:"target,omitempty"`
 	Members  map[kvpb.NodeID]Member `json:"members,omitempty"`
 	Settings Settings               `json:"settings"`
@@ -87,22 +83,22 @@ func ReadState(ctx context.Context, sender kv.Sender) (*State, []byte, error) {
 	return s, r.Responses[0].Value, err
 }
 
-// decodeState reads a state; no bytes are the state of a cluster that has none.
+// decodeState decodes a state. Empty input yields the state of a cluster that has not stored one.
 func decodeState(encoded []byte) (*State, error) {
 	s := &State{}
 	if len(encoded) > 0 {
 		if err := json.Unmarshal(encoded, s); err != nil {
-			return nil, fmt.Errorf("the cluster's state is damaged: %w", err)
+			return nil, fmt.Errorf("the stored cluster state is corrupt: %w", err)
 		}
 	}
 	s.Version = max(s.Version, version.First)
 	return s, nil
 }
 
-// Encode writes the state as decodeState reads it.
+// Encode returns the stored form of the state.
 func (s *State) Encode() ([]byte, error) { return json.Marshal(s) }
 
-// Next returns a copy of the state that may be changed, of the next generation.
+// Next returns a mutable copy of the state with the next generation.
 func (s *State) Next() *State {
 	next := *s
 	next.Generation++
@@ -112,7 +108,7 @@ func (s *State) Next() *State {
 	return &next
 }
 
-// Membership returns what is decided about a node.
+// Membership returns a node's membership.
 func (s *State) Membership(id kvpb.NodeID) Membership {
 	if s == nil {
 		return Active
@@ -120,9 +116,8 @@ func (s *State) Membership(id kvpb.NodeID) Membership {
 	return s.Members[id].Membership
 }
 
-// Laggards returns the ids of the nodes, among those that were ever given one (up
-// to last), that may still run a binary older than v: the cluster's version can't
-// rise to v while there are any.
+// Laggards returns the nodes with IDs up to last that may still run a binary older than v. The cluster version cannot
+// be raised to v while there are any.
 func (s *State) Laggards(last kvpb.NodeID, v version.Version) []kvpb.NodeID {
 	var all []kvpb.NodeID
 	for id := kvpb.NodeID(1); id <= last; id++ {
@@ -133,10 +128,8 @@ func (s *State) Laggards(last kvpb.NodeID, v version.Version) []kvpb.NodeID {
 	return all
 }
 
-// PlanDecommission checks whether nodes can be decommissioned in a cluster of
-// those that are known, and returns the state afterwards; the same state if
-// there is nothing to change. exists tells whether a node with the id was ever
-// there.
+// PlanDecommission checks that the nodes ids can be decommissioned and returns the resulting state, or s itself if
+// nothing changes. known lists the nodes that gossip knows. exists reports whether an ID was ever assigned.
 func (s *State) PlanDecommission(
 	ids []kvpb.NodeID, known []Status, exists func(kvpb.NodeID) bool, defaultFactor int,
 ) (*State, error) {
@@ -173,11 +166,11 @@ func (s *State) PlanDecommission(
 		}
 	}
 	if before < factor && left == before {
-		return next, nil // only nodes that are not there: nothing gets worse
+		return next, nil // Only unreachable nodes are removed, so availability does not get worse.
 	}
 	if left < factor {
 		return nil, refused(
-			fmt.Sprintf("of %d live nodes %d would be left, and each range has %d replicas on as many nodes", before,
+			fmt.Sprintf("of %d live nodes %d would be left, but the replication factor is %d", before,
 				left, factor),
 			fmt.Sprintf("start %d more first (cairn start --join=…), then decommission again", factor-left),
 		)
@@ -185,8 +178,8 @@ func (s *State) PlanDecommission(
 	return next, nil
 }
 
-// PlanRecommission is the other way round: nodes that are being decommissioned
-// stay.
+// PlanRecommission returns the state in which the decommissioning of the nodes is canceled, or s itself if nothing
+// changes.
 func (s *State) PlanRecommission(ids []kvpb.NodeID, exists func(kvpb.NodeID) bool) (*State, error) {
 	if len(ids) == 0 {
 		return nil, refused("no node is named", "name the nodes by their ids, which cairn node ls shows")
@@ -198,8 +191,8 @@ func (s *State) PlanRecommission(ids []kvpb.NodeID, exists func(kvpb.NodeID) boo
 		case !exists(id):
 			return nil, refused(fmt.Sprintf("there is no node %d", id), "cairn node ls shows the cluster's nodes")
 		case m.Membership == Decommissioned:
-			return nil, refused(fmt.Sprintf("node %d was decommissioned: it is no part of the cluster any more", id),
-				"to bring the machine back start it with an empty --store: it joins as a new node")
+			return nil, refused(fmt.Sprintf("node %d was decommissioned and cannot rejoin the cluster", id),
+				"to reuse the machine, start it with an empty --store so that it joins as a new node")
 		case m.Membership == Decommissioning:
 			m.Membership = Active
 			next.Members[id], changed = m, true
@@ -211,7 +204,7 @@ func (s *State) PlanRecommission(ids []kvpb.NodeID, exists func(kvpb.NodeID) boo
 	return next, nil
 }
 
-// PlanDecommissioned ends the decommissioning of nodes without replicas.
+// PlanDecommissioned returns the state in which the nodes, which have no replicas left, are decommissioned.
 func (s *State) PlanDecommissioned(ids []kvpb.NodeID) *State {
 	next, changed := s.Next(), false
 	for _, id := range ids {
@@ -242,11 +235,11 @@ func (s *State) PlanLost(lost []kvpb.ReplicaTarget) *State {
 	return next
 }
 
-// RefusedError: what was asked for can't be, and what can.
+// RefusedError rejects an operator's request or a node's attempt to join. Hint says what to do instead.
 type RefusedError struct {
 	Message string `json:"message"`
 	Hint    string `json:"hint"`
-	// Gone: because the node was decommissioned.
+	// Gone is true if the reason is that the node has been decommissioned.
 	Gone bool `json:"gone,omitempty"`
 }
 
@@ -255,7 +248,7 @@ func refused(message, hint string) *RefusedError { return &RefusedError{Message:
 // Error implements error.
 func (e *RefusedError) Error() string { return e.Message + "\n  " + e.Hint }
 
-// Bounds of settings.
+// These constants limit the values of settings.
 const (
 	maxReplicationFactor = 7
 	minTimeUntilDead     = 10 * time.Second
@@ -264,12 +257,12 @@ const (
 	maxSnapshotMiB       = 10_000
 )
 
-// SettingNames are the names that Settings.Set and Get take.
+// SettingNames lists the names that Settings.Set and Settings.Get accept.
 var SettingNames = []string{
 	"follower_read_lag", "hold_version", "replication_factor", "snapshot_rate", "time_until_dead",
 }
 
-// Set changes one setting, by its name.
+// Set parses and changes the named setting. It returns a *RefusedError for an invalid name or value.
 func (s *Settings) Set(name, value string) error {
 	switch name {
 	case "replication_factor":
@@ -277,14 +270,14 @@ func (s *Settings) Set(name, value string) error {
 		if _, err := fmt.Sscanf(value, "%d", &n); err != nil || fmt.Sprint(n) != value || n < 1 ||
 			n > maxReplicationFactor || n%2 == 0 {
 			return refused(fmt.Sprintf("replication_factor can't be %q", value),
-				"it is an odd number up to 7: of n replicas fewer than half may be lost")
+				"use an odd number from 1 to 7; a range stays available while more than half of its replicas are")
 		}
 		s.ReplicationFactor = n
 	case "time_until_dead":
 		d, err := time.ParseDuration(value)
 		if err != nil || d < minTimeUntilDead {
 			return refused(fmt.Sprintf("time_until_dead can't be %q", value),
-				fmt.Sprintf("it is a time of %s or more, as in 5m or 90s", minTimeUntilDead))
+				fmt.Sprintf("use a duration of at least %s, such as 5m or 90s", minTimeUntilDead))
 		}
 		s.TimeUntilDead = d
 	case "follower_read_lag":
@@ -292,8 +285,8 @@ func (s *Settings) Set(name, value string) error {
 		if err != nil || d < minFollowerReadLag || d > maxFollowerReadLag {
 			return refused(fmt.Sprintf("follower_read_lag can't be %q", value),
 				fmt.Sprintf(
-					"it is a time from %s to %s, as in 3s: transactions that take longer check at their end what "+
-						"they have read",
+					"use a duration from %s to %s, such as 3s; transactions that run longer must refresh their "+
+						"reads when they commit",
 					minFollowerReadLag, maxFollowerReadLag,
 				))
 		}
@@ -303,7 +296,7 @@ func (s *Settings) Set(name, value string) error {
 		n, err := strconv.ParseInt(number, 10, 64)
 		if !hasUnit || err != nil || n < 1 || n > maxSnapshotMiB {
 			return refused(fmt.Sprintf("snapshot_rate can't be %q", value),
-				fmt.Sprintf("it is a rate from 1MiB/s to %dMiB/s, as in 100MiB/s", maxSnapshotMiB))
+				fmt.Sprintf("use a rate from 1MiB/s to %dMiB/s, such as 100MiB/s", maxSnapshotMiB))
 		}
 		s.SnapshotRate = n << 20
 	case "hold_version":
@@ -313,7 +306,7 @@ func (s *Settings) Set(name, value string) error {
 		case "off", "false":
 			s.HoldVersion = false
 		default:
-			return refused(fmt.Sprintf("hold_version can't be %q", value), "it is on or off")
+			return refused(fmt.Sprintf("hold_version can't be %q", value), "use on or off")
 		}
 	default:
 		return refused(fmt.Sprintf("there is no setting %q", name),
@@ -322,7 +315,7 @@ func (s *Settings) Set(name, value string) error {
 	return nil
 }
 
-// Get returns a setting as text; defaults stand in for what is not set.
+// Get returns the named setting as a string. If it is not set, Get returns the value from defaults.
 func (s *Settings) Get(name string, defaults *Settings) string {
 	switch name {
 	case "replication_factor":

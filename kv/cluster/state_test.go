@@ -10,7 +10,7 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 )
 
-// nodes returns a cluster's nodes: those with a negative id are silent.
+// nodes returns the statuses of a cluster's nodes. A negative ID stands for a node that is not live.
 func nodes(ids ...int) (all []Status) {
 	for _, id := range ids {
 		all = append(all, Status{Node: Node{ID: kvpb.NodeID(max(id, -id))}, Live: id > 0})
@@ -22,11 +22,11 @@ func TestPlanDecommission(t *testing.T) {
 	exists := func(id kvpb.NodeID) bool { return id > 0 && id <= 6 }
 	for _, c := range []struct {
 		name     string
-		leaving  []kvpb.NodeID // already
+		leaving  []kvpb.NodeID // already decommissioning
 		gone     []kvpb.NodeID
 		known    []Status
 		ids      []kvpb.NodeID
-		refusal  string // part of it; "" if none
+		refusal  string // substring of the expected error, or ""
 		noChange bool
 	}{
 		{"one of four", nil, nil, nodes(1, 2, 3, 4), []kvpb.NodeID{4}, "", false},
@@ -174,8 +174,8 @@ func TestSettings(t *testing.T) {
 	}
 }
 
-// TestTheStateSpreads by exchanges, and only forwards; a node that was silent is
-// unsteady for a while.
+// TestTheStateSpreads checks that gossip spreads newer cluster states but not older ones, and that a node is unsteady
+// after an outage.
 func TestTheStateSpreads(t *testing.T) {
 	now := time.Unix(1000, 0)
 	clock := func() time.Time { return now }

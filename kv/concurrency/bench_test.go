@@ -9,7 +9,7 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// benchmarkRequest is a point read and write, as an UPDATE by key is.
+// benchmarkRequest returns a point read and write, like those of an UPDATE by primary key.
 func benchmarkRequest(i int) Request {
 	key := fmt.Appendf(nil, "\x04table/%08d", i)
 	ts := hlc.Timestamp{WallTime: 10}

@@ -9,54 +9,52 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// The transaction wait queue: pushes that could not succeed wait here, on the
-// range of the pushee's record, until the pushee ends. Together the queues of
-// all ranges are the graph of who waits for whom.
+// This file implements the transaction wait queue and distributed deadlock detection. A push that cannot succeed waits
+// on the range that stores the pushee's record until the pushee ends. Together, the queues of all ranges form the
+// waits-for graph.
 //
-// A cycle is searched for by those in it: a waiting pusher asks the range of
-// its own record who waits for it, then asks for those who wait for them, and
-// so on, until it meets its pushee. Of the transactions on that path the
-// youngest must give way. If that is the pusher, it aborts itself, so that its
-// client learns of a deadlock and of everyone in it. Otherwise the youngest is
-// told to look, and finds the same cycle; if it is the pushee, and it has not
-// given way after a while, the push is made again with force. A cycle closes
-// with a push, and whoever makes it looks at once; the others look often at
-// first, later at longer intervals, in case they were not told.
+// Each waiting pusher searches for a cycle. It asks the range of its own record which transactions wait for it, then
+// asks which transactions wait for those, and so on until it reaches its pushee. The youngest transaction on that path
+// is the victim. If the pusher is the victim, it aborts itself, so that its client receives a deadlock error that lists
+// the whole cycle. Otherwise it tells the victim to search, and the victim finds the same cycle. If the victim is the
+// pushee and is still alive after forceAfter, the pusher aborts it with a forced push. A cycle is always completed by a
+// new push, so a new pusher searches almost immediately. Pushers keep searching, at growing intervals, in case a
+// notification was lost.
 //
-// A waiter that can yield (kvpb.CanYield) is chosen before the youngest. Its client retries the request behind those
-// that queued after it, so no transaction fails. PostgreSQL reorders the lock's queue in this situation.
+// A waiter that can yield (kvpb.CanYield) is preferred to the youngest transaction as the victim. Its client retries
+// the request behind the requests that queued after it, so no transaction fails. PostgreSQL reorders the lock's queue
+// in this situation.
 //
-// A client may hold locks by several transactions (kvpb.Transaction.Companions),
-// only one of which waits at a time: whoever waits for another of them waits for
-// that one. Companions are never made to give way: the locks that outlast a
-// transaction would go with them. The one that waits gives way by itself.
+// A client can hold locks through several transactions (kvpb.Transaction.Companions), only one of which waits at a
+// time. Waiting for any of them counts as waiting for that one. A companion is never aborted by force, because it holds
+// session-level locks that must outlive the client's transaction. The waiting transaction aborts itself instead.
 
-// Times of the search for cycles. pushAgain bounds how long a push waits
-// before it looks at the pushee's record again, which may have expired.
+// These constants time the search for cycles. pushAgain is how long a push waits before it checks the pushee's record
+// again, because the record may have expired.
 const (
 	firstSearch    = 2 * time.Millisecond
 	searchInterval = 50 * time.Millisecond
-	oftenSearches  = 10 // at searchInterval
+	oftenSearches  = 10 // searches at searchInterval before slowing to maxInterval
 	maxInterval    = 400 * time.Millisecond
 	forceAfter     = 120 * time.Millisecond
-	// giveWayAfter bounds how long a pusher relies on another one to break a cycle. Nodes of different releases may
-	// disagree on which one that is.
+	// selfAbortAfter is how long a pusher relies on another transaction to break a cycle. Nodes that run different
+	// releases can disagree about the victim.
 	giveWayAfter = 900 * time.Millisecond
 	pushAgain    = time.Second
-	maxSearch    = 200 // transactions asked in one search
+	maxSearch    = 200 // transactions queried in one search
 )
 
-// waitingPush is a push that waits.
+// waitingPush is an entry in the transaction wait queue.
 type waitingPush struct {
 	pusher kvpb.TxnMeta
 	push   *kvpb.PushArgs
-	look   chan struct{} // capacity 1: look for a cycle now
-	done   chan struct{} // closed when one of these is set
+	look   chan struct{} // capacity 1; requests an immediate search for a cycle
+	done   chan struct{} // closed when pushee and err are set
 	pushee *kvpb.Transaction
 	err    error
 }
 
-// pushQueue is the transaction wait queue; the Manager's mutex guards it.
+// pushQueue is the transaction wait queue. It is guarded by the Manager's mutex.
 type pushQueue struct {
 	byPushee map[kvpb.TxnID][]*waitingPush
 }
@@ -93,8 +91,7 @@ func (p *waitingPush) finish(pushee *kvpb.Transaction, err error) {
 	}
 }
 
-// satisfiedBy reports whether the pushee as it stands gives the pusher what it
-// wants.
+// satisfiedBy reports whether the push has succeeded, given that the pushee's record is now t.
 func (p *waitingPush) satisfiedBy(t *kvpb.Transaction) bool {
 	if t.Status == kvpb.Committed || t.Status == kvpb.Aborted {
 		return true
@@ -121,8 +118,8 @@ func (q *pushQueue) updated(t *kvpb.Transaction) {
 	}
 }
 
-// clear ends the waits for pushees anchored at or after from, with err, or, if
-// that is nil, for another push.
+// clear ends the waits for all pushees whose records are at or after the key from. The waits fail with err. If err is
+// nil, the pushes are evaluated again.
 func (q *pushQueue) clear(from []byte, err error) {
 	for _, waiting := range q.byPushee {
 		for _, p := range waiting {
@@ -133,10 +130,10 @@ func (q *pushQueue) clear(from []byte, err error) {
 	}
 }
 
-// gaveWay is the error of a pusher that was aborted while it waited. Its
-// coordinator is alive, so that it was chosen to break a cycle.
+// deadlockError returns the error for a pusher that was aborted while it waited. Its coordinator is evidently alive, so
+// it must have been the victim of a deadlock.
 func gaveWay(p *waitingPush, cycle []kvpb.WaitEdge) error {
-	if cycle == nil { // found by another one
+	if cycle == nil { // Another transaction found the cycle.
 		cycle = []kvpb.WaitEdge{{Waiter: p.pusher, Holder: p.push.Pushee, Wait: p.push.Wait}}
 	}
 	return &kvpb.TransactionAbortedError{
@@ -144,25 +141,23 @@ func gaveWay(p *waitingPush, cycle []kvpb.WaitEdge) error {
 	}
 }
 
-// Waiter is a transaction that waits for another one, and the lock that it
-// waits for.
+// Waiter is a transaction that waits for another transaction, together with the lock that it needs.
 type Waiter struct {
 	Txn  kvpb.TxnMeta
 	Wait kvpb.LockWait
 }
 
-// QueryTxn is how a waiting push learns of transactions elsewhere: it returns
-// the record of args.Pushee (pending if there is none yet) and who waits for it,
-// as the QueryTxn request does. With args.Force it is for telling args.Pusher,
-// which waits for it, to look for a cycle; the answer does not matter.
+// QueryTxn sends a QueryTxn request for a waiting push. It returns the record of args.Pushee, which is reported as
+// pending if it does not exist yet, and the transactions that wait for args.Pushee. If args.Force is set, the request
+// tells args.Pusher to search for a cycle, and the result is unused.
 type QueryTxn = func(ctx context.Context, args *kvpb.PushArgs) (*kvpb.Transaction, []Waiter, error)
 
-// WaitForPush waits with a push that failed because the pushee is alive. It
-// returns the pushee when it has ended or was moved far enough; nil when the
-// push is to be evaluated again, which sets push.Force if the pushee must give
-// way to break a deadlock; *kvpb.TransactionAbortedError when it is the pusher
-// that must give way or was aborted; *kvpb.NotLeaseholderError after
-// LeaseLost; or the context's error.
+// WaitForPush queues a push that failed because the pushee is alive. It returns the pushee once that has ended or its
+// timestamp has moved far enough. It returns nil and no error if the caller must evaluate the push again. In that case
+// push.Force is set if the pushee is the victim of a deadlock.
+//
+// The error is a *kvpb.TransactionAbortedError if the pusher is the victim or was aborted, a *kvpb.NotLeaseholderError
+// after LeaseLost, or the context's error.
 func (m *Manager) WaitForPush(ctx context.Context, push *kvpb.PushArgs, query QueryTxn) (*kvpb.Transaction, error) {
 	p := &waitingPush{pusher: push.Pusher, push: push, look: make(chan struct{}, 1), done: make(chan struct{})}
 	m.mu.Lock()
@@ -180,10 +175,10 @@ func (m *Manager) WaitForPush(ctx context.Context, push *kvpb.PushArgs, query Qu
 	again := time.NewTimer(pushAgain)
 	defer again.Stop()
 	search := time.NewTimer(firstSearch)
-	var found time.Time // a cycle in which another transaction should give way
+	var found time.Time // when a cycle with another victim was first found
 	defer search.Stop()
 	if push.Pusher.ID.IsZero() || len(push.Pusher.Key) == 0 && len(push.Wait.Companions) == 0 {
-		search.Stop() // nobody can be waiting for it
+		search.Stop() // No transaction can be waiting for the pusher.
 	}
 	for searches := 1; ; {
 		select {
@@ -203,7 +198,7 @@ func (m *Manager) WaitForPush(ctx context.Context, push *kvpb.PushArgs, query Qu
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
 		case err != nil:
-			m.logger.Debug("a search for deadlocks could not be finished", "error", err)
+			m.logger.Debug("deadlock detection failed", "error", err)
 		case verdict == pusherAborted || verdict == pusherGivesWay:
 			return nil, gaveWay(p, cycle)
 		case verdict != noCycle && found.IsZero():
@@ -225,7 +220,7 @@ func (m *Manager) WaitForPush(ctx context.Context, push *kvpb.PushArgs, query Qu
 	}
 }
 
-// WaitersOf returns the transactions whose pushes of a transaction wait here.
+// WaitersOf returns the transactions that wait in this range's queue for the transaction id.
 func (m *Manager) WaitersOf(id kvpb.TxnID) []Waiter {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -238,7 +233,7 @@ func (m *Manager) WaitersOf(id kvpb.TxnID) []Waiter {
 	return waiters
 }
 
-// LookForCycle makes the waiting pushes of pushee by pusher look for a cycle.
+// LookForCycle makes pusher's waiting pushes of pushee search for a cycle immediately.
 func (m *Manager) LookForCycle(pusher, pushee kvpb.TxnID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -252,7 +247,7 @@ func (m *Manager) LookForCycle(pusher, pushee kvpb.TxnID) {
 	}
 }
 
-// verdict is what a search for a cycle found.
+// searchResult is the outcome of a search for a cycle.
 type verdict int
 
 const (
@@ -263,14 +258,14 @@ const (
 	pusheeGivesWay
 )
 
-// findCycle walks from the pusher along the edges "is waited for by", breadth
-// first, and judges the first cycle that it finds. The cycle's edges begin with
-// the one who gives way; if that is not the pusher, it is told to look.
+// findCycle searches the waits-for graph backwards from the pusher, breadth first, and chooses the victim of the first
+// cycle that it finds. The returned edges start at the victim. If the victim is not the pusher, findCycle tells the
+// victim to search too.
 func findCycle(ctx context.Context, push *kvpb.PushArgs, query QueryTxn) (verdict, []kvpb.WaitEdge, error) {
 	type step struct {
 		Waiter
-		from   int          // the step whose transaction it waits for
-		holder kvpb.TxnMeta // that one, or its companion
+		from   int          // index of the step whose transaction this one waits for
+		holder kvpb.TxnMeta // that step's transaction, or one of its companions
 	}
 	path := []step{{Waiter: Waiter{push.Pusher, push.Wait}, from: -1}}
 	if path[0].is(push.Pushee.ID) {
@@ -291,7 +286,7 @@ func findCycle(ctx context.Context, push *kvpb.PushArgs, query QueryTxn) (verdic
 				if i+n == 0 && record.Status == kvpb.Aborted {
 					return pusherAborted, nil, nil
 				}
-				continue // it no longer holds anything up
+				continue // The transaction has ended and blocks no one.
 			}
 			for _, w := range waiters {
 				if seen[w.Txn.ID] {
@@ -327,12 +322,12 @@ func (w *Waiter) holders() []kvpb.TxnMeta {
 	return append([]kvpb.TxnMeta{w.Txn}, w.Wait.Companions...)
 }
 
-// is reports whether a transaction is the waiting one or a companion.
+// is reports whether id identifies the waiting transaction or one of its companions.
 func (w *Waiter) is(id kvpb.TxnID) bool {
 	return w.Txn.ID == id || slices.ContainsFunc(w.Wait.Companions, func(t kvpb.TxnMeta) bool { return t.ID == id })
 }
 
-// judge says who must give way in a cycle, and has its edges begin with him.
+// chooseVictim chooses the transaction that must abort or yield, and rotates the cycle so that it comes first.
 func judge(cycle []kvpb.WaitEdge, push *kvpb.PushArgs) (verdict, []kvpb.WaitEdge) {
 	youngest := 0
 	for i := range cycle {
@@ -352,8 +347,8 @@ func judge(cycle []kvpb.WaitEdge, push *kvpb.PushArgs) (verdict, []kvpb.WaitEdge
 	}
 }
 
-// younger reports whether the waiter of a began after that of b: less work is
-// lost with it.
+// younger reports whether a's waiter is a better victim than b's: it has a lower priority, or it began later and so
+// loses less work.
 func younger(a, b *kvpb.WaitEdge) bool {
 	if a.Waiter.Priority != b.Waiter.Priority {
 		return a.Waiter.Priority < b.Waiter.Priority
@@ -364,8 +359,8 @@ func younger(a, b *kvpb.WaitEdge) bool {
 	return a.Waiter.ID.String() > b.Waiter.ID.String()
 }
 
-// began is when the client's present transaction began: the last of those that
-// hold locks for it.
+// began returns when the client's current transaction began, which is the latest start among the waiter and its
+// companions.
 func began(e *kvpb.WaitEdge) hlc.Timestamp {
 	last := e.Waiter.MinTimestamp
 	for i := range e.Wait.Companions {

@@ -1,38 +1,32 @@
-// Package concurrency isolates the requests of one range from each other, and
-// transactions from each other as far as that range's locks reach. There is
-// one Manager a replica; it is in use while the replica holds the lease. It
-// keeps everything in memory: what must survive (intents) lies in the range.
+// Package concurrency implements latches, the lock table and deadlock detection for one range. Each replica has one
+// Manager, which is used while the replica holds the lease. A Manager keeps all of its state in memory. Locks that must
+// be durable are stored in the range as intents.
 //
 //	           Sequence                                    Finish
 //	request ─┬─→ latches ──→ lock table ──┬─→ evaluation ────┬──→ done
 //	         │                  │ conflict │                  │ found an intent
-//	         │   latches dropped▼          │                  ▼
+//	         │  latches released▼          │                  ▼
 //	         └───────────── queue ←────────┴──────────── HandleConflict
-//	                          │ after a while
+//	                          │ after PushDelay
 //	                          ▼
-//	                  Pusher.Push ──→ PushTxn at the holder's record ──→ WaitForPush
-//	                  Pusher.Resolve ──→ LocksResolved ──→ the queue's head goes on
+//	                  Pusher.Push ──→ PushTxn on the holder's record ──→ WaitForPush
+//	                  Pusher.Resolve ──→ LocksResolved ──→ the first waiter proceeds
 //
-// Latches last while a request is evaluated and replicated; they order the
-// requests that overlap by arrival. Locks last until a transaction ends:
-// intents (durable) and what locking reads took (in memory only). The table
-// holds all locks of the second sort and those intents that somebody met.
-// Losing an in-memory lock costs fairness, never correctness: a serializable
-// transaction refreshes what it read, a weaker one what it has locked.
+// Latches are held while a request is evaluated and replicated. They order overlapping requests by arrival. Locks are
+// held until a transaction ends. They are either intents, which are durable, or the locks of locking reads, which exist
+// only in memory. The lock table contains all in-memory locks, but only those intents that a request has run into.
+// Losing an in-memory lock affects fairness but not correctness, because a serializable transaction refreshes its reads
+// and a transaction at a weaker isolation level refreshes the keys that it locked.
 //
-// Waiting is first come, first served: each lock has a queue in the order of
-// the requests' arrival, and a request keeps its places in all queues until it
-// finishes, so that nobody who came later overtakes it between the release of
-// a lock and its taking. Compatible waiters at the head go on together. The one exception is a request
-// for a row that is compatible with the row's present holders: it joins them at once.
+// Each lock has a queue in the order in which requests arrived. A request keeps its position in every queue until it
+// finishes, so a later request cannot overtake it between the release of a lock and its acquisition. Compatible waiters
+// at the head of a queue proceed together. There is one exception to the order: a request for a row lock that is
+// compatible with the row's current holders acquires it immediately.
 //
-// Whoever waits longer than PushDelay pushes who blocks him. A push that can't
-// succeed waits in the transaction wait queue of the range that holds the
-// pushee's record; there cycles of waiting transactions are found
-// (deadlock.go).
+// A request that has waited for PushDelay pushes the transaction that blocks it. A push that cannot succeed waits in
+// the transaction wait queue of the range that stores the pushee's record. Deadlocks are detected there (deadlock.go).
 //
-// What decides (latches.go, locks.go, deadlock.go) does no I/O and takes no
-// time; Sequence and WaitForPush do the waiting. One mutex guards a Manager's
-// state; it is never held across a wait. A Manager is safe for concurrent use,
-// a Guard belongs to one request.
+// The decision logic (latches.go, lock_table.go and findCycle) performs no I/O and reads no clock. Sequence and
+// WaitForPush do the waiting. One mutex guards the state of a Manager and is never held during a wait. A Manager is
+// safe for concurrent use. A Guard belongs to a single request.
 package concurrency

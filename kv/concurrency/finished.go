@@ -7,37 +7,36 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// maxFinished bounds the transactions that are remembered to have ended.
+// maxFinished is the capacity of a Finished cache.
 const maxFinished = 4096
 
-// Finished remembers transactions that have ended, so that a million intents of
-// one of them cost one push. What is in it stays true: an end is final. The
-// ranges of a store share one. It is safe for concurrent use.
+// Finished is a cache of committed and aborted transactions. It lets a million intents of one transaction cost a single
+// push. Entries never become stale, because a final status does not change. The ranges of a store share one Finished.
+// It is safe for concurrent use.
 //
-// An aborted transaction in it may be one of which there was no record any more:
-// then it has none of the intents left that it wrote, if it committed. So an
-// intent may be taken for aborted only in a view of State that was fixed after
-// that was learned: see Guard.Ended.
+// A transaction whose record no longer exists is cached as aborted, although it may have committed and had all of its
+// intents resolved. An intent may therefore be treated as aborted only in a view of the state engine that was opened
+// after the entry was added. See Guard.Ended.
 type Finished struct {
-	count atomic.Uint64 // of all that were ever added
+	count atomic.Uint64 // number of entries ever added
 
 	mu   sync.Mutex
 	byID map[kvpb.TxnID]finishedTxn // guarded by mu
-	ring [maxFinished]kvpb.TxnID    // guarded by mu; in the order of arrival; the oldest is overwritten
+	ring [maxFinished]kvpb.TxnID    // guarded by mu; in insertion order; the oldest is overwritten
 }
 
 type finishedTxn struct {
 	txn    *kvpb.Transaction // immutable
-	number uint64            // what count was when it was added
+	number uint64            // value of count after this entry was added
 }
 
-// NewFinished returns one that knows of no transaction.
+// NewFinished returns an empty cache.
 func NewFinished() *Finished { return &Finished{byID: map[kvpb.TxnID]finishedTxn{}} }
 
-// get returns the transaction if it has ended, nil where that is not known.
+// get returns the transaction if it is known to have ended, and nil otherwise.
 func (f *Finished) get(id kvpb.TxnID) *kvpb.Transaction { return f.getBefore(id, ^uint64(0)) }
 
-// getBefore is get for what was known when count was lower than or at number.
+// getBefore is like get, but it ignores entries that were added after count reached number.
 func (f *Finished) getBefore(id kvpb.TxnID, number uint64) *kvpb.Transaction {
 	if f.count.Load() == 0 {
 		return nil
@@ -50,9 +49,8 @@ func (f *Finished) getBefore(id kvpb.TxnID, number uint64) *kvpb.Transaction {
 	return nil
 }
 
-// add remembers t and reports whether that is news: it has ended, and was not
-// known to have. What was learned first stands: a record may be gone by the
-// second time.
+// add caches t if it has ended and is not cached yet, and reports whether it did. An existing entry is never replaced,
+// because the record of a committed transaction may have been removed by the time of a later lookup.
 func (f *Finished) add(t *kvpb.Transaction) bool {
 	if t.Status != kvpb.Committed && t.Status != kvpb.Aborted {
 		return false

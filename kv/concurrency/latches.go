@@ -9,22 +9,21 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Latch is a span that a request reads or writes at a timestamp. Reads don't
-// conflict with reads, writes conflict with writes, and a read conflicts with a
-// write at or below the read's timestamp: a later write can't change what it
-// sees. The zero Timestamp stands for all times.
+// Latch is a span that a request reads or writes at a timestamp. Reads never conflict with reads, and writes always
+// conflict with writes. A read conflicts with a write at or below the read's timestamp, because a later write cannot
+// change the read's result. A zero Timestamp conflicts at all timestamps.
 type Latch struct {
 	Span      kvpb.Span
 	Write     bool
 	Timestamp hlc.Timestamp
 }
 
-// heldLatch is a Latch in the books. It lies in its guard's slice.
+// heldLatch is a Latch that is registered in a latches set. It is stored in its guard's slice.
 type heldLatch struct {
 	Latch
 	guard    *Guard
-	listed   bool // in latches.list, not in points
-	position int  // there, or in the guard's slice
+	listed   bool // in latches.list rather than latches.points
+	position int  // index in latches.list if listed, otherwise in the guard's slice
 }
 
 func (a *heldLatch) conflictsWith(b *heldLatch) bool {
@@ -62,18 +61,17 @@ func contains(s kvpb.Span, key []byte) bool {
 	return bytes.Compare(s.Key, key) <= 0 && bytes.Compare(key, s.EndKey) < 0
 }
 
-// latches are the latches held and waited for on a range. A latch enters the
-// books when its request arrives, whether or not it must wait, so that arrival
-// decides. The Manager's mutex guards it.
+// latches is the set of latches that are held or awaited on a range. A latch is inserted when its request arrives, even
+// if the request must wait, so latches are granted in order of arrival. The set is guarded by the Manager's mutex.
 type latches struct {
-	list []*heldLatch           // on spans, and the first few on single keys; in no order
-	few  [fewLatches]*heldLatch // room for list
-	// points are the others on single keys, by key and arrival; nil until there are any.
+	list []*heldLatch           // all span latches and the first few point latches; unordered
+	few  [fewLatches]*heldLatch // initial storage of list
+	// points holds the remaining point latches, ordered by key and arrival. It is allocated on first use.
 	points *btree.BTreeG[*heldLatch]
-	hint   btree.PathHint // of points: a request's keys lie together, and in order
+	hint   btree.PathHint // speeds up points, because a request's keys are adjacent and sorted
 }
 
-// fewLatches are looked through faster than a tree is.
+// fewLatches is the number of latches up to which a linear search is faster than a tree.
 const fewLatches = 4
 
 func (l *latches) makePoints() {
@@ -86,13 +84,12 @@ func (l *latches) makePoints() {
 		}
 		return a.position < b.position
 	}, btree.Options{NoLocks: true})
-	// A tree that becomes empty gives its root away; the sentinel, past all
-	// keys, keeps it.
+	// An empty tree frees its root node. A sentinel after all keys avoids reallocating it.
 	l.points.Set(&heldLatch{Latch: Latch{Span: kvpb.Span{Key: []byte{0xff, 0xff, 0xff}}}, guard: &Guard{}})
 }
 
-// insert puts a guard's latches in the books and appends to waits what must
-// end before the guard may go on: each guard that conflicts and came earlier.
+// insert registers a guard's latches. It appends to waits every earlier guard with a conflicting latch, which the guard
+// must wait for.
 func (l *latches) insert(g *Guard, waits []*Guard) []*Guard {
 	for i := range g.latches {
 		h := &g.latches[i]
@@ -135,7 +132,7 @@ func (l *latches) conflicts(h *heldLatch, waits []*Guard) []*Guard {
 	return waits
 }
 
-// beforeAll has an arrival before every other guard's.
+// beforeAll is a guard that sorts before all others by arrival.
 var beforeAll Guard
 
 func appendGuard(waits []*Guard, g *Guard) []*Guard {

@@ -11,17 +11,16 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// LockAccess is how a request touches the locks on a span. LockNone is a
-// non-locking read at the request's timestamp: it conflicts with intents at or
-// below that timestamp only. Everything else conflicts as PostgreSQL's row
-// locks do, where a write is LockUpdate and an intent is held as LockUpdate.
+// LockAccess describes how a request accesses the locks on a span. LockNone is a non-locking read at the request's
+// timestamp, which conflicts only with intents at or below that timestamp. The other strengths conflict like
+// PostgreSQL's row locks. A write requests LockUpdate, and an intent is held as LockUpdate.
 type LockAccess struct {
 	Span     kvpb.Span
 	Strength kvpb.LockStrength
 }
 
-// maxLocks bounds the in-memory locks of a range. Beyond it, further ones are
-// not remembered: see the package comment.
+// maxLocks limits the in-memory locks of a range. Further locks are not recorded, which is safe for the reason given in
+// the package comment.
 const maxLocks = 100_000
 
 // lockConflicts is PostgreSQL's table of conflicting row locks.
@@ -37,25 +36,25 @@ var lockConflicts = [5][5]bool{
 type holder struct {
 	txn      kvpb.TxnMeta
 	strength kvpb.LockStrength
-	durable  bool // an intent was seen; it ends by resolution only
-	// taken has for each strength when locking reads took it first and last;
-	// intents have no part in it.
-	taken [kvpb.LockUpdate]taking // by strength - 1
+	durable  bool // the lock is an intent, which only intent resolution releases
+	// taken records, for each strength, the first and the last locking read that acquired the lock. Intents are not
+	// recorded here.
+	taken [kvpb.LockUpdate]taking // indexed by strength - 1
 }
 
-// taking are sequence numbers of locking reads, plus one; zero: none.
+// acquisitions holds the sequence numbers, plus one, of the first and the last locking read. Zero means none.
 type taking struct{ first, last int32 }
 
-// release takes back what reads with the sequence numbers of a range have
-// taken, and reports whether anything is left.
+// release undoes the acquisitions by reads whose sequence numbers are in r, as ROLLBACK TO SAVEPOINT requires. It
+// reports whether the transaction still holds the lock at some strength.
 func (h *holder) release(r kvpb.SequenceRange) bool {
 	h.strength = kvpb.LockNone
 	for s := range h.taken {
 		t := &h.taken[s]
 		switch {
-		case t.first <= r.Start: // before, or never
+		case t.first <= r.Start: // acquired before r, or never
 		case t.last > r.End+1:
-			t.first = t.last // taken again since
+			t.first = t.last // acquired again after r
 		default:
 			*t = taking{}
 		}
@@ -66,33 +65,33 @@ func (h *holder) release(r kvpb.SequenceRange) bool {
 	return h.strength != kvpb.LockNone
 }
 
-// waiter is a request at a lock: waiting, or with a place kept.
+// waiter is a request in a lock's queue. If waiting is false, the request is only keeping its position.
 type waiter struct {
 	guard    *Guard
 	strength kvpb.LockStrength
 	waiting  bool
 }
 
-// lock is what is known of a key.
+// lock is the lock table's entry for one key.
 type lock struct {
 	key     []byte
 	holders []holder
-	queue   []*waiter // locking requests by arrival
-	readers []*waiter // non-locking requests that wait
+	queue   []*waiter // locking requests in order of arrival
+	readers []*waiter // waiting non-locking reads
 }
 
 func (l *lock) idle() bool {
 	return len(l.holders) == 0 && len(l.queue) == 0 && len(l.readers) == 0
 }
 
-// blocker is who is in a request's way.
+// blocker is the transaction that blocks a request.
 type blocker struct {
 	txn     kvpb.TxnMeta
-	held    bool // otherwise it stands before us in the queue
+	held    bool // it holds the lock; otherwise it is ahead in the queue
 	durable bool
 }
 
-// blocks returns who is in the way of a request at the lock.
+// blocks returns the first transaction that blocks the request at this lock, if there is one.
 func (l *lock) blocks(g *Guard, strength kvpb.LockStrength) (blocker, bool) {
 	own := g.txnID()
 	if strength == kvpb.LockNone {
@@ -114,8 +113,7 @@ func (l *lock) blocks(g *Guard, strength kvpb.LockStrength) (blocker, bool) {
 		}
 	}
 	if mine {
-		// The others in the queue wait for us: to stand behind them would be a
-		// deadlock.
+		// The queued requests wait for this transaction, so queueing behind them would deadlock.
 		return blocker{}, false
 	}
 	if len(l.queue) > 0 && l.isHeldRow() {
@@ -140,14 +138,14 @@ func (l *lock) isHeldRow() bool {
 	return ok && index != 0 && len(l.holders) > 0
 }
 
-// concerns reports whether a durable lock is on what a read may have to see.
+// concerns reports whether the holder's intent could be visible to the non-locking read g.
 func (h *holder) concerns(g *Guard) bool {
 	r := &g.request
 	return h.txn.WriteTimestamp.LessEq(r.Timestamp.Max(r.UncertaintyLimit)) && !g.Pushed(h.txn.ID)
 }
 
-// allBlocking returns everyone who is in the way of a waiting request: who
-// holds the lock, then who waits before it.
+// allBlocking returns all transactions that block a waiting request: first the holders of the lock, and then the
+// requests ahead in the queue.
 func (l *lock) allBlocking(g *Guard, strength kvpb.LockStrength) []kvpb.TxnMeta {
 	var all []kvpb.TxnMeta
 	own := g.txnID()
@@ -185,14 +183,14 @@ func (l *lock) holder(id kvpb.TxnID) *holder {
 	return nil
 }
 
-// lockTable is the state machine of a range's locks: no I/O, no time. The
-// Manager's mutex guards it.
+// lockTable holds the locks of a range and their queues. It is a state machine that performs no I/O and reads no clock.
+// It is guarded by the Manager's mutex.
 type lockTable struct {
 	locks    btree.BTreeG[*lock] // by key
 	finished *Finished
-	waiting  map[*Guard]struct{} // those who wait at a lock
-	probe    lock                // for look-ups
-	hint     btree.PathHint      // of locks: a request's keys lie together, and in order
+	waiting  map[*Guard]struct{} // requests that are waiting for a lock
+	probe    lock                // reusable search key
+	hint     btree.PathHint      // speeds up locks, because a request's keys are adjacent and sorted
 }
 
 func (t *lockTable) init(finished *Finished) {
@@ -225,7 +223,7 @@ func (t *lockTable) dropIfIdle(l *lock) {
 	}
 }
 
-// in returns the locks in a span; changes to the table don't disturb it.
+// in returns the locks in a span as a new slice, so the caller can modify the table while iterating.
 func (t *lockTable) in(s kvpb.Span) []*lock {
 	if t.locks.Len() == 0 {
 		return nil
@@ -247,26 +245,26 @@ func (t *lockTable) in(s kvpb.Span) []*lock {
 	return found
 }
 
-// decision is what a scan of the table means for a request.
+// decision tells a request what to do after it has scanned the lock table.
 type decision int
 
 const (
 	proceed decision = iota
-	wait             // g.blocked says at which lock
-	resolve          // g.toResolve has intents of transactions that have ended, in a write's way
+	wait             // wait for the lock g.blocked
+	resolve          // resolve g.toResolve, the intents of finished transactions that block a write
 )
 
-// finishedIntents are the intents of one ended transaction that are in the way.
+// finishedIntents are the intents of one finished transaction that block a request.
 type finishedIntents struct {
 	txn   *kvpb.Transaction
 	spans []kvpb.Span
 }
 
-// maxResolve bounds how many intents one request resolves in one go.
+// maxResolve is the maximum number of intents that a request resolves in one batch.
 const maxResolve = 1000
 
-// scan walks the request's lock spans up to the first lock that blocks it and
-// takes the place in that lock's queue.
+// scan checks the locks in the request's spans. At the first lock that blocks the request, it adds the request to that
+// lock's queue and stops.
 func (t *lockTable) scan(g *Guard) decision {
 	g.toResolve = nil
 	t.stopWaiting(g)
@@ -287,7 +285,7 @@ func (t *lockTable) scan(g *Guard) decision {
 						continue
 					}
 					if access.Strength == kvpb.LockNone {
-						break // it reads through the intent
+						break // The read interprets the intent without resolving it.
 					}
 					g.addFinished(ended, l.key)
 					if found++; found >= maxResolve {
@@ -323,7 +321,7 @@ func (g *Guard) addFinished(txn *kvpb.Transaction, key []byte) {
 	g.toResolve = append(g.toResolve, finishedIntents{txn: txn, spans: []kvpb.Span{span}})
 }
 
-// enqueue makes the request wait at the lock, at the place of its arrival.
+// enqueue makes the request wait for the lock. Its position in the queue is determined by its arrival.
 func (t *lockTable) enqueue(l *lock, g *Guard, strength kvpb.LockStrength) {
 	g.blocked, g.blockedStrength = l, strength
 	t.waiting[g] = struct{}{}
@@ -343,8 +341,8 @@ func (t *lockTable) enqueue(l *lock, g *Guard, strength kvpb.LockStrength) {
 	g.places = append(g.places, l)
 }
 
-// notify lets those go on who no longer have anybody in their way, and tells
-// those who are pushing when they push the wrong one.
+// notify wakes the lock's waiters that are no longer blocked, and those that are pushing a transaction that is no
+// longer their first blocker.
 func (t *lockTable) notify(l *lock) {
 	for _, w := range l.queue {
 		t.notifyWaiter(l, w)
@@ -371,8 +369,7 @@ func (t *lockTable) notifyWaiter(l *lock, w *waiter) {
 	}
 }
 
-// stopWaiting makes a request no longer wait where it does; it keeps its
-// places.
+// stopWaiting ends the request's current wait. The request keeps its positions in the queues.
 func (t *lockTable) stopWaiting(g *Guard) {
 	l := g.blocked
 	if l == nil {
@@ -392,7 +389,7 @@ func (t *lockTable) stopWaiting(g *Guard) {
 	}
 }
 
-// leave takes a request out of every queue.
+// leave removes a request from all queues.
 func (t *lockTable) leave(g *Guard) {
 	t.stopWaiting(g)
 	for i, l := range g.places {
@@ -403,11 +400,11 @@ func (t *lockTable) leave(g *Guard) {
 	g.places = g.places[:0]
 }
 
-// acquire notes that a transaction holds a lock.
+// acquire records that a transaction holds a lock.
 func (t *lockTable) acquire(txn *kvpb.TxnMeta, key []byte, strength kvpb.LockStrength, sequence int32, durable bool) {
 	l := t.get(key)
 	if l == nil {
-		// An intent that nobody waits for is found where it lies.
+		// An uncontended intent needs no entry, because evaluation finds it in the state engine.
 		if durable || t.locks.Len() >= maxLocks {
 			return
 		}
@@ -432,14 +429,14 @@ func (t *lockTable) acquire(txn *kvpb.TxnMeta, key []byte, strength kvpb.LockStr
 	h.durable = h.durable || durable
 	if h.durable && durable && strength >= h.strength && len(l.holders) == 1 && len(l.queue) == 0 &&
 		len(l.readers) == 0 {
-		// The intent is found where it lies. A large transaction has many.
+		// Drop the entry to save memory in large transactions. Evaluation finds the intent in the state engine.
 		t.locks.DeleteHint(l, &t.hint)
 		return
 	}
 	t.notify(l)
 }
 
-// discover notes an intent that evaluation met.
+// discover records an intent that evaluation found.
 func (t *lockTable) discover(found *kvpb.Lock) {
 	l := t.getOrCreate(bytes.Clone(found.Key))
 	h := l.holder(found.Txn.ID)
@@ -461,7 +458,7 @@ func (t *lockTable) release(l *lock, id kvpb.TxnID) {
 	}
 }
 
-// resolved notes that a transaction's intents in a span were resolved.
+// resolved records that a transaction's intents in a span have been resolved.
 func (t *lockTable) resolved(r *kvpb.ResolveArgs, span kvpb.Span) {
 	for _, l := range t.in(span) {
 		h := l.holder(r.Txn.ID)
@@ -472,15 +469,14 @@ func (t *lockTable) resolved(r *kvpb.ResolveArgs, span kvpb.Span) {
 		case r.Status == kvpb.Committed || r.Status == kvpb.Aborted:
 			t.release(l, r.Txn.ID)
 		case r.Released.Start != 0:
-			// An intent's lock stays as strong as it was.
+			// Rolling back to a savepoint does not weaken an intent's lock.
 			if !h.durable && !h.release(r.Released) {
 				t.release(l, r.Txn.ID)
 			} else if !h.durable {
 				t.notify(l)
 			}
 		case r.Txn.Epoch > h.txn.Epoch:
-			// An earlier attempt's intent is gone with it; the transaction still
-			// wants its lock.
+			// The intent of an earlier epoch has been removed, but the transaction keeps the lock in memory.
 			h.durable = false
 			t.notify(l)
 		case h.txn.WriteTimestamp.Less(r.Txn.WriteTimestamp):
@@ -490,7 +486,7 @@ func (t *lockTable) resolved(r *kvpb.ResolveArgs, span kvpb.Span) {
 	}
 }
 
-// clear forgets everything and sends all waiters away with err.
+// clear evicts all locks at or after the key from. Their waiters fail with err.
 func (t *lockTable) clear(from []byte, err error) {
 	for _, l := range t.in(kvpb.Span{Key: from, EndKey: pastAllKeys}) {
 		t.evict(l, err)
@@ -500,8 +496,7 @@ func (t *lockTable) clear(from []byte, err error) {
 // pastAllKeys is greater than every key of the key space.
 var pastAllKeys = []byte{0xff, 0xff, 0xff}
 
-// evict removes a lock and sends its waiters away: with err, or, if that is
-// nil, to look again.
+// evict removes a lock and wakes its waiters. They fail with err, or scan the table again if err is nil.
 func (t *lockTable) evict(l *lock, err error) {
 	t.locks.DeleteHint(l, &t.hint)
 	for _, w := range append(l.queue, l.readers...) {
@@ -516,8 +511,8 @@ func (t *lockTable) evict(l *lock, err error) {
 	l.holders, l.queue, l.readers = nil, nil, nil
 }
 
-// moveTo hands the locks at and after a key to the table of a new range, and
-// lets their waiters look again: they will find that their keys have moved.
+// moveTo moves the locks at or after the key from to the lock table of a split's right-hand range. Their waiters are
+// woken and then discover that their keys belong to another range.
 func (t *lockTable) moveTo(from []byte, right *lockTable) {
 	for _, l := range t.in(kvpb.Span{Key: from, EndKey: pastAllKeys}) {
 		holders := l.holders
@@ -528,8 +523,7 @@ func (t *lockTable) moveTo(from []byte, right *lockTable) {
 	}
 }
 
-// ended remembers a transaction that may have ended, and wakes those who wait
-// for its locks.
+// ended caches txn if it has ended, and wakes the requests that wait for its locks.
 func (t *lockTable) ended(txn *kvpb.Transaction) {
 	if !t.finished.add(txn) {
 		return
@@ -541,7 +535,7 @@ func (t *lockTable) ended(txn *kvpb.Transaction) {
 	}
 }
 
-// skips reports whether a locking read that skips locked keys must skip this one.
+// skips reports whether a SKIP LOCKED read must skip key.
 func (t *lockTable) skips(g *Guard, key []byte) bool {
 	l := t.get(key)
 	if l == nil {

@@ -12,60 +12,60 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// PushDelay is how long a request waits for somebody before it pushes him.
-// Most locks are gone by then; a deadlock lasts at least that long.
+// PushDelay is how long a request waits for a transaction before pushing it. Most locks are released sooner. No
+// deadlock is detected in less time.
 const PushDelay = 40 * time.Millisecond
 
-// Request is what a request is going to do, as far as others may be in its
-// way. The slices must not be changed until the guard is finished.
+// Request describes the latches and locks that a request needs. The caller must not modify the slices until it has
+// called Finish.
 type Request struct {
-	Txn       *kvpb.Transaction // nil: non-transactional
-	Timestamp hlc.Timestamp     // at which it reads
-	// UncertaintyLimit is empty, or above Timestamp: what lies between may have been
-	// committed before the transaction began.
+	Txn       *kvpb.Transaction // nil for a non-transactional request
+	Timestamp hlc.Timestamp     // read timestamp
+	// UncertaintyLimit is either empty or above Timestamp. A value written between the two may have been committed
+	// before the transaction began.
 	UncertaintyLimit hlc.Timestamp
 	// Wait and LockTimeout apply to locking accesses. A non-locking read waits only for a commit in progress.
 	Wait        kvpb.WaitPolicy
-	LockTimeout time.Duration // 0: none
+	LockTimeout time.Duration // 0 means no timeout
 	Yields      bool          // see kvpb.Header
 	Latches     []Latch
 	Locks       []LockAccess
-	// NoLockTable: it takes latches only. For what ends, pushes, resolves and
-	// refreshes transactions.
+	// NoLockTable makes the request take only latches. It is set for requests that end, push or refresh transactions or
+	// that resolve intents.
 	NoLockTable bool
-	// AtOnce: it waits for neither latches nor locks, but fails with ErrInTheWay.
+	// NoWait makes the request fail with ErrWouldBlock instead of waiting for a latch or a lock.
 	AtOnce bool
 }
 
-// ErrInTheWay: a request that wants to go on at once can't.
-var ErrInTheWay = errors.New("another request is in the way")
+// ErrWouldBlock is returned for a request with NoWait set that would have to wait.
+var ErrInTheWay = errors.New("request would block on a latch or lock")
 
-// Guard is a request's hold on its latches and its places in queues, from
-// Sequence to Finish. It must not be used after Finish.
+// Guard represents a request's latches and its positions in lock queues, from Sequence until Finish. It must not be
+// used after Finish.
 type Guard struct {
 	manager *Manager
 	request Request
 	arrival uint64
 
-	// All that follows is guarded by manager.mu.
+	// The following fields are guarded by manager.mu.
 
 	latches []heldLatch
 	latched bool
-	done    chan struct{} // closed when the latches are dropped; made by the first who waits
+	done    chan struct{} // closed when the latches are released; allocated by the first waiter
 
-	places          []*lock // at which it stands in the queue
-	blocked         *lock   // at which it waits
+	places          []*lock // locks in whose queues the request has a position
+	blocked         *lock   // lock that the request is waiting for
 	blockedStrength kvpb.LockStrength
 	toResolve       []finishedIntents
-	pushing         kvpb.TxnID // whom it is pushing right now
+	pushing         kvpb.TxnID // transaction that the request is pushing
 	pushingHeld     bool
 	failed          error
 	// pushed are the transactions that the request has pushed above its timestamp. Only the request's own goroutine
 	// changes it.
 	pushed []kvpb.TxnMeta
 
-	since  time.Time     // when the wait for the present lock began
-	signal chan struct{} // capacity 1: something about the wait has changed
+	since  time.Time     // when the current wait began
+	signal chan struct{} // capacity 1; signals that the state of the wait has changed
 	waits  []*Guard
 
 	known  uint64        // Finished.count when evaluation began; not guarded
@@ -80,10 +80,9 @@ func (g *Guard) Waited() time.Duration {
 	return g.waited
 }
 
-// Ended returns a transaction, other than the request's own, that is known to
-// have ended since before the request's evaluation began; otherwise nil. Its
-// intents need not be resolved before they are read past. It is for views of
-// State that were fixed under the request's latches.
+// Ended returns the transaction id if it was known to have ended before the request's evaluation began, and nil
+// otherwise. The request can read past that transaction's intents without resolving them. The result is valid only for
+// views of the state engine that were opened under the request's latches.
 func (g *Guard) Ended(id kvpb.TxnID) *kvpb.Transaction {
 	return g.manager.table.finished.getBefore(id, g.known)
 }
@@ -121,9 +120,8 @@ func (g *Guard) wake() {
 	}
 }
 
-// SkipsLocked reports whether a request under WaitSkip must leave key out,
-// because another transaction holds a lock on it that the table knows of.
-// Intents that evaluation meets by itself are left out likewise.
+// SkipsLocked reports whether a request with the policy WaitSkip must skip key because the lock table has a conflicting
+// lock on it. Evaluation also skips the intents that it finds in the state engine.
 func (g *Guard) SkipsLocked(key []byte) bool {
 	if g.request.Wait != kvpb.WaitSkip {
 		return false
@@ -133,10 +131,10 @@ func (g *Guard) SkipsLocked(key []byte) bool {
 	return g.manager.table.skips(g, key)
 }
 
-// Meets returns a key in what a locking read has come to that it must wait for, nil for
-// none. It is for reads that may end before their span does: they declare only the
-// locks that they have met, so as not to wait for rows that they won't return. Call it
-// under the request's latches.
+// FirstConflict returns the first key in a.Span on which the request would have to wait, or nil if there is none. It
+// serves locking reads with a limit, which can end before their span does. Such reads declare only the locks that they
+// have reached, so that they do not wait for rows that they will not return. The caller must hold the request's
+// latches.
 func (g *Guard) Meets(a LockAccess) []byte {
 	g.manager.mu.Lock()
 	defer g.manager.mu.Unlock()
@@ -148,31 +146,29 @@ func (g *Guard) Meets(a LockAccess) []byte {
 	return nil
 }
 
-// Pusher resolves conflicts on the other side: at the range that holds the
-// blocking transaction's record, and at the range that holds its intents.
-// kv/server implements it over the router.
+// Pusher sends the requests that resolve a conflict: to the range that stores the blocking transaction's record, and to
+// the range that stores its intents. Package kv/server implements it with the router.
 type Pusher interface {
-	// Push pushes the transaction that holds a lock. It blocks until the pushee
-	// is pushed or has ended and returns it as it stands then, or until ctx ends.
-	// PushTouch does not block: where the pushee is alive, a
-	// *kvpb.TransactionPushError. The arguments are the callee's.
+	// Push pushes a transaction that holds a lock. It blocks until the push succeeds, the pushee ends or ctx ends, and
+	// returns the pushee's current state. A PushTouch does not block. It returns a *kvpb.TransactionPushError if the
+	// pushee is alive. Push may modify its arguments.
 	Push(context.Context, *kvpb.PushArgs) (*kvpb.Transaction, error)
-	// Resolve resolves a transaction's intents on the spans; txn has ended or
-	// was pushed. Where it was pushed it was pending after the clock read pendingAt.
+	// Resolve resolves the intents of txn on the spans. txn has either ended or been pushed. If it was pushed, it was
+	// still pending after the clock read pendingAt.
 	Resolve(ctx context.Context, spans []kvpb.Span, txn *kvpb.Transaction, pendingAt hlc.Timestamp) error
 }
 
-// Config is what a Manager stands on.
+// Config holds the dependencies of a Manager.
 type Config struct {
 	Pusher Pusher
 	Clock  *hlc.Clock
 	Logger *slog.Logger
-	// Finished is shared by the ranges of a store; nil: the manager has its own.
+	// Finished is the cache that the ranges of a store share. If it is nil, the manager creates its own.
 	Finished *Finished
 }
 
-// Manager isolates the requests of one range. It is safe for concurrent use, after Init.
-// What a request needs that meets nobody lies within it, and so beside the rest of its range's state.
+// Manager isolates the requests of one range. It is safe for concurrent use after Init. Everything that an uncontended
+// request needs is stored inline, so that it is adjacent in memory to the rest of the range's state.
 type Manager struct {
 	pusher Pusher
 	logger *slog.Logger
@@ -185,7 +181,7 @@ type Manager struct {
 	pushes   pushQueue // guarded by mu
 }
 
-// Init makes a zero Manager one without locks. It must not be moved afterwards.
+// Init initializes a zero Manager. The Manager must not be copied afterwards.
 func (m *Manager) Init(c Config) {
 	m.pusher, m.logger, m.clock = c.Pusher, c.Logger, c.Clock
 	m.latches.list = m.latches.few[:0]
@@ -201,21 +197,22 @@ func (m *Manager) Init(c Config) {
 
 var guards = sync.Pool{New: func() any { return new(Guard) }}
 
-// Sequence waits until nothing that came before is in the request's way, and
-// returns a guard that keeps what comes after out until Finish. g is nil at
-// first, and what HandleConflict returned thereafter; r may then differ (a
-// later timestamp). Errors: the context's, *kvpb.LockNotAvailableError under
-// WaitError or after the lock timeout, *kvpb.TransactionAbortedError when the
-// request's own transaction was aborted meanwhile (AbortDeadlock: to break a
-// cycle), *kvpb.NotLeaseholderError after LeaseLost. With an error there is no
-// guard any more.
+// Sequence waits until no earlier request or lock conflicts with r. It returns a guard that blocks conflicting later
+// requests until Finish is called. g is nil on the first call, and the result of HandleConflict on later calls, for
+// which r may have a later timestamp.
+//
+// If Sequence fails, it releases the guard. The error is one of the following:
+//   - the context's error
+//   - *kvpb.LockNotAvailableError, under WaitError or after the lock timeout
+//   - *kvpb.TransactionAbortedError, if the request's transaction was aborted, for example to break a deadlock
+//   - *kvpb.NotLeaseholderError, after LeaseLost
 func (m *Manager) Sequence(ctx context.Context, g *Guard, r Request) (*Guard, error) {
 	if g == nil {
 		g = guards.Get().(*Guard)
 		g.manager = m
 	}
 	g.request = r
-	var patience waitLimits
+	var limits waitLimits
 	for {
 		decided, err := m.latchAndScan(ctx, g)
 		switch {
@@ -228,26 +225,26 @@ func (m *Manager) Sequence(ctx context.Context, g *Guard, r Request) (*Guard, er
 			err = m.resolveFinished(ctx, g)
 		default:
 			began := time.Now()
-			err = m.waitForLock(ctx, g, &patience)
+			err = m.waitForLock(ctx, g, &limits)
 			g.waited += time.Since(began)
 		}
 		if err != nil {
-			patience.stop()
+			limits.stop()
 			m.Finish(g)
 			return nil, err
 		}
 	}
 }
 
-// latchAndScan takes the latches and looks for locks. If it decides other than
-// to proceed, the latches are dropped again.
+// latchAndScan acquires the latches and scans the lock table. It releases the latches again unless the decision is to
+// proceed.
 func (m *Manager) latchAndScan(ctx context.Context, g *Guard) (decision, error) {
 	m.mu.Lock()
 	if g.arrival == 0 {
 		m.arrivals++
 		g.arrival = m.arrivals
 	}
-	m.unlatchLocked(g) // for who sequences again without a conflict
+	m.unlatchLocked(g) // The caller may be sequencing again without a conflict.
 	g.latches = g.latches[:0]
 	for _, l := range g.request.Latches {
 		g.latches = append(g.latches, heldLatch{Latch: l, guard: g})
@@ -302,9 +299,9 @@ func (m *Manager) unlatchLocked(g *Guard) {
 	}
 }
 
-// HandleConflict takes in the intents that evaluation met, drops the latches
-// and returns the guard for Sequence to wait with. Under WaitError it fails
-// only if one of them turns out to be alive, in Sequence.
+// HandleConflict adds the intents that evaluation found to the lock table, releases the latches, and returns the guard
+// for the next call to Sequence. Under WaitError, that call fails only if the transaction of one of the intents turns
+// out to be alive.
 func (m *Manager) HandleConflict(ctx context.Context, g *Guard, e *kvpb.LockConflictError) (*Guard, error) {
 	if err := ctx.Err(); err != nil {
 		m.Finish(g)
@@ -322,8 +319,7 @@ func (m *Manager) HandleConflict(ctx context.Context, g *Guard, e *kvpb.LockConf
 	return g, nil
 }
 
-// Finish ends a request: its latches and places in queues go to the next. g
-// may be nil.
+// Finish releases a request's latches and its positions in lock queues. g may be nil.
 func (m *Manager) Finish(g *Guard) {
 	if g == nil {
 		return
@@ -337,15 +333,14 @@ func (m *Manager) Finish(g *Guard) {
 	for i := range g.latches {
 		g.latches[i] = heldLatch{}
 	}
-	// The channel goes: a pooled one would outlive a test's bubble.
+	// The channels are not pooled, because a channel must not outlive the synctest bubble that created it.
 	*g = Guard{latches: g.latches[:0], places: g.places[:0], waits: g.waits[:0]}
 	guards.Put(g)
 }
 
-// LockAcquired tells that evaluation gave a lock to a transaction: an intent
-// was written (durable) or a locking read succeeded. Call it under the
-// request's latches. key is kept and must not be changed. sequence is a locking
-// read's, see kvpb.ResolveArgs.Released.
+// LockAcquired records that a transaction has written an intent (durable) or completed a locking read. The caller must
+// hold the request's latches and must not modify key afterwards. sequence is the sequence number of a locking read. See
+// kvpb.ResolveArgs.Released.
 func (m *Manager) LockAcquired(
 	txn *kvpb.TxnMeta, key []byte, strength kvpb.LockStrength, sequence int32, durable bool,
 ) {
@@ -354,9 +349,8 @@ func (m *Manager) LockAcquired(
 	m.table.acquire(txn, key, strength, sequence, durable)
 }
 
-// LocksResolved tells that a transaction's locks on a span were resolved, by
-// ResolveIntent(Range) or because EndTxn dealt with its own range's: ended
-// transactions' locks are gone, pushed ones' intents have moved up to
+// LocksResolved records that ResolveIntent, ResolveIntentRange or EndTxn has resolved a transaction's locks on a span.
+// If the transaction has ended, its locks are released. If it was pushed, its intents have moved to
 // r.Txn.WriteTimestamp.
 func (m *Manager) LocksResolved(r *kvpb.ResolveArgs, span kvpb.Span) {
 	m.mu.Lock()
@@ -367,8 +361,8 @@ func (m *Manager) LocksResolved(r *kvpb.ResolveArgs, span kvpb.Span) {
 	m.table.resolved(r, span)
 }
 
-// TransactionUpdated tells that a record on this range has changed: the
-// transaction has ended, or was pushed. It wakes those who wait for that.
+// TransactionUpdated records that a transaction whose record is on this range has ended or been pushed, and wakes the
+// requests and pushes that wait for it.
 func (m *Manager) TransactionUpdated(t *kvpb.Transaction) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -376,8 +370,7 @@ func (m *Manager) TransactionUpdated(t *kvpb.Transaction) {
 	m.pushes.updated(t)
 }
 
-// HoldsLock reports whether a transaction holds a lock at least that strong on
-// a key, as far as the table knows.
+// HoldsLock reports whether the lock table shows txn holding a lock on key with at least the given strength.
 func (m *Manager) HoldsLock(txn kvpb.TxnID, key []byte, strength kvpb.LockStrength) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -389,9 +382,8 @@ func (m *Manager) HoldsLock(txn kvpb.TxnID, key []byte, strength kvpb.LockStreng
 	return h != nil && h.strength >= strength
 }
 
-// LeaseLost forgets all locks and sends whoever waits away with
-// *kvpb.NotLeaseholderError (without a hint). Latches stay: their holders are
-// still evaluating. The manager can be used again at once.
+// LeaseLost discards all locks and fails all waiters with a *kvpb.NotLeaseholderError that has no hint. Latches are
+// kept, because their holders are still evaluating. The manager can be used again immediately.
 func (m *Manager) LeaseLost() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -399,10 +391,9 @@ func (m *Manager) LeaseLost() {
 	m.pushes.clear(nil, &kvpb.NotLeaseholderError{})
 }
 
-// Split hands the locks at and after key to the manager of the new right
-// range, and makes those who wait for them, or for transactions anchored
-// there, look again: kv/server then finds that their keys have moved. Where right is
-// nil, which another store serves, the locks are forgotten.
+// Split moves the locks at or after key to the manager of the new right-hand range. It wakes the requests that wait for
+// those locks or for transactions whose records are in that range, and kv/server then redirects them. If another store
+// has the right-hand range's lease, right is nil and the locks are discarded.
 func (m *Manager) Split(key []byte, right *Manager) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -411,46 +402,44 @@ func (m *Manager) Split(key []byte, right *Manager) {
 		m.table.clear(key, nil)
 		return
 	}
-	// Nobody serves from right yet, so the order of the two locks is free.
+	// No request uses right yet, so the two mutexes cannot deadlock.
 	right.mu.Lock()
 	defer right.mu.Unlock()
 	m.table.moveTo(key, &right.table)
 }
 
-// WaitingLock is a lock with those who hold it and those who wait for it.
+// WaitingLock describes a lock with its holders and waiters.
 type WaitingLock struct {
 	Key     []byte
 	Holders []LockHolder
-	Waiters []LockWaiter // in the order of the queue, non-locking readers last
+	Waiters []LockWaiter // in queue order, followed by non-locking readers
 }
 
-// LockHolder is one who holds a lock.
+// LockHolder describes a transaction that holds a lock.
 type LockHolder struct {
 	Txn      kvpb.TxnMeta
 	Strength kvpb.LockStrength
-	Durable  bool // an intent
+	Durable  bool // the lock is an intent
 }
 
-// LockWaiter is one who waits for a lock; a zero Txn is non-transactional.
+// LockWaiter describes a request that waits for a lock. Txn is zero for a non-transactional request.
 type LockWaiter struct {
 	Txn      kvpb.TxnMeta
 	Strength kvpb.LockStrength
-	// Since is when the wait began; zero for who only keeps his place.
+	// Since is when the wait began. It is zero for a request that is only keeping its position.
 	Since time.Time
-	// BlockedBy are those in his way: holders first, then those before him in
-	// the queue.
+	// BlockedBy lists the conflicting holders, followed by the conflicting requests ahead in the queue.
 	BlockedBy []kvpb.TxnMeta
 }
 
-// Empty reports whether the table knows no locks.
+// Empty reports whether the lock table is empty.
 func (m *Manager) Empty() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.table.locks.Len() == 0
 }
 
-// Waiting returns the locks that the table knows, by key, at most limit. Those
-// that somebody waits for come first.
+// Waiting returns up to limit entries of the lock table: first the contended locks in key order, and then the others.
 func (m *Manager) Waiting(limit int) []WaitingLock {
 	all := m.waiting(limit, true)
 	if len(all) < limit {

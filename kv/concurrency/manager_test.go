@@ -18,8 +18,8 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// script runs commands against a Manager, under virtual time. After each one
-// it waits until every goroutine is blocked, and tells what is new.
+// script runs commands against a Manager in virtual time. After each command it waits until all goroutines are blocked
+// and then prints the new events.
 type script struct {
 	t       *testing.T
 	m       *Manager
@@ -28,11 +28,11 @@ type script struct {
 	guards  map[string]*Guard
 	cancels map[string]context.CancelFunc
 	news    []string
-	pushes  map[string]*pushResult // that wait, by pushee
-	waiting map[string][]string    // by pushee: who waits for it elsewhere
+	pushes  map[string]*pushResult // waiting pushes, by pushee
+	waiting map[string][]string    // waiters on other ranges, by pushee
 }
 
-// pushResult is how all pushes of a transaction end that wait.
+// pushResult is the result that all waiting pushes of one transaction receive.
 type pushResult struct {
 	pushee *kvpb.Transaction
 	done   chan struct{}
@@ -53,7 +53,7 @@ func (s *script) name(id kvpb.TxnID) string {
 	return "nobody"
 }
 
-// Push implements Pusher: the script says how pushes end.
+// Push implements Pusher. The script decides the result of each push.
 func (s *script) Push(ctx context.Context, args *kvpb.PushArgs) (*kvpb.Transaction, error) {
 	by, pushee, kind := "a request without transaction", args.Pushee, args.Type
 	if !args.Pusher.ID.IsZero() {
@@ -115,8 +115,7 @@ func span(text string) kvpb.Span {
 	return kvpb.Span{Key: []byte(from), EndKey: []byte(to)}
 }
 
-// request reads what a request does: read=, write=, or a lock strength with
-// keys or spans.
+// request parses the arguments that describe a request: read=, write=, or a lock strength, each with keys or spans.
 func (s *script) request(d *datadriven.TestData) Request {
 	r := Request{Timestamp: at(10)}
 	for _, a := range d.CmdArgs {
@@ -156,7 +155,7 @@ func (s *script) request(d *datadriven.TestData) Request {
 	return r
 }
 
-// sequence starts a request, or goes on with one, and tells how it ends.
+// sequence starts or resumes a request and reports its result.
 func (s *script) sequence(name string, g *Guard, r Request) {
 	ctx, cancel := context.WithCancel(context.Background())
 	s.mu.Lock()
@@ -190,7 +189,7 @@ func describe(err error) string {
 	return err.Error()
 }
 
-// take returns the guard of a request that goes on, and forgets it.
+// take removes and returns the guard of a request that has been sequenced.
 func (s *script) take(name string) *Guard {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -242,7 +241,7 @@ func (s *script) run(d *datadriven.TestData) string {
 		sequence := 0
 		d.MaybeScanArgs(s.t, "sequence", &sequence)
 		s.m.LockAcquired(&txnOf().TxnMeta, []byte(key), strengths[strength], int32(sequence), d.HasArg("durable"))
-	case "conflict": // evaluation of request name met an intent
+	case "conflict": // The evaluation of a request found an intent.
 		g := s.take(name)
 		r := g.request
 		g, err := s.m.HandleConflict(context.Background(), g, &kvpb.LockConflictError{Locks: []kvpb.Lock{{
@@ -251,7 +250,7 @@ func (s *script) run(d *datadriven.TestData) string {
 			s.t.Fatal(err)
 		}
 		s.sequence(name, g, r)
-	case "end", "pushed": // a transaction ends, or its write timestamp moves, as its pushers learn
+	case "end", "pushed": // A transaction ends or its write timestamp moves.
 		t := txnOf()
 		if d.Cmd == "end" {
 			t.Status = kvpb.Committed
@@ -275,7 +274,7 @@ func (s *script) run(d *datadriven.TestData) string {
 	case "resolved":
 		t := txnOf()
 		s.m.LocksResolved(&kvpb.ResolveArgs{Txn: t.TxnMeta, Status: t.Status}, span(key))
-	case "released": // locks that reads took from one sequence number to another
+	case "released": // Release the locks taken in a range of sequence numbers.
 		var released kvpb.SequenceRange
 		var from, to int
 		d.ScanArgs(s.t, "from", &from)
@@ -294,7 +293,7 @@ func (s *script) run(d *datadriven.TestData) string {
 		return fmt.Sprintln(s.guards[name].SkipsLocked([]byte(key)))
 	case "lease-lost":
 		s.m.LeaseLost()
-	case "lease-given-away": // the next leaseholder's manager takes the place of this one
+	case "lease-given-away": // The next leaseholder's manager replaces this one.
 		held, _ := s.m.HandOver()
 		s.m.LeaseLost()
 		s.m = newManager(Config{Pusher: s})
@@ -307,7 +306,7 @@ func (s *script) run(d *datadriven.TestData) string {
 		s.m.Split([]byte(key), newManager(Config{Pusher: s}))
 	case "table":
 		return s.table()
-	case "waiting": // transactions that wait for another one, elsewhere
+	case "waiting": // Declare waiters on other ranges.
 		var by []string
 		for _, a := range d.CmdArgs {
 			if a.Key == "by" {

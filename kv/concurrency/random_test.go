@@ -19,20 +19,17 @@ var (
 	randomRuns = flag.Int("runs", 40, "how many seeds TestRandomRequests tries")
 )
 
-// TestRandomRequests has random transactions lock, wait, release and end, in
-// one goroutine and from a seed, so that a run can be repeated. The model knows
-// what everybody holds; it checks, after each step:
+// TestRandomRequests makes random transactions acquire, wait for and release locks. It is driven by one goroutine from
+// a seed, so a run can be reproduced. A model tracks the locks of every transaction, and the test checks these
+// properties after each step:
 //
-//   - mutual exclusion: no two transactions hold what conflicts by PostgreSQL's
-//     table, except where locks were lost with the lease
-//   - no lost wake-ups: whoever waits is really blocked, by a holder or by
-//     someone who came before
-//   - fairness: no request goes on while one that came before it waits for a
-//     lock on the same key that conflicts with its own, unless it holds a lock
-//     there already
+//   - Mutual exclusion: no two transactions hold locks that conflict in PostgreSQL, unless locks were lost with the
+//     lease.
+//   - No lost wakeups: every waiter is blocked by a holder or by an earlier request.
+//   - Fairness: no request overtakes an earlier, conflicting request for the same key, unless its transaction already
+//     holds that lock.
 //
-// and at the end, when all transactions have ended, that nobody waits and the
-// table is empty.
+// When all transactions have ended, the test checks that no request waits and that the lock table is empty.
 func TestRandomRequests(t *testing.T) {
 	first, runs := uint64(1), *randomRuns
 	if *randomSeed != 0 {
@@ -59,7 +56,7 @@ const (
 	modelKeys = 5
 )
 
-// lockModel is what the test knows of the requests and locks.
+// lockModel is the test's model of the requests and locks.
 type lockModel struct {
 	t       *testing.T
 	seed    uint64
@@ -72,7 +69,7 @@ type lockModel struct {
 // modelTxn is a transaction with at most one request at a time.
 type modelTxn struct {
 	txn      *kvpb.Transaction
-	held     map[string]map[kvpb.LockStrength]int32 // by key: sequence of the last read that took it
+	held     map[string]map[kvpb.LockStrength]int32 // by key; sequence of the last locking read
 	sequence int32
 	request  *modelRequest
 	ends     int
@@ -98,8 +95,7 @@ func newLockModel(t *testing.T, seed uint64) *lockModel {
 	return m
 }
 
-// neverPushes is a Pusher whose pushes wait for ever: the model's transactions
-// end by themselves.
+// neverPushes is a Pusher whose pushes never succeed. The model ends its transactions itself.
 type neverPushes struct{}
 
 func (neverPushes) Push(ctx context.Context, args *kvpb.PushArgs) (*kvpb.Transaction, error) {
@@ -114,7 +110,7 @@ func (neverPushes) Resolve(context.Context, []kvpb.Span, *kvpb.Transaction, hlc.
 	return nil
 }
 
-// renew begins the transaction at a place anew.
+// renew replaces transaction i with a new transaction.
 func (m *lockModel) renew(i int) {
 	x := m.txns[i]
 	x.ends++
@@ -168,11 +164,11 @@ func (m *lockModel) begin(x *modelTxn) {
 	}()
 }
 
-// settle takes note of requests that have been decided.
+// settle records the requests that have been granted or have failed.
 func (m *lockModel) settle() {
 	var granted []*modelTxn
 	defer func() {
-		for _, x := range granted { // once all that have failed are known
+		for _, x := range granted { // This runs after all failures have been recorded.
 			m.checkGrant(x)
 		}
 	}()
@@ -198,7 +194,7 @@ func (m *lockModel) settle() {
 	}
 }
 
-// checkGrant checks a request that has just gone on.
+// checkGrant checks a request that has just been granted.
 func (m *lockModel) checkGrant(x *modelTxn) {
 	q := x.request
 	for _, other := range m.txns {
@@ -218,7 +214,7 @@ func (m *lockModel) checkGrant(x *modelTxn) {
 	}
 }
 
-// take ends a granted request: it takes its lock.
+// take acquires the lock of a granted request and finishes the request.
 func (m *lockModel) take(x *modelTxn) {
 	q := x.request
 	x.sequence++
@@ -232,7 +228,7 @@ func (m *lockModel) take(x *modelTxn) {
 	x.request = nil
 }
 
-// release gives up the locks that were taken last.
+// release releases the most recently acquired locks, like a rollback to a savepoint.
 func (m *lockModel) release(x *modelTxn) {
 	released := kvpb.SequenceRange{Start: 1 + m.random.Int32N(x.sequence), End: x.sequence}
 	x.sequence++
@@ -250,7 +246,7 @@ func (m *lockModel) release(x *modelTxn) {
 		kvpb.Span{Key: []byte("k"), EndKey: []byte("l")})
 }
 
-// firstTaken asks the table when a strength was taken first.
+// firstTaken returns the sequence number at which the lock table says that a strength was first acquired.
 func (m *lockModel) firstTaken(x *modelTxn, key string, strength kvpb.LockStrength) int32 {
 	m.m.mu.Lock()
 	defer m.m.mu.Unlock()
@@ -269,8 +265,7 @@ func (m *lockModel) end(i int) {
 	m.renew(i)
 }
 
-// check compares the table with the model, and looks for waiters that nobody
-// blocks.
+// check compares the lock table with the model and looks for waiters that are not blocked.
 func (m *lockModel) check() {
 	m.settle()
 	for _, l := range m.m.Waiting(1000) {
@@ -287,7 +282,7 @@ func (m *lockModel) check() {
 		}
 		for _, w := range l.Waiters {
 			if !w.Since.IsZero() && len(w.BlockedBy) == 0 {
-				m.t.Errorf("seed %d: on %s somebody waits for nobody", m.seed, l.Key)
+				m.t.Errorf("seed %d: on %s a request waits although it is not blocked", m.seed, l.Key)
 			}
 		}
 	}
@@ -300,7 +295,7 @@ func (m *lockModel) check() {
 	}
 }
 
-// endAll lets every transaction end, in turn: each waiter must then go on.
+// endAll ends the transactions one by one. Every waiter must then proceed.
 func (m *lockModel) endAll() {
 	for rounds := 0; rounds < 10*modelTxns; rounds++ {
 		busy := false
@@ -312,7 +307,7 @@ func (m *lockModel) endAll() {
 			case x.request == nil:
 				m.end(i)
 			case len(x.held) > 0 && rounds > modelTxns:
-				x.request.cancel() // it may be a deadlock
+				x.request.cancel() // The request may be deadlocked.
 			}
 			synctest.Wait()
 			m.check()

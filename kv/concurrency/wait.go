@@ -10,7 +10,7 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// waitLimits is how long a request has left to wait for locks, all together.
+// waitLimits enforces a request's lock timeout, which covers all of its waits together.
 type waitLimits struct {
 	timeout *time.Timer
 }
@@ -31,7 +31,7 @@ func (l *waitLimits) stop() {
 	}
 }
 
-// waitState is what a waiting request sees of its wait.
+// waitState is a snapshot of a request's wait for a lock.
 type waitState struct {
 	over     bool
 	key      []byte
@@ -39,7 +39,7 @@ type waitState struct {
 	blocker  blocker
 }
 
-// look returns where the request's wait stands.
+// currentWait returns the state of the request's wait.
 func (m *Manager) look(g *Guard) (waitState, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -57,14 +57,14 @@ func (m *Manager) look(g *Guard) (waitState, error) {
 		return waitState{over: true}, nil
 	}
 	if b.held && m.table.finished.get(b.txn.ID) != nil {
-		// What that means for the request is for scan to say.
+		// The holder has ended. The next scan decides whether the request must resolve its intent.
 		m.table.stopWaiting(g)
 		return waitState{over: true}, nil
 	}
 	return waitState{key: g.blocked.key, strength: g.blockedStrength, blocker: b}, nil
 }
 
-// waitForLock waits until the lock that blocks the request no longer does.
+// waitForLock waits until the lock g.blocked no longer blocks the request.
 func (m *Manager) waitForLock(ctx context.Context, g *Guard, limits *waitLimits) error {
 	m.mu.Lock()
 	if g.signal == nil {
@@ -79,7 +79,7 @@ func (m *Manager) waitForLock(ctx context.Context, g *Guard, limits *waitLimits)
 	timeout := limits.start(g, state.strength)
 	delay := time.NewTimer(m.pushDelay(g, state))
 	defer delay.Stop()
-	pushed := 0 // how often we have pushed this blocker in vain
+	pushed := 0 // unsuccessful pushes of this blocker
 	for {
 		select {
 		case <-g.signal:
@@ -95,7 +95,7 @@ func (m *Manager) waitForLock(ctx context.Context, g *Guard, limits *waitLimits)
 				return err
 			}
 			if next.blocker.txn.ID != state.blocker.txn.ID {
-				// A new one: he gets his time too.
+				// The blocker has changed, so the delay starts again.
 				state, pushed = next, 0
 				delay.Reset(m.pushDelay(g, state))
 				continue
@@ -127,7 +127,7 @@ func (m *Manager) pushDelay(g *Guard, s waitState) time.Duration {
 		return 0
 	}
 	if s.strength == kvpb.LockNone && s.blocker.txn.Isolation.IsWeak() {
-		return 0 // it lets itself be pushed
+		return 0 // A push does not make a transaction with weak isolation fail.
 	}
 	if s.strength == kvpb.LockNone {
 		// The delay lets a short transaction commit without a refresh. An old intent has had that time already.
@@ -137,8 +137,8 @@ func (m *Manager) pushDelay(g *Guard, s waitState) time.Duration {
 	return PushDelay
 }
 
-// push pushes the blocker and, if it is to live on, moves its lock. It returns
-// nil too when the wait's circumstances have changed meanwhile.
+// push pushes the blocker. If the blocker stays alive at a later timestamp, push moves its intent to that timestamp.
+// push also returns nil if the state of the wait changes during the push.
 func (m *Manager) push(ctx context.Context, g *Guard, s waitState, timeout <-chan time.Time) error {
 	kind, timestamp := kvpb.PushAbort, hlc.Timestamp{}
 	uncertain := s.strength == kvpb.LockNone && g.request.Timestamp.Less(g.request.UncertaintyLimit)
@@ -147,9 +147,9 @@ func (m *Manager) push(ctx context.Context, g *Guard, s waitState, timeout <-cha
 		kind, timestamp = kvpb.PushTimestamp, g.request.Timestamp
 	}
 	if uncertain {
-		// Out of the uncertainty interval it is pushed by being found pending now, after
-		// the reader has begun. Pushed to the interval's end it would commit ahead of all
-		// clocks, and take them along: each such push would begin where the last ended.
+		// Finding the transaction pending now, after the reader began, is enough to take it out of the uncertainty
+		// interval. Pushing it to the end of the interval would make it commit ahead of all clocks and advance them,
+		// and each such push would then start where the previous one ended.
 		now = m.clock.Now()
 		timestamp = timestamp.Max(g.request.UncertaintyLimit.Min(now))
 	}
@@ -160,8 +160,7 @@ func (m *Manager) push(ctx context.Context, g *Guard, s waitState, timeout <-cha
 		}
 	}
 	if s.blocker.txn.ID.IsZero() {
-		// A non-transactional request stands before us: it holds nothing that
-		// we could be in the way of.
+		// A non-transactional request is ahead in the queue. It holds no locks, so it cannot be part of a deadlock.
 		return nil
 	}
 	args := &kvpb.PushArgs{
@@ -186,7 +185,7 @@ func (m *Manager) push(ctx context.Context, g *Guard, s waitState, timeout <-cha
 	m.table.ended(pushee)
 	m.mu.Unlock()
 	if !s.blocker.held || pushee.Status == kvpb.Committed || pushee.Status == kvpb.Aborted {
-		return nil // scan finds it among the ended
+		return nil // The next scan finds the transaction in the Finished cache.
 	}
 	if err := m.resolveSpans(ctx, []kvpb.Span{{Key: s.key}}, pushee, s.blocker.durable, now); err != nil {
 		return err
@@ -199,8 +198,8 @@ func (m *Manager) push(ctx context.Context, g *Guard, s waitState, timeout <-cha
 	return nil
 }
 
-// pushInterruptibly pushes until the push is through or there is no need for it
-// any more (no transaction, no error).
+// pushInterruptibly pushes until the push succeeds or is no longer needed. In the second case it returns nil and no
+// error.
 func (m *Manager) pushInterruptibly(
 	ctx context.Context, g *Guard, s waitState, args *kvpb.PushArgs, timeout <-chan time.Time,
 ) (*kvpb.Transaction, error) {
@@ -225,7 +224,7 @@ func (m *Manager) pushInterruptibly(
 	case <-g.signal:
 		cancel()
 		r = <-results
-		// What has changed is for the caller to see.
+		// Signal again, so that the caller sees the change.
 		g.wake()
 		if r.err != nil && !errors.As(r.err, new(*kvpb.TransactionAbortedError)) {
 			r = result{}
@@ -239,7 +238,7 @@ func (m *Manager) pushInterruptibly(
 		r = <-results
 	}
 	cancel()
-	for range others { // until its goroutines have ended
+	for range others { // Wait for its goroutines to exit.
 	}
 	m.mu.Lock()
 	g.pushing = kvpb.TxnID{}
@@ -253,14 +252,14 @@ func (m *Manager) pushInterruptibly(
 const (
 	// otherBlockersDelay is how long a request pushes its first blocker before it pushes the others as well.
 	otherBlockersDelay = 250 * time.Millisecond
-	// maxOtherBlockers bounds the pushes that one request has under way.
+	// maxOtherBlockers limits the concurrent pushes of one request.
 	maxOtherBlockers = 32
 )
 
-// pushOtherBlockers makes the request an edge in the deadlock graph for every transaction in its way, not only for
-// first.Pushee. A shared lock can have several holders, and a cycle through the second one must not go unnoticed for
-// as long as the first one stays open. The channel yields an error if the request must give way. It is closed once ctx
-// has ended and all pushes have returned.
+// pushOtherBlockers adds an edge to the waits-for graph for every transaction that blocks the request, not only for
+// first.Pushee. A shared lock can have several holders, and a cycle through the second one must be detected while the
+// first one is still open. The channel delivers an error if the request is the victim of a deadlock. It is closed once
+// ctx has ended and all pushes have returned.
 func (m *Manager) pushOtherBlockers(ctx context.Context, g *Guard, first kvpb.PushArgs) <-chan error {
 	deadlock := make(chan error, 1)
 	go func() {
@@ -312,7 +311,7 @@ func (m *Manager) blockersOf(g *Guard) (holders []kvpb.TxnMeta) {
 	return holders
 }
 
-// resolveFinished resolves what scan found of ended transactions.
+// resolveFinished resolves the intents of finished transactions that scan found.
 func (m *Manager) resolveFinished(ctx context.Context, g *Guard) error {
 	for _, f := range g.toResolve {
 		if err := m.resolveSpans(ctx, f.spans, f.txn, true, hlc.Timestamp{}); err != nil {
@@ -323,8 +322,8 @@ func (m *Manager) resolveFinished(ctx context.Context, g *Guard) error {
 	return nil
 }
 
-// resolveSpans resolves a transaction's locks, and notes it: should the news
-// not come from the range itself (it was split meanwhile), we still go on.
+// resolveSpans resolves a transaction's locks and then updates the lock table directly. The update is needed if the
+// range has split in the meantime, because the resolution is then reported to another range's manager.
 func (m *Manager) resolveSpans(
 	ctx context.Context, spans []kvpb.Span, txn *kvpb.Transaction, durable bool, pendingAt hlc.Timestamp,
 ) error {

@@ -8,10 +8,10 @@ import (
 	"strings"
 )
 
-// The encodings below keep the order of their values under bytes.Compare and
-// are self-delimiting, so that they can be joined into tuples. Each function
-// appends to b and returns the longer slice. A Descending encoding is the
-// bitwise complement of the ascending one.
+// The encodings in this file preserve the order of their values under bytes.Compare. They are self-delimiting, so they
+// can be concatenated into tuples. Each Encode function appends to b and returns the extended slice. Each Decode
+// function returns the remaining bytes and the value. A descending encoding is the bitwise complement of the ascending
+// one.
 
 // Markers of an encoded value. NULL sorts after every value, as in PostgreSQL
 // (ascending: NULLS LAST), so ascending NULL has the highest marker and
@@ -23,8 +23,8 @@ const (
 	escapedZero    = 0xff
 	terminator     = 0x01
 
-	// Integers: marker = intZero ± number of bytes that follow; 0..intSmall
-	// stand in the marker itself.
+	// An integer's marker is intZero plus or minus the number of bytes that follow. The values from 0 to intSmall are
+	// encoded in the marker itself.
 	intMin        = 0x80
 	intZero       = intMin + 8
 	intSmall      = intMax - intZero - 8
@@ -32,7 +32,7 @@ const (
 	nullAscending = 0xfe
 )
 
-var errShort = errors.New("keys: encoded key is cut short or damaged")
+var errShort = errors.New("keys: encoded key is truncated or corrupt")
 
 // EncodeNullAscending appends NULL such that it sorts after all values.
 func EncodeNullAscending(b []byte) []byte { return append(b, nullAscending) }
@@ -40,8 +40,7 @@ func EncodeNullAscending(b []byte) []byte { return append(b, nullAscending) }
 // EncodeNullDescending appends NULL such that it sorts before all values.
 func EncodeNullDescending(b []byte) []byte { return append(b, nullDescending) }
 
-// DecodeIfNull reports whether b begins with a NULL of either direction and
-// returns what follows it.
+// DecodeIfNull reports whether b begins with a NULL of either direction. If so, it returns the bytes after the NULL.
 func DecodeIfNull(b []byte) ([]byte, bool) {
 	if len(b) > 0 && (b[0] == nullAscending || b[0] == nullDescending) {
 		return b[1:], true
@@ -70,7 +69,7 @@ func EncodeVarintAscending(b []byte, v int64) []byte {
 	return appendBigEndian(b, uint64(v), n)
 }
 
-// DecodeUvarintAscending returns what EncodeUvarintAscending wrote and the rest.
+// DecodeUvarintAscending is the inverse of EncodeUvarintAscending.
 func DecodeUvarintAscending(b []byte) ([]byte, uint64, error) {
 	rest, v, err := DecodeVarintAscending(b)
 	if err == nil && b[0] < intZero {
@@ -79,7 +78,7 @@ func DecodeUvarintAscending(b []byte) ([]byte, uint64, error) {
 	return rest, uint64(v), err
 }
 
-// DecodeVarintAscending returns what EncodeVarintAscending wrote and the rest.
+// DecodeVarintAscending is the inverse of EncodeVarintAscending.
 func DecodeVarintAscending(b []byte) ([]byte, int64, error) {
 	if len(b) == 0 || b[0] < intMin || b[0] > intMax {
 		return b, 0, errShort
@@ -115,14 +114,14 @@ func DecodeVarintAscending(b []byte) ([]byte, int64, error) {
 // EncodeVarintDescending appends v such that larger values sort first.
 func EncodeVarintDescending(b []byte, v int64) []byte { return EncodeVarintAscending(b, ^v) }
 
-// EncodeUvarintDescending appends v such that larger values sort first.
-// DecodeVarintDescending gives back its bits.
+// EncodeUvarintDescending appends v such that larger values sort first. DecodeVarintDescending returns its bits as an
+// int64.
 func EncodeUvarintDescending(b []byte, v uint64) []byte {
 	n := byteLen(v)
 	return appendBigEndian(append(b, byte(intZero-n)), ^v, n)
 }
 
-// DecodeVarintDescending returns what EncodeVarintDescending wrote and the rest.
+// DecodeVarintDescending is the inverse of EncodeVarintDescending.
 func DecodeVarintDescending(b []byte) ([]byte, int64, error) {
 	rest, v, err := DecodeVarintAscending(b)
 	return rest, ^v, err
@@ -157,7 +156,7 @@ func EncodeStringAscending(b []byte, s string) []byte {
 	return append(append(b, s...), escape, terminator)
 }
 
-// SkipBytes returns what follows a string of bytes of either direction.
+// SkipBytes returns the bytes after an encoded byte string of either direction.
 func SkipBytes(b []byte) ([]byte, error) {
 	var flip byte
 	switch {
@@ -182,8 +181,7 @@ func SkipBytes(b []byte) ([]byte, error) {
 	}
 }
 
-// DecodeBytesAscending returns what EncodeBytesAscending wrote, in new memory,
-// and the rest.
+// DecodeBytesAscending is the inverse of EncodeBytesAscending. v is newly allocated.
 func DecodeBytesAscending(b []byte) (rest, v []byte, err error) {
 	return decodeBytes(b, 0)
 }
@@ -198,8 +196,7 @@ func EncodeBytesDescending(b, v []byte) []byte {
 	return b
 }
 
-// DecodeBytesDescending returns what EncodeBytesDescending wrote, in new
-// memory, and the rest.
+// DecodeBytesDescending is the inverse of EncodeBytesDescending. v is newly allocated.
 func DecodeBytesDescending(b []byte) (rest, v []byte, err error) {
 	return decodeBytes(b, 0xff)
 }
@@ -250,7 +247,7 @@ func EncodeFloatAscending(b []byte, f float64) []byte {
 	return binary.BigEndian.AppendUint64(append(b, bytesMarker), u)
 }
 
-// DecodeFloatAscending returns what EncodeFloatAscending wrote and the rest.
+// DecodeFloatAscending is the inverse of EncodeFloatAscending.
 func DecodeFloatAscending(b []byte) ([]byte, float64, error) {
 	if len(b) < 9 || b[0] != bytesMarker {
 		return b, 0, errShort
@@ -276,7 +273,7 @@ func EncodeFloatDescending(b []byte, f float64) []byte {
 	return b
 }
 
-// DecodeFloatDescending returns what EncodeFloatDescending wrote and the rest.
+// DecodeFloatDescending is the inverse of EncodeFloatDescending.
 func DecodeFloatDescending(b []byte) ([]byte, float64, error) {
 	if len(b) < 9 {
 		return b, 0, errShort

@@ -1,31 +1,26 @@
-// Package keys is the map of Cairn's key space: which prefix holds what, and
-// the order-preserving encoding of the values that keys are made of. It is a
-// vocabulary leaf: everyone may import it, it imports only the standard
-// library.
+// Package keys defines the layout of Cairn's key space and the order-preserving encoding of the values that keys
+// consist of. It imports only the standard library, and any package may import it.
 //
-// Keys that ranges address (the replicated, routable key space, in order):
+// Global keys are divided among ranges, and requests are routed by them:
 //
-//	0x02 meta    /meta/<end key>            → range descriptor (a directory: a hint, see below)
-//	0x03 system  /system/...                → node records, id allocators, settings, jobs
+//	0x02 meta    /meta/<end key>            → range descriptor (the range directory)
+//	0x03 system  /system/...                → node records, ID allocators, settings, jobs
 //	0x04 table   /table/<id>/<index>/<...>  → rows and index entries, see sql/rowenc
 //
-// The first range [Min, ...) always holds the whole of meta and is never
-// split below SystemMin. The authority on a range's bounds and replicas is
-// the range's own replicated state; meta entries are published by its
-// leaseholder after the fact, are replaced only by a higher generation, and
-// readers of them must expect to be told better by the replica they reach.
+// The first range starts at Min and is never split below SystemMin, so it holds all meta keys. The authoritative
+// descriptor of a range is in the range's own replicated state. The leaseholder publishes it to the directory after
+// each change, and an entry is replaced only by one of a higher generation. An entry can therefore be stale, and the
+// replica that receives a request may correct it.
 //
-// Keys that no range addresses directly lie under Local (0x01); they follow the
-// range or the key they are about, and only kv/mvcc, kv/server and raftstore
-// build them:
+// Local keys have the prefix 0x01 and are not addressed directly. Each belongs to a replica or to the range that
+// contains a global key. Only kv/mvcc, kv/server and raftstore construct them:
 //
-//	0x01 'i' <range id> <suffix>       replica state: applied state, lease, GC threshold
-//	0x01 'k' <key, escaped> 't' <id>   transaction record anchored at key
-//	0x01 'k' <key, escaped> 'a' <id>   the range that starts at key knows the
-//	                                   transaction to be aborted (see kv/mvcc)
+//	0x01 'i' <range id> <suffix>       replica state, such as the applied index and the lease
+//	0x01 'k' <key, escaped> 't' <id>   record of a transaction that is anchored at key
+//	0x01 'k' <key, escaped> 'a' <id>   abort span entry of the range that starts at key
 //	0x01 'k' <key, escaped> 'm' <id>   the range that started at key subsumed range id
 //	0x01 'k' <key, escaped> 'g'        GC threshold of the range that starts at key
-//	0x01 'l' <key>                     lock (intent) held on key
+//	0x01 'l' <key>                     intent on key
 package keys
 
 import (
@@ -33,7 +28,7 @@ import (
 	"encoding/binary"
 )
 
-// Prefixes of the top level.
+// The first byte of a key is one of these prefixes.
 const (
 	LocalPrefix  = 0x01
 	MetaPrefix   = 0x02
@@ -42,7 +37,7 @@ const (
 )
 
 var (
-	// Min is the first key that ranges address; Max is past the last.
+	// Min is the first global key. Max is greater than all global keys.
 	Min = []byte{MetaPrefix}
 	Max = []byte{0xff, 0xff}
 
@@ -59,29 +54,27 @@ var (
 	NodeIDAllocator  = []byte("\x03id/node")
 	StoreIDAllocator = []byte("\x03id/store")
 	RangeIDAllocator = []byte("\x03id/range")
-	// DescriptorIDAllocator counts the ids of databases, schemas, tables, sequences.
+	// DescriptorIDAllocator is the counter for the IDs of databases, schemas, tables and sequences.
 	DescriptorIDAllocator = []byte("\x03id/descriptor")
-	// ClusterID holds the 16 bytes that name this cluster.
+	// ClusterID holds the cluster's 16-byte ID.
 	ClusterID = []byte("\x03cluster-id")
-	// ClusterState holds what all nodes share: the cluster's version, who belongs
-	// to it, its settings (kv/cluster.State).
+	// ClusterState holds the cluster's version, members and settings (kv/cluster.State).
 	ClusterState = []byte("\x03cluster-state")
 	// DescriptorPrefix and NamespacePrefix hold sql/catalog's rows.
 	DescriptorPrefix = []byte("\x03desc/")
 	NamespacePrefix  = []byte("\x03name/")
 	// LeasePrefix holds sql/catalog's descriptor leases.
 	LeasePrefix = []byte("\x03lease/")
-	// SettingPrefix holds cluster settings by name; JobPrefix sql/jobs' records.
+	// SettingPrefix holds cluster settings by name. JobPrefix holds the records of sql/jobs.
 	SettingPrefix = []byte("\x03setting/")
 	JobPrefix     = []byte("\x03job/")
-	// RetentionPrefix and ProtectionPrefix hold what garbage collection must keep
-	// (kv/retention): for how many seconds (an unsigned varint) each table's
-	// overwritten versions, see Retention; protected timestamps.
+	// RetentionPrefix holds each table's GC TTL in seconds, as an unsigned varint. ProtectionPrefix holds protected
+	// timestamps. See package kv/retention.
 	RetentionPrefix  = []byte("\x03retention/")
 	ProtectionPrefix = []byte("\x03protect/")
-	// StatisticsPrefix holds what sql/catalog knows of tables' content.
+	// StatisticsPrefix holds the table statistics of sql/catalog.
 	StatisticsPrefix = []byte("\x03statistics/")
-	// AdvisoryPrefix holds no rows, only intents: advisory locks, see Advisory.
+	// AdvisoryPrefix is the prefix of advisory locks. Its keys have intents but never values. See Advisory.
 	AdvisoryPrefix = []byte("\x03advisory/")
 )
 
@@ -97,13 +90,13 @@ func Table(tableID uint32) []byte {
 	return EncodeUvarintAscending([]byte{TablePrefix}, uint64(tableID))
 }
 
-// TableLock returns a name that is locked for the table as a whole, one of several.
-// It stands before the table's rows and never has a value.
+// TableLock returns one of the keys that are locked to lock a whole table. These keys sort before the table's rows and
+// never have values.
 func TableLock(tableID uint32, part byte) []byte {
 	return append(Index(tableID, 0), part)
 }
 
-// Retention returns the key of how long a table's overwritten versions are kept.
+// Retention returns the key that stores a table's GC TTL.
 func Retention(tableID uint32) []byte {
 	return binary.BigEndian.AppendUint32(bytes.Clone(RetentionPrefix), tableID)
 }
@@ -113,9 +106,8 @@ func Index(tableID, indexID uint32) []byte {
 	return EncodeUvarintAscending(Table(tableID), uint64(indexID))
 }
 
-// DecodeIndex takes apart a key of a table: the table's id, the index's, and
-// the rest, which sql/rowenc reads. ok is false for other keys, and for what
-// belongs to a table but to no index.
+// DecodeIndex splits an index key into the table ID, the index ID and the rest, which sql/rowenc decodes. ok is false
+// if k is not in an index of a table.
 func DecodeIndex(k []byte) (tableID, indexID uint32, rest []byte, ok bool) {
 	if len(k) == 0 || k[0] != TablePrefix {
 		return 0, 0, nil, false
@@ -131,7 +123,7 @@ func DecodeIndex(k []byte) (tableID, indexID uint32, rest []byte, ok bool) {
 	return uint32(table), uint32(index), rest, true
 }
 
-// TableOf returns the table whose prefix a key has.
+// TableOf returns the ID of the table that key belongs to.
 func TableOf(key []byte) (tableID uint32, ok bool) {
 	if len(key) == 0 || key[0] != TablePrefix {
 		return 0, false
@@ -158,8 +150,8 @@ func PrefixEnd(prefix []byte) []byte {
 	return bytes.Clone(Max)
 }
 
-// Advisory returns the name of an advisory lock: the database, how the client
-// wrote the number (1: as one, 2: as two), and the number.
+// Advisory returns the key of an advisory lock. form is 1 if the client passed one 64-bit number, and 2 if it passed
+// two 32-bit numbers.
 func Advisory(database uint32, form byte, number int64) []byte {
 	k := append(make([]byte, 0, advisoryLength), AdvisoryPrefix...)
 	k = append(binary.BigEndian.AppendUint32(k, database), form)
@@ -168,7 +160,7 @@ func Advisory(database uint32, form byte, number int64) []byte {
 
 var advisoryLength = len(AdvisoryPrefix) + 4 + 1 + 8
 
-// DecodeAdvisory takes the name of an advisory lock apart, or a key behind it.
+// DecodeAdvisory decodes the key of an advisory lock. It ignores any suffix.
 func DecodeAdvisory(k []byte) (database uint32, form byte, number int64, ok bool) {
 	if len(k) < advisoryLength || !bytes.HasPrefix(k, AdvisoryPrefix) {
 		return 0, 0, 0, false
@@ -177,8 +169,8 @@ func DecodeAdvisory(k []byte) (database uint32, form byte, number int64, ok bool
 	return binary.BigEndian.Uint32(rest), rest[4], int64(binary.BigEndian.Uint64(rest[5:])), true
 }
 
-// SplitPoint returns the last key at or before k where a range may be split: what
-// an advisory lock consists of stays on one range.
+// SplitPoint returns the last key at or before k at which a range may be split. The keys of one advisory lock must stay
+// in one range.
 func SplitPoint(k []byte) []byte {
 	if bytes.HasPrefix(k, AdvisoryPrefix) && len(k) > advisoryLength {
 		return k[:advisoryLength]

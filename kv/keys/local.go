@@ -2,33 +2,33 @@ package keys
 
 import "encoding/binary"
 
-// The second byte of local keys, see the package's map.
+// The second byte of a local key is one of these. See the package comment.
 const (
 	localReplica = 'i'
 	localTxn     = 'k'
 	localLock    = 'l'
 )
 
-// Replica returns the key of a replica's own state of one kind.
+// Replica returns the key of one kind of a replica's state.
 func Replica(rangeID int64, kind byte) []byte {
 	k := []byte{LocalPrefix, localReplica}
 	k = binary.BigEndian.AppendUint64(k, uint64(rangeID))
 	return append(k, kind)
 }
 
-// ReplicaSpan returns the keys of all of a replica's own state.
+// ReplicaSpan returns the span of all keys that Replica returns for a range.
 func ReplicaSpan(rangeID int64) (start, end []byte) {
 	k := []byte{LocalPrefix, localReplica}
 	return binary.BigEndian.AppendUint64(k, uint64(rangeID)),
 		binary.BigEndian.AppendUint64([]byte{LocalPrefix, localReplica}, uint64(rangeID)+1)
 }
 
-// AllReplicasSpan returns the keys of the own state of all replicas of a store.
+// AllReplicasSpan returns the span of the state of all replicas of a store.
 func AllReplicasSpan() (start, end []byte) {
 	return []byte{LocalPrefix, localReplica}, []byte{LocalPrefix, localReplica + 1}
 }
 
-// DecodeReplica splits what Replica returned.
+// DecodeReplica is the inverse of Replica.
 func DecodeReplica(k []byte) (rangeID int64, kind byte, ok bool) {
 	if len(k) != 11 || k[0] != LocalPrefix || k[1] != localReplica {
 		return 0, 0, false
@@ -44,20 +44,20 @@ func TxnRecord(anchor []byte, id [16]byte) []byte {
 	return append(append(k, 't'), id[:]...)
 }
 
-// TxnRecordSpan returns where the records lie whose anchors are in [start, end).
+// TxnRecordSpan returns the span of the transaction records whose anchor keys are in [start, end).
 func TxnRecordSpan(start, end []byte) (from, to []byte) {
 	return EncodeBytesAscending([]byte{LocalPrefix, localTxn}, start),
 		EncodeBytesAscending([]byte{LocalPrefix, localTxn}, end)
 }
 
-// AbortMarkers returns the span of the keys that AbortMarker returns for start.
+// AbortSpan returns the bounds of the abort span of the range that starts at start.
 func AbortMarkers(start []byte) (from, to []byte) {
 	from = append(EncodeBytesAscending([]byte{LocalPrefix, localTxn}, start), 'a')
 	return from, PrefixEnd(from)
 }
 
-// AbortMarker returns the key that says that the range that starts at start
-// knows a transaction to be aborted.
+// AbortSpanKey returns the key of the abort span entry that marks a transaction as aborted on the range that starts at
+// start.
 func AbortMarker(start []byte, id [16]byte) []byte {
 	from, _ := AbortMarkers(start)
 	return append(from, id[:]...)
@@ -75,22 +75,21 @@ func MergeMarks(start []byte) (from, to []byte) {
 	return from, PrefixEnd(from)
 }
 
-// MergeMark returns the key that says that the range that then started at start
-// subsumed a range.
+// MergeMark returns the key that records that the range that started at start subsumed the range rangeID.
 func MergeMark(start []byte, rangeID int64) []byte {
 	from, _ := MergeMarks(start)
-	// As long as the other kinds of keys, see kv/server.
+	// Pad to 16 bytes, the length of the transaction ID in the other keys, which kv/server relies on.
 	from = binary.BigEndian.AppendUint64(from, 0)
 	return binary.BigEndian.AppendUint64(from, uint64(rangeID))
 }
 
-// AppendLock appends the key of the lock on key. Locks sort as their keys do,
-// and scans compare the two, so the key stands there unescaped.
+// AppendLock appends the key under which the intent on key is stored. key is not escaped, so that a scan can compare it
+// directly with the keys of versions.
 func AppendLock(dst, key []byte) []byte {
 	return append(append(dst, LocalPrefix, localLock), key...)
 }
 
-// DecodeLock returns the key that a lock's key is about; it shares k's memory.
+// DecodeLock is the inverse of AppendLock. The result aliases k.
 func DecodeLock(k []byte) ([]byte, error) {
 	if len(k) < 2 || k[0] != LocalPrefix || k[1] != localLock {
 		return nil, errShort
@@ -98,7 +97,7 @@ func DecodeLock(k []byte) ([]byte, error) {
 	return k[2:], nil
 }
 
-// LockSpan returns where the locks on [start, end) lie.
+// LockSpan returns the span of the intents on [start, end).
 func LockSpan(start, end []byte) (from, to []byte) {
 	return AppendLock(nil, start), AppendLock(nil, end)
 }

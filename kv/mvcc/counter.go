@@ -9,21 +9,22 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Counter is what a leaseholder remembers of a counter that is stored ahead of the
-// values taken from it.
+// Counter is the leaseholder's in-memory state of a counter, such as a SQL sequence. The stored value runs ahead of the
+// values that have been allocated, so most allocations need no write.
 type Counter struct {
-	// At is the version that was stored; where there is another one by now, Last says
-	// nothing, and the counter is where that is.
+	// At is the timestamp of the stored version. If the key has another version by now, Last is invalid and allocation
+	// continues from the stored value.
 	At   hlc.Timestamp
-	Last int64 // value taken
+	Last int64 // last value allocated
 }
 
-// storedAhead is how many values a counter is stored ahead of those taken: as many as
-// PostgreSQL logs of a sequence.
+// storedAhead is how many values the stored counter runs ahead. PostgreSQL logs the same number of sequence values in
+// advance.
 const storedAhead = 32
 
-// Draw takes values of a counter, of which known is what an earlier call returned, if any
-// did. It returns how many it took, and how many more can be taken without a write.
+// Allocate allocates values from a counter. known is the state that the previous call returned, or zero. Allocate
+// returns the new state, the number of values allocated, and the number of further values that can be allocated without
+// a write.
 func (w *Writer) Draw(key []byte, a *kvpb.AllocateArgs, known Counter) (now Counter, taken, ahead int64, err error) {
 	if a.Step == 0 {
 		return now, 0, 0, &kvpb.RequestError{Message: "a counter without a step"}
@@ -56,7 +57,7 @@ func (w *Writer) Draw(key []byte, a *kvpb.AllocateArgs, known Counter) (now Coun
 	return now, taken, steps(now.Last, stored, a.Step), err
 }
 
-// counterValue reads what is stored of a counter; none counts as 0.
+// counterValue decodes a stored counter. A missing value is 0.
 func counterValue(key, value []byte) (int64, error) {
 	switch {
 	case value == nil:
@@ -67,10 +68,10 @@ func counterValue(key, value []byte) (int64, error) {
 	return int64(binary.BigEndian.Uint64(value)), nil
 }
 
-// ascends reports whether b is a, or lies behind it in the direction of step.
+// ascends reports whether b equals a or follows it in the direction of step.
 func ascends(a, b, step int64) bool { return a == b || a < b == (step > 0) }
 
-// steps returns how many whole steps lead from a towards b, and not past it.
+// steps returns how many whole steps fit between a and b.
 func steps(a, b, step int64) int64 {
 	if !ascends(a, b, step) {
 		return 0

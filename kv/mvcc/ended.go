@@ -9,38 +9,33 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Ended knows of transactions that have ended. A large transaction leaves a
-// million intents, which are resolved long after it has ended; whoever meets
-// them meanwhile reads through them:
+// Ended identifies transactions that have committed or aborted. A large transaction can leave a million intents, which
+// are resolved long after it ends. Until then, a reader interprets each intent as Resolve would:
 //
-//	committed, of its epoch, at or below its timestamp → a version at that timestamp
-//	anything else of one that has ended                → nothing
-//
-// which is what Resolve makes of them.
+//	committed, same epoch, at or below the commit timestamp → a version at the commit timestamp
+//	any other intent of a finished transaction              → nothing
 type Ended interface {
-	// Ended returns the transaction if it is known to have ended, and was before
-	// the reader's view was fixed: otherwise the intents of one that is taken for
-	// aborted, since it left no record, may be versions by now. nil: it may live.
+	// Ended returns the transaction if it was known to have ended before the reader's view was opened, and nil
+	// otherwise. The order matters because a transaction without a record is reported as aborted, although it may have
+	// committed and had its intents resolved after the view was opened.
 	Ended(id kvpb.TxnID) *kvpb.Transaction
 }
 
-// settled is what an intent of a transaction that has ended stands for.
+// settled is the outcome of resolving an intent of a finished transaction.
 type settled struct {
-	// version: it is a version of value, nil for a deletion, at a timestamp.
-	// Otherwise it is nothing.
+	// version is true if the intent becomes a version, and false if it is discarded.
 	version bool
-	value   []byte // the intent's memory
+	value   []byte // nil for a tombstone; aliases the intent's memory
 	at      hlc.Timestamp
-	local   hlc.Timestamp // as decodeValue returns it
+	local   hlc.Timestamp // as returned by decodeValue
 }
 
-// ReadThrough makes the reader take the intents of transactions that e knows to
-// have ended for what they stand for. To be called before Open, until which e
-// learns. Writers resolve such intents of committed ones on their way.
+// ReadThrough makes the reader treat the intents of transactions that e knows to have ended as if they were resolved.
+// It must be called before Open, and e must not report anything that it learns after Open. A Writer also resolves the
+// intents of committed transactions on the keys that it writes.
 func (r *Reader) ReadThrough(e Ended) { r.ended = e }
 
-// settle returns what the intent stands for if its transaction is known to have
-// ended.
+// settle returns the outcome of resolving the intent, if its transaction is known to have ended.
 func (r *Reader) settle(i *Intent) (s settled, known bool) {
 	if r.ended == nil {
 		return s, false
@@ -54,7 +49,7 @@ func (r *Reader) settle(i *Intent) (s settled, known bool) {
 	return i.settle(r.answer.Status, &r.answer.TxnMeta, r.answer.IgnoredSeqNums), true
 }
 
-// settle says what the intent stands for now that its transaction has ended.
+// settle returns the outcome of resolving the intent, given its transaction's final state.
 func (i *Intent) settle(status kvpb.TxnStatus, ended *kvpb.TxnMeta, ignored []kvpb.SequenceRange) (s settled) {
 	if status != kvpb.Committed || i.Txn.Epoch != ended.Epoch || ended.WriteTimestamp.Less(i.Txn.WriteTimestamp) {
 		return s
@@ -70,9 +65,8 @@ func (i *Intent) settle(status kvpb.TxnStatus, ended *kvpb.TxnMeta, ignored []kv
 	return s
 }
 
-// seenBy says what a read sees of a settled intent on key: done where it is the
-// value, nil for a deletion; otherwise the versions below count. An error as
-// visible returns them.
+// seenBy determines how a read sees a settled intent on key. If done is true, the read returns the intent's value.
+// Otherwise it continues with the older versions. The errors are those of Reader.visible.
 func (s *settled) seenBy(o *ReadOptions, key []byte) (done bool, err error) {
 	switch {
 	case !s.version:
@@ -96,8 +90,8 @@ func (s *settled) seenBy(o *ReadOptions, key []byte) (done bool, err error) {
 	return false, nil
 }
 
-// refreshed checks what a refresh of key from one time to another meets: the
-// intent must not stand for a version in between.
+// refreshed checks an intent that a refresh of key has found. The refresh fails if the intent is, or may become, a
+// version in (from, to].
 func (r *Reader) refreshed(key []byte, i *Intent, id kvpb.TxnID, from, to hlc.Timestamp) error {
 	if i.Txn.ID == id || to.Less(i.Txn.WriteTimestamp) {
 		return nil
@@ -112,16 +106,15 @@ func (r *Reader) refreshed(key []byte, i *Intent, id kvpb.TxnID, from, to hlc.Ti
 	return refreshFailed(key, i.Txn, at)
 }
 
-// overwrite resolves the intent that a committed transaction left on key into
-// the writer's batch, and returns the version that it becomes as the newest one.
-// ok is false where the intent must be resolved before.
+// overwrite resolves a committed transaction's intent on key in the writer's batch and returns the key's newest
+// version. If ok is false, the caller must report a conflict so that the intent is resolved first.
 func (w *Writer) overwrite(key []byte, i *Intent) (p previous, value []byte, ok bool, err error) {
 	if w.Batch.Indexed() {
-		return p, nil, false, nil // it may be met again
+		return p, nil, false, nil // A later request of the batch could see the intent again.
 	}
 	s, known := w.settle(i)
 	if !known || w.answer.Status != kvpb.Committed {
-		return p, nil, false, nil // an aborted one may have to be told
+		return p, nil, false, nil // An aborted transaction may need an abort span entry.
 	}
 	a := &kvpb.ResolveArgs{Txn: w.answer.TxnMeta, Status: kvpb.Committed, IgnoredSeqNums: w.answer.IgnoredSeqNums}
 	if err := w.resolve(key, i, a); err != nil {
@@ -135,8 +128,7 @@ func (w *Writer) overwrite(key []byte, i *Intent) (p previous, value []byte, ok 
 	return previous{exists: true, at: s.at, live: s.value != nil, size: len(w.valueBuffer)}, s.value, true, nil
 }
 
-// Settled is an intent of a committed transaction that a writer has resolved
-// because it was in a write's way.
+// Settled is an intent of a committed transaction that a Writer resolved because it blocked a write.
 type Settled struct {
 	Key  []byte
 	Args *kvpb.ResolveArgs

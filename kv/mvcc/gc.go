@@ -10,27 +10,25 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// longRun is how many garbage versions of one key are removed by one range
-// deletion rather than one by one.
+// longRun is the number of garbage versions of one key from which a range tombstone replaces point deletions.
 const longRun = 64
 
-// Garbage is what a collection found or removed.
+// Garbage summarizes the versions that a garbage collection found or removed.
 type Garbage struct {
 	Versions int64
-	// First and Last are the keys with garbage, Last inclusive; nil for none.
+	// First and Last are the first and the last key that had garbage. They are nil if there was none.
 	First, Last []byte
-	// Resume is where to go on; nil when the span is done.
+	// Resume is the key at which to continue, or nil if the span is complete.
 	Resume []byte
-	// Remaining counts versions that are superseded but too young.
+	// Remaining counts the superseded versions that are still too recent to remove.
 	Remaining int64
-	// Due is the lowest threshold by which more of what was looked at is garbage;
-	// hlc.MaxTimestamp: none.
+	// Due is the lowest GC threshold at which more of the examined versions become garbage, or hlc.MaxTimestamp if none
+	// will.
 	Due hlc.Timestamp
 }
 
-// CollectGarbage removes the versions in span that no read at or above
-// threshold sees, and counts them. It looks at about limit versions. Without a Batch
-// it only counts.
+// CollectGarbage removes and counts the versions in span that are invisible to all reads at or above threshold. It
+// examines about limit versions. If w.Batch is nil, it only counts.
 func (w *Writer) CollectGarbage(span kvpb.Span, threshold hlc.Timestamp, limit int64) (Garbage, error) {
 	g := Garbage{Due: hlc.MaxTimestamp}
 	iter, err := w.from.NewIter(&pebble.IterOptions{
@@ -73,7 +71,7 @@ func (w *Writer) CollectGarbage(span kvpb.Span, threshold hlc.Timestamp, limit i
 				g.Remaining++
 			}
 		case !run.passed && isLive(raw):
-			// What reads at the threshold see.
+			// Reads at the threshold see this version.
 			run.passed = true
 			if run.versions > 1 {
 				g.Remaining++
@@ -99,8 +97,8 @@ func (w *Writer) CollectGarbage(span kvpb.Span, threshold hlc.Timestamp, limit i
 	return g, w.finishRun(&run, &g)
 }
 
-// Purge removes all versions of the first keys of span, about so many bytes, or nothing where these
-// keys have intents. It returns where to go on, and how the statistics change.
+// Purge removes all versions of the first keys of span, up to about sizeBytes. It removes nothing if these keys have
+// intents. It returns the key at which to continue and the change in the range's statistics.
 func Purge(
 	from engine.Reader, w engine.Writer, span kvpb.Span, sizeBytes int64,
 ) (next []byte, change kvpb.RangeStatistics, err error) {
@@ -121,15 +119,15 @@ func Purge(
 	return next, change, w.DeleteRange(engine.AppendKey(nil, span.Key), engine.AppendKey(nil, next), nil)
 }
 
-// garbageRun is the garbage of one key.
+// garbageRun accumulates the garbage of one key.
 type garbageRun struct {
 	key                  []byte
 	versions, garbage    int64
 	keyBytes, valueBytes int64
-	newer                hlc.Timestamp // of the version before
-	passed               bool          // the newest version at or below the threshold
-	engineKeys           [][]byte      // of the garbage, unless from is set
-	from                 []byte        // the garbage goes from here to the key's end
+	newer                hlc.Timestamp // timestamp of the previous, newer version
+	passed               bool          // the newest version at or below the threshold has been seen
+	engineKeys           [][]byte      // keys of the garbage versions, unless from is set
+	from                 []byte        // if set, this version and all older ones are garbage
 }
 
 func (w *Writer) finishRun(run *garbageRun, g *Garbage) error {
@@ -152,7 +150,7 @@ func (w *Writer) finishRun(run *garbageRun, g *Garbage) error {
 		w.Stats.KeyBytes -= int64(len(run.key))
 	}
 	if run.from != nil {
-		// The first key behind: the key with a zero byte more.
+		// Appending a zero byte gives the next possible key.
 		end := engine.AppendKey(nil, append(bytes.Clone(run.key), 0))
 		return w.Batch.DeleteRange(run.from, end, nil)
 	}

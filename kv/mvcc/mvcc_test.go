@@ -19,9 +19,9 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// TestScripts runs testdata: each directive is "run", its input one operation
-// a line, its output what they say. Operations name a transaction with txn=A;
-// begin makes it. Timestamps are wall times, or wall.logical.
+// TestScripts runs the files in testdata. Each "run" directive has one operation per input line and prints the results.
+// "begin" creates a transaction, and later operations refer to it with txn=A. Timestamps are written as wall or
+// wall.logical.
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		s := newScript(t)
@@ -37,8 +37,7 @@ func TestScripts(t *testing.T) {
 	})
 }
 
-// endedTxns are transactions that have ended, without their intents having been
-// resolved.
+// endedTxns holds finished transactions whose intents have not been resolved.
 type endedTxns map[kvpb.TxnID]*kvpb.Transaction
 
 func (e endedTxns) Ended(id kvpb.TxnID) *kvpb.Transaction { return e[id] }
@@ -60,7 +59,7 @@ func newScript(t *testing.T) *script {
 	return &script{t: t, state: e.State, txns: map[string]*kvpb.Transaction{}, ended: endedTxns{}}
 }
 
-// operation is a line taken apart.
+// operation is a parsed input line.
 type operation struct {
 	name string
 	args map[string]string
@@ -177,8 +176,8 @@ func (s *script) options(o operation) *ReadOptions {
 	return r
 }
 
-// read reads through what is known to have ended, and compares that with what
-// there is to read once it is resolved.
+// read reads through the intents of finished transactions and checks that the same read gives the same result after
+// they have been resolved.
 func (s *script) read(o operation) string {
 	r := NewReader(s.state, true)
 	r.ReadThrough(s.ended)
@@ -404,7 +403,7 @@ func add(to, delta *kvpb.RangeStatistics) {
 	to.LockCount += delta.LockCount
 }
 
-// checkStatistics compares what the writes added up to with what is there.
+// checkStatistics compares the incrementally maintained statistics with recomputed ones.
 func (s *script) checkStatistics(t *testing.T) {
 	t.Helper()
 	actual, err := Statistics(s.state, keys.TableMin, keys.TableMax)

@@ -12,8 +12,8 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// TestNarrowedReaderReadsTheSame reads with and without knowing where the
-// intents are; what is known may name more keys than have one.
+// TestNarrowedReaderReadsTheSame checks that OnlyLocksAt does not change the result of a read, even if it lists keys
+// that have no intent.
 func TestNarrowedReaderReadsTheSame(t *testing.T) {
 	random := rand.New(rand.NewPCG(8, 1))
 	key := func(i int) []byte { return fmt.Appendf(nil, "\x04k%02d", i) }

@@ -15,54 +15,49 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// ReadOptions say how a read sees versions and intents.
+// ReadOptions control which versions and intents a read sees.
 type ReadOptions struct {
 	Timestamp hlc.Timestamp
-	// UncertaintyLimit is the transaction's: versions in (Timestamp,
-	// UncertaintyLimit] may have been committed before it began, unless they
-	// were written after LocalLimit, the serving node's clock as the transaction
-	// first saw it. Zero: nothing is uncertain.
+	// UncertaintyLimit is the end of the transaction's uncertainty interval. A version in (Timestamp, UncertaintyLimit]
+	// may have been committed before the transaction began, unless it was written after LocalLimit, the transaction's
+	// observed timestamp for this node. Zero means that nothing is uncertain.
 	UncertaintyLimit, LocalLimit hlc.Timestamp
 	// Pusher, unless nil, knows the transactions that were pushed above Timestamp. The read ignores their intents.
 	Pusher interface{ Pushed(kvpb.TxnID) bool }
-	// Txn sees its own intents up to Sequence; nil for none.
+	// Txn is the reading transaction, or nil. It sees its own intents up to Sequence.
 	Txn      *kvpb.Transaction
 	Sequence int32
-	// Newest is for locking reads: a version above Timestamp is a
-	// *kvpb.WriteTooOldError, and every other's intent a conflict, except that
-	// KeyShare tolerates weak ones.
+	// Newest is set for locking reads. A version above Timestamp then causes a *kvpb.WriteTooOldError, and every intent
+	// of another transaction is a conflict, except as described for KeyShare.
 	Newest bool
-	// KeyShare: the lock is FOR KEY SHARE, which a weak intent does not conflict
-	// with. It is in the way then as it is for other reads, unless Existence
-	// says that only the key matters, which a weak intent leaves as it is.
+	// KeyShare is set for FOR KEY SHARE, which does not conflict with a weak intent. Such an intent then blocks the
+	// read only as it would block a non-locking read. If Existence is also set, the read ignores weak intents, because
+	// it needs only the existence of the key and a weak intent does not change that.
 	KeyShare, Existence bool
-	// Skip leaves keys out (SKIP LOCKED); nil for none. Intents of others are
-	// left out then as well.
+	// Skip, unless nil, selects the keys that SKIP LOCKED omits. Keys with intents of other transactions are then
+	// omitted too.
 	Skip func(key []byte) bool
-	// MaxKeys and TargetBytes bound a scan; 0: no bound. At least one row is
-	// returned whatever TargetBytes is.
+	// MaxKeys and TargetBytes limit a scan. Zero means no limit. A scan returns at least one row regardless of
+	// TargetBytes.
 	MaxKeys, TargetBytes int64
-	// Buffer, if set, is the memory of a scan's rows.
+	// Buffer, if set, provides the memory for a scan's rows.
 	Buffer *kvpb.Buffer
 }
 
-// maxConflicts bounds how many conflicting intents one read reports.
+// maxConflicts is the maximum number of conflicting intents that one read reports.
 const maxConflicts = 128
 
-// Reader reads from one view of State: what was there when its first iterator
-// was opened. It is used by one goroutine; NewReader and Close pool it.
+// Reader reads from a consistent view of the state engine, which is fixed when its first iterator is opened. It is not
+// safe for concurrent use. NewReader and Close use a pool.
 type Reader struct {
 	from engine.Reader
-	// hasLocks is false where the caller knows that there is no intent in the
-	// range: a look-up less for each read.
+	// hasLocks is false if the caller knows that the range has no intents. That saves one lookup per read.
 	hasLocks bool
-	// narrowed: of all keys only lockedKeys, which are ascending, may have
-	// intents.
+	// If narrowed is true, only lockedKeys, which are sorted, can have intents.
 	narrowed   bool
 	lockedKeys [][]byte
 
-	// ended, if set, knows of ended transactions; answer is the last that it gave,
-	// if it was asked.
+	// ended, if set, identifies finished transactions. The following fields cache its most recent answer.
 	ended    Ended
 	asked    bool
 	askedFor kvpb.TxnID
@@ -70,14 +65,14 @@ type Reader struct {
 
 	versions, locks *pebble.Iterator
 	options         pebble.IterOptions
-	scratch         []byte // an engine key
-	key             []byte // the key of a scan's current row
+	scratch         []byte // buffer for an engine key
+	key             []byte // key of a scan's current row
 	intent          Intent
 
-	// bounded: versions has the bounds of the last scan. If the next lies a little behind, Pebble
-	// goes on from where it is.
+	// bounded is true if versions still has the bounds of the previous scan. If the next scan starts shortly after it,
+	// Pebble continues from its current position instead of seeking.
 	bounded bool
-	// block and rows are memory that earlier scans have left, for those of the same batch.
+	// block and rows are memory left over from earlier scans, which later scans of the same batch use.
 	block    []byte
 	rows     []kvpb.KeyValue
 	rowsMade int
@@ -85,31 +80,30 @@ type Reader struct {
 
 var readers = sync.Pool{New: func() any { return new(Reader) }}
 
-// NewReader returns a reader over from. hasLocks false promises that no intent
-// is in the range that is read.
+// NewReader returns a reader over from. The caller may pass false for hasLocks only if the keys to be read have no
+// intents.
 func NewReader(from engine.Reader, hasLocks bool) *Reader {
 	r := readers.Get().(*Reader)
 	r.from, r.hasLocks = from, hasLocks
 	return r
 }
 
-// OnlyLocksAt promises that, of the keys that are read, none but these have
-// intents; they are in ascending order. To be called before Open. The slice is
-// used until Close.
+// OnlyLocksAt declares that no keys other than locked, which must be sorted, have intents. It must be called before
+// Open. The reader retains the slice until Close.
 func (r *Reader) OnlyLocksAt(locked [][]byte) {
 	r.narrowed, r.lockedKeys = true, locked
 	r.hasLocks = len(locked) > 0
 }
 
-// lockedIn returns which of a narrowed reader's locked keys lie in span.
+// lockedIn returns the locked keys of a narrowed reader that are in span.
 func (r *Reader) lockedIn(span kvpb.Span) [][]byte {
 	from, _ := slices.BinarySearchFunc(r.lockedKeys, span.Key, bytes.Compare)
 	to, _ := slices.BinarySearchFunc(r.lockedKeys, span.EndKey, bytes.Compare)
 	return r.lockedKeys[from:to]
 }
 
-// Open opens the view. Reads open it by themselves; a caller that must check
-// something after the view is fixed calls it before.
+// Open opens the view. Reads call it automatically. A caller calls it explicitly if it must check a condition after the
+// view has been fixed.
 func (r *Reader) Open() error {
 	if r.bounded {
 		r.versions.SetBounds(nil, nil)
@@ -127,7 +121,7 @@ func (r *Reader) Open() error {
 	return err
 }
 
-// Renew makes later reads see what was written to the indexed batch below.
+// Renew makes later reads see the writes that have been added to the underlying indexed batch.
 func (r *Reader) Renew() error { return r.closeIterators() }
 
 func (r *Reader) closeIterators() error {
@@ -142,7 +136,7 @@ func (r *Reader) closeIterators() error {
 	return err
 }
 
-// Close gives the reader back. It reports errors of the iterators.
+// Close returns the reader to the pool and reports any errors of its iterators.
 func (r *Reader) Close() error {
 	err := r.closeIterators()
 	r.from, r.intent, r.block, r.rows, r.rowsMade = nil, Intent{}, nil, nil, 0
@@ -155,8 +149,7 @@ func (r *Reader) Close() error {
 	return err
 }
 
-// IntentAt returns the intent on key, nil where there is none. It is valid
-// until the next call.
+// IntentAt returns the intent on key, or nil if there is none. The result is valid until the next call.
 func (r *Reader) IntentAt(key []byte) (*Intent, error) {
 	if !r.hasLocks {
 		return nil, nil
@@ -193,13 +186,13 @@ func (r *Reader) OwnSequence(key []byte, txn *kvpb.Transaction) (int64, error) {
 	return 0, nil
 }
 
-// sees says what an intent is to a read: its own (then the value, if it wrote
-// one up to the sequence), a conflict, or nothing.
+// sees classifies an intent for a read. own is true if the reading transaction wrote value at or before o.Sequence.
+// conflict is true if the intent blocks the read. If neither is true, the read ignores the intent.
 func (o *ReadOptions) sees(i *Intent) (value []byte, own, conflict bool, err error) {
 	if o.Txn != nil && i.Txn.ID == o.Txn.ID {
 		switch {
 		case i.Txn.Epoch > o.Txn.Epoch:
-			// A request of an epoch that was given up has come late.
+			// This is a delayed request from an earlier epoch.
 			return nil, false, false, &kvpb.TransactionRetryError{Reason: kvpb.RetrySerializable}
 		case i.Txn.Epoch < o.Txn.Epoch:
 			return nil, false, false, nil
@@ -221,13 +214,13 @@ func (o *ReadOptions) sees(i *Intent) (value []byte, own, conflict bool, err err
 	if i.Txn.WriteTimestamp.LessEq(o.Timestamp) {
 		return nil, false, !faultinject.Broken(faultinject.ReadsWaitForIntents), nil
 	}
-	// It may have been committed before this transaction began.
+	// The intent's transaction may have committed before this transaction began.
 	uncertain := i.Txn.WriteTimestamp.LessEq(o.UncertaintyLimit) && (i.Local.IsEmpty() || i.Local.LessEq(o.LocalLimit))
 	return nil, false, uncertain, nil
 }
 
-// Get returns the value of key that o sees, nil where there is none, and the
-// timestamp of its version. The value is a copy.
+// Get returns a copy of the value of key that is visible under o, or nil if there is none, and the timestamp of its
+// version.
 func (r *Reader) Get(key []byte, o *ReadOptions) (value []byte, at hlc.Timestamp, err error) {
 	if err := r.Open(); err != nil {
 		return nil, at, err
@@ -273,19 +266,19 @@ func (r *Reader) Get(key []byte, o *ReadOptions) (value []byte, at hlc.Timestamp
 	return bytes.Clone(value), at, err
 }
 
-// lock returns the intent as conflicts name it, with copies of what it shares.
+// lock describes the intent for a conflict error. The result shares no memory with the intent.
 func (i *Intent) lock(key []byte) kvpb.Lock {
 	meta := i.Txn
 	meta.Key = bytes.Clone(meta.Key)
 	return kvpb.Lock{Key: bytes.Clone(key), Txn: meta, Strength: i.Strength()}
 }
 
-// stepsBeforeSeek is how many versions are passed one by one.
+// stepsBeforeSeek is how many versions a read steps over before it seeks instead.
 const stepsBeforeSeek = 4
 
-// visible finds, from a version of key at or above all that o may see, the
-// value that o sees; nil where there is none. The iterator is then at that
-// version, at an older one, or past key.
+// visible returns the value of key that is visible under o, or nil if there is none. The iterator must be at a version
+// of key that is at least as new as any version that o can see. It is left at the visible version, at an older one, or
+// past key.
 func (r *Reader) visible(key []byte, o *ReadOptions) (value []byte, at hlc.Timestamp, err error) {
 	top := o.Timestamp.Max(o.UncertaintyLimit)
 	for steps := 0; ; steps++ {

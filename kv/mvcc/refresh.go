@@ -88,8 +88,8 @@ func (r *Reader) RefreshExistence(key []byte, id kvpb.TxnID, from, to hlc.Timest
 	return r.versions.Error()
 }
 
-// RefreshRange is Refresh for all keys of span. It skips blocks that hold
-// nothing of the time between.
+// RefreshRange is like Refresh for all keys of span. A block property filter skips the SSTable blocks that have no
+// versions in (from, to].
 func (r *Reader) RefreshRange(span kvpb.Span, id kvpb.TxnID, from, to hlc.Timestamp) error {
 	if r.hasLocks {
 		if err := r.refreshLocks(span, id, from, to); err != nil {

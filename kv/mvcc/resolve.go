@@ -8,10 +8,10 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// Resolve finishes a transaction's intent on key: a committed one becomes a
-// version at the transaction's write timestamp, an aborted one goes, a pending
-// one moves to the write timestamp. It reports whether there was one. An
-// intent of another transaction, or none, is no error: it was resolved before.
+// Resolve performs intent resolution for one key. If the transaction committed, its intent becomes a version at the
+// commit timestamp. If it aborted, the intent is removed. If it was pushed, the intent moves to the new write
+// timestamp. Resolve reports whether the transaction had an intent on key. A missing intent is not an error, because
+// another request may have resolved it already.
 func (w *Writer) Resolve(key []byte, a *kvpb.ResolveArgs) (found bool, err error) {
 	intent, err := w.IntentAt(key)
 	if err != nil || intent == nil || intent.Txn.ID != a.Txn.ID {
@@ -25,10 +25,9 @@ func (w *Writer) resolve(key []byte, intent *Intent, a *kvpb.ResolveArgs) error 
 	case a.Status == kvpb.Committed:
 		s := intent.settle(a.Status, &a.Txn, a.IgnoredSeqNums)
 		if err := w.removeIntent(key); err != nil || !s.version {
-			// Without a version it is of an epoch that did not commit, or rolled back. Or
-			// laid above the commit: by a request whose sender had given up on it and
-			// repeated it, and that came late. What the coordinator got an answer for
-			// lies at or below.
+			// The intent yields no version if it belongs to an earlier epoch, was rolled back to a savepoint, or is
+			// above the commit timestamp. The last case is a delayed request that the coordinator had already retried:
+			// every write that was acknowledged to the coordinator is at or below the commit timestamp.
 			return err
 		}
 		p, _, err := w.newest(key)
@@ -42,12 +41,12 @@ func (w *Writer) resolve(key []byte, intent *Intent, a *kvpb.ResolveArgs) error 
 	case a.Status == kvpb.Aborted:
 		return w.removeIntent(key)
 	case a.Status == kvpb.Pending && intent.Txn.Epoch < a.Txn.Epoch:
-		// The transaction has given the epoch up.
+		// The transaction has restarted in a later epoch.
 		return w.removeIntent(key)
 	case a.Status == kvpb.Pending &&
 		(intent.Txn.WriteTimestamp.Less(a.Txn.WriteTimestamp) || intent.Local.Less(a.PendingAt.Timestamp)):
 		intent.Txn.WriteTimestamp = intent.Txn.WriteTimestamp.Max(a.Txn.WriteTimestamp)
-		// To those who began before, it is as if it had been laid then.
+		// Readers that began before PendingAt can now treat the intent as written after they began.
 		intent.Local = intent.Local.Max(a.PendingAt.Timestamp)
 		return w.putIntent(key, intent)
 	default:
@@ -55,9 +54,8 @@ func (w *Writer) resolve(key []byte, intent *Intent, a *kvpb.ResolveArgs) error 
 	}
 }
 
-// ResolveRange resolves the transaction's intents in span, up to limit, and only
-// while the batch is smaller than limitBytes. It returns how many they were and
-// where to go on; nil: there are no more.
+// ResolveRange resolves the transaction's intents in span. It stops after limit intents or when the batch reaches
+// limitBytes. It returns the number of intents resolved and the remaining span, which is nil if it is done.
 func (w *Writer) ResolveRange(
 	span kvpb.Span, a *kvpb.ResolveArgs, limit int64, limitBytes int,
 ) (resolved int64, resume *kvpb.Span, err error) {

@@ -10,27 +10,28 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// Part is a span of keys of a table of keys, with its size on disk in bytes.
+// Part is a key span with its size on disk in bytes.
 type Part struct {
 	Start, End []byte
 	Bytes      uint64
 }
 
-// Usage returns how many bytes the keys of a span take on disk, at least roughly.
+// Usage estimates how many bytes the keys of a span occupy on disk.
 type Usage func(start, end []byte) (uint64, error)
 
-// DiskUsage is the Usage of an engine. What is in memory only is not counted.
+// DiskUsage returns the Usage function of an engine. It does not count data in memtables.
 func DiskUsage(e *engine.State) Usage {
 	return func(start, end []byte) (uint64, error) {
 		return e.EstimateDiskUsage(engine.AppendKey(nil, start), engine.AppendKey(nil, end))
 	}
 }
 
-// Sample picks parts of [start, end), each of partBytes at most where keys allow it: of
-// every space bytes on the disk one, at random but always the same. So a part's chance is
-// proportional to its size; one that was picked several times is there as often.
+// Sample chooses a block sample of [start, end). It picks one pseudorandom offset in every space bytes on disk and
+// returns the part that contains it, so a part's probability is proportional to its size. A part is at most partBytes
+// large if its keys allow that. A part that is picked several times is returned several times. The result is
+// deterministic.
 func Sample(usage Usage, start, end []byte, partBytes, space uint64) ([]Part, error) {
-	// Each span draws for itself: else of many that are smaller than space all would be picked, or none.
+	// The seed depends on the span. With one seed, either all spans smaller than space would be picked or none.
 	random := rand.New(rand.NewPCG(uint64(crc32.ChecksumIEEE(start)), 1))
 	s := sampling{usage: usage, origin: start, partBytes: partBytes, space: max(space, 1), random: random}
 	total, err := usage(start, end)
@@ -48,22 +49,22 @@ type sampling struct {
 	partBytes uint64
 	space     uint64
 	random    *rand.Rand
-	spaces    uint64 // that were passed
-	next      uint64 // where the next pick is, in bytes from the origin
+	spaces    uint64 // intervals of space bytes that have been passed
+	next      uint64 // offset of the next pick, in bytes from the origin
 	parts     []Part
 }
 
-// A part that is up to maxOverSize times too large is left as it is after maxInVain tries to cut it:
-// it is probably one block.
+// A part that is up to maxOversize times too large is accepted after maxFailedSplits attempts to split it, because it
+// is probably a single block.
 const (
 	maxOverSize = 4
 	maxInVain   = 12
 )
 
-// descend picks parts of [start, end), which lies from before to after, in bytes from the
-// origin. Sizes count whole blocks: only differences from one place are additive.
+// descend picks parts of [start, end), which lies between the offsets before and after. Size estimates count whole
+// blocks, so they add up only if they are all measured from the origin.
 func (s *sampling) descend(start, end []byte, before, after uint64) error {
-	low, high := start, end // the keys between which there may be a cut
+	low, high := start, end // keys between which a split point may exist
 	for inVain := 0; s.next < after; inVain++ {
 		var middle []byte
 		if after-before > s.partBytes && (inVain < maxInVain || after-before > maxOverSize*s.partBytes) {
@@ -96,7 +97,7 @@ func (s *sampling) descend(start, end []byte, before, after uint64) error {
 	return nil
 }
 
-// between returns a key about half the way from start to end; nil where there is none.
+// between returns a key about halfway between start and end, or nil if there is none.
 func between(start, end []byte) []byte {
 	shared := 0
 	for shared < len(start) && shared < len(end) && start[shared] == end[shared] {

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// TestSample: parts are picked all over a span, and their rows say how many there are,
-// however unevenly the keys lie.
+// TestSample checks that the sampled parts cover the whole span and give a good estimate of its row count, even if the
+// keys are unevenly distributed.
 func TestSample(t *testing.T) {
 	var all [][]byte
 	for i := range 100_000 {
@@ -28,7 +28,7 @@ func TestSample(t *testing.T) {
 	calls := 0
 	usage := func(start, end []byte) (uint64, error) {
 		calls++
-		// As on a disk, blocks count as a whole.
+		// As on disk, only whole blocks are counted.
 		const block = 20
 		return uint64(place(end)/block-place(start)/block+1) * block * keyBytes, nil
 	}
@@ -55,7 +55,7 @@ func TestSample(t *testing.T) {
 	}
 }
 
-// TestSampleOfSmallSpans: of spans that take a tenth of the space between two picks, a tenth is picked.
+// TestSampleOfSmallSpans checks that a tenth of the spans are picked if each is a tenth of the sampling interval.
 func TestSampleOfSmallSpans(t *testing.T) {
 	picked := 0
 	for i := range 3000 {

@@ -13,21 +13,21 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// ScanResult is what a scan found.
+// ScanResult is the result of a scan.
 type ScanResult struct {
 	Rows []kvpb.KeyValue
-	// Resume is what was not scanned, nil when all was.
+	// Resume is the part of the span that was not scanned, or nil if the scan is complete.
 	Resume *kvpb.Span
 	// Bytes is the size of the rows' keys and values.
 	Bytes int64
 }
 
-// arena hands out copies from blocks, so that a scan's rows cost few
-// allocations: none where a buffer has them from earlier scans.
+// arena copies byte slices into large blocks, so that a scan needs few allocations. It needs none if its buffer has
+// blocks from earlier scans.
 type arena struct {
 	block  []byte
 	buffer *kvpb.Buffer
-	used   int // of the buffer's blocks
+	used   int // number of the buffer's blocks in use
 }
 
 const (
@@ -44,7 +44,7 @@ func (a *arena) copy(b []byte) []byte {
 	return a.block[start:len(a.block):len(a.block)]
 }
 
-// next begins a block that has room for a number of bytes.
+// next starts a block with a capacity of at least the given number of bytes.
 func (a *arena) next(least int) {
 	if a.buffer != nil && a.used < len(a.buffer.Blocks) && cap(a.buffer.Blocks[a.used]) >= least {
 		a.block = a.buffer.Blocks[a.used][:0]
@@ -59,7 +59,7 @@ func (a *arena) next(least int) {
 	}
 }
 
-// scan is one scan under way.
+// scan is the state of one scan.
 type scan struct {
 	r       *Reader
 	o       *ReadOptions
@@ -67,28 +67,26 @@ type scan struct {
 	reverse bool
 	arena   arena
 	result  ScanResult
-	// conflicts are others' intents; once there is one no more rows are kept,
-	// but the bounds hold for what is looked at.
+	// conflicts are the intents of other transactions that block the scan. After the first conflict the scan keeps no
+	// more rows, but the limits still apply to the keys that it examines.
 	conflicts []kvpb.Lock
 	seen      int64 // rows and conflicts
-	// lockKey is the key of the next intent, nil when there are no more. It is
-	// the iterator's memory.
+	// lockKey is the key of the next intent, or nil if there are no more. It aliases the iterator's memory.
 	lockKey []byte
-	// known, of a narrowed reader, are the keys that may have intents after
-	// lockKey, in the scan's direction.
+	// known is used with a narrowed reader. It holds the remaining keys that may have intents.
 	known [][]byte
-	// lazy: the locks' iterator follows the versions', see follow. It is past all
-	// locks with atEnd, and nowhere before began.
+	// If lazy is true, the lock iterator advances only as far as the version iterator. See follow. began is true once
+	// it has been positioned, and atEnd is true once it is exhausted.
 	lazy, began, atEnd bool
 	limit              []byte
-	// passed: the versions' iterator has left the current key already.
+	// passed is true if the version iterator has already moved past the current key.
 	passed bool
-	value  []byte // a copy, of a reverse scan's current value
+	value  []byte // copy of a reverse scan's current value
 }
 
-// Scan returns the live pairs of span in ascending order, or descending with
-// reverse. Rows are copies. Where intents of others are in the way it returns
-// *kvpb.LockConflictError with as many of them as it found.
+// Scan returns copies of the live key-value pairs of span in ascending order, or in descending order if reverse is
+// true. If intents of other transactions block the scan, it returns a *kvpb.LockConflictError that lists those it
+// found.
 func (r *Reader) Scan(span kvpb.Span, reverse bool, o *ReadOptions) (ScanResult, error) {
 	if bytes.Compare(span.Key, span.EndKey) >= 0 {
 		return ScanResult{}, nil
@@ -105,7 +103,7 @@ func (r *Reader) Scan(span kvpb.Span, reverse bool, o *ReadOptions) (ScanResult,
 		s.arena.block = r.block
 	}
 	r.scratch, r.key = engine.AppendKey(r.scratch[:0], span.Key), engine.AppendKey(r.key[:0], span.EndKey)
-	r.versions.SetBounds(r.scratch, r.key) // copies them
+	r.versions.SetBounds(r.scratch, r.key) // SetBounds copies its arguments.
 	r.bounded = true
 	if r.narrowed {
 		s.known = r.lockedIn(span)
@@ -134,7 +132,7 @@ func first(i *pebble.Iterator, reverse bool) bool {
 	return i.First()
 }
 
-// nextLock goes to the next intent, or with begin to the first.
+// nextLock advances to the next intent, or to the first one if begin is true.
 func (s *scan) nextLock(begin bool) error {
 	s.lockKey = nil
 	switch {
@@ -155,9 +153,9 @@ func (s *scan) nextLock(begin bool) error {
 	return s.decodeLock()
 }
 
-// follow goes to the next intent of a lazy scan, but not beyond the current
-// version's key: after a large transaction the space of locks is full of dead
-// entries, which a scan within bounds need not pass.
+// follow advances a lazy scan to the next intent, but not beyond the key of the current version. After a large
+// transaction the lock key space is full of Pebble tombstones, and a scan with a limit should not step over all of
+// them.
 func (s *scan) follow(valid bool) error {
 	if !s.lazy || s.lockKey != nil || s.atEnd {
 		return nil
@@ -168,7 +166,7 @@ func (s *scan) follow(valid bool) error {
 		if err != nil {
 			return err
 		}
-		// The key's successor, and the zero byte of an engine key.
+		// One zero byte forms the key's successor, and the other terminates the engine key.
 		s.limit = append(keys.AppendLock(s.limit[:0], key), 0, 0)
 		limit = s.limit
 	}
@@ -191,7 +189,7 @@ func (s *scan) follow(valid bool) error {
 	}
 }
 
-// decodeLock takes the key that the locks' iterator is at.
+// decodeLock sets lockKey from the position of the lock iterator.
 func (s *scan) decodeLock() error {
 	key, _, err := engine.DecodeKey(s.r.locks.Key())
 	if err != nil {
@@ -201,7 +199,7 @@ func (s *scan) decodeLock() error {
 	return err
 }
 
-// nextKnown is nextLock where the keys with intents are known.
+// nextKnown implements nextLock for a narrowed reader.
 func (s *scan) nextKnown() error {
 	for len(s.known) > 0 {
 		var key []byte
@@ -222,8 +220,8 @@ func (s *scan) nextKnown() error {
 	return nil
 }
 
-// runUnlocked is run where no intent is in the way: most rows are there in their
-// first version.
+// runUnlocked is the fast path of run for a forward scan of a span without intents. It is optimized for keys whose
+// newest version is visible.
 func (s *scan) runUnlocked() error {
 	v, o := s.r.versions, s.o
 	for valid := v.First(); valid; {
@@ -303,7 +301,7 @@ func (s *scan) run() error {
 	return v.Error()
 }
 
-// nextKey copies the next key to r.key and says what there is of it.
+// nextKey copies the next key to r.key and reports whether that key has versions and an intent.
 func (s *scan) nextKey(valid bool) (hasVersion, hasLock bool, err error) {
 	if !valid {
 		s.r.key = append(s.r.key[:0], s.lockKey...)
@@ -327,14 +325,13 @@ func (s *scan) nextKey(valid bool) (hasVersion, hasLock bool, err error) {
 	return true, order == 0, nil
 }
 
-// bounded reports whether a bound is reached.
+// bounded reports whether the scan has reached MaxKeys or TargetBytes.
 func (s *scan) bounded() bool {
 	o := s.o
 	return o.MaxKeys != 0 && s.seen >= o.MaxKeys || o.TargetBytes != 0 && s.result.Bytes >= o.TargetBytes
 }
 
-// full reports whether a bound is reached, and then sets Resume so that it
-// begins with the current key.
+// full reports whether the scan has reached a limit. If so, it sets Resume to continue at the current key.
 func (s *scan) full() bool {
 	if !s.bounded() {
 		return false
@@ -392,8 +389,8 @@ func (s *scan) row(hasVersion, hasLock bool) error {
 	return nil
 }
 
-// throughIntent deals with another's intent that is in the way, and reports
-// whether that is all there is to the current key.
+// throughIntent handles a conflicting intent on the current key. If done is false, the caller must go on to read the
+// key's versions.
 func (s *scan) throughIntent() (done bool, err error) {
 	intent := &s.r.intent
 	settled, known := s.r.settle(intent)
@@ -410,8 +407,8 @@ func (s *scan) throughIntent() (done bool, err error) {
 	return true, nil
 }
 
-// visibleFromOldest is visible for a reverse scan, whose iterator is at the
-// key's oldest version. It walks up while there are few.
+// visibleFromOldest is like visible for a reverse scan, whose iterator is at the key's oldest version. It steps over a
+// few versions and then seeks.
 func (s *scan) visibleFromOldest() (value []byte, at hlc.Timestamp, err error) {
 	v, o := s.r.versions, s.o
 	s.value = s.value[:0]
@@ -421,7 +418,7 @@ func (s *scan) visibleFromOldest() (value []byte, at hlc.Timestamp, err error) {
 			return nil, at, err
 		}
 		if o.Timestamp.Less(ts) && (o.Newest || ts.LessEq(o.UncertaintyLimit)) {
-			break // what that means is for visible to say
+			break // Reader.visible handles this version.
 		}
 		if ts.LessEq(o.Timestamp) {
 			raw, err := v.ValueAndErr()
@@ -450,13 +447,13 @@ func (s *scan) visibleFromOldest() (value []byte, at hlc.Timestamp, err error) {
 	return s.r.visible(s.r.key, o)
 }
 
-// firstRows is how many rows there is room for at first, lastRows after many scans.
+// The capacity of a scan's row slice starts at firstRows and grows to lastRows over the scans of one reader.
 const (
 	firstRows = 8
 	lastRows  = 256
 )
 
-// takeRows returns room for a scan's first rows.
+// takeRows returns an empty slice for a scan's first rows.
 func (r *Reader) takeRows() (room []kvpb.KeyValue) {
 	if room, r.rows = r.rows, nil; cap(room) >= firstRows {
 		return room
@@ -468,7 +465,7 @@ func (r *Reader) takeRows() (room []kvpb.KeyValue) {
 // emit adds the current key's row, unless its value is nil.
 func (s *scan) emit(value []byte, at hlc.Timestamp) { s.keep(s.r.key, value, at) }
 
-// keep is emit for any key.
+// keep is like emit for an arbitrary key.
 func (s *scan) keep(key, value []byte, at hlc.Timestamp) {
 	if value == nil {
 		return
@@ -486,7 +483,7 @@ func (s *scan) keep(key, value []byte, at hlc.Timestamp) {
 	})
 }
 
-// pass moves the versions' iterator past the current key.
+// pass moves the version iterator past the current key.
 func (s *scan) pass() bool {
 	v := s.r.versions
 	if s.passed {

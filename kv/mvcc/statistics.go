@@ -10,7 +10,7 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// Statistics counts what is in [start, end).
+// Statistics computes the MVCC statistics of [start, end) by scanning it.
 func Statistics(from engine.Reader, start, end []byte) (kvpb.RangeStatistics, error) {
 	s, _, err := measure(from, start, end, nil, 0)
 	if err != nil {
@@ -35,8 +35,7 @@ func CountLocks(from engine.Reader, start, end []byte) (count int64, err error) 
 	return count, iter.Error()
 }
 
-// LockedKeys returns the keys in [start, end) that have intents, up to limit of
-// them, and whether those are all.
+// LockedKeys returns up to limit keys in [start, end) that have intents. It also reports whether the list is complete.
 func LockedKeys(from engine.Reader, start, end []byte, limit int) (found [][]byte, all bool, err error) {
 	iter, err := from.NewIter(&pebble.IterOptions{
 		KeyTypes:   pebble.IterKeyTypePointsOnly,
@@ -62,9 +61,8 @@ func LockedKeys(from engine.Reader, start, end []byte, limit int) (found [][]byt
 	return found, true, iter.Error()
 }
 
-// SplitKey returns a key that has about half of the bytes of [start, end)
-// before it and is not before notBefore, nil where there is none; left are the
-// statistics of what is before it, without locks.
+// SplitKey returns a key that divides [start, end) into two halves of about equal size and is not before notBefore. It
+// returns nil if there is no such key. left holds the statistics of the left half, without its intents.
 func SplitKey(
 	from engine.Reader, start, end, notBefore []byte, totalBytes int64,
 ) (key []byte, left kvpb.RangeStatistics, err error) {
@@ -72,8 +70,8 @@ func SplitKey(
 	return key, left, err
 }
 
-// measure counts versions until a key at or after notBefore begins with
-// stopBytes or more before it; 0: to the end.
+// measure computes statistics from start up to the first key that is at or after notBefore and is preceded by at least
+// stopBytes. If stopBytes is 0, it continues to end.
 func measure(
 	from engine.Reader, start, end, notBefore []byte, stopBytes int64,
 ) (s kvpb.RangeStatistics, stop []byte, err error) {

@@ -8,11 +8,10 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// AddTable calls add, in order, with a version at Timestamp of each of the pairs
-// (kvpb.AppendPair) that lie in span, and returns how many those are. A key that has a
-// live value is a *kvpb.ConditionFailedError; one that got it at since or later has
-// been written by an earlier attempt and is left as it is. Arguments of add are valid
-// during the call.
+// AddSSTable evaluates a bulk ingest. For each of the pairs (see kvpb.AppendPair) that is in span, it calls add in key
+// order with a version at w.Timestamp. It returns the number of versions. A key that already has a live value causes a
+// *kvpb.ConditionFailedError, unless the value was written at or after since. In that case an earlier attempt wrote it,
+// and the key is skipped. The arguments of add are valid only during the call.
 func (w *Writer) AddTable(
 	add func(key, value []byte) error, pairs []byte, span kvpb.Span, since hlc.Timestamp,
 ) (added int64, err error) {
@@ -33,8 +32,8 @@ func (w *Writer) AddTable(
 	})
 }
 
-// Backfill is AddTable for versions at a time of the past, of keys that have none there
-// or later. An intent from before that time is a *kvpb.LockConflictError.
+// Backfill is like AddSSTable, but it writes versions at the past timestamp at. It skips keys that have a version at or
+// after that timestamp. An intent at or below it causes a *kvpb.LockConflictError.
 func (w *Writer) Backfill(
 	add func(key, value []byte) error, pairs []byte, span kvpb.Span, at hlc.Timestamp,
 ) (added int64, err error) {
@@ -50,8 +49,8 @@ func (w *Writer) Backfill(
 	})
 }
 
-// addVersions is what AddTable and Backfill have in common. look is called for keys that
-// may have something; it returns their newest version and whether to leave them out.
+// addVersions implements AddSSTable and Backfill. It calls look for each key unless the span is known to be empty. look
+// returns the key's newest version and whether to skip the key.
 func (w *Writer) addVersions(add func(key, value []byte) error, pairs []byte, span kvpb.Span, at hlc.Timestamp,
 	look func(key []byte) (p previous, skip bool, err error)) (added int64, err error) {
 	known, something := false, true
@@ -62,7 +61,7 @@ func (w *Writer) addVersions(add func(key, value []byte) error, pairs []byte, sp
 			return added, &kvpb.RequestError{Message: err.Error()}
 		}
 		if last != nil && bytes.Compare(last, key) >= 0 {
-			return added, &kvpb.RequestError{Message: "the keys of a table don't ascend"}
+			return added, &kvpb.RequestError{Message: "the keys of an SSTable are not in ascending order"}
 		}
 		last = key
 		if bytes.Compare(key, span.Key) < 0 {

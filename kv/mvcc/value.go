@@ -7,15 +7,13 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// A version's value is empty for a deletion, or begins with one of these:
-// plainValue is followed by the value; the other two by a local timestamp of 12
-// bytes and, for localValue, the value.
+// The stored value of a version is empty for a tombstone. Otherwise it begins with one of these tags. plainValue is
+// followed by the value. localValue is followed by a local timestamp of 12 bytes and the value. localDeletion is
+// followed by a local timestamp only.
 //
-// The local timestamp is the leaseholder's clock before the write's intent was
-// laid, where that is below the version's timestamp: a transaction that was
-// pushed, or committed by a node with a faster clock, moves its versions up
-// without their having been written later. Uncertainty reasons about when a
-// version was written (cockroachdb/cockroach#36431).
+// The local timestamp is the leaseholder's clock reading before the intent was written. It is stored only if it is
+// below the version's timestamp, which happens if the transaction was pushed or was committed by a node with a faster
+// clock. Uncertainty checks need the time at which a version was actually written (cockroachdb/cockroach#36431).
 const (
 	plainValue    = 1
 	localValue    = 2
@@ -26,8 +24,8 @@ const localHeader = 1 + 12
 
 var errMalformed = errors.New("mvcc: malformed value")
 
-// appendValue appends the form of a version's value. A nil value is a deletion;
-// a zero local timestamp says that it is the version's own.
+// appendValue appends the encoded value of a version. A nil value is a tombstone. A zero local timestamp means that it
+// equals the version's timestamp.
 func appendValue(dst, value []byte, local hlc.Timestamp) []byte {
 	switch {
 	case local.IsEmpty() && value == nil:
@@ -46,8 +44,7 @@ func appendValue(dst, value []byte, local hlc.Timestamp) []byte {
 	return append(dst, value...)
 }
 
-// decodeValue splits a version's value; value is nil for a deletion and shares
-// b's memory otherwise.
+// decodeValue decodes the value of a version. value is nil for a tombstone. Otherwise it aliases b.
 func decodeValue(b []byte) (value []byte, local hlc.Timestamp, err error) {
 	if len(b) == 0 {
 		return nil, local, nil
@@ -66,5 +63,5 @@ func decodeValue(b []byte) (value []byte, local hlc.Timestamp, err error) {
 	return b[localHeader:len(b):len(b)], local, nil
 }
 
-// isLive reports whether a version's value is not a deletion.
+// isLive reports whether an encoded value is not a tombstone.
 func isLive(b []byte) bool { return len(b) > 0 && b[0] != localDeletion }

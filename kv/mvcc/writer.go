@@ -14,49 +14,46 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Writer evaluates writes into a batch. Each method checks for conflicts
-// before it writes anything: *kvpb.LockConflictError for another transaction's
-// intent, *kvpb.WriteTooOldError for a version at or above the write's
-// timestamp. After an error the batch is worth nothing.
+// Writer evaluates writes into a batch. Each method checks for conflicts before it writes. It returns a
+// *kvpb.LockConflictError for another transaction's intent, and a *kvpb.WriteTooOldError for a version at or above the
+// write's timestamp. After an error the caller must discard the batch.
 type Writer struct {
 	*Reader
 	Batch *pebble.Batch
-	// Stats is what the batch adds to the range's statistics.
+	// Stats is the batch's change to the range's statistics.
 	Stats kvpb.RangeStatistics
 
-	// Txn is nil for non-transactional writes, which are versions at Timestamp.
+	// Txn is nil for non-transactional writes, which create versions at Timestamp.
 	Txn *kvpb.Transaction
-	// Timestamp is where the writes go: the transaction's write timestamp.
+	// Timestamp is the write timestamp.
 	Timestamp hlc.Timestamp
-	// ReadTimestamp is what conditions are evaluated at; a version above it is
-	// too new for them.
+	// ReadTimestamp is the timestamp at which conditions are evaluated. A newer version makes a conditional write fail
+	// with a *kvpb.WriteTooOldError.
 	ReadTimestamp hlc.Timestamp
-	// Direct writes versions in place of intents: the transaction commits at
-	// Timestamp with this batch.
+	// Direct is set for a one-phase commit. The writer then creates versions at Timestamp instead of intents.
 	Direct bool
-	// Weak: the writes leave their rows' keys as they are (Intent.Weak).
+	// Weak is set if the writes do not change the key columns of their rows. See Intent.Weak.
 	Weak bool
-	// Floor, if set, is when the transaction locked the key that is written, in
-	// memory only: see Put in kvpb.
+	// Floor, if set, is the timestamp at which the transaction took an in-memory lock on the key. A newer version shows
+	// that the lock was lost. See kvpb.Put.
 	Floor hlc.Timestamp
 	// Clock is the leaseholder's clock before evaluation began.
 	Clock hlc.Timestamp
 
-	// Laid are the keys that got an intent, Gone those that lost theirs.
+	// IntentsWritten and IntentsRemoved list the keys whose intents the batch writes and removes.
 	Laid, Gone [][]byte
-	// Settled are the intents of committed transactions that were resolved on the
-	// way.
+	// Settled lists the intents of committed transactions that the writes resolved.
 	Settled []Settled
-	// Strong has for each of Laid whether its intent is not weak.
+	// Strong records, for each key in IntentsWritten, whether its intent is not weak.
 	Strong []bool
 
 	keyBuffer, valueBuffer []byte
-	// again are the keys that got a version in an indexed batch: later
-	// requests of the batch may write them again, at the same timestamp.
+	// again holds the keys for which an indexed batch has written a version. Later requests of the batch may overwrite
+	// them at the same timestamp.
 	again map[string]struct{}
 }
 
-// Reset makes w a zero Writer that keeps its buffers.
+// Reset clears w but keeps its buffers.
 func (w *Writer) Reset() {
 	clear(w.Laid)
 	clear(w.Gone)
@@ -70,16 +67,15 @@ func (w *Writer) Reset() {
 	}
 }
 
-// previous is a key's newest version before a write.
+// previous describes a key's newest version before a write.
 type previous struct {
 	exists bool
 	at     hlc.Timestamp
 	live   bool
-	size   int // of the version's value
+	size   int // size of the encoded value
 }
 
-// newest returns the newest version of key; value is valid until the next
-// call and nil for a deletion.
+// newest returns the newest version of key. value is nil for a tombstone and is valid until the next call.
 func (w *Writer) newest(key []byte) (p previous, value []byte, err error) {
 	if err := w.Open(); err != nil {
 		return p, nil, err
@@ -101,19 +97,19 @@ func (w *Writer) newest(key []byte) (p previous, value []byte, err error) {
 	return p, value, err
 }
 
-// current is what a write finds at its key.
+// current is the state of a key before a write.
 type current struct {
 	previous
-	own *Intent // of the writing transaction, in this epoch or an older one
-	// here: the newest version was written in this batch.
+	own *Intent // the writing transaction's intent from this or an earlier epoch
+	// here is true if this batch wrote the newest version.
 	here bool
-	// value is what a condition sees: the transaction's own write or the newest
-	// version. nil: none. It is valid until the next call.
+	// value is the value that a condition sees: the transaction's own write, or else the newest version. It is nil if
+	// there is none, and is valid until the next call.
 	value []byte
 }
 
-// inspect checks that key may be written and returns what is there. reading
-// says that the write depends on the present value.
+// inspect checks that key can be written and returns its state. reading is true if the write depends on the current
+// value.
 func (w *Writer) inspect(key []byte, sequence int32, reading bool) (current, error) {
 	var c current
 	intent, err := w.IntentAt(key)
@@ -157,9 +153,9 @@ func (w *Writer) inspect(key []byte, sequence int32, reading bool) (current, err
 	}
 	switch {
 	case c.own != nil && w.Timestamp.Less(c.own.Txn.WriteTimestamp):
-		// The transaction may not know how far the intent was moved up: the answer
-		// was lost, or another range's error took its place. It must not commit
-		// below, where versions and reads of others may be.
+		// The transaction may not know that its intent was moved to a later timestamp, because the response was lost or
+		// was replaced by another range's error. It must not commit below the intent, because other transactions may
+		// have read or written there.
 		return c, &kvpb.WriteTooOldError{
 			Key: bytes.Clone(key), Timestamp: w.Timestamp, Actual: c.own.Txn.WriteTimestamp,
 		}
@@ -170,7 +166,7 @@ func (w *Writer) inspect(key []byte, sequence int32, reading bool) (current, err
 	return c, nil
 }
 
-// Put writes value, which is not nil.
+// Put writes value to key. A nil value is stored as an empty one.
 func (w *Writer) Put(key, value []byte, sequence int32) error {
 	c, err := w.inspect(key, sequence, false)
 	if err != nil {
@@ -188,8 +184,8 @@ func (w *Writer) Delete(key []byte, sequence int32) (found bool, err error) {
 	return c.value != nil, w.write(key, nil, sequence, &c)
 }
 
-// ConditionalPut writes value, nil for a deletion, if the present value is
-// expected, nil for none; otherwise it returns *kvpb.ConditionFailedError.
+// ConditionalPut writes value if the current value equals expected, and returns a *kvpb.ConditionFailedError otherwise.
+// A nil value deletes the key. A nil expected requires that the key has no value.
 func (w *Writer) ConditionalPut(key, value, expected []byte, sequence int32) error {
 	c, err := w.inspect(key, sequence, true)
 	if err != nil {
@@ -204,8 +200,8 @@ func (w *Writer) ConditionalPut(key, value, expected []byte, sequence int32) err
 	return w.write(key, value, sequence, &c)
 }
 
-// isReplay reports whether the request was carried out before: an intent has
-// its value at its sequence.
+// isReplay reports whether the request has already been applied, that is, whether the intent has this value at this
+// sequence number.
 func (w *Writer) isReplay(c *current, sequence int32, value []byte) bool {
 	if c.own == nil || w.Direct || c.own.Txn.Epoch != w.Txn.Epoch {
 		return false
@@ -214,8 +210,8 @@ func (w *Writer) isReplay(c *current, sequence int32, value []byte) bool {
 	return ok && (was == nil) == (value == nil) && bytes.Equal(was, value)
 }
 
-// Increment adds delta to the 8-byte big-endian integer at key and returns the
-// sum. Something else there, or an overflow, is a *kvpb.RequestError.
+// Increment adds delta to the 8-byte big-endian integer at key and returns the sum. It returns a *kvpb.RequestError if
+// the value has another length or the sum overflows.
 func (w *Writer) Increment(key []byte, delta int64, sequence int32) (int64, error) {
 	c, err := w.inspect(key, sequence, true)
 	if err != nil {
@@ -237,8 +233,7 @@ func (w *Writer) Increment(key []byte, delta int64, sequence int32) (int64, erro
 	return now, w.write(key, binary.BigEndian.AppendUint64(nil, uint64(now)), sequence, &c)
 }
 
-// DeleteRange removes the live keys of span, up to o's bounds, and returns
-// them without their values.
+// DeleteRange deletes the live keys of span, up to o's limits, and returns them without their values.
 func (w *Writer) DeleteRange(span kvpb.Span, o *ReadOptions, sequence int32) (ScanResult, error) {
 	found, err := w.Scan(span, false, o)
 	if err != nil {
@@ -258,7 +253,7 @@ func (w *Writer) DeleteRange(span kvpb.Span, o *ReadOptions, sequence int32) (Sc
 	return found, nil
 }
 
-// write lays value, nil for a deletion, over what inspect found.
+// write writes value over the state c that inspect returned. A nil value is a tombstone.
 func (w *Writer) write(key, value []byte, sequence int32, c *current) error {
 	if w.Txn == nil || w.Direct {
 		if c.own != nil {
@@ -290,7 +285,7 @@ func (w *Writer) write(key, value []byte, sequence int32, c *current) error {
 	return w.putIntent(key, &next)
 }
 
-// keep returns all of the intent's values that a savepoint has not rolled back.
+// keep returns the intent's values that have not been rolled back to a savepoint.
 func (i *Intent) keep(ignored []kvpb.SequenceRange) []provisional {
 	kept := make([]provisional, 0, len(i.earlier)+1)
 	for _, e := range append(i.earlier, provisional{i.Txn.Sequence, i.Value}) {
@@ -314,11 +309,10 @@ func (w *Writer) removeIntent(key []byte) error {
 	return w.Batch.Delete(w.keyBuffer, nil)
 }
 
-// versionOverhead is what a version's timestamp counts for in statistics.
+// versionOverhead is the number of bytes that the statistics count for a version's timestamp.
 const versionOverhead = 12
 
-// putVersion writes a committed version above the newest one, or in place of
-// it.
+// putVersion writes a committed version above the newest one, p. If replaces is true, it overwrites p instead.
 func (w *Writer) putVersion(key, value []byte, at, local hlc.Timestamp, p previous, replaces bool) error {
 	w.keyBuffer = engine.AppendVersion(w.keyBuffer[:0], key, at)
 	w.valueBuffer = appendValue(w.valueBuffer[:0], value, local)
@@ -337,8 +331,8 @@ func (w *Writer) putVersion(key, value []byte, at, local hlc.Timestamp, p previo
 	return w.Batch.Set(w.keyBuffer, w.valueBuffer, nil)
 }
 
-// countVersion adds a new version of key, whose value takes size bytes, to the
-// statistics; value is nil for a deletion, p the newest version before.
+// countVersion adds a new version of key to the statistics. size is the size of its encoded value, value is nil for a
+// tombstone, and p is the previous newest version.
 func (w *Writer) countVersion(key, value []byte, size int, p previous) {
 	s := &w.Stats
 	if !p.exists {

@@ -1,22 +1,20 @@
-// Package retention says how long overwritten versions must be kept: per table,
-// as its database asks for, and for those who need a moment of the past longer
-// than that (a backup, a long read AS OF SYSTEM TIME).
+// Package retention determines how long MVCC garbage collection must keep old versions. Each table has a GC TTL, which
+// its database sets. Protected timestamps keep versions beyond the TTL for operations that need them, such as a backup
+// or a long AS OF SYSTEM TIME query.
 //
 //	ALTER DATABASE … SET gc_ttl ─→ /system/retention/<table> ─┐
 //	Protect ─────────────────────→ /system/protect/<id> ──────┴→ Load ─→ Policy.Threshold ─→ garbage collection
 //
-// # What a protection promises
+// # Protected timestamps
 //
-// Once Protect has returned without an error, no version that is visible at the
-// record's timestamp, in its spans, is collected until Release or its expiry.
-// For that, every range is asked after the record is written
-// (kvpb.VerifyProtection at the record's commit timestamp): it refuses if it has
-// collected beyond the protected timestamp; otherwise it lets nothing be
-// collected from then on by a policy that was loaded before the record. A lease
-// that follows knows nothing of that and takes no policy that was loaded before
-// it began, which is after the record. So whoever collects has seen the record.
+// Once Protect has succeeded, no version in its spans that is visible at the protected timestamp is collected until the
+// protection is released or expires. Protect first writes a record and then sends kvpb.VerifyProtection to every
+// affected range at the record's commit timestamp. A range rejects the request if its GC threshold is already above the
+// protected timestamp. Otherwise its leaseholder stops using policies that were loaded before the record was written. A
+// later leaseholder uses only policies that were loaded after its lease began, which is also after the record was
+// written. Every later garbage collection therefore sees the record.
 //
-// Everything here is safe for concurrent use.
+// All functions are safe for concurrent use.
 package retention
 
 import (
@@ -35,38 +33,36 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Bounds of a table's TTL. Shorter ones would take versions from under
-// transactions that are under way.
+// MinTTL and MaxTTL limit a table's GC TTL. A shorter TTL would remove versions that running transactions need.
 const (
 	MinTTL = time.Minute
 	MaxTTL = 10 * 365 * 24 * time.Hour
 )
 
-// ID names a protection.
+// ID identifies a protection.
 type ID [16]byte
 
-// Protection keeps what is visible at a timestamp from being collected.
+// Protection is a protected timestamp record. It keeps the versions in Spans that are visible at Timestamp.
 type Protection struct {
 	ID        ID            `json:"id"`
 	Spans     []kvpb.Span   `json:"spans"`
 	Timestamp hlc.Timestamp `json:"timestamp"`
-	Owner     string        `json:"owner"` // for people
-	// Expires is when it no longer holds, should its owner never release it.
+	Owner     string        `json:"owner"` // human-readable description
+	// Expires is when the protection ends if its owner never releases it.
 	Expires time.Time `json:"expires"`
 }
 
-// Policy is what must be kept, as of ReadAt.
+// Policy holds the GC TTLs and protected timestamps as of ReadAt.
 type Policy struct {
 	ReadAt      hlc.Timestamp
-	Default     time.Duration // of what has no TTL of its own
+	Default     time.Duration // TTL of tables without their own, and of system data
 	Tables      map[uint32]time.Duration
 	Protections []Protection
 }
 
 func protectionKey(id ID) []byte { return append(bytes.Clone(keys.ProtectionPrefix), id[:]...) }
 
-// Load reads the policy as of a timestamp: all of it that was committed up to
-// there, and nothing can be any more.
+// Load reads the policy as of the timestamp at. The read prevents any later commit at or below that timestamp.
 func Load(ctx context.Context, sender kv.Sender, at hlc.Timestamp, byDefault time.Duration) (*Policy, error) {
 	response, err := sender.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Timestamp: at}, Requests: []kvpb.Request{
 		{Kind: kvpb.Scan, Key: keys.RetentionPrefix, EndKey: keys.PrefixEnd(keys.RetentionPrefix)},
@@ -94,8 +90,7 @@ func Load(ctx context.Context, sender kv.Sender, at hlc.Timestamp, byDefault tim
 	return p, nil
 }
 
-// TTL returns how long the versions of a range's span are kept: as long as the
-// longest of the tables in it asks for.
+// TTL returns the GC TTL of a range's span, which is the longest TTL of the tables in it.
 func (p *Policy) TTL(span kvpb.Span) time.Duration {
 	var longest time.Duration
 	for table, ttl := range p.Tables {
@@ -119,8 +114,7 @@ func overlap(a, b kvpb.Span) bool {
 	return bytes.Compare(a.Key, b.EndKey) < 0 && bytes.Compare(b.Key, a.EndKey) < 0
 }
 
-// Threshold returns up to when a range's versions may be collected; empty: none
-// may.
+// Threshold returns the GC threshold for a range's span. An empty timestamp means that nothing may be collected.
 func (p *Policy) Threshold(span kvpb.Span, now hlc.Timestamp) hlc.Timestamp {
 	threshold := hlc.Timestamp{WallTime: now.WallTime - int64(p.TTL(span))}
 	for i := range p.Protections {
@@ -140,19 +134,19 @@ func (p *Policy) Threshold(span kvpb.Span, now hlc.Timestamp) hlc.Timestamp {
 	return threshold
 }
 
-// verifyPatience bounds how long Protect takes to take a record back.
+// cleanupTimeout limits how long a failed Protect tries to remove its record.
 const verifyPatience = 10 * time.Second
 
-// Protect keeps what is visible at a timestamp in the spans ([Key, EndKey),
-// none empty) from being collected until it is released or expires. It fails
-// with *kvpb.BatchTimestampBeforeGCError where something of it is gone already.
+// Protect prevents garbage collection of the versions in spans that are visible at the timestamp at, until the
+// protection is released or expires. No span may be empty. Protect returns a *kvpb.BatchTimestampBeforeGCError if some
+// of these versions have already been collected.
 func Protect(
 	ctx context.Context, sender kv.Sender, spans []kvpb.Span, at hlc.Timestamp, owner string, expires time.Time,
 ) (ID, error) {
 	p := Protection{Spans: spans, Timestamp: at, Owner: owner, Expires: expires}
 	for _, s := range spans {
 		if bytes.Compare(s.Key, s.EndKey) >= 0 {
-			return ID{}, &kvpb.RequestError{Message: "a protection of an empty span"}
+			return ID{}, &kvpb.RequestError{Message: "cannot protect an empty span"}
 		}
 	}
 	if _, err := rand.Read(p.ID[:]); err != nil {
@@ -171,7 +165,7 @@ func Protect(
 	if err != nil {
 		clean, cancel := context.WithTimeout(context.WithoutCancel(ctx), verifyPatience)
 		defer cancel()
-		// What stays expires.
+		// If this fails, the record eventually expires.
 		_ = Release(clean, sender, p.ID)
 		return ID{}, err
 	}
@@ -189,7 +183,7 @@ func verify(ctx context.Context, sender kv.Sender, spans []kvpb.Span, at, writte
 	return err
 }
 
-// Release ends a protection. One that is not there is no error.
+// Release removes a protection. It is not an error if the protection does not exist.
 func Release(ctx context.Context, sender kv.Sender, id ID) error {
 	_, err := sender.Send(ctx, &kvpb.BatchRequest{
 		Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: protectionKey(id)}},

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// chart is the imbalance over time, with what happened when.
+// chart records the imbalance over time and the events that caused it.
 type chart struct {
 	at     []time.Duration
 	values []Imbalance
@@ -30,7 +30,7 @@ const (
 	chartWidth, chartHeight = 960, 420
 	left, right             = 50, 20
 	top, bottom             = 70, 40
-	// worst is the imbalance at the upper edge.
+	// worst is the imbalance at the top of the y axis.
 	worst = 2.5
 )
 
@@ -80,7 +80,7 @@ func (c *chart) svg() string {
 		{"leases", "#1b9e77", func(i Imbalance) float64 { return i.Leases }},
 		{"replicas", "#000000", func(i Imbalance) float64 { return i.Replicas }},
 	}
-	// At most so many points a line: more can't be told apart.
+	// Draw about one point per pixel.
 	step := max(1, len(c.at)/chartWidth)
 	for i, l := range lines {
 		fmt.Fprintf(&b, `<polyline fill="none" stroke="%s" stroke-width="1.5" points="`, l.color)

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// event is something that happens to a cluster that has settled.
+// event is a change that is applied to a balanced cluster.
 type event struct {
 	name  string
 	cause func(s *Simulation)
@@ -24,11 +24,11 @@ type outcome struct {
 	danger, end    Danger
 	figures        Figures
 	settled        time.Duration
-	repaired       time.Duration // when no range was short of a replica any more
+	repaired       time.Duration // time until no range was under-replicated
 	computeSeconds float64
 }
 
-// story is what happens to a cluster of the size, one event after the other.
+// story returns the sequence of events for a cluster of the given size.
 func story(t testing.TB, nodes, ranges int) []event {
 	span := func(from, to int) []int {
 		var all []int
@@ -57,15 +57,13 @@ func story(t testing.TB, nodes, ranges int) []event {
 	}
 }
 
-// sigma is how unlike the ranges' loads are: the hottest of a thousand has forty
-// times the mean.
+// sigma sets the skew of the ranges' loads. The hottest of a thousand ranges has forty times the mean load.
 const sigma = 1.2
 
-// capacityFor returns the size of a disk of which the ranges, 32 MiB each on
-// average, fill three fifths.
+// capacityFor returns the disk size at which ranges of 32 MiB on average fill 60% of each disk.
 func capacityFor(nodes, ranges int) int64 { return int64(ranges) * 3 * 32 << 20 / int64(nodes) * 5 / 3 }
 
-// tell runs the story and returns its table and the imbalance over time.
+// tell simulates the story and returns the outcomes and the imbalance over time.
 func tell(t testing.TB, nodes, ranges int) ([]outcome, *chart) {
 	t.Helper()
 	s := New(Config{
@@ -116,7 +114,7 @@ func tell(t testing.TB, nodes, ranges int) ([]outcome, *chart) {
 	return all, c
 }
 
-// TestStory is the document's story, scaled down.
+// TestStory runs the documented scenario on a smaller cluster.
 func TestStory(t *testing.T) {
 	outcomes, _ := tell(t, 60, 12_000)
 	for _, o := range outcomes {
@@ -126,8 +124,7 @@ func TestStory(t *testing.T) {
 	}
 }
 
-// TestDocument writes docs/allocator.md and its chart into the directory that
-// $CAIRN_ALLOCATOR_DOC names.
+// TestDocument writes allocator.md and its chart to the directory $CAIRN_ALLOCATOR_DOC.
 func TestDocument(t *testing.T) {
 	dir := os.Getenv("CAIRN_ALLOCATOR_DOC")
 	if dir == "" {
@@ -195,12 +192,12 @@ Ranges that lost their quorum when several nodes died at once (two of three repl
 	return b.String()
 }
 
-// minutes writes a time without its seconds.
+// minutes formats a duration, rounded to minutes.
 func minutes(d time.Duration) string {
 	return strings.TrimSuffix(max(d, time.Minute).Round(time.Minute).String(), "0s")
 }
 
-// thousands writes a number in groups of three digits.
+// thousands formats a number with thousands separators.
 func thousands(n int) string {
 	text := fmt.Sprint(n)
 	for i := len(text) - 3; i > 0; i -= 3 {

@@ -1,16 +1,14 @@
-// Package simulator runs kv/allocator's decisions for clusters of any size in
-// virtual time: nodes die, join, are decommissioned, disks fill, load shifts.
-// It shows that the decisions converge, how fast, and at what cost;
-// docs/allocator.md is written by it (make allocator-sim).
+// Package simulator runs the allocator on clusters of any size in virtual time, while nodes fail, join and are
+// decommissioned, disks fill up and load shifts. It shows that the allocator converges, and measures how long that
+// takes and how much data moves. "make allocator-sim" writes the results to docs/benchmarks/allocator.md.
 //
-//	step: figures ─→ Picture ─→ Plan and PlanLease for the ranges whose turn it is
+//	step: metrics ─→ ClusterView ─→ Plan and PlanLease for the ranges that are due
 //	        ↑                                │
-//	        └── replicas, leases, bytes ←────┘ as far as snapshots' rates allow
+//	        └── replicas, leases, bytes ←────┘ limited by the snapshot rate
 //
-// All stores decide by the figures of the step's beginning, as nodes do by what
-// they last heard; what they decide at once they learn of in the next step.
-// The same seed gives the same run. Each action is checked against what must
-// always hold; see Simulation.check.
+// All stores decide from the metrics at the start of a step, just as real nodes decide from the last gossip. They see
+// each other's decisions in the next step. A run is determined by its seed. Simulation.check verifies every action
+// against the allocator's invariants.
 package simulator
 
 import (
@@ -23,25 +21,23 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// Step is how much virtual time passes at once, and so how old a store's
-// knowledge of the others gets.
+// Step is the virtual duration of one step, and therefore the maximum age of the metrics.
 const Step = 10 * time.Second
 
-// Pace of what stores do.
+// These constants set the rate at which stores work.
 const (
-	// sweep is the time in which a leaseholder looks at each of its ranges once,
-	// without a cause.
+	// sweep is the interval at which a leaseholder examines each of its ranges.
 	sweep = 10 * time.Minute
-	// snapshotBytes is what a store sends and receives in a step: 64 MiB/s.
+	// snapshotBytes is how much a store can send, and receive, in one step. It corresponds to 64 MiB/s.
 	snapshotBytes = 64 << 20 * int64(Step/time.Second)
-	// balanceShare of that is for moves that only even things out.
+	// balanceShare is the fraction of snapshotBytes that rebalancing may use.
 	balanceShare = 0.5
 )
 
-// maxReplicas bounds a range's replicas, so that a range is of one size.
+// maxReplicas limits a range's replicas, so that simulatedRange has a fixed size.
 const maxReplicas = 5
 
-// simulatedRange is a range in little memory.
+// simulatedRange is a compact representation of a range.
 type simulatedRange struct {
 	kib      int32
 	load     float32
@@ -55,59 +51,59 @@ type simulatedRange struct {
 type Node struct {
 	Locality allocator.Locality
 	Capacity int64 // bytes
-	// Foreign is what else fills the disk, in bytes.
+	// Foreign is the number of bytes that other files occupy on the disk.
 	Foreign int64
 
 	used                  int64
 	ranges, leases        int
 	load                  float64
-	died                  time.Duration // -1: alive
+	died                  time.Duration // time of death, or -1 if the node is alive
 	decommissioning, gone bool
 
-	// What a step still allows.
+	// These are the remaining budgets of the current step.
 	sends, receives int64
 	leasesLeft      int
 }
 
-// Config is what a simulation begins with.
+// Config describes the initial state of a simulation.
 type Config struct {
 	Seed              uint64
 	Nodes             []Node
 	Ranges            int
 	ReplicationFactor int
-	// Bytes and Load give each range's size, in KiB, and its requests a second.
+	// Bytes generates each range's size in KiB, and Load its requests per second.
 	Bytes func(*rand.Rand) int32
 	Load  func(*rand.Rand) float32
-	// Placed: the ranges begin with all their replicas, at random places of
-	// different zones; else with one, on the first node.
+	// If Placed is true, each range starts fully replicated on random nodes in different zones. Otherwise it starts
+	// with one replica on the first node.
 	Placed bool
 }
 
-// Figures are what has been done since the simulation began.
+// Figures counts the work done since the simulation began.
 type Figures struct {
-	Moves      int   // replicas made
-	Leases     int   // leases moved to even them out or to make room
-	BytesMoved int64 // by snapshots
+	Moves      int   // replicas created
+	Leases     int   // leases transferred
+	BytesMoved int64 // bytes sent in snapshots
 }
 
-// Simulation is a running one. It is not safe for concurrent use.
+// Simulation is a simulated cluster. It is not safe for concurrent use.
 type Simulation struct {
 	config  Config
 	random  *rand.Rand
 	now     time.Duration
 	nodes   []Node
 	ranges  []simulatedRange
-	pending []int32 // ranges that are looked at before others
-	cursor  int     // where the sweep stands
+	pending []int32 // ranges to examine in the next step
+	cursor  int     // next range of the periodic sweep
 	stores  []allocator.Store
-	// Figures so far; lastAction is when something was last done.
+	// figures counts the work so far. lastAction is the time of the most recent action.
 	figures    Figures
 	lastAction time.Duration
 	scratch    allocator.Range
 	err        error
 }
 
-// New returns a simulation at the time 0.
+// New returns a simulation at time 0.
 func New(c Config) *Simulation {
 	if c.ReplicationFactor == 0 {
 		c.ReplicationFactor = allocator.DefaultReplicationFactor
@@ -203,7 +199,7 @@ func (s *Simulation) Join(nodes ...Node) {
 	}
 }
 
-// Kill stops nodes for good. Leases that they held are taken over.
+// Kill stops nodes permanently. Other replicas acquire their leases.
 func (s *Simulation) Kill(nodes ...int) {
 	for _, n := range nodes {
 		s.nodes[n].died = s.now
@@ -223,7 +219,7 @@ func (s *Simulation) Kill(nodes ...int) {
 	}
 }
 
-// Decommission begins to empty nodes. They are gone when they are empty.
+// Decommission starts decommissioning nodes. Each is removed when it has no replicas left.
 func (s *Simulation) Decommission(nodes ...int) {
 	for _, n := range nodes {
 		s.nodes[n].decommissioning = true
@@ -231,7 +227,7 @@ func (s *Simulation) Decommission(nodes ...int) {
 	s.look(func(n *Node) bool { return n.decommissioning && !n.gone })
 }
 
-// Fill puts other files on nodes' disks until the share is used.
+// Fill adds other files to the nodes' disks until the fraction share is used.
 func (s *Simulation) Fill(share float64, nodes ...int) {
 	for _, at := range nodes {
 		n := &s.nodes[at]
@@ -248,7 +244,7 @@ func (s *Simulation) Heat(from, to int, factor float32) {
 	}
 }
 
-// look has the leaseholders look at the ranges with a replica on such a node.
+// look queues the ranges that have a replica on a node for which concerns returns true.
 func (s *Simulation) look(concerns func(*Node) bool) {
 	for i := range s.ranges {
 		r := &s.ranges[i]
@@ -261,7 +257,7 @@ func (s *Simulation) look(concerns func(*Node) bool) {
 	}
 }
 
-// picture is what all stores know at the beginning of a step.
+// view returns the view that all stores have at the start of a step.
 func (s *Simulation) picture() *allocator.Picture {
 	s.stores = s.stores[:0]
 	for i := range s.nodes {
@@ -281,8 +277,7 @@ func (s *Simulation) picture() *allocator.Picture {
 	})
 }
 
-// Advance runs one step. It returns an error when an action breaks what must
-// hold.
+// Advance runs one step. It returns an error if an action violates an invariant.
 func (s *Simulation) Advance() error {
 	for i := range s.nodes {
 		n := &s.nodes[i]
@@ -319,8 +314,8 @@ func (s *Simulation) Advance() error {
 	return s.err
 }
 
-// consider does for one range what its leaseholder would. It reports whether the
-// range is to be looked at again in the next step.
+// consider plans one range as its leaseholder would. It reports whether the range must be examined again in the next
+// step.
 func (s *Simulation) consider(p *allocator.Picture, i int32) (again bool) {
 	r := &s.ranges[i]
 	if s.err != nil || s.nodes[r.replicas[r.lease]].died >= 0 {
@@ -346,17 +341,17 @@ func (s *Simulation) consider(p *allocator.Picture, i int32) (again bool) {
 		return false
 	}
 	s.carryOut(r, a)
-	// What only evens things out waits for the range's next turn.
+	// Further rebalancing waits for the next sweep.
 	return a.Urgency > allocator.Balance
 }
 
-// carryOut applies an action, if the step still allows it.
+// carryOut applies an action if the step's budgets allow it.
 func (s *Simulation) carryOut(r *simulatedRange, a allocator.Action) {
 	holder := &s.nodes[r.replicas[r.lease]]
 	if a.Kind == allocator.TransferLease {
 		if a.Urgency == allocator.Balance {
 			if holder.leasesLeft <= 0 {
-				return // there will be others
+				return // A later step can transfer another lease.
 			}
 			holder.leasesLeft--
 		}
@@ -395,10 +390,9 @@ func (s *Simulation) carryOut(r *simulatedRange, a allocator.Action) {
 	s.lastAction = s.now
 }
 
-// check finds an action that must never be: one that leaves the range without a
-// quorum, puts two replicas on a node, places one where none belongs, takes the
-// leaseholder away, gives the lease to who can't have it, or narrows the
-// spread of a range that isn't being repaired.
+// check returns an error if an action would lose the range's quorum, put two replicas on one node, add a replica to an
+// unsuitable store, remove the leaseholder, transfer the lease to an unsuitable store, or reduce diversity for the sake
+// of rebalancing.
 func (s *Simulation) check(r *simulatedRange, a allocator.Action) error {
 	var after []int16
 	removed := map[int16]bool{}
@@ -442,7 +436,7 @@ func (s *Simulation) check(r *simulatedRange, a allocator.Action) error {
 	return nil
 }
 
-// spread is the sum of the pairs' diversities.
+// spread returns the sum of the nodes' pairwise diversities.
 func (s *Simulation) spread(nodes []int16) float64 {
 	sum := 0.0
 	for i, a := range nodes {
@@ -453,8 +447,8 @@ func (s *Simulation) spread(nodes []int16) float64 {
 	return sum
 }
 
-// Settle runs until nothing has been done for a whole sweep, and returns how
-// long it took to the last action; an error after longer than limit.
+// Settle runs until a whole sweep has passed without an action, and returns the time until the last action. It returns
+// an error if that takes longer than limit. watch, if not nil, is called after each step.
 func (s *Simulation) Settle(limit time.Duration, watch func()) (time.Duration, error) {
 	begin := s.now
 	s.lastAction = begin
@@ -477,17 +471,16 @@ func (s *Simulation) Settle(limit time.Duration, watch func()) (time.Duration, e
 	return s.lastAction - begin, nil
 }
 
-// Now returns the virtual time, Figures what was done so far.
+// Now returns the virtual time.
 func (s *Simulation) Now() time.Duration { return s.now }
 
-// Figures returns what was done so far.
+// Figures returns the work done so far.
 func (s *Simulation) Figures() Figures { return s.figures }
 
-// Imbalance is the largest store's share over the mean, of the stores that stay:
-// 1 is perfectly even.
+// Imbalance is the ratio of the maximum to the mean over the active stores. A value of 1 is perfectly balanced.
 type Imbalance struct{ Replicas, Leases, Bytes, Load float64 }
 
-// Imbalance returns the present one.
+// Imbalance returns the current imbalance.
 func (s *Simulation) Imbalance() Imbalance {
 	var most, sum [4]float64
 	n := 0.0
@@ -510,22 +503,22 @@ func (s *Simulation) Imbalance() Imbalance {
 	return Imbalance{ratio(0), ratio(1), ratio(2), ratio(3)}
 }
 
-// Danger counts ranges that should be better off.
+// Danger counts the ranges that are at risk.
 type Danger struct {
-	// Short have fewer live replicas than the replication factor.
+	// Short counts ranges with fewer live replicas than the replication factor.
 	Short int
-	// NoQuorum have lost most of their replicas.
+	// NoQuorum counts ranges that have lost their quorum.
 	NoQuorum int
-	// OneRegion would lose their quorum with one region: what the localities' first
-	// tier names.
+	// OneRegion counts ranges that would lose their quorum if one region failed. A region is the first tier of a
+	// locality.
 	OneRegion int
-	// Leaving have a quorum, and a replica on a node that is being decommissioned.
+	// Leaving counts ranges that have a quorum and a replica on a decommissioning node.
 	Leaving int
-	// Fullest is the fullest disk's used share.
+	// Fullest is the used fraction of the fullest disk.
 	Fullest float64
 }
 
-// Danger returns the present one.
+// Danger returns the current counts.
 func (s *Simulation) Danger() Danger {
 	var d Danger
 	region := make([]int, len(s.nodes))
@@ -576,8 +569,7 @@ func (s *Simulation) Danger() Danger {
 	return d
 }
 
-// Skewed returns loads that differ by orders of magnitude (log-normal), with the
-// mean.
+// Skewed returns a generator of log-normally distributed loads with the given mean.
 func Skewed(mean, sigma float64) func(*rand.Rand) float32 {
 	return func(r *rand.Rand) float32 {
 		return float32(mean * math.Exp(sigma*r.NormFloat64()-sigma*sigma/2))

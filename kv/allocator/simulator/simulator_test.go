@@ -15,7 +15,7 @@ func uniform(low, high int32) func(*rand.Rand) int32 {
 	return func(r *rand.Rand) int32 { return low + r.Int32N(high-low) }
 }
 
-// zoned returns count nodes over regions × zones.
+// zoned returns count nodes that are distributed over regions × zones localities.
 func zoned(t testing.TB, count, regions, zones int, capacity int64) []Node {
 	var nodes []Node
 	for i := range count {
@@ -32,8 +32,8 @@ func zoned(t testing.TB, count, regions, zones int, capacity int64) []Node {
 	return nodes
 }
 
-// TestRandomClustersConverge runs small clusters from seeds: whatever happens,
-// each action keeps what must hold, and it ends.
+// TestRandomClustersConverge simulates small clusters with random events. Every action must preserve the invariants,
+// and the cluster must settle.
 func TestRandomClustersConverge(t *testing.T) {
 	first, count := uint64(1), 60
 	if text := os.Getenv("CAIRN_SIM_SEED"); text != "" {
@@ -92,7 +92,7 @@ func randomCluster(t *testing.T, seed uint64) error {
 	return nil
 }
 
-// evenAndSpread checks what a settled cluster of stores alike must look like.
+// evenAndSpread checks that a settled cluster of identical stores is balanced and diverse.
 func evenAndSpread(s *Simulation, regions, zones int, whole bool) error {
 	if !whole {
 		return nil
@@ -114,7 +114,7 @@ func evenAndSpread(s *Simulation, regions, zones int, whole bool) error {
 	return nil
 }
 
-// TestSameSeedSameRun: a run is a function of its seed.
+// TestSameSeedSameRun checks that a run is determined by its seed.
 func TestSameSeedSameRun(t *testing.T) {
 	run := func() (Figures, Imbalance) {
 		s := New(Config{
