@@ -16,7 +16,7 @@ import (
 // the decisions for one range per line.
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
-		var p *Picture
+		var p *ClusterView
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			switch d.Cmd {
 			case "stores":
@@ -26,7 +26,7 @@ func TestScripts(t *testing.T) {
 				for _, line := range lines(d.Input) {
 					stores = append(stores, parseStore(t, line))
 				}
-				p = NewPicture(stores, o)
+				p = NewClusterView(stores, o)
 				return fmt.Sprintf("%d stores, %d take replicas, wanted: %d\n", len(stores), p.takers, p.Wanted(1))
 			case "spare":
 				var spare []string
@@ -210,7 +210,7 @@ func TestLocalities(t *testing.T) {
 
 // BenchmarkPlan plans one range in a balanced cluster of 1,000 nodes.
 func BenchmarkPlan(b *testing.B) {
-	p, ranges := benchmarkPicture()
+	p, ranges := benchmarkView()
 	b.ReportAllocs()
 	for i := 0; b.Loop(); i++ {
 		r := &ranges[i%len(ranges)]
@@ -219,7 +219,7 @@ func BenchmarkPlan(b *testing.B) {
 	}
 }
 
-func benchmarkPicture() (*Picture, []Range) {
+func benchmarkView() (*ClusterView, []Range) {
 	var stores []Store
 	for i := range 1000 {
 		l, _ := ParseLocality(fmt.Sprintf("region=%d,zone=%d", i%3, i/3%3))
@@ -240,5 +240,5 @@ func benchmarkPicture() (*Picture, []Range) {
 		}
 		r.Leaseholder = r.Replicas[0].Store
 	}
-	return NewPicture(stores, Options{}), ranges
+	return NewClusterView(stores, Options{}), ranges
 }

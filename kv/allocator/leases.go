@@ -8,7 +8,7 @@ import (
 )
 
 // PlanLease decides whether the leaseholder of r should transfer its lease. It does not retain r.
-func (p *Picture) PlanLease(r *Range) Action {
+func (p *ClusterView) PlanLease(r *Range) Action {
 	at, known := p.byID[r.Leaseholder]
 	if !known || len(r.Replicas) < 2 || len(r.Replicas) > maxVoters {
 		return Action{}
@@ -20,7 +20,7 @@ func (p *Picture) PlanLease(r *Range) Action {
 		return Action{}
 	}
 	x := &p.scratch
-	*x = plan{Picture: p, r: r}
+	*x = plan{ClusterView: p, r: r}
 	for i := range r.Replicas {
 		if r.Replicas[i].Type.VotesNew() {
 			m := member{ReplicaDescriptor: r.Replicas[i]}
@@ -41,7 +41,7 @@ func (p *Picture) PlanLease(r *Range) Action {
 }
 
 // SparesLeases reports whether PlanLease may move any lease that a store holds.
-func (p *Picture) SparesLeases(id kvpb.StoreID) bool {
+func (p *ClusterView) SparesLeases(id kvpb.StoreID) bool {
 	at, known := p.byID[id]
 	if !known {
 		return false
@@ -64,7 +64,7 @@ func (x *plan) leaseByCount(holder *store, gap int) Action {
 		return holder.Leases-s.Leases >= gap &&
 			(x.r.Load == 0 || load < minLoad || load <= holder.Load-x.r.Load || load <= x.meanLoad*(1+evenLoadShare/2))
 	})
-	if to == nil || !x.turn(x.r.ID, (x.meanLeases-float64(to.Leases)+1)/max(x.givers, 1)) {
+	if to == nil || !x.sampled(x.r.ID, (x.meanLeases-float64(to.Leases)+1)/max(x.givers, 1)) {
 		return Action{}
 	}
 	return Action{
@@ -86,7 +86,7 @@ func (x *plan) leaseByLoad(holder *store) Action {
 			to = s
 		}
 	}
-	if to == nil || !x.turn(x.r.ID, x.loadShare(to)) {
+	if to == nil || !x.sampled(x.r.ID, x.loadShare(to)) {
 		return Action{}
 	}
 	return Action{
@@ -97,7 +97,7 @@ func (x *plan) leaseByLoad(holder *store) Action {
 }
 
 // overloaded reports whether a store's load is significantly above the mean.
-func (p *Picture) overloaded(s *store) bool {
+func (p *ClusterView) overloaded(s *store) bool {
 	return s.Load > p.meanLoad*(1+evenLoadShare/2)+minLoad
 }
 

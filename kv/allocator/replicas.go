@@ -26,7 +26,7 @@ func (m *member) state() State {
 
 // plan holds the working state for planning one range.
 type plan struct {
-	*Picture
+	*ClusterView
 	r       *Range
 	members [maxVoters]member
 	voters  []member // prefix of members that holds the voters
@@ -34,9 +34,9 @@ type plan struct {
 }
 
 // Plan returns the next replica change that the leaseholder of r should carry out. It does not retain r.
-func (p *Picture) Plan(r *Range) Action {
+func (p *ClusterView) Plan(r *Range) Action {
 	x := &p.scratch
-	*x = plan{Picture: p, r: r}
+	*x = plan{ClusterView: p, r: r}
 	for _, m := range r.Replicas {
 		if m.Type != kvpb.Voter {
 			return Action{
@@ -48,10 +48,10 @@ func (p *Picture) Plan(r *Range) Action {
 	if len(r.Replicas) == 0 || len(r.Replicas) > maxVoters {
 		return Action{}
 	}
-	x.look()
+	x.loadVoters()
 	answering := 0
 	for i := range x.voters {
-		if s := x.voters[i].store; s != nil && s.answers() {
+		if s := x.voters[i].store; s != nil && s.canVote() {
 			answering++
 		}
 	}
@@ -65,7 +65,7 @@ func (p *Picture) Plan(r *Range) Action {
 }
 
 // loadVoters fills in the range's voters and their diversities.
-func (x *plan) look() {
+func (x *plan) loadVoters() {
 	for i, d := range x.r.Replicas {
 		x.members[i] = member{ReplicaDescriptor: d}
 		if at, known := x.byID[d.Store]; known {
@@ -130,7 +130,7 @@ func (x *plan) suits(s *store, without int, fits func(*store) bool) bool {
 			return false
 		}
 	}
-	return s.takes() && (fits == nil || fits(s))
+	return s.acceptsReplicas() && (fits == nil || fits(s))
 }
 
 // widestTarget returns the store that maximizes the range's diversity if the voter at index without is removed, and the
@@ -274,7 +274,7 @@ func (x *plan) removeOne(wanted, answering int) Action {
 	for len(x.voters) > wanted || len(x.voters)%2 == 0 && len(x.voters) > 1 {
 		worst := -1
 		for i := range x.voters {
-			if x.voters[i].Store != x.r.Leaseholder && (worst < 0 || x.missedLess(i, worst)) {
+			if x.voters[i].Store != x.r.Leaseholder && (worst < 0 || x.lessValuable(i, worst)) {
 				worst = i
 			}
 		}
@@ -282,7 +282,7 @@ func (x *plan) removeOne(wanted, answering int) Action {
 			break
 		}
 		m := x.voters[worst]
-		if m.store != nil && m.store.answers() {
+		if m.store != nil && m.store.canVote() {
 			answering--
 		}
 		if 2*answering <= len(x.voters)-1 {
@@ -313,7 +313,7 @@ func (x *plan) recount() {
 }
 
 // lessValuable reports whether voter a should be removed before voter b.
-func (x *plan) missedLess(a, b int) bool {
+func (x *plan) lessValuable(a, b int) bool {
 	m, n := &x.voters[a], &x.voters[b]
 	if r, s := worth(m), worth(n); r != s {
 		return r < s
@@ -516,7 +516,7 @@ func (x *plan) followLoad() (Action, bool) {
 	from := x.voters[leaving].store
 	most := from.Ranges + x.evenRanges() - 3
 	to := x.bestSwap(leaving, most, func(s *store) bool { return x.relieves(holder, s) && x.fitsAfter(s) })
-	if to == nil || !x.turn(x.r.ID, x.loadShare(to)) {
+	if to == nil || !x.sampled(x.r.ID, x.loadShare(to)) {
 		return Action{}, false
 	}
 	return x.swap(leaving, to,

@@ -34,14 +34,14 @@ import (
 const (
 	firstSearch    = 2 * time.Millisecond
 	searchInterval = 50 * time.Millisecond
-	oftenSearches  = 10 // searches at searchInterval before slowing to maxInterval
+	fastSearches   = 10 // searches at searchInterval before slowing to maxInterval
 	maxInterval    = 400 * time.Millisecond
 	forceAfter     = 120 * time.Millisecond
 	// selfAbortAfter is how long a pusher relies on another transaction to break a cycle. Nodes that run different
 	// releases can disagree about the victim.
-	giveWayAfter = 900 * time.Millisecond
-	pushAgain    = time.Second
-	maxSearch    = 200 // transactions queried in one search
+	selfAbortAfter = 900 * time.Millisecond
+	pushAgain      = time.Second
+	maxSearch      = 200 // transactions queried in one search
 )
 
 // waitingPush is an entry in the transaction wait queue.
@@ -112,7 +112,7 @@ func (q *pushQueue) updated(t *kvpb.Transaction) {
 	for _, waiting := range q.byPushee {
 		for _, p := range waiting {
 			if p.pusher.ID == t.ID {
-				p.finish(nil, gaveWay(p, nil))
+				p.finish(nil, deadlockError(p, nil))
 			}
 		}
 	}
@@ -132,7 +132,7 @@ func (q *pushQueue) clear(from []byte, err error) {
 
 // deadlockError returns the error for a pusher that was aborted while it waited. Its coordinator is evidently alive, so
 // it must have been the victim of a deadlock.
-func gaveWay(p *waitingPush, cycle []kvpb.WaitEdge) error {
+func deadlockError(p *waitingPush, cycle []kvpb.WaitEdge) error {
 	if cycle == nil { // Another transaction found the cycle.
 		cycle = []kvpb.WaitEdge{{Waiter: p.pusher, Holder: p.push.Pushee, Wait: p.push.Wait}}
 	}
@@ -193,27 +193,27 @@ func (m *Manager) WaitForPush(ctx context.Context, push *kvpb.PushArgs, query Qu
 			continue
 		case <-search.C:
 		}
-		verdict, cycle, err := findCycle(ctx, push, query)
+		result, cycle, err := findCycle(ctx, push, query)
 		switch {
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
 		case err != nil:
 			m.logger.Debug("deadlock detection failed", "error", err)
-		case verdict == pusherAborted || verdict == pusherGivesWay:
-			return nil, gaveWay(p, cycle)
-		case verdict != noCycle && found.IsZero():
+		case result == pusherAborted || result == pusherIsVictim:
+			return nil, deadlockError(p, cycle)
+		case result != noCycle && found.IsZero():
 			found = time.Now()
-		case verdict == cycleElsewhereBroken && time.Since(found) >= giveWayAfter:
-			return nil, gaveWay(p, nil)
-		case verdict == pusheeGivesWay && time.Since(found) >= forceAfter:
+		case result == otherIsVictim && time.Since(found) >= selfAbortAfter:
+			return nil, deadlockError(p, nil)
+		case result == pusheeIsVictim && time.Since(found) >= forceAfter:
 			push.Force, push.Type = true, kvpb.PushAbort
 			return nil, nil
 		}
-		if verdict == noCycle && err == nil {
+		if result == noCycle && err == nil {
 			found = time.Time{}
 		}
 		interval := searchInterval
-		if searches++; searches > oftenSearches && verdict == noCycle {
+		if searches++; searches > fastSearches && result == noCycle {
 			interval = maxInterval
 		}
 		search.Reset(interval)
@@ -248,20 +248,20 @@ func (m *Manager) LookForCycle(pusher, pushee kvpb.TxnID) {
 }
 
 // searchResult is the outcome of a search for a cycle.
-type verdict int
+type searchResult int
 
 const (
-	noCycle verdict = iota
-	cycleElsewhereBroken
+	noCycle searchResult = iota
+	otherIsVictim
 	pusherAborted
-	pusherGivesWay
-	pusheeGivesWay
+	pusherIsVictim
+	pusheeIsVictim
 )
 
 // findCycle searches the waits-for graph backwards from the pusher, breadth first, and chooses the victim of the first
 // cycle that it finds. The returned edges start at the victim. If the victim is not the pusher, findCycle tells the
 // victim to search too.
-func findCycle(ctx context.Context, push *kvpb.PushArgs, query QueryTxn) (verdict, []kvpb.WaitEdge, error) {
+func findCycle(ctx context.Context, push *kvpb.PushArgs, query QueryTxn) (searchResult, []kvpb.WaitEdge, error) {
 	type step struct {
 		Waiter
 		from   int          // index of the step whose transaction this one waits for
@@ -270,7 +270,7 @@ func findCycle(ctx context.Context, push *kvpb.PushArgs, query QueryTxn) (verdic
 	path := []step{{Waiter: Waiter{push.Pusher, push.Wait}, from: -1}}
 	if path[0].is(push.Pushee.ID) {
 		// The pusher waits for its own companion, which cannot end before the pusher does.
-		return pusherGivesWay, []kvpb.WaitEdge{{Waiter: push.Pusher, Holder: push.Pushee, Wait: push.Wait}}, nil
+		return pusherIsVictim, []kvpb.WaitEdge{{Waiter: push.Pusher, Holder: push.Pushee, Wait: push.Wait}}, nil
 	}
 	seen := map[kvpb.TxnID]bool{push.Pusher.ID: true}
 	for i := 0; i < len(path) && i < maxSearch; i++ {
@@ -303,14 +303,14 @@ func findCycle(ctx context.Context, push *kvpb.PushArgs, query QueryTxn) (verdic
 						Waiter: path[at].Txn, Holder: path[at].holder, Wait: path[at].Wait,
 					})
 				}
-				verdict, cycle := judge(cycle, push)
-				if verdict != pusherGivesWay {
+				result, cycle := chooseVictim(cycle, push)
+				if result != pusherIsVictim {
 					_, _, err := query(ctx, &kvpb.PushArgs{
 						Pusher: cycle[0].Waiter, Pushee: cycle[0].Holder, Force: true,
 					})
-					return verdict, cycle, err
+					return result, cycle, err
 				}
-				return verdict, cycle, nil
+				return result, cycle, nil
 			}
 		}
 	}
@@ -328,7 +328,7 @@ func (w *Waiter) is(id kvpb.TxnID) bool {
 }
 
 // chooseVictim chooses the transaction that must abort or yield, and rotates the cycle so that it comes first.
-func judge(cycle []kvpb.WaitEdge, push *kvpb.PushArgs) (verdict, []kvpb.WaitEdge) {
+func chooseVictim(cycle []kvpb.WaitEdge, push *kvpb.PushArgs) (searchResult, []kvpb.WaitEdge) {
 	youngest := 0
 	for i := range cycle {
 		yields, chosenYields := kvpb.CanYield(cycle, i), kvpb.CanYield(cycle, youngest)
@@ -339,11 +339,11 @@ func judge(cycle []kvpb.WaitEdge, push *kvpb.PushArgs) (verdict, []kvpb.WaitEdge
 	cycle = slices.Concat(cycle[youngest:], cycle[:youngest])
 	switch {
 	case cycle[0].Waiter.ID == push.Pusher.ID:
-		return pusherGivesWay, cycle
+		return pusherIsVictim, cycle
 	case cycle[0].Waiter.ID == push.Pushee.ID && len(cycle[0].Wait.Companions) == 0 && !kvpb.CanYield(cycle, 0):
-		return pusheeGivesWay, cycle
+		return pusheeIsVictim, cycle
 	default:
-		return cycleElsewhereBroken, cycle
+		return otherIsVictim, cycle
 	}
 }
 

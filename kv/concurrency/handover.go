@@ -41,7 +41,7 @@ func (m *Manager) HandOver() (held []byte, txns []kvpb.TxnMeta) {
 		n := 0
 		for i := range l.holders {
 			h := &l.holders[i]
-			if h.taken == ([kvpb.LockUpdate]taking{}) || m.table.finished.get(h.txn.ID) != nil {
+			if h.taken == ([kvpb.LockUpdate]acquisitions{}) || m.table.finished.get(h.txn.ID) != nil {
 				continue
 			}
 			at, known := index[h.txn.ID]
@@ -106,7 +106,7 @@ func (m *Manager) TakeOver(held []byte) error {
 				h = &l.holders[len(l.holders)-1]
 			}
 			for s := range h.taken {
-				if h.taken[s] = (taking{int32(r.uint()), int32(r.uint())}); h.taken[s].first != 0 {
+				if h.taken[s] = (acquisitions{int32(r.uint()), int32(r.uint())}); h.taken[s].first != 0 {
 					h.strength = max(h.strength, kvpb.LockStrength(s+1))
 				}
 			}

@@ -34,11 +34,11 @@ type Request struct {
 	// that resolve intents.
 	NoLockTable bool
 	// NoWait makes the request fail with ErrWouldBlock instead of waiting for a latch or a lock.
-	AtOnce bool
+	NoWait bool
 }
 
 // ErrWouldBlock is returned for a request with NoWait set that would have to wait.
-var ErrInTheWay = errors.New("request would block on a latch or lock")
+var ErrWouldBlock = errors.New("request would block on a latch or lock")
 
 // Guard represents a request's latches and its positions in lock queues, from Sequence until Finish. It must not be
 // used after Finish.
@@ -53,7 +53,7 @@ type Guard struct {
 	latched bool
 	done    chan struct{} // closed when the latches are released; allocated by the first waiter
 
-	places          []*lock // locks in whose queues the request has a position
+	queued          []*lock // locks in whose queues the request has a position
 	blocked         *lock   // lock that the request is waiting for
 	blockedStrength kvpb.LockStrength
 	toResolve       []finishedIntents
@@ -135,7 +135,7 @@ func (g *Guard) SkipsLocked(key []byte) bool {
 // serves locking reads with a limit, which can end before their span does. Such reads declare only the locks that they
 // have reached, so that they do not wait for rows that they will not return. The caller must hold the request's
 // latches.
-func (g *Guard) Meets(a LockAccess) []byte {
+func (g *Guard) FirstConflict(a LockAccess) []byte {
 	g.manager.mu.Lock()
 	defer g.manager.mu.Unlock()
 	for _, l := range g.manager.table.in(a.Span) {
@@ -219,8 +219,8 @@ func (m *Manager) Sequence(ctx context.Context, g *Guard, r Request) (*Guard, er
 		case err != nil:
 		case decided == proceed:
 			return g, nil
-		case r.AtOnce:
-			err = ErrInTheWay
+		case r.NoWait:
+			err = ErrWouldBlock
 		case decided == resolve:
 			err = m.resolveFinished(ctx, g)
 		default:
@@ -251,10 +251,10 @@ func (m *Manager) latchAndScan(ctx context.Context, g *Guard) (decision, error) 
 	}
 	g.waits = m.latches.insert(g, g.waits[:0])
 	g.latched = true
-	if len(g.waits) > 0 && g.request.AtOnce {
+	if len(g.waits) > 0 && g.request.NoWait {
 		clear(g.waits)
 		m.mu.Unlock()
-		return proceed, ErrInTheWay // Finish drops the latches
+		return proceed, ErrWouldBlock // Finish drops the latches
 	}
 	if len(g.waits) > 0 {
 		ends := make([]chan struct{}, len(g.waits))
@@ -326,7 +326,7 @@ func (m *Manager) Finish(g *Guard) {
 	}
 	m.mu.Lock()
 	m.unlatchLocked(g)
-	if g.blocked != nil || len(g.places) > 0 {
+	if g.blocked != nil || len(g.queued) > 0 {
 		m.table.leave(g)
 	}
 	m.mu.Unlock()
@@ -334,7 +334,7 @@ func (m *Manager) Finish(g *Guard) {
 		g.latches[i] = heldLatch{}
 	}
 	// The channels are not pooled, because a channel must not outlive the synctest bubble that created it.
-	*g = Guard{latches: g.latches[:0], places: g.places[:0], waits: g.waits[:0]}
+	*g = Guard{latches: g.latches[:0], queued: g.queued[:0], waits: g.waits[:0]}
 	guards.Put(g)
 }
 

@@ -27,7 +27,7 @@ type script struct {
 	mu      sync.Mutex
 	guards  map[string]*Guard
 	cancels map[string]context.CancelFunc
-	news    []string
+	events  []string
 	pushes  map[string]*pushResult // waiting pushes, by pushee
 	waiting map[string][]string    // waiters on other ranges, by pushee
 }
@@ -38,10 +38,10 @@ type pushResult struct {
 	done   chan struct{}
 }
 
-func (s *script) tell(format string, arguments ...any) {
+func (s *script) report(format string, arguments ...any) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.news = append(s.news, fmt.Sprintf(format, arguments...))
+	s.events = append(s.events, fmt.Sprintf(format, arguments...))
 }
 
 func (s *script) name(id kvpb.TxnID) string {
@@ -60,7 +60,7 @@ func (s *script) Push(ctx context.Context, args *kvpb.PushArgs) (*kvpb.Transacti
 		by = s.name(args.Pusher.ID)
 	}
 	name := s.name(pushee.ID)
-	s.tell("%s pushes %s (%s)", by, name, []string{"timestamp", "abort", "touch"}[kind])
+	s.report("%s pushes %s (%s)", by, name, []string{"timestamp", "abort", "touch"}[kind])
 	if kind == kvpb.PushTouch {
 		if t := s.txns[name]; t.Status == kvpb.Pending {
 			return nil, &kvpb.TransactionPushError{Pushee: *t}
@@ -85,7 +85,7 @@ func (s *script) Push(ctx context.Context, args *kvpb.PushArgs) (*kvpb.Transacti
 	if pushed != nil {
 		return pushed, nil // The same command canceled the push and gave it a result.
 	}
-	s.tell("%s's push of %s is given up", by, name)
+	s.report("%s's push of %s is given up", by, name)
 	return nil, ctx.Err()
 }
 
@@ -96,7 +96,7 @@ func (s *script) Resolve(_ context.Context, spans []kvpb.Span, txn *kvpb.Transac
 		names = append(names, string(span.Key))
 		s.m.LocksResolved(&kvpb.ResolveArgs{Txn: txn.TxnMeta, Status: txn.Status}, span)
 	}
-	s.tell("resolve %s of %s", strings.Join(names, ","), s.name(txn.ID))
+	s.report("resolve %s of %s", strings.Join(names, ","), s.name(txn.ID))
 	return nil
 }
 
@@ -164,13 +164,13 @@ func (s *script) sequence(name string, g *Guard, r Request) {
 	go func() {
 		g, err := s.m.Sequence(ctx, g, r)
 		if err != nil {
-			s.tell("%s: %s", name, describe(err))
+			s.report("%s: %s", name, describe(err))
 			return
 		}
 		s.mu.Lock()
 		s.guards[name] = g
 		s.mu.Unlock()
-		s.tell("%s goes on", name)
+		s.report("%s goes on", name)
 	}()
 }
 
@@ -298,7 +298,7 @@ func (s *script) run(d *datadriven.TestData) string {
 		s.m.LeaseLost()
 		s.m = newManager(Config{Pusher: s})
 		if held == nil {
-			s.tell("nothing is handed over")
+			s.report("nothing is handed over")
 		} else if err := s.m.TakeOver(held); err != nil {
 			s.t.Fatal(err)
 		}
@@ -325,9 +325,9 @@ func (s *script) run(d *datadriven.TestData) string {
 	synctest.Wait()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	slices.Sort(s.news)
-	out := strings.Join(s.news, "\n")
-	s.news = nil
+	slices.Sort(s.events)
+	out := strings.Join(s.events, "\n")
+	s.events = nil
 	if out == "" {
 		return "ok\n"
 	}
@@ -359,13 +359,13 @@ func (s *script) waitForPush(pusher, pushee *kvpb.Transaction) {
 		what := fmt.Sprintf("%s's push of %s", s.name(pusher.ID), s.name(pushee.ID))
 		switch {
 		case err != nil:
-			s.tell("%s: %s", what, describe(err))
+			s.report("%s: %s", what, describe(err))
 		case t != nil:
-			s.tell("%s: status %d", what, t.Status)
+			s.report("%s: status %d", what, t.Status)
 		case args.Force:
-			s.tell("%s: again, with force", what)
+			s.report("%s: again, with force", what)
 		default:
-			s.tell("%s: again", what)
+			s.report("%s: again", what)
 		}
 	}()
 }

@@ -40,7 +40,7 @@ type waitState struct {
 }
 
 // currentWait returns the state of the request's wait.
-func (m *Manager) look(g *Guard) (waitState, error) {
+func (m *Manager) currentWait(g *Guard) (waitState, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if g.failed != nil {
@@ -72,7 +72,7 @@ func (m *Manager) waitForLock(ctx context.Context, g *Guard, limits *waitLimits)
 	}
 	g.since = time.Now()
 	m.mu.Unlock()
-	state, err := m.look(g)
+	state, err := m.currentWait(g)
 	if err != nil || state.over {
 		return err
 	}
@@ -90,7 +90,7 @@ func (m *Manager) waitForLock(ctx context.Context, g *Guard, limits *waitLimits)
 				Key: state.key, Holder: state.blocker.txn, Timeout: g.request.LockTimeout,
 			}
 		case <-delay.C:
-			next, err := m.look(g)
+			next, err := m.currentWait(g)
 			if err != nil || next.over {
 				return err
 			}
@@ -107,7 +107,7 @@ func (m *Manager) waitForLock(ctx context.Context, g *Guard, limits *waitLimits)
 			pushed++
 			delay.Reset(PushDelay * time.Duration(min(pushed, 10)))
 		}
-		next, err := m.look(g)
+		next, err := m.currentWait(g)
 		if err != nil || next.over {
 			return err
 		}

@@ -51,15 +51,15 @@ func TxnRecordSpan(start, end []byte) (from, to []byte) {
 }
 
 // AbortSpan returns the bounds of the abort span of the range that starts at start.
-func AbortMarkers(start []byte) (from, to []byte) {
+func AbortSpan(start []byte) (from, to []byte) {
 	from = append(EncodeBytesAscending([]byte{LocalPrefix, localTxn}, start), 'a')
 	return from, PrefixEnd(from)
 }
 
 // AbortSpanKey returns the key of the abort span entry that marks a transaction as aborted on the range that starts at
 // start.
-func AbortMarker(start []byte, id [16]byte) []byte {
-	from, _ := AbortMarkers(start)
+func AbortSpanKey(start []byte, id [16]byte) []byte {
+	from, _ := AbortSpan(start)
 	return append(from, id[:]...)
 }
 

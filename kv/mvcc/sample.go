@@ -57,17 +57,17 @@ type sampling struct {
 // A part that is up to maxOversize times too large is accepted after maxFailedSplits attempts to split it, because it
 // is probably a single block.
 const (
-	maxOverSize = 4
-	maxInVain   = 12
+	maxOversize     = 4
+	maxFailedSplits = 12
 )
 
 // descend picks parts of [start, end), which lies between the offsets before and after. Size estimates count whole
 // blocks, so they add up only if they are all measured from the origin.
 func (s *sampling) descend(start, end []byte, before, after uint64) error {
 	low, high := start, end // keys between which a split point may exist
-	for inVain := 0; s.next < after; inVain++ {
+	for failed := 0; s.next < after; failed++ {
 		var middle []byte
-		if after-before > s.partBytes && (inVain < maxInVain || after-before > maxOverSize*s.partBytes) {
+		if after-before > s.partBytes && (failed < maxFailedSplits || after-before > maxOversize*s.partBytes) {
 			middle = between(low, high)
 		}
 		if middle == nil {
@@ -91,7 +91,7 @@ func (s *sampling) descend(start, end []byte, before, after uint64) error {
 			if err := s.descend(start, middle, before, cut); err != nil {
 				return err
 			}
-			before, start, low, high, inVain = cut, middle, middle, end, 0
+			before, start, low, high, failed = cut, middle, middle, end, 0
 		}
 	}
 	return nil

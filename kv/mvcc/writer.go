@@ -41,7 +41,7 @@ type Writer struct {
 	Clock hlc.Timestamp
 
 	// IntentsWritten and IntentsRemoved list the keys whose intents the batch writes and removes.
-	Laid, Gone [][]byte
+	IntentsWritten, IntentsRemoved [][]byte
 	// Settled lists the intents of committed transactions that the writes resolved.
 	Settled []Settled
 	// Strong records, for each key in IntentsWritten, whether its intent is not weak.
@@ -55,11 +55,11 @@ type Writer struct {
 
 // Reset clears w but keeps its buffers.
 func (w *Writer) Reset() {
-	clear(w.Laid)
-	clear(w.Gone)
+	clear(w.IntentsWritten)
+	clear(w.IntentsRemoved)
 	clear(w.Settled)
 	*w = Writer{
-		Settled: w.Settled[:0], Laid: w.Laid[:0], Gone: w.Gone[:0], Strong: w.Strong[:0], keyBuffer: w.keyBuffer[:0],
+		Settled: w.Settled[:0], IntentsWritten: w.IntentsWritten[:0], IntentsRemoved: w.IntentsRemoved[:0], Strong: w.Strong[:0], keyBuffer: w.keyBuffer[:0],
 		valueBuffer: w.valueBuffer[:0],
 	}
 	if cap(w.valueBuffer) > 64<<10 {
@@ -281,7 +281,7 @@ func (w *Writer) write(key, value []byte, sequence int32, c *current) error {
 	} else {
 		w.Stats.LockCount++
 	}
-	w.Laid, w.Strong = append(w.Laid, key), append(w.Strong, !next.Weak)
+	w.IntentsWritten, w.Strong = append(w.IntentsWritten, key), append(w.Strong, !next.Weak)
 	return w.putIntent(key, &next)
 }
 
@@ -304,7 +304,7 @@ func (w *Writer) putIntent(key []byte, i *Intent) error {
 
 func (w *Writer) removeIntent(key []byte) error {
 	w.Stats.LockCount--
-	w.Gone = append(w.Gone, key)
+	w.IntentsRemoved = append(w.IntentsRemoved, key)
 	w.keyBuffer = append(keys.AppendLock(w.keyBuffer[:0], key), 0)
 	return w.Batch.Delete(w.keyBuffer, nil)
 }

@@ -135,7 +135,7 @@ func (p *Policy) Threshold(span kvpb.Span, now hlc.Timestamp) hlc.Timestamp {
 }
 
 // cleanupTimeout limits how long a failed Protect tries to remove its record.
-const verifyPatience = 10 * time.Second
+const cleanupTimeout = 10 * time.Second
 
 // Protect prevents garbage collection of the versions in spans that are visible at the timestamp at, until the
 // protection is released or expires. No span may be empty. Protect returns a *kvpb.BatchTimestampBeforeGCError if some
@@ -163,7 +163,7 @@ func Protect(
 		err = verify(ctx, sender, spans, at, response.Timestamp)
 	}
 	if err != nil {
-		clean, cancel := context.WithTimeout(context.WithoutCancel(ctx), verifyPatience)
+		clean, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
 		defer cancel()
 		// If this fails, the record eventually expires.
 		_ = Release(clean, sender, p.ID)

@@ -282,7 +282,7 @@ func (s *Server) rightStatistics(
 func (s *Server) copyRangeState(batch *pebble.Batch, start, right []byte) error {
 	state := s.Engines.State
 	err := eachAbortSpanEntry(state, start, func(id kvpb.TxnID, value []byte) error {
-		return batch.Set(engine.AppendKey(nil, keys.AbortMarker(right, id)), value, nil)
+		return batch.Set(engine.AppendKey(nil, keys.AbortSpanKey(right, id)), value, nil)
 	})
 	if err != nil {
 		return err

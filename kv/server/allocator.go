@@ -20,9 +20,9 @@ import (
 // this store's ranges belong.
 type placement struct {
 	mu    sync.Mutex
-	view  *allocator.Picture // guarded by mu; nil if it must be rebuilt
-	at    int64              // guarded by mu; the wall time at which the view was built
-	round uint64             // guarded by mu; counts the rebuilds
+	view  *allocator.ClusterView // guarded by mu; nil if it must be rebuilt
+	at    int64                  // guarded by mu; the wall time at which the view was built
+	round uint64                 // guarded by mu; counts the rebuilds
 	// done holds the actions that the gossiped store statistics may not reflect yet.
 	done []*doneAction // guarded by mu, including the elements
 	// unheardSince is the wall time at which each member was first found to have sent no heartbeat.
@@ -91,7 +91,7 @@ func (d *doneAction) unseen(figures map[kvpb.StoreID]int64, now int64) allocator
 }
 
 // withClusterView calls f with the allocator's current view of the cluster.
-func (s *Server) withClusterView(f func(*allocator.Picture)) {
+func (s *Server) withClusterView(f func(*allocator.ClusterView)) {
 	p := &s.placement
 	now := s.Clock.PhysicalNow()
 	p.mu.Lock()
@@ -99,7 +99,7 @@ func (s *Server) withClusterView(f func(*allocator.Picture)) {
 	if p.view == nil || now-p.at >= viewAge || now < p.at {
 		p.at = now
 		p.round++
-		p.view = allocator.NewPicture(s.stores(), s.options(p.round))
+		p.view = allocator.NewClusterView(s.stores(), s.options(p.round))
 		figures := s.statisticsTimes()
 		p.done = slices.DeleteFunc(p.done, func(d *doneAction) bool {
 			left := d.unseen(figures, now)
@@ -222,7 +222,7 @@ func (s *Server) allocatorRange(raft *raftstore.Replica) allocator.Range {
 // planReplicas returns the next membership change that the allocator wants for a range.
 func (s *Server) planReplicas(raft *raftstore.Replica) (a allocator.Action) {
 	r := s.allocatorRange(raft)
-	s.withClusterView(func(p *allocator.Picture) { a = p.Plan(&r) })
+	s.withClusterView(func(p *allocator.ClusterView) { a = p.Plan(&r) })
 	return a
 }
 
@@ -306,7 +306,7 @@ func (s *Server) rebalanceLeases(ctx context.Context, from []byte) (next []byte,
 		return from, queueInterval // Drain transfers the leases.
 	}
 	budget, spares, leaves := 0, false, false
-	s.withClusterView(func(p *allocator.Picture) {
+	s.withClusterView(func(p *allocator.ClusterView) {
 		budget, spares, leaves = p.LeaseBudget(
 			s.Store), p.SparesLeases(s.Store), p.State(s.Store) == allocator.Decommissioning
 	})
@@ -361,7 +361,7 @@ func (s *Server) maybeTransferLease(ctx context.Context, raft *raftstore.Replica
 
 func (s *Server) planLease(raft *raftstore.Replica) (a allocator.Action) {
 	r := s.allocatorRange(raft)
-	s.withClusterView(func(p *allocator.Picture) { a = p.PlanLease(&r) })
+	s.withClusterView(func(p *allocator.ClusterView) { a = p.PlanLease(&r) })
 	return a
 }
 
@@ -380,7 +380,7 @@ func (s *Server) rightLeaseholder(r *replica, right kvpb.RangeID) kvpb.StoreID {
 	}
 	x := allocator.Range{ID: right, Replicas: r.raft.Descriptor().Replicas, Leaseholder: s.Store}
 	var a allocator.Action
-	s.withClusterView(func(p *allocator.Picture) { a = p.PlanLease(&x) })
+	s.withClusterView(func(p *allocator.ClusterView) { a = p.PlanLease(&x) })
 	return a.Lease
 }
 

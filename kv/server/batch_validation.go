@@ -242,7 +242,7 @@ func (x *execution) declare() {
 			Span: kvpb.BoundingSpan(x.batch.Requests), Timestamp: x.readAt,
 		})
 	}
-	q.NoLockTable, q.AtOnce = len(q.Locks) == 0, x.commit != nil
+	q.NoLockTable, q.NoWait = len(q.Locks) == 0, x.commit != nil
 }
 
 func (x *execution) isCoarse() bool { return x.batch.Coarse && x.batch.IsNonLockingRead() }

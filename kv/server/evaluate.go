@@ -215,7 +215,7 @@ func (x *execution) meetsLock(i int, err error) bool {
 	if string(span.Key) == string(span.EndKey) {
 		return false // The request has read nothing.
 	}
-	key := x.guard.Meets(concurrency.LockAccess{Span: span, Strength: r.Lock})
+	key := x.guard.FirstConflict(concurrency.LockAccess{Span: span, Strength: r.Lock})
 	if key != nil {
 		x.met = append(x.met[:0], key)
 	}
@@ -479,8 +479,8 @@ func (x *execution) detach(proposal *raftstore.Proposal) {
 	s := x.server
 	rest := &execution{server: x.server, replica: x.replica, txn: x.txn, id: x.id,
 		readAt: x.readAt, writeAt: x.writeAt, lease: x.lease, guard: x.guard, effects: x.effects}
-	rest.writer.Laid, rest.writer.Gone, rest.writer.Strong = x.writer.Laid, x.writer.Gone, x.writer.Strong
-	x.guard, x.effects, x.writer.Laid, x.writer.Gone, x.writer.Strong = nil, effects{}, nil, nil, nil
+	rest.writer.IntentsWritten, rest.writer.IntentsRemoved, rest.writer.Strong = x.writer.IntentsWritten, x.writer.IntentsRemoved, x.writer.Strong
+	x.guard, x.effects, x.writer.IntentsWritten, x.writer.IntentsRemoved, x.writer.Strong = nil, effects{}, nil, nil, nil
 	s.work.Add(1)
 	rest.replica.users.Add(1)
 	go func() {
@@ -697,7 +697,7 @@ func (x *execution) evaluate(i int) (err error) {
 func (x *execution) addSSTable(r *kvpb.Request, a *kvpb.Response) error {
 	x.sstable = nil
 	table := x.server.Engines.NewMemorySSTable()
-	add := x.writer.AddTable
+	add := x.writer.AddSSTable
 	if r.Kind == kvpb.Backfill {
 		add = x.writer.Backfill
 	}
@@ -789,11 +789,11 @@ func (x *execution) resolveIntents(r *kvpb.Request, a *kvpb.Response) error {
 // batch's latches are still held.
 func (x *execution) applied() {
 	r := x.replica
-	r.intents.applied(x.lease.Sequence, x.writer.Laid, x.writer.Gone)
-	if len(x.writer.Laid) > 0 {
+	r.intents.applied(x.lease.Sequence, x.writer.IntentsWritten, x.writer.IntentsRemoved)
+	if len(x.writer.IntentsWritten) > 0 {
 		meta := x.txn.TxnMeta
 		meta.WriteTimestamp = x.writeAt
-		for i, key := range x.writer.Laid {
+		for i, key := range x.writer.IntentsWritten {
 			strength := kvpb.LockNoKeyUpdate
 			if x.writer.Strong[i] {
 				strength = kvpb.LockUpdate

@@ -28,7 +28,7 @@ func (x *execution) lockVisible(i int) error {
 		return err
 	}
 	meets := func(key []byte) bool {
-		if x.guard.Meets(concurrency.LockAccess{Span: kvpb.Span{Key: key}, Strength: r.Lock}) == nil {
+		if x.guard.FirstConflict(concurrency.LockAccess{Span: kvpb.Span{Key: key}, Strength: r.Lock}) == nil {
 			return false
 		}
 		x.met = append(x.met[:0], key)

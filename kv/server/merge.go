@@ -232,12 +232,12 @@ func (s *Server) thaw(right *replica, index uint64) {
 func (s *Server) joinRangeState(batch *pebble.Batch, left, right *kvpb.RangeDescriptor, at hlc.Timestamp) error {
 	state := s.Engines.State
 	err := eachAbortSpanEntry(state, right.Start, func(id kvpb.TxnID, value []byte) error {
-		return batch.Set(engine.AppendKey(nil, keys.AbortMarker(left.Start, id)), bytes.Clone(value), nil)
+		return batch.Set(engine.AppendKey(nil, keys.AbortSpanKey(left.Start, id)), bytes.Clone(value), nil)
 	})
 	if err != nil {
 		return err
 	}
-	from, to := keys.AbortMarkers(right.Start)
+	from, to := keys.AbortSpan(right.Start)
 	if err := batch.DeleteRange(engine.AppendKey(nil, from), engine.AppendKey(nil, to), nil); err != nil {
 		return err
 	}

@@ -264,7 +264,7 @@ func (r *replica) setAborted(id kvpb.TxnID, aborted bool) {
 // eachAbortSpanEntry calls fn for each entry of the abort span of the range that starts at start. The value is the wall
 // time at which the entry was written.
 func eachAbortSpanEntry(from engine.Reader, start []byte, fn func(id kvpb.TxnID, value []byte) error) error {
-	low, high := keys.AbortMarkers(start)
+	low, high := keys.AbortSpan(start)
 	iter, err := from.NewIter(&pebble.IterOptions{KeyTypes: pebble.IterKeyTypePointsOnly,
 		LowerBound: engine.AppendKey(nil, low), UpperBound: engine.AppendKey(nil, high)})
 	if err != nil {

@@ -33,7 +33,7 @@ func (s *Server) Replication() (underreplicated, unavailable int) {
 				liveVoters++
 			}
 		}
-		s.withClusterView(func(p *allocator.Picture) { wanted = p.Wanted(voters) })
+		s.withClusterView(func(p *allocator.ClusterView) { wanted = p.Wanted(voters) })
 		if liveVoters < max(voters, wanted) {
 			underreplicated += group.Led
 		}

@@ -43,7 +43,7 @@ func (c *counters) keep(key []byte, now mvcc.Counter) {
 // allocateSequence allocates sequence values. It may update the cache before its write is applied, because the entry
 // refers to a version that does not exist until then.
 func (x *execution) allocateSequence(r *kvpb.Request, a *kvpb.Response) error {
-	now, taken, ahead, err := x.writer.Draw(r.Key, r.Allocate, x.server.counters.of(r.Key))
+	now, taken, ahead, err := x.writer.Allocate(r.Key, r.Allocate, x.server.counters.of(r.Key))
 	if err != nil {
 		return err
 	}

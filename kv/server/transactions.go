@@ -395,7 +395,7 @@ func (x *execution) updateAbortSpan(args *kvpb.ResolveArgs, removed bool) error 
 	if args.Poison == known || args.Poison && !removed {
 		return nil
 	}
-	key := engine.AppendKey(nil, keys.AbortMarker(x.replica.raft.Descriptor().Start, id))
+	key := engine.AppendKey(nil, keys.AbortSpanKey(x.replica.raft.Descriptor().Start, id))
 	x.effects.aborted = append(x.effects.aborted, abortChange{id, args.Poison})
 	if !args.Poison {
 		return x.writer.Batch.Delete(key, nil)

@@ -228,7 +228,7 @@ func TestLocalitiesSpreadReplicas(t *testing.T) {
 	n := newNode(t, t.TempDir())
 	out, err := exec.Command(Binary(t), "start", "--insecure", "--store="+n.Store, "--listen="+n.SQL, "--rpc="+n.RPC,
 		"--http="+n.HTTP, "--join="+n.RPC, "--locality=eu").CombinedOutput()
-	if err == nil || !strings.Contains(string(out), "is no locality") {
+	if err == nil || !strings.Contains(string(out), "invalid locality") {
 		t.Errorf("a bad locality: %v\n%s", err, out)
 	}
 }

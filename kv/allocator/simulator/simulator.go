@@ -258,7 +258,7 @@ func (s *Simulation) look(concerns func(*Node) bool) {
 }
 
 // view returns the view that all stores have at the start of a step.
-func (s *Simulation) picture() *allocator.Picture {
+func (s *Simulation) view() *allocator.ClusterView {
 	s.stores = s.stores[:0]
 	for i := range s.nodes {
 		n := &s.nodes[i]
@@ -272,7 +272,7 @@ func (s *Simulation) picture() *allocator.Picture {
 		}
 		s.stores = append(s.stores, st)
 	}
-	return allocator.NewPicture(s.stores, allocator.Options{
+	return allocator.NewClusterView(s.stores, allocator.Options{
 		ReplicationFactor: s.config.ReplicationFactor, Round: uint64(s.now / Step),
 	})
 }
@@ -289,7 +289,7 @@ func (s *Simulation) Advance() error {
 			n.gone = true
 		}
 	}
-	p := s.picture()
+	p := s.view()
 	for i := range s.nodes {
 		s.nodes[i].sends, s.nodes[i].receives = snapshotBytes, snapshotBytes
 		s.nodes[i].leasesLeft = p.LeaseBudget(kvpb.StoreID(i + 1))
@@ -316,7 +316,7 @@ func (s *Simulation) Advance() error {
 
 // consider plans one range as its leaseholder would. It reports whether the range must be examined again in the next
 // step.
-func (s *Simulation) consider(p *allocator.Picture, i int32) (again bool) {
+func (s *Simulation) consider(p *allocator.ClusterView, i int32) (again bool) {
 	r := &s.ranges[i]
 	if s.err != nil || s.nodes[r.replicas[r.lease]].died >= 0 {
 		return false

@@ -39,11 +39,11 @@ type holder struct {
 	durable  bool // the lock is an intent, which only intent resolution releases
 	// taken records, for each strength, the first and the last locking read that acquired the lock. Intents are not
 	// recorded here.
-	taken [kvpb.LockUpdate]taking // indexed by strength - 1
+	taken [kvpb.LockUpdate]acquisitions // indexed by strength - 1
 }
 
 // acquisitions holds the sequence numbers, plus one, of the first and the last locking read. Zero means none.
-type taking struct{ first, last int32 }
+type acquisitions struct{ first, last int32 }
 
 // release undoes the acquisitions by reads whose sequence numbers are in r, as ROLLBACK TO SAVEPOINT requires. It
 // reports whether the transaction still holds the lock at some strength.
@@ -56,7 +56,7 @@ func (h *holder) release(r kvpb.SequenceRange) bool {
 		case t.last > r.End+1:
 			t.first = t.last // acquired again after r
 		default:
-			*t = taking{}
+			*t = acquisitions{}
 		}
 		if t.first != 0 {
 			h.strength = kvpb.LockStrength(s + 1)
@@ -338,7 +338,7 @@ func (t *lockTable) enqueue(l *lock, g *Guard, strength kvpb.LockStrength) {
 	}
 	i := sort.Search(len(l.queue), func(i int) bool { return l.queue[i].guard.arrival > g.arrival })
 	l.queue = slices.Insert(l.queue, i, &waiter{g, strength, true})
-	g.places = append(g.places, l)
+	g.queued = append(g.queued, l)
 }
 
 // notify wakes the lock's waiters that are no longer blocked, and those that are pushing a transaction that is no
@@ -392,12 +392,12 @@ func (t *lockTable) stopWaiting(g *Guard) {
 // leave removes a request from all queues.
 func (t *lockTable) leave(g *Guard) {
 	t.stopWaiting(g)
-	for i, l := range g.places {
-		g.places[i] = nil
+	for i, l := range g.queued {
+		g.queued[i] = nil
 		l.queue = slices.DeleteFunc(l.queue, func(w *waiter) bool { return w.guard == g })
 		t.notify(l)
 	}
-	g.places = g.places[:0]
+	g.queued = g.queued[:0]
 }
 
 // acquire records that a transaction holds a lock.
@@ -500,7 +500,7 @@ var pastAllKeys = []byte{0xff, 0xff, 0xff}
 func (t *lockTable) evict(l *lock, err error) {
 	t.locks.DeleteHint(l, &t.hint)
 	for _, w := range append(l.queue, l.readers...) {
-		w.guard.places = slices.DeleteFunc(w.guard.places, func(p *lock) bool { return p == l })
+		w.guard.queued = slices.DeleteFunc(w.guard.queued, func(p *lock) bool { return p == l })
 		if w.waiting {
 			w.guard.blocked = nil
 			delete(t.waiting, w.guard)

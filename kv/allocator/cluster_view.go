@@ -28,7 +28,7 @@ type group struct {
 }
 
 // ClusterView is a snapshot of the metrics of all stores, as one store knows them. It is not safe for concurrent use.
-type Picture struct {
+type ClusterView struct {
 	options Options
 	stores  []store // ordered by ID
 	byID    map[kvpb.StoreID]int32
@@ -55,21 +55,21 @@ type Picture struct {
 const maxVoters = 16
 
 // NewClusterView returns a view of the cluster that consists of stores.
-func NewPicture(stores []Store, o Options) *Picture {
+func NewClusterView(stores []Store, o Options) *ClusterView {
 	if o.ReplicationFactor <= 0 {
 		o.ReplicationFactor = DefaultReplicationFactor
 	}
 	if o.TimeUntilDead <= 0 {
 		o.TimeUntilDead = DefaultTimeUntilDead
 	}
-	p := &Picture{options: o, stores: make([]store, len(stores)), byID: make(map[kvpb.StoreID]int32, len(stores))}
+	p := &ClusterView{options: o, stores: make([]store, len(stores)), byID: make(map[kvpb.StoreID]int32, len(stores))}
 	for i, s := range stores {
 		p.stores[i] = store{Store: s, state: stateOf(&s, o), fullness: fullnessOf(&s)}
 	}
 	slices.SortFunc(p.stores, func(a, b store) int { return cmp.Compare(a.ID, b.ID) })
 	p.group()
 	p.count()
-	p.reach()
+	p.computeWidest()
 	return p
 }
 
@@ -97,13 +97,13 @@ func fullnessOf(s *Store) float64 {
 }
 
 // acceptsReplicas reports whether new replicas may be placed on the store.
-func (s *store) takes() bool { return s.state == Healthy && s.fullness < nearlyFull }
+func (s *store) acceptsReplicas() bool { return s.state == Healthy && s.fullness < nearlyFull }
 
 // canVote reports whether the store's replicas can currently vote.
-func (s *store) answers() bool { return s.Live && s.state != Dead }
+func (s *store) canVote() bool { return s.Live && s.state != Dead }
 
 // group groups the stores by locality.
-func (p *Picture) group() {
+func (p *ClusterView) group() {
 	byLocality := map[string]int32{}
 	for i := range p.stores {
 		s := &p.stores[i]
@@ -116,7 +116,7 @@ func (p *Picture) group() {
 			p.groups = append(p.groups, group{locality: s.Locality})
 		}
 		s.group, s.position = g, -1
-		if s.takes() {
+		if s.acceptsReplicas() {
 			p.groups[g].order = append(p.groups[g].order, int32(i))
 		}
 	}
@@ -141,7 +141,7 @@ func (p *Picture) group() {
 }
 
 // count computes the means and other totals.
-func (p *Picture) count() {
+func (p *ClusterView) count() {
 	staying := map[kvpb.NodeID]bool{}
 	leases, load := 0, 0.0
 	p.fewestRanges, p.emptiest = 1<<62, 1
@@ -152,7 +152,7 @@ func (p *Picture) count() {
 		}
 		leases += s.Leases
 		load += s.Load
-		if s.takes() {
+		if s.acceptsReplicas() {
 			p.takers++
 			p.meanRanges += float64(s.Ranges)
 			p.fewestRanges = min(p.fewestRanges, s.Ranges)
@@ -170,11 +170,11 @@ func (p *Picture) count() {
 }
 
 // leaseBudget implements LeaseBudget.
-func (p *Picture) leaseBudget(s *store) int { return max(1, int(float64(s.Leases)-p.meanLeases)/8) }
+func (p *ClusterView) leaseBudget(s *store) int { return max(1, int(float64(s.Leases)-p.meanLeases)/8) }
 
 // LeaseBudget returns how many leases a store may transfer for rebalancing on the basis of this view. It is limited
 // because other stores see the effect only in their next view.
-func (p *Picture) LeaseBudget(id kvpb.StoreID) int {
+func (p *ClusterView) LeaseBudget(id kvpb.StoreID) int {
 	if i, known := p.byID[id]; known {
 		return p.leaseBudget(&p.stores[i])
 	}
@@ -183,7 +183,7 @@ func (p *Picture) LeaseBudget(id kvpb.StoreID) int {
 
 // computeWidest fills in p.widest. Greedily choosing the group that adds the most diversity is optimal, because
 // diversity is an ultrametric.
-func (p *Picture) reach() {
+func (p *ClusterView) computeWidest() {
 	p.widest = make([]float32, maxVoters+1)
 	left := make([]int, len(p.groups))
 	for i := range p.groups {
@@ -211,15 +211,15 @@ func (p *Picture) reach() {
 	}
 }
 
-func (p *Picture) between(a, b int32) float32 { return p.diversity[int(a)*len(p.groups)+int(b)] }
+func (p *ClusterView) between(a, b int32) float32 { return p.diversity[int(a)*len(p.groups)+int(b)] }
 
 // evenRanges returns the smallest difference in replica counts that causes rebalancing.
-func (p *Picture) evenRanges() int { return max(evenCount, int(evenShare*p.meanRanges)) }
+func (p *ClusterView) evenRanges() int { return max(evenCount, int(evenShare*p.meanRanges)) }
 
-func (p *Picture) evenLeases() int { return max(evenCount-1, int(evenShare*p.meanLeases)) }
+func (p *ClusterView) evenLeases() int { return max(evenCount-1, int(evenShare*p.meanLeases)) }
 
 // State returns the state of a store. An unknown store is Suspect.
-func (p *Picture) State(id kvpb.StoreID) State {
+func (p *ClusterView) State(id kvpb.StoreID) State {
 	if i, known := p.byID[id]; known {
 		return p.stores[i].state
 	}
@@ -228,7 +228,7 @@ func (p *Picture) State(id kvpb.StoreID) State {
 
 // Wanted returns how many voters a range should have, given its current number. The result is odd. A range that has
 // three voters is not shrunk because nodes have died. It is repaired when enough nodes are available again.
-func (p *Picture) Wanted(voters int) int {
+func (p *ClusterView) Wanted(voters int) int {
 	n := min(p.options.ReplicationFactor, p.staying)
 	if n%2 == 0 {
 		n--
@@ -241,12 +241,12 @@ func (p *Picture) Wanted(voters int) int {
 
 // sampled selects about the fraction share of all ranges, and a different subset in each round. It limits the combined
 // effect of decisions that many stores make from the same metrics.
-func (p *Picture) turn(id kvpb.RangeID, share float64) bool {
+func (p *ClusterView) sampled(id kvpb.RangeID, share float64) bool {
 	return share >= 1 || float64(p.mix(id)>>11)/(1<<53) < share
 }
 
 // mix hashes a range ID and the view's round with splitmix64.
-func (p *Picture) mix(id kvpb.RangeID) uint64 {
+func (p *ClusterView) mix(id kvpb.RangeID) uint64 {
 	x := uint64(id)*0x9e3779b97f4a7c15 + p.options.Round*0xd1342543de82ef95
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
 	x = (x ^ x>>27) * 0x94d049bb133111eb
@@ -255,7 +255,7 @@ func (p *Picture) mix(id kvpb.RangeID) uint64 {
 
 // Applied updates the view with an action that was carried out for r. That keeps the view accurate until the stores
 // report new metrics.
-func (p *Picture) Applied(r *Range, a Action) {
+func (p *ClusterView) Applied(r *Range, a Action) {
 	for _, t := range a.Add {
 		p.adjust(t.Store, 1, r.Bytes)
 	}
@@ -274,7 +274,7 @@ func (p *Picture) Applied(r *Range, a Action) {
 	}
 }
 
-func (p *Picture) adjust(id kvpb.StoreID, ranges int, bytes int64) {
+func (p *ClusterView) adjust(id kvpb.StoreID, ranges int, bytes int64) {
 	i, known := p.byID[id]
 	if !known {
 		return

@@ -12,7 +12,7 @@ import (
 // order with a version at w.Timestamp. It returns the number of versions. A key that already has a live value causes a
 // *kvpb.ConditionFailedError, unless the value was written at or after since. In that case an earlier attempt wrote it,
 // and the key is skipped. The arguments of add are valid only during the call.
-func (w *Writer) AddTable(
+func (w *Writer) AddSSTable(
 	add func(key, value []byte) error, pairs []byte, span kvpb.Span, since hlc.Timestamp,
 ) (added int64, err error) {
 	return w.addVersions(add, pairs, span, w.Timestamp, func(key []byte) (p previous, skip bool, err error) {
