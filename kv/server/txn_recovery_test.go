@@ -30,22 +30,21 @@ type recoveryScript struct {
 
 func scriptKey(name string) []byte { return []byte("\x04" + name) }
 
-// TestRecoveryScripts: see testdata/recovery. The commands, each for the
-// transaction named first:
+// TestRecoveryScripts runs the parallel commit scenarios in testdata/recovery. In these commands, x is a transaction:
 //
-//	begin x [anchor=a]       a new transaction
-//	put x b v [seq=n]        an intent
-//	stage x b,c [also=a v]   EndTxn with writes in flight, and a write beside it
-//	end x commit|abort       EndTxn without writes in flight
-//	restart x                a later epoch at a later timestamp
-//	later x                  a later timestamp, as after a refresh
+//	begin x [anchor=a]       starts a transaction
+//	put x b v [seq=n]        writes an intent
+//	stage x b,c [also=a v]   sends EndTxn with in-flight writes, and optionally a write in the same batch
+//	end x commit|abort       sends EndTxn without in-flight writes
+//	restart x                starts a new epoch at a later timestamp
+//	later x                  advances the timestamp, as a refresh does
 //	heartbeat x
 //	push x abort|timestamp|touch [force]
-//	settle x                 as its coordinator does
-//	find x                   looks for the writes in flight: a recovery's first half
-//	decide x commit|abort    a recovery's second half, about the attempt last staged
-//	record x                 what the record says
-//	get b                    as of now
+//	settle x                 resolves an ambiguous commit, as the coordinator does
+//	find x                   queries the in-flight writes, which is the first phase of a recovery
+//	decide x commit|abort    finalizes the last staged attempt, which is the second phase
+//	record x                 prints the transaction record
+//	get b                    reads a key at the current time
 //	wait 6s
 //	split m
 //	go name ... / await name
