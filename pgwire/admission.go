@@ -19,7 +19,7 @@ const (
 	// maxLoginBytes limits what a client may send before it has logged in, including the TLS handshake.
 	maxLoginBytes = 64 << 10
 	// loginStallTimeout is how long a client may keep the server waiting before a newer connection can take its slot.
-	loginPatience = 500 * time.Millisecond
+	loginStallTimeout = 500 * time.Millisecond
 )
 
 var errLoginTooLarge = errors.New("the client sent too much data before it logged in")
@@ -88,9 +88,9 @@ func (l *login) stalled(now time.Duration) time.Duration {
 // waitForLoginSlot returns when fewer than maxLogins connections are logging in, or when the server stops. It drops the
 // client that has stalled the longest, so that silent sockets delay other clients only briefly. Meanwhile new
 // connections wait in the kernel's queue.
-func (s *Server) makeRoom(ctx context.Context) {
+func (s *Server) waitForLoginSlot(ctx context.Context) {
 	for ctx.Err() == nil && !s.draining.Load() && !s.dropStalledLogin() {
-		time.Sleep(loginPatience / 100)
+		time.Sleep(loginStallTimeout / 100)
 	}
 }
 
@@ -102,7 +102,7 @@ func (s *Server) dropStalledLogin() bool {
 		return true
 	}
 	var worst *login
-	now, longest := time.Since(s.started), loginPatience
+	now, longest := time.Since(s.started), loginStallTimeout
 	for l := range s.logins {
 		if d := l.stalled(now); d >= longest {
 			worst, longest = l, d

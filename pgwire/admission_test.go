@@ -56,7 +56,7 @@ func logIn(t *testing.T, s *sqltest.Node, user string) (*pgconn.PgConn, string) 
 	return c, ""
 }
 
-func TestSilentSocketsKeepNobodyOut(t *testing.T) {
+func TestSilentSocketsDoNotBlockLogins(t *testing.T) {
 	s := startNode(t, func(c *Config) { c.MaxConnections = reservedConnections + 2 })
 	sqltest.Script(t, s.Connect(t, ""), "create role app login -> CREATE ROLE")
 	dropped := make(chan struct{}, 2*maxLogins)

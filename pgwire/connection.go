@@ -17,7 +17,6 @@ import (
 
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -67,7 +66,7 @@ type connection struct {
 	skipping bool // messages are discarded until the next Sync, after an error
 	hasLimit bool // a read deadline is set
 	// afterReady is set if the last message in either direction was ReadyForQuery.
-	atRest bool
+	afterReady bool
 	// idleUntil is when the session's idle timeout expires, or zero if none is running.
 	idleUntil time.Time
 	// aborted is set when a request failed in a terminated session. The FATAL error is then the request's only
@@ -155,7 +154,7 @@ func (c *connection) serve() *pgerror.Error {
 func (c *connection) read() (byte, []byte, error) {
 	if !c.reader.buffered() {
 		limit := time.Duration(0)
-		if c.atRest {
+		if c.afterReady {
 			limit, _ = c.session.IdleTimeout()
 		}
 		c.idleUntil = time.Time{}
@@ -178,7 +177,7 @@ func (c *connection) read() (byte, []byte, error) {
 }
 
 // idle reports whether the connection has no request in progress and no open transaction block.
-func (c *connection) idle() bool { return c.atRest && c.session.Status() == 'I' }
+func (c *connection) idle() bool { return c.afterReady && c.session.Status() == 'I' }
 
 var errDraining = errors.New("draining")
 
@@ -231,8 +230,8 @@ func (c *connection) ready() {
 	c.session.Changed(c.writer.parameterStatus)
 	c.writer.ready(c.session.Status())
 	_ = c.writer.flush()
-	c.writer.heldBytes = c.session.ResultsBuffer()
-	c.atRest = true
+	c.writer.bufferBytes = c.session.ResultsBuffer()
+	c.afterReady = true
 }
 
 // failed responds with an error. In the extended protocol the error is flushed at once, because the messages up to the
@@ -257,7 +256,7 @@ func (c *connection) failed(extended bool, err error) {
 
 // dispatch handles one message. It returns false if the connection must end.
 func (c *connection) dispatch(kind byte, body []byte) bool {
-	c.atRest = false
+	c.afterReady = false
 	switch kind {
 	case 'X':
 		return false
@@ -433,61 +432,4 @@ func (c *connection) describe(f *fields) error {
 	}
 	c.writer.columns(d.Columns, d.Formats)
 	return nil
-}
-
-// Columns implements sql.Client.
-func (c *connection) Columns(columns []plan.ResultColumn, formats []int16) {
-	c.writer.columns(columns, formats)
-	c.chargeOutput()
-}
-
-// Rows implements sql.Client.
-func (c *connection) Rows(r *sql.Rows) error { return c.writer.rows(c.session.StatementContext(), r) }
-
-// Complete implements sql.Client.
-func (c *connection) Complete(tag sql.CommandTag) { c.writer.complete(tag) }
-
-// Empty implements sql.Client.
-func (c *connection) Empty() { c.writer.bare('I') }
-
-// Suspended implements sql.Client.
-func (c *connection) Suspended() { c.writer.bare('s') }
-
-// Notice implements sql.Client.
-func (c *connection) Notice(severity string, e *pgerror.Error) {
-	c.writer.notice(severity, e)
-	c.chargeOutput()
-}
-
-// chargeOutput ends the session if there is no memory for the messages that a statement has produced so far. They
-// cannot be sent early, because the rows among them may still have to be withdrawn.
-func (c *connection) chargeOutput() {
-	if e, ok := errors.AsType[*pgerror.Error](c.writer.charge(0)); ok {
-		c.session.Terminate(e)
-	}
-}
-
-// Flush implements sql.Client.
-func (c *connection) Flush() error { return c.writer.flushDuring(c.session.StatementContext()) }
-
-// Mark implements sql.Client.
-func (c *connection) Mark() int64 { return c.writer.mark() }
-
-// Rewind implements sql.Client.
-func (c *connection) Rewind(mark int64) bool { return c.writer.rewind(mark) }
-
-// Output implements sql.Client.
-func (c *connection) Output(from, to int64) ([]byte, bool) { return c.writer.output(from, to) }
-
-// Put implements sql.Client.
-func (c *connection) Put(output []byte) { c.writer.out = append(c.writer.out, output...) }
-
-// SyncFollows implements sql.Client.
-func (c *connection) SyncFollows() bool { return c.reader.peek() == 'S' }
-
-// Interrupt implements sql.Client. It needs no lock, because c.conn does not change once there is a session.
-func (c *connection) Interrupt() {
-	now := time.Now()
-	_ = c.conn.SetReadDeadline(now)
-	_ = c.conn.SetWriteDeadline(now.Add(terminationGrace))
 }

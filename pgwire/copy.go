@@ -59,7 +59,7 @@ func (c *connection) CopyInData() ([]byte, error) {
 			// The client believes that it is in another state, so none of its later messages can be trusted.
 			e := pgerror.Newf(pgerror.ProtocolViolation, "unexpected message type 0x%02X during COPY from stdin", kind)
 			c.writer.failure("ERROR", e)
-			c.session.Terminate(outOfStep("terminating connection because protocol synchronization was lost"))
+			c.session.Terminate(protocolViolation("terminating connection because protocol synchronization was lost"))
 			return nil, e
 		}
 	}

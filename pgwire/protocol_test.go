@@ -276,7 +276,7 @@ func newPeer(t *testing.T) *peer {
 	p.frontend = pgproto3.NewFrontend(pgproto3.NewChunkReader(client), client)
 	p.rules.Store(&hba.Insecure)
 	p.pgwire = newServer(Config{Rules: func() hba.Rules { return *p.rules.Load() }, Logger: sqltest.Logger()}, p.engine)
-	p.pgwire.welcome(p.server)
+	p.pgwire.startConnection(p.server)
 	_ = client.SetDeadline(time.Now().Add(20 * time.Second))
 	t.Cleanup(func() {
 		_ = client.Close()

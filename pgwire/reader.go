@@ -59,7 +59,7 @@ func (e *tooLarge) response() *pgerror.Error {
 }
 
 // protocolViolation returns the error for a stream that cannot be interpreted any further.
-func outOfStep(format string, args ...any) *pgerror.Error {
+func protocolViolation(format string, args ...any) *pgerror.Error {
 	return pgerror.Newf(pgerror.ProtocolViolation, format, args...)
 }
 
@@ -142,10 +142,10 @@ func (r *reader) next() (kind byte, body []byte, err error) {
 	kind = r.buffer[r.begin]
 	length := int(binary.BigEndian.Uint32(r.buffer[r.begin+1:])) - 4
 	if !isFrontendMessage(kind) {
-		return 0, nil, outOfStep("invalid frontend message type %d", kind)
+		return 0, nil, protocolViolation("invalid frontend message type %d", kind)
 	}
 	if length < 0 || length > maxDeclaredLen {
-		return 0, nil, outOfStep("invalid message length")
+		return 0, nil, protocolViolation("invalid message length")
 	}
 	var noMemory *pgerror.Error
 	if length <= MaxBodyLen {
@@ -186,7 +186,7 @@ func (r *reader) startup() ([]byte, error) {
 	}
 	length := int(int32(binary.BigEndian.Uint32(r.buffer[r.begin:]))) - 4
 	if length < 4 || length > 10000 {
-		return nil, outOfStep("invalid length of startup packet")
+		return nil, protocolViolation("invalid length of startup packet")
 	}
 	if err := r.fill(4 + length); err != nil {
 		return nil, err
@@ -205,10 +205,10 @@ func (r *reader) password() ([]byte, error) {
 		return nil, err
 	}
 	if kind := r.buffer[r.begin]; kind != 'p' {
-		return nil, outOfStep("expected SASL response, got message type %d", kind)
+		return nil, protocolViolation("expected SASL response, got message type %d", kind)
 	}
 	if binary.BigEndian.Uint32(r.buffer[r.begin+1:]) > 4+maxPasswordLen {
-		return nil, outOfStep("invalid message length")
+		return nil, protocolViolation("invalid message length")
 	}
 	_, body, err := r.next()
 	return body, err

@@ -80,9 +80,9 @@ func (c *connection) chooseMechanism(credentials scram.StoredCredentials) (*scra
 	first := string(f.bytes(int(f.int32())))
 	switch {
 	case !f.whole():
-		return nil, "", outOfStep("malformed SASL initial response")
+		return nil, "", protocolViolation("malformed SASL initial response")
 	case !slices.Contains(offered, mechanism):
-		return nil, "", outOfStep("client selected an invalid SASL authentication mechanism")
+		return nil, "", protocolViolation("client selected an invalid SASL authentication mechanism")
 	case strings.HasPrefix(first, "p=") != (mechanism == scramPlusMechanism):
 		return nil, "", malformedScram("the channel binding flag does not match the mechanism")
 	}

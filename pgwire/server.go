@@ -51,7 +51,7 @@ type Server struct {
 	sessions    int                 // the number of admitted connections
 	listeners   map[net.Listener]struct{}
 	closed      bool
-	left        chan struct{} // closed and replaced whenever a connection ends
+	ended       chan struct{} // closed and replaced whenever a connection ends
 
 	running sync.WaitGroup
 }
@@ -85,7 +85,7 @@ func newServer(c Config, e engine) *Server {
 	}
 	return &Server{config: c, engine: e, started: time.Now(), throttle: throttle{seed: maphash.MakeSeed()},
 		connections: make(map[*connection]struct{}), logins: make(map[*login]struct{}),
-		listeners: make(map[net.Listener]struct{}), left: make(chan struct{})}
+		listeners: make(map[net.Listener]struct{}), ended: make(chan struct{})}
 }
 
 // Serve accepts connections until ctx ends, the listener is closed, or Drain or Close is called. It retries after other
@@ -110,8 +110,8 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 		conn, err := l.Accept()
 		switch {
 		case err == nil:
-			s.makeRoom(ctx)
-			s.welcome(conn)
+			s.waitForLoginSlot(ctx)
+			s.startConnection(conn)
 		case ctx.Err() != nil || s.draining.Load() || errors.Is(err, net.ErrClosed):
 			return nil
 		default:
@@ -129,7 +129,7 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 const acceptPause = 100 * time.Millisecond
 
 // startConnection registers an accepted socket and starts its goroutine.
-func (s *Server) welcome(conn net.Conn) {
+func (s *Server) startConnection(conn net.Conn) {
 	l := &login{Conn: conn, server: s, budget: maxLoginBytes}
 	c := &connection{server: s, conn: conn, login: l, reader: newReader(l),
 		logger: s.config.Logger.With("client", conn.RemoteAddr().String())}
@@ -151,8 +151,8 @@ func (s *Server) welcome(conn net.Conn) {
 		if l.budget == unlimited {
 			s.sessions--
 		}
-		close(s.left)
-		s.left = make(chan struct{})
+		close(s.ended)
+		s.ended = make(chan struct{})
 	})
 }
 
@@ -172,13 +172,13 @@ func (s *Server) Drain(ctx context.Context) error {
 	s.mu.Unlock()
 	for {
 		s.mu.Lock()
-		left, remaining := s.left, len(s.connections)
+		ended, remaining := s.ended, len(s.connections)
 		s.mu.Unlock()
 		if remaining == 0 {
 			return nil
 		}
 		select {
-		case <-left:
+		case <-ended:
 		case <-ctx.Done():
 			s.terminate(shuttingDown())
 			return ctx.Err()

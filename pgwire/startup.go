@@ -102,7 +102,7 @@ func (c *connection) encrypt() (bool, error) {
 	if c.reader.begin != c.reader.end {
 		// Bytes sent before encryption began must not count as encrypted
 		// (CVE-2021-23214).
-		return false, outOfStep("received unencrypted data after SSL request")
+		return false, protocolViolation("received unencrypted data after SSL request")
 	}
 	if _, err := c.conn.Write([]byte{'S'}); err != nil {
 		return false, err
@@ -127,7 +127,7 @@ func (c *connection) startupMessage(minor uint32, body []byte) (*startupRequest,
 	for {
 		name := string(f.text())
 		if f.broken {
-			return nil, outOfStep("invalid startup packet layout: expected terminator as last byte")
+			return nil, protocolViolation("invalid startup packet layout: expected terminator as last byte")
 		}
 		if name == "" {
 			break
@@ -155,7 +155,7 @@ func (c *connection) startupMessage(minor uint32, body []byte) (*startupRequest,
 		}
 	}
 	if !f.whole() {
-		return nil, outOfStep("invalid startup packet layout: expected terminator as last byte")
+		return nil, protocolViolation("invalid startup packet layout: expected terminator as last byte")
 	}
 	if minor > 0 || len(unknown) > 0 {
 		c.negotiateVersion(unknown)

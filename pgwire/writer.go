@@ -26,10 +26,10 @@ const (
 type writer struct {
 	sink io.Writer
 	out  []byte
-	left int64 // the number of bytes that have already been sent
+	sent int64 // the number of bytes that have already been sent
 	err  error
 	// bufferBytes is the session's results_buffer_size, or 0 to use flushBytes.
-	heldBytes int
+	bufferBytes int
 	// unfinished is the offset in out just after the type of a message that is still being written, or 0.
 	unfinished int
 	// pending delivers the result of a write that a canceled statement stopped waiting for, or is nil. The next flush
@@ -51,7 +51,7 @@ func (w *writer) flush() error {
 	if len(w.out) > 0 && w.err == nil {
 		_, w.err = w.sink.Write(w.out)
 	}
-	w.left += int64(len(w.out))
+	w.sent += int64(len(w.out))
 	w.reuse(w.out)
 	return w.err
 }
@@ -91,7 +91,7 @@ func (w *writer) flushDuring(ctx context.Context) error {
 	}
 	sink, out, result := w.sink, w.out, make(chan error, 1)
 	w.out, w.pending = nil, result
-	w.left += int64(len(out))
+	w.sent += int64(len(out))
 	go func() {
 		_, err := sink.Write(out)
 		result <- err
@@ -116,7 +116,7 @@ func (w *writer) awaitPending(ctx context.Context) error {
 }
 
 // full reports whether the buffer has reached the size at which it must be sent.
-func (w *writer) full() bool { return len(w.out) >= cmp.Or(w.heldBytes, flushBytes) }
+func (w *writer) full() bool { return len(w.out) >= cmp.Or(w.bufferBytes, flushBytes) }
 
 // flushIfFull calls flushDuring if the buffer is full.
 func (w *writer) flushIfFull(ctx context.Context) error {
@@ -128,19 +128,19 @@ func (w *writer) flushIfFull(ctx context.Context) error {
 
 // output returns a copy of the output between two marks, or false if some of it has been sent.
 func (w *writer) output(from, to int64) ([]byte, bool) {
-	if from < w.left || to > w.mark() || from > to {
+	if from < w.sent || to > w.mark() || from > to {
 		return nil, false
 	}
-	return append([]byte(nil), w.out[from-w.left:to-w.left]...), true
+	return append([]byte(nil), w.out[from-w.sent:to-w.sent]...), true
 }
 
-func (w *writer) mark() int64 { return w.left + int64(len(w.out)) }
+func (w *writer) mark() int64 { return w.sent + int64(len(w.out)) }
 
 func (w *writer) rewind(mark int64) bool {
-	if mark < w.left {
+	if mark < w.sent {
 		return false
 	}
-	w.out = w.out[:mark-w.left]
+	w.out = w.out[:mark-w.sent]
 	return true
 }
 

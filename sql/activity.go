@@ -2,103 +2,257 @@ package sql
 
 import (
 	"context"
-	"slices"
+	"fmt"
+	"math/rand/v2"
 	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
 
-	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
 )
 
-var _ catalog.SessionState = (*Session)(nil)
+// activity is the part of a session that other goroutines use: the cancellation of its statements, and the state that
+// pg_stat_activity, pg_locks and importers of snapshots see. Its methods are safe for concurrent use.
+//
+// Only the session's goroutine changes ctx and queryStart, so it may read them without the mutex.
+type activity struct {
+	// txn and catalog belong to the open transaction. txn is nil if there is none.
+	txn     atomic.Pointer[txn.Txn]
+	catalog atomic.Pointer[catalog.Transaction]
+	// terminated is the reason why the session must end. It is changed under mu.
+	terminated atomic.Pointer[pgerror.Error]
 
-// Settings implements catalog.SessionState. It returns the rows of pg_settings.
-func (s *Session) Settings() []catalog.Setting {
-	list := make([]catalog.Setting, 0, len(settingList))
-	for _, g := range settingList {
-		if g.hidden {
-			continue
+	mu sync.Mutex // guards the fields below
+	// ctx is the context of the running statement. It is reused for later statements until it is canceled.
+	ctx     context.Context
+	cancel  context.CancelCauseFunc
+	running bool
+	timeout *time.Timer // enforces statement_timeout; nil if none is running
+
+	// These are columns of pg_stat_activity. The times are timestamptz values.
+	state, query, applicationName                    string
+	backendStart, xactStart, queryStart, stateChange int64
+
+	// lastTxn is the session's previous transaction, so that an error can name a blocker that has just finished.
+	lastTxn kvpb.TxnID
+	// exported holds the snapshots that the open transaction has exported, by their identifiers.
+	exported map[string]ExportedSnapshot
+	// claims holds the session's advisory locks, which advisory lists. It is nil before the first one.
+	claims   *txn.SessionLocks
+	advisory []catalog.AdvisoryLock
+}
+
+// maxShownQuery is the length in bytes at which pg_stat_activity truncates a statement.
+const maxShownQuery = 64 << 10
+
+func (a *activity) init(now int64) {
+	a.ctx, a.cancel = context.WithCancelCause(context.Background())
+	a.state = "idle"
+	a.backendStart, a.xactStart, a.queryStart, a.stateChange = now, noTime, now, now
+}
+
+// beginStatement marks the session as active and returns the statement's context, which is canceled after timeout
+// unless that is 0.
+func (a *activity) beginStatement(text string, now int64, timeout time.Duration) context.Context {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.running = true
+	a.state, a.query, a.queryStart, a.stateChange = "active", shownText(text), now, now
+	if a.xactStart == noTime {
+		a.xactStart = now
+	}
+	a.setTimeoutLocked(timeout)
+	return a.ctx
+}
+
+// beginCommit is like beginStatement for the commit at a Sync, which pg_stat_activity does not show as a statement.
+func (a *activity) beginCommit(timeout time.Duration) context.Context {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.running = true
+	a.setTimeoutLocked(timeout)
+	return a.ctx
+}
+
+// endStatement marks the session as idle in the given transaction state, and returns the context for its next
+// statement.
+func (a *activity) endStatement(state transactionState, at int64) context.Context {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.setTimeoutLocked(0)
+	a.running = false
+	a.stateChange = at
+	switch state {
+	case inBlock:
+		a.state = "idle in transaction"
+	case failedBlock:
+		a.state = "idle in transaction (aborted)"
+	default:
+		a.state, a.xactStart = "idle", noTime
+	}
+	if a.ctx.Err() != nil && a.terminated.Load() == nil {
+		a.ctx, a.cancel = context.WithCancelCause(context.Background())
+	}
+	return a.ctx
+}
+
+// restartTimeout replaces the statement timeout that is running. Each statement of a query string gets its own
+// timeout, whose length an earlier statement of the string may have changed.
+func (a *activity) restartTimeout(after time.Duration) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.setTimeoutLocked(after)
+}
+
+// setTimeoutLocked cancels the running statement after the given time, or never if that is 0.
+func (a *activity) setTimeoutLocked(after time.Duration) {
+	if a.timeout != nil {
+		a.timeout.Stop()
+		a.timeout = nil
+	}
+	if after == 0 {
+		return
+	}
+	var timer *time.Timer
+	timer = time.AfterFunc(after, func() {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		if a.timeout == timer { // Stop does not wait for a timer that has already fired.
+			a.cancel(statementTimeout)
 		}
-		source := "default"
-		if v := s.current.get(g); v != g.standard {
-			source = "session"
-			if s.initial != nil && v == s.initial.get(g) {
-				source = "client"
-			}
+	})
+	a.timeout = timer
+}
+
+// cancelStatement cancels the running statement, if there is one.
+func (a *activity) cancelStatement() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.running {
+		a.cancel(userRequest)
+	}
+}
+
+// terminate cancels the running statement and all later ones, and wakes the client's connection. Only the first call
+// has an effect.
+func (a *activity) terminate(reason *pgerror.Error, client Client) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.terminated.CompareAndSwap(nil, reason) {
+		a.cancel(reason)
+		client.Interrupt()
+	}
+}
+
+func (a *activity) close() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.cancel(context.Canceled)
+}
+
+// setTransaction publishes the session's open transaction. kv is nil when the transaction has ended, which also
+// withdraws its exported snapshots.
+func (a *activity) setTransaction(kv *txn.Txn) {
+	before := a.txn.Swap(kv)
+	if kv == nil && before != nil {
+		id := before.ID()
+		a.mu.Lock()
+		a.lastTxn, a.exported = id, nil
+		a.mu.Unlock()
+	}
+}
+
+func (a *activity) setApplicationName(name string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.applicationName = name
+}
+
+func (a *activity) setClaims(claims *txn.SessionLocks) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.claims = claims
+}
+
+func (a *activity) setAdvisoryLocks(locks []catalog.AdvisoryLock) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.advisory = locks
+}
+
+// exportSnapshot publishes a snapshot of the session with the given process ID, and returns its identifier.
+func (a *activity) exportSnapshot(pid int32, snapshot ExportedSnapshot) (string, error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if len(a.exported) == maxExportedSnapshots {
+		return "", pgerror.Newf(pgerror.ProgramLimitExceeded,
+			"cannot export more than %d snapshots from one transaction", maxExportedSnapshots)
+	}
+	if a.exported == nil {
+		a.exported = map[string]ExportedSnapshot{}
+	}
+	id := fmt.Sprintf(snapshotIDFormat, pid, rand.Uint32(), len(a.exported)+1)
+	a.exported[id] = snapshot
+	return id, nil
+}
+
+// exportedSnapshot returns a snapshot that the open transaction has exported, or nil.
+func (a *activity) exportedSnapshot(id string) *ExportedSnapshot {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if snapshot, ok := a.exported[id]; ok {
+		return &snapshot
+	}
+	return nil
+}
+
+// row returns the row in pg_stat_activity of the session with the given process ID and client.
+func (a *activity) row(pid int32, r *ConnectRequest) catalog.Activity {
+	open := a.txn.Load()
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	row := catalog.Activity{
+		PID: pid, Database: r.Database, User: r.User, ApplicationName: a.applicationName, State: a.state,
+		Query: a.query, BackendStart: a.backendStart, QueryStart: a.queryStart, XactStart: a.xactStart,
+		StateChange: a.stateChange,
+	}
+	if r.ClientAddress.IsValid() {
+		row.ClientAddress, row.ClientPort = r.ClientAddress.Addr().String(), int32(r.ClientAddress.Port())
+	}
+	switch {
+	case open != nil:
+		row.Transaction = open.ID().String()
+		if x := a.catalog.Load(); x != nil {
+			row.Tables, row.Wanted = x.Locks()
 		}
-		list = append(list, catalog.Setting{
-			Name: g.name, Value: g.plain(s.show(g)), Unit: g.unit, Category: g.category, Description: g.description,
-			Context: g.context, VarType: g.kind, Source: source, Default: g.plain(g.standard),
-		})
+	case !a.lastTxn.IsZero():
+		row.Transaction, row.Ended = a.lastTxn.String(), true
 	}
-	return list
-}
-
-// Cursors implements catalog.SessionState.
-func (s *Session) Cursors() []catalog.Cursor {
-	var list []catalog.Cursor
-	for _, p := range s.portals {
-		c := catalog.Cursor{Name: p.name, Statement: p.prepared.text, Created: p.created}
-		if p.cursor != nil {
-			c.Hold, c.Binary, c.Scrollable = p.cursor.hold, p.cursor.binary, !p.cursor.noScroll
+	if a.claims != nil {
+		if id := a.claims.Transaction(); !id.IsZero() {
+			row.Claims, row.Advisory = id.String(), a.advisory
 		}
-		list = append(list, c)
 	}
-	slices.SortFunc(list, func(a, b catalog.Cursor) int { return strings.Compare(a.Name, b.Name) })
-	return list
+	if a.state != "active" {
+		row.WaitEventType, row.WaitEvent = "Client", "ClientRead"
+	}
+	return row
 }
 
-// PreparedStatements implements catalog.SessionState.
-func (s *Session) PreparedStatements() []catalog.PreparedStatement {
-	var list []catalog.PreparedStatement
-	for name, p := range s.prepared {
-		if name == "" {
-			continue
-		}
-		one := catalog.PreparedStatement{Name: name, Statement: p.text, Prepared: p.made, FromSQL: p.fromSQL,
-			GenericPlans: p.genericRuns, CustomPlans: p.customRuns}
-		for _, t := range p.parameters {
-			one.Parameters = append(one.Parameters, t.OID)
-		}
-		list = append(list, one)
+// shownText returns the part of a statement that pg_stat_activity shows.
+func shownText(text string) string {
+	if len(text) <= maxShownQuery {
+		return text
 	}
-	slices.SortFunc(list, func(a, b catalog.PreparedStatement) int { return strings.Compare(a.Name, b.Name) })
-	return list
+	return strings.Clone(strings.ToValidUTF8(text[:maxShownQuery], ""))
 }
 
-// IsUpdatable implements catalog.SessionState.
-func (s *Session) IsUpdatable(ctx context.Context, v *catalog.View) (bool, error) {
-	frozen, err := s.tx.catalog.Freeze(ctx) // It takes no locks, so listing views does not wait for schema changes.
-	if err != nil {
-		return false, err
-	}
-	return bind.NotUpdatable(s.describingContext(ctx, frozen), v) == "", nil
-}
-
-// WithoutUnit converts a value to a number in the parameter's base unit, as pg_settings shows it.
-func (g *setting) plain(value string) string {
-	if g.unit == "" {
-		return value
-	}
-	n, err := g.readNumber(value)
-	if err != nil {
-		return value
-	}
-	if g.kind == "real" {
-		return formatReal(n, "")
-	}
-	return formatUnits(roundToEven(n), "")
-}
-
-// Activity implements catalog.SessionState. It returns the rows of pg_stat_activity for all nodes.
-func (s *Session) Activity(ctx context.Context) []catalog.Activity {
-	sessions := s.server.picture(ctx).sessions
-	rights := s.observerRights(ctx)
-	for i := range sessions {
-		hideActivity(rights, &sessions[i])
-	}
-	return sessions
-}
+// noTime represents an unknown timestamptz.
+const noTime = -1 << 63
 
 // hiddenQuery replaces the statements of sessions that the current user may not inspect.
 const hiddenQuery = "<insufficient privilege>"
@@ -124,59 +278,4 @@ func (s *Session) observerRights(ctx context.Context) (rights *catalog.Rights) {
 		return err
 	})
 	return rights
-}
-
-// Locks implements catalog.SessionState. It returns the rows of pg_locks for all nodes.
-func (s *Session) Locks(ctx context.Context) []catalog.Lock {
-	return s.server.picture(ctx).rows()
-}
-
-// BlockingPIDs implements types.SessionFunctions.
-func (s *Session) BlockingPIDs(ctx context.Context, pid int32) ([]int32, error) {
-	return s.server.picture(ctx).blocking(pid), nil
-}
-
-// activity is a session as pg_stat_activity shows it. Others may call it.
-func (s *Session) activity() catalog.Activity {
-	open := s.openTxn.Load()
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	a := catalog.Activity{
-		PID: s.pid, Database: s.request.Database, User: s.request.User, ApplicationName: s.shownName, State: s.state,
-		Query: s.shownQuery, BackendStart: s.backendStart, QueryStart: s.queryStart, XactStart: s.xactStart,
-		StateChange: s.stateChange,
-	}
-	if s.request.ClientAddress.IsValid() {
-		a.ClientAddress, a.ClientPort = s.request.ClientAddress.Addr().String(), int32(s.request.ClientAddress.Port())
-	}
-	switch {
-	case open != nil:
-		a.Transaction = open.ID().String()
-		if x := s.openCatalog.Load(); x != nil {
-			a.Tables, a.Wanted = x.Locks()
-		}
-	case !s.lastTxn.IsZero():
-		a.Transaction, a.Ended = s.lastTxn.String(), true
-	}
-	if s.advisory.claims != nil {
-		if id := s.advisory.claims.Transaction(); !id.IsZero() {
-			a.Claims, a.Advisory = id.String(), s.shownAdvisory
-		}
-	}
-	if s.state != "active" {
-		a.WaitEventType, a.WaitEvent = "Client", "ClientRead"
-	}
-	return a
-}
-
-// showTransaction notes, for others, which transaction the session has open,
-// and which one it had. kv is nil at its end.
-func (s *Session) showTransaction(kv *txn.Txn) {
-	before := s.openTxn.Swap(kv)
-	if kv == nil && before != nil {
-		id := before.ID()
-		s.mu.Lock()
-		s.lastTxn, s.exported = id, nil
-		s.mu.Unlock()
-	}
 }

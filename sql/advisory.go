@@ -16,27 +16,29 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// advisoryLocks are the session's advisory locks. PostgreSQL counts how often each
-// was taken for the session and for the transaction; so does the list here. What
-// it names is claimed (txn.Claims) as long as it is in the list.
+// advisoryLocks tracks a session's advisory locks. As in PostgreSQL, a lock can be acquired several times, for the
+// session or for the transaction, and is held until every acquisition has been released. The locks themselves are KV
+// locks that claims holds outside the session's transaction.
 type advisoryLocks struct {
-	claims *txn.SessionLocks // nil before the first
-	taken  []advisoryTaking
-	serial int64 // of the last taking
-	bytes  int64 // the part of Session.held that taken takes
+	account  *types.Account
+	activity *activity
+
+	claims *txn.SessionLocks // nil before the first lock
+	holds  []advisoryHold    // in the order of their serial numbers
+	serial int64             // the serial number of the latest acquisition
+	bytes  int64             // the memory charged for holds
 }
 
-// advisoryTaking is one time that a lock was taken. The list is in the order of
-// serials.
-type advisoryTaking struct {
+// advisoryHold is one acquisition of an advisory lock.
+type advisoryHold struct {
 	lock        catalog.AdvisoryLock
-	transaction bool // until the transaction's end
+	transaction bool // released at the end of the transaction
 	serial      int64
 }
 
 // advisoryLock qualifies the key of an advisory lock function with the current database.
-func (s *Session) advisoryLock(l types.AdvisoryLock) catalog.AdvisoryLock {
-	s.open()
+func (s *sessionFunctions) advisoryLock(l types.AdvisoryLock) catalog.AdvisoryLock {
+	s.ensureTxn()
 	named := catalog.AdvisoryLock{Form: l.Form, Number: l.Number, Shared: l.Shared}
 	if d := s.tx.catalog.CurrentDatabase(); d != nil {
 		named.Database = d.ID
@@ -49,21 +51,20 @@ func advisoryKey(l catalog.AdvisoryLock) []byte {
 }
 
 // AdvisoryLock implements types.SessionFunctions.
-func (s *Session) AdvisoryLock(ctx context.Context, request types.AdvisoryLock) (bool, error) {
+func (s *sessionFunctions) AdvisoryLock(ctx context.Context, request types.AdvisoryLock) (bool, error) {
 	a, lock := &s.advisory, s.advisoryLock(request)
 	if !s.server.config.DB.Version().Active(version.LockStrengths) {
 		return false, pgerror.Unsupported("an advisory lock before the cluster's upgrade is final")
 	}
-	if err := cmp.Or(ctx.Err(), s.held.Resize(&a.bytes, int64(len(a.taken)+1)*advisoryLockBytes)); err != nil {
+	if err := cmp.Or(ctx.Err(), s.account.Resize(&a.bytes, int64(len(a.holds)+1)*advisoryLockBytes)); err != nil {
 		return false, err
 	}
-	if !slices.ContainsFunc(a.taken, func(t advisoryTaking) bool { return t.lock == lock }) {
+	if !slices.ContainsFunc(a.holds, func(t advisoryHold) bool { return t.lock == lock }) {
 		if a.claims == nil {
-			s.mu.Lock()
 			a.claims = s.server.config.DB.NewSessionLocks()
-			s.mu.Unlock()
+			a.activity.setClaims(a.claims)
 		}
-		o := txn.SessionLockOptions{Shared: lock.Shared, Timeout: s.current.lockTimeout, Companion: s.tx.kv}
+		o := txn.SessionLockOptions{Shared: lock.Shared, Timeout: s.settings.current.LockTimeout, Companion: s.tx.kv}
 		if request.Try {
 			o.Wait, o.Timeout = kvpb.WaitError, 0
 		}
@@ -77,7 +78,7 @@ func (s *Session) AdvisoryLock(ctx context.Context, request types.AdvisoryLock) 
 			}
 			// The error must not look retryable, because retrying the session's transaction would not help.
 			e := clientError(err)
-			s.nameBlockers(ctx, err, e)
+			s.describeBlockers(ctx, err, e)
 			return false, e
 		}
 		a.claims.Accompany(s.tx.kv)
@@ -85,17 +86,19 @@ func (s *Session) AdvisoryLock(ctx context.Context, request types.AdvisoryLock) 
 		s.tx.kv.Renew()
 	}
 	a.serial++
-	a.taken = append(a.taken, advisoryTaking{lock, request.Transaction, a.serial})
-	s.showAdvisory()
+	a.holds = append(a.holds, advisoryHold{lock, request.Transaction, a.serial})
+	a.publish()
 	return true, nil
 }
 
 // AdvisoryUnlock implements types.SessionFunctions.
-func (s *Session) AdvisoryUnlock(ctx context.Context, request types.AdvisoryLock) (bool, error) {
+func (s *sessionFunctions) AdvisoryUnlock(ctx context.Context, request types.AdvisoryLock) (bool, error) {
 	lock := s.advisoryLock(request)
-	for i, t := range slices.Backward(s.advisory.taken) {
+	for i, t := range slices.Backward(s.advisory.holds) {
 		if t.lock == lock && !t.transaction {
-			s.giveBack(ctx, func(other advisoryTaking) bool { return other.serial == s.advisory.taken[i].serial })
+			s.advisory.releaseIf(ctx, func(other advisoryHold) bool {
+				return other.serial == s.advisory.holds[i].serial
+			})
 			return true, nil
 		}
 	}
@@ -104,55 +107,8 @@ func (s *Session) AdvisoryUnlock(ctx context.Context, request types.AdvisoryLock
 }
 
 // AdvisoryUnlockAll implements types.SessionFunctions.
-func (s *Session) AdvisoryUnlockAll(ctx context.Context) {
-	s.giveBack(ctx, func(t advisoryTaking) bool { return !t.transaction })
-}
-
-// giveBack takes takings off the list, and gives up what it no longer names.
-func (s *Session) giveBack(ctx context.Context, which func(advisoryTaking) bool) {
-	a := &s.advisory
-	if !slices.ContainsFunc(a.taken, which) {
-		return
-	}
-	var kept, gone []advisoryTaking
-	for _, t := range a.taken {
-		if which(t) {
-			gone = append(gone, t)
-		} else {
-			kept = append(kept, t)
-		}
-	}
-	a.taken = kept
-	s.held.Trim(&a.bytes, int64(len(kept))*advisoryLockBytes)
-	s.showAdvisory()
-	held := make(map[catalog.AdvisoryLock]bool, len(kept)+len(gone))
-	for _, t := range kept {
-		held[t.lock] = true
-	}
-	for _, t := range gone {
-		if !held[t.lock] {
-			held[t.lock] = true
-			a.claims.Release(ctx, advisoryKey(t.lock), t.lock.Shared)
-		}
-	}
-}
-
-// releaseAdvisory gives up what the transaction has taken since a serial; with all
-// also what was taken for the session, for a statement that is run again.
-func (s *Session) releaseAdvisory(since int64, all bool) {
-	if len(s.advisory.taken) > 0 {
-		s.giveBack(context.Background(), func(t advisoryTaking) bool {
-			return t.serial > since && (all || t.transaction)
-		})
-	}
-}
-
-// closeAdvisory ends the session's locks.
-func (s *Session) closeAdvisory() {
-	if s.advisory.claims != nil {
-		s.advisory.claims.Close(context.Background())
-		s.advisory.taken = nil
-	}
+func (s *sessionFunctions) AdvisoryUnlockAll(ctx context.Context) {
+	s.advisory.releaseIf(ctx, func(t advisoryHold) bool { return !t.transaction })
 }
 
 // checkAdvisory terminates the session if its advisory locks expired because its node was unreachable. The session must
@@ -165,24 +121,6 @@ func (s *Session) checkAdvisory() error {
 		WithDetail("The node was unreachable for so long that the locks expired.")
 	s.Terminate(e)
 	return e
-}
-
-// showAdvisory notes the locks for others to see.
-func (s *Session) showAdvisory() {
-	var shown []catalog.AdvisoryLock
-	seen := map[catalog.AdvisoryLock]bool{}
-	for _, t := range s.advisory.taken {
-		if len(shown) == maxShownLocks {
-			break
-		}
-		if !seen[t.lock] {
-			seen[t.lock] = true
-			shown = append(shown, t.lock)
-		}
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.shownAdvisory = shown
 }
 
 func advisoryMode(l catalog.AdvisoryLock) string {
@@ -200,4 +138,66 @@ func describeAdvisory(key []byte) string {
 		return ""
 	}
 	return fmt.Sprintf("advisory lock [%d,%d,%d,%d]", database, uint32(number>>32), uint32(number), form)
+}
+
+// releaseIf removes the acquisitions that match, and releases the locks that have none left.
+func (a *advisoryLocks) releaseIf(ctx context.Context, which func(advisoryHold) bool) {
+	if !slices.ContainsFunc(a.holds, which) {
+		return
+	}
+	var kept, gone []advisoryHold
+	for _, t := range a.holds {
+		if which(t) {
+			gone = append(gone, t)
+		} else {
+			kept = append(kept, t)
+		}
+	}
+	a.holds = kept
+	a.account.Trim(&a.bytes, int64(len(kept))*advisoryLockBytes)
+	a.publish()
+	held := make(map[catalog.AdvisoryLock]bool, len(kept)+len(gone))
+	for _, t := range kept {
+		held[t.lock] = true
+	}
+	for _, t := range gone {
+		if !held[t.lock] {
+			held[t.lock] = true
+			a.claims.Release(ctx, advisoryKey(t.lock), t.lock.Shared)
+		}
+	}
+}
+
+// releaseSince releases the transaction-level acquisitions with a serial number greater than since. If all is set, it
+// also releases the session-level ones, which is needed before a statement is retried.
+func (a *advisoryLocks) releaseSince(since int64, all bool) {
+	if len(a.holds) > 0 {
+		a.releaseIf(context.Background(), func(t advisoryHold) bool {
+			return t.serial > since && (all || t.transaction)
+		})
+	}
+}
+
+// close releases all locks.
+func (a *advisoryLocks) close() {
+	if a.claims != nil {
+		a.claims.Close(context.Background())
+		a.holds = nil
+	}
+}
+
+// publish makes the current locks visible in pg_locks.
+func (a *advisoryLocks) publish() {
+	var shown []catalog.AdvisoryLock
+	seen := map[catalog.AdvisoryLock]bool{}
+	for _, h := range a.holds {
+		if len(shown) == maxShownLocks {
+			break
+		}
+		if !seen[h.lock] {
+			seen[h.lock] = true
+			shown = append(shown, h.lock)
+		}
+	}
+	a.activity.setAdvisoryLocks(shown)
 }

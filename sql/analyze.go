@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -19,13 +20,13 @@ func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, erro
 	wanted := n.Analyze || n.AlsoAnalyze
 	if n.Analyze {
 		tag = "ANALYZE"
-	} else if err := s.forbidBlock("VACUUM"); err != nil {
+	} else if err := s.tx.forbidBlock("VACUUM"); err != nil {
 		return "", err
 	}
 	if err := s.openSchema(ctx); err != nil {
 		return "", err
 	}
-	requests, err := s.analyzed(ctx, n)
+	requests, err := s.vacuumTargets(ctx, n)
 	if err != nil {
 		return "", err
 	}
@@ -76,7 +77,7 @@ func (s *Session) lockForMaintenance(ctx context.Context, n *parser.Vacuum, r *a
 }
 
 // vacuumTargets returns the tables and columns that a VACUUM or ANALYZE names, or all tables if it names none.
-func (s *Session) analyzed(ctx context.Context, n *parser.Vacuum) ([]analyze.Request, error) {
+func (s *Session) vacuumTargets(ctx context.Context, n *parser.Vacuum) ([]analyze.Request, error) {
 	var requests []analyze.Request
 	for i := range n.Tables {
 		r, err := s.resolveRelation(ctx, &n.Tables[i].Table, s.tx.catalog.Unlocked().Relation)
@@ -90,7 +91,7 @@ func (s *Session) analyzed(ctx context.Context, n *parser.Vacuum) ([]analyze.Req
 				r.Head().Name, maintenanceVerb(n)))
 			continue
 		}
-		if owns, err := s.maintains(ctx, t, n); err != nil {
+		if owns, err := s.mayMaintain(ctx, t, n); err != nil {
 			return nil, err
 		} else if !owns {
 			continue
@@ -117,7 +118,7 @@ func (s *Session) analyzed(ctx context.Context, n *parser.Vacuum) ([]analyze.Req
 		if !ok || t.IsVirtual() {
 			continue
 		}
-		owns, err := s.maintains(ctx, t, n)
+		owns, err := s.mayMaintain(ctx, t, n)
 		if err != nil {
 			return nil, err
 		}
@@ -130,7 +131,7 @@ func (s *Session) analyzed(ctx context.Context, n *parser.Vacuum) ([]analyze.Req
 
 // mayMaintain reports whether the current user owns the table or the database, and may therefore analyze the table. If
 // not, it sends a warning.
-func (s *Session) maintains(ctx context.Context, t *catalog.Table, n *parser.Vacuum) (bool, error) {
+func (s *Session) mayMaintain(ctx context.Context, t *catalog.Table, n *parser.Vacuum) (bool, error) {
 	rights, err := s.Rights(ctx)
 	if err != nil || rights.Owns(t) || rights.Owns(s.tx.catalog.CurrentDatabase()) {
 		return err == nil, err
@@ -151,14 +152,14 @@ func maintenanceVerb(n *parser.Vacuum) string {
 // does not conflict with writers. In a transaction block, the statistics include the transaction's own writes.
 func (s *Session) analyze(ctx context.Context, r *analyze.Request) error {
 	c := s.server.config
-	target, err := strconv.Atoi(s.current.get(settingTable["default_statistics_target"]))
+	target, err := strconv.Atoi(s.settings.current.Get(settings.Builtin("default_statistics_target")))
 	if err != nil {
 		return err
 	}
 	r.Target, r.DB = target, c.DB
 	if !s.tx.catalog.Owns(r.Table.ID) {
 		// Earlier changes must not count toward the next automatic analysis.
-		if err := s.server.tallies.store(ctx, r.Table.ID); err != nil {
+		if err := s.server.changes.flush(ctx, r.Table.ID); err != nil {
 			return err
 		}
 	}

@@ -1,14 +1,10 @@
 package sql
 
-import (
-	"github.com/cairndb/cairn/sql/parser/postgres"
-)
-
 // The audit log records each schema change, GRANT and REVOKE after it has run, whether it succeeded or not. A later
 // record with the same process ID says how its transaction ended. Package pgwire adds the logins.
 
 // auditDDL records a statement that runDDL has run.
-func (s *Session) auditDefinition(p *prepared, err error) {
+func (s *Session) auditDDL(p *prepared, err error) {
 	if s.server.config.Audit == nil {
 		return
 	}
@@ -37,12 +33,4 @@ func (s *Session) auditEnd(outcome string) {
 			"outcome", outcome, "statements", s.tx.audited)
 		s.tx.audited = 0
 	}
-}
-
-// redact returns a statement in a form that is safe to log.
-func (d dialect) redact(text string) string {
-	if d.mysql {
-		return postgres.BeforeQuotes(text)
-	}
-	return postgres.Redact(text)
 }

@@ -21,7 +21,7 @@ const maxShownStatement = 1024
 // process with its application name and statement. For a deadlock it adds PostgreSQL's description of the wait cycle,
 // followed by that information for each member. It waits only briefly for other nodes, and omits what they do not
 // report in time.
-func (s *Session) nameBlockers(ctx context.Context, err error, e *pgerror.Error) {
+func (s *Session) describeBlockers(ctx context.Context, err error, e *pgerror.Error) {
 	var key []byte
 	var blocker kvpb.TxnMeta
 	var cycle []kvpb.WaitEdge
@@ -38,7 +38,7 @@ func (s *Session) nameBlockers(ctx context.Context, err error, e *pgerror.Error)
 	} else {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), blockerPatience)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), blockerTimeout)
 	defer cancel()
 	var lines []string
 	if e.Code == pgerror.DeadlockDetected && len(cycle) > 0 {

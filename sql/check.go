@@ -16,12 +16,14 @@ const progressInterval = 2 * time.Second
 
 // CheckConsistency implements types.SessionFunctions. The whole check runs before the first row is returned, so that it
 // sees one snapshot even under a cursor. The problems spill to disk if there are many.
-func (s *Session) CheckConsistency(ctx context.Context, relation types.OID, progress bool) (types.RowSource, error) {
+func (s *sessionFunctions) CheckConsistency(
+	ctx context.Context, relation types.OID, progress bool,
+) (types.RowSource, error) {
 	tables, err := s.tablesToCheck(ctx, catalog.ID(relation))
 	if err != nil {
 		return nil, err
 	}
-	if err := s.takeCertainSnapshot(ctx); err != nil {
+	if err := s.tx.takeCertainSnapshot(ctx); err != nil {
 		return nil, err
 	}
 	env := &exec.Env{}
@@ -66,14 +68,14 @@ func (s *Session) CheckConsistency(ctx context.Context, relation types.OID, prog
 }
 
 // checkAsOwner checks a table as its owner, because the check evaluates the table's constraints.
-func (s *Session) checkAsOwner(ctx context.Context, checker *consistency.Checker, t *catalog.Table) error {
+func (s *sessionFunctions) checkAsOwner(ctx context.Context, checker *consistency.Checker, t *catalog.Table) error {
 	defer s.actAs(t.Owner)()
 	return checker.Table(ctx, t)
 }
 
 // tablesToCheck returns the table with the given ID, or all tables of the database if it is 0. The user must be allowed
 // to read each of them, because problems show their values and a skipped table would look consistent.
-func (s *Session) tablesToCheck(ctx context.Context, id catalog.ID) (tables []*catalog.Table, err error) {
+func (s *sessionFunctions) tablesToCheck(ctx context.Context, id catalog.ID) (tables []*catalog.Table, err error) {
 	ids := []catalog.ID{id}
 	if id == 0 {
 		all, err := s.tx.catalog.StoredTables(ctx)
@@ -120,7 +122,7 @@ func (s *Session) tablesToCheck(ctx context.Context, id catalog.ID) (tables []*c
 			return nil, pgerror.Newf(pgerror.InsufficientPrivilege,
 				"query would be affected by row-level security policy for table %q", t.Name)
 		}
-		if err := s.requireCurrentStorage(ctx, t); err != nil {
+		if err := s.tx.requireCurrentStorage(ctx, t); err != nil {
 			return nil, err
 		}
 		tables = append(tables, t)
@@ -128,15 +130,15 @@ func (s *Session) tablesToCheck(ctx context.Context, id catalog.ID) (tables []*c
 	return tables, nil
 }
 
-// requireCurrentStorage fails with 40001 if the snapshot is older than an index of table or of a table that it
+// requireCurrentStorage fails with 40001 if the snapshot is older than an index of t or of a table that it
 // references. Such an index would look damaged, and skipping it would hide real damage.
-func (s *Session) requireCurrentStorage(ctx context.Context, t *catalog.Table) error {
+func (tx *transaction) requireCurrentStorage(ctx context.Context, t *catalog.Table) error {
 	for _, key := range t.ForeignKeys {
-		if err := s.tx.catalog.RequireCurrentStorage(ctx, key.ReferencedTable); err != nil {
+		if err := tx.catalog.RequireCurrentStorage(ctx, key.ReferencedTable); err != nil {
 			return err
 		}
 	}
-	return s.tx.catalog.RequireCurrentStorage(ctx, t.ID)
+	return tx.catalog.RequireCurrentStorage(ctx, t.ID)
 }
 
 // problemRows is the result of cairn.check. It is closed when it has been read, or else when the transaction ends.

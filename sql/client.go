@@ -63,8 +63,8 @@ type Rows struct {
 	Begin, End int
 
 	// tx and portal are set for the rows of a query. See Release.
-	session *Session
-	portal  *portal
+	tx     *transaction
+	portal *portal
 }
 
 // Format returns the format of column i: 0 for text or 1 for binary.

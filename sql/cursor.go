@@ -22,8 +22,10 @@ type cursor struct {
 	binary   bool
 	declared bool // the portal was created by DECLARE, not by Bind
 	noScroll bool // the cursor never moves backward
-	keep     keeping
+	keep     retention
 	rows     *exec.RowList // the retained rows, starting with the first; nil if there are none
+	// newRows creates rows. It may be nil if keep is keepNone or the query has ended.
+	newRows func([]*types.T) *exec.RowList
 	// position is the number of the current row, counted from 1. It is 0 before the first row, and the row count plus
 	// one after the last.
 	position int64
@@ -34,12 +36,12 @@ type cursor struct {
 }
 
 // retention says whether a cursor retains the rows that it has read, so that it can return to them.
-type keeping uint8
+type retention uint8
 
 // keepFew is for cursors declared with neither SCROLL nor NO SCROLL. In PostgreSQL such a cursor can move backward if
 // its plan is simple. In Cairn it can as long as it has read only a few rows.
 const (
-	keepFew keeping = iota
+	keepFew retention = iota
 	keepAll
 	keepNone
 )
@@ -52,14 +54,14 @@ func (s *Session) runDeclare(
 	ctx context.Context, n *parser.DeclareCursor, p *prepared, parameters []types.Datum,
 ) error {
 	if !n.Hold {
-		if err := s.requireBlock("DECLARE CURSOR"); err != nil {
+		if err := s.tx.requireBlock("DECLARE CURSOR"); err != nil {
 			return err
 		}
 	}
 	if err := checkCursorOptions(n); err != nil {
 		return err
 	}
-	if s.portals[n.Name] != nil {
+	if s.portals.byName[n.Name] != nil {
 		return pgerror.Newf(pgerror.DuplicateCursor, "cursor \"%s\" already exists", n.Name)
 	}
 	if err := s.beginStatement(ctx); err != nil {
@@ -69,7 +71,7 @@ func (s *Session) runDeclare(
 	if err != nil {
 		return err
 	}
-	if err := s.checkPlanWritable(ctx, c.plan, "SELECT FOR UPDATE"); err != nil {
+	if err := s.tx.checkPlanWritable(ctx, c.plan, "SELECT FOR UPDATE"); err != nil {
 		return err
 	}
 	executable, err := exec.Prepare(c.plan)
@@ -77,13 +79,13 @@ func (s *Session) runDeclare(
 		return err
 	}
 	q := &prepared{text: p.text, statement: parser.Statement{AST: n.Query, Text: p.statement.Text}}
-	if err := s.adopt(q, c); err != nil {
+	if err := s.prepared.setPlan(q, c); err != nil {
 		return err
 	}
-	portal := s.newPortal(n.Name, q, parameters, nil)
+	portal := s.portals.create(n.Name, q, parameters, nil)
 	noScroll := n.NoScroll || !n.Scroll && !c.plan.ReadOnly // A cursor that locks rows cannot move backward.
-	portal.cursor = &cursor{declared: true, hold: n.Hold, binary: n.Binary, noScroll: noScroll}
-	portal.created = s.queryStart
+	portal.cursor = &cursor{declared: true, hold: n.Hold, binary: n.Binary, noScroll: noScroll, newRows: s.newRowList}
+	portal.created = s.activity.queryStart
 	switch {
 	case n.Scroll || n.Hold:
 		portal.cursor.keep = keepAll
@@ -96,14 +98,14 @@ func (s *Session) runDeclare(
 	}
 	if err == nil {
 		portal.statementBytes = p.sourceBytes() + c.plan.Bytes
-		err = s.chargePortal(portal)
+		err = s.portals.charge(portal)
 	}
 	if err != nil {
-		_ = s.stopPortal(portal)
+		_ = s.portals.stop(portal)
 		return err
 	}
 	s.tx.kv.PinSnapshot()
-	s.portals[n.Name] = portal
+	s.portals.byName[n.Name] = portal
 	return nil
 }
 
@@ -154,17 +156,17 @@ func (s *Session) makeCursor(ctx context.Context, p *portal) error {
 }
 
 // materializeHoldable reads all remaining rows of the WITH HOLD cursors, because their transaction is about to commit.
-func (s *Session) holdCursors(ctx context.Context) error {
-	for _, p := range s.portals {
+func (ps *portalSet) materializeHoldable(ctx context.Context) error {
+	for _, p := range ps.byName {
 		if !p.holdable() || p.held {
 			continue
 		}
 		for !p.cursor.ended {
-			if _, err := s.readRow(ctx, p); err != nil {
+			if _, err := p.readRow(ctx); err != nil {
 				return err
 			}
 		}
-		if err := s.stopPortal(p); err != nil {
+		if err := ps.stop(p); err != nil {
 			return err
 		}
 	}
@@ -175,7 +177,7 @@ func (s *Session) holdCursors(ctx context.Context) error {
 func (p *portal) holdable() bool { return p.cursor != nil && p.cursor.hold && !p.cursor.failed }
 
 // readRow reads the next row of the cursor's query, and retains it if necessary. It returns nil at the end.
-func (s *Session) readRow(ctx context.Context, p *portal) (_ []types.Datum, err error) {
+func (p *portal) readRow(ctx context.Context) (_ []types.Datum, err error) {
 	c := p.cursor
 	if c.failed {
 		return nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "portal \"%s\" cannot be run", p.name)
@@ -215,8 +217,7 @@ func (s *Session) readRow(ctx context.Context, p *portal) (_ []types.Datum, err 
 		for j := range kinds {
 			kinds[j] = p.prepared.cached.plan.Columns[j].Type
 		}
-		c.rows = exec.NewRowList(
-			&exec.Env{Memory: s.memory, Disk: s.server.config.Disk, DiskLimit: s.current.tempFileLimit}, kinds)
+		c.rows = c.newRows(kinds)
 	}
 	if err := c.rows.Append(row); err != nil {
 		return nil, err
@@ -241,7 +242,7 @@ func errForwardOnly() error {
 }
 
 // row returns row n of a cursor, counted from 1, or nil if there is no such row.
-func (s *Session) row(ctx context.Context, p *portal, n int64) ([]types.Datum, error) {
+func (p *portal) row(ctx context.Context, n int64) ([]types.Datum, error) {
 	c := p.cursor
 	if n < 1 {
 		return nil, nil
@@ -253,7 +254,7 @@ func (s *Session) row(ctx context.Context, p *portal, n int64) ([]types.Datum, e
 		return c.rows.Row(int(n - 1))
 	}
 	for {
-		row, err := s.readRow(ctx, p)
+		row, err := p.readRow(ctx)
 		if err != nil || row == nil || c.read == n {
 			return row, err
 		}
@@ -262,8 +263,8 @@ func (s *Session) row(ctx context.Context, p *portal, n int64) ([]types.Datum, e
 
 // fetch moves a cursor n rows forward, or backward if n is negative, and passes each row to emit. It follows
 // PostgreSQL's PortalRunFetch.
-func (s *Session) fetch(
-	ctx context.Context, p *portal, n int64, emit func([]types.Datum) error,
+func (p *portal) fetch(
+	ctx context.Context, n int64, emit func([]types.Datum) error,
 ) (count int64, err error) {
 	c := p.cursor
 	step := int64(1)
@@ -282,7 +283,7 @@ func (s *Session) fetch(
 			c.position, c.current = 0, nil
 			return count, nil
 		}
-		row, err := s.row(ctx, p, next)
+		row, err := p.row(ctx, next)
 		if err != nil {
 			return count, err
 		}
@@ -305,7 +306,7 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 	if n.Move {
 		tag.Name = "MOVE"
 	}
-	p := s.portals[n.Cursor]
+	p := s.portals.byName[n.Cursor]
 	if p == nil {
 		return tag, pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", n.Cursor)
 	}
@@ -346,24 +347,24 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 	var err error
 	switch n.Direction {
 	case parser.FetchForward:
-		tag.Rows, err = s.fetchRelative(ctx, p, n.Count, emit)
+		tag.Rows, err = p.fetchRelative(ctx, n.Count, emit)
 	case parser.FetchBackward:
 		count := n.Count
 		if count != 0 {
 			count = -count
 		}
-		tag.Rows, err = s.fetchRelative(ctx, p, count, emit)
+		tag.Rows, err = p.fetchRelative(ctx, count, emit)
 	case parser.FetchAbsolute:
 		target := n.Count
 		if target < 0 {
-			if err = s.toEnd(ctx, p); err != nil {
+			if err = p.toEnd(ctx); err != nil {
 				return tag, err
 			}
 			target += p.cursor.read + 1
 		}
-		tag.Rows, err = s.fetchAt(ctx, p, max(target, 0), emit)
+		tag.Rows, err = p.fetchAt(ctx, max(target, 0), emit)
 	case parser.FetchRelative:
-		tag.Rows, err = s.fetchAt(ctx, p, max(p.cursor.position+n.Count, 0), emit)
+		tag.Rows, err = p.fetchAt(ctx, max(p.cursor.position+n.Count, 0), emit)
 	}
 	if err != nil {
 		return tag, err
@@ -372,21 +373,21 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 }
 
 // fetchRelative implements FORWARD and BACKWARD. A count of 0 fetches the current row again.
-func (s *Session) fetchRelative(
-	ctx context.Context, p *portal, n int64, emit func([]types.Datum) error,
+func (p *portal) fetchRelative(
+	ctx context.Context, n int64, emit func([]types.Datum) error,
 ) (int64, error) {
 	if n == 0 {
-		return s.fetchAt(ctx, p, p.cursor.position, emit)
+		return p.fetchAt(ctx, p.cursor.position, emit)
 	}
 	if n == math.MinInt64 {
 		n = -math.MaxInt64
 	}
-	return s.fetch(ctx, p, n, emit)
+	return p.fetch(ctx, n, emit)
 }
 
-func (s *Session) toEnd(ctx context.Context, p *portal) error {
+func (p *portal) toEnd(ctx context.Context) error {
 	for !p.cursor.ended {
-		if _, err := s.readRow(ctx, p); err != nil {
+		if _, err := p.readRow(ctx); err != nil {
 			return err
 		}
 	}
@@ -394,9 +395,9 @@ func (s *Session) toEnd(ctx context.Context, p *portal) error {
 }
 
 // fetchAt moves a cursor to row n and passes that row to emit.
-func (s *Session) fetchAt(ctx context.Context, p *portal, n int64, emit func([]types.Datum) error) (int64, error) {
+func (p *portal) fetchAt(ctx context.Context, n int64, emit func([]types.Datum) error) (int64, error) {
 	c := p.cursor
-	row, err := s.row(ctx, p, n)
+	row, err := p.row(ctx, n)
 	if err != nil {
 		return 0, err
 	}
@@ -411,8 +412,8 @@ func (s *Session) fetchAt(ctx context.Context, p *portal, n int64, emit func([]t
 }
 
 // currentKey returns the primary key of a cursor's current row in a table, for WHERE CURRENT OF.
-func (s *Session) currentKey(name string, table *catalog.Table) ([]types.Datum, error) {
-	p := s.portals[name]
+func (ps *portalSet) currentKey(name string, table *catalog.Table) ([]types.Datum, error) {
+	p := ps.byName[name]
 	if p == nil {
 		return nil, pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", name)
 	}
@@ -446,25 +447,25 @@ func (s *Session) runCursor(ctx context.Context, p *portal, limit int64) (suspen
 	if limit == 0 {
 		limit = math.MaxInt64
 	}
-	p.count, err = s.fetch(ctx, p, limit, func(row []types.Datum) error {
+	p.count, err = p.fetch(ctx, limit, func(row []types.Datum) error {
 		return out.rows(p.columns, [][]types.Datum{row})
 	})
 	return err == nil && p.count == limit, err
 }
 
 // runCloseCursor runs CLOSE.
-func (s *Session) runCloseCursor(n *parser.CloseCursor) (string, error) {
+func (ps *portalSet) runCloseCursor(n *parser.CloseCursor) (string, error) {
 	if n.Name == "" {
-		s.closePortals(func(p *portal) bool { return !p.running })
+		ps.closeIf(func(p *portal) bool { return !p.running })
 		return "CLOSE CURSOR ALL", nil
 	}
-	p := s.portals[n.Name]
+	p := ps.byName[n.Name]
 	if p == nil {
 		return "", pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", n.Name)
 	}
 	if p.running {
 		return "", pgerror.Newf(pgerror.InvalidCursorState, "cannot drop active portal \"%s\"", n.Name)
 	}
-	s.closePortal(p)
+	ps.close(p)
 	return "CLOSE CURSOR", nil
 }

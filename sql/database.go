@@ -24,7 +24,7 @@ func (s *Session) vacateDatabase(ctx context.Context, name string, force bool) e
 		all := s.server.askAll(ctx, &PeerRequest{Sessions: true}).Sessions
 		sessions = slices.DeleteFunc(all, func(a catalog.Activity) bool { return a.Database != name })
 		for i := 0; force && i < len(sessions); i++ {
-			if _, err := s.TerminateBackend(ctx, sessions[i].PID); err != nil {
+			if _, err := s.functions.TerminateBackend(ctx, sessions[i].PID); err != nil {
 				return false, err
 			}
 		}

@@ -1,32 +1,69 @@
-// Package sql is what a client's session is: it parses what the client says,
-// keeps settings, prepared statements and portals, opens and ends
-// transactions, has statements planned and run, and repeats them while that
-// can't be noticed.
+// Package sql implements client sessions. A Session receives the messages of PostgreSQL's protocol from package pgwire,
+// keeps the settings, prepared statements and portals, begins and ends transactions, and passes each statement through
+// the stages in the subpackages. A Server holds the sessions of one node and the caches that they share.
 //
-//	pgwire ── Session ─┬─ parser/postgres   text → syntax tree      (cached by text, or by its shape: text.go)
-//	   ▲                ├─ parser/mysql      likewise, in that dialect (dialect.go)
-//	   │                ├─ opt               syntax tree → plan      (cached by text, types, settings, catalog epoch)
-//	   │ Client         ├─ exec              plan → rows
-//	   └────────────────┤  schemachange      CREATE, ALTER, DROP
-//	      rows, tags    └─ txn, catalog      the transaction and the schema that it sees
+//	pgwire ── Session ─┬─ parser/postgres   text → syntax tree, kept in the statement cache
+//	   ▲               ├─ planner           syntax tree → plan (bind, then opt), kept in the plan cache
+//	   │ Client        ├─ exec              plan → rows
+//	   └───────────────┤  schemachange      CREATE, ALTER, DROP
+//	      rows, tags   └─ txn, catalog      the transaction and the schema that it sees
 //
 // # Transactions
 //
-// A Session is in one of PostgreSQL's transaction states. Outside a
-// transaction block everything between two Syncs (or in one simple query) is
-// an implicit transaction. It runs at the level asked for (snapshot.go): READ
-// COMMITTED has a snapshot for each statement and is run again from a new one when
-// it waited for a row that has changed; REPEATABLE READ has one snapshot, taken at
-// its first statement. AS OF SYSTEM TIME reads rows and schema of the past.
+// A session is in one of PostgreSQL's transaction states. Outside a transaction block, the statements between two Sync
+// messages, or in one simple query, form an implicit transaction. The KV transaction begins when a statement first
+// needs it. READ COMMITTED takes a snapshot for each statement, and the other levels take one for the transaction.
+// AS OF SYSTEM TIME reads both the rows and the schema at a past timestamp.
 //
-// An implicit transaction, and the first statement of a block, is repeated by
-// the server when it fails with an error that a repetition can mend, as long as
-// nothing of its result was sent (Client.Rewind); so are several statements before
-// one Sync (pipeline.go). An outcome that is not known (40003) is never repeated.
+// # Retries
+//
+// The session retries work transparently as long as none of its output has been sent (see Client.Rewind):
+//
+//   - An implicit transaction, or the first statement of a block, is retried after a retryable error such as a
+//     serialization failure. That includes a pipeline of several statements before one Sync.
+//   - A READ COMMITTED statement is retried with a new snapshot if a row that it needs has changed.
+//   - A statement that requests a strong table lock is retried if its place in the lock queue caused a deadlock.
+//
+// A commit with an unknown outcome (SQLSTATE 40003) is never retried.
 //
 // # Concurrency
 //
-// A Session belongs to its connection's goroutine. Only Cancel, Terminate and
-// what Server shows of it (pg_stat_activity) come from others. A Server is safe
-// for concurrent use.
+// A Session belongs to the goroutine of its connection. Other goroutines use only its activity, to cancel or terminate
+// it and to show it in pg_stat_activity. A Server is safe for concurrent use.
+//
+// # Files
+//
+// The API and the path of a statement:
+//
+//   - server.go, login.go, session.go and client.go define Server, Session and the Client that receives the output.
+//   - simple_query.go and extended_query.go handle the messages of the two protocols.
+//   - statement_cache.go parses and auto-parameterizes. plan_cache.go plans, and validates cached plans. cache.go is
+//     the map behind both. table_locks.go takes the table locks that a plan needs.
+//   - execute.go runs a plan and sends its rows. errors.go and blockers.go convert and annotate errors.
+//
+// The parts of a Session, each of which owns its state:
+//
+//   - transaction.go and savepoint.go: the transaction. retry.go, pipeline.go, uncertainty.go, as_of.go,
+//     export_snapshot.go and constraints.go add retries, snapshots and deferred constraints.
+//   - frame.go: the running statement.
+//   - prepared.go, portal.go and cursor.go: prepared statements, portals and cursors.
+//   - settings.go: the values of run-time parameters, which package settings defines.
+//   - activity.go: cancellation, timeouts and everything else that other goroutines see.
+//   - advisory.go, temporary.go, privileges.go and memory.go: advisory locks, temporary tables, roles and memory.
+//   - mysql.go and mysql_*.go: MySQL mode, which the other files reach through Session.mysql.
+//
+// Statements that do not go through the planner:
+//
+//   - utility.go dispatches them to ddl.go, set.go, explain.go, analyze.go, copy.go and the files above. The data
+//     formats of COPY are in package copyio.
+//   - audit.go logs schema changes, and database.go disconnects sessions for DROP DATABASE.
+//
+// Services for built-in functions and system views:
+//
+//   - session_functions.go, sequences.go, signal.go, check.go, session_views.go and pg_locks.go. Functions that
+//     describe database objects are in package introspect.
+//
+// Services of the node:
+//
+//   - peers.go asks other nodes about their sessions and locks. auto_analyze.go schedules statistics collection.
 package sql

@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -20,7 +21,7 @@ func explainColumns(n *parser.Explain) []plan.ResultColumn {
 		if o.Name != "format" {
 			continue
 		}
-		switch lower(o.Value) {
+		switch strings.ToLower(o.Value) {
 		case "json":
 			column.Type = types.JSON
 		case "xml":
@@ -40,7 +41,7 @@ func explainOptions(list []parser.Option, text string) (o explain.Options, err e
 		on := true
 		if w.HasValue && w.Name != "format" {
 			var ok bool
-			if on, ok = parseBool(w.Value); !ok {
+			if on, ok = settings.ParseBool(w.Value); !ok {
 				return o, pgerror.Newf(pgerror.Syntax, "%s requires a Boolean value", w.Name)
 			}
 		}
@@ -65,7 +66,7 @@ func explainOptions(list []parser.Option, text string) (o explain.Options, err e
 		case "wal", "settings":
 			// These options are accepted and ignored, because Cairn has nothing to report for them.
 		case "format":
-			switch lower(w.Value) {
+			switch strings.ToLower(w.Value) {
 			case "text":
 			case "json":
 				o.Format = explain.JSONFormat
@@ -103,7 +104,7 @@ func (s *Session) runExplain(
 	statement := n.Statement
 	declared := p.declared
 	if e, ok := statement.(*parser.Execute); ok {
-		q := s.prepared[e.Name]
+		q := s.prepared.byName[e.Name]
 		if q == nil {
 			return undefinedStatement(e.Name)
 		}
@@ -136,7 +137,7 @@ func (s *Session) runExplain(
 	options.Planning = time.Since(began)
 	var stats func(plan.Node) *plan.ActualStats
 	if options.Analyze {
-		if stats, err = s.measure(ctx, c.plan, parameters, &options); err != nil {
+		if stats, err = s.runWithStatistics(ctx, c.plan, parameters, &options); err != nil {
 			return err
 		}
 	}
@@ -164,17 +165,17 @@ func (s *Session) runExplain(
 
 // runWithStatistics runs a plan for EXPLAIN ANALYZE. It returns a function that yields the runtime statistics of each
 // plan node.
-func (s *Session) measure(
+func (s *Session) runWithStatistics(
 	ctx context.Context, plan *plan.Plan, parameters []types.Datum, o *explain.Options,
 ) (func(plan.Node) *plan.ActualStats, error) {
 	if err := s.beginStatement(ctx); err != nil {
 		return nil, err
 	}
-	if err := s.checkPlanWritable(ctx, plan, tagNames[plan.Tag]); err != nil {
+	if err := s.tx.checkPlanWritable(ctx, plan, tagNames[plan.Tag]); err != nil {
 		return nil, err
 	}
 	if plan.ReadOnly || s.tx.readOnly {
-		if err := s.takeCertainSnapshot(ctx); err != nil {
+		if err := s.tx.takeCertainSnapshot(ctx); err != nil {
 			return nil, err
 		}
 	}

@@ -3,7 +3,6 @@ package sql
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -29,34 +28,23 @@ type ExportedSnapshot struct {
 }
 
 // ExportSnapshot implements types.SessionFunctions.
-func (s *Session) ExportSnapshot(ctx context.Context) (string, error) {
+func (s *sessionFunctions) ExportSnapshot(ctx context.Context) (string, error) {
 	if len(s.tx.savepoints) > 0 {
 		return "", pgerror.New(pgerror.ActiveSQLTransaction, "cannot export a snapshot from a subtransaction")
 	}
-	s.open()
-	if err := s.takeCertainSnapshot(ctx); err != nil {
+	s.ensureTxn()
+	if err := s.tx.takeCertainSnapshot(ctx); err != nil {
 		return "", err
 	}
 	s.tx.kv.PinSnapshot()
 	snapshot := ExportedSnapshot{
 		Timestamp:    s.tx.kv.ReadTimestamp(),
 		Database:     s.request.Database,
-		Serializable: levelOf(s.tx.isolation) == kvpb.Serializable,
+		Serializable: isolationLevel(s.tx.isolation) == kvpb.Serializable,
 		ReadOnly:     s.tx.readOnly,
 		Historical:   !s.tx.asOf.IsEmpty(),
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if len(s.exported) == maxExportedSnapshots {
-		return "", pgerror.Newf(pgerror.ProgramLimitExceeded,
-			"cannot export more than %d snapshots from one transaction", maxExportedSnapshots)
-	}
-	if s.exported == nil {
-		s.exported = map[string]ExportedSnapshot{}
-	}
-	id := fmt.Sprintf(snapshotIDFormat, s.pid, rand.Uint32(), len(s.exported)+1)
-	s.exported[id] = snapshot
-	return id, nil
+	return s.activity.exportSnapshot(s.pid, snapshot)
 }
 
 // maxExportedSnapshots limits the memory for a transaction's exported snapshots.
@@ -68,21 +56,16 @@ func (s *Server) exportedSnapshot(pid int32, id string) *ExportedSnapshot {
 	if session == nil {
 		return nil
 	}
-	session.mu.Lock()
-	defer session.mu.Unlock()
-	if snapshot, ok := session.exported[id]; ok {
-		return &snapshot
-	}
-	return nil
+	return session.activity.exportedSnapshot(id)
 }
 
 // importSnapshot runs SET TRANSACTION SNAPSHOT.
 func (s *Session) importSnapshot(ctx context.Context, id string) error {
-	if s.tx.state != inBlock && !s.tx.several {
+	if s.tx.state != inBlock && !s.tx.multiStatement {
 		s.notice("WARNING",
 			pgerror.New(pgerror.NoActiveSQLTransaction, "SET TRANSACTION can only be used in transaction blocks"))
 	}
-	level := levelOf(s.tx.isolation)
+	level := isolationLevel(s.tx.isolation)
 	switch {
 	case s.tx.kv != nil || !s.tx.asOf.IsEmpty():
 		return pgerror.New(pgerror.ActiveSQLTransaction, "SET TRANSACTION SNAPSHOT must be called before any query")

@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/settings"
 )
 
 // connectTimeout bounds how long a new session waits for the catalog.
@@ -17,15 +18,15 @@ const connectTimeout = 30 * time.Second
 // login checks that an authenticated user may open the session, and applies the session's initial settings. The session
 // must already be registered with the server, so that concurrent logins count each other.
 func (s *Session) login() error {
-	ctx, cancel := context.WithTimeout(s.ctx, connectTimeout)
+	ctx, cancel := context.WithTimeout(s.activity.ctx, connectTimeout)
 	defer cancel()
 	return s.server.read(ctx, s.names(), func(x *catalog.Transaction) error {
 		role, database, err := s.checkLogin(ctx, x)
 		if err != nil {
 			return err
 		}
-		s.current, s.lasting = s.server.standard, s.server.standard
-		s.become(settingTable["session_authorization"], role, false)
+		s.settings.restore(settingsSnapshot{s.server.defaults, s.server.defaults})
+		s.become(settings.Builtin("session_authorization"), role, false)
 		// Later settings override earlier ones.
 		for _, setting := range slices.Concat(database.Settings, role.Settings[0], role.Settings[database.ID]) {
 			name, value, _ := strings.Cut(setting, "=")
@@ -39,11 +40,12 @@ func (s *Session) login() error {
 				return err
 			}
 		}
-		if g := settingTable["standard_conforming_strings"]; s.current.backslashes && !s.current.mysql {
-			_, err := g.canonical("off")
+		if g := settings.Builtin("standard_conforming_strings"); s.settings.current.BackslashEscapes &&
+			!s.mysql.active() {
+			_, err := g.Canonical("off")
 			return err
 		}
-		s.initial = s.current
+		s.settings.initial = s.settings.current
 		return nil
 	})
 }
@@ -105,11 +107,11 @@ func (s *Session) checkConnectionLimits(ctx context.Context, role *catalog.Role,
 // assignAtLogin applies one setting of the startup packet, or a default of the role or database if stored is set. The
 // privilege to change a stored default was checked when it was stored, but a role's memberships are checked now.
 func (s *Session) assignAtLogin(ctx context.Context, x *catalog.Transaction, name, text string, stored bool) error {
-	g, err := settingToAssign(name)
+	g, err := settings.FindForAssignment(name)
 	if err != nil {
 		return err
 	}
-	if g.namesRole() {
+	if g.NamesRole() {
 		return s.setRole(ctx, x, g, text, false)
 	}
 	if !stored {
@@ -119,7 +121,7 @@ func (s *Session) assignAtLogin(ctx context.Context, x *catalog.Transaction, nam
 	}
 	value := "off" // Whether this value is allowed depends on the dialect, which may be set later.
 	if !asksForBackslashes(g, text) {
-		if value, err = g.canonical(text); err != nil {
+		if value, err = g.Canonical(text); err != nil {
 			return err
 		}
 	}
@@ -137,11 +139,11 @@ func (s *Session) changeDefaults(ctx context.Context, old catalog.Settings, n *p
 	if n.All {
 		return slices.DeleteFunc(slices.Clone(old), func(setting string) bool {
 			name, _, _ := strings.Cut(setting, "=")
-			g, err := settingToAssign(name)
+			g, err := settings.FindForAssignment(name)
 			return err != nil || s.authorizeDefault(ctx, g) == nil
 		}), nil
 	}
-	g, err := settingToAssign(n.Name)
+	g, err := settings.FindForAssignment(n.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -149,23 +151,23 @@ func (s *Session) changeDefaults(ctx context.Context, old catalog.Settings, n *p
 		return nil, err
 	}
 	if n.ToDefault {
-		return old.Without(g.name), nil
+		return old.Without(g.Name), nil
 	}
-	if strings.HasPrefix(g.name, "transaction_") || g.name == "seed" || g.name == "session_authorization" {
-		return nil, pgerror.Unsupported("a default for " + g.name)
+	if strings.HasPrefix(g.Name, "transaction_") || g.Name == "seed" || g.Name == "session_authorization" {
+		return nil, pgerror.Unsupported("a default for " + g.Name)
 	}
-	text, err := settingText(g, n.Values)
+	text, err := settings.Text(g, n.Values)
 	if err == nil {
-		_, err = g.canonical(text)
+		_, err = g.Canonical(text)
 	}
-	return old.With(g.name, text), err
+	return old.With(g.Name, text), err
 }
 
 // authorizeDefault is authorizeSetting for a stored default. As in PostgreSQL, only a superuser may store one for a
 // custom parameter.
-func (s *Session) authorizeDefault(ctx context.Context, g *setting) error {
-	if _, err := findSetting(g.name); err != nil {
-		g = &setting{name: g.name, context: "superuser"}
+func (s *Session) authorizeDefault(ctx context.Context, g *settings.Parameter) error {
+	if _, err := settings.Find(g.Name); err != nil {
+		g = &settings.Parameter{Name: g.Name, Context: "superuser"}
 	}
 	return s.authorizeSetting(ctx, s.tx.catalog, g)
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // Peers sends requests to the SQL layers of the cluster's other nodes. It is safe for concurrent use.
@@ -81,7 +80,7 @@ const (
 // These limit the requests that nodes send each other about sessions.
 const (
 	peerTimeout     = 2 * time.Second        // for information that the client has asked for
-	blockerPatience = 250 * time.Millisecond // for the detail of an error
+	blockerTimeout  = 250 * time.Millisecond // for the detail of an error
 	snapshotTimeout = 10 * time.Second       // for an exported snapshot, without which a dump fails
 	maxShownLocks   = 10_000
 )
@@ -91,7 +90,7 @@ func (s *Server) Answer(r *PeerRequest) *PeerAnswer {
 	a := &PeerAnswer{}
 	if r.Sessions || r.Transaction != "" {
 		for _, session := range s.allSessions() {
-			shown := session.activity()
+			shown := session.activity.row(session.pid, &session.request)
 			holds := r.Transaction != "" && shown.Claims == r.Transaction
 			if r.Sessions || holds || shown.Transaction == r.Transaction {
 				shown.Ended = shown.Ended && !holds
@@ -116,38 +115,14 @@ func (s *Server) Answer(r *PeerRequest) *PeerAnswer {
 
 // notifyPeers asks the other nodes, in the background, to refresh their catalog caches. It does nothing if an earlier
 // call is still in progress.
-func (s *Server) remindPeers() {
-	if s.config.Peers == nil || !s.reminding.CompareAndSwap(false, true) {
+func (s *Server) notifyPeers() {
+	if s.config.Peers == nil || !s.notifying.CompareAndSwap(false, true) {
 		return
 	}
-	s.reminders.Go(func() {
-		defer s.reminding.Store(false)
+	s.notifiers.Go(func() {
+		defer s.notifying.Store(false)
 		s.askAll(context.Background(), &PeerRequest{Schema: true})
 	})
-}
-
-// signal delivers the signal of a request, if the sender is authorized.
-func (s *Server) signal(r *PeerRequest, a *PeerAnswer) {
-	session := s.session(r.PID)
-	if session == nil {
-		return
-	}
-	a.Found = true
-	switch {
-	case r.By == "":
-		if session.secret != r.Secret {
-			a.Refused = true
-			return
-		}
-	case !r.Superuser && session.request.User != r.By:
-		a.Refused = true
-		return
-	}
-	if r.Signal == signalTerminate {
-		session.Terminate(pgerror.New(pgerror.AdminShutdown, "terminating connection due to administrator command"))
-		return
-	}
-	session.Cancel()
 }
 
 // nodeOf returns the node that is encoded in a session's process ID.
@@ -186,14 +161,4 @@ func (s *Server) askAll(ctx context.Context, r *PeerRequest) *PeerAnswer {
 	}
 	asked.Wait()
 	return all
-}
-
-// Cancel handles a CancelRequest. It cancels the running statement of the session with the given process ID and secret
-// key, on any node.
-func (s *Server) Cancel(pid, secret int32) {
-	ctx, cancel := context.WithTimeout(context.Background(), peerTimeout)
-	defer cancel()
-	if _, err := s.ask(ctx, nodeOf(pid), &PeerRequest{Signal: signalCancel, PID: pid, Secret: secret}); err != nil {
-		s.config.Logger.Debug("failed to forward a cancel request to another node", "node", nodeOf(pid), "error", err)
-	}
 }

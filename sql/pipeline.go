@@ -40,7 +40,7 @@ type pipeline struct {
 
 // remember records a portal that has been executed, and whose output lies between the marks begin and end. whole says
 // that it ran to completion without a row limit.
-func (l *pipeline) remember(s *Session, p *portal, begin int64, whole bool) {
+func (l *pipeline) remember(p *portal, begin, end int64, whole bool) {
 	if l.broken {
 		return
 	}
@@ -56,7 +56,7 @@ func (l *pipeline) remember(s *Session, p *portal, begin int64, whole bool) {
 		*l = pipeline{broken: true}
 		return
 	}
-	step := pipelineStep{prepared: p.prepared, begin: begin, end: s.client.Mark()}
+	step := pipelineStep{prepared: p.prepared, begin: begin, end: end}
 	step.parameters = append(step.parameters, p.parameters...)
 	step.formats = append(step.formats, p.formats...)
 	l.steps = append(l.steps, step)
@@ -64,7 +64,7 @@ func (l *pipeline) remember(s *Session, p *portal, begin int64, whole bool) {
 
 // retryPipeline retries an implicit transaction that has failed with err. It replays the recorded statements and then
 // calls rest, whose output began at mark. It returns err if a retry is not possible.
-func (s *Session) replaying(ctx context.Context, err error, mark int64, rest func() error) error {
+func (s *Session) retryPipeline(ctx context.Context, err error, mark int64, rest func() error) error {
 	steps := s.tx.pipeline.steps
 	if s.tx.state != implicit || s.tx.pipeline.broken || len(steps) == 0 {
 		return err
@@ -83,27 +83,27 @@ func (s *Session) replaying(ctx context.Context, err error, mark int64, rest fun
 	}
 	first := steps[0].begin
 	began := time.Now()
-	for attempt := 0; err != nil && txn.IsRetryable(err) && !isAmbiguous(err) && !s.tx.consumed &&
+	for attempt := 0; err != nil && txn.IsRetryable(err) && !isAmbiguous(err) && !s.tx.consumedInput &&
 		ctx.Err() == nil; attempt++ {
 		if attempt == maxRetries || time.Since(began) > maxRetryTime || !s.client.Rewind(first) {
 			return err
 		}
-		if err := pause(ctx, attempt); err != nil {
+		if err := backoff(ctx, attempt); err != nil {
 			return err
 		}
-		s.restart(implicit)
-		if err = s.repeatSteps(ctx, steps, between); err == nil {
+		s.restartTransaction(implicit)
+		if err = s.replaySteps(ctx, steps, between); err == nil {
 			err = rest()
 		}
 	}
 	return err
 }
 
-func (s *Session) repeatSteps(ctx context.Context, steps []pipelineStep, between [][]byte) error {
+func (s *Session) replaySteps(ctx context.Context, steps []pipelineStep, between [][]byte) error {
 	for i := range steps {
 		step := &steps[i]
 		step.begin = s.client.Mark()
-		if err := s.repeatStep(ctx, step); err != nil {
+		if err := s.replayStep(ctx, step); err != nil {
 			return err
 		}
 		step.end = s.client.Mark()
@@ -112,10 +112,10 @@ func (s *Session) repeatSteps(ctx context.Context, steps []pipelineStep, between
 	return nil
 }
 
-func (s *Session) repeatStep(ctx context.Context, step *pipelineStep) error {
-	p := s.newPortal("", step.prepared, step.parameters, step.formats)
-	defer s.closePortal(p)
-	err := s.repeating(ctx, func() { s.resetPortal(p) }, func() error {
+func (s *Session) replayStep(ctx context.Context, step *pipelineStep) error {
+	p := s.portals.create("", step.prepared, step.parameters, step.formats)
+	defer s.portals.close(p)
+	err := s.withStatementRetry(ctx, func() { s.portals.reset(p) }, func() error {
 		if err := s.startPortal(ctx, p); err != nil {
 			return err
 		}

@@ -1,205 +1,97 @@
 package sql
 
 import (
-	"cmp"
 	"context"
-	"strconv"
-	"time"
+	"math"
+	"slices"
 
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// runExtended runs the work for one message of the extended protocol. An error fails the transaction.
-func (s *Session) extended(text string, step func(ctx context.Context) error) error {
-	ctx := s.begin(text)
-	defer s.end()
-	if s.current.statementTimeout > 0 {
-		defer func(began time.Time) { s.preparing += time.Since(began) }(time.Now())
-	}
-	err := s.guard(func() error { return step(ctx) })
-	if err == nil {
-		return nil
-	}
-	return s.failed(s.failure(ctx, err))
+// prepared is a statement of one session: a named or unnamed prepared statement, or a statement of a simple query.
+type prepared struct {
+	name       string
+	text       string // the query string to which the statement's positions refer
+	statement  parser.Statement
+	dialect    dialect    // the dialect in which it was parsed
+	created    int64      // a timestamptz
+	fromSQL    bool       // created by PREPARE
+	declared   []*types.T // the parameter types that the client gave
+	parameters []*types.T
+	columns    []plan.ResultColumn // nil if the statement returns no rows
+	// described is set once parameters and columns are known.
+	described bool
+	// genericRuns and customRuns count the executions with the generic plan and with a custom plan.
+	genericRuns, customRuns int64
+
+	// template is set for an auto-parameterized statement, which serves all queries with its fingerprint. Its
+	// parameters take their values from the literals of the running query.
+	template *statementEntry
+
+	cached     *cachedPlan
+	executable *exec.Prepared // the operators of cached
+	busy       bool           // a portal is using executable
+	cursorPlan *cachedPlan    // see planAsCursor
+
+	// kept is set while preparedStatements refers to the statement. treeBytes is the size of a prepared statement
+	// without its plan, and 0 for a statement of a simple query. bytes is the amount charged to the session's account,
+	// and idleBytes the statement's share of preparedStatements.idleBytes.
+	kept                        bool
+	treeBytes, bytes, idleBytes int64
 }
 
-// Parse handles a Parse message. The name "" denotes the unnamed statement, which is replaced; any other name that is
-// in use is error 42P05. Parameter types that are 0 or missing are inferred.
-func (s *Session) Parse(name, text string, parameters []types.OID) error {
-	return s.extended(text, func(ctx context.Context) error {
-		if name == "" {
-			s.forgetStatement("")
-		}
-		p := &prepared{name: name, text: text, dialect: s.dialect()}
-		for _, oid := range parameters {
-			if oid == 0 || oid == types.UnknownOID {
-				p.declared = append(p.declared, nil)
-				continue
-			}
-			t, ok := types.ByOID(oid)
-			if !ok {
-				err := s.openSchema(ctx)
-				if err == nil {
-					t, ok, err = s.tx.catalog.TypeByOID(ctx, oid)
-				}
-				if err != nil {
-					return err
-				}
-			}
-			if !ok {
-				return pgerror.Newf(pgerror.UndefinedObject, "type with OID %d does not exist", oid)
-			}
-			p.declared = append(p.declared, t)
-		}
-		list, err := s.server.texts.parse(p.dialect.mark(), text, s.parse)
-		if err != nil {
-			return err
-		}
-		if len(list) > 1 {
-			return pgerror.New(pgerror.Syntax, "cannot insert multiple commands into a prepared statement")
-		}
-		if len(list) == 1 {
-			p.statement = list[0]
-		}
-		if err := s.checkFailed(p.statement.AST); err != nil && p.statement.AST != nil {
-			return err
-		}
-		if err := s.statementAsOf(ctx, p); err != nil {
-			return err
-		}
-		if err := s.check(ctx, p); err != nil {
-			return err
-		}
-		if s.prepared[name] != nil {
-			return duplicateStatement(name)
-		}
-		p.made = s.queryStart
-		s.held.Release(&s.queryBytes)
-		return s.keepStatement(p)
-	})
+// planned reports whether the statement goes through the planner, as opposed to being a utility statement.
+func (p *prepared) planned() bool { return isPlanned(p.statement.AST) }
+
+func isPlanned(n parser.Node) bool {
+	switch n.(type) {
+	case *parser.Select, *parser.SetOperation, *parser.Values, *parser.Insert, *parser.Update, *parser.Delete,
+		*parser.Merge:
+		return true
+	}
+	return false
 }
 
-func duplicateStatement(name string) error {
-	return pgerror.Newf(pgerror.DuplicatePreparedStatement, "prepared statement \"%s\" already exists", name)
+// cacheText returns the text by which the plan cache identifies the statement.
+func (p *prepared) cacheText() string {
+	if p.template != nil {
+		return p.template.key
+	}
+	return p.statement.Text
 }
 
-// describePrepared determines a statement's parameter types and result columns.
-func (s *Session) check(ctx context.Context, p *prepared) (err error) {
-	if p.statement.AST == nil || p.checked {
-		return nil
+// sourceBytes returns the size of a statement's syntax tree and of the query string that it keeps alive.
+func (p *prepared) sourceBytes() int64 {
+	if len(p.text) <= maxCachedText {
+		return cachedTreeBytes(p.statement.Text) + int64(len(p.text))
 	}
-	if !p.planned() {
-		p.columns, p.parameters, err = s.describeUtility(ctx, p)
-	} else if err = s.currentPlan(ctx, p); err != nil && isAboutText(err) {
-		// A planning error, such as that of 1/0, is reported by Bind, which plans the statement again.
-		p.columns, p.parameters, err = s.describe(ctx, p.statement.AST, p.text, p.declared)
-	}
-	p.checked = err == nil
-	return err
+	return statementBytes + p.dialect.grammar().TreeBytes(p.statement.Text) + int64(len(p.text)-len(p.statement.Text))
 }
 
-// describeUtility returns the columns and parameter types of a utility statement.
-func (s *Session) describeUtility(
-	ctx context.Context, p *prepared,
-) (columns []plan.ResultColumn, parameters []*types.T, err error) {
-	var query parser.Node // the part of the statement that gives its parameters their types
-	switch n := p.statement.AST.(type) {
-	case *parser.Show:
-		columns, err = s.showColumns(n.Name)
-	case *parser.Explain:
-		columns, query = explainColumns(n), n.Statement
-	case *parser.DeclareCursor:
-		query = n.Query
-	default:
-		columns = s.indirectColumns(p)
-	}
-	if isPlanned(query) {
-		_, parameters, err = s.describe(ctx, query, p.text, p.declared)
-		return columns, parameters, err
-	}
-	parameters = make([]*types.T, max(p.statement.Parameters, len(p.declared)))
-	copy(parameters, p.declared)
-	for i, t := range parameters {
-		parameters[i] = cmp.Or(t, types.Text)
-	}
-	return columns, parameters, err
+// preparedStatements holds a session's prepared statements and its cache of simple queries, and accounts for their
+// memory.
+type preparedStatements struct {
+	account *types.Account
+	portals *portalSet
+
+	byName map[string]*prepared // "" is the unnamed statement
+	// simple holds the statements of simple queries by their key in the statement cache. key is scratch space.
+	simple map[string]cachedQuery
+	key    []byte
+	// idleBytes is the size of the plans and operators that trimIdle can drop.
+	idleBytes int64
 }
 
-// indirectColumns returns the current columns of the statement or cursor that an EXECUTE or FETCH names, or nil if it
-// does not exist. For other statements it returns their own columns.
-func (s *Session) indirectColumns(p *prepared) []plan.ResultColumn {
-	switch n := p.statement.AST.(type) {
-	case *parser.Execute:
-		if q := s.prepared[n.Name]; q != nil && q.name != "" {
-			return q.columns
-		}
-	case *parser.Fetch:
-		if c := s.portals[n.Cursor]; c != nil && !n.Move {
-			return c.columns
-		}
-	default:
-		return p.columns
-	}
-	return nil
-}
-
-func textColumn(name string) plan.ResultColumn {
-	return plan.ResultColumn{Name: name, Type: types.Text}
-}
-
-// DescribeStatement handles a Describe message for a prepared statement. It returns error 26000 if there is none.
-func (s *Session) DescribeStatement(name []byte) (d Description, err error) {
-	p, err := s.statement(name)
-	if err != nil {
-		return d, s.refuse(err)
-	}
-	if e := s.checkFailed(p.statement.AST); e != nil && p.columns != nil {
-		return d, s.refuse(e)
-	}
-	if p.planned() && p.columns != nil && !s.boundAlike(p.cached) {
-		err = s.extended(p.text, func(ctx context.Context) error {
-			columns, _, err := s.describe(ctx, p.statement.AST, p.text, p.parameters)
-			if err == nil && !sameColumns(p.columns, columns) {
-				err = errResultTypeChanged()
-			}
-			return err
-		})
-	}
-	if p.columns != nil && s.indirectColumns(p) == nil {
-		switch n := p.statement.AST.(type) {
-		case *parser.Execute:
-			err = s.refuse(undefinedStatement(n.Name))
-		case *parser.Fetch:
-			if s.portals[n.Cursor] == nil {
-				err = s.refuse(pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", n.Cursor))
-			}
-		}
-	}
-	return Description{Parameters: p.parameters, Columns: p.columns, ColumnsFailed: err != nil}, err
-}
-
-// DescribePortal handles a Describe message for a portal. It returns error 34000 if there is none.
-func (s *Session) DescribePortal(name []byte) (d Description, err error) {
-	p, err := s.portal(name)
-	if err != nil {
-		return d, s.refuse(err)
-	}
-	if e := s.checkFailed(p.prepared.statement.AST); e != nil && p.columns != nil {
-		return d, s.refuse(e)
-	}
-	return Description{Columns: p.columns, Formats: p.formats}, nil
-}
-
-// refuse fails the transaction with an error that occurred outside a running statement.
-func (s *Session) refuse(err error) error {
-	return s.failed(clientError(err))
-}
-
-func (s *Session) statement(name []byte) (*prepared, error) {
-	if p := s.prepared[string(name)]; p != nil {
+// find returns a prepared statement, or error 26000.
+func (ps *preparedStatements) find(name []byte) (*prepared, error) {
+	if p := ps.byName[string(name)]; p != nil {
 		return p, nil
 	}
 	if len(name) == 0 {
@@ -208,362 +100,259 @@ func (s *Session) statement(name []byte) (*prepared, error) {
 	return nil, undefinedStatement(string(name))
 }
 
+// add registers a prepared statement under its name, replacing any other of that name.
+func (ps *preparedStatements) add(p *prepared) error {
+	p.kept, p.treeBytes = true, int64(len(p.name))+p.sourceBytes()
+	if err := ps.charge(p, p.cached); err != nil {
+		return err
+	}
+	ps.remove(p.name)
+	ps.byName[p.name] = p
+	return nil
+}
+
+// remove removes a prepared statement, if it exists.
+func (ps *preparedStatements) remove(name string) {
+	p := ps.byName[name]
+	if p == nil {
+		return
+	}
+	delete(ps.byName, name)
+	// Named portals are already charged for their statement. The unnamed portal inherits the charge.
+	if portal := ps.portals.byName[""]; portal != nil && portal.prepared == p {
+		portal.inherited, p.bytes = p.bytes, 0
+	}
+	ps.account.Release(&p.bytes)
+	ps.idleBytes -= p.idleBytes
+	p.kept, p.treeBytes, p.idleBytes = false, 0, 0
+}
+
+// removeNamed removes all prepared statements except the unnamed one, which SQL cannot refer to.
+func (ps *preparedStatements) removeNamed() {
+	for name := range ps.byName {
+		if name != "" {
+			ps.remove(name)
+		}
+	}
+}
+
+// setPlan makes c the generic plan of p. It returns error 0A000 if the result columns differ from those that the client
+// was told.
+func (ps *preparedStatements) setPlan(p *prepared, c *cachedPlan) error {
+	columns := resultColumns(c.plan)
+	if p.described && !sameColumns(p.columns, columns) {
+		return errResultTypeChanged()
+	}
+	if err := ps.charge(p, c); err != nil {
+		return err
+	}
+	p.parameters, p.columns, p.described = c.plan.Parameters, columns, true
+	if p.cached == nil || p.cached.plan != c.plan {
+		p.executable = nil
+		p.busy = false
+	}
+	p.cached = c
+	return nil
+}
+
+// charge charges the memory of a prepared statement with the given plan, which may be nil.
+func (ps *preparedStatements) charge(p *prepared, c *cachedPlan) error {
+	if p.treeBytes == 0 {
+		return nil
+	}
+	bytes := p.treeBytes
+	if c != nil {
+		bytes += c.plan.Bytes
+	}
+	return ps.account.Resize(&p.bytes, bytes)
+}
+
+// noteIdle records the size of a statement whose operators have finished and are cached for its next execution. They
+// still refer to the parameters of the last execution.
+func (ps *preparedStatements) noteIdle(p *prepared, parameters []types.Datum) {
+	if !p.kept {
+		return
+	}
+	bytes := p.executable.Bytes() + parameterBytes(parameters)
+	if p.treeBytes == 0 { // The statement belongs to a cached simple query, whose plan is not charged elsewhere.
+		bytes += p.executable.Plan().Bytes
+	}
+	ps.idleBytes += bytes - p.idleBytes
+	p.idleBytes = bytes
+}
+
+// trimIdle drops the cached simple queries and the idle operators if they exceed maxIdleBytes. No statement may be
+// running.
+func (ps *preparedStatements) trimIdle() {
+	if ps.idleBytes <= maxIdleBytes {
+		return
+	}
+	clear(ps.simple)
+	for _, p := range ps.byName {
+		if p.idleBytes = 0; !p.busy {
+			p.executable = nil
+		}
+	}
+	ps.idleBytes = 0
+}
+
+// discardPlans implements DISCARD PLANS.
+func (ps *preparedStatements) discardPlans() {
+	for _, p := range ps.byName {
+		if !p.busy {
+			p.cached, p.executable = nil, nil
+		}
+	}
+	clear(ps.simple)
+}
+
+// findSimple returns the cached statements for a simple query with the given literals, unless one of them is in use.
+func (ps *preparedStatements) findSimple(text string, l *postgres.Literals) ([]*prepared, bool) {
+	known, ok := ps.simple[string(l.Shape)]
+	if ok && known.list == nil {
+		ps.key = appendFixed(append(ps.key[:0], l.Shape...), text, l, known.fixed)
+		known, ok = ps.simple[string(ps.key)]
+	}
+	return known.list, ok && !slices.ContainsFunc(known.list, func(p *prepared) bool { return p.busy })
+}
+
+// addSimple caches the statements of a simple query, whose entry in the statement cache is e.
+func (ps *preparedStatements) addSimple(text string, l *postgres.Literals, e *statementEntry, list []*prepared) {
+	if len(ps.simple) >= maxCachedQueries {
+		clear(ps.simple)
+	}
+	if len(e.fixed) > 0 {
+		ps.simple[string(l.Shape)] = cachedQuery{fixed: e.fixed}
+	}
+	ps.simple[e.key] = cachedQuery{list: list}
+	ps.idleBytes += cachedTreeBytes(text)
+	for _, p := range list {
+		p.kept = len(list) <= maxKeptStatements
+	}
+}
+
+// runDeallocate runs DEALLOCATE.
+func (ps *preparedStatements) runDeallocate(n *parser.Deallocate) (string, error) {
+	if n.Name == "" {
+		ps.removeNamed()
+		return "DEALLOCATE ALL", nil
+	}
+	if ps.byName[n.Name] == nil {
+		return "", undefinedStatement(n.Name)
+	}
+	ps.remove(n.Name)
+	return "DEALLOCATE", nil
+}
+
+func duplicateStatement(name string) error {
+	return pgerror.Newf(pgerror.DuplicatePreparedStatement, "prepared statement \"%s\" already exists", name)
+}
+
 func undefinedStatement(name string) error {
 	return pgerror.Newf(pgerror.InvalidSQLStatementName, "prepared statement \"%s\" does not exist", name).
 		WithOrigin(pgerror.MissingStatement)
 }
 
-func (s *Session) portal(name []byte) (*portal, error) {
-	if p := s.portals[string(name)]; p != nil {
-		return p, nil
+// runPrepare runs PREPARE.
+func (s *Session) runPrepare(ctx context.Context, p *prepared, n *parser.Prepare) error {
+	if !isPlanned(n.Query) {
+		return pgerror.Unsupported("PREPARE of this statement")
 	}
-	return nil, pgerror.Newf(pgerror.InvalidCursorName, "portal \"%s\" does not exist", name)
-}
-
-// CloseStatement handles a Close message for a prepared statement, which need not exist.
-func (s *Session) CloseStatement(name []byte) { s.forgetStatement(string(name)) }
-
-// ClosePortal handles a Close message for a portal, which need not exist.
-func (s *Session) ClosePortal(name []byte) {
-	if p := s.portals[string(name)]; p != nil {
-		s.closePortal(p)
+	q := &prepared{
+		name: n.Name, text: p.text, dialect: p.dialect,
+		statement: parser.Statement{AST: n.Query, Text: p.statement.Text},
 	}
-}
-
-// Bind handles a Bind message, which creates a portal from a statement and its parameter values. It replans the
-// statement if the schema has changed.
-func (s *Session) Bind(portalName, statementName []byte, a *BindArguments) error {
-	p, err := s.statement(statementName)
-	if err != nil {
-		return s.refuse(err)
-	}
-	if err := s.bindInterruptibly(portalName, p, a); err != nil {
-		return err
-	}
-	if p.planned() && p.statement.AsOf == nil && !s.boundAlike(p.cached) {
-		err = s.extended(p.text, func(ctx context.Context) error {
-			return s.retrying(ctx, func() error { return s.currentPlan(ctx, p) })
-		})
-	}
-	if err == nil {
-		if err = cmp.Or(s.checkLockingQuery(p), checkResultFormats(a.ResultFormats, s.indirectColumns(p))); err != nil {
-			err = s.refuse(err)
-		}
-	}
-	if err != nil {
-		s.ClosePortal(portalName)
-	}
-	return err
-}
-
-// bindInterruptibly calls bind subject to statement_timeout and cancel requests. Short parameters are read without a
-// timer, because that cannot take long. An error fails the transaction.
-func (s *Session) bindInterruptibly(portalName []byte, p *prepared, a *BindArguments) error {
-	const shortBytes = 1024
-	bytes := 0
-	for _, value := range a.Parameters {
-		bytes += len(value)
-	}
-	if bytes > shortBytes {
-		return s.extended(p.text, func(context.Context) error { return s.bind(portalName, p, a) })
-	}
-	if err := s.guard(func() error { return s.bind(portalName, p, a) }); err != nil {
-		return s.refuse(err)
-	}
-	return nil
-}
-
-// checkLockingQuery refuses a query that locks rows in a read-only block. PostgreSQL starts queries in Bind, so it
-// reports this error there, and that of other statements in Execute.
-func (s *Session) checkLockingQuery(p *prepared) error {
-	query, ok := p.statement.AST.(*parser.Select)
-	if !ok || s.tx.state != inBlock || query.With != nil || p.cached == nil || p.cached.plan.ReadOnly {
-		return nil
-	}
-	if s.temporary.schema != "" {
-		return nil // The rows may belong to temporary tables, which Execute checks.
-	}
-	return s.checkWritable(writingName(query, p.cached.plan))
-}
-
-// checkResultFormats refuses a list of formats that does not fit the columns.
-func checkResultFormats(formats []int16, columns []plan.ResultColumn) error {
-	if n := len(formats); n > 1 && columns != nil && n != len(columns) {
-		return pgerror.Newf(pgerror.ProtocolViolation,
-			"bind message has %d result formats but query has %d columns", n, len(columns))
-	}
-	return nil
-}
-
-func (s *Session) bind(portalName []byte, p *prepared, a *BindArguments) error {
-	if n := len(a.ParameterFormats); n > 1 && n != len(a.Parameters) {
-		return pgerror.Newf(pgerror.ProtocolViolation, "bind message has %d parameter formats but %d parameters", n,
-			len(a.Parameters))
-	}
-	if len(a.Parameters) != len(p.parameters) {
-		return pgerror.Newf(pgerror.ProtocolViolation,
-			"bind message supplies %d parameters, but prepared statement \"%s\" requires %d", len(a.Parameters), p.name,
-			len(p.parameters))
-	}
-	if err := s.checkFailed(p.statement.AST); err != nil {
-		return err
-	}
-	for _, f := range a.ResultFormats {
-		if f != 0 && f != 1 {
-			return pgerror.Newf(pgerror.InvalidParameterValue, "unsupported format code: %d", f)
-		}
-	}
-	if old := s.portals[string(portalName)]; old != nil {
-		if len(portalName) > 0 {
-			return pgerror.Newf(pgerror.DuplicateCursor, "cursor \"%s\" already exists", portalName)
-		}
-		s.closePortal(old)
-	}
-	if s.tx.state == idle {
-		s.types.TransactionTime = s.server.now()
-		s.types.StatementTime = s.types.TransactionTime
-	}
-	portal := s.newPortal("", p, nil, a.ResultFormats)
-	portal.name, portal.columns = string(portalName), s.indirectColumns(p)
-	for i, text := range a.Parameters {
-		d, err := s.parameter(s.currentType(p.parameters[i]), text, formatOf(a.ParameterFormats, i))
+	for _, name := range n.Types {
+		t, err := s.resolveType(ctx, name)
 		if err != nil {
-			return parameterError(err, portal.name, i)
+			return err
+		}
+		q.declared = append(q.declared, t)
+	}
+	if err := s.describePrepared(ctx, q); err != nil {
+		return err
+	}
+	if s.prepared.byName[n.Name] != nil && !n.Replace {
+		return duplicateStatement(n.Name)
+	}
+	q.created, q.fromSQL = s.activity.queryStart, true
+	return s.prepared.add(q)
+}
+
+// resolveType resolves a type name with its modifiers.
+func (s *Session) resolveType(ctx context.Context, n *parser.TypeName) (*types.T, error) {
+	var modifiers []int32
+	for _, m := range n.Modifiers {
+		k, ok := m.(*parser.Constant)
+		if !ok || k.Kind != parser.IntegerConstant {
+			return nil, pgerror.New(pgerror.Syntax, "type modifiers must be simple constants or identifiers")
+		}
+		modifiers = append(modifiers, k.Int)
+	}
+	if err := s.openSchema(ctx); err != nil {
+		return nil, err
+	}
+	return catalog.TypeNamed(ctx, s.tx.catalog, n.Names, modifiers, n.ArrayDepth)
+}
+
+// runExecute runs EXECUTE.
+func (s *Session) runExecute(ctx context.Context, n *parser.Execute, out *output) (CommandTag, error) {
+	p := s.prepared.byName[n.Name]
+	if p == nil || n.Name == "" {
+		return CommandTag{}, undefinedStatement(n.Name)
+	}
+	if p.statement.AST == nil || !p.planned() {
+		return CommandTag{}, pgerror.Unsupported("EXECUTE of this statement")
+	}
+	if len(n.Arguments) != len(p.parameters) {
+		return CommandTag{}, pgerror.Newf(pgerror.Syntax,
+			"wrong number of parameters for prepared statement \"%s\"", n.Name).
+			WithDetail("Expected %d parameters but got %d.", len(p.parameters), len(n.Arguments))
+	}
+	portal := s.portals.create("", p, nil, out.formats)
+	defer s.portals.close(portal)
+	for i, a := range n.Arguments {
+		d, err := s.evaluate(ctx, a, s.currentType(p.parameters[i]))
+		if err != nil {
+			return CommandTag{}, err
 		}
 		portal.parameters = append(portal.parameters, d)
 	}
-	portal.statementBytes = p.bytes
-	if err := s.chargePortal(portal); err != nil {
-		return err
+	if err := s.startAnnounced(ctx, portal, out.columns); err != nil {
+		return CommandTag{}, err
 	}
-	s.portals[portal.name] = portal
-	return nil
-}
-
-// parameterError adds the parameter's number to the context of an error.
-func parameterError(err error, portal string, i int) error {
-	e := clientError(err)
-	copied := *e
-	if portal == "" {
-		copied.Where = "unnamed portal parameter $" + strconv.Itoa(i+1)
-	} else {
-		copied.Where = "portal " + strconv.Quote(portal) + " parameter $" + strconv.Itoa(i+1)
-	}
-	return &copied
-}
-
-// parseParameter reads a parameter value in text (0) or binary (1) format.
-func (s *Session) parameter(t *types.T, value []byte, format int16) (types.Datum, error) {
-	switch {
-	case value == nil:
-		return types.DNull, nil
-	case format == 1:
-		return types.ParseBinary(&s.types, t, value)
-	case format != 0:
-		return types.Datum{}, pgerror.Newf(pgerror.InvalidParameterValue, "unsupported format code: %d", format)
-	case t.OID == types.Int4OID || t.OID == types.Int8OID:
-		if i, ok := shortInteger(value); ok {
-			return types.Int(i), nil
+	var err error
+	if out.stores && portal.columns != nil {
+		if err = s.makeCursor(ctx, portal); err == nil {
+			portal.count, err = portal.fetch(ctx, math.MaxInt64, func(row []types.Datum) error {
+				return out.rows(portal.columns, [][]types.Datum{row})
+			})
 		}
+	} else {
+		_, err = s.runPortal(ctx, portal, 0)
 	}
-	if err := checkText(value); err != nil {
+	return portal.tag(), err
+}
+
+// evaluate computes an argument of EXECUTE as a value of type t.
+func (s *Session) evaluate(ctx context.Context, e parser.Expression, t *types.T) (types.Datum, error) {
+	if v, ok := e.(*parser.Variable); ok { // A user variable has no static type, so it is converted through text.
+		d, from, err := s.mysql.variable(v)
+		if err != nil || d.Null {
+			return d, err
+		}
+		return types.Parse(&s.types, t, from.Text(&s.types, d))
+	}
+	s.ensureTxn()
+	scalar, _, err := bind.TableExpression(s.planContext(ctx, s.tx.catalog, s.frame.query, nil), nil, e, t,
+		"EXECUTE parameters")
+	if err != nil {
 		return types.Datum{}, err
 	}
-	return types.Parse(&s.types, t, string(value))
-}
-
-// ShortInteger parses an integer of up to nine digits without allocating. It returns false for any other text.
-func shortInteger(b []byte) (int64, bool) {
-	negative := len(b) > 0 && b[0] == '-'
-	if negative {
-		b = b[1:]
+	if scalar, err = bind.DomainOf(s.planContext(ctx, s.tx.catalog, s.frame.query, nil), scalar, t); err != nil {
+		return types.Datum{}, err
 	}
-	if len(b) == 0 || len(b) > 9 {
-		return 0, false
-	}
-	var n int64
-	for _, c := range b {
-		if c < '0' || c > '9' {
-			return 0, false
-		}
-		n = n*10 + int64(c-'0')
-	}
-	if negative {
-		n = -n
-	}
-	return n, true
-}
-
-// Execute handles an Execute message. It runs a portal for at most limit rows, or to completion if limit is 0. If a
-// Sync follows, it also commits an implicit transaction, so that a failed commit can still be retried.
-func (s *Session) Execute(name []byte, limit int64) error {
-	defer func() { s.preparing = 0 }()
-	p, err := s.portal(name)
-	if err != nil {
-		return s.refuse(err)
-	}
-	if p.prepared.statement.AST == nil {
-		s.client.Empty()
-		return nil
-	}
-	_, copying := p.prepared.statement.AST.(*parser.Copy)
-	last := s.tx.state != inBlock && s.tx.state != failedBlock && !copying && s.client.SyncFollows()
-	return s.extended(p.prepared.text, func(ctx context.Context) error {
-		if err := s.checkFailed(p.prepared.statement.AST); err != nil {
-			return err
-		}
-		if p.failed && s.tx.state == failedBlock && p.serial <= s.tx.failedAt {
-			return errInFailedBlock()
-		}
-		if len(s.portals) > 1 {
-			s.startBoundQueries(ctx, p)
-		}
-		err := s.execute(ctx, p, limit, last)
-		if err == nil && p.name != "" && s.portals[p.name] == p {
-			err = s.chargePortal(p)
-		}
-		if err != nil && s.portals[p.name] == p && !p.held {
-			p.failed = true
-		}
-		return err
-	})
-}
-
-// execute runs a portal, with transaction retries. last says that it is the last statement of an implicit transaction.
-func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool) error {
-	if err := p.checkRunnable(); err != nil {
-		return err
-	}
-	mysql := s.current.mysql
-	if mysql && !p.started && p.cursor == nil {
-		if !p.prepared.planned() { // The statement may commit before or while it runs, which must not close its portal.
-			p.held = true
-			defer func() { p.held = false }()
-		}
-		if err := s.admit(ctx, p.prepared); err != nil {
-			return err
-		}
-		if d, ok := p.prepared.statement.AST.(*parser.Definitions); ok && !d.Temporary {
-			last = true
-		}
-	}
-	if s.tx.state == idle {
-		s.tx.prepare(s)
-		s.tx.state = implicit
-	}
-	s.tx.followed = !last
-	mark, statement := s.client.Mark(), p.prepared
-	var suspended bool
-	fresh := !p.started
-	run := func() (err error) {
-		if fresh && p.started {
-			s.resetPortal(p)
-		}
-		mark = s.client.Mark()
-		if suspended, err = s.executeOnce(ctx, p, limit); err != nil || s.tx.followed || suspended ||
-			s.tx.state != implicit {
-			return err
-		}
-		// As in PostgreSQL, a deferred constraint fails after CommandComplete. If the commit itself fails, the answer
-		// is withdrawn, because some drivers report success as soon as they read CommandComplete.
-		if s.tx.kv != nil {
-			if err := s.checkDeferred(ctx, true); err != nil {
-				return err
-			}
-		}
-		if err := s.commit(ctx); err != nil {
-			s.client.Rewind(mark)
-			return err
-		}
-		return nil
-	}
-	err := s.retrying(ctx, run)
-	if err != nil {
-		err = s.replaying(ctx, err, mark, run)
-	}
-	if err == nil && s.tx.state == implicit {
-		s.tx.pipelined = true
-		s.tx.pipeline.remember(s, p, mark, !suspended && limit == 0)
-	}
-	if err == nil && mysql {
-		s.conclude(statement)
-	}
-	return err
-}
-
-// executeOnce runs a portal within one attempt of the transaction.
-func (s *Session) executeOnce(ctx context.Context, p *portal, limit int64) (suspended bool, err error) {
-	if !p.started {
-		if err := s.statementAsOf(ctx, p.prepared); err != nil {
-			return false, err
-		}
-		s.markStatement(p.prepared)
-	}
-	if !p.done && !p.prepared.planned() {
-		limited := limit > 0 && p.columns != nil
-		tag, err := s.runUtilityPortal(ctx, p, limited)
-		if err != nil {
-			return false, err
-		}
-		if !limited {
-			s.client.Complete(tag)
-			return false, nil
-		}
-	}
-	if !p.started {
-		p.limited = limit > 0
-		err = s.repeating(ctx, func() { s.resetPortal(p) }, func() (err error) {
-			if err := s.startPortal(ctx, p); err != nil {
-				return err
-			}
-			suspended, err = s.runPortal(ctx, p, limit)
-			return err
-		})
-	} else {
-		suspended, err = s.runPortal(ctx, p, limit)
-	}
-	if err != nil {
-		return false, err
-	}
-	if suspended {
-		s.client.Suspended()
-	} else {
-		s.client.Complete(p.tag())
-		err = s.endAsOf(ctx, p.prepared)
-	}
-	return suspended, err
-}
-
-// Sync handles a Sync message, which commits the implicit transaction. The commit can be canceled and is subject to
-// statement_timeout.
-func (s *Session) Sync() error {
-	s.preparing = 0
-	if s.tx.state != implicit {
-		return s.endImplicit(s.ctx)
-	}
-	s.mu.Lock()
-	ctx := s.ctx
-	s.running = true
-	s.setTimeoutLocked(s.current.statementTimeout)
-	s.mu.Unlock()
-	defer s.end()
-	if err := s.guard(func() error { return s.endImplicit(ctx) }); err != nil {
-		return s.failed(s.failure(ctx, err))
-	}
-	return nil
-}
-
-// endImplicit commits the implicit transaction of the extended protocol, if there is one, and closes its portals.
-func (s *Session) endImplicit(ctx context.Context) error {
-	if s.tx.state == idle && len(s.portals) > 0 {
-		s.closePortals(func(p *portal) bool { return !p.held })
-	}
-	if s.tx.state != implicit {
-		return nil
-	}
-	err := s.commit(ctx)
-	if err != nil {
-		err = s.replaying(ctx, err, s.client.Mark(), func() error { return s.commit(ctx) })
-	}
-	return err
+	env := &exec.Env{}
+	s.fillEnv(env)
+	return exec.EvalScalar(ctx, env, scalar)
 }

@@ -14,7 +14,7 @@ func (s *Session) Rights(ctx context.Context) (*catalog.Rights, error) { return 
 
 // rightsOf returns the rights of a role, or of the current user if role is empty.
 func (s *Session) rightsOf(ctx context.Context, role string) (*catalog.Rights, error) {
-	s.open()
+	s.ensureTxn()
 	return s.tx.catalog.Rights(ctx, cmp.Or(role, s.CurrentUser()))
 }
 
@@ -85,7 +85,7 @@ func (s *Session) checkIdentity(ctx context.Context) error {
 }
 
 // RowSecurityActive implements types.SessionFunctions.
-func (s *Session) RowSecurityActive(ctx context.Context, table types.OID) (bool, error) {
+func (s *sessionFunctions) RowSecurityActive(ctx context.Context, table types.OID) (bool, error) {
 	rights, err := s.Rights(ctx)
 	if err != nil {
 		return false, err
@@ -100,13 +100,32 @@ func (s *Session) RowSecurityActive(ctx context.Context, table types.OID) (bool,
 // restores the settings, because the expressions could otherwise change search_path and capture the user's later
 // statements.
 func (s *Session) actAs(role string) (restore func()) {
-	acting, current, lasting := s.acting, s.current, s.lasting
-	s.acting = role
+	acting, before := s.frame.acting, s.settings.snapshot()
+	s.frame.acting = role
 	return func() {
-		s.acting = acting
-		if s.current != current || s.lasting != lasting {
-			s.current, s.lasting = current, lasting
+		s.frame.acting = acting
+		if s.settings.snapshot() != before {
+			s.settings.restore(before)
 			s.applySettings()
 		}
 	}
+}
+
+// CurrentUser implements types.SessionFunctions.
+func (s *Session) CurrentUser() string {
+	if s.frame.acting != "" {
+		return s.frame.acting
+	}
+	if role, _ := s.settings.current.Lookup("role"); role != "" && role != "none" {
+		return role
+	}
+	return s.SessionUser()
+}
+
+// SessionUser implements types.SessionFunctions.
+func (s *Session) SessionUser() string {
+	if user, _ := s.settings.current.Lookup("session_authorization"); user != "" {
+		return user
+	}
+	return s.request.User
 }

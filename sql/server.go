@@ -12,15 +12,17 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
-	_ "github.com/cairndb/cairn/sql/catalog/informationschema" // registers its tables
-	_ "github.com/cairndb/cairn/sql/catalog/pgcatalog"         // likewise
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types"
-	_ "github.com/cairndb/cairn/sql/types/functions" // registers the functions
+	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
+
+	// These packages register the system catalogs and the built-in functions.
+	_ "github.com/cairndb/cairn/sql/catalog/informationschema"
+	_ "github.com/cairndb/cairn/sql/catalog/pgcatalog"
+	_ "github.com/cairndb/cairn/sql/types/functions"
 )
 
 // PostgresVersion is the version of PostgreSQL that sessions report and emulate.
@@ -65,14 +67,14 @@ type Server struct {
 	config     Config
 	memory     *exec.Memory
 	plans      cache[planKey, *cachedPlan]
-	texts      textCache
-	standard   *settings // the default settings
-	started    int64     // a timestamptz
+	parsed     statementCache
+	defaults   *settings.Values // the default settings
+	started    int64            // a timestamptz
 	statements atomic.Int64
-	numbers    atomic.Uint64 // the counter behind txid_current
-	reminding  atomic.Bool   // see notifyPeers
-	reminders  sync.WaitGroup
-	tallies    tallies
+	xids       atomic.Uint64 // the counter behind txid_current
+	notifying  atomic.Bool   // see notifyPeers
+	notifiers  sync.WaitGroup
+	changes    changeCounter
 
 	mu       sync.Mutex // guards the fields below
 	sessions map[int32]*Session
@@ -86,10 +88,10 @@ func NewServer(c Config) (*Server, error) {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	s := &Server{config: c, memory: exec.NewMemory(c.MaxSQLMemory, nil), sessions: make(map[int32]*Session)}
-	s.standard = standardSettings().with(settingTable["ssl"], onOff(c.TLS))
-	s.tallies.server = s
+	s.defaults = settings.Defaults().With(settings.Builtin("ssl"), settings.OnOff(c.TLS))
+	s.changes.server = s
 	s.started = s.now()
-	c.Catalog.OnWaiting(s.remindPeers)
+	c.Catalog.OnWaiting(s.notifyPeers)
 	return s, nil
 }
 
@@ -127,8 +129,8 @@ func (s *Server) Close() {
 	for _, session := range sessions {
 		session.Terminate(pgerror.New(pgerror.AdminShutdown, "terminating connection due to administrator command"))
 	}
-	s.reminders.Wait()
-	s.tallies.close()
+	s.notifiers.Wait()
+	s.changes.close()
 }
 
 // Role returns a role for authentication, or nil if there is none. groups holds its name and the names of all roles
@@ -234,5 +236,3 @@ func (s *Server) allSessions() []*Session {
 	}
 	return list
 }
-
-var _ types.SessionFunctions = (*Session)(nil)

@@ -16,11 +16,11 @@ import (
 
 // planAndLock builds a plan and takes the table locks that it needs. If a schema change commits while it waits for one
 // of them, it builds the plan again.
-func (s *Session) planAndLock(
+func (tx *transaction) planAndLock(
 	ctx context.Context, build func(catalog.Resolver) (*plan.Plan, error),
 ) (*plan.Plan, *recorder, []catalog.TableUse, error) {
 	for {
-		r := &recorder{Resolver: s.tx.catalog}
+		r := &recorder{Resolver: tx.catalog}
 		plan, err := build(r)
 		if err != nil {
 			return nil, nil, nil, err
@@ -29,7 +29,7 @@ func (s *Session) planAndLock(
 		if err := u.visit(plan.Root); err != nil {
 			return nil, nil, nil, err
 		}
-		if current, err := s.tx.catalog.Use(ctx, r.tables, u.uses); err != nil || current {
+		if current, err := tx.catalog.Use(ctx, r.tables, u.uses); err != nil || current {
 			return plan, r, u.uses, err
 		}
 	}
@@ -149,7 +149,7 @@ func (u *tableUses) removesKeys(t *catalog.Table, deletes bool, assigned func(ca
 // withLockYield runs a statement that takes strong table locks. Other sessions queue behind such a request while it
 // waits, which can close a cycle of waits. The statement is then undone and retried behind them, so that, as in
 // PostgreSQL, no transaction fails merely because of the order of a queue.
-func (s *Session) yielding(ctx context.Context, run func() error) error {
+func (s *Session) withLockYield(ctx context.Context, run func() error) error {
 	before, output := s.savepoint(""), s.client.Mark()
 	for attempt := 0; ; attempt++ {
 		err := run()
@@ -172,7 +172,7 @@ func (s *Session) yielding(ctx context.Context, run func() error) error {
 			return err
 		}
 		s.client.Rewind(output) // Discard the attempt's notices, unless they have been sent.
-		if err := pause(ctx, attempt); err != nil {
+		if err := backoff(ctx, attempt); err != nil {
 			return err
 		}
 	}
@@ -180,7 +180,7 @@ func (s *Session) yielding(ctx context.Context, run func() error) error {
 
 // runLock runs LOCK TABLE.
 func (s *Session) runLock(ctx context.Context, n *parser.LockTable) error {
-	if err := s.requireBlock("LOCK TABLE"); err != nil {
+	if err := s.tx.requireBlock("LOCK TABLE"); err != nil {
 		return err
 	}
 	mode := catalog.TableMode(n.Mode)
@@ -190,10 +190,10 @@ func (s *Session) runLock(ctx context.Context, n *parser.LockTable) error {
 	s.tx.statements++ // A later statement must not restart the transaction, because that would release the locks.
 	if n.NoWait {
 		s.tx.catalog.SetLockWait(kvpb.WaitError, 0)
-		defer s.tx.catalog.SetLockWait(kvpb.WaitBlock, s.current.lockTimeout)
+		defer s.tx.catalog.SetLockWait(kvpb.WaitBlock, s.settings.current.LockTimeout)
 	}
 	for i := range n.Tables {
-		err := s.yielding(ctx, func() error { return s.lockTable(ctx, &n.Tables[i], mode) })
+		err := s.withLockYield(ctx, func() error { return s.lockTable(ctx, &n.Tables[i], mode) })
 		if refused, ok := errors.AsType[*kvpb.LockNotAvailableError](err); ok && refused.Timeout == 0 {
 			return pgerror.Newf(pgerror.LockNotAvailable, "could not obtain lock on relation \"%s\"", n.Tables[i].Name).
 				WithCause(err)

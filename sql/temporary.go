@@ -42,7 +42,7 @@ func (s *Session) discardTemporary(ctx context.Context) error {
 		return err
 	}
 	s.tx.statements++
-	s.tx.defining = true
+	s.tx.ranDDL = true
 	return s.schemaEnv("").DiscardTemporary(txn.OnBehalfOf(ctx, s.tx.kv))
 }
 

@@ -1,11 +1,7 @@
 package sql
 
 import (
-	"cmp"
 	"context"
-	"math/rand/v2"
-	"strings"
-	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -13,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -42,102 +39,89 @@ type transaction struct {
 	pipeline             pipeline
 	savepoints           []savepoint
 	// settingsBefore holds the settings that a rollback restores.
-	beforeCurrent, beforeLasting *settings
+	settingsBefore settingsSnapshot
 	// statements counts the statements that have run in the transaction.
 	statements int
 	// consumedInput is set once the transaction has read COPY data from the client, which makes a retry impossible.
-	consumed bool
+	consumedInput bool
 	// retried is set if the transaction or one of its statements has been retried.
 	retried bool
 	// ranDDL is set if the transaction has run a schema change.
-	defining bool
+	ranDDL bool
 	// audited counts the statements in the audit log that succeeded and have not been undone.
 	audited int
 	// multiStatement is set in the implicit transaction of a query string with more than one statement, which counts as
 	// a transaction block.
-	several bool
+	multiStatement bool
 	// pipelined is set once an Execute message has run in an implicit transaction. moreFollows is set while an Execute
 	// runs that is not known to be the last before the Sync.
-	pipelined, followed bool
+	pipelined, moreFollows bool
 	// failedAt is the serial number of the last portal that was created before the block failed.
 	failedAt int64
-	number   uint64
+	xid      uint64
 	// undoErr is set if a failed block could not return to its last savepoint. ROLLBACK TO then reports it.
-	lost error
+	undoErr error
 	// changed holds the row modification counts by table, for auto-analyze.
 	changed []catalog.Changes
 	// deferred holds the pending checks of deferred constraints.
 	deferred exec.Deferred
-	// statement is what an error returns to, if marked: see markStatement.
-	statement savepoint
-	marked    bool
-	// lockedTables: LOCK TABLES began it.
-	lockedTables bool
-}
 
-// savepoint is the state that ROLLBACK TO restores. Of two savepoints with the same name, the later one hides the
-// earlier.
-type savepoint struct {
-	bytes            int64 // the memory charged for the savepoint
-	name             string
-	kv               txn.Savepoint
-	locks            txn.LockMark
-	catalog          catalog.Savepoint
-	tableLocks       catalog.LockMark
-	current, lasting *settings
-	readOnly         bool
-	portals          int64 // the serial number of the last portal created before it
-	advisory         int64 // the serial number of the last advisory lock acquired before it
-	constraints      exec.DeferredSavepoint
-	audited          int
+	// account is charged for the savepoints.
+	account *types.Account
 }
 
 // initTransaction sets the modes of the next transaction from the session's defaults, and clears the state of the
 // previous one.
-func (t *transaction) prepare(s *Session) {
-	v := s.current
-	t.isolation, t.readOnly, t.deferrable = v.isolation, v.readOnly, v.deferrable
-	if m := s.variables.next; m != nil {
-		if t.isolation = cmp.Or(m.Isolation, t.isolation); m.ReadOnly != nil {
-			t.readOnly = *m.ReadOnly
-		}
+func (s *Session) initTransaction() {
+	s.tx.init(s.settings.snapshot())
+	s.mysql.applyNextModes(&s.tx)
+}
+
+// beginImplicit starts an implicit transaction, unless the session is already in a transaction. It does not begin the
+// KV transaction.
+func (s *Session) beginImplicit() {
+	if s.tx.state == idle {
+		s.initTransaction()
+		s.tx.state = implicit
 	}
-	t.beforeCurrent, t.beforeLasting = s.current, s.lasting
-	t.statements, t.consumed, t.defining, t.several, t.number = 0, false, false, false, 0
-	t.asOf, t.pipeline, t.pipelined, t.followed = hlc.Timestamp{}, pipeline{}, false, false
-	t.changed, t.retried, t.imported = t.changed[:0], false, hlc.Timestamp{}
+}
+
+func (tx *transaction) init(before settingsSnapshot) {
+	v := before.current
+	tx.isolation, tx.readOnly, tx.deferrable = v.Isolation, v.ReadOnly, v.Deferrable
+	tx.settingsBefore = before
+	tx.statements, tx.consumedInput, tx.ranDDL, tx.multiStatement, tx.xid = 0, false, false, false, 0
+	tx.asOf, tx.pipeline, tx.pipelined, tx.moreFollows = hlc.Timestamp{}, pipeline{}, false, false
+	tx.changed, tx.retried, tx.imported = tx.changed[:0], false, hlc.Timestamp{}
 }
 
 // autoCommits reports whether the running statement is the only one of an implicit transaction.
-func (t *transaction) autoCommits() bool {
-	return t.state == implicit && !t.several && !t.pipelined && !t.followed
+func (tx *transaction) autoCommits() bool {
+	return tx.state == implicit && !tx.multiStatement && !tx.pipelined && !tx.moreFollows
 }
 
 // ensureTxn begins the KV transaction and its view of the catalog, unless they exist. Outside a block it starts an
 // implicit transaction.
-func (s *Session) open() {
+func (s *Session) ensureTxn() {
 	if s.tx.kv != nil {
 		return
 	}
-	if s.tx.state == idle {
-		s.tx.prepare(s)
-		s.tx.state = implicit
-	}
-	o := txn.Options{Name: "sql", Isolation: levelOf(s.tx.isolation), AsOf: s.tx.asOf, Snapshot: s.tx.imported}
+	s.beginImplicit()
+	o := txn.Options{Name: "sql", Isolation: isolationLevel(s.tx.isolation), AsOf: s.tx.asOf, Snapshot: s.tx.imported}
 	o.ReadOnly = s.tx.readOnly && s.temporary.schema == "" // READ ONLY does not apply to temporary relations.
 	if s.tx.deferrable && s.tx.readOnly && o.Isolation == kvpb.Serializable && o.AsOf.IsEmpty() {
-		o.AsOf = s.settleDeferrable(s.server.config.Clock.Now())
+		o.AsOf = s.waitForSafeSnapshot(s.server.config.Clock.Now())
 	}
 	s.tx.kv = s.server.config.DB.Begin(o)
 	s.tx.catalog = s.server.config.Catalog.Begin(s.tx.kv, s.names())
-	s.showTransaction(s.tx.kv)
-	s.introduce()
+	s.activity.setTransaction(s.tx.kv)
+	s.publishLocks()
 }
 
 // publishLocks makes the transaction's table locks visible in pg_locks. It also associates the transaction with the
 // session's advisory locks, so that deadlock detection treats them as one holder.
-func (s *Session) introduce() {
-	s.openCatalog.Store(s.tx.catalog)
+func (s *Session) publishLocks() {
+	s.activity.catalog.Store(s.tx.catalog)
 	if s.advisory.claims != nil {
 		s.advisory.claims.Accompany(s.tx.kv)
 	}
@@ -146,7 +130,7 @@ func (s *Session) introduce() {
 // commit commits the transaction. After an error the transaction is still open, and the caller must retry it or roll it
 // back.
 func (s *Session) commit(ctx context.Context) error {
-	if err := s.holdCursors(ctx); err != nil {
+	if err := s.portals.materializeHoldable(ctx); err != nil {
 		return err
 	}
 	ended := func(p *portal) bool { return !p.held && !p.holdable() }
@@ -158,9 +142,9 @@ func (s *Session) commit(ctx context.Context) error {
 			return err
 		}
 		// These portals are stopped but not closed, because a retry runs them again if the commit fails.
-		for _, p := range s.portals {
+		for _, p := range s.portals.byName {
 			if ended(p) {
-				_ = s.stopPortal(p)
+				_ = s.portals.stop(p)
 			}
 		}
 		if err := s.tx.catalog.BeforeCommit(ctx); err != nil {
@@ -170,7 +154,7 @@ func (s *Session) commit(ctx context.Context) error {
 			return err
 		}
 		// The commit may wait for locks, so it must be interruptible. Commit then determines whether it took effect.
-		s.tx.kv.SetLockTimeout(s.current.lockTimeout)
+		s.tx.kv.SetLockTimeout(s.settings.current.LockTimeout)
 		if err := s.tx.kv.Commit(ctx); err != nil {
 			if isAmbiguous(err) {
 				s.auditEnd("unknown")
@@ -180,30 +164,30 @@ func (s *Session) commit(ctx context.Context) error {
 		s.auditEnd("committed")
 		s.tx.catalog.Committed(ctx)
 		if len(s.tx.changed) > 0 {
-			s.server.tallies.add(s.tx.changed)
+			s.server.changes.add(s.tx.changed)
 		}
 	}
-	s.closePortals(ended)
-	for _, p := range s.portals {
+	s.portals.closeIf(ended)
+	for _, p := range s.portals.byName {
 		p.held = true
 	}
-	s.current = s.lasting
-	s.settle()
+	s.settings.commit()
+	s.finishTransaction()
 	return nil
 }
 
 // rollback rolls back the transaction, closes its portals and restores the settings.
 func (s *Session) rollback() {
-	s.closePortals(func(p *portal) bool { return !p.held })
-	s.release()
+	s.portals.closeIf(func(p *portal) bool { return !p.held })
+	s.rollbackKV()
 	if s.tx.state != idle {
-		s.current, s.lasting = s.tx.beforeCurrent, s.tx.beforeLasting
+		s.settings.restore(s.tx.settingsBefore)
 	}
-	s.settle()
+	s.finishTransaction()
 }
 
 // rollbackKV rolls back the KV transaction and releases its locks, without changing the SQL transaction state.
-func (s *Session) release() {
+func (s *Session) rollbackKV() {
 	s.auditEnd("rolled back")
 	if s.tx.kv == nil {
 		return
@@ -215,117 +199,22 @@ func (s *Session) release() {
 	}
 	s.tx.catalog.RolledBack(ctx)
 	s.tx.kv, s.tx.catalog = nil, nil
-	s.showTransaction(nil)
-	s.releaseAdvisory(0, false)
+	s.activity.setTransaction(nil)
+	s.advisory.releaseSince(0, false)
 }
 
 // finishTransaction returns the session to the idle state after a commit or a rollback.
-func (s *Session) settle() {
+func (s *Session) finishTransaction() {
 	s.tx.deferred.Forget()
 	if s.tx.kv != nil {
-		s.showTransaction(nil)
+		s.activity.setTransaction(nil)
 	}
-	if s.tx.statements > 0 || s.tx.state == inBlock {
-		s.variables.next = nil
-	}
-	s.tx.state, s.tx.kv, s.tx.catalog, s.tx.marked, s.tx.lockedTables = idle, nil, nil, false, false
-	s.truncateSavepoints(0)
-	s.tx.statements, s.tx.lost = 0, nil
-	s.releaseAdvisory(0, false)
+	s.mysql.afterTransaction(&s.tx)
+	s.tx.state, s.tx.kv, s.tx.catalog = idle, nil, nil
+	s.tx.truncateSavepoints(0)
+	s.tx.statements, s.tx.undoErr = 0, nil
+	s.advisory.releaseSince(0, false)
 	s.applySettings()
-}
-
-const (
-	maxRetries   = 1000
-	maxRetryTime = 10 * time.Second
-	maxBackoff   = 50 * time.Millisecond
-)
-
-// withTransactionRetry calls fn, and restarts the transaction and calls fn again after a retryable error. It retries
-// only if fn has done all of the transaction's work so far and none of its output has been sent.
-func (s *Session) retrying(ctx context.Context, fn func() error) error {
-	alone := s.tx.statements == 0 && s.tx.state != failedBlock && len(s.tx.savepoints) == 0 &&
-		!(s.tx.state == implicit && s.tx.pipelined)
-	state := s.tx.state
-	mark, advisory, constraints := s.client.Mark(), s.advisory.serial, s.tx.deferred.Savepoint()
-	var began time.Time
-	for attempt := 0; ; attempt++ {
-		err := fn()
-		if err == nil || !alone || !txn.IsRetryable(err) || isAmbiguous(err) || s.tx.consumed || ctx.Err() != nil ||
-			s.deadlocked(err) {
-			return err
-		}
-		if attempt == 0 {
-			began = time.Now()
-		}
-		if attempt == maxRetries || time.Since(began) > maxRetryTime || !s.client.Rewind(mark) {
-			return err
-		}
-		if err := pause(ctx, attempt); err != nil {
-			return err
-		}
-		s.releaseAdvisory(advisory, true)
-		s.restart(state)
-		s.tx.deferred.RollbackTo(constraints)
-	}
-}
-
-// deadlockPersists reports whether err is a deadlock that a retry could run into again, because the session holds
-// advisory locks that outlast the transaction.
-func (s *Session) deadlocked(err error) bool {
-	return txn.IsDeadlock(err) && len(s.advisory.taken) > 0
-}
-
-// backoff sleeps before a retry, with exponential backoff and random jitter. The first retry is immediate.
-func pause(ctx context.Context, attempt int) error {
-	if attempt == 0 {
-		return nil
-	}
-	limit := min(time.Millisecond<<min(attempt, 10), maxBackoff)
-	timer := time.NewTimer(rand.N(limit))
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
-// restartTransaction returns the transaction to its state before the first statement, for a retry.
-func (s *Session) restart(state transactionState) {
-	s.auditEnd("rolled back for a retry")
-	for _, p := range s.portals {
-		switch {
-		case p.held || !p.started:
-		case p.cursor != nil && p.cursor.declared:
-			s.closePortal(p)
-		default:
-			s.resetPortal(p)
-		}
-	}
-	s.tx.state, s.tx.retried = state, true
-	s.truncateSavepoints(0)
-	s.tx.statements, s.tx.changed = 0, s.tx.changed[:0]
-	s.tx.deferred.Forget()
-	if s.tx.kv == nil {
-		return
-	}
-	if s.tx.state == idle || s.tx.state == implicit {
-		s.tx.state = implicit
-		s.current, s.lasting = s.tx.beforeCurrent, s.tx.beforeLasting
-		s.applySettings()
-	}
-	if s.tx.defining {
-		s.tx.defining = false
-		s.release()
-		s.open()
-		return
-	}
-	s.tx.catalog.RolledBack(context.Background())
-	s.tx.kv.Restart()
-	s.tx.catalog = s.server.config.Catalog.Begin(s.tx.kv, s.names())
-	s.introduce()
 }
 
 // runTransaction runs a transaction control statement, such as BEGIN, COMMIT or SAVEPOINT.
@@ -338,7 +227,7 @@ func (s *Session) runTransaction(ctx context.Context, t *parser.Transaction) (ta
 	case parser.Savepoint:
 		return "SAVEPOINT", s.runSavepoint(t.Name)
 	case parser.Release:
-		return "RELEASE", s.runRelease(t.Name)
+		return "RELEASE", s.tx.runRelease(t.Name)
 	case parser.RollbackTo:
 		return "ROLLBACK", s.runRollbackTo(ctx, t.Name)
 	default:
@@ -405,7 +294,7 @@ func (s *Session) runEnd(ctx context.Context, t *parser.Transaction) (string, er
 			return "", pgerror.Newf(pgerror.NoActiveSQLTransaction,
 				"%s AND CHAIN can only be used in transaction blocks", tag)
 		}
-		if !s.current.mysql {
+		if !s.mysql.active() {
 			s.notice("WARNING", pgerror.New(pgerror.NoActiveSQLTransaction, "there is no transaction in progress"))
 		}
 	}
@@ -419,7 +308,7 @@ func (s *Session) runEnd(ctx context.Context, t *parser.Transaction) (string, er
 	default:
 		if err := s.commit(ctx); err != nil {
 			// A COMMIT that fails ends the block.
-			e := s.failure(ctx, err)
+			e := s.statementError(ctx, err)
 			if state == inBlock {
 				s.rollback()
 				return "", e
@@ -429,7 +318,7 @@ func (s *Session) runEnd(ctx context.Context, t *parser.Transaction) (string, er
 	}
 	if t.Chain {
 		s.types.TransactionTime = s.types.StatementTime
-		s.tx.prepare(s)
+		s.initTransaction()
 		s.tx.isolation, s.tx.readOnly, s.tx.deferrable = isolation, readOnly, deferrable
 		s.tx.state = inBlock
 	}
@@ -437,8 +326,8 @@ func (s *Session) runEnd(ctx context.Context, t *parser.Transaction) (string, er
 }
 
 // requireBlock returns error 25P01 outside a transaction block.
-func (s *Session) requireBlock(what string) error {
-	if s.tx.state != inBlock && s.tx.state != failedBlock && !s.tx.several {
+func (tx *transaction) requireBlock(what string) error {
+	if tx.state != inBlock && tx.state != failedBlock && !tx.multiStatement {
 		return pgerror.Newf(pgerror.NoActiveSQLTransaction, "%s can only be used in transaction blocks", what)
 	}
 	return nil
@@ -446,123 +335,20 @@ func (s *Session) requireBlock(what string) error {
 
 // forbidBlock returns error 25001 for a statement that cannot share its transaction with others, unless it is alone.
 // The statement then commits as soon as it ends, even if no Sync follows it.
-func (s *Session) forbidBlock(what string) error {
+func (tx *transaction) forbidBlock(what string) error {
 	switch {
-	case s.tx.state == inBlock || s.tx.several:
+	case tx.state == inBlock || tx.multiStatement:
 		return pgerror.Newf(pgerror.ActiveSQLTransaction, "%s cannot run inside a transaction block", what)
-	case s.tx.pipelined:
+	case tx.pipelined:
 		return pgerror.Newf(pgerror.ActiveSQLTransaction, "%s cannot be executed within a pipeline", what)
 	}
-	s.tx.followed = false
-	return nil
-}
-
-func (s *Session) runSavepoint(name string) error {
-	if s.tx.state != inBlock {
-		return pgerror.New(pgerror.NoActiveSQLTransaction, "SAVEPOINT can only be used in transaction blocks")
-	}
-	p := s.savepoint(name)
-	if err := s.chargeSavepoint(&p); err != nil {
-		return err
-	}
-	s.tx.savepoints = append(s.tx.savepoints, p)
-	return nil
-}
-
-func (s *Session) savepoint(name string) savepoint {
-	s.open()
-	return savepoint{
-		name: name, kv: s.tx.kv.Savepoint(), locks: s.tx.kv.MarkLocks(), catalog: s.tx.catalog.Savepoint(),
-		current: s.current, lasting: s.lasting, portals: s.portalSerial, readOnly: s.tx.readOnly,
-		tableLocks: s.tx.catalog.MarkLocks(), advisory: s.advisory.serial, constraints: s.tx.deferred.Savepoint(),
-		audited: s.tx.audited,
-	}
-}
-
-func (s *Session) findSavepoint(name string) (int, error) {
-	for i := len(s.tx.savepoints) - 1; i >= 0; i-- {
-		if s.tx.savepoints[i].name == name {
-			return i, nil
-		}
-	}
-	return 0, pgerror.Newf(pgerror.InvalidSavepoint, "savepoint \"%s\" does not exist", name)
-}
-
-func (s *Session) runRelease(name string) error {
-	if s.tx.state != inBlock {
-		return pgerror.New(pgerror.NoActiveSQLTransaction, "RELEASE SAVEPOINT can only be used in transaction blocks")
-	}
-	i, err := s.findSavepoint(name)
-	if err != nil {
-		return err
-	}
-	s.tx.readOnly = s.tx.savepoints[i].readOnly
-	s.truncateSavepoints(i)
-	return nil
-}
-
-func (s *Session) runRollbackTo(ctx context.Context, name string) error {
-	if s.tx.state != inBlock && s.tx.state != failedBlock {
-		return pgerror.New(pgerror.NoActiveSQLTransaction,
-			"ROLLBACK TO SAVEPOINT can only be used in transaction blocks")
-	}
-	i, err := s.findSavepoint(name)
-	if err != nil {
-		return err
-	}
-	if s.tx.lost != nil {
-		return s.tx.lost
-	}
-	if err := s.returnTo(ctx, s.tx.savepoints[i]); err != nil {
-		return err
-	}
-	s.truncateSavepoints(i + 1)
-	return nil
-}
-
-// abortSubtransaction undoes what a block has done since its last savepoint, because a statement has failed. As in
-// PostgreSQL, other sessions then need not wait for the client's ROLLBACK TO. It returns false if the transaction has
-// no savepoint or cannot return to it.
-func (s *Session) abortSubtransaction() bool {
-	if len(s.tx.savepoints) == 0 {
-		return false
-	}
-	last := s.tx.savepoints[len(s.tx.savepoints)-1]
-	s.failPortals(last.portals)
-	s.tx.lost = s.undoTo(context.Background(), last)
-	return s.tx.lost == nil
-}
-
-// returnTo undoes the block's work since a savepoint, and closes the portals created since then.
-func (s *Session) returnTo(ctx context.Context, to savepoint) error {
-	s.closePortals(func(p *portal) bool { return !p.held && p.serial > to.portals })
-	return s.undoTo(ctx, to)
-}
-
-// undoTo undoes the writes, locks and settings since a savepoint. No portal created after it may still be running.
-func (s *Session) undoTo(ctx context.Context, to savepoint) error {
-	if err := s.tx.kv.RollbackTo(ctx, to.kv); err != nil {
-		return err
-	}
-	if s.tx.audited > to.audited {
-		s.auditUndo(to.audited)
-	}
-	s.tx.kv.ReleaseLocks(ctx, to.locks)
-	s.releaseAdvisory(to.advisory, false)
-	s.tx.catalog.RollbackTo(to.catalog)
-	s.tx.deferred.RollbackTo(to.constraints)
-	if err := s.tx.catalog.ReleaseLocks(ctx, to.tableLocks); err != nil {
-		return err
-	}
-	s.current, s.lasting, s.tx.readOnly = to.current, to.lasting, to.readOnly
-	s.applySettings()
-	s.tx.state = inBlock
+	tx.moreFollows = false
 	return nil
 }
 
 // checkWritable returns error 25006 in a READ ONLY transaction. what names the statement.
-func (s *Session) checkWritable(what string) error {
-	if s.tx.readOnly {
+func (tx *transaction) checkWritable(what string) error {
+	if tx.readOnly {
 		return pgerror.Newf(pgerror.ReadOnlySQLTransaction, "cannot execute %s in a read-only transaction", what)
 	}
 	return nil
@@ -570,23 +356,103 @@ func (s *Session) checkWritable(what string) error {
 
 // checkWritableIn is checkWritable for a write to a relation in a schema. Temporary relations may be written, except by
 // a transaction that reads at a fixed timestamp.
-func (s *Session) checkWritableIn(ctx context.Context, schema catalog.ID, what string) error {
-	if s.tx.readOnly && !s.tx.kv.Options().ReadOnly {
-		if d, err := s.tx.catalog.SchemaByID(ctx, schema); err != nil || d != nil && d.IsTemporary() {
+func (tx *transaction) checkWritableIn(ctx context.Context, schema catalog.ID, what string) error {
+	if tx.readOnly && !tx.kv.Options().ReadOnly {
+		if d, err := tx.catalog.SchemaByID(ctx, schema); err != nil || d != nil && d.IsTemporary() {
 			return err
 		}
 	}
-	return s.checkWritable(what)
+	return tx.checkWritable(what)
 }
 
 // checkPlanWritable is checkWritableIn for each table that a plan changes or locks.
-func (s *Session) checkPlanWritable(ctx context.Context, plan *plan.Plan, what string) error {
+func (tx *transaction) checkPlanWritable(ctx context.Context, plan *plan.Plan, what string) error {
 	for _, t := range plan.Written {
-		if err := s.checkWritableIn(ctx, t.Schema, what); err != nil {
+		if err := tx.checkWritableIn(ctx, t.Schema, what); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func lower(s string) string { return strings.ToLower(s) }
+// isolationLevel converts the name of an isolation level. As in PostgreSQL, READ UNCOMMITTED behaves like READ
+// COMMITTED.
+func isolationLevel(isolation string) kvpb.Isolation {
+	switch isolation {
+	case "repeatable read":
+		return kvpb.Snapshot
+	case "read committed", "read uncommitted":
+		return kvpb.ReadCommitted
+	default:
+		return kvpb.Serializable
+	}
+}
+
+// openSchema ensures that the KV transaction has begun and that the catalog shows the schema at its timestamp. It fails
+// if the session has lost its advisory locks or its role has been replaced.
+func (s *Session) openSchema(ctx context.Context) error {
+	if err := s.checkAdvisory(); err != nil {
+		return err
+	}
+	s.ensureTxn()
+	s.tx.catalog.SetLockWait(kvpb.WaitBlock, s.settings.current.LockTimeout)
+	if !s.tx.asOf.IsEmpty() {
+		if err := s.tx.catalog.ReadPast(ctx); err != nil {
+			return err
+		}
+	}
+	return s.checkIdentity(ctx)
+}
+
+// beginStatement begins a statement, and the transaction if necessary. At READ COMMITTED the statement gets a new
+// snapshot of both the data and the schema. Open portals keep their own read views.
+func (s *Session) beginStatement(ctx context.Context) error {
+	if err := s.openSchema(ctx); err != nil {
+		return err
+	}
+	if s.tx.kv.Options().Isolation == kvpb.ReadCommitted {
+		s.tx.catalog.NewSnapshot()
+	}
+	s.tx.kv.BeginStatement()
+	return nil
+}
+
+// failTransaction rolls back an implicit transaction, or puts a transaction block into the failed state.
+func (s *Session) failTransaction() {
+	switch s.tx.state {
+	case implicit, idle:
+		s.rollback()
+	case inBlock:
+		recoverable := s.abortSubtransaction()
+		s.tx.state, s.tx.failedAt = failedBlock, s.portals.serial
+		if !recoverable {
+			// The settings are restored at once, so that ROLLBACK is not subject to a statement_timeout that it would
+			// undo.
+			s.settings.restore(s.tx.settingsBefore)
+			s.applySettings()
+			s.portals.fail(0)
+			// The transaction cannot recover, so other sessions need not wait for its locks until the client rolls
+			// back.
+			s.rollbackKV()
+		}
+	}
+}
+
+// checkFailed returns error 25P02 in a failed block, unless the statement ends the block or rolls back to a savepoint.
+func (tx *transaction) checkFailed(ast parser.Node) error {
+	if tx.state != failedBlock {
+		return nil
+	}
+	if t, ok := ast.(*parser.Transaction); ok {
+		switch t.Kind {
+		case parser.Commit, parser.Rollback, parser.RollbackTo, parser.PrepareTransaction:
+			return nil
+		}
+	}
+	return errInFailedBlock()
+}
+
+func errInFailedBlock() error {
+	return pgerror.New(pgerror.InFailedSQLTransaction,
+		"current transaction is aborted, commands ignored until end of transaction block")
+}

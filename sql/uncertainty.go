@@ -2,9 +2,11 @@ package sql
 
 import (
 	"context"
+	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // A read-only transaction must not fail because of clock uncertainty. There are two ways to ensure that:
@@ -21,52 +23,52 @@ import (
 const maxOptimisticRows = 1000
 
 // secureSnapshot decides whether a portal that is about to start runs optimistically or takes the clock barrier.
-func (s *Session) secureSnapshot(ctx context.Context, p *portal) error {
+func (tx *transaction) secureSnapshot(ctx context.Context, p *portal) error {
 	c := p.prepared.cached
 	p.optimistic = false
 	if !c.plan.ReadOnly {
 		// A read-only transaction writes only temporary tables. A locking query that is fetched in parts cannot be
 		// retried once it has returned rows.
-		if s.tx.readOnly || c.plan.Tag == plan.TagSelect && (p.cursor != nil || p.limited) {
-			return s.takeCertainSnapshot(ctx)
+		if tx.readOnly || c.plan.Tag == plan.TagSelect && (p.cursor != nil || p.limited) {
+			return tx.takeCertainSnapshot(ctx)
 		}
 		return nil
 	}
-	ownSnapshot := s.tx.kv.Options().Isolation == kvpb.ReadCommitted || s.tx.autoCommits()
+	ownSnapshot := tx.kv.Options().Isolation == kvpb.ReadCommitted || tx.autoCommits()
 	if ownSnapshot && len(c.tables) == 0 {
 		return nil
 	}
-	retryable := ownSnapshot && p.cursor == nil && !p.limited && !c.plan.Volatile && !s.tx.consumed
-	if retryable && !s.tx.retried && !c.streams.Load() && c.plan.Root.Estimated().Rows <= maxOptimisticRows {
+	retryable := ownSnapshot && p.cursor == nil && !p.limited && !c.plan.Volatile && !tx.consumedInput
+	if retryable && !tx.retried && !c.streams.Load() && c.plan.Root.Estimated().Rows <= maxOptimisticRows {
 		p.optimistic = true
 		return nil
 	}
-	return s.takeCertainSnapshot(ctx)
+	return tx.takeCertainSnapshot(ctx)
 }
 
 // takeCertainSnapshot takes the snapshot behind the clock barrier, unless an earlier statement has used it.
-func (s *Session) takeCertainSnapshot(ctx context.Context) error {
-	if !s.tx.kv.CanTakeSnapshot() {
+func (tx *transaction) takeCertainSnapshot(ctx context.Context) error {
+	if !tx.kv.CanTakeSnapshot() {
 		return nil
 	}
-	return s.tx.kv.RemoveUncertainty(ctx)
+	return tx.kv.RemoveUncertainty(ctx)
 }
 
 // keepReadOnlySafe is called after a statement that could have written. If that was the first statement of a longer
 // transaction and changed nothing, the transaction may still turn out to be read-only. This is its last chance to take
 // the clock barrier, because the statement can still be retried.
-func (s *Session) keepReadOnlySafe(ctx context.Context, p *portal) error {
-	if p.affected > 0 || p.sent > 0 || s.tx.statements > 1 || s.tx.autoCommits() || len(s.tx.savepoints) > 0 ||
-		s.tx.kv.Options().Isolation == kvpb.ReadCommitted || s.tx.kv.HasWrites() {
+func (tx *transaction) keepReadOnlySafe(ctx context.Context, p *portal) error {
+	if p.affected > 0 || p.sent > 0 || tx.statements > 1 || tx.autoCommits() || len(tx.savepoints) > 0 ||
+		tx.kv.Options().Isolation == kvpb.ReadCommitted || tx.kv.HasWrites() {
 		return nil
 	}
-	return s.tx.kv.RemoveUncertainty(ctx)
+	return tx.kv.RemoveUncertainty(ctx)
 }
 
 // releaseOutput is called before rows of the running statement are sent while more may follow. It returns a retryable
 // error if the statement runs optimistically and could still fail.
-func (s *Session) releaseOutput(p *portal) error {
-	if p.optimistic = p.optimistic && !s.tx.kv.Certain() && !s.tx.kv.RemoveUncertaintyIfAlone(); !p.optimistic {
+func (tx *transaction) releaseOutput(p *portal) error {
+	if p.optimistic = p.optimistic && !tx.kv.Certain() && !tx.kv.RemoveUncertaintyIfAlone(); !p.optimistic {
 		return nil
 	}
 	p.prepared.cached.streams.Store(true)
@@ -76,8 +78,36 @@ func (s *Session) releaseOutput(p *portal) error {
 // Release must be called before Client.Rows sends buffered rows to the client. If it returns an error, the rows must
 // stay in the buffer, and Client.Rows must return the error.
 func (r *Rows) Release() error {
-	if r.session == nil {
+	if r.tx == nil {
 		return nil
 	}
-	return r.session.releaseOutput(r.portal)
+	return r.tx.releaseOutput(r.portal)
+}
+
+// waitForSafeSnapshot returns the timestamp for a SERIALIZABLE READ ONLY DEFERRABLE transaction that begins at now. The
+// timestamp is one maximum clock offset later, so it covers every earlier commit and has no uncertainty interval. The
+// function waits until that time has passed, after which reads at it cannot fail and do not push current writers.
+func (s *Session) waitForSafeSnapshot(now hlc.Timestamp) hlc.Timestamp {
+	clock := s.server.config.Clock
+	at := now.Add(clock.MaxOffset())
+	for {
+		left := time.Duration(at.WallTime - clock.Now().WallTime)
+		if left < 0 {
+			return at
+		}
+		timer := time.NewTimer(left + time.Millisecond)
+		select {
+		case <-timer.C:
+		case <-s.types.Ctx.Done():
+			timer.Stop()
+			return at // The statement will fail because its context has ended.
+		}
+	}
+}
+
+// mayRetryLockingRead reports whether a portal is a READ COMMITTED query that locks rows, which other transactions may
+// have changed since its snapshot.
+func (tx *transaction) mayRetryLockingRead(p *portal) bool {
+	c := p.prepared.cached
+	return len(c.uses) > 0 && c.plan.Tag == plan.TagSelect && isolationLevel(tx.isolation) == kvpb.ReadCommitted
 }

@@ -2,18 +2,15 @@ package sql
 
 import (
 	"context"
-	"fmt"
-	"math"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/txn"
+	"github.com/cairndb/cairn/sql/vector"
 )
 
 func named(name string, err error) (CommandTag, error) { return CommandTag{Name: name}, err }
@@ -28,28 +25,28 @@ func (s *Session) runUtility(
 	case *parser.Set:
 		return named(s.runSet(n))
 	case *parser.SetVariables:
-		return named("SET", s.runSetVariables(ctx, n, p, parameters))
+		return named("SET", s.mysql.runSetVariables(ctx, n, p, parameters))
 	case *parser.Use:
-		return named("USE", s.runUse(ctx, n))
+		return named("USE", s.mysql.runUse(ctx, n))
 	case *parser.LockTables:
-		return named(s.runLockTables(ctx, n))
+		return named(s.mysql.runLockTables(ctx, n))
 	case *parser.Show:
 		return named("SHOW", s.runShow(n, out))
 	case *parser.Explain:
-		return named("EXPLAIN", s.repeating(ctx, func() {}, func() error {
+		return named("EXPLAIN", s.withStatementRetry(ctx, func() {}, func() error {
 			return s.runExplain(ctx, n, p, parameters, out)
 		}))
 	case *parser.Prepare:
 		return named("PREPARE", s.runPrepare(ctx, p, n))
 	case *parser.Execute:
 		var tag CommandTag
-		err := s.repeating(ctx, out.reset, func() (err error) {
+		err := s.withStatementRetry(ctx, out.reset, func() (err error) {
 			tag, err = s.runExecute(ctx, n, out)
 			return err
 		})
 		return tag, err
 	case *parser.Deallocate:
-		return named(s.runDeallocate(n))
+		return named(s.prepared.runDeallocate(n))
 	case *parser.Discard:
 		return named(s.runDiscard(ctx, n.Target))
 	case *parser.DeclareCursor:
@@ -57,13 +54,13 @@ func (s *Session) runUtility(
 	case *parser.Fetch:
 		return s.runFetch(ctx, n, out)
 	case *parser.CloseCursor:
-		return named(s.runCloseCursor(n))
+		return named(s.portals.runCloseCursor(n))
 	case *parser.Copy:
 		return s.runCopy(ctx, n, p)
 	case *parser.Vacuum:
 		return named(s.runVacuum(ctx, n))
 	case *parser.Maintenance:
-		return named(n.Tag, s.checkRelations(ctx, n))
+		return named(n.Tag, s.checkMaintenance(ctx, n))
 	case *parser.LockTable:
 		return named("LOCK TABLE", s.runLock(ctx, n))
 	case *parser.Listen:
@@ -79,216 +76,9 @@ func (s *Session) runUtility(
 	case *parser.SetConstraints:
 		return named("SET CONSTRAINTS", s.runSetConstraints(ctx, n))
 	default:
-		tag, err := s.runDefinition(ctx, p)
-		s.auditDefinition(p, err)
+		tag, err := s.runDDL(ctx, p)
+		s.auditDDL(p, err)
 		return named(tag, err)
-	}
-}
-
-// ddlName derives an approximate command name, such as "CREATE TABLE", from the type of a DDL statement.
-func definitionName(n parser.Node) string {
-	if d, ok := n.(*parser.Definitions); ok {
-		return d.Tag
-	}
-	name := strings.TrimPrefix(fmt.Sprintf("%T", n), "*parser.")
-	var b strings.Builder
-	for i, c := range name {
-		if i > 0 && c >= 'A' && c <= 'Z' {
-			b.WriteByte(' ')
-		}
-		b.WriteRune(c)
-	}
-	return strings.ToUpper(b.String())
-}
-
-// runDDL runs a schema change and returns its command tag.
-func (s *Session) runDefinition(ctx context.Context, p *prepared) (string, error) {
-	n := p.statement.AST
-	if err := s.checkWritable(definitionName(n)); err != nil {
-		return "", err
-	}
-	switch n := n.(type) {
-	case *parser.CreateDatabase, *parser.DropDatabase:
-		if err := s.forbidBlock(definitionName(n)); err != nil {
-			return "", err
-		}
-	case *parser.CreateIndex:
-		if n.Concurrently {
-			if err := s.forbidBlock("CREATE INDEX CONCURRENTLY"); err != nil {
-				return "", err
-			}
-		}
-	case *parser.Cluster:
-		if n.Table == nil {
-			if err := s.forbidBlock("CLUSTER"); err != nil {
-				return "", err
-			}
-		}
-	case *parser.Reindex:
-		if err := s.forbidReindexInBlock(n); err != nil {
-			return "", err
-		}
-	case *parser.Drop:
-		if n.Concurrently {
-			if err := s.forbidBlock("DROP INDEX CONCURRENTLY"); err != nil {
-				return "", err
-			}
-		}
-	}
-	if err := s.beginStatement(ctx); err != nil {
-		return "", err
-	}
-	if err := s.refuseTablesInUse(ctx, n); err != nil {
-		return "", err
-	}
-	s.tx.statements++
-	s.tx.defining = true
-	if t, ok := n.(*parser.CreateTable); ok && (t.OnCommit == "delete" || t.OnCommit == "drop") {
-		s.temporary.onCommit = true
-	}
-	s.diagnostics.strict.Store(true)
-	var tag string
-	err := s.yielding(ctx, func() (err error) {
-		tag, err = schemachange.Execute(txn.OnBehalfOf(ctx, s.tx.kv), s.schemaEnv(p.text), n)
-		return err
-	})
-	return tag, err
-}
-
-// schemaEnv returns the environment for a schema change. text is the query string to which error positions refer.
-func (s *Session) schemaEnv(text string) *schemachange.Env {
-	return &schemachange.Env{
-		Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB,
-		Jobs: s.server.config.Jobs, Types: &s.types, Text: text, AutoCommit: s.tx.autoCommits(),
-		Internal: s.internalQuery, InternalAs: s.internalQueryAs, Notice: s.notice, User: s.CurrentUser(),
-		SessionUser: s.SessionUser(), ChangeSettings: s.changeDefaults, BeginTemporary: s.beginTemporary,
-		VacateDatabase:     s.vacateDatabase,
-		SkipFunctionBodies: s.current.get(settingTable["check_function_bodies"]) == "off", WaiveKeys: s.waivesKeys(),
-	}
-}
-
-// runPrepare runs PREPARE.
-func (s *Session) runPrepare(ctx context.Context, p *prepared, n *parser.Prepare) error {
-	if !isPlanned(n.Query) {
-		return pgerror.Unsupported("PREPARE of this statement")
-	}
-	q := &prepared{
-		name: n.Name, text: p.text, dialect: p.dialect,
-		statement: parser.Statement{AST: n.Query, Text: p.statement.Text},
-	}
-	for _, name := range n.Types {
-		t, err := s.resolveType(ctx, name)
-		if err != nil {
-			return err
-		}
-		q.declared = append(q.declared, t)
-	}
-	if err := s.check(ctx, q); err != nil {
-		return err
-	}
-	if s.prepared[n.Name] != nil && !n.Replace {
-		return duplicateStatement(n.Name)
-	}
-	q.made, q.fromSQL = s.queryStart, true
-	return s.keepStatement(q)
-}
-
-// resolveType resolves a type name with its modifiers.
-func (s *Session) resolveType(ctx context.Context, n *parser.TypeName) (*types.T, error) {
-	var modifiers []int32
-	for _, m := range n.Modifiers {
-		k, ok := m.(*parser.Constant)
-		if !ok || k.Kind != parser.IntegerConstant {
-			return nil, pgerror.New(pgerror.Syntax, "type modifiers must be simple constants or identifiers")
-		}
-		modifiers = append(modifiers, k.Int)
-	}
-	if err := s.openSchema(ctx); err != nil {
-		return nil, err
-	}
-	return catalog.TypeNamed(ctx, s.tx.catalog, n.Names, modifiers, n.ArrayDepth)
-}
-
-// runExecute runs EXECUTE.
-func (s *Session) runExecute(ctx context.Context, n *parser.Execute, out *output) (CommandTag, error) {
-	p := s.prepared[n.Name]
-	if p == nil || n.Name == "" {
-		return CommandTag{}, undefinedStatement(n.Name)
-	}
-	if p.statement.AST == nil || !p.planned() {
-		return CommandTag{}, pgerror.Unsupported("EXECUTE of this statement")
-	}
-	if len(n.Arguments) != len(p.parameters) {
-		return CommandTag{}, pgerror.Newf(pgerror.Syntax,
-			"wrong number of parameters for prepared statement \"%s\"", n.Name).
-			WithDetail("Expected %d parameters but got %d.", len(p.parameters), len(n.Arguments))
-	}
-	portal := s.newPortal("", p, nil, out.formats)
-	defer s.closePortal(portal)
-	for i, a := range n.Arguments {
-		d, err := s.evaluate(ctx, a, s.currentType(p.parameters[i]))
-		if err != nil {
-			return CommandTag{}, err
-		}
-		portal.parameters = append(portal.parameters, d)
-	}
-	if err := s.startAnnounced(ctx, portal, out.columns); err != nil {
-		return CommandTag{}, err
-	}
-	var err error
-	if out.stores && portal.columns != nil {
-		if err = s.makeCursor(ctx, portal); err == nil {
-			portal.count, err = s.fetch(ctx, portal, math.MaxInt64, func(row []types.Datum) error {
-				return out.rows(portal.columns, [][]types.Datum{row})
-			})
-		}
-	} else {
-		_, err = s.runPortal(ctx, portal, 0)
-	}
-	return portal.tag(), err
-}
-
-// evaluate computes an argument of EXECUTE as a value of type t.
-func (s *Session) evaluate(ctx context.Context, e parser.Expression, t *types.T) (types.Datum, error) {
-	if v, ok := e.(*parser.Variable); ok { // A user variable has no static type, so it is converted through text.
-		d, from, err := s.variable(v)
-		if err != nil || d.Null {
-			return d, err
-		}
-		return types.Parse(&s.types, t, from.Text(&s.types, d))
-	}
-	s.open()
-	scalar, _, err := bind.TableExpression(s.planContext(ctx, s.tx.catalog, s.query, nil), nil, e, t,
-		"EXECUTE parameters")
-	if err != nil {
-		return types.Datum{}, err
-	}
-	if scalar, err = bind.DomainOf(s.planContext(ctx, s.tx.catalog, s.query, nil), scalar, t); err != nil {
-		return types.Datum{}, err
-	}
-	env := &exec.Env{}
-	s.fillEnv(env)
-	return exec.EvalScalar(ctx, env, scalar)
-}
-
-func (s *Session) runDeallocate(n *parser.Deallocate) (string, error) {
-	if n.Name == "" {
-		s.deallocateAll()
-		return "DEALLOCATE ALL", nil
-	}
-	if s.prepared[n.Name] == nil {
-		return "", undefinedStatement(n.Name)
-	}
-	s.forgetStatement(n.Name)
-	return "DEALLOCATE", nil
-}
-
-// removeNamed removes all prepared statements except the unnamed one, which SQL cannot refer to.
-func (s *Session) deallocateAll() {
-	for name := range s.prepared {
-		if name != "" {
-			s.forgetStatement(name)
-		}
 	}
 }
 
@@ -320,7 +110,7 @@ func (s *Session) resolveRelation(
 
 // checkMaintenance runs a maintenance statement that needs no work in Cairn. It only checks that the named relations
 // exist, or the privilege for CHECKPOINT.
-func (s *Session) checkRelations(ctx context.Context, n *parser.Maintenance) error {
+func (s *Session) checkMaintenance(ctx context.Context, n *parser.Maintenance) error {
 	if n.Tag == "CHECKPOINT" {
 		return s.requireRole(ctx, catalog.Checkpoint,
 			"must be superuser or have privileges of pg_checkpoint to do CHECKPOINT")
@@ -333,19 +123,99 @@ func (s *Session) checkRelations(ctx context.Context, n *parser.Maintenance) err
 	return nil
 }
 
-// forbidReindexInBlock refuses the forms of REINDEX that cannot run in a transaction block.
-func (s *Session) forbidReindexInBlock(n *parser.Reindex) error {
-	switch {
-	case n.Concurrently && n.System:
-		return pgerror.New(pgerror.FeatureNotSupported, "cannot reindex system catalogs concurrently")
-	case n.Concurrently:
-		return s.forbidBlock("REINDEX CONCURRENTLY")
-	case n.System:
-		return s.forbidBlock("REINDEX SYSTEM")
-	case n.Kind == parser.ObjectSchema:
-		return s.forbidBlock("REINDEX SCHEMA")
-	case n.Kind == parser.ObjectDatabase:
-		return s.forbidBlock("REINDEX DATABASE")
+// runUtilityPortal runs the utility statement of a portal. If store is set, the statement's rows are not sent, and the
+// portal becomes a cursor over them. The statement may close its own portal, as COMMIT does.
+func (s *Session) runUtilityPortal(ctx context.Context, p *portal, store bool) (CommandTag, error) {
+	out := &output{session: s, formats: p.formats, stores: store}
+	p.running = true
+	tag, err := s.runUtility(ctx, p.prepared, p.parameters, out)
+	p.running = false
+	if err != nil || s.portals.byName[p.name] != p {
+		out.reset()
+		return tag, err
+	}
+	p.started, p.done, p.command = true, true, tag
+	if store {
+		p.cursor = &cursor{noScroll: true, keep: keepAll, rows: out.stored, read: out.count, ended: true}
+		if out.stored != nil {
+			p.columns = out.storedColumns
+		}
+	}
+	return tag, nil
+}
+
+// output receives the rows of a utility statement.
+type output struct {
+	session  *Session
+	describe bool // set in the simple protocol, where a RowDescription precedes the rows
+	formats  []int16
+	// If stores is set, the rows are collected in stored instead of being sent. stored is nil until there is a row.
+	stores        bool
+	stored        *exec.RowList
+	storedColumns []plan.ResultColumn
+	count         int64
+}
+
+// reset discards the stored rows.
+func (o *output) reset() {
+	if o.stored != nil {
+		o.stored.Close()
+	}
+	o.stored, o.count = nil, 0
+}
+
+// columns sends a RowDescription, if the protocol requires one.
+func (o *output) columns(columns []plan.ResultColumn) {
+	if o.describe {
+		o.session.client.Columns(columns, nil)
+	}
+}
+
+// rows sends or stores rows that have already been computed.
+func (o *output) rows(columns []plan.ResultColumn, rows [][]types.Datum) error {
+	if len(rows) == 0 {
+		return nil
+	}
+	kinds := make([]*types.T, len(columns))
+	positions := make([]int, len(columns))
+	for i, c := range columns {
+		kinds[i], positions[i] = c.Type, i
+	}
+	if err := checkResultFormats(o.formats, columns); err != nil {
+		return err
+	}
+	if o.stores {
+		return o.store(columns, kinds, rows)
+	}
+	batch := vector.NewBatch(kinds)
+	for len(rows) > 0 {
+		n := min(len(rows), vector.Size)
+		batch.Reset()
+		for i, row := range rows[:n] {
+			for j, d := range row {
+				batch.Columns[j].Set(i, d)
+			}
+		}
+		batch.Length = n
+		if err := o.session.client.Rows(&Rows{
+			Types: &o.session.types, Columns: columns, Positions: positions, Formats: o.formats, Batch: batch, End: n,
+		}); err != nil {
+			return err
+		}
+		rows = rows[n:]
+	}
+	return nil
+}
+
+func (o *output) store(columns []plan.ResultColumn, kinds []*types.T, rows [][]types.Datum) error {
+	if o.stored == nil {
+		o.stored, o.storedColumns = o.session.newRowList(kinds), columns
+	}
+	for _, row := range rows {
+		if err := o.stored.Append(row); err != nil {
+			return err
+		}
+		o.count++
 	}
 	return nil
 }

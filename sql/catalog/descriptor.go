@@ -604,6 +604,9 @@ func (t *Table) ColumnNames(ids []ColumnID) (names []string) {
 // DialectSetting is the run-time parameter that chooses one of Dialects.
 const DialectSetting = "dialect"
 
+// GCTTLSetting names the database setting for how long old row versions are kept before garbage collection.
+const GCTTLSetting = "gc_ttl"
+
 // Dialects are those that a session may have, the default first.
 var Dialects = []string{"postgres", "mysql"}
 

@@ -11,10 +11,6 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// GCTTLSetting is the database's setting for how long overwritten versions of
-// its rows can be read (AS OF SYSTEM TIME). It is none of a session's.
-const GCTTLSetting = "gc_ttl"
-
 // Bounds of gc_ttl, in seconds: shorter ones would take versions from under
 // transactions that are under way.
 const (
@@ -31,7 +27,7 @@ func (env *Env) alterDatabase(ctx context.Context, s *parser.AlterDatabase) erro
 	if err := env.requireOwner(d); err != nil {
 		return err
 	}
-	if s.Set != nil && s.Set.Name == GCTTLSetting {
+	if s.Set != nil && s.Set.Name == catalog.GCTTLSetting {
 		seconds := int64(0)
 		if !s.Set.ToDefault {
 			if seconds, err = gcTTL(s.Set.Values); err != nil {
@@ -70,11 +66,11 @@ func (env *Env) limitConnections(d *catalog.Database, o parser.Option) error {
 // seconds.
 func gcTTL(values []parser.Expression) (seconds int64, err error) {
 	if len(values) != 1 {
-		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "SET %s takes only one argument", GCTTLSetting)
+		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "SET %s takes only one argument", catalog.GCTTLSetting)
 	}
 	c, ok := values[0].(*parser.Constant)
 	if !ok {
-		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for parameter \"%s\"", GCTTLSetting)
+		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for parameter \"%s\"", catalog.GCTTLSetting)
 	}
 	text := strings.TrimSpace(c.Text)
 	if c.Kind == parser.IntegerConstant && text == "" {
@@ -87,13 +83,13 @@ func gcTTL(values []parser.Expression) (seconds int64, err error) {
 	number, parseErr := strconv.ParseFloat(digits, 64)
 	if parseErr != nil || !known {
 		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for parameter \"%s\": \"%s\"",
-			GCTTLSetting, text).
+			catalog.GCTTLSetting, text).
 			WithHint("Valid units for this parameter are \"ms\", \"s\", \"min\", \"h\", and \"d\".")
 	}
 	total := number * scale
 	if !(total >= float64(minGCTTL) && total <= float64(maxGCTTL)) {
 		return 0, pgerror.Newf(pgerror.InvalidParameterValue,
-			"%s is outside the valid range for parameter \"%s\" (%d s .. %d s)", text, GCTTLSetting, minGCTTL, maxGCTTL)
+			"%s is outside the valid range for parameter \"%s\" (%d s .. %d s)", text, catalog.GCTTLSetting, minGCTTL, maxGCTTL)
 	}
 	return int64(total), nil
 }

@@ -19,11 +19,16 @@ var vocabulary = []string{"txn/hlc", "kv/keys", "kv/kvpb", "kv/faultinject", "kv
 // production code, besides the vocabulary. A trailing /... stands for a whole
 // layer. docs/architecture.md gives the reasons.
 var allowed = map[string][]string{
-	"cmd/...":    {"cmd/...", "pgwire/...", "sql/...", "txn", "txn/retry", "kv/...", "raftstore/..."},
-	"pgwire":     {"pgwire/hba", "sql/..."},
-	"pgwire/hba": {},
-	"sql":        {"sql/...", "txn"},
-	"sql/jobs":   {"sql/pgerror", "txn"},
+	"cmd/...":      {"cmd/...", "pgwire/...", "sql/...", "txn", "txn/retry", "kv/...", "raftstore/..."},
+	"pgwire":       {"pgwire/hba", "sql/..."},
+	"pgwire/hba":   {},
+	"sql":          {"sql/...", "txn"},
+	"sql/settings": {"sql/catalog", "sql/parser", "sql/plan", "sql/types", "sql/pgerror"},
+	"sql/copyio":   {"sql/catalog", "sql/parser", "sql/settings", "sql/vector", "sql/types/...", "sql/pgerror"},
+	"sql/introspect": {
+		"sql/bind", "sql/catalog", "sql/parser/...", "sql/plan", "sql/schemachange", "sql/types", "sql/pgerror",
+	},
+	"sql/jobs": {"sql/pgerror", "txn"},
 	"sql/schemachange": {
 		"sql/analyze", "sql/catalog/...", "sql/rowenc", "sql/parser/...", "sql/jobs", "sql/bind", "sql/plan",
 		"sql/planner", "sql/exec", "sql/types/...", "sql/pgerror", "txn",

@@ -1,4 +1,4 @@
-package sql
+package copyio
 
 import (
 	"bytes"
@@ -21,7 +21,7 @@ const (
 )
 
 // badBinary returns the error for malformed binary data in the current row.
-func (in *copyInput) badBinary(message string) error {
+func (in *Reader) badBinary(message string) error {
 	return in.at(pgerror.New(pgerror.BadCopyFileFormat, message), in.line, "", nil)
 }
 
@@ -30,7 +30,7 @@ func badBinaryHeader(message string) error {
 }
 
 // take returns the next n bytes of the data, or false if the data ends earlier.
-func (in *copyInput) take(n int) ([]byte, bool, error) {
+func (in *Reader) take(n int) ([]byte, bool, error) {
 	for len(in.data) < n && !in.ended {
 		if err := in.more(); err != nil {
 			return nil, false, in.at(err, in.line, "", nil)
@@ -45,7 +45,7 @@ func (in *copyInput) take(n int) ([]byte, bool, error) {
 }
 
 // binaryHeader reads and validates the file header.
-func (in *copyInput) binaryHeader() error {
+func (in *Reader) binaryHeader() error {
 	in.started = true
 	signature, ok, err := in.take(len(binarySignature))
 	if err != nil {
@@ -80,7 +80,7 @@ func (in *copyInput) binaryHeader() error {
 }
 
 // binaryRow parses the next row into the batch. It returns false at the end of the data.
-func (in *copyInput) binaryRow(row int) (bool, error) {
+func (in *Reader) binaryRow(row int) (bool, error) {
 	if !in.started {
 		if err := in.binaryHeader(); err != nil {
 			return false, err
@@ -118,7 +118,7 @@ func (in *copyInput) binaryRow(row int) (bool, error) {
 	return true, nil
 }
 
-func (in *copyInput) binaryField(row, i int) error {
+func (in *Reader) binaryField(row, i int) error {
 	c := in.columns[i]
 	head, ok, err := in.take(4)
 	if err != nil {
@@ -134,7 +134,7 @@ func (in *copyInput) binaryField(row, i int) error {
 	case length == -1:
 		in.batch.Columns[i].SetNull(row)
 		return nil
-	case length < 0 || length > maxCopyLine:
+	case length < 0 || length > maxLineBytes:
 		return in.at(pgerror.New(pgerror.BadCopyFileFormat, "invalid field size"), in.line, c.Name, nil)
 	}
 	value, ok, err := in.take(int(length))
@@ -144,12 +144,12 @@ func (in *copyInput) binaryField(row, i int) error {
 	if !ok {
 		return in.at(pgerror.New(pgerror.BadCopyFileFormat, "unexpected EOF in COPY data"), in.line, c.Name, nil)
 	}
-	d, err := types.ParseBinary(&in.session.types, c.Type, value)
+	d, err := types.ParseBinary(in.env.Types, c.Type, value)
 	if err == nil && c.Type.Typmod >= 0 {
 		d, err = in.coerce(i, d)
 	}
 	if err == nil {
-		err = in.session.types.ReserveFor(d, &in.rowBytes)
+		err = in.env.Types.ReserveFor(d, &in.rowBytes)
 	}
 	if err != nil {
 		return in.at(err, in.line, c.Name, nil)
@@ -160,13 +160,13 @@ func (in *copyInput) binaryField(row, i int) error {
 
 // coerce applies the type modifier of column i to a value, as an assignment does. Binary input does not do that by
 // itself.
-func (in *copyInput) coerce(i int, d types.Datum) (types.Datum, error) {
+func (in *Reader) coerce(i int, d types.Datum) (types.Datum, error) {
 	t := in.columns[i].Type
 	cast, ok := types.FindCast(t.WithTypmod(-1), t, types.AssignmentCast)
 	if !ok {
 		return d, nil
 	}
-	return cast.Eval(&in.session.types, d)
+	return cast.Eval(in.env.Types, d)
 }
 
 // binaryOutput builds the messages of COPY TO in the binary format.

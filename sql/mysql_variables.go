@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog/mysqlcatalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
@@ -21,8 +22,8 @@ type variables struct {
 	system map[string]string
 
 	// These are the parsed values of sql_mode, autocommit and foreign_key_checks.
-	mode                    mysqltypes.Mode
-	manualCommit, waiveKeys bool
+	mode                        mysqltypes.Mode
+	manualCommit, skipKeyChecks bool
 	// next holds the modes of a SET TRANSACTION outside a transaction, which apply to the next one.
 	next *parser.TransactionModes
 }
@@ -44,60 +45,62 @@ func systemVariable(name string) (*mysqltypes.Variable, error) {
 }
 
 // systemValue returns the current value of a system variable.
-func (s *Session) systemValue(v *mysqltypes.Variable) string {
+func (m *mysqlSession) systemValue(v *mysqltypes.Variable) string {
 	switch v.Name {
 	case "transaction_isolation":
-		return strings.ToUpper(strings.ReplaceAll(s.current.isolation, " ", "-"))
+		return strings.ToUpper(strings.ReplaceAll(m.session.settings.current.Isolation, " ", "-"))
 	case "transaction_read_only":
-		return map[bool]string{false: "0", true: "1"}[s.current.readOnly]
+		return map[bool]string{false: "0", true: "1"}[m.session.settings.current.ReadOnly]
 	case "last_insert_id":
-		return strconv.FormatInt(s.inserts.lastID, 10)
+		return strconv.FormatInt(m.inserts.lastID, 10)
 	}
-	if value, ok := s.variables.system[v.Name]; ok {
+	if value, ok := m.variables.system[v.Name]; ok {
 		return value
 	}
 	return v.Default
 }
 
 // variable returns the value and type of a user or system variable, for the binder.
-func (s *Session) variable(e *parser.Variable) (types.Datum, *types.T, error) {
+func (m *mysqlSession) variable(e *parser.Variable) (types.Datum, *types.T, error) {
 	if !e.System {
-		if v, ok := s.variables.user[e.Name]; ok {
+		if v, ok := m.variables.user[e.Name]; ok {
 			return v.value, v.t, nil
 		}
 		return types.DNull, mysqltypes.Text, nil
 	}
 	if e.Name == "warning_count" || e.Name == "error_count" {
-		return types.Int(int64(len(s.diagnostics.list(e.Name == "error_count", true).Rows))), types.Int8, nil
+		return types.Int(int64(len(m.diagnostics.list(e.Name == "error_count", true).Rows))), types.Int8, nil
 	}
 	v, err := systemVariable(e.Name)
 	if err != nil {
 		return types.DNull, nil, err
 	}
 	if v.Kind == mysqltypes.SwitchVariable || v.Kind == mysqltypes.NumberVariable {
-		n, err := strconv.ParseInt(s.systemValue(v), 10, 64)
+		n, err := strconv.ParseInt(m.systemValue(v), 10, 64)
 		return types.Int(n), types.Int8, err
 	}
-	return types.String(s.systemValue(v)), mysqltypes.Text, nil
+	return types.String(m.systemValue(v)), mysqltypes.Text, nil
 }
 
 // list returns the columns and rows of one of MySQL's SHOW statements, for the binder.
-func (s *Session) list(ctx context.Context, wanted *parser.Listing) (_ []types.Field, _ [][]types.Datum, err error) {
+func (m *mysqlSession) list(
+	ctx context.Context, wanted *parser.Listing,
+) (_ []types.Field, _ [][]types.Datum, err error) {
 	var l *mysqlcatalog.Listing
 	switch wanted.What {
 	case "warnings", "errors":
-		l = s.diagnostics.list(wanted.What == "errors", false)
+		l = m.diagnostics.list(wanted.What == "errors", false)
 	case "variables":
 		l = mysqlcatalog.NewListing("Variable_name", "Value")
 		for _, v := range mysqltypes.Variables {
-			value := s.systemValue(&v)
+			value := m.systemValue(&v)
 			if v.Kind == mysqltypes.SwitchVariable {
-				value = strings.ToUpper(onOff(value == "1"))
+				value = strings.ToUpper(settings.OnOff(value == "1"))
 			}
 			l.Add(v.Name, value)
 		}
 	default:
-		if l, err = mysqlcatalog.List(ctx, s.tx.catalog, wanted); err != nil {
+		if l, err = mysqlcatalog.List(ctx, m.session.tx.catalog, wanted); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -105,7 +108,7 @@ func (s *Session) list(ctx context.Context, wanted *parser.Listing) (_ []types.F
 }
 
 // runSetVariables runs MySQL's SET, which evaluates all values before it assigns any.
-func (s *Session) runSetVariables(
+func (m *mysqlSession) runSetVariables(
 	ctx context.Context, n *parser.SetVariables, p *prepared, parameters []types.Datum,
 ) error {
 	query := &parser.Select{Position: parser.NoPosition, Lenient: true}
@@ -115,36 +118,36 @@ func (s *Session) runSetVariables(
 		}
 		query.Targets = append(query.Targets, parser.Target{Position: parser.NoPosition, Expression: a.Value})
 	}
-	c, err := s.buildPlan(ctx, query, p.text, p.parameters, parameters)
+	c, err := m.session.buildPlan(ctx, query, p.text, p.parameters, parameters)
 	if err != nil {
 		return err
 	}
-	rows, _, err := s.collect(ctx, c.plan, parameters)
+	rows, _, err := m.session.collect(ctx, c.plan, parameters)
 	for i := 0; err == nil && i < len(n.List); i++ {
 		_, toDefault := n.List[i].Value.(*parser.Default)
-		err = s.setVariable(ctx, n.List[i].Variable, typedValue{rows[0][i], c.plan.Columns[i].Type}, toDefault)
+		err = m.setVariable(ctx, n.List[i].Variable, typedValue{rows[0][i], c.plan.Columns[i].Type}, toDefault)
 	}
 	return err
 }
 
-func (s *Session) setVariable(ctx context.Context, which parser.Variable, to typedValue, toDefault bool) error {
-	if s.variables.user == nil {
-		s.variables.user, s.variables.system = map[string]typedValue{}, map[string]string{}
+func (m *mysqlSession) setVariable(ctx context.Context, which parser.Variable, to typedValue, toDefault bool) error {
+	if m.variables.user == nil {
+		m.variables.user, m.variables.system = map[string]typedValue{}, map[string]string{}
 	}
 	if !which.System {
-		if _, known := s.variables.user[which.Name]; !known && len(s.variables.user) == maxUserVariables {
+		if _, known := m.variables.user[which.Name]; !known && len(m.variables.user) == maxUserVariables {
 			return pgerror.Newf(pgerror.ProgramLimitExceeded, "a session can have at most %d variables",
 				maxUserVariables)
 		}
-		size := settingSize(which.Name, "") + to.value.Size()
-		if old, known := s.variables.user[which.Name]; known {
-			size -= settingSize(which.Name, "") + old.value.Size()
+		size := settings.Size(which.Name, "") + to.value.Size()
+		if old, known := m.variables.user[which.Name]; known {
+			size -= settings.Size(which.Name, "") + old.value.Size()
 		}
-		if err := s.held.Resize(&s.variables.bytes, s.variables.bytes+size); err != nil {
+		if err := m.session.account.Resize(&m.variables.bytes, m.variables.bytes+size); err != nil {
 			return err
 		}
 		to.value.S = strings.Clone(to.value.S) // It may be a small part of a large string.
-		s.variables.user[strings.Clone(which.Name)] = to
+		m.variables.user[strings.Clone(which.Name)] = to
 		return nil
 	}
 	v, err := systemVariable(which.Name)
@@ -157,43 +160,43 @@ func (s *Session) setVariable(ctx context.Context, which parser.Variable, to typ
 	case to.value.Null:
 		return mysqltypes.WrongValue(v.Name, "NULL")
 	default:
-		if value, err = v.Canonical(mysqltypes.TextOf(&s.types, to.t, to.value)); err != nil {
+		if value, err = v.Canonical(mysqltypes.TextOf(&m.session.types, to.t, to.value)); err != nil {
 			return err
 		}
 	}
-	if err := s.honour(ctx, v, value); err != nil {
+	if err := m.applyVariable(ctx, v, value); err != nil {
 		return err
 	}
-	s.variables.system[v.Name] = value
+	m.variables.system[v.Name] = value
 	return nil
 }
 
 // applyVariable makes the new value of a system variable take effect, in most cases by changing the equivalent setting.
-func (s *Session) honour(ctx context.Context, v *mysqltypes.Variable, value string) error {
+func (m *mysqlSession) applyVariable(ctx context.Context, v *mysqltypes.Variable, value string) error {
 	setting := func(name, text string) error {
-		g := settingTable[name]
-		canonical, err := g.canonical(text)
+		g := settings.Builtin(name)
+		canonical, err := g.Canonical(text)
 		if err != nil {
 			return mysqltypes.WrongValue(v.Name, value)
 		}
-		s.putForGood(g, canonical)
+		m.putPermanently(g, canonical)
 		return nil
 	}
 	switch v.Name {
 	case "autocommit":
-		was := s.variables.manualCommit
-		if s.variables.manualCommit = value == "0"; was && value == "1" && s.tx.state == inBlock {
-			return s.commitImplicitly(ctx)
+		was := m.variables.manualCommit
+		if m.variables.manualCommit = value == "0"; was && value == "1" && m.session.tx.state == inBlock {
+			return m.commitImplicitly(ctx)
 		}
 	case "foreign_key_checks":
-		s.variables.waiveKeys = value == "0"
+		m.variables.skipKeyChecks = value == "0"
 	case "sql_mode":
 		mode, err := mysqltypes.ParseMode(value)
 		if err != nil {
 			return err
 		}
-		if s.variables.mode, s.checked = mode, nil; mode&mysqltypes.Lax != 0 {
-			s.note(
+		if m.variables.mode, m.session.settings.reportedFor = mode, nil; mode&mysqltypes.Lax != 0 {
+			m.note(
 				pgerror.New(pgerror.SuccessfulCompletion,
 					"zero dates and values that do not fit their columns are rejected even without a strict sql_mode; "+
 						"values given for generated columns are recomputed"),
@@ -215,29 +218,58 @@ func (s *Session) honour(ctx context.Context, v *mysqltypes.Variable, value stri
 	case "max_execution_time":
 		return setting("statement_timeout", value)
 	case "last_insert_id":
-		s.inserts.lastID, _ = strconv.ParseInt(value, 10, 64)
+		m.inserts.lastID, _ = strconv.ParseInt(value, 10, 64)
 	}
 	if v.Effect == mysqltypes.NoEffect && value != v.Default {
-		s.note(pgerror.Newf(pgerror.SuccessfulCompletion, "the variable %s has no effect", v.Name))
+		m.note(pgerror.Newf(pgerror.SuccessfulCompletion, "the variable %s has no effect", v.Name))
 	}
 	return nil
 }
 
 // putPermanently changes a setting so that no rollback undoes the change.
-func (s *Session) putForGood(g *setting, value string) {
+func (m *mysqlSession) putPermanently(g *settings.Parameter, value string) {
+	s := m.session
 	s.put(g, value, false)
-	s.tx.beforeCurrent, s.tx.beforeLasting = s.tx.beforeCurrent.with(g, value), s.tx.beforeLasting.with(g, value)
+	s.tx.settingsBefore.set(g, value)
 	for i := range s.tx.savepoints {
-		p := &s.tx.savepoints[i]
-		p.current, p.lasting = p.current.with(g, value), p.lasting.with(g, value)
+		s.tx.savepoints[i].settings.set(g, value)
 	}
 }
 
 // skipsForeignKeyChecks reports whether foreign_key_checks = 0 is in effect.
-func (s *Session) waivesKeys() bool { return s.variables.waiveKeys && s.current.mysql }
+func (m *mysqlSession) skipsForeignKeyChecks() bool {
+	return m.variables.skipKeyChecks && m.active()
+}
 
 // GroupConcatLimit implements mysqltypes.Session.
-func (s *Session) GroupConcatLimit() int {
-	n, _ := strconv.ParseInt(s.systemValue(mysqltypes.SystemVariable("group_concat_max_len")), 10, 64)
+func (m *mysqlSession) GroupConcatLimit() int {
+	n, _ := strconv.ParseInt(m.systemValue(mysqltypes.SystemVariable("group_concat_max_len")), 10, 64)
 	return int(min(n, math.MaxInt32))
+}
+
+// clockOffset parses an offset such as +05:30 and returns it in seconds.
+func clockOffset(text string) (int, bool) {
+	sign := 1
+	switch {
+	case strings.HasPrefix(text, "+"):
+		text = text[1:]
+	case strings.HasPrefix(text, "-"):
+		sign, text = -1, text[1:]
+	}
+	parts := strings.Split(text, ":")
+	if len(parts) < 2 || len(parts) > 3 {
+		return 0, false
+	}
+	seconds := 0
+	for i, p := range parts {
+		n, err := strconv.Atoi(p)
+		if err != nil || n < 0 || i > 0 && n > 59 || n > 167 {
+			return 0, false
+		}
+		seconds = seconds*60 + n
+	}
+	if len(parts) == 2 {
+		seconds *= 60
+	}
+	return sign * seconds, true
 }

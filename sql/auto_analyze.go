@@ -14,33 +14,33 @@ import (
 const (
 	// flushInterval is how long row modification counts accumulate before they are stored. urgentFlushInterval applies
 	// instead if a table may be due for automatic analysis.
-	tallyPause = 30 * time.Second
-	tallyHaste = time.Second
+	flushInterval       = 30 * time.Second
+	urgentFlushInterval = time.Second
 	// flushTimeout limits the time for storing the counts.
-	tallyTimeout = 10 * time.Second
+	flushTimeout = 10 * time.Second
 )
 
 // changeCounter drives automatic statistics collection (auto-analyze). It counts the rows that the node's sessions have
 // modified, periodically adds the counts to the catalog, and creates an ANALYZE job for each table that has changed
 // enough. It does no work on a node without writes.
-type tallies struct {
+type changeCounter struct {
 	server *Server
 
 	mu      sync.Mutex // guards the fields below
 	pending map[catalog.ID]*catalog.Changes
 	// left holds, for each table, how many more rows could change before it is due for analysis, as of the last flush.
-	left    map[catalog.ID]int64
-	timer   *time.Timer // calls run; nil if no counts are pending
-	hurried bool        // the timer uses urgentFlushInterval
-	closed  bool
-	storing sync.WaitGroup
+	left     map[catalog.ID]int64
+	timer    *time.Timer // calls run; nil if no counts are pending
+	urgent   bool        // the timer uses urgentFlushInterval
+	closed   bool
+	flushing sync.WaitGroup
 }
 
 // maxTrackedTables limits the size of changeCounter.left.
-const maxTallies = 10_000
+const maxTrackedTables = 10_000
 
 // add records the changes of a committed transaction.
-func (t *tallies) add(changes []catalog.Changes) {
+func (t *changeCounter) add(changes []catalog.Changes) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.closed {
@@ -58,48 +58,48 @@ func (t *tallies) add(changes []catalog.Changes) {
 			t.pending[c.Table] = known
 		}
 		known.Add(c)
-		left := max(t.left[c.Table], leastCount)
+		left := max(t.left[c.Table], minUrgentChanges)
 		// A small table is constantly due because of small transactions, which rarely change its statistics. Only a
 		// large transaction or strong growth therefore causes an early flush.
-		due = due || c.Rows() > left || known.Inserted > hastyGrowth*left
+		due = due || c.Rows() > left || known.Inserted > urgentGrowth*left
 	}
 	t.schedule(due)
 }
 
 // minUrgentChanges is the smallest threshold of changed rows for an early flush.
-const leastCount = 50
+const minUrgentChanges = 50
 
 // urgentGrowth is the multiple of its threshold by which a table must grow to cause an early flush.
-const hastyGrowth = 5
+const urgentGrowth = 5
 
 // schedule starts the flush timer, or shortens it if a table is due. The caller must hold mu.
-func (t *tallies) schedule(due bool) {
+func (t *changeCounter) schedule(due bool) {
 	switch {
 	case t.timer == nil:
-		pause := tallyPause
+		pause := flushInterval
 		if due {
-			pause = tallyHaste
+			pause = urgentFlushInterval
 		}
-		t.storing.Add(1)
-		t.timer, t.hurried = time.AfterFunc(pause, t.run), due
-	case due && !t.hurried && t.timer.Stop():
-		t.timer.Reset(tallyHaste)
-		t.hurried = true
+		t.flushing.Add(1)
+		t.timer, t.urgent = time.AfterFunc(pause, t.run), due
+	case due && !t.urgent && t.timer.Stop():
+		t.timer.Reset(urgentFlushInterval)
+		t.urgent = true
 	}
 }
 
-func (t *tallies) run() {
-	defer t.storing.Done()
-	ctx, cancel := context.WithTimeout(context.Background(), tallyTimeout)
+func (t *changeCounter) run() {
+	defer t.flushing.Done()
+	ctx, cancel := context.WithTimeout(context.Background(), flushTimeout)
 	defer cancel()
-	if err := t.store(ctx, 0); err != nil {
+	if err := t.flush(ctx, 0); err != nil {
 		t.server.config.Logger.Warn("failed to store row modification counts", "error", err)
 	}
 }
 
 // flush stores the pending counts and creates jobs for the tables that are due. It creates none for the table analyzed,
 // which the caller is about to analyze.
-func (t *tallies) store(ctx context.Context, analyzed catalog.ID) error {
+func (t *changeCounter) flush(ctx context.Context, analyzed catalog.ID) error {
 	t.mu.Lock()
 	pending := make([]*catalog.Changes, 0, len(t.pending))
 	for _, c := range t.pending {
@@ -107,7 +107,7 @@ func (t *tallies) store(ctx context.Context, analyzed catalog.ID) error {
 	}
 	t.pending = nil
 	if t.timer != nil && t.timer.Stop() {
-		t.storing.Done()
+		t.flushing.Done()
 	}
 	t.timer = nil
 	t.mu.Unlock()
@@ -136,7 +136,7 @@ func (t *tallies) store(ctx context.Context, analyzed catalog.ID) error {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.left == nil || len(t.left) > maxTallies {
+	if t.left == nil || len(t.left) > maxTrackedTables {
 		t.left = map[catalog.ID]int64{}
 	}
 	for id, n := range left {
@@ -148,24 +148,24 @@ func (t *tallies) store(ctx context.Context, analyzed catalog.ID) error {
 }
 
 // close stops the timer and waits for a flush that is in progress.
-func (t *tallies) close() {
+func (t *changeCounter) close() {
 	t.mu.Lock()
 	t.closed = true
 	if t.timer != nil && t.timer.Stop() {
-		t.storing.Done()
+		t.flushing.Done()
 	}
 	t.timer = nil
 	t.mu.Unlock()
-	t.storing.Wait()
+	t.flushing.Wait()
 }
 
 // countChanges adds to the transaction's row modification counts.
-func (s *Session) countChanges(c *catalog.Changes) {
-	for i := range s.tx.changed {
-		if known := &s.tx.changed[i]; known.Table == c.Table {
+func (tx *transaction) countChanges(c *catalog.Changes) {
+	for i := range tx.changed {
+		if known := &tx.changed[i]; known.Table == c.Table {
 			known.Add(c)
 			return
 		}
 	}
-	s.tx.changed = append(s.tx.changed, *c)
+	tx.changed = append(tx.changed, *c)
 }

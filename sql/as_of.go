@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
@@ -18,105 +17,9 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// isolationLevel converts the name of an isolation level. As in PostgreSQL, READ UNCOMMITTED behaves like READ
-// COMMITTED.
-func levelOf(isolation string) kvpb.Isolation {
-	switch isolation {
-	case "repeatable read":
-		return kvpb.Snapshot
-	case "read committed", "read uncommitted":
-		return kvpb.ReadCommitted
-	default:
-		return kvpb.Serializable
-	}
-}
-
-// openSchema ensures that the KV transaction has begun and that the catalog shows the schema at its timestamp. It fails
-// if the session has lost its advisory locks or its role has been replaced.
-func (s *Session) openSchema(ctx context.Context) error {
-	if err := s.checkAdvisory(); err != nil {
-		return err
-	}
-	s.open()
-	s.tx.catalog.SetLockWait(kvpb.WaitBlock, s.current.lockTimeout)
-	if !s.tx.asOf.IsEmpty() {
-		if err := s.tx.catalog.ReadPast(ctx); err != nil {
-			return err
-		}
-	}
-	return s.checkIdentity(ctx)
-}
-
-// beginStatement begins a statement, and the transaction if necessary. At READ COMMITTED the statement gets a new
-// snapshot of both the data and the schema. Open portals keep their own read views.
-func (s *Session) beginStatement(ctx context.Context) error {
-	if err := s.openSchema(ctx); err != nil {
-		return err
-	}
-	if s.tx.kv.Options().Isolation == kvpb.ReadCommitted {
-		s.tx.catalog.NewSnapshot()
-	}
-	s.tx.kv.BeginStatement()
-	return nil
-}
-
-// maxStatementRetries limits the retries of one READ COMMITTED statement.
-const maxStatementRepeats = 10_000
-
-// withStatementRetry runs a statement. At READ COMMITTED it retries the statement if a row that it wants to change or
-// lock has changed since its snapshot, provided that none of its output has been sent. A retry takes a new snapshot and
-// keeps the locks acquired so far. This replaces PostgreSQL's re-evaluation of single rows (EvalPlanQual). stop is
-// called to clean up after each attempt that is retried.
-func (s *Session) repeating(ctx context.Context, stop func(), run func() error) error {
-	if levelOf(s.tx.isolation) != kvpb.ReadCommitted || s.tx.state == failedBlock {
-		return run()
-	}
-	s.open()
-	mark, statements, advisory := s.client.Mark(), s.tx.statements, s.advisory.serial
-	before := s.tx.kv.Savepoint()
-	schema, constraints := s.tx.catalog.Savepoint(), s.tx.deferred.Savepoint()
-	for attempt := 0; ; attempt++ {
-		err := run()
-		if err == nil || ctx.Err() != nil || attempt == maxStatementRepeats || s.tx.consumed || s.tx.kv == nil ||
-			!s.tx.kv.CanRestartStatement(err) || !s.client.Rewind(mark) {
-			return err
-		}
-		stop()
-		if err := pause(ctx, attempt); err != nil {
-			return err
-		}
-		s.releaseAdvisory(advisory, true)
-		s.tx.statements, s.tx.retried = statements, true
-		s.tx.kv.RestartStatement(before)
-		s.tx.catalog.RollbackTo(schema)
-		s.tx.deferred.RollbackTo(constraints)
-	}
-}
-
-// waitForSafeSnapshot returns the timestamp for a SERIALIZABLE READ ONLY DEFERRABLE transaction that begins at now. The
-// timestamp is one maximum clock offset later, so it covers every earlier commit and has no uncertainty interval. The
-// function waits until that time has passed, after which reads at it cannot fail and do not push current writers.
-func (s *Session) settleDeferrable(now hlc.Timestamp) hlc.Timestamp {
-	clock := s.server.config.Clock
-	at := now.Add(clock.MaxOffset())
-	for {
-		left := time.Duration(at.WallTime - clock.Now().WallTime)
-		if left < 0 {
-			return at
-		}
-		timer := time.NewTimer(left + time.Millisecond)
-		select {
-		case <-timer.C:
-		case <-s.types.Ctx.Done():
-			timer.Stop()
-			return at // The statement will fail because its context has ended.
-		}
-	}
-}
-
 // setAsOf makes the transaction a historical, read-only one at the timestamp that e evaluates to.
 func (s *Session) setAsOf(ctx context.Context, e parser.Expression) error {
-	at, err := s.pastTime(ctx, e)
+	at, err := s.evalAsOf(ctx, e)
 	if err != nil {
 		return err
 	}
@@ -142,14 +45,11 @@ func (s *Session) statementAsOf(ctx context.Context, p *prepared) error {
 		if !s.tx.asOf.IsEmpty() {
 			return nil // Parse has already set the timestamp.
 		}
-		if s.tx.state == idle {
-			s.tx.prepare(s)
-			s.tx.state = implicit
-		}
-		s.release() // Planning may have begun a KV transaction at the current time.
+		s.beginImplicit()
+		s.rollbackKV() // Planning may have begun a KV transaction at the current time.
 		return s.setAsOf(ctx, e)
 	}
-	at, err := s.pastTime(ctx, e)
+	at, err := s.evalAsOf(ctx, e)
 	if err != nil {
 		return err
 	}
@@ -172,12 +72,12 @@ func (s *Session) endAsOf(ctx context.Context, p *prepared) error {
 
 // evalAsOf evaluates the operand of AS OF SYSTEM TIME. It is a timestamp, a negative interval, a number of nanoseconds
 // since 1970 with the clock's logical component after the decimal point, or a string that contains one of these.
-func (s *Session) pastTime(ctx context.Context, e parser.Expression) (at hlc.Timestamp, err error) {
+func (s *Session) evalAsOf(ctx context.Context, e parser.Expression) (at hlc.Timestamp, err error) {
 	var value types.Datum
 	var kind *types.T
 	// Use a separate transaction, because the session's cannot begin until its timestamp is known.
 	err = s.server.read(ctx, s.names(), func(x *catalog.Transaction) error {
-		planning := s.planContext(ctx, x, s.query, nil)
+		planning := s.planContext(ctx, x, s.frame.query, nil)
 		// The expression reads no relations, and looking up rights would begin the session's transaction.
 		planning.Rights = nil
 		scalar, _, err := bind.TableExpression(planning, nil, e, nil, "AS OF SYSTEM TIME")
@@ -185,7 +85,7 @@ func (s *Session) pastTime(ctx context.Context, e parser.Expression) (at hlc.Tim
 			return err
 		}
 		kind = scalar.Type()
-		env := &exec.Env{Txn: x.Txn(), Types: &s.types, Resolver: x, Session: s}
+		env := &exec.Env{Txn: x.Txn(), Types: &s.types, Resolver: x, Session: &s.functions}
 		value, err = exec.EvalScalar(ctx, env, scalar)
 		return err
 	})
@@ -200,7 +100,7 @@ func (s *Session) pastTime(ctx context.Context, e parser.Expression) (at hlc.Tim
 	if value.Null {
 		return at, pgerror.New(pgerror.NullValueNotAllowed, "AS OF SYSTEM TIME must not be NULL")
 	}
-	if at, err = s.timestampOf(kind, value); err != nil {
+	if at, err = timestampOf(&s.types, kind, value); err != nil {
 		return at, err
 	}
 	now := s.server.config.Clock.Now()
@@ -214,7 +114,7 @@ func (s *Session) pastTime(ctx context.Context, e parser.Expression) (at hlc.Tim
 }
 
 // timestampOf converts the value of an AS OF SYSTEM TIME operand to a clock timestamp.
-func (s *Session) timestampOf(t *types.T, d types.Datum) (hlc.Timestamp, error) {
+func timestampOf(ctx *types.Context, t *types.T, d types.Datum) (hlc.Timestamp, error) {
 	wrong := func() error {
 		return pgerror.Newf(pgerror.DatatypeMismatch,
 			"AS OF SYSTEM TIME takes a timestamp, an interval or a number of nanoseconds, not %s", t)
@@ -227,11 +127,11 @@ func (s *Session) timestampOf(t *types.T, d types.Datum) (hlc.Timestamp, error) 
 		if !ok {
 			return d, wrong()
 		}
-		return c.Eval(&s.types, d)
+		return c.Eval(ctx, d)
 	}
 	switch t.OID {
 	case types.Unknown.OID, types.Text.OID, types.Varchar.OID:
-		return s.timestampText(d.S)
+		return timestampText(ctx, d.S)
 	case types.Int2.OID, types.Int4.OID, types.Int8.OID, types.Numeric.OID:
 		text, err := cast(types.Text)
 		if err != nil {
@@ -243,7 +143,7 @@ func (s *Session) timestampOf(t *types.T, d types.Datum) (hlc.Timestamp, error) 
 		}
 		return at, nil
 	case types.Interval.OID:
-		return s.ago(d)
+		return timestampAgo(ctx, d)
 	case types.Date.OID, types.Timestamp.OID, types.TimestampTZ.OID:
 		moment, err := cast(types.TimestampTZ)
 		if err != nil {
@@ -256,29 +156,29 @@ func (s *Session) timestampOf(t *types.T, d types.Datum) (hlc.Timestamp, error) 
 }
 
 // timestampText converts a string that contains a number, a timestamp or an interval.
-func (s *Session) timestampText(text string) (hlc.Timestamp, error) {
+func timestampText(ctx *types.Context, text string) (hlc.Timestamp, error) {
 	text = strings.TrimSpace(text)
 	if at, ok := decimalTimestamp(text); ok {
 		return at, nil
 	}
-	if moment, err := types.Parse(&s.types, types.TimestampTZ, text); err == nil {
+	if moment, err := types.Parse(ctx, types.TimestampTZ, text); err == nil {
 		return wallTime(moment.I)
 	}
-	interval, err := types.Parse(&s.types, types.Interval, text)
+	interval, err := types.Parse(ctx, types.Interval, text)
 	if err != nil {
 		return hlc.Timestamp{}, pgerror.Newf(pgerror.InvalidDatetimeFormat, "invalid AS OF SYSTEM TIME: \"%s\"", text).
 			WithDetail("It is neither a timestamp, nor an interval like '-10s', nor a number of nanoseconds.")
 	}
-	return s.ago(interval)
+	return timestampAgo(ctx, interval)
 }
 
 // timestampAgo adds a negative interval to the statement timestamp.
-func (s *Session) ago(interval types.Datum) (hlc.Timestamp, error) {
-	moment, err := types.AddIntervalTZ(&s.types, s.types.StatementTime, interval.Interval())
+func timestampAgo(ctx *types.Context, interval types.Datum) (hlc.Timestamp, error) {
+	moment, err := types.AddIntervalTZ(ctx, ctx.StatementTime, interval.Interval())
 	if err != nil {
 		return hlc.Timestamp{}, err
 	}
-	if moment >= s.types.StatementTime {
+	if moment >= ctx.StatementTime {
 		return hlc.Timestamp{},
 			pgerror.New(pgerror.InvalidParameterValue, "an interval of AS OF SYSTEM TIME must be negative")
 	}

@@ -1,4 +1,4 @@
-package sql
+package introspect
 
 import (
 	"context"
@@ -15,13 +15,13 @@ import (
 )
 
 // Expression implements pg_get_expr. The system catalogs represent a stored expression by its SQL text.
-func (s *Session) Expression(
+func (in *Inspector) Expression(
 	ctx context.Context, stored string, relation types.OID, pretty bool,
 ) (string, bool, error) {
-	s.open()
+	x := in.session.Catalog()
 	var table *catalog.Table
 	if relation != 0 {
-		r, err := s.tx.catalog.RelationByID(ctx, catalog.ID(relation))
+		r, err := x.RelationByID(ctx, catalog.ID(relation))
 		if err != nil {
 			return "", false, err
 		}
@@ -29,29 +29,29 @@ func (s *Session) Expression(
 	}
 	isStored := func(p catalog.Policy) bool { return stored != "" && (p.Using == stored || p.Check == stored) }
 	if table != nil && slices.ContainsFunc(table.Policies, isStored) {
-		text, err := bind.DeparsePolicy(s.planContext(ctx, s.tx.catalog, "", nil), stored, pretty)
+		text, err := bind.DeparsePolicy(in.session.BindContext(ctx, x), stored, pretty)
 		return text, err == nil, err
 	}
-	text, err := s.deparsed(ctx, stored, table, pretty)
+	text, err := in.deparsed(ctx, stored, table, pretty)
 	return text, err == nil, err
 }
 
 // deparsed prints a stored expression for this session. Names are qualified only if the search path requires it.
-func (s *Session) deparsed(ctx context.Context, stored string, table *catalog.Table, pretty bool) (string, error) {
-	return s.deparsedBy(ctx, bind.DeparseFor, stored, table, pretty)
+func (in *Inspector) deparsed(ctx context.Context, stored string, table *catalog.Table, pretty bool) (string, error) {
+	return in.deparsedBy(ctx, bind.DeparseFor, stored, table, pretty)
 }
 
 // deparseFunc prints a bound expression. It is bind.DeparseFor or bind.DeparseIndexKey.
 type deparseFunc func(session *bind.Context, s plan.Scalar, names func(plan.ColumnID) string, pretty bool) string
 
-func (s *Session) deparsedBy(
+func (in *Inspector) deparsedBy(
 	ctx context.Context, deparse deparseFunc, stored string, table *catalog.Table, pretty bool,
 ) (string, error) {
-	e, err := s.parseExpression(stored)
+	e, err := in.session.ParseExpression(stored)
 	if err != nil {
 		return storedUnlessTransient(stored, err)
 	}
-	c := s.describingContext(ctx, s.tx.catalog)
+	c := in.describingContext(ctx, in.session.Catalog())
 	scalar, _, err := bind.TableExpression(c, table, e, nil, "expressions")
 	if err != nil {
 		return storedUnlessTransient(stored, err)
@@ -79,25 +79,25 @@ func storedUnlessTransient(stored string, err error) (string, error) {
 	return "", err
 }
 
-func (s *Session) deparsedQuery(ctx context.Context, q parser.Query, columns []string, pretty bool) (string, error) {
+func (in *Inspector) deparsedQuery(ctx context.Context, q parser.Query, columns []string, pretty bool) (string, error) {
 	style := bind.PlainQuery
 	if pretty {
 		style = bind.PrettyQuery
 	}
-	text, err := bind.DeparseQuery(s.describingContext(ctx, s.tx.catalog), q, style, columns...)
+	text, err := bind.DeparseQuery(in.describingContext(ctx, in.session.Catalog()), q, style, columns...)
 	return text + ";", err
 }
 
-// describingContext is planContext for stored SQL that is bound only to be described, which needs no privileges.
-func (s *Session) describingContext(ctx context.Context, r catalog.Resolver) *bind.Context {
-	c := s.planContext(ctx, r, "", nil)
+// describingContext returns the context for stored SQL that is bound only to be described, which needs no privileges.
+func (in *Inspector) describingContext(ctx context.Context, r catalog.Resolver) *bind.Context {
+	c := in.session.BindContext(ctx, r)
 	c.Rights = nil
 	return c
 }
 
 // PrimaryKeysUsed implements catalog.SessionState. It returns the primary keys on which the GROUP BY clauses of a
 // stored query depend.
-func (s *Session) PrimaryKeysUsed(ctx context.Context, query string) ([]catalog.ID, error) {
+func (in *Inspector) PrimaryKeysUsed(ctx context.Context, query string) ([]catalog.ID, error) {
 	if !strings.Contains(query, "GROUP BY") {
 		return nil, nil
 	}
@@ -109,16 +109,17 @@ func (s *Session) PrimaryKeysUsed(ctx context.Context, query string) ([]catalog.
 	if !ok {
 		return nil, pgerror.Newf(pgerror.DataCorrupted, "stored query %q is damaged", query)
 	}
-	frozen, err := s.tx.catalog.Freeze(ctx) // It takes no locks, so listing views does not wait for schema changes.
+	// It takes no locks, so listing views does not wait for schema changes.
+	frozen, err := in.session.Catalog().Freeze(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return bind.PrimaryKeysUsed(s.describingContext(ctx, frozen), q)
+	return bind.PrimaryKeysUsed(in.describingContext(ctx, frozen), q)
 }
 
 // functionArguments prints the parameters of a function as pg_get_function_arguments does. If identity is set, it omits
 // their defaults.
-func (s *Session) functionArguments(ctx context.Context, f *catalog.Function, identity bool) (string, error) {
+func (in *Inspector) functionArguments(ctx context.Context, f *catalog.Function, identity bool) (string, error) {
 	var parts []string
 	for _, p := range f.Parameters {
 		if p.Mode == catalog.TableColumn {
@@ -132,9 +133,9 @@ func (s *Session) functionArguments(ctx context.Context, f *catalog.Function, id
 		if p.Name != "" {
 			text += types.QuoteIdentifier(p.Name) + " "
 		}
-		text += s.parameterTypeName(ctx, t)
+		text += in.parameterTypeName(ctx, t)
 		if p.Default != "" && !identity {
-			value, err := s.deparsed(ctx, p.Default, nil, false)
+			value, err := in.deparsed(ctx, p.Default, nil, false)
 			if err != nil {
 				return "", err
 			}
@@ -146,9 +147,19 @@ func (s *Session) functionArguments(ctx context.Context, f *catalog.Function, id
 }
 
 // parameterTypeName returns the name of the type of a parameter or result, which has no modifiers.
-func (s *Session) parameterTypeName(ctx context.Context, t *types.T) string {
+func (in *Inspector) parameterTypeName(ctx context.Context, t *types.T) string {
 	if t.UserSchema() == "" && !t.OID.IsOfExtension() {
 		return t.String()
 	}
-	return catalog.ShownTypeName(ctx, s.tx.catalog, t)
+	return catalog.ShownTypeName(ctx, in.session.Catalog(), t)
+}
+
+// IsUpdatable implements catalog.SessionState.
+func (in *Inspector) IsUpdatable(ctx context.Context, v *catalog.View) (bool, error) {
+	// It takes no locks, so listing views does not wait for schema changes.
+	frozen, err := in.session.Catalog().Freeze(ctx)
+	if err != nil {
+		return false, err
+	}
+	return bind.NotUpdatable(in.describingContext(ctx, frozen), v) == "", nil
 }

@@ -80,27 +80,27 @@ func (d *diagnostics) list(errorsOnly, earlier bool) *mysqlcatalog.Listing {
 // maxSentWarnings is the number of a statement's warnings that are sent to the client as notices.
 const maxSentWarnings = 10
 
-func (s *Session) sendWarnings() {
-	d, sent := &s.diagnostics, 0
+func (m *mysqlSession) sendWarnings() {
+	d, sent := &m.diagnostics, 0
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for i := range d.conditions {
 		if c := &d.conditions[i]; c.unsent {
 			if c.unsent, sent = false, sent+1; sent <= maxSentWarnings {
-				s.notice("WARNING", mysqltypes.Numbered(c.Error))
+				m.session.notice("WARNING", mysqltypes.Numbered(c.Error))
 			}
 		}
 	}
 	if sent > maxSentWarnings {
-		s.notice("WARNING",
+		m.session.notice("WARNING",
 			pgerror.New(pgerror.Warning, "there are more warnings").WithHint("SHOW WARNINGS lists them."))
 	}
 }
 
 // note tells the client that part of a statement has no effect, unless sql_notes is off.
-func (s *Session) note(e *pgerror.Error) {
-	if s.variables.system["sql_notes"] != "0" {
-		s.diagnostics.add(condition{level: "Note", Error: e})
-		s.notice("NOTICE", e)
+func (m *mysqlSession) note(e *pgerror.Error) {
+	if m.variables.system["sql_notes"] != "0" {
+		m.diagnostics.add(condition{level: "Note", Error: e})
+		m.session.notice("NOTICE", e)
 	}
 }

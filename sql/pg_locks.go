@@ -13,7 +13,7 @@ import (
 
 // lockSnapshot holds the sessions and locks that the cluster's nodes reported at about the same time. It is not atomic:
 // a lock may change hands between the answers of two nodes.
-type picture struct {
+type lockSnapshot struct {
 	sessions []catalog.Activity
 	locks    []LockedKey
 	// open maps the ID of each open transaction to the index of its session.
@@ -21,9 +21,9 @@ type picture struct {
 }
 
 // lockSnapshot collects the sessions and locks of all nodes, and sets the wait event of each blocked session.
-func (s *Server) picture(ctx context.Context) *picture {
+func (s *Server) lockSnapshot(ctx context.Context) *lockSnapshot {
 	a := s.askAll(ctx, &PeerRequest{Sessions: true, Locks: maxShownLocks})
-	p := &picture{sessions: a.Sessions, locks: a.Locks, open: make(map[string]int, len(a.Sessions))}
+	p := &lockSnapshot{sessions: a.Sessions, locks: a.Locks, open: make(map[string]int, len(a.Sessions))}
 	for i := range p.sessions {
 		t := &p.sessions[i]
 		if t.Transaction != "" && !t.Ended {
@@ -35,7 +35,7 @@ func (s *Server) picture(ctx context.Context) *picture {
 	}
 	for i := range p.locks {
 		for _, w := range p.locks[i].Waiters {
-			session := p.of(w.Transaction)
+			session := p.sessionOf(w.Transaction)
 			if session == nil || len(w.BlockedBy) == 0 {
 				continue
 			}
@@ -53,7 +53,7 @@ func (s *Server) picture(ctx context.Context) *picture {
 }
 
 // sessionOf returns the session that has a transaction open, or nil if there is none.
-func (p *picture) of(transaction string) *catalog.Activity {
+func (p *lockSnapshot) sessionOf(transaction string) *catalog.Activity {
 	if i, ok := p.open[transaction]; ok {
 		return &p.sessions[i]
 	}
@@ -78,15 +78,16 @@ func (k *LockedKey) queued(w *WaitingLock) bool {
 }
 
 // blocking returns the process IDs of the sessions that block a session.
-func (p *picture) blocking(pid int32) []int32 {
+func (p *lockSnapshot) blocking(pid int32) []int32 {
 	var pids []int32
 	for i := range p.locks {
 		for _, w := range p.locks[i].Waiters {
-			if session := p.of(w.Transaction); session == nil || session.PID != pid {
+			if session := p.sessionOf(w.Transaction); session == nil || session.PID != pid {
 				continue
 			}
 			for _, t := range w.BlockedBy {
-				if blocker := p.of(t); blocker != nil && blocker.PID != pid && !slices.Contains(pids, blocker.PID) {
+				if blocker := p.sessionOf(t); blocker != nil && blocker.PID != pid &&
+					!slices.Contains(pids, blocker.PID) {
 					pids = append(pids, blocker.PID)
 				}
 			}
@@ -100,7 +101,7 @@ var tupleModes = [...]string{"", "AccessShareLock", "RowShareLock", "ExclusiveLo
 
 // rows returns the rows of pg_locks. As in PostgreSQL, a row lock without waiters is not listed. The first waiter is
 // shown as waiting for the holder's transaction, and later ones as waiting for the tuple lock.
-func (p *picture) rows() []catalog.Lock {
+func (p *lockSnapshot) rows() []catalog.Lock {
 	var rows []catalog.Lock
 	for i := range p.sessions {
 		a := &p.sessions[i]
@@ -133,7 +134,7 @@ func (p *picture) rows() []catalog.Lock {
 		table, index, _, ok := keys.DecodeIndex(k.Key)
 		for j := range k.Waiters {
 			if w := &k.Waiters[j]; len(w.BlockedBy) > 0 {
-				rows = p.waiter(rows, k, w, catalog.ID(table), ok && index != 0)
+				rows = p.appendWaiter(rows, k, w, catalog.ID(table), ok && index != 0)
 			}
 		}
 	}
@@ -141,10 +142,10 @@ func (p *picture) rows() []catalog.Lock {
 }
 
 // appendWaiter appends the pg_locks rows of one waiter.
-func (p *picture) waiter(
+func (p *lockSnapshot) appendWaiter(
 	rows []catalog.Lock, k *LockedKey, w *WaitingLock, table catalog.ID, isRow bool,
 ) []catalog.Lock {
-	session := p.of(w.Transaction)
+	session := p.sessionOf(w.Transaction)
 	if session == nil {
 		return rows
 	}

@@ -1,4 +1,4 @@
-package sql
+package settings
 
 import (
 	"os"
@@ -18,7 +18,7 @@ var readWhenUsed = []string{
 // TestNoSettingIsIgnored requires that each setting that a session can change takes effect, refuses the values that
 // would need one, or is listed in the documentation as having none.
 func TestNoSettingIsIgnored(t *testing.T) {
-	page, err := os.ReadFile("../docs/sql.md")
+	page, err := os.ReadFile("../../docs/sql.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -29,15 +29,15 @@ func TestNoSettingIsIgnored(t *testing.T) {
 		documented = append(documented, strings.FieldsFunc(m[1],
 			func(r rune) bool { return strings.ContainsRune("`, ", r) })...)
 	}
-	for _, g := range settingList {
+	for _, p := range sorted {
 		matches := func(pattern string) bool {
-			ok, _ := path.Match(pattern, g.name)
+			ok, _ := path.Match(pattern, p.Name)
 			return ok
 		}
-		handled := g.apply != nil || g.only != nil || slices.ContainsFunc(readWhenUsed, matches)
+		handled := p.apply != nil || p.only != nil || slices.ContainsFunc(readWhenUsed, matches)
 		listed := slices.ContainsFunc(documented, matches)
-		if g.settable() == nil && handled == listed {
-			t.Errorf("%s: takes effect or is restricted: %t; documented as having no effect: %t", g.name,
+		if p.Settable() == nil && handled == listed {
+			t.Errorf("%s: takes effect or is restricted: %t; documented as having no effect: %t", p.Name,
 				handled, listed)
 		}
 	}

@@ -2,15 +2,12 @@ package sql
 
 import (
 	"context"
-	"slices"
-	"strconv"
 
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 // The statement cache and auto-parameterization.
@@ -28,8 +25,8 @@ import (
 const maxCachedText = parser.SmallText
 
 // statementCache holds the syntax trees of a node, keyed by query string or by fingerprint.
-type textCache struct {
-	statements  cache[string, *textEntry]
+type statementCache struct {
+	statements  cache[string, *statementEntry]
 	expressions cache[string, parser.Expression]
 }
 
@@ -39,7 +36,7 @@ func cachedTreeBytes(text string) int64 { return statementBytes + 40*int64(len(t
 
 // statementEntry is the cached result of parsing a query string, or all query strings with one fingerprint. It is
 // immutable.
-type textEntry struct {
+type statementEntry struct {
 	key string
 	// fixed holds the indexes of the fixed literals, whose text follows the fingerprint in the key. If there are any,
 	// the entry for the bare fingerprint has no list, and only says how to build the full key.
@@ -58,11 +55,11 @@ type literalSource struct {
 }
 
 // parseFunc parses a query string in some dialect.
-type frontEnd func(text string) ([]parser.Statement, error)
+type parseFunc func(text string) ([]parser.Statement, error)
 
 // parse returns the statements of a query string, which it caches by its exact text. prefix is the key prefix of its
 // dialect.
-func (c *textCache) parse(prefix, text string, parse frontEnd) ([]parser.Statement, error) {
+func (c *statementCache) parse(prefix, text string, parse parseFunc) ([]parser.Statement, error) {
 	if len(text) > maxCachedText {
 		return parse(text)
 	}
@@ -74,13 +71,15 @@ func (c *textCache) parse(prefix, text string, parse frontEnd) ([]parser.Stateme
 		return nil, err
 	}
 	key := prefix + text
-	c.statements.put(key, &textEntry{key: key, list: list}, cachedTreeBytes(text))
+	c.statements.put(key, &statementEntry{key: key, list: list}, cachedTreeBytes(text))
 	return list, nil
 }
 
 // lookupFingerprint returns the entry for the fingerprint and fixed literals of a query string, and creates it if
 // necessary. again is set if the entry already existed.
-func (c *textCache) shaped(text string, l *postgres.Literals, parse frontEnd) (e *textEntry, again bool, err error) {
+func (c *statementCache) lookupFingerprint(
+	text string, l *postgres.Literals, parse parseFunc,
+) (e *statementEntry, again bool, err error) {
 	shape := string(l.Shape)
 	if e = c.statements.get(shape); e != nil && e.list == nil {
 		e = c.statements.get(string(appendFixed(l.Shape, text, l, e.fixed)))
@@ -92,20 +91,20 @@ func (c *textCache) shaped(text string, l *postgres.Literals, parse frontEnd) (e
 	if err != nil {
 		return nil, false, err
 	}
-	e = &textEntry{key: shape, list: list}
+	e = &statementEntry{key: shape, list: list}
 	e.findOpen(text, l)
 	if len(e.fixed) == 0 {
 		c.statements.put(e.key, e, cachedTreeBytes(text))
 		return e, false, nil
 	}
 	e.key = string(appendFixed(l.Shape, text, l, e.fixed))
-	c.statements.put(shape, &textEntry{key: shape, fixed: e.fixed}, int64(len(shape)+8*len(e.fixed)))
+	c.statements.put(shape, &statementEntry{key: shape, fixed: e.fixed}, int64(len(shape)+8*len(e.fixed)))
 	c.statements.put(e.key, e, cachedTreeBytes(text))
 	return e, false, nil
 }
 
 // findOpen classifies the literals of a query string as open or fixed.
-func (e *textEntry) findOpen(text string, l *postgres.Literals) {
+func (e *statementEntry) findOpen(text string, l *postgres.Literals) {
 	isOpen := make([]bool, len(l.List))
 	// All literals of a multi-statement query are fixed, because positions in later statements depend on the lengths of
 	// earlier literals.
@@ -140,7 +139,7 @@ func appendFixed(key []byte, text string, l *postgres.Literals, fixed []int) []b
 
 // parseExpression parses an expression that the catalog stores as text, such as a default or a check constraint.
 func (s *Session) parseExpression(text string) (parser.Expression, error) {
-	expressions := &s.server.texts.expressions
+	expressions := &s.server.parsed.expressions
 	e := expressions.get(text)
 	if e != nil {
 		return e, nil
@@ -162,66 +161,51 @@ func (s *Session) parseExpression(text string) (parser.Expression, error) {
 }
 
 // maxCachedQueries limits the number of simple queries for which a session caches statements.
-const maxSessionTexts = 256
+const maxCachedQueries = 256
 
 // maxKeptStatements is the largest number of statements in a query string for which a session caches plans.
 const maxKeptStatements = 16
 
 // cachedQuery holds a session's statements for all simple queries with one cache key.
-type sessionText struct {
+type cachedQuery struct {
 	fixed []int // as in statementEntry
 	list  []*prepared
 }
 
 // simpleStatements returns the statements of a simple query. If the session has cached a query with the same key, they
 // already have plans and operators. A query is cached in the session once the node has seen its key twice.
-func (s *Session) statementsOf(text string) ([]*prepared, error) {
+func (s *Session) simpleStatements(text string) ([]*prepared, error) {
 	if len(text) > maxCachedText {
 		list, err := s.parse(text)
-		return s.preparedOf(text, list, nil), err
+		return s.newPrepared(text, list, nil), err
 	}
-	l := &s.literals
+	l := &s.frame.literals
 	s.scan(text)
-	known, ok := s.texts[string(l.Shape)]
-	if ok && known.list == nil {
-		s.textKey = appendFixed(append(s.textKey[:0], l.Shape...), text, l, known.fixed)
-		known, ok = s.texts[string(s.textKey)]
+	if list, ok := s.prepared.findSimple(text, l); ok {
+		return list, nil
 	}
-	if ok && !slices.ContainsFunc(known.list, func(p *prepared) bool { return p.busy }) {
-		return known.list, nil
-	}
-	e, again, err := s.server.texts.shaped(text, l, s.parse)
+	e, again, err := s.server.parsed.lookupFingerprint(text, l, s.parse)
 	if err != nil {
 		return nil, err
 	}
 	if !again {
-		return s.preparedOf(text, e.list, nil), nil
+		return s.newPrepared(text, e.list, nil), nil
 	}
-	list := s.preparedOf(text, e.list, e)
-	if len(s.texts) >= maxSessionTexts {
-		clear(s.texts)
-	}
-	if len(e.fixed) > 0 {
-		s.texts[string(l.Shape)] = sessionText{fixed: e.fixed}
-	}
-	s.texts[e.key] = sessionText{list: list}
-	s.idleBytes += cachedTreeBytes(text)
-	for _, p := range list {
-		p.kept = len(list) <= maxKeptStatements
-	}
+	list := s.newPrepared(text, e.list, e)
+	s.prepared.addSimple(text, l, e, list)
 	return list, nil
 }
 
 // newPrepared wraps parsed statements for execution. e is their cache entry if they may be auto-parameterized, or nil.
-func (s *Session) preparedOf(text string, statements []parser.Statement, e *textEntry) []*prepared {
+func (s *Session) newPrepared(text string, statements []parser.Statement, e *statementEntry) []*prepared {
 	list := make([]*prepared, 0, len(statements))
 	for _, st := range statements {
 		if st.AST == nil {
 			continue
 		}
-		p := &prepared{text: text, statement: st, dialect: s.dialect()}
+		p := &prepared{text: text, statement: st, dialect: s.mysql.dialect()}
 		if e != nil && e.open != nil {
-			p.open = e
+			p.template = e
 		}
 		list = append(list, p)
 	}
@@ -231,54 +215,38 @@ func (s *Session) preparedOf(text string, statements []parser.Statement, e *text
 // planPortal ensures that a portal's statement has a plan. For an auto-parameterized statement it also sets the
 // portal's parameters from the literals of the running query.
 func (s *Session) planPortal(ctx context.Context, p *portal) error {
-	shape := p.prepared.open
-	err := s.currentPlan(ctx, p.prepared)
-	if shape == nil || err != nil && !isAboutText(err) {
+	shape := p.prepared.template
+	err := s.ensurePlan(ctx, p.prepared)
+	if shape == nil || err != nil && !isStatementError(err) {
 		return err
 	}
-	if err == nil && !p.prepared.cached.literal && s.readLiterals(p) == nil && s.checkConstants(ctx, p) == nil {
+	if err == nil && !p.prepared.cached.needsLiterals && s.frame.readLiterals(&s.types, p) == nil &&
+		s.checkConstants(ctx, p) == nil {
 		return nil
 	}
 	// Plan the query's own text instead, so that the plan fits its literals and an error has the right wording and
 	// position.
-	list, wrong := s.parse(s.query)
+	list, wrong := s.parse(s.frame.query)
 	if wrong != nil {
 		return wrong
 	}
-	p.prepared, p.parameters = s.preparedOf(s.query, list, nil)[0], p.parameters[:0]
-	if wrong = s.currentPlan(ctx, p.prepared); wrong == nil && err != nil {
+	p.prepared, p.parameters = s.newPrepared(s.frame.query, list, nil)[0], p.parameters[:0]
+	if wrong = s.ensurePlan(ctx, p.prepared); wrong == nil && err != nil {
 		// The error came from the query that created the cache entry, so evict the entry.
-		s.server.texts.statements.forget(shape.key, shape)
-		delete(s.texts, shape.key)
+		s.server.parsed.statements.forget(shape.key, shape)
+		delete(s.prepared.simple, shape.key)
 	}
 	return wrong
 }
 
 // isStatementError reports whether a planning error may be caused by the statement's text, as opposed to a lock wait,
 // cancellation or a lower layer.
-func isAboutText(err error) bool {
+func isStatementError(err error) bool {
 	switch pgerror.Code(err)[:2] {
 	case "40", "55", "57", "XX":
 		return false
 	}
 	return true
-}
-
-// readLiterals sets the portal's parameters from the open literals of the running query.
-func (s *Session) readLiterals(p *portal) error {
-	open := p.prepared.cached.plan.AutoParameters
-	p.parameters = p.parameters[:0]
-	for i := range open {
-		d, err := s.literal(p.prepared.open.sources[open[i].Number])
-		if err != nil {
-			return err
-		}
-		if d, err = open[i].Value(&s.types, d); err != nil {
-			return err
-		}
-		p.parameters = append(p.parameters, d)
-	}
-	return nil
 }
 
 // checkConstants evaluates the expressions that depend only on open literals, to find the errors that constant folding
@@ -295,24 +263,4 @@ func (s *Session) checkConstants(ctx context.Context, p *portal) error {
 		_, err = e.Row(nil)
 	}
 	return err
-}
-
-// literal returns the value of a number or string literal of the running query.
-func (s *Session) literal(from literalSource) (types.Datum, error) {
-	l := s.literals.List[from.index]
-	text := l.Text(s.query)
-	switch l.Kind {
-	case postgres.IntegerLiteral, postgres.BigintLiteral:
-		n, err := strconv.ParseInt(text, 10, 64)
-		if from.negative {
-			n = -n
-		}
-		return types.Int(n), err
-	case postgres.DecimalLiteral:
-		if from.negative {
-			text = "-" + text
-		}
-		return types.Parse(&s.types, types.Numeric, text)
-	}
-	return types.String(text), nil
 }

@@ -1,4 +1,4 @@
-package sql
+package settings
 
 import (
 	"fmt"
@@ -30,33 +30,6 @@ func loadZone(text string) (string, *time.Location, error) {
 		return name, l, nil
 	}
 	return strings.ToUpper(t), l, nil
-}
-
-// clockOffset parses an offset such as +05:30 and returns it in seconds.
-func clockOffset(text string) (int, bool) {
-	sign := 1
-	switch {
-	case strings.HasPrefix(text, "+"):
-		text = text[1:]
-	case strings.HasPrefix(text, "-"):
-		sign, text = -1, text[1:]
-	}
-	parts := strings.Split(text, ":")
-	if len(parts) < 2 || len(parts) > 3 {
-		return 0, false
-	}
-	seconds := 0
-	for i, p := range parts {
-		n, err := strconv.Atoi(p)
-		if err != nil || n < 0 || i > 0 && n > 59 || n > 167 {
-			return 0, false
-		}
-		seconds = seconds*60 + n
-	}
-	if len(parts) == 2 {
-		seconds *= 60
-	}
-	return sign * seconds, true
 }
 
 // offsetZone returns a zone with a fixed offset and PostgreSQL's name for it, for example <+05:30>-05:30.

@@ -1,0 +1,69 @@
+package pgwire
+
+import (
+	"errors"
+	"time"
+
+	"github.com/cairndb/cairn/sql"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+)
+
+var _ sql.Client = (*connection)(nil)
+
+// Columns implements sql.Client.
+func (c *connection) Columns(columns []plan.ResultColumn, formats []int16) {
+	c.writer.columns(columns, formats)
+	c.chargeOutput()
+}
+
+// Rows implements sql.Client.
+func (c *connection) Rows(r *sql.Rows) error { return c.writer.rows(c.session.StatementContext(), r) }
+
+// Complete implements sql.Client.
+func (c *connection) Complete(tag sql.CommandTag) { c.writer.complete(tag) }
+
+// Empty implements sql.Client.
+func (c *connection) Empty() { c.writer.bare('I') }
+
+// Suspended implements sql.Client.
+func (c *connection) Suspended() { c.writer.bare('s') }
+
+// Notice implements sql.Client.
+func (c *connection) Notice(severity string, e *pgerror.Error) {
+	c.writer.notice(severity, e)
+	c.chargeOutput()
+}
+
+// chargeOutput ends the session if there is no memory for the messages that a statement has produced so far. They
+// cannot be sent early, because the rows among them may still have to be withdrawn.
+func (c *connection) chargeOutput() {
+	if e, ok := errors.AsType[*pgerror.Error](c.writer.charge(0)); ok {
+		c.session.Terminate(e)
+	}
+}
+
+// Flush implements sql.Client.
+func (c *connection) Flush() error { return c.writer.flushDuring(c.session.StatementContext()) }
+
+// Mark implements sql.Client.
+func (c *connection) Mark() int64 { return c.writer.mark() }
+
+// Rewind implements sql.Client.
+func (c *connection) Rewind(mark int64) bool { return c.writer.rewind(mark) }
+
+// Output implements sql.Client.
+func (c *connection) Output(from, to int64) ([]byte, bool) { return c.writer.output(from, to) }
+
+// Put implements sql.Client.
+func (c *connection) Put(output []byte) { c.writer.out = append(c.writer.out, output...) }
+
+// SyncFollows implements sql.Client.
+func (c *connection) SyncFollows() bool { return c.reader.peek() == 'S' }
+
+// Interrupt implements sql.Client. It needs no lock, because c.conn does not change once there is a session.
+func (c *connection) Interrupt() {
+	now := time.Now()
+	_ = c.conn.SetReadDeadline(now)
+	_ = c.conn.SetWriteDeadline(now.Add(terminationGrace))
+}

@@ -1,0 +1,241 @@
+package sql
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/settings"
+	"github.com/cairndb/cairn/txn"
+)
+
+// runDDL runs a schema change and returns its command tag.
+func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
+	n := p.statement.AST
+	if err := s.tx.checkWritable(ddlName(n)); err != nil {
+		return "", err
+	}
+	switch n := n.(type) {
+	case *parser.CreateDatabase, *parser.DropDatabase:
+		if err := s.tx.forbidBlock(ddlName(n)); err != nil {
+			return "", err
+		}
+	case *parser.CreateIndex:
+		if n.Concurrently {
+			if err := s.tx.forbidBlock("CREATE INDEX CONCURRENTLY"); err != nil {
+				return "", err
+			}
+		}
+	case *parser.Cluster:
+		if n.Table == nil {
+			if err := s.tx.forbidBlock("CLUSTER"); err != nil {
+				return "", err
+			}
+		}
+	case *parser.Reindex:
+		if err := s.tx.forbidReindexInBlock(n); err != nil {
+			return "", err
+		}
+	case *parser.Drop:
+		if n.Concurrently {
+			if err := s.tx.forbidBlock("DROP INDEX CONCURRENTLY"); err != nil {
+				return "", err
+			}
+		}
+	}
+	if err := s.beginStatement(ctx); err != nil {
+		return "", err
+	}
+	if err := s.refuseTablesInUse(ctx, n); err != nil {
+		return "", err
+	}
+	s.tx.statements++
+	s.tx.ranDDL = true
+	if t, ok := n.(*parser.CreateTable); ok && (t.OnCommit == "delete" || t.OnCommit == "drop") {
+		s.temporary.onCommit = true
+	}
+	s.mysql.setStrict(true)
+	var tag string
+	err := s.withLockYield(ctx, func() (err error) {
+		tag, err = schemachange.Execute(txn.OnBehalfOf(ctx, s.tx.kv), s.schemaEnv(p.text), n)
+		return err
+	})
+	return tag, err
+}
+
+// ddlName derives an approximate command name, such as "CREATE TABLE", from the type of a DDL statement.
+func ddlName(n parser.Node) string {
+	if d, ok := n.(*parser.Definitions); ok {
+		return d.Tag
+	}
+	name := strings.TrimPrefix(fmt.Sprintf("%T", n), "*parser.")
+	var b strings.Builder
+	for i, c := range name {
+		if i > 0 && c >= 'A' && c <= 'Z' {
+			b.WriteByte(' ')
+		}
+		b.WriteRune(c)
+	}
+	return strings.ToUpper(b.String())
+}
+
+// forbidReindexInBlock refuses the forms of REINDEX that cannot run in a transaction block.
+func (tx *transaction) forbidReindexInBlock(n *parser.Reindex) error {
+	switch {
+	case n.Concurrently && n.System:
+		return pgerror.New(pgerror.FeatureNotSupported, "cannot reindex system catalogs concurrently")
+	case n.Concurrently:
+		return tx.forbidBlock("REINDEX CONCURRENTLY")
+	case n.System:
+		return tx.forbidBlock("REINDEX SYSTEM")
+	case n.Kind == parser.ObjectSchema:
+		return tx.forbidBlock("REINDEX SCHEMA")
+	case n.Kind == parser.ObjectDatabase:
+		return tx.forbidBlock("REINDEX DATABASE")
+	}
+	return nil
+}
+
+// schemaEnv returns the environment for a schema change. text is the query string to which error positions refer.
+func (s *Session) schemaEnv(text string) *schemachange.Env {
+	return &schemachange.Env{
+		Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB,
+		Jobs: s.server.config.Jobs, Types: &s.types, Text: text, AutoCommit: s.tx.autoCommits(),
+		Internal: s.internalQuery, InternalAs: s.internalQueryAs, Notice: s.notice, User: s.CurrentUser(),
+		SessionUser: s.SessionUser(), ChangeSettings: s.changeDefaults, BeginTemporary: s.beginTemporary,
+		VacateDatabase:     s.vacateDatabase,
+		SkipFunctionBodies: s.settings.current.Get(settings.Builtin("check_function_bodies")) == "off",
+		WaiveKeys:          s.mysql.skipsForeignKeyChecks(),
+	}
+}
+
+// refuseTablesInUse returns error 55006 if a schema change would alter a table that an open cursor or portal of the
+// session reads, or that has pending constraint checks.
+func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
+	var read []*catalog.Table
+	var plans []*plan.Plan
+	for _, p := range s.portals.byName {
+		// As in PostgreSQL, a query's portal uses its tables until it is closed, even after its last row.
+		if c := p.prepared.cached; c != nil && (p.query != nil || p.done && !p.held && !p.failed && c.plan.ReadOnly) {
+			read, plans = append(read, c.tables...), append(plans, c.plan)
+		}
+	}
+	if s.tx.deferred.IsEmpty() && len(read) == 0 {
+		// Resolving the names would count as a use of the tables before the schema change has queued for them.
+		return nil
+	}
+	var tables []parser.TableName
+	what := ""
+	switch n := n.(type) {
+	case *parser.AlterTable:
+		tables, what = []parser.TableName{n.Table}, "ALTER TABLE"
+	case *parser.CreateIndex:
+		tables, what = []parser.TableName{n.Table}, "CREATE INDEX"
+	case *parser.Truncate:
+		tables, what = n.Tables, "TRUNCATE"
+	case *parser.RefreshView:
+		tables, what = []parser.TableName{n.Name}, "REFRESH MATERIALIZED VIEW"
+	case *parser.Cluster:
+		if n.Table != nil {
+			tables, what = []parser.TableName{*n.Table}, "CLUSTER"
+		}
+	case *parser.Reindex:
+		if n.Kind == parser.ObjectIndex {
+			return s.tx.refuseIndexesInUse(ctx, plans, "REINDEX INDEX", n.Name)
+		}
+	case *parser.Drop:
+		switch n.Kind {
+		case parser.ObjectTable, parser.ObjectMaterializedView:
+			tables, what = n.Names, "DROP TABLE"
+		case parser.ObjectIndex:
+			return s.tx.refuseIndexesInUse(ctx, plans, "DROP INDEX", n.Names...)
+		}
+	}
+	var changed []catalog.Relation
+	for _, name := range tables {
+		r, err := s.tx.catalog.Relation(ctx, catalog.Name{
+			Database: name.Database, Schema: name.Schema, Object: name.Name,
+		})
+		if err != nil {
+			return err
+		}
+		if r == nil {
+			continue
+		}
+		referenced, err := s.tx.referencedByDroppedKeys(ctx, r, n)
+		if err != nil {
+			return err
+		}
+		changed = append(append(changed, r), referenced...)
+	}
+	for _, r := range changed {
+		if slices.ContainsFunc(read, func(t *catalog.Table) bool { return t.ID == r.Head().ID }) {
+			return pgerror.Newf(pgerror.ObjectInUse,
+				"cannot %s %q because it is being used by active queries in this session", what, r.Head().Name)
+		}
+		if s.tx.deferred.Owes(r.Head().ID) {
+			return pgerror.Newf(pgerror.ObjectInUse, "cannot %s %q because it has pending trigger events", what,
+				r.Head().Name)
+		}
+	}
+	return nil
+}
+
+// refuseIndexesInUse returns error 55006 if one of the plans of the session's open portals reads one of the indexes.
+func (tx *transaction) refuseIndexesInUse(
+	ctx context.Context, plans []*plan.Plan, what string, names ...parser.TableName,
+) error {
+	for _, n := range names {
+		name := catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name}
+		t, ix, err := tx.catalog.Unlocked().Index(ctx, name)
+		if err != nil {
+			return err
+		}
+		if t != nil && slices.ContainsFunc(plans, func(p *plan.Plan) bool { return readsIndex(p.Root, t, ix) }) {
+			return pgerror.Newf(pgerror.ObjectInUse,
+				"cannot %s %q because it is being used by active queries in this session", what, ix.Name)
+		}
+	}
+	return nil
+}
+
+// readsIndex reports whether a plan reads a secondary index.
+func readsIndex(n plan.Node, t *catalog.Table, ix *catalog.Index) bool {
+	reads := false
+	switch n := n.(type) {
+	case *plan.Scan:
+		reads = n.Table.ID == t.ID && n.Index.ID == ix.ID
+	case *plan.LookupJoin:
+		reads = n.Table.ID == t.ID && n.Index.ID == ix.ID
+	}
+	return reads && ix.ID != t.Primary.ID ||
+		slices.ContainsFunc(n.Inputs(), func(input plan.Node) bool { return readsIndex(input, t, ix) })
+}
+
+// referencedByDroppedKeys returns the tables referenced by those foreign keys of r that a statement drops by name.
+func (tx *transaction) referencedByDroppedKeys(
+	ctx context.Context, r catalog.Relation, n parser.Node,
+) (referenced []catalog.Relation, _ error) {
+	alter, isAlter := n.(*parser.AlterTable)
+	t, isTable := r.(*catalog.Table)
+	if !isAlter || !isTable {
+		return nil, nil
+	}
+	for _, f := range t.ForeignKeys {
+		drops := func(c parser.AlterCommand) bool { return c.Kind == parser.DropConstraint && c.Name == f.Name }
+		if slices.ContainsFunc(alter.Commands, drops) {
+			other, err := tx.catalog.TableByID(ctx, f.ReferencedTable)
+			if err != nil {
+				return nil, err
+			}
+			referenced = append(referenced, other)
+		}
+	}
+	return referenced, nil
+}

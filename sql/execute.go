@@ -1,0 +1,316 @@
+package sql
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// startPortal takes the statement's snapshot, chooses a plan and starts its operators.
+func (s *Session) startPortal(ctx context.Context, p *portal) error {
+	if err := s.beginStatement(ctx); err != nil {
+		return err
+	}
+	if err := s.planPortal(ctx, p); err != nil {
+		return err
+	}
+	plan := p.prepared.cached.plan
+	if p.simple && p.prepared.template == nil && len(plan.Parameters) > 0 {
+		return s.refuseParameters(ctx, p.prepared.statement.AST, p.prepared.text)
+	}
+	if s.tx.readOnly && !plan.ReadOnly {
+		if err := s.tx.checkPlanWritable(ctx, plan, writingName(p.prepared.statement.AST, plan)); err != nil {
+			return err
+		}
+	}
+	p.columns = p.prepared.columns
+	plannedFor := s.customPlan
+	if p.limited && s.tx.mayRetryLockingRead(p) {
+		plannedFor = s.planAsCursor
+	}
+	custom, err := plannedFor(ctx, p)
+	if err != nil {
+		return err
+	}
+	if custom != nil {
+		p.prepared.customRuns++
+		p.executable = custom
+		return s.runExecutable(ctx, p)
+	}
+	p.prepared.genericRuns++
+	if p.prepared.executable == nil {
+		e, err := exec.Prepare(plan)
+		if err != nil {
+			return err
+		}
+		p.prepared.executable = e
+	}
+	p.executable = p.prepared.executable
+	if p.prepared.busy {
+		e, err := exec.Prepare(plan)
+		if err != nil {
+			return err
+		}
+		p.executable = e
+	} else {
+		p.prepared.busy, p.shared = true, true
+	}
+	return s.runExecutable(ctx, p)
+}
+
+// runExecutable starts p.executable as a statement of the transaction.
+func (s *Session) runExecutable(ctx context.Context, p *portal) error {
+	if err := s.tx.secureSnapshot(ctx, p); err != nil {
+		return err
+	}
+	s.tx.statements++
+	s.mysql.beforeRun(p.prepared.cached.plan)
+	p.command = CommandTag{Name: tagNames[p.prepared.cached.plan.Tag], Counted: true}
+	if p.prepared.cached.plan.Tag == plan.TagInsert {
+		p.command.Name = "INSERT 0"
+	}
+	s.fillEnv(&p.env)
+	p.env.Parameters = p.parameters
+	query, err := p.executable.Start(ctx, &p.env)
+	if err != nil {
+		return err
+	}
+	p.query, p.started, p.opened = query, true, false
+	return nil
+}
+
+// startBoundQueries takes the snapshots of the queries that have been bound but not executed yet, except for one portal
+// that is about to run. PostgreSQL does so in Bind. Cairn waits until something else happens in the transaction,
+// because a query that starts in Execute can still be retried.
+func (s *Session) startBoundQueries(ctx context.Context, except *portal) {
+	if s.tx.state == failedBlock {
+		return
+	}
+	for _, p := range s.portals.byName {
+		if p == except || p.started || p.failed || p.prepared.cached == nil || p.prepared.statement.AsOf != nil {
+			continue
+		}
+		query, isSelect := p.prepared.statement.AST.(*parser.Select)
+		if !p.prepared.cached.plan.ReadOnly && !(isSelect && query.With == nil) {
+			continue
+		}
+		if err := cmp.Or(s.startPortal(ctx, p), s.portals.charge(p)); err != nil {
+			s.portals.reset(p) // Its Execute will get the same error and report it.
+			continue
+		}
+		s.tx.kv.PinSnapshot()
+	}
+}
+
+// startAnnounced starts a portal and passes its columns to announce. As in PostgreSQL, a statement that writes
+// announces them only after it has succeeded.
+func (s *Session) startAnnounced(ctx context.Context, p *portal, announce func([]plan.ResultColumn)) (err error) {
+	if err := s.startPortal(ctx, p); err != nil || p.columns == nil {
+		return err
+	}
+	if p.query.Writes() {
+		if err := p.open(ctx); err != nil {
+			return err
+		}
+		if p.batch, err = p.query.Next(ctx); err != nil {
+			return err
+		}
+		p.next = 0
+	}
+	announce(p.columns)
+	return nil
+}
+
+// runPortal sends the next rows of a started portal, at most limit unless that is 0. suspended is set if it stopped at
+// the limit.
+func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspended bool, err error) {
+	if p.cursor != nil {
+		return s.runCursor(ctx, p, limit)
+	}
+	p.count = 0
+	if !p.done {
+		p.query.Expect(limit)
+	}
+	if err := p.open(ctx); err != nil {
+		return false, err
+	}
+	if limit == 0 && !p.done && p.batch == nil && s.tx.mayRetryLockingRead(p) {
+		if err := p.query.ReadAhead(ctx, maxReadAhead); err != nil {
+			return false, err
+		}
+	}
+	for !p.done {
+		if p.batch == nil {
+			if p.batch, err = p.query.Next(ctx); err != nil {
+				return false, err
+			}
+			p.next = 0
+			if p.batch == nil {
+				p.done, p.affected = true, p.query.RowsAffected()
+				if err := s.mysql.afterRun(ctx, p); err != nil {
+					return false, err
+				}
+				if !p.prepared.cached.plan.ReadOnly {
+					if err := s.tx.keepReadOnlySafe(ctx, p); err != nil {
+						return false, err
+					}
+				}
+				// The statement may have canceled or terminated itself in its last row.
+				if err := ctx.Err(); err != nil {
+					return false, err
+				}
+				return false, s.portals.stop(p)
+			}
+		}
+		n := p.batch.Length - p.next
+		if limit > 0 && p.columns != nil {
+			n = int(min(int64(n), limit-p.count))
+		}
+		if p.columns != nil {
+			r := &s.frame.rows
+			r.Types, r.Columns, r.Positions, r.Formats, r.Batch, r.Begin, r.End = &s.types, p.columns, p.query.Columns,
+				p.formats, p.batch, p.next, p.next+n
+			r.tx, r.portal = &s.tx, p
+			if err := s.client.Rows(r); err != nil {
+				return false, err
+			}
+		}
+		p.next += n
+		p.count += int64(n)
+		p.sent += int64(n)
+		if p.next == p.batch.Length {
+			p.batch = nil
+		}
+		if limit > 0 && p.count == limit && p.columns != nil {
+			s.tx.kv.PinSnapshot()
+			return true, nil
+		}
+		if limit > p.count {
+			p.query.Expect(limit - p.count)
+		}
+	}
+	return false, nil
+}
+
+// maxReadAhead is the size of the rows that a READ COMMITTED query locks before it returns the first one. Until it
+// returns a row, the query can be retried with a new snapshot if it meets a concurrently updated row.
+const maxReadAhead = 16 << 20
+
+// execCallbacks holds the method values that fillEnv passes to the executor. They are created once per session, because
+// each one is an allocation.
+type execCallbacks struct {
+	bindExpression func(ctx context.Context, table *catalog.Table, text string, want *types.T) (plan.Scalar, error)
+	countChanges   func(*catalog.Changes)
+	actAs          func(role string) (restore func())
+}
+
+// fillEnv gives the executor the session's transaction, settings and callbacks. It does not allocate.
+func (s *Session) fillEnv(e *exec.Env) {
+	config, current := &s.server.config, s.settings.current
+	e.Txn, e.Resolver, e.Deferred = s.tx.kv, s.tx.catalog, &s.tx.deferred
+	e.Isolation, e.LockTimeout = s.tx.kv.Options().Isolation, current.LockTimeout
+	e.Types, e.Session = &s.types, &s.functions
+	e.Memory, e.Disk, e.DiskLimit = s.memory, config.Disk, current.TempFileLimit
+	e.Parts, e.Cuts = config.Parts, config.Cuts
+	e.BindExpression, e.Changed, e.ActAs = s.callbacks.bindExpression, s.callbacks.countChanges, s.callbacks.actAs
+	e.WaiveKeys, e.NotInserted = s.mysql.skipsForeignKeyChecks(), s.mysql.notInserted
+}
+
+// boundExpression binds a default, a check constraint or a generated column for the executor.
+func (s *Session) boundExpression(
+	ctx context.Context, table *catalog.Table, text string, want *types.T,
+) (plan.Scalar, error) {
+	e, err := s.parseExpression(text)
+	if err != nil {
+		return nil, err
+	}
+	scalar, _, err := bind.TableExpression(s.planContext(ctx, s.tx.catalog, text, nil), table, e, want,
+		"expressions")
+	if err != nil || want == nil {
+		return scalar, err
+	}
+	return bind.DomainOf(s.planContext(ctx, s.tx.catalog, text, nil), scalar, want)
+}
+
+// internalQueryAs is internalQuery with the privileges of another role.
+func (s *Session) internalQueryAs(ctx context.Context, role string, n parser.Node) (affected int64, err error) {
+	defer s.actAs(role)()
+	_, affected, err = s.internalQuery(ctx, n)
+	return affected, err
+}
+
+// internalQuery runs a statement in the session's transaction on behalf of a schema change, and returns its rows.
+func (s *Session) internalQuery(ctx context.Context, n parser.Node) (rows [][]types.Datum, affected int64, err error) {
+	if !isPlanned(n) {
+		return nil, 0, pgerror.New(pgerror.Internal, "an internal statement that is not a query")
+	}
+	c, err := s.buildPlan(ctx, n, "", nil, nil)
+	if err != nil {
+		return nil, 0, err
+	}
+	return s.collect(ctx, c.plan, nil)
+}
+
+// collect runs a plan and returns its rows.
+func (s *Session) collect(
+	ctx context.Context, plan *plan.Plan, parameters []types.Datum,
+) (rows [][]types.Datum, affected int64, err error) {
+	s.tx.kv.Step()
+	s.mysql.setStrict(plan.Strict)
+	env := &exec.Env{Parameters: parameters}
+	s.fillEnv(env)
+	q, err := exec.Build(ctx, env, plan)
+	if err != nil {
+		return nil, 0, err
+	}
+	if err := q.Open(ctx); err != nil {
+		return nil, 0, err
+	}
+	defer func() { _ = q.Close() }()
+	q.Expect(0)
+	for {
+		b, err := q.Next(ctx)
+		if err != nil {
+			return nil, 0, err
+		}
+		if b == nil {
+			return rows, q.RowsAffected(), nil
+		}
+		for i := range b.Length {
+			row := make([]types.Datum, len(q.Columns))
+			for j, c := range q.Columns {
+				row[j] = b.Columns[c].Datum(b.Row(i))
+			}
+			rows = append(rows, row)
+		}
+	}
+}
+
+var tagNames = [...]string{
+	plan.TagSelect: "SELECT", plan.TagInsert: "INSERT", plan.TagUpdate: "UPDATE", plan.TagDelete: "DELETE",
+	plan.TagMerge: "MERGE",
+}
+
+// writingName returns PostgreSQL's name for a statement in the error of a read-only transaction.
+func writingName(n parser.Node, p *plan.Plan) string {
+	if q, ok := n.(*parser.Select); ok && p.Tag == plan.TagSelect && len(q.Locks) > 0 {
+		switch q.Locks[0].Strength {
+		case parser.ForKeyShare:
+			return "SELECT FOR KEY SHARE"
+		case parser.ForShare:
+			return "SELECT FOR SHARE"
+		case parser.ForNoKeyUpdate:
+			return "SELECT FOR NO KEY UPDATE"
+		default:
+			return "SELECT FOR UPDATE"
+		}
+	}
+	return tagNames[p.Tag]
+}

@@ -1,0 +1,81 @@
+package sql
+
+import (
+	"strconv"
+	"time"
+
+	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// statementFrame is the state of the statement that a session is running. The statement's timestamp and context are
+// in Session.types, where expressions need them.
+type statementFrame struct {
+	// query is the query string that the client sent, and queryBytes is the memory charged for its syntax trees.
+	query      string
+	queryBytes int64
+	// literals holds the fingerprint and the literals of query, in the simple protocol.
+	literals postgres.Literals
+	// acting is the role whose privileges currently apply in place of the user's, or "". See Session.actAs.
+	acting string
+	// preparing is the time that Parse, Bind and Describe have taken since the last Execute or Sync. As in PostgreSQL,
+	// they share one statement_timeout with the Execute that follows.
+	preparing time.Duration
+	// rows is reused as the argument of Client.Rows.
+	rows Rows
+}
+
+// remainingTimeout returns the part of a statement timeout that Parse, Bind and Describe have not used, or 0 if there
+// is no timeout.
+func (f *statementFrame) remainingTimeout(timeout time.Duration) time.Duration {
+	if timeout == 0 {
+		return 0
+	}
+	return max(timeout-f.preparing, time.Nanosecond)
+}
+
+// finish releases the statement's memory. It drops a large query string, so that an idle session does not retain it.
+func (f *statementFrame) finish(account *types.Account) {
+	account.Release(&f.queryBytes)
+	if len(f.query) > maxShownQuery {
+		f.query = ""
+	}
+	f.rows = Rows{}
+}
+
+// readLiterals sets the portal's parameters from the open literals of the running query.
+func (f *statementFrame) readLiterals(ctx *types.Context, p *portal) error {
+	open := p.prepared.cached.plan.AutoParameters
+	p.parameters = p.parameters[:0]
+	for i := range open {
+		d, err := f.literal(ctx, p.prepared.template.sources[open[i].Number])
+		if err != nil {
+			return err
+		}
+		if d, err = open[i].Value(ctx, d); err != nil {
+			return err
+		}
+		p.parameters = append(p.parameters, d)
+	}
+	return nil
+}
+
+// literal returns the value of a number or string literal of the running query.
+func (f *statementFrame) literal(ctx *types.Context, from literalSource) (types.Datum, error) {
+	l := f.literals.List[from.index]
+	text := l.Text(f.query)
+	switch l.Kind {
+	case postgres.IntegerLiteral, postgres.BigintLiteral:
+		n, err := strconv.ParseInt(text, 10, 64)
+		if from.negative {
+			n = -n
+		}
+		return types.Int(n), err
+	case postgres.DecimalLiteral:
+		if from.negative {
+			text = "-" + text
+		}
+		return types.Parse(ctx, types.Numeric, text)
+	}
+	return types.String(text), nil
+}

@@ -1,0 +1,354 @@
+package introspect
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// constraint is a constraint that was found by its OID. Exactly one of index, check and foreign is set.
+type constraint struct {
+	table   *catalog.Table
+	index   *catalog.Index
+	check   *catalog.Check
+	foreign *catalog.ForeignKey
+}
+
+func (c constraint) comment() string {
+	switch {
+	case c.check != nil:
+		return c.check.Comment
+	case c.foreign != nil:
+		return c.foreign.Comment
+	case c.index != nil:
+		return c.index.ConstraintComment
+	}
+	return ""
+}
+
+func (in *Inspector) constraint(ctx context.Context, oid types.OID) (c constraint, ok bool, err error) {
+	x := in.session.Catalog()
+	relations, err := x.Relations(ctx)
+	if err != nil {
+		return c, false, err
+	}
+	id := catalog.ID(oid)
+	for _, r := range relations {
+		t, isTable := r.(*catalog.Table)
+		if !isTable || t.IsVirtual() {
+			continue
+		}
+		c.table = t
+		if t.HasPrimaryKey() && t.Primary.ConstraintOID == id {
+			c.index = &t.Primary
+			return c, true, nil
+		}
+		if i := slices.IndexFunc(t.Indexes, func(x catalog.Index) bool {
+			return x.Constraint && x.ConstraintOID == id
+		}); i >= 0 {
+			c.index = &t.Indexes[i]
+			return c, true, nil
+		}
+		if i := slices.IndexFunc(t.Checks, func(x catalog.Check) bool { return x.OID == id }); i >= 0 {
+			c.check = &t.Checks[i]
+			return c, true, nil
+		}
+		if i := slices.IndexFunc(t.ForeignKeys, func(x catalog.ForeignKey) bool { return x.OID == id }); i >= 0 {
+			c.foreign = &t.ForeignKeys[i]
+			return c, true, nil
+		}
+	}
+	all, err := x.Types(ctx)
+	if err != nil {
+		return c, false, err
+	}
+	for _, t := range all {
+		if i := slices.IndexFunc(t.Checks, func(x catalog.Check) bool { return x.OID == id }); i >= 0 {
+			return constraint{table: t.ValueTable(), check: &t.Checks[i]}, true, nil
+		}
+	}
+	return constraint{}, false, nil
+}
+
+// Definition implements pg_get_indexdef, pg_get_viewdef, pg_get_constraintdef and the related functions.
+func (in *Inspector) Definition(ctx context.Context, request types.DefinitionRequest) (string, bool, error) {
+	switch request.Kind {
+	case types.IndexDefinition:
+		f, ok, err := in.object(ctx, request.Object)
+		if err != nil || !ok || f.index == nil {
+			return "", false, err
+		}
+		text, err := in.indexDefinition(ctx, f, int(request.Column), request.Pretty)
+		return text, err == nil, err
+	case types.ViewDefinition:
+		f, ok, err := in.object(ctx, request.Object)
+		if err != nil || !ok {
+			return "", false, err
+		}
+		v, isView := f.relation.(*catalog.View)
+		if t, ok := f.relation.(*catalog.Table); ok && t.Query != "" {
+			v, isView = &catalog.View{Header: t.Header, Query: t.Query}, true
+			for _, c := range t.VisibleColumns() {
+				v.Columns = append(v.Columns, *c)
+			}
+		}
+		if !isView {
+			return "", false, nil
+		}
+		text, err := in.viewDefinition(ctx, v, request.Pretty)
+		return text, err == nil, err
+	case types.ConstraintDefinition:
+		c, ok, err := in.constraint(ctx, request.Object)
+		if err != nil || !ok {
+			return "", false, err
+		}
+		text, err := in.constraintDefinition(ctx, c, request.Pretty)
+		return text, err == nil, err
+	case types.StatisticsDefinition, types.StatisticsColumnsDefinition:
+		return in.statisticsDefinition(ctx, request)
+	case types.FunctionArguments, types.FunctionIdentity, types.FunctionResult:
+		f, err := in.userFunction(ctx, request.Object)
+		if err != nil || f == nil {
+			return "", false, err
+		}
+		if request.Kind == types.FunctionResult {
+			return f.Result(func(t *types.T) string { return in.parameterTypeName(ctx, t) }), true, nil
+		}
+		text, err := in.functionArguments(ctx, f, request.Kind == types.FunctionIdentity)
+		return text, err == nil, err
+	}
+	return "", false, nil
+}
+
+// statisticsDefinition prints the CREATE STATISTICS statement of a statistics object, or only its columns.
+func (in *Inspector) statisticsDefinition(ctx context.Context, request types.DefinitionRequest) (string, bool, error) {
+	x := in.session.Catalog()
+	relations, err := x.Relations(ctx)
+	if err != nil {
+		return "", false, err
+	}
+	for _, r := range relations {
+		t, ok := r.(*catalog.Table)
+		if !ok {
+			continue
+		}
+		i := slices.IndexFunc(t.Statistics, func(o catalog.StatisticsObject) bool {
+			return o.OID == catalog.ID(request.Object)
+		})
+		if i < 0 {
+			continue
+		}
+		o := &t.Statistics[i]
+		columns := columnNames(t, o.Columns)
+		if request.Kind == types.StatisticsColumnsDefinition {
+			return columns, true, nil
+		}
+		table, err := in.relationName(ctx, classObject{relation: t})
+		if err != nil {
+			return "", false, err
+		}
+		schema, err := x.SchemaByID(ctx, t.Schema)
+		if err != nil {
+			return "", false, err
+		}
+		kinds := schemachange.StatisticsKinds(o)
+		if kinds != "" {
+			kinds = " (" + kinds + ")"
+		}
+		return fmt.Sprintf("CREATE STATISTICS %s.%s%s ON %s FROM %s", types.QuoteIdentifier(schema.Name),
+			types.QuoteIdentifier(o.Name), kinds, columns, table), true, nil
+	}
+	return "", false, nil
+}
+
+func columnNames(t *catalog.Table, ids []catalog.ColumnID) string {
+	names := make([]string, len(ids))
+	for i, id := range ids {
+		if c := t.Column(id); c != nil {
+			names[i] = types.QuoteIdentifier(c.Name)
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+func keyColumns(x *catalog.Index) []catalog.ColumnID {
+	ids := make([]catalog.ColumnID, len(x.Columns))
+	for i, c := range x.Columns {
+		ids[i] = c.Column
+	}
+	return ids
+}
+
+func (in *Inspector) indexDefinition(ctx context.Context, f classObject, column int, pretty bool) (string, error) {
+	t, x := f.relation.(*catalog.Table), f.index
+	if column > 0 {
+		all := append(keyColumns(x), x.Stored...)
+		if column > len(all) {
+			return "", nil
+		}
+		return in.indexColumn(ctx, t, all[column-1], pretty)
+	}
+	table, err := in.qualifiedName(ctx, classObject{relation: t})
+	if pretty {
+		table, err = in.relationName(ctx, classObject{relation: t})
+	}
+	if err != nil {
+		return "", err
+	}
+	var b strings.Builder
+	b.WriteString("CREATE ")
+	if x.Unique || x.Deferrable {
+		b.WriteString("UNIQUE ")
+	}
+	fmt.Fprintf(&b, "INDEX %s ON %s USING btree (", types.QuoteIdentifier(x.Name), table)
+	for i, c := range x.Columns {
+		if i > 0 {
+			b.WriteString(", ")
+		}
+		text, err := in.indexColumn(ctx, t, c.Column, pretty)
+		if err != nil {
+			return "", err
+		}
+		b.WriteString(text + c.Options())
+	}
+	b.WriteByte(')')
+	if len(x.Stored) > 0 {
+		b.WriteString(" INCLUDE (" + columnNames(t, x.Stored) + ")")
+	}
+	if x.NullsNotDistinct {
+		b.WriteString(" NULLS NOT DISTINCT")
+	}
+	if len(x.Parameters) > 0 {
+		settings := make([]string, len(x.Parameters))
+		for i, setting := range x.Parameters {
+			name, value, _ := strings.Cut(setting, "=")
+			if types.QuoteIdentifier(value) != value {
+				value = "'" + value + "'" // A validated value contains no quotes.
+			}
+			settings[i] = name + "=" + value
+		}
+		b.WriteString(" WITH (" + strings.Join(settings, ", ") + ")")
+	}
+	if x.Predicate != 0 {
+		text, err := in.deparsed(ctx, t.Column(x.Predicate).Computed, t, pretty)
+		if err != nil {
+			return "", err
+		}
+		b.WriteString(" WHERE " + text)
+	}
+	return b.String(), nil
+}
+
+// indexColumn prints an index column or expression as it appears in CREATE INDEX.
+func (in *Inspector) indexColumn(
+	ctx context.Context, t *catalog.Table, id catalog.ColumnID, pretty bool,
+) (string, error) {
+	c := t.Column(id)
+	if c.Computed == "" {
+		return types.QuoteIdentifier(c.Name), nil
+	}
+	return in.deparsedBy(ctx, bind.DeparseIndexKey, c.Computed, t, pretty)
+}
+
+func (in *Inspector) constraintDefinition(ctx context.Context, c constraint, pretty bool) (string, error) {
+	switch {
+	case c.index != nil:
+		text := "UNIQUE "
+		if c.index.Primary {
+			text = "PRIMARY KEY "
+		}
+		if c.index.NullsNotDistinct {
+			text += "NULLS NOT DISTINCT "
+		}
+		text += "(" + columnNames(c.table, keyColumns(c.index)) + ")"
+		if len(c.index.Stored) > 0 {
+			text += " INCLUDE (" + columnNames(c.table, c.index.Stored) + ")"
+		}
+		return text + whenChecked(c.index.Deferrable, c.index.InitiallyDeferred), nil
+	case c.check != nil:
+		expr, err := in.deparsed(ctx, c.check.Expr, c.table, pretty)
+		if err != nil {
+			return "", err
+		}
+		text := "CHECK (" + expr + ")"
+		if c.check.NotValid {
+			text += " NOT VALID"
+		}
+		return text, nil
+	case c.foreign != nil:
+		return in.foreignKeyDefinition(ctx, c)
+	}
+	return "", nil
+}
+
+var actionNames = [...]string{
+	catalog.NoAction: "", catalog.Restrict: "RESTRICT", catalog.Cascade: "CASCADE", catalog.SetNull: "SET NULL",
+	catalog.SetDefault: "SET DEFAULT",
+}
+
+func whenChecked(deferrable, initiallyDeferred bool) string {
+	text := ""
+	if deferrable {
+		text = " DEFERRABLE"
+	}
+	if initiallyDeferred {
+		text += " INITIALLY DEFERRED"
+	}
+	return text
+}
+
+func (in *Inspector) foreignKeyDefinition(ctx context.Context, c constraint) (string, error) {
+	k := c.foreign
+	referenced, err := in.session.Catalog().TableByID(ctx, k.ReferencedTable)
+	if err != nil {
+		return "", err
+	}
+	name, err := in.relationName(ctx, classObject{relation: referenced})
+	if err != nil {
+		return "", err
+	}
+	text := "FOREIGN KEY (" + columnNames(c.table, k.Columns) + ") REFERENCES " + name + "(" +
+		columnNames(referenced, k.ReferencedColumns) + ")"
+	if k.MatchFull {
+		text += " MATCH FULL"
+	}
+	if a := actionNames[k.OnUpdate]; a != "" {
+		text += " ON UPDATE " + a
+	}
+	if a := actionNames[k.OnDelete]; a != "" {
+		text += " ON DELETE " + a
+	}
+	text += whenChecked(k.Deferrable, k.InitiallyDeferred)
+	if k.NotValid {
+		text += " NOT VALID"
+	}
+	return text, nil
+}
+
+func (in *Inspector) viewDefinition(ctx context.Context, v *catalog.View, pretty bool) (string, error) {
+	list, err := postgres.ParseStored(v.Query)
+	if err != nil || len(list) != 1 {
+		return v.Query, nil
+	}
+	q, ok := list[0].AST.(parser.Query)
+	if !ok {
+		return v.Query, nil
+	}
+	columns := make([]string, len(v.Columns))
+	for i := range v.Columns {
+		columns[i] = v.Columns[i].Name
+	}
+	text, err := in.deparsedQuery(ctx, q, columns, pretty)
+	if err != nil {
+		return storedUnlessTransient(v.Query+";", err)
+	}
+	return text, nil
+}

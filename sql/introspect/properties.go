@@ -1,0 +1,139 @@
+package introspect
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// Comment implements obj_description, col_description and shobj_description. If system is empty, it tries each system
+// catalog in turn.
+func (in *Inspector) Comment(ctx context.Context, system string, object types.OID, column int32) (string, bool, error) {
+	x := in.session.Catalog()
+	text := ""
+	if system == "" {
+		for _, system := range []string{"pg_class", "pg_namespace", "pg_constraint", "pg_proc", "pg_operator"} {
+			if text, ok, err := in.Comment(ctx, system, object, 0); ok || err != nil {
+				return text, ok, err
+			}
+		}
+		return "", false, nil
+	}
+	switch system {
+	case "pg_class":
+		f, ok, err := in.object(ctx, object)
+		if err != nil || !ok {
+			return "", false, err
+		}
+		switch columns := attributesOf(f.relation); {
+		case f.index != nil:
+			text = f.index.Comment
+		case column == 0:
+			text = f.relation.Head().Comment
+		case column > 0 && int(column) <= len(columns) && !columns[column-1].Dropped:
+			text = columns[column-1].Comment
+		}
+	case "pg_namespace":
+		d, err := x.SchemaByID(ctx, catalog.ID(object))
+		if err != nil || d == nil {
+			return "", false, err
+		}
+		text = d.Comment
+	case "pg_database", "pg_authid":
+		d, err := in.sharedObject(ctx, object)
+		if err != nil || d == nil {
+			return "", false, err
+		}
+		text = d.Head().Comment
+	case "pg_constraint":
+		c, ok, err := in.constraint(ctx, object)
+		if err != nil || !ok {
+			return "", false, err
+		}
+		text = c.comment()
+	case "pg_type":
+		r, err := x.Unlocked().RelationByID(ctx, catalog.ID(object))
+		if err != nil {
+			return "", false, err
+		}
+		if t, ok := r.(*catalog.Type); ok {
+			text = t.Comment
+		}
+	case "pg_proc":
+		if f, ok := types.FunctionByOID(object); ok {
+			text = f.Description
+		} else if f, err := in.userFunction(ctx, object); err != nil {
+			return "", false, err
+		} else if f != nil {
+			text = f.Comment
+		}
+	case "pg_operator":
+		if f, ok := types.OperatorByOID(object); ok {
+			text = f.Description
+		}
+	}
+	return text, text != "", nil
+}
+
+// attributesOf returns the columns of a table or view in the order of their attribute numbers.
+func attributesOf(r catalog.Relation) (columns []*catalog.Column) {
+	switch r := r.(type) {
+	case *catalog.Table:
+		return r.Attributes()
+	case *catalog.View:
+		for i := range r.Columns {
+			columns = append(columns, &r.Columns[i])
+		}
+	}
+	return columns
+}
+
+// SerialSequence implements pg_get_serial_sequence.
+func (in *Inspector) SerialSequence(ctx context.Context, table, column string) (string, bool, error) {
+	oid, ok, err := in.ObjectByName(ctx, types.Regclass, table)
+	if err != nil {
+		return "", false, err
+	}
+	var r catalog.Relation
+	if ok {
+		if r, err = in.session.Catalog().Unlocked().RelationByID(ctx, catalog.ID(oid)); err != nil {
+			return "", false, err
+		}
+	}
+	if r == nil {
+		return "", false, pgerror.Newf(pgerror.UndefinedTable, "relation \"%s\" does not exist", table)
+	}
+	t, ok := r.(*catalog.Table)
+	if !ok {
+		return "", false, nil // Only the columns of tables own sequences.
+	}
+	c := t.ColumnNamed(column)
+	if c == nil {
+		return "", false, catalog.UndefinedColumn(t, column)
+	}
+	if c.OwnedSequence == 0 {
+		return "", false, nil
+	}
+	q, err := in.session.Catalog().Unlocked().RelationByID(ctx, c.OwnedSequence)
+	if err != nil || q == nil {
+		return "", false, err
+	}
+	name, err := in.qualifiedName(ctx, classObject{relation: q})
+	return name, err == nil, err
+}
+
+// RelationSize implements pg_relation_size and the related functions. It returns 0 for every existing relation, because
+// sizes are tracked only per range.
+func (in *Inspector) RelationSize(ctx context.Context, relation types.OID, _ types.SizePart) (int64, bool, error) {
+	_, ok, err := in.object(ctx, relation)
+	return 0, ok, err
+}
+
+// DatabaseSize implements pg_database_size. Like RelationSize, it returns 0.
+func (in *Inspector) DatabaseSize(ctx context.Context, database types.OID) (int64, bool, error) {
+	d, err := in.sharedObject(ctx, database)
+	_, ok := d.(*catalog.Database)
+	return 0, ok, err
+}

@@ -1,0 +1,111 @@
+package sql
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/parser/mysql"
+	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/settings"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
+)
+
+// dialect says how SQL text is parsed. The zero value is PostgreSQL's dialect.
+type dialect struct {
+	mysql bool
+	mode  mysqltypes.Mode
+}
+
+// dialect returns the dialect in which the session currently parses statements.
+func (m *mysqlSession) dialect() dialect {
+	v := m.session.settings.current
+	if !v.MySQL {
+		return dialect{}
+	}
+	mode := m.variables.mode
+	// Drivers reject a server that reports standard_conforming_strings = off. It is therefore reported only to clients
+	// that ask for it, and to psql, which needs it to find the end of a statement.
+	if mode&mysqltypes.NoBackslashEscapes == 0 && (v.BackslashEscapes || v.ApplicationName == "psql") {
+		mode |= mysqltypes.EscapesKnown
+	}
+	return dialect{true, mode}
+}
+
+// asksForBackslashes reports whether an assignment turns standard_conforming_strings off, which only MySQL mode allows.
+func asksForBackslashes(g *settings.Parameter, text string) bool {
+	on, ok := settings.ParseBool(text)
+	return g.Name == "standard_conforming_strings" && ok && !on
+}
+
+// keyPrefix returns the prefix of the dialect's keys in the statement cache. No query string or fingerprint begins with
+// such a prefix.
+func (d dialect) keyPrefix() string {
+	if !d.mysql {
+		return ""
+	}
+	return string([]byte{0, 'm', byte(d.mode), byte(d.mode >> 8)})
+}
+
+// grammar returns the dialect's parser.
+func (d dialect) grammar() parser.Grammar {
+	if d.mysql {
+		return mysql.Grammar(d.mode)
+	}
+	return postgres.Grammar
+}
+
+// parse parses a query string in the session's dialect. The syntax trees of a large one are charged to the session
+// until the end of the protocol message.
+func (s *Session) parse(text string) ([]parser.Statement, error) {
+	d := s.mysql.dialect()
+	if len(text) <= parser.SmallText {
+		if d.mysql {
+			return s.mysql.parser.Parse(text, d.mode) // Creating a parser takes longer than running it.
+		}
+		return postgres.Parse(text)
+	}
+	list, err := d.grammar().ParseWithin(s.types.Ctx, s.memory, text)
+	if err != nil {
+		return nil, err
+	}
+	return list, s.account.Resize(&s.frame.queryBytes, d.grammar().TreeBytes(text)+int64(len(list))*statementBytes)
+}
+
+// scan computes the fingerprint of a query string and finds its literals.
+func (s *Session) scan(text string) {
+	if d := s.mysql.dialect(); d.mysql {
+		mysql.Scan(&s.frame.literals, d.keyPrefix(), text, d.mode)
+		return
+	}
+	s.frame.literals.Scan(text)
+}
+
+var settingDialect = regexp.MustCompile(`^(?i)SET\s+(SESSION\s+)?dialect\s*(=|TO)\s*['"]?\w+['"]?\s*;`)
+
+// dialectSwitch returns the length of the SET dialect statement at the start of a query string, if more text follows
+// it. Otherwise it returns 0.
+func dialectSwitch(text string) int {
+	own := strings.TrimLeft(text, " \t\r\n")
+	if len(own) < 3 || !strings.EqualFold(own[:3], "SET") {
+		return 0
+	}
+	if n := len(settingDialect.FindString(own)); n > 0 && strings.TrimSpace(own[n:]) != "" {
+		return len(text) - len(own) + n
+	}
+	return 0
+}
+
+// redact returns a statement in a form that is safe to log.
+func (d dialect) redact(text string) string {
+	if d.mysql {
+		return postgres.BeforeQuotes(text)
+	}
+	return postgres.Redact(text)
+}
+
+// standardStrings returns the value of standard_conforming_strings that is reported to the client.
+func (d dialect) standardStrings() bool { return d.mode&mysqltypes.EscapesKnown == 0 }
+
+// mysqlGrammar returns the parser for stored SQL that was written in MySQL's dialect.
+func mysqlGrammar() parser.Grammar { return mysql.Grammar(0) }

@@ -1,0 +1,149 @@
+package sql
+
+import (
+	"context"
+	"net/netip"
+	"runtime"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/introspect"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/settings"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// sessionFunctions is the session as built-in functions and system views see it. Keeping these methods apart leaves
+// Session with the API that a connection uses.
+type sessionFunctions struct {
+	*Session
+	*introspect.Inspector
+	mysqlFunctions
+}
+
+var (
+	_ types.SessionFunctions = (*sessionFunctions)(nil)
+	_ catalog.SessionState   = (*sessionFunctions)(nil)
+)
+
+// inspectedSession implements introspect.Session.
+type inspectedSession struct{ s *Session }
+
+func (i inspectedSession) Catalog() *catalog.Transaction {
+	i.s.ensureTxn()
+	return i.s.tx.catalog
+}
+
+func (i inspectedSession) BindContext(ctx context.Context, r catalog.Resolver) *bind.Context {
+	return i.s.planContext(ctx, r, "", nil)
+}
+
+func (i inspectedSession) ParseExpression(text string) (parser.Expression, error) {
+	return i.s.parseExpression(text)
+}
+
+// sequence returns the sequence with the given OID, without locking it.
+
+// Setting implements types.SessionFunctions.
+func (s *sessionFunctions) Setting(_ context.Context, name string) (string, bool) {
+	g, err := s.settings.find(name)
+	if err != nil {
+		return "", false
+	}
+	return s.show(g), true
+}
+
+// SetSetting implements types.SessionFunctions.
+func (s *sessionFunctions) SetSetting(_ context.Context, name string, value types.Datum, local bool) (string, error) {
+	g, err := settings.FindForAssignment(name)
+	if err != nil {
+		return "", err
+	}
+	if value.Null {
+		err := s.resetSetting(g, local)
+		return s.show(g), err
+	}
+	return s.assign(g, value.S, local)
+}
+
+// CurrentDatabase implements types.SessionFunctions.
+func (s *sessionFunctions) CurrentDatabase() string { return s.request.Database }
+
+// SearchPath implements types.SessionFunctions.
+func (s *sessionFunctions) SearchPath(ctx context.Context, withImplicit bool) ([]string, error) {
+	s.ensureTxn()
+	schemas, err := s.tx.catalog.SearchPath(ctx)
+	if err != nil {
+		return nil, err
+	}
+	list := make([]string, 0, len(schemas))
+	if awaited, err := s.tx.catalog.AwaitsTemporarySchema(ctx); err != nil {
+		return nil, err
+	} else if awaited {
+		list = append(list, catalog.TemporarySchemaAlias)
+	}
+	for _, schema := range schemas {
+		if !withImplicit &&
+			(schema.Name == catalog.PgCatalogSchemaName &&
+				!slices.Contains(s.settings.current.SearchPath, catalog.PgCatalogSchemaName) || schema.IsTemporary() &&
+				!slices.Contains(s.settings.current.SearchPath, catalog.TemporarySchemaAlias)) {
+			continue
+		}
+		list = append(list, schema.Name)
+	}
+	return list, nil
+}
+
+// BackendPID implements types.SessionFunctions.
+func (s *sessionFunctions) BackendPID() int32 { return s.pid }
+
+// Version implements types.SessionFunctions.
+func (s *sessionFunctions) Version() string {
+	return "PostgreSQL " + PostgresVersion + " (Cairn " + s.server.config.Version + ") on " + runtime.GOARCH + "-" +
+		runtime.GOOS + ", compiled by " + runtime.Version() + ", 64-bit"
+}
+
+// FollowerReadTimestamp implements types.SessionFunctions.
+func (s *sessionFunctions) FollowerReadTimestamp(statement int64) int64 {
+	if s.server.config.FollowerReadAge == nil {
+		return statement - 1 // AS OF SYSTEM TIME requires a time in the past.
+	}
+	return statement - s.server.config.FollowerReadAge().Microseconds()
+}
+
+// ServerStartTime implements types.SessionFunctions.
+func (s *sessionFunctions) ServerStartTime() int64 { return s.server.started }
+
+// SettingsLoadTime implements types.SessionFunctions.
+func (s *sessionFunctions) SettingsLoadTime() int64 { return s.server.started }
+
+// ClientAddress implements types.SessionFunctions.
+func (s *sessionFunctions) ClientAddress() netip.AddrPort { return s.request.ClientAddress }
+
+// ServerAddress implements types.SessionFunctions.
+func (s *sessionFunctions) ServerAddress() netip.AddrPort { return s.request.ServerAddress }
+
+// CurrentQuery implements types.SessionFunctions.
+func (s *sessionFunctions) CurrentQuery() string { return s.frame.query }
+
+// TransactionID implements types.SessionFunctions.
+func (s *sessionFunctions) TransactionID(context.Context) (uint64, error) {
+	s.ensureTxn()
+	if s.tx.xid == 0 {
+		// The counter increases on each node, and the node ID in the low bits makes the value unique in the cluster.
+		s.tx.xid = (uint64(s.server.started)>>20+s.server.xids.Add(1))<<11 | uint64(s.server.config.Node)&0x7ff
+	}
+	return s.tx.xid, nil
+}
+
+// TransactionIDIfAssigned implements types.SessionFunctions.
+func (s *sessionFunctions) TransactionIDIfAssigned(context.Context) (uint64, bool, error) {
+	return s.tx.xid, s.tx.xid != 0, nil
+}
+
+// Notice implements types.SessionFunctions.
+func (s *sessionFunctions) Notice(severity, code, message string) {
+	s.notice(severity, pgerror.New(code, message))
+}

@@ -1,0 +1,85 @@
+package sql
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/settings"
+)
+
+// Settings implements catalog.SessionState. It returns the rows of pg_settings.
+func (s *sessionFunctions) Settings() []catalog.Setting {
+	list := make([]catalog.Setting, 0, len(settings.All()))
+	for _, g := range settings.All() {
+		if g.Hidden {
+			continue
+		}
+		source := "default"
+		if v := s.settings.current.Get(g); v != g.Default {
+			source = "session"
+			if s.settings.initial != nil && v == s.settings.initial.Get(g) {
+				source = "client"
+			}
+		}
+		list = append(list, catalog.Setting{
+			Name: g.Name, Value: g.WithoutUnit(s.show(g)), Unit: g.Unit, Category: g.Category,
+			Description: g.Description, Context: g.Context, VarType: g.Kind, Source: source,
+			Default: g.WithoutUnit(g.Default),
+		})
+	}
+	return list
+}
+
+// Cursors implements catalog.SessionState.
+func (s *sessionFunctions) Cursors() []catalog.Cursor {
+	var list []catalog.Cursor
+	for _, p := range s.portals.byName {
+		c := catalog.Cursor{Name: p.name, Statement: p.prepared.text, Created: p.created}
+		if p.cursor != nil {
+			c.Hold, c.Binary, c.Scrollable = p.cursor.hold, p.cursor.binary, !p.cursor.noScroll
+		}
+		list = append(list, c)
+	}
+	slices.SortFunc(list, func(a, b catalog.Cursor) int { return strings.Compare(a.Name, b.Name) })
+	return list
+}
+
+// PreparedStatements implements catalog.SessionState.
+func (s *sessionFunctions) PreparedStatements() []catalog.PreparedStatement {
+	var list []catalog.PreparedStatement
+	for name, p := range s.prepared.byName {
+		if name == "" {
+			continue
+		}
+		one := catalog.PreparedStatement{Name: name, Statement: p.text, Prepared: p.created, FromSQL: p.fromSQL,
+			GenericPlans: p.genericRuns, CustomPlans: p.customRuns}
+		for _, t := range p.parameters {
+			one.Parameters = append(one.Parameters, t.OID)
+		}
+		list = append(list, one)
+	}
+	slices.SortFunc(list, func(a, b catalog.PreparedStatement) int { return strings.Compare(a.Name, b.Name) })
+	return list
+}
+
+// Activity implements catalog.SessionState. It returns the rows of pg_stat_activity for all nodes.
+func (s *sessionFunctions) Activity(ctx context.Context) []catalog.Activity {
+	sessions := s.server.lockSnapshot(ctx).sessions
+	rights := s.observerRights(ctx)
+	for i := range sessions {
+		hideActivity(rights, &sessions[i])
+	}
+	return sessions
+}
+
+// Locks implements catalog.SessionState. It returns the rows of pg_locks for all nodes.
+func (s *sessionFunctions) Locks(ctx context.Context) []catalog.Lock {
+	return s.server.lockSnapshot(ctx).rows()
+}
+
+// BlockingPIDs implements types.SessionFunctions.
+func (s *sessionFunctions) BlockingPIDs(ctx context.Context, pid int32) ([]int32, error) {
+	return s.server.lockSnapshot(ctx).blocking(pid), nil
+}

@@ -1,0 +1,214 @@
+package settings
+
+import (
+	_ "embed"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// settingsText describes PostgreSQL's parameters, one per line. Their effects in Cairn are defined by installHooks and
+// onlyValues.
+//
+//go:embed settings.tsv
+var settingsText string
+
+// Parameter describes a run-time parameter. Callers must not modify it.
+type Parameter struct {
+	Name        string // spelled as in SHOW and pg_settings
+	Default     string // as SHOW prints it
+	Unit        string // "ms", "s", "min", "B", "kB", "8kB", or "" for none
+	Category    string
+	Description string
+	Context     string // who may change it: "user", "superuser", "internal", "postmaster", and so on
+	Kind        string // "bool", "integer", "real", "enum" or "string"
+	minimum     string
+	maximum     string
+	choices     []string // the values of an enum
+	// reported is set if the client is sent a ParameterStatus message for each change.
+	reported bool
+	// Hidden parameters are omitted from SHOW ALL and pg_settings.
+	Hidden bool
+	// only lists the accepted values, if other valid values would require behavior that Cairn lacks.
+	only []string
+	// read converts a value to its canonical form. If it is nil, Kind determines the conversion.
+	read func(text string) (string, error)
+	// apply stores the parsed value in its field of Values. It is nil if there is no such field.
+	apply func(v *Values, value string)
+}
+
+// byName holds all built-in parameters by lower-case name, and sorted holds them in the order of their names.
+var (
+	byName = make(map[string]*Parameter)
+	sorted []*Parameter
+)
+
+// Reported lists the parameters for which PostgreSQL 15 sends ParameterStatus messages, in its order.
+var Reported = []string{
+	"application_name", "client_encoding", "DateStyle", "default_transaction_read_only", "in_hot_standby",
+	"integer_datetimes", "IntervalStyle", "is_superuser", "server_encoding", "server_version", "session_authorization",
+	"standard_conforming_strings", "TimeZone",
+}
+
+// onlyValues lists the accepted values of parameters whose other values would require behavior that Cairn lacks.
+var onlyValues = map[string][]string{
+	"backslash_quote":             {"safe_encoding", "on"},
+	"default_with_oids":           {"off"},
+	"track_activities":            {"on"},
+	"track_counts":                {"on"},
+	"array_nulls":                 {"on"},
+	"transform_null_equals":       {"off"},
+	"standard_conforming_strings": {"on"},
+	"quote_all_identifiers":       {"off"},
+	"default_table_access_method": {"heap"},
+	"default_tablespace":          {"", "pg_default"},
+	"temp_tablespaces":            {"", "pg_default"},
+	"session_replication_role":    {"origin", "local"},
+	"allow_system_table_mods":     {"off"},
+	"password_encryption":         {"scram-sha-256"},
+	"lc_monetary":                 {"C", "POSIX"},
+	"lc_numeric":                  {"C", "POSIX"},
+	"lc_time":                     {"C", "POSIX"},
+	"local_preload_libraries":     {""},
+	"session_preload_libraries":   {""},
+	"timezone_abbreviations":      {"Default"},
+}
+
+func init() {
+	for line := range strings.Lines(settingsText) {
+		if line[0] == '#' {
+			continue
+		}
+		f := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
+		p := &Parameter{
+			Name: f[0], Default: f[1], Unit: f[2], Category: f[3], Description: f[4], Context: f[5], Kind: f[6],
+			minimum: f[7], maximum: f[8],
+		}
+		if f[9] != "" {
+			p.choices = strings.Split(f[9], ",")
+		}
+		sorted = append(sorted, p)
+	}
+	user := func(name, standard, kind string) *Parameter {
+		return &Parameter{
+			Name: name, Default: standard, Category: "Client Connection Defaults / Statement Behavior",
+			Context: "user", Kind: kind, Hidden: true,
+		}
+	}
+	sorted = append(sorted, user("is_superuser", "off", "bool"), user("session_authorization", "", "string"),
+		user("role", "none", "string"), user("seed", "", "real"))
+	sorted[len(sorted)-4].Context = "internal"
+	sorted = append(sorted, user("default_with_oids", "off", "bool"))
+	sorted = append(sorted, &Parameter{
+		Name: "results_buffer_size", Default: "64", Unit: "kB",
+		Category: "Client Connection Defaults / Statement Behavior",
+		Description: "Sets how much of a result is buffered before it is sent. Until then the server can retry the " +
+			"statement transparently.",
+		Context: "user", Kind: "integer", minimum: "16", maximum: "1024", Hidden: true,
+	})
+	sorted = append(sorted, &Parameter{
+		Name: catalog.DialectSetting, Default: catalog.Dialects[0],
+		Category:    "Client Connection Defaults / Statement Behavior",
+		Description: "Sets the SQL dialect in which statements are parsed.", Context: "user", Kind: "enum",
+		choices: catalog.Dialects, Hidden: true,
+	})
+	for _, threshold := range [][3]string{
+		{"similarity", "0.3", "%"}, {"word_similarity", "0.6", "<%"}, {"strict_word_similarity", "0.5", "<<%"},
+	} {
+		sorted = append(sorted, &Parameter{
+			Name: "pg_trgm." + threshold[0] + "_threshold", Default: threshold[1], Category: "Customized Options",
+			Description: "Sets the threshold used by the " + threshold[2] + " operator.", Context: "user", Kind: "real",
+			minimum: "0", maximum: "1",
+		})
+	}
+	slices.SortFunc(sorted, func(a, b *Parameter) int {
+		return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name))
+	})
+	for _, p := range sorted {
+		p.only = onlyValues[p.Name]
+		p.reported = slices.Contains(Reported, p.Name)
+		byName[strings.ToLower(p.Name)] = p
+	}
+	installHooks()
+	for _, p := range sorted {
+		if p.Kind == "integer" && p.Unit != "" {
+			if n, err := strconv.ParseInt(p.Default, 10, 64); err == nil {
+				p.Default = formatUnits(n, p.Unit)
+			}
+		}
+		if p.Kind == "real" && p.Unit != "" {
+			if v, err := p.readNumber(p.Default); err == nil {
+				p.Default = formatReal(v, p.Unit)
+			}
+		}
+	}
+}
+
+// Find returns a built-in parameter by its case-insensitive name, or error 42704 if there is none.
+func Find(name string) (*Parameter, error) {
+	if p, ok := byName[name]; ok {
+		return p, nil
+	}
+	if p, ok := byName[strings.ToLower(name)]; ok {
+		return p, nil
+	}
+	if strings.EqualFold(name, catalog.GCTTLSetting) {
+		return nil, pgerror.Newf(pgerror.CantChangeRuntimeParam, "parameter \"%s\" can only be set for a database",
+			catalog.GCTTLSetting).
+			WithHint("Use ALTER DATABASE name SET gc_ttl = '4h'.")
+	}
+	return nil, pgerror.Newf(pgerror.UndefinedObject, "unrecognized configuration parameter \"%s\"", name)
+}
+
+// IsCustom reports whether a name is that of a custom parameter, such as "app.user", which has two or more parts.
+func IsCustom(name string) bool { return strings.Contains(name, ".") }
+
+var customSettingName = regexp.MustCompile(
+	`^([A-Za-z_[:^ascii:]][\w$[:^ascii:]]*\.)+[A-Za-z_[:^ascii:]][\w$[:^ascii:]]*$`)
+
+// FindForAssignment is like Find, but also accepts any valid name of a custom parameter, because assigning a value
+// creates one.
+func FindForAssignment(name string) (*Parameter, error) {
+	p, err := Find(name)
+	switch {
+	case err == nil || !IsCustom(name):
+		return p, err
+	case !customSettingName.MatchString(name):
+		return nil, pgerror.Newf(pgerror.InvalidName, "invalid configuration parameter name \"%s\"", name).
+			WithDetail("Custom parameter names must be two or more simple identifiers separated by dots.")
+	}
+	return Custom(name), nil
+}
+
+// Settable returns error 55P02 if a session cannot change the parameter.
+func (p *Parameter) Settable() error {
+	switch p.Context {
+	case "internal":
+		return pgerror.Newf(pgerror.CantChangeRuntimeParam, "parameter \"%s\" cannot be changed", p.Name)
+	case "postmaster":
+		return pgerror.Newf(pgerror.CantChangeRuntimeParam,
+			"parameter \"%s\" cannot be changed without restarting the server", p.Name)
+	case "sighup":
+		return pgerror.Newf(pgerror.CantChangeRuntimeParam, "parameter \"%s\" cannot be changed now", p.Name)
+	case "backend", "superuser-backend":
+		return pgerror.Newf(pgerror.CantChangeRuntimeParam,
+			"parameter \"%s\" cannot be set after connection start", p.Name)
+	}
+	return nil
+}
+
+// NamesRole reports whether the parameter is that of SET ROLE or SET SESSION AUTHORIZATION.
+func (p *Parameter) NamesRole() bool { return p.Name == "role" || p.Name == "session_authorization" }
+
+// Custom returns a custom parameter with the given name. Its values are strings, and any user may set it.
+func Custom(name string) *Parameter { return &Parameter{Name: name, Kind: "string", Context: "user"} }
+
+// Builtin returns the built-in parameter with the given lower-case name, which must exist.
+func Builtin(name string) *Parameter { return byName[name] }
+
+// All returns the built-in parameters in the order of their names. The caller must not modify the slice.
+func All() []*Parameter { return sorted }

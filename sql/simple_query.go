@@ -1,0 +1,165 @@
+package sql
+
+import (
+	"cmp"
+	"context"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/cairndb/cairn/sql/plan"
+)
+
+// Query handles a Query message of the simple protocol. Consecutive statements outside a transaction block form one
+// implicit transaction.
+func (s *Session) Query(text string) error {
+	s.frame.preparing = 0
+	ctx := s.beginRequest(text)
+	defer s.endRequest()
+	s.prepared.remove("")
+	err := s.catchPanic(func() error {
+		s.startBoundQueries(ctx, s.portals.byName[""])
+		return s.runQueryString(ctx, text)
+	})
+	if err == nil {
+		return nil
+	}
+	return s.failStatement(s.statementError(ctx, err))
+}
+
+// runQueryString runs all statements of a query string. If a statement changes the dialect, the rest of the string is
+// parsed in the new one.
+func (s *Session) runQueryString(ctx context.Context, text string) error {
+	for {
+		part := text
+		if n := dialectSwitch(text); n > 0 {
+			part = text[:n]
+		}
+		end, err := s.runInDialect(ctx, part)
+		if err != nil || end == len(text) {
+			return err
+		}
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		// The padding keeps error positions relative to the original string.
+		text = strings.Repeat(" ", utf8.RuneCountInString(text[:end])) + text[end:]
+		s.frame.query = text
+		s.activity.restartTimeout(s.settings.current.StatementTimeout)
+	}
+}
+
+// runInDialect runs the statements of a query string until the dialect changes, and returns the offset of the first
+// statement that it did not run.
+func (s *Session) runInDialect(ctx context.Context, text string) (end int, _ error) {
+	list, err := s.simpleStatements(text)
+	if err != nil {
+		return 0, err
+	}
+	if len(list) == 0 {
+		if err := s.endImplicit(ctx); err != nil {
+			return 0, err
+		}
+		s.client.Empty()
+	} else {
+		s.ClosePortal(nil) // The statements replace the unnamed portal.
+	}
+	for begin := 0; begin < len(list); {
+		if begin > 0 {
+			s.activity.restartTimeout(s.settings.current.StatementTimeout)
+		}
+		if begin > 0 && s.mysql.active() {
+			if s.types.StatementTime = s.server.now(); s.tx.state == idle {
+				s.types.TransactionTime = s.types.StatementTime
+			}
+		}
+		if list[begin].dialect != s.mysql.dialect() {
+			return list[begin].statement.Offset, nil
+		}
+		n, err := s.runRetryUnit(ctx, list[begin:], len(list) > 1 && !s.mysql.active())
+		if err != nil {
+			return 0, err
+		}
+		begin += n
+	}
+	return len(text), nil
+}
+
+// runRetryUnit runs the leading statements of list that fail and are retried together: all up to the end of an implicit
+// transaction, or one statement of a transaction block. It returns their number. several says whether their query
+// string has more than one statement.
+func (s *Session) runRetryUnit(ctx context.Context, list []*prepared, several bool) (n int, err error) {
+	if s.mysql.active() {
+		list = list[:1]
+		if err := s.mysql.beforeStatement(ctx, list[0]); err != nil {
+			return 0, err
+		}
+	}
+	timed := 0 // the statement whose timeout is running; retrying that statement does not restart it
+	err = s.withTransactionRetry(ctx, func() error {
+		for n = 0; ; {
+			if n > 0 {
+				s.types.StatementTime = s.server.now()
+			}
+			if n != timed {
+				timed = n
+				s.activity.restartTimeout(s.settings.current.StatementTimeout)
+			}
+			tag, err := s.runSimple(ctx, list[n], several)
+			if err != nil {
+				return err
+			}
+			n++
+			// The last statement is complete only when its transaction has committed.
+			if s.tx.state == implicit && (n == len(list) || s.mysql.active()) {
+				if err := s.commit(ctx); err != nil {
+					return err
+				}
+			}
+			s.client.Complete(tag)
+			if s.tx.state != implicit {
+				// A block has begun or ended, so the statements so far must not be retried with later ones.
+				return nil
+			}
+		}
+	})
+	if err == nil && list[0].dialect.mysql {
+		s.mysql.afterStatement(list[0])
+	}
+	return n, err
+}
+
+// runSimple runs one statement of a query string and returns its command tag.
+func (s *Session) runSimple(ctx context.Context, p *prepared, several bool) (CommandTag, error) {
+	if err := cmp.Or(ctx.Err(), s.tx.checkFailed(p.statement.AST)); err != nil {
+		return CommandTag{}, err
+	}
+	s.beginImplicit()
+	s.tx.multiStatement, s.tx.moreFollows = several && s.tx.state == implicit, false
+	if err := s.statementAsOf(ctx, p); err != nil {
+		return CommandTag{}, err
+	}
+	s.mysql.markStatement(p)
+	if !p.planned() {
+		return s.runUtility(ctx, p, nil, &output{session: s, describe: true})
+	}
+	p.described = false // The client has not been told the columns yet, so they may change.
+	portal := s.portals.create("", p, nil, nil)
+	portal.simple = true
+	defer func() {
+		s.portals.close(portal)
+		if !p.kept { // A query string may have any number of statements, so their plans must not accumulate.
+			p.cached, p.executable = nil, nil
+		}
+	}()
+	err := s.withStatementRetry(ctx, func() { s.portals.reset(portal) }, func() error {
+		if err := s.startAnnounced(ctx, portal, func(c []plan.ResultColumn) { s.client.Columns(c, nil) }); err != nil {
+			return err
+		}
+		_, err := s.runPortal(ctx, portal, 0)
+		return err
+	})
+	if err != nil {
+		return CommandTag{}, err
+	}
+	return portal.tag(), s.endAsOf(ctx, p)
+}
