@@ -147,7 +147,7 @@ func (r *Replica) recordApplied(batch *pebble.Batch, onlyWrites bool) error {
 	if r.raftMu.unrecorded = r.fastPath.active && onlyWrites; r.raftMu.unrecorded {
 		return nil
 	}
-	return setReplica(batch, r.id, kindApplied, r.raftMu.applied.append(nil))
+	return setReplica(batch, r.id, kindApplied, r.raftMu.applied.encode(r.store.Version))
 }
 
 func decodeConfChange(e *raftpb.Entry) (*raftpb.ConfChangeV2, error) {
@@ -263,7 +263,7 @@ func (r *Replica) prepareTrigger(batch *pebble.Batch, c *Command) error {
 	}
 	return writeReplica(batch, right, self.Replica, &appliedState{
 		index: initialIndex, term: initialTerm, lease: lease, stats: c.Split.RightStats,
-		closed: r.raftMu.applied.closed})
+		closed: r.raftMu.applied.closed}, r.store.Version)
 }
 
 // finishTrigger updates the in-memory state for a split, a merge, a descriptor change or a consistency check after the

@@ -6,12 +6,10 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"go.etcd.io/raft/v3/raftpb"
-	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -38,35 +36,6 @@ const (
 	// checkReportTimeout is how long the leaseholder waits for other reports after it has finished its own.
 	checkReportTimeout = 30 * time.Second
 )
-
-// checkReport is one replica's result of a consistency check.
-type checkReport struct {
-	check uint64 // the check's ID; see Command.Check
-	index uint64
-	// sum is the hash of the range's replicated state. It is empty if the store declined the check, or if it could not
-	// read the state, in which case problem holds the error.
-	sum     []byte
-	problem string
-	// kept holds the range statistics that the applied commands have accumulated.
-	kept kvpb.RangeStatistics
-}
-
-func (c *checkReport) append(b []byte) []byte {
-	b = protowire.AppendFixed64(b, c.check)
-	b = protowire.AppendVarint(b, c.index)
-	b = protowire.AppendBytes(b, c.sum)
-	b = protowire.AppendString(b, c.problem)
-	return protowire.AppendBytes(b, c.kept.Append(nil))
-}
-
-func (c *checkReport) decode(b []byte) error {
-	r := cursor{b: b}
-	c.check, c.index = r.fixed(), r.uint()
-	c.sum = slices.Clone(r.bytes())
-	c.problem = string(r.bytes())
-	r.message(&c.kept)
-	return r.err
-}
 
 // consistencyCheck is a check that this replica started as the leaseholder.
 type consistencyCheck struct {

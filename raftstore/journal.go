@@ -9,7 +9,6 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"go.etcd.io/raft/v3/raftpb"
-	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -31,8 +30,6 @@ import (
 // logJournal is the key kind of journal records in the log engine. They are stored under range 0, followed by a
 // sequence number that restarts when the store opens.
 const logJournal = 'j'
-
-const journalVersion = 1
 
 func journalKey(number uint64) []byte {
 	return binary.BigEndian.AppendUint64(logKey(0, logJournal), number)
@@ -57,14 +54,9 @@ func (j *journal) add(r *Replica, entries []*raftpb.Entry) {
 		j.replicas = append(j.replicas, r)
 	}
 	r.fastPath.journaledUpTo = j.next + 1
-	if len(j.record) == 0 {
-		j.record = append(j.record, journalVersion)
-	}
 	for _, e := range entries {
-		j.record = protowire.AppendVarint(j.record, uint64(r.id))
-		j.record = protowire.AppendVarint(j.record, e.GetIndex())
-		j.record = protowire.AppendVarint(j.record, e.GetTerm())
-		j.record = protowire.AppendBytes(j.record, e.GetData())
+		entry := journalEntry{rangeID: r.id, index: e.GetIndex(), term: e.GetTerm(), data: e.GetData()}
+		j.record = entry.appendTo(j.record, r.store.Version)
 	}
 }
 
@@ -146,7 +138,7 @@ func (r *Replica) record() error {
 	r.raftMu.unrecorded = false
 	batch := r.store.Engines.State.NewBatch()
 	defer batch.Close()
-	if err := setReplica(batch, r.id, kindApplied, v.appliedState.append(nil)); err != nil {
+	if err := setReplica(batch, r.id, kindApplied, v.appliedState.encode(r.store.Version)); err != nil {
 		return err
 	}
 	return batch.Commit(pebble.NoSync)
@@ -223,17 +215,10 @@ func (s *Store) eachJournaled(visit func(kvpb.RangeID, *raftpb.Entry) error) err
 	}
 	e := &raftpb.Entry{Index: new(uint64), Term: new(uint64)}
 	for iter.First(); iter.Valid() && err == nil; iter.Next() {
-		record := cursor{b: iter.Value()}
-		if record.byte() != journalVersion {
-			err = errMalformed
-		}
-		for len(record.b) > 0 && err == nil {
-			id := kvpb.RangeID(record.uint())
-			*e.Index, *e.Term, e.Data = record.uint(), record.uint(), record.bytes()
-			if err = record.err; err == nil {
-				err = visit(id, e)
-			}
-		}
+		err = decodeJournalRecord(iter.Value(), func(entry journalEntry) error {
+			*e.Index, *e.Term, e.Data = entry.index, entry.term, entry.data
+			return visit(entry.rangeID, e)
+		})
 	}
 	return errors.Join(err, iter.Error(), iter.Close())
 }

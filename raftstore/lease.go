@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"time"
 
-	"google.golang.org/protobuf/encoding/protowire"
-
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -33,36 +31,6 @@ const (
 	// leaseRenewal is how long before its expiration a lease that is in use is extended.
 	leaseRenewal = 1500 * time.Millisecond
 )
-
-// Lease is the right to serve a range's reads and to evaluate its writes.
-type Lease struct {
-	Holder kvpb.ReplicaDescriptor
-	// Start is when all earlier leases had ended: no earlier holder read, wrote or decided anything at or above it. It
-	// can be well before the lease was requested, and is zero for a range's first lease.
-	Start hlc.Timestamp
-	// Expiration is the time until which the lease is valid even if its holder is not the leader. It never decreases
-	// within a Sequence.
-	Expiration hlc.Timestamp
-	// Sequence increases when the holder changes and when the holder reacquires the lease after a restart. An extension
-	// keeps it.
-	Sequence int64
-}
-
-func (l *Lease) append(b []byte) []byte {
-	b = protowire.AppendBytes(b, l.Holder.Append(nil))
-	b = appendTime(b, l.Start)
-	b = appendTime(b, l.Expiration)
-	return protowire.AppendVarint(b, uint64(l.Sequence))
-}
-
-func (l *Lease) decode(b []byte, outer *cursor) {
-	r := cursor{b: b}
-	r.message(&l.Holder)
-	l.Start, l.Expiration, l.Sequence = r.time(), r.time(), int64(r.uint())
-	if r.err != nil {
-		outer.fail()
-	}
-}
 
 // LeaseState is the validity of a lease at a given time.
 type LeaseState int

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
-	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -40,77 +39,12 @@ import (
 //     very old one. A range loses its start key only through a merge. So a replica whose start key lies in a range with
 //     a higher generation has been subsumed, and it is removed when the snapshot is installed.
 
-// Freeze describes the merge for which a range is frozen.
-type Freeze struct {
-	// Index is the log index of the Freeze command. It identifies the freeze.
-	Index uint64
-	// Left is the range that will subsume this one. LeftGeneration and LeftStart are its generation and start key at
-	// the time of the freeze.
-	Left           kvpb.RangeID
-	LeftGeneration int64
-	LeftStart      []byte
-	// At is the time of the freeze. The range has served no request above it.
-	At hlc.Timestamp
-}
-
 // index returns the log index of the freeze, or 0 if f is nil.
 func (f *Freeze) index() uint64 {
 	if f == nil {
 		return 0
 	}
 	return f.Index
-}
-
-func (f *Freeze) append(b []byte) []byte {
-	b = protowire.AppendVarint(b, f.Index)
-	b = protowire.AppendVarint(b, uint64(f.Left))
-	b = protowire.AppendVarint(b, uint64(f.LeftGeneration))
-	b = protowire.AppendBytes(b, f.LeftStart)
-	return appendTime(b, f.At)
-}
-
-func (f *Freeze) decode(b []byte, outer *cursor) {
-	r := cursor{b: b}
-	f.Index, f.Left, f.LeftGeneration = r.uint(), kvpb.RangeID(r.uint()), int64(r.uint())
-	f.LeftStart = append([]byte(nil), r.bytes()...)
-	f.At = r.time()
-	if r.err != nil {
-		outer.fail()
-	}
-}
-
-// MergeTrigger describes how a range subsumes its right neighbor.
-type MergeTrigger struct {
-	// Generation is the left range's generation before the merge.
-	Generation int64
-	// Left is the descriptor of the merged range, and Right that of the frozen right range.
-	Left, Right kvpb.RangeDescriptor
-	// Frozen is the log index of the right range's freeze.
-	Frozen uint64
-	// FrozenAt is the time of the freeze. Since is the time from which the merging node has been the only one to serve
-	// the right range.
-	FrozenAt, Since hlc.Timestamp
-}
-
-func (m *MergeTrigger) append(b []byte) []byte {
-	b = protowire.AppendVarint(b, uint64(m.Generation))
-	b = protowire.AppendBytes(b, m.Left.Append(nil))
-	b = protowire.AppendBytes(b, m.Right.Append(nil))
-	b = protowire.AppendVarint(b, m.Frozen)
-	b = appendTime(b, m.FrozenAt)
-	return appendTime(b, m.Since)
-}
-
-func (m *MergeTrigger) decode(b []byte, outer *cursor) {
-	r := cursor{b: b}
-	m.Generation = int64(r.uint())
-	r.message(&m.Left)
-	r.message(&m.Right)
-	m.Frozen = r.uint()
-	m.FrozenAt, m.Since = r.time(), r.time()
-	if r.err != nil {
-		outer.fail()
-	}
 }
 
 // Aligned reports whether two ranges have only voters, and have them on the same stores. Only aligned ranges can be

@@ -5,11 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"go.etcd.io/raft/v3/raftpb"
-
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/raftstore/liveness"
-	"github.com/cairndb/cairn/txn/hlc"
 )
 
 func isActive(m *machine, id kvpb.RangeID) bool {
@@ -202,39 +198,6 @@ func TestBusyStoreWakesNoOthers(t *testing.T) {
 	} {
 		if room := wakeBudget(c.elections, c.waiting); room != c.room {
 			t.Errorf("with %d elections and %d that wait %d are woken, not %d", c.elections, c.waiting, room, c.room)
-		}
-	}
-}
-
-func TestEnvelopesTravel(t *testing.T) {
-	ts := func(n int64) hlc.Timestamp { return hlc.Timestamp{WallTime: n, Logical: int32(n) + 1} }
-	kind := raftpb.MsgHeartbeatResp
-	for _, e := range []envelope{
-		{},
-		{Clock: ts(7)},
-		{Clock: ts(7), FortifyEpoch: 300, Applied: 1 << 40},
-		{
-			Clock:   ts(9),
-			Support: &liveness.Message{From: 1, To: 2, Promise: liveness.Promise{Epoch: 3, Until: ts(10)}, Now: ts(9)},
-		},
-		{Support: &liveness.Message{From: 1, To: 2, Answer: true}},
-	} {
-		m := Message{Range: 4, From: kvpb.ReplicaDescriptor{Store: 1}, To: kvpb.ReplicaDescriptor{Store: 2},
-			Raft: &raftpb.Message{Type: kind.Enum(), Term: pointer(5)}, envelope: e}
-		b, err := m.Append([]byte("before"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		got, rest, err := DecodeMessage(append(b[len("before"):], "after"...))
-		if err != nil || string(rest) != "after" || got.Clock != e.Clock || got.FortifyEpoch != e.FortifyEpoch ||
-			got.Applied != e.Applied || got.Raft.GetTerm() != 5 || len(got.Raft.ProtoReflect().GetUnknown()) > 0 {
-			t.Errorf("%+v came as %+v, %q, %v", e, got.envelope, rest, err)
-		}
-		if (e.Support == nil) != (got.Support == nil) || e.Support != nil && *e.Support != *got.Support {
-			t.Errorf("%+v came as %+v", e.Support, got.Support)
-		}
-		for cut := range len(b) - len("before") {
-			_, _, _ = DecodeMessage(b[len("before") : len("before")+cut]) // must not panic
 		}
 	}
 }

@@ -127,7 +127,9 @@ func (r *Replica) sendSnapshot(
 			Index: proto.Uint64(applied.index), Term: proto.Uint64(applied.term),
 			ConfState: confStateOf(&header.Descriptor)}}
 	}
-	content := pull(func(out io.Writer) error { return writeSnapshot(out, pinned, &header, &applied) })
+	content := pull(func(out io.Writer) error {
+		return writeSnapshot(out, pinned, &header, applied.encode(r.store.Version))
+	})
 	defer content.stop() // This must run before the pinned state is closed.
 	if err := r.store.Transport.Snapshot(ctx, header, r.store.sendingPacer.reader(ctx, content)); err != nil {
 		unpin()

@@ -48,14 +48,14 @@ type writerFunc func([]byte) (int, error)
 
 func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
 
-// writeSnapshot writes a range from a consistent view of the state engine.
-func writeSnapshot(out io.Writer, from engine.Reader, h *SnapshotHeader, applied *appliedState) error {
+// writeSnapshot writes a range from a consistent view of the state engine. applied is its encoded appliedState.
+func writeSnapshot(out io.Writer, from engine.Reader, h *SnapshotHeader, applied []byte) error {
 	w := &snapshotWriter{}
 	w.out = bufio.NewWriter(writerFunc(func(p []byte) (int, error) {
 		w.sum = crc32.Update(w.sum, castagnoli, p)
 		return out.Write(p)
 	}))
-	if err := w.write(applied.append(nil)); err != nil {
+	if err := w.write(applied); err != nil {
 		return err
 	}
 	for i, s := range spansOf(&h.Descriptor) {

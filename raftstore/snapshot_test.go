@@ -435,7 +435,8 @@ func stream(t *testing.T, r *Replica, checksummed bool) []byte {
 	}
 	defer pinned.Close()
 	if err := writeSnapshot(
-		&out, pinned, &SnapshotHeader{Descriptor: *r.Descriptor(), Checksummed: checksummed}, &r.raftMu.applied,
+		&out, pinned, &SnapshotHeader{Descriptor: *r.Descriptor(), Checksummed: checksummed},
+		r.raftMu.applied.encode(nil),
 	); err != nil {
 		t.Fatal(err)
 	}

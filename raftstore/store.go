@@ -351,7 +351,8 @@ func (s *Store) Bootstrap() error {
 		Generation: 1,
 	}
 	batch := s.Engines.State.NewBatch()
-	if err := writeReplica(batch, d, me.Replica, &appliedState{index: initialIndex, term: initialTerm}); err != nil {
+	applied := &appliedState{index: initialIndex, term: initialTerm}
+	if err := writeReplica(batch, d, me.Replica, applied, s.Version); err != nil {
 		return err
 	}
 	if err := batch.Commit(pebble.NoSync); err != nil {
@@ -370,14 +371,16 @@ func (s *Store) Bootstrap() error {
 }
 
 // writeReplica writes the metadata of a new replica.
-func writeReplica(w *pebble.Batch, d *kvpb.RangeDescriptor, id kvpb.ReplicaID, applied *appliedState) error {
+func writeReplica(
+	w *pebble.Batch, d *kvpb.RangeDescriptor, id kvpb.ReplicaID, applied *appliedState, v *version.Cluster,
+) error {
 	if err := setReplica(w, d.Range, kindReplica, binary.BigEndian.AppendUint32(nil, uint32(id))); err != nil {
 		return err
 	}
 	if err := setReplica(w, d.Range, kindDescriptor, d.Append(nil)); err != nil {
 		return err
 	}
-	return setReplica(w, d.Range, kindApplied, applied.append(nil))
+	return setReplica(w, d.Range, kindApplied, applied.encode(v))
 }
 
 func setReplica(w *pebble.Batch, id kvpb.RangeID, kind byte, value []byte) error {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"go.etcd.io/raft/v3/raftpb"
-	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
@@ -75,21 +74,14 @@ func readSupport(db *engine.Log) (liveness.State, error) {
 	}
 	defer iter.Close()
 	for iter.First(); iter.Valid(); iter.Next() {
-		key, r := iter.Key(), cursor{b: iter.Value()}
-		if r.byte() != 1 {
-			return state, errMalformed
-		}
-		switch {
+		switch key := iter.Key(); {
 		case len(key) == 9 && key[8] == supportOwn:
-			state.Own.Epoch, state.Own.Until, state.Own.Now = r.uint(), r.time(), r.time()
-			state.Own.Met = r.byte() == 1
+			state.Own, err = decodeOwnSupport(iter.Value())
 		case len(key) == 17 && key[8] == supportPromised:
-			p := liveness.Promise{Epoch: r.uint()}
-			p.Until = r.time()
-			state.Promised[kvpb.StoreID(binary.BigEndian.Uint64(key[9:]))] = p
+			state.Promised[kvpb.StoreID(binary.BigEndian.Uint64(key[9:]))], err = decodePromise(iter.Value())
 		}
-		if r.err != nil {
-			return state, r.err
+		if err != nil {
+			return state, err
 		}
 	}
 	return state, iter.Error()
@@ -166,7 +158,7 @@ func (p *supporter) handleReady() error {
 	if !ok {
 		return nil
 	}
-	if err := writeSupport(p.store.Engines.Log, &ready); err != nil {
+	if err := writeSupport(p.store.Engines.Log, &ready, p.store.Version); err != nil {
 		return err
 	}
 	p.view.Store(p.core.View())
@@ -191,25 +183,18 @@ func (p *supporter) send(messages []liveness.Message) {
 	}
 }
 
-func writeSupport(db *engine.Log, ready *liveness.Ready) error {
+func writeSupport(db *engine.Log, ready *liveness.Ready, v *version.Cluster) error {
 	if ready.Own == nil && len(ready.Promised) == 0 {
 		return nil
 	}
 	batch := db.NewBatch()
 	defer batch.Close()
 	// Commit reports any error of these in-memory operations.
-	if o := ready.Own; o != nil {
-		b := protowire.AppendVarint([]byte{1}, o.Epoch)
-		b = appendTime(appendTime(b, o.Until), o.Now)
-		var met byte
-		if o.Met {
-			met = 1
-		}
-		_ = batch.Set(logKey(0, supportOwn), append(b, met), nil)
+	if ready.Own != nil {
+		_ = batch.Set(logKey(0, supportOwn), encodeOwnSupport(ready.Own, v), nil)
 	}
 	for id, promise := range ready.Promised {
-		b := appendTime(protowire.AppendVarint([]byte{1}, promise.Epoch), promise.Until)
-		_ = batch.Set(promiseKey(id), b, nil)
+		_ = batch.Set(promiseKey(id), encodePromise(promise, v), nil)
 	}
 	return db.Commit(batch, pebble.Sync)
 }

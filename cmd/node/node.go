@@ -272,7 +272,7 @@ func (n *Node) serveRPC(ctx context.Context) {
 
 // startKV starts what keeps ranges, and reaches those of other nodes.
 func (n *Node) startKV(running context.Context) error {
-	n.transport = rpc.NewTransport(n.dialer, n.addressOfStore, n.config.Logger)
+	n.transport = rpc.NewTransport(n.dialer, n.addressOfStore, n.version, n.config.Logger)
 	n.router = kv.NewRouter(kv.RouterConfig{
 		Node: n.identity.Node, Remote: n.senderOf, FirstRange: n.directory.FirstRange, Clock: n.clock,
 		Logger: n.config.Logger, ClosedLag: n.closedLag, Distance: n.distance,

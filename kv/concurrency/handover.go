@@ -3,154 +3,133 @@ package concurrency
 import (
 	"errors"
 
-	"google.golang.org/protobuf/encoding/protowire"
-
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/kv/wire"
 )
 
-// What locking reads took is in memory only. A leaseholder that gives its lease away
-// hands it over, so that nobody loses a lock because a range has moved. What only it
-// knows goes, intents are found where they lie, and waiters come again.
-//
-//	version, count, transactions…, then for each lock: key, count, {transaction, taken[4]}…
+// The locks of locking reads are unreplicated: they exist only in the leaseholder's memory. A leaseholder that
+// transfers its lease hands them over, so that no transaction loses a lock because a range has moved. Intents need no
+// handover, because the new leaseholder finds them in storage, and waiting requests are sent again.
 
-// maxHandOverBytes bounds what is handed over: it goes through the range's log.
-// Further locks are lost.
-const maxHandOverBytes = 8 << 20
+const (
+	// maxHandoverBytes limits the size of a handover, because it goes through the range's log. Further locks are lost.
+	maxHandoverBytes = 8 << 20
+	// handedHolderBytes is the approximate encoded size of a handedHolder.
+	handedHolderBytes = 12
+)
 
-const handOverVersion = 1
+var errMalformedHandover = errors.New("malformed lock handover")
 
-var errHandOver = errors.New("malformed locks")
+// HandOver returns the unreplicated locks, encoded for the next leaseholder's TakeOver as the cluster version allows.
+// It also returns the transactions that hold one of these locks or wait for a lock. Both results are nil if there are
+// no such transactions. No request may be evaluating during the call.
+func (m *Manager) HandOver(v *version.Cluster) (held []byte, txns []kvpb.TxnMeta) {
+	h, waiting := m.collectLocks()
+	switch {
+	case len(h.txns)+len(waiting) == 0:
+		return nil, nil
+	case v.Active(version.ProtobufRecords):
+		held = h.Append(wire.AppendMarker(nil))
+	default:
+		held = h.encodeLegacy()
+	}
+	return held, append(h.txns, waiting...)
+}
 
-// HandOver returns the locks that locking reads hold, for TakeOver of the next
-// leaseholder's manager, and the transactions that hold or wait for one; nil for
-// none. Call it while nothing is evaluated.
-func (m *Manager) HandOver() (held []byte, txns []kvpb.TxnMeta) {
+// collectLocks returns the unreplicated locks of unfinished transactions, and the transactions that wait for a lock.
+func (m *Manager) collectLocks() (result lockHandover, waiting []kvpb.TxnMeta) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	var locks []byte
-	var waiting []kvpb.TxnMeta
-	index := map[kvpb.TxnID]uint64{}
+	index, size := map[kvpb.TxnID]uint64{}, 0
 	m.table.locks.Scan(func(l *lock) bool {
 		for _, w := range l.queue {
 			if t := w.guard.txnMeta(); !t.ID.IsZero() {
 				waiting = append(waiting, t)
 			}
 		}
-		var holders []byte
-		n := 0
+		var holders []handedHolder
 		for i := range l.holders {
 			h := &l.holders[i]
-			if h.taken == ([kvpb.LockUpdate]acquisitions{}) || m.table.finished.get(h.txn.ID) != nil {
+			handed := h.handedAcquisitions()
+			if len(handed) == 0 || m.table.finished.get(h.txn.ID) != nil {
 				continue
 			}
 			at, known := index[h.txn.ID]
 			if !known {
-				at = uint64(len(txns))
+				at = uint64(len(result.txns))
 				index[h.txn.ID] = at
-				txns = append(txns, h.txn)
+				result.txns = append(result.txns, h.txn)
 			}
-			holders = protowire.AppendVarint(holders, at)
-			for _, t := range h.taken {
-				holders = protowire.AppendVarint(holders, uint64(t.first))
-				holders = protowire.AppendVarint(holders, uint64(t.last))
-			}
-			n++
+			holders = append(holders, handedHolder{at, handed})
 		}
-		if n > 0 {
-			locks = protowire.AppendBytes(locks, l.key)
-			locks = protowire.AppendVarint(locks, uint64(n))
-			locks = append(locks, holders...)
+		if len(holders) > 0 {
+			result.locks = append(result.locks, handedLock{l.key, holders})
+			size += len(l.key) + len(holders)*handedHolderBytes
 		}
-		return len(locks) < maxHandOverBytes
+		return size < maxHandoverBytes
 	})
-	if len(txns)+len(waiting) == 0 {
-		return nil, nil
-	}
-	held = protowire.AppendVarint([]byte{handOverVersion}, uint64(len(txns)))
-	for i := range txns {
-		held = protowire.AppendBytes(held, txns[i].Append(nil))
-	}
-	return append(held, locks...), append(txns, waiting...)
+	return result, waiting
 }
 
-// TakeOver gives the locks of HandOver to their holders. Call it before anything is
-// evaluated under the new lease. held is kept.
-func (m *Manager) TakeOver(held []byte) error {
-	if len(held) == 0 || held[0] != handOverVersion {
-		return errHandOver
-	}
-	r := handOverReader{rest: held[1:]}
-	txns := make([]kvpb.TxnMeta, r.count())
-	for i := range txns {
-		if err := txns[i].Unmarshal(r.bytes()); err != nil {
-			return err
+// handedAcquisitions returns the strengths at which locking reads have acquired the lock.
+func (h *holder) handedAcquisitions() (result []handedAcquisition) {
+	for s, t := range h.taken {
+		if t.first != 0 || t.last != 0 {
+			result = append(result, handedAcquisition{kvpb.LockStrength(s + 1), t.first, t.last})
 		}
+	}
+	return result
+}
+
+// TakeOver installs the locks that the previous leaseholder's HandOver returned. It must be called before any request
+// is evaluated under the new lease. The manager keeps references into held.
+func (m *Manager) TakeOver(held []byte) (err error) {
+	var handover lockHandover
+	if b, marked := wire.CutMarker(held); marked {
+		err = handover.Unmarshal(b)
+	} else {
+		err = handover.decodeLegacy(b)
+	}
+	if err != nil || !handover.isValid() {
+		return errMalformedHandover
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for len(r.rest) > 0 {
-		key, holders := r.bytes(), r.count()
-		if r.failed {
-			return errHandOver
-		}
-		l := m.table.getOrCreate(key)
-		for range holders {
-			at := r.uint()
-			if r.failed || at >= uint64(len(txns)) {
-				return errHandOver
-			}
-			h := l.holder(txns[at].ID)
+	for _, handed := range handover.locks {
+		l := m.table.getOrCreate(handed.key)
+		for _, from := range handed.holders {
+			txn := &handover.txns[from.txn]
+			h := l.holder(txn.ID)
 			if h == nil {
-				l.holders = append(l.holders, holder{txn: txns[at]})
+				l.holders = append(l.holders, holder{txn: *txn})
 				h = &l.holders[len(l.holders)-1]
 			}
-			for s := range h.taken {
-				if h.taken[s] = (acquisitions{int32(r.uint()), int32(r.uint())}); h.taken[s].first != 0 {
-					h.strength = max(h.strength, kvpb.LockStrength(s+1))
+			clear(h.taken[:])
+			for _, a := range from.acquisitions {
+				t := &h.taken[a.strength-1]
+				if t.first, t.last = a.first, a.last; t.first != 0 {
+					h.strength = max(h.strength, a.strength)
 				}
 			}
 		}
 	}
-	if r.failed {
-		return errHandOver
-	}
 	return nil
 }
 
-// handOverReader reads what HandOver wrote; failed sticks.
-type handOverReader struct {
-	rest   []byte
-	failed bool
-}
-
-func (r *handOverReader) take(n int) bool {
-	if n < 0 {
-		r.rest, r.failed = nil, true
-		return false
+// isValid reports whether all transaction indexes and lock strengths are in range.
+func (h *lockHandover) isValid() bool {
+	for _, l := range h.locks {
+		for _, holder := range l.holders {
+			if holder.txn >= uint64(len(h.txns)) {
+				return false
+			}
+			for _, a := range holder.acquisitions {
+				if a.strength == kvpb.LockNone || a.strength > kvpb.LockUpdate {
+					return false
+				}
+			}
+		}
 	}
-	r.rest = r.rest[n:]
 	return true
-}
-
-func (r *handOverReader) uint() uint64 {
-	v, n := protowire.ConsumeVarint(r.rest)
-	r.take(n)
-	return v
-}
-
-func (r *handOverReader) bytes() []byte {
-	v, n := protowire.ConsumeBytes(r.rest)
-	r.take(n)
-	return v
-}
-
-// count reads how many of something follow, each of at least a byte.
-func (r *handOverReader) count() int {
-	n := r.uint()
-	if n > uint64(len(r.rest)) {
-		r.rest, r.failed = nil, true
-		return 0
-	}
-	return int(n)
 }

@@ -25,7 +25,9 @@ const storedAhead = 32
 // Allocate allocates values from a counter. known is the state that the previous call returned, or zero. Allocate
 // returns the new state, the number of values allocated, and the number of further values that can be allocated without
 // a write.
-func (w *Writer) Allocate(key []byte, a *kvpb.AllocateArgs, known Counter) (now Counter, taken, ahead int64, err error) {
+func (w *Writer) Allocate(
+	key []byte, a *kvpb.AllocateArgs, known Counter,
+) (now Counter, taken, ahead int64, err error) {
 	if a.Step == 0 {
 		return now, 0, 0, &kvpb.RequestError{Message: "a counter without a step"}
 	}

@@ -59,7 +59,8 @@ func (w *Writer) Reset() {
 	clear(w.IntentsRemoved)
 	clear(w.Settled)
 	*w = Writer{
-		Settled: w.Settled[:0], IntentsWritten: w.IntentsWritten[:0], IntentsRemoved: w.IntentsRemoved[:0], Strong: w.Strong[:0], keyBuffer: w.keyBuffer[:0],
+		Settled: w.Settled[:0], IntentsWritten: w.IntentsWritten[:0], IntentsRemoved: w.IntentsRemoved[:0],
+		Strong: w.Strong[:0], keyBuffer: w.keyBuffer[:0],
 		valueBuffer: w.valueBuffer[:0],
 	}
 	if cap(w.valueBuffer) > 64<<10 {
@@ -298,7 +299,7 @@ func (i *Intent) keep(ignored []kvpb.SequenceRange) []provisional {
 
 func (w *Writer) putIntent(key []byte, i *Intent) error {
 	w.keyBuffer = append(keys.AppendLock(w.keyBuffer[:0], key), 0)
-	w.valueBuffer = i.append(w.valueBuffer[:0])
+	w.valueBuffer = i.Append(w.valueBuffer[:0])
 	return w.Batch.Set(w.keyBuffer, w.valueBuffer, nil)
 }
 

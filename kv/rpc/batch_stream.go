@@ -9,70 +9,70 @@ import (
 	"storj.io/drpc/drpcmetadata"
 )
 
-// batchStream is a connection for batches, one at a time. They share a stream, since beginning and
-// ending one wakes more goroutines than a batch does. The stream's metadata asks for that
-// (keepOpen), and each answer says whether it is so (staysOpen): the first release ends a stream
-// with its first answer.
+// batchStream is a pooled connection that carries one batch at a time. Consecutive batches share a drpc stream, because
+// opening and closing a stream wakes more goroutines than a batch does. The client requests this with keepOpen in the
+// stream's metadata, and the server confirms it with staysOpen in each response. A server of the first release closes
+// the stream after one response.
 type batchStream struct {
 	*drpcconn.Conn
-	stream drpc.Stream // nil: the next batch begins one
+	stream drpc.Stream // nil if the next batch must open a stream
 }
 
 const keepOpen = "keep-open"
 
-// exchange sends a batch to an address and returns the answer's tag and what that announces.
+// exchange sends an encoded batch to an address, and returns the tag and the body of the response.
 func (d *Dialer) exchange(ctx context.Context, address string, request []byte) (tag byte, body []byte, err error) {
 	if err := ctx.Err(); err != nil {
 		return 0, nil, err
 	}
-	l, ok := d.batchStreams.Take(address)
+	s, ok := d.batchStreams.Take(address)
 	if !ok {
 		conn, err := d.connect(ctx, address, true)
 		if err != nil {
 			return 0, nil, err
 		}
-		l = &batchStream{Conn: conn}
+		s = &batchStream{Conn: conn}
 	}
-	// The other node learns that nobody waits any more by losing the connection.
-	keep := context.AfterFunc(ctx, func() { _ = l.Close() })
-	answer, err := l.exchange(request)
-	if l.stream != nil && (err != nil || answer[0]&staysOpen == 0) {
-		_ = l.stream.Close()
-		l.stream = nil
+	// Closing the connection tells the other node that the request was canceled.
+	keep := context.AfterFunc(ctx, func() { _ = s.Close() })
+	response, err := s.exchange(request)
+	if s.stream != nil && (err != nil || response[0]&staysOpen == 0) {
+		_ = s.stream.Close()
+		s.stream = nil
 	}
 	if keep() {
-		d.batchStreams.Put(address, l)
+		d.batchStreams.Put(address, s)
 	} else if err != nil {
 		err = ctx.Err()
 	}
 	if err != nil {
 		return 0, nil, err
 	}
-	return answer[0] &^ staysOpen, answer[1:], nil
+	return response[0] &^ staysOpen, response[1:], nil
 }
 
-func (l *batchStream) exchange(request []byte) ([]byte, error) {
-	if l.stream == nil {
-		stream, err := l.NewStream(drpcmetadata.Add(context.Background(), keepOpen, ""), methodBatch, frameEncoding{})
+func (s *batchStream) exchange(request []byte) ([]byte, error) {
+	if s.stream == nil {
+		stream, err := s.NewStream(drpcmetadata.Add(context.Background(), keepOpen, ""), methodBatch, frameEncoding{})
 		if err != nil {
 			return nil, err
 		}
-		l.stream = stream
+		s.stream = stream
 	}
-	if err := l.stream.MsgSend(&frame{request}, frameEncoding{}); err != nil {
+	if err := s.stream.MsgSend(&frame{request}, frameEncoding{}); err != nil {
 		return nil, err
 	}
-	var answer frame
-	if err := l.stream.MsgRecv(&answer, frameEncoding{}); err != nil {
+	var response frame
+	if err := s.stream.MsgRecv(&response, frameEncoding{}); err != nil {
 		return nil, err
 	}
-	if len(answer.bytes) == 0 {
-		return nil, errors.New("rpc: empty answer to a batch")
+	if len(response.bytes) == 0 {
+		return nil, errors.New("rpc: empty response to a batch")
 	}
-	return answer.bytes, nil
+	return response.bytes, nil
 }
 
-// Unblocked implements drpcpool.Conn: a line in the pool has no batch under way.
+// Unblocked implements drpcpool.Conn. A batchStream in the pool never has a batch in flight.
 func (*batchStream) Unblocked() <-chan struct{} { return unblocked }
 
 var unblocked = func() chan struct{} { c := make(chan struct{}); close(c); return c }()

@@ -12,7 +12,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// countedConn counts what is written to a connection.
+// countedConn counts the writes to a connection.
 type countedConn struct {
 	net.Conn
 	writes *atomic.Int64
@@ -33,7 +33,7 @@ func (l countedListener) Accept() (net.Conn, error) {
 	return countedConn{conn, l.writes}, err
 }
 
-// echo answers empty batches, and refuses others.
+// echo responds to empty batches and rejects all others.
 type echo struct{}
 
 func (echo) Send(_ context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
@@ -43,8 +43,7 @@ func (echo) Send(_ context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, 
 	return &kvpb.BatchResponse{}, nil
 }
 
-// startEcho serves echo and returns a dialer, its address, and how often both sides
-// have written.
+// startEcho serves echo. It returns a dialer, the server's address, and a counter of the writes of both sides.
 func startEcho(t testing.TB) (d *Dialer, address string, writes *atomic.Int64) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -71,8 +70,8 @@ func startEcho(t testing.TB) (d *Dialer, address string, writes *atomic.Int64) {
 	return d, listener.Addr().String(), writes
 }
 
-// TestCallWritesOnceEachWay: a call is one write of each side, whatever ends it, and its
-// connection serves the next one.
+// TestCallWritesOnceEachWay checks that a call takes one write on each side, whether it succeeds or fails, and that its
+// connection is reused.
 func TestCallWritesOnceEachWay(t *testing.T) {
 	d, address, writes := startEcho(t)
 	for i := range 100 {

@@ -15,14 +15,13 @@ import (
 	"storj.io/drpc/drpcpool"
 )
 
-// DialFunc opens a connection to an address, with TLS where the cluster uses it.
+// DialFunc opens a connection to an address, with TLS if the cluster uses it.
 type DialFunc func(ctx context.Context, address string) (net.Conn, error)
 
-// dialTimeout bounds connecting to a node; one that needs longer is as good as dead.
+// dialTimeout limits the time to connect to a node. A slower node is treated as unreachable.
 const dialTimeout = 3 * time.Second
 
-// Dialer keeps connections to other nodes. A connection carries one call at a
-// time; idle ones are kept for the next call.
+// Dialer pools connections to other nodes. A connection carries one call at a time, and idle connections are reused.
 type Dialer struct {
 	dial         DialFunc
 	pool         *drpcpool.Pool[string, unaryConn]
@@ -30,7 +29,7 @@ type Dialer struct {
 
 	mu           sync.Mutex
 	open         map[string]map[*trackedConn]struct{} // guarded by mu; by address
-	unresponsive map[string]bool                      // guarded by mu; see Hangup
+	unresponsive map[string]bool                      // guarded by mu; see MarkUnresponsive
 	closed       bool                                 // guarded by mu
 }
 
@@ -46,7 +45,7 @@ func NewDialer(dial DialFunc) *Dialer {
 	}
 }
 
-// trackedConn leaves its Dialer's books when it is closed.
+// trackedConn is a connection that removes itself from Dialer.open when it is closed.
 type trackedConn struct {
 	net.Conn
 	dialer  *Dialer
@@ -60,11 +59,11 @@ func (c *trackedConn) Close() error {
 	return c.Conn.Close()
 }
 
-// unaryConn is a connection for calls, one at a time.
+// unaryConn is a pooled connection that carries one request-response call at a time.
 type unaryConn struct{ *drpcconn.Conn }
 
-// Invoke implements drpc.Conn. drpc's own ends a call as soon as it has the answer, and tells
-// the other side; this one reads on to that side's end, which comes with the answer.
+// Invoke implements drpc.Conn. drpc's implementation closes the stream as soon as it has the response, which costs
+// another message. This one instead reads the server's end of stream, which arrives together with the response.
 func (c unaryConn) Invoke(ctx context.Context, name string, encoding drpc.Encoding, in, out drpc.Message) error {
 	stream, err := c.NewStream(ctx, name, encoding)
 	if err != nil {
@@ -81,7 +80,7 @@ func (c unaryConn) Invoke(ctx context.Context, name string, encoding drpc.Encodi
 		return err
 	}
 	if err := stream.MsgRecv(&frame{}, encoding); !errors.Is(err, io.EOF) {
-		return fmt.Errorf("rpc: the answer to %s does not end: %w", name, err)
+		return fmt.Errorf("rpc: the stream did not end after the response to %s: %w", name, err)
 	}
 	return nil
 }
@@ -92,7 +91,7 @@ func (d *Dialer) dialUnary(ctx context.Context, address string) (unaryConn, erro
 	return unaryConn{conn}, err
 }
 
-// connect opens one connection, outside the pool, for calls or for a stream.
+// connect opens a connection outside the pool. See managerOptions for calls.
 func (d *Dialer) connect(ctx context.Context, address string, calls bool) (*drpcconn.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
@@ -114,7 +113,7 @@ func (d *Dialer) connect(ctx context.Context, address string, calls bool) (*drpc
 	return drpcconn.NewWithOptions(conn, drpcconn.Options{Manager: managerOptions(calls)}), nil
 }
 
-// ConnectError: no connection could be made, so that nothing was sent.
+// ConnectError reports that no connection could be made, so nothing was sent.
 type ConnectError struct {
 	Address string
 	Cause   error
@@ -127,22 +126,20 @@ func (e *ConnectError) Error() string {
 // Unwrap returns the cause.
 func (e *ConnectError) Unwrap() error { return e.Cause }
 
-// NotSent says that nothing can have arrived: routers may try elsewhere.
+// NotSent reports that the request cannot have arrived, so the router may safely retry it on another node.
 func (e *ConnectError) NotSent() bool { return true }
 
-// pooledConn returns a connection of the pool that dials on its first use.
+// pooledConn returns a pooled connection, which dials on its first use.
 func (d *Dialer) pooledConn(ctx context.Context, address string) drpc.Conn {
 	return d.pool.Get(ctx, address, d.dialUnary)
 }
 
-// errUnresponsive: the node does not answer, though its machine may still take
-// connections.
-var errUnresponsive = errors.New("the node has fallen silent")
+// errUnresponsive reports that a node does not respond, although its machine may still accept connections.
+var errUnresponsive = errors.New("the node is not responding")
 
-// MarkUnresponsive closes all connections to an address, so that calls on them fail:
-// for a node that has fallen silent without closing them itself. From then on
-// its Sender refuses batches, with nothing sent, until Answered is called: a
-// batch that is sent to a silent node is lost and of unknown fate.
+// MarkUnresponsive closes all connections to a node that has stopped responding without closing them, so that their
+// calls fail. Until MarkResponsive is called, the node's Sender rejects batches without sending them, because the
+// result of a batch that was sent would be ambiguous.
 func (d *Dialer) MarkUnresponsive(address string) {
 	d.mu.Lock()
 	d.unresponsive[address] = true
@@ -150,7 +147,7 @@ func (d *Dialer) MarkUnresponsive(address string) {
 	d.disconnect(address)
 }
 
-// MarkResponsive says that the node at an address has answered a call.
+// MarkResponsive records that the node at an address has responded to a call.
 func (d *Dialer) MarkResponsive(address string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -174,7 +171,7 @@ func (d *Dialer) disconnect(address string) {
 	}
 }
 
-// Close closes all connections and lets no new ones be made.
+// Close closes all connections and prevents new ones.
 func (d *Dialer) Close() error {
 	d.mu.Lock()
 	d.closed = true
@@ -189,8 +186,8 @@ func (d *Dialer) Close() error {
 	return errors.Join(d.pool.Close(), d.batchStreams.Close())
 }
 
-// Call makes a JSON call to the handler that Handle registered under name. An
-// error of the handler comes back as *RemoteError.
+// Call makes a JSON call to the handler that Handle registered under name. It returns an error of the handler as a
+// *RemoteError.
 func Call[Request, Result any](
 	ctx context.Context, d *Dialer, address, name string, request *Request,
 ) (*Result, error) {

@@ -1,13 +1,11 @@
-// Package rpc carries messages between nodes: batches of requests for ranges,
-// Raft messages and snapshots, and small calls between the nodes themselves.
-// It stands on storj.io/drpc; docs/dependencies.md has the measurement that
-// chose it.
+// Package rpc carries messages between nodes: batches of KV requests, Raft messages, snapshots, and small JSON calls.
+// It is built on storj.io/drpc; the documentation of the dependencies has the measurement behind that choice.
 //
-//	Dialer ── pooled connections, one call each at a time ──→ Server ──→ kv.Sender
-//	Transport (raftstore.Transport) ── one stream a peer ────→ Server ──→ raftstore.Store
+//	Dialer ── pooled connections, each with one call at a time ──→ Server ──→ kv.Sender
+//	Transport (raftstore.Transport) ── streams to each peer ─────→ Server ──→ raftstore.Store
 //
-// Listeners and the dial function are given from outside: nothing here opens
-// a socket by itself. Everything is safe for concurrent use.
+// The caller provides the listener and the dial function, so the package never opens a socket itself and can run on a
+// simulated network. All types are safe for concurrent use.
 package rpc
 
 import (
@@ -20,10 +18,10 @@ import (
 	"storj.io/drpc/drpcwire"
 )
 
-// maxMessageBytes bounds a message, and so what a peer can make a node buffer.
+// maxMessageBytes limits the size of a message, and thus the memory that a peer can make a node buffer.
 const maxMessageBytes = 256 << 20
 
-// Names of the calls.
+// The names of the RPC methods. They are sent between nodes and must not change.
 const (
 	methodBatch    = "/cairn.KV/Batch"
 	methodRaft     = "/cairn.Raft/Messages"
@@ -31,8 +29,8 @@ const (
 	jsonPrefix     = "/cairn.JSON/"
 )
 
-// managerOptions are for streams, which write each message at once, or for calls: there a
-// side's message goes out together with its word that none follows.
+// managerOptions returns the options of a connection. A streaming connection flushes each message immediately. If calls
+// is set, flushing is manual, so that a message and the end of its stream go out in one write.
 func managerOptions(calls bool) drpcmanager.Options {
 	return drpcmanager.Options{
 		Reader: drpcwire.ReaderOptions{MaximumBufferSize: maxMessageBytes},
@@ -40,17 +38,17 @@ func managerOptions(calls bool) drpcmanager.Options {
 	}
 }
 
-// frame is a message that is already bytes.
+// frame is an encoded message.
 type frame struct{ bytes []byte }
 
-// frameEncoding is the drpc encoding of *frame. Unmarshal copies, over what the frame has had
-// before: drpc uses the buffer again.
+// frameEncoding is the drpc encoding of *frame. Unmarshal copies the message into the frame's existing buffer, because
+// drpc reuses its own.
 type frameEncoding struct{}
 
 func (frameEncoding) Marshal(m drpc.Message) ([]byte, error) { return m.(*frame).bytes, nil }
 
-// MarshalAppend spares drpc a copy. It passes an empty buffer, which is what this has returned
-// the last time, and only reads the result.
+// MarshalAppend saves drpc a copy. Ignoring the buffer is safe, because drpc passes the previous result truncated to
+// length zero, and only reads the new result.
 func (frameEncoding) MarshalAppend(_ []byte, m drpc.Message) ([]byte, error) {
 	return m.(*frame).bytes, nil
 }
@@ -61,12 +59,12 @@ func (frameEncoding) Unmarshal(b []byte, m drpc.Message) error {
 	return nil
 }
 
-// RemoteError is an error that the other node's handler returned, as text.
+// RemoteError holds the text of an error that another node's handler returned.
 type RemoteError struct{ Message string }
 
 func (e *RemoteError) Error() string { return e.Message }
 
-// reply is how a JSON call is answered: either part is set.
+// reply is the response to a JSON call. Exactly one field is set.
 type reply struct {
 	Error  string          `json:"error,omitempty"`
 	Result json.RawMessage `json:"result,omitempty"`

@@ -8,7 +8,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// nodeSender is a kv.Sender on another node.
+// nodeSender is a kv.Sender that sends batches to another node.
 type nodeSender struct {
 	dialer  *Dialer
 	address string
@@ -17,8 +17,8 @@ type nodeSender struct {
 // Sender returns the kv.Sender of the node at address.
 func (d *Dialer) Sender(address string) kv.Sender { return nodeSender{d, address} }
 
-// Send implements kv.Sender. An error that is neither *kvpb.Error nor
-// *ConnectError leaves open whether the batch took effect.
+// Send implements kv.Sender. After an error that is neither a *kvpb.Error nor a *ConnectError, the batch may or may not
+// have taken effect.
 func (n nodeSender) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
 	if n.dialer.isUnresponsive(n.address) {
 		return nil, &ConnectError{Address: n.address, Cause: errUnresponsive}
@@ -38,7 +38,7 @@ func (n nodeSender) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.Batch
 			return nil, err
 		}
 		if len(r.Responses) != len(b.Requests) {
-			return nil, fmt.Errorf("rpc: %d answers to %d requests", len(r.Responses), len(b.Requests))
+			return nil, fmt.Errorf("rpc: %d responses to %d requests", len(r.Responses), len(b.Requests))
 		}
 		return r, nil
 	case tagError:
@@ -48,6 +48,6 @@ func (n nodeSender) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.Batch
 		}
 		return nil, e
 	default:
-		return nil, fmt.Errorf("rpc: unknown kind of answer %d", tag)
+		return nil, fmt.Errorf("rpc: unknown response tag %d", tag)
 	}
 }

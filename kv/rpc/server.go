@@ -17,13 +17,13 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// kvHandler are what serves batches and Raft traffic.
+// kvHandler serves batches, Raft messages and snapshots.
 type kvHandler struct {
 	sender kv.Sender
 	raft   RaftHandler
 }
 
-// Identity is the kind of party that makes a call. Each may do all that the ones before it may.
+// Identity is the kind of party that makes a call. Each identity has all permissions of the lower ones.
 type Identity int
 
 // The identities.
@@ -33,7 +33,7 @@ const (
 	Node                            // may make every call
 )
 
-// Server answers other nodes and cairn's commands. Handlers are registered before Serve, except for those of HandleKV.
+// Server serves other nodes and the cairn command. Handlers must be registered before Serve, except with HandleKV.
 type Server struct {
 	identify func(net.Conn) Identity
 	kv       atomic.Pointer[kvHandler] // nil until the node serves ranges
@@ -64,13 +64,13 @@ func Handle[Request, Result any](
 	}}
 }
 
-// HandleKV registers what serves batches and Raft traffic.
-// Calls may be coming already: others know the address from before a restart.
+// HandleKV registers the handlers for batches and Raft traffic. It may be called while the server is running, because
+// other nodes know its address from before a restart and may already be calling.
 func (s *Server) HandleKV(sender kv.Sender, raft RaftHandler) {
 	s.kv.Store(&kvHandler{sender, raft})
 }
 
-// Serve accepts connections until ctx ends, and returns when all calls did.
+// Serve accepts connections until ctx is canceled, and returns when all calls have finished.
 func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 	server := drpcserver.NewWithOptions(s, drpcserver.Options{Manager: managerOptions(true)})
 	err := server.Serve(ctx, listener)
@@ -124,18 +124,18 @@ func (s *Server) serveJSON(stream drpc.Stream, handler func(context.Context, []b
 	return stream.MsgSend(&frame{body}, frameEncoding{})
 }
 
-// A batch is answered with one of these bytes and what it announces.
+// The response to a batch begins with a tag that says whether a kvpb.BatchResponse or a kvpb.Error follows.
 const (
 	tagResponse = 0
 	tagError    = 1
-	// staysOpen is added to either where the stream takes another batch; see line.
+	// staysOpen is set in the tag if the stream accepts another batch; see batchStream.
 	staysOpen = 0x80
 )
 
-// typicalBatchBytes is room for most batches and answers.
+// typicalBatchBytes is a buffer size that is enough for most batches and responses.
 const typicalBatchBytes = 384
 
-// serveBatches answers the batches of a stream.
+// serveBatches serves the batches of one stream.
 func (r *kvHandler) serveBatches(stream drpc.Stream) error {
 	metadata, _ := drpcmetadata.Get(stream.Context())
 	if _, asked := metadata[keepOpen]; !asked {

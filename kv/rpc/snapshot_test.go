@@ -14,7 +14,7 @@ import (
 	"github.com/cairndb/cairn/raftstore"
 )
 
-// snapshotHandler takes snapshots in as a function says.
+// snapshotHandler is a RaftHandler that passes the content of each snapshot to a function.
 type snapshotHandler func(content io.Reader) error
 
 func (snapshotHandler) HandleMessages([]raftstore.Message) {}
@@ -23,10 +23,10 @@ func (s snapshotHandler) HandleSnapshot(_ context.Context, _ raftstore.SnapshotH
 	return s(content)
 }
 
-// TestRejectedSnapshotDoesNotBlockSender: a store that refuses a snapshot, or has no use for the
-// rest of it, does not leave the sender waiting, however much there is to send.
+// TestRejectedSnapshotDoesNotBlockSender checks that the sender of a large snapshot returns if the receiver rejects it
+// or does not read all of it.
 func TestRejectedSnapshotDoesNotBlockSender(t *testing.T) {
-	refused := errors.New("no room for it")
+	refused := errors.New("out of disk space")
 	for name, handler := range map[string]snapshotHandler{
 		"at once": func(io.Reader) error { return refused },
 		"in between": func(content io.Reader) error {
@@ -51,11 +51,11 @@ func TestRejectedSnapshotDoesNotBlockSender(t *testing.T) {
 			})
 			transport := NewTransport(dialer,
 				func(kvpb.StoreID) (string, bool) { return listener.Addr().String(), true },
-				slog.New(slog.DiscardHandler))
+				nil, slog.New(slog.DiscardHandler))
 			err = transport.Snapshot(ctx, raftstore.SnapshotHeader{}, io.LimitReader(endless{}, 64<<20))
 			if wanted := handler(strings.NewReader("")) == nil; wanted && err != nil ||
 				!wanted && (err == nil || !strings.Contains(err.Error(), refused.Error())) {
-				t.Errorf("the sender was told: %v", err)
+				t.Errorf("the sender got %v", err)
 			}
 			transport.Close()
 			dialer.Close()
@@ -67,7 +67,7 @@ func TestRejectedSnapshotDoesNotBlockSender(t *testing.T) {
 	}
 }
 
-// endless has zeros without end.
+// endless is an infinite io.Reader.
 type endless struct{}
 
 func (endless) Read(b []byte) (int, error) { return len(b), nil }

@@ -12,32 +12,34 @@ import (
 	"storj.io/drpc"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
 )
 
-// RaftHandler takes in what other stores' Transports send.
+// RaftHandler receives the messages and snapshots that the Transports of other stores send.
 type RaftHandler interface {
 	HandleMessages([]raftstore.Message)
 	HandleSnapshot(context.Context, raftstore.SnapshotHeader, io.Reader) error
 }
 
-// Bounds of a peer's queue of Raft messages. Beyond them messages are dropped,
-// which Raft repairs.
 const (
+	// maxQueuedMessages limits the queue of one stream. Further messages are dropped, and Raft retransmits them.
 	maxQueuedMessages = 8192
-	chunkBytes        = 128 << 10
-	// redialDelay is how long a peer that could not be reached is left alone.
+	// chunkBytes is the size of a snapshot chunk, and the size at which buffered Raft messages are sent.
+	chunkBytes = 128 << 10
+	// redialDelay is the pause before reconnecting to a peer after its stream has failed.
 	redialDelay = 200 * time.Millisecond
-	// drainTimeout is how long Close lets what is queued be sent.
+	// drainTimeout limits how long Close waits for queued messages to be sent.
 	drainTimeout = 300 * time.Millisecond
 )
 
-// Transport sends Raft messages to other stores: one stream and one goroutine
-// a peer; what gathers while a write runs goes out in the next one. What stores
-// support each other with has a stream of its own: it must not wait behind bulk.
+// Transport sends Raft messages to other stores. Each peer has a stream and a goroutine, and the messages that queue up
+// during one write are sent together in the next. Store liveness messages have a separate stream, so that they do not
+// wait behind bulk data.
 type Transport struct {
 	dialer    *Dialer
 	address   func(kvpb.StoreID) (string, bool)
+	version   *version.Cluster
 	logger    *slog.Logger
 	ctx       context.Context
 	cancel    context.CancelFunc
@@ -63,17 +65,20 @@ type peer struct {
 	queue []raftstore.Message // guarded by mu; at most maxQueuedMessages
 }
 
-// NewTransport returns a transport that finds stores with address.
-func NewTransport(dialer *Dialer, address func(kvpb.StoreID) (string, bool), logger *slog.Logger) *Transport {
+// NewTransport returns a transport that looks up stores with address, and encodes messages as the cluster version v
+// allows.
+func NewTransport(
+	dialer *Dialer, address func(kvpb.StoreID) (string, bool), v *version.Cluster, logger *slog.Logger,
+) *Transport {
 	ctx, cancel := context.WithCancel(context.Background())
 	return &Transport{
-		dialer: dialer, address: address, logger: logger, ctx: ctx, cancel: cancel, closing: make(chan struct{}),
-		peers: map[peerKey]*peer{},
+		dialer: dialer, address: address, version: v, logger: logger, ctx: ctx, cancel: cancel,
+		closing: make(chan struct{}), peers: map[peerKey]*peer{},
 	}
 }
 
-// Close sends what is queued, as far as peers take it at once, ends all streams and
-// waits for their goroutines: a store's last word saves the others a wait.
+// Close sends the queued messages for up to drainTimeout, closes all streams, and waits for their goroutines. Draining
+// matters because the last messages of a stopping store let other stores take over without waiting for a timeout.
 func (t *Transport) Close() {
 	t.closeOnce.Do(func() {
 		t.mu.Lock()
@@ -142,7 +147,7 @@ func (t *Transport) run(to kvpb.StoreID, p *peer) {
 		if err := t.stream(to, p); err != nil && !t.isClosing() {
 			t.logger.Debug("raft stream ended", "store", to, "error", err)
 		}
-		p.take() // what could not be sent is dropped: Raft sends again
+		p.take() // Drop the unsent messages. Raft retransmits them.
 		select {
 		case <-t.closing:
 		case <-time.After(redialDelay):
@@ -175,9 +180,7 @@ func (t *Transport) stream(to kvpb.StoreID, p *peer) error {
 			last = true
 		}
 		for _, m := range p.take() {
-			if buffer, err = m.Append(buffer); err != nil {
-				return err
-			}
+			buffer = m.Encode(buffer, t.version)
 			if len(buffer) >= chunkBytes {
 				if err := stream.MsgSend(&frame{buffer}, frameEncoding{}); err != nil {
 					return err
@@ -195,8 +198,8 @@ func (t *Transport) stream(to kvpb.StoreID, p *peer) error {
 	return nil
 }
 
-// Snapshot implements raftstore.Transport: a header, then chunks, then the
-// receiver's word.
+// Snapshot implements raftstore.Transport. It sends the header and then the content in chunks, and waits for the
+// receiver's acknowledgment.
 func (t *Transport) Snapshot(ctx context.Context, header raftstore.SnapshotHeader, content io.Reader) error {
 	address, ok := t.address(header.To.Store)
 	if !ok {
@@ -212,11 +215,7 @@ func (t *Transport) Snapshot(ctx context.Context, header raftstore.SnapshotHeade
 		return err
 	}
 	defer stream.Close()
-	head, err := header.Append(nil)
-	if err != nil {
-		return err
-	}
-	if err := sendPart(stream, head); err != nil {
+	if err := sendPart(stream, header.Encode(nil, t.version)); err != nil {
 		return err
 	}
 	chunk := make([]byte, chunkBytes)
@@ -241,13 +240,14 @@ func (t *Transport) Snapshot(ctx context.Context, header raftstore.SnapshotHeade
 	if err := stream.MsgRecv(&out, frameEncoding{}); err != nil {
 		return err
 	}
-	if len(out.bytes) > 0 { // of a node that does not end the stream then
+	// An older node reports an error in the acknowledgment instead of ending the stream with it.
+	if len(out.bytes) > 0 {
 		return &RemoteError{Message: string(out.bytes)}
 	}
 	return nil
 }
 
-// sendPart sends a part of a snapshot, or returns why the receiver wants no more.
+// sendPart sends a part of a snapshot. If the receiver has ended the stream, it returns the receiver's error.
 func sendPart(stream drpc.Stream, part []byte) error {
 	err := stream.MsgSend(&frame{part}, frameEncoding{})
 	if errors.Is(err, io.EOF) { // the receiver has ended the stream
@@ -283,32 +283,32 @@ func (r *kvHandler) serveSnapshot(stream drpc.Stream) error {
 	if err := stream.MsgRecv(&in, frameEncoding{}); err != nil {
 		return err
 	}
-	var header raftstore.SnapshotHeader
-	if err := header.Unmarshal(in.bytes); err != nil {
+	header, err := raftstore.DecodeSnapshotHeader(in.bytes)
+	if err != nil {
 		return err
 	}
 	content := newChunkReader(stream)
 	if err := r.raft.HandleSnapshot(stream.Context(), header, content); err != nil {
-		// It ends the stream. An answer would not be read by who still sends, and he could
-		// not go on once nobody reads here.
+		// Returning the error ends the stream. Sending it as a message would deadlock: the sender does not read until
+		// it has sent everything, and it cannot finish sending once this side has stopped reading.
 		return err
 	}
-	if _, err := io.Copy(io.Discard, content); err != nil { // what was not needed
+	if _, err := io.Copy(io.Discard, content); err != nil { // Discard any content that the handler did not need.
 		return err
 	}
 	return stream.MsgSend(&frame{}, frameEncoding{})
 }
 
-// chunkReader reads the chunks of a stream up to its end.
+// chunkReader is an io.Reader of the chunks of a snapshot stream.
 type chunkReader struct {
 	stream drpc.Stream
 	chunk  frame
-	rest   []byte // of chunk
-	// timeout ends the stream where nothing comes: the sender is gone, or stopped.
+	rest   []byte // the unread part of chunk
+	// timeout closes the stream if no chunk arrives, because the sender has died or is paused.
 	timeout *time.Timer
 }
 
-// chunkTimeout is how long the next chunk of a snapshot may take.
+// chunkTimeout limits the wait for the next chunk of a snapshot.
 const chunkTimeout = 30 * time.Second
 
 func newChunkReader(stream drpc.Stream) *chunkReader {
@@ -318,7 +318,7 @@ func newChunkReader(stream drpc.Stream) *chunkReader {
 	return r
 }
 
-// Close makes a Read that waits return.
+// Close unblocks a pending Read.
 func (r *chunkReader) Close() error { return r.stream.Close() }
 
 func (r *chunkReader) Read(p []byte) (int, error) {
@@ -327,7 +327,7 @@ func (r *chunkReader) Read(p []byte) (int, error) {
 		err := r.stream.MsgRecv(&r.chunk, frameEncoding{})
 		r.timeout.Stop()
 		if err != nil {
-			return 0, err // io.EOF where the sender closed in order
+			return 0, err // io.EOF if the sender closed the stream normally
 		}
 		r.rest = r.chunk.bytes
 	}

@@ -9,9 +9,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// TestUnresponsiveNode: a call to a node that takes connections and never answers ends
-// when the node is given up; batches are then refused unsent until the node
-// has answered again.
+// TestUnresponsiveNode uses a node that accepts connections but never responds. MarkUnresponsive must end the call in
+// flight, and later batches must fail without being sent until MarkResponsive is called.
 func TestUnresponsiveNode(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -37,7 +36,7 @@ func TestUnresponsiveNode(t *testing.T) {
 	lost := make(chan error, 1)
 	go func() { lost <- send() }()
 	<-dialed
-	// The connection may be in use only after it was dialed.
+	// Repeat, because the connection is registered only some time after it was dialed.
 	for {
 		d.MarkUnresponsive(address)
 		select {
@@ -48,14 +47,14 @@ func TestUnresponsiveNode(t *testing.T) {
 		break
 	}
 	if err == nil || notSent(err) {
-		t.Errorf("a call that was under way: %v", err)
+		t.Errorf("the call in flight: %v", err)
 	}
 	if err := send(); !notSent(err) {
-		t.Errorf("a batch for a silent node: %v", err)
+		t.Errorf("a batch for an unresponsive node: %v", err)
 	}
 	d.MarkResponsive(address)
-	// It is tried again. The first try may still get the connection that was
-	// closed, if the pool has not noticed, and fails at once.
+	// The node must be dialed again. The first attempt may still get the closed connection from the pool, and then
+	// fails immediately.
 	for tried := false; !tried; {
 		go func() { lost <- send() }()
 		select {

@@ -479,8 +479,10 @@ func (x *execution) detach(proposal *raftstore.Proposal) {
 	s := x.server
 	rest := &execution{server: x.server, replica: x.replica, txn: x.txn, id: x.id,
 		readAt: x.readAt, writeAt: x.writeAt, lease: x.lease, guard: x.guard, effects: x.effects}
-	rest.writer.IntentsWritten, rest.writer.IntentsRemoved, rest.writer.Strong = x.writer.IntentsWritten, x.writer.IntentsRemoved, x.writer.Strong
-	x.guard, x.effects, x.writer.IntentsWritten, x.writer.IntentsRemoved, x.writer.Strong = nil, effects{}, nil, nil, nil
+	rest.writer.IntentsWritten, rest.writer.IntentsRemoved, rest.writer.Strong = x.writer.IntentsWritten,
+		x.writer.IntentsRemoved, x.writer.Strong
+	x.guard, x.effects, x.writer.IntentsWritten, x.writer.IntentsRemoved, x.writer.Strong = nil, effects{},
+		nil, nil, nil
 	s.work.Add(1)
 	rest.replica.users.Add(1)
 	go func() {

@@ -2,17 +2,16 @@ package server
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
 	"time"
 
-	"google.golang.org/protobuf/encoding/protowire"
-
 	"github.com/cairndb/cairn/kv/concurrency"
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/kv/wire"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -20,13 +19,7 @@ import (
 // This file hands unreplicated state to the next leaseholder during a lease transfer: the row locks of locking reads,
 // and the outcomes of transactions that are anchored on the range and have no record. A leaseholder that dies hands
 // over nothing. Its locks are then lost, which weakens no isolation level, and transactions whose state is unknown fail
-// with 40001.
-//
-//	locks (concurrency.HandOver), since, then a kvpb.Transaction for each known transaction
-//
-// The list includes every decision about a transaction that began after since. A Pending transaction may still commit
-// at or above its WriteTimestamp, whenever it began. A Committed one committed at its WriteTimestamp. Staging means
-// that the outcome is ambiguous.
+// with 40001. handover.proto defines the state.
 
 // decision is a leaseholder's decision about a transaction without a record. how is 0 if the transaction was only
 // pushed.
@@ -175,28 +168,25 @@ func (s *Server) collectHandover(ctx context.Context, raft *raftstore.Replica) (
 	if !r.decides(&l.Lease) {
 		return nil, done, nil
 	}
-	held, txns := r.locks.HandOver()
+	held, txns := r.locks.HandOver(s.Version)
 	latest, since := r.decisions.all()
-	since = since.Max(s.ended.evictedThrough())
-	state = protowire.AppendBytes(nil, held)
-	state = protowire.AppendBytes(state, appendTimestamp(nil, since))
-	tell := func(t kvpb.TxnMeta, status kvpb.TxnStatus, at hlc.Timestamp) {
-		known := kvpb.Transaction{
+	h := handoverState{locks: held, since: since.Max(s.ended.evictedThrough())}
+	report := func(t kvpb.TxnMeta, status kvpb.TxnStatus, at hlc.Timestamp) {
+		h.txns = append(h.txns, kvpb.Transaction{
 			Status: status, TxnMeta: kvpb.TxnMeta{ID: t.ID, Anchored: t.Heard(), WriteTimestamp: at},
-		}
-		state = protowire.AppendBytes(state, known.Append(nil))
+		})
 	}
 	for _, known := range latest {
 		t := kvpb.TxnMeta{ID: known.txn, Anchored: known.heard}
 		switch known.how {
 		case endedAborted:
-			tell(t, kvpb.Aborted, hlc.Timestamp{})
+			report(t, kvpb.Aborted, hlc.Timestamp{})
 		case endedCommitted:
 			// The timestamp is zero after an eviction, but the transaction then predates since.
 			_, at := s.ended.outcome(t.ID)
-			tell(t, kvpb.Committed, at)
+			report(t, kvpb.Committed, at)
 		case endedAmbiguous:
-			tell(t, kvpb.Staging, hlc.Timestamp{})
+			report(t, kvpb.Staging, hlc.Timestamp{})
 		default:
 			txns = append(txns, t)
 		}
@@ -204,11 +194,11 @@ func (s *Server) collectHandover(ctx context.Context, raft *raftstore.Replica) (
 	for i := range txns {
 		if t := &txns[i]; len(t.Key) == 0 || d.Contains(t.Key) {
 			if may, least := r.mayRecord(t, *r.since.Load()); may {
-				tell(*t, kvpb.Pending, least)
+				report(*t, kvpb.Pending, least)
 			}
 		}
 	}
-	return state, done, nil
+	return h.encode(s.Version), done, nil
 }
 
 // decides reports whether this replica has been serving under the lease since its last restart. A Raft leader can
@@ -219,34 +209,33 @@ func (r *replica) decides(l *raftstore.Lease) bool {
 	return r.decidedUnder == l.Sequence
 }
 
-var errMalformedHandover = errors.New("malformed lease handover state")
+// encode returns the state in the encoding that the cluster version allows.
+func (h *handoverState) encode(v *version.Cluster) []byte {
+	if !v.Active(version.ProtobufRecords) {
+		return h.encodeLegacy()
+	}
+	return h.Append(wire.AppendMarker(nil))
+}
+
+// decode decodes either encoding into h, which must be zero. The result aliases b.
+func (h *handoverState) decode(b []byte) error {
+	b, marked := wire.CutMarker(b)
+	if !marked {
+		return h.decodeLegacy(b)
+	}
+	return h.Unmarshal(b)
+}
 
 // takeOver loads the previous leaseholder's handover state, and returns the time after which its decisions are
 // complete.
 func (r *replica) takeOver(state []byte) (since hlc.Timestamp, err error) {
-	held, n := protowire.ConsumeBytes(state)
-	if n < 0 {
-		return since, errMalformedHandover
+	var h handoverState
+	if err := h.decode(state); err != nil {
+		return since, fmt.Errorf("decoding the lease handover state: %w", err)
 	}
-	state = state[n:]
-	bound, n := protowire.ConsumeBytes(state)
-	if n < 0 {
-		return since, errMalformedHandover
-	}
-	if since, err = decodeTimestamp(bound); err != nil {
-		return since, err
-	}
-	r.decisions.restart(since)
+	r.decisions.restart(h.since)
 	open := survivors{}
-	for state = state[n:]; len(state) > 0; state = state[n:] {
-		var known []byte
-		if known, n = protowire.ConsumeBytes(state); n < 0 {
-			return since, errMalformedHandover
-		}
-		var t kvpb.Transaction
-		if err := t.Unmarshal(known); err != nil {
-			return since, err
-		}
+	for _, t := range h.txns {
 		switch t.Status {
 		case kvpb.Aborted:
 			r.ended(&t.TxnMeta, endedAborted)
@@ -262,10 +251,10 @@ func (r *replica) takeOver(state []byte) (since hlc.Timestamp, err error) {
 		}
 	}
 	r.survivors.Store(&open)
-	if len(held) == 0 {
-		return since, nil
+	if len(h.locks) == 0 {
+		return h.since, nil
 	}
-	return since, r.locks.TakeOver(held)
+	return h.since, r.locks.TakeOver(h.locks)
 }
 
 // addSurvivors adds the survivors of another range of this store, after a split or a merge.

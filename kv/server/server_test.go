@@ -98,7 +98,7 @@ func (c *testCluster) start(id kvpb.StoreID, fs *vfs.MemFS) *testNode {
 		n.router = kv.NewRouter(kv.RouterConfig{
 			Node: kvpb.NodeID(id), FirstRange: n.directory.FirstRange, Clock: n.clock,
 			ClosedLag: func() time.Duration { return closedts.DefaultLag },
-			Remote:    func(to kvpb.NodeID) (kv.Sender, bool) { return wire{c, n, kvpb.StoreID(to)}, true },
+			Remote:    func(to kvpb.NodeID) (kv.Sender, bool) { return remoteSender{c, n, kvpb.StoreID(to)}, true },
 		})
 		configuration.Router = n.router
 	}
@@ -191,10 +191,7 @@ func (e endpoint) Send(to kvpb.StoreID, messages []raftstore.Message) bool {
 		if c.cut[e.from] || c.cut[to] {
 			continue
 		}
-		b, err := m.Append(nil)
-		if err != nil {
-			panic(err)
-		}
+		b := m.Encode(nil, nil)
 		link := [2]kvpb.StoreID{e.from, to}
 		arrival := time.Now().Add(time.Duration(c.random.Int64N(int64(time.Millisecond))))
 		if last := c.arrivals[link]; !arrival.After(last) {
@@ -227,9 +224,9 @@ func (e endpoint) Snapshot(ctx context.Context, h raftstore.SnapshotHeader, cont
 	return n.server.HandleSnapshot(ctx, h, content)
 }
 
-// wire is a kv.Sender that encodes batches between two nodes. A partition or the death of either node loses responses
-// as well as requests.
-type wire struct {
+// remoteSender is a kv.Sender that encodes batches between two nodes. A partition or the death of either node loses
+// responses as well as requests.
+type remoteSender struct {
 	c    *testCluster
 	from *testNode
 	to   kvpb.StoreID
@@ -240,7 +237,7 @@ type notSentError struct{}
 func (notSentError) Error() string { return "the node can't be reached" }
 func (notSentError) NotSent() bool { return true }
 
-func (w wire) node() *testNode {
+func (w remoteSender) node() *testNode {
 	w.c.mu.Lock()
 	defer w.c.mu.Unlock()
 	if w.from.life.Err() != nil || w.c.cut[w.from.id] || w.c.cut[w.to] {
@@ -249,7 +246,7 @@ func (w wire) node() *testNode {
 	return w.c.nodes[w.to]
 }
 
-func (w wire) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
+func (w remoteSender) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
 	n := w.node()
 	if n == nil {
 		return nil, notSentError{}

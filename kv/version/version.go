@@ -1,32 +1,26 @@
-// Package version says what all nodes of a cluster understand, so that a
-// cluster can be upgraded node by node.
+// Package version tracks which features all nodes of a cluster support, so that a cluster can be upgraded one node at a
+// time.
 //
-// A binary has a version of its own and an oldest one that it can live with
-// (This). The cluster has one version, persisted in kv/cluster.State and in
-// each store's identity: it rises, never falls, once every node that belongs to
-// the cluster runs a binary of at least the new version, and from then on older
-// binaries are refused. See cmd/node/upgrade.go, which does that.
+// A binary has its own version and the oldest cluster version that it supports; see This. The cluster has one active
+// version, which is persisted in kv/cluster.State and in each store's identity. It increases once every member runs a
+// binary of at least the new version, and it never decreases. Older binaries are refused from then on.
+// cmd/node/upgrade.go finalizes upgrades.
 //
 //	binary:   Oldest ── … ── Own
-//	cluster:          Active ─→ rises to Own when all nodes are there
+//	cluster:          Active ─→ increases to Own when all nodes run the binary
 //
 // # How to gate a feature
 //
-// A message kind, a command, a field or a disk format that a binary of an
-// earlier version would not understand, or would misunderstand, is a feature.
-// Name it below as the version that it came with, and ask before *sending or
-// writing* it:
+// A feature is any kind of message, command, field or disk format that an older binary would reject or misinterpret.
+// Add a constant for it below, with the version that introduces it, and check it before sending or writing:
 //
 //	if s.Version.Active(version.JointConfigurations) { … }
 //
-// Reading must always work: a node may hear of the rise later than its peers,
-// so what the binary knows it understands from its first moment on. What an
-// earlier binary ignores safely (a new trailing field) needs no gate. A feature
-// that is once active stays so; the code for the time before goes away with the
-// last binary that could live with it (This.Oldest is raised).
+// Never gate reading, because a node may learn of an upgrade later than its peers. A change that older binaries safely
+// ignore, such as a new optional field, needs no gate. An active feature stays active, so the code for older versions
+// can be deleted when This.Oldest is raised past them.
 //
-// It is a vocabulary leaf: everyone may import it. Everything here is safe for
-// concurrent use; Active is one atomic load.
+// Every layer may import this package. It is safe for concurrent use, and Active costs one atomic load.
 package version
 
 import (
@@ -34,85 +28,86 @@ import (
 	"sync/atomic"
 )
 
-// Version counts the releases that differ in what they send or write.
+// Version numbers the releases that differ in the messages that they send or the data that they write.
 type Version uint32
 
 // The versions.
 const (
-	// First is the first product. It says its version nowhere, so a version that
-	// is missing is First.
+	// First is the first release. It records its version nowhere, so a missing version means First.
 	First Version = 1
-	// Second has the complete store: leader leases, joint configurations,
-	// snapshots as files, merges, parallel commits, memberships that end.
+	// Second adds leader leases, joint configurations, SSTable snapshots, merges, parallel commits and decommissioning.
 	Second Version = 2
-	// Third has the journal.
+	// Third adds the journal.
 	Third Version = 3
-	// Fourth has finer access control.
+	// Fourth adds fine-grained access control.
 	Fourth Version = 4
+	// Fifth encodes Raft commands, messages between stores and replica state as Protocol Buffers.
+	Fifth Version = 5
 )
 
-// The features, each the version that it came with.
+// The features. The value of each is the version that introduced it.
 const (
-	// Memberships: node records in the key space, decommissioning.
+	// Memberships stores node records in the key space and enables decommissioning.
 	Memberships = Second
-	// JointConfigurations: several replicas of a range change in one step.
+	// JointConfigurations changes several replicas of a range in one step.
 	JointConfigurations = Second
-	// StoreSupport: stores ask each other for support, and leases rest on it.
+	// StoreSupport enables store liveness and the leader leases that depend on it.
 	StoreSupport = Second
-	// Quiescence: groups at rest exchange nothing.
+	// Quiescence lets idle Raft groups stop exchanging messages.
 	Quiescence = Second
-	// SnapshotFiles: snapshots are streamed as sorted files.
+	// SnapshotFiles streams Raft snapshots as SSTables.
 	SnapshotFiles = Second
-	// Merges: a range can subsume the next one.
+	// Merges lets a range subsume its right neighbor.
 	Merges = Second
-	// ParallelCommits: STAGING records and in-flight writes.
+	// ParallelCommits enables Staging transaction records with in-flight writes.
 	ParallelCommits = Second
-	// LockStrengths: the four strengths of row locks.
+	// LockStrengths enables the four strengths of row locks.
 	LockStrengths = Second
-	// ClosedTimestamps: leaseholders write above what is closed, and followers answer
-	// reads below.
+	// ClosedTimestamps makes leaseholders write above the closed timestamp, and enables follower reads below it.
 	ClosedTimestamps = Second
-	// TableLocks: nodes lock, for their running transactions, the tables that are marked.
+	// TableLocks makes each node lock the marked tables on behalf of its running transactions.
 	TableLocks = Second
-	// ConsistencyChecks: replicas hash themselves at one applied index.
+	// ConsistencyChecks lets the replicas of a range hash their data at the same applied index.
 	ConsistencyChecks = Second
-	// LeaseHandover: a lease that is given away brings along what was in memory.
+	// LeaseHandover sends the leaseholder's unreplicated state along with a lease transfer.
 	LeaseHandover = Second
-	// SSTableIngestion: commands carry sorted tables, for bulk loads.
+	// SSTableIngestion lets Raft commands carry SSTables for bulk loads.
 	SSTableIngestion = Second
-	// Sampling: ranges pick parts of themselves for statistics.
+	// Sampling enables kvpb.Sample, which picks spans of a range for table statistics.
 	Sampling = Second
-	// Functions: descriptors of functions that users make.
+	// Functions enables descriptors of user-defined functions.
 	Functions = Second
-	// SequenceAllocation: counters are stored ahead of the values taken from them.
+	// SequenceAllocation enables kvpb.AllocateSequence, which stores a counter ahead of the allocated values.
 	SequenceAllocation = Second
-	// Purges: what was dropped is removed span by span.
+	// Purges enables kvpb.Purge, which removes the data of dropped tables and indexes span by span.
 	Purges = Second
-	// Collations: keys of texts in a language's order.
+	// Collations enables keys that sort strings by a language's collation.
 	Collations = Second
-	// MySQLDialect: descriptors say what was declared in that dialect.
+	// MySQLDialect lets descriptors hold attributes that were declared in that dialect.
 	MySQLDialect = Second
-	// Journal: the entries of ranges with one replica are kept together in Raft's log.
+	// Journal stores the log entries of all single-replica ranges in one shared log.
 	Journal = Third
-	// AccessControl: descriptors have column and default privileges, row security, and the limits and settings of
-	// roles. An older node would not enforce them, and would lose them when it writes the descriptor.
+	// AccessControl adds column privileges, default privileges, row-level security, and the limits and settings of
+	// roles to descriptors. An older node would not enforce them, and would drop them when it rewrites a descriptor.
 	AccessControl = Fourth
-	// Watermarks: every binary that may open a store maintains its watermarks.
+	// Watermarks guarantees that every binary that may open a store maintains the store's watermarks.
 	Watermarks = Fourth
+	// ProtobufRecords replaces the positional encodings in the files named legacy_encoding.go with Protocol Buffers.
+	ProtobufRecords = Fifth
 )
 
-// Binary is what a binary can live with.
+// Binary is the range of cluster versions that a binary supports.
 type Binary struct {
-	// Own is the version of what the binary can send and write.
+	// Own is the newest version whose formats the binary can send and write.
 	Own Version `json:"own"`
-	// Oldest is the version of the oldest cluster that it can be a node of.
+	// Oldest is the oldest cluster version at which the binary can run as a node.
 	Oldest Version `json:"oldest"`
 }
 
-// This is this binary.
-var This = Binary{Own: Fourth, Oldest: First}
+// This describes the running binary.
+var This = Binary{Own: Fifth, Oldest: First}
 
-// OrFirst returns b, and the first product for a binary that said nothing.
+// OrFirst returns b, or the first release if b is zero because the binary reported no version.
 func (b Binary) OrFirst() Binary {
 	if b.Own == 0 {
 		return Binary{Own: First, Oldest: First}
@@ -120,7 +115,7 @@ func (b Binary) OrFirst() Binary {
 	return b
 }
 
-// RefusedError: a binary can't be a node of a cluster.
+// RefusedError reports that a binary does not support a cluster's version.
 type RefusedError struct {
 	Binary  Binary
 	Cluster Version
@@ -133,25 +128,24 @@ func (e *RefusedError) Error() string {
 			e.Binary.Own, e.Cluster)
 	}
 	return fmt.Sprintf(
-		"this binary is too new: it needs a cluster of version %d at least, and the cluster has version %d",
+		"this binary is too new: it needs a cluster of at least version %d, and the cluster has version %d",
 		e.Binary.Oldest, e.Cluster)
 }
 
-// Hint says what to do.
+// Hint tells the operator how to resolve the error.
 func (e *RefusedError) Hint() string {
 	if e.Binary.Own < e.Cluster {
-		return "start the node with the binary that the other nodes run; an upgrade can't be taken back " +
-			"once it is final"
+		return "start the node with the binary that the other nodes run; an upgrade cannot be rolled back " +
+			"once it is finalized"
 	}
 	return fmt.Sprintf(
-		"upgrade all nodes to a binary of version %d first, let the upgrade become final (cairn upgrade status), "+
-			"then go on to this one",
+		"upgrade all nodes to a binary of version %d first, wait until the upgrade is finalized (cairn "+
+			"upgrade status), "+"then upgrade to this binary",
 		e.Binary.Oldest,
 	)
 }
 
-// Check returns nil if the binary can be a node of a cluster of the version,
-// else a *RefusedError. A cluster's version 0 is First.
+// Check returns a *RefusedError unless the binary supports the cluster version. A version of 0 means First.
 func (b Binary) Check(cluster Version) error {
 	b, cluster = b.OrFirst(), max(cluster, First)
 	if b.Own < cluster || b.Oldest > cluster {
@@ -160,18 +154,18 @@ func (b Binary) Check(cluster Version) error {
 	return nil
 }
 
-// Cluster is the cluster's version as a node knows it. A nil *Cluster has
-// everything active that this binary knows: for tests of one version.
+// Cluster holds the active cluster version as one node knows it. In a nil *Cluster all features of this binary are
+// active, which is convenient for tests.
 type Cluster struct{ active atomic.Uint32 }
 
-// NewCluster returns a cluster of the version; 0 is First.
+// NewCluster returns a Cluster at version v. A version of 0 means First.
 func NewCluster(v Version) *Cluster {
 	c := &Cluster{}
 	c.active.Store(uint32(max(v, First)))
 	return c
 }
 
-// Active reports whether all nodes understand a feature. Once true it stays so.
+// Active reports whether all nodes support a feature. Once it is true, it stays true.
 func (c *Cluster) Active(feature Version) bool { return c == nil || c.Version() >= feature }
 
 // Version returns the cluster's version.
@@ -182,7 +176,7 @@ func (c *Cluster) Version() Version {
 	return Version(c.active.Load())
 }
 
-// Raise makes the version at least v and reports whether it rose.
+// Raise increases the version to at least v and reports whether it changed.
 func (c *Cluster) Raise(v Version) bool {
 	for {
 		now := c.active.Load()

@@ -10,7 +10,7 @@ import (
 func TestIncompatibleBinariesAreRefused(t *testing.T) {
 	for _, c := range []struct {
 		own, oldest, cluster Version
-		says                 string // "" if it can live there
+		says                 string // empty if the binary is accepted
 	}{
 		{2, 1, 1, ""}, {2, 1, 2, ""}, {2, 1, 0, ""}, {0, 0, 0, ""}, {0, 0, 1, ""},
 		{0, 0, 2, "too old"}, {2, 1, 3, "too old"}, {4, 3, 2, "too new"}, {4, 3, 3, ""},
@@ -54,6 +54,6 @@ func TestVersionNeverDecreases(t *testing.T) {
 		t.Errorf("rose %d times, to %d", rose, c.Version())
 	}
 	if (*Cluster)(nil).Active(This.Own) != true {
-		t.Error("no cluster has nothing active")
+		t.Error("a nil Cluster must have this binary's features active")
 	}
 }

@@ -120,10 +120,14 @@ func AppendDelimited(b []byte, body func([]byte) []byte) []byte {
 	return b
 }
 
-// AppendProto appends a field that holds a message of google.golang.org/protobuf. The message type must have neither
-// required fields nor proto3 strings, because only those can make its encoding fail.
+// AppendProto appends a field that holds a message of google.golang.org/protobuf; see AppendProtoContent.
 func AppendProto(b []byte, field protowire.Number, m proto.Message) []byte {
-	b = appendLength(b, field, proto.Size(m))
+	return AppendMessage(b, field, func(b []byte) []byte { return AppendProtoContent(b, m) })
+}
+
+// AppendProtoContent appends the encoding of a message of google.golang.org/protobuf. The message type must have
+// neither required fields nor proto3 strings, because only those can make its encoding fail.
+func AppendProtoContent(b []byte, m proto.Message) []byte {
 	b, err := proto.MarshalOptions{}.MarshalAppend(b, m)
 	if err != nil {
 		panic(fmt.Sprintf("wire: encoding %T: %v", m, err))

@@ -9,28 +9,6 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Change reports that a range has become idle at a log index. An Index of 0 means that it has become active.
-type Change struct {
-	Range kvpb.RangeID
-	Index uint64
-}
-
-// Message is a side transport update or the response to one.
-type Message struct {
-	From, To kvpb.StoreID
-	// Stream identifies the numbering of the changes. It increases when either store restarts.
-	Stream int64
-	// Answer marks a response, which acknowledges all changes up to Version. Incarnation is that of the responding
-	// store.
-	Answer      bool
-	Incarnation int64
-	// Changes holds the latest change of each range among the versions in (After, Version].
-	After, Version uint64
-	Changes        []Change
-	// Closed is the closed timestamp of the idle ranges. It is zero if further changes must be sent first.
-	Closed hlc.Timestamp
-}
-
 // maxChanges limits the number of changes in one message.
 const maxChanges = 4096
 

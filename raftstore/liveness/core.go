@@ -16,35 +16,6 @@ const (
 	Interval = time.Second
 )
 
-// Promise is support in an epoch until a time. Until is zero if there is no support.
-type Promise struct {
-	Epoch uint64
-	Until hlc.Timestamp
-}
-
-// Message is a request for support or the response to one.
-type Message struct {
-	From, To kvpb.StoreID
-	// Answer marks a response, which states the sender's promise. A request with a zero Until ends all earlier epochs.
-	Answer bool
-	Promise
-	Now hlc.Timestamp // the sender's clock
-}
-
-// Own is the state that a store persists about its own requests.
-type Own struct {
-	// Epoch is the highest epoch in which the store has requested support.
-	Epoch uint64
-	// Until is the latest time for which the store has requested support. All requests served under that support are
-	// below it.
-	Until hlc.Timestamp
-	// Met is set once the store has had a peer. Its hybrid logical clock may then have been ahead of its physical
-	// clock.
-	Met bool
-	// Now is a clock reading. The clock must not go below it after a restart.
-	Now hlc.Timestamp
-}
-
 // State is the persisted state of the protocol. Ready's records update it, and New starts from it.
 type State struct {
 	Own      Own

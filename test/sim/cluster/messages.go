@@ -26,10 +26,7 @@ func (c *Cluster) SetMessageFaults(f MessageFaults) {
 
 // copyOf returns a message that shares nothing with Raft.
 func copyOf(m *raftstore.Message) raftstore.Message {
-	b, err := m.Append(nil)
-	if err != nil {
-		panic(err)
-	}
+	b := m.Encode(nil, nil)
 	c, _, err := raftstore.DecodeMessage(b)
 	if err != nil {
 		panic(err)

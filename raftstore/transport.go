@@ -1,0 +1,15 @@
+package raftstore
+
+import (
+	"context"
+	"io"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+)
+
+// Transport carries messages to other stores. Send must not block: it either takes ownership of the messages, or drops
+// them and returns false. Snapshot blocks until the receiver has accepted the snapshot or has failed.
+type Transport interface {
+	Send(to kvpb.StoreID, messages []Message) bool
+	Snapshot(ctx context.Context, header SnapshotHeader, content io.Reader) error
+}
