@@ -109,7 +109,7 @@ HOURS ?= 1
 sim: ## simulate with random seeds until the first failure (HOURS=...)
 	CAIRN_SIM_HOURS=$(HOURS) $(GO) test -count=1 -timeout 0 -run 'TestEndless' -v ./test/sim
 
-reliability: ## simulate, then write docs/reliability.md and its chart
+reliability: ## simulate, then write docs/benchmarks/reliability.md and its chart
 	@rm -f bin/simulation.jsonl && mkdir -p bin
 	CAIRN_SIM_STATISTICS=$(CURDIR)/bin/simulation.jsonl CAIRN_SIM_SEEDS=$(or $(SEEDS),5) $(GO) test -count=1 -timeout 0 -run 'TestScenarios|TestFailover' ./test/sim
 	CAIRN_SIM_STATISTICS=$(CURDIR)/bin/simulation.jsonl $(GO) test -count=1 -timeout 0 -tags brokenrules -run 'BrokenRules' ./test/sim
@@ -148,8 +148,8 @@ fuzz: ## each fuzz target in turn (DURATION=1m); what fails is kept in its testd
 	@git grep -o '^func Fuzz[A-Za-z]*' -- '*_test.go' | while read -r file target; do \
 	  $(GO) test -run '^$$' -fuzz "^$$target\$$" -fuzztime $(or $(DURATION),1m) ./$$(dirname $$file) || exit 1; done
 
-allocator-sim: ## simulate the allocator at full size (minutes) and write docs/allocator.md
-	CAIRN_ALLOCATOR_DOC=$(CURDIR)/docs $(GO) test ./kv/allocator/simulator -count=1 -timeout 60m -run TestDocument -v
+allocator-sim: ## simulate the allocator at full size (minutes) and write docs/benchmarks/allocator.md
+	CAIRN_ALLOCATOR_DOC=$(CURDIR)/docs/benchmarks $(GO) test ./kv/allocator/simulator -count=1 -timeout 60m -run TestDocument -v
 
 generate: ## regenerate the .pb.go files from the .proto files
 	$(GO) run ./kv/wire/protogen
@@ -179,19 +179,19 @@ bench-check: ## run them several times and say what became slower since the reco
 # NODES=1,3 CLIENTS=1,8,32 DURATION=3s REPETITIONS=3 WORKLOADS=REGEXP choose what
 # is measured and how; RESUME=1 continues a run that was ended.
 bench-oltp: ALSO := sysbench
-bench-oltp: deps build ## Cairn beside PostgreSQL 15, into docs/performance.md (QUICK=1: minutes)
+bench-oltp: deps build ## Cairn beside PostgreSQL 15, into docs/benchmarks/oltp.md (QUICK=1: minutes)
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance $(if $(QUICK),-quick) $(if $(RESUME),-resume) $(if $(NODES),-nodes=$(NODES)) \
 	  $(if $(CLIENTS),-clients=$(CLIENTS)) $(if $(DURATION),-duration=$(DURATION)) $(if $(REPETITIONS),-repetitions=$(REPETITIONS)) $(if $(WORKLOADS),-workloads='$(WORKLOADS)')
 
 # SCALE=1 QUERIES=1,6 REPETITIONS=3 LIMIT=1m choose what is measured and how;
 # RESUME=1 continues a run that was ended.
 DUCKDB := @duckdb/node-api@1.5.6-r.1
-bench-tpch: deps build ## TPC-H on Cairn beside PostgreSQL 15, into docs/tpch.md (SCALE=1, QUERIES=all)
+bench-tpch: deps build ## TPC-H on Cairn beside PostgreSQL 15, into docs/benchmarks/tpch.md (SCALE=1, QUERIES=all)
 	@mkdir -p bin/duckdb && npm install --silent --no-fund --no-audit --prefix bin/duckdb $(DUCKDB) >/dev/null || echo "npm can't install $(DUCKDB): without DuckDB's figures"
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -tpch=$(or $(SCALE),1) -queries=$(or $(QUERIES),all) $(if $(RESUME),-resume) \
 	  $(if $(REPETITIONS),-repetitions=$(REPETITIONS)) $(if $(LIMIT),-limit=$(LIMIT))
 
-bench-expressions: deps build ## expressions over a million rows beside PostgreSQL 15, into docs/expressions.md
+bench-expressions: deps build ## expressions over a million rows beside PostgreSQL 15, into docs/benchmarks/expressions.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -expressions
 
 bench-idle: ## what idle ranges cost: CAIRN_IDLE_RANGES of them (10,000), on three nodes

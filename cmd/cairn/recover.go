@@ -49,7 +49,7 @@ The data that is still readable is kept, and so are the damaged files.
   cairn recover --store=cairn-data
 
 A damaged node of a cluster needs neither: it rebuilds itself from the others.
-See docs/recovery.md.`,
+See docs/how-to/recover.md.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.store != "" {

@@ -56,7 +56,7 @@ const singleNodeOptions = `Acknowledged writes may be missing, so the node does 
     then rebuilds itself from them.
   - Restore the store from a copy, or start with an empty --store and restore a dump.
   - Accept the loss and keep the data that is still readable: cairn recover --store=%s
-  See docs/recovery.md.`
+  See docs/how-to/recover.md.`
 
 // replaceDamagedStore empties the store once the cluster has retired its node, however long that takes.
 func (n *Node) replaceDamagedStore(ctx context.Context, damage *engine.DamageError) error {

@@ -18,7 +18,7 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Kind classifies a problem. The values are shown to users and documented in docs/sql.md.
+// Kind classifies a problem. The values are shown to users and documented in docs/reference/sql.md.
 type Kind string
 
 // The kinds of problems.

@@ -7,7 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 )
 
-// The lock modes of schema changes follow section 13.3.1 of PostgreSQL's manual. docs/isolation.md lists them.
+// The lock modes of schema changes follow section 13.3.1 of PostgreSQL's manual. docs/reference/isolation.md lists them.
 
 // queue takes the statement's place in the lock queues of the tables that it names, before it resolves them.
 func (env *Env) queue(ctx context.Context, statement parser.Node) error {

@@ -14,7 +14,7 @@ import (
 )
 
 // Storage parameters are validated and recorded, so that a schema reads back as it was written. All but
-// autovacuum_enabled tune parts of PostgreSQL that Cairn does not have; docs/sql.md lists them.
+// autovacuum_enabled tune parts of PostgreSQL that Cairn does not have; docs/reference/sql.md lists them.
 
 // storageParameter is the type and range of a storage parameter.
 type storageParameter struct {

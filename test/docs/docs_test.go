@@ -1,12 +1,13 @@
-// Package docs keeps the SQL in README.md and docs/*.md true: blocks marked
-// "sql" must run, in order, in a new database; each statement of those marked
-// "sql refused" must be refused with 0A000.
+// Package docs checks README.md and the pages in docs. The code blocks of a page that are marked "sql" must run, in
+// order, in a new database. Each statement in a block marked "sql refused" must fail with 0A000. Links and the names of
+// source files must refer to files that exist.
 package docs
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -20,10 +21,10 @@ import (
 	"github.com/cairndb/cairn/test/cluster"
 )
 
-// block is a fenced block of a page.
+// block is a fenced code block of a page.
 type block struct {
 	line int
-	kind string // what stands behind the fence
+	kind string // the text after the opening fence
 	text string
 }
 
@@ -50,15 +51,30 @@ func readBlocks(t *testing.T, name string) []block {
 	return blocks
 }
 
-func TestDocumentedStatements(t *testing.T) {
-	pages, err := filepath.Glob("../../docs/*.md")
+// root is the top-level directory of the repository.
+const root = "../.."
+
+// pages returns the paths of README.md and of all pages in docs.
+func pages(t *testing.T) []string {
+	t.Helper()
+	all := []string{filepath.Join(root, "README.md")}
+	err := filepath.WalkDir(filepath.Join(root, "docs"), func(path string, _ fs.DirEntry, err error) error {
+		if filepath.Ext(path) == ".md" {
+			all = append(all, path)
+		}
+		return err
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
+	return all
+}
+
+func TestDocumentedStatements(t *testing.T) {
 	ctx := context.Background()
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	admin := node.Connect(t)
-	for i, page := range append(pages, "../../README.md") {
+	for i, page := range pages(t) {
 		t.Run(filepath.Base(page), func(t *testing.T) {
 			database := fmt.Sprintf("page_%d", i)
 			if _, err := admin.Exec(ctx, "CREATE DATABASE "+database); err != nil {
@@ -88,7 +104,7 @@ func TestDocumentedStatements(t *testing.T) {
 	}
 }
 
-// refused checks each line of a block: it is one statement.
+// refused checks that each line of a block, which is one statement, fails with 0A000.
 func refused(t *testing.T, ctx context.Context, conn *pgx.Conn, b block) {
 	t.Helper()
 	for _, line := range strings.Split(strings.TrimSpace(b.text), "\n") {
@@ -99,10 +115,11 @@ func refused(t *testing.T, ctx context.Context, conn *pgx.Conn, b block) {
 	}
 }
 
-// TestBlocksAreSQL finds blocks that the other test can't mean.
+// TestBlocksAreSQL checks that readBlocks finds the examples of the SQL reference, and that PostgreSQL's grammar
+// accepts them.
 func TestBlocksAreSQL(t *testing.T) {
 	found := 0
-	for _, b := range readBlocks(t, "../../docs/sql.md") {
+	for _, b := range readBlocks(t, "../../docs/reference/sql.md") {
 		if !strings.HasPrefix(b.kind, "sql") {
 			continue
 		}
@@ -114,6 +131,6 @@ func TestBlocksAreSQL(t *testing.T) {
 		}
 	}
 	if found < 5 {
-		t.Errorf("docs/sql.md has only %d blocks of SQL", found)
+		t.Errorf("docs/reference/sql.md has only %d blocks of SQL", found)
 	}
 }

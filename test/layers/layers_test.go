@@ -17,7 +17,7 @@ var vocabulary = []string{"txn/hlc", "kv/keys", "kv/kvpb", "kv/faultinject", "kv
 
 // allowed says for each package which others of the project it may import, in
 // production code, besides the vocabulary. A trailing /... stands for a whole
-// layer. docs/architecture.md gives the reasons.
+// layer. docs/design/architecture.md gives the reasons.
 var allowed = map[string][]string{
 	"cmd/...":      {"cmd/...", "pgwire/...", "sql/...", "txn", "txn/retry", "kv/...", "raftstore/..."},
 	"pgwire":       {"pgwire/hba", "sql/..."},
@@ -106,7 +106,7 @@ func TestImportOrder(t *testing.T) {
 		name := strings.TrimPrefix(p.ImportPath, module)
 		rule, ok := ruleOf(name)
 		if !ok {
-			t.Errorf("%s has no place in the order of the layers: give it one in this test and in docs/architecture.md",
+			t.Errorf("%s has no place in the order of the layers: give it one in this test and in docs/design/architecture.md",
 				name)
 			continue
 		}

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// TestApplication moves a shop from MariaDB to Cairn as docs/mysql.md says, runs its statements on both,
+// TestApplication moves a shop from MariaDB to Cairn as docs/reference/mysql.md says, runs its statements on both,
 // and then uses its rows from a session in PostgreSQL's dialect.
 func TestApplication(t *testing.T) {
 	url, oracle := startCairn(t), startMariaDB(t)

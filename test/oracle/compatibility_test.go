@@ -22,16 +22,29 @@ import (
 )
 
 const (
-	compatibilityPage = "../../docs/compatibility.md"
+	compatibilityPage = "../../docs/reference/compatibility.md"
 	statementsFile    = "testdata/compatibility/statements.txt"
 	chaptersFile      = "testdata/compatibility/chapters.tsv"
 )
+
+const compatibilityIntroduction = `# Compatibility with PostgreSQL 15
+
+This page lists the features of PostgreSQL 15 that Cairn lacks. Using one of them is an error, usually with SQLSTATE
+0A000 and the feature's name. [Differences from PostgreSQL](differences.md) lists the features that Cairn supports but
+that behave differently.
+
+This page is generated. A test runs a list of statements on both servers and compares their catalogs of functions,
+operators, types and casts. To update it, run:
+
+    go test ./test/oracle -run TestCompatibility -rewrite
+
+`
 
 var documentation = flag.String("documentation", "",
 	"directory with the HTML of PostgreSQL 15's manual: rewrites chapters.tsv, which says what chapter 9 "+
 		"describes where")
 
-// TestCompatibility compares docs/compatibility.md with what both servers say now:
+// TestCompatibility compares docs/reference/compatibility.md with what both servers say now:
 // the statements of testdata/compatibility are run on both, and their catalogs
 // say which functions, operators, types and casts there are. With -rewrite it
 // writes the page.
@@ -52,15 +65,9 @@ func TestCompatibility(t *testing.T) {
 	}
 	var page strings.Builder
 	statements, catalogs := compareStatements(t, ctx, servers), compareCatalogs(t, ctx, servers)
-	page.WriteString(`# What of PostgreSQL 15 Cairn has
-
-Written by ` + "`go test ./test/oracle -run TestCompatibility -rewrite`" + `, which asks PostgreSQL 15 and Cairn: the statements of
-` + "`test/oracle/" + statementsFile + "`" + ` are run on both, and both list their functions, operators, types and casts. What is missing
-is refused, most of it with ` + "`0A000`" + ` and its name. [status.md](status.md) has what is there and answers differently.
-
-`)
-	writeTotals(&page, "statements and clauses", statements)
-	writeTotals(&page, "functions, by chapter of PostgreSQL's manual, and what else its catalogs list", catalogs)
+	page.WriteString(compatibilityIntroduction)
+	writeTotals(&page, "Statements and clauses", statements)
+	writeTotals(&page, "Functions by section of PostgreSQL's manual, and other objects", catalogs)
 	page.WriteString("## Statements and clauses that are missing\n\n")
 	for _, c := range statements {
 		writeMissing(&page, c, "\n", "- ")
@@ -98,7 +105,7 @@ func (c *ledgerChapter) count(there bool, name string) {
 }
 
 func writeTotals(page *strings.Builder, title string, chapters []*ledgerChapter) {
-	fmt.Fprintf(page, "| %s | there | of |\n|---|---|---|\n", title)
+	fmt.Fprintf(page, "| %s | Supported | Total |\n|---|---|---|\n", title)
 	there, all := 0, 0
 	for _, c := range chapters {
 		there, all = there+c.there, all+c.there+len(c.missing)

@@ -180,7 +180,7 @@ func (g *generator) containerQuery() generatedQuery {
 	table := g.side()
 	switch g.IntN(4) {
 	case 0:
-		if g.key.name == "tags" { // Cairn has no arrays of domains over arrays, see docs/status.md.
+		if g.key.name == "tags" { // Cairn has no arrays of domains over arrays, see docs/reference/differences.md.
 			break
 		}
 		return unordered("SELECT unnest(ARRAY(SELECT k FROM %s WHERE id = %d))::text", table, 1+g.IntN(30))

@@ -1,6 +1,6 @@
 // Command performance is the yardstick of Cairn's speed: it runs the same
 // workloads on Cairn and on PostgreSQL 15 by turns, each with servers of its
-// own, and writes what it measured to docs/performance.md. It is run by
+// own, and writes what it measured to docs/benchmarks/oltp.md. It is run by
 // make bench-oltp.
 //
 //	families of workloads → servers, load → jobs, by turns → results → page, chart
@@ -56,15 +56,15 @@ func main() {
 	flag.IntVar(&m.repetitions, "repetitions", 3, "how often each server has its turn")
 	flag.BoolVar(&m.resume, "resume", false,
 		"leave out what the last run has measured, if it was of this version, machine and settings")
-	flag.StringVar(&m.out, "out", "docs/performance.md", "the page; its chart and results are beside it")
+	flag.StringVar(&m.out, "out", "docs/benchmarks/oltp.md", "the page; its chart and results are beside it")
 	quick := flag.Bool("quick", false,
 		"other defaults, for a few minutes: one node, 8 clients, 2 s, once, pgbench only")
 	list := flag.Bool("list", false, "show the workloads and leave")
-	scale := flag.Float64("tpch", 0, "measure TPC-H at this scale instead, into docs/tpch.md")
+	scale := flag.Float64("tpch", 0, "measure TPC-H at this scale instead, into docs/benchmarks/tpch.md")
 	queries := flag.String("queries", "all", "with -tpch: numbers from 1 to 22")
 	limit := flag.Duration("limit", time.Minute, "with -tpch: how long a query may take")
 	evaluate := flag.Bool("expressions", false,
-		"measure expressions over a million rows instead, into docs/expressions.md")
+		"measure expressions over a million rows instead, into docs/benchmarks/expressions.md")
 	flag.Parse()
 	if *scale > 0 {
 		numbers, err := workload.TPCHNumbers(*queries)
@@ -72,11 +72,11 @@ func main() {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(2)
 		}
-		m.ofQueries(tpch(*scale, *limit), tpchIntroduction, "docs/tpch.md")
+		m.ofQueries(tpch(*scale, *limit), tpchIntroduction, "docs/benchmarks/tpch.md")
 		*workloads = tpchPattern(numbers)
 	}
 	if *evaluate {
-		m.ofQueries(expressions(*limit), expressionsIntroduction(), "docs/expressions.md")
+		m.ofQueries(expressions(*limit), expressionsIntroduction(), "docs/benchmarks/expressions.md")
 	}
 	if *list {
 		for _, f := range m.families {
@@ -138,7 +138,7 @@ func numbers(list string) ([]int, error) {
 // failed, after the rest was measured.
 func (m *measurement) run(ctx context.Context) error {
 	began := time.Now()
-	file := strings.TrimSuffix(m.out, filepath.Ext(m.out)) + ".json"
+	file := resultsFile(m.out)
 	results, err := readResults(file)
 	if err != nil {
 		return err
@@ -399,4 +399,10 @@ func middle(values []float64) float64 {
 func digits(v float64) float64 {
 	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(v, 'g', 4, 64), 64)
 	return rounded
+}
+
+// resultsFile returns the file in which the raw measurements for a page are kept. It is in the folder "data" next to
+// the page.
+func resultsFile(page string) string {
+	return filepath.Join(filepath.Dir(page), "data", strings.TrimSuffix(filepath.Base(page), ".md")+".json")
 }

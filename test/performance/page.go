@@ -26,7 +26,7 @@ takes the place of its old rows.
   (reads) to six (writes), and all transactions are counted: compactions and whatever else a node does in the background are at its own expense.
 `
 
-// page returns docs/performance.md.
+// page returns docs/benchmarks/oltp.md.
 func page(r *Results) string {
 	var b strings.Builder
 	b.WriteString(introduction)
@@ -34,7 +34,7 @@ func page(r *Results) string {
 	for _, g := range goals {
 		b.WriteString(g.row(r))
 	}
-	b.WriteString("\n![Cairn's rate as a multiple of PostgreSQL's](performance.svg)\n")
+	b.WriteString("\n![Cairn's rate as a multiple of PostgreSQL's](oltp.svg)\n")
 	for _, nodes := range []int{1, 3} {
 		rates := slices.DeleteFunc(slices.Clone(r.Rows), func(row Row) bool {
 			return row.Nodes != nodes || row.Clients == 0

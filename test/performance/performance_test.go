@@ -56,7 +56,7 @@ func TestMeasurement(t *testing.T) {
 			t.Errorf("the page has no %q:\n%s", want, content)
 		}
 	}
-	r, err := readResults(strings.TrimSuffix(m.out, ".md") + ".json")
+	r, err := readResults(resultsFile(m.out))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 )
 
@@ -155,6 +156,9 @@ func (r *Results) write(name string) error {
 		return err
 	}
 	b.WriteString("\n]}\n")
+	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
+		return err
+	}
 	if err := os.WriteFile(name+".new", b.Bytes(), 0o644); err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-// Package security sets up a secure cluster with the commands in README.md, and attacks it from outside.
+// Package security sets up a secure cluster as the documentation describes, and attacks it from outside.
 package security
 
 import (
@@ -30,12 +30,12 @@ type process struct {
 // defaultRules is the initial content of the nodes' --hba-file.
 const defaultRules = "hostssl all all all cert-or-password\n"
 
-// startFromReadme runs the section "A secure cluster" of README.md with free ports. It gives the first node an audit
-// log and a file of rules.
-func startFromReadme(t *testing.T) *secureCluster {
+// startFromGuide runs the commands of docs/how-to/secure-a-cluster.md with free ports. It gives the first node an audit
+// log and an authentication file.
+func startFromGuide(t *testing.T) *secureCluster {
 	c := &secureCluster{dir: t.TempDir()}
 	c.write(t, "hba.conf", defaultRules)
-	_, section, _ := strings.Cut(read(t, "../../README.md"), "\n## A secure cluster\n")
+	_, section, _ := strings.Cut(read(t, "../../docs/how-to/secure-a-cluster.md"), "\n## On one machine\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	free := map[string]string{}
 	section = regexp.MustCompile(`127\.0\.0\.1:\d+`).ReplaceAllStringFunc(section, func(address string) string {
@@ -59,7 +59,7 @@ func startFromReadme(t *testing.T) *secureCluster {
 		}
 	}
 	if len(c.nodes) != 3 {
-		t.Fatalf("README.md starts %d nodes", len(c.nodes))
+		t.Fatalf("the guide starts %d nodes", len(c.nodes))
 	}
 	for _, p := range c.nodes {
 		p.await(t, `psql '.*'\n`, 1)

@@ -22,7 +22,7 @@ import (
 )
 
 func TestSecureCluster(t *testing.T) {
-	c := startFromReadme(t)
+	c := startFromGuide(t)
 	c.cairn(t, "cert", "client", "app")
 	c.cairn(t, "cert", "client", "node")
 	c.cairn(t, "cert", "ca", "--ca-dir=other-ca")
@@ -271,7 +271,7 @@ func (c *secureCluster) filesArePrivate(t *testing.T) {
 	}
 }
 
-// authorityIsReplaced follows the procedure in docs/security.md.
+// authorityIsReplaced follows the procedure in docs/reference/security.md.
 func (c *secureCluster) authorityIsReplaced(t *testing.T) {
 	reloadAll := func() {
 		for _, p := range c.nodes {

@@ -128,7 +128,7 @@ func TestStory(t *testing.T) {
 func TestDocument(t *testing.T) {
 	dir := os.Getenv("CAIRN_ALLOCATOR_DOC")
 	if dir == "" {
-		t.Skip("writes docs/allocator.md: make allocator-sim")
+		t.Skip("writes docs/benchmarks/allocator.md: make allocator-sim")
 	}
 	const nodes, ranges = 1000, 1_000_000
 	outcomes, c := tell(t, nodes, ranges)

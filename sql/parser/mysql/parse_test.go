@@ -63,9 +63,9 @@ func TestTreesOutlastTheNextParse(t *testing.T) {
 	}
 }
 
-// TestFunctionLedger keeps the table of functions in docs/mysql.md true.
+// TestFunctionLedger keeps the table of functions in docs/reference/mysql.md true.
 func TestFunctionLedger(t *testing.T) {
-	documented, err := os.ReadFile("../../../docs/mysql.md")
+	documented, err := os.ReadFile("../../../docs/reference/mysql.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -85,7 +85,7 @@ func TestFunctionLedger(t *testing.T) {
 		had, all = had+len(c.functions)-len(lacking), all+len(c.functions)
 	}
 	if fmt.Fprintf(&table, "| all | %d of %d | |\n", had, all); !strings.Contains(string(documented), table.String()) {
-		t.Errorf("docs/mysql.md must have:\n%s", &table)
+		t.Errorf("docs/reference/mysql.md must have:\n%s", &table)
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 )
 
 // Drivers, pools and psql keep their books in PostgreSQL's grammar, whatever the session's dialect. Which
-// grammar reads a statement is decided by its words alone; docs/mysql.md states the rule.
+// grammar reads a statement is decided by its words alone; docs/reference/mysql.md states the rule.
 
 // postgresMark is a comment that has the statement behind it read by PostgreSQL's grammar.
 const postgresMark = "/*postgres*/"

@@ -1,4 +1,4 @@
-// Command report writes docs/reliability.md and its chart from what simulations
+// Command report writes docs/benchmarks/reliability.md and its chart from what simulations
 // did: the JSON lines of their statistics, and the table of what they found. It
 // is run by make reliability.
 package main
@@ -39,7 +39,7 @@ type line struct {
 func main() {
 	statistics := flag.String("statistics", "", "file of JSON lines")
 	anomalies := flag.String("anomalies", "test/sim/testdata/anomalies.tsv", "table of what was found")
-	out := flag.String("out", "docs/reliability.md", "the page; the chart is beside it")
+	out := flag.String("out", "docs/benchmarks/reliability.md", "the page; the chart is beside it")
 	flag.Parse()
 	if err := run(*statistics, *anomalies, *out); err != nil {
 		fmt.Fprintln(os.Stderr, err)
