@@ -204,7 +204,7 @@ bench-fourth-node: ## how fast CAIRN_BENCH_MIB of data (1,024) go to a node that
 	$(GO) test -run '^$$' -bench FourthNode -benchtime 1x -timeout 2h ./test/cluster
 
 bench-analysis: ## what clients notice of statistics being collected
-	$(GO) test -run '^$$' -bench BesideAnalysis -benchtime 1x -v ./sql
+	$(GO) test -run '^$$' -bench LatencyDuringAnalyze -benchtime 1x -v ./sql
 
 bench-dialects: build ## the same statements in MySQL's dialect and in PostgreSQL's by turns
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run '^$$' -bench Dialects ./test/mysql

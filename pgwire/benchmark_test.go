@@ -43,6 +43,7 @@ func newSession(b *testing.B, s *sqltest.Node) (*sql.Session, discardingClient) 
 	if err != nil {
 		b.Fatal(err)
 	}
+	client.session = session
 	b.Cleanup(session.Close)
 	return session, client
 }

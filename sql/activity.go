@@ -41,8 +41,8 @@ type activity struct {
 	lastTxn kvpb.TxnID
 	// exported holds the snapshots that the open transaction has exported, by their identifiers.
 	exported map[string]ExportedSnapshot
-	// claims holds the session's advisory locks, which advisory lists. It is nil before the first one.
-	claims   *txn.SessionLocks
+	// kvLocks holds the session's advisory locks, which advisory lists. It is nil before the first one.
+	kvLocks  *txn.SessionLocks
 	advisory []catalog.AdvisoryLock
 }
 
@@ -172,10 +172,10 @@ func (a *activity) setApplicationName(name string) {
 	a.applicationName = name
 }
 
-func (a *activity) setClaims(claims *txn.SessionLocks) {
+func (a *activity) setKVLocks(kvLocks *txn.SessionLocks) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.claims = claims
+	a.kvLocks = kvLocks
 }
 
 func (a *activity) setAdvisoryLocks(locks []catalog.AdvisoryLock) {
@@ -232,8 +232,8 @@ func (a *activity) row(pid int32, r *ConnectRequest) catalog.Activity {
 	case !a.lastTxn.IsZero():
 		row.Transaction, row.Ended = a.lastTxn.String(), true
 	}
-	if a.claims != nil {
-		if id := a.claims.Transaction(); !id.IsZero() {
+	if a.kvLocks != nil {
+		if id := a.kvLocks.Transaction(); !id.IsZero() {
 			row.Claims, row.Advisory = id.String(), a.advisory
 		}
 	}

@@ -63,7 +63,7 @@ func TestDropDatabaseForce(t *testing.T) {
 		reset statement_timeout -> RESET
 		drop database used with (force) -> DROP DATABASE`)
 	if _, err := user.Exec(t.Context(), "select 1"); err == nil {
-		t.Error("a session of the dropped database goes on")
+		t.Error("a session of the dropped database is still usable")
 	}
 	other := s.Connect(t, "").PgConn().PID()
 	sqltest.Script(t, c, fmt.Sprintf(`

@@ -17,16 +17,16 @@ import (
 )
 
 // advisoryLocks tracks a session's advisory locks. As in PostgreSQL, a lock can be acquired several times, for the
-// session or for the transaction, and is held until every acquisition has been released. The locks themselves are KV
-// locks that claims holds outside the session's transaction.
+// session or for the transaction, and is held until every acquisition has been released. The locks themselves are held
+// by kvLocks, outside the session's transaction.
 type advisoryLocks struct {
 	account  *types.Account
 	activity *activity
 
-	claims *txn.SessionLocks // nil before the first lock
-	holds  []advisoryHold    // in the order of their serial numbers
-	serial int64             // the serial number of the latest acquisition
-	bytes  int64             // the memory charged for holds
+	kvLocks *txn.SessionLocks // nil before the first lock
+	holds   []advisoryHold    // in the order of their serial numbers
+	serial  int64             // the serial number of the latest acquisition
+	bytes   int64             // the memory charged for holds
 }
 
 // advisoryHold is one acquisition of an advisory lock.
@@ -60,15 +60,15 @@ func (s *sessionFunctions) AdvisoryLock(ctx context.Context, request types.Advis
 		return false, err
 	}
 	if !slices.ContainsFunc(a.holds, func(t advisoryHold) bool { return t.lock == lock }) {
-		if a.claims == nil {
-			a.claims = s.server.config.DB.NewSessionLocks()
-			a.activity.setClaims(a.claims)
+		if a.kvLocks == nil {
+			a.kvLocks = s.server.config.DB.NewSessionLocks()
+			a.activity.setKVLocks(a.kvLocks)
 		}
 		o := txn.SessionLockOptions{Shared: lock.Shared, Timeout: s.settings.current.LockTimeout, Companion: s.tx.kv}
 		if request.Try {
 			o.Wait, o.Timeout = kvpb.WaitError, 0
 		}
-		err := a.claims.Acquire(ctx, advisoryKey(lock), o)
+		err := a.kvLocks.Acquire(ctx, advisoryKey(lock), o)
 		if _, refused := errors.AsType[*kvpb.LockNotAvailableError](err); refused && request.Try {
 			return false, nil
 		}
@@ -81,7 +81,7 @@ func (s *sessionFunctions) AdvisoryLock(ctx context.Context, request types.Advis
 			s.describeBlockers(ctx, err, e)
 			return false, e
 		}
-		a.claims.Accompany(s.tx.kv)
+		a.kvLocks.Accompany(s.tx.kv)
 		// The previous holder of the lock may have committed after this transaction began.
 		s.tx.kv.Renew()
 	}
@@ -114,7 +114,7 @@ func (s *sessionFunctions) AdvisoryUnlockAll(ctx context.Context) {
 // checkAdvisory terminates the session if its advisory locks expired because its node was unreachable. The session must
 // not continue as if it still held them.
 func (s *Session) checkAdvisory() error {
-	if s.advisory.claims == nil || !s.advisory.claims.Lost() {
+	if s.advisory.kvLocks == nil || !s.advisory.kvLocks.Lost() {
 		return nil
 	}
 	e := pgerror.New(pgerror.AdminShutdown, "terminating connection because its advisory locks were lost").
@@ -163,7 +163,7 @@ func (a *advisoryLocks) releaseIf(ctx context.Context, which func(advisoryHold) 
 	for _, t := range gone {
 		if !held[t.lock] {
 			held[t.lock] = true
-			a.claims.Release(ctx, advisoryKey(t.lock), t.lock.Shared)
+			a.kvLocks.Release(ctx, advisoryKey(t.lock), t.lock.Shared)
 		}
 	}
 }
@@ -180,8 +180,8 @@ func (a *advisoryLocks) releaseSince(since int64, all bool) {
 
 // close releases all locks.
 func (a *advisoryLocks) close() {
-	if a.claims != nil {
-		a.claims.Close(context.Background())
+	if a.kvLocks != nil {
+		a.kvLocks.Close(context.Background())
 		a.holds = nil
 	}
 }

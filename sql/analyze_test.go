@@ -22,13 +22,13 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// BenchmarkBesideAnalysis measures how automatic statistics collection affects latency. Four clients read single rows
-// as fast as they can while their table is analyzed repeatedly, throttled like the background job. The analysis is
+// BenchmarkLatencyDuringAnalyze measures how automatic statistics collection affects latency. Four clients read single
+// rows as fast as they can while their table is analyzed repeatedly, throttled like the background job. The analysis is
 // paused in every second of many short periods, because the machine's speed varies within seconds. The benchmark
 // reports the ratio of the clients' p99 latency with and without the analysis:
 //
 //	make bench-analysis
-func BenchmarkBesideAnalysis(b *testing.B) {
+func BenchmarkLatencyDuringAnalyze(b *testing.B) {
 	if testing.Short() {
 		b.Skip("it takes minutes")
 	}
@@ -82,7 +82,7 @@ func BenchmarkBesideAnalysis(b *testing.B) {
 		sorted := slices.Sorted(slices.Values(slices.Concat(took[i][:]...)))
 		p99[i] = sorted[len(sorted)*99/100]
 	}
-	b.Logf("p99 %s alone, %s beside the analysis, in %d turns", p99[1], p99[0], time.Since(start)/turn)
+	b.Logf("p99 %s alone, %s during the analysis, over %d periods", p99[1], p99[0], time.Since(start)/turn)
 	b.ReportMetric(float64(p99[0])/float64(p99[1]), "p99-times")
 }
 

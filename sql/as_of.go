@@ -145,11 +145,11 @@ func timestampOf(ctx *types.Context, t *types.T, d types.Datum) (hlc.Timestamp, 
 	case types.Interval.OID:
 		return timestampAgo(ctx, d)
 	case types.Date.OID, types.Timestamp.OID, types.TimestampTZ.OID:
-		moment, err := cast(types.TimestampTZ)
+		instant, err := cast(types.TimestampTZ)
 		if err != nil {
 			return hlc.Timestamp{}, err
 		}
-		return wallTime(moment.I)
+		return wallTime(instant.I)
 	default:
 		return hlc.Timestamp{}, wrong()
 	}
@@ -161,8 +161,8 @@ func timestampText(ctx *types.Context, text string) (hlc.Timestamp, error) {
 	if at, ok := decimalTimestamp(text); ok {
 		return at, nil
 	}
-	if moment, err := types.Parse(ctx, types.TimestampTZ, text); err == nil {
-		return wallTime(moment.I)
+	if instant, err := types.Parse(ctx, types.TimestampTZ, text); err == nil {
+		return wallTime(instant.I)
 	}
 	interval, err := types.Parse(ctx, types.Interval, text)
 	if err != nil {
@@ -174,15 +174,15 @@ func timestampText(ctx *types.Context, text string) (hlc.Timestamp, error) {
 
 // timestampAgo adds a negative interval to the statement timestamp.
 func timestampAgo(ctx *types.Context, interval types.Datum) (hlc.Timestamp, error) {
-	moment, err := types.AddIntervalTZ(ctx, ctx.StatementTime, interval.Interval())
+	instant, err := types.AddIntervalTZ(ctx, ctx.StatementTime, interval.Interval())
 	if err != nil {
 		return hlc.Timestamp{}, err
 	}
-	if moment >= ctx.StatementTime {
+	if instant >= ctx.StatementTime {
 		return hlc.Timestamp{},
 			pgerror.New(pgerror.InvalidParameterValue, "an interval of AS OF SYSTEM TIME must be negative")
 	}
-	return wallTime(moment)
+	return wallTime(instant)
 }
 
 // wallTime converts a timestamptz to a clock timestamp. Values that are out of range are clamped.

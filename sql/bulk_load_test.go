@@ -291,9 +291,9 @@ func TestLoadsAtWeakLevels(t *testing.T) {
 	}
 }
 
-// TestIndexBuiltBesideWriters checks that an index built during concurrent inserts, updates and deletes ends up with
-// exactly one entry for each row.
-func TestIndexBuiltBesideWriters(t *testing.T) {
+// TestIndexBuildWithConcurrentWriters checks that an index built during concurrent inserts, updates and deletes ends up
+// with exactly one entry for each row.
+func TestIndexBuildWithConcurrentWriters(t *testing.T) {
 	s := startNode(t)
 	c := s.Connect(t, "")
 	const rows = 10_000

@@ -107,7 +107,7 @@ func TestReindexRepairsWhatCheckFinds(t *testing.T) {
 	}
 }
 
-func TestCheckGoesOnAfterInvalidDefinitions(t *testing.T) {
+func TestCheckContinuesAfterInvalidDefinitions(t *testing.T) {
 	s := startNode(t)
 	c := s.Connect(t, "")
 	sqltest.Script(t, c, `
@@ -183,7 +183,7 @@ func TestCheckFindsViolatedConstraints(t *testing.T) {
 		select * from cairn.check(null) -> 22004`)
 }
 
-func TestReindexBesideWriters(t *testing.T) {
+func TestReindexWithConcurrentWriters(t *testing.T) {
 	s := startNode(t)
 	c := s.Connect(t, "")
 	sqltest.Script(t, c, `

@@ -219,8 +219,7 @@ func (m *mysqlSession) runUse(ctx context.Context, n *parser.Use) error {
 		m.putPermanently(g, s.settings.initial.Get(g))
 	default:
 		return pgerror.Newf(pgerror.InvalidSchemaName, "Unknown database '%s'", n.Schema).
-			WithHint(
-				"In MySQL mode, a database is a schema of the connected database. Create it with CREATE DATABASE.")
+			WithHint("In MySQL mode, a database is a schema of the connected database. Create it with CREATE DATABASE.")
 	}
 	return nil
 }

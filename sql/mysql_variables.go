@@ -196,11 +196,9 @@ func (m *mysqlSession) applyVariable(ctx context.Context, v *mysqltypes.Variable
 			return err
 		}
 		if m.variables.mode, m.session.settings.reportedFor = mode, nil; mode&mysqltypes.Lax != 0 {
-			m.note(
-				pgerror.New(pgerror.SuccessfulCompletion,
-					"zero dates and values that do not fit their columns are rejected even without a strict sql_mode; "+
-						"values given for generated columns are recomputed"),
-			)
+			m.note(pgerror.New(pgerror.SuccessfulCompletion,
+				"zero dates and values that do not fit their columns are rejected even without a strict sql_mode; "+
+					"values given for generated columns are recomputed"))
 		}
 	case "time_zone":
 		if seconds, isOffset := clockOffset(value); isOffset {

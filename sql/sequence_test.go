@@ -6,9 +6,9 @@ import (
 	"github.com/cairndb/cairn/test/sqltest"
 )
 
-// TestAlteredSequenceBesideOthers checks that no value is committed twice when a session takes values of a sequence
+// TestAlterSequenceWithConcurrentUse checks that no value is committed twice when a session takes values of a sequence
 // that another one has altered through its identity column, which does not lock the sequence.
-func TestAlteredSequenceBesideOthers(t *testing.T) {
+func TestAlterSequenceWithConcurrentUse(t *testing.T) {
 	s := startNode(t)
 	altering, other := s.Connect(t, ""), s.Connect(t, "")
 	sqltest.Run(t, other, "create table t (id int generated always as identity)")

@@ -122,8 +122,8 @@ func (s *Session) ensureTxn() {
 // session's advisory locks, so that deadlock detection treats them as one holder.
 func (s *Session) publishLocks() {
 	s.activity.catalog.Store(s.tx.catalog)
-	if s.advisory.claims != nil {
-		s.advisory.claims.Accompany(s.tx.kv)
+	if s.advisory.kvLocks != nil {
+		s.advisory.kvLocks.Accompany(s.tx.kv)
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 // Method is a way to authenticate a client.
 type Method string
 
-// The methods. Each value is the method's name in a file.
+// These are the supported methods. Each value is the method's name in a file.
 const (
 	Trust       Method = "trust"
 	Reject      Method = "reject"
@@ -27,7 +27,7 @@ const (
 // CertificateCheck is the value of the option clientcert: what a client must show in addition to the method.
 type CertificateCheck string
 
-// The values of clientcert. Without the option it is empty.
+// These are the values of clientcert. A rule without the option has the empty value.
 const (
 	VerifyCA   CertificateCheck = "verify-ca"   // any certificate of a trusted CA
 	VerifyFull CertificateCheck = "verify-full" // a certificate whose common name is the role
@@ -46,7 +46,7 @@ type Rule struct {
 // Rules are the lines of a file, in order. They are immutable.
 type Rules []Rule
 
-// The rules that apply when there is no file.
+// These rules apply when there is no file.
 var (
 	Secure   = mustParse("hostssl all all all cert-or-password")
 	Insecure = mustParse("host all all all trust")
@@ -104,7 +104,7 @@ func (c Client) matchesUser(w word) bool {
 	return w.is("all") || w.text == c.User
 }
 
-// word is an element of a field. Quotes take away the meaning of a keyword.
+// word is an element of a field. A quoted word is never a keyword.
 type word struct {
 	text   string
 	quoted bool

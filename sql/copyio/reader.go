@@ -240,6 +240,7 @@ func (in *Reader) consume(n int) {
 	in.scanner.reset()
 }
 
+// checkHeader compares the header line with the column names, for HEADER MATCH.
 func (in *Reader) checkHeader(line []byte) error {
 	if in.format.header != matchHeader {
 		return nil
@@ -248,29 +249,20 @@ func (in *Reader) checkHeader(line []byte) error {
 	if err != nil {
 		return in.at(err, in.line, "", line)
 	}
+	mismatch := func(format string, args ...any) error {
+		return in.at(pgerror.Newf(pgerror.BadCopyFileFormat, format, args...), in.line, "", line)
+	}
 	if len(fields) != len(in.columns) {
-		return in.at(
-			pgerror.Newf(pgerror.BadCopyFileFormat, "wrong number of fields in header line: got %d, expected %d",
-				len(fields), len(in.columns)),
-			in.line, "", line,
-		)
+		return mismatch("wrong number of fields in header line: got %d, expected %d", len(fields), len(in.columns))
 	}
 	for i, f := range fields {
 		if f.null {
-			return in.at(
-				pgerror.Newf(pgerror.BadCopyFileFormat,
-					"column name mismatch in header line field %d: got null value (\"%s\"), expected \"%s\"", i+1,
-					in.format.null, in.columns[i].Name),
-				in.line, "", line,
-			)
+			return mismatch(`column name mismatch in header line field %d: got null value ("%s"), expected "%s"`,
+				i+1, in.format.null, in.columns[i].Name)
 		}
 		if string(f.text) != in.columns[i].Name {
-			return in.at(
-				pgerror.Newf(pgerror.BadCopyFileFormat,
-					"column name mismatch in header line field %d: got \"%s\", expected \"%s\"", i+1, f.text,
-					in.columns[i].Name),
-				in.line, "", line,
-			)
+			return mismatch(`column name mismatch in header line field %d: got "%s", expected "%s"`,
+				i+1, f.text, in.columns[i].Name)
 		}
 	}
 	return nil

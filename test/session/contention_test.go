@@ -410,7 +410,7 @@ func limitedReadsWaitForWhatTheyReturn(t *testing.T, d *node.Demo) {
 		}
 		a.run("BEGIN; SELECT * FROM jobs WHERE id IN (2, 3) FOR UPDATE")
 		if got := b.text(first("ASC")) + b.text(first("DESC")); got != "14" {
-			t.Errorf("%s: read %s beside locks on 2 and 3", level, got)
+			t.Errorf("%s: read %s while rows 2 and 3 were locked", level, got)
 		}
 		a.run("ROLLBACK")
 		a.run("BEGIN; SELECT * FROM jobs WHERE id = 2 FOR UPDATE")
