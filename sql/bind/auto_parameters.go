@@ -9,9 +9,9 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// openLiteral returns the parameter that stands for a literal.
-func (b *binder) openLiteral(k *plan.Constant, number int) plan.Scalar {
-	b.parameters, b.open = append(b.parameters, k.T), append(b.open, plan.AutoParameter{Number: number})
+// autoParameter returns a new parameter that replaces the literal k.
+func (b *binder) autoParameter(k *plan.Constant, number int) plan.Scalar {
+	b.parameters, b.autoParameters = append(b.parameters, k.T), append(b.autoParameters, plan.AutoParameter{Number: number})
 	p := &plan.Parameter{Index: len(b.parameters), T: k.T}
 	if k.T.OID == types.UnknownOID {
 		p.Literal = k
@@ -19,8 +19,9 @@ func (b *binder) openLiteral(k *plan.Constant, number int) plan.Scalar {
 	return p
 }
 
-// openAs gives an open literal the type of its context, as literal does.
-func (b *binder) openAs(
+// autoParameterAs gives an auto-parameterized literal the type that its context requires, as binder.literal does for
+// other literals.
+func (b *binder) autoParameterAs(
 	p *plan.Parameter, to *types.T, context types.CastContext, at parser.Position,
 ) (plan.Scalar, error) {
 	cacheable := !b.uncacheable
@@ -29,32 +30,36 @@ func (b *binder) openAs(
 		return nil, err
 	}
 	if cacheable {
-		b.uncacheable = false // the literal is read anew for each text
+		// Even a literal such as 'now' allows caching, because it is parsed again for each execution.
+		b.uncacheable = false
 	}
 	o, t := plan.NewAutoParameter(to, context), k.Type()
-	o.Number = b.open[p.Index-1].Number
+	o.Number = b.autoParameters[p.Index-1].Number
 	index := p.Index
-	if b.parameters[index-1].OID != types.UnknownOID && b.open[index-1] != o {
-		b.parameters, b.open = append(b.parameters, t), append(b.open, o)
+	if b.parameters[index-1].OID != types.UnknownOID && b.autoParameters[index-1] != o {
+		b.parameters, b.autoParameters = append(b.parameters, t), append(b.autoParameters, o)
 		index = len(b.parameters)
 	}
-	b.parameters[index-1], b.open[index-1] = t, o
+	b.parameters[index-1], b.autoParameters[index-1] = t, o
 	return &plan.Parameter{Index: index, T: t}, nil
 }
 
-// ParameterizableConstants returns the literals of a statement that its plan can leave open:
-// those that are computed with, or compared with something that depends on a row,
-// and those that are assigned. Others decide what the statement means (ORDER BY 1),
-// what it is called (SELECT 'a'), or how it is best done (LIMIT 1, LIKE 'a%').
+// ParameterizableConstants returns the literals of a statement that can be replaced by parameters, so that queries
+// which differ only in them share a cached plan. These are the operands of arithmetic, the values compared with a
+// column, and the assigned values.
+//
+// Other literals stay in the plan, because they determine the statement's meaning (ORDER BY 1), its result (SELECT 'a')
+// or its best plan (LIMIT 1, LIKE 'a%').
 func ParameterizableConstants(statement parser.Node) []*parser.Constant {
-	var w openWalk
+	var w literalCollector
 	w.statement(statement)
 	return w.found
 }
 
-type openWalk struct{ found []*parser.Constant }
+// literalCollector walks a syntax tree for ParameterizableConstants.
+type literalCollector struct{ found []*parser.Constant }
 
-func (w *openWalk) statement(n parser.Node) {
+func (w *literalCollector) statement(n parser.Node) {
 	switch s := n.(type) {
 	case *parser.Select:
 		w.with(s.With)
@@ -91,7 +96,7 @@ func (w *openWalk) statement(n parser.Node) {
 	}
 }
 
-func (w *openWalk) with(c *parser.With) {
+func (w *literalCollector) with(c *parser.With) {
 	if c != nil {
 		for _, t := range c.Tables {
 			w.statement(t.Query)
@@ -99,7 +104,7 @@ func (w *openWalk) with(c *parser.With) {
 	}
 }
 
-func (w *openWalk) from(t parser.TableExpression) {
+func (w *literalCollector) from(t parser.TableExpression) {
 	switch x := t.(type) {
 	case *parser.SubqueryReference:
 		w.statement(x.Query)
@@ -110,7 +115,7 @@ func (w *openWalk) from(t parser.TableExpression) {
 	}
 }
 
-func (w *openWalk) assignments(list []parser.Assignment) {
+func (w *literalCollector) assignments(list []parser.Assignment) {
 	for i := range list {
 		if !list[i].Multiple {
 			w.value(list[i].Value)
@@ -118,15 +123,16 @@ func (w *openWalk) assignments(list []parser.Assignment) {
 	}
 }
 
-// value walks what is assigned.
-func (w *openWalk) value(e parser.Expression) {
+// value walks an assigned value.
+func (w *literalCollector) value(e parser.Expression) {
 	if !w.literal(e) {
 		w.condition(e)
 	}
 }
 
-// literal notes a literal, also one with a cast.
-func (w *openWalk) literal(e parser.Expression) bool {
+// literal collects e if it is a number or a string, possibly with a cast. It reports whether e is a constant of any
+// kind.
+func (w *literalCollector) literal(e parser.Expression) bool {
 	if c, ok := e.(*parser.Cast); ok {
 		e = c.Argument
 	}
@@ -137,8 +143,8 @@ func (w *openWalk) literal(e parser.Expression) bool {
 	return ok
 }
 
-// condition walks an expression that depends on a row.
-func (w *openWalk) condition(e parser.Expression) {
+// condition walks an expression that is evaluated for each row.
+func (w *literalCollector) condition(e parser.Expression) {
 	switch x := e.(type) {
 	case *parser.Logical:
 		for _, a := range x.Arguments {
@@ -169,20 +175,20 @@ func (w *openWalk) condition(e parser.Expression) {
 	}
 }
 
-// operand walks one side of an operator. A comparison that no row decides is better
-// known to the plan: others may not have to be made then.
-func (w *openWalk) operand(e parser.Expression, open bool) {
+// operand walks one operand of an operator, and collects it if it is a literal and parameterize is set. A comparison of
+// constants keeps its literals, because folding it can eliminate other conditions.
+func (w *literalCollector) operand(e parser.Expression, parameterize bool) {
 	_, query := e.(*parser.Subquery)
-	if open && w.literal(e) {
+	if parameterize && w.literal(e) {
 		return
 	}
-	if open || query || readsColumn(e) {
+	if parameterize || query || readsColumn(e) {
 		w.condition(e)
 	}
 }
 
-// isPlainOperator: the operators of numbers and comparisons. Of others some look at a
-// constant before they run.
+// isPlainOperator reports whether name is an arithmetic or comparison operator. Some other operators inspect a constant
+// operand before execution.
 func isPlainOperator(name string) bool {
 	switch name {
 	case "=", "<>", "!=", "<", "<=", ">", ">=", "+", "-", "*", "/", "%":
@@ -191,7 +197,7 @@ func isPlainOperator(name string) bool {
 	return false
 }
 
-// readsColumn reports whether an expression surely depends on a column.
+// readsColumn reports whether an expression is certain to refer to a column.
 func readsColumn(e parser.Expression) bool {
 	switch x := e.(type) {
 	case *parser.ColumnReference:

@@ -20,72 +20,73 @@ type binder struct {
 	c     *Context
 	ctx   context.Context
 	types *types.Context
-	// text is what positions refer to; empty while text of the catalog is bound.
+	// text is the query string that positions refer to. It is empty while SQL from the catalog is being bound.
 	text string
 	// aliasedRows maps the whole row of a relation with column aliases to the same row under those aliases.
 	aliasedRows map[plan.Scalar]plan.Scalar
-	// labels say, for each of metadata, where the column belongs.
+	// labels is parallel to Metadata, but may be shorter. Access it through label.
 	labels []columnLabel
-	// parameters are the types of $1, $2, …, nil as long as they are not known.
+	// parameters are the types of $1, $2, …. An entry is nil until its type is known.
 	parameters []*types.T
-	// open are the literals that parameters stand for, by their place in parameters.
-	open     []plan.AutoParameter
-	settings []string
-	// uncacheable: the plan holds for this moment or transaction only.
+	// autoParameters is parallel to parameters if literals are auto-parameterized.
+	autoParameters []plan.AutoParameter
+	settings       []string
+	// uncacheable is true if the plan is valid only now, or only in this transaction.
 	uncacheable bool
-	// writes: the statement changes or locks rows.
+	// writes is true if the statement modifies or locks rows.
 	writes bool
-	// changed and locked are the tables whose rows it changes or only locks.
+	// changed are the tables whose rows the statement modifies, and locked are those whose rows it only locks.
 	changed, locked []*catalog.Table
 	volatile        volatileReads
-	// keep leaves expressions as they are written: for deparsing.
-	keep bool
-	// around is what stands around what is being bound.
-	around surroundings
-	// subqueryAt is where the last subquery of an expression stood.
+	// asWritten disables constant folding and other simplifications, so that the result can be deparsed.
+	asWritten bool
+	// nesting counts the constructs that enclose the current position.
+	nesting nesting
+	// subqueryAt is the position of the most recently bound subquery expression, for errors.
 	subqueryAt parser.Position
-	// common is the table of a WITH clause that is being bound, if one is.
-	common *boundTable
-	// arguments are what $1, $2, … are in the body of a function; nil outside.
+	// currentCTE is the CTE that is being bound, or nil.
+	currentCTE *boundCTE
+	// arguments are the values of $1, $2, … while the body of a SQL function is being bound, and nil otherwise.
 	arguments []plan.Scalar
-	// later are the tables of WITH clauses that are still to come.
-	later []*parser.CommonTable
-	// viewDepth counts the views being expanded.
+	// laterCTEs are the CTEs that are not yet in scope, for the hint about forward references.
+	laterCTEs []*parser.CommonTable
+	// viewDepth is the nesting depth of the views and SQL functions that are being expanded.
 	viewDepth int
-	// opaqueViews says that views are not expanded, which would take time exponential in their depth. It is set where a
-	// query is only printed or stored, except for storing one in MySQL's dialect, whose types look through views.
+	// opaqueViews prevents the expansion of views, which can take time exponential in their depth. It is set if a query
+	// is only printed or stored, unless its result types depend on the views' definitions (see isMySQLQuery).
 	opaqueViews bool
-	// stored is set while SQL from the catalog is bound, and as is the role that its references are checked for.
+	// stored is set while SQL from the catalog is being bound. role is the role whose privileges apply to its
+	// references, or "" for the current user.
 	stored bool
-	as     string
+	role   string
 	// uses are the statement's references to relations.
 	uses []*relationUse
 	// policyTables are the tables whose policies are being bound, the outermost first.
 	policyTables       []catalog.ID
-	hasBarriersInScans bool // see Limit.InScan
-	// estimates are the tables that the statement reads, for what is known of
-	// their sizes.
-	estimates map[catalog.ID]*catalog.Table
-	// failures are expressions of constants that can't be worked out, with why.
-	failures map[plan.Scalar]error
-	// discarded are the expressions of which constant folding has dropped operands. See checkDiscarded.
+	hasBarriersInScans bool // see plan.Limit.InScan
+	// tables are the tables that the statement scans.
+	tables map[catalog.ID]*catalog.Table
+	// foldErrors maps the constant expressions that failed during folding to their errors.
+	foldErrors map[plan.Scalar]error
+	// discarded are the expressions from which constant folding has dropped operands. See checkDiscarded.
 	discarded []plan.Scalar
-	// trace, if set, keeps what DeparseQuery needs.
+	// trace, if not nil, records the binding results that DeparseQuery needs.
 	trace *trace
-	// written are the arguments of lenient calls that are being bound, before their conversion.
-	written map[*parser.Call][]plan.Scalar
-	// targetPlaces are the places in their select list, from 1, of the targets of queries that postpone some.
-	targetPlaces map[plan.ColumnID]int
-	// dependsOnLiterals is for Plan.Literal.
+	// unconverted holds the original arguments of the calls that are being bound. See callArguments.
+	unconverted map[*parser.Call][]plan.Scalar
+	// targetPositions becomes plan.Logical.TargetPositions.
+	targetPositions map[plan.ColumnID]int
+	// dependsOnLiterals becomes plan.Plan.DependsOnLiterals.
 	dependsOnLiterals bool
 }
 
-// columnLabel is what error messages and the rules of grouping need of a column.
+// columnLabel holds the properties of a column that error messages and the checks of GROUP BY need.
 type columnLabel struct {
-	space *space // the query level that the column belongs to
-	// relation and column are its name in that query.
+	scope *scope // the query level that the column belongs to
+	// relation and column are the column's qualified name at that level.
 	relation, column string
-	// aggregate and window tell the results of such functions.
+	// aggregate and window mark the results of aggregate and window functions. aggregate also marks other columns that
+	// need not appear in GROUP BY, such as the results of set-returning functions.
 	aggregate, window bool
 }
 
@@ -114,7 +115,7 @@ func withBinder[T any](c *Context, f func(*binder) (T, error)) (_ T, err error) 
 	return f(b)
 }
 
-// at turns a place in the text to an error's position.
+// at converts a byte offset in the query string to the character position of an error, or 0 for none.
 func (b *binder) at(p parser.Position) int32 {
 	if b.text == "" {
 		return 0
@@ -130,7 +131,7 @@ func (b *binder) unsupported(p parser.Position, feature string) error {
 	return pgerror.Unsupported(feature).WithPosition(b.at(p))
 }
 
-// positioned gives an error a position unless it has one.
+// positioned returns err with the position p, unless it already has a position.
 func (b *binder) positioned(err error, p parser.Position) error {
 	if e, ok := err.(*pgerror.Error); ok && e.Position == 0 {
 		if at := b.at(p); at > 0 {
@@ -158,28 +159,28 @@ func (b *binder) label(id plan.ColumnID) *columnLabel {
 	return &b.labels[id-1]
 }
 
-// sensitive notes that the plan depends on a setting.
-func (b *binder) sensitive(setting string) {
+// dependOnSetting records that the plan depends on a session setting.
+func (b *binder) dependOnSetting(setting string) {
 	if !slices.Contains(b.settings, setting) {
 		b.settings = append(b.settings, setting)
 	}
 }
 
-// used notes that the plan depends on a descriptor.
-func (b *binder) used(d catalog.Descriptor) {
+// dependOnDescriptor records that the plan uses a descriptor. An uncommitted descriptor makes the plan uncacheable.
+func (b *binder) dependOnDescriptor(d catalog.Descriptor) {
 	if d.Head().Uncommitted {
 		b.uncacheable = true
 	}
 }
 
-// query is a bound query: a tree and its columns in order.
+// query is a bound query: a logical plan and its result columns in order.
 type query struct {
 	node    plan.Node
 	columns []queryColumn
-	// locked are tables whose rows the query around this one locks, as soon as it has
-	// found those that it wants. The keys are in node's output.
+	// locked are the tables whose rows the enclosing query must lock after it has applied its own conditions. Their
+	// keys are in the output of node.
 	locked []plan.LockedTable
-	// sources are, of a cursor's query, the scans whose rows WHERE CURRENT OF can mean.
+	// sources are the scans of a cursor's query whose rows WHERE CURRENT OF can refer to.
 	sources []*plan.Scan
 }
 
@@ -188,28 +189,25 @@ type queryColumn struct {
 	name  string
 	label string // see parser.Target
 	id    plan.ColumnID
-	// value is the expression that was projected, if there is one: a literal of
-	// unknown type is taken from here by who gives it a type.
+	// value is the projected expression, or nil. The enclosing construct uses it to give an untyped literal a type.
 	value plan.Scalar
-	// position is where it stands in the text.
+	// position is the location of the column's expression in the query string.
 	position parser.Position
 }
 
-// queryOptions say how a query is used.
+// queryOptions describe the context in which a query is bound.
 type queryOptions struct {
-	// keepUnknown leaves literals of the select list without a type: the context
-	// will give them one.
+	// keepUnknown leaves the untyped literals of the select list untyped, because the caller will coerce them.
 	keepUnknown bool
-	// locks are the locking clauses that the query around it has for all that this
-	// one is made of.
+	// locks are the locking clauses of the enclosing query that apply to all tables of this one.
 	locks []parser.Lock
 }
 
-// parse parses a text from the catalog.
+// parse parses SQL text from the catalog.
 func (b *binder) parse(g parser.Grammar, text string) ([]parser.Statement, error) {
 	b.Charge(int64(len(text)))
 	return g.ParseWithin(b.ctx, b.types.Budget, text)
 }
 
-// maxTargets is the number of entries in a select list or a row constructor that PostgreSQL allows.
+// maxTargets is the maximum number of entries in a select list or a row constructor, as in PostgreSQL.
 const maxTargets = 1664

@@ -11,7 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// aggregateCall is a call of an aggregate, over the rows of its query level.
+// aggregateCall is a call of an aggregate function over the rows of its query level.
 type aggregateCall struct {
 	id        plan.ColumnID
 	function  *types.Bound
@@ -38,13 +38,13 @@ type windowCall struct {
 // setCall is a call of a set-returning function in a select list.
 type setCall struct {
 	item     plan.SetItem
-	level    int // sets in arguments of sets come first
+	level    int // nesting level; calls in the arguments of other calls are evaluated first
 	position parser.Position
 }
 
-// refuseSets refuses the set-returning functions that were bound since there
-// were so many, for they stand where their rows can't be counted on.
-func (b *binder) refuseSets(s *space, before int, what string) error {
+// rejectSetFunctions returns an error if set-returning functions were bound since len(s.sets) was before. what names
+// the conditional construct, such as CASE, that cannot contain them.
+func (b *binder) rejectSetFunctions(s *scope, before int, what string) error {
 	if len(s.sets) == before {
 		return nil
 	}
@@ -60,7 +60,7 @@ type groupingCall struct {
 	positions []parser.Position
 }
 
-// sortKey is a key of an ORDER BY before it has a column.
+// sortKey is an ORDER BY key that has not been projected to a column yet.
 type sortKey struct {
 	value      plan.Scalar
 	descending bool
@@ -68,22 +68,22 @@ type sortKey struct {
 }
 
 // call binds a call of any kind of function.
-func (b *binder) call(s *space, e *parser.Call) (plan.Scalar, error) {
+func (b *binder) call(s *scope, e *parser.Call) (plan.Scalar, error) {
 	x, err := b.anyCall(s, e)
 	if err != nil || !e.Lenient {
 		return x, err
 	}
-	return b.lenientResult(e, x)
+	return b.scaleResult(e, x)
 }
 
-func (b *binder) anyCall(s *space, e *parser.Call) (plan.Scalar, error) {
+func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 	name := e.Names[len(e.Names)-1]
 	isAggregate, isWindow := functionKinds(e)
 	if e.Over == nil && isAggregate && !isWindow {
-		// If a user's function has the name too, the types of the arguments decide.
-		if made, _, err := b.sqlFunctions(e); err != nil {
+		// If a user-defined function has the same name, the argument types decide.
+		if defined, _, err := b.sqlFunctions(e); err != nil {
 			return nil, err
-		} else if len(made) == 0 || e.Star || e.WithinGroup {
+		} else if len(defined) == 0 || e.Star || e.WithinGroup {
 			return b.aggregate(s, name, e)
 		}
 	}
@@ -96,7 +96,7 @@ func (b *binder) anyCall(s *space, e *parser.Call) (plan.Scalar, error) {
 	}
 	arguments, bound, err := b.resolveCall(name, e, values, at)
 	if err != nil {
-		if len(values) == 1 && !e.Lenient { // f(row) is row.f, and type('text') a cast
+		if len(values) == 1 && !e.Lenient { // f(row) can mean row.f, and type('text') can mean a cast.
 			if field, missing := b.field(values[0], name, e.Position); missing == nil {
 				return field, nil
 			}
@@ -143,23 +143,24 @@ func (b *binder) anyCall(s *space, e *parser.Call) (plan.Scalar, error) {
 		return b.checkPopulated(bound, value)
 	}
 	call := &plan.Call{Function: bound, Arguments: arguments, Position: b.at(e.Position)}
-	if b.keep && !e.Lenient {
+	if b.asWritten && !e.Lenient {
 		call.Syntax = e
 	}
 	return b.checkPopulated(bound, b.fold(call))
 }
 
-// checkPopulated checks the domains in a value that json_populate_record or one of its kin has made. Other functions
-// only pass on values that have been checked.
+// checkPopulated adds domain checks to the result of json_populate_record and related functions. Other functions only
+// return values that have already been checked.
 func (b *binder) checkPopulated(f *types.Bound, value plan.Scalar) (plan.Scalar, error) {
-	if f == nil || b.keep || !strings.Contains(f.Name, "_populate_record") || !value.Type().HasDomain() {
+	if f == nil || b.asWritten || !strings.Contains(f.Name, "_populate_record") || !value.Type().HasDomain() {
 		return value, nil
 	}
 	return b.domainValue(value, value.Type())
 }
 
-// ofUsers reports whether a call names a schema of users, which has no built-in functions but those of extensions.
-func ofUsers(e *parser.Call) bool {
+// inUserSchema reports whether a call is qualified with a schema other than pg_catalog and information_schema. The only
+// built-in functions in such a schema are those of extensions.
+func inUserSchema(e *parser.Call) bool {
 	if len(e.Names) < 2 {
 		return false
 	}
@@ -167,22 +168,22 @@ func ofUsers(e *parser.Call) bool {
 	return schema != catalog.PgCatalogSchemaName && schema != catalog.InformationSchemaName
 }
 
-// functionKinds tells whether a call's name has aggregates and whether it has others.
+// functionKinds reports whether the name of a call has aggregate overloads, and whether it has other overloads.
 func functionKinds(e *parser.Call) (aggregate, other bool) {
 	for _, o := range types.Functions(e.Names[len(e.Names)-1]) {
 		switch {
-		case ofUsers(e) && !o.OID.IsInSchema(e.Names[len(e.Names)-2]):
+		case inUserSchema(e) && !o.OID.IsInSchema(e.Names[len(e.Names)-2]):
 		case o.Kind == types.AggregateFunction:
 			aggregate = true
 		default:
 			other = true
 		}
 	}
-	return aggregate, other || ofUsers(e) && !aggregate
+	return aggregate, other || inUserSchema(e) && !aggregate
 }
 
-// bindCall binds the arguments and finds the function.
-func (b *binder) bindCall(s *space, name string, e *parser.Call) ([]plan.Scalar, *types.Bound, error) {
+// bindCall binds the arguments of a call and resolves its overload.
+func (b *binder) bindCall(s *scope, name string, e *parser.Call) ([]plan.Scalar, *types.Bound, error) {
 	values, at, err := b.callArguments(s, e)
 	if err != nil {
 		return nil, nil, err
@@ -202,15 +203,15 @@ func (b *binder) resolveCall(
 			return nil, nil, b.fail(at[i], pgerror.Syntax, "positional argument cannot follow named argument")
 		}
 	}
-	made, overloads, err := b.sqlFunctions(e)
+	defined, overloads, err := b.sqlFunctions(e)
 	if err != nil {
 		return nil, nil, err
 	}
 	functions, written := types.Functions(name), name
-	if ofUsers(e) {
+	if inUserSchema(e) {
 		functions, written = overloads, e.Names[len(e.Names)-2]+"."+name
 	} else if len(overloads) > 0 {
-		if functions, err = b.inPathOrder(functions, made, overloads); err != nil {
+		if functions, err = b.inPathOrder(functions, defined, overloads); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -230,7 +231,7 @@ func (b *binder) resolveCall(
 		}
 		if from < 0 {
 			arguments[i] = &plan.Constant{Value: bound.Default[i], T: t}
-			if f := functionWithOID(made, bound.OID); f != nil {
+			if f := functionWithOID(defined, bound.OID); f != nil {
 				if arguments[i], err = b.defaultArgument(f, i, t); err != nil {
 					return nil, nil, err
 				}
@@ -244,7 +245,7 @@ func (b *binder) resolveCall(
 		if arguments[i], err = b.mustCoerce(values[from], t, types.ImplicitCast, at[from]); err != nil {
 			return nil, nil, err
 		}
-		// A parameter in a place that takes any type is text.
+		// An untyped parameter becomes text if the function accepts any type.
 		if p, ok := arguments[i].(*plan.Parameter); ok && p.T.OID == types.UnknownOID {
 			if arguments[i], err = b.parameterAs(p, types.Text, at[from]); err != nil {
 				return nil, nil, err
@@ -254,8 +255,8 @@ func (b *binder) resolveCall(
 	return arguments, bound, nil
 }
 
-// unresolved words the error about a call that no function fits: a name is
-// given as it is written, and what has no type of its own is nowhere.
+// unresolved adjusts the error of a failed overload resolution. It shows the function's name as written, and adds a
+// position unless the error is a datatype mismatch.
 func (b *binder) unresolved(err error, name string, e *parser.Call) error {
 	if pgerror.Code(err) == pgerror.DatatypeMismatch {
 		return err
@@ -268,8 +269,8 @@ func (b *binder) unresolved(err error, name string, e *parser.Call) error {
 	return b.positioned(err, e.Position)
 }
 
-// aggregate binds a call of an aggregate without OVER.
-func (b *binder) aggregate(s *space, name string, e *parser.Call) (plan.Scalar, error) {
+// aggregate binds a call of an aggregate function without OVER.
+func (b *binder) aggregate(s *scope, name string, e *parser.Call) (plan.Scalar, error) {
 	if s.insideAggregate {
 		return nil, b.fail(e.Position, pgerror.Grouping, "aggregate function calls cannot be nested")
 	}
@@ -278,7 +279,7 @@ func (b *binder) aggregate(s *space, name string, e *parser.Call) (plan.Scalar, 
 	if err != nil {
 		return nil, err
 	}
-	// It belongs to the innermost level whose columns it uses.
+	// The aggregate belongs to the innermost query level whose columns it uses.
 	used := plan.ColumnsOf(agg.arguments...)
 	plan.AddColumns(&used, agg.filter)
 	for _, k := range agg.order {
@@ -292,8 +293,8 @@ func (b *binder) aggregate(s *space, name string, e *parser.Call) (plan.Scalar, 
 		return nil, b.fail(e.Position, pgerror.Grouping,
 			"aggregate functions are not allowed in FROM clause of their own query level")
 	}
-	if !level.place.aggregates {
-		return nil, b.fail(e.Position, pgerror.Grouping, "aggregate functions are not allowed in %s", level.place.name)
+	if !level.clause.aggregates {
+		return nil, b.fail(e.Position, pgerror.Grouping, "aggregate functions are not allowed in %s", level.clause.name)
 	}
 	if slices.ContainsFunc(level.mentioned, func(r *relation) bool { return r.recursive }) {
 		return nil, b.fail(e.Position, pgerror.InvalidRecursion,
@@ -304,10 +305,10 @@ func (b *binder) aggregate(s *space, name string, e *parser.Call) (plan.Scalar, 
 	}
 	for _, id := range used.IDs() {
 		l := *b.label(id)
-		if l.aggregate && l.space == level {
+		if l.aggregate && l.scope == level {
 			return nil, b.fail(e.Position, pgerror.Grouping, "aggregate function calls cannot be nested")
 		}
-		if l.window && l.space == level {
+		if l.window && l.scope == level {
 			return nil, b.fail(e.Position, pgerror.Grouping,
 				"aggregate function calls cannot contain window function calls")
 		}
@@ -317,7 +318,7 @@ func (b *binder) aggregate(s *space, name string, e *parser.Call) (plan.Scalar, 
 			return b.Variable(o.id), nil
 		}
 	}
-	agg.id = b.newColumn(name, agg.function.Return, columnLabel{space: level, aggregate: true})
+	agg.id = b.newColumn(name, agg.function.Return, columnLabel{scope: level, aggregate: true})
 	level.aggregates = append(level.aggregates, agg)
 	if b.trace != nil {
 		b.trace.calls[agg.id] = e
@@ -340,8 +341,8 @@ func sameAggregate(a, c *aggregateCall) bool {
 	return !slices.ContainsFunc(a.arguments, plan.IsVolatile)
 }
 
-// aggregateParts binds what stands within an aggregate call.
-func (b *binder) aggregateParts(s *space, name string, e *parser.Call, agg *aggregateCall) error {
+// aggregateParts binds the arguments, ORDER BY and FILTER of an aggregate call.
+func (b *binder) aggregateParts(s *scope, name string, e *parser.Call, agg *aggregateCall) error {
 	sets := len(s.sets)
 	outer := s.insideAggregate
 	s.insideAggregate = true
@@ -365,7 +366,7 @@ func (b *binder) aggregateParts(s *space, name string, e *parser.Call, agg *aggr
 		return b.fail(e.Position, pgerror.WrongObjectType, "%s is not an aggregate function", name)
 	}
 	if e.Filter != nil {
-		err := s.within(placeFilter, func() (err error) {
+		err := s.within(clauseFilter, func() (err error) {
 			agg.filter, err = b.boolean(s, e.Filter, "FILTER")
 			return err
 		})
@@ -381,7 +382,7 @@ func (b *binder) aggregateParts(s *space, name string, e *parser.Call, agg *aggr
 	return nil
 }
 
-func (b *binder) aggregateArguments(s *space, name string, e *parser.Call, agg *aggregateCall) error {
+func (b *binder) aggregateArguments(s *scope, name string, e *parser.Call, agg *aggregateCall) error {
 	values, at, err := b.callArguments(s, e)
 	if err != nil {
 		return err
@@ -469,7 +470,7 @@ func (b *binder) aggregateArguments(s *space, name string, e *parser.Call, agg *
 }
 
 // grouping binds GROUPING(…).
-func (b *binder) grouping(s *space, e *parser.Grouping) (plan.Scalar, error) {
+func (b *binder) grouping(s *scope, e *parser.Grouping) (plan.Scalar, error) {
 	if len(e.Arguments) > 31 {
 		return nil, b.fail(e.Position, pgerror.TooManyArguments, "GROUPING must have fewer than 32 arguments")
 	}
@@ -477,13 +478,13 @@ func (b *binder) grouping(s *space, e *parser.Grouping) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	// It belongs to the level whose columns it names.
+	// GROUPING belongs to the query level whose columns it names.
 	level := b.levelOf(s, plan.ColumnsOf(list...))
 	if level == nil {
 		level = s
 	}
-	if !level.place.aggregates {
-		return nil, b.fail(e.Position, pgerror.Grouping, "grouping operations are not allowed in %s", level.place.name)
+	if !level.clause.aggregates {
+		return nil, b.fail(e.Position, pgerror.Grouping, "grouping operations are not allowed in %s", level.clause.name)
 	}
 	if i := slices.IndexFunc(level.groupings, func(g *groupingCall) bool {
 		return plan.EqualLists(g.arguments, list)
@@ -491,13 +492,13 @@ func (b *binder) grouping(s *space, e *parser.Grouping) (plan.Scalar, error) {
 		return b.Variable(level.groupings[i].id), nil
 	}
 	g := &groupingCall{arguments: list, positions: at}
-	g.id = b.newColumn("grouping", types.Int4, columnLabel{space: level, aggregate: true})
+	g.id = b.newColumn("grouping", types.Int4, columnLabel{scope: level, aggregate: true})
 	level.groupings = append(level.groupings, g)
 	return b.Variable(g.id), nil
 }
 
 // window binds a call with OVER.
-func (b *binder) window(s *space, name string, e *parser.Call) (plan.Scalar, error) {
+func (b *binder) window(s *scope, name string, e *parser.Call) (plan.Scalar, error) {
 	switch {
 	case e.WithinGroup:
 		return nil, b.fail(e.Position, pgerror.FeatureNotSupported,
@@ -512,10 +513,10 @@ func (b *binder) window(s *space, name string, e *parser.Call) (plan.Scalar, err
 			"aggregate function calls cannot contain window function calls")
 	case s.insideWindow:
 		return nil, b.fail(e.Position, pgerror.WindowingError, "window function calls cannot be nested")
-	case strings.HasPrefix(s.place.name, "window "):
+	case strings.HasPrefix(s.clause.name, "window "):
 		return nil, b.fail(e.Position, pgerror.WindowingError, "window functions are not allowed in window definitions")
-	case !s.place.windows:
-		return nil, b.fail(e.Position, pgerror.WindowingError, "window functions are not allowed in %s", s.place.name)
+	case !s.clause.windows:
+		return nil, b.fail(e.Position, pgerror.WindowingError, "window functions are not allowed in %s", s.clause.name)
 	}
 	w := &windowCall{call: e}
 	s.insideWindow = true
@@ -568,7 +569,7 @@ func (b *binder) window(s *space, name string, e *parser.Call) (plan.Scalar, err
 	if i := slices.IndexFunc(s.windows, w.equals); i >= 0 {
 		return b.Variable(s.windows[i].id), nil
 	}
-	w.id = b.newColumn(name, w.function.Return, columnLabel{space: s, window: true})
+	w.id = b.newColumn(name, w.function.Return, columnLabel{scope: s, window: true})
 	s.windows = append(s.windows, w)
 	if b.trace != nil {
 		b.trace.calls[w.id] = e
@@ -585,7 +586,7 @@ func (w *windowCall) equals(o *windowCall) bool {
 }
 
 // namedWindow is windowDefinition for an entry of the WINDOW clause.
-func (b *binder) namedWindow(s *space, d *parser.Window, w *windowCall, seen map[string]bool) error {
+func (b *binder) namedWindow(s *scope, d *parser.Window, w *windowCall, seen map[string]bool) error {
 	bound := s.boundWindows[d]
 	if bound == nil {
 		bound = &windowCall{}
@@ -601,10 +602,9 @@ func (b *binder) namedWindow(s *space, d *parser.Window, w *windowCall, seen map
 	return nil
 }
 
-// windowDefinition fills in the window of a call: its own parts and those of
-// the window that it refers to.
-func (b *binder) windowDefinition(s *space, d *parser.Window, w *windowCall, seen map[string]bool) error {
-	// OVER name uses a window as it is; OVER (name …) extends it.
+// windowDefinition sets the partitioning, order and frame of w from d and from the window that d refers to.
+func (b *binder) windowDefinition(s *scope, d *parser.Window, w *windowCall, seen map[string]bool) error {
+	// OVER name uses a named window unchanged, whereas OVER (name …) extends it.
 	if reference := d.Reference; reference != "" ||
 		d.Name != "" && len(seen) == 0 && d.PartitionBy == nil && d.OrderBy == nil && d.Frame == nil {
 		whole := reference == ""
@@ -637,9 +637,9 @@ func (b *binder) windowDefinition(s *space, d *parser.Window, w *windowCall, see
 			return err
 		}
 	}
-	place, inside := s.place, s.insideWindow
-	s.place, s.insideWindow = placePartition, false
-	defer func() { s.place, s.insideWindow = place, inside }()
+	outerClause, inside := s.clause, s.insideWindow
+	s.clause, s.insideWindow = clausePartition, false
+	defer func() { s.clause, s.insideWindow = outerClause, inside }()
 	for _, e := range d.PartitionBy {
 		v, err := b.scalar(s, e)
 		if err != nil {
@@ -673,7 +673,7 @@ func (b *binder) windowDefinition(s *space, d *parser.Window, w *windowCall, see
 	return b.frame(s, d, w)
 }
 
-func (b *binder) frame(s *space, d *parser.Window, w *windowCall) error {
+func (b *binder) frame(s *scope, d *parser.Window, w *windowCall) error {
 	f := d.Frame
 	w.frame = plan.Frame{Mode: plan.FrameMode(f.Mode), Exclude: plan.FrameExclusion(f.Exclude)}
 	names := [...]string{"RANGE", "ROWS", "GROUPS"}
@@ -682,7 +682,7 @@ func (b *binder) frame(s *space, d *parser.Window, w *windowCall) error {
 		if p.Offset == nil {
 			return out, nil
 		}
-		s.place = place{"window " + names[f.Mode], false, false, false}
+		s.clause = clause{"window " + names[f.Mode], false, false, false}
 		v, err := b.scalar(s, p.Offset)
 		if err != nil {
 			return out, err
@@ -735,8 +735,7 @@ func (b *binder) frame(s *space, d *parser.Window, w *windowCall) error {
 	return err
 }
 
-// rangeOffsetType is the type of a RANGE offset over a column of type t, nil if
-// there is none.
+// rangeOffsetType returns the type of a RANGE offset for an ordering column of type t, or nil if there is none.
 func rangeOffsetType(t, offset *types.T) *types.T {
 	switch t.OID {
 	case types.Int2OID, types.Int4OID, types.Int8OID:
@@ -753,16 +752,16 @@ func rangeOffsetType(t, offset *types.T) *types.T {
 	return nil
 }
 
-// setInList binds a set-returning function in a select list: the values come
-// from a ProjectSet below.
+// setInList binds a set-returning function in a select list. It returns a reference to the output of the ProjectSet
+// that projectSets adds later.
 func (b *binder) setInList(
-	s *space, name string, e *parser.Call, bound *types.Bound, arguments []plan.Scalar,
+	s *scope, name string, e *parser.Call, bound *types.Bound, arguments []plan.Scalar,
 ) (plan.Scalar, error) {
-	if !s.place.sets {
+	if !s.clause.sets {
 		return nil, b.fail(e.Position, pgerror.FeatureNotSupported,
-			"set-returning functions are not allowed in %s", s.place.name)
+			"set-returning functions are not allowed in %s", s.clause.name)
 	}
-	if len(bound.ReturnTypes) <= 1 { // the same call yields the same rows
+	if len(bound.ReturnTypes) <= 1 { // Identical calls are evaluated only once.
 		for _, o := range s.sets {
 			if plan.SameFunction(o.item.Function, bound) && bound.Volatility != 'v' &&
 				plan.EqualLists(o.item.Arguments, arguments) && !slices.ContainsFunc(arguments, plan.IsVolatile) {
@@ -782,7 +781,7 @@ func (b *binder) setInList(
 		var fields []types.Field
 		var values []plan.Scalar
 		for i, t := range bound.ReturnTypes {
-			id := b.newColumn(bound.ReturnNames[i], t, columnLabel{space: s, aggregate: true})
+			id := b.newColumn(bound.ReturnNames[i], t, columnLabel{scope: s, aggregate: true})
 			call.item.Columns = append(call.item.Columns, id)
 			fields = append(fields, types.Field{Name: bound.ReturnNames[i], Type: t})
 			values = append(values, b.Variable(id))
@@ -793,7 +792,7 @@ func (b *binder) setInList(
 	if len(bound.ReturnTypes) == 1 {
 		t = bound.ReturnTypes[0]
 	}
-	id := b.newColumn(name, t, columnLabel{space: s, aggregate: true})
+	id := b.newColumn(name, t, columnLabel{scope: s, aggregate: true})
 	call.item.Columns = []plan.ColumnID{id}
 	if b.trace != nil {
 		b.trace.calls[id] = e

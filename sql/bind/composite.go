@@ -10,8 +10,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// array binds ARRAY[…]; want is the type it is cast to, nil for none.
-func (b *binder) array(s *space, e *parser.Array, want *types.T) (plan.Scalar, error) {
+// array binds ARRAY[…]. want is the type that it is cast to, or nil.
+func (b *binder) array(s *scope, e *parser.Array, want *types.T) (plan.Scalar, error) {
 	if len(e.Elements) == 0 {
 		if want == nil {
 			return nil, b.fail(e.Position, pgerror.IndeterminateDatatype, "cannot determine type of empty array").
@@ -75,8 +75,8 @@ func isStar(e parser.Expression) bool {
 	return ok && r.Star
 }
 
-// expanded is scalars for a list in which a star stands for several values.
-func (b *binder) expanded(s *space, list []parser.Expression) (values []plan.Scalar, at []parser.Position, _ error) {
+// expanded is like scalars, but expands relation.* and (row).* into their columns.
+func (b *binder) expanded(s *scope, list []parser.Expression) (values []plan.Scalar, at []parser.Position, _ error) {
 	if !slices.ContainsFunc(list, isStar) {
 		return b.scalars(s, list)
 	}
@@ -92,7 +92,7 @@ func (b *binder) expanded(s *space, list []parser.Expression) (values []plan.Sca
 	return values, at, nil
 }
 
-func (b *binder) row(s *space, e *parser.Row) (plan.Scalar, error) {
+func (b *binder) row(s *scope, e *parser.Row) (plan.Scalar, error) {
 	values, _, err := b.expanded(s, e.Elements)
 	if err != nil {
 		return nil, err
@@ -103,7 +103,8 @@ func (b *binder) row(s *space, e *parser.Row) (plan.Scalar, error) {
 	}
 	fields := make([]types.Field, len(values))
 	for i, v := range values {
-		// What has no type keeps its lack of one: comparing or casting rows gives it one.
+		// An untyped field stays untyped, so that comparing or casting the row can give it a type. The row type says
+		// text.
 		if fields[i] = (types.Field{Name: "f" + strconv.Itoa(i+1), Type: v.Type()}); isUnknown(v) {
 			fields[i].Type = types.Text
 		}
@@ -111,7 +112,7 @@ func (b *binder) row(s *space, e *parser.Row) (plan.Scalar, error) {
 	return &plan.RowOf{Fields: values, T: rowType(fields)}, nil
 }
 
-func (b *binder) indirection(s *space, e *parser.Indirection) (plan.Scalar, error) {
+func (b *binder) indirection(s *scope, e *parser.Indirection) (plan.Scalar, error) {
 	x, err := b.rowOperand(s, e.Argument)
 	if err != nil {
 		return nil, err
@@ -172,7 +173,7 @@ func (b *binder) field(x plan.Scalar, name string, at parser.Position) (plan.Sca
 }
 
 func (b *binder) subscript(
-	s *space, x plan.Scalar, steps []parser.IndirectionStep, at parser.Position,
+	s *scope, x plan.Scalar, steps []parser.IndirectionStep, at parser.Position,
 ) (plan.Scalar, error) {
 	t := x.Type()
 	if t.OID == types.JSONBOID {
@@ -222,7 +223,7 @@ func (b *binder) subscript(
 			return nil, err
 		}
 		if out.Slice && !step.Slice {
-			// A plain index among slices is a slice from 1.
+			// In a slice expression, a plain index n means the slice 1:n.
 			low = &plan.Constant{Value: types.Int(1), T: types.Int4}
 		}
 		out.Indexes = append(out.Indexes, plan.SubscriptIndex{Low: low, High: high})
@@ -230,9 +231,9 @@ func (b *binder) subscript(
 	return out, nil
 }
 
-// subscriptJSON is jsonb[…]: the same as the operator #>.
+// subscriptJSON binds jsonb[…] as a call of the operator #>.
 func (b *binder) subscriptJSON(
-	s *space, x plan.Scalar, steps []parser.IndirectionStep, at parser.Position,
+	s *scope, x plan.Scalar, steps []parser.IndirectionStep, at parser.Position,
 ) (plan.Scalar, error) {
 	path := &plan.ArrayOf{T: types.ArrayTypeOf(types.Text)}
 	for _, step := range steps {
@@ -248,20 +249,20 @@ func (b *binder) subscriptJSON(
 		if err != nil {
 			return nil, err
 		}
-		place := leftmost(step.Upper)
+		position := leftmost(step.Upper)
 		if !isUnknown(v) && v.Type().Category != 'S' {
-			number, ok, err := b.coerce(v, types.Int4, types.ImplicitCast, place)
+			number, ok, err := b.coerce(v, types.Int4, types.ImplicitCast, position)
 			if err != nil {
 				return nil, err
 			}
 			if !ok {
-				return nil, b.fail(place, pgerror.DatatypeMismatch, "subscript type %s is not supported",
+				return nil, b.fail(position, pgerror.DatatypeMismatch, "subscript type %s is not supported",
 					v.Type().String()).
 					WithHint("jsonb subscript must be coercible to either integer or text.")
 			}
 			v = number
 		}
-		if v, err = b.mustCoerce(v, types.Text, types.ExplicitCast, place); err != nil {
+		if v, err = b.mustCoerce(v, types.Text, types.ExplicitCast, position); err != nil {
 			return nil, err
 		}
 		path.Elements = append(path.Elements, v)
@@ -270,16 +271,17 @@ func (b *binder) subscriptJSON(
 	if err != nil {
 		return nil, err
 	}
-	call.WrittenAsSubscript = b.keep
+	call.WrittenAsSubscript = b.asWritten
 	return call, nil
 }
 
-// shapeSubscript is the name of the function behind x[n] where x is a geometric value or a name.
+// shapeSubscript is the name of the internal function for x[n], where x is a geometric value or a name.
 const shapeSubscript = "[]"
 
-// subscriptShape is a coordinate of a point, a point of a segment or a box, or a byte of a name: x[0].
+// subscriptShape binds a subscript of a fixed-length type: a coordinate of a point, a point of a segment or box, or a
+// byte of a name.
 func (b *binder) subscriptShape(
-	s *space, x plan.Scalar, component *types.T, steps []parser.IndirectionStep, at parser.Position,
+	s *scope, x plan.Scalar, component *types.T, steps []parser.IndirectionStep, at parser.Position,
 ) (plan.Scalar, error) {
 	for _, step := range steps {
 		if step.Slice {

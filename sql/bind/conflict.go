@@ -9,8 +9,8 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// onConflict binds ON CONFLICT. Expressions refer to the existing row by name, optionally qualified with schema.
-func (x *insertion) onConflict(node *plan.Insert, schema, name string) error {
+// onConflict binds ON CONFLICT. Its expressions refer to the existing row as name or schema.name.
+func (x *insertBinder) onConflict(node *plan.Insert, schema, name string) error {
 	b, e := x.b, x.e.OnConflict
 	out := &plan.OnConflict{Update: e.Update, InOrder: e.InOrder, Replace: e.Replace, SkipViolations: x.e.Tolerant}
 	arbiters, err := x.arbiters(e)
@@ -38,7 +38,7 @@ func (x *insertion) onConflict(node *plan.Insert, schema, name string) error {
 		}
 		return nil
 	}
-	s := &space{parent: x.s.parent, common: x.s.common, place: placeUpdate}
+	s := &scope{parent: x.s.parent, ctes: x.s.ctes, clause: clauseUpdate}
 	existing := x.relationOver(s, name, out.Existing)
 	excluded := &relation{name: "excluded", nameVisible: true, columns: x.relationOver(s, "excluded", x.row).columns}
 	if x.view != nil {
@@ -49,20 +49,20 @@ func (x *insertion) onConflict(node *plan.Insert, schema, name string) error {
 	}
 	existing.schema = schema
 	s.relations, excluded.columnsVisible = []*relation{existing, excluded}, !e.InOrder
-	assigned, err := x.view.assignments(b, e.Set, plan.TagInsert, x.storage().lenient)
+	assigned, err := x.view.assignments(b, e.Set, plan.TagInsert, x.storeMode().mysql)
 	if err != nil {
 		return err
 	}
-	set, err := b.assignments(s, x.table, out.Existing, assigned, x.storage())
+	set, err := b.assignments(s, x.table, out.Existing, assigned, x.storeMode())
 	if err != nil {
 		return err
 	}
 	x.use.assign(set)
-	if out.Set, err = b.touched(x.table, out.Existing, set); err != nil {
+	if out.Set, err = b.addOnUpdateColumns(x.table, out.Existing, set); err != nil {
 		return err
 	}
 	if e.Where != nil {
-		s.place = placeWhere
+		s.clause = clauseWhere
 		if out.Where, err = b.boolean(s, e.Where, "WHERE"); err != nil {
 			return err
 		}
@@ -71,7 +71,7 @@ func (x *insertion) onConflict(node *plan.Insert, schema, name string) error {
 }
 
 // readArbiters records the key columns of the arbiters as read, because the statement reveals whether a key exists.
-func (x *insertion) readArbiters(arbiters []*catalog.Index) {
+func (x *insertBinder) readArbiters(arbiters []*catalog.Index) {
 	for _, ix := range arbiters {
 		x.use.need |= catalog.MaySelect
 		for _, c := range x.table.VisibleColumns() {
@@ -82,8 +82,8 @@ func (x *insertion) readArbiters(arbiters []*catalog.Index) {
 	}
 }
 
-// conflictGenerated adds the generated columns that depend on what is set.
-func (x *insertion) conflictGenerated(out *plan.OnConflict) error {
+// conflictGenerated adds assignments to DO UPDATE that recompute the generated columns from the new values.
+func (x *insertBinder) conflictGenerated(out *plan.OnConflict) error {
 	b := x.b
 	row := slices.Clone(out.Existing)
 	values := map[plan.ColumnID]plan.Scalar{}
@@ -112,8 +112,8 @@ func (x *insertion) conflictGenerated(out *plan.OnConflict) error {
 	return nil
 }
 
-// arbiters finds the unique indexes that ON CONFLICT names.
-func (x *insertion) arbiters(e *parser.OnConflict) (found []*catalog.Index, err error) {
+// arbiters returns the unique indexes that the conflict target selects, or nil if there is no target.
+func (x *insertBinder) arbiters(e *parser.OnConflict) (found []*catalog.Index, err error) {
 	b, t := x.b, x.table
 	unique := []*catalog.Index{}
 	if t.HasPrimaryKey() {
@@ -144,14 +144,14 @@ func (x *insertion) arbiters(e *parser.OnConflict) (found []*catalog.Index, err 
 			e.Constraint, t.Name)
 	}
 	if len(e.Elements) == 0 {
-		for _, ix := range unique { // any may be met
+		for _, ix := range unique { // Without a conflict target, every unique index is an arbiter.
 			if ix.Deferrable {
 				return []*catalog.Index{ix}, nil
 			}
 		}
 		return nil, nil
 	}
-	s, row := x.conflictSpace()
+	s, row := x.conflictScope()
 	var columns []catalog.ColumnID
 	var expressions []plan.Scalar
 	for _, k := range e.Elements {
@@ -201,9 +201,9 @@ func (x *insertion) arbiters(e *parser.OnConflict) (found []*catalog.Index, err 
 	return found, nil
 }
 
-// separateColumns gives each column of the proposed row an ID of its own. In INSERT … SELECT g, g two columns start out
-// with one, but DO UPDATE can give them different values.
-func (x *insertion) separateColumns() {
+// separateColumns gives each column of the proposed row its own ID. In INSERT … SELECT g, g two columns start out with
+// the same ID, but DO UPDATE can give them different values.
+func (x *insertBinder) separateColumns() {
 	b := x.b
 	p := b.NewProjector(x.node)
 	var seen plan.ColumnSet
@@ -218,9 +218,9 @@ func (x *insertion) separateColumns() {
 	x.node = p.Finish()
 }
 
-// coversConflict reports whether a unique index is what the elements and the condition
-// of ON CONFLICT mean. row has the plan's ids of the table's columns.
-func (x *insertion) coversConflict(
+// coversConflict reports whether a unique index matches the columns, expressions and condition of a conflict target.
+// row has the plan's IDs of the table's columns.
+func (x *insertBinder) coversConflict(
 	ix *catalog.Index, columns []catalog.ColumnID, expressions []plan.Scalar, where plan.Scalar, row []plan.TableColumn,
 ) (bool, error) {
 	b, t := x.b, x.table
@@ -259,11 +259,10 @@ func (x *insertion) coversConflict(
 	return b.Implies(plan.Conjuncts(where, nil), predicate, Binder{b}), nil
 }
 
-// conflictSpace lets ON CONFLICT's target name the table's columns, under ids of their
-// own.
-func (x *insertion) conflictSpace() (*space, []plan.TableColumn) {
+// conflictScope returns the scope of a conflict target, which has the table's columns under new IDs.
+func (x *insertBinder) conflictScope() (*scope, []plan.TableColumn) {
 	b := x.b
-	s := &space{parent: x.s.parent, common: x.s.common, place: place{name: "ON CONFLICT"}}
+	s := &scope{parent: x.s.parent, ctes: x.s.ctes, clause: clause{name: "ON CONFLICT"}}
 	var row []plan.TableColumn
 	for _, c := range x.table.StoredColumns() {
 		row = append(row, plan.TableColumn{ID: b.NewColumn(c.Name, c.Type), Column: c.ID})

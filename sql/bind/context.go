@@ -9,52 +9,47 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Context is what binding and planning depend on besides the tree. It is used
-// by one goroutine.
+// Context holds the inputs of binding and planning other than the syntax tree. It is used by one goroutine.
 type Context struct {
 	Ctx      context.Context
 	Resolver catalog.Resolver
-	// Types evaluates constants (the input functions of literals among them).
-	// Nil: the defaults.
+	// Types is the context for evaluating constants and parsing literals. nil means the default settings.
 	Types *types.Context
-	// StoredGrammar and ParseExpression parse what the catalog stores as text:
-	// views; defaults, checks and generated columns.
+	// StoredGrammar parses the queries that the catalog stores as text, such as views. ParseExpression parses the
+	// stored expressions, such as defaults, checks and generated columns.
 	StoredGrammar   parser.Grammar
 	ParseExpression func(text string) (parser.Expression, error)
-	// ParameterTypes are known in advance; nil ones and those that are missing
-	// are inferred.
+	// ParameterTypes are the declared types of the parameters. Types that are nil or missing are inferred.
 	ParameterTypes []*types.T
-	// AutoParameters are constants whose values the plan must not depend on, each with a number
-	// for it in Plan.Open (see ParameterizableConstants). The tree has no parameters then.
+	// AutoParameters maps the literals to be replaced by parameters to their plan.AutoParameter.Number. If it is set,
+	// the statement must have no parameters of its own. See ParameterizableConstants.
 	AutoParameters map[*parser.Constant]int
-	// Values are what the parameters will be, if that is known: estimates go by them. The
-	// plan holds for all others, too.
+	// Values is passed to the optimizer as opt.Options.Values. The binder does not use it.
 	Values []types.Datum
 	// DescribeOnly stops after binding, so that constant expressions cannot fail. The plan then has only its Tag,
 	// Columns and Parameters.
 	DescribeOnly bool
-	// NoParameters: any parameter is an error.
+	// NoParameters makes any parameter an error.
 	NoParameters bool
-	// Text is the text that the tree's positions refer to. Empty: errors have no
-	// positions.
+	// Text is the query string that the tree's positions refer to. If it is empty, errors have no positions.
 	Text string
 	// Rights returns the rights of a role, or of the current user if role is empty. If it is nil, no privileges are
-	// checked. With DescribeOnly, only the USAGE privilege on schemas is.
+	// checked. With DescribeOnly, only the USAGE privilege on schemas is checked.
 	Rights func(ctx context.Context, role string) (*catalog.Rights, error)
 	// LockPrivileges, if set, are required on every relation in place of those that the query needs. Any one of them is
 	// enough. LOCK TABLE of a view uses it.
 	LockPrivileges catalog.Privileges
-	// Disabled are methods that plans should do without.
+	// Disabled is passed to the optimizer as opt.Options.Disabled. The binder adds to it for a FORCE INDEX hint.
 	Disabled plan.Methods
-	// Cursor: the query is a cursor's, see Plan.RowKeys. CurrentKey is for WHERE CURRENT OF.
+	// Cursor is true if the query belongs to a cursor; see plan.Plan.RowKeys. CurrentKey implements WHERE CURRENT OF.
 	Cursor     bool
 	CurrentKey CurrentKey
-	// Variable returns the value of one of the session's, List the columns and rows of a listing. Both are
-	// nil for definitions.
+	// Variable returns the value of a session variable, and List returns the columns and rows of a SHOW statement. Both
+	// are nil in DDL statements.
 	Variable func(*parser.Variable) (types.Datum, *types.T, error)
 	List     func(context.Context, *parser.Listing) ([]types.Field, [][]types.Datum, error)
-	// BodyGrammar and MySQLGrammar parse the bodies of functions in the two dialects, which are stored as written.
+	// BodyGrammar and MySQLGrammar parse function bodies, which are stored as written, in the two dialects.
 	BodyGrammar, MySQLGrammar parser.Grammar
-	// Definition: the query is that of a view or a new table, so no client sees its results.
+	// Definition is true if the query defines a view or a new table, so that no client sees its result.
 	Definition bool
 }

@@ -9,42 +9,42 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// commonScope is the tables of WITH clauses that are in view.
-type commonScope struct {
-	parent *commonScope
-	table  *boundTable
+// cteScope is a linked list of the CTEs that are in scope, innermost first.
+type cteScope struct {
+	parent *cteScope
+	cte    *boundCTE
 }
 
-// boundTable is a table of WITH.
-type boundTable struct {
+// boundCTE is the binder's state for one CTE.
+type boundCTE struct {
 	parsed *parser.CommonTable
-	// with is the clause that it belongs to; state says how far it is bound.
+	// with is the clause that defines the CTE.
 	with    *withClause
 	state   bindingState
 	columns []queryColumn
-	table   *plan.CTE
-	// scope is where its query was bound, to bind it again.
-	scope *commonScope
-	space *space
-	// writes: its query changes rows; it is run once and completely.
+	cte     *plan.CTE
+	// visibleCTEs and scope are the environment of the CTE's query, for binding it again under NOT MATERIALIZED.
+	visibleCTEs *cteScope
+	scope       *scope
+	// writes is true for a data-modifying CTE, which runs exactly once and to completion.
 	writes     bool
 	references int
-	// In a recursive table's own query: what a reference to itself means.
+	// work, recursive and referenced describe the self-reference while the query of a recursive CTE is being bound.
 	work       *plan.WorkTable
 	recursive  recursiveState
 	referenced bool
-	// tracks are the columns of SEARCH and CYCLE, the last ones of columns: the
-	// table's own query does not see them.
+	// tracks are the columns that SEARCH and CYCLE add at the end of columns. They are hidden from * in the CTE's own
+	// query.
 	tracks []track
-	// around is what stood around the recursive term when its binding began.
-	around surroundings
+	// nesting is the value of binder.nesting at the start of the recursive term.
+	nesting nesting
 }
 
-// surroundings are what a recursive reference must not stand in.
-type surroundings struct{ subqueries, nullableSides, intersections, differences int }
+// nesting counts the enclosing constructs within which a recursive reference is not allowed.
+type nesting struct{ subqueries, nullableSides, intersections, differences int }
 
-// since names one of them that was entered since before, if any.
-func (s surroundings) since(before surroundings) string {
+// since names a construct that was entered after before was recorded, or returns "" if there is none.
+func (s nesting) since(before nesting) string {
 	switch {
 	case s.subqueries > before.subqueries:
 		return "a subquery"
@@ -58,52 +58,52 @@ func (s surroundings) since(before surroundings) string {
 	return ""
 }
 
-// recursiveState says where in a recursive table's query the binder is.
+// recursiveState identifies the part of a recursive CTE's query that is being bound.
 type recursiveState uint8
 
 const (
 	notRecursive recursiveState = iota
-	outsideUnion                // of a query that is no UNION
+	outsideUnion                // the query is not a UNION
 	inInitial
 	inStep
 )
 
 // withClause is a WITH clause that is being bound.
 type withClause struct {
-	space     *space
+	scope     *scope
 	recursive bool
-	// tables are those bound so far: what a table reads comes before it.
-	tables []*boundTable
+	// ctes are the CTEs bound so far, each after those that it reads.
+	ctes []*boundCTE
 }
 
-// bindingState says how far a table of WITH is bound. Those of WITH RECURSIVE may
-// read tables that are written behind them, which are then bound first.
+// bindingState is the progress of binding a CTE. In WITH RECURSIVE, a CTE may read a later one, which is then bound
+// first.
 type bindingState uint8
 
 const (
-	bindingAhead bindingState = iota
-	bindingUnderWay
+	bindingNotStarted bindingState = iota
+	bindingInProgress
 	bindingDone
 )
 
-func (c *commonScope) find(name string) *boundTable {
+func (c *cteScope) find(name string) *boundCTE {
 	for ; c != nil; c = c.parent {
-		if c.table.parsed.Name == name {
-			return c.table
+		if c.cte.parsed.Name == name {
+			return c.cte
 		}
 	}
 	return nil
 }
 
-// withTables binds a WITH clause around a query or a statement.
-func (b *binder) withTables(s *space, w *parser.With, body func() (*query, error)) (*query, error) {
+// withCTEs binds a WITH clause, which may be nil, and calls body to bind the statement that it belongs to.
+func (b *binder) withCTEs(s *scope, w *parser.With, body func() (*query, error)) (*query, error) {
 	if w == nil {
 		return body()
 	}
-	outer := s.common
-	defer func() { s.common = outer }()
-	clause := &withClause{space: s, recursive: w.Recursive}
-	if err := b.bindWith(clause, w.Tables); err != nil {
+	outer := s.ctes
+	defer func() { s.ctes = outer }()
+	with := &withClause{scope: s, recursive: w.Recursive}
+	if err := b.bindWith(with, w.Tables); err != nil {
 		return nil, err
 	}
 	q, err := body()
@@ -111,75 +111,75 @@ func (b *binder) withTables(s *space, w *parser.With, body func() (*query, error
 		return nil, err
 	}
 	node := &plan.With{Input: q.node}
-	for _, t := range clause.tables {
-		node.CTEs = append(node.CTEs, t.table)
-		// What is read once and has no effects is computed where it is read.
-		t.table.Inline = t.references == 1 && !t.writes && t.parsed.Materialized != parser.MaterializeAlways &&
-			!plan.NodeIsVolatile(t.table.Query)
-		t.table.Unused = t.references == 0 && !t.writes
+	for _, t := range with.ctes {
+		node.CTEs = append(node.CTEs, t.cte)
+		// A CTE that is read once and has no side effects is inlined.
+		t.cte.Inline = t.references == 1 && !t.writes && t.parsed.Materialized != parser.MaterializeAlways &&
+			!plan.NodeIsVolatile(t.cte.Query)
+		t.cte.Unused = t.references == 0 && !t.writes
 	}
 	q.node = node
 	return q, nil
 }
 
-// bindWith binds the tables of a WITH clause and brings them into view: each
-// for those behind it, with RECURSIVE for all.
-func (b *binder) bindWith(clause *withClause, tables []*parser.CommonTable) error {
+// bindWith binds the CTEs of a WITH clause and adds them to the scope. Each is visible to the later ones or, with
+// RECURSIVE, to all of them.
+func (b *binder) bindWith(with *withClause, tables []*parser.CommonTable) error {
 	for i, t := range tables {
 		if slices.ContainsFunc(tables[:i], func(o *parser.CommonTable) bool { return o.Name == t.Name }) {
 			return b.fail(t.Position, pgerror.DuplicateAlias, "WITH query name %q specified more than once", t.Name)
 		}
 	}
-	s := clause.space
-	all := make([]*boundTable, len(tables))
+	s := with.scope
+	all := make([]*boundCTE, len(tables))
 	for i, t := range tables {
-		all[i] = &boundTable{parsed: t, with: clause}
-		if clause.recursive {
-			s.common = &commonScope{parent: s.common, table: all[i]}
+		all[i] = &boundCTE{parsed: t, with: with}
+		if with.recursive {
+			s.ctes = &cteScope{parent: s.ctes, cte: all[i]}
 		}
 	}
 	for i, t := range all {
-		before := b.later
-		if !clause.recursive {
-			b.later = append(slices.Clone(before), tables[i:]...)
+		before := b.laterCTEs
+		if !with.recursive {
+			b.laterCTEs = append(slices.Clone(before), tables[i:]...)
 		}
-		err := b.bindCommon(t)
-		b.later = before
+		err := b.bindCTE(t)
+		b.laterCTEs = before
 		if err != nil {
 			return err
 		}
-		if !clause.recursive {
-			s.common = &commonScope{parent: s.common, table: t}
+		if !with.recursive {
+			s.ctes = &cteScope{parent: s.ctes, cte: t}
 		}
 	}
 	return nil
 }
 
-// bindCommon binds a table of WITH unless it is bound or reads itself.
-func (b *binder) bindCommon(t *boundTable) error {
+// bindCTE binds a CTE, unless it has been bound already or this is a reference from within its own query.
+func (b *binder) bindCTE(t *boundCTE) error {
 	switch t.state {
 	case bindingDone:
 		return nil
-	case bindingUnderWay:
-		if b.common == t || b.common.with != t.with {
+	case bindingInProgress:
+		if b.currentCTE == t || b.currentCTE.with != t.with {
 			return nil
 		}
 		return b.fail(t.parsed.Position, pgerror.FeatureNotSupported,
 			"mutual recursion between WITH items is not implemented")
 	}
-	outer := b.common
-	b.common, t.state = t, bindingUnderWay
-	err := b.commonTable(t.with.space, t)
-	b.common, t.state = outer, bindingDone
-	t.with.tables = append(t.with.tables, t)
+	outer := b.currentCTE
+	b.currentCTE, t.state = t, bindingInProgress
+	err := b.bindCTEQuery(t.with.scope, t)
+	b.currentCTE, t.state = outer, bindingDone
+	t.with.ctes = append(t.with.ctes, t)
 	return err
 }
 
-// commonTable binds one table of WITH.
-func (b *binder) commonTable(s *space, bound *boundTable) error {
+// bindCTEQuery binds the query of one CTE.
+func (b *binder) bindCTEQuery(s *scope, bound *boundCTE) error {
 	t := bound.parsed
-	bound.scope, bound.space = s.common, s
-	inner := &space{parent: s.parent, common: s.common, place: placeSelect}
+	bound.visibleCTEs, bound.scope = s.ctes, s
+	inner := &scope{parent: s.parent, ctes: s.ctes, clause: clauseSelect}
 	if err := b.checkTracks(t, bound.with.recursive); err != nil {
 		return err
 	}
@@ -195,7 +195,7 @@ func (b *binder) commonTable(s *space, bound *boundTable) error {
 		q, err = b.modify(inner, x)
 	case parser.Query:
 		if bound.with.recursive {
-			q, err = b.recursiveTable(inner, x, bound)
+			q, err = b.recursiveCTE(inner, x, bound)
 		} else {
 			q, err = b.query(inner, x, queryOptions{})
 		}
@@ -209,16 +209,16 @@ func (b *binder) commonTable(s *space, bound *boundTable) error {
 		return err
 	}
 	bound.columns = q.columns
-	bound.table = &plan.CTE{Name: t.Name, Query: q.node}
+	bound.cte = &plan.CTE{Name: t.Name, Query: q.node}
 	for _, c := range q.columns {
-		bound.table.Columns = append(bound.table.Columns, c.id)
+		bound.cte.Columns = append(bound.cte.Columns, c.id)
 	}
 	bound.recursive = notRecursive
 	return nil
 }
 
-// modify binds a statement that changes rows.
-func (b *binder) modify(s *space, e parser.Node) (*query, error) {
+// modify binds the INSERT, UPDATE or DELETE of a data-modifying CTE.
+func (b *binder) modify(s *scope, e parser.Node) (*query, error) {
 	switch x := e.(type) {
 	case *parser.Insert:
 		return b.insert(s, x)
@@ -241,18 +241,18 @@ func (b *binder) nameColumns(q *query, t *parser.CommonTable) error {
 	return nil
 }
 
-// recursiveTable binds a table of WITH RECURSIVE, which may read itself.
-func (b *binder) recursiveTable(s *space, e parser.Query, bound *boundTable) (*query, error) {
+// recursiveCTE binds the query of a CTE in WITH RECURSIVE, which may refer to itself.
+func (b *binder) recursiveCTE(s *scope, e parser.Query, bound *boundCTE) (*query, error) {
 	union, ok := e.(*parser.SetOperation)
 	if !ok || union.Operator != parser.Union {
 		bound.recursive = outsideUnion
 		return b.query(s, e, queryOptions{})
 	}
 	bound.recursive = inInitial
-	return b.withTables(s, union.With, func() (*query, error) { return b.recursiveTerms(s, union, bound) })
+	return b.withCTEs(s, union.With, func() (*query, error) { return b.recursiveTerms(s, union, bound) })
 }
 
-func (b *binder) recursiveTerms(s *space, union *parser.SetOperation, bound *boundTable) (*query, error) {
+func (b *binder) recursiveTerms(s *scope, union *parser.SetOperation, bound *boundCTE) (*query, error) {
 	t := bound.parsed
 	left, err := b.operand(s, union.Left)
 	if err != nil {
@@ -264,8 +264,8 @@ func (b *binder) recursiveTerms(s *space, union *parser.SetOperation, bound *bou
 		if ts[i].OID == types.UnknownOID {
 			ts[i] = types.Text
 		}
-		if union.Lenient { // the step's values are converted to these
-			ts[i] = widened(b.valueOfColumn(&left.columns[i]))
+		if union.Lenient { // The values of the recursive term will be converted to these types.
+			ts[i] = widenedType(b.valueOfColumn(&left.columns[i]))
 		}
 	}
 	if err := b.convertColumns(left, ts); err != nil {
@@ -283,9 +283,9 @@ func (b *binder) recursiveTerms(s *space, union *parser.SetOperation, bound *bou
 			ts = append(ts, b.TypeOf(c.id))
 		}
 	}
-	bound.recursive, bound.columns, bound.work, bound.around = inStep, left.columns, &plan.WorkTable{
+	bound.recursive, bound.columns, bound.work, bound.nesting = inStep, left.columns, &plan.WorkTable{
 		Name: t.Name,
-	}, b.around
+	}, b.nesting
 	right, err := b.operand(s, step)
 	if err != nil {
 		return nil, err
@@ -295,7 +295,7 @@ func (b *binder) recursiveTerms(s *space, union *parser.SetOperation, bound *bou
 			return nil, err
 		}
 		if b.trace != nil {
-			// What is printed is the query as it was written.
+			// The deparser must print the recursive term as written, without the added columns.
 			written := *b.trace.selects[step.(*parser.Select)]
 			written.visible -= len(bound.tracks)
 			b.trace.selects[union.Right.(*parser.Select)] = &written
@@ -327,7 +327,7 @@ func (b *binder) recursiveTerms(s *space, union *parser.SetOperation, bound *bou
 }
 
 func (b *binder) recursiveUnion(
-	union *parser.SetOperation, bound *boundTable, left, right *query, ts []*types.T,
+	union *parser.SetOperation, bound *boundCTE, left, right *query, ts []*types.T,
 ) (*query, error) {
 	if len(left.columns) != len(right.columns) {
 		return nil, b.fail(parser.NoPosition, pgerror.Syntax, "each UNION query must have the same number of columns")
@@ -379,8 +379,8 @@ func (b *binder) recursiveUnion(
 	return out, nil
 }
 
-// overridingCollation returns the collation that a column of a recursive term has in place of that of the
-// non-recursive term's type, or nil if they agree.
+// overridingCollation returns the collation of a column in the recursive term if that overrides the collation of the
+// non-recursive term. Otherwise it returns nil.
 func (b *binder) overridingCollation(initial *types.T, step *queryColumn) *types.Collation {
 	c := b.TypeOf(step.id).Collation
 	explicit := step.value != nil && step.value.Type().ExplicitCollation
@@ -391,9 +391,9 @@ func (b *binder) overridingCollation(initial *types.T, step *queryColumn) *types
 	return nil
 }
 
-// commonReference reads a table of WITH.
-func (b *binder) commonReference(
-	s *space, t *boundTable, e *parser.TableReference, name string,
+// cteReference binds a reference to a CTE in FROM.
+func (b *binder) cteReference(
+	s *scope, t *boundCTE, e *parser.TableReference, name string,
 ) (plan.Node, []*relation, error) {
 	fresh := func() *query {
 		q := &query{}
@@ -419,11 +419,11 @@ func (b *binder) commonReference(
 		return nil, nil, b.fail(e.Position, pgerror.InvalidRecursion,
 			"recursive reference to query %q must not appear within its non-recursive term", t.parsed.Name)
 	case inStep:
-		if t.referenced && b.around.subqueries == t.around.subqueries {
+		if t.referenced && b.nesting.subqueries == t.nesting.subqueries {
 			return nil, nil, b.fail(e.Position, pgerror.InvalidRecursion,
 				"recursive reference to query %q must not appear more than once", t.parsed.Name)
 		}
-		if within := b.around.since(t.around); within != "" {
+		if within := b.nesting.since(t.nesting); within != "" {
 			return nil, nil, b.fail(e.Position, pgerror.InvalidRecursion,
 				"recursive reference to query %q must not appear within %s", t.parsed.Name, within)
 		}
@@ -437,11 +437,11 @@ func (b *binder) commonReference(
 		}
 		t.references++
 		if body, ok := t.parsed.Query.(parser.Query); ok && t.parsed.Materialized == parser.MaterializeNever &&
-			t.references > 1 && !isRecursive(t.table.Query) &&
-			!plan.NodeIsVolatile(t.table.Query) {
+			t.references > 1 && !isRecursive(t.cte.Query) &&
+			!plan.NodeIsVolatile(t.cte.Query) {
 			var err error
 			if q, err = b.query(
-				&space{parent: t.space.parent, common: t.scope, place: placeSelect}, body, queryOptions{},
+				&scope{parent: t.scope.parent, ctes: t.visibleCTEs, clause: clauseSelect}, body, queryOptions{},
 			); err != nil {
 				return nil, nil, err
 			}
@@ -452,7 +452,7 @@ func (b *binder) commonReference(
 			break
 		}
 		q = fresh()
-		q.node = &plan.CTEScan{CTE: t.table, Columns: ids(q)}
+		q.node = &plan.CTEScan{CTE: t.cte, Columns: ids(q)}
 	}
 	r := b.queryRelation(s, name, q)
 	if t.recursive == inStep {
@@ -460,7 +460,7 @@ func (b *binder) commonReference(
 			r.columns[i].hidden = true
 		}
 	}
-	r.common = true
+	r.isCTE = true
 	r.query, r.recursive = false, t.recursive == inStep
 	return q.node, []*relation{r}, b.aliasColumns(r, e.Alias)
 }

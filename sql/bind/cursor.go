@@ -10,10 +10,10 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// WHERE CURRENT OF: a cursor's rows have, behind what the client sees, the primary keys of the rows
-// that they are made of, and the condition compares with those.
+// This file implements WHERE CURRENT OF. A cursor's rows have hidden trailing columns with the primary keys of their
+// source rows, and WHERE CURRENT OF becomes a comparison with those keys.
 
-// primaryKeyOf returns the columns of a scan that are its table's primary key.
+// primaryKeyOf returns the columns of a scan that hold its table's primary key.
 func primaryKeyOf(scan *plan.Scan) (key []plan.ColumnID) {
 	for _, c := range scan.Table.Primary.Columns {
 		key = append(key, plan.FindColumn(scan.Columns, c.Column))
@@ -21,8 +21,8 @@ func primaryKeyOf(scan *plan.Scan) (key []plan.ColumnID) {
 	return key
 }
 
-// sources returns the scans of which each row of a cursor's SELECT has exactly one row.
-func (q *selection) sources() (scans []*plan.Scan) {
+// sources returns the scans that contribute exactly one row to each row of a cursor's SELECT.
+func (q *selectBinder) sources() (scans []*plan.Scan) {
 	if !q.b.c.Cursor || !q.s.top || q.grouped || len(q.s.aggregates)+len(q.s.windows)+len(q.on) > 0 || q.e.Distinct {
 		return nil
 	}
@@ -38,7 +38,7 @@ func (q *selection) sources() (scans []*plan.Scan) {
 }
 
 // addRecheck sets LockRows.Recheck for a cursor that locks the rows of one table. targets are the query's columns.
-func (q *selection) addRecheck(targets []plan.ColumnID) error {
+func (q *selectBinder) addRecheck(targets []plan.ColumnID) error {
 	b := q.b
 	node, locks := q.node.(*plan.LockRows)
 	if !locks || len(q.s.relations) != 1 || len(q.sources()) != 1 {
@@ -46,7 +46,7 @@ func (q *selection) addRecheck(targets []plan.ColumnID) error {
 	}
 	single := *q.e
 	single.With, single.Tail = nil, parser.Tail{}
-	s := &space{common: q.s.common, place: placeSelect}
+	s := &scope{ctes: q.s.ctes, clause: clauseSelect}
 	again, err := b.selectQuery(s, &single, queryOptions{})
 	if err != nil {
 		return err
@@ -64,7 +64,7 @@ func (q *selection) addRecheck(targets []plan.ColumnID) error {
 	return nil
 }
 
-// addRowKeys lets a plan yield the keys of some scans' rows.
+// addRowKeys appends the primary keys of the scans to the plan's result, as hidden columns.
 func (b *binder) addRowKeys(p *plan.Plan, scans []*plan.Scan) {
 	for _, scan := range scans {
 		for _, id := range primaryKeyOf(scan) {
@@ -74,8 +74,8 @@ func (b *binder) addRowKeys(p *plan.Plan, scans []*plan.Scan) {
 	}
 }
 
-// currentOf keeps, of the rows that node has of a scan, the one that a cursor stands on when the
-// statement runs; "" is no cursor.
+// currentOf filters node to the row of scan on which a cursor is positioned when the statement runs. It returns node
+// unchanged if cursor is "".
 func (b *binder) currentOf(cursor string, node plan.Node, scan *plan.Scan, view *targetView) (plan.Node, error) {
 	if cursor == "" {
 		return node, nil
@@ -87,7 +87,7 @@ func (b *binder) currentOf(cursor string, node plan.Node, scan *plan.Scan, view 
 	if current == nil {
 		return nil, pgerror.Unsupported("WHERE CURRENT OF in this place")
 	}
-	b.uncacheable = true // it asks this session
+	b.uncacheable = true // The plan calls back into this session.
 	for i, id := range primaryKeyOf(scan) {
 		value := plan.InternalCall("current_of", 's', b.TypeOf(id), nil,
 			func(*types.Context, []types.Datum) (types.Datum, error) {
@@ -106,6 +106,6 @@ func (b *binder) currentOf(cursor string, node plan.Node, scan *plan.Scan, view 
 	return f, nil
 }
 
-// CurrentKey returns the primary key of the row of a table that a cursor stands on: 34000 where there
-// is no such cursor, 24000 where there is no such row.
+// CurrentKey returns the primary key of the row of a table on which a cursor is positioned. It returns error 34000 if
+// the cursor does not exist, and error 24000 if it is not on a row of that table.
 type CurrentKey func(cursor string, table *catalog.Table) ([]types.Datum, error)

@@ -11,33 +11,34 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// What lenient statements write to columns, and what holds for columns that were declared in MySQL's
-// dialect, whoever writes to them.
+// This file implements MySQL's rules for storing values in columns. Some apply to statements in MySQL's dialect. Others
+// apply to columns that were declared in that dialect, whichever dialect writes to them.
 
-// tableColumnOf returns the column of a table that x is, nil if it is none.
+// tableColumnOf returns the table column that x refers to, or nil if x is anything else.
 func (b *binder) tableColumnOf(x plan.Scalar) *catalog.Column {
 	v, ok := x.(*plan.Variable)
 	if !ok || v.ID == 0 {
 		return nil
 	}
 	m := b.Metadata[v.ID-1]
-	if t := b.estimates[m.Table]; t != nil {
+	if t := b.tables[m.Table]; t != nil {
 		return t.Column(m.Attribute)
 	}
 	return nil
 }
 
-// storage says how a statement's values become those of columns.
-type storage struct{ lenient, tolerant bool }
+// storeMode specifies how a statement converts values to column types. mysql selects MySQL's rules. tolerant stores the
+// nearest valid value with a warning instead of failing, as INSERT IGNORE does.
+type storeMode struct{ mysql, tolerant bool }
 
-// store is assign that may be lenient.
-func (b *binder) store(how storage, v plan.Scalar, c *catalog.Column, at parser.Position) (_ plan.Scalar, err error) {
-	if !how.lenient {
+// store converts a value for a column. Outside MySQL mode, it is the same as assign.
+func (b *binder) store(how storeMode, v plan.Scalar, c *catalog.Column, at parser.Position) (_ plan.Scalar, err error) {
+	if !how.mysql {
 		return b.assign(v, c, at)
 	}
 	t, class := c.MySQLType(), mysqltypes.ClassOf(c.Type)
 	if class.IsNumber() {
-		v = precise(v)
+		v = unrounded(v)
 	}
 	switch {
 	case t == nil && classOf(v) == mysqltypes.String:
@@ -53,14 +54,14 @@ func (b *binder) store(how storage, v plan.Scalar, c *catalog.Column, at parser.
 	if t == nil || !how.tolerant && t.TakesAsCast(v.Type(), c.Type) {
 		return b.assign(v, c, at)
 	}
-	if v, err = b.typedIfOpen(v); err != nil {
+	if v, err = b.typeAutoParameter(v); err != nil {
 		return nil, err
 	}
 	return b.asDomain(b.fold(storeCall(v, c, how.tolerant)), c.Type)
 }
 
-// storeCall converts a value for a column that has a MySQLType. Where tolerant, a NULL that the column
-// must not have is a warning too.
+// storeCall returns a call that converts a value for a column that has a MySQLType. If tolerant is set, a NULL for a
+// NOT NULL column becomes the type's zero value, with a warning.
 func storeCall(v plan.Scalar, c *catalog.Column, tolerant bool) *plan.Call {
 	t, to := c.MySQLType(), c.Type.AsDomain(nil)
 	store := t.Store(c.Name, v.Type(), to)
@@ -81,11 +82,12 @@ func storeCall(v plan.Scalar, c *catalog.Column, tolerant bool) *plan.Call {
 	return plan.InternalCall("store", volatility, to, []plan.Scalar{v}, eval)
 }
 
-// Stored converts a value for a column that was declared in MySQL's dialect, as an assignment there does.
+// Stored converts a value for a column that was declared in MySQL's dialect, as an assignment in that dialect does.
 func Stored(v plan.Scalar, c *catalog.Column) plan.Scalar { return storeCall(v, c, false) }
 
-// declaredChecks keep values out of columns that their types to the engine have, and the declared ones don't.
-func (b *binder) declaredChecks(t *catalog.Table, row []plan.TableColumn) (checks []plan.Check) {
+// declaredTypeChecks returns range checks for the columns whose declared MySQL type is narrower than the type that
+// stores them.
+func (b *binder) declaredTypeChecks(t *catalog.Table, row []plan.TableColumn) (checks []plan.Check) {
 	for _, r := range row {
 		if c := t.Column(r.Column); c != nil && c.Declared != nil && c.Declared.Type.IsNarrower() {
 			checks = append(checks, plan.Check{
@@ -98,7 +100,8 @@ func (b *binder) declaredChecks(t *catalog.Table, row []plan.TableColumn) (check
 	return checks
 }
 
-// autoIncrement is the value of a column with a sequence, where a lenient INSERT gives it one or NULL.
+// autoIncrement returns the value of an AUTO_INCREMENT column for which an INSERT gives the value given, which may be
+// NULL.
 func (b *binder) autoIncrement(c *catalog.Column, given plan.Scalar) (_ plan.Scalar, err error) {
 	if given, err = b.mustCoerce(given, types.Int8, types.AssignmentCast, parser.NoPosition); err != nil {
 		return nil, err
@@ -114,8 +117,9 @@ func (b *binder) autoIncrement(c *catalog.Column, given plan.Scalar) (_ plan.Sca
 		}), c, parser.NoPosition)
 }
 
-// touched adds to what an update sets the columns that get its time if the row changes.
-func (b *binder) touched(t *catalog.Table, old []plan.TableColumn, set []plan.ColumnValue) ([]plan.ColumnValue, error) {
+// addOnUpdateColumns appends to set the columns that are declared ON UPDATE CURRENT_TIMESTAMP and not assigned
+// explicitly. They get the current time if the row changes.
+func (b *binder) addOnUpdateColumns(t *catalog.Table, old []plan.TableColumn, set []plan.ColumnValue) ([]plan.ColumnValue, error) {
 	assigned := set
 	for _, c := range t.VisibleColumns() {
 		if c.Declared == nil || !c.Declared.OnUpdate ||
@@ -130,7 +134,7 @@ func (b *binder) touched(t *catalog.Table, old []plan.TableColumn, set []plan.Co
 			return nil, err
 		}
 		value := &plan.Case{
-			Whens: []plan.When{{Condition: b.changes(old, assigned), Result: now}},
+			Whens: []plan.When{{Condition: b.rowChanges(old, assigned), Result: now}},
 			Else:  b.Variable(plan.FindColumn(old, c.ID)),
 			T:     c.Type,
 		}
@@ -139,8 +143,8 @@ func (b *binder) touched(t *catalog.Table, old []plan.TableColumn, set []plan.Co
 	return set, nil
 }
 
-// changes is true where one of the new values is not the old one, be it in the case of a letter only.
-func (b *binder) changes(old []plan.TableColumn, set []plan.ColumnValue) plan.Scalar {
+// rowChanges returns a condition that is true if any new value differs from the old one, even if only in letter case.
+func (b *binder) rowChanges(old []plan.TableColumn, set []plan.ColumnValue) plan.Scalar {
 	var pairs []plan.Scalar
 	var plain []*types.T
 	for _, v := range set {
@@ -161,12 +165,13 @@ func (b *binder) changes(old []plan.TableColumn, set []plan.ColumnValue) plan.Sc
 		})
 }
 
-// maxAssignedCalls bounds what a value grows to as those of earlier assignments are put into it.
+// maxAssignedCalls limits the size of an assigned value after earlier assignments have been substituted into it.
 const maxAssignedCalls = 100_000
 
-// assignInOrder binds assignments to a row of which each sees those before it.
+// assignInOrder binds the assignments of an UPDATE from left to right, so that each sees the new values of the earlier
+// ones, as in MySQL.
 func (b *binder) assignInOrder(
-	s *space, t *catalog.Table, old []plan.TableColumn, list []parser.Assignment, how storage,
+	s *scope, t *catalog.Table, old []plan.TableColumn, list []parser.Assignment, how storeMode,
 ) (set []plan.ColumnValue, _ error) {
 	current := map[plan.ColumnID]plan.Scalar{}
 	for _, a := range list {
@@ -197,14 +202,15 @@ func (b *binder) assignInOrder(
 	for i, v := range set {
 		if c := t.Column(v.Column); c.OwnedSequence != 0 &&
 			!plan.EqualScalars(withoutLastInsertID(v.Value), b.Variable(plan.FindColumn(old, c.ID))) {
-			set[i].Value = skipped(c, v.Value)
+			set[i].Value = advanceAutoIncrement(c, v.Value)
 		}
 	}
 	return set, nil
 }
 
-// skipped is the new value of a column with a sequence, which goes on behind it.
-func skipped(c *catalog.Column, value plan.Scalar) plan.Scalar {
+// advanceAutoIncrement wraps the new value of an AUTO_INCREMENT column in a call that advances the sequence past that
+// value.
+func advanceAutoIncrement(c *catalog.Column, value plan.Scalar) plan.Scalar {
 	return plan.InternalCall("skipped", 's', c.Type, []plan.Scalar{value},
 		func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
 			n := values[0].I
@@ -219,8 +225,8 @@ func skipped(c *catalog.Column, value plan.Scalar) plan.Scalar {
 		})
 }
 
-// withoutLastInsertID returns the column of LAST_INSERT_ID(column), which is assigned to it to learn the key of
-// a row that is met; else x.
+// withoutLastInsertID returns the argument if x is LAST_INSERT_ID(argument), and otherwise x. The idiom id =
+// LAST_INSERT_ID(id) reports the key of a conflicting row without changing it.
 func withoutLastInsertID(x plan.Scalar) plan.Scalar {
 	inner := x
 	for cast, ok := inner.(*plan.Cast); ok; cast, ok = inner.(*plan.Cast) {
@@ -233,8 +239,8 @@ func withoutLastInsertID(x plan.Scalar) plan.Scalar {
 	return x
 }
 
-// hint has a scan do without the indexes that hints rule out.
-func (b *binder) hint(scan *plan.Scan, e *parser.TableReference) error {
+// applyIndexHints restricts the indexes of a scan according to USE INDEX, FORCE INDEX and IGNORE INDEX.
+func (b *binder) applyIndexHints(scan *plan.Scan, e *parser.TableReference) error {
 	if len(e.Hints) == 0 {
 		return nil
 	}

@@ -10,53 +10,50 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Deparse prints an expression as PostgreSQL's ruleutils do ("(amount >
-// (0)::numeric)", "'pending'::character varying"): what the catalog stores of
-// defaults and checks. names gives the columns' names, as they are to be printed.
+// Deparse prints an expression as PostgreSQL's ruleutils.c does, for example "(amount > (0)::numeric)" or
+// "'pending'::character varying". names returns the text to print for a column.
 func Deparse(s plan.Scalar, names func(plan.ColumnID) string) string {
 	d := &deparser{names: names}
 	d.expression(s, false)
 	return string(d.b)
 }
 
-// DeparsePretty is Deparse with the parentheses that are needed only ("amount >
-// 0::numeric"), as psql shows it.
+// DeparsePretty is like Deparse but prints only the necessary parentheses, as psql shows expressions, for example
+// "amount > 0::numeric".
 func DeparsePretty(s plan.Scalar, names func(plan.ColumnID) string) string {
 	d := &deparser{names: names, pretty: true, lines: true}
 	d.expression(s, false)
 	return string(d.b)
 }
 
-// DeparseFor is Deparse, or DeparsePretty, for a session to show. Constants follow its settings, and names are
-// qualified where its search path does not lead to them.
+// DeparseFor is Deparse or DeparsePretty for display in a session. It formats constants according to the session's
+// settings, and qualifies the names that are not on its search path.
 func DeparseFor(session *Context, s plan.Scalar, names func(plan.ColumnID) string, pretty bool) string {
 	d := &deparser{names: names, pretty: pretty, lines: true, session: session}
 	d.expression(s, false)
 	return string(d.b)
 }
 
-// deparser prints expressions. It follows PostgreSQL's ruleutils.c in what it
-// prints of casts and parentheses.
+// deparser prints expressions as SQL. It prints the same casts and parentheses as PostgreSQL's ruleutils.c.
 type deparser struct {
 	b     []byte
 	names func(plan.ColumnID) string
 	// session is the session that the text is shown to. If it is nil, constants of the reg* types are printed as OIDs.
 	session *Context
-	// pretty writes needed parentheses only; lines breaks lines, which are
-	// indented by level.
+	// pretty omits unnecessary parentheses. lines enables line breaks, and level is the current indentation.
 	pretty, lines bool
 	level         int
-	// query prints a subquery of an expression, nil: "(SELECT …)" as such.
+	// query prints a subquery expression. If it is nil, a placeholder such as "(SubPlan)" is printed.
 	query func(*deparser, *plan.Subquery)
-	// call prints the aggregate or window function whose result a column is.
+	// call prints the function call that computes a column, and reports whether there is one.
 	call func(*deparser, plan.ColumnID) bool
-	// trace is what was bound, for queries.
+	// trace is set while a whole query is being printed.
 	trace   *trace
 	printer *queryPrinter
 	// qualify prints every relation and user-defined type with its schema.
 	qualify  bool
 	renaming Renaming
-	// onlyCondition prints nothing of a query but its WHERE clause. inSubquery counts the subqueries being printed.
+	// onlyCondition prints only the WHERE clause of a query. inSubquery is the nesting depth of subqueries.
 	onlyCondition bool
 	inSubquery    int
 	// printed collects the columns that have been printed, and printedFields the fields that were selected from rows.
@@ -66,15 +63,15 @@ type deparser struct {
 
 func (d *deparser) text(s string) { d.b = append(d.b, s...) }
 
-// Steps of indentation, as in ruleutils.c.
+// The indentation steps, as in ruleutils.c.
 const (
 	indentClause = 8
 	indentJoin   = 4
 	indentColumn = 4
 )
 
-// keyword begins a new line with a word, if lines are broken: before and after
-// change the level around it, plus is for this line only.
+// keyword prints a word, on a new line if lines is set. before and after change the indentation level before and after
+// the word. plus indents only this line.
 func (d *deparser) keyword(word string, before, after, plus int) {
 	if !d.lines {
 		d.text(word)
@@ -86,7 +83,7 @@ func (d *deparser) keyword(word string, before, after, plus int) {
 	d.level = max(d.level+after, 0)
 }
 
-// open and closing are the parentheses that only the plain style writes.
+// open and close print the parentheses that the pretty style omits.
 func (d *deparser) open() {
 	if !d.pretty {
 		d.text("(")
@@ -99,8 +96,7 @@ func (d *deparser) close() {
 	}
 }
 
-// operand prints what stands within parent, in parentheses where the pretty
-// style needs them.
+// operand prints an operand of parent, in parentheses if the pretty style needs them.
 func (d *deparser) operand(s plan.Scalar, parent plan.Scalar, implicit, left bool) {
 	if d.pretty && !d.simple(s, parent, left) {
 		d.text("(")
@@ -122,7 +118,7 @@ func isOperatorCall(s plan.Scalar) bool {
 	return ok && c.Operator != "" && c.Function.IsOperator()
 }
 
-// simple is isSimpleNode of ruleutils.c.
+// simple reports whether s needs no parentheses as an operand of parent. It corresponds to isSimpleNode in ruleutils.c.
 func (d *deparser) simple(s, parent plan.Scalar, left bool) bool {
 	switch x := s.(type) {
 	case *plan.Call:
@@ -132,9 +128,9 @@ func (d *deparser) simple(s, parent plan.Scalar, left bool) bool {
 		if isOperatorCall(parent) {
 			return simpleOperand(x.Operator, parent.(*plan.Call).Operator, left)
 		}
-		return loose(parent)
+		return delimitsOperands(parent)
 	case *plan.Subquery, *plan.IsNull, *plan.IsTruth, *plan.Distinct, *plan.InList, *plan.AnyAll:
-		return loose(parent)
+		return delimitsOperands(parent)
 	case *plan.And:
 		switch parent.(type) {
 		case *plan.And, *plan.Or:
@@ -142,7 +138,7 @@ func (d *deparser) simple(s, parent plan.Scalar, left bool) bool {
 		case *plan.Not:
 			return false
 		}
-		return loose(parent)
+		return delimitsOperands(parent)
 	case *plan.Not:
 		switch parent.(type) {
 		case *plan.And, *plan.Or:
@@ -150,7 +146,7 @@ func (d *deparser) simple(s, parent plan.Scalar, left bool) bool {
 		case *plan.Not:
 			return false
 		}
-		return loose(parent)
+		return delimitsOperands(parent)
 	case *plan.Or:
 		switch parent.(type) {
 		case *plan.Or:
@@ -158,14 +154,15 @@ func (d *deparser) simple(s, parent plan.Scalar, left bool) bool {
 		case *plan.And, *plan.Not:
 			return false
 		}
-		return loose(parent)
+		return delimitsOperands(parent)
 	case *plan.Cast:
 		return !x.Collate
 	}
 	return true
 }
 
-// simpleOperand: a + b * c needs no parentheses, nor a + b + c.
+// simpleOperand reports whether precedence and associativity make parentheses around the inner operator unnecessary, as
+// in a + b * c and a + b + c.
 func simpleOperand(inner, outer string, left bool) bool {
 	low := func(o string) bool { return o == "+" || o == "-" }
 	high := func(o string) bool { return o == "*" || o == "/" || o == "%" }
@@ -178,8 +175,8 @@ func simpleOperand(inner, outer string, left bool) bool {
 	return false
 }
 
-// loose: what separates its operands by itself.
-func loose(parent plan.Scalar) bool {
+// delimitsOperands reports whether the syntax of parent separates its operands, so that they need no parentheses.
+func delimitsOperands(parent plan.Scalar) bool {
 	switch x := parent.(type) {
 	case *plan.Call:
 		return !isOperatorCall(x)
@@ -210,7 +207,7 @@ func (d *deparser) joined(list []plan.Scalar, parent plan.Scalar, word string) {
 	d.close()
 }
 
-// expression prints s; implicit: casts that nobody wrote are printed too.
+// expression prints s. If implicit is set, it prints implicit casts too.
 func (d *deparser) expression(s plan.Scalar, implicit bool) {
 	switch x := s.(type) {
 	case *plan.Constant:
@@ -339,7 +336,7 @@ func (d *deparser) domainValue(x *plan.DomainValue) {
 		}
 	}
 	if x.T.Domain == 0 && input.Type().DeclaredOID() == x.T.DeclaredOID() {
-		// The domains are those of elements or fields, and the input is printed with its type.
+		// Only elements or fields have domain types, so the input is printed with its own type.
 		switch in := input.(type) {
 		case *plan.Constant:
 			d.expression(in, false)
@@ -375,13 +372,13 @@ func (d *deparser) test(argument, parent plan.Scalar, words string) {
 	d.close()
 }
 
-// quote prints a string literal.
+// quote returns s as a string literal.
 func quote(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
-// deparseContext prints constants in a form that any settings read back.
+// deparseContext formats constants so that they can be parsed under any session settings.
 var deparseContext = &types.Context{}
 
-// constant prints a literal; typed: with its type where that isn't plain.
+// constant prints a literal. If typed is set, it adds a cast unless the literal's form implies its type.
 func (d *deparser) constant(k *plan.Constant, typed bool) {
 	name := d.typeName(k.T)
 	if k.T.OID == types.UnknownOID && (!k.Value.Null || d.session == nil) {
@@ -424,7 +421,7 @@ func (d *deparser) constant(k *plan.Constant, typed bool) {
 	}
 }
 
-// keywordOf returns the keyword that a call was written as.
+// keywordOf returns the keyword, such as CURRENT_DATE, that a call was written as.
 func keywordOf(s plan.Scalar) (string, bool) {
 	c, ok := s.(*plan.Call)
 	if !ok || c.Operator == "" || c.Function.IsOperator() || len(c.Arguments) > 0 {
@@ -479,8 +476,7 @@ func (d *deparser) withFieldCasts(row *plan.RowOf, to *types.T) *plan.RowOf {
 	return &plan.RowOf{Fields: fields, T: row.T}
 }
 
-// castInput prints what is cast; in the pretty style anything with operators is
-// in parentheses.
+// castInput prints the operand of a cast. The pretty style puts it in parentheses if it contains an operator.
 func (d *deparser) castInput(x *plan.Cast) {
 	if d.pretty {
 		switch in := x.Input.(type) {
@@ -501,7 +497,7 @@ func (d *deparser) castInput(x *plan.Cast) {
 	d.expression(x.Input, false)
 }
 
-// let prints a Let. In stored expressions it is always the operand of a simple CASE; the other form appears only
+// let prints a Let. In stored expressions, a Let always holds the operand of a simple CASE. The other form appears only
 // in EXPLAIN.
 func (d *deparser) let(x *plan.Let) {
 	if c, ok := x.Body.(*plan.Case); ok && c.Operand != nil {
@@ -548,7 +544,7 @@ func (d *deparser) caseOf(x *plan.Case) {
 	d.keyword("END", -indentColumn, 0, 0)
 }
 
-// inList prints IN as PostgreSQL stores it: = ANY (ARRAY[…]).
+// inList prints IN in the form that PostgreSQL stores, = ANY (ARRAY[…]).
 func (d *deparser) inList(x *plan.InList) {
 	t := types.ArrayTypeOf(x.Left.Type().WithTypmod(-1))
 	if t == nil {
@@ -579,7 +575,7 @@ func (d *deparser) array(x *plan.ArrayOf) {
 		d.text("ARRAY[]::" + d.typeName(x.T))
 		return
 	}
-	// An implicit cast of all elements is printed as one of the array.
+	// An implicit cast of every element is printed as a cast of the array.
 	if inner, ok := castElements(x.Elements); ok && (x.CastAsWhole || x.Elements[0].(*plan.Cast).Implicit) {
 		d.open()
 		d.text("ARRAY[")

@@ -43,8 +43,8 @@ func (d *deparser) operator(x *plan.Call) {
 	d.close()
 }
 
-// arguments prints those of a call. If it is known how they were written, they keep their order and their names, and
-// defaults are left out.
+// arguments prints the arguments of a call. If the call's syntax is known, they keep their written order and names, and
+// defaults are omitted.
 func (d *deparser) arguments(x *plan.Call) {
 	x = d.withVariadicArray(x)
 	count, order := len(x.Arguments), x.Function.Order
@@ -53,26 +53,26 @@ func (d *deparser) arguments(x *plan.Call) {
 	} else if order != nil {
 		count = len(x.Syntax.Arguments)
 	}
-	for place := range count {
-		i := place
+	for position := range count {
+		i := position
 		if order != nil {
-			i = slices.Index(order, place)
+			i = slices.Index(order, position)
 		}
-		if place > 0 {
+		if position > 0 {
 			d.text(", ")
 		}
-		if x.Function.VariadicArray && place == count-1 {
+		if x.Function.VariadicArray && position == count-1 {
 			d.text("VARIADIC ")
 		}
-		if w := x.Syntax; w != nil && place < len(w.ArgumentNames) && w.ArgumentNames[place] != "" {
-			d.text(types.QuoteIdentifier(w.ArgumentNames[place]) + " => ")
+		if w := x.Syntax; w != nil && position < len(w.ArgumentNames) && w.ArgumentNames[position] != "" {
+			d.text(types.QuoteIdentifier(w.ArgumentNames[position]) + " => ")
 		}
 		d.expression(d.argument(x.Arguments[i], x.Function, i), true)
 	}
 }
 
-// withVariadicArray returns a call as PostgreSQL shows it, which collects the arguments for a variadic parameter of an
-// array type in an array.
+// withVariadicArray collects the arguments for a variadic parameter of an array type in an array, as PostgreSQL prints
+// such a call.
 func (d *deparser) withVariadicArray(x *plan.Call) *plan.Call {
 	f, last := *x.Function, len(x.Function.Overload.Args)-1
 	if d.session == nil || !f.Variadic || f.VariadicArray || x.Syntax == nil || last >= len(x.Arguments) ||
@@ -84,8 +84,8 @@ func (d *deparser) withVariadicArray(x *plan.Call) *plan.Call {
 	return &plan.Call{Function: &f, Arguments: append(slices.Clone(x.Arguments[:last]), array)}
 }
 
-// argument returns argument i of a function or operator as PostgreSQL shows it: a whole row with its star, and a value
-// of a domain with a cast to the base type, unless the parameter takes any type.
+// argument returns argument i of a function or operator as PostgreSQL prints it. A whole row gets its ".*", and a value
+// of a domain gets a cast to the base type unless the parameter accepts any type.
 func (d *deparser) argument(a plan.Scalar, f *types.Bound, i int) plan.Scalar {
 	switch x := a.(type) {
 	case *plan.RowOf:
@@ -141,7 +141,7 @@ func (d *deparser) rowComparison(fields []plan.Scalar) {
 	d.text("))")
 }
 
-// jsonSubscript prints a call of #> as the subscripts that it was written as, and reports whether it could.
+// jsonSubscript prints a call of #> as the subscripts that it was written as, and reports whether that was possible.
 func (d *deparser) jsonSubscript(x *plan.Call) bool {
 	path, ok := x.Arguments[1].(*plan.ArrayOf)
 	if !ok {
@@ -183,7 +183,7 @@ var sqlSyntaxForms = map[string]string{
 	"xmlexists/2":        "XMLEXISTS(($1) PASSING ($2))",
 }
 
-// sqlSyntax prints a call that was written in one of SQL's special forms, and reports whether it could.
+// sqlSyntax prints a call that was written in one of SQL's special forms, and reports whether that was possible.
 func (d *deparser) sqlSyntax(x *plan.Call) bool {
 	key := x.Function.Name + "/" + strconv.Itoa(len(x.Syntax.Arguments))
 	form := sqlSyntaxForms[key]
@@ -202,8 +202,8 @@ var (
 	xmlEscapePattern   = regexp.MustCompile(`_x[0-9A-F]{4}_`)
 )
 
-// form prints a call by a form of sqlSyntaxForms. If an argument is not the keyword that it must be, it prints nothing
-// and returns false.
+// form prints a call according to an entry of sqlSyntaxForms. If an argument that must be a keyword is not one, it
+// prints nothing and returns false.
 func (d *deparser) form(form string, x *plan.Call) bool {
 	start, done := len(d.b), 0
 	for _, at := range placeholderPattern.FindAllStringIndex(form, -1) {
@@ -227,8 +227,8 @@ func (d *deparser) form(form string, x *plan.Call) bool {
 	return true
 }
 
-// xmlSyntax prints the calls that the parser makes of XMLELEMENT and its kin as those constructs, and reports whether x
-// is one. Stored SQL keeps the calls, because they have the escaped names exactly.
+// xmlSyntax prints a call that the parser made from XMLELEMENT or a related construct in the original syntax, and
+// reports whether x is such a call. Stored SQL keeps the calls, because they preserve the escaped names exactly.
 func (d *deparser) xmlSyntax(x *plan.Call) bool {
 	a, start := x.Arguments, len(d.b)
 	ok := true
@@ -348,7 +348,7 @@ func isFunctionCall(s plan.Scalar) bool {
 	return false
 }
 
-// DeparseIndexKey is DeparseFor for an expression that is a key of an index, as CREATE INDEX has it.
+// DeparseIndexKey is like DeparseFor for an index key, with the parentheses that CREATE INDEX requires.
 func DeparseIndexKey(session *Context, s plan.Scalar, names func(plan.ColumnID) string, pretty bool) string {
 	collation := ""
 	if c, ok := s.(*plan.Cast); ok && c.Collate {
@@ -361,8 +361,8 @@ func DeparseIndexKey(session *Context, s plan.Scalar, names func(plan.ColumnID) 
 	return text + collation
 }
 
-// IsBareCall reports whether CREATE INDEX takes an expression without parentheses
-// around it, as looks_like_function of ruleutils.c.
+// IsBareCall reports whether CREATE INDEX accepts an expression without parentheses around it. It corresponds to
+// looks_like_function in ruleutils.c.
 func IsBareCall(s plan.Scalar) bool {
 	switch x := s.(type) {
 	case *plan.Call:

@@ -21,7 +21,7 @@ func (p *queryPrinter) from(list []parser.TableExpression) {
 	}
 }
 
-// alias prints the name of an item of FROM, and the names that it gives to its columns. a may be nil.
+// alias prints the alias of a FROM item and its column aliases. a may be nil.
 func (p *queryPrinter) alias(e parser.TableExpression, a *parser.Alias) {
 	p.text(" " + types.QuoteIdentifier(p.aliasOf(p.trace.items[e])))
 	if columns := columnAliases(a); len(columns) > 0 {
@@ -71,7 +71,7 @@ func (p *queryPrinter) sample(s *parser.TableSample) {
 	p.text(")")
 }
 
-// relationName prints a relation's name, qualified where it must be.
+// relationName returns the name of a relation, qualified if necessary.
 func (p *queryPrinter) relationName(r catalog.Relation, name string) string {
 	if r == nil {
 		return types.QuoteIdentifier(name)
@@ -144,7 +144,7 @@ func (p *queryPrinter) functions(x *parser.FunctionReference) {
 func (p *queryPrinter) isLateral(set plan.SetItem) bool {
 	used := plan.ColumnsOf(set.Arguments...)
 	plan.AddColumns(&used, set.Scalar)
-	level := p.binder.label(set.Columns[0]).space
+	level := p.binder.label(set.Columns[0]).scope
 	return p.binder.levelOf(level, used) == level
 }
 

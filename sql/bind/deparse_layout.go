@@ -7,9 +7,9 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// A stored query must keep its meaning when a relation that it reads gains or loses columns. Two things can change it.
-// Lists of column aliases go by position, so they are adjusted. A new column can make a name ambiguous, as in
-// "a JOIN b ON true JOIN c USING (x)" when b gets a column x, so it is given an alias that the query does not use.
+// A stored query must keep its meaning when a relation that it reads gains or loses columns. That takes two
+// adjustments. Column alias lists are positional, so they are rewritten. A new column can make a name ambiguous, as in
+// "a JOIN b ON true JOIN c USING (x)" when b gains a column x, so it gets an alias that the query does not use.
 // PostgreSQL prints the same aliases.
 
 // LayoutColumn is a column of a relation after columns have been added, moved or dropped.
@@ -18,10 +18,10 @@ type LayoutColumn struct {
 	Added bool
 }
 
-// outputColumn is a column of an item of FROM. Its address identifies it before and after the change.
+// outputColumn is a column of a FROM item. Its address identifies it before and after the change.
 type outputColumn struct{ name string }
 
-// outputs are the columns of an item of FROM before and after the change.
+// outputs are the columns of a FROM item before and after the change.
 type outputs struct{ before, after []*outputColumn }
 
 // followLayout adjusts the column aliases of a traced query to Renaming.Layout.
@@ -51,7 +51,7 @@ func (p *queryPrinter) changedOutputs(reference *parser.TableReference, columns 
 	return o
 }
 
-// nameForAdded returns a name for a new column of a relation that no name of the query can be taken for.
+// nameForAdded returns a name for a relation's new column that no existing name in the query could resolve to.
 func (p *queryPrinter) nameForAdded(reference *parser.TableReference, name string) string {
 	t := p.trace
 	if !slices.Contains(columnAliases(reference.Alias), name) && !slices.Contains(t.unqualified, name) &&
@@ -67,7 +67,7 @@ func (p *queryPrinter) nameForAdded(reference *parser.TableReference, name strin
 	}
 }
 
-// mentions reports whether a name is that of a column anywhere in the query, or is used without a qualifier.
+// mentions reports whether any column in the query has a name, or the query uses that name without a qualifier.
 func (t *trace) mentions(name string) bool {
 	for _, columns := range t.outputs {
 		if slices.Contains(columns, name) {
@@ -78,8 +78,8 @@ func (t *trace) mentions(name string) bool {
 		slices.ContainsFunc(t.joins, func(j *parser.Join) bool { return slices.Contains(columnAliases(j.Alias), name) })
 }
 
-// outputsOf returns the columns of an item of FROM and, if it is a join, adjusts its aliases. done has the items that
-// were visited already.
+// outputsOf returns the columns of a FROM item and, if it is a join, adjusts its aliases. done has the items that have
+// already been visited.
 func (p *queryPrinter) outputsOf(e parser.TableExpression, done map[parser.TableExpression]outputs) outputs {
 	if o, ok := done[e]; ok {
 		return o
@@ -109,8 +109,8 @@ func (p *queryPrinter) outputsOf(e parser.TableExpression, done map[parser.Table
 	return o
 }
 
-// applyAliases renames the columns by the aliases from before the change, and returns the aliases that give them the
-// same names afterwards. own are the names that they would have afterwards without any.
+// applyAliases renames the columns according to the old aliases, and returns the aliases that give them the same names
+// after the change. own are their names after the change without any aliases.
 func (o outputs) applyAliases(aliases, own []string) []string {
 	for i, name := range aliases {
 		o.before[i].name = name

@@ -11,10 +11,10 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// As in PostgreSQL, each item of FROM is printed with a name that no item of its own query or of the queries around it
-// has, so that every column can be qualified: "SELECT (SELECT max(t_1.a) FROM t t_1) FROM t".
+// As in PostgreSQL, each FROM item is printed with a name that is unique in its own query and the enclosing queries, so
+// that every column can be qualified, as in "SELECT (SELECT max(t_1.a) FROM t t_1) FROM t".
 
-// columnName is how a column is referred to. relation is nil for a name without a qualifier.
+// columnName is the name by which a column is printed. relation is nil for an unqualified name.
 type columnName struct {
 	relation *relation
 	column   string
@@ -30,7 +30,7 @@ type mergedColumn struct {
 // requires one.
 const unnamedSubquery = "unnamed_subquery"
 
-// chooseAliases names the items of a FROM clause, and brings those names into scope.
+// chooseAliases chooses the printed names of the items of a FROM clause, and adds them to inScope.
 func (p *queryPrinter) chooseAliases(from ...parser.TableExpression) {
 	for _, e := range from {
 		if j, ok := e.(*parser.Join); ok {
@@ -40,7 +40,7 @@ func (p *queryPrinter) chooseAliases(from ...parser.TableExpression) {
 		if r == nil {
 			continue
 		}
-		// A whole row may be written as the bare name, which a column with the item's new name would hide.
+		// A whole row may be written as the bare name, so a column with the item's new name would hide it.
 		usedWhole := slices.Contains(p.trace.wholeRows, r.name)
 		base := r.name
 		if t, ok := e.(*parser.TableReference); ok && t.Alias == nil && !usedWhole {
@@ -56,7 +56,7 @@ func (p *queryPrinter) chooseAliases(from ...parser.TableExpression) {
 	}
 }
 
-// numberedName returns a name with a number appended, shortened to the length that names may have.
+// numberedName appends a number to a name, truncating the name to stay within the maximum identifier length.
 func numberedName(name string, number int) string {
 	suffix := "_" + strconv.Itoa(number)
 	return strings.ToValidUTF8(name[:min(len(name), catalog.MaxNameLengthBytes-len(suffix))], "") + suffix
@@ -72,15 +72,15 @@ func (p *queryPrinter) newName(t *parser.TableReference) string {
 	return t.Name
 }
 
-// aliasOf returns the name that an item of FROM is printed with.
+// aliasOf returns the printed name of a FROM item.
 func (p *queryPrinter) aliasOf(r *relation) string {
 	if name, ok := p.aliases[r]; ok {
 		return name
 	}
-	return r.name // It is the alias of a USING list, which is printed as it was written.
+	return r.name // This is the alias of a USING list, which is printed as it was written.
 }
 
-// lockedAlias returns the printed name of the item of FROM that FOR UPDATE OF names.
+// lockedAlias returns the printed name of the FROM item that FOR UPDATE OF names.
 func (p *queryPrinter) lockedAlias(from []parser.TableExpression, name string) string {
 	for e, r := range p.trace.items {
 		if r.name == name &&
@@ -98,7 +98,7 @@ func (p *queryPrinter) columnName(n columnName) string {
 	return types.QuoteIdentifier(p.aliasOf(n.relation)) + "." + types.QuoteIdentifier(n.column)
 }
 
-// columnOf returns the name of the column that an expression is printed as, and false if it is printed otherwise.
+// columnOf returns the column name that an expression is printed as, and false if it is not printed as a column.
 func (p *queryPrinter) columnOf(s plan.Scalar) (string, bool) {
 	switch x := s.(type) {
 	case *plan.Variable:
@@ -121,8 +121,8 @@ func (t *trace) nameOf(v *plan.Variable) (columnName, bool) {
 	return n, ok
 }
 
-// mergedName returns the name of a column of FULL JOIN … USING if x is one, and if that name without a qualifier can
-// mean nothing else anywhere in the query. t may be nil.
+// mergedName returns the name of x if it is a merged column of FULL JOIN … USING and its unqualified name is
+// unambiguous throughout the query. t may be nil.
 func (t *trace) mergedName(x *plan.Coalesce) (string, bool) {
 	if t == nil {
 		return "", false
@@ -137,7 +137,7 @@ func (t *trace) mergedName(x *plan.Coalesce) (string, bool) {
 		}
 	}
 	for _, s := range t.selects {
-		// ORDER BY prefers the columns of the result.
+		// ORDER BY would resolve the name to a result column first.
 		if len(s.order)+len(s.on) > 0 &&
 			slices.ContainsFunc(s.targets[:s.visible],
 				func(o target) bool { return o.name == m.name && o.value != x }) {

@@ -13,8 +13,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// trace keeps what the binder made of a tree, to print it again with names and
-// types resolved.
+// trace maps the nodes of a syntax tree to the results of binding them. The query printer walks the syntax tree and
+// uses the trace to print it with names and types resolved.
 type trace struct {
 	scalars    map[parser.Expression]plan.Scalar
 	calls      map[plan.ColumnID]*parser.Call
@@ -25,24 +25,24 @@ type trace struct {
 	groupings  map[plan.ColumnID]*groupingCall
 	sets       map[plan.ColumnID]plan.SetItem
 	relations  map[parser.TableExpression]tracedRelation
-	// names are those of references to columns through the alias of a join.
+	// names are the names of the column references that go through the alias of a join.
 	names map[*plan.Variable]columnName
-	// items are the items of FROM that have or need a name, and owners the items that the columns belong to.
+	// items are the FROM items that have or need a name. owners maps columns to their FROM items.
 	items  map[parser.TableExpression]*relation
 	owners map[plan.ColumnID]*relation
-	// merged are the columns of FULL JOIN … USING.
+	// merged are the merged columns of FULL JOIN … USING.
 	merged map[*plan.Coalesce]mergedColumn
-	// rows are those of VALUES, converted to the types of their columns.
+	// rows are the rows of each VALUES list, converted to the types of its columns.
 	rows map[*parser.Values][][]plan.Scalar
-	// positions are the columns, from 1, that the keys in ORDER BY of a set operation name.
+	// positions maps the ORDER BY keys of set operations to column numbers, starting at 1.
 	positions map[parser.Expression]int
 	// joins are all joins of the query.
 	joins []*parser.Join
-	// outputs are the column names of each item of FROM that is not a join, after its aliases.
+	// outputs are the column names of each FROM item other than a join, with aliases applied.
 	outputs map[parser.TableExpression][]string
 	// unqualified are the names that were looked up without a relation's name.
 	unqualified []string
-	// wholeRows are the names of the items of FROM whose whole row is used.
+	// wholeRows are the names of the FROM items whose whole row is used.
 	wholeRows []string
 	// rowTypes are the types of those rows. Every value that is derived from a row shares the Fields of its type.
 	rowTypes map[*relation][]*types.T
@@ -50,7 +50,7 @@ type trace struct {
 	groupedByKey []catalog.ID
 }
 
-// tracedSelect is what a SELECT was bound to.
+// tracedSelect holds the bound clauses of a SELECT.
 type tracedSelect struct {
 	targets []target
 	visible int
@@ -64,14 +64,15 @@ type tracedSelect struct {
 	out *query
 }
 
-// tracedRelation is what an item of FROM was bound to. relation is nil for a CTE. columns are those of a relation
-// before aliases apply, with their IDs in variables; those that a NATURAL join compares; or a function's.
+// tracedRelation is the result of binding a FROM item. relation is nil for a CTE. For a relation, columns are the
+// column names before aliasing and variables are their IDs. For a NATURAL join, columns are the compared columns. For a
+// function, they are the item's name followed by its column names.
 type tracedRelation struct {
 	relation  catalog.Relation
 	columns   []string
 	variables []plan.ColumnID
 	item      *relation
-	// functions are those of FROM, sets what they were bound to.
+	// functions are the function calls of the item, and sets are their bound forms.
 	functions []parser.FunctionItem
 	sets      []plan.SetItem
 }
@@ -90,7 +91,7 @@ func newTrace() *trace {
 	}
 }
 
-// recordOutputs keeps the column names of an item of FROM. t may be nil.
+// recordOutputs records the column names of a FROM item. t may be nil.
 func (t *trace) recordOutputs(e parser.TableExpression, relations []*relation) {
 	if t == nil {
 		return
@@ -110,7 +111,7 @@ func (t *trace) recordOutputs(e parser.TableExpression, relations []*relation) {
 	t.outputs[e] = names
 }
 
-// recordColumns keeps the visible columns of a relation in FROM. t may be nil.
+// recordColumns records the visible columns of a relation in FROM. t may be nil.
 func (t *trace) recordColumns(e *parser.TableReference, r *relation) {
 	if t == nil {
 		return
@@ -125,15 +126,15 @@ func (t *trace) recordColumns(e *parser.TableReference, r *relation) {
 	t.relations[e] = traced
 }
 
-// recordWholeRow keeps a use of the whole row of an item of FROM. t may be nil.
+// recordWholeRow records a reference to the whole row of a FROM item. t may be nil.
 func (t *trace) recordWholeRow(r *relation, row *types.T) {
 	if t != nil {
 		t.wholeRows, t.rowTypes[r] = append(t.wholeRows, r.name), append(t.rowTypes[r], row)
 	}
 }
 
-// record keeps a SELECT before it is rewritten for grouping.
-func (t *trace) record(q *selection) error {
+// record records a SELECT before it is rewritten for grouping.
+func (t *trace) record(q *selectBinder) error {
 	s := &tracedSelect{visible: q.visible, where: q.where, having: q.having, order: q.order, on: q.on,
 		windows: q.s.boundWindows}
 	for i, x := range q.targets {
@@ -166,18 +167,19 @@ func (t *trace) record(q *selection) error {
 	return nil
 }
 
-// QueryStyle is how a query is printed.
+// QueryStyle selects how DeparseQuery prints a query.
 type QueryStyle uint8
 
-// The styles. Names of relations are qualified outside the search path, and all of them in what is stored.
+// The query styles. StoredQuery, the form for the catalog, qualifies every relation. The others qualify only those that
+// are not on the search path.
 const (
 	PlainQuery  QueryStyle = iota
-	PrettyQuery            // with few parentheses
+	PrettyQuery            // with only the necessary parentheses
 	StoredQuery
 )
 
-// DeparseQuery prints a query as pg_get_viewdef does, without the semicolon. columns, if given, are the names of the
-// columns instead of those that the query gives them.
+// DeparseQuery prints a query as pg_get_viewdef does, without the semicolon. If columns are given, they replace the
+// names of the query's result columns.
 func DeparseQuery(c *Context, query parser.Query, style QueryStyle, columns ...string) (string, error) {
 	if style == StoredQuery {
 		return deparseQuery(c, query, &deparser{qualify: true}, columns)
@@ -185,7 +187,7 @@ func DeparseQuery(c *Context, query parser.Query, style QueryStyle, columns ...s
 	return deparseQuery(c, query, &deparser{pretty: style == PrettyQuery, session: c}, columns)
 }
 
-// DeparsePolicy prints a condition in the form of catalog.Policy.Using as pg_get_expr does.
+// DeparsePolicy prints a policy condition, given in the stored form of catalog.Policy.Using, as pg_get_expr does.
 func DeparsePolicy(c *Context, stored string, pretty bool) (string, error) {
 	statements, err := c.StoredGrammar.Parse(stored)
 	if err != nil {
@@ -201,10 +203,10 @@ func deparseQuery(c *Context, query parser.Query, d *deparser, columns []string)
 }
 
 func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string) (string, error) {
-	b.keep = true
+	b.asWritten = true
 	b.trace = newTrace()
-	b.opaqueViews = !d.qualify || !isLenient(query)
-	if _, err := b.query(&space{place: placeSelect, top: true}, query, queryOptions{}); err != nil {
+	b.opaqueViews = !d.qualify || !isMySQLQuery(query)
+	if _, err := b.query(&scope{clause: clauseSelect, top: true}, query, queryOptions{}); err != nil {
 		return "", err
 	}
 	if len(b.parameters) > 0 {
@@ -245,7 +247,7 @@ func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string)
 	return string(d.b), err
 }
 
-// rename names the columns of a query.
+// rename sets the names of a query's result columns.
 func (t *trace) rename(q parser.Query, columns []string) {
 	for {
 		x, ok := q.(*parser.SetOperation)
@@ -262,19 +264,19 @@ func (t *trace) rename(q parser.Query, columns []string) {
 	}
 }
 
-// queryPrinter prints queries; the first error sticks.
+// queryPrinter prints queries. It records a failure in err, which the caller checks at the end.
 type queryPrinter struct {
 	*deparser
 	binder *binder
 	err    error
-	// aliases are the names that the items of FROM are printed with. inScope has those of the query being printed and
-	// of the queries around it.
+	// aliases are the printed names of the FROM items. inScope has the names in use in the current query and the
+	// enclosing ones.
 	aliases map[*relation]string
 	inScope []string
 }
 
-// names are what the columns are called where the query itself doesn't say;
-// visible: they are seen outside, so every name is written.
+// query prints a query. names, if given, override the names of its result columns. visible is true if those names can
+// be seen from outside, so that each must be printed.
 func (p *queryPrinter) query(q parser.Node, names []string, visible bool) error {
 	level, inScope := p.level, p.inScope
 	switch x := q.(type) {
@@ -333,7 +335,7 @@ func (p *queryPrinter) with(w *parser.With) {
 	p.keyword("", 0, 0, 0)
 }
 
-// tracks prints SEARCH and CYCLE.
+// tracks prints the SEARCH and CYCLE clauses.
 func (p *queryPrinter) tracks(t *parser.CommonTable) {
 	if s := t.Search; s != nil {
 		p.text(
@@ -354,7 +356,7 @@ func (p *queryPrinter) tracks(t *parser.CommonTable) {
 	}
 }
 
-// isLiteral reports whether s is the given boolean.
+// isLiteral reports whether s is the given boolean constant.
 func isLiteral(s plan.Scalar, value bool) bool {
 	k, ok := s.(*plan.Constant)
 	return ok && k.T.OID == types.BooleanOID && !k.Value.Null && k.Value.Bool() == value
@@ -368,8 +370,7 @@ func quoteAll(names []string) string {
 	return strings.Join(quoted, ", ")
 }
 
-// outputNames are the names of a set operation's columns: those of its first
-// query.
+// outputNames returns the column names of a set operation, which are those of its leftmost query.
 func (p *queryPrinter) outputNames(q parser.Query) []string {
 	for {
 		x, ok := q.(*parser.SetOperation)
@@ -468,7 +469,7 @@ func (p *queryPrinter) sortExpression(s plan.Scalar) {
 		return
 	}
 	if k, ok := s.(*plan.Constant); ok {
-		// A bare number would be a position.
+		// A bare number would be read as a position in the select list.
 		p.constant(k, false)
 		p.text("::" + p.typeName(k.T))
 		return
@@ -493,7 +494,7 @@ func (t *trace) isCall(id plan.ColumnID) bool {
 	return t.aggregates[id] != nil || t.windows[id] != nil || t.groupings[id] != nil || set
 }
 
-// distinctOn are the targets of DISTINCT ON, those of ORDER BY first.
+// distinctOn returns the targets of DISTINCT ON, beginning with those in ORDER BY.
 func (s *tracedSelect) distinctOn() []int {
 	var out []int
 	for _, k := range s.order {
@@ -613,7 +614,7 @@ func (p *queryPrinter) group(e parser.Expression, s *tracedSelect) {
 	p.err = pgerror.Unsupported("this GROUP BY in a view")
 }
 
-// groupingSets prints GROUPING SETS, where each set stands in parentheses.
+// groupingSets prints GROUPING SETS, with each set in parentheses.
 func (p *queryPrinter) groupingSets(x *parser.GroupingSet, s *tracedSelect) {
 	p.text("GROUPING SETS (")
 	for i, e := range x.Elements {
@@ -651,7 +652,7 @@ func (p *queryPrinter) limits(t *parser.Tail) {
 	p.expression(p.trace.scalars[t.Limit], false)
 }
 
-// setTail prints ORDER BY of a set operation, by position, and LIMIT.
+// setTail prints the ORDER BY of a set operation, by column number, and its LIMIT.
 func (p *queryPrinter) setTail(t *parser.Tail) {
 	for i, o := range t.OrderBy {
 		if i == 0 {
@@ -714,8 +715,8 @@ func (p *queryPrinter) setOperation(x *parser.SetOperation, names []string, visi
 	p.operand(x.Right, names, false)
 }
 
-// operand prints one side of a set operation; clauses of its own put it in
-// parentheses.
+// operand prints an operand of a set operation, in parentheses if it has its own WITH, ORDER BY, LIMIT or locking
+// clause.
 func (p *queryPrinter) operand(q parser.Query, names []string, visible bool) {
 	if inner, ok := q.(*parser.SetOperation); ok && !hasTail(q) {
 		p.setOperation(inner, names, visible)
@@ -747,7 +748,7 @@ func hasTail(q parser.Query) bool {
 	return false
 }
 
-// traced prints the call whose result a column is.
+// traced prints the function call that computes a column, and reports whether there is one.
 func (d *deparser) traced(id plan.ColumnID) bool {
 	if a := d.trace.aggregates[id]; a != nil {
 		d.aggregate(a)
@@ -835,7 +836,7 @@ func (d *deparser) windowCall(w *windowCall) {
 	}
 }
 
-// window prints the parts of a window that were written in it, and not those of the window that it refers to.
+// window prints the parts of a window definition that were written in it, but not those inherited from a named window.
 func (d *deparser) window(written *parser.Window, w *windowCall) {
 	d.text("(")
 	separator := ""
@@ -881,7 +882,7 @@ func (d *deparser) frameBound(b plan.FrameBound) {
 	d.text([...]string{"UNBOUNDED PRECEDING", "PRECEDING", "CURRENT ROW", "FOLLOWING", "UNBOUNDED FOLLOWING"}[b.Kind])
 }
 
-// sublink prints a subquery within an expression.
+// sublink prints a subquery expression.
 func (d *deparser) sublink(x *plan.Subquery) {
 	e := d.trace.subqueries[x]
 	if e == nil {
@@ -951,7 +952,7 @@ func (d *deparser) comparedWith(x *plan.Subquery, operator string) (left []plan.
 	return left, name
 }
 
-// writtenCall returns e for Call.written, or nil if it is not a call in PostgreSQL's dialect.
+// writtenCall returns e for plan.Call.Syntax, or nil if it is not a call in PostgreSQL's dialect.
 func writtenCall(e parser.Expression) *parser.Call {
 	if call, ok := e.(*parser.Call); ok && call != nil && !call.Lenient {
 		return call

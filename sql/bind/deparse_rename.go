@@ -10,10 +10,11 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Renaming describes the names that objects are about to get. Stored SQL follows a rename by being bound under the
-// catalog as it is before the rename, and printed with the names of a Renaming. The zero value renames nothing.
+// Renaming describes the names that objects are about to get. To update stored SQL for a rename, the caller binds it
+// against the catalog from before the rename and prints it with a Renaming. The zero value renames nothing.
 type Renaming struct {
-	// Types has the user-defined types after the rename, with their labels and attributes; nil if they do not change.
+	// Types has the user-defined types after the rename, with their labels and attributes. It is nil if they do not
+	// change.
 	Types *catalog.TypeSet
 	// Relations maps relations to their new schema and name.
 	Relations map[catalog.ID]catalog.Name
@@ -57,7 +58,7 @@ func (d *deparser) typeName(t *types.T) string {
 	return catalog.PublicSchemaName + "." + t.Declared()
 }
 
-// currentValue returns a constant whose arrays and rows, which carry their types, have the types after the renaming.
+// currentValue returns v with the types inside its arrays and rows replaced by their renamed versions.
 func (d *deparser) currentValue(v types.Datum) types.Datum {
 	if d.renaming.Types == nil {
 		return v
@@ -112,8 +113,8 @@ func QueryUsesColumn(c *Context, query parser.Query, relation catalog.ID, column
 	return false, nil
 }
 
-// PrimaryKeysUsed returns the tables whose primary keys a query needs, because it groups by one and selects other
-// columns of its table.
+// PrimaryKeysUsed returns the tables on whose primary keys a query depends, because it groups by the key and selects
+// other columns of the table.
 func PrimaryKeysUsed(c *Context, query parser.Query) ([]catalog.ID, error) {
 	d := &deparser{}
 	if _, err := deparseQuery(c, query, d, nil); err != nil {
@@ -122,7 +123,7 @@ func PrimaryKeysUsed(c *Context, query parser.Query) ([]catalog.ID, error) {
 	return slices.Compact(slices.Sorted(slices.Values(d.trace.groupedByKey))), nil
 }
 
-// referencesTo yields the items of FROM that name a relation.
+// referencesTo yields the FROM items that name a relation.
 func (t *trace) referencesTo(relation catalog.ID) iter.Seq2[*parser.TableReference, tracedRelation] {
 	return func(yield func(*parser.TableReference, tracedRelation) bool) {
 		for e, traced := range t.relations {
@@ -134,7 +135,7 @@ func (t *trace) referencesTo(relation catalog.ID) iter.Seq2[*parser.TableReferen
 	}
 }
 
-// joinsOn reports whether an item of FROM is part of a NATURAL or USING join on a column name.
+// joinsOn reports whether a FROM item is part of a NATURAL or USING join on a column name.
 func (t *trace) joinsOn(item parser.TableExpression, name string) bool {
 	return slices.ContainsFunc(t.joins, func(j *parser.Join) bool {
 		return (slices.Contains(j.Using, name) || slices.Contains(t.relations[j].columns, name)) &&
@@ -147,11 +148,11 @@ func joinContains(e, item parser.TableExpression) bool {
 	return e == item || isJoin && (joinContains(j.Left, item) || joinContains(j.Right, item))
 }
 
-// followRenamedColumn makes a traced query follow the renaming of a column.
+// followRenamedColumn updates a traced query for the renaming of a column.
 //
-// Normally the references to a renamed column get the new name. That is not possible if the query depends on the name
-// in other ways, as with JOIN … USING. Then the relation gets a list of column aliases that keeps the old name, which
-// is also what PostgreSQL prints.
+// Normally the references to the column get the new name. That is not possible if the query depends on the name in
+// other ways, as with JOIN … USING. Then the relation gets a list of column aliases that keeps the old name, which is
+// also what PostgreSQL prints.
 func (p *queryPrinter) followRenamedColumn() {
 	r := p.renaming
 	for reference, traced := range p.trace.referencesTo(r.ColumnOf) {
@@ -163,7 +164,7 @@ func (p *queryPrinter) followRenamedColumn() {
 			row.Fields[at].Name = r.NewColumn // Aliases do not apply to the fields of the whole row.
 		}
 		switch {
-		case at < len(aliases): // The query calls the column by an alias.
+		case at < len(aliases): // The query refers to the column by an alias.
 		case p.dependsOnColumnNames(reference) || slices.Contains(aliases, r.NewColumn):
 			setColumnAliases(reference, slices.Concat(aliases, traced.columns[len(aliases):at+1]))
 		default:
@@ -172,8 +173,8 @@ func (p *queryPrinter) followRenamedColumn() {
 	}
 }
 
-// dependsOnColumnNames reports whether the query may reach the renamed column, or come to reach it, other than by a
-// qualified reference. For example, a column that is renamed to t would capture the whole row in to_jsonb(t).
+// dependsOnColumnNames reports whether the query may refer to the renamed column other than by a qualified name, before
+// or after the rename. For example, a column that is renamed to t would capture the whole-row reference in to_jsonb(t).
 func (p *queryPrinter) dependsOnColumnNames(item parser.TableExpression) bool {
 	r := p.renaming
 	for _, name := range p.trace.names {
@@ -185,7 +186,7 @@ func (p *queryPrinter) dependsOnColumnNames(item parser.TableExpression) bool {
 		p.trace.joinsOn(item, r.Column) || p.trace.joinsOn(item, r.NewColumn) || p.trace.inAliasedJoin(item)
 }
 
-// inAliasedJoin reports whether an item of FROM is part of a join that has an alias, which hides the item's own name.
+// inAliasedJoin reports whether a FROM item is part of a join that has an alias, which hides the item's own name.
 func (t *trace) inAliasedJoin(item parser.TableExpression) bool {
 	return slices.ContainsFunc(t.joins, func(j *parser.Join) bool { return j.Alias != nil && joinContains(j, item) })
 }

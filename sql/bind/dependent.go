@@ -9,9 +9,9 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// determined returns the columns that have one value in each group of a lenient SELECT: by unique
-// keys and by equalities, as in section 14.19.4 of MySQL's manual.
-func (q *selection) determined(grouped []plan.ColumnID) plan.ColumnSet {
+// dependentColumns returns the columns that are functionally dependent on the grouping columns through unique keys and
+// equalities. MySQL allows them in the select list. See section 14.19.4 of its manual.
+func (q *selectBinder) dependentColumns(grouped []plan.ColumnID) plan.ColumnSet {
 	known := plan.ColumnSetOf(grouped...)
 	var equalities []*plan.Call
 	var collect func(n plan.Node)
@@ -58,15 +58,15 @@ func (q *selection) determined(grouped []plan.ColumnID) plan.ColumnSet {
 	return known
 }
 
-// isKeyOf reports whether some columns tell the rows of a scan apart by an index.
+// isKeyOf reports whether ix is a unique index whose key columns are NOT NULL and all contained in columns.
 func isKeyOf(scan *plan.Scan, ix *catalog.Index, columns plan.ColumnSet) bool {
 	return ix.Unique && ix.Predicate == 0 && !slices.ContainsFunc(ix.Columns, func(c catalog.IndexColumn) bool {
 		return !scan.Table.Column(c.Column).NeverNull() || !columns.Has(plan.FindColumn(scan.Columns, c.Column))
 	})
 }
 
-// anyValue has an aggregation yield a column's value of any row of each group.
-func (q *selection) anyValue(node *plan.Aggregate, v *plan.Variable) (plan.Scalar, error) {
+// anyValue adds the aggregate ANY_VALUE(v) to node, unless it is there already, and returns its result.
+func (q *selectBinder) anyValue(node *plan.Aggregate, v *plan.Variable) (plan.Scalar, error) {
 	f, err := types.ResolveFunction(mysqltypes.Prefix+"any_value", []*types.T{v.T}, nil, false)
 	if err != nil {
 		return nil, err
@@ -76,7 +76,7 @@ func (q *selection) anyValue(node *plan.Aggregate, v *plan.Variable) (plan.Scala
 			return q.b.Variable(a.ID), nil
 		}
 	}
-	id := q.b.newColumn(q.b.Metadata[v.ID-1].Name, v.T, columnLabel{space: q.s, aggregate: true})
+	id := q.b.newColumn(q.b.Metadata[v.ID-1].Name, v.T, columnLabel{scope: q.s, aggregate: true})
 	node.Aggregates = append(node.Aggregates, plan.AggregateItem{ID: id, Function: f, Arguments: []plan.ColumnID{v.ID}})
 	return q.b.Variable(id), nil
 }

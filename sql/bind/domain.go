@@ -10,20 +10,20 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// asDomain makes v, which has the type below a domain, a value of t, the domain, and so its elements
-// and fields; without any domain it is returned as it is.
+// asDomain adds the domain checks of t to v, which has the base type of t. That includes the domains of elements and
+// fields. It returns v unchanged if t involves no domain.
 func (b *binder) asDomain(v plan.Scalar, t *types.T) (plan.Scalar, error) {
 	if !t.HasDomain() {
 		return v, nil
 	}
 	if x, ok := v.(*plan.Variable); ok && catalog.StoredTypeOf(x.T) == catalog.StoredTypeOf(t) &&
 		int(x.ID) <= len(b.Metadata) && b.Metadata[x.ID-1].Table != 0 {
-		return v, nil // it was checked when it was stored
+		return v, nil // The value was checked when it was stored.
 	}
 	return b.domainValue(v, t)
 }
 
-// domainPart checks a part of a value; nil: there is nothing to check.
+// domainPart returns the domain checks for an element or field of type t, or nil if there are none.
 func (b *binder) domainPart(t *types.T) (plan.Scalar, error) {
 	if t == nil || !t.HasDomain() {
 		return nil, nil
@@ -52,7 +52,7 @@ func (b *binder) domainValue(v plan.Scalar, t *types.T) (_ plan.Scalar, err erro
 		if !ok {
 			break
 		}
-		b.used(domain)
+		b.dependOnDescriptor(domain)
 		d.NotNull = d.NotNull || domain.NotNull
 		checks := domain.Checks
 		if b.validatedOnly {
@@ -76,13 +76,13 @@ func (b *binder) domainValue(v plan.Scalar, t *types.T) (_ plan.Scalar, err erro
 	return d, nil
 }
 
-// DomainOf makes an expression of the type below a domain a value of the domain, for
-// schema changes.
+// DomainOf converts an expression of a domain's base type to the domain. Schema changes use it.
 func DomainOf(c *Context, s plan.Scalar, domain *types.T) (plan.Scalar, error) {
 	return withBinder(c, func(b *binder) (plan.Scalar, error) { return b.asDomain(s, domain) })
 }
 
-// ValidatedDomainOf checks a stored value against those constraints of its type's domains that are not NOT VALID.
+// ValidatedDomainOf returns an expression that checks a stored value against the domain constraints of its type, except
+// those that are NOT VALID.
 func ValidatedDomainOf(c *Context, s plan.Scalar) (plan.Scalar, error) {
 	return withBinder(c, func(b *binder) (plan.Scalar, error) {
 		b.validatedOnly = true
@@ -90,12 +90,12 @@ func ValidatedDomainOf(c *Context, s plan.Scalar) (plan.Scalar, error) {
 	})
 }
 
-// ColumnDefault binds the value that a column of a table gets where none is given.
+// ColumnDefault binds the default value of a column.
 func ColumnDefault(c *Context, t *catalog.Table, column *catalog.Column) (plan.Scalar, error) {
 	return withBinder(c, func(b *binder) (plan.Scalar, error) { return b.defaultValue(t, column) })
 }
 
-// inputOf returns the columns of COPY's input as values of the table's columns.
+// inputOf adds domain checks to the input of COPY FROM, and returns the columns that hold the checked values.
 func (b *binder) inputOf(input *plan.Input, columns []*catalog.Column) (plan.Node, []plan.ColumnID, error) {
 	p := b.NewProjector(input)
 	values := slices.Clone(input.Columns)

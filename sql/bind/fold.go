@@ -8,7 +8,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// ConstantFold evaluates what in s depends on nothing but constants. It returns s itself if that exceeds a limit.
+// ConstantFold evaluates the constant subexpressions of s. It returns s unchanged if that exceeds one of the
+// plan.Limits.
 func ConstantFold(c *Context, s plan.Scalar) plan.Scalar {
 	folded, err := withBinder(c, func(b *binder) (plan.Scalar, error) {
 		var all func(plan.Scalar) plan.Scalar
@@ -23,10 +24,10 @@ func ConstantFold(c *Context, s plan.Scalar) plan.Scalar {
 	return folded
 }
 
-// fold evaluates one node whose children are folded already. What fails is left as
-// it is, and noted: it may be part of a branch that falls away.
+// fold evaluates one node whose operands have already been folded. If the evaluation fails, it leaves the node as it is
+// and records the error, because the node may be in a branch that is later eliminated.
 func (b *binder) fold(s plan.Scalar) plan.Scalar {
-	if b.keep {
+	if b.asWritten {
 		return s
 	}
 	b.Poll()
@@ -68,7 +69,7 @@ func (b *binder) foldNode(s plan.Scalar) plan.Scalar {
 		d, err := e.Cast.Eval(&env, k.Value)
 		if err != nil {
 			if err != errTooLargeToFold {
-				b.noteFailure(s, err)
+				b.noteFoldError(s, err)
 			}
 			return s
 		}
@@ -124,7 +125,7 @@ func (b *binder) foldCall(e *plan.Call) plan.Scalar {
 	d, err := f.Call(&env, args)
 	if err != nil {
 		if err != errWarns && err != errTooLargeToFold {
-			b.noteFailure(e, err)
+			b.noteFoldError(e, err)
 		}
 		return e
 	}
@@ -137,8 +138,8 @@ func (b *binder) foldCall(e *plan.Call) plan.Scalar {
 	return &plan.Constant{Value: d, T: f.Return}
 }
 
-// noteOutputSettings records the setting on which a folded conversion depends although it is declared immutable,
-// because sessions share plans.
+// noteOutputSettings records the setting on which a folded conversion to a string depends even though it is declared
+// immutable. That is necessary because sessions share cached plans.
 func (b *binder) noteOutputSettings(from, to *types.T) {
 	if from.Family == types.ArrayFamily && to.Family == types.ArrayFamily {
 		from, to = from.Elem, to.Elem
@@ -146,13 +147,13 @@ func (b *binder) noteOutputSettings(from, to *types.T) {
 	switch {
 	case to.Category != 'S':
 	case from.Family == types.FloatFamily, from.Category == 'G':
-		b.sensitive("extra_float_digits")
+		b.dependOnSetting("extra_float_digits")
 	case from.OID == types.ByteaOID:
-		b.sensitive("bytea_output")
+		b.dependOnSetting("bytea_output")
 	}
 }
 
-// errWarns keeps a call from being folded that has something to say each time that it runs.
+// errWarns prevents the folding of a call that raises a warning, because every execution must raise it.
 var errWarns = errors.New("the call has a warning")
 
 // errTooLargeToFold leaves a call that needs much memory to the executor, which charges it to the session. A constant
@@ -165,28 +166,28 @@ type foldingBudget struct{}
 func (foldingBudget) Grow(int64) error { return errTooLargeToFold }
 func (foldingBudget) Shrink(int64)     {}
 
-func (b *binder) noteFailure(s plan.Scalar, err error) {
-	if b.failures == nil {
-		b.failures = map[plan.Scalar]error{}
+func (b *binder) noteFoldError(s plan.Scalar, err error) {
+	if b.foldErrors == nil {
+		b.foldErrors = map[plan.Scalar]error{}
 	}
-	b.failures[s] = err
+	b.foldErrors[s] = err
 }
 
-// openConstants appends what fold would have worked out if it had known the open
-// literals.
-func openConstants(n plan.Node, found []plan.Scalar) []plan.Scalar {
+// constantExpressions appends the expressions that fold would have evaluated if their literals had not been
+// auto-parameterized.
+func constantExpressions(n plan.Node, found []plan.Scalar) []plan.Scalar {
 	var visit func(plan.Scalar)
 	visit = func(s plan.Scalar) {
 		switch e := s.(type) {
 		case *plan.Case, *plan.Coalesce, *plan.Subquery, *plan.Let:
-			return // they may not come to their parts
+			return // These evaluate their operands only conditionally.
 		case *plan.Cast:
-			if !e.Cast.Relabel && e.Cast.Volatility != 's' && e.Cast.Volatility != 'v' && isOpen(e.Input) {
+			if !e.Cast.Relabel && e.Cast.Volatility != 's' && e.Cast.Volatility != 'v' && isParameterizedConstant(e.Input) {
 				found = append(found, s)
 				return
 			}
 		case *plan.Call:
-			if e.Function.Volatility == 'i' && isOpen(s) {
+			if e.Function.Volatility == 'i' && isParameterizedConstant(s) {
 				found = append(found, s)
 				return
 			}
@@ -195,15 +196,15 @@ func openConstants(n plan.Node, found []plan.Scalar) []plan.Scalar {
 	}
 	plan.VisitNodeScalars(n, visit)
 	for _, in := range n.Inputs() {
-		found = openConstants(in, found)
+		found = constantExpressions(in, found)
 	}
 	return found
 }
 
-// isOpen reports whether s is made of constants and at least one open literal.
-func isOpen(s plan.Scalar) bool {
-	open := plan.AnyScalar(s, func(x plan.Scalar) bool { _, ok := x.(*plan.Parameter); return ok })
-	return open && plan.IsConstant(s) && !plan.HasSubquery(s)
+// isParameterizedConstant reports whether s consists only of constants and at least one parameter.
+func isParameterizedConstant(s plan.Scalar) bool {
+	hasParameter := plan.AnyScalar(s, func(x plan.Scalar) bool { _, ok := x.(*plan.Parameter); return ok })
+	return hasParameter && plan.IsConstant(s) && !plan.HasSubquery(s)
 }
 
 func foldAnd(e *plan.And) plan.Scalar {

@@ -12,11 +12,11 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// maxViewDepth bounds views within views.
+// maxViewDepth limits the nesting of views, SQL functions and policies.
 const maxViewDepth = 64
 
-// from binds a FROM clause: its items come into view of s. nil for none.
-func (b *binder) from(s *space, list []parser.TableExpression) (plan.Node, error) {
+// from binds a FROM clause and adds its items to s. It returns nil for an empty list.
+func (b *binder) from(s *scope, list []parser.TableExpression) (plan.Node, error) {
 	var node plan.Node
 	defer func(depth int) { b.Depth = depth }(b.Depth)
 	for _, item := range list {
@@ -45,7 +45,7 @@ func setLateral(list []*relation, only, allowed bool) {
 	}
 }
 
-func (b *binder) tableExpression(s *space, e parser.TableExpression) (plan.Node, []*relation, error) {
+func (b *binder) tableExpression(s *scope, e parser.TableExpression) (plan.Node, []*relation, error) {
 	b.Descend(plan.NodeBytes)
 	defer b.Ascend()
 	var node plan.Node
@@ -56,7 +56,7 @@ func (b *binder) tableExpression(s *space, e parser.TableExpression) (plan.Node,
 		if node, relations, err = b.tableReference(s, x); err == nil && x.Sample != nil {
 			node, err = b.sample(s, x, node, relations[0])
 		} else if err == nil {
-			err = b.hint(relations[0].scan, x)
+			err = b.applyIndexHints(relations[0].scan, x)
 		}
 	case *parser.SubqueryReference:
 		node, relations, err = b.subqueryReference(s, x)
@@ -74,17 +74,17 @@ func (b *binder) tableExpression(s *space, e parser.TableExpression) (plan.Node,
 	return node, relations, err
 }
 
-func (b *binder) tableReference(s *space, e *parser.TableReference) (plan.Node, []*relation, error) {
+func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, []*relation, error) {
 	name := e.Name
 	if e.Alias != nil {
 		name = e.Alias.Name
 	}
 	if e.Schema == "" {
-		if table := s.common.find(e.Name); table != nil {
-			if err := b.bindCommon(table); err != nil {
+		if table := s.ctes.find(e.Name); table != nil {
+			if err := b.bindCTE(table); err != nil {
 				return nil, nil, err
 			}
-			return b.commonReference(s, table, e, name)
+			return b.cteReference(s, table, e, name)
 		}
 	}
 	found, err := b.resolve(e.TableName)
@@ -107,7 +107,7 @@ func (b *binder) tableReference(s *space, e *parser.TableReference) (plan.Node, 
 		if d.Query != "" && len(locksOf(s.locks, name)) > 0 {
 			return nil, nil, pgerror.Newf(pgerror.WrongObjectType, "cannot lock rows in materialized view %q", d.Name)
 		}
-		if d.Unpopulated && !b.keep && !b.c.DescribeOnly {
+		if d.Unpopulated && !b.asWritten && !b.c.DescribeOnly {
 			return nil, nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 				"materialized view %q has not been populated", d.Name).
 				WithHint("Use the REFRESH MATERIALIZED VIEW command.")
@@ -152,7 +152,7 @@ func (b *binder) tableReference(s *space, e *parser.TableReference) (plan.Node, 
 	return nil, nil, b.fail(e.Position, pgerror.WrongObjectType, "cannot open relation %q", e.Name)
 }
 
-// resolve finds a relation, or fails with a position.
+// resolve looks up a relation by name. Its errors have a position.
 func (b *binder) resolve(n parser.TableName) (catalog.Relation, error) {
 	name := catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name}
 	if n.Schema != "" {
@@ -167,14 +167,14 @@ func (b *binder) resolve(n parser.TableName) (catalog.Relation, error) {
 	if found == nil {
 		err := b.positioned(catalog.UndefinedTable(name), n.Position)
 		if e, ok := errors.AsType[*pgerror.Error](err); ok && n.Schema == "" &&
-			slices.ContainsFunc(b.later, func(t *parser.CommonTable) bool { return t.Name == n.Name }) {
+			slices.ContainsFunc(b.laterCTEs, func(t *parser.CommonTable) bool { return t.Name == n.Name }) {
 			return nil, e.WithDetail(
 				"There is a WITH item named %q, but it cannot be referenced from this part of the query.", n.Name).
 				WithHint("Use WITH RECURSIVE, or re-order the WITH items to remove forward references.")
 		}
 		return nil, err
 	}
-	b.used(found)
+	b.dependOnDescriptor(found)
 	return found, nil
 }
 
@@ -188,9 +188,9 @@ func (b *binder) schemaName(r catalog.Relation, written string) string {
 	return ""
 }
 
-// tableRelation reads all of a table's columns: the visible ones and, with
-// stored, those that only writers know.
-func (b *binder) tableRelation(s *space, t *catalog.Table, name string, stored bool) (plan.Node, *relation) {
+// tableRelation returns a scan of a table and its relation. The scan reads the public columns and, if stored is set,
+// also those that a schema change has made visible only to writes.
+func (b *binder) tableRelation(s *scope, t *catalog.Table, name string, stored bool) (plan.Node, *relation) {
 	r := &relation{name: name, table: t, nameVisible: true, columnsVisible: true}
 	columns := make([]plan.TableColumn, 0, len(t.Columns))
 	for i := range t.Columns {
@@ -198,7 +198,7 @@ func (b *binder) tableRelation(s *space, t *catalog.Table, name string, stored b
 		if c.Dropped || c.Computed != "" || c.State != catalog.Public && !stored {
 			continue
 		}
-		id := b.newColumn(c.Name, c.Type, columnLabel{space: s, relation: name, column: c.Name})
+		id := b.newColumn(c.Name, c.Type, columnLabel{scope: s, relation: name, column: c.Name})
 		m := &b.Metadata[id-1]
 		m.SetSource(t, c.ID)
 		m.Relation = name
@@ -209,11 +209,11 @@ func (b *binder) tableRelation(s *space, t *catalog.Table, name string, stored b
 			})
 		}
 	}
-	r.arrange()
-	if b.estimates == nil {
-		b.estimates = map[catalog.ID]*catalog.Table{}
+	r.sortColumns()
+	if b.tables == nil {
+		b.tables = map[catalog.ID]*catalog.Table{}
 	}
-	b.estimates[t.ID] = t
+	b.tables[t.ID] = t
 	b.volatile.note(t)
 	if t.IsVirtual() {
 		return &plan.VirtualScan{Table: t, Columns: columns}, r
@@ -222,8 +222,8 @@ func (b *binder) tableRelation(s *space, t *catalog.Table, name string, stored b
 	return r.scan, r
 }
 
-// arrange puts the columns of a table in the order of *.
-func (r *relation) arrange() {
+// sortColumns puts the columns of a table in the order in which * expands them.
+func (r *relation) sortColumns() {
 	if t := r.table; t.Order != nil {
 		slices.SortFunc(r.columns, func(a, b relationColumn) int {
 			return t.Place(t.ColumnNamed(a.name).ID) - t.Place(t.ColumnNamed(b.name).ID)
@@ -231,11 +231,11 @@ func (r *relation) arrange() {
 	}
 }
 
-// queryRelation brings a query's columns into view.
-func (b *binder) queryRelation(s *space, name string, q *query) *relation {
+// queryRelation returns the relation for the result of a subquery, view or CTE.
+func (b *binder) queryRelation(s *scope, name string, q *query) *relation {
 	r := &relation{name: name, nameVisible: true, columnsVisible: true, query: true, locked: q.locked}
 	if b.trace != nil {
-		// Names are printed by id: each level needs ids of its own.
+		// The deparser looks up names by column ID, so each query level needs its own IDs.
 		p := &plan.Project{Input: q.node}
 		for i, c := range q.columns {
 			id := b.NewColumn(c.name, b.TypeOf(c.id))
@@ -246,14 +246,15 @@ func (b *binder) queryRelation(s *space, name string, q *query) *relation {
 	}
 	var seen plan.ColumnSet
 	for _, c := range q.columns {
-		if first := b.Variable(c.id); seen.Has(c.id) { // one may be grouped by without the other
+		// A repeated column needs its own ID, because GROUP BY may name only one copy.
+		if first := b.Variable(c.id); seen.Has(c.id) {
 			c.id = b.NewColumn(c.name, first.T)
 			q.node = &plan.Project{
 				Input: q.node, Keep: plan.UniqueIDs(q.node.Output()), Items: []plan.Item{{ID: c.id, Value: first}},
 			}
 		}
 		seen.Add(c.id)
-		*b.label(c.id) = columnLabel{space: s, relation: name, column: c.name}
+		*b.label(c.id) = columnLabel{scope: s, relation: name, column: c.name}
 		r.columns = append(r.columns, relationColumn{name: c.name, label: c.label, value: b.Variable(c.id)})
 	}
 	return r
@@ -271,7 +272,7 @@ func (b *binder) aliasStoredColumns(r *relation, alias *parser.Alias) error {
 	return b.aliasColumns(r, alias)
 }
 
-// aliasColumns renames a relation's columns.
+// aliasColumns applies column aliases to a relation.
 func (b *binder) aliasColumns(r *relation, alias *parser.Alias) error {
 	if alias == nil || len(alias.Columns) == 0 {
 		return nil
@@ -296,7 +297,7 @@ func (b *binder) aliasColumns(r *relation, alias *parser.Alias) error {
 	return nil
 }
 
-// view expands a view, with locks on the rows that it is made of.
+// view expands a view, and applies locks to the tables in its query.
 func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
 	if b.opaqueViews {
 		return b.viewColumns(v), nil
@@ -317,7 +318,7 @@ func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
 	}
 	leave := b.enterStored(roleOf(v))
 	b.viewDepth++
-	q, err := b.query(&space{place: placeSelect}, body, queryOptions{locks: locks})
+	q, err := b.query(&scope{clause: clauseSelect}, body, queryOptions{locks: locks})
 	leave()
 	b.viewDepth--
 	if err != nil {
@@ -346,7 +347,7 @@ func (b *binder) viewColumns(v *catalog.View) *query {
 	return q
 }
 
-// sequence makes the row that a sequence has as a relation.
+// sequence returns the single row that SELECT reads from a sequence.
 func (b *binder) sequence(d *catalog.Sequence) (*query, error) {
 	called := plan.InternalCall("is_called", 'v', types.Boolean, nil,
 		func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
@@ -371,7 +372,7 @@ func (b *binder) sequence(d *catalog.Sequence) (*query, error) {
 	return q, nil
 }
 
-// callNamed is a call of a built-in function.
+// callNamed returns a call of the function with the given name.
 func (b *binder) callNamed(name string, arguments ...plan.Scalar) (plan.Scalar, error) {
 	at := make([]parser.Position, len(arguments))
 	for i := range at {
@@ -385,7 +386,7 @@ func (b *binder) callNamed(name string, arguments ...plan.Scalar) (plan.Scalar, 
 	return &plan.Call{Function: bound, Arguments: arguments}, nil
 }
 
-func (b *binder) subqueryReference(s *space, e *parser.SubqueryReference) (plan.Node, []*relation, error) {
+func (b *binder) subqueryReference(s *scope, e *parser.SubqueryReference) (plan.Node, []*relation, error) {
 	name := ""
 	if e.Alias != nil {
 		name = e.Alias.Name
@@ -402,15 +403,15 @@ func (b *binder) subqueryReference(s *space, e *parser.SubqueryReference) (plan.
 	return q.node, []*relation{r}, b.aliasColumns(r, e.Alias)
 }
 
-func (b *binder) join(s *space, e *parser.Join) (plan.Node, []*relation, error) {
+func (b *binder) join(s *scope, e *parser.Join) (plan.Node, []*relation, error) {
 	if b.trace != nil {
 		b.trace.joins = append(b.trace.joins, e)
 	}
 	side := func(e parser.TableExpression, nullable bool) (plan.Node, []*relation, error) {
-		before := b.around.nullableSides
-		defer func() { b.around.nullableSides = before }()
+		before := b.nesting.nullableSides
+		defer func() { b.nesting.nullableSides = before }()
 		if nullable {
-			b.around.nullableSides++
+			b.nesting.nullableSides++
 		}
 		return b.tableExpression(s, e)
 	}
@@ -418,7 +419,7 @@ func (b *binder) join(s *space, e *parser.Join) (plan.Node, []*relation, error) 
 	if err != nil {
 		return nil, nil, err
 	}
-	// The left side is in view of LATERAL items of the right side.
+	// LATERAL items on the right side can see the left side.
 	setLateral(leftRelations, true, e.Kind == parser.InnerJoin || e.Kind == parser.LeftJoin)
 	outside := s.relations
 	s.relations = append(slices.Clone(outside), leftRelations...)
@@ -427,8 +428,8 @@ func (b *binder) join(s *space, e *parser.Join) (plan.Node, []*relation, error) 
 	if err != nil {
 		return nil, nil, err
 	}
-	// Names must be unique within the join already.
-	inner := &space{parent: s.parent, common: s.common, place: placeJoin}
+	// The relation names must be unique within the join.
+	inner := &scope{parent: s.parent, ctes: s.ctes, clause: clauseJoin}
 	if err := b.addRelations(inner, leftRelations); err != nil {
 		return nil, nil, err
 	}
@@ -443,10 +444,10 @@ func (b *binder) join(s *space, e *parser.Join) (plan.Node, []*relation, error) 
 	}
 	if e.On != nil {
 		s.relations = inner.relations
-		place := s.place
-		s.place = placeJoin
+		outerClause := s.clause
+		s.clause = clauseJoin
 		condition, err := b.boolean(s, e.On, "JOIN/ON")
-		s.relations, s.place = outside, place
+		s.relations, s.clause = outside, outerClause
 		if err != nil {
 			return nil, nil, err
 		}
@@ -469,21 +470,22 @@ func (b *binder) join(s *space, e *parser.Join) (plan.Node, []*relation, error) 
 	return node, relations, err
 }
 
-// markNullable tells the relations of one side of an outer join that they may have no row.
-func (b *binder) markNullable(s *space, side *plan.Node, relations []*relation) {
+// markNullable marks the relations on the nullable side of an outer join.
+func (b *binder) markNullable(s *scope, side *plan.Node, relations []*relation) {
 	nested := map[*relation]bool{}
 	for _, r := range relations {
 		if nested[r] = r.nullable; r.nullable {
 			continue
 		}
-		r.nullable, r.witness = true, sync.OnceValue(func() plan.ColumnID {
+		r.nullable, r.presence = true, sync.OnceValue(func() plan.ColumnID {
 			if r.scan != nil {
 				return primaryKeyOf(r.scan)[0]
 			}
-			id := b.newColumn("present", types.Boolean, columnLabel{space: s, relation: r.name, column: "*"})
-			for _, inner := range relations { // theirs must be there to be passed on
+			id := b.newColumn("present", types.Boolean, columnLabel{scope: s, relation: r.name, column: "*"})
+			// Create the presence columns of inner outer joins first, so that this projection passes them through.
+			for _, inner := range relations {
 				if nested[inner] {
-					inner.witness()
+					inner.presence()
 				}
 			}
 			*side = &plan.Project{
@@ -495,8 +497,8 @@ func (b *binder) markNullable(s *space, side *plan.Node, relations []*relation) 
 	}
 }
 
-// joinRelations is what a join brings into view: both sides by their names, and
-// all columns by the join itself, merged ones once and first.
+// joinRelations returns the relations that a join adds to the scope: those of both sides, for qualified names, and the
+// join itself, for unqualified names. The join has each merged column once, before the other columns.
 func (b *binder) joinRelations(e *parser.Join, merged []relationColumn, left, right []*relation) ([]*relation, error) {
 	isMerged := func(name string) bool {
 		return slices.ContainsFunc(merged, func(c relationColumn) bool { return c.name == name })
@@ -544,9 +546,9 @@ func (b *binder) joinRelations(e *parser.Join, merged []relationColumn, left, ri
 	return all, nil
 }
 
-// joinUsing makes the merged columns of USING and NATURAL, and their conditions.
+// joinUsing returns the merged columns and the conditions of USING or NATURAL.
 func (b *binder) joinUsing(
-	inner *space, e *parser.Join, kind plan.JoinKind, left, right []*relation,
+	inner *scope, e *parser.Join, kind plan.JoinKind, left, right []*relation,
 ) ([]relationColumn, []plan.Scalar, error) {
 	names := e.Using
 	if e.Natural {
@@ -585,7 +587,8 @@ func (b *binder) joinUsing(
 		value := lc
 		switch kind {
 		case plan.Inner:
-			if lc != l && rc == r && !e.Lenient { // The side that needs no conversion keeps its looks: 1.0, not 1.
+			// Prefer the side that needs no cast, which preserves its form: 1.0 instead of 1.
+			if lc != l && rc == r && !e.Lenient {
 				value = rc
 			}
 		case plan.Right:

@@ -10,8 +10,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// functionReference binds functions in FROM.
-func (b *binder) functionReference(s *space, e *parser.FunctionReference) (plan.Node, []*relation, error) {
+// functionReference binds a function call or ROWS FROM in a FROM clause.
+func (b *binder) functionReference(s *scope, e *parser.FunctionReference) (plan.Node, []*relation, error) {
 	if node, relations, err := b.sqlFunctionReference(s, e); err != nil || node != nil {
 		return node, relations, err
 	}
@@ -42,7 +42,7 @@ func (b *binder) functionReference(s *space, e *parser.FunctionReference) (plan.
 			columns[0] = e.Alias.Name
 		}
 		for j, id := range set.Columns {
-			*b.label(id) = columnLabel{space: s, relation: r.name, column: columns[j]}
+			*b.label(id) = columnLabel{scope: s, relation: r.name, column: columns[j]}
 			value, err := b.checkPopulated(set.SetItem.Function, b.Variable(id))
 			if err != nil {
 				return nil, nil, err
@@ -54,7 +54,7 @@ func (b *binder) functionReference(s *space, e *parser.FunctionReference) (plan.
 	if e.Ordinality {
 		r.scalar = false
 		node.Ordinality = b.newColumn("ordinality", types.Int8, columnLabel{
-			space: s, relation: r.name, column: "ordinality",
+			scope: s, relation: r.name, column: "ordinality",
 		})
 		r.columns = append(r.columns, relationColumn{name: "ordinality", value: b.Variable(node.Ordinality)})
 	}
@@ -69,8 +69,7 @@ func (b *binder) functionReference(s *space, e *parser.FunctionReference) (plan.
 	return node, []*relation{r}, err
 }
 
-// expandUnnest turns unnest of several arrays into one call for each, as ROWS
-// FROM has them.
+// expandUnnest rewrites unnest(a, b, …) as one call per array, as in ROWS FROM.
 func expandUnnest(e *parser.FunctionReference) []parser.FunctionItem {
 	var out []parser.FunctionItem
 	for _, f := range e.Functions {
@@ -89,7 +88,7 @@ func expandUnnest(e *parser.FunctionReference) []parser.FunctionItem {
 	return out
 }
 
-// boundSet is a SetItem with the function as it was resolved.
+// boundSet is a SetItem together with a function that describes its result columns.
 type boundSet struct {
 	plan.SetItem
 	Function boundFunction
@@ -97,7 +96,7 @@ type boundSet struct {
 
 type boundFunction struct{ *types.Bound }
 
-// returnTypes are the types of the columns of a function that returns rows.
+// returnTypes returns the column types of a function that returns rows.
 func (f boundFunction) returnTypes() []*types.T {
 	if f.Bound == nil {
 		return nil
@@ -105,18 +104,17 @@ func (f boundFunction) returnTypes() []*types.T {
 	return f.ReturnTypes
 }
 
-// functionItem binds one function in FROM; it returns its columns' names and
-// the function's own.
+// functionItem binds one function in FROM. It also returns the names of its columns and its own name.
 func (b *binder) functionItem(
-	s *space, e parser.Expression, definitions []parser.ColumnDefinitionItem,
+	s *scope, e parser.Expression, definitions []parser.ColumnDefinitionItem,
 ) (*boundSet, []string, string, error) {
-	lateral, place := s.lateralActive, s.place
-	s.lateralActive, s.place = true, placeFrom
-	defer func() { s.lateralActive, s.place = lateral, place }()
+	lateral, outerClause := s.lateralActive, s.clause
+	s.lateralActive, s.clause = true, clauseFrom
+	defer func() { s.lateralActive, s.clause = lateral, outerClause }()
 	out := &boundSet{}
 	name := expressionName(e)
 	call, ok := e.(*parser.Call)
-	if !ok || call.Distinct || len(call.OrderBy) > 0 { // these are errors there
+	if !ok || call.Distinct || len(call.OrderBy) > 0 { // scalarItem reports DISTINCT and ORDER BY as errors.
 		return b.scalarItem(s, e, name, out)
 	}
 	function := call.Names[len(call.Names)-1]
@@ -126,12 +124,12 @@ func (b *binder) functionItem(
 			"aggregate functions are not allowed in functions in FROM")
 	}
 	if len(definitions) == 0 && !b.mayReturnRows(call) {
-		return b.scalarItem(s, e, name, out) // without binding the arguments twice
+		return b.scalarItem(s, e, name, out) // Returning early avoids binding the arguments twice.
 	}
 	sets := len(s.sets)
 	arguments, bound, err := b.bindCall(s, function, call)
 	if err == nil {
-		err = b.refuseNestedSets(s, sets)
+		err = b.rejectNestedSetFunctions(s, sets)
 	}
 	if err != nil {
 		return nil, nil, "", err
@@ -188,7 +186,7 @@ func (b *binder) functionItem(
 	return out, names, name, nil
 }
 
-// mayReturnRows reports whether a function with the name of a call returns a set or a record of unknown columns.
+// mayReturnRows reports whether any function with the name of a call may return a set or a record.
 func (b *binder) mayReturnRows(call *parser.Call) bool {
 	_, defined, err := b.sqlFunctions(call)
 	overloads := slices.Concat(types.Functions(call.Names[len(call.Names)-1]), defined)
@@ -197,8 +195,8 @@ func (b *binder) mayReturnRows(call *parser.Call) bool {
 	})
 }
 
-// refuseNestedSets refuses the set-returning functions that were bound since there were so many.
-func (b *binder) refuseNestedSets(s *space, before int) error {
+// rejectNestedSetFunctions returns an error if set-returning functions were bound since len(s.sets) was before.
+func (b *binder) rejectNestedSetFunctions(s *scope, before int) error {
 	if len(s.sets) == before {
 		return nil
 	}
@@ -206,7 +204,7 @@ func (b *binder) refuseNestedSets(s *space, before int) error {
 		"set-returning functions must appear at top level of FROM")
 }
 
-// defineColumns gives a function that returns record its row type.
+// defineColumns applies a column definition list to a function that returns record.
 func (b *binder) defineColumns(
 	out *boundSet, definitions []parser.ColumnDefinitionItem,
 ) (names []string, returned []*types.T, err error) {
@@ -243,16 +241,16 @@ func (b *binder) defineColumns(
 	return names, returned, nil
 }
 
-// scalarItem is a function that returns one value, as a table of one row.
+// scalarItem binds an expression that has a single value as a table of one row.
 func (b *binder) scalarItem(
-	s *space, e parser.Expression, name string, out *boundSet,
+	s *scope, e parser.Expression, name string, out *boundSet,
 ) (*boundSet, []string, string, error) {
 	sets := len(s.sets)
 	value, err := b.scalar(s, e)
 	if err != nil {
 		return nil, nil, "", err
 	}
-	if err := b.refuseNestedSets(s, sets); err != nil {
+	if err := b.rejectNestedSetFunctions(s, sets); err != nil {
 		return nil, nil, "", err
 	}
 	if value, err = b.textIfUnknown(value, e.At()); err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// maxGroupingSets bounds what CUBE and ROLLUP expand to, as PostgreSQL does.
+// maxGroupingSets limits the number of grouping sets after expanding CUBE and ROLLUP, as in PostgreSQL.
 const maxGroupingSets = 4096
 
 func errTooManyGroupingSets() error {
@@ -19,8 +19,8 @@ func errTooManyGroupingSets() error {
 }
 
 // bindGroups binds GROUP BY.
-func (q *selection) bindGroups() error {
-	var lists [][][]int // for each item its grouping sets
+func (q *selectBinder) bindGroups() error {
+	var lists [][][]int // the grouping sets of each item
 	plain, count := true, 1
 	for _, e := range q.e.GroupBy {
 		if g, ok := e.(*parser.GroupingSet); ok {
@@ -43,7 +43,7 @@ func (q *selection) bindGroups() error {
 	}
 	q.grouped = len(q.e.GroupBy) > 0 || q.having != nil && !q.e.Lenient || len(q.s.aggregates) > 0 ||
 		len(q.s.groupings) > 0
-	if !q.grouped && q.having != nil { // it is a WHERE that knows the select list
+	if !q.grouped && q.having != nil { // Without grouping, HAVING is a WHERE clause that can refer to the select list.
 		q.where, q.having = q.b.fold(&plan.And{
 			Arguments: plan.Conjuncts(q.having, plan.Conjuncts(cmp.Or(q.where, plan.BoolConstant(true)), nil)),
 		}), nil
@@ -51,7 +51,7 @@ func (q *selection) bindGroups() error {
 	if plain {
 		return nil
 	}
-	// The product of all items' sets.
+	// The grouping sets are the cross product of the items' sets.
 	q.sets = [][]int{{}}
 	for _, sets := range lists {
 		var product [][]int
@@ -84,8 +84,8 @@ func (q *selection) bindGroups() error {
 	return nil
 }
 
-// groupItems binds an expression of GROUP BY, or a list in parentheses.
-func (q *selection) groupItems(e parser.Expression) ([]int, error) {
+// groupItems binds a GROUP BY expression or a parenthesized list of them, and returns their indexes in q.groups.
+func (q *selectBinder) groupItems(e parser.Expression) ([]int, error) {
 	if r, ok := e.(*parser.Row); ok && !r.Explicit {
 		var all []int
 		for _, x := range r.Elements {
@@ -97,7 +97,7 @@ func (q *selection) groupItems(e parser.Expression) ([]int, error) {
 		}
 		return all, nil
 	}
-	i, err := q.targetOf(e, placeGroupBy, true)
+	i, err := q.targetOf(e, clauseGroupBy, true)
 	if err != nil {
 		return nil, err
 	}
@@ -110,10 +110,10 @@ func (q *selection) groupItems(e parser.Expression) ([]int, error) {
 	}
 	for _, id := range plan.ColumnsOf(t.value).IDs() {
 		l := *q.b.label(id)
-		if l.space == q.s && l.aggregate && !q.s.yieldsSet(id) {
+		if l.scope == q.s && l.aggregate && !q.s.yieldsSet(id) {
 			return nil, q.b.fail(t.position, pgerror.Grouping, "aggregate functions are not allowed in GROUP BY")
 		}
-		if l.space == q.s && l.window {
+		if l.scope == q.s && l.window {
 			return nil, q.b.fail(t.position, pgerror.WindowingError, "window functions are not allowed in GROUP BY")
 		}
 	}
@@ -122,7 +122,7 @@ func (q *selection) groupItems(e parser.Expression) ([]int, error) {
 		return []int{j}, nil
 	}
 	if j := slices.IndexFunc(q.groups, func(g plan.Scalar) bool { return plan.EqualScalars(g, t.value) }); j >= 0 {
-		// Two output columns with one value are separate keys where a grouping set can have one without the other.
+		// Two output columns with the same value are separate keys if a grouping set can contain one without the other.
 		if !slices.ContainsFunc(q.e.GroupBy, isGroupingSet) {
 			return []int{j}, nil
 		}
@@ -140,7 +140,7 @@ func isGroupingSet(e parser.Expression) bool {
 }
 
 // groupingSets expands GROUPING SETS, ROLLUP, CUBE and ().
-func (q *selection) groupingSets(g *parser.GroupingSet) ([][]int, error) {
+func (q *selectBinder) groupingSets(g *parser.GroupingSet) ([][]int, error) {
 	switch g.Kind {
 	case parser.EmptyGroupingSet:
 		return [][]int{{}}, nil
@@ -188,7 +188,8 @@ func (q *selection) groupingSets(g *parser.GroupingSet) ([][]int, error) {
 		if len(items) >= maxGroupingSets {
 			return nil, errTooManyGroupingSets()
 		}
-		prefix := slices.Concat(items...) // The sets share it, because their total size is quadratic.
+		// The sets share this array, because their total size would otherwise be quadratic.
+		prefix := slices.Concat(items...)
 		for n, size := len(items), len(prefix); n >= 0; n-- {
 			all = append(all, prefix[:size:size])
 			if n > 0 {
@@ -212,8 +213,8 @@ func (q *selection) groupingSets(g *parser.GroupingSet) ([][]int, error) {
 	return all, nil
 }
 
-// group adds the conditions of WHERE, and the aggregation if there is one.
-func (q *selection) group() error {
+// group adds the filter for WHERE and, if the query is grouped, the aggregation.
+func (q *selectBinder) group() error {
 	b := q.b
 	if q.where != nil {
 		q.node = &plan.Filter{Input: q.node, Conditions: plan.Conjuncts(q.where, nil)}
@@ -233,7 +234,7 @@ func (q *selection) group() error {
 	for i, g := range q.groups {
 		ids[i] = p.Column(g)
 		if _, ok := g.(*plan.Variable); !ok || len(q.sets) > 0 && !p.Available.Has(ids[i]) {
-			*b.label(ids[i]) = columnLabel{space: q.s, aggregate: true}
+			*b.label(ids[i]) = columnLabel{scope: q.s, aggregate: true}
 		}
 	}
 	node.GroupBy = plan.UniqueIDs(ids)
@@ -258,7 +259,7 @@ func (q *selection) group() error {
 		node.Aggregates = append(node.Aggregates, item)
 	}
 	if q.sets != nil {
-		// The executor has a hash table with all keys, and a state for each aggregate, in each grouping set.
+		// For each grouping set, the executor has a hash table with all keys and a state for each aggregate.
 		each := plan.GroupingSetBytes + len(node.GroupBy)*plan.ColumnBytes + len(q.s.aggregates)*plan.NodeBytes
 		q.b.Charge(int64(len(q.sets) * each))
 		q.separateGroups(p, node, ids)
@@ -270,7 +271,7 @@ func (q *selection) group() error {
 			node.GroupingSets = append(node.GroupingSets, plan.UniqueIDs(set))
 		}
 		if len(q.s.groupings) > 0 {
-			node.GroupingID = b.newColumn("grouping", types.Int4, columnLabel{space: q.s, aggregate: true})
+			node.GroupingID = b.newColumn("grouping", types.Int4, columnLabel{scope: q.s, aggregate: true})
 		}
 	}
 	node.Input = p.Finish()
@@ -281,9 +282,9 @@ func (q *selection) group() error {
 	return q.checkGrouped(node, ids)
 }
 
-// projectFilters computes the FILTER conditions of aggregates, ahead of the arguments that they guard. It returns
-// a column for each condition, or 0 where the condition is nil.
-func (q *selection) projectFilters(filters []plan.Scalar) []plan.ColumnID {
+// projectFilters computes the FILTER conditions of aggregates before the arguments that they guard. It returns a column
+// for each condition, or 0 where the condition is nil.
+func (q *selectBinder) projectFilters(filters []plan.Scalar) []plan.ColumnID {
 	p := q.b.NewProjector(q.node)
 	guards := make([]plan.ColumnID, len(filters))
 	for i, filter := range filters {
@@ -295,12 +296,11 @@ func (q *selection) projectFilters(filters []plan.Scalar) []plan.ColumnID {
 	return guards
 }
 
-// projectGroupedSets adds the set-returning functions that GROUP BY names, which
-// are called before the rows are grouped.
-func (q *selection) projectGroupedSets() {
+// projectGroupedSets adds the set-returning functions that GROUP BY uses, which must be evaluated before grouping.
+func (q *selectBinder) projectGroupedSets() {
 	used := plan.ColumnsOf(q.groups...)
 	var grouped, rest []*setCall
-	for i := len(q.s.sets) - 1; i >= 0; i-- { // those in arguments come before the calls
+	for i := len(q.s.sets) - 1; i >= 0; i-- { // Go backward, because a call comes after the calls in its arguments.
 		c := q.s.sets[i]
 		if used.Intersects(plan.ColumnSetOf(c.item.Columns...)) {
 			grouped = append([]*setCall{c}, grouped...)
@@ -314,10 +314,10 @@ func (q *selection) projectGroupedSets() {
 	q.node, q.s.sets = projectSets(q.node, grouped), rest
 }
 
-// separateGroups gives grouping columns ids of their own where sets may make
-// them NULL: the same column as an argument of an aggregate keeps its value. A key that repeats an earlier key's
-// expression gets its own column too, which only its own target refers to.
-func (q *selection) separateGroups(p *plan.Projector, node *plan.Aggregate, ids []plan.ColumnID) {
+// separateGroups gives the grouping columns their own IDs, because grouping sets may set them to NULL while the same
+// input column must keep its value as an aggregate's argument. A key that repeats an earlier key's expression also gets
+// its own column, which only its own target refers to.
+func (q *selectBinder) separateGroups(p *plan.Projector, node *plan.Aggregate, ids []plan.ColumnID) {
 	for i, id := range ids {
 		repeated := slices.ContainsFunc(q.groups[:i], func(g plan.Scalar) bool {
 			return plan.EqualScalars(g, q.groups[i])
@@ -325,7 +325,7 @@ func (q *selection) separateGroups(p *plan.Projector, node *plan.Aggregate, ids 
 		if !repeated && !p.Available.Has(id) {
 			continue
 		}
-		fresh := q.b.newColumn(q.b.Metadata[id-1].Name, q.b.TypeOf(id), columnLabel{space: q.s, aggregate: true})
+		fresh := q.b.newColumn(q.b.Metadata[id-1].Name, q.b.TypeOf(id), columnLabel{scope: q.s, aggregate: true})
 		p.Items = append(p.Items, plan.Item{ID: fresh, Value: q.groups[i]})
 		if repeated {
 			q.targets[q.groupTargets[i]].value = q.b.Variable(fresh)
@@ -335,14 +335,14 @@ func (q *selection) separateGroups(p *plan.Projector, node *plan.Aggregate, ids 
 	node.GroupBy = plan.UniqueIDs(ids)
 }
 
-// checkGrouped replaces grouped expressions by their columns, and refuses
-// columns that are neither grouped nor aggregated.
-func (q *selection) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) error {
+// checkGrouped replaces grouped expressions by their grouping columns, and rejects columns that are neither grouped nor
+// aggregated.
+func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) error {
 	b := q.b
 	dependent := q.dependentRelations(node, ids)
 	var failure error
 	detail := ""
-	determined := sync.OnceValue(func() plan.ColumnSet { return q.determined(node.GroupBy) })
+	determined := sync.OnceValue(func() plan.ColumnSet { return q.dependentColumns(node.GroupBy) })
 	replace := func(s plan.Scalar) plan.Scalar {
 		return plan.MapScalar(s, func(x plan.Scalar) plan.Scalar {
 			for i, g := range q.groups {
@@ -357,7 +357,7 @@ func (q *selection) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) erro
 				return nil
 			}
 			l := *b.label(v.ID)
-			if l.space != q.s || l.aggregate || l.window || slices.Contains(node.GroupBy, v.ID) {
+			if l.scope != q.s || l.aggregate || l.window || slices.Contains(node.GroupBy, v.ID) {
 				return v
 			}
 			if r := q.relationOf(v.ID); r != nil && slices.Contains(dependent, r) {
@@ -399,7 +399,7 @@ func (q *selection) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) erro
 
 // checkDiscarded applies the rules of grouping to the columns that constant folding has removed, such as x in
 // coalesce(0, x). The expressions around them are gone, so it accepts every column that a grouping key mentions.
-func (q *selection) checkDiscarded(dependent []*relation) error {
+func (q *selectBinder) checkDiscarded(dependent []*relation) error {
 	if q.e.Lenient || len(q.discardedAbove) == 0 {
 		return nil
 	}
@@ -412,7 +412,7 @@ func (q *selection) checkDiscarded(dependent []*relation) error {
 		}
 		found = v
 		l := *q.b.label(v.ID)
-		return l.space == q.s && !l.aggregate && !l.window && !slices.Contains(dependent, q.relationOf(v.ID))
+		return l.scope == q.s && !l.aggregate && !l.window && !slices.Contains(dependent, q.relationOf(v.ID))
 	}
 	for _, s := range q.discardedAbove {
 		if plan.AnyScalar(s, isUngrouped) {
@@ -422,8 +422,8 @@ func (q *selection) checkDiscarded(dependent []*relation) error {
 	return nil
 }
 
-// replaceAbove replaces parts of all that is computed above the aggregation.
-func (q *selection) replaceAbove(replace func(plan.Scalar) plan.Scalar) {
+// replaceAbove applies replace to all expressions that are evaluated after the aggregation.
+func (q *selectBinder) replaceAbove(replace func(plan.Scalar) plan.Scalar) {
 	for i := range q.targets {
 		q.targets[i].value = replace(q.targets[i].value)
 	}
@@ -448,7 +448,7 @@ func replaceEach(list []plan.Scalar, replace func(plan.Scalar) plan.Scalar) {
 }
 
 // nameOf returns a column's name for error messages.
-func (q *selection) nameOf(v *plan.Variable) string {
+func (q *selectBinder) nameOf(v *plan.Variable) string {
 	l := *q.b.label(v.ID)
 	name := cmp.Or(l.column, q.b.Metadata[v.ID-1].Name)
 	if l.relation != "" {
@@ -457,12 +457,12 @@ func (q *selection) nameOf(v *plan.Variable) string {
 	return name
 }
 
-func (q *selection) notGrouped(v *plan.Variable) *pgerror.Error {
+func (q *selectBinder) notGrouped(v *plan.Variable) *pgerror.Error {
 	return pgerror.Newf(pgerror.Grouping,
 		"column %q must appear in the GROUP BY clause or be used in an aggregate function", q.nameOf(v))
 }
 
-func (q *selection) ungrouped(v *plan.Variable, detail string) error {
+func (q *selectBinder) ungrouped(v *plan.Variable, detail string) error {
 	err := q.notGrouped(v)
 	if detail != "" {
 		err = err.WithDetail("%s", detail)
@@ -472,8 +472,8 @@ func (q *selection) ungrouped(v *plan.Variable, detail string) error {
 	return err.WithPosition(v.Position)
 }
 
-// withinSubquery reports whether the variable stands in a query below.
-func (q *selection) withinSubquery(v *plan.Variable) bool {
+// withinSubquery reports whether the reference v occurs inside a subquery instead of directly in this query.
+func (q *selectBinder) withinSubquery(v *plan.Variable) bool {
 	direct := func(s plan.Scalar) bool {
 		found := false
 		var walk func(plan.Scalar)
@@ -515,7 +515,7 @@ func (q *selection) withinSubquery(v *plan.Variable) bool {
 	return true
 }
 
-func (q *selection) relationOf(id plan.ColumnID) *relation {
+func (q *selectBinder) relationOf(id plan.ColumnID) *relation {
 	for _, r := range q.s.relations {
 		if r.scan != nil && slices.ContainsFunc(r.scan.Columns, func(c plan.TableColumn) bool { return c.ID == id }) {
 			return r
@@ -524,10 +524,10 @@ func (q *selection) relationOf(id plan.ColumnID) *relation {
 	return nil
 }
 
-// dependentRelations are the tables whose primary keys are grouped by: their
-// other columns depend on these.
-func (q *selection) dependentRelations(node *plan.Aggregate, ids []plan.ColumnID) []*relation {
-	var always []plan.ColumnID // the columns that every grouping set has
+// dependentRelations returns the tables whose primary keys are in every grouping set. Their other columns are
+// functionally dependent on the keys, and may be selected.
+func (q *selectBinder) dependentRelations(node *plan.Aggregate, ids []plan.ColumnID) []*relation {
+	var always []plan.ColumnID // the columns that are in every grouping set
 	for i, g := range q.groups {
 		lacks := func(set []plan.ColumnID) bool { return !slices.Contains(set, ids[i]) }
 		if v, ok := g.(*plan.Variable); ok && !slices.ContainsFunc(node.GroupingSets, lacks) {
@@ -551,9 +551,9 @@ func (q *selection) dependentRelations(node *plan.Aggregate, ids []plan.ColumnID
 	return out
 }
 
-// replaceGroupings works out GROUPING(…): a bit for each argument that the
-// row's grouping set leaves out.
-func (q *selection) replaceGroupings(node *plan.Aggregate, ids []plan.ColumnID) error {
+// replaceGroupings replaces each GROUPING(…) by its value: a bit mask of the arguments that are not in the row's
+// grouping set.
+func (q *selectBinder) replaceGroupings(node *plan.Aggregate, ids []plan.ColumnID) error {
 	b := q.b
 	values := map[plan.ColumnID]plan.Scalar{}
 	for _, g := range q.s.groupings {

@@ -9,8 +9,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// hypotheticalSet returns the aggregate of a name that is one like rank(…) WITHIN GROUP;
-// nil: there is none.
+// hypotheticalSet returns the hypothetical-set aggregate with a name, such as rank(…) WITHIN GROUP, or nil if there is
+// none.
 func hypotheticalSet(name string) *types.Overload {
 	overloads := types.Functions(name)
 	if i := slices.IndexFunc(overloads, func(o *types.Overload) bool { return o.Hypothetical != nil }); i >= 0 {
@@ -19,8 +19,8 @@ func hypotheticalSet(name string) *types.Overload {
 	return nil
 }
 
-// matchHypothetical gives each direct argument and what it is compared with one type.
-// values are the direct arguments, so many, and then those of ORDER BY.
+// matchHypothetical coerces each direct argument and the corresponding ordering column to a common type. values has the
+// direct arguments, whose number is direct, followed by the ORDER BY expressions.
 func (b *binder) matchHypothetical(
 	name string, e *parser.Call, values []plan.Scalar, direct int, at []parser.Position,
 ) error {
@@ -51,7 +51,7 @@ func (b *binder) matchHypothetical(
 	return nil
 }
 
-// accumulatingHypothetical returns the bound aggregate with accumulators for an order.
+// accumulatingHypothetical returns a copy of a hypothetical-set aggregate whose accumulators use the given sort order.
 func accumulatingHypothetical(bound *types.Bound, direct int, order []sortKey) *types.Bound {
 	if bound.Hypothetical == nil {
 		return bound

@@ -13,29 +13,30 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// insertion is an INSERT while it is being bound.
-type insertion struct {
+// insertBinder holds the state of binding one INSERT.
+type insertBinder struct {
 	b       *binder
-	s       *space
+	s       *scope
 	e       *parser.Insert
 	table   *catalog.Table
 	use     *relationUse
-	view    *targetView       // that the statement names; nil: it names table
+	view    *targetView       // nil unless the statement inserts through a view
 	columns []*catalog.Column // the target columns, in the order given
-	merges  bool              // it is a clause of MERGE, which never shows the new row
-	// values are what the target columns get; defaulted ones are nil.
+	merges  bool              // part of a MERGE, which never returns the new row
+	// node yields the rows to insert. values has its column for each target column, or 0 for the default. row has its
+	// column for each stored column, once completeRow has run.
 	node   plan.Node
 	values []plan.ColumnID
 	row    []plan.TableColumn
 }
 
-// insert binds INSERT. s is nil at the top of a statement.
-func (b *binder) insert(s *space, e *parser.Insert) (*query, error) {
+// insert binds INSERT. s is nil for a top-level statement.
+func (b *binder) insert(s *scope, e *parser.Insert) (*query, error) {
 	if s == nil {
-		s = &space{top: true}
+		s = &scope{top: true}
 	}
 	b.writes = true
-	return b.withTables(s, e.With, func() (*query, error) {
+	return b.withCTEs(s, e.With, func() (*query, error) {
 		need := catalog.MayInsert
 		if e.OnConflict != nil && e.OnConflict.Update {
 			need |= catalog.MayUpdate
@@ -47,7 +48,7 @@ func (b *binder) insert(s *space, e *parser.Insert) (*query, error) {
 		if err != nil {
 			return nil, err
 		}
-		x := &insertion{b: b, s: s, e: e, table: target.table, view: target.view, use: target.use}
+		x := &insertBinder{b: b, s: s, e: e, table: target.table, view: target.view, use: target.use}
 		if err := x.targetColumns(); err != nil {
 			return nil, err
 		}
@@ -58,7 +59,7 @@ func (b *binder) insert(s *space, e *parser.Insert) (*query, error) {
 	})
 }
 
-func (x *insertion) targetColumns() error {
+func (x *insertBinder) targetColumns() error {
 	b := x.b
 	if len(x.e.Columns) == 0 {
 		x.columns = x.table.VisibleColumns()
@@ -88,7 +89,7 @@ func (x *insertion) targetColumns() error {
 	return nil
 }
 
-// assignable finds a target column of INSERT or UPDATE.
+// assignable looks up a target column of INSERT or UPDATE.
 func (b *binder) assignable(t *catalog.Table, c parser.InsertColumn) (*catalog.Column, error) {
 	column := t.ColumnNamed(c.Name)
 	if column == nil || column.Hidden {
@@ -98,9 +99,8 @@ func (b *binder) assignable(t *catalog.Table, c parser.InsertColumn) (*catalog.C
 	return column, nil
 }
 
-// source binds what is inserted: x.values has, for each target column, the
-// input's column, 0 for DEFAULT.
-func (x *insertion) source() error {
+// source binds the rows to insert, and sets x.node and x.values.
+func (x *insertBinder) source() error {
 	if x.e.Source == nil {
 		x.columns = nil
 		x.node = plan.EmptyRow()
@@ -113,8 +113,8 @@ func (x *insertion) source() error {
 	return x.querySource()
 }
 
-// countColumns checks the number of values against that of target columns.
-func (x *insertion) countColumns(n int, at func(int) parser.Position) error {
+// countColumns checks the number of values against the number of target columns.
+func (x *insertBinder) countColumns(n int, at func(int) parser.Position) error {
 	b := x.b
 	switch {
 	case n > len(x.columns):
@@ -127,13 +127,14 @@ func (x *insertion) countColumns(n int, at func(int) parser.Position) error {
 	}
 	x.columns = x.columns[:n]
 	if i := slices.Index(x.columns, nil); i >= 0 {
-		return x.view.fixed(x.view.relation.columns[i].name, plan.TagInsert)
+		return x.view.notUpdatableColumn(x.view.relation.columns[i].name, plan.TagInsert)
 	}
 	return nil
 }
 
-// mention is the target as hints see it: nothing can refer to it yet.
-func (x *insertion) mention() *relation {
+// hintRelation returns the target table as a relation that is used only for hints in errors, because the values cannot
+// refer to it.
+func (x *insertBinder) hintRelation() *relation {
 	r := &relation{name: x.table.Name, table: x.table}
 	if x.e.Alias != "" {
 		r.name = x.e.Alias
@@ -146,16 +147,16 @@ func (x *insertion) mention() *relation {
 	return r
 }
 
-// valuesSource binds VALUES: each value takes the type of its column, and
-// DEFAULT stands for the column's default.
-func (x *insertion) valuesSource(v *parser.Values) error {
+// valuesSource binds INSERT … VALUES. Each value is coerced to the type of its column, and DEFAULT stands for the
+// column's default.
+func (x *insertBinder) valuesSource(v *parser.Values) error {
 	b := x.b
 	width := len(v.Rows[0])
 	if err := x.countColumns(width, func(i int) parser.Position { return leftmost(v.Rows[0][i]) }); err != nil {
 		return err
 	}
-	x.s.place = placeValues
-	x.s.mentioned = []*relation{x.mention()}
+	x.s.clause = clauseValues
+	x.s.mentioned = []*relation{x.hintRelation()}
 	defer func() { x.s.mentioned = nil }()
 	defaults := make([]plan.Scalar, width)
 	rows := make([][]plan.Scalar, len(v.Rows))
@@ -191,7 +192,7 @@ func (x *insertion) valuesSource(v *parser.Values) error {
 		x.node = &plan.Values{Rows: rows, Columns: x.values}
 		return nil
 	}
-	// One row is as good as a select list.
+	// A single row may contain set-returning functions, like a select list.
 	project := &plan.Project{Input: projectSets(plan.EmptyRow(), x.s.sets)}
 	for i, id := range x.values {
 		project.Items = append(project.Items, plan.Item{ID: id, Value: rows[0][i]})
@@ -200,7 +201,7 @@ func (x *insertion) valuesSource(v *parser.Values) error {
 	return nil
 }
 
-func (x *insertion) value(c *catalog.Column, e parser.Expression, dflt *plan.Scalar) (plan.Scalar, error) {
+func (x *insertBinder) value(c *catalog.Column, e parser.Expression, dflt *plan.Scalar) (plan.Scalar, error) {
 	b := x.b
 	_, isDefault := e.(*parser.Default)
 	if !isDefault && (x.ignoresValue(c) || x.e.Recomputed && c.Generated != "") {
@@ -210,8 +211,8 @@ func (x *insertion) value(c *catalog.Column, e parser.Expression, dflt *plan.Sca
 		isDefault = true
 	}
 	if isDefault {
-		if c.Generated != "" || x.draws(c) {
-			return &plan.Constant{Value: types.DNull, T: c.Type}, nil // computed later
+		if c.Generated != "" || x.usesAutoIncrement(c) {
+			return &plan.Constant{Value: types.DNull, T: c.Type}, nil // completeRow computes the value.
 		}
 		if *dflt == nil {
 			var err error
@@ -228,30 +229,32 @@ func (x *insertion) value(c *catalog.Column, e parser.Expression, dflt *plan.Sca
 	if err != nil {
 		return nil, err
 	}
-	return b.store(x.storage(), v, c, leftmost(e))
+	return b.store(x.storeMode(), v, c, leftmost(e))
 }
 
-func (x *insertion) storage() storage { return storage{x.e.Lenient, x.e.Tolerant} }
+func (x *insertBinder) storeMode() storeMode { return storeMode{x.e.Lenient, x.e.Tolerant} }
 
-// draws reports whether a column gets its values by autoIncrement.
-func (x *insertion) draws(c *catalog.Column) bool { return x.e.Lenient && c.OwnedSequence != 0 }
+// usesAutoIncrement reports whether autoIncrement computes the value of a column.
+func (x *insertBinder) usesAutoIncrement(c *catalog.Column) bool {
+	return x.e.Lenient && c.OwnedSequence != 0
+}
 
-// omitted is the value of a column that the statement doesn't give any.
-func (x *insertion) omitted(c *catalog.Column) (plan.Scalar, error) {
+// omitted returns the value of a column for which the statement supplies none.
+func (x *insertBinder) omitted(c *catalog.Column) (plan.Scalar, error) {
 	null := &plan.Constant{Value: types.DNull, T: c.Type}
 	switch {
 	case c.State != catalog.Public && c.State != catalog.WriteOnly:
 		return null, nil
-	case x.draws(c):
+	case x.usesAutoIncrement(c):
 		return x.b.autoIncrement(c, null)
 	}
 	return x.defaultValue(c)
 }
 
-func (x *insertion) defaultValue(c *catalog.Column) (plan.Scalar, error) {
+func (x *insertBinder) defaultValue(c *catalog.Column) (plan.Scalar, error) {
 	isShown := func(base *catalog.Column) bool { return base != nil && base.ID == c.ID }
 	if x.view != nil && !x.e.Lenient && c.Type.Domain != 0 && slices.ContainsFunc(x.view.base, isShown) {
-		// The default of the view's column, which is its domain's, goes before the table's.
+		// The default of the view's column, which is that of its domain, takes precedence over the table's.
 		ofView := *c
 		ofView.Default = ""
 		if text, err := catalog.DefaultOf(x.b.ctx, x.b.c.Resolver, &ofView); err != nil {
@@ -263,20 +266,20 @@ func (x *insertion) defaultValue(c *catalog.Column) (plan.Scalar, error) {
 	switch {
 	case c.Default != "" || c.Type.HasDomain():
 	case x.e.Tolerant:
-		return x.b.store(x.storage(), &plan.Constant{Value: types.DNull, T: c.Type}, c, parser.NoPosition)
+		return x.b.store(x.storeMode(), &plan.Constant{Value: types.DNull, T: c.Type}, c, parser.NoPosition)
 	case x.e.Lenient && c.NotNull:
 		return nil, mysqltypes.Error(1364, pgerror.NotNullViolation, "Field '%s' doesn't have a default value", c.Name)
 	}
 	return x.b.defaultValue(x.table, c)
 }
 
-// ignoresValue: OVERRIDING USER VALUE takes identity columns' defaults.
-func (x *insertion) ignoresValue(c *catalog.Column) bool {
+// ignoresValue reports whether OVERRIDING USER VALUE replaces the value for an identity column by its default.
+func (x *insertBinder) ignoresValue(c *catalog.Column) bool {
 	return x.e.Overriding == parser.OverridingUser && c.Identity != catalog.NoIdentity
 }
 
-// mayBeGiven refuses values for columns that compute theirs.
-func (x *insertion) mayBeGiven(c *catalog.Column) error {
+// mayBeGiven rejects an explicit value for a generated column or a GENERATED ALWAYS identity column.
+func (x *insertBinder) mayBeGiven(c *catalog.Column) error {
 	switch {
 	case c.Generated != "":
 		return pgerror.Newf(pgerror.GeneratedAlways, "cannot insert a non-DEFAULT value into column %q", c.Name).
@@ -289,7 +292,7 @@ func (x *insertion) mayBeGiven(c *catalog.Column) error {
 	return nil
 }
 
-// assign converts a value to a column's type.
+// assign converts a value to a column's type with an assignment cast, and adds domain checks.
 func (b *binder) assign(v plan.Scalar, c *catalog.Column, at parser.Position) (plan.Scalar, error) {
 	r, ok, err := b.coerce(v, c.Type, types.AssignmentCast, at)
 	if err != nil {
@@ -305,9 +308,9 @@ func (b *binder) assign(v plan.Scalar, c *catalog.Column, at parser.Position) (p
 }
 
 // querySource binds INSERT … SELECT.
-func (x *insertion) querySource() error {
+func (x *insertBinder) querySource() error {
 	b := x.b
-	q, err := b.query(&space{parent: x.s.parent, common: x.s.common, place: placeSelect}, x.e.Source,
+	q, err := b.query(&scope{parent: x.s.parent, ctes: x.s.ctes, clause: clauseSelect}, x.e.Source,
 		queryOptions{keepUnknown: true})
 	if err != nil {
 		return err
@@ -316,7 +319,7 @@ func (x *insertion) querySource() error {
 		return err
 	}
 	p := b.NewProjector(q.node)
-	row := make([]plan.Scalar, len(x.columns)) // nil: the default
+	row := make([]plan.Scalar, len(x.columns)) // nil stands for the default
 	for i, c := range x.columns {
 		k := q.columns[i]
 		if x.ignoresValue(c) {
@@ -329,7 +332,7 @@ func (x *insertion) querySource() error {
 		if x.isPart(i) {
 			err = x.setPart(row, i, value, k.position)
 		} else {
-			row[i], err = b.store(x.storage(), value, c, k.position)
+			row[i], err = b.store(x.storeMode(), value, c, k.position)
 		}
 		if err != nil {
 			return err
@@ -360,19 +363,19 @@ func (b *binder) defaultValue(t *catalog.Table, c *catalog.Column) (plan.Scalar,
 	if c.Identity != catalog.NoIdentity {
 		return b.assign(identityValue(c), c, parser.NoPosition)
 	}
-	defer b.enterStored(b.as)()
+	defer b.enterStored(b.role)()
 	e, err := b.c.ParseExpression(written)
 	if err != nil {
 		return nil, err
 	}
-	v, err := b.scalar(&space{place: place{name: "DEFAULT expressions"}}, e)
+	v, err := b.scalar(&scope{clause: clause{name: "DEFAULT expressions"}}, e)
 	if err != nil {
 		return nil, err
 	}
 	return b.assign(v, c, parser.NoPosition)
 }
 
-// identityValue is the default of an identity column. Unlike nextval, it needs no privilege on the sequence.
+// identityValue returns the default of an identity column. Unlike nextval, it needs no privilege on the sequence.
 func identityValue(c *catalog.Column) plan.Scalar {
 	sequence := &plan.Constant{Value: types.Int(int64(c.OwnedSequence)), T: types.Regclass}
 	next := func(ctx *types.Context, arguments []types.Datum) (types.Datum, error) {
@@ -382,8 +385,8 @@ func identityValue(c *catalog.Column) plan.Scalar {
 	return plan.InternalCall("nextval", 'v', types.Int8, []plan.Scalar{sequence}, next)
 }
 
-// finish completes the rows, adds checks and ON CONFLICT, and RETURNING above.
-func (x *insertion) finish() (*query, error) {
+// finish completes the rows, and builds the Insert with its checks, ON CONFLICT and RETURNING.
+func (x *insertBinder) finish() (*query, error) {
 	b := x.b
 	if err := x.completeRow(); err != nil {
 		return nil, err
@@ -428,8 +431,8 @@ func (x *insertion) finish() (*query, error) {
 	return q, x.secure(node)
 }
 
-// relationOver shows a row of the table as the relation that the statement names.
-func (x *insertion) relationOver(s *space, name string, row []plan.TableColumn) *relation {
+// relationOver presents a row of the table as the table or view that the statement names.
+func (x *insertBinder) relationOver(s *scope, name string, row []plan.TableColumn) *relation {
 	r := x.b.rowRelation(s, x.table, name, row)
 	if x.view != nil {
 		return x.view.relationOver(x.b, name, row)
@@ -438,9 +441,8 @@ func (x *insertion) relationOver(s *space, name string, row []plan.TableColumn) 
 	return r
 }
 
-// completeRow adds defaults of the columns that were not given, and computes
-// the generated ones.
-func (x *insertion) completeRow() error {
+// completeRow adds the defaults of the omitted columns, and computes the generated columns.
+func (x *insertBinder) completeRow() error {
 	b := x.b
 	given := map[catalog.ColumnID]plan.ColumnID{}
 	for i, c := range x.columns {
@@ -453,7 +455,7 @@ func (x *insertion) completeRow() error {
 	p := b.NewProjector(x.node)
 	for _, c := range stored {
 		id, ok := given[c.ID]
-		if ok && x.draws(c) {
+		if ok && x.usesAutoIncrement(c) {
 			v, err := b.autoIncrement(c, b.Variable(id))
 			if err != nil {
 				return err
@@ -467,8 +469,7 @@ func (x *insertion) completeRow() error {
 			}
 			id = b.NewColumn(c.Name, c.Type)
 			if _, constant := v.(*plan.Constant); values != nil && (constant || len(values.Rows) == 1) {
-				// Rows of VALUES take their defaults along, except for what is better
-				// computed for many rows at once.
+				// Append the default to the rows of VALUES, unless it is better computed for a batch of rows at once.
 				for i := range values.Rows {
 					values.Rows[i] = append(slices.Clone(values.Rows[i]), v)
 				}
@@ -487,9 +488,9 @@ func (x *insertion) completeRow() error {
 	return x.b.generate(x.table, x.row, &x.node, nil)
 }
 
-// inColumnOrder sorts a single row of VALUES by the table's columns, which is the order in which PostgreSQL evaluates
-// it. For example, currval sees the value that the default of an earlier column has generated.
-func (x *insertion) inColumnOrder(values *plan.Values) {
+// inColumnOrder sorts a single row of VALUES into the order of the table's columns, in which PostgreSQL evaluates it.
+// For example, currval sees the value that the default of an earlier column has generated.
+func (x *insertBinder) inColumnOrder(values *plan.Values) {
 	var columns []plan.ColumnID
 	var row []plan.Scalar
 	for _, c := range x.row {
@@ -502,8 +503,8 @@ func (x *insertion) inColumnOrder(values *plan.Values) {
 	}
 }
 
-// generate computes generated columns of a row above node; changed, if set,
-// limits it to those that depend on changed columns.
+// generate adds a projection above node that computes the generated columns, and updates row. If changed is not nil, it
+// computes only those for whose expression changed returns true.
 func (b *binder) generate(
 	t *catalog.Table, row []plan.TableColumn, node *plan.Node, changed func(plan.Scalar) bool,
 ) error {
@@ -531,7 +532,7 @@ func (b *binder) generate(
 	return nil
 }
 
-// checks binds the check constraints that new rows must meet.
+// checks binds the check constraints that new rows must satisfy.
 func (b *binder) checks(t *catalog.Table, row []plan.TableColumn) ([]plan.Check, error) {
 	var out []plan.Check
 	for i := range t.Checks {
@@ -548,35 +549,35 @@ func (b *binder) checks(t *catalog.Table, row []plan.TableColumn) ([]plan.Check,
 		}
 		out = append(out, plan.Check{Name: k.Name, Expr: v})
 	}
-	// The first that fails is the error: PostgreSQL checks them by name.
+	// PostgreSQL evaluates the checks in name order, which determines the one that an error reports.
 	slices.SortStableFunc(out, func(a, b plan.Check) int { return strings.Compare(a.Name, b.Name) })
-	return append(b.declaredChecks(t, row), out...), nil
+	return append(b.declaredTypeChecks(t, row), out...), nil
 }
 
-// rowRelation shows a row as a relation.
-func (b *binder) rowRelation(s *space, t *catalog.Table, name string, row []plan.TableColumn) *relation {
+// rowRelation presents a row of a table as a relation.
+func (b *binder) rowRelation(s *scope, t *catalog.Table, name string, row []plan.TableColumn) *relation {
 	r := &relation{name: name, table: t, nameVisible: true, columnsVisible: true}
 	for _, c := range row {
 		column := t.Column(c.Column)
 		if column == nil || column.State != catalog.Public {
 			continue
 		}
-		*b.label(c.ID) = columnLabel{space: s, relation: name, column: column.Name}
+		*b.label(c.ID) = columnLabel{scope: s, relation: name, column: column.Name}
 		b.Metadata[c.ID-1].SetSource(t, c.Column)
 		r.columns = append(r.columns, relationColumn{name: column.Name, value: b.Variable(c.ID), hidden: column.Hidden})
 	}
-	r.arrange()
+	r.sortColumns()
 	return r
 }
 
-// returning adds RETURNING above a node that changes rows.
-func (b *binder) returning(s *space, node plan.Node, targets []parser.Target) (*query, error) {
+// returning adds RETURNING above a node that modifies rows.
+func (b *binder) returning(s *scope, node plan.Node, targets []parser.Target) (*query, error) {
 	out := &query{node: node}
 	b.volatile.input, b.volatile.beforeWrite = node.Inputs()[0], len(b.volatile.reads)
 	if len(targets) == 0 {
 		return out, nil
 	}
-	s.place = placeReturning
+	s.clause = clauseReturning
 	p := b.NewProjector(node)
 	for i := range targets {
 		columns, err := b.targetColumns(s, &targets[i])

@@ -10,21 +10,21 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// INSERT INTO t (a[1], a[2], b.x): the values of one column's parts are brought
-// together in the place of the first, over NULL.
+// This file handles array elements and fields as INSERT targets, as in INSERT INTO t (a[1], a[2], b.x). The parts of
+// one column are assigned in turn to a value that starts as NULL, and that value takes the position of the first part.
 
-// isPart reports whether target column i stands for a part of a column.
-func (x *insertion) isPart(i int) bool {
+// isPart reports whether target i is an element or field of a column.
+func (x *insertBinder) isPart(i int) bool {
 	return i < len(x.e.Columns) && len(x.e.Columns[i].Steps) > 0
 }
 
-// firstPart is the first target column with the same column as i.
-func (x *insertion) firstPart(i int) int {
+// firstPart returns the first target that has the same column as target i.
+func (x *insertBinder) firstPart(i int) int {
 	return slices.IndexFunc(x.columns, func(c *catalog.Column) bool { return c == x.columns[i] })
 }
 
-// partValue binds the value of a part in VALUES.
-func (x *insertion) partValue(row []plan.Scalar, i int, e parser.Expression) error {
+// partValue binds the value of an element or field in VALUES.
+func (x *insertBinder) partValue(row []plan.Scalar, i int, e parser.Expression) error {
 	b := x.b
 	if _, ok := e.(*parser.Default); ok {
 		what := "an array element"
@@ -43,7 +43,7 @@ func (x *insertion) partValue(row []plan.Scalar, i int, e parser.Expression) err
 	return x.setPart(row, i, v, leftmost(e))
 }
 
-func (x *insertion) setPart(row []plan.Scalar, i int, v plan.Scalar, at parser.Position) error {
+func (x *insertBinder) setPart(row []plan.Scalar, i int, v plan.Scalar, at parser.Position) error {
 	c, first := x.columns[i], x.firstPart(i)
 	old := row[first]
 	if old == nil {
@@ -57,8 +57,8 @@ func (x *insertion) setPart(row []plan.Scalar, i int, v plan.Scalar, at parser.P
 	return err
 }
 
-// joinParts drops the places of parts that are in their column's first one.
-func (x *insertion) joinParts(rows [][]plan.Scalar) {
+// joinParts removes the targets whose values have been merged into the first part of their column.
+func (x *insertBinder) joinParts(rows [][]plan.Scalar) {
 	for i := len(x.columns) - 1; i > 0; i-- {
 		if !x.isPart(i) || x.firstPart(i) == i {
 			continue

@@ -10,37 +10,37 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// A joined UPDATE or DELETE names its targets among the relations of a FROM clause. It is one
-// statement for each of them, all over the same snapshot.
+// This file implements MySQL's multi-table UPDATE and DELETE, which name their targets among the relations of a FROM
+// clause. Each target gets its own Update or Delete node, and all of them read the same snapshot.
 
-// joinedRows is the rows of such a statement, for one of its targets.
+// joinedRows holds the scope and the input rows for one target of a multi-table statement.
 type joinedRows struct {
-	s    *space
+	s    *scope
 	node plan.Node
 }
 
 func (b *binder) joinedRows(
-	outer *space, from []parser.TableExpression, where parser.Expression, tail *parser.Tail,
+	outer *scope, from []parser.TableExpression, where parser.Expression, tail *parser.Tail,
 ) (j joinedRows, err error) {
-	j.s = &space{common: outer.common, top: true, writable: true}
+	j.s = &scope{ctes: outer.ctes, top: true, writable: true}
 	if j.node, err = b.from(j.s, from); err != nil {
 		return j, err
 	}
 	if j.node, err = b.where(j.s, j.node, where); err != nil {
 		return j, err
 	}
-	j.node, err = b.firstRows(j.s, j.node, tail)
+	j.node, err = b.orderAndLimit(j.s, j.node, tail)
 	return j, err
 }
 
-// firstRows adds ORDER BY and LIMIT to the rows that are to be changed.
-func (b *binder) firstRows(s *space, node plan.Node, tail *parser.Tail) (plan.Node, error) {
+// orderAndLimit applies the ORDER BY and LIMIT of an UPDATE or DELETE, if it has them.
+func (b *binder) orderAndLimit(s *scope, node plan.Node, tail *parser.Tail) (plan.Node, error) {
 	var order []sortKey
-	s.place = place{name: "ORDER BY"}
+	s.clause = clause{name: "ORDER BY"}
 	for _, o := range tail.OrderBy {
 		v, err := b.orderValue(s, o)
 		if err == nil {
-			v, err = b.insensitive(v)
+			v, err = b.caseInsensitive(v)
 		}
 		if err != nil {
 			return nil, err
@@ -58,7 +58,8 @@ func (b *binder) firstRows(s *space, node plan.Node, tail *parser.Tail) (plan.No
 	return b.limit(s, tail, node, nil)
 }
 
-// changeJoined binds the change of each target. first are the rows for the first of them.
+// changeJoined calls change to bind the modification of each target. first has the rows for the first target, and again
+// binds them again for each of the others.
 func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error), targets []parser.TableName,
 	need catalog.Privileges,
 	change func(j joinedRows, r *relation) (plan.Node, error)) (*query, error) {
@@ -94,7 +95,7 @@ func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error)
 		if changed = append(changed, r.table.ID); r.nullable {
 			j.node = &plan.Filter{
 				Input:      j.node,
-				Conditions: []plan.Scalar{&plan.IsNull{Argument: b.Variable(r.witness()), Negated: true}},
+				Conditions: []plan.Scalar{&plan.IsNull{Argument: b.Variable(r.presence()), Negated: true}},
 			}
 		}
 		node, err := change(j, r)
@@ -106,7 +107,7 @@ func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error)
 	return &query{node: all}, nil
 }
 
-func (b *binder) updateJoined(s *space, e *parser.Update) (*query, error) {
+func (b *binder) updateJoined(s *scope, e *parser.Update) (*query, error) {
 	rows := func() (joinedRows, error) { return b.joinedRows(s, e.From, e.Where, &e.Tail) }
 	first, err := rows()
 	if err != nil {
@@ -125,8 +126,8 @@ func (b *binder) updateJoined(s *space, e *parser.Update) (*query, error) {
 		assigned[name] = append(assigned[name], a)
 	}
 	return b.changeJoined(first, rows, targets, catalog.MayUpdate, func(j joinedRows, r *relation) (plan.Node, error) {
-		j.s.place = placeUpdate
-		set, err := b.assignInOrder(j.s, r.table, r.scan.Columns, assigned[r.name], storage{lenient: true})
+		j.s.clause = clauseUpdate
+		set, err := b.assignInOrder(j.s, r.table, r.scan.Columns, assigned[r.name], storeMode{mysql: true})
 		if err != nil {
 			return nil, err
 		}
@@ -139,8 +140,8 @@ func (b *binder) updateJoined(s *space, e *parser.Update) (*query, error) {
 	})
 }
 
-// ownerOf returns the name of the relation that an assigned column is of.
-func (b *binder) ownerOf(s *space, c parser.InsertColumn) (owner string, _ error) {
+// ownerOf returns the name of the relation to which an assigned column belongs.
+func (b *binder) ownerOf(s *scope, c parser.InsertColumn) (owner string, _ error) {
 	if c.Table != "" {
 		return c.Table, nil
 	}
@@ -157,7 +158,7 @@ func (b *binder) ownerOf(s *space, c parser.InsertColumn) (owner string, _ error
 	return owner, nil
 }
 
-func (b *binder) deleteJoined(s *space, e *parser.Delete) (*query, error) {
+func (b *binder) deleteJoined(s *scope, e *parser.Delete) (*query, error) {
 	rows := func() (joinedRows, error) { return b.joinedRows(s, e.Using, e.Where, &e.Tail) }
 	first, err := rows()
 	if err != nil {
@@ -165,9 +166,9 @@ func (b *binder) deleteJoined(s *space, e *parser.Delete) (*query, error) {
 	}
 	return b.changeJoined(first, rows, e.Targets, catalog.MayDelete,
 		func(j joinedRows, r *relation) (plan.Node, error) {
-			computed, err := tableComputed(b.c, r.table)
+			indexExpressions, err := tableComputed(b.c, r.table)
 			return &plan.Delete{
-				Input: j.node, Table: r.table, Old: r.scan.Columns, IndexExpressions: computed,
+				Input: j.node, Table: r.table, Old: r.scan.Columns, IndexExpressions: indexExpressions,
 				Dedupe: len(j.s.mentioned) > 1,
 			}, err
 		})

@@ -12,9 +12,10 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// Lenient nodes (see sql/parser) are bound to the same operators as others, over operands that have
-// been converted to types which these take. So indexes, kernels and rules serve both, and what is
-// deparsed of them means the same in PostgreSQL's dialect:
+// This file implements MySQL's coercion rules for syntax nodes that the MySQL parser has marked (MySQL mode). Such a
+// node is bound to the same operators as any other, after its operands have been converted to types that those
+// operators accept. Indexes, vectorized kernels and rewrites therefore serve both dialects, and the deparsed expression
+// means the same in PostgreSQL's dialect:
 //
 //	name = 5        →  mysql_as_double(name) = 5
 //	id = '5'        →  id = 5
@@ -27,7 +28,7 @@ const (
 
 func classOf(x plan.Scalar) mysqltypes.Class { return mysqltypes.ClassOf(x.Type()) }
 
-// isTypeless reports whether x is NULL or a parameter, which take the type of what they meet. Other
+// isTypeless reports whether x is an untyped NULL or parameter, which takes the type of the other operand. All other
 // untyped values are strings.
 func isTypeless(x plan.Scalar) bool {
 	switch e := x.(type) {
@@ -39,7 +40,7 @@ func isTypeless(x plan.Scalar) bool {
 	return false
 }
 
-// asTypedSince returns a parameter with the type that another use has given it since it was bound.
+// asTypedSince returns a parameter with the type that another use has given it since x was bound.
 func (b *binder) asTypedSince(x plan.Scalar) plan.Scalar {
 	if p, ok := x.(*plan.Parameter); ok && isTypeless(x) && b.parameters[p.Index-1] != nil {
 		return &plan.Parameter{Index: p.Index, T: b.parameters[p.Index-1]}
@@ -47,10 +48,10 @@ func (b *binder) asTypedSince(x plan.Scalar) plan.Scalar {
 	return x
 }
 
-// callFolded is a call of a built-in function, worked out if that can be.
+// callFolded returns a call of a built-in function, constant-folded if possible.
 func (b *binder) callFolded(name string, arguments ...plan.Scalar) (_ plan.Scalar, err error) {
 	for i := range arguments {
-		if arguments[i], err = b.typedIfOpen(arguments[i]); err != nil {
+		if arguments[i], err = b.typeAutoParameter(arguments[i]); err != nil {
 			return nil, err
 		}
 	}
@@ -61,15 +62,16 @@ func (b *binder) callFolded(name string, arguments ...plan.Scalar) (_ plan.Scala
 	return b.fold(call), nil
 }
 
-// typedIfOpen makes text of an open literal without a type.
-func (b *binder) typedIfOpen(x plan.Scalar) (plan.Scalar, error) {
+// typeAutoParameter gives an untyped auto-parameterized literal the type text.
+func (b *binder) typeAutoParameter(x plan.Scalar) (plan.Scalar, error) {
 	if p, ok := x.(*plan.Parameter); ok && p.Literal != nil {
 		return b.textIfUnknown(x, parser.NoPosition)
 	}
 	return x, nil
 }
 
-// convert makes x a value of a class. Within that its type stays, if operators take it.
+// convert converts x to a type class. If x is already in that class, it keeps its type, provided that the operators
+// accept it.
 func (b *binder) convert(x plan.Scalar, to mysqltypes.Class) (_ plan.Scalar, err error) {
 	if x = b.asTypedSince(x); to.IsNumber() {
 		if x, err = b.memberNumber(x); err != nil {
@@ -93,7 +95,7 @@ func (b *binder) convert(x plan.Scalar, to mysqltypes.Class) (_ plan.Scalar, err
 	return b.callFolded(to.Converter(), x)
 }
 
-// memberNumber is what a column of an ENUM or a SET is as a number; anything else stays.
+// memberNumber returns the numeric value of an ENUM or SET column. It returns any other expression unchanged.
 func (b *binder) memberNumber(x plan.Scalar) (plan.Scalar, error) {
 	c := b.tableColumnOf(x)
 	if c == nil || c.Declared == nil || len(c.Declared.Type.Members) == 0 {
@@ -106,8 +108,9 @@ func (b *binder) memberNumber(x plan.Scalar) (plan.Scalar, error) {
 	return b.callNamed(mysqltypes.Prefix+"member_number", arguments...)
 }
 
-// orderValue binds what an item of ORDER BY sorts by.
-func (b *binder) orderValue(s *space, o parser.OrderItem) (plan.Scalar, error) {
+// orderValue binds the expression of an ORDER BY item. In MySQL mode, ENUM and SET columns sort by their numeric
+// values.
+func (b *binder) orderValue(s *scope, o parser.OrderItem) (plan.Scalar, error) {
 	v, err := b.scalar(s, o.Expression)
 	if err != nil || !o.Lenient {
 		return v, err
@@ -115,15 +118,16 @@ func (b *binder) orderValue(s *space, o parser.OrderItem) (plan.Scalar, error) {
 	return b.memberNumber(v)
 }
 
-// isWritten reports whether x is untyped, or a parameter that is a string.
-func isWritten(x plan.Scalar) bool {
+// isStringLiteral reports whether x is untyped, or is a text parameter without a collation.
+func isStringLiteral(x plan.Scalar) bool {
 	_, isParameter := x.(*plan.Parameter)
 	return isUnknown(x) || isParameter && plan.IsText(x.Type()) && x.Type().Collation == nil
 }
 
-// insensitive gives a written string the type of those that come from no column.
-func (b *binder) insensitive(x plan.Scalar) (_ plan.Scalar, err error) {
-	if !isWritten(x) {
+// caseInsensitive gives a string literal the case-insensitive collation that MySQL uses for strings which do not come
+// from a column.
+func (b *binder) caseInsensitive(x plan.Scalar) (_ plan.Scalar, err error) {
+	if !isStringLiteral(x) {
 		return x, nil
 	}
 	if x, err = b.textIfUnknown(x, parser.NoPosition); err != nil {
@@ -133,12 +137,12 @@ func (b *binder) insensitive(x plan.Scalar) (_ plan.Scalar, err error) {
 	return b.fold(&plan.Cast{Input: x, Cast: cast, Collate: true}), nil
 }
 
-// nonZero is x as a condition.
+// nonZero converts x to a condition, which is true if x is not zero.
 func (b *binder) nonZero(x plan.Scalar, at parser.Position) (_ plan.Scalar, err error) {
 	if x.Type().OID == types.BooleanOID || isTypeless(x) {
 		return b.asBoolean(x, "a condition", at)
 	}
-	if x, err = b.convert(precise(x), mysqltypes.NumberClass(x.Type())); err != nil {
+	if x, err = b.convert(unrounded(x), mysqltypes.NumberClass(x.Type())); err != nil {
 		return nil, err
 	}
 	call, err := b.operator("<>", x, integer(0), at)
@@ -148,9 +152,10 @@ func (b *binder) nonZero(x plan.Scalar, at parser.Position) (_ plan.Scalar, err 
 	return b.fold(call), nil
 }
 
-// meet converts what is going to be compared, if that is lenient; rows field by field.
-func (b *binder) meet(lenient bool, left, right plan.Scalar) (l, r plan.Scalar, err error) {
-	if !lenient {
+// coerceComparison converts the operands of a comparison according to MySQL's rules if mysql is set. It converts rows
+// field by field.
+func (b *binder) coerceComparison(mysql bool, left, right plan.Scalar) (l, r plan.Scalar, err error) {
+	if !mysql {
 		return left, right, nil
 	}
 	left, right = b.asTypedSince(left), b.asTypedSince(right)
@@ -161,26 +166,26 @@ func (b *binder) meet(lenient bool, left, right plan.Scalar) (l, r plan.Scalar, 
 		return nil, nil, mysqltypes.Error(1241, pgerror.Syntax, "a row is compared with a single value")
 	case leftIsRow:
 		x, y := *leftRow, *rightRow
-		x.Fields, y.Fields, err = b.meetAll(x.Fields, y.Fields)
+		x.Fields, y.Fields, err = b.coerceComparisons(x.Fields, y.Fields)
 		return &x, &y, err
 	case isTypeless(left) || isUnknown(left) && !isUnknown(right):
-		r, l, err = b.meetValue(right, left)
+		r, l, err = b.coerceComparedValues(right, left)
 		return l, r, err
 	}
-	return b.meetValue(left, right)
+	return b.coerceComparedValues(left, right)
 }
 
-func (b *binder) meetAll(left, right []plan.Scalar) (l, r []plan.Scalar, err error) {
+func (b *binder) coerceComparisons(left, right []plan.Scalar) (l, r []plan.Scalar, err error) {
 	l, r = slices.Clone(left), slices.Clone(right)
 	for i := 0; i < min(len(l), len(r)) && err == nil; i++ {
-		l[i], r[i], err = b.meet(true, l[i], r[i])
+		l[i], r[i], err = b.coerceComparison(true, l[i], r[i])
 	}
 	return l, r, err
 }
 
-// meetValue is meet where x is untyped only if value is.
-func (b *binder) meetValue(x, value plan.Scalar) (_, _ plan.Scalar, err error) {
-	if x, err = b.insensitive(x); err != nil {
+// coerceComparedValues is coerceComparison for two non-row operands, of which x is untyped only if value is too.
+func (b *binder) coerceComparedValues(x, value plan.Scalar) (_, _ plan.Scalar, err error) {
+	if x, err = b.caseInsensitive(x); err != nil {
 		return nil, nil, err
 	}
 	own, other := classOf(x), classOf(value)
@@ -190,29 +195,29 @@ func (b *binder) meetValue(x, value plan.Scalar) (_, _ plan.Scalar, err error) {
 	case x.Type().OID == types.BooleanOID && value.Type().OID == types.BooleanOID:
 		return x, value, nil
 	case own == mysqltypes.String && other == own:
-		return b.meetStrings(x, value)
+		return b.reconcileCollations(x, value)
 	case isUnknown(value):
-		if exact := b.exactly(value, x.Type()); exact != nil {
-			return precise(x), exact, nil
+		if exact := b.parseExactly(value, x.Type()); exact != nil {
+			return unrounded(x), exact, nil
 		}
 	}
 	as := mysqltypes.ComparedAs(own, other)
-	if x, err = b.convert(precise(x), as); err != nil {
+	if x, err = b.convert(unrounded(x), as); err != nil {
 		return nil, nil, err
 	}
-	if value, err = b.convert(precise(value), as); err != nil {
+	if value, err = b.convert(unrounded(value), as); err != nil {
 		return nil, nil, err
 	}
 	return x, value, nil
 }
 
-// meetStrings lets the collation of a column go before that of what is made of literals.
-func (b *binder) meetStrings(x, y plan.Scalar) (_, _ plan.Scalar, err error) {
+// reconcileCollations gives the collation of a column precedence over that of a constant expression.
+func (b *binder) reconcileCollations(x, y plan.Scalar) (_, _ plan.Scalar, err error) {
 	yields := func(s plan.Scalar) bool {
 		return !isUnknown(s) && !s.Type().ExplicitCollation && plan.IsConstant(s) && !plan.HasSubquery(s)
 	}
 	switch {
-	case b.keep || isUnknown(y) || yields(x) == yields(y):
+	case b.asWritten || isUnknown(y) || yields(x) == yields(y):
 	case yields(x):
 		x, err = b.mustCoerce(x, types.Text.CollatedAs(y.Type()), types.ImplicitCast, parser.NoPosition)
 	default:
@@ -221,13 +226,14 @@ func (b *binder) meetStrings(x, y plan.Scalar) (_, _ plan.Scalar, err error) {
 	return x, y, err
 }
 
-// exactly returns a string literal as a value that can be compared with those of a type, nil if it is none.
-func (b *binder) exactly(literal plan.Scalar, with *types.T) plan.Scalar {
+// parseExactly converts a string literal without loss to a value that can be compared with the type with. It returns
+// nil if that is not possible.
+func (b *binder) parseExactly(literal plan.Scalar, with *types.T) plan.Scalar {
 	read := mysqltypes.Exactly(with)
 	k, _ := literal.(*plan.Constant)
-	open, isOpen := literal.(*plan.Parameter)
-	if isOpen {
-		k = open.Literal
+	parameter, isParameter := literal.(*plan.Parameter)
+	if isParameter {
+		k = parameter.Literal
 	}
 	if read == nil || k == nil {
 		return nil
@@ -235,26 +241,27 @@ func (b *binder) exactly(literal plan.Scalar, with *types.T) plan.Scalar {
 	d, err := read.Eval(b.types, k.Value)
 	switch {
 	case err != nil:
-		b.dependsOnLiterals = b.dependsOnLiterals || isOpen
+		b.dependsOnLiterals = b.dependsOnLiterals || isParameter
 		return nil
-	case isOpen:
-		b.parameters, b.open = append(b.parameters, read.To), append(b.open, plan.AutoParameter{
-			Number: b.open[open.Index-1].Number, Read: read,
+	case isParameter:
+		b.parameters, b.autoParameters = append(b.parameters, read.To), append(b.autoParameters, plan.AutoParameter{
+			Number: b.autoParameters[parameter.Index-1].Number, Read: read,
 		})
 		return &plan.Parameter{Index: len(b.parameters), T: read.To}
 	}
 	return &plan.Constant{Value: d, T: read.To}
 }
 
-// precise returns a number with the digits that are computed with, which may be more than are shown.
-func precise(x plan.Scalar) plan.Scalar {
+// unrounded removes the rounding for display from a decimal result, because MySQL computes with more digits than it
+// shows.
+func unrounded(x plan.Scalar) plan.Scalar {
 	if c, ok := x.(*plan.Call); ok && c.Function.Name == rescale {
 		return c.Arguments[0]
 	}
 	return x
 }
 
-// shownScale returns how many digits a number shows behind its point; false: that is not fixed.
+// shownScale returns the number of fractional digits that a number is displayed with, and false if that is not fixed.
 func shownScale(x plan.Scalar) (int, bool) {
 	switch e := x.(type) {
 	case *plan.Constant:
@@ -272,7 +279,7 @@ func shownScale(x plan.Scalar) (int, bool) {
 	return mysqltypes.ScaleOf(x.Type())
 }
 
-// widestScale is the largest shownScale.
+// widestScale returns the largest shownScale in list.
 func widestScale(list ...plan.Scalar) (widest int, known bool) {
 	for _, x := range list {
 		scale, ok := shownScale(x)
@@ -284,7 +291,7 @@ func widestScale(list ...plan.Scalar) (widest int, known bool) {
 	return widest, true
 }
 
-// withScale returns a call whose type says the scale that its values have.
+// withScale returns a decimal call with the given scale recorded in its result type.
 func withScale(x plan.Scalar, scale int) plan.Scalar {
 	c, ok := x.(*plan.Call)
 	if !ok || c.Type().Family != types.DecimalFamily {
@@ -295,7 +302,8 @@ func withScale(x plan.Scalar, scale int) plan.Scalar {
 	return &typed
 }
 
-// rescaled is a decimal as it is shown. The call is not folded, so that precise can undo it.
+// rescaled rounds a decimal to the scale with which it is displayed. The call is not folded, so that unrounded can
+// remove it.
 func (b *binder) rescaled(x plan.Scalar, scale int) (plan.Scalar, error) {
 	if x.Type().Family != types.DecimalFamily {
 		return x, nil
@@ -308,7 +316,7 @@ func (b *binder) rescaled(x plan.Scalar, scale int) (plan.Scalar, error) {
 	return withScale(call, scale), err
 }
 
-// arithmetic binds a lenient + - * or /; left is nil for a sign.
+// arithmetic binds +, -, * or / in MySQL mode. left is nil for a unary operator.
 func (b *binder) arithmetic(operator string, left, right plan.Scalar, at parser.Position) (_ plan.Scalar, err error) {
 	operands := []plan.Scalar{right}
 	if left != nil {
@@ -349,7 +357,7 @@ func (b *binder) arithmetic(operator string, left, right plan.Scalar, at parser.
 	return b.rescaled(b.fold(result), scale)
 }
 
-// isUnsigned reports whether x is an integer of a type that has no negative ones.
+// isUnsigned reports whether x has an unsigned integer type.
 func (b *binder) isUnsigned(x plan.Scalar) bool {
 	if c := b.tableColumnOf(x); c != nil {
 		return c.Declared != nil && c.Declared.Type.Unsigned && strings.HasSuffix(c.Declared.Type.Name, "int")
@@ -367,13 +375,13 @@ func (b *binder) isUnsigned(x plan.Scalar) bool {
 	return x.Type().Equal(mysqltypes.Unsigned)
 }
 
-// mayLeaveUnsigned reports whether arithmetic is unsigned and may have a negative result, which is an error.
+// mayLeaveUnsigned reports whether an operation is unsigned and may have a negative result, which is an error.
 func (b *binder) mayLeaveUnsigned(operator string, operands ...plan.Scalar) bool {
 	unsigned, negative := false, operator == "-"
 	for _, x := range operands {
 		k, _ := x.(*plan.Constant)
 		if p, ok := x.(*plan.Parameter); ok {
-			k = p.Literal // whose sign belongs to the text's shape
+			k = p.Literal // The sign of a literal is part of the query fingerprint, so the plan may depend on it.
 		}
 		switch {
 		case b.isUnsigned(x):
@@ -387,7 +395,8 @@ func (b *binder) mayLeaveUnsigned(operator string, operands ...plan.Scalar) bool
 	return unsigned && negative && operator != "/"
 }
 
-// convertOperands brings those of arithmetic to its class; exact: all show the digits that they have.
+// convertOperands converts the operands of an arithmetic operator to a common class, in place. exact is true if none of
+// them has more digits than it displays.
 func (b *binder) convertOperands(
 	operator string, operands []plan.Scalar,
 ) (class mysqltypes.Class, exact bool, err error) {
@@ -395,7 +404,7 @@ func (b *binder) convertOperands(
 		if _, parameter := x.(*plan.Parameter); !isTypeless(x) {
 			class = max(class, mysqltypes.NumberClass(x.Type()))
 		} else if parameter && operator == "*" {
-			class = max(class, mysqltypes.Decimal) // factors seldom are whole
+			class = max(class, mysqltypes.Decimal) // A parameter that is a factor is seldom an integer.
 		}
 	}
 	if operator == "/" {
@@ -403,12 +412,12 @@ func (b *binder) convertOperands(
 	}
 	exact = true
 	for i, x := range operands {
-		exact = exact && precise(x) == x
-		if operands[i], err = b.convert(precise(x), class); err != nil {
+		exact = exact && unrounded(x) == x
+		if operands[i], err = b.convert(unrounded(x), class); err != nil {
 			return class, exact, err
 		}
 	}
-	// One of 64 bits makes the result so.
+	// One 64-bit operand makes the result 64 bits wide.
 	if last := len(operands) - 1; class == mysqltypes.Integer && operands[0].Type().OID != types.Int8OID ||
 		operands[last].Type().OID == types.Float4OID {
 		operands[last], err = b.mustCoerce(operands[last], class.Type(), types.ExplicitCast, parser.NoPosition)
@@ -416,22 +425,22 @@ func (b *binder) convertOperands(
 	return class, exact, err
 }
 
-// alternatives are values of which one is chosen, converted to a common type.
+// alternatives are the branches of CASE, COALESCE or a similar construct, converted to a common type.
 type alternatives struct {
 	list []plan.Scalar
 	t    *types.T
-	// scale is the one that the chosen value shows, if scaled.
+	// If scaled is set, scale is the number of fractional digits that the result is displayed with.
 	scale  int
 	scaled bool
 }
 
-// alternatives is unify that may be lenient.
+// alternatives converts branches to a common type, by MySQL's rules if mysql is set and otherwise as unify does.
 func (b *binder) alternatives(
-	lenient bool, what string, list []plan.Scalar, at []parser.Position,
+	mysql bool, what string, list []plan.Scalar, at []parser.Position,
 ) (a alternatives, err error) {
 	var classes []mysqltypes.Class
 	for _, x := range list {
-		if lenient && !isTypeless(x) {
+		if mysql && !isTypeless(x) {
 			classes = append(classes, classOf(x))
 		}
 	}
@@ -450,7 +459,7 @@ func (b *binder) alternatives(
 
 func (b *binder) convertAll(list []plan.Scalar, class mysqltypes.Class) (_ []plan.Scalar, err error) {
 	list = slices.Clone(list)
-	typed := slices.IndexFunc(list, func(x plan.Scalar) bool { return !isWritten(x) })
+	typed := slices.IndexFunc(list, func(x plan.Scalar) bool { return !isStringLiteral(x) })
 	alike := typed >= 0 && classOf(list[typed]) == class &&
 		!slices.ContainsFunc(list, func(x plan.Scalar) bool {
 			return !isTypeless(x) && x.Type().OID != list[typed].Type().OID
@@ -458,13 +467,13 @@ func (b *binder) convertAll(list []plan.Scalar, class mysqltypes.Class) (_ []pla
 	for i, x := range list {
 		switch {
 		case typed < 0 && !isTypeless(x):
-			list[i], err = b.insensitive(x)
+			list[i], err = b.caseInsensitive(x)
 		case alike || isTypeless(x):
-			list[i] = precise(x)
+			list[i] = unrounded(x)
 		case class == mysqltypes.Other:
 			list[i], err = b.convert(x, mysqltypes.String)
 		case class.IsNumber():
-			list[i], err = b.convert(precise(x), class)
+			list[i], err = b.convert(unrounded(x), class)
 		default:
 			list[i], err = b.convert(x, class)
 		}
@@ -475,16 +484,16 @@ func (b *binder) convertAll(list []plan.Scalar, class mysqltypes.Class) (_ []pla
 	return list, nil
 }
 
-// chosen returns what is one of the alternatives, as it is shown.
-func (b *binder) chosen(a alternatives, x plan.Scalar) (plan.Scalar, error) {
+// withCommonScale rounds x, the result of choosing among a, to the scale with which it is displayed.
+func (b *binder) withCommonScale(a alternatives, x plan.Scalar) (plan.Scalar, error) {
 	if !a.scaled {
 		return x, nil
 	}
 	return b.rescaled(x, a.scale)
 }
 
-// lenientExtremum is GREATEST and LEAST that are NULL if any argument is.
-func (b *binder) lenientExtremum(e *plan.Extremum) plan.Scalar {
+// nullPropagatingExtremum makes GREATEST or LEAST return NULL if any argument is NULL, as in MySQL.
+func (b *binder) nullPropagatingExtremum(e *plan.Extremum) plan.Scalar {
 	nulls := make([]plan.Scalar, len(e.Arguments))
 	for i, a := range e.Arguments {
 		nulls[i] = b.fold(&plan.IsNull{Argument: a})
@@ -497,8 +506,8 @@ func (b *binder) lenientExtremum(e *plan.Extremum) plan.Scalar {
 	})
 }
 
-// lenientArguments converts those of a lenient call.
-func (b *binder) lenientArguments(name string, values []plan.Scalar) (err error) {
+// convertArguments converts the arguments of a function call in MySQL mode, in place.
+func (b *binder) convertArguments(name string, values []plan.Scalar) (err error) {
 	overloads := types.Functions(name)
 	for i, x := range values {
 		var wanted *types.T
@@ -510,16 +519,16 @@ func (b *binder) lenientArguments(name string, values []plan.Scalar) (err error)
 		case wanted != nil && isTypeless(x) && parameter:
 			x, err = b.mustCoerce(x, wanted, types.ImplicitCast, parser.NoPosition)
 		case wanted != nil && mysqltypes.ClassOf(wanted).IsNumber():
-			x, err = b.memberNumber(precise(x))
+			x, err = b.memberNumber(unrounded(x))
 		case name == "sum":
-			x, err = b.convert(precise(x), mysqltypes.NumberClass(x.Type()))
+			x, err = b.convert(unrounded(x), mysqltypes.NumberClass(x.Type()))
 			if err == nil && x.Type().OID == types.Float4OID {
 				x, err = b.mustCoerce(x, types.Float8, types.ExplicitCast, parser.NoPosition)
 			}
 		case strings.HasPrefix(name, "stddev_") || strings.HasPrefix(name, "var_"):
-			x, err = b.convert(precise(x), mysqltypes.Double)
+			x, err = b.convert(unrounded(x), mysqltypes.Double)
 		case name == "min" || name == "max":
-			if x, err = b.insensitive(x); err == nil {
+			if x, err = b.caseInsensitive(x); err == nil {
 				x, err = b.convert(x, classOf(x))
 			}
 		case (name == "lag" || name == "lead" || name == "nth_value" || name == "ntile") &&
@@ -529,17 +538,17 @@ func (b *binder) lenientArguments(name string, values []plan.Scalar) (err error)
 		if err != nil {
 			return err
 		}
-		if values[i], err = b.typedIfOpen(x); err != nil {
+		if values[i], err = b.typeAutoParameter(x); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// lenientResult gives the decimal value of a lenient call its scale, which its arguments tell.
-func (b *binder) lenientResult(e *parser.Call, x plan.Scalar) (plan.Scalar, error) {
-	arguments := b.written[e]
-	delete(b.written, e)
+// scaleResult gives the decimal result of a call in MySQL mode the scale that follows from its arguments.
+func (b *binder) scaleResult(e *parser.Call, x plan.Scalar) (plan.Scalar, error) {
+	arguments := b.unconverted[e]
+	delete(b.unconverted, e)
 	if x.Type().Family != types.DecimalFamily || len(arguments) == 0 {
 		return x, nil
 	}
@@ -564,20 +573,21 @@ func (b *binder) lenientResult(e *parser.Call, x plan.Scalar) (plan.Scalar, erro
 	return b.rescaled(x, scale)
 }
 
-// callArguments binds those of a call, and says where each begins.
-func (b *binder) callArguments(s *space, e *parser.Call) ([]plan.Scalar, []parser.Position, error) {
+// callArguments binds the arguments of a call and returns their positions. In MySQL mode it also converts them, and
+// saves the originals for scaleResult.
+func (b *binder) callArguments(s *scope, e *parser.Call) ([]plan.Scalar, []parser.Position, error) {
 	values, at, err := b.scalars(s, e.Arguments)
 	if err != nil || !e.Lenient {
 		return values, at, err
 	}
-	if b.written == nil {
-		b.written = map[*parser.Call][]plan.Scalar{}
+	if b.unconverted == nil {
+		b.unconverted = map[*parser.Call][]plan.Scalar{}
 	}
-	b.written[e] = slices.Clone(values)
-	return values, at, b.lenientArguments(e.Names[len(e.Names)-1], values)
+	b.unconverted[e] = slices.Clone(values)
+	return values, at, b.convertArguments(e.Names[len(e.Names)-1], values)
 }
 
-// sessionVariable binds @name: a plan with its value holds for this moment only.
+// sessionVariable binds @name to its current value, which makes the plan uncacheable.
 func (b *binder) sessionVariable(e *parser.Variable) (plan.Scalar, error) {
 	if b.c.Variable == nil {
 		return nil, b.unsupported(e.Position, "a variable in a definition")
@@ -590,8 +600,8 @@ func (b *binder) sessionVariable(e *parser.Variable) (plan.Scalar, error) {
 	return &plan.Constant{Value: d, T: t}, nil
 }
 
-// listing binds what SHOW shows, likewise.
-func (b *binder) listing(s *space, e *parser.Listing) (plan.Node, []*relation, error) {
+// listing binds the result of a SHOW statement to its current rows, which makes the plan uncacheable.
+func (b *binder) listing(s *scope, e *parser.Listing) (plan.Node, []*relation, error) {
 	if b.c.List == nil {
 		return nil, nil, b.unsupported(e.Position, "SHOW in a definition")
 	}
@@ -624,9 +634,9 @@ func (b *binder) listing(s *space, e *parser.Listing) (plan.Node, []*relation, e
 	return q.node, []*relation{r}, nil
 }
 
-// present gives the results of a lenient query the names and types that the client is told: MySQL has
-// neither booleans nor times with a zone.
-func (b *binder) present(q *query) (err error) {
+// presentResult gives the result columns of a MySQL query the names and types that the client expects. MySQL has
+// neither booleans nor timestamps with a time zone.
+func (b *binder) presentResult(q *query) (err error) {
 	p := b.NewProjector(q.node)
 	for i := range q.columns {
 		c := &q.columns[i]
@@ -651,7 +661,9 @@ func (b *binder) present(q *query) (err error) {
 	return nil
 }
 
-func isLenient(q parser.Query) bool {
+// isMySQLQuery reports whether a query was written in MySQL's dialect. The types of such a query depend on the table
+// columns behind the views that it reads.
+func isMySQLQuery(q parser.Query) bool {
 	switch e := q.(type) {
 	case *parser.Select:
 		return e.Lenient
@@ -663,8 +675,8 @@ func isLenient(q parser.Query) bool {
 	return false
 }
 
-// widened is the type of a lenient recursive query's column, where x is its first value.
-func widened(x plan.Scalar) *types.T {
+// widenedType returns the type of a recursive CTE's column in MySQL mode, given its value x in the non-recursive term.
+func widenedType(x plan.Scalar) *types.T {
 	switch t := x.Type(); {
 	case isUnknown(x):
 		return mysqltypes.Text
@@ -676,12 +688,12 @@ func widened(x plan.Scalar) *types.T {
 	return x.Type()
 }
 
-// storeColumns converts the columns of a query to some types, as an assignment would.
+// storeColumns converts the columns of a query to the types ts, as an assignment in MySQL mode would.
 func (b *binder) storeColumns(q *query, ts []*types.T) error {
 	p := b.NewProjector(q.node)
 	for i := range q.columns {
 		c := &q.columns[i]
-		v, err := b.store(storage{lenient: true}, b.valueOfColumn(c),
+		v, err := b.store(storeMode{mysql: true}, b.valueOfColumn(c),
 			&catalog.Column{Name: c.name, Type: ts[i]}, c.position)
 		if err != nil {
 			return err

@@ -16,10 +16,10 @@ var lockStrengths = [...]kvpb.LockStrength{kvpb.LockKeyShare, kvpb.LockShare, kv
 
 var lockWaits = [...]kvpb.WaitPolicy{kvpb.WaitBlock, kvpb.WaitError, kvpb.WaitSkip}
 
-// lock adds the locks of FOR UPDATE and the like. Where the query around this one
-// wants them, and may still drop rows, it returns the tables instead: rows that
-// nobody gets are not locked.
-func (q *selection) lock() ([]plan.LockedTable, error) {
+// lock adds the LockRows node for FOR UPDATE and the other locking clauses. If the clause belongs to the enclosing
+// query, which may still discard rows, it instead returns the tables for that query to lock, so that only returned rows
+// are locked.
+func (q *selectBinder) lock() ([]plan.LockedTable, error) {
 	locks := q.s.locks
 	if len(locks) == 0 {
 		return nil, nil
@@ -88,8 +88,8 @@ func (q *selection) lock() ([]plan.LockedTable, error) {
 	return nil, nil
 }
 
-// locksOf returns the locking clauses that are about an item of FROM, as they are
-// for all that the item is made of.
+// locksOf returns the locking clauses that apply to the named FROM item, without their OF lists, because they apply to
+// all tables within the item.
 func locksOf(locks []parser.Lock, name string) []parser.Lock {
 	var found []parser.Lock
 	for _, l := range locks {
@@ -102,13 +102,13 @@ func locksOf(locks []parser.Lock, name string) []parser.Lock {
 	return found
 }
 
-func (q *selection) lockRelation(node *plan.LockRows, r *relation, l parser.Lock, named bool) error {
+func (q *selectBinder) lockRelation(node *plan.LockRows, r *relation, l parser.Lock, named bool) error {
 	switch {
 	case r.sequence:
 		return pgerror.Newf(pgerror.WrongObjectType, "cannot lock rows in sequence %q", r.name)
-	case r.common && named:
+	case r.isCTE && named:
 		return pgerror.Newf(pgerror.FeatureNotSupported, "%s cannot be applied to a WITH query", lockName(l.Strength))
-	case r.common:
+	case r.isCTE:
 		return nil
 	case r.scan == nil && !r.query && named:
 		return pgerror.Newf(pgerror.FeatureNotSupported, "%s cannot be applied to a function", lockName(l.Strength))
@@ -130,8 +130,8 @@ func (q *selection) lockRelation(node *plan.LockRows, r *relation, l parser.Lock
 	return nil
 }
 
-// addLockedTable has a table's rows locked. Said twice, the stronger lock holds, and the one
-// that waits less.
+// addLockedTable adds a table to n. If the table is already there, the stronger lock and the wait policy that waits less
+// apply.
 func addLockedTable(n *plan.LockRows, locked plan.LockedTable) {
 	for i := range n.Tables {
 		if t := &n.Tables[i]; t.Table == locked.Table && t.Keys[0] == locked.Keys[0] {
@@ -143,7 +143,7 @@ func addLockedTable(n *plan.LockRows, locked plan.LockedTable) {
 	n.Tables = append(n.Tables, locked)
 }
 
-// keyIDs are the columns of the primary key.
+// keyIDs returns the IDs in columns of the primary key of t.
 func keyIDs(t *catalog.Table, columns []plan.TableColumn) []plan.ColumnID {
 	ids := make([]plan.ColumnID, len(t.Primary.Columns))
 	for i, k := range t.Primary.Columns {

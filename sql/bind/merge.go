@@ -10,21 +10,20 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// merging is a MERGE while it is being bound. The source is joined with the target once;
-// each row gets the number of the first WHEN that takes it, and each WHEN is a statement
-// over the rows of its number:
+// mergeBinder holds the state of binding one MERGE. The source is joined with the target once, and each row gets the
+// number of the first WHEN clause that matches it. Each WHEN clause becomes a statement over the rows with its number:
 //
-//	source ⟕ target → CASE … END AS action → common table ─┬→ action = 1 → Update
-//	                                                        ├→ action = 2 → Insert
-//	                                                        └→ …
-type merging struct {
+//	source ⟕ target → CASE … END AS action → CTE ─┬→ action = 1 → Update
+//	                                              ├→ action = 2 → Insert
+//	                                              └→ …
+type mergeBinder struct {
 	b      *binder
 	e      *parser.Merge
 	table  *catalog.Table
 	use    *relationUse
 	scan   *plan.Scan
-	whole  *space // source and target
-	source *space
+	whole  *scope // has both the source and the target
+	source *scope
 	joined *plan.CTE
 	action plan.ColumnID
 }
@@ -40,8 +39,8 @@ func (b *binder) merge(e *parser.Merge) (*query, error) {
 		return nil, pgerror.New(pgerror.Syntax, "WITH RECURSIVE is not supported for MERGE statement")
 	}
 	b.writes = true
-	s := &space{top: true}
-	return b.withTables(s, e.With, func() (*query, error) {
+	s := &scope{top: true}
+	return b.withCTEs(s, e.With, func() (*query, error) {
 		var need catalog.Privileges
 		for _, c := range e.Clauses {
 			need |= mergePrivileges[c.Kind]
@@ -50,7 +49,7 @@ func (b *binder) merge(e *parser.Merge) (*query, error) {
 		if err != nil {
 			return nil, err
 		}
-		m := &merging{b: b, e: e, table: target.table, use: target.use}
+		m := &mergeBinder{b: b, e: e, table: target.table, use: target.use}
 		if err := m.join(s); err != nil {
 			return nil, err
 		}
@@ -66,7 +65,7 @@ func (b *binder) merge(e *parser.Merge) (*query, error) {
 			}
 			byKind[c.Kind] = append(byKind[c.Kind], &plan.CTE{Name: "merge", Query: node, SetsRowCount: true})
 		}
-		// Deletions and updates run first, because they may free unique keys that later rows of the source take.
+		// Deletions and updates run first, because they may free unique keys that inserted rows need.
 		out.CTEs = slices.Concat(out.CTEs, byKind[parser.MergeDelete], byKind[parser.MergeUpdate],
 			byKind[parser.MergeInsert])
 		return &query{node: out}, nil
@@ -85,8 +84,8 @@ func (b *binder) mergeTarget(n parser.TableName, need catalog.Privileges) (*writ
 	return b.target(nil, n, need, plan.TagMerge)
 }
 
-// join binds source and target, and numbers the rows.
-func (m *merging) join(s *space) error {
+// join binds the join of source and target, and the action number of each row.
+func (m *mergeBinder) join(s *scope) error {
 	b, e := m.b, m.e
 	visible := m.table.Name
 	if e.Alias != nil {
@@ -107,16 +106,16 @@ func (m *merging) join(s *space) error {
 		return err
 	}
 	m.scan = r.scan
-	m.source = &space{common: s.common, relations: sourceRelations, mentioned: append(slices.Clone(sourceRelations), r)}
-	m.whole = &space{common: s.common, relations: append([]*relation{r}, sourceRelations...)}
+	m.source = &scope{ctes: s.ctes, relations: sourceRelations, mentioned: append(slices.Clone(sourceRelations), r)}
+	m.whole = &scope{ctes: s.ctes, relations: append([]*relation{r}, sourceRelations...)}
 	for _, o := range m.whole.relations {
 		for _, c := range o.columns {
 			if v, ok := c.value.(*plan.Variable); ok {
-				b.label(v.ID).space = m.whole
+				b.label(v.ID).scope = m.whole
 			}
 		}
 	}
-	m.whole.place = placeJoin
+	m.whole.clause = clauseJoin
 	on, err := b.boolean(m.whole, e.On, "JOIN/ON")
 	if err != nil {
 		return err
@@ -139,8 +138,8 @@ func (m *merging) join(s *space) error {
 	return nil
 }
 
-// number is the number of the first clause that takes a row, 0 for none.
-func (m *merging) number() (plan.Scalar, error) {
+// number returns an expression for the number of the first WHEN clause that matches a row, or 0 if none does.
+func (m *mergeBinder) number() (plan.Scalar, error) {
 	b := m.b
 	key := b.Variable(plan.FindColumn(m.scan.Columns, m.table.Primary.Columns[0].Column))
 	out := &plan.Case{T: types.Int4, Else: &plan.Constant{Value: types.Int(0), T: types.Int4}}
@@ -157,8 +156,8 @@ func (m *merging) number() (plan.Scalar, error) {
 		if c.Condition == nil {
 			unconditional[kind] = true
 		} else {
-			s := m.spaceOf(&c)
-			s.place = place{name: "MERGE WHEN conditions"}
+			s := m.scopeOf(&c)
+			s.clause = clause{name: "MERGE WHEN conditions"}
 			condition, err := b.boolean(s, c.Condition, "WHEN")
 			if err != nil {
 				return nil, err
@@ -173,16 +172,16 @@ func (m *merging) number() (plan.Scalar, error) {
 	return out, nil
 }
 
-// spaceOf is what a clause sees.
-func (m *merging) spaceOf(c *parser.MergeClause) *space {
+// scopeOf returns the scope of a WHEN clause. WHEN NOT MATCHED cannot see the target.
+func (m *mergeBinder) scopeOf(c *parser.MergeClause) *scope {
 	if c.Matched {
 		return m.whole
 	}
 	return m.source
 }
 
-// clause binds the statement of a WHEN over the rows of its number.
-func (m *merging) clause(c *parser.MergeClause, number int) (plan.Node, error) {
+// clause binds the action of a WHEN clause over the rows that have its number.
+func (m *mergeBinder) clause(c *parser.MergeClause, number int) (plan.Node, error) {
 	b := m.b
 	scan := &plan.CTEScan{CTE: m.joined}
 	fresh := map[plan.ColumnID]plan.ColumnID{}
@@ -192,7 +191,7 @@ func (m *merging) clause(c *parser.MergeClause, number int) (plan.Node, error) {
 		scan.Columns = append(scan.Columns, n)
 		fresh[id] = n
 	}
-	// What is bound over the join reads the common table.
+	// here rewrites an expression that was bound over the join to read this scan of the CTE.
 	here := func(s plan.Scalar) plan.Scalar {
 		return plan.MapScalar(s, func(s plan.Scalar) plan.Scalar {
 			if v, ok := s.(*plan.Variable); ok && fresh[v.ID] != 0 {
@@ -224,11 +223,11 @@ func (m *merging) clause(c *parser.MergeClause, number int) (plan.Node, error) {
 	}
 	switch c.Kind {
 	case parser.MergeDelete:
-		computed, err := tableComputed(b.c, m.table)
-		return &plan.Delete{Input: node, Table: m.table, Old: old, IndexExpressions: computed, Merge: true}, err
+		indexExpressions, err := tableComputed(b.c, m.table)
+		return &plan.Delete{Input: node, Table: m.table, Old: old, IndexExpressions: indexExpressions, Merge: true}, err
 	case parser.MergeUpdate:
-		m.whole.place = placeUpdate
-		set, err := b.assignments(m.whole, m.table, nil, c.Set, storage{})
+		m.whole.clause = clauseUpdate
+		set, err := b.assignments(m.whole, m.table, nil, c.Set, storeMode{})
 		if err != nil {
 			return nil, err
 		}
@@ -246,10 +245,10 @@ func (m *merging) clause(c *parser.MergeClause, number int) (plan.Node, error) {
 }
 
 // insert binds WHEN NOT MATCHED THEN INSERT.
-func (m *merging) insert(c *parser.MergeClause, node plan.Node, here func(plan.Scalar) plan.Scalar) (plan.Node, error) {
+func (m *mergeBinder) insert(c *parser.MergeClause, node plan.Node, here func(plan.Scalar) plan.Scalar) (plan.Node, error) {
 	b := m.b
-	m.source.place = placeValues
-	x := &insertion{b: b, s: m.source, table: m.table, use: m.use,
+	m.source.clause = clauseValues
+	x := &insertBinder{b: b, s: m.source, table: m.table, use: m.use,
 		merges: true, e: &parser.Insert{Table: m.e.Table, Columns: c.Columns, Overriding: c.Overriding}}
 	if err := x.targetColumns(); err != nil {
 		return nil, err
@@ -272,7 +271,7 @@ func (m *merging) insert(c *parser.MergeClause, node plan.Node, here func(plan.S
 		}
 		x.values = append(x.values, p.Named(here(v), x.columns[i].Name))
 	}
-	x.node, x.s = p.Finish(), &space{}
+	x.node, x.s = p.Finish(), &scope{}
 	q, err := x.finish()
 	if err != nil {
 		return nil, err

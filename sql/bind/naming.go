@@ -6,10 +6,10 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 )
 
-// noName is what PostgreSQL calls a result column that nothing names.
+// noName is PostgreSQL's name for a result column that has no better one.
 const noName = "?column?"
 
-// expressionName is the name that PostgreSQL gives to a result column.
+// expressionName returns the name that PostgreSQL gives to a result column without an alias.
 func expressionName(e parser.Expression) string {
 	if name, _ := nameStrength(e); name != "" {
 		return name
@@ -17,8 +17,8 @@ func expressionName(e parser.Expression) string {
 	return noName
 }
 
-// nameStrength returns a name and how good it is: 2 for one of a column or
-// function, 1 for that of a type or keyword, 0 for none (FigureColnameInternal).
+// nameStrength returns the name of an expression and its priority: 2 for the name of a column or function, 1 for a
+// fallback such as a type name, and 0 for no name. It corresponds to FigureColnameInternal in PostgreSQL.
 func nameStrength(e parser.Expression) (string, int) {
 	switch x := e.(type) {
 	case *parser.ColumnReference:

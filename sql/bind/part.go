@@ -10,19 +10,19 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// assignPart is column[…].field = value: the column's whole new value, made of the
-// value before and of the part. at is where the value stands. The caller checks the column's domain, after the last of
-// its parts has been assigned.
+// assignPart binds an assignment to an element or field, such as column[…].field = value. It returns the column's
+// complete new value, computed from old. at is the position of value. The caller checks the column's domain after the
+// last part has been assigned.
 func (b *binder) assignPart(
-	s *space, old plan.Scalar, target parser.InsertColumn, c *catalog.Column, value plan.Scalar, at parser.Position,
+	s *scope, old plan.Scalar, target parser.InsertColumn, c *catalog.Column, value plan.Scalar, at parser.Position,
 ) (plan.Scalar, error) {
 	return b.withPart(s, old, c.Type, target, target.Steps, c.Name, value, at)
 }
 
-// withPart returns a value of type t with the part that steps lead to changed; name is
-// that of the last column or field on the way.
+// withPart returns old, of type t, with the part that steps select replaced by value. name is the enclosing column or
+// field, for errors.
 func (b *binder) withPart(
-	s *space, old plan.Scalar, t *types.T, target parser.InsertColumn, steps []parser.IndirectionStep, name string,
+	s *scope, old plan.Scalar, t *types.T, target parser.InsertColumn, steps []parser.IndirectionStep, name string,
 	value plan.Scalar, at parser.Position,
 ) (plan.Scalar, error) {
 	if steps[0].Star {
@@ -79,9 +79,9 @@ func (b *binder) withPart(
 	return b.assignElements(old, t, part, converted, at), nil
 }
 
-// withJSONPart is the call that changes a part of a jsonb value.
+// withJSONPart returns a call that replaces a part of a jsonb value.
 func (b *binder) withJSONPart(
-	s *space, old plan.Scalar, steps []parser.IndirectionStep, target parser.InsertColumn, name string,
+	s *scope, old plan.Scalar, steps []parser.IndirectionStep, target parser.InsertColumn, name string,
 	value plan.Scalar,
 	at parser.Position,
 ) (plan.Scalar, error) {
@@ -134,7 +134,7 @@ func (b *binder) withJSONPart(
 	return b.assignmentCall(arguments, types.JSONB, eval, at), nil
 }
 
-// assignmentCall calls what changes a part of a value.
+// assignmentCall returns a call of an internal function that replaces a part of a value.
 func (b *binder) assignmentCall(
 	arguments []plan.Scalar, t *types.T, eval types.EvalFunc, at parser.Position,
 ) plan.Scalar {
@@ -143,9 +143,9 @@ func (b *binder) assignmentCall(
 	return call
 }
 
-// withField returns a row with one field changed, or with a part of it.
+// withField returns a row with one field, or a part of that field, replaced.
 func (b *binder) withField(
-	s *space, old plan.Scalar, t *types.T, target parser.InsertColumn, steps []parser.IndirectionStep, name string,
+	s *scope, old plan.Scalar, t *types.T, target parser.InsertColumn, steps []parser.IndirectionStep, name string,
 	value plan.Scalar, at parser.Position,
 ) (plan.Scalar, error) {
 	field := steps[0].Field
@@ -181,7 +181,7 @@ func (b *binder) withField(
 	return row, err
 }
 
-// assignElements is the call that changes elements of an array.
+// assignElements returns a call that replaces an element or a slice of an array.
 func (b *binder) assignElements(
 	old plan.Scalar, t *types.T, part *plan.Subscript, value plan.Scalar, at parser.Position,
 ) plan.Scalar {
@@ -189,7 +189,7 @@ func (b *binder) assignElements(
 	elem := t.Elem
 	var eval types.EvalFunc
 	if part.Slice {
-		var given []int // places among the lower and upper bounds of all dimensions
+		var given []int // for each bound that is given, 2 * dimension, plus 1 for an upper bound
 		for d, i := range part.Indexes {
 			for end, bound := range []plan.Scalar{i.Low, i.High} {
 				if bound != nil {
@@ -199,8 +199,8 @@ func (b *binder) assignElements(
 		}
 		eval = func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			bounds := make([][2]*types.Datum, len(part.Indexes))
-			for n, place := range given {
-				bounds[place/2][place%2] = &a[2+n]
+			for n, slot := range given {
+				bounds[slot/2][slot%2] = &a[2+n]
 			}
 			return types.AssignSlice(ctx, a[0], elem, bounds, a[1])
 		}
@@ -215,8 +215,8 @@ func (b *binder) assignElements(
 	return b.assignmentCall(arguments, t, eval, at)
 }
 
-// valueOf is the value that a column of the target has so far.
-func (b *binder) valueOf(s *space, t *catalog.Table, c *catalog.Column) (plan.Scalar, bool) {
+// valueOf returns the current value of a column of the target table.
+func (b *binder) valueOf(s *scope, t *catalog.Table, c *catalog.Column) (plan.Scalar, bool) {
 	for _, r := range s.relations {
 		if r.table == t {
 			if v, n := r.column(c.Name); n == 1 {

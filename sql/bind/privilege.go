@@ -8,19 +8,20 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// relationUse is one reference of a statement to a table, view or sequence, with the privileges that it requires. It
-// corresponds to the permission fields of PostgreSQL's RangeTblEntry. Name resolution records each column that is read,
-// wherever the reference stands, and checkPrivileges tests all uses when the statement has been bound.
+// relationUse is one reference to a table, view or sequence, with the privileges that it requires. It corresponds to
+// the permission fields of PostgreSQL's RangeTblEntry. Name resolution records each column that is read, in whichever
+// clause, and checkPrivileges checks all uses after the statement has been bound.
 type relationUse struct {
 	relation catalog.Relation
-	// role is whose privileges count: "" for the current user, or the owner of the view that has the reference.
+	// role is the role whose privileges apply: "" for the current user, or the owner of the view that contains the
+	// reference.
 	role string
 	need catalog.Privileges
-	// The columns that are read, that INSERT gives values, and that UPDATE assigns.
+	// The columns that are read, that INSERT supplies, and that UPDATE assigns.
 	selected, inserted, updated []catalog.ColumnID
 
-	// above and below link the use of an updatable view that a statement changes with that of the view's relation.
-	// base is, for each column of such a view, the table's column that it stands for, or nil.
+	// above and below link the use of a modified updatable view with the use of the relation in its FROM clause. base
+	// maps each column of such a view to the table column that it stands for, or nil.
 	above, below *relationUse
 	base         []*catalog.Column
 	// security is set if row-level security applies.
@@ -29,7 +30,7 @@ type relationUse struct {
 
 // use records a reference to a relation.
 func (b *binder) use(r catalog.Relation, need catalog.Privileges) (*relationUse, error) {
-	u := &relationUse{relation: r, role: b.as, need: need}
+	u := &relationUse{relation: r, role: b.role, need: need}
 	b.uses = append(b.uses, u)
 	return u, b.secure(u)
 }
@@ -46,7 +47,7 @@ func (u *relationUse) attach(r *relation) {
 	}
 }
 
-// read returns the column's value for a reference in the statement.
+// read records that the statement reads the column, and returns its value.
 func (c *relationColumn) read() plan.Scalar {
 	if c.use != nil {
 		c.use.read(c.id)
@@ -61,8 +62,8 @@ func (u *relationUse) read(column catalog.ColumnID) {
 	}
 }
 
-// add records that the statement reads a column of the table or gives it a value, in u and in the uses below it. kind
-// is MaySelect, MayInsert or MayUpdate.
+// add records that the statement reads or writes a column of the table, in u and in the uses below it. kind is
+// MaySelect, MayInsert or MayUpdate.
 func (u *relationUse) add(kind catalog.Privileges, column catalog.ColumnID) {
 	for ; u != nil; u = u.below {
 		list := &u.selected
@@ -105,7 +106,7 @@ func (u *relationUse) bottom() *relationUse {
 	return u
 }
 
-// checkPrivileges returns error 42501 for the first reference that its role may not make.
+// checkPrivileges returns error 42501 for the first reference whose role lacks a required privilege.
 func (b *binder) checkPrivileges() error {
 	if b.c.Rights == nil {
 		return nil
@@ -160,8 +161,8 @@ func (b *binder) require(d catalog.Descriptor, need catalog.Privileges) error {
 	return rights.Require(d, need)
 }
 
-// requireSchema checks that the user may look up names in a schema, if there is one of that name. The names in stored
-// SQL were checked when it was stored.
+// requireSchema checks the USAGE privilege on the named schema, if it exists. The names in stored SQL were checked when
+// it was stored.
 func (b *binder) requireSchema(name string, at parser.Position) error {
 	if b.c.Rights == nil || b.stored || name == "" {
 		return nil
@@ -173,15 +174,15 @@ func (b *binder) requireSchema(name string, at parser.Position) error {
 	return b.positioned(b.require(schema, catalog.MayUse), at)
 }
 
-// enterStored prepares for binding SQL that the catalog stores, whose references to relations are those of the given
-// role. The caller must call the result afterwards.
+// enterStored prepares for binding SQL from the catalog, whose references are checked with the privileges of role. The
+// caller must call leave afterwards.
 func (b *binder) enterStored(role string) (leave func()) {
-	text, trace, as, stored := b.text, b.trace, b.as, b.stored
-	b.text, b.trace, b.as, b.stored = "", nil, role, true
-	return func() { b.text, b.trace, b.as, b.stored = text, trace, as, stored }
+	text, trace, as, stored := b.text, b.trace, b.role, b.stored
+	b.text, b.trace, b.role, b.stored = "", nil, role, true
+	return func() { b.text, b.trace, b.role, b.stored = text, trace, as, stored }
 }
 
-// roleOf returns the role whose privileges count for the relations in a view's query.
+// roleOf returns the role whose privileges apply to the relations in a view's query.
 func roleOf(v *catalog.View) string {
 	if v.SecurityInvoker() {
 		return ""

@@ -13,19 +13,19 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Row-level security adds two kinds of conditions to a statement; see "Policies Applied by Command Type" in the
-// PostgreSQL manual. Existing rows are filtered behind a security barrier, and new rows are checked before any
-// constraint is:
+// Row-level security adds two kinds of conditions to a statement. See "Policies Applied by Command Type" in the
+// PostgreSQL manual. Existing rows are filtered below a security barrier, and new rows are checked before any
+// constraint:
 //
 //	Update ← Filter (check new rows) ← Project ← Filter (WHERE) ← barrier ← Filter (USING) ← Scan
 
-// rowSecurity is the row-level security of one use of a table.
+// rowSecurity holds the row-level security policies that apply to one use of a table.
 type rowSecurity struct {
 	table    *catalog.Table
 	role     string
 	policies []catalog.Policy
-	// barrier stands above scan, if the use has one. Its conditions are added later, because they depend on whether
-	// the statement turns out to read the rows that it changes.
+	// barrier is the node above scan, if the use has a scan. Its conditions are added later, because they depend on
+	// whether the statement turns out to read the rows that it modifies.
 	barrier *plan.Limit
 	scan    *plan.Scan
 }
@@ -33,14 +33,14 @@ type rowSecurity struct {
 // secure sets u.security if u is a use of a table whose rows are restricted for its role.
 func (b *binder) secure(u *relationUse) error {
 	t, ok := u.relation.(*catalog.Table)
-	if !ok || b.c.Rights == nil || b.c.DescribeOnly || b.keep {
+	if !ok || b.c.Rights == nil || b.c.DescribeOnly || b.asWritten {
 		return nil
 	}
 	rights, err := b.c.Rights(b.ctx, u.role)
 	if err != nil || !rights.Restricted(t) {
 		return err
 	}
-	b.sensitive("row_security")
+	b.dependOnSetting("row_security")
 	if enabled, _ := b.types.Setting("row_security"); enabled == "off" {
 		e := pgerror.Newf(pgerror.InsufficientPrivilege,
 			"query would be affected by row-level security policy for table %q", t.Name)
@@ -51,7 +51,8 @@ func (b *binder) secure(u *relationUse) error {
 	}
 	u.security = &rowSecurity{table: t, role: u.role, policies: rights.Policies(t)}
 	for _, p := range u.security.policies {
-		// The subquery would read the past as well, and so honor permissions that have been deleted since.
+		// In a historical read, the policy's subquery would also see old data, and so honor permissions that have since
+		// been deleted.
 		forReads := p.Command == catalog.SelectCommand || p.Command == catalog.AllCommands
 		if rights.ReadsPast() && forReads && len(p.DependsOn) > 0 {
 			return pgerror.Newf(pgerror.InsufficientPrivilege,
@@ -75,7 +76,7 @@ func (u *relationUse) visibleRows(scan *plan.Scan) plan.Node {
 	return u.security.barrier
 }
 
-// commandsOf returns a command, and SELECT as well if the statement reads the rows that it uses.
+// commandsOf returns the commands whose policies apply: command, and also SELECT if the statement reads the rows.
 func (u *relationUse) commandsOf(command catalog.PolicyCommand) []catalog.PolicyCommand {
 	if command != catalog.SelectCommand && u.needs()&catalog.MaySelect != 0 {
 		return []catalog.PolicyCommand{command, catalog.SelectCommand}
@@ -118,9 +119,9 @@ func (b *binder) checkNewRows(
 	return s.enforce(conditions, "new row violates row-level security policy%s for table %q"), err
 }
 
-// checkTargetRows returns calls that raise error 42501 for an existing row that a command may not use. MERGE and ON
-// CONFLICT cannot skip such a row. subject is how the error calls it. The row passes if unless, which may be nil,
-// holds.
+// checkTargetRows returns calls that raise error 42501 for an existing row that a command may not use, because MERGE
+// and ON CONFLICT cannot skip such a row. subject names the row in the error. If unless is not nil, a row for which it
+// is true always passes.
 func (b *binder) checkTargetRows(
 	u *relationUse, command catalog.PolicyCommand, row []plan.TableColumn, subject string, unless plan.Scalar,
 ) ([]plan.Scalar, error) {
@@ -162,7 +163,8 @@ type policyCondition struct {
 	condition plan.Scalar
 }
 
-// policyConditions binds, over a row, all that the policies of some commands require of an existing or a new row.
+// policyConditions binds the conditions that the policies of the commands impose on row, which is a new row if isNew is
+// set and otherwise an existing row.
 func (b *binder) policyConditions(
 	s *rowSecurity, commands []catalog.PolicyCommand, isNew bool, row []plan.TableColumn,
 ) (all []policyCondition, _ error) {
@@ -195,7 +197,7 @@ func (b *binder) policyConditions(
 			either.condition = b.fold(&plan.Or{Arguments: permissive})
 		}
 		for _, c := range append([]policyCondition{either}, restrictive...) {
-			// A policy for ALL commands is often all that two commands have.
+			// Skip duplicates, which are common because a policy for ALL applies to each command.
 			if !slices.ContainsFunc(before, func(other plan.Scalar) bool {
 				return plan.EqualScalars(other, c.condition)
 			}) {
@@ -206,8 +208,8 @@ func (b *binder) policyConditions(
 	return all, nil
 }
 
-// policyCondition binds one stored condition. Its own references to the row need no privilege, but its subqueries are
-// checked and restricted like any others.
+// policyCondition binds one stored policy condition. Its references to the row need no privilege, but its subqueries
+// are subject to privileges and policies like any others.
 func (b *binder) policyCondition(
 	s *rowSecurity, p *catalog.Policy, text string, row []plan.TableColumn,
 ) (plan.Scalar, error) {
@@ -232,11 +234,11 @@ func (b *binder) policyCondition(
 			})
 		}
 	}
-	r.arrange()
+	r.sortColumns()
 	defer b.enterStored(s.role)()
 	b.policyTables = append(b.policyTables, s.table.ID)
 	defer func() { b.policyTables = b.policyTables[:len(b.policyTables)-1] }()
-	return b.boolean(&space{place: placeWhere, relations: []*relation{r}}, query.Where, "POLICY")
+	return b.boolean(&scope{clause: clauseWhere, relations: []*relation{r}}, query.Where, "POLICY")
 }
 
 // secureUpdate makes an UPDATE check its new rows.
@@ -246,8 +248,9 @@ func (b *binder) secureUpdate(u *relationUse, update *plan.Update) error {
 	return err
 }
 
-// secure makes an INSERT check its proposed rows, and with ON CONFLICT DO UPDATE the existing and the updated ones.
-func (x *insertion) secure(insert *plan.Insert) error {
+// secure makes an INSERT check its proposed rows and, with ON CONFLICT DO UPDATE, also the existing and the updated
+// rows.
+func (x *insertBinder) secure(insert *plan.Insert) error {
 	b, u, c := x.b, x.use, insert.OnConflict
 	if x.merges {
 		u = &relationUse{need: catalog.MayInsert, security: u.security}
@@ -259,7 +262,8 @@ func (x *insertion) secure(insert *plan.Insert) error {
 	if insert.Input = plan.WithFilter(insert.Input, checks); err != nil || c == nil || !c.Update {
 		return err
 	}
-	// PostgreSQL evaluates WHERE first, even for a row that the user may not see. Cairn does so only if that is safe.
+	// PostgreSQL evaluates WHERE first, even for a row that the user may not see. Cairn does so only if the condition
+	// is leakproof.
 	var skipped plan.Scalar
 	if c.Where != nil && plan.IsLeakproof(c.Where) {
 		skipped = &plan.IsTruth{Argument: c.Where, Value: plan.True, Negated: true}

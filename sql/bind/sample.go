@@ -10,9 +10,9 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// sample is TABLESAMPLE of a relation that node reads. There are no pages, so both methods choose
-// single rows: by chance, or with REPEATABLE by a hash of the seed and the primary key.
-func (b *binder) sample(s *space, e *parser.TableReference, node plan.Node, r *relation) (plan.Node, error) {
+// sample applies TABLESAMPLE to node, which reads the relation r. Tables have no pages, so both SYSTEM and BERNOULLI
+// choose individual rows, either at random or, with REPEATABLE, by a hash of the seed and the primary key.
+func (b *binder) sample(s *scope, e *parser.TableReference, node plan.Node, r *relation) (plan.Node, error) {
 	method := strings.TrimPrefix(strings.Join(e.Sample.Method, "."), "pg_catalog.")
 	switch {
 	case r.table == nil:
@@ -28,7 +28,7 @@ func (b *binder) sample(s *space, e *parser.TableReference, node plan.Node, r *r
 	if err != nil {
 		return nil, err
 	}
-	lot := plan.InternalCall("random", 'v', types.Float8, nil,
+	random := plan.InternalCall("random", 'v', types.Float8, nil,
 		func(*types.Context, []types.Datum) (types.Datum, error) {
 			return types.Float(rand.Float64()), nil
 		})
@@ -41,15 +41,15 @@ func (b *binder) sample(s *space, e *parser.TableReference, node plan.Node, r *r
 		if r.scan != nil {
 			key = primaryKeyOf(r.scan)
 		}
-		lot = b.repeatableLot(seed, key)
+		random = b.repeatableRandom(seed, key)
 	}
-	chosen, err := b.operator("<", lot,
-		b.fold(plan.InternalCall("share", 'i', types.Float8, []plan.Scalar{percent}, shareOf)), e.Position)
+	chosen, err := b.operator("<", random,
+		b.fold(plan.InternalCall("share", 'i', types.Float8, []plan.Scalar{percent}, percentToFraction)), e.Position)
 	return &plan.Filter{Input: node, Conditions: []plan.Scalar{chosen}}, err
 }
 
-func (b *binder) sampleArgument(s *space, e parser.Expression, t *types.T, what string) (v plan.Scalar, err error) {
-	err = s.within(place{name: "functions in FROM"}, func() (err error) {
+func (b *binder) sampleArgument(s *scope, e parser.Expression, t *types.T, what string) (v plan.Scalar, err error) {
+	err = s.within(clause{name: "functions in FROM"}, func() (err error) {
 		v, err = b.scalar(s, e)
 		return err
 	})
@@ -64,7 +64,7 @@ func (b *binder) sampleArgument(s *space, e parser.Expression, t *types.T, what 
 	return converted, err
 }
 
-func shareOf(_ *types.Context, percent []types.Datum) (types.Datum, error) {
+func percentToFraction(_ *types.Context, percent []types.Datum) (types.Datum, error) {
 	if percent[0].Null {
 		return types.DNull, pgerror.New(pgerror.InvalidTablesampleArgument, "TABLESAMPLE parameter cannot be null")
 	}
@@ -74,8 +74,8 @@ func shareOf(_ *types.Context, percent []types.Datum) (types.Datum, error) {
 	return types.DNull, pgerror.New(pgerror.InvalidTablesampleArgument, "sample percentage must be between 0 and 100")
 }
 
-// repeatableLot is a number in [0, 1) that depends on nothing but a seed and some columns.
-func (b *binder) repeatableLot(seed plan.Scalar, key []plan.ColumnID) *plan.Call {
+// repeatableRandom returns a pseudorandom number in [0, 1) that depends only on a seed and the key columns.
+func (b *binder) repeatableRandom(seed plan.Scalar, key []plan.ColumnID) *plan.Call {
 	arguments := []plan.Scalar{seed}
 	for _, id := range key {
 		arguments = append(arguments, b.Variable(id))

@@ -11,9 +11,9 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// scalar binds an expression. Untyped literals and parameters that its own
-// structure gives no type stay of type unknown.
-func (b *binder) scalar(s *space, e parser.Expression) (plan.Scalar, error) {
+// scalar binds an expression. An untyped literal or parameter keeps the type unknown unless the expression itself
+// determines its type.
+func (b *binder) scalar(s *scope, e parser.Expression) (plan.Scalar, error) {
 	b.Descend(plan.ScalarBytes)
 	r, err := b.scalarNode(s, e)
 	b.Ascend()
@@ -26,7 +26,7 @@ func (b *binder) scalar(s *space, e parser.Expression) (plan.Scalar, error) {
 	return r, nil
 }
 
-func (b *binder) scalarNode(s *space, e parser.Expression) (plan.Scalar, error) {
+func (b *binder) scalarNode(s *scope, e parser.Expression) (plan.Scalar, error) {
 	switch x := e.(type) {
 	case *parser.Constant:
 		return b.constant(x)
@@ -88,11 +88,11 @@ func (b *binder) scalarNode(s *space, e parser.Expression) (plan.Scalar, error) 
 	return nil, b.unsupported(e.At(), "this kind of expression")
 }
 
-func (b *binder) coalesce(s *space, e *parser.Coalesce) (plan.Scalar, error) {
+func (b *binder) coalesce(s *scope, e *parser.Coalesce) (plan.Scalar, error) {
 	sets := len(s.sets)
 	list, at, err := b.scalars(s, e.Arguments)
 	if err == nil {
-		err = b.refuseSets(s, sets, "COALESCE")
+		err = b.rejectSetFunctions(s, sets, "COALESCE")
 	}
 	if err != nil {
 		return nil, err
@@ -101,10 +101,10 @@ func (b *binder) coalesce(s *space, e *parser.Coalesce) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.chosen(a, b.fold(&plan.Coalesce{Arguments: a.list, T: a.t}))
+	return b.withCommonScale(a, b.fold(&plan.Coalesce{Arguments: a.list, T: a.t}))
 }
 
-func (b *binder) extremum(s *space, e *parser.MinMax) (plan.Scalar, error) {
+func (b *binder) extremum(s *scope, e *parser.MinMax) (plan.Scalar, error) {
 	what := "GREATEST"
 	if e.Least {
 		what = "LEAST"
@@ -123,13 +123,13 @@ func (b *binder) extremum(s *space, e *parser.MinMax) (plan.Scalar, error) {
 	}
 	out := &plan.Extremum{Arguments: a.list, Least: e.Least, T: a.t}
 	if e.Lenient {
-		return b.chosen(a, b.lenientExtremum(out))
+		return b.withCommonScale(a, b.nullPropagatingExtremum(out))
 	}
 	return out, nil
 }
 
-// scalars binds a list, and says where each begins.
-func (b *binder) scalars(s *space, list []parser.Expression) ([]plan.Scalar, []parser.Position, error) {
+// scalars binds a list of expressions, and also returns their positions.
+func (b *binder) scalars(s *scope, list []parser.Expression) ([]plan.Scalar, []parser.Position, error) {
 	out := make([]plan.Scalar, len(list))
 	at := make([]parser.Position, len(list))
 	for i, e := range list {
@@ -156,7 +156,7 @@ func (b *binder) constant(k *parser.Constant) (plan.Scalar, error) {
 		if v, err := strconv.ParseInt(text, 10, 64); err == nil {
 			out.T, out.Value = types.Int8, types.Int(v)
 			if v == int64(int32(v)) {
-				out.T = types.Int4 // the least integer, as the grammar reads it
+				out.T = types.Int4 // The grammar delivers the smallest integer as a number constant.
 			}
 			break
 		}
@@ -175,7 +175,7 @@ func (b *binder) constant(k *parser.Constant) (plan.Scalar, error) {
 		out.T, out.Value = types.Bit, d
 	}
 	if number, ok := b.c.AutoParameters[k]; ok {
-		return b.openLiteral(out, number), nil
+		return b.autoParameter(out, number), nil
 	}
 	return out, nil
 }
@@ -191,8 +191,8 @@ func (b *binder) parameter(p *parser.Parameter) (plan.Scalar, error) {
 		b.parameters = append(b.parameters, nil)
 	}
 	t := types.Unknown
-	// What the client declared is its type from the start; what was inferred
-	// elsewhere is not: each use must agree with it.
+	// A parameter has its declared type, or the type that an earlier use has inferred. Otherwise it is unknown until
+	// parameterAs infers it.
 	if p.Number <= len(b.c.ParameterTypes) && b.parameters[p.Number-1] != nil {
 		if d := b.c.ParameterTypes[p.Number-1]; d != nil && d.OID != types.UnknownOID {
 			t = d
@@ -204,7 +204,7 @@ func (b *binder) parameter(p *parser.Parameter) (plan.Scalar, error) {
 	return &plan.Parameter{Index: p.Number, T: t}, nil
 }
 
-func (b *binder) binary(s *space, e *parser.Binary) (plan.Scalar, error) {
+func (b *binder) binary(s *scope, e *parser.Binary) (plan.Scalar, error) {
 	if e.Schema != "" && !types.HasOperator(e.Schema, e.Operator) {
 		return nil, b.fail(e.Position, pgerror.UndefinedFunction, "operator does not exist: %s.%s",
 			e.Schema, e.Operator)
@@ -245,7 +245,7 @@ func (b *binder) binaryOf(operator string, left, right plan.Scalar, e *parser.Bi
 		}
 		return b.callFolded(checkedUnsigned, result)
 	}
-	left, right, err := b.meet(e.Lenient, left, right)
+	left, right, err := b.coerceComparison(e.Lenient, left, right)
 	if err != nil {
 		return nil, err
 	}
@@ -266,8 +266,8 @@ func isRowExpression(e parser.Expression) bool {
 	return ok
 }
 
-// compareRows compares two rows by their fields: = and <> by all of them, the
-// others by the first that differs.
+// compareRows compares two rows field by field. The operators = and <> consider all fields, and the ordering operators
+// consider the first field that differs.
 func (b *binder) compareRows(operator string, l, r []plan.Scalar, at parser.Position) (plan.Scalar, error) {
 	if len(l) != len(r) {
 		return nil, b.fail(at, pgerror.Syntax, "unequal number of entries in row expressions")
@@ -313,7 +313,7 @@ func (b *binder) compareRows(operator string, l, r []plan.Scalar, at parser.Posi
 			"could not determine interpretation of row comparison operator %s", operator).
 			WithHint("Row comparison operators must be associated with btree operator families.")
 	}
-	shared := sharing{b: b}
+	shared := sharedOperands{b: b}
 	l, r = slices.Clone(l), slices.Clone(r)
 	for i := range len(l) - 1 {
 		l[i], r[i] = shared.operand(l[i]), shared.operand(r[i])
@@ -331,20 +331,20 @@ func (b *binder) compareRows(operator string, l, r []plan.Scalar, at parser.Posi
 	if err != nil {
 		return nil, err
 	}
-	// a < c OR (a = c AND (b < d OR …)), where only the last field may be equal.
+	// Build a < c OR (a = c AND (b < d OR …)). Only the last field uses the original, possibly inclusive, operator.
 	result := last[len(l)-1]
 	for i := len(l) - 2; i >= 0; i-- {
 		result = b.fold(&plan.Or{
 			Arguments: []plan.Scalar{less[i], b.fold(&plan.And{Arguments: []plan.Scalar{equal[i], result}})},
 		})
 	}
-	if or, ok := result.(*plan.Or); ok && b.keep {
+	if or, ok := result.(*plan.Or); ok && b.asWritten {
 		or.RowComparison = last
 	}
 	return shared.finish(result, nil)
 }
 
-func (b *binder) logical(s *space, e *parser.Logical) (plan.Scalar, error) {
+func (b *binder) logical(s *scope, e *parser.Logical) (plan.Scalar, error) {
 	what := [...]string{"AND", "OR", "NOT"}[e.Operator]
 	list := make([]plan.Scalar, len(e.Arguments))
 	for i, a := range e.Arguments {
@@ -363,9 +363,9 @@ func (b *binder) logical(s *space, e *parser.Logical) (plan.Scalar, error) {
 	return b.negate(list[0]), nil
 }
 
-// negate is NOT, moved inside where that changes nothing.
+// negate returns NOT x, absorbed into x where a negated form exists.
 func (b *binder) negate(x plan.Scalar) plan.Scalar {
-	if !b.keep {
+	if !b.asWritten {
 		switch e := x.(type) {
 		case *plan.IsNull:
 			if e.Argument.Type().Family != types.TupleFamily {
@@ -384,7 +384,7 @@ func (b *binder) negate(x plan.Scalar) plan.Scalar {
 	return b.fold(&plan.Not{Argument: x})
 }
 
-func (b *binder) test(s *space, e *parser.Test) (plan.Scalar, error) {
+func (b *binder) test(s *scope, e *parser.Test) (plan.Scalar, error) {
 	if e.Kind == parser.IsNull || e.Kind == parser.IsNonZero {
 		x, err := b.scalar(s, e.Argument)
 		if err != nil {
@@ -407,7 +407,7 @@ func (b *binder) test(s *space, e *parser.Test) (plan.Scalar, error) {
 	return &plan.IsTruth{Argument: x, Value: values[e.Kind], Negated: e.Not}, nil
 }
 
-func (b *binder) pair(s *space, l, r parser.Expression) (plan.Scalar, plan.Scalar, error) {
+func (b *binder) pair(s *scope, l, r parser.Expression) (plan.Scalar, plan.Scalar, error) {
 	left, err := b.scalar(s, l)
 	if err != nil {
 		return nil, nil, err
@@ -416,10 +416,10 @@ func (b *binder) pair(s *space, l, r parser.Expression) (plan.Scalar, plan.Scala
 	return left, right, err
 }
 
-func (b *binder) distinct(s *space, e *parser.Distinct) (plan.Scalar, error) {
+func (b *binder) distinct(s *scope, e *parser.Distinct) (plan.Scalar, error) {
 	left, right, err := b.pair(s, e.Left, e.Right)
 	if err == nil {
-		left, right, err = b.meet(e.Lenient, left, right)
+		left, right, err = b.coerceComparison(e.Lenient, left, right)
 	}
 	if err != nil {
 		return nil, err
@@ -445,7 +445,7 @@ func (b *binder) distinct(s *space, e *parser.Distinct) (plan.Scalar, error) {
 }
 
 func (b *binder) distinctOf(left, right plan.Scalar, not bool, e *parser.Distinct) (plan.Scalar, error) {
-	// IS DISTINCT FROM NULL is a test for NULL, but of a row that would look at the fields.
+	// IS DISTINCT FROM NULL is the same as IS NOT NULL, except for a row, where IS NOT NULL examines the fields.
 	if k, ok := right.(*plan.Constant); ok && k.Value.Null && left.Type().Family != types.TupleFamily {
 		return b.fold(&plan.IsNull{Argument: left, Negated: !not}), nil
 	}
@@ -459,7 +459,7 @@ func (b *binder) distinctOf(left, right plan.Scalar, not bool, e *parser.Distinc
 	return &plan.Distinct{Left: c.Arguments[0], Right: c.Arguments[1], Equal: c.Function, Negated: not}, nil
 }
 
-func (b *binder) nullIf(s *space, e *parser.NullIf) (plan.Scalar, error) {
+func (b *binder) nullIf(s *scope, e *parser.NullIf) (plan.Scalar, error) {
 	value, right, err := b.pair(s, e.Left, e.Right)
 	if err != nil {
 		return nil, err
@@ -467,13 +467,13 @@ func (b *binder) nullIf(s *space, e *parser.NullIf) (plan.Scalar, error) {
 	if !e.Lenient {
 		return b.nullIfOf(value, right, e)
 	}
-	shared := sharing{b: b}
+	shared := sharedOperands{b: b}
 	return shared.finish(b.nullIfOf(shared.operand(value), right, e))
 }
 
-// nullIfOf binds NULLIF. In MySQL's dialect it may use value twice.
+// nullIfOf binds NULLIF over bound operands. The result may use value twice if the comparison converts it.
 func (b *binder) nullIfOf(value, right plan.Scalar, e *parser.NullIf) (plan.Scalar, error) {
-	left, right, err := b.meet(e.Lenient, value, right)
+	left, right, err := b.coerceComparison(e.Lenient, value, right)
 	if err != nil {
 		return nil, err
 	}
@@ -481,8 +481,9 @@ func (b *binder) nullIfOf(value, right plan.Scalar, e *parser.NullIf) (plan.Scal
 	if err != nil {
 		return nil, err
 	}
-	if e.Lenient && !isTypeless(value) && c.Arguments[0].Type() != value.Type() { // the value stays what it was
-		if value, err = b.insensitive(value); err != nil {
+	// The result is the value before its conversion.
+	if e.Lenient && !isTypeless(value) && c.Arguments[0].Type() != value.Type() {
+		if value, err = b.caseInsensitive(value); err != nil {
 			return nil, err
 		}
 		null := plan.When{Condition: b.fold(c), Result: &plan.Constant{Value: types.DNull, T: value.Type()}}
@@ -491,7 +492,7 @@ func (b *binder) nullIfOf(value, right plan.Scalar, e *parser.NullIf) (plan.Scal
 	return &plan.NullIf{Left: c.Arguments[0], Right: c.Arguments[1], Equal: c.Function}, nil
 }
 
-func (b *binder) between(s *space, e *parser.Between) (plan.Scalar, error) {
+func (b *binder) between(s *scope, e *parser.Between) (plan.Scalar, error) {
 	x, err := b.scalar(s, e.Argument)
 	if err != nil {
 		return nil, err
@@ -500,7 +501,7 @@ func (b *binder) between(s *space, e *parser.Between) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	shared := sharing{b: b}
+	shared := sharedOperands{b: b}
 	// PostgreSQL defines BETWEEN by its expansion, and calls a volatile operand once for each comparison.
 	reused := func(x plan.Scalar) plan.Scalar {
 		if plan.IsVolatile(x) {
@@ -545,7 +546,7 @@ func (b *binder) between(s *space, e *parser.Between) (plan.Scalar, error) {
 	return shared.finish(b.fold(&plan.Or{Arguments: []plan.Scalar{one, two}}), nil)
 }
 
-func (b *binder) like(s *space, e *parser.Like) (plan.Scalar, error) {
+func (b *binder) like(s *scope, e *parser.Like) (plan.Scalar, error) {
 	left, right, err := b.pair(s, e.Left, e.Right)
 	if err != nil {
 		return nil, err
@@ -557,7 +558,7 @@ func (b *binder) like(s *space, e *parser.Like) (plan.Scalar, error) {
 	return b.binaryOf(operator, left, right, &parser.Binary{Position: e.Position, Left: e.Left, Right: e.Right})
 }
 
-func (b *binder) in(s *space, e *parser.In) (plan.Scalar, error) {
+func (b *binder) in(s *scope, e *parser.In) (plan.Scalar, error) {
 	left, err := b.scalar(s, e.Left)
 	if err != nil {
 		return nil, err
@@ -566,14 +567,14 @@ func (b *binder) in(s *space, e *parser.In) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	shared := sharing{b: b}
+	shared := sharedOperands{b: b}
 	hasColumns := func(x plan.Scalar) bool { return !plan.ColumnsOf(x).Empty() }
-	if e.Lenient || !b.keep && !plan.IsVolatile(left) ||
-		b.keep && (len(items) == 1 || !slices.ContainsFunc(items, hasColumns)) {
+	if e.Lenient || !b.asWritten && !plan.IsVolatile(left) ||
+		b.asWritten && (len(items) == 1 || !slices.ContainsFunc(items, hasColumns)) {
 		return shared.finish(b.inValues(shared.operand(left), items, e, at))
 	}
-	// PostgreSQL calls a volatile operand once for all items without columns, and again for each other item.
-	// That is also the form in which it prints the list.
+	// PostgreSQL evaluates a volatile operand once for all items without columns, and again for each other item. It
+	// also prints the list in that form.
 	_, isRow := plan.RowConstructor(shared.repeated(left))
 	together, apart := plan.Partition(items, func(x plan.Scalar) bool { return !isRow && !hasColumns(x) })
 	groups := slices.Collect(slices.Chunk(items, 1))
@@ -592,13 +593,13 @@ func (b *binder) in(s *space, e *parser.In) (plan.Scalar, error) {
 	return shared.finish(b.fold(&plan.Or{Arguments: tests}), nil)
 }
 
-// inValues binds IN over a list. It may use left several times.
+// inValues binds IN over a list of bound items. The result may use left several times.
 func (b *binder) inValues(
 	left plan.Scalar, items []plan.Scalar, e *parser.In, at []parser.Position,
 ) (_ plan.Scalar, err error) {
 	alike := true
 	if e.Lenient {
-		lefts, converted, err := b.meetAll(slices.Repeat([]plan.Scalar{left}, len(items)), items)
+		lefts, converted, err := b.coerceComparisons(slices.Repeat([]plan.Scalar{left}, len(items)), items)
 		if err != nil {
 			return nil, err
 		}
@@ -639,13 +640,14 @@ func (b *binder) inValues(
 	return b.fold(&plan.Or{Arguments: list}), nil
 }
 
-// inList binds IN where all items have a common type with the left side.
+// inList binds IN for items that have the common type t with the left operand. It returns nil if t has no equality
+// operator.
 func (b *binder) inList(
 	left plan.Scalar, items []plan.Scalar, t *types.T, e *parser.In, at []parser.Position,
 ) (plan.Scalar, error) {
 	equal, err := types.ResolveOperator("=", t, t)
 	if err != nil {
-		return nil, nil //nolint:nilerr // the form with ORs words the error
+		return nil, nil //nolint:nilerr // The caller falls back to ORs, which report the error.
 	}
 	convert := func(x plan.Scalar, p parser.Position) (plan.Scalar, error) {
 		y, err := b.mustCoerce(x, t.WithTypmod(-1), types.ImplicitCast, p)
@@ -667,7 +669,7 @@ func (b *binder) inList(
 	return &plan.InList{Left: l, Items: list, Equal: equal, Negated: e.Not}, nil
 }
 
-func (b *binder) anyAll(s *space, e *parser.AnyAll) (plan.Scalar, error) {
+func (b *binder) anyAll(s *scope, e *parser.AnyAll) (plan.Scalar, error) {
 	left, array, err := b.pair(s, e.Left, e.Array)
 	if err != nil {
 		return nil, err
@@ -715,8 +717,7 @@ func (b *binder) anyAll(s *space, e *parser.AnyAll) (plan.Scalar, error) {
 	return &plan.AnyAll{Left: left, Array: array, Operator: bound, Written: e.Operator, All: e.All}, nil
 }
 
-// keywordFunctions are the functions behind SQL's keywords, where their names
-// differ, and the type that the value has.
+// keywordTypes has the result types of the keywords for the current date and time, which are bound as casts of now().
 var keywordTypes = map[string]*types.T{
 	"current_date": types.Date, "current_time": types.TimeTZ, "current_timestamp": types.TimestampTZ,
 	"localtime": types.Time, "localtimestamp": types.Timestamp,
@@ -756,7 +757,7 @@ func (b *binder) keyword(e *parser.Keyword) (plan.Scalar, error) {
 	return &plan.Call{Function: f, Position: b.at(e.Position), Operator: strings.ToUpper(e.Name)}, nil
 }
 
-func (b *binder) cast(s *space, e *parser.Cast) (plan.Scalar, error) {
+func (b *binder) cast(s *scope, e *parser.Cast) (plan.Scalar, error) {
 	t, err := b.castType(e.Type)
 	if err != nil {
 		return nil, err
@@ -798,7 +799,7 @@ func (b *binder) explicitCast(x plan.Scalar, t *types.T, at parser.Position) (pl
 	return b.asDomain(r, t)
 }
 
-func (b *binder) collate(s *space, e *parser.Collate) (plan.Scalar, error) {
+func (b *binder) collate(s *scope, e *parser.Collate) (plan.Scalar, error) {
 	x, err := b.scalar(s, e.Argument)
 	if err != nil {
 		return nil, err
@@ -811,14 +812,15 @@ func (b *binder) collate(s *space, e *parser.Collate) (plan.Scalar, error) {
 		return nil, b.positioned(err, e.Position)
 	}
 	t = t.WithCollation(t.Collation, true)
-	if v, ok := x.(*plan.Variable); ok && !b.keep && !b.c.Definition && t.CollatesLike(v.T) {
-		return &plan.Variable{ID: v.ID, T: t, Position: v.Position}, nil // indexes have it
+	if v, ok := x.(*plan.Variable); ok && !b.asWritten && !b.c.Definition && t.CollatesLike(v.T) {
+		// Omitting the cast keeps the column's indexes usable.
+		return &plan.Variable{ID: v.ID, T: t, Position: v.Position}, nil
 	}
 	cast, _ := types.FindCast(x.Type(), t, types.ImplicitCast)
 	return b.fold(&plan.Cast{Input: x, Cast: cast, Collate: true}), nil
 }
 
-func (b *binder) caseOf(s *space, e *parser.Case) (plan.Scalar, error) {
+func (b *binder) caseOf(s *scope, e *parser.Case) (plan.Scalar, error) {
 	sets := len(s.sets)
 	var argument plan.Scalar
 	var err error
@@ -827,7 +829,7 @@ func (b *binder) caseOf(s *space, e *parser.Case) (plan.Scalar, error) {
 			return nil, err
 		}
 		if e.Lenient {
-			argument, err = b.insensitive(argument)
+			argument, err = b.caseInsensitive(argument)
 		} else {
 			argument, err = b.textIfUnknown(argument, leftmost(e.Argument))
 		}
@@ -835,7 +837,7 @@ func (b *binder) caseOf(s *space, e *parser.Case) (plan.Scalar, error) {
 			return nil, err
 		}
 	}
-	shared := sharing{b: b}
+	shared := sharedOperands{b: b}
 	if _, isRow := plan.RowConstructor(argument); isRow || e.Lenient && argument != nil {
 		argument = shared.operand(argument)
 	} else if argument != nil {
@@ -863,14 +865,14 @@ func (b *binder) caseOf(s *space, e *parser.Case) (plan.Scalar, error) {
 		whens[i].Condition = condition
 		results, at = append(results, result), append(at, leftmost(w.Result))
 	}
-	// PostgreSQL begins with ELSE when it looks for the common type.
+	// PostgreSQL considers ELSE first when it resolves the common type.
 	var last plan.Scalar = &plan.Constant{Value: types.DNull, T: types.Unknown}
 	if e.Else != nil {
 		if last, err = b.scalar(s, e.Else); err != nil {
 			return nil, err
 		}
 	}
-	if err := b.refuseSets(s, sets, "CASE"); err != nil {
+	if err := b.rejectSetFunctions(s, sets, "CASE"); err != nil {
 		return nil, err
 	}
 	a, err := b.alternatives(e.Lenient, "CASE", append([]plan.Scalar{last}, results...),
@@ -882,11 +884,11 @@ func (b *binder) caseOf(s *space, e *parser.Case) (plan.Scalar, error) {
 		whens[i].Result = a.list[i+1]
 	}
 	out := &plan.Case{Whens: whens, T: a.t}
-	if b.keep && !e.Lenient {
+	if b.asWritten && !e.Lenient {
 		out.Operand = argument
 	}
 	if e.Else != nil {
 		out.Else = a.list[0]
 	}
-	return shared.finish(b.chosen(a, b.fold(out)))
+	return shared.finish(b.withCommonScale(a, b.fold(out)))
 }

@@ -11,102 +11,99 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// place is the clause that an expression stands in, as errors name it, and what
-// may be called there.
-type place struct {
+// clause describes the clause that contains an expression: its name in errors, and which kinds of functions it allows.
+// It corresponds to ParseExprKind in PostgreSQL.
+type clause struct {
 	name                      string
 	aggregates, windows, sets bool
 }
 
 var (
-	placeSelect    = place{"SELECT", true, true, true}
-	placeOrderBy   = place{"ORDER BY", true, true, true}
-	placeDistinct  = place{"DISTINCT ON", true, true, true}
-	placeGroupBy   = place{"GROUP BY", false, false, true}
-	placeHaving    = place{"HAVING", true, false, false}
-	placeWhere     = place{"WHERE", false, false, false}
-	placeJoin      = place{"JOIN conditions", false, false, false}
-	placeFrom      = place{"functions in FROM", false, false, true}
-	placeFilter    = place{"FILTER", false, false, false}
-	placeLimit     = place{"LIMIT", false, false, false}
-	placeOffset    = place{"OFFSET", false, false, false}
-	placeValues    = place{"VALUES", false, false, true}
-	placeReturning = place{"RETURNING", false, false, false}
-	placeUpdate    = place{"UPDATE", false, false, false}
-	placePartition = place{"window definitions", true, false, false}
+	clauseSelect    = clause{"SELECT", true, true, true}
+	clauseOrderBy   = clause{"ORDER BY", true, true, true}
+	clauseDistinct  = clause{"DISTINCT ON", true, true, true}
+	clauseGroupBy   = clause{"GROUP BY", false, false, true}
+	clauseHaving    = clause{"HAVING", true, false, false}
+	clauseWhere     = clause{"WHERE", false, false, false}
+	clauseJoin      = clause{"JOIN conditions", false, false, false}
+	clauseFrom      = clause{"functions in FROM", false, false, true}
+	clauseFilter    = clause{"FILTER", false, false, false}
+	clauseLimit     = clause{"LIMIT", false, false, false}
+	clauseOffset    = clause{"OFFSET", false, false, false}
+	clauseValues    = clause{"VALUES", false, false, true}
+	clauseReturning = clause{"RETURNING", false, false, false}
+	clauseUpdate    = clause{"UPDATE", false, false, false}
+	clausePartition = clause{"window definitions", true, false, false}
 )
 
-// space is what names mean at one query level.
-type space struct {
-	parent    *space
+// scope holds the names that are visible at one query level, and the calls collected there. It corresponds to
+// ParseState in PostgreSQL.
+type scope struct {
+	parent    *scope
 	relations []*relation
-	// mentioned are all relations of FROM in the order of the text, also those
-	// that names can't reach: for the hints of errors.
+	// mentioned are all FROM items in written order, including those that are not visible. Hints in errors use them.
 	mentioned []*relation
-	common    *commonScope
-	place     place
-	// top: the level of the whole statement, or of a WITH at its top.
+	ctes      *cteScope
+	clause    clause
+	// top is true for the outermost level of the statement.
 	top bool
-	// aggregates, windows and sets are the calls met so far; their results stand
-	// for them in the expressions.
+	// aggregates, windows and sets are the calls bound so far. Expressions refer to their result columns.
 	aggregates []*aggregateCall
 	windows    []*windowCall
 	sets       []*setCall
 	// named are the windows of the WINDOW clause.
 	named []*parser.Window
-	// boundWindows are those of them that have been bound. Binding one again for each use would take exponential time
-	// in nested subqueries.
+	// boundWindows caches the named windows that have been bound. Binding one again for each use would take exponential
+	// time in nested subqueries.
 	boundWindows map[*parser.Window]*windowCall
-	// insideAggregate and insideWindow: within such a call's arguments.
+	// insideAggregate and insideWindow are set while the arguments of such a call are being bound.
 	insideAggregate, insideWindow bool
-	// groupings are GROUPING(…) calls, which need the grouping sets.
+	// groupings are the GROUPING(…) calls, which are resolved once the grouping sets are known.
 	groupings []*groupingCall
-	// catalogTable is the table whose expression is bound by itself.
+	// catalogTable is set while an expression of that table, such as a check constraint, is bound outside a query.
 	catalogTable *catalog.Table
-	// locks are the query's locking clauses: subqueries and views in FROM get theirs.
+	// locks are the query's locking clauses, which also apply to the subqueries and views in FROM.
 	locks []parser.Lock
-	// lateralActive: what is being bound may refer to relations that are
-	// lateralOnly.
+	// lateralActive is set while binding a LATERAL item, which can see the lateralOnly relations.
 	lateralActive bool
-	// writable: the tables of FROM may be changed.
+	// writable is true if the statement may modify the tables in FROM.
 	writable bool
-	// targets are those of a lenient select list, while its other clauses are bound: names mean these
-	// where no column has them. Those of preferred go before columns.
+	// targets is the select list, if the dialect lets later clauses refer to its aliases. A column takes precedence
+	// over an alias unless preferred returns true for the name. See scope.target.
 	targets   []target
 	preferred func(name string) bool
 }
 
-// relation is what an item of FROM brings into view.
+// relation is a FROM item as name resolution sees it.
 type relation struct {
 	name string // the alias, or the table's own name
-	// schema is the table's; "" where an alias hides it.
+	// schema is the table's schema, or "" if an alias hides it.
 	schema  string
 	table   *catalog.Table
 	columns []relationColumn
-	// The visibility of the name and of the columns without it.
+	// nameVisible allows qualified references, and columnsVisible allows unqualified ones.
 	nameVisible, columnsVisible bool
-	// lateralOnly: it may be seen by LATERAL items only, and lateralAllowed says
-	// whether they may refer to it.
+	// lateralOnly hides the relation from all but LATERAL items. Even for those, a reference is an error unless
+	// lateralAllowed is set.
 	lateralOnly, lateralAllowed bool
-	// scalar: a function that returns no row type: the whole row is its value.
+	// scalar is true for a function with a non-composite result. Its whole row is that single value.
 	scalar bool
-	// nullable: on the nullable side of an outer join. Then witness returns a column that is NULL where,
-	// and only where, the join has no row of it.
+	// nullable is true on the nullable side of an outer join. presence then returns a column that is NULL exactly in
+	// the NULL-extended rows.
 	nullable bool
-	witness  func() plan.ColumnID
-	// scan reads the table; nil for what has no rows of its own to lock.
+	presence func() plan.ColumnID
+	// scan reads the table. It is nil if the relation has no rows of its own to lock.
 	scan *plan.Scan
-	// query: a subquery or view; locked are its tables whose rows the query around
-	// it locks for it.
+	// query is true for a subquery or view. locked are its tables whose rows the enclosing query must lock.
 	query  bool
 	locked []plan.LockedTable
-	// common: a table of WITH. sequence: a sequence.
-	common, sequence bool
-	// fields are the names of a stored relation's visible columns, if FROM gives them aliases.
+	// isCTE and sequence identify the other kinds of relations.
+	isCTE, sequence bool
+	// fields are the original names of a stored relation's visible columns, if FROM gives them aliases.
 	fields []string
 	// use is set for a table or view.
 	use *relationUse
-	// recursive: what a recursive query reads of itself.
+	// recursive is true for the self-reference of a recursive CTE.
 	recursive bool
 }
 
@@ -114,23 +111,25 @@ type relation struct {
 type relationColumn struct {
 	name   string
 	value  plan.Scalar
-	hidden bool   // not in *
+	hidden bool   // omitted from *
 	label  string // see parser.Target
-	// use and id identify a column of a table or view. References must take value from read, which records them.
+	// use and id identify a column of a table or view. A reference must get value by calling read, which records it for
+	// the privilege check.
 	use *relationUse
 	id  catalog.ColumnID
 }
 
-func (s *space) within(p place, f func() error) error {
-	before := s.place
-	s.place = p
+func (s *scope) within(p clause, f func() error) error {
+	before := s.clause
+	s.clause = p
 	err := f()
-	s.place = before
+	s.clause = before
 	return err
 }
 
-// columnByName finds a column by its name alone, in s or an outer level.
-func (b *binder) columnByName(s *space, name string, at parser.Position) (plan.Scalar, *relation, error) {
+// columnByName resolves an unqualified column name in s or an enclosing scope. It returns nil if there is no such
+// column.
+func (b *binder) columnByName(s *scope, name string, at parser.Position) (plan.Scalar, *relation, error) {
 	if b.trace != nil {
 		b.trace.unqualified = append(b.trace.unqualified, name)
 	}
@@ -163,7 +162,7 @@ func (b *binder) columnByName(s *space, name string, at parser.Position) (plan.S
 	return nil, nil, nil
 }
 
-// column returns the column with a name and how many there are.
+// column returns a column with the given name, and the number of such columns.
 func (r *relation) column(name string) (plan.Scalar, int) {
 	var found plan.Scalar
 	n := 0
@@ -176,8 +175,8 @@ func (r *relation) column(name string) (plan.Scalar, int) {
 	return found, n
 }
 
-// relationNamed finds a relation by its (qualified) name.
-func (b *binder) relationNamed(s *space, schema, name string, at parser.Position) (*relation, error) {
+// relationNamed resolves the name of a FROM item in s or an enclosing scope. It returns nil if there is no such item.
+func (b *binder) relationNamed(s *scope, schema, name string, at parser.Position) (*relation, error) {
 	for level := s; level != nil; level = level.parent {
 		var found *relation
 		for _, r := range level.relations {
@@ -207,8 +206,8 @@ func (b *binder) badLateral(r *relation, at parser.Position) error {
 		WithDetail("The combining JOIN type must be INNER or LEFT for a LATERAL reference.")
 }
 
-// columnReference binds a name.
-func (b *binder) columnReference(s *space, e *parser.ColumnReference) (plan.Scalar, error) {
+// columnReference binds a possibly qualified name in an expression.
+func (b *binder) columnReference(s *scope, e *parser.ColumnReference) (plan.Scalar, error) {
 	if e.Star {
 		return b.starReference(s, e)
 	}
@@ -233,7 +232,7 @@ func (b *binder) columnReference(s *space, e *parser.ColumnReference) (plan.Scal
 				return target, nil
 			}
 		}
-		// The name may be a relation: then it is the whole row.
+		// The name of a relation stands for its whole row.
 		r, err = b.relationNamed(s, "", names[0], e.Position)
 		if err != nil {
 			return nil, err
@@ -260,11 +259,11 @@ func (b *binder) columnReference(s *space, e *parser.ColumnReference) (plan.Scal
 		strings.Join(names, "."))
 }
 
-func (s *space) hasRelation(r *relation) bool { return slices.Contains(s.relations, r) }
+func (s *scope) hasRelation(r *relation) bool { return slices.Contains(s.relations, r) }
 
-// target returns the value of the select list that a name means, nil if it means none. isColumn: a
-// column of the level has the name too.
-func (s *space) target(name string, isColumn bool) plan.Scalar {
+// target returns the select-list item that an alias refers to, or nil. MySQL allows such references in HAVING, GROUP BY
+// and ORDER BY expressions. isColumn is true if a column at this level has the same name.
+func (s *scope) target(name string, isColumn bool) plan.Scalar {
 	i := slices.IndexFunc(s.targets, func(t target) bool { return t.name == name })
 	if i < 0 || isColumn && (s.insideAggregate || s.preferred == nil || !s.preferred(name)) {
 		return nil
@@ -272,8 +271,8 @@ func (s *space) target(name string, isColumn bool) plan.Scalar {
 	return s.targets[i].value
 }
 
-// starReference is relation.* where one value is wanted: the whole row.
-func (b *binder) starReference(s *space, e *parser.ColumnReference) (plan.Scalar, error) {
+// starReference binds relation.* where a single value is expected, as the whole row.
+func (b *binder) starReference(s *scope, e *parser.ColumnReference) (plan.Scalar, error) {
 	if len(e.Names) == 0 {
 		return nil, b.fail(e.Position, pgerror.Syntax, "row expansion via \"*\" is not supported here")
 	}
@@ -292,14 +291,13 @@ func (b *binder) starReference(s *space, e *parser.ColumnReference) (plan.Scalar
 }
 
 func (b *binder) qualifiedColumn(
-	s *space, schema, table, column string, e *parser.ColumnReference,
+	s *scope, schema, table, column string, e *parser.ColumnReference,
 ) (plan.Scalar, error) {
 	r, err := b.relationNamed(s, schema, table, e.Position)
 	if err != nil {
 		return nil, err
 	}
 	if r == nil {
-		// table.column may be a column of a row type, with its field.
 		return nil, b.missingFrom(s, schema, table, e.Position)
 	}
 	v, n := r.column(column)
@@ -315,7 +313,7 @@ func (b *binder) qualifiedColumn(
 	if column == table && r.scalar {
 		return b.wholeRow(r, false), nil
 	}
-	// relation.f is f(relation).
+	// relation.f can mean f(relation).
 	if call, err := b.callNamed(column, b.wholeRow(r, true)); err == nil &&
 		call.(*plan.Call).Function.Kind == types.ScalarFunction && call.(*plan.Call).Function.Eval != nil {
 		return call, nil
@@ -323,8 +321,8 @@ func (b *binder) qualifiedColumn(
 	return nil, b.unknownColumn(s, table, column, e.Position)
 }
 
-// systemColumn binds tableoid, the one system column there is.
-func (b *binder) systemColumn(s *space, table, name string) plan.Scalar {
+// systemColumn binds tableoid, the only supported system column. It returns nil for any other name.
+func (b *binder) systemColumn(s *scope, table, name string) plan.Scalar {
 	if name != "tableoid" {
 		return nil
 	}
@@ -338,12 +336,12 @@ func (b *binder) systemColumn(s *space, table, name string) plan.Scalar {
 	return nil
 }
 
-// placesOfRows are system columns that tell where PostgreSQL keeps a row and who wrote
-// it. Nothing here would mean the same.
-var placesOfRows = []string{"ctid", "xmin", "xmax", "cmin", "cmax"}
+// physicalSystemColumns are PostgreSQL's system columns for the location of a row and the transactions that wrote it.
+// Cairn has no equivalent.
+var physicalSystemColumns = []string{"ctid", "xmin", "xmax", "cmin", "cmax"}
 
-// readsTable reports whether a table is in view, by that name if there is one.
-func (s *space) readsTable(name string) bool {
+// readsTable reports whether a table with the given name is in scope, or any table if name is "".
+func (s *scope) readsTable(name string) bool {
 	for level := s; level != nil; level = level.parent {
 		if slices.ContainsFunc(level.relations, func(r *relation) bool {
 			return r.table != nil && (name == "" || r.name == name)
@@ -354,7 +352,7 @@ func (s *space) readsTable(name string) bool {
 	return false
 }
 
-// positionedVariable gives a column's reference its place in the text.
+// positionedVariable returns a copy of a column reference that has its position in the query string.
 func (b *binder) positionedVariable(v plan.Scalar, r *relation, name string, at parser.Position) plan.Scalar {
 	x, ok := v.(*plan.Variable)
 	if !ok {
@@ -370,8 +368,8 @@ func (b *binder) positionedVariable(v plan.Scalar, r *relation, name string, at 
 	return x
 }
 
-// wholeRow is the row of a relation as one value; star says that ".*" follows its name. As in PostgreSQL, the
-// fields of a table's or view's row have the names of its columns, whatever aliases FROM gives them.
+// wholeRow returns the row of a relation as one value. star is true if it was written with ".*". As in PostgreSQL, the
+// fields of a table's or view's row have the names of its columns, regardless of aliases in FROM.
 func (b *binder) wholeRow(r *relation, star bool) plan.Scalar {
 	var fields []types.Field
 	var values []plan.Scalar
@@ -402,8 +400,8 @@ func (b *binder) wholeRow(r *relation, star bool) plan.Scalar {
 	return row
 }
 
-// rowOperand binds the operand of (e).field or (e).*. If it names an item of FROM, its fields go by their aliases.
-func (b *binder) rowOperand(s *space, e parser.Expression) (plan.Scalar, error) {
+// rowOperand binds the operand of (e).field or (e).*. If it names a FROM item, the fields have their column aliases.
+func (b *binder) rowOperand(s *scope, e parser.Expression) (plan.Scalar, error) {
 	x, err := b.scalar(s, e)
 	if _, named := e.(*parser.ColumnReference); named && err == nil && b.aliasedRows[x] != nil {
 		return b.aliasedRows[x], nil
@@ -411,26 +409,26 @@ func (b *binder) rowOperand(s *space, e parser.Expression) (plan.Scalar, error) 
 	return x, err
 }
 
-// ifPresent is a value that is NULL where an outer join has no row of a relation.
+// ifPresent wraps value so that it is NULL where an outer join has NULL-extended the relation.
 func (b *binder) ifPresent(r *relation, value plan.Scalar) plan.Scalar {
-	if !r.nullable || b.keep {
+	if !r.nullable || b.asWritten {
 		return value
 	}
 	return &plan.Case{
-		Whens: []plan.When{{Condition: &plan.IsNull{Argument: b.Variable(r.witness()), Negated: true}, Result: value}},
+		Whens: []plan.When{{Condition: &plan.IsNull{Argument: b.Variable(r.presence()), Negated: true}, Result: value}},
 		T:     value.Type(),
 	}
 }
 
-// rowType is the anonymous row type with some fields.
+// rowType returns an anonymous record type with the given fields.
 func rowType(fields []types.Field) *types.T {
 	t := *types.Record
 	t.Fields = fields
 	return &t
 }
 
-// missingFrom is the error for a table that FROM doesn't have.
-func (b *binder) missingFrom(s *space, schema, table string, at parser.Position) error {
+// missingFrom returns the error for a reference to a table that is not in scope.
+func (b *binder) missingFrom(s *scope, schema, table string, at parser.Position) error {
 	for level := s; level != nil; level = level.parent {
 		for _, r := range level.everyRelation() {
 			if r.table != nil && r.table.Name == table && r.name != table {
@@ -453,8 +451,8 @@ func (b *binder) missingFrom(s *space, schema, table string, at parser.Position)
 	return b.fail(at, pgerror.UndefinedTable, "missing FROM-clause entry for table %q", table)
 }
 
-// everyRelation returns what the level mentions: a written table first.
-func (s *space) everyRelation() []*relation {
+// everyRelation returns all relations of this level, visible or not, beginning with the target of a write.
+func (s *scope) everyRelation() []*relation {
 	var all []*relation
 	for _, r := range s.relations {
 		if r.name != "" && !slices.Contains(s.mentioned, r) {
@@ -464,13 +462,13 @@ func (s *space) everyRelation() []*relation {
 	return append(all, s.mentioned...)
 }
 
-// maxFuzzyDistance is how far a name may be from a written one to be hinted at.
+// maxFuzzyDistance is the maximum edit distance between a misspelled name and the name that a hint suggests.
 const maxFuzzyDistance = 3
 
-// unknownColumn is the error for a column that isn't there, with a hint at one
-// of that name out of reach, or at one or two of similar names.
-func (b *binder) unknownColumn(s *space, table, column string, at parser.Position) error {
-	if slices.Contains(placesOfRows, column) && s.readsTable(table) {
+// unknownColumn returns the error for a column that does not exist. Its hint names a column of that name that is out of
+// scope, or up to two columns with similar names.
+func (b *binder) unknownColumn(s *scope, table, column string, at parser.Position) error {
+	if slices.Contains(physicalSystemColumns, column) && s.readsTable(table) {
 		return b.unsupported(at, "the system column "+column)
 	}
 	var err *pgerror.Error
@@ -507,7 +505,7 @@ func (b *binder) unknownColumn(s *space, table, column string, at parser.Positio
 					first, second, bestDistance = qualified, "", d
 				case d > bestDistance:
 				case second != "":
-					first, second, bestDistance = "", "", d-1 // too many to choose from
+					first, second, bestDistance = "", "", d-1 // There are too many candidates at this distance.
 				case first != "":
 					second = qualified
 				default:
@@ -525,7 +523,7 @@ func (b *binder) unknownColumn(s *space, table, column string, at parser.Positio
 	return err
 }
 
-// editDistance is Levenshtein's distance between two names, at most limit.
+// editDistance returns the Levenshtein distance between two names, or limit if that is smaller.
 func editDistance(a, b string, limit int) int {
 	if len(a)-len(b) > limit || len(b)-len(a) > limit {
 		return limit
@@ -548,8 +546,8 @@ func editDistance(a, b string, limit int) int {
 	return min(row[len(b)], limit)
 }
 
-// addRelations brings relations into view; two of the same name are an error.
-func (b *binder) addRelations(s *space, added []*relation) error {
+// addRelations adds relations to a scope. A duplicate name is an error.
+func (b *binder) addRelations(s *scope, added []*relation) error {
 	for _, r := range added {
 		if !r.nameVisible || r.name == "" {
 			continue
@@ -565,7 +563,7 @@ func (b *binder) addRelations(s *space, added []*relation) error {
 }
 
 // star expands * or relation.* into columns.
-func (b *binder) star(s *space, e *parser.ColumnReference) ([]queryColumn, []*relation, error) {
+func (b *binder) star(s *scope, e *parser.ColumnReference) ([]queryColumn, []*relation, error) {
 	var columns []queryColumn
 	var from []*relation
 	add := func(r *relation) {
@@ -605,17 +603,16 @@ func (b *binder) star(s *space, e *parser.ColumnReference) ([]queryColumn, []*re
 	return columns, from, nil
 }
 
-// yieldsSet reports whether a set-returning function of this level yields the column.
-func (s *space) yieldsSet(id plan.ColumnID) bool {
+// yieldsSet reports whether a column is the result of a set-returning function at this level.
+func (s *scope) yieldsSet(id plan.ColumnID) bool {
 	return slices.ContainsFunc(s.sets, func(c *setCall) bool { return slices.Contains(c.item.Columns, id) })
 }
 
-// ownColumns are the columns that relations of this level yield.
-func (s *space) owns(b *binder, id plan.ColumnID) bool { return b.label(id).space == s }
+// owns reports whether a column belongs to this query level.
+func (s *scope) owns(b *binder, id plan.ColumnID) bool { return b.label(id).scope == s }
 
-// levelOf returns the innermost level that the columns belong to, nil if there
-// are none of the levels around s.
-func (b *binder) levelOf(s *space, columns plan.ColumnSet) *space {
+// levelOf returns the innermost scope, starting at s, to which one of the columns belongs, or nil if there is none.
+func (b *binder) levelOf(s *scope, columns plan.ColumnSet) *scope {
 	ids := columns.IDs()
 	for level := s; level != nil; level = level.parent {
 		if slices.ContainsFunc(ids, func(id plan.ColumnID) bool { return level.owns(b, id) }) {

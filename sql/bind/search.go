@@ -8,18 +8,15 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// track is a column that SEARCH or CYCLE adds to a recursive table. Both clauses
-// are short for columns that the query could carry along itself:
-//
-//	first   over the columns of the non-recursive term
-//	next    over those of the recursive term, with the column's value of the row before
+// track is a column that SEARCH or CYCLE adds to a recursive CTE. Both clauses are shorthand for columns that the query
+// could compute itself. first is the column's expression over the non-recursive term. next is its expression over the
+// recursive term, in which the column's own name refers to its value in the previous row.
 type track struct {
 	name        string
 	first, next parser.Expression
 }
 
-// checkTracks checks the names in SEARCH and CYCLE, as far as they can be without
-// the query.
+// checkTracks checks that a CTE with SEARCH or CYCLE has the form of a recursive query.
 func (b *binder) checkTracks(t *parser.CommonTable, recursive bool) error {
 	if t.Search == nil && t.Cycle == nil {
 		return nil
@@ -40,7 +37,8 @@ func (b *binder) checkTracks(t *parser.CommonTable, recursive bool) error {
 	return nil
 }
 
-// tracksOf makes the columns of a table's clauses, whose own columns have names.
+// tracksOf checks the SEARCH and CYCLE clauses of a CTE whose own columns are names, and returns the columns that they
+// add.
 func (b *binder) tracksOf(t *parser.CommonTable, names []string) ([]track, error) {
 	row := func(columns []string, before ...parser.Expression) parser.Expression {
 		r := &parser.Row{Position: parser.NoPosition, Explicit: true, Elements: before}
@@ -66,7 +64,7 @@ func (b *binder) tracksOf(t *parser.CommonTable, names []string) ([]track, error
 		}
 		return nil
 	}
-	// path is the list of the rows so far.
+	// path is a column with the array of the rows visited so far.
 	path := func(name string, columns []string) track {
 		return track{name, &parser.Array{Position: parser.NoPosition, Elements: []parser.Expression{row(columns)}},
 			&parser.Binary{Position: parser.NoPosition, Operator: "||", Left: namedColumn(name), Right: row(columns)}}
@@ -102,7 +100,7 @@ func (b *binder) tracksOf(t *parser.CommonTable, names []string) ([]track, error
 		}
 	}
 	if c := t.Cycle; c != nil {
-		marks, at, err := b.scalars(&space{place: placeSelect}, []parser.Expression{c.Value, c.Default})
+		marks, at, err := b.scalars(&scope{clause: clauseSelect}, []parser.Expression{c.Value, c.Default})
 		if err == nil {
 			marks, _, err = b.unify("CYCLE", marks, at)
 		}
@@ -136,7 +134,7 @@ func (b *binder) tracksOf(t *parser.CommonTable, names []string) ([]track, error
 				}
 			}
 		}
-		// The mark is of the type that both values have together.
+		// Both terms use a CASE, so that the mark has the common type of its two values.
 		mark := func(seen parser.Expression) parser.Expression {
 			return &parser.Case{
 				Position: parser.NoPosition, Whens: []parser.When{{Condition: seen, Result: c.Value}}, Else: c.Default,
@@ -159,10 +157,10 @@ func namedColumn(name string) *parser.ColumnReference {
 	return &parser.ColumnReference{Position: parser.NoPosition, Names: []string{name}}
 }
 
-// startTracks adds the columns of SEARCH and CYCLE to the non-recursive term. It
-// returns the recursive term with what these columns were in the row before.
+// startTracks adds the columns of SEARCH and CYCLE to the non-recursive term. It returns the recursive term, extended
+// to select the values of those columns from the previous row.
 func (b *binder) startTracks(
-	s *space, bound *boundTable, union *parser.SetOperation, left *query,
+	s *scope, bound *boundCTE, union *parser.SetOperation, left *query,
 ) (parser.Query, error) {
 	t := bound.parsed
 	names := make([]string, len(left.columns))
@@ -189,7 +187,7 @@ func (b *binder) startTracks(
 		}
 	}
 	if name == "" {
-		bound.recursive, bound.columns, bound.work, bound.around = inStep, own, &plan.WorkTable{Name: t.Name}, b.around
+		bound.recursive, bound.columns, bound.work, bound.nesting = inStep, own, &plan.WorkTable{Name: t.Name}, b.nesting
 		if _, err := b.operand(s, step); err != nil {
 			return nil, err
 		}
@@ -210,8 +208,7 @@ func (b *binder) startTracks(
 	return &tracked, nil
 }
 
-// referenceTo returns the name by which an item of FROM refers to a table of WITH,
-// "" if it doesn't.
+// referenceTo returns the name under which a FROM item refers to the CTE table, or "" if it does not.
 func referenceTo(table string, e parser.TableExpression) string {
 	switch x := e.(type) {
 	case *parser.TableReference:
@@ -231,9 +228,9 @@ func referenceTo(table string, e parser.TableExpression) string {
 	return ""
 }
 
-// continueTracks computes the columns of SEARCH and CYCLE in the recursive term,
-// which does not go on from rows that close a cycle.
-func (b *binder) continueTracks(s *space, bound *boundTable, right *query) error {
+// continueTracks computes the columns of SEARCH and CYCLE in the recursive term, and stops the recursion at rows that
+// close a cycle.
+func (b *binder) continueTracks(s *scope, bound *boundCTE, right *query) error {
 	if len(right.columns) != len(bound.columns) {
 		return b.fail(parser.NoPosition, pgerror.Syntax, "each UNION query must have the same number of columns")
 	}
@@ -243,23 +240,23 @@ func (b *binder) continueTracks(s *space, bound *boundTable, right *query) error
 	}
 	right.columns = right.columns[:len(columns)-len(bound.tracks)]
 	if c := bound.parsed.Cycle; c != nil {
-		inner := b.spaceOf(s, bound.parsed.Name, columns)
-		open, err := b.boolean(inner,
+		inner := b.scopeOf(s, bound.parsed.Name, columns)
+		notCycle, err := b.boolean(inner,
 			&parser.Binary{Position: parser.NoPosition, Operator: "<>", Left: namedColumn(c.Mark), Right: c.Value},
 			"WHERE")
 		if err != nil {
 			return err
 		}
-		right.node = &plan.Filter{Input: right.node, Conditions: plan.Conjuncts(open, nil)}
+		right.node = &plan.Filter{Input: right.node, Conditions: plan.Conjuncts(notCycle, nil)}
 	}
 	return b.addTracks(s, bound, right, columns, func(k track) parser.Expression { return k.next })
 }
 
-// addTracks adds the tracked columns to a query, computed over columns.
+// addTracks adds the columns of SEARCH and CYCLE to a query, computing them from columns.
 func (b *binder) addTracks(
-	s *space, bound *boundTable, q *query, columns []queryColumn, value func(track) parser.Expression,
+	s *scope, bound *boundCTE, q *query, columns []queryColumn, value func(track) parser.Expression,
 ) error {
-	inner := b.spaceOf(s, bound.parsed.Name, columns)
+	inner := b.scopeOf(s, bound.parsed.Name, columns)
 	p := b.NewProjector(q.node)
 	for _, k := range bound.tracks {
 		v, err := b.scalar(inner, value(k))
@@ -275,9 +272,9 @@ func (b *binder) addTracks(
 	return nil
 }
 
-// spaceOf is a query level that sees a query's columns by name.
-func (b *binder) spaceOf(s *space, name string, columns []queryColumn) *space {
-	inner := &space{parent: s.parent, common: s.common, place: placeSelect}
+// scopeOf returns a scope that has columns as a relation with the given name.
+func (b *binder) scopeOf(s *scope, name string, columns []queryColumn) *scope {
+	inner := &scope{parent: s.parent, ctes: s.ctes, clause: clauseSelect}
 	r := &relation{name: name, nameVisible: true, columnsVisible: true}
 	for _, c := range columns {
 		r.columns = append(r.columns, relationColumn{name: c.name, value: b.Variable(c.id)})

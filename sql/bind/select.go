@@ -9,41 +9,40 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// query binds any query in a fresh space.
-func (b *binder) query(s *space, e parser.Node, o queryOptions) (*query, error) {
+// query binds a SELECT, a set operation or VALUES. s must be a new scope.
+func (b *binder) query(s *scope, e parser.Node, o queryOptions) (*query, error) {
 	b.Descend(plan.NodeBytes)
 	defer b.Ascend()
 	switch x := e.(type) {
 	case *parser.Select:
-		return b.withTables(s, x.With, func() (*query, error) { return b.selectQuery(s, x, o) })
+		return b.withCTEs(s, x.With, func() (*query, error) { return b.selectQuery(s, x, o) })
 	case *parser.SetOperation:
-		return b.withTables(s, x.With, func() (*query, error) { return b.setOperation(s, x, o) })
+		return b.withCTEs(s, x.With, func() (*query, error) { return b.setOperation(s, x, o) })
 	case *parser.Values:
-		return b.withTables(s, x.With, func() (*query, error) { return b.valuesQuery(s, x, o) })
+		return b.withCTEs(s, x.With, func() (*query, error) { return b.valuesQuery(s, x, o) })
 	}
 	return nil, pgerror.Unsupported("this kind of query")
 }
 
-// selection is a SELECT while it is being bound.
-type selection struct {
+// selectBinder holds the state of binding one SELECT.
+type selectBinder struct {
 	b       *binder
-	s       *space
+	s       *scope
 	e       *parser.Select
 	options queryOptions
 	node    plan.Node
-	// targets are the select list, and behind it what only ORDER BY and the like
-	// need.
+	// targets is the select list, followed by the expressions that only ORDER BY, GROUP BY or DISTINCT ON needs.
 	targets []target
-	visible int // of targets
+	visible int // number of targets in the select list
 	where   plan.Scalar
 	having  plan.Scalar
 	groups  []plan.Scalar
 	// groupTargets has, for each of groups, its index in targets.
 	groupTargets []int
-	sets         [][]int // grouping sets, by index in groups; nil: none
+	sets         [][]int // grouping sets as indexes into groups, or nil
 	grouped      bool
 	order        []orderKey
-	on           []int // DISTINCT ON, by target
+	on           []int // DISTINCT ON, as indexes into targets
 	// discardedAbove and discardedInKeys are the parts of binder.discarded that belong to the clauses which are
 	// evaluated after grouping, and to GROUP BY.
 	discardedAbove, discardedInKeys []plan.Scalar
@@ -56,14 +55,14 @@ type target struct {
 	discarded  []plan.Scalar // its part of binder.discarded
 }
 
-// orderKey is a key of ORDER BY, by target.
+// orderKey is an ORDER BY key. target is an index into selectBinder.targets.
 type orderKey struct {
 	target                 int
 	descending, nullsFirst bool
 }
 
-func (b *binder) selectQuery(s *space, e *parser.Select, o queryOptions) (*query, error) {
-	q := &selection{b: b, s: s, e: e, options: o}
+func (b *binder) selectQuery(s *scope, e *parser.Select, o queryOptions) (*query, error) {
+	q := &selectBinder{b: b, s: s, e: e, options: o}
 	for _, step := range []struct {
 		bind      func() error
 		discarded *[]plan.Scalar
@@ -95,7 +94,7 @@ func (b *binder) selectQuery(s *space, e *parser.Select, o queryOptions) (*query
 	return q.finish()
 }
 
-func (q *selection) bindFrom() error {
+func (q *selectBinder) bindFrom() error {
 	q.s.locks = slices.Concat(q.e.Locks, q.options.locks)
 	node, err := q.b.from(q.s, q.e.From)
 	if err != nil {
@@ -109,8 +108,8 @@ func (q *selection) bindFrom() error {
 	return nil
 }
 
-func (q *selection) bindTargets() error {
-	q.s.place = placeSelect
+func (q *selectBinder) bindTargets() error {
+	q.s.clause = clauseSelect
 	for i := range q.e.Targets {
 		t := &q.e.Targets[i]
 		before := len(q.b.discarded)
@@ -129,16 +128,15 @@ func (q *selection) bindTargets() error {
 	q.visible = len(q.targets)
 	for i := 0; q.e.Lenient && !q.options.keepUnknown && i < q.visible; i++ {
 		var err error
-		if q.targets[i].value, err = q.b.insensitive(q.targets[i].value); err != nil {
+		if q.targets[i].value, err = q.b.caseInsensitive(q.targets[i].value); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// targetColumns binds an item of a select list or RETURNING: stars are several
-// columns.
-func (b *binder) targetColumns(s *space, t *parser.Target) ([]queryColumn, error) {
+// targetColumns binds an item of a select list or RETURNING. A star expands to several columns.
+func (b *binder) targetColumns(s *scope, t *parser.Target) ([]queryColumn, error) {
 	if r, ok := t.Expression.(*parser.ColumnReference); ok && r.Star {
 		columns, _, err := b.star(s, r)
 		b.Charge(int64(len(columns)) * plan.ScalarBytes)
@@ -162,7 +160,7 @@ func (b *binder) targetColumns(s *space, t *parser.Target) ([]queryColumn, error
 }
 
 // starOfRow expands (row).*.
-func (b *binder) starOfRow(s *space, e *parser.Indirection) ([]queryColumn, error) {
+func (b *binder) starOfRow(s *scope, e *parser.Indirection) ([]queryColumn, error) {
 	inner := e.Argument
 	if len(e.Steps) > 1 {
 		inner = &parser.Indirection{Position: e.Position, Argument: e.Argument, Steps: e.Steps[:len(e.Steps)-1]}
@@ -187,18 +185,18 @@ func (b *binder) starOfRow(s *space, e *parser.Indirection) ([]queryColumn, erro
 	return columns, nil
 }
 
-func (q *selection) bindWhere() error {
+func (q *selectBinder) bindWhere() error {
 	if q.e.Where == nil {
 		return nil
 	}
-	return q.s.within(placeWhere, func() (err error) {
+	return q.s.within(clauseWhere, func() (err error) {
 		q.where, err = q.b.boolean(q.s, q.e.Where, "WHERE")
 		return err
 	})
 }
 
-func (q *selection) bindHaving() error {
-	if q.e.Lenient { // for the clauses after this one too
+func (q *selectBinder) bindHaving() error {
+	if q.e.Lenient { // This clause and the later ones can refer to the aliases of the select list.
 		q.s.targets = q.targets[:q.visible:q.visible]
 	}
 	if q.e.Having == nil {
@@ -211,10 +209,10 @@ func (q *selection) bindHaving() error {
 		})
 	}
 	defer func() { q.s.preferred = nil }()
-	return q.s.within(placeHaving, func() (err error) {
+	return q.s.within(clauseHaving, func() (err error) {
 		q.having, err = q.b.boolean(q.s, q.e.Having, "HAVING")
-		isWindow := func(id plan.ColumnID) bool { return q.b.label(id).window && q.b.label(id).space == q.s }
-		// by the name of a target
+		isWindow := func(id plan.ColumnID) bool { return q.b.label(id).window && q.b.label(id).scope == q.s }
+		// HAVING can reach a window function through an alias.
 		if err == nil && q.e.Lenient && slices.ContainsFunc(plan.ColumnsOf(q.having).IDs(), isWindow) {
 			err = q.b.fail(leftmost(q.e.Having), pgerror.WindowingError, "window functions are not allowed in HAVING")
 		}
@@ -222,9 +220,9 @@ func (q *selection) bindHaving() error {
 	})
 }
 
-// targetOf finds or adds the target that an expression of ORDER BY, GROUP BY or
-// DISTINCT ON means: an output column's name, its number, or an expression.
-func (q *selection) targetOf(e parser.Expression, p place, preferInput bool) (int, error) {
+// targetOf returns the index of the target for an item of ORDER BY, GROUP BY or DISTINCT ON, adding one if necessary.
+// The item is the name of an output column, its number, or an expression.
+func (q *selectBinder) targetOf(e parser.Expression, p clause, preferInput bool) (int, error) {
 	b := q.b
 	if r, ok := e.(*parser.ColumnReference); ok && len(r.Names) == 1 && !r.Star {
 		i, err := q.targetNamed(r, p, preferInput)
@@ -242,25 +240,25 @@ func (q *selection) targetOf(e parser.Expression, p place, preferInput bool) (in
 		}
 		return int(k.Int) - 1, nil
 	}
-	before := q.s.place
-	q.s.place = p
+	before := q.s.clause
+	q.s.clause = p
 	v, err := b.scalar(q.s, e)
-	q.s.place = before
+	q.s.clause = before
 	if err != nil {
 		return 0, err
 	}
 	return q.targetWith(v, e), q.checkTargets()
 }
 
-func (q *selection) checkTargets() error {
+func (q *selectBinder) checkTargets() error {
 	if len(q.targets) > maxTargets {
 		return pgerror.Newf(pgerror.TooManyColumns, "target lists can have at most %d entries", maxTargets)
 	}
 	return nil
 }
 
-// targetWith finds or adds the target that has the value of an expression.
-func (q *selection) targetWith(v plan.Scalar, e parser.Expression) int {
+// targetWith returns the index of the target that has the value v, adding one if necessary.
+func (q *selectBinder) targetWith(v plan.Scalar, e parser.Expression) int {
 	for i := range q.targets {
 		if plan.EqualScalars(q.targets[i].value, v) {
 			return i
@@ -272,9 +270,9 @@ func (q *selection) targetWith(v plan.Scalar, e parser.Expression) int {
 	return len(q.targets) - 1
 }
 
-// targetNamed finds an output column by name, -1 if there is none. In GROUP BY
-// a column of FROM goes first.
-func (q *selection) targetNamed(r *parser.ColumnReference, p place, preferInput bool) (int, error) {
+// targetNamed returns the index of the output column with a name, or -1. If preferInput is set, as in GROUP BY, an
+// input column with that name takes precedence.
+func (q *selectBinder) targetNamed(r *parser.ColumnReference, p clause, preferInput bool) (int, error) {
 	name := r.Names[0]
 	if preferInput {
 		for _, x := range q.s.relations {
@@ -298,17 +296,17 @@ func (q *selection) targetNamed(r *parser.ColumnReference, p place, preferInput 
 	return found, nil
 }
 
-// textTarget gives a target without a type one, for sorting and grouping.
-func (q *selection) textTarget(i int) error {
+// textTarget gives an untyped target the type text, for sorting and grouping.
+func (q *selectBinder) textTarget(i int) error {
 	t := &q.targets[i]
 	v, err := q.b.textIfUnknown(t.value, t.position)
 	t.value = v
 	return err
 }
 
-func (q *selection) bindOrder() error {
+func (q *selectBinder) bindOrder() error {
 	for _, o := range q.e.OrderBy {
-		i, err := q.targetOf(o.Expression, placeOrderBy, false)
+		i, err := q.targetOf(o.Expression, clauseOrderBy, false)
 		if err != nil {
 			return err
 		}
@@ -332,7 +330,7 @@ func (q *selection) bindOrder() error {
 	return nil
 }
 
-// hasOrder reports whether values of the type have an order.
+// hasOrder reports whether values of a type can be sorted.
 func hasOrder(t *types.T) bool {
 	if t.Family == types.TupleFamily || t.Family == types.ArrayFamily {
 		return t.HasOrder()
@@ -341,7 +339,7 @@ func hasOrder(t *types.T) bool {
 	return err == nil && !t.IsGeometric()
 }
 
-// sortable refuses types without an order, and operators that are none.
+// sortable returns an error if a type cannot be sorted, or if the USING operator is not an ordering operator.
 func (b *binder) sortable(t *types.T, o parser.OrderItem) error {
 	if o.Using != "" && o.Using != "<" && o.Using != ">" {
 		return b.fail(o.UsingPosition, pgerror.WrongObjectType,
@@ -359,10 +357,10 @@ func (b *binder) sortable(t *types.T, o parser.OrderItem) error {
 	return nil
 }
 
-func (q *selection) bindDistinct() error {
+func (q *selectBinder) bindDistinct() error {
 	if q.e.Distinct {
 		for _, k := range q.order {
-			if k.target >= q.visible && !(q.e.Lenient && (q.e.AnyValues || q.isOfVisible(q.targets[k.target].value))) {
+			if k.target >= q.visible && !(q.e.Lenient && (q.e.AnyValues || q.usesOnlySelectList(q.targets[k.target].value))) {
 				return q.b.fail(q.targets[k.target].position, pgerror.InvalidColumnReference,
 					"for SELECT DISTINCT, ORDER BY expressions must appear in select list")
 			}
@@ -377,7 +375,7 @@ func (q *selection) bindDistinct() error {
 		}
 	}
 	for _, e := range q.e.DistinctOn {
-		i, err := q.targetOf(e, placeDistinct, false)
+		i, err := q.targetOf(e, clauseDistinct, false)
 		if err != nil {
 			return err
 		}
@@ -388,7 +386,7 @@ func (q *selection) bindDistinct() error {
 			q.on = append(q.on, i)
 		}
 	}
-	// Its expressions must be the first of ORDER BY, in any order.
+	// The DISTINCT ON expressions must be the leading ORDER BY keys, in any order.
 	seen := 0
 	for _, k := range q.order {
 		if slices.Contains(q.on, k.target) {
@@ -404,8 +402,9 @@ func (q *selection) bindDistinct() error {
 	return nil
 }
 
-// isOfVisible reports whether a value is made of those of the select list alone.
-func (q *selection) isOfVisible(v plan.Scalar) bool {
+// usesOnlySelectList reports whether v can be computed from the select list alone. MySQL allows such an expression in
+// the ORDER BY of SELECT DISTINCT.
+func (q *selectBinder) usesOnlySelectList(v plan.Scalar) bool {
 	rest := plan.MapScalar(v, func(x plan.Scalar) plan.Scalar {
 		if slices.ContainsFunc(q.targets[:q.visible], func(t target) bool { return plan.EqualScalars(t.value, x) }) {
 			return &plan.Constant{Value: types.DNull, T: x.Type()}
@@ -415,7 +414,7 @@ func (q *selection) isOfVisible(v plan.Scalar) bool {
 	return len(plan.ColumnsOf(rest).IDs()) == 0
 }
 
-// comparable refuses types without equality.
+// comparable returns an error if a type has no equality operator.
 func (b *binder) comparable(t *types.T, at parser.Position) error {
 	if err := t.Collation.Conflict(); err != nil {
 		return b.positioned(err, at)
@@ -429,8 +428,8 @@ func (b *binder) comparable(t *types.T, at parser.Position) error {
 	return nil
 }
 
-// checkWindows reports mistakes in the WINDOW clause, whether or not a call uses the window.
-func (q *selection) checkWindows() error {
+// checkWindows reports errors in the WINDOW clause, whether or not a call uses the window.
+func (q *selectBinder) checkWindows() error {
 	for i, w := range q.e.Windows {
 		for _, o := range q.e.Windows[:i] {
 			if o.Name == w.Name {
@@ -444,8 +443,8 @@ func (q *selection) checkWindows() error {
 	return nil
 }
 
-// windows adds the window functions.
-func (q *selection) windows() {
+// windows adds a Window node for each distinct partitioning and order of the window functions.
+func (q *selectBinder) windows() {
 	rest := q.s.windows
 	for len(rest) > 0 {
 		first := rest[0]
@@ -494,7 +493,7 @@ func sameWindow(a, c *windowCall) bool {
 	return true
 }
 
-// projectSets adds the set-returning functions of a select list.
+// projectSets adds a ProjectSet for each nesting level of the set-returning functions in a select list.
 func projectSets(input plan.Node, sets []*setCall) plan.Node {
 	for level := 0; len(sets) > 0; level++ {
 		node := &plan.ProjectSet{Input: input}
@@ -513,8 +512,8 @@ func projectSets(input plan.Node, sets []*setCall) plan.Node {
 	return input
 }
 
-// finish projects the targets, sorts, removes duplicates and limits.
-func (q *selection) finish() (*query, error) {
+// finish adds the projection of the targets, DISTINCT, ORDER BY, row locking and LIMIT.
+func (q *selectBinder) finish() (*query, error) {
 	b := q.b
 	for i := range q.visible {
 		if q.options.keepUnknown {
@@ -540,7 +539,7 @@ func (q *selection) finish() (*query, error) {
 			on[i] = ids[t]
 		}
 		on = plan.UniqueIDs(on)
-		// Sorting brings equal ones together: those of ORDER BY, then the rest.
+		// Sort by the ORDER BY keys and then by the other DISTINCT ON columns, so that equal rows are adjacent.
 		sorted := slices.Clone(keys)
 		for _, id := range on {
 			if !slices.ContainsFunc(sorted, func(k plan.OrderKey) bool { return k.ID == id }) {
@@ -556,12 +555,12 @@ func (q *selection) finish() (*query, error) {
 	if slices.Contains(late, true) {
 		q.project(ids, func(i int) bool { return late[i] })
 		q.node.(*plan.Project).AfterSort = true
-		if b.targetPlaces == nil {
-			b.targetPlaces = map[plan.ColumnID]int{}
+		if b.targetPositions == nil {
+			b.targetPositions = map[plan.ColumnID]int{}
 		}
 		for i, id := range ids {
-			if b.targetPlaces[id] == 0 { // Otherwise a subquery or an earlier target has computed it.
-				b.targetPlaces[id] = i + 1
+			if b.targetPositions[id] == 0 { // Otherwise a subquery or an earlier target has computed it.
+				b.targetPositions[id] = i + 1
 			}
 		}
 	}
@@ -590,7 +589,7 @@ func (q *selection) finish() (*query, error) {
 
 // postponedTargets reports for each target whether it is computed after ORDER BY, as in PostgreSQL: volatile
 // functions then run in the order of the result, and neither they nor subqueries run for rows beyond a LIMIT.
-func (q *selection) postponedTargets() []bool {
+func (q *selectBinder) postponedTargets() []bool {
 	late := make([]bool, len(q.targets))
 	if len(q.order) == 0 || q.e.Distinct || q.e.Lenient || q.b.trace != nil {
 		return late
@@ -603,8 +602,8 @@ func (q *selection) postponedTargets() []bool {
 	return late
 }
 
-// project computes some of the targets and stores their columns in ids.
-func (q *selection) project(ids []plan.ColumnID, wanted func(target int) bool) {
+// project computes the wanted targets and stores their columns in ids.
+func (q *selectBinder) project(ids []plan.ColumnID, wanted func(target int) bool) {
 	p := q.b.NewProjector(q.node)
 	for i, t := range q.targets {
 		if wanted(i) {
@@ -620,18 +619,18 @@ func (q *selection) project(ids []plan.ColumnID, wanted func(target int) bool) {
 }
 
 // limit adds LIMIT and OFFSET.
-func (b *binder) limit(s *space, t *parser.Tail, node plan.Node, keys []plan.OrderKey) (plan.Node, error) {
+func (b *binder) limit(s *scope, t *parser.Tail, node plan.Node, keys []plan.OrderKey) (plan.Node, error) {
 	if t.Limit == nil && t.Offset == nil && !t.WithTies {
 		return node, nil
 	}
-	bound := func(e parser.Expression, p place) (plan.Scalar, error) {
+	bound := func(e parser.Expression, p clause) (plan.Scalar, error) {
 		if e == nil {
 			return nil, nil
 		}
-		before := s.place
-		s.place = p
+		before := s.clause
+		s.clause = p
 		v, err := b.scalar(s, e)
-		s.place = before
+		s.clause = before
 		if err != nil {
 			return nil, err
 		}
@@ -652,11 +651,11 @@ func (b *binder) limit(s *space, t *parser.Tail, node plan.Node, keys []plan.Ord
 		}
 		return r, nil
 	}
-	offset, err := bound(t.Offset, placeOffset)
+	offset, err := bound(t.Offset, clauseOffset)
 	if err != nil {
 		return nil, err
 	}
-	count, err := bound(t.Limit, placeLimit)
+	count, err := bound(t.Limit, clauseLimit)
 	if err != nil {
 		return nil, err
 	}

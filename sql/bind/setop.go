@@ -12,8 +12,8 @@ import (
 
 var setOperatorNames = [...]string{"UNION", "INTERSECT", "EXCEPT"}
 
-// setOperation binds UNION, INTERSECT and EXCEPT with what follows them.
-func (b *binder) setOperation(s *space, e *parser.SetOperation, o queryOptions) (*query, error) {
+// setOperation binds UNION, INTERSECT or EXCEPT, with its ORDER BY and LIMIT.
+func (b *binder) setOperation(s *scope, e *parser.SetOperation, o queryOptions) (*query, error) {
 	if len(o.locks) > 0 {
 		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "%s is not allowed with UNION/INTERSECT/EXCEPT",
 			lockName(o.locks[0].Strength))
@@ -29,8 +29,8 @@ func (b *binder) setOperation(s *space, e *parser.SetOperation, o queryOptions) 
 	return b.queryTail(s, &e.Tail, q)
 }
 
-// queryTail adds ORDER BY and LIMIT to a query that has only its output columns.
-func (b *binder) queryTail(s *space, t *parser.Tail, q *query) (*query, error) {
+// queryTail adds ORDER BY and LIMIT to a query whose ORDER BY can refer only to output columns.
+func (b *binder) queryTail(s *scope, t *parser.Tail, q *query) (*query, error) {
 	var keys []plan.OrderKey
 	for _, item := range t.OrderBy {
 		i, err := b.outputColumn(q, item.Expression)
@@ -58,7 +58,7 @@ func (b *binder) queryTail(s *space, t *parser.Tail, q *query) (*query, error) {
 	return &query{node: node, columns: q.columns}, nil
 }
 
-// outputColumn is the column that ORDER BY of a set operation names.
+// outputColumn returns the index of the column that an ORDER BY item of a set operation names.
 func (b *binder) outputColumn(q *query, e parser.Expression) (int, error) {
 	switch x := e.(type) {
 	case *parser.Constant:
@@ -93,10 +93,9 @@ func (b *binder) outputColumn(q *query, e parser.Expression) (int, error) {
 		WithHint("Add the expression/function to every SELECT, or move the UNION into a FROM clause.")
 }
 
-// operand binds one side; its WITH, ORDER BY and LIMIT, if it has them in
-// parentheses, belong to it alone.
-func (b *binder) operand(s *space, e parser.Query) (*query, error) {
-	inner := &space{parent: s.parent, common: s.common, place: placeSelect}
+// operand binds an operand of a set operation. A WITH, ORDER BY or LIMIT in its parentheses applies only to it.
+func (b *binder) operand(s *scope, e parser.Query) (*query, error) {
+	inner := &scope{parent: s.parent, ctes: s.ctes, clause: clauseSelect}
 	if x, ok := e.(*parser.SetOperation); ok && x.With == nil && len(x.OrderBy) == 0 && x.Limit == nil &&
 		x.Offset == nil && len(x.Locks) == 0 {
 		return b.setOperands(inner, x, queryOptions{keepUnknown: true})
@@ -104,21 +103,21 @@ func (b *binder) operand(s *space, e parser.Query) (*query, error) {
 	return b.query(inner, e, queryOptions{keepUnknown: true})
 }
 
-func (b *binder) setOperands(s *space, e *parser.SetOperation, o queryOptions) (*query, error) {
-	around := b.around
-	defer func() { b.around = around }()
+func (b *binder) setOperands(s *scope, e *parser.SetOperation, o queryOptions) (*query, error) {
+	outerNesting := b.nesting
+	defer func() { b.nesting = outerNesting }()
 	switch {
 	case e.All && e.Operator == parser.Intersect:
-		b.around.intersections++
+		b.nesting.intersections++
 	case e.All && e.Operator == parser.Except:
-		b.around.differences++
+		b.nesting.differences++
 	}
 	left, err := b.operand(s, e.Left)
 	if err != nil {
 		return nil, err
 	}
 	if e.Operator == parser.Except {
-		b.around.differences++
+		b.nesting.differences++
 	}
 	right, err := b.operand(s, e.Right)
 	if err != nil {
@@ -127,7 +126,7 @@ func (b *binder) setOperands(s *space, e *parser.SetOperation, o queryOptions) (
 	return b.combine(e, left, right)
 }
 
-// combine brings two sides to common types.
+// combine converts both operands to common types and builds the SetOperation.
 func (b *binder) combine(e *parser.SetOperation, left, right *query) (*query, error) {
 	what := setOperatorNames[e.Operator]
 	if len(left.columns) != len(right.columns) {
@@ -180,7 +179,8 @@ func (b *binder) combine(e *parser.SetOperation, left, right *query) (*query, er
 	return out, nil
 }
 
-// operandType is the type of a column in a branch of a set operation, in which a COLLATE clause is still explicit.
+// operandType returns the type of a column in an operand of a set operation, where a COLLATE clause still counts as
+// explicit.
 func (b *binder) operandType(c *queryColumn) *types.T {
 	t := b.TypeOf(c.id)
 	if c.value != nil && c.value.Type().ExplicitCollation {
@@ -189,7 +189,7 @@ func (b *binder) operandType(c *queryColumn) *types.T {
 	return t
 }
 
-// convertColumns casts a query's columns to types where they differ.
+// convertColumns casts those columns of a query that do not have the types ts.
 func (b *binder) convertColumns(q *query, ts []*types.T) error {
 	p := b.NewProjector(q.node)
 	for i := range q.columns {
@@ -207,8 +207,8 @@ func (b *binder) convertColumns(q *query, ts []*types.T) error {
 	return nil
 }
 
-// valueOfColumn is a query's column for who converts it. A literal without a type gets it as if it had
-// been written with it.
+// valueOfColumn returns the expression to coerce for a query's column. For an untyped literal or parameter, that is the
+// literal itself, so that it takes the target type directly.
 func (b *binder) valueOfColumn(c *queryColumn) plan.Scalar {
 	switch c.value.(type) {
 	case *plan.Constant, *plan.Parameter:
@@ -219,11 +219,12 @@ func (b *binder) valueOfColumn(c *queryColumn) plan.Scalar {
 	return b.Variable(c.id)
 }
 
-// convertAlternatives gives the columns of both sides of a lenient set operation common types.
+// convertAlternatives converts the columns of both operands of a set operation to common types by MySQL's rules.
 func (b *binder) convertAlternatives(what string, sides ...*query) error {
 	projectors := []*plan.Projector{b.NewProjector(sides[0].node), b.NewProjector(sides[1].node)}
 	value := func(c *queryColumn) plan.Scalar {
-		if k, ok := c.value.(*plan.Constant); ok && k.T.Family == types.DecimalFamily { // which tells its scale
+		// A decimal constant determines its own scale.
+		if k, ok := c.value.(*plan.Constant); ok && k.T.Family == types.DecimalFamily {
 			return k
 		}
 		return b.valueOfColumn(c)
@@ -236,7 +237,7 @@ func (b *binder) convertAlternatives(what string, sides ...*query) error {
 			return err
 		}
 		for side, c := range []*queryColumn{l, r} {
-			v, err := b.chosen(a, a.list[side])
+			v, err := b.withCommonScale(a, a.list[side])
 			if err != nil {
 				return err
 			}
@@ -250,12 +251,13 @@ func (b *binder) convertAlternatives(what string, sides ...*query) error {
 }
 
 // valuesQuery binds VALUES as a query.
-func (b *binder) valuesQuery(s *space, e *parser.Values, o queryOptions) (*query, error) {
+func (b *binder) valuesQuery(s *scope, e *parser.Values, o queryOptions) (*query, error) {
 	if len(e.Locks) > 0 {
 		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "%s cannot be applied to VALUES",
 			lockName(e.Locks[0].Strength))
 	}
-	if b.trace == nil && len(e.OrderBy) > 0 { // which may have expressions
+	// ORDER BY may contain expressions, so bind this as SELECT * FROM (VALUES …).
+	if b.trace == nil && len(e.OrderBy) > 0 {
 		rows := &parser.SubqueryReference{Query: &parser.Values{Position: e.Position, Rows: e.Rows, Lenient: e.Lenient}}
 		all := parser.Target{Expression: &parser.ColumnReference{Position: e.Position, Star: true}}
 		return b.selectQuery(s,
@@ -273,13 +275,13 @@ func (b *binder) valuesQuery(s *space, e *parser.Values, o queryOptions) (*query
 	out := &query{}
 	for i := range width {
 		column := make([]plan.Scalar, len(rows))
-		places := make([]parser.Position, len(rows))
+		positions := make([]parser.Position, len(rows))
 		for j := range rows {
-			column[j], places[j] = rows[j][i], at[j][i]
+			column[j], positions[j] = rows[j][i], at[j][i]
 		}
 		t := types.Unknown
 		if len(rows) > 1 || !o.keepUnknown || !isUnknown(column[0]) {
-			a, err := b.alternatives(e.Lenient, "VALUES", column, places)
+			a, err := b.alternatives(e.Lenient, "VALUES", column, positions)
 			if err != nil {
 				return nil, err
 			}
@@ -292,9 +294,9 @@ func (b *binder) valuesQuery(s *space, e *parser.Values, o queryOptions) (*query
 		if e.Lenient {
 			name = "column_" + strconv.Itoa(i)
 		}
-		id := b.newColumn(name, t, columnLabel{space: s})
+		id := b.newColumn(name, t, columnLabel{scope: s})
 		node.Columns = append(node.Columns, id)
-		c := queryColumn{name: name, id: id, position: places[0]}
+		c := queryColumn{name: name, id: id, position: positions[0]}
 		if len(rows) == 1 {
 			c.value = column[0]
 		}
@@ -309,12 +311,12 @@ func (b *binder) valuesQuery(s *space, e *parser.Values, o queryOptions) (*query
 }
 
 // valueRows binds the rows of VALUES.
-func (b *binder) valueRows(s *space, e *parser.Values) ([][]plan.Scalar, [][]parser.Position, error) {
+func (b *binder) valueRows(s *scope, e *parser.Values) ([][]plan.Scalar, [][]parser.Position, error) {
 	rows := make([][]plan.Scalar, len(e.Rows))
 	at := make([][]parser.Position, len(e.Rows))
-	place := s.place
-	s.place = placeValues
-	defer func() { s.place = place }()
+	outerClause := s.clause
+	s.clause = clauseValues
+	defer func() { s.clause = outerClause }()
 	for i, r := range e.Rows {
 		if b.trace != nil && slices.ContainsFunc(r, isStar) {
 			return nil, nil, b.unsupported(e.Position, "* in VALUES in a view")

@@ -8,19 +8,19 @@ import (
 )
 
 // Several constructs use an operand more than once: x BETWEEN a AND b becomes x >= a AND x <= b, and an inlined
-// function may mention a parameter many times. Small operands are copied, so that the planner can match the copies
-// with indexes and statistics. Others are evaluated once by a Let, because copies would repeat side effects and
-// would double the size of the tree with each level of nesting.
+// function may mention a parameter many times. Small operands are copied, so that the optimizer can match the copies
+// with indexes and statistics. Others are evaluated once by a Let, because copies would repeat side effects and would
+// double the size of the tree with each level of nesting.
 
 const (
 	// maxCopiedNodes is the size of the largest operand that is copied where a Let could be used.
 	maxCopiedNodes = 32
-	// maxRepeatedNodes is the size of the largest operand that is copied where it must be.
+	// maxRepeatedNodes is the size of the largest operand that is copied where a Let cannot be used.
 	maxRepeatedNodes = 100_000
 )
 
-// sharing collects the operands of one construct that are evaluated once.
-type sharing struct {
+// sharedOperands collects the operands of one construct that are evaluated only once.
+type sharedOperands struct {
 	b    *binder
 	lets []plan.Let // without their bodies
 	err  error
@@ -28,18 +28,18 @@ type sharing struct {
 
 // operand returns an expression with the value of x that may be used any number of times. The construct must be
 // passed to finish.
-func (h *sharing) operand(x plan.Scalar) plan.Scalar {
+func (h *sharedOperands) operand(x plan.Scalar) plan.Scalar {
 	if row, ok := plan.RowConstructor(x); ok { // Row constructors are compared field by field.
 		return plan.MapChildren(row, h.operand, nil)
 	}
-	if h.b.keep { // The deparsed text has the copies.
+	if h.b.asWritten { // The deparsed text has the copies.
 		return h.repeated(x)
 	}
 	return h.value(x)
 }
 
-// value is operand for a construct that can be deparsed with its Let.
-func (h *sharing) value(x plan.Scalar) plan.Scalar {
+// value is like operand for a construct that can be deparsed with its Let.
+func (h *sharedOperands) value(x plan.Scalar) plan.Scalar {
 	if plan.SizeOf(x, maxCopiedNodes) <= maxCopiedNodes && !plan.IsVolatile(x) && !plan.HasSubquery(x) {
 		return x
 	}
@@ -49,7 +49,7 @@ func (h *sharing) value(x plan.Scalar) plan.Scalar {
 }
 
 // repeated returns x for a construct that must copy it, and makes finish fail if it is too large for that.
-func (h *sharing) repeated(x plan.Scalar) plan.Scalar {
+func (h *sharedOperands) repeated(x plan.Scalar) plan.Scalar {
 	if plan.SizeOf(x, maxRepeatedNodes) > maxRepeatedNodes {
 		h.err = pgerror.New(pgerror.StatementTooComplex, "expression is too deeply nested").
 			WithDetail("An operand that is evaluated several times has more than %d parts.", maxRepeatedNodes)
@@ -58,13 +58,13 @@ func (h *sharing) repeated(x plan.Scalar) plan.Scalar {
 }
 
 // finish wraps the construct in the Lets that it needs. It passes on the error of binding the construct.
-func (h *sharing) finish(body plan.Scalar, err error) (plan.Scalar, error) {
+func (h *sharedOperands) finish(body plan.Scalar, err error) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
 	for _, let := range slices.Backward(h.lets) {
 		h.b.Poll()
-		if !h.b.keep && countUses(body, let.ID) <= 1 && !plan.TooHighToSubstitute(let.Value) {
+		if !h.b.asWritten && countUses(body, let.ID) <= 1 && !plan.TooHighToSubstitute(let.Value) {
 			body = plan.Substitute(body, map[plan.ColumnID]plan.Scalar{let.ID: let.Value})
 			continue
 		}

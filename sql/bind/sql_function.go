@@ -12,20 +12,21 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Functions written in SQL are put in the place of their calls, with the arguments in the
-// place of the parameters: nothing is left of them when the plan is made.
+// A function written in SQL is inlined: its body replaces the call, and the arguments replace the parameters. The plan
+// contains no trace of the function.
 //
 //	SELECT twice(a) FROM t    with twice(x) AS 'SELECT x * 2'    →  SELECT a * 2 FROM t
 //	… FROM t, children(t.a)   →  … FROM t, LATERAL (the function's query)
 
-// sqlFunctions finds the functions of a call's name that users made, and describes them.
+// sqlFunctions returns the user-defined functions with the name of a call, and the overloads that the name has outside
+// pg_catalog.
 func (b *binder) sqlFunctions(e *parser.Call) ([]*catalog.Function, []*types.Overload, error) {
 	if e.BuiltIn {
 		return nil, nil, nil
 	}
 	name := catalog.Name{Object: e.Names[len(e.Names)-1]}
 	if len(e.Names) > 1 {
-		if !ofUsers(e) {
+		if !inUserSchema(e) {
 			return nil, nil, nil
 		}
 		name.Schema = e.Names[len(e.Names)-2]
@@ -56,21 +57,21 @@ func (b *binder) sqlFunctions(e *parser.Call) ([]*catalog.Function, []*types.Ove
 	return found, overloads, nil
 }
 
-// inPathOrder returns the built-in functions of a name and the overloads of the users' functions made, in the order of
-// their schemas on the search path. Of two functions with the same argument types, a call means the first.
+// inPathOrder merges the built-in overloads of a name with those of the user-defined functions, in the order of their
+// schemas on the search path. If two functions have the same argument types, a call resolves to the first.
 func (b *binder) inPathOrder(
-	builtIn []*types.Overload, made []*catalog.Function, overloads []*types.Overload,
+	builtIn []*types.Overload, defined []*catalog.Function, overloads []*types.Overload,
 ) ([]*types.Overload, error) {
 	path, err := b.c.Resolver.SearchPath(b.ctx)
 	if err != nil {
 		return nil, err
 	}
-	before := 0 // made is in the order of the path already.
+	before := 0 // defined is already in search path order.
 	for _, s := range path {
 		if s.Name == catalog.PgCatalogSchemaName {
 			break
 		}
-		for before < len(made) && made[before].Schema == s.ID {
+		for before < len(defined) && defined[before].Schema == s.ID {
 			before++
 		}
 	}
@@ -84,12 +85,12 @@ type sqlCall struct {
 	arguments []plan.Scalar
 }
 
-// sqlFunctionOf returns the function that a call was resolved to, nil for a built-in one.
+// sqlFunctionOf returns the user-defined function that a call was resolved to, or nil for a built-in function.
 func (b *binder) sqlFunctionOf(e *parser.Call, bound *types.Bound) (*catalog.Function, error) {
 	if bound.OID < types.OID(catalog.FirstUserID) {
 		return nil, nil
 	}
-	if b.keep || b.trace != nil {
+	if b.asWritten || b.trace != nil {
 		return nil, b.unsupported(e.Position, "a function written in SQL in what is stored")
 	}
 	found, _, err := b.sqlFunctions(e)
@@ -100,7 +101,7 @@ func (b *binder) sqlFunctionOf(e *parser.Call, bound *types.Bound) (*catalog.Fun
 	if f == nil {
 		return nil, b.fail(e.Position, pgerror.Internal, "function %s is gone", bound.Name)
 	}
-	b.used(f)
+	b.dependOnDescriptor(f)
 	if b.c.DescribeOnly {
 		return f, nil
 	}
@@ -116,21 +117,21 @@ func functionWithOID(list []*catalog.Function, oid types.OID) *catalog.Function 
 	return nil
 }
 
-// defaultArgument binds the default of a parameter that a call leaves out.
+// defaultArgument binds the default of a parameter that a call omits.
 func (b *binder) defaultArgument(f *catalog.Function, i int, t *types.T) (plan.Scalar, error) {
 	e, err := b.c.ParseExpression(f.Inputs()[i].Default)
 	if err != nil {
 		return nil, err
 	}
-	defer b.enterStored(b.as)()
-	v, err := b.scalar(&space{place: place{name: "DEFAULT expressions"}}, e)
+	defer b.enterStored(b.role)()
+	v, err := b.scalar(&scope{clause: clause{name: "DEFAULT expressions"}}, e)
 	if err != nil {
 		return nil, err
 	}
 	return b.mustCoerce(v, t, types.AssignmentCast, parser.NoPosition)
 }
 
-// body binds a function's query over its arguments. The columns are of the declared types.
+// body binds a function's query over its arguments, and converts the result to the declared types.
 func (b *binder) body(c *sqlCall) (*query, error) {
 	f := c.function
 	if b.viewDepth >= maxViewDepth {
@@ -154,7 +155,7 @@ func (b *binder) body(c *sqlCall) (*query, error) {
 		b.volatile.function = f
 	}
 	b.viewDepth++
-	q, err := b.query((&space{place: placeSelect, relations: []*relation{parameters}}).nested(), e, queryOptions{})
+	q, err := b.query((&scope{clause: clauseSelect, relations: []*relation{parameters}}).nested(), e, queryOptions{})
 	b.viewDepth--
 	b.text, b.arguments, b.volatile.function = text, arguments, caller
 	if err != nil {
@@ -189,8 +190,8 @@ func (v *volatileReads) note(t *catalog.Table) {
 	}
 }
 
-// checkVolatileReads refuses a statement in which a VOLATILE function could have seen the statement's own changes. That
-// is not the case for the values of a single row, as in INSERT INTO t VALUES (next_free_id()).
+// checkVolatileReads rejects a statement in which a VOLATILE function could have seen the statement's own changes. That
+// cannot happen while computing the values of a single row, as in INSERT INTO t VALUES (next_free_id()).
 func (b *binder) checkVolatileReads(tag plan.Tag) error {
 	reads := b.volatile.reads
 	if len(reads) > 0 && tag != plan.TagSelect && len(b.changed) == 1 && b.volatile.input != nil &&
@@ -207,7 +208,7 @@ func (b *binder) checkVolatileReads(tag plan.Tag) error {
 	return nil
 }
 
-// parseBody parses the body of a function: one query.
+// parseBody parses the body of a function, which must be a single query.
 func (b *binder) parseBody(f *catalog.Function) (parser.Query, error) {
 	grammar := b.c.BodyGrammar
 	if f.MySQL {
@@ -227,7 +228,7 @@ func (b *binder) parseBody(f *catalog.Function) (parser.Query, error) {
 	return e, nil
 }
 
-// returnColumns converts the columns of a function's query to what it was declared to return.
+// returnColumns converts the columns of a function's query to its declared result types.
 func (b *binder) returnColumns(c *sqlCall, q *query) error {
 	mismatch := func(detail string, arguments ...any) error {
 		return pgerror.Newf(pgerror.InvalidFunctionDefinition, "return type mismatch in function declared to return %s",
@@ -282,16 +283,17 @@ func (b *binder) returnColumns(c *sqlCall, q *query) error {
 	return nil
 }
 
-// inline is the value of a call in an expression.
+// inline returns the expression that replaces a call of a SQL function.
 func (b *binder) inline(e *parser.Call, c *sqlCall) (plan.Scalar, error) {
 	if c.bound.Kind == types.SetFunction {
 		return nil, b.unsupported(e.Position, "a set-returning function written in SQL in a select list")
 	}
-	around := b.around
-	b.around.subqueries++
-	defer func() { b.around = around }()
-	b.discarded = append(b.discarded, c.arguments...) // The body need not use them.
-	shared := sharing{b: b}
+	outerNesting := b.nesting
+	b.nesting.subqueries++
+	defer func() { b.nesting = outerNesting }()
+	// The body need not use the arguments, but the rules of GROUP BY still apply to them.
+	b.discarded = append(b.discarded, c.arguments...)
+	shared := sharedOperands{b: b}
 	replaceEach(c.arguments, shared.value)
 	q, err := b.body(c)
 	if err != nil {
@@ -337,7 +339,7 @@ func (b *binder) inline(e *parser.Call, c *sqlCall) (plan.Scalar, error) {
 	return shared.finish(b.fold(value), nil)
 }
 
-// valueOfQuery returns the value of a query that is nothing but SELECT expression.
+// valueOfQuery returns the expression of a query that has the form SELECT expression, and false for any other query.
 func valueOfQuery(b *binder, q *query) (plan.Scalar, bool) {
 	if len(q.columns) != 1 {
 		return nil, false
@@ -348,7 +350,7 @@ func valueOfQuery(b *binder, q *query) (plan.Scalar, bool) {
 		if !ok {
 			break
 		}
-		shared, values := sharing{b: b}, map[plan.ColumnID]plan.Scalar{}
+		shared, values := sharedOperands{b: b}, map[plan.ColumnID]plan.Scalar{}
 		for _, item := range p.Items {
 			values[item.ID] = shared.value(item.Value)
 		}
@@ -359,20 +361,20 @@ func valueOfQuery(b *binder, q *query) (plan.Scalar, bool) {
 	return value, ok && len(row.Rows) == 1 && len(row.Columns) == 0
 }
 
-// sqlFunctionReference binds FROM function(…) of a function written in SQL; nil for others.
-func (b *binder) sqlFunctionReference(s *space, e *parser.FunctionReference) (plan.Node, []*relation, error) {
+// sqlFunctionReference inlines a set-returning SQL function in FROM. It returns nil for any other function.
+func (b *binder) sqlFunctionReference(s *scope, e *parser.FunctionReference) (plan.Node, []*relation, error) {
 	call, ok := e.Functions[0].Call.(*parser.Call)
 	if !ok {
 		return nil, nil, nil
 	}
-	if made, _, err := b.sqlFunctions(call); err != nil || len(made) == 0 ||
+	if defined, _, err := b.sqlFunctions(call); err != nil || len(defined) == 0 ||
 		len(e.Columns)+len(e.Functions[0].Columns) == 0 && !b.mayReturnRows(call) {
 		return nil, nil, err
 	}
-	lateral, place := s.lateralActive, s.place
-	s.lateralActive, s.place = true, placeFrom
+	lateral, outerClause := s.lateralActive, s.clause
+	s.lateralActive, s.clause = true, clauseFrom
 	arguments, bound, err := b.bindCall(s, call.Names[len(call.Names)-1], call)
-	s.lateralActive, s.place = lateral, place
+	s.lateralActive, s.clause = lateral, outerClause
 	if err != nil {
 		return nil, nil, err
 	}
@@ -384,7 +386,7 @@ func (b *binder) sqlFunctionReference(s *space, e *parser.FunctionReference) (pl
 	case len(e.Columns) > 0 || len(e.Functions[0].Columns) > 0:
 		return nil, nil, b.unsupported(e.Position, "a column definition list for a function written in SQL")
 	case bound.Kind != types.SetFunction:
-		return nil, nil, nil // an expression like others
+		return nil, nil, nil // The caller binds it as an ordinary expression.
 	case len(e.Functions) > 1:
 		return nil, nil, b.unsupported(e.Position, "a function written in SQL beside others in ROWS FROM")
 	case e.Ordinality:
@@ -420,7 +422,7 @@ func (b *binder) sqlFunctionReference(s *space, e *parser.FunctionReference) (pl
 	}
 	if id := q.columns[0].id; len(q.columns) == 1 && b.TypeOf(id).Family == types.TupleFamily &&
 		bound.Return.Family == types.TupleFamily {
-		// A row is a table's row, not its only column.
+		// Expand a composite result into the columns of the relation.
 		p := b.NewProjector(q.node)
 		q.columns = nil
 		for i, f := range bound.Return.Fields {
@@ -442,7 +444,7 @@ func (b *binder) sqlFunctionReference(s *space, e *parser.FunctionReference) (pl
 	return q.node, []*relation{r}, b.aliasColumns(r, e.Alias)
 }
 
-// resultNames are the names of a function's columns, nil where they are not declared.
+// resultNames returns the declared names of a function's result columns, or nil if it has none.
 func resultNames(f *types.Bound) []string {
 	switch {
 	case f.ReturnNames != nil:
@@ -457,7 +459,7 @@ func resultNames(f *types.Bound) []string {
 	return names
 }
 
-// CheckFunction binds a function's query over parameters without values, as its creation does.
+// CheckFunction validates the body of a SQL function for CREATE FUNCTION, by binding it over placeholder arguments.
 func CheckFunction(c *Context, f *catalog.Function) error {
 	o, err := f.Overload()
 	if err != nil {

@@ -59,9 +59,9 @@ func (b Binder) Finish(p *plan.Plan) { b.b.finish(p) }
 
 func (b *binder) finish(p *plan.Plan) {
 	p.DependsOnLiterals = b.dependsOnLiterals
-	p.Parameters, p.AutoParameters = b.parameters, b.open
+	p.Parameters, p.AutoParameters = b.parameters, b.autoParameters
 	if len(p.AutoParameters) > 0 && p.Tag != plan.TagInsert { // An INSERT evaluates its constant expressions anyway.
-		p.ConstantExpressions = openConstants(p.Root, nil)
+		p.ConstantExpressions = constantExpressions(p.Root, nil)
 	}
 	p.Metadata, p.Bytes = b.Metadata, b.Charged()
 	p.ReadOnly, p.Volatile = !b.writes, plan.AnyNodeScalar(p.Root, plan.IsVolatile)
@@ -91,10 +91,10 @@ func (b *binder) statement(statement parser.Node) (plan.Logical, error) {
 		p.Tag = plan.TagMerge
 		q, err = b.merge(s)
 	case parser.Query:
-		b.opaqueViews = b.c.Definition && b.c.DescribeOnly && !isLenient(s)
-		q, err = b.query(&space{place: placeSelect, top: true}, s, queryOptions{})
-		if err == nil && isLenient(s) && !b.c.Definition {
-			err = b.present(q)
+		b.opaqueViews = b.c.Definition && b.c.DescribeOnly && !isMySQLQuery(s)
+		q, err = b.query(&scope{clause: clauseSelect, top: true}, s, queryOptions{})
+		if err == nil && isMySQLQuery(s) && !b.c.Definition {
+			err = b.presentResult(q)
 		}
 	default:
 		return plan.Logical{}, pgerror.Unsupported("planning this kind of statement")
@@ -133,7 +133,7 @@ func (b *binder) logicalPlan(p *plan.Plan, root plan.Node) (plan.Logical, error)
 	}
 	p.Parameters = b.parameters
 	return plan.Logical{
-		Plan: p, Root: root, Builder: &b.Builder, Types: b.types, Tables: b.estimates, FoldErrors: b.failures,
-		TargetPositions: b.targetPlaces, HasBarriersInScans: b.hasBarriersInScans,
+		Plan: p, Root: root, Builder: &b.Builder, Types: b.types, Tables: b.tables, FoldErrors: b.foldErrors,
+		TargetPositions: b.targetPositions, HasBarriersInScans: b.hasBarriersInScans,
 	}, nil
 }

@@ -7,17 +7,16 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// nested is the space of a query within an expression of s.
-func (s *space) nested() *space {
-	return &space{parent: s, common: s.common, place: placeSelect}
+// nested returns a new scope for a subquery within s.
+func (s *scope) nested() *scope {
+	return &scope{parent: s, ctes: s.ctes, clause: clauseSelect}
 }
 
-func (b *binder) subquery(s *space, e *parser.Subquery) (plan.Scalar, error) {
+func (b *binder) subquery(s *scope, e *parser.Subquery) (plan.Scalar, error) {
 	b.subqueryAt = e.Position
-	b.around.subqueries++
-	defer func() { b.around.subqueries-- }()
-	// Names inside an aggregate's argument that belong to inner queries may be
-	// aggregated there.
+	b.nesting.subqueries++
+	defer func() { b.nesting.subqueries-- }()
+	// The subquery gets its own scope, so it may contain aggregates even inside an aggregate's argument.
 	q, err := b.query(s.nested(), e.Query, queryOptions{})
 	if err != nil {
 		return nil, err
@@ -29,7 +28,7 @@ func (b *binder) subquery(s *space, e *parser.Subquery) (plan.Scalar, error) {
 	switch e.Kind {
 	case parser.ExistsSubquery:
 		out.Kind, out.Columns = plan.Exists, nil
-		if p, ok := q.node.(*plan.Project); ok && !b.keep {
+		if p, ok := q.node.(*plan.Project); ok && !b.asWritten {
 			out.Query = p.Input // The select list is not evaluated, even if it is volatile.
 		}
 	case parser.ScalarSubquery, parser.ArraySubquery:
@@ -66,7 +65,7 @@ func (b *binder) subquery(s *space, e *parser.Subquery) (plan.Scalar, error) {
 	return out, nil
 }
 
-// compareSubquery sets up the comparison of ANY and ALL.
+// compareSubquery binds the comparison of an ANY or ALL subquery.
 func (b *binder) compareSubquery(out *plan.Subquery, left plan.Scalar, e *parser.Subquery) error {
 	operator, at := e.Operator, e.Position
 	list := []plan.Scalar{left}
@@ -84,7 +83,7 @@ func (b *binder) compareSubquery(out *plan.Subquery, left plan.Scalar, e *parser
 	placeholders := make([]plan.Scalar, len(list))
 	for i := range list {
 		column := b.Variable(out.Columns[i])
-		value, converted, err := b.meet(e.Lenient, list[i], column)
+		value, converted, err := b.coerceComparison(e.Lenient, list[i], column)
 		if err != nil {
 			return err
 		}
@@ -119,8 +118,8 @@ func (b *binder) compareSubquery(out *plan.Subquery, left plan.Scalar, e *parser
 	return nil
 }
 
-// rowSubquery is (a, b) op (SELECT …) with a query of one row.
-func (b *binder) rowSubquery(s *space, e *parser.Binary, sub *parser.Subquery) (plan.Scalar, error) {
+// rowSubquery binds (a, b) op (SELECT …), where the query yields at most one row.
+func (b *binder) rowSubquery(s *scope, e *parser.Binary, sub *parser.Subquery) (plan.Scalar, error) {
 	left, err := b.scalar(s, e.Left)
 	if err != nil {
 		return nil, err
@@ -137,7 +136,7 @@ func (b *binder) rowSubquery(s *space, e *parser.Binary, sub *parser.Subquery) (
 		return nil, b.fail(e.Position, pgerror.Syntax, "subquery has too few columns")
 	}
 	value := b.rowOfQuery(q)
-	shared := sharing{b: b}
+	shared := sharedOperands{b: b}
 	result := shared.operand(value)
 	fields := make([]plan.Scalar, len(row.Fields))
 	for i := range fields {
@@ -146,7 +145,7 @@ func (b *binder) rowSubquery(s *space, e *parser.Binary, sub *parser.Subquery) (
 	return shared.finish(b.binaryOf(e.Operator, row, &plan.RowOf{Fields: fields, T: value.T}, e))
 }
 
-// rowOfQuery is the one row of a query as a row value.
+// rowOfQuery returns a scalar subquery that yields the single row of q as a record.
 func (b *binder) rowOfQuery(q *query) *plan.Subquery {
 	var fields []types.Field
 	var values []plan.Scalar

@@ -8,12 +8,12 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// TableExpression binds a default, a check or the expression of a generated
-// column of a table. The ids of its Variables are the table's catalog.ColumnIDs;
-// those it refers to are returned. want is the type that it must have after an
-// assignment cast, nil for any. what is how PostgreSQL names the place in errors:
-// "DEFAULT expressions", "check constraints", "column generation expressions",
-// "index expressions". Defaults (of a nil table as well) see no columns.
+// TableExpression binds a default, check, index or generation expression of a table. It also returns the columns that
+// the expression uses. In the result, the IDs of Variables are the table's catalog.ColumnIDs.
+//
+// want is the type that the expression is converted to by an assignment cast, or nil for any type. what is PostgreSQL's
+// name for the context in errors: "DEFAULT expressions", "check constraints", "column generation expressions", "index
+// expressions" or "index predicates". A default cannot refer to columns, and its table may be nil.
 func TableExpression(
 	c *Context, table *catalog.Table, expression parser.Expression, want *types.T, what string,
 ) (plan.Scalar, []catalog.ColumnID, error) {
@@ -25,8 +25,8 @@ func TableExpression(
 	return s, used, err
 }
 
-// IndexExpressions binds the columns that only indexes have (catalog.Column.Computed) as
-// TableExpression does: who writes rows computes them.
+// IndexExpressions binds a table's index expressions and partial-index predicates (catalog.Column.Computed) as
+// TableExpression does. The executor evaluates them for each row that it writes.
 func IndexExpressions(c *Context, table *catalog.Table) ([]plan.ColumnValue, error) {
 	return tableComputed(c, table)
 }
@@ -56,14 +56,13 @@ func tableComputed(c *Context, t *catalog.Table) ([]plan.ColumnValue, error) {
 	return out, nil
 }
 
-// IndexExpressionName is the name that a key of an index gets from its expression; ""
-// for none.
+// IndexExpressionName returns the name that an index key derives from its expression, or "" if there is none.
 func IndexExpressionName(e parser.Expression) string {
 	name, _ := nameStrength(e)
 	return name
 }
 
-// bindCondition binds a condition over a table's columns with a binder of its own, which continues within b's limits.
+// bindCondition binds a condition over a table's columns with a separate binder, which counts toward the limits of b.
 func (b *binder) bindCondition(
 	c *Context, table *catalog.Table, e parser.Expression, what string,
 ) (plan.Scalar, error) {
@@ -78,17 +77,17 @@ func (b *binder) bindCondition(
 func (b *binder) bindTableExpression(
 	table *catalog.Table, e parser.Expression, want *types.T, what string,
 ) (plan.Scalar, []catalog.ColumnID, error) {
-	b.keep = true
-	s := &space{place: place{name: what}}
+	b.asWritten = true
+	s := &scope{clause: clause{name: what}}
 	used := &plan.ColumnSet{}
 	if table != nil && what != "DEFAULT expressions" {
 		s.catalogTable = table
 		r := &relation{name: table.Name, table: table, nameVisible: true, columnsVisible: true}
 		for i := range table.Columns {
 			column := &table.Columns[i]
-			// Ids of the plan and of the catalog are the same here.
+			// In a new binder, the plan's column IDs come out equal to the catalog's.
 			id := b.newColumn(column.Name, column.Type, columnLabel{
-				space: s, relation: table.Name, column: column.Name,
+				scope: s, relation: table.Name, column: column.Name,
 			})
 			if !column.Dropped && column.Computed == "" {
 				r.columns = append(r.columns, relationColumn{
@@ -132,16 +131,16 @@ func (b *binder) bindTableExpression(
 	return v, columns, nil
 }
 
-// expressionOver binds an expression of the catalog over a row's columns.
+// expressionOver binds the stored expression expr of a table over the columns of row.
 func (b *binder) expressionOver(
 	t *catalog.Table, expr string, row []plan.TableColumn, what string,
 ) (plan.Scalar, error) {
-	defer b.enterStored(b.as)()
+	defer b.enterStored(b.role)()
 	e, err := b.c.ParseExpression(expr)
 	if err != nil {
 		return nil, err
 	}
-	s := &space{place: place{name: what}, catalogTable: t}
+	s := &scope{clause: clause{name: what}, catalogTable: t}
 	r := &relation{name: t.Name, table: t, nameVisible: true, columnsVisible: true}
 	for _, c := range row {
 		if column := t.Column(c.Column); column != nil && c.ID != 0 {

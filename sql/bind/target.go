@@ -11,24 +11,23 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// targetView is an automatically updatable view that a statement changes: the rows are
-// those of the table below it.
+// targetView is an automatically updatable view that a statement modifies. The changes apply to its base table.
 type targetView struct {
 	view  *catalog.View
 	table *catalog.Table
-	scan  *plan.Scan // of table
-	// rows are those of scan that the view shows.
+	scan  *plan.Scan // the scan of table
+	// rows yields the rows of scan that the view contains.
 	rows plan.Node
-	// relation has the view's columns over the scan's, base for each the table's column that
-	// it is, nil for an expression.
+	// relation has the view's columns as expressions over the scan. base maps each of them to its table column, or to
+	// nil if it is not a plain column.
 	relation *relation
 	base     []*catalog.Column
-	// conditions are those of the view and of views below it, which it names. checks are
-	// those of them that new rows must meet (WITH CHECK OPTION).
+	// conditions are the WHERE clauses of the view and of the views below it, each named after its view. checks are
+	// those that new rows must satisfy because of WITH CHECK OPTION.
 	conditions, checks []plan.Check
 }
 
-// verbs are how errors speak of changing a view, by the command.
+// verbs has the words that errors use for each way of modifying a view.
 var verbs = map[plan.Tag]struct{ verb, gerund, command string }{
 	plan.TagInsert: {"insert into", "inserting into", "INSERT"}, plan.TagUpdate: {"update", "updating", "UPDATE"},
 	plan.TagDelete: {"delete from", "deleting from", "DELETE"},
@@ -36,14 +35,14 @@ var verbs = map[plan.Tag]struct{ verb, gerund, command string }{
 
 // writeTarget is the relation that INSERT, UPDATE, DELETE or MERGE names.
 type writeTarget struct {
-	// table has the rows. view is set if the statement names a view over it.
+	// table is the table that is modified. view is set if the statement names a view of it.
 	table *catalog.Table
 	view  *targetView
 	use   *relationUse
 }
 
-// target resolves the relation that a statement changes.
-func (b *binder) target(s *space, n parser.TableName, need catalog.Privileges, tag plan.Tag) (*writeTarget, error) {
+// target resolves the relation that a statement modifies.
+func (b *binder) target(s *scope, n parser.TableName, need catalog.Privileges, tag plan.Tag) (*writeTarget, error) {
 	found, err := b.resolve(n)
 	if err != nil {
 		return nil, err
@@ -79,10 +78,10 @@ func (b *binder) target(s *space, n parser.TableName, need catalog.Privileges, t
 	return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot change relation %q", n.Name)
 }
 
-// NotUpdatable says why the rows of a view can't be changed, "" if they can.
+// NotUpdatable returns the reason why a view is not automatically updatable, or "" if it is.
 func NotUpdatable(c *Context, v *catalog.View) string {
 	_, err := withBinder(c, func(b *binder) (any, error) {
-		return b.updatable(&space{}, &relationUse{relation: v}, plan.TagInsert)
+		return b.updatable(&scope{}, &relationUse{relation: v}, plan.TagInsert)
 	})
 	if e, ok := err.(*pgerror.Error); ok {
 		return e.Detail
@@ -90,7 +89,7 @@ func NotUpdatable(c *Context, v *catalog.View) string {
 	return ""
 }
 
-// notUpdatable says why a query can't be that of an updatable view, "" if it may.
+// notUpdatable returns the reason why the syntax of a view's query rules out automatic updates, or "" if it does not.
 func notUpdatable(q parser.Query) string {
 	e, ok := q.(*parser.Select)
 	switch {
@@ -119,9 +118,8 @@ func notUpdatable(q parser.Query) string {
 	return "Views that do not select from a single table or view are not automatically updatable."
 }
 
-// updatable binds a view as the target of a statement, in whose space its columns come
-// into view.
-func (b *binder) updatable(s *space, use *relationUse, tag plan.Tag) (*targetView, error) {
+// updatable binds the view of use as the target of a statement whose scope is s.
+func (b *binder) updatable(s *scope, use *relationUse, tag plan.Tag) (*targetView, error) {
 	v, words := use.relation.(*catalog.View), verbs[tag]
 	refuse := func(why string) error {
 		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot %s view %q", words.verb, v.Name).
@@ -150,7 +148,7 @@ func (b *binder) updatable(s *space, use *relationUse, tag plan.Tag) (*targetVie
 	defer func() { b.viewDepth-- }()
 	from := e.From[0].(*parser.TableReference)
 	out := &targetView{view: v}
-	inner := &space{place: placeSelect}
+	inner := &scope{clause: clauseSelect}
 	name := from.Name
 	if from.Alias != nil {
 		name = from.Alias.Name
@@ -164,7 +162,7 @@ func (b *binder) updatable(s *space, use *relationUse, tag plan.Tag) (*targetVie
 	}
 	use.below.above = use
 	var base *relation
-	var bases []*catalog.Column // of base's columns
+	var bases []*catalog.Column
 	switch d := below.(type) {
 	case *catalog.Table:
 		if d.IsVirtual() {
@@ -229,7 +227,7 @@ func (b *binder) updatable(s *space, use *relationUse, tag plan.Tag) (*targetVie
 		return nil, refuse("Views that have no updatable columns are not automatically updatable.")
 	}
 	if e.Where != nil {
-		inner.place = placeWhere
+		inner.clause = clauseWhere
 		condition, err := b.boolean(inner, e.Where, "WHERE")
 		if err != nil {
 			return nil, err
@@ -249,7 +247,7 @@ func (b *binder) updatable(s *space, use *relationUse, tag plan.Tag) (*targetVie
 	return out, nil
 }
 
-// column returns the table's column that a column of the view is.
+// column returns the table column behind a column of the view.
 func (v *targetView) column(b *binder, c parser.InsertColumn, tag plan.Tag) (*catalog.Column, error) {
 	i := slices.IndexFunc(v.relation.columns, func(o relationColumn) bool { return o.name == c.Name && !o.hidden })
 	if i < 0 {
@@ -257,22 +255,22 @@ func (v *targetView) column(b *binder, c parser.InsertColumn, tag plan.Tag) (*ca
 			c.Name, v.view.Name)
 	}
 	if v.base[i] == nil {
-		return nil, v.fixed(c.Name, tag)
+		return nil, v.notUpdatableColumn(c.Name, tag)
 	}
 	return v.base[i], nil
 }
 
-// fixed is the error for a column that is an expression.
-func (v *targetView) fixed(column string, tag plan.Tag) error {
+// notUpdatableColumn returns the error for writing to a view column that is an expression.
+func (v *targetView) notUpdatableColumn(column string, tag plan.Tag) error {
 	return pgerror.Newf(pgerror.FeatureNotSupported, "cannot %s column %q of view %q", verbs[tag].verb,
 		column, v.view.Name).
 		WithDetail("View columns that are not columns of their base relation are not updatable.")
 }
 
-// assignments returns SET with the names of the table's columns. DEFAULT means the default of the view's column, as
-// in PostgreSQL, unless lenient is set.
+// assignments translates a SET list to the column names of the table. As in PostgreSQL, DEFAULT means the default of
+// the view's column, unless tableDefaults is set. v may be nil.
 func (v *targetView) assignments(
-	b *binder, list []parser.Assignment, tag plan.Tag, lenient bool,
+	b *binder, list []parser.Assignment, tag plan.Tag, tableDefaults bool,
 ) ([]parser.Assignment, error) {
 	if v == nil {
 		return list, nil
@@ -289,7 +287,7 @@ func (v *targetView) assignments(
 				return nil, b.unsupported(c.Position, "assignment to a part of a view's column")
 			}
 			out[i].Columns[k].Name = column.Name
-			if lenient {
+			if tableDefaults {
 				continue
 			}
 			if err := b.useViewDefault(&out[i], k, column.Type); err != nil {
@@ -301,7 +299,7 @@ func (v *targetView) assignments(
 }
 
 // useViewDefault replaces DEFAULT as the value of an assignment's k-th column, which is a view's column of type t. Such
-// a column has no default but that of its domain.
+// a column has no default other than that of its domain.
 func (b *binder) useViewDefault(a *parser.Assignment, k int, t *types.T) error {
 	value := &a.Value
 	if row, ok := a.Value.(*parser.Row); ok && a.Multiple && len(row.Elements) == len(a.Columns) {
@@ -321,7 +319,7 @@ func (b *binder) useViewDefault(a *parser.Assignment, k int, t *types.T) error {
 	return err
 }
 
-// over returns an expression over the scan's columns as one over a row's.
+// over rewrites an expression over the scan's columns to one over the columns of row.
 func (v *targetView) over(b *binder, s plan.Scalar, row []plan.TableColumn) plan.Scalar {
 	return plan.MapScalar(s, func(s plan.Scalar) plan.Scalar {
 		if x, ok := s.(*plan.Variable); ok {
@@ -335,14 +333,14 @@ func (v *targetView) over(b *binder, s plan.Scalar, row []plan.TableColumn) plan
 	})
 }
 
-// checksOf are the view's checks of new rows.
+// checksOf returns the checks of WITH CHECK OPTION over a new row. v may be nil.
 func (v *targetView) checksOf(b *binder, row []plan.TableColumn) []plan.Check {
 	if v == nil {
 		return nil
 	}
 	var out []plan.Check
 	for _, k := range v.checks {
-		// The row must be in the view: unknown is not enough.
+		// Unlike a check constraint, the condition must be true, because the view omits rows for which it is unknown.
 		out = append(out, plan.Check{
 			Name: k.Name, View: true, Expr: &plan.IsTruth{Argument: v.over(b, k.Expr, row), Value: plan.True},
 		})
@@ -350,7 +348,7 @@ func (v *targetView) checksOf(b *binder, row []plan.TableColumn) []plan.Check {
 	return out
 }
 
-// relationOver shows a new row as the view does.
+// relationOver presents a row of the table as a row of the view.
 func (v *targetView) relationOver(b *binder, name string, row []plan.TableColumn) *relation {
 	r := *v.relation
 	r.name, r.columns = name, slices.Clone(r.columns)

@@ -11,11 +11,10 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// isUnknown reports whether an expression has no type yet: a literal, NULL or a
-// parameter.
+// isUnknown reports whether an expression has no type yet. That is possible for a string literal, NULL or a parameter.
 func isUnknown(s plan.Scalar) bool { return s.Type().OID == types.UnknownOID }
 
-// leftmost is where an expression begins, as PostgreSQL counts: its leftmost part.
+// leftmost returns the position of the leftmost token of an expression, like exprLocation in PostgreSQL.
 func leftmost(e parser.Expression) parser.Position {
 	least := func(p parser.Position, more ...parser.Expression) parser.Position {
 		for _, x := range more {
@@ -61,8 +60,8 @@ func leftmost(e parser.Expression) parser.Position {
 	return e.At()
 }
 
-// coerce converts s to a type where the context allows it; ok is false where it
-// doesn't. Errors are those of literals.
+// coerce converts s to a type. ok is false if the context allows no such cast. err is set if a literal or parameter
+// cannot take the type.
 func (b *binder) coerce(
 	s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
 ) (result plan.Scalar, ok bool, err error) {
@@ -82,8 +81,9 @@ func (b *binder) coerce(
 	case *plan.Constant:
 		if from.OID == types.UnknownOID {
 			read := to
-			if b.keep && context == types.AssignmentCast {
-				read = to.WithTypmod(-1) // DEFAULT '0' of a numeric(5, 2) stays that, and 0.00 is for the rows
+			if b.asWritten && context == types.AssignmentCast {
+				// DEFAULT '0' of a numeric(5, 2) column is stored as '0', and becomes 0.00 only in the rows.
+				read = to.WithTypmod(-1)
 			}
 			k, err := b.literal(x, read, context, at)
 			if err != nil || sameType(read, to) {
@@ -93,7 +93,7 @@ func (b *binder) coerce(
 		}
 	case *plan.Parameter:
 		if x.Literal != nil && from.OID == types.UnknownOID {
-			p, err := b.openAs(x, to, context, at)
+			p, err := b.autoParameterAs(x, to, context, at)
 			return p, err == nil, err
 		}
 		if from.OID == types.UnknownOID {
@@ -123,7 +123,7 @@ func (b *binder) coerce(
 	}), true, nil
 }
 
-// typeFields gives those of a row that have no type the one that they are going to be cast to.
+// typeFields gives the untyped fields of a row the types that they are about to be cast to.
 func (b *binder) typeFields(
 	row *plan.RowOf, to *types.T, context types.CastContext, at parser.Position,
 ) (_ plan.Scalar, err error) {
@@ -161,15 +161,15 @@ func (b *binder) coerceArray(
 	return &plan.ArrayOf{Elements: elements, T: to, Nested: x.Nested}, true, nil
 }
 
-// sameType reports whether a value of type from is one of to as it is.
+// sameType reports whether a value of type from can be used as type to without a conversion.
 func sameType(from, to *types.T) bool {
 	return from == to ||
 		from.OID == to.OID && (to.Typmod == -1 || from.Typmod == to.Typmod) && from.CollatesLike(to) &&
 			(from.Name == to.Name || !to.IsNamedRow())
 }
 
-// literal gives an untyped literal its type: the type's input function reads it
-// now, so that a bad one is an error with a position.
+// literal gives an untyped literal a type. It runs the type's input function now, so that invalid input is an error
+// with a position.
 func (b *binder) literal(
 	k *plan.Constant, to *types.T, context types.CastContext, at parser.Position,
 ) (plan.Scalar, error) {
@@ -205,13 +205,13 @@ func (b *binder) literal(
 	}
 	b.Charge(max(d.Size()-int64(len(k.Value.S)), 0)) // The text has been charged with the statement.
 	if context != types.ExplicitCast {
-		to = to.WithTypmod(-1) // nobody wrote the modifier
+		to = to.WithTypmod(-1) // The query did not specify the type modifier.
 	}
 	return &plan.Constant{Value: d, T: to, Position: k.Position}, nil
 }
 
-// isNewLabel reports whether this transaction has added a label to an enum: values may have
-// it when all know of it.
+// isNewLabel reports whether the current transaction has added label to the enum t. Such a label cannot be used until
+// all nodes know of it.
 func (b *binder) isNewLabel(t *types.T, label string) bool {
 	if t.OID < types.OID(catalog.FirstUserID) {
 		return false
@@ -221,7 +221,7 @@ func (b *binder) isNewLabel(t *types.T, label string) bool {
 	return err == nil && ok && slices.ContainsFunc(enum.Labels, func(l types.EnumLabel) bool { return l.Name == label })
 }
 
-// noteLiteral keeps track of what the value of a literal depends on.
+// noteLiteral records the settings on which the value of a literal depends, and whether it depends on the current time.
 func (b *binder) noteLiteral(t *types.T, text string) {
 	base := t
 	for base.Elem != nil {
@@ -229,8 +229,8 @@ func (b *binder) noteLiteral(t *types.T, text string) {
 	}
 	switch base.OID {
 	case types.DateOID, types.TimestampOID, types.TimestampTZOID, types.TimeOID, types.TimeTZOID:
-		b.sensitive("DateStyle")
-		b.sensitive("TimeZone")
+		b.dependOnSetting("DateStyle")
+		b.dependOnSetting("TimeZone")
 		lower := strings.ToLower(text)
 		for _, word := range []string{"now", "today", "tomorrow", "yesterday"} {
 			if strings.Contains(lower, word) {
@@ -238,19 +238,19 @@ func (b *binder) noteLiteral(t *types.T, text string) {
 			}
 		}
 		if base.OID == types.TimeTZOID {
-			b.uncacheable = true // its zone's offset is today's
+			b.uncacheable = true // The offset of its time zone depends on the current date.
 		}
 	case types.XMLOID:
-		b.sensitive("xmloption")
+		b.dependOnSetting("xmloption")
 	case types.IntervalOID:
-		b.sensitive("IntervalStyle")
+		b.dependOnSetting("IntervalStyle")
 	case types.RegclassOID, types.RegprocOID, types.RegprocedureOID, types.RegtypeOID, types.RegroleOID,
 		types.RegnamespaceOID:
-		b.sensitive("search_path")
+		b.dependOnSetting("search_path")
 	}
 }
 
-// parameterAs gives a parameter the type of its context.
+// parameterAs infers the type of a parameter from its context. All uses of a parameter must infer the same type.
 func (b *binder) parameterAs(p *plan.Parameter, to *types.T, at parser.Position) (plan.Scalar, error) {
 	base := to.WithTypmod(-1).WithCollation(nil, false)
 	known := b.parameters[p.Index-1]
@@ -263,7 +263,7 @@ func (b *binder) parameterAs(p *plan.Parameter, to *types.T, at parser.Position)
 	return &plan.Parameter{Index: p.Index, T: base}, nil
 }
 
-// mustCoerce is coerce where failing is PostgreSQL's "cannot cast".
+// mustCoerce is like coerce, but returns PostgreSQL's "cannot cast" error if there is no cast.
 func (b *binder) mustCoerce(
 	s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
 ) (plan.Scalar, error) {
@@ -278,7 +278,7 @@ func (b *binder) mustCoerce(
 	return r, nil
 }
 
-// coerceList converts expressions to a type that was chosen for all of them.
+// coerceList converts expressions to their common type.
 func (b *binder) coerceList(list []plan.Scalar, to *types.T, at []parser.Position) ([]plan.Scalar, error) {
 	out := make([]plan.Scalar, len(list))
 	for i, s := range list {
@@ -305,7 +305,7 @@ func (b *binder) unify(what string, list []plan.Scalar, at []parser.Position) ([
 	return out, t, err
 }
 
-// mismatch is the place of the first type that differs from the first known one.
+// mismatch returns the position of the first type whose category differs from that of the first known type.
 func (b *binder) mismatch(ts []*types.T, at []parser.Position) parser.Position {
 	var first *types.T
 	for i, t := range ts {
@@ -321,7 +321,7 @@ func (b *binder) mismatch(ts []*types.T, at []parser.Position) parser.Position {
 	return parser.NoPosition
 }
 
-// textIfUnknown makes what got no type from its context text.
+// textIfUnknown gives an expression the type text if its context has not determined a type.
 func (b *binder) textIfUnknown(s plan.Scalar, at parser.Position) (plan.Scalar, error) {
 	if !isUnknown(s) {
 		return s, nil
@@ -329,8 +329,8 @@ func (b *binder) textIfUnknown(s plan.Scalar, at parser.Position) (plan.Scalar, 
 	return b.mustCoerce(s, types.Text, types.ImplicitCast, at)
 }
 
-// boolean binds a condition.
-func (b *binder) boolean(s *space, e parser.Expression, what string) (plan.Scalar, error) {
+// boolean binds a condition. what names its clause in errors.
+func (b *binder) boolean(s *scope, e parser.Expression, what string) (plan.Scalar, error) {
 	x, err := b.scalar(s, e)
 	if err != nil {
 		return nil, err
@@ -350,9 +350,10 @@ func (b *binder) asBoolean(x plan.Scalar, what string, at parser.Position) (plan
 	return r, nil
 }
 
-// operator binds a binary operator, or a prefix one where left is nil.
+// operator binds a binary operator, or a prefix operator if left is nil. positions, if given, are those of the
+// operands.
 func (b *binder) operator(
-	name string, left, right plan.Scalar, at parser.Position, places ...parser.Position,
+	name string, left, right plan.Scalar, at parser.Position, positions ...parser.Position,
 ) (*plan.Call, error) {
 	var lt *types.T
 	if left != nil {
@@ -368,8 +369,8 @@ func (b *binder) operator(
 	}
 	for i := range arguments {
 		p := at
-		if i < len(places) {
-			p = places[i]
+		if i < len(positions) {
+			p = positions[i]
 		}
 		if arguments[i], err = b.mustCoerce(arguments[i], bound.Args[i], types.ImplicitCast, p); err != nil {
 			return nil, err
@@ -391,7 +392,7 @@ func (b *binder) typeName(t *parser.TypeName) (*types.T, error) {
 		}
 		modifiers = append(modifiers, k.Int)
 	}
-	if len(t.Names) == 2 && b.text != "" { // stored texts were checked when they were stored
+	if len(t.Names) == 2 && b.text != "" { // The names in stored SQL were checked when it was stored.
 		if err := b.requireSchema(t.Names[0], t.Position); err != nil {
 			return nil, err
 		}
@@ -403,11 +404,11 @@ func (b *binder) typeName(t *parser.TypeName) (*types.T, error) {
 	return r, nil
 }
 
-// castType is typeName for a cast, which may also name the row type of a table or a view: a record with
-// its columns. What is stored can't have one.
+// castType is like typeName for the target of a cast, which may also be the row type of a table or view. That becomes a
+// record with the relation's columns. Stored SQL cannot use such a type.
 func (b *binder) castType(n *parser.TypeName) (*types.T, error) {
 	t, err := b.typeName(n)
-	if pgerror.Code(err) != pgerror.FeatureNotSupported || b.keep || n.ArrayDepth+len(n.Modifiers) > 0 {
+	if pgerror.Code(err) != pgerror.FeatureNotSupported || b.asWritten || n.ArrayDepth+len(n.Modifiers) > 0 {
 		return t, err
 	}
 	name := parser.TableName{Name: n.Names[len(n.Names)-1], Schema: strings.Join(n.Names[:len(n.Names)-1], ".")}

@@ -11,10 +11,10 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// changedRows binds the rows that UPDATE and DELETE work on: the target table,
-// joined with the other relations, where the condition holds.
+// changedRows binds the input of UPDATE or DELETE: the target table, joined with the other relations and filtered by
+// the condition.
 func (b *binder) changedRows(
-	s *space, target *writeTarget, name parser.TableName, alias *parser.Alias, from []parser.TableExpression,
+	s *scope, target *writeTarget, name parser.TableName, alias *parser.Alias, from []parser.TableExpression,
 	where parser.Expression,
 ) (plan.Node, *plan.Scan, error) {
 	t, view, visible := target.table, target.view, name.Name
@@ -56,11 +56,11 @@ func (b *binder) changedRows(
 }
 
 // where adds the condition of an UPDATE or a DELETE, which may be nil.
-func (b *binder) where(s *space, node plan.Node, where parser.Expression) (plan.Node, error) {
+func (b *binder) where(s *scope, node plan.Node, where parser.Expression) (plan.Node, error) {
 	if where == nil {
 		return node, nil
 	}
-	s.place = placeWhere
+	s.clause = clauseWhere
 	condition, err := b.boolean(s, where, "WHERE")
 	if err != nil {
 		return nil, err
@@ -68,13 +68,13 @@ func (b *binder) where(s *space, node plan.Node, where parser.Expression) (plan.
 	return &plan.Filter{Input: node, Conditions: plan.Conjuncts(condition, nil)}, nil
 }
 
-// update binds UPDATE. s is nil at the top of a statement.
-func (b *binder) update(s *space, e *parser.Update) (*query, error) {
+// update binds UPDATE. s is nil for a top-level statement.
+func (b *binder) update(s *scope, e *parser.Update) (*query, error) {
 	if s == nil {
-		s = &space{top: true}
+		s = &scope{top: true}
 	}
 	b.writes = true
-	return b.withTables(s, e.With, func() (*query, error) {
+	return b.withCTEs(s, e.With, func() (*query, error) {
 		if e.Joined {
 			return b.updateJoined(s, e)
 		}
@@ -88,17 +88,17 @@ func (b *binder) update(s *space, e *parser.Update) (*query, error) {
 			node, err = b.currentOf(e.Cursor, node, scan, view)
 		}
 		if err == nil {
-			node, err = b.firstRows(s, node, &e.Tail)
+			node, err = b.orderAndLimit(s, node, &e.Tail)
 		}
 		if err != nil {
 			return nil, err
 		}
-		s.place = placeUpdate
+		s.clause = clauseUpdate
 		assigned, err := view.assignments(b, e.Set, plan.TagUpdate, e.Lenient)
 		if err != nil {
 			return nil, err
 		}
-		set, err := b.assignments(s, t, scan.Columns, assigned, storage{lenient: e.Lenient})
+		set, err := b.assignments(s, t, scan.Columns, assigned, storeMode{mysql: e.Lenient})
 		if err != nil {
 			return nil, err
 		}
@@ -117,8 +117,7 @@ func (b *binder) update(s *space, e *parser.Update) (*query, error) {
 	})
 }
 
-// updateOf is the UPDATE of rows that node yields, with the columns old and new values for
-// some.
+// updateOf builds the Update for the rows of node. old has their current values, and set has the assignments.
 func (b *binder) updateOf(
 	use *relationUse, node plan.Node, old []plan.TableColumn, set []plan.ColumnValue,
 ) (*plan.Update, error) {
@@ -129,10 +128,10 @@ func (b *binder) updateOf(
 	if out.IndexExpressions, err = tableComputed(b.c, t); err != nil {
 		return nil, err
 	}
-	if set, err = b.touched(t, old, set); err != nil {
+	if set, err = b.addOnUpdateColumns(t, old, set); err != nil {
 		return nil, err
 	}
-	p := b.NewProjector(b.drawOnce(node, set))
+	p := b.NewProjector(b.evaluateSubqueriesOnce(node, set))
 	// Volatile functions are called in the order of the table's columns, as in PostgreSQL.
 	slices.SortStableFunc(set, func(a, c plan.ColumnValue) int { return int(a.Column) - int(c.Column) })
 	for _, v := range set {
@@ -157,7 +156,7 @@ func (b *binder) updateOf(
 	}
 	out.Checks = slices.DeleteFunc(out.Checks, func(k plan.Check) bool {
 		used := plan.ColumnsOf(k.Expr)
-		// What isn't proven of the old row must hold of the new one.
+		// The old row is not known to satisfy a NOT VALID check, so it applies even if its columns are unchanged.
 		if slices.ContainsFunc(t.Checks, func(c catalog.Check) bool { return c.Name == k.Name && c.NotValid }) {
 			return false
 		}
@@ -171,10 +170,10 @@ func (b *binder) updateOf(
 	return out, nil
 }
 
-// drawOnce computes the volatile subqueries of SET (a, b) = (SELECT …) beforehand, and changes set: all
-// columns must be of one run.
-func (b *binder) drawOnce(node plan.Node, set []plan.ColumnValue) plan.Node {
-	p, drawn := b.NewProjector(node), map[plan.Scalar]plan.ColumnID{}
+// evaluateSubqueriesOnce projects the volatile subqueries of SET (a, b) = (SELECT …), and rewrites set to use the
+// results, because all columns must come from the same evaluation.
+func (b *binder) evaluateSubqueriesOnce(node plan.Node, set []plan.ColumnValue) plan.Node {
+	p, projected := b.NewProjector(node), map[plan.Scalar]plan.ColumnID{}
 	for i := range set {
 		set[i].Value = plan.MapScalar(set[i].Value, func(s plan.Scalar) plan.Scalar {
 			q, ok := s.(*plan.Subquery)
@@ -184,17 +183,17 @@ func (b *binder) drawOnce(node plan.Node, set []plan.ColumnValue) plan.Node {
 			if q.T.Family != types.TupleFamily || !plan.IsVolatile(q) {
 				return q
 			}
-			if drawn[q] == 0 {
-				drawn[q] = p.Column(q)
+			if projected[q] == 0 {
+				projected[q] = p.Column(q)
 			}
-			return b.Variable(drawn[q])
+			return b.Variable(projected[q])
 		})
 	}
 	return p.Finish()
 }
 
-// showNewRow makes the target's names mean the new values, for RETURNING.
-func (b *binder) showNewRow(s *space, scan *plan.Scan, row []plan.TableColumn) {
+// showNewRow makes the names of the target's columns refer to the new values, for RETURNING.
+func (b *binder) showNewRow(s *scope, scan *plan.Scan, row []plan.TableColumn) {
 	fresh := map[plan.ColumnID]plan.ColumnID{}
 	for i, c := range scan.Columns {
 		fresh[c.ID] = row[i].ID
@@ -214,15 +213,15 @@ func (b *binder) showNewRow(s *space, scan *plan.Scan, row []plan.TableColumn) {
 	}
 }
 
-// assignments binds SET of UPDATE and ON CONFLICT DO UPDATE.
+// assignments binds the SET list of UPDATE or ON CONFLICT DO UPDATE.
 func (b *binder) assignments(
-	s *space, t *catalog.Table, old []plan.TableColumn, list []parser.Assignment, how storage,
+	s *scope, t *catalog.Table, old []plan.TableColumn, list []parser.Assignment, how storeMode,
 ) ([]plan.ColumnValue, error) {
-	if how.lenient {
+	if how.mysql {
 		return b.assignInOrder(s, t, old, list, how)
 	}
 	var out []plan.ColumnValue
-	parts := map[catalog.ColumnID]bool{} // columns of which parts are assigned
+	parts := map[catalog.ColumnID]bool{} // columns with assignments to elements or fields
 	add := func(target parser.InsertColumn, c *catalog.Column, v plan.Scalar, at parser.Position) error {
 		before := slices.IndexFunc(out, func(o plan.ColumnValue) bool { return o.Column == c.ID })
 		if len(target.Steps) > 0 {
@@ -272,7 +271,7 @@ func (b *binder) assignments(
 			}
 			continue
 		}
-		for i, target := range a.Columns { // any may be DEFAULT
+		for i, target := range a.Columns { // Bind the elements separately, because each may be DEFAULT.
 			if err := one(target, row.Elements[i]); err != nil {
 				return nil, err
 			}
@@ -289,9 +288,9 @@ func (b *binder) assignments(
 	return out, nil
 }
 
-// assignedValue binds the value of one column, DEFAULT as well.
+// assignedValue binds the value assigned to one column, which may be DEFAULT.
 func (b *binder) assignedValue(
-	s *space, t *catalog.Table, c *catalog.Column, e parser.Expression,
+	s *scope, t *catalog.Table, c *catalog.Column, e parser.Expression,
 ) (plan.Scalar, error) {
 	if _, ok := e.(*parser.Default); ok {
 		if c.Generated != "" {
@@ -305,7 +304,7 @@ func (b *binder) assignedValue(
 	return b.scalar(s, e)
 }
 
-// mayBeUpdated refuses values for columns that compute theirs.
+// mayBeUpdated rejects an explicit value for a generated column or a GENERATED ALWAYS identity column.
 func mayBeUpdated(c *catalog.Column) error {
 	detail := ""
 	switch {
@@ -321,8 +320,8 @@ func mayBeUpdated(c *catalog.Column) error {
 	return nil
 }
 
-// expressionOverTarget is a generated column set to DEFAULT: what it has.
-func (b *binder) expressionOverTarget(s *space, t *catalog.Table, c *catalog.Column) (plan.Scalar, error) {
+// expressionOverTarget returns the current value of a generated column, for an assignment of DEFAULT to it.
+func (b *binder) expressionOverTarget(s *scope, t *catalog.Table, c *catalog.Column) (plan.Scalar, error) {
 	for _, r := range s.relations {
 		if r.table == t {
 			if v, n := r.column(c.Name); n == 1 {
@@ -333,9 +332,9 @@ func (b *binder) expressionOverTarget(s *space, t *catalog.Table, c *catalog.Col
 	return nil, pgerror.Unsupported("setting this generated column to DEFAULT")
 }
 
-// assignRow is (a, b) = (SELECT …) and = ROW(x.*).
+// assignRow binds (a, b) = (SELECT …) and (a, b) = ROW(x.*).
 func (b *binder) assignRow(
-	s *space, t *catalog.Table, a *parser.Assignment,
+	s *scope, t *catalog.Table, a *parser.Assignment,
 	add func(parser.InsertColumn, *catalog.Column, plan.Scalar, parser.Position) error,
 ) (err error) {
 	var values []plan.Scalar
@@ -373,13 +372,13 @@ func (b *binder) assignRow(
 	return nil
 }
 
-// delete binds DELETE. s is nil at the top of a statement.
-func (b *binder) delete(s *space, e *parser.Delete) (*query, error) {
+// delete binds DELETE. s is nil for a top-level statement.
+func (b *binder) delete(s *scope, e *parser.Delete) (*query, error) {
 	if s == nil {
-		s = &space{top: true}
+		s = &scope{top: true}
 	}
 	b.writes = true
-	return b.withTables(s, e.With, func() (*query, error) {
+	return b.withCTEs(s, e.With, func() (*query, error) {
 		if len(e.Targets) > 0 {
 			return b.deleteJoined(s, e)
 		}
@@ -393,17 +392,17 @@ func (b *binder) delete(s *space, e *parser.Delete) (*query, error) {
 			node, err = b.currentOf(e.Cursor, node, scan, view)
 		}
 		if err == nil {
-			node, err = b.firstRows(s, node, &e.Tail)
+			node, err = b.orderAndLimit(s, node, &e.Tail)
 		}
 		if err != nil {
 			return nil, err
 		}
-		computed, err := tableComputed(b.c, t)
+		indexExpressions, err := tableComputed(b.c, t)
 		if err != nil {
 			return nil, err
 		}
 		out := &plan.Delete{
-			Input: node, Table: t, Old: scan.Columns, IndexExpressions: computed, Dedupe: len(e.Using) > 0,
+			Input: node, Table: t, Old: scan.Columns, IndexExpressions: indexExpressions, Dedupe: len(e.Using) > 0,
 		}
 		q, err := b.returning(s, out, e.Returning)
 		if err != nil {
@@ -418,7 +417,7 @@ func (b *binder) copyFrom(
 ) (plan.Logical, error) {
 	b.text = ""
 	b.writes, b.changed = true, []*catalog.Table{table}
-	b.used(table)
+	b.dependOnDescriptor(table)
 	use, err := b.use(table, catalog.MayInsert)
 	if err != nil {
 		return plan.Logical{}, err
@@ -428,7 +427,7 @@ func (b *binder) copyFrom(
 			pgerror.New(pgerror.FeatureNotSupported, "COPY FROM not supported with row-level security").
 				WithHint("Use INSERT statements instead.")
 	}
-	x := &insertion{b: b, s: &space{}, e: &parser.Insert{Overriding: parser.OverridingSystem}, table: table, use: use}
+	x := &insertBinder{b: b, s: &scope{}, e: &parser.Insert{Overriding: parser.OverridingSystem}, table: table, use: use}
 	input := &plan.Input{}
 	if len(columns) == 0 {
 		x.columns = table.VisibleColumns()
@@ -469,14 +468,14 @@ func (b *binder) copyFrom(
 	return b.logicalPlan(&plan.Plan{Tag: plan.TagInsert}, q.node)
 }
 
-// copyWhere lets COPY insert only the rows for which a condition holds, defaults filled in.
+// copyWhere applies the WHERE clause of COPY FROM, which sees each row with its defaults filled in.
 func (b *binder) copyWhere(insert *plan.Insert, where parser.Expression) error {
 	const what = "COPY FROM WHERE conditions"
-	// The condition has the restrictions of a table's expressions.
+	// The condition is subject to the same restrictions as a check constraint.
 	if _, err := b.bindCondition(b.c, insert.Table, where, what); err != nil {
 		return err
 	}
-	s := &space{place: place{name: what}}
+	s := &scope{clause: clause{name: what}}
 	s.relations = []*relation{b.rowRelation(s, insert.Table, insert.Table.Name, insert.Row)}
 	condition, err := b.boolean(s, where, "WHERE")
 	if err != nil {
@@ -504,8 +503,8 @@ func (b *binder) coerceTableExpression(
 	return r, err
 }
 
-// firstColumn finds a column reference outside of subqueries by its outermost
-// forms; nil if there is none.
+// firstColumn returns the first column reference in e, looking only through operators, casts and calls, or nil if it
+// finds none.
 func firstColumn(e parser.Expression) *parser.ColumnReference {
 	switch x := e.(type) {
 	case *parser.ColumnReference:

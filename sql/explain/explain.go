@@ -16,15 +16,14 @@ import (
 type Options struct {
 	Analyze, Verbose, Costs, Timing, Summary, Buffers bool
 	Format                                            Format
-	// Planning and Execution are shown with Summary, where not zero.
+	// Planning and Execution are printed if Summary is set and they are not zero.
 	Planning, Execution time.Duration
-	// DistSQL asks for Distribution: further names and values of a node.
+	// If DistSQL is set, Distribution is called for additional properties of each node, as pairs of name and value.
 	DistSQL      bool
 	Distribution func(plan.Node) [][2]string
 }
 
-// Format is how a plan is printed. All but TextFormat yield one value
-// with line breaks in it.
+// Format is the output format. All formats except TextFormat yield a single row that contains line breaks.
 type Format uint8
 
 // The formats.
@@ -35,8 +34,8 @@ const (
 	XMLFormat
 )
 
-// Print returns the lines of EXPLAIN's output for a plan. stats may be nil, or return nil for nodes that never ran.
-// The output is charged to budget, which may be nil, while it is built. Explain fails only if it exceeds one of the
+// Print returns the rows of EXPLAIN's output for a plan. stats may be nil, or return nil for nodes that never ran. The
+// output is charged to budget, which may be nil, while it is built. Print fails only if it exceeds one of the
 // plan.Limits.
 func Print(
 	ctx context.Context, budget types.Budget, p *plan.Plan, o Options, stats func(plan.Node) *plan.ActualStats,
@@ -57,32 +56,31 @@ type explainer struct {
 	p      *plan.Plan
 	o      Options
 	stats  func(plan.Node) *plan.ActualStats
-	// values are the expressions that columns stand for, names the columns of
-	// tables with the alias of their scan.
+	// values maps projected columns to their expressions. names maps table columns to their names.
 	values map[plan.ColumnID]plan.Scalar
 	names  map[plan.ColumnID]string
-	// relations are what columns of tables are qualified with, where several relations
-	// are read: but not by the scans that they belong to, whose columns are local.
+	// relations maps table columns to the aliases of their tables. Columns are qualified if the plan reads several
+	// relations, except for the local columns of the scan that is being printed.
 	relations map[plan.ColumnID]string
 	several   bool
 	local     plan.ColumnSet
 	subplans  []plan.Node
-	level     int // of the node that is being described
+	level     int // depth of the node that is being described
 }
 
-// indentationBytes is what each level of the plan adds to the lines of a node below it, in the widest format.
+// indentationBytes is the indentation that each level of the plan adds to a node's lines, in the widest format.
 const indentationBytes = 64
 
-// explained is one node as it is printed, in any format.
+// explained is the description of one node, independent of the output format.
 type explained struct {
-	title    string // as in the text format
-	kind     string // "Node Type" of the other formats
+	title    string // the node's first line in the text format
+	kind     string // "Node Type" in the other formats
 	relation string
 	index    string
-	lines    [][2]string // further properties: name, value
+	lines    [][2]string // other properties, as pairs of name and value
 	node     plan.Node
 	children []*explained
-	// label stands before a child: "CTE x", "SubPlan 1".
+	// label introduces a subplan, for example "CTE x" or "SubPlan 1".
 	label string
 }
 
@@ -110,7 +108,7 @@ func milliseconds(d time.Duration) string {
 	return fmt.Sprintf("%.3f", float64(d)/float64(time.Millisecond))
 }
 
-// collect finds out what columns stand for.
+// collect records the name or the defining expression of each column in the tree.
 func (e *explainer) collect(n plan.Node) {
 	relations := 0
 	var walk func(plan.Node)
@@ -155,7 +153,7 @@ func (e *explainer) collect(n plan.Node) {
 	e.several = relations > 1
 }
 
-// alias is what the query calls a table that it reads some columns of.
+// alias returns the name by which the query refers to the scan of t that produces columns.
 func (e *explainer) alias(t *catalog.Table, columns []plan.TableColumn) string {
 	for _, c := range columns {
 		if name := e.p.Metadata[c.ID-1].Relation; name != "" {
@@ -165,7 +163,7 @@ func (e *explainer) alias(t *catalog.Table, columns []plan.TableColumn) string {
 	return t.Name
 }
 
-// table names a table as the title of a scan does.
+// table returns the name and any alias of a table, for the title of a scan.
 func (e *explainer) table(t *catalog.Table, columns []plan.TableColumn) string {
 	name := types.QuoteIdentifier(t.Name)
 	if alias := e.alias(t, columns); alias != t.Name {
@@ -174,7 +172,7 @@ func (e *explainer) table(t *catalog.Table, columns []plan.TableColumn) string {
 	return name
 }
 
-// within prints conditions of a scan, whose own columns need no relation.
+// within calls text with the given columns of a scan printed unqualified.
 func (e *explainer) within(columns []plan.TableColumn, text func() string) string {
 	before := e.local
 	e.local = plan.ColumnSetOf(plan.TableColumnIDs(columns)...)
@@ -183,7 +181,7 @@ func (e *explainer) within(columns []plan.TableColumn, text func() string) strin
 	return out
 }
 
-// column names a column as conditions print it.
+// column returns the text of a column reference. For a projected column, that is its expression.
 func (e *explainer) column(id plan.ColumnID) string {
 	if name, ok := e.names[id]; ok {
 		name = types.QuoteIdentifier(name)
@@ -254,7 +252,7 @@ func (x *explained) add(name, value string) {
 	}
 }
 
-// node describes a node and those below.
+// node describes a node and its descendants.
 func (e *explainer) node(n plan.Node) *explained {
 	e.level++
 	defer func() { e.level-- }()
@@ -285,8 +283,7 @@ func (e *explainer) node(n plan.Node) *explained {
 			x.title += " on " + v.Sets[0].Function.Name
 		}
 	case *plan.Filter:
-		// PostgreSQL has no filters by themselves: the condition belongs to the
-		// node below.
+		// PostgreSQL has no separate filter node, so the condition is shown on the input node where possible.
 		if in := e.node(v.Input); canFilter(v.Input) {
 			in.add("Filter", e.scalars(v.Conditions))
 			e.addSubplans(in, v)
@@ -308,7 +305,7 @@ func (e *explainer) node(n plan.Node) *explained {
 			e.combinedNode(x, v, keys)
 			return x
 		}
-		// One index scan, as PostgreSQL sees it.
+		// PostgreSQL shows the index scan and the row fetch as one node.
 		in := e.node(v.Input)
 		in.node = v
 		scan := in
@@ -393,8 +390,8 @@ func canFilter(n plan.Node) bool {
 	return true
 }
 
-// combinedScans are the scans that find keys for an IndexJoin together; nil: it
-// has another input.
+// combinedScans returns the scans of the index union or intersection below an IndexJoin, or nil if it has another kind
+// of input.
 func combinedScans(v *plan.IndexJoin) []*plan.Scan {
 	var scans []*plan.Scan
 	ok := true
@@ -425,7 +422,7 @@ func combinedScans(v *plan.IndexJoin) []*plan.Scan {
 	return scans
 }
 
-// combinedNode shows several indexes for one table as PostgreSQL's bitmap scans.
+// combinedNode describes an index union or intersection as PostgreSQL's bitmap scans.
 func (e *explainer) combinedNode(x *explained, v *plan.IndexJoin, scans []*plan.Scan) {
 	x.kind, x.relation = "Bitmap Heap Scan", v.Table.Name
 	x.title = "Bitmap Heap Scan on " + e.table(v.Table, v.Columns)
@@ -444,7 +441,7 @@ func (e *explainer) combinedNode(x *explained, v *plan.IndexJoin, scans []*plan.
 	x.children = append(x.children, both)
 }
 
-// addSubplans shows the subqueries of a node's expressions.
+// addSubplans adds the subqueries in the expressions of n as children of x.
 func (e *explainer) addSubplans(x *explained, n plan.Node) {
 	plan.VisitNodeScalars(n, func(s plan.Scalar) {
 		var walk func(plan.Scalar)
@@ -494,7 +491,7 @@ func (e *explainer) scanNode(x *explained, v *plan.Scan) {
 	}
 }
 
-// spans prints what a scan is restricted to.
+// spans returns the spans of a scan as an index condition.
 func (e *explainer) spans(v *plan.Scan) string {
 	if len(v.Spans) == 0 {
 		return ""
@@ -580,7 +577,7 @@ func (e *explainer) joinNode(x *explained, v *plan.Join) {
 	}
 }
 
-// lookupNode shows a lookup join as PostgreSQL's nested loop with an index scan.
+// lookupNode describes a lookup join as PostgreSQL's nested loop over an index scan.
 func (e *explainer) lookupNode(x *explained, v *plan.LookupJoin) {
 	kind := [...]string{"", "Left ", "Right ", "Full ", "Semi ", "Anti "}[v.Kind]
 	x.kind, x.title = "Nested Loop", "Nested Loop"
@@ -677,7 +674,7 @@ func (e *explainer) conflictLines(x *explained, v *plan.Insert) {
 	}
 }
 
-// text prints a node in the text format, as PostgreSQL indents it.
+// text appends a node and its children to lines in the text format, indented as in PostgreSQL.
 func (e *explainer) text(x *explained, depth int, lines *[]string) {
 	prefix := ""
 	if depth > 0 {
@@ -708,7 +705,7 @@ func (e *explainer) text(x *explained, depth int, lines *[]string) {
 			*lines = append(*lines, indent+c.label)
 			inner := len(*lines)
 			e.text(c, depth+1, lines)
-			// PostgreSQL indents what stands below a label by two more.
+			// PostgreSQL indents a labeled subplan by two more spaces.
 			for i := inner; i < len(*lines); i++ {
 				(*lines)[i] = "  " + (*lines)[i]
 			}
@@ -718,7 +715,7 @@ func (e *explainer) text(x *explained, depth int, lines *[]string) {
 	}
 }
 
-// properties are the names and values that stand below a node's title.
+// properties returns the names and values that are printed below a node's title.
 func (e *explainer) properties(x *explained) [][2]string {
 	if !e.o.DistSQL {
 		return x.lines
@@ -726,8 +723,8 @@ func (e *explainer) properties(x *explained) [][2]string {
 	return append(e.o.Distribution(x.node), x.lines...)
 }
 
-// reads are the lines about reading a table. PostgreSQL has none: where all happens on one
-// node they come only with BUFFERS, VERBOSE or DISTSQL, or after a wait.
+// reads returns the properties that describe a node's KV reads. PostgreSQL has no such lines, so they appear only with
+// BUFFERS, VERBOSE or DISTSQL, or if there was network traffic or a lock wait.
 func (e *explainer) reads(s *plan.ActualStats) [][2]string {
 	r := s.Reads
 	if r == nil || r.NetworkBytes == 0 && r.LockWait == 0 && !e.o.DistSQL && !e.o.Buffers && !e.o.Verbose {
@@ -778,7 +775,7 @@ func (e *explainer) costs(x *explained) string {
 	return b.String()
 }
 
-// width is about how many bytes a row takes.
+// width estimates the size of an output row in bytes.
 func (e *explainer) width(n plan.Node) int {
 	total := 0
 	for _, id := range n.Output() {

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// property is a named part of an explained plan as the formats for programs have
-// it: a value as JSON writes it, one object, or a list of them.
+// property is a named value in the JSON, YAML and XML formats. It is a JSON-encoded scalar in value, one object in
+// inner, or a list of objects in inner.
 type property struct {
 	name  string
 	value string
@@ -27,7 +27,7 @@ func (o *object) text(name, value string) {
 	var quoted strings.Builder
 	encoder := json.NewEncoder(&quoted)
 	encoder.SetEscapeHTML(false)
-	_ = encoder.Encode(value) // strings always can be
+	_ = encoder.Encode(value) // Encoding a string cannot fail.
 	*o = append(*o, property{name: name, value: strings.TrimSpace(quoted.String())})
 }
 
@@ -39,7 +39,7 @@ func (o *object) time(name string, d time.Duration) {
 	*o = append(*o, property{name: name, value: milliseconds(d)})
 }
 
-// document is the whole plan.
+// document returns the top-level object for a plan.
 func (e *explainer) document(root *explained) object {
 	top := object{{name: "Plan", inner: []object{e.object(root)}}}
 	if e.o.Summary {
@@ -140,8 +140,7 @@ func (o object) json(b *strings.Builder, indent string) {
 	b.WriteString("\n" + indent + "}")
 }
 
-// yaml writes an object whose first line is begun already; the others begin with
-// indent.
+// yaml writes an object. The caller has already indented its first line, and the other lines begin with indent.
 func (o object) yaml(b *strings.Builder, indent string) {
 	for i, p := range o {
 		if i > 0 {
@@ -166,10 +165,11 @@ func (o object) xml(b *strings.Builder, indent string) {
 		if p.inner == nil {
 			value := p.value
 			if strings.HasPrefix(value, `"`) {
-				_ = json.Unmarshal([]byte(p.value), &value) // it was marshalled from a string
+				// This cannot fail, because the value was encoded from a string.
+				_ = json.Unmarshal([]byte(p.value), &value)
 			}
 			fmt.Fprintf(b, "%s<%s>", indent, name)
-			_ = xml.EscapeText(b, []byte(value)) // builders don't fail
+			_ = xml.EscapeText(b, []byte(value)) // Writing to a strings.Builder cannot fail.
 			fmt.Fprintf(b, "</%s>\n", name)
 			continue
 		}

@@ -11,23 +11,22 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// maxSpans bounds what IN lists of several key columns multiply to.
+// maxSpans limits the number of spans in the cross product of IN lists on several key columns.
 const maxSpans = 10000
 
-// constraint is what a condition says about one column.
+// constraint is a condition on one column, in a form that can be turned into index spans.
 type constraint struct {
 	column plan.ColumnID
-	// equal are the values that it may have; null: it is NULL.
+	// equal lists the values that the column may have. If null is set, the column must be NULL.
 	equal []plan.Scalar
 	null  bool
-	// low and high are a range's ends.
+	// low and high are the bounds of a range.
 	low, high *plan.Bound
-	// exact: the condition says nothing else, so a span can take its place.
+	// exact is true if the constraint is equivalent to its condition, so that a span can replace the condition.
 	exact bool
 }
 
-// constrain reads a condition as a constraint on a column of own; nil if it is
-// none.
+// constrain derives a constraint on one of the columns own from a condition. It returns nil if there is none.
 func (o *optimizer) constrain(c plan.Scalar, own plan.ColumnSet) *constraint {
 	o.Poll()
 	switch x := c.(type) {
@@ -38,7 +37,7 @@ func (o *optimizer) constrain(c plan.Scalar, own plan.ColumnSet) *constraint {
 	case *plan.AnyAll:
 		return o.constrainArray(x, own)
 	case *plan.IsNull:
-		// Of a row it is also true where all fields are NULL.
+		// Rows are excluded because IS NULL is also true for a non-NULL row whose fields are all NULL.
 		if v, ok := x.Argument.(*plan.Variable); ok && !x.Negated && own.Has(v.ID) && v.T.Family != types.TupleFamily {
 			return &constraint{column: v.ID, null: true, exact: true}
 		}
@@ -61,7 +60,8 @@ func (o *optimizer) constrain(c plan.Scalar, own plan.ColumnSet) *constraint {
 	return nil
 }
 
-// indexedColumn sees a column through casts that keep the order of an index.
+// indexedColumn returns s if it is one of the columns own, looking through casts that preserve the index order.
+// Otherwise it returns nil.
 func indexedColumn(s plan.Scalar, own plan.ColumnSet) *plan.Variable {
 	switch x := s.(type) {
 	case *plan.Variable:
@@ -84,7 +84,7 @@ func indexedColumn(s plan.Scalar, own plan.ColumnSet) *plan.Variable {
 	return nil
 }
 
-// usableValue: s has one value while the table is scanned.
+// usableValue reports whether s keeps the same value during a scan of the table with the columns own.
 func (o *optimizer) usableValue(s plan.Scalar, own plan.ColumnSet) bool {
 	o.Poll()
 	return !plan.ColumnsOf(s).Intersects(own) && !plan.IsVolatile(s)
@@ -92,7 +92,7 @@ func (o *optimizer) usableValue(s plan.Scalar, own plan.ColumnSet) bool {
 
 func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint {
 	if len(x.Arguments) == 2 && x.Function.Name == mysqltypes.Prefix+"like" {
-		return lenientLikePrefix(x, own)
+		return constrainMySQLLike(x, own)
 	}
 	if len(x.Arguments) != 2 || !x.Function.IsOperator() {
 		return nil
@@ -134,7 +134,7 @@ func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint 
 	return nil
 }
 
-// likePrefix: LIKE 'abc%' holds values from 'abc' to before 'abd'.
+// likePrefix derives a range from the fixed prefix of a LIKE pattern. For example, 'abc%' gives ['abc', 'abd').
 func likePrefix(x *plan.Call, column *plan.Variable, value plan.Scalar) *constraint {
 	k, ok := value.(*plan.Constant)
 	if !ok || k.Value.Null || !plan.SameTextOrder(column.T, types.Text) || !plan.IsText(k.T) ||
@@ -170,8 +170,8 @@ func likePrefix(x *plan.Call, column *plan.Variable, value plan.Scalar) *constra
 	return c
 }
 
-// lenientLikePrefix is likePrefix for a LIKE that may ignore case.
-func lenientLikePrefix(x *plan.Call, own plan.ColumnSet) *constraint {
+// constrainMySQLLike is like likePrefix for MySQL's LIKE, which may ignore case.
+func constrainMySQLLike(x *plan.Call, own plan.ColumnSet) *constraint {
 	column, isColumn := x.Arguments[0].(*plan.Variable)
 	k, isConstant := x.Arguments[1].(*plan.Constant)
 	if !isColumn || !isConstant || indexedColumn(column, own) == nil || !plan.IsText(column.T) || k.Value.Null ||
@@ -198,7 +198,7 @@ func (o *optimizer) constrainIn(x *plan.InList, own plan.ColumnSet) *constraint 
 	c := &constraint{column: column.ID, exact: true}
 	for _, i := range x.Items {
 		if k, ok := i.(*plan.Constant); ok && k.Value.Null {
-			continue // never equal; what it makes unknown is not true either
+			continue // A NULL item can only make the result unknown, which does not select the row.
 		}
 		if !o.usableValue(i, own) {
 			return nil
@@ -213,7 +213,7 @@ func (o *optimizer) constrainIn(x *plan.InList, own plan.ColumnSet) *constraint 
 	return c
 }
 
-// constrainArray reads column = ANY (constant array) as IN.
+// constrainArray treats column = ANY (array) as an IN list if the array is a constant or an ARRAY constructor.
 func (o *optimizer) constrainArray(x *plan.AnyAll, own plan.ColumnSet) *constraint {
 	column := indexedColumn(x.Left, own)
 	if column == nil || x.All || x.Operator.Name != "=" {
@@ -246,9 +246,9 @@ var integerLimits = map[types.OID][2]int64{
 	types.Int8OID: {math.MinInt64, math.MaxInt64},
 }
 
-// adapt gives a value that is compared with a column the column's type. A value
-// that the type can't hold becomes NULL, which matches nothing. nil: it can't be
-// adapted.
+// adapt converts a value that is compared with a column to the column's type t, and reports whether the conversion is
+// exact. A value outside the range of t becomes NULL, which matches no key. It returns nil if it cannot convert the
+// value.
 func (o *optimizer) adapt(value plan.Scalar, t *types.T) (plan.Scalar, bool) {
 	o.Poll()
 	from, plain := value.Type(), t.WithTypmod(-1)
@@ -290,8 +290,8 @@ func isRegType(t *types.T) bool {
 	return false
 }
 
-// adaptBound is adapt for an end of a range; a value that the type can't hold
-// becomes the type's own limit, and then the condition must be checked as well.
+// adaptBound is like adapt for the bound of a range. It clamps a value to the range of t. The result is then not exact,
+// so the original condition must still be checked.
 func (o *optimizer) adaptBound(value plan.Scalar, t *types.T) (plan.Scalar, bool) {
 	from := value.Type()
 	if !plan.IsInteger(from) || !plan.IsInteger(t) || from.Size <= t.Size {
@@ -318,7 +318,7 @@ func (o *optimizer) compareInteger(operator string, value plan.Scalar, limit int
 	return call
 }
 
-// relabel casts between types whose values look the same.
+// relabel casts a value to a type that has the same representation.
 func (o *optimizer) relabel(value plan.Scalar, t *types.T) plan.Scalar {
 	if k, ok := value.(*plan.Constant); ok {
 		return &plan.Constant{Value: k.Value, T: t}
@@ -330,21 +330,22 @@ func (o *optimizer) relabel(value plan.Scalar, t *types.T) plan.Scalar {
 	return &plan.Cast{Input: value, Cast: cast, Implicit: true}
 }
 
-// path is a way to read a table: an index, what of it, and what is left to check.
+// path is an access path: an index, the spans to read from it, and the conditions that those spans enforce.
 type path struct {
 	index *catalog.Index
 	spans []plan.Span
-	// used tells which conditions the spans take the place of.
+	// used[i] is true if the spans enforce condition i, so that it need not be checked.
 	used []bool
-	// equal is how many key columns have one value in all spans.
+	// equal is the number of leading key columns that have the same value in all spans.
 	equal int
-	// unique: at most one row a span.
+	// unique is true if each span contains at most one row.
 	unique  bool
 	empty   bool
-	columns int // how many key columns the spans restrict
+	columns int // number of key columns that the spans constrain
 }
 
-// constraintsOf reads conditions as constraints on a table's columns.
+// constraintsOf returns the constraint of each condition on the columns of a table, or nil for a condition that has
+// none.
 func (o *optimizer) constraintsOf(columns []plan.TableColumn, conditions []plan.Scalar) []*constraint {
 	if len(conditions) == 0 {
 		return nil
@@ -357,13 +358,13 @@ func (o *optimizer) constraintsOf(columns []plan.TableColumn, conditions []plan.
 	return constraints
 }
 
-// pathFor finds the spans of an index that hold all rows that meet conditions.
+// pathFor derives spans of an index that contain all rows which satisfy the conditions.
 func (o *optimizer) pathFor(
 	scan *plan.Scan, ix *catalog.Index, conditions []plan.Scalar, constraints []*constraint,
 ) *path {
 	o.Poll()
 	p := &path{index: ix, used: make([]bool, len(conditions))}
-	columns, seen := o.throughIndex(scan, ix, conditions)
+	columns, seen := o.matchIndexExpressions(scan, ix, conditions)
 	if len(columns) > len(scan.Columns) {
 		constraints = o.constraintsOf(columns, seen)
 	}
@@ -412,7 +413,7 @@ func hasNullEqual(spans []plan.Span) bool {
 	return slices.ContainsFunc(spans, func(s plan.Span) bool { return slices.Contains(s.NullEqual, true) })
 }
 
-// pickEqual chooses the equality on a column with the fewest values.
+// pickEqual returns the index of the equality constraint on a column that allows the fewest values, or -1.
 func pickEqual(constraints []*constraint, id plan.ColumnID) int {
 	best := -1
 	for i, c := range constraints {
@@ -445,8 +446,8 @@ func extendSpans(spans []plan.Span, c *constraint) []plan.Span {
 	return out
 }
 
-// addRange puts the ranges of a column into the spans. Of several ends on one
-// side the first counts; the others are still checked.
+// addRange sets the bounds of the spans from the range constraints on a column, and reports whether there are any. If a
+// side has several bounds, it uses the first and leaves the others to the filter.
 func addRange(spans []plan.Span, constraints []*constraint, id plan.ColumnID, used []bool) bool {
 	var low, high *plan.Bound
 	for i, c := range constraints {
@@ -471,7 +472,8 @@ func addRange(spans []plan.Span, constraints []*constraint, id plan.ColumnID, us
 	return true
 }
 
-// pathOfOr takes the spans of each arm of an OR.
+// pathOfOr returns a path with the spans of all disjuncts of an OR condition, or nil if no OR constrains the index in
+// every disjunct.
 func (o *optimizer) pathOfOr(scan *plan.Scan, ix *catalog.Index, conditions []plan.Scalar) *path {
 	for i, c := range conditions {
 		or, ok := c.(*plan.Or)
@@ -500,7 +502,7 @@ func (o *optimizer) pathOfOr(scan *plan.Scan, ix *catalog.Index, conditions []pl
 	return nil
 }
 
-// order is the order in which an index is read.
+// indexOrder returns the order of the rows that a scan of an index yields.
 func (o *optimizer) indexOrder(scan *plan.Scan, ix *catalog.Index, reverse bool) []plan.OrderKey {
 	var keys []plan.OrderKey
 	add := func(c catalog.IndexColumn) bool {
@@ -528,8 +530,8 @@ func (o *optimizer) indexOrder(scan *plan.Scan, ix *catalog.Index, reverse bool)
 	return keys
 }
 
-// offerScans offers the indexes that a table can be read by.
-func (o *optimizer) offerScans(c *choice, g *group, scan *plan.Scan) {
+// addScans adds a candidate for each index through which the table can be read.
+func (o *optimizer) addScans(c *candidates, g *group, scan *plan.Scan) {
 	constraints := o.constraintsOf(scan.Columns, scan.Filter)
 	for _, ix := range o.indexesFor(scan, scan.Filter) {
 		p := o.pathFor(scan, ix, scan.Filter, constraints)
@@ -537,19 +539,19 @@ func (o *optimizer) offerScans(c *choice, g *group, scan *plan.Scan) {
 			c.plan = costed(emptyNode(scan), 0, 0, 0)
 			return
 		}
-		c.offer(o.scanBy(g, scan, p, false, &c.required))
+		c.add(o.scanBy(g, scan, p, false, &c.required))
 		if p.unique && len(p.spans) == 1 && ix == &scan.Table.Primary {
-			return // nothing beats one row by its key
+			return // No plan is cheaper than reading one row by its primary key.
 		}
 		if len(c.order) > 0 && o.ordered(o.indexOrder(scan, ix, true), pathConstants(scan, p), c.order[:1], scan) {
-			c.offer(o.scanBy(g, scan, p, true, &c.required))
+			c.add(o.scanBy(g, scan, p, true, &c.required))
 		}
 	}
-	o.offerByArray(c, g, scan)
-	o.offerCombined(c, g, scan, constraints)
+	o.addArrayLookups(c, g, scan)
+	o.addMultiIndexScans(c, g, scan, constraints)
 }
 
-// pathConstants are the columns that have one value in all spans of a path.
+// pathConstants returns the columns that have the same value in all spans of a path.
 func pathConstants(scan *plan.Scan, p *path) plan.ColumnSet {
 	var set plan.ColumnSet
 	for i := range p.equal {
@@ -560,7 +562,7 @@ func pathConstants(scan *plan.Scan, p *path) plan.ColumnSet {
 	return set
 }
 
-// scanRows estimates how many of a table's rows a scan yields.
+// scanRows estimates the number of rows that a scan yields.
 func (o *optimizer) scanRows(scan *plan.Scan) float64 {
 	rows := o.tableRows(scan.Table) * o.selectivity(scan.Filter)
 	if len(scan.Filter) > 0 && rows > 1.5 {
@@ -572,21 +574,20 @@ func (o *optimizer) scanRows(scan *plan.Scan) float64 {
 	return rows
 }
 
-// covers reports whether an index has all columns of a scan.
+// covers reports whether an index contains all columns that a scan needs.
 func covers(scan *plan.Scan, ix *catalog.Index) bool {
 	if ix.Encoding == catalog.PrimaryEncoding {
 		return true
 	}
 	return !slices.ContainsFunc(scan.Columns, func(c plan.TableColumn) bool {
-		return !plan.IndexHas(scan.Table, ix, c.Column)
+		return !plan.IndexContains(scan.Table, ix, c.Column)
 	})
 }
 
-// fewRows are so few that it hardly matters how they are read.
+// fewRows is the table size below which the choice of index hardly affects the cost of a full scan.
 const fewRows = 1000
 
-// scanBy builds the scan of a path, with a join to the row where the index
-// lacks columns.
+// scanBy builds the scan for a path. It adds an IndexJoin if the index does not cover the query.
 func (o *optimizer) scanBy(g *group, scan *plan.Scan, p *path, reverse bool, r *required) plan.Node {
 	s := &plan.Scan{Table: scan.Table, Index: p.index, Spans: p.spans, Reverse: reverse, Lock: scan.Lock}
 	var filter []plan.Scalar
@@ -600,7 +601,7 @@ func (o *optimizer) scanBy(g *group, scan *plan.Scan, p *path, reverse bool, r *
 	tableRows := o.tableRows(scan.Table)
 	fetched := math.Max(1, tableRows)
 	if p.index.Predicate != 0 {
-		fetched = math.Max(1, rows) // its condition is among the scan's
+		fetched = math.Max(1, rows) // The scan's conditions imply the predicate of this partial index.
 	}
 	if p.columns > 0 {
 		fetched = math.Min(fetched, o.spanRows(scan, p.index, p.spans, tableRows))
@@ -615,22 +616,23 @@ func (o *optimizer) scanBy(g *group, scan *plan.Scan, p *path, reverse bool, r *
 	case p.index.Encoding != catalog.PrimaryEncoding:
 		width, method = 0.8, plan.IndexOnlyScans
 		if p.spans == nil && len(r.order) == 0 && fetched < fewRows {
-			width = 1.01 // nothing is saved that would be worth another order of the rows
+			// Prefer the primary index, because the saving does not justify returning the rows in another order.
+			width = 1.01
 		}
 	case p.spans == nil:
 		method = plan.SequentialScans
 	}
-	off := o.penalty(method)
-	costed(s, rows, off+startCost, off+startCost+spanCost+fetched*width)
+	penalty := o.penalty(method)
+	costed(s, rows, penalty+startCost, penalty+startCost+spanCost+fetched*width)
 	if r.fraction < 1 && rows*r.fraction >= 1 {
 		s.LimitHint = int64(rows * r.fraction)
 	}
 	return s
 }
 
-// splitFetched splits conditions into those that are checked on the entries of an index
-// and those that wait for the row: they need columns that are missing, or may fail where
-// one of these doesn't hold.
+// splitFetched divides conditions into those to check on the index entry and those to check after fetching the row. A
+// condition waits for the row if it needs a missing column, or if it may fail and an earlier waiting condition could be
+// guarding it.
 func splitFetched(conditions []plan.Scalar, missing plan.ColumnSet) (entry, row []plan.Scalar) {
 	for _, c := range conditions {
 		if plan.ColumnsOf(c).Intersects(missing) || len(row) > 0 && mayFail(c) {
@@ -642,12 +644,12 @@ func splitFetched(conditions []plan.Scalar, missing plan.ColumnSet) (entry, row 
 	return entry, row
 }
 
-// fetchRows reads an index that lacks columns, and the rows it points to.
+// fetchRows completes the scan s of a non-covering index, and puts an IndexJoin above it.
 func (o *optimizer) fetchRows(scan, s *plan.Scan, filter []plan.Scalar, fetched, spanCost, rows float64) plan.Node {
 	join := &plan.IndexJoin{Table: scan.Table, Lock: scan.Lock}
 	s.Lock = plan.Locking{}
 	for _, c := range scan.Columns {
-		if plan.IndexHas(scan.Table, s.Index, c.Column) {
+		if plan.IndexContains(scan.Table, s.Index, c.Column) {
 			s.Columns = append(s.Columns, c)
 			join.Keep = append(join.Keep, c.ID)
 		} else {
@@ -658,15 +660,15 @@ func (o *optimizer) fetchRows(scan, s *plan.Scan, filter []plan.Scalar, fetched,
 	s.Filter, join.Filter = splitFetched(filter, missing)
 	join.PrimaryKey, s.Columns = o.primaryKey(scan.Table, s.Columns)
 	found := fetched * o.selectivity(s.Filter)
-	off := o.penalty(plan.IndexScans)
-	costed(s, found, off+startCost, off+startCost+spanCost+fetched*0.8)
+	penalty := o.penalty(plan.IndexScans)
+	costed(s, found, penalty+startCost, penalty+startCost+spanCost+fetched*0.8)
 	join.Input = s
 	return costed(join, rows, s.Startup+startCost, s.Cost+startCost+found*lookupCost)
 }
 
-// offerByArray reads column = ANY (array) where the array is not known yet: its
-// elements, without duplicates, are looked up in an index.
-func (o *optimizer) offerByArray(c *choice, g *group, scan *plan.Scan) {
+// addArrayLookups adds candidates for column = ANY (array) where the array is unknown during planning, for example a
+// parameter. They look up the array's distinct elements in an index.
+func (o *optimizer) addArrayLookups(c *candidates, g *group, scan *plan.Scan) {
 	var own plan.ColumnSet
 	for i, f := range scan.Filter {
 		x, ok := f.(*plan.AnyAll)
@@ -697,16 +699,16 @@ func (o *optimizer) offerByArray(c *choice, g *group, scan *plan.Scan) {
 		equal := &plan.Call{Function: x.Operator, Arguments: []plan.Scalar{x.Left, o.Variable(id)}, Operator: "="}
 		for _, ix := range o.indexesFor(scan, rest.Filter) {
 			if n := o.lookupBy(plan.Inner, distinct, &rest, ix, []plan.Scalar{equal}, o.rowsOf(g)); n != nil {
-				c.offer(n)
+				c.add(n)
 			}
 		}
 	}
 }
 
-// virtualRows is how many rows a virtual table has, as far as anybody knows.
+// virtualRows is the assumed number of rows in a virtual table.
 const virtualRows = 100.0
 
-// planVirtual passes equalities on lookup columns to a virtual table.
+// planVirtual plans the scan of a virtual table, and passes it the equality conditions on its lookup columns.
 func (o *optimizer) planVirtual(g *group, x *plan.VirtualScan) plan.Node {
 	c := *x
 	own := plan.ColumnSetOf(plan.TableColumnIDs(x.Columns)...)

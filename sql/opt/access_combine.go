@@ -8,25 +8,25 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// maxArms bounds for how many arms of an OR indexes are looked for.
+// maxArms is the maximum number of disjuncts in an OR for which an index union is considered.
 const maxArms = 100
 
-// offerCombined offers to read a table by several indexes: the keys that each finds
-// are put together, and then the rows are fetched.
-func (o *optimizer) offerCombined(c *choice, g *group, scan *plan.Scan, constraints []*constraint) {
+// addMultiIndexScans adds candidates that read a table through several indexes. They compute the union or intersection
+// of the primary keys that the indexes return, and then fetch the rows. EXPLAIN shows them as bitmap scans.
+func (o *optimizer) addMultiIndexScans(c *candidates, g *group, scan *plan.Scan, constraints []*constraint) {
 	if len(scan.Filter) == 0 || len(scan.Table.Indexes) == 0 {
 		return
 	}
 	for i, f := range scan.Filter {
 		if or, ok := f.(*plan.Or); ok && len(or.Arguments) <= maxArms {
-			o.offerUnion(c, g, scan, i, or)
+			o.addIndexUnion(c, g, scan, i, or)
 		}
 	}
-	o.offerIntersection(c, g, scan, constraints)
+	o.addIndexIntersection(c, g, scan, constraints)
 }
 
-// keyScan reads the primary key of the rows that meet conditions; nil: no index is
-// made for them.
+// keyScan plans a scan for the primary keys of the rows that satisfy conditions. It returns nil if the conditions do
+// not constrain the first column of any index.
 func (o *optimizer) keyScan(scan *plan.Scan, conditions []plan.Scalar) (plan.Node, []plan.ColumnID) {
 	constraints := o.constraintsOf(scan.Columns, conditions)
 	if !slices.ContainsFunc(plan.ReadableIndexes(scan.Table), func(ix *catalog.Index) bool {
@@ -46,13 +46,13 @@ func (o *optimizer) keyScan(scan *plan.Scan, conditions []plan.Scalar) (plan.Nod
 	return o.best(o.groupOf(keys), everything), key
 }
 
-// offerUnion reads the rows of an OR arm by arm.
-func (o *optimizer) offerUnion(c *choice, g *group, scan *plan.Scan, at int, or *plan.Or) {
+// addIndexUnion adds a candidate that uses a separate index scan for each disjunct of the OR at scan.Filter[at].
+func (o *optimizer) addIndexUnion(c *candidates, g *group, scan *plan.Scan, at int, or *plan.Or) {
 	var union plan.Node
 	var ids []plan.ColumnID
 	for _, arm := range or.Arguments {
 		n, key := o.keyScan(scan, plan.Conjuncts(arm, nil))
-		if n == nil || c.hopeless(n.Estimated().Startup, n.Estimated().Cost) {
+		if n == nil || c.cannotWin(n.Estimated().Startup, n.Estimated().Cost) {
 			return
 		}
 		if union == nil {
@@ -71,24 +71,24 @@ func (o *optimizer) offerUnion(c *choice, g *group, scan *plan.Scan, at int, or 
 	e := union.Estimated()
 	distinct := costed(&plan.DistinctRows{Input: union, On: ids}, e.Rows, e.Startup, e.Cost+e.Rows*aggregateCost)
 	rest := slices.Delete(slices.Clone(scan.Filter), at, at+1)
-	o.offerFetch(c, g, scan, distinct, ids, rest)
+	o.addFetch(c, g, scan, distinct, ids, rest)
 }
 
-// offerFetch fetches the rows of keys that were found by several indexes.
-func (o *optimizer) offerFetch(
-	c *choice, g *group, scan *plan.Scan, keys plan.Node, ids []plan.ColumnID, filter []plan.Scalar,
+// addFetch adds the candidate that fetches the rows for the primary keys from an index union or intersection.
+func (o *optimizer) addFetch(
+	c *candidates, g *group, scan *plan.Scan, keys plan.Node, ids []plan.ColumnID, filter []plan.Scalar,
 ) {
 	e := keys.Estimated()
-	off := o.penalty(plan.CombinedScans)
+	penalty := o.penalty(plan.CombinedScans)
 	n := &plan.IndexJoin{
 		Input: keys, Table: scan.Table, PrimaryKey: ids, Columns: scan.Columns, Filter: filter, Lock: scan.Lock,
 	}
-	c.offer(costed(n, o.rowsOf(g), off+e.Startup+startCost, off+e.Cost+startCost+e.Rows*lookupCost))
+	c.add(costed(n, o.rowsOf(g), penalty+e.Startup+startCost, penalty+e.Cost+startCost+e.Rows*lookupCost))
 }
 
-// offerIntersection reads the keys that two indexes have in common, each by one value:
-// then both come sorted by the rest of the entry, the primary key.
-func (o *optimizer) offerIntersection(c *choice, g *group, scan *plan.Scan, constraints []*constraint) {
+// addIndexIntersection adds a candidate that intersects two single-column indexes, each constrained to one value. Both
+// scans then yield their entries in primary key order, so a merge join can intersect them.
+func (o *optimizer) addIndexIntersection(c *candidates, g *group, scan *plan.Scan, constraints []*constraint) {
 	type found struct {
 		ix        *catalog.Index
 		condition int
@@ -133,5 +133,5 @@ func (o *optimizer) offerIntersection(c *choice, g *group, scan *plan.Scan, cons
 	rest := slices.Clone(scan.Filter)
 	first, second := min(all[0].condition, all[1].condition), max(all[0].condition, all[1].condition)
 	rest = slices.Delete(slices.Delete(rest, second, second+1), first, first+1)
-	o.offerFetch(c, g, scan, join, join.EqualLeft, rest)
+	o.addFetch(c, g, scan, join, join.EqualLeft, rest)
 }

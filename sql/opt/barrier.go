@@ -19,12 +19,12 @@ import (
 // them before any join, and if none of its columns is exposed.
 type exposure struct {
 	columns plan.ColumnSet
-	// stored are the columns of scans. Any other column may have been computed from any table.
+	// stored are the output columns of scans. Any other column may have been computed from any table.
 	stored plan.ColumnSet
 	all    bool
 }
 
-// exposureOf examines a bound statement.
+// exposureOf returns the exposed columns of a bound statement.
 func exposureOf(root plan.Node) *exposure {
 	e := &exposure{}
 	e.add(root, true)
@@ -32,7 +32,8 @@ func exposureOf(root plan.Node) *exposure {
 	return e
 }
 
-// add examines a tree. final says that n is above all conditions and joins, so that it sees only the result's rows.
+// add records the exposed columns of a tree. final is true if n is above all conditions and joins, so that it sees only
+// rows of the result.
 func (e *exposure) add(n plan.Node, final bool) {
 	switch x := n.(type) {
 	case *plan.Scan:

@@ -7,12 +7,12 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// Indexes on expressions, and partial ones: what a query asks for is compared with
-// what such an index has.
+// This file matches queries with expression indexes and partial indexes. The catalog represents each index expression
+// and each partial-index predicate as a hidden column whose Computed field holds its SQL text.
 
-// computedColumn binds a computed column over the columns of a scan; nil where it
-// doesn't read all that is needed.
-func (o *optimizer) computedColumn(scan *plan.Scan, id catalog.ColumnID) plan.Scalar {
+// indexExpression binds the index expression or predicate id over the columns of a scan. It returns nil if the scan
+// does not read all columns that the expression uses.
+func (o *optimizer) indexExpression(scan *plan.Scan, id catalog.ColumnID) plan.Scalar {
 	column := scan.Table.Column(id)
 	if column == nil ||
 		slices.ContainsFunc(column.Uses, func(c catalog.ColumnID) bool {
@@ -27,9 +27,9 @@ func (o *optimizer) computedColumn(scan *plan.Scan, id catalog.ColumnID) plan.Sc
 	return v
 }
 
-// throughIndex returns conditions as an index sees them: what it computes stands in them
-// as columns, which are added to those of the scan.
-func (o *optimizer) throughIndex(
+// matchIndexExpressions replaces each occurrence of a key expression of ix in the conditions by a new column. It
+// returns the scan's columns plus the new ones, and the rewritten conditions.
+func (o *optimizer) matchIndexExpressions(
 	scan *plan.Scan, ix *catalog.Index, conditions []plan.Scalar,
 ) ([]plan.TableColumn, []plan.Scalar) {
 	columns := scan.Columns
@@ -37,7 +37,7 @@ func (o *optimizer) throughIndex(
 		if column := scan.Table.Column(key.Column); column == nil || column.Computed == "" {
 			continue
 		}
-		value := o.computedColumn(scan, key.Column)
+		value := o.indexExpression(scan, key.Column)
 		if value == nil {
 			continue
 		}
@@ -61,15 +61,15 @@ func (o *optimizer) throughIndex(
 	return columns, conditions
 }
 
-// indexesFor returns the indexes that a scan may read: partial ones, too, that have all
-// rows which meet its conditions.
+// indexesFor returns the indexes that a scan may read, including the partial indexes whose predicates the conditions
+// imply.
 func (o *optimizer) indexesFor(scan *plan.Scan, conditions []plan.Scalar) []*catalog.Index {
 	indexes := plan.ReadableIndexes(scan.Table)
 	for _, ix := range scan.Table.PublicIndexes() {
 		if ix.Predicate == 0 || ix.AfterSnapshot {
 			continue
 		}
-		if p := o.computedColumn(scan, ix.Predicate); p != nil && o.Implies(conditions, p, o.binder) {
+		if p := o.indexExpression(scan, ix.Predicate); p != nil && o.Implies(conditions, p, o.binder) {
 			indexes = append(indexes, ix)
 		}
 	}

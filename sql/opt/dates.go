@@ -7,8 +7,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// compareDates makes the comparison of a date with a constant midnight one of two dates, which
-// indexes and statistics can answer. Adding an interval to a date gives such a timestamp:
+// compareDates rewrites a comparison of a date with a constant timestamp at midnight as a comparison of two dates,
+// which can use indexes and statistics. Such a timestamp results from adding an interval to a date:
 //
 //	day < date '2026-01-01' + interval '1 month'   →   day < date '2026-02-01'
 func (o *optimizer) compareDates(c plan.Scalar) plan.Scalar {
@@ -18,14 +18,14 @@ func (o *optimizer) compareDates(c plan.Scalar) plan.Scalar {
 		return c
 	}
 	for side, argument := range call.Arguments {
-		moment, ok := argument.(*plan.Constant)
-		if !ok || moment.T.OID != types.TimestampOID || call.Arguments[1-side].Type().OID != types.DateOID {
+		timestamp, ok := argument.(*plan.Constant)
+		if !ok || timestamp.T.OID != types.TimestampOID || call.Arguments[1-side].Type().OID != types.DateOID {
 			continue
 		}
-		day := o.castConstant(moment, types.Date)
+		day := o.castConstant(timestamp, types.Date)
 		f, err := types.ResolveOperator(call.Function.Name, types.Date, types.Date)
-		if midnight := o.castConstant(day, moment.T); err == nil && !midnight.Value.Null &&
-			midnight.Value.I == moment.Value.I {
+		if midnight := o.castConstant(day, timestamp.T); err == nil && !midnight.Value.Null &&
+			midnight.Value.I == timestamp.Value.I {
 			dates := *call
 			dates.Function, dates.Arguments = f, slices.Clone(call.Arguments)
 			dates.Arguments[side] = day
@@ -35,7 +35,7 @@ func (o *optimizer) compareDates(c plan.Scalar) plan.Scalar {
 	return c
 }
 
-// castConstant returns a constant as one of another type: NULL where it can't be.
+// castConstant casts a constant to another type. The result is NULL if the cast fails.
 func (o *optimizer) castConstant(k *plan.Constant, to *types.T) *plan.Constant {
 	if cast, ok := types.FindCast(k.T, to, types.ExplicitCast); ok {
 		if d, err := cast.Eval(o.logical.Types, k.Value); err == nil {

@@ -6,11 +6,11 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// equalColumns knows columns that have the same value wherever both are seen,
-// because inner joins compare them. The zero value knows none.
+// equalColumns is a union-find structure of the equivalence classes of columns that inner joins equate. In the zero
+// value, each column is in a class by itself.
 type equalColumns struct{ parent []plan.ColumnID }
 
-// find returns the column that stands for all that equal id.
+// find returns the representative of the class of id.
 func (e *equalColumns) find(id plan.ColumnID) plan.ColumnID {
 	for int(id) < len(e.parent) && e.parent[id] != id {
 		id = e.parent[id]
@@ -20,7 +20,7 @@ func (e *equalColumns) find(id plan.ColumnID) plan.ColumnID {
 
 func (e *equalColumns) same(a, b plan.ColumnID) bool { return a == b || e.find(a) == e.find(b) }
 
-// unite notes that two columns are equal.
+// unite merges the classes of two columns.
 func (e *equalColumns) unite(a, b plan.ColumnID) {
 	for id := plan.ColumnID(len(e.parent)); id <= max(a, b); id++ {
 		e.parent = append(e.parent, id)
@@ -29,13 +29,13 @@ func (e *equalColumns) unite(a, b plan.ColumnID) {
 	e.parent[max(a, b)] = min(a, b)
 }
 
-// maxClass bounds for how many equal columns all pairs are written down.
+// maxClass is the size of the largest equivalence class for which an equality is generated for every pair of columns.
 const maxClass = 16
 
-// closeEqualities adds what follows from conditions that make columns equal:
+// closeEqualities computes the transitive closure of the equality conditions:
 //
-//	a = b, b = constant   a = constant; a = b says nothing more and is implied
-//	a = b, b = c          a = c, so that a and c can be joined first
+//	a = b, b = constant   adds a = constant, and moves the now redundant a = b to implied
+//	a = b, b = c          adds a = c, so that a and c can be joined first
 func (o *optimizer) closeEqualities(all []plan.Scalar) (closed, implied []plan.Scalar) {
 	var classes equalColumns
 	var pairs []*plan.Equality
@@ -48,7 +48,7 @@ func (o *optimizer) closeEqualities(all []plan.Scalar) (closed, implied []plan.S
 	if len(pairs) == 0 {
 		return all, nil
 	}
-	constants := map[plan.ColumnID]*plan.Equality{} // by class
+	constants := map[plan.ColumnID]*plan.Equality{} // indexed by class
 	fixed := plan.ColumnSet{}
 	for _, c := range all {
 		if e := plan.ParseEquality(c); e != nil && e.Right == nil {
@@ -60,7 +60,7 @@ func (o *optimizer) closeEqualities(all []plan.Scalar) (closed, implied []plan.S
 			}
 		}
 	}
-	members := map[plan.ColumnID][]plan.Scalar{} // by class: the columns as = takes them
+	members := map[plan.ColumnID][]plan.Scalar{} // For each class, its columns as operands of =, including any cast.
 	var order []plan.ColumnID
 	joined := map[[2]plan.ColumnID]bool{}
 	for _, e := range pairs {

@@ -11,40 +11,41 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Costs are in units of reading one row in the order of a key, one to two microseconds.
-// The others were measured beside that.
+// The unit of cost is reading one row in key order, which takes one to two microseconds. The other costs were measured
+// relative to that.
 const (
-	startCost     = 30.0 // of a scan, a lookup, …: a message and a seek
-	lookupCost    = 10.0 // of one row by its key among many
-	hashCost      = 0.4  // of putting a row into a hash table
-	probeCost     = 0.15 // of looking a row up there
-	mergeCost     = 0.3  // of a row of either side of a merge join
-	aggregateCost = 1.0  // of finding a row's group
-	orderedCost   = 0.1  // of grouping a row whose group stands together
-	compare       = 0.05 // of comparing a pair of rows
+	startCost     = 30.0 // starting a scan or a lookup: one request and one seek
+	lookupCost    = 10.0 // looking up one row by key, as part of a batch
+	hashCost      = 0.4  // inserting a row into a hash table
+	probeCost     = 0.15 // probing a hash table with a row
+	mergeCost     = 0.3  // reading a row from either input of a merge join
+	aggregateCost = 1.0  // finding the group of a row by hashing
+	orderedCost   = 0.1  // aggregating a row of sorted input
+	compareCost   = 0.05 // comparing a pair of rows in a nested loop
 )
 
-// Shares of rows that conditions keep, where nothing better is known.
+// The default selectivities and sizes, for use when there are no statistics.
 const (
-	rangeOne  = 1.0 / 3
-	rangeBoth = 0.05
-	otherwise = 1.0 / 3
-	pattern   = 0.1
-	nullShare = 0.01
-	// leastPrefix: texts crowd behind the words that people ask for, which no histogram shows.
-	leastPrefix = 1e-4
-	// defaultRows is the size of a table that nobody counted.
+	oneBoundSelectivity  = 1.0 / 3
+	twoBoundsSelectivity = 0.05
+	defaultSelectivity   = 1.0 / 3
+	patternSelectivity   = 0.1
+	nullSelectivity      = 0.01
+	// minPrefixSelectivity is the lower bound for LIKE 'abc%'. Values tend to cluster under the prefixes that users
+	// search for, which a histogram is too coarse to show.
+	minPrefixSelectivity = 1e-4
+	// defaultRows is the assumed row count of a table without statistics.
 	defaultRows = 1000.0
-	// defaultDistinct is how many values a column has that nobody looked at.
+	// defaultDistinct is the assumed number of distinct values in a column without statistics.
 	defaultDistinct = 100.0
-	// maxEstimated bounds how many values of a list, and spans of an index, are looked at
-	// one by one.
+	// maxEstimated is the maximum number of list values or index spans that are estimated individually. The estimate
+	// for the rest is extrapolated.
 	maxEstimated = 200
 )
 
 func sortCost(rows float64) float64 { return rows * math.Log2(rows+2) * 0.1 }
 
-// readStatistics reads what is known of the tables that the statement reads.
+// readStatistics loads the statistics of the tables that the statement reads.
 func (o *optimizer) readStatistics() error {
 	o.statistics = make(map[catalog.ID]*statistics.Table, len(o.logical.Tables))
 	for id, t := range o.logical.Tables {
@@ -63,11 +64,11 @@ func (o *optimizer) tableRows(t *catalog.Table) float64 {
 	if s := o.statistics[t.ID]; s != nil && s.Rows > 0 {
 		return s.Rows
 	}
-	return defaultRows // an empty table is about to be filled
+	return defaultRows // A table that was empty when it was analyzed has probably been filled since.
 }
 
-// known returns what is known of the values of a plan's column; nil for nothing.
-func (o *optimizer) known(id plan.ColumnID) *statistics.Column {
+// columnStatistics returns the statistics of the table column behind a plan column, or nil if there are none.
+func (o *optimizer) columnStatistics(id plan.ColumnID) *statistics.Column {
 	m := &o.Metadata[id-1]
 	if m.Table == 0 {
 		return nil
@@ -79,7 +80,7 @@ func (o *optimizer) known(id plan.ColumnID) *statistics.Column {
 	return c
 }
 
-// distinctValues estimates how many values a column has.
+// distinctValues estimates the number of distinct values in a column of a table that has the given number of rows.
 func (o *optimizer) distinctValues(t *catalog.Table, column catalog.ColumnID, rows float64) float64 {
 	if c := o.statistics[t.ID].Column(uint32(column)); c != nil {
 		return math.Max(1, c.Distinct)
@@ -92,8 +93,8 @@ func (o *optimizer) distinctValues(t *catalog.Table, column catalog.ColumnID, ro
 	return math.Max(1, math.Min(rows, math.Max(defaultDistinct, rows/10)))
 }
 
-// distinctOf estimates the distinct values of a plan's column by the table it
-// comes from, 0 if it comes from none.
+// distinctOf estimates the number of distinct values in the table column behind a plan column. It returns 0 if the
+// column does not come from a table.
 func (o *optimizer) distinctOf(id plan.ColumnID) float64 {
 	o.Poll()
 	m := o.Metadata[id-1]
@@ -103,8 +104,8 @@ func (o *optimizer) distinctOf(id plan.ColumnID) float64 {
 	return 0
 }
 
-// distinctTogether estimates how many combinations of values some columns of a table
-// have; exact: it is known, not guessed as if they had nothing to do with each other.
+// distinctTogether estimates the number of distinct combinations of values in columns of a table. exact is false if it
+// had to assume that the columns are independent.
 func (o *optimizer) distinctTogether(t *catalog.Table, columns []catalog.ColumnID) (distinct float64, exact bool) {
 	rows := o.tableRows(t)
 	for _, ix := range plan.ReadableIndexes(t) {
@@ -128,18 +129,18 @@ func (o *optimizer) distinctTogether(t *catalog.Table, columns []catalog.ColumnI
 	return math.Max(1, math.Min(distinct, rows)), len(ids) < 2
 }
 
-// restriction is what conditions say together about one column.
+// restriction is the combination of all constraints on one column, for estimating their selectivity.
 type restriction struct {
 	column plan.ColumnID
-	// equal are the values that it may have, where only some are named: listed.
+	// If listed is set, the column must have one of the values in equal.
 	equal     []plan.Scalar
 	listed    bool
 	null      bool
 	low, high []*plan.Bound
-	prefix    bool // the bounds are those of LIKE
+	prefix    bool // the bounds come from a LIKE prefix
 }
 
-// restrict reads a condition as a restriction; nil if it is none or says more.
+// restrict converts a condition to a restriction. It returns nil if a restriction cannot express the condition.
 func (o *optimizer) restrict(c plan.Scalar) *restriction {
 	o.Poll()
 	own := plan.ColumnSet{}
@@ -174,15 +175,15 @@ func isPattern(c plan.Scalar) bool {
 	return ok && call.Function.Name == "~~"
 }
 
-// isPrefix: the condition is LIKE 'abc%', or LIKE without a wildcard.
+// isPrefix reports whether the pattern of the LIKE condition c is a constant without wildcards, except for a final %.
 func isPrefix(c plan.Scalar) bool {
 	k, ok := c.(*plan.Call).Arguments[1].(*plan.Constant)
 	return ok && !strings.ContainsAny(strings.TrimSuffix(k.Value.S, "%"), `%_\`)
 }
 
-// selectivity estimates the share of rows that meet all conditions.
+// selectivity estimates the fraction of rows that satisfy all conditions.
 func (o *optimizer) selectivity(conditions []plan.Scalar) float64 {
-	share := 1.0
+	selectivity := 1.0
 	var restrictions []*restriction
 	var pairs [][2]plan.ColumnID
 	for _, c := range conditions {
@@ -192,14 +193,14 @@ func (o *optimizer) selectivity(conditions []plan.Scalar) float64 {
 			} else if r := o.restrict(c); r != nil {
 				restrictions = addRestriction(restrictions, r)
 			} else {
-				share *= o.share(c)
+				selectivity *= o.conditionSelectivity(c)
 			}
 		}
 	}
-	return share * o.restrictedShare(restrictions) * o.pairShare(pairs)
+	return selectivity * o.restrictionsSelectivity(restrictions) * o.equijoinSelectivity(pairs)
 }
 
-// addRestriction puts what is said about one column together.
+// addRestriction adds r to list, merging it with any earlier restriction of the same column.
 func addRestriction(list []*restriction, r *restriction) []*restriction {
 	for _, known := range list {
 		if known.column != r.column {
@@ -215,17 +216,17 @@ func addRestriction(list []*restriction, r *restriction) []*restriction {
 	return append(list, r)
 }
 
-// restrictedShare estimates the share of rows that meet restrictions of different
-// columns. Where columns depend on each other, fewer combinations of values share the
-// rows than if they didn't.
-func (o *optimizer) restrictedShare(list []*restriction) float64 {
-	o.noteVariance(list)
-	share, list := o.commonShare(list)
+// restrictionsSelectivity estimates the combined selectivity of restrictions on different columns. It corrects for
+// correlated columns, which have fewer combinations of values than independent columns would, and thus more rows per
+// combination.
+func (o *optimizer) restrictionsSelectivity(list []*restriction) float64 {
+	o.noteParameterSensitivity(list)
+	selectivity, list := o.multiColumnSelectivity(list)
 	least := 1.0
 	listed := map[catalog.ID][]catalog.ColumnID{}
 	for _, r := range list {
-		one := o.columnShare(r)
-		share *= one
+		one := o.columnSelectivity(r)
+		selectivity *= one
 		if m := &o.Metadata[r.column-1]; r.listed && m.Table != 0 {
 			listed[m.Table] = append(listed[m.Table], m.Attribute)
 			least = math.Min(least, one)
@@ -233,15 +234,15 @@ func (o *optimizer) restrictedShare(list []*restriction) float64 {
 	}
 	for id, columns := range listed {
 		if t := o.logical.Tables[id]; t != nil && len(columns) > 1 {
-			share = math.Min(share*o.dependence(t, columns), math.Max(share, least))
+			selectivity = math.Min(selectivity*o.dependence(t, columns), math.Max(selectivity, least))
 		}
 	}
-	return share
+	return selectivity
 }
 
-// commonShare estimates restrictions of columns whose frequent combinations of values are
-// known. It returns the others.
-func (o *optimizer) commonShare(list []*restriction) (share float64, rest []*restriction) {
+// multiColumnSelectivity estimates the restrictions that a multi-column list of most common values (MCVs) covers. It
+// returns the other restrictions in rest.
+func (o *optimizer) multiColumnSelectivity(list []*restriction) (selectivity float64, rest []*restriction) {
 	if len(list) < 2 {
 		return 1, list
 	}
@@ -257,11 +258,11 @@ func (o *optimizer) commonShare(list []*restriction) (share float64, rest []*res
 		covered := func(r *restriction) bool {
 			m := &o.Metadata[r.column-1]
 			return o.statistics[m.Table] == s && slices.Contains(g.Columns, uint32(m.Attribute)) &&
-				o.known(r.column) != nil && o.isForeseen(r)
+				o.columnStatistics(r.column) != nil && o.isPredictable(r)
 		}
 		rest := slices.DeleteFunc(slices.Clone(list), covered)
 		if len(list)-len(rest) > 1 {
-			return o.combinedShare(g, slices.DeleteFunc(slices.Clone(list), func(r *restriction) bool {
+			return o.combinationsSelectivity(g, slices.DeleteFunc(slices.Clone(list), func(r *restriction) bool {
 				return !covered(r)
 			})), rest
 		}
@@ -269,10 +270,10 @@ func (o *optimizer) commonShare(list []*restriction) (share float64, rest []*res
 	return 1, list
 }
 
-// isForeseen reports whether all that a restriction says can be told now.
-func (o *optimizer) isForeseen(r *restriction) bool {
+// isPredictable reports whether all values in a restriction can be predicted during planning.
+func (o *optimizer) isPredictable(r *restriction) bool {
 	unknown := func(s plan.Scalar) bool {
-		_, ok := o.foreseen(s)
+		_, ok := o.predictedValue(s)
 		return !ok
 	}
 	bound := func(b *plan.Bound) bool { return unknown(b.Value) }
@@ -280,19 +281,20 @@ func (o *optimizer) isForeseen(r *restriction) bool {
 		!slices.ContainsFunc(r.high, bound)
 }
 
-// combinedShare adds up the frequent combinations that meet restrictions. What the columns
-// by themselves would have these be is taken from their estimate for the rest.
-func (o *optimizer) combinedShare(g *statistics.Group, list []*restriction) float64 {
-	apart := 1.0
+// combinationsSelectivity adds up the frequencies of the most common combinations that satisfy the restrictions. For
+// the remaining rows it uses the estimate for independent columns, less the part of that estimate which falls on those
+// combinations.
+func (o *optimizer) combinationsSelectivity(g *statistics.Group, list []*restriction) float64 {
+	independent := 1.0
 	for _, r := range list {
-		apart *= o.columnShare(r)
+		independent *= o.columnSelectivity(r)
 	}
 	met, metApart, common := 0.0, 0.0, 0.0
 	for i, values := range g.Common {
 		common += g.Shares[i]
 		meets, product := true, 1.0
 		for _, r := range list {
-			known := o.known(r.column)
+			known := o.columnStatistics(r.column)
 			v := values[slices.Index(g.Columns, known.ID)]
 			meets = meets && o.admits(r, known.Type, v)
 			if !v.Null {
@@ -304,16 +306,16 @@ func (o *optimizer) combinedShare(g *statistics.Group, list []*restriction) floa
 			metApart += product
 		}
 	}
-	return math.Min(1, met+math.Min(math.Max(0, apart-metApart), math.Max(0, 1-common)))
+	return math.Min(1, met+math.Min(math.Max(0, independent-metApart), math.Max(0, 1-common)))
 }
 
-// admits reports whether a value meets a restriction, all of which is foreseen.
+// admits reports whether a value satisfies a restriction, which must be predictable.
 func (o *optimizer) admits(r *restriction, t *types.T, v types.Datum) bool {
 	if v.Null || r.null {
 		return v.Null && r.null
 	}
 	compare := func(s plan.Scalar) (int, bool) {
-		k, ok := o.foreseen(s)
+		k, ok := o.predictedValue(s)
 		if !ok || k.Value.Null || !sameOrder(k.T, t) {
 			return 0, false
 		}
@@ -336,19 +338,19 @@ func (o *optimizer) admits(r *restriction, t *types.T, v types.Datum) bool {
 	return true
 }
 
-// worthPlanning is from how many rows on that some values of parameters may find a plan is
-// made for the values.
-const worthPlanning = 1000
+// customPlanRows is the number of matching rows, for the worst parameter values, above which a custom plan is worth
+// trying.
+const customPlanRows = 1000
 
-// noteVariance notes it where restrictions keep few rows or many, as the values of
-// parameters may be.
-func (o *optimizer) noteVariance(list []*restriction) {
-	if o.varies || len(o.logical.Plan.Parameters) == 0 || len(o.options.Values) > 0 {
+// noteParameterSensitivity marks a generic plan as parameter-sensitive if the restrictions may select few rows or many,
+// depending on the values of parameters.
+func (o *optimizer) noteParameterSensitivity(list []*restriction) {
+	if o.parameterSensitive || len(o.logical.Plan.Parameters) == 0 || len(o.options.Values) > 0 {
 		return
 	}
-	open, most := false, math.Inf(1)
+	hasParameter, most := false, math.Inf(1)
 	for _, r := range list {
-		known, t := o.known(r.column), o.logical.Tables[o.Metadata[r.column-1].Table]
+		known, t := o.columnStatistics(r.column), o.logical.Tables[o.Metadata[r.column-1].Table]
 		if known == nil || t == nil {
 			continue
 		}
@@ -357,22 +359,22 @@ func (o *optimizer) noteVariance(list []*restriction) {
 		}
 		switch {
 		case !r.hasParameter():
-			most *= o.columnShare(r)
+			most *= o.columnSelectivity(r)
 		case r.listed:
-			share := known.EqualUnknown()
+			selectivity := known.EqualUnknown()
 			if len(known.Shares) > 0 {
-				share = known.Shares[0]
+				selectivity = known.Shares[0]
 			}
-			most *= math.Min(1, share*float64(len(r.equal)))
-			open = true
+			most *= math.Min(1, selectivity*float64(len(r.equal)))
+			hasParameter = true
 		default:
-			open = true
+			hasParameter = true
 		}
 	}
-	o.varies = open && most > worthPlanning
+	o.parameterSensitive = hasParameter && most > customPlanRows
 }
 
-// hasParameter reports whether values are those of parameters.
+// hasParameter reports whether any value in the restriction depends on a parameter.
 func (r *restriction) hasParameter() bool {
 	has := func(s plan.Scalar) bool {
 		return plan.AnyScalar(s, func(x plan.Scalar) bool {
@@ -384,8 +386,8 @@ func (r *restriction) hasParameter() bool {
 	return slices.ContainsFunc(r.equal, has) || slices.ContainsFunc(r.low, bound) || slices.ContainsFunc(r.high, bound)
 }
 
-// dependence returns by how much combinations of values of some columns are more
-// frequent than if the columns were independent.
+// dependence returns the factor by which a combination of values in the columns is more frequent than it would be if
+// the columns were independent.
 func (o *optimizer) dependence(t *catalog.Table, columns []catalog.ColumnID) float64 {
 	factor := 1.0
 	for len(columns) > 1 {
@@ -394,11 +396,11 @@ func (o *optimizer) dependence(t *catalog.Table, columns []catalog.ColumnID) flo
 			break
 		}
 		together, _ := o.distinctTogether(t, group)
-		apart := 1.0
+		independent := 1.0
 		for _, id := range group {
-			apart *= o.distinctValues(t, id, o.tableRows(t))
+			independent *= o.distinctValues(t, id, o.tableRows(t))
 		}
-		factor *= math.Max(1, apart/together)
+		factor *= math.Max(1, independent/together)
 		columns = slices.DeleteFunc(slices.Clone(columns), func(id catalog.ColumnID) bool {
 			return slices.Contains(group, id)
 		})
@@ -406,7 +408,8 @@ func (o *optimizer) dependence(t *catalog.Table, columns []catalog.ColumnID) flo
 	return factor
 }
 
-// largestGroup returns the most of some columns whose combinations were counted.
+// largestGroup returns the largest subset of at least two columns whose number of distinct combinations is known from a
+// unique index or from statistics. It returns nil if there is none.
 func (o *optimizer) largestGroup(t *catalog.Table, columns []catalog.ColumnID) []catalog.ColumnID {
 	var best []catalog.ColumnID
 	consider := func(ids []catalog.ColumnID) {
@@ -436,38 +439,38 @@ func (o *optimizer) largestGroup(t *catalog.Table, columns []catalog.ColumnID) [
 	return best
 }
 
-// columnShare estimates the share of rows that meet one column's restriction.
-func (o *optimizer) columnShare(r *restriction) float64 {
-	known := o.known(r.column)
+// columnSelectivity estimates the selectivity of the restriction on one column.
+func (o *optimizer) columnSelectivity(r *restriction) float64 {
+	known := o.columnStatistics(r.column)
 	switch {
 	case r.null && known != nil:
 		return known.NullShare
 	case r.null:
-		return nullShare
+		return nullSelectivity
 	case !r.listed && r.prefix:
-		return math.Max(leastPrefix, o.rangeShare(known, r.low, r.high))
+		return math.Max(minPrefixSelectivity, o.rangeSelectivity(known, r.low, r.high))
 	case !r.listed:
-		return o.rangeShare(known, r.low, r.high)
+		return o.rangeSelectivity(known, r.low, r.high)
 	}
-	share, values := 0.0, r.equal[:min(len(r.equal), maxEstimated)]
+	selectivity, values := 0.0, r.equal[:min(len(r.equal), maxEstimated)]
 	for _, v := range values {
-		share += o.valueShare(r.column, known, v)
+		selectivity += o.valueSelectivity(r.column, known, v)
 	}
 	if len(r.equal) > len(values) {
-		share *= float64(len(r.equal)) / float64(len(values))
+		selectivity *= float64(len(r.equal)) / float64(len(values))
 	}
 	if known == nil && len(r.equal) > 1 {
-		return math.Min(0.8, share)
+		return math.Min(0.8, selectivity)
 	}
-	return math.Min(1, share)
+	return math.Min(1, selectivity)
 }
 
-// valueShare estimates the share of rows in which a column has a value.
-func (o *optimizer) valueShare(id plan.ColumnID, known *statistics.Column, value plan.Scalar) float64 {
+// valueSelectivity estimates the selectivity of column = value. known may be nil.
+func (o *optimizer) valueSelectivity(id plan.ColumnID, known *statistics.Column, value plan.Scalar) float64 {
 	if known == nil {
 		return 1 / math.Max(defaultDistinct, o.distinctOf(id))
 	}
-	if k, ok := o.foreseen(value); ok {
+	if k, ok := o.predictedValue(value); ok {
 		if k.Value.Null {
 			return 0
 		}
@@ -478,45 +481,44 @@ func (o *optimizer) valueShare(id plan.ColumnID, known *statistics.Column, value
 	return known.EqualUnknown()
 }
 
-// rangeShare estimates the share of rows whose value lies between bounds.
-func (o *optimizer) rangeShare(known *statistics.Column, low, high []*plan.Bound) float64 {
+// rangeSelectivity estimates the fraction of rows whose value lies within all bounds. known may be nil.
+func (o *optimizer) rangeSelectivity(known *statistics.Column, low, high []*plan.Bound) float64 {
 	if known == nil {
 		switch {
 		case len(low) > 0 && len(high) > 0:
-			return rangeBoth
+			return twoBoundsSelectivity
 		default:
-			return rangeOne
+			return oneBoundSelectivity
 		}
 	}
 	from, to, unknown := 0.0, 1-known.NullShare, 0
 	for _, b := range low {
-		if k, ok := o.foreseen(b.Value); ok && !k.Value.Null && sameOrder(k.T, known.Type) {
+		if k, ok := o.predictedValue(b.Value); ok && !k.Value.Null && sameOrder(k.T, known.Type) {
 			from = math.Max(from, known.Below(k.Value, !b.Inclusive))
 		} else {
 			unknown++
 		}
 	}
 	for _, b := range high {
-		if k, ok := o.foreseen(b.Value); ok && !k.Value.Null && sameOrder(k.T, known.Type) {
+		if k, ok := o.predictedValue(b.Value); ok && !k.Value.Null && sameOrder(k.T, known.Type) {
 			to = math.Min(to, known.Below(k.Value, b.Inclusive))
 		} else {
 			unknown++
 		}
 	}
-	share := to - from
+	selectivity := to - from
 	switch {
 	case unknown == 1:
-		share *= rangeOne
+		selectivity *= oneBoundSelectivity
 	case unknown > 1:
-		share *= rangeBoth
+		selectivity *= twoBoundsSelectivity
 	}
-	// A histogram can't tell nothing from little.
-	return math.Max(share, known.EqualUnknown()/2)
+	// Never estimate zero, because a histogram cannot distinguish an empty range from one with few rows.
+	return math.Max(selectivity, known.EqualUnknown()/2)
 }
 
-// share estimates the share of rows that meet a condition that restricts no column by
-// itself.
-func (o *optimizer) share(c plan.Scalar) float64 {
+// conditionSelectivity estimates the selectivity of a condition that is not a restriction of one column.
+func (o *optimizer) conditionSelectivity(c plan.Scalar) float64 {
 	o.Poll()
 	switch x := c.(type) {
 	case *plan.And:
@@ -526,14 +528,14 @@ func (o *optimizer) share(c plan.Scalar) float64 {
 		for _, a := range x.Arguments {
 			none *= 1 - o.selectivity([]plan.Scalar{a})
 		}
-		if left, ok := o.impliedShares[x]; ok {
+		if left, ok := o.derivedSelectivity[x]; ok {
 			return math.Min(1, (1-none)/left)
 		}
 		return 1 - none
 	case *plan.Not:
 		return math.Max(0.05, 1-o.selectivity([]plan.Scalar{x.Argument}))
 	case *plan.IsNull:
-		return o.notNullShare(x)
+		return o.nullTestSelectivity(x)
 	case *plan.InList:
 		if x.Negated {
 			return math.Max(0, 1-o.selectivity([]plan.Scalar{
@@ -548,51 +550,51 @@ func (o *optimizer) share(c plan.Scalar) float64 {
 	case *plan.Subquery:
 		return 0.5
 	}
-	if share, ok := o.triedShare(c); ok {
-		return share
+	if selectivity, ok := o.sampledSelectivity(c); ok {
+		return selectivity
 	}
 	switch x := c.(type) {
 	case *plan.Call:
-		return o.callShare(x)
+		return o.callSelectivity(x)
 	case *plan.InList:
 		return math.Min(0.8, float64(len(x.Items))/defaultDistinct)
 	case *plan.AnyAll:
-		if v, ok := x.Left.(*plan.Variable); ok && !x.All && x.Operator.Name == "=" && o.known(v.ID) != nil {
-			return math.Min(0.5, 10*o.known(v.ID).EqualUnknown())
+		if v, ok := x.Left.(*plan.Variable); ok && !x.All && x.Operator.Name == "=" && o.columnStatistics(v.ID) != nil {
+			return math.Min(0.5, 10*o.columnStatistics(v.ID).EqualUnknown())
 		}
-		return pattern
+		return patternSelectivity
 	}
-	return otherwise
+	return defaultSelectivity
 }
 
-// callShare is for calls of which nothing is known but their names.
-func (o *optimizer) callShare(x *plan.Call) float64 {
+// callSelectivity guesses the selectivity of a call from the name of its operator.
+func (o *optimizer) callSelectivity(x *plan.Call) float64 {
 	if len(x.Arguments) != 2 {
-		return otherwise
+		return defaultSelectivity
 	}
 	switch x.Function.Name {
 	case "=":
-		share := 1 / defaultDistinct
+		selectivity := 1 / defaultDistinct
 		for _, a := range x.Arguments {
 			if id := o.tableColumn(a); id != 0 {
-				share = math.Min(share, 1/o.distinctOf(id))
+				selectivity = math.Min(selectivity, 1/o.distinctOf(id))
 			}
 		}
-		return share
+		return selectivity
 	case "<", "<=", ">", ">=":
-		return rangeOne
+		return oneBoundSelectivity
 	case "<>":
 		return 0.9
 	case "~~", "~~*", "~":
-		return pattern
+		return patternSelectivity
 	}
-	return otherwise
+	return defaultSelectivity
 }
 
-func (o *optimizer) notNullShare(x *plan.IsNull) float64 {
-	null := nullShare
+func (o *optimizer) nullTestSelectivity(x *plan.IsNull) float64 {
+	null := nullSelectivity
 	if v, ok := x.Argument.(*plan.Variable); ok {
-		if known := o.known(v.ID); known != nil {
+		if known := o.columnStatistics(v.ID); known != nil {
 			null = known.NullShare
 		}
 	}
@@ -602,7 +604,7 @@ func (o *optimizer) notNullShare(x *plan.IsNull) float64 {
 	return null
 }
 
-// spanRows estimates how many entries of an index lie in spans.
+// spanRows estimates the number of index entries in spans.
 func (o *optimizer) spanRows(scan *plan.Scan, ix *catalog.Index, spans []plan.Span, tableRows float64) float64 {
 	total := 0.0
 	looked := spans[:min(len(spans), maxEstimated)]
@@ -613,11 +615,11 @@ func (o *optimizer) spanRows(scan *plan.Scan, ix *catalog.Index, spans []plan.Sp
 			continue
 		}
 		var restrictions []*restriction
-		share := 1.0 // by what only the index has: expressions
+		selectivity := 1.0 // The selectivity of the constraints on index expressions, which have no statistics.
 		for n, v := range s.Equal {
 			id := plan.FindColumn(scan.Columns, ix.Columns[n].Column)
 			if id == 0 {
-				share /= defaultDistinct
+				selectivity /= defaultDistinct
 				continue
 			}
 			r := &restriction{column: id, equal: []plan.Scalar{v}, listed: true}
@@ -635,12 +637,12 @@ func (o *optimizer) spanRows(scan *plan.Scan, ix *catalog.Index, spans []plan.Sp
 				r.high = []*plan.Bound{s.High}
 			}
 			if r.column == 0 {
-				share *= o.rangeShare(nil, r.low, r.high)
+				selectivity *= o.rangeSelectivity(nil, r.low, r.high)
 			} else {
 				restrictions = append(restrictions, r)
 			}
 		}
-		total += math.Max(1, tableRows*share*o.restrictedShare(restrictions))
+		total += math.Max(1, tableRows*selectivity*o.restrictionsSelectivity(restrictions))
 	}
 	if len(spans) > len(looked) {
 		total *= float64(len(spans)) / float64(len(looked))

@@ -10,8 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// columnPair reads a condition as an equality of two columns of tables, seen through
-// casts.
+// columnPair recognizes an equality of two table columns, ignoring casts.
 func (o *optimizer) columnPair(c plan.Scalar) (a, b plan.ColumnID, ok bool) {
 	call, ok := c.(*plan.Call)
 	if !ok || len(call.Arguments) != 2 || call.Function.Name != "=" || !call.Function.IsOperator() {
@@ -21,8 +20,7 @@ func (o *optimizer) columnPair(c plan.Scalar) (a, b plan.ColumnID, ok bool) {
 	return a, b, a != 0 && b != 0
 }
 
-// tableColumn returns the column that an expression is, but for a cast; 0 if it is none
-// of a table.
+// tableColumn returns the table column that s refers to, ignoring a cast, or 0 if s is anything else.
 func (o *optimizer) tableColumn(s plan.Scalar) plan.ColumnID {
 	if c, ok := s.(*plan.Cast); ok {
 		s = c.Input
@@ -33,12 +31,12 @@ func (o *optimizer) tableColumn(s plan.Scalar) plan.ColumnID {
 	return 0
 }
 
-// pairShare estimates the share of all pairs of rows in which columns are equal.
-func (o *optimizer) pairShare(pairs [][2]plan.ColumnID) float64 {
+// equijoinSelectivity estimates the fraction of the cross product in which each pair of columns is equal.
+func (o *optimizer) equijoinSelectivity(pairs [][2]plan.ColumnID) float64 {
 	o.Poll()
-	share := 1.0
+	selectivity := 1.0
 	for len(pairs) > 0 {
-		// Those between the same two tables are looked at together: a key of several columns.
+		// Equalities between the same two tables are estimated together, because they may form a composite key.
 		tables := o.tablesOf(pairs[0])
 		var rest, same [][2]plan.ColumnID
 		for _, p := range pairs {
@@ -51,34 +49,34 @@ func (o *optimizer) pairShare(pairs [][2]plan.ColumnID) float64 {
 			}
 		}
 		pairs = rest
-		apart := 1.0
+		independent := 1.0
 		for _, p := range same {
-			apart *= o.equalPairs(p[0], p[1])
+			independent *= o.pairSelectivity(p[0], p[1])
 		}
 		if len(same) > 1 {
-			apart = math.Max(apart, o.keyShare(tables, same))
+			independent = math.Max(independent, o.compositeKeySelectivity(tables, same))
 		}
-		share *= apart
+		selectivity *= independent
 	}
-	return share
+	return selectivity
 }
 
 func (o *optimizer) tablesOf(p [2]plan.ColumnID) [2]catalog.ID {
 	return [2]catalog.ID{o.Metadata[p[0]-1].Table, o.Metadata[p[1]-1].Table}
 }
 
-// equalPairs is pairShare for one pair.
-func (o *optimizer) equalPairs(a, b plan.ColumnID) float64 {
-	ka, kb := o.known(a), o.known(b)
+// pairSelectivity is equijoinSelectivity for one pair of columns.
+func (o *optimizer) pairSelectivity(a, b plan.ColumnID) float64 {
+	ka, kb := o.columnStatistics(a), o.columnStatistics(b)
 	if ka != nil && kb != nil && sameOrder(ka.Type, kb.Type) {
 		return statistics.EqualPairs(ka, kb)
 	}
 	return 1 / math.Max(defaultDistinct, math.Max(o.distinctOf(a), o.distinctOf(b)))
 }
 
-// keyShare is pairShare by the numbers of combinations on both sides, 0 where they are
-// not known.
-func (o *optimizer) keyShare(tables [2]catalog.ID, pairs [][2]plan.ColumnID) float64 {
+// compositeKeySelectivity estimates several equalities between two tables from the number of distinct combinations on
+// each side. It returns 0 if that number is known for neither side.
+func (o *optimizer) compositeKeySelectivity(tables [2]catalog.ID, pairs [][2]plan.ColumnID) float64 {
 	most := 0.0
 	for side, id := range tables {
 		columns := make([]catalog.ColumnID, len(pairs))
@@ -95,15 +93,15 @@ func (o *optimizer) keyShare(tables [2]catalog.ID, pairs [][2]plan.ColumnID) flo
 	return 1 / most
 }
 
-// joinRows estimates the result of a join.
+// joinRows estimates the number of rows that a join yields.
 func (o *optimizer) joinRows(kind plan.JoinKind, left, right plan.Node, on []plan.Scalar) float64 {
 	o.Poll()
 	l, r := math.Max(left.Estimated().Rows, 0), math.Max(right.Estimated().Rows, 0)
 	switch kind {
 	case plan.Semi:
-		return l * o.matchedShare(left, right, on)
+		return l * o.semiJoinSelectivity(left, right, on)
 	case plan.Anti:
-		return l * math.Max(0.01, 1-o.matchedShare(left, right, on))
+		return l * math.Max(0.01, 1-o.semiJoinSelectivity(left, right, on))
 	}
 	rows := l * r * o.selectivity(on)
 	switch kind {
@@ -117,12 +115,11 @@ func (o *optimizer) joinRows(kind plan.JoinKind, left, right plan.Node, on []pla
 	return rows
 }
 
-// matchedShare estimates the share of the left side's rows that have a match on the
-// right one.
-func (o *optimizer) matchedShare(left, right plan.Node, on []plan.Scalar) float64 {
+// semiJoinSelectivity estimates the fraction of left rows that have a match on the right.
+func (o *optimizer) semiJoinSelectivity(left, right plan.Node, on []plan.Scalar) float64 {
 	r := right.Estimated().Rows
 	outer := plan.ColumnSetOf(left.Output()...)
-	share, rest := 1.0, []plan.Scalar(nil)
+	selectivity, rest := 1.0, []plan.Scalar(nil)
 	for _, c := range on {
 		a, b, ok := o.columnPair(c)
 		if ok && !outer.Has(a) {
@@ -133,21 +130,20 @@ func (o *optimizer) matchedShare(left, right plan.Node, on []plan.Scalar) float6
 			continue
 		}
 		distinct := o.distinctAmong([]plan.ColumnID{b}, right, r)
-		if ka, kb := o.known(a), o.known(b); ka != nil && kb != nil && sameOrder(ka.Type, kb.Type) {
-			share = math.Min(share, statistics.MatchedShare(ka, kb, distinct))
+		if ka, kb := o.columnStatistics(a), o.columnStatistics(b); ka != nil && kb != nil && sameOrder(ka.Type, kb.Type) {
+			selectivity = math.Min(selectivity, statistics.MatchedShare(ka, kb, distinct))
 		} else {
-			share = math.Min(share, distinct/math.Max(1, math.Max(o.distinctOf(a), o.distinctOf(b))))
+			selectivity = math.Min(selectivity, distinct/math.Max(1, math.Max(o.distinctOf(a), o.distinctOf(b))))
 		}
 	}
 	if len(rest) == len(on) {
-		// Each of r rows is a chance.
+		// Without an equality, each of the r right rows is an independent chance of a match.
 		return math.Min(0.9, math.Max(0.1, r*o.selectivity(on)))
 	}
-	return math.Min(1, share*math.Max(0.1, math.Sqrt(o.selectivity(rest))))
+	return math.Min(1, selectivity*math.Max(0.1, math.Sqrt(o.selectivity(rest))))
 }
 
-// distinctAmong estimates how many combinations of values some columns have in so many
-// rows of a plan.
+// distinctAmong estimates the number of distinct combinations of columns among the given number of rows from input.
 func (o *optimizer) distinctAmong(columns []plan.ColumnID, input plan.Node, rows float64) float64 {
 	tables := map[catalog.ID][]catalog.ColumnID{}
 	total := 1.0
@@ -165,7 +161,7 @@ func (o *optimizer) distinctAmong(columns []plan.ColumnID, input plan.Node, rows
 			return
 		}
 		used := plan.ColumnsOf(value)
-		if n, ok := o.triedDistinct(value, used.IDs()); ok {
+		if n, ok := o.sampledDistinct(value, used.IDs()); ok {
 			total *= n
 			return
 		}
@@ -184,7 +180,7 @@ func (o *optimizer) distinctAmong(columns []plan.ColumnID, input plan.Node, rows
 	return math.Max(1, math.Min(total, rows))
 }
 
-// definitionOf finds the expression that a column below a node is; nil if it is none.
+// definitionOf returns the expression by which a projection in the tree n computes a column, or nil if none does.
 func definitionOf(n plan.Node, id plan.ColumnID) plan.Scalar {
 	if p, ok := n.(*plan.Project); ok {
 		for _, i := range p.Items {
@@ -201,13 +197,14 @@ func definitionOf(n plan.Node, id plan.ColumnID) plan.Scalar {
 	return nil
 }
 
-// triedDistinct counts the values that an expression of one column has for the column's
-// known values; false where nearly each gives another.
-func (o *optimizer) triedDistinct(s plan.Scalar, columns []plan.ColumnID) (float64, bool) {
+// sampledDistinct estimates the number of distinct values of an expression over one column, by evaluating it for the
+// values in the column's statistics. It returns false if most of those give different results, because the sample then
+// says little about the total.
+func (o *optimizer) sampledDistinct(s plan.Scalar, columns []plan.ColumnID) (float64, bool) {
 	if _, plain := s.(*plan.Variable); plain || len(columns) != 1 || plan.HasSubquery(s) || plan.IsVolatile(s) {
 		return 0, len(columns) == 0
 	}
-	known := o.known(columns[0])
+	known := o.columnStatistics(columns[0])
 	if known == nil {
 		return 0, false
 	}

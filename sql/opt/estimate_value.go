@@ -7,14 +7,14 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// sameOrder: values of the two types compare as they are.
+// sameOrder reports whether values of two types can be compared with each other without conversion.
 func sameOrder(a, b *types.T) bool {
 	return a.OID == b.OID || plan.IsText(a) && plan.IsText(b) || plan.IsInteger(a) && plan.IsInteger(b)
 }
 
-// foreseen returns the value that an expression will most probably have, if that can be
-// told now.
-func (o *optimizer) foreseen(s plan.Scalar) (*plan.Constant, bool) {
+// predictedValue returns the value that an expression will probably have during execution, and false if that cannot be
+// predicted.
+func (o *optimizer) predictedValue(s plan.Scalar) (*plan.Constant, bool) {
 	if k, ok := s.(*plan.Constant); ok {
 		return k, true
 	}
@@ -27,14 +27,14 @@ func (o *optimizer) foreseen(s plan.Scalar) (*plan.Constant, bool) {
 	}) {
 		return nil, false
 	}
-	k, ok := o.foresee(s).(*plan.Constant)
+	k, ok := o.predict(s).(*plan.Constant)
 	return k, ok
 }
 
-// foresee evaluates what depends on constants only, as fold does, but also what may
-// change until the plan is run, as now() does.
-func (o *optimizer) foresee(s plan.Scalar) plan.Scalar {
-	x := o.binder.Fold(plan.MapChildren(s, o.foresee, func(n plan.Node) plan.Node { return n }))
+// predict is constant folding for estimates. It also evaluates expressions whose value may change before the plan runs,
+// such as now() and parameters with known values.
+func (o *optimizer) predict(s plan.Scalar) plan.Scalar {
+	x := o.binder.Fold(plan.MapChildren(s, o.predict, func(n plan.Node) plan.Node { return n }))
 	switch e := x.(type) {
 	case *plan.Parameter:
 		if e.Index <= len(o.options.Values) {
@@ -66,7 +66,7 @@ func (o *optimizer) foresee(s plan.Scalar) plan.Scalar {
 	return x
 }
 
-// isClock: a stable function that tells the time.
+// isClock reports whether name is a stable date and time function that predict may evaluate.
 func isClock(name string) bool {
 	switch name {
 	case "now", "transaction_timestamp", "statement_timestamp", "date_trunc", "date_part", "extract":
@@ -75,31 +75,31 @@ func isClock(name string) bool {
 	return false
 }
 
-// triedShare estimates a condition on one column by trying it on the values that are
-// known; false if it can't be tried.
-func (o *optimizer) triedShare(c plan.Scalar) (float64, bool) {
+// sampledSelectivity estimates a condition on one column by evaluating it for the column's most common values and
+// histogram bounds. It returns false if that is not possible.
+func (o *optimizer) sampledSelectivity(c plan.Scalar) (float64, bool) {
 	used := plan.ColumnsOf(c)
 	ids := used.IDs()
 	if len(ids) != 1 || plan.HasSubquery(c) || plan.IsVolatile(c) {
 		return 0, false
 	}
-	known := o.known(ids[0])
+	known := o.columnStatistics(ids[0])
 	if known == nil || len(known.Common)+len(known.Bounds) == 0 {
 		return 0, false
 	}
-	share, rest := 0.0, 1-known.NullShare
+	selectivity, rest := 0.0, 1-known.NullShare
 	for i, v := range known.Common {
 		met, ok := o.meets(c, ids[0], known.Type, v)
 		if !ok {
 			return 0, false
 		}
 		if met {
-			share += known.Shares[i]
+			selectivity += known.Shares[i]
 		}
 		rest -= known.Shares[i]
 	}
 	if len(known.Bounds) == 0 {
-		return share, true
+		return selectivity, true
 	}
 	hits := 0.0
 	for _, v := range known.Bounds {
@@ -112,21 +112,20 @@ func (o *optimizer) triedShare(c plan.Scalar) (float64, bool) {
 		}
 	}
 	tried := float64(len(known.Bounds))
-	// So few values can't tell nothing from little, nor all from most.
+	// The sample is too small to justify an estimate of no rows or all rows.
 	hits = math.Min(math.Max(hits, 0.25), tried-0.25)
-	return share + math.Max(0, rest)*hits/tried, true
+	return selectivity + math.Max(0, rest)*hits/tried, true
 }
 
-// meets tries a condition on a value of its only column; ok is false if that can't be
-// told now.
+// meets evaluates a condition for one value of its only column. ok is false if that is not possible during planning.
 func (o *optimizer) meets(c plan.Scalar, id plan.ColumnID, t *types.T, v types.Datum) (met, ok bool) {
 	k, ok := o.withValue(c, id, t, v).(*plan.Constant)
 	return ok && !k.Value.Null && k.Value.Bool(), ok
 }
 
-// withValue evaluates an expression for a value of a column.
+// withValue substitutes a value for a column in s, and evaluates the result as far as possible.
 func (o *optimizer) withValue(s plan.Scalar, id plan.ColumnID, t *types.T, v types.Datum) plan.Scalar {
-	return o.foresee(plan.MapScalar(s, func(x plan.Scalar) plan.Scalar {
+	return o.predict(plan.MapScalar(s, func(x plan.Scalar) plan.Scalar {
 		if column, ok := x.(*plan.Variable); ok && column.ID == id {
 			return &plan.Constant{Value: v, T: t}
 		}

@@ -7,12 +7,12 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Conditions and values may fail for some rows: a division by zero, a text that is no
-// number. A query must not fail for rows that other conditions keep from it, as far as
-// PostgreSQL doesn't.
+// An expression can raise an error for some rows, for example a division by zero or an invalid cast. If PostgreSQL
+// would filter out such a row before evaluating the expression, the query must not fail here either. The functions in
+// this file tell the rewrites which expressions must therefore stay behind their conditions.
 
-// mayFail reports whether evaluating s can be an error for some row. An overflow of a sum
-// or a product is taken to be out of question.
+// mayFail reports whether evaluating s can raise an error for some row. It ignores overflow in addition, subtraction
+// and multiplication.
 func mayFail(s plan.Scalar) bool {
 	return plan.AnyScalar(s, func(x plan.Scalar) bool {
 		switch e := x.(type) {
@@ -22,7 +22,7 @@ func mayFail(s plan.Scalar) bool {
 			return !e.Cast.Relabel && !plan.IsText(e.Cast.To) &&
 				!types.CanCast(e.Input.Type(), e.Cast.To, types.ImplicitCast)
 		case *plan.Subquery:
-			return e.Kind == plan.One // of several rows
+			return e.Kind == plan.One // A scalar subquery fails if it yields several rows.
 		case *plan.DomainValue:
 			return true
 		}
@@ -54,12 +54,12 @@ func isZero(k *plan.Constant) bool {
 	return true
 }
 
-// queryMayFail is mayFail for all that a query computes.
+// queryMayFail reports whether mayFail is true for any expression in a tree.
 func queryMayFail(n plan.Node) bool { return plan.AnyNodeScalar(n, mayFail) }
 
-// guardedKey returns a join key that is computed only for rows that meet the join's conditions on the key's own side,
-// if it can fail. For other rows it is NULL, which matches nothing. For example, d <> 0 guards the key 10 / d in
-// a LEFT JOIN b ON a.d <> 0 AND b.id = 10 / a.d.
+// guardedKey wraps a join key that may fail, so that it is computed only for rows that satisfy the join's conditions on
+// the key's own side. For other rows it is NULL, which matches nothing. For example, d <> 0 guards the key 10 / d in a
+// LEFT JOIN b ON a.d <> 0 AND b.id = 10 / a.d.
 func guardedKey(key plan.Scalar, conditions []plan.Scalar, side plan.ColumnSet) plan.Scalar {
 	guards, _ := plan.Partition(conditions, func(c plan.Scalar) bool {
 		return plan.ColumnsOf(c).SubsetOf(side) && notVolatile(c)
@@ -72,9 +72,8 @@ func guardedKey(key plan.Scalar, conditions []plan.Scalar, side plan.ColumnSet) 
 	}
 }
 
-// cheapestFirst puts conditions into the order in which they are checked: those with the
-// fewest calls first, otherwise as they are written. People rely on it, for PostgreSQL
-// does so: d <> 0 guards 1/d > 0 wherever it stands.
+// cheapestFirst returns conditions in evaluation order: by increasing cost, and otherwise as written. PostgreSQL does
+// the same and applications rely on it. For example, d <> 0 guards 1/d > 0 whichever is written first.
 func cheapestFirst(conditions []plan.Scalar) []plan.Scalar {
 	if len(conditions) < 2 {
 		return conditions
@@ -92,10 +91,9 @@ func cheapestFirst(conditions []plan.Scalar) []plan.Scalar {
 	return sorted
 }
 
-// failureIn returns the error of the first expression of constants that failed while
-// the statement was bound and is still in the tree. It is the statement's, even if
-// no row would come to it: PostgreSQL's planner works constants out as well.
-func failureIn(n plan.Node, failures map[plan.Scalar]error) (err error) {
+// foldErrorIn returns the error of the first expression in the tree that failed during constant folding. The statement
+// fails even if no row would reach that expression, because PostgreSQL's planner also evaluates constant expressions.
+func foldErrorIn(n plan.Node, failures map[plan.Scalar]error) (err error) {
 	if len(failures) == 0 {
 		return nil
 	}
@@ -109,7 +107,7 @@ func failureIn(n plan.Node, failures map[plan.Scalar]error) (err error) {
 	plan.VisitNodeScalars(n, visit)
 	for _, in := range n.Inputs() {
 		if err == nil {
-			err = failureIn(in, failures)
+			err = foldErrorIn(in, failures)
 		}
 	}
 	return err

@@ -6,24 +6,25 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// maxRelations bounds how many relations one joinGraph has.
+// maxRelations is the maximum number of relations in one joinGraph.
 const maxRelations = 62
 
-// relationSet is a set of a joinGraph's relations.
+// relationSet is a bitmap of indexes into joinGraph.relations.
 type relationSet uint64
 
 func (s relationSet) within(t relationSet) bool { return s&^t == 0 }
 
-// joinGraph is a tree of joins before their order is chosen. Its edges are the
-// joins, each with what must be on its sides for the result to be the same:
-// conflict detection CD-C of Moerkotte, Fender and Eich, On the correct and complete
-// enumeration of the core search space (SIGMOD 2013). Conditions of inner joins are
-// edges of their own.
+// joinGraph is the hypergraph of a join tree, from which the join order is chosen. Each edge is a join, with the
+// relations that must be on its two sides for a reordering to preserve the result. Each condition of an inner join is a
+// separate edge.
+//
+// The algorithm is the conflict detector CD-C of Moerkotte, Fender and Eich, "On the Correct and Complete Enumeration
+// of the Core Search Space" (SIGMOD 2013).
 type joinGraph struct {
 	relations []*group
 	outputs   []plan.ColumnSet
 	edges     []joinEdge
-	classes   int // how many classes of equal columns there are
+	classes   int // number of equivalence classes of columns
 }
 
 // joinEdge is a join, or a condition of an inner join.
@@ -31,30 +32,30 @@ type joinEdge struct {
 	kind       plan.JoinKind
 	nullAware  bool
 	conditions []joinCondition
-	// class numbers the equalities of inner joins that follow from each other, of which
-	// there is one for each pair of columns; 0: it is none.
+	// class is the number of the equivalence class if the edge is an inner-join equality, or else 0. A class has an
+	// edge for each pair of its columns, so its edges imply each other.
 	class int
-	// left and right are what stands on both sides in the normalized tree.
+	// left and right are the relations on the two sides of the join in the normalized tree.
 	left, right relationSet
-	// eligible must have been joined, or be joined right now, for the edge to apply.
+	// eligible are the relations that the inputs of a join must contain for the edge to apply. The paper calls this the
+	// total eligibility set (TES).
 	eligible relationSet
 	rules    []conflictRule
 }
 
-// conflictRule: where a relation of one set has been joined, all of the other must
-// have been.
+// conflictRule requires that a set of joined relations which intersects any also contains all.
 type conflictRule struct{ any, all relationSet }
 
 // joinCondition is a condition of a join.
 type joinCondition struct {
 	value plan.Scalar
-	// a and b are the sides of an equality that hash tables and sorted rows can
-	// find, over relations ofA and ofB; else nil.
+	// a and b are the operands of an equality that a hash or merge join can use, or nil for other conditions. ofA and
+	// ofB are the relations that they refer to.
 	a, b     plan.Scalar
 	ofA, ofB relationSet
 }
 
-// relationsIn counts the relations that a tree of joins has, up to a limit.
+// relationsIn counts the relations in a join tree. It stops descending once the count reaches limit.
 func relationsIn(n plan.Node, limit int) int {
 	switch x := n.(type) {
 	case *plan.Join:
@@ -72,8 +73,8 @@ func relationsIn(n plan.Node, limit int) int {
 	return 1
 }
 
-// add puts a tree into the graph that may take room relations, and returns those
-// that it has. What doesn't fit is planned by itself.
+// add adds a tree to the graph as at most room relations, and returns them. A subtree that does not fit becomes a
+// single relation, which is planned separately.
 func (g *joinGraph) add(o *optimizer, n plan.Node, room int) relationSet {
 	fits := relationsIn(n, room+1) <= room
 	switch x := n.(type) {
@@ -111,7 +112,7 @@ func (g *joinGraph) addRelation(o *optimizer, n plan.Node) relationSet {
 	return 1 << (len(g.relations) - 1)
 }
 
-// relationsOf are those whose columns an expression uses.
+// relationsOf returns the relations whose columns s refers to.
 func (g *joinGraph) relationsOf(s plan.Scalar) relationSet {
 	var set relationSet
 	used := plan.ColumnsOf(s)
@@ -143,8 +144,8 @@ func (g *joinGraph) conditions(o *optimizer, on []plan.Scalar) []joinCondition {
 	return list
 }
 
-// addInner adds inner joins: their conditions, each where all that it needs is
-// there for the first time, as in a tree that joins one input after the other.
+// addInner adds a group of inner joins as if it were a left-deep tree. Each condition belongs to the first join at
+// which all of its relations are available.
 func (g *joinGraph) addInner(o *optimizer, x *plan.JoinGroup, fits bool, room int) relationSet {
 	sets := make([]relationSet, len(x.Members))
 	for i, in := range x.Members {
@@ -185,7 +186,7 @@ func (g *joinGraph) addInner(o *optimizer, x *plan.JoinGroup, fits bool, room in
 	return done
 }
 
-// classesOf returns the class of each condition of a JoinGroup.
+// classesOf returns the joinEdge.class of each condition of a JoinGroup.
 func (g *joinGraph) classesOf(o *optimizer, on []plan.Scalar) []int {
 	numbers := make([]int, len(on))
 	equalities := make([]*plan.Equality, len(on))
@@ -223,7 +224,8 @@ func (g *joinGraph) classesOf(o *optimizer, on []plan.Scalar) []int {
 	return numbers
 }
 
-// nextInput is one that a condition connects with what is there, if there is one.
+// nextInput returns an unplaced member of x that a condition or link connects with the placed members, or else the
+// first unplaced member.
 func (g *joinGraph) nextInput(x *plan.JoinGroup, sets, uses []relationSet, placed []bool, done relationSet) int {
 	for i, set := range sets {
 		if placed[i] {
@@ -241,12 +243,12 @@ func (g *joinGraph) nextInput(x *plan.JoinGroup, sets, uses []relationSet, place
 	return slices.Index(placed, false)
 }
 
-// connect adds an edge above those that are there.
+// connect adds an edge above the existing edges, and derives its conflict rules from them.
 func (g *joinGraph) connect(e joinEdge) {
 	for _, c := range e.conditions {
 		e.eligible |= g.relationsOf(c.value) & (e.left | e.right)
 	}
-	// What nothing connects is joined as a whole.
+	// If the conditions refer to no relation of one side, that whole side must be joined first.
 	if e.eligible&e.left == 0 {
 		e.eligible |= e.left
 	}
@@ -272,7 +274,7 @@ func (g *joinGraph) connect(e joinEdge) {
 			}
 		}
 	}
-	// Rules about what must be there anyway are part of that.
+	// A rule that the eligibility set always triggers is absorbed into that set.
 	for changed := true; changed; {
 		changed = false
 		for _, r := range e.rules {
@@ -286,7 +288,8 @@ func (g *joinGraph) connect(e joinEdge) {
 	g.edges = append(g.edges, e)
 }
 
-// associative: (1 a 2) b 3 = 1 a (2 b 3), where a compares 1 with 2 and b 2 with 3.
+// associative reports whether (R1 a R2) b R3 equals R1 a (R2 b R3), where a compares R1 with R2 and b compares R2 with
+// R3.
 func (g *joinGraph) associative(a, b *joinEdge) bool {
 	switch a.kind {
 	case plan.Inner:
@@ -306,15 +309,14 @@ func (g *joinGraph) associative(a, b *joinEdge) bool {
 	return false
 }
 
-// holds reports whether the edge's rules hold once a set is joined.
+// holds reports whether a set of joined relations satisfies the edge's conflict rules.
 func (e *joinEdge) holds(set relationSet) bool {
 	return !slices.ContainsFunc(e.rules, func(r conflictRule) bool { return r.any&set != 0 && !r.all.within(set) })
 }
 
-// crossing returns the edges that a join of two sets carries out, and whether the
-// sides have to be exchanged. ok is false where that can't give the right rows, or
-// where nothing connects the sets.
-func (g *joinGraph) crossing(left, right relationSet) (edges []*joinEdge, exchanged, ok bool) {
+// crossing returns the edges that a join of left and right applies, and whether the two sides must be swapped. ok is
+// false if that join would change the result, or if no edge connects the sets.
+func (g *joinGraph) crossing(left, right relationSet) (edges []*joinEdge, swapped, ok bool) {
 	set := left | right
 	for i := range g.edges {
 		e := &g.edges[i]
@@ -329,12 +331,12 @@ func (g *joinGraph) crossing(left, right relationSet) (edges []*joinEdge, exchan
 			switch {
 			case l.within(left) && r.within(right):
 			case l.within(right) && r.within(left):
-				exchanged = true
+				swapped = true
 			default:
 				return nil, false, false
 			}
 		}
 		edges = append(edges, e)
 	}
-	return edges, exchanged, len(edges) > 0
+	return edges, swapped, len(edges) > 0
 }

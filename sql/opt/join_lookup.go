@@ -8,42 +8,42 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// offerLookup looks up, for each row of the left side, entries of an index of the
-// right side's table. That keeps the left side's order.
-func (o *optimizer) offerLookup(c *choice, g *group, p *joinPair) {
+// addLookupJoins adds candidates that look up each left row in an index of the right input's table. They preserve the
+// order of the left input.
+func (o *optimizer) addLookupJoins(c *candidates, g *group, p *joinPair) {
 	scan, ok := p.right.node.(*plan.Scan)
 	if !ok || p.nullAware || p.kind == plan.Right || p.kind == plan.Full || scan.Lock.Strength != 0 ||
 		slices.ContainsFunc(p.on, plan.HasSubquery) {
 		return
 	}
 	if len(c.order) > 0 && p.left.hasKeys(c.order) {
-		o.offerLookupFrom(c, g, p, o.best(p.left, c.required))
+		o.addLookupJoinsFrom(c, g, p, o.best(p.left, c.required))
 	}
-	o.offerLookupFrom(c, g, p, o.best(p.left, required{fraction: c.fraction}))
+	o.addLookupJoinsFrom(c, g, p, o.best(p.left, required{fraction: c.fraction}))
 }
 
-// offerLookupFrom is offerLookup for a plan of the left side.
-func (o *optimizer) offerLookupFrom(c *choice, g *group, p *joinPair, left plan.Node) {
+// addLookupJoinsFrom is addLookupJoins for one given plan of the left input.
+func (o *optimizer) addLookupJoinsFrom(c *candidates, g *group, p *joinPair, left plan.Node) {
 	scan := p.right.node.(*plan.Scan)
 	l := left.Estimated()
-	if c.hopeless(l.Startup, l.Cost+startCost+l.Rows*lookupCost) {
+	if c.cannotWin(l.Startup, l.Cost+startCost+l.Rows*lookupCost) {
 		return
 	}
 	for _, ix := range o.indexesFor(scan, scan.Filter) {
 		if n := o.lookupBy(p.kind, left, scan, ix, p.on, g.rows); n != nil {
-			c.offer(n)
+			c.add(n)
 		}
 	}
 }
 
-// lookupBy looks up entries of one index, with rows results; nil if none of its
-// first columns equals something of the left side.
+// lookupBy builds a lookup join into one index, with the row estimate rows. It returns nil if no leading key column is
+// equated with the left input.
 func (o *optimizer) lookupBy(
 	kind plan.JoinKind, left plan.Node, scan *plan.Scan, ix *catalog.Index, on []plan.Scalar, rows float64,
 ) plan.Node {
 	outer := plan.ColumnSetOf(left.Output()...)
 	conditions := append(slices.Clone(on), scan.Filter...)
-	columns, seen := o.throughIndex(scan, ix, conditions)
+	columns, seen := o.matchIndexExpressions(scan, ix, conditions)
 	own := plan.ColumnSetOf(plan.TableColumnIDs(columns)...)
 	j := &plan.LookupJoin{Kind: kind, Input: left, Table: scan.Table, Index: ix}
 	used := make([]bool, len(conditions))
@@ -90,8 +90,8 @@ func (o *optimizer) lookupBy(
 	return o.finishLookup(j, scan, cheapestFirst(rest), rows)
 }
 
-// finishLookup adds the columns and the remaining conditions, with a join to the
-// rows where the index lacks columns.
+// finishLookup sets the columns, the remaining conditions and the cost of a lookup join. If the index is not covering,
+// it adds an IndexJoin, or returns nil unless the join is an inner join.
 func (o *optimizer) finishLookup(j *plan.LookupJoin, scan *plan.Scan, rest []plan.Scalar, rows float64) plan.Node {
 	l := j.Input.Estimated()
 	tableRows := o.tableRows(scan.Table)
@@ -100,8 +100,8 @@ func (o *optimizer) finishLookup(j *plan.LookupJoin, scan *plan.Scan, rest []pla
 		matches = 1
 	}
 	found := l.Rows * math.Max(matches, 0.1)
-	off := o.penalty(plan.NestedLoops | plan.IndexScans)
-	startup, total := off+l.Startup+startCost, off+l.Cost+startCost+l.Rows*lookupCost+found
+	penalty := o.penalty(plan.NestedLoops | plan.IndexScans)
+	startup, total := penalty+l.Startup+startCost, penalty+l.Cost+startCost+l.Rows*lookupCost+found
 	if covers(scan, j.Index) {
 		j.Columns, j.On = scan.Columns, rest
 		return costed(j, rows, startup, total)
@@ -111,7 +111,7 @@ func (o *optimizer) finishLookup(j *plan.LookupJoin, scan *plan.Scan, rest []pla
 	}
 	fetch := &plan.IndexJoin{Table: scan.Table}
 	for _, c := range scan.Columns {
-		if plan.IndexHas(scan.Table, j.Index, c.Column) {
+		if plan.IndexContains(scan.Table, j.Index, c.Column) {
 			j.Columns = append(j.Columns, c)
 		} else {
 			fetch.Columns = append(fetch.Columns, c)
@@ -126,8 +126,8 @@ func (o *optimizer) finishLookup(j *plan.LookupJoin, scan *plan.Scan, rest []pla
 	return costed(fetch, rows, startup+startCost, total+startCost+found*lookupCost)
 }
 
-// primaryKey returns the ids of a table's primary key, and the columns read with
-// those added that were not among them.
+// primaryKey returns the IDs of a table's primary key columns. It appends those that are missing to read, and returns
+// that too.
 func (o *optimizer) primaryKey(t *catalog.Table, read []plan.TableColumn) ([]plan.ColumnID, []plan.TableColumn) {
 	var key []plan.ColumnID
 	for _, k := range t.Primary.Columns {

@@ -8,37 +8,37 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// offerJoins offers all ways to carry out the joins of a group.
-func (o *optimizer) offerJoins(c *choice, g *group) {
+// addJoins adds the candidates for every join order and join method of a group.
+func (o *optimizer) addJoins(c *candidates, g *group) {
 	for _, p := range g.pairs {
-		o.offerLookup(c, g, p)
-		o.offerHash(c, g, p, p.kind)
+		o.addLookupJoins(c, g, p)
+		o.addHashJoin(c, g, p, p.kind)
 		switch p.kind {
 		case plan.Inner:
-			o.offerLookup(c, g, p.exchanged())
-			o.offerHash(c, g, p.exchanged(), plan.Inner)
+			o.addLookupJoins(c, g, p.swapped())
+			o.addHashJoin(c, g, p.swapped(), plan.Inner)
 		case plan.Left:
-			o.offerHash(c, g, p.exchanged(), plan.Right)
+			o.addHashJoin(c, g, p.swapped(), plan.Right)
 		case plan.Full:
-			o.offerHash(c, g, p.exchanged(), plan.Full)
+			o.addHashJoin(c, g, p.swapped(), plan.Full)
 		case plan.Semi:
-			o.offerDistinctRight(c, g, p)
+			o.addSemiJoinAsLookup(c, g, p)
 		}
-		o.offerMerge(c, g, p)
-		o.offerLoop(c, g, p)
-		o.offerRestricted(c, g, p)
+		o.addMergeJoins(c, g, p)
+		o.addNestedLoop(c, g, p)
+		o.addParameterizedJoin(c, g, p)
 	}
 }
 
-// exchanged is the join seen from the right side.
-func (p *joinPair) exchanged() *joinPair {
+// swapped returns the join with its inputs swapped.
+func (p *joinPair) swapped() *joinPair {
 	x := *p
 	x.left, x.right, x.equalLeft, x.equalRight = p.right, p.left, p.equalRight, p.equalLeft
 	return &x
 }
 
-// comparedForms returns two sides of an equality as hash tables and merges compare
-// them, which have the same kind of values. ok is false if there is no such form.
+// comparedForms converts the operands of an equality to the same representation, as hash and merge joins require. ok is
+// false if that is not possible.
 func (o *optimizer) comparedForms(l, r plan.Scalar) (a, b plan.Scalar, ok bool) {
 	lt, rt := l.Type(), r.Type()
 	if lt.OID == rt.OID || plan.IsText(lt) && plan.IsText(rt) {
@@ -53,17 +53,17 @@ func (o *optimizer) comparedForms(l, r plan.Scalar) (a, b plan.Scalar, ok bool) 
 	return nil, nil, false
 }
 
-// offerHash builds a hash table of the right side.
-func (o *optimizer) offerHash(c *choice, g *group, p *joinPair, kind plan.JoinKind) {
+// addHashJoin adds a hash join that builds its table from the right input.
+func (o *optimizer) addHashJoin(c *candidates, g *group, p *joinPair, kind plan.JoinKind) {
 	if len(p.equalLeft) == 0 || p.nullAware && (len(p.rest) > 0 || len(p.equalLeft) != 1) {
 		return
 	}
 	left, right := o.best(p.left, required{fraction: c.fraction}), o.best(p.right, everything)
 	l, r := left.Estimated(), right.Estimated()
-	off := o.penalty(plan.HashJoins)
-	startup := off + l.Startup + r.Cost + r.Rows*hashCost
+	penalty := o.penalty(plan.HashJoins)
+	startup := penalty + l.Startup + r.Cost + r.Rows*hashCost
 	total := startup + l.Cost - l.Startup + l.Rows*probeCost + g.rows*0.1
-	if c.hopeless(startup, total) {
+	if c.cannotWin(startup, total) {
 		return
 	}
 	j := &plan.Join{Kind: kind, Method: plan.Hash, On: p.rest, NullAware: p.nullAware}
@@ -73,10 +73,10 @@ func (o *optimizer) offerHash(c *choice, g *group, p *joinPair, kind plan.JoinKi
 		j.EqualRight = append(j.EqualRight, rp.Column(guardedKey(p.equalRight[i], p.rest, rp.Available)))
 	}
 	j.Left, j.Right = o.projected(lp), o.projected(rp)
-	c.offer(costed(j, g.rows, startup, total))
+	c.add(costed(j, g.rows, startup, total))
 }
 
-// projected is a projector's node with an estimate.
+// projected finishes a projection and sets its estimates.
 func (o *optimizer) projected(p *plan.Projector) plan.Node {
 	n := p.Finish()
 	if n != p.Input {
@@ -86,9 +86,9 @@ func (o *optimizer) projected(p *plan.Projector) plan.Node {
 	return n
 }
 
-// offerMerge joins both sides sorted by columns that are equal, in orders that they
-// may have for nothing or that are wanted above.
-func (o *optimizer) offerMerge(c *choice, g *group, p *joinPair) {
+// addMergeJoins adds a merge join for each order of the equality columns that an input provides without sorting or that
+// the parent requires.
+func (o *optimizer) addMergeJoins(c *candidates, g *group, p *joinPair) {
 	if p.nullAware || len(p.equalLeft) == 0 {
 		return
 	}
@@ -105,27 +105,27 @@ func (o *optimizer) offerMerge(c *choice, g *group, p *joinPair) {
 		for i, k := range order {
 			lo[i], ro[i] = left[k], right[k]
 		}
-		o.offerMergeBy(c, g, p, lo, ro)
+		o.addMergeJoin(c, g, p, lo, ro)
 	}
 }
 
-func (o *optimizer) offerMergeBy(c *choice, g *group, p *joinPair, left, right []plan.OrderKey) {
+func (o *optimizer) addMergeJoin(c *candidates, g *group, p *joinPair, left, right []plan.OrderKey) {
 	j := &plan.Join{
 		Kind: p.kind, Method: plan.Merge, On: p.rest, EqualLeft: keyColumns(left), EqualRight: keyColumns(right),
 	}
 	j.Left = o.best(p.left, required{order: left, fraction: c.fraction})
 	j.Right = o.best(p.right, required{order: right, fraction: c.fraction})
 	l, r := j.Left.Estimated(), j.Right.Estimated()
-	off := o.penalty(plan.MergeJoins)
-	startup := off + l.Startup + r.Startup
-	total := off + l.Cost + r.Cost + (l.Rows+r.Rows)*mergeCost + g.rows*0.1
-	if !c.hopeless(startup, total) {
-		c.offer(costed(j, g.rows, startup, total))
+	penalty := o.penalty(plan.MergeJoins)
+	startup := penalty + l.Startup + r.Startup
+	total := penalty + l.Cost + r.Cost + (l.Rows+r.Rows)*mergeCost + g.rows*0.1
+	if !c.cannotWin(startup, total) {
+		c.add(costed(j, g.rows, startup, total))
 	}
 }
 
-// comparedColumn is the column that one side of an equality is, 0 if it is none:
-// integers of all sizes compare with each other as they are.
+// comparedColumn returns the column that an operand of an equality refers to, or 0 if it is not a column. It ignores
+// implicit integer casts, because integers of all sizes can be compared directly.
 func comparedColumn(s plan.Scalar) plan.ColumnID {
 	if k, ok := s.(*plan.Cast); ok && k.Implicit && plan.IsInteger(k.Input.Type()) && plan.IsInteger(k.Cast.To) {
 		s = k.Input
@@ -136,8 +136,8 @@ func comparedColumn(s plan.Scalar) plan.ColumnID {
 	return 0
 }
 
-// mergeOrders returns permutations of the equal columns.
-func (o *optimizer) mergeOrders(c *choice, p *joinPair, left, right []plan.OrderKey) [][]int {
+// mergeOrders returns the permutations of the equality columns that are worth trying for a merge join.
+func (o *optimizer) mergeOrders(c *candidates, p *joinPair, left, right []plan.OrderKey) [][]int {
 	var orders [][]int
 	add := func(keys []plan.OrderKey, side []plan.OrderKey) {
 		var order []int
@@ -176,9 +176,9 @@ func (o *optimizer) mergeOrders(c *choice, p *joinPair, left, right []plan.Order
 	return orders
 }
 
-// offerLoop compares all pairs of rows, with the right side's kept. Where hashing
-// does it, that is safer: there may be more rows than expected.
-func (o *optimizer) offerLoop(c *choice, g *group, p *joinPair) {
+// addNestedLoop adds a join that buffers the right input and compares all pairs of rows. It adds none if a hash join is
+// possible, because that is safer when the row counts are underestimated.
+func (o *optimizer) addNestedLoop(c *candidates, g *group, p *joinPair) {
 	if len(p.equalLeft) > 0 && o.options.Disabled&plan.HashJoins == 0 && !p.nullAware {
 		return
 	}
@@ -188,19 +188,19 @@ func (o *optimizer) offerLoop(c *choice, g *group, p *joinPair) {
 		left, right = right, left
 	}
 	l, r := left.Estimated(), right.Estimated()
-	off := o.penalty(plan.NestedLoops)
-	startup := off + l.Startup + r.Cost
-	total := startup + l.Cost - l.Startup + math.Max(1, l.Rows)*math.Max(1, r.Rows)*compare + g.rows*0.1
-	if c.hopeless(startup, total) {
+	penalty := o.penalty(plan.NestedLoops)
+	startup := penalty + l.Startup + r.Cost
+	total := startup + l.Cost - l.Startup + math.Max(1, l.Rows)*math.Max(1, r.Rows)*compareCost + g.rows*0.1
+	if c.cannotWin(startup, total) {
 		return
 	}
 	j := &plan.Join{Kind: kind, Method: plan.NestedLoop, Left: left, Right: right, On: p.on, NullAware: p.nullAware}
-	c.offer(costed(j, g.rows, startup, total))
+	c.add(costed(j, g.rows, startup, total))
 }
 
-// offerDistinctRight looks up the left side's rows of a semi join for each distinct
-// value of the right side: where that is small and the left side has an index.
-func (o *optimizer) offerDistinctRight(c *choice, g *group, p *joinPair) {
+// addSemiJoinAsLookup adds a semi join that removes duplicates from the right input and looks up each remaining row in
+// an index of the left table. That is cheap if the right input is small.
+func (o *optimizer) addSemiJoinAsLookup(c *candidates, g *group, p *joinPair) {
 	if _, ok := p.left.node.(*plan.Scan); !ok || len(p.rest) > 0 || len(p.equalRight) == 0 {
 		return
 	}
@@ -215,25 +215,25 @@ func (o *optimizer) offerDistinctRight(c *choice, g *group, p *joinPair) {
 	right := o.best(p.right, everything)
 	e := right.Estimated()
 	rows := o.distinctAmong(keys, right, e.Rows)
-	if c.hopeless(e.Startup, e.Cost+rows*lookupCost) {
+	if c.cannotWin(e.Startup, e.Cost+rows*lookupCost) {
 		return
 	}
 	distinct := costed(&plan.DistinctRows{Input: right, On: plan.UniqueIDs(keys)}, rows, e.Startup,
 		e.Cost+e.Rows*aggregateCost)
 	x := &joinPair{kind: plan.Inner, left: p.right, right: p.left, on: p.on}
-	o.offerLookupFrom(c, g, x, distinct)
+	o.addLookupJoinsFrom(c, g, x, distinct)
 }
 
-// offerRestricted runs the right side anew for each left row, restricted to what
-// matches it: where that is more than a table and an index finds the rows, such as
-// the groups of an aggregate.
-func (o *optimizer) offerRestricted(c *choice, g *group, p *joinPair) {
+// addParameterizedJoin adds a nested loop that runs the right input once per left row, with the join conditions pushed
+// into it. That pays off if the right input is more than a plain scan, for example an aggregation, and an index can
+// find the matching rows.
+func (o *optimizer) addParameterizedJoin(c *candidates, g *group, p *joinPair) {
 	if p.kind == plan.Full || p.nullAware || len(p.equalLeft) == 0 || p.right.node == nil {
 		return
 	}
 	left := o.best(p.left, required{fraction: c.fraction})
 	l := left.Estimated()
-	if c.hopeless(l.Startup, l.Cost+math.Max(1, l.Rows)*lookupCost+2*startCost) || !o.restrictable(p) {
+	if c.cannotWin(l.Startup, l.Cost+math.Max(1, l.Rows)*lookupCost+2*startCost) || !o.worthParameterizing(p) {
 		return
 	}
 	if o.replanning == maxReplanning {
@@ -241,11 +241,11 @@ func (o *optimizer) offerRestricted(c *choice, g *group, p *joinPair) {
 	}
 	o.replanning++
 	defer func() { o.replanning-- }()
-	o.offerReduced(c, g, p, left)
+	o.addSemiJoinReduction(c, g, p, left)
 	matching := o.groupOf(o.push(p.right.node, p.on))
 	need := everything
 	if p.kind == plan.Semi || p.kind == plan.Anti {
-		need.fraction = part(1, o.rowsOf(matching))
+		need.fraction = fractionOf(1, o.rowsOf(matching))
 	}
 	right := o.best(matching, need)
 	if need.fraction < 1 {
@@ -255,22 +255,22 @@ func (o *optimizer) offerRestricted(c *choice, g *group, p *joinPair) {
 			e.Startup, need.costOf(e.Startup, e.Cost))
 	}
 	r := right.Estimated()
-	off := o.penalty(plan.NestedLoops)
+	penalty := o.penalty(plan.NestedLoops)
 	j := &plan.Join{Kind: p.kind, Method: plan.NestedLoop, Left: left, Right: right, Lateral: true}
-	c.offer(costed(j, g.rows, off+l.Startup+r.Startup, off+l.Cost+math.Max(1, l.Rows)*r.Cost+g.rows*0.1))
+	c.add(costed(j, g.rows, penalty+l.Startup+r.Startup, penalty+l.Cost+math.Max(1, l.Rows)*r.Cost+g.rows*0.1))
 }
 
-// maxReplanning bounds how deeply offerRestricted plans a right side again within another. Each level multiplies the
-// planning time of the levels below it.
+// maxReplanning limits how deeply calls of addParameterizedJoin can nest. Each level multiplies the planning time of
+// the levels below it.
 const maxReplanning = 2
 
-// restrictable reports whether an index finds the right side's rows for a value of
-// the left side, or there would be fewer of them to sort.
-func (o *optimizer) restrictable(p *joinPair) bool {
+// worthParameterizing reports whether pushing the join conditions into the right input would let it use an index or
+// sort fewer rows.
+func (o *optimizer) worthParameterizing(p *joinPair) bool {
 	switch p.right.node.(type) {
 	case *plan.Scan:
 		if p.kind == plan.Inner {
-			return false // that is a lookup
+			return false // A lookup join covers this case.
 		}
 	case *plan.Aggregate, *plan.DistinctRows, *plan.Project, *plan.Filter, *plan.Window, *plan.SetOperation:
 	default:
@@ -293,7 +293,7 @@ func sorts(n plan.Node) bool {
 	return slices.ContainsFunc(n.Inputs(), sorts)
 }
 
-// rerunnable: conditions can be pushed into a tree that was planned before.
+// rerunnable reports whether a tree that has already been planned can be planned again with additional conditions.
 func rerunnable(n plan.Node) bool {
 	switch n.(type) {
 	case *plan.With, *plan.RecursiveUnion, *plan.WorkScan, *plan.CTEScan:

@@ -6,18 +6,19 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// fewRestrictions is up to how many left rows running the right side for each is the simpler plan.
-const fewRestrictions = 32
+// maxParameterizedRows is the number of left rows up to which the simpler parameterized join is preferred to a
+// semi-join reduction.
+const maxParameterizedRows = 32
 
-// offerReduced is offerRestricted for many left rows: the right side runs once, on what matches any
-// of them, so that this is looked up in batches (Seshadri et al., "Cost-Based Optimization for
-// Magic", SIGMOD 1996).
+// addSemiJoinReduction is an alternative to addParameterizedJoin for many left rows. It runs the right input once,
+// restricted to the rows that match any left row, so that the lookups are batched. See Seshadri et al., "Cost-Based
+// Optimization for Magic" (SIGMOD 1996).
 //
 //	left ⋈ group(table)   →   WITH outer_rows AS left: outer_rows ⋈ group(table ⋉ outer_rows)
-func (o *optimizer) offerReduced(c *choice, g *group, p *joinPair, left plan.Node) {
+func (o *optimizer) addSemiJoinReduction(c *candidates, g *group, p *joinPair, left plan.Node) {
 	l := left.Estimated()
 	if _, plain := p.right.node.(*plan.Scan); plain || p.kind == plan.Right || c.fraction < 1 ||
-		l.Rows <= fewRestrictions {
+		l.Rows <= maxParameterizedRows {
 		return
 	}
 	outer := &plan.CTE{Name: "outer_rows", Query: left, Columns: plan.UniqueIDs(left.Output())}
@@ -25,7 +26,7 @@ func (o *optimizer) offerReduced(c *choice, g *group, p *joinPair, left plan.Nod
 	for _, id := range outer.Columns {
 		m := o.Metadata[id-1]
 		again := o.NewColumn(m.Name, m.Type)
-		o.Metadata[again-1] = m // for estimates
+		o.Metadata[again-1] = m // The copy keeps the source table, for its statistics.
 		keys.Columns, copies[id] = append(keys.Columns, again), o.Variable(again)
 	}
 	var on []plan.Scalar
@@ -43,15 +44,15 @@ func (o *optimizer) offerReduced(c *choice, g *group, p *joinPair, left plan.Nod
 	if reduced == nil || compared.Empty() {
 		return
 	}
-	pair, joined := *p, choice{o: o, required: everything}
+	pair, joined := *p, candidates{o: o, required: everything}
 	pair.left, pair.right = o.groupOf(&plan.CTEScan{CTE: outer, Columns: outer.Columns}), o.groupOf(reduced)
-	o.offerHash(&joined, g, &pair, p.kind)
+	o.addHashJoin(&joined, g, &pair, p.kind)
 	e := joined.plan.Estimated()
-	c.offer(costed(&plan.With{CTEs: []*plan.CTE{outer}, Input: joined.plan}, e.Rows, l.Cost+e.Startup, l.Cost+e.Cost))
+	c.add(costed(&plan.With{CTEs: []*plan.CTE{outer}, Input: joined.plan}, e.Rows, l.Cost+e.Startup, l.Cost+e.Cost))
 }
 
-// atSource returns a tree in which the scan that some columns come from is changed; nil unless
-// there is one, and leaving rows out there by their values does the same as leaving them out above.
+// atSource returns the tree n with change applied to the scan that produces columns. It returns nil if there is no such
+// scan, or if filtering on those columns at the scan is not equivalent to filtering above n.
 func atSource(n plan.Node, columns plan.ColumnSet, change func(plan.Node) plan.Node) plan.Node {
 	switch x := n.(type) {
 	case *plan.Scan:

@@ -6,22 +6,23 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// maxExhaustive is up to how many relations all orders are looked at; beyond, the
-// cheapest pair is joined first, then the next.
+// maxExhaustive is the largest number of relations for which all join orders are considered. Larger joins are ordered
+// greedily.
 const maxExhaustive = 8
 
-// joinPair is one way to join a set of relations: its last join.
+// joinPair is one way to compute a set of relations by joining two subsets.
 type joinPair struct {
 	kind        plan.JoinKind
 	nullAware   bool
 	left, right *group
 	on          []plan.Scalar
-	// Of on, equalLeft and equalRight are pairwise equal, rest is the rest.
+	// equalLeft and equalRight are the operands of the equalities in on that a hash or merge join can use. rest are the
+	// other conditions.
 	equalLeft, equalRight, rest []plan.Scalar
 }
 
-// joinedGroup puts a tree of joins into the memo: groups for all sets of relations
-// that can be joined first.
+// joinedGroup adds a join tree to the memo, with a group for each subset of its relations that the search considers. It
+// returns the group of the whole tree.
 func (o *optimizer) joinedGroup(n plan.Node) *group {
 	g := &joinGraph{}
 	all := g.add(o, n, maxRelations)
@@ -40,20 +41,20 @@ func (o *optimizer) joinedGroup(n plan.Node) *group {
 	return top
 }
 
-// pair adds the join of two sets to the group of both, which it makes if need be;
-// nil: they can't be joined.
+// pair adds the join of the sets a and b to the group to, which it creates if to is nil, and returns that group. If the
+// sets cannot be joined, it returns to unchanged.
 func (g *joinGraph) pair(o *optimizer, to, left, right *group, a, b relationSet) *group {
-	edges, exchanged, ok := g.crossing(a, b)
+	edges, swapped, ok := g.crossing(a, b)
 	if !ok {
 		return to
 	}
-	if exchanged {
+	if swapped {
 		left, right, a, b = right, left, b, a
 	}
 	return g.join(o, to, left, right, a, b, edges)
 }
 
-// join adds the join of two sets by some edges to a group.
+// join is like pair, but applies the given edges without checking them.
 func (g *joinGraph) join(o *optimizer, to, left, right *group, a, b relationSet, edges []*joinEdge) *group {
 	p := &joinPair{kind: edges[0].kind, nullAware: edges[0].nullAware, left: left, right: right}
 	for k, e := range edges {
@@ -84,9 +85,9 @@ func (g *joinGraph) join(o *optimizer, to, left, right *group, a, b relationSet,
 	return to
 }
 
-// isImplied reports whether an edge says nothing that another one doesn't: a = c with
-// b = c, where a = b on one side. The one that stays is between relations that have
-// most edges: several columns of one key are estimated together.
+// isImplied reports whether another edge makes edges[k] redundant. For example, a = c implies b = c if one input has
+// already applied a = b. The edge that is kept is between the relations with the most edges, so that the columns of a
+// composite key are estimated together.
 func isImplied(edges []*joinEdge, k int) bool {
 	e := edges[k]
 	if e.class == 0 || len(edges) == 1 {
@@ -112,7 +113,8 @@ func isImplied(edges []*joinEdge, k int) bool {
 	return false
 }
 
-// searchAll makes the groups of all sets that are connected, smaller ones first.
+// searchAll creates a group for every connected subset of the relations by dynamic programming, subsets before their
+// supersets.
 func (g *joinGraph) searchAll(o *optimizer, all relationSet) *group {
 	groups := make([]*group, all+1)
 	for i, r := range g.relations {
@@ -138,8 +140,8 @@ type component struct {
 	group *group
 }
 
-// searchGreedily joins the pair that adds least to cost and rows, until one set is
-// left; nil: it came to where nothing can be joined any more.
+// searchGreedily repeatedly joins the two components that add the least cost and rows, until one remains. It returns
+// nil if it reaches a state in which no two can be joined.
 func (g *joinGraph) searchGreedily(o *optimizer) *group {
 	var parts []component
 	for i, r := range g.relations {
@@ -178,7 +180,7 @@ func (g *joinGraph) searchGreedily(o *optimizer) *group {
 	return parts[0].group
 }
 
-// asWritten joins in the order of the normalized tree.
+// asWritten joins the relations in the order of the normalized tree.
 func (g *joinGraph) asWritten(o *optimizer) *group {
 	groups := map[relationSet]*group{}
 	for i, r := range g.relations {

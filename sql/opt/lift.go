@@ -6,10 +6,9 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// computeLate takes what a join's sides compute above the join. PostgreSQL does so, too:
-// a value that can't be computed must not matter for rows that the join drops, and what
-// is joined below a side's projection can change places with the other side then.
-func (o *optimizer) computeLate(j *plan.Join) plan.Node {
+// pullUpProjections moves the projections of a join's inputs above the join, as PostgreSQL does. An expression then
+// cannot fail for a row that the join discards, and joins below the projection can be reordered with this one.
+func (o *optimizer) pullUpProjections(j *plan.Join) plan.Node {
 	top := &plan.Project{}
 	anything := func(plan.Scalar) bool { return true }
 	var right plan.ColumnSet
@@ -17,7 +16,7 @@ func (o *optimizer) computeLate(j *plan.Join) plan.Node {
 	case plan.Inner:
 		right = o.takeItems(j, &j.Right, top, anything)
 	case plan.Left:
-		// A missing row has NULL in its own columns, and in nothing else for sure.
+		// Only a plain column of the right input is certain to be NULL in a NULL-extended row.
 		var own plan.ColumnSet
 		plan.AddProducedColumns(j.Right, &own)
 		right = o.takeItems(j, &j.Right, top, func(s plan.Scalar) bool {
@@ -36,8 +35,8 @@ func (o *optimizer) computeLate(j *plan.Join) plan.Node {
 	return top
 }
 
-// takeItems moves those computed columns of a side to top that may be computed there. It
-// returns the other columns that the side had.
+// takeItems moves those projection items of one input to top that may be computed there. It returns the input's other
+// output columns.
 func (o *optimizer) takeItems(
 	j *plan.Join, side *plan.Node, top *plan.Project, may func(plan.Scalar) bool,
 ) plan.ColumnSet {
@@ -58,7 +57,7 @@ func (o *optimizer) takeItems(
 		}
 		p = merged
 	}
-	var needed plan.ColumnSet // where they are
+	var needed plan.ColumnSet // columns that must still be computed below the join
 	if j.Lateral {
 		needed = plan.FreeColumns(j.Right)
 	}
@@ -67,7 +66,7 @@ func (o *optimizer) takeItems(
 			needed.Union(plan.ColumnsOf(c))
 		}
 	}
-	used := plan.ColumnsOf(j.On...) // by what takes the place of the column
+	used := plan.ColumnsOf(j.On...) // columns whose expressions would be copied by substitution
 	for _, i := range top.Items {
 		plan.AddColumns(&used, i.Value)
 	}
@@ -91,7 +90,7 @@ func (o *optimizer) takeItems(
 	}
 	moved := func(s plan.Scalar) plan.Scalar { return o.refold(plan.Substitute(s, values)) }
 	j.On, _ = plan.MapList(j.On, moved)
-	top.Items, _ = plan.MapItems(top.Items, moved) // a lateral side computes with the other one
+	top.Items, _ = plan.MapItems(top.Items, moved) // The items of a lateral input can refer to the other input.
 	for _, i := range p.Items {
 		if values[i.ID] != nil {
 			top.Items = append(top.Items, i)
@@ -100,7 +99,8 @@ func (o *optimizer) takeItems(
 	return rest
 }
 
-// filterBelow checks conditions before a projection computes anything.
+// filterBelow applies conditions to n, below its projections where possible, so that those are not computed for
+// discarded rows.
 func (o *optimizer) filterBelow(n plan.Node, conditions []plan.Scalar) plan.Node {
 	p, ok := n.(*plan.Project)
 	if !ok {
@@ -113,8 +113,8 @@ func (o *optimizer) filterBelow(n plan.Node, conditions []plan.Scalar) plan.Node
 	return plan.WithFilter(&plan.Project{Input: o.filterBelow(p.Input, below), Keep: p.Keep, Items: p.Items}, above)
 }
 
-// translate returns conditions on a projection's columns as conditions on its input, and
-// those that must wait for what is computed once.
+// translate rewrites conditions on a projection's output as conditions on its input. It returns in above those that
+// cannot be rewritten, for example because they are volatile or use an item that must be computed only once.
 func (o *optimizer) translate(x *plan.Project, conditions []plan.Scalar) (below, above []plan.Scalar) {
 	values := map[plan.ColumnID]plan.Scalar{}
 	var opaque plan.ColumnSet

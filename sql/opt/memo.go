@@ -7,37 +7,36 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// group is a set of expressions that yield the same rows: a node of the normalized
-// tree with what it can be run as, or all ways to join a set of relations. What its
-// expressions have in common is found out once, and so is the cheapest plan for
-// each requirement. All groups together are the memo.
+// group is a set of logically equivalent expressions in the memo, as in the Volcano and Cascades optimizers. It
+// represents either a node of the normalized tree or all ways to join a set of relations. It caches the properties that
+// its expressions share, and the cheapest plan for each set of required properties. The memo is the graph of all
+// groups.
 type group struct {
-	// node is the expression of the normalized tree. Its inputs are inputs, not the
-	// nodes below it. Nil: the group joins relations, in one of pairs.
+	// node is the node of the normalized tree. Plans are built from the groups in inputs, not from the node's own
+	// children. For a join group, node is nil and pairs lists the alternatives.
 	node   plan.Node
 	inputs []*group
 	pairs  []*joinPair
 	output plan.ColumnSet
-	// rows is how many there probably are, less than zero until somebody asks.
+	// rows is the estimated row count. It is negative until rowsOf has computed it.
 	rows    float64
 	winners []winner
-	// orders are those that it may have without sorting, once ordersKnown.
+	// orders are the orders that the group can provide without sorting. They are valid if ordersKnown is set.
 	orders      [][]plan.OrderKey
 	ordersKnown bool
-	// Most groups have one input and one requirement: these are their places.
+	// Most groups have one input and one winner. These arrays back the slices, to save allocations.
 	firstInput  [1]*group
 	firstWinner [1]winner
 }
 
-// winner is the cheapest plan for a requirement.
+// winner is the cheapest plan that provides some required properties.
 type winner struct {
 	required
 	plan plan.Node
 }
 
-// required is what the node above wants: rows sorted by order, and how large a
-// part of them it will read (0 < fraction ≤ 1): a plan that yields its first rows
-// soon may be better then than one that has all of them first.
+// required holds the physical properties that a parent requires: the sort order, and the fraction of the rows that it
+// will read (0 < fraction ≤ 1). A small fraction favors plans with a low startup cost.
 type required struct {
 	order    []plan.OrderKey
 	fraction float64
@@ -46,15 +45,15 @@ type required struct {
 // everything asks for all rows in any order.
 var everything = required{fraction: 1}
 
-// part is the fraction that some rows are of all.
-func part(rows, all float64) float64 {
+// fractionOf returns rows as a fraction of all, for required.fraction.
+func fractionOf(rows, all float64) float64 {
 	if rows >= all {
 		return 1
 	}
 	return math.Max(rows, 1) / all
 }
 
-// groupOf puts a normalized tree into the memo.
+// groupOf adds a normalized tree to the memo and returns the group of its root.
 func (o *optimizer) groupOf(n plan.Node) *group {
 	o.Poll()
 	switch x := n.(type) {
@@ -67,7 +66,7 @@ func (o *optimizer) groupOf(n plan.Node) *group {
 	case *plan.Scan, *plan.VirtualScan:
 		return &group{node: n, rows: -1}
 	case *plan.With:
-		// Who reads the tables asks for their sizes.
+		// Plan the CTEs first, because the estimates of their scans need their row counts.
 		for _, t := range x.CTEs {
 			t.Query = o.best(o.groupOf(t.Query), everything)
 		}
@@ -82,7 +81,7 @@ func (o *optimizer) groupOf(n plan.Node) *group {
 	return g
 }
 
-// columns are what all plans of the group yield; they may yield more.
+// columns returns the columns that every plan of the group yields. A plan may yield more.
 func (g *group) columns() plan.ColumnSet {
 	if g.output.Empty() && g.node != nil {
 		g.output = plan.ColumnSetOf(g.node.Output()...)
@@ -90,7 +89,7 @@ func (g *group) columns() plan.ColumnSet {
 	return g.output
 }
 
-// best returns the cheapest plan of a group that meets a requirement.
+// best returns the cheapest plan for a group that provides the required properties.
 func (o *optimizer) best(g *group, r required) plan.Node {
 	for i := range g.winners {
 		if w := &g.winners[i]; w.fraction == r.fraction && slices.Equal(w.order, r.order) {
@@ -98,11 +97,11 @@ func (o *optimizer) best(g *group, r required) plan.Node {
 		}
 	}
 	o.Charge(plan.NodeBytes / 4)
-	c := choice{o: o, required: r}
+	c := candidates{o: o, required: r}
 	if g.node == nil {
-		o.offerJoins(&c, g)
+		o.addJoins(&c, g)
 	} else {
-		o.offerNode(&c, g)
+		o.addImplementations(&c, g)
 	}
 	if g.winners == nil {
 		g.winners = g.firstWinner[:0]
@@ -111,27 +110,28 @@ func (o *optimizer) best(g *group, r required) plan.Node {
 	return c.plan
 }
 
-// choice finds the cheapest of the plans that are offered for a requirement.
-type choice struct {
+// candidates keeps the cheapest of the candidate plans for one group and one set of required properties.
+type candidates struct {
 	o *optimizer
 	required
 	plan plan.Node
 	cost float64
 }
 
-// costOf is what a plan costs for the part of its rows that is wanted.
+// costOf returns the cost of reading the required fraction of a plan's rows.
 func (r *required) costOf(startup, total float64) float64 {
 	return startup + (total-startup)*r.fraction
 }
 
-// hopeless reports whether a plan of some cost needn't be made: a better one is
-// there.
-func (c *choice) hopeless(startup, total float64) bool {
+// cannotWin reports whether a plan with the given costs is no cheaper than the best candidate so far, so that it need
+// not be built.
+func (c *candidates) cannotWin(startup, total float64) bool {
 	return c.plan != nil && c.costOf(startup, total) >= c.cost
 }
 
-// offer takes a plan, sorted if need be, where it is the cheapest so far.
-func (c *choice) offer(n plan.Node) {
+// add considers a candidate plan, with a sort on top if it lacks the required order, and keeps it if it is the cheapest
+// so far.
+func (c *candidates) add(n plan.Node) {
 	c.o.Poll()
 	if len(c.order) > 0 {
 		n = c.o.sorted(n, c.order, c.fraction)
@@ -142,8 +142,8 @@ func (c *choice) offer(n plan.Node) {
 	}
 }
 
-// sorted returns the rows of a plan in an order, sorting them only as far as they
-// aren't.
+// sorted returns a plan that yields the rows of n in the given order. It adds no sort if n has that order, and an
+// incremental sort if n has a prefix of it.
 func (o *optimizer) sorted(n plan.Node, order []plan.OrderKey, fraction float64) plan.Node {
 	keys, constants := o.provided(n)
 	if o.ordered(keys, constants, order, n) {
@@ -151,7 +151,7 @@ func (o *optimizer) sorted(n plan.Node, order []plan.OrderKey, fraction float64)
 	}
 	s := &plan.Sort{Input: n, Keys: order}
 	in := n.Estimated()
-	off := o.penalty(plan.Sorts)
+	penalty := o.penalty(plan.Sorts)
 	if o.options.Disabled&plan.IncrementalSorts == 0 {
 		for k := len(order) - 1; k > 0; k-- {
 			if o.ordered(keys, constants, order[:k], n) {
@@ -163,11 +163,11 @@ func (o *optimizer) sorted(n plan.Node, order []plan.OrderKey, fraction float64)
 	if s.Presorted > 0 {
 		runs := math.Max(1, o.distinctAmong(keyColumns(order[:s.Presorted]), n, in.Rows))
 		run := sortCost(in.Rows / runs)
-		return costed(s, in.Rows, off+in.Startup+(in.Cost-in.Startup)/runs+run, off+in.Cost+runs*run+in.Rows*0.1)
+		return costed(s, in.Rows, penalty+in.Startup+(in.Cost-in.Startup)/runs+run, penalty+in.Cost+runs*run+in.Rows*0.1)
 	}
 	kept := math.Max(1, in.Rows*fraction)
 	work := in.Cost + in.Rows*math.Log2(kept+2)*0.1
-	return costed(s, in.Rows, off+work, off+work+in.Rows*0.05)
+	return costed(s, in.Rows, penalty+work, penalty+work+in.Rows*0.05)
 }
 
 func keyColumns(keys []plan.OrderKey) []plan.ColumnID {
@@ -178,20 +178,19 @@ func keyColumns(keys []plan.OrderKey) []plan.ColumnID {
 	return ids
 }
 
-// costed sets what the planner expects of a node: startup is the cost until its
-// first row.
+// costed sets the estimates of n and returns n.
 func costed(n plan.Node, rows, startup, total float64) plan.Node {
 	*n.Estimated() = plan.Estimate{Rows: rows, Startup: startup, Cost: total}
 	return n
 }
 
-// disabledCost is what a method costs on top that is turned off.
+// disabledCost is the cost added for using a disabled method, like disable_cost in PostgreSQL.
 const disabledCost = 1e10
 
-// penalty is what methods cost on top for being turned off.
+// penalty returns disabledCost for each of the methods m that is disabled.
 func (o *optimizer) penalty(m plan.Methods) float64 {
 	cost := 0.0
-	for off := o.options.Disabled & m; off != 0; off &= off - 1 {
+	for penalty := o.options.Disabled & m; penalty != 0; penalty &= penalty - 1 {
 		cost += disabledCost
 	}
 	return cost

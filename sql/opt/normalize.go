@@ -7,8 +7,8 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// normalize works from the top: what a subquery becomes is normalized with the
-// rest.
+// normalize inlines CTEs, removes unnecessary security barriers and turns subqueries into joins. It works top-down, so
+// that the joins which replace a subquery are normalized too.
 func (o *optimizer) normalize(n plan.Node) plan.Node {
 	o.Descend(0)
 	defer o.Ascend()
@@ -99,7 +99,8 @@ func (o *optimizer) normalizeJoin(x *plan.Join) plan.Node {
 		case kind == plan.Inner:
 			above = append(above, c)
 		case kind == plan.Left && notVolatile(c) && !plan.ColumnsOf(c).Intersects(plan.ColumnSetOf(left.Output()...)):
-			right = &plan.Filter{Input: right, Conditions: []plan.Scalar{c}} // There the subquery can become a join.
+			// In a filter, the subquery can become a join.
+			right = &plan.Filter{Input: right, Conditions: []plan.Scalar{c}}
 		default:
 			on = append(on, c)
 		}
@@ -112,7 +113,7 @@ func (o *optimizer) normalizeJoin(x *plan.Join) plan.Node {
 		return o.normalizeFilter(&plan.Filter{Input: j, Conditions: above})
 	}
 	j.Left, j.Right = o.normalize(left), o.normalize(right)
-	n := o.computeLate(j)
+	n := o.pullUpProjections(j)
 	if x.Lateral {
 		o.unnestLateral(j)
 	}
@@ -134,7 +135,7 @@ func regroupLateral(x *plan.Join) (*plan.Join, bool) {
 		slices.Concat(inner.On, x.On)), true
 }
 
-// neverNull reports whether an expression over a node's columns can't be NULL.
+// neverNull reports whether an expression over the columns of n is known not to be NULL.
 func (o *optimizer) neverNull(n plan.Node, s plan.Scalar) bool {
 	switch x := s.(type) {
 	case *plan.Constant:
@@ -147,8 +148,8 @@ func (o *optimizer) neverNull(n plan.Node, s plan.Scalar) bool {
 	return false
 }
 
-// indexBeginsWith reports whether an index of the table that a column comes
-// from begins with it.
+// indexBeginsWith reports whether a column comes from a scan in n and is the first key column of an index of that
+// table.
 func indexBeginsWith(n plan.Node, id plan.ColumnID) bool {
 	if s, ok := n.(*plan.Scan); ok {
 		for _, c := range s.Columns {

@@ -50,41 +50,34 @@ func Optimize(logical plan.Logical, binder Binder, options Options) error {
 	root := o.normalize(logical.Root)
 	root = o.push(root, nil)
 	root = o.prune(root, wanted)
-	if err := failureIn(root, foldErrors); err != nil {
+	if err := foldErrorIn(root, foldErrors); err != nil {
 		return err
 	}
 	logical.Plan.Root = o.best(o.groupOf(root), everything)
-	logical.Plan.ParameterSensitive = o.varies
+	logical.Plan.ParameterSensitive = o.parameterSensitive
 	return nil
 }
 
-// optimizer turns what the binder made into a plan:
-//
-//	normalize   common tables in place, subqueries to joins
-//	push        conditions down to where they can be checked first
-//	prune       columns that nobody needs
-//	best        indexes, orders, join orders and methods, by cost, in the memo
-//
-// Nodes are rebuilt rather than changed, except for CommonTables.
+// optimizer holds the state of one call of Optimize. It rebuilds nodes instead of modifying them, except for CTEs.
 type optimizer struct {
 	*plan.Builder
 	logical plan.Logical
 	binder  Binder
 	options Options
-	// joined are the subqueries that became joins, with what stands for them:
-	// one may be used several times (BETWEEN).
+	// joined maps each decorrelated subquery to the expression that replaces it. A subquery can occur several times,
+	// for example as the operand of BETWEEN.
 	joined map[*plan.Subquery]plan.Scalar
-	// normalized are the queries of subqueries that were looked at.
+	// normalized caches the normalized query of each subquery.
 	normalized map[*plan.Subquery]plan.Node
-	// planned are subqueries that were planned, and what became of them.
+	// planned caches the planned form of each subquery that remains a subplan.
 	planned map[*plan.Subquery]*plan.Subquery
 	equals  equalColumns
 	exposed *exposure
-	// statistics are of the tables that the statement reads, where there are any.
-	statistics map[catalog.ID]*statistics.Table
-	varies     bool // see Plan.Varies
-	replanning int  // see maxReplanning
-	// impliedShares are the shares of pairs of rows that are left for an OR by what was
-	// derived from it for single tables.
-	impliedShares map[*plan.Or]float64
+	// statistics has an entry for each scanned table that has statistics.
+	statistics         map[catalog.ID]*statistics.Table
+	parameterSensitive bool // see plan.Plan.ParameterSensitive
+	replanning         int  // see maxReplanning
+	// derivedSelectivity maps an OR over several tables to the selectivity of the single-table conditions that were
+	// derived from it, so that it is not counted twice. See deriveFromOr.
+	derivedSelectivity map[*plan.Or]float64
 }

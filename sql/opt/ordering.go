@@ -6,8 +6,7 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// provided returns the keys that a planned node's rows are sorted by, and the
-// columns that have one value in all of them.
+// provided returns the sort order of a physical node's rows, and the columns that are constant in all of them.
 func (o *optimizer) provided(n plan.Node) ([]plan.OrderKey, plan.ColumnSet) {
 	o.Poll()
 	switch x := n.(type) {
@@ -19,7 +18,7 @@ func (o *optimizer) provided(n plan.Node) ([]plan.OrderKey, plan.ColumnSet) {
 	case *plan.LookupJoin:
 		return o.provided(x.Input)
 	case *plan.Join:
-		// What keeps rows in memory may write them to disk, and in another order then.
+		// The other joins lose the order if they spill to disk.
 		if x.Lateral || x.Method == plan.Merge && x.Kind != plan.Right && x.Kind != plan.Full {
 			return o.provided(x.Left)
 		}
@@ -87,7 +86,7 @@ func providedByProject(o *optimizer, x *plan.Project) ([]plan.OrderKey, plan.Col
 	return out, constants
 }
 
-// equalPrefix is how many key columns have the same value in all spans.
+// equalPrefix returns the number of leading key columns that have the same value in all spans.
 func equalPrefix(spans []plan.Span) int {
 	if len(spans) == 0 {
 		return 0
@@ -105,9 +104,8 @@ func equalPrefix(spans []plan.Span) int {
 	return n
 }
 
-// ordered reports whether rows sorted by provided keys are sorted by the
-// required ones: columns of one value don't count, and NULLs' place doesn't
-// where there are none.
+// ordered reports whether the provided order of n satisfies the required order. It ignores constant columns, and the
+// placement of NULLs in columns that cannot be NULL.
 func (o *optimizer) ordered(
 	provided []plan.OrderKey, constants plan.ColumnSet, required []plan.OrderKey, n plan.Node,
 ) bool {
@@ -123,7 +121,7 @@ func (o *optimizer) ordered(
 			i++
 		}
 		if i == len(provided) || !o.equals.same(provided[i].ID, want.ID) {
-			// Past the whole key of a row nothing is left to be sorted.
+			// Once the preceding columns contain a key, no ties remain for the other columns to break.
 			return keyIsCovered(n, seen, constants)
 		}
 		have := provided[i]
@@ -138,8 +136,7 @@ func (o *optimizer) ordered(
 	return true
 }
 
-// keyIsCovered reports whether the columns seen, with the constant ones, have
-// the primary key of a table that is scanned alone.
+// keyIsCovered reports whether n reads a single table whose primary key is contained in seen and constants.
 func keyIsCovered(n plan.Node, seen, constants plan.ColumnSet) bool {
 	scan := scanBelow(n)
 	if scan == nil {
@@ -154,7 +151,8 @@ func keyIsCovered(n plan.Node, seen, constants plan.ColumnSet) bool {
 	return true
 }
 
-// scanBelow is the one scan whose rows a node passes on one by one.
+// scanBelow returns the scan below n if each row of n comes from a different row of that scan. Otherwise it returns
+// nil.
 func scanBelow(n plan.Node) *plan.Scan {
 	switch x := n.(type) {
 	case *plan.Scan:
@@ -189,10 +187,10 @@ func planColumnNeverNull(n plan.Node, id plan.ColumnID) bool {
 	return plan.ColumnNeverNull(n, id)
 }
 
-// maxOrders bounds how many orders of a group are looked at.
+// maxOrders is the maximum number of natural orders that are considered for a group.
 const maxOrders = 6
 
-// naturalOrders are orders that a group may have without sorting: those of indexes.
+// naturalOrders returns orders that a group may be able to provide without sorting, because an index has them.
 func (o *optimizer) naturalOrders(g *group) [][]plan.OrderKey {
 	if !g.ordersKnown {
 		g.orders = o.findOrders(g)
@@ -225,7 +223,7 @@ func (o *optimizer) findOrders(g *group) [][]plan.OrderKey {
 	case *plan.Project:
 		return renamedOrders(o.naturalOrders(g.inputs[0]), x)
 	case *plan.Aggregate, *plan.DistinctRows:
-		// One that groups what comes sorted.
+		// A streaming aggregation preserves the order of its input.
 		if keys, _ := o.provided(o.best(g, everything)); len(keys) > 0 {
 			return [][]plan.OrderKey{keys}
 		}
@@ -233,7 +231,7 @@ func (o *optimizer) findOrders(g *group) [][]plan.OrderKey {
 	return nil
 }
 
-// renamedOrders gives orders the names that columns have above a projection.
+// renamedOrders translates orders to the column IDs above a projection.
 func renamedOrders(orders [][]plan.OrderKey, x *plan.Project) [][]plan.OrderKey {
 	out := make([][]plan.OrderKey, len(orders))
 	for i, keys := range orders {

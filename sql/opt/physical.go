@@ -9,64 +9,64 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// offerNode offers all ways to run a node of the normalized tree.
-func (o *optimizer) offerNode(c *choice, g *group) {
+// addImplementations adds the candidate plans for a group that holds a node of the normalized tree.
+func (o *optimizer) addImplementations(c *candidates, g *group) {
 	switch x := g.node.(type) {
 	case *plan.Scan:
-		o.offerScans(c, g, x)
+		o.addScans(c, g, x)
 	case *plan.VirtualScan:
-		c.offer(o.planVirtual(g, x))
+		c.add(o.planVirtual(g, x))
 	case *plan.Filter:
 		in := o.best(g.inputs[0], c.required)
 		e := in.Estimated()
-		c.offer(
+		c.add(
 			costed(&plan.Filter{Input: in, Conditions: cheapestFirst(x.Conditions)}, o.rowsOf(g), e.Startup,
 				e.Cost+e.Rows*0.1),
 		)
 	case *plan.Project:
-		o.offerProject(c, g, x)
+		o.addProject(c, g, x)
 	case *plan.Join:
-		o.offerLateral(c, g, x)
+		o.addLateralJoin(c, g, x)
 	case *plan.Aggregate:
-		o.offerAggregates(c, g, x)
+		o.addAggregates(c, g, x)
 	case *plan.DistinctRows:
-		o.offerDistinct(c, g, x)
+		o.addDistinct(c, g, x)
 	case *plan.Sort:
-		c.offer(o.best(g.inputs[0], required{order: x.Keys, fraction: c.fraction}))
+		c.add(o.best(g.inputs[0], required{order: x.Keys, fraction: c.fraction}))
 	case *plan.Limit:
-		c.offer(o.planLimit(g, x))
+		c.add(o.planLimit(g, x))
 	case *plan.LockRows:
-		c.offer(o.planLock(c, g, x))
+		c.add(o.planLock(c, g, x))
 	case *plan.Update:
-		c.offer(o.planChange(g, x.Old, scanLock(x)))
+		c.add(o.planChange(g, x.Old, scanLock(x)))
 	case *plan.Delete:
-		c.offer(o.planChange(g, x.Old, kvpb.LockUpdate))
+		c.add(o.planChange(g, x.Old, kvpb.LockUpdate))
 	case *plan.Window:
 		in := o.best(g.inputs[0], everything)
 		n := *x
 		n.Input = in
 		e := in.Estimated()
 		startup := e.Cost + sortCost(e.Rows)
-		c.offer(costed(&n, e.Rows, startup, startup+e.Rows))
+		c.add(costed(&n, e.Rows, startup, startup+e.Rows))
 	case *plan.With:
 		in := o.best(g.inputs[0], c.required)
 		e := *in.Estimated()
 		for _, t := range x.CTEs {
 			e.Startup, e.Cost = e.Startup+t.Query.Estimated().Cost, e.Cost+t.Query.Estimated().Cost
 		}
-		c.offer(costed(&plan.With{CTEs: x.CTEs, Input: in}, e.Rows, e.Startup, e.Cost))
+		c.add(costed(&plan.With{CTEs: x.CTEs, Input: in}, e.Rows, e.Startup, e.Cost))
 	default:
-		c.offer(o.planOther(g))
+		c.add(o.planOther(g))
 	}
 }
 
-// withBest returns a group's node over the best plans of its inputs.
+// withBest returns the node of a group with the cheapest plans of its inputs as children.
 func (o *optimizer) withBest(g *group) plan.Node {
 	i := -1
 	return plan.MapNode(g.node, func(plan.Node) plan.Node { i++; return o.best(g.inputs[i], everything) }, keepScalar)
 }
 
-// planOther plans what offers no choice.
+// planOther plans a node that has only one implementation.
 func (o *optimizer) planOther(g *group) plan.Node {
 	n := o.withBest(g)
 	rows, cost := o.rowsOf(g), 0.0
@@ -80,7 +80,7 @@ func (o *optimizer) planOther(g *group) plan.Node {
 	return costed(n, rows, startup, cost+rows*0.1)
 }
 
-// planScalar plans the subqueries in an expression, each once.
+// planScalar plans the subqueries in an expression, each only once.
 func (o *optimizer) planScalar(s plan.Scalar) plan.Scalar {
 	o.Poll()
 	if !plan.HasSubquery(s) {
@@ -103,7 +103,7 @@ func (o *optimizer) planScalar(s plan.Scalar) plan.Scalar {
 	return planned
 }
 
-// planSubquery plans the query of a subquery that was not joined.
+// planSubquery optimizes the query of a subquery that was not turned into a join.
 func (o *optimizer) planSubquery(e *plan.Subquery) plan.Node {
 	wanted := slices.Clone(e.Columns)
 	if e.Comparison != nil {
@@ -114,14 +114,14 @@ func (o *optimizer) planSubquery(e *plan.Subquery) plan.Node {
 	g := o.groupOf(q)
 	need := everything
 	if e.Kind == plan.Exists {
-		need.fraction = part(1, o.rowsOf(g))
+		need.fraction = fractionOf(1, o.rowsOf(g))
 	}
 	return o.best(g, need)
 }
 
-// offerProject asks for an order below where all its columns are passed on, maybe
-// under another name.
-func (o *optimizer) offerProject(c *choice, g *group, x *plan.Project) {
+// addProject adds the candidate for a projection. It passes the required order on to the input if all of its columns
+// come from the input unchanged, possibly under other IDs.
+func (o *optimizer) addProject(c *candidates, g *group, x *plan.Project) {
 	below := required{fraction: c.fraction}
 	for _, k := range c.order {
 		for _, i := range x.Items {
@@ -142,12 +142,12 @@ func (o *optimizer) offerProject(c *choice, g *group, x *plan.Project) {
 	in := o.best(g.inputs[0], below)
 	e := in.Estimated()
 	p := o.rejoinTargets(&plan.Project{Input: in, Keep: x.Keep, Items: x.Items})
-	c.offer(costed(p, e.Rows, e.Startup, e.Cost+e.Rows*0.05*float64(len(x.Items))))
+	c.add(costed(p, e.Rows, e.Startup, e.Cost+e.Rows*0.05*float64(len(x.Items))))
 }
 
-// rejoinTargets computes a select list from left to right in one projection, if its volatile targets were postponed
-// until after a sort that is not needed. Then current_setting sees an earlier set_config of its row, as in PostgreSQL.
-// It returns any other projection as it is.
+// rejoinTargets merges the two projections of a select list whose volatile targets were postponed until after a sort,
+// if the sort turned out to be unnecessary. The targets are then evaluated from left to right, so that current_setting
+// sees an earlier set_config in the same row, as in PostgreSQL. It returns any other projection unchanged.
 func (o *optimizer) rejoinTargets(late *plan.Project) *plan.Project {
 	early, ok := late.Input.(*plan.Project)
 	isPostponed := func(i plan.Item) bool { return o.logical.TargetPositions[i.ID] > 0 && plan.IsVolatile(i.Value) }
@@ -171,8 +171,8 @@ func (o *optimizer) rejoinTargets(late *plan.Project) *plan.Project {
 	return joined
 }
 
-// offerLateral runs the right side once for each left row.
-func (o *optimizer) offerLateral(c *choice, g *group, x *plan.Join) {
+// addLateralJoin adds the candidate for a lateral join, which runs the right input once for each left row.
+func (o *optimizer) addLateralJoin(c *candidates, g *group, x *plan.Join) {
 	below := required{fraction: c.fraction}
 	if g.inputs[0].hasKeys(c.order) {
 		below.order = c.order
@@ -180,69 +180,70 @@ func (o *optimizer) offerLateral(c *choice, g *group, x *plan.Join) {
 	n := *x
 	n.Method, n.Left, n.Right = plan.NestedLoop, o.best(g.inputs[0], below), o.best(g.inputs[1], everything)
 	l, r := n.Left.Estimated(), n.Right.Estimated()
-	c.offer(costed(&n, o.rowsOf(g), l.Startup+r.Startup, l.Cost+math.Max(1, l.Rows)*r.Cost))
+	c.add(costed(&n, o.rowsOf(g), l.Startup+r.Startup, l.Cost+math.Max(1, l.Rows)*r.Cost))
 }
 
-// hasKeys reports whether a group yields the columns of an order.
+// hasKeys reports whether a group yields all columns of an order.
 func (g *group) hasKeys(order []plan.OrderKey) bool {
 	return !slices.ContainsFunc(order, func(k plan.OrderKey) bool { return !g.columns().Has(k.ID) })
 }
 
-// offerAggregates groups by hashing, or rows that come sorted as they come.
-func (o *optimizer) offerAggregates(c *choice, g *group, x *plan.Aggregate) {
+// addAggregates adds candidates for hash aggregation, for streaming aggregation of sorted input, and for reading min
+// and max from indexes.
+func (o *optimizer) addAggregates(c *candidates, g *group, x *plan.Aggregate) {
 	if n := o.planExtrema(x); n != nil {
-		c.offer(n)
+		c.add(n)
 	}
 	grouped := len(x.GroupBy) > 0 && len(x.GroupingSets) == 0
-	offer := func(in plan.Node) {
+	addOver := func(in plan.Node) {
 		n := *x
 		n.Input = in
 		n.Ordered = grouped && o.groupedTogether(in, x.GroupBy)
 		e, rows := in.Estimated(), o.rowsOf(g)
 		if n.Ordered {
-			c.offer(costed(&n, rows, e.Startup, e.Cost+e.Rows*orderedCost+rows*0.1))
+			c.add(costed(&n, rows, e.Startup, e.Cost+e.Rows*orderedCost+rows*0.1))
 			return
 		}
 		startup := e.Cost + e.Rows*aggregateCost
 		if grouped {
 			startup += o.penalty(plan.HashAggregates)
 		}
-		c.offer(costed(&n, rows, startup, startup+rows*0.1))
+		c.add(costed(&n, rows, startup, startup+rows*0.1))
 	}
-	offer(o.best(g.inputs[0], everything))
+	addOver(o.best(g.inputs[0], everything))
 	if grouped {
 		for _, order := range o.groupingOrders(g.inputs[0], x.GroupBy, c.order) {
-			offer(o.best(g.inputs[0], required{order: order, fraction: c.fraction}))
+			addOver(o.best(g.inputs[0], required{order: order, fraction: c.fraction}))
 		}
 	}
 }
 
-// offerDistinct is offerAggregates for DISTINCT. That with ON has its order already.
-func (o *optimizer) offerDistinct(c *choice, g *group, x *plan.DistinctRows) {
-	offer := func(in plan.Node, ordered bool) {
+// addDistinct is like addAggregates for DISTINCT. For an ordered DISTINCT ON, the input already contains the sort.
+func (o *optimizer) addDistinct(c *candidates, g *group, x *plan.DistinctRows) {
+	addOver := func(in plan.Node, ordered bool) {
 		n := *x
 		n.Input, n.Ordered = in, ordered
 		e, rows := in.Estimated(), o.rowsOf(g)
 		if ordered {
-			c.offer(costed(&n, rows, e.Startup, e.Cost+e.Rows*orderedCost))
+			c.add(costed(&n, rows, e.Startup, e.Cost+e.Rows*orderedCost))
 			return
 		}
-		off := o.penalty(plan.HashAggregates)
-		c.offer(costed(&n, rows, off+e.Startup, off+e.Cost+e.Rows*aggregateCost))
+		penalty := o.penalty(plan.HashAggregates)
+		c.add(costed(&n, rows, penalty+e.Startup, penalty+e.Cost+e.Rows*aggregateCost))
 	}
 	if x.Ordered {
-		offer(o.best(g.inputs[0], everything), true)
+		addOver(o.best(g.inputs[0], everything), true)
 		return
 	}
 	in := o.best(g.inputs[0], everything)
-	offer(in, o.groupedTogether(in, x.On))
+	addOver(in, o.groupedTogether(in, x.On))
 	for _, order := range o.groupingOrders(g.inputs[0], x.On, c.order) {
-		offer(o.best(g.inputs[0], required{order: order, fraction: c.fraction}), true)
+		addOver(o.best(g.inputs[0], required{order: order, fraction: c.fraction}), true)
 	}
 }
 
-// groupingOrders are orders in which equal groups of some columns stand together
-// and that may cost little or be of use above.
+// groupingOrders returns input orders in which the rows of each group are adjacent, and which the input provides
+// cheaply or the parent requires.
 func (o *optimizer) groupingOrders(in *group, columns []plan.ColumnID, wanted []plan.OrderKey) [][]plan.OrderKey {
 	var orders [][]plan.OrderKey
 	set := plan.ColumnSetOf(columns...)
@@ -284,8 +285,7 @@ func (o *optimizer) groupingOrders(in *group, columns []plan.ColumnID, wanted []
 	return orders
 }
 
-// groupedTogether reports whether rows that are equal in some columns stand
-// together: the input is sorted by just these.
+// groupedTogether reports whether the order of n makes all rows that are equal in columns adjacent.
 func (o *optimizer) groupedTogether(n plan.Node, columns []plan.ColumnID) bool {
 	keys, constants := o.provided(n)
 	left := plan.ColumnSetOf(columns...)
@@ -305,8 +305,8 @@ func (o *optimizer) groupedTogether(n plan.Node, columns []plan.ColumnID) bool {
 	return left.Empty()
 }
 
-// planExtrema reads each of min(x), max(y), … from the end of an index; nil: there is
-// none that begins so.
+// planExtrema plans an aggregation that consists only of min and max by reading one entry from the end of an index for
+// each. It returns nil if an aggregate has no suitable index.
 func (o *optimizer) planExtrema(x *plan.Aggregate) plan.Node {
 	scan, ok := x.Input.(*plan.Scan)
 	if !ok || len(x.GroupBy) > 0 || len(x.GroupingSets) > 0 {
@@ -342,18 +342,18 @@ func (o *optimizer) planExtremum(scan *plan.Scan, a plan.AggregateItem) plan.Nod
 	c.Columns = keepColumns(scan.Columns, used)
 	key := plan.OrderKey{ID: id, Descending: a.Function.Name == "max", NullsFirst: a.Function.Name == "max"}
 	g := o.groupOf(&c)
-	in := o.best(g, required{order: []plan.OrderKey{key}, fraction: part(1, o.rowsOf(g))})
+	in := o.best(g, required{order: []plan.OrderKey{key}, fraction: fractionOf(1, o.rowsOf(g))})
 	if _, sorts := in.(*plan.Sort); sorts {
 		return nil
 	}
 	e := in.Estimated()
-	cost := e.Startup + (e.Cost-e.Startup)*part(1, e.Rows)
+	cost := e.Startup + (e.Cost-e.Startup)*fractionOf(1, e.Rows)
 	limit := &plan.Limit{Input: limitScan(in, 1), Count: &plan.Constant{Value: types.Int(1), T: types.Int8}}
 	costed(limit, 1, cost, cost)
 	return costed(&plan.Aggregate{Input: limit, Aggregates: []plan.AggregateItem{a}}, 1, cost, cost)
 }
 
-// limitOf is ConstantLimit with a guess where it isn't known.
+// limitOf returns the number of rows that a Limit reads, or a guess if that is unknown.
 func limitOf(x *plan.Limit) float64 {
 	if n, known := plan.ConstantLimit(x); known {
 		return float64(n)
@@ -364,7 +364,7 @@ func limitOf(x *plan.Limit) float64 {
 func (o *optimizer) planLimit(g *group, x *plan.Limit) plan.Node {
 	need := everything
 	if x.Count != nil {
-		need.fraction = part(limitOf(x), o.rowsOf(g.inputs[0]))
+		need.fraction = fractionOf(limitOf(x), o.rowsOf(g.inputs[0]))
 	}
 	in := o.best(g.inputs[0], need)
 	n, known := plan.ConstantLimit(x)
@@ -381,8 +381,7 @@ func (o *optimizer) planLimit(g *group, x *plan.Limit) plan.Node {
 	return costed(&c, o.rowsOf(g), e.Startup, need.costOf(e.Startup, e.Cost))
 }
 
-// limitScan stops a scan or sort after so many rows where every row it yields
-// reaches the limit above.
+// limitScan pushes a limit into the scan or sort below n, if no node in between can discard rows.
 func limitScan(n plan.Node, limit int64) plan.Node {
 	switch x := n.(type) {
 	case *plan.Scan:
@@ -408,8 +407,9 @@ func limitScan(n plan.Node, limit int64) plan.Node {
 	return n
 }
 
-// planLock lets a scan lock the rows itself where that locks no others.
-func (o *optimizer) planLock(c *choice, g *group, x *plan.LockRows) plan.Node {
+// planLock plans a locking clause. It lets the scan acquire the locks if the scan reads no rows other than those to be
+// locked.
+func (o *optimizer) planLock(c *candidates, g *group, x *plan.LockRows) plan.Node {
 	in := o.best(g.inputs[0], c.required)
 	if len(x.Tables) == 1 && x.Recheck == nil {
 		if locked, ok := lockScan(in, x.Tables[0]); ok {
@@ -419,7 +419,7 @@ func (o *optimizer) planLock(c *choice, g *group, x *plan.LockRows) plan.Node {
 	return lockAbove(x, in)
 }
 
-// lockAbove locks rows when they have been read.
+// lockAbove plans a LockRows node, which locks rows after in has read them.
 func lockAbove(x *plan.LockRows, in plan.Node) plan.Node {
 	n := *x
 	n.Input = in
@@ -427,26 +427,28 @@ func lockAbove(x *plan.LockRows, in plan.Node) plan.Node {
 	return costed(&n, e.Rows, e.Startup, e.Cost+e.Rows*lookupCost)
 }
 
-// locksWanted reports whether a plan that locks rows where it reads them locks no more of
-// them than a limit lets through, see limitScan.
+// locksWanted reports whether a plan that locks rows while reading them will, after limitScan, lock only the rows that
+// the limit returns.
 func locksWanted(n plan.Node) bool {
 	switch x := n.(type) {
 	case *plan.Scan:
 		return true
 	case *plan.IndexJoin:
 		_, plain := x.Input.(*plan.Scan)
-		return plain && x.Lock.Wait != kvpb.WaitSkip // for those that it skips, there must be others
+		// With SKIP LOCKED, the scan must supply more rows to replace the skipped ones.
+		return plain && x.Lock.Wait != kvpb.WaitSkip
 	case *plan.Project:
 		return locksWanted(x.Input)
 	}
 	return false
 }
 
-// lockScan sets the lock of the one scan below a node that only passes rows on.
+// lockScan moves a lock into the scan or index join below n, and reports whether that was possible. It is not possible
+// if a filter could discard a row after it has been locked.
 func lockScan(n plan.Node, t plan.LockedTable) (plan.Node, bool) {
 	switch x := n.(type) {
 	case *plan.Scan:
-		// Only the primary index has the rows' locks.
+		// Row locks are held on the keys of the primary index.
 		if x.Table == t.Table && len(x.Filter) == 0 && x.Index == &x.Table.Primary && readsAny(x, t.Keys) {
 			c := *x
 			c.Lock = t.Lock
@@ -468,20 +470,21 @@ func lockScan(n plan.Node, t plan.LockedTable) (plan.Node, bool) {
 	return nil, false
 }
 
-// readsAny and fetchesAny tell a table from others of the query, and from itself under
-// another name, by its columns.
+// readsAny reports whether a scan produces one of ids. Comparing column IDs distinguishes between several references to
+// the same table.
 func readsAny(x *plan.Scan, ids []plan.ColumnID) bool {
 	return slices.ContainsFunc(ids, func(id plan.ColumnID) bool { return plan.ContainsColumn(x.Columns, id) })
 }
 
+// fetchesAny is like readsAny for an index join.
 func fetchesAny(x *plan.IndexJoin, ids []plan.ColumnID) bool {
 	return slices.ContainsFunc(ids, func(id plan.ColumnID) bool {
 		return slices.Contains(x.PrimaryKey, id) || plan.ContainsColumn(x.Columns, id)
 	})
 }
 
-// scanLock returns the lock that the statement can take while it reads its rows. There is none if the strength depends
-// on the row.
+// scanLock returns the lock that an UPDATE can acquire while it reads its rows, or LockNone if the strength depends on
+// the row.
 func scanLock(x *plan.Update) kvpb.LockStrength {
 	if len(x.AssignedKeys()) > 0 {
 		return kvpb.LockNone
@@ -489,7 +492,7 @@ func scanLock(x *plan.Update) kvpb.LockStrength {
 	return kvpb.LockNoKeyUpdate
 }
 
-// planChange plans an Update or Delete of rows with the columns old.
+// planChange plans an Update or Delete. old are the columns of the existing row.
 func (o *optimizer) planChange(g *group, old []plan.TableColumn, strength kvpb.LockStrength) plan.Node {
 	in := lockTarget(o.best(g.inputs[0], everything), plan.TableColumnIDs(old), strength)
 	n := plan.MapNode(g.node, func(plan.Node) plan.Node { return in }, keepScalar)
@@ -497,9 +500,8 @@ func (o *optimizer) planChange(g *group, old []plan.TableColumn, strength kvpb.L
 	return costed(n, e.Rows, e.Startup, e.Cost+e.Rows*lookupCost)
 }
 
-// lockTarget locks the rows that a statement is about to change when they are
-// read, where few of them are read in vain: a later write then can't fail for
-// somebody else's.
+// lockTarget makes an UPDATE or DELETE lock its rows as it reads them, if the scan is selective enough that few rows
+// are locked needlessly. The write then cannot conflict with a concurrent write to the same row.
 func lockTarget(n plan.Node, old []plan.ColumnID, strength kvpb.LockStrength) plan.Node {
 	switch x := n.(type) {
 	case *plan.Scan:

@@ -6,8 +6,8 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// prune cuts away what nobody needs: columns of scans, computed columns,
-// aggregates. needed are the columns that those above want.
+// prune removes unused scan columns, projection items, aggregates and window functions, and joins and groupings that
+// have no effect. needed are the columns that the ancestors of n use.
 func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) plan.Node {
 	o.Poll()
 	switch x := n.(type) {
@@ -107,7 +107,7 @@ func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) plan.Node {
 	return n
 }
 
-// pruneChange keeps what a node that changes rows needs of its input.
+// pruneChange prunes the input of an Insert, Update or Delete.
 func (o *optimizer) pruneChange(n plan.Node, needed plan.ColumnSet) plan.Node {
 	need := needed.Clone()
 	switch x := n.(type) {
@@ -150,7 +150,7 @@ func withKeys(needed plan.ColumnSet, keys []plan.OrderKey) plan.ColumnSet {
 	return need
 }
 
-// keepColumns keeps those columns of a table that are needed.
+// keepColumns returns the columns of a table that are in needed.
 func keepColumns(columns []plan.TableColumn, needed plan.ColumnSet) []plan.TableColumn {
 	kept := make([]plan.TableColumn, 0, len(columns))
 	for _, c := range columns {
@@ -177,7 +177,7 @@ func (o *optimizer) pruneProject(x *plan.Project, needed plan.ColumnSet) plan.No
 			need.Add(id)
 		}
 	}
-	// What items take from outer queries is not the input's.
+	// The items may refer to outer columns, which the input does not supply.
 	for _, id := range need.IDs() {
 		if !output.Has(id) {
 			need.Remove(id)
@@ -187,7 +187,7 @@ func (o *optimizer) pruneProject(x *plan.Project, needed plan.ColumnSet) plan.No
 	if len(c.Items) == 0 {
 		return c.Input
 	}
-	// A projection of a projection that only this one reads is one.
+	// Merge adjacent projections.
 	if in, ok := c.Input.(*plan.Project); ok {
 		if merged := o.mergeProjects(c, in); merged != nil {
 			return merged
@@ -196,8 +196,8 @@ func (o *optimizer) pruneProject(x *plan.Project, needed plan.ColumnSet) plan.No
 	return c
 }
 
-// mergeProjects computes two projections in one where no value is computed more
-// often for it; nil: it doesn't do.
+// mergeProjects merges two adjacent projections. It returns nil if that would evaluate an expression more often or is
+// otherwise unsafe.
 func (o *optimizer) mergeProjects(above, below *plan.Project) plan.Node {
 	uses := map[plan.ColumnID]int{}
 	for _, id := range above.Keep {
@@ -298,8 +298,7 @@ func (o *optimizer) pruneWindow(x *plan.Window, needed plan.ColumnSet) plan.Node
 	return &c
 }
 
-// pruneSetOperation drops columns of UNION ALL only: the others compare whole
-// rows.
+// pruneSetOperation removes columns only from UNION ALL, because the other set operations compare whole rows.
 func (o *optimizer) pruneSetOperation(x *plan.SetOperation, needed plan.ColumnSet) plan.Node {
 	c := *x
 	if x.Operator == plan.Union && x.All {

@@ -8,20 +8,20 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// exactness is what pulling conditions out of a query may change of its rows.
+// exactness specifies how closely the result of pullUp must match the rows of the original query.
 type exactness uint8
 
 const (
-	// allRows: the same rows, as often.
+	// allRows requires the same rows, each the same number of times.
 	allRows exactness = iota
-	// anyCopies: the same rows, some of them more often.
+	// anyCopies requires the same rows, but allows duplicates.
 	anyCopies
-	// anyRow: all that matters is whether there are rows.
+	// anyRow requires only that the result is empty exactly if the original is, as for EXISTS.
 	anyRow
 )
 
-// pullUp takes the conditions that refer to outer columns out of a normalized
-// query, for a join to check them. It returns the rest, which then is independent.
+// pullUp removes the correlated conditions from a normalized subquery, so that a join can check them. It returns the
+// now uncorrelated query and those conditions, or false if it cannot decorrelate the query.
 func (o *optimizer) pullUp(n plan.Node, e exactness) (plan.Node, []plan.Scalar, bool) {
 	o.Poll()
 	if free := plan.FreeColumns(n); free.Empty() {
@@ -46,7 +46,7 @@ func (o *optimizer) pullUp(n plan.Node, e exactness) (plan.Node, []plan.Scalar, 
 		}
 		return p, on, true
 	case *plan.Sort:
-		if e != allRows { // aggregates may see the order
+		if e != allRows { // With allRows, an aggregate above may depend on the order.
 			return o.pullUp(x.Input, e)
 		}
 	case *plan.DistinctRows:
@@ -97,8 +97,9 @@ func (o *optimizer) pullUp(n plan.Node, e exactness) (plan.Node, []plan.Scalar, 
 	return nil, nil, false
 }
 
-// pullUpEqualities is pullUp below a node that works on groups of rows: it may work on those of
-// all outer rows at once if each group is of one value of what is compared. See groupByCorrelation.
+// pullUpEqualities is pullUp for the input of a node that processes groups of rows. If all correlated conditions are
+// equalities, that node can serve all outer rows at once by also grouping on the compared values. See
+// groupByCorrelation.
 func (o *optimizer) pullUpEqualities(n plan.Node) (*plan.Aggregate, []plan.Scalar, bool) {
 	inner, on, ok := o.pullUp(n, allRows)
 	if !ok {
@@ -107,11 +108,11 @@ func (o *optimizer) pullUpEqualities(n plan.Node) (*plan.Aggregate, []plan.Scala
 	return o.groupByCorrelation(inner, on)
 }
 
-// pullUpUnindexed is pullUpEqualities for rows that each outer row would have to search all of:
-// something is compared, and no index has it.
+// pullUpUnindexed is like pullUpEqualities, but succeeds only if no index contains a compared column, so that a subplan
+// would scan all rows for each outer row.
 func (o *optimizer) pullUpUnindexed(n plan.Node) (*plan.Aggregate, []plan.Scalar, bool) {
 	grouped, on, ok := o.pullUpEqualities(n)
-	if !ok || len(on) == 0 || queryMayFail(n) { // for rows that nobody searches for
+	if !ok || len(on) == 0 || queryMayFail(n) { // The join would evaluate n for rows that no outer row asks for.
 		return nil, nil, false
 	}
 	compared := plan.ColumnSetOf(grouped.GroupBy...)
@@ -125,8 +126,8 @@ func (o *optimizer) pullUpUnindexed(n plan.Node) (*plan.Aggregate, []plan.Scalar
 	return grouped, on, !isIndexed(n, compared)
 }
 
-// pullUpLimit is pullUp for a LIMIT that ends with a row's number. Rows are counted for each value of
-// what is compared; not where an index may find those few without reading the others.
+// pullUpLimit is pullUp for a LIMIT whose offset and count add up to last. It numbers the rows separately for each
+// value of the compared columns. It declines if an index could find those few rows without reading the others.
 func (o *optimizer) pullUpLimit(x *plan.Limit, last int64) (plan.Node, []plan.Scalar, bool) {
 	input, order := x.Input, []plan.OrderKey(nil)
 	if sorted, ok := input.(*plan.Sort); ok {
@@ -143,13 +144,13 @@ func (o *optimizer) pullUpLimit(x *plan.Limit, last int64) (plan.Node, []plan.Sc
 	if last > 1 || x.WithTies {
 		w := &plan.Window{Input: rows, PartitionBy: grouped.GroupBy, OrderBy: order}
 		number := o.countIn(w, "row_number")
-		place := number
+		rank := number
 		if x.WithTies {
-			place = o.countIn(w, "rank")
+			rank = o.countIn(w, "rank")
 		}
 		rows, order = &plan.Filter{
 			Input:      w,
-			Conditions: []plan.Scalar{o.compareCount(number, ">", last-count), o.compareCount(place, "<=", last)},
+			Conditions: []plan.Scalar{o.compareCount(number, ">", last-count), o.compareCount(rank, "<=", last)},
 		}, nil
 	}
 	if count == 1 && !x.WithTies {
@@ -159,7 +160,7 @@ func (o *optimizer) pullUpLimit(x *plan.Limit, last int64) (plan.Node, []plan.Sc
 	return rows, on, free.Empty()
 }
 
-// firstOfEach is DISTINCT ON some columns.
+// firstOfEach returns the plan of DISTINCT ON (on) with ORDER BY on, order.
 func firstOfEach(n plan.Node, on []plan.ColumnID, order []plan.OrderKey) plan.Node {
 	var keys []plan.OrderKey
 	for _, id := range on {
@@ -170,7 +171,7 @@ func firstOfEach(n plan.Node, on []plan.ColumnID, order []plan.OrderKey) plan.No
 	}
 }
 
-// countIn adds a built-in function that counts rows to a window, and returns its column.
+// countIn adds the window function row_number, rank or count to w, and returns its column.
 func (o *optimizer) countIn(w *plan.Window, name string) plan.ColumnID {
 	id := o.NewColumn(name, types.Int8)
 	w.Functions = append(w.Functions, plan.WindowItem{
@@ -186,7 +187,7 @@ func (o *optimizer) compareCount(id plan.ColumnID, operator string, n int64) pla
 		Arguments: []plan.Scalar{o.Variable(id), &plan.Constant{Value: types.Int(n), T: types.Int8}}}
 }
 
-// builtIn returns a function that can't be missing, whatever the statement says.
+// builtIn unwraps the result of resolving a built-in function, which cannot fail for any statement.
 func builtIn(f *types.Bound, err error) *types.Bound {
 	if err != nil {
 		panic(err)
@@ -194,8 +195,8 @@ func builtIn(f *types.Bound, err error) *types.Bound {
 	return f
 }
 
-// pullUpSetOperation is pullUp where both sides search for the same outer values: what they compare
-// these with becomes a part of their rows.
+// pullUpSetOperation is pullUp for a set operation whose inputs both compare their columns with the same outer values.
+// The compared columns become additional columns of the set operation.
 func (o *optimizer) pullUpSetOperation(x *plan.SetOperation) (plan.Node, []plan.Scalar, bool) {
 	left, leftOn, leftOK := o.pullUpUnindexed(x.Left)
 	right, rightOn, rightOK := o.pullUpUnindexed(x.Right)
@@ -223,7 +224,7 @@ func (o *optimizer) pullUpSetOperation(x *plan.SetOperation) (plan.Node, []plan.
 	return s, on, free.Empty()
 }
 
-// isIndexed reports whether one of some columns is among an index's.
+// isIndexed reports whether one of columns is a key column of an index of a table that n scans.
 func isIndexed(n plan.Node, columns plan.ColumnSet) bool {
 	s, ok := n.(*plan.Scan)
 	if !ok {
@@ -241,11 +242,11 @@ func isIndexed(n plan.Node, columns plan.ColumnSet) bool {
 
 func (o *optimizer) pullUpFilter(x *plan.Filter, e exactness) (plan.Node, []plan.Scalar, bool) {
 	if e == anyRow {
-		e = anyCopies // the conditions look at the columns
+		e = anyCopies // The conditions need the actual rows.
 	}
 	if j, ok := x.Input.(*plan.Join); ok && (j.Kind == plan.Semi || j.Kind == plan.Anti || j.Kind == plan.Left) &&
 		!j.Lateral {
-		// On the left side they may tell what an outer column equals.
+		// Move conditions to the left input, where they may equate an outer column with a local one for pullUpJoin.
 		right := plan.ColumnSetOf(j.Right.Output()...)
 		below, above := plan.Partition(x.Conditions, func(c plan.Scalar) bool {
 			return !plan.HasSubquery(c) && !plan.ColumnsOf(c).Intersects(right)
@@ -284,7 +285,7 @@ func (o *optimizer) pullUpJoin(x *plan.Join, e exactness) (plan.Node, []plan.Sca
 	}
 	sideRows := e
 	if e == anyRow {
-		sideRows = anyCopies // the other side looks at the columns
+		sideRows = anyCopies // The join needs the actual rows of each input.
 	}
 	left, on, ok := o.pullUp(x.Left, sideRows)
 	if !ok {
@@ -314,7 +315,7 @@ func (o *optimizer) pullUpJoin(x *plan.Join, e exactness) (plan.Node, []plan.Sca
 			continue
 		}
 		if x.Kind != plan.Inner {
-			// What an outer column equals can stand for it.
+			// Replace outer columns by the local columns that they are equated with.
 			c = plan.Substitute(c, known)
 		}
 		switch {
@@ -330,14 +331,14 @@ func (o *optimizer) pullUpJoin(x *plan.Join, e exactness) (plan.Node, []plan.Sca
 		if x.Kind != plan.Semi || e == allRows {
 			return nil, nil, false
 		}
-		// Only copies tell an inner join from a semi join.
+		// An inner join differs from a semi join only by duplicates, which are allowed here.
 		j.Kind = plan.Inner
 	}
 	return j, append(on, outer...), true
 }
 
-// correlated returns, for outer columns that conditions equal with own ones of the
-// same type, the latter.
+// correlated maps each outer column that the conditions equate with one of the columns own, of the same type, to that
+// column.
 func correlated(on []plan.Scalar, own plan.ColumnSet) map[plan.ColumnID]plan.Scalar {
 	known := map[plan.ColumnID]plan.Scalar{}
 	for _, c := range on {

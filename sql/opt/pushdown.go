@@ -6,15 +6,14 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// maxGroup bounds how many inputs a JoinGroup has: of more, some are a group of
-// their own.
+// maxGroup is the maximum number of members of a JoinGroup. Larger joins are split into nested groups.
 const maxGroup = 32
 
-// emptyNode yields no rows of n's columns.
+// emptyNode returns a node that has the columns of n but no rows.
 func emptyNode(n plan.Node) plan.Node { return &plan.Values{Columns: plan.UniqueIDs(n.Output())} }
 
-// push moves conditions into a tree, as far down as they hold the same rows back.
-// Every condition in is checked somewhere in the result.
+// push performs predicate pushdown: it applies conditions to n, and moves them and the conditions within n as far down
+// as they filter the same rows. The result checks every one of the conditions somewhere.
 func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) plan.Node {
 	o.Poll()
 	if slices.ContainsFunc(conditions, plan.IsNeverTrue) {
@@ -60,7 +59,7 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) plan.Node {
 			below, above := plan.Partition(conditions, plan.IsLeakproof)
 			return plan.WithFilter(plan.NewBarrier(o.push(x.Input, below)), above)
 		}
-	case *plan.LockRows: // Rows that the query drops are not locked.
+	case *plan.LockRows: // Rows that the query filters out must not be locked.
 		below, above := plan.Partition(conditions, notVolatile)
 		lock := *x
 		lock.Input = o.push(x.Input, below)
@@ -113,7 +112,7 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) plan.Node {
 
 func notVolatile(c plan.Scalar) bool { return !plan.IsVolatile(c) }
 
-// outputsBut are a node's columns without some.
+// outputsBut returns the output columns of n that are not in but.
 func outputsBut(n plan.Node, but plan.ColumnSet) plan.ColumnSet {
 	out := plan.ColumnSetOf(n.Output()...)
 	out.Subtract(but)
@@ -125,7 +124,7 @@ func (o *optimizer) pushProject(x *plan.Project, conditions []plan.Scalar) plan.
 	return plan.WithFilter(&plan.Project{Input: o.push(x.Input, below), Keep: x.Keep, Items: x.Items}, above)
 }
 
-// refold folds constants again after columns were replaced.
+// refold repeats constant folding after a substitution.
 func (o *optimizer) refold(s plan.Scalar) plan.Scalar {
 	o.Poll()
 	var all func(plan.Scalar) plan.Scalar
@@ -150,7 +149,8 @@ func (o *optimizer) pushSetOperation(x *plan.SetOperation, conditions []plan.Sca
 	}
 	right := below
 	if x.Operator == plan.Except {
-		// A condition may hold for 1.0 and not for 1.00, which takes it away.
+		// A condition may be true for 1.0 on the left but false for the equal 1.00 on the right, which must still
+		// cancel it.
 		right, _ = plan.Partition(below, func(c plan.Scalar) bool {
 			used := plan.ColumnsOf(c)
 			return !slices.ContainsFunc(used.IDs(), func(id plan.ColumnID) bool {
@@ -172,7 +172,7 @@ func (o *optimizer) pushJoin(x *plan.Join, conditions []plan.Scalar) plan.Node {
 		}
 		return o.pushInner(x, conditions)
 	case plan.Left:
-		// A condition that no row of NULLs meets makes it an inner join.
+		// A condition that rejects NULL-extended rows makes this an inner join.
 		if slices.ContainsFunc(conditions, func(c plan.Scalar) bool { return rejectsNulls(c, right) }) {
 			return o.push(
 				&plan.Join{
@@ -197,8 +197,8 @@ func (o *optimizer) pushJoin(x *plan.Join, conditions []plan.Scalar) plan.Node {
 		)
 	case plan.Semi, plan.Anti:
 		if x.Kind == plan.Semi && !x.Lateral &&
-			o.IsUnique(x.Right, plan.EqualTo(plan.ColumnSetOf(x.Left.Output()...), x.On)) {
-			// With one match at most it is an inner join, which has more orders.
+			o.IsUnique(x.Right, plan.WithEqualColumns(plan.ColumnSetOf(x.Left.Output()...), x.On)) {
+			// With at most one match per row, a semi join is an inner join, which allows more join orders.
 			return o.push(&plan.Join{Kind: plan.Inner, Method: plan.NestedLoop, Left: x.Left, Right: x.Right, On: x.On},
 				conditions)
 		}
@@ -222,7 +222,8 @@ func (o *optimizer) pushJoin(x *plan.Join, conditions []plan.Scalar) plan.Node {
 	return plan.WithFilter(&c, conditions)
 }
 
-// pushLateral: the right side is run for each row of the left side.
+// pushLateral pushes conditions into an inner lateral join. The right input can check conditions on both sides, because
+// it runs once for each left row.
 func (o *optimizer) pushLateral(x *plan.Join, conditions []plan.Scalar, right plan.ColumnSet) plan.Node {
 	all := append(slices.Clone(x.On), conditions...)
 	toLeft, rest := plan.Partition(all, func(c plan.Scalar) bool {
@@ -238,7 +239,7 @@ func (o *optimizer) pushLateral(x *plan.Join, conditions []plan.Scalar, right pl
 	)
 }
 
-// pushInner collects a tree of inner joins into a group.
+// pushInner flattens a tree of inner joins into a JoinGroup, and pushes conditions into its members.
 func (o *optimizer) pushInner(x *plan.Join, conditions []plan.Scalar) plan.Node {
 	inputs, all := flattenInner(x, conditions)
 	if slices.ContainsFunc(all, plan.IsNeverTrue) {
@@ -272,7 +273,7 @@ func (o *optimizer) pushInner(x *plan.Join, conditions []plan.Scalar) plan.Node 
 		}
 		switch list := touched(c); len(list) {
 		case 0:
-			// One answer for all rows: the earlier it is no, the better.
+			// The condition has the same value for all rows, so check it as early as possible.
 			pushed[0] = append(pushed[0], c)
 		case 1:
 			pushed[list[0]] = append(pushed[list[0]], c)
@@ -286,7 +287,7 @@ func (o *optimizer) pushInner(x *plan.Join, conditions []plan.Scalar) plan.Node 
 				g.On = append(g.On, part)
 				if or, ok := part.(*plan.Or); ok {
 					for _, i := range list {
-						pushed[i] = append(pushed[i], o.impliedFor(or, outputs[i])...)
+						pushed[i] = append(pushed[i], o.deriveFromOr(or, outputs[i])...)
 					}
 				}
 			}
@@ -303,7 +304,7 @@ func (o *optimizer) pushInner(x *plan.Join, conditions []plan.Scalar) plan.Node 
 	return plan.WithFilter(boundedGroup(g), above)
 }
 
-// pushGroup moves more conditions into a group that was made before.
+// pushGroup pushes additional conditions into the members of an existing JoinGroup.
 func (o *optimizer) pushGroup(x *plan.JoinGroup, conditions []plan.Scalar) plan.Node {
 	g := &plan.JoinGroup{On: x.On, Links: x.Links}
 	for _, in := range x.Members {
@@ -318,8 +319,8 @@ func (o *optimizer) pushGroup(x *plan.JoinGroup, conditions []plan.Scalar) plan.
 	return plan.WithFilter(g, conditions)
 }
 
-// flattenInner returns what a tree of inner joins joins, and all its conditions.
-// Outer joins whose missing rows no condition lets pass are inner joins, too.
+// flattenInner returns the inputs and all conditions of a tree of inner joins. It treats a left join as an inner join
+// if a condition rejects its NULL-extended rows.
 func flattenInner(x *plan.Join, conditions []plan.Scalar) ([]plan.Node, []plan.Scalar) {
 	var inputs []plan.Node
 	all := slices.Clone(conditions)
@@ -358,7 +359,7 @@ func flattenInner(x *plan.Join, conditions []plan.Scalar) ([]plan.Node, []plan.S
 		}
 	}
 	for i := 0; i < len(inputs) && len(inputs) > 1; i++ {
-		if plan.IsEmptyRow(inputs[i]) { // of a FROM-less subquery
+		if plan.IsEmptyRow(inputs[i]) { // A subquery without FROM adds nothing to the join.
 			inputs = slices.Delete(inputs, i, i+1)
 			i--
 		}
@@ -366,7 +367,7 @@ func flattenInner(x *plan.Join, conditions []plan.Scalar) ([]plan.Node, []plan.S
 	return inputs, all
 }
 
-// bounded makes groups of their own of what is too much for one.
+// boundedGroup splits a group with more than maxGroup members into nested groups.
 func boundedGroup(g *plan.JoinGroup) *plan.JoinGroup {
 	if len(g.Members) > maxGroup {
 		g = connectedGroup(g)
@@ -394,14 +395,14 @@ func boundedGroup(g *plan.JoinGroup) *plan.JoinGroup {
 	return g
 }
 
-// connected puts the inputs into an order in which each is joined with one before it,
-// as far as the conditions allow.
+// connectedGroup reorders the members of a group so that, where possible, a condition connects each with an earlier
+// one.
 func connectedGroup(g *plan.JoinGroup) *plan.JoinGroup {
 	uses := make([]plan.ColumnSet, len(g.On))
 	for i, c := range g.On {
 		uses[i] = plan.ColumnsOf(c)
 	}
-	places := make([]int, len(g.Members)) // in the new order, from 1
+	positions := make([]int, len(g.Members)) // each member's position in the new order, starting at 1
 	var have plan.ColumnSet
 	joined := func(i int) bool {
 		own := plan.ColumnSetOf(g.Members[i].Output()...)
@@ -409,14 +410,14 @@ func connectedGroup(g *plan.JoinGroup) *plan.JoinGroup {
 			return u.Intersects(own) && u.Intersects(have)
 		}) ||
 			slices.ContainsFunc(g.Links, func(l [2]int) bool {
-				return l[0] == i && places[l[1]] > 0 || l[1] == i && places[l[0]] > 0
+				return l[0] == i && positions[l[1]] > 0 || l[1] == i && positions[l[0]] > 0
 			})
 	}
 	out := &plan.JoinGroup{On: g.On}
 	for range g.Members {
 		next := -1
 		for i := range g.Members {
-			if places[i] == 0 && (next < 0 || joined(i)) {
+			if positions[i] == 0 && (next < 0 || joined(i)) {
 				next = i
 				if joined(i) {
 					break
@@ -424,18 +425,17 @@ func connectedGroup(g *plan.JoinGroup) *plan.JoinGroup {
 			}
 		}
 		out.Members = append(out.Members, g.Members[next])
-		places[next] = len(out.Members)
+		positions[next] = len(out.Members)
 		have.AddAll(g.Members[next].Output())
 	}
 	for _, l := range g.Links {
-		a, b := places[l[0]]-1, places[l[1]]-1
+		a, b := positions[l[0]]-1, positions[l[1]]-1
 		out.Links = append(out.Links, [2]int{min(a, b), max(a, b)})
 	}
 	return out
 }
 
-// factorOr takes out of an OR what all its arms have in common:
-// (a AND b) OR (a AND c) → a AND (b OR c).
+// factorOr extracts the conjuncts that all disjuncts of an OR share: (a AND b) OR (a AND c) → a AND (b OR c).
 func (o *optimizer) factorOr(c plan.Scalar) []plan.Scalar {
 	o.Poll()
 	or, ok := c.(*plan.Or)
@@ -465,39 +465,38 @@ func (o *optimizer) factorOr(c plan.Scalar) []plan.Scalar {
 	return append(common, o.binder.Fold(&plan.Or{Arguments: arms}))
 }
 
-// worthImplying is up to which share of a table's rows an implied condition keeps that
-// is worth the check.
-const worthImplying = 0.9
+// maxDerivedSelectivity is the highest selectivity at which a condition derived from an OR is worth checking.
+const maxDerivedSelectivity = 0.9
 
-// impliedFor returns what an OR over several tables says about one of them:
+// deriveFromOr returns conditions on the columns own of one table that an OR over several tables implies:
 //
-//	(a.x = 1 AND b.y = 2) OR (a.x = 3 AND b.y = 4)   a.x = 1 OR a.x = 3
+//	(a.x = 1 AND b.y = 2) OR (a.x = 3 AND b.y = 4)   implies   a.x = 1 OR a.x = 3
 //
-// The OR itself must still be checked. How many rows it keeps is estimated with regard to
-// what has been left out before.
-func (o *optimizer) impliedFor(or *plan.Or, own plan.ColumnSet) []plan.Scalar {
+// The OR itself must still be checked. Its selectivity is corrected for the rows that the derived conditions have
+// already removed.
+func (o *optimizer) deriveFromOr(or *plan.Or, own plan.ColumnSet) []plan.Scalar {
 	o.Poll()
 	about := aboutOnly(or, own)
 	if about == nil {
 		return nil
 	}
 	list := o.factorOr(about)
-	share := o.selectivity(list)
-	if share > worthImplying {
+	selectivity := o.selectivity(list)
+	if selectivity > maxDerivedSelectivity {
 		return nil
 	}
-	if o.impliedShares == nil {
-		o.impliedShares = map[*plan.Or]float64{}
+	if o.derivedSelectivity == nil {
+		o.derivedSelectivity = map[*plan.Or]float64{}
 	}
-	if before, ok := o.impliedShares[or]; ok {
-		share *= before
+	if before, ok := o.derivedSelectivity[or]; ok {
+		selectivity *= before
 	}
-	o.impliedShares[or] = share
+	o.derivedSelectivity[or] = selectivity
 	return list
 }
 
-// aboutOnly is the part of a condition that only uses some columns; nil: it says nothing
-// about them. What may fail is left to the condition, which other ones may guard.
+// aboutOnly returns a condition that c implies and that uses only the columns own, or nil if there is none. It omits
+// expressions that may fail, because other conditions may be guarding them.
 func aboutOnly(c plan.Scalar, own plan.ColumnSet) plan.Scalar {
 	or, ok := c.(*plan.Or)
 	if used := plan.ColumnsOf(c); used.SubsetOf(own) {
@@ -529,8 +528,7 @@ func aboutOnly(c plan.Scalar, own plan.ColumnSet) plan.Scalar {
 	return &plan.Or{Arguments: arms}
 }
 
-// rejectsNulls reports whether a condition can't be true for a row whose columns
-// of the set are all NULL.
+// rejectsNulls reports whether a condition cannot be true if all of columns are NULL.
 func rejectsNulls(c plan.Scalar, columns plan.ColumnSet) bool {
 	switch x := c.(type) {
 	case *plan.Call:
@@ -552,7 +550,7 @@ func rejectsNulls(c plan.Scalar, columns plan.ColumnSet) bool {
 	return false
 }
 
-// nullWith reports whether s is NULL where the columns are.
+// nullWith reports whether s is NULL if all of columns are NULL.
 func nullWith(s plan.Scalar, columns plan.ColumnSet) bool {
 	switch x := s.(type) {
 	case *plan.Variable:

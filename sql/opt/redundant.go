@@ -7,18 +7,17 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// addsNothing reports whether a left join only passes its left side on: each row
-// has one match at most, and nobody needs what it has.
+// addsNothing reports whether a left join can be eliminated, because each left row has at most one match and no right
+// column is needed.
 func (o *optimizer) addsNothing(x *plan.Join, needed plan.ColumnSet) bool {
 	if x.Kind != plan.Left || x.Lateral || plan.ColumnSetOf(x.Right.Output()...).Intersects(needed) ||
 		slices.ContainsFunc(x.On, plan.IsVolatile) || plan.NodeIsVolatile(x.Right) {
 		return false
 	}
-	return o.IsUnique(x.Right, plan.EqualTo(plan.ColumnSetOf(x.Left.Output()...), x.On))
+	return o.IsUnique(x.Right, plan.WithEqualColumns(plan.ColumnSetOf(x.Left.Output()...), x.On))
 }
 
-// neededGroups leaves out columns of GROUP BY that nobody needs and that the others
-// determine.
+// neededGroups returns the grouping columns without those that are unused and functionally dependent on the others.
 func (o *optimizer) neededGroups(x *plan.Aggregate, needed plan.ColumnSet) []plan.ColumnID {
 	groups := slices.Clone(x.GroupBy)
 	for i := len(groups) - 1; i >= 0 && len(groups) > 1; i-- {
@@ -33,8 +32,9 @@ func (o *optimizer) neededGroups(x *plan.Aggregate, needed plan.ColumnSet) []pla
 	return groups
 }
 
-// withoutReferenced leaves out of a group a table that another one of it refers to
-// with a foreign key, where nothing but the key is wanted of it: the row is there.
+// withoutReferenced eliminates a table from a group if it is joined only on a foreign key that references it and none
+// of its columns is needed. The constraint guarantees that the referenced row exists. It returns g itself if there is
+// no such table.
 func (o *optimizer) withoutReferenced(g *plan.JoinGroup, needed plan.ColumnSet) *plan.JoinGroup {
 	if len(g.Links) > 0 {
 		return g
@@ -54,7 +54,7 @@ func (o *optimizer) withoutReferenced(g *plan.JoinGroup, needed plan.ColumnSet) 
 			if !ok || k == i || !refersTo(from, scan, about) {
 				continue
 			}
-			// A reference with a NULL leads nowhere.
+			// The join would have discarded the rows whose foreign key is NULL.
 			filter := slices.Clone(from.Filter)
 			for _, c := range about {
 				for _, id := range columnsOfScan(from, c) {
@@ -78,8 +78,8 @@ func columnsOfScan(scan *plan.Scan, c plan.Scalar) []plan.ColumnID {
 	return slices.DeleteFunc(used.IDs(), func(id plan.ColumnID) bool { return !plan.ContainsColumn(scan.Columns, id) })
 }
 
-// refersTo reports whether conditions are just the equality of a foreign key's
-// columns in one table with those that they refer to in another.
+// refersTo reports whether the conditions on are exactly the equalities between the columns of an enforced foreign key
+// in from and the columns that it references in to.
 func refersTo(from, to *plan.Scan, on []plan.Scalar) bool {
 	pairs := map[catalog.ColumnID]catalog.ColumnID{}
 	for _, c := range on {

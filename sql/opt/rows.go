@@ -6,7 +6,7 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// rowsOf estimates how many rows a group yields.
+// rowsOf returns the estimated row count of a group.
 func (o *optimizer) rowsOf(g *group) float64 {
 	if g.rows < 0 {
 		g.rows = math.Max(0, o.estimateRows(g))
@@ -14,7 +14,7 @@ func (o *optimizer) rowsOf(g *group) float64 {
 	return g.rows
 }
 
-// counted is a group as a node whose rows are estimated.
+// counted estimates the row count of a group, and returns the group as a plan.Node for the estimation functions.
 func (o *optimizer) counted(g *group) plan.Node {
 	o.rowsOf(g)
 	return g
@@ -26,7 +26,7 @@ func (g *group) Output() []plan.ColumnID {
 	return columns.IDs()
 }
 
-// Inputs returns the node of the normalized tree, or what is joined.
+// Inputs returns the node of the normalized tree or, for a join group, the two inputs of its first alternative.
 func (g *group) Inputs() []plan.Node {
 	if g.node != nil {
 		return []plan.Node{g.node}
@@ -34,7 +34,7 @@ func (g *group) Inputs() []plan.Node {
 	return []plan.Node{g.pairs[0].left, g.pairs[0].right}
 }
 
-// Estimated returns the rows that are expected.
+// Estimated returns the estimated row count.
 func (g *group) Estimated() *plan.Estimate { return &plan.Estimate{Rows: g.rows} }
 
 func (o *optimizer) estimateRows(g *group) float64 {
@@ -76,7 +76,7 @@ func (o *optimizer) estimateRows(g *group) float64 {
 	return rows
 }
 
-// leafRows is estimateRows for what has no inputs.
+// leafRows estimates the row count of a node without inputs.
 func (o *optimizer) leafRows(n plan.Node) float64 {
 	switch x := n.(type) {
 	case *plan.Scan:
@@ -95,7 +95,7 @@ func (o *optimizer) leafRows(n plan.Node) float64 {
 	return defaultRows
 }
 
-// setRows estimates what functions that return sets yield.
+// setRows estimates the number of rows that set-returning functions yield in lockstep.
 func (o *optimizer) setRows(sets []plan.SetItem) float64 {
 	rows := 1.0
 	for _, s := range sets {

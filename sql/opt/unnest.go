@@ -10,12 +10,12 @@ import (
 
 // unnest turns a condition that is a subquery into a semi or anti join:
 //
-//	EXISTS (q)              semi join
-//	x = ANY (q), IN         semi join on x = y
-//	x < ALL (q)             anti join on (x < y) IS NOT TRUE
-//	NOT x = ANY (q), NOT IN anti join on (x = y) IS NOT FALSE
+//	EXISTS (q)                semi join
+//	x = ANY (q), IN           semi join on x = y
+//	x < ALL (q)               anti join on (x < y) IS NOT TRUE
+//	NOT x = ANY (q), NOT IN   anti join on (x = y) IS NOT FALSE
 //
-// A condition that compares with a subquery of one row may become a join as well.
+// A comparison with a scalar subquery may become a join too. See joinValue.
 func (o *optimizer) unnest(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 	o.Poll()
 	negated := false
@@ -34,7 +34,7 @@ func (o *optimizer) unnest(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 		return nil, false
 	}
 	if sub.Kind != plan.Exists && len(sub.Outer) > 0 && queryMayFail(sub.Query) {
-		return nil, false // for rows that it isn't run for
+		return nil, false // The join would evaluate the query for rows that no outer row asks for.
 	}
 	j := &plan.Join{Kind: plan.Semi, Method: plan.NestedLoop, Left: input}
 	if sub.Kind == plan.Any && negated || sub.Kind == plan.All && !negated {
@@ -60,8 +60,8 @@ func (o *optimizer) unnest(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 	return nil, false
 }
 
-// normalizedQuery is the query of a subquery, normalized once: what is not joined
-// after all is planned from there.
+// normalizedQuery returns the normalized query of a subquery. It caches the result, because a subquery that cannot
+// become a join is later planned from the same tree.
 func (o *optimizer) normalizedQuery(e *plan.Subquery) plan.Node {
 	n := o.normalized[e]
 	if n == nil {
@@ -74,7 +74,8 @@ func (o *optimizer) normalizedQuery(e *plan.Subquery) plan.Node {
 	return n
 }
 
-// inlinedComparison is the comparison of ANY or ALL with the left side put in.
+// inlinedComparison returns the comparison of an ANY or ALL subquery with its placeholders replaced by the left
+// operands.
 func inlinedComparison(e *plan.Subquery) plan.Scalar {
 	return plan.MapScalar(e.Comparison, func(s plan.Scalar) plan.Scalar {
 		if v, ok := s.(*plan.Variable); ok {
@@ -86,8 +87,8 @@ func inlinedComparison(e *plan.Subquery) plan.Scalar {
 	})
 }
 
-// compareAll adds the comparison of [NOT] ALL and NOT ANY to a join: what decides is
-// a row for which it is unknown, too, unless there can be none.
+// compareAll adds the comparison of [NOT] ALL or NOT ANY to a join. In an anti join, a row for which the comparison is
+// unknown also counts as a match, unless the operands cannot be NULL.
 func (o *optimizer) compareAll(j *plan.Join, sub *plan.Subquery) bool {
 	compared := inlinedComparison(sub)
 	if sub.Kind == plan.All {
@@ -98,7 +99,7 @@ func (o *optimizer) compareAll(j *plan.Join, sub *plan.Subquery) bool {
 				return o.compareNotIn(j, sub, &plan.Call{Function: equal, Arguments: call.Arguments, Operator: "="})
 			}
 		}
-		// NOT ALL: a row for which it is false.
+		// ALL fails on a row for which the comparison is not true. NOT ALL succeeds on a row for which it is false.
 		j.On = append(j.On, &plan.IsTruth{Argument: compared, Value: plan.True, Negated: true})
 		if j.Kind == plan.Semi {
 			j.On[len(j.On)-1] = &plan.IsTruth{Argument: compared, Value: plan.False}
@@ -118,7 +119,7 @@ func (o *optimizer) compareNotIn(j *plan.Join, sub *plan.Subquery, equal *plan.C
 		j.On = append([]plan.Scalar{equal}, j.On...)
 		return true
 	}
-	// A hash join knows how to treat NULLs where there is nothing else to compare.
+	// A null-aware hash join can handle NULLs if this is the only condition.
 	if used := plan.ColumnsOf(sub.Left...); len(j.On) == 0 && len(sub.Left) == 1 && !used.Empty() &&
 		used.SubsetOf(plan.ColumnSetOf(j.Left.Output()...)) && equal.Function.Hashable {
 		if _, _, ok := o.comparedForms(equal.Arguments[0], equal.Arguments[1]); ok {
@@ -130,8 +131,8 @@ func (o *optimizer) compareNotIn(j *plan.Join, sub *plan.Subquery, equal *plan.C
 	return true
 }
 
-// joinValue turns column = (SELECT …) into a join where the query has one row at most
-// and an index finds the column's rows.
+// joinValue turns column = (SELECT …) into an inner join if the subquery is uncorrelated and yields at most one row,
+// and an index begins with the column.
 func (o *optimizer) joinValue(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 	call, ok := c.(*plan.Call)
 	if !ok || call.Function.Name != "=" || len(call.Arguments) != 2 || !call.Function.IsOperator() {
@@ -158,8 +159,8 @@ func (o *optimizer) joinValue(c plan.Scalar, input plan.Node) (*plan.Join, bool)
 	return nil, false
 }
 
-// unnestLateral makes the right side of a normalized lateral join independent of the
-// left one, where it can: else it has to be run for each row.
+// unnestLateral decorrelates the right input of a normalized lateral join if it can, so that it need not run once for
+// each left row.
 func (o *optimizer) unnestLateral(j *plan.Join) {
 	if free := plan.FreeColumns(j.Right); !free.Intersects(plan.ColumnSetOf(j.Left.Output()...)) {
 		j.Lateral = false
@@ -173,8 +174,8 @@ func (o *optimizer) unnestLateral(j *plan.Join) {
 	}
 }
 
-// decorrelate replaces subqueries in s that depend on the row by joins of the
-// input, as far as there are any that yield the same.
+// decorrelate replaces the correlated subqueries in s by joins with input, where an equivalent join exists. It returns
+// the rewritten expression and its new input.
 func (o *optimizer) decorrelate(s plan.Scalar, input plan.Node) (plan.Scalar, plan.Node) {
 	o.Poll()
 	if !plan.HasSubquery(s) {
@@ -185,14 +186,15 @@ func (o *optimizer) decorrelate(s plan.Scalar, input plan.Node) (plan.Scalar, pl
 	return s, d.input
 }
 
-// decorrelation is decorrelate under way.
+// decorrelation holds the state of one call of decorrelate.
 type decorrelation struct {
 	o         *optimizer
-	input     plan.Node      // with the joins so far
-	available plan.ColumnSet // before them
+	input     plan.Node      // including the joins added so far
+	available plan.ColumnSet // the columns of the original input
 }
 
-// replace replaces the subqueries of s; guarded: it may not be evaluated for all rows, or any.
+// replace decorrelates the subqueries in s. guarded is true if s is evaluated only conditionally, as a branch of CASE
+// is.
 func (d *decorrelation) replace(s plan.Scalar, guarded bool) plan.Scalar {
 	return plan.MapScalar(s, func(x plan.Scalar) plan.Scalar {
 		switch e := x.(type) {
@@ -245,8 +247,8 @@ func (d *decorrelation) subquery(e *plan.Subquery, guarded bool) plan.Scalar {
 	return r
 }
 
-// searchesAll reports whether a subquery compares plain outer columns with what no index has. As a
-// join it then costs as much as for one row, and computes nothing of rows that don't ask for it.
+// searchesAll reports whether a subquery compares plain outer columns with unindexed columns. A join then costs no more
+// than running the subquery once, and evaluates no expression for the outer rows that do not need the result.
 func (o *optimizer) searchesAll(e *plan.Subquery) bool {
 	rows := o.normalizedQuery(e)
 	if p, ok := rows.(*plan.Project); ok {
@@ -264,7 +266,7 @@ func (o *optimizer) searchesAll(e *plan.Subquery) bool {
 	})
 }
 
-// countOf is count(*) of the rows for which a column is true; 0: of all.
+// countOf returns count(*) over the rows for which the column filter is true, or over all rows if filter is 0.
 func (o *optimizer) countOf(filter plan.ColumnID) plan.AggregateItem {
 	return plan.AggregateItem{
 		ID:       o.NewColumn("count", types.Int8),
@@ -272,7 +274,7 @@ func (o *optimizer) countOf(filter plan.ColumnID) plan.AggregateItem {
 	}
 }
 
-// joinSubquery is decorrelate for one subquery.
+// joinSubquery decorrelates one subquery. It returns the expression that replaces it and the new input.
 func (o *optimizer) joinSubquery(e *plan.Subquery, input plan.Node) (plan.Scalar, plan.Node, bool) {
 	query := o.normalizedQuery(e)
 	switch e.Kind {
@@ -297,7 +299,7 @@ func (o *optimizer) joinSubquery(e *plan.Subquery, input plan.Node) (plan.Scalar
 		!plan.HasSubquery(value) {
 		return o.joinAggregate(agg, value, input)
 	}
-	// At most one row matches where its columns that are compared are a key.
+	// At most one row matches if the compared columns of the subquery contain a key.
 	inner, on, ok := o.pullUp(query, allRows)
 	if !ok || queryMayFail(query) || !slices.Contains(inner.Output(), e.Columns[0]) {
 		return nil, nil, false
@@ -319,7 +321,7 @@ func (o *optimizer) joinSubquery(e *plan.Subquery, input plan.Node) (plan.Scalar
 	}, true
 }
 
-// joinArray is joinSubquery for ARRAY(SELECT …), which is array_agg but for no rows.
+// joinArray decorrelates ARRAY(SELECT …), which is like array_agg except that it yields an empty array for no rows.
 func (o *optimizer) joinArray(e *plan.Subquery, query, input plan.Node) (plan.Scalar, plan.Node, bool) {
 	var order []plan.OrderKey
 	switch n := query.(type) {
@@ -332,7 +334,8 @@ func (o *optimizer) joinArray(e *plan.Subquery, query, input plan.Node) (plan.Sc
 	}
 	element := o.TypeOf(e.Columns[0])
 	collect, err := types.ResolveFunction("array_agg", []*types.T{element}, nil, false)
-	if err != nil || element.Elem != nil || order == nil && hasSort(query) { // arrays may not fit together
+	// Aggregating arrays can fail if their dimensions differ.
+	if err != nil || element.Elem != nil || order == nil && hasSort(query) {
 		return nil, nil, false
 	}
 	grouped, on, ok := o.pullUpUnindexed(query)
@@ -350,8 +353,8 @@ func hasSort(n plan.Node) bool {
 	return ok || slices.ContainsFunc(n.Inputs(), hasSort)
 }
 
-// joinOnlyRow is joinSubquery for a value of which there may be several: that is an error for the
-// rows that ask for one of these, which a subquery of two rows raises.
+// joinOnlyRow decorrelates a scalar subquery that may yield several rows. That must be an error only for the outer rows
+// that use such a result. Those rows evaluate a constant subquery of two rows, which raises the error.
 func (o *optimizer) joinOnlyRow(e *plan.Subquery, query, input plan.Node) (plan.Scalar, plan.Node, bool) {
 	grouped, on, ok := o.pullUpUnindexed(query)
 	if !ok {
@@ -374,8 +377,8 @@ func (o *optimizer) joinOnlyRow(e *plan.Subquery, query, input plan.Node) (plan.
 	}, true
 }
 
-// joinQuantified is joinSubquery for ANY and ALL: for each of the input's rows it counts the
-// comparisons that decide, and those that are unknown.
+// joinQuantified decorrelates ANY and ALL. For each input row, it counts the comparisons that decide the result and
+// those that are unknown.
 func (o *optimizer) joinQuantified(e *plan.Subquery, query, input plan.Node) (plan.Scalar, plan.Node, bool) {
 	compared := inlinedComparison(e)
 	grouped, on, ok := o.pullUpUnindexed(query)
@@ -408,11 +411,10 @@ func (o *optimizer) joinQuantified(e *plan.Subquery, query, input plan.Node) (pl
 	return value, out, true
 }
 
-// joinAggregate replaces an aggregate without groups of rows that depend on the
-// input's row, and value that is computed of it, by a join: with the groups of all
-// rows, if those that belong to an input's row are told by equality, else
+// joinAggregate decorrelates a scalar aggregation agg and the expression value over its results. If all correlated
+// conditions are equalities, it groups the subquery by the compared columns and then joins. Otherwise it joins first:
 //
-//	aggregate of (input left join rows), grouped by the input's rows
+//	aggregate of (input LEFT JOIN rows), grouped by the rows of input
 func (o *optimizer) joinAggregate(
 	agg *plan.Aggregate, value plan.Scalar, input plan.Node,
 ) (plan.Scalar, plan.Node, bool) {
@@ -436,15 +438,15 @@ func (o *optimizer) joinAggregate(
 	return value, out, true
 }
 
-// needsOwnGroup reports whether an aggregate can't be computed for all outer rows at once: its direct
-// arguments may be of those, or it has a value for no rows that zeroCounts doesn't know.
+// needsOwnGroup reports whether an aggregate cannot be computed for all outer rows at once, because its direct
+// arguments may refer to the outer row, or because its result for no rows is one that zeroCounts does not supply.
 func needsOwnGroup(a plan.AggregateItem) bool {
 	return a.Function.Hypothetical != nil || !plan.ColumnsOf(a.Direct...).Empty()
 }
 
-// groupByRow returns an Aggregate without aggregates whose groups are the matches of the input's rows,
-// if these can be told apart. A row without any comes once, with NULLs that no aggregate must see: for
-// all others matched is true.
+// groupByRow returns an Aggregate without aggregates that has one group per input row, consisting of the row's matches
+// in inner. ok is false unless the input rows are distinct. An input row without a match yields one NULL-extended row,
+// which aggregates must skip by filtering on the column matched.
 func (o *optimizer) groupByRow(
 	input, inner plan.Node, on []plan.Scalar,
 ) (_ *plan.Aggregate, matched plan.ColumnID, ok bool) {
@@ -463,7 +465,7 @@ func (o *optimizer) groupByRow(
 	}, matched, true
 }
 
-// zeroCounts lets counts be 0 where a left join found no group.
+// zeroCounts rewrites value so that a count is 0 instead of NULL where a left join found no group.
 func zeroCounts(value plan.Scalar, aggregates []plan.AggregateItem) plan.Scalar {
 	counts := plan.ColumnSet{}
 	for _, a := range aggregates {
@@ -481,8 +483,8 @@ func zeroCounts(value plan.Scalar, aggregates []plan.AggregateItem) plan.Scalar 
 	})
 }
 
-// correlation reads a condition as an equality of something of a subquery's own
-// columns with something of outer ones; mine is nil if it is none.
+// correlation recognizes an equality between an expression over a subquery's own columns (mine) and one over outer
+// columns (outer). swapped is true if mine is the right operand. mine is nil for any other condition.
 func (o *optimizer) correlation(c plan.Scalar, own plan.ColumnSet) (mine, outer plan.Scalar, swapped bool) {
 	call, ok := c.(*plan.Call)
 	if !ok || call.Function.Name != "=" || len(call.Arguments) != 2 || !call.Function.IsOperator() ||
@@ -499,9 +501,9 @@ func (o *optimizer) correlation(c plan.Scalar, own plan.ColumnSet) (mine, outer 
 	return mine, outer, swapped
 }
 
-// groupByCorrelation returns an Aggregate without aggregates that groups by what
-// conditions compare with outer columns, and the conditions over its groups; ok is
-// false if one is no equality.
+// groupByCorrelation returns an Aggregate without aggregates that groups inner by the expressions which the conditions
+// equate with outer values, and the conditions rewritten over its grouping columns. It returns false if a condition is
+// not such an equality.
 func (o *optimizer) groupByCorrelation(inner plan.Node, on []plan.Scalar) (*plan.Aggregate, []plan.Scalar, bool) {
 	own := plan.ColumnSetOf(inner.Output()...)
 	p := o.NewProjector(inner)

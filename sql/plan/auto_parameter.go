@@ -2,18 +2,19 @@ package plan
 
 import "github.com/cairndb/cairn/sql/types"
 
-// AutoParameter makes the value of a parameter that stands for a literal of the text:
-// a plan with such parameters serves all texts that differ in these literals only.
+// AutoParameter converts a literal of the query string to the value of the parameter that replaced it
+// (auto-parameterization). A plan with such parameters can be reused for all queries that differ only in those
+// literals.
 type AutoParameter struct {
-	// Number is the literal's, from Context.Open.
+	// Number identifies the literal. It comes from bind.Context.AutoParameters.
 	Number int
-	// Read is the input function of an untyped literal's type, fit the coercion to the
-	// type's modifier; nil: there is nothing to do.
+	// Read is the input function that gives an untyped literal its type. Fit is the coercion to the type modifier, for
+	// example to varchar(10). Each is nil if it is not needed.
 	Read, Fit *types.BoundCast
 }
 
-// Value returns what the literal means in its place: d is a number, or the string
-// that it holds. An error is that of binding the literal, but for its position.
+// Value returns the parameter's value for the literal d, which is a number or a string. It returns the same error as
+// binding the literal would, but without a position.
 func (o *AutoParameter) Value(c *types.Context, d types.Datum) (types.Datum, error) {
 	var err error
 	if o.Read != nil {
@@ -27,9 +28,9 @@ func (o *AutoParameter) Value(c *types.Context, d types.Datum) (types.Datum, err
 	return d, nil
 }
 
-// NewAutoParameter says how an untyped literal becomes a value of a type. The
-// modifier's coercion is a step of its own, whose errors have no place. Only an
-// interval's modifier says how to read the text.
+// NewAutoParameter returns the conversion of an untyped literal to a type. The coercion to the type modifier is a
+// separate step, whose errors have no position. Intervals are the exception, because their modifier determines how the
+// string is parsed.
 func NewAutoParameter(to *types.T, context types.CastContext) (o AutoParameter) {
 	base := to
 	if to.OID != types.IntervalOID {

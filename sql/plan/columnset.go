@@ -2,25 +2,27 @@ package plan
 
 import "math/bits"
 
-// ColumnSet is a set of column ids. The zero value is empty.
+// ColumnSet is a set of column IDs. The zero value is empty. A copy shares memory with the original, so call Clone
+// before modifying one.
 //
-// It is a bitmap that leaves out the words before its first member. The columns of one part of a query have neighboring
-// ids, so the size of a set does not depend on the size of the rest of the query.
+// It is a bitmap that omits the words before its first member. The columns of one part of a query have neighboring IDs,
+// so the size of a set does not depend on the size of the rest of the query.
 type ColumnSet struct {
-	first int // the number of the word at words[0]
+	first int // position of words[0] in the complete bitmap
 	words []uint64
 }
 
+// ColumnSetOf returns the set of the given columns.
 func ColumnSetOf(ids ...ColumnID) ColumnSet {
 	var s ColumnSet
 	s.AddAll(ids)
 	return s
 }
 
-// end returns the number of the word after the last one.
+// end returns the position after the last stored word.
 func (s ColumnSet) end() int { return s.first + len(s.words) }
 
-// word returns the word with a number.
+// word returns the word at position w of the complete bitmap.
 func (s ColumnSet) word(w int) uint64 {
 	if i := w - s.first; i >= 0 && i < len(s.words) {
 		return s.words[i]
@@ -28,9 +30,9 @@ func (s ColumnSet) word(w int) uint64 {
 	return 0
 }
 
-// cover makes room for the words from begin up to end.
+// cover extends the stored words to include the positions [begin, end).
 func (s *ColumnSet) cover(begin, end int) {
-	begin &^= 3 // Most queries then have only sets that begin at zero and never move.
+	begin &^= 3 // With this rounding, the sets of most queries begin at zero and never have to be shifted.
 	if len(s.words) == 0 {
 		s.first = begin
 	} else if begin < s.first {
@@ -42,6 +44,7 @@ func (s *ColumnSet) cover(begin, end int) {
 	}
 }
 
+// Add adds a column to s.
 func (s *ColumnSet) Add(id ColumnID) {
 	w := int(id) / 64
 	if w < s.first || w >= s.end() {
@@ -50,18 +53,21 @@ func (s *ColumnSet) Add(id ColumnID) {
 	s.words[w-s.first] |= 1 << (uint(id) % 64)
 }
 
+// AddAll adds columns to s.
 func (s *ColumnSet) AddAll(ids []ColumnID) {
 	for _, id := range ids {
 		s.Add(id)
 	}
 }
 
+// Remove removes a column from s, if it is a member.
 func (s *ColumnSet) Remove(id ColumnID) {
 	if s.Has(id) {
 		s.words[int(id)/64-s.first] &^= 1 << (uint(id) % 64)
 	}
 }
 
+// Union adds the members of o to s.
 func (s *ColumnSet) Union(o ColumnSet) {
 	if len(o.words) == 0 {
 		return
@@ -72,14 +78,17 @@ func (s *ColumnSet) Union(o ColumnSet) {
 	}
 }
 
+// Subtract removes the members of o from s.
 func (s *ColumnSet) Subtract(o ColumnSet) {
 	for w := max(s.first, o.first); w < min(s.end(), o.end()); w++ {
 		s.words[w-s.first] &^= o.word(w)
 	}
 }
 
+// Has reports whether a column is a member of s.
 func (s ColumnSet) Has(id ColumnID) bool { return s.word(int(id)/64)&(1<<(uint(id)%64)) != 0 }
 
+// Empty reports whether s has no members.
 func (s ColumnSet) Empty() bool {
 	for _, w := range s.words {
 		if w != 0 {
@@ -89,6 +98,7 @@ func (s ColumnSet) Empty() bool {
 	return true
 }
 
+// Intersects reports whether s and o have a member in common.
 func (s ColumnSet) Intersects(o ColumnSet) bool {
 	for w := max(s.first, o.first); w < min(s.end(), o.end()); w++ {
 		if s.word(w)&o.word(w) != 0 {
@@ -98,7 +108,7 @@ func (s ColumnSet) Intersects(o ColumnSet) bool {
 	return false
 }
 
-// SubsetOf reports whether every member is in o.
+// SubsetOf reports whether every member of s is in o.
 func (s ColumnSet) SubsetOf(o ColumnSet) bool {
 	for i, w := range s.words {
 		if w&^o.word(s.first+i) != 0 {
@@ -108,11 +118,12 @@ func (s ColumnSet) SubsetOf(o ColumnSet) bool {
 	return true
 }
 
+// Clone returns a copy of s that can be modified independently.
 func (s ColumnSet) Clone() ColumnSet {
 	return ColumnSet{first: s.first, words: append([]uint64(nil), s.words...)}
 }
 
-// IDs returns the members in rising order.
+// IDs returns the members in ascending order.
 func (s ColumnSet) IDs() []ColumnID {
 	var ids []ColumnID
 	for i, w := range s.words {

@@ -2,7 +2,7 @@ package plan
 
 import "github.com/cairndb/cairn/sql/types"
 
-// Conjuncts splits a condition at its ANDs.
+// Conjuncts splits a condition at its ANDs and appends the parts to list. It omits nil and the constant TRUE.
 func Conjuncts(s Scalar, list []Scalar) []Scalar {
 	if and, ok := s.(*And); ok {
 		for _, x := range and.Arguments {
@@ -16,7 +16,7 @@ func Conjuncts(s Scalar, list []Scalar) []Scalar {
 	return append(list, s)
 }
 
-// Conjunction is the opposite of conjuncts; nil for none.
+// Conjunction combines conditions with AND. It returns nil for an empty list.
 func Conjunction(list []Scalar) Scalar {
 	switch len(list) {
 	case 0:
@@ -27,6 +27,7 @@ func Conjunction(list []Scalar) Scalar {
 	return &And{Arguments: list}
 }
 
+// Partition returns the expressions for which f is true and those for which it is false, in their original order.
 func Partition(list []Scalar, f func(Scalar) bool) (yes, no []Scalar) {
 	for _, c := range list {
 		if f(c) {
@@ -38,15 +39,15 @@ func Partition(list []Scalar, f func(Scalar) bool) (yes, no []Scalar) {
 	return yes, no
 }
 
-// Equality is a condition column = column, or column = constant.
+// Equality is a condition of the form column = column or column = constant.
 type Equality struct {
 	Call  *Call
 	Left  *Variable
-	Right *Variable // nil: a constant
+	Right *Variable // nil if the right operand is constant
 }
 
-// ParseEquality returns what a condition says about the equality of columns of one
-// type; nil: nothing.
+// ParseEquality recognizes a condition that equates a column with a column of the same type or with a constant
+// expression, which it puts on the right. It returns nil for any other condition.
 func ParseEquality(c Scalar) *Equality {
 	call, ok := c.(*Call)
 	if !ok || call.Function.Name != "=" || len(call.Arguments) != 2 || !call.Function.IsOperator() {
@@ -71,7 +72,8 @@ func ParseEquality(c Scalar) *Equality {
 	return &Equality{Call: call, Left: l, Right: r}
 }
 
-// WithConstantColumns adds the columns that conditions fix to one value.
+// WithConstantColumns returns a copy of constants that also has the columns which the conditions equate with a
+// constant.
 func WithConstantColumns(constants ColumnSet, conditions []Scalar) ColumnSet {
 	out := constants.Clone()
 	for _, c := range conditions {
@@ -82,8 +84,7 @@ func WithConstantColumns(constants ColumnSet, conditions []Scalar) ColumnSet {
 	return out
 }
 
-// StripTextCast takes the cast from varchar to text off: both hash and compare as
-// bytes.
+// StripTextCast removes an implicit cast between varchar and text, which affects neither hashing nor comparison.
 func StripTextCast(s Scalar) Scalar {
 	if c, ok := s.(*Cast); ok && c.Implicit && SameTextOrder(c.Input.Type(), c.Cast.To) && c.Cast.To.Typmod == -1 {
 		return c.Input
@@ -91,16 +92,19 @@ func StripTextCast(s Scalar) Scalar {
 	return s
 }
 
-// SameTextOrder reports whether two types have the same texts in the same order.
+// SameTextOrder reports whether both types are text or varchar and have equivalent collations.
 func SameTextOrder(a, b *types.T) bool { return IsText(a) && IsText(b) && a.CollatesLike(b) }
 
+// IsText reports whether t is text or varchar.
 func IsText(t *types.T) bool { return t.OID == types.TextOID || t.OID == types.VarcharOID }
 
+// IsInteger reports whether t is smallint, integer or bigint.
 func IsInteger(t *types.T) bool {
 	return t.OID == types.Int2OID || t.OID == types.Int4OID || t.OID == types.Int8OID
 }
 
-// EqualityIsIdentity: values of the type that are equal look the same, too.
+// EqualityIsIdentity reports whether equal values of a type are indistinguishable. That is not so for numeric, for
+// example, where 1.0 equals 1.00.
 func EqualityIsIdentity(t *types.T) bool {
 	return IsInteger(t) || IsText(t) || t.OID == types.DateOID || t.OID == types.UUIDOID || t.OID == types.BooleanOID
 }

@@ -7,11 +7,13 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
+// BoolConstant returns the constant TRUE or FALSE.
 func BoolConstant(v bool) Scalar { return &Constant{Value: types.Bool(v), T: types.Boolean} }
 
+// NullBoolConstant returns a NULL of type boolean.
 func NullBoolConstant() Scalar { return &Constant{Value: types.DNull, T: types.Boolean} }
 
-// FoldArray makes ARRAY[…] of constants a constant.
+// FoldArray turns a one-dimensional ARRAY[…] of constants into a constant. It returns any other array unchanged.
 func FoldArray(e *ArrayOf) Scalar {
 	if e.Nested || !AllConstant(e.Elements) || e.T.Elem == nil || e.T.IsVector() {
 		return e
@@ -23,17 +25,16 @@ func FoldArray(e *ArrayOf) Scalar {
 	return &Constant{Value: types.ArrayOf(types.NewArray(e.T.Elem, elements)), T: e.T}
 }
 
-// EmptyRow is the input of a SELECT without FROM.
+// EmptyRow returns a node that yields one row without columns, which is the input of a SELECT without FROM.
 func EmptyRow() Node { return &Values{Rows: [][]Scalar{{}}} }
 
-// IsEmptyRow reports whether a node is one row without columns, as what is joined with
-// all others.
+// IsEmptyRow reports whether n is an EmptyRow. A cross join with it has no effect.
 func IsEmptyRow(n Node) bool {
 	v, ok := n.(*Values)
 	return ok && len(v.Rows) == 1 && len(v.Columns) == 0
 }
 
-// WithFilter puts conditions above a node.
+// WithFilter puts a Filter above n, unless there are no conditions.
 func WithFilter(n Node, conditions []Scalar) Node {
 	if len(conditions) == 0 {
 		return n
@@ -41,7 +42,8 @@ func WithFilter(n Node, conditions []Scalar) Node {
 	return &Filter{Input: n, Conditions: conditions}
 }
 
-// NewJoin makes the logical join: nested loops over all conditions.
+// NewJoin returns a logical join: a nested loop over all conditions, for which the optimizer later chooses a method.
+// The join is lateral if right refers to columns of left.
 func NewJoin(kind JoinKind, left, right Node, on []Scalar) *Join {
 	lateral := FreeColumns(right)
 	return &Join{
@@ -53,8 +55,9 @@ func NewJoin(kind JoinKind, left, right Node, on []Scalar) *Join {
 // NewBarrier puts a security barrier above a node.
 func NewBarrier(n Node) *Limit { return &Limit{Input: n, Barrier: true} }
 
-// GuardByPredicates makes the key expressions of a partial index NULL for rows that are not in the index, because
-// they may fail for those rows. Each computed column belongs to one index.
+// GuardByPredicates makes the key expressions of a partial index NULL for rows that are not in the index, because they
+// may fail for those rows. computed has the table's index expressions and predicates, each of which belongs to one
+// index. It is modified in place.
 func GuardByPredicates(t *catalog.Table, computed []ColumnValue) {
 	for i := range t.Indexes {
 		ix := &t.Indexes[i]
@@ -68,6 +71,7 @@ func GuardByPredicates(t *catalog.Table, computed []ColumnValue) {
 	}
 }
 
+// UniqueIDs returns ids without duplicates, in the order of their first occurrence.
 func UniqueIDs(ids []ColumnID) []ColumnID {
 	var out []ColumnID
 	for _, id := range ids {
@@ -78,6 +82,7 @@ func UniqueIDs(ids []ColumnID) []ColumnID {
 	return out
 }
 
+// UniqueKeys returns keys without those that repeat the column of an earlier key.
 func UniqueKeys(keys []OrderKey) []OrderKey {
 	var out []OrderKey
 	for _, k := range keys {
@@ -88,7 +93,7 @@ func UniqueKeys(keys []OrderKey) []OrderKey {
 	return out
 }
 
-// FindColumn is the id under which a table's column is read, 0 if it isn't.
+// FindColumn returns the plan's ID for a column of a table, or 0 if that column is not in columns.
 func FindColumn(columns []TableColumn, column catalog.ColumnID) ColumnID {
 	for _, c := range columns {
 		if c.Column == column {
@@ -98,6 +103,7 @@ func FindColumn(columns []TableColumn, column catalog.ColumnID) ColumnID {
 	return 0
 }
 
+// ContainsColumn reports whether one of columns has the given ID in the plan.
 func ContainsColumn(columns []TableColumn, id ColumnID) bool {
 	return slices.ContainsFunc(columns, func(c TableColumn) bool { return c.ID == id })
 }

@@ -26,7 +26,7 @@ type prover struct {
 	Operators
 }
 
-// implied reports whether a predicate surely is true where all conditions are.
+// implied reports whether the conjunction of conditions implies predicate.
 func (r prover) implied(predicate Scalar, conditions []Scalar) bool {
 	if IsTrue(predicate) {
 		return true
@@ -73,8 +73,7 @@ func (r prover) impliedBy(predicate, c Scalar) bool {
 	return r.comparisonImplied(predicate, c)
 }
 
-// needsValue reports whether a condition can only be true where an expression is not
-// NULL.
+// needsValue reports whether the condition c implies that value is not NULL.
 func needsValue(c, value Scalar) bool {
 	needs := func(s Scalar) bool { return needsValue(s, value) }
 	switch x := c.(type) {
@@ -90,7 +89,7 @@ func needsValue(c, value Scalar) bool {
 	return isNullWith(c, value)
 }
 
-// isNullWith reports whether an expression is NULL wherever another one is.
+// isNullWith reports whether s is NULL whenever value is NULL.
 func isNullWith(s, value Scalar) bool {
 	if EqualScalars(s, value) {
 		return true
@@ -108,7 +107,8 @@ func isNullWith(s, value Scalar) bool {
 	return false
 }
 
-// comparison splits a comparison with a constant, which is put on the right.
+// comparison recognizes a comparison with a non-NULL constant, and commutes it if the constant is on the left. value is
+// nil for any other expression.
 func comparison(s Scalar) (value Scalar, operator string, constant *Constant) {
 	c, ok := s.(*Call)
 	if !ok || len(c.Arguments) != 2 || !c.Function.IsOperator() {
@@ -127,7 +127,8 @@ func comparison(s Scalar) (value Scalar, operator string, constant *Constant) {
 	return nil, "", nil
 }
 
-// implications says how constants must compare for x A a to imply x B b: a ? b.
+// implications maps the operators {A, B} to the operator C for which "a C b" guarantees that "x A a" implies "x B b".
+// For example, x < a implies x < b if a <= b.
 var implications = map[[2]string]string{
 	{"=", "="}: "=", {"=", "<>"}: "<>", {"=", "<"}: "<", {"=", "<="}: "<=", {"=", ">"}: ">", {"=", ">="}: ">=",
 	{"<", "<"}: "<=", {"<", "<="}: "<=", {"<", "<>"}: "<=",

@@ -7,8 +7,8 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 )
 
-// IsUnique reports whether no two rows of a node agree in some columns, NULLs
-// being equal to each other here: the columns hold a key of the rows.
+// IsUnique reports whether columns are known to contain a key of n, so that no two of its rows agree in all of them.
+// NULLs count as equal to each other. For an empty set, it reports whether n yields at most one row.
 func (b *Builder) IsUnique(n Node, columns ColumnSet) bool {
 	b.Poll()
 	switch x := n.(type) {
@@ -55,16 +55,16 @@ func (b *Builder) IsUnique(n Node, columns ColumnSet) bool {
 		case x.Kind == Inner:
 			return b.joinsUniquely([]Node{x.Left, x.Right}, x.On, columns)
 		case x.Kind == Left && b.IsUnique(x.Left, columns):
-			// The left row is known, and with it what it is compared with.
+			// The columns determine the left row, and therefore also the right columns that the join equates with it.
 			known := columns.Clone()
 			known.AddAll(x.Left.Output())
-			return b.IsUnique(x.Right, EqualTo(known, x.On))
+			return b.IsUnique(x.Right, WithEqualColumns(known, x.On))
 		}
 	}
 	return false
 }
 
-// scanHasKey reports whether columns have all of a unique index, without NULLs.
+// scanHasKey reports whether columns include all key columns of ix, and none of these can be NULL in the scan's rows.
 func scanHasKey(x *Scan, ix *catalog.Index, columns ColumnSet) bool {
 	return !slices.ContainsFunc(ix.Columns, func(k catalog.IndexColumn) bool {
 		id := FindColumn(x.Columns, k.Column)
@@ -76,10 +76,10 @@ func comparedWithConstant(conditions []Scalar, id ColumnID) bool {
 	return WithConstantColumns(ColumnSet{}, conditions).Has(id)
 }
 
-// joinsUniquely is IsUnique for inner joins: one input after the other is known
-// as a row, and with it what equals its columns.
+// joinsUniquely is IsUnique for inner joins. If the known columns contain a key of one input, they determine all
+// columns of that input and all columns equated with those. It repeats this step until every input is determined.
 func (b *Builder) joinsUniquely(inputs []Node, on []Scalar, columns ColumnSet) bool {
-	known := EqualTo(columns, on)
+	known := WithEqualColumns(columns, on)
 	left := slices.Clone(inputs)
 	for len(left) > 0 {
 		i := slices.IndexFunc(left, func(in Node) bool { return b.IsUnique(in, known) })
@@ -88,14 +88,15 @@ func (b *Builder) joinsUniquely(inputs []Node, on []Scalar, columns ColumnSet) b
 		}
 		known = known.Clone()
 		known.AddAll(left[i].Output())
-		known = EqualTo(known, on)
+		known = WithEqualColumns(known, on)
 		left = slices.Delete(left, i, i+1)
 	}
 	return true
 }
 
-// EqualTo adds the columns that conditions make equal to some.
-func EqualTo(columns ColumnSet, on []Scalar) ColumnSet {
+// WithEqualColumns returns a copy of columns that also has every column which the conditions equate with one of them, directly
+// or transitively.
+func WithEqualColumns(columns ColumnSet, on []Scalar) ColumnSet {
 	out := columns.Clone()
 	for changed := true; changed; {
 		changed = false
@@ -114,8 +115,8 @@ func EqualTo(columns ColumnSet, on []Scalar) ColumnSet {
 	return out
 }
 
-// Determines reports whether all rows of a node that agree in some columns have one
-// value in another.
+// Determines reports whether the column id is functionally dependent on columns: all rows of n that agree in columns
+// also agree in id.
 func (b *Builder) Determines(n Node, columns ColumnSet, id ColumnID) bool {
 	b.Poll()
 	if columns.Has(id) {
@@ -140,7 +141,7 @@ func (b *Builder) Determines(n Node, columns ColumnSet, id ColumnID) bool {
 				used := ColumnsOf(i.Value)
 				_, plain := i.Value.(*Variable)
 				return !IsVolatile(i.Value) && !slices.ContainsFunc(used.IDs(), func(u ColumnID) bool {
-					// Of the equal numerics 1.0 and 1.00 an expression may make different values.
+					// An expression can give different results for equal values, such as the numerics 1.0 and 1.00.
 					return !plain && below.Has(u) && !EqualityIsIdentity(b.TypeOf(u)) ||
 						!b.Determines(x.Input, below, u)
 				})
@@ -156,12 +157,12 @@ func (b *Builder) Determines(n Node, columns ColumnSet, id ColumnID) bool {
 	return false
 }
 
-// hasRow reports whether columns tell a row of a node from the NULLs that an outer join
-// has in its place.
+// hasRow reports whether columns distinguish a real row of n from the row of NULLs that an outer join substitutes.
 func hasRow(n Node, columns ColumnSet) bool {
 	return slices.ContainsFunc(n.Output(), func(id ColumnID) bool { return columns.Has(id) && ColumnNeverNull(n, id) })
 }
 
+// ColumnNeverNull reports whether a column is known not to be NULL in any row of the logical node n.
 func ColumnNeverNull(n Node, id ColumnID) bool {
 	switch x := n.(type) {
 	case *Scan:
@@ -214,8 +215,8 @@ func ColumnNeverNull(n Node, id ColumnID) bool {
 	return false
 }
 
-// ReadableIndexes are the primary index and those that readers may use whatever rows
-// they look for; see indexesFor.
+// ReadableIndexes returns the indexes that any query may read: the primary index, and the public indexes that are not
+// partial and exist in the transaction's snapshot.
 func ReadableIndexes(t *catalog.Table) []*catalog.Index {
 	indexes := []*catalog.Index{&t.Primary}
 	for _, ix := range t.PublicIndexes() {
@@ -226,7 +227,8 @@ func ReadableIndexes(t *catalog.Table) []*catalog.Index {
 	return indexes
 }
 
-// ConstantLimit is the number of rows that a Limit reads, if it is known.
+// ConstantLimit returns the number of rows that a Limit reads, which is Count plus Offset. It returns false if that is
+// not known during planning.
 func ConstantLimit(x *Limit) (int64, bool) {
 	total := int64(0)
 	for _, s := range []Scalar{x.Count, x.Offset} {
@@ -245,9 +247,8 @@ func ConstantLimit(x *Limit) (int64, bool) {
 	return total, true
 }
 
-// IndexHas reports whether an index's entries hold a column: see
-// rowenc.Layout.Contains.
-func IndexHas(t *catalog.Table, ix *catalog.Index, column catalog.ColumnID) bool {
+// IndexContains reports whether the entries of an index contain a column. See rowenc.Layout.Contains.
+func IndexContains(t *catalog.Table, ix *catalog.Index, column catalog.ColumnID) bool {
 	return ix.Encoding == catalog.PrimaryEncoding || ix.IsKeyColumn(column) || slices.Contains(ix.Stored, column) ||
 		t.Primary.IsKeyColumn(column)
 }

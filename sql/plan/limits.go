@@ -7,15 +7,15 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// The work of binding and planning is not proportional to the statement's text: views, functions and * expand, and some
-// rewrites compare everything with everything. The binder and the optimizer therefore call poll in their loops, charge
-// for the parts that they make, and count how deeply they recurse.
+// The work of binding and planning is not proportional to the length of the statement: views, functions and * expand,
+// and some rewrites compare all pairs of expressions. The binder and the optimizer therefore call Poll in their loops,
+// Charge for the nodes that they create, and count how deeply they recurse.
 //
-// When a limit is exceeded, they unwind with a panic that withBinder turns into an error, as encoding/json does. Most
+// When a limit is exceeded, they unwind with a panic that End turns into an error, as encoding/json does. Most
 // functions of the optimizer cannot fail otherwise, and some callers in the binder discard errors to try an
 // alternative.
 
-// The memory that a part of a plan takes, including the copies that the optimizer makes of it.
+// The estimated memory of each part of a plan, including the copies that the optimizer makes of it.
 const (
 	ScalarBytes = 160
 	ColumnBytes = 400
@@ -25,7 +25,7 @@ const (
 )
 
 const (
-	// planningAllowance is the memory that a statement may use without asking the session's budget.
+	// planningAllowance is the number of bytes that a statement may use without charging the session's budget.
 	planningAllowance = 1 << 20
 	// maxDepth bounds the nesting of expressions and plan nodes after views and functions have been expanded. The
 	// functions that walk a plan are recursive, and a stack overflow would end the process.
@@ -87,7 +87,7 @@ func (l *Limits) Poll() {
 	}
 }
 
-// Charge is poll for a step that adds bytes to the plan.
+// Charge calls Poll and accounts for memory added to the plan. It ends planning if the budget is exhausted.
 func (l *Limits) Charge(bytes int64) {
 	l.Poll()
 	if err := l.memory.Grow(bytes); err != nil {
@@ -95,7 +95,7 @@ func (l *Limits) Charge(bytes int64) {
 	}
 }
 
-// Descend is charge for a step that goes one level down in a tree. The caller must call ascend afterwards.
+// Descend calls Charge and records one more level of recursion. The caller must call Ascend afterwards.
 func (l *Limits) Descend(bytes int64) {
 	l.Charge(bytes)
 	if l.Depth++; l.Depth > maxDepth {
@@ -104,4 +104,5 @@ func (l *Limits) Descend(bytes int64) {
 	}
 }
 
+// Ascend leaves the level of recursion that Descend entered.
 func (l *Limits) Ascend() { l.Depth-- }

@@ -1,8 +1,7 @@
 package plan
 
-// Methods are ways to run parts of a plan that a session can turn off, as
-// PostgreSQL's enable_… settings do: what is off is only used where nothing else
-// will do.
+// Methods is a set of the plan methods that a session can disable with PostgreSQL's enable_* settings. The optimizer
+// uses a disabled method only if there is no alternative.
 type Methods uint16
 
 // The methods, each with its setting.

@@ -1,5 +1,6 @@
 package plan
 
+// TableColumnIDs returns the plan's IDs of columns, followed by more.
 func TableColumnIDs(columns []TableColumn, more ...ColumnID) []ColumnID {
 	ids := make([]ColumnID, 0, len(columns)+len(more))
 	for _, c := range columns {
@@ -8,6 +9,7 @@ func TableColumnIDs(columns []TableColumn, more ...ColumnID) []ColumnID {
 	return append(ids, more...)
 }
 
+// ConcatIDs returns a new slice with the elements of a followed by those of b.
 func ConcatIDs(a, b []ColumnID) []ColumnID {
 	ids := make([]ColumnID, 0, len(a)+len(b))
 	return append(append(ids, a...), b...)
@@ -93,6 +95,7 @@ func (n *Window) Output() []ColumnID {
 	return ids
 }
 
+// SetColumns returns the output columns of set-returning functions.
 func SetColumns(sets []SetItem) []ColumnID {
 	var ids []ColumnID
 	for _, s := range sets {
@@ -188,7 +191,7 @@ func (n *ProjectSet) Inputs() []Node { return []Node{n.Input} }
 // Inputs returns nothing.
 func (n *FunctionScan) Inputs() []Node { return nil }
 
-// Inputs returns the common tables' queries, then the input.
+// Inputs returns the queries of the CTEs, then the input.
 func (n *With) Inputs() []Node {
 	nodes := make([]Node, 0, len(n.CTEs)+1)
 	for _, t := range n.CTEs {
@@ -197,7 +200,7 @@ func (n *With) Inputs() []Node {
 	return append(nodes, n.Input)
 }
 
-// Inputs returns nothing: the With above runs the table's query.
+// Inputs returns nothing, because the CTE's query is an input of the enclosing With.
 func (n *CTEScan) Inputs() []Node { return nil }
 
 // Inputs returns the initial query and the step.

@@ -2,7 +2,7 @@ package plan
 
 import "slices"
 
-// VisitNodeScalars calls visit for the expressions that belong to the node itself.
+// VisitNodeScalars calls visit for the top-level expressions of n, but not for those of its inputs.
 func VisitNodeScalars(n Node, visit func(Scalar)) {
 	mapped := func(s Scalar) Scalar { visit(s); return s }
 	MapNode(n, func(in Node) Node { return in }, mapped)
@@ -56,6 +56,7 @@ func mapSets(sets []SetItem, f func(Scalar) Scalar) ([]SetItem, bool) {
 	return out, true
 }
 
+// MapItems is MapList for the values of projection items.
 func MapItems(items []Item, f func(Scalar) Scalar) ([]Item, bool) {
 	var out []Item
 	for i, x := range items {
@@ -72,8 +73,8 @@ func MapItems(items []Item, f func(Scalar) Scalar) ([]Item, bool) {
 	return out, true
 }
 
-// MapNode rebuilds a node with input applied to the nodes below and f to its
-// own expressions. A node that doesn't change is returned itself.
+// MapNode rebuilds n with input applied to its inputs and f applied to its own expressions. It returns n itself if
+// nothing changes.
 func MapNode(n Node, input func(Node) Node, f func(Scalar) Scalar) Node {
 	maybe := func(s Scalar) Scalar {
 		if s == nil {
@@ -271,8 +272,8 @@ func mapInputs(n Node, input func(Node) Node) Node {
 			return &c
 		}
 	case *With:
-		// Common tables are shared with the nodes that scan them: they change in
-		// place. They belong to the plan that is being made.
+		// A CTE is modified in place, because CTEScan nodes point to it. That is safe because it belongs to the plan
+		// under construction.
 		for _, t := range x.CTEs {
 			t.Query = input(t.Query)
 		}
@@ -337,8 +338,8 @@ func mapInsert(x *Insert, input func(Node) Node, f func(Scalar) Scalar) Node {
 	return x
 }
 
-// producedHere adds the columns that come into being in the node itself, those
-// that only its expressions see included.
+// producedHere adds the columns that n itself introduces to set, including those that are visible only to its own
+// expressions.
 func producedHere(n Node, set *ColumnSet) {
 	switch x := n.(type) {
 	case *Filter, *Join, *DistinctRows, *Sort, *Limit, *LockRows, *Update, *Delete, *With:
@@ -353,7 +354,7 @@ func producedHere(n Node, set *ColumnSet) {
 	}
 }
 
-// FreeColumns are the columns that a tree refers to and does not produce.
+// FreeColumns returns the columns that a tree refers to but does not produce: its references to outer queries.
 func FreeColumns(n Node) ColumnSet {
 	var used, produced ColumnSet
 	collectColumns(n, &used, &produced)
@@ -369,7 +370,7 @@ func collectColumns(n Node, used, produced *ColumnSet) {
 	}
 }
 
-// AddProducedColumns adds the columns that come into being in a tree.
+// AddProducedColumns adds all columns that the nodes of a tree introduce to set.
 func AddProducedColumns(n Node, set *ColumnSet) {
 	producedHere(n, set)
 	for _, in := range n.Inputs() {

@@ -1,18 +1,3 @@
-// Package opt turns syntax trees into plans: it resolves names and types
-// (binding), rewrites what it bound (normalization, decorrelation), and chooses
-// indexes, join orders and methods by cost.
-//
-//	parser.Node → bind → Node → normalize, push, prune → memo → Plan → sql/exec
-//
-// Rewrites that always help are done on the tree: subqueries become joins
-// (unnest.go, pullup.go), conditions move down (pushdown.go), what equality implies
-// is added (equality.go), what keys make redundant goes (redundant.go). Where cost
-// decides, the memo has the alternatives (memo.go): indexes (access*.go), orders
-// (ordering.go), ways to group (physical.go), orders and methods of joins (join_*.go).
-//
-// Plans are immutable once made, and may be cached and run by several sessions
-// at once. Columns have ids that are unique in a plan: expressions refer to
-// ids, and whoever runs a node finds out where in its input's batch an id is.
 package plan
 
 import (
@@ -25,46 +10,47 @@ import (
 
 // Plan is a statement that is ready to run.
 type Plan struct {
-	// Bytes estimates the memory that the plan takes.
+	// Bytes is the estimated memory size of the plan.
 	Bytes int64
 	Root  Node
-	// Columns are what the client gets, in order; none for statements that
-	// return no rows.
+	// Columns are the result columns in order. A statement that returns no rows has none.
 	Columns []ResultColumn
-	// RowKeys is how many of the last Columns of a cursor are not for the client: the primary keys of its rows.
+	// RowKeys is the number of trailing Columns that a cursor hides from the client. They hold the primary keys of the
+	// current row, for WHERE CURRENT OF.
 	RowKeys int
 	// Parameters are the types of $1, $2, ….
 	Parameters []*types.T
-	// AutoParameters says, for a plan with open literals, what each parameter is made of.
+	// AutoParameters has one entry for each parameter if literals were replaced by parameters. Otherwise it is empty.
 	AutoParameters []AutoParameter
-	// ConstantExpressions are expressions of open literals alone: where one can't be worked out the
-	// statement fails, even if no row would come to it. See failureIn.
+	// ConstantExpressions would have been constant-folded if their literals had not been auto-parameterized. They are
+	// evaluated before each execution, because an error in one must fail the statement even if no row reaches it, as it
+	// does in PostgreSQL.
 	ConstantExpressions []Scalar
-	// Names and types of the plan's columns, by ColumnID - 1.
+	// Metadata describes all columns of the plan, indexed by ColumnID - 1.
 	Metadata []ColumnMetadata
 	Tag      Tag
-	// ReadOnly: it writes nothing and takes no locks.
+	// ReadOnly is true if the statement neither writes nor locks rows.
 	ReadOnly bool
-	// Written are the tables whose rows it changes or locks, without those that referential actions reach.
+	// Written are the tables whose rows the statement modifies or locks, except through referential actions.
 	Written []*catalog.Table
-	// Volatile: it calls a volatile function, so running it again could be observed.
+	// Volatile is true if the statement calls a volatile function, so that a retry could have visible effects.
 	Volatile bool
-	// ParameterSensitive: for some values of the parameters another plan may be much better, see
-	// Context.Values.
+	// ParameterSensitive is true if a custom plan for particular parameter values may be much better than this generic
+	// plan. See opt.Options.Values.
 	ParameterSensitive bool
-	// Epoch is the catalog's at planning; 0: not to be cached.
+	// Epoch is the catalog's epoch at the time of planning, or 0 if the plan must not be cached.
 	Epoch uint64
-	// Volatile parts that must not be evaluated at planning are left in; what
-	// depends on settings (time zone, search path) was resolved at planning:
-	// Settings names them, so that a cached plan is dropped when they change.
+	// Settings names the session settings, such as the time zone, whose values were used during planning. A cached plan
+	// is valid only for the same values.
 	Settings []string
-	// DependsOnLiterals: for other values of its open literals it is not the plan that binding them would give.
+	// DependsOnLiterals is true if binding would give a different plan for other values of the auto-parameterized
+	// literals, so that this plan must not be reused for them.
 	DependsOnLiterals bool
-	// Strict: a warning about a value is an error (types.Context.Warn).
+	// Strict is true if a warning about a value must be raised as an error. See types.Context.Warn.
 	Strict bool
 }
 
-// Tag is the kind of a command tag.
+// Tag identifies the kind of statement in the command tag that the client receives.
 type Tag uint8
 
 // The tags of planned statements.
@@ -81,10 +67,11 @@ type ResultColumn struct {
 	ID   ColumnID
 	Name string
 	Type *types.T
-	// Table and Attribute are the table and the attribute number of the column that it comes from unchanged, else 0.
+	// Table and Attribute are the table ID and the attribute number of the source column, if the result is a plain
+	// column reference. Otherwise they are 0.
 	Table     catalog.ID
 	Attribute int
-	// Label is as in parser.Target.
+	// Label is the name reported to the client, if that differs from Name. See parser.Target.
 	Label string
 }
 
@@ -92,8 +79,7 @@ type ResultColumn struct {
 type ColumnMetadata struct {
 	Name string
 	Type *types.T
-	// Relation is what the query calls the relation that it is a column of; "" if it is of
-	// none.
+	// Relation is the alias or name by which the query refers to the column's relation, or "" if it has none.
 	Relation  string
 	Table     catalog.ID
 	Attribute catalog.ColumnID
@@ -106,73 +92,69 @@ func (m *ColumnMetadata) SetSource(t *catalog.Table, column catalog.ColumnID) {
 	m.Table, m.Attribute, m.Source = t.ID, column, t
 }
 
-// Node is an operator of a plan. The concrete types are the pointers of this
-// file.
+// Node is a relational operator of a plan. It is implemented by pointers to the structs that embed Estimate.
 type Node interface {
-	// Output are the ids of the columns that the node yields, in the order in
-	// which they stand in its batches.
+	// Output returns the IDs of the node's output columns, in the order of the vectors in its batches.
 	Output() []ColumnID
-	// Inputs are the nodes below.
+	// Inputs returns the child nodes.
 	Inputs() []Node
-	// Estimated returns what the planner expects of it.
+	// Estimated returns the optimizer's estimates for the node.
 	Estimated() *Estimate
 }
 
-// Estimate is what the planner expects of a node.
+// Estimate holds the estimated row count and cost of a node. The unit of cost is one sequential row read.
 type Estimate struct {
 	Rows float64
-	// Startup is the cost until the first row, Cost that of all rows.
+	// Startup is the cost of producing the first row, and Cost is that of producing all rows.
 	Startup, Cost float64
 }
 
-// Estimated returns e itself: it makes every type that embeds Estimate answer.
+// Estimated returns e. It implements the method of Node for every type that embeds Estimate.
 func (e *Estimate) Estimated() *Estimate { return e }
 
-// TableColumn is a table's column as a plan's column.
+// TableColumn associates a column of a table with its ID in the plan.
 type TableColumn struct {
 	ID     ColumnID
 	Column catalog.ColumnID
 }
 
-// Scan reads an index of a base table in the order of its keys.
+// Scan reads an index of a base table in key order.
 type Scan struct {
 	Estimate
 	Table *catalog.Table
-	// Index has all Columns, see rowenc.Layout.Contains.
+	// Index contains all Columns. See rowenc.Layout.Contains.
 	Index   *catalog.Index
 	Columns []TableColumn
-	// Spans are what is read, in rising order and disjoint as far as the planner
-	// knows (their values may be parameters: the executor sorts and merges them
-	// after evaluation); nil: all of the index.
+	// Spans are the key ranges to read, or nil for the whole index. Their values may be parameters, so the executor
+	// sorts and merges the spans after evaluating them.
 	Spans []Span
 	// Filter holds further conditions over Columns, to be evaluated on each row.
 	Filter  []Scalar
 	Reverse bool
-	// Limit stops the scan after so many rows that passed Filter; 0: none.
+	// Limit stops the scan after this many rows have passed Filter. 0 means no limit.
 	Limit int64
-	// LimitHint is how many rows the consumer probably wants; 0: all. It sizes
-	// the first fetch.
+	// LimitHint is the number of rows that the consumer is expected to read, or 0 for all. It sizes the first fetch.
 	LimitHint int64
 	Lock      Locking
-	// IgnoredIndexes are indexes that it must not be planned with.
+	// IgnoredIndexes are the indexes that the optimizer must not choose for this scan.
 	IgnoredIndexes []catalog.IndexID
 }
 
-// Locking says how rows that are read get locked.
+// Locking specifies the row locks that a read acquires.
 type Locking struct {
-	Strength kvpb.LockStrength // LockNone: not
+	Strength kvpb.LockStrength // LockNone for a non-locking read
 	Wait     kvpb.WaitPolicy
 }
 
-// Span restricts an index's key columns: the first len(Equal) have these
-// values, the next one lies between Low and High. The scalars are constants,
-// parameters, or refer to outer columns; they have the key columns' types. A
-// value that is NULL matches nothing, unless NullEqual. NULLs of the range
-// column are not within a span that has a Low or a High, except as stated.
+// Span is a range of index keys: the first len(Equal) key columns have the given values, and the next one lies between
+// Low and High. The expressions have the types of the key columns, and may contain parameters and outer columns.
+//
+// A NULL value matches no key, except as specified by NullEqual. A span with a Low or a High excludes the keys in which
+// the range column is NULL.
 type Span struct {
 	Equal []Scalar
-	// NullEqual[i] says that Equal[i] is IS NULL (Equal[i] is then a NULL
-	// constant). Nil: none is.
+	// NullEqual[i] is true if key column i must be NULL, in which case Equal[i] is a NULL constant. A nil slice means
+	// that all are false.
 	NullEqual []bool
 	Low, High *Bound
 }
@@ -183,36 +165,36 @@ type Bound struct {
 	Inclusive bool
 }
 
-// IndexJoin fetches the rows that entries of a secondary index point to, in the
-// order of Input.
+// IndexJoin fetches from the primary index the rows that Input identifies, usually by scanning a secondary index. It
+// preserves the order of Input.
 type IndexJoin struct {
 	Estimate
 	Input Node
 	Table *catalog.Table
-	// PrimaryKey are Input's columns with the primary key, in its order.
+	// PrimaryKey are the columns of Input that hold the primary key, in key order.
 	PrimaryKey []ColumnID
-	// Columns are read from the row; they may include columns of Input, which
-	// then have ids of their own. Output is Columns then Keep.
+	// Columns are read from the fetched row. If Input also has one of them, it has it under a different ID. The output
+	// is Columns followed by Keep.
 	Columns []TableColumn
-	Keep    []ColumnID // columns of Input that are passed on
+	Keep    []ColumnID // columns of Input that are passed through
 	Filter  []Scalar
 	Lock    Locking
 }
 
-// LookupJoin looks up, for each row of Input, entries of an index. Rows come in
-// the order of Input: sorts above may have been left out for that.
+// LookupJoin looks up the matching entries of an index for each row of Input. It must preserve the order of Input,
+// because the optimizer relies on that to omit sorts.
 type LookupJoin struct {
 	Estimate
-	Kind  JoinKind // Inner, Left, Semi, Anti
+	Kind  JoinKind // Inner, Left, Semi or Anti
 	Input Node
 	Table *catalog.Table
 	Index *catalog.Index
-	// Columns are read from Index (which has them); IndexJoin above fetches more.
+	// Columns are read from Index, which contains them all. An IndexJoin above this node fetches any others.
 	Columns []TableColumn
-	// Equal are the values of the first key columns, over Input's columns, with
-	// the key columns' types.
+	// Equal are the values of the leading key columns. They are expressions over the columns of Input, and have the
+	// types of the key columns.
 	Equal []Scalar
-	// Unique: at most one entry matches.
+	// Unique is true if at most one entry matches each input row.
 	Unique bool
 	// On holds further conditions over both sides.
 	On   []Scalar
@@ -224,26 +206,25 @@ type VirtualScan struct {
 	Estimate
 	Table   *catalog.Table
 	Columns []TableColumn
-	// Constraints are equalities on lookup columns: any of Values.
+	// Constraints restrict the lookup columns of the table, so that it need not generate all of its rows.
 	Constraints []VirtualConstraint
 	Filter      []Scalar
 }
 
-// VirtualConstraint restricts a column of a virtual table to some values.
+// VirtualConstraint restricts a column of a virtual table to any of Values.
 type VirtualConstraint struct {
 	Column catalog.ColumnID
 	Values []Scalar
 }
 
-// Values yields rows of expressions. Without columns it yields empty rows: one
-// empty row is the input of SELECT without FROM.
+// Values yields rows of expressions. It may have no columns, as EmptyRow does.
 type Values struct {
 	Estimate
 	Columns []ColumnID
 	Rows    [][]Scalar
 }
 
-// Input yields rows that the caller feeds (COPY … FROM).
+// Input yields rows that the executor's caller supplies, for COPY FROM.
 type Input struct {
 	Estimate
 	Columns []ColumnID
@@ -257,17 +238,17 @@ type Filter struct {
 	Conditions []Scalar
 }
 
-// Project passes Keep on and adds Items. Output is Keep, then the Items.
+// Project passes the columns Keep through and computes Items. Its output is Keep followed by Items.
 type Project struct {
 	Estimate
 	Input Node
 	Keep  []ColumnID
 	Items []Item
-	// AfterSort keeps subqueries in Items from becoming joins, which would lose the order of Input.
+	// AfterSort prevents the decorrelation of subqueries in Items, because a join would lose the order of Input.
 	AfterSort bool
 }
 
-// Item is a computed column.
+// Item is a column that a Project computes.
 type Item struct {
 	ID    ColumnID
 	Value Scalar
@@ -276,7 +257,7 @@ type Item struct {
 // JoinKind is the kind of a join.
 type JoinKind uint8
 
-// The kinds. Semi keeps the left rows that have a match, Anti those that have none.
+// The kinds of joins. Semi keeps the left rows that have a match, and Anti keeps those that have none.
 const (
 	Inner JoinKind = iota
 	Left
@@ -286,67 +267,66 @@ const (
 	Anti
 )
 
-// JoinMethod is how a Join is carried out.
+// JoinMethod is the algorithm of a Join.
 type JoinMethod uint8
 
-// The methods. Hash builds a table of the right side. Merge needs both sides
-// sorted by the equal columns. NestedLoop compares all pairs; with
-// Join.Lateral it runs the right side once for each left row. Only Merge and
-// lateral joins yield rows in the left side's order: others write both sides to
-// disk, apart by their keys, where memory is short. The same holds for Aggregate,
-// DistinctRows and SetOperation unless they are Ordered.
+// The join methods. Hash builds a hash table from the right input. Merge requires both inputs to be sorted by the
+// equality columns. NestedLoop compares all pairs of rows or, with Join.Lateral, runs the right input once for each
+// left row.
+//
+// Only merge joins and lateral joins preserve the order of the left input, because the others partition their inputs
+// when they spill to disk. For the same reason, SetOperation preserves no order, and Aggregate and DistinctRows do so
+// only if they are Ordered.
 const (
 	Hash JoinMethod = iota
 	Merge
 	NestedLoop
 )
 
-// Join combines two inputs. Output is the left side's, then (unless Semi or
-// Anti) the right side's.
+// Join combines two inputs. Its output is the left columns followed, except in semi and anti joins, by the right
+// columns.
 type Join struct {
 	Estimate
 	Kind        JoinKind
 	Method      JoinMethod
 	Left, Right Node
-	// EqualLeft and EqualRight are pairwise equal columns of the same type (Hash
-	// and Merge). NullEqual: NULLs match each other there (IS NOT DISTINCT FROM).
+	// EqualLeft and EqualRight are the equality columns of a hash or merge join. The columns of each pair have the same
+	// type. If NullEqual is set, NULLs in them match each other, as with IS NOT DISTINCT FROM.
 	EqualLeft, EqualRight []ColumnID
 	NullEqual             bool
-	// NullAware makes an Anti join that of NOT IN: a NULL on either side of the
-	// one equal column makes the comparison unknown, and the row is dropped
-	// (unless the right side is empty).
+	// NullAware gives an anti join the semantics of NOT IN: a NULL on either side of the single equality makes the
+	// comparison unknown, so the left row is dropped unless the right input is empty.
 	NullAware bool
 	// On holds further conditions over both sides.
 	On []Scalar
-	// Lateral: the right side refers to columns of the left side.
+	// Lateral is true if the right input refers to columns of the left input.
 	Lateral bool
 }
 
-// Aggregate groups its input. Output is GroupBy, then the aggregates. Without
-// GroupBy and grouping sets it yields one row, also for no input.
+// Aggregate groups its input and computes aggregates. Without GroupBy and GroupingSets it yields exactly one row, even
+// if the input is empty.
 type Aggregate struct {
 	Estimate
 	Input   Node
 	GroupBy []ColumnID
-	// GroupingSets, if there are any, are subsets of GroupBy: the input is
-	// grouped by each, with NULL for the other columns. GroupingID, if set, is
-	// an output column with the number of the set.
+	// GroupingSets are subsets of GroupBy. If there are any, the input is grouped by each of them, with NULL in the
+	// other grouping columns. GroupingID, unless it is 0, is an output column with the number of each row's set.
 	GroupingSets [][]ColumnID
 	GroupingID   ColumnID
 	Aggregates   []AggregateItem
-	// Ordered: the input is sorted by GroupBy (or equal groups stand together).
+	// Ordered is true if the rows of each group are adjacent in the input, which allows streaming aggregation.
 	Ordered bool
 }
 
-// AggregateItem is one aggregate.
+// AggregateItem is a call of an aggregate function.
 type AggregateItem struct {
 	ID        ColumnID
 	Function  *types.Bound
 	Arguments []ColumnID
 	Distinct  bool
 	OrderBy   []OrderKey
-	Filter    ColumnID // a boolean column; 0: none
-	// Direct arguments of ordered-set aggregates are evaluated once a group.
+	Filter    ColumnID // the boolean column of the FILTER clause, or 0
+	// Direct are the direct arguments of an ordered-set aggregate, which are evaluated once per group.
 	Direct []Scalar
 }
 
@@ -357,8 +337,8 @@ type OrderKey struct {
 	NullsFirst bool
 }
 
-// DistinctRows keeps one row of those that are equal in On; with Ordered input
-// the first of each run (DISTINCT ON with ORDER BY).
+// DistinctRows keeps one row from each set of rows that are equal in On. If Ordered is set, equal rows are adjacent in
+// the input and it keeps the first, as DISTINCT ON with ORDER BY requires.
 type DistinctRows struct {
 	Estimate
 	Input   Node
@@ -366,18 +346,18 @@ type DistinctRows struct {
 	Ordered bool
 }
 
-// Sort sorts; with Limit it keeps the first Limit rows only.
+// Sort sorts its input. If Limit is not 0, it yields only the first Limit rows (a top-K sort).
 type Sort struct {
 	Estimate
 	Input Node
 	Keys  []OrderKey
-	// Presorted: the input is sorted by the first so many keys already.
+	// Presorted is the number of leading Keys by which the input is already sorted (an incremental sort).
 	Presorted int
 	Limit     int64
 }
 
-// Limit passes Count rows on after skipping Offset; nil is none. Both are
-// int8 over no columns. WithTies also passes the peers of the last row by Keys.
+// Limit skips Offset rows and then yields Count rows. Each is nil or an int8 expression that uses no column of Input.
+// With WithTies, it also yields the rows that equal the last row in Keys.
 type Limit struct {
 	Estimate
 	Input         Node
@@ -386,7 +366,7 @@ type Limit struct {
 	Keys          []OrderKey
 	// Barrier marks a security barrier, which has neither Count nor Offset.
 	Barrier bool
-	// InScan says that the barrier is above one scan that can evaluate all of its conditions itself.
+	// InScan is true if the barrier is above a single scan that can evaluate all of the barrier's conditions itself.
 	InScan bool
 }
 
@@ -400,8 +380,8 @@ const (
 	Except
 )
 
-// SetOperation combines two inputs by whole rows. Columns[i] is made of
-// LeftColumns[i] and RightColumns[i], which have its type.
+// SetOperation is UNION, INTERSECT or EXCEPT. Columns[i] takes its values from LeftColumns[i] and RightColumns[i], and
+// all three have the same type.
 type SetOperation struct {
 	Estimate
 	Operator                  SetOperator
@@ -411,8 +391,8 @@ type SetOperation struct {
 	LeftColumns, RightColumns []ColumnID
 }
 
-// Window computes window functions of one window over Input. Output is
-// Input's, then the functions.
+// Window computes the window functions that share one window definition. Its output is the input's columns followed by
+// the functions.
 type Window struct {
 	Estimate
 	Input       Node
@@ -421,7 +401,7 @@ type Window struct {
 	Functions   []WindowItem
 }
 
-// WindowItem is one window function.
+// WindowItem is a call of a window function.
 type WindowItem struct {
 	ID        ColumnID
 	Function  *types.Bound
@@ -430,7 +410,7 @@ type WindowItem struct {
 	Frame     Frame
 }
 
-// Frame is a window frame; offsets are scalars without columns.
+// Frame is a window frame. Its offsets use no columns of the input.
 type Frame struct {
 	Mode       FrameMode
 	Start, End FrameBound
@@ -450,7 +430,7 @@ const (
 // FrameExclusion is the EXCLUDE clause.
 type FrameExclusion uint8
 
-// The exclusions.
+// The options of the EXCLUDE clause.
 const (
 	ExcludeNone FrameExclusion = iota
 	ExcludeCurrentRow
@@ -476,63 +456,63 @@ const (
 	UnboundedFollowing
 )
 
-// ProjectSet evaluates set-returning functions of a select list in lockstep:
-// each row of Input comes once for each row of the longest set, shorter ones
-// are filled up with NULL. Output is Input's, then the sets' columns.
+// ProjectSet evaluates the set-returning functions of a select list in lockstep. It repeats each input row once for
+// each row of the longest set, and pads the shorter sets with NULL. Its output is the input's columns followed by those
+// of the sets.
 type ProjectSet struct {
 	Estimate
 	Input Node
 	Sets  []SetItem
 }
 
-// SetItem is a call of a set-returning function. Several Columns take the
-// fields of a row type. Arguments are over the input's (or outer) columns.
+// SetItem is a call of a set-returning function. If there are several Columns, they receive the fields of the
+// function's row type. Arguments may refer to input columns and outer columns.
 type SetItem struct {
 	Function  *types.Bound
 	Arguments []Scalar
 	Columns   []ColumnID
-	// Scalar: the function returns one value, not a set; in FROM that is one row.
+	// Scalar is set instead of Function for an expression that has one value and is not a set. In FROM, it yields one
+	// row.
 	Scalar Scalar
 }
 
-// FunctionScan is functions in FROM, in lockstep; Ordinality numbers the rows
-// in a column of its own (0: none).
+// FunctionScan evaluates functions in FROM in lockstep, as ProjectSet does. Ordinality is the column of WITH
+// ORDINALITY, or 0.
 type FunctionScan struct {
 	Estimate
 	Sets       []SetItem
 	Ordinality ColumnID
 }
 
-// CTE is a query that is computed once and read by CommonScans.
+// CTE is a common table expression: a query that is computed once and read by CTEScan nodes.
 type CTE struct {
 	Name    string
 	Query   Node
 	Columns []ColumnID
-	// SetsRowCount: the rows that the query changes are the statement's.
+	// SetsRowCount is true if the rows that Query modifies count toward the statement's command tag. MERGE and
+	// multi-table writes are planned as such CTEs.
 	SetsRowCount bool
-	// While the plan is made: inline puts the query where it is read, unused
-	// leaves it out.
+	// The binder sets Inline if the optimizer should substitute Query for the CTEScan, and Unused if it should drop the
+	// CTE.
 	Inline, Unused bool
 }
 
-// With computes common tables for Input: those with data-modifying statements
-// completely, others as far as they are read.
+// With computes CTEs for Input. Data-modifying CTEs run to completion, and the others run only as far as they are read.
 type With struct {
 	Estimate
 	CTEs  []*CTE
 	Input Node
 }
 
-// CTEScan reads a CommonTable under ids of its own.
+// CTEScan reads a CTE under its own column IDs.
 type CTEScan struct {
 	Estimate
 	CTE     *CTE
-	Columns []ColumnID // one for each of Table.Columns
+	Columns []ColumnID // one for each of CTE.Columns
 }
 
-// RecursiveUnion is WITH RECURSIVE: Initial's rows, then Step's over the rows
-// that came new in the last round, which it reads by a WorkScan, until there
-// are none.
+// RecursiveUnion implements WITH RECURSIVE. It yields the rows of Initial, and then runs Step repeatedly until it
+// yields no new rows. Step reads the new rows of the previous iteration through a WorkScan.
 type RecursiveUnion struct {
 	Estimate
 	Initial, Step               Node
@@ -542,7 +522,7 @@ type RecursiveUnion struct {
 	Work                        *WorkTable
 }
 
-// WorkTable is what a RecursiveUnion's last round found.
+// WorkTable holds the new rows from the previous iteration of a RecursiveUnion.
 type WorkTable struct{ Name string }
 
 // WorkScan reads a WorkTable.
@@ -552,8 +532,8 @@ type WorkScan struct {
 	Columns []ColumnID
 }
 
-// LockRows locks the base rows that Input's rows come from (FOR UPDATE above a
-// join or sort): Keys are the primary key columns of Table.
+// LockRows locks the table rows from which the rows of Input come. It implements FOR UPDATE and the other locking
+// clauses where a scan cannot, for example above a join or a sort.
 type LockRows struct {
 	Estimate
 	Input  Node
@@ -564,58 +544,58 @@ type LockRows struct {
 	Rechecked []ColumnID
 }
 
-// LockedTable is a table whose rows LockRows locks.
+// LockedTable is a table whose rows LockRows locks. Keys are the input columns that hold its primary key.
 type LockedTable struct {
 	Table *catalog.Table
 	Keys  []ColumnID
 	Lock  Locking
 }
 
-// Check is a condition that new rows must meet: 23514 with the constraint's
-// name where it is false. It is over the columns of the new row.
+// Check is a condition over the columns of a new row. If it is false, the statement fails with error 23514 and the
+// constraint's name.
 type Check struct {
 	Name string
 	Expr Scalar
-	// View: Name is a view's, which rows must not leave (44000).
+	// View is true for WITH CHECK OPTION. Name is then the view's name, and the error is 44000.
 	View bool
 	// AfterConflict says that the check applies only to the rows that ON CONFLICT has updated.
 	AfterConflict bool
 }
 
-// Insert adds Input's rows to a table. Its output is its input's; with
-// OnConflict only the rows that were inserted or updated, with their final
-// values in Row.
+// Insert adds the rows of Input to a table, and yields them. With OnConflict, it yields only the rows that were
+// inserted or updated, with their final values in the columns of Row.
 type Insert struct {
 	Estimate
 	Input Node
 	Table *catalog.Table
-	// Row has a column of Input for each stored column of the table
-	// (Table.StoredColumns), defaults filled in and cast to the columns' types.
+	// Row has a column of Input for each of Table.StoredColumns. Defaults and assignment casts have been applied.
 	Row              []TableColumn
-	IndexExpressions []ColumnValue // see IndexExpressions
+	IndexExpressions []ColumnValue // see bind.IndexExpressions
 	Checks           []Check
 	OnConflict       *OnConflict
 	// Supplied are the columns whose values the statement supplies. An error may show them to any user.
 	Supplied []catalog.ColumnID
 }
 
-// OnConflict is what happens to a row that meets an existing one.
+// OnConflict specifies what Insert does with a row that violates a unique index.
 type OnConflict struct {
-	// Arbiters are the unique indexes in question; nil: all (DO NOTHING only).
+	// Arbiters are the unique indexes whose conflicts are handled. nil means all of them, and is not allowed for ON
+	// CONFLICT DO UPDATE.
 	Arbiters []*catalog.Index
-	// Update: DO UPDATE. Existing are the ids under which the expressions see
-	// the existing row (all stored columns); the proposed row (excluded) they see
-	// under the ids of Insert.Row.
+	// Update is true for DO UPDATE. Set and Where see all stored columns of the existing row under the IDs of Existing,
+	// and the proposed row (EXCLUDED) under the IDs of Insert.Row.
 	Update   bool
 	Existing []TableColumn
 	Set      []ColumnValue
-	Where    Scalar // nil: always
-	// Visible are the conditions of the views that the statement names, innermost first, over Existing. A conflicting
-	// row that fails one is error 55000.
+	Where    Scalar // nil to update unconditionally
+	// Visible are the conditions of the views through which the statement inserts, innermost first, over Existing. A
+	// conflicting row that fails one of them causes error 55000.
 	Visible []Check
-	// InOrder and Replace are as in parser.OnConflict. The node has no output then.
+	// InOrder makes all unique indexes arbiters, and lets each row see the effects of the rows before it. Replace
+	// deletes the conflicting rows. With either, the Insert has no output.
 	InOrder, Replace bool
-	// SkipViolations, with InOrder: a new row that violates a check or a foreign key is left out, with a warning.
+	// SkipViolations, which requires InOrder, skips a new row that violates a check constraint or a foreign key, and
+	// raises a warning instead of an error.
 	SkipViolations bool
 }
 
@@ -625,46 +605,45 @@ type ColumnValue struct {
 	Value  Scalar
 }
 
-// Update replaces rows. Its output is its input's.
+// Update modifies the table rows that Input identifies, and yields the rows of Input.
 type Update struct {
 	Estimate
 	Input Node
 	Table *catalog.Table
-	// Old and New have a column of Input for each stored column; they have the
-	// same id where nothing changes.
+	// Old and New each have a column of Input for each stored column. They have the same ID for a column that is not
+	// assigned.
 	Old, New         []TableColumn
-	IndexExpressions []ColumnValue // see IndexExpressions
+	IndexExpressions []ColumnValue // see bind.IndexExpressions
 	Checks           []Check
 	Supplied         []catalog.ColumnID // as in Insert
-	// Dedupe: a join may yield a row several times; only the first counts.
+	// Dedupe is set if a join may yield a target row several times. Only the first occurrence takes effect.
 	Dedupe bool
 	// Merge is set for a WHEN clause of MERGE, where modifying a row a second time is error 21000.
 	Merge bool
 }
 
-// Delete removes rows. Its output is its input's.
+// Delete removes the table rows that Input identifies, and yields the rows of Input.
 type Delete struct {
 	Estimate
 	Input            Node
 	Table            *catalog.Table
 	Old              []TableColumn
-	IndexExpressions []ColumnValue // see IndexExpressions
+	IndexExpressions []ColumnValue // see bind.IndexExpressions
 	Dedupe           bool
 	Merge            bool // as in Update
 }
 
-// JoinGroup is inner joins before their order is chosen. It exists only while
-// a plan is made.
+// JoinGroup is a set of inner joins whose order has not been chosen. It exists only during optimization.
 type JoinGroup struct {
 	Estimate
 	Members []Node
 	On      []Scalar
-	// Links are pairs of inputs that are joined by columns which have one constant
-	// value in both: there is no condition left that says so.
+	// Links are pairs of indexes into Members whose join condition was removed because both of its columns equal the
+	// same constant. The join search still treats them as connected.
 	Links [][2]int
 }
 
-// Assigns reports whether the statement may give a column another value.
+// Assigns reports whether the statement may change the value of a column.
 func (x *Update) Assigns(column catalog.ColumnID) bool {
 	for i, c := range x.New {
 		if c.Column == column {

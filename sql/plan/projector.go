@@ -1,25 +1,27 @@
 package plan
 
-// Projector collects what is computed above a node.
+// Projector collects expressions to compute in a Project above a node. It computes equal expressions only once.
 type Projector struct {
-	b         *Builder
-	Input     Node
+	b     *Builder
+	Input Node
+	// Available are the columns that need no item, initially those of Input.
 	Available ColumnSet
 	Items     []Item
-	// AfterVolatile is the first of items that follows the last volatile target. Stable items before it are not
-	// shared with later targets, because that target may have changed their value, as set_config does.
+	// AfterVolatile is the index of the first of Items that follows the last volatile target. Stable items before it
+	// are not shared with later targets, because that target may have changed their value, as set_config does.
 	AfterVolatile int
 }
 
+// NewProjector returns a Projector above input, without items.
 func (b *Builder) NewProjector(input Node) *Projector {
 	return &Projector{b: b, Input: input, Available: ColumnSetOf(input.Output()...)}
 }
 
-// Column returns the column that holds the value of s.
+// Column returns a column that holds the value of s, adding an item if necessary.
 func (p *Projector) Column(s Scalar) ColumnID { return p.Named(s, "") }
 
-// Guarded is column for a value that must be evaluated only where the boolean column guard is true; elsewhere it
-// is unspecified. A guard of 0 is always true.
+// Guarded is like Column for a value that must be evaluated only where the boolean column guard is true. Elsewhere the
+// value is unspecified. A guard of 0 is always true.
 func (p *Projector) Guarded(s Scalar, guard ColumnID) ColumnID {
 	switch s.(type) {
 	case *Variable, *Constant, *Parameter:
@@ -31,6 +33,7 @@ func (p *Projector) Guarded(s Scalar, guard ColumnID) ColumnID {
 	return p.Column(s)
 }
 
+// Named is like Column, but gives a new column the specified name.
 func (p *Projector) Named(s Scalar, name string) ColumnID {
 	p.b.Poll()
 	if v, ok := s.(*Variable); ok && p.Available.Has(v.ID) {
@@ -54,8 +57,7 @@ func (p *Projector) Named(s Scalar, name string) ColumnID {
 	return id
 }
 
-// Finish returns the input with what was computed; the rest of the input is
-// passed on, and cut away later where nobody needs it.
+// Finish returns a node that yields the items and all columns of the input. The optimizer prunes unused columns later.
 func (p *Projector) Finish() Node {
 	if len(p.Items) == 0 {
 		return p.Input

@@ -6,35 +6,33 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// sameSubquery reports whether two subqueries were written alike: they are the
-// same but for positions and for the ids of the columns that they make. So a
-// subquery in GROUP BY is found again in the select list.
+// sameSubquery reports whether two subqueries are equal except for positions and for the IDs of the columns that they
+// produce. The binder needs this to match a subquery in the select list with one in GROUP BY.
 func sameSubquery(a, b *Subquery) bool {
-	r := renaming{there: map[ColumnID]ColumnID{}, back: map[ColumnID]ColumnID{}}
+	r := renaming{forward: map[ColumnID]ColumnID{}, backward: map[ColumnID]ColumnID{}}
 	for _, s := range []*Subquery{a, b} {
 		for _, id := range s.Outer {
-			r.there[id], r.back[id] = id, id // what is outside has one name
+			r.forward[id], r.backward[id] = id, id // An outer column has the same ID in both.
 		}
 	}
 	return r.same(reflect.ValueOf(a).Elem(), reflect.ValueOf(b).Elem())
 }
 
-// renaming says which column of one query is which of another.
-type renaming struct{ there, back map[ColumnID]ColumnID }
+// renaming is a one-to-one mapping between the columns of two queries.
+type renaming struct{ forward, backward map[ColumnID]ColumnID }
 
 func (r renaming) column(a, b ColumnID) bool {
-	to, known := r.there[a]
-	from, taken := r.back[b]
+	to, known := r.forward[a]
+	from, taken := r.backward[b]
 	if !known && !taken {
-		r.there[a], r.back[b] = b, a
+		r.forward[a], r.backward[b] = b, a
 		return true
 	}
 	return known && taken && to == b && from == a
 }
 
-// same walks two trees of this package's structures; what belongs to others is
-// compared as EqualScalars does it. Comparing whatever fields there are, it
-// finds two queries different at worst where a new kind of field is met.
+// same compares two trees of this package's types field by field, and values of other packages as EqualScalars does.
+// Reflection makes it safe to add fields: at worst, equal queries are reported as different.
 func (r renaming) same(a, b reflect.Value) bool {
 	if a.Type() != b.Type() {
 		return false

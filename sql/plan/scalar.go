@@ -5,53 +5,51 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Scalar is a bound expression: names and types are resolved. The concrete
-// types are the pointers of this file; they are immutable and may be shared
-// between plans and sessions.
+// Scalar is a bound expression, whose names and types are resolved. It is implemented by pointers to the structs in
+// this file. Expressions are immutable, and may be shared between plans and sessions.
 type Scalar interface {
 	Type() *types.T
 	scalar()
 }
 
-// ColumnID names a column of a plan. Ids are unique within a Plan and begin at 1.
+// ColumnID identifies a column of a plan. IDs are unique within a Plan and begin at 1.
 type ColumnID int32
 
 // Constant is a value.
 type Constant struct {
 	Value types.Datum
 	T     *types.T
-	// Position is where a literal stands in the text; the zero value and
-	// parser.NoPosition mean that it is not known.
+	// Position is the location of the literal in the query string. It is 0 or parser.NoPosition if that is unknown.
 	Position parser.Position
 }
 
-// Variable is a column of the input of the node that the expression belongs
-// to, or, where no input has it, of an outer query (a correlated reference).
+// Variable refers to a column of the input of the node that contains the expression. If no input has the column, it is
+// a correlated reference to an outer query.
 type Variable struct {
 	ID ColumnID
 	T  *types.T
-	// Position is where it was written, in characters from 1; 0: unknown.
+	// Position is the location in the query string, in characters starting at 1, or 0 if it is unknown.
 	Position int32
 }
 
-// Parameter is $Index, from 1.
+// Parameter is the parameter $Index. Indexes begin at 1.
 type Parameter struct {
 	Index int
 	T     *types.T
-	// Literal is what stood in the place of an open literal without a type yet.
+	// Literal is the auto-parameterized literal that the parameter replaces. It is set only until the binder has
+	// determined the type.
 	Literal *Constant
 }
 
-// Call applies a function or operator to its arguments, which already have the
-// types that it takes.
+// Call applies a function or operator to arguments that have already been cast to its parameter types.
 type Call struct {
 	Function  *types.Bound
 	Arguments []Scalar
-	Position  int32 // in characters from 1, 0: unknown
-	// Operator is how it was written ("+"), "" for a function; for deparsing.
+	Position  int32 // as in Variable
+	// Operator is the operator as it was written, for example "+", or "" for a function. The deparser needs it.
 	Operator string
-	// Syntax is the call of a function as it was parsed, and subscript marks a #> that was written as a subscript of
-	// jsonb. Both are set only where the expression is deparsed.
+	// Syntax is the function call as it was parsed. WrittenAsSubscript marks a #> operator that was written as a jsonb
+	// subscript. Both are set only if the expression is bound for deparsing.
 	Syntax             *parser.Call
 	WrittenAsSubscript bool
 }
@@ -59,7 +57,8 @@ type Call struct {
 // AutoIncrement names the internal function that generates the values of an AUTO_INCREMENT column.
 const AutoIncrement = "auto_increment"
 
-// InternalCall calls what has no name in SQL. eval sees NULLs, too.
+// InternalCall returns a call of a function that is not accessible by name in SQL. eval is called for NULL arguments
+// too.
 func InternalCall(name string, volatility byte, t *types.T, arguments []Scalar, eval types.EvalFunc) *Call {
 	ts := make([]*types.T, len(arguments))
 	for i, a := range arguments {
@@ -76,27 +75,26 @@ func InternalCall(name string, volatility byte, t *types.T, arguments []Scalar, 
 type Cast struct {
 	Input    Scalar
 	Cast     *types.BoundCast
-	Implicit bool // not written by the user: deparsing may leave it out
+	Implicit bool // not written by the user, so the deparser may omit it
 	Collate  bool // written as COLLATE
 	Position int32
 }
 
-// And is true if all arguments are, Or if one is; both with three values.
+// And is the conjunction of its arguments in three-valued logic.
 type And struct{ Arguments []Scalar }
 
-// Or is true if one argument is.
+// Or is the disjunction of its arguments in three-valued logic.
 type Or struct {
 	Arguments []Scalar
-	// RowComparison is set where the expression is deparsed, if it is the expansion of a comparison such as (a, b) <
-	// (c, d). It has that operator applied to each pair of fields.
+	// RowComparison is set if the expression is bound for deparsing and is the expansion of a comparison such as (a, b)
+	// < (c, d). It has that operator applied to each pair of fields.
 	RowComparison []Scalar
 }
 
-// Not negates.
+// Not is the negation of its argument in three-valued logic.
 type Not struct{ Argument Scalar }
 
-// IsNull is IS [NOT] NULL; of a row it is true if all (for NOT: none) of its
-// fields are NULL, as in PostgreSQL.
+// IsNull is IS [NOT] NULL. As in PostgreSQL, a row IS NULL if all of its fields are NULL, and IS NOT NULL if none is.
 type IsNull struct {
 	Argument Scalar
 	Negated  bool
@@ -109,7 +107,7 @@ type IsTruth struct {
 	Negated  bool
 }
 
-// Truth is one of three values.
+// Truth is a value of three-valued logic.
 type Truth uint8
 
 // The truth values.
@@ -119,7 +117,7 @@ const (
 	Unknown
 )
 
-// Distinct is Left IS [NOT] DISTINCT FROM Right; Equal compares them.
+// Distinct is Left IS [NOT] DISTINCT FROM Right. Equal is the equality operator of the operands.
 type Distinct struct {
 	Left, Right Scalar
 	Equal       *types.Bound
@@ -132,12 +130,12 @@ type NullIf struct {
 	Equal       *types.Bound
 }
 
-// Case is CASE. The simple form is bound to the searched form.
+// Case is a searched CASE expression. The binder converts the simple form, CASE x WHEN …, to this form.
 type Case struct {
 	Whens []When
-	Else  Scalar // nil: NULL
+	Else  Scalar // nil means NULL
 	T     *types.T
-	// Operand is that of the simple form, where the expression is deparsed.
+	// Operand is the x of the simple form. It is set only if the expression is bound for deparsing.
 	Operand Scalar
 }
 
@@ -163,7 +161,7 @@ type Extremum struct {
 	T         *types.T
 }
 
-// InList is Left [NOT] IN (constants and other expressions), all of Left's type.
+// InList is Left [NOT] IN (Items). The items have the type of Left, and need not be constants.
 type InList struct {
 	Left    Scalar
 	Items   []Scalar
@@ -176,16 +174,17 @@ type AnyAll struct {
 	Left     Scalar
 	Array    Scalar
 	Operator *types.Bound // takes Left and an element
-	Written  string       // "="
+	Written  string       // the operator as written, for example "="
 	All      bool
 }
 
-// ArrayOf is ARRAY[…]; elements of a multi-dimensional one are arrays.
+// ArrayOf is ARRAY[…].
 type ArrayOf struct {
 	Elements []Scalar
 	T        *types.T
-	Nested   bool // the elements are arrays to be joined into one with one more dimension
-	// CastAsWhole says that the casts of the elements stand for one of the whole array, and are deparsed as that.
+	Nested   bool // the elements are arrays, which form an array with one more dimension
+	// CastAsWhole is true if the casts of the elements come from a cast of the whole array, and must be deparsed as
+	// that.
 	CastAsWhole bool
 }
 
@@ -193,26 +192,27 @@ type ArrayOf struct {
 type RowOf struct {
 	Fields []Scalar
 	T      *types.T
-	// WholeRowOf is the item of FROM whose whole row this is, if any. star says that it was written with ".*".
+	// WholeRowOf is nil for a row constructor. For a whole-row reference, it identifies the FROM item in a form that
+	// only the binder interprets. Star is true if the reference was written with ".*".
 	WholeRowOf any
 	Star       bool
 }
 
-// RowConstructor returns s if it is ROW(…): these are compared field by field, other rows as values.
+// RowConstructor reports whether s is ROW(…). Row constructors are compared field by field, whereas other rows are
+// compared as composite values.
 func RowConstructor(s Scalar) (*RowOf, bool) {
 	r, ok := s.(*RowOf)
 	return r, ok && r.WholeRowOf == nil
 }
 
-// Field selects a field of a row, from 0.
+// Field selects a field of a row. Index begins at 0.
 type Field struct {
 	Row   Scalar
 	Index int
 	T     *types.T
 }
 
-// Subscript is Array[…] with one Index a dimension; with slices Low may be nil
-// for an omitted bound.
+// Subscript is Array[…], with one element of Indexes per dimension. In a slice, an omitted bound is nil.
 type Subscript struct {
 	Array   Scalar
 	Indexes []SubscriptIndex
@@ -220,48 +220,49 @@ type Subscript struct {
 	T       *types.T
 }
 
-// DomainColumn is the column that the checks of a domain have for VALUE.
+// DomainColumn is the column that stands for VALUE in the check constraints of a domain.
 const DomainColumn ColumnID = 1
 
-// DomainValue is Input as a value of a domain: 23502 where it is NULL and must not be,
-// 23514 where a check is false. Checks are over DomainColumn alone.
+// DomainValue converts Input to a domain. It raises error 23502 for NULL if NotNull is set, and error 23514 if a check
+// is false. The checks refer only to DomainColumn.
 type DomainValue struct {
 	Input   Scalar
 	NotNull bool
 	Checks  []Check
-	// Elements and Fields, also over DomainColumn, check those of an array or a row; nil: they are no domain's.
+	// Elements and Fields check the elements of an array and the fields of a row, again over DomainColumn. They are nil
+	// where the element or field is not of a domain type.
 	Elements Scalar
 	Fields   []Scalar
-	T        *types.T // names the domain
+	T        *types.T // the domain
 }
 
 // SubscriptIndex is an index, or a slice from Low to High.
 type SubscriptIndex struct{ Low, High Scalar }
 
-// Subquery is a query within an expression that was not turned into a join.
-// It refers to columns of the outer query where it is correlated.
+// Subquery is a query within an expression. The optimizer turns most subqueries into joins, and the executor runs the
+// others as subplans.
 type Subquery struct {
 	Kind  SubqueryKind
 	Query Node
-	// Columns are those of Query that are compared or returned.
+	// Columns are the columns of Query that are compared or returned.
 	Columns []ColumnID
-	// Left and Comparison are of Any and All: Comparison is over Left's value in
-	// the column Placeholder and Columns, and yields a boolean.
+	// Left, Placeholders and Comparison are set for Any and All. Comparison is a boolean expression over Columns and
+	// Placeholders, where Placeholders[i] stands for the value of Left[i].
 	Left         []Scalar
 	Placeholders []ColumnID
 	Comparison   Scalar
-	// Outer are the columns of outer queries that Query uses; none: it is
-	// run once.
+	// Outer are the columns of outer queries that Query uses. If there are none, the subquery is uncorrelated and runs
+	// only once.
 	Outer []ColumnID
-	Name  string // of the column of One, as it was bound
+	Name  string // for One, the name of the result column
 	T     *types.T
 }
 
 // SubqueryKind says what a Subquery yields.
 type SubqueryKind uint8
 
-// The kinds. One: the only row's only column, NULL without rows, 21000 with
-// several. Rows: an array of the column.
+// The kinds of subqueries. One is a scalar subquery, which yields NULL if there is no row and error 21000 if there are
+// several. Rows is ARRAY(SELECT …).
 const (
 	One SubqueryKind = iota
 	Exists
@@ -368,5 +369,5 @@ func (*Subscript) scalar()   {}
 func (*Subquery) scalar()    {}
 
 // RowSecurityCheck names the internal function that raises an error unless its argument is true. It is volatile so that
-// it is evaluated exactly where it stands.
+// the optimizer does not move it.
 const RowSecurityCheck = "row_security_check"

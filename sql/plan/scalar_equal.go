@@ -2,7 +2,7 @@ package plan
 
 import "github.com/cairndb/cairn/sql/types"
 
-// EqualScalars reports whether two expressions are the same but for positions.
+// EqualScalars reports whether two expressions are equal except for their positions in the query string.
 func EqualScalars(a, b Scalar) bool {
 	if a == nil || b == nil {
 		return a == nil && b == nil
@@ -89,6 +89,7 @@ func EqualScalars(a, b Scalar) bool {
 	return false
 }
 
+// EqualLists reports whether two lists of expressions are pairwise equal, as defined by EqualScalars.
 func EqualLists(a, b []Scalar) bool {
 	if len(a) != len(b) {
 		return false
@@ -101,6 +102,7 @@ func EqualLists(a, b []Scalar) bool {
 	return true
 }
 
+// SameFunction reports whether a and b are the same overload with the same result type.
 func SameFunction(a, b *types.Bound) bool {
 	return a == b || a != nil && b != nil && a.Overload == b.Overload && a.Return.Equal(b.Return)
 }
@@ -132,8 +134,8 @@ func equalSubscript(x *Subscript, b Scalar) bool {
 	return true
 }
 
-// sameDatum reports whether two values of a type look the same, not only
-// compare as equal.
+// sameDatum reports whether two values of a type are indistinguishable. For example, 1.0 and 1.00 are equal but not the
+// same.
 func sameDatum(t *types.T, a, b types.Datum) bool {
 	if a.Null || b.Null {
 		return a.Null && b.Null

@@ -60,11 +60,12 @@ func callVolatility(e *Call) byte {
 	return e.Function.Volatility
 }
 
-// IsVolatile reports whether evaluating s once more or less may be noticed.
+// IsVolatile reports whether s calls a volatile function, so that the number of its evaluations must not change.
 func IsVolatile(s Scalar) bool {
 	return AnyCall(s, func(f *types.Bound) bool { return f.Volatility == 'v' })
 }
 
+// NodeIsVolatile reports whether a tree calls a volatile function or locks rows.
 func NodeIsVolatile(n Node) bool { return AnyNodeScalar(n, IsVolatile) || locksRows(n) }
 
 func locksRows(n Node) bool {
@@ -87,15 +88,16 @@ func AnyCall(s Scalar, test func(*types.Bound) bool) bool {
 	})
 }
 
-// HasSubquery reports whether there is one within s.
+// HasSubquery reports whether s contains a subquery.
 func HasSubquery(s Scalar) bool {
 	return AnyScalar(s, func(x Scalar) bool { _, ok := x.(*Subquery); return ok })
 }
 
-// IsConstant reports whether s has the same value for all rows of a statement:
-// it has no columns and is not volatile.
+// IsConstant reports whether s has the same value for all rows of a statement, because it uses no columns and is not
+// volatile.
 func IsConstant(s Scalar) bool { return ColumnsOf(s).Empty() && !IsVolatile(s) }
 
+// AllConstant reports whether every expression in list is a *Constant.
 func AllConstant(list []Scalar) bool {
 	for _, s := range list {
 		if _, ok := s.(*Constant); !ok {
@@ -105,17 +107,19 @@ func AllConstant(list []Scalar) bool {
 	return true
 }
 
+// IsTrue reports whether s is the constant TRUE.
 func IsTrue(s Scalar) bool {
 	c, ok := s.(*Constant)
 	return ok && !c.Value.Null && c.T.Family == types.BoolFamily && c.Value.Bool()
 }
 
-// IsNeverTrue: the constants FALSE and NULL.
+// IsNeverTrue reports whether s is the constant FALSE or NULL.
 func IsNeverTrue(s Scalar) bool {
 	c, ok := s.(*Constant)
 	return ok && (c.Value.Null || c.T.Family == types.BoolFamily && !c.Value.Bool())
 }
 
+// IsStrict reports whether a call returns NULL whenever one of its arguments is NULL.
 func IsStrict(c *Call) bool {
 	return !c.Function.CalledOnNull && c.Function.Kind == types.ScalarFunction
 }
@@ -139,9 +143,10 @@ func HeightOf(s Scalar) (height int) {
 // substitution could otherwise make a tree of any height.
 func TooHighToSubstitute(s Scalar) bool { return HeightOf(s) > maxSubstitutedHeight }
 
-// subqueryEvaluationCost is what a subquery counts among calls.
+// subqueryEvaluationCost is the cost of a subquery in EvaluationCost.
 const subqueryEvaluationCost = 1000
 
+// EvaluationCost roughly estimates the cost of evaluating s once, as a number of function calls.
 func EvaluationCost(s Scalar) int {
 	n := 0
 	switch x := s.(type) {
@@ -201,8 +206,8 @@ func IsLeakproof(s Scalar) bool {
 	return false
 }
 
-// comparesSafely reports whether a function is a comparison that cannot fail. One of arrays or rows can, and so can one
-// that converts an operand, as that of a date with a timestamp does.
+// comparesSafely reports whether a function is a comparison that cannot fail. A comparison of arrays or rows can fail,
+// and so can a comparison that converts an operand, such as that of a date with a timestamp.
 func comparesSafely(f *types.Bound) bool {
 	if !slices.Contains([]string{"=", "<>", "<", "<=", ">", ">="}, f.Name) || len(f.Args) != 2 {
 		return false
@@ -214,5 +219,5 @@ func comparesSafely(f *types.Bound) bool {
 	return left.OID == right.OID || left.Category == right.Category && (left.Category == 'N' || left.Category == 'S')
 }
 
-// maxSubstitutedHeight is the height of the highest expression that takes part in a substitution.
+// maxSubstitutedHeight is the maximum height of an expression tree that takes part in a substitution.
 const maxSubstitutedHeight = 500

@@ -1,7 +1,6 @@
 package plan
 
-// VisitChildren calls visit for the expressions directly below s. Those inside
-// the query of a Subquery are not among them.
+// VisitChildren calls visit for the direct operands of s. It does not enter the query of a Subquery.
 func VisitChildren(s Scalar, visit func(Scalar)) {
 	each := func(list []Scalar) {
 		for _, x := range list {
@@ -79,9 +78,8 @@ func Walk(s Scalar, visit func(Scalar)) {
 	VisitChildren(s, func(x Scalar) { Walk(x, visit) })
 }
 
-// MapScalar rebuilds s with f applied from the top: where f returns something,
-// that replaces the expression and is not looked into. What doesn't change is
-// shared.
+// MapScalar rebuilds s top-down, including its subqueries. If f returns non-nil for an expression, the result replaces
+// that expression and is not traversed. Unchanged subtrees are shared with s.
 func MapScalar(s Scalar, f func(Scalar) Scalar) Scalar {
 	if s == nil {
 		return nil
@@ -94,6 +92,7 @@ func MapScalar(s Scalar, f func(Scalar) Scalar) Scalar {
 	})
 }
 
+// MapList applies f to each expression, and reports whether any changed. If none did, it returns list itself.
 func MapList(list []Scalar, f func(Scalar) Scalar) ([]Scalar, bool) {
 	var changed []Scalar
 	for i, x := range list {
@@ -111,8 +110,8 @@ func MapList(list []Scalar, f func(Scalar) Scalar) ([]Scalar, bool) {
 	return changed, true
 }
 
-// MapChildren rebuilds s with f applied to the expressions directly below, and
-// query to the query of a Subquery.
+// MapChildren rebuilds s with f applied to its direct operands, and query applied to the query of a Subquery. It
+// returns s itself if nothing changes.
 func MapChildren(s Scalar, f func(Scalar) Scalar, query func(Node) Node) Scalar {
 	maybe := func(x Scalar) Scalar {
 		if x == nil {
@@ -240,7 +239,7 @@ func MapChildren(s Scalar, f func(Scalar) Scalar, query func(Node) Node) Scalar 
 	return s
 }
 
-// OuterColumns are the columns that a subquery takes from outside.
+// OuterColumns returns the columns of outer queries that a subquery refers to, for Subquery.Outer.
 func OuterColumns(query Node, comparison Scalar, placeholders []ColumnID) []ColumnID {
 	used := FreeColumns(query)
 	if comparison != nil {
@@ -253,7 +252,7 @@ func OuterColumns(query Node, comparison Scalar, placeholders []ColumnID) []Colu
 	return used.IDs()
 }
 
-// AddColumns adds the columns that an expression refers to.
+// AddColumns adds the columns that s refers to to set.
 func AddColumns(set *ColumnSet, s Scalar) {
 	switch e := s.(type) {
 	case nil:
@@ -279,6 +278,7 @@ func ColumnIDsOf(s Scalar) []ColumnID {
 	return set.IDs()
 }
 
+// ColumnsOf returns the set of columns that the expressions refer to.
 func ColumnsOf(list ...Scalar) ColumnSet {
 	var set ColumnSet
 	for _, s := range list {
@@ -287,8 +287,7 @@ func ColumnsOf(list ...Scalar) ColumnSet {
 	return set
 }
 
-// AnyScalar reports whether f holds for s or an expression below it, those in
-// subqueries' queries included.
+// AnyScalar reports whether f is true for s or any expression within it, including those in subqueries.
 func AnyScalar(s Scalar, f func(Scalar) bool) bool {
 	if s == nil {
 		return false
@@ -304,6 +303,7 @@ func AnyScalar(s Scalar, f func(Scalar) bool) bool {
 	return found
 }
 
+// AnyNodeScalar reports whether f is true for a top-level expression of any node in a tree.
 func AnyNodeScalar(n Node, f func(Scalar) bool) bool {
 	found := false
 	VisitNodeScalars(n, func(x Scalar) { found = found || f(x) })
@@ -313,7 +313,7 @@ func AnyNodeScalar(n Node, f func(Scalar) bool) bool {
 	return found
 }
 
-// Substitute replaces columns by expressions.
+// Substitute returns s with each column in values replaced by its expression.
 func Substitute(s Scalar, values map[ColumnID]Scalar) Scalar {
 	return MapScalar(s, func(x Scalar) Scalar {
 		if v, ok := x.(*Variable); ok {

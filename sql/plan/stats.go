@@ -2,22 +2,22 @@ package plan
 
 import "time"
 
-// ActualStats is what EXPLAIN ANALYZE measured of a node.
+// ActualStats holds the measurements of EXPLAIN ANALYZE for one node.
 type ActualStats struct {
-	// Rows is the total of all Loops.
+	// Loops is the number of times that the node ran, and Rows is the total over all runs.
 	Rows, Loops    int64
 	Startup, Total time.Duration
-	// Extra are further lines, as "Memory: 3kB".
+	// Extra are additional lines of output, for example "Memory: 3kB".
 	Extra []string
-	// Reads is what it has read of a table; nil: nothing.
+	// Reads is nil if the node did not read from a table.
 	Reads *ReadStats
 }
 
-// ReadStats is what a node of a plan has read of a table.
+// ReadStats describes the KV reads of one plan node.
 type ReadStats struct {
-	Pairs, Bytes int64         // of keys and values, wherever they were read
-	NetworkBytes int64         // bytes between nodes, in both directions
-	LockWait     time.Duration // for others' locks
-	// Remote is what the nodes have done that have the rows; "" for nothing.
+	Pairs, Bytes int64         // key-value pairs read on any server, and their size
+	NetworkBytes int64         // bytes sent between servers, in both directions
+	LockWait     time.Duration // time spent waiting for other transactions' locks
+	// Remote describes the work that was pushed down to the leaseholders, or is "" if there was none.
 	Remote string
 }

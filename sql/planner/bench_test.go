@@ -7,8 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser/postgres"
 )
 
-// BenchmarkBuild plans parsed statements: what a statement costs that the
-// session's cache of plans doesn't have.
+// BenchmarkBuild measures binding and optimizing a parsed statement, which is the cost of a plan cache miss.
 func BenchmarkBuild(b *testing.B) {
 	c := newTestCatalog()
 	if err := c.define(

@@ -15,12 +15,12 @@ import (
 	_ "github.com/cairndb/cairn/sql/types/functions"
 )
 
-// testCatalog is a Resolver over tables that tests create with SQL.
+// testCatalog is an in-memory catalog.Resolver whose relations the tests create with SQL.
 type testCatalog struct {
 	relations map[string]catalog.Relation
 	analyzed  map[catalog.ID]*statistics.Table
 	next      catalog.ID
-	// disabled are the methods that plans do without.
+	// disabled are the plan methods that the optimizer should avoid.
 	disabled plan.Methods
 }
 
@@ -112,8 +112,8 @@ func (c *testCatalog) context(text string) *bind.Context {
 	}
 }
 
-// expressionText finds the text of a default or check: tests write them last in
-// their column or constraint, in parentheses.
+// expressionText extracts the text of a default or check expression. Tests must write it in parentheses, at the end of
+// its column or constraint.
 func expressionText(text string, at parser.Position) string {
 	rest := text[at:]
 	depth := 0
@@ -131,7 +131,7 @@ func expressionText(text string, at parser.Position) string {
 	return ""
 }
 
-// define runs CREATE TABLE, CREATE INDEX and CREATE VIEW of tests.
+// define runs CREATE TABLE, CREATE INDEX and CREATE VIEW statements.
 func (c *testCatalog) define(text string) error {
 	statements, err := postgres.Parse(text)
 	if err != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// FuzzBuild: whatever the grammar takes is refused as the user's error, or has a plan whose nodes get
-// the columns that they use.
+// FuzzBuild checks that planning any statement that parses gives either a plan that passes checkPlan or an error that
+// is not an internal error.
 func FuzzBuild(f *testing.F) {
 	c := newTestCatalog()
 	if err := c.define(

@@ -21,18 +21,17 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// TestPlans runs the scripts of testdata/plans: SQL in, the plan out as EXPLAIN prints
-// it, or the error with its position.
+// TestPlans runs the datadriven scripts in testdata/plans. The input of each command is SQL, and the output is its
+// result or the error with its position.
 //
-//	define                   CREATE TABLE, CREATE INDEX, CREATE VIEW
+//	define                    runs CREATE TABLE, CREATE INDEX and CREATE VIEW
 //	rows table=t count=n [distinct=(c:n[:low:high], …)]
-//	                         how many rows a table has, and how many values columns have,
-//	                         between which
-//	plan [without=(m, …)] [costs]
-//	                         the plan of a statement, with methods turned off
-//	columns                  its result columns and parameters
-//	deparse [view]           a query as pg_get_viewdef prints it
-//	expression [table=t]     an expression as the catalog stores and psql shows it
+//	                          sets a table's row count, and the distinct count and range of its columns
+//	plan [without=(m, …)] [costs] [verbose]
+//	                          prints the plan as EXPLAIN does, with the given methods disabled
+//	columns                   prints the result columns and the parameter types
+//	deparse [qualify]         prints a query as pg_get_viewdef does, or as the catalog stores it
+//	expression [table=t]      prints an expression as the catalog stores it and as psql shows it
 func TestPlans(t *testing.T) {
 	datadriven.Walk(t, "testdata/plans", func(t *testing.T, path string) {
 		c := newTestCatalog()
@@ -73,7 +72,7 @@ func buildText(c *testCatalog, text string) (*plan.Plan, error) {
 	return Build(c.context(text), statements[0].AST)
 }
 
-// methodNames are as the settings that turn methods off name them.
+// methodNames maps the suffixes of the enable_* settings to their methods.
 var methodNames = map[string]plan.Methods{
 	"seqscan": plan.SequentialScans, "indexscan": plan.IndexScans, "indexonlyscan": plan.IndexOnlyScans,
 	"bitmapscan": plan.CombinedScans, "hashjoin": plan.HashJoins, "mergejoin": plan.MergeJoins,
@@ -151,7 +150,7 @@ func runCommand(c *testCatalog, d *datadriven.TestData) (string, error) {
 	return "", fmt.Errorf("unknown command %q", d.Cmd)
 }
 
-// analyzedAs makes statistics of a table: of columns as name:distinct values[:low:high].
+// analyzedAs returns statistics for a table. Each element of columns has the form name:distinct[:low:high].
 func analyzedAs(t *catalog.Table, rows float64, columns []string) *statistics.Table {
 	out := &statistics.Table{Rows: rows}
 	for _, text := range columns {
@@ -203,8 +202,8 @@ func deparseExpression(c *testCatalog, d *datadriven.TestData) (string, error) {
 	return fmt.Sprintf("%s\n%s\n%v\n", bind.Deparse(s, names), bind.DeparsePretty(s, names), columns), nil
 }
 
-// checkPlan proves what every plan must hold: each node finds the columns that
-// it uses in its inputs, or in an outer query, and the root has the result.
+// checkPlan checks the invariants of a plan: each node gets the columns that it uses from its inputs or from an outer
+// query, and the root yields the result columns.
 func checkPlan(p *plan.Plan) error {
 	var outer plan.ColumnSet
 	if err := checkNode(p.Root, outer); err != nil {
@@ -231,7 +230,7 @@ func checkNode(n plan.Node, outer plan.ColumnSet) error {
 	case *plan.Scan:
 		available.AddAll(plan.TableColumnIDs(x.Columns))
 		for _, c := range x.Columns {
-			if !plan.IndexHas(x.Table, x.Index, c.Column) {
+			if !plan.IndexContains(x.Table, x.Index, c.Column) {
 				return fmt.Errorf("index %s lacks column %d", x.Index.Name, c.Column)
 			}
 		}
@@ -321,8 +320,8 @@ func checkNode(n plan.Node, outer plan.ColumnSet) error {
 	return nil
 }
 
-// TestDefaultsOfManyRowsAreComputedTogether: what costs a round trip, as nextval
-// does, must not cost one for each row of VALUES.
+// TestDefaultsOfManyRowsAreComputedTogether checks that the defaults of a multi-row VALUES are computed in one
+// projection, so that a default such as nextval does not need a round trip for each row.
 func TestDefaultsOfManyRowsAreComputedTogether(t *testing.T) {
 	c := newTestCatalog()
 	if err := c.define("CREATE TABLE t (a int PRIMARY KEY, b timestamp DEFAULT (CURRENT_TIMESTAMP))"); err != nil {
@@ -345,8 +344,8 @@ func TestDefaultsOfManyRowsAreComputedTogether(t *testing.T) {
 	}
 }
 
-// TestPlanningLongListsIsLinear: ten times as many values may take ten times the work,
-// not a hundred times. What is counted is memory, which no busy machine changes.
+// TestPlanningLongListsIsLinear checks that planning ten times as many values takes about ten times the work. It counts
+// allocations instead of time, so that load on the machine cannot affect the result.
 func TestPlanningLongListsIsLinear(t *testing.T) {
 	c := newTestCatalog()
 	if err := c.define(
@@ -393,8 +392,8 @@ func TestPlanningLongListsIsLinear(t *testing.T) {
 	}
 }
 
-// TestManyRelations: however many relations a query names, and in which order, none is
-// joined without a condition where there is one.
+// TestManyRelations checks that the optimizer chooses no cross join for a connected join graph, however many relations
+// it has.
 func TestManyRelations(t *testing.T) {
 	c := newTestCatalog()
 	if err := c.define("CREATE TABLE t (a int PRIMARY KEY, b int, c int)"); err != nil {
