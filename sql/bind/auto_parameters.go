@@ -11,7 +11,8 @@ import (
 
 // autoParameter returns a new parameter that replaces the literal k.
 func (b *binder) autoParameter(k *plan.Constant, number int) plan.Scalar {
-	b.parameters, b.autoParameters = append(b.parameters, k.T), append(b.autoParameters, plan.AutoParameter{Number: number})
+	b.parameters, b.autoParameters = append(b.parameters, k.T), append(b.autoParameters,
+		plan.AutoParameter{Number: number})
 	p := &plan.Parameter{Index: len(b.parameters), T: k.T}
 	if k.T.OID == types.UnknownOID {
 		p.Literal = k
@@ -210,4 +211,39 @@ func readsColumn(e parser.Expression) bool {
 		return slices.ContainsFunc(x.Arguments, readsColumn)
 	}
 	return false
+}
+
+// constantExpressions appends the expressions that fold would have evaluated if their literals had not been
+// auto-parameterized.
+func constantExpressions(n plan.Node, found []plan.Scalar) []plan.Scalar {
+	var visit func(plan.Scalar)
+	visit = func(s plan.Scalar) {
+		switch e := s.(type) {
+		case *plan.Case, *plan.Coalesce, *plan.Subquery, *plan.Let:
+			return // These evaluate their operands only conditionally.
+		case *plan.Cast:
+			if !e.Cast.Relabel && e.Cast.Volatility != 's' && e.Cast.Volatility != 'v' &&
+				isParameterizedConstant(e.Input) {
+				found = append(found, s)
+				return
+			}
+		case *plan.Call:
+			if e.Function.Volatility == 'i' && isParameterizedConstant(s) {
+				found = append(found, s)
+				return
+			}
+		}
+		plan.VisitChildren(s, visit)
+	}
+	plan.VisitNodeScalars(n, visit)
+	for _, in := range n.Inputs() {
+		found = constantExpressions(in, found)
+	}
+	return found
+}
+
+// isParameterizedConstant reports whether s consists only of constants and at least one parameter.
+func isParameterizedConstant(s plan.Scalar) bool {
+	hasParameter := plan.AnyScalar(s, func(x plan.Scalar) bool { _, ok := x.(*plan.Parameter); return ok })
+	return hasParameter && plan.IsConstant(s) && !plan.HasSubquery(s)
 }

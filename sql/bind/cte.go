@@ -40,6 +40,11 @@ type boundCTE struct {
 	nesting nesting
 }
 
+// beginRecursiveTerm lets the recursive term refer to the CTE, which has the given columns there.
+func (t *boundCTE) beginRecursiveTerm(columns []queryColumn, at nesting) {
+	t.recursive, t.columns, t.work, t.nesting = inStep, columns, &plan.WorkTable{Name: t.parsed.Name}, at
+}
+
 // nesting counts the enclosing constructs within which a recursive reference is not allowed.
 type nesting struct{ subqueries, nullableSides, intersections, differences int }
 
@@ -283,9 +288,7 @@ func (b *binder) recursiveTerms(s *scope, union *parser.SetOperation, bound *bou
 			ts = append(ts, b.TypeOf(c.id))
 		}
 	}
-	bound.recursive, bound.columns, bound.work, bound.nesting = inStep, left.columns, &plan.WorkTable{
-		Name: t.Name,
-	}, b.nesting
+	bound.beginRecursiveTerm(left.columns, b.nesting)
 	right, err := b.operand(s, step)
 	if err != nil {
 		return nil, err

@@ -85,7 +85,7 @@ func (b *binder) currentOf(cursor string, node plan.Node, scan *plan.Scan, view 
 	}
 	current, f := b.c.CurrentKey, &plan.Filter{Input: node}
 	if current == nil {
-		return nil, pgerror.Unsupported("WHERE CURRENT OF in this place")
+		return nil, pgerror.Unsupported("WHERE CURRENT OF in this context")
 	}
 	b.uncacheable = true // The plan calls back into this session.
 	for i, id := range primaryKeyOf(scan) {

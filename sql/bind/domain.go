@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -93,21 +92,4 @@ func ValidatedDomainOf(c *Context, s plan.Scalar) (plan.Scalar, error) {
 // ColumnDefault binds the default value of a column.
 func ColumnDefault(c *Context, t *catalog.Table, column *catalog.Column) (plan.Scalar, error) {
 	return withBinder(c, func(b *binder) (plan.Scalar, error) { return b.defaultValue(t, column) })
-}
-
-// inputOf adds domain checks to the input of COPY FROM, and returns the columns that hold the checked values.
-func (b *binder) inputOf(input *plan.Input, columns []*catalog.Column) (plan.Node, []plan.ColumnID, error) {
-	p := b.NewProjector(input)
-	values := slices.Clone(input.Columns)
-	for i, c := range columns {
-		if !c.Type.HasDomain() {
-			continue
-		}
-		v, err := b.assign(b.Variable(input.Columns[i]), c, parser.NoPosition)
-		if err != nil {
-			return nil, nil, err
-		}
-		values[i] = p.Named(v, c.Name)
-	}
-	return p.Finish(), values, nil
 }

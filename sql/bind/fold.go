@@ -173,40 +173,6 @@ func (b *binder) noteFoldError(s plan.Scalar, err error) {
 	b.foldErrors[s] = err
 }
 
-// constantExpressions appends the expressions that fold would have evaluated if their literals had not been
-// auto-parameterized.
-func constantExpressions(n plan.Node, found []plan.Scalar) []plan.Scalar {
-	var visit func(plan.Scalar)
-	visit = func(s plan.Scalar) {
-		switch e := s.(type) {
-		case *plan.Case, *plan.Coalesce, *plan.Subquery, *plan.Let:
-			return // These evaluate their operands only conditionally.
-		case *plan.Cast:
-			if !e.Cast.Relabel && e.Cast.Volatility != 's' && e.Cast.Volatility != 'v' && isParameterizedConstant(e.Input) {
-				found = append(found, s)
-				return
-			}
-		case *plan.Call:
-			if e.Function.Volatility == 'i' && isParameterizedConstant(s) {
-				found = append(found, s)
-				return
-			}
-		}
-		plan.VisitChildren(s, visit)
-	}
-	plan.VisitNodeScalars(n, visit)
-	for _, in := range n.Inputs() {
-		found = constantExpressions(in, found)
-	}
-	return found
-}
-
-// isParameterizedConstant reports whether s consists only of constants and at least one parameter.
-func isParameterizedConstant(s plan.Scalar) bool {
-	hasParameter := plan.AnyScalar(s, func(x plan.Scalar) bool { _, ok := x.(*plan.Parameter); return ok })
-	return hasParameter && plan.IsConstant(s) && !plan.HasSubquery(s)
-}
-
 func foldAnd(e *plan.And) plan.Scalar {
 	var rest []plan.Scalar
 	for _, a := range e.Arguments {

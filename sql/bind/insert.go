@@ -10,7 +10,6 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // insertBinder holds the state of binding one INSERT.
@@ -232,13 +231,6 @@ func (x *insertBinder) value(c *catalog.Column, e parser.Expression, dflt *plan.
 	return b.store(x.storeMode(), v, c, leftmost(e))
 }
 
-func (x *insertBinder) storeMode() storeMode { return storeMode{x.e.Lenient, x.e.Tolerant} }
-
-// usesAutoIncrement reports whether autoIncrement computes the value of a column.
-func (x *insertBinder) usesAutoIncrement(c *catalog.Column) bool {
-	return x.e.Lenient && c.OwnedSequence != 0
-}
-
 // omitted returns the value of a column for which the statement supplies none.
 func (x *insertBinder) omitted(c *catalog.Column) (plan.Scalar, error) {
 	null := &plan.Constant{Value: types.DNull, T: c.Type}
@@ -268,7 +260,7 @@ func (x *insertBinder) defaultValue(c *catalog.Column) (plan.Scalar, error) {
 	case x.e.Tolerant:
 		return x.b.store(x.storeMode(), &plan.Constant{Value: types.DNull, T: c.Type}, c, parser.NoPosition)
 	case x.e.Lenient && c.NotNull:
-		return nil, mysqltypes.Error(1364, pgerror.NotNullViolation, "Field '%s' doesn't have a default value", c.Name)
+		return nil, errNoDefault(c)
 	}
 	return x.b.defaultValue(x.table, c)
 }
@@ -403,7 +395,7 @@ func (x *insertBinder) finish() (*query, error) {
 		return nil, err
 	}
 	node.Checks = append(checks, x.view.checksOf(b, x.row)...)
-	if node.IndexExpressions, err = tableComputed(b.c, x.table); err != nil {
+	if node.IndexExpressions, err = IndexExpressions(b.c, x.table); err != nil {
 		return nil, err
 	}
 	name := x.table.Name
@@ -568,30 +560,4 @@ func (b *binder) rowRelation(s *scope, t *catalog.Table, name string, row []plan
 	}
 	r.sortColumns()
 	return r
-}
-
-// returning adds RETURNING above a node that modifies rows.
-func (b *binder) returning(s *scope, node plan.Node, targets []parser.Target) (*query, error) {
-	out := &query{node: node}
-	b.volatile.input, b.volatile.beforeWrite = node.Inputs()[0], len(b.volatile.reads)
-	if len(targets) == 0 {
-		return out, nil
-	}
-	s.clause = clauseReturning
-	p := b.NewProjector(node)
-	for i := range targets {
-		columns, err := b.targetColumns(s, &targets[i])
-		if err != nil {
-			return nil, err
-		}
-		for _, c := range columns {
-			if c.value, err = b.textIfUnknown(c.value, c.position); err != nil {
-				return nil, err
-			}
-			c.id = p.Named(c.value, c.name)
-			out.columns = append(out.columns, c)
-		}
-	}
-	out.node = p.Finish()
-	return out, nil
 }

@@ -130,13 +130,13 @@ func (q *selectBinder) lockRelation(node *plan.LockRows, r *relation, l parser.L
 	return nil
 }
 
-// addLockedTable adds a table to n. If the table is already there, the stronger lock and the wait policy that waits less
-// apply.
+// addLockedTable adds a table to n. If the table is already there, the stronger lock and the wait policy that waits
+// less apply.
 func addLockedTable(n *plan.LockRows, locked plan.LockedTable) {
 	for i := range n.Tables {
 		if t := &n.Tables[i]; t.Table == locked.Table && t.Keys[0] == locked.Keys[0] {
-			t.Lock.Strength, t.Lock.Wait = max(t.Lock.Strength,
-				locked.Lock.Strength), max(t.Lock.Wait, locked.Lock.Wait)
+			t.Lock.Strength = max(t.Lock.Strength, locked.Lock.Strength)
+			t.Lock.Wait = max(t.Lock.Wait, locked.Lock.Wait)
 			return
 		}
 	}

@@ -223,7 +223,7 @@ func (m *mergeBinder) clause(c *parser.MergeClause, number int) (plan.Node, erro
 	}
 	switch c.Kind {
 	case parser.MergeDelete:
-		indexExpressions, err := tableComputed(b.c, m.table)
+		indexExpressions, err := IndexExpressions(b.c, m.table)
 		return &plan.Delete{Input: node, Table: m.table, Old: old, IndexExpressions: indexExpressions, Merge: true}, err
 	case parser.MergeUpdate:
 		m.whole.clause = clauseUpdate
@@ -245,7 +245,9 @@ func (m *mergeBinder) clause(c *parser.MergeClause, number int) (plan.Node, erro
 }
 
 // insert binds WHEN NOT MATCHED THEN INSERT.
-func (m *mergeBinder) insert(c *parser.MergeClause, node plan.Node, here func(plan.Scalar) plan.Scalar) (plan.Node, error) {
+func (m *mergeBinder) insert(
+	c *parser.MergeClause, node plan.Node, here func(plan.Scalar) plan.Scalar,
+) (plan.Node, error) {
 	b := m.b
 	m.source.clause = clauseValues
 	x := &insertBinder{b: b, s: m.source, table: m.table, use: m.use,
@@ -262,7 +264,7 @@ func (m *mergeBinder) insert(c *parser.MergeClause, node plan.Node, here func(pl
 	p := b.NewProjector(node)
 	for i, e := range c.Values {
 		if x.isPart(i) {
-			return nil, b.unsupported(c.Columns[i].Position, "a part of a column in MERGE's INSERT")
+			return nil, b.unsupported(c.Columns[i].Position, "an array element or field as a target of INSERT in MERGE")
 		}
 		var dflt plan.Scalar
 		v, err := x.value(x.columns[i], e, &dflt)

@@ -56,7 +56,7 @@ func (b *binder) secure(u *relationUse) error {
 		forReads := p.Command == catalog.SelectCommand || p.Command == catalog.AllCommands
 		if rights.ReadsPast() && forReads && len(p.DependsOn) > 0 {
 			return pgerror.Newf(pgerror.InsufficientPrivilege,
-				"permission denied to read the past of table %q", t.Name).
+				"permission denied for a historical read of table %q", t.Name).
 				WithDetail("Policy %q reads other rows, which may have changed since.", p.Name)
 		}
 	}

@@ -360,7 +360,8 @@ func (b *binder) sortable(t *types.T, o parser.OrderItem) error {
 func (q *selectBinder) bindDistinct() error {
 	if q.e.Distinct {
 		for _, k := range q.order {
-			if k.target >= q.visible && !(q.e.Lenient && (q.e.AnyValues || q.usesOnlySelectList(q.targets[k.target].value))) {
+			if k.target >= q.visible &&
+				!(q.e.Lenient && (q.e.AnyValues || q.usesOnlySelectList(q.targets[k.target].value))) {
 				return q.b.fail(q.targets[k.target].position, pgerror.InvalidColumnReference,
 					"for SELECT DISTINCT, ORDER BY expressions must appear in select list")
 			}
@@ -402,18 +403,6 @@ func (q *selectBinder) bindDistinct() error {
 	return nil
 }
 
-// usesOnlySelectList reports whether v can be computed from the select list alone. MySQL allows such an expression in
-// the ORDER BY of SELECT DISTINCT.
-func (q *selectBinder) usesOnlySelectList(v plan.Scalar) bool {
-	rest := plan.MapScalar(v, func(x plan.Scalar) plan.Scalar {
-		if slices.ContainsFunc(q.targets[:q.visible], func(t target) bool { return plan.EqualScalars(t.value, x) }) {
-			return &plan.Constant{Value: types.DNull, T: x.Type()}
-		}
-		return nil
-	})
-	return len(plan.ColumnsOf(rest).IDs()) == 0
-}
-
 // comparable returns an error if a type has no equality operator.
 func (b *binder) comparable(t *types.T, at parser.Position) error {
 	if err := t.Collation.Conflict(); err != nil {
@@ -426,71 +415,6 @@ func (b *binder) comparable(t *types.T, at parser.Position) error {
 		return b.fail(at, pgerror.UndefinedFunction, "could not identify an equality operator for type %s", t.String())
 	}
 	return nil
-}
-
-// checkWindows reports errors in the WINDOW clause, whether or not a call uses the window.
-func (q *selectBinder) checkWindows() error {
-	for i, w := range q.e.Windows {
-		for _, o := range q.e.Windows[:i] {
-			if o.Name == w.Name {
-				return q.b.fail(w.Position, pgerror.WindowingError, "window %q is already defined", w.Name)
-			}
-		}
-		if err := q.b.namedWindow(q.s, w, &windowCall{}, map[string]bool{w.Name: true}); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// windows adds a Window node for each distinct partitioning and order of the window functions.
-func (q *selectBinder) windows() {
-	rest := q.s.windows
-	for len(rest) > 0 {
-		first := rest[0]
-		var same, other []*windowCall
-		for _, w := range rest {
-			if sameWindow(first, w) {
-				same = append(same, w)
-			} else {
-				other = append(other, w)
-			}
-		}
-		rest = other
-		filters := make([]plan.Scalar, len(same))
-		for i, w := range same {
-			filters[i] = w.filter
-		}
-		guards := q.projectFilters(filters)
-		p := q.b.NewProjector(q.node)
-		node := &plan.Window{}
-		for _, v := range first.partition {
-			node.PartitionBy = append(node.PartitionBy, p.Column(v))
-		}
-		node.OrderBy = orderKeys(p, first.order)
-		for i, w := range same {
-			item := plan.WindowItem{ID: w.id, Function: w.function, Frame: w.frame, Filter: guards[i]}
-			for _, a := range w.arguments {
-				item.Arguments = append(item.Arguments, p.Guarded(a, guards[i]))
-			}
-			node.Functions = append(node.Functions, item)
-		}
-		node.Input = p.Finish()
-		q.node = node
-	}
-}
-
-func sameWindow(a, c *windowCall) bool {
-	if !plan.EqualLists(a.partition, c.partition) || len(a.order) != len(c.order) {
-		return false
-	}
-	for i := range a.order {
-		if !plan.EqualScalars(a.order[i].value, c.order[i].value) || a.order[i].descending != c.order[i].descending ||
-			a.order[i].nullsFirst != c.order[i].nullsFirst {
-			return false
-		}
-	}
-	return true
 }
 
 // projectSets adds a ProjectSet for each nesting level of the set-returning functions in a select list.

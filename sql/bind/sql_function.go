@@ -91,7 +91,7 @@ func (b *binder) sqlFunctionOf(e *parser.Call, bound *types.Bound) (*catalog.Fun
 		return nil, nil
 	}
 	if b.asWritten || b.trace != nil {
-		return nil, b.unsupported(e.Position, "a function written in SQL in what is stored")
+		return nil, b.unsupported(e.Position, "a SQL function in a view, index, default or constraint")
 	}
 	found, _, err := b.sqlFunctions(e)
 	if err != nil {
@@ -99,7 +99,8 @@ func (b *binder) sqlFunctionOf(e *parser.Call, bound *types.Bound) (*catalog.Fun
 	}
 	f := functionWithOID(found, bound.OID)
 	if f == nil {
-		return nil, b.fail(e.Position, pgerror.Internal, "function %s is gone", bound.Name)
+		return nil, b.fail(e.Position, pgerror.Internal,
+			"function %s disappeared while the statement was being bound", bound.Name)
 	}
 	b.dependOnDescriptor(f)
 	if b.c.DescribeOnly {
@@ -219,11 +220,11 @@ func (b *binder) parseBody(f *catalog.Function) (parser.Query, error) {
 		return nil, err
 	}
 	if len(statements) != 1 {
-		return nil, pgerror.Unsupported("a function of several statements")
+		return nil, pgerror.Unsupported("a SQL function with several statements")
 	}
 	e, ok := statements[0].AST.(parser.Query)
 	if !ok {
-		return nil, pgerror.Unsupported("a function that is no query")
+		return nil, pgerror.Unsupported("a SQL function whose body is not a query")
 	}
 	return e, nil
 }
@@ -388,7 +389,8 @@ func (b *binder) sqlFunctionReference(s *scope, e *parser.FunctionReference) (pl
 	case bound.Kind != types.SetFunction:
 		return nil, nil, nil // The caller binds it as an ordinary expression.
 	case len(e.Functions) > 1:
-		return nil, nil, b.unsupported(e.Position, "a function written in SQL beside others in ROWS FROM")
+		return nil, nil, b.unsupported(e.Position,
+			"a function written in SQL together with other functions in ROWS FROM")
 	case e.Ordinality:
 		return nil, nil, b.unsupported(e.Position, "WITH ORDINALITY of a function written in SQL")
 	case slices.ContainsFunc(arguments, plan.IsVolatile):

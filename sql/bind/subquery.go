@@ -88,7 +88,7 @@ func (b *binder) compareSubquery(out *plan.Subquery, left plan.Scalar, e *parser
 			return err
 		}
 		if right[i] = converted; converted != column && b.trace != nil {
-			return b.unsupported(at, "in a view, a comparison with a subquery of another type")
+			return b.unsupported(at, "a comparison with a subquery of another type in a view")
 		}
 		if isUnknown(value) {
 			r, err := b.mustCoerce(value, right[i].Type().WithTypmod(-1), types.ImplicitCast, at)

@@ -27,13 +27,7 @@ func TableExpression(
 
 // IndexExpressions binds a table's index expressions and partial-index predicates (catalog.Column.Computed) as
 // TableExpression does. The executor evaluates them for each row that it writes.
-func IndexExpressions(c *Context, table *catalog.Table) ([]plan.ColumnValue, error) {
-	return tableComputed(c, table)
-}
-
-// tableComputed binds the columns that only indexes have, over the ids of the table's
-// columns.
-func tableComputed(c *Context, t *catalog.Table) ([]plan.ColumnValue, error) {
+func IndexExpressions(c *Context, t *catalog.Table) ([]plan.ColumnValue, error) {
 	columns := t.ComputedColumns()
 	if len(columns) == 0 {
 		return nil, nil
@@ -149,4 +143,45 @@ func (b *binder) expressionOver(
 	}
 	s.relations = []*relation{r}
 	return b.scalar(s, e)
+}
+
+func (b *binder) coerceTableExpression(
+	v plan.Scalar, want *types.T, at parser.Position, what string,
+) (plan.Scalar, error) {
+	switch what {
+	case "check constraints":
+		return b.asBoolean(v, "CHECK", at)
+	case "index predicates", "COPY FROM WHERE conditions":
+		return b.asBoolean(v, "WHERE", at)
+	}
+	r, ok, err := b.coerce(v, want, types.AssignmentCast, at)
+	if err == nil && !ok {
+		err = b.fail(at, pgerror.DatatypeMismatch, "default expression is of type %s but the column is of type %s",
+			v.Type().String(), want.String()).
+			WithHint("You will need to rewrite or cast the expression.")
+	}
+	return r, err
+}
+
+// firstColumn returns the first column reference in e, looking only through operators, casts and calls, or nil if it
+// finds none.
+func firstColumn(e parser.Expression) *parser.ColumnReference {
+	switch x := e.(type) {
+	case *parser.ColumnReference:
+		return x
+	case *parser.Binary:
+		if r := firstColumn(x.Left); r != nil {
+			return r
+		}
+		return firstColumn(x.Right)
+	case *parser.Cast:
+		return firstColumn(x.Argument)
+	case *parser.Call:
+		for _, a := range x.Arguments {
+			if r := firstColumn(a); r != nil {
+				return r
+			}
+		}
+	}
+	return nil
 }

@@ -11,19 +11,6 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// The unit of cost is reading one row in key order, which takes one to two microseconds. The other costs were measured
-// relative to that.
-const (
-	startCost     = 30.0 // starting a scan or a lookup: one request and one seek
-	lookupCost    = 10.0 // looking up one row by key, as part of a batch
-	hashCost      = 0.4  // inserting a row into a hash table
-	probeCost     = 0.15 // probing a hash table with a row
-	mergeCost     = 0.3  // reading a row from either input of a merge join
-	aggregateCost = 1.0  // finding the group of a row by hashing
-	orderedCost   = 0.1  // aggregating a row of sorted input
-	compareCost   = 0.05 // comparing a pair of rows in a nested loop
-)
-
 // The default selectivities and sizes, for use when there are no statistics.
 const (
 	oneBoundSelectivity  = 1.0 / 3
@@ -42,8 +29,6 @@ const (
 	// for the rest is extrapolated.
 	maxEstimated = 200
 )
-
-func sortCost(rows float64) float64 { return rows * math.Log2(rows+2) * 0.1 }
 
 // readStatistics loads the statistics of the tables that the statement reads.
 func (o *optimizer) readStatistics() error {

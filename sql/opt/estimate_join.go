@@ -130,7 +130,8 @@ func (o *optimizer) semiJoinSelectivity(left, right plan.Node, on []plan.Scalar)
 			continue
 		}
 		distinct := o.distinctAmong([]plan.ColumnID{b}, right, r)
-		if ka, kb := o.columnStatistics(a), o.columnStatistics(b); ka != nil && kb != nil && sameOrder(ka.Type, kb.Type) {
+		if ka, kb := o.columnStatistics(a), o.columnStatistics(b); ka != nil && kb != nil &&
+			sameOrder(ka.Type, kb.Type) {
 			selectivity = math.Min(selectivity, statistics.MatchedShare(ka, kb, distinct))
 		} else {
 			selectivity = math.Min(selectivity, distinct/math.Max(1, math.Max(o.distinctOf(a), o.distinctOf(b))))

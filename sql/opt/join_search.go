@@ -148,6 +148,7 @@ func (g *joinGraph) searchGreedily(o *optimizer) *group {
 		parts = append(parts, component{1 << i, r})
 	}
 	joined := map[relationSet]*group{}
+	costOf := func(g *group) float64 { return o.best(g, everything).Estimated().Cost }
 	price := map[relationSet]float64{}
 	for len(parts) > 1 {
 		first, second, least := -1, -1, math.Inf(1)
@@ -160,8 +161,7 @@ func (g *joinGraph) searchGreedily(o *optimizer) *group {
 					cost = math.Inf(1)
 					if n := g.pair(o, nil, a.group, b.group, a.set, b.set); n != nil {
 						joined[set] = n
-						cost = o.best(n, everything).Estimated().Cost + o.rowsOf(n) - o.best(a.group,
-							everything).Estimated().Cost - o.best(b.group, everything).Estimated().Cost
+						cost = costOf(n) + o.rowsOf(n) - costOf(a.group) - costOf(b.group)
 					}
 					price[set] = cost
 				}

@@ -163,7 +163,8 @@ func (o *optimizer) sorted(n plan.Node, order []plan.OrderKey, fraction float64)
 	if s.Presorted > 0 {
 		runs := math.Max(1, o.distinctAmong(keyColumns(order[:s.Presorted]), n, in.Rows))
 		run := sortCost(in.Rows / runs)
-		return costed(s, in.Rows, penalty+in.Startup+(in.Cost-in.Startup)/runs+run, penalty+in.Cost+runs*run+in.Rows*0.1)
+		return costed(s, in.Rows, penalty+in.Startup+(in.Cost-in.Startup)/runs+run,
+			penalty+in.Cost+runs*run+in.Rows*0.1)
 	}
 	kept := math.Max(1, in.Rows*fraction)
 	work := in.Cost + in.Rows*math.Log2(kept+2)*0.1
@@ -176,22 +177,4 @@ func keyColumns(keys []plan.OrderKey) []plan.ColumnID {
 		ids[i] = k.ID
 	}
 	return ids
-}
-
-// costed sets the estimates of n and returns n.
-func costed(n plan.Node, rows, startup, total float64) plan.Node {
-	*n.Estimated() = plan.Estimate{Rows: rows, Startup: startup, Cost: total}
-	return n
-}
-
-// disabledCost is the cost added for using a disabled method, like disable_cost in PostgreSQL.
-const disabledCost = 1e10
-
-// penalty returns disabledCost for each of the methods m that is disabled.
-func (o *optimizer) penalty(m plan.Methods) float64 {
-	cost := 0.0
-	for penalty := o.options.Disabled & m; penalty != 0; penalty &= penalty - 1 {
-		cost += disabledCost
-	}
-	return cost
 }

@@ -1,234 +1,481 @@
 package plan
 
-// TableColumnIDs returns the plan's IDs of columns, followed by more.
-func TableColumnIDs(columns []TableColumn, more ...ColumnID) []ColumnID {
-	ids := make([]ColumnID, 0, len(columns)+len(more))
-	for _, c := range columns {
-		ids = append(ids, c.ID)
-	}
-	return append(ids, more...)
+import (
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// Node is a relational operator of a plan. It is implemented by pointers to the structs that embed Estimate.
+type Node interface {
+	// Output returns the IDs of the node's output columns, in the order of the vectors in its batches.
+	Output() []ColumnID
+	// Inputs returns the child nodes.
+	Inputs() []Node
+	// Estimated returns the optimizer's estimates for the node.
+	Estimated() *Estimate
 }
 
-// ConcatIDs returns a new slice with the elements of a followed by those of b.
-func ConcatIDs(a, b []ColumnID) []ColumnID {
-	ids := make([]ColumnID, 0, len(a)+len(b))
-	return append(append(ids, a...), b...)
+// Estimate holds the estimated row count and cost of a node. The unit of cost is one sequential row read.
+type Estimate struct {
+	Rows float64
+	// Startup is the cost of producing the first row, and Cost is that of producing all rows.
+	Startup, Cost float64
 }
 
-// Output returns the columns read.
-func (n *Scan) Output() []ColumnID { return TableColumnIDs(n.Columns) }
+// Estimated returns e. It implements the method of Node for every type that embeds Estimate.
+func (e *Estimate) Estimated() *Estimate { return e }
 
-// Output returns the columns fetched, then those kept.
-func (n *IndexJoin) Output() []ColumnID { return TableColumnIDs(n.Columns, n.Keep...) }
-
-// Output returns the input's columns, then (unless Semi or Anti) the table's.
-func (n *LookupJoin) Output() []ColumnID {
-	if n.Kind == Semi || n.Kind == Anti {
-		return n.Input.Output()
-	}
-	return ConcatIDs(n.Input.Output(), TableColumnIDs(n.Columns))
+// TableColumn associates a column of a table with its ID in the plan.
+type TableColumn struct {
+	ID     ColumnID
+	Column catalog.ColumnID
 }
 
-// Output returns the columns read.
-func (n *VirtualScan) Output() []ColumnID { return TableColumnIDs(n.Columns) }
-
-// Output returns the columns.
-func (n *Values) Output() []ColumnID { return n.Columns }
-
-// Output returns the columns.
-func (n *Input) Output() []ColumnID { return n.Columns }
-
-// Output returns the input's columns.
-func (n *Filter) Output() []ColumnID { return n.Input.Output() }
-
-// Output returns Keep, then the items.
-func (n *Project) Output() []ColumnID {
-	ids := make([]ColumnID, 0, len(n.Keep)+len(n.Items))
-	ids = append(ids, n.Keep...)
-	for _, i := range n.Items {
-		ids = append(ids, i.ID)
-	}
-	return ids
+// Scan reads an index of a base table in key order.
+type Scan struct {
+	Estimate
+	Table *catalog.Table
+	// Index contains all Columns. See rowenc.Layout.Contains.
+	Index   *catalog.Index
+	Columns []TableColumn
+	// Spans are the key ranges to read, or nil for the whole index. Their values may be parameters, so the executor
+	// sorts and merges the spans after evaluating them.
+	Spans []Span
+	// Filter holds further conditions over Columns, to be evaluated on each row.
+	Filter  []Scalar
+	Reverse bool
+	// Limit stops the scan after this many rows have passed Filter. 0 means no limit.
+	Limit int64
+	// LimitHint is the number of rows that the consumer is expected to read, or 0 for all. It sizes the first fetch.
+	LimitHint int64
+	Lock      Locking
+	// IgnoredIndexes are the indexes that the optimizer must not choose for this scan.
+	IgnoredIndexes []catalog.IndexID
 }
 
-// Output returns the left side's columns, then (unless Semi or Anti) the right side's.
-func (n *Join) Output() []ColumnID {
-	if n.Kind == Semi || n.Kind == Anti {
-		return n.Left.Output()
-	}
-	return ConcatIDs(n.Left.Output(), n.Right.Output())
+// Locking specifies the row locks that a read acquires.
+type Locking struct {
+	Strength kvpb.LockStrength // LockNone for a non-locking read
+	Wait     kvpb.WaitPolicy
 }
 
-// Output returns GroupBy, the GroupingID if there is one, then the aggregates.
-func (n *Aggregate) Output() []ColumnID {
-	ids := make([]ColumnID, 0, len(n.GroupBy)+len(n.Aggregates)+1)
-	ids = append(ids, n.GroupBy...)
-	if n.GroupingID != 0 {
-		ids = append(ids, n.GroupingID)
-	}
-	for _, a := range n.Aggregates {
-		ids = append(ids, a.ID)
-	}
-	return ids
+// Clause returns the locking clause, for example "FOR UPDATE". The strength must not be kvpb.LockNone.
+func (l Locking) Clause() string {
+	return [...]string{"FOR KEY SHARE", "FOR SHARE", "FOR NO KEY UPDATE", "FOR UPDATE"}[l.Strength-1]
 }
 
-// Output returns the input's columns.
-func (n *DistinctRows) Output() []ColumnID { return n.Input.Output() }
-
-// Output returns the input's columns.
-func (n *Sort) Output() []ColumnID { return n.Input.Output() }
-
-// Output returns the input's columns.
-func (n *Limit) Output() []ColumnID { return n.Input.Output() }
-
-// Output returns the columns.
-func (n *SetOperation) Output() []ColumnID { return n.Columns }
-
-// Output returns the input's columns, then the functions.
-func (n *Window) Output() []ColumnID {
-	input := n.Input.Output()
-	ids := make([]ColumnID, 0, len(input)+len(n.Functions))
-	ids = append(ids, input...)
-	for _, f := range n.Functions {
-		ids = append(ids, f.ID)
-	}
-	return ids
+// Span is a range of index keys: the first len(Equal) key columns have the given values, and the next one lies between
+// Low and High. The expressions have the types of the key columns, and may contain parameters and outer columns.
+//
+// A NULL value matches no key, except as specified by NullEqual. A span with a Low or a High excludes the keys in which
+// the range column is NULL.
+type Span struct {
+	Equal []Scalar
+	// NullEqual[i] is true if key column i must be NULL, in which case Equal[i] is a NULL constant. A nil slice means
+	// that all are false.
+	NullEqual []bool
+	Low, High *Bound
 }
 
-// SetColumns returns the output columns of set-returning functions.
-func SetColumns(sets []SetItem) []ColumnID {
-	var ids []ColumnID
-	for _, s := range sets {
-		ids = append(ids, s.Columns...)
-	}
-	return ids
+// Bound is one end of a Span's range.
+type Bound struct {
+	Value     Scalar
+	Inclusive bool
 }
 
-// Output returns the input's columns, then the sets' columns.
-func (n *ProjectSet) Output() []ColumnID { return ConcatIDs(n.Input.Output(), SetColumns(n.Sets)) }
-
-// Output returns the sets' columns, then the ordinality if there is one.
-func (n *FunctionScan) Output() []ColumnID {
-	ids := SetColumns(n.Sets)
-	if n.Ordinality != 0 {
-		ids = append(ids, n.Ordinality)
-	}
-	return ids
+// IndexJoin fetches from the primary index the rows that Input identifies, usually by scanning a secondary index. It
+// preserves the order of Input.
+type IndexJoin struct {
+	Estimate
+	Input Node
+	Table *catalog.Table
+	// PrimaryKey are the columns of Input that hold the primary key, in key order.
+	PrimaryKey []ColumnID
+	// Columns are read from the fetched row. If Input also has one of them, it has it under a different ID. The output
+	// is Columns followed by Keep.
+	Columns []TableColumn
+	Keep    []ColumnID // columns of Input that are passed through
+	Filter  []Scalar
+	Lock    Locking
 }
 
-// Output returns the input's columns.
-func (n *With) Output() []ColumnID { return n.Input.Output() }
-
-// Output returns the columns.
-func (n *CTEScan) Output() []ColumnID { return n.Columns }
-
-// Output returns the columns.
-func (n *RecursiveUnion) Output() []ColumnID { return n.Columns }
-
-// Output returns the columns.
-func (n *WorkScan) Output() []ColumnID { return n.Columns }
-
-// Output returns the input's columns.
-func (n *LockRows) Output() []ColumnID { return n.Input.Output() }
-
-// Output returns the input's columns.
-func (n *Insert) Output() []ColumnID { return n.Input.Output() }
-
-// Output returns the input's columns.
-func (n *Update) Output() []ColumnID { return n.Input.Output() }
-
-// Output returns the input's columns.
-func (n *Delete) Output() []ColumnID { return n.Input.Output() }
-
-// Inputs returns nothing.
-func (n *Scan) Inputs() []Node { return nil }
-
-// Inputs returns the input.
-func (n *IndexJoin) Inputs() []Node { return []Node{n.Input} }
-
-// Inputs returns the input.
-func (n *LookupJoin) Inputs() []Node { return []Node{n.Input} }
-
-// Inputs returns nothing.
-func (n *VirtualScan) Inputs() []Node { return nil }
-
-// Inputs returns nothing.
-func (n *Values) Inputs() []Node { return nil }
-
-// Inputs returns nothing.
-func (n *Input) Inputs() []Node { return nil }
-
-// Inputs returns the input.
-func (n *Filter) Inputs() []Node { return []Node{n.Input} }
-
-// Inputs returns the input.
-func (n *Project) Inputs() []Node { return []Node{n.Input} }
-
-// Inputs returns both sides.
-func (n *Join) Inputs() []Node { return []Node{n.Left, n.Right} }
-
-// Inputs returns the input.
-func (n *Aggregate) Inputs() []Node { return []Node{n.Input} }
-
-// Inputs returns the input.
-func (n *DistinctRows) Inputs() []Node { return []Node{n.Input} }
-
-// Inputs returns the input.
-func (n *Sort) Inputs() []Node { return []Node{n.Input} }
-
-// Inputs returns the input.
-func (n *Limit) Inputs() []Node { return []Node{n.Input} }
-
-// Inputs returns both sides.
-func (n *SetOperation) Inputs() []Node { return []Node{n.Left, n.Right} }
-
-// Inputs returns the input.
-func (n *Window) Inputs() []Node { return []Node{n.Input} }
-
-// Inputs returns the input.
-func (n *ProjectSet) Inputs() []Node { return []Node{n.Input} }
-
-// Inputs returns nothing.
-func (n *FunctionScan) Inputs() []Node { return nil }
-
-// Inputs returns the queries of the CTEs, then the input.
-func (n *With) Inputs() []Node {
-	nodes := make([]Node, 0, len(n.CTEs)+1)
-	for _, t := range n.CTEs {
-		nodes = append(nodes, t.Query)
-	}
-	return append(nodes, n.Input)
+// LookupJoin looks up the matching entries of an index for each row of Input. It must preserve the order of Input,
+// because the optimizer relies on that to omit sorts.
+type LookupJoin struct {
+	Estimate
+	Kind  JoinKind // Inner, Left, Semi or Anti
+	Input Node
+	Table *catalog.Table
+	Index *catalog.Index
+	// Columns are read from Index, which contains them all. An IndexJoin above this node fetches any others.
+	Columns []TableColumn
+	// Equal are the values of the leading key columns. They are expressions over the columns of Input, and have the
+	// types of the key columns.
+	Equal []Scalar
+	// Unique is true if at most one entry matches each input row.
+	Unique bool
+	// On holds further conditions over both sides.
+	On   []Scalar
+	Lock Locking
 }
 
-// Inputs returns nothing, because the CTE's query is an input of the enclosing With.
-func (n *CTEScan) Inputs() []Node { return nil }
-
-// Inputs returns the initial query and the step.
-func (n *RecursiveUnion) Inputs() []Node { return []Node{n.Initial, n.Step} }
-
-// Inputs returns nothing.
-func (n *WorkScan) Inputs() []Node { return nil }
-
-// Inputs returns the input.
-func (n *LockRows) Inputs() []Node { return []Node{n.Input} }
-
-// Inputs returns the input.
-func (n *Insert) Inputs() []Node { return []Node{n.Input} }
-
-// Inputs returns the input.
-func (n *Update) Inputs() []Node { return []Node{n.Input} }
-
-// Inputs returns the input.
-func (n *Delete) Inputs() []Node { return []Node{n.Input} }
-
-// Output returns the columns of all inputs.
-func (n *JoinGroup) Output() []ColumnID {
-	var ids []ColumnID
-	for _, in := range n.Members {
-		ids = append(ids, in.Output()...)
-	}
-	return ids
+// VirtualScan reads a virtual table.
+type VirtualScan struct {
+	Estimate
+	Table   *catalog.Table
+	Columns []TableColumn
+	// Constraints restrict the lookup columns of the table, so that it need not generate all of its rows.
+	Constraints []VirtualConstraint
+	Filter      []Scalar
 }
 
-// Inputs returns the relations to be joined.
-func (n *JoinGroup) Inputs() []Node { return n.Members }
+// VirtualConstraint restricts a column of a virtual table to any of Values.
+type VirtualConstraint struct {
+	Column catalog.ColumnID
+	Values []Scalar
+}
+
+// Values yields rows of expressions. It may have no columns, as EmptyRow does.
+type Values struct {
+	Estimate
+	Columns []ColumnID
+	Rows    [][]Scalar
+}
+
+// Input yields rows that the executor's caller supplies, for COPY FROM.
+type Input struct {
+	Estimate
+	Columns []ColumnID
+	Types   []*types.T
+}
+
+// Filter keeps the rows for which all Conditions are true.
+type Filter struct {
+	Estimate
+	Input      Node
+	Conditions []Scalar
+}
+
+// Project passes the columns Keep through and computes Items. Its output is Keep followed by Items.
+type Project struct {
+	Estimate
+	Input Node
+	Keep  []ColumnID
+	Items []Item
+	// AfterSort prevents the decorrelation of subqueries in Items, because a join would lose the order of Input.
+	AfterSort bool
+}
+
+// Item is a column that a Project computes.
+type Item struct {
+	ID    ColumnID
+	Value Scalar
+}
+
+// JoinKind is the kind of a join.
+type JoinKind uint8
+
+// The kinds of joins. Semi keeps the left rows that have a match, and Anti keeps those that have none.
+const (
+	Inner JoinKind = iota
+	Left
+	Right
+	Full
+	Semi
+	Anti
+)
+
+// JoinMethod is the algorithm of a Join.
+type JoinMethod uint8
+
+// The join methods. Hash builds a hash table from the right input. Merge requires both inputs to be sorted by the
+// equality columns. NestedLoop compares all pairs of rows or, with Join.Lateral, runs the right input once for each
+// left row.
+//
+// Only merge joins and lateral joins preserve the order of the left input, because the others partition their inputs
+// when they spill to disk. For the same reason, SetOperation preserves no order, and Aggregate and DistinctRows do so
+// only if they are Ordered.
+const (
+	Hash JoinMethod = iota
+	Merge
+	NestedLoop
+)
+
+// Join combines two inputs. Its output is the left columns followed, except in semi and anti joins, by the right
+// columns.
+type Join struct {
+	Estimate
+	Kind        JoinKind
+	Method      JoinMethod
+	Left, Right Node
+	// EqualLeft and EqualRight are the equality columns of a hash or merge join. The columns of each pair have the same
+	// type. If NullEqual is set, NULLs in them match each other, as with IS NOT DISTINCT FROM.
+	EqualLeft, EqualRight []ColumnID
+	NullEqual             bool
+	// NullAware gives an anti join the semantics of NOT IN: a NULL on either side of the single equality makes the
+	// comparison unknown, so the left row is dropped unless the right input is empty.
+	NullAware bool
+	// On holds further conditions over both sides.
+	On []Scalar
+	// Lateral is true if the right input refers to columns of the left input.
+	Lateral bool
+}
+
+// Aggregate groups its input and computes aggregates. Without GroupBy and GroupingSets it yields exactly one row, even
+// if the input is empty.
+type Aggregate struct {
+	Estimate
+	Input   Node
+	GroupBy []ColumnID
+	// GroupingSets are subsets of GroupBy. If there are any, the input is grouped by each of them, with NULL in the
+	// other grouping columns. GroupingID, unless it is 0, is an output column with the number of each row's set.
+	GroupingSets [][]ColumnID
+	GroupingID   ColumnID
+	Aggregates   []AggregateItem
+	// Ordered is true if the rows of each group are adjacent in the input, which allows streaming aggregation.
+	Ordered bool
+}
+
+// AggregateItem is a call of an aggregate function.
+type AggregateItem struct {
+	ID        ColumnID
+	Function  *types.Bound
+	Arguments []ColumnID
+	Distinct  bool
+	OrderBy   []OrderKey
+	Filter    ColumnID // the boolean column of the FILTER clause, or 0
+	// Direct are the direct arguments of an ordered-set aggregate, which are evaluated once per group.
+	Direct []Scalar
+}
+
+// OrderKey is a column to sort by.
+type OrderKey struct {
+	ID         ColumnID
+	Descending bool
+	NullsFirst bool
+}
+
+// DistinctRows keeps one row from each set of rows that are equal in On. If Ordered is set, equal rows are adjacent in
+// the input and it keeps the first, as DISTINCT ON with ORDER BY requires.
+type DistinctRows struct {
+	Estimate
+	Input   Node
+	On      []ColumnID
+	Ordered bool
+}
+
+// Sort sorts its input. If Limit is not 0, it yields only the first Limit rows (a top-K sort).
+type Sort struct {
+	Estimate
+	Input Node
+	Keys  []OrderKey
+	// Presorted is the number of leading Keys by which the input is already sorted (an incremental sort).
+	Presorted int
+	Limit     int64
+}
+
+// Limit skips Offset rows and then yields Count rows. Each is nil or an int8 expression that uses no column of Input.
+// With WithTies, it also yields the rows that equal the last row in Keys.
+type Limit struct {
+	Estimate
+	Input         Node
+	Count, Offset Scalar
+	WithTies      bool
+	Keys          []OrderKey
+	// Barrier marks a security barrier, which has neither Count nor Offset.
+	Barrier bool
+	// InScan is true if the barrier is above a single scan that can evaluate all of the barrier's conditions itself.
+	InScan bool
+}
+
+// SetOperator is the operator of a SetOperation.
+type SetOperator uint8
+
+// The set operators.
+const (
+	Union SetOperator = iota
+	Intersect
+	Except
+)
+
+// SetOperation is UNION, INTERSECT or EXCEPT. Columns[i] takes its values from LeftColumns[i] and RightColumns[i], and
+// all three have the same type.
+type SetOperation struct {
+	Estimate
+	Operator                  SetOperator
+	All                       bool
+	Left, Right               Node
+	Columns                   []ColumnID
+	LeftColumns, RightColumns []ColumnID
+}
+
+// Window computes the window functions that share one window definition. Its output is the input's columns followed by
+// the functions.
+type Window struct {
+	Estimate
+	Input       Node
+	PartitionBy []ColumnID
+	OrderBy     []OrderKey
+	Functions   []WindowItem
+}
+
+// WindowItem is a call of a window function.
+type WindowItem struct {
+	ID        ColumnID
+	Function  *types.Bound
+	Arguments []ColumnID
+	Filter    ColumnID
+	Frame     Frame
+}
+
+// Frame is a window frame. Its offsets use no columns of the input.
+type Frame struct {
+	Mode       FrameMode
+	Start, End FrameBound
+	Exclude    FrameExclusion
+}
+
+// FrameMode is RANGE, ROWS or GROUPS.
+type FrameMode uint8
+
+// The frame modes.
+const (
+	RangeFrame FrameMode = iota
+	RowsFrame
+	GroupsFrame
+)
+
+// FrameExclusion is the EXCLUDE clause.
+type FrameExclusion uint8
+
+// The options of the EXCLUDE clause.
+const (
+	ExcludeNone FrameExclusion = iota
+	ExcludeCurrentRow
+	ExcludeGroup
+	ExcludeTies
+)
+
+// FrameBound is one end of a frame.
+type FrameBound struct {
+	Kind   BoundKind
+	Offset Scalar
+}
+
+// BoundKind is the kind of a FrameBound.
+type BoundKind uint8
+
+// The kinds of frame bounds.
+const (
+	UnboundedPreceding BoundKind = iota
+	Preceding
+	CurrentRow
+	Following
+	UnboundedFollowing
+)
+
+// ProjectSet evaluates the set-returning functions of a select list in lockstep. It repeats each input row once for
+// each row of the longest set, and pads the shorter sets with NULL. Its output is the input's columns followed by those
+// of the sets.
+type ProjectSet struct {
+	Estimate
+	Input Node
+	Sets  []SetItem
+}
+
+// SetItem is a call of a set-returning function. If there are several Columns, they receive the fields of the
+// function's row type. Arguments may refer to input columns and outer columns.
+type SetItem struct {
+	Function  *types.Bound
+	Arguments []Scalar
+	Columns   []ColumnID
+	// Scalar is set instead of Function for an expression that has one value and is not a set. In FROM, it yields one
+	// row.
+	Scalar Scalar
+}
+
+// FunctionScan evaluates functions in FROM in lockstep, as ProjectSet does. Ordinality is the column of WITH
+// ORDINALITY, or 0.
+type FunctionScan struct {
+	Estimate
+	Sets       []SetItem
+	Ordinality ColumnID
+}
+
+// CTE is a common table expression: a query that is computed once and read by CTEScan nodes.
+type CTE struct {
+	Name    string
+	Query   Node
+	Columns []ColumnID
+	// SetsRowCount is true if the rows that Query modifies count toward the statement's command tag. MERGE and
+	// multi-table writes are planned as such CTEs.
+	SetsRowCount bool
+	// The binder sets Inline if the optimizer should substitute Query for the CTEScan, and Unused if it should drop the
+	// CTE.
+	Inline, Unused bool
+}
+
+// With computes CTEs for Input. Data-modifying CTEs run to completion, and the others run only as far as they are read.
+type With struct {
+	Estimate
+	CTEs  []*CTE
+	Input Node
+}
+
+// CTEScan reads a CTE under its own column IDs.
+type CTEScan struct {
+	Estimate
+	CTE     *CTE
+	Columns []ColumnID // one for each of CTE.Columns
+}
+
+// RecursiveUnion implements WITH RECURSIVE. It yields the rows of Initial, and then runs Step repeatedly until it
+// yields no new rows. Step reads the new rows of the previous iteration through a WorkScan.
+type RecursiveUnion struct {
+	Estimate
+	Initial, Step               Node
+	All                         bool
+	Columns                     []ColumnID
+	InitialColumns, StepColumns []ColumnID
+	Work                        *WorkTable
+}
+
+// WorkTable holds the new rows from the previous iteration of a RecursiveUnion.
+type WorkTable struct{ Name string }
+
+// WorkScan reads a WorkTable.
+type WorkScan struct {
+	Estimate
+	Work    *WorkTable
+	Columns []ColumnID
+}
+
+// LockRows locks the table rows from which the rows of Input come. It implements FOR UPDATE and the other locking
+// clauses where a scan cannot, for example above a join or a sort.
+type LockRows struct {
+	Estimate
+	Input  Node
+	Tables []LockedTable
+	// Recheck, if set, is a subquery that evaluates the query again for the row of the one locked table. It returns the
+	// new values of the columns Rechecked as a record, or NULL if the row no longer qualifies.
+	Recheck   Scalar
+	Rechecked []ColumnID
+}
+
+// LockedTable is a table whose rows LockRows locks. Keys are the input columns that hold its primary key.
+type LockedTable struct {
+	Table *catalog.Table
+	Keys  []ColumnID
+	Lock  Locking
+}
+
+// JoinGroup is a set of inner joins whose order has not been chosen. It exists only during optimization.
+type JoinGroup struct {
+	Estimate
+	Members []Node
+	On      []Scalar
+	// Links are pairs of indexes into Members whose join condition was removed because both of its columns equal the
+	// same constant. The join search still treats them as connected.
+	Links [][2]int
+}

@@ -65,21 +65,6 @@ func IsVolatile(s Scalar) bool {
 	return AnyCall(s, func(f *types.Bound) bool { return f.Volatility == 'v' })
 }
 
-// NodeIsVolatile reports whether a tree calls a volatile function or locks rows.
-func NodeIsVolatile(n Node) bool { return AnyNodeScalar(n, IsVolatile) || locksRows(n) }
-
-func locksRows(n Node) bool {
-	if _, ok := n.(*LockRows); ok {
-		return true
-	}
-	for _, in := range n.Inputs() {
-		if locksRows(in) {
-			return true
-		}
-	}
-	return false
-}
-
 // AnyCall reports whether s, or a subquery in it, calls a function for which test is true.
 func AnyCall(s Scalar, test func(*types.Bound) bool) bool {
 	return AnyScalar(s, func(x Scalar) bool {

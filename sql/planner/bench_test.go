@@ -1,16 +1,18 @@
-package planner
+package planner_test
 
 import (
 	"testing"
 
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/planner"
+	"github.com/cairndb/cairn/sql/planner/plannertest"
 )
 
 // BenchmarkBuild measures binding and optimizing a parsed statement, which is the cost of a plan cache miss.
 func BenchmarkBuild(b *testing.B) {
-	c := newTestCatalog()
-	if err := c.define(
+	c := plannertest.NewCatalog()
+	if err := c.Define(
 		"CREATE TABLE accounts (aid int PRIMARY KEY, bid int, abalance int, filler char(84))",
 	); err != nil {
 		b.Fatal(err)
@@ -44,11 +46,11 @@ func BenchmarkBuild(b *testing.B) {
 			b.Fatal(err)
 		}
 		var tree parser.Node = statements[0].AST
-		context := c.context(x.text)
+		context := c.Context(x.text)
 		b.Run(x.name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				if _, err := Build(context, tree); err != nil {
+				if _, err := planner.Build(context, tree); err != nil {
 					b.Fatal(err)
 				}
 			}

@@ -1,4 +1,4 @@
-package planner
+package planner_test
 
 import (
 	"testing"
@@ -6,13 +6,15 @@ import (
 	"github.com/cairndb/cairn/sql/explain"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/planner"
+	"github.com/cairndb/cairn/sql/planner/plannertest"
 )
 
-// FuzzBuild checks that planning any statement that parses gives either a plan that passes checkPlan or an error that
-// is not an internal error.
+// FuzzBuild checks that planning any statement that parses gives either a plan that passes plannertest.CheckPlan or an
+// error that is not an internal error.
 func FuzzBuild(f *testing.F) {
-	c := newTestCatalog()
-	if err := c.define(
+	c := plannertest.NewCatalog()
+	if err := c.Define(
 		"CREATE TABLE t (a int PRIMARY KEY, b text, c numeric); CREATE TABLE u (a int, d int[], e jsonb); CREATE " +
 			"INDEX i ON t (b); CREATE VIEW v AS SELECT a, b FROM t",
 	); err != nil {
@@ -39,12 +41,12 @@ func FuzzBuild(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		statements, _ := postgres.Parse(text)
 		for _, s := range statements {
-			p, err := Build(c.context(text), s.AST)
+			p, err := planner.Build(c.Context(text), s.AST)
 			if err == nil {
 				_, err = explain.Print(t.Context(), nil, p, explain.Options{Verbose: true}, nil)
 			}
 			if err == nil {
-				err = checkPlan(p)
+				err = plannertest.CheckPlan(p)
 			}
 			if err != nil && pgerror.Code(err) == pgerror.Internal {
 				t.Errorf("%s: %v", text, err)

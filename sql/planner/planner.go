@@ -27,6 +27,7 @@ func BuildCopyFrom(
 	return build(c, func(b bind.Binder) (plan.Logical, error) { return b.CopyFrom(table, columns, where) })
 }
 
+// build binds a statement with bindStatement, and then optimizes it unless c.DescribeOnly is set.
 func build(c *bind.Context, bindStatement func(bind.Binder) (plan.Logical, error)) (*plan.Plan, error) {
 	return bind.With(c, func(b bind.Binder) (*plan.Plan, error) {
 		logical, err := bindStatement(b)
@@ -36,6 +37,7 @@ func build(c *bind.Context, bindStatement func(bind.Binder) (plan.Logical, error
 		if c.DescribeOnly {
 			return logical.Plan, nil
 		}
+		// Binding may have added to c.Disabled, so the options are read only now.
 		options := opt.Options{Resolver: c.Resolver, Disabled: c.Disabled, Values: c.Values}
 		if err := opt.Optimize(logical, b, options); err != nil {
 			return nil, err

@@ -41,10 +41,14 @@ var allowed = map[string][]string{
 		"sql/parser", "txn"},
 	"sql/statistics": {"sql/types"},
 	"sql/planner":    {"sql/bind", "sql/opt", "sql/plan", "sql/catalog", "sql/parser"},
-	"sql/explain":    {"sql/bind", "sql/plan", "sql/catalog", "sql/types"},
-	"sql/bind":       {"sql/plan", "sql/catalog", "sql/parser", "sql/types/...", "sql/pgerror"},
-	"sql/opt":        {"sql/plan", "sql/catalog", "sql/statistics", "sql/types/...", "sql/pgerror"},
-	"sql/plan":       {"sql/catalog", "sql/parser", "sql/types", "sql/pgerror"},
+	"sql/planner/plannertest": {
+		"sql/planner", "sql/bind", "sql/explain", "sql/plan", "sql/catalog", "sql/statistics", "sql/parser/...",
+		"sql/types/...", "sql/pgerror",
+	},
+	"sql/explain": {"sql/bind", "sql/plan", "sql/catalog", "sql/types"},
+	"sql/bind":    {"sql/plan", "sql/catalog", "sql/parser", "sql/types/...", "sql/pgerror"},
+	"sql/opt":     {"sql/plan", "sql/catalog", "sql/statistics", "sql/types/...", "sql/pgerror"},
+	"sql/plan":    {"sql/catalog", "sql/parser", "sql/types", "sql/pgerror"},
 	"sql/catalog/...": {
 		"sql/catalog/...", "sql/statistics", "sql/rowenc", "sql/parser/...", "sql/textsearch", "sql/types/...",
 		"sql/pgerror", "sql/vector", "txn",

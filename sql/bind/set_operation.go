@@ -219,37 +219,6 @@ func (b *binder) valueOfColumn(c *queryColumn) plan.Scalar {
 	return b.Variable(c.id)
 }
 
-// convertAlternatives converts the columns of both operands of a set operation to common types by MySQL's rules.
-func (b *binder) convertAlternatives(what string, sides ...*query) error {
-	projectors := []*plan.Projector{b.NewProjector(sides[0].node), b.NewProjector(sides[1].node)}
-	value := func(c *queryColumn) plan.Scalar {
-		// A decimal constant determines its own scale.
-		if k, ok := c.value.(*plan.Constant); ok && k.T.Family == types.DecimalFamily {
-			return k
-		}
-		return b.valueOfColumn(c)
-	}
-	for i := range sides[0].columns {
-		l, r := &sides[0].columns[i], &sides[1].columns[i]
-		a, err := b.alternatives(true, what, []plan.Scalar{value(l), value(r)},
-			[]parser.Position{l.position, r.position})
-		if err != nil {
-			return err
-		}
-		for side, c := range []*queryColumn{l, r} {
-			v, err := b.withCommonScale(a, a.list[side])
-			if err != nil {
-				return err
-			}
-			c.value, c.id = v, projectors[side].Named(v, c.name)
-		}
-	}
-	for side, p := range projectors {
-		sides[side].node = p.Finish()
-	}
-	return nil
-}
-
 // valuesQuery binds VALUES as a query.
 func (b *binder) valuesQuery(s *scope, e *parser.Values, o queryOptions) (*query, error) {
 	if len(e.Locks) > 0 {

@@ -92,6 +92,14 @@ func MapScalar(s Scalar, f func(Scalar) Scalar) Scalar {
 	})
 }
 
+// mapOptional applies f to s unless s is nil.
+func mapOptional(s Scalar, f func(Scalar) Scalar) Scalar {
+	if s == nil {
+		return nil
+	}
+	return f(s)
+}
+
 // MapList applies f to each expression, and reports whether any changed. If none did, it returns list itself.
 func MapList(list []Scalar, f func(Scalar) Scalar) ([]Scalar, bool) {
 	var changed []Scalar
@@ -113,12 +121,6 @@ func MapList(list []Scalar, f func(Scalar) Scalar) ([]Scalar, bool) {
 // MapChildren rebuilds s with f applied to its direct operands, and query applied to the query of a Subquery. It
 // returns s itself if nothing changes.
 func MapChildren(s Scalar, f func(Scalar) Scalar, query func(Node) Node) Scalar {
-	maybe := func(x Scalar) Scalar {
-		if x == nil {
-			return nil
-		}
-		return f(x)
-	}
 	switch e := s.(type) {
 	case *Call:
 		if list, ok := MapList(e.Arguments, f); ok {
@@ -161,16 +163,7 @@ func MapChildren(s Scalar, f func(Scalar) Scalar, query func(Node) Node) Scalar 
 			return &NullIf{Left: l, Right: r, Equal: e.Equal}
 		}
 	case *Case:
-		changed := false
-		whens := make([]When, len(e.Whens))
-		for i, w := range e.Whens {
-			whens[i] = When{Condition: f(w.Condition), Result: f(w.Result)}
-			changed = changed || whens[i] != w
-		}
-		last := maybe(e.Else)
-		if changed || last != e.Else {
-			return &Case{Whens: whens, Else: last, T: e.T}
-		}
+		return mapCase(e, f)
 	case *Let:
 		if value, body := f(e.Value), f(e.Body); value != e.Value || body != e.Body {
 			return &Let{ID: e.ID, Value: value, Body: body}
@@ -210,15 +203,7 @@ func MapChildren(s Scalar, f func(Scalar) Scalar, query func(Node) Node) Scalar 
 			return &Field{Row: x, Index: e.Index, T: e.T}
 		}
 	case *Subscript:
-		a, changed := f(e.Array), false
-		indexes := make([]SubscriptIndex, len(e.Indexes))
-		for i, x := range e.Indexes {
-			indexes[i] = SubscriptIndex{Low: maybe(x.Low), High: maybe(x.High)}
-			changed = changed || indexes[i] != x
-		}
-		if changed || a != e.Array {
-			return &Subscript{Array: a, Indexes: indexes, Slice: e.Slice, T: e.T}
-		}
+		return mapSubscript(e, f)
 	case *DomainValue:
 		if x := f(e.Input); x != e.Input {
 			c := *e
@@ -226,17 +211,49 @@ func MapChildren(s Scalar, f func(Scalar) Scalar, query func(Node) Node) Scalar 
 			return &c
 		}
 	case *Subquery:
-		left, ok := MapList(e.Left, f)
-		comparison := maybe(e.Comparison)
-		q := query(e.Query)
-		if ok || comparison != e.Comparison || q != e.Query {
-			c := *e
-			c.Left, c.Comparison, c.Query = left, comparison, q
-			c.Outer = OuterColumns(q, comparison, e.Placeholders)
-			return &c
-		}
+		return mapSubquery(e, f, query)
 	}
 	return s
+}
+
+func mapCase(e *Case, f func(Scalar) Scalar) Scalar {
+	changed := false
+	whens := make([]When, len(e.Whens))
+	for i, w := range e.Whens {
+		whens[i] = When{Condition: f(w.Condition), Result: f(w.Result)}
+		changed = changed || whens[i] != w
+	}
+	last := mapOptional(e.Else, f)
+	if changed || last != e.Else {
+		return &Case{Whens: whens, Else: last, T: e.T}
+	}
+	return e
+}
+
+func mapSubscript(e *Subscript, f func(Scalar) Scalar) Scalar {
+	a, changed := f(e.Array), false
+	indexes := make([]SubscriptIndex, len(e.Indexes))
+	for i, x := range e.Indexes {
+		indexes[i] = SubscriptIndex{Low: mapOptional(x.Low, f), High: mapOptional(x.High, f)}
+		changed = changed || indexes[i] != x
+	}
+	if changed || a != e.Array {
+		return &Subscript{Array: a, Indexes: indexes, Slice: e.Slice, T: e.T}
+	}
+	return e
+}
+
+func mapSubquery(e *Subquery, f func(Scalar) Scalar, query func(Node) Node) Scalar {
+	left, ok := MapList(e.Left, f)
+	comparison := mapOptional(e.Comparison, f)
+	q := query(e.Query)
+	if ok || comparison != e.Comparison || q != e.Query {
+		c := *e
+		c.Left, c.Comparison, c.Query = left, comparison, q
+		c.Outer = OuterColumns(q, comparison, e.Placeholders)
+		return &c
+	}
+	return e
 }
 
 // OuterColumns returns the columns of outer queries that a subquery refers to, for Subquery.Outer.

@@ -33,51 +33,6 @@ var verbs = map[plan.Tag]struct{ verb, gerund, command string }{
 	plan.TagDelete: {"delete from", "deleting from", "DELETE"},
 }
 
-// writeTarget is the relation that INSERT, UPDATE, DELETE or MERGE names.
-type writeTarget struct {
-	// table is the table that is modified. view is set if the statement names a view of it.
-	table *catalog.Table
-	view  *targetView
-	use   *relationUse
-}
-
-// target resolves the relation that a statement modifies.
-func (b *binder) target(s *scope, n parser.TableName, need catalog.Privileges, tag plan.Tag) (*writeTarget, error) {
-	found, err := b.resolve(n)
-	if err != nil {
-		return nil, err
-	}
-	use, err := b.use(found, need)
-	if err != nil {
-		return nil, err
-	}
-	switch d := found.(type) {
-	case *catalog.Table:
-		if d.IsVirtual() {
-			return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: %q is a system catalog", d.Name)
-		}
-		if d.Query != "" && tag == plan.TagMerge {
-			return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot execute MERGE on relation %q", d.Name).
-				WithDetail("This operation is not supported for materialized views.")
-		}
-		if d.Query != "" {
-			return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot change materialized view %q", d.Name)
-		}
-		b.changed = append(b.changed, d)
-		return &writeTarget{table: d, use: use}, nil
-	case *catalog.View:
-		v, err := b.updatable(s, use, tag)
-		if err != nil {
-			return nil, err
-		}
-		b.changed = append(b.changed, v.table)
-		return &writeTarget{table: v.table, view: v, use: use}, nil
-	case *catalog.Sequence:
-		return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot change sequence %q", d.Name)
-	}
-	return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot change relation %q", n.Name)
-}
-
 // NotUpdatable returns the reason why a view is not automatically updatable, or "" if it is.
 func NotUpdatable(c *Context, v *catalog.View) string {
 	_, err := withBinder(c, func(b *binder) (any, error) {
@@ -115,19 +70,41 @@ func notUpdatable(q parser.Query) string {
 			return ""
 		}
 	}
-	return "Views that do not select from a single table or view are not automatically updatable."
+	return notFromSingleRelation
 }
 
 // updatable binds the view of use as the target of a statement whose scope is s.
 func (b *binder) updatable(s *scope, use *relationUse, tag plan.Tag) (*targetView, error) {
-	v, words := use.relation.(*catalog.View), verbs[tag]
-	refuse := func(why string) error {
-		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot %s view %q", words.verb, v.Name).
-			WithDetail("%s", why).
-			WithHint(
-				"To enable %s the view, provide an INSTEAD OF %s trigger or an unconditional ON %s DO INSTEAD rule.",
-				words.gerund, words.command, words.command)
+	v := use.relation.(*catalog.View)
+	e, err := b.updatableQuery(v, tag)
+	if err != nil {
+		return nil, err
 	}
+	defer b.enterStored(roleOf(v))()
+	b.viewDepth++
+	defer func() { b.viewDepth-- }()
+	out := &targetView{view: v}
+	from, fromColumns, err := out.bindFrom(b, s, use, e.From[0].(*parser.TableReference), tag)
+	if err != nil {
+		return nil, err
+	}
+	inner := &scope{clause: clauseSelect, relations: []*relation{from}}
+	if err := out.bindColumns(b, inner, e.Targets, fromColumns, tag); err != nil {
+		return nil, err
+	}
+	if err := out.bindWhere(b, inner, e.Where); err != nil {
+		return nil, err
+	}
+	if v.SecurityBarrier() {
+		out.rows = plan.NewBarrier(out.rows)
+	}
+	use.base = out.base
+	use.attach(out.relation)
+	return out, nil
+}
+
+// updatableQuery parses the query of a view, and checks that its syntax allows automatic updates.
+func (b *binder) updatableQuery(v *catalog.View, tag plan.Tag) (*parser.Select, error) {
 	if b.viewDepth >= maxViewDepth {
 		return nil, pgerror.Newf(pgerror.StatementTooComplex, "views are nested too deeply at view %q", v.Name)
 	}
@@ -139,112 +116,127 @@ func (b *binder) updatable(s *scope, use *relationUse, tag plan.Tag) (*targetVie
 	if !ok {
 		return nil, pgerror.Newf(pgerror.DataCorrupted, "view %q has no query", v.Name)
 	}
-	if why := notUpdatable(query); why != "" {
-		return nil, refuse(why)
+	if reason := notUpdatable(query); reason != "" {
+		return nil, errNotUpdatable(v, tag, reason)
 	}
-	e := query.(*parser.Select)
-	defer b.enterStored(roleOf(v))()
-	b.viewDepth++
-	defer func() { b.viewDepth-- }()
-	from := e.From[0].(*parser.TableReference)
-	out := &targetView{view: v}
-	inner := &scope{clause: clauseSelect}
+	return query.(*parser.Select), nil
+}
+
+// bindFrom binds the table or view in the view's FROM clause, from which v takes its table, rows and conditions. It
+// returns that relation and, for each of its columns, the table column behind it or nil.
+func (v *targetView) bindFrom(
+	b *binder, s *scope, use *relationUse, from *parser.TableReference, tag plan.Tag,
+) (r *relation, columns []*catalog.Column, _ error) {
 	name := from.Name
 	if from.Alias != nil {
 		name = from.Alias.Name
 	}
 	below, err := b.resolve(from.TableName)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if use.below, err = b.use(below, 0); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	use.below.above = use
-	var base *relation
-	var bases []*catalog.Column
 	switch d := below.(type) {
 	case *catalog.Table:
 		if d.IsVirtual() {
-			return nil, refuse("Views that do not select from a single table or view are not automatically updatable.")
+			return nil, nil, errNotUpdatable(v.view, tag, notFromSingleRelation)
 		}
-		_, base = b.tableRelation(s, d, name, true)
-		use.below.attach(base)
-		out.table, out.scan, out.rows = d, base.scan, use.below.visibleRows(base.scan)
-		for _, c := range base.columns {
-			bases = append(bases, d.Column(c.id))
+		_, r = b.tableRelation(s, d, name, true)
+		use.below.attach(r)
+		v.table, v.scan, v.rows = d, r.scan, use.below.visibleRows(r.scan)
+		for _, c := range r.columns {
+			columns = append(columns, d.Column(c.id))
 		}
 	case *catalog.View:
-		o, err := b.updatable(s, use.below, tag)
+		inner, err := b.updatable(s, use.below, tag)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		out.table, out.scan, out.rows, out.conditions, out.checks = o.table, o.scan, o.rows, o.conditions, o.checks
-		base, bases = o.relation, o.base
-		base.name = name
-		if v.Check == "cascaded" {
-			out.checks = o.conditions
+		v.table, v.scan, v.rows = inner.table, inner.scan, inner.rows
+		v.conditions, v.checks = inner.conditions, inner.checks
+		r, columns = inner.relation, inner.base
+		r.name = name
+		if v.view.Check == "cascaded" {
+			v.checks = inner.conditions
 		}
 	default:
-		return nil, refuse("Views that do not select from a single table or view are not automatically updatable.")
+		return nil, nil, errNotUpdatable(v.view, tag, notFromSingleRelation)
 	}
-	base.schema = b.schemaName(below, from.Schema)
-	if err := b.aliasColumns(base, from.Alias); err != nil {
-		return nil, err
-	}
-	inner.relations = []*relation{base}
-	out.relation = &relation{name: v.Name, nameVisible: true, columnsVisible: true, scan: out.scan}
-	for i := range e.Targets {
-		columns, err := b.targetColumns(inner, &e.Targets[i])
+	r.schema = b.schemaName(below, from.Schema)
+	return r, columns, b.aliasColumns(r, from.Alias)
+}
+
+// bindColumns binds the view's select list in s, and sets v.relation and v.base. The only relation of s and
+// fromColumns are the results of bindFrom.
+func (v *targetView) bindColumns(
+	b *binder, s *scope, targets []parser.Target, fromColumns []*catalog.Column, tag plan.Tag,
+) error {
+	refuse := func(reason string) error { return errNotUpdatable(v.view, tag, reason) }
+	v.relation = &relation{name: v.view.Name, nameVisible: true, columnsVisible: true, scan: v.scan}
+	for i := range targets {
+		columns, err := b.targetColumns(s, &targets[i])
 		if err != nil {
-			return nil, err
+			return err
 		}
 		for _, c := range columns {
-			if len(inner.aggregates) > 0 {
-				return nil, refuse("Views that return aggregate functions are not automatically updatable.")
+			switch {
+			case len(s.aggregates) > 0:
+				return refuse("Views that return aggregate functions are not automatically updatable.")
+			case len(s.windows) > 0:
+				return refuse("Views that return window functions are not automatically updatable.")
+			case len(s.sets) > 0:
+				return refuse("Views that return set-returning functions are not automatically updatable.")
 			}
-			if len(inner.windows) > 0 {
-				return nil, refuse("Views that return window functions are not automatically updatable.")
-			}
-			if len(inner.sets) > 0 {
-				return nil, refuse("Views that return set-returning functions are not automatically updatable.")
-			}
-			var of *catalog.Column
+			var base *catalog.Column
 			if x, ok := c.value.(*plan.Variable); ok {
-				for k, o := range base.columns {
-					if y, ok := o.value.(*plan.Variable); ok && y.ID == x.ID {
-						of = bases[k]
+				for k, from := range s.relations[0].columns {
+					if y, ok := from.value.(*plan.Variable); ok && y.ID == x.ID {
+						base = fromColumns[k]
 					}
 				}
 			}
-			out.base = append(out.base, of)
-			out.relation.columns = append(out.relation.columns, relationColumn{
-				name: v.Columns[len(out.base)-1].Name, value: c.value,
-			})
+			name := v.view.Columns[len(v.base)].Name
+			v.base = append(v.base, base)
+			v.relation.columns = append(v.relation.columns, relationColumn{name: name, value: c.value})
 		}
 	}
-	if !slices.ContainsFunc(out.base, func(c *catalog.Column) bool { return c != nil }) && tag != plan.TagDelete {
-		return nil, refuse("Views that have no updatable columns are not automatically updatable.")
+	if !slices.ContainsFunc(v.base, func(c *catalog.Column) bool { return c != nil }) && tag != plan.TagDelete {
+		return refuse("Views that have no updatable columns are not automatically updatable.")
 	}
-	if e.Where != nil {
-		inner.clause = clauseWhere
-		condition, err := b.boolean(inner, e.Where, "WHERE")
-		if err != nil {
-			return nil, err
-		}
-		out.rows = &plan.Filter{Input: out.rows, Conditions: plan.Conjuncts(condition, nil)}
-		own := plan.Check{Name: v.Name, Expr: condition, View: true}
-		out.conditions = append(slices.Clone(out.conditions), own)
-		if v.Check != "" {
-			out.checks = append(slices.Clone(out.checks), own)
-		}
+	return nil
+}
+
+// bindWhere binds the view's condition, which may be nil, and adds it to v.rows, v.conditions and v.checks.
+func (v *targetView) bindWhere(b *binder, s *scope, where parser.Expression) error {
+	if where == nil {
+		return nil
 	}
-	if v.SecurityBarrier() {
-		out.rows = plan.NewBarrier(out.rows)
+	s.clause = clauseWhere
+	condition, err := b.boolean(s, where, "WHERE")
+	if err != nil {
+		return err
 	}
-	use.base = out.base
-	use.attach(out.relation)
-	return out, nil
+	v.rows = &plan.Filter{Input: v.rows, Conditions: plan.Conjuncts(condition, nil)}
+	own := plan.Check{Name: v.view.Name, Expr: condition, View: true}
+	v.conditions = append(slices.Clone(v.conditions), own)
+	if v.view.Check != "" {
+		v.checks = append(slices.Clone(v.checks), own)
+	}
+	return nil
+}
+
+const notFromSingleRelation = "Views that do not select from a single table or view are not automatically updatable."
+
+// errNotUpdatable returns the error for modifying a view that is not automatically updatable.
+func errNotUpdatable(v *catalog.View, tag plan.Tag, reason string) error {
+	words := verbs[tag]
+	return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot %s view %q", words.verb, v.Name).
+		WithDetail("%s", reason).
+		WithHint("To enable %s the view, provide an INSTEAD OF %s trigger or an unconditional ON %s DO INSTEAD rule.",
+			words.gerund, words.command, words.command)
 }
 
 // column returns the table column behind a column of the view.
@@ -284,7 +276,7 @@ func (v *targetView) assignments(
 				return nil, err
 			}
 			if len(c.Steps) > 0 {
-				return nil, b.unsupported(c.Position, "assignment to a part of a view's column")
+				return nil, b.unsupported(c.Position, "assignment to an array element or field of a view's column")
 			}
 			out[i].Columns[k].Name = column.Name
 			if tableDefaults {

@@ -1,4 +1,6 @@
-package planner
+// Package plannertest supports the tests of sql/bind, sql/opt and sql/planner, which need no server. It has an
+// in-memory catalog, a checker of plan invariants and a runner for datadriven scripts.
+package plannertest
 
 import (
 	"context"
@@ -10,13 +12,14 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner"
 	"github.com/cairndb/cairn/sql/statistics"
 	"github.com/cairndb/cairn/sql/types"
-	_ "github.com/cairndb/cairn/sql/types/functions"
+	_ "github.com/cairndb/cairn/sql/types/functions" // registers the built-in functions
 )
 
-// testCatalog is an in-memory catalog.Resolver whose relations the tests create with SQL.
-type testCatalog struct {
+// Catalog is an in-memory catalog.Resolver whose relations the tests create with SQL.
+type Catalog struct {
 	relations map[string]catalog.Relation
 	analyzed  map[catalog.ID]*statistics.Table
 	next      catalog.ID
@@ -24,8 +27,9 @@ type testCatalog struct {
 	disabled plan.Methods
 }
 
-func newTestCatalog() *testCatalog {
-	return &testCatalog{
+// NewCatalog returns an empty catalog.
+func NewCatalog() *Catalog {
+	return &Catalog{
 		relations: map[string]catalog.Relation{}, analyzed: map[catalog.ID]*statistics.Table{},
 		next: catalog.FirstUserID,
 	}
@@ -33,16 +37,23 @@ func newTestCatalog() *testCatalog {
 
 var publicSchema = &catalog.Schema{Header: catalog.Header{ID: catalog.PublicSchemaID, Name: "public"}}
 
-func (c *testCatalog) CurrentDatabase() *catalog.Database {
+// CurrentDatabase implements catalog.Resolver.
+func (c *Catalog) CurrentDatabase() *catalog.Database {
 	return &catalog.Database{Header: catalog.Header{Name: "postgres"}}
 }
-func (c *testCatalog) SearchPath(context.Context) ([]*catalog.Schema, error) {
+
+// SearchPath implements catalog.Resolver.
+func (c *Catalog) SearchPath(context.Context) ([]*catalog.Schema, error) {
 	return []*catalog.Schema{publicSchema}, nil
 }
-func (c *testCatalog) CreationSchema(context.Context) (*catalog.Schema, error) {
+
+// CreationSchema implements catalog.Resolver.
+func (c *Catalog) CreationSchema(context.Context) (*catalog.Schema, error) {
 	return publicSchema, nil
 }
-func (c *testCatalog) Relation(_ context.Context, name catalog.Name) (catalog.Relation, error) {
+
+// Relation implements catalog.Resolver.
+func (c *Catalog) Relation(_ context.Context, name catalog.Name) (catalog.Relation, error) {
 	if name.Schema != "" && name.Schema != "public" {
 		return nil, catalog.UndefinedSchema(name.Schema)
 	}
@@ -51,10 +62,14 @@ func (c *testCatalog) Relation(_ context.Context, name catalog.Name) (catalog.Re
 	}
 	return nil, nil
 }
-func (c *testCatalog) Index(context.Context, catalog.Name) (*catalog.Table, *catalog.Index, error) {
+
+// Index implements catalog.Resolver.
+func (c *Catalog) Index(context.Context, catalog.Name) (*catalog.Table, *catalog.Index, error) {
 	return nil, nil, nil
 }
-func (c *testCatalog) RelationByID(_ context.Context, id catalog.ID) (catalog.Relation, error) {
+
+// RelationByID implements catalog.Resolver.
+func (c *Catalog) RelationByID(_ context.Context, id catalog.ID) (catalog.Relation, error) {
 	for _, r := range c.relations {
 		if r.Head().ID == id {
 			return r, nil
@@ -62,38 +77,68 @@ func (c *testCatalog) RelationByID(_ context.Context, id catalog.ID) (catalog.Re
 	}
 	return nil, nil
 }
-func (c *testCatalog) TableByID(ctx context.Context, id catalog.ID) (*catalog.Table, error) {
+
+// TableByID implements catalog.Resolver.
+func (c *Catalog) TableByID(ctx context.Context, id catalog.ID) (*catalog.Table, error) {
 	r, err := c.RelationByID(ctx, id)
 	t, _ := r.(*catalog.Table)
 	return t, err
 }
-func (c *testCatalog) Type(context.Context, catalog.Name) (*catalog.Type, error) { return nil, nil }
-func (c *testCatalog) Types(context.Context) ([]*catalog.Type, error)            { return nil, nil }
-func (c *testCatalog) Functions(context.Context, catalog.Name) ([]*catalog.Function, error) {
-	return nil, nil
-}
-func (c *testCatalog) AllFunctions(context.Context) ([]*catalog.Function, error) { return nil, nil }
-func (c *testCatalog) SchemaNamed(context.Context, string) (*catalog.Schema, error) {
-	return publicSchema, nil
-}
-func (c *testCatalog) SchemaByID(context.Context, catalog.ID) (*catalog.Schema, error) {
-	return publicSchema, nil
-}
-func (c *testCatalog) DatabaseNamed(context.Context, string) (*catalog.Database, error) {
-	return nil, nil
-}
-func (c *testCatalog) RoleNamed(context.Context, string) (*catalog.Role, error) { return nil, nil }
-func (c *testCatalog) Relations(context.Context) ([]catalog.Relation, error)    { return nil, nil }
-func (c *testCatalog) Schemas(context.Context) ([]*catalog.Schema, error)       { return nil, nil }
-func (c *testCatalog) Databases(context.Context) ([]*catalog.Database, error)   { return nil, nil }
-func (c *testCatalog) Roles(context.Context) ([]*catalog.Role, error)           { return nil, nil }
-func (c *testCatalog) Epoch() uint64                                            { return 1 }
 
-func (c *testCatalog) Statistics(_ context.Context, t *catalog.Table) (*statistics.Table, error) {
+// Type implements catalog.Resolver.
+func (c *Catalog) Type(context.Context, catalog.Name) (*catalog.Type, error) { return nil, nil }
+
+// Types implements catalog.Resolver.
+func (c *Catalog) Types(context.Context) ([]*catalog.Type, error) { return nil, nil }
+
+// Functions implements catalog.Resolver.
+func (c *Catalog) Functions(context.Context, catalog.Name) ([]*catalog.Function, error) {
+	return nil, nil
+}
+
+// AllFunctions implements catalog.Resolver.
+func (c *Catalog) AllFunctions(context.Context) ([]*catalog.Function, error) { return nil, nil }
+
+// SchemaNamed implements catalog.Resolver.
+func (c *Catalog) SchemaNamed(context.Context, string) (*catalog.Schema, error) {
+	return publicSchema, nil
+}
+
+// SchemaByID implements catalog.Resolver.
+func (c *Catalog) SchemaByID(context.Context, catalog.ID) (*catalog.Schema, error) {
+	return publicSchema, nil
+}
+
+// DatabaseNamed implements catalog.Resolver.
+func (c *Catalog) DatabaseNamed(context.Context, string) (*catalog.Database, error) {
+	return nil, nil
+}
+
+// RoleNamed implements catalog.Resolver.
+func (c *Catalog) RoleNamed(context.Context, string) (*catalog.Role, error) { return nil, nil }
+
+// Relations implements catalog.Resolver.
+func (c *Catalog) Relations(context.Context) ([]catalog.Relation, error) { return nil, nil }
+
+// Schemas implements catalog.Resolver.
+func (c *Catalog) Schemas(context.Context) ([]*catalog.Schema, error) { return nil, nil }
+
+// Databases implements catalog.Resolver.
+func (c *Catalog) Databases(context.Context) ([]*catalog.Database, error) { return nil, nil }
+
+// Roles implements catalog.Resolver.
+func (c *Catalog) Roles(context.Context) ([]*catalog.Role, error) { return nil, nil }
+
+// Epoch implements catalog.Resolver.
+func (c *Catalog) Epoch() uint64 { return 1 }
+
+// Statistics implements catalog.Resolver.
+func (c *Catalog) Statistics(_ context.Context, t *catalog.Table) (*statistics.Table, error) {
 	return c.analyzed[t.ID], nil
 }
 
-func (c *testCatalog) Tallies(context.Context) (map[catalog.ID]*catalog.Tally, error) {
+// Tallies implements catalog.Resolver.
+func (c *Catalog) Tallies(context.Context) (map[catalog.ID]*catalog.Tally, error) {
 	return nil, nil
 }
 
@@ -105,7 +150,8 @@ func parseTestExpression(text string) (parser.Expression, error) {
 	return s[0].AST.(*parser.Select).Targets[0].Expression, nil
 }
 
-func (c *testCatalog) context(text string) *bind.Context {
+// Context returns a binding context over c for the statement with the given text.
+func (c *Catalog) Context(text string) *bind.Context {
 	return &bind.Context{
 		Ctx: context.Background(), Resolver: c, Types: &types.Context{}, StoredGrammar: postgres.Grammar,
 		ParseExpression: parseTestExpression, Text: text, Disabled: c.disabled,
@@ -131,8 +177,8 @@ func expressionText(text string, at parser.Position) string {
 	return ""
 }
 
-// define runs CREATE TABLE, CREATE INDEX and CREATE VIEW statements.
-func (c *testCatalog) define(text string) error {
+// Define runs CREATE TABLE, CREATE INDEX and CREATE VIEW statements.
+func (c *Catalog) Define(text string) error {
 	statements, err := postgres.Parse(text)
 	if err != nil {
 		return err
@@ -157,13 +203,13 @@ func (c *testCatalog) define(text string) error {
 			}
 			t.Indexes = append(t.Indexes, ix)
 		case *parser.CreateView:
-			describing := c.context(text)
+			describing := c.Context(text)
 			describing.DescribeOnly = true
-			q, err := Build(describing, x.Query)
+			q, err := planner.Build(describing, x.Query)
 			if err != nil {
 				return err
 			}
-			stored, err := bind.DeparseQuery(c.context(text), x.Query, bind.StoredQuery)
+			stored, err := bind.DeparseQuery(c.Context(text), x.Query, bind.StoredQuery)
 			if err != nil {
 				return err
 			}
@@ -178,13 +224,13 @@ func (c *testCatalog) define(text string) error {
 			}
 			c.relations[x.Name.Name] = v
 		default:
-			return fmt.Errorf("tests can't run %T", x)
+			return fmt.Errorf("the test catalog does not support %T", x)
 		}
 	}
 	return nil
 }
 
-func (c *testCatalog) createTable(text string, x *parser.CreateTable) error {
+func (c *Catalog) createTable(text string, x *parser.CreateTable) error {
 	t := &catalog.Table{
 		Header: catalog.Header{ID: c.next, Name: x.Name.Name}, Schema: catalog.PublicSchemaID, NextIndex: 2,
 	}

@@ -33,31 +33,6 @@ func (b *binder) joinedRows(
 	return j, err
 }
 
-// orderAndLimit applies the ORDER BY and LIMIT of an UPDATE or DELETE, if it has them.
-func (b *binder) orderAndLimit(s *scope, node plan.Node, tail *parser.Tail) (plan.Node, error) {
-	var order []sortKey
-	s.clause = clause{name: "ORDER BY"}
-	for _, o := range tail.OrderBy {
-		v, err := b.orderValue(s, o)
-		if err == nil {
-			v, err = b.caseInsensitive(v)
-		}
-		if err != nil {
-			return nil, err
-		}
-		if err := b.sortable(v.Type(), o); err != nil {
-			return nil, err
-		}
-		order = append(order, sortKey{value: v, descending: o.Descending, nullsFirst: o.NullsFirst})
-	}
-	if len(order) > 0 {
-		p := b.NewProjector(node)
-		keys := orderKeys(p, order)
-		node = &plan.Sort{Input: p.Finish(), Keys: keys}
-	}
-	return b.limit(s, tail, node, nil)
-}
-
 // changeJoined calls change to bind the modification of each target. first has the rows for the first target, and again
 // binds them again for each of the others.
 func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error), targets []parser.TableName,
@@ -79,7 +54,7 @@ func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error)
 		case r == nil:
 			return nil, b.positioned(
 				mysqltypes.Error(1109, pgerror.UndefinedTable,
-					"Unknown table '%s' among those of the statement", name.Name),
+					"Unknown table '%s' in multi-table statement", name.Name),
 				name.Position,
 			)
 		case r.scan == nil || r.table.Query != "":
@@ -166,7 +141,7 @@ func (b *binder) deleteJoined(s *scope, e *parser.Delete) (*query, error) {
 	}
 	return b.changeJoined(first, rows, e.Targets, catalog.MayDelete,
 		func(j joinedRows, r *relation) (plan.Node, error) {
-			indexExpressions, err := tableComputed(b.c, r.table)
+			indexExpressions, err := IndexExpressions(b.c, r.table)
 			return &plan.Delete{
 				Input: j.node, Table: r.table, Old: r.scan.Columns, IndexExpressions: indexExpressions,
 				Dedupe: len(j.s.mentioned) > 1,

@@ -187,7 +187,7 @@ func (b *binder) startTracks(
 		}
 	}
 	if name == "" {
-		bound.recursive, bound.columns, bound.work, bound.nesting = inStep, own, &plan.WorkTable{Name: t.Name}, b.nesting
+		bound.beginRecursiveTerm(own, b.nesting)
 		if _, err := b.operand(s, step); err != nil {
 			return nil, err
 		}

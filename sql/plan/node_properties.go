@@ -94,8 +94,8 @@ func (b *Builder) joinsUniquely(inputs []Node, on []Scalar, columns ColumnSet) b
 	return true
 }
 
-// WithEqualColumns returns a copy of columns that also has every column which the conditions equate with one of them, directly
-// or transitively.
+// WithEqualColumns returns a copy of columns that also has every column which the conditions equate with one of them,
+// directly or transitively.
 func WithEqualColumns(columns ColumnSet, on []Scalar) ColumnSet {
 	out := columns.Clone()
 	for changed := true; changed; {
@@ -251,4 +251,19 @@ func ConstantLimit(x *Limit) (int64, bool) {
 func IndexContains(t *catalog.Table, ix *catalog.Index, column catalog.ColumnID) bool {
 	return ix.Encoding == catalog.PrimaryEncoding || ix.IsKeyColumn(column) || slices.Contains(ix.Stored, column) ||
 		t.Primary.IsKeyColumn(column)
+}
+
+// NodeIsVolatile reports whether a tree calls a volatile function or locks rows.
+func NodeIsVolatile(n Node) bool { return AnyNodeScalar(n, IsVolatile) || locksRows(n) }
+
+func locksRows(n Node) bool {
+	if _, ok := n.(*LockRows); ok {
+		return true
+	}
+	for _, in := range n.Inputs() {
+		if locksRows(in) {
+			return true
+		}
+	}
+	return false
 }

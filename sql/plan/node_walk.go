@@ -76,12 +76,6 @@ func MapItems(items []Item, f func(Scalar) Scalar) ([]Item, bool) {
 // MapNode rebuilds n with input applied to its inputs and f applied to its own expressions. It returns n itself if
 // nothing changes.
 func MapNode(n Node, input func(Node) Node, f func(Scalar) Scalar) Node {
-	maybe := func(s Scalar) Scalar {
-		if s == nil {
-			return nil
-		}
-		return f(s)
-	}
 	switch x := n.(type) {
 	case *Scan:
 		spans, a := mapSpans(x.Spans, f)
@@ -109,34 +103,9 @@ func MapNode(n Node, input func(Node) Node, f func(Scalar) Scalar) Node {
 			return &c
 		}
 	case *VirtualScan:
-		changed := false
-		constraints := make([]VirtualConstraint, len(x.Constraints))
-		for i, k := range x.Constraints {
-			list, ok := MapList(k.Values, f)
-			constraints[i] = VirtualConstraint{Column: k.Column, Values: list}
-			changed = changed || ok
-		}
-		filter, ok := MapList(x.Filter, f)
-		if ok || changed {
-			c := *x
-			c.Constraints, c.Filter = constraints, filter
-			return &c
-		}
+		return mapVirtualScan(x, f)
 	case *Values:
-		var rows [][]Scalar
-		for i, r := range x.Rows {
-			if list, ok := MapList(r, f); ok {
-				if rows == nil {
-					rows = slices.Clone(x.Rows)
-				}
-				rows[i] = list
-			}
-		}
-		if rows != nil {
-			c := *x
-			c.Rows = rows
-			return &c
-		}
+		return mapValues(x, f)
 	case *Filter:
 		in := input(x.Input)
 		list, ok := MapList(x.Conditions, f)
@@ -162,54 +131,20 @@ func MapNode(n Node, input func(Node) Node, f func(Scalar) Scalar) Node {
 			return &c
 		}
 	case *JoinGroup:
-		inputs := make([]Node, len(x.Members))
-		for i, in := range x.Members {
-			inputs[i] = input(in)
-		}
-		if on, ok := MapList(x.On, f); ok || !slices.Equal(inputs, x.Members) {
-			c := *x
-			c.Members, c.On = inputs, on
-			return &c
-		}
+		return mapJoinGroup(x, input, f)
 	case *Aggregate:
-		in := input(x.Input)
-		changed := false
-		items := make([]AggregateItem, len(x.Aggregates))
-		for i, a := range x.Aggregates {
-			list, ok := MapList(a.Direct, f)
-			items[i] = a
-			items[i].Direct = list
-			changed = changed || ok
-		}
-		if changed || in != x.Input {
-			c := *x
-			c.Input, c.Aggregates = in, items
-			return &c
-		}
+		return mapAggregate(x, input, f)
 	case *Limit:
-		in, count, offset := input(x.Input), maybe(x.Count), maybe(x.Offset)
+		in, count, offset := input(x.Input), mapOptional(x.Count, f), mapOptional(x.Offset, f)
 		if in != x.Input || count != x.Count || offset != x.Offset {
 			c := *x
 			c.Input, c.Count, c.Offset = in, count, offset
 			return &c
 		}
 	case *Window:
-		in := input(x.Input)
-		changed := false
-		items := make([]WindowItem, len(x.Functions))
-		for i, w := range x.Functions {
-			items[i] = w
-			items[i].Frame.Start.Offset, items[i].Frame.End.Offset = maybe(
-				w.Frame.Start.Offset), maybe(w.Frame.End.Offset)
-			changed = changed || items[i].Frame != w.Frame
-		}
-		if changed || in != x.Input {
-			c := *x
-			c.Input, c.Functions = in, items
-			return &c
-		}
+		return mapWindow(x, input, f)
 	case *LockRows:
-		if in, recheck := input(x.Input), maybe(x.Recheck); in != x.Input || recheck != x.Recheck {
+		if in, recheck := input(x.Input), mapOptional(x.Recheck, f); in != x.Input || recheck != x.Recheck {
 			c := *x
 			c.Input, c.Recheck = in, recheck
 			return &c
@@ -242,6 +177,90 @@ func MapNode(n Node, input func(Node) Node, f func(Scalar) Scalar) Node {
 		return mapInputs(n, input)
 	}
 	return n
+}
+
+func mapVirtualScan(x *VirtualScan, f func(Scalar) Scalar) Node {
+	changed := false
+	constraints := make([]VirtualConstraint, len(x.Constraints))
+	for i, k := range x.Constraints {
+		list, ok := MapList(k.Values, f)
+		constraints[i] = VirtualConstraint{Column: k.Column, Values: list}
+		changed = changed || ok
+	}
+	filter, ok := MapList(x.Filter, f)
+	if ok || changed {
+		c := *x
+		c.Constraints, c.Filter = constraints, filter
+		return &c
+	}
+	return x
+}
+
+func mapValues(x *Values, f func(Scalar) Scalar) Node {
+	var rows [][]Scalar
+	for i, r := range x.Rows {
+		if list, ok := MapList(r, f); ok {
+			if rows == nil {
+				rows = slices.Clone(x.Rows)
+			}
+			rows[i] = list
+		}
+	}
+	if rows != nil {
+		c := *x
+		c.Rows = rows
+		return &c
+	}
+	return x
+}
+
+func mapJoinGroup(x *JoinGroup, input func(Node) Node, f func(Scalar) Scalar) Node {
+	inputs := make([]Node, len(x.Members))
+	for i, in := range x.Members {
+		inputs[i] = input(in)
+	}
+	if on, ok := MapList(x.On, f); ok || !slices.Equal(inputs, x.Members) {
+		c := *x
+		c.Members, c.On = inputs, on
+		return &c
+	}
+	return x
+}
+
+func mapAggregate(x *Aggregate, input func(Node) Node, f func(Scalar) Scalar) Node {
+	in := input(x.Input)
+	changed := false
+	items := make([]AggregateItem, len(x.Aggregates))
+	for i, a := range x.Aggregates {
+		list, ok := MapList(a.Direct, f)
+		items[i] = a
+		items[i].Direct = list
+		changed = changed || ok
+	}
+	if changed || in != x.Input {
+		c := *x
+		c.Input, c.Aggregates = in, items
+		return &c
+	}
+	return x
+}
+
+func mapWindow(x *Window, input func(Node) Node, f func(Scalar) Scalar) Node {
+	in := input(x.Input)
+	changed := false
+	items := make([]WindowItem, len(x.Functions))
+	for i, w := range x.Functions {
+		items[i] = w
+		items[i].Frame.Start.Offset = mapOptional(w.Frame.Start.Offset, f)
+		items[i].Frame.End.Offset = mapOptional(w.Frame.End.Offset, f)
+		changed = changed || items[i].Frame != w.Frame
+	}
+	if changed || in != x.Input {
+		c := *x
+		c.Input, c.Functions = in, items
+		return &c
+	}
+	return x
 }
 
 // mapInputs is MapNode for nodes without expressions.

@@ -362,9 +362,8 @@ func (o *optimizer) joinOnlyRow(e *plan.Subquery, query, input plan.Node) (plan.
 	}
 	w := &plan.Window{Input: grouped.Input, PartitionBy: grouped.GroupBy}
 	several := o.compareCount(o.countIn(w, "count"), ">", 1)
-	column, null := []plan.ColumnID{
-		o.NewColumn("several", e.T),
-	}, []plan.Scalar{&plan.Constant{Value: types.DNull, T: e.T}}
+	column := []plan.ColumnID{o.NewColumn("several", e.T)}
+	null := []plan.Scalar{&plan.Constant{Value: types.DNull, T: e.T}}
 	failure := &plan.Subquery{
 		Kind: plan.One, Query: &plan.Values{Columns: column, Rows: [][]plan.Scalar{null, null}}, Columns: column,
 		T: e.T,

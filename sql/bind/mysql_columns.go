@@ -119,7 +119,9 @@ func (b *binder) autoIncrement(c *catalog.Column, given plan.Scalar) (_ plan.Sca
 
 // addOnUpdateColumns appends to set the columns that are declared ON UPDATE CURRENT_TIMESTAMP and not assigned
 // explicitly. They get the current time if the row changes.
-func (b *binder) addOnUpdateColumns(t *catalog.Table, old []plan.TableColumn, set []plan.ColumnValue) ([]plan.ColumnValue, error) {
+func (b *binder) addOnUpdateColumns(
+	t *catalog.Table, old []plan.TableColumn, set []plan.ColumnValue,
+) ([]plan.ColumnValue, error) {
 	assigned := set
 	for _, c := range t.VisibleColumns() {
 		if c.Declared == nil || !c.Declared.OnUpdate ||
@@ -239,41 +241,14 @@ func withoutLastInsertID(x plan.Scalar) plan.Scalar {
 	return x
 }
 
-// applyIndexHints restricts the indexes of a scan according to USE INDEX, FORCE INDEX and IGNORE INDEX.
-func (b *binder) applyIndexHints(scan *plan.Scan, e *parser.TableReference) error {
-	if len(e.Hints) == 0 {
-		return nil
-	}
-	if scan == nil {
-		return b.unsupported(e.Position, "an index hint for what is no table")
-	}
-	var used []catalog.IndexID
-	limited := false
-	for _, h := range e.Hints {
-		if limited = limited || !h.Ignore; h.Force {
-			b.c.Disabled |= plan.SequentialScans
-		}
-		for _, name := range h.Keys {
-			switch ix := scan.Table.KeyNamed(name); {
-			case ix == nil:
-				return b.positioned(
-					mysqltypes.Error(1176, pgerror.UndefinedObject, "Key '%s' doesn't exist in table '%s'",
-						name, e.Name),
-					e.Position,
-				)
-			case h.Ignore && ix.Primary:
-				return b.unsupported(e.Position, "IGNORE INDEX (PRIMARY)")
-			case h.Ignore:
-				scan.IgnoredIndexes = append(scan.IgnoredIndexes, ix.ID)
-			default:
-				used = append(used, ix.ID)
-			}
-		}
-	}
-	for _, ix := range scan.Table.PublicIndexes() {
-		if limited && !slices.Contains(used, ix.ID) {
-			scan.IgnoredIndexes = append(scan.IgnoredIndexes, ix.ID)
-		}
-	}
-	return nil
+func (x *insertBinder) storeMode() storeMode { return storeMode{x.e.Lenient, x.e.Tolerant} }
+
+// usesAutoIncrement reports whether autoIncrement computes the value of a column.
+func (x *insertBinder) usesAutoIncrement(c *catalog.Column) bool {
+	return x.e.Lenient && c.OwnedSequence != 0
+}
+
+// errNoDefault returns MySQL's error for an omitted NOT NULL column that has no default.
+func errNoDefault(c *catalog.Column) error {
+	return mysqltypes.Error(1364, pgerror.NotNullViolation, "Field '%s' doesn't have a default value", c.Name)
 }

@@ -216,8 +216,8 @@ func (o *optimizer) pullUpSetOperation(x *plan.SetOperation) (plan.Node, []plan.
 		}
 		leftID, rightID := l.(*plan.Variable).ID, r.(*plan.Variable).ID
 		id := o.NewColumn(o.Metadata[leftID-1].Name, l.Type())
-		s.Columns, s.LeftColumns, s.RightColumns = append(s.Columns, id), append(s.LeftColumns, leftID), append(
-			s.RightColumns, rightID)
+		s.Columns = append(s.Columns, id)
+		s.LeftColumns, s.RightColumns = append(s.LeftColumns, leftID), append(s.RightColumns, rightID)
 		on = append(on, plan.Substitute(c, map[plan.ColumnID]plan.Scalar{leftID: o.Variable(id)}))
 	}
 	free := plan.FreeColumns(s)

@@ -1,0 +1,390 @@
+package bind
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// compareRows compares two rows field by field. The operators = and <> consider all fields, and the ordering operators
+// consider the first field that differs.
+func (b *binder) compareRows(operator string, l, r []plan.Scalar, at parser.Position) (plan.Scalar, error) {
+	if len(l) != len(r) {
+		return nil, b.fail(at, pgerror.Syntax, "unequal number of entries in row expressions")
+	}
+	if len(l) == 0 {
+		return nil, b.fail(at, pgerror.FeatureNotSupported, "cannot compare rows of zero length")
+	}
+	each := func(operator string) ([]plan.Scalar, error) {
+		out := make([]plan.Scalar, len(l))
+		for i := range l {
+			c, err := b.operator(operator, l[i], r[i], at)
+			if err != nil {
+				return out, err
+			}
+			if c.Type().OID != types.BooleanOID {
+				return out, b.fail(at, pgerror.DatatypeMismatch,
+					"row comparison operator must yield type boolean, not type %s", c.Type().String())
+			}
+			out[i] = b.fold(c)
+		}
+		return out, nil
+	}
+	switch operator {
+	case "=":
+		list, err := each("=")
+		if err != nil {
+			return nil, err
+		}
+		return b.fold(&plan.And{Arguments: list}), nil
+	case "<>", "!=":
+		list, err := each("<>")
+		if err != nil {
+			return nil, err
+		}
+		return b.fold(&plan.Or{Arguments: list}), nil
+	case "<", "<=", ">", ">=", "~<~", "~<=~", "~>~", "~>=~":
+	default:
+		list, err := each(operator)
+		if err != nil || len(list) == 1 {
+			return list[0], err
+		}
+		return nil, b.fail(at, pgerror.FeatureNotSupported,
+			"could not determine interpretation of row comparison operator %s", operator).
+			WithHint("Row comparison operators must be associated with btree operator families.")
+	}
+	shared := sharedOperands{b: b}
+	l, r = slices.Clone(l), slices.Clone(r)
+	for i := range len(l) - 1 {
+		l[i], r[i] = shared.operand(l[i]), shared.operand(r[i])
+	}
+	strict := strings.Replace(operator, "=", "", 1)
+	less, err := each(strict)
+	if err != nil {
+		return nil, err
+	}
+	equal, err := each("=")
+	if err != nil {
+		return nil, err
+	}
+	last, err := each(operator)
+	if err != nil {
+		return nil, err
+	}
+	// Build a < c OR (a = c AND (b < d OR …)). Only the last field uses the original, possibly inclusive, operator.
+	result := last[len(l)-1]
+	for i := len(l) - 2; i >= 0; i-- {
+		result = b.fold(&plan.Or{
+			Arguments: []plan.Scalar{less[i], b.fold(&plan.And{Arguments: []plan.Scalar{equal[i], result}})},
+		})
+	}
+	if or, ok := result.(*plan.Or); ok && b.asWritten {
+		or.RowComparison = last
+	}
+	return shared.finish(result, nil)
+}
+
+func (b *binder) distinct(s *scope, e *parser.Distinct) (plan.Scalar, error) {
+	left, right, err := b.pair(s, e.Left, e.Right)
+	if err == nil {
+		left, right, err = b.coerceComparison(e.Lenient, left, right)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if l, ok := plan.RowConstructor(left); ok {
+		if r, ok := plan.RowConstructor(right); ok {
+			if len(l.Fields) != len(r.Fields) {
+				return nil, b.fail(e.Position, pgerror.Syntax, "unequal number of entries in row expressions")
+			}
+			list := make([]plan.Scalar, len(l.Fields))
+			for i := range l.Fields {
+				if list[i], err = b.distinctOf(l.Fields[i], r.Fields[i], e.Not, e); err != nil {
+					return nil, err
+				}
+			}
+			if e.Not {
+				return b.fold(&plan.And{Arguments: list}), nil
+			}
+			return b.fold(&plan.Or{Arguments: list}), nil
+		}
+	}
+	return b.distinctOf(left, right, e.Not, e)
+}
+
+func (b *binder) distinctOf(left, right plan.Scalar, not bool, e *parser.Distinct) (plan.Scalar, error) {
+	// IS DISTINCT FROM NULL is the same as IS NOT NULL, except for a row, where IS NOT NULL examines the fields.
+	if k, ok := right.(*plan.Constant); ok && k.Value.Null && left.Type().Family != types.TupleFamily {
+		return b.fold(&plan.IsNull{Argument: left, Negated: !not}), nil
+	}
+	if k, ok := left.(*plan.Constant); ok && k.Value.Null && right.Type().Family != types.TupleFamily {
+		return b.fold(&plan.IsNull{Argument: right, Negated: !not}), nil
+	}
+	c, err := b.operator("=", left, right, e.Position, leftmost(e.Left), leftmost(e.Right))
+	if err != nil {
+		return nil, err
+	}
+	return &plan.Distinct{Left: c.Arguments[0], Right: c.Arguments[1], Equal: c.Function, Negated: not}, nil
+}
+
+func (b *binder) nullIf(s *scope, e *parser.NullIf) (plan.Scalar, error) {
+	value, right, err := b.pair(s, e.Left, e.Right)
+	if err != nil {
+		return nil, err
+	}
+	if !e.Lenient {
+		return b.nullIfOf(value, right, e)
+	}
+	shared := sharedOperands{b: b}
+	return shared.finish(b.nullIfOf(shared.operand(value), right, e))
+}
+
+// nullIfOf binds NULLIF over bound operands. The result may use value twice if the comparison converts it.
+func (b *binder) nullIfOf(value, right plan.Scalar, e *parser.NullIf) (plan.Scalar, error) {
+	left, right, err := b.coerceComparison(e.Lenient, value, right)
+	if err != nil {
+		return nil, err
+	}
+	c, err := b.operator("=", left, right, e.Position, leftmost(e.Left), leftmost(e.Right))
+	if err != nil {
+		return nil, err
+	}
+	// The result is the value before its conversion.
+	if e.Lenient && !isTypeless(value) && c.Arguments[0].Type() != value.Type() {
+		if value, err = b.caseInsensitive(value); err != nil {
+			return nil, err
+		}
+		null := plan.When{Condition: b.fold(c), Result: &plan.Constant{Value: types.DNull, T: value.Type()}}
+		return b.fold(&plan.Case{Whens: []plan.When{null}, Else: value, T: value.Type()}), nil
+	}
+	return &plan.NullIf{Left: c.Arguments[0], Right: c.Arguments[1], Equal: c.Function}, nil
+}
+
+func (b *binder) between(s *scope, e *parser.Between) (plan.Scalar, error) {
+	x, err := b.scalar(s, e.Argument)
+	if err != nil {
+		return nil, err
+	}
+	low, high, err := b.pair(s, e.Low, e.High)
+	if err != nil {
+		return nil, err
+	}
+	shared := sharedOperands{b: b}
+	// PostgreSQL defines BETWEEN by its expansion, and calls a volatile operand once for each comparison.
+	reused := func(x plan.Scalar) plan.Scalar {
+		if plan.IsVolatile(x) {
+			return shared.repeated(x)
+		}
+		return shared.operand(x)
+	}
+	if x = reused(x); e.Symmetric {
+		low, high = reused(low), reused(high)
+	}
+	within := func(low, high plan.Scalar) (plan.Scalar, error) {
+		lower, upper, both := ">=", "<=", func(l []plan.Scalar) plan.Scalar { return b.fold(&plan.And{Arguments: l}) }
+		if e.Not {
+			lower, upper, both = "<", ">", func(l []plan.Scalar) plan.Scalar { return b.fold(&plan.Or{Arguments: l}) }
+		}
+		compare := func(operator string, bound plan.Scalar, at parser.Expression) (plan.Scalar, error) {
+			return b.binaryOf(operator, x, bound, &parser.Binary{
+				Position: e.Position, Left: e.Argument, Right: at, Lenient: e.Lenient,
+			})
+		}
+		l, err := compare(lower, low, e.Low)
+		if err != nil {
+			return nil, err
+		}
+		h, err := compare(upper, high, e.High)
+		if err != nil {
+			return nil, err
+		}
+		return both([]plan.Scalar{l, h}), nil
+	}
+	one, err := within(low, high)
+	if err != nil || !e.Symmetric {
+		return shared.finish(one, err)
+	}
+	two, err := within(high, low)
+	if err != nil {
+		return nil, err
+	}
+	if e.Not {
+		return shared.finish(b.fold(&plan.And{Arguments: []plan.Scalar{one, two}}), nil)
+	}
+	return shared.finish(b.fold(&plan.Or{Arguments: []plan.Scalar{one, two}}), nil)
+}
+
+func (b *binder) like(s *scope, e *parser.Like) (plan.Scalar, error) {
+	left, right, err := b.pair(s, e.Left, e.Right)
+	if err != nil {
+		return nil, err
+	}
+	operator := [...]string{"~~", "~~*", "~"}[e.Kind]
+	if e.Not {
+		operator = "!" + operator
+	}
+	return b.binaryOf(operator, left, right, &parser.Binary{Position: e.Position, Left: e.Left, Right: e.Right})
+}
+
+func (b *binder) in(s *scope, e *parser.In) (plan.Scalar, error) {
+	left, err := b.scalar(s, e.Left)
+	if err != nil {
+		return nil, err
+	}
+	items, at, err := b.scalars(s, e.List)
+	if err != nil {
+		return nil, err
+	}
+	shared := sharedOperands{b: b}
+	hasColumns := func(x plan.Scalar) bool { return !plan.ColumnsOf(x).Empty() }
+	if e.Lenient || !b.asWritten && !plan.IsVolatile(left) ||
+		b.asWritten && (len(items) == 1 || !slices.ContainsFunc(items, hasColumns)) {
+		return shared.finish(b.inValues(shared.operand(left), items, e, at))
+	}
+	// PostgreSQL evaluates a volatile operand once for all items without columns, and again for each other item. It
+	// also prints the list in that form.
+	_, isRow := plan.RowConstructor(shared.repeated(left))
+	together, apart := plan.Partition(items, func(x plan.Scalar) bool { return !isRow && !hasColumns(x) })
+	groups := slices.Collect(slices.Chunk(items, 1))
+	if len(together) > 1 {
+		groups = slices.AppendSeq([][]plan.Scalar{together}, slices.Chunk(apart, 1))
+	}
+	tests := make([]plan.Scalar, len(groups))
+	for i, group := range groups {
+		if tests[i], err = b.inValues(left, group, e, at); err != nil {
+			return nil, err
+		}
+	}
+	if e.Not {
+		return shared.finish(b.fold(&plan.And{Arguments: tests}), nil)
+	}
+	return shared.finish(b.fold(&plan.Or{Arguments: tests}), nil)
+}
+
+// inValues binds IN over a list of bound items. The result may use left several times.
+func (b *binder) inValues(
+	left plan.Scalar, items []plan.Scalar, e *parser.In, at []parser.Position,
+) (_ plan.Scalar, err error) {
+	alike := true
+	if e.Lenient {
+		lefts, converted, err := b.coerceComparisons(slices.Repeat([]plan.Scalar{left}, len(items)), items)
+		if err != nil {
+			return nil, err
+		}
+		if alike = !slices.ContainsFunc(lefts, func(x plan.Scalar) bool {
+			return !plan.EqualScalars(x, lefts[0])
+		}); alike {
+			left, items = lefts[0], converted
+		}
+	}
+	if _, ok := plan.RowConstructor(left); !ok && len(items) > 1 && alike {
+		ts := []*types.T{left.Type()}
+		for _, x := range items {
+			ts = append(ts, x.Type())
+		}
+		if t, err := types.UnifyTypes("IN", ts); err == nil && t.Family != types.TupleFamily {
+			if r, err := b.inList(left, items, t, e, at); r != nil || err != nil {
+				return r, err
+			}
+		}
+	}
+	operator, list := "=", make([]plan.Scalar, len(items))
+	if e.Not {
+		operator = "<>"
+	}
+	for i, x := range items {
+		if list[i], err = b.binaryOf(operator, left, x, &parser.Binary{
+			Position: e.Position, Left: e.Left, Right: e.List[i], Lenient: !alike,
+		}); err != nil {
+			return nil, err
+		}
+	}
+	if len(list) == 1 {
+		return list[0], nil
+	}
+	if e.Not {
+		return b.fold(&plan.And{Arguments: list}), nil
+	}
+	return b.fold(&plan.Or{Arguments: list}), nil
+}
+
+// inList binds IN for items that have the common type t with the left operand. It returns nil if t has no equality
+// operator.
+func (b *binder) inList(
+	left plan.Scalar, items []plan.Scalar, t *types.T, e *parser.In, at []parser.Position,
+) (plan.Scalar, error) {
+	equal, err := types.ResolveOperator("=", t, t)
+	if err != nil {
+		return nil, nil //nolint:nilerr // The caller falls back to ORs, which report the error.
+	}
+	convert := func(x plan.Scalar, p parser.Position) (plan.Scalar, error) {
+		y, err := b.mustCoerce(x, t.WithTypmod(-1), types.ImplicitCast, p)
+		if err != nil {
+			return nil, err
+		}
+		return b.mustCoerce(y, equal.Args[0], types.ImplicitCast, p)
+	}
+	l, err := convert(left, leftmost(e.Left))
+	if err != nil {
+		return nil, err
+	}
+	list := make([]plan.Scalar, len(items))
+	for i, x := range items {
+		if list[i], err = convert(x, at[i]); err != nil {
+			return nil, err
+		}
+	}
+	return &plan.InList{Left: l, Items: list, Equal: equal, Negated: e.Not}, nil
+}
+
+func (b *binder) anyAll(s *scope, e *parser.AnyAll) (plan.Scalar, error) {
+	left, array, err := b.pair(s, e.Left, e.Array)
+	if err != nil {
+		return nil, err
+	}
+	if isUnknown(array) {
+		elem := left.Type()
+		if elem.OID == types.UnknownOID {
+			elem = types.Text
+		} else if bound, err := types.ResolveOperator(e.Operator, elem, types.Unknown); err == nil {
+			elem = bound.Args[1]
+		}
+		t := types.ArrayTypeOf(elem.WithTypmod(-1))
+		if t == nil {
+			return nil, b.fail(e.Position, pgerror.UndefinedObject, "could not find array type for data type %s",
+				elem.String())
+		}
+		if array, err = b.mustCoerce(array, t, types.ImplicitCast, leftmost(e.Array)); err != nil {
+			return nil, err
+		}
+	}
+	at := array.Type()
+	if at.Elem == nil {
+		return nil, b.fail(e.Position, pgerror.WrongObjectType, "op ANY/ALL (array) requires array on right side")
+	}
+	bound, err := types.ResolveOperator(e.Operator, left.Type(), at.Elem)
+	if err != nil {
+		return nil, b.positioned(err, e.Position)
+	}
+	if bound.Return.OID != types.BooleanOID {
+		return nil, b.fail(e.Position, pgerror.WrongObjectType, "op ANY/ALL (array) requires operator to yield boolean")
+	}
+	if left, err = b.mustCoerce(left, bound.Args[0], types.ImplicitCast, leftmost(e.Left)); err != nil {
+		return nil, err
+	}
+	if !sameType(at.Elem, bound.Args[1]) {
+		t := types.ArrayTypeOf(bound.Args[1])
+		if t == nil {
+			return nil, b.fail(e.Position, pgerror.UndefinedObject, "could not find array type for data type %s",
+				bound.Args[1].String())
+		}
+		if array, err = b.mustCoerce(array, t, types.ImplicitCast, leftmost(e.Array)); err != nil {
+			return nil, err
+		}
+	}
+	return &plan.AnyAll{Left: left, Array: array, Operator: bound, Written: e.Operator, All: e.All}, nil
+}

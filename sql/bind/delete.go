@@ -1,0 +1,47 @@
+package bind
+
+import (
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/plan"
+)
+
+// delete binds DELETE. s is nil for a top-level statement.
+func (b *binder) delete(s *scope, e *parser.Delete) (*query, error) {
+	if s == nil {
+		s = &scope{top: true}
+	}
+	b.writes = true
+	return b.withCTEs(s, e.With, func() (*query, error) {
+		if len(e.Targets) > 0 {
+			return b.deleteJoined(s, e)
+		}
+		target, err := b.target(s, e.Table, catalog.MayDelete, plan.TagDelete)
+		if err != nil {
+			return nil, err
+		}
+		t, view := target.table, target.view
+		node, scan, err := b.changedRows(s, target, e.Table, e.Alias, e.Using, e.Where)
+		if err == nil {
+			node, err = b.currentOf(e.Cursor, node, scan, view)
+		}
+		if err == nil {
+			node, err = b.orderAndLimit(s, node, &e.Tail)
+		}
+		if err != nil {
+			return nil, err
+		}
+		indexExpressions, err := IndexExpressions(b.c, t)
+		if err != nil {
+			return nil, err
+		}
+		out := &plan.Delete{
+			Input: node, Table: t, Old: scan.Columns, IndexExpressions: indexExpressions, Dedupe: len(e.Using) > 0,
+		}
+		q, err := b.returning(s, out, e.Returning)
+		if err != nil {
+			return nil, err
+		}
+		return q, b.filterRows(target.use, catalog.DeleteCommand)
+	})
+}

@@ -1,0 +1,188 @@
+package bind
+
+import (
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// trace maps the nodes of a syntax tree to the results of binding them. The query printer walks the syntax tree and
+// uses the trace to print it with names and types resolved.
+type trace struct {
+	scalars    map[parser.Expression]plan.Scalar
+	calls      map[plan.ColumnID]*parser.Call
+	subqueries map[*plan.Subquery]*parser.Subquery
+	selects    map[*parser.Select]*tracedSelect
+	aggregates map[plan.ColumnID]*aggregateCall
+	windows    map[plan.ColumnID]*windowCall
+	groupings  map[plan.ColumnID]*groupingCall
+	sets       map[plan.ColumnID]plan.SetItem
+	relations  map[parser.TableExpression]tracedRelation
+	// names are the names of the column references that go through the alias of a join.
+	names map[*plan.Variable]columnName
+	// items are the FROM items that have or need a name. owners maps columns to their FROM items.
+	items  map[parser.TableExpression]*relation
+	owners map[plan.ColumnID]*relation
+	// merged are the merged columns of FULL JOIN … USING.
+	merged map[*plan.Coalesce]mergedColumn
+	// rows are the rows of each VALUES list, converted to the types of its columns.
+	rows map[*parser.Values][][]plan.Scalar
+	// positions maps the ORDER BY keys of set operations to column numbers, starting at 1.
+	positions map[parser.Expression]int
+	// joins are all joins of the query.
+	joins []*parser.Join
+	// outputs are the column names of each FROM item other than a join, with aliases applied.
+	outputs map[parser.TableExpression][]string
+	// unqualified are the names that were looked up without a relation's name.
+	unqualified []string
+	// wholeRows are the names of the FROM items whose whole row is used.
+	wholeRows []string
+	// rowTypes are the types of those rows. Every value that is derived from a row shares the Fields of its type.
+	rowTypes map[*relation][]*types.T
+	// groupedByKey are the tables with a column that may be selected only because their primary key is in GROUP BY.
+	groupedByKey []catalog.ID
+}
+
+// tracedSelect holds the bound clauses of a SELECT.
+type tracedSelect struct {
+	targets []target
+	visible int
+	where   plan.Scalar
+	having  plan.Scalar
+	order   []orderKey
+	on      []int
+	// windows are the entries of the WINDOW clause.
+	windows map[*parser.Window]*windowCall
+	// out is the query's result, with the types that its context gave it.
+	out *query
+}
+
+// tracedRelation is the result of binding a FROM item. relation is nil for a CTE. For a relation, columns are the
+// column names before aliasing and variables are their IDs. For a NATURAL join, columns are the compared columns. For a
+// function, they are the item's name followed by its column names.
+type tracedRelation struct {
+	relation  catalog.Relation
+	columns   []string
+	variables []plan.ColumnID
+	item      *relation
+	// functions are the function calls of the item, and sets are their bound forms.
+	functions []parser.FunctionItem
+	sets      []plan.SetItem
+}
+
+func newTrace() *trace {
+	return &trace{
+		names: map[*plan.Variable]columnName{}, items: map[parser.TableExpression]*relation{},
+		owners: map[plan.ColumnID]*relation{}, merged: map[*plan.Coalesce]mergedColumn{},
+		rows: map[*parser.Values][][]plan.Scalar{}, positions: map[parser.Expression]int{},
+		scalars: map[parser.Expression]plan.Scalar{}, calls: map[plan.ColumnID]*parser.Call{},
+		subqueries: map[*plan.Subquery]*parser.Subquery{}, selects: map[*parser.Select]*tracedSelect{},
+		aggregates: map[plan.ColumnID]*aggregateCall{}, windows: map[plan.ColumnID]*windowCall{},
+		groupings: map[plan.ColumnID]*groupingCall{}, sets: map[plan.ColumnID]plan.SetItem{},
+		relations: map[parser.TableExpression]tracedRelation{}, outputs: map[parser.TableExpression][]string{},
+		rowTypes: map[*relation][]*types.T{},
+	}
+}
+
+// recordOutputs records the column names of a FROM item. t may be nil.
+func (t *trace) recordOutputs(e parser.TableExpression, relations []*relation) {
+	if t == nil {
+		return
+	}
+	var names []string
+	for _, r := range relations {
+		t.items[e] = r
+		for _, c := range r.columns {
+			if v, ok := c.value.(*plan.Variable); ok {
+				t.owners[v.ID] = r
+			}
+			if !c.hidden {
+				names = append(names, c.name)
+			}
+		}
+	}
+	t.outputs[e] = names
+}
+
+// recordColumns records the visible columns of a relation in FROM. t may be nil.
+func (t *trace) recordColumns(e *parser.TableReference, r *relation) {
+	if t == nil {
+		return
+	}
+	traced := t.relations[e]
+	traced.item = r
+	for _, c := range r.columns {
+		if v, ok := c.value.(*plan.Variable); ok && !c.hidden {
+			traced.columns, traced.variables = append(traced.columns, c.name), append(traced.variables, v.ID)
+		}
+	}
+	t.relations[e] = traced
+}
+
+// recordWholeRow records a reference to the whole row of a FROM item. t may be nil.
+func (t *trace) recordWholeRow(r *relation, row *types.T) {
+	if t != nil {
+		t.wholeRows, t.rowTypes[r] = append(t.wholeRows, r.name), append(t.rowTypes[r], row)
+	}
+}
+
+// record records a SELECT before it is rewritten for grouping.
+func (t *trace) record(q *selectBinder) error {
+	s := &tracedSelect{visible: q.visible, where: q.where, having: q.having, order: q.order, on: q.on,
+		windows: q.s.boundWindows}
+	for i, x := range q.targets {
+		if q.options.keepUnknown && i < q.visible {
+			s.targets = append(s.targets, x)
+			continue
+		}
+		v, err := q.b.textIfUnknown(x.value, x.position)
+		if err != nil {
+			return err
+		}
+		x.value = v
+		s.targets = append(s.targets, x)
+	}
+	t.selects[q.e] = s
+	for _, a := range q.s.aggregates {
+		t.aggregates[a.id] = a
+	}
+	for _, w := range q.s.windows {
+		t.windows[w.id] = w
+	}
+	for _, g := range q.s.groupings {
+		t.groupings[g.id] = g
+	}
+	for _, c := range q.s.sets {
+		for _, id := range c.item.Columns {
+			t.sets[id] = c.item
+		}
+	}
+	return nil
+}
+
+// isCall reports whether a column is the result of a call. t may be nil.
+func (t *trace) isCall(id plan.ColumnID) bool {
+	if t == nil {
+		return false
+	}
+	_, set := t.sets[id]
+	return t.aggregates[id] != nil || t.windows[id] != nil || t.groupings[id] != nil || set
+}
+
+// rename sets the names of a query's result columns.
+func (t *trace) rename(q parser.Query, columns []string) {
+	for {
+		x, ok := q.(*parser.SetOperation)
+		if !ok {
+			break
+		}
+		q = x.Left
+	}
+	if e, ok := q.(*parser.Select); ok && t.selects[e] != nil {
+		s := t.selects[e]
+		for i := range min(s.visible, len(columns)) {
+			s.targets[i].name = columns[i]
+		}
+	}
+}

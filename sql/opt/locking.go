@@ -1,0 +1,125 @@
+package opt
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/plan"
+)
+
+// planLock plans a locking clause. It lets the scan acquire the locks if the scan reads no rows other than those to be
+// locked.
+func (o *optimizer) planLock(c *candidates, g *group, x *plan.LockRows) plan.Node {
+	in := o.best(g.inputs[0], c.required)
+	if len(x.Tables) == 1 && x.Recheck == nil {
+		if locked, ok := lockScan(in, x.Tables[0]); ok {
+			return locked
+		}
+	}
+	return lockAbove(x, in)
+}
+
+// lockAbove plans a LockRows node, which locks rows after in has read them.
+func lockAbove(x *plan.LockRows, in plan.Node) plan.Node {
+	n := *x
+	n.Input = in
+	e := in.Estimated()
+	return costed(&n, e.Rows, e.Startup, e.Cost+e.Rows*lookupCost)
+}
+
+// locksWanted reports whether a plan that locks rows while reading them will, after limitScan, lock only the rows that
+// the limit returns.
+func locksWanted(n plan.Node) bool {
+	switch x := n.(type) {
+	case *plan.Scan:
+		return true
+	case *plan.IndexJoin:
+		_, plain := x.Input.(*plan.Scan)
+		// With SKIP LOCKED, the scan must supply more rows to replace the skipped ones.
+		return plain && x.Lock.Wait != kvpb.WaitSkip
+	case *plan.Project:
+		return locksWanted(x.Input)
+	}
+	return false
+}
+
+// lockScan moves a lock into the scan or index join below n, and reports whether that was possible. It is not possible
+// if a filter could discard a row after it has been locked.
+func lockScan(n plan.Node, t plan.LockedTable) (plan.Node, bool) {
+	switch x := n.(type) {
+	case *plan.Scan:
+		// Row locks are held on the keys of the primary index.
+		if x.Table == t.Table && len(x.Filter) == 0 && x.Index == &x.Table.Primary && readsAny(x, t.Keys) {
+			c := *x
+			c.Lock = t.Lock
+			return &c, true
+		}
+	case *plan.IndexJoin:
+		if x.Table == t.Table && len(x.Filter) == 0 && fetchesAny(x, t.Keys) {
+			c := *x
+			c.Lock = t.Lock
+			return &c, true
+		}
+	case *plan.Project:
+		if in, ok := lockScan(x.Input, t); ok {
+			c := *x
+			c.Input = in
+			return &c, true
+		}
+	}
+	return nil, false
+}
+
+// readsAny reports whether a scan produces one of ids. Comparing column IDs distinguishes between several references to
+// the same table.
+func readsAny(x *plan.Scan, ids []plan.ColumnID) bool {
+	return slices.ContainsFunc(ids, func(id plan.ColumnID) bool { return plan.ContainsColumn(x.Columns, id) })
+}
+
+// fetchesAny is like readsAny for an index join.
+func fetchesAny(x *plan.IndexJoin, ids []plan.ColumnID) bool {
+	return slices.ContainsFunc(ids, func(id plan.ColumnID) bool {
+		return slices.Contains(x.PrimaryKey, id) || plan.ContainsColumn(x.Columns, id)
+	})
+}
+
+// scanLock returns the lock that an UPDATE can acquire while it reads its rows, or LockNone if the strength depends on
+// the row.
+func scanLock(x *plan.Update) kvpb.LockStrength {
+	if len(x.AssignedKeys()) > 0 {
+		return kvpb.LockNone
+	}
+	return kvpb.LockNoKeyUpdate
+}
+
+// planChange plans an Update or Delete. old are the columns of the existing row.
+func (o *optimizer) planChange(g *group, old []plan.TableColumn, strength kvpb.LockStrength) plan.Node {
+	in := lockTarget(o.best(g.inputs[0], everything), plan.TableColumnIDs(old), strength)
+	n := plan.MapNode(g.node, func(plan.Node) plan.Node { return in }, keepScalar)
+	e := in.Estimated()
+	return costed(n, e.Rows, e.Startup, e.Cost+e.Rows*lookupCost)
+}
+
+// lockTarget makes an UPDATE or DELETE lock its rows as it reads them, if the scan is selective enough that few rows
+// are locked needlessly. The write then cannot conflict with a concurrent write to the same row.
+func lockTarget(n plan.Node, old []plan.ColumnID, strength kvpb.LockStrength) plan.Node {
+	switch x := n.(type) {
+	case *plan.Scan:
+		if x.Spans != nil && x.Index == &x.Table.Primary && readsAny(x, old) {
+			c := *x
+			c.Lock = plan.Locking{Strength: strength}
+			return &c
+		}
+	case *plan.IndexJoin:
+		if fetchesAny(x, old) {
+			c := *x
+			c.Lock = plan.Locking{Strength: strength}
+			return &c
+		}
+	case *plan.Project:
+		c := *x
+		c.Input = lockTarget(x.Input, old, strength)
+		return &c
+	}
+	return n
+}

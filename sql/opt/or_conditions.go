@@ -1,0 +1,100 @@
+package opt
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/plan"
+)
+
+// factorOr extracts the conjuncts that all disjuncts of an OR share: (a AND b) OR (a AND c) → a AND (b OR c).
+func (o *optimizer) factorOr(c plan.Scalar) []plan.Scalar {
+	o.Poll()
+	or, ok := c.(*plan.Or)
+	if !ok {
+		return []plan.Scalar{c}
+	}
+	common := plan.Conjuncts(or.Arguments[0], nil)
+	for _, arm := range or.Arguments[1:] {
+		list := plan.Conjuncts(arm, nil)
+		common, _ = plan.Partition(common, func(x plan.Scalar) bool {
+			return slices.ContainsFunc(list, func(y plan.Scalar) bool { return plan.EqualScalars(x, y) })
+		})
+	}
+	if len(common) == 0 {
+		return []plan.Scalar{c}
+	}
+	arms := make([]plan.Scalar, len(or.Arguments))
+	for i, arm := range or.Arguments {
+		_, rest := plan.Partition(plan.Conjuncts(arm, nil), func(x plan.Scalar) bool {
+			return slices.ContainsFunc(common, func(y plan.Scalar) bool { return plan.EqualScalars(x, y) })
+		})
+		arms[i] = plan.Conjunction(rest)
+		if arms[i] == nil {
+			return common
+		}
+	}
+	return append(common, o.binder.Fold(&plan.Or{Arguments: arms}))
+}
+
+// maxDerivedSelectivity is the highest selectivity at which a condition derived from an OR is worth checking.
+const maxDerivedSelectivity = 0.9
+
+// deriveFromOr returns conditions on the columns own of one table that an OR over several tables implies:
+//
+//	(a.x = 1 AND b.y = 2) OR (a.x = 3 AND b.y = 4)   implies   a.x = 1 OR a.x = 3
+//
+// The OR itself must still be checked. Its selectivity is corrected for the rows that the derived conditions have
+// already removed.
+func (o *optimizer) deriveFromOr(or *plan.Or, own plan.ColumnSet) []plan.Scalar {
+	o.Poll()
+	about := aboutOnly(or, own)
+	if about == nil {
+		return nil
+	}
+	list := o.factorOr(about)
+	selectivity := o.selectivity(list)
+	if selectivity > maxDerivedSelectivity {
+		return nil
+	}
+	if o.derivedSelectivity == nil {
+		o.derivedSelectivity = map[*plan.Or]float64{}
+	}
+	if before, ok := o.derivedSelectivity[or]; ok {
+		selectivity *= before
+	}
+	o.derivedSelectivity[or] = selectivity
+	return list
+}
+
+// aboutOnly returns a condition that c implies and that uses only the columns own, or nil if there is none. It omits
+// expressions that may fail, because other conditions may be guarding them.
+func aboutOnly(c plan.Scalar, own plan.ColumnSet) plan.Scalar {
+	or, ok := c.(*plan.Or)
+	if used := plan.ColumnsOf(c); used.SubsetOf(own) {
+		if used.Empty() || plan.IsVolatile(c) || plan.HasSubquery(c) || mayFail(c) {
+			return nil
+		}
+		return c
+	}
+	if !ok {
+		return nil
+	}
+	var arms []plan.Scalar
+	for _, arm := range or.Arguments {
+		var parts []plan.Scalar
+		for _, part := range plan.Conjuncts(arm, nil) {
+			if about := aboutOnly(part, own); about != nil {
+				parts = append(parts, about)
+			}
+		}
+		switch about := plan.Conjunction(parts).(type) {
+		case nil:
+			return nil
+		case *plan.Or:
+			arms = append(arms, about.Arguments...)
+		default:
+			arms = append(arms, about)
+		}
+	}
+	return &plan.Or{Arguments: arms}
+}

@@ -1,0 +1,112 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+)
+
+// Check is a condition over the columns of a new row. If it is false, the statement fails with error 23514 and the
+// constraint's name.
+type Check struct {
+	Name string
+	Expr Scalar
+	// View is true for WITH CHECK OPTION. Name is then the view's name, and the error is 44000.
+	View bool
+	// AfterConflict says that the check applies only to the rows that ON CONFLICT has updated.
+	AfterConflict bool
+}
+
+// Insert adds the rows of Input to a table, and yields them. With OnConflict, it yields only the rows that were
+// inserted or updated, with their final values in the columns of Row.
+type Insert struct {
+	Estimate
+	Input Node
+	Table *catalog.Table
+	// Row has a column of Input for each of Table.StoredColumns. Defaults and assignment casts have been applied.
+	Row              []TableColumn
+	IndexExpressions []ColumnValue // see bind.IndexExpressions
+	Checks           []Check
+	OnConflict       *OnConflict
+	// Supplied are the columns whose values the statement supplies. An error may show them to any user.
+	Supplied []catalog.ColumnID
+}
+
+// OnConflict specifies what Insert does with a row that violates a unique index.
+type OnConflict struct {
+	// Arbiters are the unique indexes whose conflicts are handled. nil means all of them, and is not allowed for ON
+	// CONFLICT DO UPDATE.
+	Arbiters []*catalog.Index
+	// Update is true for DO UPDATE. Set and Where see all stored columns of the existing row under the IDs of Existing,
+	// and the proposed row (EXCLUDED) under the IDs of Insert.Row.
+	Update   bool
+	Existing []TableColumn
+	Set      []ColumnValue
+	Where    Scalar // nil to update unconditionally
+	// Visible are the conditions of the views through which the statement inserts, innermost first, over Existing. A
+	// conflicting row that fails one of them causes error 55000.
+	Visible []Check
+	// InOrder makes all unique indexes arbiters, and lets each row see the effects of the rows before it. Replace
+	// deletes the conflicting rows. With either, the Insert has no output.
+	InOrder, Replace bool
+	// SkipViolations, which requires InOrder, skips a new row that violates a check constraint or a foreign key, and
+	// raises a warning instead of an error.
+	SkipViolations bool
+}
+
+// ColumnValue is a new value of a column.
+type ColumnValue struct {
+	Column catalog.ColumnID
+	Value  Scalar
+}
+
+// Update modifies the table rows that Input identifies, and yields the rows of Input.
+type Update struct {
+	Estimate
+	Input Node
+	Table *catalog.Table
+	// Old and New each have a column of Input for each stored column. They have the same ID for a column that is not
+	// assigned.
+	Old, New         []TableColumn
+	IndexExpressions []ColumnValue // see bind.IndexExpressions
+	Checks           []Check
+	Supplied         []catalog.ColumnID // as in Insert
+	// Dedupe is set if a join may yield a target row several times. Only the first occurrence takes effect.
+	Dedupe bool
+	// Merge is set for a WHEN clause of MERGE, where modifying a row a second time is error 21000.
+	Merge bool
+}
+
+// Delete removes the table rows that Input identifies, and yields the rows of Input.
+type Delete struct {
+	Estimate
+	Input            Node
+	Table            *catalog.Table
+	Old              []TableColumn
+	IndexExpressions []ColumnValue // see bind.IndexExpressions
+	Dedupe           bool
+	Merge            bool // as in Update
+}
+
+// Assigns reports whether the statement may change the value of a column.
+func (x *Update) Assigns(column catalog.ColumnID) bool {
+	for i, c := range x.New {
+		if c.Column == column {
+			return c.ID != x.Old[i].ID
+		}
+	}
+	return false
+}
+
+// AssignedKeys returns the assigned columns that a foreign key could reference. As in PostgreSQL, a row is locked FOR
+// UPDATE if one of them changes, and FOR NO KEY UPDATE otherwise.
+func (x *Update) AssignedKeys() (columns []catalog.ColumnID) {
+	for _, ix := range append(x.Table.PublicIndexes(), &x.Table.Primary) {
+		for _, c := range ix.Columns {
+			if ix.Unique && ix.Predicate == 0 && x.Assigns(c.Column) && !slices.Contains(columns, c.Column) {
+				columns = append(columns, c.Column)
+			}
+		}
+	}
+	return columns
+}
