@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/parser"
@@ -40,99 +41,21 @@ func (b *binder) checkTracks(t *parser.CommonTable, recursive bool) error {
 // tracksOf checks the SEARCH and CYCLE clauses of a CTE whose own columns are names, and returns the columns that they
 // add.
 func (b *binder) tracksOf(t *parser.CommonTable, names []string) ([]track, error) {
-	row := func(columns []string, before ...parser.Expression) parser.Expression {
-		r := &parser.Row{Position: parser.NoPosition, Explicit: true, Elements: before}
-		for _, c := range columns {
-			r.Elements = append(r.Elements, namedColumn(c))
-		}
-		return r
-	}
-	listed := func(clause string, columns []string, at parser.Position) error {
-		for i, c := range columns {
-			if !slices.Contains(names, c) {
-				return b.fail(at, pgerror.Syntax, "%s column %q not in WITH query column list", clause, c)
-			}
-			if slices.Contains(columns[:i], c) {
-				return b.fail(at, pgerror.DuplicateColumn, "%s column %q specified more than once", clause, c)
-			}
-		}
-		return nil
-	}
-	unused := func(what, name string, at parser.Position) error {
-		if slices.Contains(names, name) {
-			return b.fail(at, pgerror.Syntax, "%s column name %q already used in WITH query column list", what, name)
-		}
-		return nil
-	}
-	// path is a column with the array of the rows visited so far.
-	path := func(name string, columns []string) track {
-		return track{name, &parser.Array{Position: parser.NoPosition, Elements: []parser.Expression{row(columns)}},
-			&parser.Binary{Position: parser.NoPosition, Operator: "||", Left: namedColumn(name), Right: row(columns)}}
-	}
 	var tracks []track
 	if s := t.Search; s != nil {
-		if err := listed("search", s.Columns, s.Position); err != nil {
-			return nil, err
-		}
-		if err := unused("search sequence", s.Sequence, s.Position); err != nil {
+		if err := cmp.Or(b.checkListed(names, "search", s.Columns, s.Position),
+			b.checkUnused(names, "search sequence", s.Sequence, s.Position)); err != nil {
 			return nil, err
 		}
 		if s.Breadth {
-			number := func(text string) parser.Expression {
-				return &parser.Cast{
-					Position: parser.NoPosition,
-					Argument: &parser.Constant{Position: parser.NoPosition, Kind: parser.NumberConstant, Text: text},
-					Type:     &parser.TypeName{Names: []string{"int8"}},
-				}
-			}
-			depth := &parser.Indirection{
-				Position: parser.NoPosition, Argument: namedColumn(s.Sequence),
-				Steps: []parser.IndirectionStep{{Field: "f1"}},
-			}
-			tracks = append(tracks, track{
-				s.Sequence, row(s.Columns, number("0")),
-				row(s.Columns, &parser.Binary{
-					Position: parser.NoPosition, Operator: "+", Left: depth, Right: number("1"),
-				}),
-			})
+			tracks = append(tracks, depthTrack(s.Sequence, s.Columns))
 		} else {
-			tracks = append(tracks, path(s.Sequence, s.Columns))
+			tracks = append(tracks, pathTrack(s.Sequence, s.Columns))
 		}
 	}
 	if c := t.Cycle; c != nil {
-		marks, at, err := b.scalars(&scope{clause: clauseSelect}, []parser.Expression{c.Value, c.Default})
-		if err == nil {
-			marks, _, err = b.unify("CYCLE", marks, at)
-		}
-		if err == nil {
-			err = b.comparable(marks[0].Type(), parser.NoPosition)
-		}
-		if err != nil {
+		if err := b.checkCycle(t, names); err != nil {
 			return nil, err
-		}
-		if b.trace != nil {
-			b.trace.scalars[c.Value], b.trace.scalars[c.Default] = marks[0], marks[1]
-		}
-		if err := listed("cycle", c.Columns, c.Position); err != nil {
-			return nil, err
-		}
-		if err := unused("cycle mark", c.Mark, c.Position); err != nil {
-			return nil, err
-		}
-		if err := unused("cycle path", c.Path, c.Position); err != nil {
-			return nil, err
-		}
-		if c.Mark == c.Path {
-			return nil, b.fail(c.Position, pgerror.Syntax,
-				"cycle mark column name and cycle path column name are the same")
-		}
-		if t.Search != nil {
-			for _, o := range [][2]string{{c.Mark, "mark"}, {c.Path, "path"}} {
-				if o[0] == t.Search.Sequence {
-					return nil, b.fail(t.Search.Position, pgerror.Syntax,
-						"search sequence column name and cycle %s column name are the same", o[1])
-				}
-			}
 		}
 		// Both terms use a CASE, so that the mark has the common type of its two values.
 		mark := func(seen parser.Expression) parser.Expression {
@@ -141,16 +64,104 @@ func (b *binder) tracksOf(t *parser.CommonTable, names []string) ([]track, error
 			}
 		}
 		never := &parser.Constant{Position: parser.NoPosition, Kind: parser.BoolConstant, Text: "false"}
-		tracks = append(tracks,
-			track{
-				c.Mark, mark(never),
-				mark(&parser.AnyAll{
-					Position: parser.NoPosition, Operator: "=", Left: row(c.Columns), Array: namedColumn(c.Path),
-				}),
-			},
-			path(c.Path, c.Columns))
+		inPath := &parser.AnyAll{
+			Position: parser.NoPosition, Operator: "=", Left: rowOfColumns(c.Columns), Array: namedColumn(c.Path),
+		}
+		tracks = append(tracks, track{c.Mark, mark(never), mark(inPath)}, pathTrack(c.Path, c.Columns))
 	}
 	return tracks, nil
+}
+
+// checkCycle checks the mark values and the column names in the CYCLE clause of a CTE whose own columns are names.
+func (b *binder) checkCycle(t *parser.CommonTable, names []string) error {
+	c := t.Cycle
+	marks, at, err := b.scalars(&scope{clause: clauseSelect}, []parser.Expression{c.Value, c.Default})
+	if err == nil {
+		marks, _, err = b.unify("CYCLE", marks, at)
+	}
+	if err == nil {
+		err = b.comparable(marks[0].Type(), parser.NoPosition)
+	}
+	if err != nil {
+		return err
+	}
+	if b.trace != nil {
+		b.trace.scalars[c.Value], b.trace.scalars[c.Default] = marks[0], marks[1]
+	}
+	if err := cmp.Or(b.checkListed(names, "cycle", c.Columns, c.Position),
+		b.checkUnused(names, "cycle mark", c.Mark, c.Position),
+		b.checkUnused(names, "cycle path", c.Path, c.Position)); err != nil {
+		return err
+	}
+	if c.Mark == c.Path {
+		return b.fail(c.Position, pgerror.Syntax, "cycle mark column name and cycle path column name are the same")
+	}
+	if t.Search != nil {
+		for _, o := range [][2]string{{c.Mark, "mark"}, {c.Path, "path"}} {
+			if o[0] == t.Search.Sequence {
+				return b.fail(t.Search.Position, pgerror.Syntax,
+					"search sequence column name and cycle %s column name are the same", o[1])
+			}
+		}
+	}
+	return nil
+}
+
+// checkListed checks that the columns of a SEARCH or CYCLE clause are distinct and are among names.
+func (b *binder) checkListed(names []string, what string, columns []string, at parser.Position) error {
+	for i, c := range columns {
+		if !slices.Contains(names, c) {
+			return b.fail(at, pgerror.Syntax, "%s column %q not in WITH query column list", what, c)
+		}
+		if slices.Contains(columns[:i], c) {
+			return b.fail(at, pgerror.DuplicateColumn, "%s column %q specified more than once", what, c)
+		}
+	}
+	return nil
+}
+
+// checkUnused checks that the name of a column that SEARCH or CYCLE adds is not among names.
+func (b *binder) checkUnused(names []string, what, name string, at parser.Position) error {
+	if slices.Contains(names, name) {
+		return b.fail(at, pgerror.Syntax, "%s column name %q already used in WITH query column list", what, name)
+	}
+	return nil
+}
+
+// pathTrack returns a column that holds the array of the rows visited so far.
+func pathTrack(name string, columns []string) track {
+	return track{
+		name:  name,
+		first: &parser.Array{Position: parser.NoPosition, Elements: []parser.Expression{rowOfColumns(columns)}},
+		next: &parser.Binary{
+			Position: parser.NoPosition, Operator: "||", Left: namedColumn(name), Right: rowOfColumns(columns),
+		},
+	}
+}
+
+// depthTrack returns the column of SEARCH BREADTH FIRST: a row of the recursion depth followed by columns.
+func depthTrack(name string, columns []string) track {
+	number := func(text string) parser.Expression {
+		return &parser.Cast{
+			Position: parser.NoPosition,
+			Argument: &parser.Constant{Position: parser.NoPosition, Kind: parser.NumberConstant, Text: text},
+			Type:     &parser.TypeName{Names: []string{"int8"}},
+		}
+	}
+	depth := &parser.Indirection{
+		Position: parser.NoPosition, Argument: namedColumn(name), Steps: []parser.IndirectionStep{{Field: "f1"}},
+	}
+	deeper := &parser.Binary{Position: parser.NoPosition, Operator: "+", Left: depth, Right: number("1")}
+	return track{name: name, first: rowOfColumns(columns, number("0")), next: rowOfColumns(columns, deeper)}
+}
+
+// rowOfColumns returns ROW(before…, columns…).
+func rowOfColumns(columns []string, before ...parser.Expression) parser.Expression {
+	r := &parser.Row{Position: parser.NoPosition, Explicit: true, Elements: before}
+	for _, c := range columns {
+		r.Elements = append(r.Elements, namedColumn(c))
+	}
+	return r
 }
 
 func namedColumn(name string) *parser.ColumnReference {

@@ -43,7 +43,8 @@ func (q *selectBinder) bindGroups() error {
 	}
 	q.grouped = len(q.e.GroupBy) > 0 || q.having != nil && !q.e.Lenient || len(q.s.aggregates) > 0 ||
 		len(q.s.groupings) > 0
-	if !q.grouped && q.having != nil { // Without grouping, HAVING is a WHERE clause that can refer to the select list.
+	// In MySQL mode, HAVING without grouping is a WHERE clause that can refer to the select list.
+	if !q.grouped && q.having != nil {
 		q.where, q.having = q.b.fold(&plan.And{
 			Arguments: plan.Conjuncts(q.having, plan.Conjuncts(cmp.Or(q.where, plan.BoolConstant(true)), nil)),
 		}), nil

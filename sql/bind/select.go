@@ -196,7 +196,7 @@ func (q *selectBinder) bindWhere() error {
 }
 
 func (q *selectBinder) bindHaving() error {
-	if q.e.Lenient { // This clause and the later ones can refer to the aliases of the select list.
+	if q.e.Lenient { // In MySQL mode, this clause and the later ones can use the select list's aliases.
 		q.s.targets = q.targets[:q.visible:q.visible]
 	}
 	if q.e.Having == nil {

@@ -258,7 +258,7 @@ type Subquery struct {
 	T     *types.T
 }
 
-// SubqueryKind says what a Subquery yields.
+// SubqueryKind is the way in which an expression uses the rows of a subquery.
 type SubqueryKind uint8
 
 // The kinds of subqueries. One is a scalar subquery, which yields NULL if there is no row and error 21000 if there are
